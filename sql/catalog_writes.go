@@ -97,7 +97,7 @@ func errNullInCatalog(e *types.TriggerEvent, column int) error {
 // changeDescription removes the comment of the old row, and adds that of the new row.
 func (w catalogWriter) changeDescription(ctx context.Context, e *types.TriggerEvent) error {
 	address := func(row []types.Datum) pgcatalog.Address {
-		return pgcatalog.Address{ID: catalog.ID(row[0].I), Class: catalog.ID(row[1].I), Column: int(row[2].I)}
+		return pgcatalog.Address{ID: catalog.ID(row[0].I), Class: catalog.Catalog(row[1].I), Column: int(row[2].I)}
 	}
 	if !e.Old.Null {
 		if err := w.setComment(ctx, address(e.Old.Tuple().Elems), ""); err != nil {
@@ -121,7 +121,7 @@ func (w catalogWriter) changeDescription(ctx context.Context, e *types.TriggerEv
 // already has one. Like PostgreSQL, it accepts the address of an object that does not exist.
 func (w catalogWriter) setComment(ctx context.Context, a pgcatalog.Address, text string) error {
 	s := w.session
-	system, err := s.tx.catalog.Unlocked().RelationByID(ctx, a.Class)
+	system, err := s.tx.catalog.Unlocked().RelationByID(ctx, catalog.ID(a.Class))
 	if system == nil || system.SchemaOf() != catalog.PgCatalogSchemaID {
 		return cmp.Or[error](err, pgerror.Unsupported("a classoid in pg_description that is not a system catalog"))
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/cairndb/cairn/sql/changefeed"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/replication"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/types"
@@ -142,19 +141,12 @@ func (s *Session) setFilter(
 	if err != nil {
 		return pgerror.Newf(pgerror.Syntax, "the filter is not an expression: %v", err)
 	}
-	bound, stored, err := bind.RowFilter(&bind.Context{Ctx: ctx, Resolver: x, Types: &s.types, Definition: true}, t, e)
+	c := &bind.Context{Ctx: ctx, Resolver: x, Types: &s.types, Definition: true, ParseExpression: s.parseExpression}
+	_, r.Filter, err = bind.RowFilter(c, t, e)
 	if e, ok := errors.AsType[*bind.FilterError](err); ok {
 		return pgerror.New(pgerror.FeatureNotSupported, "invalid row filter").WithDetail("%s", e.Reason)
-	} else if err != nil {
-		return err
 	}
-	r.Filter, r.FilterColumns = stored, map[string]catalog.ColumnID{}
-	for _, c := range t.VisibleColumns() {
-		if plan.ColumnsOf(bound).Intersects(plan.ColumnSetOf(plan.ColumnID(c.ID))) {
-			r.FilterColumns[c.Name] = c.ID
-		}
-	}
-	return nil
+	return err
 }
 
 func (s *Session) createChangefeed(ctx context.Context, a *namedArguments) (types.Datum, error) {

@@ -247,8 +247,8 @@ const maxReadAhead = 16 << 20
 // execCallbacks holds the method values that fillEnv passes to the executor. They are created once per session, because
 // each one is an allocation.
 type execCallbacks struct {
-	bindExpression func(ctx context.Context, table *catalog.Table, text string, want *types.T) (plan.Scalar, error)
-	bindCondition  func(ctx context.Context, table *catalog.Table, stored string) (plan.Scalar, error)
+	bindExpression func(context.Context, *catalog.Table, catalog.StoredSQL, *types.T) (plan.Scalar, error)
+	bindCondition  func(ctx context.Context, table *catalog.Table, stored catalog.StoredSQL) (plan.Scalar, error)
 	countChanges   func(*catalog.RowChanges)
 	runAction      func(context.Context, *exec.ReferentialAction) error
 	actAs          func(role string) (restore func())
@@ -282,18 +282,14 @@ func (s *Session) fillEnv(e *exec.Env) {
 
 // boundExpression binds a default, a check constraint or a generated column for the executor.
 func (s *Session) boundExpression(
-	ctx context.Context, table *catalog.Table, text string, want *types.T,
+	ctx context.Context, table *catalog.Table, sql catalog.StoredSQL, want *types.T,
 ) (plan.Scalar, error) {
-	e, err := s.parseExpression(text)
-	if err != nil {
-		return nil, err
-	}
-	scalar, _, err := bind.TableExpression(s.planContext(ctx, s.tx.catalog, text, nil), table, e, want,
-		"expressions")
+	c := s.planContext(ctx, s.tx.catalog, "", nil)
+	scalar, _, err := bind.TableExpression(c, table, bind.StoredNode(sql), want, "expressions")
 	if err != nil || want == nil {
 		return scalar, err
 	}
-	return bind.DomainOf(s.planContext(ctx, s.tx.catalog, text, nil), scalar, want)
+	return bind.DomainOf(c, scalar, want)
 }
 
 // internalQueryAs is internalQuery with the privileges of another role.

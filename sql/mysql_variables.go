@@ -100,7 +100,7 @@ func (m *mysqlSession) list(
 			l.Add(v.Name, value)
 		}
 	default:
-		if l, err = mysqlcatalog.List(ctx, m.session.tx.catalog, wanted); err != nil {
+		if l, err = mysqlcatalog.List(ctx, m.session.tx.catalog, m.session.functions.Inspector, wanted); err != nil {
 			return nil, nil, err
 		}
 	}

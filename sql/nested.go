@@ -30,7 +30,9 @@ type nestedStatement struct {
 	// sqlRoutine is set for a statement of a routine in the language SQL. Such a statement has other error messages,
 	// and no CONTEXT line of its own.
 	sqlRoutine *catalog.Function
-	plan       *nestedPlan
+	// stored is set for a statement of a SQL-standard body.
+	stored catalog.StoredSQL
+	plan   *nestedPlan
 }
 
 // Context implements plpgsql.Activity.

@@ -105,7 +105,7 @@ func (p *nestedPlan) readVariables(v bind.Variables, values []types.Datum) bool 
 // actual values.
 func (n *nestedStatement) newPlan(v bind.Variables, want *types.T) *nestedPlan {
 	return &nestedPlan{Substitution: bind.Substitution{
-		Variables: v, Inline: n.source.Kind == plpgsql.Dynamic, Result: want, Part: n.part,
+		Variables: v, Inline: n.source.Kind == plpgsql.Dynamic, Result: want, Part: n.part, Stored: n.stored,
 	}}
 }
 
@@ -182,12 +182,7 @@ func (n *nestedStatement) build(
 	s := n.session
 	s.frame.substitution = sub
 	defer func() { s.frame.substitution = nil }()
-	c, err := s.buildParameterizedPlan(ctx, statement, n.source.SQL, nil, nil, values, nil)
-	if f := n.sqlRoutine; f != nil && ctx.Err() == nil && s.tx.catalog.HasNewerSQL(f) {
-		// A rename has rewritten the body of the running routine, so its statements may now name something else.
-		return nil, s.tx.catalog.StaleDescriptorError(f.ID)
-	}
-	return c, err
+	return s.buildParameterizedPlan(ctx, statement, n.source.SQL, nil, nil, values, nil)
 }
 
 // takeExecution returns operators for the plan, with the current values of the variables as their parameters.

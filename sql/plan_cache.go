@@ -98,7 +98,7 @@ func (tx *transaction) buildRecorded(
 	for {
 		r := &recorder{Resolver: tx.catalog}
 		p, err := build(r)
-		if ctx.Err() != nil || !slices.ContainsFunc(r.definitions, tx.catalog.HasNewerSQL) {
+		if ctx.Err() != nil || !slices.ContainsFunc(r.definitions, tx.catalog.HasNewerVersion) {
 			return p, r, err
 		}
 	}

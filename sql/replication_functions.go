@@ -261,7 +261,7 @@ func (s *Session) publicationTables(ctx context.Context, a []types.Datum) (rows 
 		if how.Columns != nil {
 			columns = systemtable.Integers(types.Int2Vector, how.As.AttributeNumbers(how.Columns))
 		}
-		rows = append(rows, []types.Datum{systemtable.ID(how.As.ID), columns, systemtable.TextOrNull(how.Filter)})
+		rows = append(rows, []types.Datum{systemtable.ID(how.As.ID), columns, how.Filter.NodeTree()})
 	}
 	return rows, err
 }

@@ -48,10 +48,13 @@ func (s *Session) compileSQL(ctx context.Context, f *catalog.Function, call *typ
 		if statement.AsOf != nil {
 			return nil, pgerror.Unsupported("AS OF SYSTEM TIME in a routine")
 		}
-		b.statements = append(b.statements, &nestedStatement{
+		n := &nestedStatement{
 			session: s, source: plpgsql.Source{Text: f.Body, SQL: f.Body}, statements: statements[i : i+1],
 			sqlRoutine: f,
-		})
+		}
+		if b.statements = append(b.statements, n); f.Standard != nil {
+			n.stored = f.Standard.Statements[i]
+		}
 	}
 	return b, nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
@@ -26,7 +27,7 @@ func (s *Session) runReferentialAction(ctx context.Context, a *exec.ReferentialA
 	for i, id := range a.ForeignKey.Columns {
 		name := types.QuoteIdentifier(a.Referencing.Column(id).Name)
 		declared = append(declared, a.Referenced.Column(a.ForeignKey.ReferencedColumns[i]).Type)
-		conditions = append(conditions, fmt.Sprintf("$%d = %s", i+1, name))
+		conditions = append(conditions, fmt.Sprintf("$%d OPERATOR(%s.=) %s", i+1, parser.BuiltInOperators, name))
 		switch {
 		case !a.ForeignKey.Sets(id, a.Replacement == nil):
 		case a.Action == catalog.Cascade:
@@ -47,7 +48,7 @@ func (s *Session) runReferentialAction(ctx context.Context, a *exec.ReferentialA
 	} else if a.Action == catalog.Cascade {
 		declared, values = slices.Concat(declared, declared), slices.Concat(a.Key, a.Replacement)
 	}
-	statements, err := postgres.ParseStored(text + " WHERE " + strings.Join(conditions, " AND "))
+	statements, err := postgres.Parse(text + " WHERE " + strings.Join(conditions, " AND "))
 	if err != nil {
 		return err
 	}

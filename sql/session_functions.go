@@ -10,7 +10,6 @@ import (
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/introspect"
-	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/types"
@@ -39,10 +38,6 @@ func (i inspectedSession) Catalog() *catalog.Transaction {
 
 func (i inspectedSession) BindContext(ctx context.Context, r catalog.Resolver) *bind.Context {
 	return i.s.planContext(ctx, r, "", nil)
-}
-
-func (i inspectedSession) ParseExpression(text string) (parser.Expression, error) {
-	return i.s.parseExpression(text)
 }
 
 // Setting implements types.SessionFunctions.

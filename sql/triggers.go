@@ -12,7 +12,8 @@ import (
 )
 
 // boundTriggerCondition binds the WHEN condition of a trigger for the executor.
-func (s *Session) boundTriggerCondition(ctx context.Context, t *catalog.Table, stored string) (plan.Scalar, error) {
+func (s *Session) boundTriggerCondition(ctx context.Context, t *catalog.Table,
+	stored catalog.StoredSQL) (plan.Scalar, error) {
 	return bind.StoredTriggerCondition(s.planContext(ctx, s.tx.catalog, "", nil), t, stored)
 }
 

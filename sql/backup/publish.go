@@ -76,8 +76,8 @@ func (plan *restorePlan) changeExisting(ctx context.Context, x *catalog.Transact
 		var err error
 		if i < len(plan.Replaced) {
 			err = replace(ctx, x, present, now, planned.Descriptor)
-		} else if err = requireCompatible(planned.Descriptor, now); err == nil {
-			err = addDependents(ctx, x, now, planned.Head().Dependents)
+		} else {
+			err = requireCompatible(planned.Descriptor, now)
 		}
 		if err != nil {
 			return err
@@ -101,19 +101,6 @@ func replace(ctx context.Context, x *catalog.Transaction, present catalog.Image,
 	}
 	d = catalog.Clone(d)
 	d.Head().Version = old.Head().Version
-	return x.Write(ctx, d)
-}
-
-// addDependents writes d even if there are no new dependents, so that a concurrent change of d conflicts.
-func addDependents(ctx context.Context, x *catalog.Transaction, d catalog.Descriptor, ids []catalog.ID) error {
-	if d.Kind() == catalog.TableKind {
-		return x.Amend(ctx, d.Head().ID, func(t *catalog.Table) error {
-			t.Dependents = append(t.Dependents, ids...)
-			return nil
-		})
-	}
-	d = catalog.Clone(d)
-	d.Head().Dependents = append(d.Head().Dependents, ids...)
 	return x.Write(ctx, d)
 }
 

@@ -23,7 +23,7 @@ type restorePlan struct {
 	Created  []catalog.Stored `json:"created"`
 	Replaced []catalog.Stored `json:"replaced"`
 	Dropped  []catalog.ID     `json:"dropped"`
-	// Reused are the existing objects on which restored tables depend. Their Dependents list only the new ones.
+	// Reused are the existing objects on which restored tables depend.
 	Reused []catalog.Stored `json:"reused"`
 	// RoleSettings has the settings of roles in a database that is restored on its own, by role and database.
 	RoleSettings map[catalog.ID]map[catalog.ID]catalog.Settings `json:"roleSettings"`
@@ -283,7 +283,6 @@ func (p *restorePlanner) renumber(ctx context.Context) ([]catalog.Descriptor, er
 	}
 	isAbsent := func(id catalog.ID) bool { return !restored[id] }
 	for _, d := range p.objects {
-		d.Head().Dependents = slices.DeleteFunc(d.Head().Dependents, isAbsent)
 		if t, ok := d.(*catalog.Table); ok {
 			t.Children = slices.DeleteFunc(slices.Clone(t.Children), isAbsent) // These are temporary tables.
 			p.separateViews(t, isAbsent)
@@ -299,13 +298,6 @@ func (p *restorePlanner) renumber(ctx context.Context) ([]catalog.Descriptor, er
 		return nil, err
 	}
 	renumberIndexes(catalog.Only[*catalog.Table](copies))
-	for _, d := range p.plan.Reused {
-		h := d.Head()
-		h.Dependents = slices.DeleteFunc(h.Dependents, isAbsent)
-		for i, id := range h.Dependents {
-			h.Dependents[i] = oids[id]
-		}
-	}
 	for _, role := range catalog.Only[*catalog.Role](p.source.All()) {
 		if id := oids[role.ID]; id != 0 {
 			p.plan.Roles[role.ID] = id

@@ -228,9 +228,7 @@ func (p *restorePlanner) reuse(d, existing catalog.Descriptor) error {
 	if d.Kind() == catalog.SequenceKind {
 		p.note("The existing %s is used at its present value.", catalog.Describe(d))
 	}
-	reused := catalog.Clone(existing)
-	reused.Head().Dependents = slices.Clone(d.Head().Dependents)
-	p.plan.Reused = append(p.plan.Reused, catalog.Stored{Descriptor: reused})
+	p.plan.Reused = append(p.plan.Reused, catalog.Stored{Descriptor: catalog.Clone(existing)})
 	return nil
 }
 
@@ -306,23 +304,8 @@ func (p *restorePlanner) rename(ctx context.Context, objects []catalog.Descripto
 		schema, p.plan.OIDs[newSchema] = newSchema, existing.ID
 	}
 	from := objects[0].Head().Name
-	names := map[catalog.ID]catalog.Name{}
-	for _, r := range catalog.Only[catalog.Relation](objects) {
-		names[r.Head().ID] = catalog.Name{
-			Schema: cmp.Or(to.Schema, p.source.Get(r.SchemaOf()).Head().Name),
-			Object: derivedName(r.Head().Name, from, to.Object),
-		}
-	}
-	source := p.service.config.Catalog.Begin(p.x.Txn(), catalog.Names{Database: p.request.Scope.Database})
-	defer source.RolledBack(ctx)
-	source.UseImage(p.source)
-	for _, r := range catalog.Only[catalog.Relation](p.objects) {
-		if err := schemachange.RenameInSQL(ctx, source, r, names); err != nil {
-			return err
-		}
-	}
 	for _, d := range objects {
-		catalog.SetName(d, names[d.Head().ID].Object, schema)
+		catalog.SetName(d, derivedName(d.Head().Name, from, to.Object), schema)
 	}
 	for _, t := range catalog.Only[*catalog.Table](objects) {
 		for _, ix := range t.Keys() {

@@ -66,15 +66,17 @@ type binder struct {
 	laterCTEs []*parser.CTE
 	// viewDepth is the nesting depth of the views and default arguments that are being expanded.
 	viewDepth int
+	// views are the views that are being expanded.
+	views []catalog.ID
 	// incremental is set while the query of an incremental view is being bound.
 	incremental *incrementalQuery
 	// opaqueViews prevents the expansion of views, which can take time exponential in their depth. It is set if a query
 	// is only printed or stored, unless its result types depend on the views' definitions (see hasDeclaredTypes).
 	opaqueViews bool
-	// stored is set while SQL from the catalog is being bound. role is the role whose privileges apply to its
-	// references, or "" for the current user.
-	stored bool
-	role   string
+	// stored is the SQL from the catalog that is being bound, or nil. own is set if the statement itself is such SQL.
+	// role is the role whose privileges apply to the references, or "" for the current user.
+	stored, own *storedSQL
+	role        string
 	// uses are the statement's references to relations.
 	uses []*relationUse
 	// policyTables are the tables whose policies are being bound, the outermost first.
@@ -153,6 +155,14 @@ func withBinder[T any](c *Context, f func(*binder) (T, error)) (T, error) {
 func withinLimits[T any](b *binder, f func(*binder) (T, error)) (_ T, err error) {
 	b.Begin(b.ctx, b.types.Budget)
 	defer b.End(&err)
+	sql := b.c.stored
+	if sql == "" && b.c.Substitution != nil {
+		sql = b.c.Substitution.Stored
+	}
+	if sql != "" {
+		b.own = b.expand(sql)
+		b.stored, b.text = b.own, ""
+	}
 	return f(b)
 }
 
@@ -244,12 +254,6 @@ type queryOptions struct {
 	keepUnknown bool
 	// locks are the locking clauses of the enclosing query that apply to all tables of this one.
 	locks []parser.Lock
-}
-
-// parse parses SQL text from the catalog.
-func (b *binder) parse(g parser.Grammar, text string) ([]parser.Statement, error) {
-	b.Charge(int64(len(text)))
-	return g.ParseWithin(b.ctx, b.types.Budget, text)
 }
 
 // maxTargets is the maximum number of entries in a select list or a row constructor, as in PostgreSQL.

@@ -124,7 +124,7 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 	if err != nil {
 		// No function matches, so try the other meanings of a call with one argument: f(row) can mean row.f, and
 		// type('text') can mean a cast.
-		if len(values) == 1 && !e.LooseCoercion {
+		if len(values) == 1 && !e.LooseCoercion && b.stored == nil {
 			if field, missing := b.field(values[0], name, e.Position); missing == nil {
 				return field, nil
 			}
@@ -313,18 +313,10 @@ func (b *binder) resolveAmong(
 		written = e.Names[len(e.Names)-2] + "." + name
 	}
 	var casts types.UserCasts
-	if !e.BuiltIn {
+	if !e.BuiltIn && (b.stored == nil || b.calledFunction(e) != 0) {
 		casts = b.implicitCasts(typesOfScalars(values)...)
 	}
 	bound, err := casts.ResolveAmong(functions, written, typesOfScalars(values), e.ArgumentNames, e.Variadic)
-	if err != nil && e.Function != 0 {
-		// The type of a column has changed, so that the stored call needs another function of the same name.
-		byName, err := b.callByName(e)
-		if err != nil {
-			return nil, err
-		}
-		return b.resolveAmong(byName, describe, values, at)
-	}
 	if err != nil {
 		return nil, b.unresolved(err, written, e)
 	}

@@ -153,8 +153,9 @@ func (b *binder) castTo(
 		}
 	case *plan.ArrayOf:
 		// A stored array is cast as a whole, because such a cast is not printed and those of its elements would be.
+		// Rows are the exception, because they must record the fields of their type.
 		if to.Family == types.ArrayFamily && to.Elem != nil && to.OID != types.Int2VectorOID &&
-			to.OID != types.OIDVectorOID && !isStoredAssignment {
+			to.OID != types.OIDVectorOID && (!isStoredAssignment || to.Elem.IsNamedRow()) {
 			if r, ok, err := b.coerceArray(x, to.AsDomain(nil), context, at); ok || err != nil {
 				return r, ok, err
 			}
@@ -174,7 +175,7 @@ func (b *binder) castTo(
 		return nil, false, err
 	}
 	cast, found := types.FindCast(from, to, context)
-	if !found && !b.mayCastThroughText(context) && !b.builtInCastsOnly && b.refreshed() {
+	if !found && !b.mayCastThroughText(context) && b.stored == nil && b.refreshed() {
 		return b.castTo(s, to, context, at)
 	}
 	if !found {
@@ -507,6 +508,9 @@ func (b *binder) operatorIn(
 func (b *binder) typeName(t *parser.TypeName) (*types.T, error) {
 	if t.Percent {
 		return nil, b.unsupported(t.Position, "%TYPE")
+	}
+	if r := b.reference(t.Names[0]); r != nil {
+		return b.referencedType(r)
 	}
 	modifiers := make([]int32, 0, len(t.Modifiers))
 	for _, m := range t.Modifiers {

@@ -26,9 +26,6 @@ func (b *binder) compareRows(schema, operator string, l, r []plan.Scalar, at par
 			if err != nil {
 				return out, err
 			}
-			if c.Function.Routine != nil && b.asWritten {
-				return out, b.unsupported(at, "a row comparison with a user-defined operator in a stored expression")
-			}
 			if c.Type().OID != types.BooleanOID {
 				return out, b.fail(at, pgerror.DatatypeMismatch,
 					"row comparison operator must yield type boolean, not type %s", c.Type().String())
@@ -87,12 +84,17 @@ func (b *binder) compareRows(schema, operator string, l, r []plan.Scalar, at par
 		})
 	}
 	if or, ok := result.(*plan.Or); ok && b.asWritten {
+		if slices.ContainsFunc(slices.Concat(less, equal, last), isUserOperator) {
+			return nil, b.unsupported(at, "a row comparison with a user-defined operator in a stored expression")
+		}
 		or.RowComparison = last
 	}
 	return shared.finish(result, nil)
 }
 
-func (b *binder) distinct(s *scope, e *parser.Distinct) (plan.Scalar, error) {
+func (b *binder) distinct(s *scope, written *parser.Distinct) (plan.Scalar, error) {
+	e := new(*written)
+	e.Schema, e.Right = b.impliedOperator(e.Schema, e.Right)
 	left, right, err := b.pair(s, e.Left, e.Right)
 	if err == nil {
 		left, right, err = b.coerceComparison(e.LooseCoercion, left, right)
@@ -138,7 +140,9 @@ func (b *binder) distinctOf(left, right plan.Scalar, not bool, e *parser.Distinc
 	return &plan.Distinct{Left: c.Arguments[0], Right: c.Arguments[1], Equal: c.Function, Negated: not}, nil
 }
 
-func (b *binder) nullIf(s *scope, e *parser.NullIf) (plan.Scalar, error) {
+func (b *binder) nullIf(s *scope, written *parser.NullIf) (plan.Scalar, error) {
+	e := new(*written)
+	e.Schema, e.Right = b.impliedOperator(e.Schema, e.Right)
 	value, right, err := b.pair(s, e.Left, e.Right)
 	if err != nil {
 		return nil, err

@@ -127,7 +127,7 @@ func (b *binder) indirection(s *scope, e *parser.Indirection) (plan.Scalar, erro
 			return nil, b.fail(e.Position, pgerror.FeatureNotSupported, "row expansion via \"*\" is not supported here")
 		case step.Field != "":
 			i++
-			if !slices.ContainsFunc(x.Type().Fields, func(f types.Field) bool { return f.Name == step.Field }) {
+			if b.fieldIndex(x.Type(), step.Field) < 0 && b.stored == nil {
 				if call := b.attributeCall(step.Field, x); call != nil {
 					x = call
 					continue
@@ -196,16 +196,11 @@ func (b *binder) field(x plan.Scalar, name string, at parser.Position) (plan.Sca
 		return nil, b.fail(at, pgerror.WrongObjectType,
 			"column notation .%s applied to type %s, which is not a composite type", name, t.String())
 	}
-	for i, f := range t.Fields {
-		if f.Name == name {
-			if r, ok := x.(*plan.RowOf); ok {
-				if isUnknown(r.Fields[i]) {
-					return b.textIfUnknown(r.Fields[i], at)
-				}
-				return r.Fields[i], nil
-			}
-			return &plan.Field{Row: x, Index: i, T: f.Type}, nil
+	if i := b.fieldIndex(t, name); i >= 0 {
+		if r, ok := x.(*plan.RowOf); ok {
+			return b.textIfUnknown(r.Fields[i], at)
 		}
+		return &plan.Field{Row: x, Index: i, T: t.Fields[i].Type}, nil
 	}
 	if t.OID == types.RecordOID {
 		return nil, b.fail(at, pgerror.UndefinedColumn, "could not identify column %q in record data type", name)

@@ -18,8 +18,8 @@ type Context struct {
 	PlanMembers bool
 	// Types is the context for evaluating constants and parsing literals. nil means the default settings.
 	Types *types.Context
-	// StoredGrammar parses the queries that the catalog stores as text, such as views. ParseExpression parses the
-	// stored expressions, such as defaults, checks and generated columns.
+	// StoredGrammar parses the text of stored statements, such as the queries of views. ParseExpression parses that of
+	// stored expressions, and its results may be shared.
 	StoredGrammar   parser.Grammar
 	ParseExpression func(text string) (parser.Expression, error)
 	// ParameterTypes are the declared types of the parameters. Types that are nil or missing are inferred.
@@ -73,4 +73,8 @@ type Context struct {
 	Definition bool
 	// RulePath selects an action of a rule, which is bound in place of the statement. See Rewriting.
 	RulePath []RuleStep
+
+	// stored is the stored SQL from which the statement was parsed, if any. casts is set by store.finish.
+	stored catalog.StoredSQL
+	casts  *[]catalog.Address
 }

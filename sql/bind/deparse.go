@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -35,6 +36,25 @@ func DeparseFor(session *Context, s plan.Scalar, names func(plan.ColumnID) strin
 	return string(d.b)
 }
 
+// DeparseFunc prints a bound expression for a session. It is DeparseFor, DeparseIndexKey or DeparseIndexColumn.
+type DeparseFunc func(session *Context, s plan.Scalar, names func(plan.ColumnID) string, pretty bool) string
+
+// DeparseStored prints a stored expression of a table, which is nil if the expression has no columns.
+func DeparseStored(
+	session *Context, deparse DeparseFunc, sql catalog.StoredSQL, table *catalog.Table, pretty bool,
+) (string, error) {
+	value, _, err := TableExpression(session, table, StoredNode(sql), nil, "expressions")
+	if err != nil {
+		return "", err
+	}
+	return deparse(session, value, func(id plan.ColumnID) string {
+		if table.ID == 0 {
+			return "VALUE" // The table stands for the value of a domain.
+		}
+		return types.QuoteIdentifier(table.Columns[id-1].Name)
+	}, pretty), nil
+}
+
 // deparser prints expressions as SQL. It prints the same casts and parentheses as PostgreSQL's ruleutils.c.
 type deparser struct {
 	// rule is set while a part of a rule is printed.
@@ -53,9 +73,8 @@ type deparser struct {
 	// trace is set while a whole query is being printed.
 	trace   *trace
 	printer *queryPrinter
-	// qualify prints every relation and user-defined type with its schema.
-	qualify  bool
-	renaming Renaming
+	// store is set if the text is stored SQL.
+	store *store
 	// onlyCondition prints only the WHERE clause of a query. inSubquery is the nesting depth of subqueries.
 	onlyCondition bool
 	inSubquery    int
@@ -66,9 +85,6 @@ type deparser struct {
 	// that write. See deparse_routine.go.
 	inherited *parser.With
 	modifying map[*parser.CTE]func(*queryPrinter)
-	// printed collects the columns that have been printed, and printedFields the fields that were selected from rows.
-	printed       plan.ColumnSet
-	printedFields []*types.Field
 }
 
 func (d *deparser) text(s string) { d.b = append(d.b, s...) }
@@ -226,10 +242,13 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 	case *plan.Constant:
 		d.constant(x, true)
 	case *plan.Variable:
-		if d.trace != nil {
-			d.printed.Add(x.ID)
+		reference := ""
+		if d.store != nil && d.printer != nil {
+			reference = d.printer.useColumn(x.ID)
 		}
-		if name, ok := d.trace.nameOf(x); ok {
+		if reference != "" {
+			d.text(reference)
+		} else if name, ok := d.trace.nameOf(x); ok {
 			d.text(d.printer.columnName(name))
 		} else if d.call == nil || !d.call(d, x.ID) {
 			d.text(d.names(x.ID))
@@ -274,11 +293,13 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 		d.open()
 		d.operand(d.argument(x.Left, x.Equal, 0), x, true, true)
 		d.text(" IS DISTINCT FROM ")
-		d.operand(d.argument(x.Right, x.Equal, 1), x, true, false)
+		d.comparand(x.Equal, func() { d.operand(d.argument(x.Right, x.Equal, 1), x, true, false) })
 		d.close()
 	case *plan.NullIf:
 		d.text("NULLIF(")
-		d.list([]plan.Scalar{x.Left, x.Right}, true)
+		d.expression(x.Left, true)
+		d.text(", ")
+		d.comparand(x.Equal, func() { d.expression(x.Right, true) })
 		d.text(")")
 	case *plan.Case:
 		d.caseOf(x)
@@ -312,10 +333,7 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 		d.array(x)
 	case *plan.RowOf:
 		if x.WholeRowOf != nil && d.trace != nil {
-			d.text(types.QuoteIdentifier(d.printer.aliasOf(x.WholeRowOf.(*relation))))
-			if x.Star || d.onlyCondition {
-				d.text(".*")
-			}
+			d.wholeRow(x)
 			break
 		}
 		if d.setCall(x) {
@@ -346,13 +364,38 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 	}
 }
 
+func (d *deparser) wholeRow(x *plan.RowOf) {
+	name := types.QuoteIdentifier(d.printer.aliasOf(x.WholeRowOf.(*relation)))
+	switch {
+	case d.store != nil && x.Star:
+		d.text(string(catalog.Reference{Form: catalog.StarReference}.SQL()) + "." + name)
+	case d.store != nil:
+		d.text(string(catalog.Reference{Form: catalog.RowReference}.SQL()) + "." + name)
+	case x.Star || d.onlyCondition:
+		d.text(name + ".*")
+	default:
+		d.text(name)
+	}
+}
+
+// typeName returns the name of a type in a cast or a declaration.
+func (d *deparser) typeName(t *types.T) string {
+	switch {
+	case d.store != nil:
+		return d.store.typeName(t)
+	case d.session != nil:
+		return catalog.ShownTypeName(d.session.Ctx, d.session.Resolver, t)
+	}
+	return t.Declared()
+}
+
 // domainValue prints a cast to a domain, without the conversion to the domain's base type that it includes.
 func (d *deparser) domainValue(x *plan.DomainValue) {
 	input := x.Input
 	if x.T.Domain != 0 && input.Type().Domain == x.T.Domain {
 		switch in := input.(type) {
 		case *plan.Cast:
-			if !in.Collate {
+			if !in.Collate && !(d.store != nil && typesRow(in)) {
 				input = in.Input
 			}
 		case *plan.Constant:
@@ -387,17 +430,22 @@ func not(negated bool) string {
 }
 
 func (d *deparser) fieldName(x *plan.Field) string {
-	if t := x.Row.Type(); x.Index < len(t.Fields) {
-		field := &t.Fields[x.Index]
-		d.printedFields = append(d.printedFields, field)
-		if now := d.current(t); t.IsNamedRow() {
-			if i := slices.IndexFunc(now.Fields, func(f types.Field) bool { return f.ID == field.ID }); i >= 0 {
-				field = &now.Fields[i]
-			}
-		}
-		return types.QuoteIdentifier(field.Name)
+	t := x.Row.Type()
+	if x.Index >= len(t.Fields) {
+		return "f" + strconv.Itoa(x.Index+1)
 	}
-	return "f" + strconv.Itoa(x.Index+1)
+	if d.store != nil {
+		if field := d.store.field(t, x.Index); field.ID != 0 {
+			return string(catalog.Reference{Address: field}.SQL())
+		}
+	}
+	return types.QuoteIdentifier(t.Fields[x.Index].Name)
+}
+
+// typesRow reports whether a cast gives a row constructor a composite type.
+func typesRow(x *plan.Cast) bool {
+	row, ok := x.Input.(*plan.RowOf)
+	return ok && row.WholeRowOf == nil && x.Cast.To.IsNamedRow()
 }
 
 func (d *deparser) test(argument, parent plan.Scalar, words string) {
@@ -416,6 +464,10 @@ var deparseContext = &types.Context{}
 
 // constant prints a literal. If typed is set, it adds a cast unless the literal's form implies its type.
 func (d *deparser) constant(k *plan.Constant, typed bool) {
+	if d.store != nil && !k.Value.Null && hasNames(k.T) {
+		d.text(d.store.constant(k))
+		return
+	}
 	name := d.typeName(k.T)
 	if k.T.OID == types.UnknownOID && (!k.Value.Null || d.session == nil) {
 		typed = false
@@ -431,7 +483,7 @@ func (d *deparser) constant(k *plan.Constant, typed bool) {
 	if d.session != nil {
 		context = d.session.Types
 	}
-	text := string(types.AppendText(nil, context, d.current(k.T), d.currentValue(k.Value)))
+	text := string(types.AppendText(nil, context, k.T, k.Value))
 	label := true
 	switch k.T.OID {
 	case types.Int4OID:
@@ -478,6 +530,14 @@ func (d *deparser) cast(x *plan.Cast, implicit bool) {
 		d.text(word)
 		return
 	}
+	if d.store != nil && typesRow(x) && !isSystemType(x.Cast.To.AsDomain(nil)) {
+		d.expression(x.Input, false)
+		d.text("::" + d.store.rowType(x.Cast.To.AsDomain(nil), x.Implicit))
+		return
+	}
+	if d.store != nil {
+		d.store.implyType(x.Cast.To)
+	}
 	if x.Implicit && (!implicit || x.Input.Type().OID == x.Cast.To.OID) {
 		d.expression(x.Input, implicit)
 		return
@@ -488,8 +548,8 @@ func (d *deparser) cast(x *plan.Cast, implicit bool) {
 	}
 	if k, ok := x.Input.(*plan.Constant); ok && k.T.OID == t.OID && k.T.Typmod == -1 {
 		d.constant(k, false)
-	} else if row, ok := x.Input.(*plan.RowOf); ok && row.WholeRowOf == nil && t.IsNamedRow() {
-		d.expression(d.withCurrentFields(d.withFieldCasts(row, t), t), false)
+	} else if typesRow(x) {
+		d.expression(d.withFieldCasts(x.Input.(*plan.RowOf), t), false)
 	} else {
 		d.open()
 		d.castInput(x)
@@ -502,7 +562,7 @@ func (d *deparser) cast(x *plan.Cast, implicit bool) {
 // that is printed in that form therefore gets a cast to its own type, as in PostgreSQL.
 func (d *deparser) listItem(s plan.Scalar) {
 	row, ok := s.(*plan.RowOf)
-	if !ok || row.WholeRowOf == nil || d.trace == nil || !row.Star && d.session == nil {
+	if !ok || row.WholeRowOf == nil || d.trace == nil || d.session == nil {
 		d.expression(s, true)
 		return
 	}
@@ -573,11 +633,11 @@ func (d *deparser) caseOf(x *plan.Case) {
 	for _, w := range x.Whens {
 		space()
 		d.keyword("WHEN ", 0, 0, 0)
-		condition := w.Condition
-		if c, ok := condition.(*plan.Call); ok && x.Operand != nil && len(c.Arguments) == 2 {
-			condition = c.Arguments[1]
+		if c, ok := w.Condition.(*plan.Call); ok && x.Operand != nil && len(c.Arguments) == 2 {
+			d.comparand(c.Function, func() { d.expression(c.Arguments[1], false) })
+		} else {
+			d.expression(w.Condition, false)
 		}
-		d.expression(condition, false)
 		d.text(" THEN ")
 		d.expression(w.Result, true)
 	}

@@ -158,42 +158,71 @@ func (d *deparser) argument(a plan.Scalar, f *types.Bound, i int) plan.Scalar {
 
 func (d *deparser) functionName(f *types.Bound) string {
 	switch {
+	case f.Routine != nil && d.store != nil:
+		return nameReference(catalog.PgProc, f.OID) + ".routine"
 	case f.Routine != nil:
-		return d.userObjectName(f.OID, f.Name, types.QuoteIdentifier(f.RoutineName))
+		return d.userObjectName(f.OID, types.QuoteIdentifier(f.RoutineName))
+	case f.OID.IsOfExtension() && d.store != nil:
+		return nameReference(catalog.PgProc, f.OID) + "." + types.QuoteIdentifier(f.Name)
 	case f.OID.IsOfExtension():
-		return d.userObjectName(f.OID, types.StoredFunctionName(f.OID), types.QuoteIdentifier(f.Name))
+		return d.userObjectName(f.OID, types.QuoteIdentifier(f.Name))
+	case d.session != nil && isFunctionHidden(d.session, f):
+		return catalog.PgCatalogSchemaName + "." + types.QuoteIdentifier(f.Name)
 	}
 	return types.QuoteIdentifier(f.Name)
 }
 
-// userObjectName returns the name of a function, operator or collation that a user or an extension has defined: stored
-// in SQL for the catalog, the name under the search path in a session, and otherwise plain.
-func (d *deparser) userObjectName(oid types.OID, stored, plain string) string {
-	switch {
-	case d.qualify:
-		return stored
-	case d.session != nil:
+// isFunctionHidden reports whether the name of a built-in function may mean a user's function for the same arguments.
+func isFunctionHidden(c *Context, f *types.Bound) bool {
+	defined, _ := c.Resolver.Functions(c.Ctx, catalog.Name{Object: f.Name})
+	return hides(c, defined, f)
+}
+
+// hides reports whether one of the visible functions or operators with the name of the built-in one f takes its place.
+func hides(c *Context, defined []*catalog.Function, f *types.Bound) bool {
+	if len(defined) == 0 {
+		return false
+	}
+	overloads, _ := (&binder{c: c, ctx: c.Ctx}).inPathOrder(defined, true, (*catalog.Function).Overload)
+	same := func(a, b *types.T) bool { return a.DeclaredOID() == b.DeclaredOID() }
+	return slices.ContainsFunc(overloads, func(o *types.Overload) bool {
+		if slices.EqualFunc(o.Args, f.Overload.Args, same) {
+			return o.PathPosition < 0
+		}
+		return slices.EqualFunc(o.Args, f.Args, same)
+	})
+}
+
+// userObjectName returns the name of a function, operator or collation that a user or an extension has defined: the
+// name under the search path in a session, and otherwise plain.
+func (d *deparser) userObjectName(oid types.OID, plain string) string {
+	if d.session != nil {
 		return catalog.ShownFunctionName(d.session.Ctx, d.session.Resolver, oid)
 	}
 	return plain
 }
 
 func (d *deparser) collationName(c *types.Collation) string {
-	if c.IsUserDefined() {
-		return d.userObjectName(c.OID, types.StoredFunctionName(c.OID), types.QuoteIdentifier(c.Name))
+	switch {
+	case !c.IsUserDefined():
+		return types.QuoteIdentifier(c.String())
+	case d.store != nil:
+		return nameReference(catalog.PgCollation, c.OID)
 	}
-	return types.QuoteIdentifier(c.String())
+	return d.userObjectName(c.OID, types.QuoteIdentifier(c.Name))
 }
 
 func (d *deparser) operatorName(name string, f *types.Bound) string {
 	if f.Routine != nil {
-		return d.userObjectName(f.OID, "OPERATOR("+f.Name+"."+f.RoutineName+")", f.RoutineName)
+		name = f.RoutineName
 	}
-	if d.session != nil && isHiddenByExtension(d.session, f) {
+	switch {
+	case d.store != nil && !isBuiltInOperator(f):
+		return "OPERATOR(" + nameReference(catalog.PgOperator, f.OID) + "." + name + ")"
+	case d.session != nil && isHidden(d.session, f):
 		return "OPERATOR(" + catalog.PgCatalogSchemaName + "." + name + ")"
-	}
-	if f.OID.IsOfExtension() && name == f.Name {
-		return d.userObjectName(f.OID, "OPERATOR("+types.StoredFunctionName(f.OID)+"."+name+")", name)
+	case f.Routine != nil, f.OID.IsOfExtension() && name == f.Name:
+		return d.userObjectName(f.OID, name)
 	}
 	if f.OID.IsOfExtension() && d.session != nil { // NOT IN is bound with the operator = and printed with <>.
 		if qualifier := catalog.ExtensionQualifier(d.session.Ctx, d.session.Resolver, f.OID); qualifier != "" {
@@ -209,10 +238,9 @@ func (d *deparser) rowComparison(fields []plan.Scalar) {
 	for _, f := range fields {
 		left, right = append(left, f.(*plan.Call).Arguments[0]), append(right, f.(*plan.Call).Arguments[1])
 	}
-	first := fields[0].(*plan.Call)
 	d.text("(ROW(")
 	d.list(left, true)
-	d.text(") " + d.operatorName(first.Operator, first.Function) + " ROW(")
+	d.text(") " + d.operatorName(fields[0].(*plan.Call).Operator, d.commonOperator(fields)) + " ROW(")
 	d.list(right, true)
 	d.text("))")
 }

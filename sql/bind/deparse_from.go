@@ -2,6 +2,7 @@ package bind
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -24,7 +25,11 @@ func (p *queryPrinter) from(list []parser.TableExpression) {
 // alias prints the alias of a FROM item and its column aliases. a may be nil.
 func (p *queryPrinter) alias(e parser.TableExpression, a *parser.Alias) {
 	p.text(" " + types.QuoteIdentifier(p.aliasOf(p.trace.items[e])))
-	if columns := columnAliases(a); len(columns) > 0 {
+	columns, replaced := p.columnAliases[e]
+	if !replaced {
+		columns = columnAliases(a)
+	}
+	if len(columns) > 0 {
 		p.text("(" + quoteAll(columns) + ")")
 	}
 }
@@ -32,14 +37,7 @@ func (p *queryPrinter) alias(e parser.TableExpression, a *parser.Alias) {
 func (p *queryPrinter) table(e parser.TableExpression) {
 	switch x := e.(type) {
 	case *parser.TableReference:
-		r := p.trace.relations[x].relation
-		if x.Only && r != nil {
-			p.text("ONLY ")
-		}
-		p.text(p.relationName(r, x.Name))
-		if x.Alias != nil || p.aliasOf(p.trace.items[x]) != p.newName(x) {
-			p.alias(x, x.Alias)
-		}
+		p.tableReference(x)
 		p.sample(x.Sample)
 	case *parser.SubqueryReference:
 		if x.Lateral {
@@ -73,17 +71,36 @@ func (p *queryPrinter) sample(s *parser.TableSample) {
 	p.text(")")
 }
 
-// relationName returns the name of a relation, qualified if necessary.
-func (p *queryPrinter) relationName(r catalog.Relation, name string) string {
+func (p *queryPrinter) tableReference(x *parser.TableReference) {
+	traced, alias := p.trace.relations[x], p.aliasOf(p.trace.items[x])
+	r, name := traced.relation, x.Name
 	if r == nil {
-		return types.QuoteIdentifier(name)
+		p.text(types.QuoteIdentifier(name))
+	} else {
+		if x.Only {
+			p.text("ONLY ")
+		}
+		item := &traced
+		if x.IsTarget || r.Kind() == catalog.SequenceKind {
+			item = nil
+		}
+		if name = r.Head().Name; p.store != nil && r.Head().ID >= catalog.FirstUserID {
+			name = alias
+		}
+		p.text(p.relationName(r, name, item))
 	}
-	if to, ok := p.renaming.Relations[r.Head().ID]; ok {
-		return types.QuoteIdentifier(to.Schema) + "." + types.QuoteIdentifier(to.Object)
+	if x.Alias != nil || alias != name || len(p.columnAliases[x]) > 0 {
+		p.alias(x, x.Alias)
 	}
-	name = types.QuoteIdentifier(r.Head().Name)
-	schema := p.binder.schemaName(r, "")
-	if p.qualify {
+}
+
+// relationName returns the name of a relation, qualified if necessary. storedName and item are as for storedRelation.
+func (p *queryPrinter) relationName(r catalog.Relation, storedName string, item *tracedRelation) string {
+	if p.store != nil && r.Head().ID >= catalog.FirstUserID {
+		return storedRelation(r, storedName, item)
+	}
+	name, schema := types.QuoteIdentifier(r.Head().Name), p.binder.schemaName(r, "")
+	if p.store != nil {
 		return types.QuoteIdentifier(schema) + "." + name
 	}
 	found, err := p.binder.c.Resolver.Relation(p.binder.ctx, catalog.Name{Object: r.Head().Name})
@@ -140,9 +157,15 @@ func (p *queryPrinter) functions(x *parser.FunctionReference) {
 		return
 	}
 	p.text(" " + types.QuoteIdentifier(p.aliasOf(p.trace.items[x])))
-	if len(x.Columns) > 0 {
+	columns, replaced := p.columnAliases[x]
+	switch {
+	case len(x.Columns) > 0:
 		p.definitions("", x.Columns)
-	} else {
+	case p.store != nil && traced.frozen != nil:
+		p.text("(" + string(catalog.Reference{Columns: traced.frozen}.SQL()) + ")")
+	case replaced && len(columns) > 0:
+		p.text("(" + quoteAll(columns) + ")")
+	case !replaced:
 		p.text("(" + quoteAll(name[1:]) + ")")
 	}
 }
@@ -177,10 +200,7 @@ func (p *queryPrinter) join(x *parser.Join) {
 	}
 	p.table(x.Left)
 	word := [...]string{" JOIN ", " LEFT JOIN ", " RIGHT JOIN ", " FULL JOIN "}[x.Kind]
-	using := x.Using
-	if x.Natural {
-		using = p.trace.relations[x].columns
-	}
+	using := p.usingList(p.trace.relations[x])
 	if x.Kind == parser.InnerJoin && x.On == nil && len(using) == 0 {
 		word = " CROSS JOIN "
 	}
@@ -195,7 +215,7 @@ func (p *queryPrinter) join(x *parser.Join) {
 	}
 	switch {
 	case len(using) > 0:
-		p.text(" USING (" + quoteAll(using) + ")")
+		p.text(" USING (" + strings.Join(using, ", ") + ")")
 		if x.UsingAlias != "" {
 			p.text(" AS " + types.QuoteIdentifier(x.UsingAlias))
 		}
@@ -213,4 +233,20 @@ func (p *queryPrinter) join(x *parser.Join) {
 	if x.Alias != nil {
 		p.alias(x, x.Alias)
 	}
+}
+
+// usingList returns the entries of the USING list of a join.
+func (p *queryPrinter) usingList(join tracedRelation) (list []string) {
+	for i, name := range join.columns {
+		if list = append(list, types.QuoteIdentifier(name)); p.store == nil {
+			continue
+		}
+		for _, id := range plan.ColumnsOf(join.equalities[i]).IDs() {
+			p.useColumn(id)
+		}
+		if call, ok := join.equalities[i].(*plan.Call); ok && !isBuiltInOperator(call.Function) {
+			list = append(list, nameReference(catalog.PgOperator, call.Function.OID))
+		}
+	}
+	return list
 }

@@ -50,7 +50,7 @@ func (p *queryPrinter) propertyGraph(g *parser.PropertyGraph) {
 
 func (p *queryPrinter) elementTable(e *parser.GraphElement) {
 	const clause = "\n            "
-	p.text("\n        " + p.relationName(p.trace.relations[e.Table].relation, e.Table.Name))
+	p.text("\n        " + p.relationName(p.trace.relations[e.Table].relation, e.Alias, nil))
 	p.text(" AS " + types.QuoteIdentifier(e.Alias) + " KEY ")
 	p.keyColumns(e.Key)
 	for i, end := range []*parser.EdgeEnd{e.Source, e.Destination} {
@@ -91,7 +91,7 @@ func (p *queryPrinter) namedValues(columns []queryColumn) {
 	for i, c := range columns {
 		p.text([...]string{"(", ", "}[min(i, 1)])
 		p.listItem(c.value)
-		if own, isColumn := p.columnOf(c.value); !isColumn || own != c.name {
+		if own, isColumn := p.columnOf(c.value); !isColumn || own != c.name || p.store != nil {
 			p.text(" AS " + types.QuoteIdentifier(c.name))
 		}
 	}
@@ -110,7 +110,7 @@ func (p *queryPrinter) graphTable(e *parser.GraphTable) {
 		}
 		p.aliases[r], p.inScope, names[r.name] = name, append(p.inScope, name), name
 	}
-	p.text("GRAPH_TABLE (" + p.relationName(p.trace.relations[e.Graph].relation, e.Graph.Name) + " MATCH ")
+	p.text("GRAPH_TABLE (" + p.relationName(p.trace.relations[e.Graph].relation, "graph", nil) + " MATCH ")
 	for i, path := range e.Paths {
 		if i > 0 {
 			p.text(", ")

@@ -4,70 +4,119 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 )
 
-// A stored query must keep its meaning when a relation that it reads gains or loses columns. That takes two
-// adjustments. Column alias lists are positional, so they are rewritten. A new column can make a name ambiguous, as in
-// "a JOIN b ON true JOIN c USING (x)" when b gains a column x, so it gets an alias that the query does not use.
-// PostgreSQL prints the same aliases.
+// A stored query sees the columns that its relations had when it was defined (binder.freeze), but the text that is
+// shown must mean the same for the columns that they have now. That takes three adjustments, which PostgreSQL makes
+// too. A renamed column gets its new name, unless the query depends on the old one, as with USING. Lists of column
+// aliases are positional, so they are rewritten. A new column can make a name ambiguous, as in "a JOIN b ON true JOIN c
+// USING (x)" when b gains a column x, so it gets an alias that the query does not use.
 
-// LayoutColumn is a column of a relation after columns have been added, moved or dropped.
-type LayoutColumn struct {
-	Name  string
-	Added bool
-}
-
-// outputColumn is a column of a FROM item. Its address identifies it before and after the change.
+// outputColumn is a column of a FROM item. Its address identifies it at both times.
 type outputColumn struct{ name string }
 
-// outputs are the columns of a FROM item before and after the change.
+// outputs are the columns of a FROM item at the definition, and now.
 type outputs struct{ before, after []*outputColumn }
 
-// followLayout rewrites the column aliases in the query so that it keeps its meaning after a relation's columns have
-// been added, moved or dropped, as Renaming.Layout describes.
-func (p *queryPrinter) followLayout() {
+// followCurrentColumns chooses the names of the columns of a stored query's FROM items, and sets p.columnAliases.
+func (p *queryPrinter) followCurrentColumns() {
 	done := map[parser.TableExpression]outputs{}
-	for reference, traced := range p.trace.referencesTo(p.renaming.ColumnOf) {
-		done[reference] = p.changedOutputs(reference, traced.columns)
+	for e, r := range p.trace.items {
+		if r.current != nil {
+			done[e] = p.currentOutputs(e, r)
+		}
 	}
 	for _, j := range p.trace.joins {
 		p.outputsOf(j, done)
 	}
 }
 
-// changedOutputs rewrites the column aliases of one FROM item that refers to the relation whose columns change, and
-// returns the item's columns before and after the change. The parameter columns lists the relation's column names
-// before the change.
-func (p *queryPrinter) changedOutputs(reference *parser.TableReference, columns []string) outputs {
-	o := outputs{before: newOutputColumns(columns)}
-	var own []string
-	for _, c := range p.renaming.Layout {
-		own = append(own, c.Name)
-		if at := slices.Index(columns, c.Name); at >= 0 && !c.Added {
-			o.after = append(o.after, o.before[at])
-		} else {
-			o.after = append(o.after, &outputColumn{p.nameForAdded(reference, c.Name)})
+// numberDuplicateColumns gives an alias to each column of a subquery or a function that has the name of an earlier one.
+func (p *queryPrinter) numberDuplicateColumns() {
+	for e, r := range p.trace.items {
+		names := slices.Clone(p.trace.outputs[e])
+		if p.trace.relations[e].frozen != nil ||
+			len(slices.Compact(slices.Sorted(slices.Values(names)))) == len(names) {
+			continue
+		}
+		for i, c := range visibleColumns(r.columns) {
+			if v, ok := c.value.(*plan.Variable); ok && slices.Contains(names[:i], c.name) {
+				names[i] = p.nameForAdded(e, c.name, names, nil)
+				p.binder.label(v.ID).column = names[i]
+			}
+		}
+		p.columnAliases[e], p.trace.outputs[e] = names, names
+	}
+}
+
+func visibleColumns(columns []relationColumn) []relationColumn {
+	return slices.DeleteFunc(slices.Clone(columns), func(c relationColumn) bool { return c.hidden })
+}
+
+// currentOutputs is followCurrentColumns for one table, view or function.
+func (p *queryPrinter) currentOutputs(e parser.TableExpression, r *relation) (o outputs) {
+	frozen, current := visibleColumns(r.columns), visibleColumns(r.current)
+	aliased := len(frozen)
+	if reference, ok := e.(*parser.TableReference); ok {
+		aliased = len(columnAliases(reference.Alias))
+	}
+	var own, kept, renamed []string
+	positions := make([]int, len(current))
+	for i, c := range current {
+		at := slices.IndexFunc(frozen, func(f relationColumn) bool { return f.id == c.id })
+		if positions[i], own = at, append(own, c.name); at < 0 {
+			kept, renamed = append(kept, ""), append(renamed, "")
+			continue
+		}
+		name := frozen[at].name
+		if kept = append(kept, name); at >= aliased && !p.trace.relies(e, name) && !p.trace.relies(e, c.name) {
+			name = c.name
+		}
+		renamed = append(renamed, name)
+	}
+	names := renamed
+	for i, name := range renamed {
+		if name != kept[i] && (slices.Contains(renamed[:i], name) || slices.Contains(renamed[i+1:], name)) {
+			names = kept
 		}
 	}
-	setColumnAliases(reference, o.applyAliases(columnAliases(reference.Alias), own))
+	o.before = newOutputColumns(p.trace.outputs[e])
+	for i, at := range positions {
+		if at < 0 {
+			names[i] = p.nameForAdded(e, own[i], names, own)
+			o.after = append(o.after, &outputColumn{names[i]})
+			continue
+		}
+		o.before[at].name, o.after = names[i], append(o.after, o.before[at])
+		p.binder.label(frozen[at].value.(*plan.Variable).ID).column = names[i]
+	}
+	if _, isFunction := e.(*parser.FunctionReference); slices.Equal(names, own) && !isFunction {
+		names = nil
+	}
+	p.columnAliases[e] = names
 	return o
 }
 
-// nameForAdded returns a name for a relation's new column that no existing name in the query could resolve to.
-func (p *queryPrinter) nameForAdded(reference *parser.TableReference, name string) string {
-	t := p.trace
-	if !slices.Contains(columnAliases(reference.Alias), name) && !slices.Contains(t.unqualified, name) &&
-		!t.joinsOn(reference, name) && !(t.inAliasedJoin(reference) && t.mentions(name)) {
-		return name
+// relies reports whether the query may use a name without the name of a FROM item as its qualifier, so that a column of
+// that item can neither lose the name nor gain it.
+func (t *trace) relies(item parser.TableExpression, name string) bool {
+	return slices.Contains(t.unqualified, name) || slices.Contains(t.wholeRows, name) ||
+		t.inAliasedJoin(item) && t.mentions(name) ||
+		slices.ContainsFunc(t.joins, func(j *parser.Join) bool {
+			return slices.Contains(t.relations[j].columns, name) && joinContains(j, item)
+		})
+}
+
+// nameForAdded returns a name for a new column that no name in the query could resolve to. taken are the printed names
+// of the item's other columns so far, and own their real names.
+func (p *queryPrinter) nameForAdded(item parser.TableExpression, name string, taken, own []string) string {
+	alias := name
+	for i := 1; slices.Contains(taken, alias) || p.trace.relies(item, alias) ||
+		alias != name && slices.Contains(own, alias); i++ {
+		alias = numberedName(name, i)
 	}
-	for i := 1; ; i++ {
-		alias := numberedName(name, i)
-		inLayout := slices.ContainsFunc(p.renaming.Layout, func(c LayoutColumn) bool { return c.Name == alias })
-		if !inLayout && !t.mentions(alias) {
-			return alias
-		}
-	}
+	return alias
 }
 
 // mentions reports whether name is already in use in the query: as a column of a FROM item, as a column alias of a
@@ -82,6 +131,16 @@ func (t *trace) mentions(name string) bool {
 		slices.ContainsFunc(t.joins, func(j *parser.Join) bool { return slices.Contains(columnAliases(j.Alias), name) })
 }
 
+// inAliasedJoin reports whether a FROM item is part of a join that has an alias, which hides the item's own name.
+func (t *trace) inAliasedJoin(item parser.TableExpression) bool {
+	return slices.ContainsFunc(t.joins, func(j *parser.Join) bool { return j.Alias != nil && joinContains(j, item) })
+}
+
+func joinContains(e, item parser.TableExpression) bool {
+	j, isJoin := e.(*parser.Join)
+	return e == item || isJoin && (joinContains(j.Left, item) || joinContains(j.Right, item))
+}
+
 // outputsOf returns the columns of a FROM item and, if it is a join, adjusts its aliases. done has the items that have
 // already been visited.
 func (p *queryPrinter) outputsOf(e parser.TableExpression, done map[parser.TableExpression]outputs) outputs {
@@ -94,36 +153,21 @@ func (p *queryPrinter) outputsOf(e parser.TableExpression, done map[parser.Table
 		return outputs{columns, columns}
 	}
 	left, right := p.outputsOf(j.Left, done), p.outputsOf(j.Right, done)
-	using := slices.Concat(j.Using, p.trace.relations[j].columns)
+	using := p.trace.relations[j].columns
 	merged := newOutputColumns(using)
 	join := func(left, right []*outputColumn) []*outputColumn {
 		isMerged := func(c *outputColumn) bool { return slices.Contains(using, c.name) }
 		return slices.Concat(merged, slices.DeleteFunc(slices.Concat(left, right), isMerged))
 	}
 	o := outputs{join(left.before, right.before), join(left.after, right.after)}
-	if j.Alias != nil {
-		if len(o.after) > len(o.before) && slices.Contains(p.trace.wholeRows, j.Alias.Name) {
-			// PostgreSQL keeps the row's fields as they were, which no list of aliases can express.
-			p.err = pgerror.Unsupported("adding a column to a join whose whole row a view uses").
-				WithHint("Drop the view that uses the row %q, and create it again afterwards.", j.Alias.Name)
+	if aliases := columnAliases(j.Alias); len(aliases) > 0 {
+		for i, name := range aliases {
+			o.before[i].name = name
 		}
-		j.Alias = &parser.Alias{Name: j.Alias.Name, Columns: o.applyAliases(j.Alias.Columns, outputNamesOf(o.after))}
+		p.columnAliases[j] = outputNamesOf(o.after)
 	}
 	done[j] = o
 	return o
-}
-
-// applyAliases returns the column alias list that a FROM item needs after the change, so that its columns keep the
-// names that the old list, aliases, gave them. It returns nil if no list is needed. The parameter own lists the names
-// that the columns would have after the change without any aliases.
-func (o outputs) applyAliases(aliases, own []string) []string {
-	for i, name := range aliases {
-		o.before[i].name = name
-	}
-	if names := outputNamesOf(o.after); len(aliases) > 0 || !slices.Equal(names, own) {
-		return names
-	}
-	return nil
 }
 
 func newOutputColumns(names []string) []*outputColumn {
@@ -148,13 +192,4 @@ func columnAliases(a *parser.Alias) []string {
 		return nil
 	}
 	return a.Columns
-}
-
-func setColumnAliases(reference *parser.TableReference, columns []string) {
-	switch {
-	case reference.Alias != nil:
-		reference.Alias = &parser.Alias{Name: reference.Alias.Name, Columns: columns}
-	case len(columns) > 0:
-		reference.Alias = &parser.Alias{Name: reference.Name, Columns: columns}
-	}
 }

@@ -44,13 +44,13 @@ func (p *queryPrinter) chooseAliases(from ...parser.TableExpression) {
 		// column also has, because the bare name would then resolve to the column.
 		usedWhole := slices.Contains(p.trace.wholeRows, r.name)
 		base := r.name
-		if t, ok := e.(*parser.TableReference); ok && t.Alias == nil && !usedWhole {
-			base = p.newName(t)
+		if t, ok := e.(*parser.TableReference); ok && t.Alias == nil && p.trace.relations[t].relation != nil {
+			base = p.trace.relations[t].relation.Head().Name
 		} else if base == "" {
 			base = unnamedSubquery
 		}
 		name := base
-		for i := 1; slices.Contains(p.inScope, name) || name != base && usedWhole && p.trace.mentions(name); i++ {
+		for i := 1; slices.Contains(p.inScope, name) || name != r.name && usedWhole && p.trace.mentions(name); i++ {
 			name = numberedName(base, i)
 		}
 		p.aliases[r], p.inScope = name, append(p.inScope, name)
@@ -61,16 +61,6 @@ func (p *queryPrinter) chooseAliases(from ...parser.TableExpression) {
 func numberedName(name string, number int) string {
 	suffix := "_" + strconv.Itoa(number)
 	return strings.ToValidUTF8(name[:min(len(name), catalog.MaxNameLengthBytes-len(suffix))], "") + suffix
-}
-
-// newName returns the name, without a schema, that a referenced relation has after the renaming.
-func (p *queryPrinter) newName(t *parser.TableReference) string {
-	if r := p.trace.relations[t].relation; r != nil {
-		if to, ok := p.renaming.Relations[r.Head().ID]; ok {
-			return to.Object
-		}
-	}
-	return t.Name
 }
 
 // aliasOf returns the printed name of a FROM item.
@@ -130,7 +120,7 @@ func (t *trace) mergedName(x *plan.Coalesce) (string, bool) {
 		return "", false
 	}
 	m, ok := t.merged[x]
-	if !ok || t.inAliasedJoin(m.join) {
+	if !ok || t.inAliasedJoin(m.join) || t.hasTarget {
 		return "", false
 	}
 	for item, columns := range t.outputs {

@@ -6,43 +6,50 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// QueryStyle selects how DeparseQuery prints a query.
-type QueryStyle uint8
-
-// The query styles. StoredQuery, the form for the catalog, qualifies every relation. The others qualify only those that
-// are not on the search path.
-const (
-	PlainQuery  QueryStyle = iota
-	PrettyQuery            // with only the necessary parentheses
-	StoredQuery
-)
-
-// DeparseQuery prints a query as pg_get_viewdef does, without the semicolon. If columns are given, they replace the
-// names of the query's result columns.
-func DeparseQuery(c *Context, query parser.Query, style QueryStyle, columns ...string) (string, error) {
-	if style == StoredQuery {
-		return deparseQuery(c, query, &deparser{qualify: true}, columns)
-	}
-	return deparseQuery(c, query, &deparser{pretty: style == PrettyQuery, session: c}, columns)
+// DeparseQuery prints a stored query as pg_get_viewdef does, without the semicolon. It qualifies the names that are
+// not on the search path. If columns are given, they replace the names of the query's result columns.
+func DeparseQuery(c *Context, sql catalog.StoredSQL, pretty bool, columns ...string) (string, error) {
+	return deparseStored(c, sql, &deparser{pretty: pretty, session: c}, columns)
 }
 
 // DeparseCondition prints a condition that has the stored form of catalog.Policy.Using or catalog.Trigger.When.
-func DeparseCondition(c *Context, stored string, pretty bool) (string, error) {
-	statements, err := c.StoredGrammar.Parse(stored)
+func DeparseCondition(c *Context, sql catalog.StoredSQL, pretty bool) (string, error) {
+	return deparseStored(c, sql, &deparser{pretty: pretty, session: c, onlyCondition: true}, nil)
+}
+
+func deparseStored(c *Context, sql catalog.StoredSQL, d *deparser, columns []string) (string, error) {
+	query, err := parseOne[parser.Query](c.parse(sql))
 	if err != nil {
 		return "", err
 	}
-	d := &deparser{pretty: pretty, session: c, onlyCondition: true}
-	return deparseQuery(c, statements[0].AST.(parser.Query), d, nil)
+	return deparseQuery(c.within(sql), query, d, columns)
 }
 
-// deparseQuery binds a query and prints it with d. It may change the aliases in the query.
+// ColumnOrigins returns the origin of each result column of a stored query.
+func ColumnOrigins(c *Context, sql catalog.StoredSQL) ([]catalog.ColumnOrigin, error) {
+	return withBinder(c, func(b *binder) ([]catalog.ColumnOrigin, error) {
+		q, err := b.storedQuery(sql, "", queryOptions{})
+		if err != nil {
+			return nil, err
+		}
+		origins := make([]catalog.ColumnOrigin, len(q.columns))
+		for i, k := range q.columns {
+			if m := b.Metadata[k.id-1]; m.Table != 0 {
+				origins[i] = catalog.ColumnOrigin{Relation: m.Table, Attribute: m.Source.AttributeNumber(m.Attribute)}
+			}
+		}
+		return origins, nil
+	})
+}
+
+// deparseQuery binds a query and prints it with d.
 func deparseQuery(c *Context, query parser.Query, d *deparser, columns []string) (string, error) {
 	return withBinder(c, func(b *binder) (string, error) { return b.deparseQuery(query, d, columns) })
 }
@@ -50,10 +57,10 @@ func deparseQuery(c *Context, query parser.Query, d *deparser, columns []string)
 func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string) (string, error) {
 	b.asWritten = true
 	b.trace = newTrace()
-	b.opaqueViews = !d.qualify || !hasDeclaredTypes(query)
+	b.opaqueViews = d.store == nil || !hasDeclaredTypes(query)
 	s := &scope{clause: clauseSelect, top: true}
 	if d.rule != nil {
-		b.enterRule(s, d.rule, d.renaming)
+		b.enterRule(s, d.rule)
 	}
 	q, err := b.query(s, query, queryOptions{keepUnknown: d.keepUnknown})
 	if err != nil {
@@ -65,7 +72,9 @@ func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string)
 	}
 	b.trace.rename(query, columns)
 	d.lines, d.trace = true, b.trace
-	p := &queryPrinter{deparser: d, binder: b, aliases: map[*relation]string{}}
+	p := &queryPrinter{
+		deparser: d, binder: b, aliases: map[*relation]string{}, columnAliases: map[parser.TableExpression][]string{},
+	}
 	d.names = func(id plan.ColumnID) string {
 		if d.onlyCondition && d.inSubquery == 0 && len(query.(*parser.Select).From) == 1 {
 			return types.QuoteIdentifier(b.label(id).column)
@@ -75,13 +84,11 @@ func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string)
 	d.call = (*deparser).traced
 	d.query = (*deparser).sublink
 	d.printer = p
-	if d.renaming.Layout != nil {
-		p.followLayout()
-	} else {
-		p.followRenamedColumn()
+	if p.numberDuplicateColumns(); d.store == nil {
+		p.followCurrentColumns()
 	}
-	if p.err != nil {
-		return "", p.err
+	for i := 0; d.store != nil && i < len(b.trace.groupedByKey); i++ {
+		d.store.imply(catalog.Address{Catalog: catalog.PgConstraint, ID: b.trace.groupedByKey[i]})
 	}
 	if d.print != nil {
 		d.print(p)
@@ -91,7 +98,7 @@ func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string)
 		e := query.(*parser.Select)
 		for _, item := range e.From {
 			table := item.(*parser.TableReference)
-			name := table.Name
+			name := b.trace.relations[table].relation.Head().Name
 			if len(e.From) > 1 {
 				name = table.Alias.Name
 			}
@@ -117,6 +124,8 @@ type queryPrinter struct {
 	// enclosing ones.
 	aliases map[*relation]string
 	inScope []string
+	// columnAliases are the lists that take the place of the written ones. See followCurrentColumns.
+	columnAliases map[parser.TableExpression][]string
 }
 
 // query prints a query. names, if given, override the names of its result columns. visible is true if those names can
@@ -393,11 +402,9 @@ func (p *queryPrinter) targets(s *tracedSelect, names []string, visible bool) {
 		if i < len(names) {
 			name = names[i]
 		}
-		if column, ok := p.columnOf(value); ok {
+		if column, ok := p.columnOf(value); ok && p.store == nil {
 			own = column
-		} else if visible || p.qualify && printsAsCast(value) {
-			// Always print the alias. Without one, a constant such as 'a'::text would get the column name "text" when
-			// the query is parsed again.
+		} else if visible || p.store != nil {
 			own = ""
 		}
 		if name != own {
@@ -412,12 +419,6 @@ func (p *queryPrinter) targets(s *tracedSelect, names []string, visible bool) {
 		}
 		p.text(text)
 	}
-}
-
-// printsAsCast reports whether a constant is printed with a cast to its type.
-func printsAsCast(s plan.Scalar) bool {
-	k, ok := s.(*plan.Constant)
-	return ok && strings.Contains(Deparse(k, nil), "::")
 }
 
 func (p *queryPrinter) groups(e *parser.Select, s *tracedSelect) {
@@ -684,7 +685,9 @@ func (d *deparser) comparedWith(x *plan.Subquery, operator string) (left []plan.
 		if c, ok := call.Arguments[0].(*plan.Cast); ok {
 			left[i] = &plan.Cast{Input: left[i], Cast: c.Cast, Implicit: true}
 		}
-		left[i], name = d.argument(left[i], call.Function, 0), d.operatorName(operator, call.Function)
+		if left[i] = d.argument(left[i], call.Function, 0); i == len(left)-1 {
+			name = d.operatorName(operator, d.commonOperator(comparisons))
+		}
 	}
 	return left, name
 }
@@ -695,4 +698,39 @@ func writtenCall(e parser.Expression) *parser.Call {
 		return call
 	}
 	return nil
+}
+
+// CheckStored binds the query of a view, the body of a routine, or the conditions or actions of a policy or a rule.
+// object is that one of the objects of the descriptor d.
+func CheckStored(c *Context, d catalog.Descriptor, object catalog.Address) (err error) {
+	if f, ok := d.(*catalog.Function); ok && f.Standard != nil {
+		if c, err = c.InRoutine(f); err == nil {
+			_, err = DeparseRoutineBody(c)
+		}
+		return err
+	}
+	var queries []catalog.StoredSQL
+	switch d := d.(type) {
+	case *catalog.View:
+		queries = append(queries, d.Query)
+	case *catalog.Table:
+		for _, p := range d.Policies {
+			if p.OID == object.ID {
+				queries = append(queries, p.Using, p.Check)
+			}
+		}
+		queries = append(queries, d.Query)
+	}
+	for _, rule := range catalog.RulesOf(d).All() {
+		if rule.OID == object.ID {
+			_, err = DeparseRule(c, d.(catalog.Relation), &rule, false)
+			return err
+		}
+	}
+	for _, sql := range queries {
+		if sql != "" && err == nil {
+			_, err = DeparseQuery(c, sql, false)
+		}
+	}
+	return err
 }

@@ -20,32 +20,55 @@ import (
 //
 // Each of those queries gets the statement's CTEs, among which one that writes is replaced by its RETURNING query.
 
-// StoreRoutineStatement returns a statement of the routine c.Routine in the form that the catalog stores, with the
-// renaming r applied. The statement must be valid. The error is 0A000 if it has a form that cannot be stored.
-func StoreRoutineStatement(c *Context, statement parser.Node, r Renaming) (string, error) {
-	p := &routinePrinter{c: c, style: deparser{qualify: true, renaming: r}, level: statementIndent}
+// StoreRoutineStatement returns the stored form of a valid statement of the routine c.Routine. The error is 0A000 if
+// there is none.
+func StoreRoutineStatement(c *Context, statement parser.Node) (catalog.StoredSQL, error) {
+	p := &routinePrinter{c: c, style: deparser{store: &store{c: c}}, level: statementIndent}
 	p.statement(statement)
-	return string(p.text), p.err
+	return p.finish(func(c *Context, statement parser.Node) error {
+		_, err := resultOfStatement(c, statement)
+		return err
+	})
+}
+
+// finish is store.finish for the statement that has been printed.
+func (p *routinePrinter) finish(bind func(*Context, parser.Node) error) (catalog.StoredSQL, error) {
+	if p.err != nil {
+		return "", p.err
+	}
+	return p.style.store.finish(string(p.text), func(c *Context, sql catalog.StoredSQL) error {
+		statement, err := parseOne[parser.Node](c.parse(sql))
+		if err != nil {
+			return err
+		}
+		return bind(c.within(sql), statement)
+	})
+}
+
+// stored parses a stored statement, and calls print for it.
+func (p *routinePrinter) stored(sql catalog.StoredSQL, print func(parser.Node)) {
+	statement, err := parseOne[parser.Node](p.c.parse(sql))
+	if p.err = cmp.Or(p.err, err); p.err == nil {
+		p.c = p.c.within(sql)
+		print(statement)
+	}
 }
 
 // DeparseRoutineBody prints the SQL-standard body of the routine c.Routine as pg_get_function_sqlbody does.
 func DeparseRoutineBody(c *Context) (string, error) {
-	statements, err := ParseBody(c, c.Routine)
-	if err != nil {
-		return "", err
-	}
 	p := &routinePrinter{c: c, style: deparser{session: c}, level: statementIndent}
 	body := c.Routine.Standard
+	returnStatement := func(query parser.Node) { p.returnStatement(query.(*parser.Select), body.Atomic) }
 	if !body.Atomic {
-		p.returnStatement(statements[0].AST.(*parser.Select), false)
+		p.stored(body.Statements[0], returnStatement)
 		return string(p.text), p.err
 	}
 	p.text = []byte("BEGIN ATOMIC\n")
-	for i, s := range statements {
+	for i, sql := range body.Statements {
 		if slices.Contains(body.Returns, i) {
-			p.returnStatement(s.AST.(*parser.Select), true)
+			p.stored(sql, returnStatement)
 		} else {
-			p.statement(s.AST)
+			p.stored(sql, p.statement)
 		}
 		p.text = append(p.text, ";\n"...)
 	}
@@ -61,23 +84,6 @@ func (p *routinePrinter) returnStatement(query *parser.Select, indented bool) {
 		q.text("RETURN ")
 		q.expression(q.trace.selects[query].targets[0].value, false)
 	})
-}
-
-// RoutineUsesColumn reports whether a statement of the SQL-standard body of the routine c.Routine refers to a column of
-// a relation.
-func RoutineUsesColumn(c *Context, relation catalog.ID, column string) (bool, error) {
-	statements, err := ParseBody(c, c.Routine)
-	if err != nil {
-		return false, err
-	}
-	uses := false
-	p := &routinePrinter{c: c}
-	p.printed = func(d *deparser) { uses = uses || d.usesColumn(relation, column) }
-	p.assigned = func(r catalog.Relation, name string) { uses = uses || r.Head().ID == relation && name == column }
-	for _, s := range statements {
-		p.statement(s.AST)
-	}
-	return uses, p.err
 }
 
 // parameter prints $n or, for display, the name of a routine's parameter. As in PostgreSQL, the name is qualified
@@ -104,9 +110,6 @@ type routinePrinter struct {
 	// level is the indentation of the statement, and ctes are the CTEs that are in scope but have been printed.
 	level int
 	ctes  *parser.With
-	// printed and assigned, if set, observe each query after it has been printed, and each column that is written.
-	printed  func(*deparser)
-	assigned func(r catalog.Relation, column string)
 }
 
 // statementIndent is the indentation level of the statements in BEGIN ATOMIC.
@@ -127,9 +130,7 @@ func (p *routinePrinter) part(query parser.Query, level int, print func(*queryPr
 		return
 	}
 	text, err := deparseQuery(p.c, query, &d, nil)
-	if p.text, p.err = []byte(text), err; err == nil && p.printed != nil {
-		p.printed(&d)
-	}
+	p.text, p.err = []byte(text), err
 }
 
 // clauses is like part for a query that stands for clauses of a statement that writes. Its literals stay untyped.
@@ -257,7 +258,8 @@ func (p *routinePrinter) with(written *parser.With) {
 }
 
 func withTarget(table parser.TableName, alias *parser.Alias, others []parser.TableExpression) []parser.TableExpression {
-	return append([]parser.TableExpression{&parser.TableReference{TableName: table, Alias: alias}}, others...)
+	target := &parser.TableReference{TableName: table, Alias: alias, IsTarget: true}
+	return append([]parser.TableExpression{target}, others...)
 }
 
 // singleAssignments rewrites SET (a, b) = (x, y) as SET a = x, b = y. In SET (a, b) = (SELECT …) it makes the subquery
@@ -366,13 +368,33 @@ func (p *routinePrinter) columnName(q *queryPrinter, r catalog.Relation, c parse
 	if len(c.Steps) > 0 {
 		q.err = pgerror.Unsupported("an assignment to a part of a column in a rule or an unquoted SQL function body")
 	}
-	if p.assigned != nil {
-		p.assigned(r, c.Name)
+	column := q.targetColumn(r, c.Name)
+	if q.store != nil && r.Head().ID >= catalog.FirstUserID {
+		return targetReference(r.Head().ID, column.ID)
 	}
-	if to := q.renaming; to.ColumnOf == r.Head().ID && to.Column == c.Name && to.NewColumn != "" {
-		return types.QuoteIdentifier(to.NewColumn)
+	return types.QuoteIdentifier(column.Name)
+}
+
+// targetColumn returns the column of a modified relation that has a name or a marker.
+func (p *queryPrinter) targetColumn(r catalog.Relation, name string) *catalog.Column {
+	t := catalog.TriggerTable(r)
+	column := t.ColumnNamed(p.binder.currentName(t, name))
+	if column == nil {
+		p.binder.Check(catalog.UndefinedColumn(t, name))
 	}
-	return types.QuoteIdentifier(c.Name)
+	return column
+}
+
+// convertedFor returns the value for a column with the conversions that depend on the catalog: the type of a literal
+// or a row constructor, and a user-defined cast.
+func (p *queryPrinter) convertedFor(c *catalog.Column, value plan.Scalar) plan.Scalar {
+	b, t := p.binder, c.Type.AsDomain(nil).WithTypmod(-1)
+	if isUnknown(value) || value.Type().OID != t.OID && (t.HasNamedRows() || b.definedCast(value.Type(), t) != nil) {
+		if typed, err := b.mustCoerce(value, t, types.AssignmentCast, parser.NoPosition); err == nil {
+			return typed
+		}
+	}
+	return value
 }
 
 // assignedValue prints the value e for a column. Unless e is DEFAULT, it takes the bound form from the front of values.
@@ -384,16 +406,7 @@ func (p *queryPrinter) assignedValue(
 		p.text("DEFAULT")
 		return values
 	}
-	value := values[0].value
-	for _, c := range catalog.RelationColumns(r) {
-		if c.Name == column.Name && !c.Dropped && isUnknown(value) {
-			t := c.Type.AsDomain(nil).WithTypmod(-1)
-			if typed, err := p.binder.mustCoerce(value, t, types.AssignmentCast, parser.NoPosition); err == nil {
-				value = typed
-			}
-		}
-	}
-	p.expression(value, false)
+	p.expression(p.convertedFor(p.targetColumn(r, column.Name), values[0].value), false)
 	return values[1:]
 }
 
@@ -410,7 +423,16 @@ func (p *routinePrinter) insert(s *parser.Insert) {
 	default:
 		p.style.keepUnknown = true
 		p.part(s.Source, p.level+indentClause, func(q *queryPrinter) {
-			p.insertTarget(q, s, q.trace.width)
+			r, columns := p.insertTarget(q, s, q.trace.width)
+			if source, ok := s.Source.(*parser.Select); ok && r != nil {
+				traced := q.trace.selects[source]
+				for i, t := range traced.targets[:min(traced.visible, len(columns))] {
+					_, isRow := plan.RowConstructor(t.value)
+					if c := q.targetColumn(r, columns[i].Name); isRow || isUnknown(t.value) && c.Type.Category != 'S' {
+						traced.targets[i].value = q.convertedFor(c, t.value)
+					}
+				}
+			}
 			_ = q.query(s.Source, nil, false) // q.err has the error.
 		})
 		p.style.keepUnknown = false
@@ -430,8 +452,7 @@ func (p *routinePrinter) insertTarget(
 		q.err = err
 		return nil, nil
 	}
-	name := q.relationName(r, s.Table.Name)
-	q.text(" INSERT INTO " + name + " ")
+	q.text(" INSERT INTO " + q.relationName(r, r.Head().Name, nil) + " ")
 	if q.inScope = append(q.inScope, r.Head().Name); s.Alias != "" {
 		q.text("AS " + types.QuoteIdentifier(s.Alias) + " ")
 	}
@@ -527,7 +548,7 @@ func (p *routinePrinter) onConflict(c *parser.OnConflict, table parser.TableName
 			q.text(")")
 		}
 		if q.condition(s.where); c.Constraint != "" {
-			q.text(" ON CONSTRAINT " + types.QuoteIdentifier(c.Constraint))
+			q.text(" ON CONSTRAINT " + q.keyName(q.trace.relations[arbiter.From[0]].relation, c.Constraint))
 		}
 	})
 	if !c.Update {
@@ -542,6 +563,16 @@ func (p *routinePrinter) onConflict(c *parser.OnConflict, table parser.TableName
 			p.assignments(q, q.trace.relations[from[0]].relation, set, s.targets)
 			q.condition(s.where)
 		})
+}
+
+// keyName returns the name to print for the constraint of a modified relation that has a name or a marker.
+func (p *queryPrinter) keyName(r catalog.Relation, name string) string {
+	t := catalog.TriggerTable(r)
+	name = p.binder.currentName(t, name)
+	if ix := t.IndexNamed(name); ix != nil && p.store != nil {
+		return nameReference(catalog.PgConstraint, types.OID(ix.ConstraintOID))
+	}
+	return types.QuoteIdentifier(name)
 }
 
 func (p *routinePrinter) merge(s *parser.Merge) {

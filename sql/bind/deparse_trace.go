@@ -6,7 +6,6 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // trace maps the nodes of a syntax tree to the results of binding them. The query printer walks the syntax tree and
@@ -42,13 +41,14 @@ type trace struct {
 	unqualified []string
 	// wholeRows are the names of the FROM items whose whole row is used.
 	wholeRows []string
-	// rowTypes are the types of the whole-row references to each FROM item. Every value that is derived from such a row
-	// shares the Fields slice of its type, so renaming a field there affects all its uses.
-	rowTypes map[*relation][]*types.T
+	// sources maps the columns of tables, views and functions to their origin. hasTarget is set if one of the relations
+	// is a target, whose columns may get any name.
+	sources   map[plan.ColumnID]columnSource
+	hasTarget bool
 	// matches are the uses of GRAPH_TABLE, and paths maps the results of path_length to their path variables.
 	matches map[*parser.GraphTable]tracedMatch
 	paths   map[plan.ColumnID]string
-	// groupedByKey are the tables with a column that may be selected only because their primary key is in GROUP BY.
+	// groupedByKey are the primary keys in GROUP BY that allow another column of their table to be selected.
 	groupedByKey []catalog.ID
 }
 
@@ -66,14 +66,14 @@ type tracedSelect struct {
 	out *query
 }
 
-// tracedRelation is the result of binding a FROM item. relation is nil for a CTE. For a relation, columns are the
-// column names before aliasing and variables are their IDs. For a NATURAL join, columns are the compared columns. For a
-// function, they are the item's name followed by its column names.
+// tracedRelation is the result of binding a FROM item. relation is nil for a CTE. For a join, columns are those of
+// USING or NATURAL, and equalities are their comparisons. For a function, columns are the item's name followed by its
+// column names. frozen is the result of frozenColumns if the item's columns can change.
 type tracedRelation struct {
-	relation  catalog.Relation
-	columns   []string
-	variables []plan.ColumnID
-	item      *relation
+	relation   catalog.Relation
+	columns    []string
+	equalities []plan.Scalar
+	frozen     []catalog.NamedColumn
 	// functions are the function calls of the item, and sets are their bound forms.
 	functions []parser.FunctionItem
 	sets      []plan.SetItem
@@ -89,7 +89,7 @@ func newTrace() *trace {
 		aggregates: map[plan.ColumnID]*aggregateCall{}, windows: map[plan.ColumnID]*windowCall{},
 		groupings: map[plan.ColumnID]*groupingCall{}, sets: map[plan.ColumnID]plan.SetItem{},
 		relations: map[parser.TableExpression]tracedRelation{}, outputs: map[parser.TableExpression][]string{},
-		rowTypes: map[*relation][]*types.T{}, matches: map[*parser.GraphTable]tracedMatch{},
+		sources: map[plan.ColumnID]columnSource{}, matches: map[*parser.GraphTable]tracedMatch{},
 		paths: map[plan.ColumnID]string{},
 	}
 }
@@ -114,25 +114,27 @@ func (t *trace) recordOutputs(e parser.TableExpression, relations []*relation) {
 	t.outputs[e] = names
 }
 
-// recordColumns records the visible columns of a relation in FROM. t may be nil.
+// recordColumns records the columns of a table or view in FROM, before they get aliases. t may be nil.
 func (t *trace) recordColumns(e *parser.TableReference, r *relation) {
 	if t == nil {
 		return
 	}
 	traced := t.relations[e]
-	traced.item = r
+	traced.frozen, t.hasTarget = frozenColumns(r), t.hasTarget || e.IsTarget
 	for _, c := range r.columns {
-		if v, ok := c.value.(*plan.Variable); ok && !c.hidden {
-			traced.columns, traced.variables = append(traced.columns, c.name), append(traced.variables, v.ID)
+		if v, ok := c.value.(*plan.Variable); ok && !c.isSystem() && traced.relation.Head().ID >= catalog.FirstUserID {
+			t.sources[v.ID] = columnSource{
+				column: catalog.ColumnAddress(traced.relation.Head().ID, c.id), isTarget: e.IsTarget,
+			}
 		}
 	}
 	t.relations[e] = traced
 }
 
 // recordWholeRow records a reference to the whole row of a FROM item. t may be nil.
-func (t *trace) recordWholeRow(r *relation, row *types.T) {
+func (t *trace) recordWholeRow(r *relation) {
 	if t != nil {
-		t.wholeRows, t.rowTypes[r] = append(t.wholeRows, r.name), append(t.rowTypes[r], row)
+		t.wholeRows = append(t.wholeRows, r.name)
 	}
 }
 

@@ -32,6 +32,7 @@
 //	shared_operands.go                    operands that are used several times but evaluated once
 //	fold.go                               constant folding
 //	auto_parameters.go                    replacing literals by parameters for the plan cache
+//	stored.go, store.go                   binding and creating stored SQL
 //	table_expression.go                   defaults, checks, generated columns and index expressions
 //
 // Queries:

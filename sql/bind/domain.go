@@ -82,6 +82,7 @@ func (b *binder) domainPart(from, t *types.T) (plan.Scalar, error) {
 func (b *binder) addConstraints(d *plan.DomainValue) error {
 	stored := *b.c
 	stored.Text, stored.ParameterTypes, stored.AutoParameters, stored.Rights = "", nil, nil, nil
+	stored.casts = nil
 	for id := d.T.Domain; id != 0; {
 		r, err := b.c.Resolver.RelationByID(b.ctx, catalog.ID(id))
 		if err != nil {
@@ -99,12 +100,9 @@ func (b *binder) addConstraints(d *plan.DomainValue) error {
 		}
 		own := make([]plan.Check, len(checks))
 		for i, k := range checks {
-			e, err := b.c.ParseExpression(k.Expr)
-			if err != nil {
-				return err
-			}
 			own[i].Name = k.Name
-			if own[i].Expr, err = b.bindCondition(&stored, domain.ValueTable(), e, "check constraints"); err != nil {
+			own[i].Expr, err = b.bindCondition(&stored, domain.ValueTable(), StoredNode(k.Expr), "check constraints")
+			if err != nil {
 				return err
 			}
 		}

@@ -30,8 +30,8 @@ func (b *binder) membersNamedBy(e *parser.Call) ([]*types.Overload, error) {
 	switch {
 	case len(members) == 0 || b.c.Resolver == nil:
 		return nil, nil
-	case e.Function != 0:
-		return membersOf(e.Function.Extension(), members), nil
+	case b.stored != nil:
+		return membersOf(b.calledFunction(e).Extension(), members), nil
 	case e.BuiltIn:
 		return nil, nil
 	case len(e.Names) > 1:
@@ -43,7 +43,7 @@ func (b *binder) membersNamedBy(e *parser.Call) ([]*types.Overload, error) {
 // memberTypeCalled returns the type of an extension if the call e stands for a cast to it, as ltree('a.b') does.
 func (b *binder) memberTypeCalled(e *parser.Call, values []plan.Scalar) *types.T {
 	member, ok := types.MemberType(e.Names[len(e.Names)-1])
-	if !ok || len(values) != 1 || e.BuiltIn || e.Function != 0 || e.Variadic || e.ArgumentNames != nil ||
+	if !ok || len(values) != 1 || e.BuiltIn || b.stored != nil || e.Variadic || e.ArgumentNames != nil ||
 		!isUnknown(values[0]) && values[0].Type().Category != 'S' {
 		return nil
 	}
@@ -53,10 +53,17 @@ func (b *binder) memberTypeCalled(e *parser.Call, values []plan.Scalar) *types.T
 	return nil
 }
 
-// isHiddenByExtension reports whether the name of a polymorphic operator of pg_catalog would mean one of an extension
-// for the same operands, as @> does for integer arrays once intarray is installed.
-func isHiddenByExtension(c *Context, f *types.Bound) bool {
-	if len(f.Args) != 2 || !slices.ContainsFunc(f.Overload.Args, (*types.T).IsPolymorphic) || f.OID.IsOfExtension() {
+// isHidden reports whether the name of an operator of pg_catalog would mean one of a user or an extension for the same
+// operands, as @> does for integer arrays once intarray is installed.
+func isHidden(c *Context, f *types.Bound) bool {
+	if !isBuiltInOperator(f) {
+		return false
+	}
+	defined, _ := c.Resolver.Definitions(c.Ctx, catalog.OperatorForm, catalog.Name{Object: f.Name})
+	if hides(c, defined, f) {
+		return true
+	}
+	if len(f.Args) != 2 || !slices.ContainsFunc(f.Overload.Args, (*types.T).IsPolymorphic) {
 		return false
 	}
 	visible, _ := catalog.VisibleMembers(c.Ctx, c.Resolver, "", types.MemberOperators(f.Name))

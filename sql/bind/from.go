@@ -113,8 +113,8 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 		b.trace.relations[e] = tracedRelation{relation: found}
 	}
 	if t, ok := found.(*catalog.Table); ok && t.IsVirtual() && t.Virtual.Query != "" {
-		found = &catalog.View{Header: catalog.Header{ID: t.ID, Name: t.Name}, Schema: t.Schema, Query: t.Virtual.Query,
-			Columns: t.Columns}
+		found = &catalog.View{Header: catalog.Header{ID: t.ID, Name: t.Name}, Schema: t.Schema,
+			Query: catalog.StoredSQL(t.Virtual.Query), Columns: t.Columns}
 	}
 	switch d := found.(type) {
 	case *catalog.Table:
@@ -144,10 +144,7 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 		if e.Alias == nil {
 			r.schema = b.schemaName(d, e.Schema)
 		}
-		if err := b.aliasColumns(r, e.Alias); err != nil {
-			return nil, nil, err
-		}
-		return node, []*relation{r}, nil
+		return node, []*relation{r}, b.nameItemColumns(r, e)
 	case *catalog.View:
 		q, err := b.view(d, locksOf(s.locks, name))
 		if err != nil {
@@ -160,7 +157,7 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 		if e.Alias == nil {
 			r.schema = b.schemaName(d, e.Schema)
 		}
-		return q.node, []*relation{r}, b.aliasColumns(r, e.Alias)
+		return q.node, []*relation{r}, b.nameItemColumns(r, e)
 	case *catalog.Sequence:
 		q, err := b.sequence(d)
 		if err != nil {
@@ -175,6 +172,9 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 
 // resolve looks up a relation by name. Its errors have a position.
 func (b *binder) resolve(n parser.TableName) (catalog.Relation, error) {
+	if b.stored != nil {
+		return b.resolveStored(n)
+	}
 	name := catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name}
 	if n.Schema == types.CairnSchema && catalog.CairnView(n.Name) != nil {
 		if own, err := b.c.Resolver.Relation(b.ctx, name); own == nil && err == nil {
@@ -330,25 +330,12 @@ func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 	if b.opaqueViews {
 		return b.viewColumns(v), nil
 	}
-	if b.viewDepth >= maxViewDepth {
-		return nil, pgerror.Newf(pgerror.StatementTooComplex, "views are nested too deeply at view %q", v.Name)
-	}
-	statements, err := b.parse(b.c.StoredGrammar, v.Query)
+	leave, err := b.enterView(v)
 	if err != nil {
 		return nil, err
 	}
-	if len(statements) != 1 {
-		return nil, pgerror.Newf(pgerror.DataCorrupted, "view %q has no query", v.Name)
-	}
-	body, ok := statements[0].AST.(parser.Query)
-	if !ok {
-		return nil, pgerror.Newf(pgerror.DataCorrupted, "view %q has no query", v.Name)
-	}
-	leave := b.enterStored(roleOf(v))
-	b.viewDepth++
-	q, err := b.query(&scope{clause: clauseSelect}, body, queryOptions{locks: locks})
+	q, err := b.storedQuery(v.Query, roleOf(v), queryOptions{locks: locks})
 	leave()
-	b.viewDepth--
 	if err != nil {
 		return nil, err
 	}
@@ -361,6 +348,23 @@ func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 		}
 	}
 	return q, nil
+}
+
+// enterView notes that the query of a view is being bound, until leave is called. The error is 42P17 if the view is
+// defined in terms of itself.
+func (b *binder) enterView(v *catalog.View) (leave func(), _ error) {
+	switch {
+	case v.Orphaned != "":
+		return nil, pgerror.Newf(pgerror.UndefinedTable, "view %q reads a table or column that has been dropped",
+			v.Name)
+	case slices.Contains(b.views, v.ID):
+		return nil, pgerror.Newf(pgerror.InvalidObjectDefinition,
+			"infinite recursion detected in rules for relation %q", v.Name)
+	case b.viewDepth >= maxViewDepth:
+		return nil, pgerror.Newf(pgerror.StatementTooComplex, "views are nested too deeply at view %q", v.Name)
+	}
+	b.views, b.viewDepth = append(b.views, v.ID), b.viewDepth+1
+	return func() { b.views, b.viewDepth = b.views[:len(b.views)-1], b.viewDepth-1 }, nil
 }
 
 // viewColumns returns a query with the columns of a view and no rows.

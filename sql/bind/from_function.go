@@ -19,6 +19,7 @@ func (b *binder) functionReference(s *scope, e *parser.FunctionReference) (plan.
 		r.name = e.Alias.Name
 	}
 	functions := expandUnnest(e)
+	hasFields := false
 	var checks []plan.Scalar // conditions that are true, unless a value violates its domain
 	for i, f := range functions {
 		definitions := f.Columns
@@ -46,7 +47,7 @@ func (b *binder) functionReference(s *scope, e *parser.FunctionReference) (plan.
 				if q, err := b.inlineSet(f, set.Arguments); err != nil {
 					return nil, nil, err
 				} else if q != nil {
-					return b.inlinedReference(s, e, r, q, columns)
+					return b.inlinedReference(s, e, r, q, set, columns)
 				}
 			}
 		}
@@ -56,7 +57,10 @@ func (b *binder) functionReference(s *scope, e *parser.FunctionReference) (plan.
 		for j, id := range set.Columns {
 			*b.label(id) = columnLabel{scope: s, relation: r.name, column: columns[j]}
 			value := b.Variable(id)
-			r.columns = append(r.columns, relationColumn{name: columns[j], value: value})
+			r.columns = append(r.columns, relationColumn{name: columns[j], value: value, id: set.columnID(i, j)})
+			if b.trace != nil && set.hasFields() {
+				b.trace.sources[id], hasFields = columnSource{row: set.rowType, field: j}, true
+			}
 			check, err := b.checkPopulated(set.SetItem.Function, value)
 			if err != nil {
 				return nil, nil, err
@@ -74,13 +78,17 @@ func (b *binder) functionReference(s *scope, e *parser.FunctionReference) (plan.
 		})
 		r.columns = append(r.columns, relationColumn{name: "ordinality", value: b.Variable(node.Ordinality)})
 	}
-	err := b.aliasColumns(r, e.Alias)
+	err := b.nameFunctionColumns(r, e.Alias)
 	if b.trace != nil {
 		names := []string{r.name}
 		for _, c := range r.columns {
 			names = append(names, c.name)
 		}
-		b.trace.relations[e] = tracedRelation{columns: names, functions: functions, sets: node.Sets}
+		traced := tracedRelation{columns: names, functions: functions, sets: node.Sets}
+		if hasFields {
+			traced.frozen = frozenColumns(r)
+		}
+		b.trace.relations[e] = traced
 	}
 	if len(checks) > 0 {
 		// The Limit makes the checks see every row of the functions, whichever rows and columns the query needs.
@@ -91,14 +99,40 @@ func (b *binder) functionReference(s *scope, e *parser.FunctionReference) (plan.
 
 // inlinedReference returns the FROM item for the query q, which replaces the function of the relation r.
 func (b *binder) inlinedReference(
-	s *scope, e *parser.FunctionReference, r *relation, q *query, names []string,
+	s *scope, e *parser.FunctionReference, r *relation, q *query, set *boundSet, names []string,
 ) (plan.Node, []*relation, error) {
 	for i, name := range names {
 		q.columns[i].name = name
 	}
 	inlined := b.queryRelation(s, r.name, q)
 	inlined.scalar = r.scalar
-	return q.node, []*relation{inlined}, b.aliasColumns(inlined, e.Alias)
+	for i := range inlined.columns {
+		inlined.columns[i].id = set.columnID(0, i)
+	}
+	return q.node, []*relation{inlined}, b.nameFunctionColumns(inlined, e.Alias)
+}
+
+// nameFunctionColumns is nameItemColumns for functions.
+func (b *binder) nameFunctionColumns(r *relation, alias *parser.Alias) error {
+	if names := columnAliases(alias); len(names) == 1 && b.reference(names[0]) != nil {
+		b.freeze(r, b.reference(names[0]).Columns)
+		return nil
+	}
+	return b.aliasColumns(r, alias)
+}
+
+// hasFields reports whether the columns are the fields of a type that ALTER can change.
+func (s *boundSet) hasFields() bool {
+	return s.rowType != nil && s.rowType.IsNamedRow() && !isSystemType(s.rowType)
+}
+
+// columnID identifies a column of the function with a position in its item of FROM. The ID of the ordinality is 0.
+func (s *boundSet) columnID(function, column int) catalog.ColumnID {
+	id := catalog.ColumnID(column + 1)
+	if s.hasFields() {
+		id = catalog.ColumnID(s.rowType.Fields[column].ID)
+	}
+	return catalog.ColumnID(function)<<16 | id
 }
 
 // expandUnnest rewrites unnest(a, b, …) as one call per array, as in ROWS FROM.

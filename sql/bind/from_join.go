@@ -162,12 +162,17 @@ func (b *binder) joinRelations(e *parser.Join, merged []relationColumn, left, ri
 func (b *binder) joinUsing(
 	inner *scope, e *parser.Join, kind plan.JoinKind, left, right []*relation,
 ) ([]relationColumn, []plan.Scalar, error) {
-	names := e.Using
+	var names []string
+	operators := map[string]string{}
+	for i, name := range e.Using {
+		if i > 0 && b.reference(name) != nil {
+			operators[e.Using[i-1]] = name
+		} else {
+			names = append(names, name)
+		}
+	}
 	if e.Natural {
 		names = commonNames(left, right)
-		if b.trace != nil {
-			b.trace.relations[e] = tracedRelation{columns: names}
-		}
 	}
 	var merged []relationColumn
 	var on []plan.Scalar
@@ -190,7 +195,12 @@ func (b *binder) joinUsing(
 		if err != nil {
 			return nil, nil, err
 		}
-		equal, err := b.binaryOf("=", l, r, &parser.Binary{Position: parser.NoPosition, LooseCoercion: e.LooseCoercion})
+		equal, err := b.binaryOf("=", l, r, &parser.Binary{
+			Position: parser.NoPosition, LooseCoercion: e.LooseCoercion, Schema: operators[name],
+		})
+		if err == nil && isUserOperator(equal) {
+			equal, err = b.asBoolean(equal, "JOIN/USING", parser.NoPosition)
+		}
 		if err != nil {
 			return nil, nil, err
 		}
@@ -213,6 +223,9 @@ func (b *binder) joinUsing(
 			}
 		}
 		merged = append(merged, relationColumn{name: name, value: value})
+	}
+	if b.trace != nil {
+		b.trace.relations[e] = tracedRelation{columns: names, equalities: slices.Clone(on)}
 	}
 	return merged, on, nil
 }

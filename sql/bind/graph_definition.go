@@ -22,6 +22,7 @@ type elementScan struct {
 
 func (b *binder) scanElement(e *parser.GraphElement) (*elementScan, error) {
 	s := &scope{clause: clauseProperty}
+	e.Table.IsTarget = true
 	node, err := b.from(s, []parser.TableExpression{e.Table})
 	return &elementScan{element: e, node: node, scope: s}, err
 }
@@ -41,18 +42,19 @@ func (b *binder) graphDefinition(g *parser.PropertyGraph) (*query, map[string]*t
 		}
 	}
 	if b.trace != nil {
-		// Each expression sees a single table, so its columns are printed without a qualifier and cannot be captured by
-		// a renamed column of another table.
-		clear(b.trace.owners)
-		b.trace.unqualified = nil
+		clear(b.trace.owners) // Each expression sees a single table, so its columns are printed without a qualifier.
 	}
 	return &query{node: &plan.Values{}}, propertyTypes, nil
 }
 
-// PropertyTypes returns the type of each property of a complete graph definition.
-func PropertyTypes(c *Context, g *parser.PropertyGraph) (map[string]*types.T, error) {
-	return withBinder(c, func(b *binder) (map[string]*types.T, error) {
+// PropertyTypes returns the type of each property of a stored graph definition.
+func PropertyTypes(c *Context, definition catalog.StoredSQL) (map[string]*types.T, error) {
+	return withBinder(c.within(definition), func(b *binder) (map[string]*types.T, error) {
 		b.opaqueViews = true
+		g, err := parseStored[*parser.PropertyGraph](b, b.own)
+		if err != nil {
+			return nil, err
+		}
 		_, propertyTypes, err := b.graphDefinition(g)
 		return propertyTypes, err
 	})

@@ -14,7 +14,7 @@ import (
 // inDefinition prepares for binding a part of the graph's definition, until leave is called. Unlike the tables of a
 // view, those of a graph are read with the privileges of whoever reads the graph.
 func (m *matcher) inDefinition() (leave func()) {
-	leaveStored := m.b.enterStored(m.b.role)
+	leaveStored := m.b.enterStored(m.definition, m.b.role)
 	m.b.viewDepth++
 	return func() {
 		m.b.viewDepth--

@@ -101,7 +101,7 @@ func (s *pathSearch) describeVertices() {
 	for _, e := range s.tables {
 		s.offsets[e] = len(s.vertex)
 		for _, column := range e.Key {
-			s.vertex = append(s.vertex, s.b.NewColumn(column.Names[0], s.propertyType(e, column)))
+			s.vertex = append(s.vertex, s.b.NewColumn(s.columnNames(e, column)[0], s.propertyType(e, column)))
 		}
 	}
 }
@@ -156,18 +156,23 @@ func (s *pathSearch) singlesOut(v *elementVariable, conditions []plan.Scalar) bo
 		var columns []string
 		for _, property := range v.used {
 			if column, ok := e.Property(property.name).(*parser.ColumnReference); ok && fixed.Has(idOf(property)) {
-				columns = append(columns, column.Names[0])
+				columns = append(columns, s.columnNames(e, column)...)
 			}
 		}
-		return !isSubset(columnNames(e.Key), columns) &&
+		return !isSubset(s.columnNames(e, e.Key...), columns) &&
 			!s.anyIndex(e, func(key []string, unique bool) bool { return unique && isSubset(key, columns) })
 	})
 }
 
-func columnNames(list []*parser.ColumnReference) (names []string) {
-	for _, column := range list {
-		names = append(names, column.Names[0])
-	}
+// columnNames returns the current names of columns of an element's table.
+func (m *matcher) columnNames(e *parser.GraphElement, list ...*parser.ColumnReference) (names []string) {
+	m.describe(e, func(scan *elementScan) {
+		for _, value := range m.columns(scan, list) {
+			if column, ok := value.(*plan.Variable); ok {
+				names = append(names, m.b.label(column.ID).column)
+			}
+		}
+	})
 	return names
 }
 
@@ -243,7 +248,7 @@ func (s *pathSearch) between(onLeft, onRight []plan.Scalar) plan.Node {
 func (s *pathSearch) isIndexedBothWays() bool {
 	return !slices.ContainsFunc(s.orientations(s.pattern), func(o orientation) bool {
 		return !s.anyIndex(o.edge, func(key []string, _ bool) bool {
-			return slices.Contains(columnNames(o.far.Key), key[0])
+			return slices.Contains(s.columnNames(o.edge, o.far.Key...), key[0])
 		})
 	})
 }
@@ -317,7 +322,7 @@ func (s *pathSearch) step(work *plan.WorkTable, o orientation, how search) branc
 		node = plan.NewJoin(plan.Inner, node, scan.node, s.equal(s.columns(scan, columns), with))
 	}
 	node = plan.WithFilter(node, conditions)
-	if !how.verified || !slices.Equal(columnNames(o.near.References), columnNames(near.Key)) {
+	if !how.verified || !slices.Equal(s.columnNames(near, o.near.References...), s.columnNames(near, near.Key...)) {
 		vertex := s.scan(near)
 		join(vertex, near.Key, referenced)
 		referenced = s.columns(vertex, o.near.References)
@@ -326,7 +331,7 @@ func (s *pathSearch) step(work *plan.WorkTable, o orientation, how search) branc
 	join(edge, o.near.Key, referenced)
 	key := s.columns(edge, o.far.Key)
 	farKey, _ := s.keyIn(far, rows.vertex)
-	if how.verified || !slices.Equal(columnNames(o.far.References), columnNames(far.Key)) ||
+	if how.verified || !slices.Equal(s.columnNames(far, o.far.References...), s.columnNames(far, far.Key...)) ||
 		!slices.EqualFunc(key, farKey, func(a, b plan.Scalar) bool { return SamePropertyType(a.Type(), b.Type()) }) {
 		vertex := s.scan(far)
 		join(vertex, o.far.References, key)

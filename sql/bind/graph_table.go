@@ -26,6 +26,8 @@ type matcher struct {
 	b     *binder
 	table *parser.GraphTable
 	graph *parser.PropertyGraph
+	// definition is the stored SQL of graph.
+	definition *storedSQL
 	// scope has the relations of the named variables.
 	scope     *scope
 	variables []*elementVariable
@@ -78,7 +80,11 @@ func (b *binder) graphTable(s *scope, e *parser.GraphTable) (plan.Node, []*relat
 	if locks := locksOf(s.locks, name); len(locks) > 0 {
 		return nil, nil, b.unsupported(e.Position, lockName(locks[0].Strength)+" on GRAPH_TABLE")
 	}
-	graph, err := b.propertyGraph(e.Graph)
+	definition, err := b.propertyGraph(e.Graph)
+	if err != nil {
+		return nil, nil, err
+	}
+	graph, err := parseStored[*parser.PropertyGraph](b, definition)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -86,7 +92,7 @@ func (b *binder) graphTable(s *scope, e *parser.GraphTable) (plan.Node, []*relat
 	s.lateralActive = true
 	m := &matcher{
 		b: b, table: e, graph: graph, scope: s.nested(), variableOf: map[*parser.ElementPattern]*elementVariable{},
-		described: map[*parser.GraphElement]*elementScan{},
+		described: map[*parser.GraphElement]*elementScan{}, definition: definition,
 	}
 	q, err := m.bind()
 	if err != nil {
@@ -97,7 +103,7 @@ func (b *binder) graphTable(s *scope, e *parser.GraphTable) (plan.Node, []*relat
 }
 
 // propertyGraph resolves the name of a graph and returns its definition.
-func (b *binder) propertyGraph(name *parser.TableReference) (*parser.PropertyGraph, error) {
+func (b *binder) propertyGraph(name *parser.TableReference) (*storedSQL, error) {
 	found, err := b.resolve(name.TableName)
 	if err != nil {
 		return nil, err
@@ -114,11 +120,7 @@ func (b *binder) propertyGraph(name *parser.TableReference) (*parser.PropertyGra
 	if b.viewDepth >= maxViewDepth {
 		return nil, pgerror.Newf(pgerror.StatementTooComplex, "views are nested too deeply at graph %q", name.Name)
 	}
-	statements, err := b.parse(b.c.StoredGrammar, found.(*catalog.View).Query)
-	if err != nil {
-		return nil, err
-	}
-	return statements[0].AST.(*parser.PropertyGraph), nil
+	return b.expand(found.(*catalog.View).Query), nil
 }
 
 // errGraphAsTable is the error for a statement that reads or writes a property graph like a table.

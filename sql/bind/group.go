@@ -358,7 +358,7 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 		switch {
 		case isDependent && !varies:
 			if b.trace != nil {
-				b.trace.groupedByKey = append(b.trace.groupedByKey, r.table.ID)
+				b.trace.groupedByKey = append(b.trace.groupedByKey, r.table.Primary.ConstraintOID)
 			}
 			node.GroupBy = append(node.GroupBy, v.ID)
 			for i, set := range node.GroupingSets {

@@ -108,7 +108,7 @@ func (b *binder) incrementalSource(s *scope, e *parser.TableReference, name stri
 		}
 		node = input
 	}
-	return node, []*relation{r}, b.aliasColumns(r, e.Alias)
+	return node, []*relation{r}, b.nameItemColumns(r, e)
 }
 
 // describeAggregation fills in the parts of a shape that come from the aggregation.

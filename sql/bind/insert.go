@@ -43,7 +43,7 @@ func (b *binder) insertOver(s *scope, e *parser.Insert, rows *ruleRows) (*query,
 	if s == nil {
 		s = &scope{top: true}
 	}
-	b.writes = true
+	b.writes, e = true, withCurrentNames(b, e, e.Table)
 	return b.withCTEs(s, e.With, func() (*query, error) {
 		need := catalog.MayInsert
 		if e.FillsNewTable {
@@ -402,16 +402,7 @@ func (b *binder) defaultValue(t *catalog.Table, c *catalog.Column) (plan.Scalar,
 	if c.Identity != catalog.NoIdentity {
 		return b.assign(identityValue(c), c, parser.NoPosition)
 	}
-	defer b.enterStored(b.role)()
-	e, err := b.c.ParseExpression(written)
-	if err != nil {
-		return nil, err
-	}
-	v, err := b.scalar(&scope{clause: clause{name: "DEFAULT expressions"}}, e)
-	if err != nil {
-		return nil, err
-	}
-	return b.assign(v, c, parser.NoPosition)
+	return b.storedExpression(&scope{clause: clause{name: "DEFAULT expressions"}}, written, c)
 }
 
 // identityValue returns the default of an identity column. Unlike nextval, it needs no privilege on the sequence.
@@ -581,15 +572,12 @@ func (b *binder) generate(
 		if c == nil || c.Generated == "" || t.Hierarchy != nil { // The members of a hierarchy compute their own.
 			continue
 		}
-		v, err := b.expressionOver(t, c.Generated, row, "column generation expressions")
+		v, err := b.generatedOver(t, c, row)
 		if err != nil {
 			return err
 		}
 		if changed != nil && !changed(v) {
 			continue
-		}
-		if v, err = b.assign(v, c, parser.NoPosition); err != nil {
-			return err
 		}
 		id := b.NewColumn(c.Name, c.Type)
 		p.Items = append(p.Items, plan.Item{ID: id, Value: v})

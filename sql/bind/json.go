@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
@@ -229,10 +228,6 @@ func (d *deparser) jsonSyntax(f *types.Bound, a []plan.Scalar, order []sortKey) 
 		}
 	}
 	d.text(")")
-	if d.qualify && catalog.ID(f.Return.OID) >= catalog.FirstUserID {
-		// The catalog finds the types that stored SQL depends on by their casts. This one has no other effect.
-		d.text("::" + d.typeName(f.Return))
-	}
 	return true
 }
 

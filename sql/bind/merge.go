@@ -40,6 +40,7 @@ var mergePrivileges = map[parser.MergeKind]catalog.Privileges{
 
 // merge binds MERGE.
 func (b *binder) merge(e *parser.Merge) (*query, error) {
+	e = withCurrentNames(b, e, e.Table)
 	if e.With != nil && e.With.Recursive {
 		return nil, pgerror.New(pgerror.Syntax, "WITH RECURSIVE is not supported for MERGE statement")
 	}

@@ -103,11 +103,8 @@ func (x *insertBinder) conflictGenerated(out *plan.OnConflict) error {
 		if c.Generated == "" {
 			continue
 		}
-		g, err := b.expressionOver(x.table, c.Generated, x.row, "column generation expressions")
+		g, err := b.generatedOver(x.table, c, x.row)
 		if err != nil {
-			return err
-		}
-		if g, err = b.assign(g, c, parser.NoPosition); err != nil {
 			return err
 		}
 		out.Generated = append(out.Generated, plan.ColumnValue{Column: c.ID, Value: g})

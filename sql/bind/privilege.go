@@ -191,7 +191,7 @@ func (b *binder) require(d catalog.Descriptor, need catalog.Privileges) error {
 // requireSchema checks the USAGE privilege on the named schema, if it exists. The names in stored SQL were checked when
 // it was stored.
 func (b *binder) requireSchema(name string, at parser.Position) error {
-	if b.c.Rights == nil || b.stored || name == "" {
+	if b.c.Rights == nil || b.stored != nil || name == "" {
 		return nil
 	}
 	schema, err := b.c.Resolver.SchemaNamed(b.ctx, name)
@@ -199,14 +199,6 @@ func (b *binder) requireSchema(name string, at parser.Position) error {
 		return err
 	}
 	return b.positioned(b.require(schema, catalog.MayUse), at)
-}
-
-// enterStored prepares for binding SQL from the catalog, whose references are checked with the privileges of role. The
-// caller must call leave afterwards.
-func (b *binder) enterStored(role string) (leave func()) {
-	text, trace, as, stored := b.text, b.trace, b.role, b.stored
-	b.text, b.trace, b.role, b.stored = "", nil, role, true
-	return func() { b.text, b.trace, b.role, b.stored = text, trace, as, stored }
 }
 
 // roleOf returns the role whose privileges apply to the relations in a view's query.

@@ -55,20 +55,21 @@ func (e *FilterError) Error() string { return e.Reason }
 // RowFilter binds the row filter of a publication or a changefeed, and also returns its stored form. The variables of
 // the result have the IDs of the table's columns. The error is a *FilterError if the result could depend on anything
 // but the row, because a stream evaluates it outside any session.
-func RowFilter(c *Context, t *catalog.Table, e parser.Expression) (_ plan.Scalar, stored string, _ error) {
+func RowFilter(c *Context, t *catalog.Table, e parser.Expression) (plan.Scalar, catalog.StoredSQL, error) {
 	s, columns, err := TableExpression(c, t, e, types.Boolean, "publication WHERE expressions")
 	if err != nil {
 		return nil, "", err
 	}
-	stored = DeparseStored(s, func(id plan.ColumnID) string {
-		return types.QuoteIdentifier(t.Column(catalog.ColumnID(id)).Name)
-	}, Renaming{})
+	stored, err := StoreExpression(c, t, s, types.Boolean)
+	callsOthers := slices.ContainsFunc(stored.Uses(), func(a catalog.Address) bool {
+		return a.Catalog != catalog.PgClass && a.Catalog != catalog.PgType
+	})
 	switch {
 	case slices.ContainsFunc(columns, func(id catalog.ColumnID) bool { return id.IsSystem() || t.Column(id).Hidden }):
 		err = &FilterError{"System columns are not allowed."}
 	case plan.UsesWholeRow(s):
 		err = &FilterError{"References to the whole row are not allowed."}
-	case plan.Volatility(s) != 'i' || len(catalog.FunctionsIn(stored)) > 0:
+	case plan.Volatility(s) != 'i' || callsOthers:
 		err = &FilterError{"User-defined or built-in mutable functions are not allowed."}
 	case slices.ContainsFunc(columns, func(id catalog.ColumnID) bool {
 		return catalog.ID(t.Column(id).Type.OID) >= catalog.FirstUserID

@@ -95,14 +95,13 @@ func (c *Context) InRoutine(f *catalog.Function) (*Context, error) {
 }
 
 // ParseBody returns the statements of a SQL routine. Their positions refer to f.Body, unless the routine has a Standard
-// body.
+// body. Each statement of such a body must be bound with its stored SQL as Substitution.Stored.
 func ParseBody(c *Context, f *catalog.Function) (statements []parser.Statement, _ error) {
-	grammar, texts := c.BodyGrammar(f), []string{f.Body}
-	if f.Standard != nil {
-		grammar, texts = c.StoredGrammar, f.Standard.Statements
+	if f.Standard == nil {
+		return c.BodyGrammar(f).ParseWithin(c.Ctx, c.Types.Budget, f.Body)
 	}
-	for _, text := range texts {
-		parsed, err := grammar.ParseWithin(c.Ctx, c.Types.Budget, text)
+	for _, sql := range f.Standard.Statements {
+		parsed, err := c.parse(sql)
 		if err != nil {
 			return nil, err
 		}
@@ -203,7 +202,10 @@ func CheckRoutine(c *Context, f *catalog.Function) error {
 	}
 	inside.Text = f.Body
 	var columns []*types.T
-	for _, s := range statements {
+	for i, s := range statements {
+		if f.Standard != nil {
+			inside.stored = f.Standard.Statements[i]
+		}
 		if columns, err = resultOfStatement(inside, s.AST); err != nil {
 			return err
 		}

@@ -38,14 +38,11 @@ func (r *routineCalls) noteIn(s plan.Scalar) {
 
 // definedFunctions returns the user-defined routines that the call e can mean, in search path order.
 func (b *binder) definedFunctions(e *parser.Call) ([]*catalog.Function, error) {
-	if e.Function.IsOfExtension() {
-		return nil, nil
-	}
-	if e.Function != 0 {
-		f, err := catalog.FunctionByOID(b.ctx, b.c.Resolver, e.Function)
+	if oid := b.calledFunction(e); oid != 0 && !oid.IsOfExtension() {
+		f, err := catalog.FunctionByOID(b.ctx, b.c.Resolver, oid)
 		return []*catalog.Function{f}, err
 	}
-	if e.BuiltIn || len(e.Names) > 1 && !inUserSchema(e) {
+	if e.BuiltIn || b.stored != nil || len(e.Names) > 1 && !inUserSchema(e) {
 		return nil, nil
 	}
 	name := catalog.Name{Object: e.Names[len(e.Names)-1]}
@@ -62,28 +59,9 @@ func (b *binder) definedFunctions(e *parser.Call) ([]*catalog.Function, error) {
 	return found, b.positioned(err, e.Position)
 }
 
-// callByName returns a call in stored SQL as a statement would write it.
-func (b *binder) callByName(e *parser.Call) (*parser.Call, error) {
-	named := *e
-	if e.Function.IsOfExtension() {
-		named.Function = 0
-		return &named, nil
-	}
-	f, err := catalog.FunctionByOID(b.ctx, b.c.Resolver, e.Function)
-	if err != nil {
-		return nil, err
-	}
-	named.Function, named.Names = 0, []string{f.Name}
-	if !catalog.IsFunctionVisible(b.ctx, b.c.Resolver, f) {
-		named.Names = []string{b.schemaName(f, ""), f.Name}
-	}
-	return &named, nil
-}
-
 // builtInFunctions returns the functions in pg_catalog or in Cairn's own schema that the call e can mean.
 func builtInFunctions(e *parser.Call) []*types.Overload {
 	switch name := e.Names[len(e.Names)-1]; {
-	case e.Function != 0:
 	case !inUserSchema(e):
 		return types.Functions(name)
 	case e.Names[len(e.Names)-2] == types.CairnSchema:
@@ -202,14 +180,15 @@ func (b *binder) asParameterBy(
 
 // defaultArgument binds the default of a parameter that a call omits.
 func (b *binder) defaultArgument(p catalog.Parameter, t *types.T) (plan.Scalar, error) {
-	e, err := b.c.ParseExpression(p.Default)
-	if err != nil {
-		return nil, err
-	}
 	if b.viewDepth >= maxViewDepth { // The default calls its own function.
 		return nil, pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded")
 	}
-	defer b.enterStored(b.role)()
+	stored := b.expand(p.Default)
+	e, err := b.c.ParseExpression(stored.text)
+	if err != nil {
+		return nil, err
+	}
+	defer b.enterStored(stored, b.role)()
 	b.viewDepth++
 	v, err := b.scalar(&scope{clause: clause{name: "DEFAULT expressions"}}, e)
 	b.viewDepth--

@@ -69,8 +69,11 @@ func (b *binder) tryInlining(
 ) (_ *query, spread bool, _ error) {
 	uses, writes, changed, locked, routines := b.uses, b.writes, b.changed, b.locked, b.routines
 	caller, nesting, laterCTEs, groupingSetQueries := b.body, b.nesting, b.laterCTEs, b.groupingSetQueries
-	leave := b.enterStored("")
-	b.stored = f.Standard != nil
+	var stored *storedSQL
+	if f.Standard != nil {
+		stored = b.expand(f.Standard.Statements[0])
+	}
+	leave := b.enterStored(stored, "")
 	b.body, b.writes, b.laterCTEs = &routineBody{f, arguments, caller}, false, nil
 	b.nesting.subqueries++
 	q, err := b.query((&scope{clause: clauseSelect}).nested(), e, queryOptions{})

@@ -55,7 +55,7 @@ func (b *binder) secure(u *relationUse) error {
 		// In a historical read, the policy's subquery would also see old data, and so honor permissions that have since
 		// been deleted.
 		forReads := p.Command == catalog.SelectCommand || p.Command == catalog.AllCommands
-		if rights.IsHistorical() && forReads && len(p.DependsOn) > 0 {
+		if rights.IsHistorical() && forReads && (p.Using + p.Check).ReadsRelations() {
 			return pgerror.Newf(pgerror.InsufficientPrivilege,
 				"permission denied for a historical read of table %q", t.Name).
 				WithDetail("Policy %q reads other rows, which may have changed since.", p.Name)
@@ -183,7 +183,7 @@ func (b *binder) policyConditions(
 			if text == "" || p.Command != command && p.Command != catalog.AllCommands {
 				continue
 			}
-			condition, err := b.policyCondition(s, &p, text, row)
+			condition, err := b.policyCondition(s, text, row)
 			if err != nil {
 				return nil, err
 			}
@@ -214,22 +214,19 @@ func (b *binder) policyConditions(
 // policyCondition binds one stored policy condition. Its references to the row need no privilege, but its subqueries
 // are subject to privileges and policies like any others.
 func (b *binder) policyCondition(
-	s *rowSecurity, p *catalog.Policy, text string, row []plan.TableColumn,
+	s *rowSecurity, sql catalog.StoredSQL, row []plan.TableColumn,
 ) (plan.Scalar, error) {
-	if len(p.DependsOn) > 0 && slices.Contains(b.policyTables, s.table.ID) || len(b.policyTables) >= maxViewDepth {
+	stored := b.expand(sql)
+	if sql.ReadsRelations() && slices.Contains(b.policyTables, s.table.ID) || len(b.policyTables) >= maxViewDepth {
 		return nil, pgerror.Newf(pgerror.InvalidObjectDefinition,
 			"infinite recursion detected in policy for relation %q", s.table.Name)
 	}
-	statements, err := b.parse(b.c.StoredGrammar, text)
+	query, err := parseStored[*parser.Select](b, stored)
 	if err != nil {
 		return nil, err
 	}
-	query := statements[0].AST.(*parser.Select)
 	from := query.From[0].(*parser.TableReference)
-	r := &relation{name: from.Name, schema: from.Schema, table: s.table, nameVisible: true, columnsVisible: true}
-	if from.Alias != nil {
-		r.name = from.Alias.Name
-	}
+	r := &relation{name: from.Name, table: s.table, nameVisible: true, columnsVisible: true}
 	for _, c := range row {
 		if column := s.table.Column(c.Column); column != nil && column.State == catalog.Public {
 			r.columns = append(r.columns, relationColumn{
@@ -238,7 +235,7 @@ func (b *binder) policyCondition(
 		}
 	}
 	r.sortColumns()
-	defer b.enterStored(s.role)()
+	defer b.enterStored(stored, s.role)()
 	b.policyTables = append(b.policyTables, s.table.ID)
 	defer func() { b.policyTables = b.policyTables[:len(b.policyTables)-1] }()
 	return b.boolean(&scope{clause: clauseWhere, relations: []*relation{r}}, query.Where, "POLICY")

@@ -159,7 +159,7 @@ func (b *binder) stepsOf(u *relationUse, tag plan.Tag, clauses ruleClauses, a *a
 			if !clauses.returning || !rule.Replaces() {
 				continue
 			}
-			action, err := b.parseRuleStatement(rule.Actions[i])
+			action, err := parseStored[parser.Node](b, b.expand(rule.Actions[i].Text))
 			if err != nil {
 				return nil, err
 			}
@@ -217,13 +217,4 @@ func HasWith(statement parser.Node) bool { return *withOf(statement) != nil }
 func hasReturning(statement parser.Node) bool {
 	query := returningOf(statement)
 	return query != nil && len(query.Targets) > 0
-}
-
-// parseRuleStatement parses the condition or an action of a rule. The caller may change the result.
-func (b *binder) parseRuleStatement(s catalog.RuleStatement) (parser.Node, error) {
-	statements, err := b.parse(b.c.StoredGrammar, s.Text)
-	if err != nil {
-		return nil, err
-	}
-	return statements[0].AST, nil
 }

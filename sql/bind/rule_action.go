@@ -117,10 +117,7 @@ func (b *binder) generateNew(r *ruleRows) error {
 		if c.Generated == "" {
 			continue
 		}
-		v, err := b.expressionOver(r.table, c.Generated, row, "column generation expressions")
-		if err == nil {
-			v, err = b.assign(v, c, parser.NoPosition)
-		}
+		v, err := b.generatedOver(r.table, c, row)
 		if err != nil {
 			return err
 		}
@@ -131,12 +128,13 @@ func (b *binder) generateNew(r *ruleRows) error {
 
 // ruleCondition binds the condition of a rule with the privileges of the relation's owner.
 func (b *binder) ruleCondition(rule *catalog.Rule, r *ruleRows) (plan.Scalar, error) {
-	query, err := b.parseRuleStatement(rule.Condition)
+	stored := b.expand(rule.Condition.Text)
+	query, err := parseStored[*parser.Select](b, stored)
 	if err != nil {
 		return nil, err
 	}
-	defer b.enterStored(r.table.Owner)()
-	return b.boolean(r.scope(true), query.(*parser.Select).Where, "WHERE")
+	defer b.enterStored(stored, r.table.Owner)()
+	return b.boolean(r.scope(true), query.Where, "WHERE")
 }
 
 // divert returns node without the rows that the conditional INSTEAD rules take over.
@@ -247,7 +245,8 @@ func (b *binder) noRows(t *catalog.Table) *query {
 // returning is set and the action has RETURNING.
 func (b *binder) followStep(step *RuleStep, r *ruleRows, returning bool) (*query, error) {
 	rule := step.rule
-	action, err := b.parseRuleStatement(rule.Actions[step.action])
+	stored := b.expand(rule.Actions[step.action].Text)
+	action, err := parseStored[parser.Node](b, stored)
 	if err != nil {
 		return nil, err
 	}
@@ -267,7 +266,7 @@ func (b *binder) followStep(step *RuleStep, r *ruleRows, returning bool) (*query
 		}
 		r.node = plan.WithFilter(r.node, plan.Conjuncts(condition, nil))
 	}
-	defer b.enterStored(r.table.Owner)()
+	defer b.enterStored(stored, r.table.Owner)()
 	outer := b.rules.active
 	b.rules.active = append(slices.Clip(outer), activeRule{step.relation, rule.Event})
 	defer func() { b.rules.active = outer }()

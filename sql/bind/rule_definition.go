@@ -2,7 +2,6 @@ package bind
 
 import (
 	"bytes"
-	"cmp"
 	"slices"
 	"strings"
 
@@ -69,25 +68,32 @@ func DefineRule(c *Context, t *catalog.Table, s *parser.CreateRule, rule *catalo
 func defineRuleStatement(
 	c *Context, t *catalog.Table, s *parser.CreateRule, event catalog.TriggerEvents, action parser.Node,
 ) (stored catalog.RuleStatement, err error) {
-	checking := *c
-	checking.DescribeOnly, checking.NoParameters = true, true
-	stored.UsesRow, err = withBinder(&checking, func(b *binder) (bool, error) {
-		b.rules.checking = true
-		if action == nil {
-			return b.checkRuleCondition(t, event, s.Where)
-		}
-		return b.checkRuleAction(t, event, action, s.Where != nil)
-	})
-	if err != nil {
-		return stored, err
+	isCondition := action == nil
+	check := func(c *Context, statement parser.Node) (usesRow bool, _ error) {
+		checking := *c
+		checking.DescribeOnly, checking.NoParameters = true, true
+		return withBinder(&checking, func(b *binder) (bool, error) {
+			b.rules.checking = true
+			if isCondition {
+				return b.checkRuleCondition(t, event, statement.(*parser.Select).Where)
+			}
+			return b.checkRuleAction(t, event, statement, s.Where != nil)
+		})
 	}
-	p := &routinePrinter{c: c, style: deparser{qualify: true, rule: &printedRule{table: t, event: event}}}
-	if p.style.rule.isCondition = action == nil; action == nil {
+	if isCondition {
 		action = &parser.Select{Position: parser.NoPosition, Where: s.Where}
 	}
+	if stored.UsesRow, err = check(c, action); err != nil {
+		return stored, err
+	}
+	rule := &printedRule{table: t, event: event, isCondition: isCondition}
+	p := &routinePrinter{c: c, style: deparser{store: &store{c: c}, rule: rule}}
 	p.ruleStatement(action)
-	stored.Text = string(p.text)
-	return stored, p.err
+	stored.Text, err = p.finish(func(c *Context, statement parser.Node) error {
+		_, err := check(c, statement)
+		return err
+	})
+	return stored, err
 }
 
 // watchRows records which of the relations of a scope are referred to, and returns a function that tells by name.
@@ -172,31 +178,18 @@ type printedRule struct {
 	table       *catalog.Table
 	event       catalog.TriggerEvents
 	isCondition bool
-	// rows are the relations old and new of the query that is being printed.
-	rows []*relation
 }
 
 // enterRule makes the relations old and new visible to the traced query level s.
-func (b *binder) enterRule(s *scope, rule *printedRule, to Renaming) {
+func (b *binder) enterRule(s *scope, rule *printedRule) {
 	hasOld, hasNew := rule.event != catalog.OnInsert, rule.event != catalog.OnDelete
 	s.parent = b.placeholderRows(rule.table, s, hasOld, hasNew).scope(rule.isCondition)
-	rule.rows = s.parent.relations
-	for _, r := range rule.rows {
+	for _, r := range s.parent.relations {
 		for _, c := range r.columns {
-			id := c.value.(*plan.Variable).ID
-			if b.trace.owners[id] = r; to.ColumnOf == rule.table.ID && to.Column == c.name && to.NewColumn != "" {
-				b.label(id).column = to.NewColumn
-			}
+			id, column := c.value.(*plan.Variable).ID, catalog.ColumnAddress(rule.table.ID, c.columnOf(rule.table))
+			b.trace.owners[id], b.trace.sources[id] = r, columnSource{column: column, isTarget: true}
 		}
 	}
-}
-
-// usesColumn reports whether the query that d has printed refers to a column of old or new.
-func (rule *printedRule) usesColumn(d *deparser, column string) bool {
-	return slices.ContainsFunc(rule.rows, func(r *relation) bool {
-		v, n := r.column(column)
-		return n > 0 && d.printed.Has(v.(*plan.Variable).ID)
-	})
 }
 
 // ruleStatement prints an action of a rule, or the query that stands for its condition.
@@ -246,52 +239,17 @@ func expandRuleRows(t *catalog.Table, row []parser.Expression) (expanded []parse
 	return expanded
 }
 
-// printStored prints one of the Texts of the printer's rule.
-func (p *routinePrinter) printStored(rule *catalog.Rule, text string) {
-	statements, err := p.c.StoredGrammar.Parse(text)
-	if p.err = cmp.Or(p.err, err); p.err == nil {
-		p.style.rule.isCondition = text == rule.Condition.Text
-		p.ruleStatement(statements[0].AST)
-	}
-}
-
-func newRulePrinter(c *Context, r catalog.Relation, rule *catalog.Rule, style deparser) *routinePrinter {
-	style.rule = &printedRule{table: catalog.TriggerTable(r), event: rule.Event}
-	return &routinePrinter{c: c, style: style}
-}
-
-// RenameInRule returns text, which is one of the Texts of a rule of r, with a renaming applied.
-func RenameInRule(c *Context, r catalog.Relation, rule *catalog.Rule, text string, to Renaming) (string, error) {
-	p := newRulePrinter(c, r, rule, deparser{qualify: true, renaming: to})
-	p.printStored(rule, text)
-	return string(p.text), p.err
-}
-
-// RuleUsesColumn reports whether a rule of r refers to a column of a relation.
-func RuleUsesColumn(c *Context, r catalog.Relation, rule *catalog.Rule, of catalog.ID, column string) (bool, error) {
-	uses := false
-	p := newRulePrinter(c, r, rule, deparser{})
-	p.printed = func(d *deparser) {
-		uses = uses || d.usesColumn(of, column) || r.Head().ID == of && d.rule.usesColumn(d, column)
-	}
-	p.assigned = func(r catalog.Relation, name string) { uses = uses || r.Head().ID == of && name == column }
-	for _, text := range rule.Texts() {
-		p.printStored(rule, *text)
-	}
-	return uses, p.err
-}
-
 // DeparseRule prints the part of CREATE RULE that follows the name of the relation r, as pg_get_ruledef does.
 func DeparseRule(c *Context, r catalog.Relation, rule *catalog.Rule, pretty bool) (string, error) {
-	p := newRulePrinter(c, r, rule, deparser{session: c, pretty: pretty})
+	printed := &printedRule{table: catalog.TriggerTable(r), event: rule.Event}
+	p := &routinePrinter{c: c, style: deparser{session: c, pretty: pretty, rule: printed}}
 	if rule.Condition.Text != "" {
-		statements, err := c.StoredGrammar.Parse(rule.Condition.Text)
-		if err != nil {
-			return "", err
-		}
-		query := statements[0].AST.(*parser.Select)
-		p.text, p.style.rule.isCondition = []byte("\n   WHERE "), true
-		p.part(query, indentClause, func(q *queryPrinter) { q.expression(q.trace.selects[query].where, false) })
+		p.text, printed.isCondition = []byte("\n   WHERE "), true
+		p.stored(rule.Condition.Text, func(statement parser.Node) {
+			query := statement.(*parser.Select)
+			p.part(query, indentClause, func(q *queryPrinter) { q.expression(q.trace.selects[query].where, false) })
+		})
+		printed.isCondition = false
 	}
 	if p.text = append(p.text, " DO "...); rule.Instead {
 		p.text = append(p.text, "INSTEAD "...)
@@ -300,11 +258,11 @@ func DeparseRule(c *Context, r catalog.Relation, rule *catalog.Rule, pretty bool
 	case 0:
 		p.text = append(p.text, "NOTHING"...)
 	case 1:
-		p.printStored(rule, rule.Actions[0].Text)
+		p.stored(rule.Actions[0].Text, p.ruleStatement)
 	default:
 		p.text = append(p.text, '(')
 		for _, action := range rule.Actions {
-			p.printStored(rule, action.Text)
+			p.stored(action.Text, p.ruleStatement)
 			p.text = append(p.text, ";\n"...)
 		}
 		p.text = append(p.text, ')')

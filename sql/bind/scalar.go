@@ -79,6 +79,8 @@ func (b *binder) scalarNode(s *scope, e parser.Expression) (plan.Scalar, error) 
 		return b.row(s, x)
 	case *parser.Indirection:
 		return b.indirection(s, x)
+	case *parser.Stored:
+		return b.storedExpression(s, catalog.StoredSQL(x.SQL), nil)
 	case *parser.Default:
 		return nil, b.fail(x.Position, pgerror.Syntax, "DEFAULT is not allowed in this context")
 	case *parser.Grouping:
@@ -400,12 +402,15 @@ func (b *binder) cast(s *scope, e *parser.Cast) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
+	if r := b.reference(e.Type.Names[0]); r != nil && (r.Value != nil || r.Columns != nil) {
+		return b.storedCast(s, e, r, t)
+	}
 	var x plan.Scalar
 	if a, ok := e.Argument.(*parser.Array); ok && t.Elem != nil {
 		if x, err = b.array(s, a, t.AsDomain(nil)); err != nil {
 			return nil, err
 		}
-		if array, ok := x.(*plan.ArrayOf); ok && b.text == "" {
+		if array, ok := x.(*plan.ArrayOf); ok && b.stored != nil {
 			// The deparser prints ARRAY[…]::type[] for an array whose elements were all cast implicitly. When such
 			// stored SQL is bound again, remember the form so that it is printed the same way.
 			array.CastAsWhole = true
@@ -417,7 +422,7 @@ func (b *binder) cast(s *scope, e *parser.Cast) (plan.Scalar, error) {
 	if at == parser.NoPosition {
 		at = e.Type.Position
 	}
-	b.builtInCastsOnly = e.BuiltIn
+	b.builtInCastsOnly = b.stored != nil
 	defer func() { b.builtInCastsOnly = false }()
 	if x, err = b.explicitCast(x, t, at); err != nil {
 		return nil, err
@@ -465,7 +470,7 @@ func (b *binder) collate(s *scope, e *parser.Collate) (plan.Scalar, error) {
 	if x, err = b.textIfUnknown(x, leftmost(e.Argument)); err != nil {
 		return nil, err
 	}
-	t, err := catalog.Collate(b.ctx, b.c.Resolver, x.Type(), e.Names)
+	t, err := b.collated(x.Type(), e.Names)
 	if err != nil {
 		return nil, b.positioned(err, e.Position)
 	}
@@ -513,18 +518,16 @@ func (b *binder) caseOf(s *scope, e *parser.Case) (plan.Scalar, error) {
 	var at []parser.Position
 	for i, w := range e.Whens {
 		var condition plan.Scalar
+		schema, compared := b.impliedOperator(e.Schema, w.Condition)
 		if argument == nil {
 			condition, err = b.boolean(s, w.Condition, "CASE/WHEN")
-		} else if condition, err = b.scalar(s, w.Condition); err == nil {
+		} else if condition, err = b.scalar(s, compared); err == nil {
 			condition, err = b.binaryOf("=", argument, condition, &parser.Binary{
 				Position: w.Position, Left: e.Argument, Right: w.Condition, LooseCoercion: e.LooseCoercion,
-				Schema: e.Schema,
+				Schema: schema,
 			})
 			if err == nil && isUserOperator(condition) {
 				condition, err = b.asBoolean(condition, "CASE/WHEN", w.Position)
-				if b.asWritten {
-					err = b.unsupported(w.Position, "a simple CASE with a user-defined operator in a stored expression")
-				}
 			}
 		}
 		if err != nil {

@@ -87,6 +87,8 @@ type relation struct {
 	schema  string
 	table   *catalog.Table
 	columns []relationColumn
+	// current has the columns that the relation has now, if columns has those of an earlier time. See binder.freeze.
+	current []relationColumn
 	// nameVisible allows qualified references, and columnsVisible allows unqualified ones.
 	nameVisible, columnsVisible bool
 	// lateralOnly is set while later items of the same FROM clause are being bound, and hides the relation from all but
@@ -222,6 +224,9 @@ func (b *binder) columnReference(s *scope, e *parser.ColumnReference) (plan.Scal
 	if e.Star {
 		return b.starReference(s, e)
 	}
+	if v, err := b.storedColumn(s, e); v != nil || err != nil {
+		return v, err
+	}
 	names := e.Names
 	if err := b.noteColumnName(names[len(names)-1]); err != nil {
 		return nil, err
@@ -325,7 +330,7 @@ func (b *binder) qualifiedColumn(
 	if column == table && r.scalar {
 		return b.wholeRow(r, false), nil
 	}
-	if e.ColumnOnly {
+	if e.ColumnOnly || b.stored != nil {
 		return nil, b.unknownColumn(s, table, column, e.Position)
 	}
 	if call := b.attributeCall(column, b.wholeRow(r, true)); call != nil {
@@ -358,7 +363,11 @@ func (b *binder) positionedVariable(v plan.Scalar, r *relation, name string, at 
 func (b *binder) wholeRow(r *relation, star bool) plan.Scalar {
 	var fields []types.Field
 	var values []plan.Scalar
-	for _, c := range r.columns {
+	columns := r.columns
+	if r.current != nil {
+		columns = r.current
+	}
+	for _, c := range columns {
 		if !c.hidden {
 			fields = append(fields, types.Field{Name: c.name, Type: c.value.Type()})
 			values = append(values, c.read())
@@ -372,7 +381,7 @@ func (b *binder) wholeRow(r *relation, star bool) plan.Scalar {
 		t = types.RecordOf(fields)
 	}
 	row := b.ifPresent(r, &plan.RowOf{Fields: values, T: t, WholeRowOf: r, Star: star})
-	b.trace.recordWholeRow(r, t)
+	b.trace.recordWholeRow(r)
 	if slices.EqualFunc(t.Fields, fields, func(f, g types.Field) bool { return f.Name == g.Name }) {
 		return row
 	}

@@ -21,6 +21,8 @@ func (b *binder) query(s *scope, e parser.Node, o queryOptions) (*query, error) 
 		return b.withCTEs(s, x.With, func() (*query, error) { return b.setOperation(s, x, o) })
 	case *parser.Values:
 		return b.withCTEs(s, x.With, func() (*query, error) { return b.valuesQuery(s, x, o) })
+	case *parser.Stored:
+		return b.storedQuery(catalog.StoredSQL(x.SQL), b.role, o)
 	case *parser.PropertyGraph:
 		q, _, err := b.graphDefinition(x)
 		return q, err

@@ -36,11 +36,7 @@ func IndexExpressions(c *Context, t *catalog.Table) ([]plan.ColumnValue, error) 
 	stored.Text, stored.ParameterTypes, stored.AutoParameters, stored.Rights = "", nil, nil, nil
 	out := make([]plan.ColumnValue, len(columns))
 	for i, column := range columns {
-		e, err := c.ParseExpression(column.Computed)
-		if err != nil {
-			return nil, err
-		}
-		v, _, err := TableExpression(&stored, t, e, nil, "index expressions")
+		v, _, err := TableExpression(&stored, t, StoredNode(column.Computed), nil, "index expressions")
 		if err != nil {
 			return nil, err
 		}
@@ -75,6 +71,14 @@ func (b *binder) bindTableExpression(
 	table *catalog.Table, e parser.Expression, want *types.T, what string,
 ) (plan.Scalar, []catalog.ColumnID, error) {
 	b.asWritten, b.body = true, nil
+	if sql, ok := e.(*parser.Stored); ok {
+		stored := b.expand(catalog.StoredSQL(sql.SQL))
+		defer b.enterStored(stored, b.role)()
+		var err error
+		if e, err = b.c.ParseExpression(stored.text); err != nil {
+			return nil, nil, err
+		}
+	}
 	s := &scope{clause: clause{name: what}}
 	used := &plan.ColumnSet{}
 	if table != nil && what != "DEFAULT expressions" {
@@ -129,15 +133,19 @@ func (b *binder) bindTableExpression(
 	return v, columns, nil
 }
 
-// expressionOver binds the stored expression expr of a table over the columns of row.
+// expressionOver binds a stored expression of a table over the columns of row.
 func (b *binder) expressionOver(
-	t *catalog.Table, expr string, row []plan.TableColumn, what string,
+	t *catalog.Table, sql catalog.StoredSQL, row []plan.TableColumn, what string,
 ) (plan.Scalar, error) {
-	defer b.enterStored(b.role)()
-	e, err := b.c.ParseExpression(expr)
-	if err != nil {
-		return nil, err
-	}
+	return b.storedExpression(b.rowScope(t, row, what), sql, nil)
+}
+
+// generatedOver binds the value of a generated column over the columns of row.
+func (b *binder) generatedOver(t *catalog.Table, c *catalog.Column, row []plan.TableColumn) (plan.Scalar, error) {
+	return b.storedExpression(b.rowScope(t, row, "column generation expressions"), c.Generated, c)
+}
+
+func (b *binder) rowScope(t *catalog.Table, row []plan.TableColumn, what string) *scope {
 	s := &scope{clause: clause{name: what}, catalogTable: t}
 	r := &relation{name: t.Name, table: t, nameVisible: true, columnsVisible: true}
 	for _, c := range row {
@@ -146,7 +154,7 @@ func (b *binder) expressionOver(
 		}
 	}
 	s.relations = []*relation{r}
-	return b.scalar(s, e)
+	return s
 }
 
 func (b *binder) coerceTableExpression(

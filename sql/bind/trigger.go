@@ -78,7 +78,7 @@ func (b *binder) assignedColumns(
 		if c.Generated == "" {
 			continue
 		}
-		v, err := b.expressionOver(t, c.Generated, old, "column generation expressions")
+		v, err := b.generatedOver(t, c, old)
 		if err != nil {
 			return nil, err
 		}
@@ -139,7 +139,7 @@ func (b *binder) transitionTable(s *scope, e *parser.TableReference, name string
 }
 
 func (b *binder) isTransitionTable(n parser.TableName) bool {
-	if b.c.Trigger == nil || b.stored || n.Schema != "" {
+	if b.c.Trigger == nil || b.stored != b.own || n.Schema != "" {
 		return false
 	}
 	for _, t := range b.c.Trigger.TransitionTables {

@@ -40,10 +40,10 @@ func TriggerCondition(c *Context, t *catalog.Table, condition parser.Expression)
 }
 
 // StoredTriggerCondition is TriggerCondition for a catalog.Trigger.When.
-func StoredTriggerCondition(c *Context, t *catalog.Table, stored string) (plan.Scalar, error) {
-	statements, err := c.StoredGrammar.Parse(stored)
+func StoredTriggerCondition(c *Context, t *catalog.Table, sql catalog.StoredSQL) (plan.Scalar, error) {
+	query, err := parseOne[*parser.Select](c.parse(sql))
 	if err != nil {
 		return nil, err
 	}
-	return TriggerCondition(c, t, statements[0].AST.(*parser.Select).Where)
+	return TriggerCondition(c.within(sql), t, query.Where)
 }

@@ -128,13 +128,24 @@ func notUpdatable(q parser.Query) string {
 // updatable binds the view of use as the target of a statement whose scope is s.
 func (b *binder) updatable(s *scope, use *relationUse, tag plan.Tag) (*targetView, error) {
 	v := use.relation.(*catalog.View)
-	e, err := b.updatableQuery(v, tag)
+	if v.Graph {
+		return nil, errGraphAsTable(v)
+	}
+	leave, err := b.enterView(v)
 	if err != nil {
 		return nil, err
 	}
-	defer b.enterStored(roleOf(v))()
-	b.viewDepth++
-	defer func() { b.viewDepth-- }()
+	defer leave()
+	stored := b.expand(v.Query)
+	query, err := parseStored[parser.Query](b, stored)
+	if err != nil {
+		return nil, err
+	}
+	if reason := notUpdatable(query); reason != "" {
+		return nil, errNotUpdatable(v, tag, reason)
+	}
+	e := query.(*parser.Select)
+	defer b.enterStored(stored, roleOf(v))()
 	out := &targetView{view: v}
 	from, fromColumns, err := out.bindFrom(b, s, use, e.From[0].(*parser.TableReference), tag)
 	if err != nil {
@@ -153,28 +164,6 @@ func (b *binder) updatable(s *scope, use *relationUse, tag plan.Tag) (*targetVie
 	use.base = out.base
 	use.attach(out.relation)
 	return out, nil
-}
-
-// updatableQuery parses the query of a view, and checks that its syntax allows automatic updates.
-func (b *binder) updatableQuery(v *catalog.View, tag plan.Tag) (*parser.Select, error) {
-	if v.Graph {
-		return nil, errGraphAsTable(v)
-	}
-	if b.viewDepth >= maxViewDepth {
-		return nil, pgerror.Newf(pgerror.StatementTooComplex, "views are nested too deeply at view %q", v.Name)
-	}
-	statements, err := b.parse(b.c.StoredGrammar, v.Query)
-	if err != nil {
-		return nil, err
-	}
-	query, ok := statements[0].AST.(parser.Query)
-	if !ok {
-		return nil, pgerror.Newf(pgerror.DataCorrupted, "view %q has no query", v.Name)
-	}
-	if reason := notUpdatable(query); reason != "" {
-		return nil, errNotUpdatable(v, tag, reason)
-	}
-	return query.(*parser.Select), nil
 }
 
 // bindFrom binds the table or view in the view's FROM clause, from which v takes its table, rows and conditions. It
@@ -234,8 +223,16 @@ func (v *targetView) bindFrom(
 	default:
 		return nil, nil, errNotUpdatable(v.view, tag, notFromSingleRelation)
 	}
-	r.schema = b.schemaName(below, from.Schema)
-	return r, columns, b.aliasColumns(r, from.Alias)
+	behind := map[catalog.ColumnID]*catalog.Column{}
+	for i, c := range r.columns {
+		behind[c.id] = columns[i]
+	}
+	err = b.nameItemColumns(r, from)
+	columns = nil
+	for _, c := range r.columns {
+		columns = append(columns, behind[c.id])
+	}
+	return r, columns, err
 }
 
 // bindColumns binds the view's select list, given as targets, and sets v.relation and v.base. The scope s holds only
@@ -383,9 +380,7 @@ func (b *binder) useViewDefault(a *parser.Assignment, k int, c *catalog.Column) 
 		return nil
 	}
 	text, err := catalog.DefaultOf(b.ctx, b.c.Resolver, c)
-	if err == nil {
-		*value, err = b.c.ParseExpression(cmp.Or(text, "NULL"))
-	}
+	*value = StoredNode(cmp.Or(text, "NULL"))
 	return err
 }
 
@@ -403,7 +398,7 @@ func (v *targetView) checkDefaults() error {
 
 // defaultFor returns the default for a column of the table that the outermost view with one has, or "". The default of
 // a domain counts as the default of a view's column. v may be nil.
-func (v *targetView) defaultFor(b *binder, c *catalog.Column) (string, error) {
+func (v *targetView) defaultFor(b *binder, c *catalog.Column) (catalog.StoredSQL, error) {
 	for ; v != nil; v = v.below {
 		for i, base := range v.base {
 			if base == nil || base.ID != c.ID {

@@ -12,6 +12,7 @@ import (
 
 // update binds UPDATE. s is nil for a top-level statement.
 func (b *binder) update(s *scope, e *parser.Update) (*query, error) {
+	e = withCurrentNames(b, e, e.Table)
 	if s == nil {
 		s = &scope{top: true}
 	}

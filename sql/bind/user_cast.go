@@ -13,7 +13,8 @@ import (
 )
 
 // A user-defined cast is bound as what it stands for: a call of its function, or built-in casts through text. Stored
-// SQL therefore depends on the function and not on the cast, as in PostgreSQL, and never needs a user-defined cast.
+// SQL therefore depends on the function and not on the cast, as in PostgreSQL. The exceptions are the casts that have
+// no place in the text, such as those of the columns of a UNION. Only these apply in stored SQL.
 
 // definedCasts returns the user-defined casts that may apply. As in PostgreSQL, those from or to a domain never do.
 func (b *binder) definedCasts() []*catalog.Function {
@@ -24,7 +25,9 @@ func (b *binder) definedCasts() []*catalog.Function {
 	all, _ := b.c.Resolver.Definitions(b.ctx, catalog.CastForm, catalog.Name{Object: catalog.CastName})
 	return slices.DeleteFunc(all, func(f *catalog.Function) bool {
 		from, to := f.Parameters[0].Type, f.Return
-		return cmp.Or(from.Domain, from.ElementDomain, to.Domain, to.ElementDomain) != 0
+		return cmp.Or(from.Domain, from.ElementDomain, to.Domain, to.ElementDomain) != 0 ||
+			b.stored != nil && b.stored.casts == nil && !slices.ContainsFunc(b.stored.references,
+				func(r catalog.Reference) bool { return r.ID == f.ID })
 	})
 }
 
@@ -61,6 +64,9 @@ func (b *binder) userCast(
 	f *catalog.Function, s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
 ) (result plan.Scalar, err error) {
 	b.dependOnDescriptor(f)
+	if b.stored != nil && b.stored.casts != nil {
+		*b.stored.casts = append(*b.stored.casts, catalog.Address{Catalog: catalog.PgCast, ID: f.ID})
+	}
 	switch base := to.AsDomain(nil).WithTypmod(-1); {
 	case f.Cast.Function == 0:
 		result, err = b.inOutCast(s, base, at)

@@ -21,15 +21,18 @@ func (b *binder) definedOperators(
 ) (defined []*types.Overload, builtIn bool, err error) {
 	var found []*catalog.Function
 	var members []*types.Overload
-	switch ids := catalog.FunctionsIn(schema); {
-	case schema == parser.BuiltInOperators:
-		return nil, true, nil
-	case len(ids) == 1 && types.OID(ids[0]).IsOfExtension():
-		// The other operators are candidates too, because the type of a column may have changed.
-		return membersOf(types.OID(ids[0]).Extension(), types.MemberOperators(name)), true, nil
-	case len(ids) == 1:
+	switch r := b.reference(schema); {
+	case r != nil && types.OID(r.ID).IsOfExtension():
+		// The other operators are candidates too, because one reference stands for all fields of a row comparison.
+		return membersOf(types.OID(r.ID).Extension(), types.MemberOperators(name)), true, nil
+	case r != nil:
 		found = make([]*catalog.Function, 1)
-		found[0], err = catalog.FunctionByOID(b.ctx, b.c.Resolver, types.OID(ids[0]))
+		found[0], err = catalog.FunctionByOID(b.ctx, b.c.Resolver, types.OID(r.ID))
+	case b.stored != nil && left != nil && left.OID == right.OID && left.OID.IsOfExtension():
+		// These operators belong to the type. The constraint of a partition uses them without a reference.
+		return membersOf(left.OID.Extension(), types.MemberOperators(name)), true, nil
+	case schema == parser.BuiltInOperators || b.stored != nil:
+		return nil, true, nil
 	default:
 		members = b.implicitCasts().MemberOperatorsFor(name, left, right)
 		members, err = catalog.VisibleMembers(b.ctx, b.c.Resolver, schema, members)

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
@@ -84,11 +85,13 @@ type Substitution struct {
 	// result is the variable's value with that part replaced.
 	Result *types.T
 	Part   parser.Expression
+	// Stored is set for a statement of a SQL-standard body. It is the stored SQL that ParseBody has parsed.
+	Stored catalog.StoredSQL
 }
 
 // substitution returns the variables that are visible to the SQL that is being bound, or nil.
 func (b *binder) substitution() *Substitution {
-	if b.c.Substitution == nil || b.stored || b.asWritten || b.body != nil {
+	if b.c.Substitution == nil || b.stored != b.own || b.asWritten || b.body != nil {
 		return nil
 	}
 	return b.c.Substitution

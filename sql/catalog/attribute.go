@@ -46,9 +46,3 @@ func (t *Table) Attributes() []*Column {
 func DroppedColumnName(number int) string {
 	return "........pg.dropped." + strconv.Itoa(number) + "........"
 }
-
-// ColumnList lists some columns of a table or view.
-type ColumnList struct {
-	Relation ID         `json:"relation"`
-	Columns  []ColumnID `json:"columns"`
-}

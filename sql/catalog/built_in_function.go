@@ -61,7 +61,7 @@ func builtInParameters(o *types.Overload) []Parameter {
 			p.Mode = Variadic
 		}
 		if i >= firstDefault {
-			p.Default = constantSQL(t, o.Defaults[i-firstDefault])
+			p.Default = StoredSQL(constantSQL(t, o.Defaults[i-firstDefault]))
 		}
 		parameters[i] = p
 	}

@@ -28,7 +28,6 @@ func Clone[D Descriptor](d D) D {
 	case *View:
 		n := *d
 		n.Columns = slices.Clone(d.Columns)
-		n.DependsOn = slices.Clone(d.DependsOn)
 		c = &n
 	case *Sequence:
 		n := *d
@@ -41,7 +40,7 @@ func Clone[D Descriptor](d D) D {
 		n := *d
 		n.Parameters = slices.Clone(d.Parameters)
 		if s := d.Standard; s != nil {
-			n.Standard = &StandardBody{slices.Clone(s.Statements), s.Returns, s.Atomic, slices.Clone(s.DependsOn)}
+			n.Standard = &StandardBody{slices.Clone(s.Statements), s.Returns, s.Atomic}
 		}
 		c = &n
 	case *Table:
@@ -50,7 +49,6 @@ func Clone[D Descriptor](d D) D {
 		panic(fmt.Sprintf("catalog: descriptor of type %T", d))
 	}
 	h := c.Head()
-	h.Dependents = slices.Clone(h.Dependents)
 	for _, acl := range ACLsOf(c) {
 		*acl = slices.Clone(*acl)
 	}
@@ -80,7 +78,6 @@ func cloneTable(t *Table) *Table {
 	for i := range n.Columns {
 		n.Columns[i].Uses = slices.Clone(n.Columns[i].Uses)
 	}
-	n.DependsOn = slices.Clone(t.DependsOn)
 	n.Primary = cloneIndex(t.Primary)
 	n.Indexes = slices.Clone(t.Indexes)
 	for i := range n.Indexes {

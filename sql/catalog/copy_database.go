@@ -5,10 +5,7 @@ import (
 	"encoding/json"
 	"maps"
 	"reflect"
-	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -161,35 +158,7 @@ func (m OIDMap) Renumbered(d Descriptor) (Descriptor, error) {
 // renumber replaces the OIDs in a descriptor, including those in its stored SQL.
 func (m OIDMap) renumber(d Descriptor) {
 	visitOIDsIn(reflect.ValueOf(d), m.Map)
-	for _, s := range StoredSQLOf(d) {
-		*s.Text = quotedOrOIDs.ReplaceAllStringFunc(*s.Text, func(found string) string {
-			if !strings.HasPrefix(found, types.StoredFunctions) && !strings.Contains(found, "'::reg") ||
-				!oidReference.MatchString(found) {
-				return found
-			}
-			return digits.ReplaceAllStringFunc(found, func(number string) string {
-				oid, err := strconv.ParseUint(number, 10, 32)
-				if err != nil {
-					return number
-				}
-				return strconv.FormatUint(uint64(m.Map(ID(oid))), 10)
-			})
-		})
-	}
 }
-
-const (
-	// oidReferencePattern matches a constant of a reg* type or an array of one that holds OIDs, and a reference to a
-	// user-defined function, operator or collation.
-	oidReferencePattern = `'[\d{},NUL]+'::reg[a-z]+|` + storedReference
-	quotedPattern       = `(?:'[^']*')+|"[^"]*"`
-)
-
-var (
-	oidReference = regexp.MustCompile(`^(?:` + oidReferencePattern + `)$`)
-	quotedOrOIDs = regexp.MustCompile(oidReferencePattern + `|` + quotedPattern)
-	digits       = regexp.MustCompile(`\d+`)
-)
 
 // copyPosition makes the new sequence to continue where from stands. It may add a write to batch.
 func (x *Transaction) copyPosition(ctx context.Context, batch *txn.Batch, from, to *Sequence) error {
@@ -247,6 +216,7 @@ func (x *Transaction) createAll(ctx context.Context, batch *txn.Batch, all []Des
 			return err
 		}
 		d.Head().Uncommitted = true
+		x.noteStored(d.Head().ID)
 		x.setDescriptor(d.Head().ID, d)
 	}
 	x.types = transactionTypes{}

@@ -3,6 +3,7 @@ package catalog
 import (
 	"encoding/json"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -58,12 +59,24 @@ func TestRenumberingReachesEveryOID(t *testing.T) {
 }
 
 func TestRenumberingStoredSQL(t *testing.T) {
-	const text = `SELECT @."#"('#'::regclass, '{#,1259}'::regclass[], '20000', 'it''20000'::regclass, 20000), "20000"`
-	with := func(oid string) string {
-		return strings.NewReplacer("@", types.StoredFunctions, "#", oid).Replace(text)
+	with := func(id ID) StoredSQL {
+		constant := Reference{Address: TypeAddress(ID(types.RegclassOID)),
+			Value: &Constant{Parts: []Constant{{Object: id}}}}
+		return "SELECT " + StoredColumn(id, 2) + ", '20000'::regclass, NULL::" + constant.SQL()
 	}
-	v := &View{Query: with("20000")}
-	if (OIDMap{20000: 30000}).renumber(v); v.Query != with("30000") {
-		t.Errorf("got %s", v.Query)
+	v := &View{Query: with(20000)}
+	if (OIDMap{20000: 30000}).renumber(v); v.Query != with(30000) {
+		t.Errorf("got %q", v.Query)
+	}
+}
+
+func TestNodeTreesKeepTheirExpressions(t *testing.T) {
+	for _, list := range [][]StoredSQL{
+		{"1"}, {`'\0'`, `'\\'`}, {StoredColumn(20000, 1) + "," + StoredColumn(20000, 2), StoredColumn(20000, 3)},
+	} {
+		text := NodeTreeOf(list).S
+		if got := FromNodeTree(text); !slices.Equal(got, list) || strings.Contains(text, referenceMark) {
+			t.Errorf("%q became %q by way of %q", list, got, text)
+		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strconv"
 
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -86,54 +85,6 @@ func (t *Type) rangeType(d *types.T) *types.T {
 // IsRoutine reports whether objects of the form are listed in pg_proc.
 func (f RoutineForm) IsRoutine() bool { return f <= AggregateForm }
 
-// References returns the functions, operators and collations of users and extensions that a descriptor uses outside
-// its stored SQL. An ID may occur more than once.
-func References(d Descriptor) (ids []ID) {
-	add := func(oids ...types.OID) {
-		for _, oid := range oids {
-			if ID(oid) >= FirstUserID || oid.IsOfExtension() {
-				ids = append(ids, ID(oid))
-			}
-		}
-	}
-	collationOf := func(t *types.T) {
-		if t != nil && t.Collation.IsUserDefined() {
-			add(t.Collation.OID)
-		}
-	}
-	for _, c := range columnsOf(d) {
-		if !c.Dropped {
-			collationOf(c.Type)
-		}
-	}
-	switch d := d.(type) {
-	case *Type:
-		if collationOf(d.Base); d.Range != nil {
-			add(d.Range.Difference)
-		}
-	case *Function:
-		if a := d.Aggregate; a != nil {
-			add(a.Plain.Transition, a.Plain.Final, a.Combine, a.Serialize, a.Deserialize, a.SortOperator)
-			if a.Moving != nil {
-				add(a.Moving.Transition, a.Moving.Inverse, a.Moving.Final)
-			}
-		}
-		if o := d.Operator; o != nil {
-			add(o.Function, o.Restrict, o.Join)
-		}
-		if d.Cast != nil {
-			add(d.Cast.Function)
-		}
-		if d.Dictionary != nil {
-			add(types.OID(d.Dictionary.Template))
-		}
-		for i := 0; d.Configuration != nil && i < len(d.Configuration.Mappings); i++ {
-			add(d.Configuration.Mappings[i].Dictionary)
-		}
-	}
-	return ids
-}
-
 // Definitions implements Resolver.
 func (x *Transaction) Definitions(ctx context.Context, form RoutineForm, name Name) ([]*Function, error) {
 	named := slices.DeleteFunc(x.functionsNamed(name.Object), func(f *Function) bool { return f.Form != form })
@@ -183,8 +134,7 @@ func OverloadByOID(ctx context.Context, r Resolver, oid types.OID) (*types.Overl
 	return o, f, err
 }
 
-// CollationNamed is like types.CollationNamed, but also finds user-defined collations, by name or as stored SQL refers
-// to them.
+// CollationNamed is like types.CollationNamed, but also finds user-defined collations.
 func CollationNamed(ctx context.Context, r Resolver, names []string) (*types.Collation, error) {
 	c, missing := types.CollationNamed(names...)
 	if missing == nil {
@@ -193,11 +143,6 @@ func CollationNamed(ctx context.Context, r Resolver, names []string) (*types.Col
 	name := Name{Object: names[len(names)-1]}
 	if len(names) > 1 {
 		name.Schema = names[len(names)-2]
-	}
-	if id, err := strconv.ParseUint(name.Object, 10, 32); err == nil && name.Schema == types.StoredFunctions {
-		if f, err := FunctionByOID(ctx, r, types.OID(id)); err == nil && f.Collation != nil {
-			return f.Collation.Collation()
-		}
 	}
 	for {
 		found, err := r.Definitions(ctx, CollationForm, name)

@@ -87,8 +87,6 @@ type Header struct {
 	// Uncommitted is set if this version is private to the transaction that resolved it, usually because that
 	// transaction wrote it. A plan that uses such a version must not be cached.
 	Uncommitted bool `json:"-"`
-	// Dependents are the views and other relations whose definitions refer to this object.
-	Dependents []ID `json:"dependents,omitempty"`
 	// MemberOf is the extension with which the object was created and is dropped, or 0.
 	MemberOf ID `json:"memberOf,omitempty"`
 	// Grants is the object's ACL if Granted is set. Otherwise the default privileges apply; see GrantsOf.
@@ -196,25 +194,21 @@ func (s *Schema) IsTemporary() bool { return strings.HasPrefix(s.Name, Temporary
 // View is the descriptor of a view.
 type View struct {
 	Header
-	Schema   ID `json:"schema"`
-	Database ID `json:"database"`
-	// Query is the deparsed SQL of the query. All names are qualified as they were resolved when the view was created.
-	Query string `json:"query"`
+	Schema   ID        `json:"schema"`
+	Database ID        `json:"database"`
+	Query    StoredSQL `json:"query"`
 	// Graph is set for a property graph. Its Query is its definition, which begins with PROPERTY GRAPH, and it has no
 	// columns.
 	Graph bool `json:"graph,omitempty"`
 	// Columns are the view's output columns. They have no constraints and no storage.
 	Columns []Column `json:"columns"`
-	// DependsOn are the relations that Query reads.
-	DependsOn []ID `json:"dependsOn,omitempty"`
-	// ColumnsRead has the columns that Query names, for pg_depend. It is replaced, never changed in place.
-	ColumnsRead []ColumnList `json:"columnsRead,omitempty"`
 	// Check is the CHECK OPTION: "", local or cascaded.
 	Check string `json:"check,omitempty"`
 	// Parameters are the view's WITH options other than check_option, each as "name=value".
 	Parameters []string `json:"parameters,omitempty"`
-	// Orphaned is set if a relation that Query reads has been dropped. That relation is no longer in DependsOn.
-	Orphaned bool     `json:"orphaned,omitempty"`
+	// Orphaned takes the place of Query after a statement in MySQL's dialect has dropped a table or column that the
+	// view reads. It is the query with the names that those had.
+	Orphaned string   `json:"orphaned,omitempty"`
 	Triggers Triggers `json:"triggers,omitempty"`
 	Rules    Rules    `json:"rules,omitempty"`
 }

@@ -65,7 +65,8 @@
 //	privilege.go, rights.go, password.go             ACLs, privilege checks and SCRAM verifiers
 //	statistics.go, row_counters.go                   planner statistics and the counters for auto-analyze
 //	sequence*.go, rowid.go                           sequences and hidden row IDs
-//	stored_sql*.go, type_set.go                      SQL text and user-defined types in descriptors
+//	stored_sql.go, type_set.go                       SQL and user-defined types in descriptors
+//	dependency.go, graph.go                          the dependency graph
 //	row_type.go                                      the row types of tables and views
 //	virtual.go                                       the interface of pg_catalog and information_schema
 package catalog

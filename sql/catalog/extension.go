@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/textsearch"
 	"github.com/cairndb/cairn/sql/types"
@@ -25,13 +24,9 @@ type Extension struct {
 	Immutable []uint32 `json:"immutable,omitempty"`
 	// Linked has the routines, materialized views, indexes and triggers that are dropped with the extension because of
 	// ALTER … DEPENDS ON EXTENSION. They may have been dropped since.
-	Linked []LinkedObject `json:"linked,omitempty"`
-}
-
-// LinkedObject identifies the object with an OID that the descriptor Holder describes or contains.
-type LinkedObject struct {
-	Holder ID `json:"holder"`
-	OID    ID `json:"oid"`
+	Linked []Address `json:"linked,omitempty"`
+	// Requires is the extension on which this one depends, or 0.
+	Requires ID `json:"requires,omitempty"`
 }
 
 // MemberAsAltered returns a built-in function with the volatility that it has in the current database.
@@ -224,41 +219,4 @@ func DescribeMember(ctx context.Context, r Resolver, member types.OID) string {
 		return "text search template " + ExtensionQualifier(ctx, r, member) + t.String()
 	}
 	return MemberStandIn(member).(*Function).Describe(ctx, r)
-}
-
-// MemberTypesIn returns the types of extensions to which stored SQL casts.
-func MemberTypesIn(text string) (members []types.OID) {
-	if !strings.Contains(text, types.StoredMemberTypes) {
-		return nil
-	}
-	for _, name := range QualifiedCastsIn(text) {
-		if t, ok := types.MemberType(name.Object); ok && name.Schema == types.StoredMemberTypes &&
-			!slices.Contains(members, t.OID) {
-			members = append(members, t.OID)
-		}
-	}
-	return members
-}
-
-// MembersUsedBy returns the built-in members of extensions that a descriptor uses: first the types, and then the
-// functions and operators, each in the order of their OIDs. An array type counts as its element type.
-func MembersUsedBy(d Descriptor) []types.OID {
-	var used, called []types.OID
-	for _, stored := range storedTypesOf(d) {
-		if t, ok := types.ByOID(stored.OID); ok && stored.OID.IsOfExtension() {
-			used = append(used, cmp.Or(t.Elem, t).OID)
-		}
-	}
-	functions := References(d)
-	for _, s := range StoredSQLOf(d) {
-		used, functions = append(used, MemberTypesIn(*s.Text)...), append(functions, FunctionsIn(*s.Text)...)
-	}
-	for _, id := range functions {
-		if types.OID(id).IsOfExtension() {
-			called = append(called, types.OID(id))
-		}
-	}
-	slices.Sort(used)
-	slices.Sort(called)
-	return slices.Compact(append(used, called...))
 }

@@ -117,16 +117,14 @@ func (l Language) DefaultCost() float32 {
 const DefaultRows = 1000
 
 // StandardBody is the body of a SQL routine that was written as RETURN or BEGIN ATOMIC. Like the query of a view, it is
-// bound when the routine is created, and stored with qualified names.
+// bound when the routine is created.
 type StandardBody struct {
 	// Statements are the statements in order. They refer to parameters by number. RETURN x is stored as SELECT x,
 	// and Returns has the indexes of those statements.
-	Statements []string `json:"statements,omitempty"`
-	Returns    []int    `json:"returns,omitempty"`
+	Statements []StoredSQL `json:"statements,omitempty"`
+	Returns    []int       `json:"returns,omitempty"`
 	// Atomic is false if the body is a single RETURN, without BEGIN ATOMIC.
 	Atomic bool `json:"atomic,omitempty"`
-	// DependsOn lists the relations that the statements name.
-	DependsOn []ID `json:"dependsOn,omitempty"`
 }
 
 // Parameter is a parameter of a routine.
@@ -134,8 +132,8 @@ type Parameter struct {
 	Name string     `json:"name,omitempty"`
 	Mode Mode       `json:"mode"`
 	Type StoredType `json:"type"`
-	// Default is the SQL text of the default value, or "". DefaultType is its type if the parameter is polymorphic.
-	Default     string      `json:"default,omitempty"`
+	// Default is empty if there is none. DefaultType is its type if the parameter is polymorphic.
+	Default     StoredSQL   `json:"default,omitempty"`
 	DefaultType *StoredType `json:"defaultType,omitempty"`
 }
 
@@ -164,14 +162,6 @@ func (*Function) Kind() Kind { return FunctionKind }
 func (f *Function) SchemaOf() ID { return f.Schema }
 
 var _ Relation = (*Function)(nil)
-
-// Reads returns the relations that the routine's Standard body names, and that the routine therefore depends on.
-func (f *Function) Reads() []ID {
-	if f.Standard == nil {
-		return nil
-	}
-	return f.Standard.DependsOn
-}
 
 // Inputs returns the parameters for which a call passes arguments.
 func (f *Function) Inputs() []Parameter {
@@ -311,16 +301,6 @@ func (x *Transaction) functionsNamed(name string) []*Function {
 func (x *Transaction) AllFunctions(ctx context.Context) ([]*Function, error) {
 	all, err := Find[*Function](ctx, x, ofClass(functionClass))
 	return slices.DeleteFunc(all, func(f *Function) bool { return !f.Form.IsRoutine() }), err
-}
-
-// UsesType reports whether a parameter or the result has the type with the given ID.
-func (f *Function) UsesType(id ID) bool {
-	for _, s := range storedTypesOf(f) {
-		if t, err := f.types.Load(s); err == nil && usesType(t, types.OID(id)) {
-			return true
-		}
-	}
-	return false
 }
 
 // Display returns the function's name and parameter types, as shown in messages.

@@ -168,24 +168,12 @@ func (im Image) Relation(database ID, name Name) Descriptor {
 func (im Image) Dependencies(d Descriptor) []Descriptor {
 	database := DatabaseOf(d)
 	var found []Descriptor
-	oids := mentionsOf(d)
-	for _, member := range MembersUsedBy(d) {
-		oids = append(oids, ID(member))
-	}
-	for _, oid := range oids {
+	for _, oid := range mentionsOf(d) {
 		found = append(found, im.Get(RelationOfRowType(types.OID(oid))))
 		found = slices.AppendSeq(found, im.s.byID.search(Search{database: database, by: byOID, id: oid}))
 		if e := types.OID(oid).Extension(); e != nil {
 			extension := &Function{Header: Header{Name: e.Name}, Database: database, Form: ExtensionForm}
 			found = append(found, im.Namesake(extension))
-		}
-	}
-	for _, s := range StoredSQLOf(d) {
-		_, names := RelationsIn(*s.Text)
-		for _, name := range append(names, QualifiedCastsIn(*s.Text)...) {
-			if schema := im.Schema(database, name.Schema); schema != nil {
-				found = append(found, im.Relation(database, name), im.named(nameKey{schema.ID, typeNames, name.Object}))
-			}
 		}
 	}
 	return sortedByID(slices.DeleteFunc(found, func(o Descriptor) bool {

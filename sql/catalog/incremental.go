@@ -12,7 +12,7 @@ type Incremental struct {
 	AfterSnapshot bool `json:"-"`
 }
 
-// MaintainedViews lists the populated incremental views that read a table. They are among its Dependents. The slice is
+// MaintainedViews lists the populated incremental views that read a table. The slice is
 // replaced, never changed in place.
 type MaintainedViews []ID
 

@@ -152,12 +152,15 @@ type Lister interface {
 // Newest returns a Lister for the newest committed schema plus x's own changes. x's own list methods, in contrast, show
 // the schema at x's snapshot. A schema change uses Newest because it must not overlook an object that was created after
 // its snapshot. The result is valid until x's next change.
-func (x *Transaction) Newest() Lister {
+func (x *Transaction) Newest() Lister { return x.listerAt(x.base()) }
+
+// listerAt returns the lists of a committed schema with the changes of x.
+func (x *Transaction) listerAt(s *snapshot) Lister {
 	x.footprint.unbound()
 	x.changes.descriptors.reindex()
 	x.TypeSet() // The lists share x's types.
 	return &Transaction{
-		manager: x.manager, txn: x.txn, names: x.names, private: x.base(), changes: x.changes, types: x.types,
+		manager: x.manager, txn: x.txn, names: x.names, private: s, changes: x.changes, types: x.types,
 	}
 }
 

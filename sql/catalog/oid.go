@@ -27,7 +27,7 @@ func ViewRuleOID(view ID) ID { return DerivedOID('r', view, 0) }
 func visitOIDs(parent reflect.Value, i int, visit func(ID) ID) {
 	field := parent.Field(i)
 	switch field.Kind() {
-	case reflect.Bool, reflect.String:
+	case reflect.Bool:
 	case reflect.Pointer:
 		if !field.IsNil() && field.CanInterface() && parent.Type().Field(i).Tag.Get("json") != "-" {
 			visitOIDsIn(field.Elem(), visit)
@@ -47,6 +47,10 @@ func visitOIDsIn(v reflect.Value, visit func(ID) ID) {
 				v.SetUint(uint64(oid))
 			}
 		}
+	case reflect.String:
+		if v.Type() == reflect.TypeFor[StoredSQL]() {
+			visitOIDsInSQL(v, visit)
+		}
 	case reflect.Struct:
 		for i := range v.NumField() {
 			visitOIDs(v, i, visit)
@@ -56,13 +60,27 @@ func visitOIDsIn(v reflect.Value, visit func(ID) ID) {
 			visitOIDsIn(v.Elem(), visit)
 		}
 	case reflect.Slice, reflect.Array:
-		if k := v.Type().Elem().Kind(); k != reflect.Uint8 && k != reflect.String {
+		if t := v.Type().Elem(); t.Kind() != reflect.Uint8 && t != reflect.TypeFor[string]() {
 			for i := range v.Len() {
 				visitOIDsIn(v.Index(i), visit)
 			}
 		}
 	case reflect.Map:
 		visitOIDsInMap(v, visit)
+	}
+}
+
+func visitOIDsInSQL(v reflect.Value, visit func(ID) ID) {
+	mapped := StoredSQL(v.String()).Map(func(r *Reference) (changed bool) {
+		visitOIDsIn(reflect.ValueOf(r), func(oid ID) ID {
+			replacement := visit(oid)
+			changed = changed || replacement != oid
+			return replacement
+		})
+		return changed
+	})
+	if string(mapped) != v.String() {
+		v.SetString(string(mapped))
 	}
 }
 

@@ -11,12 +11,10 @@ type Policy struct {
 	// Roles are those that the policy applies to. PUBLIC is the empty name.
 	Roles []string `json:"roles"`
 	// Using is the condition on existing rows and Check that on new ones. Each is empty or has the form
-	// "SELECT FROM table WHERE condition", so that it may have subqueries and follows renames as a view does.
-	Using string `json:"using,omitempty"`
-	Check string `json:"check,omitempty"`
-	// DependsOn are the relations that the conditions' subqueries read, which may include the table itself.
-	DependsOn []ID   `json:"dependsOn,omitempty"`
-	Comment   string `json:"comment,omitempty"`
+	// "SELECT FROM table WHERE condition", so that it may have subqueries.
+	Using   StoredSQL `json:"using,omitempty"`
+	Check   StoredSQL `json:"check,omitempty"`
+	Comment string    `json:"comment,omitempty"`
 }
 
 // PolicyCommand is the kind of statement that a policy applies to, as pg_policy.polcmd has it.

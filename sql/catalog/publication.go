@@ -30,7 +30,7 @@ type Membership struct {
 	// Columns is the column list in ascending order, or nil for all columns. It is never changed in place.
 	Columns []ColumnID `json:"columns,omitempty"`
 	// Filter is the SQL text of the row filter, or "".
-	Filter string `json:"filter,omitempty"`
+	Filter StoredSQL `json:"filter,omitempty"`
 }
 
 // Memberships lists the publications of a table or a schema.

@@ -154,3 +154,49 @@ func (f *Function) quotedName() string {
 	}
 	return types.QuoteIdentifier(f.Name)
 }
+
+// SplitIdentifier splits a possibly quoted and qualified name.
+func SplitIdentifier(s string) (names []string) {
+	for {
+		var name []byte
+		if s != "" && s[0] == '"' {
+			i := 1
+			for ; i < len(s); i++ {
+				if s[i] == '"' {
+					if i+1 < len(s) && s[i+1] == '"' {
+						i++
+					} else {
+						break
+					}
+				}
+				name = append(name, s[i])
+			}
+			if i >= len(s) {
+				return nil
+			}
+			s = s[i+1:]
+		} else {
+			i := 0
+			for i < len(s) && s[i] != '.' {
+				ch := s[i]
+				if ch >= 'A' && ch <= 'Z' {
+					ch += 'a' - 'A'
+				}
+				name = append(name, ch)
+				i++
+			}
+			s = s[i:]
+		}
+		if len(name) == 0 {
+			return nil
+		}
+		names = append(names, string(name))
+		if s == "" {
+			return names
+		}
+		if s[0] != '.' {
+			return nil
+		}
+		s = s[1:]
+	}
+}

@@ -10,7 +10,7 @@ import (
 
 // Every table, view and materialized view has a composite type of the same name, its row type, and an array type of
 // that. Neither is stored. A row type is a Type of RowForm that is derived from the relation's descriptor when it is
-// needed, and the objects that use it are listed in the relation's Dependents.
+// needed.
 //
 // The OIDs of the two types are the relation's ID with high bits set. They stay below 2^31, because some
 // drivers keep OIDs in signed integers.
@@ -68,7 +68,7 @@ func (s *Schema) RowType(relation Relation) *Type {
 	h := relation.Head()
 	t := &Type{
 		Header: Header{
-			ID: RowTypeID(h.ID), Name: h.Name, Version: h.Version, Owner: h.Owner, Dependents: h.Dependents,
+			ID: RowTypeID(h.ID), Name: h.Name, Version: h.Version, Owner: h.Owner,
 			Uncommitted: h.Uncommitted,
 		},
 		Schema: s.ID, SchemaName: s.Name, Database: DatabaseOf(relation), Form: RowForm,
@@ -132,39 +132,6 @@ func (x *Transaction) useSnapshotRowTypes(ctx context.Context, t *Table) error {
 		c.Type, t.types = s.types.Current(c.Type), nil // Without a TypeSet, the types are never brought up to date.
 	}
 	return nil
-}
-
-// RowTypesIn returns the IDs of the relations whose row types a descriptor uses, for a column, attribute, parameter or
-// result, as the base of a domain, or in a cast in its stored SQL. An ID may occur more than once.
-func RowTypesIn(ctx context.Context, r Resolver, d Descriptor) (relations []ID, _ error) {
-	var used []StoredType
-	for _, c := range columnsOf(d) {
-		if !c.Dropped {
-			used = append(used, StoredTypeOf(c.Type))
-		}
-	}
-	if t, ok := d.(*Type); ok && t.Base != nil {
-		used = append(used, StoredTypeOf(t.Base))
-	} else if d.Kind() == FunctionKind {
-		used = storedTypesOf(d)
-	}
-	for _, t := range used {
-		if id := RelationOfRowType(t.OID); id != 0 {
-			relations = append(relations, id)
-		}
-	}
-	for _, s := range StoredSQLOf(d) {
-		for _, name := range QualifiedCastsIn(*s.Text) {
-			t, err := r.Type(ctx, name)
-			if err != nil {
-				return nil, err
-			}
-			if t != nil && t.Form == RowForm {
-				relations = append(relations, t.RelationID)
-			}
-		}
-	}
-	return relations, nil
 }
 
 // checkNamesake returns an error if d cannot get a name that the descriptor owner has in the other of the namespaces of

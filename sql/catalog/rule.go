@@ -16,16 +16,14 @@ type Rule struct {
 	Condition RuleStatement `json:"condition,omitzero"`
 	// Actions is empty for DO NOTHING.
 	Actions []RuleStatement `json:"actions,omitempty"`
-	// DependsOn are the other relations that the condition and the actions name.
-	DependsOn []ID   `json:"dependsOn,omitempty"`
-	Firing    Firing `json:"firing,omitempty"`
-	Comment   string `json:"comment,omitempty"`
+	Firing  Firing          `json:"firing,omitempty"`
+	Comment string          `json:"comment,omitempty"`
 }
 
 // RuleStatement is the condition or an action of a rule.
 type RuleStatement struct {
-	// Text is stored SQL, in which old and new are the rows of the rule's relation.
-	Text string `json:"text"`
+	// In Text, old and new are the rows of the rule's relation.
+	Text StoredSQL `json:"text"`
 	// UsesRow is true if Text refers to old or new.
 	UsesRow bool `json:"usesRow,omitempty"`
 }
@@ -35,17 +33,6 @@ const ViewRuleName = "_RETURN"
 
 // Replaces reports whether the rule is an unconditional INSTEAD rule, which keeps the original statement from running.
 func (r *Rule) Replaces() bool { return r.Instead && r.Condition.Text == "" }
-
-// Texts returns the stored SQL of the condition, if there is one, and of the actions.
-func (r *Rule) Texts() (texts []*string) {
-	if r.Condition.Text != "" {
-		texts = append(texts, &r.Condition.Text)
-	}
-	for i := range r.Actions {
-		texts = append(texts, &r.Actions[i].Text)
-	}
-	return texts
-}
 
 // Rules are the rules of a relation, in the order of their names, which is the order in which they apply.
 type Rules []Rule

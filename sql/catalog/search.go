@@ -60,7 +60,7 @@ func NamedLike(prefix string) Search { return Search{by: byPrefix, name: prefix}
 
 // Mentioning selects the descriptors that refer to another object by its OID. For a table, these include the sequences
 // that it owns, the tables at the other ends of its foreign keys, and the views that read it. For a schema, they
-// include its objects. Header.Dependents does not count.
+// include its objects.
 func Mentioning(oid ID) Search { return Search{by: byMention, id: oid} }
 
 // Dangling selects the tables with unresolved foreign keys and the orphaned views.
@@ -248,7 +248,7 @@ func classOf(d Descriptor) ID {
 func isDangling(d Descriptor) bool {
 	t, isTable := d.(*Table)
 	v, isView := d.(*View)
-	return isTable && len(t.UnresolvedKeys) > 0 || isView && v.Orphaned
+	return isTable && len(t.UnresolvedKeys) > 0 || isView && v.Orphaned != ""
 }
 
 // visitParts calls visit with the OID and the name of a descriptor, and with those of each object that is stored in it.
@@ -268,7 +268,17 @@ func visitParts(d Descriptor, visit func(oid ID, name string)) {
 			visit(DefaultOID(id, c.ID), "")
 		}
 	}
+	for i := 0; MembershipsOf(d) != nil && i < len(*MembershipsOf(d)); i++ {
+		visit((*MembershipsOf(d))[i].OID, "")
+	}
 	switch d := d.(type) {
+	case *Database:
+		for _, g := range d.EventTriggers {
+			visit(g.OID, "")
+		}
+		for _, p := range d.Publications {
+			visit(p.OID, "")
+		}
 	case *View:
 		visit(ViewRuleOID(id), "")
 	case *Type:
@@ -283,6 +293,36 @@ func visitParts(d Descriptor, visit func(oid ID, name string)) {
 	case *Table:
 		visitTableParts(d, visit)
 	}
+}
+
+// NameOfPart returns the name of the object with an OID that is stored in a descriptor, or "" if it has none.
+func NameOfPart(d Descriptor, oid ID) (name string) {
+	note := func(part ID, partName string) {
+		if part == oid {
+			name = cmp.Or(name, partName)
+		}
+	}
+	visitParts(d, note)
+	for _, rule := range RulesOf(d).All() {
+		note(rule.OID, rule.Name)
+	}
+	switch d := d.(type) {
+	case *Database:
+		for _, g := range d.EventTriggers {
+			note(g.OID, g.Name)
+		}
+		for _, p := range d.Publications {
+			note(p.OID, p.Name)
+		}
+	case *Table:
+		for _, ix := range d.AllIndexes() {
+			note(ix.ConstraintOID, ix.Name)
+		}
+		for _, p := range d.Policies {
+			note(p.OID, p.Name)
+		}
+	}
+	return name
 }
 
 func visitTableParts(t *Table, visit func(oid ID, name string)) {
@@ -314,7 +354,7 @@ func visitTableParts(t *Table, visit func(oid ID, name string)) {
 	}
 }
 
-// mentionsOf returns the OIDs in a descriptor, except for its dependents and for the objects of pg_catalog.
+// mentionsOf returns the OIDs in a descriptor, except for those of built-in objects.
 func mentionsOf(d Descriptor) (oids []ID) {
 	v := reflect.ValueOf(d).Elem()
 	for i := range v.NumField() {
@@ -322,18 +362,11 @@ func mentionsOf(d Descriptor) (oids []ID) {
 			continue
 		}
 		visitOIDs(v, i, func(oid ID) ID {
-			if oid >= FirstUserID || types.OID(oid).IsOfExtension() {
+			if !(Address{ID: oid}).IsBuiltIn() {
 				oids = append(oids, oid)
 			}
 			return oid
 		})
-	}
-	for _, s := range StoredSQLOf(d) {
-		relations, _ := RelationsIn(*s.Text)
-		oids = append(append(oids, relations...), FunctionsIn(*s.Text)...)
-		for _, member := range MemberTypesIn(*s.Text) {
-			oids = append(oids, ID(member))
-		}
 	}
 	if extension := d.Head().MemberOf; extension != 0 {
 		oids = append(oids, extension)

@@ -149,7 +149,7 @@ func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestam
 	}
 	for id, d := range changes {
 		old := s.byID.get(id)
-		if either := cmp.Or(d, old); either != nil && classOf(either) != relationClass && !sameDefinition(old, d) {
+		if either := cmp.Or(d, old); either != nil && classOf(either) != relationClass {
 			n.generalEpoch = epoch
 		}
 		if old != nil && (d == nil || !slices.Equal(namesOf(old), namesOf(d))) {
@@ -192,23 +192,6 @@ func (s *snapshot) put(d Descriptor) error {
 		}
 	}
 	return nil
-}
-
-// sameDefinition reports whether two versions of a descriptor exist and differ at most in their dependents.
-func sameDefinition(a, b Descriptor) bool {
-	if a == nil || b == nil {
-		return false
-	}
-	definition := func(d Descriptor) string {
-		d = Clone(d)
-		d.Head().Version, d.Head().Dependents = 0, nil
-		value, _ := encode(d) // The descriptor has been encoded before.
-		return string(value)
-	}
-	if t, ok := a.(*Type); ok && !slices.Equal(t.Labels, b.(*Type).Labels) { // Labels have fields that are not stored.
-		return false
-	}
-	return definition(a) == definition(b)
 }
 
 func decodeEpoch(value []byte) (uint64, error) {

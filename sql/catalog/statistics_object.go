@@ -27,11 +27,11 @@ type StatisticsObject struct {
 	Schema  ID               `json:"schema"`
 	// Expressions are SQL texts, and Uses the columns that they refer to. They are only recorded. Target is the
 	// value of SET STATISTICS, or nil.
-	Expressions []string   `json:"expressions,omitempty"`
-	Uses        []ColumnID `json:"uses,omitempty"`
-	Target      *int32     `json:"target,omitempty"`
-	Owner       string     `json:"owner"`
-	Comment     string     `json:"comment,omitempty"`
+	Expressions []StoredSQL `json:"expressions,omitempty"`
+	Uses        []ColumnID  `json:"uses,omitempty"`
+	Target      *int32      `json:"target,omitempty"`
+	Owner       string      `json:"owner"`
+	Comment     string      `json:"comment,omitempty"`
 }
 
 // statisticsKinds pairs each kind with its name in CREATE STATISTICS, in the order in which PostgreSQL shows them.

@@ -1,288 +1,259 @@
 package catalog
 
 import (
-	"context"
+	"encoding/json"
+	"reflect"
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Descriptors store SQL, such as view queries and defaults, as text with qualified names. A rename rewrites the texts
-// that its transaction can see, so a text that a concurrent transaction stores would keep the old name. For the names
-// of relations, columns and types, locks prevent this race, because a statement that stores such a name also writes the
-// named object's descriptor.
+// StoredSQL is SQL that was bound when it was defined, such as a view's query or a default. It is a text in which a
+// Reference takes the place of the name of every object that is not built in, so it means the same after any rename and
+// under any search path. Its references are also its dependencies. Package bind creates, binds and prints it.
 //
-// A text can also contain the name of a schema, of a composite type's attribute, or of an enum label inside a composite
-// constant. Storing it does not touch the descriptor that defines the name. This file detects those conflicts at
-// commit, while the schema epoch is locked: whichever of the two transactions commits second fails with a retryable
-// error. The test searches the new texts for substrings, such as "sales." when the schema sales is renamed. It can
-// report a conflict where there is none, but only during a concurrent rename.
+// Each reference stands between two zero bytes, which SQL cannot contain. Values can therefore be concatenated, and are
+// equal if they have the same text and the same references.
+type StoredSQL string
 
-// StoredSQL is one SQL text of a descriptor.
-type StoredSQL struct {
-	Text *string
-	// Over is the table whose columns an expression or a policy may use, if any.
-	Over    *Table
-	IsQuery bool
-	// Rule is the rule to which the text belongs, if any.
-	Rule *Rule
+const referenceMark = "\x00"
+
+// Reference is the use of an object in stored SQL.
+type Reference struct {
+	Address
+	Form ReferenceForm `json:"form,omitempty"`
+	// Element is the type of the elements if the object is an array type.
+	Element ID `json:"element,omitempty"`
+	// Columns has the columns of an item of FROM, or the fields of the type to which a row constructor is cast, as they
+	// were at the definition.
+	Columns []NamedColumn `json:"columns,omitempty"`
+	// Value is set for a constant of the type.
+	Value *Constant `json:"value,omitempty"`
 }
 
-// StoredSQLOf returns the SQL texts of a descriptor, which may be nil. They may be changed if it is a clone.
-func StoredSQLOf(d Descriptor) []StoredSQL {
-	var all []StoredSQL
-	add := func(texts ...StoredSQL) {
-		for _, s := range texts {
-			if *s.Text != "" {
-				all = append(all, s)
-			}
-		}
-	}
-	switch d := d.(type) {
-	case *Table:
-		add(StoredSQL{Text: &d.Query, IsQuery: true})
-		for i := range d.Columns {
-			if c := &d.Columns[i]; !c.Dropped {
-				add(StoredSQL{Text: &c.Default},
-					StoredSQL{Text: &c.Generated, Over: d}, StoredSQL{Text: &c.Computed, Over: d})
-			}
-		}
-		for i := range d.Checks {
-			add(StoredSQL{Text: &d.Checks[i].Expr, Over: d})
-		}
-		for i := range d.Publications {
-			add(StoredSQL{Text: &d.Publications[i].Filter, Over: d})
-		}
-		for _, o := range d.Statistics {
-			for i := range o.Expressions {
-				add(StoredSQL{Text: &o.Expressions[i], Over: d})
-			}
-		}
-		for i := range d.Policies {
-			p := &d.Policies[i]
-			add(StoredSQL{Text: &p.Using, Over: d, IsQuery: true},
-				StoredSQL{Text: &p.Check, Over: d, IsQuery: true})
-		}
-	case *View:
-		add(StoredSQL{Text: &d.Query, IsQuery: true})
-		for i := range d.Columns {
-			add(StoredSQL{Text: &d.Columns[i].Default})
-		}
-	case *Type:
-		add(StoredSQL{Text: &d.Default})
-		for i := range d.Checks {
-			add(StoredSQL{Text: &d.Checks[i].Expr, Over: d.ValueTable()})
-		}
-	case *Function:
-		for i := range d.Parameters {
-			add(StoredSQL{Text: &d.Parameters[i].Default})
-		}
-		for i := 0; d.Standard != nil && i < len(d.Standard.Statements); i++ {
-			add(StoredSQL{Text: &d.Standard.Statements[i], IsQuery: true})
-		}
-	}
-	table, _ := d.(*Table)
-	triggers := TriggersOf(d).All()
-	for i := range triggers {
-		add(StoredSQL{Text: &triggers[i].When, Over: table, IsQuery: true})
-	}
-	rules := RulesOf(d).All()
-	for i := range rules {
-		for _, text := range rules[i].Texts() {
-			add(StoredSQL{Text: text, Over: table, IsQuery: true, Rule: &rules[i]})
-		}
-	}
-	return all
+// ReferenceForm says what a reference stands for in the text. The values are stored.
+type ReferenceForm uint8
+
+const (
+	// NameReference stands for the name of the object.
+	NameReference ReferenceForm = iota
+	// ImpliedReference has no place in the text, and only records a dependency.
+	ImpliedReference
+	// TargetReference stands for the relation that a statement modifies or to which the SQL belongs, or for one of its
+	// columns.
+	TargetReference
+	// AssignmentReference stands for the type of a cast that was not written.
+	AssignmentReference
+	// RowReference and StarReference have no Address. They qualify the name t of a FROM item to make it the whole row,
+	// which was written as t or as t.*.
+	RowReference
+	StarReference
+)
+
+// NamedColumn is a column or a field, with the name by which the text refers to it.
+type NamedColumn struct {
+	ID     ColumnID `json:"id"`
+	Name   string   `json:"name,omitempty"`
+	Hidden bool     `json:"hidden,omitempty"`
 }
 
-// HasNewerSQL reports whether x now sees a later version of d whose stored SQL differs.
-func (x *Transaction) HasNewerSQL(d Descriptor) bool {
-	now := x.peek(d.Head().ID)
-	return now != nil && now.Head().Version > d.Head().Version &&
-		!slices.EqualFunc(StoredSQLOf(d), StoredSQLOf(now), func(a, b StoredSQL) bool { return *a.Text == *b.Text })
+// Constant is a value whose text would contain names: those of enum labels, or those of the objects in a value of a
+// reg* type. It is also independent of the number and the order of the fields of a composite type.
+type Constant struct {
+	Null bool `json:"null,omitempty"`
+	// Field is the ID of the field that has this value, if it is a part of a composite value.
+	Field ColumnID `json:"field,omitempty"`
+	// Parts are the fields of a composite value, or the elements of an array with Dimensions and Bounds.
+	Parts      []Constant `json:"parts,omitempty"`
+	Dimensions []int32    `json:"dimensions,omitempty"`
+	Bounds     []int32    `json:"bounds,omitempty"`
+	// Object is the value of a reg* type. Any other value has its encoding in rows as Bytes.
+	Object ID     `json:"object,omitempty"`
+	Bytes  []byte `json:"bytes,omitempty"`
 }
 
-// nameChange records how one write of a descriptor can conflict with a concurrent rename: the SQL texts that it added,
-// and the names that it made invalid ("retired"), for example by renaming a schema.
-type nameChange struct {
-	id ID
-	// texts are the SQL texts that the write added. retired are substrings that must not occur in other transactions'
-	// new texts, such as "sales." after the schema sales was renamed.
-	texts, retired []string
-	// first is the committed schema at the time when the statement began, and last is that at the time when it wrote
-	// the descriptor.
-	first, last *snapshot
+// NamesObjects reports whether the constant contains a value of a reg* type.
+func (k Constant) NamesObjects() bool {
+	return k.Object != 0 || slices.ContainsFunc(k.Parts, Constant.NamesObjects)
 }
 
-// RunChange calls the function statement, which executes a DDL statement. It records the SQL texts that the statement
-// stores and the names that it makes invalid, so that the commit can detect a conflict with a concurrent rename.
-//
-// A statement does not lock the views and sequences that it resolves until it registers a dependency on them. RunChange
-// therefore returns a retryable error if the statement has stored the name of a view or sequence that was renamed or
-// dropped while it ran.
-func (x *Transaction) RunChange(ctx context.Context, statement func() error) error {
-	if err := x.ensureLease(ctx); err != nil {
-		return err
-	}
-	outer, began, earlier := x.changeBegan, x.base(), len(x.changes.nameChanges)
-	x.changeBegan = began
-	defer func() { x.changeBegan = outer }()
-	if err := statement(); err != nil {
-		return err
-	}
-	if now := x.base(); now != began && len(x.changes.nameChanges) > earlier {
-		retired := now.relationsRetiredSince(began, x.databaseID())
-		for _, own := range x.changes.nameChanges[earlier:] {
-			if containsAny(own.texts, retired) {
-				return x.StaleDescriptorError(own.id)
-			}
-		}
-	}
-	return nil
+// SQL returns the stored SQL that consists of only r.
+func (r Reference) SQL() StoredSQL {
+	encoded, _ := json.Marshal(r) // It has only numbers, strings and lists.
+	return StoredSQL(referenceMark + string(encoded) + referenceMark)
 }
 
-// relationsRetiredSince compares s with an older schema. It returns the old qualified names of the database's views and
-// sequences that have been dropped, renamed or moved to another schema in between, and of the views in which a column
-// has been renamed. For a table whose row type has changed, it returns the text of a cast to that type.
-func (s *snapshot) relationsRetiredSince(older *snapshot, database ID) (names []string) {
-	for _, id := range s.changedSince(older) {
-		old := older.byID.get(id)
-		if old == nil {
-			continue
-		}
-		if t, ok := old.(*Table); ok && t.Database == database && versionOf(s.byID.get(id)) != t.Version {
-			was, now := older.finder().rowType(id), s.finder().rowType(id)
-			if was != nil && (now == nil || !now.keepsNamesOf(was)) {
-				names = append(names, "::"+was.qualifiedName())
-			}
-		}
-		if old.Kind() != ViewKind && old.Kind() != SequenceKind {
-			continue
-		}
-		d := s.byID.get(id)
-		kept := d != nil && d.Head().Name == old.Head().Name && parentOf(d) == parentOf(old)
-		if v, ok := d.(*View); ok && kept {
-			kept = slices.EqualFunc(v.Columns, old.(*View).Columns, func(a, b Column) bool { return a.Name == b.Name })
-		}
-		if schema, ok := older.byID.get(parentOf(old)).(*Schema); ok && !kept && schema.Database == database {
-			names = append(names, types.QuoteIdentifier(schema.Name)+"."+types.QuoteIdentifier(old.Head().Name))
-		}
-	}
-	return names
+// StoredColumn returns the stored SQL for a column of the relation that the SQL modifies or belongs to.
+func StoredColumn(relation ID, column ColumnID) StoredSQL {
+	return Reference{Address: ColumnAddress(relation, column), Form: TargetReference}.SQL()
 }
 
-// noteNames records the SQL texts that writing descriptor d adds and the names that it makes invalid, so that
-// checkNames can test them at commit. old is the version that d replaces, or nil for a new descriptor.
-func (x *Transaction) noteNames(old, d Descriptor) {
-	if x.changeBegan == nil {
-		return
-	}
-	c := nameChange{id: d.Head().ID, texts: addedTexts(old, d), retired: retiredNames(old, d, x.peek)}
-	if len(c.texts)+len(c.retired) > 0 {
-		c.first, c.last = x.changeBegan, x.base()
-		x.changes.nameChanges = append(x.changes.nameChanges, c)
-	}
-}
-
-// checkNames detects, at commit, a conflict between stored SQL and a rename. It returns a retryable error if x has
-// stored SQL with a name that a concurrent transaction has renamed, or if x has renamed something that a concurrent
-// transaction's new SQL mentions. latest is the newest committed schema, which cannot change because x has locked the
-// schema epoch.
-func (x *Transaction) checkNames(latest *snapshot) error {
-	since := map[*snapshot]nameChange{latest: {}}
-	for _, own := range x.changes.nameChanges {
-		for _, seen := range []*snapshot{own.first, own.last} {
-			others, known := since[seen]
-			if !known {
-				others = latest.nameChangesSince(seen, x.databaseID())
-				since[seen] = others
-			}
-			if containsAny(own.texts, others.retired) || containsAny(others.texts, own.retired) {
-				return x.StaleDescriptorError(own.id)
-			}
+// Parts returns the references in order, and the texts before, between and after them. The error is XX001.
+func (s StoredSQL) Parts() (texts []string, references []Reference, _ error) {
+	parts := strings.Split(string(s), referenceMark)
+	references = make([]Reference, len(parts)/2)
+	for i, part := range parts {
+		if i%2 == 0 {
+			texts = append(texts, part)
+		} else if i == len(parts)-1 || json.Unmarshal([]byte(part), &references[i/2]) != nil {
+			return nil, nil, pgerror.New(pgerror.DataCorrupted, "stored SQL has a damaged reference")
 		}
 	}
-	return nil
+	return texts, references, nil
 }
 
-// nameChangesSince returns the texts that were added to a database, and the names that were retired in it, between an
-// older schema and s.
-func (s *snapshot) nameChangesSince(older *snapshot, database ID) (c nameChange) {
-	for _, id := range s.changedSince(older) {
-		old, d := older.byID.get(id), s.byID.get(id)
-		if d == nil || versionOf(old) == versionOf(d) {
-			continue
-		}
-		if DatabaseOf(d) == database {
-			c.texts = append(c.texts, addedTexts(old, d)...)
-			c.retired = append(c.retired, retiredNames(old, d, s.byID.get)...)
-		}
+// References returns the references. A damaged value, which cannot be bound either, has none.
+func (s StoredSQL) References() []Reference {
+	if !strings.Contains(string(s), referenceMark) {
+		return nil
 	}
-	return c
+	_, references, _ := s.Parts()
+	return references
 }
 
-// addedTexts returns the SQL texts of d that its older version old, which may be nil, does not have. A type's qualified
-// name counts as one of its texts, because its descriptor stores the name of its schema, which a concurrent rename of
-// the schema would miss.
-func addedTexts(old, d Descriptor) []string {
-	textsOf := func(d Descriptor) (texts []string) {
-		for _, s := range StoredSQLOf(d) {
-			texts = append(texts, *s.Text)
-		}
-		if t, ok := d.(*Type); ok {
-			texts = append(texts, t.qualifiedName())
-		}
-		return texts
+// Map returns s with the references that change has modified. change reports whether it has modified its argument.
+func (s StoredSQL) Map(change func(*Reference) bool) StoredSQL {
+	references, changed := s.References(), false
+	for i := range references {
+		changed = change(&references[i]) || changed
 	}
-	before := textsOf(old)
-	return slices.DeleteFunc(textsOf(d), func(text string) bool { return slices.Contains(before, text) })
-}
-
-// retiredNames returns substrings that identify the stored SQL that becomes invalid when the descriptor old is replaced
-// by d. For example, renaming the schema sales yields "sales.", and renaming a composite type's attribute x yields
-// ").x".
-func retiredNames(old, d Descriptor, byID func(ID) Descriptor) (fragments []string) {
-	switch old := old.(type) {
-	case *Schema:
-		if old.Name != d.Head().Name {
-			prefix := types.QuoteIdentifier(old.Name) + "."
-			// The second form, with doubled quotes, occurs inside regclass constants.
-			return []string{prefix, strings.ReplaceAll(prefix, "'", "''")}
-		}
-	case *Type:
-		t := d.(*Type)
-		for _, c := range old.Columns {
-			if !t.keepsAttribute(c) {
-				fragments = append(fragments, ")."+types.QuoteIdentifier(c.Name))
-			}
-		}
-		if !t.keepsLabelsOf(old) || !t.keepsShapeOf(old) {
-			fragments = append(fragments, castsToContainers(t, byID)...)
-		}
+	if !changed {
+		return s
 	}
-	return fragments
-}
-
-// castsToContainers returns the text of a cast, such as "::public.address", for each type that depends on t, directly
-// or through other types. A constant of such a type can contain values of t.
-func castsToContainers(t *Type, byID func(ID) Descriptor) (casts []string) {
-	for found := []*Type{t}; len(found) > 0; found = found[1:] {
-		for _, id := range found[0].Dependents {
-			if outer, ok := byID(id).(*Type); ok && !slices.Contains(casts, "::"+outer.qualifiedName()) {
-				casts, found = append(casts, "::"+outer.qualifiedName()), append(found, outer)
-			}
-		}
+	parts := strings.Split(string(s), referenceMark)
+	for i, r := range references {
+		parts[2*i+1] = string(r.SQL())
 	}
-	return casts
+	return StoredSQL(strings.Join(parts, ""))
 }
 
-func (t *Type) qualifiedName() string {
-	return types.QuoteIdentifier(t.SchemaName) + "." + types.QuoteIdentifier(t.Name)
-}
-
-func containsAny(texts, fragments []string) bool {
-	return slices.ContainsFunc(fragments, func(fragment string) bool {
-		return slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(text, fragment) })
+// For returns an expression or a trigger condition of the table from as one of the table to, whose columns have the
+// same names.
+func (s StoredSQL) For(to, from *Table) StoredSQL {
+	return s.Map(func(r *Reference) bool {
+		if r.Form != TargetReference || r.ID != from.ID {
+			return false
+		}
+		if r.ID = to.ID; r.Column != 0 {
+			r.Column = to.ColumnLike(from, r.Column)
+		}
+		return true
 	})
+}
+
+// Uses returns the objects on which s depends. One may occur several times.
+func (s StoredSQL) Uses() (used []Address) {
+	for _, r := range s.References() {
+		if !r.IsBuiltIn() {
+			used = append(used, r.Address)
+		}
+	}
+	return used
+}
+
+// ReadsRelations reports whether s has a table or view of a user in a FROM clause.
+func (s StoredSQL) ReadsRelations() bool {
+	return slices.ContainsFunc(s.References(), func(r Reference) bool {
+		return r.Catalog == PgClass && r.Column == 0 && r.Form == NameReference
+	})
+}
+
+// UsesColumn reports whether s depends on a column.
+func (s StoredSQL) UsesColumn(relation ID, column ColumnID) bool {
+	return slices.Contains(s.Uses(), Address{PgClass, relation, column})
+}
+
+var (
+	toNodeTree   = strings.NewReplacer(`\`, `\\`, referenceMark, `\0`)
+	fromNodeTree = strings.NewReplacer(`\\`, `\`, `\0`, referenceMark)
+)
+
+// NodeTree returns s as a value of the type pg_node_tree, which is NULL if s is empty.
+func (s StoredSQL) NodeTree() types.Datum {
+	if s == "" {
+		return types.DNull
+	}
+	return types.String(toNodeTree.Replace(string(s)))
+}
+
+// listSeparator takes the place of a reference between the expressions of a list.
+const listSeparator = ","
+
+// NodeTreeOf is NodeTree for a list of expressions or statements.
+func NodeTreeOf(list []StoredSQL) types.Datum {
+	var joined StoredSQL
+	for i, s := range list {
+		if i > 0 {
+			joined += referenceMark + listSeparator + referenceMark
+		}
+		joined += s
+	}
+	return joined.NodeTree()
+}
+
+// FromNodeTree is the inverse of NodeTreeOf.
+func FromNodeTree(text string) (list []StoredSQL) {
+	parts, start := strings.Split(fromNodeTree.Replace(text), referenceMark), 0
+	for i := 1; i <= len(parts); i += 2 {
+		if i >= len(parts)-1 || parts[i] == listSeparator {
+			list, start = append(list, StoredSQL(strings.Join(parts[start:i], referenceMark))), i+1
+		}
+	}
+	return list
+}
+
+// BuildsValuesOf reports whether the stored SQL of d has a constant or a row constructor of a type, or of an array of
+// it.
+func BuildsValuesOf(d Descriptor, t *Type) (found bool) {
+	visitStoredSQL(d, func(sql StoredSQL) {
+		found = found || slices.ContainsFunc(sql.References(), func(r Reference) bool {
+			return r.Catalog == PgType && (r.ID == t.ID || r.Element == t.ID) && (r.Value != nil || r.Columns != nil)
+		})
+	})
+	return found
+}
+
+// visitStoredSQL calls visit with each stored SQL of a descriptor, including the empty ones. It uses reflection so that
+// a new field cannot be forgotten.
+func visitStoredSQL(d Descriptor, visit func(StoredSQL)) {
+	var walk func(reflect.Value)
+	walk = func(v reflect.Value) {
+		switch v.Kind() {
+		case reflect.String:
+			if v.Type() == reflect.TypeFor[StoredSQL]() {
+				visit(StoredSQL(v.String()))
+			}
+		case reflect.Pointer:
+			walk(v.Elem())
+		case reflect.Slice:
+			for i := 0; i < v.Len() && v.Type().Elem().Kind() != reflect.Uint8; i++ {
+				walk(v.Index(i))
+			}
+		case reflect.Struct:
+			for i := range v.NumField() {
+				if field := v.Type().Field(i); field.IsExported() && field.Tag.Get("json") != "-" {
+					walk(v.Field(i))
+				}
+			}
+		}
+	}
+	walk(reflect.ValueOf(d))
+}
+
+// NamesObjects reports whether the values of a type contain the OIDs of objects, as those of regclass do.
+func NamesObjects(t *types.T) bool {
+	return CatalogOfType(t) != 0 || t.Elem != nil && NamesObjects(t.Elem) ||
+		slices.ContainsFunc(t.Fields, func(f types.Field) bool { return NamesObjects(f.Type) })
+}
+
+// CatalogOfType returns the catalog of the objects that the values of a reg* type name, and 0 for another type.
+func CatalogOfType(t *types.T) Catalog { return regCatalogs[t.OID] }
+
+var regCatalogs = map[types.OID]Catalog{
+	types.RegclassOID: PgClass, types.RegtypeOID: PgType, types.RegprocOID: PgProc, types.RegprocedureOID: PgProc,
+	types.RegoperOID: PgOperator, types.RegoperatorOID: PgOperator, types.RegnamespaceOID: PgNamespace,
+	types.RegcollationOID: PgCollation, types.RegconfigOID: PgTSConfig, types.RegdictionaryOID: PgTSDict,
+	types.RegroleOID: PgAuthID,
 }

@@ -57,12 +57,11 @@ type Column struct {
 	// NotNullState is WriteOnly while SET NOT NULL is being validated. Writers then reject new NULLs, but readers must
 	// not assume that the column has none.
 	NotNullState State `json:"notNullState,omitempty"`
-	// Default is the SQL text of the default expression, "" for none. For
-	// serial and identity columns it is nextval('schema.sequence'::regclass).
-	Default string `json:"default,omitempty"`
-	// Generated is the SQL text of a GENERATED ALWAYS AS … STORED expression.
-	Generated string   `json:"generated,omitempty"`
-	Identity  Identity `json:"identity,omitempty"`
+	// Default is empty if there is none. For serial and identity columns it calls nextval.
+	Default StoredSQL `json:"default,omitempty"`
+	// Generated is the expression of GENERATED ALWAYS AS … STORED.
+	Generated StoredSQL `json:"generated,omitempty"`
+	Identity  Identity  `json:"identity,omitempty"`
 	// OwnedSequence is the sequence behind a serial or identity column.
 	OwnedSequence ID `json:"ownedSequence,omitempty"`
 	// Missing is the column's value in rows that were written before ADD COLUMN ... DEFAULT, like
@@ -72,10 +71,10 @@ type Column struct {
 	// pg_attribute.
 	Hidden  bool `json:"hidden,omitempty"`
 	Dropped bool `json:"dropped,omitempty"`
-	// Computed is set for a column that exists only in indexes. It is the SQL text of an index expression or of a
+	// Computed is set for a column that exists only in indexes. It is an index expression or a
 	// partial index's predicate, which writers evaluate. Such a column is hidden and cannot be referenced by name; its
 	// Name is the expression in readable form. Uses lists the columns that the expression refers to.
-	Computed string     `json:"computed,omitempty"`
+	Computed StoredSQL  `json:"computed,omitempty"`
 	Uses     []ColumnID `json:"uses,omitempty"`
 	// Bare is set if Computed is a function call, which CREATE INDEX accepts without parentheses.
 	Bare bool `json:"bare,omitempty"`
@@ -110,9 +109,17 @@ type IndexColumn struct {
 	// Index.Parameters, and no effect.
 	Class           string   `json:"class,omitempty"`
 	ClassParameters []string `json:"classParameters,omitempty"`
+	// ExtensionClass is set if the operator class belongs to an extension.
+	ExtensionClass ExtensionClass `json:"extensionClass,omitzero"`
 	// Collation is an explicit collation, which must sort like the column's own. It is stored only so that the index's
 	// definition is shown as it was written.
 	Collation string `json:"collation,omitempty"`
+}
+
+// ExtensionClass identifies an operator class of an extension.
+type ExtensionClass struct {
+	OID       ID `json:"oid"`
+	Extension ID `json:"extension"`
 }
 
 // IndexEncoding says what the value of an index entry holds. The constants are stored and must not be renumbered.
@@ -221,10 +228,9 @@ func (t *Table) ComputedColumnsOf(ix *Index) (ids []ColumnID) {
 
 // Check is a check constraint.
 type Check struct {
-	OID  ID     `json:"oid"`
-	Name string `json:"name"`
-	// Expr is the SQL text of the condition over the table's column names.
-	Expr     string     `json:"expr"`
+	OID      ID         `json:"oid"`
+	Name     string     `json:"name"`
+	Expr     StoredSQL  `json:"expr"`
 	Columns  []ColumnID `json:"columns"` // the columns that Expr refers to
 	State    State      `json:"state,omitempty"`
 	NotValid bool       `json:"notValid,omitempty"` // enforced for new rows, but not validated
@@ -306,12 +312,10 @@ type Table struct {
 	// Order lists columns in the order of SELECT *, if that differs from the order of their IDs. Columns that it does
 	// not list come last.
 	Order []ColumnID `json:"order,omitempty"`
-	// Query, DependsOn and ColumnsRead are set for a materialized view, and have the same meaning as in View.
+	// Query is set for a materialized view.
 	// Unpopulated is set if the view cannot be read until it is refreshed (WITH NO DATA).
-	ColumnsRead []ColumnList `json:"columnsRead,omitempty"`
-	Query       string       `json:"query,omitempty"`
-	DependsOn   []ID         `json:"dependsOn,omitempty"`
-	Unpopulated bool         `json:"unpopulated,omitempty"`
+	Query       StoredSQL `json:"query,omitempty"`
+	Unpopulated bool      `json:"unpopulated,omitempty"`
 	// Incremental is set for an incremental materialized view, and MaintainedViews for the tables that such views read.
 	Incremental     *Incremental    `json:"incremental,omitempty"`
 	MaintainedViews MaintainedViews `json:"maintainedViews,omitempty"`
@@ -529,4 +533,21 @@ func (t *Table) IndexNamed(name string) *Index {
 		}
 	}
 	return nil
+}
+
+// ConstraintNamed returns the OID of the table's constraint with a name, or 0.
+func (t *Table) ConstraintNamed(name string) ID {
+	if i := slices.IndexFunc(t.Checks, func(k Check) bool { return k.Name == name }); i >= 0 {
+		return t.Checks[i].OID
+	}
+	if i := slices.IndexFunc(t.ForeignKeys, func(f ForeignKey) bool { return f.Name == name }); i >= 0 {
+		return t.ForeignKeys[i].OID
+	}
+	if g := t.Triggers.ConstraintNamed(name); g != nil {
+		return g.Constraint.OID
+	}
+	if ix := t.IndexNamed(name); ix != nil && ix.Constraint {
+		return ix.ConstraintOID
+	}
+	return 0
 }

@@ -101,7 +101,7 @@ type Savepoint struct {
 	names                  cowMap[nameKey, ID]
 	onCommit, beforeCommit int
 	amendments             []amendment
-	nameChanges            []nameChange
+	reliances              []reliance
 	// serial identifies the latest change among all that the node has made, or is 0 if there is none.
 	serial uint64
 }
@@ -175,7 +175,7 @@ func (x *Transaction) Savepoint() Savepoint {
 
 // fork returns a copy of s in constant time. Only the copy may be modified afterwards.
 func (s Savepoint) fork() Savepoint {
-	s.descriptors, s.names, s.nameChanges = s.descriptors.fork(), s.names.fork(), slices.Clip(s.nameChanges)
+	s.descriptors, s.names, s.reliances = s.descriptors.fork(), s.names.fork(), slices.Clip(s.reliances)
 	return s
 }
 

@@ -95,7 +95,7 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 	if err := x.checkRoles(latest); err != nil {
 		return err
 	}
-	if err := x.checkNames(latest); err != nil {
+	if err := x.checkDependencies(ctx, latest); err != nil {
 		return err
 	}
 	if _, err := x.txn.Send(ctx, &txn.Batch{

@@ -253,7 +253,7 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 	for _, n := range taken {
 		x.changes.names.set(n, h.ID)
 	}
-	x.noteNames(old, d)
+	x.noteStored(h.ID)
 	x.shared = x.shared || !x.IsTemporary(d)
 	h.Uncommitted = true
 	err = x.TypeSet().attachInPlace(d)

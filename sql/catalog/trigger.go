@@ -18,7 +18,7 @@ type Trigger struct {
 	Columns []ColumnID `json:"columns,omitempty"`
 	// When is empty or has the form "SELECT FROM t old, t new WHERE condition", so that it follows renames as a view
 	// does.
-	When string `json:"when,omitempty"`
+	When StoredSQL `json:"when,omitempty"`
 	// Function is a user-defined or built-in trigger function.
 	Function  ID       `json:"function"`
 	Arguments []string `json:"arguments,omitempty"`

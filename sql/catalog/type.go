@@ -42,7 +42,7 @@ type Type struct {
 	StoredBase StoredType `json:"base"`
 	NotNull    bool       `json:"notNull,omitempty"`
 	// Default is SQL text, or "". CREATE DOMAIN copies the default of a base domain into it.
-	Default string `json:"default,omitempty"`
+	Default StoredSQL `json:"default,omitempty"`
 	// Checks are the constraints of a domain. They refer to a single column named value.
 	Checks []Check `json:"checks,omitempty"`
 
@@ -141,7 +141,7 @@ func (t *Type) ValueTable() *Table {
 
 // DefaultOf returns the SQL text of a column's default: its own, or else that of its domain. It returns "" if there is
 // none.
-func DefaultOf(ctx context.Context, r Resolver, c *Column) (string, error) {
+func DefaultOf(ctx context.Context, r Resolver, c *Column) (StoredSQL, error) {
 	if c.Default != "" || c.Type.Domain == 0 {
 		return c.Default, nil
 	}
@@ -172,14 +172,6 @@ func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int3
 		return nil, failed
 	} else if member != nil {
 		return types.FromName([]string{types.StoredMemberTypes, member.Name}, modifiers, arrayDepth)
-	}
-	if found == nil && name.Schema == "" {
-		// Expressions stored by earlier releases omit the schema of types in public. They have no row types.
-		if found, failed = r.Type(ctx, Name{Schema: PublicSchemaName, Object: name.Object}); failed != nil {
-			return nil, failed
-		} else if found != nil && found.Form == RowForm {
-			found = nil
-		}
 	}
 	if element, isArray := strings.CutPrefix(name.Object, "_"); found == nil && isArray && element != "" {
 		// The array type of a type t is named _t.
@@ -221,49 +213,6 @@ func fieldsLeft(t *types.T, allowed int) int {
 		allowed = fieldsLeft(t.Fields[i].Type, allowed-1)
 	}
 	return allowed
-}
-
-// ReadableSQL returns stored SQL as the system catalogs show it, which means that a cast such as "::public.mood"
-// becomes "::mood". The stored text keeps the schema so that a type of the same name earlier in the search path cannot
-// change its meaning. The same applies to the sequence of a call of nextval.
-//
-// User-defined functions get the names that they have under the resolver's search path.
-func ReadableSQL(ctx context.Context, r Resolver, stored string) string {
-	stored = replaceFunctions(stored, func(id ID) string { return ShownFunctionName(ctx, r, types.OID(id)) })
-	stored = withoutPublicSchema(stored)
-	for _, member := range MemberTypesIn(stored) {
-		t, _ := types.ByOID(member)
-		stored = strings.ReplaceAll(stored, "::"+QualifiedTypeName(t), "::"+ShownTypeName(ctx, r, t))
-	}
-	return stored
-}
-
-// withoutPublicSchema removes the schema public from the casts and the calls of nextval in stored SQL.
-func withoutPublicSchema(stored string) string {
-	const qualifier, sequence = "::" + PublicSchemaName + ".", "nextval('" + PublicSchemaName + "."
-	if !strings.Contains(stored, PublicSchemaName+".") {
-		return stored
-	}
-	var b strings.Builder
-	var quote byte // the opening quote of the current literal or identifier, or 0
-	for i := 0; i < len(stored); i++ {
-		c := stored[i]
-		switch {
-		case c == quote:
-			quote = 0
-		case quote != 0:
-		case c == '\'' || c == '"':
-			quote = c
-		case strings.HasPrefix(stored[i:], qualifier):
-			b.WriteByte(':')
-			i += len(qualifier) - 1
-		case strings.HasPrefix(stored[i:], sequence):
-			b.WriteString("nextval(")
-			i, c, quote = i+len(sequence)-1, '\'', '\''
-		}
-		b.WriteByte(c)
-	}
-	return b.String()
 }
 
 func (t *Type) hasBase() bool {

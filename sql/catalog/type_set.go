@@ -117,10 +117,7 @@ func (s *TypeSet) isChangedBy(id ID, d Descriptor) bool {
 
 // isInvalidatedBy is like isChangedBy, but ignores changes that only add types.
 func (s *TypeSet) isInvalidatedBy(id ID, d Descriptor) bool {
-	if old := s.descriptors.get(id); old != nil {
-		return !sameDefinition(old, d)
-	}
-	return s.rowTypes.has(id) || d != nil && d.Kind() == SchemaKind && s.rowTypes.len() > 0
+	return s.descriptors.has(id) || s.rowTypes.has(id) || d != nil && d.Kind() == SchemaKind && s.rowTypes.len() > 0
 }
 
 // With returns the set that results from changing some descriptors, where a nil descriptor is a dropped one. s must
@@ -413,58 +410,6 @@ func (x *Transaction) decode(id ID, value []byte, at hlc.Timestamp) (Descriptor,
 		return nil, x.StaleDescriptorError(id)
 	}
 	return d, nil
-}
-
-// LockTypeNames keeps other transactions from renaming or dropping the types that a statement mentions in SQL that it
-// is about to store, such as a cast in a view. The parameter seen is the TypeSet from before the statement resolved any
-// name, and the function named reports whether the SQL mentions one of its types. The error is retryable if such a type
-// has been dropped since, or if it or one of its labels or attributes has been renamed.
-//
-// The type descriptors are rewritten and not just locked. A concurrent rename or drop examines the stored SQL of the
-// type's dependents before it waits for the lock, so it would miss the new SQL. Finding a new version of the descriptor
-// forces it to start again.
-func (x *Transaction) LockTypeNames(ctx context.Context, seen *TypeSet, named func(*Type) bool) error {
-	database := x.databaseID()
-	for id, old := range seen.descriptors.all() {
-		if old.Database != database || x.changes.descriptors.has(id) || !named(old) {
-			continue
-		}
-		d, err := x.readLocked(ctx, id)
-		if err != nil {
-			return err
-		}
-		if t, exists := d.(*Type); !exists || !t.keepsNamesOf(old) {
-			return x.StaleDescriptorError(id)
-		}
-		if err := x.Write(ctx, Clone(d)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// keepsNamesOf reports whether every name in an older version of the type still has the same meaning.
-func (t *Type) keepsNamesOf(old *Type) bool {
-	return t.Name == old.Name && t.SchemaName == old.SchemaName && t.keepsLabelsOf(old) && t.keepsShapeOf(old) &&
-		!slices.ContainsFunc(old.Columns, func(c Column) bool { return !t.keepsAttribute(c) })
-}
-
-func (t *Type) keepsLabelsOf(old *Type) bool {
-	return !slices.ContainsFunc(old.Labels, func(l types.EnumLabel) bool {
-		return !slices.ContainsFunc(t.Labels, func(n types.EnumLabel) bool {
-			return n.Rank == l.Rank && n.Name == l.Name
-		})
-	})
-}
-
-func (t *Type) keepsShapeOf(old *Type) bool {
-	return slices.EqualFunc(t.Columns, old.Columns, func(a, b Column) bool {
-		return a.ID == b.ID && a.Dropped == b.Dropped && (a.Dropped || a.Type.OID == b.Type.OID)
-	})
-}
-
-func (t *Type) keepsAttribute(old Column) bool {
-	return slices.ContainsFunc(t.Columns, func(n Column) bool { return n.ID == old.ID && n.Name == old.Name })
 }
 
 // lateLabelTimeout bounds the schema read of lateLabel.

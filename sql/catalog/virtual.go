@@ -90,13 +90,8 @@ type SessionState interface {
 	RuleDefinition(context.Context, Relation, *Rule) (string, error)
 	// Updatability reports which changes a view allows.
 	Updatability(context.Context, *View) (Updatability, error)
-	// PrimaryKeysUsed returns the tables on whose primary keys a stored query depends, because it groups by such a key
-	// and selects other columns of the table without aggregating them.
-	PrimaryKeysUsed(ctx context.Context, query string) ([]ID, error)
 	// ColumnOrigins returns the origin of each result column of a stored query.
-	ColumnOrigins(ctx context.Context, query string) ([]ColumnOrigin, error)
-	// RoutineUsesColumn reports whether the SQL-standard body of a routine refers to a column of a relation.
-	RoutineUsesColumn(ctx context.Context, f *Function, relation ID, column string) (bool, error)
+	ColumnOrigins(ctx context.Context, query StoredSQL) ([]ColumnOrigin, error)
 }
 
 // ColumnOrigin is the column of a relation that a query returns unchanged. It is zero for a computed column.

@@ -32,7 +32,7 @@ func WritableCatalog(t *Table, event TriggerEvents) *View {
 	}
 	return &View{
 		Header: t.Header, Schema: t.Schema, Database: t.Database, Columns: columns,
-		Query: "SELECT * FROM " + PgCatalogSchemaName + "." + types.QuoteIdentifier(t.Name),
+		Query: StoredSQL("SELECT * FROM " + PgCatalogSchemaName + "." + types.QuoteIdentifier(t.Name)),
 		Triggers: Triggers{{
 			Name: t.Name, Timing: InsteadOf, Events: event, ForEachRow: true, Function: CatalogWriteFunction,
 			Firing: FiresAlways,

@@ -57,9 +57,7 @@ type Request struct {
 	// Columns are the IDs of the columns to send, or nil for all. Filter is a row filter in the stored form of
 	// bind.RowFilter, or "". Both require that Tables has one element.
 	Columns []catalog.ColumnID `json:"columns,omitempty"`
-	Filter  string             `json:"filter,omitempty"`
-	// FilterColumns has the ID of each column that Filter names.
-	FilterColumns map[string]catalog.ColumnID `json:"filterColumns,omitempty"`
+	Filter  catalog.StoredSQL  `json:"filter,omitempty"`
 	// The feed sends the changes above Start, after the rows at Start if InitialScan is set.
 	Start       hlc.Timestamp `json:"start"`
 	InitialScan bool          `json:"initialScan,omitempty"`
@@ -137,15 +135,9 @@ func (r *Request) scope() rowfeed.Scope {
 				if r.Tables != nil && !slices.Contains(r.Tables, named.ID) {
 					continue
 				}
-				for name, id := range r.FilterColumns {
-					if c := named.ColumnNamed(name); c == nil || c.ID != id {
-						return nil, pgerror.Newf(pgerror.UndefinedColumn,
-							"column %q of the row filter has been renamed or dropped", name)
-					}
-				}
 				s := rowfeed.Selection{
 					Source: t, As: t, Reports: [3]bool{true, true, true}, Truncates: true,
-					Filters: [3]string{r.Filter, r.Filter, r.Filter},
+					Filters: [3]catalog.StoredSQL{r.Filter, r.Filter, r.Filter},
 				}
 				if r.Columns != nil {
 					s.Shown = []catalog.ColumnID{}

@@ -77,10 +77,7 @@ func (c *tableCheck) newConstraintCheck(ctx context.Context) (*constraintCheck, 
 }
 
 func (x *constraintCheck) addCheck(ctx context.Context, check *catalog.Check) error {
-	parsed, err := x.Binding.ParseExpression(check.Expr)
-	if err != nil {
-		return err
-	}
+	parsed := bind.StoredNode(check.Expr)
 	scalar, columns, err := bind.TableExpression(x.Binding, x.table, parsed, types.Boolean, "check constraints")
 	if err != nil {
 		return err

@@ -58,15 +58,17 @@ type Env struct {
 	// DiskLimit bounds the query's temporary file, in bytes. If it is 0, only the limit of Disk applies.
 	DiskLimit   int64
 	LockTimeout time.Duration // 0 means no timeout
-	// BindExpression binds the SQL text of a table's default, check constraint or generated column, as
+	// BindExpression binds a table's default, check constraint or generated column, as
 	// bind.TableExpression does: Variables have the IDs of the table's columns. Referential actions need it for tables
 	// that the plan does not mention.
-	BindExpression func(ctx context.Context, table *catalog.Table, text string, want *types.T) (plan.Scalar, error)
+	BindExpression func(
+		ctx context.Context, table *catalog.Table, text catalog.StoredSQL, want *types.T,
+	) (plan.Scalar, error)
 	// ShowRows begins to send the result of a rule's SELECT action to the client, and returns the function that sends
 	// its rows. If it is nil, the rows are discarded.
 	ShowRows func([]plan.ResultColumn) func([][]types.Datum) error
 	// BindTriggerCondition binds a catalog.Trigger.When, as bind.StoredTriggerCondition does.
-	BindTriggerCondition func(ctx context.Context, table *catalog.Table, stored string) (plan.Scalar, error)
+	BindTriggerCondition func(ctx context.Context, table *catalog.Table, stored catalog.StoredSQL) (plan.Scalar, error)
 	// RunReferentialAction runs the action of a foreign key as a statement, with the current privileges.
 	RunReferentialAction func(context.Context, *ReferentialAction) error
 	// Members is needed for partitions, partitioned tables and tables with children.

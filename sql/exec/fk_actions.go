@@ -295,7 +295,7 @@ func (k *keyChecks) newCascade(ctx context.Context, m *KeyMapper, action catalog
 		if !column.Type.HasDomain() {
 			continue
 		}
-		e, err := k.bind(ctx, t, types.QuoteIdentifier(column.Name), column.Type)
+		e, err := k.bind(ctx, t, catalog.StoredColumn(t.ID, column.ID), column.Type)
 		if err != nil {
 			return nil, err
 		}
@@ -363,7 +363,9 @@ func (k *keyChecks) prepareValues(ctx context.Context, c *cascade, m *KeyMapper)
 	return err
 }
 
-func (k *keyChecks) bind(ctx context.Context, t *catalog.Table, text string, want *types.T) (plan.Scalar, error) {
+func (k *keyChecks) bind(
+	ctx context.Context, t *catalog.Table, text catalog.StoredSQL, want *types.T,
+) (plan.Scalar, error) {
 	if k.rt.env.BindExpression == nil {
 		return nil, internalf("a referential action needs %q to be bound", text)
 	}

@@ -28,7 +28,7 @@ func newPartitionKey(ctx context.Context, env *Env, t, rows *catalog.Table) (_ *
 	for _, c := range t.Partitioning.Key {
 		k.ordinals = append(k.ordinals, int(rows.ColumnLike(t, c.Column))-1)
 		if text := t.Column(c.Column).Computed; text != "" {
-			e, err := env.BindExpression(ctx, rows, text, nil)
+			e, err := env.BindExpression(ctx, rows, text.For(rows, t), nil)
 			if err != nil {
 				return nil, err
 			}

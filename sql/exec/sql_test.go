@@ -69,9 +69,9 @@ type session struct {
 func newSession() *session {
 	s := &session{catalog: &fakeCatalog{}, txn: newFakeTxn(), tables: 100}
 	s.env = testEnv(s.txn, s.catalog)
-	s.env.BindExpression = func(ctx context.Context, t *catalog.Table, text string,
+	s.env.BindExpression = func(ctx context.Context, t *catalog.Table, text catalog.StoredSQL,
 		want *types.T) (plan.Scalar, error) {
-		e, err := parseExpression(text)
+		e, err := parseExpression(string(text))
 		if err != nil {
 			return nil, err
 		}
@@ -79,7 +79,7 @@ func newSession() *session {
 		if want != types.Boolean {
 			what = "column generation expressions"
 		}
-		bound, _, err := bind.TableExpression(s.planning(text), t, e, want, what)
+		bound, _, err := bind.TableExpression(s.planning(string(text)), t, e, want, what)
 		return bound, err
 	}
 	return s
@@ -203,10 +203,10 @@ func (s *session) createTable(description string) error {
 		c.NotNull = strings.HasPrefix(rest, "not null")
 		rest = strings.TrimSpace(strings.TrimPrefix(rest, "not null"))
 		if after, ok := strings.CutPrefix(rest, "default "); ok {
-			c.Default = after
+			c.Default = catalog.StoredSQL(after)
 		}
 		if after, ok := strings.CutPrefix(rest, "generated "); ok {
-			c.Generated = after
+			c.Generated = catalog.StoredSQL(after)
 		}
 		t.Columns = append(t.Columns, c)
 	}
@@ -224,7 +224,8 @@ func (s *session) createTable(description string) error {
 		case "unique", "index":
 			addIndex(t, words[1], words[0] == "unique", ids(words[2])...)
 		case "check":
-			t.Checks = append(t.Checks, catalog.Check{Name: words[1], Expr: strings.Join(words[2:], " ")})
+			condition := catalog.StoredSQL(strings.Join(words[2:], " "))
+			t.Checks = append(t.Checks, catalog.Check{Name: words[1], Expr: condition})
 		case "references": // name columns table delete-action update-action
 			target := s.catalog.named[words[3]]
 			action := func(word string) catalog.Action {

@@ -10,8 +10,6 @@ import (
 	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -147,13 +145,9 @@ func (in *Inspector) statisticsKeys(
 		keys = append(keys, columnNames(t, o.Columns))
 	}
 	for _, stored := range o.Expressions {
-		text, err := in.deparsed(ctx, stored, t, true)
+		text, err := in.deparsedBy(ctx, bind.DeparseIndexColumn, stored, t, true)
 		if err != nil {
 			return "", err
-		}
-		e, _ := in.session.ParseExpression(stored) // deparsed has parsed it.
-		if _, isCall := e.(*parser.Call); !isCall {
-			text = "(" + text + ")"
 		}
 		keys = append(keys, text)
 	}
@@ -343,21 +337,13 @@ func (in *Inspector) foreignKeyDefinition(ctx context.Context, c constraint) (st
 }
 
 func (in *Inspector) viewDefinition(ctx context.Context, v *catalog.View, pretty bool) (string, error) {
-	list, err := postgres.ParseStored(v.Query)
-	if err != nil || len(list) != 1 {
-		return v.Query, nil
-	}
-	q, ok := list[0].AST.(parser.Query)
-	if !ok {
-		return v.Query, nil
+	if v.Orphaned != "" {
+		return v.Orphaned + ";", nil
 	}
 	columns := make([]string, len(v.Columns))
 	for i := range v.Columns {
 		columns[i] = v.Columns[i].Name
 	}
-	text, err := in.deparsedQuery(ctx, q, columns, pretty)
-	if err != nil {
-		return storedUnlessTransient(v.Query+";", err)
-	}
-	return text, nil
+	text, err := bind.DeparseQuery(in.describingContext(ctx, in.session.Catalog()), v.Query, pretty, columns...)
+	return text + ";", err
 }

@@ -1,97 +1,87 @@
 package introspect
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Expression implements pg_get_expr. The system catalogs represent a stored expression by its SQL text.
+// Expression implements pg_get_expr. It returns false if an object that the expression needs has been dropped.
 func (in *Inspector) Expression(
-	ctx context.Context, stored string, relation types.OID, pretty bool,
+	ctx context.Context, nodeTree string, relation types.OID, pretty bool,
 ) (string, bool, error) {
 	x := in.session.Catalog()
 	var table *catalog.Table
 	if relation != 0 {
 		r, err := x.RelationByID(ctx, catalog.ID(relation))
-		if err != nil {
+		if err != nil || r == nil {
 			return "", false, err
 		}
 		table, _ = r.(*catalog.Table)
 	}
-	if table != nil && table.IsPartition() && (stored == "DEFAULT" || strings.HasPrefix(stored, "FOR VALUES ")) {
+	if table != nil && table.IsPartition() && (nodeTree == "DEFAULT" || strings.HasPrefix(nodeTree, "FOR VALUES ")) {
 		return in.partitionBound(ctx, table)
 	}
-	isStored := func(p catalog.Policy) bool { return stored != "" && (p.Using == stored || p.Check == stored) }
-	if table != nil && slices.ContainsFunc(table.Policies, isStored) {
-		text, err := bind.DeparseCondition(in.session.BindContext(ctx, x), stored, pretty)
-		return text, err == nil, err
+	var texts []string
+	for _, stored := range catalog.FromNodeTree(nodeTree) {
+		text, err := in.anyExpression(ctx, stored, table, pretty)
+		if err != nil {
+			return "", false, unlessDropped(err)
+		}
+		texts = append(texts, text)
 	}
-	if relation == 0 {
-		return in.expressionList(ctx, stored, pretty)
+	return strings.Join(texts, ", "), true, nil
+}
+
+// anyExpression prints an expression of a table, a domain or a routine, or the condition of a policy or a trigger.
+func (in *Inspector) anyExpression(
+	ctx context.Context, stored catalog.StoredSQL, table *catalog.Table, pretty bool,
+) (string, error) {
+	x := in.session.Catalog()
+	if strings.HasPrefix(string(stored), " SELECT") {
+		return bind.DeparseCondition(in.describingContext(ctx, x), stored, pretty)
 	}
 	text, err := in.deparsed(ctx, stored, table, pretty)
-	return text, err == nil, err
+	if table != nil || err == nil {
+		return text, err
+	}
+	// The caller does not say to which domain a constraint belongs, but the type of VALUE is needed.
+	all, failed := x.Types(ctx)
+	for _, t := range all {
+		if slices.ContainsFunc(t.Checks, func(k catalog.Check) bool { return k.Expr == stored }) {
+			return in.deparsed(ctx, stored, t.ValueTable(), pretty)
+		}
+	}
+	return "", cmp.Or(failed, err)
+}
+
+// unlessDropped returns err, or nil if it says that an object that stored SQL refers to no longer exists. The system
+// catalogs may show a definition at a snapshot from before that.
+func unlessDropped(err error) error {
+	switch pgerror.Code(err) {
+	case pgerror.UndefinedTable, pgerror.UndefinedColumn, pgerror.UndefinedObject, pgerror.UndefinedFunction:
+		return nil
+	}
+	return err
 }
 
 // deparsed prints a stored expression for this session. Names are qualified only if the search path requires it.
-func (in *Inspector) deparsed(ctx context.Context, stored string, table *catalog.Table, pretty bool) (string, error) {
+func (in *Inspector) deparsed(
+	ctx context.Context, stored catalog.StoredSQL, table *catalog.Table, pretty bool,
+) (string, error) {
 	return in.deparsedBy(ctx, bind.DeparseFor, stored, table, pretty)
 }
 
-// deparseFunc prints a bound expression. It is bind.DeparseFor or bind.DeparseIndexKey.
-type deparseFunc func(session *bind.Context, s plan.Scalar, names func(plan.ColumnID) string, pretty bool) string
-
 func (in *Inspector) deparsedBy(
-	ctx context.Context, deparse deparseFunc, stored string, table *catalog.Table, pretty bool,
+	ctx context.Context, deparse bind.DeparseFunc, stored catalog.StoredSQL, table *catalog.Table, pretty bool,
 ) (string, error) {
-	e, err := in.session.ParseExpression(stored)
-	if err != nil {
-		return storedUnlessTransient(stored, err)
-	}
-	c := in.describingContext(ctx, in.session.Catalog())
-	scalar, _, err := bind.TableExpression(c, table, e, nil, "expressions")
-	if err != nil {
-		return storedUnlessTransient(stored, err)
-	}
-	return deparse(c, scalar, func(id plan.ColumnID) string {
-		if table != nil {
-			if table.ID == 0 {
-				return "VALUE" // The table stands for the value of a domain.
-			}
-			if c := table.Column(catalog.ColumnID(id)); c != nil {
-				return types.QuoteIdentifier(c.Name)
-			}
-		}
-		return "?column?"
-	}, pretty), nil
-}
-
-// storedUnlessTransient handles an error in binding stored SQL. If the text itself is at fault, as in a view whose
-// table no longer exists, the text is returned unchanged. Other errors, such as a lock timeout, are returned, because
-// the stored text has OIDs in place of names and must not end up in a dump by accident.
-func storedUnlessTransient(stored string, err error) (string, error) {
-	if code := pgerror.Code(err); strings.HasPrefix(code, "42") || code == pgerror.FeatureNotSupported {
-		return stored, nil
-	}
-	return "", err
-}
-
-func (in *Inspector) deparsedQuery(ctx context.Context, q parser.Query, columns []string, pretty bool) (string, error) {
-	style := bind.PlainQuery
-	if pretty {
-		style = bind.PrettyQuery
-	}
-	text, err := bind.DeparseQuery(in.describingContext(ctx, in.session.Catalog()), q, style, columns...)
-	return text + ";", err
+	return bind.DeparseStored(in.describingContext(ctx, in.session.Catalog()), deparse, stored, table, pretty)
 }
 
 // describingContext returns the context for stored SQL that is bound only to be described, which needs no privileges.
@@ -101,38 +91,14 @@ func (in *Inspector) describingContext(ctx context.Context, r catalog.Resolver) 
 	return c
 }
 
-// PrimaryKeysUsed implements catalog.SessionState. It returns the primary keys on which the GROUP BY clauses of a
-// stored query depend.
-func (in *Inspector) PrimaryKeysUsed(ctx context.Context, query string) ([]catalog.ID, error) {
-	if !strings.Contains(query, "GROUP BY") {
-		return nil, nil
-	}
-	return describeStored(ctx, in, query, bind.PrimaryKeysUsed)
-}
-
 // ColumnOrigins implements catalog.SessionState.
-func (in *Inspector) ColumnOrigins(ctx context.Context, query string) ([]catalog.ColumnOrigin, error) {
-	return describeStored(ctx, in, query, bind.ColumnOrigins)
-}
-
-// describeStored parses a stored query and passes it to describe.
-func describeStored[E any](
-	ctx context.Context, in *Inspector, query string, describe func(*bind.Context, parser.Query) ([]E, error),
-) ([]E, error) {
-	list, err := postgres.ParseStored(query)
-	if err != nil {
-		return nil, err
-	}
-	q, ok := list[0].AST.(parser.Query)
-	if !ok {
-		return nil, pgerror.Newf(pgerror.DataCorrupted, "stored query %q is damaged", query)
-	}
+func (in *Inspector) ColumnOrigins(ctx context.Context, query catalog.StoredSQL) ([]catalog.ColumnOrigin, error) {
 	// It takes no locks, so listing views does not wait for schema changes.
 	frozen, err := in.session.Catalog().Freeze(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return describe(in.describingContext(ctx, frozen), q)
+	return bind.ColumnOrigins(in.describingContext(ctx, frozen), query)
 }
 
 // Updatability implements catalog.SessionState.

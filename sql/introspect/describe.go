@@ -41,7 +41,7 @@ func (in *Inspector) DescribeObject(ctx context.Context, class, object types.OID
 		return text, err == nil, err
 	}
 	holders, err := x.Find(ctx, catalog.WithOID(catalog.ID(object)))
-	wanted := pgcatalog.Address{Class: catalog.ID(class), ID: catalog.ID(object), Column: int(column)}
+	wanted := pgcatalog.Address{Class: catalog.Catalog(class), ID: catalog.ID(object), Column: int(column)}
 	for _, d := range holders {
 		if f, ok := d.(*catalog.Function); ok && f.Form == catalog.CastForm && system.Head().Name == "pg_cast" {
 			return f.Describe(ctx, x), true, nil

@@ -21,7 +21,6 @@ import (
 
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -31,8 +30,6 @@ type Session interface {
 	Catalog() *catalog.Transaction
 	// BindContext returns the context for binding stored SQL with the session's settings and privileges.
 	BindContext(context.Context, catalog.Resolver) *bind.Context
-	// ParseExpression parses an expression that the catalog stores as text.
-	ParseExpression(text string) (parser.Expression, error)
 }
 
 // Inspector looks up database objects for one session. Like the session, it is not safe for concurrent use.

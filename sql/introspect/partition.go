@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/partition"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -38,11 +39,11 @@ func (in *Inspector) partitionConstraint(ctx context.Context, oid types.OID) (st
 	if t == nil {
 		return "", false, err
 	}
-	text, err := partition.Constraint(ctx, in.session.Catalog().Unlocked(), nil, t)
-	if err != nil || text == "" {
+	condition, err := partition.Constraint(ctx, in.session.Catalog().Unlocked(), t, bind.StoreConstant)
+	if err != nil || condition == "" {
 		return "", false, err
 	}
-	text, err = in.deparsed(ctx, text, t, false)
+	text, err := in.deparsed(ctx, condition, t, false)
 	return text, err == nil, err
 }
 

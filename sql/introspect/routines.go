@@ -9,8 +9,6 @@ import (
 
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -240,44 +238,4 @@ func settingLiterals(name, value string) string {
 		literals, start = append(literals, literal(item)), i+1
 	}
 	return strings.Join(literals, ", ")
-}
-
-// expressionList implements pg_get_expr for stored SQL that belongs to no table. That can be a list of expressions, as
-// in pg_proc.proargdefaults.
-func (in *Inspector) expressionList(ctx context.Context, stored string, pretty bool) (string, bool, error) {
-	var targets []parser.Target
-	if statements, err := postgres.ParseStored("SELECT " + stored); err == nil && len(statements) == 1 {
-		if s, ok := statements[0].AST.(*parser.Select); ok {
-			targets = s.Targets
-		}
-	}
-	if len(targets) < 2 {
-		text, err := in.deparsed(ctx, stored, nil, pretty)
-		return text, err == nil, err
-	}
-	c, texts := in.describingContext(ctx, in.session.Catalog()), make([]string, len(targets))
-	for i, t := range targets {
-		value, _, err := bind.TableExpression(c, nil, t.Expression, nil, "expressions")
-		if err != nil {
-			return "", false, err
-		}
-		texts[i] = bind.DeparseFor(c, value, nil, pretty)
-	}
-	return strings.Join(texts, ", "), true, nil
-}
-
-// RoutineUsesColumn implements catalog.SessionState.
-func (in *Inspector) RoutineUsesColumn(
-	ctx context.Context, f *catalog.Function, relation catalog.ID, column string,
-) (bool, error) {
-	// It takes no locks, so listing routines does not wait for schema changes.
-	frozen, err := in.session.Catalog().Freeze(ctx)
-	if err != nil {
-		return false, err
-	}
-	c, err := in.describingContext(ctx, frozen).InRoutine(f)
-	if err != nil {
-		return false, err
-	}
-	return bind.RoutineUsesColumn(c, relation, column)
 }

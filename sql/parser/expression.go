@@ -1,7 +1,5 @@
 package parser
 
-import "github.com/cairndb/cairn/sql/types"
-
 // Position is a node's byte offset in the query string, counted from 0, or NoPosition. Errors report positions in
 // characters, counted from 1; see Character.
 type Position int32
@@ -71,8 +69,7 @@ type Parameter struct {
 // Binary is Left Operator Right; for prefix operators Left is nil.
 type Binary struct {
 	Position Position // the operator's position
-	// Schema is set by OPERATOR(schema.+). In stored SQL it is BuiltInOperators, or the types.StoredFunctionName of an
-	// operator that a user or an extension has defined.
+	// Schema is set by OPERATOR(schema.+), and may be BuiltInOperators.
 	Schema        string
 	Operator      string
 	Left          Expression
@@ -234,10 +231,7 @@ type Call struct {
 	// SQLSyntax is set if the call was written in a special syntax, such as EXTRACT(… FROM …).
 	SQLSyntax bool
 	// BuiltIn is set if an unqualified name can only mean a built-in function, whatever the search path is.
-	BuiltIn bool
-	// Function is the OID of the user-defined function that a call in stored SQL refers to, or 0. See
-	// types.StoredFunctions.
-	Function      types.OID
+	BuiltIn       bool
 	LooseCoercion bool
 	// JSON is set if the call stands for an SQL/JSON construct. types.SQLJSONPrefix describes its arguments.
 	JSON *JSONClauses
@@ -319,7 +313,6 @@ type Keyword struct {
 
 // Cast is CAST(Argument AS Type) or Argument::Type.
 type Cast struct {
-	BuiltIn  bool // set in stored SQL, to which user-defined casts do not apply
 	Position Position
 	Argument Expression
 	Type     *TypeName
@@ -391,6 +384,14 @@ type IndirectionStep struct {
 	Lower Expression // nil if omitted
 	Upper Expression // nil if omitted; the subscript if Slice is false
 }
+
+// Stored stands for an expression or a query from the catalog within a statement. SQL is a catalog.StoredSQL.
+type Stored struct{ SQL string }
+
+func (*Stored) At() Position { return NoPosition }
+func (*Stored) expression()  {}
+func (*Stored) statement()   {}
+func (*Stored) query()       {}
 
 // Default is DEFAULT in VALUES and SET.
 type Default struct{ Position Position }

@@ -165,6 +165,9 @@ type TableReference struct {
 	// Sample is TABLESAMPLE, nil if none.
 	Sample *TableSample
 	Hints  []IndexHint
+	// IsTarget is set if the query stands for a part of a statement that modifies the relation, or for the condition of
+	// one of its policies or triggers.
+	IsTarget bool
 }
 
 // TableSample is TABLESAMPLE Method (Arguments) [REPEATABLE (Seed)].

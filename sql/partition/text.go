@@ -59,21 +59,25 @@ func BoundText(tc *types.Context, t *catalog.Table, b *catalog.PartitionBound) s
 }
 
 // Constraint returns the condition that the rows of the partition t satisfy, including the conditions of its ancestors.
-// It is stored SQL in the form that PostgreSQL derives, or "" if any row is allowed.
-func Constraint(ctx context.Context, r catalog.TableResolver, tc *types.Context, t *catalog.Table) (string, error) {
+// It has the form that PostgreSQL derives, and is empty if any row is allowed. store returns the stored form of a
+// value.
+func Constraint(
+	ctx context.Context, r catalog.TableResolver, t *catalog.Table, store func(*types.T, types.Datum) catalog.StoredSQL,
+) (catalog.StoredSQL, error) {
 	var all []string
+	partition := t
 	for t.IsPartition() {
 		parent, err := r.TableByID(ctx, t.Parents[0])
 		if err != nil {
 			return "", err
 		}
-		own, err := printer{tc, parent}.conditions(ctx, r, t.Bound)
+		own, err := printer{store, parent, partition}.conditions(ctx, r, t.Bound)
 		if err != nil {
 			return "", err
 		}
 		all, t = append(own, all...), parent
 	}
-	return joined(all, " AND "), nil
+	return catalog.StoredSQL(joined(all, " AND ")), nil
 }
 
 func joined(conditions []string, operator string) string {
@@ -83,26 +87,26 @@ func joined(conditions []string, operator string) string {
 	return strings.Join(conditions, "")
 }
 
-// printer prints conditions on the key of a partitioned table.
+// printer prints conditions on the key of a partitioned table, over the columns of one of its descendants.
 type printer struct {
-	types *types.Context
-	table *catalog.Table
+	store            func(*types.T, types.Datum) catalog.StoredSQL
+	table, partition *catalog.Table
 }
 
 func (p printer) column(i int) string {
 	c := p.table.Column(p.table.Partitioning.Key[i].Column)
 	if c.Computed != "" {
-		return "(" + c.Computed + ")"
+		return "(" + string(c.Computed.For(p.partition, p.table)) + ")"
 	}
-	return types.QuoteIdentifier(c.Name)
+	return string(catalog.StoredColumn(p.table.ID, c.ID).For(p.partition, p.table))
 }
 
 func (p printer) constant(i int, v catalog.BoundValue) string {
-	text := literal(p.types, p.table, i, v)
-	if text[0] == '\'' {
-		text += "::" + KeyType(p.table, i).AsDomain(nil).String()
+	d, err := datumOf(p.table, i, v)
+	if err != nil {
+		d = types.DNull
 	}
-	return text
+	return string(p.store(KeyType(p.table, i).AsDomain(nil), d))
 }
 
 func (p printer) notNull() (conditions []string) {

@@ -113,7 +113,7 @@ func combine(t *catalog.Table, ways []way) (rowfeed.Selection, error) {
 		s.Truncates = s.Truncates || w.Truncate
 		for op, sends := range [3]bool{w.Insert, w.Update, w.Delete} {
 			if s.Reports[op] = s.Reports[op] || sends; sends && w.Level == top.Level {
-				filters[op] = append(filters[op], w.Filter)
+				filters[op] = append(filters[op], string(w.Filter))
 			}
 		}
 		if w.Level == top.Level && !slices.Equal(w.PublishedColumns(), s.Shown) {
@@ -123,7 +123,7 @@ func combine(t *catalog.Table, ways []way) (rowfeed.Selection, error) {
 	}
 	for op, list := range filters {
 		if list != nil && !slices.Contains(list, "") {
-			s.Filters[op] = "(" + strings.Join(list, ") OR (") + ")"
+			s.Filters[op] = catalog.StoredSQL("(" + strings.Join(list, ") OR (") + ")")
 		}
 	}
 	return s, nil

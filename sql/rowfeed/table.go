@@ -28,7 +28,7 @@ type Selection struct {
 	// in the stored form of bind.RowFilter, over the columns of As. An update of a row that enters or leaves the
 	// filter is reported as an Insert or a Delete.
 	Reports [3]bool
-	Filters [3]string
+	Filters [3]catalog.StoredSQL
 	// Truncates is set if the consumer receives truncations.
 	Truncates bool
 }
@@ -92,20 +92,18 @@ func (s *Schema) newTable(ctx context.Context, selection Selection) (_ *Table, e
 }
 
 // compile returns an evaluator of a row filter.
-func (s *Schema) compile(ctx context.Context, t *Table, text string) (*exec.Evaluator, error) {
-	e, err := s.source.ParseExpression(text)
-	if err != nil {
-		return nil, err
-	}
+func (s *Schema) compile(ctx context.Context, t *Table, sql catalog.StoredSQL) (*exec.Evaluator, error) {
 	env := &exec.Env{Types: &types.Context{Ctx: ctx}}
 	var filter plan.Scalar
-	err = s.source.Catalog.Run(ctx, "row filter", catalog.Names{Database: s.Database.Name},
+	err := s.source.Catalog.Run(ctx, "row filter", catalog.Names{Database: s.Database.Name},
 		func(ctx context.Context, x *catalog.Transaction) (err error) {
 			x.UseImage(s.image)
-			c := &bind.Context{Ctx: ctx, Resolver: x, Types: env.Types, Definition: true}
-			if filter, _, err = bind.RowFilter(c, t.As, e); err != nil {
-				return pgerror.Newf(pgerror.InvalidObjectDefinition, "the row filter %s does not fit table %q: %v",
-					text, t.As.Name, err)
+			c := &bind.Context{
+				Ctx: ctx, Resolver: x, Types: env.Types, Definition: true, ParseExpression: s.source.ParseExpression,
+			}
+			if filter, _, err = bind.RowFilter(c, t.As, bind.StoredNode(sql)); err != nil {
+				return pgerror.Newf(pgerror.InvalidObjectDefinition, "the row filter does not fit table %q: %v",
+					t.As.Name, err)
 			}
 			return nil
 		})

@@ -337,8 +337,5 @@ func (env *Env) replaceAggregate(ctx context.Context, old, f *catalog.Function, 
 	case was.Direct != f.Aggregate.Direct:
 		return invalidDefinition("cannot change number of direct arguments of an aggregate function")
 	}
-	if err := env.replaceFunction(ctx, old, f); err != nil {
-		return err
-	}
-	return env.deps.registerUses(ctx, f)
+	return env.replaceFunction(ctx, old, f)
 }

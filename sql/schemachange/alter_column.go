@@ -56,15 +56,21 @@ func (a *alteration) alterIdentity(ctx context.Context, c *parser.AlterCommand) 
 		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "column %q of relation %q is not an identity column",
 			column.Name, t.Name)
 	}
-	r, err := env.catalog.RelationByID(ctx, column.OwnedSequence)
+	return a.dropIdentitySequence(ctx, column)
+}
+
+// dropIdentitySequence makes an identity column an ordinary one.
+func (a *alteration) dropIdentitySequence(ctx context.Context, column *catalog.Column) error {
+	q, err := a.sequenceOf(ctx, column)
 	if err != nil {
 		return err
 	}
-	if q, ok := r.(*catalog.Sequence); ok {
-		a.dropped = append(a.dropped, q)
-	}
 	column.Identity, column.Default, column.OwnedSequence = catalog.NoIdentity, "", 0
-	return nil
+	q.Identity = false
+	if err := a.env.catalog.Write(ctx, q); err != nil {
+		return err
+	}
+	return a.dropPart(ctx, false, catalog.AddressOf(q))
 }
 
 // setIdentity implements SET GENERATED and the SET forms that change options of the identity sequence.

@@ -81,22 +81,38 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 func (a *alteration) retype(
 	ctx context.Context, column *catalog.Column, to *types.T, value plan.Scalar, name *parser.TypeName,
 ) error {
-	t, env := a.table, a.env
+	t, env := a.table, a.env.withoutPositions()
 	if value != nil {
 		a.rewrite, a.rewriteReason = true, a.rewriteReason|rewriteForType
 		a.set = append(a.set, columnValue{column.ID, value, false})
 	}
+	written, err := a.expressionsUsing(ctx, column)
+	if err != nil {
+		return err
+	}
 	column.Type, column.StoredType = to, catalog.StoredTypeOf(to)
 	column.Storage, column.Compression = 0, 0
-	if err := a.retypeDefault(ctx, column, name); err != nil {
+	if err := a.retypeDefault(ctx, column, name, written[cmp.Or(column.Generated, column.Default)]); err != nil {
 		return err
+	}
+	for _, o := range t.Statistics {
+		for i, sql := range o.Expressions {
+			if written[sql] == nil {
+				continue
+			}
+			b, err := env.binder.storeExpression(ctx, t, written[sql], nil, "statistics expressions")
+			if err != nil {
+				return err
+			}
+			o.Expressions[i] = b.text
+		}
 	}
 	for i := range t.Checks {
 		k := &t.Checks[i]
 		if !slices.Contains(k.Columns, column.ID) {
 			continue
 		}
-		b, err := env.binder.bindStored(ctx, t, k.Expr, types.Boolean, "check constraints")
+		b, err := env.binder.storeExpression(ctx, t, written[k.Expr], types.Boolean, "check constraints")
 		if err != nil {
 			return err
 		}
@@ -109,7 +125,7 @@ func (a *alteration) retype(
 		if !slices.Contains(k.Uses, column.ID) {
 			continue
 		}
-		b, err := env.binder.bindStored(ctx, t, k.Computed, nil, "index expressions")
+		b, err := env.binder.storeExpression(ctx, t, written[k.Computed], nil, "index expressions")
 		if err != nil {
 			return err
 		}
@@ -136,6 +152,32 @@ func (a *alteration) retype(
 	}
 	a.noteRetypedKeys(column.ID, value != nil)
 	return nil
+}
+
+// expressionsUsing returns binder.asWritten for the default of a column and for the expressions that use the column.
+func (a *alteration) expressionsUsing(
+	ctx context.Context, column *catalog.Column,
+) (written map[catalog.StoredSQL]parser.Expression, err error) {
+	t := a.table
+	var all []catalog.StoredSQL
+	for _, k := range t.Checks {
+		all = append(all, k.Expr)
+	}
+	for _, c := range t.ComputedColumns() {
+		all = append(all, c.Computed)
+	}
+	for _, o := range t.Statistics {
+		all = append(all, o.Expressions...)
+	}
+	all = slices.DeleteFunc(all, func(sql catalog.StoredSQL) bool { return !sql.UsesColumn(t.ID, column.ID) })
+	if column.Identity == catalog.NoIdentity { // Its sequence may not have been stored yet.
+		all = append(all, column.Generated, column.Default)
+	}
+	written = map[catalog.StoredSQL]parser.Expression{}
+	for i := 0; i < len(all) && err == nil; i++ {
+		written[all[i]], err = a.env.binder.asWritten(ctx, t, all[i])
+	}
+	return written, err
 }
 
 // sameStored reports whether every value of type from is also a value of type to, with the same encoding.
@@ -171,67 +213,49 @@ func (a *alteration) refuseAlterType(ctx context.Context, column *catalog.Column
 		// The rewrite converts the values that the table had before the statement.
 		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter type of column %q twice", column.Name)
 	}
-	for i := range t.Columns {
-		g := &t.Columns[i]
-		if g.Dropped || g.Generated == "" {
-			continue
-		}
-		b, err := env.binder.bindStored(ctx, t, g.Generated, g.Type, "column generation expressions")
-		if err != nil {
-			return err
-		}
-		if slices.Contains(b.columns, column.ID) {
-			return pgerror.New(pgerror.FeatureNotSupported, "cannot alter type of a column used by a generated column").
-				WithDetail("Column %q is used by generated column %q.", column.Name, g.Name)
-		}
-	}
-	views, err := env.binder.viewsUsing(ctx, t, column.ID)
-	if err != nil {
+	if err := env.refuseRetyping(ctx, t, catalog.ColumnAddress(t.ID, column.ID)); err != nil {
 		return err
-	}
-	if len(views) > 0 {
-		return pgerror.New(pgerror.FeatureNotSupported, "cannot alter type of a column used by a view or rule").
-			WithDetail("rule _RETURN on %s depends on column %q", env.objects.describe(ctx, views[0]), column.Name)
-	}
-	if routines, err := env.binder.routinesUsing(ctx, t, column.Name); err != nil {
-		return err
-	} else if len(routines) > 0 {
-		return pgerror.New(pgerror.FeatureNotSupported,
-			"cannot alter type of a column used by a function or procedure").
-			WithDetail("%s depends on column %q", env.objects.describe(ctx, routines[0]), column.Name)
-	}
-	if rules, err := env.rulesUsing(ctx, t, column.Name); err != nil {
-		return err
-	} else if len(rules) > 0 {
-		return pgerror.New(pgerror.FeatureNotSupported, "cannot alter type of a column used by a view or rule").
-			WithDetail("%s depends on column %q", rules[0].description, column.Name)
-	}
-	if policies, err := env.binder.policiesUsing(ctx, t, column.Name); err != nil {
-		return err
-	} else if len(policies) > 0 {
-		return pgerror.New(pgerror.FeatureNotSupported, "cannot alter type of a column used in a policy definition").
-			WithDetail("%s depends on column %q", env.objects.describePolicy(ctx, policies[0]), column.Name)
-	}
-	if publications, err := env.usingMemberships(ctx, t, column.ID); err != nil {
-		return err
-	} else if len(publications) > 0 {
-		return pgerror.New(pgerror.FeatureNotSupported,
-			"cannot alter type of a column used by a publication WHERE clause").
-			WithDetail("%s depends on column %q", env.describeMembership(ctx, t, publications[0]), column.Name)
-	}
-	if triggers, err := env.binder.triggersUsing(ctx, t, column); err != nil {
-		return err
-	} else if len(triggers) > 0 {
-		return pgerror.New(pgerror.FeatureNotSupported, "cannot alter type of a column used in a trigger definition").
-			WithDetail("%s depends on column %q", env.objects.describeTrigger(ctx, t, triggers[0].Name), column.Name)
 	}
 	return a.retypeIndexes(ctx, column.ID, to)
 }
 
+// retypingObstacles has the ending of the message for each kind of object that keeps a column's type from changing.
+var retypingObstacles = map[catalog.Catalog]string{
+	catalog.PgRewrite: "by a view or rule", catalog.PgProc: "by a function or procedure",
+	catalog.PgPolicy: "in a policy definition", catalog.PgTrigger: "in a trigger definition",
+	catalog.PgPublicationRel: "by a publication WHERE clause",
+}
+
+// refuseRetyping returns error 0A000 if stored SQL that ALTER TABLE does not bind again depends on a column of holder,
+// which is a table or a composite type.
+func (env *Env) refuseRetyping(ctx context.Context, holder catalog.Descriptor, column catalog.Address) error {
+	graph, name := env.catalog.Graph(ctx, holder), catalog.ColumnOf(holder, column.Column).Name
+	for _, e := range graph.On(column) {
+		user, obstacle := graph.Holder(e.Object), retypingObstacles[e.Object.Catalog]
+		isOwn := user.Head().ID == holder.Head().ID
+		switch t, _ := user.(*catalog.Table); {
+		case e.Type != catalog.NormalDependency, t != nil && keyWithOID(t.ForeignKeys, e.Object.ID) != nil:
+			continue
+		case isOwn && e.Object.Catalog == catalog.PgAttrdef:
+			return pgerror.New(pgerror.FeatureNotSupported, "cannot alter type of a column used by a generated column").
+				WithDetail("Column %q is used by generated column %q.", name, t.Column(e.Object.Column).Name)
+		case isOwn && obstacle == "":
+			continue
+		}
+		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter type of a column used %s",
+			cmp.Or(obstacle, "in a stored expression")).
+			WithDetail("%s depends on column %q", env.objects.describeAddress(ctx, user, e.Object), name)
+	}
+	return graph.Rely()
+}
+
 // retypeDefault casts a column's default or generation expression to its new type.
-func (a *alteration) retypeDefault(ctx context.Context, column *catalog.Column, name *parser.TypeName) error {
+func (a *alteration) retypeDefault(
+	ctx context.Context, column *catalog.Column, name *parser.TypeName, written parser.Expression,
+) error {
+	binder := a.env.withoutPositions().binder
 	if column.Generated != "" {
-		b, err := a.env.binder.bindStored(ctx, a.table, column.Generated, column.Type, "column generation expressions")
+		b, err := binder.storeExpression(ctx, a.table, written, column.Type, "column generation expressions")
 		if err != nil {
 			return pgerror.Newf(pgerror.DatatypeMismatch,
 				"generation expression for column %q cannot be cast automatically to type %s", column.Name,
@@ -268,7 +292,7 @@ func (a *alteration) retypeDefault(ctx context.Context, column *catalog.Column, 
 		}
 		return nil
 	}
-	b, err := a.env.binder.bindStored(ctx, a.table, column.Default, column.Type, "DEFAULT expressions")
+	b, err := binder.storeExpression(ctx, a.table, written, column.Type, "DEFAULT expressions")
 	if err != nil {
 		return pgerror.Newf(pgerror.DatatypeMismatch, "default for column %q cannot be cast automatically to type %s",
 			column.Name, column.Type.String())

@@ -329,102 +329,21 @@ func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) 
 
 func (a *alteration) dropConstraint(ctx context.Context, c *parser.AlterCommand) error {
 	t, env := a.table, a.env
-	if i := slices.IndexFunc(t.Checks, func(k catalog.Check) bool { return k.Name == c.Name }); i >= 0 {
-		t.Checks = slices.Delete(t.Checks, i, i+1)
-		return nil
-	}
-	if i := slices.IndexFunc(t.ForeignKeys, func(f catalog.ForeignKey) bool { return f.Name == c.Name }); i >= 0 {
-		a.dropOwnKey(t.ForeignKeys[i])
-		return a.removeBackReferences(ctx)
-	}
 	if i := slices.IndexFunc(
 		t.UnresolvedKeys, func(k catalog.UnresolvedForeignKey) bool { return k.Name == c.Name },
 	); i >= 0 {
 		t.UnresolvedKeys = slices.Delete(t.UnresolvedKeys, i, i+1)
 		return nil
 	}
-	if g := t.Triggers.ConstraintNamed(c.Name); g != nil {
-		return requiredBy("constraint "+quote(c.Name)+" on "+env.objects.describe(ctx, t),
-			env.objects.describeTrigger(ctx, t, g.Name))
+	if oid := t.ConstraintNamed(c.Name); oid != 0 {
+		return a.dropPart(ctx, c.Cascade, catalog.ConstraintAddress(oid))
 	}
-	var ix *catalog.Index
-	if t.HasPrimaryKey() && t.Primary.Name == c.Name {
-		ix = &t.Primary
-	}
-	for i := range t.Indexes {
-		if t.Indexes[i].Constraint && t.Indexes[i].Name == c.Name {
-			ix = &t.Indexes[i]
-		}
-	}
-	if ix == nil {
-		if c.IfExists {
-			env.report.notice(pgerror.SuccessfulCompletion, "constraint %q of relation %q does not exist, skipping",
-				c.Name, t.Name)
-			return nil
-		}
-		return pgerror.Newf(pgerror.UndefinedObject, "constraint %q of relation %q does not exist", c.Name, t.Name)
-	}
-	what := "constraint " + quote(c.Name) + " on " + env.objects.describe(ctx, t)
-	if err := a.dropUsersOfKey(ctx, ix, what, c.Cascade); err != nil {
-		return err
-	}
-	keys, err := env.keysReferencing(ctx, t, ix, what, c.Cascade)
-	if err != nil {
-		return err
-	}
-	for _, f := range keys {
-		if err := a.dropReferencingKey(ctx, f); err != nil {
-			return err
-		}
-	}
-	if a.names.freed[ix.Name] = true; ix == &t.Primary {
-		a.replacePrimaryKeyWithRowID()
+	if c.IfExists {
+		env.report.notice(pgerror.SuccessfulCompletion, "constraint %q of relation %q does not exist, skipping",
+			c.Name, t.Name)
 		return nil
 	}
-	a.clear.addIndex(t.ID, ix.ID)
-	id := ix.ID
-	t.RemoveIndexes(func(o *catalog.Index) bool { return o.ID == id })
-	return nil
-}
-
-// dropReferencingKey removes a foreign key that references the table.
-func (a *alteration) dropReferencingKey(ctx context.Context, f catalog.ForeignKey) error {
-	same := func(o catalog.ForeignKey) bool { return o.OID == f.OID }
-	a.table.ReferencedBy = slices.DeleteFunc(a.table.ReferencedBy, same)
-	if f.Table == a.table.ID {
-		a.table.ForeignKeys = slices.DeleteFunc(a.table.ForeignKeys, same)
-		return nil
-	}
-	return a.changeOther(ctx, catalog.AccessExclusive, f.Table, func(o *catalog.Table) {
-		o.ForeignKeys = slices.DeleteFunc(o.ForeignKeys, same)
-	})
-}
-
-// dropOwnKey removes a foreign key of the table. removeBackReferences later updates the referenced table.
-func (a *alteration) dropOwnKey(f catalog.ForeignKey) {
-	same := func(o catalog.ForeignKey) bool { return o.OID == f.OID }
-	a.table.ForeignKeys = slices.DeleteFunc(a.table.ForeignKeys, same)
-	if f.ReferencedTable == a.table.ID {
-		a.table.ReferencedBy = slices.DeleteFunc(a.table.ReferencedBy, same)
-		return
-	}
-	a.unreferenced = append(a.unreferenced, f)
-}
-
-// removeBackReferences removes the dropped foreign keys from the tables that they referenced.
-func (a *alteration) removeBackReferences(ctx context.Context) error {
-	for _, f := range a.unreferenced {
-		err := a.changeOther(ctx, catalog.AccessExclusive, f.ReferencedTable, func(o *catalog.Table) {
-			o.ReferencedBy = slices.DeleteFunc(o.ReferencedBy, func(r catalog.ForeignKey) bool {
-				return r.OID == f.OID
-			})
-		})
-		if err != nil {
-			return err
-		}
-	}
-	a.unreferenced = nil
-	return nil
+	return pgerror.Newf(pgerror.UndefinedObject, "constraint %q of relation %q does not exist", c.Name, t.Name)
 }
 
 // changeOther locks a parent, or the table at the other end of a foreign key, and changes it. That table is stored at

@@ -33,11 +33,9 @@ type alteration struct {
 	checksToValidate  []string
 	keysToValidate    []catalog.ID // OIDs of foreign keys
 	clear             clearPayload
-	dropped           []*catalog.Sequence
-	retypedKeys       []catalog.ID         // foreign keys with a column whose type has changed
-	retypedColumns    []catalog.ColumnID   // in a partitioned table, the columns whose types have changed
-	retypedValues     bool                 // set if the values of one of those have changed too
-	unreferenced      []catalog.ForeignKey // dropped keys that are still in ReferencedBy
+	retypedKeys       []catalog.ID       // foreign keys with a column whose type has changed
+	retypedColumns    []catalog.ColumnID // in a partitioned table, the columns whose types have changed
+	retypedValues     bool               // set if the values of one of those have changed too
 	reserved          *reservation
 	reservedEnd       catalog.IndexID
 }

@@ -5,18 +5,14 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// finishAlteration completes the change of the table, and adapts the views that read it and the users of its row type.
+// finishAlteration completes the change of the table, and adapts the users of its row type.
 func (a *alteration) finishAlteration(ctx context.Context) error {
 	if err := cmp.Or(checkPartitionedTable(a.table), checkStillMaintainable(a.table)); err != nil {
-		return err
-	}
-	if err := a.removeBackReferences(ctx); err != nil {
 		return err
 	}
 	if err := cmp.Or(a.checkTTLColumnKept(), a.checkExpiry(ctx)); err != nil {
@@ -27,13 +23,9 @@ func (a *alteration) finishAlteration(ctx context.Context) error {
 			return err
 		}
 	}
-	// Both versions have the current dependents, without those that CASCADE has dropped.
-	old := catalog.Clone(a.old)
-	old.Dependents = a.table.Dependents
-	change := fieldChange{old: old, changed: a.table, renaming: bind.Renaming{ColumnOf: a.table.ID}}
+	change := fieldChange{old: a.old, changed: a.table}
 	for _, c := range a.table.VisibleColumns() {
 		added := a.old.Column(c.ID) == nil
-		change.renaming.Layout = append(change.renaming.Layout, bind.LayoutColumn{Name: c.Name, Added: added})
 		change.fillsNew = change.fillsNew || added &&
 			(c.Missing != nil || slices.ContainsFunc(a.set, func(s columnValue) bool { return s.column == c.ID }))
 	}
@@ -77,16 +69,10 @@ func (a *alteration) store(ctx context.Context) error {
 			return err
 		}
 	}
-	for _, q := range a.dropped {
-		if err := env.catalog.Drop(ctx, q); err != nil {
-			return err
-		}
-		a.clear.addTable(q.ID)
-	}
 	if err := env.catalog.Write(ctx, t); err != nil {
 		return err
 	}
-	if err := a.linkToOthers(ctx); err != nil {
+	if err := a.writeReferenced(ctx); err != nil {
 		return err
 	}
 	return env.cleanup.clearLater(ctx, a.clear)

@@ -2,8 +2,6 @@ package schemachange
 
 import (
 	"context"
-	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -44,48 +42,70 @@ func (bn *binder) storedContext(ctx context.Context) *bind.Context {
 	return c
 }
 
-// bindExpression binds a default, check or generated column and deparses it.
+// bindExpression binds an expression over the columns of a table.
 func (bn *binder) bindExpression(
 	ctx context.Context, table *catalog.Table, e parser.Expression, want *types.T, what string,
 ) (bound, error) {
-	return bn.bindWith(bn.planContext(ctx), table, e, want, what)
+	s, columns, err := bind.TableExpression(bn.planContext(ctx), table, e, want, what)
+	return bound{scalar: s, columns: columns}, err
 }
 
-// bindStored is like bindExpression for an expression that the catalog has stored as text.
+// bindStored is bindExpression for a stored expression.
 func (bn *binder) bindStored(
-	ctx context.Context, table *catalog.Table, text string, want *types.T, what string,
+	ctx context.Context, table *catalog.Table, sql catalog.StoredSQL, want *types.T, what string,
 ) (bound, error) {
-	e, err := ParseExpression(text)
-	if err != nil {
-		return bound{}, err
-	}
-	return bn.bindWith(bn.storedContext(ctx), table, e, want, what)
+	b, err := bn.bindExpression(ctx, table, bind.StoredNode(sql), want, what)
+	b.text = sql
+	return b, err
 }
 
-func (bn *binder) bindWith(
-	c *bind.Context, table *catalog.Table, e parser.Expression, want *types.T, what string,
+// storeExpression is like bindExpression, and also returns the stored form.
+func (bn *binder) storeExpression(
+	ctx context.Context, table *catalog.Table, e parser.Expression, want *types.T, what string,
 ) (bound, error) {
-	s, columns, err := bind.TableExpression(c, table, e, want, what)
+	b, err := bn.bindExpression(ctx, table, e, want, what)
 	if err != nil {
 		return bound{}, err
 	}
-	if (what == "check constraints" || strings.HasPrefix(what, "index ")) && plan.UsesWholeRow(s) {
+	if plan.UsesWholeRow(b.scalar) {
 		// The stored text would expand the reference into a list of the table's current columns, and lose their field
 		// names.
 		return bound{}, pgerror.Unsupported("a reference to the whole row in " + what).
 			WithHint("Name the columns instead.")
 	}
-	text := bind.DeparseStored(s, func(id plan.ColumnID) string {
-		if table == nil {
-			return ""
-		}
-		if column := table.Column(catalog.ColumnID(id)); column != nil {
-			return quote(column.Name)
-		}
-		return ""
-	}, bind.Renaming{})
-	slices.Sort(columns)
-	return bound{s, slices.Compact(columns), text}, nil
+	b.text, err = bind.StoreExpression(bn.planContext(ctx), table, b.scalar, want)
+	return b, err
+}
+
+// asWritten returns a stored expression as a statement of this session would write it. As in PostgreSQL, that is bound
+// again when the type of a column changes, because it may then need other operators and functions.
+func (bn *binder) asWritten(ctx context.Context, t *catalog.Table, sql catalog.StoredSQL) (parser.Expression, error) {
+	if sql == "" {
+		return nil, nil
+	}
+	text, err := bind.DeparseStored(bn.exactContext(ctx), bind.DeparseFor, sql, t, false)
+	if err != nil {
+		return nil, err
+	}
+	return ParseExpression(text)
+}
+
+// queryAsWritten is asWritten for a stored query.
+func (bn *binder) queryAsWritten(ctx context.Context, sql catalog.StoredSQL) (parser.Query, error) {
+	text, err := bind.DeparseQuery(bn.exactContext(ctx), sql, false)
+	if err != nil {
+		return nil, err
+	}
+	return parseQuery(text)
+}
+
+// exactContext returns a context that prints constants so that they keep their values, whatever the session's settings.
+func (bn *binder) exactContext(ctx context.Context) *bind.Context {
+	c := bn.storedContext(ctx)
+	formats := *bn.types
+	formats.DateStyle, formats.IntervalStyle, formats.ExtraFloatDigits = 0, 0, 0 // These are the defaults.
+	c.Types = &formats
+	return c
 }
 
 // operatorOn resolves the operator with a possibly qualified name for two operands of type t. It fails with 42883 if
@@ -122,7 +142,7 @@ func (bn *binder) describeQuery(ctx context.Context, query parser.Query) (*plan.
 	return planner.Build(c, query)
 }
 
-// describeComputed sets a computed column's stored text and readable name, using the current names of the table's
+// describeComputed sets a computed column's stored form and readable name, using the current names of the table's
 // columns.
 func (bn *binder) describeComputed(t *catalog.Table, column *catalog.Column, b bound) {
 	column.Computed, column.Uses, column.Bare = b.text, b.columns, bind.IsBareCall(b.scalar)
@@ -134,7 +154,7 @@ func (bn *binder) describeComputed(t *catalog.Table, column *catalog.Column, b b
 	}
 }
 
-// describeIndexExpressions updates the readable form of a table's index expressions from their stored text.
+// describeIndexExpressions updates the readable form of a table's index expressions from their stored form.
 func (bn *binder) describeIndexExpressions(ctx context.Context, d catalog.Relation) error {
 	t, ok := d.(*catalog.Table)
 	if !ok {
@@ -150,191 +170,14 @@ func (bn *binder) describeIndexExpressions(ctx context.Context, d catalog.Relati
 	return nil
 }
 
-// printSQL binds s, which is one of the stored SQL texts of the descriptor d, and returns it as SQL text again, with
-// the renaming r applied.
-func (bn *binder) printSQL(
-	ctx context.Context, d catalog.Relation, s catalog.StoredSQL, r bind.Renaming,
-) (string, error) {
-	return printSQLIn(bn.storedContext(ctx), d, s, r)
-}
-
-// printSQLIn is printSQL in a given context.
-func printSQLIn(c *bind.Context, d catalog.Relation, s catalog.StoredSQL, r bind.Renaming) (string, error) {
-	if s.Rule != nil {
-		return bind.RenameInRule(c, d, s.Rule, *s.Text, r)
-	}
-	if f, ok := d.(*catalog.Function); ok && s.IsQuery {
-		statements, err := postgres.ParseStored(*s.Text)
-		if err == nil {
-			c, err = c.InRoutine(f)
-		}
-		if err != nil {
-			return "", err
-		}
-		return bind.StoreRoutineStatement(c, statements[0].AST, r)
-	}
-	if s.IsQuery {
-		query, err := parseStoredQuery(*s.Text)
-		if err != nil {
-			return "", err
-		}
-		return bind.DeparseRenamedQuery(c, query, r)
-	}
-	e, err := ParseExpression(*s.Text)
-	if err != nil {
-		return "", err
-	}
-	scalar, _, err := bind.TableExpression(c, s.Over, e, nil, "expressions")
-	if err != nil {
-		return "", err
-	}
-	return bind.DeparseStored(scalar, func(id plan.ColumnID) string {
-		name := s.Over.Columns[id-1].Name
-		switch {
-		case d.Kind() == catalog.TypeKind:
-			return "VALUE"
-		case s.Over.ID == r.ColumnOf && name == r.Column:
-			return quote(r.NewColumn)
-		}
-		return quote(name)
-	}, r), nil
-}
-
-// rewriteSQL applies the renaming r to the stored SQL of the descriptor d. It returns a map from old text to new text
-// that has only the texts that change.
-func (bn *binder) rewriteSQL(ctx context.Context, d catalog.Relation, r bind.Renaming) (map[string]string, error) {
-	if v, ok := d.(*catalog.View); ok && v.Orphaned {
-		return nil, nil // A relation that the view reads has been dropped, so its query cannot be bound.
-	}
-	if r.Layout != nil && r.Types == nil {
-		if depends, err := dependsOnLayout(d); err != nil || !depends {
-			return nil, err
-		}
-	}
-	texts := map[string]string{}
-	for _, s := range catalog.StoredSQLOf(d) {
-		if s.IsQuery && s.Over == nil && s.Rule == nil && d.Head().ID == r.ColumnOf {
-			continue // The names of a view's columns are not part of its query.
-		}
-		if !s.IsQuery && r.Types == nil && (s.Over == nil || s.Over.ID != r.ColumnOf || r.NewColumn == "") {
-			continue
-		}
-		before, err := bn.printSQL(ctx, d, s, bind.Renaming{})
-		if err != nil {
-			return nil, err
-		}
-		after, err := bn.printSQL(ctx, d, s, r)
-		if err != nil {
-			return nil, err
-		}
-		if after != before {
-			texts[*s.Text] = after
-		}
-	}
-	return texts, nil
-}
-
-// viewsUsing returns the views that use a column of a table.
-func (bn *binder) viewsUsing(ctx context.Context, t *catalog.Table, column catalog.ColumnID) ([]*catalog.View, error) {
-	return bn.viewsWhere(ctx, t, func(c *bind.Context, query parser.Query) (bool, error) {
-		return bind.QueryUsesColumn(c, query, t.ID, t.Column(column).Name)
-	})
-}
-
-// routinesUsing returns the routines whose SQL-standard bodies use a column of a table.
-func (bn *binder) routinesUsing(
-	ctx context.Context, t *catalog.Table, column string,
-) (found []*catalog.Function, _ error) {
-	for _, id := range t.Dependents {
-		r, err := bn.catalog.RelationByID(ctx, id)
-		if err != nil {
-			return nil, err
-		}
-		f, ok := r.(*catalog.Function)
-		if !ok || !slices.Contains(f.Reads(), t.ID) {
-			continue
-		}
-		c, err := bn.storedContext(ctx).InRoutine(f)
-		if err != nil {
-			return nil, err
-		}
-		if uses, err := bind.RoutineUsesColumn(c, t.ID, column); err != nil {
-			return nil, err
-		} else if uses {
-			found = append(found, f)
-		}
-	}
-	return found, nil
-}
-
-// viewsWhere returns the views that read a table and whose queries satisfy test.
-func (bn *binder) viewsWhere(
-	ctx context.Context, t *catalog.Table, test func(*bind.Context, parser.Query) (bool, error),
-) (views []*catalog.View, err error) {
-	for _, id := range t.Dependents {
-		r, err := bn.catalog.RelationByID(ctx, id)
-		if err != nil {
-			return nil, err
-		}
-		v := asView(r)
-		if v == nil {
-			continue
-		}
-		query, err := viewQuery(v)
-		if err != nil {
-			return nil, err
-		}
-		uses, err := test(bn.storedContext(ctx), query)
-		if err != nil && !v.Orphaned {
-			return nil, err
-		}
-		if uses {
-			views = append(views, v)
-		}
-	}
-	return views, nil
-}
-
-// policiesUsing returns the policies, of t and of other tables, that use a column of t.
-func (bn *binder) policiesUsing(ctx context.Context, t *catalog.Table, column string) (found []policyName, _ error) {
-	for _, id := range append([]catalog.ID{t.ID}, t.Dependents...) {
-		r, err := bn.catalog.RelationByID(ctx, id)
-		if err != nil {
-			return nil, err
-		}
-		owner, ok := r.(*catalog.Table)
-		if !ok {
-			continue
-		}
-		for _, p := range owner.Policies {
-			if id == t.ID && t.PolicyNamed(p.Name) == nil || id != t.ID && !slices.Contains(p.DependsOn, t.ID) {
-				continue
-			}
-			for _, text := range slices.DeleteFunc([]string{p.Using, p.Check}, func(s string) bool { return s == "" }) {
-				query, err := parseStoredQuery(text)
-				if err != nil {
-					return nil, err
-				}
-				if uses, err := bind.QueryUsesColumn(bn.storedContext(ctx), query, t.ID, column); err != nil {
-					return nil, err
-				} else if uses {
-					found = append(found, policyName{owner, p.Name})
-					break
-				}
-			}
-		}
-	}
-	return found, nil
-}
-
 // bound is a bound expression over a table, with the columns that it uses and the text to store.
 type bound struct {
 	scalar  plan.Scalar
 	columns []catalog.ColumnID
-	text    string
+	text    catalog.StoredSQL
 }
 
-// ParseExpression parses an expression as the catalog stores it.
+// ParseExpression parses an expression.
 func ParseExpression(text string) (parser.Expression, error) {
 	statements, err := postgres.ParseStored("SELECT " + text)
 	if err != nil {
@@ -348,11 +191,8 @@ func ParseExpression(text string) (parser.Expression, error) {
 	return nil, pgerror.Newf(pgerror.DataCorrupted, "stored expression %q is damaged", text)
 }
 
-// viewQuery parses a view's stored query.
-func viewQuery(v *catalog.View) (parser.Query, error) { return parseStoredQuery(v.Query) }
-
-// parseStoredQuery parses a query as the catalog stores it. The caller may change the result.
-func parseStoredQuery(text string) (parser.Query, error) {
+// parseQuery parses a query or the definition of a graph.
+func parseQuery(text string) (parser.Query, error) {
 	statements, err := postgres.ParseStored(text)
 	if err != nil {
 		return nil, err

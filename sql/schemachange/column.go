@@ -237,14 +237,9 @@ func (c *tableChange) addSequence(
 	c.env.report.debug(`%s will create implicit sequence "%s" for serial column "%s.%s"`,
 		c.command(), q.Name, c.table.Name, column.Name)
 	column.OwnedSequence = id
-	column.Default = DefaultSequenceText(c.schema, q)
+	column.Default = bind.NextValue(id)
 	c.sequences = append(c.sequences, q)
 	return nil
-}
-
-// DefaultSequenceText returns the stored default expression of a serial or identity column.
-func DefaultSequenceText(schema *catalog.Schema, q *catalog.Sequence) string {
-	return "nextval(" + bind.QuoteString(quote(schema.Name)+"."+quote(q.Name)) + "::regclass)"
 }
 
 // bindDefaults binds the defaults and generation expressions of new columns.
@@ -259,7 +254,7 @@ func (c *tableChange) bindDefaults(ctx context.Context) error {
 	}
 	for _, p := range c.generated {
 		column := c.table.Column(p.column)
-		b, err := c.env.binder.bindExpression(ctx, c.table, p.expression, column.Type, "column generation expressions")
+		b, err := c.env.binder.storeExpression(ctx, c.table, p.expression, column.Type, "column generation expressions")
 		if err != nil {
 			return err
 		}
@@ -292,14 +287,11 @@ func withoutAssignmentCast(s plan.Scalar) plan.Scalar {
 	return s
 }
 
-// bindDefault returns the text to store for a column's default, or "" if the default is NULL.
+// bindDefault returns the stored form of a column's default, or "" if the default is NULL.
 func (env *Env) bindDefault(
 	ctx context.Context, table *catalog.Table, column *catalog.Column, e parser.Expression,
-) (string, error) {
-	if text, ok, err := env.sequenceDefault(ctx, table, column, e); err != nil || ok {
-		return text, err
-	}
-	b, err := env.binder.bindExpression(ctx, table, e, column.Type, "DEFAULT expressions")
+) (catalog.StoredSQL, error) {
+	b, err := env.binder.storeExpression(ctx, table, e, column.Type, "DEFAULT expressions")
 	if err != nil {
 		if pgerror.Code(err) == pgerror.DatatypeMismatch {
 			if pe, ok := err.(*pgerror.Error); ok && pe.Column == "" {
@@ -308,11 +300,12 @@ func (env *Env) bindDefault(
 		}
 		return "", err
 	}
-	plain := column.Type.AsDomain(nil).WithTypmod(-1)
+	null := bind.StoreConstant(column.Type.AsDomain(nil).WithTypmod(-1), types.DNull)
+	k, isConstant := b.scalar.(*plan.Constant)
 	switch {
 	case isNullLiteral(e) && keepsNullDefault(column):
-		return "NULL::" + catalog.QualifiedTypeName(plain), nil
-	case isNullLiteral(e), !keepsNullDefault(column) && b.text == "NULL::"+catalog.QualifiedTypeName(plain):
+		return null, nil
+	case isNullLiteral(e), !keepsNullDefault(column) && isConstant && k.Value.Null && k.T.Typmod == -1:
 		return "", nil
 	}
 	return b.text, nil
@@ -328,66 +321,6 @@ func isNullLiteral(e parser.Expression) bool {
 func keepsNullDefault(column *catalog.Column) bool {
 	t := column.Type
 	return column.Dialect == nil && (t.Domain != 0 || t.Typmod != -1 && t.OID != types.IntervalOID)
-}
-
-// sequenceDefault recognizes the default nextval('name') and records the table's dependency on the sequence. It returns
-// text with the sequence's qualified name, which does not depend on the search path.
-func (env *Env) sequenceDefault(
-	ctx context.Context, table *catalog.Table, column *catalog.Column, e parser.Expression,
-) (string, bool, error) {
-	call, ok := e.(*parser.Call)
-	if !ok || call.Names[len(call.Names)-1] != "nextval" || len(call.Arguments) != 1 || len(call.Names) > 2 {
-		return "", false, nil
-	}
-	switch column.Type.Family {
-	case types.IntFamily:
-	default:
-		return "", false, nil
-	}
-	argument := call.Arguments[0]
-	if cast, ok := argument.(*parser.Cast); ok {
-		if cast.Type.Names[len(cast.Type.Names)-1] != "regclass" {
-			return "", false, nil
-		}
-		argument = cast.Argument
-	}
-	k, ok := argument.(*parser.Constant)
-	if !ok || k.Kind != parser.StringConstant {
-		return "", false, nil
-	}
-	names := catalog.SplitIdentifier(k.Text)
-	if len(names) == 0 || len(names) > 2 {
-		return "", false, nil
-	}
-	name := catalog.Name{Object: names[len(names)-1]}
-	if len(names) == 2 {
-		name.Schema = names[0]
-	}
-	r, err := env.catalog.Relation(ctx, name)
-	if err != nil {
-		return "", false, err
-	}
-	q, ok := r.(*catalog.Sequence)
-	if !ok {
-		return "", false, nil // the binder reports the error
-	}
-	schema, err := env.catalog.SchemaByID(ctx, q.Schema)
-	if err != nil {
-		return "", false, err
-	}
-	// The sequence is written even if it already lists the table, so that a concurrent rename or drop conflicts.
-	n := catalog.Clone(q)
-	if q.OwnerTable != table.ID && !slices.Contains(q.Dependents, table.ID) {
-		n.Dependents = append(n.Dependents, table.ID)
-	}
-	if err := env.catalog.Write(ctx, n); err != nil {
-		return "", false, err
-	}
-	text := DefaultSequenceText(schema, q)
-	if column.Type.OID == types.Int8.OID || column.Type.OID == types.Int4.OID || column.Type.OID == types.Int2.OID {
-		return text, true, nil
-	}
-	return text, false, nil
 }
 
 // bounds returns the smallest and largest value of an integer type.

@@ -74,8 +74,12 @@ func (env *Env) alterComposite(ctx context.Context, s *parser.AlterTable) error 
 				err = pgerror.Newf(pgerror.UndefinedColumn, "column %q of relation %q does not exist", c.Name, n.Name)
 			case c.Kind == parser.DropColumn:
 				a.Dropped = true
+				attribute := []catalog.Address{catalog.ColumnAddress(t.RelationID, a.ID)}
+				err = (&removal{env: env, roots: attribute, cascade: c.Cascade, keepsRoots: true}).run(ctx)
 			default:
-				a.Type, err = env.collatedType(ctx, c.Type, c.Collation, c.Name)
+				if err = env.refuseRetyping(ctx, n, catalog.ColumnAddress(t.RelationID, a.ID)); err == nil {
+					a.Type, err = env.collatedType(ctx, c.Type, c.Collation, c.Name)
+				}
 			}
 		case parser.ChangeOwner:
 			n.Owner, err = env.auth.ownerOf(ctx, c.Owner)
@@ -95,10 +99,7 @@ func (env *Env) alterComposite(ctx context.Context, s *parser.AlterTable) error 
 // storeComposite stores a clone of the composite type old whose attributes may have changed.
 func (env *Env) storeComposite(ctx context.Context, old, changed *catalog.Type) error {
 	return env.changeFields(ctx, fieldChange{old: old, changed: changed}, func() error {
-		if err := env.catalog.Write(ctx, changed); err != nil {
-			return err
-		}
-		return env.deps.registerUses(ctx, changed)
+		return env.catalog.Write(ctx, changed)
 	})
 }
 
@@ -126,5 +127,5 @@ func (env *Env) renameAttribute(ctx context.Context, s *parser.Rename) error {
 		return err
 	}
 	a.Name = s.NewName
-	return env.renameInType(ctx, n)
+	return env.catalog.Write(ctx, n)
 }

@@ -82,7 +82,7 @@ func (c *tableChange) bindCheck(ctx context.Context, p pendingCheck) error {
 	} else {
 		check.Name, check.SourceExpr = p.constraint.Name, p.constraint.Written
 		check.NotValid, check.NoInherit = p.constraint.NotValid && !c.isNew, p.constraint.NoInherit
-		b, err = env.binder.bindExpression(ctx, t, p.constraint.Expression, types.Boolean, "check constraints")
+		b, err = env.binder.storeExpression(ctx, t, p.constraint.Expression, types.Boolean, "check constraints")
 	}
 	if err != nil {
 		return err

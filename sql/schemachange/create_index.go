@@ -83,8 +83,8 @@ func (env *Env) storeNewIndex(ctx context.Context, t *catalog.Table, only bool) 
 	if err := env.catalog.Write(ctx, t); err != nil {
 		return err
 	}
-	if err := env.deps.registerUses(ctx, t); err != nil || !t.IsPartitioned() {
-		return err
+	if !t.IsPartitioned() {
+		return nil
 	}
 	return env.indexPartitions(ctx, t, ix, only)
 }
@@ -265,7 +265,7 @@ func (c *tableChange) indexColumn(ctx context.Context, e *parser.IndexElement) (
 
 // indexExpression adds the computed column for an index expression. A column name in parentheses yields that column.
 func (c *tableChange) indexExpression(ctx context.Context, e parser.Expression) (*catalog.Column, error) {
-	b, err := c.env.binder.bindExpression(ctx, c.table, e, nil, "index expressions")
+	b, err := c.env.binder.storeExpression(ctx, c.table, e, nil, "index expressions")
 	if err != nil {
 		return nil, err
 	}
@@ -280,7 +280,7 @@ func (c *tableChange) indexExpression(ctx context.Context, e parser.Expression) 
 
 // predicate adds the computed column for the predicate of a partial index.
 func (c *tableChange) predicate(ctx context.Context, e parser.Expression) (*catalog.Column, error) {
-	b, err := c.env.binder.bindExpression(ctx, c.table, e, types.Boolean, "index predicates")
+	b, err := c.env.binder.storeExpression(ctx, c.table, e, types.Boolean, "index predicates")
 	if err != nil {
 		return nil, err
 	}

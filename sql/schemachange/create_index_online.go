@@ -82,34 +82,12 @@ func (env *Env) prepareIndex(ctx context.Context, s *parser.CreateIndex, table c
 	if err != nil {
 		return nil, err
 	}
-	before := len(t.Columns)
 	ix, err := env.newIndex(ctx, t, s)
-	if err == nil && len(t.Columns) > before {
-		err = env.registerIndexUses(ctx, t, t.Columns[before:])
-	}
 	if err != nil {
 		return nil, err
 	}
 	t.Indexes = append(t.Indexes, ix)
 	return &ix, env.train(ctx, t, &ix, true)
-}
-
-// registerIndexUses is called before an index with the given computed columns is built online. It records the table as
-// a dependent of the types that the index's expressions and predicate use, and locks those types against renames and
-// drops. That must happen before the build's first step, because writers evaluate the expressions from then on. The
-// table's other types are not locked, because the locks are held for as long as the build takes.
-func (env *Env) registerIndexUses(ctx context.Context, t *catalog.Table, computed []catalog.Column) error {
-	expressions := &catalog.Table{Header: t.Header}
-	for _, c := range computed {
-		expressions.Columns = append(expressions.Columns, c)
-		for _, id := range c.Uses {
-			expressions.Columns = append(expressions.Columns, catalog.Column{Type: t.Column(id).Type})
-		}
-	}
-	if err := env.deps.registerUses(ctx, expressions); err != nil {
-		return err
-	}
-	return env.deps.lockNestedTypes(ctx, expressions)
 }
 
 // backfillOnline performs the middle steps of an online index build. The index ix was added as DeleteOnly in the given

@@ -213,16 +213,7 @@ func (c *tableChange) create(ctx context.Context) error {
 	if err := c.env.create(ctx, c.table); err != nil {
 		return err
 	}
-	return c.linkToOthers(ctx)
-}
-
-// linkToOthers records the stored table in the tables that it references and in the objects that it uses. The clones of
-// the referenced tables are written first, because they would overwrite a new dependency on their row types.
-func (c *tableChange) linkToOthers(ctx context.Context) error {
-	if err := c.writeReferenced(ctx); err != nil {
-		return err
-	}
-	return c.env.deps.registerUses(ctx, c.table)
+	return c.writeReferenced(ctx)
 }
 
 func (c *tableChange) writeReferenced(ctx context.Context) error {

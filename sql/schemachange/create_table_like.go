@@ -83,9 +83,6 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 		if old.Default != "" && old.Identity == catalog.NoIdentity && l.Options&includeDefaults != 0 {
 			n.Default = old.Default
 		}
-		if old.Generated != "" && l.Options&includeGenerated != 0 {
-			n.Generated = old.Generated
-		}
 		if (old.Identity != catalog.NoIdentity || isAutoIncrement(old)) && l.Options&includeIdentity != 0 {
 			n.Identity = old.Identity
 			if err := c.likeSequence(ctx, n, old); err != nil {
@@ -96,10 +93,15 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 	if !isTable {
 		return nil
 	}
+	for _, old := range source.VisibleColumns() {
+		if l.Options&includeGenerated != 0 {
+			c.table.ColumnNamed(old.Name).Generated = old.Generated.For(c.table, source)
+		}
+	}
 	if l.Options&includeConstraints != 0 {
 		for i := range source.Checks {
 			check := source.Checks[i]
-			if l.Options&includeComments == 0 {
+			if check.Expr = check.Expr.For(c.table, source); l.Options&includeComments == 0 {
 				check.Comment = ""
 			}
 			c.checks = append(c.checks, pendingCheck{copied: &check})
@@ -136,7 +138,10 @@ func (c *tableChange) likeStatistics(ctx context.Context, source *catalog.Table,
 	for _, o := range source.Statistics {
 		columns := source.ColumnNames(o.Columns)
 		copied := catalog.StatisticsObject{
-			Kinds: o.Kinds, Owner: c.env.auth.user, Schema: c.schema.ID, Expressions: slices.Clone(o.Expressions),
+			Kinds: o.Kinds, Owner: c.env.auth.user, Schema: c.schema.ID,
+		}
+		for _, e := range o.Expressions {
+			copied.Expressions = append(copied.Expressions, e.For(c.table, source))
 		}
 		if withComments {
 			copied.Comment = o.Comment
@@ -218,7 +223,7 @@ func (c *tableChange) copiedColumn(
 	if old.Computed == "" {
 		return c.table.ColumnNamed(name).ID, nil
 	}
-	b, err := c.env.binder.bindStored(ctx, c.table, old.Computed, nil, "index expressions")
+	b, err := c.env.binder.bindStored(ctx, c.table, old.Computed.For(c.table, source), nil, "index expressions")
 	if err != nil {
 		return 0, err
 	}

@@ -46,22 +46,7 @@ func (env *Env) createTrigger(ctx context.Context, s *parser.CreateTrigger) erro
 	if err := env.catalog.Write(ctx, r); err != nil {
 		return err
 	}
-	if err := env.registerTrigger(ctx, r, g); err != nil {
-		return err
-	}
 	return env.triggerPartitions(ctx, t, g, s.Replace)
-}
-
-// registerTrigger records the dependencies of a trigger that has been stored in r.
-func (env *Env) registerTrigger(ctx context.Context, r catalog.Relation, g catalog.Trigger) error {
-	for _, id := range []catalog.ID{g.Function, g.Constraint.From} {
-		if id >= catalog.FirstUserID && id != r.Head().ID {
-			if err := env.deps.addDependent(ctx, id, r.Head().ID); err != nil {
-				return err
-			}
-		}
-	}
-	return env.deps.registerUses(ctx, r)
 }
 
 // checkTriggerRelation returns an error unless the relation can have a trigger like g.
@@ -175,10 +160,11 @@ func (env *Env) setTriggerCondition(
 	if g.ForEachRow {
 		name := parser.TableName{Position: parser.NoPosition, Schema: env.objects.schemaName(t.Schema), Name: t.Name}
 		for _, alias := range []string{"old", "new"} {
-			query.From = append(query.From, &parser.TableReference{TableName: name, Alias: &parser.Alias{Name: alias}})
+			query.From = append(query.From,
+				&parser.TableReference{TableName: name, Alias: &parser.Alias{Name: alias}, IsTarget: true})
 		}
 	}
-	g.When, err = bind.DeparseQuery(env.binder.planContext(ctx), query, bind.StoredQuery)
+	g.When, err = bind.StoreQuery(env.binder.planContext(ctx), query)
 	return err
 }
 

@@ -250,13 +250,11 @@ func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error 
 	if err != nil {
 		return err
 	}
-	r := env.newRemoval()
+	var contents []catalog.Descriptor
 	for _, descriptor := range all {
 		switch o := descriptor.(type) {
-		case *catalog.Schema:
-			r.schemas = append(r.schemas, o)
-		case catalog.Relation:
-			r.add(o)
+		case *catalog.Schema, catalog.Relation:
+			contents = append(contents, o)
 		case *catalog.Role:
 			if o.Settings[d.ID] != nil {
 				n := catalog.Clone(o)
@@ -267,7 +265,11 @@ func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error 
 			}
 		}
 	}
-	if err := r.remove(ctx); err != nil {
+	tables := catalog.Only[catalog.Relation](catalog.Only[*catalog.Table](contents))
+	if err := env.catalog.Lock(ctx, tables...); err != nil {
+		return err
+	}
+	if err := env.dropDescriptors(ctx, contents, clearPayload{}); err != nil {
 		return err
 	}
 	var largeObjects clearPayload

@@ -3,7 +3,6 @@ package schemachange
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -207,19 +206,8 @@ func storesOIDs(t *catalog.Table) bool {
 }
 
 func dependsOnOIDs(c *catalog.Column) bool {
-	return !c.Dropped && (namesObjects(c.Type) || strings.Contains(c.Computed, "'::reg"))
-}
-
-// namesObjects reports whether values of a type contain references to objects of the catalog.
-func namesObjects(t *types.T) bool {
-	switch t.OID {
-	case types.RegclassOID, types.RegtypeOID, types.RegprocOID, types.RegprocedureOID, types.RegoperOID,
-		types.RegoperatorOID, types.RegnamespaceOID, types.RegcollationOID, types.RegconfigOID, types.RegdictionaryOID,
-		types.RegroleOID:
-		return true
-	}
-	return t.Elem != nil && namesObjects(t.Elem) ||
-		slices.ContainsFunc(t.Fields, func(f types.Field) bool { return namesObjects(f.Type) })
+	return !c.Dropped && (catalog.NamesObjects(c.Type) || slices.ContainsFunc(c.Computed.References(),
+		func(r catalog.Reference) bool { return r.Value != nil && r.Value.NamesObjects() }))
 }
 
 // renumberRows rewrites a copied table, so that its values refer to the objects of the copy.
@@ -235,7 +223,8 @@ func (env *Env) renumberRows(ctx context.Context, id catalog.ID, oids catalog.OI
 	for i := range t.Columns {
 		t.Columns[i].Missing = nil // The rewrite stores every value.
 	}
-	columns := slices.DeleteFunc(t.StoredColumns(), func(c *catalog.Column) bool { return !namesObjects(c.Type) })
+	columns := slices.DeleteFunc(t.StoredColumns(),
+		func(c *catalog.Column) bool { return !catalog.NamesObjects(c.Type) })
 	err = env.rewrite(ctx, old, t, nil, func(row []types.Datum) error {
 		for _, c := range columns {
 			row[c.ID-1] = renumbered(c.Type, row[c.ID-1], oids)
@@ -250,7 +239,7 @@ func (env *Env) renumberRows(ctx context.Context, id catalog.ID, oids catalog.OI
 
 func renumbered(t *types.T, d types.Datum, oids catalog.OIDMap) types.Datum {
 	switch {
-	case d.Null || !namesObjects(t):
+	case d.Null || !catalog.NamesObjects(t):
 		return d
 	case t.Elem != nil:
 		array := *d.Array()

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -59,10 +58,7 @@ func (env *Env) createDefinition(ctx context.Context, f *catalog.Function) error
 	}
 	f.MemberOf = env.extension
 	f.ResolveTypesIn(env.catalog.TypeSet())
-	if err := create(ctx, f); err != nil {
-		return err
-	}
-	return env.deps.registerUses(ctx, f)
+	return create(ctx, f)
 }
 
 // defineOptions are the options of a statement by name.
@@ -268,16 +264,4 @@ func parametersOf(args ...*types.T) (parameters []catalog.Parameter) {
 		parameters = append(parameters, catalog.Parameter{Mode: catalog.In, Type: catalog.StoredTypeOf(t)})
 	}
 	return parameters
-}
-
-// requiredByWhole returns error 2BP01 for the drop of an object that is a part of a range type, a multirange type or an
-// extension.
-func (env *Env) requiredByWhole(ctx context.Context, part catalog.Relation, whole catalog.ID) error {
-	t, err := env.catalog.RelationByID(ctx, whole)
-	if err != nil || t == nil {
-		return cmp.Or(err, env.catalog.StaleDescriptorError(whole))
-	}
-	owner := env.objects.describe(ctx, t)
-	return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop %s because %s requires it",
-		env.objects.describe(ctx, part), owner).WithHint("You can drop %s instead.", owner)
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // descriptors looks up, describes, locks and edits the descriptors that a statement works on. It checks no privileges.
@@ -47,16 +46,27 @@ func (ds *descriptors) isTemporary(ctx context.Context, r catalog.Relation) (boo
 	return s != nil && s.IsTemporary(), err
 }
 
-// readsTemporary reports whether any of the relations is temporary.
-func (ds *descriptors) readsTemporary(ctx context.Context, ids []catalog.ID) (bool, error) {
-	schema, err := ds.catalog.SchemaNamed(ctx, ds.catalog.Names().Temporary)
-	if err != nil || schema == nil {
-		return false, err
+// readsTemporary reports whether a stored query uses a temporary relation.
+func (ds *descriptors) readsTemporary(ctx context.Context, query catalog.StoredSQL) (bool, error) {
+	graph := ds.catalog.Graph(ctx, nil)
+	reads := slices.ContainsFunc(query.Uses(), func(a catalog.Address) bool {
+		holder := graph.Holder(a)
+		return a.Catalog == catalog.PgClass && holder != nil && ds.catalog.IsTemporary(holder)
+	})
+	return reads, graph.Err()
+}
+
+// usersOf returns the other descriptors with an object that depends on d or on one of its columns. The transaction
+// fails at its commit if there are more by then.
+func (ds *descriptors) usersOf(ctx context.Context, d catalog.Descriptor) (users []catalog.Descriptor, _ error) {
+	graph := ds.catalog.Graph(ctx, nil)
+	for _, e := range graph.On(catalog.AddressOf(d)) {
+		if user := graph.Holder(e.Object); user != nil && user.Head().ID != d.Head().ID &&
+			!slices.Contains(users, user) {
+			users = append(users, user)
+		}
 	}
-	relations, err := catalog.ObjectsIn(ctx, ds.catalog, schema)
-	return slices.ContainsFunc(relations, func(r catalog.Relation) bool {
-		return slices.Contains(ids, r.Head().ID)
-	}), err
+	return users, graph.Rely()
 }
 
 // functionLike finds the function with the name, schema and parameters of f.
@@ -134,35 +144,6 @@ func (ds *descriptors) tableName(ctx context.Context, id catalog.ID) string {
 		return ""
 	}
 	return r.Head().Name
-}
-
-// describe names an object as messages about dependencies do, for example "view sales.v".
-func (ds *descriptors) describe(ctx context.Context, d catalog.Descriptor) string {
-	name := d.Head().Name
-	if member := types.OID(d.Head().ID); member.IsOfExtension() {
-		return catalog.DescribeMember(ctx, ds.catalog, member)
-	}
-	switch d := d.(type) {
-	case *catalog.Type:
-		return "type " + d.SQLName()
-	case *catalog.Function:
-		return d.Describe(ctx, ds.catalog)
-	}
-	r, ok := d.(catalog.Relation)
-	if !ok {
-		return catalog.KindName(d) + " " + name
-	}
-	if found, err := ds.catalog.Relation(ctx, catalog.Name{Object: name}); err != nil || found == nil ||
-		found.Head().ID != d.Head().ID {
-		if s := ds.schemaName(r.SchemaOf()); s != "" {
-			return catalog.KindName(d) + " " + quote(s) + "." + quote(name)
-		}
-	}
-	return catalog.KindName(d) + " " + quote(name)
-}
-
-func (ds *descriptors) describePolicy(ctx context.Context, p policyName) string {
-	return "policy " + quote(p.name) + " on " + ds.describe(ctx, p.table)
 }
 
 // describeDefaults names an entry of default privileges as messages about dependencies do.
@@ -249,16 +230,6 @@ func (ds *descriptors) amend(ctx context.Context, r catalog.Descriptor, change f
 		return ds.catalog.Write(ctx, n)
 	}
 	return ds.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error { return change(n) })
-}
-
-// removePolicy drops a policy because something that it depends on is dropped.
-func (ds *descriptors) removePolicy(ctx context.Context, p policyName) error {
-	t, err := ds.lockTable(ctx, p.table)
-	if err != nil {
-		return err
-	}
-	t.RemovePolicy(p.name)
-	return ds.catalog.Write(ctx, t)
 }
 
 // removeForeignKey removes a foreign key from both its tables, which it locks, and its copies for partitions.

@@ -26,7 +26,6 @@
 //	authorizer.go     role names and privilege checks
 //	descriptors.go    looking up, locking and editing descriptors
 //	binder.go         binding and printing of SQL
-//	dependencies.go   lists of dependents, and locks on type names
 //	cleanup.go        creation of cleanup jobs
 //	mysql*.go         DDL that only MySQL's dialect has
 //
@@ -37,8 +36,7 @@
 //	backfill.go, rewrite.go, validate.go  index backfills, table rewrites and constraint validation
 //	bulk_load.go                          SSTable ingestion for COPY
 //	database_template.go                  copying the rows of a template database
-//	removal.go                            DROP and its CASCADE
-//	stored_sql.go                         rewriting of stored SQL after a rename
+//	removal*.go, describe.go              DROP and its CASCADE, over the dependency graph
 //	row_type.go                           adapting the users of a composite or row type whose fields change
 //	jobs.go, services.go                  the background jobs
 package schemachange

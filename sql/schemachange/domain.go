@@ -4,12 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/incremental"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -85,18 +83,14 @@ func (env *Env) addDomainCheck(ctx context.Context, t *catalog.Type, k *parser.C
 			pgerror.New(pgerror.InvalidObjectDefinition, "check constraints for domains cannot be marked NO INHERIT"),
 			k.Position)
 	}
-	scalar, _, err := bind.TableExpression(env.binder.planContext(ctx), t.ValueTable(), k.Expression, types.Boolean,
-		"check constraints")
+	b, err := env.binder.storeExpression(ctx, t.ValueTable(), k.Expression, types.Boolean, "check constraints")
 	if err != nil {
 		return err
 	}
 	taken := func(name string) bool {
 		return slices.ContainsFunc(t.Checks, func(c catalog.Check) bool { return c.Name == name })
 	}
-	check := catalog.Check{
-		Name: k.Name, NotValid: k.NotValid,
-		Expr: bind.DeparseStored(scalar, func(plan.ColumnID) string { return "VALUE" }, bind.Renaming{}),
-	}
+	check := catalog.Check{Name: k.Name, NotValid: k.NotValid, Expr: b.text}
 	if check.Name != "" && taken(check.Name) {
 		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for domain %q already exists", check.Name, t.Name)
 	}
@@ -160,10 +154,7 @@ func (env *Env) alterDomain(ctx context.Context, s *parser.AlterDomain) error {
 	if err != nil {
 		return err
 	}
-	if err := env.catalog.Write(ctx, n); err != nil {
-		return err
-	}
-	return env.deps.registerUses(ctx, n)
+	return env.catalog.Write(ctx, n)
 }
 
 // validateDomainCheck verifies that all stored values of a domain satisfy a check constraint.
@@ -221,8 +212,13 @@ func (env *Env) checkDomainColumns(
 	ctx context.Context, t *catalog.Type, check func(*catalog.Table, *catalog.Column, types.Datum) error,
 ) error {
 	var above []*catalog.Type
-	for _, id := range t.Dependents {
-		r, err := env.catalog.RelationByID(ctx, id)
+	graph := env.catalog.Graph(ctx, nil)
+	users := graph.UsersOf(t)
+	if err := graph.Rely(); err != nil {
+		return err
+	}
+	for _, user := range users {
+		r, err := env.catalog.RelationByID(ctx, user.Head().ID)
 		if err != nil {
 			return err
 		}
@@ -230,7 +226,7 @@ func (env *Env) checkDomainColumns(
 		case *catalog.Type:
 			if r.Form == catalog.DomainForm && r.Base.Domain == types.OID(t.ID) {
 				above = append(above, r)
-			} else if err := env.requireNoValues(ctx, r, t); err != nil && usesType(r, t) {
+			} else if err := env.requireNoValues(ctx, r, t); err != nil && r.Contains(t.ID) {
 				return err
 			}
 		case *catalog.Table:

@@ -58,8 +58,7 @@ func wrongKind(wanted parser.ObjectKind, got parser.ObjectKind, name string) *pg
 }
 
 func (env *Env) dropRelations(ctx context.Context, s *parser.Drop) error {
-	r := env.newRemoval()
-	r.cascade, r.orphan = s.Cascade, s.KeepDependentViews
+	var dropped []catalog.Address
 	for _, name := range s.Names {
 		relation, err := env.catalog.Relation(ctx, nameOf(name))
 		if err != nil {
@@ -89,17 +88,14 @@ func (env *Env) dropRelations(ctx context.Context, s *parser.Drop) error {
 		if err := env.auth.requireMayDrop(ctx, relation); err != nil {
 			return err
 		}
-		if q, ok := relation.(*catalog.Sequence); ok && q.Identity {
-			t, err := env.catalog.TableByID(ctx, q.OwnerTable)
-			if err != nil {
-				return err
-			}
-			column := "column " + t.Column(q.OwnerColumn).Name + " of " + env.objects.describe(ctx, t)
-			return requiredBy(env.objects.describe(ctx, q), column)
-		}
-		r.add(relation)
+		dropped = append(dropped, catalog.AddressOf(relation))
 	}
-	return r.run(ctx, len(s.Names) > 1)
+	if s.KeepDependentViews {
+		if err := env.orphanViews(ctx, dropped...); err != nil {
+			return err
+		}
+	}
+	return env.dropObjects(ctx, s.Cascade, dropped...)
 }
 
 // dropMissing reports a DROP of a relation that does not exist: with a notice for IF EXISTS, and otherwise with an
@@ -138,8 +134,7 @@ func (env *Env) dropMissing(ctx context.Context, s *parser.Drop, name parser.Tab
 }
 
 func (env *Env) dropSchemas(ctx context.Context, s *parser.Drop) error {
-	r := env.newRemoval()
-	r.cascade = s.Cascade
+	var dropped []catalog.Address
 	for _, name := range s.Names {
 		schema, err := env.catalog.SchemaNamed(ctx, name.Name)
 		if err != nil {
@@ -159,9 +154,7 @@ func (env *Env) dropSchemas(ctx context.Context, s *parser.Drop) error {
 		if err := env.auth.requireOwner(schema); err != nil {
 			return err
 		}
-		if err := r.addSchema(ctx, schema); err != nil {
-			return err
-		}
+		dropped = append(dropped, catalog.AddressOf(schema))
 	}
-	return r.run(ctx, len(s.Names) > 1)
+	return env.dropObjects(ctx, s.Cascade, dropped...)
 }

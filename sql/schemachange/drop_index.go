@@ -21,6 +21,7 @@ func (env *Env) dropIndexes(ctx context.Context, s *parser.Drop) error {
 	if s.Concurrently && s.Cascade {
 		return pgerror.New(pgerror.FeatureNotSupported, "DROP INDEX CONCURRENTLY does not support CASCADE")
 	}
+	var dropped []catalog.Address
 	for _, name := range s.Names {
 		t, ix, err := env.catalog.Index(ctx, nameOf(name))
 		if err != nil {
@@ -46,31 +47,25 @@ func (env *Env) dropIndexes(ctx context.Context, s *parser.Drop) error {
 		}
 		// No other session uses a temporary table.
 		concurrently := s.Concurrently && !schema.IsTemporary()
-		if err := env.checkDropIndex(ctx, t, ix, concurrently); err != nil {
-			return err
-		}
-		if ix.Constraint {
-			return pgerror.Newf(pgerror.DependentObjectsStillExist,
-				"cannot drop index %s because constraint %s on %s requires it", quote(ix.Name), quote(ix.Name),
-				env.objects.describe(ctx, t)).
-				WithHint("You can drop constraint %s on %s instead.", quote(ix.Name), env.objects.describe(ctx, t))
-		}
 		if concurrently {
-			err = env.dropIndexOnline(ctx, t, ix)
-		} else {
-			err = env.dropIndex(ctx, t, ix.ID, s.Cascade)
+			return env.dropIndexOnline(ctx, t, ix)
 		}
-		if err != nil {
-			return err
-		}
+		dropped = append(dropped, catalog.RelationAddress(ix.OID))
 	}
-	return nil
+	return env.dropObjects(ctx, s.Cascade, dropped...)
 }
 
 // dropIndexOnline is DROP INDEX CONCURRENTLY. It hides the index from new queries, waits for the transactions that may
 // still read it, and then removes it. Writers maintain the index until then, so a failed statement can restore it.
 func (env *Env) dropIndexOnline(ctx context.Context, t *catalog.Table, ix *catalog.Index) error {
-	if _, err := env.keysReferencing(ctx, t, ix, "index "+quote(ix.Name), false); err != nil {
+	if t.IsPartitioned() {
+		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot drop partitioned index %q concurrently", ix.Name)
+	}
+	r := &removal{env: env, roots: []catalog.Address{catalog.RelationAddress(ix.OID)}}
+	if err := r.check(ctx); err != nil {
+		return err
+	}
+	if err := r.graph.Rely(); err != nil {
 		return err
 	}
 	setState := func(ctx context.Context, state catalog.State) (catalog.Version, error) {
@@ -109,77 +104,3 @@ func (env *Env) dropIndexOnline(ctx context.Context, t *catalog.Table, ix *catal
 
 // restoreIndexTimeout bounds how long a failed DROP INDEX CONCURRENTLY tries to make its index readable again.
 const restoreIndexTimeout = 5 * time.Second
-
-// dropIndex drops a secondary index and, with cascade, the foreign keys that
-// need it.
-func (env *Env) dropIndex(ctx context.Context, t *catalog.Table, id catalog.IndexID, cascade bool) error {
-	n, err := env.objects.lockTable(ctx, t)
-	if err != nil {
-		return err
-	}
-	ix := n.Index(id)
-	if ix == nil {
-		return pgerror.Newf(pgerror.UndefinedObject, "the index does not exist")
-	}
-	keys, err := env.keysReferencing(ctx, n, ix, "index "+quote(ix.Name), cascade)
-	if err != nil {
-		return err
-	}
-	for _, f := range keys {
-		if err := env.objects.removeForeignKey(ctx, f); err != nil {
-			return err
-		}
-	}
-	if err := env.dropAttachedIndexes(ctx, n, ix.OID); err != nil {
-		return err
-	}
-	if n, err = env.objects.cloneTable(ctx, t.ID); err != nil {
-		return err
-	}
-	n.RemoveIndexes(func(o *catalog.Index) bool { return o.ID == id })
-	if err := env.catalog.Write(ctx, n); err != nil {
-		return err
-	}
-	var clear clearPayload
-	clear.addIndex(t.ID, id)
-	return env.cleanup.clearLater(ctx, clear)
-}
-
-// keysReferencing returns the foreign keys that depend on an index that is about to be dropped, and locks their tables.
-// The error is 2BP01 if there are any and cascade is not set.
-func (env *Env) keysReferencing(
-	ctx context.Context, t *catalog.Table, ix *catalog.Index, what string, cascade bool,
-) ([]catalog.ForeignKey, error) {
-	var keys []catalog.ForeignKey
-	var dependents, cascaded []string
-	var tables []catalog.Relation
-	for _, f := range t.ReferencedBy {
-		if f.ReferencedIndex != ix.ID || !f.HasActions() {
-			continue
-		}
-		other := t
-		if f.Table != t.ID {
-			o, err := env.catalog.TableByID(ctx, f.Table)
-			if err != nil {
-				return nil, err
-			}
-			other = o
-			tables = append(tables, o)
-		}
-		described := "constraint " + quote(f.Name) + " on " + env.objects.describe(ctx, other)
-		dependents = append(dependents, described+" depends on index "+quote(ix.Name))
-		cascaded = append(cascaded, described)
-		keys = append(keys, f)
-	}
-	if len(keys) == 0 {
-		return nil, nil
-	}
-	if !cascade {
-		return nil, pgerror.Newf(pgerror.DependentObjectsStillExist,
-			"cannot drop %s because other objects depend on it", what).
-			WithDetail("%s", joinLimited(dependents)).
-			WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
-	}
-	env.report.cascadeNotice(cascaded)
-	return keys, env.catalog.Lock(ctx, tables...)
-}

@@ -70,7 +70,7 @@ func (env *Env) alterEnum(ctx context.Context, s *parser.AlterEnum) error {
 			return pgerror.Newf(pgerror.DuplicateObject, "enum label %q already exists", s.New)
 		}
 		n.Labels[i].Name = s.New
-		return env.renameInType(ctx, n)
+		return env.catalog.Write(ctx, n)
 	}
 	if at(s.New) >= 0 {
 		if s.IfNotExists {

@@ -108,7 +108,6 @@ type Env struct {
 	auth    authorizer
 	objects descriptors
 	binder  binder
-	deps    dependencies
 	cleanup cleanup
 	dialect dialectState
 	// following is Config.Following.
@@ -139,7 +138,6 @@ func NewEnv(c Config) *Env {
 		binder: binder{
 			catalog: c.Catalog, types: c.Types, text: c.Text, substitution: c.Substitution, trigger: c.Trigger,
 		},
-		deps:    dependencies{catalog: c.Catalog},
 		cleanup: cleanup{jobs: c.Jobs, catalog: c.Catalog, db: c.DB, manager: c.Manager},
 		dialect: dialectState{skipForeignKeyChecks: c.SkipForeignKeyChecks},
 

@@ -38,10 +38,6 @@ func (env *Env) createEventTrigger(ctx context.Context, s *parser.CreateEventTri
 	if g.OID, err = env.catalog.NewID(ctx); err != nil {
 		return err
 	}
-	// The function's descriptor is written, although it does not change, so that a concurrent DROP FUNCTION conflicts.
-	if err := env.deps.changeDependents(ctx, g.Function, slices.Clone); err != nil {
-		return err
-	}
 	database.EventTriggers = append(database.EventTriggers, g)
 	return env.catalog.Write(ctx, database)
 }
@@ -185,15 +181,4 @@ func (ds *descriptors) removeEventTriggers(ctx context.Context, condition func(c
 	database = catalog.Clone(database)
 	database.EventTriggers = slices.DeleteFunc(database.EventTriggers, condition)
 	return ds.catalog.Write(ctx, database)
-}
-
-// addEventTriggers notes the event triggers that call a function that is being dropped. on describes the function.
-func (r *removal) addEventTriggers(f *catalog.Function, on string) {
-	if database := r.env.catalog.CurrentDatabase(); database != nil {
-		for _, g := range database.EventTriggers {
-			if g.Function == f.ID {
-				r.depends("event trigger "+g.Name, on)
-			}
-		}
-	}
 }

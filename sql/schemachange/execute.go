@@ -26,7 +26,6 @@ func Execute(ctx context.Context, env *Env, statement parser.Node) (tag string, 
 		return "", pgerror.Newf(pgerror.ReadOnlySQLTransaction, "cannot execute %s in a read-only transaction",
 			readOnlyName(statement))
 	}
-	env.deps.typesAtStart = env.catalog.TypeSet()
 	if env.auth.rights, err = env.catalog.Rights(ctx, env.auth.user); err != nil {
 		return "", err
 	}

@@ -84,19 +84,26 @@ func (env *Env) installExtension(
 		Database: database.ID, Form: catalog.ExtensionForm, Return: catalog.StoredTypeOf(types.Void),
 		Extension: &catalog.Extension{Version: version},
 	}
+	if e.Requires != "" {
+		required, err := env.installedExtension(ctx, e.Requires)
+		if err != nil {
+			return err
+		}
+		f.Extension.Requires = required.ID
+	}
 	if err := env.catalog.Create(ctx, f); err != nil {
 		return err
 	}
 	return env.createMembers(ctx, f, schema)
 }
 
-// requireExtension makes sure that an extension on which another one depends is installed, and stays so.
+// requireExtension makes sure that an extension on which another one depends is installed.
 func (env *Env) requireExtension(ctx context.Context, e *types.Extension, schema *catalog.Schema, cascade bool) error {
 	switch f, err := env.installedExtension(ctx, e.Name); {
 	case err != nil:
 		return err
 	case f != nil:
-		return env.deps.lockExtension(ctx, e)
+		return nil
 	case !cascade:
 		return pgerror.Newf(pgerror.UndefinedObject, "required extension %q is not installed", e.Name).
 			WithHint("Use CREATE EXTENSION ... CASCADE to install required extensions too.")
@@ -203,8 +210,7 @@ func (env *Env) commentOnExtension(ctx context.Context, name, text string) error
 }
 
 func (env *Env) dropExtensions(ctx context.Context, s *parser.Drop) error {
-	r := env.newRemoval()
-	r.cascade = s.Cascade
+	var dropped []catalog.Address
 	for _, name := range s.Names {
 		switch f, err := env.ownedExtension(ctx, name.Name); {
 		case s.IfExists && pgerror.Code(err) == pgerror.UndefinedObject:
@@ -214,8 +220,8 @@ func (env *Env) dropExtensions(ctx context.Context, s *parser.Drop) error {
 		case f.ID == catalog.PLpgSQLExtensionID:
 			return pgerror.Unsupported("DROP EXTENSION plpgsql")
 		default:
-			r.add(f)
+			dropped = append(dropped, catalog.AddressOf(f))
 		}
 	}
-	return r.run(ctx, len(s.Names) > 1)
+	return env.dropObjects(ctx, s.Cascade, dropped...)
 }

@@ -44,10 +44,12 @@ func (env *Env) linkToExtension(ctx context.Context, s *parser.LinkToExtension) 
 	if s.Member {
 		err = env.changeMembership(ctx, holder, f, s.Remove)
 	} else {
-		altered, link := *f.Extension, catalog.LinkedObject{Holder: holder.Head().ID, OID: oid}
-		altered.Linked = slices.DeleteFunc(slices.Clone(altered.Linked), func(l catalog.LinkedObject) bool {
-			return l == link
-		})
+		altered, link := *f.Extension, catalog.Address{Catalog: catalog.AddressOf(holder).Catalog, ID: oid}
+		if s.Trigger != "" {
+			link.Catalog = catalog.PgTrigger
+		}
+		altered.Linked = slices.DeleteFunc(slices.Clone(altered.Linked),
+			func(l catalog.Address) bool { return l == link })
 		if f.Extension = &altered; !s.Remove {
 			altered.Linked = append(altered.Linked, link)
 		}
@@ -124,25 +126,4 @@ func (env *Env) changeMembership(ctx context.Context, r catalog.Relation, f *cat
 		d.Head().MemberOf = of
 		return nil
 	})
-}
-
-// addLinked adds the objects that depend on a dropped extension. They go with it even without CASCADE.
-func (r *removal) addLinked(ctx context.Context, f *catalog.Function) error {
-	for _, l := range f.Extension.Linked {
-		d, err := r.env.catalog.RelationByID(ctx, l.Holder)
-		if err != nil {
-			return err
-		}
-		t, _ := d.(*catalog.Table)
-		switch {
-		case d == nil || r.in[l.Holder]:
-		case l.OID == l.Holder:
-			r.add(d)
-		case t != nil && indexWithOID(t, l.OID) != nil:
-			r.indexes = append(r.indexes, indexName{t.ID, indexWithOID(t, l.OID).Name})
-		case slices.ContainsFunc(catalog.TriggersOf(d).All(), func(g catalog.Trigger) bool { return g.OID == l.OID }):
-			r.parts = append(r.parts, partID{l.Holder, l.OID})
-		}
-	}
-	return nil
 }

@@ -1,13 +1,11 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"embed"
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
@@ -275,118 +273,4 @@ func (env *Env) alterMemberVolatility(ctx context.Context, n routineName, s pars
 	f = catalog.Clone(f)
 	f.Extension = &altered
 	return true, env.catalog.Write(ctx, f)
-}
-
-// lockExtensions keeps the extensions whose built-in members r uses from being dropped concurrently.
-func (deps *dependencies) lockExtensions(ctx context.Context, r catalog.Relation) error {
-	for _, member := range catalog.MembersUsedBy(r) {
-		if err := deps.lockExtension(ctx, member.Extension()); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (deps *dependencies) lockExtension(ctx context.Context, e *types.Extension) error {
-	switch f, err := catalog.ExtensionNamed(ctx, deps.catalog, e.Name); {
-	case err != nil:
-		return err
-	case f == nil:
-		// It has been dropped since the statement resolved the member's name.
-		return deps.catalog.StaleDescriptorError(deps.catalog.CurrentDatabase().ID)
-	case f.Version == 0 || f.Uncommitted:
-		return nil
-	default:
-		return deps.catalog.Write(ctx, catalog.Clone(f))
-	}
-}
-
-// followExtension adds the members of a dropped extension, and collects the dependents of all its members.
-func (r *removal) followExtension(ctx context.Context, f *catalog.Function) error {
-	objects, err := r.env.objects.objectsOfDatabase(ctx)
-	if err != nil {
-		return err
-	}
-	e, first := types.ExtensionNamed(f.Name), len(r.dependents)
-	var members []types.OID
-	users := map[types.OID][]catalog.Relation{}
-	for _, d := range objects {
-		if d.Head().MemberOf == f.ID {
-			r.add(d)
-		}
-		if g, ok := d.(*catalog.Function); ok && g.Form == catalog.ExtensionForm && !r.in[g.ID] &&
-			types.ExtensionNamed(g.Name).Requires == f.Name {
-			r.depends("extension "+g.Name, "extension "+f.Name)
-			if r.add(g); err == nil {
-				err = r.follow(ctx, g)
-			}
-		}
-		for _, member := range catalog.MembersUsedBy(d) {
-			if member.Extension() == e {
-				members, users[member] = append(members, member), append(users[member], d)
-			}
-		}
-	}
-	slices.SortFunc(members, func(a, b types.OID) int {
-		return cmp.Or(cmp.Compare(catalog.MemberStandIn(a).Kind(), catalog.MemberStandIn(b).Kind()), cmp.Compare(a, b))
-	})
-	for _, member := range slices.Compact(members) {
-		on := catalog.DescribeMember(ctx, r.env.catalog, member)
-		for _, d := range users[member] {
-			// A member of another extension goes with that extension, which requires this one.
-			if err == nil && !r.in[d.Head().ID] && d.Head().MemberOf == 0 {
-				err = r.followDependent(ctx, d, catalog.MemberStandIn(member), on)
-			}
-		}
-	}
-	for _, d := range objects {
-		if t, ok := d.(*catalog.Table); ok && !r.in[t.ID] {
-			r.addIndexesOfClasses(ctx, t, e)
-		}
-	}
-	r.reportOnce(first)
-	if err != nil {
-		return err
-	}
-	return r.addLinked(ctx, f)
-}
-
-// addIndexesOfClasses records the indexes and exclusion constraints of a table that have an operator class of a dropped
-// extension, unless they go with a column whose type is of that extension.
-func (r *removal) addIndexesOfClasses(ctx context.Context, t *catalog.Table, e *types.Extension) {
-	for _, ix := range t.PublicIndexes() {
-		classes := access.ExtensionClasses(t, ix)
-		i := slices.IndexFunc(classes, func(c *access.Class) bool { return c.Extension == e.Name })
-		if i < 0 || slices.ContainsFunc(t.StoredColumns(), func(c *catalog.Column) bool {
-			return c.Type.OID.Extension() == e && t.UsesColumn(ix, c.ID)
-		}) {
-			continue
-		}
-		r.addIndex(ctx, t, ix, "operator class "+classes[i].Qualifier(ctx, r.env.catalog)+classes[i].Name+
-			" for access method "+ix.MethodName())
-	}
-}
-
-// reportOnce removes the repetitions from the messages about dependents, beginning with the one at index first. An
-// expression is found once for each member that it uses.
-func (r *removal) reportOnce(first int) {
-	seen, n := map[string]bool{}, first
-	for i := first; i < len(r.cascaded); i++ {
-		if !seen[r.cascaded[i]] {
-			seen[r.cascaded[i]] = true
-			r.dependents[n], r.cascaded[n] = r.dependents[i], r.cascaded[i]
-			n++
-		}
-	}
-	r.dependents, r.cascaded = r.dependents[:n], r.cascaded[:n]
-}
-
-// requireWholeExtensions returns error 2BP01 if a member of an extension would be dropped without the extension.
-func (r *removal) requireWholeExtensions(ctx context.Context) error {
-	for _, o := range r.objects {
-		if extension := o.Head().MemberOf; extension != 0 && !r.in[extension] {
-			return r.env.requiredByWhole(ctx, o, extension)
-		}
-	}
-	return nil
 }

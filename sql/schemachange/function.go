@@ -41,16 +41,6 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	if err != nil {
 		return err
 	}
-	var before []catalog.ID
-	if old != nil {
-		before = old.Reads()
-	}
-	if err := env.deps.addDependentsOf(ctx, f.ID, f.Reads(), before); err != nil {
-		return err
-	}
-	if err := env.deps.registerUses(ctx, f); err != nil {
-		return err
-	}
 	// The body is checked last, because it may call the routine itself.
 	return env.checkBody(ctx, f)
 }
@@ -246,19 +236,12 @@ func (env *Env) setStandardBody(ctx context.Context, f *catalog.Function, body *
 		if _, err := planner.Build(c, s); err != nil {
 			return err
 		}
-		read, err := env.deps.relationsOf(ctx, s)
-		if err != nil {
-			return err
-		}
-		text, err := bind.StoreRoutineStatement(c, s, bind.Renaming{})
+		text, err := bind.StoreRoutineStatement(c, s)
 		if err != nil {
 			return err
 		}
 		f.Standard.Statements = append(f.Standard.Statements, text)
-		f.Standard.DependsOn = append(f.Standard.DependsOn, read...)
 	}
-	slices.Sort(f.Standard.DependsOn)
-	f.Standard.DependsOn = slices.Compact(f.Standard.DependsOn)
 	return nil
 }
 

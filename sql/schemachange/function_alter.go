@@ -197,23 +197,19 @@ func (env *Env) moveFunction(ctx context.Context, n routineName, name, schemaNam
 
 // redescribeIndexes updates the text by which errors show the index expressions that call a renamed function.
 func (env *Env) redescribeIndexes(ctx context.Context, f *catalog.Function) error {
-	for _, id := range f.Dependents {
-		d, err := env.catalog.RelationByID(ctx, id)
-		if t, ok := d.(*catalog.Table); ok && len(t.ComputedColumns()) > 0 {
-			err = env.catalog.Amend(ctx, id, func(n *catalog.Table) error {
+	users, err := catalog.Find[*catalog.Table](ctx, env.catalog.Newest(), catalog.Mentioning(f.ID))
+	for _, t := range users {
+		if len(t.ComputedColumns()) > 0 && err == nil {
+			err = env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
 				return env.binder.describeIndexExpressions(ctx, n)
 			})
 		}
-		if err != nil {
-			return err
-		}
 	}
-	return nil
+	return err
 }
 
 func (env *Env) dropFunctions(ctx context.Context, s *parser.Drop) error {
-	r := env.newRemoval()
-	r.cascade = s.Cascade
+	var dropped []catalog.Address
 	for i, name := range s.Names {
 		n := routineName{s.Kind, name, s.Parameters[i]}
 		f, err := env.findUserFunction(ctx, n)
@@ -228,8 +224,6 @@ func (env *Env) dropFunctions(ctx context.Context, s *parser.Drop) error {
 		}
 		if f.Form == catalog.AggregateForm && s.Kind == parser.ObjectFunction {
 			return isAggregate(name).WithHint("Use DROP AGGREGATE to drop aggregate functions.")
-		} else if f.PartOf != 0 {
-			return env.requiredByWhole(ctx, f, f.PartOf)
 		}
 		if f.Form == catalog.CastForm {
 			if err := env.requireOwnerOfCast(ctx, f); err != nil {
@@ -240,9 +234,9 @@ func (env *Env) dropFunctions(ctx context.Context, s *parser.Drop) error {
 		} else if err != nil {
 			return err
 		}
-		r.add(f)
+		dropped = append(dropped, catalog.AddressOf(f))
 	}
-	return r.run(ctx, len(s.Names) > 1)
+	return env.dropObjects(ctx, s.Cascade, dropped...)
 }
 
 // skipMissingRoutine sends the notice of DROP … IF EXISTS and returns true if err says that a routine does not exist,

@@ -64,7 +64,7 @@ func (env *Env) addParameter(ctx context.Context, f *catalog.Function, p parser.
 }
 
 func (env *Env) setParameterDefault(ctx context.Context, p *catalog.Parameter, t *types.T, e parser.Expression) error {
-	b, err := env.binder.bindWith(env.binder.planContext(ctx), nil, e, t, "DEFAULT expressions")
+	b, err := env.binder.storeExpression(ctx, nil, e, t, "DEFAULT expressions")
 	if err != nil {
 		return err
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 // A property graph is stored as a view without columns, whose query is the graph's definition. It therefore has a
-// view's dependencies, follows renames, and is backed up and dumped like a view: pg_dump, which does not know graphs,
+// view's dependencies, and is backed up and dumped like a view: pg_dump, which does not know graphs,
 // writes CREATE VIEW name AS PROPERTY GRAPH ….
 
 func (env *Env) createGraph(ctx context.Context, s *parser.CreateGraph) error {
@@ -124,15 +124,6 @@ func (env *Env) onGraph(ctx context.Context, s *parser.OnGraph) error {
 	return err
 }
 
-// definitionOf parses the definition of a graph. The caller may change the result.
-func definitionOf(v *catalog.View) (*parser.PropertyGraph, error) {
-	query, err := viewQuery(v)
-	if err != nil {
-		return nil, err
-	}
-	return query.(*parser.PropertyGraph), nil
-}
-
 func (env *Env) alterGraph(ctx context.Context, s *parser.AlterGraph) error {
 	old, err := env.findGraph(ctx, s.Name, s.IfExists)
 	if err != nil || old == nil {
@@ -141,23 +132,22 @@ func (env *Env) alterGraph(ctx context.Context, s *parser.AlterGraph) error {
 	if err := env.auth.requireOwner(old); err != nil {
 		return err
 	}
-	g, err := definitionOf(old)
-	if err == nil {
-		err = changeDefinition(g, old.Name, s)
+	definition, err := env.binder.queryAsWritten(ctx, old.Query)
+	if err != nil {
+		return err
 	}
+	g := definition.(*parser.PropertyGraph)
+	err = changeDefinition(g, old.Name, s)
 	if err != nil {
 		return err
 	}
 	v, err := env.bindView(ctx, &parser.CreateView{Query: g})
-	if env.catalog.HasNewerSQL(old) { // A rename has committed while the statement waited for a table.
-		return env.catalog.StaleDescriptorError(old.ID)
-	}
 	if err != nil {
 		return err
 	}
 	if temporary, err := env.objects.isTemporary(ctx, old); err != nil {
 		return err
-	} else if reads, err := env.objects.readsTemporary(ctx, v.DependsOn); err != nil || reads && !temporary {
+	} else if reads, err := env.objects.readsTemporary(ctx, v.Query); err != nil || reads && !temporary {
 		return cmp.Or[error](err, pgerror.New(pgerror.InvalidObjectDefinition,
 			"cannot add a temporary table to a property graph that is not temporary"))
 	}
@@ -226,53 +216,52 @@ func changeLabels(e *parser.GraphElement, s *parser.AlterGraph) error {
 // replaceGraph gives the graph old the definition of v. The views and routines that use a label or a property that no
 // longer exists are dropped if cascade is set, and cause error 2BP01 otherwise.
 func (env *Env) replaceGraph(ctx context.Context, old, v *catalog.View, cascade bool) error {
-	if old.Graph && len(old.Dependents) > 0 {
-		if err := env.binder.requireSameTypes(ctx, old, v); err != nil {
-			return err
-		}
+	users, err := env.objects.usersOf(ctx, old)
+	if err == nil && old.Graph && len(users) > 0 {
+		err = env.binder.requireSameTypes(ctx, old, v)
 	}
-	if err := env.replaceView(ctx, old, v); err != nil {
+	if err == nil {
+		err = env.replaceView(ctx, old, v)
+	}
+	if err != nil {
 		return err
 	}
-	r, broken := env.newRemoval(), []string(nil)
-	for _, id := range old.Dependents {
-		d, err := env.catalog.RelationByID(ctx, id)
-		if err != nil {
+	graph := env.catalog.Graph(ctx, nil)
+	var broken []catalog.Address
+	var names []string
+	for _, e := range graph.On(catalog.AddressOf(old)) {
+		user, object := graph.Holder(e.Object), e.Object
+		if user.Head().ID == old.ID {
+			continue
+		}
+		err := bind.CheckStored(env.binder.storedContext(ctx), user, object)
+		if err == nil {
+			continue
+		} else if !strings.HasPrefix(pgerror.Code(err), "42") {
 			return err
 		}
-		for _, text := range catalog.StoredSQLOf(d) {
-			_, err := env.binder.printSQL(ctx, d, text, bind.Renaming{})
-			if err == nil {
-				continue
-			} else if !strings.HasPrefix(pgerror.Code(err), "42") {
-				return err
-			}
-			// Of a table, or of a view whose rule is affected, only that part would have to be dropped.
-			droppable := text.Rule == nil && (asView(d) != nil || d.Kind() == catalog.FunctionKind)
-			if !cascade || !droppable {
-				return pgerror.Newf(pgerror.DependentObjectsStillExist,
-					"cannot change property graph %q because %s depends on it", old.Name, env.objects.describe(ctx, d)).
-					WithDetail("Its definition would fail: %v.", err).
-					WithHint("Drop it first. ALTER PROPERTY GRAPH … CASCADE drops views and routines.")
-			}
-			r.add(d)
-			broken = append(broken, env.objects.describe(ctx, d))
-			break
+		if object.ID == user.Head().ID {
+			object = catalog.AddressOf(user)
 		}
+		name := env.objects.describeAddress(ctx, user, object)
+		if !cascade {
+			return pgerror.Newf(pgerror.DependentObjectsStillExist,
+				"cannot change property graph %q because %s depends on it", old.Name, name).
+				WithDetail("Its definition would fail: %v.", err).
+				WithHint("Drop it first, or use ALTER PROPERTY GRAPH … CASCADE.")
+		}
+		broken, names = append(broken, object), append(names, name)
 	}
-	env.report.cascadeNotice(broken)
-	r.cascade = true
-	return r.run(ctx, true)
+	env.report.cascadeNotice(names)
+	return cmp.Or(graph.Err(), env.dropObjects(ctx, true, broken...))
 }
 
 // requireSameTypes returns error 2BP01 if a property has different types in two versions of a graph.
 func (bn *binder) requireSameTypes(ctx context.Context, old, v *catalog.View) error {
 	var versions [2]map[string]*types.T
 	for i, graph := range []*catalog.View{old, v} {
-		g, err := definitionOf(graph)
-		if err == nil {
-			versions[i], err = bind.PropertyTypes(bn.storedContext(ctx), g)
-		}
+		var err error
+		versions[i], err = bind.PropertyTypes(bn.storedContext(ctx), graph.Query)
 		if err != nil {
 			return err
 		}
@@ -295,30 +284,24 @@ func (env *Env) refuseGraphCycle(ctx context.Context, replaced catalog.Relation)
 		graph string // the name of a graph on the way, or ""
 	}
 	start := step{id: replaced.Head().ID}
-	seen := map[step]bool{}
+	seen, graph := map[step]bool{}, env.catalog.Graph(ctx, nil)
 	for queue := []step{start}; len(queue) > 0; queue = queue[1:] {
 		at := queue[0]
 		if at.id == start.id && at.graph != "" {
 			return pgerror.Newf(pgerror.InvalidObjectDefinition, "property graph %q would depend on itself", at.graph).
 				WithHint("Define a second graph for the view or function to query.")
 		}
-		d, err := env.catalog.Unlocked().RelationByID(ctx, at.id)
-		if err != nil {
-			return err
+		d := graph.Get(at.id)
+		if catalog.IsGraph(d) {
+			at.graph = d.Head().Name
 		}
-		var uses []catalog.ID
-		if f, ok := d.(*catalog.Function); ok {
-			uses = append(calledFunctions(f), f.Reads()...)
-		} else if v := asView(d); v != nil {
-			if uses = append(catalog.FunctionsIn(v.Query), v.DependsOn...); v.Graph {
-				at.graph = v.Name
-			}
-		}
-		for _, id := range uses {
-			if next := (step{id, at.graph}); !seen[next] {
-				seen[next], queue = true, append(queue, next)
+		for _, object := range []catalog.Catalog{catalog.PgProc, catalog.PgRewrite} {
+			for _, e := range graph.Of(catalog.Address{Catalog: object, ID: at.id}) {
+				if next := (step{e.On.ID, at.graph}); !seen[next] && e.On.ID != at.id {
+					seen[next], queue = true, append(queue, next)
+				}
 			}
 		}
 	}
-	return nil
+	return graph.Err()
 }

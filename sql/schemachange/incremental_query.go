@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"reflect"
 	"slices"
@@ -15,18 +16,20 @@ import (
 
 // This file decides whether a query can be maintained incrementally. Its errors are 0A000 and name the obstacle.
 
+var systemSchemas = []string{catalog.PgCatalogSchemaName, catalog.InformationSchemaName, catalog.CairnSchemaName}
+
 // incrementalTables checks the clauses of an incremental view's stored query, and returns the tables in its FROM clause
 // from left to right.
-func (env *Env) incrementalTables(ctx context.Context, text string) (ids []catalog.ID, _ error) {
-	query, err := parseStoredQuery(text)
+func (env *Env) incrementalTables(ctx context.Context, sql catalog.StoredSQL) (ids []catalog.ID, _ error) {
+	query, err := bind.ParseStored(env.binder.storedContext(ctx), sql)
 	if err != nil {
 		return nil, err
 	}
 	obstacle := ""
-	var references []*parser.TableReference
+	system := ""
 	visit(reflect.ValueOf(query), func(n any) {
-		if r, ok := n.(*parser.TableReference); ok {
-			references = append(references, r)
+		if r, ok := n.(*parser.TableReference); ok && slices.Contains(systemSchemas, r.Schema) {
+			system = "table " + r.Name
 		}
 		if obstacle == "" {
 			obstacle = obstacleIn(n)
@@ -35,32 +38,31 @@ func (env *Env) incrementalTables(ctx context.Context, text string) (ids []catal
 	if obstacle != "" {
 		return nil, bind.NotIncremental(obstacle)
 	}
-	for _, reference := range references {
-		r, err := env.catalog.Relation(ctx, nameOf(reference.TableName))
-		if err != nil {
-			return nil, err
-		} else if r == nil {
-			return nil, catalog.UndefinedTable(nameOf(reference.TableName))
-		}
-		if t, ok := r.(*catalog.Table); !ok || t.Query != "" || t.IsVirtual() {
-			return nil, bind.NotIncremental(env.objects.describe(ctx, r)).
-				WithDetail("The query can read only ordinary tables.")
-		}
-		ids = append(ids, r.Head().ID)
+	const onlyTables = "The query can read only ordinary tables."
+	if system != "" {
+		return nil, bind.NotIncremental(system).WithDetail(onlyTables)
 	}
-	for _, id := range catalog.FunctionsIn(text) {
-		if types.OID(id).IsOfExtension() {
+	for _, reference := range sql.References() {
+		isRead := reference.Catalog == catalog.PgClass && reference.Column == 0 &&
+			reference.Form != catalog.ImpliedReference
+		isCalled := reference.Catalog == catalog.PgProc || reference.Catalog == catalog.PgOperator ||
+			reference.Catalog == catalog.PgTSConfig || reference.Catalog == catalog.PgTSDict
+		if !isRead && !isCalled || reference.ID < catalog.FirstUserID {
 			continue
 		}
-		r, err := env.catalog.RelationByID(ctx, id)
-		if err != nil {
-			return nil, err
+		r, err := env.catalog.RelationByID(ctx, reference.ID)
+		if err != nil || r == nil {
+			return nil, cmp.Or(err, env.catalog.StaleDescriptorError(reference.ID))
 		}
-		if f, ok := r.(*catalog.Function); ok && f.Form != catalog.CollationForm {
-			return nil, bind.NotIncremental("the user-defined " + env.objects.describe(ctx, f)).
+		if isCalled {
+			return nil, bind.NotIncremental("the user-defined " + env.objects.describe(ctx, r)).
 				WithDetail("Its definition can be replaced, which would change the result for existing rows.").
 				WithHint("Store the value in a generated column of the table.")
 		}
+		if t, ok := r.(*catalog.Table); !ok || t.Query != "" {
+			return nil, bind.NotIncremental(env.objects.describe(ctx, r)).WithDetail(onlyTables)
+		}
+		ids = append(ids, reference.ID)
 	}
 	return ids, nil
 }
@@ -164,7 +166,7 @@ func (env *Env) describeIncremental(ctx context.Context, view *catalog.Table) (*
 // hasChangingValues reports whether stored values of a type can change without a write. ALTER TYPE changes composite
 // values, and a copy of the database changes those that name objects.
 func hasChangingValues(t *types.T) bool {
-	return namesObjects(t) || t.Family == types.TupleFamily || t.Elem != nil && hasChangingValues(t.Elem)
+	return catalog.NamesObjects(t) || t.Family == types.TupleFamily || t.Elem != nil && hasChangingValues(t.Elem)
 }
 
 // obstacleInTable returns the property that keeps a table from being read by an incremental view, or "". With each of

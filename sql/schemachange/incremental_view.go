@@ -50,7 +50,7 @@ func (c *tableChange) defineIncremental(ctx context.Context, v *catalog.View) er
 		return err
 	}
 	t := c.table
-	t.Query, t.DependsOn, t.Unpopulated = v.Query, v.DependsOn, true
+	t.Query, t.Unpopulated = v.Query, true
 	t.Incremental = &catalog.Incremental{Tables: tables}
 	shape, shown, err := c.env.describeIncremental(ctx, t)
 	if err != nil {
@@ -88,8 +88,8 @@ func (c *tableChange) addHiddenColumn(purpose string, ct *types.T) catalog.Colum
 
 // populateIncremental completes CREATE MATERIALIZED VIEW for an incremental view, and returns its number of rows.
 func (env *Env) populateIncremental(ctx context.Context, view *catalog.Table, populate bool) (int64, error) {
-	if err := env.deps.registerUses(ctx, view); err != nil || !populate {
-		return 0, err
+	if !populate {
+		return 0, nil
 	}
 	if err := env.refreshIncremental(ctx, view, &parser.RefreshView{}); err != nil {
 		return 0, err
@@ -132,9 +132,9 @@ func (env *Env) requireBasePrivileges(ctx context.Context, view *catalog.Table) 
 	}
 	for _, t := range tables {
 		var read []catalog.ColumnID
-		for _, list := range view.ColumnsRead {
-			if list.Relation == t.ID {
-				read = list.Columns
+		for _, a := range view.Query.Uses() {
+			if a.IsColumn() && a.ID == t.ID {
+				read = append(read, a.Column)
 			}
 		}
 		if err := rights.RequireColumns(t, catalog.MaySelect, read); err != nil {
@@ -260,12 +260,5 @@ func (env *Env) truncateViews(ctx context.Context, t *catalog.Table) error {
 func (env *Env) rebuildViews(ctx context.Context, t *catalog.Table) error {
 	return env.eachMaintainedView(ctx, t, func(view *catalog.Table) error {
 		return env.rebuildIncremental(ctx, view, true)
-	})
-}
-
-// forgetDroppedViews removes the views that are no longer among the dependents of t, a clone, from those it maintains.
-func forgetDroppedViews(t *catalog.Table) {
-	t.MaintainedViews = slices.DeleteFunc(slices.Clone(t.MaintainedViews), func(id catalog.ID) bool {
-		return !slices.Contains(t.Dependents, id)
 	})
 }

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -61,7 +62,7 @@ func (env *Env) setOperatorClass(
 	ctx context.Context, m *access.Method, key *catalog.IndexColumn, t *types.T, e *parser.IndexElement,
 ) (err error) {
 	if len(e.Class) == 0 {
-		return env.checkIndexedType(ctx, m, "", t)
+		return env.checkIndexedType(ctx, m, key, "", t)
 	}
 	name, schema := e.Class[len(e.Class)-1], ""
 	if len(e.Class) > 1 {
@@ -93,13 +94,16 @@ func (env *Env) setOperatorClass(
 	if class != m.DefaultClass(t) || key.ClassParameters != nil {
 		key.Class = name
 	}
-	return env.checkIndexedType(ctx, m, name, t)
+	return env.checkIndexedType(ctx, m, key, name, t)
 }
 
 // checkIndexedType verifies that a method can index a column of type t with the named operator class, or with the
-// default one if the name is empty.
-func (env *Env) checkIndexedType(ctx context.Context, m *access.Method, className string, t *types.T) error {
+// default one if the name is empty. It sets the ExtensionClass of the key.
+func (env *Env) checkIndexedType(
+	ctx context.Context, m *access.Method, key *catalog.IndexColumn, className string, t *types.T,
+) error {
 	class := m.Class(className)
+	key.ExtensionClass = catalog.ExtensionClass{}
 	switch {
 	case className != "" && !class.Accepts(t):
 		return pgerror.Newf(pgerror.DatatypeMismatch, "operator class %q does not accept data type %s", className,
@@ -112,14 +116,11 @@ func (env *Env) checkIndexedType(ctx context.Context, m *access.Method, classNam
 		}
 	}
 	if class.Extension != "" {
-		if installed, err := catalog.ExtensionNamed(ctx, env.catalog, class.Extension); err != nil {
-			return err
-		} else if installed == nil {
-			return m.NoDefaultClass(t)
+		installed, err := catalog.ExtensionNamed(ctx, env.catalog, class.Extension)
+		if err != nil || installed == nil {
+			return cmp.Or(err, m.NoDefaultClass(t))
 		}
-		if err := env.deps.lockExtension(ctx, types.ExtensionNamed(class.Extension)); err != nil {
-			return err
-		}
+		key.ExtensionClass = catalog.ExtensionClass{OID: catalog.ID(class.OID), Extension: installed.ID}
 	}
 	switch {
 	case t.Family == types.ArrayFamily || t.Family == types.TupleFamily:
@@ -159,7 +160,7 @@ func (a *alteration) retypeIndexes(ctx context.Context, id catalog.ColumnID, to 
 				continue
 			}
 			m := access.MethodOf(ix)
-			if err := a.env.checkIndexedType(ctx, m, key.Class, to); err != nil {
+			if err := a.env.checkIndexedType(ctx, m, &ix.Columns[position], key.Class, to); err != nil {
 				return err
 			}
 			if ix.Unique || ix.Exclusion != nil {

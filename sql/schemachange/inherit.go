@@ -20,7 +20,7 @@ import (
 // table's own definition of the column, which can override them.
 type inheritedColumn struct {
 	notNull            bool
-	dflt, generated    string
+	dflt, generated    catalog.StoredSQL
 	conflictingDefault bool
 }
 
@@ -133,7 +133,7 @@ func (c *tableChange) inheritFrom(parent *catalog.Table) error {
 			}
 			column.OnlyInherited, column.Dialect = true, from.Dialect
 			column.Storage, column.Compression = from.Storage, from.Compression
-			c.inherited[column.ID] = &inheritedColumn{generated: from.Generated}
+			c.inherited[column.ID] = &inheritedColumn{}
 		} else {
 			c.env.report.notice(pgerror.SuccessfulCompletion, "merging multiple inherited definitions of column %q",
 				from.Name)
@@ -145,11 +145,17 @@ func (c *tableChange) inheritFrom(parent *catalog.Table) error {
 			}
 		}
 		column.InheritCount++
+	}
+	for _, from := range parent.VisibleColumns() {
+		column, generated := c.table.ColumnNamed(from.Name), from.Generated.For(c.table, parent)
 		own, dflt := c.inherited[column.ID], inheritableDefault(from)
+		if column.InheritCount == 1 {
+			own.generated = generated
+		}
 		if (own.generated == "") != (from.Generated == "") {
 			return mismatch("inherited column %q has a generation conflict", from.Name)
 		}
-		own.conflictingDefault = own.conflictingDefault || own.generated != from.Generated ||
+		own.conflictingDefault = own.conflictingDefault || own.generated != generated ||
 			own.dflt != "" && dflt != "" && own.dflt != dflt
 		own.notNull, own.dflt = own.notNull || from.NotNull, cmp.Or(own.dflt, dflt)
 	}
@@ -158,8 +164,8 @@ func (c *tableChange) inheritFrom(parent *catalog.Table) error {
 		switch {
 		case k.NoInherit:
 		case i < 0:
-			c.checks = append(c.checks, inheritedCheck(k))
-		case c.checks[i].copied.Expr == k.Expr:
+			c.checks = append(c.checks, inheritedCheck(k, c.table, parent))
+		case c.checks[i].copied.Expr == k.Expr.For(c.table, parent):
 			c.checks[i].copied.InheritCount++
 		default:
 			return pgerror.Newf(pgerror.DuplicateObject,
@@ -170,7 +176,7 @@ func (c *tableChange) inheritFrom(parent *catalog.Table) error {
 }
 
 // inheritableDefault returns the default that a column passes on. An identity is not inherited.
-func inheritableDefault(c *catalog.Column) string {
+func inheritableDefault(c *catalog.Column) catalog.StoredSQL {
 	if c.Identity != catalog.NoIdentity {
 		return ""
 	}
@@ -178,7 +184,8 @@ func inheritableDefault(c *catalog.Column) string {
 }
 
 // inheritedCheck returns the copy of a parent's check constraint for a child.
-func inheritedCheck(k catalog.Check) pendingCheck {
+func inheritedCheck(k catalog.Check, child, parent *catalog.Table) pendingCheck {
+	k.Expr = k.Expr.For(child, parent)
 	k.Comment, k.Inherited = "", catalog.Inherited{InheritCount: 1, OnlyInherited: true}
 	return pendingCheck{copied: &k, inherited: true}
 }
@@ -393,7 +400,7 @@ func adopt(parent, child *catalog.Table) error {
 			return mismatch("column %q in child table must be marked NOT NULL", from.Name)
 		case from.Generated != "" && column.Generated == "":
 			return mismatch("column %q in child table must be a generated column", from.Name)
-		case from.Generated != "" && from.Generated != column.Generated:
+		case from.Generated != "" && from.Generated.For(child, parent) != column.Generated:
 			return mismatch("column %q in child table has a conflicting generation expression", from.Name)
 		}
 		column.InheritCount++
@@ -404,7 +411,7 @@ func adopt(parent, child *catalog.Table) error {
 		case from.NoInherit:
 		case k == nil:
 			return mismatch("child table is missing constraint %q", from.Name)
-		case k.Expr != from.Expr:
+		case k.Expr != from.Expr.For(child, parent):
 			return mismatch("child table %q has different definition for check constraint %q", child.Name, k.Name)
 		case k.NoInherit:
 			return invalidObject("constraint %q conflicts with non-inherited constraint on child table %q", k.Name,
@@ -459,20 +466,4 @@ func (a *alteration) dropParent(ctx context.Context, name parser.TableName) erro
 	return a.changeOther(ctx, catalog.AccessExclusive, r.Head().ID, func(parent *catalog.Table) {
 		Disown(parent, a.table)
 	})
-}
-
-// detachFromParents removes a dropped table from the parents that remain.
-func (r *removal) detachFromParents(ctx context.Context, t *catalog.Table) error {
-	for _, id := range t.Parents {
-		if r.in[id] {
-			continue
-		}
-		if err := r.env.objects.edit(ctx, catalog.AccessExclusive, id, func(parent *catalog.Table) error {
-			removeChild(parent, t.ID)
-			return nil
-		}); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -22,7 +22,7 @@ type recursion struct {
 	only, inherits, fromType bool
 	forChildren              []childStep
 	// retyped has the columns of descendants whose types the statement has changed.
-	retyped map[columnName]bool
+	retyped map[catalog.Address]bool
 }
 
 // hierarchyCommand runs a subcommand after checking that the table's place in a hierarchy permits it, and queues its
@@ -201,7 +201,7 @@ func (a *alteration) passOnAdditions(before *catalog.Table) error {
 		}
 		a.toChildren(func(ctx context.Context, child *alteration) error {
 			before := catalog.Clone(child.table)
-			child.checks = append(child.checks, inheritedCheck(k))
+			child.checks = append(child.checks, inheritedCheck(k, child.table, t))
 			if err := child.addPendingConstraints(ctx); err != nil {
 				return err
 			}
@@ -283,10 +283,10 @@ func (a *alteration) passOn(before *catalog.Table, c *parser.AlterCommand) {
 		}
 	case c.Kind == parser.AlterColumnType:
 		if a.retyped == nil {
-			a.retyped = map[columnName]bool{}
+			a.retyped = map[catalog.Address]bool{}
 		}
 		a.toChildren(func(ctx context.Context, child *alteration) error {
-			key := columnName{child.table.ID, child.table.ColumnNamed(c.Name).ID}
+			key := catalog.ColumnAddress(child.table.ID, child.table.ColumnNamed(c.Name).ID)
 			if child.retyped = a.retyped; a.retyped[key] {
 				return nil // It has several parents.
 			}
@@ -313,9 +313,6 @@ func isInheritableCheck(t *catalog.Table, name string) bool {
 // indexes and foreign keys of partitions in line. commands determine the lock mode.
 func (a *alteration) alterChildren(ctx context.Context, commands []parser.AlterCommand) error {
 	env := a.env
-	if err := a.dropDerivedParts(ctx); err != nil {
-		return err
-	}
 	for i := 0; len(a.forChildren) > 0 && i < len(a.table.Children); i++ {
 		t, err := env.catalog.TableByID(ctx, a.table.Children[i])
 		if err == nil {

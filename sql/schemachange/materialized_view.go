@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -35,7 +36,7 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 	if err != nil {
 		return "", err
 	}
-	if temporary, err := env.objects.readsTemporary(ctx, v.DependsOn); err != nil || temporary {
+	if temporary, err := env.objects.readsTemporary(ctx, v.Query); err != nil || temporary {
 		if err == nil {
 			err = pgerror.New(pgerror.FeatureNotSupported, "materialized views must not use temporary tables or views")
 		}
@@ -45,7 +46,6 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 	if err != nil {
 		return "", err
 	}
-	c.table.ColumnsRead = v.ColumnsRead
 	incremental, err := env.setViewParameters(c.table, s.Options)
 	if err = cmp.Or(err, checkTablespace(s.Tablespace)); err != nil {
 		return "", err
@@ -69,14 +69,11 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 	if err := c.create(ctx); err != nil {
 		return "", err
 	}
-	if err := env.deps.addDependentsOf(ctx, c.table.ID, v.DependsOn, nil); err != nil {
-		return "", err
-	}
 	var affected int64
 	if incremental {
 		affected, err = env.populateIncremental(ctx, c.table, !s.WithNoData)
 	} else {
-		affected, err = env.populateView(ctx, c.table.ID, v.Query, v.DependsOn, !s.WithNoData)
+		affected, err = env.populateView(ctx, c.table.ID, v.Query, !s.WithNoData)
 	}
 	if err != nil || s.WithNoData {
 		return "CREATE MATERIALIZED VIEW", err
@@ -87,22 +84,18 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 // populateView turns an empty table, which the transaction owns, into a materialized view of a query. If populate is
 // set, it first inserts the query's rows.
 func (env *Env) populateView(
-	ctx context.Context, id catalog.ID, query string, dependsOn []catalog.ID, populate bool,
+	ctx context.Context, id catalog.ID, query catalog.StoredSQL, populate bool,
 ) (affected int64, err error) {
 	t, err := env.objects.cloneTable(ctx, id)
 	if err != nil {
 		return 0, err
 	}
 	if populate {
-		parsed, err := viewQuery(&catalog.View{Header: t.Header, Query: query})
-		if err != nil {
-			return 0, err
-		}
 		into := parser.TableName{Position: parser.NoPosition, Schema: env.objects.schemaName(t.Schema), Name: t.Name}
 		// The query runs with the owner's privileges, so that the owner gains no access when another role refreshes the
 		// view.
 		if affected, err = env.session.InternalAs(ctx, t.Owner, &parser.Insert{
-			Table: into, Source: parsed, FillsNewTable: true,
+			Table: into, Source: bind.StoredNode(query), FillsNewTable: true,
 		}); err != nil {
 			return 0, err
 		}
@@ -110,11 +103,8 @@ func (env *Env) populateView(
 			return 0, err
 		}
 	}
-	t.Query, t.DependsOn, t.Unpopulated = query, dependsOn, !populate
-	if err := env.catalog.Write(ctx, t); err != nil {
-		return 0, err
-	}
-	return affected, env.deps.registerUses(ctx, t)
+	t.Query, t.Unpopulated = query, !populate
+	return affected, env.catalog.Write(ctx, t)
 }
 
 // refresh implements REFRESH MATERIALIZED VIEW.
@@ -154,7 +144,7 @@ func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
 	if err != nil {
 		return err
 	}
-	query, dependsOn := n.Query, n.DependsOn
+	query := n.Query
 	n.Query = ""
 	if !s.Concurrently {
 		if err := env.assignNewIndexIDs(ctx, n, nil); err != nil {
@@ -175,7 +165,7 @@ func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
 	// as conflicts. If they did, a refresh whose commit timestamp is pushed, for example by readers of the view, could
 	// never succeed while the base tables are written steadily.
 	return env.tx.kv.WithSnapshotReads(func() error {
-		_, err := env.populateView(ctx, n.ID, query, dependsOn, !s.WithNoData)
+		_, err := env.populateView(ctx, n.ID, query, !s.WithNoData)
 		return err
 	})
 }
@@ -189,7 +179,7 @@ func asView(r catalog.Relation) *catalog.View {
 	case *catalog.Table:
 		if r.Query != "" {
 			return &catalog.View{
-				Header: r.Header, Schema: r.Schema, Database: r.Database, Query: r.Query, DependsOn: r.DependsOn,
+				Header: r.Header, Schema: r.Schema, Database: r.Database, Query: r.Query,
 			}
 		}
 	}

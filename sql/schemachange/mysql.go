@@ -3,9 +3,11 @@ package schemachange
 import (
 	"cmp"
 	"context"
+	"maps"
 	"reflect"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/mysql"
@@ -106,25 +108,36 @@ func (env *Env) unresolveForeignKey(ctx context.Context, f catalog.ForeignKey) e
 	return env.catalog.Write(ctx, t)
 }
 
-// orphanView keeps a view although a relation that it reads is being dropped, and marks it as Orphaned.
-func (env *Env) orphanView(ctx context.Context, v *catalog.View, dropped catalog.ID) error {
-	env.dialect.orphans = append(env.dialect.orphans, v.ID)
-	n := catalog.Clone(v)
-	n.Orphaned, n.DependsOn = true, slices.DeleteFunc(slices.Clone(n.DependsOn),
-		func(id catalog.ID) bool { return id == dropped })
-	return env.catalog.Write(ctx, n)
-}
-
-// orphanViews marks the views that use a column as Orphaned, because the column is being changed or dropped.
-func (a *alteration) orphanViews(ctx context.Context, column *catalog.Column) error {
-	views, err := a.env.binder.viewsUsing(ctx, a.table, column.ID)
-	for _, v := range views {
-		if r, _ := a.env.catalog.RelationByID(ctx, v.ID); err == nil && kindOf(r) == parser.ObjectView {
-			a.table.Dependents = slices.DeleteFunc(a.table.Dependents, func(id catalog.ID) bool { return id == v.ID })
-			err = a.env.orphanView(ctx, v, a.table.ID)
+// orphanViews keeps the views that read some relations or columns although those are being dropped or changed, by
+// making them Orphaned. A view that is among the objects is left as it is.
+func (env *Env) orphanViews(ctx context.Context, objects ...catalog.Address) error {
+	graph, views := env.catalog.Graph(ctx, nil), map[catalog.ID]*catalog.View{}
+	for _, a := range objects {
+		for _, e := range graph.On(a) {
+			v, ok := graph.Holder(e.Object).(*catalog.View)
+			if ok && e.Object == (catalog.Address{Catalog: catalog.PgRewrite, ID: v.ID}) && !v.Graph &&
+				!slices.Contains(objects, catalog.AddressOf(v)) {
+				views[v.ID] = v
+			}
 		}
 	}
-	return err
+	// The query is printed with qualified names, because any session may be the one that binds it again.
+	names := env.catalog.Names()
+	defer env.catalog.SetNames(names)
+	names.SearchPath = nil
+	env.catalog.SetNames(names)
+	for _, id := range slices.Sorted(maps.Keys(views)) {
+		text, err := bind.DeparseQuery(env.binder.exactContext(ctx), views[id].Query, false)
+		if err != nil {
+			return err
+		}
+		n := catalog.Clone(views[id])
+		n.Query, n.Orphaned, env.dialect.orphans = "", text, append(env.dialect.orphans, id)
+		if err := env.catalog.Write(ctx, n); err != nil {
+			return err
+		}
+	}
+	return graph.Err()
 }
 
 // rebindOrphanedView makes an orphaned view usable again if its query can be bound.
@@ -134,7 +147,7 @@ func (env *Env) rebindOrphanedView(ctx context.Context, id catalog.ID) error {
 		return err
 	}
 	v := r.(*catalog.View)
-	query, err := viewQuery(v)
+	query, err := parseQuery(v.Orphaned)
 	if err != nil {
 		return err
 	}
@@ -154,11 +167,8 @@ func (env *Env) rebindOrphanedView(ctx context.Context, id catalog.ID) error {
 	for i := range n.Columns {
 		n.Columns[i].Type, n.Columns[i].StoredType = bound.Columns[i].Type, catalog.StoredTypeOf(bound.Columns[i].Type)
 	}
-	n.Orphaned, n.DependsOn, n.ColumnsRead = false, bound.DependsOn, bound.ColumnsRead
-	if err := env.catalog.Write(ctx, n); err != nil {
-		return err
-	}
-	return env.deps.addDependents(ctx, n, v.DependsOn)
+	n.Query, n.Orphaned = bound.Query, ""
+	return env.catalog.Write(ctx, n)
 }
 
 // resolveDangling connects the user's unresolved foreign keys and orphaned views to the relations that now exist.
@@ -168,7 +178,7 @@ func (env *Env) resolveDangling(ctx context.Context) error {
 		return err
 	}
 	for _, r := range relations {
-		if v, ok := r.(*catalog.View); ok && v.Orphaned && env.auth.requireOwner(v) == nil {
+		if v, ok := r.(*catalog.View); ok && v.Orphaned != "" && env.auth.requireOwner(v) == nil {
 			if err := env.rebindOrphanedView(ctx, v.ID); err != nil {
 				return err
 			}

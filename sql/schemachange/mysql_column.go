@@ -81,7 +81,7 @@ func (a *alteration) modifyColumnType(ctx context.Context, column *catalog.Colum
 	from, before, now := column.Type, column.MySQLType(), d.Declared.Type
 	same := from.Equal(to) && from.CollatesLike(to)
 	if !same {
-		if err := a.orphanViews(ctx, column); err != nil {
+		if err := a.env.orphanViews(ctx, catalog.ColumnAddress(a.table.ID, column.ID)); err != nil {
 			return err
 		}
 		if err := a.refuseAlterType(ctx, column, to); err != nil {
@@ -126,9 +126,7 @@ func (a *alteration) setAutoIncrement(ctx context.Context, column *catalog.Colum
 		q.Type, q.Max = types.Int8, math.MaxInt64
 		return a.env.catalog.Write(ctx, q)
 	}
-	a.dropped = append(a.dropped, q)
-	column.Identity, column.Default, column.OwnedSequence = catalog.NoIdentity, "", 0
-	return nil
+	return a.dropIdentitySequence(ctx, column)
 }
 
 // nextAutoIncrement returns the smallest positive number that is larger than every value in a column.

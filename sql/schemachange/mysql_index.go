@@ -68,13 +68,7 @@ func (a *alteration) dropKey(ctx context.Context, c *parser.AlterCommand) error 
 	case ix.Constraint:
 		return a.dropConstraint(ctx, &parser.AlterCommand{Name: ix.Name})
 	}
-	if _, err := a.env.keysReferencing(ctx, t, ix, "index "+quote(c.Name), false); err != nil {
-		return err
-	}
-	id := ix.ID
-	a.clear.addIndex(t.ID, id)
-	t.RemoveIndexes(func(o *catalog.Index) bool { return o.ID == id })
-	return nil
+	return a.dropPart(ctx, false, catalog.RelationAddress(ix.OID))
 }
 
 func (a *alteration) renameKey(c *parser.AlterCommand) error {

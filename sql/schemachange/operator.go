@@ -69,10 +69,7 @@ func (env *Env) createOperator(ctx context.Context, f *catalog.Function, s *pars
 
 func (env *Env) rewriteOperator(ctx context.Context, f *catalog.Function) error {
 	f.ResolveTypesIn(env.catalog.TypeSet())
-	if err := env.catalog.Write(ctx, f); err != nil {
-		return err
-	}
-	return env.deps.registerUses(ctx, f)
+	return env.catalog.Write(ctx, f)
 }
 
 // operands returns the types of a new operator's one or two operands.

@@ -83,25 +83,12 @@ func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 	if err != nil {
 		return err
 	}
-	r := env.newRemoval()
-	r.cascade = s.Cascade
-	var schemas []*catalog.Schema
-	for _, d := range objects {
-		if !slices.Contains(owners, d.Head().Owner) {
-			continue
-		}
-		if schema, ok := d.(*catalog.Schema); ok && !schema.IsTemporary() {
-			schemas = append(schemas, schema)
-		} else if relation, ok := d.(catalog.Relation); ok && !isPartOfRange(relation) {
-			r.add(relation)
-		}
-	}
-	for _, schema := range schemas {
-		if err := r.addSchema(ctx, schema); err != nil {
-			return err
-		}
-	}
-	if err := r.run(ctx, len(r.objects)+len(schemas) > 1); err != nil {
+	objects = slices.DeleteFunc(objects, func(d catalog.Descriptor) bool {
+		schema, isSchema := d.(*catalog.Schema)
+		return !slices.Contains(owners, d.Head().Owner) || catalog.DatabaseOf(d) == 0 ||
+			isSchema && schema.IsTemporary()
+	})
+	if err := env.dropObjects(ctx, s.Cascade, addressesOf(objects)...); err != nil {
 		return err
 	}
 	if objects, err = env.objects.reachableObjects(ctx); err != nil {
@@ -189,7 +176,9 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 		if t, ok := d.(*catalog.Table); ok {
 			for _, p := range t.Policies {
 				if slices.Contains(p.Roles, role) {
-					lines = append(lines, "target of "+env.objects.describePolicy(ctx, policyName{t, p.Name}))
+					lines = append(lines,
+						"target of "+env.objects.describeAddress(ctx, t,
+							catalog.Address{Catalog: catalog.PgPolicy, ID: p.OID}))
 				}
 			}
 		}

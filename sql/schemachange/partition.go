@@ -104,7 +104,8 @@ func (c *tableChange) partitionColumn(
 		}
 		used = append(used, column.ID)
 	} else {
-		b, err := c.env.withoutPositions().binder.bindExpression(ctx, t, e.Expression, nil, "partition key expressions")
+		b, err := c.env.withoutPositions().binder.storeExpression(ctx, t, e.Expression, nil,
+			"partition key expressions")
 		switch {
 		case err != nil:
 			return nil, err
@@ -241,7 +242,7 @@ func (env *Env) checkPartitionRows(ctx context.Context, id catalog.ID, format st
 	}
 	execution := env.execution()
 	execution.BindExpression = func(
-		ctx context.Context, t *catalog.Table, text string, want *types.T,
+		ctx context.Context, t *catalog.Table, text catalog.StoredSQL, want *types.T,
 	) (plan.Scalar, error) {
 		b, err := env.binder.bindStored(ctx, t, text, want, "partition key expressions")
 		return b.scalar, err

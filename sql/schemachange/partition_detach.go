@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/partition"
@@ -129,16 +130,12 @@ func (env *Env) awaitReferencingWriters(ctx context.Context, t *catalog.Table) e
 
 // keepBoundsAsCheck adds a check constraint for the bounds of a locked partition, and returns a clone of the result.
 func (env *Env) keepBoundsAsCheck(ctx context.Context, t *catalog.Table) (*catalog.Table, error) {
-	text, err := partition.Constraint(ctx, env.catalog.Unlocked(), env.types, t)
+	text, err := partition.Constraint(ctx, env.catalog.Unlocked(), t, bind.StoreConstant)
 	if err != nil || text == "" {
 		return t, err
 	}
-	e, err := ParseExpression(text)
-	if err != nil {
-		return nil, err
-	}
 	add := []parser.AlterCommand{{Kind: parser.AddConstraint,
-		Constraint: &parser.Constraint{Kind: parser.Check, Expression: e}}}
+		Constraint: &parser.Constraint{Kind: parser.Check, Expression: bind.StoredNode(text)}}}
 	if err := env.withoutPositions().alterChild(ctx, t, add, func(ctx context.Context, a *alteration) error {
 		err := a.hierarchyCommand(ctx, &add[0])
 		a.checksToValidate = nil // The partition constraint guarantees it.

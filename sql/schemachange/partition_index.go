@@ -16,15 +16,6 @@ import (
 
 // This file implements the indexes and the unique constraints of partitioned tables.
 
-func indexWithOID(t *catalog.Table, oid catalog.ID) *catalog.Index {
-	for _, ix := range t.Keys() {
-		if ix.OID == oid {
-			return ix
-		}
-	}
-	return nil
-}
-
 // checkPartitionedIndex returns an error for an index of t whose constraint the partitions could not enforce
 // separately.
 func checkPartitionedIndex(t *catalog.Table, ix *catalog.Index) error {
@@ -76,11 +67,12 @@ func checkPartitionedTable(t *catalog.Table) error {
 	return nil
 }
 
-// indexShape returns the parts of an index's definition that must be the same in a partition.
-func indexShape(t *catalog.Table, ix *catalog.Index) (shape catalog.Index, columns []string) {
+// indexShape returns the parts of an index's definition that must be the same in a partition. It states the columns
+// as those of the table in, which has the same ones.
+func indexShape(t *catalog.Table, ix *catalog.Index, in *catalog.Table) (shape catalog.Index, columns []string) {
 	name := func(id catalog.ColumnID) {
 		if c := t.Column(id); c != nil {
-			columns = append(columns, cmp.Or(c.Computed, quote(c.Name)))
+			columns = append(columns, cmp.Or(string(c.Computed.For(in, t)), quote(c.Name)))
 		}
 	}
 	shape = catalog.Index{
@@ -100,8 +92,8 @@ func indexShape(t *catalog.Table, ix *catalog.Index) (shape catalog.Index, colum
 }
 
 func sameShape(t *catalog.Table, ix *catalog.Index, other *catalog.Table, otherIndex *catalog.Index) bool {
-	a, columns := indexShape(t, ix)
-	b, otherColumns := indexShape(other, otherIndex)
+	a, columns := indexShape(t, ix, t)
+	b, otherColumns := indexShape(other, otherIndex, t)
 	return slices.Equal(columns, otherColumns) && reflect.DeepEqual(a, b)
 }
 
@@ -135,7 +127,7 @@ func (env *Env) markIncomplete(ctx context.Context, id, oid catalog.ID) error {
 
 func (ds *descriptors) editIndex(ctx context.Context, table, oid catalog.ID, change func(*catalog.Index)) error {
 	return ds.edit(ctx, catalog.Share, table, func(t *catalog.Table) error {
-		ix := indexWithOID(t, oid)
+		ix := t.IndexWithOID(oid)
 		if ix == nil {
 			return ds.catalog.StaleDescriptorError(table)
 		}
@@ -202,34 +194,12 @@ func (env *Env) inheritConstraintIndex(
 		a.likeIndexes(source, false)
 		err := a.addPendingConstraints(ctx)
 		for _, own := range a.table.Keys() {
-			if indexWithOID(a.old, own.OID) == nil {
+			if a.old.IndexWithOID(own.OID) == nil {
 				own.Parent = ix.OID
 			}
 		}
 		return err
 	})
-}
-
-// dropAttachedIndexes drops the indexes of t's partitions that belong to its index with the given OID.
-func (env *Env) dropAttachedIndexes(ctx context.Context, t *catalog.Table, oid catalog.ID) error {
-	for i := 0; t.IsPartitioned() && i < len(t.Children); i++ {
-		child, err := env.catalog.TableByID(ctx, t.Children[i])
-		if err != nil {
-			return err
-		}
-		if ix := child.IndexAttachedTo(oid); ix != nil && ix.Constraint {
-			drop := []parser.AlterCommand{{Kind: parser.DropConstraint, Name: ix.Name, Cascade: true}}
-			err = env.alterChild(ctx, child, drop, func(ctx context.Context, a *alteration) error {
-				return a.command(ctx, &drop[0])
-			})
-		} else if ix != nil {
-			err = env.dropIndex(ctx, child, ix.ID, true)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // checkDropIndex returns an error if DROP INDEX names an index that is attached to another, or a partitioned index
@@ -245,7 +215,7 @@ func (env *Env) checkDropIndex(ctx context.Context, t *catalog.Table, ix *catalo
 	if err != nil {
 		return err
 	}
-	return requiredBy("index "+quote(ix.Name), "index "+quote(indexWithOID(parent, ix.Parent).Name))
+	return requiredBy("index "+quote(ix.Name), "index "+quote(parent.IndexWithOID(ix.Parent).Name))
 }
 
 // attachIndex implements ALTER INDEX ATTACH PARTITION for the index ix of parent.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -84,7 +83,7 @@ func (env *Env) releaseParts(ctx context.Context, parent, t *catalog.Table, chec
 // the partitions get no indexes.
 func (env *Env) deriveParts(ctx context.Context, old, t *catalog.Table, only bool) error {
 	for _, ix := range t.Keys() {
-		if t.IsPartitioned() && indexWithOID(old, ix.OID) == nil {
+		if t.IsPartitioned() && old.IndexWithOID(ix.OID) == nil {
 			if err := env.indexPartitions(ctx, t, ix, only); err != nil {
 				return err
 			}
@@ -100,25 +99,6 @@ func (env *Env) deriveParts(ctx context.Context, old, t *catalog.Table, only boo
 		}
 		if err != nil {
 			return err
-		}
-	}
-	return nil
-}
-
-// dropDerivedParts drops the copies of the indexes and foreign keys that the alteration has dropped.
-func (a *alteration) dropDerivedParts(ctx context.Context) error {
-	for _, f := range slices.Concat(a.old.ForeignKeys, a.old.ReferencedBy) {
-		if keyWithOID(a.table.ForeignKeys, f.OID) == nil && keyWithOID(a.table.ReferencedBy, f.OID) == nil {
-			if err := a.env.objects.removeDerivedKeys(ctx, f); err != nil {
-				return err
-			}
-		}
-	}
-	for _, ix := range a.old.Keys() {
-		if a.table.IsPartitioned() && indexWithOID(a.table, ix.OID) == nil {
-			if err := a.env.dropAttachedIndexes(ctx, a.table, ix.OID); err != nil {
-				return err
-			}
 		}
 	}
 	return nil
@@ -171,32 +151,14 @@ func (env *Env) inheritTrigger(
 		if g.Constraint.OID != 0 {
 			g.Constraint.OID, err = env.catalog.NewID(ctx)
 		}
-		if err == nil && g.When != "" {
-			g.When, err = env.conditionOn(ctx, t, g.When)
-		}
+		g.When = g.When.For(t, parent)
 		t.Triggers.Put(g)
 		return err
 	})
-	if err == nil {
-		err = env.registerTrigger(ctx, child, g)
-	}
 	if err != nil {
 		return err
 	}
 	return env.triggerPartitions(ctx, child, g, replace)
-}
-
-// conditionOn returns the stored WHEN condition of a row-level trigger for the same trigger on another table.
-func (env *Env) conditionOn(ctx context.Context, t *catalog.Table, when string) (string, error) {
-	query, err := parseStoredQuery(when)
-	if err != nil {
-		return "", err
-	}
-	for _, from := range query.(*parser.Select).From {
-		name := &from.(*parser.TableReference).TableName
-		name.Schema, name.Name = env.objects.schemaName(t.Schema), t.Name
-	}
-	return bind.DeparseQuery(env.binder.storedContext(ctx), query, bind.StoredQuery)
 }
 
 // editTriggerCopies calls change for each copy of a trigger of r in its partitions, at all levels.

@@ -93,40 +93,31 @@ func (env *Env) storePolicy(ctx context.Context, t *catalog.Table, p *catalog.Po
 			p.Roles = []string{""}
 		}
 	}
-	p.DependsOn = nil
 	for _, clause := range []struct {
 		written parser.Expression
-		stored  *string
+		stored  *catalog.StoredSQL
 	}{{s.Using, &p.Using}, {s.Check, &p.Check}} {
 		if clause.written != nil {
 			if *clause.stored, err = env.policyText(ctx, t, clause.written); err != nil {
 				return err
 			}
 		}
-		if err := env.deps.addPolicyDependencies(ctx, p, *clause.stored); err != nil {
-			return err
-		}
 	}
-	if err := env.catalog.Write(ctx, t); err != nil {
-		return err
-	}
-	others := slices.DeleteFunc(slices.Clone(p.DependsOn), func(id catalog.ID) bool { return id == t.ID })
-	if err := env.deps.addDependentsOf(ctx, t.ID, others, nil); err != nil {
-		return err
-	}
-	return env.deps.registerUses(ctx, t)
+	return env.catalog.Write(ctx, t)
 }
 
 // policyText binds a condition of a policy and returns it in the form of catalog.Policy.Using.
-func (env *Env) policyText(ctx context.Context, t *catalog.Table, condition parser.Expression) (string, error) {
+func (env *Env) policyText(
+	ctx context.Context, t *catalog.Table, condition parser.Expression,
+) (catalog.StoredSQL, error) {
 	name := parser.TableName{Position: parser.NoPosition, Schema: env.objects.schemaName(t.Schema), Name: t.Name}
 	query := &parser.Select{
-		Position: parser.NoPosition, From: []parser.TableExpression{&parser.TableReference{TableName: name}},
-		Where: condition,
+		Position: parser.NoPosition, Where: condition,
+		From: []parser.TableExpression{&parser.TableReference{TableName: name, IsTarget: true}},
 	}
 	c := env.binder.planContext(ctx)
 	c.Text = "" // PostgreSQL reports no positions in a policy.
-	text, err := bind.DeparseQuery(c, query, bind.StoredQuery)
+	text, err := bind.StoreQuery(c, query)
 	if e, ok := err.(*pgerror.Error); ok {
 		worded := *e
 		worded.Message = strings.NewReplacer("argument of WHERE", "argument of POLICY",
@@ -154,27 +145,6 @@ func (env *Env) dropPolicy(ctx context.Context, s *parser.DropPolicy) error {
 		return nil
 	}
 	return undefinedPolicy(t, s.Name)
-}
-
-// policyName identifies a policy.
-type policyName struct {
-	table *catalog.Table
-	name  string
-}
-
-// addPolicies notes the policies of a table that depend on an object that is being dropped.
-func (r *removal) addPolicies(ctx context.Context, t *catalog.Table, on catalog.Relation) {
-	for _, p := range t.Policies {
-		name := policyName{t, p.Name}
-		uses := slices.Contains(p.DependsOn, on.Head().ID) || catalog.Mentions(p.Using+" "+p.Check, on)
-		if uses &&
-			!slices.ContainsFunc(r.policies, func(o policyName) bool {
-				return o.table.ID == t.ID && o.name == p.Name
-			}) {
-			r.depends(r.env.objects.describePolicy(ctx, name), r.env.objects.describe(ctx, on))
-			r.policies = append(r.policies, name)
-		}
-	}
 }
 
 // setRowSecurity runs the subcommands ENABLE, DISABLE, FORCE and NO FORCE ROW LEVEL SECURITY.

@@ -10,7 +10,6 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // member is a table or a schema with the membership that a statement asks for.
@@ -222,7 +221,7 @@ func publishedColumns(t *catalog.Table, names []string) (ids []catalog.ColumnID,
 }
 
 // rowFilter returns the stored form of a row filter, which may be nil.
-func (env *Env) rowFilter(ctx context.Context, t *catalog.Table, where parser.Expression) (string, error) {
+func (env *Env) rowFilter(ctx context.Context, t *catalog.Table, where parser.Expression) (catalog.StoredSQL, error) {
 	if where == nil {
 		return "", nil
 	}
@@ -257,30 +256,6 @@ func (env *Env) checkMembers(ctx context.Context, p *catalog.Publication) error 
 		}
 	}
 	return err
-}
-
-// usingMemberships returns the publications whose column list or row filter for a table uses a column.
-func (env *Env) usingMemberships(
-	ctx context.Context, t *catalog.Table, column catalog.ColumnID,
-) (found []catalog.Publication, _ error) {
-	for _, p := range env.catalog.CurrentDatabase().Publications {
-		m := t.Publications.In(p.OID)
-		if m == nil {
-			continue
-		}
-		used := m.Columns
-		if m.Filter != "" {
-			b, err := env.binder.bindStored(ctx, t, m.Filter, types.Boolean, "publication WHERE expressions")
-			if err != nil {
-				return nil, err
-			}
-			used = slices.Concat(used, b.columns)
-		}
-		if slices.Contains(used, column) {
-			found = append(found, p)
-		}
-	}
-	return found, nil
 }
 
 func (env *Env) describeMembership(ctx context.Context, t *catalog.Table, p catalog.Publication) string {

@@ -110,7 +110,7 @@ func (env *Env) withPartitions(ctx context.Context, targets []reindexTarget, all
 			}
 			target := allIndexes(t)
 			target.indexes = slices.DeleteFunc(target.indexes, func(oid catalog.ID) bool {
-				return !all && !slices.Contains(targets[i].indexes, indexWithOID(t, oid).Parent)
+				return !all && !slices.Contains(targets[i].indexes, t.IndexWithOID(oid).Parent)
 			})
 			targets = append(targets, target)
 		}

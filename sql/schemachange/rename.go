@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -78,73 +77,16 @@ func (env *Env) renameRelation(ctx context.Context, s *parser.Rename) error {
 	return env.move(ctx, r, s.NewName, 0)
 }
 
-// move changes the name or schema of a relation, and rewrites the stored SQL that refers to it.
+// move changes the name or schema of a relation.
 func (env *Env) move(ctx context.Context, r catalog.Relation, name string, schema catalog.ID) error {
-	from, err := env.catalog.SchemaByID(ctx, r.SchemaOf())
-	if err != nil {
-		return err
-	}
-	to := from
-	if schema != 0 {
-		if to, err = env.catalog.SchemaByID(ctx, schema); err != nil {
-			return err
-		}
-	}
 	if t, ok := r.(*catalog.Table); ok {
-		if r, err = env.objects.lockTable(ctx, t); err != nil {
-			return err
-		}
-	}
-	renaming := bind.Renaming{Relations: map[catalog.ID]catalog.Name{r.Head().ID: {Schema: to.Name, Object: name}}}
-	n := catalog.Clone(r)
-	catalog.SetName(n, name, schema)
-	if used, err := env.isRowTypeUsed(ctx, r); err != nil {
-		return err
-	} else if used {
-		renaming.Types = env.typesWith(n)
-	}
-	return env.withRenaming(ctx, renaming, []catalog.Relation{r}, func() error {
-		if err := env.catalog.Write(ctx, n); err != nil {
-			return err
-		}
-		if q, ok := r.(*catalog.Sequence); ok {
-			return env.moveDefaults(ctx, q, DefaultSequenceText(from, q),
-				DefaultSequenceText(to, n.(*catalog.Sequence)))
-		}
-		return nil
-	})
-}
-
-// moveDefaults updates the defaults, and other stored SQL, that use the sequence q after the sequence or its schema has
-// been renamed. The parameters from and to are the old and the new text of the nextval call.
-func (env *Env) moveDefaults(ctx context.Context, q *catalog.Sequence, from, to string) error {
-	ids := slices.Clone(q.Dependents)
-	if q.OwnerTable != 0 && !slices.Contains(ids, q.OwnerTable) {
-		ids = append(ids, q.OwnerTable)
-	}
-	for _, id := range ids {
-		r, err := env.catalog.RelationByID(ctx, id)
+		locked, err := env.objects.lockTable(ctx, t)
 		if err != nil {
 			return err
 		}
-		names := func(s catalog.StoredSQL) bool { return strings.Contains(*s.Text, from) }
-		if !slices.ContainsFunc(catalog.StoredSQLOf(r), names) {
-			continue
-		}
-		n := catalog.Clone(r)
-		if t, ok := r.(*catalog.Table); ok {
-			if n, err = env.objects.lockTable(ctx, t); err != nil {
-				return err
-			}
-		}
-		for _, s := range catalog.StoredSQLOf(n) {
-			*s.Text = strings.ReplaceAll(*s.Text, from, to)
-		}
-		if err := env.catalog.Write(ctx, n); err != nil {
-			return err
-		}
+		r = locked
 	}
-	return nil
+	return env.catalog.Rename(ctx, catalog.Clone(r), name, schema)
 }
 
 func (env *Env) renameIndex(ctx context.Context, t *catalog.Table, id catalog.IndexID, name string) error {
@@ -188,7 +130,7 @@ func (env *Env) renameColumn(ctx context.Context, s *parser.Rename) error {
 			return existingColumn(r, s.NewName)
 		}
 		n.Columns[i].Name = s.NewName
-		return env.storeRenamedColumn(ctx, n, s)
+		return env.catalog.Write(ctx, n)
 	}
 	t, ok := r.(*catalog.Table)
 	if !ok {
@@ -238,19 +180,15 @@ func (env *Env) renameOwnColumn(ctx context.Context, t *catalog.Table, s *parser
 	}
 	column.Name = s.NewName
 	renameTTLColumn(n, s.Name, s.NewName)
-	return env.storeRenamedColumn(ctx, n, s)
-}
-
-// storeRenamedColumn stores a clone of a table or view with a renamed column, and rewrites the stored SQL that uses the
-// column.
-func (env *Env) storeRenamedColumn(ctx context.Context, n catalog.Relation, s *parser.Rename) error {
-	r := bind.Renaming{ColumnOf: n.Head().ID, Column: s.Name, NewColumn: s.NewName}
-	if used, err := env.isRowTypeUsed(ctx, n); err != nil {
-		return err
-	} else if used {
-		r.Types = env.typesWith(n)
+	for i := range n.Checks {
+		if k := &n.Checks[i]; slices.Contains(k.Columns, column.ID) {
+			k.SourceExpr = ""
+		}
 	}
-	return env.withRenaming(ctx, r, []catalog.Relation{n}, func() error { return env.catalog.Write(ctx, n) })
+	if err := env.binder.describeIndexExpressions(ctx, n); err != nil {
+		return err
+	}
+	return env.catalog.Write(ctx, n)
 }
 
 func (env *Env) renameConstraint(ctx context.Context, s *parser.Rename) error {
@@ -346,58 +284,19 @@ func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
 		return pgerror.Newf(pgerror.ReservedName, "unacceptable schema name %q", s.NewName).
 			WithDetail("The prefix \"pg_\" is reserved for system schemas.")
 	}
-	relations, err := catalog.ObjectsIn(ctx, env.catalog.Newest(), schema)
-	if err != nil {
+	graph := env.catalog.Graph(ctx, nil)
+	contents := graph.On(catalog.AddressOf(schema))
+	if err := graph.Rely(); err != nil {
 		return err
 	}
-	allTypes := catalog.Only[*catalog.Type](relations)
-	relations = slices.DeleteFunc(relations, func(r catalog.Relation) bool {
-		return r.Kind() == catalog.TypeKind || r.Kind() == catalog.FunctionKind
-	})
-	renaming := bind.Renaming{Relations: map[catalog.ID]catalog.Name{}}
-	moved := map[catalog.ID]catalog.Descriptor{}
-	for _, r := range relations {
-		renaming.Relations[r.Head().ID] = catalog.Name{Schema: s.NewName, Object: r.Head().Name}
-		if used, err := env.isRowTypeUsed(ctx, r); err != nil {
-			return err
-		} else if used { // A row type takes the name of its schema from the schema's descriptor.
-			n := catalog.Clone(schema)
-			n.Name, moved[n.ID] = s.NewName, n
-		}
-	}
-	for _, t := range allTypes {
-		if t.Schema == schema.ID {
-			n := catalog.Clone(t)
-			n.SchemaName = s.NewName
-			moved[n.ID], relations = n, append(relations, n)
-		}
-	}
-	if len(moved) > 0 {
-		renaming.Types = env.catalog.TypeSet().With(moved)
-	}
-	return env.withRenaming(ctx, renaming, relations, func() error {
-		return env.storeRenamedSchema(ctx, schema, s.NewName, relations)
-	})
-}
-
-// storeRenamedSchema renames a schema and updates the descriptors that contain its name. contents lists the schema's
-// relations, and clones of its types whose SchemaName is already the new name.
-func (env *Env) storeRenamedSchema(
-	ctx context.Context, schema *catalog.Schema, name string, contents []catalog.Relation,
-) error {
 	n := catalog.Clone(schema)
-	n.PinDefaultGrants(name)
-	err := env.catalog.Rename(ctx, n, name, 0)
-	for _, r := range contents {
-		if t, ok := r.(*catalog.Type); ok && err == nil {
+	n.PinDefaultGrants(s.NewName)
+	err = env.catalog.Rename(ctx, n, s.NewName, 0)
+	for _, e := range contents { // A type has the name of its schema, so that it can be printed without the catalog.
+		if t, ok := graph.Holder(e.Object).(*catalog.Type); ok && err == nil {
+			t = catalog.Clone(t)
+			t.SchemaName = s.NewName
 			err = env.catalog.Write(ctx, t)
-		}
-	}
-	// Update the defaults that call nextval only now. The clones of domains that were written above still have their
-	// old defaults, and would have overwritten the update.
-	for _, r := range contents {
-		if q, ok := r.(*catalog.Sequence); ok && err == nil {
-			err = env.moveDefaults(ctx, q, DefaultSequenceText(schema, q), DefaultSequenceText(n, q))
 		}
 	}
 	return err

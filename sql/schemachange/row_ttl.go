@@ -170,7 +170,7 @@ func (env *Env) deleteExpiredPages(ctx context.Context, t *catalog.Table, separa
 	defer env.session.ActAs(t.Owner)()
 	execution := env.execution()
 	execution.BindExpression = func(
-		ctx context.Context, t *catalog.Table, text string, want *types.T,
+		ctx context.Context, t *catalog.Table, text catalog.StoredSQL, want *types.T,
 	) (plan.Scalar, error) {
 		b, err := env.binder.bindStored(ctx, t, text, want, "index expressions")
 		return b.scalar, err

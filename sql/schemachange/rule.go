@@ -2,13 +2,11 @@ package schemachange
 
 import (
 	"context"
-	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -72,49 +70,8 @@ func (env *Env) createRule(ctx context.Context, s *parser.CreateRule) error {
 			return err
 		}
 	}
-	if err := env.findRuleDependencies(ctx, r, &rule); err != nil {
-		return err
-	}
 	rules.Put(rule)
-	if err := env.catalog.Write(ctx, r); err != nil {
-		return err
-	}
-	if err := env.deps.addDependentsOf(ctx, r.Head().ID, rule.DependsOn, nil); err != nil {
-		return err
-	}
-	return env.deps.registerUses(ctx, r)
-}
-
-// findRuleDependencies sets DependsOn for a new rule of r, and checks that its stored form can be read back.
-func (env *Env) findRuleDependencies(ctx context.Context, r catalog.Relation, rule *catalog.Rule) error {
-	for _, text := range rule.Texts() {
-		if _, err := bind.RenameInRule(env.binder.storedContext(ctx), r, rule, *text, bind.Renaming{}); err != nil {
-			if !strings.HasPrefix(pgerror.Code(err), "42") {
-				return err
-			}
-			return pgerror.Unsupported("this statement in a rule").
-				WithDetail("The stored form of the statement could not be read back: %v.", err)
-		}
-		statements, err := postgres.ParseStored(*text)
-		if err != nil {
-			return err
-		}
-		ids, err := env.deps.relationsOf(ctx, statements[0].AST)
-		if err != nil {
-			return err
-		}
-		named, _ := catalog.RelationsIn(*text)
-		for _, id := range append(ids, named...) {
-			d, err := env.catalog.RelationByID(ctx, id)
-			if err != nil {
-				return err
-			}
-			if d != nil && id != r.Head().ID && !slices.Contains(rule.DependsOn, id) {
-				rule.DependsOn = append(rule.DependsOn, id)
-			}
-		}
-	}
-	return nil
+	return env.catalog.Write(ctx, r)
 }
 
 // replaceViewRule runs CREATE RULE … ON SELECT, which can only replace the query of a view.
@@ -199,7 +156,7 @@ func (env *Env) dropRule(ctx context.Context, s *parser.DropRule) error {
 	if err := env.requireTriggerOwner(r); err != nil {
 		return err
 	}
-	return env.objects.removePart(ctx, partID{r.Head().ID, rule.OID})
+	return env.dropObjects(ctx, false, catalog.Address{Catalog: catalog.PgRewrite, ID: rule.OID})
 }
 
 // commentOnRule runs COMMENT ON RULE.
@@ -244,44 +201,4 @@ func (a *alteration) setRuleFiring(c *parser.AlterCommand) error {
 
 func (ds *descriptors) describeRule(ctx context.Context, r catalog.Relation, name string) string {
 	return "rule " + name + " on " + ds.describe(ctx, r)
-}
-
-// addRules notes the rules of the relation d that depend on the object o, which is being dropped. on describes o.
-func (r *removal) addRules(ctx context.Context, d, o catalog.Relation, on string) {
-	mentions := func(text *string) bool { return catalog.Mentions(*text, o) }
-	for _, rule := range catalog.RulesOf(d).All() {
-		id := partID{d.Head().ID, rule.OID}
-		uses := slices.Contains(rule.DependsOn, o.Head().ID) || slices.ContainsFunc(rule.Texts(), mentions)
-		if uses && !slices.Contains(r.parts, id) {
-			r.depends(r.env.objects.describeRule(ctx, d, rule.Name), on)
-			r.parts = append(r.parts, id)
-		}
-	}
-}
-
-// dependentRule is a rule that uses a column.
-type dependentRule struct {
-	partID
-	description string
-}
-
-// rulesUsing returns the rules, of t and of other relations, that use a column of t.
-func (env *Env) rulesUsing(ctx context.Context, t *catalog.Table, column string) (found []dependentRule, _ error) {
-	for _, id := range append([]catalog.ID{t.ID}, t.Dependents...) {
-		r, err := env.catalog.RelationByID(ctx, id)
-		if err != nil {
-			return nil, err
-		}
-		for _, rule := range catalog.RulesOf(r).All() {
-			if id == t.ID && t.Rules.Named(rule.Name) == nil || id != t.ID && !slices.Contains(rule.DependsOn, t.ID) {
-				continue
-			}
-			if uses, err := bind.RuleUsesColumn(env.binder.storedContext(ctx), r, &rule, t.ID, column); err != nil {
-				return nil, err
-			} else if uses {
-				found = append(found, dependentRule{partID{id, rule.OID}, env.objects.describeRule(ctx, r, rule.Name)})
-			}
-		}
-	}
-	return found, nil
 }

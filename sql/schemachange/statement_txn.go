@@ -59,12 +59,10 @@ func (tx *statementTxn) stepOnline(
 			}
 			n := catalog.Clone(t)
 			version = n.Version + 1
-			return x.RunChange(ctx, func() error {
-				if err := change(ctx, x, n); err != nil {
-					return err
-				}
-				return x.WriteKeepingFence(ctx, n)
-			})
+			if err := change(ctx, x, n); err != nil {
+				return err
+			}
+			return x.WriteKeepingFence(ctx, n)
 		})
 	return version, err
 }

@@ -42,13 +42,7 @@ func (env *Env) createStatistics(ctx context.Context, s *parser.CreateStatistics
 		n.Statistics = append(n.Statistics, o)
 		return nil
 	})
-	if err != nil || len(o.Expressions) == 0 {
-		return err
-	}
-	if t, err = env.catalog.TableByID(ctx, t.ID); err != nil {
-		return err
-	}
-	return env.deps.registerUses(ctx, t)
+	return err
 }
 
 // defineStatistics sets the columns, expressions and kinds of a new statistics object.
@@ -71,7 +65,7 @@ func (env *Env) defineStatistics(
 		o.Columns = append(o.Columns, c.ID)
 	}
 	for _, e := range s.Expressions {
-		b, err := env.binder.bindExpression(ctx, t, e, nil, "statistics expressions")
+		b, err := env.binder.storeExpression(ctx, t, e, nil, "statistics expressions")
 		if err != nil {
 			return err
 		}
@@ -135,46 +129,6 @@ func (env *Env) moveStatistics(ctx context.Context, name parser.TableName, newNa
 			to.Name, to.Schema)
 	}
 	return env.changeStatistics(ctx, name, func(o *catalog.StatisticsObject) { o.Name, o.Schema = to.Name, schema.ID })
-}
-
-// addStatisticsIn drops the statistics objects in a dropped schema whose tables are in other schemas. If the statement
-// lacks CASCADE, it fails afterwards.
-func (r *removal) addStatisticsIn(ctx context.Context, schema *catalog.Schema) error {
-	tables, err := catalog.Find[*catalog.Table](ctx, r.env.catalog.Newest(), catalog.Mentioning(schema.ID))
-	for _, t := range tables {
-		if err == nil && t.Schema != schema.ID {
-			err = r.addStatistics(ctx, t, "schema "+schema.Name,
-				func(o catalog.StatisticsObject) bool { return o.Schema == schema.ID })
-		}
-	}
-	return err
-}
-
-// addStatistics drops the statistics objects of a table that depend on a dropped object, which on describes.
-func (r *removal) addStatistics(
-	ctx context.Context, t *catalog.Table, on string, depends func(catalog.StatisticsObject) bool,
-) error {
-	if !slices.ContainsFunc(t.Statistics, depends) {
-		return nil
-	}
-	for _, o := range t.Statistics {
-		if !depends(o) {
-			continue
-		}
-		name := quote(o.Name)
-		_, visible, err := r.env.objects.statisticsNamed(ctx, parser.TableName{Name: o.Name})
-		if err != nil {
-			return err
-		}
-		if visible == nil || visible.OID != o.OID {
-			name = quote(r.env.objects.schemaName(o.Schema)) + "." + name
-		}
-		r.depends("statistics object "+name, on)
-	}
-	return r.env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
-		n.Statistics = slices.DeleteFunc(n.Statistics, depends)
-		return nil
-	})
 }
 
 // changeStatistics changes a statistics object, which the user must own.

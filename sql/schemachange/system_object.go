@@ -213,7 +213,8 @@ func (env *Env) storeBuiltInComment(
 }
 
 // dropMemberComments removes the comments on the built-in members of an extension.
-func (env *Env) dropMemberComments(ctx context.Context, e *types.Extension) error {
+func (env *Env) dropMemberComments(ctx context.Context, extension string) error {
+	e := types.ExtensionNamed(extension)
 	isMember := func(c catalog.BuiltInComment) bool { return types.OID(c.Object).Extension() == e }
 	if !slices.ContainsFunc(env.catalog.CurrentDatabase().Comments, isMember) {
 		return nil

@@ -83,18 +83,8 @@ func (s *Services) dropTemporary(ctx context.Context, db *txn.DB, j *jobs.Job) e
 			return err
 		}
 		x.SetNames(catalog.Names{Database: databases[0].Name, Temporary: schema.Name})
-		all, err := catalog.ObjectsIn(ctx, x.Newest(), schema)
-		if err != nil {
-			return err
-		}
-		r := env.newRemoval()
-		r.schemas = append(r.schemas, schema)
-		for _, o := range all {
-			r.add(o)
-		}
 		// Permanent objects can depend on temporary ones, for example a column on the row type of a temporary table.
-		r.cascade = true
-		return r.run(ctx, false)
+		return env.dropObjects(ctx, true, catalog.AddressOf(schema))
 	})
 }
 
@@ -104,18 +94,13 @@ func (env *Env) DiscardTemporary(ctx context.Context) error {
 	if err != nil || schema == nil {
 		return err
 	}
-	all, err := catalog.ObjectsIn(ctx, env.catalog, schema)
+	all, err := catalog.ObjectsIn(ctx, env.catalog.Newest(), schema)
 	if err != nil {
 		return err
 	}
 	quiet := *env
 	quiet.report.send, quiet.auth.rights = nil, catalog.SuperuserRights()
-	dropped := quiet.newRemoval()
-	dropped.cascade = true
-	for _, r := range all {
-		dropped.add(r)
-	}
-	return dropped.run(ctx, false)
+	return quiet.dropObjects(ctx, true, addressesOf(all)...)
 }
 
 // EndTemporary applies the ON COMMIT actions of the session's temporary tables. The session calls it just before the
@@ -125,13 +110,12 @@ func (env *Env) EndTemporary(ctx context.Context) error {
 	if err != nil || schema == nil {
 		return err
 	}
-	relations, err := catalog.ObjectsIn(ctx, env.catalog, schema)
+	relations, err := catalog.ObjectsIn(ctx, env.catalog.Newest(), schema)
 	if err != nil {
 		return err
 	}
 	env.auth.rights = catalog.SuperuserRights()
-	dropped := env.newRemoval()
-	dropped.cascade = true
+	var dropped []catalog.Address
 	var emptied []*catalog.Table
 	for _, r := range relations {
 		t, ok := r.(*catalog.Table)
@@ -140,7 +124,7 @@ func (env *Env) EndTemporary(ctx context.Context) error {
 		}
 		switch t.OnCommit {
 		case catalog.DropOnCommit:
-			dropped.add(t)
+			dropped = append(dropped, catalog.AddressOf(t))
 		case catalog.DeleteOnCommit:
 			emptied = append(emptied, t)
 		}
@@ -148,7 +132,7 @@ func (env *Env) EndTemporary(ctx context.Context) error {
 	if err := env.emptyOnCommit(ctx, schema, emptied); err != nil {
 		return err
 	}
-	return dropped.run(ctx, false)
+	return env.dropObjects(ctx, true, dropped...)
 }
 
 // emptyOnCommit deletes the rows of the tables with ON COMMIT DELETE ROWS. It uses a single statement, because the

@@ -226,8 +226,5 @@ func tokenTypesNamed(aliases []string) (tokens []textsearch.TokenType, _ error) 
 
 // storeTextSearchObject stores a changed configuration or dictionary.
 func (env *Env) storeTextSearchObject(ctx context.Context, f *catalog.Function) error {
-	if err := env.catalog.Write(ctx, f); err != nil {
-		return err
-	}
-	return env.deps.registerUses(ctx, f)
+	return env.catalog.Write(ctx, f)
 }

@@ -3,9 +3,7 @@ package schemachange
 import (
 	"cmp"
 	"context"
-	"slices"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -227,48 +225,4 @@ func (ds *descriptors) removePart(ctx context.Context, id partID) error {
 	catalog.TriggersOf(r).Remove(id.oid)
 	catalog.RulesOf(r).Remove(id.oid)
 	return ds.catalog.Write(ctx, r)
-}
-
-// addTriggers notes the triggers of the relation d that depend on the object o, which is being dropped. on describes o.
-func (r *removal) addTriggers(ctx context.Context, d, o catalog.Relation, on string) {
-	for _, g := range oldestFirst(catalog.TriggersOf(d).All()) {
-		id := partID{d.Head().ID, g.OID}
-		named, _ := catalog.RelationsIn(g.When)
-		switch {
-		case slices.Contains(r.parts, id):
-		case g.Parent != 0: // It goes with the parent's trigger.
-		case g.Constraint.From == o.Head().ID: // It goes with that table, even without CASCADE.
-			r.parts = append(r.parts, id)
-		case g.Function == o.Head().ID, catalog.Mentions(g.When, o), slices.Contains(named, o.Head().ID):
-			r.depends(r.env.objects.describeTrigger(ctx, d, g.Name), on)
-			r.parts = append(r.parts, id)
-		}
-	}
-}
-
-// triggersUsing returns the triggers of t that name a column in UPDATE OF or in their conditions, the oldest first.
-func (bn *binder) triggersUsing(
-	ctx context.Context, t *catalog.Table, column *catalog.Column,
-) (found []catalog.Trigger, _ error) {
-	for _, g := range oldestFirst(t.Triggers) {
-		uses := slices.Contains(g.Columns, column.ID)
-		if !uses && g.When != "" {
-			query, err := parseStoredQuery(g.When)
-			if err != nil {
-				return nil, err
-			}
-			if uses, err = bind.QueryUsesColumn(bn.storedContext(ctx), query, t.ID, column.Name); err != nil {
-				return nil, err
-			}
-		}
-		if uses {
-			found = append(found, g)
-		}
-	}
-	return found, nil
-}
-
-// oldestFirst returns triggers in the order in which messages about dependencies list them.
-func oldestFirst(triggers catalog.Triggers) catalog.Triggers {
-	return slices.SortedFunc(slices.Values(triggers), func(a, b catalog.Trigger) int { return int(a.OID) - int(b.OID) })
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -34,10 +33,7 @@ func (env *Env) newType(ctx context.Context, name parser.TableName, form catalog
 
 // createType stores a new type and registers its dependencies.
 func (env *Env) createType(ctx context.Context, t *catalog.Type) error {
-	if err := env.create(ctx, t); err != nil {
-		return err
-	}
-	return env.deps.registerUses(ctx, t)
+	return env.create(ctx, t)
 }
 
 func (env *Env) setTypeSchema(ctx context.Context, s *parser.SetSchema) error {
@@ -86,8 +82,7 @@ func (env *Env) ownedType(ctx context.Context, name parser.TableName) (*catalog.
 }
 
 func (env *Env) dropTypes(ctx context.Context, s *parser.Drop) error {
-	r := env.newRemoval()
-	r.cascade = s.Cascade
+	var dropped []catalog.Address
 	for _, name := range s.Names {
 		t, err := env.catalog.Type(ctx, nameOf(name))
 		if err != nil {
@@ -109,30 +104,12 @@ func (env *Env) dropTypes(ctx context.Context, s *parser.Drop) error {
 		if err := env.auth.requireMayDrop(ctx, t); err != nil {
 			return err
 		}
-		if t.Form == catalog.RowForm {
-			return env.cannotDropRowType(ctx, t)
-		} else if t.Form == catalog.MultirangeForm {
-			return env.requiredByWhole(ctx, t, catalog.ID(t.Base.OID))
-		}
-		r.add(t)
+		dropped = append(dropped, catalog.AddressOf(t))
 	}
-	return r.run(ctx, len(s.Names) > 1)
+	return env.dropObjects(ctx, s.Cascade, dropped...)
 }
 
-func (env *Env) cannotDropRowType(ctx context.Context, t *catalog.Type) error {
-	r, err := env.catalog.Unlocked().RelationByID(ctx, t.RelationID)
-	if err != nil {
-		return err
-	}
-	if r == nil {
-		return env.catalog.StaleDescriptorError(t.RelationID)
-	}
-	owner := env.objects.describe(ctx, r)
-	return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop type %s because %s requires it",
-		t.SQLName(), owner).WithHint("You can drop %s instead.", owner)
-}
-
-// moveType changes the name or schema of a type, and rewrites the stored SQL that refers to it.
+// moveType changes the name or schema of a type.
 func (env *Env) moveType(ctx context.Context, t *catalog.Type, name string, schema *catalog.Schema) error {
 	if t.Form == catalog.MultirangeForm || t.Form == catalog.RangeForm && schema != nil {
 		return pgerror.Unsupported("renaming a multirange type, or moving a range or multirange type to another schema")
@@ -145,12 +122,5 @@ func (env *Env) moveType(ctx context.Context, t *catalog.Type, name string, sche
 	if err := env.requireNoMemberLike(ctx, n); err != nil {
 		return err
 	}
-	return env.renameInType(ctx, n)
-}
-
-// renameInType stores a clone of a type that has another name, schema, label or attribute name, and rewrites the stored
-// SQL that uses the type.
-func (env *Env) renameInType(ctx context.Context, t *catalog.Type) error {
-	r := bind.Renaming{Types: env.typesWith(t)}
-	return env.withRenaming(ctx, r, []catalog.Relation{t}, func() error { return env.catalog.Write(ctx, t) })
+	return env.catalog.Write(ctx, n)
 }

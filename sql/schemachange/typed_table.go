@@ -29,7 +29,7 @@ func (c *tableChange) tableType(ctx context.Context, name *parser.TypeName) (*ca
 		return nil, wrongObject("type %s is not a composite type", named)
 	}
 	c.table.OfType = t.ID
-	return t, c.env.deps.addDependent(ctx, t.ID, c.table.ID)
+	return t, nil
 }
 
 func attributesOf(t *catalog.Type) []catalog.Column {
@@ -101,11 +101,11 @@ func (a *alteration) checkTyped(c *parser.AlterCommand) error {
 // typedTables returns the typed tables of a type whose attributes are about to change. The error is 2BP01 if there are
 // any and cascade is not set.
 func (env *Env) typedTables(ctx context.Context, t *catalog.Type, cascade bool) (tables []*catalog.Table, _ error) {
-	for _, id := range t.Dependents {
-		r, err := env.catalog.RelationByID(ctx, id)
-		if err != nil {
-			return nil, err
-		}
+	users, err := env.objects.usersOf(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range users {
 		if table, ok := r.(*catalog.Table); ok && table.OfType == t.ID {
 			tables = append(tables, table)
 		}

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -17,7 +18,7 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	if err != nil {
 		return err
 	}
-	temporary, err := env.objects.readsTemporary(ctx, v.DependsOn)
+	temporary, err := env.objects.readsTemporary(ctx, v.Query)
 	if err != nil {
 		return err
 	}
@@ -35,13 +36,7 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 		return err
 	}
 	if old == nil {
-		if err := env.create(ctx, v); err != nil {
-			return err
-		}
-		if err := env.deps.registerUses(ctx, v); err != nil {
-			return err
-		}
-		return env.deps.addDependents(ctx, v, nil)
+		return env.create(ctx, v)
 	}
 	if !s.Replace {
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.Name.Name)
@@ -56,8 +51,10 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	if previous.Graph && !v.Graph {
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is a property graph", s.Name.Name)
 	}
-	if err := replaceable(previous, v); err != nil && (!s.AnyColumns || len(previous.Dependents) > 0) {
-		return err
+	if mismatch := replaceable(previous, v); mismatch != nil {
+		if users, err := env.objects.usersOf(ctx, previous); err != nil || !s.AnyColumns || len(users) > 0 {
+			return cmp.Or(err, mismatch)
+		}
 	}
 	if !v.Graph {
 		return env.replaceView(ctx, previous, v)
@@ -70,10 +67,6 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 
 // replaceView gives the view previous the query, the columns and the options of v.
 func (env *Env) replaceView(ctx context.Context, previous, v *catalog.View) error {
-	if slices.Contains(v.DependsOn, previous.ID) {
-		return pgerror.Newf(pgerror.InvalidObjectDefinition,
-			"infinite recursion detected in rules for relation %q", previous.Name)
-	}
 	for i, old := range previous.Columns {
 		if i < len(v.Columns) && v.Columns[i].Name == old.Name {
 			v.Columns[i].Grants, v.Columns[i].Comment = old.Grants, old.Comment
@@ -83,19 +76,14 @@ func (env *Env) replaceView(ctx context.Context, previous, v *catalog.View) erro
 		}
 	}
 	n := catalog.Clone(previous)
-	n.Query, n.Columns, n.DependsOn, n.Check, n.Orphaned = v.Query, v.Columns, v.DependsOn, v.Check, false
-	n.ColumnsRead, n.Parameters, n.Graph = v.ColumnsRead, v.Parameters, v.Graph
-	if err := env.storeReplaced(ctx, previous, n); err != nil {
+	n.Query, n.Columns, n.Check, n.Orphaned, n.Parameters, n.Graph = v.Query, v.Columns, v.Check, "", v.Parameters,
+		v.Graph
+	err := env.changeFields(ctx, fieldChange{old: previous, changed: n},
+		func() error { return env.catalog.Write(ctx, n) })
+	if err != nil {
 		return err
 	}
-	if err := env.refuseGraphCycle(ctx, n); err != nil {
-		return err
-	}
-	// The view may still use the row type of a relation that it no longer reads, so its uses are registered last.
-	if err := env.deps.addDependents(ctx, n, previous.DependsOn); err != nil {
-		return err
-	}
-	return env.deps.registerUses(ctx, n)
+	return env.refuseGraphCycle(ctx, n)
 }
 
 // setViewDefault implements ALTER VIEW … ALTER COLUMN … SET DEFAULT and DROP DEFAULT.
@@ -115,24 +103,10 @@ func (env *Env) setViewDefault(ctx context.Context, id catalog.ID, c *parser.Alt
 			return err
 		}
 	}
-	if err := env.catalog.Write(ctx, v); err != nil {
-		return err
-	}
-	return env.deps.registerUses(ctx, v)
+	return env.catalog.Write(ctx, v)
 }
 
-// storeReplaced stores the new version of a view for CREATE OR REPLACE VIEW. If its number of columns has changed, it
-// also adapts the views that read it and the users of its row type.
-func (env *Env) storeReplaced(ctx context.Context, old, v *catalog.View) error {
-	layout := make([]bind.LayoutColumn, len(v.Columns))
-	for i, c := range v.Columns {
-		layout[i] = bind.LayoutColumn{Name: c.Name, Added: i >= len(old.Columns)}
-	}
-	change := fieldChange{old: old, changed: v, renaming: bind.Renaming{ColumnOf: v.ID, Layout: layout}}
-	return env.changeFields(ctx, change, func() error { return env.catalog.Write(ctx, v) })
-}
-
-// bindView binds a view's query and returns its columns, text and dependencies.
+// bindView binds a view's query and returns its columns and stored form.
 func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.View, error) {
 	written, isGraph := s.Query.(*parser.PropertyGraph)
 	if isGraph {
@@ -174,38 +148,13 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 			ID: catalog.ColumnID(i + 1), Name: name, Type: t, Dialect: spellingOf(name, column),
 		})
 	}
-	if v.Query, err = bind.DeparseQuery(env.binder.planContext(ctx), s.Query, bind.StoredQuery); err != nil {
-		return nil, err
-	}
-	stored, err := viewQuery(v)
-	if err == nil {
-		v.ColumnsRead, err = bind.ColumnsRead(env.binder.storedContext(ctx), stored)
-	}
-	if strings.HasPrefix(pgerror.Code(err), "42") {
-		// Another transaction may have just dropped something that the query uses. Then the original fails too.
-		if _, err := bind.DeparseQuery(env.binder.planContext(ctx), s.Query, bind.StoredQuery); err != nil {
-			return nil, err
-		}
-		return nil, pgerror.Unsupported("this query in a view").
-			WithDetail("The stored form of the query could not be read back: %v.", err)
-	} else if err != nil {
+	if v.Query, err = bind.StoreQuery(env.binder.planContext(ctx), s.Query); err != nil {
 		return nil, err
 	}
 	v.Check = s.Check
 	if !s.Materialized {
 		if err := env.setViewOptions(ctx, v, s.Options); err != nil {
 			return nil, err
-		}
-	}
-	if v.DependsOn, err = env.deps.relationsOf(ctx, s.Query); err != nil {
-		return nil, err
-	}
-	used, _ := catalog.RelationsIn(v.Query)
-	for _, id := range used {
-		if d, err := env.catalog.RelationByID(ctx, id); err != nil {
-			return nil, err
-		} else if d != nil && !slices.Contains(v.DependsOn, id) {
-			v.DependsOn = append(v.DependsOn, id)
 		}
 	}
 	return v, nil

@@ -175,7 +175,7 @@ type Bound struct {
 	// array.
 	Routine   *RoutineCall
 	Collected int
-	// RoutineName is the name of that function. Name is then its StoredFunctionName, so that the code that recognizes
+	// RoutineName is the name of that function. Name is then made of its OID, so that the code that recognizes
 	// built-in functions by name cannot mistake it for one.
 	RoutineName string
 	// Quantifier is "ANY" or "ALL" if Eval applies a user-defined operator to each element of the second argument.

@@ -9,15 +9,6 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// StoredFunctions is the qualifier with which the SQL in the catalog refers to a user-defined function by OID. Such a
-// reference is independent of renames, search paths and later overloads. No schema can have this name.
-const StoredFunctions = "pg_function"
-
-// StoredFunctionName returns the name of a user-defined function in stored SQL, such as pg_function."16384".
-func StoredFunctionName(function OID) string {
-	return StoredFunctions + `."` + strconv.FormatUint(uint64(function), 10) + `"`
-}
-
 // bindRoutine builds the Bound for a call of a user-defined function. args are the types of the call's arguments.
 func bindRoutine(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 	o := *c.overload
@@ -67,7 +58,7 @@ func bindRoutine(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 		b.Return = RecordOf(call.Columns)
 	}
 	call.Return = b.Return
-	b.RoutineName, o.Name = o.Name, StoredFunctionName(o.OID)
+	b.RoutineName, o.Name = o.Name, "routine "+strconv.FormatUint(uint64(o.OID), 10)
 	b.callRoutine(call)
 	if slices.ContainsFunc(args, (*T).hasCollation) {
 		err = b.collate(args)

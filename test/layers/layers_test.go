@@ -88,8 +88,10 @@ var allowed = map[string][]string{
 		"sql/planner", "sql/bind", "sql/explain", "sql/plan", "sql/catalog", "sql/statistics", "sql/parser/...",
 		"sql/types/...", "sql/pgerror",
 	},
-	"sql/explain":   {"sql/bind", "sql/plan", "sql/catalog", "sql/types"},
-	"sql/bind":      {"sql/plan", "sql/catalog", "sql/incremental", "sql/parser", "sql/types/...", "sql/pgerror"},
+	"sql/explain": {"sql/bind", "sql/plan", "sql/catalog", "sql/types"},
+	"sql/bind": {
+		"sql/plan", "sql/catalog", "sql/incremental", "sql/parser", "sql/rowenc", "sql/types/...", "sql/pgerror",
+	},
 	"sql/opt":       {"sql/access", "sql/plan", "sql/catalog", "sql/statistics", "sql/types/...", "sql/pgerror"},
 	"sql/partition": {"sql/catalog", "sql/rowenc", "sql/types/...", "sql/pgerror"},
 	"sql/plan":      {"sql/partition", "sql/rowenc", "sql/catalog", "sql/parser", "sql/types", "sql/pgerror"},

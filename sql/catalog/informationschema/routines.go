@@ -121,7 +121,7 @@ func parametersRows(s *systemtable.Scan) error {
 			s.Emit(r.database, r.SchemaName(f.Schema), specificName(f), types.Int(position),
 				text(parameterModes[p.Mode]),
 				no, no, systemtable.TextOrNull(p.Name), text(dataType), r.database, typeSchema, text(typeName),
-				number(position), r.forOwner(f, r.Readable(p.Default)))
+				number(position), r.forOwner(f, r.Printed(p.Default, 0)))
 		}
 	}
 	return nil
@@ -158,8 +158,11 @@ func routineUsage(
 			return err
 		}
 		for _, f := range functions {
-			for _, id := range usedBy(f) {
-				used, err := s.Resolver.RelationByID(s.Ctx, id)
+			for _, a := range slices.CompactFunc(usedBy(f), func(a, b catalog.Address) bool { return a.ID == b.ID }) {
+				if a.Catalog != catalog.PgClass && a.Catalog != catalog.PgProc {
+					continue
+				}
+				used, err := s.Resolver.RelationByID(s.Ctx, a.ID)
 				if err == nil && used != nil && r.rights.Owns(used) {
 					err = emit(r, f, used)
 				}
@@ -172,15 +175,12 @@ func routineUsage(
 	}}
 }
 
-// usedBy returns the relations and functions that a routine's stored SQL refers to.
-func usedBy(f *catalog.Function) []catalog.ID {
-	ids := slices.Clone(f.Reads())
-	for _, s := range catalog.StoredSQLOf(f) {
-		relations, _ := catalog.RelationsIn(*s.Text)
-		ids = slices.Concat(ids, relations, catalog.FunctionsIn(*s.Text))
+// usedBy returns the objects on which a routine depends.
+func usedBy(f *catalog.Function) (used []catalog.Address) {
+	for _, e := range catalog.DependenciesOf(f, nil) {
+		used = append(used, e.On)
 	}
-	slices.Sort(ids)
-	return slices.Compact(ids)
+	return used
 }
 
 // emitUse emits the names of a routine and of a relation that it uses, followed by more values.
@@ -212,16 +212,8 @@ func routineTableUsage(r *reader, f *catalog.Function, used catalog.Relation) er
 }
 
 func routineColumnUsage(r *reader, f *catalog.Function, used catalog.Relation) error {
-	if r.Session == nil || !slices.Contains(f.Reads(), used.Head().ID) {
-		return nil
-	}
-	for _, c := range catalog.RelationColumns(used) {
-		if c.Dropped || c.Hidden {
-			continue
-		}
-		if uses, err := r.Session.RoutineUsesColumn(r.Ctx, f, used.Head().ID, c.Name); err != nil {
-			return err
-		} else if uses {
+	for _, a := range usedBy(f) {
+		if c := catalog.ColumnOf(used, a.Column); a.IsColumn() && a.ID == used.Head().ID && c != nil {
 			r.emitUse(f, used, types.String(c.Name))
 		}
 	}

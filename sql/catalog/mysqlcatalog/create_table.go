@@ -44,7 +44,7 @@ func createTable(ctx context.Context, x *catalog.Transaction, t *catalog.Table) 
 		lines = append(lines, foreignKeyDefinition(quoted(k.Schema)+"."+quoted(k.Table), k))
 	}
 	for _, k := range t.Checks {
-		lines = append(lines, "CONSTRAINT "+quoted(k.Name)+" CHECK ("+cmp.Or(k.SourceExpr, k.Expr)+")")
+		lines = append(lines, "CONSTRAINT "+quoted(k.Name)+" CHECK ("+cmp.Or(k.SourceExpr, string(k.Expr))+")")
 	}
 	text := "CREATE TABLE " + quoted(t.Name) + " (\n  " + strings.Join(lines, ",\n  ") +
 		"\n) DEFAULT CHARSET=utf8mb4 COLLATE=" + types.Insensitive.Name
@@ -86,7 +86,7 @@ func keyDefinition(t *catalog.Table, ix *catalog.Index) string {
 	for i, part := range ix.Columns {
 		c := t.Column(part.Column)
 		if parts[i] = quoted(c.Spelling()); c.Computed != "" {
-			parts[i] = "(" + c.Computed + ")"
+			parts[i] = "(" + string(c.Computed) + ")"
 		}
 		if part.Descending {
 			parts[i] += " DESC"
@@ -94,7 +94,7 @@ func keyDefinition(t *catalog.Table, ix *catalog.Index) string {
 	}
 	text := "(" + strings.Join(parts, ",") + ")"
 	if ix.Predicate != 0 {
-		text += " WHERE " + t.Column(ix.Predicate).Computed
+		text += " WHERE " + string(t.Column(ix.Predicate).Computed)
 	}
 	switch {
 	case ix.Primary:

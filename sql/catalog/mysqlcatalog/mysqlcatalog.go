@@ -56,9 +56,36 @@ func (l *Listing) sorted() *Listing {
 	return l
 }
 
+// Printer prints stored SQL, as the methods of types.SessionFunctions do.
+type Printer interface {
+	Expression(ctx context.Context, stored string, relation types.OID, pretty bool) (string, bool, error)
+	Definition(ctx context.Context, request types.DefinitionRequest) (string, bool, error)
+}
+
+// withPrintedSQL returns a clone of t whose expressions are texts with names.
+func withPrintedSQL(ctx context.Context, printer Printer, t *catalog.Table) (_ *catalog.Table, failed error) {
+	print := func(expressions ...*catalog.StoredSQL) {
+		for _, e := range expressions {
+			if *e != "" && failed == nil {
+				var text string
+				text, _, failed = printer.Expression(ctx, e.NodeTree().S, types.OID(t.ID), false)
+				*e = catalog.StoredSQL(text)
+			}
+		}
+	}
+	t = catalog.Clone(t)
+	for i := range t.Columns {
+		print(&t.Columns[i].Default, &t.Columns[i].Generated, &t.Columns[i].Computed)
+	}
+	for i := range t.Checks {
+		print(&t.Checks[i].Expr)
+	}
+	return t, failed
+}
+
 // List runs a SHOW statement about the schema. The errors are 3F000 for a missing schema, 42P01 for a missing table,
 // and 42809 for a relation of the wrong kind.
-func List(ctx context.Context, x *catalog.Transaction, wanted *parser.Listing) (*Listing, error) {
+func List(ctx context.Context, x *catalog.Transaction, printer Printer, wanted *parser.Listing) (*Listing, error) {
 	switch wanted.What {
 	case "databases":
 		return databases(ctx, x)
@@ -75,14 +102,19 @@ func List(ctx context.Context, x *catalog.Transaction, wanted *parser.Listing) (
 	switch {
 	case isView && strings.HasPrefix(wanted.What, "create"):
 		l := NewListing("View", "Create View", "character_set_client", "collation_connection")
-		l.Add(v.Name, "/*postgres*/ CREATE VIEW "+types.QuoteIdentifier(v.Name)+" AS "+v.Query, "utf8mb4",
-			types.Insensitive.Name)
-		return l, nil
+		query, _, err := printer.Definition(ctx,
+			types.DefinitionRequest{Kind: types.ViewDefinition, Object: types.OID(v.ID)})
+		l.Add(v.Name, "/*postgres*/ CREATE VIEW "+types.QuoteIdentifier(v.Name)+" AS "+strings.TrimSuffix(query, ";"),
+			"utf8mb4", types.Insensitive.Name)
+		return l, err
 	case isView:
 		t = &catalog.Table{Header: v.Header, Columns: v.Columns}
 	case !isTable || wanted.What == "create view":
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "SHOW %s is not for %s %q", strings.ToUpper(wanted.What),
 			catalog.KindName(r), r.Head().Name)
+	}
+	if t, err = withPrintedSQL(ctx, printer, t); err != nil {
+		return nil, err
 	}
 	switch wanted.What {
 	case "columns":
@@ -163,10 +195,10 @@ func declarationOf(c *catalog.Column) (d mysqltypes.Declaration) {
 	case c.Default == "" || c.OwnedSequence != 0:
 		d.Default = ""
 	case d.Default == "":
-		d.Default = "(" + c.Default + ")"
+		d.Default = "(" + string(c.Default) + ")"
 	}
 	if c.Generated == "" || d.Generated == "" {
-		d.Generated = c.Generated
+		d.Generated = string(c.Generated)
 	}
 	return d
 }
@@ -243,7 +275,7 @@ func indexes(t *catalog.Table) *Listing {
 			c := t.Column(part.Column)
 			var name, expression any = c.Spelling(), nil
 			if c.Computed != "" {
-				name, expression = nil, c.Computed
+				name, expression = nil, string(c.Computed)
 			}
 			l.Add(t.Name, map[bool]int{false: 1}[ix.Unique], ix.KeyName(), i+1, name,
 				map[bool]string{false: "A", true: "D"}[part.Descending], nil, nil, nil,

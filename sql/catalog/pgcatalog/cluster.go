@@ -195,7 +195,7 @@ func sharedDescriptionRows(s *systemtable.Scan) error {
 	}
 	for _, d := range databases {
 		if d.Comment != "" {
-			s.Emit(systemtable.ID(d.ID), systemtable.ID(pgDatabaseOID), types.String(d.Comment))
+			s.Emit(systemtable.ID(d.ID), catalog.PgDatabase.Datum(), types.String(d.Comment))
 		}
 	}
 	roles, err := s.Resolver.Roles(s.Ctx)
@@ -204,7 +204,7 @@ func sharedDescriptionRows(s *systemtable.Scan) error {
 	}
 	for _, r := range roles {
 		if r.Comment != "" {
-			s.Emit(systemtable.ID(r.ID), systemtable.ID(pgAuthidOID), types.String(r.Comment))
+			s.Emit(systemtable.ID(r.ID), catalog.PgAuthID.Datum(), types.String(r.Comment))
 		}
 	}
 	return nil

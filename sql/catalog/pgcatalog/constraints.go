@@ -53,7 +53,7 @@ func constraintRows(s *systemtable.Scan) error {
 				systemtable.TextOrNull(expression), types.Int(0), types.Int(int64(from.InheritCount)),
 				systemtable.ID(from.parent), deleteSets, operators, equalities[0], equalities[1], equalities[2])
 		}
-		for _, ix := range indexesOf(t) {
+		for _, ix := range t.AllIndexes() {
 			kind := byte('u')
 			if ix.Primary {
 				kind = 'p'
@@ -68,7 +68,8 @@ func constraintRows(s *systemtable.Scan) error {
 			operators = types.DNull
 		}
 		for _, c := range t.Checks {
-			if !row(c.OID, c.Name, 'c', false, false, !c.NotValid, 0, 0, ' ', ' ', ' ', c.Columns, nil, c.Expr,
+			if !row(c.OID, c.Name, 'c', false, false, !c.NotValid, 0, 0, ' ', ' ', ' ', c.Columns, nil,
+				c.Expr.NodeTree().S,
 				origin{Inherited: c.Inherited, noInherit: c.NoInherit}) {
 				return nil
 			}
@@ -149,7 +150,7 @@ func domainConstraintRows(s *systemtable.Scan) error {
 			s.Emit(systemtable.ID(k.OID), types.String(k.Name), systemtable.ID(t.Schema), char('c'), types.Bool(false),
 				types.Bool(false), types.Bool(!k.NotValid), types.Int(0), types.Int(0), types.Int(0), char(' '),
 				char(' '), char(' '), types.Bool(true), types.Bool(false), types.DNull, types.DNull,
-				types.String(k.Expr), systemtable.ID(t.ID), types.Int(0), types.Int(0), types.DNull, types.DNull,
+				k.Expr.NodeTree(), systemtable.ID(t.ID), types.Int(0), types.Int(0), types.DNull, types.DNull,
 				types.DNull, types.DNull, types.DNull)
 		}
 	}

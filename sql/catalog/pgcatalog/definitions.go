@@ -16,16 +16,6 @@ const aggregateColumns = `aggfnoid aggkind aggnumdirectargs aggtransfn aggfinalf
 	aggdeserialfn aggmtransfn aggminvtransfn aggmfinalfn aggfinalextra aggmfinalextra aggfinalmodify aggmfinalmodify
 	aggsortop aggtranstype aggtransspace aggmtranstype aggmtransspace agginitval aggminitval`
 
-// catalogOfForm has the OIDs of the catalogs that list the forms other than routines.
-var catalogOfForm = map[catalog.RoutineForm]catalog.ID{
-	catalog.OperatorForm: 2617, catalog.CastForm: 2605, catalog.CollationForm: 3456,
-	catalog.ExtensionForm: pgExtensionOID, catalog.ConfigurationForm: 3602, catalog.DictionaryForm: 3600,
-}
-
-func addressOf(f *catalog.Function) address {
-	return address{class: cmp.Or(catalogOfForm[f.Form], pgProcOID), id: f.ID}
-}
-
 // declaredOID returns the OID that the catalogs show for a type of f, or 0 if there is none.
 func declaredOID(f *catalog.Function, stored catalog.StoredType) types.Datum {
 	t, err := f.Type(stored)

@@ -58,9 +58,9 @@ func builtInDescriptionRows(s *systemtable.Scan) {
 }
 
 func descriptionRows(s *systemtable.Scan) error {
-	row := func(object, class catalog.ID, column int, text string) {
+	row := func(object catalog.ID, class catalog.Catalog, column int, text string) {
 		if text != "" {
-			s.Emit(systemtable.ID(object), systemtable.ID(class), types.Int(int64(column)), types.String(text))
+			s.Emit(systemtable.ID(object), class.Datum(), types.Int(int64(column)), types.String(text))
 		}
 	}
 	builtInDescriptionRows(s)
@@ -69,21 +69,21 @@ func descriptionRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, x := range schemas {
-		row(x.ID, pgNamespaceOID, 0, x.Comment)
+		row(x.ID, catalog.PgNamespace, 0, x.Comment)
 	}
 	userTypes, err := s.Types()
 	if err != nil {
 		return err
 	}
 	for _, t := range userTypes {
-		row(t.ID, pgTypeOID, 0, t.Comment)
+		row(t.ID, catalog.PgType, 0, t.Comment)
 		for i, c := range t.Columns {
 			if !c.Dropped {
-				row(t.RelationID, pgClassOID, i+1, c.Comment)
+				row(t.RelationID, catalog.PgClass, i+1, c.Comment)
 			}
 		}
 		for _, c := range t.Checks {
-			row(c.OID, pgConstraintOID, 0, c.Comment)
+			row(c.OID, catalog.PgConstraint, 0, c.Comment)
 		}
 	}
 	functions, err := s.Functions()
@@ -95,23 +95,23 @@ func descriptionRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, f := range append(functions, definitions...) {
-		row(f.ID, addressOf(f).class, 0, f.Comment)
+		row(f.ID, catalog.AddressOf(f).Catalog, 0, f.Comment)
 	}
 	for _, p := range publications(s) {
-		row(p.OID, pgPublicationOID, 0, p.Comment)
+		row(p.OID, catalog.PgPublication, 0, p.Comment)
 	}
 	for _, g := range eventTriggers(s) {
-		row(g.OID, pgEventTriggerOID, 0, g.Comment)
+		row(g.OID, catalog.PgEventTrigger, 0, g.Comment)
 	}
 	for _, b := range s.Resolver.CurrentDatabase().Subscriptions {
-		row(b.OID, pgSubscriptionOID, 0, b.Comment)
+		row(b.OID, catalog.PgSubscription, 0, b.Comment)
 	}
 	for _, c := range s.Resolver.CurrentDatabase().Comments {
 		system, err := s.Resolver.Relation(s.Ctx, catalog.Name{Schema: catalog.PgCatalogSchemaName, Object: c.Catalog})
 		if err != nil {
 			return err
 		}
-		row(catalog.ID(c.Object), system.Head().ID, 0, c.Text)
+		row(catalog.ID(c.Object), catalog.Catalog(system.Head().ID), 0, c.Text)
 	}
 	extensions, err := catalog.InstalledExtensions(s.Ctx, s.Resolver)
 	if err != nil {
@@ -119,7 +119,7 @@ func descriptionRows(s *systemtable.Scan) error {
 	}
 	for _, f := range extensions {
 		if f.Version == 0 { // The others are among the definitions.
-			row(f.ID, pgExtensionOID, 0, f.Comment)
+			row(f.ID, catalog.PgExtension, 0, f.Comment)
 		}
 	}
 	all, err := s.Relations()
@@ -127,17 +127,17 @@ func descriptionRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, r := range all {
-		row(r.Head().ID, pgClassOID, 0, r.Head().Comment)
+		row(r.Head().ID, catalog.PgClass, 0, r.Head().Comment)
 		for _, rule := range catalog.RulesOf(r).All() {
-			row(rule.OID, pgRewriteOID, 0, rule.Comment)
+			row(rule.OID, catalog.PgRewrite, 0, rule.Comment)
 		}
 		for _, g := range catalog.TriggersOf(r).All() {
-			row(g.OID, pgTriggerOID, 0, g.Comment)
-			row(g.Constraint.OID, pgConstraintOID, 0, g.Constraint.Comment)
+			row(g.OID, catalog.PgTrigger, 0, g.Comment)
+			row(g.Constraint.OID, catalog.PgConstraint, 0, g.Constraint.Comment)
 		}
 		if v, ok := r.(*catalog.View); ok {
 			for i, c := range v.Columns {
-				row(v.ID, pgClassOID, i+1, c.Comment)
+				row(v.ID, catalog.PgClass, i+1, c.Comment)
 			}
 		}
 		t, ok := r.(*catalog.Table)
@@ -146,24 +146,24 @@ func descriptionRows(s *systemtable.Scan) error {
 		}
 		for i, c := range t.Attributes() {
 			if !c.Dropped {
-				row(t.ID, pgClassOID, i+1, c.Comment)
+				row(t.ID, catalog.PgClass, i+1, c.Comment)
 			}
 		}
 		for _, p := range t.Policies {
-			row(p.OID, pgPolicyOID, 0, p.Comment)
+			row(p.OID, catalog.PgPolicy, 0, p.Comment)
 		}
 		for _, o := range t.Statistics {
-			row(o.OID, pgStatisticExtOID, 0, o.Comment)
+			row(o.OID, catalog.PgStatisticExt, 0, o.Comment)
 		}
-		for _, ix := range indexesOf(t) {
-			row(ix.OID, pgClassOID, 0, ix.Comment)
-			row(ix.ConstraintOID, pgConstraintOID, 0, ix.ConstraintComment)
+		for _, ix := range t.AllIndexes() {
+			row(ix.OID, catalog.PgClass, 0, ix.Comment)
+			row(ix.ConstraintOID, catalog.PgConstraint, 0, ix.ConstraintComment)
 		}
 		for _, c := range t.Checks {
-			row(c.OID, pgConstraintOID, 0, c.Comment)
+			row(c.OID, catalog.PgConstraint, 0, c.Comment)
 		}
 		for _, f := range t.ForeignKeys {
-			row(f.OID, pgConstraintOID, 0, f.Comment)
+			row(f.OID, catalog.PgConstraint, 0, f.Comment)
 		}
 	}
 	return largeObjectDescriptionRows(s)

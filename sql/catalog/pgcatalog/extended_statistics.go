@@ -57,7 +57,7 @@ func statisticsObjectRows(s *systemtable.Scan) error {
 				systemtable.ID(owners[o.Owner]), types.Int(int64(*target)),
 				systemtable.Integers(types.Int2Vector, t.AttributeNumbers(o.Columns)),
 				kindsOf(&o),
-				systemtable.TextOrNull(strings.Join(o.Expressions, ", ")))
+				catalog.NodeTreeOf(o.Expressions))
 		}
 	}
 	return nil

@@ -97,48 +97,42 @@ func castExtension(c types.CatalogCast) *types.Extension {
 }
 
 // memberAddress returns the address of a built-in function or operator of an extension.
-func memberAddress(o *types.Overload) address {
+func memberAddress(o *types.Overload) catalog.Address {
 	if o.IsOperator() {
-		return address{class: catalogOfForm[catalog.OperatorForm], id: catalog.ID(o.OID)}
+		return catalog.Address{Catalog: catalog.PgOperator, ID: catalog.ID(o.OID)}
 	}
-	return address{class: pgProcOID, id: catalog.ID(o.OID)}
+	return catalog.Address{Catalog: catalog.PgProc, ID: catalog.ID(o.OID)}
 }
 
 // ofExtensions adds the dependencies of the installed extensions and of their built-in members.
 func (d *dependencies) ofExtensions() error {
 	installed, err := extensionsOf(d.Scan)
-	member := func(object address, e *types.Extension) {
-		if f := installed[e]; f != nil {
-			d.add(object, addressOf(f), extensionDependency)
-		}
-	}
 	for _, e := range types.Extensions {
-		if f := installed[e]; f != nil && f.Schema != catalog.PgCatalogSchemaID {
-			d.onSchema(addressOf(f), f.Schema)
-		}
-		if f, required := installed[e], installed[types.ExtensionNamed(e.Requires)]; f != nil && required != nil {
-			d.add(addressOf(f), addressOf(required), normalDependency)
-		}
-	}
-	for _, e := range types.Extensions {
+		// A search for a linked object does not find the extension that holds the edge.
 		if f := installed[e]; f != nil {
-			d.ofLinked(f)
+			emitEdges(d, f)
 		}
 	}
-	member(address{class: pgLanguageOID, id: plpgsqlLanguage}, types.PLpgSQL)
+	member := func(object catalog.Address, e *types.Extension) {
+		if f := installed[e]; f != nil {
+			d.add(object, catalog.AddressOf(f), catalog.ExtensionDependency)
+		}
+	}
+	member(catalog.Address{Catalog: catalog.PgLanguage, ID: plpgsqlLanguage}, types.PLpgSQL)
 	for _, name := range []string{"plpgsql_call_handler", "plpgsql_inline_handler", "plpgsql_validator"} {
-		member(address{class: pgProcOID, id: catalog.ID(functionNamed(name).I)}, types.PLpgSQL)
+		member(catalog.Address{Catalog: catalog.PgProc, ID: catalog.ID(functionNamed(name).I)}, types.PLpgSQL)
 	}
 	template := types.OID(textsearch.UnaccentTemplate)
-	member(address{class: pgTemplateOID, id: catalog.ID(template)}, template.Extension())
+	member(catalog.Address{Catalog: catalog.PgTSTemplate, ID: catalog.ID(template)}, template.Extension())
 	if len(installed) == 1 || !d.mayWantMembers(installed) {
 		return err
 	}
 	for _, t := range types.All() {
 		if e := t.OID.Extension(); t.Elem == nil {
-			member(typeAddress(catalog.ID(t.OID)), e)
+			member(catalog.TypeAddress(catalog.ID(t.OID)), e)
 		} else if installed[e] != nil {
-			d.add(typeAddress(catalog.ID(t.OID)), typeAddress(catalog.ID(t.Elem.OID)), internalDependency)
+			d.add(catalog.TypeAddress(catalog.ID(t.OID)), catalog.TypeAddress(catalog.ID(t.Elem.OID)),
+				catalog.InternalDependency)
 		}
 	}
 	for _, list := range [][]*types.Overload{types.AllFunctions(), types.AllOperators()} {
@@ -148,37 +142,21 @@ func (d *dependencies) ofExtensions() error {
 	}
 	for _, c := range access.Classes() {
 		if c.Extension != "" {
-			member(address{class: pgOpclassOID, id: catalog.ID(c.OID)}, types.ExtensionNamed(c.Extension))
-			member(address{class: pgOpfamilyOID, id: catalog.ID(c.Family)}, types.ExtensionNamed(c.Extension))
+			member(catalog.Address{Catalog: catalog.PgOpclass, ID: catalog.ID(c.OID)},
+				types.ExtensionNamed(c.Extension))
+			member(catalog.Address{Catalog: catalog.PgOpfamily, ID: catalog.ID(c.Family)},
+				types.ExtensionNamed(c.Extension))
 		}
 	}
 	for _, m := range access.Methods {
 		if m.Extension != "" {
-			member(address{class: pgAmOID, id: catalog.ID(m.OID)}, types.ExtensionNamed(m.Extension))
+			member(catalog.Address{Catalog: catalog.PgAm, ID: catalog.ID(m.OID)}, types.ExtensionNamed(m.Extension))
 		}
 	}
 	for i, c := range types.AllCasts() {
-		member(address{class: catalogOfForm[catalog.CastForm], id: catalog.ID(firstCastOID + i)}, castExtension(c))
+		member(catalog.Address{Catalog: catalog.PgCast, ID: catalog.ID(firstCastOID + i)}, castExtension(c))
 	}
 	return err
-}
-
-// ofLinked adds the dependencies that ALTER … DEPENDS ON EXTENSION has declared.
-func (d *dependencies) ofLinked(f *catalog.Function) {
-	for _, l := range f.Extension.Linked {
-		for _, o := range ObjectsOf(d.Descriptor(l.Holder), func(catalog.ID) catalog.Descriptor { return nil }) {
-			if o.ID == l.OID && o.Column == 0 {
-				d.add(address{class: o.Class, id: o.ID}, addressOf(f), linkDependency)
-			}
-		}
-	}
-}
-
-// onExtension adds the dependency of an object on the extension of which its descriptor is a member, if any.
-func (d *dependencies) onExtension(object address, of catalog.Descriptor) {
-	if id := of.Head().MemberOf; id != 0 {
-		d.add(object, address{class: pgExtensionOID, id: id}, extensionDependency)
-	}
 }
 
 // mayWantMembers reports whether the constraints of a scan of pg_depend admit rows about built-in members.

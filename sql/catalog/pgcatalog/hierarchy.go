@@ -1,8 +1,6 @@
 package pgcatalog
 
 import (
-	"strings"
-
 	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
@@ -46,7 +44,7 @@ func partitionedRows(s *systemtable.Scan) error {
 			continue
 		}
 		var collations, classes []int64
-		var expressions []string
+		var expressions []catalog.StoredSQL
 		key := *t.PartitionKey()
 		if p.Strategy == catalog.ByHash {
 			key.Method = "hash"
@@ -62,7 +60,7 @@ func partitionedRows(s *systemtable.Scan) error {
 		s.Emit(systemtable.ID(t.ID), char(byte(p.Strategy)), types.Int(int64(len(p.Key))), systemtable.ID(p.Default),
 			systemtable.Integers(types.Int2Vector, t.AttributeNumbers(indexColumns(t.PartitionKey()))),
 			systemtable.Integers(types.OIDVector, classes), systemtable.Integers(types.OIDVector, collations),
-			systemtable.TextOrNull(strings.Join(expressions, ", ")))
+			catalog.NodeTreeOf(expressions))
 	}
 	return err
 }
@@ -101,45 +99,3 @@ const (
 	originalDependency  = 'P'
 	partitionDependency = 'S'
 )
-
-// ofHierarchy adds the dependencies of a table on its parents, its type and its partition key.
-func (d *dependencies) ofHierarchy(t *catalog.Table) {
-	self, kind := relationAddress(t.ID), byte(normalDependency)
-	if t.IsPartition() {
-		kind = automaticDependency
-	}
-	for _, id := range t.Parents {
-		d.add(self, relationAddress(id), kind)
-	}
-	if t.OfType != 0 {
-		d.add(self, typeAddress(t.OfType), normalDependency)
-	}
-	for _, c := range t.VisibleColumns() {
-		if t.UsesColumn(t.PartitionKey(), c.ID) {
-			d.add(address{pgClassOID, t.ID, t.AttributeNumber(c.ID)}, self, internalDependency)
-		}
-	}
-	for _, k := range t.PartitionKey().Columns {
-		d.onNamesIn(self, t.Column(k.Column).Computed)
-	}
-	copied := func(class, id, original catalog.ID) {
-		if original != 0 {
-			d.add(address{class: class, id: id}, address{class: class, id: original}, originalDependency)
-			d.add(address{class: class, id: id}, self, partitionDependency)
-		}
-	}
-	for _, ix := range t.Keys() {
-		copied(pgClassOID, ix.OID, ix.Parent)
-		copied(pgConstraintOID, ix.ConstraintOID, parentConstraint(d.Scan, t, ix))
-	}
-	for _, g := range t.Triggers {
-		copied(pgTriggerOID, g.OID, g.Parent)
-	}
-	for _, f := range t.ForeignKeys {
-		if f.ToPartition {
-			d.add(constraintAddress(f.OID), constraintAddress(f.Parent), internalDependency)
-		} else {
-			copied(pgConstraintOID, f.OID, f.Parent)
-		}
-	}
-}

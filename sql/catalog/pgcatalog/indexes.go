@@ -1,8 +1,6 @@
 package pgcatalog
 
 import (
-	"strings"
-
 	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
@@ -24,7 +22,7 @@ func indexRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, t := range all {
-		for _, ix := range indexesOf(t) {
+		for _, ix := range t.AllIndexes() {
 			var collations, classes []int64
 			var options []int64
 			for i, k := range ix.Columns {
@@ -41,13 +39,13 @@ func indexRows(s *systemtable.Scan) error {
 				classes = append(classes, classOID(access.ClassOf(t, ix, i)))
 			}
 			attributes := t.AttributeNumbers(indexColumns(ix))
-			var expressions []string
+			var expressions []catalog.StoredSQL
 			for _, id := range indexColumns(ix) {
 				if c := t.Column(id); c.Computed != "" {
 					expressions = append(expressions, c.Computed)
 				}
 			}
-			predicate := ""
+			var predicate catalog.StoredSQL
 			if ix.Predicate != 0 {
 				predicate = t.Column(ix.Predicate).Computed
 			}
@@ -60,7 +58,7 @@ func indexRows(s *systemtable.Scan) error {
 				types.Bool(public), types.Bool(true), systemtable.Integers(types.Int2Vector, attributes),
 				systemtable.Integers(types.OIDVector, collations), systemtable.Integers(types.OIDVector, classes),
 				systemtable.Integers(types.Int2Vector, options),
-				systemtable.TextOrNull(strings.Join(expressions, ", ")), systemtable.TextOrNull(predicate),
+				catalog.NodeTreeOf(expressions), predicate.NodeTree(),
 				types.Bool(ix.Clustered), types.Bool(ix.ReplicaIdentity), types.Bool(ix.Exclusion != nil),
 			) {
 				return nil
@@ -76,7 +74,7 @@ func indexesRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, t := range all {
-		for _, ix := range indexesOf(t) {
+		for _, ix := range t.AllIndexes() {
 			s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(ix.Name),
 				s.Definition("indexdef", types.IndexDefinition, ix.OID))
 		}

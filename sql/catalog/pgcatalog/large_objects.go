@@ -46,7 +46,7 @@ func largeObjectDescriptionRows(s *systemtable.Scan) error {
 	}
 	emit := func(oid catalog.ID, text string) error {
 		if text != "" {
-			s.Emit(systemtable.ID(oid), systemtable.ID(pgLargeObjectOID), types.Int(0), types.String(text))
+			s.Emit(systemtable.ID(oid), catalog.PgLargeObject.Datum(), types.Int(0), types.String(text))
 		}
 		return s.Err()
 	}

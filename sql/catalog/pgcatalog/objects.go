@@ -1,7 +1,6 @@
 package pgcatalog
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -33,8 +32,9 @@ type Object struct {
 
 // Address identifies an object, or one of its columns.
 type Address struct {
-	Class, ID catalog.ID
-	Column    int
+	Class  catalog.Catalog
+	ID     catalog.ID
+	Column int
 }
 
 // ObjectsOf returns the objects that a descriptor holds, the descriptor's own first. It omits the objects that belong
@@ -52,14 +52,14 @@ func ObjectsOf(d catalog.Descriptor, byID func(catalog.ID) catalog.Descriptor) [
 	switch d := d.(type) {
 	case *catalog.Database:
 		for _, b := range d.Subscriptions {
-			l.named(pgSubscriptionOID, b.OID, "subscription", b.Name)
+			l.named(catalog.PgSubscription, b.OID, "subscription", b.Name)
 		}
 	case *catalog.Schema:
 		if !d.IsTemporary() {
-			l.named(pgNamespaceOID, d.ID, "schema", d.Name)
+			l.named(catalog.PgNamespace, d.ID, "schema", d.Name)
 		}
 	case *catalog.Sequence:
-		l.named(pgClassOID, d.ID, "sequence", d.Name).Owner = d.OwnerTable
+		l.named(catalog.PgClass, d.ID, "sequence", d.Name).Owner = d.OwnerTable
 	case *catalog.View:
 		l.relation(d, d.AsTable())
 	case *catalog.Table:
@@ -88,14 +88,14 @@ func (l *objectList) qualified(name string) string {
 }
 
 // named adds an object that has a name of its own. The result is valid until the next object is added.
-func (l *objectList) named(class, id catalog.ID, kind, name string) *Object {
+func (l *objectList) named(class catalog.Catalog, id catalog.ID, kind, name string) *Object {
 	o := Object{
 		Address: Address{Class: class, ID: id}, Type: kind, Identity: l.qualified(name), Schema: l.schema, Name: name,
 		Own: name, Names: []string{l.schema, name}, Temporary: l.schema == catalog.TemporarySchemaAlias,
 	}
 	if l.schema == "" {
 		o.Names = o.Names[1:]
-	} else if class == pgTypeOID {
+	} else if class == catalog.PgType {
 		o.Names = []string{o.Identity}
 	}
 	if id != l.owner {
@@ -106,11 +106,11 @@ func (l *objectList) named(class, id catalog.ID, kind, name string) *Object {
 }
 
 // part adds an object whose name is unique within the descriptor.
-func (l *objectList) part(class, id catalog.ID, kind, name string) *Object {
+func (l *objectList) part(class catalog.Catalog, id catalog.ID, kind, name string) *Object {
 	o := l.named(class, id, kind, name)
 	o.Identity = types.QuoteIdentifier(name) + " on " + l.qualified(l.name)
 	o.Name, o.Of, o.Owner, o.Names = "", l.name, l.owner, []string{l.schema, l.name, name}
-	if class == pgRewriteOID {
+	if class == catalog.PgRewrite {
 		o.Schema, o.UsesOwner = "", true
 	}
 	return o
@@ -120,64 +120,64 @@ func (l *objectList) part(class, id catalog.ID, kind, name string) *Object {
 func (l *objectList) columns(relation catalog.ID, kind string, columns []*catalog.Column) {
 	for i, c := range columns {
 		if !c.Dropped {
-			o := l.part(pgClassOID, relation, kind+" column", c.Name)
+			o := l.part(catalog.PgClass, relation, kind+" column", c.Name)
 			o.Column, o.Identity, o.Implicit = i+1, l.qualified(l.name)+"."+types.QuoteIdentifier(c.Name), true
 		}
 	}
 }
 
 func (l *objectList) arrayType(id catalog.ID) {
-	o := l.named(pgTypeOID, id, "type", "_"+l.name)
+	o := l.named(catalog.PgType, id, "type", "_"+l.name)
 	o.Identity, o.Implicit = l.qualified(l.name)+"[]", true
 	o.Names = []string{o.Identity}
 }
 
 // relation adds a table or view and the parts that both can have. t is r as a table.
 func (l *objectList) relation(r catalog.Relation, t *catalog.Table) {
-	l.named(pgClassOID, t.ID, catalog.KindName(r), t.Name)
-	l.named(pgTypeOID, catalog.RowTypeID(t.ID), "type", t.Name).Implicit = true
+	l.named(catalog.PgClass, t.ID, catalog.KindName(r), t.Name)
+	l.named(catalog.PgType, catalog.RowTypeID(t.ID), "type", t.Name).Implicit = true
 	l.arrayType(catalog.RowArrayID(t.ID))
 	l.columns(t.ID, catalog.KindName(r), t.Attributes())
 	for _, c := range t.Attributes() {
 		if hasDefault(c) {
-			o := l.part(pgAttrdefOID, catalog.DefaultOID(t.ID, c.ID), "default value", c.Name)
+			o := l.part(catalog.PgAttrdef, catalog.DefaultOID(t.ID, c.ID), "default value", c.Name)
 			o.Identity, o.Implicit = "for "+l.qualified(t.Name)+"."+types.QuoteIdentifier(c.Name), true
 			o.UsesOwner = c.OwnedSequence != 0
 		}
 	}
 	if hasViewRule(r) {
-		l.part(pgRewriteOID, catalog.ViewRuleOID(t.ID), "rule", catalog.ViewRuleName).Implicit = true
+		l.part(catalog.PgRewrite, catalog.ViewRuleOID(t.ID), "rule", catalog.ViewRuleName).Implicit = true
 	}
 	for _, rule := range catalog.RulesOf(r).All() {
-		l.part(pgRewriteOID, rule.OID, "rule", rule.Name)
+		l.part(catalog.PgRewrite, rule.OID, "rule", rule.Name)
 	}
 	for _, g := range t.Triggers {
-		l.part(pgTriggerOID, g.OID, "trigger", g.Name)
+		l.part(catalog.PgTrigger, g.OID, "trigger", g.Name)
 	}
 	for _, p := range t.Policies {
-		l.part(pgPolicyOID, p.OID, "policy", p.Name)
+		l.part(catalog.PgPolicy, p.OID, "policy", p.Name)
 	}
 	for _, o := range t.Statistics {
-		l.named(pgStatisticExtOID, o.OID, "statistics object", o.Name)
+		l.named(catalog.PgStatisticExt, o.OID, "statistics object", o.Name)
 	}
 }
 
 // constraints adds the constraints of a table and its finished indexes.
 func (l *objectList) constraints(t *catalog.Table) {
 	add := func(id catalog.ID, name string) *Object {
-		o := l.part(pgConstraintOID, id, "table constraint", name)
+		o := l.part(catalog.PgConstraint, id, "table constraint", name)
 		o.Implicit = true
 		return o
 	}
 	for _, k := range t.Checks {
 		add(k.OID, k.Name).UsesOwner = len(k.Columns) > 0
 	}
-	for _, ix := range indexesOf(t) {
+	for _, ix := range t.AllIndexes() {
 		if ix.Constraint {
 			add(ix.ConstraintOID, ix.Name)
 		}
 		if ix.State == catalog.Public {
-			l.named(pgClassOID, ix.OID, "index", ix.Name)
+			l.named(catalog.PgClass, ix.OID, "index", ix.Name)
 		}
 	}
 	for _, f := range t.ForeignKeys {
@@ -186,9 +186,9 @@ func (l *objectList) constraints(t *catalog.Table) {
 }
 
 func (l *objectList) userType(t *catalog.Type) {
-	l.named(pgTypeOID, t.ID, "type", t.Name)
+	l.named(catalog.PgType, t.ID, "type", t.Name)
 	if t.Form == catalog.CompositeForm {
-		l.named(pgClassOID, t.RelationID, "composite type", t.Name).Implicit = true
+		l.named(catalog.PgClass, t.RelationID, "composite type", t.Name).Implicit = true
 		var columns []*catalog.Column
 		for i := range t.Columns {
 			columns = append(columns, &t.Columns[i])
@@ -199,7 +199,7 @@ func (l *objectList) userType(t *catalog.Type) {
 		l.arrayType(t.ArrayID)
 	}
 	for _, k := range t.Checks {
-		o := l.part(pgConstraintOID, k.OID, "domain constraint", k.Name)
+		o := l.part(catalog.PgConstraint, k.OID, "domain constraint", k.Name)
 		o.Names, o.Arguments, o.Implicit = []string{l.qualified(t.Name)}, []string{k.Name}, true
 	}
 }
@@ -209,7 +209,7 @@ func (l *objectList) function(f *catalog.Function) {
 	if f.Form == catalog.ExtensionForm {
 		l.schema = ""
 	}
-	o := l.named(cmp.Or(catalogOfForm[f.Form], pgProcOID), f.ID, catalog.KindName(f), f.Name)
+	o := l.named(f.Form.Catalog(), f.ID, catalog.KindName(f), f.Name)
 	for _, p := range f.Inputs() {
 		o.Arguments = append(o.Arguments, qualifiedType(f, p.Type))
 	}

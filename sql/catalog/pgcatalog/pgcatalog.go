@@ -67,29 +67,6 @@ func register() map[string]*catalog.Table {
 	return systemtable.Register(catalog.PgCatalogSchemaName, columns, gaps, definitions)
 }
 
-// OIDs of system catalogs, for pg_depend and pg_description.
-const (
-	pgTypeOID         catalog.ID = 1247
-	pgClassOID        catalog.ID = 1259
-	pgConstraintOID   catalog.ID = 2606
-	pgAttrdefOID      catalog.ID = 2604
-	pgLargeObjectOID             = 2613
-	pgNamespaceOID    catalog.ID = 2615
-	pgDatabaseOID     catalog.ID = 1262
-	pgPolicyOID       catalog.ID = 3256
-	pgEventTriggerOID catalog.ID = 3466
-	pgTriggerOID      catalog.ID = 2620
-	pgAuthidOID       catalog.ID = 1260
-	pgProcOID         catalog.ID = 1255
-	pgRewriteOID      catalog.ID = 2618
-	pgLanguageOID     catalog.ID = 2612
-	pgExtensionOID    catalog.ID = 3079
-	pgAmOID           catalog.ID = 2601
-	pgOpclassOID      catalog.ID = 2616
-	pgOpfamilyOID     catalog.ID = 2753
-	pgStatisticExtOID catalog.ID = 3381
-)
-
 // The OIDs of the access methods and tablespaces.
 const (
 	heapMethod        = 2
@@ -119,18 +96,4 @@ func databaseIDs(s *systemtable.Scan) (map[string]catalog.ID, error) {
 		ids[d.Name] = d.ID
 	}
 	return ids, err
-}
-
-// indexesOf returns the indexes that clients see. That excludes the primary index of a table without a PRIMARY KEY.
-func indexesOf(t *catalog.Table) []*catalog.Index {
-	var all []*catalog.Index
-	if t.HasPrimaryKey() {
-		all = append(all, &t.Primary)
-	}
-	for i := range t.Indexes {
-		if t.Indexes[i].State != catalog.Absent {
-			all = append(all, &t.Indexes[i])
-		}
-	}
-	return all
 }

@@ -8,12 +8,6 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-const (
-	pgPublicationOID          catalog.ID = 6104
-	pgPublicationRelOID       catalog.ID = 6106
-	pgPublicationNamespaceOID catalog.ID = 6237
-)
-
 var publicationTables = map[string]systemtable.Definition{
 	"pg_publication": {
 		Columns: "oid pubname pubowner puballtables pubinsert pubupdate pubdelete pubtruncate pubviaroot",
@@ -70,7 +64,7 @@ func publicationRelRows(s *systemtable.Scan) error {
 			columns = systemtable.Integers(types.Int2Vector, t.AttributeNumbers(m.Columns))
 		}
 		s.Emit(systemtable.ID(m.OID), systemtable.ID(m.Publication), systemtable.ID(t.ID),
-			systemtable.TextOrNull(m.Filter), columns)
+			m.Filter.NodeTree(), columns)
 	})
 	return nil
 }
@@ -100,20 +94,6 @@ func publishedTableRows(s *systemtable.Scan) error {
 		}
 	}
 	return err
-}
-
-// ofPublications adds the dependencies of the memberships in publications.
-func (d *dependencies) ofPublications(s *systemtable.Scan) {
-	add := func(member address, m *catalog.Membership, on address) {
-		d.add(member, address{class: pgPublicationOID, id: m.Publication}, automaticDependency)
-		d.add(member, on, automaticDependency)
-	}
-	eachMembership(s, func(t *catalog.Table, m *catalog.Membership) {
-		add(address{class: pgPublicationRelOID, id: m.OID}, m, address{class: pgClassOID, id: t.ID})
-	})
-	eachMembership(s, func(schema *catalog.Schema, m *catalog.Membership) {
-		add(address{class: pgPublicationNamespaceOID, id: m.OID}, m, address{class: pgNamespaceOID, id: schema.ID})
-	})
 }
 
 func lsn(position uint64) types.Datum { return types.Datum{I: int64(position), Null: position == 0} }

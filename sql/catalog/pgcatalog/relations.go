@@ -146,7 +146,7 @@ func appendClasses(rows []class, r catalog.Relation, counters *catalog.RowCounte
 	var indexes []*catalog.Index
 	switch r := r.(type) {
 	case *catalog.Table:
-		indexes = indexesOf(r)
+		indexes = r.AllIndexes()
 		c.kind, c.method = 'r', heapMethod
 		c.hasRules, c.identity, c.file = len(r.Rules) > 0, r.ReplicaIdentity, catalog.RelationFile(r)
 		if r.Query != "" {
@@ -369,7 +369,7 @@ func attributeRows(s *systemtable.Scan) error {
 					}
 				}
 			}
-			for _, ix := range indexesOf(r) {
+			for _, ix := range r.AllIndexes() {
 				if s.WantsID(0, ix.OID) && !indexAttributes(s, r, ix) {
 					return nil
 				}
@@ -480,7 +480,7 @@ func defaultRows(s *systemtable.Scan) error {
 			}
 			expression := cmp.Or(c.Generated, c.Default)
 			if !s.Emit(systemtable.ID(catalog.DefaultOID(t.ID, c.ID)), systemtable.ID(t.ID), types.Int(int64(i+1)),
-				types.String(expression)) {
+				expression.NodeTree()) {
 				return nil
 			}
 		}
@@ -518,19 +518,19 @@ func initialPrivilegeRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
-	row := func(class catalog.ID, d catalog.Descriptor) {
+	row := func(class catalog.Catalog, d catalog.Descriptor) {
 		if acl := grantsOf(d); !acl.Null {
-			s.Emit(systemtable.ID(d.Head().ID), systemtable.ID(class), types.Int(0), char('i'), acl)
+			s.Emit(systemtable.ID(d.Head().ID), class.Datum(), types.Int(0), char('i'), acl)
 		}
 	}
 	for _, x := range schemas {
 		if x.Virtual {
-			row(pgNamespaceOID, x)
+			row(catalog.PgNamespace, x)
 		}
 	}
 	for _, r := range all {
 		if r.Head().ID < catalog.FirstUserID {
-			row(pgClassOID, r)
+			row(catalog.PgClass, r)
 		}
 	}
 	return nil
@@ -544,7 +544,7 @@ func tablesRows(s *systemtable.Scan) error {
 	for _, r := range all {
 		if t, ok := r.(*catalog.Table); ok && t.Query == "" && !t.IsSystemView() {
 			s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(t.Owner),
-				types.Bool(len(indexesOf(t)) > 0), types.Bool(len(t.Rules) > 0),
+				types.Bool(len(t.AllIndexes()) > 0), types.Bool(len(t.Rules) > 0),
 				types.Bool(hasTriggers(t)), types.Bool(t.RowSecurity))
 		}
 	}
@@ -575,7 +575,7 @@ func materializedRows(s *systemtable.Scan) error {
 	for _, t := range all {
 		if t.Query != "" {
 			s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(t.Owner),
-				types.Bool(len(indexesOf(t)) > 0), types.Bool(!t.Unpopulated),
+				types.Bool(len(t.AllIndexes()) > 0), types.Bool(!t.Unpopulated),
 				s.Definition("definition", types.ViewDefinition, t.ID))
 		}
 	}

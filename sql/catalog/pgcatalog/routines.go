@@ -83,7 +83,8 @@ func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) err
 	if err != nil {
 		return err
 	}
-	var names, defaults []string
+	var names []string
+	var defaults []catalog.StoredSQL
 	var allTypes, modes []types.Datum
 	for _, p := range f.Parameters {
 		t, err := f.Type(p.Type)
@@ -104,7 +105,7 @@ func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) err
 		modeList = types.ArrayOf(types.NewArray(types.CharType, modes))
 	}
 	if f.Standard != nil {
-		body = types.String(strings.Join(f.Standard.Statements, ";"))
+		body = types.String(catalog.NodeTreeOf(f.Standard.Statements).S)
 	}
 	kind, rows := byte('f'), 0.0
 	if f.Form == catalog.ProcedureForm {
@@ -124,7 +125,7 @@ func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) err
 		types.Float(rows), variadicElement(o), char(kind), types.Bool(f.SecurityDefiner), types.Bool(f.Leakproof),
 		types.Bool(f.Strict), types.Bool(f.ReturnsSet), char(f.Volatility), char(cmp.Or(f.Parallel, 'u')),
 		types.Int(int64(len(o.Args))), types.Int(int64(len(defaults))), systemtable.OID(o.Return.DeclaredOID()),
-		argumentTypes(o), typeList, modeList, textsOrNull(names), systemtable.TextOrNull(strings.Join(defaults, ", ")),
+		argumentTypes(o), typeList, modeList, textsOrNull(names), catalog.NodeTreeOf(defaults),
 		types.String(source), systemtable.TextOrNull(f.Library), body, textsOrNull(f.Settings), grantsOf(f))
 	return nil
 }

@@ -53,12 +53,15 @@ func viewAction(s *systemtable.Scan, r catalog.Relation) (types.Datum, error) {
 	if s.Session == nil || !s.Uses("ev_action") {
 		return types.String("<>"), nil
 	}
-	var query string
+	var query catalog.StoredSQL
 	switch r := r.(type) {
 	case *catalog.View:
 		query = r.Query
 	case *catalog.Table:
 		query = r.Query
+	}
+	if query == "" { // The view is orphaned.
+		return types.String("<>"), nil
 	}
 	origins, err := s.Session.ColumnOrigins(s.Ctx, query)
 	entries := make([]string, len(origins))
@@ -84,18 +87,4 @@ func rulesRows(s *systemtable.Scan) error {
 		}
 	}
 	return err
-}
-
-// ofRules adds the dependencies of the rules of a table or view.
-func (d *dependencies) ofRules(r catalog.Relation) {
-	for _, rule := range catalog.RulesOf(r).All() {
-		object := address{class: pgRewriteOID, id: rule.OID}
-		d.add(object, relationAddress(r.Head().ID), automaticDependency)
-		for _, id := range rule.DependsOn {
-			d.add(object, relationAddress(id), normalDependency)
-		}
-		for _, text := range rule.Texts() {
-			d.onNamesIn(object, *text)
-		}
-	}
 }

@@ -82,7 +82,7 @@ func policyRows(s *systemtable.Scan) error {
 			}
 			s.Emit(systemtable.ID(p.OID), types.String(p.Name), systemtable.ID(t.ID), char(byte(p.Command)),
 				types.Bool(!p.Restrictive), systemtable.Integers(types.ArrayTypeOf(types.OIDType), roles),
-				systemtable.TextOrNull(p.Using), systemtable.TextOrNull(p.Check))
+				p.Using.NodeTree(), p.Check.NodeTree())
 		}
 	}
 	return err
@@ -99,15 +99,7 @@ func policiesRows(s *systemtable.Scan) error {
 			for _, name := range slices.Compact(slices.Sorted(slices.Values(p.Roles))) {
 				roles = append(roles, types.String(cmp.Or(name, "public")))
 			}
-			conditions := []string{p.Using, p.Check}
-			for i, stored := range conditions {
-				if stored == "" {
-					continue
-				}
-				if conditions[i], _, err = s.Session.Expression(s.Ctx, stored, types.OID(t.ID), false); err != nil {
-					return err
-				}
-			}
+			conditions := []string{s.Printed(p.Using, t.ID), s.Printed(p.Check, t.ID)}
 			kind := "PERMISSIVE"
 			if p.Restrictive {
 				kind = "RESTRICTIVE"

@@ -156,7 +156,7 @@ func tableStatRows(s *systemtable.Scan) error {
 	scans := scanCounts(s, "seq_scan", "idx_scan")
 	for _, t := range all {
 		indexScans := types.DNull
-		for _, ix := range indexesOf(t) {
+		for _, ix := range t.AllIndexes() {
 			indexScans = types.Int(indexScans.I + scans[ix.OID])
 		}
 		n := counters[t.ID]
@@ -187,7 +187,7 @@ func indexStatRows(s *systemtable.Scan) error {
 		if t.IsPartitioned() {
 			continue
 		}
-		for _, ix := range indexesOf(t) {
+		for _, ix := range t.AllIndexes() {
 			s.Emit(systemtable.ID(t.ID), systemtable.ID(ix.OID), s.SchemaName(t.Schema), types.String(t.Name),
 				types.String(ix.Name), types.Int(scans[ix.OID]))
 		}

@@ -7,8 +7,6 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-const pgSubscriptionOID catalog.ID = 6100
-
 var subscriptionTables = map[string]systemtable.Definition{
 	"pg_subscription": {
 		Columns: `oid subdbid subskiplsn subname subowner subenabled subbinary substream subtwophasestate

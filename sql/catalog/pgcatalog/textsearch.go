@@ -22,8 +22,7 @@ var textSearchTables = map[string]systemtable.Definition{
 }
 
 const (
-	defaultParser            = 3722
-	pgTemplateOID catalog.ID = 3764
+	defaultParser = 3722
 )
 
 func configurationRows(s *systemtable.Scan) error {

@@ -58,34 +58,11 @@ func emitTrigger(s *systemtable.Scan, t *catalog.Table, g catalog.Trigger, inter
 		types.Int(kind), char(g.Firing.Code()), types.Bool(internal), systemtable.ID(c.From), systemtable.ID(index),
 		systemtable.ID(c.OID), types.Bool(c.Deferrable), types.Bool(c.InitiallyDeferred),
 		types.Int(int64(len(g.Arguments))), systemtable.Integers(types.Int2Vector, t.AttributeNumbers(g.Columns)),
-		types.String(arguments.String()), systemtable.TextOrNull(g.When), systemtable.TextOrNull(g.OldTable),
+		types.String(arguments.String()), g.When.NodeTree(), systemtable.TextOrNull(g.OldTable),
 		systemtable.TextOrNull(g.NewTable), systemtable.ID(g.Parent))
 }
 
 // hasTriggers is the value of pg_class.relhastriggers for a table.
 func hasTriggers(t *catalog.Table) bool {
 	return len(t.Triggers)+len(t.ForeignKeys)+len(t.ReferencedBy) > 0
-}
-
-// ofTriggers adds the dependencies of the triggers of a table or view.
-func (d *dependencies) ofTriggers(t *catalog.Table) {
-	for _, k := range t.KeyTriggers() {
-		d.add(address{class: pgTriggerOID, id: k.OID}, constraintAddress(k.Key.OID), internalDependency)
-	}
-	for _, g := range t.Triggers {
-		object := address{class: pgTriggerOID, id: g.OID}
-		if g.Function >= catalog.FirstUserID {
-			d.add(object, address{class: pgProcOID, id: g.Function}, normalDependency)
-		}
-		d.add(object, relationAddress(t.ID), automaticDependency)
-		if c := g.Constraint; c.OID != 0 {
-			d.add(constraintAddress(c.OID), object, internalDependency)
-			d.add(constraintAddress(c.OID), relationAddress(t.ID), automaticDependency)
-			if c.From != 0 {
-				d.add(object, relationAddress(c.From), automaticDependency)
-			}
-		}
-		d.onColumns(object, t, g.Columns, normalDependency)
-		d.onNamesIn(object, g.When)
-	}
 }

@@ -124,7 +124,7 @@ func userTypeRows(s *systemtable.Scan) error {
 		t := d.T()
 		row := func(
 			id catalog.ID, name string, t *types.T, kind, category byte, element, array, relation catalog.ID,
-			notNull bool, base types.OID, dflt string,
+			notNull bool, base types.OID, dflt catalog.StoredSQL,
 		) {
 			if id != 0 && s.WantsID(0, id) {
 				io, typmod, acl := inputOutput(t), int64(-1), types.DNull
@@ -144,8 +144,8 @@ func userTypeRows(s *systemtable.Scan) error {
 					systemtable.ID(array), io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)),
 					char(catalog.DefaultStorage(t)), types.Int(typmod), systemtable.OID(t.CollationOID()),
 					systemtable.ID(relation),
-					types.Bool(notNull), systemtable.OID(base), systemtable.TextOrNull(s.Readable(dflt)),
-					systemtable.TextOrNull(dflt), acl, types.Int(dimensions))
+					types.Bool(notNull), systemtable.OID(base), s.Expression("typdefault", dflt, 0),
+					dflt.NodeTree(), acl, types.Int(dimensions))
 			}
 		}
 		switch d.Form {
@@ -169,10 +169,10 @@ func userTypeRows(s *systemtable.Scan) error {
 	return nil
 }
 
-// domainDefault returns the SQL text of a domain's default. If the domain has no default although its base domain has
+// domainDefault returns a domain's default. If the domain has no default although its base domain has
 // one, the result is an explicit NULL. Otherwise, restoring a dump would make the domain inherit the base domain's
 // default.
-func domainDefault(s *systemtable.Scan, d *catalog.Type) (string, error) {
+func domainDefault(s *systemtable.Scan, d *catalog.Type) (catalog.StoredSQL, error) {
 	if d.Default != "" {
 		return d.Default, nil
 	}
@@ -180,7 +180,7 @@ func domainDefault(s *systemtable.Scan, d *catalog.Type) (string, error) {
 	if err != nil || inherited == "" {
 		return "", err
 	}
-	return "NULL::" + d.Base.AsDomain(nil).Declared(), nil
+	return catalog.StoredSQL("NULL::" + catalog.QualifiedTypeName(d.Base.AsDomain(nil))), nil
 }
 
 func enumRows(s *systemtable.Scan) error {

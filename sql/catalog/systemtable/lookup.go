@@ -195,9 +195,6 @@ func (s *Scan) appendRelated(searches []catalog.Search, oid catalog.ID) []catalo
 	searches = append(searches, catalog.WithOID(oid), catalog.Mentioning(oid))
 	for _, owner := range s.Find(catalog.WithOID(oid)) {
 		searches = append(searches, catalog.Mentioning(owner.Head().ID))
-		for _, dependent := range owner.Head().Dependents {
-			searches = append(searches, catalog.WithOID(dependent))
-		}
 	}
 	return searches
 }

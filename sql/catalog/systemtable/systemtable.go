@@ -44,19 +44,21 @@ type Scan struct {
 	last                 catalog.Descriptor // the last result of Descriptor
 }
 
-// Readable returns stored SQL as the system catalogs show it. See catalog.ReadableSQL.
-func (s *Scan) Readable(stored string) string { return catalog.ReadableSQL(s.Ctx, s.Resolver, stored) }
-
 // Expression returns an expression that is stored for a relation as pg_get_expr prints it, for the named column of the
 // virtual table. It is NULL if the expression is empty or the query does not use that column. An error ends the scan.
-func (s *Scan) Expression(column, stored string, relation catalog.ID) types.Datum {
-	if stored == "" || !s.Uses(column) {
+func (s *Scan) Expression(column string, stored catalog.StoredSQL, relation catalog.ID) types.Datum {
+	if !s.Uses(column) {
 		return types.DNull
 	}
-	if s.Session == nil {
-		return types.String(s.Readable(stored))
+	return TextOrNull(s.Printed(stored, relation))
+}
+
+// Printed is Expression for any column. It returns "" in place of NULL.
+func (s *Scan) Printed(stored catalog.StoredSQL, relation catalog.ID) string {
+	if stored == "" || s.Session == nil {
+		return ""
 	}
-	return s.printed(s.Session.Expression(s.Ctx, stored, types.OID(relation), false))
+	return s.printed(s.Session.Expression(s.Ctx, stored.NodeTree().S, types.OID(relation), false)).S
 }
 
 // Definition is like Expression for the definition of an object, as pg_get_viewdef or a related function prints it.

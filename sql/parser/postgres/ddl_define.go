@@ -1,13 +1,11 @@
 package postgres
 
 import (
-	"strconv"
 	"strings"
 
 	pg "github.com/pganalyze/pg_query_go/v6"
 
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // definition converts the statements that define aggregates, operators, casts, collations and range types. It returns
@@ -166,14 +164,8 @@ func (c *converter) defineOptions(list []*pg.Node) (out []parser.DefineOption) {
 
 // operatorSchema returns the qualifier of an operator's name, as in parser.Binary.Schema.
 func (c *converter) operatorSchema(name []string) string {
-	switch {
-	case c.stored && len(name) == 3 && name[0] == types.StoredFunctions:
-		oid, _ := strconv.ParseUint(name[1], 10, 32)
-		return types.StoredFunctionName(types.OID(oid))
-	case len(name) > 1:
+	if len(name) > 1 {
 		return name[len(name)-2]
-	case c.stored:
-		return parser.BuiltInOperators
 	}
 	return ""
 }

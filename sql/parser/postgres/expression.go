@@ -2,14 +2,12 @@ package postgres
 
 import (
 	"regexp"
-	"strconv"
 	"strings"
 
 	pg "github.com/pganalyze/pg_query_go/v6"
 
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 func (c *converter) expressions(list []*pg.Node) []parser.Expression {
@@ -60,7 +58,7 @@ func (c *converter) expression(n *pg.Node) parser.Expression {
 	case *pg.Node_SqlvalueFunction:
 		return c.keyword(v.SqlvalueFunction)
 	case *pg.Node_TypeCast:
-		return &parser.Cast{BuiltIn: c.stored,
+		return &parser.Cast{
 			Position: position(v.TypeCast.Location), Argument: c.expression(v.TypeCast.Arg),
 			Type: c.typeName(v.TypeCast.TypeName),
 		}
@@ -268,14 +266,6 @@ func (c *converter) call(f *pg.FuncCall) *parser.Call {
 		Distinct: f.AggDistinct, Variadic: f.FuncVariadic, OrderBy: c.orderBy(f.AggOrder),
 		WithinGroup: f.AggWithinGroup, Filter: c.expression(f.AggFilter),
 		SQLSyntax: f.Funcformat == pg.CoercionForm_COERCE_SQL_SYNTAX,
-	}
-	out.BuiltIn = c.stored && len(out.Names) == 1
-	if c.stored && len(out.Names) == 2 && out.Names[0] == types.StoredFunctions {
-		oid, _ := strconv.ParseUint(out.Names[1], 10, 32)
-		out.Function = types.OID(oid)
-		if member := types.MemberByOID(out.Function); member != nil {
-			out.Names = []string{member.Name}
-		}
 	}
 	for i, a := range f.Args {
 		if named := a.GetNamedArgExpr(); named != nil {

@@ -47,9 +47,7 @@ func Parse(text string) ([]parser.Statement, error) {
 	return nil, err
 }
 
-// ParseStored is Parse for the text of a view or an expression in the catalog. Such a text names built-in functions
-// without their schema, so its calls are marked as parser.Call.BuiltIn. Otherwise a function that a user creates later
-// could take their place.
+// ParseStored is Parse for SQL from the catalog, in which the definition of a property graph is a statement.
 func ParseStored(text string) ([]parser.Statement, error) {
 	return parseWith(converter{text: text, stored: true})
 }

@@ -165,7 +165,7 @@ func (c *Catalog) Context(text string) *bind.Context {
 
 // expressionText extracts the text of a default or check expression. Tests must write it in parentheses, at the end of
 // its column or constraint.
-func expressionText(text string, at parser.Position) string {
+func expressionText(text string, at parser.Position) catalog.StoredSQL {
 	rest := text[at:]
 	depth := 0
 	begin := strings.IndexByte(rest, '(')
@@ -175,7 +175,7 @@ func expressionText(text string, at parser.Position) string {
 			depth++
 		case ')':
 			if depth--; depth == 0 {
-				return rest[begin : i+1]
+				return catalog.StoredSQL(rest[begin : i+1])
 			}
 		}
 	}
@@ -214,7 +214,7 @@ func (c *Catalog) Define(text string) error {
 			if err != nil {
 				return err
 			}
-			stored, err := bind.DeparseQuery(c.Context(text), x.Query, bind.StoredQuery)
+			stored, err := bind.StoreQuery(c.Context(text), x.Query)
 			if err != nil {
 				return err
 			}

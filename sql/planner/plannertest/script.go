@@ -143,8 +143,11 @@ func runCommand(c *Catalog, d *datadriven.TestData) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		q, err := bind.DeparseQuery(c.Context(d.Input), statements[0].AST.(parser.Query),
-			map[bool]bind.QueryStyle{true: bind.StoredQuery, false: bind.PrettyQuery}[d.HasArg("qualify")])
+		stored, err := bind.StoreQuery(c.Context(d.Input), statements[0].AST.(parser.Query))
+		if err != nil {
+			return "", err
+		}
+		q, err := bind.DeparseQuery(c.Context(d.Input), stored, !d.HasArg("plain"))
 		return q + "\n", err
 	case "expression":
 		return deparseExpression(c, d)

@@ -1,0 +1,384 @@
+package catalog
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/invariants"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// Graph follows the dependencies among the objects of the current database, in the newest schema with a transaction's
+// own changes. It finds the dependents of an object through the index of the schema cache (Mentioning), so its cost
+// does not grow with the schema. It must not be used after the transaction has changed another descriptor.
+//
+// Creating a dependency neither writes nor locks the object that it leads to. Instead, the commit checks that no edge
+// has lost its end to a concurrent transaction (checkDependencies), and whichever commits second fails with 40001.
+type Graph struct {
+	x      *Transaction
+	ctx    context.Context
+	schema *snapshot
+	finder Finder
+	// changed takes the place of the stored version of a descriptor, or is nil.
+	changed Descriptor
+	// outgoing has the result of DependenciesOf for each descriptor, and incoming the edges to each whole object.
+	outgoing map[ID][]Dependency
+	incoming map[Address][]Dependency
+	// indexed are the descriptors whose edges are in incoming, and searched the OIDs whose mentions have been indexed.
+	indexed, searched map[ID]bool
+	// classes has the extension of each operator class in those edges.
+	classes map[ID]ID
+	// examined are the objects for which On has been called.
+	examined []Address
+	err      error
+}
+
+// Graph returns the dependency graph. changed is a clone that the caller is about to store, or nil.
+func (x *Transaction) Graph(ctx context.Context, changed Descriptor) *Graph {
+	return x.graphAt(ctx, x.base(), changed)
+}
+
+func (x *Transaction) graphAt(ctx context.Context, s *snapshot, changed Descriptor) *Graph {
+	return &Graph{
+		x: x, ctx: ctx, schema: s, finder: x.listerAt(s), changed: changed, outgoing: map[ID][]Dependency{},
+		incoming: map[Address][]Dependency{}, indexed: map[ID]bool{}, searched: map[ID]bool{},
+		classes: map[ID]ID{},
+	}
+}
+
+// Err returns the first error of the other methods, whose results are incomplete if there is one.
+func (g *Graph) Err() error { return cmp.Or(g.err, g.ctx.Err()) }
+
+func (g *Graph) find(searches ...Search) []Descriptor {
+	found, err := g.finder.Find(g.ctx, searches...)
+	g.err = cmp.Or(g.err, err)
+	for i, d := range found {
+		if g.changed != nil && d.Head().ID == g.changed.Head().ID {
+			found[i] = g.changed
+		}
+	}
+	return found
+}
+
+// Get returns the descriptor with an ID, or nil.
+func (g *Graph) Get(id ID) Descriptor {
+	for _, d := range g.find(WithOID(id)) {
+		if d.Head().ID == id {
+			return d
+		}
+	}
+	return nil
+}
+
+// Holder returns the descriptor that holds an object, or nil if there is none. A built-in member of an extension is
+// held by the extension.
+func (g *Graph) Holder(a Address) Descriptor {
+	if a.Catalog == PgOpclass {
+		return g.Get(g.classes[a.ID])
+	}
+	if e := types.OID(a.ID).Extension(); e != nil {
+		for _, f := range Only[*Function](g.find(Named(e.Name))) {
+			if f.Form == ExtensionForm {
+				return f
+			}
+		}
+		return nil
+	}
+	found := g.find(WithOID(a.ID))
+	if len(found) == 0 {
+		return nil
+	}
+	return found[0]
+}
+
+// Exists reports whether an object exists.
+func (g *Graph) Exists(a Address) bool {
+	holder := g.Holder(a)
+	return a.Catalog == PgLanguage || holder != nil && (!a.IsColumn() || ColumnOf(holder, a.Column) != nil)
+}
+
+// ColumnOf returns a column of a table, a view or a composite type, or nil if there is none.
+func ColumnOf(d Descriptor, id ColumnID) *Column {
+	return (&Table{Columns: columnsOf(d)}).Column(id)
+}
+
+func (g *Graph) edgesOf(d Descriptor) []Dependency {
+	edges, known := g.outgoing[d.Head().ID]
+	if !known {
+		edges = DependenciesOf(d, g.Get)
+		g.outgoing[d.Head().ID] = edges
+		for _, e := range edges {
+			if e.Object.Catalog == PgOpclass {
+				g.classes[e.Object.ID] = e.On.ID
+			}
+		}
+	}
+	return edges
+}
+
+// Of returns the dependencies of an object. Those of a relation include those of its columns.
+func (g *Graph) Of(a Address) (edges []Dependency) {
+	holder := g.Holder(a)
+	if holder == nil {
+		return nil
+	}
+	if holder.Head().ID != a.ID && AddressOf(holder).Catalog == PgExtension {
+		return []Dependency{{a, AddressOf(holder), ExtensionDependency}}
+	}
+	for _, e := range g.edgesOf(holder) {
+		if e.Object == a || e.Object.Whole() == a {
+			edges = append(edges, e)
+		}
+	}
+	return edges
+}
+
+// On returns the dependencies on an object. Those on a relation include those on its columns. Those on an extension
+// include those of its built-in members that are in use.
+func (g *Graph) On(a Address) (edges []Dependency) {
+	holder := g.Holder(a)
+	if holder == nil {
+		return nil
+	}
+	g.examined = append(g.examined, a)
+	g.index(holder)
+	for _, id := range []ID{a.ID, holder.Head().ID} {
+		if !g.searched[id] {
+			g.searched[id] = true
+			g.index(g.find(Mentioning(id))...)
+		}
+	}
+	if a.Catalog == PgExtension {
+		g.index(g.find(ContentsOf(DatabaseOf(holder))...)...)
+		for member := range g.incoming {
+			if e := types.OID(member.ID).Extension(); e != nil && e.Name == holder.Head().Name &&
+				member.Catalog != PgOpclass {
+				edges = append(edges, Dependency{member, a, ExtensionDependency})
+			}
+		}
+	}
+	for _, e := range g.incoming[a.Whole()] {
+		if e.On == a || !a.IsColumn() {
+			edges = append(edges, e)
+		}
+	}
+	return edges
+}
+
+func (g *Graph) index(all ...Descriptor) {
+	for _, d := range all {
+		if !g.indexed[d.Head().ID] && g.Err() == nil {
+			g.indexed[d.Head().ID] = true
+			for _, e := range g.edgesOf(d) {
+				g.incoming[e.On.Whole()] = append(g.incoming[e.On.Whole()], e)
+			}
+		}
+	}
+}
+
+// UsersOf returns the descriptors that mention a type or its array type, or that hold a row type.
+func (g *Graph) UsersOf(t *Type) []Relation {
+	g.examined = append(g.examined, TypeAddress(t.ID), TypeAddress(t.ArrayID))
+	searches := []Search{Mentioning(t.ID), Mentioning(t.ArrayID)}
+	if t.Form == RowForm {
+		searches = append(searches, WithOID(t.RelationID))
+	}
+	return Only[Relation](g.find(searches...))
+}
+
+// Rely makes the transaction fail at its commit if a concurrent one adds a dependency on an object whose dependents
+// have been examined. It returns Err.
+func (g *Graph) Rely() error {
+	g.x.changes.reliances = append(g.x.changes.reliances, reliance{schema: g.schema, examined: g.examined})
+	return g.Err()
+}
+
+// reliance records what a transaction has assumed about a committed schema: either that the objects on which a stored
+// descriptor depends remain as they are, or that some examined objects gain no dependents. schema is nil for a
+// descriptor that was bound outside the transaction, as in a step of an online index build.
+type reliance struct {
+	schema   *snapshot
+	stored   ID
+	examined []Address
+}
+
+// RunChange calls the function statement, which binds and stores descriptors. See checkDependencies.
+func (x *Transaction) RunChange(ctx context.Context, statement func() error) error {
+	if err := x.ensureLease(ctx); err != nil {
+		return err
+	}
+	defer func(outer *snapshot) { x.changeBegan = outer }(x.changeBegan)
+	x.changeBegan = x.base()
+	return statement()
+}
+
+// noteStored records that the dependencies of a descriptor must be checked at the commit.
+func (x *Transaction) noteStored(id ID) {
+	x.changes.reliances = append(x.changes.reliances, reliance{schema: x.changeBegan, stored: id})
+}
+
+// checkDependencies returns a retryable error if a concurrent transaction has violated a reliance. latest is the newest
+// committed schema, which cannot change because x has locked the schema epoch.
+func (x *Transaction) checkDependencies(ctx context.Context, latest *snapshot) error {
+	g := x.graphAt(ctx, latest, nil)
+	gained, checked := map[*snapshot]map[Address]ID{}, map[ID]bool{}
+	for _, r := range x.changes.reliances {
+		if r.schema != nil && r.schema.epoch == latest.epoch || checked[r.stored] {
+			continue
+		}
+		if r.stored != 0 {
+			switch checked[r.stored] = true; {
+			case g.keepsTargetsOf(r.stored, cmp.Or(r.schema, latest)):
+			case r.schema == nil: // Another attempt would store the same descriptor.
+				return cmp.Or[error](g.Err(), pgerror.Newf(pgerror.UndefinedObject,
+					"an object on which %s depends has been dropped", Describe(g.Get(r.stored))))
+			default:
+				return cmp.Or(g.Err(), x.StaleDescriptorError(r.stored))
+			}
+		}
+		if len(r.examined) > 0 && gained[r.schema] == nil {
+			gained[r.schema] = g.gainedSince(r.schema)
+		}
+		for _, a := range r.examined {
+			if dependent := gained[r.schema][a]; dependent != 0 {
+				return x.StaleDescriptorError(dependent)
+			}
+		}
+	}
+	if invariants.Enabled {
+		return cmp.Or(g.checkEdges(), g.Err())
+	}
+	return g.Err()
+}
+
+// addedEdges returns the dependencies that the version d of a descriptor has in addition to those of old. Both may be
+// nil.
+func (g *Graph) addedEdges(old, d Descriptor) []Dependency {
+	if d == nil {
+		return nil
+	}
+	had := map[Dependency]bool{}
+	if old != nil {
+		for _, e := range DependenciesOf(old, g.Get) {
+			had[e] = true
+		}
+	}
+	return slices.DeleteFunc(DependenciesOf(d, g.Get), func(e Dependency) bool { return had[e] })
+}
+
+// gainedSince maps the objects on which committed transactions have added a dependency since an older schema to the
+// descriptor of one dependent.
+func (g *Graph) gainedSince(older *snapshot) map[Address]ID {
+	gained := map[Address]ID{}
+	for _, id := range g.schema.changedSince(older) {
+		d := g.schema.byID.get(id)
+		if d == nil || d.Kind() != DatabaseKind && DatabaseOf(d) != g.x.databaseID() {
+			continue
+		}
+		for _, e := range g.addedEdges(older.byID.get(id), d) {
+			gained[e.On], gained[e.On.Whole()] = id, id
+			if extension := types.OID(e.On.ID).Extension(); extension != nil {
+				named := Search{database: g.x.databaseID(), by: byName, name: extension.Name}
+				for namesake := range older.byID.search(named) {
+					gained[Address{Catalog: PgExtension, ID: namesake.Head().ID}] = id
+				}
+			}
+		}
+	}
+	return gained
+}
+
+// keepsTargetsOf reports whether the objects on which the transaction has made a descriptor depend still exist, and are
+// as the descriptor found them in an older schema.
+func (g *Graph) keepsTargetsOf(id ID, older *snapshot) bool {
+	d := g.x.changes.descriptors.get(id)
+	if d == nil || d.Kind() != DatabaseKind && DatabaseOf(d) != g.x.databaseID() {
+		return true
+	}
+	seen := map[ID]bool{}
+	g.edgesOf(d) // It finds the operator classes.
+	for _, e := range g.addedEdges(g.schema.byID.get(id), d) {
+		if !g.Exists(e.On) {
+			return false
+		}
+		if e.On.IsColumn() {
+			now := g.Holder(e.On)
+			was := ColumnOf(g.earlier(now, older), e.On.Column)
+			if was != nil && StoredTypeOf(was.Type) != StoredTypeOf(ColumnOf(now, e.On.Column).Type) {
+				return false
+			}
+		}
+		if d.Kind() == TableKind && e.Object.IsColumn() && !g.keepsValuesOf(e.On, older, seen) {
+			return false
+		}
+	}
+	return true
+}
+
+// earlier returns the version that a descriptor had in an older schema, unless it is new or x has changed it.
+func (g *Graph) earlier(d Descriptor, older *snapshot) Descriptor {
+	if was := older.byID.get(d.Head().ID); was != nil && !g.x.changes.descriptors.has(d.Head().ID) {
+		return was
+	}
+	return d
+}
+
+// keepsValuesOf reports whether the values of a type that were valid in an older schema still have the right fields and
+// satisfy its constraints.
+func (g *Graph) keepsValuesOf(a Address, older *snapshot, seen map[ID]bool) bool {
+	now := g.Holder(a)
+	if a.Catalog != PgType || now == nil || seen[now.Head().ID] {
+		return true
+	}
+	seen[now.Head().ID] = true
+	was := g.earlier(now, older)
+	same := slices.EqualFunc(columnsOf(was), columnsOf(now), func(a, b Column) bool {
+		return a.Dropped == b.Dropped && (a.Dropped || StoredTypeOf(a.Type) == StoredTypeOf(b.Type))
+	})
+	if t, ok := now.(*Type); ok {
+		old := was.(*Type)
+		same = same && t.NotNull == old.NotNull && slices.EqualFunc(t.Checks, old.Checks, func(a, b Check) bool {
+			return a.OID == b.OID && a.NotValid == b.NotValid
+		})
+	}
+	return same && !slices.ContainsFunc(g.edgesOf(now), func(e Dependency) bool {
+		return !g.keepsValuesOf(e.On, older, seen)
+	})
+}
+
+// checkEdges asserts that every edge from or to a descriptor that x has changed leads to an object that exists, and
+// that its dependent can be found from there.
+func (g *Graph) checkEdges() error {
+	for id, d := range g.x.changes.descriptors.all() {
+		all := []Descriptor{d}
+		if old := g.schema.byID.get(id); old != nil && old.Kind() != SchemaKind && old.Kind() != RoleKind {
+			all = append(all, g.find(Mentioning(id), Mentioning(RowTypeID(id)))...)
+		}
+		for _, d := range all {
+			if d == nil || DatabaseOf(d) != g.x.databaseID() || DatabaseOf(d) == 0 {
+				continue
+			}
+			for _, e := range g.edgesOf(d) {
+				if !g.Exists(e.On) || e.On.Catalog != PgLanguage && !g.isIndexed(d, e.On) {
+					return pgerror.Newf(pgerror.Internal, "%s has a broken dependency: %+v", Describe(d), e)
+				}
+			}
+		}
+	}
+	return nil
+}
+
+func (g *Graph) isIndexed(d Descriptor, on Address) bool {
+	holder := g.Holder(on).Head().ID
+	return holder == d.Head().ID || types.OID(on.ID).IsOfExtension() ||
+		slices.ContainsFunc(indexEntriesOf(d), func(e indexEntry) bool {
+			return e.by == byMention && (e.id == on.ID || e.id == holder)
+		})
+}
+
+// HasNewerVersion reports whether x now sees a later version of d.
+func (x *Transaction) HasNewerVersion(d Descriptor) bool {
+	return versionOf(x.peek(d.Head().ID)) > d.Head().Version
+}
