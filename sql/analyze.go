@@ -17,7 +17,6 @@ import (
 // because old row versions are garbage-collected by the KV layer.
 func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, error) {
 	tag := "VACUUM"
-	wanted := n.Analyze || n.AlsoAnalyze
 	if n.Analyze {
 		tag = "ANALYZE"
 	} else if err := s.tx.forbidBlock("VACUUM"); err != nil {
@@ -31,26 +30,32 @@ func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, erro
 		return "", err
 	}
 	for i := range requests {
-		before := s.tx.catalog.MarkLocks()
-		locked, err := s.lockForMaintenance(ctx, n, &requests[i])
-		if err == nil && locked && wanted {
-			err = s.analyze(ctx, &requests[i])
-		} else if id := requests[i].Table.ID; err == nil && locked {
-			if err = s.server.changes.flush(ctx, id); err == nil {
-				err = s.server.config.Catalog.RecordSize(ctx, id)
-			}
-		}
-		if err == nil && s.tx.autoCommits() { // As in PostgreSQL, only one table is locked at a time.
-			err = s.tx.catalog.ReleaseLocks(ctx, before)
-		}
-		if err == nil && locked && !n.Analyze {
-			err = s.finishVacuum(ctx, n, requests[i].Table)
-		}
-		if err != nil {
+		if err := s.vacuumTable(ctx, n, &requests[i]); err != nil {
 			return "", err
 		}
 	}
 	return tag, nil
+}
+
+// vacuumTable runs n for one table, without checking privileges.
+func (s *Session) vacuumTable(ctx context.Context, n *parser.Vacuum, r *analyze.Request) error {
+	defer s.frame.setBarred(true)()
+	before := s.tx.catalog.MarkLocks()
+	locked, err := s.lockForMaintenance(ctx, n, r)
+	if err == nil && locked && (n.Analyze || n.AlsoAnalyze) {
+		err = s.analyze(ctx, r)
+	} else if id := r.Table.ID; err == nil && locked {
+		if err = s.server.changes.flush(ctx, id); err == nil {
+			err = s.server.config.Catalog.RecordSize(ctx, id)
+		}
+	}
+	if err == nil && s.tx.autoCommits() { // As in PostgreSQL, only one table is locked at a time.
+		err = s.tx.catalog.ReleaseLocks(ctx, before)
+	}
+	if err == nil && locked && !n.Analyze {
+		err = s.finishVacuum(ctx, n, r.Table)
+	}
+	return err
 }
 
 // finishVacuum removes the stale rows from a table's GIN indexes, if it may have any, and records the VACUUM.
@@ -73,8 +78,7 @@ func (s *Session) finishVacuum(ctx context.Context, n *parser.Vacuum, t *catalog
 			return err
 		}
 	}
-	_, automatic := s.client.(silentClient)
-	return m.RecordVacuum(ctx, t.ID, before.Unindexed, automatic)
+	return m.RecordVacuum(ctx, t.ID, before.Unindexed, s.request.forJob)
 }
 
 // lockForMaintenance takes a ShareUpdateExclusive lock on the table that r analyzes or vacuums. It then updates r to

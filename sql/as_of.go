@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/bind"
-	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -73,23 +72,7 @@ func (s *Session) endAsOf(ctx context.Context, p *prepared) error {
 // evalAsOf evaluates the operand of AS OF SYSTEM TIME. It is a timestamp, a negative interval, a number of nanoseconds
 // since 1970 with the clock's logical component after the decimal point, or a string that contains one of these.
 func (s *Session) evalAsOf(ctx context.Context, e parser.Expression) (at hlc.Timestamp, err error) {
-	var value types.Datum
-	var kind *types.T
-	// Use a separate transaction, because the session's cannot begin until its timestamp is known.
-	err = s.server.read(ctx, s.names(), func(x *catalog.Transaction) error {
-		planning := s.planContext(ctx, x, s.frame.query, nil)
-		// Disable privilege checks. The expression reads no relations, and looking up the user's privileges would begin
-		// the session's transaction.
-		planning.Rights = nil
-		scalar, _, err := bind.TableExpression(planning, nil, e, nil, "AS OF SYSTEM TIME")
-		if err != nil {
-			return err
-		}
-		kind = scalar.Type()
-		env := &exec.Env{Txn: x.Txn(), Types: &s.types, Resolver: x, Session: &s.functions}
-		value, err = exec.EvalScalar(ctx, env, scalar)
-		return err
-	})
+	value, kind, err := s.evalOperand(ctx, e)
 	if err != nil {
 		if pe, ok := errors.AsType[*pgerror.Error](err); ok {
 			copied := *pe
@@ -112,6 +95,38 @@ func (s *Session) evalAsOf(ctx context.Context, e parser.Expression) (at hlc.Tim
 		return at, pgerror.New(pgerror.InvalidParameterValue, "AS OF SYSTEM TIME must be after 1970-01-01 00:00:00+00")
 	}
 	return at, nil
+}
+
+// evalOperand evaluates an expression with the user's privileges, and lets it write nothing. If the session's KV
+// transaction has not begun, which it cannot until its timestamp is known, it uses one at the present time.
+func (s *Session) evalOperand(ctx context.Context, e parser.Expression) (types.Datum, *types.T, error) {
+	s.beginImplicit()
+	asOf, readOnly, deferrable, temporary := s.tx.asOf, s.tx.readOnly, s.tx.deferrable, s.tx.kv == nil
+	defer func() {
+		if temporary && s.tx.kv != nil {
+			s.discardKV()
+		}
+		s.tx.asOf, s.tx.readOnly, s.tx.deferrable = asOf, readOnly, deferrable
+	}()
+	s.tx.readOnly = true
+	if temporary {
+		s.tx.asOf, s.tx.deferrable = hlc.Timestamp{}, false
+	}
+	if err := s.openSchema(ctx); err != nil {
+		return types.DNull, nil, err
+	}
+	planning := s.planContext(ctx, s.tx.catalog, s.frame.query, nil)
+	scalar, _, err := bind.TableExpression(planning, nil, e, nil, "AS OF SYSTEM TIME")
+	if err != nil {
+		return types.DNull, nil, err
+	}
+	env := &exec.Env{}
+	s.fillEnv(env)
+	value, err := exec.EvalScalar(ctx, env, scalar)
+	if temporary { // A function may have opened a cursor.
+		s.portals.closeIf(func(p *portal) bool { return !p.held && p.cursor != nil && p.query != nil })
+	}
+	return value, scalar.Type(), err
 }
 
 // timestampOf converts the value of an AS OF SYSTEM TIME operand to a clock timestamp.

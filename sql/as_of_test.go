@@ -9,6 +9,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/cairndb/cairn/test/sqltest"
 )
 
 // refused checks that err has the given SQLSTATE and that its message contains says.
@@ -177,4 +179,44 @@ func TestAsOfSystemTimeRefusals(t *testing.T) {
 		text != "as of system time '-1s'" {
 		t.Errorf("in a string: %q, %v", text, err)
 	}
+}
+
+// TestAsOfSystemTimeUsesPresentCode requires that a historical read revives nothing but rows.
+func TestAsOfSystemTimeUsesPresentCode(t *testing.T) {
+	n := startNode(t)
+	c, reader := n.Connect(t, ""), n.Connect(t, "")
+	sqltest.Script(t, c, `CREATE ROLE guest; CREATE TABLE t AS SELECT 1 AS v; CREATE SCHEMA private -> CREATE SCHEMA
+		CREATE FUNCTION private.moment() RETURNS timestamptz RETURN now() -> CREATE FUNCTION
+		CREATE FUNCTION replaced() RETURNS text SECURITY DEFINER RETURN 'old' -> CREATE FUNCTION
+		CREATE FUNCTION inlined() RETURNS text RETURN 'old' -> CREATE FUNCTION
+		CREATE FUNCTION recreated() RETURNS text SECURITY DEFINER RETURN 'old' -> CREATE FUNCTION
+		CREATE FUNCTION dropped(int) RETURNS int IMMUTABLE SECURITY DEFINER RETURN 1 -> CREATE FUNCTION
+		CREATE INDEX ON t (dropped(v)); CREATE VIEW calling AS SELECT dropped(1) -> CREATE VIEW
+		CREATE OPERATOR ### (FUNCTION = int4pl, LEFTARG = int, RIGHTARG = int) -> CREATE OPERATOR
+		CREATE TABLE members AS SELECT 'guest' AS name; CREATE TABLE swapped AS SELECT 'old' AS v -> SELECT 1
+		CREATE FUNCTION member() RETURNS bool SECURITY DEFINER RETURN EXISTS (TABLE members) -> CREATE FUNCTION
+		CREATE FUNCTION peek() RETURNS text SECURITY DEFINER LANGUAGE sql AS 'TABLE swapped' -> CREATE FUNCTION
+		CREATE TABLE guarded AS TABLE t; ALTER TABLE guarded ENABLE ROW LEVEL SECURITY -> ALTER TABLE
+		CREATE POLICY p ON guarded USING (member()); GRANT SELECT ON t, guarded, members TO guest -> GRANT`)
+	begin := "BEGIN AS OF SYSTEM TIME '" + sqltest.Rows(t, c, "SELECT clock_timestamp() FROM pg_sleep(0.002)") + "'; "
+	sqltest.Script(t, reader, "SET ROLE guest -> SET\n"+begin+"SELECT replaced(), peek() -> (old,old)")
+	sqltest.Script(t, c, `CREATE OR REPLACE FUNCTION replaced() RETURNS text RETURN 'new' -> CREATE FUNCTION
+		CREATE OR REPLACE FUNCTION inlined() RETURNS text RETURN 'new'; DELETE FROM members -> DELETE 1
+		DROP FUNCTION recreated; CREATE FUNCTION recreated() RETURNS text RETURN 'new' -> CREATE FUNCTION
+		DROP FUNCTION dropped CASCADE; DROP OPERATOR ### (int, int); DELETE FROM t -> DELETE 1
+		ALTER TABLE swapped RENAME TO hidden; CREATE TABLE swapped (v text) -> CREATE TABLE
+		`+begin+`TABLE calling -> 42883`)
+	again := "ROLLBACK; " + begin
+	sqltest.Script(t, reader, `SELECT replaced(), inlined(), recreated(), v FROM t -> (new,new,new,1)
+		SELECT dropped(1) -> 42883
+		`+again+`SELECT 1 ### 1 -> 42883
+		`+again+`SELECT peek() -> 42501
+		`+again+`SELECT member() -> (t)
+		TABLE guarded -> 42501
+		ROLLBACK -> ROLLBACK
+		SELECT 1 FROM t AS OF SYSTEM TIME private.moment() -> 42501`)
+	sqltest.Script(t, c, `ROLLBACK; CREATE FUNCTION yes() RETURNS bool SECURITY DEFINER RETURN true -> CREATE FUNCTION
+		ALTER POLICY p ON guarded USING (yes()); GRANT USAGE ON SCHEMA private TO guest -> GRANT`)
+	sqltest.Script(t, reader, `SELECT count(*) FROM t AS OF SYSTEM TIME private.moment() -> (0)
+		`+begin+`TABLE guarded -> (1)`)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/analyze"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -25,15 +26,12 @@ const (
 // enough. It does no work on a node without writes.
 type changeCounter struct {
 	server *Server
+	chore  *jobs.Chore // calls flush
 
 	mu      sync.Mutex // guards the fields below
 	pending map[catalog.ID]*catalog.RowChanges
 	// left holds, for each table, how many more rows could change before it is due for analysis, as of the last flush.
-	left     map[catalog.ID]int64
-	timer    *time.Timer // calls run; nil if no counts are pending
-	urgent   bool        // the timer uses urgentFlushInterval
-	closed   bool
-	flushing sync.WaitGroup
+	left map[catalog.ID]int64
 }
 
 // maxTrackedTables limits the size of changeCounter.left.
@@ -43,10 +41,7 @@ const maxTrackedTables = 10_000
 func (t *changeCounter) add(changes []catalog.RowChanges) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.closed {
-		return
-	}
-	due := false
+	due, first := false, t.pending == nil
 	for i := range changes {
 		c := &changes[i]
 		known := t.pending[c.Table]
@@ -64,7 +59,11 @@ func (t *changeCounter) add(changes []catalog.RowChanges) {
 		// stream of small transactions would be analyzed constantly, although its statistics hardly change.
 		due = due || c.Rows() > left || known.Inserted > urgentGrowth*left
 	}
-	t.schedule(due)
+	if due {
+		t.chore.RunWithin(urgentFlushInterval)
+	} else if first {
+		t.chore.RunWithin(flushInterval)
+	}
 }
 
 // minUrgentChanges is the number of changed rows up to which a transaction never causes an early flush, however close
@@ -74,31 +73,6 @@ const minUrgentChanges = 50
 // urgentGrowth decides when accumulated inserts cause an early flush: they must exceed urgentGrowth times the number of
 // changes that the table has left before it is due for analysis.
 const urgentGrowth = 5
-
-// schedule starts the flush timer, or shortens it if a table is due. The caller must hold mu.
-func (t *changeCounter) schedule(due bool) {
-	switch {
-	case t.timer == nil:
-		pause := flushInterval
-		if due {
-			pause = urgentFlushInterval
-		}
-		t.flushing.Add(1)
-		t.timer, t.urgent = time.AfterFunc(pause, t.run), due
-	case due && !t.urgent && t.timer.Stop():
-		t.timer.Reset(urgentFlushInterval)
-		t.urgent = true
-	}
-}
-
-func (t *changeCounter) run() {
-	defer t.flushing.Done()
-	ctx, cancel := context.WithTimeout(context.Background(), flushTimeout)
-	defer cancel()
-	if err := t.flush(ctx, 0); err != nil {
-		t.server.config.Logger.Warn("failed to store row modification counts", "error", err)
-	}
-}
 
 // flush stores the pending row modification counts in the catalog, and creates an ANALYZE job for each table that has
 // become due. The parameter analyzed is a table that the caller is about to analyze itself and that therefore gets no
@@ -110,10 +84,6 @@ func (t *changeCounter) flush(ctx context.Context, analyzed catalog.ID) error {
 		pending = append(pending, c)
 	}
 	t.pending = nil
-	if t.timer != nil && t.timer.Stop() {
-		t.flushing.Done()
-	}
-	t.timer = nil
 	t.mu.Unlock()
 	if len(pending) == 0 {
 		return nil
@@ -126,7 +96,7 @@ func (t *changeCounter) flush(ctx context.Context, analyzed catalog.ID) error {
 	}
 	left, err := c.Catalog.CountChanges(ctx, pending,
 		func(ctx context.Context, x *txn.Txn, id catalog.ID) (int64, error) {
-			if c.Jobs == nil || id == analyzed || manual(id) {
+			if id == analyzed || manual(id) {
 				return 0, nil
 			}
 			asked = true
@@ -139,7 +109,9 @@ func (t *changeCounter) flush(ctx context.Context, analyzed catalog.ID) error {
 		c.Jobs.Wake()
 	}
 	for _, changes := range pending {
-		t.server.maintainer.tableChanged(changes.Table)
+		if err := t.server.scheduleMaintenance(ctx, changes.Table); err != nil {
+			return err
+		}
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -152,18 +124,6 @@ func (t *changeCounter) flush(ctx context.Context, analyzed catalog.ID) error {
 		}
 	}
 	return nil
-}
-
-// close stops the timer and waits for a flush that is in progress.
-func (t *changeCounter) close() {
-	t.mu.Lock()
-	t.closed = true
-	if t.timer != nil && t.timer.Stop() {
-		t.flushing.Done()
-	}
-	t.timer = nil
-	t.mu.Unlock()
-	t.flushing.Wait()
 }
 
 // countChanges adds to the transaction's row modification counts.

@@ -3,15 +3,16 @@ package sql
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/cairndb/cairn/sql/backup"
 	"github.com/cairndb/cairn/sql/backup/archive"
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // This file is the SQL interface of package backup. See docs/reference/backups.md.
@@ -59,7 +60,7 @@ func init() {
 func (s *Server) newBackupService() *backup.Service {
 	c := &s.config
 	return backup.NewService(backup.Config{
-		DB: c.DB, Catalog: c.Catalog, Jobs: c.Jobs, ClusterID: c.ClusterID, Logger: c.Logger, Memory: s.memory,
+		DB: c.DB, Catalog: c.Catalog, Jobs: c.Jobs, ClusterID: c.ClusterID, Logger: c.Logger,
 		RangeSpans: s.rangeSpans, Pace: c.Admission.Pace, HasClients: c.Admission.HasClients,
 		ChangeSchema: s.publishRestore,
 	})
@@ -67,11 +68,20 @@ func (s *Server) newBackupService() *backup.Service {
 
 // publishRestore implements backup.Config.ChangeSchema.
 func (s *Server) publishRestore(ctx context.Context, change backup.SchemaChange) error {
-	login, err := s.anySuperuserLogin(ctx)
+	login := jobLogin{activity: "restore"}
+	err := s.read(ctx, catalog.Names{}, func(x *catalog.Transaction) error {
+		databases, err := x.Databases(ctx)
+		for _, d := range slices.Backward(databases) {
+			if login.database == "" || !d.IsTemplate { // A session in a template would block CREATE DATABASE.
+				login.database = d.Name
+			}
+		}
+		return err
+	})
 	if err != nil {
 		return err
 	}
-	return s.runForJob(ctx, login, "restore", hlc.Timestamp{}, func(ctx context.Context, session *Session) error {
+	return s.runForJob(ctx, login, func(ctx context.Context, session *Session) error {
 		session.tx.ranDDL = true
 		defer session.frame.setChangingSchema(true)()
 		rows, err := change(txn.OnBehalfOf(ctx, session.tx.kv), session.tx.catalog, session.schemaEnv("", nil))

@@ -63,7 +63,7 @@ func callAdmin[Result any](
 ) (result Result, err error) {
 	name := "cairn." + f.name + "()"
 	s, ok := c.Session().(*sessionFunctions)
-	if !ok || s.server.config.Jobs == nil {
+	if !ok {
 		return result, pgerror.Unsupported(name + " outside a session")
 	}
 	if f.writes {

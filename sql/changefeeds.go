@@ -47,7 +47,7 @@ func (s *Server) newChangefeedService() *changefeed.Service {
 	})
 }
 
-// Changefeeds returns the node's changefeed service, or nil without Config.Jobs.
+// Changefeeds returns the node's changefeed service.
 func (s *Server) Changefeeds() *changefeed.Service { return s.changefeeds }
 
 // Slots returns the cluster's replication slots.
@@ -219,9 +219,6 @@ func lagDatum(d time.Duration) types.Datum {
 }
 
 func (s *Session) changefeedRows(ctx context.Context, emit emitRow) error {
-	if s.server.changefeeds == nil {
-		return nil
-	}
 	feeds, err := s.server.changefeeds.List(ctx)
 	now := time.Unix(0, s.server.config.Clock.PhysicalNow())
 	for i := 0; err == nil && i < len(feeds); i++ {

@@ -26,6 +26,7 @@ func (s *sessionFunctions) CheckConsistency(
 	if err := s.tx.takeCertainSnapshot(ctx); err != nil {
 		return nil, err
 	}
+	defer s.frame.setBarred(true)()
 	env := &exec.Env{}
 	s.fillEnv(env)
 	problems := &problemRows{rows: exec.NewRowList(env, types.CheckColumnTypes)}

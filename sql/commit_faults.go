@@ -26,14 +26,6 @@ func (f CommitFault) clientError() error {
 	return e.WithDetail("The failure was injected by a test.")
 }
 
-// isBackground reports whether the session works for the server itself, for example for a job or a subscription.
-func (s *Session) isBackground() bool {
-	_, silent := s.client.(interface{ silent() })
-	return silent
-}
-
-func (silentClient) silent() {}
-
 // commitWithFaults is commit for a server with Config.TakeCommitFault. It spares transactions that write nothing,
 // because drivers and pools run those on their own.
 func (s *Session) commitWithFaults(ctx context.Context) error {

@@ -42,7 +42,8 @@ func (s *Session) runSetConstraints(ctx context.Context, n *parser.SetConstraint
 		constraints = append(constraints, found...)
 	}
 	s.tx.deferred.Set(constraints, n.Deferred)
-	if n.Deferred {
+	// In a security-restricted operation, the pending triggers are the user's, and must not get the owner's rights.
+	if n.Deferred || s.frame.restrictedTo != "" && !s.request.forJob {
 		return nil
 	}
 	return s.checkDeferred(ctx, false)

@@ -84,9 +84,12 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 	var tag string
 	err := s.withLockYield(ctx, func() (err error) {
 		defer s.frame.setChangingSchema(true)()
-		env := s.schemaEnv(text, s.frame.following(p))
-		tag, err = schemachange.ExecuteWithEvents(txn.OnBehalfOf(ctx, s.tx.kv), env, n)
-		return err
+		defer s.frame.setBarred(s.frame.barred || isMaintenance(n))()
+		env, ctx := s.schemaEnv(text, s.frame.following(p)), txn.OnBehalfOf(ctx, s.tx.kv)
+		if tag, err = schemachange.ExecuteWithEvents(ctx, env, n); err != nil {
+			return err
+		}
+		return env.StopUnauthorizedViews(ctx, s.tx.filledViews)
 	})
 	if err == nil {
 		err = s.checkWritersUnaffected(ctx, n)
@@ -165,7 +168,7 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 	return schemachange.NewEnv(schemachange.Config{
 		Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB,
 		Jobs: s.server.config.Jobs, Types: &s.types, Text: text, AutoCommit: s.tx.autoCommits(),
-		User: s.CurrentUser(), SessionUser: s.SessionUser(), Notice: s.notice, Restricted: s.frame.restricted,
+		User: s.CurrentUser(), SessionUser: s.SessionUser(), Notice: s.notice, Restricted: s.frame.restrictedTo != "",
 		Substitution: s.frame.substitution, Trigger: s.triggerOfStatement(),
 		SkipForeignKeyChecks: s.dialect.skipsForeignKeyChecks(), Following: following,
 		Session: schemachange.Session{
@@ -177,6 +180,7 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 			Pace:               s.server.config.Admission.Pace,
 			BeginProgress:      s.activity.beginProgress,
 			HasPendingEvents:   func(table catalog.ID) bool { return s.tx.deferred.HasPending(table) },
+			CountChanges:       s.tx.countChanges,
 			Scanning:           s.frame.beginScan,
 			CheckFunctionBody:  s.checkFunctionBody,
 			SkipFunctionBodies: s.settings.current.Get(settings.Builtin("check_function_bodies")) == "off",

@@ -251,7 +251,6 @@ type execCallbacks struct {
 	bindCondition  func(ctx context.Context, table *catalog.Table, stored catalog.StoredSQL) (plan.Scalar, error)
 	countChanges   func(*catalog.RowChanges)
 	runAction      func(context.Context, *exec.ReferentialAction) error
-	actAs          func(role string) (restore func())
 	transactionID  func(context.Context) (uint64, error)
 	mayDeferChecks func() bool
 }
@@ -272,9 +271,9 @@ func (s *Session) fillEnv(e *exec.Env) {
 		e.Exchange = nil
 	}
 	e.BatchRows, e.ForceSpill = current.BatchRows, current.ForceSpill
-	e.BindExpression, e.Changed, e.ActAs = s.callbacks.bindExpression, s.callbacks.countChanges, s.callbacks.actAs
+	e.BindExpression, e.Changed, e.Roles = s.callbacks.bindExpression, s.callbacks.countChanges, sessionRoles{s}
 	e.Callers, e.Replica, e.BindTriggerCondition = &s.callers, current.Replica, s.callbacks.bindCondition
-	e.TransitionTables, e.Restricted = s.calls.transitionTables(), s.frame.restricted
+	e.TransitionTables = s.calls.transitionTables()
 	e.RunReferentialAction, e.Members = s.callbacks.runAction, memberPlanner{s}
 	e.TransactionID, e.Scans, e.Views = s.callbacks.transactionID, &s.server.scans, &s.views
 	s.dialect.configureExecutor(e)

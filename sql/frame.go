@@ -25,12 +25,7 @@ type statementFrame struct {
 	remaining []*prepared
 	// literals holds the fingerprint and the literals of query, in the simple protocol.
 	literals postgres.Literals
-	// acting is the role whose privileges currently apply in place of the user's, or "". See Session.actAs.
-	acting string
-	// definer is set if acting is the owner of a SECURITY DEFINER routine.
-	definer bool
-	// restricted is set during a security-restricted operation. See Session.restrictTo.
-	restricted bool
+	authority
 	// changingSchema is set while a schema change is between two consistent states, so that a function which it calls
 	// must not start another. scanned is the table whose rows it is reading, or nil.
 	changingSchema bool

@@ -41,18 +41,28 @@ func (m *viewMaintainer) WithView(
 	if err != nil || view == nil {
 		return err
 	}
+	writer := m.s.CurrentUser()
 	defer m.s.restrictTo(view.Owner)()
 	env := m.s.viewEnv()
 	v, err := m.planned(ctx, view, env.Types)
 	if err == nil {
 		err = apply(v.IncrementalView, env)
 	}
-	if e, ok := err.(*pgerror.Error); ok && e.Where == "" {
-		located := *e
-		located.Where = "maintenance of materialized view " + types.QuoteIdentifier(view.Name)
-		return &located
+	e, ok := err.(*pgerror.Error)
+	if !ok {
+		return err
 	}
-	return err
+	located := *e
+	if class := e.Code[:2]; class == "22" || class == "23" { // Such an error may quote the rows of any base table.
+		if may, _ := m.s.tx.catalog.MayReadBaseTables(ctx, writer, view); !may {
+			located = pgerror.Error{Code: e.Code, Message: "the change would make a materialized view invalid"}
+		}
+	}
+	if located.Where != "" {
+		return err
+	}
+	located.Where = "maintenance of materialized view " + types.QuoteIdentifier(view.Name)
+	return &located
 }
 
 // lock locks a view for a change of one of its tables, and returns it. It returns nil if the view has been dropped.
@@ -131,7 +141,7 @@ func (s *Session) viewEnv() *exec.Env {
 }
 
 // viewPlanContext returns the context for the plans that write a view. They check no privileges, because a writer must
-// not fail for those of another role. The owner's are checked when the view is populated and when it is read.
+// not fail for those of another role. The maintenance ends when the owner loses theirs.
 func (s *Session) viewPlanContext(ctx context.Context, r catalog.Resolver, settings *types.Context) *bind.Context {
 	c := s.planContext(ctx, r, "", nil)
 	c.Types, c.Rights, c.Substitution, c.Trigger, c.Disabled = settings, nil, nil, nil, 0
@@ -156,6 +166,7 @@ func planView(c *bind.Context, view *catalog.Table, sources ...int) (_ *exec.Inc
 
 // fillIncrementalView implements schemachange.Session.FillIncrementalView.
 func (s *Session) fillIncrementalView(ctx context.Context, view *catalog.Table) error {
+	s.tx.filledViews = append(s.tx.filledViews, view.ID)
 	defer s.restrictTo(view.Owner)()
 	env := s.viewEnv()
 	v, err := planView(s.viewPlanContext(ctx, s.tx.catalog, env.Types), view, bind.AllRows)

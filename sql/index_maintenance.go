@@ -3,140 +3,91 @@ package sql
 import (
 	"context"
 	"slices"
-	"sync"
-	"time"
 
 	"github.com/cairndb/cairn/sql/access"
+	"github.com/cairndb/cairn/sql/analyze"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/txn"
 )
 
-// indexMaintainer vacuums the tables whose GIN indexes may have many stale rows, and rebuilds the vector indexes of
-// tables that have outgrown their centroids. It runs VACUUM and REINDEX CONCURRENTLY in a session of its own, for one
-// table at a time. The work is not recorded anywhere: if the node stops, the next write to the table starts it again.
-type indexMaintainer struct {
-	server *Server
-
-	mu sync.Mutex // guards the fields below
-	// tables have been written and may need maintenance.
-	tables          []catalog.ID
-	running, closed bool
-	done            sync.WaitGroup
-}
+// maintenanceJob is the kind of job that vacuums a table whose GIN indexes may have many stale rows, and rebuilds its
+// vector indexes once it has outgrown their centroids. The ID of the job is that of the table.
+const maintenanceJob = "index maintenance"
 
 // usesSegments reports whether a table has an index that VACUUM cleans.
 func usesSegments(t *catalog.Table) bool {
 	return slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return access.UsesSegments(&ix) })
 }
 
-// tableChanged is called after the row counts of a table have been stored.
-func (m *indexMaintainer) tableChanged(id catalog.ID) {
-	t := m.server.config.Catalog.Table(id)
+// dueMaintenance returns a table, the OIDs of its indexes that need training, and whether it needs a vacuum.
+func (s *Server) dueMaintenance(
+	ctx context.Context, id catalog.ID,
+) (t *catalog.Table, untrained []catalog.ID, vacuum bool, _ error) {
+	t = s.config.Catalog.Table(id)
 	isVector := func(ix catalog.Index) bool { return access.MethodOf(&ix).IsVector() }
 	if t == nil || !t.AnalyzesAutomatically() || !usesSegments(t) && !slices.ContainsFunc(t.Indexes, isVector) {
-		return
+		return nil, nil, false, nil
 	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.closed || slices.Contains(m.tables, id) {
-		return
-	}
-	if m.tables = append(m.tables, id); !m.running {
-		m.running = true
-		m.done.Go(m.run)
-	}
-}
-
-func (m *indexMaintainer) run() {
-	for {
-		m.mu.Lock()
-		if m.running = len(m.tables) > 0 && !m.closed; !m.running {
-			m.mu.Unlock()
-			return
-		}
-		id := m.tables[0]
-		m.tables = m.tables[1:]
-		m.mu.Unlock()
-		if err := m.maintain(id); err != nil {
-			m.server.config.Logger.Warn("failed to maintain the indexes of a table", "table", id, "error", err)
-		}
-	}
-}
-
-func (m *indexMaintainer) maintain(id catalog.ID) error {
-	ctx, cancel := context.WithTimeout(context.Background(), flushTimeout)
-	defer cancel()
-	counters, err := m.server.config.Catalog.ReadRowCounters(ctx, id)
-	t := m.server.config.Catalog.Table(id)
-	if err != nil || t == nil {
-		return err
+	counters, err := s.config.Catalog.ReadRowCounters(ctx, id)
+	if err != nil {
+		return nil, nil, false, err
 	}
 	for _, ix := range t.PublicIndexes() {
 		if access.NeedsTraining(ix, counters.Live) {
-			if err := m.execute(t, "REINDEX INDEX CONCURRENTLY", ix.Name); err != nil {
-				return err
-			}
+			untrained = append(untrained, ix.OID)
 		}
 	}
-	if usesSegments(t) && counters.IsDueForVacuum() {
-		return m.execute(t, "VACUUM (SKIP_LOCKED)", t.Name)
-	}
-	return nil
+	return t, untrained, usesSegments(t) && counters.IsDueForVacuum(), nil
 }
 
-// execute runs a command on the relation with a name in the schema of table t. Server.Close interrupts it by
-// terminating its session.
-func (m *indexMaintainer) execute(t *catalog.Table, command, name string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), flushTimeout)
-	defer cancel()
-	var database *catalog.Database
-	var schema *catalog.Schema
-	err := m.server.read(ctx, catalog.Names{}, func(x *catalog.Transaction) error {
-		all, err := x.Databases(ctx)
-		if i := slices.IndexFunc(all, func(d *catalog.Database) bool { return d.ID == t.Database }); i >= 0 {
-			database = all[i]
-			schema, err = x.SchemaByID(ctx, t.Schema)
+// scheduleMaintenance creates the job of a table if it needs one. It is called after the row counts of the table have
+// been stored.
+func (s *Server) scheduleMaintenance(ctx context.Context, id catalog.ID) error {
+	_, untrained, vacuum, err := s.dueMaintenance(ctx, id)
+	if untrained == nil && !vacuum {
+		return err
+	}
+	return s.config.Jobs.Ensure(ctx, int64(id), maintenanceJob)
+}
+
+// maintainIndexes runs a maintenanceJob. It needs no role, because only the expressions of the indexes are the code of
+// a user, and those are always evaluated as the table's owner.
+func (s *Server) maintainIndexes(ctx context.Context, job *jobs.Job) error {
+	t, untrained, vacuum, err := s.dueMaintenance(ctx, catalog.ID(job.ID))
+	if untrained == nil && !vacuum {
+		return err
+	}
+	login := jobLogin{application: maintenanceJob, activity: "maintain the indexes of " + t.Name}
+	err = s.read(ctx, catalog.Names{}, func(x *catalog.Transaction) error {
+		databases, err := catalog.Find[*catalog.Database](ctx, x.Newest(), catalog.WithOID(t.Database))
+		if err != nil || len(databases) == 0 {
+			return err
+		}
+		schema, err := x.SchemaByID(ctx, t.Schema)
+		if schema != nil && !schema.IsTemporary() {
+			login.database = databases[0].Name
 		}
 		return err
 	})
-	if err != nil || database == nil || schema == nil || schema.IsTemporary() {
+	if login.database == "" {
 		return err
 	}
-	session, err := m.server.Connect(ConnectRequest{
-		User: catalog.DefaultSuperuserName, Database: database.Name,
-		Settings: []StartupSetting{
-			{"application_name", "index maintenance"}, {"statement_timeout", "0"}, {"search_path", "pg_catalog"},
-		},
-	}, silentClient{})
-	if err != nil {
-		return err
+	for _, index := range untrained {
+		err := s.runForJob(ctx, login, func(ctx context.Context, session *Session) error {
+			session.tx.ranDDL = true
+			defer session.frame.setChangingSchema(true)()
+			return session.schemaEnv("", nil).RebuildIndex(txn.OnBehalfOf(ctx, session.tx.kv), t, index)
+		})
+		if err != nil {
+			return err
+		}
 	}
-	defer session.Close()
-	return session.Query(command + " " + types.QuoteIdentifier(schema.Name) + "." + types.QuoteIdentifier(name))
+	if !vacuum {
+		return nil
+	}
+	return s.runForJob(ctx, login, func(ctx context.Context, session *Session) error {
+		return session.vacuumTable(ctx, &parser.Vacuum{SkipLocked: true}, &analyze.Request{Table: t})
+	})
 }
-
-// close waits for a command in progress, whose session the caller must have terminated.
-func (m *indexMaintainer) close() {
-	m.mu.Lock()
-	m.closed = true
-	m.mu.Unlock()
-	m.done.Wait()
-}
-
-// silentClient is the client of a session that runs only statements without rows. It discards their output.
-type silentClient struct{ Client }
-
-func (silentClient) Complete(CommandTag)                {}
-func (silentClient) Notice(string, *pgerror.Error)      {}
-func (silentClient) SendNoticesWithin(time.Duration)    {}
-func (silentClient) SendNotifications()                 {}
-func (silentClient) Full() bool                         { return false }
-func (silentClient) Flush() error                       { return nil }
-func (silentClient) Mark() int64                        { return 0 }
-func (silentClient) Rewind(int64) bool                  { return true }
-func (silentClient) Output(int64, int64) ([]byte, bool) { return nil, false }
-func (silentClient) Put([]byte)                         {}
-func (silentClient) SyncFollows() bool                  { return false }
-func (silentClient) Interrupt()                         {}
-func (silentClient) Wake()                              {}

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -40,9 +41,6 @@ func init() {
 }
 
 func (s *Session) jobRows(ctx context.Context, emit emitRow) error {
-	if s.server.config.Jobs == nil {
-		return nil
-	}
 	rights, err := s.Rights(ctx)
 	if err != nil {
 		return err
@@ -51,7 +49,8 @@ func (s *Session) jobRows(ctx context.Context, emit emitRow) error {
 	for i := 0; err == nil && i < len(all); i++ {
 		j, text := &all[i], systemtable.TextOrNull
 		fraction, bytes := types.DNull, types.DNull
-		if j.Error != "" && !rights.Superuser() && (j.Kind == transfer.Import || j.Kind == transfer.Export) {
+		readsRows := j.Kind == transfer.Import || j.Kind == transfer.Export || j.Kind == maintenanceJob
+		if j.Error != "" && readsRows && !rights.Superuser() {
 			j.Error = "<insufficient privilege>" // The message may quote a row.
 		}
 		if j.User != "" {
@@ -82,31 +81,57 @@ func (s *Session) awaitJob(ctx context.Context, a *namedArguments) (types.Datum,
 
 // jobSettings override the defaults of roles and databases that are meant for applications.
 var jobSettings = []StartupSetting{
-	{"statement_timeout", "0"}, {"lock_timeout", "0"}, {"search_path", "pg_catalog"}, {"dialect", "postgres"},
-	{"default_transaction_isolation", "serializable"}, {"default_transaction_read_only", "off"}, {"role", "none"},
+	{"statement_timeout", "0"}, {"lock_timeout", "0"}, {"search_path", safeSearchPath}, {"dialect", "postgres"},
+	{"default_transaction_isolation", "serializable"}, {"default_transaction_read_only", "off"},
 	{"client_encoding", "UTF8"}, {"extra_float_digits", "1"},
 }
 
-// runForJob calls fn as the only statement of a transaction in a new session, and commits. It may retry fn. activity
-// is shown in pg_stat_activity. asOf is the timestamp of a historical transaction, or empty.
-func (s *Server) runForJob(
-	ctx context.Context, r ConnectRequest, activity string, asOf hlc.Timestamp,
-	fn func(context.Context, *Session) error,
-) error {
-	r.Settings = slices.Concat(jobSettings, []StartupSetting{{"application_name", "job"}}, r.Settings)
-	session, err := s.Connect(r, silentClient{})
+// jobLogin describes the session of a job.
+type jobLogin struct {
+	database string
+	// user, application and activity are shown in pg_stat_activity. The defaults are the first superuser and "job".
+	user, application, activity string
+	settings                    []StartupSetting
+	// asOf is the timestamp of a historical transaction, or empty.
+	asOf hlc.Timestamp
+}
+
+// connectJob opens the session of a job, which the end of ctx terminates. No role logs in. The session has only the
+// privileges of PUBLIC and can run no routine, except after Session.workFor and inside Session.restrictTo.
+func (s *Server) connectJob(ctx context.Context, l jobLogin, client Client) (_ *Session, close func(), _ error) {
+	application := []StartupSetting{{"application_name", cmp.Or(l.application, "job")}}
+	session, err := s.Connect(ConnectRequest{
+		User: cmp.Or(l.user, catalog.DefaultSuperuserName), Database: l.database,
+		Settings: slices.Concat(jobSettings, application, l.settings), forJob: true,
+	}, client)
+	if err != nil {
+		return nil, nil, err
+	}
+	session.activity.setApplicationName(session.settings.current.ApplicationName)
+	stop := context.AfterFunc(ctx, func() {
+		session.Terminate(pgerror.New(pgerror.AdminShutdown, "terminating the session of a job"))
+	})
+	return session, func() {
+		stop()
+		session.Close()
+	}, nil
+}
+
+// runForJob calls fn as the only statement of a transaction in a new session, and commits. It may retry fn.
+func (s *Server) runForJob(ctx context.Context, l jobLogin, fn func(context.Context, *Session) error) error {
+	session, closeSession, err := s.connectJob(ctx, l, silentClient{})
 	if err != nil {
 		return err
 	}
-	defer session.Close()
-	statement := session.beginRequest(activity)
+	defer closeSession()
+	statement := session.beginRequest(l.activity)
 	defer session.endRequest()
-	defer context.AfterFunc(ctx, session.Cancel)()
-	if !asOf.IsEmpty() {
+	if !l.asOf.IsEmpty() {
 		session.beginImplicit()
-		session.tx.asOf, session.tx.readOnly = asOf, true
+		session.tx.asOf, session.tx.readOnly = l.asOf, true
 	}
 	attempt := func() error {
+		session.workFor("")
 		if err := session.beginStatement(statement); err != nil {
 			return err
 		}
@@ -127,26 +152,19 @@ func (s *Server) rangeSpans(ctx context.Context, span kvpb.Span) []exec.RangeSpa
 	return s.config.RangeSpans(ctx, span)
 }
 
-// anySuperuserLogin returns a request for a session in which the role and the database do not matter.
-func (s *Server) anySuperuserLogin(ctx context.Context) (r ConnectRequest, _ error) {
-	err := s.read(ctx, catalog.Names{}, func(x *catalog.Transaction) error {
-		schema, err := x.Image(ctx)
-		if err != nil {
-			return err
-		}
-		for _, d := range slices.Backward(schema.All()) {
-			if role, ok := d.(*catalog.Role); ok && role.Superuser && role.Login {
-				r.User = role.Name
-			}
-			// A session in a template would block CREATE DATABASE.
-			if db, ok := d.(*catalog.Database); ok && !db.RefusesConnections && (r.Database == "" || !db.IsTemplate) {
-				r.Database = db.Name
-			}
-		}
-		if r.User == "" {
-			return pgerror.New(pgerror.ObjectNotInPrerequisiteState, "the job needs a superuser that can log in")
-		}
-		return nil
-	})
-	return r, err
-}
+// silentClient is the client of a session that runs only statements without rows. It discards their output.
+type silentClient struct{ Client }
+
+func (silentClient) Complete(CommandTag)                {}
+func (silentClient) Notice(string, *pgerror.Error)      {}
+func (silentClient) SendNoticesWithin(time.Duration)    {}
+func (silentClient) SendNotifications()                 {}
+func (silentClient) Full() bool                         { return false }
+func (silentClient) Flush() error                       { return nil }
+func (silentClient) Mark() int64                        { return 0 }
+func (silentClient) Rewind(int64) bool                  { return true }
+func (silentClient) Output(int64, int64) ([]byte, bool) { return nil, false }
+func (silentClient) Put([]byte)                         {}
+func (silentClient) SyncFollows() bool                  { return false }
+func (silentClient) Interrupt()                         {}
+func (silentClient) Wake()                              {}

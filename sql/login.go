@@ -29,7 +29,9 @@ func (s *Session) login() error {
 		s.notifications.database, s.counters = uint32(database.ID), s.server.countersOf(database.ID)
 		s.observer.database = database.ID
 		s.settings.restore(settingsSnapshot{current: s.server.defaults, nonLocal: s.server.defaults})
-		s.become(settings.Builtin("session_authorization"), role, false)
+		if !s.request.forJob {
+			s.become(settings.Builtin("session_authorization"), role, false)
+		}
 		first, err := catalog.BootstrapSuperuser(ctx, x)
 		if err != nil {
 			return err
@@ -41,13 +43,13 @@ func (s *Session) login() error {
 			if placement.IsParameter(name) {
 				continue // It applies to the database's tables, not to sessions.
 			}
-			if err := s.assignAtLogin(ctx, x, name, value, true); err != nil {
+			if err := s.assignAtLogin(ctx, x, name, value, true); err != nil && !s.request.forJob {
 				s.server.config.Logger.Warn("a default setting was not applied", "role", role.Name,
 					"database", database.Name, "setting", name, "error", err)
 			}
 		}
 		for _, w := range s.request.Settings {
-			if err := s.assignAtLogin(ctx, x, w.Name, w.Value, false); err != nil {
+			if err := s.assignAtLogin(ctx, x, w.Name, w.Value, s.request.forJob); err != nil {
 				return err
 			}
 		}
@@ -65,7 +67,7 @@ func (s *Session) checkLogin(ctx context.Context, x *catalog.Transaction) (*cata
 	if role == nil {
 		return nil, nil, pgerror.Newf(pgerror.InvalidAuthorization, "role \"%s\" does not exist", s.request.User)
 	}
-	if !role.Login {
+	if !role.Login && !s.request.forJob {
 		return nil, nil, pgerror.Newf(pgerror.InvalidAuthorization, "role \"%s\" is not permitted to log in", role.Name)
 	}
 	if s.request.Replication && !mayReplicate(role) {
@@ -78,6 +80,9 @@ func (s *Session) checkLogin(ctx context.Context, x *catalog.Transaction) (*cata
 	}
 	if database == nil {
 		return nil, nil, pgerror.Newf(pgerror.InvalidCatalogName, "database \"%s\" does not exist", s.request.Database)
+	}
+	if s.request.forJob {
+		return role, database, nil
 	}
 	if database.RefusesConnections {
 		return nil, nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,

@@ -66,7 +66,7 @@ func (p *nestedPlan) isValid(s *Session, v bind.Variables, want *types.T) bool {
 func (p *nestedPlan) suits(s *Session) bool {
 	c, made, now := p.cached, &p.environment, &s.routines.environment
 	// A plan without an epoch depends on something that only lasts for its transaction, such as the value of 'now'.
-	if made.schema != now.schema || made.acting != now.acting ||
+	if made.schema != now.schema || made.authority != now.authority ||
 		c.plan.Epoch == 0 && made.transaction != now.transaction {
 		return false
 	}

@@ -138,7 +138,7 @@ func (s *Server) Answer(ctx context.Context, r *PeerRequest) *PeerAnswer {
 		case <-time.After(catchUpTimeout):
 		}
 	}
-	if r.Jobs && s.config.Jobs != nil {
+	if r.Jobs {
 		s.config.Jobs.Wake()
 	}
 	if r.Snapshot != "" {

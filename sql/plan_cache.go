@@ -62,6 +62,8 @@ type recorder struct {
 	tables []*catalog.Table
 	// definitions are the views and routines that were resolved. Unlike tables, they are not locked.
 	definitions []catalog.Descriptor
+	// relations are all tables, views and sequences that were resolved.
+	relations []catalog.Relation
 	// uncommitted is set if the current transaction has changed one of the resolved relations.
 	uncommitted bool
 }
@@ -75,6 +77,9 @@ func (r *recorder) note(d catalog.Relation) {
 	}
 	if t, ok := d.(*catalog.Table); ok && t != nil && !t.IsVirtual() && !slices.Contains(r.tables, t) {
 		r.tables = append(r.tables, t)
+	}
+	if d.Kind() != catalog.FunctionKind {
+		r.relations = append(r.relations, d)
 	}
 	if d.Kind() == catalog.ViewKind || d.Kind() == catalog.FunctionKind {
 		r.definitions = append(r.definitions, d)
@@ -218,6 +223,9 @@ func (s *Session) buildParameterizedPlan(
 		})
 		return built, err
 	})
+	if err == nil {
+		err = s.checkHistoricalUse(ctx, r.relations)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -260,7 +268,7 @@ func (c *cachedPlan) resultColumns() (columns []plan.ResultColumn) {
 func (s *Session) planNames() planNames {
 	return planNames{
 		database: s.request.Database, user: s.CurrentUser(),
-		searchPath: s.settings.current.Get(settings.Builtin("search_path")), temporary: s.temporary.schema,
+		searchPath: s.settings.current.Get(settings.Builtin("search_path")), temporary: s.visibleTemporary(),
 		disabled: s.settings.current.Disabled, disabledRewrites: s.settings.current.DisabledRewrites,
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -94,79 +93,4 @@ func (s *sessionFunctions) RowSecurityActive(ctx context.Context, table types.OI
 	r, err := s.tx.catalog.Unlocked().RelationByID(ctx, catalog.ID(table))
 	t, ok := r.(*catalog.Table)
 	return ok && rights.SubjectToRowSecurity(t), err
-}
-
-// actAs makes role the current user until the caller calls restore. It is used to evaluate expressions that this role
-// has defined, such as a table owner's constraints, on behalf of another user. restore also
-// undoes any changes to settings, because an expression could otherwise change search_path and so redirect the user's
-// later statements to its own objects.
-func (s *Session) actAs(role string) (restore func()) {
-	acting, before := s.frame.acting, s.settings.snapshot()
-	s.frame.acting = role
-	return func() {
-		s.frame.acting = acting
-		if s.settings.snapshot() != before {
-			s.settings.restore(before)
-			s.applySettings()
-		}
-	}
-}
-
-// restrictTo is actAs for a maintenance statement such as REFRESH MATERIALIZED VIEW, which a superuser may run on the
-// objects of other roles. Their functions must not leave anything in the session that the user would later run with
-// their own privileges, such as a temporary view or a prepared statement. PostgreSQL calls this a security-restricted
-// operation (see CVE-2009-4136 and CVE-2020-25695).
-func (s *Session) restrictTo(role string) (restore func()) {
-	restricted, restoreRole := s.frame.restricted, s.actAs(role)
-	s.frame.restricted = true
-	return func() {
-		s.frame.restricted = restricted
-		restoreRole()
-	}
-}
-
-// checkUnrestricted returns error 42501 in a security-restricted operation if a statement changes the state of the
-// session. Temporary objects and deferred triggers are refused where they are created.
-func (s *Session) checkUnrestricted(n parser.Node) error {
-	if !s.frame.restricted {
-		return nil
-	}
-	var action string
-	switch n := n.(type) {
-	case *parser.Prepare, *parser.Deallocate, *parser.Discard:
-		action = "execute " + commandName(n)
-	case *parser.CloseCursor:
-		action = "execute CLOSE"
-	case *parser.Listen:
-		if n.Kind != "notify" {
-			action = "execute " + commandName(n)
-		}
-	case *parser.DeclareCursor:
-		if n.Hold {
-			action = "create a cursor WITH HOLD"
-		}
-	}
-	if action == "" {
-		return nil
-	}
-	return pgerror.Restricted(action)
-}
-
-// CurrentUser implements types.SessionFunctions.
-func (s *Session) CurrentUser() string {
-	if s.frame.acting != "" {
-		return s.frame.acting
-	}
-	if role, _ := s.settings.current.Lookup("role"); role != "" && role != "none" {
-		return role
-	}
-	return s.SessionUser()
-}
-
-// SessionUser implements types.SessionFunctions.
-func (s *Session) SessionUser() string {
-	if user, _ := s.settings.current.Lookup("session_authorization"); user != "" {
-		return user
-	}
-	return s.request.User
 }

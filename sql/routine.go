@@ -104,6 +104,13 @@ func (s *Session) callRoutine(
 	if err := checkInvocation(f, in); err != nil {
 		return types.DNull, err
 	}
+	if s.tx.catalog.WasDropped(f) {
+		return types.DNull, pgerror.Newf(pgerror.UndefinedFunction, "function %s no longer exists", f.Display())
+	}
+	if call.InPolicy && !s.frame.inPolicy {
+		s.frame.inPolicy = true
+		defer func() { s.frame.inPolicy = false }()
+	}
 	// The binder checks the functions that a statement names. This check covers stored expressions too, such as those
 	// of indexes and domains, which are bound without a user. Triggers are checked when they are created.
 	if in.Trigger == nil && in.Event == "" && !call.Exempt && r.allowedIn != s.routines.generation {
@@ -143,10 +150,14 @@ func checkInvocation(f *catalog.Function, in *plpgsql.Invocation) error {
 	return nil
 }
 
-// runBody runs a body in a new routine frame. See routineFrame for readOnly and mayCommit.
+// runBody runs a body in a new routine frame. All routines are entered here. See routineFrame for readOnly and
+// mayCommit.
 func (s *Session) runBody(
 	ctx context.Context, body *compiledBody, in *plpgsql.Invocation, readOnly, mayCommit bool,
 ) (types.Datum, error) {
+	if err := s.frame.checkNotBarred(); err != nil {
+		return types.DNull, err
+	}
 	if held := s.heldByCaller(); held > 0 {
 		if err := s.calls.account.Grow(held); err != nil {
 			return types.DNull, s.trace(err)
@@ -173,7 +184,7 @@ func (s *Session) runBody(
 
 // enterRoutineContext applies a routine's SECURITY DEFINER and SET clauses until leave is called.
 func (s *Session) enterRoutineContext(ctx context.Context, f *catalog.Function) (leave func(), _ error) {
-	acting, definer, before := s.frame.acting, s.frame.definer, s.settings.snapshot()
+	outer, before := s.frame.authority, s.settings.snapshot()
 	var entered settingsSnapshot
 	var saved int64 // the memory of the values that leave restores
 	if len(f.Settings) > 0 {
@@ -187,7 +198,7 @@ func (s *Session) enterRoutineContext(ctx context.Context, f *catalog.Function) 
 	}
 	leave = func() {
 		s.calls.account.Shrink(saved)
-		s.frame.acting, s.frame.definer = acting, definer
+		s.frame.authority = outer
 		s.settings.leaveRoutine(f.Settings, before, entered)
 		s.applySettings()
 		s.applyNames()

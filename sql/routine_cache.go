@@ -35,9 +35,9 @@ type planEnvironment struct {
 	transaction *catalog.Transaction
 	schema      catalog.SchemaVersion
 	settings    *settings.Values
-	// acting is statementFrame.acting, and temporary is the name of the session's temporary schema.
-	acting, temporary string
-	statistics        uint64
+	authority   authority
+	temporary   string // the name of the session's temporary schema
+	statistics  uint64
 }
 
 // maxRoutineCacheBytes is the size above which the cache is emptied between statements.
@@ -78,8 +78,8 @@ type triggerKey struct {
 // settings or the current user.
 func (s *Session) refreshEnvironment() {
 	now := planEnvironment{
-		transaction: s.tx.catalog, settings: s.settings.current, acting: s.frame.acting, temporary: s.temporary.schema,
-		statistics: s.server.config.Catalog.StatisticsEpoch(),
+		transaction: s.tx.catalog, settings: s.settings.current, authority: s.frame.authority,
+		temporary: s.temporary.schema, statistics: s.server.config.Catalog.StatisticsEpoch(),
 	}
 	if s.tx.catalog != nil {
 		now.schema = s.tx.catalog.SchemaVersion()

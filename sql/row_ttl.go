@@ -11,7 +11,6 @@ import (
 	"github.com/cairndb/cairn/sql/ttl"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // This file gives the job of package ttl its sessions, and shows its state.
@@ -21,37 +20,33 @@ func init() {
 		index text, status text, started timestamptz, finished timestamptz, rows_deleted int8, error text`}.register()
 }
 
-// RowTTL returns the service that deletes expired rows. It is nil without Config.Jobs.
+// RowTTL returns the service that deletes expired rows.
 func (s *Server) RowTTL() *ttl.Service { return s.rowTTL }
 
 func (s *Server) newTTLService() *ttl.Service {
 	c := &s.config
 	return ttl.NewService(ttl.Config{
-		DB: c.DB, Jobs: c.Jobs, Logger: c.Logger, Pace: c.Admission.Pace, NewDeleter: s.newExpiredRowDeleter,
+		DB: c.DB, Jobs: c.Jobs, Logger: c.Logger, Pace: c.Admission.Pace, Delete: s.deleteExpired,
 	})
 }
 
-// newExpiredRowDeleter implements ttl.Config.NewDeleter. The transactions need a session, because index expressions may
-// call routines. Each has its own, so that DROP DATABASE finds the database vacant in between.
-func (s *Server) newExpiredRowDeleter(ctx context.Context, database string) (ttl.Deleter, error) {
-	login, err := s.anySuperuserLogin(ctx)
-	login.Database = database
-	login.Settings = []StartupSetting{
+// deleteExpired implements ttl.Config.Delete. The transactions need a session, because index expressions may call
+// routines. Each has its own, so that DROP DATABASE finds the database vacant in between.
+func (s *Server) deleteExpired(ctx context.Context, database string, table catalog.ID, rowKeys [][]byte) (int, error) {
+	login := jobLogin{database: database, activity: "delete expired rows", settings: []StartupSetting{
 		{"lock_timeout", ttl.LockTimeout.String()}, {"statement_timeout", ttl.DeleteTimeout.String()},
+	}}
+	var deleted int
+	err := s.runForJob(ctx, login, func(ctx context.Context, session *Session) (err error) {
+		deleted, err = session.deleteExpired(ctx, table, rowKeys)
+		return err
+	})
+	if code := pgerror.Code(err); code == pgerror.UndefinedTable || code == pgerror.InvalidCatalogName {
+		return 0, nil // The job has not yet learned that the table was dropped.
+	} else if err != nil {
+		return 0, err
 	}
-	return func(ctx context.Context, table catalog.ID, rowKeys [][]byte) (deleted int, _ error) {
-		err := s.runForJob(ctx, login, "delete expired rows", hlc.Timestamp{},
-			func(ctx context.Context, session *Session) (err error) {
-				deleted, err = session.deleteExpired(ctx, table, rowKeys)
-				return err
-			})
-		if code := pgerror.Code(err); code == pgerror.UndefinedTable || code == pgerror.InvalidCatalogName {
-			return 0, nil // The job has not yet learned that the table was dropped.
-		} else if err != nil {
-			return 0, err
-		}
-		return deleted, nil
-	}, err
+	return deleted, nil
 }
 
 func (s *Session) deleteExpired(ctx context.Context, table catalog.ID, rowKeys [][]byte) (int, error) {
@@ -62,7 +57,7 @@ func (s *Session) deleteExpired(ctx context.Context, table catalog.ID, rowKeys [
 	if enabled, _ := t.TTLJob(); !enabled { // The job's own copy of the schema may be a few seconds old.
 		return 0, nil
 	}
-	defer s.restrictTo(t.Owner)()
+	s.workFor(t.Owner)
 	env := &exec.Env{}
 	s.fillEnv(env)
 	return exec.DeleteExpired(ctx, env, t, rowKeys, kvpb.WaitSkip)
@@ -70,9 +65,6 @@ func (s *Session) deleteExpired(ctx context.Context, table catalog.ID, rowKeys [
 
 // ttlRows lists the tables of the current database that have a TTL and store rows.
 func (s *Session) ttlRows(ctx context.Context, emit emitRow) error {
-	if s.server.rowTTL == nil {
-		return nil
-	}
 	rights, err := s.Rights(ctx)
 	if err != nil {
 		return err

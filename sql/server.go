@@ -43,7 +43,7 @@ const PostgresVersion = "15.18"
 type Config struct {
 	DB      *txn.DB
 	Catalog *catalog.Manager
-	// Jobs runs the background work of schema changes. If it is nil, schema changes that need a job fail.
+	// Jobs runs all background work.
 	Jobs      *jobs.Registry
 	Clock     *hlc.Clock
 	Node      kvpb.NodeID
@@ -73,8 +73,8 @@ type Config struct {
 	SplitKeys func(start, end []byte) [][]byte
 	// ScanCache is passed to the executor and may be nil.
 	ScanCache *scancache.Cache
-	// MaxSQLMemory limits the total memory of all queries and sessions, in bytes. One session may use half of it. 0
-	// means no limit.
+	// MaxSQLMemory limits the total memory of all queries, sessions and jobs, in bytes. One session or job may use half
+	// of it. 0 means no limit.
 	MaxSQLMemory int64
 	// Disk holds the temporary files of queries that spill. If it is nil, such queries fail.
 	Disk *exec.Disk
@@ -105,19 +105,18 @@ type Server struct {
 	notifiers   sync.WaitGroup
 	changes     changeCounter
 	scans       catalog.ScanCounts
-	maintainer  indexMaintainer
 	queue       *notify.Queue
 	statistics  *querystats.Store
 	contention  *querystats.ContentionLog
 	ended       querystats.History
-	exchange    *exec.Exchange  // nil without Config.Peers
-	backups     *backup.Service // nil without Config.Jobs, as are the next three
+	exchange    *exec.Exchange // nil without Config.Peers
+	backups     *backup.Service
 	transfers   *transfer.Service
 	rowTTL      *ttl.Service
 	changefeeds *changefeed.Service
 	slots       replication.Slots
 
-	subscriptions *subscription.Service // nil without Config.Jobs
+	subscriptions *subscription.Service
 
 	mu        sync.Mutex // guards the fields below
 	sessions  map[int32]*Session
@@ -133,7 +132,7 @@ func NewServer(c Config) (*Server, error) {
 	}
 	s := &Server{config: c, memory: exec.NewMemory(c.MaxSQLMemory, nil), sessions: make(map[int32]*Session)}
 	s.defaults = settings.Defaults().With(settings.Builtin("ssl"), settings.OnOff(c.TLS))
-	s.changes.server, s.maintainer.server = s, s
+	s.changes.server = s
 	s.started, s.xids = s.now(), catalog.NewTransactionIDs(c.DB.NonTransactional())
 	queue := notify.Config{DB: c.DB, Node: c.Node, Logger: c.Logger}
 	if c.Peers != nil {
@@ -150,13 +149,17 @@ func NewServer(c Config) (*Server, error) {
 	s.slots.Source = &rowfeed.Source{
 		DB: c.DB, Catalog: c.Catalog, Memory: s.memory, ParseExpression: schemachange.ParseExpression,
 	}
-	if c.Jobs != nil {
-		s.backups, s.transfers, s.rowTTL = s.newBackupService(), s.newTransferService(), s.newTTLService()
-		s.changefeeds = s.newChangefeedService()
-		s.subscriptions = s.newSubscriptionService()
-	}
+	c.Jobs.SetAccounts(func() jobs.Account { return s.newMemory() })
+	c.Jobs.Register(maintenanceJob, s.maintainIndexes)
+	s.changes.chore = c.Jobs.NewChore("store row counts", flushTimeout,
+		func(ctx context.Context) error { return s.changes.flush(ctx, 0) })
+	s.backups, s.transfers, s.rowTTL = s.newBackupService(), s.newTransferService(), s.newTTLService()
+	s.changefeeds, s.subscriptions = s.newChangefeedService(), s.newSubscriptionService()
 	return s, nil
 }
+
+// newMemory returns the budget of a session or a job.
+func (s *Server) newMemory() *exec.Memory { return exec.NewMemory(s.config.MaxSQLMemory/2, s.memory) }
 
 // now returns the current time as a timestamptz.
 func (s *Server) now() int64 {
@@ -198,15 +201,11 @@ func (s *Server) Close() {
 	if s.exchange != nil {
 		s.exchange.Close()
 	}
-	if s.changefeeds != nil {
-		s.changefeeds.Close()
-	}
+	s.changefeeds.Close()
 	s.notifiers.Wait()
 	s.contention.Close()
 	s.queue.Close()
 	s.xids.Close()
-	s.changes.close()
-	s.maintainer.close()
 }
 
 // Role returns a role for authentication, or nil if there is none. groups holds its name and the names of all roles
@@ -251,6 +250,9 @@ type ConnectRequest struct {
 	TLS *catalog.TLSInfo
 	// Replication is set if the client may also send the commands of the replication protocol.
 	Replication bool
+	// forJob is set for the session of a job, which has not logged in. User then grants nothing, and only decides who
+	// may see and signal the session.
+	forJob bool
 }
 
 // Connect opens a session, which the caller must close. It returns error 28000 if the role does not exist or may not

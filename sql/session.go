@@ -67,7 +67,7 @@ type Session struct {
 func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	config := &server.config
 	s := &Session{server: server, client: client, request: r}
-	s.memory = exec.NewMemory(config.MaxSQLMemory/2, server.memory)
+	s.memory = server.newMemory()
 	s.account = types.Account{Budget: s.memory, Allowance: sessionAllowance}
 
 	s.tx.account, s.calls.account, s.calls.rows.Types = &s.account, &s.account, &s.types
@@ -85,9 +85,9 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 
 	s.functions = sessionFunctions{Session: s, Inspector: introspect.New(inspectedSession{s})}
 	s.dialect, s.functions.dialectFunctions = newDialect(s)
-	s.views.s = s
+	s.views.s, s.frame.barred = s, r.forJob
 	s.callbacks = execCallbacks{
-		s.boundExpression, s.boundTriggerCondition, s.tx.countChanges, s.runReferentialAction, s.actAs,
+		s.boundExpression, s.boundTriggerCondition, s.tx.countChanges, s.runReferentialAction,
 		s.functions.TransactionID, s.mayDeferChecks,
 	}
 	s.types.SetSession(&s.functions)

@@ -173,7 +173,7 @@ func (s *Session) setRole(
 		return pgerror.Newf(pgerror.InsufficientPrivilege,
 			"cannot set parameter \"%s\" within security-definer function", g.Name)
 	}
-	if s.frame.acting != "" {
+	if s.frame.acting != "" || s.request.forJob {
 		return pgerror.Newf(pgerror.InsufficientPrivilege,
 			"cannot set parameter \"%s\" within security-restricted operation", g.Name)
 	}

@@ -195,7 +195,9 @@ func (s *Session) applyNames() {
 	s.settings.names = s.planNames()
 	s.types.SettingsVersion++
 	if s.tx.catalog != nil {
-		s.tx.catalog.SetNames(s.names())
+		names := s.names()
+		names.Database = s.tx.catalog.Names().Database // A schema change may be working in another database.
+		s.tx.catalog.SetNames(names)
 	}
 }
 
@@ -203,7 +205,7 @@ func (s *Session) applyNames() {
 func (s *Session) names() catalog.Names {
 	return catalog.Names{
 		Database: s.request.Database, SearchPath: s.settings.current.SearchPath, User: s.CurrentUser(),
-		Temporary: s.temporary.schema,
+		Temporary: s.visibleTemporary(),
 	}
 }
 

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -9,7 +10,6 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/copyio"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/subscription"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
@@ -23,7 +23,7 @@ type subscriptionSession struct {
 	output *countingClient
 	// statements has the names of the prepared statements, by their texts.
 	statements map[string]preparedChange
-	stop       func() bool
+	close      func()
 }
 
 type preparedChange struct {
@@ -42,34 +42,25 @@ type countingClient struct {
 
 func (c *countingClient) Complete(tag CommandTag) { c.rows = tag.Rows }
 
-// connectSubscription implements subscription.Config.Connect. It does not log in as the owner, which may lack LOGIN.
+// connectSubscription implements subscription.Config.Connect.
 func (s *Server) connectSubscription(
 	ctx context.Context, database string, d *catalog.Subscription,
 ) (subscription.Session, error) {
-	login, err := s.anySuperuserLogin(ctx)
-	if err != nil {
-		return nil, err
+	login := jobLogin{
+		database: database, user: d.Owner, application: "subscription " + d.Name, settings: []StartupSetting{
+			{"session_replication_role", "replica"}, {"datestyle", "ISO"}, {"intervalstyle", "postgres"},
+			{"row_security", "off"},
+		},
 	}
-	login.Database, login.Settings = database, slices.Concat(jobSettings, []StartupSetting{
-		{"application_name", "subscription " + d.Name}, {"session_replication_role", "replica"},
-		{"datestyle", "ISO"}, {"intervalstyle", "postgres"}, {"row_security", "off"}, {"role", d.Owner},
-	})
 	output := &countingClient{}
-	session, err := s.Connect(login, output)
+	session, closeSession, err := s.connectJob(ctx, login, output)
 	if err != nil {
 		return nil, err
 	}
-	session.activity.setApplicationName(session.settings.current.ApplicationName)
-	stop := context.AfterFunc(ctx, func() {
-		session.Terminate(pgerror.New(pgerror.AdminShutdown, "terminating logical replication worker"))
-	})
-	return &subscriptionSession{session, output, map[string]preparedChange{}, stop}, nil
+	return &subscriptionSession{session, output, map[string]preparedChange{}, closeSession}, nil
 }
 
-func (s *subscriptionSession) Close() {
-	s.stop()
-	s.Session.Close()
-}
+func (s *subscriptionSession) Close() { s.close() }
 
 func (s *subscriptionSession) Begin(origin hlc.Timestamp, serializable bool) error {
 	if e := s.Terminated(); e != nil {
@@ -107,7 +98,8 @@ func (s *subscriptionSession) Do(fn func(context.Context, *catalog.Transaction, 
 }
 
 func (s *subscriptionSession) Exec(statement *subscription.Statement) (int64, error) {
-	defer s.restrictTo(statement.Owner)()
+	defer s.restrictTo(cmp.Or(statement.Owner, s.request.User))()
+	s.frame.barred = statement.Owner == ""
 	p, ok := s.statements[statement.Text]
 	if !ok || !slices.Equal(p.types, statement.Types) {
 		if ok || len(s.statements) == maxPreparedChanges {
@@ -163,9 +155,16 @@ func (s *subscriptionSession) Copy(c *subscription.Copy, finish func(context.Con
 	return s.runExtended("COPY "+c.Table.String()+" FROM publisher", func(ctx context.Context) error {
 		s.ensureTxn()
 		s.setOrigin(c.Origin)
-		restore := s.restrictTo(c.Owner)
+		if err := s.beginStatement(ctx); err != nil {
+			return err
+		}
+		t, err := subscription.TargetTable(ctx, s.tx.catalog.Relation, c.Table)
+		if err != nil {
+			return err
+		}
+		s.workFor(t.Owner)
+		defer s.workFor("")
 		rows, err := s.copyRows(ctx, n, "", open)
-		restore()
 		if err == nil {
 			err = finish(ctx, s.tx.kv, rows)
 		}

@@ -26,13 +26,13 @@ func init() {
 func (s *Server) newSubscriptionService() *subscription.Service {
 	c := &s.config
 	return subscription.NewService(subscription.Config{
-		DB: c.DB, Catalog: c.Catalog, Jobs: c.Jobs, Logger: c.Logger, Memory: s.memory, SystemID: s.systemID(),
+		DB: c.DB, Catalog: c.Catalog, Jobs: c.Jobs, Logger: c.Logger, SystemID: s.systemID(),
 		Connect:  s.connectSubscription,
 		Announce: func(ctx context.Context) { s.askOthers(ctx, &PeerRequest{Jobs: true}) },
 	})
 }
 
-// Subscriptions returns the service that runs the workers of subscriptions. It is nil without Config.Jobs.
+// Subscriptions returns the service that runs the workers of subscriptions.
 func (s *Server) Subscriptions() *subscription.Service { return s.subscriptions }
 
 // hideConnectionString keeps the password in a statement about a subscription out of pg_stat_activity.

@@ -79,6 +79,8 @@ type transaction struct {
 	undoErr error
 	// changed holds the row modification counts by table, for auto-analyze.
 	changed []catalog.RowChanges
+	// filledViews are the incremental views that the transaction has populated.
+	filledViews []catalog.ID
 	// deferred holds the pending checks of deferred constraints.
 	deferred exec.Deferred
 
@@ -112,7 +114,7 @@ func (tx *transaction) init(before settingsSnapshot) {
 	tx.statements, tx.irreversible, tx.ranDDL, tx.multiStatement, tx.xid = 0, 0, false, false, 0
 	tx.asOf, tx.pipelined, tx.moreFollows = hlc.Timestamp{}, false, false
 	tx.replay.reset()
-	tx.changed, tx.retried, tx.imported = tx.changed[:0], false, hlc.Timestamp{}
+	tx.changed, tx.retried, tx.imported, tx.filledViews = tx.changed[:0], false, hlc.Timestamp{}, nil
 	tx.continued, tx.unused, tx.recentXID, tx.namedLevel, tx.showedTemporary = false, false, 0, false, false
 }
 
@@ -162,7 +164,7 @@ func (s *Session) publishLocks() {
 // commit commits the transaction. After an error the transaction is still open, and the caller must retry it or roll it
 // back.
 func (s *Session) commit(ctx context.Context) error {
-	if s.server.config.TakeCommitFault != nil && !s.isBackground() {
+	if s.server.config.TakeCommitFault != nil && !s.request.forJob {
 		return s.commitWithFaults(ctx)
 	}
 	return s.commitBy(ctx, s.commitWithNotifications)
@@ -180,6 +182,11 @@ func (s *Session) commitBy(ctx context.Context, end func(context.Context) error)
 		}
 		if err := s.commitTemporary(ctx); err != nil {
 			return err
+		}
+		if s.tx.filledViews != nil { // Another transaction may have revoked a membership of their owners meanwhile.
+			if err := s.schemaEnv("", nil).StopUnauthorizedViews(ctx, s.tx.filledViews); err != nil {
+				return err
+			}
 		}
 		// Stop the portals that end with the transaction, but do not close them yet, because a retry must run them
 		// again if the commit fails.
@@ -241,13 +248,18 @@ func (s *Session) rollbackKV() {
 		return
 	}
 	s.counters.rollbacks.Add(1)
+	s.observeTransaction()
+	s.discardKV()
+}
+
+// discardKV is rollbackKV for an open KV transaction that statistics should not count.
+func (s *Session) discardKV() {
 	ctx := context.Background()
 	// The KV transaction is rolled back first, because it may hold locks on keys that the catalog must clean up.
 	if err := s.tx.kv.Rollback(ctx); err != nil {
 		s.server.config.Logger.Debug("rollback failed", "error", err)
 	}
 	s.tx.catalog.RolledBack(ctx)
-	s.observeTransaction()
 	s.tx.kv, s.tx.catalog = nil, nil
 	s.activity.setTransaction(nil)
 	s.advisory.releaseSince(0, false)

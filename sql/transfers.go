@@ -34,7 +34,7 @@ func init() {
 func (s *Server) newTransferService() *transfer.Service {
 	c := &s.config
 	return transfer.NewService(transfer.Config{
-		DB: c.DB, Jobs: c.Jobs, Logger: c.Logger, Memory: s.memory, RangeSpans: s.rangeSpans, Pace: c.Admission.Pace,
+		DB: c.DB, Jobs: c.Jobs, Logger: c.Logger, RangeSpans: s.rangeSpans, Pace: c.Admission.Pace,
 		InSession: s.inTransferSession,
 	})
 }
@@ -61,8 +61,11 @@ func (s *Session) startTransfer(
 		}
 	}
 	r.Login = transfer.Login{User: s.CurrentUser(), Database: s.request.Database, Settings: map[string]string{}}
-	for _, name := range []string{"search_path", "timezone", "datestyle", "intervalstyle", "session_replication_role"} {
+	for _, name := range []string{"timezone", "datestyle", "intervalstyle", "session_replication_role"} {
 		r.Login.Settings[name] = s.settings.value(name)
+	}
+	if r.Query != "" { // The user has written the query for this path.
+		r.Login.Settings["search_path"] = s.settings.value("search_path")
 	}
 	if a.err != nil {
 		return types.DNull, a.err
@@ -88,19 +91,15 @@ func (s *Session) startTransfer(
 	return types.Int(id), err
 }
 
-// inTransferSession implements transfer.Config.InSession. It does not log in as the job's user, which may lack LOGIN.
+// inTransferSession implements transfer.Config.InSession.
 func (s *Server) inTransferSession(
 	ctx context.Context, l transfer.Login, at hlc.Timestamp, fn func(context.Context, transfer.Session) error,
 ) error {
-	login, err := s.anySuperuserLogin(ctx)
-	if err != nil {
-		return err
-	}
+	login := jobLogin{database: l.Database, activity: "import or export", asOf: at}
 	for name, value := range l.Settings {
-		login.Settings = append(login.Settings, StartupSetting{name, value})
+		login.settings = append(login.settings, StartupSetting{name, value})
 	}
-	login.Database, login.Settings = l.Database, append(login.Settings, StartupSetting{"role", l.User})
-	return s.runForJob(ctx, login, "import or export", at, func(ctx context.Context, session *Session) error {
+	return s.runForJob(ctx, login, func(ctx context.Context, session *Session) error {
 		session.tx.irreversible++ // The job retries, and not the session.
 		return fn(ctx, transferSession{session})
 	})
@@ -108,6 +107,8 @@ func (s *Server) inTransferSession(
 
 // transferSession implements transfer.Session.
 type transferSession struct{ s *Session }
+
+func (t transferSession) WorkFor(role string) { t.s.workFor(role) }
 
 func (t transferSession) Env() copyio.Env { return t.s.copyEnv() }
 
@@ -124,6 +125,7 @@ func (t transferSession) Load(
 	if err != nil {
 		return 0, err
 	}
+	t.s.workFor(table.Owner)
 	columns, err := copyColumns(table, names, true)
 	if err != nil {
 		return 0, err

@@ -27,6 +27,10 @@ func (s *Session) fireTruncateTriggers(ctx context.Context, t *catalog.Table, ti
 
 // callEventTrigger calls the function of an event trigger.
 func (s *Session) callEventTrigger(ctx context.Context, function catalog.ID, e *types.DDLEvent) error {
+	if s.request.forJob && s.frame.barred {
+		return nil // As in PostgreSQL, the server's own changes fire no event triggers.
+	}
+	defer s.frame.setBarred(false)() // A superuser has chosen to run the function for everyone.
 	// Only table_rewrite fires in the middle of a schema change.
 	defer s.frame.setChangingSchema(e.Name == catalog.TableRewrite)()
 	call := types.RoutineCall{Function: types.OID(function), Return: types.EventTrigger}

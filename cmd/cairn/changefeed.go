@@ -117,7 +117,10 @@ The same stream is available in SQL: SELECT cairn.changes(tables => '{orders}');
 			arguments["resolved"] = new(false)
 		}
 		call, parameters := sqlCall{"changes", arguments}.text()
-		rows, err := c.Query(ctx, fmt.Sprintf("SELECT %s LIMIT nullif(%d, 0)", call, *limit), parameters...)
+		if *limit > 0 {
+			call += fmt.Sprint(" LIMIT ", *limit)
+		}
+		rows, err := c.Query(ctx, "SELECT "+call, parameters...)
 		if err != nil {
 			return err
 		}

@@ -79,9 +79,18 @@ func runCheck(ctx context.Context, url string, tables []string, out, progress io
 	}
 	query, arguments := "SELECT * FROM cairn.check(progress => true)", []any(nil)
 	if len(tables) > 0 {
-		query = `SELECT c.* FROM pg_catalog.unnest($1::pg_catalog.text[]) AS t,
-			cairn.check(t::pg_catalog.regclass, progress => true) AS c`
-		arguments = []any{tables}
+		const resolve = `SELECT pg_catalog.array_agg(t::pg_catalog.regclass::pg_catalog.oid)
+			FROM pg_catalog.unnest($1::pg_catalog.text[]) AS t`
+		var oids []uint32
+		if err := conn.QueryRow(ctx, resolve, tables).Scan(&oids); err != nil {
+			return 0, err
+		}
+		query = "SELECT c.* FROM unnest($1::oid[]) AS t, cairn.check(t::regclass, progress => true) AS c"
+		arguments = []any{oids}
+	}
+	// The owner of the database must not choose what the names in the functions of other roles' constraints mean.
+	if _, err := conn.Exec(ctx, "SET LOCAL search_path = pg_catalog"); err != nil {
+		return 0, err
 	}
 	rows, err := conn.Query(ctx, query, arguments...)
 	if err != nil {

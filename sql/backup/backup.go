@@ -149,7 +149,7 @@ func (s *Service) writeBackup(
 	if contents.Files, err = exportParts(ctx, job, plan, access{r.Location, a.Key}); err != nil {
 		return err
 	}
-	h := &history{service: s}
+	h := &history{service: s, memory: jobs.Memory(ctx)}
 	defer h.release()
 	if err := h.read(ctx, catalog.DescriptorSpan(), m.Start, m.End, nil); err != nil {
 		return err

@@ -133,7 +133,7 @@ func (s *Service) planContinuation(
 func (s *Service) planData(
 	ctx context.Context, job *jobs.Job, plan *backupPlan, previous []archive.Index, position int,
 ) error {
-	m, h := &plan.Manifest, &history{service: s}
+	m, h := &plan.Manifest, &history{service: s, memory: jobs.Memory(ctx)}
 	defer h.release()
 	if err := h.read(ctx, catalog.DescriptorSpan(), m.Start, m.End, nil); err != nil {
 		return err

@@ -132,7 +132,7 @@ func (s *Service) export(ctx context.Context, t *exportTask) (*exportPart, error
 	w, rest := a.NewWriter(t.Backup), &exportPart{Reads: t.Reads}
 	var buffer kvpb.Buffer
 	var charged int64
-	defer func() { s.config.Memory.Shrink(charged) }()
+	defer func() { jobs.Memory(ctx).Shrink(charged) }()
 	for len(rest.Reads) > 0 && w.Bytes() < fileBytes {
 		if err := s.exportPage(ctx, &rest.Reads[0], &buffer, w); err != nil {
 			return nil, err
@@ -140,7 +140,7 @@ func (s *Service) export(ctx context.Context, t *exportTask) (*exportPart, error
 		if rest.Reads[0].Done() {
 			rest.Reads = rest.Reads[1:]
 		}
-		if s.config.Memory.Grow(w.Memory()-charged) != nil {
+		if jobs.Memory(ctx).Grow(w.Memory()-charged) != nil {
 			break // A node that is short of memory writes smaller files.
 		}
 		charged = w.Memory()

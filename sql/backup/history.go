@@ -17,6 +17,7 @@ import (
 // history holds the versions of descriptors and sequence counters in memory, in the order of an archive.File. The
 // caller must release it.
 type history struct {
+	memory   txn.Budget
 	service  *Service
 	versions []kvpb.KeyValue
 	charged  int64
@@ -25,7 +26,7 @@ type history struct {
 func (h *history) add(v kvpb.KeyValue) error {
 	const overhead = 64
 	size := int64(len(v.Key) + len(v.Value) + overhead)
-	if err := h.service.config.Memory.Grow(size); err != nil {
+	if err := h.memory.Grow(size); err != nil {
 		return err
 	}
 	v.Key, v.Value = bytes.Clone(v.Key), bytes.Clone(v.Value)
@@ -33,7 +34,7 @@ func (h *history) add(v kvpb.KeyValue) error {
 	return nil
 }
 
-func (h *history) release() { h.service.config.Memory.Shrink(h.charged) }
+func (h *history) release() { h.memory.Shrink(h.charged) }
 
 // read adds the versions of a span that are visible at some time in [start, end]. The span must follow the earlier
 // ones. It leaves out a version if redundant, which may be nil, holds for it and the next newer one that was kept.

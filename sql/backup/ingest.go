@@ -169,17 +169,17 @@ func (s *Service) ingest(ctx context.Context, t *ingestTask) (*ingestResult, err
 			return nil, ctx.Err()
 		}
 	}
-	if err := s.config.Memory.Grow(loaderMemory); err != nil {
+	if err := jobs.Memory(ctx).Grow(loaderMemory); err != nil {
 		return nil, err
 	}
-	defer s.config.Memory.Shrink(loaderMemory)
+	defer jobs.Memory(ctx).Shrink(loaderMemory)
 	loader := s.config.DB.NewBackfiller(t.WriteAt, nil)
 	defer loader.Close()
 	loader.ReadAt(t.Sent)
 	result, moves := &ingestResult{}, t.Indexes
 	var newKey []byte
 	var paced, sent int64
-	err = a.Merge(ctx, t.Layers, t.Span, t.At, s.config.Memory, func(key, value []byte, position int) (err error) {
+	err = a.Merge(ctx, t.Layers, t.Span, t.At, jobs.Memory(ctx), func(key, value []byte, position int) (err error) {
 		for ; len(moves) > 0 && !bytes.HasPrefix(key, moves[0].From); moves = moves[1:] {
 			if bytes.Compare(key, moves[0].From) < 0 {
 				return nil

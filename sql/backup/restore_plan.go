@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/backup/archive"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -57,7 +58,7 @@ type restorePlanner struct {
 }
 
 func (s *Service) planRestore(ctx context.Context, r *RestoreRequest, set *backupSet) (*restorePlan, error) {
-	h := &history{service: s}
+	h := &history{service: s, memory: jobs.Memory(ctx)}
 	defer h.release()
 	if err := set.Each(ctx, set.last.Catalog, h.add); err != nil {
 		return nil, err
@@ -221,7 +222,7 @@ func (p *restorePlanner) addMissingRoles(ctx context.Context) error {
 func (p *restorePlanner) findLargeObjectRoles(ctx context.Context, d catalog.Descriptor, names map[string]bool) error {
 	span := spanOf(prefixesOf(storageOf(d))[0])
 	layers := p.set.layersFor([]indexMove{{From: span.Key}}, span)
-	return p.set.Merge(ctx, layers, span, p.request.At, p.service.config.Memory, func(_, value []byte, _ int) error {
+	return p.set.Merge(ctx, layers, span, p.request.At, jobs.Memory(ctx), func(_, value []byte, _ int) error {
 		_, err := catalog.MapLargeObjectRoles(value, func(id catalog.ID) catalog.ID {
 			if role := p.source.Get(id); role != nil {
 				names[role.Head().Name] = true

@@ -36,8 +36,6 @@ type Config struct {
 	Jobs      *jobs.Registry
 	ClusterID string
 	Logger    *slog.Logger
-	// Memory is charged for buffers and descriptors.
-	Memory txn.Budget
 	// RangeSpans divides a span into its ranges.
 	RangeSpans func(context.Context, kvpb.Span) []exec.RangeSpan
 	// Pace is called between chunks of work, and waits while clients need the node.

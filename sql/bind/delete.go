@@ -20,12 +20,10 @@ func (b *binder) delete(s *scope, e *parser.Delete) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
-		var rules appliedRules
-		if !e.SkipTriggers {
-			clauses := ruleClauses{returning: len(e.Returning) > 0, cursor: e.Cursor}
-			if rules, err = b.applyRules(target, plan.TagDelete, clauses); err != nil {
-				return nil, err
-			}
+		clauses := ruleClauses{returning: len(e.Returning) > 0, cursor: e.Cursor}
+		rules, err := b.applyRules(target, plan.TagDelete, clauses)
+		if err != nil {
+			return nil, err
 		}
 		t, view := target.table, target.view
 		node, scan, err := b.changedRows(s, target, e.Table, e.Alias, e.Using, e.Where)
@@ -46,10 +44,6 @@ func (b *binder) delete(s *scope, e *parser.Delete) (*query, error) {
 			if node, err = b.divert(&rules, node, rows); err != nil {
 				return nil, err
 			}
-		}
-		if e.SkipTriggers {
-			t = catalog.Clone(t)
-			t.Triggers = nil
 		}
 		out, err := b.deleteOf(&plan.Delete{Input: node, Table: t, Old: scan.Columns, Dedupe: len(e.Using) > 0})
 		if err != nil {

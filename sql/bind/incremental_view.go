@@ -292,7 +292,8 @@ func (b *binder) incrementalRows(s *scope, view *catalog.Table, name string) (pl
 	if err != nil || q == nil {
 		return node, r, err
 	}
-	rows := &plan.Project{Input: q.node}
+	// The reader's conditions must not see the rows or groups that the view's query rejects.
+	rows := &plan.Project{Input: plan.NewBarrier(q.node)}
 	for i, c := range r.columns {
 		id := c.value.(*plan.Variable).ID
 		rows.Items = append(rows.Items, plan.Item{ID: id, Value: b.Variable(q.columns[i].id)})

@@ -21,9 +21,10 @@ import (
 
 // rowSecurity holds the row-level security policies that apply to one use of a table.
 type rowSecurity struct {
-	table    *catalog.Table
-	role     string
-	policies []catalog.Policy
+	table      *catalog.Table
+	role       string
+	policies   []catalog.Policy
+	historical bool
 	// barrier is the security barrier above scan. Both are nil if the use reads no existing rows, as in INSERT.
 	// filterRows adds the policy conditions below the barrier later, because whether the SELECT policies also apply to
 	// an UPDATE or DELETE is known only after all its clauses have been bound.
@@ -50,17 +51,7 @@ func (b *binder) secure(u *relationUse) error {
 		}
 		return e
 	}
-	u.security = &rowSecurity{table: t, role: u.role, policies: rights.Policies(t)}
-	for _, p := range u.security.policies {
-		// In a historical read, the policy's subquery would also see old data, and so honor permissions that have since
-		// been deleted.
-		forReads := p.Command == catalog.SelectCommand || p.Command == catalog.AllCommands
-		if rights.IsHistorical() && forReads && (p.Using + p.Check).ReadsRelations() {
-			return pgerror.Newf(pgerror.InsufficientPrivilege,
-				"permission denied for a historical read of table %q", t.Name).
-				WithDetail("Policy %q reads other rows, which may have changed since.", p.Name)
-		}
-	}
+	u.security = &rowSecurity{table: t, role: u.role, policies: rights.Policies(t), historical: rights.IsHistorical()}
 	slices.SortFunc(u.security.policies, func(p, q catalog.Policy) int { return strings.Compare(p.Name, q.Name) })
 	return nil
 }
@@ -238,7 +229,25 @@ func (b *binder) policyCondition(
 	defer b.enterStored(stored, s.role)()
 	b.policyTables = append(b.policyTables, s.table.ID)
 	defer func() { b.policyTables = b.policyTables[:len(b.policyTables)-1] }()
-	return b.boolean(&scope{clause: clauseWhere, relations: []*relation{r}}, query.Where, "POLICY")
+	uses := len(b.uses)
+	condition, err := b.boolean(&scope{clause: clauseWhere, relations: []*relation{r}}, query.Where, "POLICY")
+	if err != nil || !s.historical {
+		return condition, err
+	}
+	// In a historical read, the policy would also see old rows, and so honor permissions that have since been deleted.
+	// The session applies the same rule to the statements of the routines that the policy calls.
+	runsQueries := plan.AnyCall(condition, func(f *types.Bound) bool {
+		if f.Routine != nil {
+			f.Routine.InPolicy = true
+		}
+		return f.Routine == nil && f.RunsQueries
+	})
+	if runsQueries || len(b.uses) > uses {
+		return nil, pgerror.Newf(pgerror.InsufficientPrivilege,
+			"permission denied for a historical read of table %q", s.table.Name).
+			WithDetail("A policy reads other rows, which may have changed since.")
+	}
+	return condition, nil
 }
 
 // secureUpdate makes an UPDATE check its new rows.

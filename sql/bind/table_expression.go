@@ -91,7 +91,8 @@ func (b *binder) bindTableExpression(
 			id := b.newColumn(column.Name, column.Type, columnLabel{
 				scope: s, relation: table.Name, column: column.Name,
 			})
-			if !column.Dropped && column.Computed == "" {
+			// The hidden columns of an incremental view hold the keys of base rows, which its owner may not read.
+			if !column.Dropped && column.Computed == "" && (!column.Hidden || table.Incremental == nil) {
 				r.columns = append(r.columns, relationColumn{
 					name: column.Name, value: b.Variable(id), hidden: column.Hidden,
 				})

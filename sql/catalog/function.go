@@ -294,7 +294,7 @@ func (x *Transaction) Functions(ctx context.Context, name Name) ([]*Function, er
 func (x *Transaction) functionsNamed(name string) []*Function {
 	s := Named(name)
 	s.database = x.databaseID()
-	return Only[*Function](x.appendFound(nil, x.base(), s))
+	return slices.DeleteFunc(Only[*Function](x.appendFound(nil, x.base(), s)), x.WasDropped)
 }
 
 // AllFunctions implements Resolver.

@@ -1,5 +1,7 @@
 package catalog
 
+import "context"
+
 // Incremental describes a materialized view that the writers of its base tables keep up to date. Package
 // sql/incremental explains what such a view stores. The value is replaced, never changed in place.
 type Incremental struct {
@@ -19,3 +21,46 @@ type MaintainedViews []ID
 // StoresAggregateStates reports whether t is an incremental view whose query aggregates. Its stored rows are then not
 // those of the query, and its primary key can contain NULLs.
 func (t *Table) StoresAggregateStates() bool { return t.Incremental != nil && t.Incremental.State != 0 }
+
+// MaintainedViews returns the populated incremental views of all databases, without the changes of x.
+func (x *Transaction) MaintainedViews() (ids []ID) {
+	for d := range x.base().byID.search(ofClass(maintainedClass)) {
+		ids = append(ids, d.Head().ID)
+	}
+	return ids
+}
+
+// RequireBaseColumns returns error 42501 unless the role may read the columns of t that a materialized view reads.
+func (r *Rights) RequireBaseColumns(view, t *Table) error {
+	var read []ColumnID
+	for _, a := range view.Query.Uses() {
+		if a.IsColumn() && a.ID == t.ID {
+			read = append(read, a.Column)
+		}
+	}
+	return r.RequireColumns(t, MaySelect, read)
+}
+
+// MayReadBaseTables reports whether a role may read all that an incremental view reads. It takes no locks.
+func (x *Transaction) MayReadBaseTables(ctx context.Context, role string, view *Table) (bool, error) {
+	database, _ := x.peek(view.Database).(*Database)
+	roles, err := memberships(ctx, inDatabase{x, database}, role, true)
+	if err != nil {
+		return false, err
+	}
+	rights := &Rights{name: role, roles: roles}
+	for _, id := range view.Incremental.Tables {
+		if t, ok := x.peek(id).(*Table); ok && rights.RequireBaseColumns(view, t) != nil {
+			return false, nil
+		}
+	}
+	return true, nil
+}
+
+// inDatabase resolves roles as in another database, which decides the member of pg_database_owner.
+type inDatabase struct {
+	Resolver
+	database *Database
+}
+
+func (r inDatabase) CurrentDatabase() *Database { return r.database }

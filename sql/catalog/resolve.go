@@ -149,6 +149,9 @@ type SchemaVersion struct {
 
 // SchemaVersion returns the version of x's schema. Unlike Epoch, it stays useful after x has changed the schema.
 func (x *Transaction) SchemaVersion() SchemaVersion {
+	if x.historical { // It makes no changes, but its routines are those of the present.
+		return SchemaVersion{epoch: x.past.epoch, change: x.present.epoch, private: true}
+	}
 	return SchemaVersion{epoch: x.base().epoch, change: x.changes.serial, private: x.private != nil}
 }
 

@@ -159,6 +159,13 @@ func (r *Rights) RequireUnchanged(d Descriptor) error {
 	return nil
 }
 
+// IsUnchanged reports whether an object of a historical transaction still exists under its name, and has not changed
+// so much that its present privileges do not apply.
+func (r *Rights) IsUnchanged(d Descriptor) bool {
+	now := r.current(d)
+	return now != nil && now.Head().Name == d.Head().Name
+}
+
 // Owns reports whether the role has the privileges of an object's owner.
 func (r *Rights) Owns(d Descriptor) bool {
 	if r.Superuser() {
@@ -267,7 +274,13 @@ func (r *Rights) RequireColumns(d Descriptor, need Privileges, columns []ColumnI
 }
 
 // MaySee reports whether error messages and statistics may show the role the values of some columns of a table.
+// An incremental view stores more than its query returns: the keys of base rows, and the groups that HAVING rejects.
 func (r *Rights) MaySee(t *Table, columns ...ColumnID) bool {
+	hidden := func(id ColumnID) bool { return t.Column(id).Hidden }
+	if t.Incremental != nil && !r.Superuser() &&
+		(t.StoresAggregateStates() && !r.Owns(t) || slices.ContainsFunc(columns, hidden)) {
+		return false
+	}
 	return !r.SubjectToRowSecurity(t) && r.RequireColumns(t, MaySelect, columns) == nil
 }
 

@@ -45,6 +45,8 @@ type Transaction struct {
 	// is the schema of AS OF SYSTEM TIME.
 	private    *snapshot
 	historical bool
+	// past and present are the schemas from which the private one of a historical transaction is made.
+	past, present *snapshot
 	// rights is the last result of Rights.
 	rights *Rights
 	// listed is the schema at timestamp listedAt. Lists use it if the cache is newer than the transaction's snapshot.
@@ -184,18 +186,6 @@ func (x *Transaction) RollbackTo(s Savepoint) {
 	x.changes = s.fork()
 	x.beforeCommitDone, x.listed = min(x.beforeCommitDone, s.beforeCommit), nil
 	x.path, x.types = nil, transactionTypes{}
-}
-
-// UseHistoricalSchema makes a historical (AS OF SYSTEM TIME) transaction see the schema at its read timestamp.
-func (x *Transaction) UseHistoricalSchema(ctx context.Context) error {
-	if x.private != nil {
-		return nil
-	}
-	s, err := x.manager.readSnapshot(ctx, x.txn)
-	if err == nil {
-		x.private, x.historical, x.path = s, true, nil
-	}
-	return err
 }
 
 // NewSnapshot must be called when the transaction moves to a later snapshot, as READ COMMITTED does for each statement.

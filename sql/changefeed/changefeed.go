@@ -196,7 +196,7 @@ func (s *Service) Submit(ctx context.Context, t *txn.Txn, subject, user string, 
 	}) {
 		r.Protected = rowfeed.Protected(nil)
 	}
-	out, err := s.openSink(r, func(error) {})
+	out, err := s.openSink(r, s.config.Source.Memory, func(error) {})
 	if err != nil {
 		return 0, err
 	}

@@ -132,7 +132,7 @@ func (c *coordinator) attempt(ctx context.Context) error {
 	defer watching.Wait()
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	watching.Go(func() { cancel(c.watch(ctx)) })
+	watching.Go(func() { cancel(c.config.Jobs.Guard(func() error { return c.watch(ctx) })) })
 	// The descriptions of the tables must precede the initial scan among files.
 	schema, out, err := c.open(ctx, r, p.Resolved, p.Resolved.Prev().Prev(), c.noteSinkProblem)
 	if err != nil {
@@ -373,7 +373,7 @@ func (c *coordinator) drive(
 			t.Until = *at
 		}
 		r := progressOf{node: node}
-		r.err = w.CallOnce(ctx, t, &r.report)
+		r.err = c.config.Jobs.Guard(func() error { return w.CallOnce(ctx, t, &r.report) })
 		select {
 		case reports <- r:
 		case <-ctx.Done():

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/rowfeed"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -109,7 +110,11 @@ func (s *Service) processorFor(t *task) *processor {
 	p := &processor{stop: stop, orphaned: time.AfterFunc(orphanTimeout, stop), advanced: make(chan struct{}, 1)}
 	s.processors[t.Processor], p.report.Resolved = p, t.Since
 	s.running.Go(func() {
-		changed, err := s.process(ctx, p, t)
+		var changed hlc.Timestamp
+		err := s.config.Jobs.Work(ctx, func(ctx context.Context) (err error) {
+			changed, err = s.process(ctx, p, t)
+			return err
+		})
 		p.update(func() { p.failure, p.report.Done, p.report.Changed = err, true, changed })
 		<-ctx.Done() // The coordinator has yet to ask for the outcome.
 		p.orphaned.Stop()
@@ -140,15 +145,22 @@ func (p *processor) noteProblem(err error) {
 	}
 }
 
+// source returns a source that charges the account of the job or task to which ctx belongs.
+func (s *Service) source(ctx context.Context) *rowfeed.Source {
+	source := *s.config.Source
+	source.Memory = jobs.Memory(ctx)
+	return &source
+}
+
 // open returns the schema of a feed at a timestamp, and an output for the changes above another.
 func (s *Service) open(
 	ctx context.Context, r *Request, at, above hlc.Timestamp, report func(error),
 ) (*rowfeed.Schema, *output, error) {
-	schema, err := s.config.Source.Load(ctx, r.scope(), at)
+	schema, err := s.source(ctx).Load(ctx, r.scope(), at)
 	if err != nil {
 		return nil, nil, err
 	}
-	to, err := s.openSink(r, report)
+	to, err := s.openSink(r, jobs.Memory(ctx), report)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -163,7 +175,6 @@ func (s *Service) open(
 
 // process runs a processor, and returns as rowfeed.Schema.Follow does.
 func (s *Service) process(ctx context.Context, p *processor, t *task) (changed hlc.Timestamp, err error) {
-	defer s.config.Jobs.CatchPanic(&err)
 	schema, out, err := s.open(ctx, t.Request, t.Since, t.Since, p.noteProblem)
 	if err != nil {
 		return changed, err

@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/rowfeed"
+	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -39,9 +40,9 @@ func writesFiles(location string) bool {
 
 // openSink returns the sink of a feed without accessing the destination. The sink calls report, possibly on another
 // goroutine, with each error after which it tries again, and with nil once it has succeeded.
-func (s *Service) openSink(r *Request, report func(error)) (sink, error) {
+func (s *Service) openSink(r *Request, memory txn.Budget, report func(error)) (sink, error) {
 	if writesFiles(r.Sink) {
-		return newFileSink(r, s.config.Source.Memory)
+		return newFileSink(r, memory)
 	}
 	u, err := url.Parse(r.Sink)
 	switch {

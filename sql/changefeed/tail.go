@@ -13,9 +13,12 @@ import (
 // Tail runs a feed on this node, without a job. It calls deliver with groups of messages, which that may retain, and
 // returns only with an error. It does not protect the history, so it fails with 72000 once it is further behind than
 // the GC TTL.
-func (s *Service) Tail(ctx context.Context, r *Request, deliver func(context.Context, []string) error) (err error) {
-	defer s.config.Jobs.CatchPanic(&err)
-	schema, err := s.config.Source.Load(ctx, r.scope(), r.Start)
+func (s *Service) Tail(ctx context.Context, r *Request, deliver func(context.Context, []string) error) error {
+	return s.config.Jobs.Work(ctx, func(ctx context.Context) error { return s.tail(ctx, r, deliver) })
+}
+
+func (s *Service) tail(ctx context.Context, r *Request, deliver func(context.Context, []string) error) error {
+	schema, err := s.source(ctx).Load(ctx, r.scope(), r.Start)
 	if err != nil {
 		return err
 	}

@@ -81,12 +81,8 @@ type Env struct {
 	TransitionTables []types.TransitionTable
 	// Replica is set if session_replication_role is replica, which selects the triggers and foreign keys that fire.
 	Replica bool
-	// ActAs makes a role the current user until restore is called. Referential actions use it to evaluate a table's
-	// expressions as its owner. It is nil if there is no session.
-	ActAs func(role string) (restore func())
-	// Restricted is set in a security-restricted operation. It forbids deferring a trigger, which would then run as
-	// the user who commits.
-	Restricted bool
+	// Roles switches the current user. It is nil if there is no session.
+	Roles Roles
 	// MayDeferChecks, if set, reports whether an INSERT may leave its uniqueness checks to the commit. That requires
 	// that the commit follows at once, and that the caller can retry the statement without deferring them.
 	MayDeferChecks func() bool
@@ -97,7 +93,7 @@ type Env struct {
 	// Scans counts the scans of tables and indexes. It may be nil.
 	Scans *catalog.ScanCounts
 	// Deferred collects the pending checks of deferred constraints. If it is nil, all constraints are checked at the
-	// end of the statement.
+	// end of the statement. It needs Roles.
 	Deferred *Deferred
 	// Callers is the session's stack of running executions. It is nil if there is no session.
 	Callers *Callers
@@ -124,6 +120,17 @@ type Env struct {
 	SkipForeignKeyChecks bool
 	// NotInserted, if set, receives the auto-increment value of a proposed row that an upsert did not insert.
 	NotInserted func(value int64)
+}
+
+// Roles lets the executor run the expressions of a table with the rights of another role than the statement's user.
+type Roles interface {
+	// ActAs makes a role the current user until restore is called.
+	ActAs(role string) (restore func())
+	// RestrictTo is ActAs in a security-restricted operation.
+	RestrictTo(role string) (restore func())
+	// Deferring reports whether a constraint trigger, or else a check of keys, may be deferred now. role is the one as
+	// which it must then run, or "" for the user who commits.
+	Deferring(trigger bool) (role string, allowed bool)
 }
 
 // RangeSpan is a span of keys within one range. Node is the range's leaseholder, or 0 if that is unknown. Local is set

@@ -232,7 +232,9 @@ func (d *expiredDeleter) deleteIfExpired(ctx context.Context, key, value []byte)
 		return nil
 	}
 	// The index expressions get a row that the current user may never have been allowed to see.
-	defer d.rt.asOwner(d.table)()
+	if roles := d.rt.env.Roles; roles != nil && len(d.table.ComputedColumns()) > 0 {
+		defer roles.RestrictTo(d.table.Owner)()
+	}
 	d.deleted++
 	return d.writer.delete(ctx, d.row)
 }

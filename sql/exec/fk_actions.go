@@ -419,10 +419,10 @@ func (c *cascade) complete(ctx context.Context, old []types.Datum) error {
 
 // asOwner makes the owner of a table the current user until restore is called.
 func (rt *runtime) asOwner(t *catalog.Table) (restore func()) {
-	if rt.env.ActAs == nil {
+	if rt.env.Roles == nil {
 		return func() {}
 	}
-	return rt.env.ActAs(t.Owner)
+	return rt.env.Roles.ActAs(t.Owner)
 }
 
 // assign sets the constraint's columns of the new row.

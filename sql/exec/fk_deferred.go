@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
@@ -30,6 +31,8 @@ type pendingCheck struct {
 	trigger *catalog.Trigger
 	rows    *deferredRows
 	row     int
+	// role is the role as which the check runs, or "" for the current user. See Roles.Deferring.
+	role string
 }
 
 // constraint returns the OID of the check's constraint and how it was declared.
@@ -162,17 +165,22 @@ func (d *Deferred) Check(ctx context.Context, env *Env, all bool) error {
 		}
 		d.pending = rest
 		for _, p := range due {
-			var err error
-			if p.keys == nil {
-				err = calls.fire(ctx, p)
-			} else {
-				err = k.checkDeferred(ctx, p.keys)
-			}
-			if err != nil {
+			if err := p.run(ctx, k, calls); err != nil {
 				return err
 			}
 		}
 	}
+}
+
+func (p pendingCheck) run(ctx context.Context, k *keyChecks, calls *deferredCalls) error {
+	// Of the checks of keys, only that of an exclusion constraint evaluates expressions.
+	if p.role != "" && (p.keys == nil || p.keys.unique != nil && p.keys.unique.Exclusion != nil) {
+		defer k.rt.env.Roles.RestrictTo(p.role)()
+	}
+	if p.keys == nil {
+		return calls.fire(ctx, p)
+	}
+	return k.checkDeferred(ctx, p.keys)
 }
 
 // checkDeferred checks a list of keys that an earlier statement has queued, unless its constraint has been dropped.
@@ -253,13 +261,26 @@ func (k *keyChecks) check(ctx context.Context, l *keyList) error {
 	return k.checkReferenced(ctx, l)
 }
 
-// checkOrDefer checks a list of keys, or queues it if its constraint is deferred.
+// checkOrDefer checks a list of keys, or queues it if its constraint is deferred. Nothing is queued in a
+// security-restricted operation. As in PostgreSQL, that is error 42501 unless the keys are those of a unique or
+// exclusion constraint, and have no conflict.
 func (k *keyChecks) checkOrDefer(ctx context.Context, l *keyList) error {
-	if d := k.rt.env.Deferred; d.defers(l.constraint()) {
-		l.seen = nil
-		return d.add(k.rt.env.Memory, pendingCheck{keys: l}, int64(len(l.keys))*int64(64+len(l.columns())*32))
+	env := k.rt.env
+	if !env.Deferred.defers(l.constraint()) {
+		return k.check(ctx, l)
 	}
-	return k.check(ctx, l)
+	if role, allowed := env.Roles.Deferring(false); allowed {
+		l.seen = nil
+		bytes := int64(len(l.keys)) * int64(64+len(l.columns())*32)
+		return env.Deferred.add(env.Memory, pendingCheck{keys: l, role: role}, bytes)
+	}
+	if l.unique != nil {
+		err := k.check(ctx, l)
+		if code := pgerror.Code(err); code != pgerror.UniqueViolation && code != pgerror.ExclusionViolation {
+			return err
+		}
+	}
+	return errRestrictedDeferral()
 }
 
 // addUnique queues the check of a new entry of a deferrable unique constraint, whose index accepts duplicates.

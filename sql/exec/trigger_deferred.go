@@ -21,14 +21,15 @@ type deferredRowsID struct {
 }
 
 // deferredTriggerBytes is the size of a pendingCheck, with room for the growth of the list.
-const deferredTriggerBytes = 64
+const deferredTriggerBytes = 96
 
 // addTrigger queues a call of a constraint trigger of s. fields has those of the old row, followed by those of the new
 // row.
 func (d *Deferred) addTrigger(s *triggerSet, t *catalog.Trigger, fields []types.Datum) error {
 	env, id := s.rt.env, deferredRowsID{s.table, s.event}
-	if env.Restricted {
-		return pgerror.Restricted("fire deferred trigger")
+	role, allowed := env.Roles.Deferring(true)
+	if !allowed {
+		return errRestrictedDeferral()
 	}
 	rows := d.rows[id]
 	if rows == nil {
@@ -42,9 +43,11 @@ func (d *Deferred) addTrigger(s *triggerSet, t *catalog.Trigger, fields []types.
 	if err := rows.list.Append(fields); err != nil {
 		return err
 	}
-	return d.add(env.Memory, pendingCheck{trigger: t, rows: rows, row: rows.list.spool.length() - 1},
+	return d.add(env.Memory, pendingCheck{trigger: t, rows: rows, row: rows.list.spool.length() - 1, role: role},
 		deferredTriggerBytes)
 }
+
+func errRestrictedDeferral() error { return pgerror.Restricted("fire deferred trigger") }
 
 // deferredCalls fires deferred triggers.
 type deferredCalls struct {

@@ -1,12 +1,14 @@
-// Package jobs runs durable background work that outlives its statement, such as the cleanup after a schema change, the
-// rollback of a failed one, and automatic ANALYZE.
+// Package jobs runs the background work of the SQL layer, such as the cleanup after a schema change, automatic ANALYZE,
+// row TTL, subscriptions and backups.
 //
 //	Create, in the statement's transaction → record under keys.JobPrefix
 //	                                                      ↓
 //	Registry of any node: claims the record → runs its Kind → saves progress → deletes the record
 //
 // A claim is a lease that the owning process keeps extending. Jobs must be idempotent, because another node resumes a
-// job from its last saved progress if the claim expires.
+// job from its last saved progress if the claim expires. Each attempt has a panic guard, a memory account and a
+// deadline, and its context ends when its claim is lost. The pause before the next attempt grows while the job fails or
+// its nodes die (run.go). A job has no role, and package sql gives it one only for the code of an object's owner.
 //
 // An Operation is a job that a user has started, such as a backup. It also reports its progress, can be paused and
 // canceled (control.go), stores checkpoints of any size (state.go), runs tasks on all nodes (tasks.go), and leaves a
@@ -14,12 +16,14 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -41,6 +45,9 @@ type Config struct {
 	ClaimDuration time.Duration
 	// ScanInterval is how often a node looks for unclaimed jobs. The default is 30 s.
 	ScanInterval time.Duration
+	// Deadline is how long an attempt may run without reporting progress, unless its job is endless. It doubles with
+	// each of the first four consecutive failures. The default is an hour.
+	Deadline time.Duration
 }
 
 // Job is a running job, as it is passed to its Kind.
@@ -51,6 +58,12 @@ type Job struct {
 	Progress json.RawMessage
 	registry *Registry
 	kind     string
+	// stop ends the attempt's context. lapse calls it when the claim expires, and deadline when the attempt has
+	// reported no progress for the duration patience.
+	stop            context.CancelCauseFunc
+	lapse, deadline *time.Timer
+	patience        time.Duration
+	started         time.Time
 	// These counters hold the progress of an Operation until it is stored.
 	total, done, bytes atomic.Int64
 }
@@ -89,8 +102,14 @@ type record struct {
 	Claimant   string `json:"claimant,omitempty"`
 	Node       int32  `json:"node,omitempty"`
 	Expiration int64  `json:"expiration,omitempty"` // in nanoseconds since 1970
-	Attempts   int    `json:"attempts,omitempty"`
-	Error      string `json:"error,omitempty"`
+	// Running is set from the start of an attempt to its end. Abandoned counts the consecutive attempts that never
+	// ended, and Failures those that have failed since the last checkpoint.
+	Running   bool   `json:"running,omitempty"`
+	Abandoned int    `json:"abandoned,omitempty"`
+	Failures  int    `json:"failures,omitempty"`
+	Error     string `json:"error,omitempty"`
+	// Again is set if Ensure has asked for the job during the current attempt.
+	Again bool `json:"again,omitempty"`
 	// Operation is nil for the cluster's own jobs.
 	Operation *operationRecord `json:"operation,omitempty"`
 }
@@ -98,6 +117,14 @@ type record struct {
 // isReady reports whether a node may claim the job at the time now, in nanoseconds since 1970.
 func (j *record) isReady(now int64) bool {
 	return j.Expiration <= now && (j.Operation == nil || !j.Operation.Paused)
+}
+
+// group returns the name under which the job counts against maxRunning.
+func (j *record) group() string {
+	if j.Operation != nil {
+		return "operations"
+	}
+	return j.Kind
 }
 
 func key(id int64) []byte { return keyIn(keys.JobPrefix, id) }
@@ -115,11 +142,12 @@ type Registry struct {
 	done     sync.WaitGroup
 	wake     chan struct{}
 
-	// slots and operationSlots count the running jobs. Operations are long, so they have their own limit.
-	slots, operationSlots chan struct{}
+	openAccount atomic.Pointer[func() Account]
 
 	mu         sync.Mutex     // guards the fields below
-	held       map[int64]bool // jobs that this process runs or holds
+	held       map[int64]*Job // the jobs that this process runs, and nil for those that it only holds
+	running    map[string]int // the number of running jobs in each group
+	chores     []string
 	kinds      map[string]Kind
 	endless    map[string]bool // the kinds of RegisterEndless
 	operations map[string]Operation
@@ -127,7 +155,8 @@ type Registry struct {
 	lastHelped int64 // the job of the last task that this node has run
 }
 
-// maxRunning bounds the jobs that a node runs at once.
+// maxRunning bounds the jobs of one kind that a node runs at once, so that no kind can keep the others from running.
+// All operations share one such limit. Endless jobs do not count.
 const maxRunning = 4
 
 // NewRegistry returns a Registry that can run the given kinds of jobs.
@@ -138,12 +167,14 @@ func NewRegistry(c Config, kinds map[string]Kind) *Registry {
 	if c.ScanInterval == 0 {
 		c.ScanInterval = 30 * time.Second
 	}
+	if c.Deadline == 0 {
+		c.Deadline = time.Hour
+	}
 	if c.Logger == nil {
 		c.Logger = slog.Default()
 	}
-	r := &Registry{config: c, kinds: kinds, wake: make(chan struct{}, 1), held: map[int64]bool{}}
-	r.slots, r.operationSlots = make(chan struct{}, maxRunning), make(chan struct{}, maxRunning)
-	r.operations, r.endless = map[string]Operation{}, map[string]bool{}
+	r := &Registry{config: c, kinds: kinds, wake: make(chan struct{}, 1), held: map[int64]*Job{}}
+	r.operations, r.endless, r.running = map[string]Operation{}, map[string]bool{}, map[string]int{}
 	var random [8]byte
 	binary.BigEndian.PutUint64(random[:], rand.Uint64())
 	r.claimant = hex.EncodeToString(random[:])
@@ -159,13 +190,20 @@ func (r *Registry) Register(name string, kind Kind) {
 	r.Wake()
 }
 
-// RegisterEndless adds a kind of job that runs until its object is dropped or disabled. Such jobs do not count against
-// the limit on running jobs, because they would keep the others from ever starting.
+// RegisterEndless adds a kind of job that runs until its object is dropped or disabled. Such jobs have no deadline,
+// and no limit on how many run at once.
 func (r *Registry) RegisterEndless(name string, kind Kind) {
 	r.mu.Lock()
 	r.endless[name] = true
 	r.mu.Unlock()
 	r.Register(name, kind)
+}
+
+// Kinds returns the sorted names of all kinds of jobs and of all chores.
+func (r *Registry) Kinds() []string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Sorted(slices.Values(slices.AppendSeq(slices.Clone(r.chores), maps.Keys(r.kinds))))
 }
 
 func (r *Registry) kind(name string) Kind {
@@ -228,23 +266,29 @@ func (r *Registry) create(ctx context.Context, t *txn.Txn, j record, payload any
 	}
 	if hold {
 		r.mu.Lock()
-		r.held[id] = true
+		r.held[id] = nil
 		r.mu.Unlock()
 		r.Wake() // to keep the claim alive
 	}
 	return id, nil
 }
 
-// Ensure creates a job without a payload unless it exists, and wakes the registry if it has. It is for a job of which
-// the cluster has only one. id must be a small constant, which no other job can have.
+// Ensure creates a job without a payload unless it exists, and wakes the registry if it has. If the job is running, it
+// runs once more afterwards. id must be below 2³², which no other job can be: a constant for a job of which the cluster
+// has only one, or the ID of the object that the job works on.
 func (r *Registry) Ensure(ctx context.Context, id int64, kind string) error {
 	created := false
 	err := r.config.DB.Run(ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
 		j, err := get(ctx, t, key(id), kvpb.LockNone)
-		if created = err == nil && j == nil; !created {
-			return err
+		created = err == nil && j == nil
+		switch {
+		case created:
+			return put(ctx, t, &record{ID: id, Kind: kind, Created: time.Unix(0, r.now()).UTC()})
+		case err == nil && j.Running && !j.Again:
+			j.Again = true
+			return put(ctx, t, j)
 		}
-		return put(ctx, t, &record{ID: id, Kind: kind, Created: time.Unix(0, r.config.DB.Clock().PhysicalNow()).UTC()})
+		return err
 	})
 	if created {
 		r.Wake()
@@ -270,18 +314,18 @@ func firstID(now int64) int64 { return now / 1e6 << 20 }
 // Finish deletes a held job in transaction t. It fails with SQLSTATE 40001 if this process has lost its claim, because
 // another node may be running the job.
 func (r *Registry) Finish(ctx context.Context, t *txn.Txn, id int64) error {
-	j, err := get(ctx, t, key(id), kvpb.LockUpdate)
+	j, err := r.claimed(ctx, t, id)
 	if err != nil {
 		return err
 	}
-	if j == nil || j.Claimant != r.claimant {
+	if j == nil {
 		return pgerror.New(pgerror.SerializationFailure,
 			"the transaction's work was abandoned because this node's claim on its job expired")
 	}
 	return Delete(ctx, t, id)
 }
 
-// Delete removes a job in transaction t. A run that has already begun is not interrupted.
+// Delete removes a job in transaction t. A run that has already begun ends when it next extends its claim.
 func Delete(ctx context.Context, t *txn.Txn, id int64) error {
 	_, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: key(id)}}})
 	return err
@@ -290,16 +334,16 @@ func Delete(ctx context.Context, t *txn.Txn, id int64) error {
 // Release gives up the claim on a held job, so that the job runs if it still exists.
 func (r *Registry) Release(ctx context.Context, id int64) {
 	r.mu.Lock()
-	delete(r.held, id)
+	running := r.held[id] != nil
+	if !running {
+		delete(r.held, id)
+	}
 	r.mu.Unlock()
-	err := r.update(ctx, id, func(j *record) bool {
-		if j.Claimant != r.claimant {
-			return false
-		}
-		j.Claimant, j.Expiration = "", 0
-		return true
-	})
-	if err != nil {
+	if running {
+		return // It has been released before.
+	}
+	err := r.update(ctx, id, func(j *record) { j.release(0) })
+	if err != nil && !errors.Is(err, errInterrupted) {
 		r.config.Logger.Warn("failed to release job; it will run when its claim expires", "job", id, "error", err)
 	}
 	r.Wake()
@@ -316,31 +360,23 @@ func (r *Registry) Await(ctx context.Context, id int64) {
 	}
 }
 
-// Save stores the job's progress and extends its claim. It fails if another node has taken over the job.
+// Save stores the job's progress. It fails if another node has taken over the job.
 func (j *Job) Save(ctx context.Context, progress any) error {
 	body, err := json.Marshal(progress)
 	if err != nil {
 		return err
 	}
-	lost := true
-	err = j.registry.update(ctx, j.ID, func(stored *record) bool {
-		lost = stored.Claimant != j.registry.claimant
-		stored.Progress = body
-		stored.Expiration = j.registry.expiration()
-		return !lost
-	})
-	if err == nil && lost {
-		err = pgerror.New(pgerror.Internal, "the job was taken over by another node")
-	}
+	err = j.registry.update(ctx, j.ID, func(stored *record) { stored.Progress, stored.Failures = body, 0 })
 	if err == nil {
 		j.Progress = body
+		j.noteProgress()
 	}
 	return err
 }
 
-func (r *Registry) expiration() int64 {
-	return r.config.DB.Clock().PhysicalNow() + int64(r.config.ClaimDuration)
-}
+func (r *Registry) now() int64 { return r.config.DB.Clock().PhysicalNow() }
+
+func (r *Registry) expiration() int64 { return r.now() + int64(r.config.ClaimDuration) }
 
 // loop claims jobs and keeps the claims alive.
 func (r *Registry) loop() {
@@ -388,19 +424,25 @@ func (r *Registry) nextScan(found []record) time.Duration {
 // that waits for the GC TTL, and without the pause a series of them would read all those jobs again and again.
 const pausePerJob = 100 * time.Microsecond
 
+// extendClaims extends the claims of this process, and stops the running jobs whose claims it has lost.
 func (r *Registry) extendClaims() {
 	r.mu.Lock()
-	ids := make([]int64, 0, len(r.held))
-	for id := range r.held {
-		ids = append(ids, id)
-	}
+	held := maps.Clone(r.held)
 	r.mu.Unlock()
-	for _, id := range ids {
-		err := r.update(r.ctx, id, func(j *record) bool {
+	for id, job := range held {
+		began := time.Now()
+		err := r.update(r.ctx, id, func(j *record) {
 			j.Expiration = r.expiration()
-			return j.Claimant == r.claimant
+			if job != nil && began.Sub(job.started) > steadyClaims*r.config.ClaimDuration {
+				j.Abandoned = 0
+			}
 		})
-		if err != nil && r.ctx.Err() == nil {
+		switch lost := errors.Is(err, errInterrupted); {
+		case err == nil && job != nil:
+			job.lapse.Reset(r.config.ClaimDuration - time.Since(began))
+		case lost && job != nil:
+			job.stop(err)
+		case err != nil && !lost && r.ctx.Err() == nil:
 			r.config.Logger.Warn("failed to extend job claim", "job", id, "error", err)
 		}
 	}
@@ -435,111 +477,58 @@ func (r *Registry) scan(ctx context.Context, prefixes ...[]byte) ([]record, erro
 	return found, err
 }
 
-// startUnclaimed claims and starts the unclaimed ones of some jobs while slots are free.
+// startUnclaimed claims and starts the unclaimed ones of some jobs, up to maxRunning. A job that ends wakes the loop.
 func (r *Registry) startUnclaimed(found []record) error {
 	for _, j := range found {
 		r.mu.Lock()
-		own, endless := r.held[j.ID], r.endless[j.Kind]
+		_, own := r.held[j.ID]
+		wanted := !own && r.kinds[j.Kind] != nil && (r.endless[j.Kind] || r.running[j.group()] < maxRunning)
 		r.mu.Unlock()
-		kind, slots := r.kind(j.Kind), r.slots
-		if own || kind == nil || !j.isReady(r.config.DB.Clock().PhysicalNow()) {
+		if !wanted || !j.isReady(r.now()) {
 			continue
 		}
-		if j.Operation != nil {
-			slots = r.operationSlots
-		}
-		if endless {
-			slots = make(chan struct{}, 1)
-		}
-		select {
-		case slots <- struct{}{}:
-		default:
-			continue // a job that ends wakes the loop
-		}
-		claimed := false
-		err := r.update(r.ctx, j.ID, func(stored *record) bool {
-			claimed = stored.isReady(r.config.DB.Clock().PhysicalNow())
-			stored.Claimant, stored.Node, stored.Expiration = r.claimant, int32(r.config.Node), r.expiration()
-			stored.Attempts++
-			j = *stored
-			return claimed
-		})
-		if err != nil || !claimed {
-			<-slots
-			if err != nil {
+		began, claimed := time.Now(), false
+		err := r.config.DB.Run(r.ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
+			claimed = false
+			stored, err := get(ctx, t, key(j.ID), kvpb.LockUpdate)
+			if err != nil || stored == nil || !stored.isReady(r.now()) {
 				return err
 			}
-			continue
-		}
-		r.mu.Lock()
-		r.held[j.ID] = true
-		r.mu.Unlock()
-		r.done.Go(func() {
-			if j.Operation != nil {
-				r.runOperation(j)
-			} else {
-				r.run(kind, j)
-			}
-			<-slots
-			r.Wake()
+			claimed = stored.claim(r, r.now())
+			j = *stored
+			return put(ctx, t, stored)
 		})
+		if err != nil {
+			return err
+		}
+		if claimed {
+			r.start(j, began)
+		} else {
+			r.Wake() // The record has changed, and with it the time of the next scan.
+		}
 	}
 	return nil
 }
 
-// run runs a claimed job. It then deletes the job, or schedules a retry.
-func (r *Registry) run(kind Kind, j record) {
-	logger := r.config.Logger.With("job", j.ID, "kind", j.Kind)
-	err := kind(r.ctx, &Job{ID: j.ID, Payload: j.Payload, Progress: j.Progress, registry: r})
-	r.mu.Lock()
-	delete(r.held, j.ID)
-	r.mu.Unlock()
-	if r.ctx.Err() != nil {
-		return
-	}
-	if err == nil || errors.Is(err, ErrGivenUp) {
-		if err != nil {
-			logger.Error("job failed permanently", "error", err)
-		}
-		err = r.config.DB.Run(r.ctx, txn.Options{Name: "finish job"},
-			func(ctx context.Context, t *txn.Txn) error { return r.Finish(ctx, t, j.ID) })
-		if err != nil {
-			logger.Warn("failed to delete finished job; it will run again", "error", err)
-		}
-		return
-	}
-	pause, message := backoff(j.Attempts), err.Error()
-	if later, ok := errors.AsType[Later](err); ok {
-		pause, message, j.Attempts = max(time.Second, time.Duration(later)), "", 0
-	} else {
-		logger.Warn("job failed and will be retried", "error", err, "pause", pause)
-	}
-	err = r.update(r.ctx, j.ID, func(stored *record) bool {
-		if stored.Claimant != r.claimant {
-			return false // Another node has taken the job over.
-		}
-		stored.Error, stored.Claimant, stored.Attempts = message, "", j.Attempts
-		stored.Expiration = r.config.DB.Clock().PhysicalNow() + int64(pause)
-		return true
-	})
-	if err != nil {
-		logger.Warn("failed to record job failure", "error", err)
-	}
-}
-
-// backoff returns the pause after a number of consecutive failures.
-func backoff(failures int) time.Duration { return min(time.Second<<min(failures, 6), time.Minute) }
-
-// update modifies a stored job in its own transaction. change returns whether to write the record, and is not called if
-// the job no longer exists.
-func (r *Registry) update(ctx context.Context, id int64, change func(*record) bool) error {
+// update modifies a job in its own transaction. It returns errInterrupted unless this process has the job's claim.
+func (r *Registry) update(ctx context.Context, id int64, change func(*record)) error {
 	return r.config.DB.Run(ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
-		j, err := get(ctx, t, key(id), kvpb.LockUpdate)
-		if err != nil || j == nil || !change(j) {
-			return err
+		j, err := r.claimed(ctx, t, id)
+		if j == nil {
+			return cmp.Or(err, errInterrupted)
 		}
+		change(j)
 		return put(ctx, t, j)
 	})
+}
+
+// claimed locks the record of a job. It returns nil unless the job exists and this process has its claim.
+func (r *Registry) claimed(ctx context.Context, t *txn.Txn, id int64) (*record, error) {
+	j, err := get(ctx, t, key(id), kvpb.LockUpdate)
+	if err != nil || j == nil || j.Claimant != r.claimant {
+		return nil, err
+	}
+	return j, nil
 }
 
 // get returns the record at a key, or nil if there is none.

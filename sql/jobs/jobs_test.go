@@ -4,10 +4,14 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"log/slog"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/test/onestore"
@@ -26,7 +30,23 @@ type processes struct {
 	store *onestore.Store
 	runs  chan run
 	// result is the body of a job. It is called after the run has been recorded.
-	result func(ctx context.Context, r run, j *jobs.Job) error
+	result   func(ctx context.Context, r run, j *jobs.Job) error
+	deadline time.Duration
+	// dead is set for the processes that can no longer reach the store.
+	dead [5]atomic.Bool
+}
+
+// connection fails all requests once its process is dead.
+type connection struct {
+	kv.Sender
+	dead *atomic.Bool
+}
+
+func (c connection) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
+	if c.dead.Load() {
+		return nil, errors.New("the process is dead")
+	}
+	return c.Sender.Send(ctx, b)
 }
 
 func newProcesses(t *testing.T) *processes {
@@ -35,10 +55,13 @@ func newProcesses(t *testing.T) *processes {
 }
 
 func (p *processes) start(process kvpb.NodeID) (*jobs.Registry, *txn.DB) {
-	db := p.store.DB(p.t, process)
+	sender := connection{p.store.Router, &p.dead[process]}
+	logger := slog.New(slog.DiscardHandler)
+	db := txn.NewDB(txn.Config{Sender: sender, Clock: p.store.Clock, Node: process, Logger: logger})
+	p.t.Cleanup(db.Close)
 	r := jobs.NewRegistry(jobs.Config{
-		DB: db, Node: process, Logger: slog.New(slog.DiscardHandler), ClaimDuration: 300 * time.Millisecond,
-		ScanInterval: 20 * time.Millisecond,
+		DB: db, Node: process, Logger: logger, ClaimDuration: 300 * time.Millisecond,
+		ScanInterval: 20 * time.Millisecond, Deadline: p.deadline,
 	},
 		map[string]jobs.Kind{"work": func(ctx context.Context, j *jobs.Job) error {
 			this := run{process, j.ID, string(j.Progress)}
@@ -152,4 +175,99 @@ func TestAFinishedHeldJobNeverRuns(t *testing.T) {
 	if got := <-p.runs; got.id != next {
 		t.Errorf("job %d was run, want %d", got.id, next)
 	}
+}
+
+// submit creates a job and returns its ID.
+func (p *processes) submit(r *jobs.Registry, db *txn.DB) (id int64) {
+	p.create(db, func(ctx context.Context, x *txn.Txn) (err error) {
+		id, err = r.Create(ctx, x, "work", nil)
+		return err
+	})
+	r.Wake()
+	return id
+}
+
+// awaitError waits until the only job has an error that contains a text.
+func (p *processes) awaitError(r *jobs.Registry, text string) {
+	p.t.Helper()
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
+		all, err := r.List(p.t.Context())
+		if len(all) == 1 && strings.Contains(all[0].Error, text) {
+			return
+		}
+		if err != nil || time.Now().After(deadline) {
+			p.t.Fatalf("no job has failed with %q: %+v, %v", text, all, err)
+		}
+	}
+}
+
+// account is a jobs.Account without a limit.
+type account struct{ atomic.Int64 }
+
+func (a *account) Grow(n int64) error { a.Add(n); return nil }
+func (a *account) Shrink(n int64)     { a.Add(-n) }
+func (a *account) Used() int64        { return a.Load() }
+
+func TestAPanicFailsTheJobAndReleasesItsMemory(t *testing.T) {
+	p := newProcesses(t)
+	p.result = func(ctx context.Context, _ run, _ *jobs.Job) error {
+		panic(fmt.Sprint("charged: ", jobs.Memory(ctx).Grow(100)))
+	}
+	r, db := p.start(1)
+	var memory account
+	r.SetAccounts(func() jobs.Account { return &memory })
+	p.submit(r, db)
+	p.awaitError(r, "charged: <nil>")
+	r.Close()
+	if memory.Used() != 0 {
+		t.Errorf("%d bytes are still charged", memory.Used())
+	}
+}
+
+func TestAJobStopsWhenItsClaimIsLost(t *testing.T) {
+	p, stopped := newProcesses(t), make(chan struct{}, 100)
+	p.result = func(ctx context.Context, _ run, _ *jobs.Job) error {
+		<-ctx.Done()
+		stopped <- struct{}{}
+		return ctx.Err()
+	}
+	r, db := p.start(1)
+	id := p.submit(r, db)
+	<-p.runs
+	p.create(db, func(ctx context.Context, x *txn.Txn) error { return jobs.Delete(ctx, x, id) })
+	<-stopped
+
+	p.submit(r, db)
+	<-p.runs
+	p.dead[1].Store(true)
+	<-stopped
+}
+
+func TestAJobWithoutProgressEndsAtItsDeadline(t *testing.T) {
+	p := newProcesses(t)
+	p.deadline = 10 * time.Millisecond
+	p.result = func(ctx context.Context, _ run, _ *jobs.Job) error {
+		<-ctx.Done()
+		return ctx.Err()
+	}
+	r, db := p.start(1)
+	p.submit(r, db)
+	p.awaitError(r, "no progress")
+}
+
+func TestAJobWhoseNodesKeepDyingIsPostponed(t *testing.T) {
+	p := newProcesses(t)
+	// All but the last process lose the store as soon as they run the job, and so never end their attempts.
+	p.result = func(ctx context.Context, r run, _ *jobs.Job) error {
+		p.dead[r.process].Store(r.process < 4)
+		<-ctx.Done()
+		return ctx.Err()
+	}
+	r, db := p.start(1)
+	p.submit(r, db)
+	for process := kvpb.NodeID(2); process <= 4; process++ {
+		<-p.runs
+		r, _ = p.start(process)
+	}
+	p.awaitError(r, "the last 3 attempts")
 }

@@ -1,11 +1,10 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
-	"runtime/debug"
 	"sync"
 	"time"
 
@@ -39,8 +38,6 @@ type operationRecord struct {
 	Fraction    float64 `json:"fraction,omitempty"`
 	Bytes       int64   `json:"bytes,omitempty"`
 	Paused      bool    `json:"paused,omitempty"`
-	// Failures counts the failed attempts since the last checkpoint.
-	Failures int `json:"failures,omitempty"`
 	// Outcome is empty until it is decided, and then never changes. It comes with either Result or Failure.
 	Outcome  Status    `json:"outcome,omitempty"`
 	Result   string    `json:"result,omitempty"`
@@ -85,7 +82,7 @@ func (f *Failure) isTemporary() bool {
 }
 
 const (
-	// maxFailures is the number of attempts without a checkpoint after which an operation fails. They take about three
+	// maxFailures is the number of attempts without a checkpoint after which an operation fails. They take about four
 	// minutes.
 	maxFailures = 8
 	// watchInterval is how often a running operation stores its progress and looks for a request to stop.
@@ -93,9 +90,6 @@ const (
 	// historyRetention is how long after its creation a finished operation stays listed.
 	historyRetention = 14 * 24 * time.Hour
 )
-
-// errInterrupted means that a job has been paused or canceled, or that another node has taken it over.
-var errInterrupted = errors.New("the job was interrupted")
 
 // RegisterOperation adds a kind of operation.
 func (r *Registry) RegisterOperation(name string, o Operation) {
@@ -125,27 +119,27 @@ func (j *Job) Expect(work int64) { j.total.Store(work) }
 func (j *Job) Advance(work, bytes int64) {
 	j.done.Add(work)
 	j.bytes.Add(bytes)
+	j.noteProgress()
 }
 
 // Succeed records in t that the operation has succeeded, with a message for the user. It fails if the job has been
 // interrupted, so that the other writes of t take effect if and only if the job succeeds.
 func (j *Job) Succeed(ctx context.Context, t *txn.Txn, result string) error {
-	return j.change(ctx, t, func(o *operationRecord) {
+	return j.change(ctx, t, func(stored *record) {
+		o := stored.Operation
 		o.Outcome, o.Result, o.Fraction, o.Bytes = Succeeded, result, 1, j.bytes.Load()
 	})
 }
 
 // change modifies the record in t, or returns errInterrupted if the operation must not continue here.
-func (j *Job) change(ctx context.Context, t *txn.Txn, change func(*operationRecord)) error {
-	stored, err := get(ctx, t, key(j.ID), kvpb.LockUpdate)
-	if err != nil {
-		return err
+func (j *Job) change(ctx context.Context, t *txn.Txn, change func(*record)) error {
+	stored, err := j.registry.claimed(ctx, t, j.ID)
+	if stored == nil || stored.Operation.isStopped() {
+		return cmp.Or(err, errInterrupted)
 	}
-	if stored == nil || stored.Claimant != j.registry.claimant || stored.Operation.isStopped() {
-		return errInterrupted
-	}
-	before := *stored.Operation
-	if change(stored.Operation); *stored.Operation == before {
+	before, failures := *stored.Operation, stored.Failures
+	change(stored)
+	if *stored.Operation == before && stored.Failures == failures {
 		return nil
 	}
 	stored.Error = ""
@@ -155,46 +149,38 @@ func (j *Job) change(ctx context.Context, t *txn.Txn, change func(*operationReco
 func (o *operationRecord) isStopped() bool { return o.Paused || o.Outcome != "" }
 
 // runOperation makes one attempt to bring a claimed operation to its end.
-func (r *Registry) runOperation(claimed record) {
-	defer func() {
-		r.mu.Lock()
-		delete(r.held, claimed.ID)
-		r.mu.Unlock()
-	}()
-	logger := r.config.Logger.With("job", claimed.ID, "kind", claimed.Kind)
-	job := &Job{ID: claimed.ID, Payload: claimed.Payload, registry: r, kind: claimed.Kind}
+func (j *Job) runOperation(ctx context.Context, claimed *operationRecord) {
+	r := j.registry
+	logger := r.config.Logger.With("job", j.ID, "kind", j.kind)
 	var failure error
-	if claimed.Operation.Outcome == "" {
-		failure = job.runWatched()
+	if claimed.Outcome == "" {
+		failure = j.runWatched(ctx)
 	}
 	if r.ctx.Err() != nil {
 		return
 	}
-	var ended *operationRecord
-	err := r.update(r.ctx, job.ID, func(stored *record) bool {
-		if ended = nil; stored.Claimant != r.claimant {
-			return false
-		}
-		if stored.endAttempt(failure, r.config.DB.Clock().PhysicalNow()); stored.Operation.Outcome != "" {
-			ended = stored.Operation
-		}
-		return true
+	var o *operationRecord
+	err := r.update(r.ctx, j.ID, func(stored *record) {
+		stored.endAttempt(failure, r.now())
+		o = stored.Operation
 	})
-	if err == nil && ended != nil {
-		if cleanup := r.operation(job.kind).Cleanup; cleanup != nil {
-			err = cleanup(r.ctx, job, ended.Failure.Err())
-		}
-		if err == nil {
-			err = r.moveToHistory(r.ctx, job.ID)
-		}
+	if err == nil && o.Outcome != "" {
+		err = j.call(ctx, func(ctx context.Context, _ *Job) error {
+			if cleanup := r.operation(j.kind).Cleanup; cleanup != nil {
+				if err := cleanup(ctx, j, o.Failure.Err()); err != nil {
+					return err
+				}
+			}
+			return r.moveToHistory(ctx, j.ID)
+		})
 	}
 	switch {
 	case err != nil:
-		logger.Warn("failed to finish job; it will resume when its claim expires", "error", err)
-	case ended != nil && ended.Outcome == Failed:
-		logger.Error("job failed", "description", ended.Description, "error", ended.Failure.Message)
-	case ended != nil:
-		logger.Info("job "+string(ended.Outcome), "description", ended.Description)
+		j.end(err)
+	case o.Outcome == Failed:
+		logger.Error("job failed", "description", o.Description, "error", o.Failure.Message)
+	case o.Outcome != "":
+		logger.Info("job "+string(o.Outcome), "description", o.Description)
 	case !errors.Is(failure, errInterrupted):
 		logger.Warn("job failed and will be retried", "error", failure)
 	}
@@ -206,29 +192,32 @@ func (j *record) endAttempt(err error, now int64) {
 	o := j.Operation
 	switch {
 	case o.Outcome != "":
+		return
 	case o.Paused || err == nil || errors.Is(err, errInterrupted):
-		j.Claimant, j.Expiration = "", 0
+		j.release(0)
+	case j.Failures+1 < maxFailures && IsTemporary(err):
+		j.Failures++
+		j.Error = err.Error()
+		j.release(now + int64(Backoff(j.Failures)))
 	default:
-		if o.Failures++; o.Failures < maxFailures && failureOf(err).isTemporary() {
-			j.Claimant, j.Error, j.Expiration = "", err.Error(), now+int64(backoff(o.Failures))
-		} else {
-			o.Outcome, o.Failure = Failed, failureOf(err)
-		}
+		o.Outcome, o.Failure, j.Failures = Failed, failureOf(err), 0
 	}
+	j.Abandoned = 0
 }
 
 // runWatched calls Operation.Run. Meanwhile it stores the progress, and cancels the call if the job is interrupted.
-func (j *Job) runWatched() (err error) {
+func (j *Job) runWatched(ctx context.Context) error {
 	r := j.registry
 	var watching sync.WaitGroup
 	defer watching.Wait()
-	ctx, cancel := context.WithCancelCause(r.ctx)
+	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	watching.Go(func() {
 		for Sleep(ctx, watchInterval) == nil {
 			err := r.config.DB.Run(r.ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
-				return j.change(ctx, t, func(o *operationRecord) {
+				return j.change(ctx, t, func(stored *record) {
 					const almost = 0.99 // The work is estimated, and only success completes it.
+					o := stored.Operation
 					o.Fraction = max(o.Fraction, min(almost, float64(j.done.Load())/float64(max(j.total.Load(), 1))))
 					o.Bytes = max(o.Bytes, j.bytes.Load())
 				})
@@ -238,19 +227,7 @@ func (j *Job) runWatched() (err error) {
 			}
 		}
 	})
-	defer r.CatchPanic(&err)
-	if err = r.operation(j.kind).Run(ctx, j); ctx.Err() != nil {
-		return context.Cause(ctx)
-	}
-	return err
-}
-
-// CatchPanic, when deferred, turns a panic into an error. Otherwise the job would crash each node that resumes it.
-func (r *Registry) CatchPanic(err *error) {
-	if p := recover(); p != nil {
-		r.config.Logger.Error("job panicked", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
-		*err = pgerror.Newf(pgerror.Internal, "internal error: %v", p)
-	}
+	return j.call(ctx, r.operation(j.kind).Run)
 }
 
 // moveToHistory replaces an operation's record and checkpoints by an entry in the history, and prunes the history.

@@ -32,8 +32,9 @@ func (j *Job) Store(ctx context.Context, name string, value any, writes ...kvpb.
 	if len(body)%chunkBytes == 0 {
 		body = append(body, ' ')
 	}
+	j.noteProgress()
 	return j.registry.config.DB.Run(ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
-		if err := j.change(ctx, t, func(o *operationRecord) { o.Failures = 0 }); err != nil {
+		if err := j.change(ctx, t, func(stored *record) { stored.Failures = 0 }); err != nil {
 			return err
 		}
 		for i, chunk := range slices.Collect(slices.Chunk(body, chunkBytes)) {

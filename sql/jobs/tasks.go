@@ -55,15 +55,18 @@ func (r *Registry) RunTask(ctx context.Context, t *Task) *TaskResult {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(r.ctx, cancel)()
-	value, err := r.runTask(ctx, t)
+	var value json.RawMessage
+	err := r.Work(ctx, func(ctx context.Context) (err error) {
+		value, err = r.runTask(ctx, t)
+		return err
+	})
 	if err != nil {
 		return &TaskResult{Failure: failureOf(err)}
 	}
 	return &TaskResult{Value: value}
 }
 
-func (r *Registry) runTask(ctx context.Context, t *Task) (_ json.RawMessage, err error) {
-	defer r.CatchPanic(&err)
+func (r *Registry) runTask(ctx context.Context, t *Task) (json.RawMessage, error) {
 	run := r.operation(t.Kind).Task
 	if run == nil {
 		return nil, fmt.Errorf("node %d cannot run tasks of kind %q", r.config.Node, t.Kind)
@@ -112,15 +115,15 @@ func (j *Job) Distribute(
 	group, ctx := errgroup.WithContext(ctx)
 	for _, node := range slices.Repeat(nodes, perNode) {
 		part, ok := queues.take(node)
-		group.Go(func() (err error) {
-			defer r.CatchPanic(&err)
+		work := func() error {
 			for w := j.WorkerOn(node); ok; part, ok = queues.take(node) {
 				if err := do(ctx, part, w); err != nil || w.lost {
 					return err
 				}
 			}
 			return nil
-		})
+		}
+		group.Go(func() error { return r.Guard(work) })
 	}
 	return group.Wait()
 }

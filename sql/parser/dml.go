@@ -97,8 +97,6 @@ type Delete struct {
 	// Targets replaces Table in a multi-table DELETE. It names the relations of Using whose rows are deleted.
 	Targets []TableName
 	Tail    // ORDER BY and LIMIT only
-	// SkipTriggers is set for ON COMMIT DELETE ROWS, which fires no triggers and no rules.
-	SkipTriggers bool
 }
 
 // Merge is MERGE.

@@ -76,10 +76,8 @@ func CheckRenumberable(t *catalog.Table) error {
 // has copied into a database.
 func (env *Env) RenumberTables(
 	ctx context.Context, database string, tables []*catalog.Table, oids catalog.OIDMap,
-) (err error) {
-	if env.auth.rights, err = env.catalog.Rights(ctx, env.auth.user); err != nil {
-		return err
-	}
+) error {
+	env.auth.rights = catalog.SuperuserRights()
 	names := env.catalog.Names()
 	defer env.catalog.SetNames(names)
 	env.catalog.SetNames(catalog.Names{Database: database, User: names.User}) // Index expressions are bound there.

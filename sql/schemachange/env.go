@@ -64,6 +64,8 @@ type Session struct {
 	// CallEventTrigger calls the function of an event trigger. Replica is set if session_replication_role is replica.
 	CallEventTrigger func(ctx context.Context, function catalog.ID, e *types.DDLEvent) error
 	Replica          bool
+	// CountChanges adds to the row modification counts of the transaction.
+	CountChanges func(*catalog.RowChanges)
 	// ActAs makes a role the current user for the functions that expressions call, until restore is called.
 	ActAs func(role string) (restore func())
 	// Scanning forbids writes to a table by the statements of functions, until done is called. The scan would miss

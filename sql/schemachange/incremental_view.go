@@ -131,18 +131,32 @@ func (env *Env) requireBasePrivileges(ctx context.Context, view *catalog.Table) 
 		return err
 	}
 	for _, t := range tables {
-		var read []catalog.ColumnID
-		for _, a := range view.Query.Uses() {
-			if a.IsColumn() && a.ID == t.ID {
-				read = append(read, a.Column)
-			}
-		}
-		if err := rights.RequireColumns(t, catalog.MaySelect, read); err != nil {
+		if err := rights.RequireBaseColumns(view, t); err != nil {
 			return err
 		}
 		if !rights.May(t, catalog.MayTrigger) {
 			return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied for table %s", t.Name).
 				WithDetail("The owner of an incremental materialized view needs the TRIGGER privilege on its tables.")
+		}
+	}
+	return nil
+}
+
+// StopUnauthorizedViews empties the incremental views of all databases whose owners may no longer read their tables,
+// and ends their maintenance until the next REFRESH. Their indexes and statistics would otherwise go on revealing the
+// changes of those tables. It must be called after each schema change. filled lists the views that the transaction has
+// populated.
+func (env *Env) StopUnauthorizedViews(ctx context.Context, filled []catalog.ID) error {
+	for _, id := range append(env.catalog.MaintainedViews(), filled...) {
+		r, err := env.catalog.Unlocked().RelationByID(ctx, id)
+		view, ok := r.(*catalog.Table)
+		if ok && err == nil && !view.Unpopulated {
+			if ok, err = env.catalog.MayReadBaseTables(ctx, view.Owner, view); !ok && err == nil {
+				err = env.rebuildIncremental(ctx, view, false)
+			}
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil

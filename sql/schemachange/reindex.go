@@ -30,6 +30,18 @@ func (env *Env) reindex(ctx context.Context, s *parser.Reindex) error {
 	if err != nil {
 		return err
 	}
+	return env.rebuildTargets(ctx, s, targets)
+}
+
+// RebuildIndex is REINDEX INDEX CONCURRENTLY for the index of a table that has an OID, without a check of privileges.
+func (env *Env) RebuildIndex(ctx context.Context, t *catalog.Table, index catalog.ID) error {
+	env.auth.rights = catalog.SuperuserRights()
+	return env.catalog.RunChange(ctx, func() error {
+		return env.rebuildTargets(ctx, &parser.Reindex{Concurrently: true}, []reindexTarget{{t, []catalog.ID{index}}})
+	})
+}
+
+func (env *Env) rebuildTargets(ctx context.Context, s *parser.Reindex, targets []reindexTarget) error {
 	for _, target := range targets {
 		if target.table.IsPartitioned() {
 			continue // Its indexes have no entries.

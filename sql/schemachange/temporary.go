@@ -1,13 +1,14 @@
 package schemachange
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"strconv"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
-	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
@@ -129,16 +130,15 @@ func (env *Env) EndTemporary(ctx context.Context) error {
 			emptied = append(emptied, t)
 		}
 	}
-	if err := env.emptyOnCommit(ctx, schema, emptied); err != nil {
+	if err := env.emptyOnCommit(ctx, emptied); err != nil {
 		return err
 	}
 	return env.dropObjects(ctx, true, dropped...)
 }
 
-// emptyOnCommit deletes the rows of the tables with ON COMMIT DELETE ROWS. It uses a single statement, because the
-// tables may reference each other.
-func (env *Env) emptyOnCommit(ctx context.Context, schema *catalog.Schema, tables []*catalog.Table) error {
-	var deletes []*parser.CTE
+// emptyOnCommit deletes the rows of the tables with ON COMMIT DELETE ROWS.
+func (env *Env) emptyOnCommit(ctx context.Context, tables []*catalog.Table) error {
+	env.tx.kv.Step()
 	for _, t := range tables {
 		for _, f := range t.ReferencedBy {
 			other, err := env.catalog.TableByID(ctx, f.Table)
@@ -151,14 +151,38 @@ func (env *Env) emptyOnCommit(ctx context.Context, schema *catalog.Schema, table
 						other.Name, t.Name)
 			}
 		}
-		name := parser.TableName{Position: parser.NoPosition, Schema: schema.Name, Name: t.Name, Only: true}
-		deletes = append(deletes, &parser.CTE{Name: t.Name, Query: &parser.Delete{Table: name, SkipTriggers: true}})
+		for _, ix := range append([]catalog.Index{t.Primary}, t.Indexes...) {
+			deleted, err := env.deleteEntries(ctx, indexSpan(t.ID, ix.ID))
+			if err != nil {
+				return err
+			}
+			if ix.ID == t.Primary.ID && deleted > 0 {
+				env.session.CountChanges(&catalog.RowChanges{Table: t.ID, Deleted: deleted})
+			}
+		}
 	}
-	if len(deletes) == 0 {
-		return nil
+	return nil
+}
+
+// deleteEntries deletes the keys of a span in the statement's transaction, and returns their number. Like TRUNCATE, it
+// evaluates no expression and therefore needs no role.
+func (env *Env) deleteEntries(ctx context.Context, span kvpb.Span) (deleted int64, _ error) {
+	for rest := &span; rest != nil; {
+		responses, err := env.tx.kv.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: rest.Key, EndKey: rest.EndKey}},
+			MaxKeys:  clearRows, TargetBytes: 1 << 20,
+		})
+		if err != nil || len(responses[0].Rows) == 0 && responses[0].Resume == nil {
+			return deleted, err
+		}
+		var batch txn.Batch
+		for _, row := range responses[0].Rows {
+			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Delete, Key: bytes.Clone(row.Key)})
+		}
+		deleted, rest = deleted+int64(len(batch.Requests)), responses[0].Resume
+		if _, err := env.tx.kv.Send(ctx, &batch); err != nil {
+			return 0, err
+		}
 	}
-	// The tables may belong to several roles, and the current one need not have any privilege on them.
-	_, err := env.session.InternalAs(ctx, catalog.DefaultSuperuserName,
-		&parser.Select{With: &parser.With{CTEs: deletes}})
-	return err
+	return deleted, nil
 }

@@ -111,7 +111,7 @@ func (a *applier) streamOnce(ctx context.Context) error {
 	a.receiver.applied.Store(uint64(from))
 	receiving, stop := context.WithCancel(ctx)
 	received := make(chan error, 1)
-	go func() { received <- a.receiver.run(receiving) }()
+	go func() { received <- a.config.Jobs.Guard(func() error { return a.receiver.run(receiving) }) }()
 	defer func() {
 		a.session.Rollback()
 		stop()
@@ -216,7 +216,7 @@ func (a *applier) retain(s step) {
 }
 
 func (a *applier) forgetSteps() {
-	a.config.Memory.Shrink(a.retainedBytes)
+	a.memory.Shrink(a.retainedBytes)
 	clear(a.retained)
 	a.retained, a.retainedBytes, a.overflowed = a.retained[:0], 0, false
 }
@@ -488,7 +488,7 @@ func (a *applier) truncate(relations []*relation, restartIdentity bool) error {
 	// may do so only if that fires no trigger.
 	owner := owners[0]
 	if slices.ContainsFunc(owners, func(other string) bool { return other != owner }) && !hasTriggers {
-		owner = a.definition.Owner
+		owner = ""
 	}
 	_, err := a.session.Exec(&Statement{Owner: owner, Text: text})
 	return err

@@ -35,9 +35,8 @@ type snapshot struct {
 
 // pendingTable is a table that has yet to be copied.
 type pendingTable struct {
-	id    catalog.ID
-	name  Name
-	owner string
+	id   catalog.ID
+	name Name
 }
 
 // copyTables copies the tables that are not ready, each in its own transaction.
@@ -72,9 +71,9 @@ func (w *worker) copyFromSnapshot(ctx context.Context, pending []pendingTable) e
 	copies, ctx := errgroup.WithContext(ctx)
 	copies.SetLimit(parallelCopies)
 	for _, table := range pending {
-		copies.Go(func() (err error) {
-			defer w.config.Jobs.CatchPanic(&err)
-			return withContext(w.copyTable(ctx, from, table), "copying table "+table.name.String())
+		copies.Go(func() error {
+			err := w.config.Jobs.Guard(func() error { return w.copyTable(ctx, from, table) })
+			return withContext(err, "copying table "+table.name.String())
 		})
 	}
 	return copies.Wait()
@@ -102,7 +101,7 @@ func (w *worker) pendingTables(ctx context.Context) (pending []pendingTable, _ e
 			if err != nil {
 				return err
 			}
-			pending = append(pending, pendingTable{table.Table, Name{schema.Name, r.Head().Name}, r.Head().Owner})
+			pending = append(pending, pendingTable{table.Table, Name{schema.Name, r.Head().Name}})
 		}
 		return nil
 	})
@@ -163,7 +162,7 @@ func (w *worker) copyTable(ctx context.Context, from snapshot, table pendingTabl
 	data, stop := w.readRows(ctx, conn, query, table.id)
 	defer stop()
 	c := &Copy{
-		Table: table.name, Owner: table.owner, Columns: columns, Data: data, Origin: originAt(from.earliest),
+		Table: table.name, Columns: columns, Data: data, Origin: originAt(from.earliest),
 		KeepOrigin: w.definition.MultiLeader,
 	}
 	err = session.Copy(c, func(ctx context.Context, t *txn.Txn, rows int64) error {
@@ -205,10 +204,12 @@ func (w *worker) readRows(ctx context.Context, conn *pgx.Conn, query string, id 
 	go func() {
 		defer close(done)
 		buffer := bufio.NewWriterSize(rowCounter{writer, w, id}, copyBufferBytes)
-		_, err := conn.PgConn().CopyTo(ctx, buffer, query)
-		if err == nil {
-			err = buffer.Flush()
-		}
+		err := w.config.Jobs.Guard(func() error {
+			if _, err := conn.PgConn().CopyTo(ctx, buffer, query); err != nil {
+				return err
+			}
+			return buffer.Flush()
+		})
 		_ = writer.CloseWithError(publisherError("receive the rows of the initial copy", err))
 	}()
 	return reader, func() {

@@ -31,7 +31,7 @@ const (
 type message struct {
 	// body is a pglogrepl.Message or a pglogrepl.PrimaryKeepaliveMessage.
 	body any
-	// bytes is charged to Config.Memory until the applier has finished with the message.
+	// bytes is charged to worker.memory until the applier has finished with the message.
 	bytes int64
 }
 
@@ -117,7 +117,7 @@ func (r *receiver) enqueue(ctx context.Context, data []byte) error {
 	if err != nil {
 		return pgerror.Newf(pgerror.ProtocolViolation, "invalid logical replication message: %v", err)
 	}
-	if err := r.worker.config.Memory.Grow(m.bytes); err != nil {
+	if err := r.worker.memory.Grow(m.bytes); err != nil {
 		return err
 	}
 	r.worker.update(func(s *Status) {
@@ -139,7 +139,7 @@ func (r *receiver) next() (message, bool) {
 	return m, ok
 }
 
-func (r *receiver) release(m message) { r.worker.config.Memory.Shrink(m.bytes) }
+func (r *receiver) release(m message) { r.worker.memory.Shrink(m.bytes) }
 
 // decode decodes the contents of a CopyData message. The result shares no memory with data.
 func decode(data []byte) (m message, position LSN, sent time.Time, err error) {

@@ -24,17 +24,11 @@ type Config struct {
 	Catalog *catalog.Manager
 	Jobs    *jobs.Registry
 	Logger  *slog.Logger
-	// Memory is charged for the messages that have been received but not yet applied.
-	Memory interface {
-		Grow(bytes int64) error
-		Shrink(bytes int64)
-	}
 	// SystemID is this cluster's answer to IDENTIFY_SYSTEM. It breaks ties between two leaders.
 	SystemID string
 	// Announce tells the other nodes about a new job, so that they notice soon if its node dies.
 	Announce func(context.Context)
-	// Connect opens a session of the subscription's owner in which session_replication_role is replica. The end of the
-	// context terminates it.
+	// Connect opens a session in which session_replication_role is replica. The end of the context terminates it.
 	Connect func(ctx context.Context, database string, s *catalog.Subscription) (Session, error)
 }
 
@@ -50,7 +44,7 @@ type Session interface {
 	Exec(*Statement) (int64, error)
 	Commit() error
 	Rollback()
-	// Copy runs a transaction that inserts rows in the text format of COPY, and then calls finish.
+	// Copy runs a transaction as the table's owner, which inserts rows in the text format of COPY and calls finish.
 	Copy(c *Copy, finish func(ctx context.Context, t *txn.Txn, rows int64) error) error
 	Close()
 }
@@ -58,6 +52,7 @@ type Session interface {
 // Statement is a statement with its parameters, which are given as in a Bind message.
 type Statement struct {
 	// Owner is the role that runs it. Code that a table's owner has attached to the table must not run as a superuser.
+	// If it is empty, the statement has the privileges of the subscription's owner and can call no routine.
 	Owner   string
 	Text    string
 	Types   []types.OID
@@ -68,7 +63,6 @@ type Statement struct {
 // Copy describes the initial copy of a table.
 type Copy struct {
 	Table   Name
-	Owner   string // See Statement.Owner.
 	Columns []string
 	Data    io.Reader
 	Origin  hlc.Timestamp

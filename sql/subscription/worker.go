@@ -42,6 +42,8 @@ type worker struct {
 	name       string // as in Control.Worker
 	definition *catalog.Subscription
 	logger     *slog.Logger
+	// memory is charged for the messages that have been received but not yet applied.
+	memory txn.Budget
 
 	mu     sync.Mutex // guards the fields below
 	status Status
@@ -94,7 +96,7 @@ func find(ctx context.Context, x *catalog.Transaction, id catalog.ID) (*catalog.
 
 // claim returns a new worker and fences all others. It returns errFenced if it is too early for that.
 func (s *Service) claim(ctx context.Context, id catalog.ID, job int64) (*worker, error) {
-	w := &worker{Service: s, name: rand.Text(), pause: minPause}
+	w := &worker{Service: s, name: rand.Text(), pause: minPause, memory: jobs.Memory(ctx)}
 	err := s.config.Catalog.Run(ctx, jobKind, catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
 		return changeControl(ctx, x.Txn(), id, func(c *Control) (err error) {
 			if c.Job != job {
@@ -135,7 +137,11 @@ func (w *worker) run(ctx context.Context) {
 		cancel()
 	})
 	for {
-		copying, err := w.replicate(ctx)
+		copying := false
+		err := w.config.Jobs.Guard(func() (err error) {
+			copying, err = w.replicate(ctx)
+			return err
+		})
 		// A session reports errFenced like any other error, so look at the control record.
 		if ctx.Err() != nil || errors.Is(w.report(ctx), errFenced) {
 			return
@@ -154,7 +160,6 @@ func (w *worker) run(ctx context.Context) {
 
 // replicate copies the tables that need it, and then applies changes until an error occurs.
 func (w *worker) replicate(ctx context.Context) (copying bool, err error) {
-	defer w.config.Jobs.CatchPanic(&err)
 	defer w.update(func(s *Status) { s.PID, s.Streaming, s.Copied = 0, false, nil })
 	session, err := w.connect(ctx)
 	if err != nil {

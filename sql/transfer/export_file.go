@@ -109,6 +109,7 @@ func (s *Service) exportQuery(
 ) (done written, _ error) {
 	prefix := fmt.Sprint(filePrefix(job.ID), s.config.DB.Clock().Now().Time().UnixMilli())
 	err := s.config.InSession(ctx, r.Login, at, func(ctx context.Context, session Session) error {
+		session.WorkFor(r.Login.User)
 		q, columns, err := session.Query(ctx, r.Query)
 		if err != nil {
 			return err

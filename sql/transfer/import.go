@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/parquetio"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -23,6 +24,8 @@ type inputFiles struct {
 	files []objectstore.Entry
 	// inParent is set if store is the parent of the import's location, which is then a file or a pattern.
 	inParent bool
+	// memory is charged for the rows that have been decoded ahead.
+	memory txn.Budget
 }
 
 // findFiles lists the files at a location, which is a file, a pattern for files, or a directory. It sets r.Format if
@@ -73,6 +76,7 @@ func (s *Service) runImport(ctx context.Context, job *jobs.Job) error {
 	if err != nil {
 		return err
 	}
+	in.memory = jobs.Memory(ctx)
 	statement := &parser.Copy{From: true, Columns: r.Columns}
 	if r.Format == Parquet && r.Columns == nil {
 		first, err := parquetio.Open(&fileReader{ctx: ctx, store: in.store, file: in.files[0]}, in.files[0].Size)
@@ -90,6 +94,7 @@ func (s *Service) runImport(ctx context.Context, job *jobs.Job) error {
 		if err != nil {
 			return err
 		}
+		session.WorkFor(t.Owner) // The owner has chosen the triggers, defaults and constraints.
 		statement.Table = &parser.TableName{Schema: schema.Name, Name: t.Name}
 		open := func(t *catalog.Table, columns []*catalog.Column) (copyio.Source, error) {
 			source := s.newFileSource(ctx, r, in, t, columns)

@@ -82,7 +82,7 @@ func (f *fileSource) Next(ctx context.Context) (*vector.Batch, error) {
 		}
 		f.current = f.files[0].Name
 		if b, ok := <-f.started[0].batches; ok {
-			f.service.config.Memory.Shrink(b.charged)
+			f.memory.Shrink(b.charged)
 			return b.rows, f.service.config.Pace(ctx)
 		}
 		if err := f.started[0].err; err != nil {
@@ -107,7 +107,7 @@ func (f *fileSource) Close() {
 	f.cancel()
 	for _, d := range f.started {
 		for b := range d.batches {
-			f.service.config.Memory.Shrink(b.charged)
+			f.memory.Shrink(b.charged)
 		}
 	}
 	f.running.Wait()
@@ -134,7 +134,7 @@ func (f *fileSource) decode(file objectstore.Entry) *decoding {
 				size += 16 + v.Datum(i).Size()
 			}
 		}
-		if err := config.Memory.Grow(size); err != nil {
+		if err := f.memory.Grow(size); err != nil {
 			return err
 		}
 		d.batches <- decodedBatch{b, size} // Close drains the channel.
@@ -143,6 +143,7 @@ func (f *fileSource) decode(file objectstore.Entry) *decoding {
 	f.running.Go(func() {
 		defer close(d.batches)
 		d.err = config.InSession(f.ctx, f.request.Login, hlc.Timestamp{}, func(ctx context.Context, s Session) error {
+			s.WorkFor(f.table.Owner)
 			in := &fileReader{ctx: ctx, store: f.store, file: file, job: f.job}
 			if f.request.Format == Parquet {
 				return f.decodeParquet(s.Env(), in, emit)

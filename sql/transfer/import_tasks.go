@@ -90,7 +90,7 @@ func (s *Service) loadFiles(ctx context.Context, task *loadTask) (*loadResult, e
 		return nil, err
 	}
 	defer location.Close()
-	in := &inputFiles{store: location, files: task.Files}
+	in := &inputFiles{store: location, files: task.Files, memory: jobs.Memory(ctx)}
 	if task.InParent {
 		in.store, _ = location.Parent()
 	}

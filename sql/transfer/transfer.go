@@ -37,7 +37,6 @@ type Config struct {
 	DB         *txn.DB
 	Jobs       *jobs.Registry
 	Logger     *slog.Logger
-	Memory     txn.Budget
 	RangeSpans func(context.Context, kvpb.Span) []exec.RangeSpan
 	Pace       func(context.Context) error
 	// InSession calls a function once in a transaction of a new session, and commits. Unless the timestamp is empty,
@@ -54,13 +53,15 @@ type Login struct {
 
 // Session is a running statement. It is not safe for concurrent use.
 type Session interface {
+	// WorkFor gives the rest of the transaction the rights of a role. Until then it has none, and can run no routine.
+	WorkFor(role string)
 	Env() copyio.Env
 	Catalog() *catalog.Transaction
 	// Query opens a query, which the caller must close.
 	Query(ctx context.Context, text string) (*exec.Query, []plan.ResultColumn, error)
 	// CopyFrom runs COPY with the rows of a source, and returns their number.
 	CopyFrom(context.Context, *parser.Copy, copyio.OpenSource) (int64, error)
-	// Load adds the rows of a source to the bulk load of another session, and returns their number.
+	// Load adds the rows of a source to the bulk load of another session as the table's owner, and counts them.
 	Load(ctx context.Context, target schemachange.LoadTarget, columns []string, open copyio.OpenSource) (int64, error)
 }
 

@@ -40,12 +40,12 @@ const (
 	turn = 2 * time.Second
 	// tick is how often the job looks for tables that are due, and the least time between two checkpoints.
 	tick = time.Second
-	// LockTimeout bounds the job's waits for locks, and DeleteTimeout a Deleter, whose index expressions the table's
+	// LockTimeout bounds the job's waits for locks, and DeleteTimeout a deletion, whose index expressions the table's
 	// owner has chosen. One table thus cannot stop the work on the others.
 	LockTimeout   = 2 * time.Second
 	DeleteTimeout = 30 * time.Second
-	// retryPause is how long the job leaves a table alone after an error.
-	retryPause = 10 * time.Second
+	// maxRetryPause bounds how long the job leaves a table alone after errors, which may concern only one of its rows.
+	maxRetryPause = time.Minute
 	// scanPauseRatio is the least ratio of the pause after a pass to the time that the pass has spent on searching, if
 	// it had to scan the whole table.
 	scanPauseRatio = 9
@@ -58,12 +58,9 @@ type Config struct {
 	Logger *slog.Logger
 	// Pace is called before each page, and yields to the statements of clients.
 	Pace func(context.Context) error
-	// NewDeleter returns a Deleter for the tables of a database.
-	NewDeleter func(ctx context.Context, database string) (Deleter, error)
+	// Delete commits a transaction that calls exec.DeleteExpired without waiting for row locks, and returns its result.
+	Delete func(ctx context.Context, database string, table catalog.ID, rowKeys [][]byte) (int, error)
 }
-
-// Deleter commits a transaction that calls exec.DeleteExpired without waiting for row locks, and returns its result.
-type Deleter func(ctx context.Context, table catalog.ID, rowKeys [][]byte) (int, error)
 
 // Status is the state of the job's work on one table.
 type Status struct {
@@ -72,9 +69,11 @@ type Status struct {
 	Finished time.Time `json:"finished,omitzero"`
 	// Deleted counts the rows of all passes. It can miss those that a node has deleted just before its death.
 	Deleted int64 `json:"deleted,omitempty"`
-	// Error is the last error, which occurred at Failed. It is cleared when a whole pass has succeeded.
-	Error  string    `json:"error,omitempty"`
-	Failed time.Time `json:"failed,omitzero"`
+	// Error is the last error, which occurred at Failed, and Failures counts the errors. Both are cleared when a whole
+	// pass has succeeded.
+	Failures int       `json:"failures,omitempty"`
+	Error    string    `json:"error,omitempty"`
+	Failed   time.Time `json:"failed,omitzero"`
 	// Resume is the position of the current pass, and Searching the time that it has spent in exec.FindExpired.
 	Resume    []byte        `json:"resume,omitempty"`
 	Searching time.Duration `json:"searching,omitempty"`
@@ -86,8 +85,12 @@ func (s *Status) InProgress() bool { return s.Finished.Before(s.Started) }
 // Due returns when the job next works on a table, which must have a TTL.
 func (s *Status) Due(t *catalog.Table) time.Time {
 	_, pause := t.TTLJob()
+	retry := min(jobs.Backoff(max(s.Failures-1, 0)), maxRetryPause)
 	if s.InProgress() {
-		return s.Failed.Add(min(pause, retryPause))
+		return s.Failed.Add(retry)
+	}
+	if s.Failures > 0 {
+		pause = max(pause, retry)
 	}
 	if exec.ExpiryIndex(t, t.Expiry()) == nil {
 		pause = max(pause, scanPauseRatio*s.Searching)
@@ -114,7 +117,7 @@ type table struct {
 // NewService returns a Service, and registers its job.
 func NewService(c Config) *Service {
 	s := &Service{config: c}
-	c.Jobs.Register(jobKind, s.run)
+	c.Jobs.RegisterEndless(jobKind, s.run)
 	return s
 }
 
@@ -216,7 +219,7 @@ func (s *Service) round(
 		} else if err != nil {
 			s.errors.Add(1)
 			s.config.Logger.Warn("failed to delete expired rows", "database", t.database, "table", t.Name, "error", err)
-			status.Error, status.Failed = err.Error(), s.now()
+			status.Error, status.Failed, status.Failures = err.Error(), s.now(), status.Failures+1
 		}
 		statuses[t.ID], busy, unsaved = status, true, true
 		if s.now().Sub(saved) >= tick {
@@ -237,21 +240,17 @@ func (s *Service) takeTurn(ctx context.Context, t table, status *Status) error {
 	if !status.InProgress() {
 		status.Started, status.Resume, status.Searching = began, nil, 0
 	}
-	var deleteRows Deleter
 	for s.now().Sub(began) < turn {
 		if err := s.config.Pace(ctx); err != nil {
 			return err
 		}
 		rowKeys, next, err := s.find(ctx, t, status)
-		if err == nil && len(rowKeys) > 0 && deleteRows == nil {
-			deleteRows, err = s.config.NewDeleter(ctx, t.database)
-		}
 		if err != nil {
 			return err
 		}
 		deleted := 0
 		if len(rowKeys) > 0 {
-			deleted, err = deleteRows(ctx, t.ID, rowKeys)
+			deleted, err = s.config.Delete(ctx, t.database, t.ID, rowKeys)
 		}
 		s.deleted.Add(int64(deleted))
 		// The pass moves on even after an error, so that a row that cannot be deleted does not protect all later ones.
@@ -262,7 +261,7 @@ func (s *Service) takeTurn(ctx context.Context, t table, status *Status) error {
 		if next == nil {
 			s.passes.Add(1)
 			if status.Finished = s.now(); status.Failed.Before(status.Started) {
-				status.Error = ""
+				status.Error, status.Failures = "", 0
 			}
 		}
 		if err != nil || next == nil {

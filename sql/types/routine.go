@@ -24,7 +24,7 @@ type QueryRows interface {
 	RowCloser
 }
 
-// RoutineCall describes one place in a plan that calls a user-defined function. It is immutable.
+// RoutineCall describes one place in a plan that calls a user-defined function. It is immutable after binding.
 type RoutineCall struct {
 	// Function is the function's OID in pg_proc.
 	Function OID
@@ -38,6 +38,8 @@ type RoutineCall struct {
 	Columns []Field
 	// Exempt is set if the caller needs no privilege on the function, as for the support functions of an aggregate.
 	Exempt bool
+	// InPolicy is set for a call in a policy of a historical read. The function may then read no relation.
+	InPolicy bool
 }
 
 // TriggerEvent tells a trigger function why it was called. PL/pgSQL shows it as NEW, OLD and the TG_ variables.

@@ -21,6 +21,7 @@ import (
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/scancache"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/test/onestore"
@@ -32,6 +33,7 @@ type Node struct {
 	SQL     *sql.Server
 	DB      *txn.DB
 	Catalog *catalog.Manager
+	Jobs    *jobs.Registry
 	// ScanCache has 64 MiB.
 	ScanCache *scancache.Cache
 	// Address is the address of the SQL listener, once Listen has been called.
@@ -82,7 +84,7 @@ func Start(t testing.TB) *Node {
 	})
 	must(err)
 	t.Cleanup(server.Close)
-	return &Node{SQL: server, DB: db, Catalog: services.Catalog, ScanCache: cache}
+	return &Node{SQL: server, DB: db, Catalog: services.Catalog, Jobs: services.Jobs, ScanCache: cache}
 }
 
 // WireServer is the part of pgwire.Server that Listen needs.

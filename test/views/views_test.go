@@ -361,8 +361,36 @@ func TestPrivileges(t *testing.T) {
 		SELECT buyer FROM v -> 42501
 		RESET ROLE; REVOKE SELECT (buyer) ON orders FROM analyst; SET ROLE clerk -> SET
 		INSERT INTO orders VALUES (6, 1, 1) -> INSERT 0 1
-		SELECT max(count) FROM v -> 42501
-		RESET ROLE; ALTER MATERIALIZED VIEW v OWNER TO postgres; SELECT max(count) FROM v -> (4)`)
+		SELECT max(count) FROM v -> 55000
+		RESET ROLE; ALTER MATERIALIZED VIEW v OWNER TO postgres -> ALTER MATERIALIZED VIEW
+		SELECT max(count) FROM v -> 55000
+		REFRESH MATERIALIZED VIEW v; SELECT max(count) FROM v -> (4)`)
+}
+
+// TestViewsRevealOnlyTheirRows tries to learn more from an incremental view than from an ordinary materialized one.
+func TestViewsRevealOnlyTheirRows(t *testing.T) {
+	_, c := shop(t)
+	run(t, c, `CREATE ROLE analyst; CREATE ROLE clerk; CREATE ROLE readers ROLE analyst;
+		CREATE TABLE people (secret text PRIMARY KEY, city text); CREATE TABLE visits (city text);
+		INSERT INTO people VALUES ('a', 'Oslo'), ('b', 'Oslo'), ('c', 'Rome'); GRANT INSERT ON visits TO clerk;
+		GRANT CREATE ON SCHEMA public TO analyst; GRANT SELECT (city), TRIGGER ON people, visits TO readers;
+		SET ROLE analyst; CREATE MATERIALIZED VIEW cities WITH (incremental) AS SELECT city FROM people;
+		CREATE MATERIALIZED VIEW busy WITH (incremental) AS SELECT city FROM people GROUP BY 1 HAVING count(*) > 1;
+		CREATE MATERIALIZED VIEW codes WITH (incremental) AS SELECT p.city::int FROM people p JOIN visits v ON true;
+		GRANT SELECT ON busy TO clerk; ANALYZE busy`)
+	sqltest.Script(t, c, `CREATE INDEX ON cities (length(cairn_entry)) -> 42703
+		CREATE INDEX ON cities (city) WHERE cairn_entry > '' -> 42703
+		SET ROLE clerk; SELECT city FROM busy WHERE 1 / (ascii(city) - ascii('R')) < 9 -> (Oslo)
+		SELECT count(*) FROM pg_stats WHERE tablename = 'busy' -> (0)`)
+	_, err := c.Exec(t.Context(), "INSERT INTO visits VALUES ('x')")
+	if text := fmt.Sprint(err); !strings.Contains(text, "22P02") || strings.Contains(text, "Oslo") {
+		t.Errorf("a writer that may not read the other table got the error %s", text)
+	}
+	sqltest.Script(t, c, `RESET ROLE; REVOKE readers FROM analyst; INSERT INTO people VALUES ('d', 'Bern') -> INSERT 0 1
+		SET ROLE analyst; CREATE INDEX ON cities ((city::int)) -> CREATE INDEX
+		TABLE cities -> 55000
+		SET ROLE analyst; REFRESH MATERIALIZED VIEW busy -> 42501
+		RESET ROLE; GRANT readers TO analyst; REFRESH MATERIALIZED VIEW busy; TABLE busy -> (Oslo)`)
 }
 
 // TestPointReadPlan requires that one group is found without a scan of the view or of its tables.

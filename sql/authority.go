@@ -1,0 +1,208 @@
+package sql
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/settings"
+)
+
+// This file decides whose rights the code of users gets. See "Whose code runs with whose rights" in
+// docs/reference/security.md.
+
+// authority is the part of a statement's state that overrides the session's user. The zero value means that code runs
+// as that user.
+type authority struct {
+	// acting is the role whose privileges apply in place of the user's, or "". definer is set if it is the owner of a
+	// SECURITY DEFINER routine.
+	acting  string
+	definer bool
+	// restrictedTo is the role of the innermost security-restricted operation, or "". isolated is set if that
+	// operation must not see the session's temporary schema. See Session.restrictTo.
+	restrictedTo string
+	isolated     bool
+	// barred is set while no routine may run, because a job or a maintenance statement has not named the owner on
+	// whose behalf it works. Session.runBody enforces it.
+	barred bool
+	// inPolicy is set in a routine that a policy of a historical read has called.
+	inPolicy bool
+}
+
+// CurrentUser implements types.SessionFunctions. It is "" in a job that acts for no role, which has the privileges of
+// PUBLIC.
+func (s *Session) CurrentUser() string {
+	if s.frame.acting != "" || s.request.forJob {
+		return s.frame.acting
+	}
+	if role, _ := s.settings.current.Lookup("role"); role != "" && role != "none" {
+		return role
+	}
+	return s.SessionUser()
+}
+
+// SessionUser implements types.SessionFunctions.
+func (s *Session) SessionUser() string {
+	if s.request.forJob {
+		return s.frame.restrictedTo
+	}
+	if user, _ := s.settings.current.Lookup("session_authorization"); user != "" {
+		return user
+	}
+	return s.request.User
+}
+
+// checkNotBarred returns error 42501 unless a routine may run now.
+func (a *authority) checkNotBarred() error {
+	if a.barred {
+		return pgerror.New(pgerror.InsufficientPrivilege,
+			"cannot call a routine while maintenance is not acting as the owner of an object")
+	}
+	return nil
+}
+
+// setBarred sets barred until restore is called.
+func (a *authority) setBarred(barred bool) (restore func()) {
+	before := a.barred
+	a.barred = barred
+	return func() { a.barred = before }
+}
+
+// isMaintenance reports whether a statement evaluates the expressions of a table only as its owner. As in PostgreSQL,
+// other schema changes, such as ALTER TABLE, evaluate all but those of indexes as the current user.
+func isMaintenance(n parser.Node) bool {
+	switch n.(type) {
+	case *parser.CreateIndex, *parser.Reindex, *parser.Cluster, *parser.RefreshView:
+		return true
+	}
+	return false
+}
+
+// actAs makes role the current user until the caller calls restore. It is used to evaluate expressions that this role
+// has defined, such as a table owner's constraints, on behalf of another user. restore also undoes any changes to
+// settings, because an expression could otherwise change search_path and so redirect the user's later statements to its
+// own objects.
+func (s *Session) actAs(role string) (restore func()) {
+	outer, before := s.frame.authority, s.settings.snapshot()
+	s.frame.acting, s.frame.barred = role, false
+	s.applyNames()
+	return func() {
+		s.frame.authority = outer
+		if s.settings.snapshot() != before {
+			s.settings.restore(before)
+			s.applySettings()
+		}
+		s.applyNames()
+	}
+}
+
+// safeSearchPath is the search path in which no user can create anything.
+const safeSearchPath = catalog.PgCatalogSchemaName
+
+// restrictTo is actAs for work such as REFRESH MATERIALIZED VIEW, in which neither role need trust the other.
+//
+// The functions of role must not leave anything in the session that the user would later run with their own privileges,
+// such as a temporary view or a prepared statement. PostgreSQL calls this a security-restricted operation (see
+// CVE-2009-4136 and CVE-2020-25695). Conversely, a user who lacks the privileges of role must not choose what the names
+// in those functions mean, so they then get safeSearchPath and no temporary schema.
+func (s *Session) restrictTo(role string) (restore func()) {
+	trusted, x := false, s.tx.catalog
+	var names catalog.Names // A schema change may have set its own.
+	if x != nil {
+		rights, err := s.Rights(s.types.Ctx)
+		trusted, names = err == nil && rights.Has(role), x.Names()
+	}
+	restoreRole := s.actAs(role)
+	s.frame.restrictedTo, s.frame.definer = role, false
+	if path := settings.Builtin("search_path"); !trusted {
+		s.frame.isolated = true
+		if s.settings.current.Get(path) != safeSearchPath {
+			s.put(path, safeSearchPath, true)
+		}
+		s.applyNames()
+	}
+	return func() {
+		restoreRole()
+		if x != nil {
+			x.SetNames(names)
+		}
+	}
+}
+
+// workFor makes a job act as the owner of its object for the rest of its transaction, including the deferred checks and
+// the commit. With the role "" it takes all rights away again.
+func (s *Session) workFor(role string) {
+	s.frame.authority = authority{acting: role, restrictedTo: role, barred: role == ""}
+	s.applyNames()
+}
+
+// visibleTemporary returns the name of the temporary schema that name resolution may use, or "".
+func (s *Session) visibleTemporary() string {
+	if s.frame.isolated {
+		return ""
+	}
+	return s.temporary.schema
+}
+
+// sessionRoles implements exec.Roles, which documents the methods.
+type sessionRoles struct{ s *Session }
+
+func (r sessionRoles) ActAs(role string) (restore func())      { return r.s.actAs(role) }
+func (r sessionRoles) RestrictTo(role string) (restore func()) { return r.s.restrictTo(role) }
+
+func (r sessionRoles) Deferring(trigger bool) (role string, allowed bool) {
+	a := &r.s.frame.authority
+	allowed = a.restrictedTo == "" || r.s.request.forJob // The commit of a job is a part of its restricted operation.
+	if trigger {
+		return a.restrictedTo, allowed // As in PostgreSQL, a SECURITY DEFINER routine does not lend its rights.
+	}
+	return a.acting, allowed
+}
+
+// checkUnrestricted returns error 42501 in a security-restricted operation if a statement changes the state of the
+// session. Temporary objects and deferred checks are refused where they are created.
+func (s *Session) checkUnrestricted(n parser.Node) error {
+	if s.frame.restrictedTo == "" {
+		return nil
+	}
+	var action string
+	switch n := n.(type) {
+	case *parser.Prepare, *parser.Deallocate, *parser.Discard:
+		action = "execute " + commandName(n)
+	case *parser.CloseCursor:
+		action = "execute CLOSE"
+	case *parser.Listen:
+		if n.Kind != "notify" {
+			action = "execute " + commandName(n)
+		}
+	case *parser.DeclareCursor:
+		if n.Hold {
+			action = "create a cursor WITH HOLD"
+		}
+	}
+	if action == "" {
+		return nil
+	}
+	return pgerror.Restricted(action)
+}
+
+// checkHistoricalUse returns error 42501 if a routine of a historical transaction may not use some relations. The user
+// has chosen the time, and must not thereby revive a permission that was stored in a row, nor give another meaning to
+// the names in a routine that runs with the rights of another role.
+func (s *Session) checkHistoricalUse(ctx context.Context, relations []catalog.Relation) error {
+	if s.tx.asOf.IsEmpty() || !s.frame.definer && !s.frame.inPolicy {
+		return nil
+	}
+	rights, err := s.Rights(ctx)
+	for _, r := range relations {
+		switch denied := catalog.Denied(r); {
+		case err != nil:
+		case s.frame.inPolicy:
+			err = denied.WithDetail("A function of a policy cannot read old rows, which may have changed since.")
+		case !rights.IsUnchanged(r):
+			err = denied.WithDetail("A SECURITY DEFINER function cannot read a relation that has been replaced since.")
+		}
+	}
+	return err
+}

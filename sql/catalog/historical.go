@@ -1,0 +1,61 @@
+package catalog
+
+import "context"
+
+// UseHistoricalSchema makes a historical (AS OF SYSTEM TIME) transaction see the schema at its read timestamp, but with
+// the present routines, operators and casts, because a role could otherwise run one that has since been repaired. It
+// must be called before each statement.
+func (x *Transaction) UseHistoricalSchema(ctx context.Context) (err error) {
+	if x.past == nil {
+		if x.past, err = x.manager.readSnapshot(ctx, x.txn); err != nil {
+			return err
+		}
+	}
+	if _, err := x.manager.ensure(ctx); err != nil {
+		return err
+	}
+	present := x.manager.current.Load()
+	if present == x.present {
+		return nil
+	}
+	s, err := x.past.withCodeOf(present, x.past.names.get(nameKey{0, databaseNames, x.names.Database}))
+	if err == nil {
+		x.private, x.present, x.historical, x.path = s, present, true, nil
+	}
+	return err
+}
+
+// withCodeOf returns s with the routines, operators and casts that a database has in a later schema, except for those
+// whose types s lacks. The dropped ones remain, because the old tables may refer to them. See Transaction.WasDropped.
+func (s *snapshot) withCodeOf(later *snapshot, database ID) (*snapshot, error) {
+	if later.generalEpoch <= s.epoch {
+		return s, nil
+	}
+	changes, functions := map[ID]Descriptor{}, ofClass(functionClass)
+	functions.database = database
+	for d := range later.byID.search(functions) {
+		if old := s.byID.get(d.Head().ID); !isCode(d) || old != nil && old.Head().Version == d.Head().Version {
+			continue
+		}
+		if d = Clone(d); s.types.attachInPlace(d) == nil {
+			changes[d.Head().ID] = d
+		}
+	}
+	if len(changes) == 0 {
+		return s, nil
+	}
+	return s.with(changes, s.epoch, s.asOf, nil)
+}
+
+// isCode reports whether a descriptor is a routine, an operator or a cast.
+func isCode(d Descriptor) bool {
+	f, ok := d.(*Function)
+	return ok && (f.Form.IsRoutine() || f.Form == OperatorForm || f.Form == CastForm)
+}
+
+// WasDropped reports whether x is historical, and f is a routine, an operator or a cast that no longer exists. Such an
+// object is not found by its name, and must not be run. That does not apply to the parts of a type or an extension,
+// which the old rows may need.
+func (x *Transaction) WasDropped(f *Function) bool {
+	return x.historical && isCode(f) && f.PartOf == 0 && f.MemberOf == 0 && x.present.byID.get(f.ID) == nil
+}
