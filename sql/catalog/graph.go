@@ -274,7 +274,7 @@ func (g *Graph) gainedSince(older *snapshot) map[Address]ID {
 	gained := map[Address]ID{}
 	for _, id := range g.schema.changedSince(older) {
 		d := g.schema.byID.get(id)
-		if d == nil || d.Kind() != DatabaseKind && DatabaseOf(d) != g.x.databaseID() {
+		if d == nil || id != g.x.databaseID() && DatabaseOf(d) != g.x.databaseID() {
 			continue
 		}
 		for _, e := range g.addedEdges(older.byID.get(id), d) {
@@ -294,7 +294,7 @@ func (g *Graph) gainedSince(older *snapshot) map[Address]ID {
 // as the descriptor found them in an older schema.
 func (g *Graph) keepsTargetsOf(id ID, older *snapshot) bool {
 	d := g.x.changes.descriptors.get(id)
-	if d == nil || d.Kind() != DatabaseKind && DatabaseOf(d) != g.x.databaseID() {
+	if d == nil || id != g.x.databaseID() && DatabaseOf(d) != g.x.databaseID() {
 		return true
 	}
 	seen := map[ID]bool{}
