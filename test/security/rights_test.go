@@ -268,7 +268,9 @@ func (r *rightsRun) run(t *testing.T, c *pgx.Conn, texts ...string) {
 // try is run for one query string, after whose failure the test goes on.
 func (r *rightsRun) try(t *testing.T, c *pgx.Conn, text string) bool {
 	t.Helper()
-	_, err := c.PgConn().Exec(t.Context(), text).ReadAll()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	_, err := c.PgConn().Exec(ctx, text).ReadAll()
 	if err != nil {
 		t.Errorf("%.200s: %v", text, err)
 	}
@@ -369,8 +371,8 @@ func (r *rightsRun) startJobs(t *testing.T) {
 	r.reports(t, "background")
 	r.run(t, r.connect(t, keeper, "background"), "SET search_path = public",
 		"ALTER TABLE expiring SET (ttl_job_enabled = true)", "INSERT INTO expiring VALUES (10, now())",
-		"INSERT INTO tagged SELECT g, g FROM generate_series(10, 1200) g",
-		"UPDATE tagged SET tag = -tag WHERE id >= 10", "UPDATE tagged SET tag = -tag WHERE id >= 10")
+		`INSERT INTO tagged SELECT g, -g FROM generate_series(10, 1200) g;
+		UPDATE tagged SET tag = tag - 1 WHERE id >= 10; UPDATE tagged SET tag = tag - 1 WHERE id >= 10`)
 	r.run(t, r.connect(t, admin, "background"),
 		"CREATE SUBSCRIPTION s CONNECTION '"+r.url(admin, "postgres")+"' PUBLICATION p")
 }
@@ -406,13 +408,15 @@ func (r *rightsRun) runCommands(t *testing.T) {
 	}
 	requireKnown(t, "command", names, commandProbes)
 
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
 	for _, name := range slices.Sorted(maps.Keys(commandProbes)) {
 		for _, text := range commandProbes[name] {
 			arguments := []string{name}
 			for _, a := range strings.Fields(text) {
 				arguments = append(arguments, strings.NewReplacer("DIR", r.dir, `\d_`, `\d `).Replace(a))
 			}
-			command := exec.Command(cluster.Binary(t), append(arguments, "--url="+r.url(admin, "shop"))...)
+			command := exec.CommandContext(ctx, cluster.Binary(t), append(arguments, "--url="+r.url(admin, "shop"))...)
 			if out, err := command.CombinedOutput(); err != nil {
 				t.Errorf("cairn %s %s: %v\n%s", name, text, err, out)
 			}
