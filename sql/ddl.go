@@ -123,16 +123,9 @@ func ddlName(n parser.Node) string {
 		return d.Tag
 	}
 	switch n.(type) {
-	case *parser.CommentOnSystemObject, *parser.AlterSystemObject, *parser.DropSystemObjects, *parser.RefreshVersion,
-		*parser.MoveAll, *parser.LinkToExtension, *parser.CommentOnOID, *parser.CommentOnSubscription:
+	case *parser.Drop, *parser.Rename, *parser.SetSchema, *parser.AlterOwner, *parser.RefreshVersion, *parser.MoveAll,
+		*parser.LinkToExtension, *parser.CommentOnOID:
 		return schemachange.Tag(n)
-	case *parser.RenameTrigger:
-		return "ALTER TRIGGER"
-	case *parser.RenameRule:
-		return "ALTER RULE"
-	case *parser.CommentOnTrigger, *parser.CommentOnRule, *parser.CommentOnPolicy, *parser.CommentOnEventTrigger,
-		*parser.CommentOnPublication:
-		return "COMMENT"
 	}
 	name := strings.TrimPrefix(fmt.Sprintf("%T", n), "*parser.")
 	var b strings.Builder
@@ -244,9 +237,9 @@ func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 	case *parser.Drop:
 		switch n.Kind {
 		case parser.ObjectTable, parser.ObjectMaterializedView:
-			tables, what = n.Names, "DROP TABLE"
+			tables, what = n.Names(), "DROP TABLE"
 		case parser.ObjectIndex:
-			return s.tx.refuseIndexesInUse(ctx, plans, "DROP INDEX", n.Names...)
+			return s.tx.refuseIndexesInUse(ctx, plans, "DROP INDEX", n.Names()...)
 		}
 	}
 	var changed []catalog.Relation

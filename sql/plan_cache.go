@@ -78,10 +78,11 @@ func (r *recorder) note(d catalog.Relation) {
 	if t, ok := d.(*catalog.Table); ok && t != nil && !t.IsVirtual() && !slices.Contains(r.tables, t) {
 		r.tables = append(r.tables, t)
 	}
-	if d.Kind() != catalog.FunctionKind {
+	_, isDefinition := d.(catalog.Definition)
+	if !isDefinition {
 		r.relations = append(r.relations, d)
 	}
-	if d.Kind() == catalog.ViewKind || d.Kind() == catalog.FunctionKind {
+	if isDefinition || d.Kind() == catalog.ViewKind {
 		r.definitions = append(r.definitions, d)
 	}
 }

@@ -109,7 +109,7 @@ func (c *routineCache) find(ctx context.Context, s *Session, oid types.OID) (*ca
 	if r := c.byOID[oid]; r != nil {
 		return r, nil
 	}
-	f, err := catalog.FunctionByOID(ctx, s.tx.catalog, oid)
+	f, err := catalog.DefinitionByOID[*catalog.Function](ctx, s.tx.catalog, oid)
 	if err != nil {
 		return nil, err
 	}
@@ -215,7 +215,7 @@ func (s *Session) signatureOf(
 	ctx context.Context, f *catalog.Function, call *types.RoutineCall,
 ) (signature plpgsql.Signature, err error) {
 	resolve := func(stored catalog.StoredType, actual func() *types.T) *types.T {
-		t, failure := f.Type(stored)
+		t, failure := f.LoadType(stored)
 		switch err = errors.Join(err, failure); {
 		case failure != nil || !t.IsPolymorphic():
 			return t
@@ -229,7 +229,7 @@ func (s *Session) signatureOf(
 		signature.Collation = collationOf(call)
 	}
 	signature.Return = resolve(f.Return, func() *types.T { return call.Return })
-	declared, _ := f.Type(f.Return)
+	declared, _ := f.LoadType(f.Return)
 	inputs, outputs, oneOutput := 0, 0, len(f.Outputs()) == 1 && f.Form == catalog.FunctionForm
 	for _, p := range f.Parameters {
 		t := resolve(p.Type, func() *types.T {

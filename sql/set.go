@@ -356,9 +356,9 @@ func (s *Session) qualifiedConfiguration(g *settings.Parameter, text string) (st
 		return text, err
 	}
 	s.ensureTxn()
-	f, err := s.tx.catalog.TextSearchObject(s.types.Ctx, catalog.ConfigurationForm, types.OID(d.I))
+	f, err := catalog.TextSearchObject[*catalog.TextSearchConfiguration](s.types.Ctx, s.tx.catalog, types.OID(d.I))
 	if err != nil {
 		return "", err
 	}
-	return catalog.QualifiedFunctionName(s.types.Ctx, s.tx.catalog, f), nil
+	return catalog.QualifiedName(s.types.Ctx, s.tx.catalog, f), nil
 }

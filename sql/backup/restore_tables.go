@@ -165,8 +165,9 @@ func (p *restorePlanner) reuseOrCreate(d catalog.Descriptor) error {
 	}
 	// The name of an object includes its schema, and that of a function also its types.
 	for _, part := range p.source.Dependencies(d) {
-		if part.Kind() == catalog.SchemaKind ||
-			d.Kind() == catalog.FunctionKind && part.Kind() != catalog.FunctionKind {
+		_, isDefinition := d.(catalog.Definition)
+		isType := part.Kind() == catalog.TypeKind || part.Kind().Catalog() == catalog.PgClass
+		if part.Kind() == catalog.SchemaKind || isDefinition && isType {
 			if err := p.reuseOrCreate(part); err != nil || oids[id] != 0 {
 				return err
 			}
@@ -189,7 +190,7 @@ func (p *restorePlanner) reuseOrCreate(d catalog.Descriptor) error {
 		q.OwnerTable, q.OwnerColumn, q.Identity = 0, 0, false
 	}
 	for _, other := range p.source.All() { // An extension or a range type comes with its members.
-		if f, ok := other.(*catalog.Function); other.Head().MemberOf == id || ok && f.PartOf == id {
+		if other.Head().MemberOf == id || catalog.PartOf(other) == id {
 			if err := p.reuseOrCreate(other); err != nil {
 				return err
 			}
@@ -278,10 +279,15 @@ func essenceOf(d catalog.Descriptor) catalog.Descriptor {
 		return d
 	case *catalog.Function:
 		// Only the results of an immutable function can be in an index or a generated column.
-		if d.Form == catalog.ExtensionForm || d.Form.IsRoutine() && d.Volatility != 'i' {
+		if d.Volatility != 'i' {
 			return &catalog.Function{Header: header, Database: database, Return: d.Return}
 		}
 		d.Header = header
+		return d
+	case *catalog.Extension:
+		return &catalog.Extension{DefinitionHeader: catalog.DefinitionHeader{Header: header, Database: database}}
+	case catalog.Definition:
+		*d.Head() = header
 		return d
 	}
 	return &catalog.Schema{Header: header, Database: database}

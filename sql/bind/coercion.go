@@ -164,7 +164,7 @@ func (b *binder) castTo(
 	if to.OID == types.RecordOID && from.Family == types.TupleFamily {
 		return s, true, nil
 	}
-	if f := b.definedCast(from, to); f != nil && f.Cast.Context <= context {
+	if f := b.definedCast(from, to); f != nil && f.Context <= context {
 		result, err = b.userCast(f, s, to, context, at)
 		return result, err == nil, err
 	}
@@ -205,7 +205,7 @@ func (b *binder) typeFields(
 		want := to.Fields[i].Type
 		defined := b.definedCast(f.Type(), want)
 		if _, nested := plan.RowConstructor(f); isUnknown(f) || nested && want.IsNamedRow() ||
-			defined != nil && defined.Cast.Context <= context {
+			defined != nil && defined.Context <= context {
 			if typed.Fields[i], err = b.mustCoerce(f, want, context, at); err != nil {
 				return nil, err
 			}

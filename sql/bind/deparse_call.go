@@ -175,15 +175,17 @@ func (d *deparser) functionName(f *types.Bound) string {
 // isFunctionHidden reports whether the name of a built-in function may mean a user's function for the same arguments.
 func isFunctionHidden(c *Context, f *types.Bound) bool {
 	defined, _ := c.Resolver.Functions(c.Ctx, catalog.Name{Object: f.Name})
-	return hides(c, defined, f)
+	return hides(c, defined, (*catalog.Function).Overload, f)
 }
 
 // hides reports whether one of the visible functions or operators with the name of the built-in one f takes its place.
-func hides(c *Context, defined []*catalog.Function, f *types.Bound) bool {
+func hides[D catalog.Definition](
+	c *Context, defined []D, describe func(D) (*types.Overload, error), f *types.Bound,
+) bool {
 	if len(defined) == 0 {
 		return false
 	}
-	overloads, _ := (&binder{c: c, ctx: c.Ctx}).inPathOrder(defined, true, (*catalog.Function).Overload)
+	overloads, _ := inPathOrder(&binder{c: c, ctx: c.Ctx}, defined, true, describe)
 	same := func(a, b *types.T) bool { return a.DeclaredOID() == b.DeclaredOID() }
 	return slices.ContainsFunc(overloads, func(o *types.Overload) bool {
 		if slices.EqualFunc(o.Args, f.Overload.Args, same) {
@@ -197,7 +199,7 @@ func hides(c *Context, defined []*catalog.Function, f *types.Bound) bool {
 // name under the search path in a session, and otherwise plain.
 func (d *deparser) userObjectName(oid types.OID, plain string) string {
 	if d.session != nil {
-		return catalog.ShownFunctionName(d.session.Ctx, d.session.Resolver, oid)
+		return catalog.ShownNameOf(d.session.Ctx, d.session.Resolver, oid)
 	}
 	return plain
 }

@@ -59,8 +59,8 @@ func isHidden(c *Context, f *types.Bound) bool {
 	if !isBuiltInOperator(f) {
 		return false
 	}
-	defined, _ := c.Resolver.Definitions(c.Ctx, catalog.OperatorForm, catalog.Name{Object: f.Name})
-	if hides(c, defined, f) {
+	defined, _ := catalog.DefinitionsNamed[*catalog.Operator](c.Ctx, c.Resolver, catalog.Name{Object: f.Name})
+	if hides(c, defined, (*catalog.Operator).Overload, f) {
 		return true
 	}
 	if len(f.Args) != 2 || !slices.ContainsFunc(f.Overload.Args, (*types.T).IsPolymorphic) {

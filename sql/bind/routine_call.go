@@ -39,7 +39,7 @@ func (r *routineCalls) noteIn(s plan.Scalar) {
 // definedFunctions returns the user-defined routines that the call e can mean, in search path order.
 func (b *binder) definedFunctions(e *parser.Call) ([]*catalog.Function, error) {
 	if oid := b.calledFunction(e); oid != 0 && !oid.IsOfExtension() {
-		f, err := catalog.FunctionByOID(b.ctx, b.c.Resolver, oid)
+		f, err := catalog.DefinitionByOID[*catalog.Function](b.ctx, b.c.Resolver, oid)
 		return []*catalog.Function{f}, err
 	}
 	if e.BuiltIn || b.stored != nil || len(e.Names) > 1 && !inUserSchema(e) {
@@ -83,13 +83,13 @@ func (b *binder) overloadsOf(
 	if err != nil || len(defined)+len(members) == 0 {
 		return builtInFunctions(e), err
 	}
-	overloads, err := b.inPathOrder(defined, len(e.Names) == 1, describe)
+	overloads, err := inPathOrder(b, defined, len(e.Names) == 1, describe)
 	return slices.Concat(overloads, builtInFunctions(e), members), err
 }
 
 // inPathOrder describes user-defined functions or operators. If their name is unqualified, it sets their PathPosition.
-func (b *binder) inPathOrder(
-	defined []*catalog.Function, unqualified bool, describe func(*catalog.Function) (*types.Overload, error),
+func inPathOrder[D catalog.Definition](
+	b *binder, defined []D, unqualified bool, describe func(D) (*types.Overload, error),
 ) (_ []*types.Overload, err error) {
 	var path []*catalog.Schema
 	if unqualified {
@@ -104,7 +104,7 @@ func (b *binder) inPathOrder(
 			return nil, err
 		}
 		overloads[i].PathPosition =
-			slices.IndexFunc(path, func(s *catalog.Schema) bool { return s.ID == f.Schema }) - builtIn
+			slices.IndexFunc(path, func(s *catalog.Schema) bool { return s.ID == f.SchemaOf() }) - builtIn
 	}
 	return overloads, nil
 }
@@ -112,7 +112,7 @@ func (b *binder) inPathOrder(
 // routineOf returns the descriptor of the user-defined routine that a call was resolved to, and checks that the current
 // user may execute it.
 func (b *binder) routineOf(bound *types.Bound) (*catalog.Function, error) {
-	f, err := catalog.FunctionByOID(b.ctx, b.c.Resolver, bound.OID)
+	f, err := catalog.DefinitionByOID[*catalog.Function](b.ctx, b.c.Resolver, bound.OID)
 	if err != nil {
 		return nil, err
 	}

@@ -35,7 +35,7 @@ func (b *binder) inlinable(bound *types.Bound) (*catalog.Function, parser.Query,
 		bound.Return.OID == types.RecordOID && len(bound.Return.Fields) == 0 {
 		return nil, nil, nil
 	}
-	f, err := catalog.FunctionByOID(b.ctx, b.c.Resolver, bound.OID)
+	f, err := catalog.DefinitionByOID[*catalog.Function](b.ctx, b.c.Resolver, bound.OID)
 	if err != nil || f.Language != catalog.LanguageSQL || f.SecurityDefiner || len(f.Settings) > 0 {
 		return nil, nil, err
 	}

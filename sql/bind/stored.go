@@ -364,11 +364,11 @@ func (b *binder) collated(t *types.T, names []string) (*types.T, error) {
 		return catalog.Collate(b.ctx, b.c.Resolver, t, names)
 	}
 	d, err := b.c.Resolver.RelationByID(b.ctx, r.ID)
-	f, ok := d.(*catalog.Function)
-	if !ok || f.Collation == nil {
+	defined, ok := d.(*catalog.Collation)
+	if !ok {
 		return nil, cmp.Or(err, errDropped(r))
 	}
-	c, err := f.Collation.Collation()
+	c, err := defined.Rules.Collation()
 	return t.WithCollation(c, false), err
 }
 

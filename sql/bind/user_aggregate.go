@@ -67,7 +67,7 @@ func (b *binder) userAggregate(
 		return arguments, linkInternalAggregate(mode, bound)
 	}
 	u := &types.UserAggregate{Initial: mode.Initial}
-	if u.State, err = f.Type(mode.State); err == nil {
+	if u.State, err = f.LoadType(mode.State); err == nil {
 		u.State, err = bound.ResolvePolymorphic(u.State)
 	}
 	if err != nil {

@@ -17,14 +17,14 @@ import (
 // no place in the text, such as those of the columns of a UNION. Only these apply in stored SQL.
 
 // definedCasts returns the user-defined casts that may apply. As in PostgreSQL, those from or to a domain never do.
-func (b *binder) definedCasts() []*catalog.Function {
+func (b *binder) definedCasts() []*catalog.Cast {
 	if b.builtInCastsOnly || b.c.Resolver == nil {
 		return nil
 	}
 	// The lookup of casts reads only the cache, and cannot fail.
-	all, _ := b.c.Resolver.Definitions(b.ctx, catalog.CastForm, catalog.Name{Object: catalog.CastName})
-	return slices.DeleteFunc(all, func(f *catalog.Function) bool {
-		from, to := f.Parameters[0].Type, f.Return
+	all, _ := catalog.DefinitionsNamed[*catalog.Cast](b.ctx, b.c.Resolver, catalog.Name{Object: catalog.CastName})
+	return slices.DeleteFunc(all, func(f *catalog.Cast) bool {
+		from, to := f.Source, f.Target
 		return cmp.Or(from.Domain, from.ElementDomain, to.Domain, to.ElementDomain) != 0 ||
 			b.stored != nil && b.stored.casts == nil && !slices.ContainsFunc(b.stored.references,
 				func(r catalog.Reference) bool { return r.ID == f.ID })
@@ -39,17 +39,17 @@ func (b *binder) implicitCasts(operands ...*types.T) (casts types.UserCasts) {
 		}
 	}
 	for _, f := range b.definedCasts() {
-		if f.Cast.Context == types.ImplicitCast {
-			casts = append(casts, [2]types.OID{f.Parameters[0].Type.OID, f.Return.OID})
+		if f.Context == types.ImplicitCast {
+			casts = append(casts, [2]types.OID{f.Source.OID, f.Target.OID})
 		}
 	}
 	return casts
 }
 
 // definedCast returns the user-defined cast between two types or, failing that, between their elements, or nil.
-func (b *binder) definedCast(from, to *types.T) *catalog.Function {
+func (b *binder) definedCast(from, to *types.T) *catalog.Cast {
 	for _, f := range b.definedCasts() {
-		if f.Parameters[0].Type.OID == from.OID && f.Return.OID == to.OID {
+		if f.Source.OID == from.OID && f.Target.OID == to.OID {
 			return f
 		}
 	}
@@ -61,16 +61,16 @@ func (b *binder) definedCast(from, to *types.T) *catalog.Function {
 
 // userCast applies the result of definedCast.
 func (b *binder) userCast(
-	f *catalog.Function, s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
+	f *catalog.Cast, s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
 ) (result plan.Scalar, err error) {
 	b.dependOnDescriptor(f)
 	if b.stored != nil && b.stored.casts != nil {
 		*b.stored.casts = append(*b.stored.casts, catalog.Address{Catalog: catalog.PgCast, ID: f.ID})
 	}
 	switch base := to.AsDomain(nil).WithTypmod(-1); {
-	case f.Cast.Function == 0:
+	case f.Function == 0:
 		result, err = b.inOutCast(s, base, at)
-	case f.Return.OID != to.OID:
+	case f.Target.OID != to.OID:
 		result, err = b.elementCast(f, s, to, context, at)
 	default:
 		result, err = b.functionCast(f, s, to, context)
@@ -89,7 +89,7 @@ func (b *binder) refuseFieldCasts(s plan.Scalar, to *types.T, context types.Cast
 		return nil
 	}
 	for i, field := range from.Fields {
-		if f := b.definedCast(field.Type, to.Fields[i].Type); f != nil && f.Cast.Context <= context {
+		if f := b.definedCast(field.Type, to.Fields[i].Type); f != nil && f.Context <= context {
 			return b.unsupported(at, "a user-defined cast of a field of a record")
 		}
 	}
@@ -166,15 +166,15 @@ func (b *binder) inOutCast(s plan.Scalar, to *types.T, at parser.Position) (plan
 // functionCast calls the function of a cast, which may also take the target's modifier and whether the cast is
 // explicit.
 func (b *binder) functionCast(
-	f *catalog.Function, s plan.Scalar, to *types.T, context types.CastContext,
+	f *catalog.Cast, s plan.Scalar, to *types.T, context types.CastContext,
 ) (*plan.Call, error) {
-	declared, _, err := catalog.OverloadByOID(b.ctx, b.c.Resolver, f.Cast.Function)
+	declared, _, err := catalog.OverloadByOID(b.ctx, b.c.Resolver, f.Function)
 	if err != nil {
 		return nil, err
 	}
 	arguments := []plan.Scalar{s, integer(int64(to.Typmod)), plan.BoolConstant(context == types.ExplicitCast)}
 	arguments = arguments[:len(declared.Args)]
-	bound, err := b.supportFunction(f.Cast.Function, typesOfScalars(arguments), "")
+	bound, err := b.supportFunction(f.Function, typesOfScalars(arguments), "")
 	if err != nil {
 		return nil, err
 	}
@@ -185,7 +185,7 @@ func (b *binder) functionCast(
 
 // elementCast applies the function of a cast to each element of an array.
 func (b *binder) elementCast(
-	f *catalog.Function, s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
+	f *catalog.Cast, s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
 ) (plan.Scalar, error) {
 	if b.asWritten {
 		return nil, b.unsupported(at, "a user-defined cast of the elements of an array in a stored expression")
@@ -214,6 +214,6 @@ func (b *binder) elementCast(
 	element.Arguments[0] = s
 	call := plan.InternalCall("array_cast", function.Volatility, t, element.Arguments, convert)
 	call.Function.OID, call.Function.RoutineName = types.OID(f.ID), call.Function.Name
-	call.Function.Routine = &types.RoutineCall{Function: f.Cast.Function}
+	call.Function.Routine = &types.RoutineCall{Function: f.Function}
 	return call, nil
 }

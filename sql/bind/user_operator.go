@@ -19,15 +19,15 @@ import (
 func (b *binder) definedOperators(
 	schema, name string, left, right *types.T,
 ) (defined []*types.Overload, builtIn bool, err error) {
-	var found []*catalog.Function
+	var found []*catalog.Operator
 	var members []*types.Overload
 	switch r := b.reference(schema); {
 	case r != nil && types.OID(r.ID).IsOfExtension():
 		// The other operators are candidates too, because one reference stands for all fields of a row comparison.
 		return membersOf(types.OID(r.ID).Extension(), types.MemberOperators(name)), true, nil
 	case r != nil:
-		found = make([]*catalog.Function, 1)
-		found[0], err = catalog.FunctionByOID(b.ctx, b.c.Resolver, types.OID(r.ID))
+		found = make([]*catalog.Operator, 1)
+		found[0], err = catalog.DefinitionByOID[*catalog.Operator](b.ctx, b.c.Resolver, types.OID(r.ID))
 	case b.stored != nil && left != nil && left.OID == right.OID && left.OID.IsOfExtension():
 		// These operators belong to the type. The constraint of a partition uses them without a reference.
 		return membersOf(left.OID.Extension(), types.MemberOperators(name)), true, nil
@@ -40,14 +40,14 @@ func (b *binder) definedOperators(
 			return members, true, err
 		}
 		if err = cmp.Or(err, b.requireSchema(schema, parser.NoPosition)); err == nil {
-			found, err = b.c.Resolver.Definitions(b.ctx, catalog.OperatorForm,
+			found, err = catalog.DefinitionsNamed[*catalog.Operator](b.ctx, b.c.Resolver,
 				catalog.Name{Schema: schema, Object: name})
 		}
 	}
 	if err != nil || len(found) == 0 {
 		return members, schema == "", err
 	}
-	defined, err = b.inPathOrder(found, schema == "", (*catalog.Function).Overload)
+	defined, err = inPathOrder(b, found, schema == "", (*catalog.Operator).Overload)
 	return append(defined, members...), schema == "", err
 }
 
@@ -71,23 +71,23 @@ func (b *binder) resolveOperator(schema, name string, left, right *types.T) (*ty
 	if err != nil || bound.Routine == nil {
 		return bound, err
 	}
-	f, err := catalog.FunctionByOID(b.ctx, b.c.Resolver, bound.OID)
+	f, err := catalog.DefinitionByOID[*catalog.Operator](b.ctx, b.c.Resolver, bound.OID)
 	if err != nil {
 		return nil, err
 	}
-	if b.dependOnDescriptor(f); f.Operator.Function == 0 {
+	if b.dependOnDescriptor(f); f.Function == 0 {
 		operands := " " + name + " " + bound.Args[len(bound.Args)-1].SQLName
 		if left != nil {
 			operands = " " + bound.Args[0].SQLName + operands
 		}
 		return nil, pgerror.New(pgerror.UndefinedFunction, "operator is only a shell:"+operands)
 	}
-	function, err := b.supportFunction(f.Operator.Function, bound.Args, "")
+	function, err := b.supportFunction(f.Function, bound.Args, "")
 	if err != nil {
 		return nil, err
 	}
 	bound.Eval, bound.CalledOnNull, bound.Volatility = function.Eval, function.CalledOnNull, function.Volatility
-	bound.Leakproof, bound.ProcedureOID = function.Leakproof, f.Operator.Function
+	bound.Leakproof, bound.ProcedureOID = function.Leakproof, f.Function
 	b.routines.note(bound)
 	return bound, nil
 }

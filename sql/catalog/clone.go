@@ -1,8 +1,8 @@
 package catalog
 
 import (
-	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 )
 
@@ -17,9 +17,6 @@ func Clone[D Descriptor](d D) D {
 		n.EventTriggers = slices.Clone(d.EventTriggers)
 		n.Publications = slices.Clone(d.Publications)
 		c = &n
-	case *Schema:
-		n := *d
-		c = &n
 	case *Role:
 		n := *d
 		n.MemberOf, n.AdminOf, n.Settings = slices.Clone(d.MemberOf), slices.Clone(d.AdminOf), maps.Clone(d.Settings)
@@ -28,9 +25,6 @@ func Clone[D Descriptor](d D) D {
 	case *View:
 		n := *d
 		n.Columns = slices.Clone(d.Columns)
-		c = &n
-	case *Sequence:
-		n := *d
 		c = &n
 	case *Type:
 		n := *d
@@ -45,8 +39,10 @@ func Clone[D Descriptor](d D) D {
 		c = &n
 	case *Table:
 		c = cloneTable(d)
-	default:
-		panic(fmt.Sprintf("catalog: descriptor of type %T", d))
+	default: // It has no slices that are changed in place.
+		n := reflect.New(reflect.TypeOf(d).Elem())
+		n.Elem().Set(reflect.ValueOf(d).Elem())
+		c = n.Interface().(Descriptor)
 	}
 	h := c.Head()
 	for _, acl := range ACLsOf(c) {

@@ -4,15 +4,71 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strconv"
 
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Aggregates, operators, casts and collations have no body, but name the functions or rules that implement them. They
-// are forms of Function, because they share all else with it: stored SQL refers to them by ID, they can be overloaded
-// by types, and their dependencies are tracked in the same way. The structs in this file are immutable once stored.
+// Definition is a descriptor that defines an object of a schema other than a relation or a type: a *Function,
+// *Operator, *Cast, *Collation, *Extension, *TextSearchConfiguration or *TextSearchDictionary. Each of these kinds has
+// a namespace of its own.
+type Definition interface {
+	Relation
+	// InputTypes returns the types that tell the object from others with the same name.
+	InputTypes() []StoredType
+}
+
+// DefinitionHeader holds the fields that the definitions other than functions have in common. Their slices are
+// replaced, never changed in place.
+type DefinitionHeader struct {
+	Header
+	Schema   ID `json:"schema"`
+	Database ID `json:"database"`
+}
+
+func (h *DefinitionHeader) definition() *DefinitionHeader { return h }
+
+// SchemaOf returns the ID of the object's schema.
+func (h *DefinitionHeader) SchemaOf() ID { return h.Schema }
+
+// InputTypes implements Definition for the kinds that have no overloading.
+func (*DefinitionHeader) InputTypes() []StoredType { return nil }
+
+// HaveSameSignature reports whether two definitions have the same kind, name and input types, so that one schema cannot
+// hold both.
+func HaveSameSignature(a, b Definition) bool { return signatureOf(a) == signatureOf(b) }
+
+// HasInputTypes reports whether the input types of d are exactly the given ones.
+func HasInputTypes(d Definition, inputs []*types.T) bool {
+	return slices.EqualFunc(inputs, d.InputTypes(), func(t *types.T, s StoredType) bool { return StoredTypeOf(t) == s })
+}
+
+// signatureOf returns the kind, the name and the input types of d, separated by zero bytes.
+func signatureOf(d Definition) string {
+	b := []byte(d.Kind().String() + "\x00" + d.Head().Name)
+	for _, t := range d.InputTypes() {
+		b = strconv.AppendUint(append(b, 0), uint64(t.OID), 10)
+		if domain := cmp.Or(t.Domain, t.ElementDomain); domain != 0 {
+			b = strconv.AppendUint(append(b, ':'), uint64(domain), 10)
+		}
+	}
+	return string(b)
+}
+
+// PartOf returns the range or multirange type with which a constructor or a cast was created, and is dropped, or 0.
+func PartOf(d Descriptor) ID {
+	switch d := d.(type) {
+	case *Function:
+		return d.PartOf
+	case *Cast:
+		return d.PartOf
+	}
+	return 0
+}
 
 // Aggregate is the definition of an aggregate function. The OIDs are those of built-in or user-defined functions, or 0.
+// It is immutable once stored.
 type Aggregate struct {
 	// Kind is 'n'ormal, 'o'rdered-set or 'h'ypothetical-set. Direct is the number of direct parameters.
 	Kind   byte `json:"kind"`
@@ -38,8 +94,12 @@ type AggregateMode struct {
 	FinalModify byte       `json:"finalModify"`
 }
 
-// Operator is the definition of an operator, whose operands are the descriptor's Parameters.
+// Operator is the descriptor of a user-defined operator.
 type Operator struct {
+	DefinitionHeader
+	// Operands has one type for a prefix operator, and two otherwise. Result is void for a shell.
+	Operands []StoredType `json:"operands"`
+	Result   StoredType   `json:"result"`
 	// Function is 0 for a shell, which another operator has named as its commutator or negator.
 	Function types.OID `json:"function,omitempty"`
 	// The remaining fields are only recorded. Commutator and Negator may have been dropped.
@@ -51,9 +111,32 @@ type Operator struct {
 	Merges     bool      `json:"merges,omitempty"`
 }
 
-// Cast is the definition of a cast from the type of the descriptor's only parameter to its Return type. The descriptor
-// has no owner, and has the name CastName in the schema pg_catalog.
+// Kind returns OperatorKind.
+func (*Operator) Kind() Kind { return OperatorKind }
+
+// InputTypes returns the types of the operands.
+func (o *Operator) InputTypes() []StoredType { return o.Operands }
+
+// Overload describes the operator for the resolution of an expression.
+func (o *Operator) Overload() (*types.Overload, error) {
+	result, err := o.LoadType(o.Result)
+	overload := &types.Overload{
+		OID: types.OID(o.ID), Name: o.Name, Return: result, Volatility: 'i', CalledOnNull: true, OrderedSetArgs: -1,
+		UserDefined: true, Args: make([]*types.T, len(o.Operands)), ArgNames: make([]string, len(o.Operands)),
+	}
+	for i := 0; i < len(o.Operands) && err == nil; i++ {
+		overload.Args[i], err = o.LoadType(o.Operands[i])
+	}
+	return overload, err
+}
+
+// Cast is the descriptor of a user-defined cast. It has no owner, and has the name CastName in the schema pg_catalog.
 type Cast struct {
+	DefinitionHeader
+	Source StoredType `json:"source"`
+	Target StoredType `json:"target"`
+	// PartOf is the multirange type with which the cast was created, or 0.
+	PartOf ID `json:"partOf,omitempty"`
 	// Function is 0 for a cast through the text form.
 	Function types.OID         `json:"function,omitempty"`
 	Context  types.CastContext `json:"context"`
@@ -61,6 +144,21 @@ type Cast struct {
 
 // CastName is the name of the descriptors of all casts.
 const CastName = "cast"
+
+// Kind returns CastKind.
+func (*Cast) Kind() Kind { return CastKind }
+
+// InputTypes returns the source and the target type.
+func (c *Cast) InputTypes() []StoredType { return []StoredType{c.Source, c.Target} }
+
+// Collation is the descriptor of a user-defined collation.
+type Collation struct {
+	DefinitionHeader
+	Rules types.CollationDefinition `json:"rules"`
+}
+
+// Kind returns CollationKind.
+func (*Collation) Kind() Kind { return CollationKind }
 
 // Range holds what only the descriptor of a range type has. Its subtype is Type.Base.
 type Range struct {
@@ -82,38 +180,80 @@ func (t *Type) rangeType(d *types.T) *types.T {
 	return d
 }
 
-// IsRoutine reports whether objects of the form are listed in pg_proc.
-func (f RoutineForm) IsRoutine() bool { return f <= AggregateForm }
-
 // Definitions implements Resolver.
-func (x *Transaction) Definitions(ctx context.Context, form RoutineForm, name Name) ([]*Function, error) {
-	named := slices.DeleteFunc(x.functionsNamed(name.Object), func(f *Function) bool { return f.Form != form })
-	if len(named) == 0 || form == CastForm || form == ExtensionForm {
+func (x *Transaction) Definitions(ctx context.Context, kind Kind, name Name) ([]Definition, error) {
+	named := Only[Definition](slices.DeleteFunc(x.namesakes(name.Object),
+		func(d Descriptor) bool { return d.Kind() != kind }))
+	if len(named) == 0 || kind == CastKind || kind == ExtensionKind {
 		return named, nil
 	}
 	schemas, err := x.schemasFor(ctx, name)
 	return visibleIn(schemas, name, named), err
 }
 
-// visibleIn returns those of the functions that are in the schemas and are not hidden by an earlier one.
-func visibleIn(schemas []*Schema, name Name, functions []*Function) (found []*Function) {
+// namesakes returns the descriptors that Named selects in the current database.
+func (x *Transaction) namesakes(name string) []Descriptor {
+	s := Named(name)
+	s.database = x.databaseID()
+	return slices.DeleteFunc(x.appendFound(nil, x.base(), s), x.WasDropped)
+}
+
+// visibleIn returns those of the definitions that are in the schemas and are not hidden by an earlier one.
+func visibleIn[D Definition](schemas []*Schema, name Name, all []D) (found []D) {
 	for _, s := range schemas {
 		if name.Schema == "" && s.IsTemporary() {
 			continue // As in PostgreSQL, a temporary function must not shadow the one that a query means.
 		}
-		for _, f := range functions {
-			if f.Schema == s.ID && !slices.ContainsFunc(found, f.HasSignatureOf) {
-				found = append(found, f)
+		for _, d := range all {
+			if d.SchemaOf() == s.ID && !slices.ContainsFunc(found, func(o D) bool { return HaveSameSignature(d, o) }) {
+				found = append(found, d)
 			}
 		}
 	}
 	return found
 }
 
-// AllDefinitions implements Resolver.
-func (x *Transaction) AllDefinitions(ctx context.Context) ([]*Function, error) {
-	all, err := Find[*Function](ctx, x, ofClass(functionClass))
-	return slices.DeleteFunc(all, func(f *Function) bool { return f.Form.IsRoutine() }), err
+// DefinitionsNamed is Resolver.Definitions for the kind of the descriptor type D.
+func DefinitionsNamed[D Definition](ctx context.Context, r Resolver, name Name) (all []D, _ error) {
+	var model D
+	found, err := r.Definitions(ctx, model.Kind(), name)
+	for _, d := range found {
+		all = append(all, d.(D))
+	}
+	return all, err
+}
+
+// DefinitionTaking returns the definition that a name means together with the given input types, or nil. Unlike
+// Resolver.Definitions, it refreshes the cache if it finds none.
+func DefinitionTaking(ctx context.Context, r Resolver, kind Kind, name Name, inputs ...*types.T) (Definition, error) {
+	for {
+		found, err := r.Definitions(ctx, kind, name)
+		if err != nil {
+			return nil, err
+		}
+		if i := slices.IndexFunc(found, func(d Definition) bool { return HasInputTypes(d, inputs) }); i >= 0 {
+			return found[i], nil
+		}
+		if again, err := r.RefreshAfterMiss(ctx); err != nil || !again {
+			return nil, err
+		}
+	}
+}
+
+// DefinitionByOID returns the descriptor of the type D that has an OID. If there is none, the error is 42883 for a
+// routine and 42704 otherwise.
+func DefinitionByOID[D Definition](ctx context.Context, r interface {
+	RelationByID(context.Context, ID) (Relation, error)
+}, oid types.OID) (D, error) {
+	found, err := r.RelationByID(ctx, ID(oid))
+	d, ok := found.(D)
+	switch {
+	case ok || err != nil:
+		return d, err
+	case d.Kind() == FunctionKind:
+		return d, pgerror.Newf(pgerror.UndefinedFunction, "function with OID %d does not exist", oid)
+	}
+	return d, pgerror.Newf(pgerror.UndefinedObject, "%s %d does not exist", d.Kind(), oid)
 }
 
 // RefreshAfterMiss implements Resolver.
@@ -126,7 +266,7 @@ func OverloadByOID(ctx context.Context, r Resolver, oid types.OID) (*types.Overl
 	if o, ok := types.FunctionByOID(oid); ok {
 		return o, nil, nil
 	}
-	f, err := FunctionByOID(ctx, r, oid)
+	f, err := DefinitionByOID[*Function](ctx, r, oid)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -144,15 +284,11 @@ func CollationNamed(ctx context.Context, r Resolver, names []string) (*types.Col
 	if len(names) > 1 {
 		name.Schema = names[len(names)-2]
 	}
-	for {
-		found, err := r.Definitions(ctx, CollationForm, name)
-		if len(found) > 0 {
-			return found[0].Collation.Collation()
-		}
-		if again, failed := r.RefreshAfterMiss(ctx); err != nil || !again {
-			return nil, cmp.Or(err, failed, missing)
-		}
+	d, err := DefinitionTaking(ctx, r, CollationKind, name)
+	if d == nil {
+		return nil, cmp.Or(err, missing)
 	}
+	return d.(*Collation).Rules.Collation()
 }
 
 // Collate is like types.T.Collate, but also finds user-defined collations.
@@ -164,17 +300,15 @@ func Collate(ctx context.Context, r Resolver, t *types.T, names []string) (*type
 	return t.WithCollation(c, false), err
 }
 
-// Describe names a routine, operator, cast or collation as messages about dependencies do.
-func (f *Function) Describe(ctx context.Context, r Resolver) string {
-	switch f.Form {
-	case CastForm:
-		return "cast from " + f.ShownTypeName(ctx, r, f.Parameters[0].Type) + " to " + f.ShownTypeName(ctx, r, f.Return)
-	case ExtensionForm:
-		return "extension " + f.Name
-	case CollationForm, ConfigurationForm, DictionaryForm:
-		return f.Form.String() + " " + ShownFunctionName(ctx, r, types.OID(f.ID))
-	case OperatorForm:
-		return "operator " + ShownSignature(ctx, r, f)
+// DescribeDefinition names an object as messages about dependencies do.
+func DescribeDefinition(ctx context.Context, r Resolver, d Definition) string {
+	switch d := d.(type) {
+	case *Cast:
+		return "cast from " + d.ShownTypeName(ctx, r, d.Source) + " to " + d.ShownTypeName(ctx, r, d.Target)
+	case *Extension:
+		return "extension " + d.Name
+	case *Function, *Operator:
+		return d.Kind().String() + " " + ShownSignature(ctx, r, d)
 	}
-	return "function " + ShownSignature(ctx, r, f)
+	return d.Kind().String() + " " + ShownName(ctx, r, d)
 }

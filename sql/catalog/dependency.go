@@ -80,29 +80,7 @@ func TypeAddress(id ID) Address { return Address{Catalog: PgType, ID: id} }
 func ConstraintAddress(id ID) Address { return Address{Catalog: PgConstraint, ID: id} }
 
 // AddressOf returns the address of the object that a descriptor describes.
-func AddressOf(d Descriptor) Address {
-	a := Address{Catalog: PgClass, ID: d.Head().ID}
-	switch d := d.(type) {
-	case *Database:
-		a.Catalog = PgDatabase
-	case *Role:
-		a.Catalog = PgAuthID
-	case *LargeObject:
-		a.Catalog = PgLargeObject
-	case *Schema:
-		a.Catalog = PgNamespace
-	case *Type:
-		a.Catalog = PgType
-	case *Function:
-		a.Catalog = d.Form.Catalog()
-	}
-	return a
-}
-
-// Catalog returns the catalog of the objects of the form.
-func (f RoutineForm) Catalog() Catalog {
-	return [...]Catalog{PgProc, PgProc, PgProc, PgOperator, PgCast, PgCollation, PgExtension, PgTSConfig, PgTSDict}[f]
-}
+func AddressOf(d Descriptor) Address { return Address{Catalog: d.Kind().Catalog(), ID: d.Head().ID} }
 
 // IsBuiltIn reports whether the object, which may be the zero Address, can never be dropped. Dependencies on such
 // objects are not recorded.
@@ -183,8 +161,8 @@ func DependenciesOf(d Descriptor, get Getter) []Dependency {
 		e.ofHierarchy(d)
 	case *Type:
 		e.ofType(d)
-	case *Function:
-		e.ofFunction(d)
+	case Definition:
+		e.ofDefinition(d)
 	}
 	return e.list
 }
@@ -481,49 +459,52 @@ func (e *edges) ofType(t *Type) {
 	}
 }
 
-func (e *edges) ofFunction(f *Function) {
-	self := AddressOf(f)
+func (e *edges) ofDefinition(d Definition) {
+	self := AddressOf(d)
 	var used []Address
 	uses := func(in Catalog, oids ...types.OID) {
 		for _, oid := range oids {
 			used = append(used, Address{Catalog: in, ID: ID(oid)})
 		}
 	}
-	for _, stored := range storedTypesOf(f) {
-		if t, err := f.Type(stored); err == nil {
+	for _, stored := range storedTypesOf(d) {
+		if t, err := d.Head().LoadType(stored); err == nil {
 			uses(PgType, t.DeclaredOID())
 		}
 	}
-	for _, p := range f.Parameters {
-		used = append(used, p.Default.Uses()...)
-	}
-	for i := 0; f.Standard != nil && i < len(f.Standard.Statements); i++ {
-		used = append(used, f.Standard.Statements[i].Uses()...)
-	}
-	switch a, o := f.Aggregate, f.Operator; {
-	case f.Form.IsRoutine() && f.Language == LanguagePLpgSQL:
-		uses(PgLanguage, types.OID(PLpgSQLLanguageID))
-	case a != nil:
-		uses(PgProc, a.Plain.Transition, a.Plain.Final, a.Combine, a.Serialize, a.Deserialize)
-		if uses(PgOperator, a.SortOperator); a.Moving != nil {
-			uses(PgProc, a.Moving.Transition, a.Moving.Inverse, a.Moving.Final)
+	switch d := d.(type) {
+	case *Function:
+		for _, p := range d.Parameters {
+			used = append(used, p.Default.Uses()...)
 		}
-	case o != nil:
-		uses(PgProc, o.Function, o.Restrict, o.Join)
-	case f.Cast != nil:
-		uses(PgProc, f.Cast.Function)
-	case f.Dictionary != nil:
-		uses(PgTSTemplate, types.OID(f.Dictionary.Template))
-	case f.Configuration != nil:
-		for _, m := range f.Configuration.Mappings {
+		for i := 0; d.Standard != nil && i < len(d.Standard.Statements); i++ {
+			used = append(used, d.Standard.Statements[i].Uses()...)
+		}
+		if d.Language == LanguagePLpgSQL {
+			uses(PgLanguage, types.OID(PLpgSQLLanguageID))
+		}
+		if a := d.Aggregate; a != nil {
+			uses(PgProc, a.Plain.Transition, a.Plain.Final, a.Combine, a.Serialize, a.Deserialize)
+			if uses(PgOperator, a.SortOperator); a.Moving != nil {
+				uses(PgProc, a.Moving.Transition, a.Moving.Inverse, a.Moving.Final)
+			}
+		}
+	case *Operator:
+		uses(PgProc, d.Function, d.Restrict, d.Join)
+	case *Cast:
+		uses(PgProc, d.Function)
+	case *TextSearchDictionary:
+		uses(PgTSTemplate, types.OID(d.Template))
+	case *TextSearchConfiguration:
+		for _, m := range d.Mappings {
 			uses(PgTSDict, m.Dictionary)
 		}
-	case f.Extension != nil:
-		uses(PgExtension, types.OID(f.Extension.Requires))
-		for _, l := range f.Extension.Linked {
+	case *Extension:
+		uses(PgExtension, types.OID(d.Requires))
+		for _, l := range d.Linked {
 			e.add(l, self, LinkDependency)
 		}
 	}
 	e.addAll(self, slices.DeleteFunc(used, func(a Address) bool { return a == self }), NormalDependency)
-	e.add(self, TypeAddress(f.PartOf), InternalDependency)
+	e.add(self, TypeAddress(PartOf(d)), InternalDependency)
 }

@@ -45,36 +45,6 @@ const (
 	virtualOIDBase        ID = 12000 // see VirtualTable
 )
 
-// Descriptor is a *Database, *Schema, *Table, *View, *Sequence, *Role, *Type or *Function.
-type Descriptor interface {
-	Head() *Header
-	Kind() Kind
-}
-
-// Relation is a Descriptor that belongs to a schema: a *Table, *View, *Sequence, *Type or *Function. Types and
-// functions have separate namespaces, so Resolver.Relation does not find them.
-type Relation interface {
-	Descriptor
-	// SchemaOf returns the ID of the relation's schema.
-	SchemaOf() ID
-}
-
-// Kind is the kind of a descriptor. The values are stored and must not be renumbered.
-type Kind uint8
-
-// The kinds of descriptors.
-const (
-	DatabaseKind Kind = iota + 1
-	SchemaKind
-	TableKind
-	ViewKind
-	SequenceKind
-	RoleKind
-	TypeKind
-	FunctionKind
-	LargeObjectKind
-)
-
 // Header holds the fields that all descriptors have.
 type Header struct {
 	ID      ID      `json:"id"`
@@ -131,6 +101,21 @@ func (f *Fence) excludes(mode TableMode) bool { return f != nil && (!f.Shared ||
 
 // Head returns h. It lets every type that embeds Header implement Descriptor.
 func (h *Header) Head() *Header { return h }
+
+// ResolveTypesIn sets the TypeSet in which a descriptor that has not been stored yet resolves its types.
+func (h *Header) ResolveTypesIn(s *TypeSet) { h.types = s }
+
+// LoadType resolves a type that the descriptor stores.
+func (h *Header) LoadType(s StoredType) (*types.T, error) { return h.types.Load(s) }
+
+// TypeName returns the name of a type that the descriptor stores.
+func (h *Header) TypeName(s StoredType) string {
+	t, err := h.types.Load(s)
+	if err != nil {
+		return "???"
+	}
+	return t.SignatureName()
+}
 
 // Database is the descriptor of a database.
 type Database struct {
@@ -310,6 +295,8 @@ func DatabaseOf(d Descriptor) ID {
 		return d.Database
 	case *Function:
 		return d.Database
+	case interface{ definition() *DefinitionHeader }:
+		return d.definition().Database
 	}
 	return 0
 }

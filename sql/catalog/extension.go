@@ -9,16 +9,18 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// An installed extension is a Function of the ExtensionForm, which records its schema, owner and version. Most of its
-// members are built in (see types.Extension) and have no descriptors. The functions in this file decide whether a name
-// can mean such a member. The remaining members are ordinary descriptors whose Header.MemberOf is the extension.
+// Most members of an extension are built in (see types.Extension) and have no descriptors. The functions in this file
+// decide whether a name can mean such a member. The remaining members are ordinary descriptors whose Header.MemberOf is
+// the extension.
 //
 // Stored SQL refers to a built-in member without its schema: to a function or operator by OID, as it does to a
 // user-defined one, and to a type with the qualifier types.StoredMemberTypes.
 
-// Extension holds what only the descriptor of an extension has. It is immutable once stored.
+// Extension is the descriptor of an installed extension. Its Schema is that of its members.
 type Extension struct {
-	Version string `json:"version"`
+	DefinitionHeader
+	// Release is the installed version of the extension, as in pg_extension.extversion.
+	Release string `json:"release"`
 	// Immutable has the OIDs of the built-in STABLE functions that ALTER FUNCTION has declared IMMUTABLE. They are not
 	// of type types.OID, because the extension does not depend on them.
 	Immutable []uint32 `json:"immutable,omitempty"`
@@ -29,13 +31,16 @@ type Extension struct {
 	Requires ID `json:"requires,omitempty"`
 }
 
+// Kind returns ExtensionKind.
+func (*Extension) Kind() Kind { return ExtensionKind }
+
 // MemberAsAltered returns a built-in function with the volatility that it has in the current database.
 func MemberAsAltered(ctx context.Context, r Resolver, o *types.Overload) (*types.Overload, error) {
 	if o.Volatility != 's' || !o.OID.IsOfExtension() {
 		return o, nil
 	}
 	f, err := ExtensionNamed(ctx, r, o.OID.Extension().Name)
-	if f == nil || !slices.Contains(f.Extension.Immutable, uint32(o.OID)) {
+	if f == nil || !slices.Contains(f.Immutable, uint32(o.OID)) {
 		return o, err
 	}
 	altered := *o
@@ -49,8 +54,8 @@ const PLpgSQLExtensionID ID = 13559
 // ExtensionNamed returns the descriptor of an installed extension, or nil. It does not refresh the cache.
 //
 // The descriptor of plpgsql is not stored. Its Version is 0.
-func ExtensionNamed(ctx context.Context, r Resolver, name string) (*Function, error) {
-	found, err := r.Definitions(ctx, ExtensionForm, Name{Object: name})
+func ExtensionNamed(ctx context.Context, r Resolver, name string) (*Extension, error) {
+	found, err := DefinitionsNamed[*Extension](ctx, r, Name{Object: name})
 	if err != nil {
 		return nil, err
 	}
@@ -61,10 +66,9 @@ func ExtensionNamed(ctx context.Context, r Resolver, name string) (*Function, er
 	if database == nil || e != types.PLpgSQL {
 		return nil, nil
 	}
-	f := &Function{
-		Header: Header{ID: PLpgSQLExtensionID, Name: name, Comment: e.Comment}, Schema: PgCatalogSchemaID,
-		Database: database.ID, Form: ExtensionForm, Return: StoredTypeOf(types.Void),
-		Extension: &Extension{Version: e.DefaultVersion()},
+	header := Header{ID: PLpgSQLExtensionID, Name: name, Comment: e.Comment}
+	f := &Extension{
+		DefinitionHeader: DefinitionHeader{header, PgCatalogSchemaID, database.ID}, Release: e.DefaultVersion(),
 	}
 	if database.PLpgSQLComment != nil {
 		f.Comment = *database.PLpgSQLComment
@@ -73,7 +77,7 @@ func ExtensionNamed(ctx context.Context, r Resolver, name string) (*Function, er
 }
 
 // InstalledExtensions returns the descriptors of the current database's extensions, ordered by ID.
-func InstalledExtensions(ctx context.Context, r Resolver) (installed []*Function, _ error) {
+func InstalledExtensions(ctx context.Context, r Resolver) (installed []*Extension, _ error) {
 	for _, e := range types.Extensions {
 		if f, err := ExtensionNamed(ctx, r, e.Name); err != nil {
 			return nil, err
@@ -81,7 +85,7 @@ func InstalledExtensions(ctx context.Context, r Resolver) (installed []*Function
 			installed = append(installed, f)
 		}
 	}
-	slices.SortFunc(installed, func(a, b *Function) int { return cmp.Compare(a.ID, b.ID) })
+	slices.SortFunc(installed, func(a, b *Extension) int { return cmp.Compare(a.ID, b.ID) })
 	return installed, nil
 }
 
@@ -181,33 +185,18 @@ func ExtensionQualifier(ctx context.Context, r Resolver, object types.OID) strin
 	return types.QuoteIdentifier(ExtensionSchemaName(ctx, r, object.Extension())) + "."
 }
 
-// shownMemberName is ShownFunctionName for a function or operator of an extension.
-func shownMemberName(ctx context.Context, r Resolver, o *types.Overload) string {
-	switch qualifier := ExtensionQualifier(ctx, r, o.OID); {
-	case !o.IsOperator():
-		return qualifier + types.QuoteIdentifier(o.Name)
-	case qualifier != "":
-		return "OPERATOR(" + qualifier + o.Name + ")"
+// MemberStandIn returns a descriptor that stands for a built-in function or operator of an extension where its name is
+// printed, or nil if the OID is not that of one. It must not be stored.
+func MemberStandIn(member types.OID) Definition {
+	o := types.MemberByOID(member)
+	if o == nil {
+		return nil
 	}
-	return o.Name
-}
-
-// MemberStandIn returns a descriptor that stands for a built-in member of an extension where dependencies are examined
-// or described. It has the member's OID, name and parameters, and must not be stored.
-func MemberStandIn(member types.OID) Relation {
-	if t, ok := types.ByOID(member); ok {
-		return &Type{Header: Header{ID: ID(member), Name: t.Name}, SchemaName: types.StoredMemberTypes}
+	header := Header{ID: ID(member), Name: o.Name}
+	if o.IsOperator() {
+		return &Operator{DefinitionHeader: DefinitionHeader{Header: header}, Operands: StoredTypesOf(o.Args...)}
 	}
-	f := &Function{Header: Header{ID: ID(member)}}
-	if o := types.MemberByOID(member); o != nil {
-		if f.Name = o.Name; o.IsOperator() {
-			f.Form = OperatorForm
-		}
-		for _, t := range o.Args {
-			f.Parameters = append(f.Parameters, Parameter{Mode: In, Type: StoredTypeOf(t)})
-		}
-	}
-	return f
+	return &Function{Header: header, Parameters: ParametersOf(o.Args...)}
 }
 
 // DescribeMember names a built-in member of an extension as messages about dependencies do.
@@ -218,5 +207,8 @@ func DescribeMember(ctx context.Context, r Resolver, member types.OID) string {
 	if t := textsearch.Template(member); t == textsearch.UnaccentTemplate {
 		return "text search template " + ExtensionQualifier(ctx, r, member) + t.String()
 	}
-	return MemberStandIn(member).(*Function).Describe(ctx, r)
+	if d := MemberStandIn(member); d != nil {
+		return DescribeDefinition(ctx, r, d)
+	}
+	return "a member of extension " + member.Extension().Name
 }

@@ -3,7 +3,6 @@ package catalog
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,9 +11,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Function is the descriptor of a user-defined function or procedure. Routines with different input parameters can
-// share a name. It also describes an aggregate, operator, cast or collation (see definition.go), an extension (see
-// extension.go), or a text search configuration or dictionary (see text_search.go).
+// Function is the descriptor of a user-defined function, procedure or aggregate. Routines with different input
+// parameters can share a name.
 type Function struct {
 	Header
 	Schema     ID          `json:"schema"`
@@ -47,15 +45,9 @@ type Function struct {
 	Cost     float32 `json:"cost,omitempty"`
 	Rows     float32 `json:"rows,omitempty"`
 	Parallel byte    `json:"parallel,omitempty"`
-	// At most one of these definitions is set, according to Form.
-	Aggregate     *Aggregate                 `json:"aggregate,omitempty"`
-	Operator      *Operator                  `json:"operator,omitempty"`
-	Cast          *Cast                      `json:"cast,omitempty"`
-	Collation     *types.CollationDefinition `json:"collation,omitempty"`
-	Extension     *Extension                 `json:"extension,omitempty"`
-	Configuration *TextSearchConfiguration   `json:"configuration,omitempty"`
-	Dictionary    *TextSearchDictionary      `json:"dictionary,omitempty"`
-	// PartOf is the range or multirange type with which a constructor or cast was created, and is dropped.
+	// Aggregate is set if Form is AggregateForm.
+	Aggregate *Aggregate `json:"aggregate,omitempty"`
+	// PartOf is the range or multirange type with which a constructor was created, and is dropped.
 	PartOf ID `json:"partOf,omitempty"`
 }
 
@@ -67,21 +59,10 @@ const (
 	FunctionForm RoutineForm = iota
 	ProcedureForm
 	AggregateForm
-	OperatorForm
-	CastForm
-	CollationForm
-	ExtensionForm
-	ConfigurationForm
-	DictionaryForm
 )
 
 // String returns the word for the form in messages.
-func (f RoutineForm) String() string {
-	return [...]string{
-		"function", "procedure", "aggregate", "operator", "cast", "collation", "extension",
-		"text search configuration", "text search dictionary",
-	}[f]
-}
+func (f RoutineForm) String() string { return [...]string{"function", "procedure", "aggregate"}[f] }
 
 // Language is the language of a routine's body.
 type Language uint8
@@ -137,6 +118,14 @@ type Parameter struct {
 	DefaultType *StoredType `json:"defaultType,omitempty"`
 }
 
+// ParametersOf returns unnamed input parameters of the given types.
+func ParametersOf(inputs ...*types.T) (parameters []Parameter) {
+	for _, t := range inputs {
+		parameters = append(parameters, Parameter{Mode: In, Type: StoredTypeOf(t)})
+	}
+	return parameters
+}
+
 // Mode is the mode of a parameter, as in pg_proc.proargmodes.
 type Mode byte
 
@@ -161,7 +150,15 @@ func (*Function) Kind() Kind { return FunctionKind }
 // SchemaOf returns the ID of the function's schema.
 func (f *Function) SchemaOf() ID { return f.Schema }
 
-var _ Relation = (*Function)(nil)
+// InputTypes implements Definition.
+func (f *Function) InputTypes() (inputs []StoredType) {
+	for _, p := range f.Parameters {
+		if p.Mode.IsInput() {
+			inputs = append(inputs, p.Type)
+		}
+	}
+	return inputs
+}
 
 // Inputs returns the parameters for which a call passes arguments.
 func (f *Function) Inputs() []Parameter {
@@ -181,35 +178,6 @@ func (f *Function) parameters(wanted func(Mode) bool) []Parameter {
 		}
 	}
 	return found
-}
-
-// HasSignatureOf reports whether both routines have the same name and input types, so that one schema cannot hold both.
-func (f *Function) HasSignatureOf(other *Function) bool {
-	return f.Name == other.Name && f.signature() == other.signature()
-}
-
-// HasInputTypes reports whether the input parameters have exactly the given types.
-func (f *Function) HasInputTypes(inputs []*types.T) bool {
-	return slices.EqualFunc(inputs, f.Inputs(), func(t *types.T, p Parameter) bool { return StoredTypeOf(t) == p.Type })
-}
-
-// signature returns a string that distinguishes the function from its overloads.
-func (f *Function) signature() string {
-	var b strings.Builder
-	if !f.Form.IsRoutine() {
-		b.WriteString("\x00" + f.Form.String() + " ") // No routine's name has a zero byte.
-	}
-	if f.Form == CastForm {
-		fmt.Fprint(&b, f.Database, f.Return.OID, f.Return.Domain, f.Return.ElementDomain)
-	}
-	b.WriteString(f.Name)
-	for _, p := range f.Inputs() {
-		b.WriteString(" " + strconv.FormatUint(uint64(p.Type.OID), 10))
-		if domain := cmp.Or(p.Type.Domain, p.Type.ElementDomain); domain != 0 {
-			b.WriteString(":" + strconv.FormatUint(uint64(domain), 10))
-		}
-	}
-	return b.String()
 }
 
 // Overload describes the routine for the resolution of a call that passes its input parameters.
@@ -259,16 +227,6 @@ func (f *Function) overload(passed []Parameter) (*types.Overload, error) {
 	return o, failed
 }
 
-// FunctionByOID returns the descriptor of a user-defined routine. The error is 42883 if it has been dropped.
-func FunctionByOID(ctx context.Context, r Resolver, oid types.OID) (*Function, error) {
-	d, err := r.RelationByID(ctx, ID(oid))
-	f, ok := d.(*Function)
-	if err == nil && !ok {
-		err = pgerror.Newf(pgerror.UndefinedFunction, "function with OID %d does not exist", oid)
-	}
-	return f, err
-}
-
 // Functions implements Resolver.
 func (x *Transaction) Functions(ctx context.Context, name Name) ([]*Function, error) {
 	for {
@@ -276,8 +234,7 @@ func (x *Transaction) Functions(ctx context.Context, name Name) ([]*Function, er
 		if err != nil {
 			return nil, err
 		}
-		named := slices.DeleteFunc(x.functionsNamed(name.Object), func(f *Function) bool { return !f.Form.IsRoutine() })
-		found := visibleIn(schemas, name, named)
+		found := visibleIn(schemas, name, Only[*Function](x.namesakes(name.Object)))
 		if len(found) > 0 || name.Schema == "" && len(types.Functions(name.Object)) > 0 {
 			return found, nil
 		}
@@ -290,17 +247,9 @@ func (x *Transaction) Functions(ctx context.Context, name Name) ([]*Function, er
 	}
 }
 
-// functionsNamed returns the functions with the given name in all schemas of the current database.
-func (x *Transaction) functionsNamed(name string) []*Function {
-	s := Named(name)
-	s.database = x.databaseID()
-	return slices.DeleteFunc(Only[*Function](x.appendFound(nil, x.base(), s)), x.WasDropped)
-}
-
 // AllFunctions implements Resolver.
 func (x *Transaction) AllFunctions(ctx context.Context) ([]*Function, error) {
-	all, err := Find[*Function](ctx, x, ofClass(functionClass))
-	return slices.DeleteFunc(all, func(f *Function) bool { return !f.Form.IsRoutine() }), err
+	return Find[*Function](ctx, x, Definitions())
 }
 
 // Display returns the function's name and parameter types, as shown in messages.
@@ -313,21 +262,6 @@ func (f *Function) Signature() string {
 		parts = append(parts, f.TypeName(p.Type))
 	}
 	return strings.Join(parts, ", ")
-}
-
-// ResolveTypesIn sets the TypeSet in which a function that has not been stored yet resolves its types.
-func (f *Function) ResolveTypesIn(s *TypeSet) { f.types = s }
-
-// Type resolves the type of a parameter or of the result.
-func (f *Function) Type(s StoredType) (*types.T, error) { return f.types.Load(s) }
-
-// TypeName returns the name of the type of a parameter or of the result.
-func (f *Function) TypeName(s StoredType) string {
-	t, err := f.types.Load(s)
-	if err != nil {
-		return "???"
-	}
-	return t.SignatureName()
 }
 
 // UndefinedFunction returns error 42883 for a function that does not exist.

@@ -79,10 +79,8 @@ func (g *Graph) Holder(a Address) Descriptor {
 		return g.Get(g.classes[a.ID])
 	}
 	if e := types.OID(a.ID).Extension(); e != nil {
-		for _, f := range Only[*Function](g.find(Named(e.Name))) {
-			if f.Form == ExtensionForm {
-				return f
-			}
+		if installed := Only[*Extension](g.find(Named(e.Name))); len(installed) > 0 {
+			return installed[0]
 		}
 		return nil
 	}

@@ -31,7 +31,7 @@ func (s *snapshot) withCodeOf(later *snapshot, database ID) (*snapshot, error) {
 	if later.generalEpoch <= s.epoch {
 		return s, nil
 	}
-	changes, functions := map[ID]Descriptor{}, ofClass(functionClass)
+	changes, functions := map[ID]Descriptor{}, Definitions()
 	functions.database = database
 	for d := range later.byID.search(functions) {
 		if old := s.byID.get(d.Head().ID); !isCode(d) || old != nil && old.Head().Version == d.Head().Version {
@@ -49,13 +49,12 @@ func (s *snapshot) withCodeOf(later *snapshot, database ID) (*snapshot, error) {
 
 // isCode reports whether a descriptor is a routine, an operator or a cast.
 func isCode(d Descriptor) bool {
-	f, ok := d.(*Function)
-	return ok && (f.Form.IsRoutine() || f.Form == OperatorForm || f.Form == CastForm)
+	return d.Kind() == FunctionKind || d.Kind() == OperatorKind || d.Kind() == CastKind
 }
 
-// WasDropped reports whether x is historical, and f is a routine, an operator or a cast that no longer exists. Such an
+// WasDropped reports whether x is historical, and d is a routine, an operator or a cast that no longer exists. Such an
 // object is not found by its name, and must not be run. That does not apply to the parts of a type or an extension,
 // which the old rows may need.
-func (x *Transaction) WasDropped(f *Function) bool {
-	return x.historical && isCode(f) && f.PartOf == 0 && f.MemberOf == 0 && x.present.byID.get(f.ID) == nil
+func (x *Transaction) WasDropped(d Descriptor) bool {
+	return x.historical && isCode(d) && PartOf(d) == 0 && d.Head().MemberOf == 0 && !x.present.byID.has(d.Head().ID)
 }

@@ -172,7 +172,8 @@ func (im Image) Dependencies(d Descriptor) []Descriptor {
 		found = append(found, im.Get(RelationOfRowType(types.OID(oid))))
 		found = slices.AppendSeq(found, im.s.byID.search(Search{database: database, by: byOID, id: oid}))
 		if e := types.OID(oid).Extension(); e != nil {
-			extension := &Function{Header: Header{Name: e.Name}, Database: database, Form: ExtensionForm}
+			extension := &Extension{}
+			extension.Name, extension.Database = e.Name, database
 			found = append(found, im.Namesake(extension))
 		}
 	}

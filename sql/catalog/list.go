@@ -145,7 +145,6 @@ type Lister interface {
 	Relations(context.Context) ([]Relation, error)
 	Types(context.Context) ([]*Type, error)
 	AllFunctions(context.Context) ([]*Function, error)
-	AllDefinitions(context.Context) ([]*Function, error)
 	EveryDescriptor(context.Context) ([]Descriptor, error)
 }
 

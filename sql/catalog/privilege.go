@@ -147,35 +147,6 @@ func GrantsOf(d Descriptor) ACL {
 	return append(grants, all)
 }
 
-// KindName names a descriptor's kind in messages.
-func KindName(d Descriptor) string {
-	switch d := d.(type) {
-	case *Table:
-		if d.Query != "" {
-			return "materialized view"
-		}
-		return "table"
-	case *View:
-		if d.Graph {
-			return "property graph"
-		}
-		return "view"
-	case *Sequence:
-		return "sequence"
-	case *Schema:
-		return "schema"
-	case *Database:
-		return "database"
-	case *Function:
-		return d.Form.String()
-	case *Type:
-		return "type"
-	case *LargeObject:
-		return "large object"
-	}
-	return "role"
-}
-
 // ACL is an access control list. It has at most one entry for each pair of grantee and grantor.
 type ACL []Grant
 

@@ -31,97 +31,98 @@ func ShownTypeName(ctx context.Context, r Resolver, t *types.T) string {
 	return qualifier + name
 }
 
-// ShownFunctionName returns the name of a user-defined routine as a call has to write it under the resolver's search
-// path. It returns the OID if there is no such routine.
-func ShownFunctionName(ctx context.Context, r Resolver, oid types.OID) string {
-	if member := types.MemberByOID(oid); member != nil {
-		return shownMemberName(ctx, r, member)
+// ShownNameOf returns the name of a definition or of a member of an extension as an expression has to write it under
+// the resolver's search path. It returns the OID if there is no such object.
+func ShownNameOf(ctx context.Context, r Resolver, oid types.OID) string {
+	d := MemberStandIn(oid)
+	if d == nil {
+		found, _ := r.RelationByID(ctx, ID(oid))
+		if d, _ = found.(Definition); d == nil {
+			return strconv.FormatUint(uint64(oid), 10)
+		}
 	}
-	f, err := FunctionByOID(ctx, r, oid)
-	if err != nil {
-		return strconv.FormatUint(uint64(oid), 10)
+	if d.Kind() == OperatorKind && !IsVisible(ctx, r, d) {
+		return "OPERATOR(" + QualifiedName(ctx, r, d) + ")"
 	}
-	if IsFunctionVisible(ctx, r, f) {
-		return f.quotedName()
-	}
-	if f.Form == OperatorForm {
-		return "OPERATOR(" + QualifiedFunctionName(ctx, r, f) + ")"
-	}
-	return QualifiedFunctionName(ctx, r, f)
+	return ShownName(ctx, r, d)
 }
 
-// ShownSignature formats a routine as regprocedure does, for example "sales.f(integer,text)".
-func ShownSignature(ctx context.Context, r Resolver, f *Function) string {
-	name := f.quotedName()
-	if !IsFunctionVisible(ctx, r, f) {
-		name = QualifiedFunctionName(ctx, r, f)
+// ShownName returns the quoted name of a definition, with its schema unless it is visible.
+func ShownName(ctx context.Context, r Resolver, d Definition) string {
+	if IsVisible(ctx, r, d) {
+		return quotedName(d)
 	}
-	var parameters []string
-	if f.Form == OperatorForm && len(f.Parameters) == 1 {
-		parameters = []string{"NONE"}
-	}
-	for _, p := range f.Inputs() {
-		parameters = append(parameters, f.ShownTypeName(ctx, r, p.Type))
-	}
-	return name + "(" + strings.Join(parameters, ",") + ")"
+	return QualifiedName(ctx, r, d)
 }
 
-// ShownTypeName returns the name of the type of a parameter or of the result under the resolver's search path.
-func (f *Function) ShownTypeName(ctx context.Context, r Resolver, s StoredType) string {
-	if t, err := f.Type(s); err == nil && (t.UserSchema() != "" || t.OID.IsOfExtension()) {
+// ShownSignature formats a routine or an operator as regprocedure and regoperator do, for example
+// "sales.f(integer,text)".
+func ShownSignature(ctx context.Context, r Resolver, d Definition) string {
+	var inputs []string
+	if d.Kind() == OperatorKind && len(d.InputTypes()) == 1 {
+		inputs = []string{"NONE"}
+	}
+	for _, t := range d.InputTypes() {
+		inputs = append(inputs, d.Head().ShownTypeName(ctx, r, t))
+	}
+	return ShownName(ctx, r, d) + "(" + strings.Join(inputs, ",") + ")"
+}
+
+// ShownTypeName is like TypeName under the resolver's search path.
+func (h *Header) ShownTypeName(ctx context.Context, r Resolver, s StoredType) string {
+	if t, err := h.LoadType(s); err == nil && (t.UserSchema() != "" || t.OID.IsOfExtension()) {
 		return ShownTypeName(ctx, r, t)
 	}
-	return f.TypeName(s)
+	return h.TypeName(s)
 }
 
-// QualifiedFunctionName returns the quoted name of a routine with its schema.
-func QualifiedFunctionName(ctx context.Context, r Resolver, f *Function) string {
-	if e := types.OID(f.ID).Extension(); e != nil { // See MemberStandIn.
-		return types.QuoteIdentifier(ExtensionSchemaName(ctx, r, e)) + "." + f.quotedName()
+// QualifiedName returns the quoted name of a definition with its schema.
+func QualifiedName(ctx context.Context, r Resolver, d Definition) string {
+	if e := types.OID(d.Head().ID).Extension(); e != nil { // See MemberStandIn.
+		return types.QuoteIdentifier(ExtensionSchemaName(ctx, r, e)) + "." + quotedName(d)
 	}
-	switch schema, _ := r.SchemaByID(ctx, f.Schema); {
+	switch schema, _ := r.SchemaByID(ctx, d.SchemaOf()); {
 	case schema == nil:
-		return f.quotedName()
+		return quotedName(d)
 	case schema.IsTemporary():
-		return "pg_temp." + f.quotedName()
+		return "pg_temp." + quotedName(d)
 	default:
-		return types.QuoteIdentifier(schema.Name) + "." + f.quotedName()
+		return types.QuoteIdentifier(schema.Name) + "." + quotedName(d)
 	}
 }
 
-// IsFunctionVisible reports whether a routine's unqualified name and its parameter types identify it under the
-// resolver's search path.
-func IsFunctionVisible(ctx context.Context, r Resolver, f *Function) bool {
-	if types.OID(f.ID).IsOfExtension() { // See MemberStandIn.
-		return IsMemberVisible(ctx, r, types.OID(f.ID))
+// IsVisible reports whether the unqualified name of a definition and its input types identify it under the resolver's
+// search path.
+func IsVisible(ctx context.Context, r Resolver, d Definition) bool {
+	h := d.Head()
+	if types.OID(h.ID).IsOfExtension() { // See MemberStandIn.
+		return IsMemberVisible(ctx, r, types.OID(h.ID))
 	}
-	var found []*Function
-	builtIns := types.Functions(f.Name)
-	if f.Form.IsRoutine() {
-		found, _ = r.Functions(ctx, Name{Object: f.Name})
-	} else {
-		found, _ = r.Definitions(ctx, f.Form, Name{Object: f.Name})
-		builtIns = types.Operators(f.Name)
-	}
-	if t := f.Form.TextSearchType(); t != nil {
-		if _, missing := types.BuiltInTextSearchObject(t, "", f.Name); missing == nil {
+	var builtIns []*types.Overload
+	switch d.Kind() {
+	case FunctionKind:
+		builtIns = types.Functions(h.Name)
+	case OperatorKind:
+		builtIns = types.Operators(h.Name)
+	case CollationKind:
+		if _, missing := types.CollationNamed(h.Name); missing == nil {
+			return false
+		}
+	case ConfigurationKind, DictionaryKind:
+		if _, missing := types.BuiltInTextSearchObject(d.Kind().TextSearchType(), "", h.Name); missing == nil {
 			return false
 		}
 	}
-	if f.Form == CollationForm {
-		if _, missing := types.CollationNamed(f.Name); missing == nil {
-			return false
-		}
-	}
-	if !slices.ContainsFunc(found, func(visible *Function) bool { return visible.ID == f.ID }) {
+	found, _ := r.Definitions(ctx, d.Kind(), Name{Object: h.Name})
+	if !slices.ContainsFunc(found, func(visible Definition) bool { return visible.Head().ID == h.ID }) {
 		return false
 	}
-	if !slices.ContainsFunc(builtIns, func(builtIn *types.Overload) bool { return f.HasInputTypes(builtIn.Args) }) {
+	if !slices.ContainsFunc(builtIns, func(builtIn *types.Overload) bool { return HasInputTypes(d, builtIn.Args) }) {
 		return true
 	}
 	path, _ := r.SearchPath(ctx)
-	i := slices.IndexFunc(path, func(s *Schema) bool { return s.ID == f.Schema || s.ID == PgCatalogSchemaID })
-	return i >= 0 && path[i].ID == f.Schema
+	i := slices.IndexFunc(path, func(s *Schema) bool { return s.ID == d.SchemaOf() || s.ID == PgCatalogSchemaID })
+	return i >= 0 && path[i].ID == d.SchemaOf()
 }
 
 // QualifiedTypeName returns a type as stored SQL writes it, which is with its schema unless it is in pg_catalog.
@@ -148,11 +149,11 @@ func isTypeVisible(ctx context.Context, r Resolver, id ID) bool {
 	return err == nil && found != nil && found.ID == id && member == nil
 }
 
-func (f *Function) quotedName() string {
-	if f.Form == OperatorForm {
-		return f.Name
+func quotedName(d Definition) string {
+	if d.Kind() == OperatorKind {
+		return d.Head().Name
 	}
-	return types.QuoteIdentifier(f.Name)
+	return types.QuoteIdentifier(d.Head().Name)
 }
 
 // SplitIdentifier splits a possibly quoted and qualified name.

@@ -46,12 +46,12 @@ type Resolver interface {
 	// Functions finds the user-defined functions with a name, in search path order. A miss does not refresh the cache
 	// if a built-in function has the same name, so a new overload of a built-in function may be found late.
 	Functions(ctx context.Context, name Name) ([]*Function, error)
-	// Definitions finds the user-defined operators or collations with a name in search path order, or all casts. It
-	// never refreshes the cache, because most statements that ask use none.
-	Definitions(ctx context.Context, form RoutineForm, name Name) ([]*Function, error)
+	// Definitions finds the definitions of a kind with a name, in search path order. Casts and extensions are found in
+	// any schema. It never refreshes the cache, because most statements that ask use none.
+	Definitions(ctx context.Context, kind Kind, name Name) ([]Definition, error)
 	// RefreshAfterMiss looks for a newer schema, and reports whether a failed lookup is worth repeating.
 	RefreshAfterMiss(ctx context.Context) (bool, error)
-	// RelationByID finds a table, view, sequence, type, row type or function by ID.
+	// RelationByID finds a table, view, sequence, type, row type or Definition by ID.
 	RelationByID(ctx context.Context, id ID) (Relation, error)
 	// TableByID is RelationByID for a table that must exist.
 	TableByID(ctx context.Context, id ID) (*Table, error)
@@ -73,7 +73,6 @@ type Resolver interface {
 	Relations(ctx context.Context) ([]Relation, error)
 	Types(ctx context.Context) ([]*Type, error)
 	AllFunctions(ctx context.Context) ([]*Function, error)
-	AllDefinitions(ctx context.Context) ([]*Function, error) // operators, casts and collations
 	Schemas(ctx context.Context) ([]*Schema, error)
 	Databases(ctx context.Context) ([]*Database, error)
 	Roles(ctx context.Context) ([]*Role, error)

@@ -33,7 +33,7 @@ const (
 const (
 	relationClass ID = iota // tables, views and sequences
 	typeClass
-	functionClass
+	definitionClass
 	schemaClass
 	databaseClass
 	roleClass
@@ -70,12 +70,15 @@ func Dangling() Search { return ofClass(danglingClass) }
 // Databases selects all databases.
 func Databases() Search { return ofClass(databaseClass) }
 
+// Definitions selects all descriptors that are a Definition.
+func Definitions() Search { return ofClass(definitionClass) }
+
 // Roles selects all stored roles.
 func Roles() Search { return ofClass(roleClass) }
 
 // ContentsOf returns the searches that together select the schemas of a database and all objects in them.
 func ContentsOf(database ID) []Search {
-	searches := []Search{ofClass(schemaClass), ofClass(relationClass), ofClass(typeClass), ofClass(functionClass)}
+	searches := []Search{ofClass(schemaClass), ofClass(relationClass), ofClass(typeClass), ofClass(definitionClass)}
 	for i := range searches {
 		searches[i].database = database
 	}
@@ -204,7 +207,7 @@ func indexEntriesOf(d Descriptor) []indexEntry {
 		s.database = database
 		entries = append(entries, indexEntry{s, h.ID})
 	}
-	add(database, ofClass(classOf(d)))
+	add(database, ofClass(kinds[d.Kind()].class))
 	own := map[ID]bool{}
 	visitParts(d, func(oid ID, name string) {
 		if oid != 0 {
@@ -231,22 +234,6 @@ func indexEntriesOf(d Descriptor) []indexEntry {
 	}
 	slices.SortFunc(entries, indexEntry.compare)
 	return slices.Clone(slices.Compact(entries)) // The descriptor keeps the result, so it has no spare capacity.
-}
-
-func classOf(d Descriptor) ID {
-	switch d.Kind() {
-	case DatabaseKind:
-		return databaseClass
-	case RoleKind:
-		return roleClass
-	case SchemaKind:
-		return schemaClass
-	case TypeKind:
-		return typeClass
-	case FunctionKind:
-		return functionClass
-	}
-	return relationClass
 }
 
 func isDangling(d Descriptor) bool {
@@ -282,6 +269,9 @@ func visitParts(d Descriptor, visit func(oid ID, name string)) {
 		}
 		for _, p := range d.Publications {
 			visit(p.OID, "")
+		}
+		for _, b := range d.Subscriptions {
+			visit(b.OID, "")
 		}
 	case *View:
 		visit(ViewRuleOID(id), "")
@@ -362,7 +352,8 @@ func visitTableParts(t *Table, visit func(oid ID, name string)) {
 func mentionsOf(d Descriptor) (oids []ID) {
 	v := reflect.ValueOf(d).Elem()
 	for i := range v.NumField() {
-		if t := v.Field(i).Type(); t == reflect.TypeFor[Header]() || t == reflect.TypeFor[MaintainedViews]() {
+		switch v.Field(i).Type() {
+		case reflect.TypeFor[Header](), reflect.TypeFor[DefinitionHeader](), reflect.TypeFor[MaintainedViews]():
 			continue
 		}
 		visitOIDs(v, i, func(oid ID) ID {

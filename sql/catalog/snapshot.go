@@ -149,7 +149,7 @@ func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestam
 	}
 	for id, d := range changes {
 		old := s.byID.get(id)
-		if either := cmp.Or(d, old); either != nil && classOf(either) != relationClass {
+		if either := cmp.Or(d, old); either != nil && kinds[either.Kind()].class != relationClass {
 			n.generalEpoch = epoch
 		}
 		if old != nil && (d == nil || !slices.Equal(namesOf(old), namesOf(d))) {

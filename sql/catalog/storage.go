@@ -40,7 +40,7 @@ const (
 	statisticsNames nameSpace = 's'
 	roleNames       nameSpace = 'a'
 	typeNames       nameSpace = 't'
-	functionNames   nameSpace = 'f'
+	definitionNames nameSpace = 'f' // the names are results of signatureOf
 )
 
 // nameKey is a name within its parent. The parent is a schema, a database, or 0 for databases and roles.
@@ -68,11 +68,10 @@ func namesOf(d Descriptor) []nameKey {
 		return []nameKey{{d.Database, schemaNames, name}}
 	case *Type:
 		return []nameKey{{d.Schema, typeNames, name}}
-	case *Function:
-		if d.Form == ExtensionForm {
-			return []nameKey{{d.Database, functionNames, d.signature()}}
-		}
-		return []nameKey{{d.Schema, functionNames, d.signature()}}
+	case *Cast, *Extension:
+		return []nameKey{{DatabaseOf(d), definitionNames, signatureOf(d.(Definition))}}
+	case Definition:
+		return []nameKey{{d.SchemaOf(), definitionNames, signatureOf(d)}}
 	case *Table:
 		names := make([]nameKey, 1, 2+len(d.Indexes))
 		names[0] = nameKey{d.Schema, relationNames, name}
@@ -115,12 +114,13 @@ func nameTaken(k nameKey) error {
 		return pgerror.Newf(pgerror.DuplicateObject, "statistics object %q already exists", k.name)
 	case typeNames:
 		return pgerror.Newf(pgerror.DuplicateObject, "type %q already exists", k.name)
-	case functionNames:
-		name, _, _ := strings.Cut(k.name, " ")
-		if form, ok := strings.CutPrefix(name, "\x00"); ok { // See Function.signature.
-			return pgerror.Newf(pgerror.DuplicateObject, "%s already exists", form)
+	case definitionNames:
+		parts := strings.Split(k.name, "\x00")
+		if parts[0] == FunctionKind.String() {
+			return pgerror.Newf(pgerror.DuplicateFunction, "function %q already exists with same argument types",
+				parts[1])
 		}
-		return pgerror.Newf(pgerror.DuplicateFunction, "function %q already exists with same argument types", name)
+		return pgerror.Newf(pgerror.DuplicateObject, "%s %q already exists", parts[0], parts[1])
 	default:
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", k.name)
 	}
@@ -173,6 +173,14 @@ func StoredTypeOf(t *types.T) StoredType {
 	return s
 }
 
+// StoredTypesOf returns the stored forms of several types.
+func StoredTypesOf(all ...*types.T) (stored []StoredType) {
+	for _, t := range all {
+		stored = append(stored, StoredTypeOf(t))
+	}
+	return stored
+}
+
 // decode is the inverse of encode. The result has no types until it is attached to a TypeSet.
 func decode(kv kvpb.KeyValue) (Descriptor, error) {
 	damaged := func(err error) error {
@@ -185,27 +193,10 @@ func decode(kv kvpb.KeyValue) (Descriptor, error) {
 	if doc.Format != documentFormat {
 		return nil, damaged(fmt.Errorf("unknown format %d", doc.Format))
 	}
-	var d Descriptor
-	switch doc.Kind {
-	case DatabaseKind:
-		d = new(Database)
-	case SchemaKind:
-		d = new(Schema)
-	case TableKind:
-		d = new(Table)
-	case ViewKind:
-		d = new(View)
-	case SequenceKind:
-		d = new(Sequence)
-	case RoleKind:
-		d = new(Role)
-	case TypeKind:
-		d = new(Type)
-	case FunctionKind:
-		d = new(Function)
-	default:
+	if int(doc.Kind) >= len(kinds) || kinds[doc.Kind].empty == nil {
 		return nil, damaged(fmt.Errorf("unknown kind %d", doc.Kind))
 	}
+	d := kinds[doc.Kind].empty()
 	if err := json.Unmarshal(doc.Descriptor, d); err != nil {
 		return nil, damaged(err)
 	}

@@ -2,18 +2,15 @@ package catalog
 
 import (
 	"context"
-	"slices"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/textsearch"
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// User-defined text search configurations and dictionaries are forms of Function. Stored SQL refers to them with
-// constants that hold their IDs, such as '16384'::regconfig. The structs in this file are immutable once stored.
-
-// TextSearchConfiguration is the definition of a configuration. Its parser is the default one.
+// TextSearchConfiguration is the descriptor of a user-defined configuration. Its parser is the default one.
 type TextSearchConfiguration struct {
+	DefinitionHeader
 	// Mappings are ordered by token type. The dictionaries for one type are consulted in their order here.
 	Mappings []TokenMapping `json:"mappings,omitempty"`
 }
@@ -24,8 +21,9 @@ type TokenMapping struct {
 	Dictionary types.OID            `json:"dictionary"`
 }
 
-// TextSearchDictionary is the definition of a dictionary.
+// TextSearchDictionary is the descriptor of a user-defined dictionary.
 type TextSearchDictionary struct {
+	DefinitionHeader
 	Template textsearch.Template `json:"template"`
 	Options  []textsearch.Option `json:"options,omitempty"`
 }
@@ -40,36 +38,26 @@ func MappingsOf(c *textsearch.Configuration) (mappings []TokenMapping) {
 	return mappings
 }
 
-// TextSearchType returns the reg* type of a configuration or dictionary, and nil for the other forms.
-func (f RoutineForm) TextSearchType() *types.T {
-	switch f {
-	case ConfigurationForm:
+// Kind returns ConfigurationKind.
+func (*TextSearchConfiguration) Kind() Kind { return ConfigurationKind }
+
+// Kind returns DictionaryKind.
+func (*TextSearchDictionary) Kind() Kind { return DictionaryKind }
+
+// TextSearchType returns the reg* type of ConfigurationKind or DictionaryKind.
+func (k Kind) TextSearchType() *types.T {
+	if k == ConfigurationKind {
 		return types.Regconfig
-	case DictionaryForm:
-		return types.Regdictionary
 	}
-	return nil
+	return types.Regdictionary
 }
 
-// TextSearchObjectNamed returns the user-defined configuration or dictionary with a name, or nil.
-func TextSearchObjectNamed(ctx context.Context, r Resolver, form RoutineForm, name Name) (*Function, error) {
-	for {
-		found, err := r.Definitions(ctx, form, name)
-		if len(found) > 0 || err != nil {
-			return slices.Concat(found, []*Function{nil})[0], err
-		}
-		if again, err := r.RefreshAfterMiss(ctx); err != nil || !again {
-			return nil, err
-		}
+// TextSearchObject returns the descriptor of a user-defined configuration or dictionary of the current database without
+// taking any lock. The error is 42704 if there is none.
+func TextSearchObject[D Definition](ctx context.Context, x *Transaction, oid types.OID) (none D, _ error) {
+	d, err := DefinitionByOID[D](ctx, x.Unlocked(), oid)
+	if err == nil && DatabaseOf(d) != x.databaseID() {
+		return none, pgerror.Newf(pgerror.UndefinedObject, "%s %d does not exist", d.Kind(), oid)
 	}
-}
-
-// TextSearchObject returns the descriptor of a user-defined configuration or dictionary without taking any lock. The
-// error is 42704 if there is none.
-func (x *Transaction) TextSearchObject(ctx context.Context, form RoutineForm, oid types.OID) (*Function, error) {
-	d, err := x.Unlocked().RelationByID(ctx, ID(oid))
-	if f, ok := d.(*Function); ok && f.Form == form && f.Database == x.databaseID() || err != nil {
-		return f, err
-	}
-	return nil, pgerror.Newf(pgerror.UndefinedObject, "%s %d does not exist", form, oid)
+	return d, err
 }

@@ -110,6 +110,8 @@ func SetName(d Descriptor, newName string, newParent ID) {
 			d.Schema = newParent
 		case *Function:
 			d.Schema = newParent
+		case interface{ definition() *DefinitionHeader }:
+			d.definition().Schema = newParent
 		case *Schema:
 			d.Database = newParent
 		}
@@ -258,8 +260,8 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 	h.Uncommitted = true
 	err = x.TypeSet().attachInPlace(d)
 	x.setDescriptor(h.ID, d)
-	if err == nil && d.Kind() == FunctionKind {
-		// A function resolves its types on demand, so it needs the set that has gained the row types that it uses.
+	if _, isDefinition := d.(Definition); err == nil && isDefinition {
+		// A definition resolves its types on demand, so it needs the set that has gained the row types that it uses.
 		err = x.TypeSet().attachInPlace(d)
 	}
 	return err

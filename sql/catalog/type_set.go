@@ -268,14 +268,16 @@ func storedTypesOf(d Descriptor) (stored []StoredType) {
 				stored = append(stored, *p.DefaultType)
 			}
 		}
-		if d.Form != CollationForm {
-			stored = append(stored, d.Return)
-		}
+		stored = append(stored, d.Return)
 		if a := d.Aggregate; a != nil {
 			if stored = append(stored, a.Plain.State); a.Moving != nil {
 				stored = append(stored, a.Moving.State)
 			}
 		}
+	case *Operator:
+		stored = append(append(stored, d.Operands...), d.Result)
+	case *Cast:
+		stored = append(stored, d.Source, d.Target)
 	}
 	return stored
 }

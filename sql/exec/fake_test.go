@@ -167,7 +167,7 @@ func (c *fakeCatalog) Functions(context.Context, catalog.Name) ([]*catalog.Funct
 	return nil, nil
 }
 
-func (c *fakeCatalog) Definitions(context.Context, catalog.RoutineForm, catalog.Name) ([]*catalog.Function, error) {
+func (c *fakeCatalog) Definitions(context.Context, catalog.Kind, catalog.Name) ([]catalog.Definition, error) {
 	return nil, nil
 }
 

@@ -22,20 +22,6 @@ type constraint struct {
 	trigger *catalog.TriggerConstraint
 }
 
-func (c constraint) comment() string {
-	switch {
-	case c.check != nil:
-		return c.check.Comment
-	case c.foreign != nil:
-		return c.foreign.Comment
-	case c.trigger != nil:
-		return c.trigger.Comment
-	case c.index != nil:
-		return c.index.ConstraintComment
-	}
-	return ""
-}
-
 func (in *Inspector) constraint(ctx context.Context, oid types.OID) (c constraint, ok bool, err error) {
 	x := in.session.Catalog()
 	relations, err := catalog.Find[catalog.Relation](ctx, x, catalog.WithOID(catalog.ID(oid)))

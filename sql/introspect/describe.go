@@ -43,8 +43,8 @@ func (in *Inspector) DescribeObject(ctx context.Context, class, object types.OID
 	holders, err := x.Find(ctx, catalog.WithOID(catalog.ID(object)))
 	wanted := pgcatalog.Address{Class: catalog.Catalog(class), ID: catalog.ID(object), Column: int(column)}
 	for _, d := range holders {
-		if f, ok := d.(*catalog.Function); ok && f.Form == catalog.CastForm && system.Head().Name == "pg_cast" {
-			return f.Describe(ctx, x), true, nil
+		if c, ok := d.(*catalog.Cast); ok && wanted.Class == catalog.PgCast {
+			return catalog.DescribeDefinition(ctx, x, c), true, nil
 		}
 		for _, o := range pgcatalog.ObjectsOf(d, func(catalog.ID) catalog.Descriptor { return nil }) {
 			if o.Address == wanted {
@@ -91,7 +91,7 @@ func (in *Inspector) describeBuiltIn(ctx context.Context, system string, object 
 		installed, err := catalog.InstalledExtensions(ctx, x)
 		for _, f := range installed {
 			if f.ID == catalog.ID(object) {
-				return f.Describe(ctx, x), nil
+				return catalog.DescribeDefinition(ctx, x, f), nil
 			}
 		}
 		return "", err

@@ -186,7 +186,7 @@ func (in *Inspector) ObjectName(ctx context.Context, reg *types.T, object types.
 		return catalog.ShownTypeName(ctx, x, t), true, nil
 	case types.RegprocOID, types.RegprocedureOID, types.RegoperOID, types.RegoperatorOID, types.RegcollationOID,
 		types.RegconfigOID, types.RegdictionaryOID:
-		return in.routineName(ctx, object, reg.OID == types.RegprocedureOID || reg.OID == types.RegoperatorOID)
+		return in.definitionName(ctx, reg, object)
 	case types.RegnamespaceOID:
 		d, err := x.SchemaByID(ctx, catalog.ID(object))
 		if err != nil || d == nil {
@@ -261,11 +261,11 @@ func (in *Inspector) ObjectVisible(
 			system != "pg_proc" && system != "pg_operator" && object < types.OID(catalog.FirstUserID) {
 			return true, true, nil
 		}
-		f, err := in.userFunction(ctx, object)
-		if err != nil || f == nil {
+		f, err := in.userDefinition(ctx, object)
+		if f == nil || f.Kind().Catalog().String() != system {
 			return false, false, err
 		}
-		return catalog.IsFunctionVisible(ctx, in.session.Catalog(), f), true, nil
+		return catalog.IsVisible(ctx, in.session.Catalog(), f), true, nil
 	case "pg_opclass", "pg_opfamily":
 		for _, c := range access.Classes() {
 			if c.Extension != "" && c.OID == object { // Each class of an extension is its own family.
@@ -299,11 +299,17 @@ func (in *Inspector) statisticsVisible(ctx context.Context, oid catalog.ID) (vis
 	return false, false, err
 }
 
-// userFunction returns the user-defined function with the given OID, or nil if there is none.
+// userDefinition returns the descriptor of the routine, operator or other definition with the given OID, or nil.
+func (in *Inspector) userDefinition(ctx context.Context, oid types.OID) (catalog.Definition, error) {
+	r, err := in.session.Catalog().Unlocked().RelationByID(ctx, catalog.ID(oid))
+	d, _ := r.(catalog.Definition)
+	return d, err
+}
+
+// userFunction is userDefinition for a routine.
 func (in *Inspector) userFunction(ctx context.Context, oid types.OID) (*catalog.Function, error) {
-	x := in.session.Catalog()
-	r, err := x.Unlocked().RelationByID(ctx, catalog.ID(oid))
-	f, _ := r.(*catalog.Function)
+	d, err := in.userDefinition(ctx, oid)
+	f, _ := d.(*catalog.Function)
 	return f, err
 }
 

@@ -3,6 +3,7 @@ package introspect
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/pgcatalog"
@@ -65,84 +66,17 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 			return "", false, err
 		}
 		text = d.Head().Comment
-	case "pg_constraint":
-		c, ok, err := in.constraint(ctx, object)
-		if err != nil || !ok {
-			return "", false, err
-		}
-		text = c.comment()
-	case "pg_publication":
-		for _, p := range x.CurrentDatabase().Publications {
-			if p.OID == catalog.ID(object) {
-				text = p.Comment
-			}
-		}
-	case "pg_event_trigger":
-		for _, g := range x.CurrentDatabase().EventTriggers {
-			if g.OID == catalog.ID(object) {
-				text = g.Comment
-			}
-		}
-	case "pg_subscription":
-		for _, b := range x.CurrentDatabase().Subscriptions {
-			if b.OID == catalog.ID(object) {
-				text = b.Comment
-			}
-		}
-	case "pg_rewrite":
-		_, rule, err := in.rule(ctx, object)
-		if err != nil || rule == nil {
-			return "", false, err
-		}
-		text = rule.Comment
-	case "pg_trigger":
-		g, err := in.trigger(ctx, object)
-		if err != nil || g.Trigger == nil {
-			return "", false, err
-		}
-		text = g.Comment
-	case "pg_policy", "pg_statistic_ext":
-		tables, err := catalog.Find[*catalog.Table](ctx, x, catalog.WithOID(catalog.ID(object)))
-		if err != nil || len(tables) == 0 {
-			return "", false, err
-		}
-		text = partComment(tables[0], catalog.ID(object))
-	case "pg_type":
-		r, err := x.Unlocked().RelationByID(ctx, catalog.ID(object))
-		if err != nil {
-			return "", false, err
-		}
-		if t, ok := r.(*catalog.Type); ok {
-			text = t.Comment
-		}
-	case "pg_proc":
-		if f, ok := types.FunctionByOID(object); ok {
-			text = f.Description
-		} else if f, err := in.userFunction(ctx, object); err != nil {
-			return "", false, err
-		} else if f != nil {
-			text = f.Comment
-		}
 	case "pg_extension":
 		installed, err := catalog.InstalledExtensions(ctx, x)
-		i := slices.IndexFunc(installed, func(f *catalog.Function) bool { return f.ID == catalog.ID(object) })
+		i := slices.IndexFunc(installed, func(f *catalog.Extension) bool { return f.ID == catalog.ID(object) })
 		if i < 0 {
 			return "", false, err
 		}
 		text = installed[i].Comment
-	case "pg_ts_config", "pg_ts_dict", "pg_ts_parser", "pg_ts_template":
-		if object < types.OID(catalog.FirstUserID) {
-			text = pgcatalog.TextSearchComment(uint32(object))
-			break
-		}
-		fallthrough
-	case "pg_operator", "pg_cast", "pg_collation":
-		if f, ok := types.OperatorByOID(object); ok && system == "pg_operator" {
-			text = f.Description
-		} else if f, err := in.userFunction(ctx, object); err != nil {
+	default:
+		var err error
+		if text, err = in.otherComment(ctx, system, object); err != nil {
 			return "", false, err
-		} else if f != nil {
-			text = f.Comment
 		}
 	}
 	return text, text != "", nil
@@ -207,15 +141,30 @@ func (in *Inspector) SerialSequence(ctx context.Context, table, column string) (
 	return name, err == nil, err
 }
 
-// partComment returns the comment on a policy or statistics object of a table.
-func partComment(t *catalog.Table, oid catalog.ID) string {
-	if i := slices.IndexFunc(t.Policies, func(p catalog.Policy) bool { return p.OID == oid }); i >= 0 {
-		return t.Policies[i].Comment
+// otherComment returns the comment of an object of a catalog that has no case of its own in Comment.
+func (in *Inspector) otherComment(ctx context.Context, system string, object types.OID) (string, error) {
+	if f, ok := types.FunctionByOID(object); ok && system == "pg_proc" {
+		return f.Description, nil
 	}
-	if i := slices.IndexFunc(t.Statistics, func(o catalog.StatisticsObject) bool { return o.OID == oid }); i >= 0 {
-		return t.Statistics[i].Comment
+	if f, ok := types.OperatorByOID(object); ok && system == "pg_operator" {
+		return f.Description, nil
 	}
-	return ""
+	if strings.HasPrefix(system, "pg_ts_") && object < types.OID(catalog.FirstUserID) {
+		return pgcatalog.TextSearchComment(uint32(object)), nil
+	}
+	x := in.session.Catalog()
+	table, err := x.Unlocked().Relation(ctx, catalog.Name{Schema: catalog.PgCatalogSchemaName, Object: system})
+	if table == nil {
+		return "", err
+	}
+	a := catalog.Address{Catalog: catalog.Catalog(table.Head().ID), ID: catalog.ID(object)}
+	holders, err := x.Find(ctx, catalog.WithOID(a.ID))
+	for _, d := range holders {
+		if comment := catalog.AnnotationsOf(d, a).Comment; comment != nil {
+			return *comment, nil
+		}
+	}
+	return "", err
 }
 
 // LargeObjectComment implements catalog.SessionState.

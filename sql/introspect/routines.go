@@ -24,12 +24,15 @@ func (in *Inspector) RoutinesNamed(ctx context.Context, schema, name string) ([]
 // OperatorsNamed implements types.ObjectFunctions.
 func (in *Inspector) OperatorsNamed(ctx context.Context, schema, name string) ([]*types.Overload, error) {
 	x := in.session.Catalog()
-	defined, err := overloadsOf(x.Definitions(ctx, catalog.OperatorForm, catalog.Name{Schema: schema, Object: name}))
+	defined, err := overloadsOf(
+		catalog.DefinitionsNamed[*catalog.Operator](ctx, x, catalog.Name{Schema: schema, Object: name}))
 	members, failed := catalog.VisibleMembers(ctx, x, schema, types.MemberOperators(name))
 	return append(defined, members...), cmp.Or(err, failed)
 }
 
-func overloadsOf(found []*catalog.Function, err error) ([]*types.Overload, error) {
+func overloadsOf[D interface {
+	Overload() (*types.Overload, error)
+}](found []D, err error) ([]*types.Overload, error) {
 	overloads := make([]*types.Overload, len(found))
 	for i := 0; i < len(found) && err == nil; i++ {
 		overloads[i], err = found[i].Overload()
@@ -37,28 +40,29 @@ func overloadsOf(found []*catalog.Function, err error) ([]*types.Overload, error
 	return overloads, err
 }
 
-// routineName prints a routine of a user or an extension as regprocedure does if signature is set, and otherwise as
-// regproc does, which qualifies a name that is overloaded.
-func (in *Inspector) routineName(ctx context.Context, oid types.OID, signature bool) (_ string, _ bool, err error) {
-	x := in.session.Catalog()
-	var f *catalog.Function
-	if types.MemberByOID(oid) != nil {
-		f = catalog.MemberStandIn(oid).(*catalog.Function)
-	} else if f, err = in.userFunction(ctx, oid); err != nil || f == nil {
-		return "", false, err
+// definitionName prints an object of a user or an extension as a reg* type does. regproc qualifies a name that is
+// overloaded.
+func (in *Inspector) definitionName(ctx context.Context, reg *types.T, oid types.OID) (_ string, _ bool, err error) {
+	x, d := in.session.Catalog(), catalog.MemberStandIn(oid)
+	if d == nil {
+		if d, err = in.userDefinition(ctx, oid); d == nil {
+			return "", false, err
+		}
 	}
-	if signature {
-		return catalog.ShownSignature(ctx, x, f), true, nil
+	switch {
+	case d.Kind().Catalog() != catalog.CatalogOfType(reg):
+		return "", false, nil
+	case reg.OID == types.RegprocedureOID || reg.OID == types.RegoperatorOID:
+		return catalog.ShownSignature(ctx, x, d), true, nil
+	case d.Kind() != catalog.FunctionKind:
+		return catalog.ShownName(ctx, x, d), true, nil
 	}
-	if !f.Form.IsRoutine() {
-		name := strings.TrimPrefix(catalog.ShownFunctionName(ctx, x, oid), "OPERATOR(")
-		return strings.TrimSuffix(name, ")"), true, nil
+	name := d.Head().Name
+	found, err := in.RoutinesNamed(ctx, "", name)
+	if len(found) == 1 && found[0].OID == oid && len(types.Functions(name)) == 0 {
+		return types.QuoteIdentifier(name), true, nil
 	}
-	found, err := in.RoutinesNamed(ctx, "", f.Name)
-	if len(found) == 1 && found[0].OID == oid && len(types.Functions(f.Name)) == 0 {
-		return types.QuoteIdentifier(f.Name), true, nil
-	}
-	return catalog.QualifiedFunctionName(ctx, x, f), true, err
+	return catalog.QualifiedName(ctx, x, d), true, err
 }
 
 // routine returns the built-in or user-defined function with an OID, or nil if there is none.
@@ -77,8 +81,6 @@ func (in *Inspector) routineDefinition(ctx context.Context, request types.Defini
 	}
 	text, n := "", int(request.Column)
 	switch kind := request.Kind; {
-	case !f.Form.IsRoutine():
-		return "", false, nil
 	case kind == types.FunctionDefinition && f.Form == catalog.AggregateForm:
 		err = pgerror.Newf(pgerror.WrongObjectType, "%q is an aggregate function", f.Name)
 	case kind == types.FunctionDefinition:
@@ -164,7 +166,7 @@ func (in *Inspector) createRoutine(ctx context.Context, f *catalog.Function) (st
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "CREATE OR REPLACE %s %s(%s)\n", strings.ToUpper(f.Form.String()),
-		catalog.QualifiedFunctionName(ctx, in.session.Catalog(), f), parameters)
+		catalog.QualifiedName(ctx, in.session.Catalog(), f), parameters)
 	if f.Form == catalog.FunctionForm {
 		fmt.Fprintf(&b, " RETURNS %s\n", in.routineResult(ctx, f))
 	}

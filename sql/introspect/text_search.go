@@ -17,7 +17,7 @@ type textSearchCache struct {
 	mu            sync.Mutex
 	configuration *textsearch.Configuration
 	// sources are the descriptors from which the configuration was built: its own, and then those of its dictionaries.
-	sources []*catalog.Function
+	sources []catalog.Relation
 }
 
 // TextSearchConfiguration implements types.ObjectFunctions.
@@ -26,22 +26,22 @@ func (in *Inspector) TextSearchConfiguration(ctx context.Context, oid types.OID)
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
 	x := in.session.Catalog()
-	isStale := func(f *catalog.Function) bool {
-		now, _ := x.TextSearchObject(ctx, f.Form, types.OID(f.ID))
-		return now != f
+	isStale := func(d catalog.Relation) bool {
+		now, _ := x.Unlocked().RelationByID(ctx, d.Head().ID)
+		return now != d
 	}
 	if c := cache.configuration; c != nil && c.OID == uint32(oid) && !slices.ContainsFunc(cache.sources, isStale) {
 		return c, nil
 	}
-	f, err := x.TextSearchObject(ctx, catalog.ConfigurationForm, oid)
+	f, err := catalog.TextSearchObject[*catalog.TextSearchConfiguration](ctx, x, oid)
 	if err != nil {
 		return nil, err
 	}
-	c, sources := &textsearch.Configuration{OID: uint32(oid)}, []*catalog.Function{f}
-	for _, m := range f.Configuration.Mappings {
+	c, sources := &textsearch.Configuration{OID: uint32(oid)}, []catalog.Relation{f}
+	for _, m := range f.Mappings {
 		d := textsearch.DictionaryByOID(uint32(m.Dictionary))
 		if d == nil {
-			var source *catalog.Function
+			var source catalog.Relation
 			if d, source, err = userDictionary(ctx, x, m.Dictionary); err != nil {
 				return nil, err
 			}
@@ -65,27 +65,27 @@ func (in *Inspector) TextSearchDictionary(ctx context.Context, oid types.OID) (*
 
 func userDictionary(
 	ctx context.Context, x *catalog.Transaction, oid types.OID,
-) (*textsearch.Dictionary, *catalog.Function, error) {
-	f, err := x.TextSearchObject(ctx, catalog.DictionaryForm, oid)
+) (*textsearch.Dictionary, catalog.Relation, error) {
+	f, err := catalog.TextSearchObject[*catalog.TextSearchDictionary](ctx, x, oid)
 	if err != nil {
 		return nil, nil, err
 	}
-	d, err := textsearch.NewDictionary(uint32(oid), f.Dictionary.Template, f.Dictionary.Options)
+	d, err := textsearch.NewDictionary(uint32(oid), f.Template, f.Options)
 	return d, f, err
 }
 
 // textSearchOID resolves the name of a user-defined configuration or dictionary.
 func (in *Inspector) textSearchOID(ctx context.Context, reg *types.T, parts []string) (types.OID, bool, error) {
-	form, name := catalog.ConfigurationForm, catalog.Name{Object: parts[len(parts)-1]}
+	kind, name := catalog.ConfigurationKind, catalog.Name{Object: parts[len(parts)-1]}
 	if reg.OID == types.RegdictionaryOID {
-		form = catalog.DictionaryForm
+		kind = catalog.DictionaryKind
 	}
 	if len(parts) > 1 {
 		name.Schema = parts[len(parts)-2]
 	}
-	f, err := catalog.TextSearchObjectNamed(ctx, in.session.Catalog(), form, name)
+	f, err := catalog.DefinitionTaking(ctx, in.session.Catalog(), kind, name)
 	if f == nil {
 		return 0, false, err
 	}
-	return types.OID(f.ID), true, nil
+	return types.OID(f.Head().ID), true, nil
 }

@@ -366,60 +366,6 @@ type AlterSequence struct {
 	Options  []SequenceOption
 }
 
-// ObjectKind is the kind of object that a DROP, COMMENT, RENAME, OWNER TO or GRANT applies to.
-type ObjectKind uint8
-
-// The kinds of objects.
-const (
-	ObjectTable ObjectKind = iota
-	ObjectIndex
-	ObjectView
-	ObjectSequence
-	ObjectSchema
-	ObjectDatabase
-	ObjectColumn
-	ObjectConstraint
-	ObjectRole
-	ObjectType
-	ObjectFunction
-	ObjectProcedure
-	ObjectRoutine // a function or a procedure
-	ObjectMaterializedView
-	ObjectExtension
-	ObjectDomain
-	ObjectStatistics
-	ObjectAttribute
-	ObjectDomainConstraint
-	ObjectAggregate
-	ObjectOperator
-	ObjectCast // identified by its source and target types, which take the place of parameters
-	ObjectCollation
-	ObjectConfiguration // of text search
-	ObjectDictionary
-	ObjectLargeObject // its name is its OID
-	ObjectOther
-)
-
-// IsRoutine reports whether an object of this kind is identified by a name and parameter types.
-func (k ObjectKind) IsRoutine() bool {
-	return k == ObjectFunction || k == ObjectProcedure || k == ObjectRoutine || k == ObjectAggregate
-}
-
-// Drop is DROP for any kind of object that is identified by a name.
-type Drop struct {
-	Kind         ObjectKind
-	Names        []TableName
-	IfExists     bool
-	Cascade      bool
-	Concurrently bool
-	// Parameters has the parameter types of each function in Names, or nil where the statement omits them.
-	Parameters [][]*TypeName
-	// KeepDependentViews selects MySQL's behavior: views that depend on the dropped relation remain, and queries on
-	// them fail until a relation of the same name exists again. Also, if IfExists is set, a relation of the wrong kind
-	// (such as a view in DROP TABLE) is treated as missing.
-	KeepDependentViews bool
-}
-
 // CreateStatistics is CREATE STATISTICS.
 type CreateStatistics struct {
 	Name        TableName
@@ -437,15 +383,7 @@ type AlterStatistics struct {
 	Target   int32 // -1 for the default
 }
 
-// CommentOnPolicy is COMMENT ON POLICY. An empty Text removes the comment.
-type CommentOnPolicy struct {
-	Name  string
-	Table TableName
-	Text  string
-}
-
 func (*AlterStatistics) statement() {}
-func (*CommentOnPolicy) statement() {}
 
 // Truncate is TRUNCATE.
 type Truncate struct {
@@ -563,51 +501,6 @@ type AlterCommand struct {
 	Concurrently bool
 }
 
-// Rename is ALTER … RENAME.
-type Rename struct {
-	Kind     ObjectKind
-	Table    TableName // the relation, or an object that has only a name
-	Name     string    // the name of the column or constraint
-	NewName  string
-	IfExists bool
-	Cascade  bool // for an attribute of a type
-	// RelationKind is the kind of Table for ObjectColumn and ObjectConstraint.
-	RelationKind ObjectKind
-	// Parameters are the types of a routine's parameters, or nil if the statement does not give them.
-	Parameters []*TypeName
-}
-
-// SetSchema is ALTER … SET SCHEMA.
-type SetSchema struct {
-	Kind     ObjectKind
-	Table    TableName
-	Schema   string
-	IfExists bool
-	// Parameters are the types of a routine's parameters, or nil if the statement does not give them.
-	Parameters []*TypeName
-}
-
-// AlterOwner is ALTER … OWNER TO for an object other than a relation.
-type AlterOwner struct {
-	Kind  ObjectKind
-	Name  TableName
-	Owner string
-	// Parameters are the types of a function's parameters, or nil if the statement does not give them.
-	Parameters []*TypeName
-}
-
-// Comment is COMMENT ON.
-type Comment struct {
-	Kind  ObjectKind
-	Table TableName
-	Name  string // the name of the column or constraint
-	// Parameters are the types of a function's parameters, or nil if the statement does not give them.
-	Parameters []*TypeName
-	// Text is the comment; Null removes it.
-	Text string
-	Null bool
-}
-
 // CreateRole is CREATE ROLE, USER or GROUP.
 type CreateRole struct {
 	Name    string
@@ -638,9 +531,8 @@ type Grant struct {
 	// Privileges is empty for ALL without a column list.
 	Privileges []Privilege
 	Kind       ObjectKind
-	Names      []TableName
-	// Parameters has the parameter types of each function in Names, or nil where the statement omits them.
-	Parameters  [][]*TypeName
+	// Objects are the names of schemas if AllInSchema is set.
+	Objects     []ObjectName
 	AllInSchema bool
 	Roles       []string
 	GrantOption bool
@@ -654,7 +546,7 @@ type Privilege struct {
 	Columns []string
 }
 
-// AlterDefaultPrivileges is ALTER DEFAULT PRIVILEGES. Action has no Names.
+// AlterDefaultPrivileges is ALTER DEFAULT PRIVILEGES. Action has no Objects.
 type AlterDefaultPrivileges struct {
 	Roles, Schemas []string
 	Action         *Grant
@@ -675,18 +567,8 @@ type CreatePolicy struct {
 	Restrictive bool
 }
 
-// AlterPolicy is ALTER POLICY, with NewName for RENAME TO.
-type AlterPolicy struct {
-	Policy
-	NewName string
-}
-
-// DropPolicy is DROP POLICY.
-type DropPolicy struct {
-	Name     string
-	Table    TableName
-	IfExists bool
-}
+// AlterPolicy is ALTER POLICY with new roles or conditions.
+type AlterPolicy struct{ Policy }
 
 // DropOwned is DROP OWNED.
 type DropOwned struct {
@@ -734,13 +616,8 @@ func (*CreateSequence) statement()         {}
 func (*CreateStatistics) statement()       {}
 func (*CreateExtension) statement()        {}
 func (*AlterSequence) statement()          {}
-func (*Drop) statement()                   {}
 func (*Truncate) statement()               {}
 func (*AlterTable) statement()             {}
-func (*Rename) statement()                 {}
-func (*SetSchema) statement()              {}
-func (*AlterOwner) statement()             {}
-func (*Comment) statement()                {}
 func (*CreateRole) statement()             {}
 func (*AlterRole) statement()              {}
 func (*DropRole) statement()               {}
@@ -749,7 +626,6 @@ func (*GrantRole) statement()              {}
 func (*AlterDefaultPrivileges) statement() {}
 func (*CreatePolicy) statement()           {}
 func (*AlterPolicy) statement()            {}
-func (*DropPolicy) statement()             {}
 func (*DropOwned) statement()              {}
 func (*ReassignOwned) statement()          {}
 func (*SplitAt) statement()                {}

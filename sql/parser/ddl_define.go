@@ -43,11 +43,6 @@ type CreateCast struct {
 	Implicit, Assignment bool
 }
 
-// IsDefinition reports whether the kind is that of an operator, a cast, a collation or a text search object.
-func (k ObjectKind) IsDefinition() bool {
-	return k == ObjectOperator || k == ObjectCast || k == ObjectCollation || k.IsTextSearch()
-}
-
 func (*Define) statement()        {}
 func (*AlterOperator) statement() {}
 func (*CreateCast) statement()    {}
@@ -59,9 +54,6 @@ type UpdateExtension struct {
 }
 
 func (*UpdateExtension) statement() {}
-
-// IsTextSearch reports whether the kind is that of a text search configuration or dictionary.
-func (k ObjectKind) IsTextSearch() bool { return k == ObjectConfiguration || k == ObjectDictionary }
 
 // AlterDictionary is ALTER TEXT SEARCH DICTIONARY with a list of options.
 type AlterDictionary struct {
@@ -94,37 +86,12 @@ const (
 func (*AlterDictionary) statement() {}
 func (*AlterMapping) statement()    {}
 
-// SystemObject names an object of a kind that users cannot create in Cairn, such as a language or an operator class.
-type SystemObject struct {
-	// What is the kind as it is written, for example "OPERATOR CLASS". Method is the access method of such an object.
-	What, Method string
-	Name         TableName
-}
-
-// CommentOnSystemObject is COMMENT ON for a SystemObject.
-type CommentOnSystemObject struct {
-	SystemObject
-	Text string
-}
-
 // CommentOnOID sets the comment of an object that has no descriptor, or does not exist. It has no syntax, but stands
 // for a change of pg_description. Catalog is the name of the system catalog that lists such objects.
 type CommentOnOID struct {
 	Catalog string
 	Object  uint32
 	Text    string
-}
-
-// AlterSystemObject is ALTER … OWNER TO for a SystemObject.
-type AlterSystemObject struct {
-	SystemObject
-	Owner string
-}
-
-// DropSystemObjects is DROP for one or more SystemObjects of the same kind.
-type DropSystemObjects struct {
-	Objects  []SystemObject
-	IfExists bool
 }
 
 // RefreshVersion is ALTER COLLATION … REFRESH VERSION or ALTER DATABASE … REFRESH COLLATION VERSION.
@@ -145,17 +112,10 @@ type LinkToExtension struct {
 	Extension string
 	// Remove is set for DROP and for NO DEPENDS.
 	Member, Remove bool
-	Kind           ObjectKind
-	Name           TableName
-	// Parameters are the types of a routine's parameters, or nil. Trigger is the name of a trigger of the table Name.
-	Parameters []*TypeName
-	Trigger    string
+	ObjectName
 }
 
-func (*CommentOnSystemObject) statement() {}
-func (*CommentOnOID) statement()          {}
-func (*AlterSystemObject) statement()     {}
-func (*DropSystemObjects) statement()     {}
-func (*RefreshVersion) statement()        {}
-func (*MoveAll) statement()               {}
-func (*LinkToExtension) statement()       {}
+func (*CommentOnOID) statement()    {}
+func (*RefreshVersion) statement()  {}
+func (*MoveAll) statement()         {}
+func (*LinkToExtension) statement() {}

@@ -8,24 +8,12 @@ type CreateEventTrigger struct {
 	Function TableName
 }
 
-// AlterEventTrigger is ALTER EVENT TRIGGER. Exactly one of Enabled, NewName and Owner is set.
+// AlterEventTrigger is ALTER EVENT TRIGGER … ENABLE or DISABLE.
 type AlterEventTrigger struct {
 	Name string
 	// Enabled is the new value of pg_event_trigger.evtenabled.
-	Enabled        string
-	NewName, Owner string
+	Enabled string
 }
 
-// DropEventTrigger is DROP EVENT TRIGGER.
-type DropEventTrigger struct {
-	Names    []string
-	IfExists bool
-}
-
-// CommentOnEventTrigger is COMMENT ON EVENT TRIGGER. An empty Text removes the comment.
-type CommentOnEventTrigger struct{ Name, Text string }
-
-func (*CreateEventTrigger) statement()    {}
-func (*AlterEventTrigger) statement()     {}
-func (*DropEventTrigger) statement()      {}
-func (*CommentOnEventTrigger) statement() {}
+func (*CreateEventTrigger) statement() {}
+func (*AlterEventTrigger) statement()  {}

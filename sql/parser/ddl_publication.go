@@ -18,25 +18,13 @@ type CreatePublication struct {
 	Options   []Option
 }
 
-// AlterPublication is ALTER PUBLICATION. Exactly one of Action, Options, NewName and Owner is set.
+// AlterPublication is ALTER PUBLICATION. Either Action or Options is set.
 type AlterPublication struct {
-	Name           string
-	Action         string // "ADD", "SET" or "DROP"
-	Objects        []PublishedObject
-	Options        []Option
-	NewName, Owner string
+	Name    string
+	Action  string // "ADD", "SET" or "DROP"
+	Objects []PublishedObject
+	Options []Option
 }
 
-// DropPublication is DROP PUBLICATION.
-type DropPublication struct {
-	Names    []string
-	IfExists bool
-}
-
-// CommentOnPublication is COMMENT ON PUBLICATION. An empty Text removes the comment.
-type CommentOnPublication struct{ Name, Text string }
-
-func (*CreatePublication) statement()    {}
-func (*AlterPublication) statement()     {}
-func (*DropPublication) statement()      {}
-func (*CommentOnPublication) statement() {}
+func (*CreatePublication) statement() {}
+func (*AlterPublication) statement()  {}

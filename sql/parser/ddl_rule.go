@@ -12,27 +12,4 @@ type CreateRule struct {
 	Actions []Node
 }
 
-// RenameRule is ALTER RULE … RENAME TO.
-type RenameRule struct {
-	Name, NewName string
-	Table         TableName
-}
-
-// DropRule is DROP RULE.
-type DropRule struct {
-	Name     string
-	Table    TableName
-	IfExists bool
-}
-
-// CommentOnRule is COMMENT ON RULE. An empty Text removes the comment.
-type CommentOnRule struct {
-	Name  string
-	Table TableName
-	Text  string
-}
-
-func (*CreateRule) statement()    {}
-func (*RenameRule) statement()    {}
-func (*DropRule) statement()      {}
-func (*CommentOnRule) statement() {}
+func (*CreateRule) statement() {}

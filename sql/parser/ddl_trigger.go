@@ -26,27 +26,4 @@ type TriggerTransition struct {
 	New, Table bool
 }
 
-// RenameTrigger is ALTER TRIGGER … RENAME TO.
-type RenameTrigger struct {
-	Name, NewName string
-	Table         TableName
-}
-
-// DropTrigger is DROP TRIGGER.
-type DropTrigger struct {
-	Name     string
-	Table    TableName
-	IfExists bool
-}
-
-// CommentOnTrigger is COMMENT ON TRIGGER. An empty Text removes the comment.
-type CommentOnTrigger struct {
-	Name  string
-	Table TableName
-	Text  string
-}
-
-func (*CreateTrigger) statement()    {}
-func (*RenameTrigger) statement()    {}
-func (*DropTrigger) statement()      {}
-func (*CommentOnTrigger) statement() {}
+func (*CreateTrigger) statement() {}

@@ -109,10 +109,6 @@ const (
 	DropProperties
 )
 
-// OnGraph is a statement about property graphs that has the same form as one about views, such as DROP PROPERTY GRAPH.
-// Statement is the one about views: a *Drop, *Rename, *SetSchema, *AlterTable, *Comment or *Grant.
-type OnGraph struct{ Statement Node }
-
 // GraphTable is GRAPH_TABLE (Graph MATCH Paths WHERE Where COLUMNS (Columns)) in FROM.
 type GraphTable struct {
 	Position Position
@@ -172,5 +168,4 @@ func (*PropertyGraph) statement()    {}
 func (*PropertyGraph) query()        {}
 func (*CreateGraph) statement()      {}
 func (*AlterGraph) statement()       {}
-func (*OnGraph) statement()          {}
 func (*GraphTable) tableExpression() {}

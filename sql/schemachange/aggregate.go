@@ -62,7 +62,7 @@ func (env *Env) createAggregate(ctx context.Context, f *catalog.Function, s *par
 		return err
 	}
 	f.ResolveTypesIn(env.catalog.TypeSet())
-	old, err := env.objects.functionLike(ctx, f)
+	old, err := definitionLike(ctx, env, f)
 	if err != nil {
 		return err
 	} else if old != nil {

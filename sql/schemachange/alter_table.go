@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -77,6 +76,14 @@ func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 	if s.Kind == parser.ObjectType {
 		return env.alterComposite(ctx, s)
 	}
+	if s.Kind == parser.ObjectGraph {
+		o, err := env.findAltered(ctx, parser.ObjectName{Kind: s.Kind, Name: s.Table}, s.IfExists)
+		if o.holder == nil {
+			return err
+		}
+		ofView := *s
+		ofView.Kind, s = parser.ObjectView, &ofView
+	}
 	r, err := env.catalog.Relation(ctx, nameOf(s.Table))
 	if err != nil {
 		return err
@@ -99,9 +106,7 @@ func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 		return env.alterOther(ctx, s, r)
 	}
 	if s.Kind != parser.ObjectTable && s.Kind != kindOf(t) {
-		return pgerror.Newf(pgerror.WrongObjectType, "%q is not %s", t.Name, map[parser.ObjectKind]string{
-			parser.ObjectView: "a view", parser.ObjectSequence: "a sequence", parser.ObjectIndex: "an index",
-			parser.ObjectMaterializedView: "a materialized view"}[s.Kind])
+		return wrongObject("%q is not %s", t.Name, withArticle(s.Kind))
 	}
 	commands := slices.Clone(s.Commands)
 	if slices.ContainsFunc(commands, func(c parser.AlterCommand) bool { return c.Kind == parser.AddColumn }) {
@@ -349,7 +354,7 @@ func (a *alteration) changeOwner(ctx context.Context, owner string) error {
 func (env *Env) alterOther(ctx context.Context, s *parser.AlterTable, r catalog.Relation) error {
 	got := kindOf(r)
 	if s.Kind != got && s.Kind != parser.ObjectTable {
-		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a %s", r.Head().Name, strings.ToLower(kindName(s.Kind)))
+		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a %s", r.Head().Name, noun(s.Kind))
 	}
 	for i := range s.Commands {
 		c := &s.Commands[i]
@@ -397,7 +402,7 @@ func (env *Env) alterOther(ctx context.Context, s *parser.AlterTable, r catalog.
 			continue
 		}
 		if c.Kind == parser.OtherAlter {
-			return env.report.at(pgerror.Unsupported("this subcommand of ALTER "+kindName(got)), c.Position)
+			return env.report.at(pgerror.Unsupported("this subcommand of ALTER "+got.String()), c.Position)
 		}
 		return cannotPerform(c, r)
 	}

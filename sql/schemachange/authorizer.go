@@ -32,15 +32,6 @@ func (auth *authorizer) requireOwner(d catalog.Descriptor) error {
 	return notPermitted("must be owner of %s", catalog.Describe(d))
 }
 
-// requireMayDrop is requireOwner for DROP, which the owner of the object's schema may do as well.
-func (auth *authorizer) requireMayDrop(ctx context.Context, r catalog.Relation) error {
-	schema, err := auth.catalog.SchemaByID(ctx, r.SchemaOf())
-	if err != nil || schema != nil && auth.rights.Owns(schema) {
-		return err
-	}
-	return auth.requireOwner(r)
-}
-
 func (auth *authorizer) requireCreate(s *catalog.Schema) error {
 	denied := pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied for schema %s", s.Name)
 	if s.Virtual {

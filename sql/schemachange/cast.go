@@ -15,12 +15,31 @@ func invalidObject(format string, args ...any) *pgerror.Error {
 	return pgerror.Newf(pgerror.InvalidObjectDefinition, format, args...)
 }
 
-func (env *Env) newCast(from, to *types.T, cast catalog.Cast) *catalog.Function {
-	return &catalog.Function{
-		Header: catalog.Header{Name: catalog.CastName}, Schema: catalog.PgCatalogSchemaID, Form: catalog.CastForm,
-		Database: env.catalog.CurrentDatabase().ID, Volatility: 'i', Parameters: parametersOf(from),
-		Return: catalog.StoredTypeOf(to), Cast: &cast,
+// newCast returns an explicit cast through text.
+func (env *Env) newCast(from, to *types.T) *catalog.Cast {
+	c := &catalog.Cast{
+		DefinitionHeader: env.newDefinition(catalog.CastName, catalog.PgCatalogSchemaID),
+		Source:           catalog.StoredTypeOf(from), Target: catalog.StoredTypeOf(to), Context: types.ExplicitCast,
 	}
+	c.Owner = ""
+	return c
+}
+
+func (env *Env) findCast(ctx context.Context, n parser.ObjectName) (object, error) {
+	ends, err := env.parameterTypes(ctx, n.Parameters)
+	if err != nil {
+		return object{}, err
+	}
+	d, err := catalog.DefinitionTaking(ctx, env.catalog, catalog.CastKind, catalog.Name{Object: catalog.CastName},
+		ends...)
+	switch {
+	case d != nil:
+		return objectOf(d), nil
+	case err == nil && types.HasCast(ends[0].DeclaredOID(), ends[1].DeclaredOID()):
+		err = pgerror.Unsupported("changing a built-in cast")
+	}
+	return object{}, cmp.Or[error](err, pgerror.Newf(pgerror.UndefinedObject,
+		"cast from type %s to type %s does not exist", ends[0].SignatureName(), ends[1].SignatureName()))
 }
 
 func (env *Env) createCast(ctx context.Context, s *parser.CreateCast) error {
@@ -40,16 +59,16 @@ func (env *Env) createCast(ctx context.Context, s *parser.CreateCast) error {
 		}
 	}
 	from, to := ends[0], ends[1]
-	f := env.newCast(from, to, catalog.Cast{Context: types.ExplicitCast})
+	f := env.newCast(from, to)
 	if s.Implicit {
-		f.Cast.Context = types.ImplicitCast
+		f.Context = types.ImplicitCast
 	} else if s.Assignment {
-		f.Cast.Context = types.AssignmentCast
+		f.Context = types.AssignmentCast
 	}
 	f.ResolveTypesIn(env.catalog.TypeSet())
-	err := env.requireOwnerOfCast(ctx, f)
+	err := env.requireOwnerOfCast(ctx, objectOf(f))
 	if err == nil && s.Function.Name != "" {
-		f.Cast.Function, err = env.castFunction(ctx, s, from, to)
+		f.Function, err = env.castFunction(ctx, s, from, to)
 	} else if err == nil && !s.InOut {
 		err = env.refuseBinaryCast(from, to)
 	}
@@ -62,7 +81,7 @@ func (env *Env) createCast(ctx context.Context, s *parser.CreateCast) error {
 		}
 		return invalidObject("source data type and target data type are the same")
 	}
-	if old, err := env.objects.functionLike(ctx, f); err != nil {
+	if old, err := definitionLike(ctx, env, f); err != nil {
 		return err
 	} else if old != nil || types.HasCast(from.DeclaredOID(), to.DeclaredOID()) {
 		return pgerror.Newf(pgerror.DuplicateObject, "cast from type %s to type %s already exists",
@@ -72,10 +91,11 @@ func (env *Env) createCast(ctx context.Context, s *parser.CreateCast) error {
 }
 
 // requireOwnerOfCast returns error 42501 unless the user owns the source or the target type of a cast.
-func (env *Env) requireOwnerOfCast(ctx context.Context, f *catalog.Function) error {
-	from, to := f.Parameters[0].Type, f.Return
+func (env *Env) requireOwnerOfCast(ctx context.Context, o object) error {
+	f := o.holder.(*catalog.Cast)
+	from, to := f.Source, f.Target
 	for _, stored := range []catalog.StoredType{from, to} {
-		t, err := f.Type(stored)
+		t, err := f.LoadType(stored)
 		if err != nil || env.auth.rights.Superuser() {
 			return err
 		}
@@ -112,17 +132,15 @@ func (env *Env) refuseBinaryCast(from, to *types.T) error {
 }
 
 // castFunction finds and checks the function of a new cast.
-func (env *Env) castFunction(ctx context.Context, s *parser.CreateCast, from, to *types.T) (_ types.OID, err error) {
-	args := make([]*types.T, len(s.Parameters))
-	for i, p := range s.Parameters {
-		if args[i], err = env.functionType(ctx, p); err != nil {
-			return 0, err
-		}
+func (env *Env) castFunction(ctx context.Context, s *parser.CreateCast, from, to *types.T) (types.OID, error) {
+	args, err := env.parameterTypes(ctx, s.Parameters)
+	if err != nil {
+		return 0, err
 	}
 	if s.Parameters == nil {
 		all, err := env.functionsNamed(ctx, s.Function)
 		if len(all) != 1 {
-			_, failed := env.findUserFunction(ctx, routineName{parser.ObjectFunction, s.Function, nil})
+			_, failed := env.findUserRoutine(ctx, parser.ObjectName{Kind: parser.ObjectFunction, Name: s.Function})
 			return 0, cmp.Or(err, failed, error(catalog.UndefinedFunction(display(s.Function))))
 		}
 		args = all[0].Args
@@ -152,10 +170,10 @@ func (env *Env) castFunction(ctx context.Context, s *parser.CreateCast, from, to
 
 // hasAssignmentCast reports whether a user-defined cast converts one type, or its elements, to another in assignments.
 func (env *Env) hasAssignmentCast(ctx context.Context, from, to *types.T) (bool, error) {
-	casts, err := env.catalog.Definitions(ctx, catalog.CastForm, catalog.Name{Object: catalog.CastName})
-	return slices.ContainsFunc(casts, func(f *catalog.Function) bool {
-		source, target := f.Parameters[0].Type.OID, f.Return.OID
-		return f.Cast.Context <= types.AssignmentCast && (source == from.OID && target == to.OID ||
+	casts, err := catalog.DefinitionsNamed[*catalog.Cast](ctx, env.catalog, catalog.Name{Object: catalog.CastName})
+	return slices.ContainsFunc(casts, func(f *catalog.Cast) bool {
+		source, target := f.Source.OID, f.Target.OID
+		return f.Context <= types.AssignmentCast && (source == from.OID && target == to.OID ||
 			from.Elem != nil && to.Elem != nil && source == from.Elem.OID && target == to.Elem.OID)
 	}), err
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-func (env *Env) createCollation(ctx context.Context, f *catalog.Function, s *parser.Define) error {
+func (env *Env) createCollation(ctx context.Context, f *catalog.Collation, s *parser.Define) error {
 	const known = "from locale lc_collate lc_ctype provider deterministic version"
 	options, err := env.readOptions(s.Options, known, true, func(o parser.DefineOption) error {
 		return env.report.at(pgerror.Newf(pgerror.Syntax, "collation attribute %q not recognized", o.Name), o.Position)
@@ -34,7 +34,7 @@ func (env *Env) createCollation(ctx context.Context, f *catalog.Function, s *par
 	if err != nil {
 		return err
 	}
-	if old, err := env.objects.functionLike(ctx, f); err != nil {
+	if old, err := definitionLike(ctx, env, f); err != nil {
 		return err
 	} else if old != nil {
 		message := fmt.Sprintf("collation %q already exists", f.Name)
@@ -54,8 +54,23 @@ func (env *Env) createCollation(ctx context.Context, f *catalog.Function, s *par
 	if _, err := d.Collation(); err != nil {
 		return err
 	}
-	f.Collation, f.Return = &d, catalog.StoredTypeOf(types.Void)
+	f.Rules = d
 	return env.createDefinition(ctx, f)
+}
+
+func (env *Env) findCollation(ctx context.Context, n parser.ObjectName) (object, error) {
+	if err := env.requireSchemaOf(ctx, n.Name); err != nil {
+		return object{}, err
+	}
+	if d, err := catalog.DefinitionTaking(ctx, env.catalog, catalog.CollationKind, nameOf(n.Name)); err != nil {
+		return object{}, err
+	} else if d != nil {
+		return objectOf(d), nil
+	}
+	if _, err := types.CollationNamed(strings.Split(display(n.Name), ".")...); err != nil {
+		return object{}, err
+	}
+	return env.findSystemObject(ctx, n)
 }
 
 func (env *Env) copiedCollation(ctx context.Context, names []string) (d types.CollationDefinition, _ error) {

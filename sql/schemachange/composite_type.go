@@ -22,7 +22,7 @@ func (env *Env) createComposite(ctx context.Context, s *parser.CreateComposite) 
 			return err
 		}
 	}
-	return env.createType(ctx, t)
+	return env.create(ctx, t)
 }
 
 func (env *Env) addAttribute(ctx context.Context, t *catalog.Type, a *parser.ColumnDefinition) error {
@@ -46,7 +46,7 @@ func (env *Env) alterComposite(ctx context.Context, s *parser.AlterTable) error 
 		return err
 	}
 	if t.Form == catalog.RowForm && s.Commands[0].Kind == parser.ChangeOwner {
-		return isRowType(t)
+		return refuseRowType(t)
 	}
 	if t.Form == catalog.RowForm {
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a composite type", t.Name)
@@ -103,19 +103,12 @@ func (env *Env) storeComposite(ctx context.Context, old, changed *catalog.Type) 
 	})
 }
 
-func (env *Env) renameAttribute(ctx context.Context, s *parser.Rename) error {
-	t, err := env.ownedType(ctx, s.Table)
-	if err != nil {
-		return err
-	}
-	if t.Form == catalog.RowForm {
-		return env.renameColumn(ctx, s)
-	}
+func (env *Env) renameAttribute(ctx context.Context, t *catalog.Type, s *parser.Rename) error {
 	n := catalog.Clone(t)
-	a := n.Attribute(s.Name)
+	a := n.Attribute(s.Part)
 	switch {
 	case a == nil:
-		return pgerror.Newf(pgerror.UndefinedColumn, "column %q does not exist", s.Name)
+		return pgerror.Newf(pgerror.UndefinedColumn, "column %q does not exist", s.Part)
 	case n.Attribute(s.NewName) != nil:
 		return pgerror.Newf(pgerror.DuplicateColumn, "column %q of relation %q already exists", s.NewName, t.Name)
 	}

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -11,11 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// This file has what aggregates, operators, casts and collations have in common. Their descriptors are forms of
-// catalog.Function, so the code for routines renames, moves and drops them.
-
-// defineTag returns the command tag of a statement that defines an aggregate, operator, collation or range type.
-func defineTag(s *parser.Define) string { return "CREATE " + kindName(s.Kind) }
+// This file has what the kinds of catalog.Definition have in common.
 
 func (env *Env) define(ctx context.Context, s *parser.Define) error {
 	if s.Kind == parser.ObjectType {
@@ -25,40 +22,91 @@ func (env *Env) define(ctx context.Context, s *parser.Define) error {
 	if err != nil {
 		return err
 	}
-	f := &catalog.Function{
-		Header: catalog.Header{Name: s.Name.Name, Owner: env.auth.user}, Schema: schema.ID,
-		Database: env.catalog.CurrentDatabase().ID, Volatility: 'i', Form: definitionForms[s.Kind],
-	}
+	h := env.newDefinition(s.Name.Name, schema.ID)
 	switch s.Kind {
 	case parser.ObjectAggregate:
-		return env.createAggregate(ctx, f, s)
+		return env.createAggregate(ctx, &catalog.Function{
+			Header: h.Header, Schema: h.Schema, Database: h.Database, Volatility: 'i', Form: catalog.AggregateForm,
+		}, s)
 	case parser.ObjectOperator:
-		return env.createOperator(ctx, f, s)
+		return env.createOperator(ctx, &catalog.Operator{DefinitionHeader: h}, s)
+	case parser.ObjectCollation:
+		return env.createCollation(ctx, &catalog.Collation{DefinitionHeader: h}, s)
 	}
-	if s.Kind.IsTextSearch() {
-		return env.createTextSearchObject(ctx, f, s)
-	}
-	return env.createCollation(ctx, f, s)
+	return env.createTextSearchObject(ctx, h, s)
 }
 
-var definitionForms = map[parser.ObjectKind]catalog.RoutineForm{
-	parser.ObjectAggregate: catalog.AggregateForm, parser.ObjectOperator: catalog.OperatorForm,
-	parser.ObjectCast: catalog.CastForm, parser.ObjectCollation: catalog.CollationForm,
-	parser.ObjectConfiguration: catalog.ConfigurationForm, parser.ObjectDictionary: catalog.DictionaryForm,
+func (env *Env) newDefinition(name string, schema catalog.ID) catalog.DefinitionHeader {
+	return catalog.DefinitionHeader{
+		Header: catalog.Header{Name: name, Owner: env.auth.user}, Schema: schema,
+		Database: env.catalog.CurrentDatabase().ID,
+	}
 }
 
-// createDefinition stores a new descriptor and records its dependencies. Only routines have privileges.
-func (env *Env) createDefinition(ctx context.Context, f *catalog.Function) error {
-	create := env.catalog.Create
-	if f.Form.IsRoutine() && f.PartOf == 0 {
-		create = env.create
+// createDefinition stores a new descriptor. Only routines have privileges.
+func (env *Env) createDefinition(ctx context.Context, d catalog.Definition) error {
+	d.Head().ResolveTypesIn(env.catalog.TypeSet())
+	if d.Kind() == catalog.FunctionKind && catalog.PartOf(d) == 0 {
+		return env.create(ctx, d)
 	}
-	if err := env.requireNoMemberLike(ctx, f); err != nil {
+	if err := env.requireNoMemberLike(ctx, d); err != nil {
 		return err
 	}
-	f.MemberOf = env.extension
-	f.ResolveTypesIn(env.catalog.TypeSet())
-	return create(ctx, f)
+	d.Head().MemberOf = env.extension
+	return env.catalog.Create(ctx, d)
+}
+
+// definitionLike finds the stored definition with the kind, name, schema and input types of d. It returns nil if there
+// is none.
+func definitionLike[D catalog.Definition](ctx context.Context, env *Env, d D) (none D, _ error) {
+	all, err := catalog.Find[D](ctx, env.catalog.Newest(), catalog.NamedIn(d.SchemaOf(), d.Head().Name))
+	for _, o := range all {
+		if o.SchemaOf() == d.SchemaOf() && catalog.HaveSameSignature(o, d) {
+			return o, err
+		}
+	}
+	return none, err
+}
+
+func (env *Env) renameDefinition(ctx context.Context, o object, s *parser.Rename) error {
+	d := o.holder.(catalog.Definition)
+	if err := env.auth.requireCreateInSchemaOf(ctx, d); err != nil {
+		return err
+	}
+	if err := env.moveDefinition(ctx, d, s.NewName, o.schema); err != nil {
+		return err
+	}
+	// A table has the text by which errors show its index expressions.
+	users, err := catalog.Find[*catalog.Table](ctx, env.catalog.Newest(), catalog.Mentioning(o.ID))
+	for _, t := range users {
+		if len(t.ComputedColumns()) > 0 && err == nil {
+			err = env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
+				return env.binder.describeIndexExpressions(ctx, n)
+			})
+		}
+	}
+	return err
+}
+
+func (env *Env) setDefinitionSchema(ctx context.Context, o object, schema *catalog.Schema) error {
+	return env.moveDefinition(ctx, o.holder.(catalog.Definition), o.holder.Head().Name, schema.ID)
+}
+
+func (env *Env) moveDefinition(ctx context.Context, d catalog.Definition, name string, schema catalog.ID) error {
+	d = catalog.Clone(d)
+	catalog.SetName(d, name, schema)
+	other, err := definitionLike(ctx, env, d)
+	if err := cmp.Or(err, env.requireNoMemberLike(ctx, d)); err != nil {
+		return err
+	}
+	if f, ok := other.(*catalog.Function); ok {
+		return pgerror.Newf(pgerror.DuplicateFunction, "function %s already exists in schema %q", f.Display(),
+			env.objects.schemaName(schema))
+	} else if other != nil {
+		return pgerror.Newf(pgerror.DuplicateObject, "%s %q already exists in schema %q", d.Kind(), name,
+			env.objects.schemaName(schema))
+	}
+	return env.catalog.Write(ctx, d)
 }
 
 // defineOptions are the options of a statement by name.
@@ -143,7 +191,7 @@ func (env *Env) functionsNamed(ctx context.Context, name parser.TableName) (all 
 	for i := 0; i < len(found) && err == nil; i++ {
 		var o *types.Overload
 		if o, err = found[i].Overload(); err == nil && found[i].Form != catalog.ProcedureForm {
-			if o.PathPosition = 1; catalog.IsFunctionVisible(ctx, env.catalog, found[i]) {
+			if o.PathPosition = 1; catalog.IsVisible(ctx, env.catalog, found[i]) {
 				o.PathPosition = -1
 			}
 			all = append(all, o)
@@ -193,75 +241,29 @@ func passesUnchanged(from, to *types.T) bool {
 	return ok && cast.Relabel && to.DeclaredOID() == to.OID
 }
 
-// findDefinition finds an operator, a cast, a collation or a text search object.
-func (env *Env) findDefinition(ctx context.Context, n routineName) (*catalog.Function, error) {
-	if n.kind.IsTextSearch() {
-		return env.findUserTextSearchObject(ctx, n)
+// parameterTypes resolves the types that identify a routine, an operator or a cast.
+func (env *Env) parameterTypes(ctx context.Context, written []*parser.TypeName) (_ []*types.T, err error) {
+	resolved := make([]*types.T, len(written))
+	for i := 0; i < len(written) && err == nil; i++ {
+		resolved[i], err = env.functionType(ctx, written[i])
 	}
-	args := make([]*types.T, len(n.parameters))
-	for i, p := range n.parameters {
-		var err error
-		if args[i], err = env.functionType(ctx, p); err != nil {
-			return nil, err
-		}
-	}
-	if n.kind == parser.ObjectCast {
-		n.name.Name = catalog.CastName
-	}
-	f, err := env.definitionTaking(ctx, definitionForms[n.kind], n.name, args)
-	if f != nil || err != nil {
-		return f, err
-	}
-	builtIn := pgerror.Unsupported("changing a built-in " + definitionForms[n.kind].String())
-	switch n.kind {
-	case parser.ObjectOperator:
-		if builtInOperator(n.name, args) != nil {
-			return nil, builtIn
-		}
-		return nil, undefinedOperator(n.name, args)
-	case parser.ObjectCast:
-		if types.HasCast(args[0].DeclaredOID(), args[1].DeclaredOID()) {
-			return nil, builtIn
-		}
-		return nil, pgerror.Newf(pgerror.UndefinedObject, "cast from type %s to type %s does not exist",
-			args[0].SignatureName(), args[1].SignatureName())
-	}
-	if _, err := types.CollationNamed(strings.Split(display(n.name), ".")...); err != nil {
+	return resolved, err
+}
+
+// builtInsNamed returns those of the members of extensions and of the own built-in functions or operators that a name
+// can mean. The candidates have its unqualified name.
+func (env *Env) builtInsNamed(
+	ctx context.Context, n parser.ObjectName, members, own []*types.Overload,
+) ([]*types.Overload, error) {
+	inputs, err := env.parameterTypes(ctx, n.Parameters)
+	if err != nil {
 		return nil, err
 	}
-	return nil, builtIn
-}
-
-// definitionTaking returns the operator with the given operands, the cast between the two given types or the
-// collation, or nil.
-func (env *Env) definitionTaking(
-	ctx context.Context, form catalog.RoutineForm, name parser.TableName, args []*types.T,
-) (*catalog.Function, error) {
-	for {
-		found, err := env.catalog.Definitions(ctx, form, nameOf(name))
-		if err != nil {
-			return nil, err
-		}
-		for _, f := range found {
-			have := slices.Clone(f.Parameters)
-			if form == catalog.CastForm {
-				have = append(have, catalog.Parameter{Type: f.Return})
-			}
-			if slices.EqualFunc(have, args, func(p catalog.Parameter, t *types.T) bool {
-				return p.Type == catalog.StoredTypeOf(t)
-			}) {
-				return f, nil
-			}
-		}
-		if again, err := env.catalog.RefreshAfterMiss(ctx); err != nil || !again {
-			return nil, err
-		}
+	found, err := catalog.VisibleMembers(ctx, env.catalog, n.Name.Schema, members)
+	if mayBeBuiltIn(n.Name) {
+		found = append(found, own...)
 	}
-}
-
-func parametersOf(args ...*types.T) (parameters []catalog.Parameter) {
-	for _, t := range args {
-		parameters = append(parameters, catalog.Parameter{Mode: catalog.In, Type: catalog.StoredTypeOf(t)})
-	}
-	return parameters
+	return slices.DeleteFunc(found, func(o *types.Overload) bool {
+		return o.OID == 0 || n.Parameters != nil && !slices.EqualFunc(o.Args, inputs, sameDeclaredType)
+	}), err
 }

@@ -79,14 +79,11 @@ func (ds *descriptors) describeAddress(ctx context.Context, holder catalog.Descr
 
 // describe is describeAddress for the object that a descriptor describes, for example "view sales.v".
 func (ds *descriptors) describe(ctx context.Context, d catalog.Descriptor) string {
-	if member := types.OID(d.Head().ID); member.IsOfExtension() {
-		return catalog.DescribeMember(ctx, ds.catalog, member)
-	}
 	switch d := d.(type) {
 	case *catalog.Type:
 		return "type " + catalog.ShownTypeName(ctx, ds.catalog, d.T())
-	case *catalog.Function:
-		return d.Describe(ctx, ds.catalog)
+	case catalog.Definition:
+		return catalog.DescribeDefinition(ctx, ds.catalog, d)
 	case catalog.Relation:
 		return catalog.KindName(d) + " " + ds.relationName(ctx, d)
 	}

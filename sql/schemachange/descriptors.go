@@ -69,17 +69,6 @@ func (ds *descriptors) usersOf(ctx context.Context, d catalog.Descriptor) (users
 	return users, graph.Rely()
 }
 
-// functionLike finds the function with the name, schema and parameters of f.
-func (ds *descriptors) functionLike(ctx context.Context, f *catalog.Function) (*catalog.Function, error) {
-	all, err := catalog.Find[*catalog.Function](ctx, ds.catalog.Newest(), catalog.NamedIn(f.Schema, f.Name))
-	for _, o := range all {
-		if o.Schema == f.Schema && o.HasSignatureOf(f) {
-			return o, err
-		}
-	}
-	return nil, err
-}
-
 // statisticsNamed finds a statistics object and its table. It returns nil if there is none.
 func (ds *descriptors) statisticsNamed(
 	ctx context.Context, name parser.TableName,

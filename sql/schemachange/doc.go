@@ -36,6 +36,7 @@
 //	backfill.go, rewrite.go, validate.go  index backfills, table rewrites and constraint validation
 //	bulk_load.go                          SSTable ingestion for COPY
 //	database_template.go                  copying the rows of a template database
+//	object.go, object_kinds.go            COMMENT, DROP, RENAME, SET SCHEMA and OWNER TO for all kinds of objects
 //	removal*.go, describe.go              DROP and its CASCADE, over the dependency graph
 //	row_type.go                           adapting the users of a composite or row type whose fields change
 //	jobs.go, services.go                  the background jobs

@@ -58,7 +58,7 @@ func (env *Env) createDomain(ctx context.Context, s *parser.CreateDomain) error 
 			return err
 		}
 	}
-	return env.createType(ctx, t)
+	return env.create(ctx, t)
 }
 
 func (env *Env) setDomainDefault(ctx context.Context, t *catalog.Type, e parser.Expression) (err error) {
@@ -271,18 +271,15 @@ func (env *Env) checkDomainColumns(
 	return nil
 }
 
-func (env *Env) renameDomainCheck(ctx context.Context, s *parser.Rename) error {
-	t, err := env.ownedType(ctx, s.Table)
-	if err != nil {
-		return err
-	}
+func (env *Env) renameDomainCheck(ctx context.Context, o object, s *parser.Rename) error {
+	t := o.holder.(*catalog.Type)
 	n := catalog.Clone(t)
 	named := func(name string) int {
 		return slices.IndexFunc(n.Checks, func(k catalog.Check) bool { return k.Name == name })
 	}
-	at := named(s.Name)
+	at := named(s.Part)
 	if at < 0 {
-		return pgerror.Newf(pgerror.UndefinedObject, "constraint %q for domain %s does not exist", s.Name, t.SQLName())
+		return pgerror.Newf(pgerror.UndefinedObject, "constraint %q for domain %s does not exist", s.Part, t.SQLName())
 	}
 	if named(s.NewName) >= 0 {
 		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for domain %s already exists",

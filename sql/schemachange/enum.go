@@ -35,7 +35,7 @@ func (env *Env) createEnum(ctx context.Context, s *parser.CreateEnum) error {
 		}
 		t.Labels = append(t.Labels, types.EnumLabel{OID: types.OID(oid), Name: label, Rank: int64(i+1) * labelRankGap})
 	}
-	return env.createType(ctx, t)
+	return env.create(ctx, t)
 }
 
 func checkLabel(label string) error {

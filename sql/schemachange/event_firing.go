@@ -55,7 +55,7 @@ func (env *Env) shareTransaction(statement parser.Node) parser.Node {
 		if !fires(catalog.DDLCommandStart) && !fires(catalog.SQLDrop) && s.Concurrently {
 			return s
 		}
-		if s.Concurrently && len(s.Names) == 1 && !s.Cascade { // A trigger must be able to prevent the drop.
+		if s.Concurrently && len(s.Objects) == 1 && !s.Cascade { // A trigger must be able to prevent the drop.
 			locking := *s
 			locking.Concurrently, statement = false, &locking
 		}

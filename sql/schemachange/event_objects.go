@@ -61,10 +61,11 @@ func (s subject) is(o *pgcatalog.Object) bool {
 	return o.Of == s.name.Name && o.Own == s.part && strings.HasSuffix(o.Type, s.kind)
 }
 
-// partKinds has the value of subject.kind for the parts that COMMENT and RENAME can name.
+// partKinds has the value of subject.kind for each kind of part.
 var partKinds = map[parser.ObjectKind]string{
 	parser.ObjectColumn: "column", parser.ObjectAttribute: "column", parser.ObjectConstraint: "constraint",
-	parser.ObjectDomainConstraint: "constraint",
+	parser.ObjectDomainConstraint: "constraint", parser.ObjectTrigger: "trigger", parser.ObjectRule: "rule",
+	parser.ObjectPolicy: "policy",
 }
 
 // subjectsOf returns the objects that a statement names. The first one is the object that it creates or alters.
@@ -76,21 +77,18 @@ func subjectsOf(statement parser.Node) (subjects []subject) {
 			subjects = append(subjects, subjectsOf(n)...)
 		}
 		return subjects
-	case *parser.OnGraph:
-		return subjectsOf(s.Statement)
 	case *parser.Drop:
-		for _, name := range s.Names {
-			subjects = append(subjects, subject{name: name})
+		for _, n := range s.Objects {
+			subjects = append(subjects, subject{n.Name, partKinds[n.Kind], n.Part})
 		}
 		return subjects
 	case *parser.AlterTable:
 		return append(one(s.Table, "", ""), droppedParts(s.Table, s.Commands...)...)
 	case *parser.AlterDomain:
 		return append(one(s.Name, "", ""), droppedParts(s.Name, s.Command)...)
-	case *parser.Rename:
-		return one(s.Table, partKinds[s.Kind], s.Name)
-	case *parser.Comment:
-		return one(s.Table, partKinds[s.Kind], s.Name)
+	case interface{ Object() parser.ObjectName }:
+		n := s.Object()
+		return one(n.Name, partKinds[n.Kind], n.Part)
 	case *parser.CreateIndex, *parser.CreateStatistics:
 		return nil // They name a table, but can only create an object.
 	}
@@ -129,9 +127,9 @@ func droppedParts(of parser.TableName, commands ...parser.AlterCommand) (parts [
 func (c *objectChanges) commands(statement parser.Node, tag string) (rows [][]types.Datum) {
 	switch s := statement.(type) {
 	case *parser.Grant:
-		return [][]types.Datum{privilegesRow(tag, kindName(s.Kind))}
+		return [][]types.Datum{privilegesRow(tag, s.Kind.String())}
 	case *parser.AlterDefaultPrivileges:
-		return [][]types.Datum{privilegesRow(tag, kindName(s.Action.Kind)+"S")}
+		return [][]types.Datum{privilegesRow(tag, s.Action.Kind.String()+"S")}
 	}
 	if strings.HasPrefix(tag, "DROP ") {
 		return nil

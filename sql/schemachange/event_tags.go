@@ -54,12 +54,10 @@ func eventTag(statement parser.Node) string {
 	}
 	tag, kind := h.tag, parser.ObjectTable
 	switch s := statement.(type) {
-	case *parser.SplitAt, *parser.CommentOnEventTrigger:
+	case *parser.SplitAt:
 		return ""
 	case *parser.DDLBatch:
 		tag = s.Tag
-	case *parser.Drop:
-		tag = "DROP " + kindName(s.Kind)
 	case *parser.Comment:
 		kind = s.Kind
 	case *parser.Grant:
@@ -77,7 +75,8 @@ func eventTag(statement parser.Node) string {
 			tag = "CREATE TABLE AS"
 		}
 	}
-	if !firesEvents(tag) || kind == parser.ObjectDatabase || kind == parser.ObjectRole {
+	if !firesEvents(tag) || kind == parser.ObjectDatabase || kind == parser.ObjectRole ||
+		kind == parser.ObjectEventTrigger {
 		return ""
 	}
 	return tag

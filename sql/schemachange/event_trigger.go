@@ -75,110 +75,16 @@ func filterTags(s *parser.CreateEventTrigger) (tags []string, _ error) {
 	return tags, nil
 }
 
-// changeEventTrigger applies change to an event trigger that the user owns, in a clone of the database, and stores it.
-func (env *Env) changeEventTrigger(
-	ctx context.Context, name string, change func(*catalog.Database, *catalog.EventTrigger) error,
-) error {
-	database := catalog.Clone(env.catalog.CurrentDatabase())
-	g := database.EventTriggerNamed(name)
-	if g == nil {
-		return pgerror.Newf(pgerror.UndefinedObject, "event trigger %q does not exist", name)
-	}
-	if !env.auth.rights.Has(g.Owner) {
-		return notPermitted("must be owner of event trigger %s", name)
-	}
-	if err := change(database, g); err != nil {
+// alterEventTrigger runs ALTER EVENT TRIGGER … ENABLE or DISABLE.
+func (env *Env) alterEventTrigger(ctx context.Context, s *parser.AlterEventTrigger) error {
+	if _, err := env.findOwned(ctx, simpleName(parser.ObjectEventTrigger, s.Name)); err != nil {
 		return err
 	}
-	return env.catalog.Write(ctx, database)
-}
-
-// alterEventTrigger runs ALTER EVENT TRIGGER.
-func (env *Env) alterEventTrigger(ctx context.Context, s *parser.AlterEventTrigger) error {
-	return env.changeEventTrigger(ctx, s.Name, func(database *catalog.Database, g *catalog.EventTrigger) error {
-		switch {
-		case s.Owner != "":
-			owner, err := env.auth.ownerOf(ctx, s.Owner)
-			if err != nil {
-				return err
-			}
-			return env.setEventTriggerOwner(ctx, g, owner)
-		case s.NewName != "" && database.EventTriggerNamed(s.NewName) != nil:
-			return duplicateEventTrigger(s.NewName)
-		case s.NewName != "":
-			g.Name = s.NewName
-		}
+	return env.amendDatabase(ctx, func(database *catalog.Database) {
 		for _, firing := range firings {
 			if string(firing.Code()) == s.Enabled {
-				g.Firing = firing
+				database.EventTriggerNamed(s.Name).Firing = firing
 			}
 		}
-		return nil
 	})
-}
-
-func (env *Env) setEventTriggerOwner(ctx context.Context, g *catalog.EventTrigger, owner string) error {
-	rights, err := env.catalog.Rights(ctx, owner)
-	if err != nil {
-		return err
-	}
-	if owner != g.Owner && !rights.Superuser() {
-		return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied to change owner of event trigger %q",
-			g.Name).WithHint("The owner of an event trigger must be a superuser.")
-	}
-	g.Owner = owner
-	return nil
-}
-
-// reassignEventTriggers is the part of REASSIGN OWNED for event triggers.
-func (env *Env) reassignEventTriggers(ctx context.Context, owners []string, to string) error {
-	for _, g := range env.catalog.CurrentDatabase().EventTriggers {
-		if slices.Contains(owners, g.Owner) {
-			if err := env.alterEventTrigger(ctx, &parser.AlterEventTrigger{Name: g.Name, Owner: to}); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// commentOnEventTrigger runs COMMENT ON EVENT TRIGGER.
-func (env *Env) commentOnEventTrigger(ctx context.Context, s *parser.CommentOnEventTrigger) error {
-	return env.changeEventTrigger(ctx, s.Name, func(_ *catalog.Database, g *catalog.EventTrigger) error {
-		g.Comment = s.Text
-		return nil
-	})
-}
-
-// dropEventTriggers runs DROP EVENT TRIGGER.
-func (env *Env) dropEventTriggers(ctx context.Context, s *parser.DropEventTrigger) error {
-	for i, name := range s.Names {
-		if slices.Contains(s.Names[:i], name) {
-			continue
-		}
-		if s.IfExists && env.catalog.CurrentDatabase().EventTriggerNamed(name) == nil {
-			env.report.notice(pgerror.SuccessfulCompletion, "event trigger %q does not exist, skipping", name)
-			continue
-		}
-		err := env.changeEventTrigger(ctx, name, func(database *catalog.Database, _ *catalog.EventTrigger) error {
-			database.EventTriggers = slices.DeleteFunc(database.EventTriggers,
-				func(g catalog.EventTrigger) bool { return g.Name == name })
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// removeEventTriggers drops the event triggers of the current database that satisfy a condition.
-func (ds *descriptors) removeEventTriggers(ctx context.Context, condition func(catalog.EventTrigger) bool) error {
-	database := ds.catalog.CurrentDatabase()
-	if database == nil || !slices.ContainsFunc(database.EventTriggers, condition) {
-		return nil
-	}
-	database = catalog.Clone(database)
-	database.EventTriggers = slices.DeleteFunc(database.EventTriggers, condition)
-	return ds.catalog.Write(ctx, database)
 }

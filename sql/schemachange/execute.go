@@ -3,7 +3,6 @@ package schemachange
 import (
 	"cmp"
 	"context"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -99,8 +98,6 @@ func handlerOf(statement parser.Node) *handler {
 		return withTag("CREATE PROPERTY GRAPH", (*Env).createGraph, s)
 	case *parser.AlterGraph:
 		return withTag("ALTER PROPERTY GRAPH", (*Env).alterGraph, s)
-	case *parser.OnGraph:
-		return withTag(onGraphTag(s), (*Env).onGraph, s)
 	case *parser.CreateEnum:
 		return withTag("CREATE TYPE", (*Env).createEnum, s)
 	case *parser.CreateComposite:
@@ -110,9 +107,9 @@ func handlerOf(statement parser.Node) *handler {
 	case *parser.CreateFunction:
 		return withTag(createFunctionTag(s), (*Env).createFunction, s)
 	case *parser.AlterFunction:
-		return withTag("ALTER "+kindName(s.Kind), (*Env).alterFunction, s)
+		return withTag("ALTER "+s.Kind.String(), (*Env).alterFunction, s)
 	case *parser.Define:
-		return withTag(defineTag(s), (*Env).define, s)
+		return withTag("CREATE "+s.Kind.String(), (*Env).define, s)
 	case *parser.CreateCast:
 		return withTag("CREATE CAST", (*Env).createCast, s)
 	case *parser.AlterDictionary:
@@ -130,31 +127,25 @@ func handlerOf(statement parser.Node) *handler {
 	case *parser.AlterSequence:
 		return withTag("ALTER SEQUENCE", (*Env).alterSequence, s)
 	case *parser.Drop:
-		return withOwnTag((*Env).drop, s)
+		return withTag("DROP "+s.Kind.String(), (*Env).drop, s)
 	case *parser.Truncate:
 		return withTag("TRUNCATE TABLE", (*Env).truncate, s)
 	case *parser.AlterTable:
-		return withTag("ALTER "+kindName(s.Kind), (*Env).alterTable, s)
+		return withTag("ALTER "+s.Kind.String(), (*Env).alterTable, s)
 	case *parser.Rename:
-		return withTag("ALTER "+renameTag(s), (*Env).rename, s)
+		return withTag("ALTER "+s.Altered.String(), (*Env).rename, s)
 	case *parser.SetSchema:
-		return withTag("ALTER "+kindName(s.Kind), (*Env).setSchema, s)
+		return withTag("ALTER "+s.Kind.String(), (*Env).setSchema, s)
 	case *parser.AlterOwner:
-		return withTag("ALTER "+kindName(s.Kind), (*Env).changeOwnerOf, s)
+		return withTag("ALTER "+s.Kind.String(), (*Env).changeOwnerOf, s)
 	case *parser.Comment:
 		return withTag("COMMENT", (*Env).comment, s)
-	case *parser.CommentOnSystemObject:
-		return withTag("COMMENT", (*Env).commentOnSystemObject, s)
 	case *parser.CommentOnOID:
 		return withTag("COMMENT", (*Env).commentOnOID, s)
-	case *parser.AlterSystemObject:
-		return withTag("ALTER "+s.What, (*Env).alterSystemObject, s)
-	case *parser.DropSystemObjects:
-		return withTag("DROP "+s.Objects[0].What, (*Env).dropSystemObjects, s)
 	case *parser.RefreshVersion:
-		return withTag("ALTER "+kindName(s.Kind), (*Env).refreshVersion, s)
+		return withTag("ALTER "+s.Kind.String(), (*Env).refreshVersion, s)
 	case *parser.MoveAll:
-		return withTag("ALTER "+kindName(s.Kind), (*Env).moveAll, s)
+		return withTag("ALTER "+s.Kind.String(), (*Env).moveAll, s)
 	case *parser.LinkToExtension:
 		return withTag(linkTag(s), (*Env).linkToExtension, s)
 	case *parser.CreateRole:
@@ -165,52 +156,24 @@ func handlerOf(statement parser.Node) *handler {
 		return withTag("DROP ROLE", (*Env).dropRoles, s)
 	case *parser.CreateTrigger:
 		return withTag("CREATE TRIGGER", (*Env).createTrigger, s)
-	case *parser.RenameTrigger:
-		return withTag("ALTER TRIGGER", (*Env).renameTrigger, s)
-	case *parser.DropTrigger:
-		return withTag("DROP TRIGGER", (*Env).dropTrigger, s)
-	case *parser.CommentOnTrigger:
-		return withTag("COMMENT", (*Env).commentOnTrigger, s)
 	case *parser.CreatePublication:
 		return withTag("CREATE PUBLICATION", (*Env).createPublication, s)
 	case *parser.AlterPublication:
 		return withTag("ALTER PUBLICATION", (*Env).alterPublication, s)
-	case *parser.DropPublication:
-		return withTag("DROP PUBLICATION", (*Env).dropPublications, s)
-	case *parser.CommentOnPublication:
-		return withTag("COMMENT", (*Env).commentOnPublication, s)
 	case *parser.CreateEventTrigger:
 		return withTag("CREATE EVENT TRIGGER", (*Env).createEventTrigger, s)
 	case *parser.AlterEventTrigger:
 		return withTag("ALTER EVENT TRIGGER", (*Env).alterEventTrigger, s)
-	case *parser.DropEventTrigger:
-		return withTag("DROP EVENT TRIGGER", (*Env).dropEventTriggers, s)
-	case *parser.CommentOnEventTrigger:
-		return withTag("COMMENT", (*Env).commentOnEventTrigger, s)
 	case *parser.CreateSubscription:
 		return withTag("CREATE SUBSCRIPTION", (*Env).createSubscription, s)
 	case *parser.AlterSubscription:
 		return withTag("ALTER SUBSCRIPTION", (*Env).alterSubscription, s)
-	case *parser.DropSubscription:
-		return withTag("DROP SUBSCRIPTION", (*Env).dropSubscription, s)
-	case *parser.CommentOnSubscription:
-		return withTag("COMMENT", (*Env).commentOnSubscription, s)
 	case *parser.CreateRule:
 		return withTag("CREATE RULE", (*Env).createRule, s)
-	case *parser.RenameRule:
-		return withTag("ALTER RULE", (*Env).renameRule, s)
-	case *parser.DropRule:
-		return withTag("DROP RULE", (*Env).dropRule, s)
-	case *parser.CommentOnRule:
-		return withTag("COMMENT", (*Env).commentOnRule, s)
 	case *parser.CreatePolicy:
 		return withTag("CREATE POLICY", (*Env).createPolicy, s)
 	case *parser.AlterPolicy:
 		return withTag("ALTER POLICY", (*Env).alterPolicy, s)
-	case *parser.CommentOnPolicy:
-		return withTag("COMMENT", (*Env).commentOnPolicy, s)
-	case *parser.DropPolicy:
-		return withTag("DROP POLICY", (*Env).dropPolicy, s)
 	case *parser.DropOwned:
 		return withTag("DROP OWNED", (*Env).dropOwned, s)
 	case *parser.ReassignOwned:
@@ -227,60 +190,6 @@ func handlerOf(statement parser.Node) *handler {
 	return nil
 }
 
-// kindName returns the upper-case name of an object kind, for command tags and messages.
-func kindName(k parser.ObjectKind) string {
-	switch k {
-	case parser.ObjectTable:
-		return "TABLE"
-	case parser.ObjectIndex:
-		return "INDEX"
-	case parser.ObjectView:
-		return "VIEW"
-	case parser.ObjectSequence:
-		return "SEQUENCE"
-	case parser.ObjectSchema:
-		return "SCHEMA"
-	case parser.ObjectDatabase:
-		return "DATABASE"
-	case parser.ObjectRole:
-		return "ROLE"
-	case parser.ObjectLargeObject:
-		return "LARGE OBJECT"
-	case parser.ObjectType, parser.ObjectAttribute:
-		return "TYPE"
-	case parser.ObjectFunction:
-		return "FUNCTION"
-	case parser.ObjectProcedure:
-		return "PROCEDURE"
-	case parser.ObjectRoutine:
-		return "ROUTINE"
-	case parser.ObjectAggregate, parser.ObjectOperator, parser.ObjectCast, parser.ObjectCollation,
-		parser.ObjectConfiguration, parser.ObjectDictionary:
-		return strings.ToUpper(definitionForms[k].String())
-	case parser.ObjectMaterializedView:
-		return "MATERIALIZED VIEW"
-	case parser.ObjectExtension:
-		return "EXTENSION"
-	case parser.ObjectDomain, parser.ObjectDomainConstraint:
-		return "DOMAIN"
-	case parser.ObjectStatistics:
-		return "STATISTICS"
-	case parser.ObjectColumn, parser.ObjectConstraint:
-		return "TABLE"
-	}
-	return "OBJECT"
-}
-
-func renameTag(s *parser.Rename) string {
-	if s.Kind == parser.ObjectConstraint {
-		return "TABLE" // the grammar does not record the relation's kind
-	}
-	if s.Kind == parser.ObjectColumn {
-		return kindName(s.RelationKind)
-	}
-	return kindName(s.Kind)
-}
-
 // readOnlyName returns the name of a statement in PostgreSQL's error 25006.
 func readOnlyName(statement parser.Node) string {
 	switch s := statement.(type) {
@@ -291,8 +200,6 @@ func readOnlyName(statement parser.Node) string {
 		return "CREATE TABLE"
 	case *parser.CreateView:
 		return "CREATE VIEW"
-	case *parser.Drop:
-		return "DROP " + kindName(s.Kind)
 	case *parser.Grant:
 		return "GRANT"
 	case *parser.GrantRole:

@@ -79,17 +79,14 @@ func (env *Env) installExtension(
 	if err := env.checkExtensionSchema(ctx, e, schema, false); err != nil {
 		return err
 	}
-	f := &catalog.Function{
-		Header: catalog.Header{Name: e.Name, Owner: env.auth.user, Comment: e.Comment}, Schema: schema.ID,
-		Database: database.ID, Form: catalog.ExtensionForm, Return: catalog.StoredTypeOf(types.Void),
-		Extension: &catalog.Extension{Version: version},
-	}
+	f := &catalog.Extension{DefinitionHeader: env.newDefinition(e.Name, schema.ID), Release: version}
+	f.Comment = e.Comment
 	if e.Requires != "" {
 		required, err := env.installedExtension(ctx, e.Requires)
 		if err != nil {
 			return err
 		}
-		f.Extension.Requires = required.ID
+		f.Requires = required.ID
 	}
 	if err := env.catalog.Create(ctx, f); err != nil {
 		return err
@@ -113,7 +110,7 @@ func (env *Env) requireExtension(ctx context.Context, e *types.Extension, schema
 }
 
 // installedExtension returns the descriptor of an extension, or nil if the newest schema has none.
-func (env *Env) installedExtension(ctx context.Context, name string) (*catalog.Function, error) {
+func (env *Env) installedExtension(ctx context.Context, name string) (*catalog.Extension, error) {
 	for {
 		f, err := catalog.ExtensionNamed(ctx, env.catalog, name)
 		if f != nil || err != nil {
@@ -125,24 +122,19 @@ func (env *Env) installedExtension(ctx context.Context, name string) (*catalog.F
 	}
 }
 
-// ownedExtension finds an extension and checks that the user owns it. The descriptor is a stored one unless the
-// extension is plpgsql.
-func (env *Env) ownedExtension(ctx context.Context, name string) (*catalog.Function, error) {
-	f, err := env.installedExtension(ctx, name)
-	switch {
-	case err != nil:
-		return nil, err
-	case f == nil:
-		return nil, pgerror.Newf(pgerror.UndefinedObject, "extension %q does not exist", name)
-	case !env.auth.rights.Superuser() && (f.ID == catalog.PLpgSQLExtensionID || !env.auth.rights.Owns(f)):
-		return nil, notPermitted("must be owner of extension %s", name)
+// findExtension returns an object whose descriptor is a stored one unless the extension is plpgsql.
+func (env *Env) findExtension(ctx context.Context, n parser.ObjectName) (object, error) {
+	f, err := env.installedExtension(ctx, n.Name.Name)
+	if f == nil {
+		return object{}, cmp.Or[error](err,
+			pgerror.Newf(pgerror.UndefinedObject, "extension %q does not exist", n.Name.Name))
 	}
-	return f, nil
+	return object{Address: catalog.AddressOf(f), holder: f}, nil // It does not belong to the schema of its members.
 }
 
 // updateExtension runs ALTER EXTENSION … UPDATE.
 func (env *Env) updateExtension(ctx context.Context, s *parser.UpdateExtension) error {
-	f, err := env.ownedExtension(ctx, s.Name)
+	f, err := owned[*catalog.Extension](ctx, env, simpleName(parser.ObjectExtension, s.Name))
 	if err != nil {
 		return err
 	}
@@ -151,7 +143,7 @@ func (env *Env) updateExtension(ctx context.Context, s *parser.UpdateExtension) 
 		return err
 	}
 	e := types.ExtensionNamed(s.Name)
-	from, to := f.Extension.Version, cmp.Or(options["new_version"], e.DefaultVersion())
+	from, to := f.Release, cmp.Or(options["new_version"], e.DefaultVersion())
 	if from == to {
 		env.report.notice(pgerror.SuccessfulCompletion, "version %q of extension %q is already installed", to, s.Name)
 		return nil
@@ -161,26 +153,13 @@ func (env *Env) updateExtension(ctx context.Context, s *parser.UpdateExtension) 
 			"extension %q has no update path from version %q to version %q", s.Name, from, to)
 	}
 	f = catalog.Clone(f)
-	updated := *f.Extension
-	updated.Version, f.Extension = to, &updated
+	f.Release = to
 	return env.catalog.Write(ctx, f)
 }
 
 // moveExtension runs ALTER EXTENSION … SET SCHEMA.
-func (env *Env) moveExtension(ctx context.Context, s *parser.SetSchema) error {
-	schema, err := env.objects.schemaNamed(ctx, s.Schema)
-	if err != nil {
-		return err
-	}
-	f, err := env.ownedExtension(ctx, s.Table.Name)
-	if err != nil {
-		return err
-	}
-	if !schema.Virtual || !env.auth.rights.Superuser() {
-		if err := env.auth.requireCreate(schema); err != nil {
-			return err
-		}
-	}
+func (env *Env) moveExtension(ctx context.Context, o object, schema *catalog.Schema) error {
+	f := o.holder.(*catalog.Extension)
 	switch {
 	case schema.ID == f.Schema:
 		return nil
@@ -196,32 +175,9 @@ func (env *Env) moveExtension(ctx context.Context, s *parser.SetSchema) error {
 	return env.moveMembers(ctx, f, schema)
 }
 
-func (env *Env) commentOnExtension(ctx context.Context, name, text string) error {
-	f, err := env.ownedExtension(ctx, name)
-	if err != nil {
-		return err
+func (env *Env) dropExtensions(ctx context.Context, s *parser.Drop, objects []object) error {
+	if slices.ContainsFunc(objects, func(o object) bool { return o.ID == catalog.PLpgSQLExtensionID }) {
+		return pgerror.Unsupported("DROP EXTENSION plpgsql")
 	}
-	if f.ID != catalog.PLpgSQLExtensionID {
-		return env.commentOn(ctx, f, text)
-	}
-	d := catalog.Clone(env.catalog.CurrentDatabase())
-	d.PLpgSQLComment = &text
-	return env.catalog.Write(ctx, d)
-}
-
-func (env *Env) dropExtensions(ctx context.Context, s *parser.Drop) error {
-	var dropped []catalog.Address
-	for _, name := range s.Names {
-		switch f, err := env.ownedExtension(ctx, name.Name); {
-		case s.IfExists && pgerror.Code(err) == pgerror.UndefinedObject:
-			env.report.notice(pgerror.SuccessfulCompletion, "extension %q does not exist, skipping", name.Name)
-		case err != nil:
-			return err
-		case f.ID == catalog.PLpgSQLExtensionID:
-			return pgerror.Unsupported("DROP EXTENSION plpgsql")
-		default:
-			dropped = append(dropped, catalog.AddressOf(f))
-		}
-	}
-	return env.dropObjects(ctx, s.Cascade, dropped...)
+	return env.dropWithDependents(ctx, s, objects)
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -15,94 +14,48 @@ import (
 // ALTER EXTENSION … ADD, which also keeps it from being dropped or dumped by itself, and DEPENDS ON EXTENSION.
 
 func linkTag(s *parser.LinkToExtension) string {
-	switch {
-	case s.Member:
+	if s.Member {
 		return "ALTER EXTENSION"
-	case s.Trigger != "":
-		return "ALTER TRIGGER"
 	}
-	return "ALTER " + kindName(s.Kind)
+	return "ALTER " + s.Kind.String()
 }
 
 func (env *Env) linkToExtension(ctx context.Context, s *parser.LinkToExtension) error {
 	if s.Extension == "plpgsql" {
 		return pgerror.Unsupported("linking an object to the extension plpgsql")
 	}
-	holder, oid, err := env.objectToLink(ctx, s)
+	o, err := env.findOwned(ctx, s.ObjectName)
+	if err := cmp.Or(err, refuseRowType(o.holder)); err != nil {
+		return err
+	}
+	extension, err := env.find(ctx, simpleName(parser.ObjectExtension, s.Extension))
+	if err == nil && s.Member { // DEPENDS ON requires no privilege on the extension.
+		err = env.requireOwnerOf(ctx, extension)
+	}
 	if err != nil {
 		return err
 	}
-	// DEPENDS ON requires no privilege on the extension.
-	f, err := env.ownedExtension(ctx, s.Extension)
-	if !s.Member && pgerror.Code(err) == pgerror.InsufficientPrivilege {
-		f, err = env.installedExtension(ctx, s.Extension)
+	f := catalog.Clone(extension.holder.(*catalog.Extension))
+	t, _ := o.holder.(*catalog.Table)
+	switch ix := t.IndexWithOID(o.ID); {
+	case s.Member && (!o.isWhole() || o.schema == 0):
+		return pgerror.Unsupported("ALTER EXTENSION with a member of the kind " + s.Kind.String())
+	case s.Member:
+		return env.changeMembership(ctx, o.holder.(catalog.Relation), f, s.Remove)
+	case ix != nil && (ix.Constraint || ix.Parent != 0):
+		return pgerror.Unsupported("DEPENDS ON EXTENSION for the index of a constraint or a partition")
+	case keyTriggerNamed(o.holder, s.Part) != nil:
+		return pgerror.Unsupported("DEPENDS ON EXTENSION for the trigger of a foreign key")
 	}
-	if err != nil {
-		return err
-	}
-	f = catalog.Clone(f) // Writing it also makes the statement conflict with DROP EXTENSION.
-	if s.Member {
-		err = env.changeMembership(ctx, holder, f, s.Remove)
-	} else {
-		altered, link := *f.Extension, catalog.Address{Catalog: catalog.AddressOf(holder).Catalog, ID: oid}
-		if s.Trigger != "" {
-			link.Catalog = catalog.PgTrigger
-		}
-		altered.Linked = slices.DeleteFunc(slices.Clone(altered.Linked),
-			func(l catalog.Address) bool { return l == link })
-		if f.Extension = &altered; !s.Remove {
-			altered.Linked = append(altered.Linked, link)
-		}
-	}
-	if err != nil {
-		return err
+	f.Linked = slices.DeleteFunc(slices.Clone(f.Linked), func(l catalog.Address) bool { return l == o.Address })
+	if !s.Remove {
+		f.Linked = append(f.Linked, o.Address)
 	}
 	return env.catalog.Write(ctx, f)
 }
 
-// objectToLink finds the object of a statement, which the user must own. It returns its descriptor and its OID.
-func (env *Env) objectToLink(ctx context.Context, s *parser.LinkToExtension) (catalog.Relation, catalog.ID, error) {
-	var r catalog.Relation
-	var err error
-	switch k := s.Kind; {
-	case s.Trigger != "":
-		if r, err = env.existingRelation(ctx, s.Name); err != nil {
-			return nil, 0, err
-		}
-		g := catalog.TriggersOf(r).All().Named(s.Trigger)
-		if g == nil {
-			return nil, 0, undefinedTrigger(r, s.Trigger)
-		}
-		return r, g.OID, env.requireTriggerOwner(r)
-	case k == parser.ObjectIndex:
-		t, ix, err := env.ownedIndex(ctx, s.Name)
-		if err == nil && (ix.Constraint || ix.Parent != 0) {
-			err = pgerror.Unsupported("DEPENDS ON EXTENSION for the index of a constraint or a partition")
-		}
-		if err != nil {
-			return nil, 0, err
-		}
-		return t, ix.OID, nil
-	case k.IsRoutine(), k.IsDefinition():
-		r, err = env.ownedFunction(ctx, routineName{k, s.Name, s.Parameters})
-	case k == parser.ObjectType, k == parser.ObjectDomain:
-		r, err = env.typeToChange(ctx, s.Name)
-	case k == parser.ObjectTable, k == parser.ObjectView, k == parser.ObjectSequence,
-		k == parser.ObjectMaterializedView:
-		if r, err = env.findRelation(ctx, s.Name, false); err == nil && kindOf(r) != k {
-			err = wrongObject("%q is not a %s", s.Name.Name, strings.ToLower(kindName(k)))
-		}
-	default:
-		err = pgerror.Unsupported("ALTER EXTENSION with a member of the kind " + kindName(k))
-	}
-	if err != nil {
-		return nil, 0, err
-	}
-	return r, r.Head().ID, nil
-}
-
 // changeMembership adds an object to an extension, or removes it.
-func (env *Env) changeMembership(ctx context.Context, r catalog.Relation, f *catalog.Function, remove bool) error {
+func (env *Env) changeMembership(ctx context.Context, r catalog.Relation, f *catalog.Extension, remove bool) error {
 	what, of := env.objects.describe(ctx, r), r.Head().MemberOf
 	switch {
 	case remove && of != f.ID:

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"embed"
 	"slices"
@@ -13,17 +14,13 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// An extension does not list its dependents, because every table of a large schema may be one. A statement that begins
-// to use a member only writes the extension's descriptor, which makes it conflict with DROP EXTENSION, and DROP
-// EXTENSION searches the database for the dependents.
-
 // extensionScripts define the members of extensions that are not built in, such as domains.
 //
 //go:embed extensions/*.sql
 var extensionScripts embed.FS
 
 // createMembers runs the script of a new extension, if it has one.
-func (env *Env) createMembers(ctx context.Context, f *catalog.Function, schema *catalog.Schema) error {
+func (env *Env) createMembers(ctx context.Context, f *catalog.Extension, schema *catalog.Schema) error {
 	script, err := extensionScripts.ReadFile("extensions/" + f.Name + ".sql")
 	if err != nil {
 		return nil
@@ -69,7 +66,7 @@ func (ds *descriptors) objectsOfDatabase(ctx context.Context) ([]catalog.Relatio
 }
 
 // moveMembers moves the members of an extension that have descriptors to another schema.
-func (env *Env) moveMembers(ctx context.Context, f *catalog.Function, schema *catalog.Schema) error {
+func (env *Env) moveMembers(ctx context.Context, f *catalog.Extension, schema *catalog.Schema) error {
 	objects, err := env.objects.objectsOfDatabase(ctx)
 	for i := 0; i < len(objects) && err == nil; i++ {
 		if objects[i].Head().MemberOf != f.ID {
@@ -82,8 +79,9 @@ func (env *Env) moveMembers(ctx context.Context, f *catalog.Function, schema *ca
 		switch m := member.(type) {
 		case *catalog.Type:
 			err = env.moveType(ctx, m, m.Name, schema)
-		case *catalog.Function:
-			err = env.catalog.Rename(ctx, catalog.Clone(m), m.Name, schema.ID)
+		case *catalog.Cast: // It has no schema.
+		case catalog.Definition:
+			err = env.moveDefinition(ctx, m, m.Head().Name, schema.ID)
 		default:
 			err = env.moveRelation(ctx, m, schema)
 		}
@@ -93,21 +91,19 @@ func (env *Env) moveMembers(ctx context.Context, f *catalog.Function, schema *ca
 
 // memberLike returns the built-in member of any extension that has the name and the parameters of d, or 0.
 func memberLike(d catalog.Relation) types.OID {
-	f, ok := d.(*catalog.Function)
-	if !ok {
-		if t, ok := types.MemberType(d.Head().Name); ok && t.Elem == nil && d.Kind() != catalog.SequenceKind {
+	var members []*types.Overload
+	switch name := d.Head().Name; d.Kind() {
+	case catalog.FunctionKind:
+		members = types.MemberFunctions(name)
+	case catalog.OperatorKind:
+		members = types.MemberOperators(name)
+	case catalog.TypeKind, catalog.TableKind, catalog.ViewKind:
+		if t, ok := types.MemberType(name); ok && t.Elem == nil {
 			return t.OID
 		}
-		return 0
-	}
-	var members []*types.Overload
-	if f.Form.IsRoutine() {
-		members = types.MemberFunctions(f.Name)
-	} else if f.Form == catalog.OperatorForm {
-		members = types.MemberOperators(f.Name)
 	}
 	for _, o := range members {
-		if f.HasInputTypes(o.Args) {
+		if catalog.HasInputTypes(d.(catalog.Definition), o.Args) {
 			return o.OID
 		}
 	}
@@ -116,14 +112,14 @@ func memberLike(d catalog.Relation) types.OID {
 
 // duplicateOf returns the error for an object that would have the name of d in the same schema.
 func duplicateOf(d catalog.Relation) *pgerror.Error {
-	f, ok := d.(*catalog.Function)
-	switch {
-	case !ok:
-		return pgerror.Newf(pgerror.DuplicateObject, "type %q already exists", d.Head().Name)
-	case f.Form == catalog.OperatorForm:
-		return pgerror.Newf(pgerror.DuplicateFunction, "operator %s already exists", f.Name)
+	name := d.Head().Name
+	switch d.Kind() {
+	case catalog.OperatorKind:
+		return pgerror.Newf(pgerror.DuplicateFunction, "operator %s already exists", name)
+	case catalog.FunctionKind:
+		return pgerror.Newf(pgerror.DuplicateFunction, "function %q already exists with same argument types", name)
 	}
-	return pgerror.Newf(pgerror.DuplicateFunction, "function %q already exists with same argument types", f.Name)
+	return pgerror.Newf(pgerror.DuplicateObject, "type %q already exists", name)
 }
 
 // requireNoMemberLike returns an error if d has the name and parameters of a built-in member in its schema.
@@ -168,52 +164,6 @@ func (env *Env) checkExtensionSchema(
 	return err
 }
 
-// memberNamed returns the built-in member that a statement about a type, a routine or an operator names, or 0.
-func (env *Env) memberNamed(ctx context.Context, n routineName) (types.OID, error) {
-	if n.kind == parser.ObjectType {
-		t, ok := types.MemberType(n.name.Name)
-		if !ok {
-			return 0, nil
-		}
-		if _, visible, err := catalog.ExtensionPosition(ctx, env.catalog, t.OID.Extension(), n.name.Schema); !visible {
-			return 0, err
-		}
-		return t.OID, nil
-	}
-	members := types.MemberFunctions(n.name.Name)
-	if n.kind == parser.ObjectOperator {
-		members = types.MemberOperators(n.name.Name)
-	}
-	members, err := catalog.VisibleMembers(ctx, env.catalog, n.name.Schema, members)
-	for _, o := range members {
-		if n.parameters == nil || slices.EqualFunc(o.Args, n.parameters, func(t *types.T, p *parser.TypeName) bool {
-			named, err := env.functionType(ctx, p)
-			return err == nil && sameDeclaredType(t, named)
-		}) {
-			return o.OID, nil
-		}
-	}
-	return 0, err
-}
-
-// requireNotMember returns error 2BP01 if DROP names a built-in member of an extension.
-func (env *Env) requireNotMember(ctx context.Context, n routineName) error {
-	member, err := env.memberNamed(ctx, n)
-	if member == 0 {
-		return err
-	}
-	return requiredBy(catalog.DescribeMember(ctx, env.catalog, member), "extension "+member.Extension().Name)
-}
-
-// refuseMemberChange returns error 0A000 if a statement would change a built-in member of an extension.
-func (env *Env) refuseMemberChange(ctx context.Context, n routineName) error {
-	member, err := env.memberNamed(ctx, n)
-	if member == 0 {
-		return err
-	}
-	return pgerror.Unsupported("changing a member of the extension " + member.Extension().Name)
-}
-
 // warnOfFixedPrivileges reports that a GRANT or REVOKE leaves out the built-in functions of an extension. It is not an
 // error, because dumps and migrations name them along with all other functions of a schema, and because they give
 // access to nothing but their arguments.
@@ -245,32 +195,22 @@ func (env *Env) warnOfMembersIn(ctx context.Context, s *parser.Grant, schema str
 	return err
 }
 
-// alterMemberVolatility implements the only change that a built-in member allows: a STABLE function can be declared
-// IMMUTABLE and back, as applications do to index unaccent(text). It returns false for any other statement.
-func (env *Env) alterMemberVolatility(ctx context.Context, n routineName, s parser.RoutineOptions) (bool, error) {
-	if n.parameters == nil || len(s.Settings) > 0 || len(s.Options) != 1 || s.Options[0].Name != "volatility" {
-		return false, nil
+// alterMemberVolatility implements the only change that a built-in function allows: a STABLE member of an extension can
+// be declared IMMUTABLE and back, as applications do to index unaccent(text). The error is 0A000 for any other change.
+func (env *Env) alterMemberVolatility(ctx context.Context, o object, s parser.RoutineOptions) error {
+	member := types.MemberByOID(types.OID(o.ID))
+	if member == nil || len(s.Settings) > 0 || len(s.Options) != 1 || s.Options[0].Name != "volatility" {
+		return o.refuseBuiltIn()
 	}
-	member, err := env.memberNamed(ctx, n)
-	if member == 0 {
-		return false, err
-	}
-	declared, wanted := types.MemberByOID(member).Volatility, s.Options[0].Value[0]
-	f, err := catalog.ExtensionNamed(ctx, env.catalog, member.Extension().Name)
+	declared, wanted := member.Volatility, s.Options[0].Value[0]
+	f, err := catalog.ExtensionNamed(ctx, env.catalog, member.OID.Extension().Name)
 	if f == nil || f.Version == 0 || wanted != declared && (declared != 's' || wanted != 'i') {
-		return false, err
-	}
-	if !env.auth.rights.Superuser() {
-		return true, notPermitted("must be owner of function %s", display(n.name))
-	}
-	altered := *f.Extension
-	altered.Immutable = slices.DeleteFunc(slices.Clone(altered.Immutable), func(o uint32) bool {
-		return o == uint32(member)
-	})
-	if wanted != declared {
-		altered.Immutable = append(altered.Immutable, uint32(member))
+		return cmp.Or(err, o.refuseBuiltIn())
 	}
 	f = catalog.Clone(f)
-	f.Extension = &altered
-	return true, env.catalog.Write(ctx, f)
+	f.Immutable = slices.DeleteFunc(slices.Clone(f.Immutable), func(oid uint32) bool { return oid == uint32(o.ID) })
+	if wanted != declared {
+		f.Immutable = append(f.Immutable, uint32(o.ID))
+	}
+	return env.catalog.Write(ctx, f)
 }

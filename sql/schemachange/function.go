@@ -23,7 +23,7 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	if err != nil {
 		return err
 	}
-	old, err := env.objects.functionLike(ctx, f)
+	old, err := definitionLike(ctx, env, f)
 	switch {
 	case err != nil:
 		return err

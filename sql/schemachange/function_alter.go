@@ -12,17 +12,10 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// routineName identifies a routine in a statement. parameters is nil if the statement gives only the name.
-type routineName struct {
-	kind       parser.ObjectKind
-	name       parser.TableName
-	parameters []*parser.TypeName
-}
-
-// word returns the word for the kind of routine in the message about one that does not exist.
-func (n routineName) word() string {
-	if n.kind == parser.ObjectProcedure || n.kind == parser.ObjectAggregate {
-		return strings.ToLower(kindName(n.kind))
+// routineWord returns the word for a kind of routine in the message about one that does not exist.
+func routineWord(k parser.ObjectKind) string {
+	if k == parser.ObjectProcedure || k == parser.ObjectAggregate {
+		return noun(k)
 	}
 	return "function"
 }
@@ -35,43 +28,41 @@ func isOfKind(f *catalog.Function, kind parser.ObjectKind) bool {
 	return kind == parser.ObjectRoutine || (kind == parser.ObjectProcedure) == (f.Form == catalog.ProcedureForm)
 }
 
-// findFunction finds a user-defined routine. If the name is that of a built-in function, which PostgreSQL would allow
-// to be changed, it reports an unsupported feature instead of a missing function.
-func (env *Env) findFunction(ctx context.Context, n routineName) (*catalog.Function, error) {
-	f, err := env.findUserFunction(ctx, n)
-	if pgerror.Code(err) == pgerror.UndefinedFunction {
-		err = cmp.Or(env.refuseMemberChange(ctx, n), err)
+func (env *Env) findRoutine(ctx context.Context, n parser.ObjectName) (object, error) {
+	f, missing := env.findUserRoutine(ctx, n)
+	if missing == nil {
+		return objectOf(f), nil
+	} else if pgerror.Code(missing) != pgerror.UndefinedFunction || n.Kind == parser.ObjectProcedure {
+		return object{}, missing
 	}
-	if pgerror.Code(err) == pgerror.UndefinedFunction && len(types.Functions(n.name.Name)) > 0 &&
-		(n.name.Schema == "" || n.name.Schema == catalog.PgCatalogSchemaName) {
-		err = pgerror.Unsupported("changing a built-in function")
+	found, err := env.builtInsNamed(ctx, n, types.MemberFunctions(n.Name.Name), types.Functions(n.Name.Name))
+	switch {
+	case len(found) == 0:
+		return object{}, cmp.Or(err, missing)
+	case len(found) > 1 && n.Parameters == nil:
+		return object{}, ambiguousRoutine(n)
 	}
-	return f, err
+	return builtIn(catalog.PgProc, found[0].OID), nil
 }
 
-func (env *Env) findUserFunction(ctx context.Context, n routineName) (*catalog.Function, error) {
-	if n.name.Schema != "" && n.name.Schema != "pg_temp" {
-		if _, err := env.objects.schemaNamed(ctx, n.name.Schema); err != nil {
-			return nil, err
-		}
+func (env *Env) findUserRoutine(ctx context.Context, n parser.ObjectName) (*catalog.Function, error) {
+	if err := env.requireSchemaOf(ctx, n.Name); err != nil {
+		return nil, err
 	}
-	if n.kind.IsDefinition() {
-		return env.findDefinition(ctx, n)
-	}
-	found, err := env.catalog.Functions(ctx, nameOf(n.name))
+	found, err := env.catalog.Functions(ctx, nameOf(n.Name))
 	if err != nil {
 		return nil, err
 	}
-	if n.parameters == nil {
-		found = slices.DeleteFunc(found, func(f *catalog.Function) bool { return !isOfKind(f, n.kind) })
+	if n.Parameters == nil {
+		found = slices.DeleteFunc(found, func(f *catalog.Function) bool { return !isOfKind(f, n.Kind) })
 		if len(found) == 0 {
-			return nil, pgerror.Newf(pgerror.UndefinedFunction, "could not find a %s named %q", n.word(),
-				display(n.name))
+			return nil, pgerror.Newf(pgerror.UndefinedFunction, "could not find a %s named %q", routineWord(n.Kind),
+				display(n.Name))
 		}
 		return onlyRoutine(found, n)
 	}
-	wanted, names := make([]catalog.StoredType, len(n.parameters)), make([]string, len(n.parameters))
-	for i, p := range n.parameters {
+	wanted, names := make([]catalog.StoredType, len(n.Parameters)), make([]string, len(n.Parameters))
+	for i, p := range n.Parameters {
 		t, err := env.functionType(ctx, p)
 		if err != nil {
 			return nil, err
@@ -84,59 +75,51 @@ func (env *Env) findUserFunction(ctx context.Context, n routineName) (*catalog.F
 		})
 	}
 	// If no mode is written, the types of all of its parameters also identify a procedure, as in the SQL standard.
-	byAll := n.kind != parser.ObjectFunction && len(n.parameters) > 0 && !n.parameters[0].HasMode
+	byAll := n.Kind != parser.ObjectFunction && len(n.Parameters) > 0 && !n.Parameters[0].HasMode
 	found = slices.DeleteFunc(found, func(f *catalog.Function) bool {
-		return !matches(f.Inputs()) && !(byAll && isOfKind(f, n.kind) && matches(f.Parameters))
+		return !matches(f.Inputs()) && !(byAll && isOfKind(f, n.Kind) && matches(f.Parameters))
 	})
-	signature := display(n.name) + "(" + strings.Join(names, ", ") + ")"
+	signature := display(n.Name) + "(" + strings.Join(names, ", ") + ")"
 	switch {
-	case len(found) == 0 && n.kind == parser.ObjectAggregate && len(names) == 0:
-		return nil, pgerror.Newf(pgerror.UndefinedFunction, "aggregate %s(*) does not exist", display(n.name))
+	case len(found) == 0 && n.Kind == parser.ObjectAggregate && len(names) == 0:
+		return nil, pgerror.Newf(pgerror.UndefinedFunction, "aggregate %s(*) does not exist", display(n.Name))
 	case len(found) == 0:
-		return nil, pgerror.Newf(pgerror.UndefinedFunction, "%s %s does not exist", n.word(), signature)
-	case n.kind == parser.ObjectAggregate && !isOfKind(found[0], n.kind):
+		return nil, pgerror.Newf(pgerror.UndefinedFunction, "%s %s does not exist", routineWord(n.Kind), signature)
+	case n.Kind == parser.ObjectAggregate && !isOfKind(found[0], n.Kind):
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "function %s is not an aggregate", signature)
-	case len(found) == 1 && !isOfKind(found[0], n.kind):
-		return nil, pgerror.Newf(pgerror.WrongObjectType, "%s is not a %s", signature, n.word())
+	case len(found) == 1 && !isOfKind(found[0], n.Kind):
+		return nil, pgerror.Newf(pgerror.WrongObjectType, "%s is not a %s", signature, routineWord(n.Kind))
 	}
 	return onlyRoutine(found, n)
 }
 
-func onlyRoutine(found []*catalog.Function, n routineName) (*catalog.Function, error) {
-	if len(found) == 1 {
-		return found[0], nil
+func onlyRoutine(found []*catalog.Function, n parser.ObjectName) (*catalog.Function, error) {
+	if len(found) > 1 {
+		return nil, ambiguousRoutine(n)
 	}
-	kind := strings.ToLower(kindName(n.kind))
-	e := pgerror.Newf(pgerror.AmbiguousFunction, "%s name %q is not unique", kind, display(n.name))
-	if n.parameters == nil {
-		return nil, e.WithHint("Specify the argument list to select the %s unambiguously.", kind)
-	}
-	return nil, e
+	return found[0], nil
 }
 
-// ownedFunction is findFunction for a statement that only the routine's owner may run.
-func (env *Env) ownedFunction(ctx context.Context, n routineName) (*catalog.Function, error) {
-	f, err := env.findFunction(ctx, n)
-	if err == nil && f.Form == catalog.CastForm {
-		return f, env.requireOwnerOfCast(ctx, f)
+func ambiguousRoutine(n parser.ObjectName) error {
+	e := pgerror.Newf(pgerror.AmbiguousFunction, "%s name %q is not unique", noun(n.Kind), display(n.Name))
+	if n.Parameters == nil {
+		return e.WithHint("Specify the argument list to select the %s unambiguously.", noun(n.Kind))
 	}
-	if err == nil && !env.auth.rights.Owns(f) {
-		err = notPermitted("must be owner of %s %s", strings.ToLower(kindName(n.kind)), display(n.name))
-	}
-	return f, err
+	return e
 }
 
 // alterFunction implements ALTER FUNCTION, PROCEDURE and ROUTINE with a list of options.
 func (env *Env) alterFunction(ctx context.Context, s *parser.AlterFunction) error {
-	name := routineName{s.Kind, s.Name, s.Parameters}
-	f, err := env.ownedFunction(ctx, name)
-	if pgerror.Code(err) == pgerror.FeatureNotSupported { // The function is built in.
-		if done, err := env.alterMemberVolatility(ctx, name, s.RoutineOptions); done || err != nil {
-			return err
-		}
+	o, err := env.find(ctx, parser.ObjectName{Kind: s.Kind, Name: s.Name, Parameters: s.Parameters})
+	if err == nil {
+		err = env.requireOwnerOf(ctx, o)
 	}
 	if err != nil {
 		return err
+	}
+	f, ok := o.holder.(*catalog.Function)
+	if !ok {
+		return env.alterMemberVolatility(ctx, o, s.RoutineOptions)
 	}
 	if f.Form == catalog.AggregateForm {
 		return isAggregate(s.Name)
@@ -151,116 +134,13 @@ func (env *Env) alterFunction(ctx context.Context, s *parser.AlterFunction) erro
 	return env.catalog.Write(ctx, f)
 }
 
-// moveFunction implements RENAME TO, if name is not empty, and otherwise SET SCHEMA. Stored SQL refers to functions by
-// ID, so none of it changes.
-func (env *Env) moveFunction(ctx context.Context, n routineName, name, schemaName string) error {
-	old, err := env.ownedFunction(ctx, n)
-	if err != nil {
-		return err
-	}
-	f := catalog.Clone(old)
-	if name != "" {
-		f.Name, schemaName = name, env.objects.schemaName(f.Schema)
-	}
-	schema, err := env.objects.schemaNamed(ctx, schemaName)
-	if err != nil {
-		return err
-	}
-	if err := env.auth.requireCreate(schema); err != nil {
-		return err
-	}
-	if name == "" && schema.ID == old.Schema {
-		return nil
-	}
-	if temporary, err := env.objects.isTemporary(ctx, old); err != nil {
-		return err
-	} else if name == "" && (temporary || schema.IsTemporary()) {
-		return pgerror.New(pgerror.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
-	}
-	f.Schema = schema.ID
-	if err := env.requireNoMemberLike(ctx, f); err != nil {
-		return err
-	}
-	if other, err := env.objects.functionLike(ctx, f); err != nil {
-		return err
-	} else if other != nil && !f.Form.IsRoutine() {
-		return pgerror.Newf(pgerror.DuplicateObject, "%s %q already exists in schema %q", f.Form, f.Name, schema.Name)
-	} else if other != nil {
-		return pgerror.Newf(pgerror.DuplicateFunction, "function %s already exists in schema %q", f.Display(),
-			schema.Name)
-	}
-	if err := env.catalog.Write(ctx, f); err != nil || name == "" {
-		return err
-	}
-	return env.redescribeIndexes(ctx, f)
-}
-
-// redescribeIndexes updates the text by which errors show the index expressions that call a renamed function.
-func (env *Env) redescribeIndexes(ctx context.Context, f *catalog.Function) error {
-	users, err := catalog.Find[*catalog.Table](ctx, env.catalog.Newest(), catalog.Mentioning(f.ID))
-	for _, t := range users {
-		if len(t.ComputedColumns()) > 0 && err == nil {
-			err = env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
-				return env.binder.describeIndexExpressions(ctx, n)
-			})
+func (env *Env) dropRoutines(ctx context.Context, s *parser.Drop, objects []object) error {
+	for _, o := range objects {
+		if s.Kind == parser.ObjectFunction && o.holder.(*catalog.Function).Form == catalog.AggregateForm {
+			return isAggregate(o.name.Name).WithHint("Use DROP AGGREGATE to drop aggregate functions.")
 		}
 	}
-	return err
-}
-
-func (env *Env) dropFunctions(ctx context.Context, s *parser.Drop) error {
-	var dropped []catalog.Address
-	for i, name := range s.Names {
-		n := routineName{s.Kind, name, s.Parameters[i]}
-		f, err := env.findUserFunction(ctx, n)
-		if pgerror.Code(err) == pgerror.UndefinedFunction {
-			err = cmp.Or(env.requireNotMember(ctx, n), err)
-		}
-		if s.IfExists && env.skipMissingRoutine(n, err) {
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		if f.Form == catalog.AggregateForm && s.Kind == parser.ObjectFunction {
-			return isAggregate(name).WithHint("Use DROP AGGREGATE to drop aggregate functions.")
-		}
-		if f.Form == catalog.CastForm {
-			if err := env.requireOwnerOfCast(ctx, f); err != nil {
-				return err
-			}
-		} else if err := env.auth.requireMayDrop(ctx, f); pgerror.Code(err) == pgerror.InsufficientPrivilege {
-			return notPermitted("must be owner of %s %s", strings.ToLower(kindName(s.Kind)), display(name))
-		} else if err != nil {
-			return err
-		}
-		dropped = append(dropped, catalog.AddressOf(f))
-	}
-	return env.dropObjects(ctx, s.Cascade, dropped...)
-}
-
-// skipMissingRoutine sends the notice of DROP … IF EXISTS and returns true if err says that a routine does not exist,
-// or that its schema or one of its parameter types does not.
-func (env *Env) skipMissingRoutine(n routineName, err error) bool {
-	e, ok := err.(*pgerror.Error)
-	switch {
-	case ok && n.kind == parser.ObjectCollation && e.Code == pgerror.UndefinedObject:
-		env.report.notice(pgerror.SuccessfulCompletion, "collation %q does not exist, skipping", display(n.name))
-	case ok && n.kind == parser.ObjectOperator && e.Code == pgerror.UndefinedFunction:
-		env.report.notice(pgerror.SuccessfulCompletion, "operator %s does not exist, skipping", display(n.name))
-	case ok && (e.Code == pgerror.InvalidSchemaName || e.Code == pgerror.UndefinedObject):
-		env.report.notice(pgerror.SuccessfulCompletion, "%s, skipping", e.Message)
-	case ok && e.Code == pgerror.UndefinedFunction:
-		names := make([]string, len(n.parameters))
-		for i, p := range n.parameters {
-			names[i] = writtenType(p)
-		}
-		env.report.notice(pgerror.SuccessfulCompletion, "%s %s(%s) does not exist, skipping",
-			strings.ToLower(kindName(n.kind)), display(n.name), strings.Join(names, ","))
-	default:
-		return false
-	}
-	return true
+	return env.dropWithDependents(ctx, s, objects)
 }
 
 func isAggregate(name parser.TableName) *pgerror.Error {

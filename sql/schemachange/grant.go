@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -12,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // grant runs GRANT and REVOKE on objects.
@@ -21,14 +21,17 @@ func (env *Env) grant(ctx context.Context, s *parser.Grant) (string, error) {
 	} else if other {
 		return "", pgerror.New(pgerror.FeatureNotSupported, "grantor must be current user")
 	}
+	if !objectKinds[s.Kind].hasPrivileges {
+		return "", pgerror.Unsupported("GRANT ON " + s.Kind.String())
+	}
 	if s.AllInSchema && s.Kind.IsRoutine() { // The privileges are checked even if there is no function.
 		if _, _, err := env.wantedPrivileges(s, &catalog.Function{}); err != nil {
 			return "", err
 		}
 	}
 	var objects []catalog.Descriptor
-	for i := range s.Names {
-		more, err := env.grantedObjects(ctx, s, i)
+	for _, name := range s.Objects {
+		more, err := env.grantedObjects(ctx, s, name)
 		if err != nil {
 			return "", err
 		}
@@ -53,55 +56,34 @@ func (env *Env) grant(ctx context.Context, s *parser.Grant) (string, error) {
 	return "GRANT", nil
 }
 
-// grantedObjects returns the objects that the i-th name of a GRANT stands for.
-func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant, i int) ([]catalog.Descriptor, error) {
-	one := func(d catalog.Descriptor, err error) ([]catalog.Descriptor, error) {
-		return []catalog.Descriptor{d}, err
-	}
-	name := s.Names[i]
-	if s.Kind == parser.ObjectLargeObject {
-		return one(env.lockLargeObject(ctx, name))
-	}
+// grantedObjects returns the objects that a name in a GRANT stands for.
+func (env *Env) grantedObjects(
+	ctx context.Context, s *parser.Grant, n parser.ObjectName,
+) ([]catalog.Descriptor, error) {
 	if s.AllInSchema {
-		if err := env.warnOfMembersIn(ctx, s, name.Name); err != nil {
+		if err := env.warnOfMembersIn(ctx, s, n.Name.Name); err != nil {
 			return nil, err
 		}
-		return env.allInSchema(ctx, name.Name, s.Kind)
+		return env.allInSchema(ctx, n.Name.Name, s.Kind)
 	}
-	switch s.Kind {
-	case parser.ObjectSchema:
-		return one(env.objects.schemaNamed(ctx, name.Name))
-	case parser.ObjectDatabase:
-		return one(env.objects.databaseNamed(ctx, name.Name))
-	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine:
-		n := routineName{s.Kind, name, s.Parameters[i]}
-		f, err := env.findFunction(ctx, n)
-		if pgerror.Code(err) == pgerror.FeatureNotSupported { // The function is built in.
-			if member, err := env.memberNamed(ctx, n); member != 0 {
-				env.warnOfFixedPrivileges(s, member.Extension())
-				return nil, err
-			}
-		}
-		return one(f, err)
-	case parser.ObjectTable, parser.ObjectSequence:
-		r, err := env.catalog.Relation(ctx, nameOf(name))
-		if err == nil && r == nil {
-			err = catalog.UndefinedTable(nameOf(name))
-		} else if err == nil && s.Kind == parser.ObjectSequence && r.Kind() != catalog.SequenceKind {
-			err = pgerror.Newf(pgerror.WrongObjectType, "%q is not a sequence", r.Head().Name)
-		}
-		return one(r, err)
-	case parser.ObjectType, parser.ObjectDomain:
-		t, err := env.catalog.Type(ctx, nameOf(name))
-		if err == nil && t == nil {
-			err = cmp.Or[error](env.refuseMemberChange(ctx, routineName{kind: parser.ObjectType, name: name}),
-				pgerror.Newf(pgerror.UndefinedObject, "type %q does not exist", display(name)))
-		} else if err == nil && s.Kind == parser.ObjectDomain && t.Form != catalog.DomainForm {
-			err = pgerror.Newf(pgerror.WrongObjectType, "%q is not a domain", t.Name)
-		}
-		return one(t, err)
+	o, err := env.lookUp(ctx, n)
+	switch extension := types.OID(o.ID).Extension(); {
+	case err != nil:
+		return nil, err
+	case o.holder == nil && extension != nil && s.Kind.IsRoutine():
+		env.warnOfFixedPrivileges(s, extension)
+		return nil, nil
+	case o.holder == nil && s.Kind == parser.ObjectSchema:
+		schema, err := env.objects.schemaNamed(ctx, n.Name.Name)
+		return []catalog.Descriptor{schema}, err
+	case o.holder == nil:
+		return nil, o.refuseBuiltIn()
+	case !o.isWhole():
+		return nil, wrongObject("%q is an index", n.Name.Name)
+	case s.Kind == parser.ObjectSequence && o.checkKind() != nil:
+		return nil, o.checkKind()
 	}
-	return nil, pgerror.Unsupported("GRANT ON " + kindName(s.Kind))
+	return []catalog.Descriptor{o.holder}, nil
 }
 
 // allInSchema returns the objects of ALL TABLES, SEQUENCES or FUNCTIONS IN SCHEMA.
@@ -119,7 +101,7 @@ func (env *Env) allInSchema(ctx context.Context, name string, kind parser.Object
 	model, _ := modelOf(kind)
 	all, err := env.catalog.Newest().EveryDescriptor(ctx)
 	return slices.DeleteFunc(all, func(d catalog.Descriptor) bool {
-		if f, ok := d.(*catalog.Function); ok && (!f.Form.IsRoutine() || !isOfKind(f, kind)) {
+		if f, ok := d.(*catalog.Function); ok && !isOfKind(f, kind) {
 			return true
 		}
 		r, ok := d.(catalog.Relation)
@@ -178,6 +160,8 @@ func (env *Env) wantedPrivileges(
 	valid, what := catalog.AllPrivileges(d), catalog.KindName(d)
 	if s.Kind == parser.ObjectTable {
 		valid, what = catalog.AllPrivileges(&catalog.Table{})|catalog.MayUse, "relation"
+	} else if s.Kind == parser.ObjectGraph {
+		valid = catalog.MaySelect
 	}
 	columns = map[catalog.ColumnID]catalog.Privileges{}
 	for _, p := range s.Privileges {

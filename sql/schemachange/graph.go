@@ -48,90 +48,25 @@ func notGraph(r catalog.Relation) error {
 	return pgerror.Newf(pgerror.WrongObjectType, "%q is not a property graph", r.Head().Name)
 }
 
-// findGraph returns the property graph with a name. If there is none and missingOK is set, it returns nil.
-func (env *Env) findGraph(ctx context.Context, name parser.TableName, missingOK bool) (*catalog.View, error) {
-	r, err := env.catalog.Relation(ctx, nameOf(name))
+func (env *Env) findGraph(ctx context.Context, n parser.ObjectName) (object, error) {
+	r, err := env.catalog.Relation(ctx, nameOf(n.Name))
 	switch {
 	case err != nil:
-		return nil, err
-	case r == nil && missingOK:
-		env.report.notice(pgerror.SuccessfulCompletion, "property graph %q does not exist, skipping", display(name))
-		return nil, nil
+		return object{}, err
 	case r == nil:
-		return nil, pgerror.Newf(pgerror.UndefinedTable, "property graph %q does not exist", display(name))
+		return object{}, pgerror.Newf(pgerror.UndefinedTable, "property graph %q does not exist", display(n.Name))
 	case !catalog.IsGraph(r):
-		return nil, notGraph(r)
+		return object{}, notGraph(r)
 	}
-	return r.(*catalog.View), nil
-}
-
-// onGraphTag returns the command tag of an OnGraph.
-func onGraphTag(s *parser.OnGraph) string {
-	switch s := s.Statement.(type) {
-	case *parser.Drop:
-		return "DROP PROPERTY GRAPH"
-	case *parser.Comment:
-		return "COMMENT"
-	case *parser.Grant:
-		if s.Revoke {
-			return "REVOKE"
-		}
-		return "GRANT"
-	}
-	return "ALTER PROPERTY GRAPH"
-}
-
-// onGraph checks that a statement names property graphs, and runs it as one about views.
-func (env *Env) onGraph(ctx context.Context, s *parser.OnGraph) error {
-	var names []parser.TableName
-	statement, missingOK := s.Statement, false
-	switch s := statement.(type) {
-	case *parser.Drop:
-		names, missingOK = s.Names, s.IfExists
-	case *parser.Rename:
-		names, missingOK = []parser.TableName{s.Table}, s.IfExists
-	case *parser.SetSchema:
-		names, missingOK = []parser.TableName{s.Table}, s.IfExists
-	case *parser.AlterTable:
-		names, missingOK = []parser.TableName{s.Table}, s.IfExists
-	case *parser.Comment:
-		names = []parser.TableName{s.Table}
-	case *parser.Grant:
-		for _, p := range s.Privileges {
-			if _, err := privilegeFor(p.Name, catalog.MaySelect, "property graph"); err != nil {
-				return err
-			}
-		}
-		names = s.Names
-	default:
-		return pgerror.Unsupported("this statement on a property graph")
-	}
-	var found []parser.TableName
-	for _, name := range names {
-		if g, err := env.findGraph(ctx, name, missingOK); err != nil {
-			return err
-		} else if g != nil {
-			found = append(found, name)
-		}
-	}
-	if len(found) == 0 {
-		return nil
-	}
-	if drop, ok := statement.(*parser.Drop); ok {
-		statement = &parser.Drop{Kind: drop.Kind, Names: found, Cascade: drop.Cascade}
-	}
-	_, err := Execute(ctx, env, statement)
-	return err
+	return objectOf(r), nil
 }
 
 func (env *Env) alterGraph(ctx context.Context, s *parser.AlterGraph) error {
-	old, err := env.findGraph(ctx, s.Name, s.IfExists)
-	if err != nil || old == nil {
+	o, err := env.findAltered(ctx, parser.ObjectName{Kind: parser.ObjectGraph, Name: s.Name}, s.IfExists)
+	if o.holder == nil {
 		return err
 	}
-	if err := env.auth.requireOwner(old); err != nil {
-		return err
-	}
+	old := o.holder.(*catalog.View)
 	definition, err := env.binder.queryAsWritten(ctx, old.Query)
 	if err != nil {
 		return err

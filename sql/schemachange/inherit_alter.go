@@ -392,10 +392,10 @@ func (env *Env) renameInFamily(
 	ctx context.Context, t *catalog.Table, s *parser.Rename, what string,
 	origin func(*catalog.Table) catalog.Inherited, rename func(*catalog.Table) error,
 ) error {
-	if s.Table.Only && s.Kind != parser.ObjectAttribute && len(t.Children) > 0 {
-		return invalidTable("inherited %s %q must be renamed in child tables too", what, s.Name)
+	if s.Name.Only && s.Kind != parser.ObjectAttribute && len(t.Children) > 0 {
+		return invalidTable("inherited %s %q must be renamed in child tables too", what, s.Part)
 	}
-	refusal := invalidTable("cannot rename inherited %s %q", what, s.Name)
+	refusal := invalidTable("cannot rename inherited %s %q", what, s.Part)
 	if origin(t).InheritCount > 0 {
 		return refusal
 	}

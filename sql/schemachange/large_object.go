@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -11,52 +12,19 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// lockLargeObject returns the large object whose OID a statement gives as a name, for a change of its metadata.
-func (env *Env) lockLargeObject(ctx context.Context, name parser.TableName) (*catalog.LargeObject, error) {
-	oid, err := strconv.ParseUint(name.Name, 10, 32)
+// findLargeObject finds the large object whose OID a statement gives as a name, and locks it for a change of its
+// metadata.
+func (env *Env) findLargeObject(ctx context.Context, n parser.ObjectName) (object, error) {
+	oid, err := strconv.ParseUint(n.Name.Name, 10, 32)
 	if err != nil {
-		return nil, pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid input syntax for type oid: %q", name.Name)
+		return object{}, pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid input syntax for type oid: %q",
+			n.Name.Name)
 	}
 	o, err := env.catalog.LargeObject(ctx, catalog.ID(oid), kvpb.LockNoKeyUpdate)
-	if err == nil && o == nil {
-		err = catalog.UndefinedLargeObject(catalog.ID(oid))
+	if o == nil {
+		return object{}, cmp.Or[error](err, catalog.UndefinedLargeObject(catalog.ID(oid)))
 	}
-	return o, err
-}
-
-// changeLargeObjectOwner runs ALTER LARGE OBJECT.
-func (env *Env) changeLargeObjectOwner(ctx context.Context, name parser.TableName, owner string) error {
-	o, err := env.lockLargeObject(ctx, name)
-	switch {
-	case err != nil || o.Owner == owner:
-		return err
-	case !env.auth.rights.Owns(o):
-		return notPermitted("must be owner of large object %d", o.ID)
-	case !env.auth.rights.Has(owner):
-		return notPermitted("must be member of role %q", owner)
-	}
-	catalog.ChangeOwner(o, owner)
-	return env.catalog.WriteLargeObject(ctx, o)
-}
-
-// commentOnLargeObject runs COMMENT ON LARGE OBJECT.
-func (env *Env) commentOnLargeObject(ctx context.Context, s *parser.Comment) error {
-	o, err := env.lockLargeObject(ctx, s.Table)
-	if err != nil {
-		return err
-	}
-	if !env.auth.rights.Owns(o) {
-		return notPermitted("must be owner of large object %d", o.ID)
-	}
-	if d := env.catalog.CurrentDatabase(); !d.LargeObjectComments {
-		d = catalog.Clone(d)
-		d.LargeObjectComments = true
-		if err := env.catalog.Write(ctx, d); err != nil {
-			return err
-		}
-	}
-	o.Comment = s.Text
-	return env.catalog.WriteLargeObject(ctx, o)
+	return objectOf(o), err
 }
 
 // reassignLargeObjects is the part of REASSIGN OWNED for large objects.

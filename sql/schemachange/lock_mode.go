@@ -50,34 +50,24 @@ func (env *Env) queue(ctx context.Context, statement parser.Node) error {
 		return in(catalog.ShareUpdateExclusive, false, s.Table)
 	case *parser.Comment:
 		if isRelationKind(s.Kind) && s.Kind != parser.ObjectIndex {
-			return in(catalog.ShareUpdateExclusive, false, s.Table)
+			return in(catalog.ShareUpdateExclusive, false, s.Name)
 		}
 	case *parser.CreateTrigger:
 		return in(catalog.ShareRowExclusive, false, s.Table)
-	case *parser.RenameTrigger:
-		return in(catalog.AccessExclusive, false, s.Table)
-	case *parser.DropTrigger:
-		return in(catalog.AccessExclusive, false, s.Table)
 	case *parser.CreateRule:
-		return in(catalog.AccessExclusive, false, s.Table)
-	case *parser.RenameRule:
-		return in(catalog.AccessExclusive, false, s.Table)
-	case *parser.DropRule:
 		return in(catalog.AccessExclusive, false, s.Table)
 	case *parser.CreatePolicy:
 		return in(catalog.AccessExclusive, false, s.Table)
 	case *parser.AlterPolicy:
 		return in(catalog.AccessExclusive, false, s.Table)
-	case *parser.DropPolicy:
-		return in(catalog.AccessExclusive, false, s.Table)
 	case *parser.RefreshView:
 		return in(refreshMode(s), false, s.Name)
 	case *parser.Drop:
 		if s.Concurrently {
-			return in(catalog.ShareUpdateExclusive, false, s.Names...)
+			return in(catalog.ShareUpdateExclusive, false, s.Names()...)
 		}
 		if isRelationKind(s.Kind) {
-			return in(catalog.AccessExclusive, s.Kind == parser.ObjectTable, s.Names...)
+			return in(catalog.AccessExclusive, s.Kind == parser.ObjectTable, s.Names()...)
 		}
 	case *parser.Truncate:
 		return in(catalog.AccessExclusive, s.Cascade, s.Tables...)
@@ -101,14 +91,14 @@ func (env *Env) queue(ctx context.Context, statement parser.Node) error {
 		return in(catalog.ShareRowExclusive, false, referencedTables(constraints, columns)...)
 	case *parser.Rename:
 		if s.Kind == parser.ObjectIndex {
-			return in(catalog.ShareRowExclusive, false, s.Table)
+			return in(catalog.ShareRowExclusive, false, s.Name)
 		}
 		if isRelationKind(s.Kind) {
-			return in(catalog.AccessExclusive, false, s.Table)
+			return in(catalog.AccessExclusive, false, s.Name)
 		}
 	case *parser.SetSchema:
 		if isRelationKind(s.Kind) {
-			return in(catalog.AccessExclusive, false, s.Table)
+			return in(catalog.AccessExclusive, false, s.Name)
 		}
 	}
 	return nil
@@ -172,12 +162,8 @@ func (env *Env) ownTable(ctx context.Context, name catalog.Name) *catalog.Table 
 
 // isRelationKind reports whether the name of an object of this kind is that of a table or an index.
 func isRelationKind(k parser.ObjectKind) bool {
-	switch k {
-	case parser.ObjectTable, parser.ObjectIndex, parser.ObjectMaterializedView,
-		parser.ObjectColumn, parser.ObjectConstraint:
-		return true
-	}
-	return false
+	return k == parser.ObjectTable || k == parser.ObjectIndex || k == parser.ObjectMaterializedView ||
+		k.IsPartOfRelation()
 }
 
 // referencedTables returns the tables that new foreign keys reference.

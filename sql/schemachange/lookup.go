@@ -3,11 +3,13 @@ package schemachange
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"reflect"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 func nameOf(t parser.TableName) catalog.Name {
@@ -20,30 +22,14 @@ func display(t parser.TableName) string { return nameOf(t).String() }
 // findRelation finds a relation that is about to be changed, and checks that the user owns it. If it does not exist and
 // missingOK is set, findRelation sends a notice and returns nil.
 func (env *Env) findRelation(ctx context.Context, name parser.TableName, missingOK bool) (catalog.Relation, error) {
-	r, err := env.catalog.Relation(ctx, nameOf(name))
-	if err != nil {
+	r, err := env.existingRelation(ctx, name)
+	if code := pgerror.Code(err); missingOK && (code == pgerror.UndefinedTable || code == pgerror.InvalidSchemaName) {
+		env.report.notice(pgerror.SuccessfulCompletion, "relation %q does not exist, skipping", display(name))
+		return nil, nil
+	} else if err != nil {
 		return nil, err
 	}
-	if r == nil {
-		if name.Schema != "" && !missingOK {
-			if s, err := env.catalog.SchemaNamed(ctx, name.Schema); err != nil || s == nil {
-				if err == nil {
-					err = catalog.UndefinedSchema(name.Schema)
-				}
-				return nil, err
-			}
-		}
-		if missingOK {
-			env.report.notice(pgerror.SuccessfulCompletion, "relation %q does not exist, skipping", display(name))
-			return nil, nil
-		}
-		return nil, catalog.UndefinedTable(nameOf(name))
-	}
-	if t, ok := r.(*catalog.Table); ok && t.IsVirtual() || r.Head().ID < catalog.FirstUserID {
-		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system catalog",
-			r.Head().Name)
-	}
-	return r, env.auth.requireOwner(r)
+	return r, env.requireOwnerOf(ctx, objectOf(r))
 }
 
 // findTable is like findRelation, but fails unless the relation is a table.
@@ -57,6 +43,121 @@ func (env *Env) findTable(ctx context.Context, name parser.TableName, missingOK 
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not a table", r.Head().Name)
 	}
 	return t, nil
+}
+
+// findAnyRelation finds a table, view, sequence or index.
+func (env *Env) findAnyRelation(ctx context.Context, n parser.ObjectName) (object, error) {
+	r, err := env.catalog.Relation(ctx, nameOf(n.Name))
+	if r != nil {
+		return objectOf(r), err
+	} else if err != nil {
+		return object{}, env.report.at(err, n.Name.Position)
+	}
+	t, ix, err := env.catalog.Index(ctx, nameOf(n.Name))
+	if t == nil {
+		return object{}, cmp.Or[error](err, env.requireSchemaOf(ctx, n.Name), catalog.UndefinedTable(nameOf(n.Name)))
+	}
+	return object{Address: catalog.RelationAddress(ix.OID), holder: t, schema: t.Schema}, nil
+}
+
+// requireSchemaOf returns error 3F000 if a name is qualified with a schema that does not exist.
+func (env *Env) requireSchemaOf(ctx context.Context, name parser.TableName) (err error) {
+	if name.Schema != "" && name.Schema != catalog.TemporarySchemaAlias {
+		_, err = env.objects.schemaNamed(ctx, name.Schema)
+	}
+	return err
+}
+
+// findHolder finds the table, view, sequence or composite type whose part a statement names.
+func (env *Env) findHolder(ctx context.Context, n parser.ObjectName) (object, error) {
+	if n.Kind == parser.ObjectColumn || n.Kind == parser.ObjectAttribute {
+		if t, err := env.catalog.Type(ctx, nameOf(n.Name)); err != nil {
+			return object{}, err
+		} else if t != nil && t.Form == catalog.CompositeForm {
+			return objectOf(t), nil
+		}
+	}
+	r, err := env.existingRelation(ctx, n.Name)
+	if err != nil {
+		return object{}, err
+	}
+	return objectOf(r), nil
+}
+
+// existingRelation is like findRelation, but checks no privilege.
+func (env *Env) existingRelation(ctx context.Context, name parser.TableName) (catalog.Relation, error) {
+	r, err := env.catalog.Relation(ctx, nameOf(name))
+	if err != nil || r != nil {
+		return r, err
+	}
+	return nil, cmp.Or[error](env.requireSchemaOf(ctx, name), catalog.UndefinedTable(nameOf(name)))
+}
+
+func columnNamed(holder catalog.Descriptor, name string) (catalog.Address, error) {
+	relation, columns := holder.Head().ID, catalog.RelationColumns(holder)
+	if t, ok := holder.(*catalog.Type); ok {
+		relation, columns = t.RelationID, t.Columns
+	} else if holder.Kind() == catalog.SequenceKind {
+		return catalog.Address{}, wrongObject("cannot set comment on relation %q", holder.Head().Name).
+			WithDetail("This operation is not supported for sequences.")
+	}
+	for _, c := range columns {
+		if c.Name == name && !c.Dropped && !c.Hidden && c.State == catalog.Public {
+			return catalog.ColumnAddress(relation, c.ID), nil
+		}
+	}
+	return catalog.Address{}, pgerror.Newf(pgerror.UndefinedColumn, "column %q of relation %q does not exist", name,
+		holder.Head().Name)
+}
+
+// constraintNamed finds a constraint of a table or a domain.
+func constraintNamed(holder catalog.Descriptor, name string) (catalog.Address, error) {
+	oids, of := map[string]catalog.ID{}, fmt.Sprintf("table %q", holder.Head().Name)
+	var checks []catalog.Check
+	switch d := holder.(type) {
+	case *catalog.Type:
+		checks, of = d.Checks, "domain "+d.SQLName()
+	case *catalog.Table:
+		checks = d.Checks
+		for _, g := range d.Triggers {
+			oids[g.Constraint.Name] = g.Constraint.OID
+		}
+		for _, f := range d.ForeignKeys {
+			oids[f.Name] = f.OID
+		}
+		for _, ix := range d.AllIndexes() {
+			if ix.Constraint {
+				oids[ix.Name] = ix.ConstraintOID
+			}
+		}
+	}
+	for _, k := range checks {
+		oids[k.Name] = k.OID
+	}
+	if oids[name] == 0 {
+		return catalog.Address{}, pgerror.Newf(pgerror.UndefinedObject, "constraint %q for %s does not exist", name, of)
+	}
+	return catalog.ConstraintAddress(oids[name]), nil
+}
+
+// findSchema treats the schemas of the system catalogs as built in.
+func (env *Env) findSchema(ctx context.Context, n parser.ObjectName) (object, error) {
+	s, err := env.objects.schemaNamed(ctx, n.Name.Name)
+	switch {
+	case err != nil:
+		return object{}, err
+	case s.Virtual:
+		return builtIn(catalog.PgNamespace, types.OID(s.ID)), nil
+	}
+	return objectOf(s), nil
+}
+
+func (env *Env) findDatabase(ctx context.Context, n parser.ObjectName) (object, error) {
+	d, err := env.objects.databaseNamed(ctx, n.Name.Name)
+	if err != nil {
+		return object{}, err
+	}
+	return objectOf(d), nil
 }
 
 // creationSchema returns the schema in which a new object is created, and checks that the user may create objects
@@ -177,18 +278,10 @@ func visit(v reflect.Value, f func(any)) {
 
 // ownedIndex finds an index and its table, and checks that the user owns them.
 func (env *Env) ownedIndex(ctx context.Context, name parser.TableName) (*catalog.Table, *catalog.Index, error) {
-	t, ix, err := env.catalog.Index(ctx, nameOf(name))
+	o, err := env.findOwned(ctx, parser.ObjectName{Kind: parser.ObjectIndex, Name: name})
 	if err != nil {
 		return nil, nil, err
 	}
-	if t == nil {
-		if r, err := env.catalog.Relation(ctx, nameOf(name)); r == nil {
-			return nil, nil, cmp.Or[error](err, catalog.UndefinedTable(nameOf(name)))
-		}
-		return nil, nil, wrongObject("%q is not an index", name.Name)
-	}
-	if err = env.auth.requireOwner(t); pgerror.Code(err) == pgerror.InsufficientPrivilege {
-		err = notPermitted("must be owner of index %s", ix.Name)
-	}
-	return t, ix, err
+	t := o.holder.(*catalog.Table)
+	return t, t.IndexWithOID(o.ID), nil
 }

@@ -18,7 +18,7 @@ const operatorOptions = `leftarg rightarg function procedure commutator negator 
 // obsoleteMergeOptions imply MERGES. Their values are ignored.
 var obsoleteMergeOptions = []string{"sort1", "sort2", "ltcmp", "gtcmp"}
 
-func (env *Env) createOperator(ctx context.Context, f *catalog.Function, s *parser.Define) error {
+func (env *Env) createOperator(ctx context.Context, f *catalog.Operator, s *parser.Define) error {
 	options, err := env.readOptions(s.Options, operatorOptions, false, env.warnOfOption("operator"))
 	if err != nil {
 		return err
@@ -35,22 +35,20 @@ func (env *Env) createOperator(ctx context.Context, f *catalog.Function, s *pars
 	if function.Kind != types.ScalarFunction || function.ReturnTypes != nil {
 		return pgerror.Unsupported("an operator whose function is an aggregate or returns a set or several columns")
 	}
-	f.Parameters, f.Return = parametersOf(operands...), catalog.StoredTypeOf(function.Return)
-	f.Operator = &catalog.Operator{
-		Function: function.OID, Hashes: options.flag("hashes"),
-		Merges: options.flag("merges") || slices.ContainsFunc(obsoleteMergeOptions, options.has),
-	}
+	f.Operands, f.Result = catalog.StoredTypesOf(operands...), catalog.StoredTypeOf(function.Return)
+	f.Function, f.Hashes = function.OID, options.flag("hashes")
+	f.Merges = options.flag("merges") || slices.ContainsFunc(obsoleteMergeOptions, options.has)
 	if err := cmp.Or(env.auth.requireTypeUsage(ctx, function.Return), env.setEstimators(ctx, f, options),
 		checkOperator(f, options)); err != nil {
 		return err
 	}
-	old, err := env.objects.functionLike(ctx, f)
+	old, err := definitionLike(ctx, env, f)
 	switch {
 	case err != nil:
 		return err
 	case old == nil:
 		f.ID, err = env.catalog.NewID(ctx)
-	case old.Operator.Function != 0:
+	case old.Function != 0:
 		return pgerror.Newf(pgerror.DuplicateFunction, "operator %s already exists", f.Name)
 	default:
 		f.Header, err = catalog.Clone(old).Header, env.auth.requireOwner(old)
@@ -67,7 +65,7 @@ func (env *Env) createOperator(ctx context.Context, f *catalog.Function, s *pars
 	return env.rewriteOperator(ctx, f)
 }
 
-func (env *Env) rewriteOperator(ctx context.Context, f *catalog.Function) error {
+func (env *Env) rewriteOperator(ctx context.Context, f *catalog.Operator) error {
 	f.ResolveTypesIn(env.catalog.TypeSet())
 	return env.catalog.Write(ctx, f)
 }
@@ -98,21 +96,20 @@ func (env *Env) operands(ctx context.Context, options defineOptions) (operands [
 }
 
 // checkOperator checks that the operator's signature permits its options.
-func checkOperator(f *catalog.Function, options defineOptions) error {
-	o := f.Operator
+func checkOperator(f *catalog.Operator, options defineOptions) error {
 	for _, rule := range []struct {
 		given, binary, boolean bool
 		what                   string
 	}{
 		{options.has("commutator"), true, false, "have commutators"},
 		{options.has("negator"), false, true, "have negators"},
-		{o.Restrict != 0, false, true, "have restriction selectivity"},
-		{o.Join != 0, true, true, "have join selectivity"}, {o.Merges, true, true, "merge join"},
-		{o.Hashes, true, true, "hash"},
+		{f.Restrict != 0, false, true, "have restriction selectivity"},
+		{f.Join != 0, true, true, "have join selectivity"}, {f.Merges, true, true, "merge join"},
+		{f.Hashes, true, true, "hash"},
 	} {
-		if rule.given && rule.binary && len(f.Parameters) != 2 {
+		if rule.given && rule.binary && len(f.Operands) != 2 {
 			return invalidDefinition("only binary operators can %s", rule.what)
-		} else if rule.given && rule.boolean && f.Return.OID != types.BooleanOID {
+		} else if rule.given && rule.boolean && f.Result.OID != types.BooleanOID {
 			return invalidDefinition("only boolean operators can %s", rule.what)
 		}
 	}
@@ -120,15 +117,15 @@ func checkOperator(f *catalog.Function, options defineOptions) error {
 }
 
 // setEstimators applies the options RESTRICT and JOIN. One without a value removes the estimator.
-func (env *Env) setEstimators(ctx context.Context, f *catalog.Function, options defineOptions) error {
+func (env *Env) setEstimators(ctx context.Context, f *catalog.Operator, options defineOptions) error {
 	internal, _ := types.ByOID(types.InternalOID)
 	for _, e := range []struct {
 		option string
 		oid    *types.OID
 		args   []*types.T
 	}{
-		{"restrict", &f.Operator.Restrict, []*types.T{internal, types.OIDType, internal, types.Int4}},
-		{"join", &f.Operator.Join, []*types.T{internal, types.OIDType, internal, types.Int2, internal}},
+		{"restrict", &f.Restrict, []*types.T{internal, types.OIDType, internal, types.Int4}},
+		{"join", &f.Join, []*types.T{internal, types.OIDType, internal, types.Int2, internal}},
 	} {
 		if options[e.option].Type != nil {
 			o, err := env.exactFunction(ctx, options.objectName(e.option), e.args...)
@@ -145,20 +142,20 @@ func (env *Env) setEstimators(ctx context.Context, f *catalog.Function, options 
 
 // linkOperators sets the commutator and the negator of a new operator, and links them back to it.
 func (env *Env) linkOperators(
-	ctx context.Context, f *catalog.Function, options defineOptions, operands []*types.T,
+	ctx context.Context, f *catalog.Operator, options defineOptions, operands []*types.T,
 ) (err error) {
 	if options.has("commutator") {
 		swapped := []*types.T{operands[1], operands[0]}
 		link := func(o *catalog.Operator) *types.OID { return &o.Commutator }
-		f.Operator.Commutator, err = env.linkOperator(ctx, f, options.objectName("commutator"), swapped, link)
+		f.Commutator, err = env.linkOperator(ctx, f, options.objectName("commutator"), swapped, link)
 		if err != nil {
 			return err
 		}
 	}
 	if options.has("negator") {
 		link := func(o *catalog.Operator) *types.OID { return &o.Negator }
-		f.Operator.Negator, err = env.linkOperator(ctx, f, options.objectName("negator"), operands, link)
-		if f.Operator.Negator == types.OID(f.ID) {
+		f.Negator, err = env.linkOperator(ctx, f, options.objectName("negator"), operands, link)
+		if f.Negator == types.OID(f.ID) {
 			return invalidDefinition("operator cannot be its own negator or sort operator")
 		}
 	}
@@ -168,24 +165,23 @@ func (env *Env) linkOperators(
 // linkOperator returns the OID of another operator, and makes its field link refer to f unless that is set already.
 // If there is no such operator, it creates a shell.
 func (env *Env) linkOperator(
-	ctx context.Context, f *catalog.Function, name parser.TableName, operands []*types.T,
+	ctx context.Context, f *catalog.Operator, name parser.TableName, operands []*types.T,
 	link func(*catalog.Operator) *types.OID,
 ) (types.OID, error) {
-	other, err := env.definitionTaking(ctx, catalog.OperatorForm, name, operands)
+	other, err := catalog.DefinitionTaking(ctx, env.catalog, catalog.OperatorKind, nameOf(name), operands...)
 	if err != nil {
 		return 0, err
 	}
-	if other != nil {
+	if other, ok := other.(*catalog.Operator); ok {
 		if other.ID == f.ID {
 			return types.OID(f.ID), nil
 		}
-		linked, o := catalog.Clone(other), *other.Operator
-		if present, err := env.catalog.RelationByID(ctx, catalog.ID(*link(&o))); err != nil {
+		linked := catalog.Clone(other)
+		if present, err := env.catalog.RelationByID(ctx, catalog.ID(*link(linked))); err != nil {
 			return 0, err
-		} else if _, builtIn := types.OperatorByOID(*link(&o)); present == nil && !builtIn {
-			*link(&o) = types.OID(f.ID)
+		} else if _, isBuiltIn := types.OperatorByOID(*link(linked)); present == nil && !isBuiltIn {
+			*link(linked) = types.OID(f.ID)
 		}
-		linked.Operator = &o
 		return types.OID(other.ID), cmp.Or(env.auth.requireOwner(other), env.catalog.Write(ctx, linked))
 	}
 	if o := builtInOperator(name, operands); o != nil {
@@ -195,15 +191,14 @@ func (env *Env) linkOperator(
 	if err != nil {
 		return 0, err
 	}
-	shell := &catalog.Function{
-		Header: catalog.Header{Name: name.Name, Owner: env.auth.user}, Schema: schema.ID, Database: f.Database,
-		Form: catalog.OperatorForm, Volatility: 'i', Parameters: parametersOf(operands...),
-		Return: catalog.StoredTypeOf(types.Void), Operator: &catalog.Operator{},
+	shell := &catalog.Operator{
+		DefinitionHeader: env.newDefinition(name.Name, schema.ID), Operands: catalog.StoredTypesOf(operands...),
+		Result: catalog.StoredTypeOf(types.Void),
 	}
-	if shell.Schema == f.Schema && shell.HasSignatureOf(f) {
+	if shell.Schema == f.Schema && catalog.HaveSameSignature(shell, f) {
 		return types.OID(f.ID), nil
 	}
-	*link(shell.Operator) = types.OID(f.ID)
+	*link(shell) = types.OID(f.ID)
 	err = env.createDefinition(ctx, shell)
 	return types.OID(shell.ID), err
 }
@@ -229,11 +224,27 @@ func (env *Env) operatorOID(ctx context.Context, name parser.TableName, operands
 	if o := builtInOperator(name, operands); o != nil {
 		return o.OID, nil
 	}
-	f, err := env.definitionTaking(ctx, catalog.OperatorForm, name, operands)
+	f, err := catalog.DefinitionTaking(ctx, env.catalog, catalog.OperatorKind, nameOf(name), operands...)
 	if f == nil {
 		return 0, err
 	}
-	return types.OID(f.ID), nil
+	return types.OID(f.Head().ID), nil
+}
+
+func (env *Env) findOperator(ctx context.Context, n parser.ObjectName) (object, error) {
+	operands, err := env.parameterTypes(ctx, n.Parameters)
+	if err := cmp.Or(env.requireSchemaOf(ctx, n.Name), err); err != nil {
+		return object{}, err
+	}
+	d, err := catalog.DefinitionTaking(ctx, env.catalog, catalog.OperatorKind, nameOf(n.Name), operands...)
+	if d != nil {
+		return objectOf(d), nil
+	}
+	found, failed := env.builtInsNamed(ctx, n, types.MemberOperators(n.Name.Name), types.Operators(n.Name.Name))
+	if err != nil || len(found) == 0 {
+		return object{}, cmp.Or(err, failed, undefinedOperator(n.Name, operands))
+	}
+	return builtIn(catalog.PgOperator, found[0].OID), nil
 }
 
 func undefinedOperator(name parser.TableName, operands []*types.T) error {
@@ -254,12 +265,12 @@ func (env *Env) alterOperator(ctx context.Context, s *parser.AlterOperator) erro
 		}
 		options[o.Name] = o
 	}
-	old, err := env.ownedFunction(ctx, routineName{parser.ObjectOperator, s.Name, s.Parameters})
+	old, err := owned[*catalog.Operator](ctx, env,
+		parser.ObjectName{Kind: parser.ObjectOperator, Name: s.Name, Parameters: s.Parameters})
 	if err != nil {
 		return err
 	}
-	f, operator := catalog.Clone(old), *old.Operator
-	f.Operator = &operator
+	f := catalog.Clone(old)
 	if err := cmp.Or(env.setEstimators(ctx, f, options), checkOperator(f, options)); err != nil {
 		return err
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // reassignOwned runs REASSIGN OWNED.
@@ -22,13 +21,7 @@ func (env *Env) reassignOwned(ctx context.Context, s *parser.ReassignOwned) erro
 	if !env.auth.rights.Has(to.Name) {
 		return notPermitted("permission denied to reassign objects")
 	}
-	if err := env.reassignEventTriggers(ctx, owners, to.Name); err != nil {
-		return err
-	}
-	if err := env.disownPublications(ctx, owners, to.Name); err != nil {
-		return err
-	}
-	if err := env.reassignSubscriptions(ctx, owners, to.Name); err != nil {
+	if err := env.disownParts(ctx, owners, to.Name); err != nil {
 		return err
 	}
 	if err := env.reassignLargeObjects(ctx, owners, to.Name); err != nil {
@@ -69,11 +62,7 @@ func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 	if err != nil {
 		return err
 	}
-	isOwned := func(g catalog.EventTrigger) bool { return slices.Contains(owners, g.Owner) }
-	if err := env.objects.removeEventTriggers(ctx, isOwned); err != nil {
-		return err
-	}
-	if err := env.disownPublications(ctx, owners, ""); err != nil {
+	if err := env.disownParts(ctx, owners, ""); err != nil {
 		return err
 	}
 	if err := env.dropOwnedLargeObjects(ctx, owners); err != nil {
@@ -176,9 +165,8 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 		if t, ok := d.(*catalog.Table); ok {
 			for _, p := range t.Policies {
 				if slices.Contains(p.Roles, role) {
-					lines = append(lines,
-						"target of "+env.objects.describeAddress(ctx, t,
-							catalog.Address{Catalog: catalog.PgPolicy, ID: p.OID}))
+					policy := catalog.Address{Catalog: catalog.PgPolicy, ID: p.OID}
+					lines = append(lines, "target of "+env.objects.describeAddress(ctx, t, policy))
 				}
 			}
 		}
@@ -188,19 +176,9 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 				return nil, err
 			}
 			lines = append(lines, more...)
-			for _, g := range database.EventTriggers {
-				if g.Owner == role {
-					lines = append(lines, "owner of event trigger "+g.Name)
-				}
-			}
-			for _, p := range database.Publications {
-				if p.Owner == role {
-					lines = append(lines, "owner of publication "+p.Name)
-				}
-			}
-			for _, b := range database.Subscriptions {
-				if b.Owner == role {
-					lines = append(lines, "owner of subscription "+b.Name)
+			for _, p := range partsOf(database) {
+				if *p.owner == role {
+					lines = append(lines, "owner of "+noun(p.kind)+" "+*p.name)
 				}
 			}
 			for _, p := range database.DefaultPrivileges {
@@ -213,58 +191,4 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 		}
 	}
 	return lines, nil
-}
-
-func (env *Env) changeOwnerOf(ctx context.Context, s *parser.AlterOwner) error {
-	owner, err := env.auth.ownerOf(ctx, s.Owner)
-	if err != nil {
-		return err
-	}
-	var d catalog.Descriptor
-	switch s.Kind {
-	case parser.ObjectLargeObject:
-		return env.changeLargeObjectOwner(ctx, s.Name, owner)
-	case parser.ObjectSchema:
-		schema, err := env.catalog.SchemaNamed(ctx, s.Name.Name)
-		if err != nil {
-			return err
-		}
-		if schema == nil {
-			return catalog.UndefinedSchema(s.Name.Name)
-		}
-		d = schema
-	case parser.ObjectDatabase:
-		database, err := env.catalog.DatabaseNamed(ctx, s.Name.Name)
-		if err != nil {
-			return err
-		}
-		if database == nil {
-			return pgerror.Newf(pgerror.InvalidCatalogName, "database %q does not exist", s.Name.Name)
-		}
-		d = database
-	case parser.ObjectType, parser.ObjectDomain:
-		t, err := env.typeToChange(ctx, s.Name)
-		if err != nil {
-			return err
-		}
-		d = t
-	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine, parser.ObjectAggregate,
-		parser.ObjectOperator, parser.ObjectCollation, parser.ObjectConfiguration, parser.ObjectDictionary:
-		if d, err = env.findFunction(ctx, routineName{s.Kind, s.Name, s.Parameters}); err != nil {
-			return err
-		}
-	case parser.ObjectStatistics:
-		return env.changeStatisticsOwner(ctx, s.Name, owner)
-	default:
-		return pgerror.Unsupported("ALTER " + kindName(s.Kind) + " OWNER TO")
-	}
-	if err := env.auth.requireOwner(d); err != nil {
-		return err
-	}
-	if err := env.auth.checkNewOwner(ctx, d, owner); err != nil {
-		return err
-	}
-	n := catalog.Clone(d)
-	catalog.ChangeOwner(n, owner)
-	return env.catalog.Write(ctx, n)
 }

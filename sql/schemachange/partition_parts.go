@@ -52,7 +52,7 @@ func (env *Env) releaseParts(ctx context.Context, parent, t *catalog.Table, chec
 	}
 	for _, g := range t.Triggers {
 		if g.Parent != 0 {
-			if err := env.objects.removePart(ctx, partID{t.ID, g.OID}); err != nil {
+			if err := env.objects.removeTriggerCopy(ctx, t.ID, g.OID); err != nil {
 				return err
 			}
 		}
@@ -211,14 +211,13 @@ func (a *alteration) passOnFiring(c *parser.AlterCommand) {
 	}
 }
 
-// requireOwnTrigger returns an error if a trigger that is about to be dropped is a copy.
-func (env *Env) requireOwnTrigger(ctx context.Context, r catalog.Relation, g *catalog.Trigger) error {
-	if g.Parent == 0 {
-		return nil
-	}
-	parent, err := env.catalog.TableByID(ctx, r.(*catalog.Table).Parents[0])
-	if err != nil {
-		return err
-	}
-	return requiredBy(env.objects.describeTrigger(ctx, r, g.Name), env.objects.describeTrigger(ctx, parent, g.Name))
+// removeTriggerCopy removes a trigger that a table has got from its former parent, together with its own copies.
+func (ds *descriptors) removeTriggerCopy(ctx context.Context, table, trigger catalog.ID) error {
+	return ds.edit(ctx, catalog.AccessExclusive, table, func(t *catalog.Table) error {
+		t.Triggers.Remove(trigger)
+		return ds.editTriggerCopies(ctx, t, trigger, func(partition *catalog.Table, copied catalog.Trigger) error {
+			partition.Triggers.Remove(copied.OID)
+			return nil
+		})
+	})
 }

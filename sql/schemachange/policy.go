@@ -27,7 +27,7 @@ func duplicatePolicy(t *catalog.Table, name string) error {
 	return pgerror.Newf(pgerror.DuplicateObject, "policy %q for table %q already exists", name, t.Name)
 }
 
-func undefinedPolicy(t *catalog.Table, name string) error {
+func undefinedPolicy(t *catalog.Header, name string) error {
 	return pgerror.Newf(pgerror.UndefinedObject, "policy %q for table %q does not exist", name, t.Name)
 }
 
@@ -64,20 +64,37 @@ func (env *Env) alterPolicy(ctx context.Context, s *parser.AlterPolicy) error {
 	}
 	p := t.PolicyNamed(s.Name)
 	switch {
-	case s.NewName != "" && t.PolicyNamed(s.NewName) != nil:
-		return duplicatePolicy(t, s.NewName)
 	case p == nil:
-		return undefinedPolicy(t, s.Name)
-	case s.NewName != "":
-		p.Name = s.NewName
+		return undefinedPolicy(t.Head(), s.Name)
 	case s.Check != nil && (p.Command == catalog.SelectCommand || p.Command == catalog.DeleteCommand):
 		return pgerror.New(pgerror.Syntax, "only USING expression allowed for SELECT, DELETE")
 	}
 	return env.storePolicy(ctx, t, p, &s.Policy)
 }
 
+func policyNamed(holder catalog.Descriptor, name string) (catalog.Address, error) {
+	if t, ok := holder.(*catalog.Table); ok && t.PolicyNamed(name) != nil {
+		return catalog.Address{Catalog: catalog.PgPolicy, ID: t.PolicyNamed(name).OID}, nil
+	}
+	return catalog.Address{}, undefinedPolicy(holder.Head(), name)
+}
+
+func (env *Env) renamePolicy(ctx context.Context, _ object, s *parser.Rename) error {
+	t, err := env.lockPolicyTable(ctx, s.Name)
+	switch {
+	case err != nil:
+		return err
+	case t.PolicyNamed(s.NewName) != nil:
+		return duplicatePolicy(t, s.NewName)
+	case t.PolicyNamed(s.Part) == nil:
+		return undefinedPolicy(t.Head(), s.Part)
+	}
+	t.PolicyNamed(s.Part).Name = s.NewName
+	return env.catalog.Write(ctx, t)
+}
+
 // storePolicy applies the TO, USING and WITH CHECK clauses of the statement s to p, which is a policy of the locked
-// table t. It then writes the table and registers the policy's dependencies.
+// table t. It then writes the table.
 func (env *Env) storePolicy(ctx context.Context, t *catalog.Table, p *catalog.Policy, s *parser.Policy) (err error) {
 	if s.Using != nil && p.Command == catalog.InsertCommand {
 		return pgerror.New(pgerror.Syntax, "only WITH CHECK expression allowed for INSERT")
@@ -127,26 +144,6 @@ func (env *Env) policyText(
 	return text, err
 }
 
-// dropPolicy runs DROP POLICY.
-func (env *Env) dropPolicy(ctx context.Context, s *parser.DropPolicy) error {
-	if t, err := env.findTable(ctx, s.Table, s.IfExists); err != nil || t == nil {
-		return err
-	}
-	t, err := env.lockPolicyTable(ctx, s.Table)
-	switch {
-	case err != nil:
-		return err
-	case t.PolicyNamed(s.Name) != nil:
-		t.RemovePolicy(s.Name)
-		return env.catalog.Write(ctx, t)
-	case s.IfExists:
-		env.report.notice(pgerror.SuccessfulCompletion, "policy %q for relation %q does not exist, skipping", s.Name,
-			display(s.Table))
-		return nil
-	}
-	return undefinedPolicy(t, s.Name)
-}
-
 // setRowSecurity runs the subcommands ENABLE, DISABLE, FORCE and NO FORCE ROW LEVEL SECURITY.
 func (a *alteration) setRowSecurity(kind parser.AlterCommandKind) error {
 	switch kind {
@@ -156,19 +153,4 @@ func (a *alteration) setRowSecurity(kind parser.AlterCommandKind) error {
 		a.table.ForceRowSecurity = kind == parser.ForceRowSecurity
 	}
 	return nil
-}
-
-func (env *Env) commentOnPolicy(ctx context.Context, s *parser.CommentOnPolicy) error {
-	t, err := env.findTable(ctx, s.Table, false)
-	if err != nil {
-		return err
-	}
-	return env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
-		p := n.PolicyNamed(s.Name)
-		if p == nil {
-			return undefinedPolicy(n, s.Name)
-		}
-		p.Comment = s.Text
-		return nil
-	})
 }

@@ -88,15 +88,11 @@ func setPublicationOptions(p *catalog.Publication, options []parser.Option) erro
 func (env *Env) changePublication(
 	ctx context.Context, name string, change func(*catalog.Database, *catalog.Publication) error,
 ) error {
+	if _, err := env.findOwned(ctx, simpleName(parser.ObjectPublication, name)); err != nil {
+		return err
+	}
 	database := catalog.Clone(env.catalog.CurrentDatabase())
-	p := database.PublicationNamed(name)
-	if p == nil {
-		return pgerror.Newf(pgerror.UndefinedObject, "publication %q does not exist", name)
-	}
-	if !env.auth.rights.Has(p.Owner) {
-		return notPermitted("must be owner of publication %s", name)
-	}
-	if err := change(database, p); err != nil {
+	if err := change(database, database.PublicationNamed(name)); err != nil {
 		return err
 	}
 	return env.catalog.Write(ctx, database)
@@ -106,13 +102,6 @@ func (env *Env) changePublication(
 func (env *Env) alterPublication(ctx context.Context, s *parser.AlterPublication) error {
 	return env.changePublication(ctx, s.Name, func(database *catalog.Database, p *catalog.Publication) error {
 		switch {
-		case s.Owner != "":
-			return env.setPublicationOwner(ctx, database, p, s.Owner)
-		case s.NewName != "" && database.PublicationNamed(s.NewName) != nil:
-			return duplicatePublication(s.NewName)
-		case s.NewName != "":
-			p.Name = s.NewName
-			return nil
 		case s.Action == "":
 			if err := setPublicationOptions(p, s.Options); err != nil {
 				return err
@@ -132,12 +121,11 @@ func (env *Env) alterPublication(ctx context.Context, s *parser.AlterPublication
 	})
 }
 
-func (env *Env) setPublicationOwner(
-	ctx context.Context, database *catalog.Database, p *catalog.Publication, name string,
-) error {
-	owner, err := env.auth.ownerOf(ctx, name)
-	if err != nil || owner == p.Owner {
-		return err
+func (env *Env) setPublicationOwner(ctx context.Context, o object, owner string) error {
+	database := o.holder.(*catalog.Database)
+	p := database.PublicationNamed(o.name.Name.Name)
+	if owner == p.Owner {
+		return nil
 	}
 	if !env.auth.rights.Superuser() {
 		if !env.auth.rights.Has(owner) {
@@ -163,51 +151,18 @@ func (env *Env) setPublicationOwner(
 				WithHint("The owner of a FOR %s publication must be a superuser.", kind)
 		}
 	}
-	p.Owner = owner
-	return nil
+	return env.storeOwner(ctx, o, owner)
 }
 
-// commentOnPublication runs COMMENT ON PUBLICATION.
-func (env *Env) commentOnPublication(ctx context.Context, s *parser.CommentOnPublication) error {
-	return env.changePublication(ctx, s.Name, func(_ *catalog.Database, p *catalog.Publication) error {
-		p.Comment = s.Text
-		return nil
-	})
-}
-
-// dropPublications runs DROP PUBLICATION.
-func (env *Env) dropPublications(ctx context.Context, s *parser.DropPublication) error {
-	for i, name := range s.Names {
-		if slices.Contains(s.Names[:i], name) {
-			continue
-		}
-		if s.IfExists && env.catalog.CurrentDatabase().PublicationNamed(name) == nil {
-			env.report.notice(pgerror.SuccessfulCompletion, "publication %q does not exist, skipping", name)
-			continue
-		}
-		err := env.changePublication(ctx, name, func(database *catalog.Database, p *catalog.Publication) error {
+func (env *Env) dropPublications(ctx context.Context, _ *parser.Drop, objects []object) (err error) {
+	for i := 0; i < len(objects) && err == nil; i++ {
+		name := objects[i].name.Name.Name
+		err = env.changePublication(ctx, name, func(database *catalog.Database, p *catalog.Publication) error {
 			err := env.changePublished(ctx, p, "SET", nil)
 			database.Publications = slices.DeleteFunc(database.Publications,
 				func(p catalog.Publication) bool { return p.Name == name })
 			return err
 		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// disownPublications is the part of REASSIGN OWNED for publications or, if to is empty, that of DROP OWNED.
-func (env *Env) disownPublications(ctx context.Context, owners []string, to string) (err error) {
-	for _, p := range env.catalog.CurrentDatabase().Publications {
-		switch {
-		case err != nil || !slices.Contains(owners, p.Owner):
-		case to == "":
-			err = env.dropPublications(ctx, &parser.DropPublication{Names: []string{p.Name}})
-		default:
-			err = env.alterPublication(ctx, &parser.AlterPublication{Name: p.Name, Owner: to})
-		}
 	}
 	return err
 }

@@ -45,7 +45,7 @@ func (env *Env) createRange(ctx context.Context, s *parser.Define) error {
 	}
 	m.Base = t.T()
 	for _, created := range []*catalog.Type{t, m} {
-		if err := env.createType(ctx, created); err != nil {
+		if err := env.create(ctx, created); err != nil {
 			return err
 		}
 	}
@@ -108,7 +108,7 @@ func (env *Env) rangeDifference(ctx context.Context, name parser.TableName, subt
 
 func (env *Env) createConstructors(ctx context.Context, t, m *catalog.Type) error {
 	bound, one, several := t.Base.WithCollation(nil, false), m.Base, m.Base.Multirange
-	variadic := parametersOf(types.ArrayTypeOf(one))
+	variadic := catalog.ParametersOf(types.ArrayTypeOf(one))
 	variadic[0].Mode = catalog.Variadic
 	var f *catalog.Function
 	for _, c := range []struct {
@@ -116,10 +116,10 @@ func (env *Env) createConstructors(ctx context.Context, t, m *catalog.Type) erro
 		body       string
 		parameters []catalog.Parameter
 	}{
-		{t, "range_constructor2", parametersOf(bound, bound)},
-		{t, "range_constructor3", parametersOf(bound, bound, types.Text)},
+		{t, "range_constructor2", catalog.ParametersOf(bound, bound)},
+		{t, "range_constructor3", catalog.ParametersOf(bound, bound, types.Text)},
 		{m, "multirange_constructor0", nil}, {m, "multirange_constructor2", variadic},
-		{m, "multirange_constructor1", parametersOf(one)},
+		{m, "multirange_constructor1", catalog.ParametersOf(one)},
 	} {
 		f = &catalog.Function{
 			Header: catalog.Header{Name: c.of.Name, Owner: catalog.DefaultSuperuserName},
@@ -131,14 +131,7 @@ func (env *Env) createConstructors(ctx context.Context, t, m *catalog.Type) erro
 			return err
 		}
 	}
-	cast := env.newCast(one, several, catalog.Cast{Function: types.OID(f.ID), Context: types.ExplicitCast})
-	cast.PartOf = m.ID
+	cast := env.newCast(one, several)
+	cast.Function, cast.PartOf = types.OID(f.ID), m.ID
 	return env.createDefinition(ctx, cast)
-}
-
-// isPartOfRange reports whether d is a multirange type, a constructor or a cast that was created with a range type.
-func isPartOfRange(d catalog.Relation) bool {
-	t, isType := d.(*catalog.Type)
-	f, isFunction := d.(*catalog.Function)
-	return isType && t.Form == catalog.MultirangeForm || isFunction && f.PartOf != 0
 }

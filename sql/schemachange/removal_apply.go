@@ -127,10 +127,8 @@ func (r *removal) detach(ctx context.Context, d catalog.Descriptor) (err error) 
 				c.OwnedSequence = 0
 			}
 		})
-	case *catalog.Function:
-		if d.Form == catalog.ExtensionForm {
-			return env.dropMemberComments(ctx, d.Name)
-		}
+	case *catalog.Extension:
+		return env.dropMemberComments(ctx, d.Name)
 	case *catalog.Table:
 		for i := 0; err == nil && i < len(d.Parents); i++ {
 			err = r.edit(ctx, d.Parents[i], func(parent *catalog.Table) { removeChild(parent, id) })

@@ -4,69 +4,16 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-func (env *Env) rename(ctx context.Context, s *parser.Rename) error {
-	switch s.Kind {
-	case parser.ObjectTable, parser.ObjectView, parser.ObjectSequence, parser.ObjectIndex,
-		parser.ObjectMaterializedView:
-		return env.renameRelation(ctx, s)
-	case parser.ObjectColumn:
-		return env.renameColumn(ctx, s)
-	case parser.ObjectConstraint:
-		return env.renameConstraint(ctx, s)
-	case parser.ObjectType, parser.ObjectDomain:
-		t, err := env.typeToChange(ctx, s.Table)
-		if err != nil {
-			return err
-		}
-		return env.moveType(ctx, t, s.NewName, nil)
-	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine, parser.ObjectAggregate,
-		parser.ObjectOperator, parser.ObjectCollation, parser.ObjectConfiguration, parser.ObjectDictionary:
-		return env.moveFunction(ctx, routineName{s.Kind, s.Table, s.Parameters}, s.NewName, "")
-	case parser.ObjectStatistics:
-		return env.moveStatistics(ctx, s.Table, s.NewName, "")
-	case parser.ObjectAttribute:
-		return env.renameAttribute(ctx, s)
-	case parser.ObjectDomainConstraint:
-		return env.renameDomainCheck(ctx, s)
-	case parser.ObjectSchema:
-		return env.renameSchema(ctx, s)
-	case parser.ObjectDatabase:
-		return env.renameDatabase(ctx, s)
-	case parser.ObjectRole:
-		return env.renameRole(ctx, s)
-	}
-	return pgerror.Unsupported("ALTER " + kindName(s.Kind) + " RENAME")
-}
-
-func (env *Env) renameRelation(ctx context.Context, s *parser.Rename) error {
-	r, err := env.catalog.Relation(ctx, nameOf(s.Table))
-	if err != nil {
-		return err
-	}
-	if r == nil {
-		t, ix, err := env.catalog.Index(ctx, nameOf(s.Table))
-		if err != nil {
-			return err
-		}
-		if t != nil {
-			return env.renameIndex(ctx, t, ix.ID, s.NewName)
-		}
-	}
-	if r, err = env.findRelation(ctx, s.Table, s.IfExists); err != nil || r == nil {
-		return err
-	}
-	got := kindOf(r)
-	if s.Kind != got && s.Kind != parser.ObjectTable && s.Kind != parser.ObjectIndex {
-		article := map[parser.ObjectKind]string{parser.ObjectView: "a view", parser.ObjectSequence: "a sequence",
-			parser.ObjectMaterializedView: "a materialized view"}
-		return pgerror.Newf(pgerror.WrongObjectType, "%q is not %s", r.Head().Name, article[s.Kind])
+func (env *Env) renameRelation(ctx context.Context, o object, s *parser.Rename) error {
+	r := o.holder.(catalog.Relation)
+	if t, ok := r.(*catalog.Table); ok && !o.isWhole() {
+		return env.renameIndex(ctx, t, t.IndexWithOID(o.ID).ID, s.NewName)
 	}
 	if s.NewName == r.Head().Name || env.catalog.NameTaken(r.SchemaOf(), s.NewName) {
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.NewName)
@@ -90,9 +37,6 @@ func (env *Env) move(ctx context.Context, r catalog.Relation, name string, schem
 }
 
 func (env *Env) renameIndex(ctx context.Context, t *catalog.Table, id catalog.IndexID, name string) error {
-	if !env.auth.rights.Owns(t) {
-		return notPermitted("must be owner of index %s", t.Index(id).Name)
-	}
 	if err := env.auth.requireCreateInSchemaOf(ctx, t); err != nil {
 		return err
 	}
@@ -111,10 +55,10 @@ func (env *Env) renameIndex(ctx context.Context, t *catalog.Table, id catalog.In
 	return env.catalog.Write(ctx, n)
 }
 
-func (env *Env) renameColumn(ctx context.Context, s *parser.Rename) error {
-	r, err := env.findRelation(ctx, s.Table, s.IfExists)
-	if err != nil || r == nil {
-		return err
+func (env *Env) renameColumn(ctx context.Context, o object, s *parser.Rename) error {
+	r := o.holder.(catalog.Relation)
+	if t, ok := r.(*catalog.Type); ok {
+		return env.renameAttribute(ctx, t, s)
 	}
 	if catalog.IsSystemColumn(s.NewName) {
 		return pgerror.Newf(pgerror.DuplicateColumn, "column name %q conflicts with a system column name", s.NewName)
@@ -122,9 +66,9 @@ func (env *Env) renameColumn(ctx context.Context, s *parser.Rename) error {
 
 	if v, ok := r.(*catalog.View); ok {
 		n := catalog.Clone(v)
-		i := slices.IndexFunc(n.Columns, func(c catalog.Column) bool { return c.Name == s.Name })
+		i := slices.IndexFunc(n.Columns, func(c catalog.Column) bool { return c.Name == s.Part })
 		if i < 0 {
-			return missingColumn(s.Name)
+			return missingColumn(s.Part)
 		}
 		if slices.ContainsFunc(n.Columns, func(c catalog.Column) bool { return c.Name == s.NewName }) {
 			return existingColumn(r, s.NewName)
@@ -154,7 +98,7 @@ func existingColumn(r catalog.Relation, name string) error {
 // renameTableColumn renames a column in a table and its descendants.
 func (env *Env) renameTableColumn(ctx context.Context, t *catalog.Table, s *parser.Rename) error {
 	origin := func(t *catalog.Table) catalog.Inherited {
-		return cmp.Or(t.ColumnNamed(s.Name), &catalog.Column{}).Inherited
+		return cmp.Or(t.ColumnNamed(s.Part), &catalog.Column{}).Inherited
 	}
 	return env.renameInFamily(ctx, t, s, "column", origin, func(t *catalog.Table) error {
 		return env.renameOwnColumn(ctx, t, s)
@@ -166,12 +110,12 @@ func (env *Env) renameOwnColumn(ctx context.Context, t *catalog.Table, s *parser
 	if err != nil {
 		return err
 	}
-	column := n.ColumnNamed(s.Name)
-	if catalog.IsSystemColumn(s.Name) {
-		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot rename system column %q", s.Name)
+	column := n.ColumnNamed(s.Part)
+	if catalog.IsSystemColumn(s.Part) {
+		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot rename system column %q", s.Part)
 	}
 	if column == nil || column.Hidden {
-		return missingColumn(s.Name)
+		return missingColumn(s.Part)
 	}
 	if other := n.ColumnNamed(s.NewName); other != nil && !other.Hidden {
 		return existingColumn(n, s.NewName)
@@ -179,7 +123,7 @@ func (env *Env) renameOwnColumn(ctx context.Context, t *catalog.Table, s *parser
 		(&tableChange{env: env, table: n}).renameRowID(other)
 	}
 	column.Name = s.NewName
-	renameTTLColumn(n, s.Name, s.NewName)
+	renameTTLColumn(n, s.Part, s.NewName)
 	for i := range n.Checks {
 		if k := &n.Checks[i]; slices.Contains(k.Columns, column.ID) {
 			k.SourceExpr = ""
@@ -191,17 +135,17 @@ func (env *Env) renameOwnColumn(ctx context.Context, t *catalog.Table, s *parser
 	return env.catalog.Write(ctx, n)
 }
 
-func (env *Env) renameConstraint(ctx context.Context, s *parser.Rename) error {
-	t, err := env.findTable(ctx, s.Table, s.IfExists)
-	if err != nil || t == nil {
-		return err
+func (env *Env) renameConstraint(ctx context.Context, o object, s *parser.Rename) error {
+	t, ok := o.holder.(*catalog.Table)
+	if !ok {
+		return wrongObject("%q is not a table", o.holder.Head().Name)
 	}
 	rename := func(t *catalog.Table) error { return env.renameOwnConstraint(ctx, t, s) }
-	if !isInheritableCheck(t, s.Name) {
+	if !isInheritableCheck(t, s.Part) {
 		return rename(t)
 	}
 	return env.renameInFamily(ctx, t, s, "constraint", func(t *catalog.Table) catalog.Inherited {
-		return cmp.Or(checkNamed(t, s.Name), &catalog.Check{}).Inherited
+		return cmp.Or(checkNamed(t, s.Part), &catalog.Check{}).Inherited
 	}, rename)
 }
 
@@ -210,29 +154,29 @@ func (env *Env) renameOwnConstraint(ctx context.Context, t *catalog.Table, s *pa
 	if err != nil {
 		return err
 	}
-	if !constraintNames(n)[s.Name] {
-		return pgerror.Newf(pgerror.UndefinedObject, "constraint %q for table %q does not exist", s.Name, n.Name)
+	if !constraintNames(n)[s.Part] {
+		return pgerror.Newf(pgerror.UndefinedObject, "constraint %q for table %q does not exist", s.Part, n.Name)
 	}
 	if constraintNames(n)[s.NewName] {
 		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for relation %q already exists", s.NewName, n.Name)
 	}
-	if g := n.Triggers.ConstraintNamed(s.Name); g != nil {
+	if g := n.Triggers.ConstraintNamed(s.Part); g != nil {
 		g.Constraint.Name = s.NewName
 		return env.catalog.Write(ctx, n)
 	}
 	for i := range n.Checks {
-		if n.Checks[i].Name == s.Name {
+		if n.Checks[i].Name == s.Part {
 			n.Checks[i].Name = s.NewName
 			return env.catalog.Write(ctx, n)
 		}
 	}
 	for i := range n.ForeignKeys {
-		if f := &n.ForeignKeys[i]; f.Name == s.Name {
+		if f := &n.ForeignKeys[i]; f.Name == s.Part {
 			f.Name = s.NewName
 			return env.renameReferencedKey(ctx, n, *f)
 		}
 	}
-	if ix := n.IndexNamed(s.Name); ix != nil {
+	if ix := n.IndexNamed(s.Part); ix != nil {
 		if env.catalog.NameTaken(n.Schema, s.NewName) {
 			return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.NewName)
 		}
@@ -266,21 +210,12 @@ func (env *Env) renameReferencedKey(ctx context.Context, n *catalog.Table, f cat
 	return env.catalog.Write(ctx, n)
 }
 
-func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
-	schema, err := env.catalog.SchemaNamed(ctx, s.Table.Name)
-	if err != nil {
-		return err
-	}
-	if schema == nil {
-		return catalog.UndefinedSchema(s.Table.Name)
-	}
-	if err := env.auth.requireOwner(schema); err != nil {
-		return err
-	}
+func (env *Env) renameSchema(ctx context.Context, o object, s *parser.Rename) error {
+	schema := o.holder.(*catalog.Schema)
 	if err := env.auth.rights.Require(env.catalog.CurrentDatabase(), catalog.MayCreate); err != nil {
 		return err
 	}
-	if schema.Virtual || reservedSchema(s.NewName) {
+	if reservedSchema(s.NewName) {
 		return pgerror.Newf(pgerror.ReservedName, "unacceptable schema name %q", s.NewName).
 			WithDetail("The prefix \"pg_\" is reserved for system schemas.")
 	}
@@ -291,7 +226,7 @@ func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
 	}
 	n := catalog.Clone(schema)
 	n.PinDefaultGrants(s.NewName)
-	err = env.catalog.Rename(ctx, n, s.NewName, 0)
+	err := env.catalog.Rename(ctx, n, s.NewName, 0)
 	for _, e := range contents { // A type has the name of its schema, so that it can be printed without the catalog.
 		if t, ok := graph.Holder(e.Object).(*catalog.Type); ok && err == nil {
 			t = catalog.Clone(t)
@@ -302,20 +237,11 @@ func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
 	return err
 }
 
-func (env *Env) renameDatabase(ctx context.Context, s *parser.Rename) error {
+func (env *Env) renameDatabase(ctx context.Context, o object, s *parser.Rename) error {
 	if !env.tx.autoCommit {
 		return pgerror.New(pgerror.ActiveSQLTransaction, "ALTER DATABASE RENAME cannot run inside a transaction block")
 	}
-	d, err := env.catalog.DatabaseNamed(ctx, s.Table.Name)
-	if err != nil {
-		return err
-	}
-	if d == nil {
-		return pgerror.Newf(pgerror.InvalidCatalogName, "database %q does not exist", s.Table.Name)
-	}
-	if err := env.auth.requireOwner(d); err != nil {
-		return err
-	}
+	d := o.holder.(*catalog.Database)
 	if !env.auth.rights.MayCreateDatabases() {
 		return notPermitted("permission denied to rename database")
 	}
@@ -328,45 +254,11 @@ func (env *Env) renameDatabase(ctx context.Context, s *parser.Rename) error {
 	return env.catalog.Rename(ctx, catalog.Clone(d), s.NewName, 0)
 }
 
-func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
-	switch s.Kind {
-	case parser.ObjectTable, parser.ObjectView, parser.ObjectSequence, parser.ObjectMaterializedView:
-	case parser.ObjectStatistics:
-		return env.moveStatistics(ctx, s.Table, "", s.Schema)
-	case parser.ObjectExtension:
-		return env.moveExtension(ctx, s)
-	case parser.ObjectType, parser.ObjectDomain:
-		return env.setTypeSchema(ctx, s)
-	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine, parser.ObjectAggregate,
-		parser.ObjectOperator, parser.ObjectCollation, parser.ObjectConfiguration, parser.ObjectDictionary:
-		return env.moveFunction(ctx, routineName{s.Kind, s.Table, s.Parameters}, "", s.Schema)
-	default:
-		return pgerror.Unsupported("ALTER " + kindName(s.Kind) + " SET SCHEMA")
-	}
-	r, err := env.findRelation(ctx, s.Table, s.IfExists)
-	if err != nil || r == nil {
-		return err
-	}
-	if s.Kind != parser.ObjectTable && s.Kind != kindOf(r) {
-		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a %s", r.Head().Name, strings.ToLower(kindName(s.Kind)))
-	}
-	schema, err := env.catalog.SchemaNamed(ctx, s.Schema)
-	if err != nil {
-		return err
-	}
-	if schema == nil {
-		return catalog.UndefinedSchema(s.Schema)
-	}
-	if err := env.auth.requireCreate(schema); err != nil {
-		return err
-	}
-	if temporary, err := env.objects.isTemporary(ctx, r); err != nil {
-		return err
-	} else if temporary || schema.IsTemporary() {
-		return pgerror.New(pgerror.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
-	}
-	if r.SchemaOf() == schema.ID {
-		return nil
+func (env *Env) setRelationSchema(ctx context.Context, o object, schema *catalog.Schema) error {
+	r := o.holder.(catalog.Relation)
+	if !o.isWhole() {
+		return wrongObject("cannot change schema of index %q", o.name.Name.Name).
+			WithHint("Change the schema of the table instead.")
 	}
 	if q, ok := r.(*catalog.Sequence); ok && q.OwnerTable != 0 {
 		return pgerror.New(pgerror.FeatureNotSupported, "cannot move an owned sequence into another schema").

@@ -280,11 +280,28 @@ func (env *Env) dropRole(ctx context.Context, r *catalog.Role) error {
 	return env.catalog.Drop(ctx, r)
 }
 
-func (env *Env) renameRole(ctx context.Context, s *parser.Rename) error {
-	r, err := env.auth.roleNamed(ctx, s.Table.Name)
+func (env *Env) findRole(ctx context.Context, n parser.ObjectName) (object, error) {
+	r, err := env.auth.roleToAlter(ctx, n.Name.Name)
+	if err != nil {
+		return object{}, err
+	}
+	return objectOf(r), nil
+}
+
+// requireRoleManager is objectKind.requireOwner for roles, which have no owners.
+func (env *Env) requireRoleManager(_ context.Context, o object) error {
 	switch {
-	case err != nil:
-		return err
+	case o.holder.(*catalog.Role).Superuser && !env.auth.rights.Superuser():
+		return notPermitted("must be superuser")
+	case !env.auth.rights.MayCreateRoles():
+		return notPermitted("must have CREATEROLE privilege")
+	}
+	return nil
+}
+
+func (env *Env) renameRole(ctx context.Context, o object, s *parser.Rename) (err error) {
+	r := o.holder.(*catalog.Role)
+	switch {
 	case r.Name == env.auth.sessionUser:
 		return pgerror.New(pgerror.FeatureNotSupported, "session user cannot be renamed")
 	case r.Name == env.auth.user:

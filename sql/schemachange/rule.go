@@ -115,17 +115,26 @@ func (env *Env) replaceViewRule(ctx context.Context, r catalog.Relation, s *pars
 	return env.createView(ctx, view)
 }
 
-// renameRule runs ALTER RULE … RENAME TO.
-func (env *Env) renameRule(ctx context.Context, s *parser.RenameRule) error {
-	r, err := env.lockForRules(ctx, s.Table)
+func ruleNamed(holder catalog.Descriptor, name string) (catalog.Address, error) {
+	r := holder.(catalog.Relation)
+	if isViewRule(r, name) {
+		return catalog.Address{Catalog: catalog.PgRewrite, ID: r.Head().ID}, nil
+	} else if rule := catalog.RulesOf(r).All().Named(name); rule != nil {
+		return catalog.Address{Catalog: catalog.PgRewrite, ID: rule.OID}, nil
+	}
+	return catalog.Address{}, undefinedRule(r, name)
+}
+
+func (env *Env) renameRule(ctx context.Context, _ object, s *parser.Rename) error {
+	r, err := env.lockForRules(ctx, s.Name)
 	if err != nil {
 		return err
 	}
 	rules := catalog.RulesOf(r)
-	rule := rules.Named(s.Name)
+	rule := rules.Named(s.Part)
 	switch {
-	case rule == nil && !isViewRule(r, s.Name):
-		return undefinedRule(r, s.Name)
+	case rule == nil && !isViewRule(r, s.Part):
+		return undefinedRule(r, s.Part)
 	case rules.Named(s.NewName) != nil || isViewRule(r, s.NewName):
 		return duplicateRule(r, s.NewName)
 	case rule == nil:
@@ -134,53 +143,6 @@ func (env *Env) renameRule(ctx context.Context, s *parser.RenameRule) error {
 	rule.Name = s.NewName
 	rules.Put(*rule)
 	return env.catalog.Write(ctx, r)
-}
-
-// dropRule runs DROP RULE.
-func (env *Env) dropRule(ctx context.Context, s *parser.DropRule) error {
-	r, err := env.relationOfDroppedPart(ctx, s.Table, s.IfExists)
-	if err != nil || r == nil {
-		return err
-	}
-	rule := catalog.RulesOf(r).All().Named(s.Name)
-	switch {
-	case isViewRule(r, s.Name):
-		return requiredBy(env.objects.describeRule(ctx, r, s.Name), env.objects.describe(ctx, r))
-	case rule == nil && s.IfExists:
-		env.report.notice(pgerror.SuccessfulCompletion, "rule %q for relation %q does not exist, skipping", s.Name,
-			display(s.Table))
-		return nil
-	case rule == nil:
-		return undefinedRule(r, s.Name)
-	}
-	if err := env.requireTriggerOwner(r); err != nil {
-		return err
-	}
-	return env.dropObjects(ctx, false, catalog.Address{Catalog: catalog.PgRewrite, ID: rule.OID})
-}
-
-// commentOnRule runs COMMENT ON RULE.
-func (env *Env) commentOnRule(ctx context.Context, s *parser.CommentOnRule) error {
-	r, err := env.existingRelation(ctx, s.Table)
-	switch {
-	case err != nil:
-		return err
-	case isViewRule(r, s.Name):
-		return pgerror.Unsupported("a comment on the rule of a view")
-	case catalog.RulesOf(r).All().Named(s.Name) == nil:
-		return undefinedRule(r, s.Name)
-	}
-	if err := env.requireTriggerOwner(r); err != nil {
-		return err
-	}
-	return env.objects.amend(ctx, r, func(d catalog.Descriptor) error {
-		rule := catalog.RulesOf(d).Named(s.Name)
-		if rule == nil {
-			return undefinedRule(r, s.Name)
-		}
-		rule.Comment = s.Text
-		return nil
-	})
 }
 
 // ruleFirings maps the subcommands of ALTER TABLE that enable and disable rules to the states that they set.
@@ -197,8 +159,4 @@ func (a *alteration) setRuleFiring(c *parser.AlterCommand) error {
 	}
 	rule.Firing = ruleFirings[c.Kind]
 	return nil
-}
-
-func (ds *descriptors) describeRule(ctx context.Context, r catalog.Relation, name string) string {
-	return "rule " + name + " on " + ds.describe(ctx, r)
 }

@@ -98,67 +98,62 @@ func (env *Env) alterStatistics(ctx context.Context, s *parser.AlterStatistics) 
 	if err != nil {
 		return err
 	}
-	err = env.changeStatistics(ctx, s.Name, func(o *catalog.StatisticsObject) { o.Target = target })
+	o, err := env.findOwned(ctx, parser.ObjectName{Kind: parser.ObjectStatistics, Name: s.Name})
 	if pgerror.Code(err) == pgerror.UndefinedObject && s.IfExists {
 		env.report.notice(pgerror.SuccessfulCompletion, "statistics object %q does not exist, skipping",
 			display(s.Name))
 		return nil
+	} else if err != nil {
+		return err
 	}
-	return err
+	return env.changeStatistics(ctx, o, func(o *catalog.StatisticsObject) { o.Target = target })
 }
 
-// moveStatistics gives a statistics object another name or schema. An empty argument keeps the current one.
-func (env *Env) moveStatistics(ctx context.Context, name parser.TableName, newName, newSchema string) error {
-	_, o, err := env.statisticsToChange(ctx, name)
+func (env *Env) findStatistics(ctx context.Context, n parser.ObjectName) (object, error) {
+	t, o, err := env.objects.statisticsNamed(ctx, n.Name)
+	if t == nil {
+		return object{}, cmp.Or[error](err, env.requireSchemaOf(ctx, n.Name),
+			pgerror.Newf(pgerror.UndefinedObject, "statistics object %q does not exist", display(n.Name)))
+	}
+	address := catalog.Address{Catalog: catalog.PgStatisticExt, ID: o.OID}
+	return object{Address: address, holder: t, schema: o.Schema}, nil
+}
+
+func (env *Env) renameStatistics(ctx context.Context, o object, s *parser.Rename) error {
+	schema, err := env.catalog.SchemaByID(ctx, o.schema)
+	if err == nil {
+		err = env.auth.requireCreate(schema)
+	}
 	if err != nil {
 		return err
 	}
-	to := parser.TableName{Schema: cmp.Or(newSchema, env.objects.schemaName(o.Schema)),
-		Name: cmp.Or(newName, o.Name)}
-	schema, err := env.objects.schemaNamed(ctx, to.Schema)
-	if err != nil || newName == "" && schema.ID == o.Schema {
-		return err
-	}
-	if err := env.auth.requireCreate(schema); err != nil {
-		return err
-	}
+	return env.moveStatistics(ctx, o, s.NewName, schema)
+}
+
+func (env *Env) setStatisticsSchema(ctx context.Context, o object, schema *catalog.Schema) error {
+	return env.moveStatistics(ctx, o, o.name.Name.Name, schema)
+}
+
+func (env *Env) moveStatistics(ctx context.Context, o object, name string, schema *catalog.Schema) error {
+	to := parser.TableName{Schema: schema.Name, Name: name}
 	if other, _, err := env.objects.statisticsNamed(ctx, to); err != nil {
 		return err
 	} else if other != nil {
-		return pgerror.Newf(pgerror.DuplicateObject, "statistics object %q already exists in schema %q",
-			to.Name, to.Schema)
+		return pgerror.Newf(pgerror.DuplicateObject, "statistics object %q already exists in schema %q", name,
+			schema.Name)
 	}
-	return env.changeStatistics(ctx, name, func(o *catalog.StatisticsObject) { o.Name, o.Schema = to.Name, schema.ID })
+	return env.changeStatistics(ctx, o, func(o *catalog.StatisticsObject) { o.Name, o.Schema = name, schema.ID })
 }
 
-// changeStatistics changes a statistics object, which the user must own.
-func (env *Env) changeStatistics(
-	ctx context.Context, name parser.TableName, change func(*catalog.StatisticsObject),
-) error {
-	t, o, err := env.statisticsToChange(ctx, name)
-	if err != nil {
-		return err
-	}
-	return env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
+func (env *Env) changeStatistics(ctx context.Context, o object, change func(*catalog.StatisticsObject)) error {
+	return env.catalog.Amend(ctx, o.holder.Head().ID, func(n *catalog.Table) error {
 		for i := range n.Statistics {
-			if n.Statistics[i].OID == o.OID {
+			if n.Statistics[i].OID == o.ID {
 				change(&n.Statistics[i])
 			}
 		}
 		return nil
 	})
-}
-
-// changeStatisticsOwner implements ALTER STATISTICS ... OWNER TO.
-func (env *Env) changeStatisticsOwner(ctx context.Context, name parser.TableName, owner string) error {
-	t, _, err := env.statisticsToChange(ctx, name)
-	if err != nil {
-		return err
-	}
-	if err := env.auth.checkNewOwner(ctx, t, owner); err != nil {
-		return err
-	}
-	return env.changeStatistics(ctx, name, func(o *catalog.StatisticsObject) { o.Owner = owner })
 }
 
 // statisticsOwnedBy returns the statistics objects of a descriptor that belong to one of some roles.
@@ -173,44 +168,13 @@ func statisticsOwnedBy(d catalog.Descriptor, roles ...string) (owned []*catalog.
 	return owned
 }
 
-// statisticsToChange finds a statistics object and its table, and checks that the user owns the object.
-func (env *Env) statisticsToChange(
-	ctx context.Context, name parser.TableName,
-) (*catalog.Table, *catalog.StatisticsObject, error) {
-	t, o, err := env.objects.statisticsNamed(ctx, name)
-	switch {
-	case err != nil:
-		return nil, nil, err
-	case t == nil:
-		return nil, nil, pgerror.Newf(pgerror.UndefinedObject, "statistics object %q does not exist", display(name))
-	case !env.auth.rights.Has(o.Owner):
-		return nil, nil, pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of statistics object %s", o.Name)
-	}
-	return t, o, nil
-}
-
-// dropStatistics implements DROP STATISTICS.
-func (env *Env) dropStatistics(ctx context.Context, s *parser.Drop) error {
-	for _, name := range s.Names {
-		t, o, err := env.statisticsToChange(ctx, name)
-		if pgerror.Code(err) == pgerror.UndefinedObject && s.IfExists {
-			env.report.notice(pgerror.SuccessfulCompletion, "statistics object %q does not exist, skipping",
-				display(name))
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		oid := o.OID
-		err = env.objects.amend(ctx, t, func(d catalog.Descriptor) error {
-			n := d.(*catalog.Table)
-			n.Statistics = slices.DeleteFunc(n.Statistics,
-				func(o catalog.StatisticsObject) bool { return o.OID == oid })
+// dropStatistics does not lock the tables, because nothing can depend on a statistics object.
+func (env *Env) dropStatistics(ctx context.Context, _ *parser.Drop, objects []object) (err error) {
+	for i := 0; i < len(objects) && err == nil; i++ {
+		err = env.objects.amend(ctx, objects[i].holder, func(d catalog.Descriptor) error {
+			removePart(d, objects[i].Address, nil)
 			return nil
 		})
-		if err != nil {
-			return err
-		}
 	}
-	return nil
+	return err
 }

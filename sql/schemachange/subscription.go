@@ -116,25 +116,14 @@ func (env *Env) writeSubscription(ctx context.Context, database *catalog.Databas
 	return env.session.Subscriptions.Update(ctx, env.catalog, d)
 }
 
-// ownedSubscription returns a clone of the current database, and a subscription in it that the user owns.
-func (env *Env) ownedSubscription(name string) (*catalog.Database, *catalog.Subscription, error) {
-	database := catalog.Clone(env.catalog.CurrentDatabase())
-	d := database.SubscriptionNamed(name)
-	if d == nil {
-		return nil, nil, pgerror.Newf(pgerror.UndefinedObject, "subscription %q does not exist", name)
-	}
-	if !env.auth.rights.Has(d.Owner) {
-		return nil, nil, notPermitted("must be owner of subscription %s", name)
-	}
-	return database, d, nil
-}
-
 // alterSubscription runs ALTER SUBSCRIPTION.
 func (env *Env) alterSubscription(ctx context.Context, s *parser.AlterSubscription) error {
-	database, d, err := env.ownedSubscription(s.Name)
+	_, err := env.findOwned(ctx, simpleName(parser.ObjectSubscription, s.Name))
 	if err != nil {
 		return err
 	}
+	database := catalog.Clone(env.catalog.CurrentDatabase())
+	d := database.SubscriptionNamed(s.Name)
 	switch s.Action {
 	case parser.SetSubscriptionOptions:
 		_, err = env.parseSubscriptionOptions(d, s.Options, alterableSubscriptionOptions)
@@ -151,13 +140,6 @@ func (env *Env) alterSubscription(ctx context.Context, s *parser.AlterSubscripti
 		d.Connection, err = s.Value, subscription.CheckConnection(s.Value)
 	case parser.SkipSubscriptionTransaction:
 		err = env.skipTransaction(ctx, d, s.Options)
-	case parser.RenameSubscription:
-		if database.SubscriptionNamed(s.Value) != nil {
-			return duplicateSubscription(s.Value)
-		}
-		d.Name = s.Value
-	case parser.SetSubscriptionOwner:
-		err = env.setSubscriptionOwner(ctx, d, s.Value)
 	default:
 		err = env.changePublications(ctx, d, s)
 	}
@@ -176,23 +158,6 @@ func (env *Env) skipTransaction(ctx context.Context, d *catalog.Subscription, li
 		return notPermitted("must be superuser to skip transaction")
 	}
 	return subscription.SetSkip(ctx, env.tx.kv, d.OID, options.skip)
-}
-
-func (env *Env) setSubscriptionOwner(ctx context.Context, d *catalog.Subscription, role string) error {
-	owner, err := env.auth.ownerOf(ctx, role)
-	if err != nil {
-		return err
-	}
-	rights, err := env.catalog.Rights(ctx, owner)
-	if err != nil {
-		return err
-	}
-	if owner != d.Owner && !(rights.Superuser() && env.auth.rights.Superuser()) {
-		return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied to change owner of subscription %q",
-			d.Name).WithHint("The owner of a subscription must be a superuser.")
-	}
-	d.Owner = owner
-	return nil
 }
 
 // changePublications runs SET, ADD, DROP and REFRESH PUBLICATION.
@@ -251,41 +216,14 @@ func mergePublications(d *catalog.Subscription, s *parser.AlterSubscription) ([]
 	return merged, nil
 }
 
-// reassignSubscriptions is the part of REASSIGN OWNED for subscriptions.
-func (env *Env) reassignSubscriptions(ctx context.Context, owners []string, to string) error {
-	for _, d := range env.catalog.CurrentDatabase().Subscriptions {
-		if slices.Contains(owners, d.Owner) {
-			s := &parser.AlterSubscription{Name: d.Name, Action: parser.SetSubscriptionOwner, Value: to}
-			if err := env.alterSubscription(ctx, s); err != nil {
-				return err
-			}
+// dropSubscriptions gets one object, because the grammar allows no more.
+func (env *Env) dropSubscriptions(ctx context.Context, _ *parser.Drop, objects []object) error {
+	database := catalog.Clone(env.catalog.CurrentDatabase())
+	d := database.SubscriptionNamed(objects[0].name.Name.Name)
+	if d.Slot != "" {
+		if err := env.dropSubscriptionSlot(ctx, d); err != nil {
+			return err
 		}
-	}
-	return nil
-}
-
-// commentOnSubscription runs COMMENT ON SUBSCRIPTION, which does not restart the worker.
-func (env *Env) commentOnSubscription(ctx context.Context, s *parser.CommentOnSubscription) error {
-	database, d, err := env.ownedSubscription(s.Name)
-	if err != nil {
-		return err
-	}
-	d.Comment = s.Text
-	return env.catalog.Write(ctx, database)
-}
-
-// dropSubscription runs DROP SUBSCRIPTION.
-func (env *Env) dropSubscription(ctx context.Context, s *parser.DropSubscription) error {
-	database, d, err := env.ownedSubscription(s.Name)
-	if s.IfExists && err != nil && pgerror.Code(err) == pgerror.UndefinedObject {
-		env.report.notice(pgerror.SuccessfulCompletion, "subscription %q does not exist, skipping", s.Name)
-		return nil
-	}
-	if err == nil && d.Slot != "" {
-		err = env.dropSubscriptionSlot(ctx, d)
-	}
-	if err != nil {
-		return err
 	}
 	id := d.OID
 	database.Subscriptions = slices.DeleteFunc(database.Subscriptions,

@@ -13,24 +13,26 @@ import (
 )
 
 // createTextSearchObject runs CREATE TEXT SEARCH CONFIGURATION or DICTIONARY.
-func (env *Env) createTextSearchObject(ctx context.Context, f *catalog.Function, s *parser.Define) (err error) {
-	prefix, table := "cfg", "pg_ts_config"
-	if f.Return = catalog.StoredTypeOf(types.Void); f.Form == catalog.ConfigurationForm {
-		f.Configuration, err = env.defineConfiguration(ctx, s.Options)
+func (env *Env) createTextSearchObject(ctx context.Context, h catalog.DefinitionHeader, s *parser.Define) (err error) {
+	var d catalog.Definition
+	if s.Kind == parser.ObjectConfiguration {
+		c := &catalog.TextSearchConfiguration{DefinitionHeader: h}
+		d = c
+		c.Mappings, err = env.initialMappings(ctx, s.Options)
 	} else {
-		prefix, table = "dict", "pg_ts_dict"
-		f.Dictionary, err = env.defineDictionary(ctx, s.Options)
+		d, err = env.defineDictionary(ctx, h, s.Options)
 	}
 	if err != nil {
 		return err
 	}
-	if old, err := env.objects.functionLike(ctx, f); err != nil {
+	if old, err := definitionLike(ctx, env, d); err != nil {
 		return err
-	} else if old != nil {
-		return catalogViolation(table+"_"+prefix+"name_index", prefix+"name, "+prefix+"namespace",
-			"%s, %d", f.Name, f.Schema)
+	} else if system := systemKinds[s.Kind]; old != nil {
+		prefix := system.prefix
+		return catalogViolation(system.catalog+"_"+prefix+"name_index", prefix+"name, "+prefix+"namespace",
+			"%s, %d", h.Name, h.Schema)
 	}
-	return env.createDefinition(ctx, f)
+	return env.createDefinition(ctx, d)
 }
 
 // catalogViolation returns error 23505 for a unique index of the system catalogs. PostgreSQL reports duplicate text
@@ -40,9 +42,8 @@ func catalogViolation(index, columns, format string, values ...any) error {
 		WithDetail("Key ("+columns+")=("+format+") already exists.", values...)
 }
 
-func (env *Env) defineConfiguration(
-	ctx context.Context, list []parser.DefineOption,
-) (*catalog.TextSearchConfiguration, error) {
+// initialMappings returns the mappings of a new configuration.
+func (env *Env) initialMappings(ctx context.Context, list []parser.DefineOption) ([]catalog.TokenMapping, error) {
 	options, err := env.readOptions(list, "parser copy", false, func(o parser.DefineOption) error {
 		return pgerror.Newf(pgerror.Syntax, "text search configuration parameter %q not recognized", o.Name)
 	})
@@ -55,51 +56,37 @@ func (env *Env) defineConfiguration(
 		if name := options.objectName("parser"); name.Name != "default" || !mayBeBuiltIn(name) {
 			return nil, pgerror.Newf(pgerror.UndefinedObject, "text search parser %q does not exist", display(name))
 		}
-		return &catalog.TextSearchConfiguration{}, nil
+		return nil, nil
 	}
-	oid, f, err := env.findTextSearchObject(ctx, catalog.ConfigurationForm, options.objectName("copy"))
+	o, err := env.find(ctx, parser.ObjectName{Kind: parser.ObjectConfiguration, Name: options.objectName("copy")})
 	switch {
 	case err != nil:
 		return nil, err
-	case f != nil:
-		return f.Configuration, nil
+	case o.holder != nil:
+		return o.holder.(*catalog.TextSearchConfiguration).Mappings, nil
 	}
-	builtIn := textsearch.ConfigurationByOID(uint32(oid))
-	return &catalog.TextSearchConfiguration{Mappings: catalog.MappingsOf(builtIn)}, nil
+	return catalog.MappingsOf(textsearch.ConfigurationByOID(uint32(o.ID))), nil
 }
 
 func mayBeBuiltIn(name parser.TableName) bool {
 	return name.Schema == "" || name.Schema == catalog.PgCatalogSchemaName
 }
 
-// findTextSearchObject resolves the name of a configuration or dictionary. The descriptor is nil for a built-in one.
-func (env *Env) findTextSearchObject(
-	ctx context.Context, form catalog.RoutineForm, name parser.TableName,
-) (types.OID, *catalog.Function, error) {
-	oid, missing := types.BuiltInTextSearchObject(form.TextSearchType(), name.Schema, name.Name)
+// findTextSearchObject finds a configuration or a dictionary.
+func (env *Env) findTextSearchObject(ctx context.Context, n parser.ObjectName) (object, error) {
+	kind := catalog.DictionaryKind
+	if n.Kind == parser.ObjectConfiguration {
+		kind = catalog.ConfigurationKind
+	}
+	oid, missing := types.BuiltInTextSearchObject(kind.TextSearchType(), n.Name.Schema, n.Name.Name)
 	if missing == nil {
-		return oid, nil, nil
+		return builtIn(kind.Catalog(), oid), nil
 	}
-	if name.Schema != "" && name.Schema != catalog.TemporarySchemaAlias {
-		if _, err := env.objects.schemaNamed(ctx, name.Schema); err != nil {
-			return 0, nil, err
-		}
+	d, err := catalog.DefinitionTaking(ctx, env.catalog, kind, nameOf(n.Name))
+	if d == nil {
+		return object{}, cmp.Or(err, env.requireSchemaOf(ctx, n.Name), missing)
 	}
-	f, err := catalog.TextSearchObjectNamed(ctx, env.catalog, form, nameOf(name))
-	if f == nil {
-		return 0, nil, cmp.Or(err, missing)
-	}
-	return types.OID(f.ID), f, nil
-}
-
-// findUserTextSearchObject is findDefinition for a configuration or dictionary.
-func (env *Env) findUserTextSearchObject(ctx context.Context, n routineName) (*catalog.Function, error) {
-	_, f, err := env.findTextSearchObject(ctx, definitionForms[n.kind], n.name)
-	if f == nil && err == nil {
-		err = pgerror.Unsupported("changing a built-in " + definitionForms[n.kind].String()).
-			WithHint("Create a copy, and change that.")
-	}
-	return f, err
+	return objectOf(d), nil
 }
 
 func (env *Env) findDictionaryTemplate(ctx context.Context, name parser.TableName) (textsearch.Template, error) {
@@ -120,9 +107,9 @@ func (env *Env) findDictionaryTemplate(ctx context.Context, name parser.TableNam
 }
 
 func (env *Env) defineDictionary(
-	ctx context.Context, list []parser.DefineOption,
+	ctx context.Context, h catalog.DefinitionHeader, list []parser.DefineOption,
 ) (*catalog.TextSearchDictionary, error) {
-	d := &catalog.TextSearchDictionary{}
+	d := &catalog.TextSearchDictionary{DefinitionHeader: h}
 	for _, o := range list {
 		var err error
 		switch {
@@ -146,11 +133,13 @@ func (env *Env) defineDictionary(
 
 // alterDictionary runs ALTER TEXT SEARCH DICTIONARY with a list of options. One without a value is removed.
 func (env *Env) alterDictionary(ctx context.Context, s *parser.AlterDictionary) error {
-	f, err := env.ownedFunction(ctx, routineName{kind: parser.ObjectDictionary, name: s.Name})
+	f, err := owned[*catalog.TextSearchDictionary](ctx, env,
+		parser.ObjectName{Kind: parser.ObjectDictionary, Name: s.Name})
 	if err != nil {
 		return err
 	}
-	d := &catalog.TextSearchDictionary{Template: f.Dictionary.Template, Options: slices.Clone(f.Dictionary.Options)}
+	d := catalog.Clone(f)
+	d.Options = slices.Clone(d.Options)
 	for _, o := range s.Options {
 		d.Options = slices.DeleteFunc(d.Options, func(old textsearch.Option) bool { return old.Name == o.Name })
 		if o.Type != nil {
@@ -160,14 +149,13 @@ func (env *Env) alterDictionary(ctx context.Context, s *parser.AlterDictionary) 
 	if _, err := textsearch.NewDictionary(0, d.Template, d.Options); err != nil {
 		return err
 	}
-	f = catalog.Clone(f)
-	f.Dictionary = d
-	return env.storeTextSearchObject(ctx, f)
+	return env.catalog.Write(ctx, d)
 }
 
 // alterMapping runs ALTER TEXT SEARCH CONFIGURATION with ADD, ALTER or DROP MAPPING.
 func (env *Env) alterMapping(ctx context.Context, s *parser.AlterMapping) error {
-	f, err := env.ownedFunction(ctx, routineName{kind: parser.ObjectConfiguration, name: s.Name})
+	f, err := owned[*catalog.TextSearchConfiguration](ctx, env,
+		parser.ObjectName{Kind: parser.ObjectConfiguration, Name: s.Name})
 	if err != nil {
 		return err
 	}
@@ -177,11 +165,13 @@ func (env *Env) alterMapping(ctx context.Context, s *parser.AlterMapping) error 
 	}
 	dictionaries := make([]types.OID, len(s.Dictionaries))
 	for i, name := range s.Dictionaries {
-		if dictionaries[i], _, err = env.findTextSearchObject(ctx, catalog.DictionaryForm, name); err != nil {
+		o, err := env.find(ctx, parser.ObjectName{Kind: parser.ObjectDictionary, Name: name})
+		if err != nil {
 			return err
 		}
+		dictionaries[i] = types.OID(o.ID)
 	}
-	mappings := slices.Clone(f.Configuration.Mappings)
+	mappings := slices.Clone(f.Mappings)
 	for i, m := range mappings {
 		if s.Action == parser.ReplaceMapping && m.Dictionary == dictionaries[0] &&
 			(tokens == nil || slices.Contains(tokens, m.Token)) {
@@ -206,8 +196,8 @@ func (env *Env) alterMapping(ctx context.Context, s *parser.AlterMapping) error 
 	}
 	slices.SortStableFunc(mappings, func(a, b catalog.TokenMapping) int { return cmp.Compare(a.Token, b.Token) })
 	f = catalog.Clone(f)
-	f.Configuration = &catalog.TextSearchConfiguration{Mappings: mappings}
-	return env.storeTextSearchObject(ctx, f)
+	f.Mappings = mappings
+	return env.catalog.Write(ctx, f)
 }
 
 // tokenTypesNamed returns the token types with the given aliases, each once.
@@ -222,9 +212,4 @@ func tokenTypesNamed(aliases []string) (tokens []textsearch.TokenType, _ error) 
 		}
 	}
 	return tokens, nil
-}
-
-// storeTextSearchObject stores a changed configuration or dictionary.
-func (env *Env) storeTextSearchObject(ctx context.Context, f *catalog.Function) error {
-	return env.catalog.Write(ctx, f)
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // newType starts the definition of a new type, and checks that its name is free.
@@ -31,86 +32,63 @@ func (env *Env) newType(ctx context.Context, name parser.TableName, form catalog
 	return t, err
 }
 
-// createType stores a new type and registers its dependencies.
-func (env *Env) createType(ctx context.Context, t *catalog.Type) error {
-	return env.create(ctx, t)
-}
-
-func (env *Env) setTypeSchema(ctx context.Context, s *parser.SetSchema) error {
-	t, err := env.typeToChange(ctx, s.Table)
-	if err != nil {
-		return err
+// findType finds a type or a domain.
+func (env *Env) findType(ctx context.Context, n parser.ObjectName) (object, error) {
+	t, err := env.catalog.Type(ctx, nameOf(n.Name))
+	switch {
+	case err != nil:
+		return object{}, err
+	case t != nil && n.Kind == parser.ObjectDomain && t.Form != catalog.DomainForm:
+		return object{}, wrongObject("%q is not a domain", display(n.Name))
+	case t != nil:
+		return objectOf(t), nil
 	}
-	schema, err := env.catalog.SchemaNamed(ctx, s.Schema)
-	if err != nil {
-		return err
+	if member, ok := types.MemberType(n.Name.Name); ok {
+		_, visible, err := catalog.ExtensionPosition(ctx, env.catalog, member.OID.Extension(), n.Name.Schema)
+		if visible || err != nil {
+			return builtIn(catalog.PgType, member.OID), err
+		}
 	}
-	if schema == nil {
-		return catalog.UndefinedSchema(s.Schema)
+	if own, ok := types.ByName(n.Name.Name); ok && mayBeBuiltIn(n.Name) {
+		return builtIn(catalog.PgType, own.OID), nil
 	}
-	if err := env.auth.requireCreate(schema); err != nil || schema.ID == t.Schema {
-		return err
-	}
-	return env.moveType(ctx, t, t.Name, schema)
-}
-
-// typeToChange is like ownedType, but rejects a row type, which changes only with its relation.
-func (env *Env) typeToChange(ctx context.Context, name parser.TableName) (*catalog.Type, error) {
-	t, err := env.ownedType(ctx, name)
-	if err == nil && t.Form == catalog.RowForm {
-		return nil, isRowType(t)
-	}
-	return t, err
-}
-
-func isRowType(t *catalog.Type) error {
-	return pgerror.Newf(pgerror.WrongObjectType, "%s is a table's row type", t.SQLName()).
-		WithHint("Use ALTER TABLE instead.")
+	return object{}, cmp.Or[error](env.requireSchemaOf(ctx, n.Name),
+		pgerror.Newf(pgerror.UndefinedObject, "type %q does not exist", display(n.Name)))
 }
 
 // ownedType finds a type and checks that the user owns it.
 func (env *Env) ownedType(ctx context.Context, name parser.TableName) (*catalog.Type, error) {
-	t, err := env.catalog.Type(ctx, nameOf(name))
-	if err != nil {
-		return nil, err
-	}
-	if t == nil {
-		return nil, cmp.Or[error](env.refuseMemberChange(ctx, routineName{kind: parser.ObjectType, name: name}),
-			pgerror.Newf(pgerror.UndefinedObject, "type %q does not exist", display(name)))
-	}
-	return t, env.auth.requireOwner(t)
+	return owned[*catalog.Type](ctx, env, parser.ObjectName{Kind: parser.ObjectType, Name: name})
 }
 
-func (env *Env) dropTypes(ctx context.Context, s *parser.Drop) error {
-	var dropped []catalog.Address
-	for _, name := range s.Names {
-		t, err := env.catalog.Type(ctx, nameOf(name))
-		if err != nil {
-			return err
-		}
-		if t == nil {
-			if err := env.requireNotMember(ctx, routineName{kind: parser.ObjectType, name: name}); err != nil {
-				return err
-			}
-			if !s.IfExists {
-				return pgerror.Newf(pgerror.UndefinedObject, "type %q does not exist", display(name))
-			}
-			env.report.notice(pgerror.SuccessfulCompletion, "type %q does not exist, skipping", display(name))
-			continue
-		}
-		if s.Kind == parser.ObjectDomain && t.Form != catalog.DomainForm {
-			return pgerror.Newf(pgerror.WrongObjectType, "%q is not a domain", t.SQLName())
-		}
-		if err := env.auth.requireMayDrop(ctx, t); err != nil {
-			return err
-		}
-		dropped = append(dropped, catalog.AddressOf(t))
+// refuseRowType returns error 42809 for a row type, which changes only with its relation.
+func refuseRowType(d catalog.Descriptor) error {
+	if t, ok := d.(*catalog.Type); ok && t.Form == catalog.RowForm {
+		return wrongObject("%s is a table's row type", t.SQLName()).WithHint("Use ALTER TABLE instead.")
 	}
-	return env.dropObjects(ctx, s.Cascade, dropped...)
+	return nil
+}
+
+func (env *Env) renameType(ctx context.Context, o object, s *parser.Rename) error {
+	return env.moveType(ctx, o.holder.(*catalog.Type), s.NewName, nil)
+}
+
+func (env *Env) setTypeSchema(ctx context.Context, o object, schema *catalog.Schema) error {
+	return env.moveType(ctx, o.holder.(*catalog.Type), o.holder.Head().Name, schema)
+}
+
+func (env *Env) setTypeOwner(ctx context.Context, o object, owner string) error {
+	if err := refuseRowType(o.holder); err != nil {
+		return err
+	}
+	return env.setOwner(ctx, o, owner)
 }
 
 // moveType changes the name or schema of a type.
 func (env *Env) moveType(ctx context.Context, t *catalog.Type, name string, schema *catalog.Schema) error {
+	if err := refuseRowType(t); err != nil {
+		return err
+	}
 	if t.Form == catalog.MultirangeForm || t.Form == catalog.RangeForm && schema != nil {
 		return pgerror.Unsupported("renaming a multirange type, or moving a range or multirange type to another schema")
 	}

@@ -65,7 +65,7 @@ func routinesRows(s *systemtable.Scan) error {
 	}
 	text, yes, no := types.String, yesOrNo(true), yesOrNo(false)
 	for _, f := range functions {
-		t, err := f.Type(f.Return)
+		t, err := f.LoadType(f.Return)
 		if err != nil {
 			return err
 		}
@@ -112,7 +112,7 @@ func parametersRows(s *systemtable.Scan) error {
 	text, no := types.String, yesOrNo(false)
 	for _, f := range functions {
 		for i, p := range f.Parameters {
-			t, err := f.Type(p.Type)
+			t, err := f.LoadType(p.Type)
 			if err != nil {
 				return err
 			}

@@ -2,7 +2,6 @@ package pgcatalog
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -17,8 +16,8 @@ const aggregateColumns = `aggfnoid aggkind aggnumdirectargs aggtransfn aggfinalf
 	aggsortop aggtranstype aggtransspace aggmtranstype aggmtransspace agginitval aggminitval`
 
 // declaredOID returns the OID that the catalogs show for a type of f, or 0 if there is none.
-func declaredOID(f *catalog.Function, stored catalog.StoredType) types.Datum {
-	t, err := f.Type(stored)
+func declaredOID(f catalog.Definition, stored catalog.StoredType) types.Datum {
+	t, err := f.Head().LoadType(stored)
 	if err != nil {
 		return types.Int(0)
 	}
@@ -57,46 +56,37 @@ func aggregateRows(s *systemtable.Scan) error {
 	return err
 }
 
-// eachDefinition calls emit for each user-defined object of a form.
-func eachDefinition(
-	s *systemtable.Scan, form catalog.RoutineForm, emit func(f *catalog.Function, owner catalog.ID),
-) error {
-	all, err := s.Resolver.AllDefinitions(s.Ctx)
+// eachDefinition calls emit for each descriptor of the type D.
+func eachDefinition[D catalog.Definition](s *systemtable.Scan, emit func(d D, owner catalog.ID)) error {
+	all, err := catalog.Find[D](s.Ctx, s.Resolver, catalog.Definitions())
 	if err != nil || len(all) == 0 {
 		return err
 	}
 	owners, err := roleIDs(s)
-	for _, f := range all {
-		if f.Form == form {
-			emit(f, owners[f.Owner])
-		}
+	for _, d := range all {
+		emit(d, owners[d.Head().Owner])
 	}
 	return err
 }
 
 func userOperatorRows(s *systemtable.Scan) error {
-	all, err := s.Resolver.AllDefinitions(s.Ctx)
-	if err != nil {
-		return err
-	}
 	oid := systemtable.OID
 	existing := func(other types.OID) types.Datum {
-		if id := catalog.ID(other); id >= catalog.FirstUserID &&
-			!slices.ContainsFunc(all, func(f *catalog.Function) bool { return f.ID == id }) {
+		if id := catalog.ID(other); id >= catalog.FirstUserID && s.Descriptor(id) == nil {
 			return oid(0)
 		}
 		return oid(other)
 	}
-	return eachDefinition(s, catalog.OperatorForm, func(f *catalog.Function, owner catalog.ID) {
-		o, kind, left, result := f.Operator, byte('l'), oid(0), oid(0)
-		if len(f.Parameters) == 2 {
-			kind, left = 'b', declaredOID(f, f.Parameters[0].Type)
+	return eachDefinition(s, func(o *catalog.Operator, owner catalog.ID) {
+		kind, left, result := byte('l'), oid(0), oid(0)
+		if len(o.Operands) == 2 {
+			kind, left = 'b', declaredOID(o, o.Operands[0])
 		}
 		if o.Function != 0 {
-			result = declaredOID(f, f.Return)
+			result = declaredOID(o, o.Result)
 		}
-		s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(f.Schema), systemtable.ID(owner), char(kind),
-			types.Bool(o.Merges), types.Bool(o.Hashes), left, declaredOID(f, f.Parameters[len(f.Parameters)-1].Type),
+		s.Emit(systemtable.ID(o.ID), types.String(o.Name), systemtable.ID(o.Schema), systemtable.ID(owner), char(kind),
+			types.Bool(o.Merges), types.Bool(o.Hashes), left, declaredOID(o, o.Operands[len(o.Operands)-1]),
 			result, existing(o.Commutator), existing(o.Negator), oid(o.Function), oid(o.Restrict), oid(o.Join))
 	})
 }
@@ -106,20 +96,20 @@ var castContexts = map[types.CastContext]byte{
 }
 
 func userCastRows(s *systemtable.Scan) error {
-	return eachDefinition(s, catalog.CastForm, func(f *catalog.Function, _ catalog.ID) {
+	return eachDefinition(s, func(f *catalog.Cast, _ catalog.ID) {
 		method := byte('f')
-		if f.Cast.Function == 0 {
+		if f.Function == 0 {
 			method = 'i'
 		}
-		s.Emit(systemtable.ID(f.ID), declaredOID(f, f.Parameters[0].Type), declaredOID(f, f.Return),
-			systemtable.OID(f.Cast.Function), char(castContexts[f.Cast.Context]), char(method))
+		s.Emit(systemtable.ID(f.ID), declaredOID(f, f.Source), declaredOID(f, f.Target),
+			systemtable.OID(f.Function), char(castContexts[f.Context]), char(method))
 	})
 }
 
 func userCollationRows(s *systemtable.Scan) error {
 	const utf8Encoding = 6
-	return eachDefinition(s, catalog.CollationForm, func(f *catalog.Function, owner catalog.ID) {
-		c := f.Collation
+	return eachDefinition(s, func(f *catalog.Collation, owner catalog.ID) {
+		c := f.Rules
 		encoding, order, letters, icu := int64(utf8Encoding), types.String(c.Locale), types.String(c.CType), types.DNull
 		if c.Provider == 'i' {
 			encoding, order, letters, icu = -1, types.DNull, types.DNull, order

@@ -16,17 +16,17 @@ type dependencies struct{ *systemtable.Scan }
 func dependRows(s *systemtable.Scan) error {
 	relations, relationsErr := s.Relations()
 	userTypes, userTypesErr := s.Types()
-	functions, functionsErr := s.Functions()
 	definitions, definitionsErr := s.Definitions()
 	schemas, schemasErr := s.Resolver.Schemas(s.Ctx)
-	if err := cmp.Or(relationsErr, userTypesErr, functionsErr, definitionsErr, schemasErr); err != nil {
+	if err := cmp.Or(relationsErr, userTypesErr, definitionsErr, schemasErr); err != nil {
 		return err
 	}
 	d := &dependencies{s}
 	emitEdges(d, relations...)
 	emitEdges(d, userTypes...)
-	emitEdges(d, functions...)
-	emitEdges(d, slices.DeleteFunc(definitions, func(f *catalog.Function) bool { return f.Extension != nil })...)
+	emitEdges(d, slices.DeleteFunc(definitions, func(f catalog.Definition) bool {
+		return f.Kind() == catalog.ExtensionKind
+	})...)
 	emitEdges(d, schemas...)
 	if database := s.Resolver.CurrentDatabase(); database != nil {
 		emitEdges(d, s.Descriptor(database.ID))

@@ -86,16 +86,12 @@ func descriptionRows(s *systemtable.Scan) error {
 			row(c.OID, catalog.PgConstraint, 0, c.Comment)
 		}
 	}
-	functions, err := s.Functions()
-	if err != nil {
-		return err
-	}
 	definitions, err := s.Definitions()
 	if err != nil {
 		return err
 	}
-	for _, f := range append(functions, definitions...) {
-		row(f.ID, catalog.AddressOf(f).Catalog, 0, f.Comment)
+	for _, f := range definitions {
+		row(f.Head().ID, f.Kind().Catalog(), 0, f.Head().Comment)
 	}
 	for _, p := range publications(s) {
 		row(p.OID, catalog.PgPublication, 0, p.Comment)

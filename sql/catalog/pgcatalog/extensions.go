@@ -23,7 +23,7 @@ var extensionTables = map[string]systemtable.Definition{
 }
 
 // installedExtensions maps the extensions of the current database to their descriptors.
-type installedExtensions map[*types.Extension]*catalog.Function
+type installedExtensions map[*types.Extension]*catalog.Extension
 
 func extensionsOf(s *systemtable.Scan) (installedExtensions, error) {
 	all, err := catalog.InstalledExtensions(s.Ctx, s.Resolver)
@@ -52,7 +52,7 @@ func extensionRows(s *systemtable.Scan) error {
 	owners, err := roleIDs(s)
 	for _, f := range all {
 		s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(owners[f.Owner]), systemtable.ID(f.Schema),
-			types.Bool(f.ID != catalog.PLpgSQLExtensionID), types.String(f.Extension.Version))
+			types.Bool(f.ID != catalog.PLpgSQLExtensionID), types.String(f.Release))
 	}
 	return err
 }
@@ -62,7 +62,7 @@ func availableExtensionRows(s *systemtable.Scan) error {
 	for _, e := range types.Extensions {
 		version := types.DNull
 		if f := installed[e]; f != nil {
-			version = types.String(f.Extension.Version)
+			version = types.String(f.Release)
 		}
 		s.Emit(types.String(e.Name), types.String(e.DefaultVersion()), version, types.String(e.Comment))
 	}
@@ -81,7 +81,7 @@ func extensionVersionRows(s *systemtable.Scan) error {
 		}
 		for _, version := range e.Versions {
 			s.Emit(types.String(e.Name), types.String(version),
-				types.Bool(installed[e] != nil && installed[e].Extension.Version == version), types.Bool(true),
+				types.Bool(installed[e] != nil && installed[e].Release == version), types.Bool(true),
 				types.Bool(!e.Untrusted), types.Bool(e != types.PLpgSQL), schema, requires, types.String(e.Comment))
 		}
 	}

@@ -67,8 +67,8 @@ func ObjectsOf(d catalog.Descriptor, byID func(catalog.ID) catalog.Descriptor) [
 		l.constraints(d)
 	case *catalog.Type:
 		l.userType(d)
-	case *catalog.Function:
-		l.function(d)
+	case catalog.Definition:
+		l.definition(d)
 	}
 	return l.objects
 }
@@ -204,36 +204,36 @@ func (l *objectList) userType(t *catalog.Type) {
 	}
 }
 
-// function adds a routine, or one of the other objects that a catalog.Function describes.
-func (l *objectList) function(f *catalog.Function) {
-	if f.Form == catalog.ExtensionForm {
+func (l *objectList) definition(d catalog.Definition) {
+	if d.Kind() == catalog.ExtensionKind {
 		l.schema = ""
 	}
-	o := l.named(f.Form.Catalog(), f.ID, catalog.KindName(f), f.Name)
-	for _, p := range f.Inputs() {
-		o.Arguments = append(o.Arguments, qualifiedType(f, p.Type))
+	f := d.Head()
+	o := l.named(d.Kind().Catalog(), f.ID, catalog.KindName(d), f.Name)
+	for _, t := range d.InputTypes() {
+		o.Arguments = append(o.Arguments, qualifiedType(f, t))
 	}
 	arguments := strings.Join(o.Arguments, ",")
-	switch f.Form {
-	case catalog.CollationForm, catalog.ExtensionForm, catalog.ConfigurationForm, catalog.DictionaryForm:
-		return
-	case catalog.CastForm:
-		o.Schema, o.Names, o.Arguments = "", o.Arguments, []string{qualifiedType(f, f.Return)}
-		o.Identity = "(" + arguments + " AS " + o.Arguments[0] + ")"
-	case catalog.OperatorForm:
+	switch d.Kind() {
+	case catalog.FunctionKind:
+		o.Identity += "(" + arguments + ")"
+	case catalog.CastKind:
+		o.Schema, o.Names, o.Arguments = "", o.Arguments[:1], o.Arguments[1:]
+		o.Identity = "(" + o.Names[0] + " AS " + o.Arguments[0] + ")"
+	case catalog.OperatorKind:
 		if len(o.Arguments) == 1 {
 			arguments = "NONE," + arguments
 		}
 		o.Identity = types.QuoteIdentifier(l.schema) + "." + f.Name + "(" + arguments + ")"
 	default:
-		o.Identity += "(" + arguments + ")"
+		return
 	}
 	o.Name = ""
 }
 
 // qualifiedType returns the name of a type in the signature of f, as an identity has it.
-func qualifiedType(f *catalog.Function, stored catalog.StoredType) string {
-	if t, err := f.Type(stored); err == nil && t.UserSchema() != "" {
+func qualifiedType(f *catalog.Header, stored catalog.StoredType) string {
+	if t, err := f.LoadType(stored); err == nil && t.UserSchema() != "" {
 		return catalog.QualifiedTypeName(t.WithTypmod(-1))
 	}
 	name := f.TypeName(stored)

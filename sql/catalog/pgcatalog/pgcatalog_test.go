@@ -92,11 +92,9 @@ func (shop) CurrentDatabase() *catalog.Database { return &catalog.Database{} }
 
 func (shop) AllFunctions(context.Context) ([]*catalog.Function, error) { return nil, nil }
 
-func (shop) Definitions(context.Context, catalog.RoutineForm, catalog.Name) ([]*catalog.Function, error) {
+func (shop) Definitions(context.Context, catalog.Kind, catalog.Name) ([]catalog.Definition, error) {
 	return nil, nil
 }
-
-func (shop) AllDefinitions(context.Context) ([]*catalog.Function, error) { return nil, nil }
 
 func (shop) Types(context.Context) ([]*catalog.Type, error) {
 	return []*catalog.Type{{

@@ -87,7 +87,7 @@ func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) err
 	var defaults []catalog.StoredSQL
 	var allTypes, modes []types.Datum
 	for _, p := range f.Parameters {
-		t, err := f.Type(p.Type)
+		t, err := f.LoadType(p.Type)
 		if err != nil {
 			return err
 		}

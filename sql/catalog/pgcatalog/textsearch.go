@@ -30,7 +30,7 @@ func configurationRows(s *systemtable.Scan) error {
 		s.Emit(types.Int(int64(c.OID)), types.String(c.Name), systemtable.ID(catalog.PgCatalogSchemaID),
 			systemtable.ID(catalog.BootstrapSuperuserID), types.Int(defaultParser))
 	}
-	return eachDefinition(s, catalog.ConfigurationForm, func(f *catalog.Function, owner catalog.ID) {
+	return eachDefinition(s, func(f *catalog.TextSearchConfiguration, owner catalog.ID) {
 		s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(f.Schema), systemtable.ID(owner),
 			types.Int(defaultParser))
 	})
@@ -48,8 +48,8 @@ func configurationMapRows(s *systemtable.Scan) error {
 	for _, c := range textsearch.Configurations {
 		emit(catalog.ID(c.OID), catalog.MappingsOf(c))
 	}
-	return eachDefinition(s, catalog.ConfigurationForm, func(f *catalog.Function, _ catalog.ID) {
-		emit(f.ID, f.Configuration.Mappings)
+	return eachDefinition(s, func(f *catalog.TextSearchConfiguration, _ catalog.ID) {
+		emit(f.ID, f.Mappings)
 	})
 }
 
@@ -58,9 +58,9 @@ func dictionaryRows(s *systemtable.Scan) error {
 		s.Emit(types.Int(int64(d.OID)), types.String(d.Name), systemtable.ID(catalog.PgCatalogSchemaID),
 			systemtable.ID(catalog.BootstrapSuperuserID), types.Int(int64(d.Template)), dictionaryOptions(d.Options))
 	}
-	return eachDefinition(s, catalog.DictionaryForm, func(f *catalog.Function, owner catalog.ID) {
+	return eachDefinition(s, func(f *catalog.TextSearchDictionary, owner catalog.ID) {
 		s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(f.Schema), systemtable.ID(owner),
-			types.Int(int64(f.Dictionary.Template)), dictionaryOptions(f.Dictionary.Options))
+			types.Int(int64(f.Template)), dictionaryOptions(f.Options))
 	})
 }
 

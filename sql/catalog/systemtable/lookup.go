@@ -40,9 +40,7 @@ func (s *Scan) Uses(columns ...string) bool {
 // It may return others too. Tables, Types, Functions and Schemas do the same for other kinds of descriptors.
 func (s *Scan) Relations() ([]catalog.Relation, error) {
 	all, err := candidates(s, s.Resolver.Relations)
-	return slices.DeleteFunc(all, func(r catalog.Relation) bool {
-		return r.Kind() == catalog.TypeKind || r.Kind() == catalog.FunctionKind
-	}), err
+	return slices.DeleteFunc(all, func(r catalog.Relation) bool { return r.Kind().Catalog() != catalog.PgClass }), err
 }
 
 // Tables is like Relations for the tables and materialized views that have storage.
@@ -59,8 +57,7 @@ func (s *Scan) Schemas() ([]*catalog.Schema, error) { return candidates(s, s.Res
 
 // Functions is like Relations for routines.
 func (s *Scan) Functions() ([]*catalog.Function, error) {
-	all, err := candidates(s, s.Resolver.AllFunctions)
-	return slices.DeleteFunc(all, func(f *catalog.Function) bool { return !f.Form.IsRoutine() }), err
+	return candidates(s, s.Resolver.AllFunctions)
 }
 
 // BuiltInFunctions returns the descriptions of the built-in functions, including the members of installed extensions,
@@ -92,10 +89,11 @@ func (s *Scan) wantsFunction(o *types.Overload) bool {
 	return true
 }
 
-// Definitions is like Relations for the objects that Resolver.AllDefinitions lists.
-func (s *Scan) Definitions() ([]*catalog.Function, error) {
-	all, err := candidates(s, s.Resolver.AllDefinitions)
-	return slices.DeleteFunc(all, func(f *catalog.Function) bool { return f.Form.IsRoutine() }), err
+// Definitions is like Relations for all kinds of catalog.Definition.
+func (s *Scan) Definitions() ([]catalog.Definition, error) {
+	return candidates(s, func(ctx context.Context) ([]catalog.Definition, error) {
+		return catalog.Find[catalog.Definition](ctx, s.Resolver, catalog.Definitions())
+	})
 }
 
 // Descriptor returns the descriptor with an ID in the schema that the scan shows, or nil. It takes no lock. An error

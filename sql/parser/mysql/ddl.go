@@ -71,10 +71,10 @@ func (l *lowering) ddl(n ast.StmtNode) parser.Node {
 		)
 		return nil
 	case *ast.DropDatabaseStmt:
-		return ddlBatch("DROP SCHEMA", &parser.Drop{
-			Kind: parser.ObjectSchema, Names: []parser.TableName{{Position: noPosition, Name: name(x.Name)}},
-			IfExists: x.IfExists, Cascade: true,
-		})
+		drop := parser.NewDrop(parser.ObjectSchema, x.IfExists,
+			parser.TableName{Position: noPosition, Name: name(x.Name)})
+		drop.Cascade = true
+		return ddlBatch("DROP SCHEMA", drop)
 	}
 	l.unknownNode(n)
 	return nil
@@ -82,29 +82,30 @@ func (l *lowering) ddl(n ast.StmtNode) parser.Node {
 
 func renames(from, to parser.TableName) (list []parser.Node) {
 	if to.Schema != "" && to.Schema != from.Schema {
-		list = append(list, &parser.SetSchema{Table: from, Schema: to.Schema})
+		list = append(list, &parser.SetSchema{ObjectName: parser.ObjectName{Name: from}, Schema: to.Schema})
 		from.Schema = to.Schema
 	}
 	if to.Name != from.Name || len(list) == 0 {
-		list = append(list, &parser.Rename{Table: from, NewName: to.Name})
+		list = append(list, &parser.Rename{ObjectName: parser.ObjectName{Name: from}, NewName: to.Name})
 	}
 	return list
 }
 
 func (l *lowering) dropTable(x *ast.DropTableStmt) parser.Node {
-	out := &parser.Drop{
-		Names: l.tableNames(x.Tables), IfExists: x.IfExists,
-		KeepDependentViews: x.TemporaryKeyword == ast.TemporaryNone,
-	}
+	kind := parser.ObjectTable
 	if x.IsView {
-		out.Kind = parser.ObjectView
+		kind = parser.ObjectView
+	}
+	out := parser.NewDrop(kind, x.IfExists, l.tableNames(x.Tables)...)
+	out.KeepDependentViews = x.TemporaryKeyword == ast.TemporaryNone
+	if x.IsView {
 		return ddlBatch("DROP VIEW", out)
 	}
 	if x.TemporaryKeyword == ast.TemporaryNone {
 		return ddlBatch("DROP TABLE", out)
 	}
-	for i := range out.Names {
-		out.Names[i].Schema = "pg_temp"
+	for i := range out.Objects {
+		out.Objects[i].Name.Schema = "pg_temp"
 	}
 	return &parser.DDLBatch{Tag: "DROP TABLE", List: []parser.Node{out}, Temporary: true}
 }
@@ -213,7 +214,7 @@ func (t *tableDefinition) options(options []*ast.TableOption) {
 		case ast.TableOptionCollate:
 			t.collationName = o.StrValue
 		case ast.TableOptionComment:
-			t.others = append(t.others, &parser.Comment{Table: t.name, Text: o.StrValue, Null: o.StrValue == ""})
+			t.others = append(t.others, &parser.Comment{ObjectName: parser.ObjectName{Name: t.name}, Text: o.StrValue})
 		case ast.TableOptionAutoIncrement:
 			t.others = append(t.others, t.alter(parser.AlterCommand{
 				Kind: parser.RestartAutoIncrement, Next: int64(min(o.UintValue, math.MaxInt64)),
@@ -410,7 +411,8 @@ func (a *alteration) specification(s *ast.AlterTableSpec) {
 
 func (a *alteration) renameColumn(from, to string) {
 	if from != to {
-		a.before = append(a.before, &parser.Rename{Kind: parser.ObjectColumn, Table: a.name, Name: from, NewName: to})
+		column := parser.ObjectName{Kind: parser.ObjectColumn, Name: a.name, Part: from}
+		a.before = append(a.before, &parser.Rename{ObjectName: column, NewName: to})
 	}
 }
 

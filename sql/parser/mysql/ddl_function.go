@@ -31,10 +31,9 @@ func (l *lowering) tokenStatement() parser.Node {
 		if end != len(l.tokens) {
 			l.fail(pgerror.New(pgerror.Syntax, "syntax error: DROP FUNCTION takes one name"))
 		}
-		return ddlBatch("DROP FUNCTION", &parser.Drop{
-			Kind: parser.ObjectFunction, Names: []parser.TableName{function}, IfExists: ifExists,
-			Parameters: [][]*parser.TypeName{nil},
-		})
+		drop := parser.NewDrop(parser.ObjectFunction, ifExists, function)
+		drop.KeepDependentViews = true
+		return ddlBatch("DROP FUNCTION", drop)
 	}
 	return nil
 }

@@ -121,24 +121,15 @@ func (c *converter) ddl(n *pg.Node) parser.Node {
 		return c.rename(v.RenameStmt)
 	case *pg.Node_AlterObjectSchemaStmt:
 		s := v.AlterObjectSchemaStmt
-		kind, what := c.objectKind(s.ObjectType)
-		if what != "" {
-			c.unsupported("ALTER "+what+" SET SCHEMA", -1)
-		}
-		return &parser.SetSchema{
-			Kind: kind, Table: c.object(s.Relation, s.Object), Schema: s.Newschema, IfExists: s.MissingOk,
-			Parameters: c.parameterTypes(s.Object),
-		}
+		name := c.objectName(s.ObjectType, s.Relation, s.Object)
+		return &parser.SetSchema{ObjectName: name, Schema: s.Newschema, IfExists: s.MissingOk}
 	case *pg.Node_AlterOwnerStmt:
 		s := v.AlterOwnerStmt
-		kind, what := c.ownedObjectKind(s.ObjectType)
-		if what != "" {
-			return &parser.AlterSystemObject{SystemObject: c.systemObject(what, s.Object), Owner: roleName(s.Newowner)}
-		}
-		return &parser.AlterOwner{Kind: kind, Name: c.object(s.Relation, s.Object), Owner: roleName(s.Newowner),
-			Parameters: c.parameterTypes(s.Object)}
+		name := c.objectName(s.ObjectType, s.Relation, s.Object)
+		return &parser.AlterOwner{ObjectName: name, Owner: roleName(s.Newowner)}
 	case *pg.Node_CommentStmt:
-		return c.comment(v.CommentStmt)
+		s := v.CommentStmt
+		return &parser.Comment{ObjectName: c.objectName(s.Objtype, nil, s.Object), Text: s.Comment}
 	case *pg.Node_CreateRoleStmt:
 		return &parser.CreateRole{
 			Name: v.CreateRoleStmt.Role, User: v.CreateRoleStmt.StmtType == pg.RoleStmtType_ROLESTMT_USER,
@@ -241,56 +232,59 @@ func (c *converter) createView(s *pg.ViewStmt) parser.Node {
 	return out
 }
 
-// objectKind converts an object type. For a kind without a constant of its own, it returns ObjectOther and the kind's
-// name.
-func (c *converter) objectKind(t pg.ObjectType) (parser.ObjectKind, string) {
-	kinds := map[pg.ObjectType]parser.ObjectKind{
-		pg.ObjectType_OBJECT_TABLE: parser.ObjectTable, pg.ObjectType_OBJECT_INDEX: parser.ObjectIndex,
-		pg.ObjectType_OBJECT_VIEW: parser.ObjectView, pg.ObjectType_OBJECT_SEQUENCE: parser.ObjectSequence,
-		pg.ObjectType_OBJECT_SCHEMA: parser.ObjectSchema, pg.ObjectType_OBJECT_DATABASE: parser.ObjectDatabase,
-		pg.ObjectType_OBJECT_COLUMN: parser.ObjectColumn, pg.ObjectType_OBJECT_TABCONSTRAINT: parser.ObjectConstraint,
-		pg.ObjectType_OBJECT_ROLE: parser.ObjectRole, pg.ObjectType_OBJECT_TYPE: parser.ObjectType,
-		pg.ObjectType_OBJECT_FUNCTION:  parser.ObjectFunction,
-		pg.ObjectType_OBJECT_PROCEDURE: parser.ObjectProcedure, pg.ObjectType_OBJECT_ROUTINE: parser.ObjectRoutine,
-		pg.ObjectType_OBJECT_MATVIEW:   parser.ObjectMaterializedView,
-		pg.ObjectType_OBJECT_EXTENSION: parser.ObjectExtension, pg.ObjectType_OBJECT_DOMAIN: parser.ObjectDomain,
-		pg.ObjectType_OBJECT_STATISTIC_EXT: parser.ObjectStatistics,
-		pg.ObjectType_OBJECT_ATTRIBUTE:     parser.ObjectAttribute,
-		pg.ObjectType_OBJECT_DOMCONSTRAINT: parser.ObjectDomainConstraint,
-		pg.ObjectType_OBJECT_AGGREGATE:     parser.ObjectAggregate,
-		pg.ObjectType_OBJECT_OPERATOR:      parser.ObjectOperator,
-		pg.ObjectType_OBJECT_CAST:          parser.ObjectCast, pg.ObjectType_OBJECT_COLLATION: parser.ObjectCollation,
-		pg.ObjectType_OBJECT_TSCONFIGURATION: parser.ObjectConfiguration,
-		pg.ObjectType_OBJECT_TSDICTIONARY:    parser.ObjectDictionary,
-	}
-	if k, ok := kinds[t]; ok {
-		return k, ""
-	}
-	return parser.ObjectOther, objectName(t)
+// objectKinds is indexed by the names of the constants of pg.ObjectType, without their prefix.
+var objectKinds = map[string]parser.ObjectKind{
+	"TABLE": parser.ObjectTable, "INDEX": parser.ObjectIndex, "VIEW": parser.ObjectView,
+	"MATVIEW": parser.ObjectMaterializedView, "SEQUENCE": parser.ObjectSequence, "COLUMN": parser.ObjectColumn,
+	"TABCONSTRAINT": parser.ObjectConstraint, "TRIGGER": parser.ObjectTrigger, "RULE": parser.ObjectRule,
+	"POLICY": parser.ObjectPolicy, "STATISTIC_EXT": parser.ObjectStatistics, "TYPE": parser.ObjectType,
+	"DOMAIN": parser.ObjectDomain, "ATTRIBUTE": parser.ObjectAttribute,
+	"DOMCONSTRAINT": parser.ObjectDomainConstraint, "FUNCTION": parser.ObjectFunction,
+	"PROCEDURE": parser.ObjectProcedure, "ROUTINE": parser.ObjectRoutine, "AGGREGATE": parser.ObjectAggregate,
+	"OPERATOR": parser.ObjectOperator, "CAST": parser.ObjectCast, "COLLATION": parser.ObjectCollation,
+	"TSCONFIGURATION": parser.ObjectConfiguration, "TSDICTIONARY": parser.ObjectDictionary,
+	"EXTENSION": parser.ObjectExtension, "SCHEMA": parser.ObjectSchema, "DATABASE": parser.ObjectDatabase,
+	"ROLE": parser.ObjectRole, "LARGEOBJECT": parser.ObjectLargeObject, "EVENT_TRIGGER": parser.ObjectEventTrigger,
+	"PUBLICATION": parser.ObjectPublication, "SUBSCRIPTION": parser.ObjectSubscription,
+	"ACCESS_METHOD": parser.ObjectAccessMethod, "CONVERSION": parser.ObjectConversion,
+	"FDW": parser.ObjectForeignDataWrapper, "FOREIGN_TABLE": parser.ObjectForeignTable,
+	"LANGUAGE": parser.ObjectLanguage, "OPCLASS": parser.ObjectOperatorClass,
+	"OPFAMILY": parser.ObjectOperatorFamily, "PARAMETER_ACL": parser.ObjectParameter,
+	"FOREIGN_SERVER": parser.ObjectServer, "TABLESPACE": parser.ObjectTablespace,
+	"TSPARSER": parser.ObjectTextSearchParser, "TSTEMPLATE": parser.ObjectTextSearchTemplate,
+	"TRANSFORM": parser.ObjectTransform,
 }
 
-// ownedObjectKind is objectKind for statements about owners, privileges and comments, which large objects also have.
-func (c *converter) ownedObjectKind(t pg.ObjectType) (parser.ObjectKind, string) {
-	if t == pg.ObjectType_OBJECT_LARGEOBJECT {
-		return parser.ObjectLargeObject, ""
+func (c *converter) objectKind(t pg.ObjectType) parser.ObjectKind {
+	name := strings.TrimPrefix(t.String(), "OBJECT_")
+	kind, ok := objectKinds[name]
+	if !ok {
+		c.unsupported("a statement about an object of the kind "+name, -1)
 	}
-	return c.objectKind(t)
+	return kind
 }
 
-// objectName returns the SQL spelling of an object type.
-func objectName(t pg.ObjectType) string {
-	name := strings.ReplaceAll(strings.TrimPrefix(t.String(), "OBJECT_"), "_", " ")
-	for short, long := range map[string]string{
-		"OPCLASS": "OPERATOR CLASS", "OPFAMILY": "OPERATOR FAMILY", "TSCONFIGURATION": "TEXT SEARCH CONFIGURATION",
-		"TSDICTIONARY": "TEXT SEARCH DICTIONARY", "TSPARSER": "TEXT SEARCH PARSER",
-		"TSTEMPLATE": "TEXT SEARCH TEMPLATE", "PARAMETER ACL": "PARAMETER", "FDW": "FOREIGN DATA WRAPPER",
-		"FOREIGN SERVER": "SERVER", "LARGEOBJECT": "LARGE OBJECT",
-	} {
-		if name == short {
-			return long
-		}
+// objectName converts the name of an object of any kind. The grammar gives it as a relation, as a node or, for a part
+// of a relation, sometimes as both.
+func (c *converter) objectName(t pg.ObjectType, r *pg.RangeVar, n *pg.Node) parser.ObjectName {
+	o, items := parser.ObjectName{Kind: c.objectKind(t)}, n.GetList().GetItems()
+	switch parts := names(items); {
+	case r != nil:
+		o.Name, o.Part = c.tableName(r), last(parts)
+	case o.Kind == parser.ObjectDomainConstraint && len(items) == 2 && items[0].GetTypeName() != nil:
+		o.Name, o.Part = c.object(nil, items[0]), last(parts)
+	case o.Kind == parser.ObjectColumn && len(parts) < 2:
+		c.fail(pgerror.New(pgerror.Syntax, "column name must be qualified"))
+	case o.Kind.IsPartOfRelation() && len(parts) < 2:
+		c.fail(pgerror.New(pgerror.Syntax, "must specify relation and object name"))
+	case o.Kind.IsPartOfRelation():
+		o.Name, o.Part = c.qualified(parts[:len(parts)-1], -1), last(parts)
+	case o.Kind == parser.ObjectOperatorClass || o.Kind == parser.ObjectOperatorFamily:
+		o.Name, o.Method = c.qualified(parts[1:], -1), parts[0]
+	case o.Kind != parser.ObjectTransform: // It has no name.
+		o.Name, o.Parameters = c.object(nil, n), c.parameterTypes(n)
 	}
-	return name
+	return o
 }
 
 // object returns the name of the object that a statement applies to.
@@ -327,70 +321,12 @@ func (c *converter) policy(name string, table *pg.RangeVar, roles []*pg.Node, us
 }
 
 func (c *converter) drop(s *pg.DropStmt) parser.Node {
-	if s.RemoveType == pg.ObjectType_OBJECT_POLICY {
-		parts := names(s.Objects[0].GetList().GetItems())
-		return &parser.DropPolicy{
-			Name: last(parts), Table: c.qualified(parts[:len(parts)-1], -1), IfExists: s.MissingOk,
-		}
-	}
-	if s.RemoveType == pg.ObjectType_OBJECT_RULE {
-		table, name := c.triggerName(s.Objects[0])
-		return &parser.DropRule{Name: name, Table: table, IfExists: s.MissingOk}
-	}
-	if s.RemoveType == pg.ObjectType_OBJECT_TRIGGER {
-		table, name := c.triggerName(s.Objects[0])
-		return &parser.DropTrigger{Name: name, Table: table, IfExists: s.MissingOk}
-	}
 	out := &parser.Drop{
-		IfExists: s.MissingOk, Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE, Concurrently: s.Concurrent,
-	}
-	var what string
-	if out.Kind, what = c.objectKind(s.RemoveType); what != "" {
-		drop := &parser.DropSystemObjects{IfExists: s.MissingOk}
-		for _, n := range s.Objects {
-			drop.Objects = append(drop.Objects, c.systemObject(what, n))
-		}
-		return drop
+		Kind: c.objectKind(s.RemoveType), IfExists: s.MissingOk, Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE,
+		Concurrently: s.Concurrent,
 	}
 	for _, n := range s.Objects {
-		out.Names = append(out.Names, c.object(nil, n))
-		if out.Kind.IsRoutine() || out.Kind.IsDefinition() {
-			out.Parameters = append(out.Parameters, c.parameterTypes(n))
-		}
-	}
-	return out
-}
-
-func (c *converter) comment(s *pg.CommentStmt) parser.Node {
-	if s.Objtype == pg.ObjectType_OBJECT_POLICY {
-		table, name := c.triggerName(s.Object)
-		return &parser.CommentOnPolicy{Name: name, Table: table, Text: s.Comment}
-	}
-	if s.Objtype == pg.ObjectType_OBJECT_RULE {
-		table, name := c.triggerName(s.Object)
-		return &parser.CommentOnRule{Name: name, Table: table, Text: s.Comment}
-	}
-	if s.Objtype == pg.ObjectType_OBJECT_TRIGGER {
-		table, name := c.triggerName(s.Object)
-		return &parser.CommentOnTrigger{Name: name, Table: table, Text: s.Comment}
-	}
-	out := &parser.Comment{Text: s.Comment, Null: s.Comment == ""}
-	var what string
-	if out.Kind, what = c.ownedObjectKind(s.Objtype); what != "" {
-		return &parser.CommentOnSystemObject{SystemObject: c.systemObject(what, s.Object), Text: s.Comment}
-	}
-	items := s.Object.GetList().GetItems()
-	list := names(items)
-	out.Parameters = c.parameterTypes(s.Object)
-	switch {
-	case out.Kind == parser.ObjectDomainConstraint:
-		out.Table, out.Name = c.object(nil, items[0]), last(list)
-	case (out.Kind == parser.ObjectColumn || out.Kind == parser.ObjectConstraint) && len(list) > 1:
-		out.Table, out.Name = c.qualified(list[:len(list)-1], -1), last(list)
-	case out.Kind == parser.ObjectColumn:
-		c.fail(pgerror.New(pgerror.Syntax, "column name must be qualified"))
-	default:
-		out.Table = c.object(nil, s.Object)
+		out.Objects = append(out.Objects, c.objectName(s.RemoveType, nil, n))
 	}
 	return out
 }
@@ -428,15 +364,9 @@ func (c *converter) grant(s *pg.GrantStmt) *parser.Grant {
 		Roles: roleNames(s.Grantees), GrantOption: s.GrantOption, Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE,
 		Grantor: roleName(s.Grantor),
 	}
-	var what string
-	if out.Kind, what = c.ownedObjectKind(s.Objtype); what != "" {
-		c.unsupported("GRANT ON "+what, -1)
-	}
+	out.Kind = c.objectKind(s.Objtype)
 	for _, n := range s.Objects {
-		out.Names = append(out.Names, c.object(n.GetRangeVar(), n))
-		if out.Kind.IsRoutine() && !out.AllInSchema {
-			out.Parameters = append(out.Parameters, c.parameterTypes(n))
-		}
+		out.Objects = append(out.Objects, c.objectName(s.Objtype, n.GetRangeVar(), n))
 	}
 	for _, n := range s.Privileges {
 		p := n.GetAccessPriv()

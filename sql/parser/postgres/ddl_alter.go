@@ -9,10 +9,9 @@ import (
 )
 
 func (c *converter) alterTable(s *pg.AlterTableStmt) parser.Node {
-	out := &parser.AlterTable{Table: c.tableName(s.Relation), IfExists: s.MissingOk}
-	var what string
-	if out.Kind, what = c.objectKind(s.Objtype); what != "" {
-		c.unsupported("ALTER "+what, -1)
+	out := &parser.AlterTable{Kind: c.objectKind(s.Objtype), Table: c.tableName(s.Relation), IfExists: s.MissingOk}
+	if out.Kind == parser.ObjectForeignTable {
+		c.unsupported("ALTER FOREIGN TABLE", -1)
 	}
 	for _, n := range s.Cmds {
 		out.Commands = append(out.Commands, c.alterCommand(n.GetAlterTableCmd()))
@@ -150,31 +149,25 @@ func (c *converter) storageCommand(a *pg.AlterTableCmd, out *parser.AlterCommand
 }
 
 func (c *converter) rename(s *pg.RenameStmt) parser.Node {
-	if s.RenameType == pg.ObjectType_OBJECT_POLICY {
-		return &parser.AlterPolicy{Policy: c.policy(s.Subname, s.Relation, nil, nil, nil), NewName: s.Newname}
-	}
-	if s.RenameType == pg.ObjectType_OBJECT_RULE {
-		return &parser.RenameRule{Name: s.Subname, NewName: s.Newname, Table: c.tableName(s.Relation)}
-	}
-	if s.RenameType == pg.ObjectType_OBJECT_TRIGGER {
-		return &parser.RenameTrigger{Name: s.Subname, NewName: s.Newname, Table: c.tableName(s.Relation)}
-	}
 	out := &parser.Rename{
-		Table: c.object(s.Relation, s.Object), Name: s.Subname, NewName: s.Newname, IfExists: s.MissingOk,
-		Parameters: c.parameterTypes(s.Object), Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE,
+		ObjectName: c.objectName(s.RenameType, s.Relation, s.Object), NewName: s.Newname, IfExists: s.MissingOk,
+		Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE,
 	}
-	var what string
-	if out.Kind, what = c.objectKind(s.RenameType); what != "" {
-		c.unsupported("ALTER "+what+" RENAME", -1)
+	if s.Relation == nil && s.Object == nil {
+		out.Name.Name = s.Subname
+	} else {
+		out.Part = s.Subname
 	}
-	if out.RelationKind, what = c.objectKind(s.RelationType); what != "" && out.Kind == parser.ObjectColumn {
-		c.unsupported("ALTER "+what, -1)
+	switch out.Altered = out.Kind; out.Kind {
+	case parser.ObjectColumn, parser.ObjectAttribute:
+		out.Altered = c.objectKind(s.RelationType)
+	case parser.ObjectConstraint:
+		out.Altered = parser.ObjectTable
+	case parser.ObjectDomainConstraint:
+		out.Altered = parser.ObjectDomain
 	}
-	switch out.Kind {
-	case parser.ObjectSchema, parser.ObjectDatabase, parser.ObjectRole:
-		if out.Table.Name == "" {
-			out.Table = parser.TableName{Position: parser.NoPosition, Name: s.Subname}
-		}
+	if out.Altered == parser.ObjectForeignTable {
+		c.unsupported("ALTER FOREIGN TABLE", -1)
 	}
 	return out
 }

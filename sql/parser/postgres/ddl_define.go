@@ -52,13 +52,13 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 // objectStatement converts the remaining statements that alter or drop an object. It returns nil for others.
 func (c *converter) objectStatement(n *pg.Node) parser.Node {
 	named := func(name string) parser.TableName { return parser.TableName{Position: parser.NoPosition, Name: name} }
-	drop := func(what, name string, ifExists bool) parser.Node {
-		objects := []parser.SystemObject{{What: what, Name: named(name)}}
-		return &parser.DropSystemObjects{Objects: objects, IfExists: ifExists}
-	}
 	switch v := n.Node.(type) {
 	case *pg.Node_DropTableSpaceStmt:
-		return drop("TABLESPACE", v.DropTableSpaceStmt.Tablespacename, v.DropTableSpaceStmt.MissingOk)
+		s := v.DropTableSpaceStmt
+		return parser.NewDrop(parser.ObjectTablespace, s.MissingOk, named(s.Tablespacename))
+	case *pg.Node_DropSubscriptionStmt:
+		s := v.DropSubscriptionStmt
+		return parser.NewDrop(parser.ObjectSubscription, s.MissingOk, named(s.Subname))
 	case *pg.Node_AlterCollationStmt:
 		name := c.qualified(names(v.AlterCollationStmt.Collname), -1)
 		return &parser.RefreshVersion{Kind: parser.ObjectCollation, Name: name}
@@ -66,51 +66,26 @@ func (c *converter) objectStatement(n *pg.Node) parser.Node {
 		return &parser.RefreshVersion{Kind: parser.ObjectDatabase, Name: named(v.AlterDatabaseRefreshCollStmt.Dbname)}
 	case *pg.Node_AlterTableMoveAllStmt:
 		s := v.AlterTableMoveAllStmt
-		kind, _ := c.objectKind(s.Objtype)
-		return &parser.MoveAll{Kind: kind, From: s.OrigTablespacename, To: s.NewTablespacename,
-			Owners: roleNames(s.Roles)}
+		return &parser.MoveAll{
+			Kind: c.objectKind(s.Objtype), From: s.OrigTablespacename, To: s.NewTablespacename,
+			Owners: roleNames(s.Roles),
+		}
 	case *pg.Node_AlterExtensionContentsStmt:
 		s := v.AlterExtensionContentsStmt
-		kind, what := c.objectKind(s.Objtype)
-		if what != "" {
-			c.unsupported("ALTER EXTENSION with a member of the kind "+what, -1)
-			return nil
-		}
-		return &parser.LinkToExtension{
-			Extension: s.Extname, Member: true, Remove: s.Action < 0, Kind: kind, Name: c.object(nil, s.Object),
-			Parameters: c.parameterTypes(s.Object),
-		}
+		name := c.objectName(s.Objtype, nil, s.Object)
+		return &parser.LinkToExtension{Extension: s.Extname, Member: true, Remove: s.Action < 0, ObjectName: name}
 	case *pg.Node_AlterObjectDependsStmt:
 		s := v.AlterObjectDependsStmt
-		out := &parser.LinkToExtension{
-			Extension: s.Extname.GetSval(), Remove: s.Remove, Name: c.object(s.Relation, s.Object),
-		}
-		if s.ObjectType == pg.ObjectType_OBJECT_TRIGGER {
-			out.Trigger = last(names(s.Object.GetList().GetItems()))
-		} else {
-			out.Kind, _ = c.objectKind(s.ObjectType)
-			out.Parameters = c.parameterTypes(s.Object)
-		}
-		return out
+		name := c.objectName(s.ObjectType, s.Relation, s.Object)
+		return &parser.LinkToExtension{Extension: s.Extname.GetSval(), Remove: s.Remove, ObjectName: name}
 	}
 	return nil
 }
 
-// systemObject converts the name of an object of the kind what, which has no parser.ObjectKind.
-func (c *converter) systemObject(what string, n *pg.Node) parser.SystemObject {
-	switch parts := names(n.GetList().GetItems()); what {
-	case "OPERATOR CLASS", "OPERATOR FAMILY":
-		return parser.SystemObject{What: what, Method: parts[0], Name: c.qualified(parts[1:], -1)}
-	case "TRANSFORM": // It has no name.
-		return parser.SystemObject{What: what}
-	}
-	return parser.SystemObject{What: what, Name: c.object(nil, n)}
-}
-
 func (c *converter) define(s *pg.DefineStmt) parser.Node {
-	kind, _ := c.objectKind(s.Kind)
+	kind := c.objectKind(s.Kind)
 	if kind != parser.ObjectAggregate && kind != parser.ObjectOperator && kind != parser.ObjectCollation &&
-		!kind.IsTextSearch() {
+		kind != parser.ObjectConfiguration && kind != parser.ObjectDictionary {
 		return nil
 	}
 	out := &parser.Define{

@@ -62,7 +62,7 @@ func (c *converter) routineOptions(list []*pg.Node) (out parser.RoutineOptions) 
 }
 
 func (c *converter) alterFunction(s *pg.AlterFunctionStmt) parser.Node {
-	kind, _ := c.objectKind(s.Objtype)
+	kind := c.objectKind(s.Objtype)
 	function := &pg.Node{Node: &pg.Node_ObjectWithArgs{ObjectWithArgs: s.Func}}
 	return &parser.AlterFunction{
 		Kind: kind, Name: c.object(nil, function), Parameters: c.parameterTypes(function),

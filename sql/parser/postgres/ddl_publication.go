@@ -8,7 +8,6 @@ import (
 
 // publication converts a statement about a publication. It returns nil for any other statement.
 func (c *converter) publication(n *pg.Node) parser.Node {
-	const kind = pg.ObjectType_OBJECT_PUBLICATION
 	if s := n.GetCreatePublicationStmt(); s != nil {
 		return &parser.CreatePublication{
 			Name: s.Pubname, AllTables: s.ForAllTables, Objects: c.publishedObjects(s.Pubobjects),
@@ -29,18 +28,6 @@ func (c *converter) publication(n *pg.Node) parser.Node {
 			out.Action = "ADD"
 		}
 		return out
-	}
-	if s := n.GetRenameStmt(); s.GetRenameType() == kind {
-		return &parser.AlterPublication{Name: s.Object.GetString_().GetSval(), NewName: s.Newname}
-	}
-	if s := n.GetAlterOwnerStmt(); s.GetObjectType() == kind {
-		return &parser.AlterPublication{Name: s.Object.GetString_().GetSval(), Owner: roleName(s.Newowner)}
-	}
-	if s := n.GetDropStmt(); s.GetRemoveType() == kind {
-		return &parser.DropPublication{Names: names(s.Objects), IfExists: s.MissingOk}
-	}
-	if s := n.GetCommentStmt(); s.GetObjtype() == kind {
-		return &parser.CommentOnPublication{Name: s.Object.GetString_().GetSval(), Text: s.Comment}
 	}
 	return nil
 }

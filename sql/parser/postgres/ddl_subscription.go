@@ -19,7 +19,6 @@ var subscriptionActions = map[pg.AlterSubscriptionType]parser.SubscriptionAction
 
 // subscription converts a statement about a subscription. It returns nil for any other statement.
 func (c *converter) subscription(n *pg.Node) parser.Node {
-	const kind = pg.ObjectType_OBJECT_SUBSCRIPTION
 	if s := n.GetCreateSubscriptionStmt(); s != nil {
 		return &parser.CreateSubscription{
 			Name: s.Subname, Connection: s.Conninfo, Publications: names(s.Publication), Options: c.options(s.Options),
@@ -30,22 +29,6 @@ func (c *converter) subscription(n *pg.Node) parser.Node {
 			Name: s.Subname, Action: subscriptionActions[s.Kind], Value: s.Conninfo,
 			Publications: names(s.Publication), Options: c.options(s.Options),
 		}
-	}
-	if s := n.GetRenameStmt(); s.GetRenameType() == kind {
-		return &parser.AlterSubscription{
-			Name: s.Object.GetString_().GetSval(), Action: parser.RenameSubscription, Value: s.Newname,
-		}
-	}
-	if s := n.GetAlterOwnerStmt(); s.GetObjectType() == kind {
-		return &parser.AlterSubscription{
-			Name: s.Object.GetString_().GetSval(), Action: parser.SetSubscriptionOwner, Value: roleName(s.Newowner),
-		}
-	}
-	if s := n.GetDropSubscriptionStmt(); s != nil {
-		return &parser.DropSubscription{Name: s.Subname, IfExists: s.MissingOk}
-	}
-	if s := n.GetCommentStmt(); s.GetObjtype() == kind {
-		return &parser.CommentOnSubscription{Name: s.Object.GetString_().GetSval(), Text: s.Comment}
 	}
 	return nil
 }

@@ -4,7 +4,6 @@ import (
 	pg "github.com/pganalyze/pg_query_go/v6"
 
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 func (c *converter) createTrigger(s *pg.CreateTrigStmt) parser.Node {
@@ -23,16 +22,6 @@ func (c *converter) createTrigger(s *pg.CreateTrigStmt) parser.Node {
 			parser.TriggerTransition{Name: t.GetName(), New: t.GetIsNew(), Table: t.GetIsTable()})
 	}
 	return out
-}
-
-// triggerName splits the name of a trigger or rule in DROP or COMMENT into that of its table and its own.
-func (c *converter) triggerName(n *pg.Node) (parser.TableName, string) {
-	parts := names(n.GetList().GetItems())
-	if len(parts) < 2 {
-		c.fail(pgerror.New(pgerror.Syntax, "must specify relation and object name"))
-		return parser.TableName{}, ""
-	}
-	return c.qualified(parts[:len(parts)-1], -1), last(parts)
 }
 
 // triggerSubcommands are the subcommands of ALTER TABLE that enable and disable triggers.

@@ -353,6 +353,33 @@ func (c *converter) graphQuery(node any) parser.Query {
 	return q
 }
 
+// applyToGraphs corrects the kind of object in a statement in which PROPERTY GRAPH has been masked.
+func (c *converter) applyToGraphs(statement parser.Node) {
+	const graph = parser.ObjectGraph
+	var objects []parser.ObjectName
+	switch s := statement.(type) {
+	case *parser.Drop:
+		s.Kind, objects = graph, s.Objects
+	case *parser.Grant:
+		s.Kind, objects = graph, s.Objects
+	case *parser.Rename:
+		if s.Kind, s.Altered = graph, graph; s.Part != "" {
+			c.unsupported("this statement on a property graph", -1)
+		}
+	case *parser.SetSchema:
+		s.Kind = graph
+	case *parser.AlterTable:
+		s.Kind = graph
+	case *parser.Comment:
+		s.Kind = graph
+	default:
+		c.unsupported("this statement on a property graph", -1)
+	}
+	for i := range objects {
+		objects[i].Kind = graph
+	}
+}
+
 // isOnGraph reports whether the words PROPERTY GRAPH have been masked as VIEW or TABLE between two offsets.
 func (c *converter) isOnGraph(begin, end int) bool {
 	if c.graphs == nil {

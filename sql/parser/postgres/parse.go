@@ -90,7 +90,7 @@ func convert(c converter, raw *pg.RawStmt) (s parser.Statement, err error) {
 	s.Text = strings.TrimRight(trimmed, " \t\r\n\f\v")
 	c.statementText = s.Text
 	if s.AST = c.statement(raw.Stmt); c.isOnGraph(begin, end) {
-		s.AST = &parser.OnGraph{Statement: s.AST}
+		c.applyToGraphs(s.AST)
 	}
 	s.Parameters = c.parameters
 	return s, c.err

@@ -111,7 +111,7 @@ func (c *converter) statement(n *pg.Node) parser.Node {
 // CreatePLangStmt.
 func statementName(n *pg.Node) string {
 	if d := n.GetDefineStmt(); d != nil {
-		return "CREATE " + objectName(d.Kind)
+		return "CREATE " + objectKinds[strings.TrimPrefix(d.Kind.String(), "OBJECT_")].String()
 	}
 	name := strings.TrimSuffix(nodeName(n), "Stmt")
 	known := map[string]string{

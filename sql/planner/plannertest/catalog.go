@@ -330,12 +330,9 @@ func (c *Catalog) createTable(text string, x *parser.CreateTable) error {
 }
 
 // Definitions implements catalog.Resolver.
-func (c *Catalog) Definitions(context.Context, catalog.RoutineForm, catalog.Name) ([]*catalog.Function, error) {
+func (c *Catalog) Definitions(context.Context, catalog.Kind, catalog.Name) ([]catalog.Definition, error) {
 	return nil, nil
 }
-
-// AllDefinitions implements catalog.Resolver.
-func (c *Catalog) AllDefinitions(context.Context) ([]*catalog.Function, error) { return nil, nil }
 
 // RefreshAfterMiss implements catalog.Resolver.
 func (c *Catalog) RefreshAfterMiss(context.Context) (bool, error) { return false, nil }

@@ -9,50 +9,31 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-func (env *Env) dropIndexes(ctx context.Context, s *parser.Drop) error {
+func (env *Env) dropRelations(ctx context.Context, s *parser.Drop, objects []object) error {
+	if s.KeepDependentViews {
+		if err := env.orphanViews(ctx, addressesOfObjects(objects)...); err != nil {
+			return err
+		}
+	}
+	return env.dropWithDependents(ctx, s, objects)
+}
+
+func (env *Env) dropIndexes(ctx context.Context, s *parser.Drop, objects []object) error {
 	if s.Concurrently && !env.tx.autoCommit {
 		return pgerror.New(pgerror.ActiveSQLTransaction,
 			"DROP INDEX CONCURRENTLY cannot run inside a transaction block")
 	}
-	if s.Concurrently && len(s.Names) > 1 {
+	if s.Concurrently && len(s.Objects) > 1 {
 		return pgerror.New(pgerror.FeatureNotSupported,
 			"DROP INDEX CONCURRENTLY does not support dropping multiple objects")
 	}
 	if s.Concurrently && s.Cascade {
 		return pgerror.New(pgerror.FeatureNotSupported, "DROP INDEX CONCURRENTLY does not support CASCADE")
 	}
-	var dropped []catalog.Address
-	for _, name := range s.Names {
-		t, ix, err := env.catalog.Index(ctx, nameOf(name))
-		if err != nil {
-			return env.report.at(err, name.Position)
-		}
-		if t == nil {
-			if r, err := env.catalog.Relation(ctx, nameOf(name)); err != nil {
-				return err
-			} else if r != nil {
-				return wrongKind(parser.ObjectIndex, kindOf(r), r.Head().Name)
-			}
-			if err := env.dropMissing(ctx, s, name); err != nil {
-				return err
-			}
-			continue
-		}
-		if err := env.auth.requireMayDrop(ctx, t); err != nil {
-			return pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of index %s", ix.Name)
-		}
-		schema, err := env.catalog.SchemaByID(ctx, t.Schema)
-		if err != nil {
-			return err
-		}
-		// No other session uses a temporary table.
-		concurrently := s.Concurrently && !schema.IsTemporary()
-		if concurrently {
-			return env.dropIndexOnline(ctx, t, ix)
-		}
-		dropped = append(dropped, catalog.RelationAddress(ix.OID))
+	if t := objects[0].holder.(*catalog.Table); s.Concurrently && !env.catalog.IsTemporary(t) {
+		return env.dropIndexOnline(ctx, t, t.IndexWithOID(objects[0].ID))
 	}
-	return env.dropObjects(ctx, s.Cascade, dropped...)
+	return env.dropWithDependents(ctx, s, objects)
 }
 
 // dropIndexOnline is DROP INDEX CONCURRENTLY. It hides the index from new queries, waits for the transactions that may

@@ -1,0 +1,159 @@
+package schemachange
+
+import (
+	"context"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+)
+
+// objectKind says how the statements that apply to objects of any kind treat one kind. They are in object.go. The model
+// is PostgreSQL's catalog/objectaddress.c.
+type objectKind struct {
+	// find looks up the object. It checks no privileges.
+	find func(*Env, context.Context, parser.ObjectName) (object, error)
+	// part is set for a kind whose names are unique within a relation or a type. find then returns that holder, and
+	// part looks up the object in it.
+	part func(holder catalog.Descriptor, name string) (catalog.Address, error)
+	// requireOwner replaces the usual check that the user may change an object.
+	requireOwner func(*Env, context.Context, object) error
+
+	// The following functions are called for objects that the user owns. If one is nil, the statement is refused.
+
+	// rename gets the result of find, so it must look up a part itself, after it has locked the holder.
+	rename func(*Env, context.Context, object, *parser.Rename) error
+	// move gets another schema, in which the user may create objects.
+	move func(*Env, context.Context, object, *catalog.Schema) error
+	// setOwner gets a role of which the user is a member.
+	setOwner func(*Env, context.Context, object, string) error
+	drop     func(*Env, context.Context, *parser.Drop, []object) error
+	// hasPrivileges is set if GRANT applies to the kind.
+	hasPrivileges bool
+}
+
+// objectKinds is set by init, because its functions refer to it.
+var objectKinds map[parser.ObjectKind]objectKind
+
+func init() {
+	drop := (*Env).dropWithDependents
+	relation := objectKind{
+		find: (*Env).findAnyRelation, rename: (*Env).renameRelation, move: (*Env).setRelationSchema,
+		drop: (*Env).dropRelations, hasPrivileges: true,
+	}
+	graph := relation
+	graph.find = (*Env).findGraph
+	userType := objectKind{
+		find: (*Env).findType, rename: (*Env).renameType, move: (*Env).setTypeSchema, setOwner: (*Env).setTypeOwner,
+		drop: drop, hasPrivileges: true,
+	}
+	definition := func(find func(*Env, context.Context, parser.ObjectName) (object, error)) objectKind {
+		return objectKind{
+			find: find, rename: (*Env).renameDefinition, move: (*Env).setDefinitionSchema, setOwner: (*Env).setOwner,
+			drop: drop,
+		}
+	}
+	routine := definition((*Env).findRoutine)
+	routine.drop, routine.hasPrivileges = (*Env).dropRoutines, true
+	holder := (*Env).findHolder
+
+	objectKinds = map[parser.ObjectKind]objectKind{
+		parser.ObjectTable:            relation,
+		parser.ObjectView:             relation,
+		parser.ObjectMaterializedView: relation,
+		parser.ObjectSequence:         relation,
+		parser.ObjectGraph:            graph,
+		parser.ObjectIndex:            {find: relation.find, rename: relation.rename, drop: (*Env).dropIndexes},
+		parser.ObjectColumn:           {find: holder, part: columnNamed, rename: (*Env).renameColumn},
+		parser.ObjectConstraint:       {find: holder, part: constraintNamed, rename: (*Env).renameConstraint},
+		parser.ObjectTrigger: {
+			find: holder, part: triggerNamed, rename: (*Env).renameTrigger, drop: (*Env).dropTriggers,
+		},
+		parser.ObjectRule:   {find: holder, part: ruleNamed, rename: (*Env).renameRule, drop: drop},
+		parser.ObjectPolicy: {find: holder, part: policyNamed, rename: (*Env).renamePolicy, drop: drop},
+		parser.ObjectStatistics: {
+			find: (*Env).findStatistics, rename: (*Env).renameStatistics, move: (*Env).setStatisticsSchema,
+			setOwner: (*Env).setOwner, drop: (*Env).dropStatistics,
+		},
+
+		parser.ObjectType:             userType,
+		parser.ObjectDomain:           userType,
+		parser.ObjectAttribute:        {find: holder, part: columnNamed, rename: (*Env).renameColumn},
+		parser.ObjectDomainConstraint: {find: userType.find, part: constraintNamed, rename: (*Env).renameDomainCheck},
+
+		parser.ObjectFunction:      routine,
+		parser.ObjectProcedure:     routine,
+		parser.ObjectRoutine:       routine,
+		parser.ObjectAggregate:     routine,
+		parser.ObjectOperator:      definition((*Env).findOperator),
+		parser.ObjectCollation:     definition((*Env).findCollation),
+		parser.ObjectConfiguration: definition((*Env).findTextSearchObject),
+		parser.ObjectDictionary:    definition((*Env).findTextSearchObject),
+		parser.ObjectCast:          {find: (*Env).findCast, requireOwner: (*Env).requireOwnerOfCast, drop: drop},
+		parser.ObjectExtension: {
+			find: (*Env).findExtension, move: (*Env).moveExtension, drop: (*Env).dropExtensions,
+		},
+
+		parser.ObjectSchema: {
+			find: (*Env).findSchema, rename: (*Env).renameSchema, setOwner: (*Env).setOwner, drop: drop,
+			hasPrivileges: true,
+		},
+		parser.ObjectDatabase: {
+			find: (*Env).findDatabase, rename: (*Env).renameDatabase, setOwner: (*Env).setOwner, hasPrivileges: true,
+		},
+		parser.ObjectRole: {
+			find: (*Env).findRole, requireOwner: (*Env).requireRoleManager, rename: (*Env).renameRole,
+		},
+		parser.ObjectLargeObject: {find: (*Env).findLargeObject, setOwner: (*Env).setOwner, hasPrivileges: true},
+		parser.ObjectEventTrigger: {
+			find: (*Env).findInDatabase, rename: (*Env).renameInDatabase, setOwner: (*Env).setSuperuserOwner,
+			drop: drop,
+		},
+		parser.ObjectPublication: {
+			find: (*Env).findInDatabase, rename: (*Env).renameInDatabase, setOwner: (*Env).setPublicationOwner,
+			drop: (*Env).dropPublications,
+		},
+		parser.ObjectSubscription: {
+			find: (*Env).findInDatabase, rename: (*Env).renameInDatabase, setOwner: (*Env).setSuperuserOwner,
+			drop: (*Env).dropSubscriptions,
+		},
+	}
+	for kind := parser.ObjectAccessMethod; kind <= parser.ObjectTransform; kind++ {
+		objectKinds[kind] = objectKind{find: (*Env).findSystemObject}
+	}
+}
+
+// noun returns the word for a kind of object in messages.
+func noun(k parser.ObjectKind) string {
+	switch k {
+	case parser.ObjectStatistics:
+		return "statistics object"
+	case parser.ObjectForeignDataWrapper:
+		return "foreign-data wrapper"
+	}
+	return strings.ToLower(k.String())
+}
+
+// withArticle returns noun(k) with its indefinite article.
+func withArticle(k parser.ObjectKind) string {
+	if k == parser.ObjectIndex || k == parser.ObjectEventTrigger {
+		return "an " + noun(k)
+	}
+	return "a " + noun(k)
+}
+
+// kindOf returns the kind of a table, view or sequence as DDL statements name it. A property graph counts as a view,
+// because pg_dump treats it as one.
+func kindOf(r catalog.Relation) parser.ObjectKind {
+	switch r := r.(type) {
+	case *catalog.Table:
+		if r.Query != "" {
+			return parser.ObjectMaterializedView
+		}
+	case *catalog.View:
+		return parser.ObjectView
+	case *catalog.Sequence:
+		return parser.ObjectSequence
+	}
+	return parser.ObjectTable
+}
