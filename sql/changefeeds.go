@@ -178,13 +178,14 @@ func (s *Session) tailChanges(ctx context.Context, a *namedArguments) (types.Row
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
 		defer close(rows.groups)
-		rows.err = s.server.changefeeds.Tail(ctx, r, func(ctx context.Context, messages []string) error {
+		emit := func(ctx context.Context, messages []string) error {
 			select {
 			case rows.groups <- messages:
 			case <-ctx.Done():
 			}
 			return ctx.Err()
-		})
+		}
+		rows.err = pgerror.Guard(func() error { return s.server.changefeeds.Tail(ctx, r, emit) })
 	}()
 	s.streams.stops = append(s.streams.stops, func() {
 		cancel()

@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // peers lets this node's SQL layer query the sessions of other nodes, and run tasks on them.
@@ -68,7 +69,12 @@ func (n *Node) handleSessions(ctx context.Context, r *sql.PeerRequest) (*sql.Pee
 	if !n.ready.Load() {
 		return nil, errNoSQL
 	}
-	return n.sql.Answer(ctx, r), nil
+	var answer *sql.PeerAnswer
+	err := pgerror.Guard(func() error {
+		answer = n.sql.Answer(ctx, r)
+		return nil
+	})
+	return answer, err
 }
 
 // handleStage takes part in a distributed query.

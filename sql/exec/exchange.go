@@ -13,6 +13,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/scancache"
 	"github.com/cairndb/cairn/txn"
 )
@@ -246,13 +247,16 @@ func decodeEnvelope(b []byte, header any) (chunks []byte, err error) {
 }
 
 // Answer serves a request from another node's Exchange, and takes ownership of it. The request is trusted: the gateway
-// has checked the user's privileges.
+// has checked the user's privileges. A panic becomes an error.
 func (x *Exchange) Answer(ctx context.Context, request []byte) (response []byte, err error) {
-	defer func() {
-		if p := recover(); p != nil { // A session would survive a panic too.
-			response, err = nil, internalf("%v", p)
-		}
-	}()
+	err = pgerror.Guard(func() (err error) {
+		response, err = x.answer(ctx, request)
+		return err
+	})
+	return response, err
+}
+
+func (x *Exchange) answer(ctx context.Context, request []byte) ([]byte, error) {
 	var m message
 	chunks, err := decodeEnvelope(request, &m)
 	switch {
@@ -296,6 +300,14 @@ func (x *Exchange) send(ctx context.Context, to kvpb.NodeID, m message, chunks [
 	return response, nil
 }
 
+// post is send for a goroutine that needs no response. A panic becomes an error.
+func (x *Exchange) post(ctx context.Context, to kvpb.NodeID, m message, chunks []byte) error {
+	return pgerror.Guard(func() error {
+		_, err := x.send(ctx, to, m, chunks)
+		return err
+	})
+}
+
 // notify sends a message without rows to some nodes concurrently, and waits for at most heartbeatTimeout.
 func (x *Exchange) notify(ctx context.Context, nodes []kvpb.NodeID, m message) error {
 	ctx, cancel := context.WithTimeout(ctx, heartbeatTimeout)
@@ -303,7 +315,7 @@ func (x *Exchange) notify(ctx context.Context, nodes []kvpb.NodeID, m message) e
 	errs := make([]error, len(nodes))
 	var sending sync.WaitGroup
 	for i, node := range nodes {
-		sending.Go(func() { _, errs[i] = x.send(ctx, node, m, nil) })
+		sending.Go(func() { errs[i] = x.post(ctx, node, m, nil) })
 	}
 	sending.Wait()
 	return errors.Join(errs...)

@@ -252,10 +252,7 @@ func (o *outbox) send(ctx context.Context, c *channel) error {
 	for _, to := range c.to {
 		done := make(chan error, 1)
 		c.pending = append(c.pending, done)
-		go func() {
-			_, err := o.exchange.send(ctx, to, m, block)
-			done <- err
-		}()
+		go func() { done <- o.exchange.post(ctx, to, m, block) }()
 	}
 	c.account.release()
 	return nil

@@ -11,6 +11,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/vector"
 	"github.com/cairndb/cairn/txn"
@@ -311,7 +312,7 @@ func (s *scheduler) run(ctx context.Context, p *pipeline, columns schema, r rout
 		for number, received := range p.received {
 			m.Run.Rows[number] = received[node].Rows
 		}
-		running.Go(func() error { return s.runOn(ctx, node, m, &results[i]) })
+		running.Go(func() error { return pgerror.Guard(func() error { return s.runOn(ctx, node, m, &results[i]) }) })
 	}
 	if err := running.Wait(); err != nil {
 		return nil, err

@@ -318,3 +318,32 @@ func TestExchangeGivesUpOnASilentNode(t *testing.T) {
 		c.checkReleased("after the timeout")
 	})
 }
+
+// TestPanicInStage checks that neither the node that runs a stage nor the goroutines that send it end the process.
+func TestPanicInStage(t *testing.T) {
+	c := newTestCluster(t, 0)
+	want := c.alone(largeJoin)
+	for name, before := range map[string]func(context.Context, kvpb.NodeID, *message) error{
+		"stage": func(ctx context.Context, to kvpb.NodeID, m *message) error {
+			if m.Run == nil {
+				return nil
+			}
+			request, _ := encodeEnvelope(m, nil)
+			_, err := c.nodes[to].Answer(explosive{ctx}, request)
+			return err
+		},
+		"request": func(_ context.Context, _ kvpb.NodeID, m *message) error {
+			if m.Run != nil {
+				panic("injected")
+			}
+			return nil
+		},
+	} {
+		c.before = before
+		failed := c.nodes[1].Statistics().Failed
+		if got := c.distributed(largeJoin); !sameRows(want, got, false) || c.nodes[1].Statistics().Failed == failed {
+			t.Errorf("%s: got %s after %+v", name, beginning(got), c.nodes[1].Statistics())
+		}
+		c.checkReleased(name)
+	}
+}

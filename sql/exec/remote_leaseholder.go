@@ -25,8 +25,9 @@ type Sender interface {
 //	              ←── result ────             ← rows
 //
 // The fragment runs after the KV read has completed, so it does not affect the read's guarantees. If the fragment is
-// not understood, fails, or yields a result that is no smaller than the rows, the rows are returned unchanged. The
-// gateway then processes them itself, and meets any error at the right row. A Leaseholder is safe for concurrent use.
+// not understood, fails, panics, or yields a result that is no smaller than the rows, the rows are returned unchanged.
+// The gateway then processes them itself, and meets any error at the right row. A Leaseholder is safe for concurrent
+// use.
 type Leaseholder struct {
 	ranges  Sender
 	buffers sync.Pool // of *kvpb.Buffer
@@ -72,7 +73,11 @@ func replaceRows(ctx context.Context, encoded []byte, a *kvpb.Response) bool {
 	for k := range a.Rows {
 		bytes += int64(len(a.Rows[k].Key) + len(a.Rows[k].Value))
 	}
-	block, err := runFragment(ctx, encoded, a.Rows)
+	var block []byte
+	err := pgerror.Guard(func() (err error) {
+		block, err = runFragment(ctx, encoded, a.Rows)
+		return err
+	})
 	if err != nil || int64(len(block)) >= bytes {
 		return false
 	}

@@ -94,3 +94,40 @@ func TestScriptsWithPushdown(t *testing.T) {
 		t.Error("too few scans were pushed down")
 	}
 }
+
+// explosive is a context that panics when it is consulted.
+type explosive struct{ context.Context }
+
+func (explosive) Err() error            { panic("injected") }
+func (explosive) Done() <-chan struct{} { panic("injected") }
+
+// explosiveTxn is a remoteTxn whose fragments panic.
+type explosiveTxn struct {
+	*fakeTxn
+	fragments, results *atomic.Int64
+}
+
+func (p explosiveTxn) Send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
+	responses, err := p.fakeTxn.Send(ctx, b)
+	for i := range responses {
+		if encoded := b.Requests[i].Fragment; len(encoded) > 0 {
+			p.fragments.Add(1)
+			if replaceRows(explosive{ctx}, encoded, &responses[i]) {
+				p.results.Add(1)
+			}
+		}
+	}
+	return responses, err
+}
+
+// TestPanicInFragment checks that the leaseholder survives a panic, and leaves the rows to the gateway.
+func TestPanicInFragment(t *testing.T) {
+	const query = "select count(*) from wide where k < 10"
+	s := newSpilling(t)
+	want := s.run(t, query)
+	var fragments, results atomic.Int64
+	s.env.Txn, s.env.RangeSpans = explosiveTxn{s.txn, &fragments, &results}, mostlyRemote
+	if got := s.run(t, query); got != want || fragments.Load() == 0 || results.Load() > 0 {
+		t.Errorf("got %s, want %s; %d of %d fragments had a result", got, want, results.Load(), fragments.Load())
+	}
+}

@@ -165,7 +165,10 @@ func (f *fetcher) readAhead(ctx context.Context) {
 	f.ahead = a
 	go func() {
 		defer close(a.done)
-		a.responses, a.err = f.rt.send(ctx, &f.batch)
+		a.err = pgerror.Guard(func() (err error) {
+			a.responses, err = f.rt.send(ctx, &f.batch)
+			return err
+		})
 	}()
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 )
 
@@ -144,7 +145,11 @@ func (a *scanAhead) fill(ctx context.Context, reader *scan) {
 		case <-ctx.Done():
 			return
 		case batch := <-a.free:
-			more, err := a.readInto(ctx, reader, batch)
+			var more bool
+			err := pgerror.Guard(func() (err error) {
+				more, err = a.readInto(ctx, reader, batch)
+				return err
+			})
 			if err == nil && !more || err != nil && ctx.Err() != nil {
 				a.free <- batch
 				return
@@ -156,14 +161,8 @@ func (a *scanAhead) fill(ctx context.Context, reader *scan) {
 	}
 }
 
-// readInto reads one batch. It converts a panic into an error, so that the panic fails only the statement, as it would
-// in the session's goroutine.
+// readInto reads one batch.
 func (a *scanAhead) readInto(ctx context.Context, reader *scan, batch *scanned) (more bool, err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			err = internalf("%v", p)
-		}
-	}()
 	if more, err = reader.readParts(ctx, batch, a.parts); more && err == nil {
 		// Evaluate the projection above the scan in this goroutine too. An error is ignored here: computed stays empty,
 		// so the project operator evaluates the batch itself and reports the error at the right row.

@@ -50,17 +50,14 @@ func (g Grammar) ParseWithin(ctx context.Context, budget types.Budget, text stri
 	var statements []Statement
 	done := make(chan error, 1)
 	go func() {
-		var err error
-		defer func() {
-			if r := recover(); r != nil {
-				err = pgerror.Newf(pgerror.Internal, "internal error in the parser: %v", r)
+		err := pgerror.Guard(func() (err error) {
+			if err = cmp.Or(memory.Grow(int64(g.Nodes(text))*parsingBytesPerNode), ctx.Err()); err == nil {
+				statements, err = g.Parse(text)
 			}
-			memory.Clear()
-			done <- err
-		}()
-		if err = cmp.Or(memory.Grow(int64(g.Nodes(text))*parsingBytesPerNode), ctx.Err()); err == nil {
-			statements, err = g.Parse(text)
-		}
+			return err
+		})
+		memory.Clear()
+		done <- err
 	}()
 	select {
 	case err := <-done:

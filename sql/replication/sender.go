@@ -7,7 +7,6 @@ import (
 	"errors"
 	"io"
 	"math"
-	"runtime/debug"
 	"sync"
 	"time"
 
@@ -71,7 +70,7 @@ func (s *Stream) Send(
 	defer context.AfterFunc(claim.Lost, func() { cancel(context.Cause(claim.Lost)) })()
 	// Decoding has its own goroutine, so that keepalives are answered while it scans the history.
 	chunks, updates := make(chan chunk), make(chan []byte, 1)
-	running.Go(func() { cancel(s.decodeInto(ctx, chunks)) })
+	running.Go(func() { cancel(pgerror.Guard(func() error { return s.decodeInto(ctx, chunks) })) })
 	running.Go(func() {
 		err := receive(ctx, client, claim, clock, timeout, updates)
 		if errors.Is(err, ErrTimeout) {
@@ -106,11 +105,6 @@ func (s *Stream) Send(
 
 // decodeInto runs the stream and sends its XLogData messages to a channel.
 func (s *Stream) decodeInto(ctx context.Context, chunks chan<- chunk) (err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			err = pgerror.Newf(pgerror.Internal, "internal error: %v", p).WithDetail("%s", debug.Stack())
-		}
-	}()
 	var c chunk
 	pass := func() error {
 		select {

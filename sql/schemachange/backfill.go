@@ -264,10 +264,12 @@ func (b *indexBuild) readAhead(ctx context.Context, s *rowScanner) *pages {
 				return
 			}
 			var from []byte
-			read := func(ctx context.Context, t *txn.Txn) (err error) {
+			read := func(ctx context.Context, t *txn.Txn) error {
 				next.at = t.ReadTimestamp()
-				next.rows, from, err = s.fetch(ctx, t, next.buffer)
-				return err
+				return pgerror.Guard(func() (err error) {
+					next.rows, from, err = s.fetch(ctx, t, next.buffer)
+					return err
+				})
 			}
 			if b.separateTxns {
 				next.err = b.env.tx.db.Run(ctx, txn.Options{Name: "build index", ReadOnly: true}, read)
