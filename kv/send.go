@@ -117,6 +117,8 @@ func (r *Router) sendSplit(ctx context.Context, b *kvpb.BatchRequest, pauses *ba
 		}
 		return nil, errResplit
 	}
+	// The ranges answer in parallel, so they share the limit.
+	stamped.GetBytes = min(b.GetBytes, max(b.GetBytes/int64(len(parts)), minGetBytes))
 	send := r.sendParts
 	if limited {
 		send = r.sendLookups
@@ -127,6 +129,9 @@ func (r *Router) sendSplit(ctx context.Context, b *kvpb.BatchRequest, pauses *ba
 	}
 	return response, err
 }
+
+// minGetBytes is the least share of a batch's GetBytes that a range gets.
+const minGetBytes = 64 << 10
 
 // spentOnLaterGets reports whether one of the first Gets of a batch was postponed, which can be because the ranges
 // spent GetBytes on later ones (see visitingOrder). The sender uses the answers only up to the first postponed Get, so

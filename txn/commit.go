@@ -21,7 +21,7 @@ func (t *Txn) Commit(ctx context.Context) error {
 
 // commitWith commits the transaction together with a batch of point writes.
 func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
-	defer t.releaseLargeBuffer()
+	defer t.releaseBuffer()
 	t.mu.Lock()
 	if err := t.usableLocked(); err != nil {
 		t.mu.Unlock()
@@ -463,7 +463,7 @@ func awaitRelease(ctx context.Context, done <-chan struct{}) {
 // Rollback aborts the transaction. It waits briefly for its locks to be released, which otherwise continues in the
 // background. It returns nil unless ctx has ended.
 func (t *Txn) Rollback(ctx context.Context) error {
-	defer t.releaseLargeBuffer()
+	defer t.releaseBuffer()
 	t.mu.Lock()
 	if t.ended {
 		t.mu.Unlock()

@@ -160,8 +160,10 @@ func (r *resolver) cleanUp(commits, deletions []*release) (resolved []*release) 
 		return cmp.Or(bytes.Compare(a.Key, b.Key), bytes.Compare(a.Resolve.Txn.ID[:], b.Resolve.Txn.ID[:]))
 	})
 	for part := range slices.Chunk(requests, cleanupKeys/4) {
-		if r.send(part, resolverTimeout) == nil {
-			return nil
+		for ok := true; len(part) > 0; {
+			if part, ok = r.resolve(part); !ok {
+				return nil
+			}
 		}
 	}
 	return resolved

@@ -46,6 +46,8 @@ type DB struct {
 	resolver   resolver
 	barrier    barrier
 	flushes    sync.WaitGroup // the background flushes of all transactions
+	// buffered is the sum of Txn.counted.
+	buffered atomic.Int64
 	// largeBuffer is the transaction whose write buffer may exceed BufferBytes, or nil.
 	largeBuffer atomic.Pointer[Txn]
 }

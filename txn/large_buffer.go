@@ -3,11 +3,18 @@ package txn
 // A flushed write costs three entries in the state engine: its intent, the deletion of the intent, and its version. A
 // one-phase commit needs only the version. One transaction of a node at a time may therefore let its write buffer grow
 // to Config.LargeBufferBytes, if its writes are on ranges that can commit them together (see kv.Committer). The other
-// transactions flush at Config.BufferBytes, which bounds the memory of all buffers.
+// transactions flush at Config.BufferBytes, or sooner if the buffers of all transactions together are large.
 
 // maxBufferedLocks limits the locks of a transaction with a large buffer. They stay in the ranges' lock tables until
 // the commit, and must leave room there for the locks of other transactions.
 const maxBufferedLocks = 64 << 10
+
+// A buffer of up to smallBufferBytes is not counted. The others are flushed while they take more than sharedBuffers
+// times Config.BufferBytes together.
+const (
+	smallBufferBytes = 256 << 10
+	sharedBuffers    = 32
+)
 
 // localSender is implemented by a kv.Sender that knows which ranges have their only replica on this node.
 type localSender interface {
@@ -16,8 +23,8 @@ type localSender interface {
 
 // mustFlushLocked reports whether the write buffer is full. It claims the node's large buffer if that avoids a flush.
 func (t *Txn) mustFlushLocked() bool {
-	if t.buffer.sizeBytes <= t.db.config.BufferBytes {
-		return false
+	if size := t.buffer.sizeBytes; size <= t.db.config.BufferBytes {
+		return size > smallBufferBytes && t.countBuffer(size) > sharedBuffers*int64(t.db.config.BufferBytes)
 	}
 	sender, ok := t.db.config.Sender.(localSender)
 	if !ok || t.hasIntents || t.lockedKeys > maxBufferedLocks || t.buffer.sizeBytes > t.db.config.LargeBufferBytes ||
@@ -32,8 +39,17 @@ func (t *Txn) mustFlushLocked() bool {
 	return !sender.IsLocalOnly(first.key) || !sender.IsLocalOnly(last.key) || !t.db.largeBuffer.CompareAndSwap(nil, t)
 }
 
-// releaseLargeBuffer lets another transaction have the node's large buffer, if this one has it.
-func (t *Txn) releaseLargeBuffer() {
+// countBuffer sets the transaction's part of DB.buffered, and returns the total.
+func (t *Txn) countBuffer(bytes int) int64 {
+	return t.db.buffered.Add(int64(bytes) - t.counted.Swap(int64(bytes)))
+}
+
+// releaseBuffer stops counting the transaction's buffer. It lets another transaction have the node's large buffer, if
+// this one has it.
+func (t *Txn) releaseBuffer() {
+	if t.counted.Load() != 0 {
+		t.countBuffer(0)
+	}
 	if t.db.largeBuffer.Load() == t {
 		t.db.largeBuffer.CompareAndSwap(t, nil)
 	}

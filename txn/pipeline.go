@@ -65,7 +65,7 @@ func (t *Txn) startFlush(ctx context.Context) error {
 	t.db.flushes.Go(func() {
 		defer close(f.done)
 		defer f.cancel()
-		defer t.releaseLargeBuffer()
+		defer t.releaseBuffer()
 		defer stop()
 		if err := t.sendFlush(flushCtx, &f.buffer, checks); err != nil {
 			t.flushFailed(id, epoch, err)

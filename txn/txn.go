@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/kv/invariants"
@@ -38,6 +39,8 @@ type Options struct {
 type Txn struct {
 	db      *DB
 	options Options
+	// counted is the size of the write buffer when it was last counted. See large_buffer.go.
+	counted atomic.Int64
 
 	mu sync.Mutex
 	// txn is the state that is sent to the ranges. It is immutable, so changeLocked replaces it. It and all following

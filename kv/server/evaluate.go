@@ -881,6 +881,11 @@ func (x *execution) resolveIntents(r *kvpb.Request, a *kvpb.Response) error {
 		args = &own
 	}
 	if r.Kind == kvpb.ResolveIntent {
+		if x.writer.Batch.Len() >= maxResolveRangeBytes && args.Status == kvpb.Committed {
+			// The values of committed intents are copied into the batch, and each can have many megabytes.
+			a.Resume = &kvpb.Span{Key: r.Key}
+			return nil
+		}
 		a.Found, err = x.writer.Resolve(r.Key, args)
 	} else {
 		a.NumKeys, a.Resume, err = x.writer.ResolveRange(spanOf(r), args, x.intentsLeft, maxResolveRangeBytes)
