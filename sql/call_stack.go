@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/limit"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plpgsql"
 	"github.com/cairndb/cairn/sql/schemachange"
@@ -28,8 +29,8 @@ type callStack struct {
 	subtransactions []savepoint
 	begun           int
 
-	// bytes estimates the goroutine's stack, and is charged to account.
-	bytes   int64
+	// stack is the depth of the innermost call, and is charged to account.
+	stack   limit.Depth
 	account *types.Account
 	// rows is the environment of the expressions that need no query.
 	rows exec.RowEnv
@@ -40,6 +41,7 @@ type callStack struct {
 // routineFrame is the state of one call.
 type routineFrame struct {
 	invocation plpgsql.Invocation
+	body       *compiledBody
 	// readOnly is set for a STABLE or IMMUTABLE function. Its statements cannot write, and they all read under view,
 	// which is valid once hasView is set.
 	readOnly, hasView bool
@@ -56,40 +58,44 @@ type routineFrame struct {
 	activity int
 }
 
-// These estimate the stack in bytes that a call needs, that each level of nested blocks adds to it, and that a SQL
-// statement needs at least and at most. Their sum is limited to maxStackBytes, which allows for thousands of calls and
-// is far below the size at which Go ends the process.
-const (
-	routineStackBytes      = 4 << 10
-	nestingStackBytes      = 512
-	statementStackBytes    = 8 << 10
-	maxStatementStackBytes = 2 << 20
-	maxStackBytes          = 32 << 20
-)
-
-// grow reserves stack for a call or a statement. It returns error 54001 if they are nested too deeply.
-func (c *callStack) grow(bytes int64) error {
-	const deep = 100 // From this depth on, recursion is the likely reason if memory runs out.
-	if c.bytes+bytes <= maxStackBytes {
-		if err := c.account.Grow(bytes); err == nil {
-			c.bytes += bytes
-			return nil
-		} else if c.depth < deep {
-			return err
-		}
+// descend charges the stack that has been used since the enclosing call, and returns error 54001 if the total is too
+// deep. The caller must pass the result to ascend afterwards.
+func (c *callStack) descend() (outer limit.Depth, _ error) {
+	outer, here := c.stack, c.stack.Here()
+	if here.Bytes > limit.MaxStackBytes {
+		return outer, endlessRecursion()
 	}
-	return pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded").
+	if err := c.account.Grow(here.Bytes - outer.Bytes); err != nil {
+		return outer, c.outOfMemory(err)
+	}
+	c.stack = here
+	return outer, nil
+}
+
+func (c *callStack) ascend(outer limit.Depth) {
+	c.account.Shrink(c.stack.Bytes - outer.Bytes)
+	c.stack = outer
+}
+
+// outOfMemory returns the error for a call or a statement that could not be charged: 54001 if recursion is the likely
+// reason, and err otherwise.
+func (c *callStack) outOfMemory(err error) error {
+	const deepBytes = 1 << 20
+	if c.stack.Bytes > deepBytes {
+		return endlessRecursion()
+	}
+	return err
+}
+
+func endlessRecursion() error {
+	return limit.TooDeep().
 		WithHint("Check the functions and triggers in the context for a recursion that does not end.")
 }
 
-func (c *callStack) shrink(bytes int64) {
-	c.bytes -= bytes
-	c.account.Shrink(bytes)
-}
-
 // heldByCaller estimates the memory that the innermost call has acquired and not charged, and that it keeps while it
-// makes another call: intermediate results, and settings that it will restore. Every statement may have a little of
-// this, but recursion multiplies it. The first few levels are exempt, which keeps ordinary calls fast.
+// makes another call: intermediate results, settings that it will restore, and a body that is not cached. Every
+// statement may have a little of this, but recursion multiplies it. The first few levels are exempt, which keeps
+// ordinary calls fast.
 func (s *Session) heldByCaller() int64 {
 	const exempt = 4
 	if s.calls.depth < exempt {
@@ -97,6 +103,9 @@ func (s *Session) heldByCaller() int64 {
 	}
 	caller := s.calls.top()
 	bytes := s.calls.rows.BytesAbove(caller.height) + s.callers.BytesFrom(min(caller.callers, s.callers.Len()))
+	if body := caller.body; !body.cached || body.resets != s.routines.resets {
+		bytes += body.bytes
+	}
 	if s.settings.current != caller.settings {
 		bytes += caller.settings.Bytes() + s.settings.current.Bytes()
 	}

@@ -62,6 +62,10 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 	if err := s.refuseTablesInUse(ctx, n); err != nil {
 		return "", err
 	}
+	// The transaction may keep parts of the statement even after a later one has replaced the definition.
+	if err := s.tx.catalog.Retain(2 * int64(len(p.statement.Text))); err != nil {
+		return "", err
+	}
 	s.tx.statements++
 	s.tx.ranDDL = true
 	if t, ok := n.(*parser.CreateTable); ok && (t.OnCommit == "delete" || t.OnCommit == "drop") {
@@ -170,6 +174,9 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 			CallEventTrigger: s.callEventTrigger, Replica: s.settings.current.Replica,
 			BeginTemporary: s.beginTemporary, VacateDatabase: s.vacateDatabase, ActAs: s.restrictTo,
 			ForbidBlock: s.tx.forbidBlock, Subscriptions: s.server.subscriptions,
+			RequireRanges: func(action string) error {
+				return s.requireAllowed(s.types.Ctx, settings.AllowRanges, action)
+			},
 			Pace:               s.server.config.Admission.Pace,
 			BeginProgress:      s.activity.beginProgress,
 			HasPendingEvents:   func(table catalog.ID) bool { return s.tx.deferred.HasPending(table) },

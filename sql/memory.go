@@ -15,6 +15,8 @@ const (
 	sessionAllowance = 1 << 20
 	// maxIdleBytes limits the plans and operators that a session caches for later executions.
 	maxIdleBytes = 8 << 20
+	// cacheShare is the divisor of the node's memory that gives the limit for Session.caches of all sessions together.
+	cacheShare = 4
 )
 
 // These are the estimated sizes of objects in bytes, excluding their strings and values.
@@ -33,4 +35,12 @@ func (s *Session) Memory() *types.Account { return &s.account }
 func (s *Session) newRowList(columns []*types.T) *exec.RowList {
 	env := &exec.Env{Memory: s.memory, Disk: s.server.config.Disk, DiskLimit: s.settings.current.TempFileLimit}
 	return exec.NewRowList(env, columns)
+}
+
+// schemaQuota implements catalog.Limits.Quota.
+func (s *Session) schemaQuota() int64 {
+	if quota := s.settings.current.SchemaQuota; quota >= 0 {
+		return quota
+	}
+	return s.server.config.MaxSQLMemory / 2
 }

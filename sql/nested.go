@@ -334,11 +334,12 @@ func (n *nestedStatement) runPlannedOnce(
 	if err := s.checkNestedWrites(ctx, statement.AST, p.cached); err != nil {
 		return result, err
 	}
-	stack := statementStackBytes + min(p.cached.plan.Bytes, maxStatementStackBytes)
-	if err := s.calls.grow(stack); err != nil {
-		return result, err
+	if p.Inline { // The plan is not in the routine cache, and recursion can keep thousands of them.
+		if err := s.calls.account.Grow(p.cached.plan.Bytes); err != nil {
+			return result, s.calls.outOfMemory(err)
+		}
+		defer s.calls.account.Shrink(p.cached.plan.Bytes)
 	}
-	defer s.calls.shrink(stack)
 	e, err := p.takeExecution(v)
 	if err != nil {
 		return result, err
@@ -458,10 +459,6 @@ func (n *nestedStatement) runUtility(
 	if err := cmp.Or(s.checkVolatile(commandName(statement.AST)), s.checkUnrestricted(statement.AST)); err != nil {
 		return result, err
 	}
-	if err := s.calls.grow(4 * statementStackBytes); err != nil {
-		return result, err
-	}
-	defer s.calls.shrink(4 * statementStackBytes)
 	p := &prepared{text: n.source.SQL, statement: *statement}
 	out := &output{session: s, stores: true, storedColumns: s.indirectColumns(p)}
 	defer out.reset()

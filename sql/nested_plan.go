@@ -120,7 +120,7 @@ func (p *nestedPlan) finish(s *Session, c *cachedPlan) {
 		p.rowType = rowTypeOf(columns)
 	}
 	if !p.Inline {
-		s.routines.bytes += c.plan.Bytes
+		s.routines.grow(c.plan.Bytes)
 	}
 }
 

@@ -84,8 +84,9 @@ type preparedStatements struct {
 	// simple holds the statements of simple queries by their key in the statement cache. key is scratch space.
 	simple map[string]cachedQuery
 	key    []byte
-	// idleBytes is the size of the plans and operators that trimIdle can drop.
-	idleBytes int64
+	// idleBytes is the size of the plans and operators that trimIdle can drop. idleCharged is its value after the
+	// last request.
+	idleBytes, idleCharged int64
 }
 
 // find returns a prepared statement, or error 26000.
@@ -184,12 +185,13 @@ func (ps *preparedStatements) noteIdle(p *prepared, parameters []types.Datum) {
 	p.idleBytes = bytes
 }
 
-// trimIdle drops the cached simple queries and the idle operators if they exceed maxIdleBytes. No statement may be
-// running.
-func (ps *preparedStatements) trimIdle() {
-	if ps.idleBytes <= maxIdleBytes {
+// trimIdle drops the cached simple queries and the idle operators if they exceed maxIdleBytes, or if they cannot be
+// charged to caches. No statement may be running.
+func (ps *preparedStatements) trimIdle(caches *types.Account) {
+	if ps.idleBytes <= maxIdleBytes && caches.Resize(&ps.idleCharged, ps.idleBytes) == nil {
 		return
 	}
+	caches.Release(&ps.idleCharged)
 	clear(ps.simple)
 	for _, p := range ps.byName {
 		if p.idleBytes = 0; !p.busy {

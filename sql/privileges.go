@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -46,6 +47,21 @@ func (s *Session) requireRole(ctx context.Context, role, message string) error {
 		err = pgerror.New(pgerror.InsufficientPrivilege, message)
 	}
 	return err
+}
+
+// requireAllowed returns error 42501 unless the current user is a superuser or a setting that only a superuser can
+// change is on. action completes "permission denied to".
+func (s *Session) requireAllowed(ctx context.Context, setting, action string) error {
+	if s.settings.current.Get(settings.Builtin(setting)) == "on" {
+		return nil
+	}
+	rights, err := s.Rights(ctx)
+	if err != nil || rights.Superuser() {
+		return err
+	}
+	return pgerror.New(pgerror.InsufficientPrivilege, "permission denied to "+action).
+		WithHint("A superuser can allow it for new sessions with ALTER ROLE %s SET %s = on.",
+			types.QuoteIdentifier(s.SessionUser()), setting)
 }
 
 // identities records the IDs of the roles that a session has logged in as or has switched to.

@@ -87,7 +87,7 @@ func (s *Session) restartTransaction(state transactionState) {
 	}
 	s.tx.catalog.RolledBack(context.Background())
 	s.tx.kv.Restart()
-	s.tx.catalog = s.server.config.Catalog.Begin(s.tx.kv, s.names())
+	s.beginCatalog()
 	s.publishLocks()
 }
 

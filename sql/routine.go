@@ -84,7 +84,7 @@ func (s *sessionFunctions) CallTrigger(
 	ctx context.Context, function types.OID, event *types.TriggerEvent,
 ) (types.Datum, error) {
 	if catalog.ID(function) == catalog.CatalogWriteFunction {
-		body := &compiledBody{routineBody: catalogWriter{s.Session}, stackBytes: routineStackBytes}
+		body := &compiledBody{routineBody: catalogWriter{s.Session}}
 		return s.runBody(ctx, body, &plpgsql.Invocation{Trigger: event}, false, false)
 	}
 	call := types.RoutineCall{Function: function, Return: types.Trigger}
@@ -160,25 +160,26 @@ func (s *Session) runBody(
 	}
 	if held := s.heldByCaller(); held > 0 {
 		if err := s.calls.account.Grow(held); err != nil {
-			return types.DNull, s.trace(err)
+			return types.DNull, s.trace(s.calls.outOfMemory(err))
 		}
 		defer s.calls.account.Shrink(held)
 	}
-	if err := s.calls.grow(body.stackBytes); err != nil {
+	outer, err := s.calls.descend()
+	if err != nil {
 		return types.DNull, s.trace(err)
 	}
+	defer s.calls.ascend(outer)
 	// The expression that made the call goes on after it, so its part of the evaluation context is restored.
 	reservation, position, substitution := s.types.Reservation, s.types.Call, s.frame.substitution
 	s.types.Reservation, s.frame.substitution = nil, nil
 	top := s.calls.push()
 	top.invocation, top.readOnly, top.mayCommit, top.callers = *in, readOnly, mayCommit, s.callers.Len()
-	top.height, top.settings = s.calls.rows.Height(), s.settings.current
+	top.body, top.height, top.settings = body, s.calls.rows.Height(), s.settings.current
 	s.tx.inRoutine = true
 	result, err := body.Call(ctx, &top.invocation)
 	s.calls.pop()
 	s.tx.inRoutine = s.calls.depth > 0
 	s.types.Reservation, s.types.Call, s.frame.substitution = reservation, position, substitution
-	s.calls.shrink(body.stackBytes)
 	return result, err
 }
 

@@ -21,8 +21,9 @@ type routineCache struct {
 	byOID  map[types.OID]*cachedRoutine
 	// conversions holds the statements that convert values for PL/pgSQL.
 	conversions map[conversionKey]*nestedStatement
-	// bytes is the estimated size of the cache.
-	bytes int64
+	// bytes is the estimated size of the cache, which is charged to account. resets counts how often it was emptied.
+	bytes, resets int64
+	account       *types.Account
 
 	// environment holds everything that the validity of a nested statement's plan depends on. generation changes
 	// whenever it does, so that a statement in a loop checks its plan with one comparison.
@@ -63,8 +64,9 @@ type compiledBody struct {
 	arguments []*types.T
 	collation *types.Collation
 	trigger   triggerKey
-	// stackBytes estimates the stack that a call needs apart from its SQL statements.
-	stackBytes int64
+	// bytes estimates the body's memory. If cached is set, the cache is charged for it until its resets exceed resets.
+	bytes, resets int64
+	cached        bool
 }
 
 // triggerKey identifies the triggers that can share the plans of a function: those on one table, unless they have
@@ -91,7 +93,18 @@ func (s *Session) refreshEnvironment() {
 }
 
 // reset empties the cache. Calls that are in progress keep their bodies.
-func (c *routineCache) reset() { c.byOID, c.conversions, c.bytes = nil, nil, 0 }
+func (c *routineCache) reset() {
+	c.byOID, c.conversions = nil, nil
+	c.account.Release(&c.bytes)
+	c.resets++
+}
+
+// grow charges an addition to the cache, or empties the cache if there is no memory for it.
+func (c *routineCache) grow(bytes int64) {
+	if c.account.Resize(&c.bytes, c.bytes+bytes) != nil {
+		c.reset()
+	}
+}
 
 // trim empties the cache if it has grown too large, and drops its reference to the transaction.
 func (c *routineCache) trim() {
@@ -161,7 +174,8 @@ func (r *cachedRoutine) body(
 	}
 	b.arguments, b.collation, b.trigger = call.Args, collation, key
 	r.bodies = append(r.bodies, b)
-	s.routines.bytes += int64(len(r.descriptor.Body)) * compiledBytesPerByte
+	b.bytes, b.resets, b.cached = int64(len(r.descriptor.Body))*compiledBytesPerByte, s.routines.resets, true
+	s.routines.grow(b.bytes)
 	return b, nil
 }
 
@@ -170,11 +184,11 @@ func (s *Session) compileBody(
 	ctx context.Context, f *catalog.Function, call *types.RoutineCall,
 ) (*compiledBody, error) {
 	if f.ManagesLargeObjects() {
-		return &compiledBody{routineBody: largeObjectManager{s}, stackBytes: routineStackBytes}, nil
+		return &compiledBody{routineBody: largeObjectManager{s}}, nil
 	}
 	if f.Language == catalog.LanguageSQL {
 		body, err := s.compileSQL(ctx, f, call)
-		return &compiledBody{routineBody: body, stackBytes: routineStackBytes}, err
+		return &compiledBody{routineBody: body}, err
 	}
 	return s.compilePLpgSQLRoutine(ctx, f, call)
 }
@@ -206,7 +220,7 @@ func (s *Session) compilePLpgSQL(
 	if err != nil {
 		return nil, err
 	}
-	return &compiledBody{routineBody: r, stackBytes: routineStackBytes + int64(r.Height)*nestingStackBytes}, nil
+	return &compiledBody{routineBody: r, bytes: int64(len(text)) * compiledBytesPerByte}, nil
 }
 
 // signatureOf describes a routine for PL/pgSQL. call supplies the polymorphic types. If it is nil, they are replaced by

@@ -52,10 +52,11 @@ func (s *Session) runReferentialAction(ctx context.Context, a *exec.ReferentialA
 	if err != nil {
 		return err
 	}
-	if err := s.calls.grow(4 * statementStackBytes); err != nil {
+	outer, err := s.calls.descend()
+	if err != nil {
 		return err
 	}
-	defer s.calls.shrink(4 * statementStackBytes)
+	defer s.calls.ascend(outer)
 	c, err := s.buildPlan(ctx, statements[0].AST, "", declared, values)
 	if err != nil {
 		return err

@@ -95,6 +95,7 @@ type Config struct {
 type Server struct {
 	config      Config
 	memory      *exec.Memory
+	cacheMemory *exec.Memory // the part of memory for Session.caches
 	plans       cache[planKey, *cachedPlan]
 	parsed      statementCache
 	defaults    *settings.Values // the default settings
@@ -131,6 +132,7 @@ func NewServer(c Config) (*Server, error) {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	s := &Server{config: c, memory: exec.NewMemory(c.MaxSQLMemory, nil), sessions: make(map[int32]*Session)}
+	s.cacheMemory = exec.NewMemory(c.MaxSQLMemory/cacheShare, s.memory)
 	s.defaults = settings.Defaults().With(settings.Builtin("ssl"), settings.OnOff(c.TLS))
 	s.changes.server = s
 	s.started, s.xids = s.now(), catalog.NewTransactionIDs(c.DB.NonTransactional())

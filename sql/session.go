@@ -50,6 +50,9 @@ type Session struct {
 	// account. See memory.go.
 	memory  *exec.Memory
 	account types.Account
+	// caches covers the plans, operators and routines that the session can drop at any time.
+	caches       types.Account
+	schemaLimits catalog.Limits
 
 	// types is the context in which expressions are evaluated. Built-in functions reach the session through the field
 	// functions, and the executor reaches it through callbacks.
@@ -69,6 +72,9 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s := &Session{server: server, client: client, request: r}
 	s.memory = server.newMemory()
 	s.account = types.Account{Budget: s.memory, Allowance: sessionAllowance}
+	s.caches = types.Account{Budget: server.cacheMemory, Allowance: sessionAllowance}
+	s.schemaLimits = catalog.Limits{Account: &s.account, Quota: s.schemaQuota}
+	s.routines.account = &s.caches
 
 	s.tx.account, s.calls.account, s.calls.rows.Types = &s.account, &s.account, &s.types
 	s.prepared = preparedStatements{
@@ -140,6 +146,7 @@ func (s *Session) Close() {
 	s.types.Abandoned.Wait()
 	s.server.remove(s)
 	s.account.Clear()
+	s.caches.Clear()
 	s.activity.close()
 }
 
@@ -172,7 +179,7 @@ func (s *Session) endRequest() {
 	s.releaseSlot()
 	s.recordUnattributed()
 	s.frame.finish(&s.account)
-	s.prepared.trimIdle()
+	s.prepared.trimIdle(&s.caches)
 	s.routines.trim()
 	s.types.Ctx = s.activity.endStatement(s.tx.state, s.types.StatementTime)
 }

@@ -2,6 +2,8 @@ package sql
 
 import (
 	"context"
+	"errors"
+	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -147,9 +149,19 @@ func (s *Session) ensureTxn() {
 		s.types.ExpiryTime = types.TimestampOf(s.tx.asOf.Time())
 	}
 	s.tx.kv = s.server.config.DB.Begin(o)
-	s.tx.catalog = s.server.config.Catalog.Begin(s.tx.kv, s.names())
+	s.beginCatalog()
 	s.activity.setTransaction(s.tx.kv)
 	s.publishLocks()
+}
+
+// maxSchemaCommitWait bounds each lock wait in the commit of a schema change. That commit has locked the schema epoch,
+// so all other schema changes wait for it. It therefore fails with a retryable error instead of waiting longer.
+const maxSchemaCommitWait = 2 * time.Second
+
+// beginCatalog gives the KV transaction its view of the schema.
+func (s *Session) beginCatalog() {
+	s.tx.catalog = s.server.config.Catalog.Begin(s.tx.kv, s.names())
+	s.tx.catalog.SetLimits(s.schemaLimits)
 }
 
 // publishLocks makes the transaction's table locks visible in pg_locks. It also associates the transaction with the
@@ -176,6 +188,7 @@ func (s *Session) commitBy(ctx context.Context, end func(context.Context) error)
 		return err
 	}
 	ended := func(p *portal) bool { return !p.held && !p.holdable() }
+	impatient := false // set if maxSchemaCommitWait applies
 	if s.tx.kv != nil {
 		if err := s.checkDeferred(ctx, true); err != nil {
 			return err
@@ -206,9 +219,17 @@ func (s *Session) commitBy(ctx context.Context, end func(context.Context) error)
 		}
 		// The commit may wait for locks, so it honors lock_timeout and cancellation. If it is interrupted, Txn.Commit
 		// finds out whether it took effect.
-		s.tx.kv.SetLockTimeout(s.settings.current.LockTimeout)
+		timeout := s.settings.current.LockTimeout
+		impatient = s.tx.catalog.Changed() && (timeout == 0 || timeout > maxSchemaCommitWait)
+		if impatient {
+			timeout = maxSchemaCommitWait
+		}
+		s.tx.kv.SetLockTimeout(timeout)
 	}
 	if err := end(ctx); err != nil {
+		if impatient && errors.As(err, new(*kvpb.LockNotAvailableError)) && !isAmbiguous(err) {
+			return s.tx.catalog.StaleDescriptorError(0)
+		}
 		if isAmbiguous(err) {
 			s.auditEnd("unknown")
 		}

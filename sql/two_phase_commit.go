@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -50,7 +52,8 @@ func (s *Session) runPrepareTransaction(ctx context.Context, name string) (strin
 	}
 	err := s.openSchema(ctx)
 	if err == nil {
-		err = s.checkPreparable(name)
+		// A prepared transaction can hold up backups and replication slots for as long as it exists.
+		err = cmp.Or(s.checkPreparable(name), s.requireAllowed(ctx, settings.AllowPrepare, "prepare a transaction"))
 	}
 	if err == nil {
 		err = s.commitBy(ctx, func(ctx context.Context) error { return s.prepareKV(ctx, name) })

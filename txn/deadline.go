@@ -102,6 +102,19 @@ func (t *Txn) resistPushes(ctx context.Context) error {
 	return nil
 }
 
+// Preempting calls send, whose locking requests then abort the transactions that they would have to wait for, except
+// prepared ones. No other request of the transaction may run meanwhile.
+func (t *Txn) Preempting(send func() error) error {
+	setPriority := func(p int32) {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.changeLocked().Priority = p
+	}
+	setPriority(t.options.Priority + 2) // This exceeds the priority of resistPushes.
+	defer setPriority(t.options.Priority)
+	return send()
+}
+
 // extendEndDeadline extends the deadline and updates the EndTxn request.
 func (t *Txn) extendEndDeadline(ctx context.Context, end *kvpb.Request, at hlc.Timestamp) bool {
 	deadline, ok := t.extendDeadline(ctx, at)

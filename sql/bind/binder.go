@@ -64,8 +64,6 @@ type binder struct {
 	body *routineBody
 	// laterCTEs are the CTEs that are not yet in scope, for the hint about forward references.
 	laterCTEs []*parser.CTE
-	// viewDepth is the nesting depth of the views and default arguments that are being expanded.
-	viewDepth int
 	// views are the views that are being expanded.
 	views []catalog.ID
 	// incremental is set while the query of an incremental view is being bound.

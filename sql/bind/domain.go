@@ -28,6 +28,7 @@ func (b *binder) asDomain(v plan.Scalar, from, t *types.T) (_ plan.Scalar, err e
 	if !needsChecks(from, t) {
 		return v, nil
 	}
+	b.Charge(plan.ScalarBytes * int64(1+len(t.Fields)))
 	d := &plan.DomainValue{Input: v, T: t, Fields: make([]plan.Scalar, len(t.Fields))}
 	if d.Elements, err = b.domainPart(cmp.Or(from.Elem, types.Unknown), t.Elem); err != nil {
 		return nil, err

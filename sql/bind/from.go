@@ -5,22 +5,24 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/limit"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// maxViewDepth limits the nesting of views, SQL functions and policies.
-const maxViewDepth = 64
+// maxFromItems limits the items of a FROM clause. Each adds a join on top of the earlier ones, so a long list makes a
+// deep plan without any recursion in the binder.
+const maxFromItems = 6000
 
 // from binds a FROM clause and adds its items to s. It returns nil for an empty list.
 func (b *binder) from(s *scope, list []parser.TableExpression) (plan.Node, error) {
+	if len(list) > maxFromItems {
+		return nil, limit.TooDeep().WithDetail("A FROM clause can have at most %d items.", maxFromItems)
+	}
 	var node plan.Node
-	defer func(depth int) { b.Depth = depth }(b.Depth)
 	for _, item := range list {
-		// Each item adds a join on top of the earlier ones, so it counts toward the limit on the plan's depth.
-		b.Descend(0)
 		n, relations, err := b.tableExpression(s, item)
 		if err != nil {
 			return nil, err
@@ -46,8 +48,7 @@ func setLateral(list []*relation, only, allowed bool) {
 }
 
 func (b *binder) tableExpression(s *scope, e parser.TableExpression) (plan.Node, []*relation, error) {
-	b.Descend(plan.NodeBytes)
-	defer b.Ascend()
+	b.Charge(plan.NodeBytes)
 	var node plan.Node
 	var relations []*relation
 	var err error
@@ -360,11 +361,10 @@ func (b *binder) enterView(v *catalog.View) (leave func(), _ error) {
 	case slices.Contains(b.views, v.ID):
 		return nil, pgerror.Newf(pgerror.InvalidObjectDefinition,
 			"infinite recursion detected in rules for relation %q", v.Name)
-	case b.viewDepth >= maxViewDepth:
-		return nil, pgerror.Newf(pgerror.StatementTooComplex, "views are nested too deeply at view %q", v.Name)
 	}
-	b.views, b.viewDepth = append(b.views, v.ID), b.viewDepth+1
-	return func() { b.views, b.viewDepth = b.views[:len(b.views)-1], b.viewDepth-1 }, nil
+	b.Poll()
+	b.views = append(b.views, v.ID)
+	return func() { b.views = b.views[:len(b.views)-1] }, nil
 }
 
 // viewColumns returns a query with the columns of a view and no rows.

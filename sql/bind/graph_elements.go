@@ -13,14 +13,7 @@ import (
 
 // inDefinition prepares for binding a part of the graph's definition, until leave is called. Unlike the tables of a
 // view, those of a graph are read with the privileges of whoever reads the graph.
-func (m *matcher) inDefinition() (leave func()) {
-	leaveStored := m.b.enterStored(m.definition, m.b.role)
-	m.b.viewDepth++
-	return func() {
-		m.b.viewDepth--
-		leaveStored()
-	}
-}
+func (m *matcher) inDefinition() (leave func()) { return m.b.enterStored(m.definition, m.b.role) }
 
 // scan returns a new scan of a vertex table or an edge table.
 func (m *matcher) scan(e *parser.GraphElement) *elementScan {

@@ -90,8 +90,7 @@ func (f *routeFinder) beginPath(r route, path int) {
 		f.branches = append(f.branches, f.join(r))
 		return
 	}
-	f.b.Descend(0)
-	defer f.b.Ascend()
+	f.b.Poll()
 	elements := f.table.Paths[path].Elements
 	v := f.variableOf[elements[0]]
 	for _, e := range v.elements {
@@ -108,8 +107,7 @@ func (f *routeFinder) follow(r route, path int, rest []*parser.ElementPattern, a
 		f.beginPath(r, path+1)
 		return
 	}
-	f.b.Descend(0)
-	defer f.b.Ascend()
+	f.b.Poll()
 	edge, next, here := rest[0], f.variableOf[rest[1]], r.stops[at].element
 	bounds := cmp.Or(edge.Quantifier, &parser.Quantifier{Min: 1, Max: 1})
 	if count == 0 && bounds.Min == 0 {

@@ -117,9 +117,6 @@ func (b *binder) propertyGraph(name *parser.TableReference) (*storedSQL, error) 
 	if b.trace != nil {
 		b.trace.relations[name] = tracedRelation{relation: found}
 	}
-	if b.viewDepth >= maxViewDepth {
-		return nil, pgerror.Newf(pgerror.StatementTooComplex, "views are nested too deeply at graph %q", name.Name)
-	}
 	return b.expand(found.(*catalog.View).Query), nil
 }
 

@@ -180,18 +180,13 @@ func (b *binder) asParameterBy(
 
 // defaultArgument binds the default of a parameter that a call omits.
 func (b *binder) defaultArgument(p catalog.Parameter, t *types.T) (plan.Scalar, error) {
-	if b.viewDepth >= maxViewDepth { // The default calls its own function.
-		return nil, pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded")
-	}
 	stored := b.expand(p.Default)
 	e, err := b.c.ParseExpression(stored.text)
 	if err != nil {
 		return nil, err
 	}
 	defer b.enterStored(stored, b.role)()
-	b.viewDepth++
 	v, err := b.scalar(&scope{clause: clause{name: "DEFAULT expressions"}}, e)
-	b.viewDepth--
 	if err != nil {
 		return nil, err
 	}

@@ -208,7 +208,7 @@ func (b *binder) policyCondition(
 	s *rowSecurity, sql catalog.StoredSQL, row []plan.TableColumn,
 ) (plan.Scalar, error) {
 	stored := b.expand(sql)
-	if sql.ReadsRelations() && slices.Contains(b.policyTables, s.table.ID) || len(b.policyTables) >= maxViewDepth {
+	if sql.ReadsRelations() && slices.Contains(b.policyTables, s.table.ID) {
 		return nil, pgerror.Newf(pgerror.InvalidObjectDefinition,
 			"infinite recursion detected in policy for relation %q", s.table.Name)
 	}

@@ -14,11 +14,13 @@ import (
 // scalar binds an expression. An untyped literal or parameter keeps the type unknown unless the expression itself
 // determines its type.
 func (b *binder) scalar(s *scope, e parser.Expression) (plan.Scalar, error) {
-	b.Descend(plan.ScalarBytes)
+	b.Charge(plan.ScalarBytes)
 	r, err := b.scalarNode(s, e)
-	b.Ascend()
 	if err != nil {
 		return nil, err
+	}
+	if t := r.Type(); t != nil && t.Fields != nil {
+		b.Check(t.CheckParts())
 	}
 	if row, ok := plan.RowConstructor(r); ok && !isRowExpression(e) {
 		r = &plan.RowOf{Fields: row.Fields, T: row.T, Folded: true}

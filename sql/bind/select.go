@@ -12,8 +12,7 @@ import (
 
 // query binds a SELECT, a set operation or VALUES. s must be a new scope.
 func (b *binder) query(s *scope, e parser.Node, o queryOptions) (*query, error) {
-	b.Descend(plan.NodeBytes)
-	defer b.Ascend()
+	b.Charge(plan.NodeBytes)
 	switch x := e.(type) {
 	case *parser.Select:
 		return b.withCTEs(s, x.With, func() (*query, error) { return b.selectQuery(s, x, o) })

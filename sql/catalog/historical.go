@@ -7,7 +7,7 @@ import "context"
 // must be called before each statement.
 func (x *Transaction) UseHistoricalSchema(ctx context.Context) (err error) {
 	if x.past == nil {
-		if x.past, err = x.manager.readSnapshot(ctx, x.txn); err != nil {
+		if x.past, err = x.readOwnSnapshot(ctx); err != nil {
 			return err
 		}
 	}

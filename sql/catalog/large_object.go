@@ -210,15 +210,17 @@ func (x *Transaction) WriteLargeObject(ctx context.Context, o *LargeObject) erro
 
 // LockRole locks a role until the transaction ends, or fails with 42704 if it has been dropped. WriteLargeObject takes
 // LockKeyShare on the roles that it records, and DROP ROLE takes LockUpdate before it looks for their large objects.
+// The lock is on the role's name, so that it does not delay ALTER ROLE.
 func (x *Transaction) LockRole(ctx context.Context, name string, lock kvpb.LockStrength) error {
-	id := x.named(nameKey{0, roleNames, name})
+	key := nameKey{0, roleNames, name}
+	id := x.named(key)
 	if id != 0 && id < FirstUserID {
 		return nil // A built-in role cannot be dropped.
 	}
 	found, err := x.txn.Send(ctx, &txn.Batch{
-		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: descriptorKey(id), Lock: lock}}, AllWrites: true,
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key.key(), Lock: lock}}, AllWrites: true,
 	})
-	if err == nil && found[0].Value == nil {
+	if err == nil && !slices.Equal(found[0].Value, encodeID(id)) {
 		err = pgerror.Newf(pgerror.UndefinedObject, "role %q was concurrently dropped", name)
 	}
 	return err

@@ -176,7 +176,7 @@ func (x *Transaction) schemaAtSnapshot(ctx context.Context) (*snapshot, error) {
 		return current, nil
 	}
 	if x.listed == nil || x.listedAt != at {
-		s, err := x.manager.readSnapshot(ctx, x.txn)
+		s, err := x.readOwnSnapshot(ctx)
 		if err != nil {
 			return nil, err
 		}

@@ -27,6 +27,10 @@ type snapshot struct {
 	log cowMap[logEpoch, []ID]
 	// generalEpoch is the last epoch that may have changed something other than a table, view or sequence.
 	generalEpoch uint64
+	// owned has the memory of the descriptors of each role. addedBytes is the memory of those that the snapshot does
+	// not share with the one from which it was derived.
+	owned      cowMap[nameKey, int64]
+	addedBytes int64
 }
 
 // readSnapshot returns the schema at the read timestamp of t. The reads are not added to t's read set, so a later
@@ -141,7 +145,7 @@ func (s *snapshot) finder() finder {
 func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestamp, log [][]ID) (*snapshot, error) {
 	n := &snapshot{
 		epoch: epoch, asOf: at, byID: s.byID.fork(), names: s.names.fork(), generalEpoch: s.generalEpoch,
-		types: s.types.with(maps.All(changes), s.finder().with(changes)),
+		types: s.types.with(maps.All(changes), s.finder().with(changes)), owned: s.owned.fork(),
 	}
 	if log != nil {
 		n.log = s.log.fork()
@@ -149,6 +153,9 @@ func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestam
 	}
 	for id, d := range changes {
 		old := s.byID.get(id)
+		n.count(old, -1)
+		n.count(d, 1)
+		n.addedBytes += bytesOf(d)
 		if either := cmp.Or(d, old); either != nil && kinds[either.Kind()].class != relationClass {
 			n.generalEpoch = epoch
 		}

@@ -41,6 +41,8 @@ const (
 	roleNames       nameSpace = 'a'
 	typeNames       nameSpace = 't'
 	definitionNames nameSpace = 'f' // the names are results of signatureOf
+	// administratorLocks has no names. Its keys are only locked; see preempt.go.
+	administratorLocks nameSpace = 'l'
 )
 
 // nameKey is a name within its parent. The parent is a schema, a database, or 0 for databases and roles.
@@ -200,7 +202,7 @@ func decode(kv kvpb.KeyValue) (Descriptor, error) {
 	if err := json.Unmarshal(doc.Descriptor, d); err != nil {
 		return nil, damaged(err)
 	}
-	d.Head().ModificationTime = kv.Timestamp
+	d.Head().ModificationTime, d.Head().bytes = kv.Timestamp, memoryOf(kv.Value)
 	return d, nil
 }
 

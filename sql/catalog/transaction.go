@@ -87,6 +87,10 @@ type Transaction struct {
 	types  transactionTypes
 	// footprint is set during Record.
 	footprint *Footprint
+
+	// charged is the amount in limits.Account. copiedBytes is the memory of private or listed.
+	limits               Limits
+	charged, copiedBytes int64
 }
 
 // adaptedTable is a result of atSnapshot, and the read timestamp that it is for.
@@ -106,6 +110,8 @@ type Savepoint struct {
 	reliances              []reliance
 	// serial identifies the latest change among all that the node has made, or is 0 if there is none.
 	serial uint64
+	// bytes is the estimated memory of the changes.
+	bytes int64
 }
 
 var _ Resolver = (*Transaction)(nil)
@@ -186,6 +192,7 @@ func (x *Transaction) RollbackTo(s Savepoint) {
 	x.changes = s.fork()
 	x.beforeCommitDone, x.listed = min(x.beforeCommitDone, s.beforeCommit), nil
 	x.path, x.types = nil, transactionTypes{}
+	_ = x.charge() // The amount shrinks.
 }
 
 // NewSnapshot must be called when the transaction moves to a later snapshot, as READ COMMITTED does for each statement.

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -98,6 +99,9 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 	if err := x.checkDependencies(ctx, latest); err != nil {
 		return err
 	}
+	if err := cmp.Or(x.checkTypes(latest), x.checkQuotas(ctx, latest)); err != nil {
+		return err
+	}
 	if _, err := x.txn.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{
 			{Kind: kvpb.Put, Key: epochKey, Value: encodeEpoch(epoch + 1)}, logChanges(epoch+1, x.changes.descriptors),
@@ -150,6 +154,7 @@ func (x *Transaction) Committed(ctx context.Context) {
 		m.countFences(-len(x.fenced))
 	}
 	m.end(x)
+	x.uncharge()
 	if x.epoch != 0 && x.shared && !x.quiet {
 		bounded, cancel := context.WithTimeout(ctx, 2*m.config.LeaseDuration)
 		if err := m.waitForEpoch(bounded, x.epoch); err != nil {
@@ -170,6 +175,7 @@ func (x *Transaction) Committed(ctx context.Context) {
 func (x *Transaction) RolledBack(ctx context.Context) {
 	m := x.manager
 	m.end(x)
+	x.uncharge()
 	if len(x.fenced) > 0 {
 		// The transaction's locks on the descriptors would block the removal of the fences.
 		if err := x.txn.Rollback(context.WithoutCancel(ctx)); err != nil {

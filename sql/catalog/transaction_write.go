@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -148,6 +149,9 @@ func (x *Transaction) acquire(ctx context.Context, d Descriptor) (Descriptor, er
 		}
 		return own, nil
 	}
+	if _, err := x.lockAsAdministrator(ctx, d); err != nil {
+		return nil, err
+	}
 	old, err := x.readLocked(ctx, id)
 	if err != nil {
 		return nil, err
@@ -234,6 +238,7 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 	if err != nil {
 		return err
 	}
+	h.bytes = memoryOf(value)
 	batch := &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: descriptorKey(h.ID), Value: value}}}
 	for _, n := range taken {
 		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: n.key(), Value: encodeID(h.ID)})
@@ -264,7 +269,7 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 		// A definition resolves its types on demand, so it needs the set that has gained the row types that it uses.
 		err = x.TypeSet().attachInPlace(d)
 	}
-	return err
+	return cmp.Or(x.TypeSet().oversized, err, x.charge())
 }
 
 // IsTemporary reports whether an object is a temporary schema or is in one. Only one session uses it, so other nodes

@@ -186,9 +186,9 @@ func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int3
 	case len(modifiers) > 0:
 		return nil, pgerror.Newf(pgerror.Syntax, "type modifier is not allowed for type %q", found.Name)
 	}
-	if t = found.T(); fieldsLeft(t, maxNestedFields) < 0 {
-		return nil, pgerror.Newf(pgerror.StatementTooComplex, "type %q has more than %d nested attributes",
-			found.Name, maxNestedFields)
+	t = found.T()
+	if err := t.CheckParts(); err != nil {
+		return nil, err
 	}
 	if arrayDepth == 0 {
 		return t, nil
@@ -197,22 +197,6 @@ func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int3
 		return nil, pgerror.Unsupported("an array of a domain over an array")
 	}
 	return types.ArrayTypeOf(t), nil
-}
-
-// maxNestedFields bounds the attributes of a composite type at all levels. Their number can double with each level,
-// and much code visits all of them.
-const maxNestedFields = 20_000
-
-// fieldsLeft counts the attributes of t, including those of nested composite types, and returns allowed minus that
-// count. It stops counting as soon as the result is negative, which means that the type has too many.
-func fieldsLeft(t *types.T, allowed int) int {
-	if t.Elem != nil {
-		return fieldsLeft(t.Elem, allowed)
-	}
-	for i := 0; i < len(t.Fields) && allowed >= 0; i++ {
-		allowed = fieldsLeft(t.Fields[i].Type, allowed-1)
-	}
-	return allowed
 }
 
 func (t *Type) hasBase() bool {

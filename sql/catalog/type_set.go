@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"iter"
 	"maps"
@@ -28,6 +29,11 @@ type TypeSet struct {
 	// byOID has the types and their array types. A domain's entry is its base type, marked as the domain.
 	byOID     cowMap[ID, *types.T]
 	lateLabel lateLabelFunc
+	// parts has the number of attributes and base types of each type and its array type, at all levels. The set leaves
+	// out the types that exceed types.MaxParts or contain themselves, and oversized is the error about one of them.
+	// Such a set is never committed.
+	parts     cowMap[ID, int]
+	oversized error
 	// lineage is shared by the sets that differ only by added types. A descriptor whose types were resolved in one of
 	// them need not be resolved again in another.
 	lineage *byte
@@ -52,7 +58,7 @@ func newTypeSet(descriptors map[ID]*Type, relations []ID, find finder, lateLabel
 func (s *TypeSet) extended(descriptors map[ID]*Type, relations []ID, find finder) *TypeSet {
 	s = &TypeSet{
 		descriptors: s.descriptors.fork(), rowTypes: s.rowTypes.fork(), byOID: s.byOID.fork(), lateLabel: s.lateLabel,
-		lineage: s.lineage,
+		parts: s.parts.fork(), oversized: s.oversized, lineage: s.lineage,
 	}
 	s.shared = s
 	owners := make(map[types.OID]*Type, 2*len(descriptors))
@@ -83,11 +89,26 @@ func (s *TypeSet) define(oid types.OID, pending map[types.OID]*Type, find finder
 	}
 	delete(pending, types.OID(d.ID))
 	delete(pending, types.OID(d.ArrayID))
-	for _, part := range storedTypesOf(d) {
-		for _, oid := range []types.OID{part.OID, part.Domain, part.ElementDomain} {
-			s.define(oid, pending, find)
+	setParts := func(n int) {
+		for _, id := range []ID{d.ID, cmp.Or(d.ArrayID, d.ID)} {
+			s.parts.set(id, n)
 		}
 	}
+	setParts(types.MaxParts + 1) // A part that contains this type finds this number.
+	parts := 0
+	for _, part := range storedTypesOf(d) {
+		most := 0
+		for _, oid := range []types.OID{part.OID, part.Domain, part.ElementDomain} {
+			s.define(oid, pending, find)
+			most = max(most, s.parts.get(ID(oid)))
+		}
+		parts += 1 + most
+	}
+	if parts > types.MaxParts {
+		s.oversized = cmp.Or(s.oversized, types.TooManyParts(d.Name))
+		return
+	}
+	setParts(parts)
 	attached, err := s.attach(d)
 	if err != nil {
 		return // Leave the type out of the set. Loading a descriptor that uses it then reports it as missing.
@@ -364,8 +385,19 @@ func (x *Transaction) TypeSet() *TypeSet {
 	return x.types.set
 }
 
+// checkTypes returns error 54001 if committing x would make a type too large or a part of itself. Concurrent changes of
+// different types can have that effect together. latest is as for checkParents.
+func (x *Transaction) checkTypes(latest *snapshot) error {
+	if latest.types == x.base().types {
+		return x.TypeSet().oversized
+	}
+	changes := maps.Collect(x.changes.descriptors.all())
+	return latest.types.with(maps.All(changes), latest.finder().with(changes)).oversized
+}
+
 // setDescriptor records the transaction's own version of a descriptor, or that it has dropped it if d is nil.
 func (x *Transaction) setDescriptor(id ID, d Descriptor) {
+	x.changes.bytes += bytesOf(d) - bytesOf(x.changes.descriptors.get(id))
 	x.changes.descriptors.set(id, d)
 	x.path = nil
 	x.changes.serial = x.manager.changeSerial.Add(1)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	limits "github.com/cairndb/cairn/sql/limit"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
@@ -77,6 +78,9 @@ func (b *builder) schemaOf(ids []plan.ColumnID) schema {
 
 // build compiles a node and its inputs into operators.
 func (b *builder) build(n plan.Node) (Operator, schema, error) {
+	if err := limits.CheckStack(); err != nil {
+		return nil, nil, err
+	}
 	demand, goal, bounded := b.demand, b.goal, b.canRetryRowByRow
 	b.demand, b.goal, b.canRetryRowByRow = demandOnInputs(n, demand), goal.onInputs(n), false
 	before := b.effects

@@ -95,13 +95,9 @@ func (e *explainer) column(id plan.ColumnID) string {
 }
 
 func (e *explainer) scalar(s plan.Scalar) string {
-	// Each projected column in s is printed as the expression that defines it, by a recursive call of this method. Add
-	// the height of s to the current depth, so that the nesting limit covers the fully expanded expression.
-	depth := e.limits.Depth
-	e.limits.Depth += plan.HeightOf(s) - 1
-	e.limits.Descend(0)
+	// Each projected column in s is printed as the expression that defines it, by a recursive call of this method.
+	e.limits.Poll()
 	text := bind.Deparse(s, e.column)
-	e.limits.Depth = depth
 	e.limits.Charge(int64(len(text)))
 	return text
 }

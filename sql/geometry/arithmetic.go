@@ -40,8 +40,6 @@ func maximum(a, b float64) float64 {
 type arithmetic struct {
 	limiter limit.Limiter
 	err     error
-	// depth is the recursion depth of isSegmentInside.
-	depth int
 }
 
 // stops reports whether a loop must end, because the computation has failed or the statement is canceled.

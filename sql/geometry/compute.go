@@ -3,6 +3,7 @@ package geometry
 import (
 	"math"
 
+	"github.com/cairndb/cairn/sql/limit"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -377,11 +378,9 @@ func (c *arithmetic) toPolygon(p Point, polygon Polygon) float64 {
 // isSegmentInside reports whether a segment lies within a polygon. It splits the segment where it crosses edges[from:],
 // and checks each piece.
 func (c *arithmetic) isSegmentInside(p, q Point, edges []Segment, from int, polygon Polygon) bool {
-	const maxDepth = 10000
-	if c.depth++; c.depth > maxDepth {
+	if limit.CheckStack() != nil {
 		c.fail(pgerror.StatementTooComplex, "stack depth limit exceeded")
 	}
-	defer func() { c.depth-- }()
 	if c.stops() {
 		return false
 	}

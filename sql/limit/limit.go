@@ -1,5 +1,5 @@
-// Package limit lets the packages below sql/types stop a computation whose statement has been canceled or has run out
-// of memory.
+// Package limit lets any package stop a computation whose statement has been canceled, has run out of memory or has
+// recursed too deeply.
 package limit
 
 // A Limiter bounds one call of a function. *types.Context implements it.

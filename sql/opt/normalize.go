@@ -12,8 +12,7 @@ import (
 // normalize inlines CTEs, removes unnecessary security barriers and turns subqueries into joins. It works top-down, so
 // that the joins which replace a subquery are normalized too.
 func (o *optimizer) normalize(n plan.Node) (result plan.Node) {
-	o.Descend(0)
-	defer o.Ascend()
+	o.Poll()
 	if invariants.Enabled {
 		defer o.verifyStep("normalize", n, nil, n.Output(), &result)
 	}

@@ -1,15 +1,16 @@
 package plan
 
 import (
+	"cmp"
 	"context"
 
-	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/limit"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // The work of binding and planning is not proportional to the length of the statement: views, functions and * expand,
-// and some rewrites compare all pairs of expressions. The binder and the optimizer therefore call Poll in their loops,
-// Charge for the nodes that they create, and count how deeply they recurse.
+// and some rewrites compare all pairs of expressions. The binder and the optimizer therefore call Poll in their loops
+// and recursions, and Charge for the nodes that they create.
 //
 // When a limit is exceeded, they unwind with a panic that End turns into an error, as encoding/json does. Most
 // functions of the optimizer cannot fail otherwise, and some callers in the binder discard errors to try an
@@ -24,13 +25,9 @@ const (
 	GroupingSetBytes = 4000
 )
 
-const (
-	// planningAllowance is the number of bytes that a statement may use without charging the session's budget.
-	planningAllowance = 1 << 20
-	// maxDepth bounds the nesting of expressions and plan nodes after views and functions have been expanded. The
-	// functions that walk a plan are recursive, and a stack overflow would end the process.
-	maxDepth = 6000
-)
+// planningAllowance is the number of bytes that a statement may use without charging the session's budget, once for its
+// plan and once for its stack.
+const planningAllowance = 1 << 20
 
 // limitExceeded is the value of the panic that ends planning.
 type limitExceeded struct{ err error }
@@ -40,19 +37,24 @@ type limitExceeded struct{ err error }
 type Limits struct {
 	ctx    context.Context
 	memory types.Account
-	// Depth is the current nesting depth. A caller may save it and restore it instead of calling Ascend.
-	Depth int
+	// stack is charged for the deepest point of the recursion so far, which lies at deepest bytes.
+	stack   types.Account
+	deepest int64
+	// outermost is set by Nest.
+	outermost *Limits
 }
 
 // Begin starts to enforce the limits. budget may be nil for unlimited memory. The caller must defer End.
 func (l *Limits) Begin(ctx context.Context, budget types.Budget) {
 	l.ctx, l.memory = ctx, types.Account{Budget: budget, Allowance: planningAllowance}
+	l.stack, l.deepest = l.memory, limit.StackUsed()
 }
 
 // End returns the charged memory to the budget. If a limit was exceeded, it recovers from the panic and sets *err to
 // error 53200, error 54001 or the context's error. It must be deferred directly.
 func (l *Limits) End(err *error) {
 	l.memory.Clear()
+	l.stack.Clear()
 	switch r := recover().(type) {
 	case nil:
 	case limitExceeded:
@@ -63,10 +65,11 @@ func (l *Limits) End(err *error) {
 }
 
 // Nest makes l share the limits of outer, for work that is part of the same statement, such as binding a check
-// constraint with a separate binder. l continues from the depth of outer and draws its memory from the account of
-// outer. It must not have been charged yet, and the caller must call Unnest afterwards.
+// constraint with a separate binder. l draws its memory from the accounts of outer. It must not have
+// been charged yet, and the caller must call Unnest afterwards.
 func (l *Limits) Nest(outer *Limits) {
-	l.Depth, l.memory = outer.Depth, types.Account{Budget: &outer.memory}
+	l.outermost = cmp.Or(outer.outermost, outer) // A chain of accounts would make deep nesting slow.
+	l.memory, l.stack = types.Account{Budget: &l.outermost.memory}, types.Account{Budget: &l.outermost.stack}
 }
 
 // Unnest ends the sharing that Nest began. It moves the memory charged to l over to outer, so that the charge remains
@@ -83,10 +86,14 @@ func (l *Limits) Context() context.Context { return l.ctx }
 // Charged returns the number of bytes charged so far.
 func (l *Limits) Charged() int64 { return l.memory.Used() }
 
-// Poll ends planning if the statement has been canceled.
+// Poll ends planning if the statement has been canceled, or if its stack is too deep or does not fit into the budget.
 func (l *Limits) Poll() {
-	if err := l.ctx.Err(); err != nil {
-		panic(limitExceeded{err})
+	l.Check(l.ctx.Err())
+	if used := limit.StackUsed(); used > l.deepest {
+		if used > limit.MaxStackBytes || l.stack.Grow(used-l.deepest) != nil {
+			l.Check(limit.TooDeep())
+		}
+		l.deepest = used
 	}
 }
 
@@ -97,18 +104,6 @@ func (l *Limits) Charge(bytes int64) {
 		panic(limitExceeded{err})
 	}
 }
-
-// Descend calls Charge and records one more level of recursion. The caller must call Ascend afterwards.
-func (l *Limits) Descend(bytes int64) {
-	l.Charge(bytes)
-	if l.Depth++; l.Depth > maxDepth {
-		panic(limitExceeded{pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded").
-			WithDetail("The statement is nested more than %d levels deep.", maxDepth)})
-	}
-}
-
-// Ascend leaves the level of recursion that Descend entered.
-func (l *Limits) Ascend() { l.Depth-- }
 
 // Check ends planning with err, as exceeding a limit does, unless err is nil.
 func (l *Limits) Check(err error) {

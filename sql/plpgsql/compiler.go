@@ -366,15 +366,15 @@ func (c *compiler) at(first token, what string) location {
 	return location{line: c.lineOf(first), what: "at " + what}
 }
 
-// maxDepth limits the nesting of statements.
-const maxDepth = 500
+// maxDepth limits the nesting of statements, so that running them needs little stack between two checks. PostgreSQL's
+// grammar allows about 3,300 levels.
+const maxDepth = 5000
 
 // statements compiles statements up to the keyword that ends or continues the enclosing construct.
 func (c *compiler) statements() (list []statement) {
 	if c.depth++; c.depth > maxDepth {
 		c.failAt(c.peek(), pgerror.StatementTooComplex, "statements are nested too deeply")
 	}
-	c.routine.Height = max(c.routine.Height, c.depth)
 	for !c.peek().is("end", "else", "when") && (!c.peek().is("elsif", "elseif", "exception") || c.atAssignment()) {
 		c.check(c.ctx.Err())
 		if s := c.statement(); s != nil {

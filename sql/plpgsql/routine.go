@@ -50,8 +50,6 @@ type Routine struct {
 	host      Host
 	variables []*variable
 	body      *block
-	// Height is the deepest nesting of statements, which determines how much stack a call needs.
-	Height int
 
 	inputs, outputs []*variable
 	// outputRow is the type of the row that the output parameters form, or nil if the result is not such a row.

@@ -57,6 +57,9 @@ type Session struct {
 	InternalAs func(ctx context.Context, role string, statement parser.Node) (affected int64, err error)
 	// FillIncrementalView stores the result of an empty incremental view's query. Its tables must be locked.
 	FillIncrementalView func(context.Context, *catalog.Table) error
+	// RequireRanges returns error 42501 unless the user may do something that creates or moves ranges, each of which
+	// costs every node that stores it memory and time. action completes "permission denied to".
+	RequireRanges func(action string) error
 	// Pace pauses an online index build while the node is busy with other statements.
 	Pace func(context.Context) error
 	// FireTruncateTriggers calls the BEFORE or the AFTER triggers of a table for TRUNCATE.

@@ -21,6 +21,9 @@ func (env *Env) setDatabasePlacement(ctx context.Context, d *catalog.Database, s
 		return pgerror.Newf(pgerror.FeatureNotSupported,
 			"FROM CURRENT is not supported for %s, because it is not a setting of sessions", s.Name)
 	}
+	if err := env.session.RequireRanges("set " + s.Name); err != nil {
+		return err
+	}
 	value, err := singleValue(s.Name, s.Values)
 	if err != nil {
 		return err

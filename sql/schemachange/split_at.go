@@ -44,6 +44,11 @@ func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 		return pgerror.Newf(pgerror.WrongObjectType, "cannot split partitioned table %q, which stores no rows", t.Name).
 			WithHint("Split its partitions instead.")
 	}
+	if !s.Undo {
+		if err := env.session.RequireRanges("split ranges"); err != nil {
+			return err
+		}
+	}
 	layout := rowenc.NewLayout(t, ix)
 	c := env.binder.planContext(ctx)
 	keys := make([][]byte, 0, len(s.Rows))

@@ -62,6 +62,9 @@ func (tx *statementTxn) stepOnline(
 			if err := change(ctx, x, n); err != nil {
 				return err
 			}
+			if len(n.Indexes) > len(t.Indexes) {
+				x.ShareQuota(tx.catalog)
+			}
 			return x.WriteKeepingFence(ctx, n)
 		})
 	return version, err

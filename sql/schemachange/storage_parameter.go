@@ -188,6 +188,11 @@ func (env *Env) setTableParameters(recorded []string, options []parser.Option) (
 			if on, err := types.Parse(nil, types.Boolean, o.Value); err != nil || on.Bool() {
 				return nil, pgerror.New(pgerror.FeatureNotSupported, "tables declared WITH OIDS are not supported")
 			}
+		case placement.IsParameter(o.Name):
+			if err := env.session.RequireRanges("set " + o.Name); err != nil {
+				return nil, err
+			}
+			own = append(own, o)
 		default:
 			own = append(own, o)
 		}

@@ -54,6 +54,12 @@ var Reported = []string{
 	"standard_conforming_strings", "TimeZone",
 }
 
+// These settings are privileges that PostgreSQL does not have. A superuser grants one with ALTER ROLE … SET.
+const (
+	AllowPrepare = "allow_prepared_transactions"
+	AllowRanges  = "allow_range_management"
+)
+
 // cLocales are the names of the locales that format values as the locale C does.
 var cLocales = []string{"C", "POSIX", "C.UTF-8", "C.utf8"}
 
@@ -132,6 +138,22 @@ func init() {
 		Context:     "superuser", Kind: "bool", Hidden: true,
 		apply: func(v *Values, value string) { v.AdmissionControl = value == "on" },
 	})
+	for _, p := range []*Parameter{
+		{
+			Name: AllowPrepare, Default: "off", Kind: "bool",
+			Description: "Lets a role that is not a superuser run PREPARE TRANSACTION.",
+		}, {
+			Name: AllowRanges, Default: "off", Kind: "bool",
+			Description: "Lets a role that is not a superuser split and place the ranges of its tables.",
+		}, {
+			Name: catalog.QuotaSetting, Default: "-1", Kind: "integer", Unit: "kB", minimum: "-1",
+			maximum:     "2147483647",
+			Description: "Limits the memory of the definitions of a role's objects. -1 is half of --max-sql-memory.",
+		},
+	} {
+		p.Category, p.Context, p.Hidden = "Resource Usage", "superuser", true
+		sorted = append(sorted, p)
+	}
 	for _, threshold := range [][3]string{
 		{"similarity", "0.3", "%"}, {"word_similarity", "0.6", "<%"}, {"strict_word_similarity", "0.5", "<<%"},
 	} {

@@ -50,6 +50,8 @@ type Values struct {
 	Distribute, ForceParallel bool
 	// AdmissionControl is set unless the statements of the session bypass admission control.
 	AdmissionControl bool
+	// SchemaQuota is max_schema_memory in bytes, or negative for the default.
+	SchemaQuota int64
 	Monitoring
 	Debugging
 }
@@ -150,6 +152,10 @@ func installHooks() {
 		v.ResultsBuffer = int(kilobytes) << 10
 	})
 	tempFiles := byName["temp_file_limit"]
+	apply(catalog.QuotaSetting, func(v *Values, value string) {
+		kilobytes, _ := Builtin(catalog.QuotaSetting).readNumber(value)
+		v.SchemaQuota = int64(kilobytes) << 10
+	})
 	apply(tempFiles.Name, func(v *Values, value string) {
 		kilobytes, _ := tempFiles.readNumber(value)
 		if v.TempFileLimit = max(int64(kilobytes)<<10, 0); kilobytes == 0 {

@@ -1,8 +1,11 @@
 package types
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
+
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // Tuple is a row value.
@@ -20,6 +23,34 @@ func RecordOf(fields []Field) *T {
 	t := *Record
 	t.Fields = fields
 	return &t
+}
+
+// MaxParts bounds the attributes of a row type at all levels. Types share their parts, so that number can double with
+// each level of nesting, and much code visits all of them.
+const MaxParts = 20_000
+
+// TooManyParts returns error 54001 for the type with the given name.
+func TooManyParts(name string) error {
+	return pgerror.Newf(pgerror.StatementTooComplex, "type %q has more than %d nested attributes", name, MaxParts)
+}
+
+// CheckParts returns TooManyParts if t exceeds MaxParts.
+func (t *T) CheckParts() error {
+	if t.partsLeft(MaxParts) < 0 {
+		return TooManyParts(t.Name)
+	}
+	return nil
+}
+
+// partsLeft returns allowed minus the number of t's attributes at all levels. It stops counting once that is negative.
+func (t *T) partsLeft(allowed int) int {
+	if inner := cmp.Or(t.Elem, t.Subtype); inner != nil {
+		return inner.partsLeft(allowed)
+	}
+	for i := 0; i < len(t.Fields) && allowed >= 0; i++ {
+		allowed = t.Fields[i].Type.partsLeft(allowed - 1)
+	}
+	return allowed
 }
 
 // NewRow returns a row of the type t, which must have one field for each element. It takes ownership of the slice.

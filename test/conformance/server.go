@@ -110,12 +110,15 @@ func (s *Server) Exec(t *testing.T, statements ...string) {
 }
 
 // NewDatabase creates a database and a role of the same name that owns it, and returns that role's login. The role may
-// create databases, but it is not a superuser.
+// create databases and prepare transactions, but it is not a superuser.
 func (s *Server) NewDatabase(t *testing.T, name string) *Server {
 	t.Helper()
 	quoted := pgx.Identifier{name}.Sanitize()
 	s.Exec(t, fmt.Sprintf("CREATE ROLE %s LOGIN CREATEDB PASSWORD '%s'", quoted, Password),
 		fmt.Sprintf("CREATE DATABASE %s OWNER %[1]s", quoted))
+	if s.Cluster != nil {
+		s.Exec(t, fmt.Sprintf("ALTER ROLE %s SET allow_prepared_transactions = on", quoted))
+	}
 	owner := *s
 	owner.User, owner.Database = name, name
 	return &owner

@@ -14,7 +14,7 @@ const module = "github.com/cairndb/cairn/"
 
 // vocabulary lists the leaf packages that any package may import.
 var vocabulary = []string{
-	"txn/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv/invariants", "kv/version", "kv/wire",
+	"txn/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv/invariants", "kv/version", "kv/wire", "sql/limit",
 }
 
 // allowed lists the packages that each package may import in production code, in addition to vocabulary. A trailing
@@ -109,19 +109,19 @@ var allowed = map[string][]string{
 	"sql/vector":     {"sql/types"},
 	"sql/parser/...": {"sql/parser", "sql/parser/postgres", "sql/types/...", "sql/xml", "sql/pgerror"},
 	"sql/types/...": {
-		"sql/types", "sql/limit", "sql/geometry", "sql/regularexpression", "sql/textsearch", "sql/xml", "sql/pgerror",
+		"sql/types", "sql/geometry", "sql/regularexpression", "sql/textsearch", "sql/xml", "sql/pgerror",
 		"sql/extension/...", "sql/types/pghash", "sql/charset",
 	},
-	"sql/extension/...":     {"sql/extension/boolquery", "sql/limit", "sql/pgerror"},
-	"sql/xml":               {"sql/limit", "sql/pgerror"},
-	"sql/regularexpression": {"sql/limit", "sql/pgerror"},
-	"sql/geometry":          {"sql/limit", "sql/pgerror"},
-	"sql/textsearch":        {"sql/limit", "sql/pgerror"},
+	"sql/extension/...":     {"sql/extension/boolquery", "sql/pgerror"},
+	"sql/xml":               {"sql/pgerror"},
+	"sql/regularexpression": {"sql/pgerror"},
+	"sql/geometry":          {"sql/pgerror"},
+	"sql/textsearch":        {"sql/pgerror"},
 	"sql/charset":           {"sql/pgerror"},
 	"sql/querystats":        {},
 	"sql/admission":         {},
 	"sql/advisor":           {"sql/access", "sql/catalog", "sql/plan", "sql/types"},
-	"sql/limit":             {},
+	"sql/limit":             {"sql/pgerror"},
 	"sql/pgerror":           {},
 	"txn":                   {"kv"},
 	"txn/retry":             {},

@@ -44,8 +44,10 @@ func startTarget(t *testing.T, flags ...string) target {
 	return n
 }
 
+func (n target) attackerURL() string { return strings.Replace(n.URL(), "postgres@", "attacker@", 1) }
+
 func (n target) attacker(t *testing.T) *pgconn.PgConn {
-	conn, err := pgconn.Connect(t.Context(), strings.Replace(n.URL(), "postgres@", "attacker@", 1))
+	conn, err := pgconn.Connect(t.Context(), n.attackerURL())
 	if err != nil {
 		t.Fatal(err)
 	}

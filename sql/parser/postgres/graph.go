@@ -81,7 +81,7 @@ func parseGraphs(c *converter, refusal error) (*pg.ParseResult, error) {
 		return nil, p.err
 	}
 	c.graphs = p
-	tree, err := pg.Parse(string(p.masked))
+	tree, err := parseTree(string(p.masked))
 	if err != nil {
 		return nil, p.unmaskError(syntaxError(string(p.masked), err))
 	}

@@ -6,17 +6,21 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// libpg_query recurses once per level of its tree: when it parses, when it serializes the tree, and again in protobuf.
-// A tree that is too deep overflows its stack and kills the process. A chain such as 1+1+1… is such a tree, because
-// each operator adds a level. The guard scans the tokens first, and limits both nesting and operator chains.
+// libpg_query recurses on a C stack when it serializes its tree, once for each protobuf message, and does not check
+// that stack. A tree that is too deep kills the process. Nested constructs cannot make such a tree, because each takes
+// an entry of bison's stack for every two messages, and that stack is limited to 10,000 entries. A chain such as 1+1+1…
+// can, because each operator adds a level. The guard therefore scans the tokens first, and limits the operators.
+// Parentheses do not count, so an expression has the same height in the fully parenthesized form that pg_dump prints.
 //
-// Measured with pg_query_go v6.2.5: protobuf fails at a depth of 10,000. An operator chain reaches that at about 5,000
-// terms (two messages per level). Nested parentheses never do, because they leave no trace in the tree, but they use
-// bison's stack, which is limited to 10,000 entries. Chains of AND and OR are flat.
+// Measured with pg_query_go v6.2.5: a message takes up to 180 bytes of stack, so maxMessages fit into the 8 MiB that
+// thread_stack.go provides. PostgreSQL 15 accepts about 4,500 operators with its default max_stack_depth.
 const (
-	maxNesting = 500
+	// maxNesting is the size of bison's stack.
+	maxNesting = 10_000
 	// maxHeight bounds the operators on any path from the root of the tree to a leaf.
-	maxHeight = 2500
+	maxHeight = 6000
+	// maxMessages is the depth of the deepest tree that these limits allow.
+	maxMessages = 2 * (maxNesting + maxHeight)
 	// MaxStatementBytes limits the length of a query string.
 	MaxStatementBytes = 64 << 20
 )
@@ -61,7 +65,11 @@ func guard(text string) error {
 				top.inBetween = false
 			} else {
 				top.endOperand()
+				top.and = 1
 			}
+		case tokenOr:
+			top.endOperand()
+			top.or = 1
 		case tokenClause:
 			top.endOperand()
 		case tokenBetween:
@@ -90,14 +98,18 @@ type level struct {
 	// combiners counts the joins and set operations in this level. Each adds one to the height of the tree. Unlike
 	// operators, the count is not reset at a comma.
 	combiners int
+	// and and or are 1 if the level has that operator, whose chains are flat.
+	and, or int
 	// operators counts the operators in the current operand, and nested is the height of the highest level within it.
 	operators, nested int
 	// finished is the height of the highest operand before the current one.
 	finished int
 }
 
-// height returns an upper bound for the height of the level's tree so far.
-func (l *level) height() int { return l.combiners + max(l.finished, l.operators+l.nested) }
+// height returns an upper bound for the operators on a path of the level's tree so far.
+func (l *level) height() int {
+	return l.combiners + l.and + l.or + max(l.finished, l.operators+l.nested)
+}
 
 func (l *level) endOperand() {
 	l.finished, l.operators, l.nested = max(l.finished, l.operators+l.nested), 0, 0
@@ -125,7 +137,7 @@ func closeCases(levels []level) []level {
 
 func popLevel(levels []level) []level {
 	last := len(levels) - 1
-	levels[last-1].nested = max(levels[last-1].nested, levels[last].height()+1)
+	levels[last-1].nested = max(levels[last-1].nested, levels[last].height())
 	return levels[:last]
 }
 
@@ -163,8 +175,9 @@ const (
 	tokenSeparator
 	tokenOperator // anything else that may add a level to the tree
 	tokenAnd
+	tokenOr
 	tokenBetween
-	tokenClause   // OR WHEN THEN, which end an operand as a comma does
+	tokenClause   // WHEN THEN, which end an operand as a comma does
 	tokenCombiner // JOIN UNION INTERSECT EXCEPT
 )
 
@@ -369,7 +382,9 @@ func keyword(w string) token {
 		return tokenAnd
 	case "between":
 		return tokenBetween
-	case "or", "when", "then":
+	case "or":
+		return tokenOr
+	case "when", "then":
 		return tokenClause
 	case "join", "union", "intersect", "except":
 		return tokenCombiner

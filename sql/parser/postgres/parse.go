@@ -14,6 +14,7 @@ import (
 
 	pg "github.com/pganalyze/pg_query_go/v6"
 	pgerrors "github.com/pganalyze/pg_query_go/v6/parser"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -61,7 +62,7 @@ func parseWith(c converter) ([]parser.Statement, error) {
 	if err := guard(text); err != nil {
 		return nil, err
 	}
-	tree, err := pg.Parse(text)
+	tree, err := parseTree(text)
 	if err != nil {
 		if tree, err = parseGraphs(&c, syntaxError(text, err)); err != nil {
 			return nil, err
@@ -76,6 +77,16 @@ func parseWith(c converter) ([]parser.Statement, error) {
 		statements = append(statements, s)
 	}
 	return statements, nil
+}
+
+// parseTree is pg.Parse with room for the deepest tree that the guard admits.
+func parseTree(text string) (*pg.ParseResult, error) {
+	encoded, err := pgerrors.ParseToProtobuf(text)
+	if err != nil {
+		return nil, err
+	}
+	tree := &pg.ParseResult{}
+	return tree, proto.UnmarshalOptions{RecursionLimit: maxMessages}.Unmarshal(encoded, tree)
 }
 
 func convert(c converter, raw *pg.RawStmt) (s parser.Statement, err error) {

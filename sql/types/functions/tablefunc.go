@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/limit"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -286,8 +287,8 @@ func (h *hierarchy) visit(key, parent types.Datum, branch string, level int) err
 	if err != nil || h.maxDepth > 0 && level >= h.maxDepth {
 		return err
 	}
-	if level >= maxConnectByLevel {
-		return pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded")
+	if err := limit.CheckStack(); err != nil {
+		return err
 	}
 	_, err = eachRow(h.ctx, h.childrenOf(key.S), func(source []types.Field, values []types.Datum) error {
 		if len(source) < 2 {
@@ -309,9 +310,5 @@ func (h *hierarchy) visit(key, parent types.Datum, branch string, level int) err
 	return err
 }
 
-// connectByLevelBytes estimates the stack that one level of a hierarchy takes, and maxConnectByLevel bounds their
-// number.
-const (
-	connectByLevelBytes = 2 << 10
-	maxConnectByLevel   = 10000
-)
+// connectByLevelBytes estimates the stack that one level of a hierarchy takes.
+const connectByLevelBytes = 2 << 10

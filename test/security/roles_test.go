@@ -1,0 +1,149 @@
+package security
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/test/cluster"
+)
+
+// hostile is a node with a role that owns a schema, and has no other privileges than those of PUBLIC.
+type hostile struct {
+	target
+	admin *pgx.Conn
+}
+
+// TestOneRoleCannotStopOthers runs the attacks with which a role could end a node or hold up its other users.
+func TestOneRoleCannotStopOthers(t *testing.T) {
+	n := hostile{target: target{cluster.StartSingle(t, t.TempDir(), "--cache=64MiB", "--max-sql-memory=256MiB")}}
+	n.admin = n.Connect(t)
+	n.administer(t, "CREATE ROLE attacker LOGIN; CREATE SCHEMA AUTHORIZATION attacker")
+	t.Run("recursion", n.recursionEnds)
+	t.Run("deep statements", n.deepStatementsWork)
+	t.Run("nested types", n.typesStaySmall)
+	t.Run("schema memory", n.schemaIsCharged)
+	t.Run("ranges and prepared transactions", n.lastingThingsNeedPrivileges)
+	t.Run("lockout", n.lockoutDoesNotWait)
+	n.awaitRelease(t)
+}
+
+func (n hostile) administer(t *testing.T, statements string) {
+	t.Helper()
+	if got := sqlState(t, n.admin, statements); got != "" {
+		t.Fatalf("%s: got SQLSTATE %s", statements, got)
+	}
+}
+
+// ends runs query strings, of which the last must end with the SQLSTATE want and the others must succeed.
+func ends(t *testing.T, conn *pgconn.PgConn, want string, texts ...string) {
+	t.Helper()
+	for i, text := range texts {
+		got, err := run(t.Context(), conn, text)
+		if last := i == len(texts)-1; err != nil || last && got != want || !last && got != "" {
+			t.Fatalf("%.100s: got SQLSTATE %q and error %v", text, got, err)
+		}
+	}
+}
+
+func nest(before, inside, after string, levels int) string {
+	return strings.Repeat(before, levels) + inside + strings.Repeat(after, levels)
+}
+
+func (n hostile) recursionEnds(t *testing.T) {
+	conn := n.attacker(t)
+	const function = "CREATE FUNCTION pg_temp.%s(n int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN %s; RETURN 0; END $$"
+	ends(t, conn, pgerror.StatementTooComplex, fmt.Sprintf(function, "again", "EXECUTE 'EXECUTE deep(1)'"),
+		"PREPARE deep(int) AS SELECT "+nest("abs(", "pg_temp.again($1)", ")", 450), "EXECUTE deep(1)")
+	ends(t, conn, pgerror.StatementTooComplex,
+		fmt.Sprintf(function, "blocks", nest("BEGIN ", "PERFORM pg_temp.blocks(n)", "; END", 2000)),
+		"SELECT pg_temp.blocks(1)")
+	ends(t, conn, pgerror.InvalidObjectDefinition, "CREATE TEMP VIEW a AS SELECT 1 x",
+		"CREATE TEMP VIEW b AS TABLE a", "CREATE OR REPLACE TEMP VIEW a AS TABLE b; TABLE a")
+}
+
+func (n hostile) deepStatementsWork(t *testing.T) {
+	ends(t, n.attacker(t), "",
+		"CREATE TEMP TABLE sums (n int DEFAULT "+nest("(", "1", " + 1)", 1500)+")",
+		"INSERT INTO sums DEFAULT VALUES; SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef",
+		"SELECT "+nest("abs(", "n", ")", 3000)+" FROM sums")
+}
+
+func (n hostile) typesStaySmall(t *testing.T) {
+	conn := n.attacker(t)
+	// Each statement names only small types, and enlarges those that contain them.
+	ends(t, conn, pgerror.StatementTooComplex,
+		"CREATE TYPE c0 AS (a int); "+list(36, "CREATE TYPE c# AS (a c~)", "; "),
+		"DO $$ BEGIN FOR i IN REVERSE 36 .. 1 LOOP "+
+			"EXECUTE format('ALTER TYPE c%s ADD ATTRIBUTE b c%s', i, i - 1); END LOOP; END $$")
+	ends(t, conn, pgerror.StatementTooComplex,
+		"SELECT * FROM "+nest("(SELECT ROW(x, x) x FROM ", "(SELECT 1 x) s", ") s", 40))
+}
+
+func (n hostile) schemaIsCharged(t *testing.T) {
+	create := func(count int) string {
+		return fmt.Sprintf(`DO $$ BEGIN FOR i IN 1 .. %d LOOP EXECUTE format(
+			'CREATE FUNCTION pg_temp.%%I() RETURNS text LANGUAGE sql AS %%L', gen_random_uuid(), repeat(' ', 1000000));
+			END LOOP; END $$`, count)
+	}
+	n.administer(t, "ALTER ROLE attacker SET check_function_bodies = off; "+
+		"ALTER ROLE attacker SET max_schema_memory = '8MB'")
+	conn := n.attacker(t)
+	ends(t, conn, pgerror.OutOfMemory, create(100))
+	ends(t, conn, pgerror.InsufficientPrivilege, "RESET max_schema_memory")
+	ends(t, conn, pgerror.ConfigurationLimitExceeded, create(2), create(1))
+	ends(t, conn, "", "DISCARD TEMP", create(1))
+}
+
+func (n hostile) lastingThingsNeedPrivileges(t *testing.T) {
+	texts := []string{
+		"ALTER TABLE t SPLIT AT VALUES (1)",
+		"ALTER TABLE t SET (replication_factor = 5)",
+		"CREATE TEMP TABLE placed () WITH (lease_preferences = 'zone=a')",
+		"BEGIN; SELECT lo_create(0); SAVEPOINT s; ALTER ROLE attacker PASSWORD 'x'; ROLLBACK TO s; " +
+			"PREPARE TRANSACTION 'left'",
+	}
+	conn := n.attacker(t)
+	ends(t, conn, "", "CREATE TABLE t (k int PRIMARY KEY)")
+	for _, text := range append(texts, "SET allow_range_management = on",
+		"ALTER ROLE attacker SET allow_prepared_transactions = on") {
+		ends(t, conn, pgerror.InsufficientPrivilege, text)
+	}
+	n.administer(t, "ALTER ROLE attacker SET allow_range_management = on; "+
+		"ALTER ROLE attacker SET allow_prepared_transactions = on")
+	ends(t, n.attacker(t), "", texts...)
+	n.administer(t, "ALTER ROLE attacker NOLOGIN")
+	n.administer(t, "ALTER ROLE attacker LOGIN")
+	n.administer(t, "ROLLBACK PREPARED 'left'")
+}
+
+func (n hostile) lockoutDoesNotWait(t *testing.T) {
+	for _, c := range []struct{ holds, lockout, atCommit string }{
+		{"SELECT lo_create(0)", "ALTER ROLE attacker NOLOGIN", ""},
+		{"ALTER ROLE attacker PASSWORD 'mine'", "ALTER ROLE attacker NOLOGIN", pgerror.SerializationFailure},
+		{"ALTER ROLE attacker SET work_mem = 100", "ALTER ROLE attacker PASSWORD 'new'", pgerror.SerializationFailure},
+		{
+			"ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC",
+			"REVOKE CONNECT ON DATABASE postgres FROM PUBLIC", pgerror.SerializationFailure,
+		},
+	} {
+		conn := n.attacker(t)
+		ends(t, conn, "", "BEGIN; SELECT clock_timestamp(); "+c.holds)
+		n.administer(t, c.lockout)
+		if _, err := pgconn.Connect(t.Context(), n.attackerURL()); err == nil && !strings.Contains(c.lockout, "PASS") {
+			t.Errorf("the role can log in after %s", c.lockout)
+		}
+		ends(t, conn, c.atCommit, "COMMIT")
+		n.administer(t, "ALTER ROLE attacker LOGIN; GRANT CONNECT ON DATABASE postgres TO PUBLIC")
+	}
+
+	// Administrators wait for each other.
+	other := n.Connect(t).PgConn()
+	ends(t, other, "", "BEGIN; ALTER ROLE attacker SET work_mem = 200")
+	ends(t, n.admin.PgConn(), pgerror.LockNotAvailable, "SET LOCAL lock_timeout = 50; ALTER ROLE attacker NOLOGIN")
+	ends(t, other, "", "COMMIT")
+}
