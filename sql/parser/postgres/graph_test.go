@@ -84,7 +84,7 @@ func TestGraphStatementsInOneString(t *testing.T) {
 			t.Errorf("statement %d has the text %s", i, s.Text)
 		}
 	}
-	const want = "Select CreateGraph AlterGraph AlterGraph CreateView Drop Select Grant"
+	const want = "Select CreateGraph AlterGraph AlterGraph CreateView Grant Select Drop"
 	if got := strings.Join(kinds, " "); got != want || statements[0].Parameters != 1 {
 		t.Errorf("%s, with %d parameters", got, statements[0].Parameters)
 	}
