@@ -32,21 +32,38 @@ func (p *queryPrinter) followCurrentColumns() {
 	}
 }
 
-// numberDuplicateColumns gives an alias to each column of a subquery or a function that has the name of an earlier one.
+// numberDuplicateColumns gives an alias to each column of a subquery, a function or a named join that has the name of
+// an earlier one.
 func (p *queryPrinter) numberDuplicateColumns() {
 	for e, r := range p.trace.items {
-		names := slices.Clone(p.trace.outputs[e])
+		var names []string
+		columns := visibleColumns(r.columns)
+		for _, c := range columns {
+			names = append(names, c.name)
+		}
 		if p.trace.relations[e].frozen != nil ||
 			len(slices.Compact(slices.Sorted(slices.Values(names)))) == len(names) {
 			continue
 		}
-		for i, c := range visibleColumns(r.columns) {
+		for i, c := range columns {
 			if v, ok := c.value.(*plan.Variable); ok && slices.Contains(names[:i], c.name) {
 				names[i] = p.nameForAdded(e, c.name, names, nil)
-				p.binder.label(v.ID).column = names[i]
+				p.renameColumn(r, v.ID, names[i])
 			}
 		}
 		p.columnAliases[e], p.trace.outputs[e] = names, names
+	}
+}
+
+// renameColumn changes the name by which the references to a column of a FROM item are printed.
+func (p *queryPrinter) renameColumn(r *relation, id plan.ColumnID, name string) {
+	if p.trace.owners[id] == r {
+		p.binder.label(id).column = name
+	}
+	for v, n := range p.trace.names {
+		if n.relation == r && v.ID == id {
+			p.trace.names[v] = columnName{r, name}
+		}
 	}
 }
 

@@ -295,6 +295,11 @@ func (g *Graph) keepsTargetsOf(id ID, older *snapshot) bool {
 	if d == nil || id != g.x.databaseID() && DatabaseOf(d) != g.x.databaseID() {
 		return true
 	}
+	if t, ok := d.(*Type); ok {
+		if schema := g.Get(t.Schema); schema != nil && schema.Head().Name != t.SchemaName {
+			return false
+		}
+	}
 	seen := map[ID]bool{}
 	g.edgesOf(d) // It finds the operator classes.
 	for _, e := range g.addedEdges(g.schema.byID.get(id), d) {

@@ -67,6 +67,14 @@ var kinds = [...]struct {
 
 func empty[T any]() Descriptor { return any(new(T)).(Descriptor) }
 
+// New returns an empty descriptor of the kind, or nil if the schema cache holds no such kind.
+func (k Kind) New() Descriptor {
+	if int(k) >= len(kinds) || kinds[k].empty == nil {
+		return nil
+	}
+	return kinds[k].empty()
+}
+
 // String returns the word for the kind in messages.
 func (k Kind) String() string { return kinds[k].name }
 

@@ -195,10 +195,10 @@ func decode(kv kvpb.KeyValue) (Descriptor, error) {
 	if doc.Format != documentFormat {
 		return nil, damaged(fmt.Errorf("unknown format %d", doc.Format))
 	}
-	if int(doc.Kind) >= len(kinds) || kinds[doc.Kind].empty == nil {
+	d := doc.Kind.New()
+	if d == nil {
 		return nil, damaged(fmt.Errorf("unknown kind %d", doc.Kind))
 	}
-	d := kinds[doc.Kind].empty()
 	if err := json.Unmarshal(doc.Descriptor, d); err != nil {
 		return nil, damaged(err)
 	}

@@ -18,18 +18,23 @@ func (env *Env) dropRelations(ctx context.Context, s *parser.Drop, objects []obj
 	return env.dropWithDependents(ctx, s, objects)
 }
 
-func (env *Env) dropIndexes(ctx context.Context, s *parser.Drop, objects []object) error {
-	if s.Concurrently && !env.tx.autoCommit {
+// checkConcurrentDrop returns an error if a statement says CONCURRENTLY where that is not allowed.
+func (env *Env) checkConcurrentDrop(s *parser.Drop) error {
+	switch {
+	case !s.Concurrently:
+	case !env.tx.autoCommit:
 		return pgerror.New(pgerror.ActiveSQLTransaction,
 			"DROP INDEX CONCURRENTLY cannot run inside a transaction block")
-	}
-	if s.Concurrently && len(s.Objects) > 1 {
+	case len(s.Objects) > 1:
 		return pgerror.New(pgerror.FeatureNotSupported,
 			"DROP INDEX CONCURRENTLY does not support dropping multiple objects")
-	}
-	if s.Concurrently && s.Cascade {
+	case s.Cascade:
 		return pgerror.New(pgerror.FeatureNotSupported, "DROP INDEX CONCURRENTLY does not support CASCADE")
 	}
+	return nil
+}
+
+func (env *Env) dropIndexes(ctx context.Context, s *parser.Drop, objects []object) error {
 	if t := objects[0].holder.(*catalog.Table); s.Concurrently && !env.catalog.IsTemporary(t) {
 		return env.dropIndexOnline(ctx, t, t.IndexWithOID(objects[0].ID))
 	}

@@ -267,6 +267,9 @@ func (env *Env) storeOwner(ctx context.Context, o object, owner string) error {
 }
 
 func (env *Env) drop(ctx context.Context, s *parser.Drop) error {
+	if err := env.checkConcurrentDrop(s); err != nil {
+		return err
+	}
 	var objects []object
 	seen := map[catalog.Address]bool{}
 	for _, n := range s.Objects {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"math"
 	"net/http"
 	"os"
 	"os/exec"
@@ -204,11 +205,10 @@ func storedFields() (fields []string) {
 			}
 		}
 	}
-	for _, d := range []catalog.Descriptor{
-		&catalog.Database{}, &catalog.Schema{}, &catalog.Role{}, &catalog.Table{}, &catalog.View{},
-		&catalog.Sequence{}, &catalog.Function{}, &catalog.Type{}, &catalog.LargeObject{},
-	} {
-		visit("", reflect.TypeOf(d))
+	for kind := range catalog.Kind(math.MaxUint8) {
+		if d := kind.New(); d != nil {
+			visit("", reflect.TypeOf(d))
+		}
 	}
 	return fields
 }
