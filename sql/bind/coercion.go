@@ -291,6 +291,10 @@ func (b *binder) literal(
 // readLiteral runs the input function of a type. If the result varies with the settings or the time, it is recorded for
 // plan.Plan.Literals, or taken from Context.Literals.
 func (b *binder) readLiteral(read *types.BoundCast, text types.Datum, varies bool) (d types.Datum, err error) {
+	if b.stored != nil && cmp.Or(read.To.Elem, read.To).OID == types.XMLOID {
+		// The reader's xmloption does not apply. All other types are stored in a format that no setting affects.
+		return read.Eval(&types.Context{Ctx: b.ctx, Budget: b.types.Budget}, text)
+	}
 	if !varies || b.body != nil { // The body of an inlined function is not a part of the statement.
 		return read.Eval(b.types, text)
 	}

@@ -464,6 +464,10 @@ var deparseContext = &types.Context{}
 
 // constant prints a literal. If typed is set, it adds a cast unless the literal's form implies its type.
 func (d *deparser) constant(k *plan.Constant, typed bool) {
+	if k.TableOIDOf != nil {
+		d.tableOID(k.TableOIDOf.(*relation))
+		return
+	}
 	if d.store != nil && !k.Value.Null && hasNames(k.T) {
 		d.text(d.store.constant(k))
 		return
@@ -507,6 +511,17 @@ func (d *deparser) constant(k *plan.Constant, typed bool) {
 	if typed && label {
 		d.text("::" + name)
 	}
+}
+
+// tableOID prints the column tableoid of a FROM item.
+func (d *deparser) tableOID(r *relation) {
+	if d.store != nil {
+		d.store.imply(catalog.ColumnAddress(r.table.ID, catalog.TableOIDColumn))
+	}
+	if d.printer != nil && !(d.onlyCondition && d.inSubquery == 0 && len(d.printer.inScope) == 1) {
+		d.text(types.QuoteIdentifier(d.printer.aliasOf(r)) + ".")
+	}
+	d.text("tableoid")
 }
 
 // keywordOf returns the keyword, such as CURRENT_DATE, that a call was written as.

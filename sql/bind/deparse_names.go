@@ -97,6 +97,8 @@ func (p *queryPrinter) columnOf(s plan.Scalar) (string, bool) {
 			return n.column, true
 		}
 		return p.binder.label(x.ID).column, !p.trace.isCall(x.ID)
+	case *plan.Constant:
+		return "tableoid", x.TableOIDOf != nil
 	case *plan.Coalesce:
 		return p.trace.mergedName(x)
 	}

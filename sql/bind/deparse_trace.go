@@ -122,9 +122,10 @@ func (t *trace) recordColumns(e *parser.TableReference, r *relation) {
 	traced := t.relations[e]
 	traced.frozen, t.hasTarget = frozenColumns(r), t.hasTarget || e.IsTarget
 	for _, c := range r.columns {
-		if v, ok := c.value.(*plan.Variable); ok && !c.isSystem() && traced.relation.Head().ID >= catalog.FirstUserID {
+		if v, ok := c.value.(*plan.Variable); ok && traced.relation.Head().ID >= catalog.FirstUserID {
 			t.sources[v.ID] = columnSource{
-				column: catalog.ColumnAddress(traced.relation.Head().ID, c.id), isTarget: e.IsTarget,
+				column:   catalog.ColumnAddress(traced.relation.Head().ID, c.id),
+				isTarget: e.IsTarget && !c.id.IsSystem(),
 			}
 		}
 	}

@@ -43,7 +43,7 @@ func (u *relationUse) attach(r *relation) {
 		c := &r.columns[i]
 		c.use, c.id = u, catalog.ColumnID(i+1)
 		if t, ok := u.relation.(*catalog.Table); ok {
-			if c.id = c.columnOf(t); c.id == 0 { // It is the column tableoid of a hierarchy.
+			if c.id = c.columnOf(t); c.id == 0 || c.id == catalog.TableOIDColumn {
 				c.use = nil
 			}
 		}

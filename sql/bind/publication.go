@@ -71,9 +71,7 @@ func RowFilter(c *Context, t *catalog.Table, e parser.Expression) (plan.Scalar, 
 		err = &FilterError{"References to the whole row are not allowed."}
 	case plan.Volatility(s) != 'i' || callsOthers:
 		err = &FilterError{"User-defined or built-in mutable functions are not allowed."}
-	case slices.ContainsFunc(columns, func(id catalog.ColumnID) bool {
-		return catalog.ID(t.Column(id).Type.OID) >= catalog.FirstUserID
-	}):
+	case plan.AnyScalar(s, func(x plan.Scalar) bool { return catalog.ID(x.Type().OID) >= catalog.FirstUserID }):
 		err = &FilterError{"User-defined types are not allowed."}
 	}
 	return s, stored, err

@@ -219,7 +219,11 @@ func (b *binder) policyCondition(
 	from := query.From[0].(*parser.TableReference)
 	r := &relation{name: from.Name, table: s.table, nameVisible: true, columnsVisible: true}
 	for _, c := range row {
-		if column := s.table.Column(c.Column); column != nil && column.State == catalog.Public {
+		column := s.table.Column(c.Column)
+		if column == nil { // The rows of a hierarchy also have the column tableoid.
+			column = s.table.AsHierarchy().Column(c.Column)
+		}
+		if column != nil && column.State == catalog.Public {
 			r.columns = append(r.columns, relationColumn{
 				name: column.Name, value: b.Variable(c.ID), hidden: column.Hidden,
 			})

@@ -91,12 +91,20 @@ func currentTransactionID() plan.Scalar {
 		})
 }
 
+// withoutSystemColumns are the kinds of table expressions that cannot even use tableoid.
+var withoutSystemColumns = []string{
+	"index expressions", "index predicates", "statistics expressions", "publication WHERE expressions",
+}
+
 // constantSystemColumn binds a system column that has the same value in all rows of a table: tableoid, and xmin and
 // xmax of a system table. It returns nil for any other name.
 func (b *binder) constantSystemColumn(s *scope, table, name string) plan.Scalar {
 	r := s.tableNamed(table)
 	switch {
 	case r == nil:
+	case name == "tableoid" && slices.Contains(withoutSystemColumns, s.clause.name):
+	case name == "tableoid" && b.asWritten:
+		return &plan.Constant{Value: types.Int(int64(r.table.ID)), T: types.OIDType, TableOIDOf: r}
 	case name == "tableoid":
 		return b.ifPresent(r, plan.TableOID(r.table))
 	case name == "xmin" && r.table.IsVirtual():

@@ -199,7 +199,7 @@ func (e *edges) onSQL(object Address, own ID, ofColumns DependencyType, all ...S
 	for _, sql := range all {
 		for _, r := range sql.References() {
 			switch {
-			case r.Form != TargetReference || r.ID != own:
+			case r.ID != own || r.Form != TargetReference && !r.IsColumn():
 				others = append(others, r.Address)
 			case r.Column == 0:
 			case ofColumns == NormalDependency:
@@ -217,7 +217,7 @@ func (e *edges) onSQL(object Address, own ID, ofColumns DependencyType, all ...S
 func (e *edges) onColumns(object Address, t *Table, columns []ColumnID, kind DependencyType) {
 	on := []Address{RelationAddress(t.ID)}
 	for _, id := range columns {
-		if c := t.Column(id); c != nil && !c.Hidden {
+		if c := t.Column(id); c != nil && (!c.Hidden || id.IsSystem()) {
 			on = append(on, ColumnAddress(t.ID, id))
 		}
 	}
@@ -259,11 +259,12 @@ func (e *edges) ofRelation(t *Table, query StoredSQL) {
 		e.addAll(rule, append(query.Uses(), self), NormalDependency)
 	}
 	for _, rule := range t.Rules {
-		object, used := Address{Catalog: PgRewrite, ID: rule.OID}, rule.Condition.Text.Uses()
+		object, used := Address{Catalog: PgRewrite, ID: rule.OID}, []Address{self}
 		for _, action := range rule.Actions {
-			used = append(append(used, self), action.Text.Uses()...)
+			used = append(used, action.Text.Uses()...)
 		}
 		e.add(object, self, AutomaticDependency)
+		e.addAll(object, rule.Condition.Text.Uses(), NormalDependency)
 		e.addAll(object, used, NormalDependency)
 	}
 	for _, g := range t.Triggers {
@@ -278,7 +279,9 @@ func (e *edges) ofRelation(t *Table, query StoredSQL) {
 		if len(g.Columns) > 0 {
 			e.onColumns(object, t, g.Columns, NormalDependency)
 		}
-		e.onSQL(object, t.ID, NormalDependency, g.When)
+		if g.Parent == 0 { // A copy goes with its original, which has the same dependencies.
+			e.onSQL(object, t.ID, NormalDependency, g.When)
+		}
 		e.ofCopy(object, g.Parent, self)
 	}
 }
@@ -349,7 +352,11 @@ func (e *edges) ofIndexes(t *Table) {
 
 func (e *edges) ofConstraints(t *Table) {
 	for _, c := range t.Checks {
-		e.onColumns(ConstraintAddress(c.OID), t, c.Columns, AutomaticDependency)
+		columns := c.Columns
+		if c.Expr.UsesColumn(t.ID, TableOIDColumn) {
+			columns = append(slices.Clip(columns), TableOIDColumn)
+		}
+		e.onColumns(ConstraintAddress(c.OID), t, columns, AutomaticDependency)
 		e.onSQL(ConstraintAddress(c.OID), t.ID, NormalDependency, c.Expr)
 	}
 	for _, f := range t.ForeignKeys {
@@ -505,6 +512,11 @@ func (e *edges) ofDefinition(d Definition) {
 			e.add(l, self, LinkDependency)
 		}
 	}
-	e.addAll(self, slices.DeleteFunc(used, func(a Address) bool { return a == self }), NormalDependency)
-	e.add(self, TypeAddress(PartOf(d)), InternalDependency)
+	kind := NormalDependency
+	if PartOf(d) != 0 && self.Catalog == PgCast { // It is the cast from a range to its multirange.
+		kind = InternalDependency
+	} else {
+		e.add(self, TypeAddress(PartOf(d)), InternalDependency)
+	}
+	e.addAll(self, slices.DeleteFunc(used, func(a Address) bool { return a == self }), kind)
 }

@@ -216,8 +216,9 @@ func (x *Transaction) fence(ctx context.Context, ids []ID, shared bool) (blocker
 		}
 		for i, d := range newest {
 			id := ids[i]
-			if d == nil {
-				return x.StaleDescriptorError(id)
+			if d == nil { // A retryable error would repeat only the side transaction, and so forever.
+				blocker = id
+				return errFenced
 			}
 			if f := d.Head().Fence; f != nil && !x.owns(f) {
 				blocker, other = id, f
@@ -232,6 +233,8 @@ func (x *Transaction) fence(ctx context.Context, ids []ID, shared bool) (blocker
 	})
 	if other != nil {
 		return blocker, other, nil
+	} else if blocker != 0 {
+		return 0, nil, x.StaleDescriptorError(blocker)
 	}
 	// If the outcome is unknown, the fences may be there, and x must remove them when it is rolled back.
 	if err != nil && !errors.As(err, new(*kvpb.AmbiguousResultError)) {

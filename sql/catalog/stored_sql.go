@@ -133,10 +133,10 @@ func (s StoredSQL) Map(change func(*Reference) bool) StoredSQL {
 // same names.
 func (s StoredSQL) For(to, from *Table) StoredSQL {
 	return s.Map(func(r *Reference) bool {
-		if r.Form != TargetReference || r.ID != from.ID {
+		if r.Form != TargetReference && !r.Column.IsSystem() || r.ID != from.ID {
 			return false
 		}
-		if r.ID = to.ID; r.Column != 0 {
+		if r.ID = to.ID; r.Column != 0 && !r.Column.IsSystem() {
 			r.Column = to.ColumnLike(from, r.Column)
 		}
 		return true

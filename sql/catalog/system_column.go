@@ -7,10 +7,11 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// The IDs of the system columns that a scan can read. Table.Column knows them, but they are not in Table.Columns. See
-// docs/design/system-columns.md.
+// The IDs of the system columns. Table.Column knows them, but they are not in Table.Columns. A scan can read all but
+// TableOIDColumn, which only dependencies use. See docs/design/system-columns.md.
 const (
-	XMinColumn ColumnID = math.MaxUint32 - 2 + iota
+	TableOIDColumn ColumnID = math.MaxUint32 - 3 + iota
+	XMinColumn
 	XMaxColumn
 	TIDColumn
 )
@@ -18,8 +19,8 @@ const (
 // FrozenTransactionID is the xmin of a row whose writer is not recorded.
 const FrozenTransactionID = 2
 
-// IsSystem reports whether id is XMinColumn, XMaxColumn or TIDColumn.
-func (id ColumnID) IsSystem() bool { return id >= XMinColumn }
+// IsSystem reports whether id is that of a system column.
+func (id ColumnID) IsSystem() bool { return id >= TableOIDColumn }
 
 // systemColumns are PostgreSQL's system columns, with the attribute numbers -1, -2 and so on.
 var systemColumns = []Column{
@@ -28,11 +29,11 @@ var systemColumns = []Column{
 	{Name: "cmin", Type: types.Cid, NotNull: true, Hidden: true},
 	{ID: XMaxColumn, Name: "xmax", Type: types.Xid, NotNull: true, Hidden: true},
 	{Name: "cmax", Type: types.Cid, NotNull: true, Hidden: true},
-	{Name: "tableoid", Type: types.OIDType, NotNull: true, Hidden: true},
+	{ID: TableOIDColumn, Name: "tableoid", Type: types.OIDType, NotNull: true, Hidden: true},
 }
 
 // SystemColumns returns all of PostgreSQL's system columns, in the order of their attribute numbers -1, -2 and so on.
-// Those that a scan cannot read have the ID 0. The caller must not modify them.
+// Those that Cairn lacks have the ID 0. The caller must not modify them.
 func SystemColumns() []Column { return systemColumns }
 
 // IsSystemColumn reports whether a name is that of one of PostgreSQL's system columns, which no user column may have.

@@ -3,6 +3,7 @@ package introspect
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/access"
@@ -35,6 +36,9 @@ func (in *Inspector) DescribeObject(ctx context.Context, class, object types.OID
 	}
 	if by, ok := namedByRegType[system.Head().Name]; ok {
 		name, exists := in.regText(ctx, by.reg, object)
+		if isRaw := by.reg == types.Regnamespace || by.reg == types.Regrole; isRaw && strings.HasPrefix(name, `"`) {
+			name = strings.ReplaceAll(name[1:len(name)-1], `""`, `"`)
+		}
 		return by.kind + " " + name, exists, nil
 	}
 	if text, err := in.describeBuiltIn(ctx, system.Head().Name, object); text != "" || err != nil {
@@ -45,6 +49,9 @@ func (in *Inspector) DescribeObject(ctx context.Context, class, object types.OID
 	for _, d := range holders {
 		if c, ok := d.(*catalog.Cast); ok && wanted.Class == catalog.PgCast {
 			return catalog.DescribeDefinition(ctx, x, c), true, nil
+		}
+		if text, err := in.describeUnlisted(ctx, d, wanted); text != "" || err != nil {
+			return text, err == nil, err
 		}
 		for _, o := range pgcatalog.ObjectsOf(d, func(catalog.ID) catalog.Descriptor { return nil }) {
 			if o.Address == wanted {
@@ -61,6 +68,52 @@ func (in *Inspector) regText(ctx context.Context, reg *types.T, object types.OID
 	return text, strings.Trim(text, "-0123456789") != ""
 }
 
+// describeUnlisted describes an object of a descriptor for which pgcatalog.ObjectsOf does not suffice. It returns ""
+// for any other.
+func (in *Inspector) describeUnlisted(ctx context.Context, d catalog.Descriptor, a pgcatalog.Address) (string, error) {
+	x, name := in.session.Catalog(), catalog.NameOfPart(d, a.ID)
+	whole := d.Head().Name
+	if d.Kind() == catalog.TableKind {
+		whole, _ = in.regText(ctx, types.Regclass, types.OID(d.Head().ID))
+	}
+	whole = catalog.KindName(d) + " " + whole
+	switch t, isTable := d.(*catalog.Table); {
+	case isTable && a.Class == catalog.PgClass && a.Column < 0 && -a.Column <= len(catalog.SystemColumns()):
+		return "column " + catalog.SystemColumns()[-1-a.Column].Name + " of " + whole, nil
+	case name != "" && a.Class == catalog.PgEventTrigger:
+		return "event trigger " + name, nil
+	case name != "" && a.Class == catalog.PgPublication:
+		return "publication " + name, nil
+	case name != "" && a.Class == catalog.PgConstraint && isTable:
+		return "constraint " + name + " on " + whole, nil
+	case a.Class == catalog.PgPublicationRel || a.Class == catalog.PgPublicationNamespace:
+		for i := 0; catalog.MembershipsOf(d) != nil && i < len(*catalog.MembershipsOf(d)); i++ {
+			if m := (*catalog.MembershipsOf(d))[i]; m.OID == a.ID {
+				database, err := x.Find(ctx, catalog.WithOID(m.Publication))
+				if len(database) == 0 {
+					return "", err
+				}
+				name = catalog.NameOfPart(database[0], m.Publication)
+				return "publication of " + whole + " in publication " + name, nil
+			}
+		}
+	case a.Class == catalog.PgStatisticExt && isTable:
+		for _, o := range t.Statistics {
+			if o.OID != a.ID {
+				continue
+			}
+			path, err := x.SearchPath(ctx)
+			name := types.QuoteIdentifier(o.Name)
+			if !slices.ContainsFunc(path, func(s *catalog.Schema) bool { return s.ID == o.Schema }) {
+				schema, _ := in.regText(ctx, types.Regnamespace, types.OID(o.Schema))
+				name = schema + "." + name
+			}
+			return "statistics object " + name, err
+		}
+	}
+	return "", nil
+}
+
 // describePart describes one of the objects of a descriptor, such as a table, one of its indexes or a column.
 func (in *Inspector) describePart(ctx context.Context, d catalog.Descriptor, o pgcatalog.Object) string {
 	relation := func(kind string, id catalog.ID) string {
@@ -74,7 +127,7 @@ func (in *Inspector) describePart(ctx context.Context, d catalog.Descriptor, o p
 		return "default value for column " + o.Own + " of " + relation(catalog.KindName(d), d.Head().ID)
 	case kind == "domain constraint":
 		return "constraint " + o.Own
-	case kind == "statistics object" || kind == "extension":
+	case kind == "extension":
 		return kind + " " + o.Own
 	case o.Of != "":
 		return strings.TrimPrefix(kind, "table ") + " " + o.Own + " on " + relation(catalog.KindName(d), d.Head().ID)

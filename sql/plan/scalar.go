@@ -21,6 +21,9 @@ type Constant struct {
 	T     *types.T
 	// Position is the location of the literal in the query string. It is 0 or parser.NoPosition if that is unknown.
 	Position parser.Position
+	// TableOIDOf is set for the column tableoid in an expression that is bound to be printed. It identifies the FROM
+	// item in a form that only the binder interprets.
+	TableOIDOf any
 }
 
 // Variable refers to a column of the input of the node that contains the expression. If no input has the column, it is

@@ -17,7 +17,7 @@ func EqualScalars(a, b Scalar) bool {
 	switch x := a.(type) {
 	case *Constant:
 		y, ok := b.(*Constant)
-		return ok && x.T.Equal(y.T) && sameDatum(x.T, x.Value, y.Value)
+		return ok && x.TableOIDOf == y.TableOIDOf && x.T.Equal(y.T) && sameDatum(x.T, x.Value, y.Value)
 	case *Variable:
 		y, ok := b.(*Variable)
 		return ok && x.ID == y.ID

@@ -177,6 +177,11 @@ func (a *alteration) expressionsUsing(
 	for i := 0; i < len(all) && err == nil; i++ {
 		written[all[i]], err = a.env.binder.asWritten(ctx, t, all[i])
 	}
+	if slices.ContainsFunc(column.Default.References(), func(r catalog.Reference) bool {
+		return r.Form == catalog.AssignmentReference
+	}) { // A row constructor keeps the type that the column has given it, which its text does not show.
+		written[column.Default] = bind.StoredNode(column.Default)
+	}
 	return written, err
 }
 
@@ -227,7 +232,7 @@ var retypingObstacles = map[catalog.Catalog]string{
 }
 
 // refuseRetyping returns error 0A000 if stored SQL that ALTER TABLE does not bind again depends on a column of holder,
-// which is a table or a composite type.
+// which is a table or a composite type, or if a table stores values of its type.
 func (env *Env) refuseRetyping(ctx context.Context, holder catalog.Descriptor, column catalog.Address) error {
 	graph, name := env.catalog.Graph(ctx, holder), catalog.ColumnOf(holder, column.Column).Name
 	for _, e := range graph.On(column) {
@@ -246,7 +251,12 @@ func (env *Env) refuseRetyping(ctx context.Context, holder catalog.Descriptor, c
 			cmp.Or(obstacle, "in a stored expression")).
 			WithDetail("%s depends on column %q", env.objects.describeAddress(ctx, user, e.Object), name)
 	}
-	return graph.Rely()
+	// As in PostgreSQL, this applies even if the new type is the old one.
+	row, err := env.typeOf(ctx, holder.(catalog.Relation))
+	if err != nil {
+		return err
+	}
+	return cmp.Or(env.requireNoValues(ctx, row, row), graph.Rely())
 }
 
 // retypeDefault casts a column's default or generation expression to its new type.
@@ -261,7 +271,7 @@ func (a *alteration) retypeDefault(
 				"generation expression for column %q cannot be cast automatically to type %s", column.Name,
 				column.Type.String())
 		}
-		if plan.Volatility(b.scalar) != 'i' {
+		if plan.Volatility(withoutAssignmentCast(b.scalar)) != 'i' {
 			return pgerror.New(pgerror.InvalidObjectDefinition, "generation expression is not immutable")
 		}
 		column.Generated = b.text

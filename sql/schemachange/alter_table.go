@@ -379,6 +379,10 @@ func (env *Env) alterOther(ctx context.Context, s *parser.AlterTable, r catalog.
 			if err != nil {
 				return err
 			}
+			if q, ok := r.(*catalog.Sequence); ok && q.OwnerTable != 0 && owner != q.Owner {
+				return pgerror.Newf(pgerror.FeatureNotSupported, "cannot change owner of sequence %q", q.Name).
+					WithDetail("Sequence %q is linked to table %q.", q.Name, env.objects.tableName(ctx, q.OwnerTable))
+			}
 			if err := env.auth.checkNewOwner(ctx, r, owner); err != nil {
 				return err
 			}

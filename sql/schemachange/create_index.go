@@ -288,6 +288,7 @@ func (c *tableChange) predicate(ctx context.Context, e parser.Expression) (*cata
 		return nil, err
 	}
 	if plan.IsConstant(b.scalar) { // As in PostgreSQL, it is evaluated even if the table is empty.
+		defer c.env.session.ActAs(c.table.Owner)()
 		if _, err := c.env.evaluate(ctx, b.scalar); err != nil {
 			return nil, err
 		}

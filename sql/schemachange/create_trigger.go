@@ -148,8 +148,6 @@ func (env *Env) setTriggerCondition(
 		if c, ok := n.(*parser.ColumnReference); ok && err == nil {
 			if e := checkConditionColumn(t, g, c.Names); e != nil {
 				err = env.report.at(e, c.Position)
-			} else if t.IsPartitioned() && slices.Contains(c.Names, "tableoid") { // It would be that of t.
-				err = pgerror.Unsupported("tableoid in the WHEN condition of a trigger of a partitioned table")
 			}
 		}
 	})

@@ -186,7 +186,7 @@ func (a *alteration) passOnAdditions(before *catalog.Table) error {
 			return invalidTable("cannot recursively add identity column to table that has child tables")
 		case old == nil:
 			a.toChildren(func(ctx context.Context, child *alteration) error {
-				return child.inheritColumn(ctx, &column)
+				return child.inheritColumn(ctx, t, &column)
 			})
 		case c.NotNull && !old.NotNull:
 			a.passOnNotNull(c.Name)
@@ -230,7 +230,7 @@ func (a *alteration) passOnNotNull(name string) {
 }
 
 // inheritColumn adds a column that a parent has gained, or merges it with the table's column of that name.
-func (a *alteration) inheritColumn(ctx context.Context, from *catalog.Column) error {
+func (a *alteration) inheritColumn(ctx context.Context, parent *catalog.Table, from *catalog.Column) error {
 	t, before := a.table, catalog.Clone(a.table)
 	if column := t.ColumnNamed(from.Name); column != nil && !column.Hidden {
 		if err := requireCompatible(t, column, from.Type); err != nil && err.Code == pgerror.CollationMismatch {
@@ -247,7 +247,7 @@ func (a *alteration) inheritColumn(ctx context.Context, from *catalog.Column) er
 	if err != nil {
 		return err
 	}
-	column.NotNull, column.Default, column.Generated = from.NotNull, from.Default, from.Generated
+	column.NotNull, column.Default, column.Generated = from.NotNull, from.Default, from.Generated.For(t, parent)
 	column.Compression = from.Compression
 	column.Dialect, column.Inherited = from.Dialect, catalog.Inherited{InheritCount: 1, OnlyInherited: true}
 	if err := a.fillColumn(ctx, column.ID); err != nil {
