@@ -21,7 +21,7 @@ RACE_LONG := $(RACE_LONG)|TestQuiescedRangesKeep|TestPowerFailureWhileRanges|Tes
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-types random-concurrency random-functions each-function
-.PHONY: bench-shapes bench-indexes random-indexes bench-views random-views conformance
+.PHONY: random-schemas bench-shapes bench-indexes random-indexes bench-views random-views conformance
 .PHONY: console-test monitoring-test metrics-reference
 .PHONY: queues bench-catalog bench-routines generate background-checks long-test broken-rules damage-test statement-limits
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint vet bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-notifications bench-analysis bench-dialects profile clean allocator-sim
@@ -237,6 +237,10 @@ random-transactions: deps build ## compare random transactions with PostgreSQL (
 
 random-queries: deps build ## compare random statements with PostgreSQL, in every way of execution (DURATION=20m, SEED=...)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/queries \
+	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
+
+random-schemas: deps build ## compare random DDL, its dependencies and its dumps with PostgreSQL (DURATION=20m, SEED=...)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/schemas -steps 300 \
 	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
 
 random-types: deps build ## send each type through each operator, and compare with PostgreSQL (DURATION=20m, SEED=...)
