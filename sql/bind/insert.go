@@ -172,13 +172,13 @@ func (x *insertBinder) countColumns(n int, at func(int) parser.Position) error {
 	return x.view.checkDefaults()
 }
 
+// targetName returns the name by which the clauses refer to the target. In stored SQL, it may not be its present name.
+func (x *insertBinder) targetName() string { return cmp.Or(x.e.Alias, x.e.Table.Name) }
+
 // hintRelation returns the target table as a relation that names cannot resolve to. An expression in VALUES cannot
 // refer to the table, but if it tries to, this relation lets the error hint that the table has such a column.
 func (x *insertBinder) hintRelation() *relation {
-	r := &relation{name: x.table.Name, table: x.table}
-	if x.e.Alias != "" {
-		r.name = x.e.Alias
-	}
+	r := &relation{name: x.targetName(), table: x.table}
 	for i := range x.table.Columns {
 		if c := &x.table.Columns[i]; !c.Dropped && c.State == catalog.Public {
 			r.columns = append(r.columns, relationColumn{name: c.Name, hidden: c.Hidden})
@@ -439,13 +439,7 @@ func (x *insertBinder) finish() (*query, error) {
 	if node.IndexExpressions, err = IndexExpressions(b.c, x.table); err != nil {
 		return nil, err
 	}
-	name := x.table.Name
-	if x.view != nil {
-		name = x.view.view.Name
-	}
-	if x.e.Alias != "" {
-		name = x.e.Alias
-	}
+	name := x.targetName()
 	r := x.relationOver(x.s, name, x.row)
 	if x.e.Alias == "" {
 		r.schema = b.schemaName(x.table, x.e.Table.Schema)

@@ -191,7 +191,7 @@ func (b *binder) mergeTarget(n parser.TableName, need catalog.Privileges) (*writ
 // join binds the join of source and target, and the action number of each row.
 func (m *mergeBinder) join(s *scope) error {
 	b, e := m.b, m.e
-	visible := m.table.Name
+	visible := e.Table.Name
 	if e.Alias != nil {
 		visible = e.Alias.Name
 	}

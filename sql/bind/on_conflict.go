@@ -269,9 +269,9 @@ func (x *insertBinder) conflictScope() (*scope, []plan.TableColumn) {
 	b := x.b
 	s := &scope{parent: x.s.parent, ctes: x.s.ctes, clause: clause{name: "ON CONFLICT"}}
 	row := b.newRow(x.table)
-	s.relations = []*relation{b.rowRelation(s, x.table, x.table.Name, row)}
+	s.relations = []*relation{b.rowRelation(s, x.table, x.targetName(), row)}
 	if x.view != nil {
-		s.relations = []*relation{x.view.relationOver(b, x.view.view.Name, row)}
+		s.relations = []*relation{x.view.relationOver(b, x.targetName(), row)}
 	}
 	return s, row
 }

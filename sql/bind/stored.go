@@ -361,6 +361,11 @@ func (b *binder) referencedType(r *catalog.Reference) (*types.T, error) {
 func (b *binder) collated(t *types.T, names []string) (*types.T, error) {
 	r := b.reference(names[0])
 	if r == nil {
+		if len(names) > 1 {
+			if err := b.requireSchema(names[len(names)-2], parser.NoPosition); err != nil {
+				return nil, err
+			}
+		}
 		return catalog.Collate(b.ctx, b.c.Resolver, t, names)
 	}
 	d, err := b.c.Resolver.RelationByID(b.ctx, r.ID)

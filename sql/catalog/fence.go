@@ -216,13 +216,13 @@ func (x *Transaction) fence(ctx context.Context, ids []ID, shared bool) (blocker
 		}
 		for i, d := range newest {
 			id := ids[i]
-			if d == nil { // A retryable error would repeat only the side transaction, and so forever.
+			if d == nil {
 				blocker = id
-				return errFenced
+				return errNotLockable
 			}
 			if f := d.Head().Fence; f != nil && !x.owns(f) {
 				blocker, other = id, f
-				return errFenced
+				return errNotLockable
 			}
 			if err := side.storeFence(ctx, d, x.ownFence(shared)); err != nil {
 				return err
@@ -233,7 +233,7 @@ func (x *Transaction) fence(ctx context.Context, ids []ID, shared bool) (blocker
 	})
 	if other != nil {
 		return blocker, other, nil
-	} else if blocker != 0 {
+	} else if blocker != 0 { // The table has been dropped. It is x that must be retried, not the separate transaction.
 		return 0, nil, x.StaleDescriptorError(blocker)
 	}
 	// If the outcome is unknown, the fences may be there, and x must remove them when it is rolled back.
@@ -252,7 +252,7 @@ func (x *Transaction) fence(ctx context.Context, ids []ID, shared bool) (blocker
 	return 0, nil, err
 }
 
-var errFenced = pgerror.New(pgerror.ObjectInUse, "the table is being changed")
+var errNotLockable = pgerror.New(pgerror.ObjectInUse, "the table is being changed or has been dropped")
 
 // storeFence stores d, a result of readLocked, again with another fence, which may be nil. It increments d's version.
 func (x *Transaction) storeFence(ctx context.Context, d Descriptor, f *Fence) error {

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"slices"
@@ -30,8 +31,11 @@ type Graph struct {
 	indexed, searched map[ID]bool
 	// classes has the extension of each operator class in those edges.
 	classes map[ID]ID
-	// examined are the objects for which On has been called.
+	// examined are the objects for which On has been called, and used the types for which UsersOf has.
 	examined []Address
+	used     []ID
+	// added has results of addedEdges for the descriptors of schema, by their older version.
+	added map[Descriptor][]Dependency
 	err      error
 }
 
@@ -44,7 +48,7 @@ func (x *Transaction) graphAt(ctx context.Context, s *snapshot, changed Descript
 	return &Graph{
 		x: x, ctx: ctx, schema: s, finder: x.listerAt(s), changed: changed, outgoing: map[ID][]Dependency{},
 		incoming: map[Address][]Dependency{}, indexed: map[ID]bool{}, searched: map[ID]bool{},
-		classes: map[ID]ID{},
+		classes: map[ID]ID{}, added: map[Descriptor][]Dependency{},
 	}
 }
 
@@ -178,7 +182,7 @@ func (g *Graph) index(all ...Descriptor) {
 
 // UsersOf returns the descriptors that mention a type or its array type, or that hold a row type.
 func (g *Graph) UsersOf(t *Type) []Relation {
-	g.examined = append(g.examined, TypeAddress(t.ID), TypeAddress(t.ArrayID))
+	g.used = append(g.used, t.ID, t.ArrayID)
 	searches := []Search{Mentioning(t.ID), Mentioning(t.ArrayID)}
 	if t.Form == RowForm {
 		searches = append(searches, WithOID(t.RelationID))
@@ -187,19 +191,22 @@ func (g *Graph) UsersOf(t *Type) []Relation {
 }
 
 // Rely makes the transaction fail at its commit if a concurrent one adds a dependency on an object whose dependents
-// have been examined. It returns Err.
+// have been examined, or adds or changes one of the users of a type. It returns Err.
 func (g *Graph) Rely() error {
-	g.x.changes.reliances = append(g.x.changes.reliances, reliance{schema: g.schema, examined: g.examined})
+	r := reliance{schema: g.schema, examined: g.examined, used: g.used}
+	g.x.changes.reliances = append(g.x.changes.reliances, r)
 	return g.Err()
 }
 
 // reliance records what a transaction has assumed about a committed schema: either that the objects on which a stored
-// descriptor depends remain as they are, or that some examined objects gain no dependents. schema is nil for a
-// descriptor that was bound outside the transaction, as in a step of an online index build.
+// descriptor depends remain as they are, or that some examined objects gain no dependents and the users of some
+// types stay the same. schema is nil for a descriptor that was bound outside the transaction, as in a step of an online
+// index build.
 type reliance struct {
 	schema   *snapshot
 	stored   ID
 	examined []Address
+	used     []ID
 }
 
 // RunChange calls the function statement, which binds and stores descriptors. See checkDependencies.
@@ -236,6 +243,13 @@ func (x *Transaction) checkDependencies(ctx context.Context, latest *snapshot) e
 				return cmp.Or(g.Err(), x.StaleDescriptorError(r.stored))
 			}
 		}
+		for _, id := range r.used {
+			for d := range latest.byID.search(Search{database: x.databaseID(), by: byMention, id: id}) {
+				if !haveSameDefinition(r.schema.byID.get(d.Head().ID), d) {
+					return x.StaleDescriptorError(d.Head().ID)
+				}
+			}
+		}
 		if len(r.examined) > 0 && gained[r.schema] == nil {
 			gained[r.schema] = g.gainedSince(r.schema)
 		}
@@ -249,6 +263,18 @@ func (x *Transaction) checkDependencies(ctx context.Context, latest *snapshot) e
 		return cmp.Or(g.checkEdges(), g.Err())
 	}
 	return g.Err()
+}
+
+// haveSameDefinition reports whether two versions of a descriptor differ at most in their headers. old may be nil.
+func haveSameDefinition(old, d Descriptor) bool {
+	if old == nil || old.Head().Version == d.Head().Version {
+		return old != nil
+	}
+	old, d = Clone(old), Clone(d)
+	*old.Head() = *d.Head()
+	before, beforeErr := encode(old)
+	after, afterErr := encode(d)
+	return cmp.Or(beforeErr, afterErr) == nil && bytes.Equal(before, after)
 }
 
 // addedEdges returns the dependencies that the version d of a descriptor has in addition to those of old. Both may be
@@ -275,7 +301,13 @@ func (g *Graph) gainedSince(older *snapshot) map[Address]ID {
 		if d == nil || id != g.x.databaseID() && DatabaseOf(d) != g.x.databaseID() {
 			continue
 		}
-		for _, e := range g.addedEdges(older.byID.get(id), d) {
+		old := older.byID.get(id)
+		added, known := g.added[old]
+		if !known || old == nil { // A transaction that locks many tables compares the same versions many times.
+			added = g.addedEdges(old, d)
+			g.added[old] = added
+		}
+		for _, e := range added {
 			gained[e.On], gained[e.On.Whole()] = id, id
 			if extension := types.OID(e.On.ID).Extension(); extension != nil {
 				named := Search{database: g.x.databaseID(), by: byName, name: extension.Name}
@@ -300,7 +332,9 @@ func (g *Graph) keepsTargetsOf(id ID, older *snapshot) bool {
 			return false
 		}
 	}
-	seen := map[ID]bool{}
+	if !g.keepsTypes(d, mentionsOf(d), older, map[ID]bool{}) {
+		return false
+	}
 	g.edgesOf(d) // It finds the operator classes.
 	for _, e := range g.addedEdges(g.schema.byID.get(id), d) {
 		if !g.Exists(e.On) {
@@ -312,9 +346,6 @@ func (g *Graph) keepsTargetsOf(id ID, older *snapshot) bool {
 			if was != nil && StoredTypeOf(was.Type) != StoredTypeOf(ColumnOf(now, e.On.Column).Type) {
 				return false
 			}
-		}
-		if d.Kind() == TableKind && e.Object.IsColumn() && !g.keepsValuesOf(e.On, older, seen) {
-			return false
 		}
 	}
 	return true
@@ -328,27 +359,42 @@ func (g *Graph) earlier(d Descriptor, older *snapshot) Descriptor {
 	return d
 }
 
-// keepsValuesOf reports whether the values of a type that were valid in an older schema still have the right fields and
-// satisfy its constraints.
-func (g *Graph) keepsValuesOf(a Address, older *snapshot, seen map[ID]bool) bool {
-	now := g.Holder(a)
-	if a.Catalog != PgType || now == nil || seen[now.Head().ID] {
-		return true
-	}
-	seen[now.Head().ID] = true
-	was := g.earlier(now, older)
-	same := slices.EqualFunc(columnsOf(was), columnsOf(now), func(a, b Column) bool {
-		return a.Dropped == b.Dropped && (a.Dropped || StoredTypeOf(a.Type) == StoredTypeOf(b.Type))
-	})
-	if t, ok := now.(*Type); ok {
-		old := was.(*Type)
-		same = same && t.NotNull == old.NotNull && slices.EqualFunc(t.Checks, old.Checks, func(a, b Check) bool {
-			return a.OID == b.OID && a.NotValid == b.NotValid
+// keepsTypes reports whether the types among some OIDs, and those that they contain, are as user found them in an
+// older schema. Their fields matter wherever a type is mentioned, because rows, index entries, partition bounds and
+// constants hold the fields by position.
+func (g *Graph) keepsTypes(user Descriptor, oids []ID, older *snapshot, seen map[ID]bool) bool {
+	table, isTable := user.(*Table)
+	for _, oid := range oids {
+		if seen[oid] {
+			continue
+		}
+		seen[oid] = true
+		now := g.Holder(TypeAddress(oid))
+		if now == nil || now.Kind() != TypeKind && RelationOfRowType(types.OID(oid)) == 0 {
+			continue
+		}
+		was, needsNames := g.earlier(now, older), isTable && table.OfType == oid
+		same := slices.EqualFunc(columnsOf(was), columnsOf(now), func(a, b Column) bool {
+			return a.Dropped == b.Dropped &&
+				(a.Dropped || a.StoredType == b.StoredType && (!needsNames || a.Name == b.Name))
 		})
+		// The constraints of a domain matter where rows may have been written.
+		if t, ok := now.(*Type); ok && (isTable || user.Kind() == TypeKind) {
+			old := was.(*Type)
+			same = same && t.NotNull == old.NotNull && slices.EqualFunc(t.Checks, old.Checks, func(a, b Check) bool {
+				return a.OID == b.OID && a.NotValid == b.NotValid
+			})
+		}
+		var inner []ID
+		for _, t := range storedTypesOf(now) {
+			inner = append(inner, ID(t.OID), ID(t.Domain), ID(t.ElementDomain))
+		}
+		inner = slices.DeleteFunc(inner, func(id ID) bool { return id < FirstUserID })
+		if !same || !g.keepsTypes(user, inner, older, seen) {
+			return false
+		}
 	}
-	return same && !slices.ContainsFunc(g.edgesOf(now), func(e Dependency) bool {
-		return !g.keepsValuesOf(e.On, older, seen)
-	})
+	return true
 }
 
 // checkEdges asserts that every edge from or to a descriptor that x has changed leads to an object that exists, and

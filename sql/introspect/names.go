@@ -29,6 +29,11 @@ func (in *Inspector) ObjectByName(ctx context.Context, reg *types.T, name string
 	if !ok || len(parts) > 1 && (reg.OID == types.RegnamespaceOID || reg.OID == types.RegroleOID) {
 		return 0, false, pgerror.New(pgerror.InvalidName, "invalid name syntax")
 	}
+	if len(parts) > 1 {
+		if err := in.requireSchema(ctx, parts[len(parts)-2]); err != nil {
+			return 0, false, err
+		}
+	}
 	switch reg.OID {
 	case types.RegclassOID:
 		n := catalog.Name{Object: parts[len(parts)-1]}
@@ -64,6 +69,20 @@ func (in *Inspector) ObjectByName(ctx context.Context, reg *types.T, name string
 		return types.Text.WithCollation(c, false).CollationOID(), err == nil, err
 	}
 	return 0, false, nil
+}
+
+// requireSchema returns error 42501 if a schema exists and the current user lacks the USAGE privilege on it.
+func (in *Inspector) requireSchema(ctx context.Context, name string) error {
+	x := in.session.Catalog()
+	schema, err := x.SchemaNamed(ctx, name)
+	if schema == nil || schema.IsTemporary() || x.Names().User == "" {
+		return err
+	}
+	rights, err := x.Rights(ctx, x.Names().User)
+	if err != nil {
+		return err
+	}
+	return rights.Require(schema, catalog.MayUse)
 }
 
 // relationOID resolves the name of anything that has a row in pg_class: a relation, an index or a composite type.

@@ -16,6 +16,8 @@ const raceSchema = `DROP SCHEMA IF EXISTS old, new, mine CASCADE; CREATE SCHEMA 
 	CREATE TYPE old.e AS ENUM ('a'); CREATE TYPE old.pair AS (l int, n int); CREATE DOMAIN old.d AS int;
 	CREATE SEQUENCE old.q; CREATE VIEW old.base AS SELECT 1 AS a; CREATE COLLATION old.c FROM "C";
 	CREATE FUNCTION old.f(int, int) RETURNS bool IMMUTABLE RETURN true;
+	CREATE FUNCTION old.make(int) RETURNS old.pair IMMUTABLE LANGUAGE sql AS 'SELECT NULL::old.pair';
+	CREATE TYPE old.outer_type AS (i int); CREATE TABLE old.holder (o old.outer_type, i int);
 	CREATE OPERATOR old.=== (LEFTARG = int, RIGHTARG = int, FUNCTION = old.f)`
 
 // TestConcurrentDependencies changes an object in one transaction while another one begins to use it, in both orders.
@@ -46,6 +48,14 @@ func TestConcurrentDependencies(t *testing.T) {
 		{table + "(v int DEFAULT nextval('old.q'))", "DROP SEQUENCE old.q", true},
 		{table + "(v old.d)", "ALTER DOMAIN old.d ADD CHECK (VALUE > 0)", true},
 		{table + "(v old.pair)", "ALTER TYPE old.pair ALTER ATTRIBUTE n TYPE text", true},
+		{table + "OF old.pair", "ALTER TYPE old.pair RENAME ATTRIBUTE n TO m CASCADE", true},
+		{table + "(i int) PARTITION BY LIST ((ROW(i, i)::old.pair))", "ALTER TYPE old.pair DROP ATTRIBUTE l", true},
+		{"CREATE UNIQUE INDEX ON old.holder (old.make(i))", "ALTER TYPE old.pair ADD ATTRIBUTE z int", true},
+		{"ALTER TYPE old.outer_type ADD ATTRIBUTE p old.pair", "ALTER TYPE old.pair DROP ATTRIBUTE l", true},
+		{
+			"CREATE OR REPLACE FUNCTION old.make(int) RETURNS old.pair RETURN '(1,2)'::old.pair",
+			"ALTER TYPE old.pair ALTER ATTRIBUTE l TYPE text", true,
+		},
 		{table + "(v old.e[])", "DROP SCHEMA old CASCADE", true},
 		{"CREATE TYPE old.t AS ENUM ('x'); " + view + "'x'::old.t", "ALTER SCHEMA old RENAME TO new", true},
 
@@ -84,18 +94,9 @@ func TestDropDuringOnlineIndexBuild(t *testing.T) {
 	}
 	run(writer, "CREATE TYPE e AS ENUM ('a'); CREATE TABLE u (v int)")
 	run(writer, "BEGIN; INSERT INTO u VALUES (1)")
-	done := make(chan error, 1)
-	go func() { // The build waits for the writer after its first step.
-		_, err := builder.Exec(t.Context(),
-			"CREATE INDEX CONCURRENTLY ON u (v) WHERE CASE WHEN v > 0 THEN 'a'::e END IS NOT NULL")
-		done <- err
-	}()
-	for waits := false; !waits; {
-		const query = "SELECT count(*) > 0 FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
-		if err := other.QueryRow(t.Context(), query).Scan(&waits); err != nil || len(done) > 0 {
-			t.Fatalf("the build did not wait: %v", err)
-		}
-	}
+	// The build waits for the writer after its first step.
+	done := startWaiting(t, builder, other,
+		"CREATE INDEX CONCURRENTLY ON u (v) WHERE CASE WHEN v > 0 THEN 'a'::e END IS NOT NULL")
 	_, err := other.Exec(t.Context(), "DROP TYPE e")
 	if failure, _ := errors.AsType[*pgconn.PgError](err); failure == nil || failure.Code != "2BP01" {
 		t.Fatalf("DROP TYPE returned %v, want error 2BP01", err)
@@ -106,6 +107,40 @@ func TestDropDuringOnlineIndexBuild(t *testing.T) {
 		t.Fatal(err)
 	}
 	run(other, "INSERT INTO u VALUES (2)")
+}
+
+// TestDropOfTableThatIsBeingDropped checks that a cascade ends when a table that it has found is gone.
+func TestDropOfTableThatIsBeingDropped(t *testing.T) {
+	connect := startNodeAlone(t)
+	first, second, watcher := connect(), connect(), connect()
+	for _, statement := range []string{"CREATE SCHEMA s; CREATE TABLE s.t ()", "BEGIN; DROP TABLE s.t"} {
+		if _, err := first.Exec(t.Context(), statement); err != nil {
+			t.Fatal(err)
+		}
+	}
+	done := startWaiting(t, second, watcher, "DROP SCHEMA s CASCADE")
+	if _, err := first.Exec(t.Context(), "COMMIT"); err != nil {
+		t.Fatal(err)
+	}
+	if err := <-done; err != nil {
+		t.Fatal(err)
+	}
+}
+
+// startWaiting returns when a statement waits for a lock. The channel receives its outcome.
+func startWaiting(t *testing.T, conn, watcher *pgx.Conn, statement string) <-chan error {
+	done := make(chan error, 1)
+	go func() {
+		_, err := conn.Exec(t.Context(), statement)
+		done <- err
+	}()
+	for waits := false; !waits; {
+		const query = "SELECT count(*) > 0 FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
+		if err := watcher.QueryRow(t.Context(), query).Scan(&waits); err != nil || len(done) > 0 {
+			t.Fatalf("%s did not wait: %v", statement, err)
+		}
+	}
+	return done
 }
 
 // startNodeAlone starts a node without PostgreSQL, and returns a function that opens a connection to it.

@@ -245,16 +245,15 @@ func (c *checker) reset() {
 // round runs new statements until it has a number of findings.
 func (c *checker) round(seed uint64, limit int) (found []finding) {
 	var script []string
-	hasNewTable := false
+	next := "" // the template of the statement that follows up on the previous one
 	c.reset()
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), world: c.sessions[0].world()}
 	for step := 0; step <= *steps && len(found) < limit; step++ {
-		var sql string
+		sql := g.expand(next)
 		switch inTransaction, n := c.sessions[0].TxStatus() != 'I', g.IntN(100); {
 		case step == *steps:
 			sql = copies
-		case hasNewTable:
-			sql = g.expand(filling)
+		case sql != "":
 		case inTransaction && n < 20:
 			sql = pick(g, []string{"COMMIT", "ROLLBACK"})
 		case !inTransaction && n < 3:
@@ -269,7 +268,13 @@ func (c *checker) round(seed uint64, limit int) (found []finding) {
 			sql = g.statement(changes)
 		}
 		outcome, all := c.run(sql)
-		hasNewTable = outcome == accepted && strings.HasPrefix(sql, "CREATE TABLE")
+		switch next = ""; {
+		case outcome != accepted:
+		case strings.HasPrefix(sql, "CREATE TABLE"):
+			next = filling
+		case strings.HasPrefix(sql, "ALTER TYPE"):
+			next = probe
+		}
 		if c.counts[outcome]++; outcome == accepted {
 			g.world = c.sessions[0].world()
 			all = append(all, c.compare(g.world)...)
@@ -316,7 +321,8 @@ func (c *checker) run(sql string) (outcome string, _ []string) {
 	want := pg.exec(sql)
 	var got oracle.Outcome
 	switch {
-	case want.SQLState == "42601" || dependsOnPlan(want) && !strings.HasPrefix(want.SQLState, "23"):
+	case want.SQLState == "42601" || dependsOnPlan(want) && !strings.HasPrefix(want.SQLState, "23"),
+		strings.Contains(want.Message, "constant expression as partition key"): // It depends on what is inlined.
 		pg.must(rollback)
 		return "statements were skipped after error " + want.SQLState + " in PostgreSQL", nil
 	case want.SQLState != "":

@@ -195,10 +195,15 @@ func (g *generator) scopeFor(p string) (text string, known bool) {
 	switch p {
 	case "table", "partitioned", "view", "materialized", "composite", "enum", "domain", "relation":
 		g.relation = g.typeOf(p)
-		g.t = cmp.Or(map[string]string{"domain": g.relation.Base}[p], g.t)
+		g.t = cmp.Or(map[string]string{"domain": g.relation.Base, "composite": g.relation.Name}[p], g.t)
 		g.scope, text = g.columnsOf(g.relation, ""), g.short(g.relation.Name)
 	case "hidden": // It chooses a table without naming it or changing the scope.
 		g.relation = g.typeOf("table")
+	case "holder": // It is like {hidden} for a table with a composite column.
+		isComposite := func(c column) bool { return g.typeNamed(c.Type).Kind == "composite" }
+		g.relation = pickIf(g, g.Types, func(t dataType) bool {
+			return t.Kind == "table" && slices.ContainsFunc(t.Columns, isComposite)
+		})
 	case "newest":
 		g.relation = slices.MaxFunc(g.Types, func(a, b dataType) int { return a.OID - b.OID })
 	case "child":
@@ -257,6 +262,9 @@ func (g *generator) valueFor(p string) (text string, known bool) {
 		text = "(" + closed.assigned(g.t) + ")"
 	case "constant":
 		text = g.constant(g.t)
+	case "mention":
+		t := pickIf(g, g.Types, func(t dataType) bool { return t.Kind != "array" && !t.isRelation() })
+		text = quoted("x::" + t.Bare)
 	case "generated":
 		t := g.anyType()
 		text = fmt.Sprintf("%s %s GENERATED ALWAYS AS (%s) STORED", g.unused(columnNames, &g.fields), t, g.assigned(t))

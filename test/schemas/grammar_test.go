@@ -22,6 +22,7 @@ var (
 //	{table}, {view}, …  a relation, whose columns come into scope; {R} repeats it
 //	{C}                 one of its columns, whose type becomes T
 //	{field}             the declaration of a column or parameter, which comes into scope and whose type becomes T
+//	{mention}           a string that looks like a cast to an existing type
 //	{stable}, {queries} nothing, but later expressions may be stable, or may also have subqueries
 
 // creations are the statements that add objects and rows. A repeated template is more frequent.
@@ -37,6 +38,10 @@ var creations = []string{
 	"CREATE TABLE {new} ({field}) INHERITS ({table})",
 	"CREATE TABLE {new} (LIKE {table} INCLUDING {ALL|DEFAULTS|CONSTRAINTS|INDEXES|GENERATED})",
 	"CREATE TABLE {new} OF {composite}",
+	"CREATE TABLE {new} ({key}, b {composite} DEFAULT {closed})",
+	"CREATE TABLE {new} ({key}, b {composite} DEFAULT {closed}, t text CHECK (t <> {mention}))",
+	"ALTER TABLE {table} ADD CHECK ({text} <> {mention})",
+	"CREATE VIEW {new} AS SELECT *, {mention} AS mention FROM {table}",
 	"CREATE TABLE {new} AS {query}",
 	"CREATE INDEX {name} ON {table} (({u}), {C})",
 	"CREATE {|UNIQUE} INDEX ON {table} ({C}) WHERE {bool}",
@@ -93,6 +98,9 @@ var creations = []string{
 
 // filling follows CREATE TABLE.
 const filling = "INSERT INTO {newest}{R} {constants}; INSERT INTO {R} {constants}"
+
+// probe follows ALTER TYPE.
+const probe = "INSERT INTO {holder}{R} {minimum}"
 
 // uses are the statements that run stored SQL. They have the hostile search path, like the reader of the views.
 var uses = []string{
