@@ -119,6 +119,46 @@ func endedIntentsDoNotBlock(commit bool) func(c *testCluster, n *testNode, ctx c
 	}
 }
 
+// TestLargeIntentsAreResolvedInSteps checks that a batch stops resolving single intents at its limit of bytes, and
+// that the sender resolves the rest.
+func TestLargeIntentsAreResolvedInSteps(t *testing.T) {
+	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
+		const keys = 5
+		c.split(ctx, "\x04m")
+		value := string(make([]byte, maxResolveRangeBytes/2))
+		x := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, newTxn(n, 1, "\x04a"), "\x04a", "1"))
+		var spans []kvpb.Span
+		for i := range keys {
+			spans = append(spans, kvpb.Span{Key: fmt.Appendf(nil, "\x04n%d", i)})
+			x = must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, x, string(spans[i].Key), value))
+		}
+		x.LockSpans = []kvpb.Span{{Key: []byte("\x04a")}, {Key: []byte("\x04n"), EndKey: []byte("\x04o")}}
+		requests := appendResolutions(nil, spans, must[*kvpb.Transaction](c.t)(c.end(ctx, x, true)), false)
+
+		response := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Requests: requests}))
+		postponed := int64(0)
+		for _, a := range response.Responses {
+			if a.Resume != nil {
+				postponed++
+			}
+		}
+		if left := n.locksAt("\x04n"); postponed != keys-2 || left != postponed {
+			c.t.Errorf("%d requests were postponed and %d intents are left, want %d", postponed, left, keys-2)
+		}
+		if err := n.server.sendResolutions(ctx, requests); err != nil {
+			c.t.Fatal(err)
+		}
+		if left := n.locksAt("\x04n"); left != 0 {
+			c.t.Errorf("%d intents are left", left)
+		}
+		for _, span := range spans {
+			if c.get(ctx, string(span.Key)) != value {
+				c.t.Errorf("%q has lost its value", span.Key)
+			}
+		}
+	})
+}
+
 // TestWaitersLearnOfTheEndAtOnce checks that all waiters for a transaction's locks proceed as soon as one request on
 // the store learns that it has finished.
 func TestWaitersLearnOfTheEndAtOnce(t *testing.T) {
