@@ -223,7 +223,7 @@ func (s *Session) analyze(ctx context.Context, r *analyze.Request) error {
 	if err != nil {
 		return err
 	}
-	r.Target, r.DB = target, c.DB
+	r.Target, r.DB, r.Memory = target, c.DB, s.memory
 	if r.Table.IsPartitioned() {
 		if r.Partitions, err = catalog.Family(ctx, s.tx.catalog, r.Table); err != nil {
 			return err

@@ -17,6 +17,8 @@ const (
 	maxIdleBytes = 8 << 20
 	// cacheShare is the divisor of the node's memory that gives the limit for Session.caches of all sessions together.
 	cacheShare = 4
+	// statisticsShare is the divisor that gives the size of the cache of planner statistics, which is additional.
+	statisticsShare = 8
 )
 
 // These are the estimated sizes of objects in bytes, excluding their strings and values.

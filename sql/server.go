@@ -133,6 +133,7 @@ func NewServer(c Config) (*Server, error) {
 	}
 	s := &Server{config: c, memory: exec.NewMemory(c.MaxSQLMemory, nil), sessions: make(map[int32]*Session)}
 	s.cacheMemory = exec.NewMemory(c.MaxSQLMemory/cacheShare, s.memory)
+	c.Catalog.LimitStatistics(c.MaxSQLMemory / statisticsShare)
 	s.defaults = settings.Defaults().With(settings.Builtin("ssl"), settings.OnOff(c.TLS))
 	s.changes.server = s
 	s.started, s.xids = s.now(), catalog.NewTransactionIDs(c.DB.NonTransactional())

@@ -73,7 +73,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.memory = server.newMemory()
 	s.account = types.Account{Budget: s.memory, Allowance: sessionAllowance}
 	s.caches = types.Account{Budget: server.cacheMemory, Allowance: sessionAllowance}
-	s.schemaLimits = catalog.Limits{Account: &s.account, Quota: s.schemaQuota}
+	s.schemaLimits = catalog.Limits{Account: &s.account, Quota: s.schemaQuota, SessionUser: s.SessionUser}
 	s.routines.account = &s.caches
 
 	s.tx.account, s.calls.account, s.calls.rows.Types = &s.account, &s.account, &s.types

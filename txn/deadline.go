@@ -103,14 +103,15 @@ func (t *Txn) resistPushes(ctx context.Context) error {
 }
 
 // Preempting calls send, whose locking requests then abort the transactions that they would have to wait for, except
-// prepared ones. No other request of the transaction may run meanwhile.
-func (t *Txn) Preempting(send func() error) error {
+// prepared ones and those that are preempting with at least the same rank, which is positive. No other request of the
+// transaction may run meanwhile.
+func (t *Txn) Preempting(rank int, send func() error) error {
 	setPriority := func(p int32) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
 		t.changeLocked().Priority = p
 	}
-	setPriority(t.options.Priority + 2) // This exceeds the priority of resistPushes.
+	setPriority(t.options.Priority + 1 + int32(rank)) // This exceeds the priority of resistPushes.
 	defer setPriority(t.options.Priority)
 	return send()
 }

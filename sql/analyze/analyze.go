@@ -49,6 +49,8 @@ type Request struct {
 	Read   Reader
 	// DB chooses the spans to sample from a large table.
 	DB *txn.DB
+	// Memory, if set, is charged for the sample, which shrinks if it does not fit.
+	Memory types.Budget
 	// Live is the estimated number of rows.
 	Live int64
 	// Yield, if set, is called after every few microseconds of work, and may sleep to throttle the analysis.
@@ -58,8 +60,10 @@ type Request struct {
 }
 
 // Run reads a table and returns its statistics. A large table is sampled, so the time does not grow with its size.
+// The error is 53200 if not even the smallest sample fits in r.Memory.
 func Run(ctx context.Context, r *Request) (*statistics.Table, error) {
-	a := &analysis{request: r}
+	a := &analysis{request: r, account: types.Account{Budget: r.Memory, Allowance: pageBytes}}
+	defer a.account.Clear()
 	options := a.options()
 	if r.Table.IsPartitioned() {
 		return a.readPartitions(ctx, options)
@@ -130,6 +134,17 @@ type analysis struct {
 	decoder   *rowenc.Decoder
 	row       []types.Datum
 	buffer    kvpb.Buffer
+	account   types.Account
+	charged   int64
+}
+
+// charge brings the account up to date with the collector, whose sample it shrinks as far as necessary.
+func (a *analysis) charge() error {
+	for {
+		if err := a.account.Resize(&a.charged, a.collector.Memory()); err == nil || !a.collector.Shrink() {
+			return err
+		}
+	}
 }
 
 // read passes the rows of a span to the collector, and reports whether it reached the end of the span. If onlySmall is
@@ -158,6 +173,9 @@ func (a *analysis) read(ctx context.Context, span kvpb.Span, onlySmall bool) (en
 			}
 			a.collector.Add(a.row, len(kv.Key)+len(kv.Value))
 			readBytes += len(kv.Key) + len(kv.Value)
+		}
+		if err := a.charge(); err != nil {
+			return false, err
 		}
 		if responses[0].Resume == nil {
 			return true, nil

@@ -74,8 +74,10 @@ type Header struct {
 	types *TypeSet
 	// entries caches the result of indexEntriesOf in a descriptor that is no longer modified. It may be nil.
 	entries []indexEntry
-	// bytes is the estimated memory of the descriptor as it was last stored. See quota.go.
-	bytes int64
+	// bytes is the estimated memory of the descriptor as it was last stored, and charges the parts of it for which
+	// other roles than the owner pay. See quota.go.
+	bytes   int64
+	charges charges
 }
 
 // Fence is a lock that is stored in a relation's descriptor. A schema change writes it before it alters the relation,

@@ -2,13 +2,18 @@ package catalog
 
 import (
 	"context"
+	"encoding/json"
+	"iter"
+	"maps"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // Every node keeps the whole schema in memory. Uncommitted definitions and private copies of the schema are charged to
-// their session. Committed definitions count against a quota of their owner, unless that is a superuser.
+// their session. Committed definitions count against a quota of their owner, unless that is a superuser. A role can
+// also enlarge what it does not own, such as a database by a publication, and then pays for the growth itself.
 
 // Limits bounds the memory that a Transaction may use and leave behind. The zero value sets no limits, and is for the
 // system's own transactions.
@@ -17,6 +22,8 @@ type Limits struct {
 	Account *types.Account
 	// Quota returns the bytes that the definitions of one role may take.
 	Quota func() int64
+	// SessionUser returns the name of the session's role. See preempt.go.
+	SessionUser func() string
 }
 
 // QuotaSetting names the setting that overrides the default of Limits.Quota.
@@ -28,8 +35,16 @@ func (x *Transaction) SetLimits(l Limits) { x.limits = l }
 // ShareQuota subjects x to the quota of the session's transaction for which it works.
 func (x *Transaction) ShareQuota(session *Transaction) { x.limits.Quota = session.limits.Quota }
 
-// memoryOf estimates the memory of a descriptor from its stored form, including its entries in the cache's trees.
-func memoryOf(stored []byte) int64 { return 1024 + 3*int64(len(stored)) }
+// memoryOf estimates the memory of a descriptor from the result of encodeBody, including its entries in the cache's
+// trees. Its fence, which may be nil, does not count, because one role may store it and another remove it.
+func memoryOf(body []byte, fence *Fence) int64 {
+	size := len(body)
+	if fence != nil {
+		stored, _ := json.Marshal(fence) // A Fence has only strings, numbers and Booleans.
+		size -= len(`,"fence":`) + len(stored)
+	}
+	return 1024 + 3*int64(size)
+}
 
 // bytesOf returns the estimated memory of d, which may be nil.
 func bytesOf(d Descriptor) int64 {
@@ -51,7 +66,7 @@ func (x *Transaction) charge() error {
 	if x.limits.Account == nil {
 		return nil
 	}
-	return x.limits.Account.Resize(&x.charged, x.changes.bytes+x.copiedBytes)
+	return x.limits.Account.Resize(&x.charged, x.changes.bytes+x.copiedBytes+x.statisticsBytes)
 }
 
 // uncharge returns the memory of a transaction that has ended.
@@ -75,23 +90,77 @@ func (x *Transaction) readOwnSnapshot(ctx context.Context) (*snapshot, error) {
 	return s, x.charge()
 }
 
-// payer returns the name of the role against whose quota a descriptor counts.
-func payer(d Descriptor) nameKey {
+// charges maps the names of roles to the bytes by which they have enlarged a descriptor that they do not own. It is
+// replaced, never changed in place.
+type charges map[string]int64
+
+// payer returns the role that pays for the part of a descriptor that its charges do not cover. It is "" for an object
+// without an owner.
+func payer(d Descriptor) string {
 	if d.Kind() == RoleKind {
-		return nameKey{0, roleNames, d.Head().Name}
+		return d.Head().Name
 	}
-	return nameKey{0, roleNames, d.Head().Owner}
+	return d.Head().Owner
+}
+
+// payments yields roles and the bytes of d, which may be nil, that count against their quotas. They add up to
+// bytesOf(d). A role can occur twice.
+func payments(d Descriptor) iter.Seq2[nameKey, int64] {
+	return func(yield func(nameKey, int64) bool) {
+		if d == nil {
+			return
+		}
+		rest := bytesOf(d)
+		for role, bytes := range d.Head().charges {
+			if rest -= bytes; !yield(nameKey{0, roleNames, role}, bytes) {
+				return
+			}
+		}
+		yield(nameKey{0, roleNames, payer(d)}, rest)
+	}
+}
+
+// apportion sets the charges of d, which is about to replace old, or is new if that is nil. Growth is charged to the
+// current user, unless that has the privileges of the owner. Shrinkage is credited to the user, then to the owner, and
+// then to the others, as far as each has paid.
+func (x *Transaction) apportion(ctx context.Context, d, old Descriptor) error {
+	h, user := d.Head(), x.names.User
+	if h.charges = nil; old != nil {
+		h.charges = old.Head().charges
+	}
+	growth := h.bytes - bytesOf(old)
+	if growth > 0 && x.limits.Quota != nil && user != payer(d) {
+		rights, err := x.Rights(ctx, user)
+		if err != nil || rights.Superuser() || payer(d) != "" && rights.Has(payer(d)) {
+			return err
+		}
+		c := charges{}
+		maps.Copy(c, h.charges)
+		c[user] += growth
+		h.charges = c
+	}
+	if growth >= 0 || len(h.charges) == 0 {
+		return nil
+	}
+	c, left := maps.Clone(h.charges), h.bytes
+	c[user] = max(0, c[user]+growth)
+	for _, role := range slices.Sorted(maps.Keys(c)) {
+		c[role] = min(c[role], left)
+		left -= c[role]
+	}
+	maps.DeleteFunc(c, func(_ string, bytes int64) bool { return bytes == 0 })
+	h.charges = c
+	return nil
 }
 
 // count adds d to the totals of a snapshot under construction, or subtracts it if sign is -1. d may be nil.
 func (s *snapshot) count(d Descriptor, sign int64) {
-	if d == nil {
-		return
-	}
-	if total := s.owned.get(payer(d)) + sign*bytesOf(d); total != 0 {
-		s.owned.set(payer(d), total)
-	} else {
-		s.owned.delete(payer(d))
+	for role, bytes := range payments(d) {
+		if total := s.owned.get(role) + sign*bytes; total != 0 {
+			s.owned.set(role, total)
+		} else {
+			s.owned.delete(role)
+		}
 	}
 }
 
@@ -103,11 +172,11 @@ func (x *Transaction) checkQuotas(ctx context.Context, latest *snapshot) error {
 	}
 	growth := map[nameKey]int64{}
 	for id, d := range x.changes.descriptors.all() {
-		if old := latest.byID.get(id); old != nil {
-			growth[payer(old)] -= bytesOf(old)
+		for role, bytes := range payments(latest.byID.get(id)) {
+			growth[role] -= bytes
 		}
-		if d != nil {
-			growth[payer(d)] += bytesOf(d)
+		for role, bytes := range payments(d) {
+			growth[role] += bytes
 		}
 	}
 	quota := x.limits.Quota()

@@ -27,7 +27,7 @@ type snapshot struct {
 	log cowMap[logEpoch, []ID]
 	// generalEpoch is the last epoch that may have changed something other than a table, view or sequence.
 	generalEpoch uint64
-	// owned has the memory of the descriptors of each role. addedBytes is the memory of those that the snapshot does
+	// owned has the memory for which each role pays. addedBytes is the memory of the descriptors that the snapshot does
 	// not share with the one from which it was derived.
 	owned      cowMap[nameKey, int64]
 	addedBytes int64

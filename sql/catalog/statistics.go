@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"encoding/json"
@@ -36,8 +37,11 @@ const (
 	logHeaderSize = 1 + 8
 	logEntrySize  = 4 + 8
 	maxLogEntries = 100
-	// maxCachedStatistics is the number of tables whose statistics a node caches.
-	maxCachedStatistics = 2000
+	// maxChangedTables bounds statisticsCache.changed.
+	maxChangedTables = 1 << 16
+	// Statistics of more than largeStatisticsBytes are charged to each transaction that uses them, because it may keep
+	// them in memory after the cache has evicted them.
+	largeStatisticsBytes = 256 << 10
 )
 
 func contentKey(id ID) []byte {
@@ -55,11 +59,47 @@ type statisticsCache struct {
 	mu sync.Mutex // guards the fields below
 	// known holds the cached statistics. A nil entry means that the table has none.
 	known map[ID]*statistics.Table
+	// bytes is the memory of known. It exceeds limit only if there is a single entry.
+	bytes, limit int64
 	// changed maps a table to the statistics epoch of its last analysis. It is complete only for epochs above floor,
 	// because the node may have missed earlier log entries. Any table must be assumed to have been analyzed as late as
 	// floor.
 	changed map[ID]uint64
 	floor   uint64
+}
+
+// defaultStatisticsBytes is the size of the cache until LimitStatistics is called.
+const defaultStatisticsBytes = 16 << 20
+
+// LimitStatistics sets the bytes of planner statistics that the node caches.
+func (m *Manager) LimitStatistics(bytes int64) {
+	m.statistics.mu.Lock()
+	defer m.statistics.mu.Unlock()
+	m.statistics.limit = bytes
+}
+
+// evictLocked removes a table from the cache, if it is there.
+func (c *statisticsCache) evictLocked(id ID) {
+	if s, ok := c.known[id]; ok {
+		c.bytes -= s.Memory()
+		delete(c.known, id)
+	}
+}
+
+// addLocked caches the statistics of a table, which may be nil, and evicts random others to make room.
+func (c *statisticsCache) addLocked(id ID, s *statistics.Table) {
+	c.evictLocked(id)
+	c.bytes += s.Memory()
+	for other := range c.known {
+		if c.bytes <= cmp.Or(c.limit, defaultStatisticsBytes) {
+			break
+		}
+		c.evictLocked(other)
+	}
+	if c.known == nil {
+		c.known = map[ID]*statistics.Table{}
+	}
+	c.known[id] = s
 }
 
 // sinceLocked reports whether a table may have been analyzed after the given epoch.
@@ -81,15 +121,15 @@ func (c *statisticsCache) applyLog(log []byte) error {
 		return nil
 	}
 	entries := log[logHeaderSize:]
-	if before+uint64(len(entries)/logEntrySize) < epoch {
-		c.floor = epoch
+	if before+uint64(len(entries)/logEntrySize) < epoch || len(c.changed) > maxChangedTables {
+		c.floor, c.bytes = epoch, 0
 		clear(c.known)
 		clear(c.changed)
 	}
 	for ; len(entries) >= logEntrySize; entries = entries[logEntrySize:] {
 		id, at := ID(binary.BigEndian.Uint32(entries)), binary.BigEndian.Uint64(entries[4:])
 		if at > before {
-			delete(c.known, id)
+			c.evictLocked(id)
 			if c.changed == nil {
 				c.changed = map[ID]uint64{}
 			}
@@ -154,16 +194,7 @@ func (m *Manager) Statistics(ctx context.Context, id ID) (*statistics.Table, err
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.sinceLocked(id, epoch) {
-		if c.known == nil {
-			c.known = map[ID]*statistics.Table{}
-		}
-		for other := range c.known {
-			if len(c.known) < maxCachedStatistics {
-				break
-			}
-			delete(c.known, other)
-		}
-		c.known[id] = s
+		c.addLocked(id, s)
 	}
 	return s, nil
 }
@@ -224,6 +255,9 @@ func (x *Transaction) StoreStatistics(ctx context.Context, id ID, a *Analysis) e
 	}
 	content, err := storeAnalysis(ctx, x.txn, id, a, x.manager.now())
 	if err != nil {
+		return err
+	}
+	if err := x.Retain(content.Memory()); err != nil {
 		return err
 	}
 	if x.analyzed == nil {
@@ -300,7 +334,7 @@ func storeAnalysis(ctx context.Context, t *txn.Txn, id ID, a *Analysis, now int6
 	if err != nil {
 		return nil, err
 	}
-	content := a.Content.MergeWithEarlier(before)
+	content := a.Content.MergeWithEarlier(before).Bounded()
 	body, err := json.Marshal(content)
 	if err != nil {
 		return nil, err
@@ -333,5 +367,15 @@ func (x *Transaction) Statistics(ctx context.Context, t *Table) (*statistics.Tab
 	if known := x.analyzed[t.ID]; known != nil || x.Created(t.ID) {
 		return known, nil
 	}
-	return x.manager.Statistics(ctx, t.ID)
+	s, err := x.manager.Statistics(ctx, t.ID)
+	if err != nil || s.Memory() <= largeStatisticsBytes || slices.Contains(x.largeStatistics, t.ID) {
+		return s, err
+	}
+	x.statisticsBytes += s.Memory()
+	if err := x.charge(); err != nil {
+		x.statisticsBytes -= s.Memory()
+		return nil, err
+	}
+	x.largeStatistics = append(x.largeStatistics, t.ID)
+	return s, nil
 }

@@ -51,3 +51,15 @@ func TestStatisticsLog(t *testing.T) {
 		t.Error("a corrupt log was accepted")
 	}
 }
+
+// TestStatisticsCacheIsBounded checks that the cache evicts by size.
+func TestStatisticsCacheIsBounded(t *testing.T) {
+	s := &statistics.Table{Bytes: 1 << 20}
+	c := &statisticsCache{limit: 3 * s.Memory()}
+	for id := range ID(20) {
+		c.addLocked(id/2, s)
+	}
+	if len(c.known) != 3 || c.known[9] == nil || c.bytes != c.limit {
+		t.Errorf("the cache has %d tables and %d bytes", len(c.known), c.bytes)
+	}
+}

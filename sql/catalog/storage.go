@@ -20,6 +20,7 @@ type document struct {
 	Format     int             `json:"format"`
 	Kind       Kind            `json:"kind"`
 	Descriptor json.RawMessage `json:"descriptor"`
+	Charges    charges         `json:"charges,omitempty"`
 }
 
 // epochKey stores the schema epoch as 8 big-endian bytes. It sorts just before the descriptors.
@@ -41,8 +42,8 @@ const (
 	roleNames       nameSpace = 'a'
 	typeNames       nameSpace = 't'
 	definitionNames nameSpace = 'f' // the names are results of signatureOf
-	// administratorLocks has no names. Its keys are only locked; see preempt.go.
-	administratorLocks nameSpace = 'l'
+	// The keys of rankLocks are only locked, never written; see preempt.go.
+	rankLocks nameSpace = 'l'
 )
 
 // nameKey is a name within its parent. The parent is a schema, a database, or 0 for databases and roles.
@@ -128,8 +129,27 @@ func nameTaken(k nameKey) error {
 	}
 }
 
-// encode returns the stored form of a descriptor.
+// encode returns the stored form of a descriptor, without its charges.
 func encode(d Descriptor) ([]byte, error) {
+	body, err := encodeBody(d)
+	if err != nil {
+		return nil, err
+	}
+	return encodeDocument(d.Kind(), body, nil)
+}
+
+// encodeDocument returns the JSON of a document. Marshaling one would validate and copy the body again.
+func encodeDocument(kind Kind, body []byte, c charges) ([]byte, error) {
+	value := fmt.Appendf(nil, `{"format":%d,"kind":%d,"descriptor":%s`, documentFormat, kind, body)
+	if len(c) == 0 {
+		return append(value, '}'), nil
+	}
+	list, err := json.Marshal(c)
+	return fmt.Appendf(value, `,"charges":%s}`, list), err
+}
+
+// encodeBody returns document.Descriptor.
+func encodeBody(d Descriptor) ([]byte, error) {
 	switch d := d.(type) {
 	case *Table:
 		storeTypes(d.Columns)
@@ -145,12 +165,7 @@ func encode(d Descriptor) ([]byte, error) {
 			d.StoredBase = StoredTypeOf(d.Base)
 		}
 	}
-	body, err := json.Marshal(d)
-	if err != nil {
-		return nil, err
-	}
-	// This is the JSON of a document. Marshaling one would validate and copy the body again.
-	return fmt.Appendf(nil, `{"format":%d,"kind":%d,"descriptor":%s}`, documentFormat, d.Kind(), body), nil
+	return json.Marshal(d)
 }
 
 func storeTypes(columns []Column) {
@@ -202,7 +217,8 @@ func decode(kv kvpb.KeyValue) (Descriptor, error) {
 	if err := json.Unmarshal(doc.Descriptor, d); err != nil {
 		return nil, damaged(err)
 	}
-	d.Head().ModificationTime, d.Head().bytes = kv.Timestamp, memoryOf(kv.Value)
+	h := d.Head()
+	h.ModificationTime, h.bytes, h.charges = kv.Timestamp, memoryOf(doc.Descriptor, h.Fence), doc.Charges
 	return d, nil
 }
 

@@ -81,6 +81,9 @@ type Transaction struct {
 
 	// analyzed holds the uncommitted statistics of tables that the transaction owns.
 	analyzed map[ID]*statistics.Table
+	// largeStatistics lists the tables whose committed statistics are charged, and statisticsBytes is their memory.
+	largeStatistics []ID
+	statisticsBytes int64
 
 	path   []*Schema // cached result of SearchPath for pathOf; reset by any change
 	pathOf *snapshot

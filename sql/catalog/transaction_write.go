@@ -149,7 +149,7 @@ func (x *Transaction) acquire(ctx context.Context, d Descriptor) (Descriptor, er
 		}
 		return own, nil
 	}
-	if _, err := x.lockAsAdministrator(ctx, d); err != nil {
+	if err := x.preempt(ctx, d); err != nil {
 		return nil, err
 	}
 	old, err := x.readLocked(ctx, id)
@@ -234,11 +234,18 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 	if err := x.requireFree(ctx, d, taken); err != nil {
 		return err
 	}
-	value, err := encode(d)
+	body, err := encodeBody(d)
 	if err != nil {
 		return err
 	}
-	h.bytes = memoryOf(value)
+	h.bytes = memoryOf(body, fence)
+	if err := x.apportion(ctx, d, old); err != nil {
+		return err
+	}
+	value, err := encodeDocument(d.Kind(), body, h.charges)
+	if err != nil {
+		return err
+	}
 	batch := &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: descriptorKey(h.ID), Value: value}}}
 	for _, n := range taken {
 		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: n.key(), Value: encodeID(h.ID)})

@@ -54,11 +54,6 @@ func (env *Env) alterDatabase(ctx context.Context, s *parser.AlterDatabase) erro
 	if n.RefusesConnections && !d.RefusesConnections && n.Name == env.catalog.Names().Database {
 		return pgerror.New(pgerror.InvalidParameterValue, "cannot disallow connections for current database")
 	}
-	if len(s.Options) > 0 { // ALLOW_CONNECTIONS and CONNECTION LIMIT can take access away.
-		if err := env.catalog.Preempt(ctx, d); err != nil {
-			return err
-		}
-	}
 	return env.catalog.Write(ctx, n)
 }
 

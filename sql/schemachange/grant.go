@@ -46,11 +46,6 @@ func (env *Env) grant(ctx context.Context, s *parser.Grant) (string, error) {
 		return "", err
 	}
 	for _, d := range objects {
-		if s.Revoke {
-			if err := env.catalog.Preempt(ctx, d); err != nil {
-				return "", err
-			}
-		}
 		if err := env.grantOn(ctx, s, d, grantees); err != nil {
 			return "", err
 		}

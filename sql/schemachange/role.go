@@ -98,9 +98,6 @@ func (env *Env) alterRole(ctx context.Context, s *parser.AlterRole) error {
 		return pgerror.New(pgerror.FeatureNotSupported, "permission denied to alter role").
 			WithDetail("The bootstrap user must have the SUPERUSER attribute.")
 	}
-	if err := env.catalog.Preempt(ctx, r); err != nil {
-		return err
-	}
 	return env.catalog.Write(ctx, n)
 }
 

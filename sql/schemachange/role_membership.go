@@ -95,9 +95,6 @@ func (env *Env) addMember(ctx context.Context, grantor string, of, member *catal
 }
 
 func (env *Env) removeMember(ctx context.Context, of, member *catalog.Role, adminOnly bool) error {
-	if err := env.catalog.Preempt(ctx, member); err != nil {
-		return err
-	}
 	if !slices.Contains(member.MemberOf, of.Name) {
 		env.report.warning(pgerror.Warning, "role %q is not a member of role %q", member.Name, of.Name)
 		return nil

@@ -17,8 +17,14 @@ const (
 	// rowsPerTarget is the number of sampled rows per histogram bucket that keeps the error of a bucket's size within
 	// 50% (Chaudhuri, Motwani, Narasayya, SIGMOD 1998).
 	rowsPerTarget = 300
-	// maxSampledValues bounds the memory of a sample.
+	// maxSampledValues and maxSampleBytes bound the memory of a sample. The first also bounds the hashes that the
+	// distinct counters keep together.
 	maxSampledValues = 1 << 19
+	maxSampleBytes   = 64 << 20
+	// sampledRowBytes is the memory of a sampled row without its values, including what Finish needs for it.
+	sampledRowBytes = 192
+	// hashBytes is the memory of a hash in a distinct counter.
+	hashBytes = 32
 	// maxWidth is the length in bytes to which sampled values are truncated.
 	maxWidth = 1024
 )
@@ -70,6 +76,9 @@ type Collector struct {
 	sample []sampledRow
 	limit  float64
 	steps  int // see step
+	// sampleBytes is the estimated memory of sample, and kept the number of hashes that each distinct counter may keep.
+	sampleBytes int64
+	kept        int
 }
 
 type columnCounter struct {
@@ -101,6 +110,7 @@ func NewCollector(o Options) *Collector {
 		target = max(target, column.Target)
 	}
 	c.capacity = max(1, min(rowsPerTarget*target, maxSampledValues/max(1, len(o.Columns))))
+	c.kept = min(maxKept, maxSampledValues/max(1, len(o.Columns)+len(o.Groups)))
 	for _, group := range o.Groups {
 		g := groupCounter{}
 		for _, id := range group.Columns {
@@ -144,14 +154,14 @@ func (c *Collector) Add(values []types.Datum, bytes int) {
 			continue
 		}
 		column.bytes += c.weight * float64(widthOf(t, &values[i]))
-		column.distinct.add(h, c.part)
+		column.distinct.add(h, c.part, c.kept)
 	}
 	for i := range c.groups {
 		h := uint64(0)
 		for _, at := range c.groups[i].columns {
 			h = types.HashTo(h, types.Int8, types.Int(int64(c.hashes[at])))
 		}
-		c.groups[i].distinct.add(h, c.part)
+		c.groups[i].distinct.add(h, c.part, c.kept)
 	}
 	c.sampleRow(values)
 }
@@ -183,6 +193,33 @@ func (c *Collector) sampleRow(values []types.Datum) {
 		}
 	}
 	c.sample = append(c.sample, row)
+	if c.sampleBytes += row.bytes(); c.sampleBytes > maxSampleBytes {
+		c.Shrink()
+	}
+}
+
+func (r *sampledRow) bytes() int64 { return sampledRowBytes + valueBytes(r.values) }
+
+// Memory returns the estimated bytes that the collector uses.
+func (c *Collector) Memory() int64 {
+	hashes := 0
+	for i := range c.columns {
+		hashes += len(c.columns[i].distinct.seen)
+	}
+	for i := range c.groups {
+		hashes += len(c.groups[i].distinct.seen)
+	}
+	return c.sampleBytes + hashBytes*int64(hashes)
+}
+
+// Shrink makes the sample a quarter smaller for good. It reports false if the sample has too few rows for that.
+func (c *Collector) Shrink() bool {
+	if len(c.sample) < 2 {
+		return false
+	}
+	c.capacity = min(c.capacity, len(c.sample)*3/4)
+	c.thin()
+	return true
 }
 
 // thin reduces the sample to its capacity, keeping the rows with the lowest ranks.
@@ -191,6 +228,9 @@ func (c *Collector) thin() {
 		return
 	}
 	slices.SortFunc(c.sample, func(a, b sampledRow) int { c.step(); return cmp.Compare(a.rank, b.rank) })
+	for i := c.capacity; i < len(c.sample); i++ {
+		c.sampleBytes -= c.sample[i].bytes()
+	}
 	clear(c.sample[c.capacity:])
 	c.sample = c.sample[:c.capacity]
 	c.limit = c.sample[c.capacity-1].rank

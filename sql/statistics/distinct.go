@@ -7,7 +7,7 @@ const maxKept = 8192
 // spans of it, called parts.
 //
 // It keeps only the hashes whose lowest bits are zero. The zeros field is the number of those bits, and is incremented
-// whenever more than maxKept hashes are kept. This samples the distinct values and not the rows (Gibbons, "Distinct
+// whenever too many hashes are kept. This samples the distinct values and not the rows (Gibbons, "Distinct
 // Sampling", VLDB 2001). For each kept hash it counts the parts in which the value occurred, and not the rows, because
 // the parts were drawn at random while adjacent rows are often similar.
 type distinct struct {
@@ -17,8 +17,8 @@ type distinct struct {
 
 type presence struct{ parts, last int32 }
 
-// add records a value's hash. Parts must be added in ascending order.
-func (d *distinct) add(hash uint64, part int32) {
+// add records a value's hash. Parts must be added in ascending order. At most kept hashes are kept.
+func (d *distinct) add(hash uint64, part int32, kept int) {
 	if hash&(1<<d.zeros-1) != 0 {
 		return
 	}
@@ -30,7 +30,7 @@ func (d *distinct) add(hash uint64, part int32) {
 		d.seen = make(map[uint64]presence)
 	}
 	d.seen[hash] = presence{parts: p.parts + 1, last: part}
-	for len(d.seen) > maxKept {
+	for len(d.seen) > kept {
 		d.zeros++
 		for h := range d.seen {
 			if h&(1<<d.zeros-1) != 0 {

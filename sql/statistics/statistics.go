@@ -27,6 +27,8 @@ type Table struct {
 	// Columns has the analyzed columns, in ascending order of ID.
 	Columns []*Column `json:"columns,omitempty"`
 	Groups  []*Group  `json:"groups,omitempty"`
+	// Bytes is the estimated memory of Columns and Groups. Bounded sets it.
+	Bytes int64 `json:"bytes,omitempty"`
 }
 
 // Column holds the statistics of a column. Its shares are fractions of all rows, including those with NULL.

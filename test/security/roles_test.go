@@ -27,6 +27,8 @@ func TestOneRoleCannotStopOthers(t *testing.T) {
 	t.Run("deep statements", n.deepStatementsWork)
 	t.Run("nested types", n.typesStaySmall)
 	t.Run("schema memory", n.schemaIsCharged)
+	t.Run("parts of other objects", n.growthIsChargedToItsAuthor)
+	t.Run("statistics", n.statisticsStaySmall)
 	t.Run("ranges and prepared transactions", n.lastingThingsNeedPrivileges)
 	t.Run("lockout", n.lockoutDoesNotWait)
 	n.awaitRelease(t)
@@ -99,6 +101,43 @@ func (n hostile) schemaIsCharged(t *testing.T) {
 	ends(t, conn, "", "DISCARD TEMP", create(1))
 }
 
+func (n hostile) growthIsChargedToItsAuthor(t *testing.T) {
+	n.administer(t, `ALTER ROLE attacker SET max_schema_memory = '1MB'; GRANT CREATE ON DATABASE postgres TO attacker;
+		CREATE TABLE public.shared (a int); GRANT TRIGGER ON public.shared TO attacker`)
+	conn := n.attacker(t)
+	ends(t, conn, "", "CREATE TYPE pg_temp.e AS ENUM ()",
+		"CREATE FUNCTION pg_temp.f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN END'")
+	// Each of these fits in the quota by itself, but no two do.
+	text := "'" + strings.Repeat("x", 200_000) + "'"
+	parts := []struct{ create, drop string }{
+		{"CREATE PUBLICATION p; COMMENT ON PUBLICATION p IS " + text, "DROP PUBLICATION p"},
+		{
+			"CREATE CAST (pg_temp.e AS int) WITH INOUT; COMMENT ON CAST (pg_temp.e AS int) IS " + text,
+			"DROP CAST (pg_temp.e AS int)",
+		},
+		{
+			"CREATE TRIGGER g AFTER INSERT ON shared EXECUTE FUNCTION pg_temp.f(" + text + ")",
+			"DROP FUNCTION pg_temp.f CASCADE",
+		},
+	}
+	for i, part := range parts {
+		ends(t, conn, pgerror.ConfigurationLimitExceeded, part.create, parts[(i+1)%len(parts)].create)
+		ends(t, conn, "", part.drop)
+	}
+	// The role is also credited if another one drops the part.
+	ends(t, conn, "", parts[0].create)
+	n.administer(t, parts[0].drop)
+	ends(t, conn, "", parts[1].create, "DISCARD TEMP")
+	n.administer(t, "ALTER ROLE attacker RESET max_schema_memory")
+}
+
+func (n hostile) statisticsStaySmall(t *testing.T) {
+	ends(t, n.attacker(t), "", "SET default_statistics_target = 10000; CREATE TEMP TABLE wide (a text)",
+		"INSERT INTO wide SELECT repeat(md5(g::text), 31) FROM generate_series(1, 5000) g", "ANALYZE wide",
+		`DO $$ BEGIN ASSERT (SELECT length(histogram_bounds::text) BETWEEN 1e6 AND 4.2e6
+			FROM pg_stats WHERE tablename = 'wide'); END $$`)
+}
+
 func (n hostile) lastingThingsNeedPrivileges(t *testing.T) {
 	texts := []string{
 		"ALTER TABLE t SPLIT AT VALUES (1)",
@@ -122,26 +161,43 @@ func (n hostile) lastingThingsNeedPrivileges(t *testing.T) {
 }
 
 func (n hostile) lockoutDoesNotWait(t *testing.T) {
+	n.administer(t, `CREATE ROLE puppet CREATEROLE ROLE attacker; CREATE FUNCTION public.change_password() RETURNS void
+		SECURITY DEFINER LANGUAGE plpgsql AS $$ BEGIN ALTER ROLE attacker PASSWORD 'x'; END $$`)
+	const defaults = "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC"
 	for _, c := range []struct{ holds, lockout, atCommit string }{
 		{"SELECT lo_create(0)", "ALTER ROLE attacker NOLOGIN", ""},
 		{"ALTER ROLE attacker PASSWORD 'mine'", "ALTER ROLE attacker NOLOGIN", pgerror.SerializationFailure},
 		{"ALTER ROLE attacker SET work_mem = 100", "ALTER ROLE attacker PASSWORD 'new'", pgerror.SerializationFailure},
+		{"SELECT change_password()", "ALTER ROLE attacker NOLOGIN", pgerror.SerializationFailure},
 		{
-			"ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC",
-			"REVOKE CONNECT ON DATABASE postgres FROM PUBLIC", pgerror.SerializationFailure,
+			"SET ROLE puppet; ALTER ROLE attacker PASSWORD 'x'", "ALTER ROLE attacker NOLOGIN",
+			pgerror.SerializationFailure,
 		},
+		{"ALTER ROLE attacker PASSWORD 'x'", "ALTER ROLE attacker SET work_mem = 100", pgerror.SerializationFailure},
+		{"ALTER ROLE attacker PASSWORD 'x'", "COMMENT ON ROLE attacker IS 'x'", pgerror.SerializationFailure},
+		{defaults, "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC", pgerror.SerializationFailure},
+		{defaults, "CREATE PUBLICATION everything", pgerror.SerializationFailure},
 	} {
 		conn := n.attacker(t)
 		ends(t, conn, "", "BEGIN; SELECT clock_timestamp(); "+c.holds)
 		n.administer(t, c.lockout)
-		if _, err := pgconn.Connect(t.Context(), n.attackerURL()); err == nil && !strings.Contains(c.lockout, "PASS") {
-			t.Errorf("the role can log in after %s", c.lockout)
+		if strings.Contains(c.lockout, "NOLOGIN") || strings.Contains(c.lockout, "CONNECT") {
+			if _, err := pgconn.Connect(t.Context(), n.attackerURL()); err == nil {
+				t.Errorf("the role can log in after %s", c.lockout)
+			}
 		}
 		ends(t, conn, c.atCommit, "COMMIT")
 		n.administer(t, "ALTER ROLE attacker LOGIN; GRANT CONNECT ON DATABASE postgres TO PUBLIC")
 	}
 
-	// Administrators wait for each other.
+	// A superuser does not wait for a role with CREATEROLE.
+	n.administer(t, "ALTER ROLE attacker CREATEROLE")
+	conn := n.attacker(t)
+	ends(t, conn, "", "BEGIN; ALTER ROLE puppet PASSWORD 'x'")
+	n.administer(t, "ALTER ROLE puppet NOLOGIN; ALTER ROLE attacker NOCREATEROLE")
+	ends(t, conn, pgerror.SerializationFailure, "COMMIT")
+
+	// Superusers wait for each other.
 	other := n.Connect(t).PgConn()
 	ends(t, other, "", "BEGIN; ALTER ROLE attacker SET work_mem = 200")
 	ends(t, n.admin.PgConn(), pgerror.LockNotAvailable, "SET LOCAL lock_timeout = 50; ALTER ROLE attacker NOLOGIN")
