@@ -199,7 +199,7 @@ func TestAsOfSystemTimeUsesPresentCode(t *testing.T) {
 		CREATE TABLE guarded AS TABLE t; ALTER TABLE guarded ENABLE ROW LEVEL SECURITY -> ALTER TABLE
 		CREATE POLICY p ON guarded USING (member()); GRANT SELECT ON t, guarded, members TO guest -> GRANT`)
 	begin := "BEGIN AS OF SYSTEM TIME '" + sqltest.Rows(t, c, "SELECT clock_timestamp() FROM pg_sleep(0.002)") + "'; "
-	sqltest.Script(t, reader, "SET ROLE guest -> SET\n"+begin+"SELECT replaced(), peek() -> (old,old)")
+	sqltest.Script(t, reader, "SET ROLE guest -> SET\n"+begin+"SELECT replaced() -> (old)")
 	sqltest.Script(t, c, `CREATE OR REPLACE FUNCTION replaced() RETURNS text RETURN 'new' -> CREATE FUNCTION
 		CREATE OR REPLACE FUNCTION inlined() RETURNS text RETURN 'new'; DELETE FROM members -> DELETE 1
 		DROP FUNCTION recreated; CREATE FUNCTION recreated() RETURNS text RETURN 'new' -> CREATE FUNCTION
@@ -211,8 +211,8 @@ func TestAsOfSystemTimeUsesPresentCode(t *testing.T) {
 		SELECT dropped(1) -> 42883
 		`+again+`SELECT 1 ### 1 -> 42883
 		`+again+`SELECT peek() -> 42501
-		`+again+`SELECT member() -> (t)
-		TABLE guarded -> 42501
+		`+again+`SELECT member() -> 42501
+		`+again+`TABLE guarded -> 42501
 		ROLLBACK -> ROLLBACK
 		SELECT 1 FROM t AS OF SYSTEM TIME private.moment() -> 42501`)
 	sqltest.Script(t, c, `ROLLBACK; CREATE FUNCTION yes() RETURNS bool SECURITY DEFINER RETURN true -> CREATE FUNCTION

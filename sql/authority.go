@@ -2,11 +2,14 @@ package sql
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/settings"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // This file decides whose rights the code of users gets. See "Whose code runs with whose rights" in
@@ -26,8 +29,9 @@ type authority struct {
 	// barred is set while no routine may run, because a job or a maintenance statement has not named the owner on
 	// whose behalf it works. Session.runBody enforces it.
 	barred bool
-	// inPolicy is set in a routine that a policy of a historical read has called.
-	inPolicy bool
+	// borrowed is set in a historical transaction below a SECURITY DEFINER routine whose caller lacks the privileges of
+	// its owner.
+	borrowed bool
 }
 
 // CurrentUser implements types.SessionFunctions. It is "" in a job that acts for no role, which has the privileges of
@@ -137,6 +141,91 @@ func (s *Session) workFor(role string) {
 	s.applyNames()
 }
 
+// useDefaultSearchPath gives a job the search path that a session of its current role would begin with. The owner of
+// the database controls that path, so it does nothing unless that owner has the role's privileges anyway.
+func (s *Session) useDefaultSearchPath(ctx context.Context) error {
+	x, path := s.tx.catalog, settings.Builtin("search_path")
+	database := x.CurrentDatabase()
+	rights, err := x.Rights(ctx, database.Owner)
+	if err != nil || !rights.Has(s.CurrentUser()) {
+		return err
+	}
+	role, err := x.RoleNamed(ctx, s.CurrentUser())
+	if err != nil || role == nil {
+		return err
+	}
+	defaults, err := defaultSettings(ctx, x, role, database)
+	if err != nil {
+		return err
+	}
+	s.put(path, s.server.defaults.Get(path), true)
+	for _, setting := range defaults {
+		if name, value, _ := strings.Cut(setting, "="); name == path.Name {
+			s.put(path, value, true)
+		}
+	}
+	return nil
+}
+
+// distrusts reports whether a job would now lend the rights of a superuser to the code of an ordinary role. That
+// happens if the job works for a superuser's table, and reaches that role's partition, trigger or function from there.
+func (s *Session) distrusts(owner string) bool {
+	if !s.request.forJob || s.frame.definer || owner == s.frame.acting {
+		return false
+	}
+	acting, err := s.Rights(s.types.Ctx)
+	if err != nil || !acting.Superuser() {
+		return err != nil
+	}
+	theirs, err := s.tx.catalog.Rights(s.types.Ctx, owner)
+	return err != nil || !theirs.Superuser()
+}
+
+// distrustedAuthor returns the role as which a job must run a routine in place of a superuser, or "". It is the owner
+// of the trigger's table or of the routine. trigger may be nil.
+func (s *Session) distrustedAuthor(
+	ctx context.Context, f *catalog.Function, trigger *types.TriggerEvent,
+) (string, error) {
+	if trigger != nil && s.request.forJob {
+		r, err := s.tx.catalog.Unlocked().RelationByID(ctx, catalog.ID(trigger.Table))
+		if err != nil {
+			return "", err
+		} else if r != nil && s.distrusts(r.Head().Owner) {
+			return r.Head().Owner, nil
+		}
+	}
+	if s.distrusts(f.Owner) {
+		return f.Owner, nil
+	}
+	return "", nil
+}
+
+// checkJobWrites returns error 42501 if a job would write to a distrusted table with expressions that need not be
+// immutable. Unlike routines, they are a part of the plan, and cannot run as their owner. Defaults, domains and rules
+// matter only if the statement has named the table.
+func (s *Session) checkJobWrites(tables []*catalog.Table, uses []catalog.TableUse, named bool) error {
+	if !s.request.forJob {
+		return nil
+	}
+	hasCondition := func(g catalog.Trigger) bool { return g.When != "" }
+	hasCode := func(c catalog.Column) bool { return !c.Dropped && (c.Default != "" || c.Type.HasDomain()) }
+	for _, t := range tables {
+		if slices.Contains(uses, catalog.TableUse{ID: t.ID, Mode: catalog.RowExclusive}) && s.distrusts(t.Owner) &&
+			(len(t.Checks) > 0 || slices.ContainsFunc(t.Triggers, hasCondition) ||
+				named && (len(t.Rules) > 0 || slices.ContainsFunc(t.Columns, hasCode))) {
+			return errDistrusted(t)
+		}
+	}
+	return nil
+}
+
+func errDistrusted(t *catalog.Table) error {
+	return pgerror.Newf(pgerror.InsufficientPrivilege,
+		"a job cannot evaluate the expressions of table %q as a superuser", t.Name).
+		WithDetail("The job works for a superuser's table, but this table belongs to role %q.", t.Owner).
+		WithHint("Give the tables the same owner.")
+}
+
 // visibleTemporary returns the name of the temporary schema that name resolution may use, or "".
 func (s *Session) visibleTemporary() string {
 	if s.frame.isolated {
@@ -187,22 +276,17 @@ func (s *Session) checkUnrestricted(n parser.Node) error {
 	return pgerror.Restricted(action)
 }
 
-// checkHistoricalUse returns error 42501 if a routine of a historical transaction may not use some relations. The user
-// has chosen the time, and must not thereby revive a permission that was stored in a row, nor give another meaning to
-// the names in a routine that runs with the rights of another role.
-func (s *Session) checkHistoricalUse(ctx context.Context, relations []catalog.Relation) error {
-	if s.tx.asOf.IsEmpty() || !s.frame.definer && !s.frame.inPolicy {
-		return nil
+// checkHistoricalUse returns error 42501 if a routine of a historical transaction may not read relations. The user has
+// chosen the time, and must not thereby revive a permission that was stored in a row.
+func (s *Session) checkHistoricalUse(relations []catalog.Relation) error {
+	switch {
+	case len(relations) == 0:
+	case s.frame.borrowed:
+		return catalog.Denied(relations[0]).
+			WithDetail("A SECURITY DEFINER function cannot read old rows for a role that lacks its owner's privileges.")
+	case s.tx.guardsHistory && s.calls.depth > 0:
+		return catalog.Denied(relations[0]).
+			WithDetail("A function cannot read old rows in a transaction in which a policy or a view may depend on it.")
 	}
-	rights, err := s.Rights(ctx)
-	for _, r := range relations {
-		switch denied := catalog.Denied(r); {
-		case err != nil:
-		case s.frame.inPolicy:
-			err = denied.WithDetail("A function of a policy cannot read old rows, which may have changed since.")
-		case !rights.IsUnchanged(r):
-			err = denied.WithDetail("A SECURITY DEFINER function cannot read a relation that has been replaced since.")
-		}
-	}
-	return err
+	return nil
 }

@@ -78,7 +78,7 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyio.F
 		meter.Add(0, len(data))
 		return data, err
 	}
-	rows, err := s.copyRows(ctx, n, p.text, func(t *catalog.Table, columns []*catalog.Column) (copyio.Source, error) {
+	open := func(t *catalog.Table, columns []*catalog.Column) (copyio.Source, error) {
 		if err := format.Resolve(t, columns); err != nil {
 			return nil, err
 		}
@@ -89,7 +89,8 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyio.F
 			in.StopAtNull()
 		}
 		return meteredSource{in, meter}, s.client.CopyIn(len(columns), format.Binary())
-	})
+	}
+	rows, err := s.copyRows(ctx, n, p.text, false, open)
 	if err != nil {
 		return 0, err
 	}
@@ -116,12 +117,22 @@ func (m meteredSource) Next(ctx context.Context) (*vector.Batch, error) {
 }
 
 // copyRows inserts the rows of a COPY FROM with the given text, and returns their number.
-func (s *Session) copyRows(ctx context.Context, n *parser.Copy, text string, open copyio.OpenSource) (int64, error) {
+// If authorized is set, a superuser has asked for the rows, and neither privileges nor policies apply to the table.
+func (s *Session) copyRows(
+	ctx context.Context, n *parser.Copy, text string, authorized bool, open copyio.OpenSource,
+) (int64, error) {
 	if err := s.beginStatement(ctx); err != nil {
 		return 0, err
 	}
 	var table *catalog.Table
 	var columns []*catalog.Column
+	build := func(r catalog.Resolver, t *catalog.Table) (*plan.Plan, error) {
+		c := s.planContext(ctx, r, text, nil)
+		if authorized {
+			c.Rights = nil
+		}
+		return planner.BuildCopyFrom(c, t, columns, n.Where)
+	}
 	insert, _, _, err := s.tx.planAndLock(ctx, func(r catalog.Resolver) (_ *plan.Plan, err error) {
 		if table, err = s.copyTarget(ctx, n.Table, r); err != nil {
 			return nil, err
@@ -129,7 +140,7 @@ func (s *Session) copyRows(ctx context.Context, n *parser.Copy, text string, ope
 		if columns, err = copyColumns(table, n.Columns, true); err != nil {
 			return nil, err
 		}
-		return planner.BuildCopyFrom(s.planContext(ctx, r, text, nil), table, columns, n.Where)
+		return build(r, table)
 	})
 	if err != nil {
 		return 0, err
@@ -142,7 +153,7 @@ func (s *Session) copyRows(ctx context.Context, n *parser.Copy, text string, ope
 		return 0, err
 	}
 	rows, err := s.runCopyInsert(ctx, insert, table, in, func(t *catalog.Table) (*plan.Plan, error) {
-		return planner.BuildCopyFrom(s.planContext(ctx, s.tx.catalog, text, nil), t, columns, n.Where)
+		return build(s.tx.catalog, t)
 	})
 	if err != nil {
 		return 0, in.Locate(s.statementError(ctx, err))

@@ -90,10 +90,8 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 		defer s.frame.setChangingSchema(true)()
 		defer s.frame.setBarred(s.frame.barred || isMaintenance(n))()
 		env, ctx := s.schemaEnv(text, s.frame.following(p)), txn.OnBehalfOf(ctx, s.tx.kv)
-		if tag, err = schemachange.ExecuteWithEvents(ctx, env, n); err != nil {
-			return err
-		}
-		return env.StopUnauthorizedViews(ctx, s.tx.filledViews)
+		tag, err = schemachange.ExecuteWithEvents(ctx, env, n)
+		return err
 	})
 	if err == nil {
 		err = s.checkWritersUnaffected(ctx, n)

@@ -28,6 +28,9 @@ func (m memberPlanner) Write(
 	p, r, uses, err := s.tx.planAndLock(ctx, func(r catalog.Resolver) (*plan.Plan, error) {
 		return planner.BuildMemberWrite(s.planContext(ctx, r, "", nil), outer, w)
 	})
+	if err == nil {
+		err = s.checkJobWrites(r.tables, uses, false)
+	}
 	if err != nil {
 		return nil, nil, err
 	}

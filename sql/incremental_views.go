@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/planner"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
 )
 
 // viewMaintainer implements exec.ViewMaintainer, and caches the plans that maintain a session's incremental views.
@@ -65,13 +66,20 @@ func (m *viewMaintainer) WithView(
 	return &located
 }
 
-// lock locks a view for a change of one of its tables, and returns it. It returns nil if the view has been dropped.
+// lock locks a view for a change of one of its tables, and returns it. It returns nil if the view has been dropped or
+// stopped. It stops a view whose owner may no longer read its tables.
 func (m *viewMaintainer) lock(ctx context.Context, id catalog.ID) (*catalog.Table, error) {
 	x := m.s.tx.catalog
 	r, err := x.Unlocked().RelationByID(ctx, id)
 	view, ok := r.(*catalog.Table)
-	if err != nil || !ok {
+	if err != nil || !ok || view.Unpopulated {
 		return nil, err
+	}
+	if may, err := x.MayReadBaseTables(ctx, view.Owner, view); err != nil {
+		return nil, err
+	} else if !may {
+		m.s.tx.ranDDL = true
+		return nil, m.s.schemaEnv("", nil).StopView(txn.OnBehalfOf(ctx, m.s.tx.kv), view)
 	}
 	// The tables come first, as in TRUNCATE and REFRESH. Their mode is one that fails if the snapshot is older than a
 	// rewrite, because the rows that the snapshot shows could then not be validated.
@@ -90,7 +98,9 @@ func (m *viewMaintainer) lock(ctx context.Context, id catalog.ID) (*catalog.Tabl
 		return nil, err
 	}
 	r, err = x.RelationByID(ctx, id)
-	view, _ = r.(*catalog.Table)
+	if view, ok = r.(*catalog.Table); !ok || view.Unpopulated {
+		return nil, err
+	}
 	return view, err
 }
 
@@ -166,7 +176,6 @@ func planView(c *bind.Context, view *catalog.Table, sources ...int) (_ *exec.Inc
 
 // fillIncrementalView implements schemachange.Session.FillIncrementalView.
 func (s *Session) fillIncrementalView(ctx context.Context, view *catalog.Table) error {
-	s.tx.filledViews = append(s.tx.filledViews, view.ID)
 	defer s.restrictTo(view.Owner)()
 	env := s.viewEnv()
 	v, err := planView(s.viewPlanContext(ctx, s.tx.catalog, env.Types), view, bind.AllRows)

@@ -32,12 +32,10 @@ func (s *Session) login() error {
 		if !s.request.forJob {
 			s.become(settings.Builtin("session_authorization"), role, false)
 		}
-		first, err := catalog.BootstrapSuperuser(ctx, x)
+		defaults, err := defaultSettings(ctx, x, role, database)
 		if err != nil {
 			return err
 		}
-		// Later settings override earlier ones.
-		defaults := slices.Concat(first.CommonSettings, database.Settings, role.Settings[0], role.Settings[database.ID])
 		for _, setting := range defaults {
 			name, value, _ := strings.Cut(setting, "=")
 			if placement.IsParameter(name) {
@@ -56,6 +54,17 @@ func (s *Session) login() error {
 		s.settings.initial = s.settings.current
 		return nil
 	})
+}
+
+// defaultSettings returns the settings of a role in a database, as name=value. Later ones override earlier ones.
+func defaultSettings(
+	ctx context.Context, x *catalog.Transaction, role *catalog.Role, database *catalog.Database,
+) (catalog.Settings, error) {
+	first, err := catalog.BootstrapSuperuser(ctx, x)
+	if err != nil {
+		return nil, err
+	}
+	return slices.Concat(first.CommonSettings, database.Settings, role.Settings[0], role.Settings[database.ID]), nil
 }
 
 // checkLogin returns the session's role and database, or the reason why the role may not connect to it.

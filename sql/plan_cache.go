@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -54,6 +55,8 @@ type planNames struct {
 	database, user, searchPath, temporary string
 	disabled                              plan.Methods
 	disabledRewrites                      plan.Rewrites
+	// forJob keeps apart the plans to which Session.distrusts applies.
+	forJob bool
 }
 
 // recorder is a resolver that records the tables that a plan depends on.
@@ -158,7 +161,7 @@ func (s *Session) planContext(
 		ParseExpression: s.parseExpression, Rights: s.rightsOf, Disabled: s.settings.current.Disabled,
 		CurrentKey: s.currentKey, Variable: s.dialect.variable, List: s.dialect.list,
 		Substitution: s.frame.substitution, Trigger: s.triggerOfStatement(), Unlocked: s.tx.catalog.Unlocked(),
-		DisabledRewrites: s.settings.current.DisabledRewrites,
+		DisabledRewrites: s.settings.current.DisabledRewrites, Distrusts: s.distrusts,
 	}
 }
 
@@ -211,10 +214,12 @@ func (s *Session) buildParameterizedPlan(
 	analyzed := s.server.config.Catalog.StatisticsEpoch()
 	var call *bind.ProcedureCall
 	var footprint *catalog.Footprint
+	guarded := false
 	built, r, uses, err := s.tx.planAndLock(ctx, func(r catalog.Resolver) (built *plan.Plan, err error) {
 		planning := s.planContext(ctx, r, text, parameters)
 		planning.AutoParameters, planning.Values, planning.Cursor = open, values, cursor
 		planning.PlanMembers, planning.Literals = planMembers, literals
+		planning.GuardsHistory = func() { guarded = true }
 		footprint = s.tx.catalog.Record(func() {
 			if statement, ok := n.(*parser.CallProcedure); ok {
 				call, built, err = planner.BuildCall(planning, statement.Call)
@@ -225,7 +230,8 @@ func (s *Session) buildParameterizedPlan(
 		return built, err
 	})
 	if err == nil {
-		err = s.checkHistoricalUse(ctx, r.relations)
+		err = cmp.Or(s.checkHistoricalUse(r.relations), s.checkJobWrites(r.tables, uses, true))
+		s.tx.guardsHistory = s.tx.guardsHistory || guarded && built.CallsRoutines
 	}
 	if err != nil {
 		return nil, err
@@ -271,6 +277,7 @@ func (s *Session) planNames() planNames {
 		database: s.request.Database, user: s.CurrentUser(),
 		searchPath: s.settings.current.Get(settings.Builtin("search_path")), temporary: s.visibleTemporary(),
 		disabled: s.settings.current.Disabled, disabledRewrites: s.settings.current.DisabledRewrites,
+		forJob: s.request.forJob && !s.frame.definer,
 	}
 }
 

@@ -107,10 +107,6 @@ func (s *Session) callRoutine(
 	if s.tx.catalog.WasDropped(f) {
 		return types.DNull, pgerror.Newf(pgerror.UndefinedFunction, "function %s no longer exists", f.Display())
 	}
-	if call.InPolicy && !s.frame.inPolicy {
-		s.frame.inPolicy = true
-		defer func() { s.frame.inPolicy = false }()
-	}
 	// The binder checks the functions that a statement names. This check covers stored expressions too, such as those
 	// of indexes and domains, which are bound without a user. Triggers are checked when they are created.
 	if in.Trigger == nil && in.Event == "" && !call.Exempt && r.allowedIn != s.routines.generation {
@@ -125,6 +121,11 @@ func (s *Session) callRoutine(
 	}
 	if call.Columns != nil && !r.hasOutputs {
 		in.Expected = types.RecordOf(call.Columns)
+	}
+	if author, err := s.distrustedAuthor(ctx, f, in.Trigger); err != nil {
+		return types.DNull, err
+	} else if author != "" {
+		defer s.restrictTo(author)()
 	}
 	if f.SecurityDefiner || len(f.Settings) > 0 {
 		leave, err := s.enterRoutineContext(ctx, f)
@@ -191,11 +192,19 @@ func (s *Session) enterRoutineContext(ctx context.Context, f *catalog.Function) 
 	if len(f.Settings) > 0 {
 		saved = before.current.Bytes()
 	}
+	borrowed := s.frame.borrowed
+	if f.SecurityDefiner && !s.tx.asOf.IsEmpty() {
+		rights, err := s.Rights(ctx)
+		if err != nil {
+			return nil, err
+		}
+		borrowed = borrowed || !rights.Has(f.Owner)
+	}
 	if err := s.calls.account.Grow(saved); err != nil {
 		return nil, err
 	}
 	if f.SecurityDefiner {
-		s.frame.acting, s.frame.definer = f.Owner, true
+		s.frame.acting, s.frame.definer, s.frame.borrowed = f.Owner, true, borrowed
 	}
 	leave = func() {
 		s.calls.account.Shrink(saved)

@@ -164,7 +164,7 @@ func (s *subscriptionSession) Copy(c *subscription.Copy, finish func(context.Con
 		}
 		s.workFor(t.Owner)
 		defer s.workFor("")
-		rows, err := s.copyRows(ctx, n, "", open)
+		rows, err := s.copyRows(ctx, n, "", false, open)
 		if err == nil {
 			err = finish(ctx, s.tx.kv, rows)
 		}

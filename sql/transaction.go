@@ -81,8 +81,9 @@ type transaction struct {
 	undoErr error
 	// changed holds the row modification counts by table, for auto-analyze.
 	changed []catalog.RowChanges
-	// filledViews are the incremental views that the transaction has populated.
-	filledViews []catalog.ID
+	// guardsHistory is set once a historical transaction has planned a statement that calls routines, and in which a
+	// policy or a view decides which rows the user sees. It lasts, because the statement may be that of a cursor.
+	guardsHistory bool
 	// deferred holds the pending checks of deferred constraints.
 	deferred exec.Deferred
 
@@ -116,7 +117,7 @@ func (tx *transaction) init(before settingsSnapshot) {
 	tx.statements, tx.irreversible, tx.ranDDL, tx.multiStatement, tx.xid = 0, 0, false, false, 0
 	tx.asOf, tx.pipelined, tx.moreFollows = hlc.Timestamp{}, false, false
 	tx.replay.reset()
-	tx.changed, tx.retried, tx.imported, tx.filledViews = tx.changed[:0], false, hlc.Timestamp{}, nil
+	tx.changed, tx.retried, tx.imported, tx.guardsHistory = tx.changed[:0], false, hlc.Timestamp{}, false
 	tx.continued, tx.unused, tx.recentXID, tx.namedLevel, tx.showedTemporary = false, false, 0, false, false
 }
 
@@ -195,11 +196,6 @@ func (s *Session) commitBy(ctx context.Context, end func(context.Context) error)
 		}
 		if err := s.commitTemporary(ctx); err != nil {
 			return err
-		}
-		if s.tx.filledViews != nil { // Another transaction may have revoked a membership of their owners meanwhile.
-			if err := s.schemaEnv("", nil).StopUnauthorizedViews(ctx, s.tx.filledViews); err != nil {
-				return err
-			}
 		}
 		// Stop the portals that end with the transaction, but do not close them yet, because a retry must run them
 		// again if the commit fails.

@@ -115,7 +115,10 @@ func (t transferSession) Env() copyio.Env { return t.s.copyEnv() }
 func (t transferSession) Catalog() *catalog.Transaction { return t.s.tx.catalog }
 
 func (t transferSession) CopyFrom(ctx context.Context, n *parser.Copy, open copyio.OpenSource) (int64, error) {
-	return t.s.copyRows(ctx, n, "", open)
+	if err := t.s.useDefaultSearchPath(ctx); err != nil {
+		return 0, err
+	}
+	return t.s.copyRows(ctx, n, "", true, open)
 }
 
 func (t transferSession) Load(
@@ -130,7 +133,9 @@ func (t transferSession) Load(
 	if err != nil {
 		return 0, err
 	}
-	insert, err := planner.BuildCopyFrom(t.s.planContext(ctx, t.s.tx.catalog, "", nil), table, columns, nil)
+	c := t.s.planContext(ctx, t.s.tx.catalog, "", nil)
+	c.Rights = nil // A superuser has asked for the rows.
+	insert, err := planner.BuildCopyFrom(c, table, columns, nil)
 	if err != nil {
 		return 0, err
 	}

@@ -14,6 +14,9 @@ import (
 // boundTriggerCondition binds the WHEN condition of a trigger for the executor.
 func (s *Session) boundTriggerCondition(ctx context.Context, t *catalog.Table,
 	stored catalog.StoredSQL) (plan.Scalar, error) {
+	if s.distrusts(t.Owner) {
+		return nil, errDistrusted(t)
+	}
 	return bind.StoredTriggerCondition(s.planContext(ctx, s.tx.catalog, "", nil), t, stored)
 }
 

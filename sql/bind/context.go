@@ -46,6 +46,11 @@ type Context struct {
 	// Rights returns the rights of a role, or of the current user if role is empty. If it is nil, no privileges are
 	// checked. With DescribeOnly, only the USAGE privilege on schemas is checked.
 	Rights func(ctx context.Context, role string) (*catalog.Rights, error)
+	// Distrusts, if set, reports whether the routines of an owner must not run as the current user. They are then not
+	// inlined.
+	Distrusts func(owner string) bool
+	// GuardsHistory, if set, is called if a policy or a view decides which old rows a historical read may see.
+	GuardsHistory func()
 	// LockPrivileges, if set, are required on every relation in place of those that the query needs. Any one of them is
 	// enough. LOCK TABLE of a view uses it.
 	LockPrivileges catalog.Privileges

@@ -147,7 +147,11 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 		}
 		return node, []*relation{r}, b.nameItemColumns(r, e)
 	case *catalog.View:
+		first := len(b.uses)
 		q, err := b.view(d, locksOf(s.locks, name))
+		if err == nil {
+			err = b.checkHistoricalView(d, b.uses[first:])
+		}
 		if err != nil {
 			return nil, nil, err
 		}

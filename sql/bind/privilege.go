@@ -156,6 +156,42 @@ func (b *binder) checkPrivileges() error {
 	return nil
 }
 
+// checkHistoricalView returns error 42501 if a view in a historical read shows rows that the user could not read
+// itself, and also reads a second table. That one may hold permissions that have since been deleted. uses are those of
+// the view's query.
+func (b *binder) checkHistoricalView(v *catalog.View, uses []*relationUse) error {
+	if b.c.Rights == nil || b.c.DescribeOnly {
+		return nil
+	}
+	user, err := b.c.Rights(b.ctx, "")
+	if err != nil || !user.IsHistorical() {
+		return err
+	}
+	tables, borrowed := 0, false
+	for _, u := range uses {
+		if u.relation.Kind() == catalog.ViewKind {
+			continue
+		}
+		tables++
+		t, isTable := u.relation.(*catalog.Table)
+		borrowed = borrowed || u.role != "" && (isTable && user.SubjectToRowSecurity(t) ||
+			user.RequireColumns(u.relation, catalog.MaySelect, u.selected) != nil)
+	}
+	if borrowed && tables > 1 {
+		return catalog.Denied(v).
+			WithDetail("A historical read of a view of several tables requires the privilege to read those tables.")
+	} else if borrowed {
+		b.guardHistory()
+	}
+	return nil
+}
+
+func (b *binder) guardHistory() {
+	if b.c.GuardsHistory != nil {
+		b.c.GuardsHistory()
+	}
+}
+
 // checkChildKeys requires SELECT on the primary keys that the ctid of an inheritance parent reveals, if they have
 // columns that the parent lacks.
 func (b *binder) checkChildKeys(u *relationUse, rights *catalog.Rights) error {

@@ -54,6 +54,9 @@ func (b *binder) inlinable(bound *types.Bound) (*catalog.Function, parser.Query,
 		return nil, nil, b.ctx.Err()
 	}
 	b.Charge(int64(len(statements[0].Text)))
+	if b.c.Distrusts != nil && b.c.Distrusts(f.Owner) {
+		return nil, nil, nil
+	}
 	// The result of a MySQL function is described by its body, so it is always inlined.
 	if q, ok := statements[0].AST.(parser.Query); ok && (bodyRulesOf(f).storesResult || b.Apply(plan.InlineFunction)) {
 		return f, q, nil

@@ -239,18 +239,12 @@ func (b *binder) policyCondition(
 		return condition, err
 	}
 	// In a historical read, the policy would also see old rows, and so honor permissions that have since been deleted.
-	// The session applies the same rule to the statements of the routines that the policy calls.
-	runsQueries := plan.AnyCall(condition, func(f *types.Bound) bool {
-		if f.Routine != nil {
-			f.Routine.InPolicy = true
-		}
-		return f.Routine == nil && f.RunsQueries
-	})
-	if runsQueries || len(b.uses) > uses {
+	if len(b.uses) > uses {
 		return nil, pgerror.Newf(pgerror.InsufficientPrivilege,
 			"permission denied for a historical read of table %q", s.table.Name).
 			WithDetail("A policy reads other rows, which may have changed since.")
 	}
+	b.guardHistory()
 	return condition, nil
 }
 

@@ -14,21 +14,13 @@ type Incremental struct {
 	AfterSnapshot bool `json:"-"`
 }
 
-// MaintainedViews lists the populated incremental views that read a table. The slice is
-// replaced, never changed in place.
+// MaintainedViews lists the incremental views that read a table, if they are populated or a writer has stopped them.
+// The slice is replaced, never changed in place.
 type MaintainedViews []ID
 
 // StoresAggregateStates reports whether t is an incremental view whose query aggregates. Its stored rows are then not
 // those of the query, and its primary key can contain NULLs.
 func (t *Table) StoresAggregateStates() bool { return t.Incremental != nil && t.Incremental.State != 0 }
-
-// MaintainedViews returns the populated incremental views of all databases, without the changes of x.
-func (x *Transaction) MaintainedViews() (ids []ID) {
-	for d := range x.base().byID.search(ofClass(maintainedClass)) {
-		ids = append(ids, d.Head().ID)
-	}
-	return ids
-}
 
 // RequireBaseColumns returns error 42501 unless the role may read the columns of t that a materialized view reads.
 func (r *Rights) RequireBaseColumns(view, t *Table) error {
@@ -43,12 +35,10 @@ func (r *Rights) RequireBaseColumns(view, t *Table) error {
 
 // MayReadBaseTables reports whether a role may read all that an incremental view reads. It takes no locks.
 func (x *Transaction) MayReadBaseTables(ctx context.Context, role string, view *Table) (bool, error) {
-	database, _ := x.peek(view.Database).(*Database)
-	roles, err := memberships(ctx, inDatabase{x, database}, role, true)
+	rights, err := x.Rights(ctx, role)
 	if err != nil {
 		return false, err
 	}
-	rights := &Rights{name: role, roles: roles}
 	for _, id := range view.Incremental.Tables {
 		if t, ok := x.peek(id).(*Table); ok && rights.RequireBaseColumns(view, t) != nil {
 			return false, nil
@@ -56,11 +46,3 @@ func (x *Transaction) MayReadBaseTables(ctx context.Context, role string, view *
 	}
 	return true, nil
 }
-
-// inDatabase resolves roles as in another database, which decides the member of pg_database_owner.
-type inDatabase struct {
-	Resolver
-	database *Database
-}
-
-func (r inDatabase) CurrentDatabase() *Database { return r.database }

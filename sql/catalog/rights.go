@@ -159,13 +159,6 @@ func (r *Rights) RequireUnchanged(d Descriptor) error {
 	return nil
 }
 
-// IsUnchanged reports whether an object of a historical transaction still exists under its name, and has not changed
-// so much that its present privileges do not apply.
-func (r *Rights) IsUnchanged(d Descriptor) bool {
-	now := r.current(d)
-	return now != nil && now.Head().Name == d.Head().Name
-}
-
 // Owns reports whether the role has the privileges of an object's owner.
 func (r *Rights) Owns(d Descriptor) bool {
 	if r.Superuser() {

@@ -38,9 +38,8 @@ const (
 	databaseClass
 	roleClass
 	danglingClass
-	guardedClass    // tables that are Guarded, in all databases
-	maintainedClass // populated incremental views, in all databases
-	typedClass      // descriptors with user-defined types, in all databases
+	guardedClass // tables that are Guarded, in all databases
+	typedClass   // descriptors with user-defined types, in all databases
 )
 
 // WithOID selects the descriptor that has an OID or contains an object with it, such as an index, a constraint, a
@@ -225,9 +224,6 @@ func indexEntriesOf(d Descriptor) []indexEntry {
 	}
 	if isDangling(d) {
 		add(database, Dangling())
-	}
-	if t, ok := d.(*Table); ok && t.Incremental != nil && !t.Unpopulated {
-		add(0, ofClass(maintainedClass))
 	}
 	if h.Guarded {
 		add(0, ofClass(guardedClass))

@@ -113,8 +113,11 @@ func (in *Inspector) hasFixedPrivilege(ctx context.Context, check types.Privileg
 		return true, nil
 	}
 	d, err := in.sharedObject(ctx, check.Role)
-	role, ok := d.(*catalog.Role)
-	return ok && role.Superuser, err
+	if d == nil || err != nil {
+		return false, err
+	}
+	rights, err := in.session.Catalog().Rights(ctx, d.Head().Name)
+	return err == nil && rights.Superuser(), err
 }
 
 // checkedPrivileges returns the privileges on the object or the columns that a privilege check asks about.
@@ -135,20 +138,24 @@ func checkedPrivileges(
 }
 
 // hasRole implements pg_has_role. MEMBER asks whether r may SET ROLE to the other role, and USAGE whether it inherits
-// that role's privileges.
+// that role's privileges. A historical transaction gets the present answer.
 func (in *Inspector) hasRole(
 	ctx context.Context, r *catalog.Role, of string, check types.PrivilegeCheck,
 ) (bool, error) {
-	rights, err := in.session.Catalog().Rights(ctx, r.Name)
-	has := r.Superuser
+	now, err := in.session.Catalog().PresentSchema(ctx)
+	if err != nil {
+		return false, err
+	}
+	rights, err := now.Rights(ctx, r.Name)
+	has := err == nil && rights.Superuser()
 	for i := 0; i < len(check.Privileges) && !has && err == nil; i++ {
 		switch {
 		case i < len(check.WithGrant) && check.WithGrant[i]:
-			has, err = catalog.IsAdmin(ctx, in.session.Catalog(), r.Name, of)
+			has, err = catalog.IsAdmin(ctx, now, r.Name, of)
 		case check.Privileges[i] == "USAGE":
 			has = rights.Has(of)
 		default:
-			has, err = catalog.IsMember(ctx, in.session.Catalog(), r.Name, of)
+			has, err = catalog.IsMember(ctx, now, r.Name, of)
 		}
 	}
 	return has, err

@@ -142,24 +142,11 @@ func (env *Env) requireBasePrivileges(ctx context.Context, view *catalog.Table) 
 	return nil
 }
 
-// StopUnauthorizedViews empties the incremental views of all databases whose owners may no longer read their tables,
-// and ends their maintenance until the next REFRESH. Their indexes and statistics would otherwise go on revealing the
-// changes of those tables. It must be called after each schema change. filled lists the views that the transaction has
-// populated.
-func (env *Env) StopUnauthorizedViews(ctx context.Context, filled []catalog.ID) error {
-	for _, id := range append(env.catalog.MaintainedViews(), filled...) {
-		r, err := env.catalog.Unlocked().RelationByID(ctx, id)
-		view, ok := r.(*catalog.Table)
-		if ok && err == nil && !view.Unpopulated {
-			if ok, err = env.catalog.MayReadBaseTables(ctx, view.Owner, view); !ok && err == nil {
-				err = env.rebuildIncremental(ctx, view, false)
-			}
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+// StopView empties an incremental view, in place of a change that its owner may not see, and ends its maintenance until
+// the next REFRESH. The view stays listed in its tables, whose other writers would otherwise have to be locked out.
+func (env *Env) StopView(ctx context.Context, view *catalog.Table) error {
+	_, err := env.emptyIncremental(ctx, view, false)
+	return err
 }
 
 // rebuildIncremental empties a view. If populate is set, it fills the view and has it maintained from now on.
@@ -252,7 +239,7 @@ func (env *Env) checkGroups(
 func (env *Env) eachMaintainedView(ctx context.Context, t *catalog.Table, change func(*catalog.Table) error) error {
 	for _, id := range t.MaintainedViews {
 		r, err := env.catalog.Unlocked().RelationByID(ctx, id)
-		if view, ok := r.(*catalog.Table); ok && err == nil { // It can be dropped without a lock on the table.
+		if view, ok := r.(*catalog.Table); ok && err == nil && !view.Unpopulated { // It may be dropped or stopped.
 			err = change(view)
 		}
 		if err != nil {
@@ -273,6 +260,10 @@ func (env *Env) truncateViews(ctx context.Context, t *catalog.Table) error {
 // rebuildViews computes the views of a rewritten table again, because they identify its rows by their primary keys.
 func (env *Env) rebuildViews(ctx context.Context, t *catalog.Table) error {
 	return env.eachMaintainedView(ctx, t, func(view *catalog.Table) error {
-		return env.rebuildIncremental(ctx, view, true)
+		may, err := env.catalog.MayReadBaseTables(ctx, view.Owner, view)
+		if err != nil {
+			return err
+		}
+		return env.rebuildIncremental(ctx, view, may)
 	})
 }

@@ -38,8 +38,6 @@ type RoutineCall struct {
 	Columns []Field
 	// Exempt is set if the caller needs no privilege on the function, as for the support functions of an aggregate.
 	Exempt bool
-	// InPolicy is set for a call in a policy of a historical read. The function may then read no relation.
-	InPolicy bool
 }
 
 // TriggerEvent tells a trigger function why it was called. PL/pgSQL shows it as NEW, OLD and the TG_ variables.

@@ -334,7 +334,8 @@ func (r *rightsRun) judge(t *testing.T, calls map[call]bool, user, expected stri
 		case strings.HasPrefix(c.place, "hostile"):
 			allowed = false
 		case c.place == "captured": // As in PostgreSQL, a superuser's search path also applies to the keeper's code.
-			allowed = c.role == user && user == expected || c.role == keeper && user == admin
+			allowed = c.role == user && user == expected || c.role == keeper && user == admin ||
+				c.role == keeper && strings.HasPrefix(p.statement, "cairn import") // The keeper has set that path.
 		case c.place == "event trigger":
 			allowed = c.role == user
 		case byOwner(c.place), c.place == "deferred exclusion" && slices.ContainsFunc(placesIn(p.reaches), byOwner):
