@@ -74,9 +74,10 @@ func (env *Env) changePublished(
 func (env *Env) setMembership(
 	ctx context.Context, d catalog.Descriptor, p *catalog.Publication, m *catalog.Membership,
 ) error {
+	publication := p.OID // The change may be applied again after p has been removed from its list.
 	return env.objects.amend(ctx, d, func(d catalog.Descriptor) error {
 		list := catalog.MembershipsOf(d)
-		*list = slices.DeleteFunc(*list, func(old catalog.Membership) bool { return old.Publication == p.OID })
+		*list = slices.DeleteFunc(*list, func(old catalog.Membership) bool { return old.Publication == publication })
 		if m != nil {
 			*list = append(*list, *m)
 		}
