@@ -84,6 +84,8 @@ func (in *Inspector) describeUnlisted(ctx context.Context, d catalog.Descriptor,
 		return "event trigger " + name, nil
 	case name != "" && a.Class == catalog.PgPublication:
 		return "publication " + name, nil
+	case name != "" && a.Class == catalog.PgTrigger && isTable:
+		return "trigger " + name + " on " + whole, nil
 	case name != "" && a.Class == catalog.PgConstraint && isTable:
 		return "constraint " + name + " on " + whole, nil
 	case a.Class == catalog.PgPublicationRel || a.Class == catalog.PgPublicationNamespace:

@@ -206,7 +206,10 @@ func (c *tableChange) defineIndex(
 		return ix, nil, pgerror.Unsupported("a hash-sharded exclusion constraint")
 	}
 	ix.Stored, err = c.includedColumns(s.Including)
-	return ix, append(names, s.Including...), err
+	for _, name := range s.Including {
+		names = append(names, unusedName(names, name))
+	}
+	return ix, names, err
 }
 
 // indexKey returns the key column for an element of an index, and its name.

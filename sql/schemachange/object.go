@@ -221,7 +221,7 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 		return err
 	case to.IsTemporary() || from != nil && from.IsTemporary():
 		return pgerror.New(pgerror.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
-	case to.ID == o.schema:
+	case to.ID == o.schema && o.holder.Kind() != catalog.SequenceKind: // An owned one is refused even then.
 		return nil
 	}
 	return objectKinds[s.Kind].move(env, ctx, o, to)

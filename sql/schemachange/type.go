@@ -70,6 +70,11 @@ func refuseRowType(d catalog.Descriptor) error {
 }
 
 func (env *Env) renameType(ctx context.Context, o object, s *parser.Rename) error {
+	if t := o.holder.(*catalog.Type); s.NewName == t.Name && t.Form == catalog.CompositeForm {
+		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", t.Name)
+	} else if s.NewName == t.Name && t.Form != catalog.RowForm {
+		return duplicateOf(t)
+	}
 	return env.moveType(ctx, o.holder.(*catalog.Type), s.NewName, nil)
 }
 

@@ -35,3 +35,11 @@ SELECT to_tsvector('hidden.f', 'a');
 SELECT 'hidden.t'::regclass;
 RESET ROLE;
 DROP ROLE stored_targets_guest;
+
+-- Dropping a publication leaves the members of the others.
+\set VERBOSITY terse
+SET client_min_messages = error;
+CREATE PUBLICATION first FOR TABLE u;
+CREATE PUBLICATION second FOR TABLE u;
+DROP PUBLICATION first;
+SELECT pubname, tablename FROM pg_publication_tables;
