@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -101,25 +102,48 @@ func checkUnused(e *engine.Engines) error {
 // dataEntries returns the names of the files and directories that hold a store's data, apart from its identity.
 func dataEntries() []string { return append(engine.Entries(), recoveryFile) }
 
-// makePrivate revokes the permissions of the group and of others on a store's directory. It leaves the directory alone
-// if it also contains other files, or if another user owns it, as is common for the mount point of a volume.
+// makePrivate revokes the permissions of the group and of others on the entries of a store, which a copy of a store
+// may have. It does the same for the store's directory, unless that also contains other files.
 func makePrivate(dir string) error {
 	own := append(dataEntries(), identityFile, identityCopy, salvageDir, "ballast", "incoming", "temporary")
-	own = append(append(own, "lost+found"), encryption.KeyringFiles()...)
+	own = append(own, encryption.KeyringFiles()...)
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err
 	}
+	shared := false
 	for _, entry := range entries {
-		if name := entry.Name(); !slices.Contains(own, name) && !strings.HasPrefix(name, damagedPrefix) {
-			return nil
+		if name := entry.Name(); !slices.Contains(own, name) {
+			shared = shared || name != "lost+found" && !strings.HasPrefix(name, damagedPrefix)
+			continue
+		}
+		err := filepath.WalkDir(filepath.Join(dir, entry.Name()), func(path string, _ fs.DirEntry, err error) error {
+			if err == nil {
+				err = restrictToOwner(path)
+			}
+			// Another process may be running with the store. Opening the store reports that.
+			if errors.Is(err, fs.ErrNotExist) {
+				return nil
+			}
+			return err
+		})
+		if err != nil {
+			return err
 		}
 	}
-	info, err := os.Stat(dir)
+	if shared {
+		return nil
+	}
+	return restrictToOwner(dir)
+}
+
+// restrictToOwner leaves a file alone if another user owns it, as is common for the mount point of a volume.
+func restrictToOwner(path string) error {
+	info, err := os.Stat(path)
 	if err != nil || info.Mode().Perm()&^engine.DirMode == 0 {
 		return err
 	}
-	if err := os.Chmod(dir, info.Mode().Perm()&engine.DirMode); !errors.Is(err, fs.ErrPermission) {
+	if err := os.Chmod(path, info.Mode().Perm()&engine.DirMode); !errors.Is(err, fs.ErrPermission) {
 		return err
 	}
 	return nil

@@ -2,7 +2,6 @@ package access
 
 import (
 	_ "embed"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -133,19 +132,6 @@ func ClassOf(t *catalog.Table, ix *catalog.Index, position int) *Class {
 		return MethodOf(ix).Class(key.Class)
 	}
 	return MethodOf(ix).DefaultClass(t.Columns[key.Column-1].Type)
-}
-
-// ExtensionClasses returns the distinct operator classes of an index that belong to extensions.
-func ExtensionClasses(t *catalog.Table, ix *catalog.Index) (classes []*Class) {
-	for i, key := range ix.Columns {
-		if ix.IsOrdered() && key.Class == "" {
-			continue // Any extension is that of the column's type.
-		}
-		if c := ClassOf(t, ix, i); c != nil && c.Extension != "" && !slices.Contains(classes, c) {
-			classes = append(classes, c)
-		}
-	}
-	return classes
 }
 
 // A codec computes the terms for the values of one type. It has no mutable state.

@@ -43,11 +43,6 @@ func (t *Table) PolicyNamed(name string) *Policy {
 	return nil
 }
 
-// RemovePolicy removes a policy from a table, which must be a clone.
-func (t *Table) RemovePolicy(name string) {
-	t.Policies = slices.DeleteFunc(t.Policies, func(p Policy) bool { return p.Name == name })
-}
-
 // SubjectToRowSecurity reports whether row-level security limits the rows of a table that the role may use.
 func (r *Rights) SubjectToRowSecurity(t *Table) bool {
 	t = r.currentTable(t)

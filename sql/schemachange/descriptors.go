@@ -119,14 +119,6 @@ func (ds *descriptors) schemaName(id catalog.ID) string {
 	return s.Name
 }
 
-func (ds *descriptors) schemaOfTable(ctx context.Context, id catalog.ID) catalog.ID {
-	t, err := ds.catalog.Unlocked().TableByID(ctx, id)
-	if err != nil {
-		return 0
-	}
-	return t.Schema
-}
-
 func (ds *descriptors) tableName(ctx context.Context, id catalog.ID) string {
 	r, err := ds.catalog.RelationByID(ctx, id)
 	if err != nil || r == nil {

@@ -302,6 +302,8 @@ func (env *Env) findDropped(ctx context.Context, s *parser.Drop, n parser.Object
 	case s.KeepDependentViews && s.IfExists && (code == pgerror.WrongObjectType || err == nil && o.holder == nil):
 		env.report.notice(pgerror.SuccessfulCompletion, "%q is not %s, skipping", n.Name.Name, withArticle(n.Kind))
 		return object{}, nil
+	case isRelation && code == pgerror.WrongObjectType && o.ID < catalog.FirstUserID:
+		return o, env.requireOwnerOf(ctx, o) // Many system views are tables in Cairn.
 	case isRelation && code == pgerror.WrongObjectType:
 		got := o.relationKind()
 		if catalog.IsGraph(o.holder) {

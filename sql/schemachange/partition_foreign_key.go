@@ -190,15 +190,6 @@ func (ds *descriptors) removeDerivedKeys(ctx context.Context, f catalog.ForeignK
 	return err
 }
 
-// originalKey returns the foreign key from which f was derived for a referenced partition, or else f.
-func (ds *descriptors) originalKey(ctx context.Context, f catalog.ForeignKey) (catalog.ForeignKey, error) {
-	t, err := ds.catalog.TableByID(ctx, f.Table)
-	for err == nil && f.ToPartition {
-		f = *keyWithOID(t.ForeignKeys, f.Parent)
-	}
-	return f, err
-}
-
 // passOnDeferral applies ALTER CONSTRAINT to the copies of a foreign key of t.
 func (env *Env) passOnDeferral(ctx context.Context, t *catalog.Table, f catalog.ForeignKey) error {
 	if t != nil && f.Parent != 0 {

@@ -202,22 +202,6 @@ func (env *Env) inheritConstraintIndex(
 	})
 }
 
-// checkDropIndex returns an error if DROP INDEX names an index that is attached to another, or a partitioned index
-// with CONCURRENTLY.
-func (env *Env) checkDropIndex(ctx context.Context, t *catalog.Table, ix *catalog.Index, concurrently bool) error {
-	if concurrently && t.IsPartitioned() {
-		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot drop partitioned index %q concurrently", ix.Name)
-	}
-	if ix.Parent == 0 {
-		return nil
-	}
-	parent, err := env.catalog.TableByID(ctx, t.Parents[0])
-	if err != nil {
-		return err
-	}
-	return requiredBy("index "+quote(ix.Name), "index "+quote(parent.IndexWithOID(ix.Parent).Name))
-}
-
 // attachIndex implements ALTER INDEX ATTACH PARTITION for the index ix of parent.
 func (env *Env) attachIndex(
 	ctx context.Context, parent *catalog.Table, ix *catalog.Index, name parser.TableName,

@@ -258,7 +258,3 @@ func (env *Env) checkMembers(ctx context.Context, p *catalog.Publication) error 
 	}
 	return err
 }
-
-func (env *Env) describeMembership(ctx context.Context, t *catalog.Table, p catalog.Publication) string {
-	return "publication of " + env.objects.describe(ctx, t) + " in publication " + p.Name
-}
