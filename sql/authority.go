@@ -200,18 +200,20 @@ func (s *Session) distrustedAuthor(
 	return "", nil
 }
 
-// checkJobWrites returns error 42501 if a job would write to a distrusted table with expressions that need not be
-// immutable. Unlike routines, they are a part of the plan, and cannot run as their owner. Defaults, domains and rules
-// matter only if the statement has named the table.
+// checkJobWrites returns error 42501 if a job would write to a distrusted table with expressions. Unlike routines,
+// they are a part of the plan, and cannot run as their owner. Defaults, domains and rules matter only if the statement
+// has named the table.
 func (s *Session) checkJobWrites(tables []*catalog.Table, uses []catalog.TableUse, named bool) error {
 	if !s.request.forJob {
 		return nil
 	}
 	hasCondition := func(g catalog.Trigger) bool { return g.When != "" }
+	isComputed := func(c catalog.Column) bool { return !c.Dropped && (c.Computed != "" || c.Generated != "") }
 	hasCode := func(c catalog.Column) bool { return !c.Dropped && (c.Default != "" || c.Type.HasDomain()) }
 	for _, t := range tables {
 		if slices.Contains(uses, catalog.TableUse{ID: t.ID, Mode: catalog.RowExclusive}) && s.distrusts(t.Owner) &&
 			(len(t.Checks) > 0 || slices.ContainsFunc(t.Triggers, hasCondition) ||
+				slices.ContainsFunc(t.Columns, isComputed) ||
 				named && (len(t.Rules) > 0 || slices.ContainsFunc(t.Columns, hasCode))) {
 			return errDistrusted(t)
 		}

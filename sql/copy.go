@@ -129,7 +129,7 @@ func (s *Session) copyRows(
 	build := func(r catalog.Resolver, t *catalog.Table) (*plan.Plan, error) {
 		c := s.planContext(ctx, r, text, nil)
 		if authorized {
-			c.Rights = nil
+			c.Authorized = t.ID
 		}
 		return planner.BuildCopyFrom(c, t, columns, n.Where)
 	}

@@ -158,7 +158,8 @@ func (n *nestedStatement) ensurePlan(
 	if err := s.openSchema(ctx); err != nil {
 		return nil, err
 	}
-	if p := n.plan; p.isValid(s, v, want) && p.simple == nil {
+	// Whether old rows may be read is decided during planning, and depends on the earlier statements.
+	if p := n.plan; p.isValid(s, v, want) && p.simple == nil && !s.tx.guardsHistory && !s.frame.borrowed {
 		if ok, err := s.tx.catalog.LockStatementTables(ctx, p.cached.tables, p.cached.uses); ok || err != nil {
 			return p, err
 		}

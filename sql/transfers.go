@@ -134,7 +134,7 @@ func (t transferSession) Load(
 		return 0, err
 	}
 	c := t.s.planContext(ctx, t.s.tx.catalog, "", nil)
-	c.Rights = nil // A superuser has asked for the rows.
+	c.Authorized = table.ID // A superuser has asked for the rows.
 	insert, err := planner.BuildCopyFrom(c, table, columns, nil)
 	if err != nil {
 		return 0, err

@@ -46,8 +46,10 @@ type Context struct {
 	// Rights returns the rights of a role, or of the current user if role is empty. If it is nil, no privileges are
 	// checked. With DescribeOnly, only the USAGE privilege on schemas is checked.
 	Rights func(ctx context.Context, role string) (*catalog.Rights, error)
-	// Distrusts, if set, reports whether the routines of an owner must not run as the current user. They are then not
-	// inlined.
+	// Authorized is a table to which neither privileges nor policies apply, or 0.
+	Authorized catalog.ID
+	// Distrusts, if set, reports whether the code of an owner must not run as the current user. Its routines are then
+	// not inlined, and the expressions of its domains and parameters are refused (42501).
 	Distrusts func(owner string) bool
 	// GuardsHistory, if set, is called if a policy or a view decides which old rows a historical read may see.
 	GuardsHistory func()

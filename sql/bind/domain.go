@@ -96,6 +96,11 @@ func (b *binder) addConstraints(d *plan.DomainValue) error {
 		b.dependOnDescriptor(domain)
 		d.NotNull = d.NotNull || domain.NotNull
 		checks := domain.Checks
+		if len(checks) > 0 || domain.Default != "" { // A default is converted to its domain too.
+			if err := b.requireTrusted(domain); err != nil {
+				return err
+			}
+		}
 		if b.validatedOnly {
 			checks = slices.DeleteFunc(slices.Clone(checks), func(k catalog.Check) bool { return k.NotValid })
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 )
 
@@ -116,6 +117,9 @@ func (b *binder) checkPrivileges() error {
 		return nil
 	}
 	for _, u := range b.uses {
+		if u.relation.Head().ID == b.c.Authorized {
+			continue
+		}
 		if u.role != "" {
 			user, err := b.c.Rights(b.ctx, "")
 			if err == nil {
@@ -222,6 +226,17 @@ func (b *binder) require(d catalog.Descriptor, need catalog.Privileges) error {
 		return err
 	}
 	return rights.Require(d, need)
+}
+
+// requireTrusted returns error 42501 if the expressions of an object must not be evaluated as the current user.
+func (b *binder) requireTrusted(d catalog.Descriptor) error {
+	if owner := d.Head().Owner; b.c.Distrusts != nil && b.c.Distrusts(owner) {
+		return pgerror.Newf(pgerror.InsufficientPrivilege, "a job cannot evaluate the expressions of %s as a superuser",
+			catalog.Describe(d)).
+			WithDetail("The job works for a superuser's table, but this object belongs to role %q.", owner).
+			WithHint("Give the objects the same owner.")
+	}
+	return nil
 }
 
 // requireSchema checks the USAGE privilege on the named schema, if it exists. The names in stored SQL were checked when

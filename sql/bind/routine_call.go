@@ -132,7 +132,7 @@ func (b *binder) routineArguments(
 	for i, t := range bound.Args {
 		switch from := bound.Order[i]; {
 		case from < 0:
-			arguments[i], err = b.defaultArgument(parameters[i], t)
+			arguments[i], err = b.defaultArgument(bound, parameters[i], t)
 		case bound.Collected > 0 && i == len(arguments)-1:
 			array := &plan.ArrayOf{T: t, Elements: make([]plan.Scalar, bound.Collected)}
 			for k := 0; k < bound.Collected && err == nil; k++ {
@@ -179,7 +179,14 @@ func (b *binder) asParameterBy(
 }
 
 // defaultArgument binds the default of a parameter that a call omits.
-func (b *binder) defaultArgument(p catalog.Parameter, t *types.T) (plan.Scalar, error) {
+func (b *binder) defaultArgument(call *types.Bound, p catalog.Parameter, t *types.T) (plan.Scalar, error) {
+	f, err := catalog.DefinitionByOID[*catalog.Function](b.ctx, b.c.Resolver, call.OID)
+	if err == nil {
+		err = b.requireTrusted(f)
+	}
+	if err != nil {
+		return nil, err
+	}
 	stored := b.expand(p.Default)
 	e, err := b.c.ParseExpression(stored.text)
 	if err != nil {

@@ -35,7 +35,7 @@ type rowSecurity struct {
 // secure sets u.security if u is a use of a table whose rows are restricted for its role.
 func (b *binder) secure(u *relationUse) error {
 	t, ok := u.relation.(*catalog.Table)
-	if !ok || b.c.Rights == nil || b.c.DescribeOnly || b.asWritten {
+	if !ok || t.ID == b.c.Authorized || b.c.Rights == nil || b.c.DescribeOnly || b.asWritten {
 		return nil
 	}
 	rights, err := b.c.Rights(b.ctx, u.role)

@@ -36,7 +36,7 @@ type Graph struct {
 	used     []ID
 	// added has results of addedEdges for the descriptors of schema, by their older version.
 	added map[Descriptor][]Dependency
-	err      error
+	err   error
 }
 
 // Graph returns the dependency graph. changed is a clone that the caller is about to store, or nil.
@@ -227,6 +227,9 @@ func (x *Transaction) noteStored(id ID) {
 // checkDependencies returns a retryable error if a concurrent transaction has violated a reliance. latest is the newest
 // committed schema, which cannot change because x has locked the schema epoch.
 func (x *Transaction) checkDependencies(ctx context.Context, latest *snapshot) error {
+	if len(x.changes.reliances) == 0 {
+		return nil
+	}
 	g := x.graphAt(ctx, latest, nil)
 	gained, checked := map[*snapshot]map[Address]ID{}, map[ID]bool{}
 	for _, r := range x.changes.reliances {
@@ -402,7 +405,8 @@ func (g *Graph) keepsTypes(user Descriptor, oids []ID, older *snapshot, seen map
 func (g *Graph) checkEdges() error {
 	for id, d := range g.x.changes.descriptors.all() {
 		all := []Descriptor{d}
-		if old := g.schema.byID.get(id); old != nil && old.Kind() != SchemaKind && old.Kind() != RoleKind {
+		if old := g.schema.byID.get(id); old != nil && old.Kind() != SchemaKind && old.Kind() != RoleKind &&
+			!keepsParts(old, d) {
 			all = append(all, g.find(Mentioning(id), Mentioning(RowTypeID(id)))...)
 		}
 		for _, d := range all {
@@ -417,6 +421,19 @@ func (g *Graph) checkEdges() error {
 		}
 	}
 	return nil
+}
+
+// keepsParts reports whether d, which may be nil, has all the objects and columns of its earlier version.
+func keepsParts(old, d Descriptor) bool {
+	if d == nil {
+		return false
+	}
+	lost := map[ID]bool{}
+	visitParts(old, func(oid ID, _ string) { lost[oid] = true })
+	visitParts(d, func(oid ID, _ string) { delete(lost, oid) })
+	return len(lost) == 0 && !slices.ContainsFunc(columnsOf(old), func(c Column) bool {
+		return !c.Dropped && ColumnOf(d, c.ID) == nil
+	})
 }
 
 func (g *Graph) isIndexed(d Descriptor, on Address) bool {

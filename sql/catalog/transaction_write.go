@@ -209,6 +209,7 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 			return err
 		}
 	}
+	onlyFence := d == old
 	d = Clone(d)
 	h := d.Head()
 	h.Fence = fence
@@ -267,7 +268,9 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 	for _, n := range taken {
 		x.changes.names.set(n, h.ID)
 	}
-	x.noteStored(h.ID)
+	if !onlyFence {
+		x.noteStored(h.ID)
+	}
 	x.shared = x.shared || !x.IsTemporary(d)
 	h.Uncommitted = true
 	err = x.TypeSet().attachInPlace(d)

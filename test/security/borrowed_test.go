@@ -54,6 +54,15 @@ func (n target) importsLendNothing(t *testing.T) {
 	sqltest.Script(t, c, `TABLE audit UNION ALL SELECT who FROM signed -> (guest;guest;guest)
 		ALTER TABLE mine ADD CHECK (NOT pg_cancel_backend(0)) -> ALTER TABLE`)
 	load("events", "cannot evaluate the expressions")
+	ends(t, c.PgConn(), "", `CREATE FUNCTION locked() RETURNS int RETURN 1; REVOKE ALL ON FUNCTION locked FROM PUBLIC;
+		SET ROLE guest; ALTER TABLE mine DROP CONSTRAINT mine_check; CREATE INDEX ON mine ((id + 1));
+		CREATE DOMAIN theirs AS int CHECK (NOT pg_cancel_backend(0)); CREATE TABLE own (id int, v int DEFAULT locked());
+		CREATE FUNCTION greet(who name DEFAULT current_user) RETURNS name RETURN who; RESET ROLE;
+		CREATE TABLE typed (id theirs); CREATE TABLE greeted (id int, who name DEFAULT greet())`)
+	for _, table := range []string{"events", "typed", "greeted"} {
+		load(table, "cannot evaluate the expressions")
+	}
+	load("own", "permission denied for function locked")
 }
 
 func (n target) oldRowsGrantNothing(t *testing.T) {
@@ -83,6 +92,13 @@ func (n target) oldRowsGrantNothing(t *testing.T) {
 	ends(t, c.PgConn(), "", "DELETE FROM acl; REVOKE readers FROM guest", "SET ROLE guest")
 	for relation, want := range wanted {
 		sqltest.Script(t, c, "SELECT * FROM "+relation+" AS OF SYSTEM TIME '"+then+"' -> "+want)
+	}
+	// A plan from before the use of the policy must not read the old rows either.
+	for relation, want := range wanted {
+		if want == "42501" && relation[0] == 't' {
+			ends(t, c.PgConn(), "", "BEGIN AS OF SYSTEM TIME '"+then+"'", "SELECT ok(1, 1)")
+			sqltest.Script(t, c, "SELECT * FROM "+relation+" -> 42501\nROLLBACK -> ROLLBACK")
+		}
 	}
 }
 
