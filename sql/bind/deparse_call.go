@@ -166,6 +166,8 @@ func (d *deparser) functionName(f *types.Bound) string {
 		return nameReference(catalog.PgProc, f.OID) + "." + types.QuoteIdentifier(f.Name)
 	case f.OID.IsOfExtension():
 		return d.userObjectName(f.OID, types.QuoteIdentifier(f.Name))
+	case slices.Contains(types.CairnFunctions(f.Name), f.Overload):
+		return types.CairnSchema + "." + types.QuoteIdentifier(f.Name)
 	case d.session != nil && isFunctionHidden(d.session, f):
 		return catalog.PgCatalogSchemaName + "." + types.QuoteIdentifier(f.Name)
 	}

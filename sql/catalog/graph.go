@@ -230,10 +230,14 @@ func (x *Transaction) checkDependencies(ctx context.Context, latest *snapshot) e
 	if len(x.changes.reliances) == 0 {
 		return nil
 	}
+	// The reliances are in the order of their schemas, and usually no other transaction has changed the oldest.
+	oldest := x.changes.reliances[0].schema
+	isCurrent := oldest != nil && x.hasOnlyFenced(oldest, latest)
 	g := x.graphAt(ctx, latest, nil)
 	gained, checked := map[*snapshot]map[Address]ID{}, map[ID]bool{}
 	for _, r := range x.changes.reliances {
-		if r.schema != nil && r.schema.epoch == latest.epoch || checked[r.stored] {
+		if r.schema != nil && (r.schema.epoch == latest.epoch || isCurrent && r.schema.epoch >= oldest.epoch) ||
+			checked[r.stored] {
 			continue
 		}
 		if r.stored != 0 {
@@ -266,6 +270,14 @@ func (x *Transaction) checkDependencies(ctx context.Context, latest *snapshot) e
 		return cmp.Or(g.checkEdges(), g.Err())
 	}
 	return g.Err()
+}
+
+// hasOnlyFenced reports whether two committed schemas differ in nothing but the fences of x.
+func (x *Transaction) hasOnlyFenced(older, latest *snapshot) bool {
+	return !slices.ContainsFunc(latest.changedSince(older), func(id ID) bool {
+		fenced, ok := x.fenced[id]
+		return !ok || versionOf(latest.byID.get(id)) != fenced || versionOf(older.byID.get(id)) != fenced-1
+	})
 }
 
 // haveSameDefinition reports whether two versions of a descriptor differ at most in their headers. old may be nil.

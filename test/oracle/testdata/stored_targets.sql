@@ -43,3 +43,4 @@ CREATE PUBLICATION first FOR TABLE u;
 CREATE PUBLICATION second FOR TABLE u;
 DROP PUBLICATION first;
 SELECT pubname, tablename FROM pg_publication_tables;
+DROP PUBLICATION second;
