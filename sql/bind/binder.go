@@ -75,6 +75,8 @@ type binder struct {
 	// role is the role whose privileges apply to the references, or "" for the current user.
 	stored, own *storedSQL
 	role        string
+	// distrusted is the view that is being expanded if Context.Distrusts its owner, and otherwise nil.
+	distrusted *catalog.View
 	// uses are the statement's references to relations.
 	uses []*relationUse
 	// policyTables are the tables whose policies are being bound, the outermost first.

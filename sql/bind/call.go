@@ -233,7 +233,7 @@ func (b *binder) resolveCall(
 		arguments, err := b.functionArguments(e, bound, values, at)
 		return arguments, bound, err
 	}
-	if err := b.refuseJSONCasts(bound, values, e.Position); err != nil {
+	if err := cmp.Or(b.checkLentCall(bound, nil), b.refuseJSONCasts(bound, values, e.Position)); err != nil {
 		return nil, nil, err
 	}
 	if texts, err := b.withDefinedTextCasts(bound, values); err != nil {

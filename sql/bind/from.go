@@ -339,7 +339,12 @@ func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 	if err != nil {
 		return nil, err
 	}
+	outer := b.distrusted
+	if b.c.Distrusts != nil && b.c.Distrusts(v.Owner) {
+		b.distrusted = v
+	}
 	q, err := b.storedQuery(v.Query, roleOf(v), queryOptions{locks: locks})
+	b.distrusted = outer
 	leave()
 	if err != nil {
 		return nil, err

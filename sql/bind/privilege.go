@@ -7,6 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // relationUse is one reference to a table, view or sequence, with the privileges that it requires. It corresponds to
@@ -235,6 +236,18 @@ func (b *binder) requireTrusted(d catalog.Descriptor) error {
 			catalog.Describe(d)).
 			WithDetail("The job works for a superuser's table, but this object belongs to role %q.", owner).
 			WithHint("Give the objects the same owner.")
+	}
+	return nil
+}
+
+// checkLentCall returns error 42501 if a distrusted view calls a function that could act with the current user's
+// rights. f is nil for a built-in function.
+func (b *binder) checkLentCall(call *types.Bound, f *catalog.Function) error {
+	switch {
+	case b.distrusted == nil:
+	case f == nil && (call.Volatility == 'v' || call.RunsQueries),
+		f != nil && f.Volatility != 'i' && !f.SecurityDefiner && !b.c.Distrusts(f.Owner):
+		return b.requireTrusted(b.distrusted)
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -120,7 +121,7 @@ func (b *binder) routineOf(bound *types.Bound) (*catalog.Function, error) {
 	if b.c.DescribeOnly {
 		return f, nil
 	}
-	return f, b.require(f, catalog.MayExecute)
+	return f, cmp.Or(b.require(f, catalog.MayExecute), b.checkLentCall(bound, f))
 }
 
 // routineArguments returns the argument for each of the parameters of a user-defined routine. values are the arguments

@@ -19,6 +19,9 @@ func (b *binder) supportFunction(oid types.OID, args []*types.T, role string) (*
 		return nil, err
 	}
 	bound, err := types.ResolveAmong([]*types.Overload{declared}, declared.Name, args, nil, declared.Variadic)
+	if err == nil {
+		err = b.checkLentCall(bound, f)
+	}
 	if err != nil || f == nil {
 		return bound, err
 	}

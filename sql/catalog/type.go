@@ -125,13 +125,13 @@ func (t *Type) Contains(id ID) bool {
 
 // ContainsItself reports whether an attribute of t contains t at any depth, which a schema change must not allow.
 func (t *Type) ContainsItself() bool {
-	var contains func(part *types.T) bool
-	contains = func(part *types.T) bool {
-		return part.OID == types.OID(t.ID) || part.Elem != nil && contains(part.Elem) ||
-			part.Subtype != nil && contains(part.Subtype) ||
-			slices.ContainsFunc(part.Fields, func(f types.Field) bool { return contains(f.Type) })
-	}
-	return slices.ContainsFunc(t.T().Fields, func(f types.Field) bool { return contains(f.Type) })
+	return slices.ContainsFunc(t.T().Fields, func(f types.Field) bool { return t.IsPartOf(f.Type) })
+}
+
+// IsPartOf reports whether whole is t or contains it at any depth.
+func (t *Type) IsPartOf(whole *types.T) bool {
+	return whole != nil && (whole.OID == types.OID(t.ID) || t.IsPartOf(whole.Elem) || t.IsPartOf(whole.Subtype) ||
+		slices.ContainsFunc(whole.Fields, func(f types.Field) bool { return t.IsPartOf(f.Type) }))
 }
 
 // ValueTable returns the table against which a domain's checks are bound. Its only column is named value.

@@ -218,6 +218,13 @@ func (a *alteration) refuseAlterType(ctx context.Context, column *catalog.Column
 		// The rewrite converts the values that the table had before the statement.
 		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter type of column %q twice", column.Name)
 	}
+	row, err := env.typeOf(ctx, t)
+	if err != nil {
+		return err
+	}
+	if row.IsPartOf(to) {
+		return selfContained(row)
+	}
 	if err := env.refuseRetyping(ctx, t, catalog.ColumnAddress(t.ID, column.ID)); err != nil {
 		return err
 	}

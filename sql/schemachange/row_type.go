@@ -94,6 +94,11 @@ func typeInUse(t *catalog.Type, relation, column string) error {
 		t.Name, relation, column)
 }
 
+func selfContained(t *catalog.Type) error {
+	return pgerror.Newf(pgerror.InvalidTableDefinition, "composite type %s cannot be made a member of itself",
+		t.SQLName())
+}
+
 // fieldChange is a change of a composite type, table or view that may affect the fields of its type.
 type fieldChange struct {
 	// old is the descriptor before the change, and changed is the clone that is about to be stored.
@@ -117,8 +122,7 @@ func (env *Env) changeFields(ctx context.Context, c fieldChange, store func() er
 		return store()
 	}
 	if after.ContainsItself() {
-		return pgerror.Newf(pgerror.InvalidTableDefinition, "composite type %s cannot be made a member of itself",
-			after.SQLName())
+		return selfContained(after)
 	}
 	if c.fillsNew || diff.retyped {
 		if err := env.requireNoValues(ctx, before, before); err != nil {

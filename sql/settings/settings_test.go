@@ -11,8 +11,8 @@ import (
 
 // readWhenUsed are the settings that take effect without an apply function, because their users look them up.
 var readWhenUsed = []string{
-	"check_function_bodies", "default_statistics_target", "default_text_search_config", "escape_string_warning",
-	"pg_trgm.*",
+	AllowPrepare, AllowRanges, "check_function_bodies", "default_statistics_target", "default_text_search_config",
+	"escape_string_warning", "pg_trgm.*",
 	"plpgsql.*", "role", "row_security", "seed", "session_authorization", "transaction_*", "xmlbinary", "xmloption",
 }
 

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/sqltest"
 )
@@ -18,8 +20,35 @@ func TestBorrowedRights(t *testing.T) {
 	sqltest.Script(t, n.Connect(t), `CREATE ROLE guest; CREATE ROLE readers ROLE guest -> CREATE ROLE
 		GRANT CREATE ON SCHEMA public TO guest -> GRANT`)
 	t.Run("imports", n.importsLendNothing)
+	t.Run("exports", n.exportsLendNothing)
 	t.Run("old rows", n.oldRowsGrantNothing)
 	t.Run("incremental views", n.writersStopViews)
+}
+
+// jobEnds starts a job with a call, and requires that its row in cairn.jobs contains want once it has ended.
+func jobEnds(t *testing.T, c *pgx.Conn, call, want string) {
+	t.Helper()
+	id := sqltest.Rows(t, c, "SELECT "+call)
+	var got string
+	eventually(t, call, func() bool {
+		got = sqltest.Rows(t, c, "SELECT j::text FROM cairn.jobs j WHERE id = "+id)
+		return strings.Contains(got, "succeeded") || strings.Contains(got, "failed")
+	})
+	if !strings.Contains(got, want) {
+		t.Errorf("%s has ended with %s", call, got)
+	}
+}
+
+func (n target) exportsLendNothing(t *testing.T) {
+	c := n.Connect(t)
+	ends(t, c.PgConn(), "", `CREATE FUNCTION promote() RETURNS int LANGUAGE sql AS 'SELECT 1'; SET ROLE guest;
+		CREATE VIEW harmless AS SELECT lower('A'); CREATE VIEW built_in AS SELECT pg_cancel_backend(0);
+		CREATE VIEW defined AS SELECT promote(); RESET ROLE; CREATE VIEW above AS TABLE built_in`)
+	const refused = "cannot evaluate the expressions"
+	wanted := map[string]string{"harmless": "succeeded", "built_in": refused, "defined": refused, "above": refused}
+	for view, want := range wanted {
+		jobEnds(t, c, fmt.Sprintf("cairn.export('file://%s', query => 'TABLE %s')", t.TempDir(), view), want)
+	}
 }
 
 func (n target) importsLendNothing(t *testing.T) {
@@ -27,15 +56,7 @@ func (n target) importsLendNothing(t *testing.T) {
 	must(t, os.WriteFile(file, []byte("id\n5\n"), 0o600))
 	load := func(table, want string) {
 		t.Helper()
-		id := sqltest.Rows(t, c, fmt.Sprintf("SELECT cairn.import('file://%s', '%s', '{id}')", file, table))
-		var got string
-		eventually(t, "the import into "+table, func() bool {
-			got = sqltest.Rows(t, c, "SELECT j::text FROM cairn.jobs j WHERE id = "+id)
-			return strings.Contains(got, "succeeded") || strings.Contains(got, "failed")
-		})
-		if !strings.Contains(got, want) {
-			t.Errorf("the import into %s has ended with %s", table, got)
-		}
+		jobEnds(t, c, fmt.Sprintf("cairn.import('file://%s', '%s', '{id}')", file, table), want)
 	}
 	ends(t, c.PgConn(), "", `CREATE FUNCTION log() RETURNS trigger LANGUAGE plpgsql
 		AS 'BEGIN INSERT INTO audit SELECT user; RETURN new; END'`)

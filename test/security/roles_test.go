@@ -1,6 +1,7 @@
 package security
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -32,6 +33,14 @@ func TestOneRoleCannotStopOthers(t *testing.T) {
 	t.Run("ranges and prepared transactions", n.lastingThingsNeedPrivileges)
 	t.Run("lockout", n.lockoutDoesNotWait)
 	n.awaitRelease(t)
+}
+
+// attacker connects as the attacker. The session's temporary objects count against that role's quota, so they are
+// dropped when the test ends. The end of the session would drop them only some time later.
+func (n hostile) attacker(t *testing.T) *pgconn.PgConn {
+	conn := n.target.attacker(t)
+	t.Cleanup(func() { _, _ = run(context.Background(), conn, "DISCARD TEMP") })
+	return conn
 }
 
 func (n hostile) administer(t *testing.T, statements string) {
