@@ -108,7 +108,7 @@ cluster-test: build ## run the tests that start real nodes
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) $(SHORT) -count=1 $$($(GO) list ./test/... | grep -v /test/sim)
 
 .PHONY: dump-test
-dump-test: deps build ## copy each test schema by every dump format, a backup and a template; CI uses half of these ways
+dump-test: deps build ## copy each test schema by every dump format, a backup and a template; CI does a part of this
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/dump -all-copies
 
 simulation: ## simulate whole clusters with faults in virtual time

@@ -24,8 +24,8 @@ func TestRoundTrip(t *testing.T) {
 	for i, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".sql")
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && (name == "index_methods" || name == "hints") {
-				t.Skip("the slowest schemas are left to make long-test")
+			if testing.Short() && (i%3 != 0 || name == "index_methods" || name == "hints") {
+				t.Skip("two schemas in three, and the slowest ones, are left to make long-test")
 			}
 			script, err := os.ReadFile(file)
 			if err != nil {
