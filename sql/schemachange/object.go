@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -70,8 +71,28 @@ func (o object) refuseBuiltIn() error {
 // lookUp calls the find function of a kind. Unlike find, it returns a relation of any kind and the holder of a part.
 func (env *Env) lookUp(ctx context.Context, n parser.ObjectName) (object, error) {
 	o, err := objectKinds[n.Kind].find(env, ctx, n)
+	if err == nil && o.schema != 0 && n.Name.Schema == "" {
+		o, err = env.preferBuiltIn(ctx, n, o)
+	}
 	o.name = n
 	return o, err
+}
+
+// preferBuiltIn returns the object of pg_catalog that hides o from the unqualified name n, or else o.
+func (env *Env) preferBuiltIn(ctx context.Context, n parser.ObjectName, o object) (object, error) {
+	path, err := env.catalog.SearchPath(ctx)
+	first := slices.IndexFunc(path, func(s *catalog.Schema) bool {
+		return s.ID == o.schema || s.Name == catalog.PgCatalogSchemaName
+	})
+	if err != nil || first < 0 || path[first].ID == o.schema {
+		return o, err
+	}
+	n.Name.Schema = catalog.PgCatalogSchemaName
+	hiding, err := objectKinds[n.Kind].find(env, ctx, n)
+	if err == nil && hiding.holder == nil || pgerror.Code(err) == pgerror.AmbiguousFunction {
+		return hiding, err
+	}
+	return o, nil
 }
 
 // find returns the object that has a name. It checks no privileges.

@@ -93,9 +93,3 @@ func parentConstraint(s *systemtable.Scan, t *catalog.Table, ix *catalog.Index) 
 	}
 	return 0
 }
-
-// The values of pg_depend.deptype for the copies that a partition has of its parent's parts.
-const (
-	originalDependency  = 'P'
-	partitionDependency = 'S'
-)

@@ -135,3 +135,15 @@ ALTER TABLE shapes ADD area int GENERATED ALWAYS AS (side * side) STORED;
 TABLE squares;
 CREATE FUNCTION always() RETURNS bool IMMUTABLE RETURN true;
 CREATE INDEX ON squares (side) WHERE always();
+-- An unqualified name in DDL means the built-in object if pg_catalog comes first in the path.
+CREATE DOMAIN public.text AS int;
+CREATE FUNCTION public.now() RETURNS int RETURN 1;
+CREATE OPERATOR public.+ (LEFTARG = int, RIGHTARG = int, FUNCTION = int4mi);
+DROP TYPE text;
+DROP FUNCTION now();
+DROP OPERATOR + (int, int);
+SET search_path = public, pg_catalog;
+DROP TYPE text;
+DROP FUNCTION now();
+DROP OPERATOR + (int, int);
+RESET search_path;
