@@ -50,7 +50,11 @@ func (m memberPlanner) Lock(ctx context.Context, u catalog.TableUse) (*catalog.T
 	if _, err := m.s.tx.catalog.LockStatementTables(ctx, nil, []catalog.TableUse{u}); err != nil {
 		return nil, err
 	}
-	return m.s.tx.catalog.TableByID(ctx, u.ID)
+	t, err := m.s.tx.catalog.TableByID(ctx, u.ID)
+	if t != nil && t.IsPartitioned() && len(t.ComputedColumns()) > 0 { // The caller routes rows by its key.
+		err = m.s.checkJobWrites([]*catalog.Table{t}, []catalog.TableUse{u}, false)
+	}
+	return t, err
 }
 
 func (m memberPlanner) Unlocked() catalog.IDResolver { return m.s.tx.catalog.Unlocked() }

@@ -34,6 +34,9 @@ type relationUse struct {
 func (b *binder) use(r catalog.Relation, need catalog.Privileges) (*relationUse, error) {
 	u := &relationUse{relation: r, role: b.role, need: need}
 	b.uses = append(b.uses, u)
+	if err := b.checkLentUse(u); err != nil {
+		return nil, err
+	}
 	return u, b.secure(u)
 }
 
@@ -217,12 +220,17 @@ func (b *binder) checkChildKeys(u *relationUse, rights *catalog.Rights) error {
 	return err
 }
 
-// require returns error 42501 unless the current user has a privilege on a schema or function.
+// require returns error 42501 unless the current user has a privilege on a schema or function. In a distrusted view,
+// the view's owner needs it.
 func (b *binder) require(d catalog.Descriptor, need catalog.Privileges) error {
 	if b.c.Rights == nil {
 		return nil
 	}
-	rights, err := b.c.Rights(b.ctx, "")
+	role := ""
+	if b.distrusted != nil {
+		role = b.distrusted.Owner
+	}
+	rights, err := b.c.Rights(b.ctx, role)
 	if err != nil {
 		return err
 	}
@@ -236,6 +244,18 @@ func (b *binder) requireTrusted(d catalog.Descriptor) error {
 			catalog.Describe(d)).
 			WithDetail("The job works for a superuser's table, but this object belongs to role %q.", owner).
 			WithHint("Give the objects the same owner.")
+	}
+	return nil
+}
+
+// checkLentUse returns error 42501 if a distrusted view would read with the current user's privileges, or is written.
+// A write would evaluate its defaults, rules and conditions as parts of the user's statement.
+func (b *binder) checkLentUse(u *relationUse) error {
+	if b.distrusted != nil && u.role == "" {
+		return b.requireTrusted(b.distrusted)
+	}
+	if v, ok := u.relation.(*catalog.View); ok && u.need != catalog.MaySelect {
+		return b.requireTrusted(v)
 	}
 	return nil
 }

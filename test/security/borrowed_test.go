@@ -41,11 +41,18 @@ func jobEnds(t *testing.T, c *pgx.Conn, call, want string) {
 
 func (n target) exportsLendNothing(t *testing.T) {
 	c := n.Connect(t)
-	ends(t, c.PgConn(), "", `CREATE FUNCTION promote() RETURNS int LANGUAGE sql AS 'SELECT 1'; SET ROLE guest;
+	ends(t, c.PgConn(), "", `CREATE FUNCTION promote() RETURNS int LANGUAGE sql AS 'SELECT 1';
+		CREATE FUNCTION hidden() RETURNS int IMMUTABLE RETURN 1; REVOKE ALL ON FUNCTION hidden FROM PUBLIC;
+		SET ROLE guest;
 		CREATE VIEW harmless AS SELECT lower('A'); CREATE VIEW built_in AS SELECT pg_cancel_backend(0);
-		CREATE VIEW defined AS SELECT promote(); RESET ROLE; CREATE VIEW above AS TABLE built_in`)
+		CREATE VIEW defined AS SELECT promote(); CREATE VIEW revoked AS SELECT hidden();
+		CREATE VIEW invoker WITH (security_invoker) AS TABLE pg_authid; RESET ROLE;
+		CREATE VIEW above AS TABLE built_in`)
 	const refused = "cannot evaluate the expressions"
-	wanted := map[string]string{"harmless": "succeeded", "built_in": refused, "defined": refused, "above": refused}
+	wanted := map[string]string{
+		"harmless": "succeeded", "built_in": refused, "defined": refused, "above": refused, "invoker": refused,
+		"revoked": "permission denied for function hidden",
+	}
 	for view, want := range wanted {
 		jobEnds(t, c, fmt.Sprintf("cairn.export('file://%s', query => 'TABLE %s')", t.TempDir(), view), want)
 	}
@@ -79,8 +86,14 @@ func (n target) importsLendNothing(t *testing.T) {
 		SET ROLE guest; ALTER TABLE mine DROP CONSTRAINT mine_check; CREATE INDEX ON mine ((id + 1));
 		CREATE DOMAIN theirs AS int CHECK (NOT pg_cancel_backend(0)); CREATE TABLE own (id int, v int DEFAULT locked());
 		CREATE FUNCTION greet(who name DEFAULT current_user) RETURNS name RETURN who; RESET ROLE;
-		CREATE TABLE typed (id theirs); CREATE TABLE greeted (id int, who name DEFAULT greet())`)
-	for _, table := range []string{"events", "typed", "greeted"} {
+		CREATE TABLE typed (id theirs); CREATE TABLE greeted (id int, who name DEFAULT greet());
+		CREATE TABLE routed (id int) PARTITION BY LIST (id); CREATE TABLE relayed (id int PRIMARY KEY);
+		CREATE TABLE router PARTITION OF routed DEFAULT PARTITION BY LIST (abs(id)); ALTER TABLE router OWNER TO guest;
+		CREATE TABLE leaf PARTITION OF router DEFAULT; CREATE VIEW target AS TABLE leaf;
+		ALTER VIEW target OWNER TO guest;
+		CREATE FUNCTION relay() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO target VALUES (1); END';
+		CREATE TRIGGER relay AFTER INSERT ON relayed EXECUTE FUNCTION relay()`)
+	for _, table := range []string{"events", "typed", "greeted", "routed", "relayed"} {
 		load(table, "cannot evaluate the expressions")
 	}
 	load("own", "permission denied for function locked")
