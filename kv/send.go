@@ -76,7 +76,7 @@ func within(requests []kvpb.Request, d *kvpb.RangeDescriptor) bool {
 func spanEnd(q *kvpb.Request) []byte {
 	switch q.Kind {
 	case kvpb.Scan, kvpb.ReverseScan, kvpb.DeleteRange, kvpb.ResolveIntentRange, kvpb.RefreshRange, kvpb.GarbageCollect,
-		kvpb.AddSSTable, kvpb.VerifyProtection, kvpb.Backfill, kvpb.PersistLocks:
+		kvpb.AddSSTable, kvpb.VerifyProtection, kvpb.Backfill, kvpb.PersistLocks, kvpb.RenewLocks:
 		return q.EndKey
 	default:
 		return nil
@@ -336,7 +336,7 @@ func (r *Router) sendBounded(ctx context.Context, b *kvpb.BatchRequest, pauses *
 				return nil, indexed(err, i)
 			}
 			txn = mergeTxn(txn, response.Txn)
-			total.Now = total.Now.Max(response.Now)
+			total.Now, total.Grants = total.Now.Max(response.Now), append(total.Grants, response.Grants...)
 			got := &response.Responses[0]
 			maxKeys -= int64(len(got.Rows))
 			gotBytes += int64(len(got.Value))
@@ -561,7 +561,7 @@ func (r *Router) sendParts(
 	for i, p := range parts {
 		byPart[p] = responses[i]
 		total.Txn = mergeTxn(total.Txn, responses[i].Txn)
-		total.Now = total.Now.Max(responses[i].Now)
+		total.Now, total.Grants = total.Now.Max(responses[i].Now), append(total.Grants, responses[i].Grants...)
 	}
 	slices.SortStableFunc(order, func(a, b *part) int {
 		// Sort by end key, because the start key of an outdated descriptor may be arbitrarily low.

@@ -172,7 +172,9 @@ func (r *Replica) applyCommand(batch *pebble.Batch, c *Command) error {
 		if !leaseApplies(r.raftMu.applied.lease, *c.lease, c.proposer, c.LeaseSequence) {
 			return &RejectedError{Cause: "another replica got the lease"}
 		}
+		since := r.raftMu.applied.lease.MemorySince // A merge may have raised it since the lease was requested.
 		r.raftMu.applied.lease = *c.lease
+		r.raftMu.applied.lease.MemorySince = c.lease.MemorySince.Max(since)
 		r.leasing.handover.Store(nil)
 		if len(c.handover) > 0 && r.holds(c.lease) {
 			// Store the handover state before the new lease becomes visible.

@@ -68,6 +68,9 @@ type Lease struct {
 	Expiration hlc.Timestamp
 	// Sequence increases when the holder changes and when the holder reacquires the lease after a restart.
 	Sequence int64
+	// MemorySince is the time since which the holders have passed on all of their in-memory state, such as locks. It is
+	// the Start of the last lease that began without a handover, and never decreases.
+	MemorySince hlc.Timestamp
 }
 
 // SplitTrigger describes a split. It holds the complete descriptors of both resulting ranges.
@@ -108,6 +111,8 @@ type MergeTrigger struct {
 	FrozenAt hlc.Timestamp
 	// Since is the time from which the merging node has been the only one to serve the right range.
 	Since hlc.Timestamp
+	// MemorySince is Lease.MemorySince for the keys of the right range.
+	MemorySince hlc.Timestamp
 }
 
 // appliedState is the state of a replica as of an applied log index. It is written with each batch of applied commands.
@@ -239,6 +244,7 @@ func (m *Lease) Append(b []byte) []byte {
 	b = wire.AppendTimestamp(b, 2, m.Start)
 	b = wire.AppendTimestamp(b, 3, m.Expiration)
 	b = wire.AppendInt(b, 4, m.Sequence)
+	b = wire.AppendTimestamp(b, 5, m.MemorySince)
 	return b
 }
 
@@ -255,6 +261,8 @@ func (m *Lease) Unmarshal(b []byte) error {
 			m.Expiration = d.Timestamp()
 		case 4:
 			m.Sequence = d.Int()
+		case 5:
+			m.MemorySince = d.Timestamp()
 		}
 	}
 	return d.Err()
@@ -331,6 +339,7 @@ func (m *MergeTrigger) Append(b []byte) []byte {
 	b = wire.AppendUint(b, 4, m.Frozen)
 	b = wire.AppendTimestamp(b, 5, m.FrozenAt)
 	b = wire.AppendTimestamp(b, 6, m.Since)
+	b = wire.AppendTimestamp(b, 7, m.MemorySince)
 	return b
 }
 
@@ -351,6 +360,8 @@ func (m *MergeTrigger) Unmarshal(b []byte) error {
 			m.FrozenAt = d.Timestamp()
 		case 6:
 			m.Since = d.Timestamp()
+		case 7:
+			m.MemorySince = d.Timestamp()
 		}
 	}
 	return d.Err()

@@ -23,6 +23,10 @@ import (
 // stopped serving, or after both the old expiration and the end of the old leader's support (a new leader's clock is
 // past all support that earlier leaders relied on). Finally, a command applies only under the lease that it was
 // evaluated under.
+//
+// A holder promises its locks to transactions for up to kvpb.GrantDuration, but never beyond the end of its lease. A
+// lease that begins without the previous holder's locks must not be used before those promises have ended. That follows
+// from the invariant unless the previous lease ended early; see Replica.outlastGrants.
 
 // LeaseDuration is the duration of an expiration-based lease.
 const LeaseDuration = 3 * time.Second
@@ -59,8 +63,9 @@ func leaseState(until, now hlc.Timestamp, maxOffset time.Duration) LeaseState {
 }
 
 // nextLease returns the lease that the Raft leader should request at now. The leader either does not hold the current
-// lease, or must not use it because a transfer failed or the lease predates a restart.
-func nextLease(current Lease, asker kvpb.ReplicaDescriptor, now hlc.Timestamp) (Lease, error) {
+// lease, or must not use it because a transfer failed or the lease predates a restart. remembers is set in the case of
+// the failed transfer.
+func nextLease(current Lease, asker kvpb.ReplicaDescriptor, now hlc.Timestamp, remembers bool) (Lease, error) {
 	next := Lease{Holder: asker, Start: now, Expiration: now, Sequence: current.Sequence + 1}
 	mine := current.Holder.Replica == asker.Replica && current.Holder.Store == asker.Store
 	switch {
@@ -71,12 +76,19 @@ func nextLease(current Lease, asker kvpb.ReplicaDescriptor, now hlc.Timestamp) (
 	case now.Less(current.Expiration):
 		return Lease{}, fmt.Errorf("replica %d holds the lease until %s", current.Holder.Replica, current.Expiration)
 	}
+	next.MemorySince = next.Start
+	if mine && remembers {
+		next.MemorySince, next.Expiration = current.MemorySince, now.Max(current.Expiration)
+	}
 	return next, nil
 }
 
 // transferLease returns the lease that the holder gives to another replica. The old holder must not serve from now on.
 func transferLease(current Lease, to kvpb.ReplicaDescriptor, now hlc.Timestamp) Lease {
-	return Lease{Holder: to, Start: now, Expiration: now.Add(LeaseDuration), Sequence: current.Sequence + 1}
+	return Lease{
+		Holder: to, Start: now, Expiration: now.Add(LeaseDuration), Sequence: current.Sequence + 1,
+		MemorySince: current.MemorySince,
+	}
 }
 
 // leaseApplies decides whether a lease request takes effect. Its inputs are the current lease at that log index, the

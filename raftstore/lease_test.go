@@ -68,7 +68,8 @@ func TestNextLease(t *testing.T) {
 			want: Lease{Holder: one, Start: now, Expiration: now, Sequence: 5},
 		},
 	} {
-		got, err := nextLease(c.current, one, now)
+		c.want.MemorySince = c.want.Start
+		got, err := nextLease(c.current, one, now, false)
 		if (err != nil) != c.refused || err == nil && got != c.want {
 			t.Errorf("%s: %+v, %v", c.name, got, err)
 		}
@@ -109,5 +110,15 @@ func TestLeaseState(t *testing.T) {
 		if got := leaseState(at(10), c.now, 5); got != c.want {
 			t.Errorf("at %s: %d", c.now, got)
 		}
+	}
+}
+
+// TestLeaseAfterFailedTransfer checks that the holder keeps its locks, and the expiration on which their grants rely.
+func TestLeaseAfterFailedTransfer(t *testing.T) {
+	holder, now := kvpb.ReplicaDescriptor{Store: 1, Replica: 1}, hlc.Timestamp{WallTime: 100}
+	current := Lease{Holder: holder, Expiration: now.Add(time.Second), Sequence: 4, MemorySince: now.Add(-5)}
+	got, err := nextLease(current, holder, now, true)
+	if err != nil || got.MemorySince != current.MemorySince || got.Expiration != current.Expiration {
+		t.Errorf("got %+v, %v", got, err)
 	}
 }

@@ -28,6 +28,8 @@ type leaseholderState struct {
 	// revoked is the sequence of the last lease that this replica must not use, because it has transferred that lease
 	// or held it before a restart.
 	revoked int64
+	// handedOver is the sequence of the last lease whose in-memory state this replica has collected for a transfer.
+	handedOver int64
 	// firstTermLed is the first term in which this replica was the leader after the restart, or 0.
 	firstTermLed uint64
 	// handover is the state that came with the current lease. It is nil if there was none or it has been taken.
@@ -157,7 +159,15 @@ func (r *Replica) acquireLease(ctx context.Context) error {
 	}
 	v := r.view.Load()
 	if !r.holds(&v.lease) || v.lease.Sequence <= v.revoked {
-		next, err := nextLease(v.lease, r.Self(), r.store.Clock.Now())
+		r.mu.Lock()
+		remembers := r.leasing.handedOver == v.lease.Sequence
+		r.mu.Unlock()
+		if !remembers {
+			if err := r.outlastGrants(ctx, &v.lease); err != nil {
+				return &RejectedError{Cause: err.Error()}
+			}
+		}
+		next, err := nextLease(v.lease, r.Self(), r.store.Clock.Now(), remembers)
 		if err != nil {
 			return &RejectedError{Cause: err.Error()}
 		}
@@ -170,6 +180,15 @@ func (r *Replica) acquireLease(ctx context.Context) error {
 		}
 	}
 	return r.awaitSupport(ctx)
+}
+
+// outlastGrants is called before the lease l is replaced without a handover. If l was transferred to this replica, it
+// waits for the end of the previous holder's promises about its locks.
+func (r *Replica) outlastGrants(ctx context.Context, l *Lease) error {
+	if !r.holds(l) || l.Start == l.MemorySince {
+		return nil
+	}
+	return r.store.waitUntil(ctx, l.Start.Add(kvpb.GrantDuration))
 }
 
 // awaitSupport waits up to supportTimeout for the replica's lease to become usable.
@@ -258,16 +277,27 @@ func (r *Replica) TransferLease(ctx context.Context, to kvpb.StoreID) error {
 		return err
 	}
 	defer done()
+	if state == nil && r.store.Handover != nil {
+		if err := r.outlastGrants(ctx, &current); err != nil {
+			return err
+		}
+	}
 	// The clock is read after the lease is revoked, so the new lease starts above everything that was served.
 	r.mu.Lock()
 	r.markActive()
 	r.leasing.revoked = max(r.leasing.revoked, current.Sequence)
+	if state != nil {
+		r.leasing.handedOver = current.Sequence
+	}
 	v := *r.view.Load()
 	v.revoked = r.leasing.revoked
 	r.view.Store(&v)
 	r.noteChanged()
 	r.mu.Unlock()
 	next := transferLease(current, target, r.store.Clock.Now())
+	if state == nil {
+		next.MemorySince = next.Start
+	}
 	p, err := r.propose(&Command{LeaseSequence: current.Sequence, lease: &next, handover: state}, nil)
 	if err != nil {
 		return err

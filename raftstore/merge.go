@@ -75,12 +75,16 @@ func (r *Replica) NewMerge(right *Replica, since hlc.Timestamp) (*MergeTrigger, 
 	case !Aligned(left, other):
 		return nil, fmt.Errorf("ranges %d and %d have replicas on different stores", r.id, right.id)
 	}
+	lease := right.Lease(r.store.Clock.Now())
+	if !lease.Mine || lease.State != LeaseUsable {
+		return nil, fmt.Errorf("this store has lost the lease of range %d", right.id)
+	}
 	merged := *left
 	merged.End = other.End
 	merged.Generation = max(left.Generation, other.Generation) + 1
 	return &MergeTrigger{
 		Generation: left.Generation, Left: merged, Right: *other, Frozen: frozen.Index, FrozenAt: frozen.At,
-		Since: since,
+		Since: since, MemorySince: lease.MemorySince,
 	}, nil
 }
 
@@ -185,6 +189,7 @@ func (r *Replica) prepareMerge(batch *pebble.Batch, m *MergeTrigger) error {
 		return err
 	}
 	addStatistics(&r.raftMu.applied.stats, &right.raftMu.applied.stats, 1)
+	r.raftMu.applied.lease.MemorySince = r.raftMu.applied.lease.MemorySince.Max(m.MemorySince)
 	return nil
 }
 

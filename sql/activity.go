@@ -52,9 +52,7 @@ type activity struct {
 	statements querystats.StatementList
 	// exported holds the snapshots that the open transaction has exported, by their identifiers.
 	exported map[string]ExportedSnapshot
-	// kvLocks holds the session's advisory locks, which advisory lists. It is nil before the first one.
-	kvLocks  *txn.SessionLocks
-	advisory []catalog.AdvisoryLock
+	advisory *advisoryLocks // is never changed, and has its own mutex
 }
 
 // maxShownQuery is the length in bytes at which pg_stat_activity truncates a statement.
@@ -205,18 +203,6 @@ func (a *activity) setApplicationName(name string) {
 	a.applicationName = name
 }
 
-func (a *activity) setKVLocks(kvLocks *txn.SessionLocks) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.kvLocks = kvLocks
-}
-
-func (a *activity) setAdvisoryLocks(locks []catalog.AdvisoryLock) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.advisory = locks
-}
-
 // exportSnapshot publishes a snapshot of the session with the given process ID, and returns its identifier.
 func (a *activity) exportSnapshot(pid int32, snapshot ExportedSnapshot) (string, error) {
 	a.mu.Lock()
@@ -282,10 +268,8 @@ func (a *activity) row(pid int32, r *ConnectRequest) catalog.Activity {
 	case !a.lastTxn.IsZero():
 		row.Transaction, row.Ended = a.lastTxn.String(), true
 	}
-	if a.kvLocks != nil {
-		if id := a.kvLocks.Transaction(); !id.IsZero() {
-			row.AdvisoryTransaction, row.Advisory = id.String(), a.advisory
-		}
+	if id, locks := a.advisory.describe(); !id.IsZero() {
+		row.AdvisoryTransaction, row.Advisory = id.String(), locks
 	}
 	if a.state != "active" {
 		row.WaitEventType, row.WaitEvent = "Client", "ClientRead"

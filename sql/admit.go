@@ -13,7 +13,7 @@ func (s *Session) admit(ctx context.Context, p *prepared) (err error) {
 	if s.frame.slot != (admission.Slot{}) || !s.settings.current.AdmissionControl || !p.needsAdmission() {
 		return nil
 	}
-	urgent := s.tx.statements > 0 || s.tx.ranDDL || len(s.advisory.holds) > 0 ||
+	urgent := s.tx.statements > 0 || s.tx.ranDDL || len(s.advisory.held) > 0 ||
 		s.tx.kv != nil && s.tx.kv.MayBlockOthers()
 	s.frame.slot, err = s.server.config.Admission.Admit(ctx, urgent, &s.activity.awaitsAdmission)
 	return err

@@ -1,11 +1,13 @@
 package sql
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -19,14 +21,22 @@ import (
 // session or for the transaction, and is held until every acquisition has been released. The locks themselves are held
 // by kvLocks, outside the session's transaction.
 type advisoryLocks struct {
-	account  *types.Account
-	activity *activity
+	account *types.Account
+	bytes   int64 // the memory charged for held and recent
+	// recent lists the acquisitions of the current transaction in the order of their serial numbers, except those of a
+	// transaction-level lock that it already had.
+	recent []advisoryHold
+	serial int64 // the serial number of the latest acquisition
 
-	kvLocks *txn.SessionLocks // nil before the first lock
-	holds   []advisoryHold    // in the order of their serial numbers
-	serial  int64             // the serial number of the latest acquisition
-	bytes   int64             // the memory charged for holds
+	// mu guards changes of the following fields, and reads by other goroutines than the session's.
+	mu         sync.Mutex
+	kvLocks    *txn.SessionLocks // nil before the first lock
+	held       map[catalog.AdvisoryLock]advisoryCount
+	forSession int64 // the sum of advisoryCount.session
 }
+
+// advisoryCount counts the acquisitions of an advisory lock.
+type advisoryCount struct{ session, transaction int64 }
 
 // advisoryHold is one acquisition of an advisory lock.
 type advisoryHold struct {
@@ -34,6 +44,9 @@ type advisoryHold struct {
 	transaction bool // released at the end of the transaction
 	serial      int64
 }
+
+// advisoryHoldBytes is the memory of an advisoryHold, with the spare capacity of its slice.
+const advisoryHoldBytes = 64
 
 // advisoryLock qualifies the key of an advisory lock function with the current database.
 func (s *sessionFunctions) advisoryLock(l types.AdvisoryLock) catalog.AdvisoryLock {
@@ -52,72 +65,107 @@ func advisoryKey(l catalog.AdvisoryLock) []byte {
 // AdvisoryLock implements types.SessionFunctions.
 func (s *sessionFunctions) AdvisoryLock(ctx context.Context, request types.AdvisoryLock) (bool, error) {
 	a, lock := &s.advisory, s.advisoryLock(request)
-	if err := cmp.Or(ctx.Err(), s.account.Resize(&a.bytes, int64(len(a.holds)+1)*advisoryLockBytes)); err != nil {
+	if err := cmp.Or(ctx.Err(), s.account.Resize(&a.bytes, a.size()+advisoryLockBytes+advisoryHoldBytes)); err != nil {
 		return false, err
 	}
-	if !slices.ContainsFunc(a.holds, func(t advisoryHold) bool { return t.lock == lock }) {
-		if a.kvLocks == nil {
-			a.kvLocks = s.server.config.DB.NewSessionLocks()
-			a.activity.setKVLocks(a.kvLocks)
+	count, held := a.held[lock]
+	if !held {
+		if acquired, err := s.acquireAdvisory(ctx, lock, request.Try); !acquired {
+			return false, err
 		}
-		o := txn.SessionLockOptions{Shared: lock.Shared, Timeout: s.settings.current.LockTimeout, ClientTxn: s.tx.kv}
-		if request.Try {
-			o.Wait, o.Timeout = kvpb.WaitError, 0
-		}
-		err := a.kvLocks.Acquire(ctx, advisoryKey(lock), o)
-		if _, refused := errors.AsType[*kvpb.LockNotAvailableError](err); refused && request.Try {
-			return false, nil
-		}
-		if err != nil {
-			if ctx.Err() != nil {
-				return false, err
-			}
-			// The error must not look retryable, because retrying the session's transaction would not help.
-			e := clientError(err)
-			s.describeBlockers(ctx, err, e)
-			return false, e
-		}
-		a.kvLocks.LinkForDeadlockDetection(s.tx.kv)
-		// The previous holder of the advisory lock may have committed after this transaction began. Renew moves the
-		// snapshot to the present if nothing has been read at it yet, so that this transaction sees that holder's
-		// writes.
-		s.tx.kv.Renew()
 	}
 	if !request.Transaction {
 		s.tx.replay.abandon()
 	}
-	a.serial++
-	a.holds = append(a.holds, advisoryHold{lock, request.Transaction, a.serial})
-	a.publish()
+	if !request.Transaction || count.transaction == 0 {
+		a.serial++
+		a.recent = append(a.recent, advisoryHold{lock, request.Transaction, a.serial})
+		a.add(ctx, lock, request.Transaction, 1)
+	}
+	return true, nil
+}
+
+// acquireAdvisory takes a lock that the session does not hold. If try is set, it returns false instead of waiting.
+func (s *sessionFunctions) acquireAdvisory(ctx context.Context, lock catalog.AdvisoryLock, try bool) (bool, error) {
+	a := &s.advisory
+	if a.kvLocks == nil {
+		a.mu.Lock()
+		a.kvLocks = s.server.config.DB.NewSessionLocks(func() { _ = s.advisoryLocksLost() })
+		a.held = map[catalog.AdvisoryLock]advisoryCount{}
+		a.mu.Unlock()
+	}
+	o := txn.SessionLockOptions{Shared: lock.Shared, Timeout: s.settings.current.LockTimeout, ClientTxn: s.tx.kv}
+	if try {
+		o.Wait, o.Timeout = kvpb.WaitError, 0
+	}
+	err := a.kvLocks.Acquire(ctx, advisoryKey(lock), o)
+	_, refused := errors.AsType[*kvpb.LockNotAvailableError](err)
+	switch {
+	case refused && try:
+		return false, nil
+	case txn.IsLockLost(err):
+		return false, cmp.Or(s.advisoryLocksLost(), err)
+	case err != nil && ctx.Err() != nil:
+		return false, err
+	case err != nil:
+		// The error must not look retryable, because retrying the session's transaction would not help.
+		e := clientError(err)
+		s.describeBlockers(ctx, err, e)
+		return false, e
+	}
+	a.kvLocks.Protect(s.tx.kv)
+	// The previous holder of the advisory lock may have committed after this transaction began. Renew moves the
+	// snapshot to the present if nothing has been read at it yet, so that this transaction sees that holder's writes.
+	s.tx.kv.Renew()
 	return true, nil
 }
 
 // AdvisoryUnlock implements types.SessionFunctions.
 func (s *sessionFunctions) AdvisoryUnlock(ctx context.Context, request types.AdvisoryLock) (bool, error) {
-	lock := s.advisoryLock(request)
+	a, lock := &s.advisory, s.advisoryLock(request)
 	s.tx.replay.abandon()
-	for i, t := range slices.Backward(s.advisory.holds) {
-		if t.lock == lock && !t.transaction {
-			s.advisory.releaseIf(ctx, func(other advisoryHold) bool {
-				return other.serial == s.advisory.holds[i].serial
-			})
-			return true, nil
-		}
+	if err := s.checkAdvisory(ctx); err != nil {
+		return false, err
 	}
-	s.notice("WARNING", pgerror.Newf(pgerror.Warning, "you don't own a lock of type %s", advisoryMode(lock)))
-	return false, nil
+	if a.held[lock].session == 0 {
+		s.notice("WARNING", pgerror.Newf(pgerror.Warning, "you don't own a lock of type %s", advisoryMode(lock)))
+		return false, nil
+	}
+	if last := len(a.recent) - 1; last >= 0 && a.recent[last].lock == lock && !a.recent[last].transaction {
+		a.recent = a.recent[:last]
+	}
+	a.add(ctx, lock, false, -1)
+	return true, nil
 }
 
 // AdvisoryUnlockAll implements types.SessionFunctions.
 func (s *sessionFunctions) AdvisoryUnlockAll(ctx context.Context) {
 	s.tx.replay.abandon()
-	s.advisory.releaseIf(ctx, func(t advisoryHold) bool { return !t.transaction })
+	_ = s.checkAdvisory(ctx) // If it finds the locks lost, it terminates the session.
+	for lock, count := range s.advisory.held {
+		s.advisory.add(ctx, lock, false, -count.session)
+	}
 }
 
-// checkAdvisory terminates the session if its advisory locks expired because its node was unreachable. The session must
-// not continue as if it still held them.
-func (s *Session) checkAdvisory() error {
-	if s.advisory.kvLocks == nil || !s.advisory.kvLocks.Lost() {
+// checkAdvisory returns an error if the session has lost its advisory locks because its node was unreachable.
+func (s *Session) checkAdvisory(ctx context.Context) error {
+	if len(s.advisory.held) == 0 {
+		return nil
+	}
+	err := s.advisory.kvLocks.Confirm(ctx)
+	if txn.IsLockLost(err) {
+		return cmp.Or(s.advisoryLocksLost(), err)
+	}
+	return err
+}
+
+// advisoryLocksLost terminates the session if any of its lost locks was a session-level one, because the client would
+// go on as if it still held that. It returns the reason, or nil. It is safe for concurrent use.
+func (s *Session) advisoryLocksLost() error {
+	s.advisory.mu.Lock()
+	lost := s.advisory.forSession
+	s.advisory.mu.Unlock()
+	if lost == 0 {
 		return nil
 	}
 	e := pgerror.New(pgerror.AdminShutdown, "terminating connection because its advisory locks were lost").
@@ -143,65 +191,78 @@ func describeAdvisory(key []byte) string {
 	return fmt.Sprintf("advisory lock [%d,%d,%d,%d]", database, uint32(number>>32), uint32(number), form)
 }
 
-// releaseIf removes the acquisitions that match, and releases the locks that have none left.
-func (a *advisoryLocks) releaseIf(ctx context.Context, which func(advisoryHold) bool) {
-	if !slices.ContainsFunc(a.holds, which) {
-		return
+func (a *advisoryLocks) size() int64 {
+	return int64(len(a.held))*advisoryLockBytes + int64(len(a.recent))*advisoryHoldBytes
+}
+
+// add changes the number of acquisitions of a lock, and releases it if none is left.
+func (a *advisoryLocks) add(ctx context.Context, lock catalog.AdvisoryLock, transaction bool, n int64) {
+	a.mu.Lock()
+	count := a.held[lock]
+	if transaction {
+		count.transaction += n
+	} else {
+		n = max(n, -count.session)
+		count.session, a.forSession = count.session+n, a.forSession+n
 	}
-	var kept, gone []advisoryHold
-	for _, t := range a.holds {
-		if which(t) {
-			gone = append(gone, t)
-		} else {
-			kept = append(kept, t)
-		}
+	a.held[lock] = count
+	if count == (advisoryCount{}) {
+		delete(a.held, lock)
 	}
-	a.holds = kept
-	a.account.Trim(&a.bytes, int64(len(kept))*advisoryLockBytes)
-	a.publish()
-	held := make(map[catalog.AdvisoryLock]bool, len(kept)+len(gone))
-	for _, t := range kept {
-		held[t.lock] = true
-	}
-	for _, t := range gone {
-		if !held[t.lock] {
-			held[t.lock] = true
-			a.kvLocks.Release(ctx, advisoryKey(t.lock), t.lock.Shared)
-		}
+	a.mu.Unlock()
+	if count == (advisoryCount{}) {
+		a.kvLocks.Release(ctx, advisoryKey(lock), lock.Shared)
+		a.account.Trim(&a.bytes, a.size())
 	}
 }
 
 // releaseSince releases the transaction-level advisory locks that were acquired after the acquisition with the serial
 // number since. If all is set, it also releases the session-level locks acquired after it. That is needed before a
-// statement is retried, because the retry acquires them again.
+// statement is retried, because the retry acquires them again. Zero stands for the start of the transaction.
 func (a *advisoryLocks) releaseSince(since int64, all bool) {
-	if len(a.holds) > 0 {
-		a.releaseIf(context.Background(), func(t advisoryHold) bool {
-			return t.serial > since && (all || t.transaction)
-		})
+	first := len(a.recent)
+	for first > 0 && a.recent[first-1].serial > since {
+		first--
 	}
+	if first == len(a.recent) {
+		return
+	}
+	for _, h := range a.recent[first:] {
+		if all || h.transaction {
+			a.add(context.Background(), h.lock, h.transaction, -1)
+		}
+	}
+	if a.recent = a.recent[:first]; first == 0 {
+		a.recent = nil
+	}
+	a.account.Trim(&a.bytes, a.size())
 }
 
 // close releases all locks.
 func (a *advisoryLocks) close() {
 	if a.kvLocks != nil {
 		a.kvLocks.Close(context.Background())
-		a.holds = nil
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		a.held, a.forSession = nil, 0
 	}
 }
 
-// publish makes the current locks visible in pg_locks.
-func (a *advisoryLocks) publish() {
-	var shown []catalog.AdvisoryLock
-	seen := map[catalog.AdvisoryLock]bool{}
-	for _, h := range a.holds {
-		if len(shown) == maxShownLocks {
+// describe returns the ID of the transaction that holds the locks, and as many of them as pg_locks shows. The ID is
+// zero if there is none. It is safe for concurrent use.
+func (a *advisoryLocks) describe() (holder kvpb.TxnID, locks []catalog.AdvisoryLock) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.kvLocks == nil {
+		return holder, nil
+	}
+	for lock := range a.held {
+		if locks = append(locks, lock); len(locks) == maxShownLocks {
 			break
 		}
-		if !seen[h.lock] {
-			seen[h.lock] = true
-			shown = append(shown, h.lock)
-		}
 	}
-	a.activity.setAdvisoryLocks(shown)
+	slices.SortFunc(locks, func(x, y catalog.AdvisoryLock) int {
+		return cmp.Or(bytes.Compare(advisoryKey(x), advisoryKey(y)), cmp.Compare(advisoryMode(x), advisoryMode(y)))
+	})
+	return a.kvLocks.Transaction(), locks
 }

@@ -41,8 +41,9 @@ func (s *Session) describeBlockers(ctx context.Context, err error, e *pgerror.Er
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), blockerTimeout)
 	defer cancel()
 	var lines []string
+	separator := " "
 	if e.Code == pgerror.DeadlockDetected && len(cycle) > 0 {
-		lines = s.describeCycle(ctx, cycle)
+		lines, separator = s.describeCycle(ctx, cycle), "\n"
 		e.Detail = "" // The lines about the cycle replace the generic detail.
 	} else {
 		if text := s.describeKey(ctx, key); text != "" {
@@ -63,7 +64,7 @@ func (s *Session) describeBlockers(ctx context.Context, err error, e *pgerror.Er
 	if e.Detail != "" {
 		lines = append([]string{e.Detail}, lines...)
 	}
-	e.Detail = strings.Join(lines, "\n")
+	e.Detail = strings.Join(lines, separator)
 }
 
 // findTransaction asks a transaction's gateway node for the session that runs it.

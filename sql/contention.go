@@ -54,10 +54,10 @@ func (a *activity) lockHolders() (ids []kvpb.TxnID) {
 	if open := a.txn.Load(); open != nil {
 		ids = append(ids, open.ID())
 	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.kvLocks != nil {
-		ids = append(ids, a.kvLocks.Transaction())
+	a.advisory.mu.Lock()
+	defer a.advisory.mu.Unlock()
+	if locks := a.advisory.kvLocks; locks != nil {
+		ids = append(ids, locks.Transaction())
 	}
 	return ids
 }

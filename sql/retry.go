@@ -56,7 +56,7 @@ func (tx *transaction) expects(err error) bool {
 // deadlockPersists reports whether err is a deadlock that a retry could run into again, because the session holds
 // advisory locks that outlast the transaction.
 func (s *Session) deadlockPersists(err error) bool {
-	return txn.IsDeadlock(err) && len(s.advisory.holds) > 0
+	return txn.IsDeadlock(err) && len(s.advisory.held) > 0
 }
 
 // restartTransaction returns the transaction to its state before the first statement, for a retry.

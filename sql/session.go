@@ -83,7 +83,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.portals = portalSet{account: &s.account, statements: &s.prepared, byName: map[string]*portal{}}
 	s.settings = newSessionSettings(server.defaults, &s.account)
 	s.identities.ids = map[string]catalog.ID{}
-	s.advisory = advisoryLocks{account: &s.account, activity: &s.activity}
+	s.advisory.account, s.activity.advisory = &s.account, &s.advisory
 	s.notifications.account, s.tx.replay.account = &s.account, &s.account
 	s.sequences = catalog.NewSequenceState(config.DB.NonTransactional())
 	s.portals.statistics = server.statistics

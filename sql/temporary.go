@@ -74,7 +74,7 @@ const maxCleanupWait = 2 * time.Second
 // relations to be dropped, because PostgreSQL drops them before the next holder of a lock can look.
 func (s *Session) closeTemporary() {
 	jobs := s.temporary.jobs
-	if s.endTemporary(); len(s.advisory.holds) == 0 {
+	if s.endTemporary(); len(s.advisory.held) == 0 {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), maxCleanupWait)

@@ -166,11 +166,11 @@ func (s *Session) beginCatalog() {
 }
 
 // publishLocks makes the transaction's table locks visible in pg_locks. It also associates the transaction with the
-// session's advisory locks, so that deadlock detection treats them as one holder.
+// session's advisory locks, so that it commits only while they last.
 func (s *Session) publishLocks() {
 	s.activity.catalog.Store(s.tx.catalog)
 	if s.advisory.kvLocks != nil {
-		s.advisory.kvLocks.LinkForDeadlockDetection(s.tx.kv)
+		s.advisory.kvLocks.Protect(s.tx.kv)
 	}
 }
 
@@ -493,7 +493,7 @@ func isolationLevel(isolation string) kvpb.Isolation {
 // openSchema ensures that the KV transaction has begun and that the catalog shows the schema at its timestamp. It fails
 // if the session has lost its advisory locks or its role has been replaced.
 func (s *Session) openSchema(ctx context.Context) error {
-	if err := s.checkAdvisory(); err != nil {
+	if err := s.checkAdvisory(ctx); err != nil {
 		return err
 	}
 	s.ensureTxn()

@@ -85,7 +85,7 @@ func (s *Session) checkPreparable(name string) error {
 		return refuse("has exported snapshots")
 	case s.notifications.mark() != notificationMark{}:
 		return refuse("has executed LISTEN, UNLISTEN, or NOTIFY")
-	case slices.ContainsFunc(s.advisory.holds, func(h advisoryHold) bool { return h.transaction }):
+	case slices.ContainsFunc(s.advisory.recent, func(h advisoryHold) bool { return h.transaction }):
 		return refuse("holds transaction-level advisory locks")
 	}
 	return s.tx.catalog.CheckPreparable()
@@ -113,10 +113,6 @@ func (s *Session) prepareKV(ctx context.Context, name string) error {
 	switch err = s.tx.catalog.Prepare(ctx); {
 	case err == nil:
 		s.auditEnd("prepared")
-	case errors.Is(err, txn.ErrTooManyLocks):
-		err = pgerror.New(pgerror.ProgramLimitExceeded, "cannot PREPARE a transaction that has locked this many rows").
-			WithHint("Lock the table instead of its rows.")
-		fallthrough
 	case !isAmbiguous(err):
 		s.server.forgetPrepared(ctx, entry)
 	}

@@ -13,7 +13,9 @@ import (
 // bufferedValue is one write of a key. A nil value is a deletion.
 type bufferedValue struct {
 	sequence int32
-	value    []byte
+	// weak is set if this and every earlier write of the key is a non-key update (LockNoKeyUpdate).
+	weak  bool
+	value []byte
 }
 
 // bufferedKey holds the writes of a key that a read or a savepoint may still need, oldest first.
@@ -21,8 +23,6 @@ type bufferedKey struct {
 	key      []byte
 	versions []bufferedValue
 	first    [1]bufferedValue // inline storage for the common case of one write
-	// weak is set if every write of the key was a non-key update (LockNoKeyUpdate).
-	weak bool
 	// unchecked is set if the first write was an insertion whose check is deferred. See deferred_checks.go.
 	unchecked bool
 }
@@ -80,7 +80,7 @@ func (b *writeBuffer) put(key, value []byte, sequence, keepUpTo int32, weak bool
 	}
 	b.newest = max(b.newest, sequence)
 	// Most keys are new, so insert without searching first, and put the old entry back if there was one.
-	added := &bufferedKey{key: key, weak: weak, first: [1]bufferedValue{{sequence, value}}}
+	added := &bufferedKey{key: key, first: [1]bufferedValue{{sequence, weak, value}}}
 	added.versions = added.first[:]
 	k, existed := b.keys.SetHint(added, &b.hint)
 	if !existed {
@@ -88,13 +88,13 @@ func (b *writeBuffer) put(key, value []byte, sequence, keepUpTo int32, weak bool
 		return
 	}
 	b.keys.SetHint(k, &b.hint)
-	k.weak = k.weak && weak
+	weak = weak && k.versions[len(k.versions)-1].weak
 	if last := &k.versions[len(k.versions)-1]; last.sequence > keepUpTo {
 		b.sizeBytes += len(value) - len(last.value)
-		*last = bufferedValue{sequence, value}
+		*last = bufferedValue{sequence, weak, value}
 		return
 	}
-	k.versions = append(k.versions, bufferedValue{sequence, value})
+	k.versions = append(k.versions, bufferedValue{sequence, weak, value})
 	b.sizeBytes += len(value) + bufferedOverhead/2
 }
 
@@ -191,12 +191,11 @@ func (b *writeBuffer) nextFlushBatch(from []byte) (requests []kvpb.Request, next
 }
 
 func (k *bufferedKey) appendWrites(requests []kvpb.Request, versions []bufferedValue) []kvpb.Request {
-	lock := kvpb.LockNone
-	if k.weak {
-		lock = kvpb.LockNoKeyUpdate
-	}
 	for i, v := range versions {
-		kind := kvpb.Put
+		kind, lock := kvpb.Put, kvpb.LockNone
+		if v.weak {
+			lock = kvpb.LockNoKeyUpdate
+		}
 		switch {
 		case i == 0 && k.unchecked && !faultinject.Broken(faultinject.DeferredChecksAreSent):
 			kind = kvpb.ConditionalPut

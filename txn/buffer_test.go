@@ -161,7 +161,7 @@ func TestSpansOfABufferCoverItsKeys(t *testing.T) {
 		}
 		b.put([]byte("\x01system"), nil, 0, 0, false)
 		var s spanSet
-		s.addBuffer(&b)
+		b.eachSpan(s.add)
 		covered := 0
 		b.keys.Scan(func(k *bufferedKey) bool {
 			for _, span := range s.spans {

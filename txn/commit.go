@@ -2,6 +2,7 @@ package txn
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -71,7 +72,7 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 		t.hasIntents = hadIntents
 	}
 	end := kvpb.Request{Kind: kvpb.EndTxn, Key: t.txn.Key, Sequence: t.sequence, EndTxn: &kvpb.EndTxnArgs{
-		Commit: true, LockSpans: mergeSpans(t.locks.spans), Deadline: t.deadline, Parallel: true,
+		Commit: true, LockSpans: mergeSpans(t.locks.spans), Parallel: true,
 	}}
 	header := kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout}
 	t.mu.Unlock()
@@ -227,7 +228,7 @@ func (t *Txn) finish(
 	} else if e, ok := errors.AsType[*kvpb.Error](err); !ok {
 		return nil, nil, err
 	} else if at, missed := missedDeadline(e); missed {
-		if !t.extendEndDeadline(ctx, &end, at) {
+		if err := t.commitLater(ctx, &end, at); err != nil {
 			return nil, nil, err
 		}
 	} else if _, movable := retryTimestamp(e); !movable {
@@ -255,36 +256,45 @@ func endedTxn(response *kvpb.BatchResponse) *kvpb.Transaction {
 	return response.Txn
 }
 
-// refreshWrites refreshes the reads up to the write timestamp. Below Serializable, it validates only the locking reads.
-func (t *Txn) refreshWrites(ctx context.Context) error {
+// refreshWrites makes the transaction's reads and locks valid up to its write timestamp.
+func (t *Txn) refreshWrites(ctx context.Context) (err error) {
 	t.mu.Lock()
 	to := t.txn.WriteTimestamp
 	t.mu.Unlock()
 	if t.options.Isolation.IsWeak() {
-		return t.validateLockedReads(ctx, to)
+		err = t.validateHeldReads(ctx, to)
+	} else {
+		err = t.refreshTo(ctx, to)
 	}
-	return t.refreshTo(ctx, to)
+	if err != nil {
+		return err
+	}
+	return t.confirmLocks(ctx, to)
 }
 
 // commitReads commits a transaction that has no writes. Its reads are all valid at its read timestamp, so no EndTxn is
 // needed. Because no transaction record tells waiters that it has ended, it waits briefly for its locks to be released
 // before it returns. It is called with t.mu held and unlocks it.
 func (t *Txn) commitReads(ctx context.Context) error {
-	if !t.deadline.IsEmpty() && t.deadline.Less(t.txn.ReadTimestamp) {
-		at := t.txn.ReadTimestamp
+	at, locks := t.txn.ReadTimestamp, t.excludesOthersLocked()
+	if locks || t.session != nil || !t.deadline.IsEmpty() && t.deadline.Less(at) {
 		t.committing = true
 		t.mu.Unlock()
-		_, ok := t.extendDeadline(ctx, at)
+		err := t.extendDeadline(ctx, at)
+		if err == nil && !locks {
+			err = t.session.confirm(ctx, at)
+		} else if err == nil {
+			err = cmp.Or(t.confirmLocks(ctx, at), t.confirmPending(ctx))
+		}
 		t.mu.Lock()
-		t.committing = false
-		if !ok {
-			defer t.mu.Unlock()
-			t.failed = &kvpb.TransactionRetryError{Reason: kvpb.RetryDeadline, At: at}
-			return t.failed
+		t.committing, t.lateNames = false, nil // t.locks has them.
+		if err != nil {
+			t.failed = err
+			t.mu.Unlock()
+			return t.fail(err)
 		}
 	}
-	t.ended, t.status = true, kvpb.Committed
-	t.commit = t.txn.ReadTimestamp
+	t.ended, t.status, t.commit = true, kvpb.Committed, at
 	if t.locks.empty() {
 		t.mu.Unlock()
 		return nil
@@ -294,7 +304,12 @@ func (t *Txn) commitReads(ctx context.Context) error {
 	t.db.heartbeats.remove(t)
 	spans := mergeSpans(t.locks.spans)
 	t.mu.Unlock()
-	awaitRelease(ctx, t.db.release(c, spans))
+	if c.PersistsLocks {
+		// Deleting stored locks can take long, so the record must tell waiters that the transaction has ended.
+		awaitRelease(ctx, t.db.abort(c, spans))
+	} else {
+		awaitRelease(ctx, t.db.release(c, spans))
+	}
 	return nil
 }
 
@@ -482,7 +497,7 @@ func (t *Txn) Rollback(ctx context.Context) error {
 	t.reads.reset()
 	t.db.heartbeats.remove(t)
 	spans := mergeSpans(t.locks.spans)
-	needsAbort := t.hasIntents || t.interrupted
+	needsAbort := t.hasIntents || t.interrupted || c.PersistsLocks
 	t.mu.Unlock()
 	if wasAborted || len(spans) == 0 {
 		return nil

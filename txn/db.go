@@ -36,6 +36,9 @@ type Config struct {
 	// LargeBufferBytes is the size up to which the buffer of one transaction at a time may grow instead; see
 	// large_buffer.go. Zero means that none may.
 	LargeBufferBytes int
+	// SpillLocks is the number of locks from which a transaction moves them to storage if a store's memory for locks is
+	// used up. The default is 256.
+	SpillLocks int64
 }
 
 // DB begins transactions. It is safe for concurrent use. Close it before its
@@ -59,6 +62,9 @@ func NewDB(c Config) *DB {
 	}
 	if c.BufferBytes == 0 {
 		c.BufferBytes = 4 << 20
+	}
+	if c.SpillLocks == 0 {
+		c.SpillLocks = 256
 	}
 	db := &DB{config: c}
 	db.heartbeats.start(db)

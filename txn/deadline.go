@@ -16,7 +16,7 @@ type DeadlineKeeper interface {
 }
 
 // maxExtensions limits how often one commit extends its deadline.
-const maxExtensions = 3
+const maxExtensions = 8
 
 // missedDeadline returns the timestamp at which a commit was refused for exceeding its deadline.
 func missedDeadline(err error) (at hlc.Timestamp, missed bool) {
@@ -35,22 +35,27 @@ func missedDeadline(err error) (at hlc.Timestamp, missed bool) {
 	return at, true
 }
 
-// extendDeadline extends the deadline to at least at and returns it. ok is false if that is not possible.
-func (t *Txn) extendDeadline(ctx context.Context, at hlc.Timestamp) (deadline hlc.Timestamp, ok bool) {
+// extendDeadline extends the deadline of SetDeadline to at least at. If that is not possible, it returns a
+// *kvpb.TransactionRetryError.
+func (t *Txn) extendDeadline(ctx context.Context, at hlc.Timestamp) error {
 	t.mu.Lock()
-	keeper := t.keeper
+	deadline, keeper := t.deadline, t.keeper
 	t.mu.Unlock()
+	if deadline.IsEmpty() || at.LessEq(deadline) {
+		return nil
+	}
+	missed := &kvpb.TransactionRetryError{Reason: kvpb.RetryDeadline, At: at}
 	if keeper == nil {
-		return deadline, false
+		return missed
 	}
 	deadline, err := keeper.ExtendDeadline(ctx, at)
 	if err != nil || deadline.Less(at) {
-		return deadline, false
+		return missed
 	}
 	t.mu.Lock()
+	defer t.mu.Unlock()
 	t.deadline = deadline
-	t.mu.Unlock()
-	return deadline, true
+	return nil
 }
 
 // end sends the EndTxn of a transaction whose writes are all intents. If the commit misses its deadline, it extends the
@@ -78,7 +83,10 @@ func (t *Txn) end(ctx context.Context, end *kvpb.Request) (*kvpb.Transaction, er
 			}
 		}
 		at, missed := missedDeadline(err)
-		if extensions++; !missed || extensions > maxExtensions || !t.extendEndDeadline(ctx, end, at) {
+		if extensions++; !missed || extensions > maxExtensions {
+			return nil, err
+		}
+		if err := t.commitLater(ctx, end, at); err != nil {
 			return nil, err
 		}
 	}
@@ -116,20 +124,19 @@ func (t *Txn) Preempting(rank int, send func() error) error {
 	return send()
 }
 
-// extendEndDeadline extends the deadline and updates the EndTxn request.
-func (t *Txn) extendEndDeadline(ctx context.Context, end *kvpb.Request, at hlc.Timestamp) bool {
-	deadline, ok := t.extendDeadline(ctx, at)
-	if !ok {
-		return false
+// commitLater prepares another attempt of an EndTxn that could only have committed at at, beyond its deadline. The
+// attempt renews the transaction's grants itself.
+func (t *Txn) commitLater(ctx context.Context, end *kvpb.Request, at hlc.Timestamp) error {
+	if err := t.extendDeadline(ctx, at); err != nil {
+		return err
 	}
 	// Copy the arguments, because the earlier request may still be in use.
 	args := *end.EndTxn
-	args.Deadline = deadline
 	end.EndTxn = &args
 	t.mu.Lock()
+	defer t.mu.Unlock()
 	if t.txn.WriteTimestamp.Less(at) {
 		t.changeLocked().WriteTimestamp = at
 	}
-	t.mu.Unlock()
-	return true
+	return nil
 }

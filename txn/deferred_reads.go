@@ -11,8 +11,8 @@ import (
 )
 
 // A serializable transaction need not refresh the read of a key that it has locked and will write. The lock keeps the
-// key from changing, and the write verifies that the lock was never lost, as it does at the weak isolation levels (see
-// heldRead). Such a read is deferred: it moves from Txn.reads to Txn.held. A transaction that only updates rows by
+// key from changing, and the write verifies that, because the lock may be too weak or may have been refused. Such
+// a read is deferred: it moves from Txn.reads to Txn.held. A transaction that only updates rows by
 // their keys is then left without anything to refresh, so the leaseholders can move its timestamp by themselves.
 
 // maxDeferred limits the reads and the locks that deferReadsLocked compares with each other. Before a locking read it

@@ -8,8 +8,10 @@
 //	DB: heartbeats (heartbeat.go) and asynchronous intent resolution (intent_resolver.go)
 //
 // A transaction has a read timestamp and a write timestamp at or above it. At Serializable, it can commit only when the
-// two are equal. At weaker levels, only its locking reads must still be valid at the write timestamp (isolation.go). A
-// later read, a newer version or a push can raise the write timestamp, and a value in the uncertainty interval can
+// two are equal. At weaker levels its locks protect it (isolation.go), and at all levels it commits only while they are
+// guaranteed (grants.go).
+//
+// A later read, a newer version or a push can raise the write timestamp, and a value in the uncertainty interval can
 // invalidate the read timestamp. The coordinator then refreshes: if none of its reads has changed up to the later
 // timestamp, it moves the read timestamp there. Otherwise the transaction must be retried (IsRetryable, Restart). A
 // transaction that must not fail removes its uncertainty first (barrier.go).

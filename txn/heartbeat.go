@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // The coordinator heartbeats a transaction's record while the transaction may hold locks, so that waiters know that it
@@ -170,7 +171,7 @@ func (t *Txn) sendHeartbeat(ctx context.Context) {
 			t.mu.Unlock()
 			return
 		}
-		aborted = &kvpb.TransactionAbortedError{Reason: kvpb.AbortPushed}
+		aborted = abortedError(record)
 	case !errors.As(err, &aborted):
 		t.mu.Unlock()
 		t.db.config.Logger.Debug("a heartbeat failed", "transaction", present.ID.Short(), "error", err)
@@ -178,6 +179,9 @@ func (t *Txn) sendHeartbeat(ctx context.Context) {
 	}
 	t.failed = &kvpb.Error{Detail: aborted, Index: -1, Txn: present}
 	t.abandon()
+	if t.onAbort != nil {
+		t.onAbort()
+	}
 }
 
 // beat sends a heartbeat, which creates or updates the transaction's record, and returns the record.
@@ -192,5 +196,43 @@ func (t *Txn) beat(ctx context.Context) (*kvpb.Transaction, error) {
 	if err != nil {
 		return nil, err
 	}
-	return response.Responses[0].Txn, nil
+	record := response.Responses[0].Txn
+	if record != nil && record.Status == kvpb.Pending {
+		t.mu.Lock()
+		if t.txn.ID == present.ID {
+			t.confirmed = t.confirmed.Max(record.LastHeartbeat)
+		}
+		t.mu.Unlock()
+	}
+	return record, nil
+}
+
+// abortedError returns the error for a transaction that has found its record aborted.
+func abortedError(record *kvpb.Transaction) *kvpb.TransactionAbortedError {
+	if record.Deadlocked {
+		return &kvpb.TransactionAbortedError{Reason: kvpb.AbortDeadlock}
+	}
+	return &kvpb.TransactionAbortedError{Reason: kvpb.AbortPushed}
+}
+
+// aliveUntil returns the time before which no other transaction can take this one for abandoned.
+func (t *Txn) aliveUntil() hlc.Timestamp {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.confirmed.Max(t.txn.MinTimestamp).Add(kvpb.MinExpiry)
+}
+
+// confirmAlive makes sure that the transaction has not been taken for abandoned and cannot be before the present, by
+// any clock, or before at. That takes a heartbeat only if the regular ones are late. If the transaction has been
+// aborted, the error is a *kvpb.TransactionAbortedError.
+func (t *Txn) confirmAlive(ctx context.Context, at hlc.Timestamp) error {
+	clock := t.db.config.Clock
+	if at.Max(clock.Now().Add(clock.MaxOffset())).Less(t.aliveUntil()) {
+		return nil
+	}
+	record, err := t.beat(ctx)
+	if err == nil && record.Status != kvpb.Pending || errors.As(err, new(*kvpb.TransactionAbortedError)) {
+		return &kvpb.TransactionAbortedError{Reason: kvpb.AbortLockLost}
+	}
+	return unambiguous(err)
 }

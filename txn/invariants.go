@@ -31,7 +31,7 @@ func (t *Txn) assertCommitLocked(ended *kvpb.Transaction) {
 			t.txn.WriteTimestamp)
 	case t.options.Isolation.IsWeak():
 		if until := t.held.until; !until.IsEmpty() && until.Less(commit) {
-			invariants.Violated("transaction %s has committed at %s, but its locking reads hold only until %s", id,
+			invariants.Violated("transaction %s has committed at %s, but its validated reads hold only until %s", id,
 				commit, until)
 		}
 	case commit != read && !t.hasNoReadsLocked():

@@ -15,23 +15,16 @@ import (
 // This file implements the isolation levels below Serializable, which are called weak here.
 //
 // A weak transaction commits above its read timestamp without refreshing its reads. The results of its locking reads
-// must nevertheless hold until the commit: rows to be updated, parent rows of foreign keys, and keys that must stay
-// unused. The locks that protect them are unreplicated and can be lost with a lease. So the coordinator remembers each
-// locked key with its read timestamp, and the commit verifies that the key has not changed since. A write of the key
-// performs that check itself (Request.RefreshFrom), and the other keys are refreshed. The check never fails unless a
-// lock was lost.
+// hold until then, because it commits only while it has its locks (grants.go). A few reads take no locks and must hold
+// nevertheless. The coordinator remembers those with their timestamps:
 //
-//	locking read ─→ held ─┬─ key is written ─→ Put with RefreshFrom
-//	                      └─ otherwise ──────→ Refresh ─→ EndTxn with HoldUntil
+//	read ─→ held ─→ Refresh ─→ EndTxn with HoldUntil
 
-// heldRead is a read of a transaction below Serializable that must still be valid at commit. It is usually a locking
-// read, such as that of a row to be updated.
+// heldRead is a read that must still be valid at commit, although it is not among the transaction's read spans. Unless
+// it is marked otherwise, it is a deferred read (deferred_reads.go).
 type heldRead struct {
 	span kvpb.Span // a single key, except for system and validated reads
 	at   hlc.Timestamp
-	// existence is set if only the key's existence must be preserved and its value may change, as for a FOR KEY SHARE
-	// lock.
-	existence bool
 	// system marks a non-locking read of the catalog. It is validated only if the transaction changes the catalog.
 	system bool
 	// validated marks a non-locking read of a batch with Validated.
@@ -97,7 +90,7 @@ func (h *held) rollback(mark int32) {
 	h.reads = h.reads[:n]
 }
 
-// lockChecks holds the held reads sorted by key, so that a write can verify that its key's lock was never lost.
+// lockChecks holds the held reads sorted by key, so that a write can verify that its key has not changed.
 type lockChecks []heldRead
 
 // checks returns a sorted copy of the held reads.
@@ -110,8 +103,8 @@ func (h *held) checks() lockChecks {
 	return sorted
 }
 
-// stamp sets RefreshFrom in each write whose key was read under a lock, to the timestamp of that read. The range then
-// fails the write if the key has changed since, which can only happen if the lock was lost.
+// stamp sets RefreshFrom in each write whose key has a held read, to the timestamp of that read. The range then fails
+// the write if the key has changed since.
 func (c lockChecks) stamp(requests []kvpb.Request) {
 	if len(c) == 0 {
 		return
@@ -126,7 +119,7 @@ func (c lockChecks) stamp(requests []kvpb.Request) {
 		})
 		for ; at < len(c) && bytes.Equal(c[at].span.Key, q.Key); at++ {
 			r := &c[at]
-			if !r.existence && !r.system && (q.RefreshFrom.IsEmpty() || r.at.Less(q.RefreshFrom)) {
+			if !r.system && (q.RefreshFrom.IsEmpty() || r.at.Less(q.RefreshFrom)) {
 				q.RefreshFrom = r.at
 			}
 		}
@@ -134,12 +127,12 @@ func (c lockChecks) stamp(requests []kvpb.Request) {
 }
 
 // forget drops the held reads of the keys in written, a buffer that is being flushed. Those writes validate the reads,
-// and their intents protect the keys from then on. Existence checks and non-locking reads are kept.
+// and their intents protect the keys from then on. Non-locking reads are kept.
 func (h *held) forget(written *writeBuffer) {
 	kept := h.reads[:0]
 	h.sizeBytes = 0
 	for _, r := range h.reads {
-		if written.get(r.span.Key) == nil || r.existence || r.system || r.validated {
+		if written.get(r.span.Key) == nil || r.system || r.validated {
 			kept = append(kept, r)
 			h.sizeBytes += spanSize(&r.span)
 		}
@@ -150,10 +143,8 @@ func (h *held) forget(written *writeBuffer) {
 
 // unwritten returns refresh requests for the held reads that no write validates, and their earliest read timestamp.
 func (h *held) unwritten(written *writeBuffer) (requests []kvpb.Request, least hlc.Timestamp) {
-	add := func(span kvpb.Span, at hlc.Timestamp, existence bool) {
-		q := kvpb.Request{
-			Kind: kvpb.Refresh, Key: span.Key, EndKey: span.EndKey, RefreshFrom: at, ReturnKeys: existence,
-		}
+	add := func(span kvpb.Span, at hlc.Timestamp) {
+		q := kvpb.Request{Kind: kvpb.Refresh, Key: span.Key, EndKey: span.EndKey, RefreshFrom: at}
 		if len(span.EndKey) > 0 {
 			q.Kind = kvpb.RefreshRange
 		}
@@ -163,40 +154,22 @@ func (h *held) unwritten(written *writeBuffer) (requests []kvpb.Request, least h
 		}
 	}
 	definesSchema := written.touches(kvpb.Span{Key: []byte{}, EndKey: keys.TableMin})
-	for i := range h.reads {
-		r := &h.reads[i]
-		switch {
-		case r.system && !definesSchema:
-		case !r.system && !r.existence && !r.validated && written.get(r.span.Key) != nil:
-		default:
-			add(r.span, r.at, r.existence)
+	for _, r := range h.reads {
+		if !r.system || definesSchema {
+			add(r.span, r.at)
 		}
 	}
 	for _, span := range h.condensed.spans {
-		add(span, h.at, false)
+		add(span, h.at)
 	}
 	return requests, least
 }
 
-// holdLocked records the results of the locking reads among requests, which were made at readAt. locksAbsent is set if
-// a missing key was locked too.
-func (t *Txn) holdLocked(requests []kvpb.Request, responses []kvpb.Response, locksAbsent bool, readAt hlc.Timestamp) {
+// holdSystemReadsLocked records the non-locking reads of the catalog among requests, which were made at readAt.
+func (t *Txn) holdSystemReadsLocked(requests []kvpb.Request, responses []kvpb.Response, readAt hlc.Timestamp) {
 	for i := range requests {
-		q, a := &requests[i], &responses[i]
-		switch {
-		case q.Lock == kvpb.LockNone:
-			if bytes.Compare(q.Key, keys.TableMin) < 0 {
-				t.held.add(heldRead{span: scanned(q, a), at: readAt, system: true})
-			}
-		case q.Kind == kvpb.Get:
-			shared := q.Lock == kvpb.LockKeyShare
-			if a.Value != nil || !shared && locksAbsent && a.Resume == nil {
-				t.held.add(heldRead{span: kvpb.Span{Key: q.Key}, at: readAt, existence: shared})
-			}
-		default:
-			for _, row := range a.Rows {
-				t.held.add(heldRead{span: kvpb.Span{Key: row.Key}, at: readAt, existence: q.Lock == kvpb.LockKeyShare})
-			}
+		if q := &requests[i]; q.Lock == kvpb.LockNone && bytes.Compare(q.Key, keys.TableMin) < 0 {
+			t.held.add(heldRead{span: scanned(q, &responses[i]), at: readAt, system: true})
 		}
 	}
 }
@@ -204,9 +177,9 @@ func (t *Txn) holdLocked(requests []kvpb.Request, responses []kvpb.Response, loc
 // maxHeldRequests limits the size of one refresh batch.
 const maxHeldRequests = 4096
 
-// validateLockedReads is the refresh of a transaction below Serializable. It checks that the keys of its locking reads
-// have not changed up to the timestamp to, and moves the write timestamp there. The read timestamp stays where it is.
-func (t *Txn) validateLockedReads(ctx context.Context, to hlc.Timestamp) error {
+// validateHeldReads is the refresh of a transaction below Serializable. It checks that its held reads have
+// not changed up to the timestamp to, and moves the write timestamp there. The read timestamp stays where it is.
+func (t *Txn) validateHeldReads(ctx context.Context, to hlc.Timestamp) error {
 	t.mu.Lock()
 	requests, least := t.held.unwritten(&t.buffer)
 	t.held.until = least
@@ -253,7 +226,7 @@ func (t *Txn) move(ctx context.Context, e *kvpb.Error, to hlc.Timestamp) error {
 	case tooOld && t.options.Isolation == kvpb.Snapshot && !t.isSchemaChange(old.Key):
 		return e // A Snapshot transaction cannot move its snapshot.
 	case !tooOld && !errors.As(e.Detail, new(*kvpb.UncertaintyError)):
-		return t.validateLockedReads(ctx, to)
+		return t.validateHeldReads(ctx, to)
 	}
 	err := t.refreshTo(ctx, to)
 	if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); ok && tooOld {

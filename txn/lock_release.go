@@ -9,35 +9,73 @@ import (
 )
 
 // This file releases locks before the end of a transaction. As in PostgreSQL, ROLLBACK TO releases the locks that were
-// taken since the savepoint. A range identifies a lock by the sequence number of the read that took it, so it can
-// release a stronger lock and keep an earlier, weaker one. Intents stay until the transaction ends.
+// taken since the savepoint, and so also removes the intents of the writes since then. Each lock carries a mark
+// (kvpb.Header.LockMark) that counts the savepoints before it, so a range can release a stronger lock and keep an
+// earlier, weaker one.
 
 // LockMark is a point in a transaction to which ReleaseLocks can return.
 type LockMark struct {
+	mark     int32
 	sequence int32
 	epoch    int32
 	id       kvpb.TxnID
 }
 
-// lockLog lists the locks that were taken since the first mark.
+// lockLog lists the spans in which locks were taken or intents written since the first LockMark. They may cover other
+// keys too, because the ranges decide by marks and sequence numbers what they release.
 type lockLog struct {
 	on      bool
-	entries []loggedLock
+	marks   int32        // counts the calls of MarkLocks and ReleaseLocks
+	entries []loggedLock // in the order of their marks
+	// older covers the entries that have been evicted, whose highest mark is olderMark.
+	older     spanSet
+	olderMark int32
 }
 
 type loggedLock struct {
-	span     kvpb.Span
-	sequence int32
+	span kvpb.Span
+	mark int32
 }
 
-// maxLoggedLocks bounds the log. Locks beyond it last until the transaction's
-// end.
+// maxLoggedLocks bounds lockLog.entries.
 const maxLoggedLocks = 4096
 
-func (l *lockLog) add(span kvpb.Span, sequence int32) {
-	if l.on && len(l.entries) < maxLoggedLocks {
-		l.entries = append(l.entries, loggedLock{span, sequence})
+// mark returns the mark of the row locks that are taken now. It is above those of name locks.
+func (l *lockLog) mark() int32 { return int32(kvpb.LockUpdate) + 1 + l.marks }
+
+func (l *lockLog) add(span kvpb.Span) {
+	if !l.on {
+		return
 	}
+	if len(l.entries) == maxLoggedLocks {
+		const evicted = maxLoggedLocks / 2
+		for _, e := range l.entries[:evicted] {
+			l.older.add(e.span)
+		}
+		l.olderMark = l.entries[evicted-1].mark
+		l.entries = slices.Delete(l.entries, 0, evicted)
+	}
+	l.entries = append(l.entries, loggedLock{span, l.mark()})
+}
+
+// since returns spans that cover the entries with at least the given mark.
+func (l *lockLog) since(mark int32) (spans []kvpb.Span) {
+	for n := len(l.entries); n > 0 && l.entries[n-1].mark >= mark; n-- {
+		spans = append(spans, l.entries[n-1].span)
+	}
+	if l.olderMark >= mark {
+		spans = append(spans, l.older.spans...)
+	}
+	return spans
+}
+
+// lower records that the entries with at least the given mark have been released. They stay in the log with the mark
+// before, because a flush after a savepoint also writes the intents of earlier writes.
+func (l *lockLog) lower(mark int32) {
+	for n := len(l.entries); n > 0 && l.entries[n-1].mark >= mark; n-- {
+		l.entries[n-1].mark = mark - 1
+	}
+	l.olderMark = min(l.olderMark, mark-1)
 }
 
 // MarkLocks returns a mark for ReleaseLocks.
@@ -45,46 +83,47 @@ func (t *Txn) MarkLocks() LockMark {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.lockLog.on = true
-	if t.sequence <= maxSequence {
-		t.sequence++ // Earlier locks must have lower sequence numbers.
+	if t.lockLog.marks <= maxSequence {
+		t.lockLog.marks++
 	}
-	return LockMark{sequence: t.sequence, epoch: t.txn.Epoch, id: t.txn.ID}
+	return LockMark{mark: t.lockLog.mark(), sequence: t.sequence, epoch: t.txn.Epoch, id: t.txn.ID}
 }
 
-// ReleaseLocks releases the locks that reads have taken since a mark, and begins a statement. It waits briefly for the
-// ranges to release them. The reads themselves are still validated at commit.
+// ReleaseLocks releases the locks that the transaction has taken since a mark, and removes the intents of its writes
+// since then. The caller must have undone those with RollbackTo. The reads are still validated at commit.
+//
+// If a range cannot be reached or ctx ends, some of the locks last until the transaction ends.
 func (t *Txn) ReleaseLocks(ctx context.Context, m LockMark) {
+	t.mu.Lock()
+	flushed := t.lastIntentSeq > m.sequence
+	t.mu.Unlock()
+	if flushed && t.awaitAllFlushes(ctx) != nil {
+		return
+	}
 	t.mu.Lock()
 	if t.ended || m.id != t.txn.ID || m.epoch != t.txn.Epoch {
 		t.mu.Unlock()
 		return
 	}
-	// The log is not ordered by sequence number, because a cursor locks rows under the view of its DECLARE.
-	var spans []kvpb.Span
-	t.lockLog.entries = slices.DeleteFunc(t.lockLog.entries, func(l loggedLock) bool {
-		if l.sequence >= m.sequence {
-			spans = append(spans, l.span)
-		}
-		return l.sequence >= m.sequence
-	})
-	released := kvpb.SequenceRange{Start: m.sequence, End: t.sequence}
-	t.sequence++ // Later locks must have higher sequence numbers.
-	if t.stepping {
-		t.readSequence = t.sequence
-	}
-	present := t.txn
-	t.mu.Unlock()
-	t.sendRelease(ctx, present, released, spans)
-}
-
-// sendRelease releases the locks in spans that were taken by reads with the given sequence numbers.
-func (t *Txn) sendRelease(
-	ctx context.Context, present *kvpb.Transaction, released kvpb.SequenceRange, spans []kvpb.Span,
-) {
+	spans := t.lockLog.since(m.mark)
 	if len(spans) == 0 {
+		t.mu.Unlock()
 		return
 	}
-	args := &kvpb.ResolveArgs{Txn: present.TxnMeta, Status: kvpb.Pending, Released: released}
+	args := &kvpb.ResolveArgs{
+		Txn: t.txn.TxnMeta, Persisted: t.txn.PersistsLocks,
+		Released: kvpb.SequenceRange{Start: m.mark, End: t.lockLog.mark()},
+		Undone:   kvpb.SequenceRange{Start: m.sequence + 1, End: t.sequence},
+	}
+	t.lockLog.lower(m.mark)
+	t.lockLog.marks++ // A delayed request must not release later locks.
+	t.grants.release(m.mark)
+	t.mu.Unlock()
+	t.sendRelease(ctx, args, spans)
+}
+
+// sendRelease sends a resolution with Released for the spans.
+func (t *Txn) sendRelease(ctx context.Context, args *kvpb.ResolveArgs, spans []kvpb.Span) {
 	var requests []kvpb.Request
 	for _, s := range mergeSpans(spans) {
 		kind := kvpb.ResolveIntent
@@ -93,17 +132,14 @@ func (t *Txn) sendRelease(
 		}
 		requests = append(requests, kvpb.Request{Kind: kind, Key: s.Key, EndKey: s.EndKey, Resolve: args})
 	}
-	ctx, cancel := context.WithTimeout(ctx, releaseTimeout)
-	defer cancel()
-	for len(requests) > 0 {
-		n := min(len(requests), resolverBatch)
-		b := &kvpb.BatchRequest{Header: kvpb.Header{Gateway: t.db.config.Node}, Requests: requests[:n:n]}
-		if _, err := t.db.config.Sender.Send(ctx, b); err != nil {
-			// The locks then last until the transaction ends.
-			t.db.config.Logger.Debug("locks could not be released", "error", err)
-			break
-		}
-		requests = requests[n:]
+	err := sendResumable(requests, func(batch []kvpb.Request) (*kvpb.BatchResponse, error) {
+		ctx, cancel := context.WithTimeout(ctx, resolverTimeout)
+		defer cancel()
+		return t.db.config.Sender.Send(ctx,
+			&kvpb.BatchRequest{Header: kvpb.Header{Gateway: t.db.config.Node}, Requests: batch})
+	})
+	if err != nil {
+		t.db.config.Logger.Debug("locks could not be released", "error", err)
 	}
 }
 

@@ -3,6 +3,7 @@ package txn
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/cairndb/cairn/kv/keys"
@@ -35,11 +36,14 @@ type NameOptions struct {
 // able to take part in a deadlock. Locks for a transaction that ends meanwhile are released at once, without an error.
 // Errors: *kvpb.LockNotAvailableError, *kvpb.TransactionAbortedError.
 func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) error {
-	if len(locks) > 0 && !o.Await {
+	if len(locks) == 0 {
+		return nil
+	}
+	if !o.Await {
 		t.prepareAnchor(ctx, locks[0].Key)
 	}
 	t.mu.Lock()
-	if err := t.usableLocked(); err != nil && !errors.Is(err, errCommitting) {
+	if err := t.usableLocked(); err != nil && !errors.Is(err, errCommitting) && !t.victim {
 		t.mu.Unlock()
 		if errors.Is(err, errEnded) {
 			return nil
@@ -49,9 +53,8 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 	requests := make([]kvpb.Request, len(locks))
 	spans := make([]kvpb.Span, len(locks))
 	for i, l := range locks {
-		// Use the lock's strength as the request's sequence number. A range can release a transaction's locks by a
-		// range of sequence numbers, so DowngradeNames can then release just those above a given strength.
-		requests[i] = kvpb.Request{Kind: kvpb.Get, Key: l.Key, Lock: l.Strength, Sequence: int32(l.Strength)}
+		// The batch has no LockMark, so each lock is marked with its strength. DowngradeNames relies on that.
+		requests[i] = kvpb.Request{Kind: kvpb.Get, Key: l.Key, Lock: l.Strength}
 		spans[i] = kvpb.Span{Key: l.Key}
 		if o.Await {
 			requests[i].Kind, requests[i].EndKey = kvpb.Scan, keys.Next(l.Key)
@@ -68,16 +71,23 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 	header := kvpb.Header{
 		Txn: &present, Gateway: t.db.config.Node, Wait: o.Wait, LockTimeout: o.Timeout, Yields: o.Yields,
 	}
-	_, err := t.db.config.Sender.Send(ctx, &kvpb.BatchRequest{Header: header, Requests: requests})
+	response, err := t.db.config.Sender.Send(ctx, &kvpb.BatchRequest{Header: header, Requests: requests})
 	t.mu.Lock()
 	t.interrupted = t.interrupted || err != nil && ctx.Err() != nil
 	over, committing, prepared := t.ended || t.txn.ID != present.ID, t.committing, t.prepared
+	if err == nil && !over {
+		t.grants.add(response.Grants, 0)
+		endsEarly := func(g kvpb.Grant) bool { return g.Until.Less(t.grants.relied) }
+		if committing && slices.ContainsFunc(response.Grants, endsEarly) {
+			err = errCommitting // The commit that is in flight could outlast the grant.
+		}
+	}
 	t.mu.Unlock()
 	switch {
 	case prepared: // the transaction still needs its locks
 		return nil
 	case over:
-		present.Status = kvpb.Aborted
+		present.Status, present.PersistsLocks = kvpb.Aborted, false // This is not its true outcome.
 		awaitRelease(ctx, t.db.release(&present, spans))
 		return nil
 	case err == nil || committing: // only the commit may decide the transaction's outcome
@@ -118,7 +128,8 @@ func (t *Txn) DowngradeNames(ctx context.Context, kept []NameLock) {
 	t.mu.Unlock()
 	for strength := range spans {
 		stronger := kvpb.SequenceRange{Start: int32(strength) + 1, End: int32(kvpb.LockUpdate)}
-		t.sendRelease(ctx, present, stronger, spans[strength])
+		args := &kvpb.ResolveArgs{Txn: present.TxnMeta, Released: stronger, Persisted: present.PersistsLocks}
+		t.sendRelease(ctx, args, spans[strength])
 	}
 }
 
@@ -133,6 +144,7 @@ func (t *Txn) releaseLateNames() {
 	}
 	c := *t.txn
 	t.mu.Unlock()
-	c.Status = kvpb.Aborted // Names have no intents, so this status only releases the locks.
+	// Names have no intents, so this status only releases the locks.
+	c.Status, c.PersistsLocks = kvpb.Aborted, false
 	t.db.release(&c, spans)
 }

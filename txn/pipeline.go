@@ -50,8 +50,11 @@ func (t *Txn) startFlush(ctx context.Context) error {
 	}
 	first, _ := t.buffer.keys.Min()
 	t.beginIntentsLocked(first.key)
-	t.locks.addBuffer(&t.buffer)
-	checks := t.held.checks()
+	t.buffer.eachSpan(func(span kvpb.Span) {
+		t.locks.add(span)
+		t.lockLog.add(span)
+	})
+	checks, mark := t.held.checks(), t.lockLog.mark()
 	t.held.forget(&t.buffer)
 	f := &pipelinedFlush{buffer: t.buffer, done: make(chan struct{})}
 	t.buffer.reset()
@@ -67,7 +70,7 @@ func (t *Txn) startFlush(ctx context.Context) error {
 		defer f.cancel()
 		defer t.releaseBuffer()
 		defer stop()
-		if err := t.sendFlush(flushCtx, &f.buffer, checks); err != nil {
+		if err := t.sendFlush(flushCtx, &f.buffer, checks, mark); err != nil {
 			t.flushFailed(id, epoch, err)
 		}
 	})
@@ -75,11 +78,12 @@ func (t *Txn) startFlush(ctx context.Context) error {
 }
 
 // sendFlush sends a buffer's writes in batches of limited size.
-func (t *Txn) sendFlush(ctx context.Context, b *writeBuffer, checks lockChecks) error {
+func (t *Txn) sendFlush(ctx context.Context, b *writeBuffer, checks lockChecks, mark int32) error {
 	requests, next := b.nextFlushBatch(nil)
 	for {
 		checks.stamp(requests)
-		if _, _, err := t.sendWithRefresh(ctx, &kvpb.BatchRequest{Requests: requests}, maxRefreshes); err != nil {
+		batch := &kvpb.BatchRequest{Header: kvpb.Header{LockMark: mark}, Requests: requests}
+		if _, _, err := t.sendWithRefresh(ctx, batch, maxRefreshes); err != nil {
 			return cmp.Or(b.deferredCheckFailed(err), unambiguous(err))
 		}
 		if next == nil {

@@ -2,10 +2,9 @@ package txn
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/cairndb/cairn/kv/keys"
@@ -21,9 +20,6 @@ import (
 //	read spans ───→ the transaction record (below Serializable, only those of Batch.Validated)
 //
 // Any node can then end the transaction with one request. kv/server/prepared.go describes the record.
-
-// ErrTooManyLocks reports that a transaction cannot be prepared, because it no longer tracks its row locks one by one.
-var ErrTooManyLocks = errors.New("the transaction has locked too many rows")
 
 // maxExistenceReads bounds Txn.existenceReads. Further ones count as ordinary reads.
 const maxExistenceReads = 4096
@@ -79,19 +75,25 @@ func (t *Txn) Anchor(key []byte) kvpb.TxnMeta {
 // in names. The caller must call Anchor first.
 //
 // After an error, the caller must roll the transaction back. A *kvpb.AmbiguousResultError means that the transaction
-// may have been prepared. The other errors are ErrTooManyLocks and those of Commit.
+// may have been prepared. The other errors are those of Commit.
 func (t *Txn) Prepare(ctx context.Context, names []NameLock) error {
 	if err := t.Flush(ctx); err != nil {
 		return err
 	}
 	t.mu.Lock()
-	requests, err := t.lockRequestsLocked(names)
+	timeout := t.lockTimeout
+	t.mu.Unlock()
+	if err := t.LockNames(ctx, names, NameOptions{Timeout: timeout}); err != nil {
+		return err
+	}
+	t.mu.Lock()
+	err := t.usableLocked()
 	t.committing = err == nil
 	t.mu.Unlock()
 	if err != nil {
 		return err
 	}
-	if err = t.persistLocks(ctx, requests); err == nil {
+	if err = t.persistLocks(ctx); err == nil {
 		err = t.prepareRecord(ctx)
 	}
 	t.mu.Lock()
@@ -106,92 +108,16 @@ func (t *Txn) Prepare(ctx context.Context, names []NameLock) error {
 	return nil
 }
 
-// lockRequestsLocked returns the PersistLocks requests for the locks that the transaction's correctness depends on.
-// They take each lock again, in case it has been lost.
-func (t *Txn) lockRequestsLocked(names []NameLock) ([]kvpb.Request, error) {
-	if err := t.usableLocked(); err != nil {
-		return nil, err
-	}
-	if !t.held.condensed.empty() {
-		return nil, ErrTooManyLocks
-	}
-	needed := map[string]kvpb.LockStrength{}
-	for _, l := range names {
-		needed[string(l.Key)] = max(needed[string(l.Key)], l.Strength)
-		t.noteNameLocked(l)
-	}
-	for _, r := range t.held.reads {
-		strength := kvpb.LockShare
-		if r.existence {
-			strength = kvpb.LockKeyShare
-		}
-		if !r.system && !r.validated {
-			needed[string(r.span.Key)] = max(needed[string(r.span.Key)], strength)
-		}
-	}
-	for _, key := range t.existenceReads {
-		needed[string(key)] = max(needed[string(key)], kvpb.LockKeyShare)
-	}
-	requests := make([]kvpb.Request, 0, len(needed))
-	for _, key := range slices.Sorted(maps.Keys(needed)) {
-		requests = append(requests, kvpb.Request{
-			Kind: kvpb.PersistLocks, Key: []byte(key), EndKey: keys.Next([]byte(key)), Lock: needed[key],
-		})
-	}
-	return requests, nil
-}
-
-// persistLocks sends the requests of lockRequestsLocked, and then persists all other locks of the transaction.
-func (t *Txn) persistLocks(ctx context.Context, needed []kvpb.Request) error {
-	if err := t.sendResumable(ctx, needed); err != nil {
-		return err
-	}
-	var others []kvpb.Request
-	t.mu.Lock()
-	for _, s := range mergeSpans(t.locks.spans) {
-		if len(s.EndKey) == 0 {
-			s.EndKey = keys.Next(s.Key)
-		}
-		others = append(others, kvpb.Request{Kind: kvpb.PersistLocks, Key: s.Key, EndKey: s.EndKey})
-	}
-	t.mu.Unlock()
-	return t.sendResumable(ctx, others)
-}
-
-// sendResumable sends span requests in batches, and follows their resume spans.
-func (t *Txn) sendResumable(ctx context.Context, requests []kvpb.Request) error {
-	for len(requests) > 0 {
-		batch := requests[:min(len(requests), maxFlushWrites)]
-		response, _, err := t.sendWithRefresh(ctx, &kvpb.BatchRequest{Requests: batch}, 0)
-		if err != nil {
-			return unambiguous(err)
-		}
-		requests = requests[len(batch):]
-		for i, q := range batch {
-			if resume := response.Responses[i].Resume; resume != nil {
-				q.Key = resume.Key
-				requests = append(requests, q)
-			}
-		}
-	}
-	return nil
-}
-
 // prepareRecord validates the transaction as a commit does, and marks its record as prepared.
 func (t *Txn) prepareRecord(ctx context.Context) error {
-	// The persisted locks protect the transaction from now on. Its deadline and the results of its locking reads must
-	// have held until now.
+	// The persisted locks protect the transaction from now on. Its deadline and its locks must have held until now.
 	now := t.db.config.Clock.Now()
-	t.mu.Lock()
-	deadline := t.deadline
-	t.mu.Unlock()
-	if !deadline.IsEmpty() && deadline.Less(now) {
-		if _, ok := t.extendDeadline(ctx, now); !ok {
-			return &kvpb.TransactionRetryError{Reason: kvpb.RetryDeadline, At: now}
-		}
+	if err := cmp.Or(t.extendDeadline(ctx, now), t.confirmLocks(ctx, now)); err != nil {
+		return err
 	}
 	var reads []kvpb.Span
 	t.mu.Lock()
+	t.grants = grants{}
 	switch {
 	case !t.hasIntents:
 		// The commit timestamp of a transaction without writes has no effect, so any one will do.

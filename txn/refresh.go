@@ -60,6 +60,9 @@ func (t *Txn) sendWithRefresh(
 				end.HoldUntil = t.held.until
 			}
 		}
+		if end := b.Requests[len(b.Requests)-1].EndTxn; end != nil && end.Commit && end.Prepare == nil {
+			end.Deadline = t.commitDeadlineLocked()
+		}
 		if t.options.StableSnapshot {
 			b.CanForwardReadTimestamp = false
 		}

@@ -117,7 +117,6 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 // asProbe returns the probe that implements Batch.AwaitsChanges.
 func (t *Txn) asProbe(b *Batch) *Batch {
 	probe := *b
-	// Below Serializable, the commit would verify the reads as if they had taken locks.
 	probe.Probe, probe.Untracked, probe.Requests = true, t.options.Isolation.IsWeak(), slices.Clone(b.Requests)
 	for i := range probe.Requests {
 		probe.Requests[i].Lock = kvpb.LockKeyShare
@@ -130,7 +129,7 @@ func (t *Txn) asProbe(b *Batch) *Batch {
 func (t *Txn) readOnce(ctx context.Context, b *Batch) (responses []kvpb.Response, done bool, err error) {
 	t.mu.Lock()
 	if t.usableLocked() != nil || !t.hasNoReadsLocked() || !t.buffer.empty() || !t.locks.empty() ||
-		!t.deadline.IsEmpty() {
+		!t.deadline.IsEmpty() || t.session != nil {
 		t.mu.Unlock()
 		return nil, false, nil
 	}
@@ -309,9 +308,10 @@ func (t *Txn) lockBeforeLocked(requests []kvpb.Request) {
 			if !t.locks.endsWith(q.Key) {
 				t.locks.add(kvpb.Span{Key: q.Key})
 			}
-			t.lockLog.add(kvpb.Span{Key: q.Key}, q.Sequence)
+			t.lockLog.add(kvpb.Span{Key: q.Key})
 		case kvpb.DeleteRange:
 			t.locks.add(kvpb.Span{Key: q.Key, EndKey: q.EndKey})
+			t.lockLog.add(kvpb.Span{Key: q.Key, EndKey: q.EndKey})
 		}
 	}
 }
@@ -331,14 +331,34 @@ func (t *Txn) lockAfterLocked(requests []kvpb.Request, responses []kvpb.Response
 		}
 		if responses == nil || len(responses[i].Rows) > maxLockedKeys {
 			t.locks.add(kvpb.Span{Key: q.Key, EndKey: q.EndKey})
-			t.lockLog.add(kvpb.Span{Key: q.Key, EndKey: q.EndKey}, q.Sequence)
+			t.lockLog.add(kvpb.Span{Key: q.Key, EndKey: q.EndKey})
 			continue
 		}
 		for _, row := range responses[i].Rows {
 			t.locks.add(kvpb.Span{Key: row.Key})
-			t.lockLog.add(kvpb.Span{Key: row.Key}, q.Sequence)
+			t.lockLog.add(kvpb.Span{Key: row.Key})
 		}
 	}
+}
+
+// noteLocks records the outcome of a batch of locking reads, and then moves the transaction's locks to storage if a
+// range has asked for that. It returns err, or the error from that.
+func (t *Txn) noteLocks(ctx context.Context, b *kvpb.BatchRequest, response *kvpb.BatchResponse, err error) error {
+	t.mu.Lock()
+	if err != nil {
+		defer t.mu.Unlock()
+		t.interrupted = t.interrupted || ctx.Err() != nil
+		t.lockAfterLocked(b.Requests, nil)
+		return err
+	}
+	t.lockAfterLocked(b.Requests, response.Responses)
+	crowded := t.grants.add(response.Grants, b.LockMark)
+	spills := crowded && t.grants.inMemory >= t.db.config.SpillLocks
+	t.mu.Unlock()
+	if spills {
+		return t.persistLocks(ctx)
+	}
+	return nil
 }
 
 // noteFailedScansLocked records the locks that the scans of a failed batch may have taken. A retry of the batch need
@@ -374,12 +394,12 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		t.lockBeforeLocked(p.requests)
 	}
 	coarse := b.Coarse && len(p.requests) > 1 && !locking && !kinds.writes() && t.buffer.empty() && t.locks.empty()
-	earlier := t.earlierSnapshotLocked(b)
+	earlier, mark := t.earlierSnapshotLocked(b), t.lockLog.mark()
 	t.mu.Unlock()
 	var got []kvpb.Response
 	if len(p.requests) > 0 {
 		request := &kvpb.BatchRequest{Header: b.header(), Requests: p.requests}
-		request.Coarse, request.SkipAbove = coarse, skipAbove
+		request.Coarse, request.SkipAbove, request.LockMark = coarse, skipAbove, mark
 		weak := t.options.Isolation.IsWeak()
 		latest := b.Latest && b.Untracked || weak && (b.Latest || kinds.conditions && !kinds.reads)
 		var response *kvpb.BatchResponse
@@ -396,14 +416,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 			response, readAt, err = t.sendWithRefresh(ctx, request, maxRefreshes)
 		}
 		if locking {
-			t.mu.Lock()
-			if err != nil {
-				t.interrupted = t.interrupted || ctx.Err() != nil
-				t.lockAfterLocked(p.requests, nil)
-			} else {
-				t.lockAfterLocked(p.requests, response.Responses)
-			}
-			t.mu.Unlock()
+			err = t.noteLocks(ctx, request, response, err)
 		}
 		if err != nil {
 			return nil, t.failBatch(b, kinds, p.mapIndex(err))
@@ -430,7 +443,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		}
 		if weak {
 			t.mu.Lock()
-			t.holdLocked(tracked, got, b.Wait != kvpb.WaitSkip && !b.VisibleOnly, readAt)
+			t.holdSystemReadsLocked(tracked, got, readAt)
 			if b.Validated {
 				t.held.addValidated(readSpans(tracked, got, coarse), readAt)
 			}
@@ -718,8 +731,11 @@ func (t *Txn) deleteRange(ctx context.Context, b *Batch) ([]kvpb.Response, error
 
 // deletePart sends one DeleteRange request, which may return a resume span.
 func (t *Txn) deletePart(ctx context.Context, b *Batch) (*kvpb.Response, error) {
-	response, readAt, err := t.sendWithRefresh(ctx,
-		&kvpb.BatchRequest{Header: b.header(), Requests: b.Requests}, maxRefreshes)
+	request := &kvpb.BatchRequest{Header: b.header(), Requests: b.Requests}
+	t.mu.Lock()
+	request.LockMark = t.lockLog.mark()
+	t.mu.Unlock()
+	response, readAt, err := t.sendWithRefresh(ctx, request, maxRefreshes)
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -25,9 +26,13 @@ import (
 // Each acquisition is one atomic batch on one range (see keys.SplitPoint). The unreplicated lock keeps the wait queue
 // fair. If it is lost, the intent still excludes writers.
 //
-// The client must make its calls one at a time. Other goroutines may call Transaction and Lost.
+// Other transactions can take the locks once their transaction has missed its heartbeats. That time is therefore a
+// deadline for the commits of the client's transactions; see Protect.
+//
+// The client must make its calls one at a time. Other goroutines may call Transaction.
 type SessionLocks struct {
-	db *DB
+	db     *DB
+	onLoss func()
 
 	mu        sync.Mutex
 	t         *Txn                  // guarded by mu; the transaction that holds the locks, or nil
@@ -52,20 +57,53 @@ type SessionLockOptions struct {
 	ClientTxn *Txn
 }
 
-// NewSessionLocks returns an empty set of locks for one client.
-func (db *DB) NewSessionLocks() *SessionLocks {
-	return &SessionLocks{db: db, held: map[string]*lockModes{}}
+// NewSessionLocks returns an empty set of locks for one client. onLoss, unless it is nil, is called on another
+// goroutine if the locks are lost while the client makes no calls.
+func (db *DB) NewSessionLocks(onLoss func()) *SessionLocks {
+	return &SessionLocks{db: db, onLoss: onLoss, held: map[string]*lockModes{}}
 }
 
-// ErrSessionLocksLost reports that a client's locks were released because its gateway was unreachable for too long.
-var ErrSessionLocksLost = errors.New("the client's locks were lost")
-
-// Lost reports whether the locks that the client holds have been lost.
-func (c *SessionLocks) Lost() bool {
+// activeHolder returns the transaction that holds the locks, or nil if there are none. c may be nil.
+func (c *SessionLocks) activeHolder() *Txn {
+	if c == nil {
+		return nil
+	}
 	c.mu.Lock()
-	t, any := c.t, len(c.held) > 0
-	c.mu.Unlock()
-	return any && t.Status() == kvpb.Aborted
+	defer c.mu.Unlock()
+	if len(c.held) == 0 {
+		return nil
+	}
+	return c.t
+}
+
+// Confirm makes sure that the client still has its locks. It sends a request only if heartbeats are overdue. If the
+// locks were lost, it returns an error for which IsLockLost is true, and does so until the client has released them.
+func (c *SessionLocks) Confirm(ctx context.Context) error { return c.confirm(ctx, hlc.Timestamp{}) }
+
+// confirm is Confirm, and also makes sure that the locks last until at.
+func (c *SessionLocks) confirm(ctx context.Context, at hlc.Timestamp) error {
+	switch t := c.activeHolder(); {
+	case t == nil, faultinject.Broken(faultinject.CommitsWhileSessionLocksLast):
+		return nil
+	case t.Status() == kvpb.Aborted:
+		return &kvpb.TransactionAbortedError{Reason: kvpb.AbortLockLost}
+	default:
+		return t.confirmAlive(ctx, at)
+	}
+}
+
+// until returns the time until which the locks are guaranteed.
+func (c *SessionLocks) until() hlc.Timestamp {
+	if t := c.activeHolder(); t != nil && !faultinject.Broken(faultinject.CommitsWhileSessionLocksLast) {
+		return t.aliveUntil()
+	}
+	return hlc.MaxTimestamp
+}
+
+// IsLockLost reports whether err says that a lock of a transaction or a session was lost.
+func IsLockLost(err error) bool {
+	aborted, ok := errors.AsType[*kvpb.TransactionAbortedError](err)
+	return ok && aborted.Reason == kvpb.AbortLockLost
 }
 
 // Transaction returns the ID of the transaction that holds the locks, or zero if there is none.
@@ -79,8 +117,8 @@ func (c *SessionLocks) Transaction() kvpb.TxnID {
 }
 
 // Acquire locks a name, which must have the form of keys.Advisory. It does not wait if the client already holds the
-// lock. It returns *kvpb.LockNotAvailableError, *kvpb.TransactionAbortedError for a deadlock, or ErrSessionLocksLost. A
-// failure does not release the client's other locks.
+// lock. It returns *kvpb.LockNotAvailableError, or *kvpb.TransactionAbortedError for a deadlock or if the locks were
+// lost. Any other failure does not release the client's other locks.
 func (c *SessionLocks) Acquire(ctx context.Context, name []byte, o SessionLockOptions) error {
 	t, err := c.holder(ctx, name)
 	if err != nil {
@@ -115,6 +153,10 @@ func (c *SessionLocks) Acquire(ctx context.Context, name []byte, o SessionLockOp
 			c.giveUp(context.WithoutCancel(ctx), t, []kvpb.Span{{Key: name}, {Key: own}})
 		}
 		c.endWhenIdle()
+		if errors.As(err, new(*kvpb.TransactionAbortedError)) && !IsDeadlock(err) {
+			_ = t.fail(err) // The client must not use its other locks any more.
+			return &kvpb.TransactionAbortedError{Reason: kvpb.AbortLockLost}
+		}
 		return err
 	}
 	c.mu.Lock()
@@ -145,14 +187,21 @@ func (c *SessionLocks) holder(ctx context.Context, name []byte) (*Txn, error) {
 	t, idle := c.t, len(c.held) == 0
 	c.mu.Unlock()
 	if t != nil && t.Status() == kvpb.Pending {
-		return t, nil
+		err := t.confirmAlive(ctx, hlc.Timestamp{})
+		if !IsLockLost(err) {
+			return t, err
+		}
 	}
 	if !idle {
-		return nil, ErrSessionLocksLost
+		return nil, &kvpb.TransactionAbortedError{Reason: kvpb.AbortLockLost}
+	}
+	if t != nil {
+		c.end(ctx, t)
 	}
 	for {
 		t = c.db.Begin(Options{Name: "session locks"})
 		t.mu.Lock()
+		t.onAbort = c.onLoss
 		t.anchorLocked(name)
 		t.mu.Unlock()
 		record, err := t.beat(ctx)
@@ -271,15 +320,15 @@ func (t *Txn) SetCompanion(other *Txn) {
 	}
 }
 
-// LinkForDeadlockDetection tells deadlock detection that t and the transaction that holds the session's locks belong to
-// the same client (see SetCompanion), so that the lock holder counts as waiting whenever t waits. If the session holds
-// no locks, it clears t's companion.
-func (c *SessionLocks) LinkForDeadlockDetection(t *Txn) {
-	c.mu.Lock()
-	holder := c.t
-	if len(c.held) == 0 {
-		holder = nil
-	}
-	c.mu.Unlock()
+// Protect makes the client's transaction t depend on the locks: it can commit only while they last. Protect also tells
+// deadlock detection that the holder of the locks waits whenever t waits (see SetCompanion). It must be called again
+// after the client has acquired a lock.
+func (c *SessionLocks) Protect(t *Txn) {
+	holder := c.activeHolder()
 	t.SetCompanion(holder)
+	if holder != nil {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.session = c
+	}
 }

@@ -50,7 +50,7 @@ func (s *spanSet) add(span kvpb.Span) {
 	}
 }
 
-// joinedKeys is the number of consecutive keys of a large buffer that addBuffer covers with one span. Adding them
+// joinedKeys is the number of consecutive keys of a large buffer that eachSpan covers with one span. Adding them
 // individually would exceed the set's limit anyway, and condensing it repeatedly would cost more.
 const joinedKeys = 32
 
@@ -59,8 +59,8 @@ const joinedKeys = 32
 // their size, and limits the bytes per command only for spans.
 func isLarge(v bufferedValue) bool { return len(v.value) > 8<<10 }
 
-// addBuffer adds the keys of a buffer that is being flushed.
-func (s *spanSet) addBuffer(b *writeBuffer) {
+// eachSpan calls add with spans that cover the keys of a buffer that is being flushed.
+func (b *writeBuffer) eachSpan(add func(kvpb.Span)) {
 	many := b.keys.Len() > maxLinear*joinedKeys
 	var span kvpb.Span
 	var last []byte
@@ -69,7 +69,7 @@ func (s *spanSet) addBuffer(b *writeBuffer) {
 		if n > 1 || large {
 			span.EndKey = keys.Next(last)
 		}
-		s.add(span)
+		add(span)
 	}
 	b.keys.Scan(func(k *bufferedKey) bool {
 		if n > 0 && (!many || n == joinedKeys || !mayJoin(&span, &kvpb.Span{Key: k.key})) {
@@ -100,7 +100,7 @@ func (s *spanSet) addWrites(requests []kvpb.Request, b *writeBuffer) {
 	switch {
 	case b.empty():
 	case b.keys.Len()*spanOverhead > s.maxBytes():
-		s.addBuffer(b)
+		b.eachSpan(s.add)
 	default:
 		b.keys.Scan(func(k *bufferedKey) bool { addKey(k.key); return true })
 	}

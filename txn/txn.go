@@ -78,6 +78,9 @@ type Txn struct {
 	// lastIntentSeq is the sequence number of the last intent.
 	locks   spanSet
 	lockLog lockLog
+	grants  grants
+	// session holds the locks of the transaction's client that the commit depends on, or is nil.
+	session *SessionLocks
 	// interrupted is set once a locking request has been canceled. It may still take its lock after the rollback has
 	// released the others, so the rollback must be recorded where the waiters for that lock can find it.
 	interrupted   bool
@@ -106,6 +109,9 @@ type Txn struct {
 	// restartAt is the lowest timestamp at which a failed statement may be retried.
 	restartAt hlc.Timestamp
 
+	// confirmed is the time of the last heartbeat that found the transaction pending.
+	confirmed hlc.Timestamp
+	onAbort   func()         // may be nil; is called without mu when a heartbeat finds the transaction aborted
 	heartbeat heartbeatState // guarded by db.heartbeats.mu
 
 	// initial and observed are inline storage for the first value of txn and its observed timestamp, so that Begin
@@ -178,7 +184,7 @@ func (t *Txn) usableLocked() error {
 		return errEnded
 	case t.committing:
 		return errCommitting
-	case t.sequence > maxSequence:
+	case t.sequence > maxSequence, t.lockLog.marks > maxSequence:
 		return errTooManyWrites
 	default:
 		return nil
@@ -283,7 +289,7 @@ func (t *Txn) Restart() {
 	t.sequence, t.readSequence, t.savepoint, t.lastIntentSeq = 0, 0, 0, 0
 	t.snapshot, t.pinned = nil, false
 	t.buffer.reset()
-	t.lockLog = lockLog{}
+	t.lockLog = lockLog{marks: t.lockLog.marks}
 	t.reads.reset()
 	t.dropCandidatesLocked()
 	t.held, t.sent, t.begun, t.restartAt, t.existenceReads = held{}, false, 0, hlc.Timestamp{}, nil
@@ -291,7 +297,7 @@ func (t *Txn) Restart() {
 		// The aborted transaction's locks were released when the error occurred.
 		t.txn = new(kvpb.Transaction)
 		t.locks.reset()
-		t.hasIntents, t.names = false, nil
+		t.hasIntents, t.names, t.grants, t.confirmed = false, nil, grants{}, hlc.Timestamp{}
 		t.start(make([]kvpb.ObservedTimestamp, 1))
 		return
 	}

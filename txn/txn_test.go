@@ -383,7 +383,7 @@ func TestASampleRepresentsItsSpan(t *testing.T) {
 func TestSessionLocksExcludeOtherClients(t *testing.T) {
 	db := onestore.Open(t).DB(t, 1)
 	name := keys.Advisory(1, 1, 7)
-	a, b := db.NewSessionLocks(), db.NewSessionLocks()
+	a, b := db.NewSessionLocks(nil), db.NewSessionLocks(nil)
 	defer b.Close(t.Context())
 	try := func(c *txn.SessionLocks, shared, want bool) {
 		t.Helper()
@@ -400,7 +400,7 @@ func TestSessionLocksExcludeOtherClients(t *testing.T) {
 	try(b, true, false)
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
-	if b.Acquire(canceled, name, txn.SessionLockOptions{}) == nil || a.Lost() {
+	if b.Acquire(canceled, name, txn.SessionLockOptions{}) == nil || a.Confirm(t.Context()) != nil {
 		t.Error("a canceled request has taken the lock")
 	}
 	a.Close(t.Context())

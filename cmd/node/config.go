@@ -77,6 +77,9 @@ type Config struct {
 	Dial   rpc.DialFunc
 	// Transport, if set, wraps the Raft transport. Simulations use it to drop, duplicate and reorder messages.
 	Transport func(raftstore.Transport) raftstore.Transport
+	// TinyLimits makes transactions flush their writes and store their locks almost at once, as otherwise only very
+	// large ones do.
+	TinyLimits bool
 	// TakeCommitFault is as in sql.Config.
 	TakeCommitFault func(sql.CommitFault) bool
 }

@@ -305,12 +305,17 @@ func (n *Node) startKV(running context.Context) error {
 		transport = n.config.Transport(transport)
 	}
 	var err error
+	var lockBytes int64
+	if n.config.TinyLimits {
+		lockBytes = 1000
+	}
 	n.kv, err = server.Open(server.Config{
 		Node: n.identity.Node, Store: n.identity.Store, Engines: n.engines, Clock: n.clock, Transport: transport,
 		Logger: n.config.Logger, Router: n.router, Directory: n.directory, Failed: n.storeFailed,
 		ClosedLag:      n.closedLag,
 		OnProposalEnd:  n.timings.proposal,
 		AwaitPolicies:  true,
+		LockBytes:      lockBytes,
 		LastKnownRange: n.recovery.lastRange(),
 	})
 	if err != nil {
@@ -376,9 +381,15 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 			return err
 		}
 	}
-	n.db = txn.NewDB(txn.Config{Sender: n.router, Clock: n.clock, Node: n.identity.Node, Logger: n.config.Logger,
-		Version: n.version, ClockPeers: n.clockPeers, OnCommit: n.timings.commit, OnRestart: n.timings.restart,
-		LargeBufferBytes: int(min(n.config.MaxSQLMemory.Resolve()/32, 32<<20))})
+	transactions := txn.Config{
+		Sender: n.router, Clock: n.clock, Node: n.identity.Node, Logger: n.config.Logger, Version: n.version,
+		ClockPeers: n.clockPeers, OnCommit: n.timings.commit, OnRestart: n.timings.restart,
+		LargeBufferBytes: int(min(n.config.MaxSQLMemory.Resolve()/32, 32<<20)),
+	}
+	if n.config.TinyLimits {
+		transactions.BufferBytes, transactions.LargeBufferBytes, transactions.SpillLocks = 300, 0, 3
+	}
+	n.db = txn.NewDB(transactions)
 	n.services = schemachange.NewServices(n.db, n.identity.Node, n.config.Logger)
 	n.services.Jobs.SetPeers(peers{n})
 	if n.identity.Bootstrapping {

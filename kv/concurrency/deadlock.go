@@ -112,7 +112,7 @@ func (q *pushQueue) updated(t *kvpb.Transaction) {
 	for _, waiting := range q.byPushee {
 		for _, p := range waiting {
 			if p.pusher.ID == t.ID {
-				p.finish(nil, deadlockError(p, nil))
+				p.finish(nil, abortError(p, t.Deadlocked))
 			}
 		}
 	}
@@ -130,8 +130,16 @@ func (q *pushQueue) clear(from []byte, err error) {
 	}
 }
 
-// deadlockError returns the error for a pusher that was aborted while it waited. Its coordinator is evidently alive, so
-// it must have been the victim of a deadlock.
+// abortError returns the error for a pusher that was aborted while it waited. Only its record tells whether the reason
+// was a deadlock, because a failure can also abort a transaction whose coordinator is alive.
+func abortError(p *waitingPush, deadlocked bool) error {
+	if deadlocked {
+		return deadlockError(p, nil)
+	}
+	return &kvpb.TransactionAbortedError{Reason: kvpb.AbortPushed}
+}
+
+// deadlockError returns the error for a pusher that is the victim of a deadlock.
 func deadlockError(p *waitingPush, cycle []kvpb.WaitEdge) error {
 	if cycle == nil { // Another transaction found the cycle.
 		cycle = []kvpb.WaitEdge{{Waiter: p.pusher, Holder: p.push.Pushee, Wait: p.push.Wait}}
@@ -199,7 +207,9 @@ func (m *Manager) WaitForPush(ctx context.Context, push *kvpb.PushArgs, query Qu
 			return nil, ctx.Err()
 		case err != nil:
 			m.logger.Debug("deadlock detection failed", "error", err)
-		case result == pusherAborted || result == pusherIsVictim:
+		case result == pusherAborted:
+			return nil, abortError(p, false)
+		case result == pusherIsVictim:
 			return nil, deadlockError(p, cycle)
 		case result != noCycle && found.IsZero():
 			found = time.Now()
@@ -283,7 +293,9 @@ func findCycle(ctx context.Context, push *kvpb.PushArgs, query QueryTxn) (search
 				return noCycle, nil, err
 			}
 			if record != nil && record.Status != kvpb.Pending && record.Status != kvpb.Staging {
-				if i+n == 0 && record.Status == kvpb.Aborted {
+				if i+n == 0 && record.Deadlocked {
+					return pusherIsVictim, nil, nil
+				} else if i+n == 0 && record.Status == kvpb.Aborted {
 					return pusherAborted, nil, nil
 				}
 				continue // The transaction has ended and blocks no one.

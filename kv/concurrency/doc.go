@@ -15,8 +15,8 @@
 // Latches are held while a request is evaluated and replicated. They order overlapping requests by arrival. Locks are
 // held until a transaction ends. They are either intents, which are durable, or the locks of locking reads, which exist
 // only in memory. The lock table contains all in-memory locks, but only those intents that a request has run into.
-// Losing an in-memory lock affects fairness but not correctness, because a serializable transaction refreshes its reads
-// and a transaction at a weaker isolation level refreshes the keys that it locked.
+// Every lock that a request is told it has is recorded; the table has no limit of its own. Package kv/server keeps it
+// small by having large holders move their locks to storage, and deals with its loss in a failure.
 //
 // Each lock has a queue in the order in which requests arrived. A request keeps its position in every queue until it
 // finishes, so a later request cannot overtake it between the release of a lock and its acquisition. Compatible waiters

@@ -10,13 +10,6 @@ import (
 // transfers its lease hands them over, so that no transaction loses a lock because a range has moved. Intents need no
 // handover, because the new leaseholder finds them in storage, and waiting requests are sent again.
 
-const (
-	// maxHandoverBytes limits the size of a handover, because it goes through the range's log. Further locks are lost.
-	maxHandoverBytes = 8 << 20
-	// handedHolderBytes is the approximate encoded size of a handedHolder.
-	handedHolderBytes = 12
-)
-
 var errMalformedHandover = errors.New("malformed lock handover")
 
 // HandOver returns the unreplicated locks, encoded for the next leaseholder's TakeOver. It also returns the
@@ -30,7 +23,7 @@ func (m *Manager) HandOver() (held []byte, txns []kvpb.TxnMeta) {
 func (m *Manager) collectLocks() (result lockHandover, waiting []kvpb.TxnMeta) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	index, size := map[kvpb.TxnID]uint64{}, 0
+	index := map[kvpb.TxnID]uint64{}
 	m.table.locks.Scan(func(l *lock) bool {
 		for _, w := range l.queue {
 			if t := w.guard.txnMeta(); !t.ID.IsZero() {
@@ -54,9 +47,8 @@ func (m *Manager) collectLocks() (result lockHandover, waiting []kvpb.TxnMeta) {
 		}
 		if len(holders) > 0 {
 			result.locks = append(result.locks, handedLock{l.key, holders})
-			size += len(l.key) + len(holders)*handedHolderBytes
 		}
-		return size < maxHandoverBytes
+		return true
 	})
 	return result, waiting
 }
@@ -83,12 +75,7 @@ func (m *Manager) TakeOver(held []byte) error {
 	for _, handed := range handover.locks {
 		l := m.table.getOrCreate(handed.key)
 		for _, from := range handed.holders {
-			txn := &handover.txns[from.txn]
-			h := l.holder(txn.ID)
-			if h == nil {
-				l.holders = append(l.holders, holder{txn: *txn})
-				h = &l.holders[len(l.holders)-1]
-			}
+			h := m.table.hold(l, &handover.txns[from.txn])
 			clear(h.taken[:])
 			for _, a := range from.acquisitions {
 				t := &h.taken[a.strength-1]

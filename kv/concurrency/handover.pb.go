@@ -27,7 +27,7 @@ type handedHolder struct {
 }
 
 // handedAcquisition records the first and the last locking read that acquired a lock at one strength. Each is given as
-// its sequence number plus one.
+// its kvpb.Header.LockMark plus one.
 type handedAcquisition struct {
 	strength kvpb.LockStrength
 	first    int32

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 	"sort"
+	"sync/atomic"
 
 	"github.com/tidwall/btree"
 
@@ -20,9 +21,8 @@ type LockAccess struct {
 	Strength kvpb.LockStrength
 }
 
-// maxLocks limits the in-memory locks of a range. Further locks are not recorded, which is safe for the reason given in
-// the package comment.
-const maxLocks = 100_000
+// holderBytes estimates the memory of a lock with one holder, apart from its key.
+const holderBytes = 320
 
 // lockConflicts is PostgreSQL's table of conflicting row locks.
 var lockConflicts = [5][5]bool{
@@ -32,6 +32,9 @@ var lockConflicts = [5][5]bool{
 	kvpb.LockUpdate: {kvpb.LockKeyShare: true, kvpb.LockShare: true, kvpb.LockNoKeyUpdate: true,
 		kvpb.LockUpdate: true},
 }
+
+// Conflicts reports whether two transactions cannot both hold a lock at the given strengths.
+func Conflicts(a, b kvpb.LockStrength) bool { return lockConflicts[a][b] }
 
 // holder is a transaction that holds a lock.
 type holder struct {
@@ -49,10 +52,15 @@ func (h *holder) conflicts(g *Guard, strength kvpb.LockStrength) bool {
 	return lockConflicts[strength][h.strength] && (!g.request.AwaitsChanges || h.changes || h.durable)
 }
 
-// acquisitions holds the sequence numbers, plus one, of the first and the last locking read. Zero means none.
+// acquisitions holds the kvpb.Header.LockMark, plus one, of the first and the last locking read. Zero means none.
 type acquisitions struct{ first, last int32 }
 
-// release undoes the acquisitions by reads whose sequence numbers are in r, as ROLLBACK TO SAVEPOINT requires. It
+// takenBefore reports whether a locking read with a lower mark has acquired the lock.
+func (h *holder) takenBefore(mark int32) bool {
+	return slices.ContainsFunc(h.taken[:], func(t acquisitions) bool { return t.first != 0 && t.first <= mark })
+}
+
+// release undoes the acquisitions by reads whose marks are in r, as ROLLBACK TO SAVEPOINT requires. It
 // reports whether the transaction still holds the lock at some strength.
 func (h *holder) release(r kvpb.SequenceRange) bool {
 	h.strength = kvpb.LockNone
@@ -85,10 +93,14 @@ type lock struct {
 	holders []holder
 	queue   []*waiter // locking requests in order of arrival
 	readers []*waiter // waiting non-locking reads
+	first   [1]holder // inline storage for the common case of one holder
 }
 
+// isContended reports whether a request waits for the lock or has a position in its queue.
+func (l *lock) isContended() bool { return len(l.queue)+len(l.readers) > 0 }
+
 func (l *lock) idle() bool {
-	return len(l.holders) == 0 && len(l.queue) == 0 && len(l.readers) == 0
+	return len(l.holders) == 0 && !l.isContended()
 }
 
 // blocker is the transaction that blocks a request.
@@ -195,13 +207,15 @@ func (l *lock) holder(id kvpb.TxnID) *holder {
 type lockTable struct {
 	locks    btree.BTreeG[*lock] // by key
 	finished *Finished
+	bytes    *atomic.Int64 // see Config.Bytes
+	reads    Reads
 	waiting  map[*Guard]struct{} // requests that are waiting for a lock
 	probe    lock                // reusable search key
 	hint     btree.PathHint      // speeds up locks, because a request's keys are adjacent and sorted
 }
 
-func (t *lockTable) init(finished *Finished) {
-	t.finished, t.waiting = finished, map[*Guard]struct{}{}
+func (t *lockTable) init(c *Config) {
+	t.finished, t.bytes, t.reads, t.waiting = c.Finished, c.Bytes, c.Reads, map[*Guard]struct{}{}
 	t.locks = *btree.NewBTreeGOptions(func(a, b *lock) bool { return bytes.Compare(a.key, b.key) < 0 },
 		btree.Options{NoLocks: true})
 }
@@ -218,10 +232,26 @@ func (t *lockTable) get(key []byte) *lock {
 func (t *lockTable) getOrCreate(key []byte) *lock {
 	l := t.get(key)
 	if l == nil {
-		l = &lock{key: key}
+		l = &lock{key: bytes.Clone(key)} // The key may be a part of a large block of rows.
+		l.holders = l.first[:0]
 		t.locks.SetHint(l, &t.hint)
 	}
 	return l
+}
+
+// hold returns a transaction's share of a lock, and adds an empty one if it has none.
+func (t *lockTable) hold(l *lock, txn *kvpb.TxnMeta) *holder {
+	if h := l.holder(txn.ID); h != nil {
+		return h
+	}
+	t.charge(l, 1)
+	l.holders = append(l.holders, holder{txn: *txn})
+	return &l.holders[len(l.holders)-1]
+}
+
+// charge counts the memory of holders that are added to a lock, or removed if their number is negative.
+func (t *lockTable) charge(l *lock, holders int) {
+	t.bytes.Add(int64(holders * (holderBytes + len(l.key))))
 }
 
 func (t *lockTable) dropIfIdle(l *lock) {
@@ -288,7 +318,7 @@ func (t *lockTable) scan(g *Guard) decision {
 				}
 				if ended := t.finished.get(b.txn.ID); ended != nil && b.held {
 					if !b.durable || g.request.ReadOnly && ended.Status == kvpb.Committed {
-						t.release(l, b.txn.ID) // Evaluation reads past the intent, if there is one.
+						t.releaseEnded(l, &ended.TxnMeta, ended.Status) // Evaluation reads past any intent.
 						continue
 					}
 					if access.Strength == kvpb.LockNone {
@@ -424,37 +454,30 @@ func (t *lockTable) leaveQueues(g *Guard, except *lock) {
 	})
 }
 
-// acquire records that a transaction holds a lock.
-func (t *lockTable) acquire(txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStrength, sequence int32, durable bool) {
+// acquire records that a transaction holds a lock. See Manager.LockAcquired.
+func (t *lockTable) acquire(txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStrength, mark int32, durable bool) {
 	l := t.get(key)
 	if l == nil {
-		// An uncontended intent needs no entry, because evaluation finds it in the state engine.
-		if durable || t.locks.Len() >= maxLocks {
-			return
+		if durable {
+			return // An uncontended intent needs no entry, because evaluation finds it in the state engine.
 		}
 		l = t.getOrCreate(key)
 	}
-	h := l.holder(txn.ID)
-	if h == nil {
-		l.holders = append(l.holders, holder{})
-		h = &l.holders[len(l.holders)-1]
-	}
-	if durable || h.txn.ID.IsZero() || !h.durable {
+	h := t.hold(l, txn)
+	if durable || !h.durable {
 		h.txn = *txn
 	}
 	if !durable {
 		taken := &h.taken[strength-1]
-		if taken.first == 0 {
-			taken.first = sequence + 1
+		if taken.first == 0 || taken.first > mark {
+			taken.first = mark + 1
 		}
-		taken.last = sequence + 1
+		taken.last = max(taken.last, mark+1)
 	}
 	h.strength = max(h.strength, strength)
 	h.durable = h.durable || durable
-	if h.durable && durable && strength >= h.strength && len(l.holders) == 1 && len(l.queue) == 0 &&
-		len(l.readers) == 0 {
-		// Drop the entry to save memory in large transactions. Evaluation finds the intent in the state engine.
-		t.locks.DeleteHint(l, &t.hint)
+	if durable && strength >= h.strength && !h.takenBefore(mark) && !l.isContended() {
+		t.release(l, txn.ID) // The intent takes the place of the entry, which saves memory in large transactions.
 		return
 	}
 	t.notify(l)
@@ -462,12 +485,8 @@ func (t *lockTable) acquire(txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStr
 
 // discover records an intent that evaluation found.
 func (t *lockTable) discover(found *kvpb.Lock) {
-	l := t.getOrCreate(bytes.Clone(found.Key))
-	h := l.holder(found.Txn.ID)
-	if h == nil {
-		l.holders = append(l.holders, holder{})
-		h = &l.holders[len(l.holders)-1]
-	}
+	l := t.getOrCreate(found.Key)
+	h := t.hold(l, &found.Txn)
 	h.txn, h.durable = found.Txn, true
 	h.strength = max(h.strength, found.Strength)
 	t.notify(l)
@@ -478,8 +497,18 @@ func (t *lockTable) release(l *lock, id kvpb.TxnID) {
 	n := len(l.holders)
 	l.holders = slices.DeleteFunc(l.holders, func(h holder) bool { return h.txn.ID == id })
 	if len(l.holders) != n {
+		t.charge(l, -1)
 		t.notify(l)
 	}
+}
+
+// releaseEnded removes the lock of a transaction that has ended. A transaction below Serializable does not refresh its
+// reads. Its lock therefore counts as a read at the commit timestamp, so that the next writer commits after it.
+func (t *lockTable) releaseEnded(l *lock, txn *kvpb.TxnMeta, status kvpb.TxnStatus) {
+	if t.reads != nil && status == kvpb.Committed && txn.Isolation.IsWeak() {
+		t.reads(kvpb.Span{Key: l.key}, txn.WriteTimestamp, txn.ID)
+	}
+	t.release(l, txn.ID)
 }
 
 // resolved records that a transaction's intents in a span have been resolved.
@@ -491,13 +520,13 @@ func (t *lockTable) resolved(r *kvpb.ResolveArgs, span kvpb.Span) {
 		}
 		switch {
 		case r.Status == kvpb.Committed || r.Status == kvpb.Aborted:
-			t.release(l, r.Txn.ID)
+			t.releaseEnded(l, &r.Txn, r.Status)
 		case r.Released.Start != 0:
-			// Rolling back to a savepoint does not weaken an intent's lock.
-			if !h.durable && !h.release(r.Released) {
-				t.release(l, r.Txn.ID)
-			} else if !h.durable {
+			h.durable = false // If the intent is still there, the waiters find it again.
+			if h.release(r.Released) {
 				t.notify(l)
+			} else {
+				t.release(l, r.Txn.ID)
 			}
 		case r.Txn.Epoch > h.txn.Epoch:
 			// The intent of an earlier epoch has been removed, but the transaction keeps the lock in memory.
@@ -532,6 +561,7 @@ func (t *lockTable) evict(l *lock, err error) {
 			w.guard.wake()
 		}
 	}
+	t.charge(l, -len(l.holders))
 	l.holders, l.queue, l.readers = nil, nil, nil
 }
 
@@ -542,7 +572,9 @@ func (t *lockTable) moveTo(from []byte, right *lockTable) {
 		holders := l.holders
 		t.evict(l, nil)
 		if len(holders) > 0 {
-			right.getOrCreate(l.key).holders = holders
+			moved := right.getOrCreate(l.key)
+			right.charge(moved, len(holders)-len(moved.holders))
+			moved.holders = append(moved.holders[:0], holders...)
 		}
 	}
 }

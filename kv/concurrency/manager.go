@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/kv/invariants"
@@ -179,7 +180,13 @@ type Config struct {
 	Logger *slog.Logger
 	// Finished is the cache that the ranges of a store share. If it is nil, the manager creates its own.
 	Finished *Finished
+	// Bytes counts the memory of the locks. The ranges of a store share it. If it is nil, the manager has its own.
+	Bytes *atomic.Int64
+	Reads Reads // may be nil
 }
+
+// Reads records a transaction's read in the range's timestamp cache. It must not call the Manager.
+type Reads func(kvpb.Span, hlc.Timestamp, kvpb.TxnID)
 
 // Manager isolates the requests of one range. It is safe for concurrent use after Init. Everything that an uncontended
 // request needs is stored inline, so that it is adjacent in memory to the rest of the range's state.
@@ -206,7 +213,10 @@ func (m *Manager) Init(c Config) {
 	if c.Finished == nil {
 		c.Finished = NewFinished()
 	}
-	m.table.init(c.Finished)
+	if c.Bytes == nil {
+		c.Bytes = new(atomic.Int64)
+	}
+	m.table.init(&c)
 	m.pushes.init()
 }
 
@@ -367,27 +377,20 @@ func (m *Manager) Finish(g *Guard) {
 }
 
 // LockAcquired records that a transaction has written an intent (durable) or completed a locking read. The caller must
-// hold the request's latches and must not modify key afterwards. sequence is the sequence number of a locking read. See
-// kvpb.ResolveArgs.Released.
-func (m *Manager) LockAcquired(
-	txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStrength, sequence int32, durable bool,
-) {
+// hold the request's latches. mark is described at kvpb.Header.LockMark.
+func (m *Manager) LockAcquired(txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStrength, mark int32, durable bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.table.acquire(txn, key, strength, sequence, durable)
+	m.table.acquire(txn, key, strength, mark, durable)
 }
 
 // LockAcquiredToChange is LockAcquired for an unreplicated LockUpdate that a transaction has taken in order to change
 // the key. See kvpb.Header.Changes.
-func (m *Manager) LockAcquiredToChange(txn *kvpb.TxnMeta, key []byte, sequence int32) {
+func (m *Manager) LockAcquiredToChange(txn *kvpb.TxnMeta, key []byte, mark int32) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.table.acquire(txn, key, kvpb.LockUpdate, sequence, false)
-	if l := m.table.get(key); l != nil {
-		if h := l.holder(txn.ID); h != nil {
-			h.changes = true
-		}
-	}
+	m.table.acquire(txn, key, kvpb.LockUpdate, mark, false)
+	m.table.get(key).holder(txn.ID).changes = true
 }
 
 // LocksResolved records that ResolveIntent, ResolveIntentRange or EndTxn has resolved a transaction's locks on a span.
@@ -396,6 +399,10 @@ func (m *Manager) LockAcquiredToChange(txn *kvpb.TxnMeta, key []byte, sequence i
 func (m *Manager) LocksResolved(r *kvpb.ResolveArgs, span kvpb.Span) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if r.Persisted && r.Status != kvpb.Pending {
+		// Deleting the stored locks can take long, and requests must not wait for those that are still there.
+		m.table.ended(r.Ended())
+	}
 	if m.table.locks.Len() == 0 {
 		return
 	}
@@ -417,48 +424,70 @@ func (m *Manager) CommitAnnounced(r *kvpb.ResolveArgs, key []byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.table.finished.get(r.Txn.ID) == nil {
-		m.table.finished.add(&kvpb.Transaction{
-			TxnMeta: r.Txn, Status: kvpb.Committed, IgnoredSeqNums: r.IgnoredSeqNums, Implicit: true,
-		})
+		ended := r.Ended()
+		ended.Implicit = true
+		m.table.finished.add(ended)
 	}
 	if l := m.table.get(key); l != nil {
-		m.table.release(l, r.Txn.ID)
+		m.table.releaseEnded(l, &r.Txn, kvpb.Committed)
 	}
 }
 
-// HoldsLock reports whether the lock table shows txn holding a lock on key with at least the given strength.
-func (m *Manager) HoldsLock(txn kvpb.TxnID, key []byte, strength kvpb.LockStrength) bool {
+// HeldBy returns the locks that a transaction's locking reads have taken in a span, on up to limit keys in ascending
+// order. next is the key at which to continue, or nil.
+func (m *Manager) HeldBy(txn kvpb.TxnID, span kvpb.Span, limit int) (held []kvpb.HeldLock, next []byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	l := m.table.get(key)
-	if l == nil {
-		return false
-	}
-	h := l.holder(txn)
-	return h != nil && h.strength >= strength
+	m.table.locks.Ascend(&lock{key: span.Key}, func(l *lock) bool {
+		if !contains(span, l.key) {
+			return false
+		}
+		h := l.holder(txn)
+		if h == nil {
+			return true
+		}
+		if limit--; limit < 0 {
+			next = l.key
+			return false
+		}
+		for _, a := range h.handedAcquisitions() {
+			held = append(held,
+				kvpb.HeldLock{Key: l.key, Txn: h.txn, Strength: a.strength, First: a.first - 1, Last: a.last - 1})
+		}
+		return true
+	})
+	return held, next
 }
 
-// UnreplicatedLocks returns the locks that locking reads of a transaction hold in a span, in the order of their keys.
-func (m *Manager) UnreplicatedLocks(txn kvpb.TxnID, span kvpb.Span) (held []kvpb.Lock) {
+// LocksPersisted frees the memory of a result of HeldBy that has been stored. It keeps the locks that have waiters or
+// that have been acquired again since.
+func (m *Manager) LocksPersisted(held []kvpb.HeldLock) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, l := range m.table.in(span) {
-		if h := l.holder(txn); h != nil {
-			if taken := h.handedAcquisitions(); len(taken) > 0 {
-				held = append(held, kvpb.Lock{Key: l.key, Txn: h.txn, Strength: taken[len(taken)-1].strength})
-			}
+	for i := range held {
+		stored := &held[i]
+		l := m.table.get(stored.Key)
+		if l == nil || l.isContended() {
+			continue
+		}
+		h := l.holder(stored.Txn.ID)
+		if h == nil || h.taken[stored.Strength-1] != (acquisitions{stored.First + 1, stored.Last + 1}) {
+			continue
+		}
+		h.taken[stored.Strength-1] = acquisitions{}
+		if h.taken == [kvpb.LockUpdate]acquisitions{} {
+			m.table.release(l, stored.Txn.ID)
 		}
 	}
-	return held
 }
 
-// LockPersisted records a lock that kvpb.PersistLocks has stored. Unlike LockAcquired it does so even if the lock table
-// is full, because the holder will not verify its locks again.
-func (m *Manager) LockPersisted(l *kvpb.Lock) {
+// LockFound copies a stored lock to the lock table, so that a request can wait for it. The caller must hold a write
+// latch on its key.
+func (m *Manager) LockFound(l *kvpb.HeldLock) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.table.getOrCreate(l.Key)
-	m.table.acquire(&l.Txn, l.Key, l.Strength, 0, false)
+	m.table.acquire(&l.Txn, l.Key, l.Strength, l.First, false)
+	m.table.acquire(&l.Txn, l.Key, l.Strength, l.Last, false)
 }
 
 // LeaseLost discards all locks and fails all waiters with a *kvpb.NotLeaseholderError that has no hint. Latches are

@@ -258,7 +258,7 @@ func (s *script) run(d *datadriven.TestData) string {
 		if d.Cmd == "end" {
 			t.Status = kvpb.Committed
 			if d.HasArg("aborted") {
-				t.Status = kvpb.Aborted
+				t.Status, t.Deadlocked = kvpb.Aborted, d.HasArg("deadlocked")
 			}
 		} else {
 			var ts int

@@ -288,7 +288,7 @@ func (m *lockModel) check() {
 	}
 	for _, x := range m.txns {
 		for key := range x.held {
-			if !m.m.HoldsLock(x.txn.ID, []byte(key), kvpb.LockKeyShare) {
+			if held, _ := m.m.HeldBy(x.txn.ID, kvpb.Span{Key: []byte(key)}, 1); len(held) == 0 {
 				m.t.Errorf("seed %d: the lock on %s is lost", m.seed, key)
 			}
 		}

@@ -157,6 +157,20 @@ const (
 	// PartialRowsAreLocked requires a writer to lock the partial row of an incremental view that it adds to. If it is
 	// broken, concurrent writers overwrite each other's additions.
 	PartialRowsAreLocked
+	// LocksAreRecorded requires a leaseholder to record every lock that it grants. If it is broken, a full lock table
+	// records none.
+	LocksAreRecorded
+	// StoredLocksAreMet requires a request to wait for the locks that were moved to storage. If it is broken, it does
+	// not look at them.
+	StoredLocksAreMet
+	// CommitsWithinGrants requires a transaction to commit before the grants of its locks end. If it is broken, it
+	// commits at any time.
+	CommitsWithinGrants
+	// LostLocksAreNotRenewed forbids renewing a grant from before a failure. If it is broken, every renewal succeeds.
+	LostLocksAreNotRenewed
+	// CommitsWhileSessionLocksLast requires a transaction to commit before its session's advisory locks can expire. If
+	// it is broken, it commits at any time.
+	CommitsWhileSessionLocksLast
 	count
 )
 
@@ -214,6 +228,11 @@ var names = [count]string{
 	CachedScansAreChecked:        "a cached scan is checked for changes",
 	ViewJoinsAreValidated:        "the joins of an incremental view are validated",
 	PartialRowsAreLocked:         "the partial rows of an incremental view are locked",
+	LocksAreRecorded:             "every granted lock is recorded",
+	StoredLocksAreMet:            "requests wait for stored locks",
+	CommitsWithinGrants:          "a transaction commits within the grants of its locks",
+	LostLocksAreNotRenewed:       "lost locks are not renewed",
+	CommitsWhileSessionLocksLast: "a transaction commits before its advisory locks expire",
 }
 
 // String returns a short description of the rule.

@@ -44,9 +44,16 @@ func TxnRecord(anchor []byte, id [16]byte) []byte {
 	return append(append(k, KindTxnRecord), id[:]...)
 }
 
-// PersistedLock returns the key under which a transaction's replicated lock on key is stored.
-func PersistedLock(key []byte, id [16]byte) []byte {
-	return append(append(EncodeBytesAscending([]byte{LocalPrefix, localTxn}, key), KindPersistedLock), id[:]...)
+// PersistedLocks returns the prefix of the keys under which the locks on key are stored.
+func PersistedLocks(key []byte) []byte {
+	k := make([]byte, 0, len(key)+32)
+	return append(EncodeBytesAscending(append(k, LocalPrefix, localTxn), key), KindPersistedLock)
+}
+
+// PersistedLock returns the key under which a transaction's lock on key is stored. A transaction can have several, with
+// different strengths or marks.
+func PersistedLock(key []byte, id [16]byte, strength byte, mark int32) []byte {
+	return binary.BigEndian.AppendUint32(append(append(PersistedLocks(key), id[:]...), strength), uint32(mark))
 }
 
 // Receipt returns the key that records that a committed transaction's intent on key has been resolved early.

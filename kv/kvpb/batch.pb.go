@@ -36,9 +36,8 @@ const (
 	Scan Kind = 2
 	// ReverseScan is Scan in descending order.
 	ReverseScan Kind = 3
-	// Put writes Value to Key without reading it. If RefreshFrom is set, the transaction has held an unreplicated lock
-	// on Key since then. A later version by another transaction then shows that the lock was lost, which is a
-	// TransactionRetryError with RetryLockLost.
+	// Put writes Value to Key without reading it. If RefreshFrom is set, the transaction has read Key at that time, and
+	// a later version by another transaction is a TransactionRetryError with RetryLockLost.
 	Put Kind = 4
 	// ConditionalPut writes Value if the newest live value of Key equals Expected byte for byte, and otherwise fails
 	// with a ConditionFailedError. A nil Expected requires that the key has no value. A nil Value deletes the key.
@@ -74,8 +73,7 @@ const (
 	// ResolveIntentRange is ResolveIntent for [Key, EndKey).
 	ResolveIntentRange Kind = 16
 	// Refresh checks that no other transaction wrote Key after RefreshFrom and at or below the transaction's read
-	// timestamp, and otherwise fails with a TransactionRetryError. With ReturnKeys, the value may have changed as long
-	// as the key still exists.
+	// timestamp, and otherwise fails with a TransactionRetryError.
 	Refresh Kind = 17
 	// RefreshRange is Refresh for [Key, EndKey).
 	RefreshRange Kind = 18
@@ -138,9 +136,8 @@ const (
 	// QueryReads forwards the write timestamp of Header.Txn above the reads of Key by other transactions, as a write of
 	// Key would. It neither reads, writes nor locks the key.
 	QueryReads Kind = 35
-	// PersistLocks replicates the unreplicated locks that Header.Txn holds in [Key, EndKey), so that every later
-	// leaseholder restores them. With Lock, it first locks Key with at least that strength. A range with many locks
-	// stores only some and returns Resume.
+	// PersistLocks moves the locks that Header.Txn holds in [Key, EndKey) from the leaseholder's memory to the range's
+	// storage. A range with many locks stores only some and returns Resume.
 	PersistLocks Kind = 36
 	// AnnounceCommit tells the leaseholder of Key that the transaction in Resolve is implicitly committed, and releases
 	// its lock on Key. It writes nothing.
@@ -154,6 +151,9 @@ const (
 	// PollChanges returns in Changes the versions that the range of Key has committed since an earlier poll. It must be
 	// alone in a non-transactional batch without a timestamp. See package rangefeed.
 	PollChanges Kind = 40
+	// RenewLocks confirms that no lock in [Key, EndKey) has been lost since RefreshFrom, and returns a new Grant for each
+	// range. Otherwise it fails with a TransactionAbortedError with AbortLockLost.
+	RenewLocks Kind = 45
 )
 
 // LockStrength is the strength of a row lock. The values are those of PostgreSQL, in ascending order. A Put locks with
@@ -274,6 +274,10 @@ type Header struct {
 	// SkipAbove, with WaitSkip, makes locking reads omit the keys that have been written since then, instead of failing
 	// with a WriteTooOldError. It is a time during the statement, so such a key was locked while the statement ran.
 	SkipAbove hlc.Timestamp
+	// LockMark labels the locks that the batch takes, for ResolveArgs.Released. If it is zero, the label of each lock is
+	// its strength. An intent replaces a lock in memory unless that has a lower label, because such a lock must outlast
+	// a rollback of the write.
+	LockMark int32
 }
 
 // Request is one operation of a batch. Key is always set, and EndKey is set for kinds that operate on a span. The
@@ -373,14 +377,14 @@ type EndTxnArgs struct {
 	// InFlightWrites are concurrent writes whose success is not yet confirmed. If there are any, the record becomes
 	// Staging instead of Committed.
 	InFlightWrites []SequencedWrite
-	// Deadline, if set, is the latest allowed commit timestamp, such as the expiration of a descriptor lease. A later
+	// Deadline, if set, is the latest allowed commit timestamp, such as the end of a Grant or catalog lease. A later
 	// commit is a TransactionRetryError.
 	Deadline hlc.Timestamp
 	// Parallel allows a parallel commit: the router sends the batch's writes to other ranges concurrently with EndTxn,
 	// as in-flight writes, instead of before it. Ranges ignore the field.
 	Parallel bool
-	// HoldUntil is used below Serializable. It is the timestamp up to which the results of the transaction's locking
-	// reads are known to be valid. A later commit is a TransactionRetryError with RetrySerializable. It is empty if
+	// HoldUntil is used below Serializable. It is the timestamp up to which those of the transaction's reads that it
+	// validates are unchanged. A later commit is a TransactionRetryError with RetrySerializable. It is empty if
 	// there are no such reads.
 	HoldUntil hlc.Timestamp
 	// Prepare, with Commit, makes all checks of a commit and then marks the record as prepared instead of committing it.
@@ -431,19 +435,21 @@ type ResolveArgs struct {
 	// Poison makes later requests of the aborted transaction on this range fail. They would otherwise miss its own
 	// writes.
 	Poison bool
-	// Released, with Pending, holds the sequence numbers of locking reads whose locks the transaction releases. Zero
-	// means none.
+	// Released, with Pending, holds the Header.LockMark values of the locks that the transaction releases. Zero means
+	// none.
 	Released SequenceRange
 	// PendingAt, with Pending, is a reading of a node's clock after which the transaction was found to be still
 	// pending. Any transaction that observed that clock earlier began before the commit. Zero means unknown.
 	PendingAt ObservedTimestamp
-	// Persisted, with a final status, also deletes the locks that PersistLocks has stored.
+	// Persisted, with a final status or Released, also deletes the locks that PersistLocks has stored.
 	Persisted bool
 	// Implicit, with Committed, means that the record may still be staging. A resolved intent then leaves a
 	// receipt, which takes its place if the commit has to be recovered.
 	Implicit bool
 	// Receipts makes a ResolveIntent delete the transaction's receipt for the key. The record must be final.
 	Receipts bool
+	// Undone, with Released, holds the sequence numbers of the writes that are removed from the intents.
+	Undone SequenceRange
 }
 
 // AdminArgs holds the arguments of the Admin kinds.
@@ -479,6 +485,24 @@ type BatchResponse struct {
 	LockWaitTime time.Duration
 	// Contention describes the individual waits.
 	Contention []Contention
+	// Grants has an element for each range on which the batch has taken or renewed locks.
+	Grants []Grant
+}
+
+// Grant is a leaseholder's promise about the locks that it has recorded in its memory: unless their transaction is
+// aborted, no leaseholder gives a conflicting lock to another one before Until, whatever fails.
+type Grant struct {
+	Span       Span // covers the locked keys
+	Range      RangeID
+	Generation int64
+	// The range has lost no lock between Since and At, which is when the locks were taken.
+	Since hlc.Timestamp
+	At    hlc.Timestamp
+	Until hlc.Timestamp
+	Locks int64 // the number of locks
+	// Crowded is set if the store's locks exceed their share of its memory. A transaction with many locks must then
+	// send PersistLocks.
+	Crowded bool
 }
 
 // Contention describes a finished wait for a lock.
@@ -561,6 +585,7 @@ func (m *Header) Append(b []byte) []byte {
 	b = wire.AppendBool(b, 19, m.AwaitsChanges)
 	b = wire.AppendString(b, 20, m.TraceParent)
 	b = wire.AppendTimestamp(b, 21, m.SkipAbove)
+	b = wire.AppendInt(b, 30, int64(m.LockMark))
 	return b
 }
 
@@ -612,6 +637,8 @@ func (m *Header) Unmarshal(b []byte) error {
 			m.TraceParent = string(d.Bytes())
 		case 21:
 			m.SkipAbove = d.Timestamp()
+		case 30:
+			m.LockMark = int32(d.Int())
 		}
 	}
 	return d.Err()
@@ -1004,6 +1031,9 @@ func (m *ResolveArgs) Append(b []byte) []byte {
 	b = wire.AppendBool(b, 7, m.Persisted)
 	b = wire.AppendBool(b, 8, m.Implicit)
 	b = wire.AppendBool(b, 9, m.Receipts)
+	if m.Undone != (SequenceRange{}) {
+		b = wire.AppendMessage(b, 10, m.Undone.Append)
+	}
 	return b
 }
 
@@ -1031,6 +1061,8 @@ func (m *ResolveArgs) Unmarshal(b []byte) error {
 			m.Implicit = d.Bool()
 		case 9:
 			m.Receipts = d.Bool()
+		case 10:
+			d.Check(m.Undone.Unmarshal(d.Bytes()))
 		}
 	}
 	return d.Err()
@@ -1110,6 +1142,9 @@ func (m *BatchResponse) Append(b []byte) []byte {
 	for i := range m.Contention {
 		b = wire.AppendMessage(b, 7, m.Contention[i].Append)
 	}
+	for i := range m.Grants {
+		b = wire.AppendMessage(b, 10, m.Grants[i].Append)
+	}
 	return b
 }
 
@@ -1136,6 +1171,48 @@ func (m *BatchResponse) Unmarshal(b []byte) error {
 		case 7:
 			m.Contention = append(m.Contention, Contention{})
 			d.Check(m.Contention[len(m.Contention)-1].Unmarshal(d.Bytes()))
+		case 10:
+			m.Grants = append(m.Grants, Grant{})
+			d.Check(m.Grants[len(m.Grants)-1].Unmarshal(d.Bytes()))
+		}
+	}
+	return d.Err()
+}
+
+// Append appends the encoding of m to b.
+func (m *Grant) Append(b []byte) []byte {
+	b = wire.AppendMessage(b, 1, m.Span.Append)
+	b = wire.AppendInt(b, 2, int64(m.Range))
+	b = wire.AppendInt(b, 3, m.Generation)
+	b = wire.AppendTimestamp(b, 4, m.Since)
+	b = wire.AppendTimestamp(b, 5, m.At)
+	b = wire.AppendTimestamp(b, 6, m.Until)
+	b = wire.AppendInt(b, 7, m.Locks)
+	b = wire.AppendBool(b, 8, m.Crowded)
+	return b
+}
+
+// Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
+func (m *Grant) Unmarshal(b []byte) error {
+	d := wire.NewDecoder(b)
+	for d.Next() {
+		switch d.Field() {
+		case 1:
+			d.Check(m.Span.Unmarshal(d.Bytes()))
+		case 2:
+			m.Range = RangeID(d.Int())
+		case 3:
+			m.Generation = d.Int()
+		case 4:
+			m.Since = d.Timestamp()
+		case 5:
+			m.At = d.Timestamp()
+		case 6:
+			m.Until = d.Timestamp()
+		case 7:
+			m.Locks = d.Int()
+		case 8:
+			m.Crowded = d.Bool()
 		}
 	}
 	return d.Err()

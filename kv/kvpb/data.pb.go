@@ -136,6 +136,10 @@ type Transaction struct {
 	Prepared *Preparation
 	// Implicit is set if the transaction is known to be committed only from an AnnounceCommit. It is never stored.
 	Implicit bool
+	// PersistsLocks is set once the transaction may have sent PersistLocks.
+	PersistsLocks bool
+	// Deadlocked, with Aborted, means that the transaction was aborted to break a deadlock.
+	Deadlocked bool
 }
 
 // Preparation is the state that a prepared transaction keeps in its record in place of a coordinator.
@@ -144,10 +148,14 @@ type Preparation struct {
 	Reads []Span
 }
 
-// PersistedLock is the stored form of a lock that PersistLocks has replicated.
-type PersistedLock struct {
+// HeldLock is a transaction's lock at one strength. It is the stored form of the locks of PersistLocks.
+type HeldLock struct {
 	Txn      TxnMeta
 	Strength LockStrength
+	// First and Last are the lowest and the highest Header.LockMark with which the lock was taken.
+	First int32
+	Last  int32
+	Key   []byte // is a part of the storage key
 }
 
 // ReplicaDescriptor identifies a replica of a range.
@@ -380,6 +388,8 @@ func (m *Transaction) Append(b []byte) []byte {
 		b = wire.AppendMessage(b, 12, m.Prepared.Append)
 	}
 	b = wire.AppendBool(b, 13, m.Implicit)
+	b = wire.AppendBool(b, 14, m.PersistsLocks)
+	b = wire.AppendBool(b, 15, m.Deadlocked)
 	return b
 }
 
@@ -420,6 +430,10 @@ func (m *Transaction) Unmarshal(b []byte) error {
 			d.Check(m.Prepared.Unmarshal(d.Bytes()))
 		case 13:
 			m.Implicit = d.Bool()
+		case 14:
+			m.PersistsLocks = d.Bool()
+		case 15:
+			m.Deadlocked = d.Bool()
 		}
 	}
 	return d.Err()
@@ -447,14 +461,16 @@ func (m *Preparation) Unmarshal(b []byte) error {
 }
 
 // Append appends the encoding of m to b.
-func (m *PersistedLock) Append(b []byte) []byte {
+func (m *HeldLock) Append(b []byte) []byte {
 	b = wire.AppendMessage(b, 1, m.Txn.Append)
 	b = wire.AppendUint(b, 2, uint64(m.Strength))
+	b = wire.AppendInt(b, 3, int64(m.First))
+	b = wire.AppendInt(b, 4, int64(m.Last))
 	return b
 }
 
 // Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
-func (m *PersistedLock) Unmarshal(b []byte) error {
+func (m *HeldLock) Unmarshal(b []byte) error {
 	d := wire.NewDecoder(b)
 	for d.Next() {
 		switch d.Field() {
@@ -462,6 +478,10 @@ func (m *PersistedLock) Unmarshal(b []byte) error {
 			d.Check(m.Txn.Unmarshal(d.Bytes()))
 		case 2:
 			m.Strength = LockStrength(d.Uint())
+		case 3:
+			m.First = int32(d.Int())
+		case 4:
+			m.Last = int32(d.Int())
 		}
 	}
 	return d.Err()

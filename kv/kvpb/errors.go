@@ -88,6 +88,8 @@ func (e *TransactionAbortedError) Error() string {
 	switch e.Reason {
 	case AbortDeadlock:
 		return "deadlock detected"
+	case AbortLockLost:
+		return "the transaction lost a lock because a node failed or was unreachable"
 	case AbortExpired:
 		return "the transaction was aborted because its node stopped sending heartbeats for it"
 	default:

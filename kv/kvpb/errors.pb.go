@@ -20,7 +20,7 @@ const (
 	RetryOnePhaseFailed RetryReason = 3 // internal: retry without a one-phase commit
 	RetryUpdated        RetryReason = 4 // a row to be locked was updated after the transaction's snapshot
 	RetryDeleted        RetryReason = 5 // a row to be locked was deleted after the transaction's snapshot
-	RetryLockLost       RetryReason = 6 // an unreplicated lock was lost, and the row was changed
+	RetryLockLost       RetryReason = 6 // a key has changed whose read the commit validates
 )
 
 // AbortReason is the cause of a TransactionAbortedError.
@@ -32,6 +32,7 @@ const (
 	AbortExpired    AbortReason = 1 // no heartbeat reached its record in time
 	AbortDeadlock   AbortReason = 2 // it was chosen as the victim of a deadlock
 	AbortSpanRecord AbortReason = 3 // a range's abort span showed an earlier abort; see ResolveArgs.Poison
+	AbortLockLost   AbortReason = 4 // one of its locks may have been given to another transaction
 )
 
 // Error is the failure of a batch. A kv.Sender returns an *Error for every failure that a replica reported; any other

@@ -2,6 +2,7 @@ package kvpb
 
 import (
 	"encoding/hex"
+	"time"
 
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -41,9 +42,21 @@ func (t *Transaction) Clone() *Transaction {
 func (t *Transaction) Resolution() *ResolveArgs {
 	return &ResolveArgs{
 		Txn: t.TxnMeta, Status: t.Status, IgnoredSeqNums: t.IgnoredSeqNums,
-		Persisted: t.Prepared != nil && t.Status != Pending, Implicit: t.Implicit,
+		Persisted: t.PersistsLocks && t.Status != Pending, Implicit: t.Implicit,
 	}
 }
+
+// Ended is the inverse of Transaction.Resolution.
+func (r *ResolveArgs) Ended() *Transaction {
+	return &Transaction{TxnMeta: r.Txn, Status: r.Status, IgnoredSeqNums: r.IgnoredSeqNums, Implicit: r.Implicit}
+}
+
+// GrantDuration is how far ahead of its clock a healthy leaseholder sets Grant.Until. A transaction that commits later
+// needs one more round trip. It must be well below the duration of a lease.
+const GrantDuration = time.Second
+
+// MinExpiry is how long after its start or its last heartbeat a transaction cannot be taken for abandoned.
+const MinExpiry = 2500 * time.Millisecond
 
 // RefreshRequests returns the requests that check that nothing in the spans has changed after a timestamp.
 func RefreshRequests(spans []Span, from hlc.Timestamp) []Request {

@@ -6,11 +6,12 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// provisional is an earlier value in an Intent. It is encoded as its zigzag sequence number, followed by the byte 1 and
-// the value unless it is a deletion.
+// provisional is an earlier value in an Intent. It is encoded as its zigzag sequence number, followed by a byte and the
+// value unless it is a deletion. The byte is 2 if weak is set, and otherwise 1.
 type provisional struct {
 	sequence int32
 	value    []byte // nil for a deletion
+	weak     bool   // Intent.Weak as of this write
 }
 
 // Append appends the encoding of p to b.
@@ -18,6 +19,9 @@ func (p *provisional) Append(b []byte) []byte {
 	b = binary.AppendVarint(b, int64(p.sequence))
 	if p.value == nil {
 		return b
+	}
+	if p.weak {
+		return append(append(b, 2), p.value...)
 	}
 	return append(append(b, 1), p.value...)
 }
@@ -29,7 +33,7 @@ func (p *provisional) Unmarshal(b []byte) error {
 		return errMalformed
 	}
 	if p.sequence = int32(sequence); n < len(b) {
-		p.value = b[n+1:]
+		p.value, p.weak = b[n+1:], b[n] == 2
 	}
 	return nil
 }
@@ -67,6 +71,19 @@ func (i *Intent) at(sequence int32, ignored []kvpb.SequenceRange) (value []byte,
 		}
 	}
 	return nil, false
+}
+
+// undo removes the writes with a sequence number of at least from, and reports whether any other is left.
+func (i *Intent) undo(from int32) bool {
+	for i.Txn.Sequence >= from {
+		last := len(i.earlier) - 1
+		if last < 0 {
+			return false
+		}
+		e := i.earlier[last]
+		i.Txn.Sequence, i.Value, i.Weak, i.earlier = e.sequence, e.value, e.weak, i.earlier[:last]
+	}
+	return true
 }
 
 // written returns the value that was written with exactly the given sequence number.

@@ -15,7 +15,7 @@ func TestIntentEncoding(t *testing.T) {
 		"220302016122010422020601"
 	want := Intent{
 		Txn: kvpb.TxnMeta{ID: kvpb.TxnID{1}, Sequence: 4}, Value: []byte("v"), Local: hlc.Timestamp{WallTime: 5},
-		Weak: true, earlier: []provisional{{1, []byte("a")}, {2, nil}, {3, []byte{}}},
+		Weak: true, earlier: []provisional{{1, []byte("a"), false}, {2, nil, false}, {3, []byte{}, false}},
 	}
 	b := want.Append(nil)
 	if hex.EncodeToString(b) != golden {

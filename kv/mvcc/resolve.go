@@ -12,7 +12,9 @@ import (
 
 // Resolve performs intent resolution for one key. If the transaction committed, its intent becomes a version at the
 // commit timestamp. If it aborted, the intent is removed. If it was pushed, the intent moves to the new write
-// timestamp. Resolve reports whether the transaction had an intent on key. A missing intent is not an error, because
+// timestamp. If it has rolled back to a savepoint, the intent loses the writes since then.
+//
+// Resolve reports whether the transaction had an intent on key. A missing intent is not an error, because
 // another request may have resolved it already.
 func (w *Writer) Resolve(key []byte, a *kvpb.ResolveArgs) (found bool, err error) {
 	intent, err := w.IntentAt(key)
@@ -71,6 +73,15 @@ func (w *Writer) resolve(key []byte, intent *Intent, a *kvpb.ResolveArgs) error 
 	case a.Status == kvpb.Pending && intent.Txn.Epoch < a.Txn.Epoch:
 		// The transaction has restarted in a later epoch.
 		return w.removeIntent(key)
+	case a.Released.Start != 0:
+		last := intent.Txn.Sequence
+		if intent.Txn.Epoch != a.Txn.Epoch || last < a.Undone.Start || last > a.Undone.End {
+			return nil
+		}
+		if !intent.undo(a.Undone.Start) {
+			return w.removeIntent(key)
+		}
+		return w.putIntent(key, intent)
 	case a.Status == kvpb.Pending &&
 		(intent.Txn.WriteTimestamp.Less(a.Txn.WriteTimestamp) || intent.Local.Less(a.PendingAt.Timestamp)):
 		intent.Txn.WriteTimestamp = intent.Txn.WriteTimestamp.Max(a.Txn.WriteTimestamp)

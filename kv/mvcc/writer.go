@@ -300,7 +300,7 @@ func (w *Writer) write(key, value []byte, sequence int32, c *current) error {
 // keep returns the intent's values that have not been rolled back to a savepoint.
 func (i *Intent) keep(ignored []kvpb.SequenceRange) []provisional {
 	kept := make([]provisional, 0, len(i.earlier)+1)
-	for _, e := range append(i.earlier, provisional{i.Txn.Sequence, i.Value}) {
+	for _, e := range append(i.earlier, provisional{i.Txn.Sequence, i.Value, i.Weak}) {
 		if !isIgnored(e.sequence, ignored) {
 			kept = append(kept, e)
 		}

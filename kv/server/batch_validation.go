@@ -45,7 +45,7 @@ func isRead(k kvpb.Kind) bool { return k >= kvpb.Get && k <= kvpb.ReverseScan }
 func takesSpan(k kvpb.Kind) bool {
 	switch k {
 	case kvpb.Scan, kvpb.ReverseScan, kvpb.DeleteRange, kvpb.ResolveIntentRange, kvpb.RefreshRange, kvpb.GarbageCollect,
-		kvpb.AddSSTable, kvpb.VerifyProtection, kvpb.Backfill, kvpb.PersistLocks:
+		kvpb.AddSSTable, kvpb.VerifyProtection, kvpb.Backfill, kvpb.PersistLocks, kvpb.RenewLocks:
 		return true
 	}
 	return false
@@ -141,7 +141,7 @@ func (s *batchInfo) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 			return malformed("the request needs a committed transaction")
 		}
 		s.latest = s.latest.Max(r.Resolve.Txn.WriteTimestamp)
-	case k == kvpb.Refresh, k == kvpb.RefreshRange, k == kvpb.QueryReads:
+	case k == kvpb.Refresh, k == kvpb.RefreshRange, k == kvpb.QueryReads, k == kvpb.RenewLocks:
 		if b.Txn == nil {
 			return malformed("a refresh without a transaction")
 		}
@@ -339,10 +339,8 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 	case k == kvpb.FinalizeTxn, k == kvpb.DeleteTxn:
 		latch(recordSpan(&r.Resolve.Txn), true, hlc.Timestamp{})
 	case k == kvpb.PersistLocks:
-		latch(span, true, hlc.MaxTimestamp)
-		if r.Lock != kvpb.LockNone {
-			q.Locks = append(q.Locks, concurrency.LockAccess{Span: kvpb.Span{Key: r.Key}, Strength: r.Lock})
-		}
+		// A lock is stored before it leaves the lock table, so only splits, merges and lease transfers must wait.
+		latch(span, false, hlc.Timestamp{Logical: 1})
 	case k == kvpb.PollChanges:
 		x.declarePoll(q, r)
 	case k == kvpb.QueryIntent:

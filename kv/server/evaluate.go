@@ -2,6 +2,7 @@ package server
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -53,6 +54,7 @@ func (x *execution) attempt(ctx context.Context) (*kvpb.BatchResponse, error) {
 		return nil, err
 	}
 	x.complete(response)
+	x.grant(response)
 	return response, nil
 }
 
@@ -126,6 +128,7 @@ func (x *execution) checkLease() error {
 }
 
 func (x *execution) closeReader(err error) error {
+	err = x.closeStored(err)
 	if x.reader == nil {
 		return err
 	}
@@ -167,9 +170,11 @@ func (x *execution) readOnly() (err error) {
 			return err
 		}
 		if err != nil {
-			x.lockAfterWriteTooOld(i, err)
-			return &requestError{i, err}
+			return cmp.Or[error](x.lockAfterWriteTooOld(i, err), &requestError{i, err})
 		}
+	}
+	if err := x.meetStoredLocks(); err != nil {
+		return err
 	}
 	if invariants.Enabled {
 		x.assertRead()
@@ -248,20 +253,24 @@ func (x *execution) meetsLock(i int, err error) bool {
 // lockAfterWriteTooOld locks a row for a locking read that failed because the row has a newer version. The transaction
 // retries after refreshing its reads or, at ReadCommitted, with a new statement snapshot. Without the lock, it could
 // find the row changed again on every retry. A Snapshot transaction cannot retry, so it gets no lock.
-func (x *execution) lockAfterWriteTooOld(i int, err error) {
+func (x *execution) lockAfterWriteTooOld(i int, err error) error {
 	r := &x.batch.Requests[i]
 	if x.txn == nil || x.txn.Isolation == kvpb.Snapshot || r.Lock == kvpb.LockNone || x.batch.Probe ||
 		x.batch.Wait == kvpb.WaitSkip {
-		return
+		return nil
 	}
 	if len(r.EndKey) > 0 && x.batch.CanForwardReadTimestamp {
 		// The scan is evaluated again here, and may then not return the row. The coordinator would never release it.
-		return
+		return nil
 	}
 	if old, ok := errors.AsType[*kvpb.WriteTooOldError](err); ok && !(old.Deleted && x.batch.VisibleOnly) {
-		x.effects.locked = append(x.effects.locked, lockTaken{old.Key, r.Lock, r.Sequence})
+		x.effects.locked = append(x.effects.locked, lockTaken{old.Key, r.Lock})
+		if err := x.meetStoredLocks(); err != nil {
+			return err
+		}
 		x.takeLocks()
 	}
+	return nil
 }
 
 func (x *execution) readOptions(r *kvpb.Request) *mvcc.ReadOptions {
@@ -276,9 +285,9 @@ func (x *execution) readOptions(r *kvpb.Request) *mvcc.ReadOptions {
 	switch {
 	case x.batch.Wait != kvpb.WaitSkip || x.guard == nil:
 	case r.Lock != kvpb.LockNone || x.batch.VisibleOnly:
-		x.reads.Skip, x.reads.SkipIntents, x.reads.SkipAbove = x.guard.SkipsLocked, true, x.batch.SkipAbove
+		x.reads.Skip, x.reads.SkipIntents, x.reads.SkipAbove = x.skipper(), true, x.batch.SkipAbove
 	case x.request.SkipsWriters:
-		x.reads.Skip = x.guard.SkipsLocked
+		x.reads.Skip = x.skipper()
 	}
 	return &x.reads
 }
@@ -300,7 +309,7 @@ func (x *execution) read(i int) error {
 		}
 		if err == nil && r.Lock != kvpb.LockNone && (a.Found || o.Skip == nil ||
 			o.SkipAbove.IsEmpty() && !o.Skip(r.Key)) {
-			x.effects.locked = append(x.effects.locked, lockTaken{r.Key, r.Lock, r.Sequence})
+			x.effects.locked = append(x.effects.locked, lockTaken{r.Key, r.Lock})
 		}
 	case kvpb.Scan, kvpb.ReverseScan:
 		err = x.scan(r, a)
@@ -315,6 +324,8 @@ func (x *execution) read(i int) error {
 		x.server.Clock.Update(x.writeAt) // Every served timestamp must be below the clock.
 	case kvpb.PollChanges:
 		err = x.poll(r, a)
+	case kvpb.RenewLocks:
+		err = x.renewLocks(r)
 	case kvpb.VerifyProtection:
 		err = x.verifyProtection(r)
 	default:
@@ -328,8 +339,6 @@ func (x *execution) refresh(r *kvpb.Request) error {
 	case r.RefreshFrom.Less(*x.replica.gcThreshold.Load()):
 		// A tombstone written since then may have been garbage collected.
 		return &kvpb.TransactionRetryError{Reason: kvpb.RetryRefreshFailed, Key: r.Key}
-	case r.Kind == kvpb.Refresh && r.ReturnKeys:
-		return x.reader.RefreshExistence(r.Key, x.id, r.RefreshFrom, x.readAt)
 	case r.Kind == kvpb.Refresh:
 		return x.reader.Refresh(r.Key, x.id, r.RefreshFrom, x.readAt)
 	default:
@@ -386,7 +395,7 @@ func (x *execution) scan(r *kvpb.Request, a *kvpb.Response) error {
 	}
 	if r.Lock != kvpb.LockNone {
 		for i := range found.Rows {
-			x.effects.locked = append(x.effects.locked, lockTaken{found.Rows[i].Key, r.Lock, r.Sequence})
+			x.effects.locked = append(x.effects.locked, lockTaken{found.Rows[i].Key, r.Lock})
 		}
 	}
 	return nil
@@ -457,10 +466,13 @@ func (x *execution) noteReads() {
 // takeLocks adds the locks of locking reads to the lock table.
 func (x *execution) takeLocks() {
 	for _, l := range x.effects.locked {
-		if x.batch.Changes && l.strength == kvpb.LockUpdate {
-			x.replica.locks.LockAcquiredToChange(&x.txn.TxnMeta, l.key, l.sequence)
-		} else {
-			x.replica.locks.LockAcquired(&x.txn.TxnMeta, l.key, l.strength, l.sequence, false)
+		mark := cmp.Or(x.batch.LockMark, int32(l.strength))
+		switch {
+		case faultinject.Broken(faultinject.LocksAreRecorded) && x.server.isCrowded():
+		case x.batch.Changes && l.strength == kvpb.LockUpdate:
+			x.replica.locks.LockAcquiredToChange(&x.txn.TxnMeta, l.key, mark)
+		default:
+			x.replica.locks.LockAcquired(&x.txn.TxnMeta, l.key, l.strength, mark, false)
 		}
 	}
 }
@@ -577,7 +589,8 @@ func (x *execution) failed(err error) {
 func (x *execution) detach(proposal *raftstore.Proposal) {
 	s := x.server
 	rest := &execution{server: x.server, replica: x.replica, txn: x.txn, id: x.id,
-		readAt: x.readAt, writeAt: x.writeAt, lease: x.lease, guard: x.guard, effects: x.effects}
+		batch: &kvpb.BatchRequest{Header: x.batch.Header}, readAt: x.readAt, writeAt: x.writeAt,
+		lease: x.lease, guard: x.guard, effects: x.effects}
 	rest.writer.IntentsWritten, rest.writer.IntentsRemoved, rest.writer.Strong = x.writer.IntentsWritten,
 		x.writer.IntentsRemoved, x.writer.Strong
 	x.guard, x.effects, x.writer.IntentsWritten, x.writer.IntentsRemoved, x.writer.Strong = nil, effects{},
@@ -596,8 +609,12 @@ func (x *execution) detach(proposal *raftstore.Proposal) {
 	}()
 }
 
-// raiseAboveReads forwards the write timestamp above the timestamp cache entries of the written keys.
+// raiseAboveReads forwards the write timestamp above the timestamp cache entries of the written keys. It returns
+// errMetLock if one of them has a stored lock, whose end will be such an entry.
 func (x *execution) raiseAboveReads() error {
+	if err := x.writesMeetStoredLocks(); err != nil {
+		return err
+	}
 	if x.replica.reads.maxTimestamp().Less(x.writeAt) {
 		return x.forwardReads() // No key of the range was read that late.
 	}
@@ -643,6 +660,9 @@ func (x *execution) evaluateWrites(c *raftstore.Command) error {
 		err := x.openWriter()
 		if err == nil {
 			err = x.evaluateOnce()
+		}
+		if err == nil {
+			err = x.meetStoredLocks()
 		}
 		if err == nil {
 			for _, s := range x.writer.Settled {
@@ -741,7 +761,7 @@ func (x *execution) closeWriter(err error) error {
 // evaluateOnce evaluates all requests at the current timestamps.
 func (x *execution) evaluateOnce() error {
 	x.keysLeft, x.bytesLeft, x.intentsLeft = x.batch.MaxKeys, x.batch.TargetBytes, maxResolveRange
-	x.writer.Direct = x.commit != nil
+	x.storedLeft, x.writer.Direct = maxResolveRange, x.commit != nil
 	if x.info.end != nil {
 		if err := x.prepareEnd(); err != nil {
 			return err
@@ -901,8 +921,12 @@ func (x *execution) resolveIntents(r *kvpb.Request, a *kvpb.Response) error {
 		}
 	}
 	if args.Persisted {
-		if err := x.deletePersistedLocks(args.Txn.ID, span); err != nil {
+		next, err := x.deletePersistedLocks(args, span)
+		if err != nil {
 			return err
+		}
+		if next != nil { // The intents beyond next have been resolved, which the lock table must learn.
+			a.Resume = &kvpb.Span{Key: next, EndKey: r.EndKey}
 		}
 	}
 	x.effects.resolved = append(x.effects.resolved, resolution{r.Resolve, span})
@@ -931,13 +955,14 @@ func (x *execution) applied() {
 			if x.writer.Strong[i] {
 				strength = kvpb.LockUpdate
 			}
-			r.locks.LockAcquired(&meta, key, strength, 0, true)
+			r.locks.LockAcquired(&meta, key, strength, x.batch.LockMark, true)
 		}
 	}
 	x.takeLocks()
 	e := &x.effects
-	for i := range e.persisted {
-		r.locks.LockPersisted(&e.persisted[i])
+	if len(e.persisted) > 0 {
+		r.storedLocks.Add(1)
+		r.locks.LocksPersisted(e.persisted)
 	}
 	for _, change := range e.aborted {
 		r.setAborted(change.id, change.set)

@@ -2,7 +2,6 @@ package server
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"testing"
 	"testing/synctest"
@@ -102,26 +101,6 @@ func TestDeleteRangeStopsAtItsLimit(t *testing.T) {
 		if rowNames(got[0].Rows) != "ab" || got[0].Resume == nil || got[1].Resume == nil || left != "cx" {
 			c.t.Errorf("the responses are %+v, and %q is left", got, left)
 		}
-	})
-}
-
-func TestARefreshOfExistenceIgnoresUpdates(t *testing.T) {
-	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
-		c.putAll(ctx, "abc")
-		from := n.clock.Now()
-		c.sendAs(ctx, nil, kvpb.Request{Kind: kvpb.Delete, Key: []byte("\x04b")})
-		c.putAll(ctx, "ab")
-		y := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, newTxn(n, 2, "\x04c"), "\x04c", "2"))
-		x := newTxn(n, 1, "\x04a")
-		for key, fails := range map[string]bool{"\x04a": false, "\x04b": true, "\x04c": true} {
-			_, err := c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: x}, Requests: []kvpb.Request{
-				{Kind: kvpb.Refresh, Key: []byte(key), ReturnKeys: true, RefreshFrom: from},
-			}})
-			if fails != errors.As(err, new(*kvpb.TransactionRetryError)) || !fails && err != nil {
-				c.t.Errorf("refreshing %q: %v", key, err)
-			}
-		}
-		must[*kvpb.Transaction](c.t)(c.end(ctx, y, false))
 	})
 }
 

@@ -123,6 +123,7 @@ const cleanBatch = 1000
 // cleanRecords deletes the records of long-finished transactions after resolving the intents that they list. It also
 // aborts abandoned transactions and deletes old abort span entries and leftover persisted locks.
 func (s *Server) cleanRecords(ctx context.Context, r *replica, now hlc.Timestamp) error {
+	stored, hasLocks := r.storedLocks.Load(), false
 	d := r.raft.Descriptor()
 	from, end := keys.TxnRecordSpan(d.Start, d.End)
 	for {
@@ -130,6 +131,7 @@ func (s *Server) cleanRecords(ctx context.Context, r *replica, now hlc.Timestamp
 		if err != nil {
 			return err
 		}
+		hasLocks = hasLocks || len(old.locks) > 0
 		if err := s.removeRecords(ctx, r, old.ended); err != nil {
 			return err
 		}
@@ -148,6 +150,9 @@ func (s *Server) cleanRecords(ctx context.Context, r *replica, now hlc.Timestamp
 			}
 		}
 		if next == nil {
+			if !hasLocks && r.raft.Descriptor() == d {
+				r.storedLocks.CompareAndSwap(stored, 0)
+			}
 			if !old.met {
 				r.gc.nextRecords.Store(now.WallTime + int64(noRecordsPause))
 			}
@@ -161,8 +166,8 @@ func (s *Server) cleanRecords(ctx context.Context, r *replica, now hlc.Timestamp
 type oldEntries struct {
 	ended, pending []*kvpb.Transaction
 	markers        [][]byte
-	locks          []kvpb.Lock // persisted locks of any age
-	met            bool        // the range has records of any age
+	locks          []kvpb.HeldLock // persisted locks of any age
+	met            bool            // the range has records of any age
 }
 
 // oldRecords returns a batch of expired records and abort span entries, and the key at which to continue.

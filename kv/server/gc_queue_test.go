@@ -2,11 +2,11 @@ package server
 
 import (
 	"context"
-	"errors"
 	"testing"
 	"time"
 
-	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cockroachdb/pebble/v2"
+
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -63,7 +63,9 @@ func TestAbandonedPersistedLocksAreRemoved(t *testing.T) {
 			c.t.Helper()
 			n.cleanRecordsAfter(ctx, c.t, x.Key, 0)
 			stored := 0
-			err := n.server.eachPersistedLock(span, func(*kvpb.Lock) error { stored++; return nil })
+			iter := must[*pebble.Iterator](c.t)(n.server.newLockIterator())
+			defer iter.Close()
+			err := eachPersistedLock(iter, span, func(*kvpb.HeldLock) bool { stored++; return true })
 			if err != nil || stored != want {
 				c.t.Errorf("%d locks are stored (%v), want %d", stored, err, want)
 			}
@@ -71,19 +73,5 @@ func TestAbandonedPersistedLocksAreRemoved(t *testing.T) {
 		expect(2)
 		time.Sleep(2 * recordExpiry)
 		expect(0)
-	})
-}
-
-func TestALockThatWasLostCannotBePersisted(t *testing.T) {
-	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
-		x := newTxn(n, 1, "\x04a")
-		y := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, newTxn(n, 2, "\x04a"), "\x04a", "1"))
-		_, err := c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: x}, Requests: []kvpb.Request{
-			{Kind: kvpb.PersistLocks, Key: x.Key, EndKey: keys.Next(x.Key), Lock: kvpb.LockUpdate},
-		}})
-		if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); !ok || retry.Reason != kvpb.RetryLockLost {
-			c.t.Errorf("got %v", err)
-		}
-		must[*kvpb.Transaction](c.t)(c.end(ctx, y, false))
 	})
 }

@@ -16,8 +16,8 @@ import (
 
 // This file hands unreplicated state to the next leaseholder during a lease transfer: the row locks of locking reads,
 // and the outcomes of transactions that are anchored on the range and have no record. A leaseholder that dies hands
-// over nothing. Its locks are then lost, which weakens no isolation level, and transactions whose state is unknown fail
-// with 40001. handover.proto defines the state.
+// over nothing. The holders of its locks (see grants.go) and the transactions whose state is unknown then fail with
+// 40001. handover.proto defines the state.
 
 // decision is a leaseholder's decision about a transaction without a record. how is 0 if the transaction was only
 // pushed.
@@ -132,6 +132,9 @@ func (r *replica) pushed(t *kvpb.TxnMeta, ts hlc.Timestamp) {
 // handoverTimeout limits how long a lease transfer blocks new requests while it waits for running ones.
 const handoverTimeout = time.Second
 
+// maxHandoverBytes limits the encoded locks of a handover, because it goes through the range's log.
+const maxHandoverBytes = 16 << 20
+
 // survivors holds the transactions that were open and had no record when the previous leaseholder transferred the
 // lease, each with its minimum commit timestamp.
 type survivors map[kvpb.TxnID]hlc.Timestamp
@@ -167,6 +170,10 @@ func (s *Server) collectHandover(ctx context.Context, raft *raftstore.Replica) (
 		return nil, done, nil
 	}
 	held, txns := r.locks.HandOver()
+	if len(held) > maxHandoverBytes {
+		done()
+		return nil, nil, fmt.Errorf("range %d has too many locks in memory to transfer its lease now", raft.Range())
+	}
 	latest, since := r.decisions.all()
 	h := handoverState{present: true, locks: held, since: since.Max(s.ended.evictedThrough())}
 	rates := r.load.rates()

@@ -68,15 +68,6 @@ func (w *weakTest) write(key, value string) {
 	}
 }
 
-// loseLocks drops the unreplicated locks, as the loss of the lease does.
-func (w *weakTest) loseLocks(key string) {
-	raft, ok := w.n.server.store.ReplicaFor([]byte(key))
-	if !ok {
-		w.t.Fatal("no replica")
-	}
-	w.n.server.acquire(raft).locks.LeaseLost()
-}
-
 // TestWeakTransactionsCommitAboveTheirReads checks that such a transaction commits although keys that it only read have
 // changed and other reads have pushed it.
 func TestWeakTransactionsCommitAboveTheirReads(t *testing.T) {
@@ -95,61 +86,6 @@ func TestWeakTransactionsCommitAboveTheirReads(t *testing.T) {
 		}
 		if got := w.c.get(w.ctx, "\x04b"); got != "2" {
 			w.t.Errorf("after the commit: %q", got)
-		}
-	})
-}
-
-// TestLostLocksAreNoticed checks that the commit fails if a row lock was lost and the row has changed since, whether
-// the transaction wrote the row or only locked it.
-func TestLostLocksAreNoticed(t *testing.T) {
-	for name, written := range map[string]string{"written": "\x04a", "locked": "\x04b"} {
-		t.Run(name, func(t *testing.T) {
-			atWeakLevels(t, func(w *weakTest) {
-				w.write("\x04a", "1")
-				x := w.begin()
-				w.send(x, lockingGet("\x04a", kvpb.LockUpdate))
-				w.loseLocks("\x04a")
-				w.write("\x04a", "2")
-				w.c.get(w.ctx, written) // This read pushes x.
-				w.send(x, put(written, "3"))
-				err := x.Commit(w.ctx)
-				retry, ok := errors.AsType[*kvpb.TransactionRetryError](err)
-				if !ok || retry.Reason != kvpb.RetryLockLost {
-					w.t.Errorf("got %v", err)
-				}
-				if err := x.Rollback(w.ctx); err != nil {
-					w.t.Error(err)
-				}
-				if got := w.c.get(w.ctx, "\x04a"); got != "2" {
-					w.t.Errorf("the row is %q", got)
-				}
-			})
-		})
-	}
-}
-
-// TestHarmlessLockLoss checks that losing a lock is harmless if the row is unchanged, or has changed in a way that a
-// shared lock allows.
-func TestHarmlessLockLoss(t *testing.T) {
-	atWeakLevels(t, func(w *weakTest) {
-		w.write("\x04a", "1")
-		w.write("\x04parent", "1")
-		x := w.begin()
-		w.send(x, lockingGet("\x04a", kvpb.LockUpdate))
-		w.send(x, kvpb.Request{Kind: kvpb.Get, Key: []byte("\x04parent"), Lock: kvpb.LockKeyShare, ReturnKeys: true})
-		other := w.begin()
-		w.send(other, lockingGet("\x04parent", kvpb.LockNoKeyUpdate))
-		update := put("\x04parent", "2")
-		update.Lock = kvpb.LockNoKeyUpdate
-		w.send(other, update)
-		if err := other.Commit(w.ctx); err != nil {
-			w.t.Error(err)
-		}
-		w.loseLocks("\x04a")
-		w.c.get(w.ctx, "\x04c")
-		w.send(x, put("\x04c", "1"))
-		if err := x.Commit(w.ctx); err != nil {
-			w.t.Error(err)
 		}
 	})
 }

@@ -60,7 +60,7 @@ func (x *execution) lockAfterReading(r *kvpb.Request, a *kvpb.Response) error {
 		} else if err != nil || value == nil { // no value: the key is skipped because it is locked
 			return false, err
 		}
-		x.effects.locked = append(x.effects.locked, lockTaken{key, r.Lock, r.Sequence})
+		x.effects.locked = append(x.effects.locked, lockTaken{key, r.Lock})
 		return true, nil
 	}
 	if r.Kind == kvpb.Get {

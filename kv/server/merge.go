@@ -206,6 +206,9 @@ func (s *Server) subsume(ctx context.Context, r, right *replica, frozen *raftsto
 		if c.Merge, err = r.raft.NewMerge(right.raft, since); err != nil {
 			return &kvpb.UnavailableError{Cause: err.Error()}
 		}
+		if now := s.Clock.Now(); s.grantEnd(r.raft, now, r.ready.Load()).Less(now.Add(kvpb.GrantDuration)) {
+			return &kvpb.UnavailableError{Cause: "the lease may end before the grants of the next range"}
+		}
 		if now := right.raft.Frozen(); now == nil || now.Index != frozen.Index {
 			return &kvpb.UnavailableError{Cause: "the next range has been thawed"}
 		}
@@ -308,7 +311,7 @@ func (s *Server) Merged(leftRaft, rightRaft *raftstore.Replica, m *raftstore.Mer
 		defer right.release()
 		// Neither range is evaluating requests, because the merge latches the left one and the right one is frozen.
 		left.reads.add(kvpb.Span{Key: m.Right.Start, EndKey: m.Right.End}, m.FrozenAt, kvpb.TxnID{})
-		left.inherit(m.Since, m.Left.End)
+		left.inherit(right, m.Since, m.Left.End)
 		left.addSurvivors(right)
 		left.decisions.join(&right.decisions)
 		left.protect(s.Clock.Now()) // This covers every protected timestamp that the right range has verified.
@@ -332,14 +335,20 @@ func (r *replica) decidesSince(start hlc.Timestamp) hlc.Timestamp {
 	return start
 }
 
-// inherit records that a merge has extended the range to end, and that this store has served the new keys since the
-// given time.
-func (r *replica) inherit(since hlc.Timestamp, end []byte) {
+// inherit records that a merge with right has extended the range to end, and that this store has served the new keys
+// since the given time. It may know the decisions of earlier leaseholders too, if they were handed over.
+func (r *replica) inherit(right *replica, since hlc.Timestamp, end []byte) {
+	decided := since
+	if right.ready.Load() != 0 {
+		decided = *right.since.Load()
+	}
 	since = r.decidesSince(since)
 	r.inherited.Store(&since)
 	r.mu.Lock()
+	defer r.mu.Unlock()
+	decided = decided.Max(*r.since.Load())
+	r.since.Store(&decided)
 	r.decidedUpTo = end
-	r.mu.Unlock()
 }
 
 // adminSettleMerge tells the leaseholder of a frozen range whether the range that contains key has subsumed it. If it

@@ -2,93 +2,72 @@ package server
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/cairndb/cairn/kv/concurrency"
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// The locks of locking reads are normally unreplicated, and a commit verifies that none was lost. A prepared
-// transaction cannot fail that check any more, so it stores its locks in the ranges first. Requests never read the
-// stored locks. Instead, each leaseholder copies them into its lock table before it serves the range.
+// The locks of locking reads are normally in the leaseholder's memory. A transaction moves its own to the ranges'
+// storage when it is prepared, and when it has many and the store's memory for locks is used up:
+//
+//	lock table ── PersistLocks ─→ storage ── a request conflicts with one ─→ copy in the lock table, where it waits
+//
+// A lock is stored before it leaves the lock table, and a request looks at the lock table before the storage, so it
+// cannot miss the lock. Requests to a range without stored locks do not look (replica.storedLocks).
 
 // persistLocks evaluates a PersistLocks request.
 func (x *execution) persistLocks(r *kvpb.Request, a *kvpb.Response) error {
-	held := x.replica.locks.UnreplicatedLocks(x.id, spanOf(r))
-	if r.Lock != kvpb.LockNone {
-		// The lock table knows only the intents that a request has met.
-		intent, err := x.reader.IntentAt(r.Key)
-		if err != nil {
+	held, next := x.replica.locks.HeldBy(x.id, spanOf(r), int(x.storedLeft))
+	if next != nil {
+		a.Resume = &kvpb.Span{Key: next, EndKey: r.EndKey}
+	}
+	var value []byte
+	for i := range held {
+		value = held[i].Append(value[:0])
+		if err := x.writer.Batch.Set(persistedLockKey(&held[i]), value, nil); err != nil {
 			return err
-		}
-		if intent != nil && intent.Txn.ID != x.id && x.guard.Ended(intent.Txn.ID) == nil &&
-			(!intent.Weak || r.Lock != kvpb.LockKeyShare) {
-			return &kvpb.TransactionRetryError{Reason: kvpb.RetryLockLost, Key: r.Key}
-		}
-		if len(held) == 0 || held[0].Strength < r.Lock {
-			held = []kvpb.Lock{{Key: bytes.Clone(r.Key), Strength: r.Lock}}
 		}
 	}
-	for _, l := range held {
-		if x.intentsLeft <= 0 {
-			a.Resume = &kvpb.Span{Key: l.Key, EndKey: r.EndKey}
-			return nil
-		}
-		key := engine.AppendKey(nil, keys.PersistedLock(l.Key, x.id))
-		l.Txn = x.txn.TxnMeta
-		value := (&kvpb.PersistedLock{Txn: l.Txn, Strength: l.Strength}).Append(nil)
-		if same, err := x.server.isStored(key, value); err != nil {
-			return err
-		} else if same {
-			continue
-		}
-		if err := x.writer.Batch.Set(key, value, nil); err != nil {
-			return err
-		}
-		x.intentsLeft--
-		x.effects.persisted = append(x.effects.persisted, l)
-	}
+	x.storedLeft -= int64(len(held))
+	x.effects.persisted = append(x.effects.persisted, held...)
 	return nil
 }
 
-// isStored reports whether a key of the state engine has the given value.
-func (s *Server) isStored(key, value []byte) (bool, error) {
-	stored, closer, err := s.Engines.State.Get(key)
-	if errors.Is(err, pebble.ErrNotFound) {
-		return false, nil
-	}
-	if err != nil {
-		return false, err
-	}
-	defer closer.Close()
-	return bytes.Equal(stored, value), nil
+func persistedLockKey(l *kvpb.HeldLock) []byte {
+	return engine.AppendKey(nil, keys.PersistedLock(l.Key, l.Txn.ID, byte(l.Strength), l.First))
 }
 
-func decodePersistedLock(key, value []byte) (kvpb.Lock, error) {
-	var stored kvpb.PersistedLock
-	err := stored.Unmarshal(bytes.Clone(value))
-	if err == nil && (stored.Strength == kvpb.LockNone || stored.Strength > kvpb.LockUpdate) {
+func decodePersistedLock(key, value []byte) (l kvpb.HeldLock, err error) {
+	err = l.Unmarshal(bytes.Clone(value))
+	if err == nil && (l.Strength == kvpb.LockNone || l.Strength > kvpb.LockUpdate) {
 		err = errors.New("malformed persisted lock")
 	}
-	return kvpb.Lock{Key: key, Txn: stored.Txn, Strength: stored.Strength}, err
+	l.Key = key
+	return l, err
 }
 
-// eachPersistedLock calls fn for each stored lock on the keys of a span.
-func (s *Server) eachPersistedLock(span kvpb.Span, fn func(*kvpb.Lock) error) error {
+func (s *Server) newLockIterator() (*pebble.Iterator, error) {
+	return s.Engines.State.NewIter(&pebble.IterOptions{KeyTypes: pebble.IterKeyTypePointsOnly})
+}
+
+// eachPersistedLock calls visit for the stored locks in a span, in the order of their keys, until it returns false.
+func eachPersistedLock(iter *pebble.Iterator, span kvpb.Span, visit func(*kvpb.HeldLock) bool) error {
+	var from, to []byte
 	if len(span.EndKey) == 0 {
-		span.EndKey = keys.Next(span.Key)
+		from = keys.PersistedLocks(span.Key)
+		to = keys.PrefixEnd(from)
+	} else {
+		from, to = keys.TxnRecordSpan(span.Key, span.EndKey)
 	}
-	from, to := keys.TxnRecordSpan(span.Key, span.EndKey)
-	iter, err := s.Engines.State.NewIter(&pebble.IterOptions{KeyTypes: pebble.IterKeyTypePointsOnly,
-		LowerBound: engine.AppendKey(nil, from), UpperBound: engine.AppendKey(nil, to)})
-	if err != nil {
-		return err
-	}
-	defer iter.Close()
+	iter.SetBounds(engine.AppendKey(nil, from), engine.AppendKey(nil, to))
 	for iter.First(); iter.Valid(); iter.Next() {
 		local, _, err := engine.DecodeKey(iter.Key())
 		if err != nil {
@@ -101,38 +80,156 @@ func (s *Server) eachPersistedLock(span kvpb.Span, fn func(*kvpb.Lock) error) er
 		if kind != keys.KindPersistedLock {
 			continue
 		}
-		l, err := decodePersistedLock(key, iter.Value())
-		if err == nil {
-			err = fn(&l)
-		}
-		if err != nil {
+		l, err := decodePersistedLock(bytes.Clone(key), iter.Value())
+		if err != nil || !visit(&l) {
 			return err
 		}
 	}
 	return iter.Error()
 }
 
-// restorePersistedLocks copies the range's stored locks into its lock table.
-func (r *replica) restorePersistedLocks(d *kvpb.RangeDescriptor) error {
-	return r.server.eachPersistedLock(kvpb.Span{Key: d.Start, EndKey: d.End}, func(l *kvpb.Lock) error {
-		r.locks.LockPersisted(l)
-		return nil
+// findPersistedLocks finds out whether the range has stored locks.
+func (r *replica) findPersistedLocks(d *kvpb.RangeDescriptor) error {
+	iter, err := r.server.newLockIterator()
+	if err != nil {
+		return err
+	}
+	err = eachPersistedLock(iter, kvpb.Span{Key: d.Start, EndKey: d.End}, func(*kvpb.HeldLock) bool {
+		r.storedLocks.Add(1)
+		return false
 	})
+	return cmp.Or(err, iter.Close())
 }
 
-// deletePersistedLocks deletes the stored locks of a finished transaction in a span.
-func (x *execution) deletePersistedLocks(id kvpb.TxnID, span kvpb.Span) error {
-	return x.server.eachPersistedLock(span, func(l *kvpb.Lock) error {
-		if l.Txn.ID != id {
-			return nil
+// eachStored is eachPersistedLock with the batch's iterator, which shows the locks as of the first call.
+func (x *execution) eachStored(span kvpb.Span, visit func(*kvpb.HeldLock) bool) (err error) {
+	if x.stored == nil {
+		if x.stored, err = x.server.newLockIterator(); err != nil {
+			return err
 		}
-		return x.writer.Batch.Delete(engine.AppendKey(nil, keys.PersistedLock(l.Key, id)), nil)
+	}
+	return eachPersistedLock(x.stored, span, visit)
+}
+
+// closeStored closes the iterator of eachStored. It returns err, or else the error from closing it.
+func (x *execution) closeStored(err error) error {
+	if x.stored != nil {
+		err = cmp.Or(err, x.stored.Close())
+		x.stored = nil
+	}
+	return err
+}
+
+// mayMeetStoredLocks reports whether the range may have stored locks.
+func (x *execution) mayMeetStoredLocks() bool {
+	return x.replica.storedLocks.Load() != 0 && !faultinject.Broken(faultinject.StoredLocksAreMet)
+}
+
+// isBlockedBy reports whether a stored lock keeps the batch from locking its key at the given strength. Like the lock
+// table, it counts the lock of a committed transaction as a read.
+func (x *execution) isBlockedBy(l *kvpb.HeldLock, strength kvpb.LockStrength) bool {
+	if l.Txn.ID == x.id || !concurrency.Conflicts(l.Strength, strength) {
+		return false
+	}
+	ended := x.guard.Ended(l.Txn.ID)
+	if ended != nil && ended.Status == kvpb.Committed {
+		x.replica.reads.add(kvpb.Span{Key: l.Key}, ended.WriteTimestamp, ended.ID)
+	}
+	return ended == nil
+}
+
+// meetStoredLock returns errMetLock if a stored lock blocks an access to a span. It has then copied the conflicting
+// locks on the first such key to the lock table, where the next attempt waits for them.
+func (x *execution) meetStoredLock(span kvpb.Span, strength kvpb.LockStrength) error {
+	var met []byte
+	err := x.eachStored(span, func(l *kvpb.HeldLock) bool {
+		if met != nil && !bytes.Equal(met, l.Key) {
+			return false
+		}
+		if x.isBlockedBy(l, strength) {
+			met = l.Key
+			x.replica.locks.LockFound(l)
+		}
+		return true
 	})
+	if err != nil || met == nil {
+		return err
+	}
+	x.met = append(x.met[:0], met)
+	return errMetLock
+}
+
+// meetStoredLocks calls meetStoredLock for the keys that the batch's reads are about to lock.
+func (x *execution) meetStoredLocks() error {
+	if len(x.effects.locked) == 0 || !x.mayMeetStoredLocks() || x.batch.AwaitsChanges {
+		return nil
+	}
+	err := x.closeStored(nil) // The iterator must be younger than the last look at the lock table.
+	for i := 0; i < len(x.effects.locked) && err == nil; i++ {
+		err = x.meetStoredLock(kvpb.Span{Key: x.effects.locked[i].key}, x.effects.locked[i].strength)
+	}
+	return err
+}
+
+// writesMeetStoredLocks calls meetStoredLock for the keys that the batch writes.
+func (x *execution) writesMeetStoredLocks() (err error) {
+	if !x.info.txnWrites || !x.mayMeetStoredLocks() {
+		return nil
+	}
+	for i := 0; i < len(x.batch.Requests) && err == nil; i++ {
+		if r := &x.batch.Requests[i]; isWrite(r.Kind) {
+			err = x.meetStoredLock(spanOf(r), cmp.Or(r.Lock, kvpb.LockUpdate))
+		}
+	}
+	return x.closeStored(err)
+}
+
+// skipper returns the function that tells which keys a batch with WaitSkip omits. It may miss a stored lock,
+// because meetStoredLocks checks the keys that are finally locked.
+func (x *execution) skipper() func(key []byte) bool {
+	if !x.mayMeetStoredLocks() {
+		return x.guard.SkipsLocked
+	}
+	strength := cmp.Or(x.batch.Requests[0].Lock, kvpb.LockNoKeyUpdate) // All reads of such a batch lock alike.
+	return func(key []byte) bool {
+		skips := x.guard.SkipsLocked(key)
+		if !skips {
+			_ = x.eachStored(kvpb.Span{Key: key}, func(l *kvpb.HeldLock) bool { // closeStored reports a read error.
+				skips = x.isBlockedBy(l, strength)
+				return !skips
+			})
+		}
+		return skips
+	}
+}
+
+// deletePersistedLocks deletes the stored locks in a span that a resolution releases. It returns the key at which to
+// continue if it has reached the batch's limit.
+func (x *execution) deletePersistedLocks(args *kvpb.ResolveArgs, span kvpb.Span) (next []byte, err error) {
+	var last []byte
+	var failed error
+	err = x.eachStored(span, func(l *kvpb.HeldLock) bool {
+		if x.storedLeft <= 0 && len(span.EndKey) > 0 && !bytes.Equal(l.Key, last) {
+			next = l.Key
+			return false
+		}
+		x.storedLeft--
+		last = l.Key
+		released := args.Status != kvpb.Pending || args.Released.Start <= l.First && l.Last <= args.Released.End
+		if l.Txn.ID == args.Txn.ID && released {
+			failed = x.writer.Batch.Delete(persistedLockKey(l), nil)
+		}
+		return failed == nil
+	})
+	if last != nil && args.Status == kvpb.Committed { // See isBlockedBy.
+		x.replica.reads.add(kvpb.Span{Key: span.Key, EndKey: keys.Next(last)}, args.Txn.WriteTimestamp, args.Txn.ID)
+	}
+	return next, cmp.Or(err, failed)
 }
 
 // cleanPersistedLocks deletes those of the stored locks whose transactions have ended. No record lists the locks of a
-// transaction that failed before it was prepared.
-func (s *Server) cleanPersistedLocks(ctx context.Context, locks []kvpb.Lock) error {
+// transaction whose coordinator has died.
+func (s *Server) cleanPersistedLocks(ctx context.Context, locks []kvpb.HeldLock) error {
 	var requests []kvpb.Request
 	ended := map[kvpb.TxnID]*kvpb.ResolveArgs{} // nil for a transaction that is alive
 	for _, l := range locks {

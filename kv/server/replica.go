@@ -40,7 +40,9 @@ type replica struct {
 	since atomic.Pointer[hlc.Timestamp]
 	reads timestampCache
 	locks concurrency.Manager
-	load  loadMeter
+	// storedLocks is zero only if the range has no persisted locks. It changes whenever some are added.
+	storedLocks atomic.Int64
+	load        loadMeter
 
 	// intents is the set of keys that have intents.
 	intents intentKeys
@@ -75,7 +77,10 @@ var noTime hlc.Timestamp
 func newReplica(s *Server, raft *raftstore.Replica, known *evictedBounds) *replica {
 	r := &replica{server: s, raft: raft, protectedAt: known.protected}
 	r.reads.points = s.points
-	r.locks.Init(concurrency.Config{Pusher: pusher{s}, Clock: s.Clock, Logger: s.Logger, Finished: s.finished})
+	r.locks.Init(concurrency.Config{
+		Pusher: pusher{s}, Clock: s.Clock, Logger: s.Logger, Finished: s.finished, Bytes: &s.lockBytes,
+		Reads: r.reads.add,
+	})
 	r.gcThreshold.Store(&noTime)
 	r.reads.raise(known.read)
 	r.decisions.since = known.decided
@@ -191,7 +196,7 @@ func (r *replica) prepare(l *raftstore.Lease, d *kvpb.RangeDescriptor) error {
 		return err
 	}
 	r.dead.Store(new(mvcc.DeadSpans))
-	if err := r.restorePersistedLocks(d); err != nil {
+	if err := r.findPersistedLocks(d); err != nil {
 		return err
 	}
 	r.aborted = aborted
@@ -210,7 +215,7 @@ func (r *replica) prepare(l *raftstore.Lease, d *kvpb.RangeDescriptor) error {
 
 // prepareDecisions determines the time after which the store knows the outcomes of all transactions without a record.
 func (r *replica) prepareDecisions(l *raftstore.Lease, d *kvpb.RangeDescriptor) error {
-	since := l.Start
+	since := r.decidesSince(l.Start)
 	if state := r.raft.TakeHandover(l.Sequence); state != nil {
 		var err error
 		if since, err = r.takeOver(state); err != nil {
@@ -224,7 +229,6 @@ func (r *replica) prepareDecisions(l *raftstore.Lease, d *kvpb.RangeDescriptor) 
 		r.decisions.restart(known)
 		r.survivors.Store(nil)
 	}
-	since = r.decidesSince(since)
 	r.decisions.raise(since)
 	r.since.Store(&since)
 	r.decidedUnder, r.decidedUpTo = l.Sequence, d.End

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2"
+
 	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -173,6 +175,8 @@ type execution struct {
 	contention      []kvpb.Contention
 	// met holds the locked keys that a limited read has reached. See bounded.
 	met [][]byte
+	// stored iterates over the range's persisted locks. It is opened on demand.
+	stored *pebble.Iterator
 
 	// resolvesAtEnd is set if the EndTxn may resolve intents and has latched them.
 	resolvesAtEnd bool
@@ -190,8 +194,8 @@ type execution struct {
 	reads      mvcc.ReadOptions
 	unresolved mvcc.Unresolved // the intents that hold back the resolved timestamp of a poll
 	// These are the remainders of the batch's limits and of maxResolveRange.
-	keysLeft, bytesLeft, intentsLeft int64
-	gotBytes                         int64 // see postponesGet
+	keysLeft, bytesLeft, intentsLeft, storedLeft int64
+	gotBytes                                     int64 // see postponesGet
 }
 
 // effects holds the changes to in-memory state that follow once a batch has been applied.
@@ -203,7 +207,7 @@ type effects struct {
 	locked   []lockTaken
 	aborted  []abortChange
 	// persisted holds the locks that PersistLocks has stored.
-	persisted []kvpb.Lock
+	persisted []kvpb.HeldLock
 }
 
 type resolution struct {
@@ -214,7 +218,6 @@ type resolution struct {
 type lockTaken struct {
 	key      []byte
 	strength kvpb.LockStrength
-	sequence int32 // of the read
 }
 
 type abortChange struct {

@@ -57,6 +57,9 @@ type Config struct {
 	AwaitPolicies bool
 	// MaxRangeBytes is the size at which a range is split. The default is DefaultMaxRangeBytes.
 	MaxRangeBytes int64
+	// LockBytes is the memory for the locks of all ranges. Beyond it, transactions move their locks to storage. The
+	// default is DefaultLockBytes.
+	LockBytes int64
 	// GCTTL is how long overwritten versions stay readable unless their database sets gc_ttl. The default is
 	// DefaultGCTTL.
 	GCTTL time.Duration
@@ -88,6 +91,7 @@ type Config struct {
 // Defaults of Config.
 const (
 	DefaultMaxRangeBytes    = 512 << 20
+	DefaultLockBytes        = 64 << 20
 	DefaultGCTTL            = time.Hour
 	DefaultReplaceDeadAfter = 5 * time.Minute
 	DefaultMergeAfter       = 5 * time.Minute
@@ -101,8 +105,9 @@ type Server struct {
 	ended    endedTransactions
 	recorded recordFilter
 	// finished caches the outcomes of transactions, wherever they were anchored, for requests that meet their intents.
-	finished *concurrency.Finished
-	points   *pointReads // shared by the timestamp caches of all replicas
+	finished  *concurrency.Finished
+	points    *pointReads  // shared by the timestamp caches of all replicas
+	lockBytes atomic.Int64 // the memory of all lock tables
 	// recentReads is used only under the build tag "invariants".
 	recentReads recentReads
 
@@ -136,6 +141,9 @@ var _ raftstore.Observer = (*Server)(nil)
 func Open(c Config) (*Server, error) {
 	if c.MaxRangeBytes <= 0 {
 		c.MaxRangeBytes = DefaultMaxRangeBytes
+	}
+	if c.LockBytes <= 0 {
+		c.LockBytes = DefaultLockBytes
 	}
 	if c.GCTTL <= 0 {
 		c.GCTTL = DefaultGCTTL
@@ -210,6 +218,7 @@ func (s *Server) HandleSnapshot(ctx context.Context, h raftstore.SnapshotHeader,
 // responsible for closing the engines.
 func (s *Server) Close() {
 	s.cancel()
+	s.outlastGrants()
 	s.store.Close() // This fails all proposals.
 	for !s.serving.TryLock() {
 		// Make the requests that wait for locks give up.
@@ -229,7 +238,9 @@ func (s *Server) LeaseChanged(raft *raftstore.Replica, _, now raftstore.Lease) {
 	self := raft.Self()
 	if now.Holder.Replica != self.Replica || now.Holder.Store != self.Store {
 		if r := s.acquireIfActive(raft); r != nil {
-			r.locks.LeaseLost()
+			if raft.Frozen() == nil { // The merge that may already be proposed needs the locks.
+				r.locks.LeaseLost()
+			}
 			r.survivors.Store(nil)
 			r.load.restart(requestRates{})
 			r.release()

@@ -26,7 +26,7 @@ import (
 const (
 	recordExpiry   = 5 * time.Second
 	firstHeartbeat = 2500 * time.Millisecond
-	silentExpiry   = 2500 * time.Millisecond
+	silentExpiry   = kvpb.MinExpiry
 )
 
 func recordKey(t *kvpb.TxnMeta) []byte {
@@ -174,6 +174,9 @@ func (x *execution) endTxn(r *kvpb.Request, a *kvpb.Response) error {
 	for _, span := range spans {
 		here := d.ContainsSpan(span)
 		switch {
+		case t.PersistsLocks:
+			rest = append(rest, span)
+			continue
 		case here && len(span.EndKey) == 0 && x.written(span.Key):
 			// This batch has written the key as a committed version.
 		case here && !x.hasLocks:
@@ -343,9 +346,9 @@ func (x *execution) pushTxn(r *kvpb.Request, a *kvpb.Response) error {
 		return &stagingError{t}
 	}
 	if abort {
-		t.Status = kvpb.Aborted
+		t.Status, t.Deadlocked = kvpb.Aborted, p.Force
 		x.effects.ended = append(x.effects.ended, t)
-		if recorded {
+		if recorded || t.Deadlocked {
 			return x.putRecord(t)
 		}
 		return nil // The abort is recorded only in memory; see endedTransactions.

@@ -11,19 +11,17 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// suspectedDeadlock is the timeout for the few waits that the deadlock detector cannot see, because the awaited
-// transaction holds no lock in the KV lock table. That happens only if its lock was lost when a range's lease moved.
-// A wait that lasts this long is reported as a deadlock.
-const suspectedDeadlock = 15 * time.Second
+// unseenWaitLimit is the timeout for the few waits that the deadlock detector cannot see, because the awaited
+// transaction holds no lock in the KV lock table. That happens only after a failure, so the error is 40001.
+const unseenWaitLimit = 15 * time.Second
 
 // minNodeWait is the least time that a lock request waits for the other nodes to answer, however small its lock
 // timeout is. That wait happens even if no other transaction uses the table.
 const minNodeWait = time.Second
 
 var (
-	errDeadlock = pgerror.New(pgerror.DeadlockDetected, "deadlock detected").
-			WithDetail("The transaction waited %s for another one whose table lock is not registered.",
-			suspectedDeadlock)
+	errUnseenWait = pgerror.New(pgerror.SerializationFailure, "could not lock a table after the failure of a node").
+			WithDetail("The transaction waited %s for a node, or for a holder that lost its lock.", unseenWaitLimit)
 	errLockTimeout = &kvpb.LockNotAvailableError{Timeout: minNodeWait}
 )
 
@@ -172,11 +170,11 @@ func (x *Transaction) movePastUsers(ctx context.Context, ids []ID, shared bool) 
 }
 
 // awaitNodes calls the function wait, which waits for other nodes to catch up with a schema change, under a timeout.
-// The timeout is the transaction's lock timeout or suspectedDeadlock, whichever is shorter. The wait is normally brief,
+// The timeout is the transaction's lock timeout or unseenWaitLimit, whichever is shorter. The wait is normally brief,
 // because x has already waited for the nodes' conflicting transactions through their locks, and because the catalog
 // lease of a dead node expires.
 func (x *Transaction) awaitNodes(ctx context.Context, wait func(context.Context) error) error {
-	limit, cause := suspectedDeadlock, error(errDeadlock)
+	limit, cause := unseenWaitLimit, error(errUnseenWait)
 	if x.lockTimeout > 0 && x.lockTimeout < limit {
 		limit, cause = max(x.lockTimeout, minNodeWait), errLockTimeout
 	}
@@ -322,8 +320,8 @@ func (x *Transaction) pollFence(ctx context.Context, id ID, f *Fence) error {
 			return &kvpb.LockNotAvailableError{}
 		case x.lockTimeout > 0 && waited > max(x.lockTimeout, minNodeWait):
 			return errLockTimeout
-		case waited > suspectedDeadlock && x.mayBlockOthers():
-			return errDeadlock
+		case waited > unseenWaitLimit && x.mayBlockOthers():
+			return errUnseenWait
 		}
 		if err := pauseFor(ctx, pause); err != nil {
 			return err

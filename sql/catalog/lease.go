@@ -58,7 +58,9 @@ func (m *Manager) renew(ctx context.Context, force bool) error {
 		if err != nil {
 			return err
 		}
-		m.lockUses(ctx)
+		if !m.lockUses(ctx) {
+			epoch = m.leased.Load() // The next poll tries again.
+		}
 		// The versions in use are collected after the new schema has been published, because from then on no
 		// transaction can start to use an older version.
 		expiration = m.now() + int64(m.config.LeaseDuration)

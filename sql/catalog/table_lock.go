@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/kv/keys"
@@ -425,7 +426,13 @@ func (m *Manager) setGuarded(
 // Guarded flag that was just stored. By then each node has turned the in-memory locks of its running transactions on
 // those tables into KV locks (see lockUses), so a strong lock request can wait for them.
 func (m *Manager) waitForNodesToLock(ctx context.Context) error {
-	m.lockUses(ctx)
+	for pause := time.Millisecond; !m.lockUses(ctx); pause = min(2*pause, time.Second) {
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
 	return m.waitForEpoch(ctx, m.current.Load().epoch)
 }
 
@@ -525,8 +532,9 @@ const lockUsesConcurrency = 16
 // lockUses turns the in-memory table locks of this node's running transactions into KV locks, where another transaction
 // may need to wait for them. That is the case if the table has a Fence or is Guarded, or if a transaction uses an old
 // version of it during an online index change. The locks are granted at once, because a transaction that wants a
-// conflicting lock first waits for every node to make this call.
-func (m *Manager) lockUses(ctx context.Context) {
+// conflicting lock first waits for every node to make this call. If it returns false, a transaction still lacks its
+// locks, and the node must not report that it has seen the mark.
+func (m *Manager) lockUses(ctx context.Context) (complete bool) {
 	current := m.current.Load()
 	type missing struct {
 		x        *Transaction
@@ -555,18 +563,25 @@ func (m *Manager) lockUses(ctx context.Context) {
 	})
 	slots := make(chan struct{}, lockUsesConcurrency)
 	var done sync.WaitGroup
+	var failed atomic.Bool
 	for _, l := range all {
 		slots <- struct{}{}
 		done.Go(func() {
 			defer func() { <-slots }()
-			locks := l.mode.locks(l.id, 0)
-			if l.outdated != kvpb.LockNone {
-				locks = append(locks, nameLock(l.id, outdatedPart, l.outdated))
+			lock := func(locks ...txn.NameLock) error {
+				return l.x.txn.LockNames(ctx, locks, txn.NameOptions{Wait: kvpb.WaitError})
 			}
-			if err := l.x.txn.LockNames(ctx, locks, txn.NameOptions{Wait: kvpb.WaitError}); err != nil {
-				m.config.Logger.Debug("failed to lock a table on behalf of a running transaction", "table",
-					l.id, "error", err)
-				return
+			// A conflicting lock belongs to the schema change for which x works, or was taken while the node had no
+			// lease, which checkTerm detects. After a retryable error x cannot commit.
+			if err := lock(l.mode.locks(l.id, 0)...); err != nil {
+				l.mode = 0
+				if !isLockNotAvailable(err) && !txn.IsRetryable(err) {
+					failed.Store(true)
+				}
+			}
+			// This lock only makes a wait visible to deadlock detection. The lease lists the version in any case.
+			if l.outdated != kvpb.LockNone && lock(nameLock(l.id, outdatedPart, l.outdated)) != nil {
+				l.outdated = kvpb.LockNone
 			}
 			l.x.mu.Lock()
 			defer l.x.mu.Unlock()
@@ -575,6 +590,7 @@ func (m *Manager) lockUses(ctx context.Context) {
 		})
 	}
 	done.Wait()
+	return !failed.Load()
 }
 
 // changesOnline reports whether an index is being built or dropped online, or a partition is being detached

@@ -39,15 +39,18 @@ func (x *Transaction) BeforeCommit(ctx context.Context) error {
 
 // checkTerm handles the case that the node's catalog lease expired and was acquired again while the transaction was
 // running. Schema changes did not wait for this node in between, so a transaction that has written rows gets a
-// retryable error if any table that it uses has changed. A read-only transaction needs no check, because its results
-// remain valid.
+// retryable error if any table that it uses has changed. One without writes gets it only for the tables that it has
+// locked, because its other results remain valid.
 func (x *Transaction) checkTerm() error {
 	term := x.manager.term.Load()
-	if term == x.term || !x.txn.HasWrites() {
+	if term == x.term {
 		return nil
 	}
-	current := x.manager.current.Load()
+	current, writes := x.manager.current.Load(), x.txn.HasWrites()
 	for _, h := range x.copyHolds() {
+		if !writes && h.modes.weak() <= AccessShare {
+			continue // A snapshot needs no lock.
+		}
 		if d := current.byID.get(h.id); h.first != 0 && !x.HasSchemaLock(h.id) &&
 			(d == nil || d.Head().Version != h.first) {
 			return x.StaleDescriptorError(h.id)

@@ -103,8 +103,8 @@ func errorsNameTheBlocker(t *testing.T, d *node.Demo) {
 		"SET lock_timeout = '60ms'; UPDATE parent SET balance = 8 WHERE id = 3",
 	} {
 		err := b.try(statement)
-		want := fmt.Sprintf(`Key: table "parent", index "parent_pkey", (id)=(3).
-Blocked by process %d (application "holder", user "postgres", node 1, idle in transaction): `+
+		want := fmt.Sprintf(`Key: table "parent", index "parent_pkey", (id)=(3). `+
+			`Blocked by process %d (application "holder", user "postgres", node 1, idle in transaction): `+
 			"BEGIN; UPDATE parent SET balance = 7 WHERE id = 3", a.pid)
 		if code(err) != "55P03" || detail(err) != want {
 			t.Errorf("%s: %v\n%s", statement, err, detail(err))

@@ -164,8 +164,7 @@ var brokenRules = []brokenRule{
 	{faultinject.PreparedReadsAreRefreshed, busy(1, prepared)},
 	{faultinject.WritesEndDeadSpans, busy(1, queue)},
 	{faultinject.EarlyResolutionLeavesReceipt, bursts(manyAccounts, nemesis.KillAll, nemesis.Split)},
-	// A transaction must outlast the failover that loses its lock, so that another one can write the key meanwhile.
-	{faultinject.WritesCheckDeferredReads, crowded(hard(slowestLists, nemesis.Kill))},
+	{faultinject.WritesCheckDeferredReads, busy(1, lists)},
 	{faultinject.SharedReadsAreRecorded, busy(3, sqlBank)},
 	{faultinject.ReplayComparesResults, busy(1, sqlBank)},
 	{faultinject.DeferredChecksAreSent, busy(1, constraints)},
@@ -175,6 +174,19 @@ var brokenRules = []brokenRule{
 	{faultinject.FeedsReportReplacedRows, hard(changes)},
 	{faultinject.ViewJoinsAreValidated, moment(busy(1, views))},
 	{faultinject.PartialRowsAreLocked, moment(busy(1, views))},
+	{faultinject.LocksAreRecorded, tiny(busy(1, mutexes))},
+	{faultinject.StoredLocksAreMet, tiny(busy(1, mutexes))},
+	{faultinject.CommitsWithinGrants, hard(mutexes, nemesis.Kill)},
+	{faultinject.LostLocksAreNotRenewed, hard(mutexes, nemesis.Kill)},
+	{faultinject.CommitsWhileSessionLocksLast, hard(mutexes, nemesis.Stop, nemesis.Partition)},
+}
+
+func mutexes() workload.Workload { return &workload.Locks{} }
+
+// tiny makes the transactions of a scenario store their locks.
+func tiny(s Scenario) Scenario {
+	s.TinyLimits = true
+	return s
 }
 
 func changes() workload.Workload { return &workload.Changes{} }

@@ -26,6 +26,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/cmd/sim/nemesis"
 	"github.com/cairndb/cairn/test/sim/workload"
@@ -47,6 +48,8 @@ type Scenario struct {
 	// MayStop allows nodes to stop themselves. Unchecked disables the history checks, for scenarios in which clocks
 	// exceed the maximum offset.
 	MayStop, Unchecked bool
+	// TinyLimits is passed on in node.Config.
+	TinyLimits bool
 	// Prepared, if set, is called when the clients are about to begin.
 	Prepared func()
 }
@@ -114,7 +117,8 @@ const finishTimeout = 5 * time.Minute
 
 func run(t *testing.T, s Scenario, seed uint64, record *record) Statistics {
 	began := time.Now()
-	c := cluster.Start(t, cluster.Options{Nodes: s.Nodes, Seed: seed, Skewed: true, MayStop: s.MayStop})
+	c := cluster.Start(t, cluster.Options{Nodes: s.Nodes, Seed: seed, Skewed: true, MayStop: s.MayStop,
+		Configure: func(_ int, c *node.Config) { c.TinyLimits = s.TinyLimits }})
 	e := &workload.Env{Cluster: c, Began: began, Record: func(entry any) {
 		record.add(recordLine{Time: time.Since(began), Operation: fmt.Sprintf("%T%+v", entry, entry)})
 	}}

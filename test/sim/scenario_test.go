@@ -102,6 +102,19 @@ var scenarios = []Scenario{
 		Think: 30 * time.Millisecond, Plan: everything,
 	},
 	{
+		Name: "locks, everything", Nodes: 3, Workloads: locks, Clients: 9, For: 60 * time.Second,
+		Think: 300 * time.Millisecond, Plan: everything,
+	},
+	{
+		Name: "locks, tiny limits, everything", Nodes: 3, Workloads: locks, Clients: 9, For: 60 * time.Second,
+		Think: 300 * time.Millisecond, Plan: everything, TinyLimits: true,
+	},
+	{
+		Name: "locks, tiny limits, operator", Nodes: 3, Workloads: lastingLocks, Clients: 9, For: 30 * time.Second,
+		Think: 300 * time.Millisecond, Plan: nemesis.Plan{Faults: nemesis.Operator, Operate: 500 * time.Millisecond},
+		TinyLimits: true,
+	},
+	{
 		Name: "triggers, everything", Nodes: 3, Workloads: triggers, Clients: 6, For: 25 * time.Second,
 		Think: 40 * time.Millisecond, Plan: everything,
 	},
@@ -156,6 +169,12 @@ func light(name string, nodes int, workloads func() []workload.Workload, faults 
 			Lead: 25 * time.Millisecond,
 		},
 	}
+}
+
+func locks() []workload.Workload { return []workload.Workload{&workload.Locks{}} }
+
+func lastingLocks() []workload.Workload {
+	return []workload.Workload{&workload.Locks{NoFailures: true}}
 }
 
 func notifications() []workload.Workload { return []workload.Workload{&workload.Notifications{}} }

@@ -166,6 +166,8 @@ func (l *Lists) step(ctx context.Context, t *txn.Txn, a *check.Transaction, rand
 		// The weaker levels prevent lost updates only if the read locks the row, as UPDATE does.
 		if weak || random.IntN(2) == 0 {
 			lock = kvpb.LockUpdate
+		} else if random.IntN(4) == 0 {
+			lock = kvpb.LockKeyShare // This lock does not keep the list from changing.
 		}
 		return l.append(ctx, t, a, k, lock)
 	}

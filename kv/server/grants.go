@@ -1,0 +1,85 @@
+package server
+
+import (
+	"bytes"
+	"slices"
+	"time"
+
+	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/raftstore"
+	"github.com/cairndb/cairn/txn/hlc"
+)
+
+// The locks in a lock table die with their leaseholder. A transaction must nevertheless commit only if it has held each
+// of its locks without interruption. Checking that at the commit would not be enough, because the leaseholder can die
+// right after the check. So each lock comes with a kvpb.Grant:
+//
+//   - The grant ends within the lease. A leaseholder that lacks the lock begins to serve above the grant's end.
+//   - The transaction must commit below the end of all its grants (txn/grants.go). A later holder of the lock reads
+//     above that time, so it either sees the commit or pushes the transaction beyond its deadline.
+//   - RenewLocks extends a grant if the range has lost no lock since. The lease records when it last may have
+//     (raftstore.Lease.MemorySince). Transfers, splits and merges lose none.
+
+// grant adds the Grant to the response of a batch that has taken or renewed locks.
+func (x *execution) grant(response *kvpb.BatchResponse) {
+	locked, renews := x.effects.locked, x.batch.Requests[0].Kind == kvpb.RenewLocks
+	if !renews && (len(locked) == 0 || x.batch.Probe) {
+		return
+	}
+	s, d := x.server, x.replica.raft.Descriptor()
+	g := kvpb.Grant{
+		Range: d.Range, Generation: d.Generation, Since: x.memorySince(), At: x.began.Max(x.lease.Start),
+		Locks: int64(len(locked)), Crowded: s.isCrowded(),
+	}
+	// The only replica of a range serves again right after a restart, which other nodes' transactions survive.
+	g.Until = x.began
+	if len(d.Replicas) > 1 || x.txn.Gateway == s.Node {
+		g.Until = g.Until.Max(s.grantEnd(x.replica.raft, response.Now, x.lease.Sequence))
+	}
+	if !renews {
+		byKey := func(a, b lockTaken) int { return bytes.Compare(a.key, b.key) }
+		g.Span.Key = slices.MinFunc(locked, byKey).key
+		if len(locked) > 1 {
+			g.Span.EndKey = keys.Next(slices.MaxFunc(locked, byKey).key)
+		}
+	}
+	response.Grants = append(response.Grants, g)
+}
+
+// grantEnd returns the end of a grant that is made at now under the lease with the given sequence, or zero if that
+// lease does not last long enough. A lease lasts for the maximum clock offset beyond the time at which it is usable.
+func (s *Server) grantEnd(raft *raftstore.Replica, now hlc.Timestamp, sequence int64) hlc.Timestamp {
+	end := now.Add(kvpb.GrantDuration)
+	l := raft.Lease(now.Max(end.Add(-s.Clock.MaxOffset())))
+	if !l.Mine || l.State != raftstore.LeaseUsable || l.Sequence != sequence || s.ctx.Err() != nil {
+		return hlc.Timestamp{}
+	}
+	return end
+}
+
+// memorySince returns the time since which the range has lost no lock. It reads the lease again, because a merge may
+// have changed it after the batch had got it.
+func (x *execution) memorySince() hlc.Timestamp { return x.replica.raft.Lease(x.began).MemorySince }
+
+// renewLocks evaluates a RenewLocks request.
+func (x *execution) renewLocks(r *kvpb.Request) error {
+	if r.RefreshFrom.Less(x.memorySince()) && !faultinject.Broken(faultinject.LostLocksAreNotRenewed) {
+		return &kvpb.TransactionAbortedError{Reason: kvpb.AbortLockLost, Key: r.Key}
+	}
+	return nil
+}
+
+// isCrowded reports whether the lock tables exceed their memory.
+func (s *Server) isCrowded() bool { return s.lockBytes.Load() > s.LockBytes }
+
+// outlastGrants waits for the end of the grants for locks that the stopping store could not hand over. Other stores
+// may take its leases as soon as it has stopped.
+func (s *Server) outlastGrants() {
+	if slices.ContainsFunc(s.activeReplicas(), func(r *replica) bool {
+		return !r.locks.Empty() && len(r.raft.Descriptor().Replicas) > 1
+	}) {
+		time.Sleep(kvpb.GrantDuration)
+	}
+}
