@@ -961,7 +961,7 @@ func (x *execution) applied() {
 	x.takeLocks()
 	e := &x.effects
 	if len(e.persisted) > 0 {
-		r.storedLocks.Add(1)
+		r.noteStored(e.persisted)
 		r.locks.LocksPersisted(e.persisted)
 	}
 	for _, change := range e.aborted {

@@ -151,7 +151,7 @@ func (s *Server) cleanRecords(ctx context.Context, r *replica, now hlc.Timestamp
 		}
 		if next == nil {
 			if !hasLocks && r.raft.Descriptor() == d {
-				r.storedLocks.CompareAndSwap(stored, 0)
+				r.storedLocks.CompareAndSwap(stored, nil)
 			}
 			if !old.met {
 				r.gc.nextRecords.Store(now.WallTime + int64(noRecordsPause))

@@ -45,7 +45,8 @@ func TestCommitNeedsUninterruptedLocks(t *testing.T) {
 					c.split(ctx, "\x04l")
 					c.transferLease(ctx, key, 2)
 					must[*kvpb.BatchResponse](t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{
-						{Kind: kvpb.AdminMerge, Key: []byte("\x04k"), Admin: &kvpb.AdminArgs{SplitKey: []byte("\x04l")}}}}))
+						{Kind: kvpb.AdminMerge, Key: []byte("\x04k"),
+							Admin: &kvpb.AdminArgs{SplitKey: []byte("\x04l")}}}}))
 					c.transferLease(ctx, key, 3)
 					if crash {
 						c.stop(nodes[2], true)

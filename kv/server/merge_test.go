@@ -228,8 +228,9 @@ func TestCommitThatWaitsForAMerge(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		// The right range came to this node after the transaction had begun.
+		// The right range came to this node without a handover, after the transaction had begun.
 		since := n.clock.Now()
+		right.since.Store(&since)
 		guard, err := left.locks.Sequence(ctx, nil, concurrency.Request{Latches: wholeRangeLatch(), NoLockTable: true})
 		if err != nil {
 			t.Fatal(err)

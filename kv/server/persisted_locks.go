@@ -21,7 +21,48 @@ import (
 //	lock table ── PersistLocks ─→ storage ── a request conflicts with one ─→ copy in the lock table, where it waits
 //
 // A lock is stored before it leaves the lock table, and a request looks at the lock table before the storage, so it
-// cannot miss the lock. Requests to a range without stored locks do not look (replica.storedLocks).
+// cannot miss the lock. Most requests need not look, because of a summary in memory.
+
+// storedLocks summarizes the stored locks of a range. It is immutable.
+type storedLocks struct {
+	first, last []byte     // bound the keys
+	owner       kvpb.TxnID // is zero if there may be several
+}
+
+// noteStored adds locks of one transaction to the summary.
+func (r *replica) noteStored(held []kvpb.HeldLock) {
+	added := storedLocks{first: held[0].Key, last: held[0].Key, owner: held[0].Txn.ID}
+	for i := range held {
+		added.cover(held[i].Key, held[i].Key)
+	}
+	for {
+		known, next := r.storedLocks.Load(), added
+		if known != nil {
+			next.cover(known.first, known.last)
+			if known.owner != next.owner {
+				next.owner = kvpb.TxnID{}
+			}
+		}
+		if r.storedLocks.CompareAndSwap(known, &next) {
+			return
+		}
+	}
+}
+
+func (s *storedLocks) cover(first, last []byte) {
+	if bytes.Compare(first, s.first) < 0 {
+		s.first = first
+	}
+	if bytes.Compare(last, s.last) > 0 {
+		s.last = last
+	}
+}
+
+// mayHave reports whether a span may have stored locks. s may be nil.
+func (s *storedLocks) mayHave(span kvpb.Span) bool {
+	return s != nil && bytes.Compare(span.Key, s.last) <= 0 &&
+		(bytes.Compare(span.Key, s.first) >= 0 || bytes.Compare(span.EndKey, s.first) > 0)
+}
 
 // persistLocks evaluates a PersistLocks request.
 func (x *execution) persistLocks(r *kvpb.Request, a *kvpb.Response) error {
@@ -95,7 +136,7 @@ func (r *replica) findPersistedLocks(d *kvpb.RangeDescriptor) error {
 		return err
 	}
 	err = eachPersistedLock(iter, kvpb.Span{Key: d.Start, EndKey: d.End}, func(*kvpb.HeldLock) bool {
-		r.storedLocks.Add(1)
+		r.storedLocks.Store(&storedLocks{first: d.Start, last: d.End})
 		return false
 	})
 	return cmp.Or(err, iter.Close())
@@ -120,9 +161,10 @@ func (x *execution) closeStored(err error) error {
 	return err
 }
 
-// mayMeetStoredLocks reports whether the range may have stored locks.
+// mayMeetStoredLocks reports whether the range may have stored locks of other transactions.
 func (x *execution) mayMeetStoredLocks() bool {
-	return x.replica.storedLocks.Load() != 0 && !faultinject.Broken(faultinject.StoredLocksAreMet)
+	s := x.replica.storedLocks.Load()
+	return s != nil && (s.owner != x.id || x.txn == nil) && !faultinject.Broken(faultinject.StoredLocksAreMet)
 }
 
 // isBlockedBy reports whether a stored lock keeps the batch from locking its key at the given strength. Like the lock
@@ -141,6 +183,9 @@ func (x *execution) isBlockedBy(l *kvpb.HeldLock, strength kvpb.LockStrength) bo
 // meetStoredLock returns errMetLock if a stored lock blocks an access to a span. It has then copied the conflicting
 // locks on the first such key to the lock table, where the next attempt waits for them.
 func (x *execution) meetStoredLock(span kvpb.Span, strength kvpb.LockStrength) error {
+	if !x.replica.storedLocks.Load().mayHave(span) {
+		return nil
+	}
 	var met []byte
 	err := x.eachStored(span, func(l *kvpb.HeldLock) bool {
 		if met != nil && !bytes.Equal(met, l.Key) {
@@ -193,7 +238,7 @@ func (x *execution) skipper() func(key []byte) bool {
 	strength := cmp.Or(x.batch.Requests[0].Lock, kvpb.LockNoKeyUpdate) // All reads of such a batch lock alike.
 	return func(key []byte) bool {
 		skips := x.guard.SkipsLocked(key)
-		if !skips {
+		if !skips && x.replica.storedLocks.Load().mayHave(kvpb.Span{Key: key}) {
 			_ = x.eachStored(kvpb.Span{Key: key}, func(l *kvpb.HeldLock) bool { // closeStored reports a read error.
 				skips = x.isBlockedBy(l, strength)
 				return !skips

@@ -40,8 +40,8 @@ type replica struct {
 	since atomic.Pointer[hlc.Timestamp]
 	reads timestampCache
 	locks concurrency.Manager
-	// storedLocks is zero only if the range has no persisted locks. It changes whenever some are added.
-	storedLocks atomic.Int64
+	// storedLocks is nil only if the range has no persisted locks. It is replaced whenever some are added.
+	storedLocks atomic.Pointer[storedLocks]
 	load        loadMeter
 
 	// intents is the set of keys that have intents.
