@@ -41,7 +41,6 @@ const (
 	// different parts of the graph can disagree about the victim.
 	selfAbortAfter = 900 * time.Millisecond
 	pushAgain      = time.Second
-	maxSearch      = 200 // transactions queried in one search
 )
 
 // waitingPush is an entry in the transaction wait queue.
@@ -283,7 +282,7 @@ func findCycle(ctx context.Context, push *kvpb.PushArgs, query QueryTxn) (search
 		return pusherIsVictim, []kvpb.WaitEdge{{Waiter: push.Pusher, Holder: push.Pushee, Wait: push.Wait}}, nil
 	}
 	seen := map[kvpb.TxnID]bool{push.Pusher.ID: true}
-	for i := 0; i < len(path) && i < maxSearch; i++ {
+	for i := 0; i < len(path); i++ {
 		for n, holder := range path[i].holders() {
 			if len(holder.Key) == 0 {
 				continue

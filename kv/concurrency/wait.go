@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"math/rand/v2"
 	"sync"
 	"time"
 
@@ -286,8 +287,10 @@ func (m *Manager) pushInterruptibly(
 const (
 	// otherBlockersDelay is how long a request pushes its first blocker before it pushes the others as well.
 	otherBlockersDelay = 250 * time.Millisecond
-	// maxOtherBlockers limits the concurrent pushes of one request.
-	maxOtherBlockers = 32
+	// maxOtherBlockers limits the concurrent pushes of one request. If it has more blockers, they take turns at random,
+	// for otherBlockersTurn each.
+	maxOtherBlockers  = 32
+	otherBlockersTurn = 2 * time.Second
 )
 
 // pushOtherBlockers adds an edge to the waits-for graph for every transaction that blocks the request, not only for
@@ -298,36 +301,48 @@ func (m *Manager) pushOtherBlockers(ctx context.Context, g *Guard, first kvpb.Pu
 	deadlock := make(chan error, 1)
 	go func() {
 		defer close(deadlock)
-		var pushes sync.WaitGroup
-		defer pushes.Wait()
-		ticker := time.NewTicker(otherBlockersDelay)
-		defer ticker.Stop()
-		pushed := map[kvpb.TxnID]bool{first.Pushee.ID: true}
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-ticker.C:
-			}
-			for _, blocker := range m.blockersOf(g) {
-				if first.Type != kvpb.PushAbort || pushed[blocker.ID] || len(pushed) > maxOtherBlockers {
-					continue
-				}
-				pushed[blocker.ID] = true
-				args := first
-				args.Pushee = blocker
-				pushes.Go(func() {
-					if _, err := m.pusher.Push(ctx, &args); errors.As(err, new(*kvpb.TransactionAbortedError)) {
-						select {
-						case deadlock <- err:
-						default:
-						}
-					}
-				})
-			}
+		for ctx.Err() == nil {
+			m.pushSomeBlockers(ctx, g, first, deadlock)
 		}
 	}()
 	return deadlock
+}
+
+// pushSomeBlockers is one turn of pushOtherBlockers. It lasts until ctx ends, unless some blockers have to wait for the
+// next turn.
+func (m *Manager) pushSomeBlockers(ctx context.Context, g *Guard, first kvpb.PushArgs, deadlock chan<- error) {
+	var pushes sync.WaitGroup
+	defer pushes.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	ticker := time.NewTicker(otherBlockersDelay)
+	defer ticker.Stop()
+	pushed := map[kvpb.TxnID]bool{first.Pushee.ID: true}
+	for began := time.Now(); len(pushed) <= maxOtherBlockers || time.Since(began) < otherBlockersTurn; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+		}
+		blockers := m.blockersOf(g)
+		rand.Shuffle(len(blockers), func(i, j int) { blockers[i], blockers[j] = blockers[j], blockers[i] })
+		for _, blocker := range blockers {
+			if first.Type != kvpb.PushAbort || pushed[blocker.ID] || len(pushed) > maxOtherBlockers {
+				continue
+			}
+			pushed[blocker.ID] = true
+			args := first
+			args.Pushee = blocker
+			pushes.Go(func() {
+				if _, err := m.pusher.Push(ctx, &args); errors.As(err, new(*kvpb.TransactionAbortedError)) {
+					select {
+					case deadlock <- err:
+					default:
+					}
+				}
+			})
+		}
+	}
 }
 
 // blockersOf returns the transactions that hold, in a conflicting strength, the lock that a request waits for.

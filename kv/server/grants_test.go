@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"testing"
 	"time"
 
@@ -146,5 +147,31 @@ func TestWriterCommitsAfterLockHolder(t *testing.T) {
 		if err := deleter.Commit(w.ctx); !txn.IsRetryable(err) {
 			w.t.Errorf("the deleter has missed the child, and its commit returns %v", err)
 		}
+	})
+}
+
+// TestDeadlockAmongManyHolders has a cycle through the last of many holders of a shared lock.
+func TestDeadlockAmongManyHolders(t *testing.T) {
+	withRoutedStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
+		lock := func(x *txn.Txn, key string, strength kvpb.LockStrength) error {
+			requests := []kvpb.Request{lockingGet(key, strength)}
+			_, err := x.Send(ctx, &txn.Batch{Requests: requests, LockTimeout: time.Minute})
+			return err
+		}
+		writer, reader := n.db.Begin(txn.Options{}), (*txn.Txn)(nil)
+		err := lock(writer, "\x04a", kvpb.LockUpdate)
+		for i := 0; i < 50 && err == nil; i++ {
+			reader = n.db.Begin(txn.Options{})
+			err = lock(reader, "\x04b", kvpb.LockShare)
+		}
+		if err != nil {
+			c.t.Fatal(err)
+		}
+		var wait sync.WaitGroup
+		wait.Go(func() { _ = lock(writer, "\x04b", kvpb.LockUpdate) }) // The other readers make it time out.
+		if err := lock(reader, "\x04a", kvpb.LockUpdate); !txn.IsDeadlock(err) {
+			c.t.Errorf("the youngest transaction of the cycle gets %v", err)
+		}
+		wait.Wait()
 	})
 }
