@@ -10,7 +10,7 @@ import (
 
 // noticeSender sends the notices of a long statement while it is still running, and leaves the rest of the output in
 // the writer's buffer. The protocol allows a NoticeResponse between any two messages, so the notices may overtake the
-// other output. The statement can then still be retried, which it could not if the whole buffer were sent.
+// other output. A failed commit can then still withdraw the statement's CommandComplete.
 //
 // The connection's goroutine calls the methods. A timer's goroutine writes to the socket, and the connection takes over
 // that write in finish before it writes anything itself.
@@ -67,16 +67,18 @@ func (n *noticeSender) writeLocked(sink io.Writer) error {
 	return err
 }
 
-// rewind forgets the notices from an offset onward, because the buffer is cut off there.
-func (n *noticeSender) rewind(offset int) {
+// rewind forgets the notices from an offset onward, because the buffer is cut off there. It reports whether one of
+// them has been sent.
+func (n *noticeSender) rewind(offset int) (shown bool) {
 	kept, _ := slices.BinarySearchFunc(n.notices, offset, func(notice bufferedNotice, offset int) int {
 		return cmp.Compare(notice.begin, offset)
 	})
 	n.notices = n.notices[:kept]
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.sent = min(n.sent, kept)
+	shown, n.sent = n.sent > kept, min(n.sent, kept)
 	n.waiting = n.waiting[:min(len(n.waiting), kept-n.sent)]
+	return shown
 }
 
 // finish stops the timer and removes the notices that have been sent from buffer, in place. If the channel is not nil,

@@ -41,6 +41,8 @@ type writer struct {
 	heldUntil int64
 	// notices sends the notices in out early if their statement takes long.
 	notices noticeSender
+	// shown is above every mark after which a notice was sent early and then removed from out by rewind.
+	shown int64
 	// description is reused for RowDescriptions.
 	description []pgproto3.FieldDescription
 	// calling is set during a FunctionCall, whose row is sent as a FunctionCallResponse and which has no command tag.
@@ -161,8 +163,10 @@ func (w *writer) rewind(mark int64) bool {
 		return false
 	}
 	w.out = w.out[:mark-w.sent]
-	w.notices.rewind(len(w.out))
-	return true
+	if w.notices.rewind(len(w.out)) {
+		w.shown = mark + 1
+	}
+	return mark >= w.shown
 }
 
 // send appends a message, using pgproto3 to encode it.

@@ -74,9 +74,6 @@ func (s *sessionFunctions) AdvisoryLock(ctx context.Context, request types.Advis
 			return false, err
 		}
 	}
-	if !request.Transaction {
-		s.tx.replay.abandon()
-	}
 	if !request.Transaction || count.transaction == 0 {
 		a.serial++
 		a.recent = append(a.recent, advisoryHold{lock, request.Transaction, a.serial})
@@ -123,7 +120,6 @@ func (s *sessionFunctions) acquireAdvisory(ctx context.Context, lock catalog.Adv
 // AdvisoryUnlock implements types.SessionFunctions.
 func (s *sessionFunctions) AdvisoryUnlock(ctx context.Context, request types.AdvisoryLock) (bool, error) {
 	a, lock := &s.advisory, s.advisoryLock(request)
-	s.tx.replay.abandon()
 	if err := s.checkAdvisory(ctx); err != nil {
 		return false, err
 	}
@@ -140,7 +136,6 @@ func (s *sessionFunctions) AdvisoryUnlock(ctx context.Context, request types.Adv
 
 // AdvisoryUnlockAll implements types.SessionFunctions.
 func (s *sessionFunctions) AdvisoryUnlockAll(ctx context.Context) {
-	s.tx.replay.abandon()
 	_ = s.checkAdvisory(ctx) // If it finds the locks lost, it terminates the session.
 	for lock, count := range s.advisory.held {
 		s.advisory.add(ctx, lock, false, -count.session)
@@ -227,15 +222,25 @@ func (a *advisoryLocks) releaseSince(since int64, all bool) {
 	if first == len(a.recent) {
 		return
 	}
+	kept := a.recent[:first] // A later retry must still find the session-level acquisitions.
 	for _, h := range a.recent[first:] {
 		if all || h.transaction {
 			a.add(context.Background(), h.lock, h.transaction, -1)
+		} else {
+			kept = append(kept, h)
 		}
 	}
-	if a.recent = a.recent[:first]; first == 0 {
-		a.recent = nil
-	}
+	a.recent = kept
 	a.account.Trim(&a.bytes, a.size())
+}
+
+// endTransaction releases the transaction-level locks, and forgets when the others were acquired.
+func (a *advisoryLocks) endTransaction() {
+	if a.recent != nil {
+		a.releaseSince(0, false)
+		a.recent = nil
+		a.account.Trim(&a.bytes, a.size())
+	}
 }
 
 // close releases all locks.

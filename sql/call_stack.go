@@ -26,7 +26,7 @@ type callStack struct {
 	activities []plpgsql.Activity
 	// subtransactions are the blocks with exception handlers that have been entered. The first begun of them have
 	// their savepoints.
-	subtransactions []savepoint
+	subtransactions []sessionMark
 	begun           int
 
 	// stack is the depth of the innermost call, and is charged to account.
@@ -197,7 +197,7 @@ func (s *Session) useTransaction(ctx context.Context) error {
 	for c := &s.calls; c.begun < len(c.subtransactions); c.begun++ {
 		p := &c.subtransactions[c.begun]
 		atEntry := p.settings // A function that has been called since then may have settings of its own.
-		*p = s.savepoint("")
+		s.mark(p, 0)
 		p.settings = atEntry
 	}
 	return nil
@@ -207,12 +207,15 @@ func (s *Session) useTransaction(ctx context.Context) error {
 func (s *Session) subtransaction(ctx context.Context, run func() error) (caught *pgerror.Error, fatal error) {
 	c := &s.calls
 	level := len(c.subtransactions)
-	c.subtransactions = append(c.subtransactions, savepoint{settings: s.settings.snapshot()})
+	c.subtransactions = append(c.subtransactions, sessionMark{settings: s.settings.snapshot()})
 	readOnly := s.tx.readOnly
 	err := run()
 	s.tx.readOnly = readOnly // SET TRANSACTION READ ONLY ends with the block, as it does with a savepoint.
-	start, begun := c.subtransactions[level], c.begun > level
-	c.subtransactions[level] = savepoint{}
+	var start *sessionMark   // nil unless the block has set its savepoint and failed
+	if err != nil && c.begun > level {
+		start = new(c.subtransactions[level])
+	}
+	c.subtransactions[level] = sessionMark{}
 	c.subtransactions, c.begun = c.subtransactions[:level], min(c.begun, level)
 	if err != nil && ctx.Err() != nil {
 		if e := causeOfFailure(ctx, err); e.Code == pgerror.QueryCanceled || isAmbiguous(err) {
@@ -225,10 +228,8 @@ func (s *Session) subtransaction(ctx context.Context, run func() error) (caught 
 	if err == nil || s.callers.Failed() || txn.IsRetryable(err) && !txn.IsDeadlock(err) {
 		return nil, err
 	}
-	if begun {
-		state := s.tx.state
-		failure := s.returnTo(ctx, start)
-		if s.tx.state = state; failure != nil {
+	if start != nil {
+		if s.rewind(ctx, start, rolledBack) != nil {
 			return nil, err
 		}
 		s.refreshEnvironment()
@@ -286,7 +287,7 @@ func (s *Session) step() {
 }
 
 // noticeDelay is how long the notices of a routine stay in the connection's buffer. A retry within that time
-// discards them, so that the client does not see them twice. Then they are sent, so that a long job shows its progress.
+// discards them. Then they are sent, so that a long job shows its progress, and the statement is no longer retried.
 const noticeDelay = 500 * time.Millisecond
 
 // routineNotice sends a notice that a routine has raised.

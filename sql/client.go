@@ -26,7 +26,7 @@ type Client interface {
 	// Notice sends a NoticeResponse. severity is WARNING, NOTICE, INFO, LOG or DEBUG.
 	Notice(severity string, e *pgerror.Error)
 	// SendNoticesWithin sends the buffered notices after at most delay, ahead of the other output if that is still
-	// buffered. It does not block, and the statement can still be retried.
+	// buffered. It does not block. The statement cannot be retried once they have been sent.
 	SendNoticesWithin(delay time.Duration)
 
 	// Full reports whether the buffered output has reached results_buffer_size.
@@ -35,7 +35,7 @@ type Client interface {
 	Flush() error
 
 	// Mark returns the current position in the output stream. Rewind discards the output after a mark and returns true,
-	// unless some of that output has already been sent.
+	// unless some of that output has already been sent. If only notices have, it discards the rest but returns false.
 	Mark() int64
 	Rewind(mark int64) bool
 	// Output returns the output between two marks, or false if some of it has already been sent. The result is valid

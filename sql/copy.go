@@ -82,7 +82,7 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyio.F
 		if err := format.Resolve(t, columns); err != nil {
 			return nil, err
 		}
-		s.tx.irreversible++
+		s.preventRetry()
 		meter.Update(func(p *catalog.Progress) { p.Relation = t.ID })
 		in = copyio.NewReader(s.copyEnv(), format, t, columns, receive)
 		if n.Where == nil && !t.Triggers.MayFire(catalog.OnInsert) && !t.IsPartitioned() {

@@ -373,7 +373,6 @@ func (s *Session) findCursor(ctx context.Context, name string) (*portal, error) 
 	if p == nil {
 		return nil, pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", name)
 	}
-	s.noteCursorUse(p)
 	return p, s.makeCursor(ctx, p)
 }
 
@@ -522,9 +521,6 @@ func (s *Session) runCursor(ctx context.Context, p *portal, limit int64) (suspen
 func (s *Session) runCloseCursor(n *parser.CloseCursor) (string, error) {
 	ps := &s.portals
 	if n.Name == "" {
-		for _, p := range ps.byName {
-			s.noteCursorUse(p)
-		}
 		ps.closeIf(func(p *portal) bool { return !p.running && (p.cursor == nil || !p.cursor.pinned) })
 		return "CLOSE CURSOR ALL", nil
 	}
@@ -538,7 +534,6 @@ func (s *Session) runCloseCursor(n *parser.CloseCursor) (string, error) {
 	if p.running {
 		return "", pgerror.Newf(pgerror.InvalidCursorState, "cannot drop active portal \"%s\"", n.Name)
 	}
-	s.noteCursorUse(p)
 	ps.close(p)
 	return "CLOSE CURSOR", nil
 }

@@ -60,7 +60,9 @@ type dialectHooks interface {
 	undoStatement(*pgerror.Error) bool
 	recordError(*pgerror.Error) *pgerror.Error
 
-	// Transactions and DISCARD ALL.
+	// Transactions, retries and DISCARD ALL.
+	mark() dialectMark
+	rewind(dialectMark)
 	deferModes(*parser.TransactionModes) bool
 	applyNextModes(*transaction)
 	afterTransaction(*transaction)
@@ -71,6 +73,9 @@ type dialectHooks interface {
 	runUse(context.Context, *parser.Use) error
 	runLockTables(context.Context, *parser.LockTables) (string, error)
 }
+
+// dialectMark is the state of MySQL mode that a retry restores.
+type dialectMark struct{ lastID, rowCount int64 }
 
 // dialectFunctions is the interface through which MySQL's built-in functions reach the session.
 type dialectFunctions = mysqltypes.Session

@@ -24,6 +24,8 @@
 //   - A READ COMMITTED statement is retried with a new snapshot if a row that it needs has changed.
 //   - A statement that requests a strong table lock is retried if its place in the lock queue caused a deadlock.
 //
+// Every retry and every rollback restores the session with the one list of its parts in rewind.go.
+//
 // A transaction whose results have been sent is replayed, and continues if they are the same (see replay.go).
 //
 // A commit with an unknown outcome (SQLSTATE 40003) is never retried, and neither is a CALL that has committed.
@@ -46,8 +48,8 @@
 //
 // The parts of a Session, each of which owns its state:
 //
-//   - transaction.go and savepoint.go: the transaction. retry.go, replay.go, uncertainty.go, as_of.go,
-//     export_snapshot.go and constraints.go add retries, snapshots and deferred constraints.
+//   - transaction.go and savepoint.go: the transaction. retry.go, reservation.go, replay.go, uncertainty.go,
+//     as_of.go, export_snapshot.go and constraints.go add retries, snapshots and deferred constraints.
 //   - frame.go: the running statement.
 //   - prepared.go, portal.go and cursor.go: prepared statements, portals and cursors.
 //   - settings.go: the values of run-time parameters, which package settings defines.

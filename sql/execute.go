@@ -111,8 +111,10 @@ func (s *Session) printPlan(p *plan.Plan) {
 // mayDeferChecks implements exec.Env.MayDeferChecks. A duplicate key then fails the commit with a retryable error, and
 // the retry reports it in the usual way. So the statement must not have done anything that a retry would repeat.
 func (s *Session) mayDeferChecks() bool {
-	return s.tx.autoCommits() && s.tx.statements == 1 && !s.tx.retried && s.isRepeatable() &&
+	may := s.tx.autoCommits() && s.tx.statements == 1 && !s.tx.retried && s.canRetryFrom(&s.tx.attempt) &&
 		s.client.Mark() == s.frame.outputBegin && !s.dialect.rules().statementHooks
+	s.tx.deferredChecks = s.tx.deferredChecks || may
+	return may
 }
 
 // startBoundQueries starts the queries whose portals have been created by Bind but not yet executed, so that they take

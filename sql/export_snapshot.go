@@ -32,7 +32,6 @@ type ExportedSnapshot struct {
 
 // ExportSnapshot implements types.SessionFunctions.
 func (s *sessionFunctions) ExportSnapshot(ctx context.Context) (string, error) {
-	s.tx.replay.abandon()
 	if len(s.tx.savepoints) > 0 {
 		return "", pgerror.New(pgerror.ActiveSQLTransaction, "cannot export a snapshot from a subtransaction")
 	}

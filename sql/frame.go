@@ -36,8 +36,6 @@ type statementFrame struct {
 	timeoutStart time.Time
 	// outputBegin is the Client.Mark position at which the running INSERT began. See Session.mayDeferChecks.
 	outputBegin int64
-	// earlierPortals is the serial number of the last portal that was created before the statement.
-	earlierPortals int64
 	// slot is the permission of admission control, or zero.
 	slot admission.Slot
 	// rows is reused as the argument of Client.Rows.

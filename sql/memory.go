@@ -25,7 +25,7 @@ const (
 const (
 	statementBytes    = 512
 	portalBytes       = 1024
-	savepointBytes    = 512
+	savepointBytes    = 768
 	advisoryLockBytes = 1024
 	channelBytes      = 512 // including the name
 )

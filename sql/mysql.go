@@ -34,7 +34,7 @@ type mysqlSession struct {
 
 	// savepoint is the state to which the transaction returns if the running statement fails. It is valid if marked is
 	// set.
-	savepoint savepoint
+	savepoint sessionMark
 	marked    bool
 	// lockedTables is set if LOCK TABLES began the transaction.
 	lockedTables bool
@@ -63,6 +63,13 @@ func (m *mysqlSession) configureExecutor(e *exec.Env) {
 func (m *mysqlSession) discard() {
 	m.session.account.Release(&m.variables.bytes)
 	m.variables, m.inserts = variables{}, inserts{}
+}
+
+// mark returns the values of LAST_INSERT_ID() and ROW_COUNT(), which rewind restores for a retry.
+func (m *mysqlSession) mark() dialectMark { return dialectMark{m.inserts.lastID, m.inserts.rowCount} }
+
+func (m *mysqlSession) rewind(to dialectMark) {
+	m.inserts.lastID, m.inserts.rowCount = to.lastID, to.rowCount
 }
 
 // setStrict sets whether the running statement treats warnings as errors.
@@ -160,7 +167,8 @@ func (m *mysqlSession) markStatement(p *prepared) {
 	switch p.statement.AST.(type) {
 	case *parser.Transaction, *parser.Set, *parser.Show, *parser.SetVariables, *parser.Use:
 	default:
-		m.savepoint, m.marked = m.session.savepoint(""), true
+		m.session.mark(&m.savepoint, 0)
+		m.marked = true
 	}
 }
 
@@ -191,7 +199,7 @@ func (m *mysqlSession) undoStatement(e *pgerror.Error) bool {
 	s.portals.closeIf(func(p *portal) bool {
 		return p.started && !p.done && p.cursor == nil && p.prepared.text == s.frame.query
 	})
-	return s.returnTo(context.Background(), m.savepoint) == nil
+	return s.rewind(context.Background(), &m.savepoint, rolledBack) == nil
 }
 
 // runLockTables runs LOCK TABLES and UNLOCK TABLES. beforeStatement has already committed the previous transaction.

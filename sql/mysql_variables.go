@@ -131,6 +131,7 @@ func (m *mysqlSession) runSetVariables(
 }
 
 func (m *mysqlSession) setVariable(ctx context.Context, which parser.Variable, to typedValue, toDefault bool) error {
+	m.session.preventRetry()
 	if m.variables.user == nil {
 		m.variables.user, m.variables.system = map[string]typedValue{}, map[string]string{}
 	}
@@ -229,7 +230,7 @@ func (m *mysqlSession) applyVariable(ctx context.Context, v *mysqltypes.Variable
 func (m *mysqlSession) putPermanently(g *settings.Parameter, value string) {
 	s := m.session
 	s.put(g, value, false)
-	s.tx.settingsBefore.set(g, value)
+	s.tx.start.settings.set(g, value)
 	for i := range s.tx.savepoints {
 		s.tx.savepoints[i].settings.set(g, value)
 	}

@@ -22,7 +22,7 @@ type prepared struct {
 	statement  parser.Statement
 	syntax     syntax     // the dialect in which it was parsed
 	created    int64      // a timestamptz
-	fromSQL    bool       // created by PREPARE
+	serial     int64      // increases with each PREPARE, and is 0 for other statements
 	declared   []*types.T // the parameter types that the client gave
 	parameters []*types.T
 	columns    []plan.ResultColumn // nil if the statement returns no rows
@@ -81,6 +81,7 @@ type preparedStatements struct {
 	portals *portalSet
 
 	byName map[string]*prepared // "" is the unnamed statement
+	serial int64                // the serial number of the latest PREPARE
 	// simple holds the statements of simple queries by their key in the statement cache. key is scratch space.
 	simple map[string]cachedQuery
 	key    []byte
@@ -288,10 +289,14 @@ func (s *Session) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare
 	if err := s.describePrepared(ctx, q); err != nil {
 		return err
 	}
-	if s.prepared.byName[n.Name] != nil && !n.Replace {
-		return duplicateStatement(n.Name)
+	if s.prepared.byName[n.Name] != nil {
+		if !n.Replace {
+			return duplicateStatement(n.Name)
+		}
+		s.preventRetry()
 	}
-	q.created, q.fromSQL = s.activity.queryStart, true
+	s.prepared.serial++
+	q.created, q.serial = s.activity.queryStart, s.prepared.serial
 	return s.prepared.add(q)
 }
 

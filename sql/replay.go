@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -44,7 +43,6 @@ const (
 // replayStep is a completed statement.
 type replayStep struct {
 	prepared *prepared
-	time     int64 // the statement timestamp
 	// query is the query string of a statement of the simple protocol, and "" in the extended protocol.
 	query string
 	// parameters, formats and limit come from the Bind and Execute messages.
@@ -75,18 +73,26 @@ type replayLog struct {
 
 // reset empties the log for the next transaction.
 func (l *replayLog) reset() {
+	l.forgetSteps()
+	l.abandoned = false
+}
+
+// forgetSteps removes all steps.
+func (l *replayLog) forgetSteps() {
+	if len(l.steps) == 0 {
+		return
+	}
 	if l.bytes > keptReplayBytes {
 		l.steps, l.parameters, l.formats, l.output = nil, nil, nil, nil
 	}
 	clear(l.steps)
 	clear(l.parameters)
 	l.steps, l.parameters, l.formats, l.output = l.steps[:0], l.parameters[:0], l.formats[:0], l.output[:0]
-	l.delivered, l.abandoned = 0, false
+	l.delivered = 0
 	l.account.Release(&l.bytes)
 }
 
-// abandon rules out a replay of the transaction. It is called for anything that a restart does not undo, such as the
-// release of a session-level advisory lock, and for anything that the client sees but the log does not record.
+// abandon rules out a replay of the transaction. It is called for anything that the log does not record.
 func (l *replayLog) abandon() { l.abandoned = true }
 
 // deliver fixes the results of all steps so far.
@@ -126,7 +132,10 @@ func (s *Session) recordStep(step replayStep) {
 	switch n := step.prepared.statement.AST.(type) {
 	case *parser.Transaction:
 		if n.Kind != parser.Savepoint && n.Kind != parser.Release && n.Kind != parser.RollbackTo {
-			return // The statement has begun the transaction, which keeps its modes in a replay.
+			if len(l.steps) == 0 {
+				return // The statement has begun the block, so the mark of the next one will include its modes.
+			}
+			replayable = false
 		}
 	case *parser.Set:
 		replayable = n.Snapshot == nil
@@ -134,7 +143,7 @@ func (s *Session) recordStep(step replayStep) {
 	default:
 		replayable = replayable && step.prepared.planned()
 	}
-	step.time, step.end = s.types.StatementTime, s.client.Mark()
+	step.end = s.client.Mark()
 	output, buffered := s.client.Output(step.begin, step.end)
 	if step.output = output; !replayable || !buffered || s.tx.state == inBlock && !s.mayVerifyResults() {
 		l.abandon()
@@ -151,16 +160,9 @@ func (s *Session) mayVerifyResults() bool {
 		!s.dialect.rules().statementHooks
 }
 
-// isRepeatable reports whether a restart would undo everything that the transaction has done to the session.
-func (s *Session) isRepeatable() bool {
-	seeded := s.types.Random != nil
-	return !s.tx.replay.abandoned && s.tx.irreversible == 0 && s.sequences.CanRewind() && !seeded
-}
-
 // canReplay reports whether a replay may follow the error err. verified is the number of delivered steps.
-func (s *Session) canReplay(ctx context.Context, err error, verified int) bool {
-	if !txn.IsRetryable(err) || isAmbiguous(err) || ctx.Err() != nil || !s.isRepeatable() || s.tx.continued ||
-		s.deadlockPersists(err) {
+func (s *Session) canReplay(ctx context.Context, r *retrier, err error, verified int) bool {
+	if s.tx.replay.abandoned || !r.mayRetry(ctx, err) {
 		return false
 	}
 	if s.tx.state == implicit && verified == 0 {
@@ -171,8 +173,10 @@ func (s *Session) canReplay(ctx context.Context, err error, verified int) bool {
 			return false // A function may have opened or moved the cursor.
 		}
 	}
-	// An aborted transaction has lost its locks, on which the client may have relied outside the database.
-	return s.mayVerifyResults() && !s.tx.ranDDL && !errors.As(err, new(*kvpb.TransactionAbortedError))
+	// The client may rely on its locks outside the database. An aborted transaction has lost them, and a rewind would
+	// release the advisory ones. Other transactions wait for the locks, so the attempts are few.
+	return s.mayVerifyResults() && !s.tx.ranDDL && s.advisory.serial == s.tx.attempt.advisory &&
+		r.failures < minRetries && !errors.As(err, new(*kvpb.TransactionAbortedError))
 }
 
 // retryByReplay retries a transaction that has failed with err. It replays the statements that had completed, and then
@@ -192,31 +196,31 @@ func (s *Session) retryByReplay(ctx context.Context, err error, mark int64, rest
 	if verified < len(steps) {
 		first = steps[verified].begin
 	}
-	began, incomplete := time.Now(), false
-	for attempt := 0; err != nil && s.canReplay(ctx, err, verified); attempt++ {
-		if _, buffered := s.client.Output(first, first); !buffered || attempt == maxRetries ||
-			time.Since(began) > maxRetryTime || backoff(ctx, attempt) != nil {
+	r, incomplete := retrier{s: s}, false
+	for err != nil && s.canReplay(ctx, &r, err, verified) {
+		if _, buffered := s.client.Output(first, first); !buffered {
 			break
 		}
 		conflict := err
 		incomplete = true
-		s.notifications.rollbackTo(notificationMark{})
-		s.restartTransaction(state)
-		s.settings.rewind(s.tx.settingsBefore)
-		s.applySettings()
+		if r.restart(ctx, err, state == implicit && verified == 0) != nil {
+			break
+		}
 		if err = s.verifySteps(ctx, steps[:verified]); err != nil {
-			if !txn.IsRetryable(err) || !s.canReplay(ctx, err, verified) {
+			if !txn.IsRetryable(err) || !s.canReplay(ctx, &r, err, verified) {
 				return s.failReplay(ctx, conflict, savepoints)
 			}
 			continue
 		}
-		s.client.Rewind(first)
+		if !s.client.Rewind(first) {
+			return s.failReplay(ctx, conflict, savepoints)
+		}
 		if err = s.replaceSteps(ctx, steps[verified:], between); err != nil {
 			continue
 		}
-		// The portals and advisory locks of the first attempt still exist, and ROLLBACK TO must remove them.
+		// The portals of the first attempt still exist, and ROLLBACK TO must remove them.
 		for i, p := range savepoints {
-			s.tx.savepoints[i].portals, s.tx.savepoints[i].advisory = p.portals, p.advisory
+			s.tx.savepoints[i].portals = p.portals
 		}
 		incomplete, err = false, rest()
 	}
@@ -304,9 +308,8 @@ func (s *Session) replaceSteps(ctx context.Context, steps []replayStep, between 
 // runStep runs a logged statement in the middle of the statement that has failed.
 func (s *Session) runStep(ctx context.Context, step *replayStep) error {
 	f, o := &s.frame, &s.observer
-	query, literals, now, plan, rows := f.query, f.literals, s.types.StatementTime, o.plan, o.rows
-	defer func() { f.query, f.literals, s.types.StatementTime, o.plan, o.rows = query, literals, now, plan, rows }()
-	s.types.StatementTime = step.time
+	query, literals, plan, rows := f.query, f.literals, o.plan, o.rows
+	defer func() { f.query, f.literals, o.plan, o.rows = query, literals, plan, rows }()
 	if step.query != "" {
 		if f.query = step.query; step.prepared.template != nil {
 			f.literals = postgres.Literals{}

@@ -28,11 +28,10 @@ const (
 // parentheses, its command tag or its SQLSTATE.
 var replayScripts = map[string]string{
 	"an unchanged result commits": `
-		INSERT INTO orders (note) SELECT balance FROM customer WHERE id = 1 RETURNING id -> (1)
+		INSERT INTO orders (note) SELECT balance FROM customer WHERE id = 1
 		` + payment + `
 		COMMIT -> COMMIT
-		SELECT * FROM orders -> (1,5)
-		SELECT nextval('orders_id_seq') -> (2)`,
+		SELECT * FROM orders -> (2,5)`,
 	"a changed result fails": `
 		INSERT INTO orders DEFAULT VALUES
 		` + renaming + `
@@ -64,23 +63,20 @@ var replayScripts = map[string]string{
 		UPDATE customer SET balance = balance + 1 WHERE id = 1 RETURNING balance -> (6)
 		SELECT name FROM customer WHERE id = 1 -> (Ada)
 		COMMIT -> COMMIT`,
-	"savepoints, settings and timestamps are restored": `
+	"savepoints and settings are restored": `
 		INSERT INTO orders (note) VALUES (current_setting('application_name'))
 		SET LOCAL application_name = 'changed'
 		SAVEPOINT a
 		INSERT INTO orders (note) VALUES ('undone')
 		ROLLBACK TO a
-		INSERT INTO orders (note) VALUES (current_setting('application_name')) RETURNING now(), statement_timestamp()
+		INSERT INTO orders (note) VALUES (current_setting('application_name'))
 		SAVEPOINT b
-		SELECT pg_advisory_xact_lock(7)
 		INSERT INTO orders (note) VALUES ('undone later')
 		` + payment + `
 		UPDATE customer SET balance = 0 WHERE id = 1 -> UPDATE 1
-		other: SELECT pg_try_advisory_xact_lock(7) -> (f)
 		ROLLBACK TO b
-		other: SELECT pg_try_advisory_xact_lock(7) -> (t)
 		COMMIT -> COMMIT
-		SELECT * FROM orders -> (1,;3,changed)`,
+		SELECT * FROM orders -> (5,;7,changed)`,
 	"a failed replay cannot be rolled back to a savepoint": `
 		SAVEPOINT a
 		` + renaming + `
@@ -101,21 +97,23 @@ var replayScripts = map[string]string{
 		INSERT INTO orders (note) VALUES (lastval())
 		` + payment + `
 		COMMIT -> COMMIT
-		SELECT * FROM orders -> (1,Ada;2,2)`,
+		SELECT * FROM orders -> (1,Ada;3,3)`,
 }
 
 // unreplayable lists statements after which a transaction must report a conflict.
 var unreplayable = []string{
+	"SELECT now()",
+	"SELECT nextval('orders_id_seq')",
 	"SELECT pg_advisory_lock(1)",
+	"SELECT pg_advisory_xact_lock(2)",
 	"SELECT pg_advisory_unlock_all()",
 	"SELECT setval('orders_id_seq', 10)",
 	"SELECT repeat('x', 100000)",
 	"DECLARE c CURSOR FOR SELECT 1",
 	"DO $$ DECLARE c refcursor = 'c'; BEGIN OPEN c FOR SELECT 1; END $$",
-	"DO $$ BEGIN EXECUTE 'PREPARE q AS SELECT 1'; END $$",
+	"DO $$ BEGIN EXECUTE 'PREPARE q AS SELECT 1'; EXECUTE 'DEALLOCATE q'; END $$",
 	"DECLARE c CURSOR WITH HOLD FOR SELECT 1\nCOMMIT\nBEGIN\nSELECT name FROM customer\n" +
 		"DO $$ DECLARE c refcursor = 'c'; BEGIN CLOSE c; END $$",
-	"SELECT setseed(0.5)",
 	"SAVEPOINT a\nSELECT 1 / 0 -> 22012\nROLLBACK TO a",
 	"COMMIT\nBEGIN ISOLATION LEVEL SERIALIZABLE\nSELECT name FROM customer",
 }

@@ -132,9 +132,6 @@ func (f *replicationFunction) run(c *types.Context, values []types.Datum) (_ row
 		if _, err := s.checkReplication(c.Ctx, s.tx.catalog); err != nil {
 			return nil, err
 		}
-		// Slots change outside the transaction, so the statement must not run again.
-		s.tx.replay.abandon()
-		s.tx.irreversible++
 	}
 	return f.call(s.Session, c.Ctx, values)
 }

@@ -6,11 +6,15 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/txn"
 )
 
-// These limit the automatic retries of a transaction, and the delay before each retry.
+// These limit the automatic retries of a transaction, and the delay before each retry. The first minRetries are made
+// however long they take.
 const (
+	minRetries   = 3
 	maxRetries   = 1000
 	maxRetryTime = 10 * time.Second
 	maxBackoff   = 50 * time.Millisecond
@@ -20,32 +24,105 @@ const (
 // only if the transaction had done no work before fn, because earlier work would be lost, and only if none of the
 // output of fn has been sent to the client.
 func (s *Session) withTransactionRetry(ctx context.Context, fn func() error) error {
-	alone := s.tx.statements == 0 && s.tx.state != failedBlock && len(s.tx.savepoints) == 0 &&
-		!(s.tx.state == implicit && s.tx.pipelined)
-	state := s.tx.state
-	mark, advisory, constraints := s.client.Mark(), s.advisory.serial, s.tx.deferred.Savepoint()
-	notifications := s.notifications.mark()
-	var began time.Time
-	for attempt := 0; ; attempt++ {
-		err := fn()
-		if err == nil || !alone || !txn.IsRetryable(err) || isAmbiguous(err) || s.tx.irreversible > 0 ||
-			s.tx.continued || ctx.Err() != nil || s.deadlockPersists(err) || s.tx.expects(err) {
-			return err
-		}
-		if attempt == 0 {
-			began = time.Now()
-		}
-		if attempt == maxRetries || time.Since(began) > maxRetryTime || !s.client.Rewind(mark) {
-			return err
-		}
-		if err := backoff(ctx, attempt); err != nil {
-			return err
-		}
-		s.advisory.releaseSince(advisory, true)
-		s.notifications.rollbackTo(notifications)
-		s.restartTransaction(state)
-		s.tx.deferred.RollbackTo(constraints)
+	s.beginImplicit()
+	if s.tx.statements > 0 || s.tx.state == failedBlock || len(s.tx.savepoints) > 0 ||
+		s.tx.state == implicit && s.tx.pipelined {
+		return fn()
 	}
+	s.mark(&s.tx.attempt, wholeTransaction|forRetry)
+	s.tx.replay.forgetSteps() // The mark includes their effects.
+	output, r := s.client.Mark(), retrier{s: s}
+	for {
+		err := fn()
+		if err == nil {
+			r.succeeded(ctx)
+			return nil
+		}
+		if !r.mayRetry(ctx, err) || s.tx.expects(err) || !s.client.Rewind(output) {
+			return err
+		}
+		if err := r.restart(ctx, err, true); err != nil {
+			return err
+		}
+	}
+}
+
+// retrier decides whether and how a transaction is tried again from transaction.attempt.
+type retrier struct {
+	s        *Session
+	failures int
+	// began is the timestamptz at which the first attempt began, and firstFailure is when it failed.
+	began        int64
+	firstFailure time.Time
+	// tables are the locks that would have protected the failed attempts, and reserved is set if this attempt has them.
+	tables   []catalog.TableUse
+	reserved bool
+}
+
+// mayRetry reports whether the transaction should be retried after err.
+func (r *retrier) mayRetry(ctx context.Context, err error) bool {
+	s := r.s
+	if !txn.IsRetryable(err) || isAmbiguous(err) || ctx.Err() != nil || s.tx.state == idle ||
+		!s.canRetryFrom(&s.tx.attempt) || s.deadlockPersists(err) && !r.reserved {
+		return false
+	}
+	return r.failures < minRetries || r.failures < maxRetries && time.Since(r.firstFailure) < maxRetryTime
+}
+
+// restart prepares the next attempt after err. It fails only if ctx ends. mayReserve is false if the transaction must
+// keep its locks.
+func (r *retrier) restart(ctx context.Context, err error, mayReserve bool) error {
+	s := r.s
+	if r.failures == 0 {
+		r.began, r.firstFailure = s.types.TransactionTime, time.Now()
+		if s.tx.state == inBlock {
+			r.began = s.types.StatementTime
+		}
+	}
+	r.failures++
+	if s.tx.catalog != nil {
+		r.tables = s.tx.catalog.AddReservations(r.tables)
+	}
+	spent := time.Duration(s.server.now()-r.began) * time.Microsecond
+	reserve := mayReserve && r.needsReservation(err, spent)
+	if r.reserved {
+		s.rollbackKV() // A restart would keep the reservations.
+	}
+	if err := backoff(ctx, r.failures-1); err != nil {
+		return err
+	}
+	_ = s.rewind(ctx, &s.tx.attempt, retried) // Only a return to a savepoint can fail.
+	r.reserved = false
+	if reserve {
+		s.ensureTxn()
+		r.reserved = s.reserveTables(ctx, r.tables, max(spent, minReservationWait))
+		s.renewTimes()
+	}
+	return ctx.Err()
+}
+
+// succeeded ends the reservations if the transaction continues as a block.
+func (r *retrier) succeeded(ctx context.Context) {
+	if tx := &r.s.tx; r.reserved && tx.state == inBlock && tx.catalog != nil {
+		tx.catalog.EndReservations(ctx)
+	}
+}
+
+// isRetrySafe reports whether a rewind undoes everything that a utility statement does by itself. Such a statement
+// calls preventRetry in the cases that are exceptions.
+func isRetrySafe(n parser.Node) bool {
+	switch n := n.(type) {
+	case *parser.Transaction:
+		return n.Kind != parser.CommitPrepared && n.Kind != parser.RollbackPrepared
+	case *parser.Discard:
+		return n.Target != "sequences" // DISCARD ALL is alone in its transaction, and has the same effect twice.
+	case *parser.Set, *parser.SetVariables, *parser.SetConstraints, *parser.Use, *parser.Show, *parser.Explain,
+		*parser.Prepare, *parser.Execute, *parser.DeclareCursor, *parser.Fetch, *parser.CloseCursor, *parser.Copy,
+		*parser.Vacuum, *parser.Maintenance, *parser.LockTable, *parser.LockTables, *parser.Listen, *parser.Do,
+		*parser.CallProcedure:
+		return true
+	}
+	return false
 }
 
 // expects reports whether err is a conflict that the client must see, because it has asked for a stable snapshot.
@@ -59,36 +136,35 @@ func (s *Session) deadlockPersists(err error) bool {
 	return txn.IsDeadlock(err) && len(s.advisory.held) > 0
 }
 
-// restartTransaction returns the transaction to its state before the first statement, for a retry.
-func (s *Session) restartTransaction(state transactionState) {
+// restartTransaction begins the transaction again at the present time, as if the client had. If it can, it restarts the
+// KV transaction instead of replacing it, because the locks of the failed attempt help the next one to succeed.
+func (s *Session) restartTransaction(to *transactionMark) {
 	s.auditEnd("rolled back for a retry")
 	s.observer.execution.Retries++
 	s.rememberTransaction()
-	s.portals.resetForRetry()
-	s.tx.state, s.tx.retried = state, true
-	s.tx.truncateSavepoints(0)
-	s.tx.statements, s.tx.changed = 0, s.tx.changed[:0]
-	s.tx.deferred.Reset()
-	s.tx.largeObjects = nil
-	s.sequences.Rewind()
-	if s.tx.kv == nil {
-		return
-	}
-	if s.tx.state == idle || s.tx.state == implicit {
-		s.tx.state = implicit
-		s.settings.rewind(s.tx.settingsBefore)
-		s.applySettings()
-	}
-	if s.tx.ranDDL {
-		s.tx.ranDDL = false
+	if s.tx.ranDDL || s.tx.transactionModes != to.modes {
 		s.rollbackKV()
-		s.ensureTxn()
-		return
 	}
-	s.tx.catalog.RolledBack(context.Background())
-	s.tx.kv.Restart()
-	s.beginCatalog()
-	s.publishLocks()
+	s.tx.state, s.tx.transactionModes, s.tx.retried = to.state, to.modes, true
+	s.tx.truncateSavepoints(0)
+	s.tx.beginAttempt()
+	s.activity.xid.Store(0)
+	s.renewTimes()
+	if s.tx.kv != nil {
+		s.tx.catalog.RolledBack(context.Background())
+		s.tx.kv.Restart()
+		s.beginCatalog()
+		s.publishLocks()
+	}
+}
+
+// renewTimes sets now() and statement_timestamp() to the present, for a retry.
+func (s *Session) renewTimes() {
+	now := s.server.now()
+	s.types.TransactionTime, s.types.StatementTime = now, now
+	if s.tx.asOf.IsEmpty() {
+		s.types.ExpiryTime = now
+	}
 }
 
 // maxStatementRetries limits the retries of one READ COMMITTED statement.
@@ -99,8 +175,6 @@ const maxStatementRetries = 10_000
 // keeps the locks acquired so far. This replaces PostgreSQL's re-evaluation of single rows (EvalPlanQual). stop is
 // called to clean up after each attempt that is retried.
 func (s *Session) withStatementRetry(ctx context.Context, stop func(), run func() error) error {
-	defer func(outer int64) { s.frame.earlierPortals = outer }(s.frame.earlierPortals)
-	s.frame.earlierPortals = s.portals.serial
 	if isolationLevel(s.tx.isolation) != kvpb.ReadCommitted || s.tx.state == failedBlock {
 		return run()
 	}
@@ -109,11 +183,11 @@ func (s *Session) withStatementRetry(ctx context.Context, stop func(), run func(
 	before, notifications := s.tx.kv.Savepoint(), s.notifications.mark()
 	schema, constraints := s.tx.catalog.Savepoint(), s.tx.deferred.Savepoint()
 	settings, portals, largeObjects := s.settings.snapshot(), s.portals.serial, s.tx.largeObjects
-	irreversible := s.tx.irreversible
+	irreversible := s.tx.irreversible.Load()
 	for attempt := 0; ; attempt++ {
 		err := run()
 		if err == nil || ctx.Err() != nil || attempt == maxStatementRetries || s.tx.kv == nil ||
-			s.tx.irreversible > irreversible || !s.tx.kv.CanRestartStatement(err) || !s.client.Rewind(mark) {
+			s.tx.irreversible.Load() > irreversible || !s.tx.kv.CanRestartStatement(err) || !s.client.Rewind(mark) {
 			return err
 		}
 		stop()
@@ -147,20 +221,5 @@ func backoff(ctx context.Context, attempt int) error {
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
-	}
-}
-
-// noteCursorUse is called before a statement moves or closes a portal. A retry of the surrounding statement could not
-// restore the portal if it is older than that.
-func (s *Session) noteCursorUse(p *portal) {
-	if s.calls.depth > 0 && (p.held || p.serial <= s.frame.earlierPortals) {
-		s.tx.irreversible++
-	}
-}
-
-// notePreparedChange is called before PREPARE or DEALLOCATE, which a retry of a surrounding statement cannot undo.
-func (s *Session) notePreparedChange() {
-	if s.calls.depth > 0 {
-		s.tx.irreversible++
 	}
 }

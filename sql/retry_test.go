@@ -2,7 +2,10 @@ package sql_test
 
 import (
 	"context"
+	"runtime"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -189,4 +192,142 @@ func TestDeferredUniquenessChecks(t *testing.T) {
 			}
 		}
 	}
+}
+
+// conflictScripts each run one query string that reads the table t and then updates a row that another session changes
+// in the meantime. That session also draws a value of the sequence s. The first line of a script prepares the session,
+// the second is the part of the string before the update, and the others check the session afterwards.
+var conflictScripts = map[string]string{
+	"the time and sequence values are new": `SELECT nextval('s')
+		INSERT INTO log VALUES (now()), (statement_timestamp()), ('now'::timestamptz) -> UPDATE 1
+		SELECT count(*) FROM log WHERE note::timestamptz > (SELECT changed FROM t) -> (3)`,
+	"currval and lastval are restored": `SELECT nextval('s')
+		INSERT INTO log SELECT currval('s') || ',' || lastval(); INSERT INTO log VALUES (nextval('s')) -> UPDATE 1
+		SELECT string_agg(note, ' ' ORDER BY note) FROM log -> (1,1 4)`,
+	"cached sequence values are not returned": `ALTER SEQUENCE s CACHE 10
+		INSERT INTO log VALUES (nextval('s')) -> UPDATE 1
+		TABLE log -> (2)`,
+	"a held cursor moves once": `DECLARE c CURSOR WITH HOLD FOR SELECT generate_series(1, 9)
+		MOVE c; DO $$DECLARE c refcursor = 'c'; BEGIN MOVE c; END$$ -> UPDATE 1
+		FETCH c -> (3)`,
+	"a cursor is declared once": `SELECT
+		DECLARE c CURSOR WITH HOLD FOR SELECT n FROM t -> UPDATE 1
+		FETCH c -> (100)`,
+	"a session lock is taken once": `SELECT
+		SELECT pg_advisory_lock(7); CREATE TEMP TABLE schema_change () -> UPDATE 1
+		SELECT pg_advisory_unlock(7) AND NOT pg_advisory_unlock(7) -> (t)`,
+	"a setting changes once": `SET app.n = 1
+		SELECT set_config('app.n', (current_setting('app.n')::int + 1)::text, false) -> UPDATE 1
+		SHOW app.n -> (2)`,
+	"a setting changes once in a block": `SET app.n = 1; COMMIT; BEGIN
+		WITH x AS (INSERT INTO log SELECT set_config('app.n', current_setting('app.n') || n, false) FROM t RETURNING 1)
+		SHOW app.n -> (1100)`,
+	"a statement is prepared once": `SELECT
+		PREPARE q AS SELECT 5; LISTEN c; CREATE TEMP TABLE mine AS SELECT n FROM t -> UPDATE 1
+		EXECUTE q -> (5)
+		SELECT count(*) FROM pg_listening_channels(), mine WHERE n = 100 -> (1)`,
+	"a large object descriptor is opened once": `SELECT lo_from_bytea(1, 'abc')
+		INSERT INTO log SELECT lo_open(1, 262144); SELECT lo_put(1, length(lo_get(1)), loread(0, 1)) -> UPDATE 1
+		SELECT note || encode(lo_get(1), 'escape') FROM log -> (0abca)`,
+	"a seeded generator advances once": `SELECT setseed(0.5); INSERT INTO log VALUES (random()); SELECT setseed(0.5)
+		INSERT INTO log VALUES (random()); SELECT setseed(0.1) -> UPDATE 1
+		SELECT count(DISTINCT note) FROM log -> (1)`,
+	"an unlock is not repeated": `SELECT pg_advisory_lock(7), pg_advisory_lock(7)
+		SELECT pg_advisory_unlock(7) -> 40001
+		SELECT pg_advisory_unlock(7) -> (t)`,
+	"setval is not repeated": `SELECT
+		SELECT setval('s', 10) -> 40001`,
+	"a closed cursor prevents the retry": `DECLARE c CURSOR WITH HOLD FOR SELECT 1
+		CLOSE c -> 40001`,
+	"DEALLOCATE prevents the retry": `PREPARE q AS SELECT 1
+		DEALLOCATE q -> 40001`,
+}
+
+// TestRetryRewindsSession checks that a retry has each effect on the session once, or is not made.
+func TestRetryRewindsSession(t *testing.T) {
+	n := startNode(t)
+	other, watcher := n.Connect(t, ""), n.Connect(t, "")
+	sqltest.Run(t, other, `CREATE TABLE t (id int PRIMARY KEY, n int, changed timestamptz); INSERT INTO t VALUES (0, 0);
+		CREATE TABLE log (note text); CREATE SEQUENCE s; CREATE SEQUENCE arrived`)
+	for name, script := range conflictScripts {
+		t.Run(name, func(t *testing.T) {
+			c, lines := n.Connect(t, ""), strings.SplitN(script+"\n", "\n", 3)
+			sqltest.Run(t, c, "UPDATE t SET n = 0; DELETE FROM log; ALTER SEQUENCE s RESTART CACHE 1")
+			sqltest.Run(t, c, "ALTER SEQUENCE arrived RESTART")
+			sqltest.Run(t, c, lines[0])
+			sqltest.Run(t, other, "BEGIN; SELECT FROM t FOR UPDATE")
+			before, want, several := strings.Cut(lines[1], " -> ")
+			update := " UPDATE t SET n = (SELECT max(n) + 1 FROM t)"
+			if several {
+				update = "; SELECT max(n), nextval('arrived') FROM t;" + update
+			} else {
+				update, want = update+" WHERE id = (SELECT nextval('arrived') * 0 FROM x)", "UPDATE 1"
+			}
+			outcome := make(chan string, 1)
+			go func() { outcome <- sqltest.Run(t, c, before+update) }()
+			for len(outcome) == 0 && sqltest.Rows(t, watcher, "SELECT is_called FROM arrived") == "f" {
+				runtime.Gosched()
+			}
+			sqltest.Run(t, other, "SELECT nextval('s'); UPDATE t SET n = 100, changed = clock_timestamp(); COMMIT")
+			if got := <-outcome; got != want {
+				t.Fatalf("got %s, want %s", got, want)
+			}
+			sqltest.Script(t, c, lines[2]+"SELECT count(pg_advisory_unlock_all()) -> (1)")
+			sqltest.Run(t, c, "ROLLBACK")
+		})
+	}
+}
+
+// TestLongStatementBesideWriter checks that a statement whose reads are always overwritten succeeds in its third
+// attempt, and that a writer who uses the tables in the opposite order does not fail because of that.
+func TestLongStatementBesideWriter(t *testing.T) {
+	n := startNode(t)
+	c, writer := n.Connect(t, ""), n.Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE source (id int PRIMARY KEY, n int); INSERT INTO source VALUES (0, 0);
+		CREATE TABLE target (n int); CREATE SEQUENCE attempts; SET default_transaction_isolation = serializable`)
+	sqltest.Run(t, writer, "SET default_transaction_isolation = 'read committed'")
+	var stop atomic.Bool
+	var done sync.WaitGroup
+	done.Go(func() {
+		// Reading the target keeps the statement from committing in the past.
+		const write = `INSERT INTO target VALUES (-1); SELECT count(*), pg_sleep(0.005) FROM target;
+			UPDATE source SET n = n + 1`
+		for !stop.Load() {
+			if got := sqltest.Run(t, writer, write); got != "UPDATE 1" {
+				t.Errorf("the writer got %s", got)
+			}
+		}
+	})
+	// Only a statement that takes some time reserves its tables.
+	got := sqltest.Run(t, c, `DO $$BEGIN
+		PERFORM nextval('attempts');
+		INSERT INTO target SELECT n FROM source;
+		PERFORM pg_sleep(0.15);
+	END$$`)
+	stop.Store(true)
+	done.Wait()
+	attempts := sqltest.Rows(t, c, "SELECT last_value <= 3 FROM attempts")
+	if got != "DO" || attempts != "t" {
+		t.Errorf("got %s; at most three attempts: %s", got, attempts)
+	}
+}
+
+// TestSequenceOrder checks that a serializable transaction cannot commit after it has seen the row of one that drew a
+// higher value.
+func TestSequenceOrder(t *testing.T) {
+	n := startNode(t)
+	a, b := n.Connect(t, ""), n.Connect(t, "")
+	sqltest.Run(t, a, `CREATE TABLE ledger (id serial PRIMARY KEY); CREATE TABLE total (id int PRIMARY KEY, n int);
+		INSERT INTO total VALUES (0, 0)`)
+	const draw, add = "INSERT INTO ledger DEFAULT VALUES RETURNING id", "UPDATE total SET n = n + 1 WHERE id = 0"
+	for other, want := range map[string]string{add: "COMMIT", draw + "; " + add: "40001"} {
+		sqltest.Run(t, a, "BEGIN; "+draw)
+		sqltest.Run(t, b, other)
+		sqltest.Script(t, a, add+" -> UPDATE 1\nCOMMIT -> "+want)
+	}
+	// The transaction that began first draws last, so it must not commit into the snapshot of the other.
+	sqltest.Run(t, b, "DELETE FROM ledger; COMMIT; BEGIN; SELECT FROM total")
+	sqltest.Run(t, a, "BEGIN; SELECT nextval('ledger_id_seq')")
+	sqltest.Script(t, b, draw+"; COMMIT -> COMMIT")
+	sqltest.Script(t, a, "SELECT count(*) FROM ledger -> (0)")
 }

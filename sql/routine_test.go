@@ -106,8 +106,8 @@ func TestRoutineRetries(t *testing.T) {
 			began := time.Now()
 			outcome := interfere(t, n, c,
 				"DO $$DECLARE seen int; BEGIN INSERT INTO calls DEFAULT VALUES; "+test.before+conflict+"END$$")
-			if time.Since(began) >= 500*time.Millisecond { // The first attempt's notice may have been sent by then.
-				notices = notices[max(len(notices)-1, 0):]
+			if time.Since(began) >= 500*time.Millisecond && outcome == "40001" && test.before == "" {
+				t.Skip("the first attempt was so slow that its notice has been sent, which rules out a retry")
 			}
 			got := fmt.Sprint(outcome, " ", notices, " ", sqltest.Rows(t, c, "SELECT n FROM t"), " ",
 				sqltest.Rows(t, c, "SELECT count(*) FROM calls"))
@@ -118,8 +118,8 @@ func TestRoutineRetries(t *testing.T) {
 	}
 }
 
-// TestNoticeOfWaitingRoutine checks that a notice arrives while its routine waits, and that the statement is still
-// retried afterwards.
+// TestNoticeOfWaitingRoutine checks that a notice arrives while its routine waits, and that the statement is not
+// retried afterwards, because the client has seen a value of its attempt.
 func TestNoticeOfWaitingRoutine(t *testing.T) {
 	n := startNode(t)
 	other := n.Connect(t, "")
@@ -146,7 +146,7 @@ func TestNoticeOfWaitingRoutine(t *testing.T) {
 		UPDATE t SET n = n + 1;
 	END$$`)
 	got := fmt.Sprint(outcome, " ", notices, " ", sqltest.Rows(t, c, "SELECT n FROM t"))
-	if want := "DO [saw 0 saw 100] 101"; got != want {
+	if want := "40001 [saw 0] 100"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -3,51 +3,28 @@ package sql
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/txn"
 )
 
 // savepoint is the state that ROLLBACK TO restores. Of two savepoints with the same name, the later one hides the
 // earlier.
 type savepoint struct {
-	bytes         int64 // the memory charged for the savepoint
-	name          string
-	kv            txn.Savepoint
-	locks         txn.LockMark
-	catalog       catalog.Savepoint
-	tableLocks    catalog.LockMark
-	settings      settingsSnapshot
-	readOnly      bool
-	portals       int64 // the serial number of the last portal created before it
-	advisory      int64 // the serial number of the last advisory lock acquired before it
-	constraints   exec.DeferredSavepoint
-	audited       int
-	notifications notificationMark
-	largeObjects  openLargeObjects
+	bytes int64 // the memory charged for the savepoint
+	name  string
+	sessionMark
 }
 
 func (s *Session) runSavepoint(name string) error {
 	if s.tx.state != inBlock {
 		return pgerror.New(pgerror.NoActiveSQLTransaction, "SAVEPOINT can only be used in transaction blocks")
 	}
-	p := s.savepoint(name)
+	p := savepoint{name: name}
+	s.mark(&p.sessionMark, 0)
 	if err := s.chargeSavepoint(&p); err != nil {
 		return err
 	}
 	s.tx.savepoints = append(s.tx.savepoints, p)
 	return nil
-}
-
-func (s *Session) savepoint(name string) savepoint {
-	s.ensureTxn()
-	return savepoint{
-		name: name, kv: s.tx.kv.Savepoint(), locks: s.tx.kv.MarkLocks(), catalog: s.tx.catalog.Savepoint(),
-		settings: s.settings.snapshot(), portals: s.portals.serial, readOnly: s.tx.readOnly,
-		tableLocks: s.tx.catalog.MarkLocks(), advisory: s.advisory.serial, constraints: s.tx.deferred.Savepoint(),
-		audited: s.tx.audited, notifications: s.notifications.mark(), largeObjects: s.tx.largeObjects,
-	}
 }
 
 // chargeSavepoint charges a savepoint that is about to be added, including the settings that it keeps alive.
@@ -91,7 +68,7 @@ func (tx *transaction) runRelease(name string) error {
 	if err != nil {
 		return err
 	}
-	tx.readOnly = tx.savepoints[i].readOnly
+	tx.readOnly = tx.savepoints[i].transaction.modes.readOnly
 	tx.truncateSavepoints(i)
 	return nil
 }
@@ -108,9 +85,10 @@ func (s *Session) runRollbackTo(ctx context.Context, name string) error {
 	if s.tx.undoErr != nil {
 		return s.tx.undoErr
 	}
-	if err := s.returnTo(ctx, s.tx.savepoints[i]); err != nil {
+	if err := s.rewind(ctx, &s.tx.savepoints[i].sessionMark, rolledBack); err != nil {
 		return err
 	}
+	s.tx.state = inBlock
 	s.tx.truncateSavepoints(i + 1)
 	return nil
 }
@@ -122,40 +100,8 @@ func (s *Session) abortSubtransaction() bool {
 	if len(s.tx.savepoints) == 0 {
 		return false
 	}
-	last := s.tx.savepoints[len(s.tx.savepoints)-1]
-	s.portals.fail(last.portals)
 	if s.tx.undoErr == nil {
-		s.tx.undoErr = s.undoTo(context.Background(), last)
+		s.tx.undoErr = s.rewind(context.Background(), &s.tx.savepoints[len(s.tx.savepoints)-1].sessionMark, failed)
 	}
 	return s.tx.undoErr == nil
-}
-
-// returnTo undoes the block's work since a savepoint, and closes the portals created since then.
-func (s *Session) returnTo(ctx context.Context, to savepoint) error {
-	s.portals.closeIf(func(p *portal) bool { return !p.held && p.serial > to.portals })
-	return s.undoTo(ctx, to)
-}
-
-// undoTo undoes the writes, locks and settings since a savepoint. No portal created after it may still be running.
-func (s *Session) undoTo(ctx context.Context, to savepoint) error {
-	if err := s.tx.kv.RollbackTo(ctx, to.kv); err != nil {
-		return err
-	}
-	if s.tx.audited > to.audited {
-		s.auditUndo(to.audited)
-	}
-	s.tx.kv.ReleaseLocks(ctx, to.locks)
-	s.advisory.releaseSince(to.advisory, false)
-	s.tx.catalog.RollbackTo(to.catalog)
-	s.tx.deferred.RollbackTo(to.constraints)
-	s.notifications.rollbackTo(to.notifications)
-	s.tx.largeObjects = s.tx.largeObjects.openedBefore(to.largeObjects)
-	if err := s.tx.catalog.ReleaseLocks(ctx, to.tableLocks); err != nil {
-		return err
-	}
-	s.settings.restore(to.settings)
-	s.tx.readOnly = to.readOnly
-	s.applySettings()
-	s.tx.state = inBlock
-	return nil
 }

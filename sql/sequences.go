@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -63,7 +64,35 @@ func (s *sessionFunctions) next(ctx context.Context, q *catalog.Sequence, call t
 	if err := s.tx.checkWritableIn(ctx, q.Schema, "nextval()"); err != nil {
 		return 0, err
 	}
+	if s.tx.firstDraw.IsEmpty() {
+		s.tx.firstDraw = s.server.config.Clock.Now()
+	}
 	return s.sequences.Next(ctx, q, call)
+}
+
+// keepSequenceOrder is called before a commit. In PostgreSQL a serializable transaction sees only transactions that
+// drew their sequence values before it drew its own, because they had committed before its snapshot. An application can
+// therefore take the row with the highest ID for the newest. Two of Cairn's liberties would break that order:
+//
+//   - The snapshot can move, for example after a wait for a row. If it has moved past the first draw, and another
+//     session has drawn since, the transaction fails with a retryable error.
+//   - The commit timestamp can precede the draws. A transaction of several statements avoids that if it can.
+func (s *Session) keepSequenceOrder(ctx context.Context) error {
+	kv := s.tx.kv
+	if s.tx.firstDraw.IsEmpty() || kv.Options().Isolation != kvpb.Serializable || !kv.HasWrites() {
+		return nil
+	}
+	if !s.tx.autoCommits() {
+		kv.CommitLate()
+	}
+	if kv.ReadTimestamp().LessEq(s.tx.firstDraw) {
+		return nil
+	}
+	overtaken, err := s.sequences.Overtaken(ctx)
+	if err == nil && overtaken {
+		return &kvpb.TransactionRetryError{Reason: kvpb.RetrySerializable}
+	}
+	return err
 }
 
 // CurrentValue implements types.SessionFunctions.

@@ -98,7 +98,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	}
 	s.types.SetSession(&s.functions)
 	s.types.Now, s.types.Ctx, s.types.Budget = server.now, s.activity.ctx, s.memory
-	s.types.Abandoned = &types.AbandonedCalls{}
+	s.types.Abandoned, s.types.Irreversible = &types.AbandonedCalls{}, &s.tx.irreversible
 	return s
 }
 

@@ -66,7 +66,7 @@ func (s *sessionFunctions) PreparedStatements() []catalog.PreparedStatement {
 		if name == "" {
 			continue
 		}
-		one := catalog.PreparedStatement{Name: name, Statement: p.text, Prepared: p.created, FromSQL: p.fromSQL,
+		one := catalog.PreparedStatement{Name: name, Statement: p.text, Prepared: p.created, FromSQL: p.serial > 0,
 			GenericPlans: p.genericRuns, CustomPlans: p.customRuns}
 		for _, t := range p.parameters {
 			one.Parameters = append(one.Parameters, t.DeclaredOID())

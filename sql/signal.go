@@ -41,7 +41,6 @@ func (s *sessionFunctions) signalBackend(
 	if pid <= 0 {
 		return false, nil
 	}
-	s.tx.replay.abandon()
 	asking, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
 	ask := func(r *PeerRequest) *PeerAnswer {

@@ -54,7 +54,7 @@ func (p *prepared) normalize(maxBytes int) postgres.Normalizer {
 		Text: strings.Trim(p.statement.Text, "; \t\r\n"), Parameters: p.statement.Parameters, MaxBytes: maxBytes,
 		KeepConstants: p.keepsConstants(),
 	}
-	if p.fromSQL {
+	if p.serial > 0 {
 		n.Parameters = len(p.parameters)
 	}
 	if n.KeepConstants && mayHoldSecret(n.Text) {

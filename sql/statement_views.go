@@ -109,7 +109,6 @@ func (s *Session) statementsInfoRow(ctx context.Context, emit emitRow) error {
 
 // ResetStatements implements types.SessionFunctions.
 func (s *sessionFunctions) ResetStatements(ctx context.Context, user, database types.OID, query int64) error {
-	s.tx.replay.abandon()
 	rights, err := s.Rights(ctx)
 	if err != nil {
 		return err

@@ -81,8 +81,8 @@ func (s *subscriptionSession) Begin(origin hlc.Timestamp, serializable bool) err
 
 // setOrigin also rules out retries and replays of the transaction, which would lose the worker's own writes.
 func (s *subscriptionSession) setOrigin(origin hlc.Timestamp) {
-	s.tx.irreversible++
-	s.tx.replay.abandon()
+	s.tx.statements++
+	s.preventRetry()
 	s.tx.kv.SetOrigin(origin)
 }
 

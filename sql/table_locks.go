@@ -159,16 +159,16 @@ func (u *tableUses) addReferencingTables(t *catalog.Table, deletes bool, assigne
 // statement is undone and retried, which puts it behind them in the queue. PostgreSQL reorders the queue instead, with
 // the same effect: no transaction fails merely because of the order of a lock queue.
 func (s *Session) withLockYield(ctx context.Context, run func() error) error {
-	before, output := s.savepoint(""), s.client.Mark()
+	var before sessionMark
+	s.mark(&before, forRetry)
+	output := s.client.Mark()
 	for attempt := 0; ; attempt++ {
 		err := run()
 		deadlock, ok := errors.AsType[*kvpb.TransactionAbortedError](err)
 		if !ok || len(deadlock.Cycle) == 0 || !kvpb.CanYield(deadlock.Cycle, 0) {
 			return err
 		}
-		state := s.tx.state
-		failed := s.returnTo(ctx, before)
-		if s.tx.state = state; failed != nil {
+		if !s.canRetryFrom(&before) || s.rewind(ctx, &before, retried) != nil {
 			return err
 		}
 		// If the transaction already held a lock on the table before this statement, leaving the queue may not break

@@ -45,6 +45,7 @@ func (s *Session) discardTemporary(ctx context.Context) error {
 	}
 	if s.tx.readOnly {
 		// A read-only transaction cannot write descriptors, so a job drops the relations.
+		s.preventRetry()
 		s.endTemporary()
 		return nil
 	}

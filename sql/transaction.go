@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -11,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -28,12 +30,8 @@ const (
 	failedBlock
 )
 
-// transaction is the state of a session's SQL transaction. kv and catalog are nil until a statement needs them.
-type transaction struct {
-	state   transactionState
-	kv      *txn.Txn
-	catalog *catalog.Transaction
-
+// transactionModes holds what BEGIN and SET TRANSACTION can choose.
+type transactionModes struct {
 	isolation            string // the level as the client named it
 	readOnly, deferrable bool
 	// namedLevel is set if BEGIN or SET TRANSACTION has named the level. Such a client expects PostgreSQL's
@@ -42,15 +40,26 @@ type transaction struct {
 	namedLevel bool
 	asOf       hlc.Timestamp // the timestamp of AS OF SYSTEM TIME, if any
 	imported   hlc.Timestamp // the snapshot of SET TRANSACTION SNAPSHOT, if any
-	replay     replayLog
-	savepoints []savepoint
-	// settingsBefore holds the settings that a rollback restores.
-	settingsBefore settingsSnapshot
+}
+
+// transaction is the state of a session's SQL transaction. kv and catalog are nil until a statement needs them.
+type transaction struct {
+	state   transactionState
+	kv      *txn.Txn
+	catalog *catalog.Transaction
+
+	transactionModes
+	// start is the state that a rollback restores, and attempt is the state from which a retry begins. Statements that
+	// do not use the KV transaction, such as SET, can lie between the two.
+	start, attempt sessionMark
+	replay         replayLog
+	savepoints     []savepoint
 	// statements counts the statements that have run in the transaction.
 	statements int
-	// irreversible counts the actions that a restart cannot undo, and that therefore rule out a retry: reading COPY
-	// data from the client, and a routine's changes to prepared statements or to the cursors of earlier statements.
-	irreversible int
+	// irreversible counts the effects that no rewind undoes. See Session.preventRetry.
+	irreversible atomic.Int64
+	// deferredChecks is set if an INSERT of this attempt has left its uniqueness checks to the commit.
+	deferredChecks bool
 	// continued is set if a procedure has begun the transaction with COMMIT or ROLLBACK. It cannot be retried, because
 	// that would repeat the whole CALL.
 	continued bool
@@ -77,6 +86,8 @@ type transaction struct {
 	failedAt int64
 	// xid is the number for txid_current and xmin, and recentXID the one for age(xid). Each is 0 until it is needed.
 	xid, recentXID uint64
+	// firstDraw is the time of the first call of nextval, or zero.
+	firstDraw hlc.Timestamp
 	// undoErr is set if a failed block could not return to its last savepoint. ROLLBACK TO then reports it.
 	undoErr error
 	// changed holds the row modification counts by table, for auto-analyze.
@@ -96,9 +107,10 @@ type transaction struct {
 // initTransaction sets the modes of the next transaction from the session's defaults, and clears the state of the
 // previous one.
 func (s *Session) initTransaction() {
-	s.tx.init(s.settings.snapshot())
+	s.tx.init(s.settings.current)
 	s.activity.xid.Store(0)
 	s.dialect.applyNextModes(&s.tx)
+	s.mark(&s.tx.start, wholeTransaction)
 }
 
 // beginImplicit starts an implicit transaction, unless the session is already in a transaction. It does not begin the
@@ -110,15 +122,19 @@ func (s *Session) beginImplicit() {
 	}
 }
 
-func (tx *transaction) init(before settingsSnapshot) {
-	v := before.current
-	tx.isolation, tx.readOnly, tx.deferrable = v.Isolation, v.ReadOnly, v.Deferrable
-	tx.settingsBefore = before
-	tx.statements, tx.irreversible, tx.ranDDL, tx.multiStatement, tx.xid = 0, 0, false, false, 0
-	tx.asOf, tx.pipelined, tx.moreFollows = hlc.Timestamp{}, false, false
+func (tx *transaction) init(v *settings.Values) {
+	tx.transactionModes = transactionModes{isolation: v.Isolation, readOnly: v.ReadOnly, deferrable: v.Deferrable}
+	tx.irreversible.Store(0)
+	tx.multiStatement, tx.pipelined, tx.moreFollows = false, false, false
+	tx.retried, tx.deferredChecks, tx.continued, tx.unused = false, false, false, false
 	tx.replay.reset()
-	tx.changed, tx.retried, tx.imported, tx.guardsHistory = tx.changed[:0], false, hlc.Timestamp{}, false
-	tx.continued, tx.unused, tx.recentXID, tx.namedLevel, tx.showedTemporary = false, false, 0, false, false
+	tx.beginAttempt()
+}
+
+// beginAttempt clears what the statements of an earlier transaction or attempt have recorded.
+func (tx *transaction) beginAttempt() {
+	tx.statements, tx.changed, tx.xid, tx.recentXID = 0, tx.changed[:0], 0, 0
+	tx.ranDDL, tx.guardsHistory, tx.showedTemporary, tx.firstDraw = false, false, false, hlc.Timestamp{}
 }
 
 // autoCommits reports whether the running statement is the only one of an implicit transaction.
@@ -135,11 +151,16 @@ func (tx *transaction) spansStatements() bool {
 // ensureTxn begins the KV transaction and its view of the catalog, unless they exist. Outside a block it starts an
 // implicit transaction.
 func (s *Session) ensureTxn() {
-	if s.tx.kv != nil {
-		return
+	if s.tx.kv == nil {
+		s.beginTxn(0)
 	}
+}
+
+// beginTxn is ensureTxn for a session without a KV transaction. priority is as in txn.Options.
+func (s *Session) beginTxn(priority int32) {
 	s.beginImplicit()
 	o := txn.Options{Name: "sql", Isolation: isolationLevel(s.tx.isolation), AsOf: s.tx.asOf, Snapshot: s.tx.imported}
+	o.Priority = priority
 	o.StableSnapshot = s.tx.namedLevel && !s.dialect.rules().flexibleSnapshots
 	o.LateCommit = o.StableSnapshot || s.tx.state == inBlock && o.Isolation.IsWeak()
 	o.ReadOnly = s.tx.readOnly && s.temporary.schema == "" // READ ONLY does not apply to temporary relations.
@@ -192,6 +213,9 @@ func (s *Session) commitBy(ctx context.Context, end func(context.Context) error)
 	impatient := false // set if maxSchemaCommitWait applies
 	if s.tx.kv != nil {
 		if err := s.checkDeferred(ctx, true); err != nil {
+			return err
+		}
+		if err := s.keepSequenceOrder(ctx); err != nil {
 			return err
 		}
 		if err := s.commitTemporary(ctx); err != nil {
@@ -250,11 +274,10 @@ func (s *Session) commitBy(ctx context.Context, end func(context.Context) error)
 
 // rollback rolls back the transaction, closes its portals and restores the settings.
 func (s *Session) rollback() {
-	s.portals.closeIf(func(p *portal) bool { return !p.held })
-	s.rollbackKV()
-	if s.tx.state != idle {
-		s.settings.restore(s.tx.settingsBefore)
+	if s.tx.state == idle {
+		s.mark(&s.tx.start, wholeTransaction) // There is nothing to undo except portals.
 	}
+	_ = s.rewind(context.Background(), &s.tx.start, rolledBack) // Only a return to a savepoint can fail.
 	s.finishTransaction()
 }
 
@@ -298,7 +321,7 @@ func (s *Session) finishTransaction() {
 	s.tx.replay.reset()
 	s.sequences.EndTransaction()
 	s.tx.statements, s.tx.undoErr, s.tx.largeObjects = 0, nil, nil
-	s.advisory.releaseSince(0, false)
+	s.advisory.endTransaction()
 	s.applySettings()
 }
 
@@ -529,14 +552,9 @@ func (s *Session) failTransaction() {
 		recoverable := s.abortSubtransaction()
 		s.tx.state, s.tx.failedAt = failedBlock, s.portals.serial
 		if !recoverable {
-			// Restore the settings now instead of at ROLLBACK. Otherwise a short statement_timeout that was set in this
-			// block would apply to the ROLLBACK itself.
-			s.settings.restore(s.tx.settingsBefore)
-			s.applySettings()
-			s.portals.fail(0)
-			// The transaction cannot recover, so other sessions need not wait for its locks until the client rolls
-			// back.
-			s.rollbackKV()
+			// Undo the block now instead of at ROLLBACK. Other sessions then need not wait for its locks, and a short
+			// statement_timeout that it has set does not apply to the ROLLBACK itself.
+			_ = s.rewind(context.Background(), &s.tx.start, failed) // Only a return to a savepoint can fail.
 		}
 	}
 }

@@ -100,7 +100,7 @@ func (s *Server) inTransferSession(
 		login.settings = append(login.settings, StartupSetting{name, value})
 	}
 	return s.runForJob(ctx, login, func(ctx context.Context, session *Session) error {
-		session.tx.irreversible++ // The job retries, and not the session.
+		session.preventRetry() // The job retries, and not the session.
 		return fn(ctx, transferSession{session})
 	})
 }

@@ -46,7 +46,7 @@ func (tx *transaction) guardAgainstUncertainty(ctx context.Context, p *portal) e
 		c.plan.Root.Estimated().Rows <= maxOptimisticRows {
 		return nil // The functions probably write, so the query keeps its uncertainty interval like other writers.
 	}
-	retryable := ownSnapshot && p.cursor == nil && !p.limited && !c.plan.Volatile && tx.irreversible == 0
+	retryable := ownSnapshot && p.cursor == nil && !p.limited && !c.plan.Volatile && tx.irreversible.Load() == 0
 	if retryable && !tx.retried && !c.streams.Load() && c.plan.Root.Estimated().Rows <= maxOptimisticRows {
 		p.optimistic = true
 		return nil

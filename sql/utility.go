@@ -2,6 +2,7 @@ package sql
 
 import (
 	"context"
+	"errors"
 	"strconv"
 	"strings"
 
@@ -17,6 +18,28 @@ func named(name string, err error) (CommandTag, error) { return CommandTag{Name:
 
 // runUtility runs a statement that does not go through the planner, and returns its command tag.
 func (s *Session) runUtility(
+	ctx context.Context, p *prepared, parameters []types.Datum, out *output,
+) (CommandTag, error) {
+	tag, err := s.runSessionStatement(ctx, p, parameters, out)
+	if err != errSchemaChange {
+		if !isRetrySafe(p.statement.AST) {
+			s.preventRetry()
+		}
+		return tag, err
+	}
+	name, err := s.runDDL(ctx, p)
+	s.auditDDL(p, err)
+	if count, ok := strings.CutPrefix(name, "SELECT "); ok && err == nil { // CREATE TABLE AS reports its rows.
+		rows, err := strconv.ParseInt(count, 10, 64)
+		return CommandTag{Name: "SELECT", Rows: rows, Counted: true}, err
+	}
+	return named(name, err)
+}
+
+var errSchemaChange = errors.New("the statement is a schema change")
+
+// runSessionStatement runs a utility statement other than a schema change, for which it returns errSchemaChange.
+func (s *Session) runSessionStatement(
 	ctx context.Context, p *prepared, parameters []types.Datum, out *output,
 ) (CommandTag, error) {
 	switch n := p.statement.AST.(type) {
@@ -37,7 +60,6 @@ func (s *Session) runUtility(
 			return s.runExplain(ctx, n, p, parameters, out)
 		}))
 	case *parser.Prepare:
-		s.notePreparedChange()
 		return named("PREPARE", s.runPrepare(ctx, p, n))
 	case *parser.Execute:
 		var tag CommandTag
@@ -47,7 +69,6 @@ func (s *Session) runUtility(
 		})
 		return tag, err
 	case *parser.Deallocate:
-		s.notePreparedChange()
 		return named(s.prepared.runDeallocate(n))
 	case *parser.Discard:
 		return named(s.runDiscard(ctx, n.Target))
@@ -74,13 +95,7 @@ func (s *Session) runUtility(
 	case *parser.SetConstraints:
 		return named("SET CONSTRAINTS", s.runSetConstraints(ctx, n))
 	default:
-		tag, err := s.runDDL(ctx, p)
-		s.auditDDL(p, err)
-		if count, ok := strings.CutPrefix(tag, "SELECT "); ok && err == nil { // CREATE TABLE AS reports its rows.
-			rows, err := strconv.ParseInt(count, 10, 64)
-			return CommandTag{Name: "SELECT", Rows: rows, Counted: true}, err
-		}
-		return named(tag, err)
+		return CommandTag{}, errSchemaChange
 	}
 }
 

@@ -97,7 +97,7 @@ func (t *Txn) end(ctx context.Context, end *kvpb.Request) (*kvpb.Transaction, er
 // takes no more locks, so the higher priority aborts no other transaction.
 func (t *Txn) resistPushes(ctx context.Context) error {
 	t.mu.Lock()
-	t.changeLocked().Priority = t.options.Priority + 1
+	t.changeLocked().Priority = max(t.options.Priority, 0) + 1
 	t.mu.Unlock()
 	record, err := t.beat(ctx)
 	if err != nil || record == nil {
@@ -119,7 +119,7 @@ func (t *Txn) Preempting(rank int, send func() error) error {
 		defer t.mu.Unlock()
 		t.changeLocked().Priority = p
 	}
-	setPriority(t.options.Priority + 1 + int32(rank)) // This exceeds the priority of resistPushes.
+	setPriority(max(t.options.Priority, 0) + 1 + int32(rank)) // This exceeds the priority of resistPushes.
 	defer setPriority(t.options.Priority)
 	return send()
 }

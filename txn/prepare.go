@@ -204,29 +204,6 @@ func (db *DB) FinishPrepared(ctx context.Context, meta kvpb.TxnMeta, commit bool
 	return commit == (response.Txn.Status == kvpb.Committed), nil
 }
 
-// maxRefreshPushes limits the prepared transactions that one refresh pushes.
-const maxRefreshPushes = 16
-
-// pushPreparedPast reports whether a refresh of the spans that failed with err is worth repeating. That is the case if
-// it met an intent of a prepared transaction, which has now been moved above to. Other transactions are not pushed,
-// because they end soon. A prepared one would make every retry fail in the same way.
-func (db *DB) pushPreparedPast(ctx context.Context, err error, spans []kvpb.Span, to hlc.Timestamp) bool {
-	failed, ok := errors.AsType[*kvpb.TransactionRetryError](err)
-	if !ok || failed.Conflict.ID.IsZero() {
-		return false
-	}
-	if state, err := db.PreparedState(ctx, failed.Conflict); err != nil || state != Prepared {
-		return false
-	}
-	pushed, err := db.sendPush(ctx, kvpb.PushTxn,
-		&kvpb.PushArgs{Pushee: failed.Conflict, Type: kvpb.PushTimestamp, PushTo: to})
-	if err != nil {
-		return false
-	}
-	awaitRelease(ctx, db.release(pushed.Txn, spans))
-	return true
-}
-
 func (db *DB) sendPush(ctx context.Context, kind kvpb.Kind, args *kvpb.PushArgs) (*kvpb.Response, error) {
 	response, err := db.config.Sender.Send(ctx, &kvpb.BatchRequest{
 		Header:   kvpb.Header{Gateway: db.config.Node},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"time"
 
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/invariants"
@@ -202,7 +203,7 @@ func (t *Txn) refreshSpans(ctx context.Context, spans []kvpb.Span, from, to hlc.
 		Header: kvpb.Header{Txn: &c, Gateway: t.db.config.Node}, Requests: kvpb.RefreshRequests(spans, from),
 	}
 	response, err := t.db.config.Sender.Send(ctx, b)
-	for pushes := 0; err != nil && pushes < maxRefreshPushes && t.db.pushPreparedPast(ctx, err, spans, to); pushes++ {
+	for pushes := 0; err != nil && pushes < maxRefreshPushes && t.db.pushPast(ctx, err, &c, spans); pushes++ {
 		response, err = t.db.config.Sender.Send(ctx, b)
 	}
 	if err != nil {
@@ -214,6 +215,40 @@ func (t *Txn) refreshSpans(ctx context.Context, spans []kvpb.Span, from, to hlc.
 		t.mu.Unlock()
 	}
 	return nil
+}
+
+const (
+	// maxRefreshPushes limits the transactions that one refresh pushes.
+	maxRefreshPushes = 16
+	// refreshPushTimeout limits the wait for a transaction that is committing, which no deadlock search observes.
+	refreshPushTimeout = time.Second
+)
+
+// pushPast reports whether a refresh of the spans that failed with err is worth repeating. That is the case if it met
+// an intent, whose transaction has now been moved above the read timestamp of refresher.
+//
+// A first attempt pushes only a prepared transaction, because the others normally end soon. A restarted transaction
+// pushes all. It has kept its locks, so the owner of the intent may be waiting for it, and every further attempt would
+// fail in the same way.
+func (db *DB) pushPast(ctx context.Context, err error, refresher *kvpb.Transaction, spans []kvpb.Span) bool {
+	failed, ok := errors.AsType[*kvpb.TransactionRetryError](err)
+	if !ok || failed.Conflict.ID.IsZero() {
+		return false
+	}
+	if refresher.Epoch > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, refreshPushTimeout)
+		defer cancel()
+	} else if state, err := db.PreparedState(ctx, failed.Conflict); err != nil || state != Prepared {
+		return false
+	}
+	pushed, err := db.sendPush(ctx, kvpb.PushTxn,
+		&kvpb.PushArgs{Pushee: failed.Conflict, Type: kvpb.PushTimestamp, PushTo: refresher.ReadTimestamp})
+	if err != nil {
+		return false
+	}
+	awaitRelease(ctx, db.release(pushed.Txn, spans))
+	return true
 }
 
 // fail processes an error that Send or Commit is about to return. After a retryable error, the transaction can only be

@@ -53,10 +53,13 @@ func (t *Txn) CheckCanCommit(ctx context.Context) error {
 	return nil
 }
 
+// CommitLate gives the transaction the behavior of Options.LateCommit from now on.
+func (t *Txn) CommitLate() { t.late.Store(true) }
+
 // approachPresent implements Options.LateCommit for a transaction that is about to commit. A serializable transaction
 // stays where it is if one of its reads has changed, because it may still be able to commit there.
 func (t *Txn) approachPresent(ctx context.Context) error {
-	if !t.options.LateCommit {
+	if !t.options.LateCommit && !t.late.Load() {
 		return nil
 	}
 	now := t.db.config.Clock.Now()

@@ -35,12 +35,17 @@ type Options struct {
 	LateCommit bool
 }
 
+// Expendable is the Priority of a transaction that is the first choice as the victim of a deadlock. In all other
+// conflicts it counts as 0.
+const Expendable = -1
+
 // Txn is a transaction. The package comment describes its concurrency rules.
 type Txn struct {
 	db      *DB
 	options Options
 	// counted is the size of the write buffer when it was last counted. See large_buffer.go.
 	counted atomic.Int64
+	late    atomic.Bool // see CommitLate
 
 	mu sync.Mutex
 	// txn is the state that is sent to the ranges. It is immutable, so changeLocked replaces it. It and all following

@@ -63,7 +63,36 @@ func (m *migration) complete(ctx context.Context) error {
 			return fmt.Errorf("completing the schema: %w\n%s", err, statement)
 		}
 	}
+	if err := m.copyIsolationLevel(ctx); err != nil {
+		return err
+	}
 	return m.warnOfOmissions(ctx)
+}
+
+// copyIsolationLevel makes the source's default isolation level that of the target database, because the application
+// has been written for it. The level is the source database's own or else the server's. A default of the migrating role
+// or of its URL says nothing about the application, and hides the server's, so PostgreSQL's built-in one stands in.
+func (m *migration) copyIsolationLevel(ctx context.Context) error {
+	var level, database string
+	err := m.source.QueryRow(ctx, `SELECT coalesce(
+		(SELECT lower(split_part(option, '=', 2)) FROM pg_db_role_setting, unnest(setconfig) option
+			WHERE setrole = 0 AND split_part(option, '=', 1) = s.name
+				AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
+			ORDER BY setdatabase DESC LIMIT 1),
+		CASE WHEN source IN ('user', 'database user', 'client') THEN boot_val ELSE reset_val END)
+		FROM pg_settings s WHERE name = 'default_transaction_isolation'`).Scan(&level)
+	if err == nil {
+		err = m.target.QueryRow(ctx, "SELECT quote_ident(current_database())").Scan(&database)
+	}
+	if err == nil {
+		_, err = m.target.Exec(ctx,
+			"ALTER DATABASE "+database+" SET default_transaction_isolation = "+pgx.Identifier{level}.Sanitize())
+	}
+	if err != nil {
+		return fmt.Errorf("setting the default isolation level: %w", err)
+	}
+	m.say("The default isolation level of database %s is now %s, as on PostgreSQL.", database, strings.ToUpper(level))
+	return nil
 }
 
 // checkNoWriters returns an error if a transaction on the source has written and may still commit.

@@ -95,7 +95,8 @@ func (m *migration) warnOfOmissions(ctx context.Context) error {
 	}
 	settings, err := collect(ctx, m.source, pgx.RowTo[string], `SELECT DISTINCT split_part(setting, '=', 1)
 		FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) setting
-		WHERE datname = current_database() ORDER BY 1`)
+		WHERE datname = current_database() AND (setrole <> 0 OR setting !~ '^default_transaction_isolation=')
+		ORDER BY 1`)
 	if err != nil {
 		return err
 	}

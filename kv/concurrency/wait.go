@@ -150,7 +150,7 @@ func (m *Manager) pushDelay(g *Guard, s waitState) time.Duration {
 	if s.strength != kvpb.LockNone && g.request.Wait == kvpb.WaitError {
 		return 0
 	}
-	if g.request.Txn != nil && g.request.Txn.Priority > s.blocker.txn.Priority {
+	if g.request.Txn != nil && g.request.Txn.Priority > max(s.blocker.txn.Priority, 0) {
 		return 0
 	}
 	if s.strength == kvpb.LockNone && keys.IsNotification(s.key) {

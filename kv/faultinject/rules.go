@@ -137,6 +137,9 @@ const (
 	// ReplayComparesResults requires a replayed transaction to return the results that its client has already received.
 	// If it is broken, the transaction continues whatever they are.
 	ReplayComparesResults
+	// RetriesDrawNewValues requires a transaction that the server retries to draw new sequence values. If it is broken,
+	// the retry gets those of the failed attempt, which can be lower than the values in the rows that it now reads.
+	RetriesDrawNewValues
 	// DeferredChecksAreSent requires an insertion whose uniqueness check was deferred to be written conditionally. If
 	// it is broken, the insertion overwrites the key.
 	DeferredChecksAreSent
@@ -224,6 +227,7 @@ var names = [count]string{
 	WritesCheckDeferredReads:     "a write validates its deferred read",
 	SharedReadsAreRecorded:       "the reads of a distributed query are validated",
 	ReplayComparesResults:        "a replay returns the results that were sent",
+	RetriesDrawNewValues:         "a retry draws new sequence values",
 	DeferredChecksAreSent:        "a deferred uniqueness check is made at the commit",
 	CachedScansAreChecked:        "a cached scan is checked for changes",
 	ViewJoinsAreValidated:        "the joins of an incremental view are validated",

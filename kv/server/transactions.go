@@ -333,10 +333,10 @@ func (x *execution) pushTxn(r *kvpb.Request, a *kvpb.Response) error {
 	switch {
 	case x.abandoned(t, recorded):
 		abort = true
-	case p.Force, p.Type != kvpb.PushTouch && p.Pusher.Priority > t.Priority:
+	case p.Force, p.Type != kvpb.PushTouch && p.Pusher.Priority > max(t.Priority, 0):
 	case !abort && !staging && t.Isolation.IsWeak():
 		// At a weak isolation level, a later commit timestamp requires no refresh.
-	case !abort && !staging && t.Priority <= p.Pusher.Priority:
+	case !abort && !staging && t.Priority <= max(p.Pusher.Priority, 0):
 		// Readers do not wait for an open transaction. The writer refreshes its reads when it commits, as it would
 		// if its writes were still buffered. It raises its priority if readers keep it from committing.
 	default:

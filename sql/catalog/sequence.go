@@ -7,7 +7,9 @@ import (
 	"errors"
 	"math"
 	"math/rand/v2"
+	"slices"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -72,12 +74,10 @@ type SequenceState struct {
 	cached map[ID]*reserved
 	last   ID // the sequence of the last call to Next
 
-	// used lists the sequences from which the current transaction has obtained values, and taken counts those values.
-	// lastBefore is the value of last before the first of them. irreversible is set if Rewind is not possible.
-	used         []*reserved
-	taken        int
-	lastBefore   ID
-	irreversible bool
+	// undo has an entry for each sequence that Next has advanced since each mark of the transaction. marks counts the
+	// calls of Mark.
+	undo  []sequenceUndo
+	marks int64
 }
 
 // reserved is a session's state for one sequence. The session has reserved a block of values, of which next is the
@@ -88,13 +88,22 @@ type reserved struct {
 	left    int64
 	current int64
 	defined bool // whether current is set
+	// returned is set if Rewind has put values back into the block.
+	returned bool
 
-	// taken lists the values that the current transaction has obtained, and consumed counts those of its current
-	// attempt. currentBefore and definedBefore are the state of currval before the first of them.
-	taken         []int64
-	consumed      int
-	currentBefore int64
-	definedBefore bool
+	// mark is SequenceState.marks at the last call of Next. The last run values since that mark are consecutive, and
+	// begin with first. skipped is set if there were others before them.
+	mark, first, run int64
+	skipped          bool
+}
+
+// sequenceUndo is the state of currval and lastval before a call of Next.
+type sequenceUndo struct {
+	sequence *Sequence
+	reserved *reserved
+	current  int64
+	defined  bool
+	last     ID
 }
 
 // NewSequenceState returns the state for a new session. s is the database's non-transactional sender.
@@ -111,76 +120,97 @@ func (s *SequenceState) Next(ctx context.Context, q *Sequence, call types.Call) 
 		r = &reserved{}
 		s.cached[q.ID] = r
 	}
-	if q.draft != nil || s.taken == maxRewoundValues || len(r.taken) > 0 && r.version != q.Version {
-		s.irreversible = true
+	if r.mark != s.marks {
+		r.mark, r.run, r.skipped = s.marks, 0, false
+		s.undo = append(s.undo, sequenceUndo{q, r, r.current, r.defined, s.last})
 	}
-	var value int64
-	if !s.irreversible && r.consumed < len(r.taken) {
-		value = r.taken[r.consumed]
-	} else {
-		if r.left == 0 || r.version != q.Version || call.First && q.Cache <= 1 {
-			if err := s.reserve(ctx, q, r, int64(call.Rows)); err != nil {
-				return 0, err
-			}
-		}
-		value = r.next
-		if r.left--; r.left > 0 {
-			r.next += q.Increment
-		}
-		s.remember(r, value)
+	stale, err := s.isStale(ctx, q, r, call)
+	if err == nil && stale {
+		err = s.reserve(ctx, q, r, int64(call.Rows))
 	}
-	r.consumed++
+	if err != nil {
+		return 0, err
+	}
+	value := r.next
+	if r.left--; r.left > 0 {
+		r.next += q.Increment
+	}
+	if r.run == 0 || value != r.current+q.Increment {
+		r.first, r.run, r.skipped = value, 0, r.run > 0
+	}
+	r.run++
 	r.current, r.defined, s.last = value, true, q.ID
 	return value, nil
 }
 
-// maxRewoundValues limits the values that a transaction can obtain and still be rewound. keptValues is the number of
-// them up to which the memory for a sequence's list is reused.
-const maxRewoundValues, keptValues = 1 << 15, 64
-
-// remember records a new value of the current transaction for Rewind.
-func (s *SequenceState) remember(r *reserved, value int64) {
-	if s.irreversible {
-		return
+// isStale reports whether a call of Next needs a new block. Without CACHE, a block serves only one batch of rows, so
+// that the values increase across sessions. A block that Rewind has returned is as good as a new one if no session has
+// advanced the sequence past it.
+func (s *SequenceState) isStale(ctx context.Context, q *Sequence, r *reserved, call types.Call) (bool, error) {
+	switch {
+	case r.left == 0 || r.version != q.Version:
+		return true, nil
+	case !call.First || q.Cache > 1 || r.returned && faultinject.Broken(faultinject.RetriesDrawNewValues):
+		return false, nil
+	case !r.returned || q.draft != nil:
+		return true, nil
 	}
-	if s.taken == 0 {
-		s.lastBefore = s.last
-	}
-	if len(r.taken) == 0 {
-		s.used, r.consumed, r.currentBefore, r.definedBefore = append(s.used, r), 0, r.current, r.defined
-	}
-	s.taken, r.taken = s.taken+1, append(r.taken, value)
+	counter, _, err := s.allocate(ctx, q, &kvpb.AllocateArgs{Step: q.Increment})
+	return q.Base+counter != r.next+(r.left-1)*q.Increment, err
 }
 
-// CanRewind reports whether Rewind would have its effect. It would not if the current transaction has set or altered a
-// sequence, or has obtained very many values.
-func (s *SequenceState) CanRewind() bool { return !s.irreversible }
-
-// Rewind prepares for another attempt of the current transaction, whose previous attempt has been rolled back. It
-// restores currval and lastval, and makes Next return the same values again.
-func (s *SequenceState) Rewind() {
-	if s.irreversible || s.taken == 0 {
-		return
-	}
-	for _, r := range s.used {
-		r.consumed, r.current, r.defined = 0, r.currentBefore, r.definedBefore
-	}
-	s.last = s.lastBefore
-}
-
-// EndTransaction forgets the values that Rewind would return again.
-func (s *SequenceState) EndTransaction() {
-	for _, r := range s.used {
-		if r.taken = r.taken[:0]; cap(r.taken) > keptValues {
-			r.taken = nil
+// Overtaken reports whether another session has drawn from a sequence after the current transaction has. It ignores
+// sequences with CACHE, whose values have no order across sessions.
+func (s *SequenceState) Overtaken(ctx context.Context) (bool, error) {
+	for _, u := range s.undo {
+		q, r := u.sequence, u.reserved
+		if q.Cache > 1 || q.draft != nil {
+			continue
+		}
+		if r.skipped {
+			return true, nil
+		}
+		counter, _, err := s.allocate(ctx, q, &kvpb.AllocateArgs{Step: q.Increment})
+		if err != nil || q.Base+counter != r.current+r.left*q.Increment {
+			return true, err
 		}
 	}
-	s.used, s.taken, s.irreversible = s.used[:0], 0, false
+	return false, nil
+}
+
+// SequenceMark is a point in a transaction to which Rewind can return.
+type SequenceMark int
+
+// Mark returns a mark that is valid until EndTransaction.
+func (s *SequenceState) Mark() SequenceMark {
+	s.marks++
+	return SequenceMark(len(s.undo))
+}
+
+// Rewind restores currval and lastval to a mark, for a retry. It does not undo Set or Discard. Next continues with new
+// values, unless reuse is set. It then returns the same ones again where new ones would only leave a gap.
+func (s *SequenceState) Rewind(m SequenceMark, reuse bool) {
+	reuse = reuse || faultinject.Broken(faultinject.RetriesDrawNewValues)
+	for _, u := range slices.Backward(s.undo[m:]) {
+		r := u.reserved
+		if reuse && r.run > 0 {
+			r.next, r.left, r.returned = r.first, r.left+r.run, true
+		}
+		r.current, r.defined, r.run, s.last = u.current, u.defined, 0, u.last
+	}
+	s.undo = s.undo[:m]
+	s.marks++
+}
+
+// EndTransaction invalidates all marks.
+func (s *SequenceState) EndTransaction() {
+	clear(s.undo)
+	s.undo = s.undo[:0]
 }
 
 // reserve allocates values for this session: enough for the given number of rows, rounded up to a multiple of CACHE.
 func (s *SequenceState) reserve(ctx context.Context, q *Sequence, r *reserved, rows int64) error {
-	r.version, r.left = q.Version, 0
+	r.version, r.left, r.returned = q.Version, 0, false
 	cache := max(q.Cache, 1)
 	count := cache * max((rows+cache-1)/cache, 1)
 	if count <= 0 || count > math.MaxInt32 {
@@ -309,7 +339,6 @@ func (s *SequenceState) Set(ctx context.Context, q *Sequence, value int64, calle
 		return pgerror.Newf(pgerror.NumericValueOutOfRange,
 			"setval: value %d is out of bounds for sequence %q (%d..%d)", value, q.Name, q.Min, q.Max)
 	}
-	s.irreversible = true
 	counter := value - q.Base
 	if counter != q.counterOf(value) {
 		return counterOverflow(q)
@@ -340,8 +369,11 @@ func (s *SequenceState) AdvancePast(ctx context.Context, q *Sequence, value int6
 	if q.Increment < 0 || value < q.Min {
 		return nil
 	}
-	s.irreversible = true
-	if r := s.cached[q.ID]; r != nil && r.left > 0 && r.next <= value {
+	r := s.cached[q.ID]
+	if r != nil {
+		r.run = 0 // The values so far no longer adjoin the block.
+	}
+	if r != nil && r.left > 0 && r.next <= value {
 		passed := min((value-r.next)/q.Increment+1, r.left)
 		r.next, r.left = r.next+passed*q.Increment, r.left-passed
 	}
@@ -400,7 +432,7 @@ func (s *SequenceState) storeMark(ctx context.Context, q *Sequence, at position)
 }
 
 // Discard implements DISCARD SEQUENCES.
-func (s *SequenceState) Discard() { s.cached, s.last, s.irreversible = map[ID]*reserved{}, 0, true }
+func (s *SequenceState) Discard() { s.cached, s.last = map[ID]*reserved{}, 0 }
 
 func (s *SequenceState) send(ctx context.Context, r kvpb.Request) (*kvpb.Response, error) {
 	response, err := s.sender.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{r}})

@@ -19,6 +19,8 @@ type tableHold struct {
 	modes modeSet
 	// upgrade is the strong mode for which LockTable is waiting, or 0.
 	upgrade TableMode
+	// reserved is the mode in modes that EndReservations releases, or 0.
+	reserved TableMode
 	// first is the descriptor's version when the transaction began to use the table, and written is its version when
 	// the transaction began to write to it. Each is 0 until then. A schema change that has committed version v waits
 	// for the transactions whose versions here are below v.

@@ -195,7 +195,7 @@ func (x *Transaction) granted(u TableUse) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	h := x.hold(u.ID)
-	h.modes = h.modes.with(u.Mode)
+	h.modes, h.reserved = h.modes.with(u.Mode), 0
 }
 
 // Locks returns the table locks that x holds, and the one that it requested last. It is safe for concurrent use.

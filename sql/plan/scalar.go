@@ -68,10 +68,9 @@ func InternalCall(name string, volatility byte, t *types.T, arguments []Scalar, 
 		ts[i] = a.Type()
 	}
 	function := &types.Overload{Name: name, Args: ts, Return: t, Volatility: volatility, CalledOnNull: true, Eval: eval}
-	return &Call{
-		Function:  &types.Bound{Overload: function, Args: ts, Return: t, CalledOnNull: true, Eval: eval},
-		Arguments: arguments,
-	}
+	bound := &types.Bound{Overload: function, Args: ts, Return: t, CalledOnNull: true, Eval: eval}
+	bound.CountIrreversibleCalls()
+	return &Call{Function: bound, Arguments: arguments}
 }
 
 // Cast converts Input to another type, including its modifiers.

@@ -1,6 +1,11 @@
 package types
 
-import "github.com/cairndb/cairn/sql/pgerror"
+import (
+	"maps"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+)
 
 // CairnSchema qualifies the names of Cairn's own functions, which PostgreSQL does not have. It is not a schema of the
 // catalog, so users may create a schema of the same name.
@@ -52,6 +57,11 @@ var cairnFunctions = map[string][]*Overload{
 
 // RegisterCairnFunction adds a function to CairnSchema. It may be called only during package initialization.
 func RegisterCairnFunction(f *Overload) { cairnFunctions[f.Name] = append(cairnFunctions[f.Name], f) }
+
+// AllCairnFunctions returns the functions of CairnSchema, in no particular order.
+func AllCairnFunctions() []*Overload {
+	return slices.Concat(slices.Collect(maps.Values(cairnFunctions))...)
+}
 
 // CairnFunctions returns the overloads of the function with a name in CairnSchema, or nil if there is none.
 func CairnFunctions(name string) []*Overload { return cairnFunctions[name] }

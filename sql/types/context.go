@@ -3,6 +3,7 @@ package types
 import (
 	"context"
 	"math/rand/v2"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/sql/charset"
@@ -35,7 +36,11 @@ type Context struct {
 	ByteaEscape bool
 	// ClientEncoding is the setting client_encoding. Nil means UTF8. Datums are always in UTF-8.
 	ClientEncoding *charset.Encoding
-	Random         *rand.Rand // nil for the process-wide source
+	// Random is the generator that setseed has started, or nil for the process-wide one.
+	Random *rand.PCG
+	// Irreversible counts the calls after which the statement must not be retried (see Overload.PreventsRetry). It may
+	// be nil.
+	Irreversible *atomic.Int64
 	// session gives functions access to the SQL session. Read it through Session, because a call that runs in the
 	// background must attach to the session first. background identifies such a call (see guard.go), and is set only in
 	// that call's own copy of the Context.

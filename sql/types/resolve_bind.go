@@ -62,6 +62,7 @@ func bind(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 // addGuard wraps the call's implementation in a guard (see guard.go), which limits its memory and lets it be canceled
 // when the arguments are large.
 func (b *Bound) addGuard() {
+	b.CountIrreversibleCalls()
 	if b.RunsQueries {
 		return // It must stay on the session's goroutine.
 	}

@@ -167,6 +167,7 @@ var brokenRules = []brokenRule{
 	{faultinject.WritesCheckDeferredReads, busy(1, lists)},
 	{faultinject.SharedReadsAreRecorded, busy(3, sqlBank)},
 	{faultinject.ReplayComparesResults, busy(1, sqlBank)},
+	{faultinject.RetriesDrawNewValues, moment(busy(1, ledger))},
 	{faultinject.DeferredChecksAreSent, busy(1, constraints)},
 	{faultinject.CachedScansAreChecked, busy(1, sqlBank)},
 	{faultinject.IntentsHoldBackResolved, hard(changes, nemesis.Split, nemesis.Transfer, nemesis.Kill, nemesis.Stop)},
@@ -189,6 +190,7 @@ func tiny(s Scenario) Scenario {
 	return s
 }
 
+func ledger() workload.Workload  { return &workload.Ledger{} }
 func changes() workload.Workload { return &workload.Changes{} }
 
 // breakVariable is the environment variable that tells a child process which rule to break.

@@ -119,6 +119,10 @@ var scenarios = []Scenario{
 		Think: 40 * time.Millisecond, Plan: everything,
 	},
 	{
+		Name: "ledger, one node", Nodes: 1, Workloads: ledgers, Clients: 9, For: 500 * time.Millisecond,
+		Think: 3 * time.Millisecond,
+	},
+	{
 		Name: "incremental views, one node", Nodes: 1, Workloads: busyViews, Clients: 9, For: 500 * time.Millisecond,
 		Think: 3 * time.Millisecond,
 	},
@@ -194,6 +198,8 @@ func mixedSQL() []workload.Workload {
 func thePast() []workload.Workload { return []workload.Workload{&workload.Past{}} }
 
 func triggers() []workload.Workload { return []workload.Workload{&workload.Triggers{}} }
+
+func ledgers() []workload.Workload { return []workload.Workload{&workload.Ledger{}} }
 
 func busyViews() []workload.Workload { return []workload.Workload{&workload.Views{}} }
 

@@ -121,6 +121,7 @@ func TestMigrate(t *testing.T) {
 		CREATE FUNCTION audited() RETURNS int8 LANGUAGE sql AS 'SELECT count(*) FROM audit';
 		CREATE MATERIALIZED VIEW audits AS SELECT audited();
 		ALTER TABLE legacy OWNER TO app; ALTER TABLE legacy ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+		ALTER DATABASE postgres SET default_transaction_isolation = 'REPEATABLE READ';
 		ALTER DATABASE postgres SET timezone = 'Asia/Tokyo'`)
 	target := admin.create(t, "shop")
 	m := migration{t, strings.Replace(source.url, "postgres@", "postgres:"+secret+"@", 1), target.url}
@@ -170,6 +171,7 @@ func TestMigrate(t *testing.T) {
 	}
 
 	m.expect(true, "defaults for TimeZone are not migrated", "--cutover", "--no-owner")
+	connect(t, target.url).expect("SHOW default_transaction_isolation", "repeatable read")
 	target.expect("TABLE audits; SELECT tgenabled FROM pg_trigger WHERE tgname = 'log'", "1;A")
 	target.expect(`INSERT INTO orders (item) VALUES (1) RETURNING id; SELECT nextval('unused'); TABLE totals;
 		SELECT obj_description(oid, 'pg_constraint') FROM pg_constraint
@@ -195,5 +197,5 @@ func TestMigrateStopsAtPermanentError(t *testing.T) {
 	source.query("INSERT INTO t VALUES (2)")
 	m.expect(false, "Remove the cause and run this command again", "--cutover")
 	target.query("ALTER TABLE t DROP CONSTRAINT two")
-	m.expect(true, "The migration is complete", "--cutover")
+	m.expect(true, "is now READ COMMITTED, as on PostgreSQL", "--cutover")
 }

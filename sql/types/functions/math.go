@@ -105,7 +105,7 @@ func defineMath(d definitions) {
 			return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue,
 				"setseed parameter %s is out of allowed range [-1,1]", types.AppendText(nil, ctx, types.Float8, a[0]))
 		}
-		ctx.Random = rand.New(rand.NewPCG(math.Float64bits(seed), 0x9e3779b97f4a7c15))
+		ctx.Random = rand.NewPCG(math.Float64bits(seed), 0x9e3779b97f4a7c15)
 		return types.Datum{}, nil
 	})
 	defineBuckets(d)
@@ -113,7 +113,7 @@ func defineMath(d definitions) {
 
 func randomFloat(ctx *types.Context) float64 {
 	if ctx.Random != nil {
-		return ctx.Random.Float64()
+		return rand.New(ctx.Random).Float64()
 	}
 	return rand.Float64()
 }
