@@ -593,7 +593,9 @@ func (r *Router) sendParts(
 // appendResponse adds the next range's response to the combined response of a request.
 func appendResponse(to, next *kvpb.Response) {
 	rows, numKeys, found, resume := to.Rows, to.NumKeys, to.Found, to.Resume
+	revisions := append(to.Revisions, next.Revisions...)
 	*to = *next
+	to.Revisions = revisions
 	if resume != nil {
 		// An earlier range stopped early, so everything after it must be visited again.
 		to.Resume = resume

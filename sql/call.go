@@ -22,7 +22,7 @@ func (s *Session) beginRoutineStatement(ctx context.Context) (mayCommit bool, _ 
 	}
 	s.tx.statements++
 	s.dialect.setStrict(true)
-	if s.tx.readOnly {
+	if s.tx.readOnly || s.tx.rechecks() {
 		if err := s.tx.takeCertainSnapshot(ctx); err != nil {
 			return false, err
 		}

@@ -243,12 +243,15 @@ func (s *Session) subtransaction(ctx context.Context, run func() error) (caught 
 //
 // A statement of a VOLATILE routine sees everything that the transaction has done, and at READ COMMITTED takes a new
 // snapshot. A STABLE or IMMUTABLE function sees what the statement that called it sees.
-func (s *Session) nestedView() *txn.View {
-	if !s.calls.top().readOnly {
-		s.step()
-		return nil
+func (s *Session) nestedView(ctx context.Context) (*txn.View, error) {
+	if s.calls.top().readOnly {
+		return s.viewOfCall(s.calls.depth - 1), nil
 	}
-	return s.viewOfCall(s.calls.depth - 1)
+	s.step()
+	if s.tx.rechecks() { // This passes the clock barrier at most once for each statement of the client.
+		return nil, s.tx.kv.RemoveUncertainty(ctx)
+	}
+	return nil, nil
 }
 
 // viewOfCall returns the read view of the read-only call at the given depth.
@@ -306,7 +309,8 @@ func (s *Session) routineNotice(severity string, e *pgerror.Error) error {
 	}
 	s.notice(severity, e)
 	s.calls.noticed = true
-	if s.client.Full() || s.tx.continued {
+	// At READ COMMITTED, only the first statement of a block can be retried.
+	if s.client.Full() || s.tx.continued || s.tx.state == inBlock && s.tx.statements > 1 && s.tx.rechecks() {
 		return s.client.Flush()
 	}
 	s.client.SendNoticesWithin(noticeDelay)

@@ -21,7 +21,6 @@
 //
 //   - An implicit transaction, or the first statement of a block, is retried after a retryable error such as a
 //     serialization failure. That includes a pipeline of several statements before one Sync.
-//   - A READ COMMITTED statement is retried with a new snapshot if a row that it needs has changed.
 //   - A statement that requests a strong table lock is retried if its place in the lock queue caused a deadlock.
 //
 // Every retry and every rollback restores the session with the one list of its parts in rewind.go.

@@ -35,11 +35,7 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 		}
 	}
 	p.columns = p.prepared.columns
-	plannedFor := s.customPlan
-	if p.limited && s.tx.mayRetryLockingRead(p) {
-		plannedFor = s.planAsCursor
-	}
-	custom, err := plannedFor(ctx, p)
+	custom, err := s.customPlan(ctx, p)
 	if err != nil {
 		return err
 	}
@@ -174,13 +170,6 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 	if err := p.open(ctx); err != nil {
 		return false, err
 	}
-	if limit == 0 && !p.done && p.batch == nil && s.tx.mayRetryLockingRead(p) {
-		p.running = true
-		err := p.query.ReadAhead(ctx, maxReadAhead)
-		if p.running = false; err != nil {
-			return false, err
-		}
-	}
 	for !p.done {
 		if p.batch == nil {
 			if err := p.nextBatch(ctx); err != nil {
@@ -240,11 +229,6 @@ func (s *Session) finishPortal(ctx context.Context, p *portal) error {
 	}
 	return s.tx.kv.CheckCanCommit(ctx)
 }
-
-// maxReadAhead is how many bytes of rows a locking query (SELECT … FOR UPDATE) at READ COMMITTED reads and locks before
-// it sends the first row to the client. As long as it has sent none, it can be retried with a new snapshot if it meets
-// a concurrently updated row.
-const maxReadAhead = 16 << 20
 
 // execCallbacks holds the method values that fillEnv passes to the executor. They are created once per session, because
 // each one is an allocation.

@@ -204,7 +204,7 @@ func (s *Session) runWithStatistics(
 	if err := s.tx.checkPlanWritable(ctx, plan, tagNames[plan.Tag]); err != nil {
 		return nil, err
 	}
-	if plan.ReadOnly || s.tx.readOnly {
+	if plan.ReadOnly || s.tx.readOnly || s.tx.rechecks() {
 		if err := s.tx.takeCertainSnapshot(ctx); err != nil {
 			return nil, err
 		}

@@ -531,16 +531,11 @@ func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (susp
 	}
 	if !p.started {
 		p.limited, p.ofClient = limit > 0, true
-		err = s.withStatementRetry(ctx, func() { s.portals.reset(p) }, func() (err error) {
-			if err := s.startPortal(ctx, p); err != nil {
-				return err
-			}
-			suspended, err = s.runPortal(ctx, p, limit)
-			return err
-		})
-	} else {
-		suspended, err = s.runPortal(ctx, p, limit)
+		if err := s.startPortal(ctx, p); err != nil {
+			return false, err
+		}
 	}
+	suspended, err = s.runPortal(ctx, p, limit)
 	if err != nil {
 		return false, err
 	}

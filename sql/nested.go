@@ -300,33 +300,15 @@ func (s *Session) checkNestedWrites(ctx context.Context, n parser.Node, c *cache
 	return s.tx.checkPlanWritable(ctx, p, writingName(n, p))
 }
 
-// runPlanned runs a query or a DML statement. At READ COMMITTED it retries just this statement after a concurrent
-// update, unless it has already passed on a row.
+// runPlanned runs a query or a DML statement.
 func (n *nestedStatement) runPlanned(
 	ctx context.Context, statement *parser.Statement, v bind.Variables, want *types.T, limit int64, emit plpgsql.Emit,
 ) (result plpgsql.Result, err error) {
 	s := n.session
-	if s.calls.top().readOnly {
-		return n.runPlannedOnce(ctx, statement, v, want, limit, emit)
+	view, err := s.nestedView(ctx)
+	if err != nil {
+		return result, err
 	}
-	var late error
-	err = s.withStatementRetry(ctx, func() {}, func() (err error) {
-		if result, err = n.runPlannedOnce(ctx, statement, v, want, limit, emit); result.Count > 0 && emit != nil {
-			late, err = err, nil
-		}
-		return err
-	})
-	if late != nil {
-		err = late
-	}
-	return result, err
-}
-
-func (n *nestedStatement) runPlannedOnce(
-	ctx context.Context, statement *parser.Statement, v bind.Variables, want *types.T, limit int64, emit plpgsql.Emit,
-) (result plpgsql.Result, err error) {
-	s := n.session
-	view := s.nestedView()
 	p, err := n.ensurePlan(ctx, statement.AST, v, want)
 	if err != nil {
 		return result, err
@@ -374,11 +356,6 @@ func (e *execution) read(
 	q.Expect(limit)
 	if err := q.Open(ctx); err != nil {
 		return 0, err
-	}
-	if limit == 0 && emit != nil && !p.cached.plan.ReadOnly && e.env.Isolation.IsWeak() {
-		if err := q.ReadAhead(ctx, maxReadAhead); err != nil {
-			return 0, err
-		}
 	}
 	for limit == 0 || count < limit {
 		b, err := q.Next(ctx)

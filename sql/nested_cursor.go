@@ -98,12 +98,15 @@ func (n *nestedStatement) openQuery(
 	if err := checkCursorOptions(declare); err != nil {
 		return nil, err
 	}
-	// A query that locks rows needs a cursor's plan, because it cannot be retried after a concurrent update.
+	// WHERE CURRENT OF can refer to the rows of a query that locks them, which therefore needs a cursor's plan.
 	planned := parser.Node(query)
 	if q, ok := query.(*parser.Select); o.Updatable || ok && len(q.Locks) > 0 {
 		planned = declare
 	}
-	view := s.nestedView()
+	view, err := s.nestedView(ctx)
+	if err != nil {
+		return nil, err
+	}
 	p, err := n.ensurePlan(ctx, planned, v, nil)
 	if err != nil {
 		return nil, err

@@ -76,7 +76,7 @@ func (p *nestedPlan) suits(s *Session) bool {
 		}
 	}
 	return (made.settings == now.settings && made.temporary == now.temporary || c.names == s.planNames()) &&
-		s.server.statisticsAreCurrent(c)
+		c.suitsIsolation(&s.tx) && s.server.statisticsAreCurrent(c)
 }
 
 // sameVariableType reports whether a plan for values of one type serves for those of the other.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
@@ -25,8 +26,10 @@ import (
 // cachedPlan is an entry of the plan cache: a plan and the conditions under which it is valid. Sessions share it, so
 // only its atomic fields may change.
 type cachedPlan struct {
-	plan   *plan.Plan
-	tables []*catalog.Table
+	// rechecks is set if the plan was made at READ COMMITTED. readsOnce is exec.ReadsOnce.
+	rechecks, readsOnce bool
+	plan                *plan.Plan
+	tables              []*catalog.Table
 	// footprint keeps the plan valid beyond plan.Epoch while only other relations change. It may be nil.
 	footprint *catalog.Footprint
 	// call is set for a CALL statement, whose plan computes the procedure's arguments.
@@ -161,7 +164,7 @@ func (s *Session) planContext(
 		ParseExpression: s.parseExpression, Rights: s.rightsOf, Disabled: s.settings.current.Disabled,
 		CurrentKey: s.currentKey, Variable: s.dialect.variable, List: s.dialect.list,
 		Substitution: s.frame.substitution, Trigger: s.triggerOfStatement(), Unlocked: s.tx.catalog.Unlocked(),
-		DisabledRewrites: s.settings.current.DisabledRewrites, Distrusts: s.distrusts,
+		DisabledRewrites: s.settings.current.DisabledRewrites, Distrusts: s.distrusts, Rechecks: s.tx.rechecks(),
 	}
 }
 
@@ -254,7 +257,8 @@ func (s *Session) buildParameterizedPlan(
 
 // newCachedPlan records the session state on which a new plan depends.
 func (s *Session) newCachedPlan(built *plan.Plan) *cachedPlan {
-	c := &cachedPlan{plan: built, names: s.planNames()}
+	c := &cachedPlan{plan: built, names: s.planNames(), rechecks: s.tx.rechecks()}
+	c.readsOnce = exec.ReadsOnce(built)
 	for _, name := range built.Settings {
 		c.settings = append(c.settings, s.settings.value(name))
 	}
@@ -301,7 +305,15 @@ func (s *Session) bindingIsCurrent(c *cachedPlan) bool {
 			return false
 		}
 	}
-	return s.settings.names == c.names
+	return s.settings.names == c.names && c.suitsIsolation(&s.tx)
+}
+
+// rechecks reports whether the transaction needs plans for READ COMMITTED. See plan.LockRows.
+func (tx *transaction) rechecks() bool { return isolationLevel(tx.isolation) == kvpb.ReadCommitted }
+
+// suitsIsolation reports whether the plan can run at the isolation level of tx.
+func (c *cachedPlan) suitsIsolation(tx *transaction) bool {
+	return c.plan.ReadOnly || c.rechecks == tx.rechecks()
 }
 
 // describe binds a statement without planning it, and returns its result columns and parameter types. As in
@@ -353,7 +365,10 @@ func (s *Session) ensurePlan(ctx context.Context, p *prepared) error {
 			return err
 		}
 	}
-	key := planKey{text: p.cacheText(), dialect: p.syntax, names: s.settings.names, types: typesKey(p.declared)}
+	key := planKey{
+		text: p.cacheText(), dialect: p.syntax, names: s.settings.names, types: typesKey(p.declared),
+		rechecks: s.tx.rechecks(),
+	}
 	if c := s.server.plans.get(key); c != nil && s.planIsValid(c) && p.firstLiterals == nil {
 		if ok, err := s.tx.catalog.LockStatementTables(ctx, c.tables, c.uses); err != nil {
 			return err
@@ -429,37 +444,6 @@ func (s *Session) samePlan(ctx context.Context, a, b *plan.Plan) bool {
 	return err == nil && slices.Equal(first, second)
 }
 
-// planAsCursor returns the operators for a SELECT … FOR UPDATE at READ COMMITTED whose rows the client fetches in
-// parts, with a row limit in Execute. Once it has returned rows, it cannot be retried when it meets a concurrently
-// updated row. It is therefore planned like a cursor, which re-evaluates the query for just that row (see
-// plan.LockRows.Recheck).
-func (s *Session) planAsCursor(ctx context.Context, p *portal) (*exec.Prepared, error) {
-	query, ok := p.prepared.statement.AST.(*parser.Select)
-	if !ok || len(query.Locks) == 0 || p.prepared.template != nil {
-		return s.customPlan(ctx, p)
-	}
-	c := p.prepared.cursorPlan
-	if !s.planIsValid(c) {
-		// This path is common, because drivers also set a row limit just to fetch a single row. The cursor plan is
-		// therefore cached, unless the best plan depends on the parameter values.
-		var values []types.Datum
-		if p.prepared.cached.plan.ParameterSensitive {
-			values = p.parameters
-		}
-		var err error
-		declare := &parser.DeclareCursor{Query: query}
-		if c, err = s.buildParameterizedPlan(
-			ctx, declare, p.prepared.text, p.prepared.parameters, nil, values, p.prepared.firstLiterals,
-		); err != nil {
-			return nil, err
-		}
-		if values == nil {
-			p.prepared.cursorPlan = c
-		}
-	}
-	return exec.Prepare(c.plan)
-}
-
 // resultColumns returns the columns that the client sees, or nil if the plan returns no rows.
 func resultColumns(p *plan.Plan) []plan.ResultColumn {
 	if len(p.Columns) == 0 && p.Tag != plan.TagSelect {
@@ -495,4 +479,6 @@ type planKey struct {
 	dialect syntax
 	names   planNames
 	types   string
+	// rechecks is cachedPlan.rechecks.
+	rechecks bool
 }

@@ -43,8 +43,6 @@ type prepared struct {
 	discarded  bool           // DISCARD PLANS has run since cached was set
 	executable *exec.Prepared // the operators of cached
 	busy       bool           // a portal is using executable
-	// cursorPlan caches the plan for fetching the rows of a locking query in parts; see planAsCursor.
-	cursorPlan *cachedPlan
 
 	// kept is set while preparedStatements holds the statement, either by name or in its cache of simple queries.
 	//
@@ -206,7 +204,7 @@ func (ps *preparedStatements) trimIdle(caches *types.Account) {
 func (ps *preparedStatements) discardPlans() {
 	for _, p := range ps.byName {
 		if !p.busy {
-			p.executable, p.cursorPlan = nil, nil
+			p.executable = nil
 		}
 		// A portal may be running the statement, if DISCARD comes from a function, so its plan is only marked as stale.
 		p.discarded = true

@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/txn"
@@ -164,47 +163,6 @@ func (s *Session) renewTimes() {
 	s.types.TransactionTime, s.types.StatementTime = now, now
 	if s.tx.asOf.IsEmpty() {
 		s.types.ExpiryTime = now
-	}
-}
-
-// maxStatementRetries limits the retries of one READ COMMITTED statement.
-const maxStatementRetries = 10_000
-
-// withStatementRetry runs a statement. At READ COMMITTED it retries the statement if a row that it wants to change or
-// lock has changed since its snapshot, provided that none of its output has been sent. A retry takes a new snapshot and
-// keeps the locks acquired so far. This replaces PostgreSQL's re-evaluation of single rows (EvalPlanQual). stop is
-// called to clean up after each attempt that is retried.
-func (s *Session) withStatementRetry(ctx context.Context, stop func(), run func() error) error {
-	if isolationLevel(s.tx.isolation) != kvpb.ReadCommitted || s.tx.state == failedBlock {
-		return run()
-	}
-	s.ensureTxn()
-	mark, statements, advisory := s.client.Mark(), s.tx.statements, s.advisory.serial
-	before, notifications := s.tx.kv.Savepoint(), s.notifications.mark()
-	schema, constraints := s.tx.catalog.Savepoint(), s.tx.deferred.Savepoint()
-	settings, portals, largeObjects := s.settings.snapshot(), s.portals.serial, s.tx.largeObjects
-	irreversible := s.tx.irreversible.Load()
-	for attempt := 0; ; attempt++ {
-		err := run()
-		if err == nil || ctx.Err() != nil || attempt == maxStatementRetries || s.tx.kv == nil ||
-			s.tx.irreversible.Load() > irreversible || !s.tx.kv.CanRestartStatement(err) || !s.client.Rewind(mark) {
-			return err
-		}
-		stop()
-		s.observer.execution.Retries++
-		if err := backoff(ctx, attempt); err != nil {
-			return err
-		}
-		s.advisory.releaseSince(advisory, true)
-		s.tx.statements, s.tx.retried, s.tx.largeObjects = statements, true, largeObjects
-		// The functions that the statement has called may have opened cursors and changed settings.
-		s.portals.closeIf(func(p *portal) bool { return p.serial > portals })
-		s.settings.rewind(settings)
-		s.applySettings()
-		s.tx.kv.RestartStatement(before)
-		s.tx.catalog.RollbackTo(schema)
-		s.notifications.rollbackTo(notifications)
-		s.tx.deferred.RollbackTo(constraints)
 	}
 }
 

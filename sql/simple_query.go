@@ -199,14 +199,10 @@ func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) (Com
 			p.cached, p.executable = nil, nil
 		}
 	}()
-	err := s.withStatementRetry(ctx, func() { s.portals.reset(portal) }, func() error {
-		if err := s.startAnnounced(ctx, portal, func(c []plan.ResultColumn) { s.client.Columns(c, nil) }); err != nil {
-			return err
-		}
-		_, err := s.runPortal(ctx, portal, 0)
-		return err
-	})
-	if err != nil {
+	if err := s.startAnnounced(ctx, portal, func(c []plan.ResultColumn) { s.client.Columns(c, nil) }); err != nil {
+		return CommandTag{}, err
+	}
+	if _, err := s.runPortal(ctx, portal, 0); err != nil {
 		return CommandTag{}, err
 	}
 	return portal.tag(), s.endAsOf(ctx, p)

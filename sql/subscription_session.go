@@ -88,12 +88,10 @@ func (s *subscriptionSession) setOrigin(origin hlc.Timestamp) {
 
 func (s *subscriptionSession) Do(fn func(context.Context, *catalog.Transaction, *types.Context) error) error {
 	return s.runExtended("logical replication", func(ctx context.Context) error {
-		return s.withStatementRetry(ctx, func() {}, func() error {
-			if err := s.beginStatement(ctx); err != nil {
-				return err
-			}
-			return fn(ctx, s.tx.catalog, &s.types)
-		})
+		if err := s.beginStatement(ctx); err != nil {
+			return err
+		}
+		return fn(ctx, s.tx.catalog, &s.types)
 	})
 }
 

@@ -18,6 +18,9 @@ import (
 //
 // The second way usually costs nothing, so a statement uses it if it has a snapshot of its own and a small estimated
 // result. If the result outgrows the connection's buffer after all, the statement is retried before any of it is sent.
+//
+// At READ COMMITTED, no statement may fail because of uncertainty, and only a whole transaction can be retried. So
+// every other statement takes the barrier, unless it reads its snapshot only once, which can always be moved.
 
 // maxOptimisticRows is the largest estimated result for which a statement runs optimistically.
 const maxOptimisticRows = 1000
@@ -29,6 +32,12 @@ const maxOptimisticRows = 1000
 func (tx *transaction) guardAgainstUncertainty(ctx context.Context, p *portal) error {
 	c := p.prepared.cached
 	p.optimistic = false
+	if tx.rechecks() && p.cursor == nil && c.readsOnce {
+		return nil
+	}
+	if tx.rechecks() && !(c.plan.ReadOnly && !c.plan.CallsRoutines && tx.autoCommits()) {
+		return tx.takeCertainSnapshot(ctx)
+	}
 	if !c.plan.ReadOnly {
 		// A statement that writes or locks rows normally keeps its uncertainty interval. There are two exceptions. In a
 		// READ ONLY transaction it can write only temporary tables, so it is protected like a read. A locking query
@@ -38,7 +47,7 @@ func (tx *transaction) guardAgainstUncertainty(ctx context.Context, p *portal) e
 		}
 		return nil
 	}
-	ownSnapshot := tx.kv.Options().Isolation == kvpb.ReadCommitted || tx.autoCommits()
+	ownSnapshot := tx.autoCommits()
 	if ownSnapshot && len(c.tables) == 0 && !c.plan.CallsRoutines {
 		return nil
 	}
@@ -58,6 +67,9 @@ func (tx *transaction) guardAgainstUncertainty(ctx context.Context, p *portal) e
 // other nodes (see txn.Txn.RemoveUncertainty). It does nothing if the snapshot can no longer be changed because an
 // earlier statement has used it.
 func (tx *transaction) takeCertainSnapshot(ctx context.Context) error {
+	if tx.rechecks() && !tx.inRoutine && !tx.kv.CanTakeSnapshot() {
+		tx.kv.Step() // Only planning has used the statement's snapshot.
+	}
 	if !tx.kv.CanTakeSnapshot() {
 		return nil
 	}
@@ -119,11 +131,4 @@ func (s *Session) waitForSafeSnapshot(now hlc.Timestamp) hlc.Timestamp {
 			return at // The statement will fail because its context has ended.
 		}
 	}
-}
-
-// mayRetryLockingRead reports whether a portal is a READ COMMITTED query that locks rows, which other transactions may
-// have changed since its snapshot.
-func (tx *transaction) mayRetryLockingRead(p *portal) bool {
-	c := p.prepared.cached
-	return len(c.uses) > 0 && c.plan.Tag == plan.TagSelect && isolationLevel(tx.isolation) == kvpb.ReadCommitted
 }

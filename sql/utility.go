@@ -56,18 +56,11 @@ func (s *Session) runSessionStatement(
 	case *parser.Show:
 		return named("SHOW", s.runShow(n, out))
 	case *parser.Explain:
-		return named("EXPLAIN", s.withStatementRetry(ctx, func() {}, func() error {
-			return s.runExplain(ctx, n, p, parameters, out)
-		}))
+		return named("EXPLAIN", s.runExplain(ctx, n, p, parameters, out))
 	case *parser.Prepare:
 		return named("PREPARE", s.runPrepare(ctx, p, n))
 	case *parser.Execute:
-		var tag CommandTag
-		err := s.withStatementRetry(ctx, out.reset, func() (err error) {
-			tag, err = s.runExecute(ctx, n, out)
-			return err
-		})
-		return tag, err
+		return s.runExecute(ctx, n, out)
 	case *parser.Deallocate:
 		return named(s.prepared.runDeallocate(n))
 	case *parser.Discard:

@@ -173,4 +173,5 @@ func (t *Txn) endUncertainty() {
 	defer t.mu.Unlock()
 	c := t.changeLocked()
 	c.UncertaintyLimit = c.ReadTimestamp
+	t.certain = t.options.Isolation == kvpb.ReadCommitted
 }

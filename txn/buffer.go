@@ -23,6 +23,8 @@ type bufferedKey struct {
 	key      []byte
 	versions []bufferedValue
 	first    [1]bufferedValue // inline storage for the common case of one write
+	// trail lists the rows that have left the key. See kvpb.Departure.
+	trail []byte
 	// unchecked is set if the first write was an insertion whose check is deferred. See deferred_checks.go.
 	unchecked bool
 }
@@ -98,6 +100,14 @@ func (b *writeBuffer) put(key, value []byte, sequence, keepUpTo int32, weak bool
 	b.sizeBytes += len(value) + bufferedOverhead/2
 }
 
+// depart records that the last write of key, a deletion, has removed a row.
+func (b *writeBuffer) depart(key []byte, d kvpb.Departure) {
+	k := b.get(key)
+	b.sizeBytes -= len(k.trail)
+	k.trail = d.AppendTo(k.trail)
+	b.sizeBytes += len(k.trail)
+}
+
 // rollback discards all writes after a sequence number.
 func (b *writeBuffer) rollback(sequence int32) {
 	if b.empty() || b.newest <= sequence {
@@ -110,6 +120,11 @@ func (b *writeBuffer) rollback(sequence int32) {
 		for n > 0 && k.versions[n-1].sequence > sequence {
 			n--
 			b.sizeBytes -= len(k.versions[n].value)
+		}
+		if n < len(k.versions) {
+			b.sizeBytes -= len(k.trail)
+			k.trail = kvpb.FilterTrail(k.trail, func(departed int32) bool { return departed <= sequence })
+			b.sizeBytes += len(k.trail)
 		}
 		k.versions = k.versions[:n]
 		if n == 0 {
@@ -206,6 +221,7 @@ func (k *bufferedKey) appendWrites(requests []kvpb.Request, versions []bufferedV
 			Kind: kind, Lock: lock, Key: k.key, Value: v.value, Sequence: v.sequence,
 		})
 	}
+	requests[len(requests)-1].Trail = k.trail
 	return requests
 }
 

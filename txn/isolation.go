@@ -297,7 +297,9 @@ func (t *Txn) exchangeLatest(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.B
 			return nil, hlc.Timestamp{}, err
 		}
 		var movable bool
-		if to, movable = retryTimestamp(e); !movable || attempt == maxRefreshes {
+		to, movable = retryTimestamp(e)
+		// A ReadCommitted statement cannot be retried. Each attempt of a locking read locks another key.
+		if !movable || attempt >= maxRefreshes && t.options.Isolation != kvpb.ReadCommitted || ctx.Err() != nil {
 			return nil, hlc.Timestamp{}, err
 		}
 	}
@@ -325,27 +327,31 @@ func (t *Txn) BeginStatement() {
 	}
 	t.begun++
 	if t.options.Isolation == kvpb.ReadCommitted {
-		t.nextSnapshotLocked(hlc.Timestamp{})
+		t.certain = false
+		t.nextSnapshotLocked()
 	} else if t.begun == 1 && !t.sent && !t.pinned {
-		t.renewLocked(hlc.Timestamp{})
+		t.renewLocked()
 	}
 }
 
-// renewLocked takes a new snapshot at or above least.
-func (t *Txn) renewLocked(least hlc.Timestamp) {
+// renewLocked takes a new snapshot.
+func (t *Txn) renewLocked() {
 	now := t.db.config.Clock.Now()
 	c := t.txn
 	observed := c.ObservedTimestamps
 	if t.sent {
 		c = t.changeLocked()
 	}
-	c.ReadTimestamp = c.ReadTimestamp.Max(now).Max(least)
+	c.ReadTimestamp = c.ReadTimestamp.Max(now)
 	c.WriteTimestamp = c.WriteTimestamp.Max(c.ReadTimestamp)
 	if !t.sent && len(observed) == 1 {
 		observed[0].Timestamp = now
 		c.UncertaintyLimit = c.ReadTimestamp.Add(t.db.config.Clock.MaxOffset())
 	} else {
 		t.resetUncertainty(c, now)
+	}
+	if t.certain {
+		c.UncertaintyLimit = c.ReadTimestamp
 	}
 	t.reads.reset()
 }
@@ -362,30 +368,6 @@ func (t *Txn) Renew() {
 	}
 	untouched := t.buffer.empty() && !t.hasIntents && len(t.held.reads) == 0 && t.begun <= 1
 	if untouched || t.options.Isolation == kvpb.ReadCommitted {
-		t.renewLocked(hlc.Timestamp{})
+		t.renewLocked()
 	}
-}
-
-// CanRestartStatement reports whether a ReadCommitted statement that failed with
-// err may succeed after RestartStatement.
-func (t *Txn) CanRestartStatement(err error) bool {
-	if t.options.Isolation != kvpb.ReadCommitted || !IsRetryable(err) ||
-		errors.As(err, new(*kvpb.TransactionAbortedError)) {
-		return false
-	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.usableLocked() == nil
-}
-
-// RestartStatement undoes a statement's writes since s, which was taken after its BeginStatement, and takes a new
-// snapshot. The statement keeps its locks, so that each retry gets further.
-func (t *Txn) RestartStatement(s Savepoint) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.undoLocked(s.sequence)
-	t.held.rollback(s.mark)
-	t.readSequence = t.sequence
-	t.nextSnapshotLocked(t.restartAt)
-	t.restartAt = hlc.Timestamp{}
 }

@@ -64,7 +64,8 @@ func (t *Txn) sendWithRefresh(
 		if end := b.Requests[len(b.Requests)-1].EndTxn; end != nil && end.Commit && end.Prepare == nil {
 			end.Deadline = t.commitDeadlineLocked()
 		}
-		if t.options.StableSnapshot {
+		// A scan with Follows keeps the locks that it has taken before a wait, so it must then return the same rows.
+		if t.options.StableSnapshot || b.Follows && b.MaxKeys > 0 {
 			b.CanForwardReadTimestamp = false
 		}
 		t.sent = true
@@ -281,9 +282,7 @@ func (t *Txn) fail(err error) error {
 	defer t.mu.Unlock()
 	retry, ok := errors.AsType[*kvpb.TransactionRetryError](err)
 	if ok && t.options.Isolation == kvpb.ReadCommitted && retry.Reason != kvpb.RetryLockLost {
-		// Only the statement must be retried; see RestartStatement.
-		t.restartAt = t.restartAt.Max(retry.At)
-		return err
+		return err // Only the statement fails, because no other has used its snapshot.
 	}
 	t.failed = err
 	if ok && t.txn.WriteTimestamp.Less(retry.At) {

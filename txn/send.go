@@ -19,7 +19,8 @@ type Batch struct {
 	// Requests may be of the kinds Get, Scan, ReverseScan, Put, ConditionalPut, Delete, DeleteRange and Increment. Send
 	// sets their Sequence. Their keys and values are retained until the transaction ends and must not be modified.
 	// Reads do not see the batch's own writes, but conditional writes and increments do. A Delete is blind, so its
-	// response does not set Found.
+	// response does not set Found. A Delete with a Value that is not nil removes a row that other transactions may have
+	// to follow, and the Value is kvpb.Departure.Successor.
 	Requests    []kvpb.Request
 	Wait        kvpb.WaitPolicy
 	LockTimeout time.Duration
@@ -45,9 +46,9 @@ type Batch struct {
 	// one span from its first to its last key instead of key by key. It has no effect once the transaction has written
 	// or locked anything. See kvpb.Header.
 	Coarse bool
-	// VisibleOnly restricts locking reads to the keys that are visible in the snapshot. It, IgnoreUpdates and Probe
-	// are passed on in kvpb.Header, which describes them.
-	VisibleOnly, IgnoreUpdates, Probe bool
+	// VisibleOnly restricts locking reads to the keys that are visible in the snapshot. It, IgnoreUpdates, Follows
+	// and Probe are passed on in kvpb.Header, which describes them.
+	VisibleOnly, IgnoreUpdates, Follows, Probe bool
 	// Changes is passed on in kvpb.Header. AwaitsChanges makes a batch of non-locking Gets wait for the transactions
 	// that have locked the keys with Changes and LockUpdate, and see their outcome or fail as a locking read would.
 	Changes, AwaitsChanges bool
@@ -210,7 +211,7 @@ func classify(requests []kvpb.Request) requestKinds {
 func (b *Batch) header() kvpb.Header {
 	return kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout, MaxKeys: b.MaxKeys, TargetBytes: b.TargetBytes,
 		GetBytes: b.GetBytes, VisibleOnly: b.VisibleOnly, IgnoreUpdates: b.IgnoreUpdates, Probe: b.Probe,
-		Changes: b.Changes, AwaitsChanges: b.AwaitsChanges}
+		Changes: b.Changes, AwaitsChanges: b.AwaitsChanges, Follows: b.Follows}
 }
 
 // plan lists the requests of a batch that must be sent to the ranges.
@@ -657,6 +658,9 @@ func (t *Txn) writeLocked(q *kvpb.Request, a, from *kvpb.Response) error {
 	q.Sequence = t.sequence
 	t.buffer.put(q.Key, value, t.sequence, max(t.savepoint, t.readSequence),
 		q.Kind == kvpb.Put && q.Lock == kvpb.LockNoKeyUpdate)
+	if q.Kind == kvpb.Delete && q.Value != nil {
+		t.buffer.depart(q.Key, kvpb.Departure{Sequence: t.sequence, Successor: q.Value})
+	}
 	if unchecked {
 		t.buffer.get(q.Key).unchecked = true
 	}

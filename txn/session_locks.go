@@ -134,7 +134,7 @@ func (c *SessionLocks) Acquire(ctx context.Context, name []byte, o SessionLockOp
 		}
 	}
 	t.mu.Lock()
-	t.renewLocked(hlc.Timestamp{})
+	t.renewLocked()
 	t.sequence++
 	for i := range requests {
 		requests[i].Sequence = t.sequence

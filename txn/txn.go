@@ -111,8 +111,9 @@ type Txn struct {
 	sent bool
 	// begun counts the calls of BeginStatement.
 	begun int
-	// restartAt is the lowest timestamp at which a failed statement may be retried.
-	restartAt hlc.Timestamp
+	// certain is set once the client's current ReadCommitted statement has passed the clock barrier. The snapshots of
+	// its later steps then need no uncertainty interval either.
+	certain bool
 
 	// confirmed is the time of the last heartbeat that found the transaction pending.
 	confirmed hlc.Timestamp
@@ -211,7 +212,7 @@ func (t *Txn) Step() {
 	defer t.mu.Unlock()
 	t.stepping, t.readSequence = true, t.sequence
 	if t.options.Isolation == kvpb.ReadCommitted {
-		t.nextSnapshotLocked(hlc.Timestamp{})
+		t.nextSnapshotLocked()
 	}
 }
 
@@ -297,7 +298,7 @@ func (t *Txn) Restart() {
 	t.lockLog = lockLog{marks: t.lockLog.marks}
 	t.reads.reset()
 	t.dropCandidatesLocked()
-	t.held, t.sent, t.begun, t.restartAt, t.existenceReads = held{}, false, 0, hlc.Timestamp{}, nil
+	t.held, t.sent, t.begun, t.certain, t.existenceReads = held{}, false, 0, false, nil
 	if aborted {
 		// The aborted transaction's locks were released when the error occurred.
 		t.txn = new(kvpb.Transaction)

@@ -62,9 +62,8 @@ func (t *Txn) PinSnapshot() {
 	t.pinned = true
 }
 
-// nextSnapshotLocked gives a ReadCommitted transaction a new snapshot at or above least. Existing views keep the
-// previous one.
-func (t *Txn) nextSnapshotLocked(least hlc.Timestamp) {
+// nextSnapshotLocked gives a ReadCommitted transaction a new snapshot. Existing views keep the previous one.
+func (t *Txn) nextSnapshotLocked() {
 	if s := t.snapshot; s != nil {
 		*s = snapshot{t.txn.ReadTimestamp, t.txn.UncertaintyLimit, t.txn.ObservedTimestamps, t.reads}
 		t.snapshot = nil
@@ -73,7 +72,7 @@ func (t *Txn) nextSnapshotLocked(least hlc.Timestamp) {
 		t.sent = true
 	}
 	t.pinned = false
-	t.renewLocked(least)
+	t.renewLocked()
 }
 
 // earlierSnapshotLocked returns the snapshot that a batch reads at, or nil if that is the current one.
@@ -130,8 +129,13 @@ func (t *Txn) recordAt(s *snapshot, c *kvpb.Transaction, b *kvpb.BatchRequest, r
 	if s.timestamp != c.ReadTimestamp {
 		return false
 	}
-	if now := response.Txn; now != nil && len(now.ObservedTimestamps) > len(s.observed) {
-		s.observed = now.ObservedTimestamps
+	if now := response.Txn; now != nil {
+		if len(now.ObservedTimestamps) > len(s.observed) {
+			s.observed = now.ObservedTimestamps
+		}
+		if t.txn.WriteTimestamp.Less(now.WriteTimestamp) { // The batch has followed a row to a newer version.
+			t.changeLocked().WriteTimestamp = now.WriteTimestamp
+		}
 	}
 	for _, span := range readSpans(b.Requests, response.Responses, b.Coarse) {
 		s.reads.add(span)

@@ -278,6 +278,13 @@ type Header struct {
 	// its strength. An intent replaces a lock in memory unless that has a lower label, because such a lock must outlast
 	// a rollback of the write.
 	LockMark int32
+	// Follows, with VisibleOnly, makes a newer version no conflict for a locking read. The read returns the rows of its
+	// snapshot, and describes in Response.Revisions those that have changed since. It locks the rows that still have
+	// their keys, and forwards the write timestamp above the changes.
+	//
+	// A Get with RefreshFrom continues where a Revision has ended: it locks the row that came to Key at that timestamp
+	// and with the sequence number Delta, and returns only a Revision.
+	Follows bool
 }
 
 // Request is one operation of a batch. Key is always set, and EndKey is set for kinds that operate on a span. The
@@ -306,6 +313,8 @@ type Request struct {
 	Poll     *PollArgs
 	// Origins asks for the origin timestamps of versions.
 	Origins bool
+	// Trail lists the rows that have left Key since the transaction's previous request wrote it. See Departure.
+	Trail []byte
 	// Buffer is optional memory for the Rows of a Scan or ReverseScan that is served by the local node. The caller must
 	// not touch it until the response has arrived, and its next use invalidates the rows.
 	Buffer *Buffer
@@ -534,6 +543,20 @@ type Response struct {
 	Changes        *Changes
 	// Origin is TxnMeta.Origin of the version that a Get has found.
 	Origin hlc.Timestamp
+	// Revisions is set by a read with Header.Follows.
+	Revisions []Revision
+}
+
+// Revision says what other transactions have done to a row since a snapshot.
+type Revision struct {
+	Key []byte
+	// Value is the newest version of the row, or nil if the row has left Key.
+	Value []byte
+	// Successor is the key to which the row has gone, and is empty if it was deleted. Timestamp and Sequence are those of
+	// that write.
+	Successor []byte
+	Timestamp hlc.Timestamp
+	Sequence  int32
 }
 
 // Append appends the encoding of m to b.
@@ -586,6 +609,7 @@ func (m *Header) Append(b []byte) []byte {
 	b = wire.AppendString(b, 20, m.TraceParent)
 	b = wire.AppendTimestamp(b, 21, m.SkipAbove)
 	b = wire.AppendInt(b, 30, int64(m.LockMark))
+	b = wire.AppendBool(b, 31, m.Follows)
 	return b
 }
 
@@ -639,6 +663,8 @@ func (m *Header) Unmarshal(b []byte) error {
 			m.SkipAbove = d.Timestamp()
 		case 30:
 			m.LockMark = int32(d.Int())
+		case 31:
+			m.Follows = d.Bool()
 		}
 	}
 	return d.Err()
@@ -676,6 +702,7 @@ func (m *Request) Append(b []byte) []byte {
 		b = wire.AppendMessage(b, 17, m.Poll.Append)
 	}
 	b = wire.AppendBool(b, 18, m.Origins)
+	b = wire.AppendBytes(b, 30, m.Trail)
 	return b
 }
 
@@ -726,6 +753,8 @@ func (m *Request) Unmarshal(b []byte) error {
 			d.Check(m.Poll.Unmarshal(d.Bytes()))
 		case 18:
 			m.Origins = d.Bool()
+		case 30:
+			m.Trail = d.Bytes()
 		}
 	}
 	return d.Err()
@@ -1277,6 +1306,9 @@ func (m *Response) Append(b []byte) []byte {
 		b = wire.AppendMessage(b, 13, m.Changes.Append)
 	}
 	b = wire.AppendTimestamp(b, 14, m.Origin)
+	for i := range m.Revisions {
+		b = wire.AppendMessage(b, 30, m.Revisions[i].Append)
+	}
 	return b
 }
 
@@ -1320,6 +1352,39 @@ func (m *Response) Unmarshal(b []byte) error {
 			d.Check(m.Changes.Unmarshal(d.Bytes()))
 		case 14:
 			m.Origin = d.Timestamp()
+		case 30:
+			m.Revisions = append(m.Revisions, Revision{})
+			d.Check(m.Revisions[len(m.Revisions)-1].Unmarshal(d.Bytes()))
+		}
+	}
+	return d.Err()
+}
+
+// Append appends the encoding of m to b.
+func (m *Revision) Append(b []byte) []byte {
+	b = wire.AppendBytes(b, 1, m.Key)
+	b = wire.AppendBytes(b, 2, m.Value)
+	b = wire.AppendBytes(b, 3, m.Successor)
+	b = wire.AppendTimestamp(b, 4, m.Timestamp)
+	b = wire.AppendInt(b, 5, int64(m.Sequence))
+	return b
+}
+
+// Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
+func (m *Revision) Unmarshal(b []byte) error {
+	d := wire.NewDecoder(b)
+	for d.Next() {
+		switch d.Field() {
+		case 1:
+			m.Key = d.Bytes()
+		case 2:
+			m.Value = d.Bytes()
+		case 3:
+			m.Successor = d.Bytes()
+		case 4:
+			m.Timestamp = d.Timestamp()
+		case 5:
+			m.Sequence = int32(d.Int())
 		}
 	}
 	return d.Err()

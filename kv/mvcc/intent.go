@@ -2,6 +2,7 @@ package mvcc
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -97,6 +98,14 @@ func (i *Intent) written(sequence int32) (value []byte, ok bool) {
 		}
 	}
 	return nil, false
+}
+
+// keptTrail returns the intent's trail without the departures that have been rolled back to a savepoint.
+func (i *Intent) keptTrail(ignored []kvpb.SequenceRange) []byte {
+	if len(ignored) == 0 {
+		return slices.Clip(i.Trail)
+	}
+	return kvpb.FilterTrail(i.Trail, func(sequence int32) bool { return !isIgnored(sequence, ignored) })
 }
 
 func isIgnored(sequence int32, ignored []kvpb.SequenceRange) bool {

@@ -21,6 +21,8 @@ type Intent struct {
 	Weak bool
 	// earlier holds the transaction's earlier values of the key in this epoch, in ascending order of sequence number.
 	earlier []provisional
+	// Trail has the departures of all the transaction's writes to the key in this epoch. See kvpb.Departure.
+	Trail []byte
 }
 
 // Append appends the encoding of m to b.
@@ -32,6 +34,7 @@ func (m *Intent) Append(b []byte) []byte {
 	for i := range m.earlier {
 		b = wire.AppendMessage(b, 4, m.earlier[i].Append)
 	}
+	b = wire.AppendBytes(b, 6, m.Trail)
 	return b
 }
 
@@ -51,6 +54,8 @@ func (m *Intent) Unmarshal(b []byte) error {
 		case 4:
 			m.earlier = append(m.earlier, provisional{})
 			d.Check(m.earlier[len(m.earlier)-1].Unmarshal(d.Bytes()))
+		case 6:
+			m.Trail = d.Bytes()
 		}
 	}
 	return d.Err()

@@ -29,6 +29,7 @@ type settled struct {
 	at      hlc.Timestamp
 	local   hlc.Timestamp // as returned by decodeValue
 	origin  hlc.Timestamp
+	trail   []byte // see kvpb.Departure
 }
 
 // ReadThrough makes the reader treat the intents of transactions that e knows to have ended as if they were resolved.
@@ -59,7 +60,7 @@ func (i *Intent) settle(status kvpb.TxnStatus, ended *kvpb.TxnMeta, ignored []kv
 		ignored = nil
 	}
 	s.value, s.version = i.at(math.MaxInt32, ignored)
-	s.at, s.local, s.origin = ended.WriteTimestamp, i.Local, i.Txn.Origin
+	s.at, s.local, s.origin, s.trail = ended.WriteTimestamp, i.Local, i.Txn.Origin, i.keptTrail(ignored)
 	if s.at.LessEq(s.local) {
 		s.local = hlc.Timestamp{}
 	}

@@ -4,13 +4,15 @@ import (
 	"encoding/binary"
 	"errors"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // The stored value of a version is empty for a tombstone. Otherwise it begins with one of these tags. plainValue is
 // followed by the value. localValue is followed by a local timestamp of 12 bytes and the value. localDeletion is
 // followed by a local timestamp only. originValue and originDeletion are like the previous two, but have an origin
-// timestamp (kvpb.TxnMeta.Origin) after the local one, which may be zero.
+// timestamp (kvpb.TxnMeta.Origin) after the local one, which may be zero. trailPrefix is followed by the length of a
+// trail (kvpb.Departure), the trail, and one of the other encodings.
 //
 // The local timestamp is the leaseholder's clock reading before the intent was written. It is stored only if it is
 // below the version's timestamp, which happens if the transaction was pushed or was committed by a node with a faster
@@ -21,6 +23,7 @@ const (
 	localDeletion  = 3
 	originValue    = 4
 	originDeletion = 5
+	trailPrefix    = 6
 )
 
 const (
@@ -49,6 +52,28 @@ func appendValue(dst, value []byte, local, origin hlc.Timestamp) []byte {
 	return append(dst, value...)
 }
 
+// appendTrail appends the prefix for a version's trail. A tombstone needs none unless a row has gone to another key.
+func appendTrail(dst, trail []byte, tombstone bool) []byte {
+	for d := range kvpb.Departures(trail) {
+		if !tombstone || len(d.Successor) > 0 {
+			return append(binary.AppendUvarint(append(dst, trailPrefix), uint64(len(trail))), trail...)
+		}
+	}
+	return dst
+}
+
+// splitTrail separates the trail from the rest of an encoded value. It leaves a malformed prefix in place.
+func splitTrail(b []byte) (trail, rest []byte) {
+	if len(b) == 0 || b[0] != trailPrefix {
+		return nil, b
+	}
+	length, n := binary.Uvarint(b[1:])
+	if n <= 0 || length > uint64(len(b)-1-n) {
+		return nil, b
+	}
+	return b[1+n:][:length], b[1+n:][length:]
+}
+
 func appendTimestamp(dst []byte, ts hlc.Timestamp) []byte {
 	return binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(dst, uint64(ts.WallTime)), uint32(ts.Logical))
 }
@@ -64,6 +89,9 @@ func decodeValue(b []byte) (value []byte, local hlc.Timestamp, err error) {
 	}
 	if b[0] == plainValue {
 		return b[1:len(b):len(b)], local, nil
+	}
+	if _, rest := splitTrail(b); len(rest) < len(b) {
+		return decodeValue(rest)
 	}
 	header := localHeader
 	if b[0] >= originValue {
@@ -81,6 +109,7 @@ func decodeValue(b []byte) (value []byte, local hlc.Timestamp, err error) {
 // DecodeVersion decodes a value that a history scan with ReadOptions.Origins has returned. value is nil for a
 // tombstone, and otherwise aliases b. origin is empty unless the version was replicated from another database.
 func DecodeVersion(b []byte) (value []byte, origin hlc.Timestamp, err error) {
+	_, b = splitTrail(b)
 	if value, _, err = decodeValue(b); err == nil && len(b) > 0 && b[0] >= originValue {
 		origin = decodeTimestamp(b[localHeader:])
 	}
@@ -88,4 +117,7 @@ func DecodeVersion(b []byte) (value []byte, origin hlc.Timestamp, err error) {
 }
 
 // isLive reports whether an encoded value is not a tombstone.
-func isLive(b []byte) bool { return len(b) > 0 && b[0] != localDeletion && b[0] != originDeletion }
+func isLive(b []byte) bool {
+	_, b = splitTrail(b)
+	return len(b) > 0 && b[0] != localDeletion && b[0] != originDeletion
+}

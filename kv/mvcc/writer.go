@@ -35,6 +35,8 @@ type Writer struct {
 	Direct bool
 	// Weak is set if the writes do not change the key columns of their rows. See Intent.Weak.
 	Weak bool
+	// Trail is kvpb.Request.Trail of the next write.
+	Trail []byte
 	// Floor, if set, is the timestamp at which the transaction took an in-memory lock on the key. A newer version shows
 	// that the lock was lost. See kvpb.Put.
 	Floor hlc.Timestamp
@@ -260,19 +262,23 @@ func (w *Writer) DeleteRange(span kvpb.Span, o *ReadOptions, sequence int32) (Sc
 
 // write writes value over the state c that inspect returned. A nil value is a tombstone.
 func (w *Writer) write(key, value []byte, sequence int32, c *current) error {
+	trail := w.Trail
+	if c.own != nil && c.own.Txn.Epoch == w.Txn.Epoch && len(c.own.Trail) > 0 {
+		trail = append(c.own.keptTrail(w.Txn.IgnoredSeqNums), trail...)
+	}
 	if w.Txn == nil || w.Direct {
 		if c.own != nil {
 			if err := w.removeIntent(key); err != nil {
 				return err
 			}
 		}
-		v := settled{version: true, value: value, at: w.Timestamp}
+		v := settled{version: true, value: value, at: w.Timestamp, trail: trail}
 		if w.Txn != nil {
 			v.origin = w.Txn.Origin
 		}
 		return w.putVersion(key, &v, c.previous, c.here)
 	}
-	next := Intent{Txn: w.Txn.TxnMeta, Value: value, Local: w.Clock, Weak: w.Weak && value != nil}
+	next := Intent{Txn: w.Txn.TxnMeta, Value: value, Local: w.Clock, Weak: w.Weak && value != nil, Trail: trail}
 	next.Txn.Sequence, next.Txn.WriteTimestamp = sequence, w.Timestamp
 	if old := c.own; old != nil {
 		next.Txn.WriteTimestamp = w.Timestamp.Max(old.Txn.WriteTimestamp)
@@ -330,7 +336,7 @@ func (w *Writer) putVersion(key []byte, v *settled, p previous, replaces bool) e
 		invariants.Violated("the new version of %x at %s is not above the version at %s", key, v.at, p.at)
 	}
 	w.keyBuffer = engine.AppendVersion(w.keyBuffer[:0], key, v.at)
-	w.valueBuffer = appendValue(w.valueBuffer[:0], v.value, v.local, v.origin)
+	w.valueBuffer = appendValue(appendTrail(w.valueBuffer[:0], v.trail, v.value == nil), v.value, v.local, v.origin)
 	if !replaces {
 		w.Versions = append(w.Versions, Version{key, v.at})
 	}

@@ -251,8 +251,8 @@ func (x *execution) meetsLock(i int, err error) bool {
 }
 
 // lockAfterWriteTooOld locks a row for a locking read that failed because the row has a newer version. The transaction
-// retries after refreshing its reads or, at ReadCommitted, with a new statement snapshot. Without the lock, it could
-// find the row changed again on every retry. A Snapshot transaction cannot retry, so it gets no lock.
+// retries after refreshing its reads. Without the lock, it could find the row changed again on every retry. A Snapshot
+// transaction cannot retry, so it gets no lock.
 func (x *execution) lockAfterWriteTooOld(i int, err error) error {
 	r := &x.batch.Requests[i]
 	if x.txn == nil || x.txn.Isolation == kvpb.Snapshot || r.Lock == kvpb.LockNone || x.batch.Probe ||
@@ -787,7 +787,7 @@ func (x *execution) evaluateOnce() error {
 // evaluate evaluates one request of a batch with writes.
 func (x *execution) evaluate(i int) (err error) {
 	r, a, w := &x.batch.Requests[i], &x.answers[i], &x.writer
-	w.Weak = r.Lock == kvpb.LockNoKeyUpdate
+	w.Weak, w.Trail = r.Lock == kvpb.LockNoKeyUpdate, r.Trail
 	w.Floor = r.RefreshFrom
 	if isWrite(r.Kind) || r.Kind == kvpb.AddSSTable || r.Kind == kvpb.Backfill {
 		x.effects.written = append(x.effects.written, spanOf(r))

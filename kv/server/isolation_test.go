@@ -113,36 +113,32 @@ func TestReadersPushWeakWriters(t *testing.T) {
 	})
 }
 
-// TestStatementsStartAgain locks a row that has changed since the snapshot. A ReadCommitted statement gets the lock and
-// can be retried. A Snapshot transaction fails with the reason.
-func TestStatementsStartAgain(t *testing.T) {
+// TestLockingAChangedRow locks a row that has changed since the snapshot. That fails, unless the batch follows the row
+// to its newest version.
+func TestLockingAChangedRow(t *testing.T) {
 	atWeakLevels(t, func(w *weakTest) {
 		w.write("\x04a", "1")
 		w.write("\x04b", "1")
 		x := w.begin()
-		before := x.Savepoint()
 		w.send(x, lockingGet("\x04b", kvpb.LockNone))
 		w.write("\x04b", "2") // Prevent a refresh of the statement's reads.
 		w.write("\x04a", "2")
-		_, err := x.Send(w.ctx, &txn.Batch{Requests: []kvpb.Request{lockingGet("\x04a", kvpb.LockUpdate)}})
-		retry, ok := errors.AsType[*kvpb.TransactionRetryError](err)
-		if !ok || retry.Reason != kvpb.RetryUpdated {
-			w.t.Fatalf("got %v", err)
-		}
-		if again := x.CanRestartStatement(err); again != (w.level == kvpb.ReadCommitted) {
-			w.t.Fatalf("may start again: %t", again)
-		}
-		if w.level == kvpb.Snapshot {
+		follows := w.level == kvpb.ReadCommitted
+		got, err := x.Send(w.ctx, &txn.Batch{
+			Requests: []kvpb.Request{lockingGet("\x04a", kvpb.LockUpdate)}, VisibleOnly: true, Follows: follows,
+		})
+		if !follows {
+			if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); !ok || retry.Reason != kvpb.RetryUpdated {
+				w.t.Fatalf("got %v", err)
+			}
 			if err := x.Rollback(w.ctx); err != nil {
 				w.t.Error(err)
 			}
 			return
 		}
-		x.RestartStatement(before)
-		x.BeginStatement()
-		got := w.send(x, lockingGet("\x04b", kvpb.LockNone), lockingGet("\x04a", kvpb.LockUpdate))
-		if string(got[0].Value) != "2" || string(got[1].Value) != "2" {
-			w.t.Errorf("the second time: %q, %q", got[0].Value, got[1].Value)
+		if err != nil || string(got[0].Value) != "1" || len(got[0].Revisions) != 1 ||
+			string(got[0].Revisions[0].Value) != "2" {
+			w.t.Fatalf("got %+v, %v", got, err)
 		}
 		w.send(x, put("\x04a", "3"))
 		if err := x.Commit(w.ctx); err != nil {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // visibleOnly reports whether r is a locking read that concerns only the keys that its snapshot shows. See
@@ -18,11 +19,16 @@ func (x *execution) visibleOnly(r *kvpb.Request) bool {
 func (x *execution) lockVisible(i int) error {
 	r, a := &x.batch.Requests[i], &x.answers[i]
 	first := len(x.effects.locked)
-	err := x.read(i)
-	if errors.As(err, new(*kvpb.WriteTooOldError)) || errors.As(err, new(*kvpb.LockConflictError)) {
-		err = x.lockAfterReading(r, a)
-	} else if r.Kind == kvpb.Get && !a.Found {
-		x.effects.locked = x.effects.locked[:first]
+	var err error
+	if x.batch.Follows && r.Kind == kvpb.Get && !r.RefreshFrom.IsEmpty() {
+		_, err = x.follow(r, a, r.Key, r.RefreshFrom, int32(r.Delta))
+	} else {
+		err = x.read(i)
+		if errors.As(err, new(*kvpb.WriteTooOldError)) || errors.As(err, new(*kvpb.LockConflictError)) {
+			err = x.lockAfterReading(r, a)
+		} else if r.Kind == kvpb.Get && !a.Found {
+			x.effects.locked = x.effects.locked[:first]
+		}
 	}
 	if x.batch.Wait == kvpb.WaitSkip {
 		return err
@@ -34,10 +40,17 @@ func (x *execution) lockVisible(i int) error {
 		x.met = append(x.met[:0], key)
 		return true
 	}
-	for _, l := range x.effects.locked[first:] {
-		if meets(l.key) {
-			return errMetLock
+	for n := first; n < len(x.effects.locked); n++ {
+		if meets(x.effects.locked[n].key) {
+			x.effects.locked, err = x.effects.locked[:n], errMetLock
 		}
+	}
+	if x.batch.Follows && (err == errMetLock || errors.As(err, new(*kvpb.LockConflictError))) {
+		// Lock the earlier rows before waiting, as PostgreSQL does. A large batch then makes progress with each wait.
+		if err := x.meetStoredLocks(); err != nil {
+			return err
+		}
+		x.takeLocks()
 	}
 	if old, ok := errors.AsType[*kvpb.WriteTooOldError](err); ok && meets(old.Key) {
 		return errMetLock
@@ -50,8 +63,11 @@ func (x *execution) lockVisible(i int) error {
 func (x *execution) lockAfterReading(r *kvpb.Request, a *kvpb.Response) error {
 	plain := *r
 	plain.Lock, *a = kvpb.LockNone, kvpb.Response{}
-	lock := func(key []byte) (locked bool, err error) {
+	lock := func(key []byte) (returned bool, err error) {
 		value, _, err := x.reader.Get(key, x.readOptions(r))
+		if x.batch.Follows && errors.As(err, new(*kvpb.WriteTooOldError)) {
+			return x.follow(r, a, key, x.readAt, 0)
+		}
 		if old, ok := errors.AsType[*kvpb.WriteTooOldError](err); ok && r.Lock == kvpb.LockKeyShare &&
 			x.batch.IgnoreUpdates {
 			if old.Deleted || x.reader.RefreshExistence(key, x.id, x.readAt, old.Actual) != nil {
@@ -78,12 +94,35 @@ func (x *execution) lockAfterReading(r *kvpb.Request, a *kvpb.Response) error {
 	}
 	kept := a.Rows[:0]
 	for _, row := range a.Rows {
-		if locked, err := lock(row.Key); err != nil {
+		if returned, err := lock(row.Key); err != nil {
 			return err
-		} else if locked {
+		} else if returned {
 			kept = append(kept, row)
 		}
 	}
 	a.Rows, a.NumKeys = kept, int64(len(kept))
 	return nil
+}
+
+// follow adds the Revision of a row to a, and locks the row if it still has its key. The arguments are those of
+// mvcc.Reader.Follow. It reports false if SKIP LOCKED omits the row.
+func (x *execution) follow(
+	r *kvpb.Request, a *kvpb.Response, key []byte, since hlc.Timestamp, sequence int32,
+) (bool, error) {
+	revision, left, err := x.reader.Follow(key, since, sequence)
+	if err != nil {
+		return false, err
+	}
+	if !left {
+		o := x.readOptions(r)
+		o.Timestamp = o.Timestamp.Max(revision.Timestamp)
+		if revision.Value, _, err = x.reader.Get(key, o); err != nil || revision.Value == nil {
+			return false, err
+		}
+		x.effects.locked = append(x.effects.locked, lockTaken{key, r.Lock})
+	}
+	a.Revisions = append(a.Revisions, revision)
+	x.writeAt = x.writeAt.Max(revision.Timestamp.Next())
+	x.server.Clock.Update(x.writeAt) // Every served timestamp must be below the clock.
+	return true, nil
 }

@@ -61,6 +61,8 @@ type Context struct {
 	Disabled plan.Methods
 	// DisabledRewrites are the rewrites that the binder and the optimizer must not apply.
 	DisabledRewrites plan.Rewrites
+	// Rechecks asks for a plan for READ COMMITTED. See plan.LockRows.
+	Rechecks bool
 	// Cursor is true if the query belongs to a cursor, whose rows then carry the primary keys of their source rows (see
 	// plan.Plan.RowKeys). CurrentKey returns that key for a cursor's current row, which UPDATE and DELETE need for
 	// WHERE CURRENT OF.

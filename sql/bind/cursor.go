@@ -40,35 +40,6 @@ func (q *selectBinder) sources() (scans []*plan.Scan) {
 	return scans
 }
 
-// addRecheck sets LockRows.Recheck if this SELECT is a cursor's query that reads and locks a single table. The recheck
-// is the same SELECT, bound again and restricted to the primary key of the locked row. targets are the query's result
-// columns.
-func (q *selectBinder) addRecheck(targets []plan.ColumnID) error {
-	b := q.b
-	node, locks := q.node.(*plan.LockRows)
-	if !locks || len(q.s.relations) != 1 || len(q.sources()) != 1 {
-		return nil
-	}
-	single := *q.e
-	single.With, single.Tail = nil, parser.Tail{}
-	s := &scope{ctes: q.s.ctes, clause: clauseSelect}
-	again, err := b.selectQuery(s, &single, queryOptions{})
-	if err != nil {
-		return err
-	}
-	sameRow := &plan.Filter{Input: again.node}
-	for i, id := range primaryKeyOf(s.relations[0].scan) {
-		equal, err := b.operator("=", b.Variable(id), b.Variable(node.Tables[0].Keys[i]), parser.NoPosition)
-		if err != nil {
-			return err
-		}
-		sameRow.Conditions = append(sameRow.Conditions, equal)
-	}
-	again.node = sameRow
-	node.Recheck, node.Rechecked = b.rowOfQuery(again), targets
-	return nil
-}
-
 // addRowKeys appends the primary keys of the scans to the plan's result, as hidden columns.
 func (b *binder) addRowKeys(p *plan.Plan, scans []*plan.Scan) {
 	for _, scan := range scans {

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/plan"
@@ -45,6 +46,7 @@ func (b *binder) delete(s *scope, e *parser.Delete) (*query, error) {
 				return nil, err
 			}
 		}
+		node = b.lockBelowLimit(node, t, scan.Columns, kvpb.LockUpdate)
 		out, err := b.deleteOf(&plan.Delete{Input: node, Table: t, Old: scan.Columns, Dedupe: len(e.Using) > 0})
 		if err != nil {
 			return nil, err

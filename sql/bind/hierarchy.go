@@ -226,7 +226,7 @@ func (m *memberBinder) update(template *plan.Update) (plan.Node, error) {
 		}
 	}
 	n, err := b.updateOf(&relationUse{},
-		&plan.Update{Input: p.Finish(), Table: t, Old: old, Dedupe: template.Dedupe, Merge: template.Merge}, set)
+		&plan.Update{Input: p.Finish(), Table: t, Old: old, Dedupe: template.Dedupe, Merge: template.Merge}, set, true)
 	if err != nil {
 		return nil, err
 	}

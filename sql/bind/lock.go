@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 func lockName(s parser.LockStrength) string { return plan.Locking{Strength: lockStrengths[s]}.Clause() }
@@ -44,7 +45,7 @@ func (q *selectBinder) lock() ([]plan.LockedTable, error) {
 	if forbidden != "" {
 		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "%s is not allowed with %s", name, forbidden)
 	}
-	node := &plan.LockRows{Input: q.node}
+	node := &plan.LockRows{Input: q.node, Rechecks: b.c.Rechecks}
 	for _, l := range locks {
 		if len(l.Of) == 0 {
 			for _, r := range q.s.relations {
@@ -81,7 +82,8 @@ func (q *selectBinder) lock() ([]plan.LockedTable, error) {
 	for _, t := range node.Tables {
 		b.locked = append(b.locked, t.Table)
 	}
-	if len(q.e.Locks) == 0 && q.e.Limit == nil && q.e.Offset == nil && b.trace == nil {
+	readsOwnCTEs := node.Rechecks && q.e.With != nil // A recheck in the enclosing query could not read them.
+	if len(q.e.Locks) == 0 && q.e.Limit == nil && q.e.Offset == nil && b.trace == nil && !readsOwnCTEs {
 		return node.Tables, nil
 	}
 	q.node = node
@@ -126,7 +128,7 @@ func (q *selectBinder) lockRelation(node *plan.LockRows, r *relation, l parser.L
 		return nil
 	}
 	lock := plan.Locking{Strength: lockStrengths[l.Strength], Wait: lockWaits[l.Wait]}
-	addLockedTable(node, plan.LockedTable{Table: r.table, Keys: keyIDs(r.table, r.scan.Columns), Lock: lock})
+	addLockedTable(node, lockedTable(r.table, r.scan.Columns, lock))
 	return nil
 }
 
@@ -151,4 +153,81 @@ func keyIDs(t *catalog.Table, columns []plan.TableColumn) []plan.ColumnID {
 		ids[i] = plan.FindColumn(columns, k.Column)
 	}
 	return ids
+}
+
+// lockedTable describes the lock on the rows that a scan of t reads into columns.
+func lockedTable(t *catalog.Table, columns []plan.TableColumn, lock plan.Locking) plan.LockedTable {
+	return plan.LockedTable{Table: t, Keys: keyIDs(t, columns), Lock: lock, Columns: columns}
+}
+
+// lockTarget makes a statement at READ COMMITTED lock and recheck the rows of node, which it is about to change. old
+// are the columns of its scan of t. The value of perRow, unless that is nil, takes the place of strength.
+func (b *binder) lockTarget(
+	node plan.Node, t *catalog.Table, old []plan.TableColumn, strength kvpb.LockStrength, perRow plan.Scalar,
+) plan.Node {
+	if !b.c.Rechecks || t.View != nil {
+		return node
+	}
+	locked := lockedTable(t, old, plan.Locking{Strength: strength})
+	if perRow != nil {
+		p := b.NewProjector(node)
+		locked.Strength = p.Named(perRow, "lock")
+		node = p.Finish()
+	}
+	return &plan.LockRows{Input: node, Tables: []plan.LockedTable{locked}, Rechecks: true, Implicit: true}
+}
+
+// lockBelowLimit is lockTarget for the input of a statement that may have a LIMIT. A row that fails its recheck must
+// not count toward that.
+func (b *binder) lockBelowLimit(
+	node plan.Node, t *catalog.Table, old []plan.TableColumn, strength kvpb.LockStrength,
+) plan.Node {
+	if !hasLimit(node) {
+		return b.lockTarget(node, t, old, strength, nil)
+	}
+	limit := *node.(*plan.Limit)
+	limit.Input = b.lockTarget(limit.Input, t, old, strength, nil)
+	return &limit
+}
+
+func hasLimit(node plan.Node) bool {
+	limit, ok := node.(*plan.Limit)
+	return ok && !limit.Barrier
+}
+
+// lockUpdated is lockTarget for the input of n, which has computed the assigned values. As in PostgreSQL, a row is
+// locked FOR UPDATE if a key changes or, for BEFORE triggers, if one is assigned.
+func (b *binder) lockUpdated(n *plan.Update) plan.Node {
+	if !b.c.Rechecks {
+		return n.Input
+	}
+	named := *n
+	named.Table = n.Table.Named()
+	var keys []plan.Scalar
+	for _, c := range named.AssignedKeys() {
+		if id := plan.FindColumn(n.Old, c); id != 0 {
+			keys = append(keys, b.Variable(id), b.Variable(plan.FindColumn(n.New, c)))
+		}
+	}
+	switch {
+	case len(keys) == 0:
+		return b.lockTarget(n.Input, n.Table, n.Old, kvpb.LockNoKeyUpdate, nil)
+	case len(named.Table.Triggers.Matching(catalog.Before, true, catalog.OnUpdate, n.Assigned)) > 0:
+		return b.lockTarget(n.Input, n.Table, n.Old, kvpb.LockUpdate, nil)
+	}
+	ts := make([]*types.T, len(keys))
+	for i, key := range keys {
+		ts[i] = key.Type()
+	}
+	perRow := plan.InternalCall("lock_strength", 'i', types.Int4, keys,
+		func(_ *types.Context, pairs []types.Datum) (types.Datum, error) {
+			for i := 0; i < len(pairs); i += 2 {
+				was, is := pairs[i], pairs[i+1]
+				if was.Null != is.Null || !was.Null && types.Compare(ts[i], was, is) != 0 {
+					return types.Int(int64(kvpb.LockUpdate)), nil
+				}
+			}
+			return types.Int(int64(kvpb.LockNoKeyUpdate)), nil
+		})
+	return b.lockTarget(n.Input, n.Table, n.Old, kvpb.LockNoKeyUpdate, perRow)
 }

@@ -3,6 +3,7 @@ package bind
 import (
 	"slices"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -234,12 +235,44 @@ func (m *mergeBinder) join(s *scope) error {
 		return err
 	}
 	m.number = p.Named(number, "action")
-	node := p.Finish()
+	node, err := m.lock(p.Finish(), kind == plan.Left)
+	if err != nil {
+		return err
+	}
 	m.joined = plan.WithQuery{CTE: &plan.CTE{Name: "merge", Columns: plan.UniqueIDs(node.Output())}, Query: node}
 	if err := m.bindReturning(); err != nil {
 		return err
 	}
 	return b.filterRows(m.use, catalog.SelectCommand)
+}
+
+// lock applies lockTarget to the rows of the join that a WHEN clause changes. A recheck can select another clause. With
+// optional, that may be one for rows without a match.
+func (m *mergeBinder) lock(node plan.Node, optional bool) (plan.Node, error) {
+	value := func(s kvpb.LockStrength) plan.Scalar {
+		return &plan.Constant{Value: types.Int(int64(s)), T: types.Int4}
+	}
+	strength := &plan.Case{T: types.Int4, Else: value(kvpb.LockNone)}
+	for i, c := range m.e.Clauses {
+		applies, err := m.hasNumber(m.number, i+1)
+		if err != nil {
+			return nil, err
+		}
+		switch c.Kind {
+		case parser.MergeUpdate:
+			strength.Whens = append(strength.Whens, plan.When{Condition: applies, Result: value(kvpb.LockNoKeyUpdate)})
+		case parser.MergeDelete:
+			strength.Whens = append(strength.Whens, plan.When{Condition: applies, Result: value(kvpb.LockUpdate)})
+		}
+	}
+	if len(strength.Whens) == 0 {
+		return node, nil
+	}
+	node = m.b.lockTarget(node, m.table, m.scan.Columns, kvpb.LockNoKeyUpdate, strength)
+	if l, ok := node.(*plan.LockRows); ok {
+		l.Tables[0].Optional = optional
+	}
+	return node, nil
 }
 
 // clauseNumber returns an expression for the number of the first WHEN clause that matches a row, or 0 if none does.
@@ -343,7 +376,7 @@ func (m *mergeBinder) clause(
 		for i := range set {
 			set[i].Value = m.over(fresh, set[i].Value)
 		}
-		out, err := b.updateOf(m.use, &plan.Update{Input: node, Table: m.table, Old: old, Merge: true}, set)
+		out, err := b.updateOf(m.use, &plan.Update{Input: node, Table: m.table, Old: old, Merge: true}, set, true)
 		if err != nil {
 			return nil, nil, err
 		}

@@ -3,6 +3,7 @@ package bind
 import (
 	"slices"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -114,7 +115,8 @@ func (b *binder) updateJoined(s *scope, e *parser.Update) (*query, error) {
 			return nil, err
 		}
 		return b.updateOf(r.use,
-			&plan.Update{Input: j.node, Table: r.table, Old: r.scan.Columns, Dedupe: len(j.s.mentioned) > 1}, set)
+			&plan.Update{Input: j.node, Table: r.table, Old: r.scan.Columns, Dedupe: len(j.s.mentioned) > 1},
+			set, false)
 	})
 }
 
@@ -144,7 +146,8 @@ func (b *binder) deleteJoined(s *scope, e *parser.Delete) (*query, error) {
 	}
 	return b.changeJoined(first, rows, e.Targets, catalog.MayDelete,
 		func(j joinedRows, r *relation) (plan.Node, error) {
+			node := b.lockBelowLimit(j.node, r.table, r.scan.Columns, kvpb.LockUpdate)
 			return b.deleteOf(
-				&plan.Delete{Input: j.node, Table: r.table, Old: r.scan.Columns, Dedupe: len(j.s.mentioned) > 1})
+				&plan.Delete{Input: node, Table: r.table, Old: r.scan.Columns, Dedupe: len(j.s.mentioned) > 1})
 		})
 }

@@ -535,9 +535,6 @@ func (q *selectBinder) finish() (*query, error) {
 		}
 	}
 	locked, err := q.lock()
-	if err == nil {
-		err = q.addRecheck(ids[:q.visible])
-	}
 	if err != nil {
 		return nil, err
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -61,7 +62,7 @@ func (b *binder) update(s *scope, e *parser.Update) (*query, error) {
 			}
 		}
 		out, err := b.updateOf(target.use,
-			&plan.Update{Input: node, Table: t, Old: scan.Columns, Dedupe: len(e.From) > 0}, set)
+			&plan.Update{Input: node, Table: t, Old: scan.Columns, Dedupe: len(e.From) > 0}, set, false)
 		if err != nil {
 			return nil, err
 		}
@@ -76,8 +77,10 @@ func (b *binder) update(s *scope, e *parser.Update) (*query, error) {
 }
 
 // updateOf completes an Update, of which the caller has set Input, Table, Old, Dedupe and Merge, with the assignments
-// in set.
-func (b *binder) updateOf(use *relationUse, out *plan.Update, set []plan.ColumnValue) (*plan.Update, error) {
+// in set. locked says that the rows of Input have been through lockTarget.
+func (b *binder) updateOf(
+	use *relationUse, out *plan.Update, set []plan.ColumnValue, locked bool,
+) (*plan.Update, error) {
 	use.assign(set)
 	t, node, old := out.Table, out.Input, out.Old
 	out.New, out.Supplied = slices.Clone(old), use.baseTableUse().updated
@@ -90,6 +93,9 @@ func (b *binder) updateOf(use *relationUse, out *plan.Update, set []plan.ColumnV
 	}
 	if set, err = b.addOnUpdateColumns(t, old, set); err != nil {
 		return nil, err
+	}
+	if !locked && hasLimit(node) {
+		node, locked = b.lockBelowLimit(node, t, old, kvpb.LockNoKeyUpdate), true
 	}
 	shared := b.NewProjector(node)
 	shared.Items = b.sharedSubqueries(set)
@@ -105,6 +111,9 @@ func (b *binder) updateOf(use *relationUse, out *plan.Update, set []plan.ColumnV
 	out.Input = p.Finish()
 	if out.Assigned, err = b.assignedColumns(t, old, set); err != nil {
 		return nil, err
+	}
+	if !locked {
+		out.Input = b.lockUpdated(out)
 	}
 	if triggers := b.rowTriggers(plan.RowTriggers{
 		Input: out.Input, Table: t, Event: catalog.OnUpdate, Assigned: out.Assigned, Old: old, Dedupe: out.Dedupe,

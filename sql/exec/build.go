@@ -23,8 +23,11 @@ type builder struct {
 	ctes  map[*plan.CTE]*materializedCTE
 	work  map[*plan.WorkTable]*workTable
 	stats map[plan.Node]*measured
-	// subqueries holds the compiled subqueries that have one value in an execution.
-	subqueries map[*plan.Subquery]scalar
+	// subqueries holds the compiled subqueries that have no outer columns.
+	subqueries map[*plan.Subquery]*subquery
+	// revisions is set while the input of a LockRows with InScan is built, and rechecking while a Recheck is.
+	revisions  revisions
+	rechecking bool
 	// writes is set once a data-modifying node has been built, and volatile once a volatile call has been compiled.
 	writes, volatile bool
 	// inlined is set within the body of an inlined function. See plan.Subquery.Inlined.

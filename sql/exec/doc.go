@@ -31,7 +31,7 @@
 //	spill_*.go                   spilling to disk: temporary files, external sort, hash partitions, spools
 //	remote_*.go                  pushdown of plan fragments to leaseholders
 //	exchange*.go                 joins, aggregates and sorts that run on several nodes
-//	write*.go, lock*.go          INSERT, UPDATE, DELETE, ON CONFLICT, row locks
+//	write*.go, lock*.go          INSERT, UPDATE, DELETE, ON CONFLICT, row locks, the recheck of READ COMMITTED
 //	append.go, partition_key.go  scans of partitioned and inherited tables; the keys of partitioned tables
 //	rules.go                     statements that rules have turned into several
 //	trigger*.go                  triggers: calls, the queue of AFTER triggers, transition tables

@@ -21,6 +21,7 @@ type Transaction interface {
 	View() txn.View
 	ViewOfAllWrites() txn.View
 	Modified(ctx context.Context, since txn.View, keys [][]byte) ([]bool, error)
+	RemoveUncertainty(ctx context.Context) error
 	// The following methods are used only to check exclusion constraints.
 	Flush(ctx context.Context) error
 	Savepoint() txn.Savepoint

@@ -23,7 +23,7 @@ import (
 type gather struct {
 	rt         *runtime
 	owner      *measured
-	subqueries map[*plan.Subquery]scalar
+	subqueries map[*plan.Subquery]*subquery
 	// demand is nil if the node reads its whole input even for its first row.
 	demand demand
 

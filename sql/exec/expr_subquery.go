@@ -69,6 +69,10 @@ type subquery struct {
 }
 
 func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
+	if first := b.subqueries[e]; first != nil && b.rechecking {
+		left, err := b.scalars(e.Left, s)
+		return &repeatedSubquery{first: first, left: left}, err
+	}
 	q := &subquery{rt: b.rt, kind: e.Kind, t: e.T, placeholders: e.Placeholders, memory: account{rt: b.rt}}
 	var inner schema
 	var err error
@@ -137,9 +141,9 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 	} else {
 		q.rows = nil
 	}
-	if len(q.outer) == 0 && len(q.left) == 0 {
+	if len(q.outer) == 0 {
 		if b.subqueries == nil {
-			b.subqueries = map[*plan.Subquery]scalar{}
+			b.subqueries = map[*plan.Subquery]*subquery{}
 		}
 		b.subqueries[e] = q
 	}

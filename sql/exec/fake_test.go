@@ -41,6 +41,8 @@ func newFakeTxn() *fakeTxn { return &fakeTxn{versions: map[string][]fakeVersion{
 
 func (f *fakeTxn) Step() { f.step = f.sequence }
 
+func (f *fakeTxn) RemoveUncertainty(context.Context) error { return nil }
+
 func (f *fakeTxn) View() txn.View { return txn.View{Sequence: f.step} }
 
 func (f *fakeTxn) Modified(_ context.Context, since txn.View, keys [][]byte) ([]bool, error) {

@@ -73,6 +73,12 @@ func sameTypes(m *KeyMapper) bool {
 // propagateAll runs an action for the list's keys. If the referencing table has BEFORE ROW triggers, it does so for one
 // key at a time, because the action for a key must see the changes that the triggers made for the earlier ones.
 func (k *keyChecks) propagateAll(ctx context.Context, l *keyList, m *KeyMapper, action catalog.Action) error {
+	if env := k.rt.env; env.Isolation == kvpb.ReadCommitted { // The action reads a snapshot, like any statement.
+		k.rt.step()
+		if err := env.Txn.RemoveUncertainty(ctx); err != nil {
+			return err
+		}
+	}
 	event := catalog.OnUpdate
 	if action == catalog.Cascade && l.replacements[0] == nil {
 		event = catalog.OnDelete

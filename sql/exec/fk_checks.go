@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
@@ -363,8 +364,10 @@ func (k *keyChecks) lockRemoved(ctx context.Context, l *keyList) error {
 // locks the rows FOR KEY SHARE. For a secondary index it locks the primary rows before the index entries. Writers lock
 // in the same order, which avoids deadlocks.
 func (k *keyChecks) lockReferenced(ctx context.Context, m *KeyMapper, keys [][]byte, each foundKey) error {
-	if t := m.referenced; m.layout.Index.ID != t.Primary.ID {
-		primary, rows := rowenc.NewLayout(t, &t.Primary), make([][]byte, len(keys))
+	t, rows := m.referenced, keys
+	if m.layout.Index.ID != t.Primary.ID {
+		primary := rowenc.NewLayout(t, &t.Primary)
+		rows = make([][]byte, len(keys))
 		err := k.get(ctx, t, keys, kvpb.LockNone, func(i int, entry []byte) (err error) {
 			if entry != nil {
 				rows[i], err = m.layout.PrimaryKey(nil, primary, entry)
@@ -378,7 +381,16 @@ func (k *keyChecks) lockReferenced(ctx context.Context, m *KeyMapper, keys [][]b
 			return err
 		}
 	}
-	return k.get(ctx, m.referenced, keys, kvpb.LockKeyShare, each)
+	return k.get(ctx, t, keys, kvpb.LockKeyShare, func(i int, value []byte) error {
+		if value == nil && rows[i] != nil && t.IsPartition() && k.rt.env.Isolation == kvpb.ReadCommitted {
+			// As in PostgreSQL, a row that has just moved to another partition is a serialization failure.
+			locker := newRowLocker(k.rt, t, plan.Locking{Strength: kvpb.LockKeyShare})
+			if err := locker.lockNewest(ctx, rows[i:i+1], func(int, lockedRow) error { return nil }); err != nil {
+				return err
+			}
+		}
+		return each(i, value)
+	})
 }
 
 // checkReferenced verifies that the referenced keys exist, and locks them against removal.

@@ -124,11 +124,13 @@ func (r *referencing) findEqual(
 	}
 	r.rt.env.Scans.Add(r.layout.Index.OID, len(wanted))
 	isPrimary := r.layout.Index.ID == r.table.Primary.ID
-	// Rows that were committed after the snapshot must be found too, so read the latest data. The exception is a
+	locks := isPrimary && !r.rechecks(lock)
+	// Rows that were committed after the snapshot must be found too, so read the latest data. One exception is a
 	// locking read of the primary index, where taking the locks already detects such rows.
-	f := fetcher{rt: r.rt, table: r.table, account: account{rt: r.rt}, latest: lock == kvpb.LockNone || !isPrimary}
+	f := fetcher{rt: r.rt, table: r.table, account: account{rt: r.rt}}
+	f.latest = lock == kvpb.LockNone || !isPrimary && !r.rechecks(lock)
 	defer f.close()
-	if isPrimary {
+	if locks {
 		f.lock.Strength = lock
 	}
 	spans, origins := make([]keySpan, len(wanted)), make([]int32, len(wanted))
@@ -152,7 +154,7 @@ func (r *referencing) findEqual(
 		if err != nil || len(page) == 0 {
 			return err
 		}
-		if isPrimary {
+		if locks {
 			for i := range page {
 				if err := r.call(page[i], int(f.origin[i]), each); err != nil {
 					return err
@@ -166,7 +168,13 @@ func (r *referencing) findEqual(
 	}
 }
 
-// throughIndex reads the rows of a secondary index's entries.
+// rechecks reports whether a search with the given lock reads a snapshot and follows the rows that have changed since.
+// At READ COMMITTED, that snapshot is taken after the referenced keys were locked, so no reference is newer.
+func (r *referencing) rechecks(lock kvpb.LockStrength) bool {
+	return lock != kvpb.LockNone && r.rt.env.Isolation == kvpb.ReadCommitted
+}
+
+// throughIndex reads the rows of an index's entries.
 func (r *referencing) throughIndex(
 	ctx context.Context, page []kvpb.KeyValue, origin []int32, lock kvpb.LockStrength, each foundRow,
 ) error {
@@ -185,6 +193,9 @@ func (r *referencing) throughIndex(
 func (r *referencing) readRows(
 	ctx context.Context, locker *rowLocker, primary [][]byte, origin []int32, each foundRow,
 ) error {
+	if r.rechecks(locker.lock.Strength) {
+		return r.recheckRows(ctx, locker, primary, origin, each)
+	}
 	locker.batch.Latest = locker.lock.Strength == kvpb.LockNone
 	values, err := locker.lockRows(ctx, primary)
 	if err != nil {
@@ -199,6 +210,30 @@ func (r *referencing) readRows(
 		}
 	}
 	return nil
+}
+
+// recheckRows is readRows for the newest versions of the rows. It omits those that reference another key by now.
+func (r *referencing) recheckRows(
+	ctx context.Context, locker *rowLocker, primary [][]byte, origin []int32, each foundRow,
+) error {
+	rows, memory := make([]lockedRow, len(primary)), account{rt: r.rt}
+	defer memory.release()
+	err := locker.lockNewest(ctx, primary, func(i int, v lockedRow) error {
+		if v.changed && v.value != nil {
+			read := lockedRow{locker: locker, key: primary[i], value: v.read}
+			if same, err := sameValues(read, v, r.fk.Columns); err != nil || !same {
+				return err
+			}
+		}
+		rows[i] = v
+		return memory.grow(int64(len(v.value) + len(v.read)))
+	})
+	for i := 0; err == nil && i < len(rows); i++ {
+		if v := rows[i]; v.value != nil {
+			err = r.call(kvpb.KeyValue{Key: v.key, Value: v.value}, int(origin[i]), each)
+		}
+	}
+	return err
 }
 
 func (r *referencing) call(kv kvpb.KeyValue, key int, each foundRow) error {
@@ -239,7 +274,7 @@ func (r *referencing) findInAll(ctx context.Context, wanted [][]types.Datum,
 	locker := newRowLocker(r.rt, r.table, plan.Locking{Strength: lock})
 	r.rt.env.Scans.Add(r.table.ID, 1)
 	prefix := locker.primary.Prefix()
-	f := fetcher{rt: r.rt, table: r.table, account: account{rt: r.rt}, latest: true}
+	f := fetcher{rt: r.rt, table: r.table, account: account{rt: r.rt}, latest: !r.rechecks(lock)}
 	defer f.close()
 	f.start([]keySpan{{prefix, keys.PrefixEnd(prefix)}}, nil, 0)
 	for {

@@ -75,7 +75,7 @@ func (b *builder) lookupReader(
 		gathered: newRowStore(b.rt, s.types()), out: vector.Batch{Columns: newVectors(s.types())}}
 	l.fetcher = fetcher{rt: b.rt, table: t, lock: lock, account: account{rt: b.rt}}
 	if lock.Strength != kvpb.LockNone {
-		l.input.pace = b.lockingPace()
+		l.input.pace, l.fetcher.revisions = b.lockingPace(), b.revisions
 	}
 	l.key, err = b.scalars(key, s)
 	return l, s, err

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"bytes"
 	"context"
 	"slices"
 
@@ -24,6 +25,8 @@ type rowLocker struct {
 	row     []types.Datum
 	decoder *rowenc.Decoder // decodes the entries of index
 	index   *rowenc.Layout
+	// versions decodes whole rows. It is nil until decode needs it.
+	versions *rowenc.Decoder
 }
 
 func newRowLocker(rt *runtime, t *catalog.Table, l plan.Locking) *rowLocker {
@@ -34,18 +37,23 @@ func newRowLocker(rt *runtime, t *catalog.Table, l plan.Locking) *rowLocker {
 
 // send locks keys, and calls visit with the position and the value of each row that was neither deleted nor skipped.
 func (k *rowLocker) send(ctx context.Context, keys [][]byte, visit func(i int, value []byte) error) error {
+	k.batch.IgnoreUpdates = lockIgnoresUpdates(k.table, k.lock.Strength)
+	k.batch.VisibleOnly = k.batch.IgnoreUpdates
+	return k.get(ctx, keys, func(i int, r *kvpb.Response) error { return visit(i, r.Value) })
+}
+
+// get is send for a batch whose options the caller has set.
+func (k *rowLocker) get(ctx context.Context, keys [][]byte, visit func(i int, r *kvpb.Response) error) error {
 	k.batch.Requests = k.batch.Requests[:0]
 	for _, key := range keys {
 		k.batch.Requests = append(k.batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: k.lock.Strength, Key: key})
 	}
 	k.batch.Wait, k.batch.LockTimeout = k.lock.Wait, k.rt.env.LockTimeout
-	k.batch.IgnoreUpdates = lockIgnoresUpdates(k.table, k.lock.Strength)
-	k.batch.VisibleOnly = k.batch.IgnoreUpdates
 	err := k.rt.getEach(ctx, &k.batch, func(i int, r *kvpb.Response) error {
 		if r.Value == nil {
 			return nil
 		}
-		return visit(i, r.Value)
+		return visit(i, r)
 	})
 	return lockError(err, k.table)
 }
@@ -78,6 +86,9 @@ func lockIgnoresUpdates(t *catalog.Table, strength kvpb.LockStrength) bool {
 
 // primaryKeyOf returns the key of the row that an entry of an index belongs to.
 func (k *rowLocker) primaryKeyOf(l *rowenc.Layout, key, value []byte) ([]byte, error) {
+	if l.Index.ID == k.table.Primary.ID {
+		return bytes.Clone(key), nil
+	}
 	if l.Index.Unique {
 		return l.PrimaryKey(nil, k.primary, value)
 	}
@@ -110,6 +121,8 @@ type targetLocks struct {
 	scanned, filtered bool
 	// held is set if a rowTriggers has locked the rows.
 	held bool
+	// granted is the lock that the LockRows of a plan for READ COMMITTED has taken on each row, at the least.
+	granted kvpb.LockStrength
 	// keyColumns lists the key columns that an UPDATE assigns to, and changed reads the new version of each row. A row
 	// in which one of these columns really changes is locked FOR UPDATE. All other rows get the lock in the strength
 	// field.
@@ -119,15 +132,25 @@ type targetLocks struct {
 	keys       [][]byte
 }
 
-func newTargetLocks(rt *runtime, t *catalog.Table, input plan.Node, strength kvpb.LockStrength) *targetLocks {
-	l := &targetLocks{locker: newRowLocker(rt, t, plan.Locking{}), strength: strength}
+// targetLocks returns the locks for the rows of input. deletes is set for a DELETE, but not for that action of MERGE.
+func (b *builder) targetLocks(
+	t *catalog.Table, input plan.Node, strength kvpb.LockStrength, deletes bool,
+) *targetLocks {
+	l := &targetLocks{locker: newRowLocker(b.rt, t, plan.Locking{}), strength: strength}
 	l.scanned, l.filtered = comesLocked(input)
+	if b.plan.Rechecks {
+		l.granted, l.locker.batch.Latest = kvpb.LockNoKeyUpdate, true
+		if deletes {
+			l.granted = kvpb.LockUpdate
+		}
+	}
 	return l
 }
 
-// take locks the rows of a batch. It fails if one of them has changed since the snapshot.
+// take locks the rows of a batch. Unless they were rechecked, it fails if one has changed since the snapshot.
 func (l *targetLocks) take(ctx context.Context, r *rowReader, b *vector.Batch) error {
-	if l.held || l.scanned && !(l.filtered && l.locker.rt.env.Isolation.IsWeak()) {
+	if l.held || l.scanned && !(l.filtered && l.locker.rt.env.Isolation.IsWeak()) ||
+		l.strength <= l.granted && len(l.keyColumns) == 0 {
 		return nil
 	}
 	l.keys = l.keys[:0]
@@ -135,6 +158,9 @@ func (l *targetLocks) take(ctx context.Context, r *rowReader, b *vector.Batch) e
 		row, strength := r.read(b.Columns, b.Row(n)), l.strength
 		if len(l.keyColumns) > 0 && !sameIn(l.locker.table, row, l.changed.read(b.Columns, b.Row(n)), l.keyColumns) {
 			strength = kvpb.LockUpdate
+		}
+		if strength <= l.granted {
+			continue
 		}
 		if strength != l.locker.lock.Strength {
 			if _, err := l.locker.lockKeys(ctx, l.keys); err != nil {
@@ -180,20 +206,27 @@ type lockedTable struct {
 }
 
 func (b *builder) lockRows(n *plan.LockRows) (Operator, schema, error) {
+	if n.Rechecks {
+		return b.recheckingLock(n)
+	}
+	return b.plainLock(n)
+}
+
+func (b *builder) plainLock(n *plan.LockRows) (*lockRows, schema, error) {
 	op, s, err := b.build(n.Input)
 	if err != nil {
 		return nil, nil, err
 	}
-	l := &lockRows{Operator: &paced{Operator: op, pace: b.lockingPace()}}
+	l := &lockRows{Operator: op}
+	if !n.InScan {
+		l.Operator = &paced{Operator: op, pace: b.lockingPace()}
+	}
 	for _, t := range n.Tables {
 		positions, err := s.positions(t.Keys)
 		if err != nil {
 			return nil, nil, err
 		}
 		l.tables = append(l.tables, lockedTable{newRowLocker(b.rt, t.Table, t.Lock), positions})
-	}
-	if n.Recheck != nil {
-		return b.recheckingLock(n, l, s)
 	}
 	return l, s, nil
 }
@@ -294,7 +327,8 @@ func (t *lockedTable) lockerFor(ctx context.Context, rowKeys [][]byte) (*rowLock
 		n++
 	}
 	member, err := t.locker.rt.env.Members.Lock(ctx, catalog.TableUse{ID: id, Mode: catalog.RowShare})
-	locker := &rowLocker{rt: t.locker.rt, table: member, lock: t.locker.lock}
-	locker.batch.Latest = t.locker.batch.Latest
-	return locker, n, err
+	if err != nil {
+		return nil, 0, err
+	}
+	return newRowLocker(t.locker.rt, member, t.locker.lock), n, nil
 }

@@ -125,11 +125,6 @@ type Query struct {
 	buffered *spool
 	out      *vector.Batch
 	emitted  int
-	// ahead holds the rows that ReadAhead has buffered, and passed is the number of those that Next has already
-	// returned. drained is set if ReadAhead reached the end of the query.
-	ahead   *spool
-	passed  int
-	drained bool
 }
 
 var _ Operator = (*Query)(nil)
@@ -194,12 +189,6 @@ func (q *Query) emit(rows *spool, next *int) (*vector.Batch, error) {
 // next returns the next rows of a plan that doesn't write.
 func (q *Query) next(ctx context.Context) (*vector.Batch, error) {
 	p := q.prepared
-	if q.ahead != nil && q.passed < q.ahead.length() {
-		return q.emit(q.ahead, &q.passed)
-	}
-	if q.drained {
-		return nil, nil
-	}
 	p.rt.env.Callers.enter(p)
 	defer p.rt.env.Callers.leave()
 	b, err := p.root.Next(ctx)
@@ -208,37 +197,6 @@ func (q *Query) next(ctx context.Context) (*vector.Batch, error) {
 		return nil, lockedRowGone(err)
 	}
 	return b, nil
-}
-
-// ReadAhead buffers the query's first rows, up to about the given number of bytes. An error that a retry with a new
-// snapshot could fix then occurs before the client has seen any rows.
-func (q *Query) ReadAhead(ctx context.Context, bytes int64) error {
-	p := q.prepared
-	if p.writes || q.ahead != nil {
-		return nil
-	}
-	p.rt.ctx = ctx
-	ahead := newSpool(p.rt, p.types)
-	defer func() {
-		if q.ahead == nil {
-			ahead.reset()
-		}
-	}()
-	for !q.drained && ahead.bytes < bytes {
-		b, err := q.next(ctx)
-		if err != nil {
-			return err
-		}
-		if b == nil {
-			q.drained = true
-			break
-		}
-		if err := ahead.add(b.Columns, rowsOf(b)); err != nil {
-			return err
-		}
-	}
-	q.ahead = ahead
-	return nil
 }
 
 // lockedRowGone adjusts the error for locking a row that was deleted after the snapshot. PostgreSQL reports that as a
@@ -287,6 +245,31 @@ func (q *Query) runToEnd(ctx context.Context) error {
 	return err
 }
 
+// ReadsOnce reports whether a plan reads its snapshot with at most one request, which is a lookup by primary key. The
+// transaction can then always move that snapshot past an uncertain value.
+func ReadsOnce(p *plan.Plan) bool {
+	if p.Root == nil || p.CallsRoutines || p.Rewritten != nil || plan.AnyNodeScalar(p.Root, plan.HasSubquery) {
+		return false
+	}
+	for n := p.Root; ; n = n.Inputs()[0] {
+		switch x := n.(type) {
+		case *plan.Values, *plan.FunctionScan:
+			return true
+		case *plan.Scan:
+			return len(x.Spans) == 1 && x.Index.ID == x.Table.Primary.ID &&
+				len(x.Spans[0].Equal) == len(x.Index.Columns)
+		case *plan.LockRows:
+			if !x.InScan {
+				return false
+			}
+		case *plan.Project, *plan.Filter, *plan.Limit, *plan.Sort, *plan.Aggregate, *plan.Insert, *plan.Update,
+			*plan.Delete:
+		default:
+			return false
+		}
+	}
+}
+
 // HasDeferredChecks reports whether the execution has left uniqueness checks to the commit. See Env.MayDeferChecks.
 func (q *Query) HasDeferredChecks() bool { return q.prepared.rt.deferredChecks }
 
@@ -300,10 +283,6 @@ func (q *Query) Close() error {
 	if q.buffered != nil {
 		q.buffered.reset()
 		q.buffered = nil
-	}
-	if q.ahead != nil {
-		q.ahead.reset()
-		q.ahead = nil
 	}
 	rt := q.prepared.rt
 	rt.keyChecks.reset()

@@ -23,14 +23,27 @@ func (rt *runtime) send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, err
 		b.Latest, b.Untracked = true, true
 	}
 	responses, err := rt.env.Txn.Send(ctx, b)
-	// Only a locking read must skip the rows that the transaction has modified since the read view was taken. A
-	// statement that writes without data-modifying CTEs needs no such check, because it never reads a row again after
-	// modifying it.
-	if err != nil || rt.writes && !rt.modifyingCTEs || b.AllWrites || len(b.Requests) == 0 ||
+	// Only a locking read must skip the rows that the transaction has modified since the read view was taken. One that
+	// follows rows leaves that to recheckingLock, which knows their new keys.
+	if err != nil || !rt.mayMeetModified() || b.AllWrites || b.Follows || len(b.Requests) == 0 ||
 		!isLockingRead(&b.Requests[0]) {
 		return responses, err
 	}
 	return responses, rt.dropModified(ctx, b.Requests, responses)
+}
+
+// mayMeetModified reports whether the execution can read a row that the transaction has modified since the read view. A
+// statement that writes without data-modifying CTEs never reads a row again after modifying it.
+func (rt *runtime) mayMeetModified() bool { return !rt.writes || rt.modifyingCTEs }
+
+// modified is Transaction.Modified for the read view, and includes the statement's pending writes.
+func (rt *runtime) modified(ctx context.Context, keys [][]byte) ([]bool, error) {
+	for _, w := range rt.writers {
+		if err := w.send(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return rt.env.Txn.Modified(ctx, rt.view, keys)
 }
 
 func isLockingRead(r *kvpb.Request) bool {
@@ -48,11 +61,6 @@ func (rt *runtime) step() {
 // As in PostgreSQL, FOR UPDATE skips a row that a CTE of the statement, or a statement after a cursor's DECLARE, has
 // modified.
 func (rt *runtime) dropModified(ctx context.Context, requests []kvpb.Request, responses []kvpb.Response) error {
-	for _, w := range rt.writers {
-		if err := w.send(ctx); err != nil {
-			return err
-		}
-	}
 	var keys [][]byte
 	for i := range responses {
 		if responses[i].Value != nil {
@@ -62,7 +70,7 @@ func (rt *runtime) dropModified(ctx context.Context, requests []kvpb.Request, re
 			keys = append(keys, row.Key)
 		}
 	}
-	modified, err := rt.env.Txn.Modified(ctx, rt.view, keys)
+	modified, err := rt.modified(ctx, keys)
 	if err != nil || modified == nil {
 		return err
 	}

@@ -17,7 +17,7 @@ type fragmentBuilder struct {
 	columns schema
 	used    plan.ColumnSet
 	// subqueries are those that may be replaced with their values. pending lists those that must be.
-	subqueries map[*plan.Subquery]scalar
+	subqueries map[*plan.Subquery]*subquery
 	pending    []pendingSubquery
 	// unsupported is set once the builder meets something that another node cannot evaluate with the same result.
 	unsupported bool
@@ -173,7 +173,7 @@ func (p *fragmentBuilder) expression(e plan.Scalar) *expression {
 		x.Is, x.Function, x.Arguments = nullIfForm, p.function(e.Equal), p.expressions([]plan.Scalar{e.Left, e.Right})
 	case *plan.Subquery:
 		t, compiled := p.storedType(e.T), p.subqueries[e]
-		x.Is, x.Type, p.unsupported = constantForm, &t, p.unsupported || compiled == nil
+		x.Is, x.Type, p.unsupported = constantForm, &t, p.unsupported || compiled == nil || len(e.Left) > 0
 		p.pending = append(p.pending, pendingSubquery{x, e.T, compiled})
 	case *plan.Call:
 		x.Is, x.Function, x.Arguments = callForm, p.function(e.Function), p.expressions(e.Arguments)

@@ -125,7 +125,7 @@ func (b *builder) scan(n *plan.Scan) (Operator, schema, error) {
 	op.remoteRows.page = newRowStore(b.rt, op.types)
 	op.fetcher = fetcher{rt: b.rt, table: n.Table, reverse: n.Reverse, lock: n.Lock, account: account{rt: b.rt}}
 	if n.Lock.Strength != kvpb.LockNone {
-		op.fetcher.pace = b.lockingPace()
+		op.fetcher.pace, op.fetcher.revisions = b.lockingPace(), b.revisions
 	}
 	op.fetcher.statementRows, op.fetcher.filtered = true, len(n.Filter) > 0
 	if n.Lock.Strength != kvpb.LockNone && n.Index.ID != n.Table.Primary.ID {

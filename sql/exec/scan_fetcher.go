@@ -43,6 +43,8 @@ type fetcher struct {
 	// filtered is set if a filter may still reject some of the fetched rows. In that case the fetcher takes no locks
 	// below SERIALIZABLE, and targetLocks later locks the rows that passed.
 	statementRows, filtered bool
+	// revisions, if set, makes a locking read follow changed rows (see kvpb.Header.Follows), and receives them.
+	revisions revisions
 	// pace limits the size of a page in a locking read, so that the fetcher does not lock rows that the query's
 	// consumer may never read.
 	pace pace
@@ -232,6 +234,7 @@ func (f *fetcher) prepare() {
 	if f.batch.VisibleOnly && f.filtered {
 		strength, f.batch.VisibleOnly = kvpb.LockNone, false
 	}
+	f.batch.Follows = f.revisions != nil && strength != kvpb.LockNone
 	wanted := f.pace.rows()
 	if points {
 		limit = min(limit, wanted)
@@ -285,6 +288,9 @@ func (f *fetcher) take(responses []kvpb.Response) error {
 	for i := range responses {
 		r := &responses[i]
 		span := f.spans[i]
+		for _, revision := range r.Revisions {
+			f.revisions[string(revision.Key)] = revision
+		}
 		if r.Resume != nil {
 			rest := keySpan{start: r.Resume.Key}
 			if len(r.Resume.EndKey) > 0 {

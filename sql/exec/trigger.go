@@ -300,6 +300,7 @@ func (s *triggerSet) lockIfKeyChanged(ctx context.Context, old, row []types.Datu
 		return nil
 	}
 	locker := newRowLocker(s.rt, s.table, plan.Locking{Strength: kvpb.LockUpdate})
+	locker.batch.Latest = s.rt.env.Isolation == kvpb.ReadCommitted // The row may be newer than the snapshot.
 	key, err := locker.primary.AppendKey(nil, old)
 	if err == nil {
 		_, err = locker.lockKeys(ctx, [][]byte{key})

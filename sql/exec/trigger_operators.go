@@ -51,7 +51,7 @@ func (b *builder) rowTriggers(n *plan.RowTriggers) (Operator, schema, error) {
 		}
 	}
 	if strength := n.LockStrength(); strength != kvpb.LockNone {
-		r.locks = newTargetLocks(b.rt, t, n.Input, strength)
+		r.locks = b.targetLocks(t, n.Input, strength, n.Event == catalog.OnDelete && !n.Merge)
 		r.unmodified = newUnmodifiedRows(b.rt, r.locks.locker.primary, r.old, catalog.OnUpdate, n.Merge)
 	}
 	results, ids := tableSchema(t, n.Result)

@@ -183,7 +183,7 @@ func (b *builder) update(n *plan.Update) (Operator, schema, error) {
 		}
 	}
 	u.constraints.notNull = changed
-	u.locks = newTargetLocks(b.rt, n.Table, n.Input, kvpb.LockNoKeyUpdate)
+	u.locks = b.targetLocks(n.Table, n.Input, kvpb.LockNoKeyUpdate, false)
 	u.locks.keyColumns, u.locks.changed = n.AssignedKeys(), u.new
 	u.locks.held = u.triggers.hasBefore()
 	u.unmodified = newUnmodifiedRows(b.rt, u.writer.primary, u.old, catalog.OnUpdate, n.Merge)
@@ -276,7 +276,7 @@ func (b *builder) delete(n *plan.Delete) (Operator, schema, error) {
 	if d.old, err = newRowReader(n.Table, n.Old, s); err != nil {
 		return nil, nil, err
 	}
-	d.locks = newTargetLocks(b.rt, n.Table, n.Input, kvpb.LockUpdate)
+	d.locks = b.targetLocks(n.Table, n.Input, kvpb.LockUpdate, !n.Merge)
 	d.locks.held = d.triggers.hasBefore()
 	d.unmodified = newUnmodifiedRows(b.rt, d.writer.primary, d.old, catalog.OnDelete, n.Merge)
 	d.unmodified.writer, d.writer.repeats = d.writer, n.Dedupe || n.Merge

@@ -118,7 +118,7 @@ func (u *update) leavePartition(ctx context.Context, b *vector.Batch) (bool, err
 	if err := cmp.Or(u.unmodified.confirm(ctx, old), u.requireKeysOfRoot(ctx)); err != nil {
 		return true, err
 	}
-	if err := u.writer.delete(ctx, old); err != nil {
+	if err := u.writer.remove(ctx, old, rowLeftPartition); err != nil {
 		return true, err
 	}
 	if m.deletion != nil {

@@ -383,6 +383,11 @@ func (w *tableWriter) change(ctx context.Context, triggers *triggerSet, old, row
 
 // delete removes a row.
 func (w *tableWriter) delete(ctx context.Context, row []types.Datum) error {
+	return w.remove(ctx, row, rowDeleted)
+}
+
+// remove is delete with the kvpb.Departure.Successor that tells concurrent statements what has become of the row.
+func (w *tableWriter) remove(ctx context.Context, row []types.Datum, successor []byte) error {
 	w.changes.Deleted++
 	if err := w.noteOwnRow(row); err != nil {
 		return err
@@ -397,7 +402,7 @@ func (w *tableWriter) delete(ctx context.Context, row []types.Datum) error {
 	if err != nil {
 		return err
 	}
-	w.request(kvpb.Delete, key, nil)
+	w.request(kvpb.Delete, key, successor)
 	return w.changeSecondary(ctx, row, nil)
 }
 
@@ -467,14 +472,17 @@ func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) erro
 		w.replace(bytes.Clone(w.newKey), value)
 		return nil
 	}
+	key := bytes.Clone(w.newKey)
+	var successor []byte
 	if isPrimary {
 		w.changes.Rekeyed++
+		successor = key
 	}
-	w.request(kvpb.Delete, bytes.Clone(w.oldKey), nil)
+	w.request(kvpb.Delete, bytes.Clone(w.oldKey), successor)
 	if !receivesNewEntries(l.Index) {
 		return nil
 	}
-	return w.add(l, bytes.Clone(w.newKey), row)
+	return w.add(l, key, row)
 }
 
 // updatePartialEntry updates a B-tree that has no entry for the old row, the new row, or both, because it is a partial

@@ -486,7 +486,11 @@ func (u *upsert) noteWrite(r *kvpb.Request) {
 	if e, known := u.entries[string(r.Key)]; r.Kind == kvpb.ConditionalPut && known && e.value == nil && !u.isStale() {
 		r.Kind = kvpb.Put
 	}
-	u.entries[string(r.Key)] = conflictEntry{value: r.Value, modified: true}
+	entry := conflictEntry{modified: true}
+	if r.Kind != kvpb.Delete {
+		entry.value = r.Value
+	}
+	u.entries[string(r.Key)] = entry
 }
 
 // insertOrResolveConflict handles the proposed row at position i of b, whose arbiter keys are keys. It reports whether

@@ -44,6 +44,13 @@ func (e *explainer) node(n plan.Node) *explained {
 		return e.withNode(v)
 	case *plan.Append:
 		return e.appendNode(x, v)
+	case *plan.LockRows: // The subqueries of its recheck are those of the input.
+		if v.Implicit {
+			return e.node(v.Input)
+		}
+		e.describe(x, n)
+		x.children = append(x.children, e.node(v.Input))
+		return x
 	case *plan.StatementTriggers:
 		return e.node(v.Input)
 	case *plan.RowTriggers:

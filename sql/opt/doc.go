@@ -30,6 +30,7 @@
 //	prune.go, eliminate.go   column pruning; elimination of joins and grouping columns
 //	evaluation_errors.go     the expressions that may fail, and the order of conditions
 //	input_order.go           the rows whose order decorrelation must not change
+//	recheck.go               the conditions and expressions that READ COMMITTED evaluates again for a changed row
 //	security_barrier.go      removal of unnecessary security barriers
 //
 // Search:

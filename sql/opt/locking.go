@@ -11,18 +11,37 @@ import (
 // locked.
 func (o *optimizer) planLock(c *candidates, g *group, x *plan.LockRows) plan.Node {
 	in := o.best(g.inputs[0], c.required)
-	if len(x.Tables) == 1 && x.Recheck == nil {
-		if locked, ok := lockScan(in, x.Tables[0]); ok {
-			return locked
-		}
+	t := x.Tables[0]
+	// FOR KEY SHARE must compare both versions of a row to tell whether it needs a recheck.
+	if len(x.Tables) > 1 || t.Strength != 0 || x.Rechecks && t.Lock.Strength == kvpb.LockKeyShare ||
+		x.Implicit && scansWholeTable(in) {
+		return lockAbove(x, in)
 	}
-	return lockAbove(x, in)
+	locked, ok := lockScan(in, t)
+	if !ok {
+		return lockAbove(x, in)
+	}
+	if !x.Rechecks {
+		return locked
+	}
+	n := *x
+	n.Input, n.InScan, n.Estimate = locked, true, *locked.Estimated()
+	return &n
+}
+
+// scansWholeTable reports whether n is a scan without spans, possibly below projections.
+func scansWholeTable(n plan.Node) bool {
+	if p, ok := n.(*plan.Project); ok {
+		return scansWholeTable(p.Input)
+	}
+	scan, ok := n.(*plan.Scan)
+	return ok && scan.Spans == nil
 }
 
 // lockAbove plans a LockRows node, which locks rows after in has read them.
 func lockAbove(x *plan.LockRows, in plan.Node) plan.Node {
 	n := *x
-	if n.Input = in; len(x.Tables) == 1 && x.Recheck == nil {
+	if n.Input = in; len(x.Tables) == 1 {
 		n.Input = markCandidates(in, x.Tables[0])
 	}
 	e := in.Estimated()
@@ -76,6 +95,8 @@ func locksOnlyLimitedRows(n plan.Node) bool {
 		return plain && x.Lock.Wait != kvpb.WaitSkip
 	case *plan.Project:
 		return locksOnlyLimitedRows(x.Input)
+	case *plan.LockRows: // No limit is pushed below a recheck, but the scan locks no more rows than are in demand.
+		return x.InScan && locksOnlyLimitedRows(x.Input)
 	}
 	return false
 }

@@ -27,6 +27,8 @@ func (o *optimizer) normalize(n plan.Node) (result plan.Node) {
 		return o.computeTID(x)
 	case *plan.Update, *plan.Delete:
 		n = plan.MapNode(n, o.materializeKeys, keepScalar)
+	case *plan.LockRows:
+		n = o.withRecheck(x)
 	case *plan.Sort, *plan.Aggregate:
 		o.noteReordered(n)
 	case *plan.With:

@@ -106,14 +106,7 @@ func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) (result plan.Node)
 		c.Backward = o.prune(x.Backward, plan.ColumnSetOf(x.BackwardColumns...))
 		return &c
 	case *plan.LockRows:
-		need := needed.Clone()
-		for _, t := range x.Tables {
-			need.AddAll(t.Keys)
-		}
-		need.AddAll(x.Rechecked)
-		c := *x
-		c.Input = o.prune(x.Input, need)
-		return &c
+		return o.pruneLock(x, needed)
 	case *plan.Insert, *plan.Update, *plan.Delete, *plan.RowTriggers, *plan.StatementTriggers:
 		return o.pruneChange(n, needed)
 	}

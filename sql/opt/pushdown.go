@@ -70,6 +70,10 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) (result plan.Nod
 		below, above := plan.Partition(conditions, notVolatile)
 		lock := *x
 		lock.Input = o.push(x.Input, below)
+		if r := x.Recheck; r != nil && len(below) > 0 {
+			steps := append(slices.Clip(r.Steps), plan.RecheckStep{Conditions: below})
+			lock.Recheck = &plan.Recheck{Previous: r.Previous, Steps: steps}
+		}
 		return plan.WithFilter(&lock, above)
 	case *plan.Aggregate:
 		groups := plan.ColumnSetOf(x.GroupBy...)

@@ -16,11 +16,24 @@ import (
 // cannot become a join, which might run it several times. If it is uncorrelated and is compared with an indexed column
 // in WHERE, it moves into a CTE, which runs once and can be joined.
 func (o *optimizer) materializeKeys(n plan.Node) plan.Node {
-	switch x := n.(type) {
+	switch n.(type) {
 	case *plan.Project, *plan.RowTriggers:
 		return plan.MapNode(n, o.materializeKeys, keepScalar)
+	}
+	var tables []plan.WithQuery
+	if n = o.extractKeys(n, &tables); tables != nil {
+		return &plan.With{CTEs: tables, Input: n}
+	}
+	return n
+}
+
+// extractKeys adds the CTEs of materializeKeys to tables. They must be defined above a LockRows, whose recheck reads
+// them too.
+func (o *optimizer) extractKeys(n plan.Node, tables *[]plan.WithQuery) plan.Node {
+	switch x := n.(type) {
+	case *plan.Project, *plan.LockRows:
+		return plan.MapNode(n, func(in plan.Node) plan.Node { return o.extractKeys(in, tables) }, keepScalar)
 	case *plan.Filter:
-		var tables []plan.WithQuery
 		conditions := slices.Clone(x.Conditions)
 		for i, c := range conditions {
 			sub := keySubquery(c, x.Input)
@@ -28,7 +41,7 @@ func (o *optimizer) materializeKeys(n plan.Node) plan.Node {
 				continue
 			}
 			table := &plan.CTE{Name: "keys", Columns: plan.UniqueIDs(sub.Columns)}
-			tables = append(tables, plan.WithQuery{CTE: table, Query: sub.Query})
+			*tables = append(*tables, plan.WithQuery{CTE: table, Query: sub.Query})
 			conditions[i] = plan.MapScalar(c, func(s plan.Scalar) plan.Scalar {
 				if s == plan.Scalar(sub) {
 					return o.readingCTE(sub, table)
@@ -36,9 +49,7 @@ func (o *optimizer) materializeKeys(n plan.Node) plan.Node {
 				return nil
 			})
 		}
-		if tables != nil {
-			return &plan.With{CTEs: tables, Input: &plan.Filter{Input: x.Input, Conditions: conditions}}
-		}
+		return &plan.Filter{Input: x.Input, Conditions: conditions}
 	}
 	return n
 }

@@ -515,27 +515,6 @@ type WorkScan struct {
 	Columns []ColumnID
 }
 
-// LockRows locks the table rows from which the rows of Input come. It implements FOR UPDATE and the other locking
-// clauses where a scan cannot, for example above a join or a sort.
-type LockRows struct {
-	Estimate
-	Input  Node
-	Tables []LockedTable
-	// Recheck is set for a cursor that locks the rows of a single table, and handles a row that another transaction has
-	// updated, as EvalPlanQual does in PostgreSQL. It is a subquery that evaluates the cursor's query again for that
-	// row. It returns a record with new values for the columns listed in Rechecked, or NULL if the row no longer
-	// qualifies.
-	Recheck   Scalar
-	Rechecked []ColumnID
-}
-
-// LockedTable is a table whose rows LockRows locks. Keys are the input columns that hold its primary key.
-type LockedTable struct {
-	Table *catalog.Table
-	Keys  []ColumnID
-	Lock  Locking
-}
-
 // JoinGroup is a set of inner joins whose order has not been chosen. It exists only during optimization.
 type JoinGroup struct {
 	Estimate

@@ -149,15 +149,19 @@ func PackRemainder(values []Scalar) Scalar {
 		func(_ *types.Context, datums []types.Datum) (types.Datum, error) {
 			var packed []byte
 			for i, d := range datums {
-				if d.Null {
-					packed = append(packed, 0)
-					continue
-				}
-				value := rowenc.AppendValue(nil, values[i].Type(), d)
-				packed = append(binary.AppendUvarint(packed, uint64(len(value)+1)), value...)
+				packed = AppendRemainder(packed, values[i].Type(), d)
 			}
 			return types.String(string(packed)), nil
 		})
+}
+
+// AppendRemainder appends one value in the format of PackRemainder.
+func AppendRemainder(packed []byte, t *types.T, d types.Datum) []byte {
+	if d.Null {
+		return append(packed, 0)
+	}
+	value := rowenc.AppendValue(nil, t, d)
+	return append(binary.AppendUvarint(packed, uint64(len(value)+1)), value...)
 }
 
 // UnpackRemainder returns the value number i, of type t, in a result of PackRemainder.

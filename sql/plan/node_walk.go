@@ -147,7 +147,7 @@ func MapNode(n Node, input func(Node) Node, f func(Scalar) Scalar) Node {
 	case *Window:
 		return mapWindow(x, input, f)
 	case *LockRows:
-		if in, recheck := input(x.Input), mapOptional(x.Recheck, f); in != x.Input || recheck != x.Recheck {
+		if in, recheck := input(x.Input), mapRecheck(x.Recheck, f); in != x.Input || recheck != x.Recheck {
 			c := *x
 			c.Input, c.Recheck = in, recheck
 			return &c
@@ -390,7 +390,9 @@ func mapInsert(x *Insert, input func(Node) Node, f func(Scalar) Scalar) Node {
 // expressions.
 func producedHere(n Node, set *ColumnSet) {
 	switch x := n.(type) {
-	case *Filter, *Join, *DistinctRows, *Sort, *Limit, *LockRows, *Update, *Delete, *With, *StatementTriggers:
+	case *Filter, *Join, *DistinctRows, *Sort, *Limit, *Update, *Delete, *With, *StatementTriggers:
+	case *LockRows:
+		set.AddAll(x.RecheckedColumns())
 	case *LookupJoin:
 		set.AddAll(TableColumnIDs(x.Columns))
 	case *RowTriggers:

@@ -31,6 +31,8 @@ type Plan struct {
 	Tag      Tag
 	// ReadOnly is true if the statement neither writes nor locks rows.
 	ReadOnly bool
+	// Rechecks is true for a plan that was made for READ COMMITTED. See LockRows.
+	Rechecks bool
 	// Written are the tables whose rows the statement modifies or locks, except through referential actions.
 	Written []*catalog.Table
 	// Volatile is true if the statement calls a volatile function, so that a retry could have visible effects.

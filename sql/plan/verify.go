@@ -103,6 +103,8 @@ func ownColumns(n Node) []ColumnID {
 		return n.Output()
 	case *LookupJoin:
 		return TableColumnIDs(x.Columns)
+	case *LockRows:
+		return x.RecheckedColumns()
 	case *Insert:
 		if c := x.OnConflict; c != nil {
 			return append(c.columns(), c.TableOID[:]...)
@@ -167,7 +169,7 @@ func (v *verifier) namedColumns(n Node) {
 		v.yields(n, x.Backward, x.BackwardColumns)
 	case *LockRows:
 		for _, t := range x.Tables {
-			v.yields(n, x.Input, t.Keys, x.Rechecked)
+			v.yields(n, x.Input, t.Keys, []ColumnID{t.Strength})
 		}
 	case *Insert:
 		v.yields(n, x.Input, TableColumnIDs(x.Row))

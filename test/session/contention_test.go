@@ -33,7 +33,7 @@ func TestContention(t *testing.T) {
 		for _, part := range []func(*testing.T, *node.Demo){
 			foreignKeysShareRowsWithUpdates, rowLocksConflictAsInPostgreSQL, errorsNameTheBlocker,
 			locksAreShownOnEveryNode, savepointsReleaseLocks, deadlocksAreFound, deadlockOfThree, timeoutsWhileWaiting,
-			advisoryLocksHoldOnAllNodes, advisoryDeadlocksAreFound, manyWaitForOneRow, longLockingReadsAreRetried,
+			advisoryLocksHoldOnAllNodes, advisoryDeadlocksAreFound, manyWaitForOneRow, longLockingReadsRecheck,
 			limitedReadsWaitForWhatTheyReturn, tableLocksConflictAsInPostgreSQL, tableLockDeadlockAbortsOne,
 			tableLockWaiterSeesCommit, tableLocksExcludeWriters, schemaChangesFollowEachOther,
 			deadlocksThroughTablesAreFound, schemaChangesObeyLockTimeout, schemaChangesQueue,
@@ -376,9 +376,9 @@ func manyWaitForOneRow(t *testing.T, d *node.Demo) {
 	}
 }
 
-// longLockingReadsAreRetried runs a READ COMMITTED locking query whose result exceeds the output buffer, and whose last
+// longLockingReadsRecheck runs a READ COMMITTED locking query whose result exceeds the output buffer, and whose last
 // rows include one that was updated concurrently.
-func longLockingReadsAreRetried(t *testing.T, d *node.Demo) {
+func longLockingReadsRecheck(t *testing.T, d *node.Demo) {
 	a, b, o := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b"), connect(t, d.Nodes[2], "observer")
 	a.run(
 		"CREATE TABLE long (id INT PRIMARY KEY, text TEXT); INSERT INTO long SELECT n, repeat('x', 200) FROM " +

@@ -1,0 +1,161 @@
+package exec
+
+import (
+	"bytes"
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/rowenc"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
+)
+
+// This file locks the newest version of a row at READ COMMITTED, wherever other transactions have put it.
+
+// These are the values of kvpb.Departure.Successor for a row that has no new key in its table.
+var (
+	rowDeleted       = []byte{}
+	rowLeftPartition = []byte{0}
+)
+
+// lockedRow is the newest version of a row that a statement has read.
+type lockedRow struct {
+	locker *rowLocker
+	// value is nil if the row has been deleted.
+	key, value []byte
+	// changed is set if the statement has read another version. lockNewest then sets read to its value.
+	changed bool
+	read    []byte
+}
+
+// lockNewest locks the newest versions of the rows that have the given keys in the snapshot. It calls visit with the
+// position of each row that SKIP LOCKED does not omit. It fails with 40001 if a row has moved to another partition.
+func (k *rowLocker) lockNewest(ctx context.Context, keys [][]byte, visit func(i int, v lockedRow) error) error {
+	k.batch.VisibleOnly, k.batch.Follows = true, true
+	return k.get(ctx, keys, func(i int, r *kvpb.Response) error {
+		read := lockedRow{locker: k, key: keys[i], value: r.Value}
+		if len(r.Revisions) == 0 {
+			return visit(i, read)
+		}
+		newest, skipped, err := k.follow(ctx, r.Revisions[0])
+		if err != nil || skipped {
+			return err
+		}
+		newest.read = r.Value
+		// As in PostgreSQL, FOR KEY SHARE returns the version that it has read unless a key has changed.
+		if k.lock.Strength == kvpb.LockKeyShare && newest.value != nil && bytes.Equal(newest.key, read.key) {
+			if same, err := sameKeys(read, newest); err != nil {
+				return err
+			} else if same {
+				newest = read
+			}
+		}
+		return visit(i, newest)
+	})
+}
+
+// follow locks the version to which a revision leads. That takes a request for each change of the row's key.
+func (k *rowLocker) follow(ctx context.Context, r kvpb.Revision) (_ lockedRow, skipped bool, _ error) {
+	for r.Value == nil && len(r.Successor) > 0 {
+		if bytes.Equal(r.Successor, rowLeftPartition) {
+			return lockedRow{}, false, pgerror.New(pgerror.SerializationFailure,
+				"tuple to be locked was already moved to another partition due to concurrent update")
+		}
+		responses, err := k.rt.send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{
+				Kind: kvpb.Get, Lock: k.lock.Strength, Key: r.Successor, RefreshFrom: r.Timestamp,
+				Delta: int64(r.Sequence),
+			}},
+			VisibleOnly: true, Follows: true, Wait: k.lock.Wait, LockTimeout: k.rt.env.LockTimeout,
+		})
+		if err != nil || len(responses[0].Revisions) == 0 {
+			return lockedRow{}, true, lockError(err, k.table)
+		}
+		r = responses[0].Revisions[0]
+	}
+	return lockedRow{locker: k, key: r.Key, value: r.Value, changed: true}, false, nil
+}
+
+// sameKeys reports whether two versions of a row agree in all columns that a foreign key could reference.
+func sameKeys(a, b lockedRow) (bool, error) {
+	t := a.locker.table
+	var columns []catalog.ColumnID
+	for _, c := range t.StoredColumns() {
+		if plan.AssignsKey(t, []catalog.ColumnID{c.ID}) {
+			columns = append(columns, c.ID)
+		}
+	}
+	return sameValues(a, b, columns)
+}
+
+// sameValues reports whether two versions of a row have equal values in some columns.
+func sameValues(a, b lockedRow, columns []catalog.ColumnID) (bool, error) {
+	first, err := a.decode()
+	if err != nil {
+		return false, err
+	}
+	second, err := b.decode()
+	return err == nil && sameIn(a.locker.table, first.row, second.row, columns), err
+}
+
+// decodedVersion has the values of a lockedRow. row is in the layout that rowenc expects.
+type decodedVersion struct {
+	lockedRow
+	row        []types.Datum
+	xmin, xmax types.Datum
+}
+
+func (v lockedRow) decode() (d decodedVersion, err error) {
+	k := v.locker
+	ids := []catalog.ColumnID{catalog.XMinColumn, catalog.XMaxColumn}
+	for _, c := range k.table.StoredColumns() {
+		ids = append(ids, c.ID)
+	}
+	if k.versions == nil {
+		if k.versions, err = rowenc.NewDecoder(k.primary, ids); err != nil {
+			return d, err
+		}
+	}
+	values := make([]types.Datum, len(ids))
+	if err := k.versions.Decode(v.key, v.value, values); err != nil {
+		return d, err
+	}
+	d = decodedVersion{v, slices.Repeat([]types.Datum{types.DNull}, len(k.table.Columns)), values[0], values[1]}
+	for i := 2; i < len(ids); i++ {
+		d.row[ids[i]-1] = values[i]
+	}
+	return d, nil
+}
+
+// column returns the value that a scan of t yields for the row. t is the row's table, or a hierarchy that includes it.
+func (d *decodedVersion) column(t *catalog.Table, id catalog.ColumnID) (types.Datum, error) {
+	own, h := d.locker.table, t.Hierarchy
+	switch {
+	case id == catalog.XMinColumn:
+		return d.xmin, nil
+	case id == catalog.XMaxColumn:
+		return d.xmax, nil
+	case id == catalog.TIDColumn:
+		return d.locker.primary.TID(d.row)
+	case h == nil:
+		return d.row[id-1], nil
+	case id == h.TableOID:
+		return types.Int(int64(own.ID)), nil
+	case id == h.RowKey:
+		return types.String(string(d.key)), nil
+	case id == h.Remainder:
+		var packed []byte
+		for _, c := range h.RemainderOf(own) {
+			packed = plan.AppendRemainder(packed, c.Type, d.row[c.ID-1])
+		}
+		return types.String(string(packed)), nil
+	}
+	if id = own.ColumnLike(t, id); id == 0 {
+		return types.DNull, nil
+	}
+	return d.row[id-1], nil
+}

@@ -1,0 +1,231 @@
+package opt
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/plan"
+)
+
+// recheckBuilder derives a plan.Recheck from the input of a LockRows, as the binder has built it. Each condition and
+// each projection that depends on a locked table becomes a step. A node that is neither, such as a scan or an
+// aggregation, keeps the row that it has contributed.
+type recheckBuilder struct {
+	o *optimizer
+	plan.Recheck
+	// keys are the primary keys of the locked tables. changing has all columns whose values a recheck can change.
+	keys, changing plan.ColumnSet
+}
+
+// withRecheck returns x with its Recheck, if it needs one.
+func (o *optimizer) withRecheck(x *plan.LockRows) *plan.LockRows {
+	if !x.Rechecks || x.Recheck != nil {
+		return x
+	}
+	r := &recheckBuilder{o: o}
+	for _, t := range x.Tables {
+		r.keys.AddAll(t.Keys)
+		r.changing.AddAll(plan.TableColumnIDs(t.Columns))
+	}
+	r.add(x.Input, nil)
+	c := *x
+	c.Recheck = &r.Recheck
+	return &c
+}
+
+// add adds the steps for a tree, and reports whether it scans a locked table. nulls is plan.RecheckStep.Nulls.
+func (r *recheckBuilder) add(n plan.Node, nulls []plan.ColumnID) (locked bool) {
+	r.o.Poll()
+	switch x := n.(type) {
+	case *plan.Scan:
+		locked = r.yieldsLocked(x)
+		r.addConditions(x.Filter, locked, nulls)
+	case *plan.Filter:
+		locked = r.add(x.Input, nulls)
+		r.addConditions(x.Conditions, locked, nulls)
+	case *plan.Project:
+		locked = r.add(x.Input, nulls)
+		var step plan.RecheckStep
+		for _, item := range x.Items {
+			if r.mustRepeat(item.Value, locked) {
+				step.Items = append(step.Items, item)
+				r.changing.Add(item.ID)
+			}
+		}
+		r.Steps = append(r.Steps, step)
+	case *plan.Sort, *plan.Limit:
+		return r.yieldsLocked(n) && r.add(n.Inputs()[0], nulls)
+	case *plan.Join:
+		return r.addJoin(x, nulls)
+	}
+	return locked
+}
+
+func (r *recheckBuilder) yieldsLocked(n plan.Node) bool {
+	return slices.ContainsFunc(n.Output(), r.keys.Has)
+}
+
+func (r *recheckBuilder) addJoin(x *plan.Join, nulls []plan.ColumnID) (locked bool) {
+	preserved, other := x.Left, x.Right
+	switch x.Kind {
+	case plan.Inner:
+		locked = r.add(preserved, nulls)
+		locked = r.add(other, nulls) || locked
+		r.addConditions(x.On, locked, nulls)
+		return locked
+	case plan.Right:
+		preserved, other = other, preserved
+	case plan.Left:
+	default:
+		return false
+	}
+	locked, nulls = r.add(preserved, nulls), other.Output()
+	if r.yieldsLocked(other) {
+		locked = r.add(other, nulls) || locked
+	}
+	if r.addConditions(x.On, locked, nulls) {
+		r.changing.AddAll(nulls)
+	}
+	return locked
+}
+
+// mustRepeat reports whether a recheck evaluates an expression. locked says that its node is above a locked table.
+func (r *recheckBuilder) mustRepeat(s plan.Scalar, locked bool) bool {
+	return plan.ColumnsOf(s).Intersects(r.changing) || locked && plan.IsVolatile(s)
+}
+
+// addConditions adds a step for those of the conditions that must be tested again, and reports whether there are any.
+func (r *recheckBuilder) addConditions(conditions []plan.Scalar, locked bool, nulls []plan.ColumnID) bool {
+	step := plan.RecheckStep{Nulls: nulls}
+	for _, c := range conditions {
+		if r.mustRepeat(c, locked) {
+			step.Conditions = append(step.Conditions, r.withFixedMatch(c)...)
+		}
+	}
+	step.Conditions = cheapestFirst(step.Conditions)
+	r.Steps = append(r.Steps, step)
+	return len(step.Conditions) > 0
+}
+
+// withFixedMatch returns the conditions that test c again. PostgreSQL turns IN and [NOT] EXISTS into joins, and holds
+// the subquery's row fixed like that of any other relation. The row that matched the old values must therefore match
+// the new ones, and NOT EXISTS, which matched none, stays true.
+func (r *recheckBuilder) withFixedMatch(c plan.Scalar) []plan.Scalar {
+	if not, ok := c.(*plan.Not); ok && isJoinInPostgres(c) && r.correlation(not.Argument.(*plan.Subquery)) != nil {
+		return nil
+	}
+	sub, ok := c.(*plan.Subquery)
+	if !ok || !isJoinInPostgres(c) {
+		return []plan.Scalar{c}
+	}
+	if f := r.correlation(sub); f != nil {
+		both := &plan.Filter{Input: f.Input, Conditions: slices.Clone(f.Conditions)}
+		for _, condition := range f.Conditions {
+			if plan.ColumnsOf(condition).Intersects(r.changing) {
+				both.Conditions = append(both.Conditions, r.previous(condition))
+			}
+		}
+		outer := plan.FreeColumns(both)
+		return []plan.Scalar{&plan.Subquery{Kind: plan.Exists, Query: both, Outer: outer.IDs(), T: sub.T}}
+	}
+	isOtherComparison := func(s plan.Scalar) bool {
+		call, ok := s.(*plan.Call)
+		return !ok || call.Function.Name != "="
+	}
+	if sub.Kind != plan.Any || slices.ContainsFunc(plan.Conjuncts(sub.Comparison, nil), isOtherComparison) {
+		return []plan.Scalar{c}
+	}
+	var unchanged []plan.Scalar
+	for _, left := range sub.Left {
+		if plan.IsVolatile(left) || plan.HasSubquery(left) {
+			return []plan.Scalar{c}
+		}
+		equal, err := r.o.binder.Operator("=", left, r.previous(left))
+		if err != nil {
+			return []plan.Scalar{c}
+		}
+		unchanged = append(unchanged, equal)
+	}
+	return unchanged
+}
+
+// correlation returns the WHERE clause of an EXISTS that PostgreSQL turns into a join, and otherwise nil.
+func (r *recheckBuilder) correlation(sub *plan.Subquery) *plan.Filter {
+	if sub.Kind != plan.Exists {
+		return nil
+	}
+	query := sub.Query
+	if p, ok := query.(*plan.Project); ok {
+		query = p.Input
+	}
+	f, ok := query.(*plan.Filter)
+	if !ok || !isPlainJoinInput(f) || plan.NodeIsVolatile(f) || slices.ContainsFunc(f.Conditions, plan.HasSubquery) {
+		return nil
+	}
+	if free := plan.FreeColumns(f.Input); free.Intersects(r.changing) {
+		return nil
+	}
+	return f
+}
+
+// previous returns an expression for the value that s, which has no subqueries, had before the recheck.
+func (r *recheckBuilder) previous(s plan.Scalar) plan.Scalar {
+	values := map[plan.ColumnID]plan.Scalar{}
+	for _, id := range plan.ColumnIDsOf(s) {
+		if r.changing.Has(id) {
+			item := plan.Item{ID: r.o.NewColumn("previous", r.o.TypeOf(id)), Value: r.o.Variable(id)}
+			r.Previous, values[id] = append(r.Previous, item), r.o.Variable(item.ID)
+		}
+	}
+	return plan.Substitute(s, values)
+}
+
+// pruneLock prunes the recheck of x, and then its input, which must supply the columns that the recheck holds fixed.
+func (o *optimizer) pruneLock(x *plan.LockRows, needed plan.ColumnSet) plan.Node {
+	c, need := *x, needed.Clone()
+	for _, t := range x.Tables {
+		need.AddAll(t.Keys)
+		if t.Strength != 0 {
+			need.Add(t.Strength)
+		}
+	}
+	if x.Recheck != nil {
+		need.Union(pruneRecheck(&c, need))
+	}
+	c.Input = o.prune(x.Input, need)
+	return &c
+}
+
+// pruneRecheck reduces the recheck of n to what the needed columns depend on. It returns the input columns that the
+// recheck reads.
+func pruneRecheck(n *plan.LockRows, needed plan.ColumnSet) plan.ColumnSet {
+	r := &plan.Recheck{Previous: n.Recheck.Previous}
+	used := needed.Clone()
+	var assigned plan.ColumnSet
+	for _, step := range slices.Backward(n.Recheck.Steps) {
+		step.Items = slices.DeleteFunc(slices.Clone(step.Items), func(item plan.Item) bool {
+			return !used.Has(item.ID) && !plan.IsVolatile(item.Value)
+		})
+		for _, item := range step.Items {
+			assigned.Add(item.ID)
+			plan.AddColumns(&used, item.Value)
+		}
+		used.Union(plan.ColumnsOf(step.Conditions...))
+		if len(step.Items)+len(step.Conditions) > 0 {
+			r.Steps = append(r.Steps, step)
+		}
+	}
+	slices.Reverse(r.Steps)
+	n.Recheck, n.Tables = r, slices.Clone(n.Tables)
+	for i := range n.Tables {
+		n.Tables[i].Columns = keepColumns(n.Tables[i].Columns, used)
+	}
+	if len(n.Tables) == 1 { // Of several tables, only some may have a new version.
+		assigned.AddAll(plan.TableColumnIDs(n.Tables[0].Columns))
+	}
+	used.Subtract(assigned)
+	for _, item := range r.Previous {
+		used.Remove(item.ID)
+		plan.AddColumns(&used, item.Value)
+	}
+	return used
+}

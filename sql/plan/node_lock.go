@@ -1,0 +1,94 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+)
+
+// LockRows locks the table rows from which the rows of Input come. It implements FOR UPDATE and the other locking
+// clauses where a scan cannot, for example above a join or a sort.
+//
+// In a plan for READ COMMITTED, every row that a statement changes or locks passes through a LockRows that has
+// Rechecks set. It locks the newest version of the row. If that is not the version that Input has read, it evaluates
+// Recheck, and then yields the row with new values or drops it. This is EvalPlanQual, which the file
+// src/backend/executor/README of PostgreSQL describes.
+type LockRows struct {
+	Estimate
+	Input    Node
+	Tables   []LockedTable
+	Rechecks bool
+	// Recheck is derived from Input by the optimizer, before it rewrites Input.
+	Recheck *Recheck
+	// Implicit is set for the target of UPDATE, DELETE or MERGE. The node that changes the rows then decides about
+	// those that the transaction itself has modified.
+	Implicit bool
+	// InScan is set, with Rechecks, if the scan or index join below takes the locks and reports the changed rows.
+	InScan bool
+}
+
+// LockedTable is a table whose rows LockRows locks. Keys are the input columns that hold its primary key.
+type LockedTable struct {
+	Table *catalog.Table
+	Keys  []ColumnID
+	Lock  Locking
+	// Columns are those of the table's scan, to which a recheck gives the values of the newest version.
+	Columns []TableColumn
+	// Strength, unless it is 0, is an input column of type integer that replaces Lock.Strength for each row. A row is
+	// not locked if that is kvpb.LockNone.
+	Strength ColumnID
+	// Optional makes a deleted row count as one that an outer join has not found, as the target of MERGE does.
+	Optional bool
+}
+
+// Recheck evaluates the conditions and expressions of a query again for one result row, after the columns of its locked
+// tables have received new values. The rows of all other relations stay the same, so the joins need not run again.
+type Recheck struct {
+	// Previous are computed first, from the row as it was.
+	Previous []Item
+	Steps    []RecheckStep
+}
+
+// RecheckStep corresponds to one node of the query. It tests its Conditions, and then computes its Items again.
+type RecheckStep struct {
+	Conditions []Scalar
+	// Nulls is set within an outer join. A condition that fails then sets these columns to NULL and keeps the row.
+	Nulls []ColumnID
+	Items []Item
+}
+
+// RecheckedColumns returns the columns to which a recheck assigns values. Input need not yield all of them.
+func (n *LockRows) RecheckedColumns() (ids []ColumnID) {
+	if n.Recheck == nil {
+		return nil
+	}
+	for _, t := range n.Tables {
+		ids = append(ids, TableColumnIDs(t.Columns)...)
+	}
+	items := slices.Clone(n.Recheck.Previous)
+	for _, step := range n.Recheck.Steps {
+		items = append(items, step.Items...)
+	}
+	for _, item := range items {
+		ids = append(ids, item.ID)
+	}
+	return ids
+}
+
+// mapRecheck applies f to the expressions of r, which may be nil. It returns r itself if none changes.
+func mapRecheck(r *Recheck, f func(Scalar) Scalar) *Recheck {
+	if r == nil {
+		return nil
+	}
+	previous, changed := MapItems(r.Previous, f)
+	steps := slices.Clone(r.Steps)
+	for i := range steps {
+		conditions, a := MapList(steps[i].Conditions, f)
+		items, b := MapItems(steps[i].Items, f)
+		steps[i].Conditions, steps[i].Items, changed = conditions, items, changed || a || b
+	}
+	if !changed {
+		return r
+	}
+	return &Recheck{Previous: previous, Steps: steps}
+}
