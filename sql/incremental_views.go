@@ -85,7 +85,7 @@ func (m *viewMaintainer) lock(ctx context.Context, id catalog.ID) (*catalog.Tabl
 	// rewrite, because the rows that the snapshot shows could then not be validated.
 	var uses []catalog.TableUse
 	if tables := view.Incremental.Tables; len(tables) > 1 {
-		m.s.step() // At READ COMMITTED, a later snapshot is less likely to be outdated at the commit.
+		m.s.step() // At READ COMMITTED, the statement's snapshot may be older than a rewrite.
 		for _, table := range tables {
 			uses = append(uses, catalog.TableUse{ID: table, Mode: catalog.RowShare})
 		}
@@ -158,20 +158,28 @@ func (s *Session) viewPlanContext(ctx context.Context, r catalog.Resolver, setti
 	return c
 }
 
-// planView plans the delta queries of a view for some sources.
+// planView plans the queries that maintain a view, for all of its sources or for bind.AllRows.
 func planView(c *bind.Context, view *catalog.Table, sources ...int) (_ *exec.IncrementalView, err error) {
 	var shape *incremental.Shape
+	var joinKeys []exec.JoinKeys
 	deltas := make([]*plan.Plan, len(sources))
 	for i, source := range sources {
 		if deltas[i], shape, err = planner.BuildViewDelta(c, view, source); err != nil {
 			return nil, err
+		}
+		for join := range len(sources) - 1 {
+			p, lock, err := planner.BuildViewJoinKeys(c, view, source, join)
+			if err != nil {
+				return nil, err
+			}
+			joinKeys = append(joinKeys, exec.JoinKeys{JoinLock: lock, Plan: p})
 		}
 	}
 	computed, err := bind.IndexExpressions(c, view)
 	if err != nil {
 		return nil, err
 	}
-	return exec.NewIncrementalView(view, shape, deltas, computed)
+	return exec.NewIncrementalView(view, shape, deltas, joinKeys, computed)
 }
 
 // fillIncrementalView implements schemachange.Session.FillIncrementalView.

@@ -215,23 +215,34 @@ func (l *Loader) send(ctx context.Context, pairs []byte) error {
 }
 
 // MoveToPresent moves the transaction's timestamps to the node's current time, for example after a Loader has finished.
-// It fails with a retryable error if earlier reads have changed. A Snapshot transaction moves only its write timestamp.
+// It fails with a retryable error if earlier reads have changed. Below Serializable it moves only the write timestamp.
 func (t *Txn) MoveToPresent(ctx context.Context) error {
-	now := t.db.config.Clock.Now()
 	t.mu.Lock()
-	if err := t.usableLocked(); err != nil {
-		t.mu.Unlock()
+	err := t.usableLocked()
+	t.mu.Unlock()
+	if err != nil {
 		return err
 	}
 	if t.options.Isolation.IsWeak() {
-		// A ReadCommitted transaction takes a new snapshot for its next statement.
-		c := t.changeLocked()
-		c.WriteTimestamp = c.WriteTimestamp.Max(now)
-		t.mu.Unlock()
+		t.CommitAfterPresent()
 		return nil
 	}
-	t.mu.Unlock()
-	if err := t.refreshTo(ctx, now); err != nil {
+	return t.RefreshToPresent(ctx)
+}
+
+// CommitAfterPresent makes the transaction commit above the node's current time. It sends no request.
+func (t *Txn) CommitAfterPresent() {
+	now := t.db.config.Clock.Now()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	c := t.changeLocked()
+	c.WriteTimestamp = c.WriteTimestamp.Max(now)
+}
+
+// RefreshToPresent moves the snapshot to the node's current time, at any isolation level. It fails with a retryable
+// error if earlier reads have changed.
+func (t *Txn) RefreshToPresent(ctx context.Context) error {
+	if err := t.refreshTo(ctx, t.db.config.Clock.Now()); err != nil {
 		return t.fail(err)
 	}
 	return nil

@@ -154,9 +154,12 @@ const (
 	ChangeLogsEndWithLease
 	// FeedsReportReplacedRows requires a change stream to report the rows of a bulk load or a table rewrite.
 	FeedsReportReplacedRows
-	// ViewJoinsAreValidated requires the reads that maintain an incremental view to hold until the commit at every
-	// isolation level. If it is broken, they are validated only at Serializable.
+	// ViewJoinsAreValidated requires the reads that maintain an incremental view at REPEATABLE READ to hold until the
+	// commit. If it is broken, they are validated only at Serializable.
 	ViewJoinsAreValidated
+	// ViewJoinsAreLocked requires the writers of an incremental view to lock the keys of its joins. If it is broken,
+	// two READ COMMITTED transactions that each add one side of a joined row both miss it.
+	ViewJoinsAreLocked
 	// PartialRowsAreLocked requires a writer to lock the partial row of an incremental view that it adds to. If it is
 	// broken, concurrent writers overwrite each other's additions.
 	PartialRowsAreLocked
@@ -231,6 +234,7 @@ var names = [count]string{
 	DeferredChecksAreSent:        "a deferred uniqueness check is made at the commit",
 	CachedScansAreChecked:        "a cached scan is checked for changes",
 	ViewJoinsAreValidated:        "the joins of an incremental view are validated",
+	ViewJoinsAreLocked:           "the join keys of an incremental view are locked",
 	PartialRowsAreLocked:         "the partial rows of an incremental view are locked",
 	LocksAreRecorded:             "every granted lock is recorded",
 	StoredLocksAreMet:            "requests wait for stored locks",

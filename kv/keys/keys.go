@@ -121,6 +121,12 @@ func TableLock(tableID uint32, part byte) []byte {
 	return append(Index(tableID, 0), part)
 }
 
+// JoinLock returns the key that the writers of an incremental view lock for one of its joins and the hash of a join
+// key. It never has a value, and sorts after the keys of TableLock.
+func JoinLock(viewID uint32, join int, hash uint64) []byte {
+	return binary.BigEndian.AppendUint64(EncodeUvarintAscending(TableLock(viewID, 0xff), uint64(join)), hash)
+}
+
 // Retention returns the key that stores a table's GC TTL.
 func Retention(tableID uint32) []byte {
 	return binary.BigEndian.AppendUint32(bytes.Clone(RetentionPrefix), tableID)

@@ -18,8 +18,8 @@ import (
 // AllRows is the source for which Binder.ViewDelta binds a query over the whole base tables.
 const AllRows = -1
 
-// expectedChanges is the estimated number of rows that a statement changes. It favors index lookups, because a scan of
-// a base table would conflict with all of that table's writers.
+// expectedChanges is the estimated number of rows that a statement changes. It favors index lookups, because above READ
+// COMMITTED a scan of a base table would conflict with all of that table's writers.
 const expectedChanges = 10
 
 // incrementalQuery is the bound query of an incremental view.
@@ -29,6 +29,7 @@ type incrementalQuery struct {
 	resolver catalog.IDResolver
 	changed  int
 	scans    []*plan.Scan
+	sources  []plan.Node // the scans, except for the plan.Input
 
 	*query
 	// aggregation points to the link that holds the plan.Aggregate, or is nil if there is none.
@@ -108,6 +109,7 @@ func (b *binder) incrementalSource(s *scope, e *parser.TableReference, name stri
 		}
 		node = input
 	}
+	v.sources = append(v.sources, node)
 	return node, []*relation{r}, b.nameItemColumns(r, e)
 }
 

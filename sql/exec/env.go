@@ -18,6 +18,7 @@ import (
 type Transaction interface {
 	Send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error)
 	Step()
+	CommitAfterPresent()
 	View() txn.View
 	ViewOfAllWrites() txn.View
 	Modified(ctx context.Context, since txn.View, keys [][]byte) ([]bool, error)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/incremental"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -20,12 +21,14 @@ type IncrementalView struct {
 	shape *incremental.Shape
 	// deltas has the delta query for each source, or only that for all rows.
 	deltas []*Prepared
+	// joinKeys are ordered by their distance.
+	joinKeys []joinKeyQuery
 
 	rt      *runtime
 	writer  *tableWriter
 	groups  *groupWriter // nil unless the query aggregates
 	running bool
-	// row is a buffer for a stored row, and identity and values hold the parts of a row of the delta query.
+	// row is a buffer for a stored row, values for a row of a query, and identity for the identity of that.
 	row, values []types.Datum
 	identity    []byte
 }
@@ -34,17 +37,19 @@ type IncrementalView struct {
 type baseReads uint8
 
 const (
-	// validatedReads must still be valid at the commit, at every isolation level. Two transactions that each add one
-	// side of a joined row would otherwise both miss that row.
+	// validatedReads must still be valid at the commit. They are for REPEATABLE READ, whose snapshot can lack the rows
+	// of a transaction that has released its join locks.
 	validatedReads baseReads = iota + 1
 	// latestReads ignore the snapshot. They are for tables whose writers are locked out.
 	latestReads
 )
 
 // NewIncrementalView compiles the delta queries of a view, which have the given shape. There must be one for each
-// source or, for Fill, the one for all rows. computed are the expressions of the view's indexes.
+// source or, for Fill, the one for all rows. joinKeys has a query for each source and join. computed are the
+// expressions of the view's indexes.
 func NewIncrementalView(
-	view *catalog.Table, shape *incremental.Shape, deltas []*plan.Plan, computed []plan.ColumnValue,
+	view *catalog.Table, shape *incremental.Shape, deltas []*plan.Plan, joinKeys []JoinKeys,
+	computed []plan.ColumnValue,
 ) (_ *IncrementalView, err error) {
 	v := &IncrementalView{table: view, shape: shape, rt: &runtime{}, row: make([]types.Datum, len(view.Columns))}
 	for _, p := range deltas {
@@ -54,6 +59,17 @@ func NewIncrementalView(
 		}
 		v.deltas = append(v.deltas, prepared)
 	}
+	for _, j := range joinKeys {
+		q := joinKeyQuery{JoinLock: j.JoinLock}
+		if q.query, err = Prepare(j.Plan); err != nil {
+			return nil, err
+		}
+		for _, c := range j.Plan.Columns {
+			q.types = append(q.types, c.Type)
+		}
+		v.joinKeys = append(v.joinKeys, q)
+	}
+	slices.SortStableFunc(v.joinKeys, func(a, b joinKeyQuery) int { return a.Distance - b.Distance })
 	v.rt.memory.rt, v.rt.writes = v.rt, true
 	if v.writer, err = newTableWriter(v.rt, view, computed); err != nil {
 		return nil, err
@@ -104,8 +120,32 @@ func (v *IncrementalView) write(ctx context.Context, env *Env, addRows func() er
 func (v *IncrementalView) Fill(ctx context.Context, env *Env) error {
 	return v.write(ctx, env, func() error {
 		env.View, env.baseReads = &v.rt.view, latestReads
-		return v.run(ctx, v.deltas[0], env, 1, nil)
+		return v.run(ctx, v.deltas[0], env, false, func(row []types.Datum) error { return v.change(ctx, row, 1, nil) })
 	})
+}
+
+// delta is a set of changes, as the sources of one view see it.
+type delta struct {
+	rt      *runtime
+	sources []sourceChanges
+	// sequences select the transaction's own writes before and after the changes.
+	sequences [2]int32
+}
+
+// env returns the environment for a query in which the changed rows of a source stand for its table, and all tables are
+// in the given version. It returns nil if there are no such rows.
+func (d *delta) env(source int, version rowVersion) *Env {
+	rows := d.sources[source].rows[version]
+	if rows == nil || rows.length() == 0 {
+		return nil
+	}
+	env, view := *d.rt.env, d.rt.view
+	view.Sequence, env.View = d.sequences[version], &view
+	env.TransitionTables = []types.TransitionTable{{Name: incremental.ChangedRows, Rows: rows}}
+	if env.Isolation == kvpb.Snapshot && !faultinject.Broken(faultinject.ViewJoinsAreValidated) {
+		env.baseReads = validatedReads
+	}
+	return &env
 }
 
 // apply removes the rows that involved a changed row before the changes, and then adds those that involve one now. It
@@ -124,20 +164,21 @@ func (v *IncrementalView) apply(ctx context.Context, env *Env, changes *viewChan
 				return err
 			}
 		}
-		reading, view := *env, v.rt.view
-		if reading.View = &view; !faultinject.Broken(faultinject.ViewJoinsAreValidated) {
-			reading.baseReads = validatedReads
+		d := &delta{v.rt, sources, [...]int32{oldVersion: changes.before, newVersion: v.rt.view.Sequence}}
+		if len(v.joinKeys) > 0 && !faultinject.Broken(faultinject.ViewJoinsAreLocked) {
+			if err := v.lockJoins(ctx, d); err != nil {
+				return err
+			}
 		}
-		sequences := [...]int32{oldVersion: changes.before, newVersion: view.Sequence}
 		for version, sign := range [...]int64{oldVersion: -1, newVersion: 1} {
-			view.Sequence = sequences[version]
 			for i := range sources {
-				rows := sources[i].rows[version]
-				if rows == nil || rows.length() == 0 {
+				env := d.env(i, rowVersion(version))
+				if env == nil {
 					continue
 				}
-				reading.TransitionTables = []types.TransitionTable{{Name: incremental.ChangedRows, Rows: rows}}
-				if err := v.run(ctx, v.deltas[i], &reading, sign, sources[:i]); err != nil {
+				// A row that violates a newer constraint of a domain can still be removed.
+				change := func(row []types.Datum) error { return v.change(ctx, row, sign, sources[:i]) }
+				if err := v.run(ctx, v.deltas[i], env, sign < 0, change); err != nil {
 					return err
 				}
 			}
@@ -146,17 +187,16 @@ func (v *IncrementalView) apply(ctx context.Context, env *Env, changes *viewChan
 	})
 }
 
-// run adds the rows of a delta query to the view if sign is 1, and removes them if it is -1. It omits the rows that
-// involve a change of one of the first sources, because the query for that source has yielded them.
+// run calls emit for each row of a query. The row is valid until emit returns.
 func (v *IncrementalView) run(
-	ctx context.Context, delta *Prepared, env *Env, sign int64, handled []sourceChanges,
+	ctx context.Context, query *Prepared, env *Env, skipDomainChecks bool, emit func([]types.Datum) error,
 ) (err error) {
-	q, err := delta.Start(ctx, env)
+	q, err := query.Start(ctx, env)
 	if err != nil {
 		return err
 	}
 	defer func() { err = cmp.Or(err, q.Close()) }()
-	q.prepared.rt.skipDomainChecks = sign < 0 // A row that violates a newer constraint can still be removed.
+	q.prepared.rt.skipDomainChecks = skipDomainChecks
 	q.Expect(0)
 	if err := q.Open(ctx); err != nil {
 		return err
@@ -171,16 +211,18 @@ func (v *IncrementalView) run(
 			for i, position := range q.Columns {
 				v.values[i] = b.Columns[position].Datum(b.Row(n))
 			}
-			if err := v.change(ctx, sign, handled); err != nil {
+			if err := emit(v.values); err != nil {
 				return err
 			}
 		}
 	}
 }
 
-// change is the step of run for the row in v.values.
-func (v *IncrementalView) change(ctx context.Context, sign int64, handled []sourceChanges) (err error) {
-	values := v.values
+// change adds a row of a delta query to the view if sign is 1, and removes it if it is -1. It omits a row that involves
+// a change of one of the first sources, because the query for that source has yielded it.
+func (v *IncrementalView) change(
+	ctx context.Context, values []types.Datum, sign int64, handled []sourceChanges,
+) (err error) {
 	keyValue := func(i int, _ catalog.ColumnID) types.Datum { return values[i] }
 	v.identity = v.identity[:0]
 	for i := range v.shape.Sources {

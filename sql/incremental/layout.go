@@ -41,6 +41,16 @@ type Source struct {
 	Columns, Used []catalog.ColumnID
 }
 
+// JoinLock describes how the writers of one source lock the keys of one join. Two transactions that each add one side
+// of a joined row would both miss that row, unless one waits for the other.
+type JoinLock struct {
+	Source, Join int
+	// Distance is the number of joins between the source and this one.
+	Distance int
+	// Exclusive is set for the writers on one side of the join. Those on the other side share their locks.
+	Exclusive bool
+}
+
 // ChangedRows is the name of the plan.Input that supplies the changed rows of a Source.
 const ChangedRows = "changed rows"
 

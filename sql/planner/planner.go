@@ -60,6 +60,17 @@ func BuildViewDelta(
 	return p, shape, err
 }
 
+// BuildViewJoinKeys plans the query of bind.Binder.ViewJoinKeys.
+func BuildViewJoinKeys(
+	c *bind.Context, view *catalog.Table, source, join int,
+) (p *plan.Plan, lock incremental.JoinLock, err error) {
+	p, err = build(c, func(b bind.Binder) (logical plan.Logical, err error) {
+		logical, lock, err = b.ViewJoinKeys(view, source, join)
+		return logical, err
+	})
+	return p, lock, err
+}
+
 // BuildCall plans CALL. The plan returns one row with the procedure's input arguments.
 func BuildCall(c *bind.Context, e *parser.Call) (call *bind.ProcedureCall, p *plan.Plan, err error) {
 	p, err = build(c, func(b bind.Binder) (logical plan.Logical, err error) {

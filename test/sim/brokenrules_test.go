@@ -174,6 +174,7 @@ var brokenRules = []brokenRule{
 	{faultinject.ChangeLogsEndWithLease, hard(changes, nemesis.Transfer, nemesis.Split, nemesis.Merge)},
 	{faultinject.FeedsReportReplacedRows, hard(changes)},
 	{faultinject.ViewJoinsAreValidated, moment(busy(1, views))},
+	{faultinject.ViewJoinsAreLocked, moment(busy(1, views))},
 	{faultinject.PartialRowsAreLocked, moment(busy(1, views))},
 	{faultinject.LocksAreRecorded, tiny(busy(1, mutexes))},
 	{faultinject.StoredLocksAreMet, tiny(busy(1, mutexes))},

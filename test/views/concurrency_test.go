@@ -73,7 +73,19 @@ func TestHotGroup(t *testing.T) {
 	}
 }
 
-// TestWritersOfOneJoinedRow has two transactions each change one side of a joined row. They must not both commit.
+// runBlocked requires that a statement in a block waits for a lock. It then begins the statement again, and returns a
+// function that waits for its result.
+func runBlocked(t *testing.T, c *pgx.Conn, sql string) func() string {
+	t.Helper()
+	run(t, c, "SAVEPOINT blocked; SET LOCAL lock_timeout = '5ms'")
+	sqltest.Script(t, c, sql+" -> 55P03\nROLLBACK TO blocked -> ROLLBACK")
+	result := make(chan string, 1)
+	go func() { result <- sqltest.Run(t, c, sql) }()
+	return func() string { return <-result }
+}
+
+// TestWritersOfOneJoinedRow has two transactions each add one side of a joined row. The second must wait, and can then
+// commit only at READ COMMITTED.
 func TestWritersOfOneJoinedRow(t *testing.T) {
 	n, c := shop(t)
 	a, b := n.Connect(t, ""), n.Connect(t, "")
@@ -83,29 +95,57 @@ func TestWritersOfOneJoinedRow(t *testing.T) {
 			for _, end := range []string{"COMMIT", "PREPARE TRANSACTION 'a'"} {
 				id++
 				run(t, a, "BEGIN ISOLATION LEVEL %s; INSERT INTO users VALUES (%d, 'Oslo')", first, id)
-				run(t, b, "BEGIN ISOLATION LEVEL %s; INSERT INTO orders VALUES (%d, %[2]d, 1)", second, id)
-				ended := sqltest.Run(t, a, end)
-				outcomes := ended + sqltest.Run(t, b, "COMMIT")
-				if ended == "PREPARE TRANSACTION" {
+				run(t, b, "BEGIN ISOLATION LEVEL %s; SELECT 1", second)
+				inserted := runBlocked(t, b, fmt.Sprintf("INSERT INTO orders VALUES (%d, %[1]d, 1)", id))
+				if run(t, a, "%s", end); end != "COMMIT" {
+					compareAll(t, c)
 					run(t, c, "COMMIT PREPARED 'a'")
 				}
-				if strings.Count(outcomes, "40001") != 1 || !compareAll(t, c) {
-					t.Fatalf("%s and %s: %s", first, second, outcomes)
+				outcome := inserted() + sqltest.Run(t, b, "COMMIT")
+				if strings.Contains(outcome, "40001") == (second == "READ COMMITTED") || !compareAll(t, c) {
+					t.Fatalf("%s and %s: %s", first, second, outcome)
 				}
 			}
 		}
 	}
 }
 
-// TestReaderPushesPreparedWriter requires that a prepared transaction does not move past a change of a row that it has
-// joined, at a level where it otherwise could.
-func TestReaderPushesPreparedWriter(t *testing.T) {
+// TestWritersOfDistantRows changes rows at both ends of a chain of joins, and then many rows at random. No statement
+// may fail at READ COMMITTED.
+func TestWritersOfDistantRows(t *testing.T) {
 	n, c := shop(t)
-	run(t, n.Connect(t, ""),
-		"BEGIN ISOLATION LEVEL READ COMMITTED; INSERT INTO users VALUES (9, 'Oslo'); PREPARE TRANSACTION 'a'")
-	sqltest.Script(t, c, `BEGIN ISOLATION LEVEL REPEATABLE READ; INSERT INTO orders VALUES (9, 9, 1) -> INSERT 0 1
-		COMMIT -> 40001
-		COMMIT PREPARED 'a' -> COMMIT PREPARED`)
+	run(t, c, `CREATE TABLE cities (name varchar(9) PRIMARY KEY, tax int); INSERT INTO cities VALUES ('Rome', 1)`)
+	create(t, c, "taxes", "SELECT o.id, amount * tax FROM cities, orders o, users u WHERE u.id = buyer AND city = name")
+	writers := make([]*pgx.Conn, 3)
+	for i := range writers {
+		writers[i] = n.Connect(t, "&lock_timeout=30s")
+		run(t, writers[i], "SET default_transaction_isolation = 'read committed'")
+	}
+	run(t, writers[0], "BEGIN; INSERT INTO cities VALUES ('Oslo', 2)")
+	run(t, writers[1], "BEGIN; INSERT INTO orders VALUES (5, 2, 1)")
+	run(t, writers[2], "INSERT INTO orders VALUES (6, 2, 1); UPDATE users SET note = 'unused'")
+	inserted := runBlocked(t, writers[1], "INSERT INTO orders VALUES (7, 1, 1)")
+	run(t, writers[0], "COMMIT")
+	if got := inserted() + sqltest.Run(t, writers[1], "COMMIT"); got != "INSERT 0 1COMMIT" || !compareAll(t, c) {
+		t.Fatal(got)
+	}
+	var done sync.WaitGroup
+	for i, sql := range []string{
+		"UPDATE cities SET tax = %d WHERE name = (ARRAY['Oslo', 'Rome'])[1 + %[1]d %% 2]",
+		"UPDATE users SET city = (ARRAY['Oslo', 'Rome'])[1 + %d %% 2] WHERE id = 1 + %[1]d %% 3",
+		"UPDATE orders SET buyer = 1 + %d %% 3 WHERE id = 1 + %[1]d %% 7",
+	} {
+		done.Go(func() {
+			for k := range 100 {
+				// The order of the locks cannot prevent a deadlock if the rows between two writers change meanwhile.
+				_, err := writers[i].Exec(t.Context(), fmt.Sprintf(sql, k))
+				if err != nil && !strings.Contains(err.Error(), "40P01") {
+					t.Error(err)
+				}
+			}
+		})
+	}
+	done.Wait()
 	compareAll(t, c)
 }
 

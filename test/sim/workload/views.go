@@ -45,6 +45,7 @@ var viewQueries = []string{
 	"SELECT region, count(*), sum(price), min(price) FROM sales JOIN shops ON shops.id = shop GROUP BY region",
 	"SELECT count(*), avg(price), max(price) FROM sales",
 	"SELECT a.region, count(*) FROM shops a JOIN shops b ON a.region = b.id GROUP BY a.region",
+	"SELECT a.id, price FROM sales JOIN shops b ON b.id = shop JOIN shops a ON a.id = b.region",
 	"SELECT id % 3 AS class, count(*), sum(length(body)) FROM receipts GROUP BY 1",
 }
 
