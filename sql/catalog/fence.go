@@ -130,7 +130,7 @@ func (x *Transaction) awaitUsersAndAdopt(ctx context.Context, ids []ID, shared b
 			return err
 		}
 	}
-	if err := x.movePastUsers(ctx, ids, shared); err != nil {
+	if err := x.movePastUsers(ctx, ids); err != nil {
 		return err
 	}
 	fenced, err := x.readAllLocked(ctx, ids)
@@ -154,19 +154,55 @@ func (x *Transaction) awaitUsersAndAdopt(ctx context.Context, ids []ID, shared b
 }
 
 // movePastUsers moves x's timestamp past the transactions that it has just waited for. They may have written rows at
-// timestamps later than the fence's, and x must see those rows.
-func (x *Transaction) movePastUsers(ctx context.Context, ids []ID, shared bool) error {
+// timestamps later than the fence's, and the schema change must see those rows.
+//
+// A REPEATABLE READ transaction keeps its snapshot, and the schema change reads the newest rows instead (see
+// ScansNewestRows).
+func (x *Transaction) movePastUsers(ctx context.Context, ids []ID) error {
 	waited := x.manager.config.DB.Clock().Now()
 	if x.txn.Renew(); !x.txn.ReadTimestamp().Less(waited) {
 		return nil
 	}
-	if !x.txn.Options().Isolation.IsWeak() {
-		return x.txn.MoveToPresent(ctx)
+	switch x.txn.Options().Isolation {
+	case kvpb.ReadCommitted:
+		x.txn.Step()
+		return nil
+	case kvpb.Snapshot:
+		if keeps, err := x.canKeepSnapshot(ctx, ids); err != nil || keeps {
+			x.lockedAfterSnapshot = append(x.lockedAfterSnapshot, ids...)
+			x.txn.CommitAfterPresent()
+			return err
+		}
 	}
-	// The snapshot is in use. Store the fence again, which gives the descriptors a later timestamp. Reading them then
-	// moves the snapshot or restarts the statement, as the isolation level prescribes.
-	_, _, err := x.fence(ctx, ids, shared)
-	return err
+	return x.txn.RefreshToPresent(ctx)
+}
+
+// canKeepSnapshot reports whether a change of some fenced tables works with x's snapshot. It does not if a statement
+// deletes rows for it, as for a row TTL or a concurrent refresh. Nor does it if another transaction has since added
+// something that the snapshot's rows contradict, because x's own descriptors do not pass through atSnapshot.
+func (x *Transaction) canKeepSnapshot(ctx context.Context, ids []ID) (bool, error) {
+	sameNulls := func(a, b Column) bool { return a.NeverNull() == b.NeverNull() }
+	for _, id := range ids {
+		t, ok := x.manager.current.Load().byID.get(id).(*Table)
+		if !ok {
+			continue
+		}
+		if t.Expiry() != nil || t.Query != "" && x.holdsIn(id, Exclusive) {
+			return false, nil
+		}
+		seen, err := x.atSnapshot(ctx, t)
+		if err != nil || seen.Primary.ID != t.Primary.ID || seen.hasIndexAfterSnapshot() ||
+			!slices.EqualFunc(seen.Columns, t.Columns, sameNulls) {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// ScansNewestRows reports whether a schema change must ignore x's snapshot when it reads the rows of a table, because
+// that snapshot can be older than x's lock on the table.
+func (x *Transaction) ScansNewestRows(id ID) bool {
+	return x.txn.Options().Isolation == kvpb.Snapshot && x.HasSchemaLock(id)
 }
 
 // awaitNodes calls the function wait, which waits for other nodes to catch up with a schema change, under a timeout.

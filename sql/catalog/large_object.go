@@ -218,7 +218,7 @@ func (x *Transaction) LockRole(ctx context.Context, name string, lock kvpb.LockS
 		return nil // A built-in role cannot be dropped.
 	}
 	found, err := x.txn.Send(ctx, &txn.Batch{
-		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key.key(), Lock: lock}}, AllWrites: true,
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key.key(), Lock: lock}}, AllWrites: true, Latest: true,
 	})
 	if err == nil && !slices.Equal(found[0].Value, encodeID(id)) {
 		err = pgerror.Newf(pgerror.UndefinedObject, "role %q was concurrently dropped", name)

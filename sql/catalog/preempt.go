@@ -61,7 +61,7 @@ func (x *Transaction) preempt(ctx context.Context, d Descriptor) error {
 			key = nameKey{d.Head().ID, rankLocks, string(rune('0' + rank))}.key()
 		}
 		_, err := x.txn.Send(ctx,
-			&txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key, Lock: kvpb.LockUpdate}}})
+			&txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key, Lock: kvpb.LockUpdate}}, Latest: true})
 		return err
 	}
 	err := lock(rank)

@@ -63,7 +63,7 @@ func (x *Transaction) get(ctx context.Context, id ID) (Descriptor, error) {
 // example.
 func (x *Transaction) getVersion(ctx context.Context, id ID) (Descriptor, error) {
 	if x.private != nil || x.changed(id) || virtualByID[id] != nil {
-		return x.peek(id), nil
+		return x.ownAtSnapshot(x.peek(id)), nil
 	}
 	if d := x.manager.current.Load().byID.get(id); d == nil || d.Kind() != TableKind {
 		if err := x.ensureLease(ctx); err != nil {

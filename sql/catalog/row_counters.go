@@ -135,7 +135,7 @@ func (x *Transaction) CountTruncation(ctx context.Context, id ID) error {
 // ROLLBACK TO had undone the change and released the lock, a background update of the counters could make the user's
 // transaction fail.
 func changeCounters(ctx context.Context, x *txn.Txn, id ID, change func(*RowCounters)) error {
-	responses, err := x.Send(ctx, &txn.Batch{Untracked: true,
+	responses, err := x.Send(ctx, &txn.Batch{Untracked: true, Latest: x.Options().Isolation.IsWeak(),
 		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: countersKey(id), Lock: kvpb.LockUpdate}}})
 	if err != nil || responses[0].Value == nil {
 		return err

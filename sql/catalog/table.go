@@ -54,9 +54,9 @@ type Column struct {
 	// StoredType is the stored form of Type.
 	StoredType StoredType `json:"type"`
 	NotNull    bool       `json:"notNull,omitempty"`
-	// NotNullState is WriteOnly while SET NOT NULL is being validated. Writers then reject new NULLs, but readers must
-	// not assume that the column has none.
-	NotNullState State `json:"notNullState,omitempty"`
+	// NotNullAfterSnapshot is set, in one transaction's private copy of the descriptor, if the column may have NULLs in
+	// that transaction's snapshot.
+	NotNullAfterSnapshot bool `json:"-"`
 	// Default is empty if there is none. For serial and identity columns it calls nextval.
 	Default StoredSQL `json:"default,omitempty"`
 	// Generated is the expression of GENERATED ALWAYS AS … STORED.
@@ -520,7 +520,7 @@ func (ix *Index) KeyColumnIDs() []ColumnID {
 }
 
 // NeverNull reports whether readers can assume that the column has no NULLs.
-func (c *Column) NeverNull() bool { return c.NotNull && c.NotNullState == Public }
+func (c *Column) NeverNull() bool { return c.NotNull && !c.NotNullAfterSnapshot }
 
 // IndexNamed returns the primary key or secondary index with the given name, or nil.
 func (t *Table) IndexNamed(name string) *Index {

@@ -165,6 +165,9 @@ func (t *Table) hasIndexAfterSnapshot() bool {
 // RequireCurrentStorage returns a retryable error if a table was rewritten, or one of its indexes was built, after x's
 // snapshot. The snapshot then lacks data that the newest descriptors of the table and its foreign keys describe.
 func (x *Transaction) RequireCurrentStorage(ctx context.Context, id ID) error {
+	if x.private == nil && slices.Contains(x.lockedAfterSnapshot, id) {
+		return x.StaleDescriptorError(id)
+	}
 	if x.private != nil || x.changed(id) {
 		return nil
 	}
@@ -360,7 +363,7 @@ func adaptTable(newest, old *Table) *Table {
 	for i := range n.Columns {
 		c := &n.Columns[i]
 		if was := old.Column(c.ID); c.NotNull && was != nil && !was.NeverNull() {
-			c.NotNullState = WriteOnly
+			c.NotNullAfterSnapshot = true
 		}
 	}
 	for i := range n.ForeignKeys {
@@ -369,6 +372,47 @@ func adaptTable(newest, old *Table) *Table {
 		f.NotValid = f.NotValid || !slices.ContainsFunc(old.ForeignKeys, proven)
 	}
 	return n
+}
+
+// ownAtSnapshot is the counterpart of atSnapshot for x's own version of a descriptor, which may be nil. If x has built
+// an index, filled an incremental view or validated NOT NULL from rows that are newer than its snapshot, it returns a
+// copy in which these are marked AfterSnapshot. Storing a descriptor removes the marks.
+func (x *Transaction) ownAtSnapshot(d Descriptor) Descriptor {
+	isNewer := func(id ID) bool { return slices.Contains(x.lockedAfterSnapshot, id) }
+	t, ok := d.(*Table)
+	if !ok || len(x.lockedAfterSnapshot) == 0 {
+		return d
+	}
+	n := cloneIndexed(t).(*Table)
+	n.Uncommitted = t.Uncommitted
+	if v := t.Incremental; v != nil && slices.ContainsFunc(v.Tables, isNewer) {
+		n.Incremental = &Incremental{Tables: v.Tables, State: v.State, AfterSnapshot: true}
+	}
+	old, _ := x.base().byID.get(t.ID).(*Table)
+	if old == nil || old.Primary.ID != t.Primary.ID || !isNewer(t.ID) { // After a rewrite, x sees the newest rows.
+		return n
+	}
+	for i := range n.Indexes {
+		n.Indexes[i].AfterSnapshot = old.Index(n.Indexes[i].ID) == nil
+	}
+	for i := range n.Columns {
+		was := old.Column(n.Columns[i].ID)
+		n.Columns[i].NotNullAfterSnapshot = was != nil && !was.NeverNull()
+	}
+	return n
+}
+
+// removeSnapshotMarks undoes the effect of ownAtSnapshot on a clone.
+func (t *Table) removeSnapshotMarks() {
+	if v := t.Incremental; v != nil {
+		t.Incremental = &Incremental{Tables: v.Tables, State: v.State}
+	}
+	for i := range t.Indexes {
+		t.Indexes[i].AfterSnapshot = false
+	}
+	for i := range t.Columns {
+		t.Columns[i].NotNullAfterSnapshot = false
+	}
 }
 
 // readTable reads a table's descriptor at the transaction's snapshot, and returns nil if there is none. If tracked is

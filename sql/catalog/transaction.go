@@ -65,6 +65,8 @@ type Transaction struct {
 	stored map[ID]Version
 	fenced map[ID]Version // the fenced tables, and the versions that carry the fence
 	number uint64         // identifies the transaction in fences
+	// lockedAfterSnapshot are the fenced tables whose rows may be newer than the snapshot. See movePastUsers.
+	lockedAfterSnapshot []ID
 	// shared is set if the transaction has changed an object that is not temporary, so that Committed must wait for the
 	// other nodes to see the change. quiet suppresses that wait, for the internal transactions of Manager.Run. epoch is
 	// the new schema epoch that BeforeCommit wrote, and is 0 until then.

@@ -78,7 +78,7 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 		}
 	}
 	responses, err := x.txn.Send(ctx, &txn.Batch{
-		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey, Lock: kvpb.LockUpdate}},
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey, Lock: kvpb.LockUpdate}}, Latest: true,
 	})
 	if err != nil {
 		return err
@@ -88,7 +88,14 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 		return err
 	}
 	latest := x.manager.current.Load()
-	if latest.epoch != epoch {
+	if latest.epoch != epoch && x.txn.Options().Isolation.IsWeak() { // The snapshot may be older than the epoch.
+		if err := x.manager.refresh(ctx); err != nil {
+			return err
+		}
+		if latest = x.manager.current.Load(); latest.epoch != epoch {
+			return x.StaleDescriptorError(0) // The lock on the epoch has been lost.
+		}
+	} else if latest.epoch != epoch {
 		if latest, err = x.manager.readSnapshot(ctx, x.txn); err != nil {
 			return err
 		}

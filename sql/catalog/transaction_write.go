@@ -185,7 +185,7 @@ func (x *Transaction) readAllLocked(ctx context.Context, ids []ID) ([]Descriptor
 	for i, id := range ids {
 		requests[i] = kvpb.Request{Kind: kvpb.Get, Key: descriptorKey(id), Lock: kvpb.LockUpdate}
 	}
-	responses, err := x.txn.Send(ctx, &txn.Batch{Requests: requests})
+	responses, err := x.txn.Send(ctx, &txn.Batch{Requests: requests, Latest: true})
 	if err != nil {
 		return nil, err
 	}
@@ -211,6 +211,9 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 	}
 	onlyFence := d == old
 	d = Clone(d)
+	if t, ok := d.(*Table); ok {
+		t.removeSnapshotMarks()
+	}
 	h := d.Head()
 	h.Fence = fence
 	var taken, freed []nameKey
@@ -319,7 +322,7 @@ func (x *Transaction) requireFree(ctx context.Context, d Descriptor, names []nam
 
 // ownersOf locks names and returns the ID of the owner of each, or 0 for a free name.
 func (x *Transaction) ownersOf(ctx context.Context, names []nameKey) ([]ID, error) {
-	batch := &txn.Batch{}
+	batch := &txn.Batch{Latest: true}
 	owners := make([]ID, len(names))
 	var asked []int
 	for i, n := range names {

@@ -66,8 +66,7 @@ func (c *constraints) take(which func(*plan.Check) bool) *constraints {
 
 // refusesNull reports whether a column's NOT NULL constraint is enforced for new rows.
 func refusesNull(c *catalog.Column) bool {
-	return c.NotNull && !c.Dropped && c.State == catalog.Public &&
-		(c.NotNullState == catalog.Public || c.NotNullState == catalog.WriteOnly)
+	return c.NotNull && !c.Dropped && c.State == catalog.Public
 }
 
 // test returns the violation of the first row that has one, for example error 23502 or 23514.

@@ -89,7 +89,7 @@ func (b *indexBuild) run(ctx context.Context) error {
 				slices.ContainsFunc(computed, func(c *catalog.Column) bool { return slices.Contains(c.Uses, id) })
 		}
 	}
-	s, err := newRowScanner(b.source, wanted)
+	s, err := b.env.newRowScanner(b.source, wanted)
 	if err != nil {
 		return err
 	}

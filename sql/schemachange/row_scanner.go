@@ -33,12 +33,13 @@ type rowScanner struct {
 	next    []byte        // start of the next chunk; nil at the end
 	end     []byte
 	limit   int64 // maximum number of rows in a chunk
+	latest  bool  // see txn.Batch
 }
 
 // newRowScanner returns a scanner that decodes the columns for which wanted returns true, or all columns if wanted is
 // nil.
-func newRowScanner(t *catalog.Table, wanted func(catalog.ColumnID) bool) (*rowScanner, error) {
-	s := &rowScanner{table: t, limit: chunkRows}
+func (env *Env) newRowScanner(t *catalog.Table, wanted func(catalog.ColumnID) bool) (*rowScanner, error) {
+	s := &rowScanner{table: t, limit: chunkRows, latest: env.catalog.ScansNewestRows(t.ID)}
 	for _, c := range t.StoredColumns() {
 		if wanted == nil || wanted(c.ID) {
 			s.wanted = append(s.wanted, c.ID)
@@ -61,7 +62,7 @@ func (s *rowScanner) fetch(
 ) (rows []kvpb.KeyValue, next []byte, err error) {
 	responses, err := t.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: s.next, EndKey: s.end, Buffer: buffer}},
-		MaxKeys:  s.limit, TargetBytes: chunkBytes,
+		MaxKeys:  s.limit, TargetBytes: chunkBytes, Latest: s.latest,
 	})
 	if err != nil {
 		return nil, nil, err
@@ -128,7 +129,8 @@ func (env *Env) eachRow(
 	ctx context.Context, t *catalog.Table, separate bool, columns []catalog.ColumnID,
 	f func(rows [][]types.Datum, t *txn.Txn) error,
 ) error {
-	s, err := newRowScanner(t, func(id catalog.ColumnID) bool { return columns == nil || slices.Contains(columns, id) })
+	wanted := func(id catalog.ColumnID) bool { return columns == nil || slices.Contains(columns, id) }
+	s, err := env.newRowScanner(t, wanted)
 	if err != nil {
 		return err
 	}

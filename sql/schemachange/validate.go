@@ -114,7 +114,7 @@ func (env *Env) findByMatch(
 		prefix = 0
 	}
 	return env.eachRow(ctx, t, separate, f.Columns, func(rows [][]types.Datum, x *txn.Txn) error {
-		batch := &txn.Batch{TargetBytes: chunkBytes, Coarse: true}
+		batch := &txn.Batch{TargetBytes: chunkBytes, Coarse: true, Latest: env.catalog.ScansNewestRows(t.ID)}
 		var asking [][]types.Datum
 		values := make([]types.Datum, len(f.Columns))
 		for _, row := range rows {
