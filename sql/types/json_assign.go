@@ -67,9 +67,11 @@ func (v *JSONValue) withPart(path []Datum, level int, part *JSONValue) (*JSONVal
 		fields := slices.Clone(v.Fields)
 		i := slices.IndexFunc(fields, func(m JSONMember) bool { return m.Key == key })
 		if i < 0 {
-			return &JSONValue{
-				Kind: JSONObject, Fields: append(fields, JSONMember{Key: key, Value: *newPart(path, level+1, part)}),
-			}, nil
+			added, err := newPart(path, level+1, part)
+			if err != nil {
+				return nil, err
+			}
+			return &JSONValue{Kind: JSONObject, Fields: append(fields, JSONMember{Key: key, Value: *added})}, nil
 		}
 		inner, err := fields[i].Value.withPart(path, level+1, part)
 		if err != nil {
@@ -89,12 +91,15 @@ func (v *JSONValue) withPart(path []Datum, level int, part *JSONValue) (*JSONVal
 					"path element at position %d is out of range: %s", level+1, key)
 			}
 		}
-		if at >= maxAssignedItem {
-			return nil, pgerror.Newf(pgerror.ProgramLimitExceeded,
-				"number of jsonb array elements exceeds the maximum allowed (%d)", maxAssignedItem)
-		}
 		if at >= int64(len(v.Items)) {
-			return v.extended(at, newPart(path, level+1, part)), nil
+			if at >= maxAssignedItem {
+				return nil, tooManyAssignedItems()
+			}
+			added, err := newPart(path, level+1, part)
+			if err != nil {
+				return nil, err
+			}
+			return v.extended(at, added), nil
 		}
 		inner, err := v.Items[at].withPart(path, level+1, part)
 		if err != nil {
@@ -118,13 +123,21 @@ func (v *JSONValue) extended(at int64, element *JSONValue) *JSONValue {
 }
 
 // newPart wraps a value in the containers that path[level:] requires.
-func newPart(path []Datum, level int, part *JSONValue) *JSONValue {
+func newPart(path []Datum, level int, part *JSONValue) (*JSONValue, error) {
 	for i := len(path) - 1; i >= level; i-- {
-		if at, err := strconv.ParseInt(path[i].S, 10, 32); err == nil && at >= 0 && at < maxAssignedItem {
-			part = (&JSONValue{Kind: JSONArray}).extended(at, part)
-		} else {
+		switch at, err := strconv.ParseInt(path[i].S, 10, 32); {
+		case err != nil:
 			part = &JSONValue{Kind: JSONObject, Fields: []JSONMember{{Key: path[i].S, Value: *part}}}
+		case at >= maxAssignedItem:
+			return nil, tooManyAssignedItems()
+		default:
+			part = (&JSONValue{Kind: JSONArray}).extended(at, part)
 		}
 	}
-	return part
+	return part, nil
+}
+
+func tooManyAssignedItems() error {
+	return pgerror.Newf(pgerror.ProgramLimitExceeded,
+		"number of jsonb array elements exceeds the maximum allowed (%d)", maxAssignedItem)
 }

@@ -182,9 +182,11 @@ func arrayFromJSON(ctx *types.Context, t *types.T, v *jsonValue, key string) (ty
 	if len(v.items) == 0 {
 		return types.ArrayOf(out), nil
 	}
-	for level := v; level.kind == jsonArray && len(level.items) > 0 &&
-		len(out.Dims) < types.MaxDimensions; level = level.items[0] {
+	for level := v; level.kind == jsonArray && len(level.items) > 0; level = level.items[0] {
 		out.Dims, out.Bounds = append(out.Dims, int32(len(level.items))), append(out.Bounds, 1)
+	}
+	if len(out.Dims) > types.MaxDimensions {
+		return types.DNull, types.TooManyDimensions(len(out.Dims))
 	}
 	bytes := int64(0)
 	var collect func(v *jsonValue, dimension int) error

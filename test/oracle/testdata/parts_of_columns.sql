@@ -41,3 +41,8 @@ UPDATE document SET j[NULL] = '1' WHERE id = 1;
 UPDATE document SET j['a':'b'] = '1' WHERE id = 1;
 UPDATE document SET j[now()] = '1' WHERE id = 1;
 UPDATE document SET j['a'] = 1 WHERE id = 1;
+-- An integer subscript creates an array, and too many dimensions are an error.
+CREATE TABLE new_parts (d jsonb);
+INSERT INTO new_parts VALUES ('{}');
+UPDATE new_parts SET d['a'][-1] = '1', d['b'][2]['c'] = '2' RETURNING d;
+SELECT * FROM json_to_record('{"a": [[[[[[[1]]]]]]]}') x (a text[]);
