@@ -32,6 +32,9 @@ type activity struct {
 	waits querystats.Waits
 	// awaitsAdmission is set while the running statement is in the queue of admission control.
 	awaitsAdmission atomic.Bool
+	// serializableWriter and awaitedWriters are as in catalog.Activity. The latter is nil unless the session waits.
+	serializableWriter atomic.Bool
+	awaitedWriters     atomic.Pointer[[]int32]
 	// progress belongs to the innermost running command that reports its progress. It is nil if there is none.
 	progress atomic.Pointer[catalog.ProgressMeter]
 
@@ -259,6 +262,7 @@ func (a *activity) row(pid int32, r *ConnectRequest) catalog.Activity {
 	switch {
 	case open != nil:
 		row.Transaction, row.XID = open.ID().String(), a.xid.Load()
+		row.SerializableWriter = a.serializableWriter.Load()
 		if row.XID == 0 && open.HasLocks() {
 			row.XID = catalog.TransactionNumber(row.Transaction)
 		}
@@ -275,6 +279,8 @@ func (a *activity) row(pid int32, r *ConnectRequest) catalog.Activity {
 		row.WaitEventType, row.WaitEvent = "Client", "ClientRead"
 	} else if a.awaitsAdmission.Load() {
 		row.WaitEventType, row.WaitEvent = "IPC", "Admission"
+	} else if awaited := a.awaitedWriters.Load(); awaited != nil {
+		row.WaitEventType, row.WaitEvent, row.AwaitedWriters = "IPC", "SafeSnapshot", *awaited
 	}
 	return row
 }

@@ -49,9 +49,9 @@ func (s *Session) vacateDatabase(ctx context.Context, what, name string, force b
 
 // poll calls done until it returns true or an error, or until the timeout has passed, and returns its last result.
 func poll(ctx context.Context, timeout time.Duration, done func() (bool, error)) (bool, error) {
-	deadline := time.Now().Add(timeout)
+	began := time.Now()
 	for pause := time.Millisecond; ; pause = min(2*pause, sessionPollInterval) {
-		if ok, err := done(); ok || err != nil || time.Now().After(deadline) {
+		if ok, err := done(); ok || err != nil || time.Since(began) > timeout {
 			return ok, err
 		}
 		select {

@@ -62,6 +62,9 @@ type PeerRequest struct {
 
 // PeerAnswer is the response to a PeerRequest.
 type PeerAnswer struct {
+	// silent is set by askAll, and lists the live nodes that have not answered.
+	silent []kvpb.NodeID
+
 	Sessions   []catalog.Activity   `json:"sessions,omitempty"`
 	Locks      []LockedKey          `json:"locks,omitempty"`
 	Snapshot   *ExportedSnapshot    `json:"snapshot,omitempty"`
@@ -194,7 +197,8 @@ func (s *Server) askAll(ctx context.Context, r *PeerRequest) *PeerAnswer {
 	local := *r
 	local.Schema = false // This node has made the change.
 	all := s.Answer(ctx, &local)
-	answers, _ := s.askOthers(ctx, r)
+	answers, silent := s.askOthers(ctx, r)
+	all.silent = silent
 	for _, a := range answers {
 		all.Sessions, all.Locks = append(all.Sessions, a.Sessions...), append(all.Locks, a.Locks...)
 		all.QueueUsage = max(all.QueueUsage, a.QueueUsage)

@@ -21,8 +21,10 @@ type lockSnapshot struct {
 }
 
 // lockSnapshot collects the sessions and locks of all nodes, and sets the wait event of each blocked session.
-func (s *Server) lockSnapshot(ctx context.Context) *lockSnapshot {
-	a := s.askAll(ctx, &PeerRequest{Sessions: true, Locks: maxShownLocks})
+// It warns the client of the nodes that are missing.
+func (s *Session) lockSnapshot(ctx context.Context) *lockSnapshot {
+	a := s.server.askAll(ctx, &PeerRequest{Sessions: true, Locks: maxShownLocks})
+	s.warnOfSilentNodes("sessions and locks", a.silent)
 	p := &lockSnapshot{sessions: a.Sessions, locks: a.Locks, open: make(map[string]int, len(a.Sessions))}
 	for i := range p.sessions {
 		t := &p.sessions[i]
@@ -70,8 +72,8 @@ func (p *lockSnapshot) xidOf(transaction string) uint32 {
 
 // isTableLock reports whether a key represents a lock on a whole table.
 func isTableLock(key []byte) bool {
-	_, index, _, ok := keys.DecodeIndex(key)
-	return ok && index == 0
+	_, index, part, ok := keys.DecodeIndex(key)
+	return ok && index == 0 && len(part) == 1
 }
 
 // queued reports whether a waiter is queued behind another waiter. In PostgreSQL it would then wait for the tuple lock,

@@ -79,7 +79,7 @@ func (s *sessionFunctions) PreparedStatements() []catalog.PreparedStatement {
 
 // Activity implements catalog.SessionState. It returns the rows of pg_stat_activity for all nodes.
 func (s *sessionFunctions) Activity(ctx context.Context) []catalog.Activity {
-	sessions := s.server.lockSnapshot(ctx).sessions
+	sessions := s.lockSnapshot(ctx).sessions
 	rights := s.observerRights(ctx)
 	for i := range sessions {
 		hideActivity(rights, &sessions[i])
@@ -89,10 +89,27 @@ func (s *sessionFunctions) Activity(ctx context.Context) []catalog.Activity {
 
 // Locks implements catalog.SessionState. It returns the rows of pg_locks for all nodes.
 func (s *sessionFunctions) Locks(ctx context.Context) []catalog.Lock {
-	return s.server.lockSnapshot(ctx).rows()
+	return s.lockSnapshot(ctx).rows()
 }
 
 // BlockingPIDs implements types.SessionFunctions.
 func (s *sessionFunctions) BlockingPIDs(ctx context.Context, pid int32) ([]int32, error) {
-	return s.server.lockSnapshot(ctx).blocking(pid), nil
+	return s.lockSnapshot(ctx).blocking(pid), nil
+}
+
+// SafeSnapshotBlockers implements types.SessionFunctions.
+func (s *sessionFunctions) SafeSnapshotBlockers(ctx context.Context, pid int32) []int32 {
+	sessions := s.server.askAll(ctx, &PeerRequest{Sessions: true}).Sessions
+	var blockers []int32
+	for _, waiter := range sessions {
+		if waiter.PID != pid {
+			continue
+		}
+		for _, a := range sessions { // The waiter may not have noticed yet that a transaction has ended.
+			if a.SerializableWriter && slices.Contains(waiter.AwaitedWriters, a.PID) {
+				blockers = append(blockers, a.PID)
+			}
+		}
+	}
+	return blockers
 }

@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -42,11 +43,15 @@ func (s *Server) answerMonitoring(ctx context.Context, r *PeerRequest, a *PeerAn
 // gather returns the answers of all live nodes, and warns the client of those that are missing.
 func (s *Session) gather(ctx context.Context, r *PeerRequest) []*PeerAnswer {
 	answers, silent := s.server.askOthers(ctx, r)
+	s.warnOfSilentNodes("statistics", silent)
+	return append(answers, s.server.Answer(ctx, r))
+}
+
+func (s *Session) warnOfSilentNodes(omitted string, silent []kvpb.NodeID) {
 	for _, node := range silent {
 		s.notice("WARNING",
-			pgerror.Newf(pgerror.Warning, "the statistics of node %d are omitted because it did not answer", node))
+			pgerror.Newf(pgerror.Warning, "the %s of node %d are omitted because it did not answer", omitted, node))
 	}
-	return append(answers, s.server.Answer(ctx, r))
 }
 
 func (s *Session) statementRows(ctx context.Context, emit emitRow) error {

@@ -165,13 +165,14 @@ func (s *Session) beginTxn(priority int32) {
 	o.LateCommit = o.StableSnapshot || s.tx.state == inBlock && o.Isolation.IsWeak()
 	o.ReadOnly = s.tx.readOnly && s.temporary.schema == "" // READ ONLY does not apply to temporary relations.
 	if s.tx.deferrable && s.tx.readOnly && o.Isolation == kvpb.Serializable && o.AsOf.IsEmpty() {
-		o.AsOf = s.waitForSafeSnapshot(s.server.config.Clock.Now())
+		o.AsOf = s.waitForSafeSnapshot()
 	}
 	if s.types.ExpiryTime = s.types.TransactionTime; !s.tx.asOf.IsEmpty() {
 		s.types.ExpiryTime = types.TimestampOf(s.tx.asOf.Time())
 	}
 	s.tx.kv = s.server.config.DB.Begin(o)
 	s.beginCatalog()
+	s.activity.serializableWriter.Store(o.Isolation == kvpb.Serializable && !s.tx.readOnly && o.AsOf.IsEmpty())
 	s.activity.setTransaction(s.tx.kv)
 	s.publishLocks()
 }

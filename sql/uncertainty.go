@@ -2,9 +2,11 @@ package sql
 
 import (
 	"context"
+	"math"
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -112,12 +114,38 @@ func (r *Rows) Release() error {
 	return r.tx.releaseOutput(r.portal)
 }
 
-// waitForSafeSnapshot returns the timestamp for a SERIALIZABLE READ ONLY DEFERRABLE transaction that begins at now. The
-// timestamp is one maximum clock offset later, so it covers every earlier commit and has no uncertainty interval. The
-// function waits until that time has passed, after which reads at it cannot fail and do not push current writers.
-func (s *Session) waitForSafeSnapshot(now hlc.Timestamp) hlc.Timestamp {
+// awaitSerializableWriters waits until the open serializable transactions of the database that may write have ended, or
+// the statement's context has. A later read would push their writes, which can make them fail.
+func (s *Session) awaitSerializableWriters() {
+	defer s.activity.awaitedWriters.Store(nil)
+	var first []catalog.Activity
+	_, _ = poll(s.types.Ctx, math.MaxInt64, func() (bool, error) { // The caller notices the end of the context.
+		sessions := s.server.askAll(s.types.Ctx, &PeerRequest{Sessions: true}).Sessions
+		if first == nil {
+			first = sessions
+		}
+		open := map[string]bool{}
+		for _, a := range sessions {
+			open[a.Transaction] = a.SerializableWriter && a.Database == s.request.Database
+		}
+		var awaited []int32
+		for _, a := range first {
+			if open[a.Transaction] {
+				awaited = append(awaited, a.PID)
+			}
+		}
+		s.activity.awaitedWriters.Store(&awaited)
+		return len(awaited) == 0, nil
+	})
+}
+
+// waitForSafeSnapshot returns the timestamp for a SERIALIZABLE READ ONLY DEFERRABLE transaction. It lies one maximum
+// clock offset after the end of the open writers, so it covers every earlier commit and has no uncertainty interval.
+// The function waits until that time has passed, after which reads at it cannot fail and do not push new writers.
+func (s *Session) waitForSafeSnapshot() hlc.Timestamp {
+	s.awaitSerializableWriters()
 	clock := s.server.config.Clock
-	at := now.Add(clock.MaxOffset())
+	at := clock.Now().Add(clock.MaxOffset())
 	for {
 		left := time.Duration(at.WallTime - clock.Now().WallTime)
 		if left < 0 {

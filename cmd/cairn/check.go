@@ -74,7 +74,7 @@ func runCheck(ctx context.Context, url string, tables []string, out, progress io
 		return 0, err
 	}
 	defer func() { _ = conn.Close(context.Background()) }()
-	if _, err := conn.Exec(ctx, "BEGIN ISOLATION LEVEL SERIALIZABLE, READ ONLY, DEFERRABLE"); err != nil {
+	if _, err := conn.Exec(ctx, "BEGIN ISOLATION LEVEL SERIALIZABLE, READ ONLY"); err != nil {
 		return 0, err
 	}
 	query, arguments := "SELECT * FROM cairn.check(progress => true)", []any(nil)

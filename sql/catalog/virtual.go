@@ -160,6 +160,10 @@ type Activity struct {
 	Ended       bool
 	// XID is backend_xid. It is 0 unless the open transaction has written, locked or asked for its number.
 	XID uint32
+	// SerializableWriter is set if the open transaction is SERIALIZABLE and not READ ONLY. AwaitedWriters are the
+	// sessions with such a transaction for which a DEFERRABLE one waits.
+	SerializableWriter bool    `json:",omitempty"`
+	AwaitedWriters     []int32 `json:",omitempty"`
 	// WaitEventType and WaitEvent describe what the session is waiting for. They are empty if it is not waiting.
 	WaitEventType, WaitEvent string
 	// AdvisoryTransaction is the ID of the transaction that holds the session's advisory locks, or "".

@@ -139,6 +139,8 @@ type ConnectionFunctions interface {
 	// BlockingPIDs returns the sessions, on any node, that block the given session: first the holders of the lock, then
 	// those ahead of it in the queue. The result is empty if the session is not waiting.
 	BlockingPIDs(ctx context.Context, pid int32) ([]int32, error)
+	// SafeSnapshotBlockers returns the sessions for whose transactions the DEFERRABLE one of the given session waits.
+	SafeSnapshotBlockers(ctx context.Context, pid int32) []int32
 	// AdvisoryLock acquires an advisory lock. It returns false if l.Try is set and the lock is unavailable.
 	// AdvisoryUnlock releases a session-level lock, or warns and returns false if it is not held. AdvisoryUnlockAll
 	// releases all session-level locks.

@@ -30,8 +30,6 @@ func defineConstants(d definitions) {
 	constant(types.Bool(false), "pg_jit_available()")
 	// Cairn has no logging collector.
 	constant(types.DNull, "pg_current_logfile()")
-	// A DEFERRABLE transaction does not wait for other transactions to end before it takes its snapshot.
-	constant(arrayOf(types.Int4, nil), "pg_safe_snapshot_blocking_pids(int4)")
 	// The statistics views keep no snapshot, so there is none to discard.
 	constant(types.String(""), "pg_stat_clear_snapshot()")
 }

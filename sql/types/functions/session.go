@@ -204,12 +204,20 @@ func defineConnection(d definitions) {
 	d.session("pg_blocking_pids(int4)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			pids, err := s.BlockingPIDs(ctx.Ctx, int32(a[0].I))
-			list := make([]types.Datum, len(pids))
-			for i, pid := range pids {
-				list[i] = types.Int(int64(pid))
-			}
-			return arrayOf(types.Int4, list), err
+			return pidArray(pids), err
 		})
+	d.session("pg_safe_snapshot_blocking_pids(int4)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			return pidArray(s.SafeSnapshotBlockers(ctx.Ctx, int32(a[0].I))), nil
+		})
+}
+
+func pidArray(pids []int32) types.Datum {
+	list := make([]types.Datum, len(pids))
+	for i, pid := range pids {
+		list[i] = types.Int(int64(pid))
+	}
+	return arrayOf(types.Int4, list)
 }
 
 func backendAnswer(s types.SessionFunctions, pid int64, found bool, err error) (types.Datum, error) {
