@@ -20,7 +20,7 @@ RACE_LONG := $(RACE_LONG)|TestMergeOfAnAbsentStore|TestSlowSnapshotIsSentOnce|Te
 RACE_LONG := $(RACE_LONG)|TestQuiescedRangesKeep|TestPowerFailureWhileRanges|TestThreeStoresReplicateSplitAndSpread
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
-.PHONY: random-protocol random-transactions random-queries random-types random-concurrency random-functions each-function
+.PHONY: random-protocol random-transactions random-interleavings random-queries random-types random-concurrency random-functions each-function
 .PHONY: random-schemas bench-shapes bench-indexes random-indexes bench-views random-views conformance
 .PHONY: console-test monitoring-test metrics-reference
 .PHONY: queues bench-catalog bench-routines generate background-checks long-test broken-rules damage-test statement-limits
@@ -233,7 +233,11 @@ random-protocol: deps build ## compare random protocol messages with PostgreSQL 
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/protocol -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
 
 random-transactions: deps build ## compare random transactions with PostgreSQL (DURATION=20m, SEED=...)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/transactions -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/transactions -run /scripts -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
+
+random-interleavings: deps build ## compare random concurrent sessions with PostgreSQL (DURATION=20m, SEED=..., LEVEL=...)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/transactions -run /interleavings -level '$(LEVEL)' \
+	  -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
 
 random-queries: deps build ## compare random statements with PostgreSQL, in every way of execution (DURATION=20m, SEED=...)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/queries \

@@ -2,17 +2,13 @@ package oracle_test
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/oracle"
@@ -154,137 +150,41 @@ func (s *interleaving) run(t *testing.T, servers [2]string) string {
 	return out.String()
 }
 
-// interleavedSession is one connection of a test and the step that it is executing.
-type interleavedSession struct {
-	name    string
-	conn    *pgconn.PgConn
-	done    chan string // nil while the session is idle
-	waiting bool
-}
+// observations is how often a step must be seen waiting. It is generous, because no second run confirms the outcome.
+const observations = 8
 
 func (x *interleavedTest) run(t *testing.T, server string, setup []string, level string) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	connect := func() *pgconn.PgConn {
-		conn, err := pgconn.Connect(ctx, server)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return conn
+	sessions, err := oracle.OpenSessions(ctx, []string{server}, observations)
+	if err != nil {
+		t.Fatal(err)
 	}
-	control := connect()
-	defer control.Close(ctx)
+	defer sessions.Close(ctx)
 	for _, statement := range setup {
-		if result := execute(ctx, control, statement); strings.HasPrefix(result, "ERROR") {
-			t.Fatalf("setup: %s: %s", statement, result)
+		if err := oracle.Ask(ctx, sessions.Control, statement).Err; err != nil {
+			t.Fatalf("setup: %s: %v", statement, err)
 		}
 	}
-	var sessions []*interleavedSession
 	var out strings.Builder
-	report := func(s *interleavedSession, statement string) {
-		if !s.settle(ctx, control) {
-			if !s.waiting {
-				fmt.Fprintf(&out, "%s: %s\n   waits\n", s.name, statement)
-			}
-			s.waiting = true
-			return
-		}
-		result := <-s.done
-		s.done = nil
-		if s.waiting {
-			fmt.Fprintf(&out, "%s: (goes on)\n%s", s.name, result)
-		} else {
-			fmt.Fprintf(&out, "%s: %s\n%s", s.name, statement, result)
-		}
-		s.waiting = false
-	}
 	for _, step := range x.steps {
-		i := slices.IndexFunc(sessions, func(s *interleavedSession) bool { return s.name == step.session })
-		if i < 0 {
-			i = len(sessions)
-			sessions = append(sessions, &interleavedSession{name: step.session, conn: connect()})
-		}
-		s := sessions[i]
-		if s.done != nil {
-			t.Fatalf("%s, %s: session %s is to run %q while it waits; so far:\n%s", x.name, level, s.name,
-				step.statement, out.String())
-		}
 		statement := step.statement
 		if rest, ok := strings.CutPrefix(statement, "BEGIN"); ok && !strings.Contains(rest, "ISOLATION") {
 			statement = "BEGIN ISOLATION LEVEL " + strings.ToUpper(level) + rest
 		}
-		s.done = make(chan string, 1)
-		go func() { s.done <- execute(ctx, s.conn, statement) }()
-		report(s, step.statement)
-		for again := true; again; {
-			// A step that finishes can unblock the steps of other sessions.
-			again = false
-			for _, other := range sessions {
-				if other != s && other.done != nil {
-					report(other, "")
-					again = again || other.done == nil
-				}
-			}
+		events, err := sessions.Step(ctx, step.session, statement)
+		if err != nil {
+			t.Fatalf("%s, %s: %v; so far:\n%s", x.name, level, err, out.String())
+		}
+		events[0].Statement = step.statement
+		for _, e := range events {
+			out.WriteString(e.String())
 		}
 	}
-	for _, s := range sessions {
-		if s.done != nil {
-			_ = s.conn.CancelRequest(ctx)
-			<-s.done
-		}
-		_ = s.conn.Close(ctx)
-	}
+	sessions.Disconnect(ctx)
 	for _, check := range x.checks {
-		fmt.Fprintf(&out, "check: %s\n%s", check, execute(ctx, control, check))
-	}
-	return out.String()
-}
-
-// settle waits until the session's step has finished or is blocked by another session. It reports whether the step
-// finished.
-func (s *interleavedSession) settle(ctx context.Context, control *pgconn.PgConn) bool {
-	blocked := fmt.Sprintf("SELECT cardinality(pg_blocking_pids(%d)) > 0", s.conn.PID())
-	for seen := 0; seen < 8; {
-		select {
-		case result := <-s.done:
-			s.done <- result
-			return true
-		case <-time.After(20 * time.Millisecond):
-		case <-ctx.Done():
-			return false
-		}
-		if strings.Contains(execute(ctx, control, blocked), "t\n") {
-			seen++
-		} else {
-			seen = 0
-		}
-	}
-	return false
-}
-
-// execute runs a statement and returns its rows, command tag or error as indented lines.
-func execute(ctx context.Context, conn *pgconn.PgConn, statement string) string {
-	results, err := conn.Exec(ctx, statement).ReadAll()
-	var out strings.Builder
-	for _, r := range results {
-		for _, row := range r.Rows {
-			fields := make([]string, len(row))
-			for i, f := range row {
-				if fields[i] = string(f); f == nil {
-					fields[i] = "NULL"
-				}
-			}
-			fmt.Fprintf(&out, "   %s\n", strings.Join(fields, " | "))
-		}
-		if r.Err == nil {
-			fmt.Fprintf(&out, "   %s\n", r.CommandTag)
-		}
-	}
-	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
-		fmt.Fprintf(&out, "   ERROR %s: %s\n", e.Code, e.Message)
-	} else if err != nil {
-		fmt.Fprintf(&out, "   %v\n", err)
+		fmt.Fprintf(&out, "check: %s\n%s", check, oracle.Ask(ctx, sessions.Control, check))
 	}
 	return out.String()
 }

@@ -4,6 +4,10 @@
 // DML (writable CTEs, upserts, MERGE, cascades), cursors, savepoints, SET CONSTRAINTS, DDL, triggers and PL/pgSQL
 // routines, and ends with a comparison of all tables and with cairn.check(). The generator writes only statements whose
 // outcome does not depend on the order in which a server visits rows.
+//
+// An interleaving has two to four sessions, which contend for a few rows, tables and advisory locks. At READ COMMITTED
+// it runs step by step on both servers, and the waits, the results and the final rows must be equal. At SERIALIZABLE it
+// runs on Cairn, and PostgreSQL must give the same results for some serial order of the committed transactions.
 package transactions_test
 
 import (
@@ -36,28 +40,31 @@ func TestMain(m *testing.M) {
 }
 
 func TestOneNode(t *testing.T) {
-	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
-	compareScripts(t, []string{node.URL()}, *firstSeed, 18)
+	nodes := []string{cluster.StartSingle(t, filepath.Join(t.TempDir(), "store")).URL()}
+	t.Run("scripts", func(t *testing.T) { compareScripts(t, nodes, seedFrom(0), 18) })
+	t.Run("interleavings", func(t *testing.T) { compareInterleavings(t, nodes, seedFrom(0), 16) })
 }
 
-// TestThreeNodes runs each script through another node of a cluster.
+// TestThreeNodes runs each script, and each session of an interleaving, through another node of a cluster.
 func TestThreeNodes(t *testing.T) {
-	var urls []string
+	var nodes []string
 	for _, node := range cluster.StartCluster(t, 3).Nodes {
-		urls = append(urls, node.URL())
+		nodes = append(nodes, node.URL())
 	}
-	seed := *firstSeed
-	if seed != 0 {
-		seed += 1000
+	t.Run("scripts", func(t *testing.T) { compareScripts(t, nodes, seedFrom(1000), 3) })
+	t.Run("interleavings", func(t *testing.T) { compareInterleavings(t, nodes, seedFrom(1000), 4) })
+}
+
+// seedFrom returns the first seed of a test.
+func seedFrom(offset uint64) uint64 {
+	if *firstSeed == 0 {
+		return uint64(time.Now().UnixNano())
 	}
-	compareScripts(t, urls, seed, 3)
+	return *firstSeed + offset
 }
 
 // compareScripts runs count scripts, or as many as fit in half of the -duration flag.
 func compareScripts(t *testing.T, nodes []string, seed uint64, count int) {
-	if seed == 0 {
-		seed = uint64(time.Now().UnixNano())
-	}
 	postgres, deadline := oracle.StartPostgres(t), time.Now().Add(*duration/2)
 	var total totals
 	findings := 0
