@@ -74,8 +74,8 @@ func (s *sessionFunctions) next(ctx context.Context, q *catalog.Sequence, call t
 // drew their sequence values before it drew its own, because they had committed before its snapshot. An application can
 // therefore take the row with the highest ID for the newest. Two of Cairn's liberties would break that order:
 //
-//   - The snapshot can move, for example after a wait for a row. If it has moved past the first draw, and another
-//     session has drawn since, the transaction fails with a retryable error.
+//   - The snapshot can move, for example after a wait for a row. If the transaction has then read rows from after its
+//     first draw, and another session has drawn since, it fails with a retryable error.
 //   - The commit timestamp can precede the draws. A transaction of several statements avoids that if it can.
 func (s *Session) keepSequenceOrder(ctx context.Context) error {
 	kv := s.tx.kv
@@ -85,7 +85,7 @@ func (s *Session) keepSequenceOrder(ctx context.Context) error {
 	if !s.tx.autoCommits() {
 		kv.CommitLate()
 	}
-	if kv.ReadTimestamp().LessEq(s.tx.firstDraw) {
+	if kv.NewestSeen().LessEq(s.tx.firstDraw) {
 		return nil
 	}
 	overtaken, err := s.sequences.Overtaken(ctx)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv"
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -423,6 +424,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 			return nil, t.failBatch(b, kinds, p.mapIndex(err))
 		}
 		got = response.Responses
+		t.noteSeen(p.requests, got, readAt)
 		tracked := p.requests
 		if b.Untracked {
 			tracked = nil
@@ -467,6 +469,23 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		err = t.startFlush(ctx)
 	}
 	return b.inOrder(responses), err
+}
+
+// noteSeen raises newestSeen for reads at readAt. A scan does not tell which deletions it has seen.
+func (t *Txn) noteSeen(requests []kvpb.Request, responses []kvpb.Response, readAt hlc.Timestamp) {
+	var newest hlc.Timestamp
+	for i := range requests {
+		switch q := &requests[i]; {
+		case bytes.Compare(q.Key, keys.TableMin) < 0:
+		case q.Kind == kvpb.Get:
+			newest = newest.Max(responses[i].Timestamp)
+		default:
+			newest = newest.Max(readAt)
+		}
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.newestSeen = t.newestSeen.Max(newest)
 }
 
 // failBatch is fail for an error of the batch b. It gives a conflict the reason that PostgreSQL reports.

@@ -73,6 +73,8 @@ type Txn struct {
 	buffer writeBuffer
 	// reads holds the spans that a refresh must check. They were read at txn.ReadTimestamp.
 	reads spanSet
+	// newestSeen is at or above the timestamp of every version of a row that the transaction has read.
+	newestSeen hlc.Timestamp
 	// candidates are further such reads, of the SKIP LOCKED queries that are running.
 	candidates []*Candidates
 	// statementBegan is the time of the last BeginStatement of a serializable transaction.
@@ -339,6 +341,14 @@ func (t *Txn) ReadTimestamp() hlc.Timestamp {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.txn.ReadTimestamp
+}
+
+// NewestSeen returns an upper bound for the commit timestamps of the transactions whose rows this one has read. It can
+// be well below the read timestamp, which also moves when a write is pushed.
+func (t *Txn) NewestSeen() hlc.Timestamp {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.newestSeen
 }
 
 // CommitTimestamp returns the commit timestamp after a successful Commit.

@@ -2,7 +2,6 @@ package session
 
 import (
 	"context"
-	"fmt"
 	"testing"
 	"time"
 
@@ -53,13 +52,14 @@ func notificationsFollowTransactions(t *testing.T, d *node.Demo) {
 	listener.expectNotifications(listener, "b:again")
 }
 
-// retriesNotifyOnce checks that the notifications of a statement's failed attempt are not sent.
+// retriesNotifyOnce checks that the notifications of a statement's failed attempt are not sent. At SERIALIZABLE the
+// second attempt sees the first update. At READ COMMITTED the only attempt sees it too, and not the second update.
 func retriesNotifyOnce(t *testing.T, d *node.Demo) {
 	listener, sender := connect(t, d.Nodes[0], "listener"), connect(t, d.Nodes[1], "sender")
 	holder := connect(t, d.Nodes[2], "holder")
 	holder.run("CREATE TABLE attempts (id INT PRIMARY KEY, n INT); INSERT INTO attempts VALUES (1, 0)")
 	listener.run("LISTEN attempts")
-	for i, level := range []string{"SERIALIZABLE", "READ COMMITTED"} {
+	for _, level := range []string{"SERIALIZABLE", "READ COMMITTED"} {
 		sender.run("SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL " + level)
 		holder.run("BEGIN; SELECT FROM attempts FOR UPDATE")
 		done := sender.begin(`UPDATE attempts SET id = 1
@@ -69,6 +69,6 @@ func retriesNotifyOnce(t *testing.T, d *node.Demo) {
 		if err := wait(t, "the update", done); err != nil {
 			t.Fatal(err)
 		}
-		listener.expectNotifications(sender, fmt.Sprint("attempts:", i+1))
+		listener.expectNotifications(sender, "attempts:1")
 	}
 }
