@@ -173,7 +173,7 @@ func (x *execution) readOnly() (err error) {
 			return cmp.Or[error](x.lockAfterWriteTooOld(i, err), &requestError{i, err})
 		}
 	}
-	if err := x.meetStoredLocks(); err != nil {
+	if err := cmp.Or(x.scansMeetStoredLocks(), x.meetStoredLocks()); err != nil {
 		return err
 	}
 	if invariants.Enabled {
@@ -662,7 +662,7 @@ func (x *execution) evaluateWrites(c *raftstore.Command) error {
 			err = x.evaluateOnce()
 		}
 		if err == nil {
-			err = x.meetStoredLocks()
+			err = cmp.Or(x.scansMeetStoredLocks(), x.meetStoredLocks())
 		}
 		if err == nil {
 			for _, s := range x.writer.Settled {

@@ -100,6 +100,12 @@ func TestLocksMoveToStorage(t *testing.T) {
 		x.ReleaseLocks(ctx, mark)
 		expect(kvpb.LockShare, false)
 		expect(kvpb.LockUpdate, true)
+		waiter := n.db.Begin(txn.Options{}) // The keys have no values, and a scan must still find their locks.
+		err := waiter.LockNames(ctx, []txn.NameLock{{Key: []byte(key(0)), Strength: kvpb.LockUpdate}},
+			txn.NameOptions{Wait: kvpb.WaitError, Await: true})
+		if !errors.As(err, new(*kvpb.LockNotAvailableError)) {
+			c.t.Errorf("waiting for a stored lock returns %v", err)
+		}
 		if err := x.Commit(ctx); err != nil {
 			c.t.Fatal(err)
 		}

@@ -216,6 +216,31 @@ func (x *execution) meetStoredLocks() error {
 	return err
 }
 
+// scansMeetStoredLocks calls meetStoredLock for the spans that the batch's locking scans have read. As in the lock
+// table, a scan that is not restricted to visible keys also waits for the locks on absent ones.
+func (x *execution) scansMeetStoredLocks() (err error) {
+	if !x.mayMeetStoredLocks() || x.batch.Wait == kvpb.WaitSkip {
+		return nil
+	}
+	err = x.closeStored(nil) // See meetStoredLocks.
+	for i := 0; i < len(x.batch.Requests) && err == nil; i++ {
+		r := &x.batch.Requests[i]
+		if !isRead(r.Kind) || r.Kind == kvpb.Get || r.Lock == kvpb.LockNone || x.visibleOnly(r) {
+			continue
+		}
+		span := spanOf(r)
+		if resume := x.answers[i].Resume; resume != nil && r.Kind == kvpb.ReverseScan {
+			span.Key = resume.EndKey
+		} else if resume != nil {
+			span.EndKey = resume.Key
+		}
+		if bytes.Compare(span.Key, span.EndKey) < 0 {
+			err = x.meetStoredLock(span, r.Lock)
+		}
+	}
+	return err
+}
+
 // writesMeetStoredLocks calls meetStoredLock for the keys that the batch writes.
 func (x *execution) writesMeetStoredLocks() (err error) {
 	if !x.info.txnWrites || !x.mayMeetStoredLocks() {
