@@ -9,9 +9,9 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// A long statement that reads a busy table would fail its validation in every attempt. After two conflicts, the session
-// therefore reserves the statement's tables before it tries again: it takes table locks that make their writers wait.
-// Nothing that the statement reads can change then, so it succeeds.
+// A long statement that reads a busy table would fail its validation in every attempt. After two conflicts, or one if
+// it is slow, the session therefore reserves the statement's tables before it tries again: it takes table locks that
+// make their writers wait. Nothing that the statement reads can change then, so it succeeds.
 //
 // The client has not asked for these locks, so they must not fail another transaction or block it indefinitely:
 //
@@ -25,6 +25,8 @@ const (
 	conflictsBeforeReserving = 2
 	// minTimeBeforeReserving exempts short statements, for which some more attempts cost less than the locks do.
 	minTimeBeforeReserving = 200 * time.Millisecond
+	// slowAttempt is the duration of a first attempt that is too costly to repeat without a reservation.
+	slowAttempt = 2 * time.Second
 	// minReservationWait is the least time for which a statement waits for its tables. It otherwise waits for as long
 	// as it has run, so that the limit doubles with each failure.
 	minReservationWait = 2 * time.Second
@@ -35,7 +37,9 @@ const (
 func (r *retrier) needsReservation(err error, spent time.Duration) bool {
 	tx := &r.s.tx
 	switch {
-	case r.failures < conflictsBeforeReserving || spent < minTimeBeforeReserving || len(r.tables) == 0:
+	case r.failures < conflictsBeforeReserving && spent < slowAttempt:
+		return false
+	case spent < minTimeBeforeReserving || len(r.tables) == 0:
 		return false
 	case r.s.advisory.serial != tx.attempt.advisory:
 		return false // The wait for an advisory lock is not expendable, so it could fail another transaction.
