@@ -14,6 +14,8 @@ type recheckBuilder struct {
 	plan.Recheck
 	// keys are the primary keys of the locked tables. changing has all columns whose values a recheck can change.
 	keys, changing plan.ColumnSet
+	// secured is set below a security barrier, whose conditions are evaluated again in full.
+	secured bool
 }
 
 // withRecheck returns x with its Recheck, if it needs one.
@@ -52,7 +54,20 @@ func (r *recheckBuilder) add(n plan.Node, nulls []plan.ColumnID) (locked bool) {
 			}
 		}
 		r.Steps = append(r.Steps, step)
+	case *plan.Values:
+		var step plan.RecheckStep
+		for i := 0; len(x.Rows) == 1 && i < len(x.Columns); i++ {
+			if value := x.Rows[0][i]; r.mustRepeat(value, false) {
+				step.Items = append(step.Items, plan.Item{ID: x.Columns[i], Value: value})
+				r.changing.Add(x.Columns[i])
+			}
+		}
+		r.Steps = append(r.Steps, step)
 	case *plan.Sort, *plan.Limit:
+		if limit, ok := n.(*plan.Limit); ok && limit.Barrier && !r.secured {
+			r.secured = true
+			defer func() { r.secured = false }()
+		}
 		return r.yieldsLocked(n) && r.add(n.Inputs()[0], nulls)
 	case *plan.Join:
 		return r.addJoin(x, nulls)
@@ -110,6 +125,9 @@ func (r *recheckBuilder) addConditions(conditions []plan.Scalar, locked bool, nu
 // the subquery's row fixed like that of any other relation. The row that matched the old values must therefore match
 // the new ones, and NOT EXISTS, which matched none, stays true.
 func (r *recheckBuilder) withFixedMatch(c plan.Scalar) []plan.Scalar {
+	if r.secured {
+		return []plan.Scalar{c}
+	}
 	if not, ok := c.(*plan.Not); ok && isJoinInPostgres(c) && r.correlation(not.Argument.(*plan.Subquery)) != nil {
 		return nil
 	}

@@ -141,6 +141,13 @@ func (a *alteration) rewriteRows(ctx context.Context, separate bool) error {
 	if !separate {
 		r = nil
 	}
+	// A rewritten table shows the newest rows to a REPEATABLE READ transaction. PostgreSQL does not rewrite a table for
+	// a new primary key, so the rows that the transaction has read must not change here.
+	if env.catalog.ScansNewestRows(t.ID) && !slices.Equal(a.old.Primary.KeyColumnIDs(), t.Primary.KeyColumnIDs()) {
+		if err := env.tx.kv.RefreshToPresent(ctx); err != nil {
+			return err
+		}
+	}
 	return env.rewrite(ctx, a.old, t, r, transform)
 }
 
