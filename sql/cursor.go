@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
@@ -466,26 +467,51 @@ func (s *Session) currentKey(ctx context.Context, name string, table *catalog.Ta
 	case p.cursor.current == nil:
 		return nil, pgerror.Newf(pgerror.InvalidCursorState, "cursor \"%s\" is not positioned on a row", name)
 	}
-	key := p.cursor.current[len(p.columns)+at:][:len(table.Primary.Columns)]
-	return key, s.tx.refuseMovedKey(ctx, p.cursor, table, key)
+	values := p.cursor.current[len(p.columns)+at:][:len(table.Primary.Columns)]
+	var key []byte
+	var err error
+	switch {
+	case table.Hierarchy != nil:
+		key = []byte(values[0].S)
+	case table.HasPrimaryKey():
+		key, _, err = rowenc.NewLayout(table, &table.Primary).AppendPartialKey(nil, values)
+	default:
+		return values, nil // A hidden row ID never changes and is not reused.
+	}
+	if err == nil && c.plan.ReadOnly && s.tx.kv.Options().Isolation == kvpb.ReadCommitted {
+		var deleted bool
+		if deleted, err = s.tx.lockCursorRow(ctx, p.cursor, key); deleted {
+			return slices.Repeat([]types.Datum{types.DNull}, len(values)), nil // No row has this key.
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return values, s.tx.refuseMovedKey(ctx, p.cursor, key)
+}
+
+// lockCursorRow locks a row that a READ COMMITTED cursor has read without a lock, so that it keeps its key. It reports
+// whether another transaction has deleted the row since, and returns error 0A000 if that has changed its key.
+func (tx *transaction) lockCursorRow(ctx context.Context, c *cursor, key []byte) (deleted bool, _ error) {
+	responses, err := tx.kv.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key, Lock: kvpb.LockKeyShare}},
+		View:     &c.view, VisibleOnly: true, Follows: true,
+	})
+	if err != nil || len(responses[0].Revisions) == 0 {
+		return false, err
+	}
+	newest := &responses[0].Revisions[0]
+	if len(newest.Successor) > 0 {
+		return false, errMovedKey()
+	}
+	return newest.Value == nil, nil
 }
 
 // refuseMovedKey returns error 0A000 if the row that a cursor has read under a primary key may have another key by now,
 // or another row may have that key. That needs a write of the key since the cursor was opened, and a change of some
 // key or both a deletion and an insertion in the table.
-func (tx *transaction) refuseMovedKey(ctx context.Context, c *cursor, t *catalog.Table, values []types.Datum) error {
-	var key []byte
-	var err error
-	switch {
-	case t.Hierarchy != nil:
-		key = []byte(values[0].S)
-	case t.HasPrimaryKey():
-		key, _, err = rowenc.NewLayout(t, &t.Primary).AppendPartialKey(nil, values)
-	}
-	table, ok := keys.TableOf(key)
-	if err != nil || !ok { // A hidden row ID never changes and is not reused.
-		return err
-	}
+func (tx *transaction) refuseMovedKey(ctx context.Context, c *cursor, key []byte) error {
+	table, _ := keys.TableOf(key)
 	before, now := changesOf(c.changed, catalog.ID(table)), changesOf(tx.changed, catalog.ID(table))
 	if now.Rekeyed == before.Rekeyed && (now.Deleted == before.Deleted || now.Inserted == before.Inserted) {
 		return nil
@@ -494,6 +520,10 @@ func (tx *transaction) refuseMovedKey(ctx context.Context, c *cursor, t *catalog
 	if err != nil || modified == nil || !modified[0] {
 		return err
 	}
+	return errMovedKey()
+}
+
+func errMovedKey() error {
 	return pgerror.Unsupported("WHERE CURRENT OF a row whose primary key may have been changed or reused").
 		WithHint("Select the row by its present key.")
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // recheckBuilder derives a plan.Recheck from the input of a LockRows, as the binder has built it. Each condition and
@@ -94,10 +95,19 @@ func (r *recheckBuilder) addJoin(x *plan.Join, nulls []plan.ColumnID) (locked bo
 		return false
 	}
 	locked, nulls = r.add(preserved, nulls), other.Output()
-	if r.yieldsLocked(other) {
+	on := x.On
+	if free := plan.FreeColumns(other); r.yieldsLocked(other) {
 		locked = r.add(other, nulls) || locked
+	} else if x.Kind == plan.Left && free.Intersects(r.changing) {
+		// The lateral side is evaluated again. A column tells whether it had a row, and whether that still qualifies.
+		matched := plan.Item{ID: r.o.NewColumn("matched", types.Boolean), Value: plan.BoolConstant(true)}
+		x.Right = &plan.Project{Input: other, Keep: other.Output(), Items: []plan.Item{matched}}
+		nulls = x.Right.Output()
+		r.add(other, nulls)
+		r.changing.Add(matched.ID)
+		on = append(slices.Clone(on), r.o.Variable(matched.ID))
 	}
-	if r.addConditions(x.On, locked, nulls) {
+	if r.addConditions(on, locked, nulls) {
 		r.changing.AddAll(nulls)
 	}
 	return locked
