@@ -85,7 +85,8 @@ func (s *Session) keepSequenceOrder(ctx context.Context) error {
 	if !s.tx.autoCommits() {
 		kv.CommitLate()
 	}
-	if kv.NewestSeen().LessEq(s.tx.firstDraw) {
+	// Constraint checks look beyond the snapshot, but do not show the client what they find.
+	if kv.NewestSeen().Min(kv.ReadTimestamp()).LessEq(s.tx.firstDraw) {
 		return nil
 	}
 	overtaken, err := s.sequences.Overtaken(ctx)
