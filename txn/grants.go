@@ -20,10 +20,8 @@ import (
 // grants holds one grant for each range on which a transaction has taken locks. A range has several if it has changed
 // its bounds or lost locks in between.
 type grants struct {
-	list []grant
-	// inMemory is the sum of the grants' Locks, which count the locks since the last call of persistLocks.
-	inMemory int64
-	relied   hlc.Timestamp // the deadline of the last EndTxn
+	list   []grant
+	relied hlc.Timestamp // the deadline of the last EndTxn
 }
 
 type grant struct {
@@ -35,7 +33,7 @@ type grant struct {
 func (g *grants) add(granted []kvpb.Grant, mark int32) (crowded bool) {
 	for i := range granted {
 		next := &granted[i]
-		g.inMemory, crowded = g.inMemory+next.Locks, crowded || next.Crowded
+		crowded = crowded || next.Crowded
 		known := g.continuedBy(next)
 		if known == nil {
 			g.list = append(g.list, grant{*next, mark})
@@ -74,12 +72,15 @@ func covering(a, b kvpb.Span) kvpb.Span {
 
 // release drops the grants whose locks were all taken with at least the given mark.
 func (g *grants) release(mark int32) {
-	g.list = slices.DeleteFunc(g.list, func(k grant) bool {
-		if k.mark >= mark {
-			g.inMemory -= k.Locks
-		}
-		return k.mark >= mark
-	})
+	g.list = slices.DeleteFunc(g.list, func(k grant) bool { return k.mark >= mark })
+}
+
+// inMemory returns the number of locks that were taken since the last call of persistLocks.
+func (g *grants) inMemory() (locks int64) {
+	for i := range g.list {
+		locks += g.list[i].Locks
+	}
+	return locks
 }
 
 // until returns the time until which all locks are guaranteed.
@@ -174,7 +175,6 @@ func (t *Txn) persistLocks(ctx context.Context) error {
 			g.Locks = 0
 		}
 	}
-	t.grants.inMemory = 0
 	t.changeLocked().PersistsLocks = true
 	t.mu.Unlock()
 	err := sendResumable(requests, func(batch []kvpb.Request) (*kvpb.BatchResponse, error) {
@@ -186,7 +186,6 @@ func (t *Txn) persistLocks(ctx context.Context) error {
 		defer t.mu.Unlock()
 		for i := range t.grants.list { // Any of them may still have locks in memory.
 			t.grants.list[i].Locks++
-			t.grants.inMemory++
 		}
 	}
 	return withIndex(unambiguous(err), -1)

@@ -355,7 +355,7 @@ func (t *Txn) noteLocks(ctx context.Context, b *kvpb.BatchRequest, response *kvp
 	}
 	t.lockAfterLocked(b.Requests, response.Responses)
 	crowded := t.grants.add(response.Grants, b.LockMark)
-	spills := crowded && t.grants.inMemory >= t.db.config.SpillLocks
+	spills := crowded && t.grants.inMemory() >= t.db.config.SpillLocks
 	t.mu.Unlock()
 	if spills {
 		return t.persistLocks(ctx)

@@ -223,6 +223,17 @@ func (x *execution) meetsLocksLate(r *kvpb.Request) bool {
 	return x.bounded() && len(r.EndKey) > 0
 }
 
+// scanned returns the part of a scan's span that its response covers.
+func scanned(r *kvpb.Request, a *kvpb.Response) kvpb.Span {
+	span := spanOf(r)
+	if a.Resume != nil && r.Kind == kvpb.ReverseScan {
+		span.Key = a.Resume.EndKey
+	} else if a.Resume != nil {
+		span.EndKey = a.Resume.Key
+	}
+	return span
+}
+
 // meetsLock reports whether a locking read in a bounded batch has reached an unreplicated lock that it must wait for.
 // The read itself detects intents.
 func (x *execution) meetsLock(i int, err error) bool {
@@ -230,15 +241,11 @@ func (x *execution) meetsLock(i int, err error) bool {
 	if len(r.EndKey) == 0 || r.Lock == kvpb.LockNone {
 		return false
 	}
-	span := spanOf(r)
+	span := scanned(r, a)
 	if old, ok := errors.AsType[*kvpb.WriteTooOldError](err); ok {
 		span = kvpb.Span{Key: old.Key}
 	} else if err != nil {
 		return false
-	} else if a.Resume != nil && r.Kind == kvpb.ReverseScan {
-		span.Key = a.Resume.EndKey
-	} else if a.Resume != nil {
-		span.EndKey = a.Resume.Key
 	}
 	if string(span.Key) == string(span.EndKey) {
 		return false // The request has read nothing.

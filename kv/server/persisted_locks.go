@@ -228,13 +228,7 @@ func (x *execution) scansMeetStoredLocks() (err error) {
 		if !isRead(r.Kind) || r.Kind == kvpb.Get || r.Lock == kvpb.LockNone || x.visibleOnly(r) {
 			continue
 		}
-		span := spanOf(r)
-		if resume := x.answers[i].Resume; resume != nil && r.Kind == kvpb.ReverseScan {
-			span.Key = resume.EndKey
-		} else if resume != nil {
-			span.EndKey = resume.Key
-		}
-		if bytes.Compare(span.Key, span.EndKey) < 0 {
+		if span := scanned(r, &x.answers[i]); bytes.Compare(span.Key, span.EndKey) < 0 {
 			err = x.meetStoredLock(span, r.Lock)
 		}
 	}
