@@ -239,7 +239,8 @@ func (t *Txn) finish(
 	t.hasIntents = t.hasIntents || len(requests) > 0
 	t.mu.Unlock()
 	if len(requests) > 0 && got == nil {
-		written, _, err := t.sendWithRefresh(ctx, &kvpb.BatchRequest{Header: header, Requests: requests}, maxRefreshes)
+		writes := &kvpb.BatchRequest{Header: header, Requests: requests}
+		written, _, err := t.sendWithRefresh(ctx, writes, t.maxRefreshes())
 		if err != nil {
 			return nil, nil, err
 		}

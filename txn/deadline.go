@@ -63,7 +63,7 @@ func (t *Txn) extendDeadline(ctx context.Context, at hlc.Timestamp) error {
 func (t *Txn) end(ctx context.Context, end *kvpb.Request) (*kvpb.Transaction, error) {
 	refreshes := 0
 	if t.options.Isolation.IsWeak() {
-		refreshes = maxRefreshes
+		refreshes = t.maxRefreshes()
 	}
 	for extensions := 0; ; {
 		if err := t.refreshWrites(ctx); err != nil {
@@ -78,7 +78,7 @@ func (t *Txn) end(ctx context.Context, end *kvpb.Request) (*kvpb.Transaction, er
 				if err := t.resistPushes(ctx); err != nil {
 					return nil, err
 				}
-				refreshes = maxRefreshes
+				refreshes = t.maxRefreshes()
 				continue
 			}
 		}

@@ -15,8 +15,8 @@ import (
 // This file implements the isolation levels below Serializable, which are called weak here.
 //
 // A weak transaction commits above its read timestamp without refreshing its reads. The results of its locking reads
-// hold until then, because it commits only while it has its locks (grants.go). A few reads take no locks and must hold
-// nevertheless. The coordinator remembers those with their timestamps:
+// hold until then, because it commits only while it has its locks (grants.go). At Snapshot isolation, a few reads take
+// no locks and must hold nevertheless. The coordinator remembers those with their timestamps:
 //
 //	read ─→ held ─→ Refresh ─→ EndTxn with HoldUntil
 
@@ -165,8 +165,12 @@ func (h *held) unwritten(written *writeBuffer) (requests []kvpb.Request, least h
 	return requests, least
 }
 
-// holdSystemReadsLocked records the non-locking reads of the catalog among requests, which were made at readAt.
+// holdSystemReadsLocked records the non-locking reads of the catalog among requests, which were made at readAt. It
+// records none at ReadCommitted, where the caller must lock what it relies on.
 func (t *Txn) holdSystemReadsLocked(requests []kvpb.Request, responses []kvpb.Response, readAt hlc.Timestamp) {
+	if t.options.Isolation == kvpb.ReadCommitted {
+		return
+	}
 	for i := range requests {
 		if q := &requests[i]; q.Lock == kvpb.LockNone && bytes.Compare(q.Key, keys.TableMin) < 0 {
 			t.held.add(heldRead{span: scanned(q, &responses[i]), at: readAt, system: true})
@@ -298,8 +302,7 @@ func (t *Txn) exchangeLatest(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.B
 		}
 		var movable bool
 		to, movable = retryTimestamp(e)
-		// A ReadCommitted statement cannot be retried. Each attempt of a locking read locks another key.
-		if !movable || attempt >= maxRefreshes && t.options.Isolation != kvpb.ReadCommitted || ctx.Err() != nil {
+		if !movable || attempt >= t.maxRefreshes() || ctx.Err() != nil {
 			return nil, hlc.Timestamp{}, err
 		}
 	}

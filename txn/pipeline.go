@@ -83,7 +83,7 @@ func (t *Txn) sendFlush(ctx context.Context, b *writeBuffer, checks lockChecks, 
 	for {
 		checks.stamp(requests)
 		batch := &kvpb.BatchRequest{Header: kvpb.Header{LockMark: mark}, Requests: requests}
-		if _, _, err := t.sendWithRefresh(ctx, batch, maxRefreshes); err != nil {
+		if _, _, err := t.sendWithRefresh(ctx, batch, t.maxRefreshes()); err != nil {
 			return cmp.Or(b.deferredCheckFailed(err), unambiguous(err))
 		}
 		if next == nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"time"
 
 	"github.com/cairndb/cairn/kv/faultinject"
@@ -12,8 +13,14 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// maxRefreshes limits how often one batch is retried after a refresh.
-const maxRefreshes = 8
+// maxRefreshes limits how often one batch is retried after a refresh. At ReadCommitted only the context limits
+// that, because the statement cannot be retried instead. Each attempt of a locking read locks another key.
+func (t *Txn) maxRefreshes() int {
+	if t.options.Isolation == kvpb.ReadCommitted {
+		return math.MaxInt
+	}
+	return 8
+}
 
 // retryTimestamp returns the timestamp to which the transaction must move before the request that failed with e can be
 // retried.

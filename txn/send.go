@@ -32,7 +32,8 @@ type Batch struct {
 	// AllWrites makes the batch's reads see all of the transaction's writes so far, including those after the view.
 	AllWrites bool
 	// Latest makes a read-only batch see all committed data, regardless of the snapshot of a transaction below
-	// Serializable, or of any transaction if Untracked is set too. Constraint checks use it.
+	// Serializable, or of any transaction if Untracked is set too. Constraint checks use it. At ReadCommitted it is
+	// implied for locking reads without View, VisibleOnly or Claim, so that a newer version does not fail them.
 	Latest bool
 	// Untracked keeps the batch's reads from being validated when the transaction moves to a later timestamp. The
 	// caller must read again what it relies on, or be able to tolerate a stale value. The batch must not write.
@@ -140,7 +141,7 @@ func (t *Txn) readOnce(ctx context.Context, b *Batch) (responses []kvpb.Response
 	}
 	t.mu.Unlock()
 	response, readAt, err := t.sendWithRefresh(ctx,
-		&kvpb.BatchRequest{Header: b.header(), Requests: b.Requests}, maxRefreshes)
+		&kvpb.BatchRequest{Header: b.header(), Requests: b.Requests}, t.maxRefreshes())
 	if err != nil {
 		return nil, true, t.fail(err)
 	}
@@ -404,6 +405,9 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		request.Coarse, request.SkipAbove, request.LockMark = coarse, skipAbove, mark
 		weak := t.options.Isolation.IsWeak()
 		latest := b.Latest && b.Untracked || weak && (b.Latest || kinds.conditions && !kinds.reads)
+		if t.options.Isolation == kvpb.ReadCommitted && kinds.locks && b.View == nil && !b.VisibleOnly && !b.Claim {
+			latest = true
+		}
 		var response *kvpb.BatchResponse
 		var readAt hlc.Timestamp
 		var err error
@@ -415,7 +419,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		case earlier != nil:
 			response, readAt, err = t.exchangeAt(ctx, request, earlier)
 		default:
-			response, readAt, err = t.sendWithRefresh(ctx, request, maxRefreshes)
+			response, readAt, err = t.sendWithRefresh(ctx, request, t.maxRefreshes())
 		}
 		if locking {
 			err = t.noteLocks(ctx, request, response, err)
@@ -758,7 +762,7 @@ func (t *Txn) deletePart(ctx context.Context, b *Batch) (*kvpb.Response, error) 
 	t.mu.Lock()
 	request.LockMark = t.lockLog.mark()
 	t.mu.Unlock()
-	response, readAt, err := t.sendWithRefresh(ctx, request, maxRefreshes)
+	response, readAt, err := t.sendWithRefresh(ctx, request, t.maxRefreshes())
 	if err != nil {
 		return nil, err
 	}

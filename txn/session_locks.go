@@ -146,7 +146,8 @@ func (c *SessionLocks) Acquire(ctx context.Context, name []byte, o SessionLockOp
 	t.SetCompanion(o.ClientTxn)
 	defer t.SetCompanion(nil)
 	_, _, err = t.sendWithRefresh(ctx,
-		&kvpb.BatchRequest{Header: kvpb.Header{Wait: o.Wait, LockTimeout: o.Timeout}, Requests: requests}, maxRefreshes)
+		&kvpb.BatchRequest{Header: kvpb.Header{Wait: o.Wait, LockTimeout: o.Timeout}, Requests: requests},
+		t.maxRefreshes())
 	if err != nil {
 		if _, refused := errors.AsType[*kvpb.LockNotAvailableError](err); !refused && !c.holds(name) {
 			// The request failed, but its intent may have been written or may still be in flight, so remove it.

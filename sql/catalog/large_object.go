@@ -203,7 +203,9 @@ func (x *Transaction) WriteLargeObject(ctx context.Context, o *LargeObject) erro
 		return err
 	}
 	_, err = x.txn.Send(ctx, &txn.Batch{
-		Requests: []kvpb.Request{{Kind: kvpb.Put, Key: largeObjectKey(o.Database, o.ID), Value: value}},
+		Requests: []kvpb.Request{
+			{Kind: kvpb.Put, Key: largeObjectKey(o.Database, o.ID), Value: value, Lock: kvpb.LockNoKeyUpdate},
+		},
 	})
 	return err
 }
@@ -237,12 +239,13 @@ func (x *Transaction) DropLargeObject(ctx context.Context, o *LargeObject) error
 	return DeleteSpan(ctx, x.txn, o.Pages(), keys.PrefixEnd(o.Pages()))
 }
 
-// DeleteSpan deletes the keys in [start, end), including those that the running statement has written.
+// DeleteSpan locks and deletes the keys in [start, end), including those that the running statement has written.
 func DeleteSpan(ctx context.Context, t *txn.Txn, start, end []byte) error {
 	const batchKeys = 512
 	for {
 		found, err := t.Send(ctx, &txn.Batch{
-			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: start, EndKey: end}}, MaxKeys: batchKeys, AllWrites: true,
+			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: start, EndKey: end, Lock: kvpb.LockUpdate}},
+			MaxKeys:  batchKeys, AllWrites: true,
 		})
 		if err != nil {
 			return err
