@@ -315,6 +315,11 @@ func (x *Transaction) atSnapshot(ctx context.Context, t *Table) (*Table, error) 
 	}
 	old, err := x.readTable(ctx, t.ID, false)
 	if err == nil && old != nil && old.Primary.ID != t.Primary.ID {
+		inserts := x.txn.Options().Isolation == kvpb.ReadCommitted && x.holdsIn(t.ID, RowExclusive)
+		if inserts && old.Truncations != t.Truncations {
+			// The statement has routed a row to a partition that it has not read, or x.adapted would have it.
+			return t, nil
+		}
 		// Read the descriptor again, this time adding it to the read set. That keeps the transaction from refreshing
 		// its timestamp past the rewrite after it has read rows from the old primary index.
 		old, err = x.readTable(ctx, t.ID, true)
