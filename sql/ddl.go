@@ -1,12 +1,15 @@
 package sql
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -86,7 +89,7 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 		}
 	}
 	var tag string
-	err := s.withLockYield(ctx, func() (err error) {
+	err := s.withSchemaRetry(ctx, func() (err error) {
 		defer s.frame.setChangingSchema(true)()
 		defer s.frame.setBarred(s.frame.barred || isMaintenance(n))()
 		env, ctx := s.schemaEnv(text, s.frame.following(p)), txn.OnBehalfOf(ctx, s.tx.kv)
@@ -97,6 +100,31 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 		err = s.checkWritersUnaffected(ctx, n)
 	}
 	return tag, err
+}
+
+// withSchemaRetry runs a schema change. At READ COMMITTED, one that meets a concurrent change of the same objects is
+// undone and run again with the new schema, as if it had waited for that change before it began.
+func (s *Session) withSchemaRetry(ctx context.Context, change func() error) error {
+	if s.tx.kv.Options().Isolation != kvpb.ReadCommitted {
+		return s.withLockYield(ctx, change)
+	}
+	var before sessionMark
+	s.mark(&before, forRetry)
+	output := s.client.Mark()
+	for attempt := 0; ; attempt++ {
+		err := s.withLockYield(ctx, func() error { return s.tx.catalog.WithDependencyLocks(ctx, change) })
+		// A statement that is alone may have committed steps, so its whole transaction is retried.
+		if !errors.As(err, new(*kvpb.TransactionRetryError)) || s.tx.autoCommits() || attempt == maxRetries {
+			return err
+		}
+		if !s.canRetryFrom(&before) || s.rewind(ctx, &before, retried) != nil {
+			return err
+		}
+		s.client.Rewind(output) // Discard the attempt's notices, unless they have been sent.
+		if err := cmp.Or(backoff(ctx, attempt), s.beginStatement(ctx)); err != nil {
+			return err
+		}
+	}
 }
 
 // checkWritersUnaffected returns error 55006 if a schema change in a routine has changed how a table is stored while a

@@ -230,12 +230,23 @@ func (x *Transaction) checkDependencies(ctx context.Context, latest *snapshot) e
 	if len(x.changes.reliances) == 0 {
 		return nil
 	}
-	// The reliances are in the order of their schemas, and usually no other transaction has changed the oldest.
-	oldest := x.changes.reliances[0].schema
-	isCurrent := oldest != nil && x.hasOnlyFenced(oldest, latest)
 	g := x.graphAt(ctx, latest, nil)
+	if err := x.checkReliances(g, x.changes.reliances); err != nil || !invariants.Enabled {
+		return err
+	}
+	return cmp.Or(g.checkEdges(), g.Err())
+}
+
+// checkReliances returns a retryable error if one of some reliances does not hold in the schema of g.
+func (x *Transaction) checkReliances(g *Graph, reliances []reliance) error {
+	if len(reliances) == 0 {
+		return nil
+	}
+	// The reliances are in the order of their schemas, and usually no other transaction has changed the oldest.
+	oldest, latest := reliances[0].schema, g.schema
+	isCurrent := oldest != nil && x.hasOnlyFenced(oldest, latest)
 	gained, checked := map[*snapshot]map[Address]ID{}, map[ID]bool{}
-	for _, r := range x.changes.reliances {
+	for _, r := range reliances {
 		if r.schema != nil && (r.schema.epoch == latest.epoch || isCurrent && r.schema.epoch >= oldest.epoch) ||
 			checked[r.stored] {
 			continue
@@ -265,9 +276,6 @@ func (x *Transaction) checkDependencies(ctx context.Context, latest *snapshot) e
 				return x.StaleDescriptorError(dependent)
 			}
 		}
-	}
-	if invariants.Enabled {
-		return cmp.Or(g.checkEdges(), g.Err())
 	}
 	return g.Err()
 }

@@ -44,6 +44,8 @@ const (
 	definitionNames nameSpace = 'f' // the names are results of signatureOf
 	// The keys of rankLocks are only locked, never written; see preempt.go.
 	rankLocks nameSpace = 'l'
+	// The same holds for dependencyLocks; see dependency_lock.go.
+	dependencyLocks nameSpace = 'k'
 )
 
 // nameKey is a name within its parent. The parent is a schema, a database, or 0 for databases and roles.

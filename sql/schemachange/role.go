@@ -320,6 +320,9 @@ func (env *Env) renameRole(ctx context.Context, o object, s *parser.Rename) (err
 	case r.ID == catalog.BootstrapSuperuserID:
 		return pgerror.Unsupported("renaming the bootstrap superuser")
 	}
+	if err := env.catalog.LockRole(ctx, r.Name, kvpb.LockUpdate); err != nil {
+		return err
+	}
 	all, err := env.catalog.Newest().EveryDescriptor(ctx)
 	if err != nil {
 		return err

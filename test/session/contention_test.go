@@ -41,7 +41,7 @@ func TestContention(t *testing.T) {
 			refreshesDoNotConflictWithWriters, transactionModesApplyInPipelines, historicalReadsUseCurrentPrivileges,
 			demotedSuperuserLosesPowers, reusedRoleNameGainsNothing, connectionLimitsCountAllNodes,
 			lockErrorsHideKeys, extensionStatementsDoNotEscalate, notificationsFollowTransactions, retriesNotifyOnce,
-			largeObjectsAreReadConsistently, largeObjectsKeepTheirOwners,
+			largeObjectsAreReadConsistently, largeObjectsKeepTheirOwners, readCommittedWaitsInsteadOfFailing,
 		} {
 			name := runtime.FuncForPC(reflect.ValueOf(part).Pointer()).Name()
 			t.Run(name[strings.LastIndexByte(name, '.')+1:], func(t *testing.T) { part(t, d) })
