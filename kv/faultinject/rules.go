@@ -177,6 +177,9 @@ const (
 	// CommitsWhileSessionLocksLast requires a transaction to commit before its session's advisory locks can expire. If
 	// it is broken, it commits at any time.
 	CommitsWhileSessionLocksLast
+	// ChangedRowsAreRechecked requires a READ COMMITTED statement to use the newest version of a row that it has waited
+	// for. If it is broken, the statement uses the version in its snapshot, and loses the other transaction's update.
+	ChangedRowsAreRechecked
 	count
 )
 
@@ -241,6 +244,7 @@ var names = [count]string{
 	CommitsWithinGrants:          "a transaction commits within the grants of its locks",
 	LostLocksAreNotRenewed:       "lost locks are not renewed",
 	CommitsWhileSessionLocksLast: "a transaction commits before its advisory locks expire",
+	ChangedRowsAreRechecked:      "changed rows are rechecked",
 }
 
 // String returns a short description of the rule.

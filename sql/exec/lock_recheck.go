@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/vector"
@@ -114,7 +115,7 @@ func (r *recheckingLock) Next(ctx context.Context) (*vector.Batch, error) {
 			}
 		}
 		r.out = vector.Batch{Columns: b.Columns}
-		if len(r.changed) > 0 {
+		if len(r.changed) > 0 && !faultinject.Broken(faultinject.ChangedRowsAreRechecked) {
 			err = r.recheckChanged(b)
 		}
 		r.out.Length, r.out.Selection = len(r.selection), r.selection

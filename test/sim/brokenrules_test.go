@@ -181,7 +181,10 @@ var brokenRules = []brokenRule{
 	{faultinject.CommitsWithinGrants, hard(mutexes, nemesis.Kill)},
 	{faultinject.LostLocksAreNotRenewed, hard(mutexes, nemesis.Kill)},
 	{faultinject.CommitsWhileSessionLocksLast, hard(mutexes, nemesis.Stop, nemesis.Partition)},
+	{faultinject.ChangedRowsAreRechecked, moment(busy(1, weakBank))},
 }
+
+func weakBank() workload.Workload { return &workload.SQLBank{Level: "READ COMMITTED"} }
 
 func mutexes() workload.Workload { return &workload.Locks{} }
 
