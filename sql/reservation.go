@@ -19,6 +19,8 @@ import (
 //   - It holds nothing else while it waits for the locks, and it waits only for a limited time. Without them, the
 //     statement runs as before.
 //   - In a block, the locks end with the statement.
+//   - If the user could not lock a table with LOCK TABLE, that lock ends after max_reservation_time. The statement
+//     continues, because it is the validation of its reads that makes it serializable.
 
 const (
 	// conflictsBeforeReserving is the number of attempts that run without a reservation.
@@ -50,14 +52,18 @@ func (r *retrier) needsReservation(err error, spent time.Duration) bool {
 }
 
 // reserveTables replaces the KV transaction, which must have done no work, by one that has reserved the tables. If that
-// does not succeed within the time limit, it returns false and leaves an ordinary transaction. It may reorder tables.
-func (s *Session) reserveTables(ctx context.Context, tables []catalog.TableUse, limit time.Duration) bool {
+// does not succeed within the time limit, it returns false and leaves an ordinary transaction.
+func (r *retrier) reserveTables(ctx context.Context, limit time.Duration) bool {
+	s, tables := r.s, r.tables
+	if r.lapse.IsZero() {
+		r.lapse = time.Now().Add(s.settings.current.MaxReservationTime)
+	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	for {
 		s.discardKV()
 		s.beginTxn(txn.Expendable)
-		locked, err := s.reserveInOrder(ctx, tables)
+		locked, err := s.reserveInOrder(ctx, tables, r.lapse)
 		if err == nil {
 			return true
 		}
@@ -72,15 +78,38 @@ func (s *Session) reserveTables(ctx context.Context, tables []catalog.TableUse, 
 	}
 }
 
-// reserveInOrder returns the number of tables that it has reserved.
-func (s *Session) reserveInOrder(ctx context.Context, tables []catalog.TableUse) (int, error) {
+// reserveInOrder returns the number of tables that it has dealt with.
+func (s *Session) reserveInOrder(ctx context.Context, tables []catalog.TableUse, lapse time.Time) (int, error) {
 	if err := s.openSchema(ctx); err != nil {
 		return 0, err
 	}
 	for i, u := range tables {
-		if err := s.tx.catalog.Reserve(ctx, u); err != nil {
+		privileged, err := s.mayBlockWriters(ctx, u.ID)
+		switch {
+		case err != nil:
+		case privileged:
+			err = s.tx.catalog.Reserve(ctx, u)
+		case time.Now().Before(lapse):
+			err = s.tx.catalog.ReserveUntil(ctx, u, lapse)
+		}
+		if err != nil {
 			return i, err
 		}
 	}
 	return len(tables), nil
+}
+
+// mayBlockWriters reports whether the current user may lock a table in a strong mode, directly or through an ancestor.
+func (s *Session) mayBlockWriters(ctx context.Context, id catalog.ID) (bool, error) {
+	rights, err := s.Rights(ctx)
+	if err != nil {
+		return false, err
+	}
+	t, err := s.tx.catalog.Unlocked().TableByID(ctx, id)
+	if err != nil {
+		return false, err
+	}
+	ancestors, err := catalog.Ancestors(ctx, s.tx.catalog.Unlocked(), t)
+	mayLock := func(t *catalog.Table) bool { return rights.May(t, strongLockPrivileges) }
+	return mayLock(t) || slices.ContainsFunc(ancestors, mayLock), err
 }

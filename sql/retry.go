@@ -56,6 +56,8 @@ type retrier struct {
 	// tables are the locks that would have protected the failed attempts, and reserved is set if this attempt has them.
 	tables   []catalog.TableUse
 	reserved bool
+	// lapse is the end of the reservations for which the user has no privilege, in all attempts.
+	lapse time.Time
 }
 
 // mayRetry reports whether the transaction should be retried after err.
@@ -94,7 +96,7 @@ func (r *retrier) restart(ctx context.Context, err error, mayReserve bool) error
 	r.reserved = false
 	if reserve {
 		s.ensureTxn()
-		r.reserved = s.reserveTables(ctx, r.tables, max(spent, minReservationWait))
+		r.reserved = r.reserveTables(ctx, max(spent, minReservationWait))
 		s.renewTimes()
 	}
 	return ctx.Err()

@@ -284,7 +284,8 @@ func TestLongStatementBesideWriter(t *testing.T) {
 	n := startNode(t)
 	c, writer := n.Connect(t, ""), n.Connect(t, "")
 	sqltest.Run(t, c, `CREATE TABLE source (id int PRIMARY KEY, n int); INSERT INTO source VALUES (0, 0);
-		CREATE TABLE target (n int); CREATE SEQUENCE attempts; SET default_transaction_isolation = serializable`)
+		CREATE TABLE target (n int); CREATE SEQUENCE attempts; SET default_transaction_isolation = serializable;
+		CREATE ROLE reader; GRANT SELECT ON source TO reader; GRANT ALL ON target, attempts TO reader; SET ROLE reader`)
 	sqltest.Run(t, writer, "SET default_transaction_isolation = 'read committed'")
 	var stop atomic.Bool
 	var done sync.WaitGroup
@@ -310,6 +311,38 @@ func TestLongStatementBesideWriter(t *testing.T) {
 	if got != "DO" || attempts != "t" {
 		t.Errorf("got %s; at most three attempts: %s", got, attempts)
 	}
+}
+
+// TestReservationLapses checks that a role that may only read a table cannot keep its writers waiting.
+func TestReservationLapses(t *testing.T) {
+	n := startNode(t)
+	c, writer := n.Connect(t, ""), n.Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE source AS SELECT 0 AS n; CREATE TABLE target (n int); CREATE SEQUENCE attempts;
+		CREATE ROLE reader; GRANT SELECT ON source TO reader; GRANT ALL ON target, attempts TO reader;
+		SET max_reservation_time = '300ms'; SET ROLE reader`)
+	sqltest.Script(t, c, "SET max_reservation_time = '1h' -> 42501")
+	outcome := make(chan string, 1)
+	go func() {
+		// Each attempt waits until the writer has invalidated it. The third has the reservation.
+		outcome <- sqltest.Run(t, c, `DO $$DECLARE attempt int; BEGIN
+			INSERT INTO target SELECT n FROM source;
+			attempt = nextval('attempts');
+			PERFORM pg_sleep(0.2) WHERE attempt = 1;
+			WHILE attempt <= 5 AND attempt = (SELECT last_value FROM attempts) LOOP PERFORM pg_sleep(0.001); END LOOP;
+		END$$`)
+	}()
+	for range 3 {
+		const waiting = "SELECT is_called AND last_value % 2 = 1 FROM attempts"
+		for len(outcome) == 0 && sqltest.Rows(t, writer, waiting) == "f" {
+			runtime.Gosched()
+		}
+		sqltest.Script(t, writer, `SET lock_timeout = '5s'; UPDATE source SET n = n + 1 -> UPDATE 1
+			SELECT count(*), nextval('attempts') FROM target -> SELECT 1`)
+	}
+	if got := <-outcome; got != "DO" {
+		t.Errorf("got %s", got)
+	}
+	sqltest.Script(t, writer, "TABLE target -> (3)")
 }
 
 // TestSequenceOrder checks that a serializable transaction cannot commit after it has seen the row of one that drew a

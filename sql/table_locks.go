@@ -233,10 +233,13 @@ func (s *Session) lockTable(ctx context.Context, name *parser.TableName, mode ca
 	}
 }
 
+// strongLockPrivileges each allow LOCK TABLE in the modes that block writers.
+const strongLockPrivileges = catalog.MayUpdate | catalog.MayDelete | catalog.MayTruncate
+
 func (s *Session) lockRelation(
 	ctx context.Context, r catalog.Relation, name *parser.TableName, mode catalog.TableMode,
 ) error {
-	oneOf := catalog.MayUpdate | catalog.MayDelete | catalog.MayTruncate
+	oneOf := strongLockPrivileges
 	switch mode {
 	case catalog.AccessShare:
 		oneOf = catalog.MaySelect

@@ -21,6 +21,8 @@ type tableHold struct {
 	upgrade TableMode
 	// reserved is the mode in modes that EndReservations releases, or 0.
 	reserved TableMode
+	// lapse is set for a reservation with a time limit. It ends the reservation, or waits until another call has.
+	lapse func()
 	// first is the descriptor's version when the transaction began to use the table, and written is its version when
 	// the transaction began to write to it. Each is 0 until then. A schema change that has committed version v waits
 	// for the transactions whose versions here are below v.

@@ -178,6 +178,9 @@ func (x *Transaction) SetLockWait(wait kvpb.WaitPolicy, timeout time.Duration) {
 // lockNames acquires KV locks on a table's special lock keys, using the transaction's wait policy and lock timeout.
 // While it waits, pg_locks shows u as the requested table lock.
 func (x *Transaction) lockNames(ctx context.Context, u TableUse, locks ...txn.NameLock) error {
+	if u.Mode > RowExclusive {
+		x.lapseNow(u.ID) // A later lapse would also release the new locks.
+	}
 	x.mu.Lock()
 	x.wanted = u
 	x.hold(u.ID).named = true

@@ -3,6 +3,11 @@ package catalog
 import (
 	"context"
 	"slices"
+	"sync"
+	"time"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/txn"
 )
 
 // A reservation is a strong table lock that the session takes on its own initiative, so that no other transaction can
@@ -42,10 +47,56 @@ func (x *Transaction) Reserve(ctx context.Context, u TableUse) error {
 	return nil
 }
 
+// ReserveUntil is like Reserve, but the reservation lapses at a deadline, whatever the session is doing by then. Such
+// reservations exclude each other, so that overlapping ones cannot keep a writer waiting.
+func (x *Transaction) ReserveUntil(ctx context.Context, u TableUse, deadline time.Time) error {
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	u.Mode = max(u.Mode, ShareRowExclusive)
+	if err := x.Reserve(ctx, u); err != nil {
+		return err
+	}
+	var once sync.Once
+	lapse := func() { once.Do(func() { x.releaseOnlyStrongLock(u) }) }
+	x.mu.Lock()
+	x.hold(u.ID).lapse = lapse
+	x.mu.Unlock()
+	timer := time.AfterFunc(time.Until(deadline), lapse)
+	x.OnEnd(func(context.Context) {
+		timer.Stop()
+		once.Do(func() {}) // This waits for a lapse that has begun.
+	})
+	return nil
+}
+
+// lapseNow ends a table's reservation if it has a time limit.
+func (x *Transaction) lapseNow(id ID) {
+	if lapse := x.copyHold(id).lapse; lapse != nil {
+		lapse()
+	}
+}
+
+// releaseOnlyStrongLock releases u, which must be x's only strong lock on the table. Unlike trimNames it may run while
+// the session takes weak locks, because it keeps all strengths that those use.
+func (x *Transaction) releaseOnlyStrongLock(u TableUse) {
+	x.mu.Lock()
+	h := x.hold(u.ID)
+	h.modes, h.reserved = h.modes&^modeSet(0).with(u.Mode), 0
+	x.mu.Unlock()
+	var kept []txn.NameLock
+	for part := byte(usersPart); part < writersPart+writerParts; part++ {
+		kept = append(kept, nameLock(u.ID, part, kvpb.LockShare))
+	}
+	// The waiting writers go first, and then the next strong lock.
+	x.txn.DowngradeNames(x.manager.ctx, kept)
+	x.txn.DowngradeNames(x.manager.ctx, []txn.NameLock{nameLock(u.ID, strongPart, kvpb.LockNone)})
+}
+
 // EndReservations releases the locks of Reserve, except on the tables that x has since locked in a strong mode.
 func (x *Transaction) EndReservations(ctx context.Context) {
 	for _, h := range x.copyHolds() {
-		if _, fenced := x.fenced[h.id]; h.reserved == 0 || fenced {
+		x.lapseNow(h.id)
+		if _, fenced := x.fenced[h.id]; h.reserved == 0 || h.lapse != nil || fenced {
 			continue
 		}
 		x.mu.Lock()

@@ -146,6 +146,10 @@ func init() {
 			Name: AllowRanges, Default: "off", Kind: "bool",
 			Description: "Lets a role that is not a superuser split and place the ranges of its tables.",
 		}, {
+			Name: "max_reservation_time", Default: "10s", Kind: "integer", Unit: "ms", minimum: "0",
+			maximum:     "2147483647",
+			Description: "Limits how long a retried statement blocks the writers of tables that its user may not lock.",
+		}, {
 			Name: catalog.QuotaSetting, Default: "-1", Kind: "integer", Unit: "kB", minimum: "-1",
 			maximum:     "2147483647",
 			Description: "Limits the memory of the definitions of a role's objects. -1 is half of --max-sql-memory.",

@@ -52,6 +52,8 @@ type Values struct {
 	AdmissionControl bool
 	// SchemaQuota is max_schema_memory in bytes, or negative for the default.
 	SchemaQuota int64
+	// MaxReservationTime is max_reservation_time.
+	MaxReservationTime time.Duration
 	Monitoring
 	Debugging
 }
@@ -145,6 +147,7 @@ func installHooks() {
 		return &v.IdleInTransactionTimeout
 	})
 	duration("idle_session_timeout", func(v *Values) *time.Duration { return &v.IdleSessionTimeout })
+	duration("max_reservation_time", func(v *Values) *time.Duration { return &v.MaxReservationTime })
 	duration("wal_sender_timeout", func(v *Values) *time.Duration { return &v.WALSenderTimeout })
 	buffer := byName["results_buffer_size"]
 	apply(buffer.Name, func(v *Values, value string) {
