@@ -99,6 +99,9 @@ func (r *Router) sendSplit(ctx context.Context, b *kvpb.BatchRequest, pauses *ba
 		stamped.Timestamp = r.config.Clock.Now()
 	}
 	b = &stamped
+	if b.InOrder {
+		return r.sendInOrder(ctx, b, pauses)
+	}
 	limited := b.MaxKeys > 0 || b.TargetBytes > 0
 	if limited && !r.areLookups(b) {
 		return r.sendBounded(ctx, b, pauses)
@@ -128,6 +131,38 @@ func (r *Router) sendSplit(ctx context.Context, b *kvpb.BatchRequest, pauses *ba
 		return r.sendBounded(ctx, b, pauses)
 	}
 	return response, err
+}
+
+// sendInOrder sends a batch of Gets with kvpb.Header.InOrder. Consecutive keys of one range share a request.
+func (r *Router) sendInOrder(ctx context.Context, b *kvpb.BatchRequest, pauses *backoff) (*kvpb.BatchResponse, error) {
+	total := &kvpb.BatchResponse{Txn: b.Txn, Timestamp: b.Timestamp}
+	for gotBytes := int64(0); len(total.Responses) < len(b.Requests); {
+		next := len(total.Responses)
+		if b.GetBytes > 0 && gotBytes >= b.GetBytes {
+			total.Responses = append(total.Responses, kvpb.Response{Resume: &kvpb.Span{Key: b.Requests[next].Key}})
+			continue
+		}
+		known, err := r.find(ctx, b.Requests[next].Key)
+		if err != nil {
+			return nil, err
+		}
+		var run part
+		for i := next; i < len(b.Requests) && known.descriptor.Contains(b.Requests[i].Key); i++ {
+			run.add(b.Requests[i], i)
+		}
+		one := *b
+		one.Txn, one.Requests = total.Txn, run.requests
+		response, err := r.send(ctx, &one, pauses)
+		if err != nil {
+			return nil, run.mapIndex(err)
+		}
+		for i := range response.Responses {
+			gotBytes += int64(len(response.Responses[i].Value))
+		}
+		total.Txn, total.Responses = mergeTxn(total.Txn, response.Txn), append(total.Responses, response.Responses...)
+		total.Now, total.Grants = total.Now.Max(response.Now), append(total.Grants, response.Grants...)
+	}
+	return total, nil
 }
 
 // minGetBytes is the least share of a batch's GetBytes that a range gets.

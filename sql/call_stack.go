@@ -309,8 +309,9 @@ func (s *Session) routineNotice(severity string, e *pgerror.Error) error {
 	}
 	s.notice(severity, e)
 	s.calls.noticed = true
-	// At READ COMMITTED, only the first statement of a block can be retried.
-	if s.client.Full() || s.tx.continued || s.tx.state == inBlock && s.tx.statements > 1 && s.tx.rechecks() {
+	// A block at READ COMMITTED or with a stable snapshot is not retried after a conflict over rows.
+	runsOnce := s.tx.state == inBlock && (s.tx.rechecks() || s.tx.kv != nil && s.tx.kv.Options().StableSnapshot)
+	if s.client.Full() || s.tx.continued || runsOnce {
 		return s.client.Flush()
 	}
 	s.client.SendNoticesWithin(noticeDelay)

@@ -18,7 +18,11 @@ func (s *Session) checkDeferred(ctx context.Context, atEnd bool) error {
 	}
 	var env exec.Env
 	s.fillEnv(&env)
-	return s.tx.deferred.Check(ctx, &env, atEnd)
+	err := s.tx.deferred.Check(ctx, &env, atEnd)
+	if s.tx.deferredChecks {
+		return exec.AfterDeferredChecks(err)
+	}
+	return err
 }
 
 // runSetConstraints runs SET CONSTRAINTS.

@@ -230,7 +230,7 @@ func (s *Session) tablesInUse() (read []*catalog.Table, plans []*plan.Plan) {
 				read = append(read, column.Source)
 			}
 		}
-		read = append(read, p.Written...)
+		read = slices.Concat(read, p.Changed, p.Locked)
 	}
 	return read, plans
 }

@@ -250,7 +250,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	if options.StableSnapshot {
 		e.StableSnapshot = s.tx.kv.ReadTimestamp()
 	}
-	e.Types, e.Session = &s.types, &s.functions
+	e.Types, e.Session, e.InBlock = &s.types, &s.functions, s.tx.state == inBlock
 	e.Memory, e.Disk, e.DiskLimit = s.memory, config.Disk, current.TempFileLimit
 	e.RangeSpans, e.SplitKeys, e.ScanCache = config.RangeSpans, config.SplitKeys, config.ScanCache
 	if e.Exchange, e.ForceParallel = s.server.exchange, current.ForceParallel; !current.Distribute {

@@ -81,6 +81,9 @@ func (r *retrier) restart(ctx context.Context, err error, mayReserve bool) error
 		}
 	}
 	r.failures++
+	if txn.IsDeadlock(err) {
+		s.counters.deadlocks.Add(1)
+	}
 	if s.tx.catalog != nil {
 		r.tables = s.tx.catalog.AddReservations(r.tables)
 	}

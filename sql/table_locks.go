@@ -20,18 +20,26 @@ func (tx *transaction) planAndLock(
 	ctx context.Context, build func(catalog.Resolver) (*plan.Plan, error),
 ) (*plan.Plan, *recorder, []catalog.TableUse, error) {
 	for {
-		plan, r, err := tx.buildRecorded(ctx, build)
+		p, r, err := tx.buildRecorded(ctx, build)
 		if err != nil {
 			return nil, nil, nil, err
 		}
 		u := tableUses{ctx: ctx, resolver: r}
-		for _, step := range plan.Statements() {
+		for _, step := range p.Statements() {
 			if err := u.visit(step.Root); err != nil {
 				return nil, nil, nil, err
 			}
 		}
+		for _, t := range p.Changed { // No node writes the target of a MERGE that has only DO NOTHING.
+			if t.View == nil {
+				u.add(t.ID, catalog.RowExclusive)
+			}
+		}
+		for _, t := range p.Locked {
+			u.add(t.ID, catalog.RowShare)
+		}
 		if current, err := tx.catalog.LockStatementTables(ctx, r.tables, u.uses); err != nil || current {
-			return plan, r, u.uses, err
+			return p, r, u.uses, err
 		}
 	}
 }
@@ -61,11 +69,6 @@ func (u *tableUses) add(id catalog.ID, mode catalog.TableMode) {
 }
 
 func (u *tableUses) visit(n plan.Node) (err error) {
-	locks := func(t *catalog.Table, l plan.Locking) {
-		if l.Strength != kvpb.LockNone {
-			u.add(t.ID, catalog.RowShare)
-		}
-	}
 	switch n := n.(type) {
 	case *plan.Insert:
 		u.writes(n.Table, anyColumn)
@@ -82,14 +85,6 @@ func (u *tableUses) visit(n plan.Node) (err error) {
 	case *plan.Delete:
 		u.add(n.Table.ID, catalog.RowExclusive)
 		err = u.addReferencingTables(n.Table, true, anyColumn)
-	case *plan.Scan:
-		locks(n.Table, n.Lock)
-	case *plan.IndexJoin:
-		locks(n.Table, n.Lock)
-	case *plan.LockRows:
-		for _, t := range n.Tables {
-			locks(t.Table, t.Lock)
-		}
 	}
 	for _, input := range n.Inputs() {
 		if err == nil {

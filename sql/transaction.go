@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -493,7 +494,7 @@ func (tx *transaction) checkWritableIn(ctx context.Context, schema catalog.ID, w
 
 // checkPlanWritable is checkWritableIn for each table that a plan changes or locks.
 func (tx *transaction) checkPlanWritable(ctx context.Context, plan *plan.Plan, what string) error {
-	for _, t := range plan.Written {
+	for _, t := range slices.Concat(plan.Changed, plan.Locked) {
 		if err := tx.checkWritableIn(ctx, t.Schema, what); err != nil {
 			return err
 		}

@@ -257,7 +257,7 @@ func (t *Txn) isSchemaChange(key []byte) bool {
 // tooOldRetry returns the error for locking a row that has changed since the snapshot.
 func tooOldRetry(e *kvpb.WriteTooOldError) *kvpb.TransactionRetryError {
 	reason := kvpb.RetryUpdated
-	if e.Deleted {
+	if e.Deleted && !e.Moved {
 		reason = kvpb.RetryDeleted
 	}
 	return &kvpb.TransactionRetryError{Reason: reason, Key: e.Key, At: e.Actual}

@@ -25,7 +25,8 @@ type LockMark struct {
 // keys too, because the ranges decide by marks and sequence numbers what they release.
 type lockLog struct {
 	on      bool
-	marks   int32        // counts the calls of MarkLocks and ReleaseLocks
+	marks   int32        // counts the calls that mark or release locks
+	saved   int32        // the value of marks after the last MarkLocks
 	entries []loggedLock // in the order of their marks
 	// older covers the entries that have been evicted, whose highest mark is olderMark.
 	older     spanSet
@@ -42,6 +43,9 @@ const maxLoggedLocks = 4096
 
 // mark returns the mark of the row locks that are taken now. It is above those of name locks.
 func (l *lockLog) mark() int32 { return int32(kvpb.LockUpdate) + 1 + l.marks }
+
+// writeMark returns the mark for intents, which replace the locks that were taken since the last savepoint.
+func (l *lockLog) writeMark() int32 { return l.mark() - l.marks + l.saved }
 
 func (l *lockLog) add(span kvpb.Span) {
 	if !l.on {
@@ -86,6 +90,7 @@ func (t *Txn) MarkLocks() LockMark {
 	if t.lockLog.marks <= maxSequence {
 		t.lockLog.marks++
 	}
+	t.lockLog.saved = t.lockLog.marks
 	return LockMark{mark: t.lockLog.mark(), sequence: t.sequence, epoch: t.txn.Epoch, id: t.txn.ID}
 }
 
@@ -120,6 +125,31 @@ func (t *Txn) ReleaseLocks(ctx context.Context, m LockMark) {
 	t.grants.release(m.mark)
 	t.mu.Unlock()
 	t.sendRelease(ctx, args, spans)
+}
+
+// LockTentatively calls lock, which must not write, and then releases the locks that it has added on the keys
+// that it returns. Earlier locks on them are kept. No other goroutine may lock rows for the transaction meanwhile.
+func (t *Txn) LockTentatively(ctx context.Context, lock func() (unwanted [][]byte, err error)) error {
+	t.mu.Lock()
+	t.lockLog.marks++
+	mark := t.lockLog.mark()
+	t.mu.Unlock()
+	unwanted, err := lock()
+	if err != nil || len(unwanted) == 0 {
+		return err
+	}
+	spans := make([]kvpb.Span, len(unwanted))
+	for i, key := range unwanted {
+		spans[i].Key = key
+	}
+	t.mu.Lock()
+	args := &kvpb.ResolveArgs{
+		Txn: t.txn.TxnMeta, Persisted: t.txn.PersistsLocks, Released: kvpb.SequenceRange{Start: mark, End: mark},
+	}
+	t.lockLog.marks++ // A delayed request must not release later locks.
+	t.mu.Unlock()
+	t.sendRelease(ctx, args, spans)
+	return nil
 }
 
 // sendRelease sends a resolution with Released for the spans.

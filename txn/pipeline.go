@@ -54,7 +54,7 @@ func (t *Txn) startFlush(ctx context.Context) error {
 		t.locks.add(span)
 		t.lockLog.add(span)
 	})
-	checks, mark := t.held.checks(), t.lockLog.mark()
+	checks, mark := t.held.checks(), t.lockLog.writeMark()
 	t.held.forget(&t.buffer)
 	f := &pipelinedFlush{buffer: t.buffer, done: make(chan struct{})}
 	t.buffer.reset()

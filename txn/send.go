@@ -48,11 +48,11 @@ type Batch struct {
 	// one span from its first to its last key instead of key by key. It has no effect once the transaction has written
 	// or locked anything. See kvpb.Header.
 	Coarse bool
-	// VisibleOnly restricts locking reads to the keys that are visible in the snapshot. It, IgnoreUpdates, Follows
-	// and Probe are passed on in kvpb.Header, which describes them.
-	VisibleOnly, IgnoreUpdates, Follows, Probe bool
+	// VisibleOnly restricts locking reads to the keys that are visible in the snapshot. It and the following
+	// options are passed on in kvpb.Header, which describes them.
+	VisibleOnly, IgnoreUpdates, Follows, Probe, InOrder, Unchanged bool
 	// Changes is passed on in kvpb.Header. AwaitsChanges makes a batch of non-locking Gets wait for the transactions
-	// that have locked the keys with Changes and LockUpdate, and see their outcome or fail as a locking read would.
+	// that have locked the keys with Changes, and see their outcome or fail as a locking read would.
 	Changes, AwaitsChanges bool
 	// MaxKeys and TargetBytes limit the results of scans, as in kvpb.Header.
 	MaxKeys, TargetBytes int64
@@ -120,9 +120,10 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 // asProbe returns the probe that implements Batch.AwaitsChanges.
 func (t *Txn) asProbe(b *Batch) *Batch {
 	probe := *b
-	probe.Probe, probe.Untracked, probe.Requests = true, t.options.Isolation.IsWeak(), slices.Clone(b.Requests)
+	probe.Probe, probe.Requests = true, slices.Clone(b.Requests)
+	probe.Untracked = b.Untracked || t.options.Isolation.IsWeak()
 	for i := range probe.Requests {
-		probe.Requests[i].Lock = kvpb.LockKeyShare
+		probe.Requests[i].Lock = kvpb.LockShare
 	}
 	return &probe
 }
@@ -213,7 +214,8 @@ func classify(requests []kvpb.Request) requestKinds {
 func (b *Batch) header() kvpb.Header {
 	return kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout, MaxKeys: b.MaxKeys, TargetBytes: b.TargetBytes,
 		GetBytes: b.GetBytes, VisibleOnly: b.VisibleOnly, IgnoreUpdates: b.IgnoreUpdates, Probe: b.Probe,
-		Changes: b.Changes, AwaitsChanges: b.AwaitsChanges, Follows: b.Follows}
+		Changes: b.Changes, AwaitsChanges: b.AwaitsChanges, Follows: b.Follows, InOrder: b.InOrder,
+		Unchanged: b.Unchanged}
 }
 
 // plan lists the requests of a batch that must be sent to the ranges.
@@ -252,6 +254,7 @@ func (t *Txn) planLocked(b *Batch, kinds requestKinds) plan {
 			if _, deferred := slices.BinarySearch(b.DeferredChecks, i); deferred || t.buffer.get(q.Key) != nil {
 				continue
 			}
+			send.IfAbsent = b.Changes && q.Kind == kvpb.ConditionalPut && q.Expected == nil
 		case kvpb.Get:
 			if q.Lock == kvpb.LockNone {
 				if k := t.buffer.get(q.Key); k != nil {
@@ -760,7 +763,7 @@ func (t *Txn) deleteRange(ctx context.Context, b *Batch) ([]kvpb.Response, error
 func (t *Txn) deletePart(ctx context.Context, b *Batch) (*kvpb.Response, error) {
 	request := &kvpb.BatchRequest{Header: b.header(), Requests: b.Requests}
 	t.mu.Lock()
-	request.LockMark = t.lockLog.mark()
+	request.LockMark = t.lockLog.writeMark()
 	t.mu.Unlock()
 	response, readAt, err := t.sendWithRefresh(ctx, request, t.maxRefreshes())
 	if err != nil {

@@ -77,6 +77,7 @@ func (m *Manager) TakeOver(held []byte) error {
 		for _, from := range handed.holders {
 			h := m.table.hold(l, &handover.txns[from.txn])
 			clear(h.taken[:])
+			h.changes = mayChange
 			for _, a := range from.acquisitions {
 				t := &h.taken[a.strength-1]
 				if t.first, t.last = a.first, a.last; t.first != 0 {

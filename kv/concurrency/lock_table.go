@@ -2,6 +2,7 @@ package concurrency
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"sort"
 	"sync/atomic"
@@ -19,6 +20,9 @@ import (
 type LockAccess struct {
 	Span     kvpb.Span
 	Strength kvpb.LockStrength
+	// IfAbsent lets the request pass the holders of a row's key unless one of them is changing it. It may then lock or
+	// write the key only if Guard.Passed does not list it.
+	IfAbsent bool
 }
 
 // holderBytes estimates the memory of a lock with one holder, apart from its key.
@@ -41,7 +45,8 @@ type holder struct {
 	txn      kvpb.TxnMeta
 	strength kvpb.LockStrength
 	durable  bool // the lock is an intent, which only intent resolution releases
-	changes  bool // see kvpb.Header.Changes
+	// changes is the kvpb.Header.LockMark of the first locking read with kvpb.Header.Changes, or zero.
+	changes int32
 	// taken records, for each strength, the first and the last locking read that acquired the lock. Intents are not
 	// recorded here.
 	taken [kvpb.LockUpdate]acquisitions // indexed by strength - 1
@@ -49,7 +54,15 @@ type holder struct {
 
 // conflicts reports whether the holder's lock conflicts with a locking request of another transaction.
 func (h *holder) conflicts(g *Guard, strength kvpb.LockStrength) bool {
-	return lockConflicts[strength][h.strength] && (!g.request.AwaitsChanges || h.changes || h.durable)
+	return lockConflicts[strength][h.strength] && (!g.request.AwaitsChanges || h.isChanging())
+}
+
+// mayChange is the value of holder.changes for a lock whose purpose is no longer known.
+const mayChange = -1
+
+// isChanging reports whether the holder has written the key or intends to.
+func (h *holder) isChanging() bool {
+	return h.durable || h.changes != 0 && h.strength >= kvpb.LockNoKeyUpdate
 }
 
 // acquisitions holds the kvpb.Header.LockMark, plus one, of the first and the last locking read. Zero means none.
@@ -64,6 +77,9 @@ func (h *holder) takenBefore(mark int32) bool {
 // reports whether the transaction still holds the lock at some strength.
 func (h *holder) release(r kvpb.SequenceRange) bool {
 	h.strength = kvpb.LockNone
+	if r.Start <= h.changes && h.changes <= r.End {
+		h.changes = 0
+	}
 	for s := range h.taken {
 		t := &h.taken[s]
 		switch {
@@ -152,9 +168,16 @@ func (l *lock) blocks(g *Guard, strength kvpb.LockStrength) (blocker, bool) {
 // isHeldRow reports whether the lock is on a row and has holders. As in PostgreSQL, a request that is compatible with
 // all of them then joins them without queueing. For example, a foreign key check does not wait behind a DELETE that
 // waits for another foreign key check. Locks on tables and advisory locks are strictly first come, first served.
-func (l *lock) isHeldRow() bool {
-	_, index, _, ok := keys.DecodeIndex(l.key)
-	return ok && index != 0 && len(l.holders) > 0
+func (l *lock) isHeldRow() bool { return len(l.holders) > 0 && isRow(l.key) }
+
+func isRow(key []byte) bool {
+	_, index, _, ok := keys.DecodeIndex(key)
+	return ok && index != 0
+}
+
+// isOnlyLocked reports whether the lock is on a row and has holders, none of which is changing it.
+func (l *lock) isOnlyLocked() bool {
+	return l.isHeldRow() && !slices.ContainsFunc(l.holders, func(h holder) bool { return h.isChanging() })
 }
 
 // concerns reports whether the holder's intent could be visible to the non-locking read g.
@@ -303,13 +326,13 @@ const maxResolve = 1000
 // scan checks the locks in the request's spans. At the first lock that blocks the request, it adds the request to that
 // lock's queue and stops.
 func (t *lockTable) scan(g *Guard) decision {
-	g.toResolve = nil
+	g.toResolve, g.passed = nil, nil
 	t.stopWaiting(g)
 	if t.locks.Len() == 0 {
 		return proceed
 	}
 	found := 0
-	for _, access := range g.request.Locks {
+	for i, access := range g.request.Locks {
 		for _, l := range t.in(access.Span) {
 			for {
 				b, blocked := l.blocks(g, access.Strength)
@@ -333,9 +356,15 @@ func (t *lockTable) scan(g *Guard) decision {
 				if g.request.Wait == kvpb.WaitSkip && access.Strength != kvpb.LockNone {
 					break
 				}
+				if access.IfAbsent && l.isOnlyLocked() {
+					g.passed = append(g.passed, l.key)
+					break
+				}
 				if found > 0 {
 					return resolve
 				}
+				t.reserve(g, g.request.Locks[:i])
+				g.blockedIfAbsent = access.IfAbsent
 				t.enqueue(l, g, access.Strength)
 				if len(g.txnMeta().Key) == 0 {
 					// The request has no transaction record at which others could push it, so a deadlock through its
@@ -371,19 +400,35 @@ func (t *lockTable) enqueue(l *lock, g *Guard, strength kvpb.LockStrength) {
 		l.readers = append(l.readers, &waiter{g, strength, true})
 		return
 	}
+	l.position(g, strength).waiting = true
+}
+
+// reserve gives a request that is about to wait positions at the rows that precede the awaited one. Otherwise another
+// transaction could lock one of them and then queue behind the request, which is a deadlock although both use the same
+// order.
+func (t *lockTable) reserve(g *Guard, earlier []LockAccess) {
+	for _, a := range earlier {
+		if g.request.Reserves && a.Strength != kvpb.LockNone && len(a.Span.EndKey) == 0 && isRow(a.Span.Key) {
+			t.getOrCreate(a.Span.Key).position(g, a.Strength)
+		}
+	}
+}
+
+// position returns the request's entry in the queue, and adds one if it has none.
+func (l *lock) position(g *Guard, strength kvpb.LockStrength) *waiter {
 	for _, w := range l.queue {
 		if w.guard == g {
-			w.waiting = true
 			w.strength = max(w.strength, strength)
-			return
+			return w
 		}
 	}
 	i := sort.Search(len(l.queue), func(i int) bool { return l.queue[i].guard.arrival > g.arrival })
-	l.queue = slices.Insert(l.queue, i, &waiter{g, strength, true})
+	l.queue = slices.Insert(l.queue, i, &waiter{guard: g, strength: strength})
 	g.queued = append(g.queued, l)
 	if invariants.Enabled {
 		l.assertOrder()
 	}
+	return l.queue[i]
 }
 
 // notify wakes the lock's waiters that are no longer blocked, and those that are pushing a transaction that is no
@@ -407,7 +452,7 @@ func (t *lockTable) notifyWaiter(l *lock, w *waiter) {
 		return
 	}
 	b, blocked := l.blocks(w.guard, w.strength)
-	if !blocked {
+	if !blocked || w.guard.blockedIfAbsent && l.isOnlyLocked() {
 		w.waiting = false
 		w.guard.blocked = nil
 		delete(t.waiting, w.guard)
@@ -454,8 +499,10 @@ func (t *lockTable) leaveQueues(g *Guard, except *lock) {
 	})
 }
 
-// acquire records that a transaction holds a lock. See Manager.LockAcquired.
-func (t *lockTable) acquire(txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStrength, mark int32, durable bool) {
+// acquire records that a transaction holds a lock. See Manager.LockAcquired and holder.changes.
+func (t *lockTable) acquire(
+	txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStrength, mark, changes int32, durable bool,
+) {
 	l := t.get(key)
 	if l == nil {
 		if durable {
@@ -475,7 +522,7 @@ func (t *lockTable) acquire(txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStr
 		taken.last = max(taken.last, mark+1)
 	}
 	h.strength = max(h.strength, strength)
-	h.durable = h.durable || durable
+	h.durable, h.changes = h.durable || durable, cmp.Or(h.changes, changes)
 	if durable && strength >= h.strength && !h.takenBefore(mark) && !l.isContended() {
 		t.release(l, txn.ID) // The intent takes the place of the entry, which saves memory in large transactions.
 		return

@@ -41,6 +41,8 @@ type Request struct {
 	SkipsWriters bool
 	// ReadOnly is set if the request writes nothing, and so need not resolve the intents of committed transactions.
 	ReadOnly bool
+	// Reserves makes a request that waits for a row keep later requests from the rows before it in Locks.
+	Reserves bool
 	// NoWait makes the request fail with ErrWouldBlock instead of waiting for a latch or a lock.
 	NoWait bool
 	// Contention, if not nil, collects the request's waits for locks, including one that ends in an error.
@@ -68,6 +70,8 @@ type Guard struct {
 	queued          []*lock // locks in whose queues the request has a position
 	blocked         *lock   // lock that the request is waiting for
 	blockedStrength kvpb.LockStrength
+	blockedIfAbsent bool
+	passed          [][]byte // see Passed
 	toResolve       []finishedIntents
 	pushing         kvpb.TxnID // transaction that the request is pushing
 	pushingHeld     bool
@@ -110,6 +114,9 @@ func (g *Guard) Pushed(id kvpb.TxnID) bool {
 	}
 	return false
 }
+
+// Passed returns the keys at which the request has passed conflicting locks because of LockAccess.IfAbsent.
+func (g *Guard) Passed() [][]byte { return g.passed }
 
 func (g *Guard) txnID() kvpb.TxnID {
 	if g.request.Txn == nil {
@@ -381,16 +388,25 @@ func (m *Manager) Finish(g *Guard) {
 func (m *Manager) LockAcquired(txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStrength, mark int32, durable bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.table.acquire(txn, key, strength, mark, durable)
+	m.table.acquire(txn, key, strength, mark, 0, durable)
 }
 
-// LockAcquiredToChange is LockAcquired for an unreplicated LockUpdate that a transaction has taken in order to change
+// LockAcquiredToChange is LockAcquired for an unreplicated lock that a transaction has taken in order to change
 // the key. See kvpb.Header.Changes.
-func (m *Manager) LockAcquiredToChange(txn *kvpb.TxnMeta, key []byte, mark int32) {
+func (m *Manager) LockAcquiredToChange(txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStrength, mark int32) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.table.acquire(txn, key, kvpb.LockUpdate, mark, false)
-	m.table.get(key).holder(txn.ID).changes = true
+	m.table.acquire(txn, key, strength, mark, mark, false)
+}
+
+// LeftUnchanged records that a transaction keeps the lock of LockAcquiredToChange, but does not change the key.
+func (m *Manager) LeftUnchanged(txn kvpb.TxnID, key []byte) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if l := m.table.get(key); l != nil && l.holder(txn) != nil {
+		l.holder(txn).changes = 0
+		m.table.notify(l)
+	}
 }
 
 // LocksResolved records that ResolveIntent, ResolveIntentRange or EndTxn has resolved a transaction's locks on a span.
@@ -486,8 +502,8 @@ func (m *Manager) LocksPersisted(held []kvpb.HeldLock) {
 func (m *Manager) LockFound(l *kvpb.HeldLock) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.table.acquire(&l.Txn, l.Key, l.Strength, l.First, false)
-	m.table.acquire(&l.Txn, l.Key, l.Strength, l.Last, false)
+	m.table.acquire(&l.Txn, l.Key, l.Strength, l.First, mayChange, false)
+	m.table.acquire(&l.Txn, l.Key, l.Strength, l.Last, mayChange, false)
 }
 
 // LeaseLost discards all locks and fails all waiters with a *kvpb.NotLeaseholderError that has no hint. Latches are

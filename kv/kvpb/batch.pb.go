@@ -264,8 +264,8 @@ type Header struct {
 	// Probe makes the locking reads of a batch without writes acquire no locks. They still wait for conflicting locks and
 	// intents at any timestamp, and fail on newer versions.
 	Probe bool
-	// Changes states that the batch locks keys in order to change them, unlike SELECT FOR UPDATE. It is only a hint for
-	// probes with AwaitsChanges, and is not handed over with a lease.
+	// Changes states that the batch locks keys in order to change them, unlike SELECT FOR UPDATE. The checks of unique
+	// keys wait only for such locks. Every exclusive lock counts as one once it has been stored or handed over.
 	Changes bool
 	// AwaitsChanges makes a Probe wait only for intents and for the locks that were taken with Changes.
 	AwaitsChanges bool
@@ -285,6 +285,11 @@ type Header struct {
 	// A Get with RefreshFrom continues where a Revision has ended: it locks the row that came to Key at that timestamp
 	// and with the sequence number Delta, and returns only a Revision.
 	Follows bool
+	// InOrder makes the router visit the keys of a batch of Gets in their order, instead of all ranges at once.
+	// Transactions that lock rows in the same order then cannot deadlock.
+	InOrder bool
+	// Unchanged makes locking Gets take back Changes for keys that the transaction has locked already.
+	Unchanged bool
 }
 
 // Request is one operation of a batch. Key is always set, and EndKey is set for kinds that operate on a span. The
@@ -293,6 +298,9 @@ type Request struct {
 	Kind       Kind
 	Lock       LockStrength
 	ReturnKeys bool
+	// IfAbsent makes a locking Get lock Key only if it has no value, as the check of a unique key requires. Otherwise
+	// the Get waits only for the transactions that are changing the key. See Header.Changes.
+	IfAbsent bool
 	// Sequence is the sequence number of a transactional write. A read sees the transaction's own writes up to it.
 	Sequence    int32
 	Key         []byte
@@ -610,6 +618,8 @@ func (m *Header) Append(b []byte) []byte {
 	b = wire.AppendTimestamp(b, 21, m.SkipAbove)
 	b = wire.AppendInt(b, 30, int64(m.LockMark))
 	b = wire.AppendBool(b, 31, m.Follows)
+	b = wire.AppendBool(b, 32, m.InOrder)
+	b = wire.AppendBool(b, 33, m.Unchanged)
 	return b
 }
 
@@ -665,6 +675,10 @@ func (m *Header) Unmarshal(b []byte) error {
 			m.LockMark = int32(d.Int())
 		case 31:
 			m.Follows = d.Bool()
+		case 32:
+			m.InOrder = d.Bool()
+		case 33:
+			m.Unchanged = d.Bool()
 		}
 	}
 	return d.Err()
@@ -675,6 +689,7 @@ func (m *Request) Append(b []byte) []byte {
 	b = wire.AppendUint(b, 1, uint64(m.Kind))
 	b = wire.AppendUint(b, 2, uint64(m.Lock))
 	b = wire.AppendBool(b, 3, m.ReturnKeys)
+	b = wire.AppendBool(b, 31, m.IfAbsent)
 	b = wire.AppendInt(b, 4, int64(m.Sequence))
 	b = wire.AppendBytes(b, 5, m.Key)
 	b = wire.AppendBytes(b, 6, m.EndKey)
@@ -717,6 +732,8 @@ func (m *Request) Unmarshal(b []byte) error {
 			m.Lock = LockStrength(d.Uint())
 		case 3:
 			m.ReturnKeys = d.Bool()
+		case 31:
+			m.IfAbsent = d.Bool()
 		case 4:
 			m.Sequence = int32(d.Int())
 		case 5:

@@ -80,6 +80,8 @@ type WriteTooOldError struct {
 	Actual    hlc.Timestamp
 	// Deleted is set if that version is a tombstone.
 	Deleted bool
+	// Moved is set if the row has received another key.
+	Moved bool
 }
 
 // UncertaintyError reports that a read found a version in its uncertainty interval, which may have been committed
@@ -422,6 +424,7 @@ func (m *WriteTooOldError) Append(b []byte) []byte {
 	b = wire.AppendTimestamp(b, 2, m.Timestamp)
 	b = wire.AppendTimestamp(b, 3, m.Actual)
 	b = wire.AppendBool(b, 4, m.Deleted)
+	b = wire.AppendBool(b, 5, m.Moved)
 	return b
 }
 
@@ -438,6 +441,8 @@ func (m *WriteTooOldError) Unmarshal(b []byte) error {
 			m.Actual = d.Timestamp()
 		case 4:
 			m.Deleted = d.Bool()
+		case 5:
+			m.Moved = d.Bool()
 		}
 	}
 	return d.Err()

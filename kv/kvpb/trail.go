@@ -42,6 +42,14 @@ func Departures(trail []byte) iter.Seq[Departure] {
 	}
 }
 
+// HasMoved reports whether the first row that has left a key in a trail has received another one.
+func HasMoved(trail []byte) bool {
+	for d := range Departures(trail) {
+		return len(d.Successor) > 0
+	}
+	return false
+}
+
 // FilterTrail returns a new trail with the departures whose sequence numbers keep accepts.
 func FilterTrail(trail []byte, keep func(sequence int32) bool) (kept []byte) {
 	for d := range Departures(trail) {

@@ -78,6 +78,7 @@ func (s *settled) seenBy(o *ReadOptions, key []byte) (done bool, err error) {
 	case o.Newest:
 		return false, &kvpb.WriteTooOldError{
 			Key: bytes.Clone(key), Timestamp: o.Timestamp, Actual: s.at.Next(), Deleted: s.value == nil,
+			Moved: kvpb.HasMoved(s.trail),
 		}
 	case o.isUncertain(s.at, s.local):
 		return false, &kvpb.UncertaintyError{

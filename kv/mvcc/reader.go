@@ -334,8 +334,10 @@ func (r *Reader) visible(key []byte, o *ReadOptions) (value []byte, at hlc.Times
 			return nil, at, nil
 		}
 		if o.Newest {
+			trail, _ := splitTrail(raw)
 			return nil, at, &kvpb.WriteTooOldError{
 				Key: bytes.Clone(key), Timestamp: o.Timestamp, Actual: ts.Next(), Deleted: value == nil,
+				Moved: kvpb.HasMoved(trail),
 			}
 		}
 		if o.isUncertain(ts, local) {

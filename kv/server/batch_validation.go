@@ -259,6 +259,7 @@ func (x *execution) declare() {
 	q.Locks = slices.Grow(q.Locks[:0], len(x.batch.Requests))
 	q.Txn, q.Wait, q.LockTimeout, q.Yields = x.txn, x.batch.Wait, x.batch.LockTimeout, x.batch.Yields
 	q.AwaitsChanges, q.ReadOnly, q.SkipsWriters = x.batch.AwaitsChanges, !x.info.writes, x.skipsWriters()
+	q.Reserves = q.ReadOnly && !x.batch.Probe && q.Wait == kvpb.WaitBlock
 	// A pushed transaction must also be moved out of the uncertainty interval.
 	q.Timestamp, q.UncertaintyLimit = x.readAt, x.limit
 	for i := range x.batch.Requests {
@@ -302,12 +303,12 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 			return
 		}
 		if !x.meetsLocksLate(r) {
-			q.Locks = appendReadLocks(q.Locks, r, span)
+			q.Locks = x.appendReadLocks(q.Locks, r, span)
 			return
 		}
 		for _, key := range x.met {
 			if s := (kvpb.Span{Key: key}); touch(s, span) {
-				q.Locks = appendReadLocks(q.Locks, r, s)
+				q.Locks = x.appendReadLocks(q.Locks, r, s)
 			}
 		}
 	case isWrite(k):
@@ -317,7 +318,7 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 		if r.Lock != kvpb.LockNone {
 			strength = r.Lock
 		}
-		q.Locks = append(q.Locks, concurrency.LockAccess{Span: span, Strength: strength})
+		q.Locks = append(q.Locks, concurrency.LockAccess{Span: span, Strength: strength, IfAbsent: x.mayPassLocks(r)})
 	case k == kvpb.EndTxn:
 		latch(recordSpan(&x.txn.TxnMeta), true, hlc.Timestamp{})
 		// The transaction's intents were applied before its EndTxn, so a range without intents has none to resolve. A
@@ -361,8 +362,10 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 }
 
 // appendReadLocks appends the lock table accesses of a read.
-func appendReadLocks(locks []concurrency.LockAccess, r *kvpb.Request, span kvpb.Span) []concurrency.LockAccess {
-	locks = append(locks, concurrency.LockAccess{Span: span, Strength: r.Lock})
+func (x *execution) appendReadLocks(
+	locks []concurrency.LockAccess, r *kvpb.Request, span kvpb.Span,
+) []concurrency.LockAccess {
+	locks = append(locks, concurrency.LockAccess{Span: span, Strength: r.Lock, IfAbsent: x.mayPassLocks(r)})
 	if r.Lock == kvpb.LockKeyShare && !r.ReturnKeys {
 		// A KEY SHARE lock is compatible with a non-key update, but the read must still see that update.
 		locks = append(locks, concurrency.LockAccess{Span: span})

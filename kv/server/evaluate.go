@@ -173,7 +173,7 @@ func (x *execution) readOnly() (err error) {
 			return cmp.Or[error](x.lockAfterWriteTooOld(i, err), &requestError{i, err})
 		}
 	}
-	if err := cmp.Or(x.scansMeetStoredLocks(), x.meetStoredLocks()); err != nil {
+	if err := cmp.Or(x.meetPassedLocks(), x.scansMeetStoredLocks(), x.meetStoredLocks()); err != nil {
 		return err
 	}
 	if invariants.Enabled {
@@ -271,8 +271,10 @@ func (x *execution) lockAfterWriteTooOld(i int, err error) error {
 		return nil
 	}
 	if old, ok := errors.AsType[*kvpb.WriteTooOldError](err); ok && !(old.Deleted && x.batch.VisibleOnly) {
-		x.effects.locked = append(x.effects.locked, lockTaken{old.Key, r.Lock})
-		if err := x.meetStoredLocks(); err != nil {
+		if old.Deleted || !r.IfAbsent {
+			x.effects.locked = append(x.effects.locked, lockTaken{old.Key, r.Lock})
+		}
+		if err := cmp.Or(x.meetPassedLocks(), x.meetStoredLocks()); err != nil {
 			return err
 		}
 		x.takeLocks()
@@ -313,6 +315,9 @@ func (x *execution) read(i int) error {
 		}
 		if err == nil && r.ReturnKeys && r.Lock == kvpb.LockNone {
 			a.Int, err = x.reader.OwnSequence(r.Key, o.Txn)
+		}
+		if err == nil && r.IfAbsent && a.Found {
+			return x.meetStoredChange(r.Key)
 		}
 		if err == nil && r.Lock != kvpb.LockNone && (a.Found || o.Skip == nil ||
 			o.SkipAbove.IsEmpty() && !o.Skip(r.Key)) {
@@ -476,8 +481,10 @@ func (x *execution) takeLocks() {
 		mark := cmp.Or(x.batch.LockMark, int32(l.strength))
 		switch {
 		case faultinject.Broken(faultinject.LocksAreRecorded) && x.server.isCrowded():
-		case x.batch.Changes && l.strength == kvpb.LockUpdate:
-			x.replica.locks.LockAcquiredToChange(&x.txn.TxnMeta, l.key, mark)
+		case x.batch.Unchanged:
+			x.replica.locks.LeftUnchanged(x.id, l.key)
+		case x.batch.Changes && l.strength >= kvpb.LockNoKeyUpdate:
+			x.replica.locks.LockAcquiredToChange(&x.txn.TxnMeta, l.key, l.strength, mark)
 		default:
 			x.replica.locks.LockAcquired(&x.txn.TxnMeta, l.key, l.strength, mark, false)
 		}
@@ -669,7 +676,7 @@ func (x *execution) evaluateWrites(c *raftstore.Command) error {
 			err = x.evaluateOnce()
 		}
 		if err == nil {
-			err = cmp.Or(x.scansMeetStoredLocks(), x.meetStoredLocks())
+			err = cmp.Or(x.meetPassedLocks(), x.scansMeetStoredLocks(), x.meetStoredLocks())
 		}
 		if err == nil {
 			for _, s := range x.writer.Settled {

@@ -206,7 +206,7 @@ func (x *execution) meetStoredLock(span kvpb.Span, strength kvpb.LockStrength) e
 
 // meetStoredLocks calls meetStoredLock for the keys that the batch's reads are about to lock.
 func (x *execution) meetStoredLocks() error {
-	if len(x.effects.locked) == 0 || !x.mayMeetStoredLocks() || x.batch.AwaitsChanges {
+	if len(x.effects.locked) == 0 || !x.mayMeetStoredLocks() {
 		return nil
 	}
 	err := x.closeStored(nil) // The iterator must be younger than the last look at the lock table.

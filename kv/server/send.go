@@ -175,6 +175,8 @@ type execution struct {
 	contention      []kvpb.Contention
 	// met holds the locked keys that a limited read has reached. See bounded.
 	met [][]byte
+	// awaitsAll is set once the batch has passed a lock on a key that it needs. See mayPassLocks.
+	awaitsAll bool
 	// stored iterates over the range's persisted locks. It is opened on demand.
 	stored *pebble.Iterator
 

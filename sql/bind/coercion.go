@@ -444,6 +444,7 @@ func (b *binder) boolean(s *scope, e parser.Expression, what string) (plan.Scala
 	if err != nil {
 		return nil, err
 	}
+	markNested(e, x)
 	return b.asBoolean(x, what, leftmost(e))
 }
 

@@ -45,7 +45,7 @@ func (q *selectBinder) lock() ([]plan.LockedTable, error) {
 	if forbidden != "" {
 		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "%s is not allowed with %s", name, forbidden)
 	}
-	node := &plan.LockRows{Input: q.node, Rechecks: b.c.Rechecks}
+	node := &plan.LockRows{Input: q.node, Rechecks: b.c.Rechecks, Ordered: len(q.e.OrderBy) > 0}
 	for _, l := range locks {
 		if len(l.Of) == 0 {
 			for _, r := range q.s.relations {

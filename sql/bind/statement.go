@@ -1,8 +1,6 @@
 package bind
 
 import (
-	"slices"
-
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -71,7 +69,7 @@ func (b *binder) finish(p *plan.Plan) {
 	}
 	p.Metadata, p.Bytes = b.Metadata, b.Charged()
 	p.ReadOnly, p.Volatile = !b.writes, b.routines.volatile || plan.AnyNodeScalar(p.Root, plan.IsVolatile)
-	p.Written, p.Rechecks = slices.Concat(b.changed, b.locked), b.c.Rechecks
+	p.Changed, p.Locked, p.Rechecks = b.changed, b.locked, b.c.Rechecks
 	p.CallsRoutines, p.CallsVolatileRoutines = b.routines.any, b.routines.volatile
 	p.Settings, p.Literals, p.Rewrites = b.settings, b.literals, b.AppliedRewrites
 	if !b.uncacheable {

@@ -183,3 +183,24 @@ func (b *binder) rowOfQuery(q *query) *plan.Subquery {
 	out.Outer = plan.OuterColumns(out.Query, nil, nil)
 	return out
 }
+
+// markNested sets plan.Subquery.Nested in the conjuncts of x, the result of binding the condition e. For example,
+// IN (…) OR false is bound like IN (…), but PostgreSQL makes only the latter a join, which a recheck treats differently.
+func markNested(e parser.Expression, x plan.Scalar) {
+	if l, ok := e.(*parser.Logical); ok && l.Operator == parser.And {
+		return // Each argument has been bound as a condition.
+	} else if ok && l.Operator == parser.Not {
+		e = l.Arguments[0]
+	}
+	if _, ok := e.(*parser.Subquery); ok {
+		return
+	}
+	for _, c := range plan.Conjuncts(x, nil) {
+		if not, ok := c.(*plan.Not); ok {
+			c = not.Argument
+		}
+		if sub, ok := c.(*plan.Subquery); ok {
+			sub.Nested = true
+		}
+	}
+}

@@ -23,6 +23,7 @@ type Transaction interface {
 	ViewOfAllWrites() txn.View
 	Modified(ctx context.Context, since txn.View, keys [][]byte) ([]bool, error)
 	RemoveUncertainty(ctx context.Context) error
+	LockTentatively(ctx context.Context, lock func() (unwanted [][]byte, err error)) error
 	// The following methods are used only to check exclusion constraints.
 	Flush(ctx context.Context) error
 	Savepoint() txn.Savepoint
@@ -44,6 +45,8 @@ type Env struct {
 	Isolation kvpb.Isolation
 	// StableSnapshot is the read timestamp if the transaction has the option of that name (see txn.Options), or zero.
 	StableSnapshot hlc.Timestamp
+	// InBlock is set in a transaction block.
+	InBlock bool
 	// View, if set, is the read view of the execution in place of the transaction's current one.
 	View *txn.View
 	// Parameters are the values of $1, $2, …, which must have the plan's parameter types.
@@ -170,6 +173,8 @@ type runtime struct {
 	// is the error of the writes that were sent for the sake of such a statement.
 	suspensions int
 	failure     error
+	// unchanged holds the keys that await sendUnchanged.
+	unchanged [][]byte
 	// ownRows holds the primary keys of the rows that the statement has modified and may come upon again. It is kept
 	// only if tracksOwnRows is set, because nested statements can modify rows too and must be told apart.
 	ownRows       map[string]struct{}

@@ -43,6 +43,11 @@ func (f *fakeTxn) Step() { f.step = f.sequence }
 
 func (f *fakeTxn) RemoveUncertainty(context.Context) error { return nil }
 
+func (f *fakeTxn) LockTentatively(_ context.Context, lock func() ([][]byte, error)) error {
+	_, err := lock()
+	return err
+}
+
 func (f *fakeTxn) View() txn.View { return txn.View{Sequence: f.step} }
 
 func (f *fakeTxn) Modified(_ context.Context, since txn.View, keys [][]byte) ([]bool, error) {

@@ -308,6 +308,8 @@ func (k *keyChecks) get(
 	ctx context.Context, t *catalog.Table, keys [][]byte, lock kvpb.LockStrength, each foundKey,
 ) error {
 	batch := txn.Batch{LockTimeout: k.rt.env.LockTimeout, Latest: true, AllWrites: true}
+	// As in PostgreSQL, a check does not wait for a referenced row that is still being inserted.
+	batch.VisibleOnly = lock == kvpb.LockKeyShare && k.rt.env.Isolation.IsWeak()
 	if stable := !k.rt.env.StableSnapshot.IsEmpty() && k.rt.env.Isolation.IsWeak(); stable &&
 		lock == kvpb.LockKeyShare && !t.IsPartition() {
 		// A referenced row must be in the snapshot and must not have been deleted since. PostgreSQL makes an exception
@@ -440,15 +442,25 @@ func (k *keyChecks) checkRemoved(ctx context.Context, l *keyList) error {
 
 // checkUnreferenced fails if a row references one of the keys, which are values of the referenced columns.
 func (k *keyChecks) checkUnreferenced(ctx context.Context, m *KeyMapper, keys [][]types.Datum) error {
-	first, err := firstFound(func(each foundRow) error {
-		return k.eachReferencing(ctx, m, func(m *KeyMapper) error {
-			r, err := newReferencing(k.rt, m)
-			if err != nil {
-				return err
-			}
-			return r.findReferencing(ctx, keys, kvpb.LockNone, each)
+	search := func(lock kvpb.LockStrength) (int, error) {
+		return firstFound(func(each foundRow) error {
+			return k.eachReferencing(ctx, m, func(m *KeyMapper) error {
+				r, err := newReferencing(k.rt, m)
+				if err != nil {
+					return err
+				}
+				return r.findReferencing(ctx, keys, lock, each)
+			})
 		})
-	})
+	}
+	first, err := search(kvpb.LockNone)
+	if err == nil && first >= 0 && k.rt.env.Isolation == kvpb.ReadCommitted {
+		// Wait for the transactions that are deleting the referencing rows, and then look at the latest data again.
+		k.rt.step()
+		if _, err = search(kvpb.LockKeyShare); err == nil {
+			first, err = search(kvpb.LockNone)
+		}
+	}
 	if err != nil || first < 0 {
 		return err
 	}

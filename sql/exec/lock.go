@@ -27,6 +27,8 @@ type rowLocker struct {
 	index   *rowenc.Layout
 	// versions decodes whole rows. It is nil until decode needs it.
 	versions *rowenc.Decoder
+	// ordered makes the locker keep the order of the keys even if they are not sorted.
+	ordered bool
 }
 
 func newRowLocker(rt *runtime, t *catalog.Table, l plan.Locking) *rowLocker {
@@ -49,6 +51,8 @@ func (k *rowLocker) get(ctx context.Context, keys [][]byte, visit func(i int, r 
 		k.batch.Requests = append(k.batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: k.lock.Strength, Key: key})
 	}
 	k.batch.Wait, k.batch.LockTimeout = k.lock.Wait, k.rt.env.LockTimeout
+	k.batch.InOrder = k.lock.Strength != kvpb.LockNone && k.lock.Wait == kvpb.WaitBlock &&
+		(k.ordered || slices.IsSortedFunc(keys, bytes.Compare))
 	err := k.rt.getEach(ctx, &k.batch, func(i int, r *kvpb.Response) error {
 		if r.Value == nil {
 			return nil
@@ -219,14 +223,20 @@ func (b *builder) plainLock(n *plan.LockRows) (*lockRows, schema, error) {
 	}
 	l := &lockRows{Operator: op}
 	if !n.InScan {
-		l.Operator = &paced{Operator: op, pace: b.lockingPace()}
+		pace := b.lockingPace()
+		if n.Ordered && len(n.Tables) > 1 {
+			pace.demand = nextRowOnly // A batch is locked table by table.
+		}
+		l.Operator = &paced{Operator: op, pace: pace}
 	}
 	for _, t := range n.Tables {
 		positions, err := s.positions(t.Keys)
 		if err != nil {
 			return nil, nil, err
 		}
-		l.tables = append(l.tables, lockedTable{newRowLocker(b.rt, t.Table, t.Lock), positions})
+		locker := newRowLocker(b.rt, t.Table, t.Lock)
+		locker.ordered = n.Ordered
+		l.tables = append(l.tables, lockedTable{locker, positions})
 	}
 	return l, s, nil
 }
@@ -330,5 +340,38 @@ func (t *lockedTable) lockerFor(ctx context.Context, rowKeys [][]byte) (*rowLock
 	if err != nil {
 		return nil, 0, err
 	}
-	return newRowLocker(t.locker.rt, member, t.locker.lock), n, nil
+	locker := newRowLocker(t.locker.rt, member, t.locker.lock)
+	locker.ordered = t.locker.ordered
+	return locker, n, nil
+}
+
+// leaveUnchanged notes that the statement has locked a row in order to change it, and has then decided not to. The
+// checks of unique keys in other transactions need not wait for such a row. It takes ownership of key.
+func (rt *runtime) leaveUnchanged(ctx context.Context, key []byte) error {
+	if !rt.env.InBlock {
+		return nil // The lock ends with the statement.
+	}
+	if rt.unchanged = append(rt.unchanged, key); len(rt.unchanged) < maxGets {
+		return nil
+	}
+	return rt.sendUnchanged(ctx)
+}
+
+// sendUnchanged tells the leaseholders of the rows of leaveUnchanged, unless the transaction has written them.
+func (rt *runtime) sendUnchanged(ctx context.Context) error {
+	rowKeys := rt.unchanged
+	if rt.unchanged = nil; len(rowKeys) == 0 {
+		return nil
+	}
+	written, err := rt.env.Txn.Modified(ctx, txn.View{}, rowKeys)
+	if err != nil {
+		return err
+	}
+	b := txn.Batch{Unchanged: true, Latest: rt.env.Isolation.IsWeak(), Untracked: true}
+	for i, key := range rowKeys {
+		if written == nil || !written[i] {
+			b.Requests = append(b.Requests, kvpb.Request{Kind: kvpb.Get, Lock: kvpb.LockNoKeyUpdate, Key: key})
+		}
+	}
+	return rt.getEach(ctx, &b, func(int, *kvpb.Response) error { return nil })
 }

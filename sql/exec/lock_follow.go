@@ -30,6 +30,8 @@ type lockedRow struct {
 	// changed is set if the statement has read another version. lockNewest then sets read to its value.
 	changed bool
 	read    []byte
+	// superseded is set if FOR KEY SHARE returns a version that another transaction has replaced.
+	superseded bool
 }
 
 // lockNewest locks the newest versions of the rows that have the given keys in the snapshot. It calls visit with the
@@ -52,6 +54,7 @@ func (k *rowLocker) lockNewest(ctx context.Context, keys [][]byte, visit func(i 
 				return err
 			} else if same {
 				newest = read
+				newest.superseded = true
 			}
 		}
 		return visit(i, newest)

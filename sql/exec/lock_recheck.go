@@ -36,6 +36,7 @@ type recheckingLock struct {
 type revisions map[string]kvpb.Revision
 
 type recheckStep struct {
+	branch     int // the position of plan.RecheckStep.Branch, or -1
 	conditions []scalar
 	nulls      []plan.ColumnID
 	items      []scalar
@@ -74,7 +75,7 @@ func (b *builder) recheckSteps(r *plan.Recheck, s schema) (steps []recheckStep, 
 	defer func() { b.effects, b.stats, b.rechecking = effects, stats, rechecking }()
 	b.stats, b.rechecking = nil, true
 	for _, from := range slices.Concat([]plan.RecheckStep{{Items: r.Previous}}, r.Steps) {
-		step := recheckStep{nulls: from.Nulls}
+		step := recheckStep{branch: s.find(from.Branch), nulls: from.Nulls}
 		if step.conditions, err = b.scalars(from.Conditions, s); err != nil {
 			return nil, err
 		}
@@ -116,7 +117,7 @@ func (r *recheckingLock) Next(ctx context.Context) (*vector.Batch, error) {
 		}
 		r.out = vector.Batch{Columns: b.Columns}
 		if len(r.changed) > 0 && !faultinject.Broken(faultinject.ChangedRowsAreRechecked) {
-			err = r.recheckChanged(b)
+			err = r.recheckChanged(ctx, b)
 		}
 		r.out.Length, r.out.Selection = len(r.selection), r.selection
 		if r.out.Length > 0 || err != nil {
@@ -164,8 +165,10 @@ func (r *recheckingLock) lockRun(
 	for _, i := range rows {
 		lost[i] = true
 	}
+	var superseded [vector.Size]bool
 	err := r.eachNewest(ctx, locker, keys, func(k int, v lockedRow) error {
 		i := rows[k]
+		superseded[k] = v.superseded
 		lost[i] = v.changed && v.value == nil && !r.node.Tables[t].Optional
 		if v.changed && !lost[i] {
 			if r.changed[i] == nil {
@@ -180,7 +183,7 @@ func (r *recheckingLock) lockRun(
 	}
 	modified, err := r.rt.modified(ctx, keys)
 	for k := range modified {
-		lost[rows[k]] = lost[rows[k]] || modified[k]
+		lost[rows[k]] = lost[rows[k]] || modified[k] && !superseded[k]
 	}
 	return err
 }
@@ -212,7 +215,7 @@ func (r *recheckingLock) eachNewest(
 
 // recheckChanged makes r.out a copy of b in which the changed rows have their new values, and deselects those that no
 // longer qualify. After an error, the selection ends before the failing row.
-func (r *recheckingLock) recheckChanged(b *vector.Batch) error {
+func (r *recheckingLock) recheckChanged(ctx context.Context, b *vector.Batch) error {
 	prepareVectors(r.columns, b.End())
 	r.out.Columns = r.columns
 	rows := r.selection
@@ -220,7 +223,11 @@ func (r *recheckingLock) recheckChanged(b *vector.Batch) error {
 	for _, i := range rows {
 		from, at := b.Columns, int(i)
 		if versions := r.changed[i]; versions != nil {
-			if passed, err := r.recheck(b, at, versions); err != nil {
+			passed, err := r.recheck(b, at, versions)
+			if err == nil && !passed && r.node.Implicit && versions[0].value != nil {
+				err = r.rt.leaveUnchanged(ctx, versions[0].key)
+			}
+			if err != nil {
 				return err
 			} else if !passed {
 				continue
@@ -297,6 +304,9 @@ func (r *recheckingLock) setNull(ids []plan.ColumnID) {
 // evaluate applies steps to r.row, and reports whether it has passed their conditions.
 func (r *recheckingLock) evaluate(steps []recheckStep) (bool, error) {
 	for _, step := range steps {
+		if step.branch >= 0 && r.row.Columns[step.branch].Null(0) {
+			continue
+		}
 		holds, err := allTrue(step.conditions, &r.row)
 		if err != nil || !holds && step.nulls == nil {
 			return false, err

@@ -238,8 +238,16 @@ func (q *Query) runToEnd(ctx context.Context) error {
 	if err == nil {
 		err = p.rt.maintainViews(ctx)
 	}
-	if e, ok := errors.AsType[*pgerror.Error](err); ok && p.rt.deferredChecks && e.Constraint != "" {
-		// PostgreSQL would report a duplicate key first, so the statement must run again with all of its checks.
+	if p.rt.deferredChecks {
+		return AfterDeferredChecks(err)
+	}
+	return err
+}
+
+// AfterDeferredChecks replaces the violation of a constraint by a retryable error, for a statement that has left its
+// uniqueness checks to the commit. PostgreSQL would report a duplicate key first, so the statement must run again.
+func AfterDeferredChecks(err error) error {
+	if e, ok := errors.AsType[*pgerror.Error](err); ok && e.Constraint != "" {
 		return &kvpb.TransactionRetryError{Reason: kvpb.RetrySerializable}
 	}
 	return err
@@ -289,7 +297,7 @@ func (q *Query) Close() error {
 	rt.after.reset()
 	rt.viewChanges.reset()
 	rt.candidates.Release()
-	rt.ownRows = nil
+	rt.ownRows, rt.unchanged = nil, nil
 	for _, release := range rt.atEnd {
 		release()
 	}

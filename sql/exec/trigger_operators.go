@@ -113,8 +113,10 @@ func (r *rowTriggers) fire(ctx context.Context, b *vector.Batch) (bool, error) {
 		row = r.new.read(b.Columns, 0)
 	}
 	if r.triggers != nil {
-		if passed, err := r.triggers.fireBefore(ctx, old, row); err != nil || !passed {
+		if passed, err := r.triggers.fireBefore(ctx, old, row); err != nil {
 			return false, err
+		} else if !passed {
+			return false, r.skip(ctx, old)
 		}
 	}
 	for i, v := range r.results {
@@ -129,6 +131,18 @@ func (r *rowTriggers) fire(ctx context.Context, b *vector.Batch) (bool, error) {
 		r.rt.affected++
 	}
 	return true, r.checks.test(ctx, &r.out)
+}
+
+// skip is called for a row that a trigger has skipped.
+func (r *rowTriggers) skip(ctx context.Context, old []types.Datum) error {
+	if r.locks == nil {
+		return nil
+	}
+	key, err := r.locks.locker.primary.AppendKey(nil, old)
+	if err != nil {
+		return err
+	}
+	return r.rt.leaveUnchanged(ctx, key)
 }
 
 // interleaving decides whether the functions that change state below a rowTriggers, such as the nextval of a default,

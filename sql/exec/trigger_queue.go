@@ -247,6 +247,9 @@ func (c *tableChanges) transitionTables(s *triggerSet, t *trigger) (tables []typ
 
 // finishStatement enforces the foreign keys and fires the AFTER triggers, once the plan has made its changes.
 func (rt *runtime) finishStatement(ctx context.Context) error {
+	if err := rt.sendUnchanged(ctx); err != nil {
+		return err
+	}
 	if err := rt.keyChecks.run(ctx); err != nil {
 		return err
 	}

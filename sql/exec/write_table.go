@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -555,9 +556,8 @@ func (w *tableWriter) sendBatch(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if _, err = w.rt.send(ctx, &w.batch); err != nil {
-		err = w.explain(ctx, err)
-	} else if hidden {
+	err = w.sendChecked(ctx)
+	if err == nil && hidden {
 		err = pgerror.New(pgerror.SerializationFailure, "could not serialize access due to concurrent delete")
 	}
 	w.batch.Requests, w.checks, w.values, w.bytes = w.batch.Requests[:0], w.checks[:0], w.values[:0], 0
@@ -571,17 +571,42 @@ func (w *tableWriter) hasRowID() bool {
 	return c.Hidden && c.Default == catalog.RowIDDefault
 }
 
-// explain translates the failure of a conditional write into a unique violation.
-func (w *tableWriter) explain(ctx context.Context, err error) error {
-	failed, ok := errors.AsType[*kvpb.ConditionFailedError](err)
-	if !ok {
-		return lockError(err, w.table)
-	}
-	for _, c := range w.checks {
-		if bytes.Equal(w.batch.Requests[c.request].Key, failed.Key) {
-			n := len(c.layout.Index.Columns)
-			return uniqueViolation(ctx, w.rt, w.table, c.layout.Index, w.values[c.values:c.values+n])
+// sendChecked sends w.batch, and translates the failure of a conditional write into a unique violation. A transaction
+// that is removing an entry of a secondary index has locked only the row, so sendChecked waits for that first.
+func (w *tableWriter) sendChecked(ctx context.Context) error {
+	for awaited := []byte(nil); ; {
+		_, err := w.rt.send(ctx, &w.batch)
+		failed, ok := errors.AsType[*kvpb.ConditionFailedError](err)
+		if !ok {
+			return lockError(err, w.table)
 		}
+		i := slices.IndexFunc(w.checks, func(c uniqueCheck) bool {
+			return bytes.Equal(w.batch.Requests[c.request].Key, failed.Key)
+		})
+		if i < 0 {
+			return err
+		}
+		l, values, owner := w.checks[i].layout, w.values[w.checks[i].values:], awaited
+		if l != w.primary {
+			if owner, err = l.PrimaryKey(nil, w.primary, failed.Actual); err != nil {
+				return err
+			}
+		}
+		if bytes.Equal(owner, awaited) {
+			return uniqueViolation(ctx, w.rt, w.table, l.Index, values[:len(l.Index.Columns)])
+		}
+		if err := w.awaitChanges(ctx, owner); err != nil {
+			return err
+		}
+		awaited = owner
 	}
-	return err
+}
+
+// awaitChanges waits for the other transactions that are changing the rows with the given primary keys.
+func (w *tableWriter) awaitChanges(ctx context.Context, rowKeys ...[]byte) error {
+	b := txn.Batch{AwaitsChanges: true, Latest: true, Untracked: true, LockTimeout: w.rt.env.LockTimeout}
+	for _, key := range rowKeys {
+		b.Requests = append(b.Requests, kvpb.Request{Kind: kvpb.Get, Key: key})
+	}
+	return lockError(w.rt.getEach(ctx, &b, func(int, *kvpb.Response) error { return nil }), w.table)
 }

@@ -57,7 +57,7 @@ type upsert struct {
 type conflictEntry struct {
 	value []byte // nil if there is no entry
 	// modified is set if this statement has written the key. For writes that happened before the cache was filled, it
-	// is set only on primary keys (see readOwners).
+	// is set only on primary keys (see findModified).
 	modified bool
 }
 
@@ -326,22 +326,13 @@ func (u *upsert) readConflicts(ctx context.Context, b *vector.Batch) error {
 		}
 	}
 	u.suspensions = u.rt.suspensions
-	if u.update != nil {
-		if err := u.read(ctx, u.keys, u.strength); err != nil {
-			return err
-		}
-		return u.readOwners(ctx)
+	if u.update == nil {
+		return u.lockFreeKeys(ctx)
 	}
-	if err := u.read(ctx, u.keys, kvpb.LockNone); err != nil {
+	if err := u.lockConflicting(ctx); err != nil {
 		return err
 	}
-	var free [][]byte
-	for keys := range slices.Chunk(u.keys, max(len(u.arbiters), 1)) {
-		if !slices.ContainsFunc(keys, func(key []byte) bool { return u.entries[string(key)].value != nil }) {
-			free = append(free, keys...)
-		}
-	}
-	return u.read(ctx, free, u.strength)
+	return u.findModified(ctx)
 }
 
 // peersHaveWritten reports whether another part of the statement has written to the table since the cache u.entries was
@@ -384,60 +375,10 @@ func (u *upsert) modifiedByPeer(ctx context.Context, key []byte) (bool, error) {
 	return slices.Contains(modified, true), err
 }
 
-// read reads keys into entries, ignoring nil ones. It sees the statement's own writes, and at READ COMMITTED also rows
-// that were committed after the statement's snapshot.
-func (u *upsert) read(ctx context.Context, keys [][]byte, lock kvpb.LockStrength) error {
-	env := u.rt.env
-	stable := !env.StableSnapshot.IsEmpty() && (env.Isolation.IsWeak() || lock == kvpb.LockNone)
-	u.batch = txn.Batch{Requests: u.batch.Requests[:0], LockTimeout: env.LockTimeout, AllWrites: true,
-		Latest: env.Isolation == kvpb.ReadCommitted || stable}
-	// DO NOTHING waits for a transaction that is deleting the conflicting row, unless it can be ordered before that
-	// one.
-	u.batch.AwaitsChanges = u.batch.Latest && lock == kvpb.LockNone
-	for _, key := range keys {
-		if key != nil {
-			u.batch.Requests = append(u.batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: lock, Key: key})
-		}
-	}
-	if len(u.batch.Requests) == 0 {
-		return nil
-	}
-	requests := u.batch.Requests
-	var newer [][]byte
-	err := u.rt.getEach(ctx, &u.batch, func(i int, r *kvpb.Response) error {
-		key := requests[i].Key
-		if stable && r.Value != nil && env.StableSnapshot.Less(r.Timestamp) {
-			newer = append(newer, key)
-		}
-		u.entries[string(key)] = conflictEntry{value: r.Value}
-		return u.cached.grow(int64(len(key) + len(r.Value) + 64))
-	})
-	if err != nil || len(newer) == 0 {
-		return lockError(err, u.table)
-	}
-	return u.requireOwn(ctx, newer)
-}
-
-// requireOwn returns a serialization failure unless the transaction itself has written the keys, whose values are newer
-// than its stable snapshot.
-func (u *upsert) requireOwn(ctx context.Context, keys [][]byte) error {
-	own, err := u.rt.env.Txn.Modified(ctx, txn.View{}, keys)
-	for i := 0; i < len(keys) && err == nil; i++ {
-		if own == nil || !own[i] {
-			err = &kvpb.TransactionRetryError{Reason: kvpb.RetryUpdated, Key: keys[i]}
-		}
-	}
-	return err
-}
-
-// readOwners locks and reads the rows that the arbiters' entries belong to, and finds out which of them the statement
-// has modified.
-func (u *upsert) readOwners(ctx context.Context) error {
-	owners, unread, err := u.owners()
+// findModified finds out which of the rows that the arbiters' entries belong to the statement has modified.
+func (u *upsert) findModified(ctx context.Context) error {
+	owners, _, err := u.owners()
 	if err != nil {
-		return err
-	}
-	if err := u.read(ctx, unread, u.strength); err != nil {
 		return err
 	}
 	if u.conflict.InOrder || len(owners) == 0 {
@@ -574,15 +515,19 @@ func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32
 	if err != nil {
 		return false, err
 	}
-	if wanted, err := u.evaluateUpdate(old, at); err != nil || !wanted {
+	if wanted, err := u.evaluateUpdate(old, at); err != nil {
 		return false, err
+	} else if !wanted {
+		return false, u.rt.leaveUnchanged(ctx, owner)
 	}
 	if modified, err := u.modifiedByPeer(ctx, owner); err != nil || modified {
 		return false, err // The first modification wins.
 	}
 	updated := vector.Batch{Columns: u.out.Columns, Length: 1, Selection: at}
-	if passed, err := u.completeUpdate(ctx, old, &updated); err != nil || !passed {
+	if passed, err := u.completeUpdate(ctx, old, &updated); err != nil {
 		return false, err
+	} else if !passed {
+		return false, u.rt.leaveUnchanged(ctx, owner)
 	}
 	affected := int64(1)
 	if u.conflict.InOrder {

@@ -1,8 +1,10 @@
 package opt
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -15,6 +17,8 @@ type recheckBuilder struct {
 	plan.Recheck
 	// keys are the primary keys of the locked tables. changing has all columns whose values a recheck can change.
 	keys, changing plan.ColumnSet
+	// tid is the column ctid of the locked table, if there is only one, or 0.
+	tid plan.ColumnID
 	// secured is set below a security barrier, whose conditions are evaluated again in full.
 	secured bool
 }
@@ -28,6 +32,9 @@ func (o *optimizer) withRecheck(x *plan.LockRows) *plan.LockRows {
 	for _, t := range x.Tables {
 		r.keys.AddAll(t.Keys)
 		r.changing.AddAll(plan.TableColumnIDs(t.Columns))
+	}
+	if len(x.Tables) == 1 {
+		r.tid = plan.FindColumn(x.Tables[0].Columns, catalog.TIDColumn)
 	}
 	r.add(x.Input, nil)
 	c := *x
@@ -47,6 +54,7 @@ func (r *recheckBuilder) add(n plan.Node, nulls []plan.ColumnID) (locked bool) {
 		r.addConditions(x.Conditions, locked, nulls)
 	case *plan.Project:
 		locked = r.add(x.Input, nulls)
+		x.Keep = plan.UniqueIDs(x.Input.Output()) // The steps below may need columns that add has introduced.
 		var step plan.RecheckStep
 		for _, item := range x.Items {
 			if r.mustRepeat(item.Value, locked) {
@@ -72,6 +80,10 @@ func (r *recheckBuilder) add(n plan.Node, nulls []plan.ColumnID) (locked bool) {
 		return r.yieldsLocked(n) && r.add(n.Inputs()[0], nulls)
 	case *plan.Join:
 		return r.addJoin(x, nulls)
+	case *plan.SetOperation:
+		if free := plan.FreeColumns(x); x.Operator == plan.Union && x.All && free.Intersects(r.changing) {
+			r.addUnion(x, nulls)
+		}
 	}
 	return locked
 }
@@ -101,9 +113,9 @@ func (r *recheckBuilder) addJoin(x *plan.Join, nulls []plan.ColumnID) (locked bo
 	} else if x.Kind == plan.Left && free.Intersects(r.changing) {
 		// The lateral side is evaluated again. A column tells whether it had a row, and whether that still qualifies.
 		matched := plan.Item{ID: r.o.NewColumn("matched", types.Boolean), Value: plan.BoolConstant(true)}
-		x.Right = &plan.Project{Input: other, Keep: other.Output(), Items: []plan.Item{matched}}
-		nulls = x.Right.Output()
+		nulls = append(slices.Clip(nulls), matched.ID)
 		r.add(other, nulls)
+		x.Right = &plan.Project{Input: other, Keep: other.Output(), Items: []plan.Item{matched}}
 		r.changing.Add(matched.ID)
 		on = append(slices.Clone(on), r.o.Variable(matched.ID))
 	}
@@ -111,6 +123,42 @@ func (r *recheckBuilder) addJoin(x *plan.Join, nulls []plan.ColumnID) (locked bo
 		r.changing.AddAll(nulls)
 	}
 	return locked
+}
+
+// addUnion adds the steps for a lateral UNION ALL, which evaluate the branch that has contributed the row. For that it
+// extends x to yield all columns of each branch, which are NULL in the rows of the other.
+func (r *recheckBuilder) addUnion(x *plan.SetOperation, nulls []plan.ColumnID) {
+	results := slices.Clip(x.Columns)
+	lists := [2][]plan.ColumnID{slices.Clip(x.LeftColumns), slices.Clip(x.RightColumns)}
+	var added [2][]plan.Item
+	x.Columns = results
+	for side, input := range []plan.Node{x.Left, x.Right} {
+		first := len(r.Steps)
+		r.add(input, nulls)
+		var assign, restore plan.RecheckStep
+		for i, id := range results {
+			assign.Items = append(assign.Items, plan.Item{ID: id, Value: r.o.Variable(lists[side][i])})
+		}
+		r.Steps = append(r.Steps, assign)
+		taken := plan.Item{ID: r.o.NewColumn("branch", types.Boolean), Value: plan.BoolConstant(true)}
+		for i := first; i < len(r.Steps); i++ {
+			r.Steps[i].Branch = cmp.Or(r.Steps[i].Branch, taken.ID)
+		}
+		added[side] = append(added[side], taken)
+		for _, id := range append(slices.Clip(plan.UniqueIDs(input.Output())), taken.ID) {
+			t := r.o.TypeOf(id)
+			carried, null := r.o.NewColumn("", t), r.o.NewColumn("", t)
+			added[1-side] = append(added[1-side], plan.Item{ID: null, Value: &plan.Constant{Value: types.DNull, T: t}})
+			lists[side], lists[1-side] = append(lists[side], id), append(lists[1-side], null)
+			x.Columns = append(x.Columns, carried)
+			restore.Items = append(restore.Items, plan.Item{ID: id, Value: r.o.Variable(carried)})
+		}
+		r.Steps = slices.Insert(r.Steps, first, restore)
+	}
+	x.Left = &plan.Project{Input: x.Left, Keep: plan.UniqueIDs(x.Left.Output()), Items: added[0]}
+	x.Right = &plan.Project{Input: x.Right, Keep: plan.UniqueIDs(x.Right.Output()), Items: added[1]}
+	x.LeftColumns, x.RightColumns = lists[0], lists[1]
+	r.changing.AddAll(results)
 }
 
 // mustRepeat reports whether a recheck evaluates an expression. locked says that its node is above a locked table.
@@ -135,6 +183,9 @@ func (r *recheckBuilder) addConditions(conditions []plan.Scalar, locked bool, nu
 // the subquery's row fixed like that of any other relation. The row that matched the old values must therefore match
 // the new ones, and NOT EXISTS, which matched none, stays true.
 func (r *recheckBuilder) withFixedMatch(c plan.Scalar) []plan.Scalar {
+	if r.namesVersion(c) {
+		return []plan.Scalar{plan.BoolConstant(false)}
+	}
 	if r.secured {
 		return []plan.Scalar{c}
 	}
@@ -155,11 +206,7 @@ func (r *recheckBuilder) withFixedMatch(c plan.Scalar) []plan.Scalar {
 		outer := plan.FreeColumns(both)
 		return []plan.Scalar{&plan.Subquery{Kind: plan.Exists, Query: both, Outer: outer.IDs(), T: sub.T}}
 	}
-	isOtherComparison := func(s plan.Scalar) bool {
-		call, ok := s.(*plan.Call)
-		return !ok || call.Function.Name != "="
-	}
-	if sub.Kind != plan.Any || slices.ContainsFunc(plan.Conjuncts(sub.Comparison, nil), isOtherComparison) {
+	if !isIn(sub) {
 		return []plan.Scalar{c}
 	}
 	var unchanged []plan.Scalar
@@ -174,6 +221,34 @@ func (r *recheckBuilder) withFixedMatch(c plan.Scalar) []plan.Scalar {
 		unchanged = append(unchanged, equal)
 	}
 	return unchanged
+}
+
+// namesVersion reports whether a condition selects the locked row by its ctid. In PostgreSQL that identifies one
+// version, so DELETE … WHERE ctid IN (SELECT ctid … WHERE expired) spares a row that has just been renewed.
+func (r *recheckBuilder) namesVersion(c plan.Scalar) bool {
+	isTID := func(s plan.Scalar) bool {
+		v, ok := s.(*plan.Variable)
+		return ok && v.ID == r.tid
+	}
+	switch x := c.(type) {
+	case *plan.Call:
+		return len(x.Arguments) == 2 && isTIDEquality(x.Function) && isTID(x.Arguments[0]) != isTID(x.Arguments[1])
+	case *plan.InList:
+		return !x.Negated && isTID(x.Left)
+	case *plan.AnyAll:
+		return !x.All && isTID(x.Left) && isTIDEquality(x.Operator)
+	case *plan.Subquery:
+		return isIn(x) && slices.ContainsFunc(x.Left, isTID)
+	}
+	return false
+}
+
+// isIn reports whether a subquery is tested with IN or = ANY.
+func isIn(sub *plan.Subquery) bool {
+	return sub.Kind == plan.Any && !slices.ContainsFunc(plan.Conjuncts(sub.Comparison, nil), func(s plan.Scalar) bool {
+		call, ok := s.(*plan.Call)
+		return !ok || call.Function.Name != "="
+	})
 }
 
 // correlation returns the WHERE clause of an EXISTS that PostgreSQL turns into a join, and otherwise nil.
@@ -240,6 +315,9 @@ func pruneRecheck(n *plan.LockRows, needed plan.ColumnSet) plan.ColumnSet {
 		used.Union(plan.ColumnsOf(step.Conditions...))
 		if len(step.Items)+len(step.Conditions) > 0 {
 			r.Steps = append(r.Steps, step)
+			if step.Branch != 0 {
+				used.Add(step.Branch)
+			}
 		}
 	}
 	slices.Reverse(r.Steps)

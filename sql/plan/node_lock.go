@@ -23,6 +23,9 @@ type LockRows struct {
 	// Implicit is set for the target of UPDATE, DELETE or MERGE. The node that changes the rows then decides about
 	// those that the transaction itself has modified.
 	Implicit bool
+	// Ordered is set if the query has ORDER BY. The locks are then acquired in that order, on which applications rely
+	// to avoid deadlocks.
+	Ordered bool
 	// InScan is set, with Rechecks, if the scan or index join below takes the locks and reports the changed rows.
 	InScan bool
 }
@@ -51,6 +54,8 @@ type Recheck struct {
 
 // RecheckStep corresponds to one node of the query. It tests its Conditions, and then computes its Items again.
 type RecheckStep struct {
+	// Branch, unless it is 0, is a column that is NULL unless the row comes from the step's branch of a UNION ALL.
+	Branch     ColumnID
 	Conditions []Scalar
 	// Nulls is set within an outer join. A condition that fails then sets these columns to NULL and keeps the row.
 	Nulls []ColumnID

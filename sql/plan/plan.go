@@ -33,8 +33,9 @@ type Plan struct {
 	ReadOnly bool
 	// Rechecks is true for a plan that was made for READ COMMITTED. See LockRows.
 	Rechecks bool
-	// Written are the tables whose rows the statement modifies or locks, except through referential actions.
-	Written []*catalog.Table
+	// Changed are the tables whose rows the statement modifies, except through referential actions. Locked are those of
+	// its locking clauses.
+	Changed, Locked []*catalog.Table
 	// Volatile is true if the statement calls a volatile function, so that a retry could have visible effects.
 	Volatile bool
 	// CallsRoutines is true if the statement calls a user-defined function that was not inlined. Such a function can

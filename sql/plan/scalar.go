@@ -263,6 +263,8 @@ type Subquery struct {
 	Inlined bool
 	// Spread is true for the source of SET (a, b) = (SELECT …), which occurs once for each column.
 	Spread bool
+	// Nested is true for a condition that was written within a larger expression, which has been simplified away.
+	Nested bool
 	Name   string // for One, the name of the result column
 	T      *types.T
 }

@@ -82,7 +82,8 @@ func (r *rewriter) expand(path []bind.RuleStep) error {
 func (r *rewriter) dependOn(p *plan.Plan) {
 	w := r.whole
 	w.Bytes += p.Bytes
-	w.Written, w.Settings = append(w.Written, p.Written...), append(w.Settings, p.Settings...)
+	w.Changed, w.Locked = append(w.Changed, p.Changed...), append(w.Locked, p.Locked...)
+	w.Settings = append(w.Settings, p.Settings...)
 	if w.Literals == nil {
 		w.Literals = p.Literals // The statement's own plan comes first.
 	}
