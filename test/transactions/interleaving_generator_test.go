@@ -75,7 +75,7 @@ func randomSchema(g *generator) []string {
 	action := func() string { return g.pick("NO ACTION", "RESTRICT", "CASCADE", "CASCADE", "SET NULL") }
 	schema := []string{
 		"DROP SCHEMA public CASCADE; CREATE SCHEMA public; CREATE SEQUENCE calls",
-		"CREATE TABLE parent (id int PRIMARY KEY, code int" + g.pick("", " UNIQUE") + ", v int)",
+		"CREATE TABLE parent (id int PRIMARY KEY, code int UNIQUE, v int)",
 		fmt.Sprintf("CREATE TABLE child (id int PRIMARY KEY, parent int REFERENCES parent "+
 			"ON DELETE %s ON UPDATE %s%s, v int)",
 			action(), action(), g.pick("", "", " DEFERRABLE INITIALLY DEFERRED")),
@@ -105,7 +105,8 @@ func randomSchema(g *generator) []string {
 }
 
 // templates are the statements of a transaction, in groups of which each script uses a few. <t> is the same table
-// throughout a statement, and <u> is another. Each join has at most one partner for a row.
+// throughout a statement, and <u> is another. Each join has at most one partner for a row. A new row can
+// conflict in only one index, because Cairn checks all of them at once and PostgreSQL one after the other.
 var templates = [][]string{
 	{
 		"SELECT * FROM <t> WHERE <rows> ORDER BY id", "SELECT count(*), sum(v) FROM <t>",
@@ -151,13 +152,19 @@ var templates = [][]string{
 	{
 		"INSERT INTO child VALUES (<key>, <key>, <v>)", "UPDATE child SET parent = <key> WHERE id = <key>",
 		"DELETE FROM parent WHERE id = <key>", "DELETE FROM child WHERE id = <key>",
-		"UPDATE parent SET id = <key> WHERE id = <key>", "INSERT INTO parent VALUES (<key>, <key>, <v>)",
+		"UPDATE parent SET id = <key> WHERE id = <key>", "INSERT INTO parent VALUES (<key>, <fresh>, <v>)",
 	},
 	{
 		"INSERT INTO ledger (balance) SELECT balance + <key> FROM ledger ORDER BY id DESC LIMIT 1",
 		"INSERT INTO ledger (balance) SELECT balance + <key> FROM ledger ORDER BY id DESC LIMIT 1 " +
 			"RETURNING id AS drawn",
 		"SELECT balance FROM ledger ORDER BY id DESC LIMIT 1",
+	},
+	{
+		"INSERT INTO parent VALUES (<fresh>, <key>, <v>)",
+		"INSERT INTO parent VALUES (<fresh>, <key>, <v>) ON CONFLICT DO NOTHING",
+		"INSERT INTO parent AS t VALUES (<fresh>, <key>, <v>) ON CONFLICT (code) DO UPDATE SET v = t.v + 1<returning>",
+		"UPDATE parent SET code = <key> WHERE code = <key>", "DELETE FROM parent WHERE code = <key>",
 	},
 	{"SELECT <advisory>(<name>)"},
 	{"LOCK TABLE <t> IN <mode> MODE<nowait>"},
@@ -269,7 +276,8 @@ func (g *interleaver) statement() string {
 	g.names++
 	t := g.pick(g.tables...)
 	u := g.pick(slices.DeleteFunc([]string{"parent", "child", "part"}, func(name string) bool { return name == t })...)
-	fixed := strings.NewReplacer("<t>", t, "<u>", u, "<cursor>", "c"+strconv.Itoa(g.names))
+	fixed := strings.NewReplacer("<t>", t, "<u>", u, "<cursor>", "c"+strconv.Itoa(g.names),
+		"<fresh>", strconv.Itoa(10+g.names))
 	return g.fill(fixed.Replace(g.pick(g.groups[g.IntN(len(g.groups))]...)))
 }
 

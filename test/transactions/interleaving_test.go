@@ -12,11 +12,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgconn"
+
 	"github.com/cairndb/cairn/test/oracle"
 )
 
-// The default leaves out READ COMMITTED, where a waiting statement can hold fewer row locks than in PostgreSQL.
-var onlyLevel = flag.String("level", serializable, "the isolation level of all interleavings; both if empty")
+var onlyLevel = flag.String("level", "", "the isolation level of all interleavings; both if empty")
 
 // interleavings runs random interleavings on PostgreSQL and on Cairn.
 type interleavings struct {
@@ -26,6 +27,9 @@ type interleavings struct {
 	schemas [2][]string
 	// steps counts the steps whose outcome was checked, and waits those of them that have waited.
 	steps, waits int
+	// cut counts the runs that were compared only up to some step, by the reason.
+	cut   map[string]int
+	nodes []*pgconn.PgConn
 }
 
 // finding is a wrong outcome of an interleaving.
@@ -45,7 +49,7 @@ const (
 
 // compareInterleavings runs count interleavings, or as many as fit in half of the -duration flag.
 func compareInterleavings(t *testing.T, nodes []string, seed uint64, count int) {
-	r := &interleavings{t: t}
+	r := &interleavings{t: t, cut: map[string]int{}}
 	for i, urls := range [][]string{{oracle.StartPostgres(t)}, nodes} {
 		conn := connect(t, urls[0])
 		for _, sql := range []string{"DROP DATABASE IF EXISTS mixed WITH (FORCE)", "CREATE DATABASE mixed"} {
@@ -57,6 +61,11 @@ func compareInterleavings(t *testing.T, nodes []string, seed uint64, count int) 
 		for _, url := range urls {
 			r.servers[i] = append(r.servers[i], url+"&dbname=mixed")
 		}
+	}
+	for _, url := range nodes {
+		conn := connect(t, url)
+		defer conn.Close(t.Context())
+		r.nodes = append(r.nodes, conn)
 	}
 	deadline, n, findings := time.Now().Add(*duration/2), 0, 0
 	for ; findings < *maxFindings && (*duration == 0 && n < count || time.Now().Before(deadline)); n++ {
@@ -82,7 +91,8 @@ func compareInterleavings(t *testing.T, nodes []string, seed uint64, count int) 
 		}
 		t.Errorf("seed %d, %s: %s\n%s\n%s", seed, x.level, f.kind, f.transcript, script)
 	}
-	t.Logf("%d interleavings from seed %d: %d steps, of which %d waited", n, seed, r.steps, r.waits)
+	t.Logf("%d interleavings from seed %d: %d steps, of which %d waited; runs cut short: %v",
+		n, seed, r.steps, r.waits, r.cut)
 	if findings == 0 && r.waits == 0 {
 		t.Error("no statement has waited")
 	}
@@ -187,6 +197,7 @@ func (r *interleavings) compareSteps(
 	ctx context.Context, x *interleaving, postgres, cairn *oracle.Sessions, f *finding,
 ) (kind string) {
 	var waiting []oracle.Event
+	deadlocks := r.deadlocks(ctx)
 	for steps := x.complete(); len(steps) > 0; {
 		got, kind := r.takeStep(ctx, cairn, &steps, f)
 		if kind != "" {
@@ -196,11 +207,16 @@ func (r *interleavings) compareSteps(
 		if err != nil {
 			r.t.Fatalf("PostgreSQL: %v\n%s", err, x.script(f.taken))
 		}
-		if hasDeadlock(want) && hasDeadlock(got) || wokeSeveral(waiting, want) {
+		if hasDeadlock(want) && r.deadlocks(ctx) != deadlocks || wokeSeveral(waiting, want) {
+			r.cut["timing"]++
 			return "" // Either server may choose any victim, and sessions that wake together race.
 		}
 		for i := range want {
 			if a, b := summarize(want[i]), summarize(got[i]); essence(want[i], false) != essence(got[i], false) {
+				if name := knownDifference(x, f.taken, waiting, want[i], got[i]); name != "" {
+					r.cut[name]++
+					return ""
+				}
 				f.transcript += fmt.Sprintf("-- PostgreSQL: %s: %s\n%s", want[i].Session, a, want[i].Reply)
 				return fmt.Sprintf("%s where PostgreSQL has %s", b, a)
 			}
@@ -208,11 +224,22 @@ func (r *interleavings) compareSteps(
 		waiting = slices.DeleteFunc(want, func(e oracle.Event) bool { return len(e.Blockers) == 0 })
 	}
 	want, got := oracle.Ask(ctx, postgres.Control, finalRows), oracle.Ask(ctx, cairn.Control, finalRows)
+	if r.deadlocks(ctx) != deadlocks {
+		return "a retry has hidden a deadlock"
+	}
 	if want.String() != got.String() {
 		f.transcript += fmt.Sprintf("-- final rows\n%s-- PostgreSQL\n%s", got, want)
 		return "other final rows"
 	}
 	return ""
+}
+
+// deadlocks returns the deadlock counters of Cairn's nodes, which include those that a retry has hidden.
+func (r *interleavings) deadlocks(ctx context.Context) (counts string) {
+	for _, conn := range r.nodes {
+		counts += oracle.Ask(ctx, conn, "SELECT deadlocks FROM pg_stat_database WHERE datname = 'mixed'").String()
+	}
+	return counts
 }
 
 func hasDeadlock(events []oracle.Event) bool {
