@@ -17,8 +17,8 @@ type spanSet struct {
 	version   int // counts changes
 	// bound limits sizeBytes. The default is maxSpanSetBytes.
 	bound int
-	// condensedBytes is sizeBytes after the last call of condense. It can exceed the bound, because spans of system
-	// keys are never joined.
+	// condensedBytes is sizeBytes after the last call of condense. It can exceed the bound, because some spans are
+	// never joined.
 	condensedBytes int
 }
 
@@ -142,8 +142,7 @@ func (s *spanSet) condense() {
 }
 
 // joinClosest joins neighbors among sorted, disjoint spans until they take about maxBytes. It is slower than condense,
-// but covers fewer additional keys, because it begins with the neighbors that have the longest common prefix. The gaps
-// between tables are therefore the last to be covered.
+// but covers fewer additional keys, because it begins with the neighbors that have the longest common prefix.
 func joinClosest(spans []kvpb.Span, maxBytes int) []kvpb.Span {
 	type gap struct{ before, commonBytes int }
 	var gaps []gap
@@ -173,10 +172,12 @@ func joinClosest(spans []kvpb.Span, maxBytes int) []kvpb.Span {
 
 // mayJoin reports whether two spans may be joined. Spans of system keys may not, because leases and node records lie
 // between them and change constantly. A schema change that also writes many rows could then never refresh. Transactions
-// have few such spans.
+// have few such spans. Nor may spans of different tables, because the writers of the tables in between would conflict.
 func mayJoin(a, b *kvpb.Span) bool {
 	table := func(key []byte) bool { return bytes.Compare(key, keys.TableMin) >= 0 }
-	return table(a.Key) && table(b.Key)
+	first, _ := keys.TableOf(a.Key)
+	second, _ := keys.TableOf(b.Key)
+	return table(a.Key) && table(b.Key) && first == second
 }
 
 func (s *spanSet) measure() {
