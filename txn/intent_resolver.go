@@ -49,6 +49,10 @@ type release struct {
 	spans []kvpb.Span
 	end   recordUpdate
 	done  chan struct{} // closed when the cleanup is over
+	// partial takes the place of txn for a transaction that goes on. onFailure is then called if its spans may not
+	// have been resolved.
+	partial   *kvpb.ResolveArgs
+	onFailure func()
 }
 
 type resolver struct {
@@ -174,7 +178,10 @@ func (r *resolver) do(batch []*release) {
 	var requests []kvpb.Request
 	done := make([]chan struct{}, 0, len(batch))
 	for _, w := range batch {
-		args := w.txn.Resolution()
+		args := w.partial
+		if args == nil {
+			args = w.txn.Resolution()
+		}
 		for _, s := range w.spans {
 			kind := kvpb.ResolveIntent
 			if len(s.EndKey) > 0 {
@@ -189,6 +196,11 @@ func (r *resolver) do(batch []*release) {
 		n := min(len(requests), resolverBatch)
 		left, ok := r.resolve(requests[:n:n])
 		if !ok {
+			for _, w := range batch {
+				if w.partial != nil {
+					w.onFailure()
+				}
+			}
 			break
 		}
 		rest.requests = append(rest.requests, left...)

@@ -41,11 +41,11 @@ type loggedLock struct {
 // maxLoggedLocks bounds lockLog.entries.
 const maxLoggedLocks = 4096
 
-// mark returns the mark of the row locks that are taken now. It is above those of name locks.
-func (l *lockLog) mark() int32 { return int32(kvpb.LockUpdate) + 1 + l.marks }
+// mark returns the mark of the row locks that are taken now.
+func (l *lockLog) mark() int32 { return 1 + l.marks }
 
 // writeMark returns the mark for intents, which replace the locks that were taken since the last savepoint.
-func (l *lockLog) writeMark() int32 { return l.mark() - l.marks + l.saved }
+func (l *lockLog) writeMark() int32 { return 1 + l.saved }
 
 func (l *lockLog) add(span kvpb.Span) {
 	if !l.on {

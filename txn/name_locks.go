@@ -18,6 +18,13 @@ type NameLock struct {
 	Strength kvpb.LockStrength
 }
 
+// The marks of name locks lie above those of row locks. They count the downgrades, so that a delayed downgrade cannot
+// release a lock that has been acquired again.
+const (
+	maxDowngrades = 1 << 24
+	firstNameMark = maxSequence + maxDowngrades
+)
+
 // NameOptions specifies how to wait for name locks.
 type NameOptions struct {
 	Wait    kvpb.WaitPolicy // WaitBlock or WaitError
@@ -53,7 +60,6 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 	requests := make([]kvpb.Request, len(locks))
 	spans := make([]kvpb.Span, len(locks))
 	for i, l := range locks {
-		// The batch has no LockMark, so each lock is marked with its strength. DowngradeNames relies on that.
 		requests[i] = kvpb.Request{Kind: kvpb.Get, Key: l.Key, Lock: l.Strength}
 		spans[i] = kvpb.Span{Key: l.Key}
 		if o.Await {
@@ -62,14 +68,14 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 			t.noteNameLocked(l)
 		}
 	}
-	present := *t.txn
+	present, mark := *t.txn, firstNameMark+t.downgrades
 	t.mu.Unlock()
 	// The keys have no values. Reading at the current time avoids any timestamp conflict.
 	present.ReadTimestamp = present.ReadTimestamp.Max(t.db.config.Clock.Now())
 	present.WriteTimestamp, present.UncertaintyLimit = present.WriteTimestamp.Max(
 		present.ReadTimestamp), hlc.Timestamp{}
 	header := kvpb.Header{
-		Txn: &present, Gateway: t.db.config.Node, Wait: o.Wait, LockTimeout: o.Timeout, Yields: o.Yields,
+		Txn: &present, Gateway: t.db.config.Node, Wait: o.Wait, LockTimeout: o.Timeout, Yields: o.Yields, LockMark: mark,
 	}
 	response, err := t.db.config.Sender.Send(ctx, &kvpb.BatchRequest{Header: header, Requests: requests})
 	t.mu.Lock()
@@ -124,11 +130,15 @@ func (t *Txn) DowngradeNames(ctx context.Context, kept []NameLock) {
 			spans[l.Strength] = append(spans[l.Strength], kvpb.Span{Key: l.Key})
 		}
 	}
-	present := t.txn
+	present, marks := t.txn, kvpb.SequenceRange{Start: firstNameMark, End: firstNameMark + t.downgrades}
+	if slices.ContainsFunc(spans[:], func(s []kvpb.Span) bool { return len(s) > 0 }) {
+		t.downgrades++
+	}
 	t.mu.Unlock()
 	for strength := range spans {
-		stronger := kvpb.SequenceRange{Start: int32(strength) + 1, End: int32(kvpb.LockUpdate)}
-		args := &kvpb.ResolveArgs{Txn: present.TxnMeta, Released: stronger, Persisted: present.PersistsLocks}
+		args := &kvpb.ResolveArgs{
+			Txn: present.TxnMeta, Released: marks, Kept: kvpb.LockStrength(strength), Persisted: present.PersistsLocks,
+		}
 		t.sendRelease(ctx, args, spans[strength])
 	}
 }

@@ -142,16 +142,15 @@ func (c *SessionLocks) Acquire(ctx context.Context, name []byte, o SessionLockOp
 	t.beginIntentsLocked(name)
 	t.locks.add(kvpb.Span{Key: name})
 	t.locks.add(kvpb.Span{Key: own})
+	header := kvpb.Header{Wait: o.Wait, LockTimeout: o.Timeout, LockMark: t.sequence}
 	t.mu.Unlock()
 	t.SetCompanion(o.ClientTxn)
 	defer t.SetCompanion(nil)
-	_, _, err = t.sendWithRefresh(ctx,
-		&kvpb.BatchRequest{Header: kvpb.Header{Wait: o.Wait, LockTimeout: o.Timeout}, Requests: requests},
-		t.maxRefreshes())
+	_, _, err = t.sendWithRefresh(ctx, &kvpb.BatchRequest{Header: header, Requests: requests}, t.maxRefreshes())
 	if err != nil {
-		if _, refused := errors.AsType[*kvpb.LockNotAvailableError](err); !refused && !c.holds(name) {
+		if _, refused := errors.AsType[*kvpb.LockNotAvailableError](err); !refused {
 			// The request failed, but its intent may have been written or may still be in flight, so remove it.
-			c.giveUp(context.WithoutCancel(ctx), t, []kvpb.Span{{Key: name}, {Key: own}})
+			c.giveUp(context.WithoutCancel(ctx), t, c.unneeded(name, own))
 		}
 		c.endWhenIdle()
 		if errors.As(err, new(*kvpb.TransactionAbortedError)) && !IsDeadlock(err) {
@@ -171,10 +170,18 @@ func (c *SessionLocks) Acquire(ctx context.Context, name []byte, o SessionLockOp
 	return nil
 }
 
-func (c *SessionLocks) holds(name []byte) bool {
+// unneeded returns those of a lock's two keys on which the client should have no intent.
+func (c *SessionLocks) unneeded(name, own []byte) (spans []kvpb.Span) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.held[string(name)] != nil
+	h := c.held[string(name)]
+	if h == nil || !h.exclusive {
+		spans = append(spans, kvpb.Span{Key: name})
+	}
+	if h == nil || !h.shared {
+		spans = append(spans, kvpb.Span{Key: own})
+	}
+	return spans
 }
 
 // holder returns the transaction that holds the locks. It creates the transaction's record first, because a transaction
@@ -246,13 +253,24 @@ func (c *SessionLocks) Release(ctx context.Context, name []byte, shared bool) {
 	c.endWhenIdle()
 }
 
-// giveUp removes the intents and locks of t on the spans.
+// giveUp removes the intents and locks that t has acquired on the spans so far. It may return before the range has
+// applied that, so the request must not affect later acquisitions. It is repeated until it succeeds or t ends.
 func (c *SessionLocks) giveUp(ctx context.Context, t *Txn, spans []kvpb.Span) {
 	t.mu.Lock()
-	given := *t.txn
+	soFar := kvpb.SequenceRange{Start: 1, End: t.sequence}
+	args := &kvpb.ResolveArgs{Txn: t.txn.TxnMeta, Released: soFar, Undone: soFar}
 	t.mu.Unlock()
-	given.Status = kvpb.Aborted
-	awaitRelease(ctx, c.db.release(&given, spans))
+	var send func() <-chan struct{}
+	send = func() <-chan struct{} {
+		w := &release{spans: spans, partial: args, onFailure: func() {
+			if t.Status() == kvpb.Pending {
+				time.AfterFunc(releaseTimeout, func() { send() })
+			}
+		}}
+		c.db.resolver.add(w)
+		return w.done
+	}
+	awaitRelease(ctx, send())
 }
 
 // endWhenIdle schedules the end of the transaction if it holds no locks.

@@ -100,6 +100,7 @@ type Txn struct {
 	// names has the strongest lock that LockNames has requested on each name. lateNames are the names that it has
 	// requested during the commit.
 	names       map[string]kvpb.LockStrength
+	downgrades  int32 // see firstNameMark
 	lateNames   []kvpb.Span
 	lockTimeout time.Duration
 	origin      hlc.Timestamp // see SetOrigin
@@ -192,7 +193,7 @@ func (t *Txn) usableLocked() error {
 		return errEnded
 	case t.committing:
 		return errCommitting
-	case t.sequence > maxSequence, t.lockLog.marks > maxSequence:
+	case t.sequence > maxSequence, t.lockLog.marks > maxSequence, t.downgrades > maxDowngrades:
 		return errTooManyWrites
 	default:
 		return nil

@@ -28,6 +28,10 @@ type LockAccess struct {
 // holderBytes estimates the memory of a lock with one holder, apart from its key.
 const holderBytes = 320
 
+// keyWeight is how many times the key of a lock counts in Config.Bytes, at the least. A limit on that thus also bounds
+// the result of HandOver, which consists mostly of keys.
+const keyWeight = 8
+
 // lockConflicts is PostgreSQL's table of conflicting row locks.
 var lockConflicts = [5][5]bool{
 	kvpb.LockKeyShare:    {kvpb.LockUpdate: true},
@@ -73,9 +77,9 @@ func (h *holder) takenBefore(mark int32) bool {
 	return slices.ContainsFunc(h.taken[:], func(t acquisitions) bool { return t.first != 0 && t.first <= mark })
 }
 
-// release undoes the acquisitions by reads whose marks are in r, as ROLLBACK TO SAVEPOINT requires. It
-// reports whether the transaction still holds the lock at some strength.
-func (h *holder) release(r kvpb.SequenceRange) bool {
+// release undoes the acquisitions by reads whose marks are in r, except up to the strength kept. It reports whether
+// the transaction still holds the lock at some strength.
+func (h *holder) release(r kvpb.SequenceRange, kept kvpb.LockStrength) bool {
 	h.strength = kvpb.LockNone
 	if r.Start <= h.changes && h.changes <= r.End {
 		h.changes = 0
@@ -83,6 +87,7 @@ func (h *holder) release(r kvpb.SequenceRange) bool {
 	for s := range h.taken {
 		t := &h.taken[s]
 		switch {
+		case s < int(kept):
 		case t.first <= r.Start: // acquired before r, or never
 		case t.last > r.End+1:
 			t.first = t.last // acquired again after r
@@ -274,7 +279,7 @@ func (t *lockTable) hold(l *lock, txn *kvpb.TxnMeta) *holder {
 
 // charge counts the memory of holders that are added to a lock, or removed if their number is negative.
 func (t *lockTable) charge(l *lock, holders int) {
-	t.bytes.Add(int64(holders * (holderBytes + len(l.key))))
+	t.bytes.Add(int64(holders * max(holderBytes+len(l.key), keyWeight*len(l.key))))
 }
 
 func (t *lockTable) dropIfIdle(l *lock) {
@@ -570,7 +575,7 @@ func (t *lockTable) resolved(r *kvpb.ResolveArgs, span kvpb.Span) {
 			t.releaseEnded(l, &r.Txn, r.Status)
 		case r.Released.Start != 0:
 			h.durable = false // If the intent is still there, the waiters find it again.
-			if h.release(r.Released) {
+			if h.release(r.Released, r.Kept) {
 				t.notify(l)
 			} else {
 				t.release(l, r.Txn.ID)
@@ -654,6 +659,9 @@ func (t *lockTable) skips(g *Guard, key []byte) bool {
 			b, blocked := l.blocks(g, strength)
 			if blocked && (access.Strength != kvpb.LockNone || !b.durable) &&
 				!(b.held && t.finished.getBefore(b.txn.ID, g.known) != nil) {
+				if b.held {
+					g.NoteSkipped(&b.txn)
+				}
 				return true
 			}
 		}

@@ -84,8 +84,9 @@ type Guard struct {
 	signal chan struct{} // capacity 1; signals that the state of the wait has changed
 	waits  []*Guard
 
-	known  uint64        // Finished.count when evaluation began; not guarded
-	waited time.Duration // not guarded
+	known       uint64                      // Finished.count when evaluation began; not guarded
+	waited      time.Duration               // not guarded
+	skippedTxns map[kvpb.TxnID]kvpb.TxnMeta // not guarded
 }
 
 // Waited returns how long the request has waited for locks. g may be nil.
@@ -152,6 +153,22 @@ func (g *Guard) SkipsLocked(key []byte) bool {
 	}
 	return g.manager.table.skips(g, key)
 }
+
+// NoteSkipped records that the request has skipped a key because of a transaction's lock.
+func (g *Guard) NoteSkipped(holder *kvpb.TxnMeta) {
+	if _, known := g.skippedTxns[holder.ID]; known || g.request.Timestamp.Less(holder.Heard().Add(kvpb.MinExpiry)) {
+		return
+	}
+	if g.skippedTxns == nil {
+		g.skippedTxns = map[kvpb.TxnID]kvpb.TxnMeta{}
+	}
+	own := *holder
+	own.Key = slices.Clone(own.Key) // It may be part of an iterator's buffer.
+	g.skippedTxns[holder.ID] = own
+}
+
+// Skipped returns those of the transactions whose locks the request has skipped that are old enough to be abandoned.
+func (g *Guard) Skipped() map[kvpb.TxnID]kvpb.TxnMeta { return g.skippedTxns }
 
 // FirstConflict returns the first key in a.Span on which the request would have to wait, or nil if there is none. It
 // serves locking reads with a limit, which can end before their span does. Such reads declare only the locks that they
@@ -425,8 +442,8 @@ func (m *Manager) LocksResolved(r *kvpb.ResolveArgs, span kvpb.Span) {
 	m.table.resolved(r, span)
 }
 
-// TransactionUpdated records that a transaction whose record is on this range has ended or been pushed, and wakes the
-// requests and pushes that wait for it.
+// TransactionUpdated records that a transaction has ended or been pushed, and wakes the requests and pushes that wait
+// for it.
 func (m *Manager) TransactionUpdated(t *kvpb.Transaction) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -274,9 +274,8 @@ type Header struct {
 	// SkipAbove, with WaitSkip, makes locking reads omit the keys that have been written since then, instead of failing
 	// with a WriteTooOldError. It is a time during the statement, so such a key was locked while the statement ran.
 	SkipAbove hlc.Timestamp
-	// LockMark labels the locks that the batch takes, for ResolveArgs.Released. If it is zero, the label of each lock is
-	// its strength. An intent replaces a lock in memory unless that has a lower label, because such a lock must outlast
-	// a rollback of the write.
+	// LockMark labels the locks that the batch takes, for ResolveArgs.Released. An intent replaces a lock in memory
+	// unless that has a lower label, because such a lock must outlast a rollback of the write.
 	LockMark int32
 	// Follows, with VisibleOnly, makes a newer version no conflict for a locking read. The read returns the rows of its
 	// snapshot, and describes in Response.Revisions those that have changed since. It locks the rows that still have
@@ -467,6 +466,8 @@ type ResolveArgs struct {
 	Receipts bool
 	// Undone, with Released, holds the sequence numbers of the writes that are removed from the intents.
 	Undone SequenceRange
+	// Kept, with Released, exempts the locks of this strength and weaker ones.
+	Kept LockStrength
 }
 
 // AdminArgs holds the arguments of the Admin kinds.
@@ -1080,6 +1081,7 @@ func (m *ResolveArgs) Append(b []byte) []byte {
 	if m.Undone != (SequenceRange{}) {
 		b = wire.AppendMessage(b, 10, m.Undone.Append)
 	}
+	b = wire.AppendUint(b, 11, uint64(m.Kept))
 	return b
 }
 
@@ -1109,6 +1111,8 @@ func (m *ResolveArgs) Unmarshal(b []byte) error {
 			m.Receipts = d.Bool()
 		case 10:
 			d.Check(m.Undone.Unmarshal(d.Bytes()))
+		case 11:
+			m.Kept = LockStrength(d.Uint())
 		}
 	}
 	return d.Err()

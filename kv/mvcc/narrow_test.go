@@ -62,7 +62,7 @@ func TestNarrowedReaderReadsTheSame(t *testing.T) {
 			}
 			if random.IntN(4) == 0 {
 				o.Skip = func(k []byte) bool { return string(k) == string(key(7)) }
-				o.SkipIntents = true
+				o.SkipIntent = func(*kvpb.TxnMeta) {}
 			}
 			from, to := random.IntN(30), random.IntN(32)
 			span := kvpb.Span{Key: key(from), EndKey: key(to)}

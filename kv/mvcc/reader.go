@@ -35,10 +35,10 @@ type ReadOptions struct {
 	// read only as it would block a non-locking read. If Existence is also set, the read ignores weak intents, because
 	// it needs only the existence of the key and a weak intent does not change that.
 	KeyShare, Existence bool
-	// Skip, unless nil, selects the keys that SKIP LOCKED omits. With SkipIntents, keys with intents of other
-	// transactions are omitted too.
-	Skip        func(key []byte) bool
-	SkipIntents bool
+	// Skip, unless nil, selects the keys that SKIP LOCKED omits. If SkipIntent is set, keys with intents of other
+	// transactions are omitted too, and it is called with each of those.
+	Skip       func(key []byte) bool
+	SkipIntent func(*kvpb.TxnMeta)
 	// SkipAbove, if set, makes a locking read omit the keys that were written after it, unless that is uncertain. See
 	// kvpb.Header.SkipAbove.
 	SkipAbove hlc.Timestamp
@@ -271,7 +271,8 @@ func (r *Reader) Get(key []byte, o *ReadOptions) (value []byte, at hlc.Timestamp
 			return bytes.Clone(value), intent.Txn.WriteTimestamp, nil
 		case conflict:
 			settled, known := r.settle(intent)
-			if !known && o.SkipIntents {
+			if !known && o.SkipIntent != nil {
+				o.SkipIntent(&intent.Txn)
 				return nil, at, nil
 			} else if !known {
 				return nil, at, &kvpb.LockConflictError{Locks: []kvpb.Lock{intent.lock(key)}}

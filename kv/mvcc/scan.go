@@ -440,7 +440,9 @@ func (s *scan) throughIntent() (done bool, err error) {
 			s.emit(settled.value, settled.at)
 		}
 		return done, err
-	case !s.o.SkipIntents:
+	case s.o.SkipIntent != nil:
+		s.o.SkipIntent(&intent.Txn)
+	default:
 		s.conflicts = append(s.conflicts, intent.lock(s.r.key))
 		s.seen++
 	}

@@ -176,6 +176,9 @@ func (x *execution) readOnly() (err error) {
 	if err := cmp.Or(x.meetPassedLocks(), x.scansMeetStoredLocks(), x.meetStoredLocks()); err != nil {
 		return err
 	}
+	if err := x.suspectSkipped(); err != nil {
+		return err
+	}
 	if invariants.Enabled {
 		x.assertRead()
 	}
@@ -294,7 +297,7 @@ func (x *execution) readOptions(r *kvpb.Request) *mvcc.ReadOptions {
 	switch {
 	case x.batch.Wait != kvpb.WaitSkip || x.guard == nil:
 	case r.Lock != kvpb.LockNone || x.batch.VisibleOnly:
-		x.reads.Skip, x.reads.SkipIntents, x.reads.SkipAbove = x.skipper(), true, x.batch.SkipAbove
+		x.reads.Skip, x.reads.SkipIntent, x.reads.SkipAbove = x.skipper(), x.guard.NoteSkipped, x.batch.SkipAbove
 	case x.request.SkipsWriters:
 		x.reads.Skip = x.skipper()
 	}
@@ -477,8 +480,8 @@ func (x *execution) noteReads() {
 
 // takeLocks adds the locks of locking reads to the lock table.
 func (x *execution) takeLocks() {
+	mark := x.batch.LockMark
 	for _, l := range x.effects.locked {
-		mark := cmp.Or(x.batch.LockMark, int32(l.strength))
 		switch {
 		case faultinject.Broken(faultinject.LocksAreRecorded) && x.server.isCrowded():
 		case x.batch.Unchanged:

@@ -181,3 +181,23 @@ func TestDeadlockAmongManyHolders(t *testing.T) {
 		wait.Wait()
 	})
 }
+
+func TestSkipLockedNoticesAnAbandonedHolder(t *testing.T) {
+	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
+		c.sendAs(ctx, nil, put("\x04a", "1"), put("\x04b", "1"))
+		c.sendAs(ctx, newTxn(n, 1, "\x04a"), lockingGet("\x04a", kvpb.LockUpdate))
+		c.sendAs(ctx, newTxn(n, 2, "\x04b"), put("\x04b", "2"))
+		for _, want := range []int{0, 0, 2} { // A transaction without a record is given time after the first push.
+			response := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{
+				Header: kvpb.Header{Txn: newTxn(n, 3, "\x04a"), Wait: kvpb.WaitSkip},
+				Requests: []kvpb.Request{
+					{Kind: kvpb.Scan, Key: []byte("\x04a"), EndKey: []byte("\x04c"), Lock: kvpb.LockUpdate},
+				},
+			}))
+			if got := len(response.Responses[0].Rows); got != want {
+				c.t.Errorf("the scan returns %d rows, want %d", got, want)
+			}
+			time.Sleep(2 * recordExpiry)
+		}
+	})
+}

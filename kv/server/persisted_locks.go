@@ -260,6 +260,9 @@ func (x *execution) skipper() func(key []byte) bool {
 		if !skips && x.replica.storedLocks.Load().mayHave(kvpb.Span{Key: key}) {
 			_ = x.eachStored(kvpb.Span{Key: key}, func(l *kvpb.HeldLock) bool { // closeStored reports a read error.
 				skips = x.isBlockedBy(l, strength)
+				if skips {
+					x.guard.NoteSkipped(&l.Txn)
+				}
 				return !skips
 			})
 		}
@@ -279,7 +282,8 @@ func (x *execution) deletePersistedLocks(args *kvpb.ResolveArgs, span kvpb.Span)
 		}
 		x.storedLeft--
 		last = l.Key
-		released := args.Status != kvpb.Pending || args.Released.Start <= l.First && l.Last <= args.Released.End
+		released := args.Status != kvpb.Pending ||
+			l.Strength > args.Kept && args.Released.Start <= l.First && l.Last <= args.Released.End
 		if l.Txn.ID == args.Txn.ID && released {
 			failed = x.writer.Batch.Delete(persistedLockKey(l), nil)
 		}

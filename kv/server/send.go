@@ -177,6 +177,8 @@ type execution struct {
 	met [][]byte
 	// awaitsAll is set once the batch has passed a lock on a key that it needs. See mayPassLocks.
 	awaitsAll bool
+	// suspects are the transactions that suspectSkipped has chosen.
+	suspects []kvpb.TxnMeta
 	// stored iterates over the range's persisted locks. It is opened on demand.
 	stored *pebble.Iterator
 
@@ -315,6 +317,10 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 			continue
 		}
 		x.finish()
+		if errors.Is(err, errSkippedSuspects) {
+			x.touchSuspects(ctx)
+			continue
+		}
 		if rejected, ok := errors.AsType[*raftstore.RejectedError](err); ok {
 			// The command was not applied, so evaluate the batch again under the current lease.
 			if deadline.IsZero() {

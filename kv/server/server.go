@@ -108,6 +108,7 @@ type Server struct {
 	finished  *concurrency.Finished
 	points    *pointReads  // shared by the timestamp caches of all replicas
 	lockBytes atomic.Int64 // the memory of all lock tables
+	touched   touchedTransactions
 	// recentReads is used only under the build tag "invariants".
 	recentReads recentReads
 
