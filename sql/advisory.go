@@ -113,7 +113,10 @@ func (s *sessionFunctions) acquireAdvisory(ctx context.Context, lock catalog.Adv
 	a.kvLocks.Protect(s.tx.kv)
 	// The previous holder of the advisory lock may have committed after this transaction began. Renew moves the
 	// snapshot to the present if nothing has been read at it yet, so that this transaction sees that holder's writes.
-	s.tx.kv.Renew()
+	// After a nextval, that would fail every holder in turn (see keepSequenceOrder).
+	if s.tx.firstDraw.IsEmpty() || s.tx.kv.Options().Isolation.IsWeak() {
+		s.tx.kv.Renew()
+	}
 	return true, nil
 }
 

@@ -227,6 +227,9 @@ func (s *Session) finishPortal(ctx context.Context, p *portal) error {
 	if err := s.portals.stop(p); err != nil || s.tx.inRoutine || s.tx.state != inBlock {
 		return err
 	}
+	if err := s.validateIfSlow(ctx); err != nil {
+		return err
+	}
 	return s.tx.kv.CheckCanCommit(ctx)
 }
 

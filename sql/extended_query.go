@@ -520,6 +520,9 @@ func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (susp
 	if !p.done && !p.prepared.planned() {
 		limited := limit > 0 && p.columns != nil
 		tag, err := s.runUtilityPortal(ctx, p, limited)
+		if err == nil {
+			err = s.validateIfSlow(ctx)
+		}
 		if err != nil {
 			return false, err
 		}

@@ -176,7 +176,7 @@ func (s *Session) canReplay(ctx context.Context, r *retrier, err error, verified
 	// The client may rely on its locks outside the database. An aborted transaction has lost them, and a rewind would
 	// release the advisory ones. Other transactions wait for the locks, so the attempts are few.
 	return s.mayVerifyResults() && !s.tx.ranDDL && s.advisory.serial == s.tx.attempt.advisory &&
-		r.failures < minRetries && !errors.As(err, new(*kvpb.TransactionAbortedError))
+		r.failures < minRetries && !r.reserved && !errors.As(err, new(*kvpb.TransactionAbortedError))
 }
 
 // retryByReplay retries a transaction that has failed with err. It replays the statements that had completed, and then
@@ -197,13 +197,14 @@ func (s *Session) retryByReplay(ctx context.Context, err error, mark int64, rest
 		first = steps[verified].begin
 	}
 	r, incomplete := retrier{s: s}, false
+	defer r.limitReservations()
 	for err != nil && s.canReplay(ctx, &r, err, verified) {
 		if _, buffered := s.client.Output(first, first); !buffered {
 			break
 		}
 		conflict := err
 		incomplete = true
-		if r.restart(ctx, err, state == implicit && verified == 0) != nil {
+		if r.restart(ctx, err, state != implicit || verified > 0) != nil {
 			break
 		}
 		if err = s.verifySteps(ctx, steps[:verified]); err != nil {

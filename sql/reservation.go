@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/txn"
 )
@@ -16,9 +17,9 @@ import (
 // The client has not asked for these locks, so they must not fail another transaction or block it indefinitely:
 //
 //   - The transaction has txn.Expendable priority, which makes it the victim of any deadlock.
-//   - It holds nothing else while it waits for the locks, and it waits only for a limited time. Without them, the
+//   - It waits only for a limited time, and holds nothing else meanwhile except in a replay. Without the locks, the
 //     statement runs as before.
-//   - In a block, the locks end with the statement.
+//   - In a block, the locks end shortly after the statement.
 //   - If the user could not lock a table with LOCK TABLE, that lock ends after max_reservation_time. The statement
 //     continues, because it is the validation of its reads that makes it serializable.
 
@@ -29,10 +30,31 @@ const (
 	minTimeBeforeReserving = 200 * time.Millisecond
 	// slowAttempt is the duration of a first attempt that is too costly to repeat without a reservation.
 	slowAttempt = 2 * time.Second
-	// minReservationWait is the least time for which a statement waits for its tables. It otherwise waits for as long
-	// as it has run, so that the limit doubles with each failure.
-	minReservationWait = 2 * time.Second
+	// A statement waits for its tables for as long as it has run, within these limits. Other writers wait behind it.
+	minReservationWait, maxReservationWait = 2 * time.Second, 5 * time.Second
+	// timeToCommit is how long the reservations of a block outlast their statement.
+	timeToCommit = time.Second
+	// slowStatement is the duration of a statement, without its lock waits, from which a replay may reserve tables.
+	slowStatement = time.Second
+	// closedAge is the age at which ranges have closed a transaction's timestamp, so that it cannot commit there.
+	closedAge = 3 * time.Second
 )
+
+// validateIfSlow is called at the end of a client's statement, before its result is complete. If a serializable block
+// will have to validate its reads at the commit, it does so now, while the statement can still be retried.
+func (s *Session) validateIfSlow(ctx context.Context) error {
+	tx := &s.tx
+	if tx.state != inBlock || tx.kv == nil || tx.namedLevel || tx.kv.Options().Isolation != kvpb.Serializable {
+		return nil
+	}
+	worked := time.Duration(s.server.now()-s.types.StatementTime)*time.Microsecond - s.activity.waits.Total()
+	tx.slow = tx.slow || worked >= slowStatement
+	// A schema change always commits at the present time, and is not replayed.
+	if (worked >= closedAge || tx.ranDDL && worked >= minTimeBeforeReserving) && tx.kv.HasWrites() {
+		return tx.kv.RefreshToPresent(ctx)
+	}
+	return nil
+}
 
 // needsReservation reports whether the attempt after the error err should reserve its tables. spent is the time since
 // the first attempt began.
@@ -52,8 +74,9 @@ func (r *retrier) needsReservation(err error, spent time.Duration) bool {
 }
 
 // reserveTables replaces the KV transaction, which must have done no work, by one that has reserved the tables. If that
-// does not succeed within the time limit, it returns false and leaves an ordinary transaction.
-func (r *retrier) reserveTables(ctx context.Context, limit time.Duration) bool {
+// does not succeed within the time limit, it returns false and leaves an ordinary transaction. With keepsLocks it
+// uses the restarted transaction instead, which must be rolled back after a failure.
+func (r *retrier) reserveTables(ctx context.Context, limit time.Duration, keepsLocks bool) bool {
 	s, tables := r.s, r.tables
 	if r.lapse.IsZero() {
 		r.lapse = time.Now().Add(s.settings.current.MaxReservationTime)
@@ -61,11 +84,14 @@ func (r *retrier) reserveTables(ctx context.Context, limit time.Duration) bool {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	for {
-		s.discardKV()
-		s.beginTxn(txn.Expendable)
+		if !keepsLocks {
+			s.discardKV()
+			s.ensureTxn()
+		}
+		s.tx.kv.MakeExpendable()
 		locked, err := s.reserveInOrder(ctx, tables, r.lapse)
-		if err == nil {
-			return true
+		if err == nil || keepsLocks {
+			return err == nil
 		}
 		if !txn.IsDeadlock(err) || ctx.Err() != nil {
 			s.discardKV()

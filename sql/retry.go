@@ -33,14 +33,11 @@ func (s *Session) withTransactionRetry(ctx context.Context, fn func() error) err
 	output, r := s.client.Mark(), retrier{s: s}
 	for {
 		err := fn()
-		if err == nil {
-			r.succeeded(ctx)
-			return nil
-		}
-		if !r.mayRetry(ctx, err) || s.tx.expects(err) || !s.client.Rewind(output) {
+		if err == nil || !r.mayRetry(ctx, err) || s.tx.expects(err) || !s.client.Rewind(output) {
+			r.limitReservations()
 			return err
 		}
-		if err := r.restart(ctx, err, true); err != nil {
+		if err := r.restart(ctx, err, false); err != nil {
 			return err
 		}
 	}
@@ -70,9 +67,9 @@ func (r *retrier) mayRetry(ctx context.Context, err error) bool {
 	return r.failures < minRetries || r.failures < maxRetries && time.Since(r.firstFailure) < maxRetryTime
 }
 
-// restart prepares the next attempt after err. It fails only if ctx ends. mayReserve is false if the transaction must
-// keep its locks.
-func (r *retrier) restart(ctx context.Context, err error, mayReserve bool) error {
+// restart prepares the next attempt after err. It fails if ctx ends. keepsLocks is set if the client relies on the
+// transaction's locks, in which case it also fails if it cannot reserve the tables.
+func (r *retrier) restart(ctx context.Context, err error, keepsLocks bool) error {
 	s := r.s
 	if r.failures == 0 {
 		r.began, r.firstFailure = s.types.TransactionTime, time.Now()
@@ -88,7 +85,7 @@ func (r *retrier) restart(ctx context.Context, err error, mayReserve bool) error
 		r.tables = s.tx.catalog.AddReservations(r.tables)
 	}
 	spent := time.Duration(s.server.now()-r.began) * time.Microsecond
-	reserve := mayReserve && r.needsReservation(err, spent)
+	reserve := (!keepsLocks || s.tx.slow) && r.needsReservation(err, spent)
 	if r.reserved {
 		s.rollbackKV() // A restart would keep the reservations.
 	}
@@ -99,16 +96,19 @@ func (r *retrier) restart(ctx context.Context, err error, mayReserve bool) error
 	r.reserved = false
 	if reserve {
 		s.ensureTxn()
-		r.reserved = r.reserveTables(ctx, max(spent, minReservationWait))
+		r.reserved = r.reserveTables(ctx, min(max(spent, minReservationWait), maxReservationWait), keepsLocks)
+		if keepsLocks && !r.reserved {
+			return err
+		}
 		s.renewTimes()
 	}
 	return ctx.Err()
 }
 
-// succeeded ends the reservations if the transaction continues as a block.
-func (r *retrier) succeeded(ctx context.Context) {
-	if tx := &r.s.tx; r.reserved && tx.state == inBlock && tx.catalog != nil {
-		tx.catalog.EndReservations(ctx)
+// limitReservations makes the reservations end soon if the transaction continues as a block.
+func (r *retrier) limitReservations() {
+	if tx := &r.s.tx; !r.lapse.IsZero() && tx.state == inBlock && tx.catalog != nil {
+		tx.catalog.EndReservations(timeToCommit)
 	}
 }
 
@@ -146,7 +146,8 @@ func (s *Session) restartTransaction(to *transactionMark) {
 	s.auditEnd("rolled back for a retry")
 	s.observer.execution.Retries++
 	s.rememberTransaction()
-	if s.tx.ranDDL || s.tx.transactionModes != to.modes {
+	// Keeping row locks while the advisory locks are released would invert the order in which the client takes them.
+	if s.tx.ranDDL || s.tx.transactionModes != to.modes || s.advisory.serial != s.tx.attempt.advisory {
 		s.rollbackKV()
 	}
 	s.tx.state, s.tx.transactionModes, s.tx.retried = to.state, to.modes, true

@@ -313,6 +313,27 @@ func TestLongStatementBesideWriter(t *testing.T) {
 	}
 }
 
+// TestLongStatementInABlock checks that the conflict is found, and avoided, before the client has seen the row count.
+func TestLongStatementInABlock(t *testing.T) {
+	n := startNode(t)
+	c, writer := n.Connect(t, ""), n.Connect(t, "")
+	sqltest.Run(t, c, "CREATE TABLE source AS SELECT 0 AS n")
+	var stop atomic.Bool
+	var done sync.WaitGroup
+	done.Go(func() {
+		for !stop.Load() {
+			sqltest.Run(t, writer, "INSERT INTO source SELECT 1 FROM pg_sleep(0.005)")
+		}
+	})
+	got := sqltest.Run(t, c, `BEGIN; CREATE TABLE target AS SELECT n FROM source WHERE n > 0 OR pg_sleep(0.25) IS NULL;
+		COMMIT`)
+	stop.Store(true)
+	done.Wait()
+	if got != "COMMIT" {
+		t.Errorf("got %s", got)
+	}
+}
+
 // TestReservationLapses checks that a role that may only read a table cannot keep its writers waiting.
 func TestReservationLapses(t *testing.T) {
 	n := startNode(t)

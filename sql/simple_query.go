@@ -184,7 +184,11 @@ func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) (Com
 	}
 	s.dialect.markStatement(p)
 	if !p.planned() {
-		return s.runUtility(ctx, p, nil, &output{session: s, describe: true})
+		tag, err := s.runUtility(ctx, p, nil, &output{session: s, describe: true})
+		if err == nil {
+			err = s.validateIfSlow(ctx)
+		}
+		return tag, err
 	}
 	// The simple protocol describes the columns in every execution, so a cached statement may be replanned with
 	// different result columns.

@@ -89,6 +89,8 @@ type transaction struct {
 	xid, recentXID uint64
 	// firstDraw is the time of the first call of nextval, or zero.
 	firstDraw hlc.Timestamp
+	// slow is set once a statement of the block has taken slowStatement.
+	slow bool
 	// undoErr is set if a failed block could not return to its last savepoint. ROLLBACK TO then reports it.
 	undoErr error
 	// changed holds the row modification counts by table, for auto-analyze.
@@ -135,7 +137,7 @@ func (tx *transaction) init(v *settings.Values) {
 // beginAttempt clears what the statements of an earlier transaction or attempt have recorded.
 func (tx *transaction) beginAttempt() {
 	tx.statements, tx.changed, tx.xid, tx.recentXID = 0, tx.changed[:0], 0, 0
-	tx.ranDDL, tx.guardsHistory, tx.showedTemporary, tx.firstDraw = false, false, false, hlc.Timestamp{}
+	tx.ranDDL, tx.guardsHistory, tx.showedTemporary, tx.slow, tx.firstDraw = false, false, false, false, hlc.Timestamp{}
 }
 
 // autoCommits reports whether the running statement is the only one of an implicit transaction.
@@ -152,16 +154,11 @@ func (tx *transaction) spansStatements() bool {
 // ensureTxn begins the KV transaction and its view of the catalog, unless they exist. Outside a block it starts an
 // implicit transaction.
 func (s *Session) ensureTxn() {
-	if s.tx.kv == nil {
-		s.beginTxn(0)
+	if s.tx.kv != nil {
+		return
 	}
-}
-
-// beginTxn is ensureTxn for a session without a KV transaction. priority is as in txn.Options.
-func (s *Session) beginTxn(priority int32) {
 	s.beginImplicit()
 	o := txn.Options{Name: "sql", Isolation: isolationLevel(s.tx.isolation), AsOf: s.tx.asOf, Snapshot: s.tx.imported}
-	o.Priority = priority
 	o.StableSnapshot = s.tx.namedLevel && !s.dialect.rules().flexibleSnapshots
 	o.LateCommit = o.StableSnapshot || s.tx.state == inBlock && o.Isolation.IsWeak()
 	o.ReadOnly = s.tx.readOnly && s.temporary.schema == "" // READ ONLY does not apply to temporary relations.

@@ -233,7 +233,8 @@ func (t *Txn) move(ctx context.Context, e *kvpb.Error, to hlc.Timestamp) error {
 		return t.validateHeldReads(ctx, to)
 	}
 	err := t.refreshTo(ctx, to)
-	if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); ok && tooOld {
+	if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); ok && tooOld &&
+		(bytes.Compare(old.Key, keys.TableMin) >= 0 || !IsRowConflict(err)) {
 		// Report the concurrent update of the row, rather than the failed refresh.
 		told := tooOldRetry(old)
 		told.Conflict = retry.Conflict

@@ -400,7 +400,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		t.lockBeforeLocked(p.requests)
 	}
 	coarse := b.Coarse && len(p.requests) > 1 && !locking && !kinds.writes() && t.buffer.empty() && t.locks.empty()
-	earlier, mark := t.earlierSnapshotLocked(b), t.lockLog.mark()
+	earlier, mark, irrevocable := t.earlierSnapshotLocked(b), t.lockLog.mark(), !t.lockLog.on
 	t.mu.Unlock()
 	var got []kvpb.Response
 	if len(p.requests) > 0 {
@@ -433,7 +433,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		got = response.Responses
 		t.noteSeen(p.requests, got, readAt)
 		tracked := p.requests
-		if b.Untracked {
+		if b.Untracked || irrevocable && !kinds.reads && lockedAllAsAbsent(tracked, got) {
 			tracked = nil
 		}
 		if !latest && earlier == nil {
@@ -476,6 +476,18 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		err = t.startFlush(ctx)
 	}
 	return b.inOrder(responses), err
+}
+
+// lockedAllAsAbsent reports whether the requests are successful checks of unique keys. Unless a savepoint can release
+// their locks, such reads hold until the commit and need no refresh. Condensing many of them into spans would make
+// a bulk insertion conflict with the insertion of any key in between.
+func lockedAllAsAbsent(requests []kvpb.Request, responses []kvpb.Response) bool {
+	for i := range requests {
+		if !requests[i].IfAbsent || responses[i].Found {
+			return false
+		}
+	}
+	return true
 }
 
 // noteSeen raises newestSeen for reads at readAt. A scan does not tell which deletions it has seen.

@@ -39,6 +39,13 @@ type Options struct {
 // conflicts it counts as 0.
 const Expendable = -1
 
+// MakeExpendable gives the transaction the priority Expendable until it restarts.
+func (t *Txn) MakeExpendable() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.changeLocked().Priority = Expendable
+}
+
 // Txn is a transaction. The package comment describes its concurrency rules.
 type Txn struct {
 	db      *DB

@@ -56,17 +56,27 @@ func (x *Transaction) ReserveUntil(ctx context.Context, u TableUse, deadline tim
 	if err := x.Reserve(ctx, u); err != nil {
 		return err
 	}
+	x.lapseAt(u, deadline)
+	return nil
+}
+
+// lapseAt ends a reservation at a deadline, or at an earlier one that it has already.
+func (x *Transaction) lapseAt(u TableUse, deadline time.Time) {
 	var once sync.Once
-	lapse := func() { once.Do(func() { x.releaseOnlyStrongLock(u) }) }
 	x.mu.Lock()
-	x.hold(u.ID).lapse = lapse
+	h := x.hold(u.ID)
+	release := h.lapse
+	if release == nil {
+		release = func() { x.releaseOnlyStrongLock(u) }
+	}
+	lapse := func() { once.Do(release) }
+	h.lapse = lapse
 	x.mu.Unlock()
 	timer := time.AfterFunc(time.Until(deadline), lapse)
 	x.OnEnd(func(context.Context) {
 		timer.Stop()
 		once.Do(func() {}) // This waits for a lapse that has begun.
 	})
-	return nil
 }
 
 // lapseNow ends a table's reservation if it has a time limit.
@@ -92,17 +102,15 @@ func (x *Transaction) releaseOnlyStrongLock(u TableUse) {
 	x.txn.DowngradeNames(x.manager.ctx, []txn.NameLock{nameLock(u.ID, strongPart, kvpb.LockNone)})
 }
 
-// EndReservations releases the locks of Reserve, except on the tables that x has since locked in a strong mode.
-func (x *Transaction) EndReservations(ctx context.Context) {
+// EndReservations releases the locks of Reserve after a delay, except on the tables that x has since locked in a strong
+// mode.
+func (x *Transaction) EndReservations(delay time.Duration) {
 	for _, h := range x.copyHolds() {
-		x.lapseNow(h.id)
-		if _, fenced := x.fenced[h.id]; h.reserved == 0 || h.lapse != nil || fenced {
-			continue
+		if _, fenced := x.fenced[h.id]; h.reserved != 0 && !fenced {
+			x.lapseAt(TableUse{h.id, h.reserved}, time.Now().Add(delay))
 		}
-		x.mu.Lock()
-		held := x.hold(h.id)
-		held.modes, held.reserved = held.modes&^modeSet(0).with(h.reserved), 0
-		x.mu.Unlock()
-		x.trimNames(ctx, h.id)
+		if delay == 0 {
+			x.lapseNow(h.id)
+		}
 	}
 }

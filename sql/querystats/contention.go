@@ -65,6 +65,9 @@ func (w *Waits) Add(c kvpb.Contention) {
 // Empty reports whether there has been no wait since the last call of Take.
 func (w *Waits) Empty() bool { return w.total.Load() == 0 }
 
+// Total returns the time of the waits since the last call of Take.
+func (w *Waits) Total() time.Duration { return time.Duration(w.total.Load()) }
+
 // Take removes the waits. It returns those that are worth logging, without their waiter, and the time of all.
 func (w *Waits) Take() (list []LockWait, total time.Duration) {
 	if w.Empty() {
