@@ -116,7 +116,7 @@ func (r *replica) tryCommit(
 	if err != nil {
 		return err
 	}
-	x := &execution{server: r.server, replica: r, guard: guard}
+	x := &execution{server: r.server, replica: r, guard: guard, batch: &kvpb.BatchRequest{}}
 	defer func() {
 		if x.guard != nil {
 			x.finish()
