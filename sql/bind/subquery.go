@@ -185,7 +185,7 @@ func (b *binder) rowOfQuery(q *query) *plan.Subquery {
 }
 
 // markNested sets plan.Subquery.Nested in the conjuncts of x, the result of binding the condition e. For example,
-// IN (…) OR false is bound like IN (…), but PostgreSQL makes only the latter a join, which a recheck treats differently.
+// IN (…) OR false is bound like IN (…), but only the latter is a join in PostgreSQL, which matters for a recheck.
 func markNested(e parser.Expression, x plan.Scalar) {
 	if l, ok := e.(*parser.Logical); ok && l.Operator == parser.And {
 		return // Each argument has been bound as a condition.
