@@ -27,29 +27,43 @@ func (env *Env) findLargeObject(ctx context.Context, n parser.ObjectName) (objec
 	return objectOf(o), err
 }
 
+// lockLargeObjects locks the large objects of the current database that match, and calls change with the newest version
+// of those that still do.
+func (env *Env) lockLargeObjects(
+	ctx context.Context, matches func(*catalog.LargeObject) bool, change func(*catalog.LargeObject) error,
+) error {
+	database := env.catalog.CurrentDatabase().ID
+	return env.catalog.EachLargeObject(ctx, database, false, func(o *catalog.LargeObject) error {
+		if !matches(o) {
+			return nil
+		}
+		o, err := env.catalog.LargeObject(ctx, o.ID, kvpb.LockUpdate)
+		if err != nil || o == nil || !matches(o) {
+			return err
+		}
+		return change(o)
+	})
+}
+
 // reassignLargeObjects is the part of REASSIGN OWNED for large objects.
 func (env *Env) reassignLargeObjects(ctx context.Context, owners []string, to string) error {
-	return env.catalog.EachLargeObject(ctx, env.catalog.CurrentDatabase().ID, false,
-		func(o *catalog.LargeObject) error {
-			if !slices.Contains(owners, o.Owner) {
-				return nil
-			}
-			catalog.ChangeOwner(o, to)
-			return env.catalog.WriteLargeObject(ctx, o)
-		})
+	isOwned := func(o *catalog.LargeObject) bool { return slices.Contains(owners, o.Owner) }
+	return env.lockLargeObjects(ctx, isOwned, func(o *catalog.LargeObject) error {
+		catalog.ChangeOwner(o, to)
+		return env.catalog.WriteLargeObject(ctx, o)
+	})
 }
 
 // dropOwnedLargeObjects is the part of DROP OWNED for large objects.
 func (env *Env) dropOwnedLargeObjects(ctx context.Context, owners []string) error {
-	database := env.catalog.CurrentDatabase().ID
-	return env.catalog.EachLargeObject(ctx, database, false, func(o *catalog.LargeObject) error {
+	namesOwner := func(o *catalog.LargeObject) bool {
+		return slices.Contains(owners, o.Owner) || slices.ContainsFunc(owners, o.Grants.Mentions)
+	}
+	return env.lockLargeObjects(ctx, namesOwner, func(o *catalog.LargeObject) error {
 		if slices.Contains(owners, o.Owner) {
 			return env.catalog.DropLargeObject(ctx, o)
 		}
-		if !slices.ContainsFunc(owners, o.Grants.Mentions) {
-			return nil
-		}
-		if err := revokeAll(o, owners, database); err != nil {
+		if err := revokeAll(o, owners, o.Database); err != nil {
 			return err
 		}
 		return env.catalog.WriteLargeObject(ctx, o)

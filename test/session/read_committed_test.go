@@ -11,10 +11,12 @@ import (
 func readCommittedWaitsInsteadOfFailing(t *testing.T, d *node.Demo) {
 	a, b, o := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b"), connect(t, d.Nodes[2], "observer")
 	a.run(`CREATE SCHEMA rc; SET search_path = rc; CREATE SCHEMA rc_gone; CREATE ROLE rc_role;
-		SELECT lo_from_bytea(73, 'a'); CREATE TYPE e AS ENUM (); CREATE TABLE t AS SELECT 1 AS a;
+		SELECT lo_from_bytea(73, 'a'); ALTER LARGE OBJECT 73 OWNER TO rc_role;
+		CREATE TYPE e AS ENUM (); CREATE TABLE t AS SELECT 1 AS a;
 		CREATE TABLE whole (a int) PARTITION BY LIST (a); CREATE TABLE part PARTITION OF whole DEFAULT`)
 	for _, c := range []struct{ first, second, want string }{
 		{"SELECT lo_put(73, 0, 'b')", "SELECT lo_put(73, length(lo_get(73)), 'c')", ""},
+		{"ALTER LARGE OBJECT 73 OWNER TO CURRENT_USER", "DROP OWNED BY rc_role", ""},
 		{"SELECT lo_unlink(73) WHERE lo_get(73) = 'bc'", "SELECT lo_get(73), lo_unlink(73)", "42704"},
 		{"TRUNCATE part", "INSERT INTO whole TABLE t", ""},
 		{"ALTER TYPE e ADD VALUE 'a'", "ALTER TYPE e ADD VALUE 'b'", ""},
