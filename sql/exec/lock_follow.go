@@ -85,14 +85,17 @@ func (k *rowLocker) follow(ctx context.Context, r kvpb.Revision) (_ lockedRow, s
 
 // sameKeys reports whether two versions of a row agree in all columns that a foreign key could reference.
 func sameKeys(a, b lockedRow) (bool, error) {
-	t := a.locker.table
-	var columns []catalog.ColumnID
+	return sameValues(a, b, referenceableColumns(a.locker.table))
+}
+
+// referenceableColumns returns the columns of the keys that a foreign key could reference.
+func referenceableColumns(t *catalog.Table) (columns []catalog.ColumnID) {
 	for _, c := range t.StoredColumns() {
 		if plan.AssignsKey(t, []catalog.ColumnID{c.ID}) {
 			columns = append(columns, c.ID)
 		}
 	}
-	return sameValues(a, b, columns)
+	return columns
 }
 
 // sameValues reports whether two versions of a row have equal values in some columns.

@@ -60,6 +60,8 @@ type tableWriter struct {
 	repeats bool
 	// overwrites is set if the caller knows that the primary keys of new rows are unused, so they need no check.
 	overwrites bool
+	// keyColumns caches the result of referenceableColumns.
+	keyColumns []catalog.ColumnID
 	// requests counts the writes that have been queued.
 	requests int
 	// observe, if set, is called with each write before it is queued, and may change it.
@@ -470,7 +472,14 @@ func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) erro
 		if err != nil {
 			return err
 		}
-		w.replace(bytes.Clone(w.newKey), value)
+		if w.keyColumns == nil {
+			w.keyColumns = referenceableColumns(w.table)
+		}
+		if sameIn(w.table, old, row, w.keyColumns) {
+			w.replace(bytes.Clone(w.newKey), value)
+		} else { // FOR KEY SHARE must not ignore the intent, which can outlast the row's lock.
+			w.request(kvpb.Put, bytes.Clone(w.newKey), value)
+		}
 		return nil
 	}
 	key := bytes.Clone(w.newKey)
