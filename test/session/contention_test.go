@@ -293,7 +293,8 @@ func deadlockOfThree(t *testing.T, d *node.Demo) {
 // timeoutsWhileWaiting checks that timeouts interrupt a statement, or its commit, while it waits for a lock.
 func timeoutsWhileWaiting(t *testing.T, d *node.Demo) {
 	a, b := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b")
-	a.run("BEGIN; SELECT 1 FROM parent WHERE id = 5 FOR UPDATE")
+	// An insertion waits only for a row that is being changed.
+	a.run("BEGIN; SELECT 1 FROM parent WHERE id = 5 FOR UPDATE; UPDATE parent SET balance = balance WHERE id = 5")
 	b.run("SET statement_timeout = '80ms'")
 	if err := b.try("UPDATE parent SET balance = 1 WHERE id = 5"); code(err) != "57014" ||
 		!strings.Contains(err.Error(), "statement timeout") {
