@@ -80,13 +80,23 @@ func (f *fakeTxn) put(key string, value []byte) {
 	f.versions[key] = append(f.versions[key], fakeVersion{f.sequence, value})
 }
 
+// undo discards the writes after a sequence number, because a failed batch has no effect.
+func (f *fakeTxn) undo(sequence int32) {
+	for key, v := range f.versions {
+		for len(v) > 0 && v[len(v)-1].sequence > sequence {
+			v = v[:len(v)-1]
+		}
+		f.versions[key] = v
+	}
+}
+
 func (f *fakeTxn) Send(_ context.Context, b *txn.Batch) ([]kvpb.Response, error) {
 	f.mu.Lock() // scans read ahead
 	defer f.mu.Unlock()
 	f.sent++
 	f.requests += len(b.Requests)
 	out := make([]kvpb.Response, len(b.Requests))
-	visible := f.step
+	visible, start := f.step, f.sequence
 	switch {
 	case b.AllWrites:
 		visible = f.sequence
@@ -138,6 +148,7 @@ func (f *fakeTxn) Send(_ context.Context, b *txn.Batch) ([]kvpb.Response, error)
 			f.put(key, nil)
 		case kvpb.ConditionalPut:
 			if actual := f.get(key, f.sequence); actual != nil {
+				f.undo(start)
 				return nil, &kvpb.Error{Index: int32(i), Detail: &kvpb.ConditionFailedError{Key: r.Key, Actual: actual}}
 			}
 			f.put(key, bytes.Clone(r.Value))
