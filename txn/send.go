@@ -591,6 +591,9 @@ func scanned(q *kvpb.Request, a *kvpb.Response) kvpb.Span {
 // of them is buffered.
 func (t *Txn) applyLocked(b *Batch, p *plan, got []kvpb.Response) ([]kvpb.Response, error) {
 	start := t.sequence
+	if b.Changes {
+		t.savepoint = start // A statement may send a failed batch again, so the buffer must keep the earlier writes.
+	}
 	responses := make([]kvpb.Response, len(b.Requests))
 	left := b.MaxKeys
 	for i := range b.Requests {

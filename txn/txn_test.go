@@ -320,6 +320,22 @@ func TestSharedReadsOfAnEarlierViewAreValidated(t *testing.T) {
 	}
 }
 
+func TestAFailedBatchKeepsEarlierWrites(t *testing.T) {
+	db := onestore.Open(t).DB(t, 1)
+	commit(t, db, put("b", "1"))
+	x := db.Begin(txn.Options{})
+	mustSend(t, x, batch(put("a", "1")))
+	duplicate := kvpb.Request{Kind: kvpb.ConditionalPut, Key: key("b"), Value: []byte("2")}
+	_, err := x.Send(t.Context(), &txn.Batch{Requests: []kvpb.Request{put("a", "2"), duplicate}, Changes: true})
+	if !errors.As(err, new(*kvpb.ConditionFailedError)) {
+		t.Fatalf("the batch returns %v", err)
+	}
+	got, err := x.Send(t.Context(), batch(get("a")))
+	if err != nil || string(got[0].Value) != "1" {
+		t.Errorf("got %v, %v", got, err)
+	}
+}
+
 func TestAProbeWaitsOnlyForChanges(t *testing.T) {
 	db := onestore.Open(t).DB(t, 1)
 	commit(t, db, put("a", "1"), put("b", "1"))
