@@ -175,7 +175,7 @@ func (s *Session) canReplay(ctx context.Context, r *retrier, err error, verified
 	}
 	// The client may rely on its locks outside the database. An aborted transaction has lost them, and a rewind would
 	// release the advisory ones. Other transactions wait for the locks, so the attempts are few.
-	return s.mayVerifyResults() && !s.tx.ranDDL && s.advisory.serial == s.tx.attempt.advisory &&
+	return s.mayVerifyResults() && !s.tx.ranDDL && !s.attemptTookAdvisoryLock() &&
 		r.failures < minRetries && !r.reserved && !errors.As(err, new(*kvpb.TransactionAbortedError))
 }
 

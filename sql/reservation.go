@@ -65,7 +65,7 @@ func (r *retrier) needsReservation(err error, spent time.Duration) bool {
 		return false
 	case spent < minTimeBeforeReserving || len(r.tables) == 0:
 		return false
-	case r.s.advisory.serial != tx.attempt.advisory:
+	case r.s.attemptTookAdvisoryLock():
 		return false // The wait for an advisory lock is not expendable, so it could fail another transaction.
 	case tx.transactionModes != tx.attempt.transaction.modes:
 		return false // SET TRANSACTION must run before the KV transaction begins.

@@ -140,6 +140,9 @@ func (s *Session) deadlockPersists(err error) bool {
 	return txn.IsDeadlock(err) && len(s.advisory.held) > 0
 }
 
+// attemptTookAdvisoryLock reports whether the transaction's current attempt has acquired an advisory lock.
+func (s *Session) attemptTookAdvisoryLock() bool { return s.advisory.serial != s.tx.attempt.advisory }
+
 // restartTransaction begins the transaction again at the present time, as if the client had. If it can, it restarts the
 // KV transaction instead of replacing it, because the locks of the failed attempt help the next one to succeed.
 func (s *Session) restartTransaction(to *transactionMark) {
@@ -147,7 +150,7 @@ func (s *Session) restartTransaction(to *transactionMark) {
 	s.observer.execution.Retries++
 	s.rememberTransaction()
 	// Keeping row locks while the advisory locks are released would invert the order in which the client takes them.
-	if s.tx.ranDDL || s.tx.transactionModes != to.modes || s.advisory.serial != s.tx.attempt.advisory {
+	if s.tx.ranDDL || s.tx.transactionModes != to.modes || s.attemptTookAdvisoryLock() {
 		s.rollbackKV()
 	}
 	s.tx.state, s.tx.transactionModes, s.tx.retried = to.state, to.modes, true
