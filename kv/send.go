@@ -98,10 +98,10 @@ func (r *Router) sendSplit(ctx context.Context, b *kvpb.BatchRequest, pauses *ba
 	if b.Txn == nil && b.Timestamp.IsEmpty() {
 		stamped.Timestamp = r.config.Clock.Now()
 	}
-	b = &stamped
 	if b.InOrder {
-		return r.sendInOrder(ctx, b, pauses)
+		stamped.Wait = kvpb.WaitError
 	}
+	b = &stamped
 	limited := b.MaxKeys > 0 || b.TargetBytes > 0
 	if limited && !r.areLookups(b) {
 		return r.sendBounded(ctx, b, pauses)
@@ -127,42 +127,23 @@ func (r *Router) sendSplit(ctx context.Context, b *kvpb.BatchRequest, pauses *ba
 		send = r.sendLookups
 	}
 	response, err := send(ctx, b, parts, pauses)
+	if err != nil && b.InOrder && isConflict(err) {
+		return nil, ErrOutOfOrder
+	}
 	if err == nil && spentOnLaterGets(b, response) {
 		return r.sendBounded(ctx, b, pauses)
 	}
 	return response, err
 }
 
-// sendInOrder sends a batch of Gets with kvpb.Header.InOrder. Consecutive keys of one range share a request.
-func (r *Router) sendInOrder(ctx context.Context, b *kvpb.BatchRequest, pauses *backoff) (*kvpb.BatchResponse, error) {
-	total := &kvpb.BatchResponse{Txn: b.Txn, Timestamp: b.Timestamp}
-	for gotBytes := int64(0); len(total.Responses) < len(b.Requests); {
-		next := len(total.Responses)
-		if b.GetBytes > 0 && gotBytes >= b.GetBytes {
-			total.Responses = append(total.Responses, kvpb.Response{Resume: &kvpb.Span{Key: b.Requests[next].Key}})
-			continue
-		}
-		known, err := r.find(ctx, b.Requests[next].Key)
-		if err != nil {
-			return nil, err
-		}
-		var run part
-		for i := next; i < len(b.Requests) && known.descriptor.Contains(b.Requests[i].Key); i++ {
-			run.add(b.Requests[i], i)
-		}
-		one := *b
-		one.Txn, one.Requests = total.Txn, run.requests
-		response, err := r.send(ctx, &one, pauses)
-		if err != nil {
-			return nil, run.mapIndex(err)
-		}
-		for i := range response.Responses {
-			gotBytes += int64(len(response.Responses[i].Value))
-		}
-		total.Txn, total.Responses = mergeTxn(total.Txn, response.Txn), append(total.Responses, response.Responses...)
-		total.Now, total.Grants = total.Now.Max(response.Now), append(total.Grants, response.Grants...)
-	}
-	return total, nil
+// ErrOutOfOrder means that a batch with kvpb.Header.InOrder has met a conflict on one of its ranges. It may have locked
+// any of its keys.
+var ErrOutOfOrder = errors.New("the keys could not be locked on all ranges at once")
+
+// isConflict reports whether a locking read that has failed with err could succeed after a wait or a refresh.
+func isConflict(err error) bool {
+	return errors.As(err, new(*kvpb.LockNotAvailableError)) || errors.As(err, new(*kvpb.WriteTooOldError)) ||
+		errors.As(err, new(*kvpb.UncertaintyError))
 }
 
 // minGetBytes is the least share of a batch's GetBytes that a range gets.

@@ -279,7 +279,7 @@ func (t *Txn) exchangeLatest(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.B
 		t.inFlight++
 		t.mu.Unlock()
 		b.Txn, b.Gateway, b.CanForwardReadTimestamp = &c, t.db.config.Node, true
-		response, err := t.db.config.Sender.Send(ctx, b)
+		response, err := t.sendInOrder(ctx, b)
 		t.mu.Lock()
 		t.inFlight--
 		if err == nil {

@@ -44,6 +44,12 @@ const maxLoggedLocks = 4096
 // mark returns the mark of the row locks that are taken now.
 func (l *lockLog) mark() int32 { return 1 + l.marks }
 
+// exclusiveMark returns a mark that no other request has, so that releasing it affects only the caller's locks.
+func (l *lockLog) exclusiveMark() int32 {
+	l.marks += 2
+	return l.mark() - 1
+}
+
 // writeMark returns the mark for intents, which replace the locks that were taken since the last savepoint.
 func (l *lockLog) writeMark() int32 { return 1 + l.saved }
 
@@ -138,18 +144,27 @@ func (t *Txn) LockTentatively(ctx context.Context, lock func() (unwanted [][]byt
 	if err != nil || len(unwanted) == 0 {
 		return err
 	}
-	spans := make([]kvpb.Span, len(unwanted))
-	for i, key := range unwanted {
+	t.mu.Lock()
+	marks := kvpb.SequenceRange{Start: mark, End: t.lockLog.mark()}
+	t.lockLog.marks++ // A delayed request must not release later locks.
+	t.mu.Unlock()
+	t.releaseKeys(ctx, unwanted, marks)
+	return nil
+}
+
+// releaseKeys releases the locks on keys that were taken with the given marks.
+func (t *Txn) releaseKeys(ctx context.Context, keys [][]byte, marks kvpb.SequenceRange) {
+	if len(keys) == 0 {
+		return
+	}
+	spans := make([]kvpb.Span, len(keys))
+	for i, key := range keys {
 		spans[i].Key = key
 	}
 	t.mu.Lock()
-	args := &kvpb.ResolveArgs{
-		Txn: t.txn.TxnMeta, Persisted: t.txn.PersistsLocks, Released: kvpb.SequenceRange{Start: mark, End: mark},
-	}
-	t.lockLog.marks++ // A delayed request must not release later locks.
+	args := &kvpb.ResolveArgs{Txn: t.txn.TxnMeta, Persisted: t.txn.PersistsLocks, Released: marks}
 	t.mu.Unlock()
 	t.sendRelease(ctx, args, spans)
-	return nil
 }
 
 // sendRelease sends a resolution with Released for the spans.

@@ -3,7 +3,9 @@ package txn_test
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/keys"
@@ -54,4 +56,32 @@ func TestALateReleaseSparesANewLock(t *testing.T) {
 	for _, s := range sessions {
 		s.Close(ctx)
 	}
+}
+
+// firstReleaseLost fails the first batch that releases locks.
+type firstReleaseLost struct {
+	kv.Sender
+	lost atomic.Bool
+}
+
+func (s *firstReleaseLost) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
+	if b.Requests[0].Kind == kvpb.ResolveIntent && !s.lost.Swap(true) {
+		return nil, &kvpb.Error{Detail: &kvpb.UnavailableError{}, Index: -1}
+	}
+	return s.Sender.Send(ctx, b)
+}
+
+func TestAFailedUnlockIsRepeated(t *testing.T) {
+	ctx, store := t.Context(), onestore.Open(t)
+	db := txn.NewDB(txn.Config{Sender: &firstReleaseLost{Sender: store.Router}, Clock: store.Clock, Node: 1})
+	defer db.Close()
+	holder, waiter := db.NewSessionLocks(nil), db.NewSessionLocks(nil)
+	defer holder.Close(ctx)
+	defer waiter.Close(ctx)
+	// The second lock keeps the holder's transaction from ending, which would release the first too.
+	released, kept := keys.Advisory(1, 1, 7), keys.Advisory(1, 1, 8)
+	must(t, holder.Acquire(ctx, released, txn.SessionLockOptions{}))
+	must(t, holder.Acquire(ctx, kept, txn.SessionLockOptions{}))
+	holder.Release(ctx, released, false)
+	must(t, waiter.Acquire(ctx, released, txn.SessionLockOptions{Timeout: time.Minute}))
 }

@@ -78,7 +78,7 @@ func (t *Txn) sendWithRefresh(
 		t.sent = true
 		t.inFlight++
 		t.mu.Unlock()
-		response, err := t.db.config.Sender.Send(ctx, b)
+		response, err := t.sendInOrder(ctx, b)
 		t.mu.Lock()
 		t.inFlight--
 		if err == nil {

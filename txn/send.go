@@ -50,7 +50,7 @@ type Batch struct {
 	Coarse bool
 	// VisibleOnly restricts locking reads to the keys that are visible in the snapshot. It and the following
 	// options are passed on in kvpb.Header, which describes them.
-	VisibleOnly, IgnoreUpdates, Follows, Probe, InOrder, Unchanged bool
+	VisibleOnly, IgnoreUpdates, Follows, Probe, Unchanged bool
 	// Changes is passed on in kvpb.Header. AwaitsChanges makes a batch of non-locking Gets wait for the transactions
 	// that have locked the keys with Changes, and see their outcome or fail as a locking read would.
 	Changes, AwaitsChanges bool
@@ -214,8 +214,7 @@ func classify(requests []kvpb.Request) requestKinds {
 func (b *Batch) header() kvpb.Header {
 	return kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout, MaxKeys: b.MaxKeys, TargetBytes: b.TargetBytes,
 		GetBytes: b.GetBytes, VisibleOnly: b.VisibleOnly, IgnoreUpdates: b.IgnoreUpdates, Probe: b.Probe,
-		Changes: b.Changes, AwaitsChanges: b.AwaitsChanges, Follows: b.Follows, InOrder: b.InOrder,
-		Unchanged: b.Unchanged}
+		Changes: b.Changes, AwaitsChanges: b.AwaitsChanges, Follows: b.Follows, Unchanged: b.Unchanged}
 }
 
 // plan lists the requests of a batch that must be sent to the ranges.

@@ -95,7 +95,7 @@ func (t *Txn) exchangeAt(
 		c.ReadTimestamp, c.UncertaintyLimit, c.ObservedTimestamps = s.timestamp, s.uncertaintyLimit, s.observed
 		t.mu.Unlock()
 		b.Txn, b.Gateway = &c, t.db.config.Node
-		response, err := t.db.config.Sender.Send(ctx, b)
+		response, err := t.sendInOrder(ctx, b)
 		if err == nil {
 			if t.recordAt(s, &c, b, response) {
 				return response, c.ReadTimestamp, nil

@@ -371,6 +371,9 @@ func (t *lockTable) scan(g *Guard) decision {
 				t.reserve(g, g.request.Locks[:i])
 				g.blockedIfAbsent = access.IfAbsent
 				t.enqueue(l, g, access.Strength)
+				if g.reserves(access) {
+					t.leaveLaterQueues(g, l)
+				}
 				if len(g.txnMeta().Key) == 0 {
 					// The request has no transaction record at which others could push it, so a deadlock through its
 					// positions in other queues would never be detected.
@@ -413,10 +416,30 @@ func (t *lockTable) enqueue(l *lock, g *Guard, strength kvpb.LockStrength) {
 // order.
 func (t *lockTable) reserve(g *Guard, earlier []LockAccess) {
 	for _, a := range earlier {
-		if g.request.Reserves && a.Strength != kvpb.LockNone && len(a.Span.EndKey) == 0 && isRow(a.Span.Key) {
+		if g.reserves(a) {
 			t.getOrCreate(a.Span.Key).position(g, a.Strength)
 		}
 	}
+}
+
+// reserves reports whether Request.Reserves applies to one of the request's accesses.
+func (g *Guard) reserves(a LockAccess) bool {
+	return g.request.Reserves && a.Strength != kvpb.LockNone && len(a.Span.EndKey) == 0 && isRow(a.Span.Key)
+}
+
+// leaveLaterQueues gives up the positions that a request has taken after the one at l. An earlier request has locked
+// that row in spite of the reservation, and its transaction may go on to the following rows.
+func (t *lockTable) leaveLaterQueues(g *Guard, l *lock) {
+	kept := slices.Index(g.queued, l) + 1
+	for _, later := range g.queued[kept:] {
+		t.leaveQueue(g, later)
+	}
+	g.queued = slices.Delete(g.queued, kept, len(g.queued))
+}
+
+func (t *lockTable) leaveQueue(g *Guard, l *lock) {
+	l.queue = slices.DeleteFunc(l.queue, func(w *waiter) bool { return w.guard == g })
+	t.notify(l)
 }
 
 // position returns the request's entry in the queue, and adds one if it has none.
@@ -497,8 +520,7 @@ func (t *lockTable) leave(g *Guard) {
 func (t *lockTable) leaveQueues(g *Guard, except *lock) {
 	g.queued = slices.DeleteFunc(g.queued, func(l *lock) bool {
 		if l != except {
-			l.queue = slices.DeleteFunc(l.queue, func(w *waiter) bool { return w.guard == g })
-			t.notify(l)
+			t.leaveQueue(g, l)
 		}
 		return l != except
 	})

@@ -284,8 +284,8 @@ type Header struct {
 	// A Get with RefreshFrom continues where a Revision has ended: it locks the row that came to Key at that timestamp
 	// and with the sequence number Delta, and returns only a Revision.
 	Follows bool
-	// InOrder makes the router visit the keys of a batch of Gets in their order, instead of all ranges at once.
-	// Transactions that lock rows in the same order then cannot deadlock.
+	// InOrder marks a batch of locking Gets that must not wait for one key while it holds a later one. A single range
+	// guarantees that. If the batch spans several, it does not wait, and fails with kv.ErrOutOfOrder instead.
 	InOrder bool
 	// Unchanged makes locking Gets take back Changes for keys that the transaction has locked already.
 	Unchanged bool

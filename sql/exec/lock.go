@@ -27,8 +27,6 @@ type rowLocker struct {
 	index   *rowenc.Layout
 	// versions decodes whole rows. It is nil until decode needs it.
 	versions *rowenc.Decoder
-	// ordered makes the locker keep the order of the keys even if they are not sorted.
-	ordered bool
 }
 
 func newRowLocker(rt *runtime, t *catalog.Table, l plan.Locking) *rowLocker {
@@ -51,8 +49,6 @@ func (k *rowLocker) get(ctx context.Context, keys [][]byte, visit func(i int, r 
 		k.batch.Requests = append(k.batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: k.lock.Strength, Key: key})
 	}
 	k.batch.Wait, k.batch.LockTimeout = k.lock.Wait, k.rt.env.LockTimeout
-	k.batch.InOrder = k.lock.Strength != kvpb.LockNone && k.lock.Wait == kvpb.WaitBlock &&
-		(k.ordered || slices.IsSortedFunc(keys, bytes.Compare))
 	err := k.rt.getEach(ctx, &k.batch, func(i int, r *kvpb.Response) error {
 		if r.Value == nil {
 			return nil
@@ -234,9 +230,7 @@ func (b *builder) plainLock(n *plan.LockRows) (*lockRows, schema, error) {
 		if err != nil {
 			return nil, nil, err
 		}
-		locker := newRowLocker(b.rt, t.Table, t.Lock)
-		locker.ordered = n.Ordered
-		l.tables = append(l.tables, lockedTable{locker, positions})
+		l.tables = append(l.tables, lockedTable{newRowLocker(b.rt, t.Table, t.Lock), positions})
 	}
 	return l, s, nil
 }
@@ -340,9 +334,7 @@ func (t *lockedTable) lockerFor(ctx context.Context, rowKeys [][]byte) (*rowLock
 	if err != nil {
 		return nil, 0, err
 	}
-	locker := newRowLocker(t.locker.rt, member, t.locker.lock)
-	locker.ordered = t.locker.ordered
-	return locker, n, nil
+	return newRowLocker(t.locker.rt, member, t.locker.lock), n, nil
 }
 
 // leaveUnchanged notes that the statement has locked a row in order to change it, and has then decided not to. The

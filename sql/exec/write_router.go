@@ -341,8 +341,10 @@ func (r *router) compile(ctx context.Context, id memberID) (*writeMember, error)
 	return m, err
 }
 
-// finish makes the members send their pending writes.
+// finish makes the members send their pending writes. They do so in a fixed order, so that two statements whose keys
+// are in the same order do not deadlock.
 func (r *router) finish(ctx context.Context) error {
+	slices.SortStableFunc(r.opened, func(a, b *writeMember) int { return cmp.Compare(a.id.table, b.id.table) })
 	for _, m := range r.opened {
 		m.feed.ended = true
 		b, err := m.Next(ctx)

@@ -453,7 +453,11 @@ func (u *upsert) insertOrResolveConflict(ctx context.Context, b *vector.Batch, i
 			}
 		case u.update != nil:
 			u.notInserted(u.reader.read(b.Columns, i))
-			return u.updateConflicting(ctx, owner, proposed.Selection)
+			updated, err := u.updateConflicting(ctx, owner, proposed.Selection)
+			if err == nil && !updated && !bytes.Equal(key, owner) {
+				err = u.rt.leaveUnchanged(ctx, key)
+			}
+			return updated, err
 		default:
 			return false, u.skipped(ctx, u.arbiters[k].Index, u.reader.read(b.Columns, i))
 		}

@@ -67,11 +67,21 @@ func (u *upsert) lockConflicting(ctx context.Context) error {
 	}
 }
 
-// lockEntriesFirst is the first attempt of lockConflicting. If it would have to wait for a row, it gives up and returns
-// the keys that it may have locked.
+// lockEntriesFirst is the first attempt of lockConflicting. If it would have to wait while it holds an entry, it gives
+// up and returns the keys that it may have locked.
 func (u *upsert) lockEntriesFirst(ctx context.Context) (unwanted [][]byte, _ error) {
-	if err := u.read(ctx, u.keys, u.strength); err != nil {
-		return nil, err
+	u.prepareRead(u.keys, u.strength)
+	if len(u.keys) > 1 {
+		u.batch.Wait = kvpb.WaitError
+	}
+	err := u.sendRead(ctx)
+	if u.wasRefused(err) {
+		u.prepareRead(u.keys, kvpb.LockNone)
+		u.batch.AwaitsChanges, u.batch.Untracked = false, true // lockRowsFirst reads the entries again.
+		return u.withArbiterKeys(nil), lockError(u.sendRead(ctx), u.table)
+	}
+	if err != nil {
+		return nil, lockError(err, u.table)
 	}
 	_, unread, err := u.owners()
 	if err != nil {
@@ -79,14 +89,24 @@ func (u *upsert) lockEntriesFirst(ctx context.Context) (unwanted [][]byte, _ err
 	}
 	u.prepareRead(unread, u.strength)
 	u.batch.Wait = kvpb.WaitError
-	if err := u.sendRead(ctx); !errors.As(err, new(*kvpb.LockNotAvailableError)) {
+	if err := u.sendRead(ctx); !u.wasRefused(err) {
 		return nil, err
 	}
-	return slices.DeleteFunc(append(unread, u.keys...), func(key []byte) bool { return key == nil }), nil
+	return u.withArbiterKeys(unread), nil
+}
+
+// wasRefused reports whether u.batch has failed with err because it was not allowed to wait.
+func (u *upsert) wasRefused(err error) bool {
+	return err != nil && u.batch.Wait == kvpb.WaitError && errors.As(err, new(*kvpb.LockNotAvailableError))
+}
+
+// withArbiterKeys appends the keys that the proposed rows have in the arbiters.
+func (u *upsert) withArbiterKeys(keys [][]byte) [][]byte {
+	return slices.DeleteFunc(append(keys, u.keys...), func(key []byte) bool { return key == nil })
 }
 
 // lockRowsFirst locks the rows and free keys that the cached entries indicate, and then reads the entries again. If
-// they have changed meanwhile, it returns the keys that it has locked.
+// one has changed meanwhile, it returns the keys that it has locked from there on.
 func (u *upsert) lockRowsFirst(ctx context.Context) (unwanted [][]byte, _ error) {
 	locked, err := u.keysToLock()
 	if err != nil {
@@ -94,10 +114,8 @@ func (u *upsert) lockRowsFirst(ctx context.Context) (unwanted [][]byte, _ error)
 	}
 	clear(u.entries)
 	u.cached.release()
-	u.prepareRead(locked, u.strength)
-	u.batch.InOrder = true
-	if err := u.sendRead(ctx); err != nil {
-		return nil, lockError(err, u.table)
+	if err := u.read(ctx, locked, u.strength); err != nil {
+		return nil, err
 	}
 	u.prepareRead(u.keys, kvpb.LockNone)
 	u.batch.AwaitsChanges = false // Another upsert may hold an entry until it finds the row locked.
@@ -105,10 +123,15 @@ func (u *upsert) lockRowsFirst(ctx context.Context) (unwanted [][]byte, _ error)
 		return nil, lockError(err, u.table)
 	}
 	needed, err := u.keysToLock()
-	if err != nil || slices.EqualFunc(locked, needed, bytes.Equal) {
+	if err != nil {
 		return nil, err
 	}
-	return locked, nil
+	for i := range locked {
+		if !bytes.Equal(locked[i], needed[i]) {
+			return locked[i:], nil
+		}
+	}
+	return nil, nil
 }
 
 // keysToLock returns, for each arbiter key, the primary key of the row that has it, or the key itself if it is free.
@@ -147,7 +170,6 @@ func (u *upsert) prepareRead(keys [][]byte, lock kvpb.LockStrength) {
 			u.batch.Requests = append(u.batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: lock, Key: key})
 		}
 	}
-	u.batch.InOrder = lock != kvpb.LockNone && len(u.arbiters) == 1 && slices.IsSortedFunc(keys, bytes.Compare)
 }
 
 // sendRead sends u.batch and adds the answers to entries.

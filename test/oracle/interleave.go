@@ -246,3 +246,17 @@ func (e Event) String() string {
 		return fmt.Sprintf("%s: %s\n%s", e.Session, e.Statement, e.Reply)
 	}
 }
+
+// SetUp runs statements on Control. PostgreSQL has no ranges, so it may reject one with SPLIT AT.
+func (s *Sessions) SetUp(ctx context.Context, statements []string) error {
+	for _, statement := range statements {
+		_, err := s.Control.Exec(ctx, statement).ReadAll()
+		if e, ok := errors.AsType[*pgconn.PgError](err); ok && e.Message == `syntax error at or near "SPLIT"` {
+			continue
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", statement, err)
+		}
+	}
+	return nil
+}

@@ -162,10 +162,8 @@ func (x *interleavedTest) run(t *testing.T, server string, setup []string, level
 		t.Fatal(err)
 	}
 	defer sessions.Close(ctx)
-	for _, statement := range setup {
-		if err := oracle.Ask(ctx, sessions.Control, statement).Err; err != nil {
-			t.Fatalf("setup: %s: %v", statement, err)
-		}
+	if err := sessions.SetUp(ctx, setup); err != nil {
+		t.Fatal(err)
 	}
 	var out strings.Builder
 	for _, step := range x.steps {

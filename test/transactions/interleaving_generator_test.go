@@ -101,6 +101,9 @@ func randomSchema(g *generator) []string {
 				g.pick("BEFORE", "AFTER"), g.pick("UPDATE", "UPDATE OR DELETE", "INSERT OR UPDATE OR DELETE"),
 				g.pick("parent", "child", "part")))
 	}
+	if g.IntN(2) == 0 {
+		schema = append(schema, "ALTER TABLE parent SPLIT AT VALUES (2), (4)", "ALTER TABLE child SPLIT AT VALUES (3)")
+	}
 	return schema
 }
 

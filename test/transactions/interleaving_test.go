@@ -134,10 +134,8 @@ func (r *interleavings) open(ctx context.Context, server int, x *interleaving, o
 	if !slices.Equal(r.schemas[server], x.schema) {
 		setup, r.schemas[server] = append(setup, x.schema...), x.schema
 	}
-	for _, sql := range append(setup, strings.Join(initialRows, ";")) {
-		if err := oracle.Ask(ctx, sessions.Control, sql).Err; err != nil {
-			r.t.Fatalf("%s: %v", sql, err)
-		}
+	if err := sessions.SetUp(ctx, append(setup, strings.Join(initialRows, ";"))); err != nil {
+		r.t.Fatal(err)
 	}
 	return sessions
 }

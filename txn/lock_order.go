@@ -1,0 +1,103 @@
+package txn
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/cairndb/cairn/kv"
+	"github.com/cairndb/cairn/kv/kvpb"
+)
+
+// Applications avoid deadlocks by locking rows in a fixed order, so a batch never waits for one key while it holds a
+// later one. It first tries to lock its keys on all ranges at once, without waiting. After a conflict it releases them,
+// and locks one half after the other in the same way. Only a part that lies within one range waits. A batch without
+// conflicts thus takes one round trip, and each conflict adds a number that is logarithmic in the size of the batch.
+
+// sendInOrder sends a batch. If that consists of Gets that wait for locks, it acquires them in their order.
+func (t *Txn) sendInOrder(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
+	if !waitsForSeveralKeys(b) {
+		return t.db.config.Sender.Send(ctx, b)
+	}
+	attempt := *b
+	t.mu.Lock()
+	attempt.InOrder, attempt.LockMark = true, t.lockLog.exclusiveMark()
+	t.mu.Unlock()
+	marks := kvpb.SequenceRange{Start: attempt.LockMark, End: attempt.LockMark}
+	response, err := t.db.config.Sender.Send(ctx, &attempt)
+	if errors.Is(err, kv.ErrOutOfOrder) {
+		all := make([][]byte, len(b.Requests))
+		for i := range b.Requests {
+			all[i] = b.Requests[i].Key
+		}
+		t.releaseKeys(ctx, all, marks)
+		return t.sendHalves(ctx, b)
+	}
+	if err == nil {
+		t.releaseKeys(ctx, lockedEarly(b.Requests, response.Responses), marks)
+	}
+	return response, err
+}
+
+func waitsForSeveralKeys(b *kvpb.BatchRequest) bool {
+	if len(b.Requests) < 2 || b.Wait != kvpb.WaitBlock || b.Probe || b.MaxKeys > 0 || b.TargetBytes > 0 {
+		return false // The router sends a batch with one of these limits request by request.
+	}
+	for i := range b.Requests {
+		if b.Requests[i].Kind != kvpb.Get || b.Requests[i].Lock == kvpb.LockNone {
+			return false
+		}
+	}
+	return true
+}
+
+// lockedEarly returns the keys that have been locked although kvpb.Header.GetBytes has postponed an earlier Get.
+func lockedEarly(requests []kvpb.Request, responses []kvpb.Response) (early [][]byte) {
+	answered := slices.IndexFunc(responses, isPostponed)
+	if answered < 0 {
+		return nil
+	}
+	needed := make(map[string]bool, answered) // A batch can have a key twice.
+	for i := range requests {
+		switch key := requests[i].Key; {
+		case i < answered:
+			needed[string(key)] = true
+		case !isPostponed(responses[i]) && !needed[string(key)]:
+			early = append(early, key)
+		}
+	}
+	return early
+}
+
+func isPostponed(r kvpb.Response) bool { return r.Resume != nil }
+
+// sendHalves sends the two halves of a batch one after the other, with the same read timestamp.
+func (t *Txn) sendHalves(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
+	total := &kvpb.BatchResponse{Txn: b.Txn}
+	bytesLeft := b.GetBytes
+	for requests := range slices.Chunk(b.Requests, (len(b.Requests)+1)/2) {
+		if b.GetBytes > 0 && (bytesLeft <= 0 || slices.ContainsFunc(total.Responses, isPostponed)) {
+			for i := range requests {
+				total.Responses = append(total.Responses, kvpb.Response{Resume: &kvpb.Span{Key: requests[i].Key}})
+			}
+			break
+		}
+		half := *b
+		half.Txn, half.Requests, half.GetBytes = total.Txn, requests, max(bytesLeft, 0)
+		half.CanForwardReadTimestamp = false
+		response, err := t.sendInOrder(ctx, &half)
+		if e, ok := err.(*kvpb.Error); ok && e.Index >= 0 {
+			err = withIndex(err, len(total.Responses)+int(e.Index))
+		}
+		if err != nil {
+			return nil, err
+		}
+		for i := range response.Responses {
+			bytesLeft -= int64(len(response.Responses[i].Value))
+		}
+		total.Txn, total.Responses = cmp.Or(response.Txn, total.Txn), append(total.Responses, response.Responses...)
+		total.Now, total.Grants = total.Now.Max(response.Now), append(total.Grants, response.Grants...)
+	}
+	return total, nil
+}
