@@ -148,8 +148,9 @@ func (m TableMode) locks(id ID, part int) []txn.NameLock {
 // modeSet is a set of lock modes.
 type modeSet uint16
 
-func (s modeSet) has(m TableMode) bool     { return s&(1<<m) != 0 }
-func (s modeSet) with(m TableMode) modeSet { return s | 1<<m }
+func (s modeSet) has(m TableMode) bool        { return s&(1<<m) != 0 }
+func (s modeSet) with(m TableMode) modeSet    { return s | 1<<m }
+func (s modeSet) without(m TableMode) modeSet { return s &^ (1 << m) }
 
 // weak returns the strongest weak mode in the set, or 0.
 func (s modeSet) weak() TableMode {
@@ -236,7 +237,7 @@ func (x *Transaction) MarkLocks() LockMark {
 		mark.modes = make(map[ID]modeSet, len(x.holds))
 	}
 	for _, h := range x.holds {
-		mark.modes[h.id] = h.modes
+		mark.modes[h.id] = h.modes.without(h.reserved)
 	}
 	return mark
 }
@@ -246,6 +247,9 @@ func (x *Transaction) MarkLocks() LockMark {
 func (x *Transaction) ReleaseLocks(ctx context.Context, mark LockMark) error {
 	for _, h := range x.copyHolds() {
 		kept := mark.modes[h.id]
+		if h.reserved != 0 {
+			kept = kept.with(h.reserved) // A reservation ends by itself.
+		}
 		if _, fenced := x.fenced[h.id]; fenced && !slices.Contains(mark.fenced, h.id) {
 			if lifted, err := x.liftFence(ctx, h.id); err != nil {
 				return err

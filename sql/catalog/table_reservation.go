@@ -91,7 +91,7 @@ func (x *Transaction) lapseNow(id ID) {
 func (x *Transaction) releaseOnlyStrongLock(u TableUse) {
 	x.mu.Lock()
 	h := x.hold(u.ID)
-	h.modes, h.reserved = h.modes&^modeSet(0).with(u.Mode), 0
+	h.modes, h.reserved = h.modes.without(u.Mode), 0
 	x.mu.Unlock()
 	var kept []txn.NameLock
 	for part := byte(usersPart); part < writersPart+writerParts; part++ {
