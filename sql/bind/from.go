@@ -350,7 +350,7 @@ func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 		return nil, err
 	}
 	if v.SecurityBarrier() {
-		q.node = plan.NewBarrier(q.node)
+		q.node = &plan.Limit{Input: q.node, Barrier: true, InFrom: true}
 	}
 	for i := range q.columns {
 		if i < len(v.Columns) {

@@ -117,19 +117,53 @@ func (q *selectBinder) lockRelation(node *plan.LockRows, r *relation, l parser.L
 	case r.scan == nil && !r.query:
 		return nil
 	}
-	if r.nullable {
+	tables := r.locked
+	if !r.query {
+		lock := plan.Locking{Strength: lockStrengths[l.Strength], Wait: lockWaits[l.Wait]}
+		tables = []plan.LockedTable{lockedTable(r.table, r.scan.Columns, lock)}
+	}
+	if r.nullable && (len(tables) == 0 || !reduceOuterJoins(node.Input, tables[0].Keys[0], nil)) {
 		return pgerror.Newf(pgerror.FeatureNotSupported, "%s cannot be applied to the nullable side of an outer join",
 			lockName(l.Strength))
 	}
-	if r.query {
-		for _, t := range r.locked {
-			addLockedTable(node, t)
-		}
-		return nil
+	for _, t := range tables {
+		addLockedTable(node, t)
 	}
-	lock := plan.Locking{Strength: lockStrengths[l.Strength], Wait: lockWaits[l.Wait]}
-	addLockedTable(node, lockedTable(r.table, r.scan.Columns, lock))
 	return nil
+}
+
+// reduceOuterJoins changes the joins in n so that none of them sets the column key to NULL. That is possible if
+// conditions reject all such rows, and it reports whether they do. above are the conditions on the rows of n.
+func reduceOuterJoins(n plan.Node, key plan.ColumnID, above []plan.Scalar) bool {
+	switch x := n.(type) {
+	case *plan.Scan:
+		return true
+	case *plan.Filter:
+		return reduceOuterJoins(x.Input, key, slices.Concat(above, x.Conditions))
+	case *plan.Project:
+		return reduceOuterJoins(x.Input, key, above)
+	case *plan.Join:
+		side, preserving, extending := x.Left, plan.Left, plan.Right
+		if !slices.Contains(side.Output(), key) {
+			side, preserving, extending = x.Right, plan.Right, plan.Left
+		}
+		isRequired := func(n plan.Node) bool {
+			columns := plan.ColumnSetOf(n.Output()...)
+			return slices.ContainsFunc(above, func(c plan.Scalar) bool { return plan.RejectsNulls(c, columns) })
+		}
+		if x.Kind == plan.Full && isRequired(side) {
+			x.Kind = preserving
+		}
+		if x.Kind == plan.Left && isRequired(x.Right) || x.Kind == plan.Right && isRequired(x.Left) {
+			x.Kind = plan.Inner
+		}
+		if x.Kind == plan.Inner {
+			above = slices.Concat(above, x.On)
+		}
+		return x.Kind != extending && x.Kind != plan.Full && reduceOuterJoins(side, key, above)
+	}
+	inputs := n.Inputs()
+	return len(inputs) == 1 && reduceOuterJoins(inputs[0], key, nil)
 }
 
 // addLockedTable adds a table to the LockRows node n. If several locking clauses name the same table, it gets the

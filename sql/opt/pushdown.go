@@ -189,7 +189,7 @@ func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
 		return o.pushInner(x, conditions)
 	case plan.Left:
 		// A condition that rejects NULL-extended rows makes this an inner join.
-		if slices.ContainsFunc(conditions, func(c plan.Scalar) bool { return rejectsNulls(c, right) }) &&
+		if slices.ContainsFunc(conditions, func(c plan.Scalar) bool { return plan.RejectsNulls(c, right) }) &&
 			o.Apply(plan.SimplifyOuterJoin) {
 			return o.push(
 				&plan.Join{
@@ -373,7 +373,7 @@ func (o *optimizer) flattenInner(x *plan.Join, conditions []plan.Scalar) ([]plan
 			continue
 		}
 		right := plan.ColumnSetOf(j.Right.Output()...)
-		if slices.ContainsFunc(all, func(c plan.Scalar) bool { return rejectsNulls(c, right) }) &&
+		if slices.ContainsFunc(all, func(c plan.Scalar) bool { return plan.RejectsNulls(c, right) }) &&
 			o.Apply(plan.SimplifyOuterJoin) {
 			inputs = slices.Delete(inputs, i, i+1)
 			flatten(&plan.Join{Kind: plan.Inner, Method: plan.NestedLoop, Left: j.Left, Right: j.Right, On: j.On})
@@ -455,40 +455,4 @@ func connectedGroup(g *plan.JoinGroup) *plan.JoinGroup {
 		out.Links = append(out.Links, [2]int{min(a, b), max(a, b)})
 	}
 	return out
-}
-
-// rejectsNulls reports whether a condition cannot be true if all of columns are NULL.
-func rejectsNulls(c plan.Scalar, columns plan.ColumnSet) bool {
-	switch x := c.(type) {
-	case *plan.Call:
-		return plan.IsStrict(x) &&
-			slices.ContainsFunc(x.Arguments, func(a plan.Scalar) bool { return nullWith(a, columns) })
-	case *plan.And:
-		return slices.ContainsFunc(x.Arguments, func(a plan.Scalar) bool { return rejectsNulls(a, columns) })
-	case *plan.Or:
-		return !slices.ContainsFunc(x.Arguments, func(a plan.Scalar) bool { return !rejectsNulls(a, columns) })
-	case *plan.IsNull:
-		return x.Negated && nullWith(x.Argument, columns)
-	case *plan.InList:
-		return nullWith(x.Left, columns)
-	case *plan.AnyAll:
-		return !x.All && nullWith(x.Left, columns)
-	case *plan.Variable:
-		return columns.Has(x.ID)
-	}
-	return false
-}
-
-// nullWith reports whether s is NULL if all of columns are NULL.
-func nullWith(s plan.Scalar, columns plan.ColumnSet) bool {
-	switch x := s.(type) {
-	case *plan.Variable:
-		return columns.Has(x.ID)
-	case *plan.Cast:
-		return nullWith(x.Input, columns)
-	case *plan.Call:
-		return plan.IsStrict(x) &&
-			slices.ContainsFunc(x.Arguments, func(a plan.Scalar) bool { return nullWith(a, columns) })
-	}
-	return false
 }

@@ -19,8 +19,10 @@ type recheckBuilder struct {
 	keys, changing plan.ColumnSet
 	// tid is the column ctid of the locked table, if there is only one, or 0.
 	tid plan.ColumnID
-	// secured is set below a security barrier, whose conditions are evaluated again in full.
+	// secured is set below the barrier of a policy or of a target view, whose conditions are evaluated again in full.
 	secured bool
+	// computed is set within a lateral subquery that reads no relation. All its expressions are evaluated again.
+	computed bool
 }
 
 // withRecheck returns x with its Recheck, if it needs one.
@@ -73,7 +75,7 @@ func (r *recheckBuilder) add(n plan.Node, nulls []plan.ColumnID) (locked bool) {
 		}
 		r.Steps = append(r.Steps, step)
 	case *plan.Sort, *plan.Limit:
-		if limit, ok := n.(*plan.Limit); ok && limit.Barrier && !r.secured {
+		if limit, ok := n.(*plan.Limit); ok && limit.Barrier && !limit.InFrom && !r.secured {
 			r.secured = true
 			defer func() { r.secured = false }()
 		}
@@ -114,15 +116,31 @@ func (r *recheckBuilder) addJoin(x *plan.Join, nulls []plan.ColumnID) (locked bo
 		// The lateral side is evaluated again. A column tells whether it had a row, and whether that still qualifies.
 		matched := plan.Item{ID: r.o.NewColumn("matched", types.Boolean), Value: plan.BoolConstant(true)}
 		nulls = append(slices.Clip(nulls), matched.ID)
+		outer := r.computed
+		if r.computed = readsNoRelation(other); r.computed {
+			r.Steps = append(r.Steps, plan.RecheckStep{Items: []plan.Item{matched}}) // It may have a row only now.
+		}
 		r.add(other, nulls)
+		r.computed = outer
 		x.Right = &plan.Project{Input: other, Keep: other.Output(), Items: []plan.Item{matched}}
 		r.changing.Add(matched.ID)
-		on = append(slices.Clone(on), r.o.Variable(matched.ID))
+		on = []plan.Scalar{&plan.And{Arguments: append([]plan.Scalar{r.o.Variable(matched.ID)}, on...)}}
 	}
 	if r.addConditions(on, locked, nulls) {
 		r.changing.AddAll(nulls)
 	}
 	return locked
+}
+
+// readsNoRelation reports whether n is a SELECT without FROM.
+func readsNoRelation(n plan.Node) bool {
+	switch x := n.(type) {
+	case *plan.Project, *plan.Filter:
+		return readsNoRelation(n.Inputs()[0])
+	case *plan.Values:
+		return len(x.Rows) == 1
+	}
+	return false
 }
 
 // addUnion adds the steps for a lateral UNION ALL, which evaluate the branch that has contributed the row. For that it
@@ -163,7 +181,7 @@ func (r *recheckBuilder) addUnion(x *plan.SetOperation, nulls []plan.ColumnID) {
 
 // mustRepeat reports whether a recheck evaluates an expression. locked says that its node is above a locked table.
 func (r *recheckBuilder) mustRepeat(s plan.Scalar, locked bool) bool {
-	return plan.ColumnsOf(s).Intersects(r.changing) || locked && plan.IsVolatile(s)
+	return r.computed || plan.ColumnsOf(s).Intersects(r.changing) || locked && plan.IsVolatile(s)
 }
 
 // addConditions adds a step for those of the conditions that must be tested again, and reports whether there are any.
@@ -171,7 +189,7 @@ func (r *recheckBuilder) addConditions(conditions []plan.Scalar, locked bool, nu
 	step := plan.RecheckStep{Nulls: nulls}
 	for _, c := range conditions {
 		if r.mustRepeat(c, locked) {
-			step.Conditions = append(step.Conditions, r.withFixedMatch(c)...)
+			step.Conditions = append(step.Conditions, r.withFixedMatch(r.withoutOldVersion(c))...)
 		}
 	}
 	step.Conditions = cheapestFirst(step.Conditions)
@@ -183,9 +201,6 @@ func (r *recheckBuilder) addConditions(conditions []plan.Scalar, locked bool, nu
 // the subquery's row fixed like that of any other relation. The row that matched the old values must therefore match
 // the new ones, and NOT EXISTS, which matched none, stays true.
 func (r *recheckBuilder) withFixedMatch(c plan.Scalar) []plan.Scalar {
-	if r.namesVersion(c) {
-		return []plan.Scalar{plan.BoolConstant(false)}
-	}
 	if r.secured {
 		return []plan.Scalar{c}
 	}
@@ -199,7 +214,7 @@ func (r *recheckBuilder) withFixedMatch(c plan.Scalar) []plan.Scalar {
 	if f := r.correlation(sub); f != nil {
 		both := &plan.Filter{Input: f.Input, Conditions: slices.Clone(f.Conditions)}
 		for _, condition := range f.Conditions {
-			if plan.ColumnsOf(condition).Intersects(r.changing) {
+			if plan.ColumnsOf(condition).Intersects(r.changing) && !plan.HasSubquery(condition) {
 				both.Conditions = append(both.Conditions, r.previous(condition))
 			}
 		}
@@ -221,6 +236,22 @@ func (r *recheckBuilder) withFixedMatch(c plan.Scalar) []plan.Scalar {
 		unchanged = append(unchanged, equal)
 	}
 	return unchanged
+}
+
+// withoutOldVersion replaces by false each part of a condition for which namesVersion holds.
+func (r *recheckBuilder) withoutOldVersion(c plan.Scalar) plan.Scalar {
+	if r.tid == 0 {
+		return c
+	}
+	return plan.MapScalar(c, func(s plan.Scalar) plan.Scalar {
+		if r.namesVersion(s) {
+			return plan.BoolConstant(false)
+		}
+		if used := plan.ColumnsOf(s); !used.Has(r.tid) {
+			return s // An uncorrelated subquery must keep its identity, so that it runs only once.
+		}
+		return nil
+	})
 }
 
 // namesVersion reports whether a condition selects the locked row by its ctid. In PostgreSQL that identifies one
@@ -257,17 +288,30 @@ func (r *recheckBuilder) correlation(sub *plan.Subquery) *plan.Filter {
 		return nil
 	}
 	query := sub.Query
-	if p, ok := query.(*plan.Project); ok {
-		query = p.Input
+	for keepsExistence(query) {
+		query = query.Inputs()[0]
 	}
 	f, ok := query.(*plan.Filter)
-	if !ok || !isPlainJoinInput(f) || plan.NodeIsVolatile(f) || slices.ContainsFunc(f.Conditions, plan.HasSubquery) {
+	if !ok || !isPlainJoinInput(f) || plan.NodeIsVolatile(f) {
 		return nil
 	}
 	if free := plan.FreeColumns(f.Input); free.Intersects(r.changing) {
 		return nil
 	}
 	return f
+}
+
+// keepsExistence reports whether n is a node that PostgreSQL removes from an EXISTS, because it yields a row exactly if
+// its input does.
+func keepsExistence(n plan.Node) bool {
+	switch x := n.(type) {
+	case *plan.Project, *plan.Sort, *plan.DistinctRows:
+		return true
+	case *plan.Limit:
+		count, ok := x.Count.(*plan.Constant)
+		return ok && x.Offset == nil && (count.Value.Null || count.Value.I > 0)
+	}
+	return false
 }
 
 // previous returns an expression for the value that s, which has no subqueries, had before the recheck.

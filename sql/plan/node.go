@@ -310,6 +310,8 @@ type Limit struct {
 	Keys          []OrderKey
 	// Barrier marks a security barrier, which has neither Count nor Offset.
 	Barrier bool
+	// InFrom is true for the barrier of a view that the statement reads, as opposed to one that it changes.
+	InFrom bool
 	// InScan is true for a row-level security barrier whose input is a single scan that can evaluate all the policy
 	// conditions itself, because none is volatile or has a subquery. The optimizer may remove such a barrier if no
 	// expression could leak the table's columns.

@@ -323,3 +323,39 @@ func DependsOnSettings(s Scalar) bool {
 		return ownVolatility(x) == 's'
 	})
 }
+
+// RejectsNulls reports whether a condition cannot be true if all of columns are NULL.
+func RejectsNulls(c Scalar, columns ColumnSet) bool {
+	switch x := c.(type) {
+	case *Call:
+		return IsStrict(x) &&
+			slices.ContainsFunc(x.Arguments, func(a Scalar) bool { return nullWith(a, columns) })
+	case *And:
+		return slices.ContainsFunc(x.Arguments, func(a Scalar) bool { return RejectsNulls(a, columns) })
+	case *Or:
+		return !slices.ContainsFunc(x.Arguments, func(a Scalar) bool { return !RejectsNulls(a, columns) })
+	case *IsNull:
+		return x.Negated && nullWith(x.Argument, columns)
+	case *InList:
+		return nullWith(x.Left, columns)
+	case *AnyAll:
+		return !x.All && nullWith(x.Left, columns)
+	case *Variable:
+		return columns.Has(x.ID)
+	}
+	return false
+}
+
+// nullWith reports whether s is NULL if all of columns are NULL.
+func nullWith(s Scalar, columns ColumnSet) bool {
+	switch x := s.(type) {
+	case *Variable:
+		return columns.Has(x.ID)
+	case *Cast:
+		return nullWith(x.Input, columns)
+	case *Call:
+		return IsStrict(x) &&
+			slices.ContainsFunc(x.Arguments, func(a Scalar) bool { return nullWith(a, columns) })
+	}
+	return false
+}
