@@ -368,16 +368,14 @@ func (t *lockTable) scan(g *Guard) decision {
 				if found > 0 {
 					return resolve
 				}
+				t.unreserve(g, g.request.Locks[i+1:], l)
 				t.reserve(g, g.request.Locks[:i])
 				g.blockedIfAbsent = access.IfAbsent
 				t.enqueue(l, g, access.Strength)
-				if g.reserves(access) {
-					t.leaveLaterQueues(g, l)
-				}
 				if len(g.txnMeta().Key) == 0 {
 					// The request has no transaction record at which others could push it, so a deadlock through its
 					// positions in other queues would never be detected.
-					t.leaveQueues(g, l)
+					t.leaveQueues(g, func(other *lock) bool { return other != l })
 				}
 				return wait
 			}
@@ -416,30 +414,25 @@ func (t *lockTable) enqueue(l *lock, g *Guard, strength kvpb.LockStrength) {
 // order.
 func (t *lockTable) reserve(g *Guard, earlier []LockAccess) {
 	for _, a := range earlier {
-		if g.reserves(a) {
+		if g.request.Reserves && a.Strength != kvpb.LockNone && len(a.Span.EndKey) == 0 && isRow(a.Span.Key) {
 			t.getOrCreate(a.Span.Key).position(g, a.Strength)
 		}
 	}
 }
 
-// reserves reports whether Request.Reserves applies to one of the request's accesses.
-func (g *Guard) reserves(a LockAccess) bool {
-	return g.request.Reserves && a.Strength != kvpb.LockNone && len(a.Span.EndKey) == 0 && isRow(a.Span.Key)
-}
-
-// leaveLaterQueues gives up the positions that a request has taken after the one at l. An earlier request has locked
-// that row in spite of the reservation, and its transaction may go on to the following rows.
-func (t *lockTable) leaveLaterQueues(g *Guard, l *lock) {
-	kept := slices.Index(g.queued, l) + 1
-	for _, later := range g.queued[kept:] {
-		t.leaveQueue(g, later)
+// unreserve gives up a read's positions at the rows that follow the awaited one. It has such positions if another
+// transaction has overtaken it at an earlier row, and that transaction may need the following rows next.
+func (t *lockTable) unreserve(g *Guard, later []LockAccess, awaited *lock) {
+	if len(g.queued) == 0 || len(later) == 0 || !g.request.ReadOnly {
+		return
 	}
-	g.queued = slices.Delete(g.queued, kept, len(g.queued))
-}
-
-func (t *lockTable) leaveQueue(g *Guard, l *lock) {
-	l.queue = slices.DeleteFunc(l.queue, func(w *waiter) bool { return w.guard == g })
-	t.notify(l)
+	follows := map[*lock]bool{}
+	for _, a := range later {
+		if len(a.Span.EndKey) == 0 && isRow(a.Span.Key) {
+			follows[t.get(a.Span.Key)] = true
+		}
+	}
+	t.leaveQueues(g, func(l *lock) bool { return follows[l] && l != awaited })
 }
 
 // position returns the request's entry in the queue, and adds one if it has none.
@@ -513,16 +506,17 @@ func (t *lockTable) stopWaiting(g *Guard) {
 // leave removes a request from all queues.
 func (t *lockTable) leave(g *Guard) {
 	t.stopWaiting(g)
-	t.leaveQueues(g, nil)
+	t.leaveQueues(g, func(*lock) bool { return true })
 }
 
-// leaveQueues gives up a request's positions in the queues of all locks except one, which may be nil.
-func (t *lockTable) leaveQueues(g *Guard, except *lock) {
+// leaveQueues gives up a request's positions in the queues of the locks for which leaves is true.
+func (t *lockTable) leaveQueues(g *Guard, leaves func(*lock) bool) {
 	g.queued = slices.DeleteFunc(g.queued, func(l *lock) bool {
-		if l != except {
-			t.leaveQueue(g, l)
+		if leaves(l) {
+			l.queue = slices.DeleteFunc(l.queue, func(w *waiter) bool { return w.guard == g })
+			t.notify(l)
 		}
-		return l != except
+		return leaves(l)
 	})
 }
 
