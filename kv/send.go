@@ -128,7 +128,7 @@ func (r *Router) sendSplit(ctx context.Context, b *kvpb.BatchRequest, pauses *ba
 	}
 	response, err := send(ctx, b, parts, pauses)
 	if err != nil && b.InOrder && isConflict(err) {
-		return nil, ErrOutOfOrder
+		return nil, &OutOfOrderError{err}
 	}
 	if err == nil && spentOnLaterGets(b, response) {
 		return r.sendBounded(ctx, b, pauses)
@@ -136,9 +136,13 @@ func (r *Router) sendSplit(ctx context.Context, b *kvpb.BatchRequest, pauses *ba
 	return response, err
 }
 
-// ErrOutOfOrder means that a batch with kvpb.Header.InOrder has met a conflict on one of its ranges. It may have locked
-// any of its keys.
-var ErrOutOfOrder = errors.New("the keys could not be locked on all ranges at once")
+// OutOfOrderError means that a batch with kvpb.Header.InOrder has met a conflict on one of its ranges. It may have
+// locked any of its keys.
+type OutOfOrderError struct{ Conflict error }
+
+func (e *OutOfOrderError) Error() string {
+	return "could not lock all ranges at once: " + e.Conflict.Error()
+}
 
 // isConflict reports whether a locking read that has failed with err could succeed after a wait or a refresh.
 func isConflict(err error) bool {

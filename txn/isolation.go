@@ -303,7 +303,11 @@ func (t *Txn) exchangeLatest(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.B
 		}
 		var movable bool
 		to, movable = retryTimestamp(e)
-		if !movable || attempt >= t.maxRefreshes() || ctx.Err() != nil {
+		if movable && attempt > 0 && b.AwaitsChanges && b.Wait == kvpb.WaitError {
+			// The keys change too often to be read together. See awaitChanges.
+			return nil, hlc.Timestamp{}, &kvpb.Error{Detail: &kvpb.LockNotAvailableError{}, Index: -1}
+		}
+		if !movable || attempt >= t.maxRefreshesOf(b) || ctx.Err() != nil {
 			return nil, hlc.Timestamp{}, err
 		}
 	}

@@ -20,24 +20,37 @@ func (t *Txn) sendInOrder(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Batc
 	if !waitsForSeveralKeys(b) {
 		return t.db.config.Sender.Send(ctx, b)
 	}
-	attempt := *b
-	t.mu.Lock()
-	attempt.InOrder, attempt.LockMark = true, t.lockLog.exclusiveMark()
-	t.mu.Unlock()
-	marks := kvpb.SequenceRange{Start: attempt.LockMark, End: attempt.LockMark}
-	response, err := t.db.config.Sender.Send(ctx, &attempt)
-	if errors.Is(err, kv.ErrOutOfOrder) {
-		all := make([][]byte, len(b.Requests))
-		for i := range b.Requests {
-			all[i] = b.Requests[i].Key
-		}
-		t.releaseKeys(ctx, all, marks)
+	response, err := t.sendAtOnce(ctx, b)
+	refused, ok := err.(*kv.OutOfOrderError)
+	switch {
+	case !ok:
+		return response, err
+	case errors.As(refused.Conflict, new(*kvpb.LockNotAvailableError)):
 		return t.sendHalves(ctx, b)
 	}
+	// The caller tries again at a later timestamp. The batch keeps its mark, so it can still release these locks.
+	return nil, refused.Conflict
+}
+
+// sendAtOnce sends a batch to all its ranges, under a mark of its own.
+func (t *Txn) sendAtOnce(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
+	if !b.InOrder {
+		t.mu.Lock()
+		b.InOrder, b.LockMark = true, t.lockLog.exclusiveMark()
+		t.mu.Unlock()
+	}
+	response, err := t.db.config.Sender.Send(ctx, b)
 	if err == nil {
-		t.releaseKeys(ctx, lockedEarly(b.Requests, response.Responses), marks)
+		t.releaseEarly(ctx, b, lockedEarly(b.Requests, response.Responses))
 	}
 	return response, err
+}
+
+// releaseEarly releases the locks that sendAtOnce has taken on some keys. The release may be delayed, so the batch gets
+// a new mark if it is sent again.
+func (t *Txn) releaseEarly(ctx context.Context, b *kvpb.BatchRequest, keys [][]byte) {
+	b.InOrder = false
+	t.releaseKeys(ctx, keys, kvpb.SequenceRange{Start: b.LockMark, End: b.LockMark})
 }
 
 func waitsForSeveralKeys(b *kvpb.BatchRequest) bool {
@@ -72,21 +85,35 @@ func lockedEarly(requests []kvpb.Request, responses []kvpb.Response) (early [][]
 
 func isPostponed(r kvpb.Response) bool { return r.Resume != nil }
 
-// sendHalves sends the two halves of a batch one after the other, with the same read timestamp.
+// appendPostponed appends the responses for Gets that the caller must send again.
+func appendPostponed(responses []kvpb.Response, gets []kvpb.Request) []kvpb.Response {
+	for i := range gets {
+		responses = append(responses, kvpb.Response{Resume: &kvpb.Span{Key: gets[i].Key}})
+	}
+	return responses
+}
+
+// sendHalves undoes a failed sendAtOnce, and sends the halves of the batch one after the other, at one timestamp.
 func (t *Txn) sendHalves(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
+	all := make([][]byte, len(b.Requests))
+	for i := range b.Requests {
+		all[i] = b.Requests[i].Key
+	}
+	t.releaseEarly(ctx, b, all)
 	total := &kvpb.BatchResponse{Txn: b.Txn}
 	bytesLeft := b.GetBytes
 	for requests := range slices.Chunk(b.Requests, (len(b.Requests)+1)/2) {
 		if b.GetBytes > 0 && (bytesLeft <= 0 || slices.ContainsFunc(total.Responses, isPostponed)) {
-			for i := range requests {
-				total.Responses = append(total.Responses, kvpb.Response{Resume: &kvpb.Span{Key: requests[i].Key}})
-			}
+			total.Responses = appendPostponed(total.Responses, requests)
 			break
 		}
 		half := *b
 		half.Txn, half.Requests, half.GetBytes = total.Txn, requests, max(bytesLeft, 0)
 		half.CanForwardReadTimestamp = false
-		response, err := t.sendInOrder(ctx, &half)
+		response, err := t.sendAtOnce(ctx, &half)
+		if _, refused := err.(*kv.OutOfOrderError); refused {
+			response, err = t.sendHalves(ctx, &half)
+		}
 		if e, ok := err.(*kvpb.Error); ok && e.Index >= 0 {
 			err = withIndex(err, len(total.Responses)+int(e.Index))
 		}

@@ -21,7 +21,7 @@ type scatteredKeys struct {
 }
 
 func (s scatteredKeys) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
-	if !b.InOrder {
+	if !b.InOrder || len(b.Requests) == 1 {
 		return s.Sender.Send(ctx, b)
 	}
 	total, postponed := &kvpb.BatchResponse{}, 1+s.random.IntN(2*len(b.Requests))
@@ -37,7 +37,7 @@ func (s scatteredKeys) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Ba
 		total.Responses = append(total.Responses, response.Responses...)
 	}
 	if s.random.IntN(2) == 0 {
-		return nil, kv.ErrOutOfOrder
+		return nil, &kv.OutOfOrderError{Conflict: &kvpb.LockNotAvailableError{}}
 	}
 	return total, nil
 }

@@ -22,6 +22,14 @@ func (t *Txn) maxRefreshes() int {
 	return 8
 }
 
+// maxRefreshesOf is maxRefreshes for a batch of reads, which may have to wait for the writer of each of its keys.
+func (t *Txn) maxRefreshesOf(b *kvpb.BatchRequest) int {
+	if b.Requests[0].Lock != kvpb.LockNone {
+		return max(t.maxRefreshes(), 2*len(b.Requests))
+	}
+	return t.maxRefreshes()
+}
+
 // retryTimestamp returns the timestamp to which the transaction must move before the request that failed with e can be
 // retried.
 func retryTimestamp(e *kvpb.Error) (hlc.Timestamp, bool) {

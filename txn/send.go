@@ -52,7 +52,8 @@ type Batch struct {
 	// options are passed on in kvpb.Header, which describes them.
 	VisibleOnly, IgnoreUpdates, Follows, Probe, Unchanged bool
 	// Changes is passed on in kvpb.Header. AwaitsChanges makes a batch of non-locking Gets wait for the transactions
-	// that have locked the keys with Changes, and see their outcome or fail as a locking read would.
+	// that have locked the keys with Changes, and see their outcome or fail as a locking read would. Like
+	// GetBytes, it can leave the last Gets with a Resume.
 	Changes, AwaitsChanges bool
 	// MaxKeys and TargetBytes limit the results of scans, as in kvpb.Header.
 	MaxKeys, TargetBytes int64
@@ -106,7 +107,7 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 		return t.commitWith(ctx, b)
 	}
 	if b.AwaitsChanges {
-		return t.sendBuffered(ctx, t.asProbe(b))
+		return t.awaitChanges(ctx, b)
 	}
 	if kinds.ranges && len(b.Requests) > 1 {
 		return t.sendEach(ctx, b)
@@ -117,15 +118,34 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	return t.sendBuffered(ctx, b)
 }
 
-// asProbe returns the probe that implements Batch.AwaitsChanges.
-func (t *Txn) asProbe(b *Batch) *Batch {
+// awaitChanges implements Batch.AwaitsChanges. A probe holds no locks, so there may never be a moment at which none of
+// its keys has a writer. It therefore answers only the keys before a busy one, and waits only for a single key.
+func (t *Txn) awaitChanges(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	probe := *b
 	probe.Probe, probe.Requests = true, slices.Clone(b.Requests)
 	probe.Untracked = b.Untracked || t.options.Isolation.IsWeak()
 	for i := range probe.Requests {
 		probe.Requests[i].Lock = kvpb.LockShare
 	}
-	return &probe
+	for {
+		probe.Wait = kvpb.WaitError
+		if len(probe.Requests) == 1 {
+			probe.Wait = b.Wait
+		}
+		responses, err := t.sendBuffered(ctx, &probe)
+		if err == nil {
+			return appendPostponed(responses, b.Requests[len(responses):]), nil
+		}
+		busy, refused := errors.AsType[*kvpb.LockNotAvailableError](err)
+		if !refused || len(probe.Requests) == 1 {
+			return nil, err
+		}
+		free := slices.IndexFunc(probe.Requests, func(q kvpb.Request) bool { return bytes.Equal(q.Key, busy.Key) })
+		if free < 0 {
+			free = len(probe.Requests) / 2
+		}
+		probe.Requests = probe.Requests[:max(free, 1)]
+	}
 }
 
 // readOnce is the fast path for a transaction that consists of one batch of non-locking reads. done is false if it does
@@ -421,7 +441,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		case earlier != nil:
 			response, readAt, err = t.exchangeAt(ctx, request, earlier)
 		default:
-			response, readAt, err = t.sendWithRefresh(ctx, request, t.maxRefreshes())
+			response, readAt, err = t.sendWithRefresh(ctx, request, t.maxRefreshesOf(request))
 		}
 		if locking {
 			err = t.noteLocks(ctx, request, response, err)

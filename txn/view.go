@@ -107,7 +107,7 @@ func (t *Txn) exchangeAt(
 			return nil, hlc.Timestamp{}, err
 		}
 		to, movable := retryTimestamp(e)
-		if !movable || refreshes == t.maxRefreshes() {
+		if !movable || refreshes == t.maxRefreshesOf(b) {
 			return nil, hlc.Timestamp{}, err
 		}
 		refreshes++

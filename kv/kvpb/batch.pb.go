@@ -285,7 +285,7 @@ type Header struct {
 	// and with the sequence number Delta, and returns only a Revision.
 	Follows bool
 	// InOrder marks a batch of locking Gets that must not wait for one key while it holds a later one. A single range
-	// guarantees that. If the batch spans several, it does not wait, and fails with kv.ErrOutOfOrder instead.
+	// guarantees that. If the batch spans several, it does not wait, and fails with kv.OutOfOrderError instead.
 	InOrder bool
 	// Unchanged makes locking Gets take back Changes for keys that the transaction has locked already.
 	Unchanged bool
