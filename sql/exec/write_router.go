@@ -41,6 +41,8 @@ type router struct {
 
 	members map[memberID]*writeMember
 	opened  []*writeMember
+	// alternated is set once the input has returned to an earlier member.
+	alternated bool
 	// batch is the last batch of the input, and targets has the member for each of its rows up to the first one that
 	// has none, whose error is failure. The rows before number next have been fed.
 	batch   *vector.Batch
@@ -134,7 +136,7 @@ func (b *builder) router(
 
 func (r *router) Open(ctx context.Context) error {
 	r.batch, r.targets, r.next, r.failure, r.active, r.moved = nil, r.targets[:0], 0, nil, nil, false
-	r.interrupted = nil
+	r.interrupted, r.alternated = nil, false
 	for id, k := range r.keys {
 		if id != r.table.ID || k == nil {
 			delete(r.keys, id) // The partitions must be locked again, and may have changed.
@@ -294,6 +296,7 @@ func (r *router) keyOf(ctx context.Context, id, parent catalog.ID) (k *partition
 // member returns the open operators for a member.
 func (r *router) member(ctx context.Context, id memberID) (m *writeMember, err error) {
 	if m = r.members[id]; m != nil && m.open {
+		r.alternated = r.alternated || m != r.opened[len(r.opened)-1]
 		return m, nil
 	}
 	current := false
@@ -341,10 +344,12 @@ func (r *router) compile(ctx context.Context, id memberID) (*writeMember, error)
 	return m, err
 }
 
-// finish makes the members send their pending writes. They do so in a fixed order, so that two statements whose keys
-// are in the same order do not deadlock.
+// finish makes the members send their pending writes. Statements whose keys are in the same order should not deadlock,
+// so the members follow the order of the input, or a fixed one if their keys are interleaved.
 func (r *router) finish(ctx context.Context) error {
-	slices.SortStableFunc(r.opened, func(a, b *writeMember) int { return cmp.Compare(a.id.table, b.id.table) })
+	if r.alternated || r.table.IsPartitioned() && r.table.Partitioning.Strategy == catalog.ByHash {
+		slices.SortStableFunc(r.opened, func(a, b *writeMember) int { return cmp.Compare(a.id.table, b.id.table) })
+	}
 	for _, m := range r.opened {
 		m.feed.ended = true
 		b, err := m.Next(ctx)
