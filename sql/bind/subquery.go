@@ -28,6 +28,9 @@ func (b *binder) subquery(s *scope, e *parser.Subquery) (plan.Scalar, error) {
 	switch e.Kind {
 	case parser.ExistsSubquery:
 		out.Kind, out.Columns = plan.Exists, nil
+		if own, ok := e.Query.(*parser.Select); ok {
+			out.HasClauses = own.Limit != nil || own.Distinct || len(own.OrderBy) > 0
+		}
 		if p, ok := q.node.(*plan.Project); ok && !b.asWritten {
 			// EXISTS ignores the subquery's select list, so drop its projection, even if it calls volatile functions.
 			out.Query = p.Input

@@ -281,7 +281,9 @@ func (g *joinGraph) associative(a, b *joinEdge) bool {
 				middle.Union(out)
 			}
 		}
-		return slices.ContainsFunc(b.conditions, func(c joinCondition) bool { return plan.RejectsNulls(c.value, middle) })
+		return slices.ContainsFunc(b.conditions, func(c joinCondition) bool {
+			return plan.RejectsNulls(c.value, middle)
+		})
 	}
 	return false
 }

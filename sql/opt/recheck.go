@@ -201,7 +201,7 @@ func (r *recheckBuilder) addConditions(conditions []plan.Scalar, locked bool, nu
 // the subquery's row fixed like that of any other relation. The row that matched the old values must therefore match
 // the new ones, and NOT EXISTS, which matched none, stays true.
 func (r *recheckBuilder) withFixedMatch(c plan.Scalar) []plan.Scalar {
-	if r.secured {
+	if r.secured || r.computed {
 		return []plan.Scalar{c}
 	}
 	if not, ok := c.(*plan.Not); ok && isJoinInPostgres(c) && r.correlation(not.Argument.(*plan.Subquery)) != nil {
@@ -214,7 +214,7 @@ func (r *recheckBuilder) withFixedMatch(c plan.Scalar) []plan.Scalar {
 	if f := r.correlation(sub); f != nil {
 		both := &plan.Filter{Input: f.Input, Conditions: slices.Clone(f.Conditions)}
 		for _, condition := range f.Conditions {
-			if plan.ColumnsOf(condition).Intersects(r.changing) && !plan.HasSubquery(condition) {
+			if plan.ColumnsOf(condition).Intersects(r.changing) && !plan.AnyScalar(condition, r.isChangingSubquery) {
 				both.Conditions = append(both.Conditions, r.previous(condition))
 			}
 		}
@@ -236,6 +236,11 @@ func (r *recheckBuilder) withFixedMatch(c plan.Scalar) []plan.Scalar {
 		unchanged = append(unchanged, equal)
 	}
 	return unchanged
+}
+
+func (r *recheckBuilder) isChangingSubquery(s plan.Scalar) bool {
+	_, ok := s.(*plan.Subquery)
+	return ok && plan.ColumnsOf(s).Intersects(r.changing)
 }
 
 // withoutOldVersion replaces by false each part of a condition for which namesVersion holds.
@@ -288,8 +293,11 @@ func (r *recheckBuilder) correlation(sub *plan.Subquery) *plan.Filter {
 		return nil
 	}
 	query := sub.Query
-	for keepsExistence(query) {
+	for sub.HasClauses && keepsExistence(query) {
 		query = query.Inputs()[0]
+	}
+	if p, ok := query.(*plan.Project); ok {
+		query = p.Input
 	}
 	f, ok := query.(*plan.Filter)
 	if !ok || !isPlainJoinInput(f) || plan.NodeIsVolatile(f) {
@@ -314,7 +322,7 @@ func keepsExistence(n plan.Node) bool {
 	return false
 }
 
-// previous returns an expression for the value that s, which has no subqueries, had before the recheck.
+// previous returns an expression for the value that s, whose subqueries cannot change, had before the recheck.
 func (r *recheckBuilder) previous(s plan.Scalar) plan.Scalar {
 	values := map[plan.ColumnID]plan.Scalar{}
 	for _, id := range plan.ColumnIDsOf(s) {

@@ -261,6 +261,8 @@ type Subquery struct {
 	// Inlined is true for the body of a function. Like the call that it replaces, it runs again after a setting has
 	// changed, even if it is uncorrelated.
 	Inlined bool
+	// HasClauses is true for an Exists whose own SELECT has DISTINCT, ORDER BY or LIMIT.
+	HasClauses bool
 	// Spread is true for the source of SET (a, b) = (SELECT …), which occurs once for each column.
 	Spread bool
 	// Nested is true for a condition that was written within a larger expression, which has been simplified away.
