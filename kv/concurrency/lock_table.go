@@ -143,24 +143,20 @@ func (l *lock) blocks(g *Guard, strength kvpb.LockStrength) (blocker, bool) {
 		}
 		return blocker{}, false
 	}
-	mine := false
+	var mine *holder
 	for i := range l.holders {
 		h := &l.holders[i]
 		if !own.IsZero() && h.txn.ID == own {
-			mine = true
+			mine = h
 		} else if h.conflicts(g, strength) {
 			return blocker{h.txn, true, h.durable}, true
 		}
-	}
-	if mine {
-		// The queued requests wait for this transaction, so queueing behind them would deadlock.
-		return blocker{}, false
 	}
 	if len(l.queue) > 0 && l.isHeldRow() {
 		return blocker{}, false
 	}
 	for _, w := range l.queue {
-		if w.guard.arrival >= g.arrival {
+		if w.guard.arrival >= g.arrival || l.passes(mine, strength, w) {
 			break
 		}
 		if lockConflicts[strength][w.strength] && (own.IsZero() || w.guard.txnID() != own) {
@@ -168,6 +164,18 @@ func (l *lock) blocks(g *Guard, strength kvpb.LockStrength) (blocker, bool) {
 		}
 	}
 	return blocker{}, false
+}
+
+// passes reports whether a request of the holder h, which may be nil, goes ahead of a waiter and of all later ones.
+// Queueing behind a request that waits for h would deadlock. On a table it passes no other waiters, as in PostgreSQL,
+// because transactions that read the table before they write it could otherwise starve LOCK TABLE.
+func (l *lock) passes(h *holder, wanted kvpb.LockStrength, w *waiter) bool {
+	return h != nil && (wanted <= h.strength || lockConflicts[w.strength][h.strength] || !isTable(l.key))
+}
+
+func isTable(key []byte) bool {
+	_, index, _, ok := keys.DecodeIndex(key)
+	return ok && index == 0
 }
 
 // isHeldRow reports whether the lock is on a row and has holders. As in PostgreSQL, a request that is compatible with
@@ -202,16 +210,15 @@ func (l *lock) allBlocking(g *Guard, strength kvpb.LockStrength) []kvpb.TxnMeta 
 			all = append(all, t)
 		}
 	}
-	mine := false
+	mine := l.holder(own)
 	for i := range l.holders {
 		h := &l.holders[i]
-		mine = mine || h.txn.ID == own
 		if strength == kvpb.LockNone && h.durable && h.concerns(g) || h.conflicts(g, strength) {
 			add(h.txn)
 		}
 	}
 	for _, w := range l.queue {
-		if mine || strength == kvpb.LockNone || w.guard.arrival >= g.arrival {
+		if strength == kvpb.LockNone || w.guard.arrival >= g.arrival || l.passes(mine, strength, w) {
 			break
 		}
 		if lockConflicts[strength][w.strength] {
