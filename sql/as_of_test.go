@@ -220,3 +220,20 @@ func TestAsOfSystemTimeUsesPresentCode(t *testing.T) {
 	sqltest.Script(t, reader, `SELECT count(*) FROM t AS OF SYSTEM TIME private.moment() -> (0)
 		`+begin+`TABLE guarded -> (1)`)
 }
+
+// TestWritesFollowTheirSchema checks that a transaction which began before DROP INDEX and writes after it does not
+// commit at a time at which the index still existed.
+func TestWritesFollowTheirSchema(t *testing.T) {
+	s := startNode(t)
+	writer, other := s.Connect(t, ""), s.Connect(t, "")
+	sqltest.Script(t, writer, `
+		CREATE TABLE t (id int PRIMARY KEY, a int); CREATE INDEX i ON t (a); CREATE TABLE u (id int) -> CREATE TABLE
+		BEGIN; SELECT FROM u -> SELECT 0`)
+	between := sqltest.Rows(t, other, "SELECT clock_timestamp()")
+	sqltest.Script(t, other, "DROP INDEX i -> DROP INDEX")
+	sqltest.Script(t, writer, `
+		INSERT INTO t VALUES (1, 1); COMMIT -> COMMIT
+		BEGIN AS OF SYSTEM TIME '`+between+`' -> BEGIN
+		SELECT count(*) FROM t WHERE id = 1 -> (0)
+		COMMIT -> COMMIT`)
+}

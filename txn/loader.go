@@ -231,12 +231,15 @@ func (t *Txn) MoveToPresent(ctx context.Context) error {
 }
 
 // CommitAfterPresent makes the transaction commit above the node's current time. It sends no request.
-func (t *Txn) CommitAfterPresent() {
-	now := t.db.config.Clock.Now()
+func (t *Txn) CommitAfterPresent() { t.CommitAfter(t.db.config.Clock.Now()) }
+
+// CommitAfter makes the transaction's writes commit above a timestamp. It does not move the snapshot.
+func (t *Txn) CommitAfter(at hlc.Timestamp) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	c := t.changeLocked()
-	c.WriteTimestamp = c.WriteTimestamp.Max(now)
+	if t.txn.WriteTimestamp.LessEq(at) {
+		t.changeLocked().WriteTimestamp = at.Next()
+	}
 }
 
 // RefreshToPresent moves the snapshot to the node's current time, at any isolation level. It fails with a retryable

@@ -245,9 +245,15 @@ func (x *Transaction) holdRelation(ctx context.Context, u TableUse) (Descriptor,
 			}
 			continue
 		}
-		if x.register(t, u.Mode) {
-			return t, nil
+		if !x.register(t, u.Mode) {
+			continue
 		}
+		if _, isTable := t.(*Table); isTable && max(held, u.Mode) == RowExclusive {
+			// Rows that follow this version must not appear in a snapshot that has an older one. A historical query or
+			// a backup would otherwise find them missing from an index that this version has dropped.
+			x.txn.CommitAfter(t.Head().ModificationTime)
+		}
+		return t, nil
 	}
 }
 
