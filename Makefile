@@ -6,8 +6,8 @@ LDFLAGS  := -X github.com/cairndb/cairn/cmd/node.Version=$(VERSION)
 # The packages that `make race` runs with the race detector. They share memory between goroutines and do not import the
 # two SQL grammars, which take minutes to build with the detector. `make long-test` adds the packages that do.
 RACE     := ./raftstore ./raftstore/closedts ./raftstore/engine ./kv/server ./kv ./kv/cluster ./kv/concurrency ./kv/rpc \
-            ./txn ./txn/hlc ./sql/catalog ./sql/jobs
-RACE_SQL := ./txn/retry ./pgwire ./sql ./sql/exec
+            ./txn ./kv/hlc ./sql/catalog ./sql/jobs
+RACE_SQL := ./pgwire/retry ./pgwire ./sql ./sql/exec
 # These tests move a lot of data with few goroutines. They take minutes under the detector, and other tests cover the
 # same code.
 RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFindsWhatWasChanged|TestJoins|TestSpill$$

@@ -6,10 +6,10 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/closedts"
 	"github.com/cairndb/cairn/raftstore/liveness"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // sideTransport advances the closed timestamps of idle ranges, which have no Raft commands to carry them. It sends them

@@ -6,9 +6,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/closedts"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // putNow writes a key as kv/server would, and returns the write's timestamp.

@@ -5,9 +5,9 @@ package raftstore
 import (
 	"bytes"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/wire"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Command is the payload of a Raft log entry. It holds effects that the leaseholder has already evaluated, and every

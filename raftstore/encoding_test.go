@@ -7,10 +7,10 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/closedts"
 	"github.com/cairndb/cairn/raftstore/liveness"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // encodingFixtures returns a record of each kind.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // This file holds the pure functions that make decisions about range leases.

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 func at(d time.Duration) hlc.Timestamp { return hlc.Timestamp{WallTime: int64(time.Hour + d)} }

@@ -11,9 +11,9 @@ import (
 	"go.etcd.io/raft/v3/tracker"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/liveness"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // leaseholderState is a replica's in-memory state for acquiring, holding and transferring the lease. The fields that

@@ -9,8 +9,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // This file implements range merges, in which the left-hand range subsumes its right neighbor.

@@ -7,11 +7,11 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/wire"
 	"github.com/cairndb/cairn/raftstore/closedts"
 	"github.com/cairndb/cairn/raftstore/liveness"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Message is a Raft message between two replicas of a range. If Range is 0, it is a message between two stores. A

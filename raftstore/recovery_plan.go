@@ -10,9 +10,9 @@ import (
 
 	"github.com/tidwall/btree"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // StoreReport describes the replicas of a store that has survived a loss of quorum.

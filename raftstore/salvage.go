@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // ErrHasPeers reports that a store shares ranges with other stores.

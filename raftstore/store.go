@@ -50,10 +50,10 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/tidwall/btree"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Key kinds of a replica's metadata in the state engine; see keys.Replica.

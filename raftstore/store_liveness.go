@@ -12,10 +12,10 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"go.etcd.io/raft/v3/raftpb"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/raftstore/liveness"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // supporter runs the store liveness protocol (package liveness) for a store. It persists the protocol's records in the

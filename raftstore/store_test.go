@@ -17,9 +17,9 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/cairndb/cairn/cmd/sim/crashfs"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // network connects the stores of a test. It delivers each message after a seeded random delay, or drops it.

@@ -8,12 +8,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // setAsOf makes the transaction a historical, read-only one at the timestamp that e evaluates to.

@@ -5,9 +5,9 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // A snapshot is a timestamp, so any node can read at it. The identifier of an exported snapshot nevertheless names only

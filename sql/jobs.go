@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
@@ -15,7 +16,6 @@ import (
 	"github.com/cairndb/cairn/sql/transfer"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // This file lets users watch and control jobs, and gives jobs the sessions that they need.

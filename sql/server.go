@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/admission"
 	"github.com/cairndb/cairn/sql/backup"
@@ -33,7 +34,6 @@ import (
 	"github.com/cairndb/cairn/sql/ttl"
 	_ "github.com/cairndb/cairn/sql/types/functions"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // PostgresVersion is the version of PostgreSQL that sessions report and emulate.

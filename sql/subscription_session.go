@@ -7,13 +7,13 @@ import (
 	"io"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/copyio"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/subscription"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // subscriptionSession implements subscription.Session. It sends its statements to a Session as a client would, so they

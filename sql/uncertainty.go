@@ -5,10 +5,10 @@ import (
 	"math"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // A read-only transaction must not fail because of clock uncertainty. There are two ways to ensure that:

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // peerClock is a node whose clock is ahead. If it is silent, it never answers.

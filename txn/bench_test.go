@@ -4,8 +4,8 @@ import (
 	"context"
 	"testing"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // instantSender answers every batch immediately with a minimal response.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // ErrNotClaimed reports that a batch with Claim has met a key that is locked or has changed since the snapshot. The

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Config configures a DB.

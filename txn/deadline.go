@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // DeadlineKeeper can extend a transaction's commit deadline, for example by renewing a catalog lease.

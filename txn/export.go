@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"context"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Export is the position of a paged read of the past, outside any transaction. It can be stored as JSON and continued

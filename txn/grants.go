@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // A transaction commits only if it has held each of its locks without interruption. A leaseholder guarantees the locks

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // The coordinator heartbeats a transaction's record while the transaction may hold locks, so that waiters know that it

@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"context"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Loader bulk-ingests key-value pairs as SSTables, outside any transaction and without intents or locks. Use it only

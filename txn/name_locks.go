@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // NameLock is a lock on a key that never has a value and only represents an object, such as a table. Name locks

@@ -3,8 +3,8 @@ package txn
 import (
 	"context"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // SetOrigin marks the transaction as the replica of one that another database has committed at the given time. All

@@ -7,9 +7,9 @@ import (
 	"errors"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // This file implements the coordinator's part of a two-phase commit that an external transaction manager drives.

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Batch is a list of requests that a transaction executes together.

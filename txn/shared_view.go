@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // This file lets other nodes read on behalf of a transaction, for distributed queries:

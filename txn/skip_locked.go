@@ -3,8 +3,8 @@ package txn
 import (
 	"slices"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Candidates holds what a SKIP LOCKED query has read in its search for rows to lock. Such a query does not see a

@@ -5,8 +5,8 @@ import (
 	"context"
 	"errors"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // View is a read view: the snapshot of committed data and the transaction's own writes that one statement sees. A

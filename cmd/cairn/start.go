@@ -12,7 +12,7 @@ import (
 
 	"github.com/cairndb/cairn/cmd/certs"
 	"github.com/cairndb/cairn/cmd/node"
-	"github.com/cairndb/cairn/txn/hlc"
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 // stopTimeout is how long a node may take to shut down in addition to --drain-timeout.

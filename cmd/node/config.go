@@ -14,11 +14,11 @@ import (
 
 	"github.com/cairndb/cairn/cmd/tracing"
 	"github.com/cairndb/cairn/kv/allocator"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/sql"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Version is Cairn's release version. The Makefile sets it with a linker flag.

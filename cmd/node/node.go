@@ -30,6 +30,7 @@ import (
 	"github.com/cairndb/cairn/cmd/tracing"
 	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/kv/server"
@@ -44,7 +45,6 @@ import (
 	"github.com/cairndb/cairn/sql/scancache"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Node is a running node.

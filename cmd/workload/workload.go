@@ -2,7 +2,7 @@
 // that implements the PostgreSQL protocol, so Cairn can be compared with other databases.
 //
 // LoadYCSB, LoadTPCC and LoadTPCH create the tables. Run executes a workload with concurrent clients, retries
-// conflicting transactions with txn/retry, and returns a Summary. Each client's operations are determined by a seed,
+// conflicting transactions with pgwire/retry, and returns a Summary. Each client's operations are determined by a seed,
 // but their interleaving is not.
 package workload
 
@@ -22,7 +22,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/cairndb/cairn/txn/retry"
+	"github.com/cairndb/cairn/pgwire/retry"
 )
 
 // Workload generates the operations of a benchmark's clients.

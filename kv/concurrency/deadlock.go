@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // This file implements the transaction wait queue and distributed deadlock detection. A push that cannot succeed waits

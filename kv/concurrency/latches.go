@@ -7,8 +7,8 @@ import (
 
 	"github.com/tidwall/btree"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Latch is a span that a request reads or writes at a timestamp. Reads never conflict with reads, and writes always

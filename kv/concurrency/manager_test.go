@@ -14,8 +14,8 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // script runs commands against a Manager in virtual time. After each command it waits until all goroutines are blocked

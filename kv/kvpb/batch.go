@@ -1,6 +1,6 @@
 package kvpb
 
-import "github.com/cairndb/cairn/txn/hlc"
+import "github.com/cairndb/cairn/kv/hlc"
 
 // Buffer is reusable memory for the rows of consecutive scans. Only calls within a node use it.
 type Buffer struct {

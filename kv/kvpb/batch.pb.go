@@ -5,8 +5,8 @@ package kvpb
 import (
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/wire"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Kind is the operation that a Request performs. The comment of each kind names the fields of Request that it uses and

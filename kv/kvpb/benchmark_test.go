@@ -3,7 +3,7 @@ package kvpb
 import (
 	"testing"
 
-	"github.com/cairndb/cairn/txn/hlc"
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 func typicalTransaction() *Transaction {

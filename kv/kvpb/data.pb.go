@@ -5,8 +5,8 @@ package kvpb
 import (
 	"math"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/wire"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // TxnStatus is the state of a transaction record.

@@ -5,8 +5,8 @@ package kvpb
 import (
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/wire"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // RetryReason is the cause of a TransactionRetryError.

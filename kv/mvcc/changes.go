@@ -4,10 +4,10 @@ import (
 	"bytes"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // This file has the reads that serve rangefeeds.

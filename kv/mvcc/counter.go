@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Counter is the leaseholder's in-memory state of a counter, such as a SQL sequence. The stored value runs ahead of the

@@ -9,9 +9,9 @@ import (
 	"github.com/tidwall/btree"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // DeadSpans is a cache of the spans of a range in which every key is deleted. It lets a scan seek past them instead of

@@ -3,9 +3,9 @@ package mvcc
 import (
 	"bytes"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Follow finds out what committed transactions have done to the row that had key at the timestamp since. If sequence is

@@ -3,9 +3,9 @@
 package mvcc
 
 import (
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/wire"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Intent is a transaction's provisional value of a key, and also its exclusive lock on that key.

@@ -5,8 +5,8 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // TestIntentEncoding pins the bytes that are stored.

@@ -5,8 +5,8 @@ import (
 	"math"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Ended identifies transactions that have committed or aborted. A large transaction can leave a million intents, which

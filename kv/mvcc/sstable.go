@@ -3,9 +3,9 @@ package mvcc
 import (
 	"bytes"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // AddSSTable evaluates a bulk ingest. For each of the pairs (see kvpb.AppendPair) that is in span, it calls add in key

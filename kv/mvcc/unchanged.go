@@ -3,10 +3,10 @@ package mvcc
 import (
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Unchanged reports whether span has no intent, and no version at or after since. Every read at or after since then

@@ -3,8 +3,8 @@ package mvcc
 import (
 	"testing"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // TestUnchanged checks which versions and intents count as a change, both in the memtable and in SSTables, where a

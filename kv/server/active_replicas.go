@@ -1,9 +1,9 @@
 package server
 
 import (
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // A store may have very many ranges, of which only a few are active. The server keeps its in-memory state (replica)

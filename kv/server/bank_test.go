@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/cmd/sim/crashfs"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // The bank workload transfers money between accounts on several ranges through all nodes, during crashes, partitions

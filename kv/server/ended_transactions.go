@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // endedTransactions remembers the outcomes and pushes of transactions that have no record, for all leaseholders of a

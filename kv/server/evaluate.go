@@ -13,13 +13,13 @@ import (
 
 	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/closedts"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // answer combines a batch response and the response of a single request in one allocation.

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/closedts"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // threeNodes is a cluster whose first ranges have replicas on three nodes, the first of

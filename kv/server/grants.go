@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // The locks in a lock table die with their leaseholder. A transaction must nevertheless commit only if it has held each

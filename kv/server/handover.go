@@ -9,9 +9,9 @@ import (
 
 	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // This file hands unreplicated state to the next leaseholder during a lease transfer: the row locks of locking reads,

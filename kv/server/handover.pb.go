@@ -3,9 +3,9 @@
 package server
 
 import (
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/wire"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // handoverState is the state that travels with a lease transfer in the range's log.

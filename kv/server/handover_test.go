@@ -8,9 +8,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // TestRowLocksFollowTheLease checks that unreplicated locks survive a lease transfer.

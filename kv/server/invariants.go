@@ -6,9 +6,9 @@ import (
 	"bytes"
 	"sync"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // recentReads holds the last reads that a store has served. Unlike the timestamp cache it is exact, and it does not

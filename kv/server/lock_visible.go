@@ -4,8 +4,8 @@ import (
 	"errors"
 
 	"github.com/cairndb/cairn/kv/concurrency"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // visibleOnly reports whether r is a locking read that concerns only the keys that its snapshot shows. See

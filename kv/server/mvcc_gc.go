@@ -8,12 +8,12 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/kv/retention"
 	"github.com/cairndb/cairn/raftstore/engine"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // This file implements MVCC garbage collection, which deletes the versions that no read at or above the range's GC

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/concurrency"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // This file serves kvpb.PollChanges. A poll that resolves a timestamp is an ordinary read at that timestamp: its latch

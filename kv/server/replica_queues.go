@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/allocator"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // This file runs the replica queues, which split, merge, replicate, publish, garbage collect and check ranges. A queue

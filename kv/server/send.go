@@ -10,10 +10,10 @@ import (
 
 	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Send implements kv.Sender for the ranges of this store. All requests of the batch must be on one range.

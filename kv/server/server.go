@@ -34,10 +34,10 @@ import (
 	"github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Config configures a server.

@@ -17,12 +17,12 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/crashfs"
 	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/closedts"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // testCluster runs servers in one process, connected by an in-memory network. It also acts as a router that tries each

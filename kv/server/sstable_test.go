@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 func addTable(since hlc.Timestamp, pairs ...string) *kvpb.BatchRequest {

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // withOneStore runs a test on a cluster of one store under virtual time.

@@ -7,7 +7,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/cairndb/cairn/txn/hlc"
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 // ErrMalformed is returned for input that is not a valid encoding.

@@ -3,9 +3,9 @@
 package closedts
 
 import (
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/wire"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Change reports that a range has become idle at a log index. An Index of 0 means that it has become active.

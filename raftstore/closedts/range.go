@@ -1,6 +1,6 @@
 package closedts
 
-import "github.com/cairndb/cairn/txn/hlc"
+import "github.com/cairndb/cairn/kv/hlc"
 
 // Range tracks the closed timestamp of one range on its leaseholder. The zero value has closed nothing.
 //

@@ -1,8 +1,8 @@
 package closedts
 
 import (
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Receiver is the receiving side of the side transport. It tracks the idle ranges whose leases other stores hold.

@@ -37,7 +37,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/cairndb/cairn/txn/hlc"
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 // formatVersion is the Pebble format of both databases. It may be raised only when no older binary can open the store

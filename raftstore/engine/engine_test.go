@@ -13,7 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/cairndb/cairn/cmd/sim/crashfs"
-	"github.com/cairndb/cairn/txn/hlc"
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 func open(t *testing.T, fs vfs.FS, dir string) *Engines {

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // A store requests support for Duration ahead, once per Interval. A dead store is supported for at most Duration.

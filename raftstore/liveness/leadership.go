@@ -2,8 +2,8 @@ package liveness
 
 import (
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Fortification is a follower's promise not to vote for another replica while its store supports the leader's store in

@@ -3,9 +3,9 @@
 package liveness
 
 import (
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/wire"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Promise is support in an epoch until a time. Until is zero if there is no support.

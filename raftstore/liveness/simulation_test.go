@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // This file simulates stores that share one range. Raft is reduced to what leases depend on: terms, votes, appends and

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/backup/archive"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // history holds the versions of descriptors and sequence counters in memory, in the order of an archive.File. The

@@ -7,12 +7,12 @@ import (
 	"sort"
 	"strconv"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/backup/archive"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 const (

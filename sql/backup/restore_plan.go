@@ -8,13 +8,13 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/backup/archive"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/schemachange"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // restorePlan holds all decisions of a restore. Its descriptors have the OIDs of this cluster.

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Sequences are not transactional. A transaction can call nextval at time 20 and commit its row with timestamp 10, so

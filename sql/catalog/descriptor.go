@@ -3,8 +3,8 @@ package catalog
 import (
 	"strings"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // ID identifies a descriptor. It is also the object's OID.

@@ -5,11 +5,11 @@ import (
 	"encoding/binary"
 	"encoding/json"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // RowCounters counts the changes to a table's rows and records its analyses. It drives auto-analyze and is shown in

@@ -5,9 +5,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // BeforeCommit prepares the commit. It runs the OnBeforeCommit hooks, stores pending amendments, increments the schema

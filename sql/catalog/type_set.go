@@ -8,10 +8,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // TypeSet holds the user-defined types of one version of the catalog, with their names, labels and attributes. Each

@@ -23,6 +23,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/retention"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -32,7 +33,6 @@ import (
 	"github.com/cairndb/cairn/sql/rowfeed"
 	"github.com/cairndb/cairn/sql/types/functions"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Kind is the kind of the jobs. It is stored and must not change.

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/rowfeed"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/functions"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // message is one JSON object for a sink. It is valid until the next one is encoded.

@@ -7,11 +7,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/rowfeed"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // task is a request of a coordinator to a node. Exactly one of Scan and Processor is set.

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/objectstore"
 	"github.com/cairndb/cairn/sql/parquetio"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -15,7 +16,6 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // fileSink collects the messages of each table in memory and stores them as a file:

@@ -22,9 +22,9 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/rowfeed"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // kafkaSink writes each table to a topic, and chooses a row's partition by its key as Kafka's Java client does. The

@@ -10,9 +10,9 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/rowfeed"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // webhookSink posts arrays of messages, one request at a time. It repeats a request until the response has a 2xx

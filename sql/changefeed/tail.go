@@ -5,9 +5,9 @@ import (
 	"context"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/rowfeed"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Tail runs a feed on this node, without a job. It calls deliver with groups of messages, which that may retain, and

@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"context"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/scancache"
 	"github.com/cairndb/cairn/sql/vector"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Large scans of this node's ranges copy their entries into the scan cache, and later scans and lookups read them from

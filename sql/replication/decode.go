@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/rowfeed"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 const (

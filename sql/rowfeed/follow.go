@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/txn/hlc"
 	"github.com/cairndb/cairn/txn/rangefeed"
 )
 

@@ -3,10 +3,10 @@ package schemachange
 import (
 	"context"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // indexLoader ingests the entries of rows into one index. It combines them into segments if the index uses those.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/copyio"
 	"github.com/cairndb/cairn/sql/jobs"
@@ -18,7 +19,6 @@ import (
 	"github.com/cairndb/cairn/sql/parquetio"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/vector"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 const (

@@ -4,13 +4,13 @@ import (
 	"context"
 	"sync/atomic"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/copyio"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/objectstore"
 	"github.com/cairndb/cairn/sql/schemachange"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // taskBytes is the size of the files of one task, unless that would leave nodes idle. A task sorts its index entries,

@@ -18,6 +18,7 @@ import (
 	"log/slog"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/copyio"
@@ -29,7 +30,6 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Config holds the dependencies of a Service. RangeSpans and Pace are as in backup.Config.

@@ -14,16 +14,16 @@ const module = "github.com/cairndb/cairn/"
 
 // vocabulary lists the leaf packages that any package may import.
 var vocabulary = []string{
-	"txn/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv/invariants", "kv/version", "kv/wire", "sql/limit",
+	"kv/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv/invariants", "kv/version", "kv/wire", "sql/limit",
 }
 
 // allowed lists the packages that each package may import in production code, in addition to vocabulary. A trailing
 // /... matches all subpackages. docs/design/architecture.md describes the layers.
 var allowed = map[string][]string{
 	"cmd/...": {
-		"cmd/...", "docs/examples", "pgwire/...", "sql/...", "txn", "txn/retry", "kv/...", "raftstore/...",
+		"cmd/...", "docs/examples", "pgwire/...", "sql/...", "txn", "pgwire/retry", "kv/...", "raftstore/...",
 	},
-	"docs/examples/...": {"txn/retry"},
+	"docs/examples/...": {"pgwire/retry"},
 	"pgwire":            {"pgwire/hba", "sql/..."},
 	"pgwire/hba":        {},
 	"sql":               {"sql/...", "txn"},
@@ -124,7 +124,7 @@ var allowed = map[string][]string{
 	"sql/limit":             {"sql/pgerror"},
 	"sql/pgerror":           {},
 	"txn":                   {"kv"},
-	"txn/retry":             {},
+	"pgwire/retry":          {},
 	"kv":                    {},
 	"kv/server": {"kv", "kv/allocator", "kv/cluster", "kv/concurrency", "kv/mvcc", "kv/retention",
 		"raftstore/..."},
@@ -139,7 +139,7 @@ var allowed = map[string][]string{
 	"raftstore/encryption": {"raftstore/engine"},
 	"raftstore/engine":     {},
 	"raftstore/liveness":   {"raftstore/engine"},
-	"txn/hlc":              {},
+	"kv/hlc":               {},
 	"kv/keys":              {},
 	"kv/kvpb":              {},
 	"kv/faultinject":       {},

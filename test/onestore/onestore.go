@@ -15,12 +15,12 @@ import (
 
 	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/server"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Store is a running in-memory store.

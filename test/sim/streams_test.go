@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/cmd/sim/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 	"github.com/cairndb/cairn/txn/rangefeed"
 )
 

@@ -6,10 +6,10 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // A history scan returns changes in the order of their keys, but the feed needs them in the order of their timestamps.

@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // errGap means that the polls cannot continue, so that the feed must catch up from the history.

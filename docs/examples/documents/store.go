@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/cairndb/cairn/txn/retry"
+	"github.com/cairndb/cairn/pgwire/retry"
 )
 
 // idempotent retries after conflicts, lost connections and unknown outcomes. It suits only work that may commit twice.

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/cairndb/cairn/txn/retry"
+	"github.com/cairndb/cairn/pgwire/retry"
 )
 
 // ErrFenced means that the ledger has seen a higher token, so the caller no longer holds the lock.

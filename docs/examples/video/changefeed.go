@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/cairndb/cairn/txn/retry"
+	"github.com/cairndb/cairn/pgwire/retry"
 )
 
 // message holds the fields of a changefeed's message that Follow needs.

@@ -17,7 +17,7 @@ const module = "github.com/cairndb/cairn/"
 
 // knownPackages are the packages that generated code can use without importing a .proto file of theirs.
 var knownPackages = []string{
-	"bytes", "math", "time", "go.etcd.io/raft/v3/raftpb", module + "kv/kvpb", module + "kv/wire", module + "txn/hlc",
+	"bytes", "math", "time", "go.etcd.io/raft/v3/raftpb", module + "kv/kvpb", module + "kv/wire", module + "kv/hlc",
 }
 
 // generator writes the Go file for one .proto file.

@@ -6,8 +6,8 @@ import (
 	"encoding/binary"
 	"sort"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // File describes a data file. Its versions are sorted by key, and those of one key from the newest to the oldest. A

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Scope says which objects a backup or a restore covers. The zero value is the whole cluster.

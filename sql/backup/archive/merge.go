@@ -6,8 +6,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Layer is a data file and the position of its backup in a chain, counted from the full backup.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cairndb/cairn/txn/hlc"
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 func r(key int, list ...int64) Operation   { return Operation{Key: key, List: list} }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/cairndb/cairn/txn/hlc"
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 // BankRead holds the balances of all accounts as one transaction read them.

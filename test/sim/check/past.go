@@ -3,7 +3,7 @@ package check
 import (
 	"slices"
 
-	"github.com/cairndb/cairn/txn/hlc"
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 // PastWrite is a transaction that wrote a unique value to some keys. All keys are initially 0.

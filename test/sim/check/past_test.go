@@ -3,7 +3,7 @@ package check
 import (
 	"testing"
 
-	"github.com/cairndb/cairn/txn/hlc"
+	"github.com/cairndb/cairn/kv/hlc"
 )
 
 func TestPast(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/cmd/sim/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/changefeed"
 	"github.com/cairndb/cairn/sql/rowenc"
@@ -17,7 +18,6 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/test/sim/check"
 	"github.com/cairndb/cairn/txn"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // orderedStream reads the tables of Changes in commit order, through a different node and with a different amount of

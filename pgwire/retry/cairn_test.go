@@ -18,7 +18,7 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/cairndb/cairn/cmd/node"
-	"github.com/cairndb/cairn/txn/retry"
+	"github.com/cairndb/cairn/pgwire/retry"
 )
 
 // TestAgainstCairn lets many clients read and increment one counter, so that most of their transactions conflict.
