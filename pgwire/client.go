@@ -6,7 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
 var _ sql.Client = (*connection)(nil)

@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql"
-	"github.com/cairndb/cairn/sql/charset"
-	"github.com/cairndb/cairn/sql/notify"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/stream/notify"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/charset"
 )
 
 // session is the part of *sql.Session that a connection uses; see there for the methods. Tests substitute a fake.

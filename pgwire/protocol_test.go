@@ -19,12 +19,12 @@ import (
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/charset"
-	"github.com/cairndb/cairn/sql/notify"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/stream/notify"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/charset"
+	"github.com/cairndb/cairn/sql/types/vector"
 	"github.com/cairndb/cairn/test/sqltest"
 )
 

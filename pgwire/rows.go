@@ -7,7 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // These are the OIDs of the types that have a fast path in writer.value.

@@ -15,7 +15,7 @@ import (
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/replication"
+	"github.com/cairndb/cairn/sql/stream/replication"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -11,10 +11,10 @@ import (
 	"github.com/jackc/pgproto3/v2"
 
 	"github.com/cairndb/cairn/sql"
-	"github.com/cairndb/cairn/sql/charset"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/charset"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/querystats"
+	"github.com/cairndb/cairn/sql/session/querystats"
 	"github.com/cairndb/cairn/txn"
 )
 

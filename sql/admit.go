@@ -3,8 +3,8 @@ package sql
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/admission"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/session/admission"
 )
 
 // admit waits until admission control lets a statement run. The session keeps the slot until the end of the protocol

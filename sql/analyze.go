@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/cairndb/cairn/sql/analyze"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/jobs/analyze"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/settings"
+	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/txn"
 )
 

@@ -14,10 +14,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/cairndb/cairn/sql/analyze"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/statistics"
 	"github.com/cairndb/cairn/sql/jobs"
-	"github.com/cairndb/cairn/sql/statistics"
+	"github.com/cairndb/cairn/sql/jobs/analyze"
 	"github.com/cairndb/cairn/test/sqltest"
 	"github.com/cairndb/cairn/txn"
 )

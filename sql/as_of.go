@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/types"
 )
 

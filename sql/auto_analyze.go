@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/cairndb/cairn/sql/analyze"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/jobs/analyze"
 	"github.com/cairndb/cairn/txn"
 )
 

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/cairndb/cairn/sql/backup"
-	"github.com/cairndb/cairn/sql/backup/archive"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/jobs/backup"
+	"github.com/cairndb/cairn/sql/jobs/backup/archive"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"

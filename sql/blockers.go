@@ -11,7 +11,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/rowenc"
+	"github.com/cairndb/cairn/sql/table/rowenc"
 )
 
 // maxShownStatement is the length in bytes at which an error's detail truncates a blocker's statement.

@@ -7,14 +7,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
-	"github.com/cairndb/cairn/sql/changefeed"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/replication"
+	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/stream/changefeed"
+	"github.com/cairndb/cairn/sql/stream/replication"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )

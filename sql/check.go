@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/consistency"
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/jobs/consistency"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )

@@ -5,12 +5,12 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/kv/hlc"
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -6,12 +6,12 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/cairndb/cairn/sql/admission"
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/session/admission"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/planner"
+	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
 // memberPlanner implements exec.MemberPlanner for the statements of a session. Privileges and row-level security apply

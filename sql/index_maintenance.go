@@ -4,11 +4,11 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/access"
-	"github.com/cairndb/cairn/sql/analyze"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/jobs/analyze"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/table/access"
 	"github.com/cairndb/cairn/txn"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/jobs/transfer"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/transfer"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )

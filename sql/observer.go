@@ -5,9 +5,9 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/querystats"
-	"github.com/cairndb/cairn/sql/settings"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/session/querystats"
+	"github.com/cairndb/cairn/sql/session/settings"
 )
 
 // observer measures the statements that the client sends, for the statistics, the metrics and the log. A measurement

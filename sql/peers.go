@@ -9,8 +9,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/notify"
-	"github.com/cairndb/cairn/sql/querystats"
+	"github.com/cairndb/cairn/sql/session/querystats"
+	"github.com/cairndb/cairn/sql/stream/notify"
 )
 
 // Peers sends requests to the SQL layers of the cluster's other nodes. It is safe for concurrent use.

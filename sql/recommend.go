@@ -5,14 +5,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/cairndb/cairn/sql/advisor"
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/explain"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/planner"
+	"github.com/cairndb/cairn/sql/planner/advisor"
+	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/planner/explain"
+	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
 // maxUnrequestedPlanning is the planning time above which EXPLAIN recommends indexes only on request, because doing so

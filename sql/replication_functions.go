@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/replication"
+	"github.com/cairndb/cairn/sql/stream/replication"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -5,12 +5,12 @@ import (
 	"context"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/plpgsql"
-	"github.com/cairndb/cairn/sql/settings"
+	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
 )
 

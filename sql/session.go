@@ -11,9 +11,9 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/introspect"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/settings"
+	"github.com/cairndb/cairn/sql/session/introspect"
+	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
 )
 

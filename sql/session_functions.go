@@ -7,11 +7,11 @@ import (
 	"runtime"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/introspect"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/settings"
+	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/session/introspect"
+	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/querystats"
-	"github.com/cairndb/cairn/sql/settings"
+	"github.com/cairndb/cairn/sql/session/querystats"
+	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/explain"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/explain"
+	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
 const (

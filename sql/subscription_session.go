@@ -9,9 +9,9 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/copyio"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/subscription"
+	"github.com/cairndb/cairn/sql/session/copyio"
+	"github.com/cairndb/cairn/sql/stream/subscription"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )

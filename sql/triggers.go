@@ -3,10 +3,10 @@ package sql
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/plpgsql"
 	"github.com/cairndb/cairn/sql/types"
 )

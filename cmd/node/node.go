@@ -42,7 +42,7 @@ import (
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/scancache"
+	"github.com/cairndb/cairn/sql/exec/scancache"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/txn"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/cairndb/cairn/sql/placement"
+	"github.com/cairndb/cairn/sql/catalog/placement"
 )
 
 // schemaInterval is how often a node checks whether the schema has changed.

@@ -3,9 +3,9 @@ package node
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/cairndb/cairn/sql/admission"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/ttl"
+	"github.com/cairndb/cairn/sql/jobs/ttl"
+	"github.com/cairndb/cairn/sql/session/admission"
 )
 
 // sqlMetrics are the histograms that the SQL layer updates.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/cairndb/cairn/sql/changefeed"
-	"github.com/cairndb/cairn/sql/replication"
+	"github.com/cairndb/cairn/sql/stream/changefeed"
+	"github.com/cairndb/cairn/sql/stream/replication"
 )
 
 const streamCheckInterval = 5 * time.Second

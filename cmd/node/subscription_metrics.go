@@ -7,7 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/cairndb/cairn/sql/subscription"
+	"github.com/cairndb/cairn/sql/stream/subscription"
 	"github.com/cairndb/cairn/txn"
 )
 

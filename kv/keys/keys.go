@@ -5,7 +5,7 @@
 //
 //	0x02 meta    /meta/<end key>            → range descriptor (the range directory)
 //	0x03 system  /system/...                → node records, ID allocators, settings, jobs
-//	0x04 table   /table/<id>/<index>/<...>  → rows and index entries, see sql/rowenc
+//	0x04 table   /table/<id>/<index>/<...>  → rows and index entries, see sql/table/rowenc
 //
 // The first range starts at Min and is never split below SystemMin, so it holds all meta keys. The authoritative
 // descriptor of a range is in the range's own replicated state. The leaseholder publishes it to the directory after
@@ -76,11 +76,11 @@ var (
 	// JobStatePrefix holds the checkpoints of running jobs, and JobHistoryPrefix the records of finished ones.
 	JobStatePrefix   = []byte("\x03job-state/")
 	JobHistoryPrefix = []byte("\x03job-history/")
-	// SchedulePrefix holds the schedules of sql/backup by name.
+	// SchedulePrefix holds the schedules of sql/jobs/backup by name.
 	SchedulePrefix = []byte("\x03schedule/")
-	// SlotPrefix holds the replication slots of sql/replication by name.
+	// SlotPrefix holds the replication slots of sql/stream/replication by name.
 	SlotPrefix = []byte("\x03slot/")
-	// SubscriptionPrefix holds the positions, tables and conflicts of sql/subscription.
+	// SubscriptionPrefix holds the positions, tables and conflicts of sql/stream/subscription.
 	SubscriptionPrefix = []byte("\x03subscription/")
 	// RetentionPrefix holds each table's GC TTL in seconds, as an unsigned varint. ProtectionPrefix holds protected
 	// timestamps. See package kv/retention.
@@ -106,7 +106,7 @@ func Table(tableID uint32) []byte {
 	return EncodeUvarintAscending([]byte{TablePrefix}, uint64(tableID))
 }
 
-// NotificationTable is the table ID under which sql/notify keeps its queue. No relation has this ID.
+// NotificationTable is the table ID under which sql/stream/notify keeps its queue. No relation has this ID.
 const NotificationTable = 1
 
 var notificationPrefix = Table(NotificationTable)
@@ -137,7 +137,7 @@ func Index(tableID, indexID uint32) []byte {
 	return EncodeUvarintAscending(Table(tableID), uint64(indexID))
 }
 
-// DecodeIndex splits an index key into the table ID, the index ID and the rest, which sql/rowenc decodes. ok is false
+// DecodeIndex splits an index key into the table ID, the index ID and the rest, which sql/table/rowenc decodes. ok is false
 // if k is not in an index of a table.
 func DecodeIndex(k []byte) (tableID, indexID uint32, rest []byte, ok bool) {
 	if len(k) == 0 || k[0] != TablePrefix {

@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/textsearch"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/textsearch"
 )
 
 // Most members of an extension are built in (see types.Extension) and have no descriptors. The functions in this file

@@ -3,7 +3,7 @@ package catalog
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/statistics"
+	"github.com/cairndb/cairn/sql/catalog/statistics"
 )
 
 // Name is a relation's name as it was written. Schema and Database may be empty.

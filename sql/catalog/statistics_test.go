@@ -3,7 +3,7 @@ package catalog
 import (
 	"testing"
 
-	"github.com/cairndb/cairn/sql/statistics"
+	"github.com/cairndb/cairn/sql/catalog/statistics"
 )
 
 // TestStatisticsLog checks that a node evicts only the tables that were analyzed since it last read the log, and evicts

@@ -3,7 +3,7 @@ package catalog
 import "slices"
 
 // Subscription is the definition of a subscription; see CREATE SUBSCRIPTION in the PostgreSQL manual. Package
-// sql/subscription stores its tables and its position, which change too often for a descriptor.
+// sql/stream/subscription stores its tables and its position, which change too often for a descriptor.
 type Subscription struct {
 	OID   ID     `json:"oid"`
 	Name  string `json:"name"`

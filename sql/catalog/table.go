@@ -198,7 +198,7 @@ type Index struct {
 // Centroids are the centers of the partitions of a vector index. They are immutable.
 type Centroids struct {
 	Mean []float32 `json:"mean"`
-	// Offsets holds the difference between each centroid and Mean, in the compact form that sql/access defines.
+	// Offsets holds the difference between each centroid and Mean, in the compact form that sql/table/access defines.
 	Offsets []byte `json:"offsets"`
 }
 
@@ -209,7 +209,7 @@ const BTree = "btree"
 func (ix *Index) MethodName() string { return cmp.Or(ix.Method, BTree) }
 
 // IsOrdered reports whether the index is stored as a B-tree, with one entry per row in the order of its key columns.
-// All other indexes are inverted, including that of an exclusion constraint whose method is btree. See sql/access.
+// All other indexes are inverted, including that of an exclusion constraint whose method is btree. See sql/table/access.
 func (ix *Index) IsOrdered() bool { return ix.Method == "" && ix.Exclusion == nil }
 
 // DeclaredUnique reports whether the index was declared UNIQUE or PRIMARY KEY. Unless Unique is set too, the

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/textsearch"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/textsearch"
 )
 
 // TextSearchConfiguration is the descriptor of a user-defined configuration. Its parser is the default one.

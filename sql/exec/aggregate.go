@@ -5,9 +5,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // aggregate implements GROUP BY. It uses a hash table, or, if the input is ordered by the grouping columns, compares

@@ -3,7 +3,7 @@ package exec
 import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // aggregator computes one aggregate function for many groups, which are numbered from 0. The memory of its states is

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // sortedAggregator implements aggregates with DISTINCT or ORDER BY, and those whose state is about as large as their

@@ -5,10 +5,10 @@ import (
 	"context"
 	"time"
 
-	limits "github.com/cairndb/cairn/sql/limit"
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	limits "github.com/cairndb/cairn/sql/types/limit"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // builder compiles the nodes of one plan into operators.

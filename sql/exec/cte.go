@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // materializedCTE is a CTE that runs only as far as its readers read. Its rows are kept in a spool, until the execution

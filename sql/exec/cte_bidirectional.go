@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // bidirectionalSearch executes plan.BidirectionalSearch as a symmetric hash join that ends early. It always reads from

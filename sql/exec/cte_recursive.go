@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // workTable holds the rows that the previous iteration of a recursive query produced.

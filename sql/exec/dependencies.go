@@ -3,7 +3,7 @@ package exec
 import (
 	"slices"
 
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
 // Subqueries and CTEs keep their results while the operators around them are reopened. A kept result is valid until

@@ -3,9 +3,9 @@ package exec
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // uniqueRows returns the first row for each distinct value of some columns. When its hash table reaches the memory

@@ -4,7 +4,7 @@
 //	plan.Plan → Prepare → Prepared → Start(Env) → Query: Open, Next…, Close
 //
 //	                 Query
-//	                   │ pulls batches (sql/vector)
+//	                   │ pulls batches (sql/types/vector)
 //	   operators: Project, Filter, Join, Aggregate, Sort, Insert …
 //	                   │                      │ tableWriter: rows → index entries
 //	   leaves: Scan, IndexJoin, Values …      │ end of the statement: foreign keys

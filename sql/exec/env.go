@@ -7,10 +7,10 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/scancache"
+	"github.com/cairndb/cairn/sql/exec/scancache"
+	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 	"github.com/cairndb/cairn/txn"
 )
 

@@ -3,9 +3,9 @@ package exec
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // EvalScalar evaluates an expression that refers to no columns, such as a default, a constant in a DDL statement or an

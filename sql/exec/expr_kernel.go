@@ -6,7 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // binaryKernel computes out from a and b at the positions r. The NULL bitmap of out is already set. A kernel may

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // like evaluates LIKE with a pattern that is the same for all rows of a batch.

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/rowenc"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // rowSet holds the rows of an uncorrelated subquery for (a, b) IN (SELECT …). A row without NULLs is found by hashing.

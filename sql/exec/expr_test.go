@@ -7,7 +7,7 @@ import (
 	"github.com/cockroachdb/apd/v3"
 
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // TestNumericKernelsMatchTypes checks that the kernels agree with sql/types, both for numerics that fit in 64 bits and

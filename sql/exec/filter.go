@@ -3,8 +3,8 @@ package exec
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // filter keeps the rows for which all conditions are true.

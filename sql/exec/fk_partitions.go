@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/partition"
+	"github.com/cairndb/cairn/sql/table/partition"
 	"github.com/cairndb/cairn/sql/types"
 )
 

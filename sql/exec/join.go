@@ -3,8 +3,8 @@ package exec
 import (
 	"slices"
 
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // join compiles a plan.Join into a lateral join, a merge join or a hash join.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // bloomFilter is a runtime join filter. A hash join builds it from one integer key of its build (right) side and passes

@@ -3,8 +3,8 @@ package exec
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // hashJoin builds a hash table of the right input and probes it with each left row. Without equality columns it is a

@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/rowenc"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/table/rowenc"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // indexJoin fetches table rows by the primary keys in its input. Each fetched row has the same position in the output

@@ -3,7 +3,7 @@ package exec
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // lateralJoin reruns its right input for each left row.

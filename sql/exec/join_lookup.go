@@ -3,9 +3,9 @@ package exec
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/rowenc"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/table/rowenc"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // lookupJoin looks up index entries for each input row. It preserves the input order if that matters.

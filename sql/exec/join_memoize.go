@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // maxMemoizedBytes bounds the results that one lateral join keeps.

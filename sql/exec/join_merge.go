@@ -3,8 +3,8 @@ package exec
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // mergeJoin joins two inputs that are sorted by their equality columns, ascending with NULLs last. It buffers the right

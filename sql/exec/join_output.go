@@ -3,8 +3,8 @@ package exec
 import (
 	"cmp"
 
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // joinOutput is the output stage that all join algorithms share. It buffers candidate pairs of a left and a right row,

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // limit skips offset rows and then returns at most count rows.

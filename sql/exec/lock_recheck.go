@@ -6,8 +6,8 @@ import (
 
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // recheckingLock executes a plan.LockRows at READ COMMITTED. It locks a batch of rows together, and then evaluates the

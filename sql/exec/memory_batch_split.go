@@ -1,9 +1,9 @@
 package exec
 
 import (
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // A value that is repeated in many rows of a batch takes memory only once, so its producer sees no reason to end the

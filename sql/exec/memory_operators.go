@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // Each expression and each column of each operator has a vector of its own, so a large plan needs much memory even for

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/partition"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/table/partition"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // project passes some columns on and adds computed ones.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/rowenc"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/table/rowenc"
 )
 
 // readsMany reports whether a scan is expected to read enough rows to justify sending a fragment.

@@ -3,7 +3,7 @@ package exec
 import (
 	"math"
 
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
 // rowGoal tells a scan that a LIMIT above it will probably stop the query early. The scan then starts with a small

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // A long scan whose row order does not matter reads several ranges, or parts of ranges, in parallel. Copies of the scan

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
 // scanAhead lets a long scan fetch, decode and filter in background goroutines, while the query processes earlier

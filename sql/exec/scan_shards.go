@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
 // shardMerger reads the shards of a hash-sharded index side by side, and merges their entries into key order.

@@ -8,10 +8,10 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/keys"
-	"github.com/cairndb/cairn/sql/access"
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/table/access"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // nearestSearch is a compiled plan.Nearest. It feeds its scan with rows that are farther and farther away, and watches

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/access"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/table/access"
+	"github.com/cairndb/cairn/sql/types/vector"
 	"github.com/cairndb/cairn/txn"
 )
 

@@ -3,8 +3,8 @@ package exec
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // setOperation executes UNION, INTERSECT and EXCEPT. It compares whole rows and treats NULLs as equal.

@@ -5,8 +5,8 @@ import (
 	"math"
 	"strconv"
 
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // sorter executes plan.Sort, with an optional limit. If the input is already sorted by a prefix of the keys, it sorts

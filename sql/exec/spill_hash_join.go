@@ -3,8 +3,8 @@ package exec
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // blocks is the state of a hash join that has fallen back to a block nested loop. The right input is loaded one

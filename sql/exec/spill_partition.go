@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // Each level of partitioning splits rows into fanOut partitions by the next fanBits high bits of their hashes. After

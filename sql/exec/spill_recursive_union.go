@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // seenRows removes duplicates for WITH RECURSIVE … UNION by remembering all rows returned so far. If they do not fit in

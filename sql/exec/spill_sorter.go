@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // rowSorter is a stable external merge sort. When its rows exceed its share of memory, it sorts them and spills them as

@@ -4,7 +4,7 @@ import (
 	"sort"
 
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // spool buffers rows in insertion order for repeated random access. If they do not fit in memory, the earlier rows are

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // mergeUnion executes UNION ALL by merging two sorted inputs.

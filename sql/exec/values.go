@@ -3,9 +3,9 @@ package exec
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // cell is an expression in a VALUES list. A constant is stored in d without being compiled, because bulk inserts have

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // window computes window functions. It sorts its input by PARTITION BY and ORDER BY, computes a few partitions at a

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/access"
+	"github.com/cairndb/cairn/sql/table/access"
 	"github.com/cairndb/cairn/sql/types"
 )
 

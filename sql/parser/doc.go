@@ -1,5 +1,5 @@
 // Package parser defines Cairn's syntax tree. The subpackages postgres and mysql parse SQL into it, and the binder
-// (sql/bind), the DDL code (sql/schemachange) and the session (sql) consume it.
+// (sql/planner/bind), the DDL code (sql/schemachange) and the session (sql) consume it.
 //
 // Nodes are immutable once built, because statements and plans are cached and shared between sessions.
 //

@@ -3,10 +3,10 @@ package planner_test
 import (
 	"testing"
 
-	"github.com/cairndb/cairn/sql/explain"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner"
+	"github.com/cairndb/cairn/sql/planner/explain"
 	"github.com/cairndb/cairn/sql/planner/plannertest"
 )
 

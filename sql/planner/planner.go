@@ -1,6 +1,6 @@
 // Package planner turns a parsed statement into a plan by running the binder and then the optimizer:
 //
-//	parser.Node → sql/bind → plan.Logical → sql/opt → plan.Plan → sql/exec, sql/explain
+//	parser.Node → sql/planner/bind → plan.Logical → sql/planner/opt → plan.Plan → sql/exec, sql/planner/explain
 //
 // It is the only package that needs both of them.
 package planner
@@ -8,12 +8,12 @@ package planner
 import (
 	"cmp"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/incremental"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/planner/opt"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/table/incremental"
 )
 
 // Build plans a parser.Query, *parser.Insert, *parser.Update, *parser.Delete or *parser.Merge. Except for those of the

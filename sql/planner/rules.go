@@ -3,13 +3,13 @@ package planner
 import (
 	"slices"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
-// rewriter plans the statements into which rules turn one statement. See sql/bind/rule.go.
+// rewriter plans the statements into which rules turn one statement. See sql/planner/bind/rule.go.
 type rewriter struct {
 	c         bind.Context
 	statement parser.Node

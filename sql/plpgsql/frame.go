@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/types"
 )
 

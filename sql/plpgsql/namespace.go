@@ -1,7 +1,7 @@
 package plpgsql
 
 import (
-	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -6,10 +6,10 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/placement"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/placement"
 )
 
 // The bounds of gc_ttl, in seconds. A shorter TTL would remove versions that running transactions still need.

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/table/access"
 	"github.com/cairndb/cairn/sql/types"
 )
 

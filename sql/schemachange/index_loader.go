@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/kv/hlc"
-	"github.com/cairndb/cairn/sql/access"
+	"github.com/cairndb/cairn/sql/table/access"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )

@@ -8,11 +8,11 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/partition"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/table/partition"
 )
 
 // addPartition binds the bounds of child, and records them in it and in parent. Both must be clones.

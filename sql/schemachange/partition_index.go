@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/placement"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/partition"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/placement"
+	"github.com/cairndb/cairn/sql/table/partition"
 )
 
 // This file implements the indexes and the unique constraints of partitioned tables.

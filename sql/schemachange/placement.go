@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/placement"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/placement"
 )
 
 // setDatabasePlacement sets or resets a placement parameter of a database that the user owns. The parameter is kept

@@ -4,10 +4,10 @@ import (
 	"context"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner/bind"
 )
 
 var ruleEvents = map[string]catalog.TriggerEvents{

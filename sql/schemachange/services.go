@@ -5,9 +5,9 @@ import (
 	"log/slog"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/admission"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/session/admission"
 	"github.com/cairndb/cairn/txn"
 )
 

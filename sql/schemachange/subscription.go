@@ -8,7 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/subscription"
+	"github.com/cairndb/cairn/sql/stream/subscription"
 )
 
 // This file defines subscriptions, which are part of their database's descriptor. Package subscription runs them. Each

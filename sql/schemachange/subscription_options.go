@@ -7,7 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/subscription"
+	"github.com/cairndb/cairn/sql/stream/subscription"
 	"github.com/cairndb/cairn/sql/types"
 )
 

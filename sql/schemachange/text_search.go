@@ -8,8 +8,8 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/textsearch"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/textsearch"
 )
 
 // createTextSearchObject runs CREATE TEXT SEARCH CONFIGURATION or DICTIONARY.

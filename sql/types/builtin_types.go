@@ -1,6 +1,6 @@
 package types
 
-import "github.com/cairndb/cairn/sql/textsearch"
+import "github.com/cairndb/cairn/sql/types/textsearch"
 
 // The OIDs of the built-in types, for switches on T.OID.
 const (

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/text/language"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/regularexpression"
+	"github.com/cairndb/cairn/sql/types/regex"
 )
 
 // Collation is a sort order for strings: either bytewise, or the Unicode Collation Algorithm (UTS #10) with the rules
@@ -111,24 +111,24 @@ func (c *Collation) String() string {
 func (c *Collation) IsLinguistic() bool { return c != nil && c.Language != nil }
 
 // Letters says which characters count as letters under the collation, which may be nil.
-func (c *Collation) Letters() regularexpression.Letters {
+func (c *Collation) Letters() regex.Letters {
 	switch {
 	case c == nil:
-		return regularexpression.DefaultLetters
+		return regex.DefaultLetters
 	case c.Provider == 'i':
-		return regularexpression.ICULetters
+		return regex.ICULetters
 	case c.Language != nil || strings.Contains(c.Definition.CType, "."): // The locale C.utf8 only sorts like C.
-		return regularexpression.LibcLetters
+		return regex.LibcLetters
 	}
-	return regularexpression.ASCIILetters
+	return regex.ASCIILetters
 }
 
 // lower converts a string as the function lower does under the collation, which may be nil.
 func (c *Collation) lower(s string) string {
 	switch c.Letters() {
-	case regularexpression.ICULetters:
+	case regex.ICULetters:
 		return cases.Lower(*c.Language).String(s)
-	case regularexpression.ASCIILetters:
+	case regex.ASCIILetters:
 		return strings.Map(func(r rune) rune {
 			if 'A' <= r && r <= 'Z' {
 				return r + 'a' - 'A'

@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/cairndb/cairn/sql/charset"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/charset"
 )
 
 // Context holds everything other than its arguments that a function's result may depend on. Each session has one, and

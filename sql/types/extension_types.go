@@ -1,11 +1,11 @@
 package types
 
 import (
-	"github.com/cairndb/cairn/sql/extension/cube"
-	"github.com/cairndb/cairn/sql/extension/hstore"
-	"github.com/cairndb/cairn/sql/extension/intarray"
-	"github.com/cairndb/cairn/sql/extension/ltree"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/extension/cube"
+	"github.com/cairndb/cairn/sql/types/extension/hstore"
+	"github.com/cairndb/cairn/sql/types/extension/intarray"
+	"github.com/cairndb/cairn/sql/types/extension/ltree"
 )
 
 // The OIDs of the types of hstore, ltree, intarray and cube.
@@ -18,7 +18,7 @@ const (
 	CubeOID      OID = 15200
 )
 
-// The types of hstore, ltree, intarray and cube. The packages in sql/extension describe their datums.
+// The types of hstore, ltree, intarray and cube. The packages in sql/types/extension describe their datums.
 var (
 	Hstore    = keyedType(HstoreOID, hstore.SortKey)
 	Ltree     = builtin(LtreeOID, BytesFamily)

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/cairndb/cairn/sql/textsearch"
+	"github.com/cairndb/cairn/sql/types/textsearch"
 )
 
 // This file implements the operators of citext and pg_trgm.

@@ -3,7 +3,7 @@ package types
 import (
 	"strings"
 
-	"github.com/cairndb/cairn/sql/geometry"
+	"github.com/cairndb/cairn/sql/types/geometry"
 )
 
 func parseShape(t *T, text string) (Datum, error) {
@@ -23,7 +23,7 @@ func appendShape(b []byte, ctx *Context, t *T, shape string) []byte {
 	return geometry.AppendText(b, t.Name, shape, func(b []byte, v float64) []byte { return appendFloat(b, ctx, v, 64) })
 }
 
-// GeometricFunction returns the implementation of the named procedure of sql/geometry.
+// GeometricFunction returns the implementation of the named procedure of sql/types/geometry.
 func GeometricFunction(name string) EvalFunc {
 	procedure := geometry.Procedures[name]
 	return func(ctx *Context, a []Datum) (Datum, error) {
@@ -57,7 +57,7 @@ func defineGeometry() {
 	for name := range geometry.Procedures {
 		define(name, GeometricFunction(name))
 	}
-	// polygon(circle) and path_contain_pt are SQL wrappers around other functions in PostgreSQL, so sql/geometry has no
+	// polygon(circle) and path_contain_pt are SQL wrappers around other functions in PostgreSQL, so sql/types/geometry has no
 	// procedures for them. They are built from the same functions here.
 	circlePolygon := GeometricFunction("circle_poly")
 	define("polygon", func(ctx *Context, a []Datum) (Datum, error) {

@@ -8,9 +8,9 @@ import (
 
 	"github.com/cockroachdb/apd/v3"
 
-	"github.com/cairndb/cairn/sql/geometry"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/textsearch"
+	"github.com/cairndb/cairn/sql/types/geometry"
+	"github.com/cairndb/cairn/sql/types/textsearch"
 )
 
 func noBinary(t *T, what string) error {

@@ -3,10 +3,10 @@ package types
 import (
 	"strconv"
 
-	"github.com/cairndb/cairn/sql/extension/hstore"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/textsearch"
-	"github.com/cairndb/cairn/sql/xml"
+	"github.com/cairndb/cairn/sql/types/extension/hstore"
+	"github.com/cairndb/cairn/sql/types/textsearch"
+	"github.com/cairndb/cairn/sql/types/xml"
 )
 
 // Parse is the input function of every type. It parses a value's text form, and coerces it to the type's modifiers as

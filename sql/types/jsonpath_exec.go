@@ -9,7 +9,7 @@ import (
 	"github.com/cockroachdb/apd/v3"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/regularexpression"
+	"github.com/cairndb/cairn/sql/types/regex"
 )
 
 // QueryJSONPath returns the values that a path selects from a jsonb value. vars is an object with the path's variables.
@@ -630,7 +630,7 @@ func (r *pathRun) holds(p *pathItem, x, y *JSONValue) (truth, error) {
 		if x.Kind != JSONString {
 			return isUnknown, nil
 		}
-		expression, err := regularexpression.Compile(r.ctx, p.text, pathExpressionOptions(p.flags))
+		expression, err := regex.Compile(r.ctx, p.text, pathExpressionOptions(p.flags))
 		if err != nil {
 			return isUnknown, err
 		}

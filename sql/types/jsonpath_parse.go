@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/regularexpression"
+	"github.com/cairndb/cairn/sql/types/regex"
 )
 
 // A jsonpath is stored in PostgreSQL's output form, with names quoted and operations parenthesized. It is parsed again
@@ -452,7 +452,7 @@ func (p *pathParser) comparison() *pathItem {
 			p.advance()
 		}
 		if p.err == nil {
-			if _, err := regularexpression.Compile(p.ctx, i.text, pathExpressionOptions(i.flags)); err != nil {
+			if _, err := regex.Compile(p.ctx, i.text, pathExpressionOptions(i.flags)); err != nil {
 				p.fail(err)
 			}
 		}
@@ -487,9 +487,9 @@ func (p *pathParser) regexFlags(flags string) string {
 }
 
 // pathExpressionOptions turns XQuery's flags into PostgreSQL's.
-func pathExpressionOptions(flags string) regularexpression.Options {
+func pathExpressionOptions(flags string) regex.Options {
 	has := func(flag string) bool { return strings.Contains(flags, flag) }
-	return regularexpression.Options{
+	return regex.Options{
 		IgnoreCase: has("i"), Literal: has("q"), DotExcludesNewline: !has("s") && !has("q"),
 		LineAnchors: has("m") && !has("q"),
 	}

@@ -1,6 +1,6 @@
 package types
 
-import "github.com/cairndb/cairn/sql/regularexpression"
+import "github.com/cairndb/cairn/sql/types/regex"
 
 func defineRegularExpressions() {
 	for _, prefix := range []string{"text", "name"} {
@@ -10,8 +10,8 @@ func defineRegularExpressions() {
 				infix = "icregex"
 			}
 			match := func(ctx *Context, a []Datum, negated bool) (Datum, error) {
-				options := regularexpression.Options{IgnoreCase: ignoreCase, Letters: ctx.Collation.Letters()}
-				expression, err := regularexpression.Compile(ctx, a[1].S, options)
+				options := regex.Options{IgnoreCase: ignoreCase, Letters: ctx.Collation.Letters()}
+				expression, err := regex.Compile(ctx, a[1].S, options)
 				if err != nil {
 					return DNull, err
 				}

@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/cairndb/cairn/sql/textsearch"
+	"github.com/cairndb/cairn/sql/types/textsearch"
 )
 
 // SessionFunctions gives built-in functions and the reg* types access to the running session: its sequences and

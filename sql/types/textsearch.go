@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/textsearch"
+	"github.com/cairndb/cairn/sql/types/textsearch"
 )
 
 // TSVectorOf returns a tsvector datum.

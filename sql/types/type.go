@@ -3,7 +3,7 @@ package types
 // OID is a PostgreSQL object identifier.
 type OID uint32
 
-// Family says how the values of a type are represented in a Datum and in a vector (sql/vector). Many types share a
+// Family says how the values of a type are represented in a Datum and in a vector (sql/types/vector). Many types share a
 // family.
 type Family uint8
 

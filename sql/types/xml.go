@@ -1,6 +1,6 @@
 package types
 
-import "github.com/cairndb/cairn/sql/xml"
+import "github.com/cairndb/cairn/sql/types/xml"
 
 // IsSet reports whether a session setting has the given value. It returns false if there is no session.
 func (c *Context) IsSet(name, value string) bool {

@@ -11,7 +11,7 @@ import (
 
 // core lists the folders in which an untested statement is most likely to give a wrong answer. Each is reported
 // together with its subfolders.
-var core = []string{"sql/bind", "sql/opt", "sql/exec", "txn", "kv"}
+var core = []string{"sql/planner/bind", "sql/planner/opt", "sql/exec", "txn", "kv"}
 
 // gapsPerFolder is the number of declarations that the page names for each folder of core.
 const gapsPerFolder = 10

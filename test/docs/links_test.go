@@ -16,7 +16,7 @@ var (
 	punctuation = regexp.MustCompile(`[^\pL\pN _-]`)
 	// reference matches the label of a link whose target is defined elsewhere on the page, such as [text][pg-notify].
 	reference = regexp.MustCompile(`\]\[([a-z][a-z-]+)\]`)
-	// sourcePath matches a path in backticks, such as `sql/opt` or `sql/exec/spill_*.go`.
+	// sourcePath matches a path in backticks, such as `sql/planner/opt` or `sql/exec/spill_*.go`.
 	sourcePath = regexp.MustCompile("`((?:cmd|sql|kv|txn|raftstore|pgwire|docs|test)/[\\w./*-]+)`")
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/table/access"
 	"github.com/cairndb/cairn/test/sqltest"
 	"github.com/cairndb/cairn/txn"
 )

@@ -152,7 +152,7 @@ func (c *checker) round(t *testing.T, seed uint64, generated, checked *int) stri
 // planKinds returns the names of all types of package plan that are nodes or expressions, and that a generated
 // statement can contain.
 func planKinds(t *testing.T) map[string]bool {
-	files, err := filepath.Glob("../../sql/plan/*.go")
+	files, err := filepath.Glob("../../sql/planner/plan/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/statistics"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
-	"github.com/cairndb/cairn/sql/statistics"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -3,11 +3,11 @@ package pgcatalog
 import (
 	"slices"
 
-	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
-	"github.com/cairndb/cairn/sql/textsearch"
+	"github.com/cairndb/cairn/sql/table/access"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/textsearch"
 )
 
 // extensionTables describe the installed and the available extensions.

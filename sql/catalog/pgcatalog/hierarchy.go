@@ -1,10 +1,10 @@
 package pgcatalog
 
 import (
-	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
-	"github.com/cairndb/cairn/sql/partition"
+	"github.com/cairndb/cairn/sql/table/access"
+	"github.com/cairndb/cairn/sql/table/partition"
 	"github.com/cairndb/cairn/sql/types"
 )
 

@@ -1,9 +1,9 @@
 package pgcatalog
 
 import (
-	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/table/access"
 	"github.com/cairndb/cairn/sql/types"
 )
 

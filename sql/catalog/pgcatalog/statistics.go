@@ -4,8 +4,8 @@ import (
 	"math"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/statistics"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
-	"github.com/cairndb/cairn/sql/statistics"
 	"github.com/cairndb/cairn/sql/types"
 )
 

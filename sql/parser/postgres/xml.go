@@ -7,7 +7,7 @@ import (
 	pg "github.com/pganalyze/pg_query_go/v6"
 
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/xml"
+	"github.com/cairndb/cairn/sql/types/xml"
 )
 
 // xmlCall returns the function call that represents XMLELEMENT or a similar construct. sql/types/functions/xml.go

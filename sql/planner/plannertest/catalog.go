@@ -1,4 +1,4 @@
-// Package plannertest supports the tests of sql/bind, sql/opt and sql/planner, which need no server. It has an
+// Package plannertest supports the tests of sql/planner/bind, sql/planner/opt and sql/planner, which need no server. It has an
 // in-memory catalog, a checker of plan invariants and a runner for datadriven scripts.
 package plannertest
 
@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/statistics"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
-	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/planner"
-	"github.com/cairndb/cairn/sql/statistics"
+	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	_ "github.com/cairndb/cairn/sql/types/functions" // registers the built-in functions
 )

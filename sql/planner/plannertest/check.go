@@ -3,7 +3,7 @@ package plannertest
 import (
 	"fmt"
 
-	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
 // CheckPlan checks the invariants of a plan: each node gets the columns that it uses from its inputs or from an outer

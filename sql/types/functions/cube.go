@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"math"
 
-	"github.com/cairndb/cairn/sql/extension/cube"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/extension/cube"
 )
 
 func cubeOf(c cube.Cube) types.Datum { return types.String(c.Encode()) }

@@ -3,9 +3,9 @@ package functions
 import (
 	"unicode/utf8"
 
-	"github.com/cairndb/cairn/sql/charset"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/charset"
 )
 
 // namedEncoding returns the encoding with a name. what is its role in the error for an unknown name, which is 22023.

@@ -1,8 +1,8 @@
 package functions
 
 import (
-	"github.com/cairndb/cairn/sql/extension/fuzzy"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/extension/fuzzy"
 )
 
 func defineFuzzyMatching(d definitions) {

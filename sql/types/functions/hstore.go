@@ -5,9 +5,9 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/extension/hstore"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/extension/hstore"
 )
 
 func hstoreOf(pairs []hstore.Pair) types.Datum { return types.String(hstore.New(pairs).Encode()) }

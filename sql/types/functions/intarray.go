@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/extension/intarray"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/extension/intarray"
 )
 
 // elementsWithoutNulls returns the elements of an array, or error 22004 if one is NULL.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/cockroachdb/apd/v3"
 
-	"github.com/cairndb/cairn/sql/extension/hstore"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/extension/hstore"
 )
 
 // appendJSON appends a value of any type as to_json does. If lines is set, it puts line breaks between the elements of

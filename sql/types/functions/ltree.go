@@ -3,9 +3,9 @@ package functions
 import (
 	"strings"
 
-	"github.com/cairndb/cairn/sql/extension/ltree"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/extension/ltree"
 )
 
 func textResult(text string, err error) (types.Datum, error) { return types.String(text), err }

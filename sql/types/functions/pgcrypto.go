@@ -8,9 +8,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/cairndb/cairn/sql/extension/pgcrypto"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/extension/pgcrypto"
 )
 
 func bytesResult(b []byte, err error) (types.Datum, error) { return types.String(string(b)), err }

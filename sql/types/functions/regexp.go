@@ -5,20 +5,20 @@ import (
 	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/regularexpression"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/regex"
 )
 
 // pattern is a compiled regular expression and its "g" flag.
 type pattern struct {
-	*regularexpression.Expression
+	*regex.Expression
 	global bool
 }
 
 // compilePattern compiles a pattern with the flags of a regexp_* function.
 func compilePattern(ctx *types.Context, text, flags string) (*pattern, error) {
 	p := &pattern{}
-	o := regularexpression.Options{Letters: ctx.Collation.Letters()}
+	o := regex.Options{Letters: ctx.Collation.Letters()}
 	for _, f := range flags {
 		if f == 'g' {
 			p.global = true
@@ -31,7 +31,7 @@ func compilePattern(ctx *types.Context, text, flags string) (*pattern, error) {
 		}
 	}
 	var err error
-	p.Expression, err = regularexpression.Compile(ctx, text, o)
+	p.Expression, err = regex.Compile(ctx, text, o)
 	return p, err
 }
 

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/text/language"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/regularexpression"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/regex"
 )
 
 func defineStrings(d definitions) {
@@ -446,9 +446,9 @@ func changeCase(
 	return func(args []*types.T, _ *types.T) types.EvalFunc {
 		change := letters
 		switch c := args[0].Collation; c.Letters() {
-		case regularexpression.ICULetters:
+		case regex.ICULetters:
 			change = func(s string) string { return byLanguage(*c.Language).String(s) }
-		case regularexpression.ASCIILetters:
+		case regex.ASCIILetters:
 			change = func(s string) string { return asciiRuns.ReplaceAllStringFunc(s, letters) }
 		}
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) { return types.String(change(a[0].S)), nil }

@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/limit"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // querying defines a set-returning function that runs queries. row is the type of its rows.

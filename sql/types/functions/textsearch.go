@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/limit"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/textsearch"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
+	"github.com/cairndb/cairn/sql/types/textsearch"
 )
 
 // configured implements a function that takes a text search configuration.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/textsearch"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/textsearch"
 )
 
 // defineTextSearchQueries defines the text search functions that take the text of a query.

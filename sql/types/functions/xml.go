@@ -8,7 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/xml"
+	"github.com/cairndb/cairn/sql/types/xml"
 )
 
 func defineXML(d definitions) {

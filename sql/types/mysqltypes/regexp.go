@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/cairndb/cairn/sql/limit"
-	"github.com/cairndb/cairn/sql/regularexpression"
+	"github.com/cairndb/cairn/sql/types/limit"
+	"github.com/cairndb/cairn/sql/types/regex"
 )
 
 // A pattern is a compiled regular expression whose searches can be interrupted.
@@ -30,7 +30,7 @@ const (
 )
 
 var (
-	patterns       regularexpression.Cache[string, *pattern]
+	patterns       regex.Cache[string, *pattern]
 	errLongPattern = &syntax.Error{Code: syntax.ErrLarge}
 )
 
@@ -98,7 +98,7 @@ func (p *pattern) find(limiter limit.Limiter, s string, from int) ([]int, error)
 		expression, start = p.afterOne, from-size
 	}
 	var found []int
-	if reader := regularexpression.ReaderIfLong(limiter, s[start:], p.size*(1+p.NumSubexp())); reader != nil {
+	if reader := regex.ReaderIfLong(limiter, s[start:], p.size*(1+p.NumSubexp())); reader != nil {
 		found = expression.FindReaderSubmatchIndex(reader)
 	} else {
 		found = expression.FindStringSubmatchIndex(s[start:])

@@ -1,0 +1,89 @@
+// Package archive defines the format of backups, and reads and writes it. It needs no cluster.
+//
+// A location holds any number of backups of one scope. Each has an ID that sorts by time:
+//
+//	manifests/<id>.json    the Manifest, in plain text; it is written last and deleted first
+//	data/<id>/started      written first, so that each node can check that it sees the same storage
+//	data/<id>/<name>.data  data files, and one file with the Contents
+//
+// A data file is a sequence of blocks of MVCC versions, followed by a block that indexes them. Each block is compressed
+// with zstd, and encrypted with AES-256-GCM if the backup has a passphrase. Every reference to a block has its SHA-256,
+// so the manifest's checksum, and its signature if there is a passphrase, cover every byte of the backup:
+//
+//	Manifest → Contents → the index of each file → blocks
+//
+// Damage and missing files cause SQLSTATE XX001, an incompatible format 0A000, and a wrong passphrase 28P01.
+package archive
+
+import (
+	"context"
+	"crypto/rand"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/jobs/objectstore"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// Archive gives access to the backups at a location. It is safe for concurrent use.
+type Archive struct {
+	Store objectstore.Store
+	// Key encrypts the blocks. It is nil if they are not encrypted.
+	Key Key
+}
+
+func directoryOf(id string) string { return "data/" + id }
+
+// newFileName returns a name that no other attempt of the same task uses.
+func newFileName(id string) string {
+	return directoryOf(id) + "/" + strings.ToLower(rand.Text()) + ".data"
+}
+
+func markerOf(id string) string { return directoryOf(id) + "/started" }
+
+// Begin marks the start of a backup.
+func (a Archive) Begin(ctx context.Context, id string) error {
+	return a.Store.Put(ctx, markerOf(id), []byte(id+"\n"))
+}
+
+// CheckBegun returns error 55000 unless this node sees the mark of Begin.
+func (a Archive) CheckBegun(ctx context.Context, id string) error {
+	return objectstore.CheckShared(ctx, a.Store, markerOf(id))
+}
+
+// Delete removes a backup, which may be incomplete.
+func (a Archive) Delete(ctx context.Context, id string) error {
+	if err := a.Store.Delete(ctx, manifestOf(id)); err != nil {
+		return err
+	}
+	return a.deleteFiles(ctx, id, nil)
+}
+
+// deleteFiles removes the files in a backup's directory, except for those in keep.
+func (a Archive) deleteFiles(ctx context.Context, id string, keep map[string]bool) error {
+	files, err := a.Store.List(ctx, directoryOf(id))
+	for i := 0; err == nil && i < len(files); i++ {
+		if name := directoryOf(id) + "/" + files[i].Name; !keep[name] {
+			err = a.Store.Delete(ctx, name)
+		}
+	}
+	return err
+}
+
+// Tidy removes the files that a complete backup does not need: the mark of Begin, and those of repeated tasks.
+func (a Archive) Tidy(ctx context.Context, m *Manifest) error {
+	contents, err := a.readContents(ctx, m)
+	if err != nil {
+		return err
+	}
+	keep := map[string]bool{m.Contents.Name: true, contents.Catalog.Name: true}
+	for _, f := range contents.Files {
+		keep[f.Name] = true
+	}
+	return a.deleteFiles(ctx, m.ID, keep)
+}
+
+func (a Archive) damaged(name, reason string) error {
+	return pgerror.Newf(pgerror.DataCorrupted, "the backup is damaged: %s/%s %s", a.Store, name, reason).
+		WithHint("Replace the file from a copy, or restore to an earlier time. \"cairn backup verify\" shows which " +
+			"backups are intact.")
+}

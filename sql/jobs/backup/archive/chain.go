@@ -1,0 +1,248 @@
+package archive
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/jobs/objectstore"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+const idLayout = "20060102T150405.000000Z"
+
+// NewID returns the ID for the backup that a job makes up to a timestamp.
+func NewID(end hlc.Timestamp, job int64) string {
+	return fmt.Sprintf("%s-%04x", end.Time().Format(idLayout), uint16(job))
+}
+
+func isID(name string) bool {
+	end, _, _ := strings.Cut(name, "-")
+	_, err := time.Parse(idLayout, end)
+	return err == nil
+}
+
+// FormatTime prints a timestamp as PostgreSQL does.
+func FormatTime(t hlc.Timestamp) string { return t.Time().Format("2006-01-02 15:04:05.999999-07") }
+
+// Entry is a backup that List has found.
+type Entry struct {
+	ID string
+	// Manifest is nil if the backup is incomplete, or if Problem says why the manifest cannot be read.
+	Manifest *Manifest
+	// Problem is set if the backup is known to be unusable.
+	Problem error
+}
+
+// Status returns "complete", "incomplete", "damaged" or "incompatible".
+func (e Entry) Status() string {
+	switch {
+	case e.Problem != nil && pgerror.Code(e.Problem) == pgerror.FeatureNotSupported:
+		return "incompatible"
+	case e.Problem != nil:
+		return "damaged"
+	case e.Manifest == nil:
+		return "incomplete"
+	}
+	return "complete"
+}
+
+// Listing has the backups at a location, oldest first.
+type Listing []Entry
+
+// List reads all manifests. It needs no key.
+func (a Archive) List(ctx context.Context) (all Listing, _ error) {
+	var ids []string
+	for _, directory := range []string{"manifests", "data"} {
+		found, err := a.Store.List(ctx, directory)
+		if err != nil {
+			return nil, err
+		}
+		for _, e := range found {
+			if id := strings.TrimSuffix(e.Name, ".json"); isID(id) {
+				ids = append(ids, id)
+			}
+		}
+	}
+	slices.Sort(ids)
+	for _, id := range slices.Compact(ids) {
+		m, err := a.ReadManifest(ctx, id)
+		switch {
+		case objectstore.IsMissing(err):
+			err = nil
+		case err == nil:
+			err = all.check(m)
+		case !isProblem(err):
+			return nil, err
+		}
+		all = append(all, Entry{ID: id, Manifest: m, Problem: err})
+	}
+	return all, nil
+}
+
+// isProblem reports whether an error is a property of a backup, rather than a failure to access it.
+func isProblem(err error) bool {
+	return pgerror.Code(err) == pgerror.DataCorrupted || pgerror.Code(err) == pgerror.FeatureNotSupported
+}
+
+func (l Listing) find(id string) Entry {
+	if i, found := slices.BinarySearchFunc(l, id, func(e Entry, id string) int {
+		return strings.Compare(e.ID, id)
+	}); found {
+		return l[i]
+	}
+	return Entry{}
+}
+
+// check returns the reason why a backup is unusable, or nil.
+func (l Listing) check(m *Manifest) error {
+	if err := m.CheckVersion(version.This.Own); err != nil {
+		return err
+	}
+	parent := l.find(m.Parent)
+	if m.Parent == "" || parent.Problem == nil && parent.Manifest != nil && parent.Manifest.End == m.Start {
+		return nil
+	}
+	return pgerror.Newf(pgerror.DataCorrupted, "backup %s depends on backup %s, which is missing or damaged",
+		m.ID, m.Parent)
+}
+
+// Chain returns the ancestors of a backup without a Problem, starting with the full backup and ending with m itself.
+func (l Listing) Chain(m *Manifest) []*Manifest {
+	if m.Parent == "" {
+		return []*Manifest{m}
+	}
+	return append(l.Chain(l.find(m.Parent).Manifest), m)
+}
+
+// Newest returns the last backup that is not incomplete, or the zero Entry.
+func (l Listing) Newest() Entry {
+	for _, e := range slices.Backward(l) {
+		if e.Manifest != nil || e.Problem != nil {
+			return e
+		}
+	}
+	return Entry{}
+}
+
+func (l Listing) requireComplete() error {
+	switch {
+	case len(l) == 0:
+		return pgerror.New(pgerror.UndefinedFile, "there is no backup at this location")
+	case l.Newest().ID == "":
+		return pgerror.Newf(pgerror.UndefinedFile, "backup %s is incomplete", l[len(l)-1].ID).
+			WithDetail("It has no manifest, because it has not finished or was not copied completely.")
+	}
+	return nil
+}
+
+// Covering returns the oldest backup that can restore the state at a timestamp. For an empty timestamp it returns the
+// newest backup, and never falls back to an older one if that is damaged. The error is 58P01 if there is no complete
+// backup, and 22023 if none covers the timestamp.
+func (l Listing) Covering(at hlc.Timestamp) (*Manifest, error) {
+	if err := l.requireComplete(); err != nil {
+		return nil, err
+	}
+	if at.IsEmpty() {
+		return l.Newest().Manifest, l.Newest().Problem
+	}
+	var problem error
+	var covered []string
+	var start, end hlc.Timestamp
+	for _, e := range l {
+		m := e.Manifest
+		covers := m != nil && m.Start.LessEq(at) && at.LessEq(m.End)
+		switch {
+		case e.Problem != nil && (covers || m == nil):
+			problem = e.Problem
+		case covers:
+			return m, nil
+		case m != nil && e.Problem == nil:
+			if covered == nil || end.Less(m.Start) {
+				start, covered = m.Start, append(covered, "")
+			}
+			end, covered[len(covered)-1] = m.End, FormatTime(start)+" to "+FormatTime(m.End)
+		}
+	}
+	if problem != nil {
+		return nil, problem
+	}
+	return nil, pgerror.Newf(pgerror.InvalidParameterValue, "no backup covers the time %s", FormatTime(at)).
+		WithDetail("The backups cover %s.", strings.Join(covered, ", and "))
+}
+
+// Expired returns the backups that a schedule no longer needs in order to restore any time from cutoff on, newest
+// first. It keeps the newest chain, and each chain with a backup that the schedule has not made.
+func (l Listing) Expired(schedule string, cutoff hlc.Timestamp) (ids []string) {
+	rootOf, keep := map[string]string{}, map[string]bool{}
+	for _, e := range l {
+		if m := e.Manifest; m != nil && e.Problem == nil {
+			root := l.Chain(m)[0].ID
+			rootOf[e.ID] = root
+			keep[root] = keep[root] || m.Schedule != schedule || cutoff.LessEq(m.End) || e.ID == l.Newest().ID
+		}
+	}
+	for _, e := range slices.Backward(l) {
+		if root, usable := rootOf[e.ID]; usable && !keep[root] && l.Newest().Problem == nil {
+			ids = append(ids, e.ID)
+		}
+	}
+	return ids
+}
+
+// Verify reads every byte of the backups in a listing, and sets the Problem of those that cannot be restored. It
+// calls progress with numbers of bytes after each file. The error is 58P01 if there is no complete backup.
+func (a Archive) Verify(ctx context.Context, l Listing, passphrase string, progress func(done, all int64) error) error {
+	if err := l.requireComplete(); err != nil {
+		return err
+	}
+	var done, all int64
+	for _, e := range l {
+		if e.Manifest != nil {
+			all += e.Manifest.Bytes - e.Manifest.Contents.Size()
+		}
+	}
+	var salt []byte
+	for i, e := range l {
+		if e.Manifest == nil || e.Problem != nil {
+			continue
+		}
+		err := l.check(e.Manifest)
+		if err == nil && (salt == nil || !bytes.Equal(salt, e.Manifest.Salt)) {
+			salt = e.Manifest.Salt
+			a, err = a.Unlock(e.Manifest, passphrase)
+		}
+		if err == nil {
+			err = a.verifyFiles(ctx, e.Manifest, func(bytes int64) error {
+				done += bytes
+				return progress(done, all)
+			})
+		}
+		if l[i].Problem = err; err != nil && !isProblem(err) {
+			return err
+		}
+	}
+	return nil
+}
+
+func (a Archive) verifyFiles(ctx context.Context, m *Manifest, progress func(bytes int64) error) error {
+	contents, err := a.readContents(ctx, m)
+	if err != nil {
+		return err
+	}
+	for _, f := range contents.allFiles() {
+		if err := a.Each(ctx, f, func(kvpb.KeyValue) error { return nil }); err != nil {
+			return err
+		}
+		if err := progress(f.Size()); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,200 @@
+package backup
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/cairndb/cairn/kv/retention"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/jobs/backup/archive"
+	"github.com/cairndb/cairn/sql/jobs/objectstore"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/txn"
+)
+
+// Mode chooses between a full and an incremental backup.
+type Mode string
+
+// Auto takes an incremental backup if that is possible and the chain is not too long, and otherwise a full one.
+const (
+	Auto        Mode = "auto"
+	Full        Mode = "full"
+	Incremental Mode = "incremental"
+)
+
+// Request describes a backup.
+type Request struct {
+	Source
+	Scope archive.Scope `json:"scope"`
+	Mode  Mode          `json:"mode"`
+	// KeepHistory is for how long later changes are protected from garbage collection, for the next backup.
+	KeepHistory time.Duration `json:"keepHistory,omitempty"`
+	// FullEvery, unless it is 0, makes Auto begin a new chain once the last full backup is this old.
+	FullEvery time.Duration `json:"fullEvery,omitempty"`
+	// Schedule is the name of the schedule that has made the request, if any.
+	Schedule string `json:"schedule,omitempty"`
+	// Retention is how far back the schedule's backups must reach. With 0, none is ever deleted.
+	Retention time.Duration `json:"retention,omitempty"`
+}
+
+// Backup creates the job for a backup in x, and returns its ID. It fails if the location cannot be read, if it holds
+// backups with another scope (55000) or passphrase (28P01), or if a first backup names objects that do not exist.
+func (s *Service) Backup(ctx context.Context, x *catalog.Transaction, user string, r *Request) (int64, error) {
+	location, err := r.check(ctx, x)
+	if err != nil {
+		return 0, err
+	}
+	return s.submitBackup(ctx, x.Txn(), user, location, r)
+}
+
+func (s *Service) submitBackup(ctx context.Context, t *txn.Txn, user, location string, r *Request) (int64, error) {
+	return s.config.Jobs.Submit(ctx, t, backupJob, fmt.Sprintf("back up %s to %s", r.Scope, location), user, r)
+}
+
+// check finds the usual mistakes before there is a job. It returns the location without credentials.
+func (r *Request) check(ctx context.Context, x *catalog.Transaction) (location string, _ error) {
+	if r.Mode != Auto && r.Mode != Full && r.Mode != Incremental {
+		return "", pgerror.Newf(pgerror.InvalidParameterValue, "invalid backup mode %q", r.Mode).
+			WithHint("The modes are auto, full and incremental.")
+	}
+	a, err := r.Open()
+	if err != nil {
+		return "", err
+	}
+	defer a.Store.Close()
+	if _, chain, err := r.lastChain(ctx, a); err != nil || chain != nil {
+		return a.Store.String(), err
+	}
+	present, err := x.Image(ctx)
+	if err == nil {
+		_, err = selectScope(r.Scope, present)
+	}
+	return a.Store.String(), err
+}
+
+// jobProtection is how long the versions that a backup needs are kept if its job does not run.
+const jobProtection = 7 * 24 * time.Hour
+
+func protectorOf(job *jobs.Job) string { return fmt.Sprint("backup job ", job.ID) }
+
+func (s *Service) runBackup(ctx context.Context, job *jobs.Job) error {
+	var r Request
+	a, err := openJob(job, &r)
+	if err != nil {
+		return err
+	}
+	defer a.Store.Close()
+	plan, err := jobs.Once(ctx, job, planCheckpoint, func() (*backupPlan, error) {
+		return s.planBackup(ctx, job, &r, a)
+	})
+	if err != nil {
+		return err
+	}
+	// With this checkpoint, a coordinator that has lost its claim can only write the same manifest as its successor.
+	a.Key = plan.Key
+	m, err := jobs.Once(ctx, job, "manifest", func() (*archive.Manifest, error) {
+		return &plan.Manifest, s.writeBackup(ctx, job, &r, plan, a)
+	})
+	if err != nil {
+		return err
+	}
+	if err := s.commit(ctx, &r, a, m); err != nil {
+		return err
+	}
+	if r.KeepHistory > 0 {
+		owner := "backups to " + a.Store.String()
+		if r.Schedule != "" {
+			owner = scheduleProtector(r.Schedule)
+		}
+		sender := s.config.DB.NonTransactional()
+		err := retention.Protect(ctx, sender, plan.Protected, m.End, owner, s.now().Add(r.KeepHistory))
+		if err != nil && !needsFullBackup(explainCollected(err)) { // That concerns only the next backup.
+			return err
+		}
+	}
+	result := fmt.Sprintf("%s backup %s of %s as of %s", m.Kind(), m.ID, m.Scope, archive.FormatTime(m.End))
+	return s.config.DB.Run(ctx, txn.Options{Name: backupJob}, func(ctx context.Context, t *txn.Txn) error {
+		return job.Succeed(ctx, t, strings.Join(append([]string{result}, plan.Notes...), "\n"))
+	})
+}
+
+// commit stores a backup's manifest. A backup that continues no other may have a rival with another scope or
+// passphrase, so it examines the location again, under a lock.
+func (s *Service) commit(ctx context.Context, r *Request, a archive.Archive, m *archive.Manifest) error {
+	if m.Start != m.End {
+		return a.Commit(ctx, m)
+	}
+	return s.config.DB.Run(ctx, txn.Options{Name: backupJob}, func(ctx context.Context, t *txn.Txn) error {
+		if _, err := lockSchedule(ctx, t, "\x00"+a.Store.String()); err != nil { // No schedule has such a name.
+			return err
+		}
+		if _, _, err := r.lastChain(ctx, a); err != nil {
+			return err
+		}
+		return a.Commit(ctx, m)
+	})
+}
+
+// writeBackup writes the files that earlier attempts have not written, and completes the manifest of the plan.
+func (s *Service) writeBackup(
+	ctx context.Context, job *jobs.Job, r *Request, plan *backupPlan, a archive.Archive,
+) (err error) {
+	m, contents := &plan.Manifest, &archive.Contents{Indexes: plan.Indexes}
+	if err := a.Begin(ctx, m.ID); err != nil {
+		return err
+	}
+	if contents.Files, err = exportParts(ctx, job, plan, access{r.Location, a.Key}); err != nil {
+		return err
+	}
+	h := &history{service: s, memory: jobs.Memory(ctx)}
+	defer h.release()
+	if err := h.read(ctx, catalog.DescriptorSpan(), m.Start, m.End, nil); err != nil {
+		return err
+	}
+	if err := h.narrow(plan.Selection); err != nil {
+		return err
+	}
+	if err := h.addSequences(ctx, m.Start); err != nil {
+		return err
+	}
+	if contents.Catalog, err = h.write(ctx, a, m.ID); err != nil {
+		return err
+	}
+	if contents.TransactionID, err = s.config.Catalog.RaiseTransactionIDs(ctx, 0); err != nil {
+		return err
+	}
+	return a.WriteContents(ctx, m, contents)
+}
+
+// endBackup removes the files that no manifest refers to, and releases the job's protected timestamp. A failure of the
+// storage is only logged, because the job could otherwise never end.
+func (s *Service) endBackup(ctx context.Context, job *jobs.Job, failure error) error {
+	var r Request
+	a, err := openJob(job, &r)
+	if err != nil {
+		return err
+	}
+	defer a.Store.Close()
+	var plan backupPlan
+	if planned, err := job.Load(ctx, planCheckpoint, &plan); err != nil {
+		return err
+	} else if planned {
+		a.Key = plan.Key
+		m, err := a.ReadManifest(ctx, plan.Manifest.ID)
+		if err == nil {
+			err = a.Tidy(ctx, m)
+		} else if objectstore.IsMissing(err) {
+			err = a.Delete(ctx, plan.Manifest.ID)
+		}
+		if err != nil {
+			s.config.Logger.Warn("failed to remove the unused files of a backup", "job", job.ID, "error", err)
+		}
+	}
+	if err := retention.Release(ctx, s.config.DB.NonTransactional(), protectorOf(job)); err != nil || r.Schedule == "" {
+		return err
+	}
+	return s.endScheduled(ctx, &r, job.ID, a, failure)
+}

@@ -1,0 +1,229 @@
+package backup
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/retention"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/jobs/backup/archive"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// backupPlan holds all decisions of a backup.
+type backupPlan struct {
+	Manifest  archive.Manifest `json:"manifest"`
+	Key       archive.Key      `json:"key,omitempty"`
+	Selection selection        `json:"selection"`
+	Protected []kvpb.Span      `json:"protected"` // for the next backup
+	Indexes   []archive.Index  `json:"indexes"`
+	Parts     []exportPart     `json:"parts"`
+	Notes     []string         `json:"notes,omitempty"` // for the user
+}
+
+// maxChain is the length at which Auto begins a new chain. A restore reads from all backups of a chain at once.
+const maxChain = 200
+
+// lastChain returns the chain of the newest usable backup, or nil if there is none, and the archive with its key.
+func (r *Request) lastChain(ctx context.Context, a archive.Archive) (archive.Archive, []*archive.Manifest, error) {
+	listing, err := a.List(ctx)
+	if err != nil {
+		return a, nil, err
+	}
+	for _, e := range slices.Backward(listing) {
+		if e.Manifest == nil || e.Problem != nil {
+			continue
+		}
+		if e.Manifest.Scope.String() != r.Scope.String() {
+			return a, nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "%s holds backups of %s",
+				a.Store, e.Manifest.Scope).WithHint("Back up %s to a location of its own.", r.Scope)
+		}
+		a, err = a.Unlock(e.Manifest, r.Passphrase)
+		return a, listing.Chain(e.Manifest), err
+	}
+	return a, nil, nil
+}
+
+func (s *Service) planBackup(ctx context.Context, job *jobs.Job, r *Request, a archive.Archive) (*backupPlan, error) {
+	a, chain, err := r.lastChain(ctx, a)
+	if err != nil {
+		return nil, err
+	}
+	end, err := s.presentTime(ctx)
+	if err != nil {
+		return nil, err
+	}
+	m := archive.Manifest{
+		ID: archive.NewID(end, job.ID), Start: end, End: end, Scope: r.Scope, Schedule: r.Schedule,
+		Cluster: s.config.ClusterID, Version: s.config.DB.Version(),
+	}
+	var notes []string
+	switch {
+	case chain != nil:
+		m.Salt = chain[0].Salt
+		plan, err := s.planContinuation(ctx, job, r, a, m, chain)
+		if err == nil || r.Mode == Incremental || !needsFullBackup(err) {
+			return plan, err
+		}
+		notes = append(notes, fmt.Sprintf("It does not continue the previous backup, because %v.", err))
+	case r.Mode == Incremental:
+		return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "%s has no backup to continue", a.Store).
+			WithHint("Take a full backup first.")
+	case r.Passphrase != "":
+		m.Salt = []byte(rand.Text())
+		if a.Key, err = archive.DeriveKey(r.Passphrase, m.Salt); err != nil {
+			return nil, err
+		}
+	}
+	plan := &backupPlan{Manifest: m, Key: a.Key, Notes: notes}
+	return plan, s.planData(ctx, job, plan, nil, 0)
+}
+
+func needsFullBackup(err error) bool {
+	code := pgerror.Code(err)
+	return code == pgerror.SnapshotTooOld || code == pgerror.DataCorrupted ||
+		code == pgerror.ObjectNotInPrerequisiteState
+}
+
+// presentTime returns a timestamp above those of all acknowledged commits. It is a whole number of microseconds, so
+// that a timestamptz can name it.
+func (s *Service) presentTime(ctx context.Context) (hlc.Timestamp, error) {
+	err := s.config.DB.PassBarrier(ctx)
+	clock := s.config.DB.Clock()
+	now := hlc.Timestamp{WallTime: clock.Now().Time().Truncate(time.Microsecond).Add(time.Microsecond).UnixNano()}
+	clock.Update(now)
+	return now, err
+}
+
+// planContinuation plans a backup that starts where a chain ends. Even a full backup does so if it can, because the
+// time between the two could not be restored otherwise.
+func (s *Service) planContinuation(
+	ctx context.Context, job *jobs.Job, r *Request, a archive.Archive, m archive.Manifest, chain []*archive.Manifest,
+) (*backupPlan, error) {
+	last := chain[len(chain)-1]
+	if last.Cluster != m.Cluster || m.End.LessEq(last.End) {
+		return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "backup %s is from another cluster", last.ID).
+			WithHint("Take a full backup.")
+	}
+	m.Start = last.End
+	plan := &backupPlan{Manifest: m, Key: a.Key}
+	old := r.FullEvery > 0 && chain[0].End.Add(r.FullEvery).LessEq(m.End)
+	if r.Mode == Full || r.Mode == Auto && (old || len(chain) >= maxChain) {
+		return plan, s.planData(ctx, job, plan, nil, 0)
+	}
+	contents, err := a.ReadChain(ctx, chain)
+	if err != nil {
+		return nil, err
+	}
+	plan.Manifest.Parent = last.ID
+	return plan, s.planData(ctx, job, plan, contents[len(chain)-1].Indexes, len(chain))
+}
+
+// planData decides which versions a backup reads, and protects them from garbage collection. previous has the indexes
+// of its parent, and position is its own in the chain.
+func (s *Service) planData(
+	ctx context.Context, job *jobs.Job, plan *backupPlan, previous []archive.Index, position int,
+) error {
+	m, h := &plan.Manifest, &history{service: s, memory: jobs.Memory(ctx)}
+	defer h.release()
+	if err := h.read(ctx, catalog.DescriptorSpan(), m.Start, m.End, nil); err != nil {
+		return err
+	}
+	first, err := h.image(m.Start)
+	if err != nil {
+		return err
+	}
+	last, err := h.image(m.End)
+	if err != nil {
+		return err
+	}
+	if plan.Selection, err = selectScope(m.Scope, last, first); err != nil {
+		return err
+	}
+	if err := plan.Selection.addTransient(m.Scope, h); err != nil {
+		return err
+	}
+	if _, err := selectScope(m.Scope, last); err != nil {
+		plan.Notes = append(plan.Notes, fmt.Sprintf("At that time, %v. Earlier times can be restored.", err))
+	}
+	plan.Protected = protectedSpans(last, plan.Selection)
+	sender, expires := s.config.DB.NonTransactional(), s.now().Add(jobProtection)
+	needed := protectedSpans(first, plan.Selection)
+	if err := retention.Protect(ctx, sender, needed, m.Start, protectorOf(job), expires); err != nil {
+		return explainCollected(err)
+	}
+	if err := h.narrow(plan.Selection); err != nil {
+		return err
+	}
+	if plan.Indexes, err = h.lifetimes(plan.Selection, m.Start, m.End); err != nil {
+		return err
+	}
+	for i := range plan.Indexes {
+		ix := &plan.Indexes[i]
+		ix.Base = position
+		if before := findIndex(previous, ix.Prefix); before != nil && before.To == ix.From {
+			ix.Base = before.Base
+		}
+	}
+	plan.Parts, err = s.planExports(ctx, plan.Indexes, position)
+	return err
+}
+
+// findIndex returns the element of a sorted list that has a prefix, or nil.
+func findIndex(all []archive.Index, prefix []byte) *archive.Index {
+	if i, found := slices.BinarySearchFunc(all, prefix, func(ix archive.Index, prefix []byte) int {
+		return bytes.Compare(ix.Prefix, prefix)
+	}); found {
+		return &all[i]
+	}
+	return nil
+}
+
+// lifetimes returns, in key order, each selected index with the part of [start, end] in which it was readable.
+//
+// An index that becomes readable needs a snapshot at that time, because its entries may be older than the previous
+// backup: a backfill writes into the past, and a bulk load can take longer than the interval between two backups.
+func (h *history) lifetimes(s selection, start, end hlc.Timestamp) ([]archive.Index, error) {
+	byPrefix := map[string]archive.Index{}
+	err := h.eachDescriptor(func(d catalog.Descriptor, v *kvpb.KeyValue, until hlc.Timestamp) error {
+		if !s.hasData(d) {
+			return nil
+		}
+		for _, prefix := range prefixesOf(storageOf(d)) { // The newest version comes first.
+			to := byPrefix[string(prefix)].To.Max(until.Min(end))
+			byPrefix[string(prefix)] = archive.Index{Prefix: prefix, From: v.Timestamp.Max(start), To: to}
+		}
+		return nil
+	})
+	return slices.SortedFunc(maps.Values(byPrefix), func(a, b archive.Index) int {
+		return bytes.Compare(a.Prefix, b.Prefix)
+	}), err
+}
+
+// maxProtectedSpans bounds the size of a protected timestamp record.
+const maxProtectedSpans = 1000
+
+// protectedSpans returns the keys that a backup may read if it starts at a schema. A table that is created later can
+// have any unused ID, so these are all keys except for those of the tables that are not selected.
+func protectedSpans(im catalog.Image, s selection) []kvpb.Span {
+	spans, from := []kvpb.Span{catalog.DescriptorSpan()}, keys.TableMin
+	for _, t := range catalog.Only[*catalog.Table](im.All()) {
+		if s.hasData(t) || len(spans) == maxProtectedSpans {
+			continue
+		}
+		if start := keys.Table(uint32(t.ID)); bytes.Compare(from, start) < 0 {
+			spans = append(spans, kvpb.Span{Key: from, EndKey: start})
+		}
+		from = keys.Table(uint32(t.ID) + 1)
+	}
+	return append(spans, kvpb.Span{Key: from, EndKey: keys.TableMax})
+}

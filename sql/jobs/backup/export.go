@@ -1,0 +1,173 @@
+package backup
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"strconv"
+
+	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/jobs/backup/archive"
+	"github.com/cairndb/cairn/txn"
+)
+
+const (
+	// pageBytes is the size of one read. It bounds the time for which a client's request can wait for the processor.
+	pageBytes = 128 << 10
+	// fileBytes is the size of a data file before compression.
+	fileBytes = 32 << 20
+)
+
+// exportPart is the work of a backup on one range: either snapshots or histories, in key order. It is also the
+// checkpoint of that work.
+type exportPart struct {
+	Node  kvpb.NodeID    `json:"node"`  // the leaseholder
+	Work  int64          `json:"work"`  // the estimated number of bytes
+	Reads []txn.Export   `json:"reads"` // those that remain
+	Files []archive.File `json:"files,omitempty"`
+}
+
+// planExports divides the reads of the backup at a position of its chain into parts.
+func (s *Service) planExports(ctx context.Context, indexes []archive.Index, position int) ([]exportPart, error) {
+	var snapshots, histories []txn.Export
+	for _, ix := range indexes {
+		if ix.Base == position {
+			snapshots = append(snapshots, txn.Export{Span: spanOf(ix.Prefix), Until: ix.From})
+		}
+		if ix.From.Less(ix.To) {
+			histories = append(histories, txn.Export{Span: spanOf(ix.Prefix), Since: ix.From, Until: ix.To})
+		}
+	}
+	ranges := s.config.RangeSpans(ctx, spanOf(keys.TableMin))
+	parts := divideByRange(snapshots, ranges)
+	for i := range parts {
+		response, err := s.send(ctx, kvpb.Request{Kind: kvpb.RangeStats, Key: parts[i].Reads[0].Span.Key})
+		if err != nil {
+			return nil, err
+		}
+		parts[i].Work += response.Stats.LiveBytes
+	}
+	return append(parts, divideByRange(histories, ranges)...), nil
+}
+
+// divideByRange cuts sorted reads at the bounds of ranges, and returns a part for each range that has some.
+func divideByRange(reads []txn.Export, ranges []exec.RangeSpan) (parts []exportPart) {
+	for _, r := range ranges {
+		part := exportPart{Node: r.Node, Work: fileBytes / 8}
+		for len(reads) > 0 && bytes.Compare(reads[0].Span.Key, r.Span.EndKey) < 0 {
+			read := reads[0]
+			if bytes.Compare(r.Span.EndKey, read.Span.EndKey) < 0 {
+				read.Span.EndKey, reads[0].Span.Key = r.Span.EndKey, r.Span.EndKey
+			} else {
+				reads = reads[1:]
+			}
+			part.Reads = append(part.Reads, read)
+		}
+		if len(part.Reads) > 0 {
+			parts = append(parts, part)
+		}
+	}
+	return parts
+}
+
+// exportParts writes the data files of a backup on all nodes, with a checkpoint after each, and returns them.
+func exportParts(ctx context.Context, job *jobs.Job, plan *backupPlan, to access) ([]archive.File, error) {
+	var homes []kvpb.NodeID
+	var total int64
+	for _, part := range plan.Parts {
+		homes, total = append(homes, part.Node), total+part.Work
+	}
+	job.Expect(total)
+	files := make([][]archive.File, len(plan.Parts))
+	err := job.Distribute(ctx, homes, jobs.TasksPerNode(), func(ctx context.Context, i int, w *jobs.Worker) error {
+		var part exportPart
+		if found, err := job.Load(ctx, strconv.Itoa(i), &part); err != nil {
+			return err
+		} else if !found {
+			part = plan.Parts[i]
+		}
+		for left := part.Work; ; {
+			for _, f := range part.Files[len(files[i]):] {
+				job.Advance(min(left, f.Bytes), f.Bytes)
+				left -= min(left, f.Bytes)
+			}
+			if files[i] = part.Files; len(part.Reads) == 0 {
+				job.Advance(left, 0)
+				return nil
+			}
+			var rest exportPart
+			if err := w.Call(ctx, &exportTask{to, plan.Manifest.ID, part.Reads}, &rest); err != nil {
+				return err
+			}
+			part.Reads, part.Files = rest.Reads, append(part.Files, rest.Files...)
+			if err := job.Store(ctx, strconv.Itoa(i), &part); err != nil {
+				return err
+			}
+		}
+	})
+	return slices.Concat(files...), err
+}
+
+// exportTask asks a node to write one file of a backup.
+type exportTask struct {
+	To     access       `json:"to"`
+	Backup string       `json:"backup"`
+	Reads  []txn.Export `json:"reads"`
+}
+
+// export runs an exportTask. It returns the file, unless the reads were empty, and the reads that did not fit in it.
+func (s *Service) export(ctx context.Context, t *exportTask) (*exportPart, error) {
+	a, err := t.To.open()
+	if err != nil {
+		return nil, err
+	}
+	defer a.Store.Close()
+	if err := a.CheckBegun(ctx, t.Backup); err != nil {
+		return nil, err
+	}
+	w, rest := a.NewWriter(t.Backup), &exportPart{Reads: t.Reads}
+	var buffer kvpb.Buffer
+	var charged int64
+	defer func() { jobs.Memory(ctx).Shrink(charged) }()
+	for len(rest.Reads) > 0 && w.Bytes() < fileBytes {
+		if err := s.exportPage(ctx, &rest.Reads[0], &buffer, w); err != nil {
+			return nil, err
+		}
+		if rest.Reads[0].Done() {
+			rest.Reads = rest.Reads[1:]
+		}
+		if jobs.Memory(ctx).Grow(w.Memory()-charged) != nil {
+			break // A node that is short of memory writes smaller files.
+		}
+		charged = w.Memory()
+	}
+	if w.Bytes() == 0 {
+		return rest, nil
+	}
+	file, err := w.Finish(ctx)
+	rest.Files = append(rest.Files, file)
+	return rest, err
+}
+
+func (s *Service) exportPage(ctx context.Context, read *txn.Export, buffer *kvpb.Buffer, w *archive.Writer) error {
+	if err := s.config.Pace(ctx); err != nil {
+		return err
+	}
+	rows, err := s.config.DB.Export(ctx, read, pageBytes, buffer)
+	if err != nil {
+		return explainCollected(err)
+	}
+	for _, v := range rows {
+		if read.Since.IsEmpty() {
+			v.Timestamp = hlc.Timestamp{}
+		}
+		if err := w.Add(v); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,202 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/jobs/backup/archive"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/txn"
+)
+
+// RestoreRequest describes a restore.
+type RestoreRequest struct {
+	Source
+	// Scope names the objects as they were called at the restored time. Its fields default to those of the backup.
+	Scope archive.Scope `json:"scope"`
+	// At is the time to restore. The default is the end of the newest backup.
+	At hlc.Timestamp `json:"at"`
+	// IntoDatabase is the database that is created, or that receives the tables. The default is Scope.Database.
+	IntoDatabase string `json:"intoDatabase,omitempty"`
+	// IntoTable is a new SQL name for the only table of the scope.
+	IntoTable string `json:"intoTable,omitempty"`
+	// SkipForeignKeys leaves out the foreign keys to tables that are not restored. They are an error otherwise.
+	SkipForeignKeys bool `json:"skipForeignKeys,omitempty"`
+}
+
+// restorePayload is a request with its defaults filled in, and the IDs of the backups to read.
+type restorePayload struct {
+	RestoreRequest
+	Chain []string `json:"chain"`
+	Notes []string `json:"notes,omitempty"`
+}
+
+// Restore creates the job for a restore in t, and returns its ID. Its errors are those of archive.Listing.Covering,
+// 28P01 for a wrong passphrase, and 22023 for options that do not fit the backup. The job reports all others.
+func (s *Service) Restore(ctx context.Context, t *txn.Txn, user string, r *RestoreRequest) (int64, error) {
+	a, err := r.Open()
+	if err != nil {
+		return 0, err
+	}
+	defer a.Store.Close()
+	listing, err := a.List(ctx)
+	if err != nil {
+		return 0, err
+	}
+	m, err := listing.Covering(r.At)
+	if err != nil {
+		return 0, err
+	}
+	p := &restorePayload{RestoreRequest: *r}
+	_, err = a.Unlock(m, r.Passphrase)
+	if err := cmp.Or(m.CheckVersion(s.config.DB.Version()), err, p.complete(m)); err != nil {
+		return 0, err
+	}
+	for _, member := range listing.Chain(m) {
+		p.Chain = append(p.Chain, member.ID)
+	}
+	if last := listing[len(listing)-1].ID; r.At.IsEmpty() && last != m.ID {
+		p.Notes = append(p.Notes, fmt.Sprintf("The newer backup %s is incomplete and was not used.", last))
+	}
+	return s.config.Jobs.Submit(ctx, t, restoreJob, fmt.Sprintf("restore %s from %s", p.target(), a.Store), user, p)
+}
+
+// complete fills in the defaults from the backup, and checks the options.
+func (r *RestoreRequest) complete(m *archive.Manifest) error {
+	r.At, r.Scope.Database = cmp.Or(r.At, m.End), cmp.Or(r.Scope.Database, m.Scope.Database)
+	if len(r.Scope.Tables) == 0 {
+		r.Scope.Tables = m.Scope.Tables
+	}
+	switch {
+	case r.Scope.Database == "" && len(r.Scope.Tables) > 0:
+		return errNoDatabase()
+	case r.Scope.Database == "" && r.IntoDatabase != "":
+		return pgerror.New(pgerror.InvalidParameterValue,
+			"this is a backup of a cluster, so the database to restore must be named")
+	case r.IntoTable != "" && len(r.Scope.Tables) != 1:
+		return pgerror.New(pgerror.InvalidParameterValue, "a new table name requires exactly one table to restore")
+	case len(r.IntoDatabase) > catalog.MaxNameLengthBytes:
+		return pgerror.Newf(pgerror.InvalidName, "database name %q is too long", r.IntoDatabase)
+	}
+	r.IntoDatabase = cmp.Or(r.IntoDatabase, r.Scope.Database)
+	return nil
+}
+
+// target describes the restored objects for users.
+func (r *RestoreRequest) target() string {
+	text := fmt.Sprintf("%s as of %s", r.Scope, archive.FormatTime(r.At))
+	if r.IntoDatabase != r.Scope.Database {
+		text += " into database " + r.IntoDatabase
+	}
+	if r.IntoTable != "" {
+		text += " as table " + r.IntoTable
+	}
+	return text
+}
+
+// backupSet is the chain of backups that a restore reads.
+type backupSet struct {
+	archive.Archive
+	last   *archive.Contents
+	layers []archive.Layer
+}
+
+func (p *restorePayload) openChain(ctx context.Context, a archive.Archive) (_ *backupSet, err error) {
+	chain := make([]*archive.Manifest, len(p.Chain))
+	for i, id := range p.Chain {
+		if chain[i], err = a.ReadManifest(ctx, id); err != nil {
+			return nil, err
+		}
+	}
+	set := &backupSet{}
+	if set.Archive, err = a.Unlock(chain[0], p.Passphrase); err != nil {
+		return nil, err
+	}
+	contents, err := set.ReadChain(ctx, chain)
+	for position, c := range contents {
+		set.last = c
+		for _, f := range c.Files {
+			set.layers = append(set.layers, archive.Layer{File: f, Position: position})
+		}
+	}
+	return set, err
+}
+
+func (s *Service) runRestore(ctx context.Context, job *jobs.Job) error {
+	var p restorePayload
+	a, err := openJob(job, &p)
+	if err != nil {
+		return err
+	}
+	defer a.Store.Close()
+	set, err := p.openChain(ctx, a)
+	if err != nil {
+		return err
+	}
+	plan, err := jobs.Once(ctx, job, planCheckpoint, func() (*restorePlan, error) {
+		return s.planRestore(ctx, &p.RestoreRequest, set)
+	})
+	if err != nil {
+		return err
+	}
+	if _, err := s.config.Catalog.RaiseTransactionIDs(ctx, set.last.TransactionID); err != nil {
+		return err
+	}
+	if err := s.changeSplits(ctx, kvpb.AdminSplit, plan.splitKeys()); err != nil {
+		return err
+	}
+	rows, err := s.ingestParts(ctx, job, &p.RestoreRequest, plan, set)
+	if err != nil {
+		return err
+	}
+	result := strings.Join(slices.Concat([]string{"restored " + p.target()}, p.Notes, plan.Notes), "\n")
+	return s.config.ChangeSchema(ctx,
+		func(ctx context.Context, x *catalog.Transaction, env *schemachange.Env) ([]catalog.RowChanges, error) {
+			if err := plan.publish(ctx, x, env); err != nil {
+				return nil, err
+			}
+			return rows, job.Succeed(ctx, x.Txn(), result)
+		})
+}
+
+func (s *Service) changeSplits(ctx context.Context, kind kvpb.Kind, at [][]byte) error {
+	for _, key := range at {
+		_, err := s.send(ctx, kvpb.Request{Kind: kind, Key: key, Admin: &kvpb.AdminArgs{SplitKey: key}})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// endRestore lets the restore's ranges be merged, and discards the data that it has not published.
+func (s *Service) endRestore(ctx context.Context, job *jobs.Job, failure error) error {
+	var plan restorePlan
+	if _, err := job.Load(ctx, planCheckpoint, &plan); err != nil {
+		return err
+	}
+	if err := s.changeSplits(ctx, kvpb.AdminUnsplit, plan.splitKeys()); err != nil {
+		return err
+	}
+	var unused []catalog.ID
+	for _, ix := range plan.Indexes {
+		if table, _ := keys.TableOf(ix.To); failure != nil || plan.Staged[catalog.ID(table)] != 0 {
+			unused = append(unused, catalog.ID(table))
+		}
+	}
+	if len(unused) == 0 {
+		return nil
+	}
+	return s.config.DB.Run(ctx, txn.Options{Name: restoreJob}, func(ctx context.Context, t *txn.Txn) error {
+		return schemachange.DiscardTables(ctx, s.config.Jobs, t, slices.Compact(unused))
+	})
+}

@@ -1,0 +1,132 @@
+// Package backup implements backups, restores and backup schedules as jobs. docs/design/backups.md explains the design,
+// and package archive defines the files.
+//
+//	backup:   plan (backup_plan.go) ─→ export ranges on all nodes (export.go) ─→ catalog and manifest (backup.go)
+//	restore:  plan (restore_plan.go, restore_tables.go) ─→ ingest on all nodes (ingest.go) ─→ publish (publish.go)
+//
+// Each job stores its plan before it writes anything else, so that any node can resume it or clean up after it.
+// A backup takes effect when its manifest is written, and a restore when its descriptors commit.
+//
+// The package does not check privileges. Only superusers may be allowed to call it.
+package backup
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"log/slog"
+	"time"
+
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/jobs/backup/archive"
+	"github.com/cairndb/cairn/sql/jobs/objectstore"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/txn"
+)
+
+// Config holds the dependencies of a Service.
+type Config struct {
+	DB        *txn.DB
+	Catalog   *catalog.Manager
+	Jobs      *jobs.Registry
+	ClusterID string
+	Logger    *slog.Logger
+	// RangeSpans divides a span into its ranges.
+	RangeSpans func(context.Context, kvpb.Span) []exec.RangeSpan
+	// Pace is called between chunks of work, and waits while clients need the node.
+	Pace func(context.Context) error
+	// HasClients reports whether the node is serving statements, so that a restore must be gentle.
+	HasClients func() bool
+	// ChangeSchema runs a function in a transaction of a superuser's session, and commits it. It may retry.
+	// The function returns the numbers of rows that it has added, so that their tables are analyzed.
+	ChangeSchema func(context.Context, SchemaChange) error
+}
+
+// SchemaChange is the argument of Config.ChangeSchema.
+type SchemaChange func(context.Context, *catalog.Transaction, *schemachange.Env) ([]catalog.RowChanges, error)
+
+// Service starts backups and restores, and runs their jobs on one node. It is safe for concurrent use.
+type Service struct {
+	config Config
+	// gentleTurn is held by the one task of a restore that runs on a node with clients.
+	gentleTurn chan struct{}
+}
+
+// The kinds of jobs. The names are stored and must not change.
+const (
+	backupJob   = "backup"
+	restoreJob  = "restore"
+	scheduleJob = "backup schedule"
+)
+
+// planCheckpoint is the name under which a job stores its plan.
+const planCheckpoint = "plan"
+
+// NewService registers the jobs of this package.
+func NewService(c Config) *Service {
+	s := &Service{config: c, gentleTurn: make(chan struct{}, 1)}
+	c.Jobs.RegisterOperation(backupJob,
+		jobs.Operation{Run: s.runBackup, Task: jobs.TaskFunc(s.export), Cleanup: s.endBackup})
+	c.Jobs.RegisterOperation(restoreJob,
+		jobs.Operation{Run: s.runRestore, Task: jobs.TaskFunc(s.ingest), Cleanup: s.endRestore})
+	c.Jobs.Register(scheduleJob, s.runSchedule)
+	return s
+}
+
+// Source identifies the backups at a location. Both fields can be secret.
+type Source struct {
+	Location   string `json:"location"` // as for objectstore.Open
+	Passphrase string `json:"passphrase,omitempty"`
+}
+
+// access is a location with its key, as a task receives it.
+type access struct {
+	Location string      `json:"location"`
+	Key      archive.Key `json:"key,omitempty"`
+}
+
+// open returns the archive, whose Store the caller must close.
+func (a access) open() (archive.Archive, error) {
+	store, err := objectstore.Open(a.Location)
+	return archive.Archive{Store: store, Key: a.Key}, err
+}
+
+// Open returns the archive without its key. The caller must close its Store.
+func (s Source) Open() (archive.Archive, error) { return access{Location: s.Location}.open() }
+
+// openJob decodes the payload of a job into request, and opens its archive.
+func openJob(job *jobs.Job, request interface {
+	Open() (archive.Archive, error)
+}) (archive.Archive, error) {
+	if err := json.Unmarshal(job.Payload, request); err != nil {
+		return archive.Archive{}, err
+	}
+	return request.Open()
+}
+
+func (s *Service) now() time.Time { return time.Unix(0, s.config.DB.Clock().PhysicalNow()).UTC() }
+
+func (s *Service) send(ctx context.Context, r kvpb.Request) (*kvpb.Response, error) {
+	response, err := s.config.DB.NonTransactional().Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{r}})
+	if err != nil {
+		return nil, err
+	}
+	return &response.Responses[0], nil
+}
+
+func spanOf(prefix []byte) kvpb.Span { return kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)} }
+
+// explainCollected turns the error of a read whose versions have been garbage-collected into 72000.
+func explainCollected(err error) error {
+	if e, ok := errors.AsType[*kvpb.BatchTimestampBeforeGCError](err); ok {
+		return pgerror.Newf(pgerror.SnapshotTooOld, "the changes since %s have been garbage-collected",
+			archive.FormatTime(e.Timestamp)).
+			WithHint("Take a full backup. To keep the changes until the next backup, use a schedule or keep_history.")
+	}
+	return err
+}

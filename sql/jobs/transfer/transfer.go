@@ -1,0 +1,165 @@
+// Package transfer implements the jobs that import and export CSV and Parquet files.
+//
+//	export of a table:  its ranges at one timestamp ─→ tasks on all nodes ─→ files
+//	export of a query:  the query at one timestamp ─→ files
+//	import, bulk load:  groups of files ─→ tasks on all nodes ─→ new indexes, which one COPY publishes
+//	other imports:      files ─→ concurrent decoders ─→ one COPY
+//
+// The COPY of an import commits together with the job's success.
+//
+// The package does not check privileges. Only superusers may be allowed to call it.
+package transfer
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/jobs/objectstore"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/session/copyio"
+	"github.com/cairndb/cairn/txn"
+)
+
+// Config holds the dependencies of a Service. RangeSpans and Pace are as in backup.Config.
+type Config struct {
+	DB         *txn.DB
+	Jobs       *jobs.Registry
+	Logger     *slog.Logger
+	RangeSpans func(context.Context, kvpb.Span) []exec.RangeSpan
+	Pace       func(context.Context) error
+	// InSession calls a function once in a transaction of a new session, and commits. Unless the timestamp is empty,
+	// the transaction is a historical one.
+	InSession func(context.Context, Login, hlc.Timestamp, func(context.Context, Session) error) error
+}
+
+// Login has the properties of the session that has started a job.
+type Login struct {
+	User     string            `json:"user"`
+	Database string            `json:"database"`
+	Settings map[string]string `json:"settings"`
+}
+
+// Session is a running statement. It is not safe for concurrent use.
+type Session interface {
+	// WorkFor gives the rest of the transaction the rights of a role. Until then it has none, and can run no routine.
+	WorkFor(role string)
+	Env() copyio.Env
+	Catalog() *catalog.Transaction
+	// Query opens a query, which the caller must close.
+	Query(ctx context.Context, text string) (*exec.Query, []plan.ResultColumn, error)
+	// CopyFrom runs COPY with the rows of a source, and returns their number.
+	CopyFrom(context.Context, *parser.Copy, copyio.OpenSource) (int64, error)
+	// Load adds the rows of a source to the bulk load of another session as the table's owner, and counts them.
+	Load(ctx context.Context, target schemachange.LoadTarget, columns []string, open copyio.OpenSource) (int64, error)
+}
+
+// The formats of files.
+const (
+	CSV     = "csv"
+	Parquet = "parquet"
+)
+
+// Request describes an import or an export.
+type Request struct {
+	Login    Login  `json:"login"`
+	Location string `json:"location"` // as for objectstore.Open
+	// Format may be empty. An export then writes CSV, and an import goes by the name of its first file.
+	Format string `json:"format,omitempty"`
+	// Options are those of COPY for CSV.
+	Options []parser.Option `json:"options,omitempty"`
+	// Table is 0 for the export of a Query.
+	Table   catalog.ID `json:"table,omitempty"`
+	Query   string     `json:"query,omitempty"`
+	Columns []string   `json:"columns,omitempty"` // only for an import
+}
+
+// Service starts imports and exports, and runs their jobs on one node. It is safe for concurrent use.
+type Service struct{ config Config }
+
+// The kinds of jobs. The names are stored and must not change.
+const (
+	Import = "import"
+	Export = "export"
+)
+
+// NewService registers the jobs of this package.
+func NewService(c Config) *Service {
+	s := &Service{c}
+	c.Jobs.RegisterOperation(Import, jobs.Operation{Run: s.runImport, Task: jobs.TaskFunc(s.loadFiles)})
+	c.Jobs.RegisterOperation(Export,
+		jobs.Operation{Run: s.runExport, Task: jobs.TaskFunc(s.exportFile), Cleanup: s.endExport})
+	return s
+}
+
+// Submit creates a job of the kind Import or Export in t, and returns its ID. subject names the table or the query for
+// users. It fails if the options are invalid or the location cannot be reached.
+func (s *Service) Submit(ctx context.Context, t *txn.Txn, kind, subject string, r *Request) (int64, error) {
+	store, err := objectstore.Open(r.Location)
+	if err != nil {
+		return 0, err
+	}
+	defer store.Close()
+	direction := "to"
+	if kind == Import {
+		direction = "from"
+		_, err = r.findFiles(ctx, store)
+	} else {
+		r.Format = cmp.Or(r.Format, CSV)
+		err = requireEmpty(ctx, store, "")
+	}
+	if err != nil {
+		return 0, err
+	}
+	switch {
+	case r.Format != CSV && r.Format != Parquet:
+		return 0, pgerror.Unsupported(fmt.Sprintf("the format %q", r.Format)).WithHint("Use csv or parquet.")
+	case r.Format == Parquet && len(r.Options) > 0:
+		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "the option %s applies only to CSV", r.Options[0].Name)
+	}
+	if _, err := r.csvFormat(kind); err != nil {
+		return 0, err
+	}
+	description := fmt.Sprintf("%s %s %s %s", kind, subject, direction, store)
+	return s.config.Jobs.Submit(ctx, t, kind, description, r.Login.User, r)
+}
+
+// csvFormat returns the options of a CSV file. It has a header by default, which an import checks, because columns in
+// another order would otherwise be loaded without an error.
+func (r *Request) csvFormat(kind string) (*copyio.Format, error) {
+	options := append([]parser.Option{{Name: "format", Value: CSV, HasValue: true}}, r.Options...)
+	if !slices.ContainsFunc(options, func(o parser.Option) bool { return o.Name == "header" }) {
+		options = append(options, parser.Option{Name: "header", Value: "match", HasValue: kind == Import})
+	}
+	return copyio.ParseOptions(&parser.Copy{From: kind == Import, Options: options}, "")
+}
+
+// openJob returns the request of a job and its store, which the caller must close.
+func openJob(job *jobs.Job) (*Request, objectstore.Store, error) {
+	r := &Request{}
+	if err := json.Unmarshal(job.Payload, r); err != nil {
+		return nil, nil, err
+	}
+	store, err := objectstore.Open(r.Location)
+	return r, store, err
+}
+
+// findTable returns a table that a job names by its ID.
+func findTable(ctx context.Context, s Session, id catalog.ID) (*catalog.Table, error) {
+	r, err := s.Catalog().Unlocked().RelationByID(ctx, id)
+	if t, ok := r.(*catalog.Table); ok || err != nil {
+		return t, err
+	}
+	return nil, pgerror.New(pgerror.UndefinedTable, "the table of the job has been dropped")
+}

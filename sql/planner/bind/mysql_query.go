@@ -1,0 +1,212 @@
+package bind
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
+)
+
+// This file has MySQL's additions to queries: session variables, SHOW, index hints, aliases in later clauses, and the
+// types of results.
+
+// sessionVariable binds @name to its current value, which makes the plan uncacheable.
+func (b *binder) sessionVariable(e *parser.Variable) (plan.Scalar, error) {
+	if b.c.Variable == nil {
+		return nil, b.unsupported(e.Position, "a session variable in a DDL statement")
+	}
+	b.uncacheable = true
+	d, t, err := b.c.Variable(e)
+	if err != nil {
+		return nil, b.positioned(err, e.Position)
+	}
+	return &plan.Constant{Value: d, T: t}, nil
+}
+
+// listing binds the result of a SHOW statement to its current rows, which makes the plan uncacheable.
+func (b *binder) listing(s *scope, e *parser.Listing) (plan.Node, []*relation, error) {
+	if b.c.List == nil {
+		return nil, nil, b.unsupported(e.Position, "SHOW in a DDL statement")
+	}
+	b.uncacheable = true
+	fields, rows, err := b.c.List(b.ctx, e)
+	if err != nil {
+		return nil, nil, b.positioned(err, e.Position)
+	}
+	node := &plan.Values{}
+	q := &query{node: node}
+	for _, f := range fields {
+		node.Columns = append(node.Columns, b.NewColumn(f.Name, f.Type))
+		q.columns = append(q.columns, queryColumn{
+			name: strings.ToLower(f.Name), label: f.Name, id: node.Columns[len(q.columns)],
+		})
+	}
+	for _, row := range rows {
+		values := make([]plan.Scalar, len(row))
+		for i, d := range row {
+			values[i] = &plan.Constant{Value: d, T: fields[i].Type}
+		}
+		node.Rows = append(node.Rows, values)
+	}
+	r := b.queryRelation(s, "", q)
+	if e.Subject >= 0 {
+		r.columns = append(r.columns, relationColumn{
+			name: parser.ListingSubject, value: r.columns[e.Subject].value, hidden: true,
+		})
+	}
+	return q.node, []*relation{r}, nil
+}
+
+// presentResult gives the result columns of a MySQL query the names and types that the client expects. MySQL has
+// neither booleans nor timestamps with a time zone.
+func (b *binder) presentResult(q *query) (err error) {
+	p := b.NewProjector(q.node)
+	for i := range q.columns {
+		c := &q.columns[i]
+		if c.label != "" {
+			c.name = c.label
+		}
+		x := plan.Scalar(b.Variable(c.id))
+		switch t := x.Type(); t.OID {
+		case types.BooleanOID:
+			x, err = b.convert(x, mysqltypes.Integer)
+		case types.TimestampTZOID:
+			x, err = b.mustCoerce(x, types.Timestamp.WithTypmod(t.Typmod), types.ExplicitCast, c.position)
+		default:
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		c.id = p.Named(x, c.name)
+	}
+	q.node = p.Finish()
+	return nil
+}
+
+// widenedType returns the type of a recursive CTE's column in MySQL mode, given its value x in the non-recursive term.
+func widenedType(x plan.Scalar) *types.T {
+	switch t := x.Type(); {
+	case isUnknown(x):
+		return mysqltypes.Text
+	case t.OID == types.Int2OID || t.OID == types.Int4OID:
+		return types.Int8
+	case classOf(x) == mysqltypes.String:
+		return types.Text.CollatedAs(t)
+	}
+	return x.Type()
+}
+
+// storeColumns converts the columns of a query to the types ts, as an assignment in MySQL mode would.
+func (b *binder) storeColumns(q *query, ts []*types.T) error {
+	p := b.NewProjector(q.node)
+	for i := range q.columns {
+		c := &q.columns[i]
+		v, err := b.store(storeMode{mysql: true}, b.valueOfColumn(c),
+			&catalog.Column{Name: c.name, Type: ts[i]}, c.position)
+		if err != nil {
+			return err
+		}
+		c.value, c.id = v, p.Named(v, c.name)
+	}
+	q.node = p.Finish()
+	return nil
+}
+
+// applyIndexHints restricts the indexes of a scan according to USE INDEX, FORCE INDEX and IGNORE INDEX.
+func (b *binder) applyIndexHints(scan *plan.Scan, e *parser.TableReference) error {
+	if len(e.Hints) == 0 {
+		return nil
+	}
+	if scan == nil {
+		return b.unsupported(e.Position, "an index hint on a relation that is not a table")
+	}
+	var used []catalog.IndexID
+	limited := false
+	for _, h := range e.Hints {
+		if limited = limited || !h.Ignore; h.Force {
+			b.c.Disabled |= plan.SequentialScans
+		}
+		for _, name := range h.Keys {
+			switch ix := scan.Table.KeyNamed(name); {
+			case ix == nil:
+				return b.positioned(
+					mysqltypes.Error(1176, pgerror.UndefinedObject, "Key '%s' doesn't exist in table '%s'",
+						name, e.Name),
+					e.Position,
+				)
+			case h.Ignore && ix.Primary:
+				return b.unsupported(e.Position, "IGNORE INDEX (PRIMARY)")
+			case h.Ignore:
+				scan.IgnoredIndexes = append(scan.IgnoredIndexes, ix.ID)
+			default:
+				used = append(used, ix.ID)
+			}
+		}
+	}
+	for _, ix := range scan.Table.PublicIndexes() {
+		if limited && !slices.Contains(used, ix.ID) {
+			scan.IgnoredIndexes = append(scan.IgnoredIndexes, ix.ID)
+		}
+	}
+	return nil
+}
+
+// target returns the select-list item that an alias refers to, or nil. MySQL allows such references in HAVING, GROUP BY
+// and ORDER BY expressions. isColumn is true if a column at this level has the same name.
+func (s *scope) target(name string, isColumn bool) plan.Scalar {
+	i := slices.IndexFunc(s.targets, func(t target) bool { return t.name == name })
+	if i < 0 || isColumn && (s.insideAggregate || s.preferred == nil || !s.preferred(name)) {
+		return nil
+	}
+	return s.targets[i].value
+}
+
+// usesOnlySelectList reports whether v can be computed from the select list alone. MySQL allows such an expression in
+// the ORDER BY of SELECT DISTINCT.
+func (q *selectBinder) usesOnlySelectList(v plan.Scalar) bool {
+	rest := plan.MapScalar(v, func(x plan.Scalar) plan.Scalar {
+		if slices.ContainsFunc(q.targets[:q.visible], func(t target) bool { return plan.EqualScalars(t.value, x) }) {
+			return &plan.Constant{Value: types.DNull, T: x.Type()}
+		}
+		return nil
+	})
+	return len(plan.ColumnsOf(rest).IDs()) == 0
+}
+
+// convertAlternatives converts the columns of both operands of a set operation to common types by MySQL's rules.
+func (b *binder) convertAlternatives(what string, sides ...*query) error {
+	projectors := []*plan.Projector{b.NewProjector(sides[0].node), b.NewProjector(sides[1].node)}
+	value := func(c *queryColumn) plan.Scalar {
+		// Use a decimal constant itself instead of its column, because its scale, such as 2 for 1.50, comes from its
+		// value and not from its type.
+		if k, ok := c.value.(*plan.Constant); ok && k.T.Family == types.DecimalFamily {
+			return k
+		}
+		return b.valueOfColumn(c)
+	}
+	for i := range sides[0].columns {
+		l, r := &sides[0].columns[i], &sides[1].columns[i]
+		a, err := b.alternatives(true, what, []plan.Scalar{value(l), value(r)},
+			[]parser.Position{l.position, r.position})
+		if err != nil {
+			return err
+		}
+		for side, c := range []*queryColumn{l, r} {
+			v, err := b.withCommonScale(a, a.list[side])
+			if err != nil {
+				return err
+			}
+			c.value, c.id = v, projectors[side].Named(v, c.name)
+		}
+	}
+	for side, p := range projectors {
+		sides[side].node = p.Finish()
+	}
+	return nil
+}

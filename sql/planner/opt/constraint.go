@@ -1,0 +1,279 @@
+package opt
+
+import (
+	"math"
+
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// constraint is a condition on one column, in a form that can be turned into index spans.
+type constraint struct {
+	column plan.ColumnID
+	// equal lists the values that the column may have. If null is set, the column must be NULL.
+	equal []plan.Scalar
+	null  bool
+	// low and high are the bounds of a range.
+	low, high *plan.Bound
+	// exact is true if the constraint is equivalent to its condition, so that a span can replace the condition.
+	exact bool
+}
+
+// constrain derives from the condition c a constraint on a column of the scanned table, such as a range for a > 5. The
+// parameter own is the set of that table's columns. It returns nil if c implies no such constraint.
+func (o *optimizer) constrain(c plan.Scalar, own plan.ColumnSet) *constraint {
+	o.Poll()
+	switch x := c.(type) {
+	case *plan.Call:
+		return o.constrainCall(x, own)
+	case *plan.InList:
+		return o.constrainIn(x, own)
+	case *plan.AnyAll:
+		return o.constrainArray(x, own)
+	case *plan.IsNull:
+		// A column of a composite type is excluded, because IS NULL is also true for a non-NULL value whose fields are
+		// all NULL, which a span for NULL would miss.
+		if v, ok := x.Argument.(*plan.Variable); ok && !x.Negated && own.Has(v.ID) && v.T.Family != types.TupleFamily {
+			return &constraint{column: v.ID, null: true, exact: true}
+		}
+	case *plan.Variable:
+		if own.Has(x.ID) && x.T.OID == types.BooleanOID {
+			return &constraint{column: x.ID, equal: []plan.Scalar{plan.BoolConstant(true)}, exact: true}
+		}
+	case *plan.Not:
+		if v, ok := x.Argument.(*plan.Variable); ok && own.Has(v.ID) && v.T.OID == types.BooleanOID {
+			return &constraint{column: v.ID, equal: []plan.Scalar{plan.BoolConstant(false)}, exact: true}
+		}
+	case *plan.Distinct:
+		if l := indexedColumn(x.Left, own); l != nil && x.Negated && o.usableValue(x.Right, own) &&
+			l.T.OID == x.Right.Type().OID {
+			if k, ok := x.Right.(*plan.Constant); ok && !k.Value.Null {
+				return &constraint{column: l.ID, equal: []plan.Scalar{x.Right}, exact: true}
+			}
+		}
+	}
+	return nil
+}
+
+// indexedColumn returns the column that s refers to, if it is in own, the set of the scanned table's columns. It looks
+// through casts that preserve the index order, such as integer to bigint. It returns nil for any other expression.
+func indexedColumn(s plan.Scalar, own plan.ColumnSet) *plan.Variable {
+	switch x := s.(type) {
+	case *plan.Variable:
+		if own.Has(x.ID) {
+			return x
+		}
+	case *plan.Cast:
+		v, ok := x.Input.(*plan.Variable)
+		if !ok || !own.Has(v.ID) {
+			return nil
+		}
+		if plan.SameTextOrder(v.T, x.Cast.To) && x.Cast.To.Typmod == -1 ||
+			plan.IsInteger(v.T) && plan.IsInteger(x.Cast.To) && v.T.Size <= x.Cast.To.Size {
+			return v
+		}
+		if v.T.OID == x.Cast.To.OID && x.Cast.To.Typmod == -1 && v.T.CollatesLike(x.Cast.To) {
+			return v
+		}
+		if v.T.OID == types.OIDTypeOID && x.Cast.Relabel || x.Cast.Relabel && x.Cast.To.OID == types.OIDTypeOID {
+			return v
+		}
+	}
+	return nil
+}
+
+// usableValue reports whether s keeps the same value throughout a scan, so that it can be a bound of a span. That
+// requires that s is not volatile and uses none of the scanned table's columns, which are given in own.
+func (o *optimizer) usableValue(s plan.Scalar, own plan.ColumnSet) bool {
+	o.Poll()
+	return !plan.ColumnsOf(s).Intersects(own) && !plan.IsVolatile(s)
+}
+
+func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint {
+	if isCollatedLike(x) {
+		return collatedLikePrefix(x, own)
+	}
+	if len(x.Arguments) != 2 || !x.Function.IsOperator() {
+		return nil
+	}
+	name, column, value := x.Function.Name, indexedColumn(x.Arguments[0], own), x.Arguments[1]
+	if column == nil {
+		if column, value = indexedColumn(x.Arguments[1], own), x.Arguments[0]; column == nil {
+			return nil
+		}
+		flipped, ok := map[string]string{"=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}[name]
+		if !ok {
+			return nil
+		}
+		name = flipped
+	}
+	if !o.usableValue(value, own) {
+		return nil
+	}
+	if weaker := o.withKeyType(x, own); weaker != plan.Scalar(x) {
+		return o.constrainInKeyType(weaker, own)
+	}
+	switch name {
+	case "=":
+		v, exact := o.convertToKeyType(value, column.T)
+		if v == nil {
+			return nil
+		}
+		return &constraint{column: column.ID, equal: []plan.Scalar{v}, exact: exact}
+	case "<", "<=", ">", ">=":
+		v, exact := o.adaptBound(value, column.T)
+		if v == nil {
+			return nil
+		}
+		bound := &plan.Bound{Value: v, Inclusive: !exact || name == "<=" || name == ">="}
+		if name[0] == '<' {
+			return &constraint{column: column.ID, high: bound, exact: exact}
+		}
+		return &constraint{column: column.ID, low: bound, exact: exact}
+	}
+	if isPattern(x) {
+		return constrainPattern(x, column)
+	}
+	return nil
+}
+
+func (o *optimizer) constrainIn(x *plan.InList, own plan.ColumnSet) *constraint {
+	column := indexedColumn(x.Left, own)
+	if column == nil || x.Negated {
+		return nil
+	}
+	c := &constraint{column: column.ID, exact: true}
+	for _, i := range x.Items {
+		if k, ok := i.(*plan.Constant); ok && k.Value.Null {
+			continue // A NULL item can only make the result unknown, which does not select the row.
+		}
+		if !o.usableValue(i, own) {
+			return nil
+		}
+		v, exact := o.convertToKeyType(i, column.T)
+		if v == nil {
+			return nil
+		}
+		c.equal = append(c.equal, v)
+		c.exact = c.exact && exact
+	}
+	return c
+}
+
+// constrainArray treats column = ANY (array) as an IN list if the array is a constant or an ARRAY constructor.
+func (o *optimizer) constrainArray(x *plan.AnyAll, own plan.ColumnSet) *constraint {
+	column := indexedColumn(x.Left, own)
+	if column == nil || x.All || x.Operator.Name != "=" {
+		return nil
+	}
+	var items []plan.Scalar
+	switch a := x.Array.(type) {
+	case *plan.Constant:
+		if a.Value.Null {
+			return nil
+		}
+		array := a.Value.Array()
+		for _, d := range array.Elems {
+			items = append(items, &plan.Constant{Value: d, T: a.T.Elem})
+		}
+	case *plan.ArrayOf:
+		if a.Nested {
+			return nil
+		}
+		items = a.Elements
+	default:
+		return nil
+	}
+	return o.constrainIn(&plan.InList{Left: x.Left, Items: items}, own)
+}
+
+var integerLimits = map[types.OID][2]int64{
+	types.Int2OID: {math.MinInt16, math.MaxInt16},
+	types.Int4OID: {math.MinInt32, math.MaxInt32},
+	types.Int8OID: {math.MinInt64, math.MaxInt64},
+}
+
+// convertToKeyType converts a value that is compared with a column to the column's type t, and reports whether the
+// conversion is exact. A value outside the range of t becomes NULL, which matches no key. It returns nil if it cannot
+// convert the value.
+func (o *optimizer) convertToKeyType(value plan.Scalar, t *types.T) (plan.Scalar, bool) {
+	o.Poll()
+	from, plain := value.Type(), t.WithTypmod(-1)
+	switch {
+	case from.OID == t.OID:
+		return value, true
+	case plan.IsText(from) && plan.IsText(t):
+		return o.relabel(value, plain), true
+	case t.OID == types.OIDTypeOID && from.Family == types.IntFamily && isRegType(from), isRegType(t) &&
+		from.OID == types.OIDTypeOID:
+		return o.relabel(value, plain), true
+	case plan.IsInteger(from) && plan.IsInteger(t):
+		limits := integerLimits[t.OID]
+		if from.Size <= t.Size {
+			return o.relabel(value, plain), true
+		}
+		if k, ok := value.(*plan.Constant); ok {
+			if k.Value.Null || k.Value.I < limits[0] || k.Value.I > limits[1] {
+				return &plan.Constant{Value: types.DNull, T: plain}, true
+			}
+			return &plan.Constant{Value: k.Value, T: plain}, true
+		}
+		within := &plan.And{
+			Arguments: []plan.Scalar{
+				o.compareInteger(">=", value, limits[0]), o.compareInteger("<=", value, limits[1]),
+			},
+		}
+		return &plan.Case{Whens: []plan.When{{Condition: within, Result: o.relabel(value, plain)}}, T: plain}, true
+	}
+	return nil, false
+}
+
+func isRegType(t *types.T) bool {
+	switch t.OID {
+	case types.RegclassOID, types.RegtypeOID, types.RegprocOID, types.RegprocedureOID, types.RegnamespaceOID,
+		types.RegroleOID, types.RegoperOID, types.RegoperatorOID:
+		return true
+	}
+	return false
+}
+
+// adaptBound is like convertToKeyType, but for the bound of a range. An integer outside the range of the column's type
+// t is clamped instead of becoming NULL: for a smallint column, a < 100000 gets the bound 32767. The second result is
+// false if the value may have been clamped, in which case the original condition must still be checked.
+func (o *optimizer) adaptBound(value plan.Scalar, t *types.T) (plan.Scalar, bool) {
+	from := value.Type()
+	if !plan.IsInteger(from) || !plan.IsInteger(t) || from.Size <= t.Size {
+		return o.convertToKeyType(value, t)
+	}
+	plain := t.WithTypmod(-1)
+	limits := integerLimits[t.OID]
+	if k, ok := value.(*plan.Constant); ok && !k.Value.Null {
+		v := min(max(k.Value.I, limits[0]), limits[1])
+		return &plan.Constant{Value: types.Int(v), T: plain}, v == k.Value.I
+	}
+	limit := func(v int64) plan.Scalar { return &plan.Constant{Value: types.Int(v), T: plain} }
+	return &plan.Case{Whens: []plan.When{
+		{Condition: o.compareInteger("<", value, limits[0]), Result: limit(limits[0])},
+		{Condition: o.compareInteger(">", value, limits[1]), Result: limit(limits[1])},
+	}, Else: o.relabel(value, plain), T: plain}, false
+}
+
+func (o *optimizer) compareInteger(operator string, value plan.Scalar, limit int64) plan.Scalar {
+	call, err := o.binder.Operator(operator, value, &plan.Constant{Value: types.Int(limit), T: types.Int8})
+	if err != nil {
+		return plan.NullBoolConstant()
+	}
+	return call
+}
+
+// relabel casts a value to a type that has the same representation.
+func (o *optimizer) relabel(value plan.Scalar, t *types.T) plan.Scalar {
+	if k, ok := value.(*plan.Constant); ok {
+		return &plan.Constant{Value: k.Value, T: t}
+	}
+	cast, ok := types.FindCast(value.Type(), t, types.ExplicitCast)
+	if !ok {
+		return value
+	}
+	return &plan.Cast{Input: value, Cast: cast, Implicit: true}
+}

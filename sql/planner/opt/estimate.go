@@ -1,0 +1,642 @@
+package opt
+
+import (
+	"math"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/statistics"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// The default selectivities and sizes, for use when there are no statistics.
+const (
+	oneBoundSelectivity  = 1.0 / 3
+	twoBoundsSelectivity = 0.05
+	// narrowSelectivity applies to two bounds that are known only during execution, as in PostgreSQL.
+	narrowSelectivity  = 0.005
+	defaultSelectivity = 1.0 / 3
+	patternSelectivity = 0.1
+	nullSelectivity    = 0.01
+	// minPrefixSelectivity is the lower bound for LIKE 'abc%'. Values tend to cluster under the prefixes that users
+	// search for, which a histogram is too coarse to show.
+	minPrefixSelectivity = 1e-4
+	// defaultRows is the assumed row count of a table without statistics.
+	defaultRows = 1000.0
+	// defaultDistinct is the assumed number of distinct values in a column without statistics.
+	defaultDistinct = 100.0
+	// maxEstimated is the maximum number of list values or index spans that are estimated individually. The estimate
+	// for the rest is extrapolated.
+	maxEstimated = 200
+)
+
+// readStatistics loads the statistics of the tables that the statement reads.
+func (o *optimizer) readStatistics() error {
+	o.statistics = make(map[catalog.ID]*statistics.Table, len(o.logical.Tables))
+	for id, t := range o.logical.Tables {
+		s, err := o.options.Resolver.Statistics(o.Context(), t)
+		if err != nil {
+			return err
+		}
+		if s != nil && (t.Hierarchy == nil || t.IsPartitioned() && s.Rows > 0) { // A parent's own rows say little.
+			o.statistics[id] = s
+		}
+	}
+	return nil
+}
+
+func (o *optimizer) tableRows(t *catalog.Table) float64 {
+	if t.Hierarchy != nil {
+		return o.hierarchySize(t)
+	}
+	if s := o.statistics[t.ID]; s != nil && s.Rows > 0 {
+		return s.Rows
+	}
+	return defaultRows // A table that was empty when it was analyzed has probably been filled since.
+}
+
+// columnStatistics returns the statistics of the table column behind a plan column, or nil if there are none.
+func (o *optimizer) columnStatistics(id plan.ColumnID) *statistics.Column {
+	m := &o.Metadata[id-1]
+	if m.Table == 0 {
+		return nil
+	}
+	c := o.statistics[m.Table].Column(uint32(m.Attribute))
+	if c == nil || c.Type.OID != m.Type.OID {
+		return nil
+	}
+	return c
+}
+
+// distinctValues estimates the number of distinct values in a column of a table that has the given number of rows.
+func (o *optimizer) distinctValues(t *catalog.Table, column catalog.ColumnID, rows float64) float64 {
+	if column == catalog.TIDColumn {
+		return math.Max(1, rows)
+	}
+	if c := o.statistics[t.ID].Column(uint32(column)); c != nil {
+		return math.Max(1, c.Distinct)
+	}
+	for _, ix := range plan.ReadableIndexes(t) {
+		if ix.Unique && len(ix.Columns) == 1 && ix.Columns[0].Column == column {
+			return math.Max(1, rows)
+		}
+	}
+	return math.Max(1, math.Min(rows, math.Max(defaultDistinct, rows/10)))
+}
+
+// distinctOf estimates the number of distinct values in the table column behind a plan column. It returns 0 if the
+// column does not come from a table.
+func (o *optimizer) distinctOf(id plan.ColumnID) float64 {
+	o.Poll()
+	m := o.Metadata[id-1]
+	if t := o.logical.Tables[m.Table]; t != nil {
+		return o.distinctValues(t, m.Attribute, o.tableRows(t))
+	}
+	return 0
+}
+
+// distinctTogether estimates the number of distinct combinations of values in columns of a table. exact is false if it
+// had to assume that the columns are independent.
+func (o *optimizer) distinctTogether(t *catalog.Table, columns []catalog.ColumnID) (distinct float64, exact bool) {
+	rows := o.tableRows(t)
+	for _, ix := range plan.ReadableIndexes(t) {
+		if ix.Unique &&
+			!slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool {
+				return !slices.Contains(columns, k.Column)
+			}) {
+			return math.Max(1, rows), true
+		}
+	}
+	ids := make([]uint32, len(columns))
+	distinct = 1
+	for i, id := range columns {
+		ids[i] = uint32(id)
+		distinct *= o.distinctValues(t, id, rows)
+	}
+	slices.Sort(ids)
+	if g := o.statistics[t.ID].Group(slices.Compact(ids)); g != nil {
+		return math.Max(1, g.Distinct), true
+	}
+	return math.Max(1, math.Min(distinct, rows)), len(ids) < 2
+}
+
+// restriction is the combination of all constraints on one column, for estimating their selectivity.
+type restriction struct {
+	column plan.ColumnID
+	// If listed is set, the column must have one of the values in equal.
+	equal     []plan.Scalar
+	listed    bool
+	null      bool
+	low, high []*plan.Bound
+	prefix    bool // the bounds come from a LIKE prefix
+}
+
+// restrict converts a condition to a restriction. It returns nil if a restriction cannot express the condition.
+func (o *optimizer) restrict(c plan.Scalar) *restriction {
+	o.Poll()
+	own := plan.ColumnSet{}
+	used := plan.ColumnsOf(c)
+	for _, id := range used.IDs() {
+		if o.Metadata[id-1].Table != 0 {
+			own.Add(id)
+		}
+	}
+	if own.Empty() {
+		return nil
+	}
+	k := o.constrain(c, own)
+	if k == nil || isPattern(c) && !isPrefix(c) {
+		return nil
+	}
+	r := &restriction{
+		column: k.column, equal: k.equal, null: k.null, prefix: isPattern(c),
+		listed: k.low == nil && k.high == nil && !k.null,
+	}
+	if k.low != nil {
+		r.low = []*plan.Bound{k.low}
+	}
+	if k.high != nil {
+		r.high = []*plan.Bound{k.high}
+	}
+	return r
+}
+
+// selectivity estimates the fraction of rows that satisfy all conditions.
+func (o *optimizer) selectivity(conditions []plan.Scalar) float64 {
+	selectivity := 1.0
+	var restrictions []*restriction
+	var pairs [][2]plan.ColumnID
+	for _, c := range conditions {
+		for _, c := range plan.Conjuncts(c, nil) {
+			if a, b, ok := o.columnPair(c); ok {
+				pairs = append(pairs, [2]plan.ColumnID{a, b})
+			} else if r := o.restrict(c); r != nil {
+				restrictions = addRestriction(restrictions, r)
+			} else {
+				selectivity *= o.conditionSelectivity(c)
+			}
+		}
+	}
+	return selectivity * o.restrictionsSelectivity(restrictions) * o.equijoinSelectivity(pairs)
+}
+
+// addRestriction adds r to list, merging it with any earlier restriction of the same column.
+func addRestriction(list []*restriction, r *restriction) []*restriction {
+	for _, known := range list {
+		if known.column != r.column {
+			continue
+		}
+		if r.listed && (!known.listed || len(r.equal) < len(known.equal)) {
+			known.equal, known.listed = r.equal, true
+		}
+		known.null = known.null || r.null
+		known.low, known.high = append(known.low, r.low...), append(known.high, r.high...)
+		return list
+	}
+	return append(list, r)
+}
+
+// restrictionsSelectivity estimates the combined selectivity of restrictions on different columns. It multiplies their
+// selectivities and then corrects for correlation. For example, city = … AND zip = … matches more rows than the product
+// suggests, because the two columns have far fewer combinations of values than independent columns would.
+func (o *optimizer) restrictionsSelectivity(list []*restriction) float64 {
+	o.noteParameterSensitivity(list)
+	selectivity, list := o.multiColumnSelectivity(list)
+	least := 1.0
+	listed := map[catalog.ID][]catalog.ColumnID{}
+	for _, r := range list {
+		one := o.columnSelectivity(r)
+		selectivity *= one
+		if m := &o.Metadata[r.column-1]; r.listed && m.Table != 0 {
+			listed[m.Table] = append(listed[m.Table], m.Attribute)
+			least = math.Min(least, one)
+		}
+	}
+	for id, columns := range listed {
+		if t := o.logical.Tables[id]; t != nil && len(columns) > 1 {
+			selectivity = math.Min(selectivity*o.dependence(t, columns), math.Max(selectivity, least))
+		}
+	}
+	return selectivity
+}
+
+// multiColumnSelectivity estimates the restrictions that a multi-column list of most common values (MCVs) covers. It
+// returns the other restrictions in rest.
+func (o *optimizer) multiColumnSelectivity(list []*restriction) (selectivity float64, rest []*restriction) {
+	if len(list) < 2 {
+		return 1, list
+	}
+	m := &o.Metadata[list[0].column-1]
+	s := o.statistics[m.Table]
+	if s == nil {
+		return 1, list
+	}
+	for _, g := range s.Groups {
+		if len(g.Common) == 0 {
+			continue
+		}
+		covered := func(r *restriction) bool {
+			m := &o.Metadata[r.column-1]
+			return o.statistics[m.Table] == s && slices.Contains(g.Columns, uint32(m.Attribute)) &&
+				o.columnStatistics(r.column) != nil && o.isPredictable(r)
+		}
+		rest := slices.DeleteFunc(slices.Clone(list), covered)
+		if len(list)-len(rest) > 1 {
+			return o.combinationsSelectivity(g, slices.DeleteFunc(slices.Clone(list), func(r *restriction) bool {
+				return !covered(r)
+			})), rest
+		}
+	}
+	return 1, list
+}
+
+// isPredictable reports whether all values in a restriction can be predicted during planning.
+func (o *optimizer) isPredictable(r *restriction) bool {
+	unknown := func(s plan.Scalar) bool {
+		_, ok := o.predictedValue(s)
+		return !ok
+	}
+	bound := func(b *plan.Bound) bool { return unknown(b.Value) }
+	return !slices.ContainsFunc(r.equal, unknown) && !slices.ContainsFunc(r.low, bound) &&
+		!slices.ContainsFunc(r.high, bound)
+}
+
+// combinationsSelectivity estimates the selectivity of restrictions on several columns from g, their multi-column list
+// of most common values (MCVs). It adds up the frequencies of the MCVs that satisfy the restrictions. For the rows
+// outside the list, it adds the estimate that assumes independent columns, minus what that same assumption predicts for
+// the matching MCVs, so that they are not counted twice.
+func (o *optimizer) combinationsSelectivity(g *statistics.Group, list []*restriction) float64 {
+	independent := 1.0
+	for _, r := range list {
+		independent *= o.columnSelectivity(r)
+	}
+	met, metApart, common := 0.0, 0.0, 0.0
+	for i, values := range g.Common {
+		common += g.Shares[i]
+		meets, product := true, 1.0
+		for _, r := range list {
+			known := o.columnStatistics(r.column)
+			v := values[slices.Index(g.Columns, known.ID)]
+			meets = meets && o.admits(r, known.Type, v)
+			if !v.Null {
+				product *= known.Equal(v)
+			}
+		}
+		if meets {
+			met += g.Shares[i]
+			metApart += product
+		}
+	}
+	return math.Min(1, met+math.Min(math.Max(0, independent-metApart), math.Max(0, 1-common)))
+}
+
+// admits reports whether the column value v, of type t, satisfies the restriction r. All values in r must be known
+// during planning (see isPredictable).
+func (o *optimizer) admits(r *restriction, t *types.T, v types.Datum) bool {
+	if v.Null || r.null {
+		return v.Null && r.null
+	}
+	compare := func(s plan.Scalar) (int, bool) {
+		k, ok := o.predictedValue(s)
+		if !ok || k.Value.Null || !sameOrder(k.T, t) {
+			return 0, false
+		}
+		return types.Compare(t, v, k.Value), true
+	}
+	if r.listed &&
+		!slices.ContainsFunc(r.equal, func(s plan.Scalar) bool { d, ok := compare(s); return ok && d == 0 }) {
+		return false
+	}
+	for _, b := range r.low {
+		if d, ok := compare(b.Value); !ok || d < 0 || d == 0 && !b.Inclusive {
+			return false
+		}
+	}
+	for _, b := range r.high {
+		if d, ok := compare(b.Value); !ok || d > 0 || d == 0 && !b.Inclusive {
+			return false
+		}
+	}
+	return true
+}
+
+// customPlanRows decides whether a generic plan is parameter-sensitive. If some parameter values could make its
+// conditions match more than this many rows, it is worth making custom plans for the actual values.
+const customPlanRows = 1000
+
+// noteParameterSensitivity marks a generic plan as parameter-sensitive if the restrictions may select few rows or many,
+// depending on the values of parameters.
+func (o *optimizer) noteParameterSensitivity(list []*restriction) {
+	if o.parameterSensitive || len(o.logical.Plan.Parameters) == 0 || len(o.options.Values) > 0 {
+		return
+	}
+	varies, most := false, math.Inf(1)
+	for _, r := range list {
+		known, t := o.columnStatistics(r.column), o.logical.Tables[o.Metadata[r.column-1].Table]
+		if known == nil || t == nil {
+			continue
+		}
+		if math.IsInf(most, 1) {
+			most = o.tableRows(t)
+		}
+		switch {
+		case !r.hasParameter():
+			most *= o.columnSelectivity(r)
+		case r.listed:
+			selectivity := known.EqualUnknown()
+			if len(known.Shares) > 0 {
+				selectivity = known.Shares[0]
+			}
+			most *= math.Min(1, selectivity*float64(len(r.equal)))
+			varies = true
+		default:
+			varies = true
+		}
+	}
+	o.parameterSensitive = varies && most > customPlanRows
+}
+
+// hasParameter reports whether any value in the restriction depends on a parameter.
+func (r *restriction) hasParameter() bool {
+	bound := func(b *plan.Bound) bool { return hasParameter(b.Value) }
+	return slices.ContainsFunc(r.equal, hasParameter) || slices.ContainsFunc(r.low, bound) ||
+		slices.ContainsFunc(r.high, bound)
+}
+
+// dependence returns the factor by which a combination of values in the columns is more frequent than it would be if
+// the columns were independent.
+func (o *optimizer) dependence(t *catalog.Table, columns []catalog.ColumnID) float64 {
+	factor := 1.0
+	for len(columns) > 1 {
+		group := o.largestGroup(t, columns)
+		if group == nil {
+			break
+		}
+		together, _ := o.distinctTogether(t, group)
+		independent := 1.0
+		for _, id := range group {
+			independent *= o.distinctValues(t, id, o.tableRows(t))
+		}
+		factor *= math.Max(1, independent/together)
+		columns = slices.DeleteFunc(slices.Clone(columns), func(id catalog.ColumnID) bool {
+			return slices.Contains(group, id)
+		})
+	}
+	return factor
+}
+
+// largestGroup returns the largest subset of at least two columns whose number of distinct combinations is known from a
+// unique index or from statistics. It returns nil if there is none.
+func (o *optimizer) largestGroup(t *catalog.Table, columns []catalog.ColumnID) []catalog.ColumnID {
+	var best []catalog.ColumnID
+	consider := func(ids []catalog.ColumnID) {
+		if len(ids) > max(1, len(best)) &&
+			!slices.ContainsFunc(ids, func(id catalog.ColumnID) bool { return !slices.Contains(columns, id) }) {
+			best = ids
+		}
+	}
+	for _, ix := range plan.ReadableIndexes(t) {
+		if ix.Unique {
+			ids := make([]catalog.ColumnID, len(ix.Columns))
+			for i, k := range ix.Columns {
+				ids[i] = k.Column
+			}
+			consider(ids)
+		}
+	}
+	if s := o.statistics[t.ID]; s != nil {
+		for _, g := range s.Groups {
+			ids := make([]catalog.ColumnID, len(g.Columns))
+			for i, id := range g.Columns {
+				ids[i] = catalog.ColumnID(id)
+			}
+			consider(ids)
+		}
+	}
+	return best
+}
+
+// columnSelectivity estimates the selectivity of the restriction on one column.
+func (o *optimizer) columnSelectivity(r *restriction) float64 {
+	known := o.columnStatistics(r.column)
+	switch {
+	case r.null && known != nil:
+		return known.NullShare
+	case r.null:
+		return nullSelectivity
+	case !r.listed && r.prefix:
+		return math.Max(minPrefixSelectivity, o.rangeSelectivity(known, r.low, r.high))
+	case !r.listed:
+		return o.rangeSelectivity(known, r.low, r.high)
+	}
+	selectivity, values := 0.0, r.equal[:min(len(r.equal), maxEstimated)]
+	for _, v := range values {
+		selectivity += o.valueSelectivity(r.column, known, v)
+	}
+	if len(r.equal) > len(values) {
+		selectivity *= float64(len(r.equal)) / float64(len(values))
+	}
+	if known == nil && len(r.equal) > 1 {
+		return math.Min(0.8, selectivity)
+	}
+	return math.Min(1, selectivity)
+}
+
+// valueSelectivity estimates the selectivity of the condition column = value, for the column id. The parameter known
+// holds the column's statistics, or is nil if there are none.
+func (o *optimizer) valueSelectivity(id plan.ColumnID, known *statistics.Column, value plan.Scalar) float64 {
+	if known == nil {
+		return 1 / math.Max(defaultDistinct, o.distinctOf(id))
+	}
+	if k, ok := o.predictedValue(value); ok {
+		if k.Value.Null {
+			return 0
+		}
+		if sameOrder(k.T, known.Type) {
+			return known.Equal(k.Value)
+		}
+	}
+	return known.EqualUnknown()
+}
+
+// rangeSelectivity estimates the fraction of rows whose value in a column lies within all the lower and upper bounds.
+// The parameter known holds the column's statistics, or is nil if there are none.
+func (o *optimizer) rangeSelectivity(known *statistics.Column, low, high []*plan.Bound) float64 {
+	if known == nil {
+		switch {
+		case len(low) > 0 && len(high) > 0:
+			return twoBoundsSelectivity
+		default:
+			return oneBoundSelectivity
+		}
+	}
+	from, to, unknown := 0.0, 1-known.NullShare, 0
+	for _, b := range low {
+		if k, ok := o.predictedValue(b.Value); ok && !k.Value.Null && sameOrder(k.T, known.Type) {
+			from = math.Max(from, known.Below(k.Value, !b.Inclusive))
+		} else {
+			unknown++
+		}
+	}
+	for _, b := range high {
+		if k, ok := o.predictedValue(b.Value); ok && !k.Value.Null && sameOrder(k.T, known.Type) {
+			to = math.Min(to, known.Below(k.Value, b.Inclusive))
+		} else {
+			unknown++
+		}
+	}
+	selectivity := to - from
+	switch {
+	case unknown == 1:
+		selectivity *= oneBoundSelectivity
+	case unknown > 1 && len(low) > 0 && len(high) > 0:
+		selectivity *= narrowSelectivity
+	case unknown > 1:
+		selectivity *= twoBoundsSelectivity
+	}
+	// Never estimate zero, because a histogram cannot distinguish an empty range from one with few rows.
+	return math.Max(selectivity, known.EqualUnknown()/2)
+}
+
+// conditionSelectivity estimates the selectivity of a condition that is not a restriction of one column.
+func (o *optimizer) conditionSelectivity(c plan.Scalar) float64 {
+	o.Poll()
+	if plan.IsUnexpired(c) {
+		// Expired rows are deleted soon. Statistics would mislead, because all sampled rows expire eventually.
+		return 1
+	}
+	switch x := c.(type) {
+	case *plan.And:
+		return o.selectivity(x.Arguments)
+	case *plan.Or:
+		none := 1.0
+		for _, a := range x.Arguments {
+			none *= 1 - o.selectivity([]plan.Scalar{a})
+		}
+		if left, ok := o.derivedSelectivity[x]; ok {
+			return math.Min(1, (1-none)/left)
+		}
+		return 1 - none
+	case *plan.Not:
+		return math.Max(0.05, 1-o.selectivity([]plan.Scalar{x.Argument}))
+	case *plan.IsNull:
+		return o.nullTestSelectivity(x)
+	case *plan.InList:
+		if x.Negated {
+			return math.Max(0, 1-o.selectivity([]plan.Scalar{
+				&plan.InList{Left: x.Left, Items: x.Items, Equal: x.Equal},
+			}))
+		}
+	case *plan.Constant:
+		if plan.IsTrue(x) {
+			return 1
+		}
+		return 0
+	case *plan.Subquery:
+		return 0.5
+	}
+	if selectivity, ok := o.sampledSelectivity(c); ok {
+		return selectivity
+	}
+	switch x := c.(type) {
+	case *plan.Call:
+		return o.callSelectivity(x)
+	case *plan.InList:
+		return math.Min(0.8, float64(len(x.Items))/defaultDistinct)
+	case *plan.AnyAll:
+		if v, ok := x.Left.(*plan.Variable); ok && !x.All && x.Operator.Name == "=" && o.columnStatistics(v.ID) != nil {
+			return math.Min(0.5, 10*o.columnStatistics(v.ID).EqualUnknown())
+		}
+		return patternSelectivity
+	}
+	return defaultSelectivity
+}
+
+// callSelectivity guesses the selectivity of a call from the name of its operator.
+func (o *optimizer) callSelectivity(x *plan.Call) float64 {
+	if len(x.Arguments) != 2 {
+		return defaultSelectivity
+	}
+	switch x.Function.Name {
+	case "=":
+		selectivity := 1 / defaultDistinct
+		for _, a := range x.Arguments {
+			if id := o.tableColumn(a); id != 0 {
+				selectivity = math.Min(selectivity, 1/o.distinctOf(id))
+			}
+		}
+		return selectivity
+	case "<", "<=", ">", ">=":
+		return oneBoundSelectivity
+	case "<>":
+		return 0.9
+	case "~~", "~~*", "~":
+		return patternSelectivity
+	}
+	return defaultSelectivity
+}
+
+func (o *optimizer) nullTestSelectivity(x *plan.IsNull) float64 {
+	null := nullSelectivity
+	if v, ok := x.Argument.(*plan.Variable); ok {
+		if known := o.columnStatistics(v.ID); known != nil {
+			null = known.NullShare
+		}
+	}
+	if x.Negated {
+		return 1 - null
+	}
+	return null
+}
+
+// spanRows estimates the number of index entries in spans.
+func (o *optimizer) spanRows(scan *plan.Scan, ix *catalog.Index, spans []plan.Span, tableRows float64) float64 {
+	total := 0.0
+	looked := spans[:min(len(spans), maxEstimated)]
+	for i := range looked {
+		s := &looked[i]
+		if ix.Unique && len(s.Equal) >= len(ix.Columns) && s.NullEqual == nil {
+			total++
+			continue
+		}
+		var restrictions []*restriction
+		selectivity := 1.0 // The selectivity of the constraints on index expressions, which have no statistics.
+		for n, v := range s.Equal {
+			id := plan.FindColumn(scan.Columns, ix.Columns[n].Column)
+			if id == 0 {
+				selectivity /= defaultDistinct
+				continue
+			}
+			r := &restriction{column: id, equal: []plan.Scalar{v}, listed: true}
+			if s.NullEqual != nil && s.NullEqual[n] {
+				r.null, r.listed = true, false
+			}
+			restrictions = append(restrictions, r)
+		}
+		if s.Low != nil || s.High != nil {
+			r := &restriction{column: plan.FindColumn(scan.Columns, ix.Columns[len(s.Equal)].Column)}
+			if s.Low != nil {
+				r.low = []*plan.Bound{s.Low}
+			}
+			if s.High != nil {
+				r.high = []*plan.Bound{s.High}
+			}
+			if r.column == 0 {
+				selectivity *= o.rangeSelectivity(nil, r.low, r.high)
+			} else {
+				restrictions = append(restrictions, r)
+			}
+		}
+		if s.NotNull {
+			if id := plan.FindColumn(scan.Columns, ix.Columns[len(s.Equal)].Column); id != 0 {
+				selectivity *= o.nullTestSelectivity(&plan.IsNull{Argument: o.Variable(id), Negated: true})
+			}
+		}
+		total += math.Max(1, tableRows*selectivity*o.restrictionsSelectivity(restrictions))
+	}
+	if len(spans) > len(looked) {
+		total *= float64(len(spans)) / float64(len(looked))
+	}
+	return math.Min(total, math.Max(1, tableRows))
+}

@@ -1,0 +1,170 @@
+package opt
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// An expression can raise an error for some rows, for example a division by zero or an invalid cast. If PostgreSQL
+// would filter out such a row before evaluating the expression, the query must not fail here either. The functions in
+// this file tell the rewrites which expressions must therefore stay behind their conditions.
+
+// mayFail reports whether evaluating s can raise an error for some row. It ignores overflow in addition, subtraction
+// and multiplication, but see queryMayFail.
+func mayFail(s plan.Scalar) bool {
+	return plan.AnyScalar(s, func(x plan.Scalar) bool {
+		switch e := x.(type) {
+		case *plan.Call:
+			return callMayFail(e)
+		case *plan.Cast:
+			return !e.Cast.Relabel && !plan.IsText(e.Cast.To) &&
+				!types.CanCast(e.Input.Type(), e.Cast.To, types.ImplicitCast)
+		case *plan.Subquery:
+			return e.Kind == plan.One // A scalar subquery fails if it yields several rows.
+		case *plan.DomainValue:
+			return true
+		}
+		return false
+	})
+}
+
+func callMayFail(c *plan.Call) bool {
+	if c.Function.Routine != nil {
+		return true
+	}
+	switch c.Function.Name {
+	case "=", "<>", "<", "<=", ">", ">=", "~~", "!~~", "~~*", "!~~*", "->", "->>", "@>", "<@", "&&", "lower", "upper",
+		"length", "char_length", "btrim", "abs":
+		return false
+	case "+", "-", "*": // For other types than numbers and times, these operators have other errors than overflow.
+		return slices.ContainsFunc(c.Arguments, func(a plan.Scalar) bool {
+			return !strings.ContainsRune("NDT", rune(a.Type().Category))
+		})
+	case "||": // The dimensions of arrays must match.
+		return c.Type().Family == types.ArrayFamily
+	case "date_part", "extract", "date_trunc": // The unit must exist.
+		return !plan.ColumnsOf(c.Arguments[0]).Empty()
+	case "/", "%":
+		divisor, ok := c.Arguments[len(c.Arguments)-1].(*plan.Constant)
+		return !ok || !divisor.Value.Null && isZero(divisor)
+	}
+	return true
+}
+
+func isZero(k *plan.Constant) bool {
+	switch k.T.Family {
+	case types.IntFamily:
+		return k.Value.I == 0
+	case types.FloatFamily:
+		return k.Value.Float() == 0
+	case types.DecimalFamily:
+		return k.Value.Decimal().IsZero()
+	}
+	return true
+}
+
+// queryMayFail reports whether a tree can raise an error for some row, so that it must not be computed for more rows
+// than the query asks for. Unlike mayFail, it counts integer overflow in a projection: PostgreSQL too evaluates
+// conditions for arbitrary rows, but projections only for those that pass them.
+func queryMayFail(n plan.Node) bool {
+	fails := false
+	switch x := n.(type) {
+	case *plan.Project:
+		fails = slices.ContainsFunc(x.Items, func(i plan.Item) bool { return plan.AnyScalar(i.Value, mayOverflow) })
+	case *plan.Aggregate:
+		fails = slices.ContainsFunc(x.Aggregates, aggregateMayFail)
+	case *plan.Window:
+		fails = slices.ContainsFunc(x.Functions, func(f plan.WindowItem) bool { return !isTotal(f.Function) })
+	case *plan.FunctionScan:
+		fails = slices.ContainsFunc(x.Sets, setMayFail)
+	case *plan.ProjectSet:
+		fails = slices.ContainsFunc(x.Sets, setMayFail)
+	}
+	plan.VisitNodeScalars(n, func(s plan.Scalar) { fails = fails || mayFail(s) })
+	return fails || slices.ContainsFunc(n.Inputs(), queryMayFail)
+}
+
+func mayOverflow(s plan.Scalar) bool {
+	c, ok := s.(*plan.Call)
+	return ok && plan.IsInteger(c.Type()) && slices.Contains([]string{"+", "-", "*", "abs"}, c.Function.Name)
+}
+
+func aggregateMayFail(a plan.AggregateItem) bool { return !isTotal(a.Function) }
+
+func setMayFail(s plan.SetItem) bool { return s.Function != nil && !isTotal(s.Function) }
+
+// isTotal reports whether an aggregate, window or set-returning function is known to accept all inputs.
+func isTotal(f *types.Bound) bool {
+	switch f.Name {
+	case "count", "sum", "avg", "min", "max", "bool_and", "bool_or", "every", "string_agg", "json_agg", "jsonb_agg",
+		"row_number", "rank", "dense_rank", "lag", "lead", "first_value", "last_value", "unnest":
+		return true
+	case "array_agg": // Arrays must not be NULL, and must have the same dimensions.
+		return f.Args[0].Elem == nil
+	case "generate_series": // The step must not be zero.
+		return len(f.Args) == 2
+	}
+	return false
+}
+
+// guardedKey wraps a join key that may raise an error in a CASE, so that it is computed only for rows that satisfy
+// those join conditions which use only the key's own input. The parameter side holds that input's columns. For other
+// rows the key is NULL, which matches nothing. For example, in a LEFT JOIN b ON a.d <> 0 AND b.id = 10 / a.d, the key
+// 10 / a.d is computed only where a.d <> 0.
+func guardedKey(key plan.Scalar, conditions []plan.Scalar, side plan.ColumnSet) plan.Scalar {
+	guards, _ := plan.Partition(conditions, func(c plan.Scalar) bool {
+		return plan.ColumnsOf(c).SubsetOf(side) && notVolatile(c)
+	})
+	if len(guards) == 0 || !mayFail(key) {
+		return key
+	}
+	return &plan.Case{
+		Whens: []plan.When{{Condition: plan.Conjunction(cheapestFirst(guards)), Result: key}}, T: key.Type(),
+	}
+}
+
+// cheapestFirst returns conditions in evaluation order: by increasing cost, and otherwise as written. PostgreSQL does
+// the same and applications rely on it. For example, d <> 0 guards 1/d > 0 whichever is written first.
+func cheapestFirst(conditions []plan.Scalar) []plan.Scalar {
+	if len(conditions) < 2 {
+		return conditions
+	}
+	costs := make(map[plan.Scalar]int, len(conditions))
+	for _, c := range conditions {
+		if costs[c] = plan.EvaluationCost(c); plan.IsUnexpired(c) {
+			costs[c] = -1 // No condition may fail because of an expired row.
+		}
+	}
+	byCost := func(a, b plan.Scalar) int { return costs[a] - costs[b] }
+	if slices.IsSortedFunc(conditions, byCost) {
+		return conditions
+	}
+	sorted := slices.Clone(conditions)
+	slices.SortStableFunc(sorted, byCost)
+	return sorted
+}
+
+// foldErrorIn returns the error of the first expression in the tree that failed during constant folding. The statement
+// fails even if no row would reach that expression, because PostgreSQL's planner also evaluates constant expressions.
+func foldErrorIn(n plan.Node, failures map[plan.Scalar]error) (err error) {
+	if len(failures) == 0 {
+		return nil
+	}
+	var visit func(plan.Scalar)
+	visit = func(s plan.Scalar) {
+		if err == nil {
+			err = failures[s]
+		}
+		plan.VisitChildren(s, visit)
+	}
+	plan.VisitNodeScalars(n, visit)
+	for _, in := range n.Inputs() {
+		if err == nil {
+			err = foldErrorIn(in, failures)
+		}
+	}
+	return err
+}

@@ -1,0 +1,458 @@
+package opt
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/kv/invariants"
+	"github.com/cairndb/cairn/sql/planner/plan"
+)
+
+// maxGroup is the maximum number of members of a JoinGroup. Larger joins are split into nested groups.
+const maxGroup = 32
+
+// emptyNode returns a node that has the columns of n but no rows.
+func emptyNode(n plan.Node) plan.Node { return &plan.Values{Columns: plan.UniqueIDs(n.Output())} }
+
+// push performs predicate pushdown: it applies conditions to n, and moves them and the conditions within n as far down
+// as they filter the same rows. The result checks every one of the conditions somewhere.
+func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) (result plan.Node) {
+	o.Poll()
+	if invariants.Enabled {
+		defer o.verifyStep("push", n, conditions, n.Output(), &result)
+	}
+	if slices.ContainsFunc(conditions, plan.IsNeverTrue) {
+		return emptyNode(n)
+	}
+	switch x := n.(type) {
+	case *plan.JoinGroup:
+		return o.pushGroup(x, conditions)
+	case *plan.Filter:
+		if !o.Apply(plan.PushConditions) {
+			return plan.WithFilter(plan.WithFilter(o.push(x.Input, nil), x.Conditions), conditions)
+		}
+		return o.push(x.Input, append(slices.Clone(x.Conditions), conditions...))
+	case *plan.Project:
+		return o.pushProject(x, conditions)
+	case *plan.Join:
+		return o.pushJoin(x, conditions)
+	case *plan.Scan:
+		own, above := plan.Partition(o.compareKeys(conditions, keepScalar), func(c plan.Scalar) bool {
+			return !plan.HasSubquery(c) && !plan.IsVolatile(c)
+		})
+		for i, c := range own {
+			own[i] = o.compareDates(c)
+		}
+		if len(own) > 0 {
+			c := *x
+			c.Filter = append(slices.Clone(x.Filter), own...)
+			return plan.WithFilter(&c, above)
+		}
+		return plan.WithFilter(x, above)
+	case *plan.VirtualScan:
+		own, above := plan.Partition(conditions, func(c plan.Scalar) bool {
+			return !plan.HasSubquery(c) && !plan.IsVolatile(c)
+		})
+		if len(own) > 0 {
+			c := *x
+			c.Filter = append(slices.Clone(x.Filter), own...)
+			return plan.WithFilter(&c, above)
+		}
+		return plan.WithFilter(x, above)
+	case *plan.Sort:
+		below, above := plan.Partition(conditions, notVolatile)
+		return plan.WithFilter(&plan.Sort{Input: o.push(x.Input, below), Keys: x.Keys}, above)
+	case *plan.Limit:
+		if x.Barrier {
+			below, above := plan.Partition(conditions, plan.IsLeakproof)
+			return plan.WithFilter(plan.NewBarrier(o.push(x.Input, below)), above)
+		}
+	case *plan.LockRows: // Rows that the query filters out must not be locked.
+		below, above := plan.Partition(conditions, notVolatile)
+		lock := *x
+		lock.Input = o.push(x.Input, below)
+		if r := x.Recheck; r != nil && len(below) > 0 {
+			steps := append(slices.Clip(r.Steps), plan.RecheckStep{Conditions: below})
+			lock.Recheck = &plan.Recheck{Previous: r.Previous, Steps: steps}
+		}
+		return plan.WithFilter(&lock, above)
+	case *plan.Aggregate:
+		groups := plan.ColumnSetOf(x.GroupBy...)
+		below, above := plan.Partition(conditions, func(c plan.Scalar) bool {
+			used := plan.ColumnsOf(c)
+			return len(x.GroupingSets) == 0 && notVolatile(c) && !used.Empty() && used.Intersects(groups) &&
+				!used.Intersects(outputsBut(x, groups))
+		})
+		c := *x
+		c.Input = o.push(x.Input, below)
+		return plan.WithFilter(&c, above)
+	case *plan.DistinctRows:
+		on := plan.ColumnSetOf(x.On...)
+		below, above := plan.Partition(conditions, func(c plan.Scalar) bool {
+			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(outputsBut(x, on))
+		})
+		c := *x
+		c.Input = o.push(x.Input, below)
+		return plan.WithFilter(&c, above)
+	case *plan.Window:
+		partition := plan.ColumnSetOf(x.PartitionBy...)
+		below, above := plan.Partition(conditions, func(c plan.Scalar) bool {
+			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(outputsBut(x, partition))
+		})
+		c := *x
+		c.Input = o.push(x.Input, below)
+		return plan.WithFilter(&c, above)
+	case *plan.ProjectSet:
+		sets := plan.ColumnSetOf(plan.SetColumns(x.Sets)...)
+		below, above := plan.Partition(conditions, func(c plan.Scalar) bool {
+			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(sets)
+		})
+		c := *x
+		c.Input = o.push(x.Input, below)
+		return plan.WithFilter(&c, above)
+	case *plan.SetOperation:
+		return o.pushSetOperation(x, conditions)
+	case *plan.With:
+		tables := slices.Clone(x.CTEs)
+		for i, t := range tables {
+			tables[i].Query = o.push(t.Query, nil)
+		}
+		return &plan.With{CTEs: tables, Input: o.push(x.Input, conditions)}
+	}
+	return plan.WithFilter(plan.MapNode(n, func(in plan.Node) plan.Node { return o.push(in, nil) }, keepScalar),
+		conditions)
+}
+
+func notVolatile(c plan.Scalar) bool { return !plan.IsVolatile(c) }
+
+// outputsBut returns the output columns of n, except those in the given set.
+func outputsBut(n plan.Node, but plan.ColumnSet) plan.ColumnSet {
+	out := plan.ColumnSetOf(n.Output()...)
+	out.Subtract(but)
+	return out
+}
+
+func (o *optimizer) pushProject(x *plan.Project, conditions []plan.Scalar) plan.Node {
+	below, above := o.translate(x, conditions)
+	return plan.WithFilter(&plan.Project{Input: o.push(x.Input, below), Keep: x.Keep, Items: x.Items}, above)
+}
+
+// refold repeats constant folding after a substitution.
+func (o *optimizer) refold(s plan.Scalar) plan.Scalar {
+	o.Poll()
+	var all func(plan.Scalar) plan.Scalar
+	all = func(x plan.Scalar) plan.Scalar {
+		return o.binder.Fold(plan.MapChildren(x, all, func(n plan.Node) plan.Node { return n }))
+	}
+	return all(s)
+}
+
+func (o *optimizer) pushSetOperation(x *plan.SetOperation, conditions []plan.Scalar) plan.Node {
+	below, above := plan.Partition(conditions, notVolatile)
+	side := func(n plan.Node, columns []plan.ColumnID, conditions []plan.Scalar) plan.Node {
+		values := map[plan.ColumnID]plan.Scalar{}
+		for i, id := range x.Columns {
+			values[id] = o.Variable(columns[i])
+		}
+		list := make([]plan.Scalar, len(conditions))
+		for i, c := range conditions {
+			list[i] = plan.Substitute(c, values)
+		}
+		return o.push(n, list)
+	}
+	right := below
+	if x.Operator == plan.Except {
+		// Push a condition into the right side of EXCEPT only if it cannot distinguish equal values. For example,
+		// x::text = '1.0' keeps the numeric 1.0 on the left but would discard the equal 1.00 on the right, which must
+		// still remove the left row.
+		right, _ = plan.Partition(below, func(c plan.Scalar) bool {
+			used := plan.ColumnsOf(c)
+			return !slices.ContainsFunc(used.IDs(), func(id plan.ColumnID) bool {
+				return !plan.EqualityIsIdentity(o.TypeOf(id))
+			})
+		})
+	}
+	c := *x
+	c.Left, c.Right = side(x.Left, x.LeftColumns, below), side(x.Right, x.RightColumns, right)
+	return plan.WithFilter(&c, above)
+}
+
+func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
+	if x.Kind != plan.Inner && x.Kind != plan.Full {
+		x = o.compareJoinKeys(x)
+	}
+	left, right := plan.ColumnSetOf(x.Left.Output()...), plan.ColumnSetOf(x.Right.Output()...)
+	switch x.Kind {
+	case plan.Inner:
+		if x.Lateral {
+			return o.pushLateral(x, conditions, right)
+		}
+		return o.pushInner(x, conditions)
+	case plan.Left:
+		// A condition that rejects NULL-extended rows makes this an inner join.
+		if slices.ContainsFunc(conditions, func(c plan.Scalar) bool { return plan.RejectsNulls(c, right) }) &&
+			o.Apply(plan.SimplifyOuterJoin) {
+			return o.push(
+				&plan.Join{
+					Kind: plan.Inner, Method: plan.NestedLoop, Left: x.Left, Right: x.Right, On: x.On,
+					Lateral: x.Lateral,
+				},
+				conditions)
+		}
+		toLeft, above := plan.Partition(conditions, func(c plan.Scalar) bool {
+			used := plan.ColumnsOf(c)
+			return (notVolatile(c) || used.Intersects(left)) && !used.Intersects(right)
+		})
+		toRight, on := plan.Partition(x.On, func(c plan.Scalar) bool {
+			used := plan.ColumnsOf(c)
+			return (notVolatile(c) || used.Intersects(right)) && !used.Intersects(left)
+		})
+		return plan.WithFilter(
+			&plan.Join{
+				Kind: plan.Left, Method: plan.NestedLoop, Left: o.push(x.Left, toLeft), Right: o.push(x.Right, toRight),
+				On:      on,
+				Lateral: x.Lateral,
+			},
+			above,
+		)
+	case plan.Semi, plan.Anti:
+		if x.Kind == plan.Semi && !x.Lateral &&
+			o.IsUnique(x.Right, plan.WithEqualColumns(plan.ColumnSetOf(x.Left.Output()...), x.On)) &&
+			o.Apply(plan.SemiJoinAsInner) {
+			// With at most one match per row, a semi join is an inner join, which allows more join orders.
+			return o.push(&plan.Join{Kind: plan.Inner, Method: plan.NestedLoop, Left: x.Left, Right: x.Right, On: x.On},
+				conditions)
+		}
+		toLeft, above := plan.Partition(conditions, notVolatile)
+		toRight, on := plan.Partition(x.On, func(c plan.Scalar) bool {
+			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(left) && !plan.ColumnsOf(c).Empty()
+		})
+		if x.Kind == plan.Semi {
+			var more []plan.Scalar
+			more, on = plan.Partition(on, func(c plan.Scalar) bool {
+				return notVolatile(c) && !plan.ColumnsOf(c).Intersects(right)
+			})
+			toLeft = append(toLeft, more...)
+		}
+		c := *x
+		c.Left, c.Right, c.On = o.push(x.Left, toLeft), o.push(x.Right, toRight), on
+		return plan.WithFilter(&c, above)
+	}
+	c := *x
+	c.Left, c.Right = o.push(x.Left, nil), o.push(x.Right, nil)
+	return plan.WithFilter(&c, conditions)
+}
+
+// pushLateral pushes conditions into an inner lateral join. The right input can check conditions on both sides, because
+// it runs once for each left row.
+func (o *optimizer) pushLateral(x *plan.Join, conditions []plan.Scalar, right plan.ColumnSet) plan.Node {
+	all := append(slices.Clone(x.On), conditions...)
+	toLeft, rest := plan.Partition(all, func(c plan.Scalar) bool {
+		return notVolatile(c) && !plan.ColumnsOf(c).Intersects(right)
+	})
+	toRight, rest := plan.Partition(rest, func(c plan.Scalar) bool { return notVolatile(c) })
+	return plan.WithFilter(
+		&plan.Join{
+			Kind: plan.Inner, Method: plan.NestedLoop, Left: o.push(x.Left, toLeft), Right: o.push(x.Right, toRight),
+			Lateral: true,
+		},
+		rest,
+	)
+}
+
+// pushInner flattens a tree of inner joins into a JoinGroup, and pushes conditions into its members.
+func (o *optimizer) pushInner(x *plan.Join, conditions []plan.Scalar) plan.Node {
+	inputs, all := o.flattenInner(x, conditions)
+	if slices.ContainsFunc(all, plan.IsNeverTrue) {
+		return emptyNode(x)
+	}
+	if len(inputs) == 1 {
+		return o.push(inputs[0], all)
+	}
+	all, implied := o.closeEqualities(o.compareKeys(all, keepScalar))
+	outputs := make([]plan.ColumnSet, len(inputs))
+	for i, in := range inputs {
+		outputs[i] = plan.ColumnSetOf(in.Output()...)
+	}
+	touched := func(c plan.Scalar) []int {
+		var list []int
+		used := plan.ColumnsOf(c)
+		for i := range inputs {
+			if used.Intersects(outputs[i]) {
+				list = append(list, i)
+			}
+		}
+		return list
+	}
+	pushed := make([][]plan.Scalar, len(inputs))
+	g := &plan.JoinGroup{}
+	var above []plan.Scalar
+	for _, c := range all {
+		// As in PostgreSQL, a volatile condition on one input is evaluated for the rows of that input.
+		if plan.IsVolatile(c) && len(touched(c)) != 1 {
+			above = append(above, c)
+			continue
+		}
+		parts := []plan.Scalar{c}
+		if len(touched(c)) > 1 {
+			parts = o.factorOr(c)
+		}
+		for _, part := range parts {
+			switch list := touched(part); len(list) {
+			case 0:
+				// The condition uses no column of any input, so it has the same value for all rows. Check it as early
+				// as possible, in the first input.
+				pushed[0] = append(pushed[0], part)
+			case 1:
+				pushed[list[0]] = append(pushed[list[0]], part)
+			default:
+				g.On = append(g.On, part)
+				if or, ok := part.(*plan.Or); ok {
+					for _, i := range list {
+						pushed[i] = append(pushed[i], o.deriveFromOr(or, outputs[i])...)
+					}
+				}
+			}
+		}
+	}
+	for _, c := range implied {
+		if list := touched(c); len(list) == 2 {
+			g.Links = append(g.Links, [2]int{list[0], list[1]})
+		}
+	}
+	for i, in := range inputs {
+		g.Members = append(g.Members, o.push(in, pushed[i]))
+	}
+	return plan.WithFilter(boundedGroup(g), above)
+}
+
+// pushGroup pushes additional conditions into the members of an existing JoinGroup.
+func (o *optimizer) pushGroup(x *plan.JoinGroup, conditions []plan.Scalar) plan.Node {
+	g := &plan.JoinGroup{On: x.On, Links: x.Links}
+	for _, in := range x.Members {
+		own := plan.ColumnSetOf(in.Output()...)
+		others := outputsBut(x, own)
+		var below []plan.Scalar
+		below, conditions = plan.Partition(conditions, func(c plan.Scalar) bool {
+			return notVolatile(c) && plan.ColumnsOf(c).Intersects(own) && !plan.ColumnsOf(c).Intersects(others)
+		})
+		g.Members = append(g.Members, o.push(in, below))
+	}
+	return plan.WithFilter(g, conditions)
+}
+
+// flattenInner returns the inputs and all conditions of a tree of inner joins. It treats a left join as an inner join
+// if a condition rejects its NULL-extended rows.
+func (o *optimizer) flattenInner(x *plan.Join, conditions []plan.Scalar) ([]plan.Node, []plan.Scalar) {
+	var inputs []plan.Node
+	all := slices.Clone(conditions)
+	var flatten func(plan.Node)
+	flatten = func(n plan.Node) {
+		switch j := n.(type) {
+		case *plan.Join:
+			if j.Kind == plan.Inner && !j.Lateral {
+				for _, c := range j.On {
+					all = plan.Conjuncts(c, all)
+				}
+				flatten(j.Left)
+				flatten(j.Right)
+				return
+			}
+		case *plan.Filter:
+			if in, ok := j.Input.(*plan.Join); ok && in.Kind == plan.Inner && !in.Lateral {
+				all = append(all, j.Conditions...)
+				flatten(in)
+				return
+			}
+		}
+		inputs = append(inputs, n)
+	}
+	flatten(x)
+	for i := 0; i < len(inputs); i++ {
+		j, ok := inputs[i].(*plan.Join)
+		if !ok || j.Kind != plan.Left || j.Lateral {
+			continue
+		}
+		right := plan.ColumnSetOf(j.Right.Output()...)
+		if slices.ContainsFunc(all, func(c plan.Scalar) bool { return plan.RejectsNulls(c, right) }) &&
+			o.Apply(plan.SimplifyOuterJoin) {
+			inputs = slices.Delete(inputs, i, i+1)
+			flatten(&plan.Join{Kind: plan.Inner, Method: plan.NestedLoop, Left: j.Left, Right: j.Right, On: j.On})
+			i = -1
+		}
+	}
+	for i := 0; i < len(inputs) && len(inputs) > 1; i++ {
+		if plan.IsEmptyRow(inputs[i]) { // A subquery without FROM adds nothing to the join.
+			inputs = slices.Delete(inputs, i, i+1)
+			i--
+		}
+	}
+	return inputs, all
+}
+
+// boundedGroup splits a group with more than maxGroup members into nested groups.
+func boundedGroup(g *plan.JoinGroup) *plan.JoinGroup {
+	if len(g.Members) > maxGroup {
+		g = connectedGroup(g)
+	}
+	for len(g.Members) > maxGroup {
+		inner := &plan.JoinGroup{Members: g.Members[:maxGroup]}
+		have := plan.ColumnSetOf(inner.Output()...)
+		rest := plan.ColumnSet{}
+		for _, in := range g.Members[maxGroup:] {
+			rest.AddAll(in.Output())
+		}
+		inner.On, g.On = plan.Partition(g.On, func(c plan.Scalar) bool {
+			return !plan.ColumnsOf(c).Intersects(rest) && plan.ColumnsOf(c).Intersects(have)
+		})
+		var links [][2]int
+		for _, l := range g.Links {
+			if l[1] < maxGroup {
+				inner.Links = append(inner.Links, l)
+			} else {
+				links = append(links, [2]int{max(l[0]-maxGroup+1, 0), l[1] - maxGroup + 1})
+			}
+		}
+		g = &plan.JoinGroup{Members: append([]plan.Node{inner}, g.Members[maxGroup:]...), On: g.On, Links: links}
+	}
+	return g
+}
+
+// connectedGroup reorders the members of a group so that, where possible, a condition connects each with an earlier
+// one.
+func connectedGroup(g *plan.JoinGroup) *plan.JoinGroup {
+	uses := make([]plan.ColumnSet, len(g.On))
+	for i, c := range g.On {
+		uses[i] = plan.ColumnsOf(c)
+	}
+	positions := make([]int, len(g.Members)) // each member's position in the new order, starting at 1
+	var have plan.ColumnSet
+	joined := func(i int) bool {
+		own := plan.ColumnSetOf(g.Members[i].Output()...)
+		return slices.ContainsFunc(uses, func(u plan.ColumnSet) bool {
+			return u.Intersects(own) && u.Intersects(have)
+		}) ||
+			slices.ContainsFunc(g.Links, func(l [2]int) bool {
+				return l[0] == i && positions[l[1]] > 0 || l[1] == i && positions[l[0]] > 0
+			})
+	}
+	out := &plan.JoinGroup{On: g.On}
+	for range g.Members {
+		next := -1
+		for i := range g.Members {
+			if positions[i] == 0 && (next < 0 || joined(i)) {
+				next = i
+				if joined(i) {
+					break
+				}
+			}
+		}
+		out.Members = append(out.Members, g.Members[next])
+		positions[next] = len(out.Members)
+		have.AddAll(g.Members[next].Output())
+	}
+	for _, l := range g.Links {
+		a, b := positions[l[0]]-1, positions[l[1]]-1
+		out.Links = append(out.Links, [2]int{min(a, b), max(a, b)})
+	}
+	return out
+}

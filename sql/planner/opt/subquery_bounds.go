@@ -1,0 +1,72 @@
+package opt
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/planner/plan"
+)
+
+// hoistBounds lets an index range depend on an uncorrelated subquery, as in at > (SELECT max(at) FROM log). Like an
+// InitPlan in PostgreSQL, the subquery is evaluated first. It becomes an item of the left input of a lateral join, and
+// the condition refers to that column instead. See plan.Join.BindsValues.
+//
+// hoistBounds returns the rewritten condition, and appends the subqueries to items.
+func (o *optimizer) hoistBounds(c plan.Scalar, input plan.Node, items []plan.Item) (plan.Scalar, []plan.Item) {
+	if or, ok := c.(*plan.Or); ok { // Keyset pagination on several columns has this form.
+		hoisted := &plan.Or{}
+		for _, arm := range or.Arguments {
+			parts := plan.Conjuncts(arm, nil)
+			for i := range parts {
+				parts[i], items = o.hoistBounds(parts[i], input, items)
+			}
+			if arm = parts[0]; len(parts) > 1 {
+				arm = &plan.And{Arguments: parts}
+			}
+			hoisted.Arguments = append(hoisted.Arguments, arm)
+		}
+		return hoisted, items
+	}
+	call, ok := c.(*plan.Call)
+	if !ok || len(call.Arguments) != 2 || !call.Function.IsOperator() ||
+		!slices.Contains([]string{"=", "<", "<=", ">", ">="}, call.Function.Name) {
+		return c, items
+	}
+	own := plan.ColumnSetOf(input.Output()...)
+	for i, value := range call.Arguments {
+		column := indexedColumn(call.Arguments[1-i], own)
+		if column == nil || !plan.HasSubquery(value) || !plan.IsConstant(value) || !o.isIndexed(column.ID) {
+			continue
+		}
+		hoisted := *call
+		hoisted.Arguments = slices.Clone(call.Arguments)
+		hoisted.Arguments[i] = plan.MapScalar(value, func(s plan.Scalar) plan.Scalar {
+			switch x := s.(type) {
+			case *plan.Case:
+				return s // The subquery may not be reached.
+			case *plan.Subquery:
+				// A subquery with several rows is an error only if the table has a row to compare with.
+				if x.Kind != plan.One || len(x.Outer) > 0 || !o.IsUnique(o.normalizedQuery(x), plan.ColumnSet{}) ||
+					!o.Apply(plan.HoistBounds) {
+					return s
+				}
+				item := plan.Item{ID: o.NewColumn("bound", x.T), Value: x}
+				items = append(items, item)
+				return o.Variable(item.ID)
+			}
+			return nil
+		})
+		return &hoisted, items
+	}
+	return c, items
+}
+
+// isIndexed reports whether a column comes from a table and is a key column of one of its indexes.
+func (o *optimizer) isIndexed(id plan.ColumnID) bool {
+	m := &o.Metadata[id-1]
+	t := o.logical.Tables[m.Table]
+	return t != nil && !t.IsVirtual() &&
+		slices.ContainsFunc(plan.ReadableIndexes(t), func(ix *catalog.Index) bool {
+			return ix.IsKeyColumn(m.Attribute)
+		})
+}

@@ -1,0 +1,577 @@
+package opt
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// unnest turns a condition that is a subquery into a semi or anti join:
+//
+//	EXISTS (q)                semi join
+//	x = ANY (q), IN           semi join on x = y
+//	x < ALL (q)               anti join on (x < y) IS NOT TRUE
+//	NOT x = ANY (q), NOT IN   anti join on (x = y) IS NOT FALSE
+//
+// A comparison with a scalar subquery may become a join too. See joinValue and joinElements.
+func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
+	o.Poll()
+	negated := false
+	if not, ok := c.(*plan.Not); ok {
+		negated, c = true, not.Argument
+	}
+	sub, ok := c.(*plan.Subquery)
+	if !ok {
+		if negated {
+			return nil, false
+		}
+		if j, ok := o.joinElements(c, input); ok {
+			return j, true
+		}
+		return o.joinValue(c, input)
+	}
+	// An uncorrelated subquery runs once either way. psql restricts system tables by such a one with a volatile
+	// function.
+	_, isVirtual := input.(*plan.VirtualScan)
+	runsOnce := isVirtual && len(sub.Outer) == 0 && sub.Kind == plan.Any && !negated
+	if slices.ContainsFunc(sub.Left, func(l plan.Scalar) bool { return plan.HasSubquery(l) || plan.IsVolatile(l) }) ||
+		!runsOnce && plan.NodeIsVolatile(sub.Query) {
+		return nil, false
+	}
+	if sub.Kind != plan.Exists && len(sub.Outer) > 0 && queryMayFail(sub.Query) {
+		// As a join, the subquery would also be evaluated for rows that match no outer row, and could raise an error
+		// for one of them.
+		return nil, false
+	}
+	if left, _ := plan.RowEqualities(sub); left != nil && negated && len(sub.Outer) == 0 {
+		return nil, false // The executor hashes the rows, whereas the join would have to compare all pairs.
+	}
+	j := &plan.Join{Kind: plan.Semi, Method: plan.NestedLoop, Left: input}
+	if sub.Kind == plan.Any && negated || sub.Kind == plan.All && !negated {
+		j.Kind = plan.Anti
+	}
+	switch sub.Kind {
+	case plan.Exists:
+		if negated {
+			j.Kind = plan.Anti
+		}
+		j.Right, j.On, ok = o.pullUp(o.normalizedQuery(sub), anyRow)
+		return j, ok && o.Apply(plan.UnnestSubquery)
+	case plan.Any, plan.All:
+		if j.Right, j.On, ok = o.pullUp(o.normalizedQuery(sub), anyCopies); !ok || !o.Apply(plan.UnnestSubquery) {
+			return nil, false
+		}
+		if sub.Kind == plan.Any && !negated {
+			j.On = append(plan.Conjuncts(inlinedComparison(sub), nil), j.On...)
+			return j, true
+		}
+		return j, o.compareAll(j, sub)
+	}
+	return nil, false
+}
+
+// normalizedQuery returns the normalized query of a subquery. It caches the result, because a subquery that cannot
+// become a join is later planned from the same tree.
+func (o *optimizer) normalizedQuery(e *plan.Subquery) plan.Node {
+	n := o.normalized[e]
+	if n == nil {
+		n = o.normalize(e.Query)
+		if o.normalized == nil {
+			o.normalized = map[*plan.Subquery]plan.Node{}
+		}
+		o.normalized[e] = n
+	}
+	return n
+}
+
+// inlinedComparison returns the comparison of an ANY or ALL subquery with its placeholders replaced by the left
+// operands.
+func inlinedComparison(e *plan.Subquery) plan.Scalar {
+	return plan.MapScalar(e.Comparison, func(s plan.Scalar) plan.Scalar {
+		if v, ok := s.(*plan.Variable); ok {
+			if i := slices.Index(e.Placeholders, v.ID); i >= 0 {
+				return e.Left[i]
+			}
+		}
+		return nil
+	})
+}
+
+// compareAll adds to the join j the condition for x op ALL (subquery), for its negation, or for NOT (x op ANY
+// (subquery)). In an anti join, a subquery row for which the comparison is NULL also counts as a match, because it
+// keeps the original condition from being true. That test is omitted for NOT IN if the operands cannot be NULL.
+func (o *optimizer) compareAll(j *plan.Join, sub *plan.Subquery) bool {
+	compared := inlinedComparison(sub)
+	if sub.Kind == plan.All {
+		if call, ok := compared.(*plan.Call); ok && call.Function.Name == "<>" && j.Kind == plan.Anti {
+			// x <> ALL is NOT IN.
+			equal, err := types.ResolveOperator("=", call.Arguments[0].Type(), call.Arguments[1].Type())
+			if err == nil && equal.Args[0].Equal(call.Function.Args[0]) && equal.Args[1].Equal(call.Function.Args[1]) {
+				return o.compareNotIn(j, sub, &plan.Call{Function: equal, Arguments: call.Arguments, Operator: "="})
+			}
+		}
+		// For x op ALL (…), the anti join drops the outer row if the comparison is not true for some subquery row. For
+		// NOT (x op ALL (…)), the semi join keeps the outer row if the comparison is false for some subquery row.
+		j.On = append(j.On, &plan.IsTruth{Argument: compared, Value: plan.True, Negated: true})
+		if j.Kind == plan.Semi {
+			j.On[len(j.On)-1] = &plan.IsTruth{Argument: compared, Value: plan.False}
+		}
+		return true
+	}
+	if call, ok := compared.(*plan.Call); ok && call.Function.Name == "=" {
+		return o.compareNotIn(j, sub, call)
+	}
+	j.On = append(j.On, &plan.IsTruth{Argument: compared, Value: plan.False, Negated: true})
+	return true
+}
+
+// compareNotIn adds the comparison of x NOT IN (SELECT y …) to an anti join.
+func (o *optimizer) compareNotIn(j *plan.Join, sub *plan.Subquery, equal *plan.Call) bool {
+	// An equality with hashing compares any two values that are not NULL. Others may be unknown, as that of rows is.
+	if len(sub.Left) == 1 && equal.Function.Hashable && o.neverNull(j.Left, equal.Arguments[0]) &&
+		o.neverNull(j.Right, equal.Arguments[1]) && o.Apply(plan.NotInWithoutNulls) {
+		j.On = append([]plan.Scalar{equal}, j.On...)
+		return true
+	}
+	// A null-aware hash join can handle NULLs if this is the only condition.
+	if used := plan.ColumnsOf(sub.Left...); len(j.On) == 0 && len(sub.Left) == 1 && !used.Empty() &&
+		used.SubsetOf(plan.ColumnSetOf(j.Left.Output()...)) && equal.Function.Hashable {
+		if _, _, ok := o.comparedForms(equal.Arguments[0], equal.Arguments[1]); ok {
+			j.On, j.NullAware = []plan.Scalar{equal}, true
+			return true
+		}
+	}
+	j.On = append(j.On, &plan.IsTruth{Argument: equal, Value: plan.False, Negated: true})
+	return true
+}
+
+// joinValue turns column = (SELECT …) into an inner join if the subquery is uncorrelated and yields at most one row,
+// and an index begins with the column.
+func (o *optimizer) joinValue(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
+	call, ok := c.(*plan.Call)
+	if !ok || call.Function.Name != "=" || len(call.Arguments) != 2 || !call.Function.IsOperator() {
+		return nil, false
+	}
+	for i, a := range call.Arguments {
+		column := indexedColumn(call.Arguments[1-i], plan.ColumnSetOf(input.Output()...))
+		value, wrap := a, func(s plan.Scalar) plan.Scalar { return s }
+		if k, ok := a.(*plan.Cast); ok {
+			value, wrap = k.Input, func(s plan.Scalar) plan.Scalar { cast := *k; cast.Input = s; return &cast }
+		}
+		sub, ok := value.(*plan.Subquery)
+		if !ok || column == nil || sub.Kind != plan.One || len(sub.Outer) > 0 || plan.NodeIsVolatile(sub.Query) ||
+			!indexBeginsWith(input, column.ID) || !o.IsUnique(sub.Query, plan.ColumnSet{}) ||
+			!o.Apply(plan.JoinValue) {
+			continue
+		}
+		arguments := slices.Clone(call.Arguments)
+		arguments[i] = wrap(o.Variable(sub.Columns[0]))
+		on := &plan.Call{Function: call.Function, Arguments: arguments, Operator: "="}
+		return &plan.Join{
+			Kind: plan.Inner, Method: plan.NestedLoop, Left: input, Right: sub.Query, On: []plan.Scalar{on},
+		}, true
+	}
+	return nil, false
+}
+
+// unnestLateral decorrelates the right input of a normalized lateral join if it can, so that it need not run once for
+// each left row.
+func (o *optimizer) unnestLateral(j *plan.Join) {
+	if free := plan.FreeColumns(j.Right); !free.Intersects(plan.ColumnSetOf(j.Left.Output()...)) {
+		j.Lateral = false
+		return
+	}
+	if plan.NodeIsVolatile(j.Right) || queryMayFail(j.Right) || slices.ContainsFunc(j.On, plan.HasSubquery) {
+		return
+	}
+	if right, on, ok := o.pullUp(j.Right, allRows); ok && o.Apply(plan.DecorrelateLateral) {
+		j.Right, j.On, j.Lateral = right, append(slices.Clone(j.On), on...), false
+	}
+}
+
+// decorrelate replaces the correlated subqueries in s by joins with input, where an equivalent join exists. It returns
+// the rewritten expression and its new input.
+func (o *optimizer) decorrelate(s plan.Scalar, input plan.Node) (plan.Scalar, plan.Node) {
+	o.Poll()
+	if !plan.HasSubquery(s) || o.mustKeepOrder(input) {
+		return s, input
+	}
+	d := decorrelation{o: o, input: input, available: plan.ColumnSetOf(input.Output()...)}
+	s = d.replace(s, false)
+	return s, d.input
+}
+
+// decorrelation holds the state of one call of decorrelate.
+type decorrelation struct {
+	o         *optimizer
+	input     plan.Node      // including the joins added so far
+	available plan.ColumnSet // the columns of the original input
+}
+
+// replace decorrelates the subqueries in s. guarded is true if s is evaluated only conditionally, as a branch of CASE
+// is.
+func (d *decorrelation) replace(s plan.Scalar, guarded bool) plan.Scalar {
+	return plan.MapScalar(s, func(x plan.Scalar) plan.Scalar {
+		switch e := x.(type) {
+		case *plan.Case:
+			c := &plan.Case{T: e.T}
+			for i, w := range e.Whens {
+				c.Whens = append(c.Whens, plan.When{
+					Condition: d.replace(w.Condition, guarded || i > 0), Result: d.replace(w.Result, true),
+				})
+			}
+			if e.Else != nil {
+				c.Else = d.replace(e.Else, true)
+			}
+			return c
+		case *plan.Coalesce:
+			c := &plan.Coalesce{T: e.T}
+			for i, a := range e.Arguments {
+				c.Arguments = append(c.Arguments, d.replace(a, guarded || i > 0))
+			}
+			return c
+		case *plan.Subquery:
+			return d.subquery(e, guarded)
+		}
+		return nil
+	})
+}
+
+func (d *decorrelation) subquery(e *plan.Subquery, guarded bool) plan.Scalar {
+	o := d.o
+	if len(e.Outer) == 0 || !plan.ColumnSetOf(e.Outer...).SubsetOf(d.available) || plan.NodeIsVolatile(e.Query) {
+		return e
+	}
+	if plan.DependsOnSettings(e) && o.mayChangeSettings() {
+		return e // A join would compute the values of all rows under the settings of the first.
+	}
+	if r, ok := o.joined[e]; ok {
+		if plan.ColumnsOf(r).SubsetOf(plan.ColumnSetOf(d.input.Output()...)) {
+			return r
+		}
+		return e
+	}
+	if guarded && !o.needsFullScanPerRow(e) {
+		return e
+	}
+	r, joined, ok := o.joinSubquery(e, d.input)
+	if !ok || !o.Apply(plan.DecorrelateSubquery) {
+		return e
+	}
+	if o.joined == nil {
+		o.joined = map[*plan.Subquery]plan.Scalar{}
+	}
+	d.input, o.joined[e] = joined, r
+	return r
+}
+
+// mayChangeSettings reports whether the statement calls a volatile function or a row trigger while it reads its rows.
+func (o *optimizer) mayChangeSettings() bool {
+	var firesTriggers func(plan.Node) bool
+	firesTriggers = func(n plan.Node) bool {
+		_, ok := n.(*plan.RowTriggers)
+		return ok || slices.ContainsFunc(n.Inputs(), firesTriggers)
+	}
+	changes := func(f *types.Bound) bool {
+		return f.Volatility == 'v' && (f.Routine != nil || f.RunsQueries || f.Name == "set_config")
+	}
+	return firesTriggers(o.logical.Root) ||
+		plan.AnyNodeScalar(o.logical.Root, func(s plan.Scalar) bool { return plan.AnyCall(s, changes) })
+}
+
+// needsFullScanPerRow reports whether each run of the correlated subquery e would scan all its rows, because it equates
+// plain outer columns with columns that have no index. Such a subquery is turned into a join even in a branch of CASE
+// that may rarely be taken. The join costs no more than one run of the subquery, and since the outer operands are plain
+// columns, it evaluates nothing that could fail for rows which do not take the branch.
+func (o *optimizer) needsFullScanPerRow(e *plan.Subquery) bool {
+	rows := o.normalizedQuery(e)
+	if p, ok := rows.(*plan.Project); ok {
+		rows = p.Input
+	}
+	if agg, ok := rows.(*plan.Aggregate); ok {
+		rows = agg.Input
+	}
+	grouped, on, ok := o.pullUpUnindexed(rows)
+	return ok && !slices.ContainsFunc(slices.Concat(on, e.Left), func(s plan.Scalar) bool {
+		if mine, outer, _ := o.correlation(s, plan.ColumnSetOf(grouped.GroupBy...)); mine != nil {
+			s = outer
+		}
+		return comparedColumn(plan.StripTextCast(s)) == 0
+	})
+}
+
+// countOf returns count(*) over the rows for which the column filter is true, or over all rows if filter is 0.
+func (o *optimizer) countOf(filter plan.ColumnID) plan.AggregateItem {
+	return plan.AggregateItem{
+		ID:       o.NewColumn("count", types.Int8),
+		Function: builtIn(types.ResolveFunction("count", nil, nil, false)), Filter: filter,
+	}
+}
+
+// joinSubquery decorrelates one subquery. It returns the expression that replaces it and the new input.
+func (o *optimizer) joinSubquery(e *plan.Subquery, input plan.Node) (plan.Scalar, plan.Node, bool) {
+	query := o.normalizedQuery(e)
+	switch e.Kind {
+	case plan.Exists:
+		count := o.countOf(0)
+		return o.joinAggregate(&plan.Aggregate{Input: query, Aggregates: []plan.AggregateItem{count}},
+			o.compareCount(count.ID, ">", 0), input)
+	case plan.Any, plan.All:
+		return o.joinQuantified(e, query, input)
+	case plan.Rows:
+		return o.joinArray(e, query, input)
+	}
+	var value plan.Scalar = o.Variable(e.Columns[0])
+	node := query
+	if p, ok := node.(*plan.Project); ok {
+		if i := slices.IndexFunc(p.Items, func(i plan.Item) bool { return i.ID == e.Columns[0] }); i >= 0 {
+			value = p.Items[i].Value
+		}
+		node = p.Input
+	}
+	if agg, ok := node.(*plan.Aggregate); ok && len(agg.GroupBy) == 0 && len(agg.GroupingSets) == 0 &&
+		!plan.HasSubquery(value) {
+		return o.joinAggregate(agg, value, input)
+	}
+	// A plain left join gives the same result as the scalar subquery if at most one row can match. That holds if the
+	// subquery's columns in the correlated equalities contain a unique key.
+	inner, on, ok := o.pullUp(query, allRows)
+	if !ok || queryMayFail(query) || !slices.Contains(inner.Output(), e.Columns[0]) {
+		return nil, nil, false
+	}
+	var key plan.ColumnSet
+	own := plan.ColumnSetOf(inner.Output()...)
+	for _, c := range on {
+		if mine, _, _ := o.correlation(c, own); mine != nil {
+			if id := comparedColumn(plan.StripTextCast(mine)); id != 0 {
+				key.Add(id)
+			}
+		}
+	}
+	if !o.IsUnique(inner, key) {
+		return o.joinOnlyRow(e, query, input)
+	}
+	return o.Variable(e.Columns[0]), &plan.Join{
+		Kind: plan.Left, Method: plan.NestedLoop, Left: input, Right: inner, On: on,
+	}, true
+}
+
+// joinArray decorrelates ARRAY(SELECT …), which is like array_agg except that it yields an empty array for no rows.
+func (o *optimizer) joinArray(e *plan.Subquery, query, input plan.Node) (plan.Scalar, plan.Node, bool) {
+	var order []plan.OrderKey
+	switch n := query.(type) {
+	case *plan.Sort:
+		query, order = n.Input, n.Keys
+	case *plan.Limit:
+		if sorted, ok := n.Input.(*plan.Sort); ok {
+			order = sorted.Keys
+		}
+	}
+	element := o.TypeOf(e.Columns[0])
+	collect, err := types.ResolveFunction("array_agg", []*types.T{element}, nil, false)
+	// Decline if the elements are themselves arrays, because array_agg fails if their dimensions differ. Also decline
+	// if the query has a sort whose order was not found above.
+	if err != nil || element.Elem != nil || order == nil && hasSort(query) {
+		return nil, nil, false
+	}
+	grouped, on, ok := o.pullUpUnindexed(query)
+	if !ok {
+		return nil, nil, false
+	}
+	id := o.NewColumn("array", e.T)
+	grouped.Aggregates = []plan.AggregateItem{{ID: id, Function: collect, Arguments: e.Columns, OrderBy: order}}
+	value := &plan.Coalesce{Arguments: []plan.Scalar{o.Variable(id), plan.FoldArray(&plan.ArrayOf{T: e.T})}, T: e.T}
+	return value, &plan.Join{Kind: plan.Left, Method: plan.NestedLoop, Left: input, Right: grouped, On: on}, true
+}
+
+func hasSort(n plan.Node) bool {
+	_, ok := n.(*plan.Sort)
+	return ok || slices.ContainsFunc(n.Inputs(), hasSort)
+}
+
+// joinOnlyRow decorrelates a scalar subquery that may yield several rows. It left-joins the input with one row from
+// each group of matches and the size of that group. Several matches must be an error only for outer rows that use the
+// value, so the returned expression is CASE WHEN count > 1 THEN (a subquery with two rows) ELSE value END, whose
+// subquery raises the usual error 21000.
+func (o *optimizer) joinOnlyRow(e *plan.Subquery, query, input plan.Node) (plan.Scalar, plan.Node, bool) {
+	grouped, on, ok := o.pullUpUnindexed(query)
+	if !ok {
+		return nil, nil, false
+	}
+	w := &plan.Window{Input: grouped.Input, PartitionBy: grouped.GroupBy}
+	several := o.compareCount(o.countIn(w, "count"), ">", 1)
+	column := []plan.ColumnID{o.NewColumn("several", e.T)}
+	null := []plan.Scalar{&plan.Constant{Value: types.DNull, T: e.T}}
+	failure := &plan.Subquery{
+		Kind: plan.One, Query: &plan.Values{Columns: column, Rows: [][]plan.Scalar{null, null}}, Columns: column,
+		T: e.T,
+	}
+	value := &plan.Case{
+		Whens: []plan.When{{Condition: several, Result: failure}}, Else: o.Variable(e.Columns[0]), T: e.T,
+	}
+	return value, &plan.Join{
+		Kind: plan.Left, Method: plan.NestedLoop, Left: input, Right: firstOfEach(w, grouped.GroupBy, nil), On: on,
+	}, true
+}
+
+// joinQuantified decorrelates x op ANY (subquery) or x op ALL (subquery) where its value is needed, for example in a
+// select list. For each input row it computes two counts over the subquery's rows: the comparisons that decide the
+// result (true for ANY, false for ALL), and those that are NULL. The returned CASE derives true, false or NULL from the
+// counts.
+func (o *optimizer) joinQuantified(e *plan.Subquery, query, input plan.Node) (plan.Scalar, plan.Node, bool) {
+	compared := inlinedComparison(e)
+	grouped, on, ok := o.pullUpUnindexed(query)
+	if !ok || mayFail(compared) || plan.HasSubquery(compared) ||
+		!plan.ColumnsOf(e.Left...).SubsetOf(plan.ColumnSetOf(input.Output()...)) {
+		return nil, nil, false
+	}
+	out, matched, ok := o.groupByRow(input, grouped.Input, on)
+	if !ok {
+		return nil, nil, false
+	}
+	decides := compared
+	if e.Kind == plan.All {
+		decides = &plan.Not{Argument: compared}
+	}
+	p := o.NewProjector(out.Input)
+	some := func(condition plan.Scalar) plan.Scalar {
+		count := o.countOf(p.Column(&plan.And{Arguments: []plan.Scalar{o.Variable(matched), condition}}))
+		out.Aggregates = append(out.Aggregates, count)
+		return o.compareCount(count.ID, ">", 0)
+	}
+	value := &plan.Case{T: types.Boolean, Else: plan.BoolConstant(e.Kind == plan.All), Whens: []plan.When{
+		{Condition: some(decides), Result: plan.BoolConstant(e.Kind == plan.Any)},
+		{
+			Condition: some(&plan.IsNull{Argument: compared}),
+			Result:    &plan.Constant{Value: types.DNull, T: types.Boolean},
+		},
+	}}
+	out.Input = p.Finish()
+	return value, out, true
+}
+
+// joinAggregate decorrelates a subquery with aggregates but no GROUP BY, such as (SELECT max(a) + 1 FROM t WHERE t.k =
+// outer.k). agg is its aggregation, and value is its select-list expression. If all correlated conditions are
+// equalities, it groups the subquery by the compared columns (t.k) and left-joins the input with the groups. Otherwise
+// it left-joins the input with the subquery's rows first, and then aggregates with one group for each input row.
+func (o *optimizer) joinAggregate(
+	agg *plan.Aggregate, value plan.Scalar, input plan.Node,
+) (plan.Scalar, plan.Node, bool) {
+	inner, on, ok := o.pullUp(agg.Input, allRows)
+	if !ok || len(on) == 0 || queryMayFail(agg.Input) || slices.ContainsFunc(agg.Aggregates, needsOwnGroup) {
+		return nil, nil, false
+	}
+	// Grouping first would also compute the groups that match no outer row.
+	if grouped, on, ok := o.groupByCorrelation(inner, on); ok &&
+		!slices.ContainsFunc(agg.Aggregates, aggregateMayFail) {
+		join := &plan.Join{Kind: plan.Left, Method: plan.NestedLoop, Left: input, On: on}
+		join.Right = &plan.Aggregate{Input: grouped.Input, GroupBy: grouped.GroupBy, Aggregates: agg.Aggregates}
+		return zeroCounts(value, agg.Aggregates), join, true
+	}
+	out, matched, ok := o.groupByRow(input, inner, on)
+	if !ok {
+		return nil, nil, false
+	}
+	for _, item := range agg.Aggregates {
+		item.Filter = cmp.Or(item.Filter, matched)
+		out.Aggregates = append(out.Aggregates, item)
+	}
+	return value, out, true
+}
+
+// needsOwnGroup reports whether an aggregate in a correlated subquery must be computed separately for each outer row,
+// which prevents decorrelation. That is so if its direct arguments use columns, which may be outer ones, as in
+// percentile_cont(outer.p) WITHIN GROUP (…). It is also so if its result for no rows may not be the NULL that a left
+// join would supply, as for rank(…) WITHIN GROUP or a user-defined aggregate with an initial value.
+func needsOwnGroup(a plan.AggregateItem) bool {
+	return a.Function.Hypothetical != nil || a.Function.UserDefined || !plan.ColumnsOf(a.Direct...).Empty()
+}
+
+// groupByRow left-joins input with the subquery's rows in inner, and groups the result by all columns of input, so that
+// there is one group per input row. The caller adds the aggregate functions to the returned node. An input row without
+// a match still yields one NULL-extended row, so each function must use the result matched, a boolean column, as its
+// FILTER. ok is false unless the input rows are known to be distinct.
+func (o *optimizer) groupByRow(
+	input, inner plan.Node, on []plan.Scalar,
+) (_ *plan.Aggregate, matched plan.ColumnID, ok bool) {
+	rows := plan.UniqueIDs(input.Output())
+	if slices.ContainsFunc(rows, func(id plan.ColumnID) bool { return !o.binder.HasEquality(o.TypeOf(id)) }) ||
+		!o.IsUnique(input, plan.ColumnSetOf(rows...)) {
+		return nil, 0, false
+	}
+	matched = o.NewColumn("matched", types.Boolean)
+	marked := &plan.Project{
+		Input: inner, Keep: plan.UniqueIDs(inner.Output()),
+		Items: []plan.Item{{ID: matched, Value: plan.BoolConstant(true)}},
+	}
+	return &plan.Aggregate{
+		Input: &plan.Join{Kind: plan.Left, Method: plan.NestedLoop, Left: input, Right: marked, On: on}, GroupBy: rows,
+	}, matched, true
+}
+
+// zeroCounts rewrites value so that a count is 0 instead of NULL where a left join found no group.
+func zeroCounts(value plan.Scalar, aggregates []plan.AggregateItem) plan.Scalar {
+	counts := plan.ColumnSet{}
+	for _, a := range aggregates {
+		if a.Function.Name == "count" || a.Function.Name == "regr_count" {
+			counts.Add(a.ID)
+		}
+	}
+	return plan.MapScalar(value, func(x plan.Scalar) plan.Scalar {
+		if v, ok := x.(*plan.Variable); ok && counts.Has(v.ID) {
+			return &plan.Coalesce{
+				Arguments: []plan.Scalar{v, &plan.Constant{Value: types.Int(0), T: types.Int8}}, T: types.Int8,
+			}
+		}
+		return nil
+	})
+}
+
+// correlation recognizes a correlated equality such as t.k = outer.k, where the parameter own holds the subquery's
+// columns. It returns the operand over those columns as mine, and the operand that uses none of them as outer. swapped
+// is true if mine is the right operand. For any other condition, mine is nil.
+func (o *optimizer) correlation(c plan.Scalar, own plan.ColumnSet) (mine, outer plan.Scalar, swapped bool) {
+	call, ok := c.(*plan.Call)
+	if !ok || !plan.IsEquivalence(call.Function) || plan.HasSubquery(c) {
+		return nil, nil, false
+	}
+	mine, outer = call.Arguments[0], call.Arguments[1]
+	if used := plan.ColumnsOf(mine); !used.SubsetOf(own) || used.Empty() {
+		mine, outer, swapped = outer, mine, true
+	}
+	if used := plan.ColumnsOf(mine); !used.SubsetOf(own) || used.Empty() || plan.ColumnsOf(outer).Intersects(own) {
+		return nil, nil, false
+	}
+	return mine, outer, swapped
+}
+
+// groupByCorrelation prepares a decorrelated subquery for grouping by its correlation keys. Each of the conditions must
+// be an equality between an expression over inner and an outer value, such as t.k + 1 = outer.k, and otherwise the last
+// result is false. It returns an Aggregate, without aggregate functions yet, that groups inner by those expressions,
+// and the conditions rewritten to use its grouping columns.
+func (o *optimizer) groupByCorrelation(inner plan.Node, on []plan.Scalar) (*plan.Aggregate, []plan.Scalar, bool) {
+	own := plan.ColumnSetOf(inner.Output()...)
+	p := o.NewProjector(inner)
+	grouped := &plan.Aggregate{}
+	var conditions []plan.Scalar
+	for _, c := range on {
+		mine, outer, swapped := o.correlation(c, own)
+		if mine == nil {
+			return nil, nil, false
+		}
+		id := p.Column(mine)
+		grouped.GroupBy = append(grouped.GroupBy, id)
+		arguments := []plan.Scalar{o.Variable(id), outer}
+		if swapped {
+			arguments = []plan.Scalar{outer, o.Variable(id)}
+		}
+		conditions = append(conditions, &plan.Call{
+			Function: c.(*plan.Call).Function, Arguments: arguments, Operator: "=",
+		})
+	}
+	grouped.Input = p.Finish()
+	grouped.GroupBy = plan.UniqueIDs(grouped.GroupBy)
+	return grouped, conditions, true
+}

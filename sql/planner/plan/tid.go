@@ -1,0 +1,53 @@
+package plan
+
+import (
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/table/rowenc"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+const tidFunction = "ctid"
+
+// TIDOf returns the value of the system column ctid for a row of t, which must include the primary key.
+func (b *Builder) TIDOf(t *catalog.Table, row []TableColumn) Scalar {
+	var key []Scalar
+	var ts []*types.T
+	for _, c := range t.Primary.Columns {
+		key, ts = append(key, b.Variable(FindColumn(row, c.Column))), append(ts, t.Column(c.Column).Type)
+	}
+	call := strictCall(tidFunction, types.Tid, key, func(_ *types.Context, key []types.Datum) (types.Datum, error) {
+		return rowenc.TID(ts, key)
+	})
+	call.Function.Overload.Args = ts
+	return call
+}
+
+// KeyInTID returns the columns of the primary key, and their types, if s is a result of TIDOf that can be inverted.
+// Otherwise it returns nil.
+func KeyInTID(s Scalar) ([]Scalar, []*types.T) {
+	if c, ok := s.(*Call); ok && c.Function.OID == 0 && c.Function.Name == tidFunction &&
+		rowenc.CanDecodeTID(c.Function.Overload.Args) {
+		return c.Arguments, c.Function.Overload.Args
+	}
+	return nil, nil
+}
+
+// KeyOfTID returns column i of the primary key, whose columns have the types ts, of the row with a given ctid. The
+// value is NULL if no row can have that ctid.
+func KeyOfTID(tid Scalar, ts []*types.T, i int) Scalar {
+	decode := func(_ *types.Context, arguments []types.Datum) (types.Datum, error) {
+		if key := rowenc.KeyOfTID(ts, arguments[0]); key != nil {
+			return key[i], nil
+		}
+		return types.DNull, nil
+	}
+	return strictCall("key_of_ctid", ts[i], []Scalar{tid}, decode)
+}
+
+// strictCall is InternalCall for an immutable function that cannot fail and returns NULL if an argument is NULL.
+func strictCall(name string, t *types.T, arguments []Scalar, eval types.EvalFunc) *Call {
+	call := InternalCall(name, 'i', t, arguments, eval)
+	f := call.Function
+	f.CalledOnNull, f.Overload.CalledOnNull, f.Leakproof = false, false, true
+	return call
+}

@@ -1,0 +1,402 @@
+package copyio
+
+import (
+	"context"
+	"errors"
+	"io"
+	"slices"
+	"strconv"
+	"unicode/utf8"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/vector"
+)
+
+// Env is what a Reader or Writer needs from its session.
+type Env struct {
+	// Types is the context for parsing and printing values.
+	Types *types.Context
+	// Account is charged for buffered data.
+	Account *types.Account
+	// ClientError converts any error to one with a SQLSTATE, so that a position can be added to it.
+	ClientError func(error) *pgerror.Error
+}
+
+// Reader parses the data of a COPY FROM into batches of rows.
+type Reader struct {
+	env     Env
+	receive func() ([]byte, error)
+	format  *Format
+	table   *catalog.Table
+	columns []*catalog.Column
+	batch   *vector.Batch // the batch that is being filled
+	// ahead holds the batches that ReadAhead has parsed, and failure is the error that follows them.
+	ahead    []parsedBatch
+	failure  error
+	received int64 // bytes received from the client
+	// parsed is the size of the values of all rows so far, and rowBytes is that of the current row.
+	parsed, rowBytes int64
+	bytes            int64 // the memory charged for data and for the values parsed from it
+
+	data   []byte // input that has been received but not yet parsed
+	ended  bool   // the client has sent all its data
+	closed bool   // the end marker \. has been seen, and further input is ignored
+	line   int64  // the number of lines read
+	// first and last are the line numbers of the batch that Next returned last.
+	first, last int64
+	scanner     scanner
+	started     bool // the header of the binary format has been read
+	// cutOff is the beginning of a character whose rest is in the next piece of data.
+	cutOff []byte
+	// stopsAtNull is set by StopAtNull, and invalid once a row has had such a value.
+	stopsAtNull, invalid bool
+}
+
+// parsedBatch is a batch of parsed rows with the numbers of its first and last lines.
+type parsedBatch struct {
+	rows        *vector.Batch
+	first, last int64
+}
+
+// NewReader returns a reader of rows for the given columns of a table. receive returns the next piece of the client's
+// data, or io.EOF at its end. The caller must close the reader.
+func NewReader(
+	env Env, format *Format, table *catalog.Table, columns []*catalog.Column, receive func() ([]byte, error),
+) *Reader {
+	return &Reader{env: env, receive: receive, format: format, table: table, columns: columns}
+}
+
+// Close releases the memory that the reader has charged.
+func (in *Reader) Close() { in.env.Account.Release(&in.bytes) }
+
+// StopAtNull makes a row with NULL in a NOT NULL column the last of its batch, so that the statement fails without
+// waiting for more data. The caller must not use it if a trigger or a condition could change or skip the row.
+func (in *Reader) StopAtNull() { in.stopsAtNull = true }
+
+// setNull stores NULL in column i of a row.
+func (in *Reader) setNull(row, i int) {
+	in.batch.Columns[i].SetNull(row)
+	in.invalid = in.invalid || in.stopsAtNull && in.columns[i].NotNull
+}
+
+// ForgetLines keeps Locate from naming any lines, for an error that does not concern the last batch.
+func (in *Reader) ForgetLines() { in.first = 0 }
+
+func (in *Reader) types() []*types.T {
+	list := make([]*types.T, len(in.columns))
+	for i, c := range in.columns {
+		list[i] = c.Type
+	}
+	return list
+}
+
+// more waits for the next piece of data from the client.
+func (in *Reader) more() error {
+	piece, err := in.receive()
+	encoding := in.format.streamEncoding(in.env)
+	if errors.Is(err, io.EOF) {
+		in.ended = true
+		_, err := encoding.Decode(in.cutOff)
+		return err
+	}
+	if err != nil {
+		in.ended = true
+		return err
+	}
+	if in.closed {
+		return nil
+	}
+	if encoding.Converts() {
+		piece = append(in.cutOff, piece...)
+		complete := encoding.CompleteBytes(piece)
+		in.cutOff = slices.Clone(piece[complete:])
+		if piece, err = encoding.Decode(piece[:complete]); err != nil {
+			return err
+		}
+	}
+	if err := in.env.Account.Resize(&in.bytes, 3*int64(len(in.data)+len(piece))); err != nil {
+		return err
+	}
+	in.data = append(in.data, piece...)
+	in.received += int64(len(piece))
+	if len(in.data) > maxLineBytes {
+		return pgerror.Newf(pgerror.ProgramLimitExceeded, "a line of COPY data is longer than %d bytes", maxLineBytes)
+	}
+	return nil
+}
+
+// maxLineBytes limits the length of a line, or of a field in the binary format.
+const maxLineBytes = 256 << 20
+
+// ReadAhead reports whether the client has enough data for a bulk load. It parses the rows as they arrive, so that a
+// malformed row is reported without waiting for more data. Next returns the parsed rows and any error.
+func (in *Reader) ReadAhead(ctx context.Context) bool {
+	for !in.hasMuchData() {
+		var b parsedBatch
+		if b, in.failure = in.parse(ctx); b.rows == nil {
+			return false
+		}
+		in.ahead, in.batch = append(in.ahead, b), nil
+		if in.invalid || in.closed || in.ended && len(in.data) == 0 {
+			break
+		}
+	}
+	return in.hasMuchData()
+}
+
+// hasMuchData reports whether the input justifies a bulk load. It also considers the parsed values, which can be much
+// larger than their text.
+func (in *Reader) hasMuchData() bool {
+	return in.received >= bulkLoadBytes || in.parsed >= vector.MaxBytes
+}
+
+// Next returns the next batch of rows, or nil at the end of the data. The batch is valid until the next call.
+func (in *Reader) Next(ctx context.Context) (*vector.Batch, error) {
+	var b parsedBatch
+	if len(in.ahead) > 0 {
+		b = in.ahead[0]
+		in.ahead = slices.Delete(in.ahead, 0, 1)
+	} else if in.failure == nil {
+		b, in.failure = in.parse(ctx)
+	}
+	if b.rows == nil {
+		return nil, in.failure
+	}
+	in.batch, in.first, in.last = b.rows, b.first, b.last // The next call may reuse the batch.
+	return b.rows, nil
+}
+
+// parse reads the next batch, which has no rows at the end of the data or after an error.
+func (in *Reader) parse(ctx context.Context) (parsedBatch, error) {
+	if in.batch == nil {
+		in.batch = vector.NewBatch(in.types())
+	}
+	in.batch.Reset()
+	in.invalid = false
+	rows := 0
+	var first, last int64
+	for end := in.parsed + vector.MaxBytes; rows < vector.Size && in.parsed < end; {
+		in.rowBytes = 0
+		ok, err := in.rowInto(rows)
+		if err != nil {
+			return parsedBatch{}, err
+		}
+		if !ok {
+			break
+		}
+		if last = in.line; rows == 0 {
+			first = last
+		}
+		in.parsed += in.rowBytes
+		rows++
+		if len(in.data) == 0 && ctx.Err() != nil {
+			return parsedBatch{}, ctx.Err()
+		}
+		if in.invalid {
+			break
+		}
+	}
+	if rows == 0 {
+		return parsedBatch{}, nil
+	}
+	in.batch.Length = rows
+	return parsedBatch{in.batch, first, last}, nil
+}
+
+// rowInto parses the next row into the batch. It returns false at the end of the data.
+func (in *Reader) rowInto(row int) (bool, error) {
+	if in.format.binary {
+		return in.binaryRow(row)
+	}
+	fields, ok, err := in.row()
+	if err != nil || !ok {
+		return false, err
+	}
+	return true, in.fill(row, fields)
+}
+
+// row returns the fields of the next row, or false at the end of the data.
+func (in *Reader) row() ([]field, bool, error) {
+	for {
+		if in.closed || in.ended && len(in.data) == 0 {
+			return nil, false, nil
+		}
+		used, complete, err := in.scanner.scan(in.format, in.data, in.ended)
+		if err != nil {
+			return nil, false, in.at(err, in.line+1, "", nil)
+		}
+		if !complete {
+			if in.ended {
+				return nil, false, nil
+			}
+			if err := in.more(); err != nil {
+				return nil, false, in.at(err, in.line+1, "", nil)
+			}
+			continue
+		}
+		line := in.data[:used]
+		in.line++
+		if in.scanner.end {
+			in.closed, in.data = true, nil
+			return nil, false, nil
+		}
+		if in.line == 1 && in.format.header != noHeader {
+			if err := in.checkHeader(line); err != nil {
+				return nil, false, err
+			}
+			in.consume(used)
+			continue
+		}
+		fields, err := in.scanner.fields(in.format)
+		if err != nil {
+			return nil, false, in.at(err, in.line, "", line)
+		}
+		in.consume(used)
+		return fields, true, nil
+	}
+}
+
+// consume advances to the next line. The fields of the previous line stay valid until more data is received.
+func (in *Reader) consume(n int) {
+	in.data = in.data[n:]
+	in.scanner.reset()
+}
+
+// checkHeader compares the header line with the column names, for HEADER MATCH.
+func (in *Reader) checkHeader(line []byte) error {
+	if in.format.header != matchHeader {
+		return nil
+	}
+	fields, err := in.scanner.fields(in.format)
+	if err != nil {
+		return in.at(err, in.line, "", line)
+	}
+	mismatch := func(format string, args ...any) error {
+		return in.at(pgerror.Newf(pgerror.BadCopyFileFormat, format, args...), in.line, "", line)
+	}
+	if len(fields) != len(in.columns) {
+		return mismatch("wrong number of fields in header line: got %d, expected %d", len(fields), len(in.columns))
+	}
+	for i, f := range fields {
+		if f.null {
+			return mismatch(`column name mismatch in header line field %d: got null value ("%s"), expected "%s"`,
+				i+1, in.format.null, in.columns[i].Name)
+		}
+		if string(f.text) != in.columns[i].Name {
+			return mismatch(`column name mismatch in header line field %d: got "%s", expected "%s"`,
+				i+1, f.text, in.columns[i].Name)
+		}
+	}
+	return nil
+}
+
+// fill converts the fields of a row to their columns' types and stores them in the batch.
+func (in *Reader) fill(row int, fields []field) error {
+	if len(in.columns) == 0 && len(in.scanner.line) == 0 {
+		return nil // A row without columns is an empty line, which otherwise has one empty field.
+	}
+	if len(fields) > len(in.columns) {
+		return in.at(pgerror.New(pgerror.BadCopyFileFormat, "extra data after last expected column"), in.line, "",
+			in.scanner.line)
+	}
+	for i, c := range in.columns {
+		if i >= len(fields) {
+			if len(in.columns) == 1 && len(fields) == 0 {
+				break
+			}
+			return in.at(pgerror.Newf(pgerror.BadCopyFileFormat, "missing data for column \"%s\"", c.Name), in.line, "",
+				in.scanner.line)
+		}
+		f := fields[i]
+		if in.format.isNull(f, i) {
+			in.setNull(row, i)
+			continue
+		}
+		if err := types.CheckClientText(f.text); err != nil {
+			return in.at(err, in.line, "", nil)
+		}
+		if (c.Type.OID == types.Int4OID || c.Type.OID == types.Int8OID) && len(f.text) < 10 {
+			if v, ok := types.ShortInteger(f.text); ok {
+				in.batch.Columns[i].Set(row, types.Int(v))
+				continue
+			}
+		}
+		if c.Type.OID == types.NumericOID {
+			if coefficient, scale, ok := types.ShortNumeric(c.Type, f.text); ok {
+				in.batch.Columns[i].Decimals[row] = vector.Decimal{Coefficient: coefficient, Scale: scale}
+				continue
+			}
+		}
+		d, err := types.Parse(in.env.Types, c.Type, string(f.text))
+		if err == nil {
+			err = in.env.Types.ReserveFor(d, &in.rowBytes)
+		}
+		if err != nil {
+			return in.at(err, in.line, c.Name, f.text)
+		}
+		in.batch.Columns[i].Set(row, d)
+	}
+	return nil
+}
+
+// at adds a position in the data to an error, in the format of PostgreSQL's CONTEXT line.
+func (in *Reader) at(err error, line int64, column string, text []byte) error {
+	e := *in.env.ClientError(err)
+	if e.Where != "" {
+		return &e
+	}
+	e.Where = "COPY " + in.table.Name + ", line " + strconv.FormatInt(line, 10)
+	if column != "" {
+		e.Where += ", column " + column
+	}
+	if text != nil {
+		e.Where += ": \"" + shortened(text) + "\""
+	}
+	return &e
+}
+
+// Locate adds the line numbers of the last batch to an error that occurred while that batch was inserted.
+func (in *Reader) Locate(e *pgerror.Error) error {
+	if e.Where != "" || in.first == 0 {
+		return e
+	}
+	copied := *e
+	copied.Where = "COPY " + in.table.Name + ", line " + strconv.FormatInt(in.first, 10)
+	if in.first < in.last {
+		copied.Where = "COPY " + in.table.Name + ", lines " + strconv.FormatInt(in.first, 10) + " to " +
+			strconv.FormatInt(in.last, 10)
+	}
+	return &copied
+}
+
+// shortened truncates text to 100 bytes, as PostgreSQL does in an error's context.
+func shortened(text []byte) string {
+	const most = 100
+	for len(text) > 0 && (text[len(text)-1] == '\n' || text[len(text)-1] == '\r') {
+		text = text[:len(text)-1]
+	}
+	if len(text) <= most {
+		return string(text)
+	}
+	end := most
+	for end > 0 && !utf8.RuneStart(text[end]) {
+		end--
+	}
+	return string(text[:end]) + "..."
+}
+
+// Finish reads and discards the rest of the client's data.
+func (in *Reader) Finish() error {
+	for !in.ended {
+		if err := in.more(); err != nil {
+			return err
+		}
+		in.data = in.data[:0]
+	}
+	return nil
+}
+
+// bulkLoadBytes is the amount of input from which a bulk load is worthwhile.
+const bulkLoadBytes = 256 << 10
