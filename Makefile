@@ -109,7 +109,7 @@ cluster-test: build ## run the tests that start real nodes
 
 .PHONY: dump-test
 dump-test: deps build ## copy each test schema by every dump format, a backup and a template; CI does a part of this
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/dump -all-copies
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/sql/dump -all-copies
 
 simulation: ## simulate whole clusters with faults in virtual time
 	$(TEST) $(SHORT) -count=1 ./test/sim/...
@@ -123,7 +123,7 @@ damage-test: build ## corrupt every kind of store file, in simulation and with r
 package package-test manifest-test guide-test rolling-test: $(if $(BINARY),,build)
 package-test manifest-test guide-test: ALSO := curl
 DEPLOYED := $(abspath $(or $(BINARY),bin/cairn))
-DRILL    := CAIRN_BINARY=$(DEPLOYED) FROM=$(abspath $(FROM)) $(NODE_TEST) -count=1 -v ./test/docs -run Drills -drills
+DRILL    := CAIRN_BINARY=$(DEPLOYED) FROM=$(abspath $(FROM)) $(NODE_TEST) -count=1 -v ./test/cluster/docs -run Drills -drills
 
 package: ## build the Debian package bin/cairn.deb (BINARY=...)
 	cmd/deploy/debian/build.sh $(DEPLOYED) $(VERSION) bin/cairn.deb
@@ -142,25 +142,25 @@ rolling-test: deps ## restart or upgrade each node in turn under pgbench (ROUNDS
 	  -rolling-rounds=$(or $(ROUNDS),20) -rolling-from=$(abspath $(FROM))
 
 statement-limits: build ## check memory and time limits with pathological statements
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v -run 'AllShapes|LargeStatements' ./test/security -all-shapes
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v -run 'AllShapes|LargeStatements' ./test/cluster/security -all-shapes
 
 queues: build ## run real job queues on three nodes while one is killed (JOBS=10000; needs npm)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -v ./test/queues -jobs $(or $(JOBS),10000)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -v ./test/clients/queues -jobs $(or $(JOBS),10000)
 
 conformance: deps build ## run drivers, frameworks and applications on three nodes and write docs/clients.md (ONLY=regexp)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -timeout 0 -v ./test/conformance -run '$(ONLY)' -conformance
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -timeout 0 -v ./test/clients/conformance -run '$(ONLY)' -conformance
 
 console-test: ALSO := chromium-headless-shell npm
 console-test: deps build ## drive the web console in Chromium and save screenshots in bin/screenshots
 	npm install --silent --no-fund --no-audit --prefix bin/browser playwright-core@1.66.1
-	NODE_PATH=bin/browser/node_modules node test/console/browser.js bin/cairn bin/screenshots
+	NODE_PATH=bin/browser/node_modules node test/cluster/console/browser.js bin/cairn bin/screenshots
 
 monitoring-test: ALSO := prometheus
 monitoring-test: deps build ## check the metrics, the alert rules and the dashboard with promtool
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/monitoring -promtool
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/cluster/monitoring -promtool
 
 metrics-reference: build ## regenerate docs/reference/metrics.md from a running node
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/monitoring -run TestMetrics/reference -update
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/cluster/monitoring -run TestMetrics/reference -update
 
 # The simulation runs without the assertions here, because they would stop it before its checkers are put to the test.
 broken-rules: ## disable safety rules one at a time and check that the simulation and the assertions detect them
@@ -186,10 +186,10 @@ coverage-add: ## add the coverage of some tests to the totals and report them (T
 	$(if $(findstring ./test/,$(TESTS)),$(TOOL) build $(COVER) -o $(COVERAGE)/cairn ./cmd/cairn)
 	CAIRN_BINARY=$(COVERAGE)/cairn $(TEST) -timeout 0 -count=1 $(COVER) \
 	  -exec 'env -u GOGC GOCOVERDIR=$(COVERAGE)/counters' $(TESTS) -args -test.gocoverdir=$(COVERAGE)/counters; \
-	status=$$?; $(GO) run ./test/coverage $(COVERAGE) && exit $$status
+	status=$$?; $(GO) run ./test/lint/coverage $(COVERAGE) && exit $$status
 
 coverage-page:
-	$(GO) run ./test/coverage -page docs/benchmarks/coverage.md $(COVERAGE)
+	$(GO) run ./test/lint/coverage -page docs/benchmarks/coverage.md $(COVERAGE)
 
 coverage-unit:
 	@$(ADD_COVERAGE) TESTS='$(SHORT) ./cmd/... ./pgwire/... ./sql/... ./txn/... ./kv/... ./raftstore/...'
@@ -202,9 +202,9 @@ coverage-cluster:
 	@$(ADD_COVERAGE) TESTS='-skip TestLibraryGuide $(filter-out ./test/sim/,$(sort $(dir $(wildcard ./test/*/*_test.go))))'
 
 coverage-generators:
-	@$(ADD_COVERAGE) TESTS='./test/queries -duration $(or $(DURATION),2m)'
-	@$(ADD_COVERAGE) TESTS='./test/oracle -run TestRandomTypes -queries-for $(or $(DURATION),2m)'
-	@$(ADD_COVERAGE) TESTS='./test/transactions ./test/protocol -duration $(or $(DURATION),2m)'
+	@$(ADD_COVERAGE) TESTS='./test/sql/queries -duration $(or $(DURATION),2m)'
+	@$(ADD_COVERAGE) TESTS='./test/sql/oracle -run TestRandomTypes -queries-for $(or $(DURATION),2m)'
+	@$(ADD_COVERAGE) TESTS='./test/sql/transactions ./test/sql/protocol -duration $(or $(DURATION),2m)'
 	@$(ADD_COVERAGE) TESTS='./test/cluster -run TestRandomConcurrency -concurrency $(or $(DURATION),2m)'
 
 HOURS ?= 1
@@ -223,32 +223,32 @@ reliability: ## simulate, then write docs/benchmarks/reliability.md and its char
 	$(GO) run ./test/sim/report -statistics bin/simulation.jsonl
 
 slt: deps build ## run SQLite's sqllogictest corpus on Cairn and PostgreSQL 15, then in the MySQL dialect
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestCorpus -v ./test/sqllogictest -whole
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestCorpus -v ./test/sql/sqllogictest -whole
 
 smith: ALSO := sqlsmith
 smith: deps build ## look for internal errors with sqlsmith (DURATION=1h)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestSmith -v ./test/oracle -smith $(or $(DURATION),1h)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestSmith -v ./test/sql/oracle -smith $(or $(DURATION),1h)
 
 random-protocol: deps build ## compare random protocol messages with PostgreSQL (DURATION=20m, SEED=...)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/protocol -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/protocol -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
 
 random-transactions: deps build ## compare random transactions with PostgreSQL (DURATION=20m, SEED=...)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/transactions -run /scripts -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/transactions -run /scripts -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
 
 random-interleavings: deps build ## compare random concurrent sessions with PostgreSQL (DURATION=20m, SEED=..., LEVEL=...)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/transactions -run /interleavings -level '$(LEVEL)' \
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/transactions -run /interleavings -level '$(LEVEL)' \
 	  -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
 
 random-queries: deps build ## compare random statements with PostgreSQL, in every way of execution (DURATION=20m, SEED=...)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/queries \
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/queries \
 	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
 
 random-schemas: deps build ## compare random DDL, its dependencies and its dumps with PostgreSQL (DURATION=20m, SEED=...)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/schemas -steps 300 \
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/schemas -steps 300 \
 	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
 
 random-types: deps build ## send each type through each operator, and compare with PostgreSQL (DURATION=20m, SEED=...)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomTypes -v ./test/oracle \
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomTypes -v ./test/sql/oracle \
 	  -queries-for $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
 
 random-concurrency: build ## run DML and DDL concurrently on three nodes (DURATION=20m, SEED=...)
@@ -256,11 +256,11 @@ random-concurrency: build ## run DML and DDL concurrently on three nodes (DURATI
 	  -concurrency $(or $(DURATION),20m) -concurrency-seed $(or $(SEED),0)
 
 random-functions: build ## call functions with huge arguments under load (DURATION=20m, SEED=..., ONLY=regexp)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestUnderLoad -v ./test/builtins \
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestUnderLoad -v ./test/sql/builtins \
 	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s)) -only '$(ONLY)'
 
 each-function: ## make the same calls one at a time and list the expensive ones (SEED=..., ONLY=regexp)
-	$(GO) test -count=1 -timeout 0 -run TestEachCall -v ./test/builtins -each -seed $(or $(SEED),$$(date +%s)) -only '$(ONLY)'
+	$(GO) test -count=1 -timeout 0 -run TestEachCall -v ./test/sql/builtins -each -seed $(or $(SEED),$$(date +%s)) -only '$(ONLY)'
 
 fuzz: ## run each fuzz target (DURATION=1m); failing inputs are saved in testdata
 	@git grep -o '^func Fuzz[A-Za-z]*' -- '*_test.go' | while read -r file target; do \
@@ -277,12 +277,12 @@ lint: vet ## run the checks of make vet, and staticcheck
 
 vet: ## run gofmt and go vet, and check line lengths
 	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); [ -z "$$unformatted" ] || { echo "not gofmt'ed: $$unformatted"; exit 1; }
-	$(TOOL) run ./test/linelength .
+	$(TOOL) run ./test/lint/linelength .
 	$(TOOL) vet ./...
 
 HOT       := ./txn/... ./kv/... ./raftstore/... ./sql/... ./pgwire/...
 BENCHSTAT := golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da
-RECORDED  := test/performance/benchmarks.txt
+RECORDED  := test/bench/benchmarks.txt
 
 bench: ## run the microbenchmarks
 	$(GO) test -run '^$$' -short -bench . -benchmem $(HOT)
@@ -294,79 +294,79 @@ bench-check: ## list the microbenchmarks that are slower than the baseline
 	@mkdir -p bin
 	@$(MAKE) --no-print-directory bench-record RECORDED=bin/benchmarks.txt
 	@$(GO) run $(BENCHSTAT) $(RECORDED) bin/benchmarks.txt > bin/benchstat.txt
-	@awk -f test/performance/slower.awk bin/benchstat.txt
+	@awk -f test/bench/slower.awk bin/benchstat.txt
 	@echo "The full comparison is in bin/benchstat.txt. Times are comparable only on the same, idle machine."
 
 # NODES=1,3 CLIENTS=1,8,32 DURATION=3s REPETITIONS=3 WORKLOADS=REGEXP select the measurements.
 # RESUME=1 continues an interrupted run.
 bench-oltp: ALSO := sysbench
 bench-oltp: deps build ## compare OLTP with PostgreSQL 15 and write docs/benchmarks/oltp.md (QUICK=1)
-	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance $(if $(QUICK),-quick) $(if $(RESUME),-resume) $(if $(NODES),-nodes=$(NODES)) \
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench $(if $(QUICK),-quick) $(if $(RESUME),-resume) $(if $(NODES),-nodes=$(NODES)) \
 	  $(if $(CLIENTS),-clients=$(CLIENTS)) $(if $(DURATION),-duration=$(DURATION)) $(if $(REPETITIONS),-repetitions=$(REPETITIONS)) $(if $(WORKLOADS),-workloads='$(WORKLOADS)')
 
 # SCALE=1 QUERIES=1,6 REPETITIONS=3 LIMIT=1m select the measurements. RESUME=1 continues an interrupted run.
 DUCKDB := @duckdb/node-api@1.5.6-r.1
 bench-tpch: deps build ## compare TPC-H with PostgreSQL 15 and write docs/benchmarks/tpch.md (SCALE=1)
 	@mkdir -p bin/duckdb && npm install --silent --no-fund --no-audit --prefix bin/duckdb $(DUCKDB) >/dev/null || echo "npm could not install $(DUCKDB); continuing without DuckDB"
-	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -tpch=$(or $(SCALE),1) -queries=$(or $(QUERIES),all) $(if $(RESUME),-resume) \
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -tpch=$(or $(SCALE),1) -queries=$(or $(QUERIES),all) $(if $(RESUME),-resume) \
 	  $(if $(REPETITIONS),-repetitions=$(REPETITIONS)) $(if $(LIMIT),-limit=$(LIMIT))
 
 bench-shapes: deps build ## compare typical statements with PostgreSQL and write docs/benchmarks/shapes.md
-	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -shapes
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -shapes
 
 .PHONY: bench-streams
 bench-streams: deps build ## measure the cost and the delay of changefeeds and logical replication
-	CAIRN_BINARY=$(abspath bin/cairn) $(GO) test -run '^$$' -bench . -benchtime 3x -timeout 0 ./test/streams
+	CAIRN_BINARY=$(abspath bin/cairn) $(GO) test -run '^$$' -bench . -benchtime 3x -timeout 0 ./test/cluster/streams
 
 bench-expressions: deps build ## compare expression speed and write docs/benchmarks/expressions.md
-	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -expressions
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -expressions
 
 bench-routines: deps build ## compare PL/pgSQL and triggers with PostgreSQL 15 and write docs/benchmarks/routines.md
-	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -routines
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -routines
 
 .PHONY: bench-backup backup-test
 bench-backup: deps build ## compare backup and restore with pg_dump and write docs/benchmarks/backup.md (MIB=2048)
-	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -backup $(or $(MIB),2048)
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -backup $(or $(MIB),2048)
 
 backup-test: build ## restore 20 random times of a cluster whose nodes are killed, and test SeaweedFS (needs micromamba)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -v ./test/backup -long
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -v ./test/cluster/backup -long
 
 .PHONY: bench-scale-out bench-distributed-queries bench-round-trips
 bench-scale-out: deps build ## measure the processor time of 3, 5 and 9 nodes and write docs/benchmarks/scale-out.md
-	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -scale-out
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -scale-out
 
 bench-distributed-queries: build ## run TPC-H's joins on three nodes and write docs/benchmarks/distributed-queries.md (SCALE=1)
-	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -distributed-queries $(or $(SCALE),1)
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -distributed-queries $(or $(SCALE),1)
 
 bench-round-trips: ## simulate network delays and write docs/benchmarks/round-trips.md
 	CAIRN_SIM_PAGE=$(CURDIR)/docs/benchmarks/round-trips.md $(GO) test -count=1 -run TestRoundTrips ./test/sim
 
 .PHONY: bench-overload
 bench-overload: build ## measure goodput at up to ten times a node's capacity and write docs/benchmarks/overload.md
-	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -overload
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -overload
 
 bench-indexes: deps build ## compare GIN and GiST indexes with PostgreSQL 15, and measure the recall of vector indexes
-	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -indexes
-	$(GO) test -run NONE -bench VectorSearch -benchtime 100x ./test/indexes
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -indexes
+	$(GO) test -run NONE -bench VectorSearch -benchtime 100x ./test/sql/indexes
 
 random-indexes: ## compare random conditions with and without each kind of index (SEED=n)
-	$(GO) test -count=1 -timeout 0 ./test/indexes -rounds 30 -seed $(or $(SEED),$(shell date +%s))
+	$(GO) test -count=1 -timeout 0 ./test/sql/indexes -rounds 30 -seed $(or $(SEED),$(shell date +%s))
 
 random-views: ## compare random incremental views with their queries under random statements (SEED=n)
-	$(GO) test -count=1 -timeout 0 -run 'TestRandom$$' ./test/views -rounds 1000 -seed $(or $(SEED),$(shell date +%s))
+	$(GO) test -count=1 -timeout 0 -run 'TestRandom$$' ./test/sql/views -rounds 1000 -seed $(or $(SEED),$(shell date +%s))
 
 bench-views: build ## compare reading an incremental view of a million rows with a point read, and measure its writes
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run NONE -bench 'Read|Insert' -timeout 0 ./test/views
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run NONE -bench 'Read|Insert' -timeout 0 ./test/sql/views
 
 .PHONY: random-graphs bench-graphs
 random-graphs: ## compare random graph patterns with joins and recursive CTEs on random graphs (SEED=n)
-	$(GO) test -count=1 -timeout 0 -run TestRandomGraphs ./test/views -rounds 200 -seed $(or $(SEED),$(shell date +%s))
+	$(GO) test -count=1 -timeout 0 -run TestRandomGraphs ./test/sql/views -rounds 200 -seed $(or $(SEED),$(shell date +%s))
 
 bench-graphs: deps build ## compare graph patterns on a million edges with joins and with PostgreSQL's recursive CTEs
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run NONE -bench Graph -benchtime 20s -timeout 0 ./test/views
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run NONE -bench Graph -benchtime 20s -timeout 0 ./test/sql/views
 
 bench-catalog: deps build ## compare DDL and catalog queries with PostgreSQL 15 and write docs/benchmarks/catalog.md
-	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -catalog
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -catalog
 
 bench-idle: ## measure the cost of idle ranges on three nodes (CAIRN_IDLE_RANGES=10000)
 	$(GO) test -run '^$$' -bench IdleRanges -benchtime 1x -timeout 2h ./cmd/node
@@ -384,7 +384,7 @@ bench-analysis: ## measure client latency during ANALYZE
 	$(GO) test -run '^$$' -bench LatencyDuringAnalyze -benchtime 1x -v ./sql
 
 bench-dialects: build ## compare the speed of the MySQL and PostgreSQL dialects
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run '^$$' -bench Dialects ./test/mysql
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run '^$$' -bench Dialects ./test/sql/mysql
 
 # Build the node with -trimpath, so that the profile does not contain the paths of your machine. Give it varied work
 # during the minute that the recording takes. docs/design/performance.md lists the workloads of the current profile.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/sql"
-	"github.com/cairndb/cairn/test/sqltest"
+	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // BenchmarkPreparedPointSelect measures a round trip over the loopback interface, including the client's work.

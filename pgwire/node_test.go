@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/pgwire/hba"
-	"github.com/cairndb/cairn/test/sqltest"
+	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // startNode serves a real SQL layer, for the tests that fakeEngine cannot support. configure may be nil.

@@ -25,7 +25,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/charset"
 	"github.com/cairndb/cairn/sql/types/vector"
-	"github.com/cairndb/cairn/test/sqltest"
+	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // fakeEngine accepts the user "app". Its sessions understand commands such as "rows 3", "error", "in" and "out" instead

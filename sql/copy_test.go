@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/cairndb/cairn/test/sqltest"
+	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 func TestCopyBothWays(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/cairndb/cairn/test/sqltest"
+	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // TestUnlistenAfterNotify checks that a session receives a notification that was committed before it sent UNLISTEN.

@@ -13,7 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/cairndb/cairn/test/sqltest"
+	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // TestRunawayRoutines checks that no routine can run on after its timeout or overflow the stack, even if it has a

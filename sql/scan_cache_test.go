@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/cairndb/cairn/test/sqltest"
+	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // TestScanCache checks that queries return the same rows from the scan cache as from storage, and that they see exactly

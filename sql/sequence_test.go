@@ -3,7 +3,7 @@ package sql_test
 import (
 	"testing"
 
-	"github.com/cairndb/cairn/test/sqltest"
+	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // TestAlterSequenceWithConcurrentUse checks that no value is committed twice when a session takes values of a sequence

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/cairndb/cairn/test/sqltest"
+	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 func TestTransactions(t *testing.T) {

@@ -3,7 +3,7 @@ package sql_test
 import (
 	"testing"
 
-	"github.com/cairndb/cairn/test/sqltest"
+	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // TestTriggersInMySQLDialect checks the statements that the scripts cannot compare with PostgreSQL.

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/test/onestore"
+	"github.com/cairndb/cairn/test/harness/onestore"
 	"github.com/cairndb/cairn/txn"
 )
 

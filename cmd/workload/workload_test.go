@@ -13,7 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/cairndb/cairn/cmd/node"
-	"github.com/cairndb/cairn/test/postgres"
+	"github.com/cairndb/cairn/test/harness/postgres"
 )
 
 // onBoth runs a test on the last node of a Cairn cluster, and then on PostgreSQL.

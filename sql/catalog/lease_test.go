@@ -13,7 +13,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/test/onestore"
+	"github.com/cairndb/cairn/test/harness/onestore"
 	"github.com/cairndb/cairn/txn"
 )
 

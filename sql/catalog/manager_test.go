@@ -12,7 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/test/onestore"
+	"github.com/cairndb/cairn/test/harness/onestore"
 	"github.com/cairndb/cairn/txn"
 )
 

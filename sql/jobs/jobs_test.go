@@ -14,7 +14,7 @@ import (
 	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/jobs"
-	"github.com/cairndb/cairn/test/onestore"
+	"github.com/cairndb/cairn/test/harness/onestore"
 	"github.com/cairndb/cairn/txn"
 )
 

@@ -21,7 +21,7 @@ type lockStep struct {
 }
 
 // TestDeadlocks checks cycles of waits whose outcome is that of PostgreSQL, but whose timing is not, so that they
-// cannot be among the interleavings of test/oracle.
+// cannot be among the interleavings of test/sql/oracle.
 func TestDeadlocks(t *testing.T) {
 	node := StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	tests := map[string][]lockStep{

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cairndb/cairn/test/usage"
+	"github.com/cairndb/cairn/test/harness/usage"
 )
 
 // cpuTime returns the processor time that the process has used.

@@ -12,7 +12,7 @@ import (
 	tracepb "go.opentelemetry.io/proto/otlp/trace/v1"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/cairndb/cairn/test/sqltest"
+	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 const clientTrace, clientSpan = "0123456789abcdef0123456789abcdef", "0011223344556677"

@@ -12,8 +12,8 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/test/sim/workload"
-	"github.com/cairndb/cairn/test/sqltest"
 	"github.com/cairndb/cairn/txn"
 )
 

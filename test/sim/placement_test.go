@@ -12,8 +12,8 @@ import (
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/cmd/sim/network"
+	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/test/sim/workload"
-	"github.com/cairndb/cairn/test/sqltest"
 )
 
 // regionLatency is the one-way delay between regions.

@@ -44,7 +44,7 @@ const refusedAnyway = "the statement is refused later, by what it does"
 // when a field is removed, the conversion ignores that field, and Cairn would silently accept a clause that it does not
 // implement.
 func TestNothingIsIgnored(t *testing.T) {
-	text, err := os.ReadFile("../../../test/oracle/testdata/compatibility/statements.txt")
+	text, err := os.ReadFile("../../../test/sql/oracle/testdata/compatibility/statements.txt")
 	if err != nil {
 		t.Fatal(err)
 	}

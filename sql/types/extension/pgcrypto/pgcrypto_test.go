@@ -8,7 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
-// The scripts in test/oracle compare most functions with PostgreSQL. These tests cover the ciphers that its usual
+// The scripts in test/sql/oracle compare most functions with PostgreSQL. These tests cover the ciphers that its usual
 // configuration lacks, and the functions that need keys.
 
 func TestLegacyCiphers(t *testing.T) {

@@ -1,0 +1,108 @@
+package dump
+
+import (
+	"context"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/cairndb/cairn/test/harness/postgres"
+)
+
+// toolTimeout bounds one run of a client program, so that a hang names the program.
+const toolTimeout = 3 * time.Minute
+
+// run runs a client program with some input and returns its output. Warnings count as failures.
+func run(t *testing.T, input, program string, arguments ...string) string {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), toolTimeout)
+	defer cancel()
+	var stdout, stderr strings.Builder
+	cmd := exec.CommandContext(ctx, postgres.Program(program), arguments...)
+	cmd.Env = append(os.Environ(), "PGTZ=UTC", "PGCLIENTENCODING=UTF8")
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(input), &stdout, &stderr
+	if err := cmd.Run(); err != nil || stderr.Len() > 0 {
+		t.Fatalf("%s %s: %v\n%s", program, strings.Join(arguments, " "), err, stderr.String())
+	}
+	return stdout.String()
+}
+
+// psql runs a script and returns the values that it selects.
+func psql(t *testing.T, database, script string) string {
+	t.Helper()
+	script = "SET client_min_messages = warning;\n" + script
+	return strings.TrimSpace(run(t, script, "psql", "-XqAt", "-v", "ON_ERROR_STOP=1", "-f", "-", database))
+}
+
+// inDatabase returns the URL of another database of the same server.
+func inDatabase(t *testing.T, server, name string) string {
+	t.Helper()
+	u, err := url.Parse(server)
+	if err != nil {
+		t.Fatal(err)
+	}
+	u.Path = "/" + name
+	return u.String()
+}
+
+// createDatabase creates a database and returns its URL.
+func createDatabase(t *testing.T, server, name string) string {
+	t.Helper()
+	psql(t, server, "CREATE DATABASE "+name)
+	return inDatabase(t, server, name)
+}
+
+func startPostgres(t *testing.T) string {
+	t.Helper()
+	server, err := postgres.Start("fsync=off", "jit=off", "wal_level=logical")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(server.Stop)
+	return server.URL
+}
+
+// normalize removes the irrelevant differences between dumps: the server's version, the random key that guards psql's
+// commands, and the order of rows.
+func normalize(dump string) string {
+	var lines []string
+	firstRow := -1
+	for line := range strings.Lines(dump) {
+		switch {
+		case firstRow >= 0 && line == "\\.\n":
+			slices.Sort(lines[firstRow:])
+			firstRow = -1
+		case firstRow >= 0:
+		case strings.HasPrefix(line, "COPY "):
+			firstRow = len(lines) + 1
+		case strings.HasPrefix(line, "-- Dumped from"), strings.HasPrefix(line, `\restrict`),
+			strings.HasPrefix(line, `\unrestrict`):
+			continue
+		}
+		lines = append(lines, line)
+	}
+	return strings.Join(lines, "")
+}
+
+// requireSameDump fails the test with the differences between two dumps, if there are any.
+func requireSameDump(t *testing.T, what, want, got string) {
+	t.Helper()
+	if want, got = normalize(want), normalize(got); want == got {
+		return
+	}
+	dir := t.TempDir()
+	for name, text := range map[string]string{"want": want, "got": got} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	cmd := exec.Command("diff", "-U2", "want", "got")
+	cmd.Dir = dir
+	out, _ := cmd.CombinedOutput() // Exit status 1 says that the files differ.
+	t.Fatalf("%s:\n%s", what, out)
+}

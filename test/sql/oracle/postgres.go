@@ -1,0 +1,37 @@
+// Package oracle tests Cairn against PostgreSQL 15 by running the same statements on both servers and comparing the
+// results.
+package oracle
+
+import (
+	"sync"
+	"testing"
+
+	"github.com/cairndb/cairn/test/harness/postgres"
+)
+
+// running is the server that all tests of this process share.
+var running *postgres.Server
+
+var start = sync.OnceValue(func() (err error) {
+	// The oracle's data need not be durable. JIT is off because the cost penalty of a disabled planner method would
+	// make PostgreSQL compile every query.
+	running, err = postgres.Start("fsync=off", "jit=off", "max_prepared_transactions=10")
+	return err
+})
+
+// StartPostgres returns the URL of a PostgreSQL 15 server that all tests in this process share. TestMain must call Stop
+// before it exits.
+func StartPostgres(t testing.TB) string {
+	t.Helper()
+	if err := start(); err != nil {
+		t.Fatal(err)
+	}
+	return running.URL
+}
+
+// Stop ends the server that StartPostgres started, if any.
+func Stop() {
+	if running != nil {
+		running.Stop()
+	}
+}

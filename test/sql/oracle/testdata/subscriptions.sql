@@ -1,0 +1,64 @@
+-- The statements about subscriptions that need no publisher. test/cluster/subscription has the others.
+CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p WITH (unknown);
+CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p WITH (binary = maybe);
+CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p WITH (binary, binary);
+CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p WITH (connect = false, enabled);
+CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p WITH (connect = false, copy_data);
+CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p WITH (slot_name = NONE);
+CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p WITH (slot_name = NONE, enabled = false);
+CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p WITH (slot_name = NONE, enabled = false, create_slot);
+CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p WITH (slot_name = 'Upper');
+CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p WITH (synchronous_commit = 'sometimes');
+CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p, p WITH (connect = false);
+BEGIN;
+CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p;
+ROLLBACK;
+BEGIN;
+CREATE SUBSCRIPTION undone CONNECTION '' PUBLICATION p WITH (connect = false);
+ROLLBACK;
+CREATE SUBSCRIPTION s CONNECTION 'dbname=absent' PUBLICATION p WITH (connect = false);
+CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p WITH (connect = false);
+ALTER SUBSCRIPTION s SET (binary, disable_on_error = on, synchronous_commit = local, streaming = off);
+ALTER SUBSCRIPTION s SET (create_slot = false);
+ALTER SUBSCRIPTION s CONNECTION 'dbname=other';
+ALTER SUBSCRIPTION s REFRESH PUBLICATION;
+ALTER SUBSCRIPTION s SET PUBLICATION a, b;
+ALTER SUBSCRIPTION s SET PUBLICATION a, b WITH (refresh = false);
+ALTER SUBSCRIPTION s ADD PUBLICATION b WITH (refresh = false);
+ALTER SUBSCRIPTION s ADD PUBLICATION c WITH (refresh = false);
+ALTER SUBSCRIPTION s DROP PUBLICATION d WITH (refresh = false);
+ALTER SUBSCRIPTION s DROP PUBLICATION a, b, c WITH (refresh = false);
+ALTER SUBSCRIPTION s DROP PUBLICATION a WITH (refresh = false);
+ALTER SUBSCRIPTION s SKIP (lsn = '0/0');
+ALTER SUBSCRIPTION s SKIP (lsn = '1/A0');
+ALTER SUBSCRIPTION s RENAME TO renamed;
+ALTER SUBSCRIPTION s DISABLE;
+COMMENT ON SUBSCRIPTION renamed IS 'a comment';
+\dRs+
+SELECT obj_description(oid, 'pg_subscription'), subslotname FROM pg_subscription WHERE subname = 'renamed';
+SELECT subname, pid, relid, received_lsn FROM pg_stat_subscription WHERE subname = 'renamed';
+SELECT apply_error_count, sync_error_count, stats_reset FROM pg_stat_subscription_stats WHERE subname = 'renamed';
+
+-- Owners.
+CREATE ROLE subscription_user;
+ALTER SUBSCRIPTION renamed OWNER TO subscription_user;
+SET ROLE subscription_user;
+CREATE SUBSCRIPTION other CONNECTION '' PUBLICATION p WITH (connect = false);
+ALTER SUBSCRIPTION renamed DISABLE;
+DROP SUBSCRIPTION renamed;
+SELECT subconninfo FROM pg_subscription;
+RESET ROLE;
+ALTER ROLE subscription_user SUPERUSER;
+ALTER SUBSCRIPTION renamed OWNER TO subscription_user;
+ALTER ROLE subscription_user RENAME TO subscription_owner;
+DROP ROLE subscription_owner;
+REASSIGN OWNED BY subscription_owner TO postgres;
+DROP ROLE subscription_owner;
+
+BEGIN;
+DROP SUBSCRIPTION renamed;
+ROLLBACK;
+ALTER SUBSCRIPTION renamed SET (slot_name = NONE);
+ALTER SUBSCRIPTION renamed ENABLE;
+DROP SUBSCRIPTION renamed;
+DROP SUBSCRIPTION renamed;

@@ -1,0 +1,188 @@
+package queries
+
+import (
+	"flag"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/sql/oracle"
+)
+
+var (
+	seed     = flag.Uint64("seed", 1, "of the first round; each further round has the next seed")
+	duration = flag.Duration("duration", 0,
+		"for how long to run; by default, until every kind of plan has been generated")
+	findings  = flag.Int("findings", 1, "after how many findings to stop")
+	shrinkFor = flag.Duration("shrink-for", 2*time.Minute, "the time for shrinking each finding")
+)
+
+const (
+	statementsPerRound = 60
+	// maxBriefRounds is the number of rounds within which every kind of plan node and expression must occur.
+	maxBriefRounds = 12
+	// longRun is the duration within which every rewrite must also have been applied.
+	longRun = 20 * time.Minute
+)
+
+func TestMain(m *testing.M) {
+	code := m.Run()
+	oracle.Stop()
+	os.Exit(code)
+}
+
+// TestQueries compares random statements with PostgreSQL, in every way of execution.
+func TestQueries(t *testing.T) {
+	c, gateway := newChecker(t)
+	missing, unapplied := planKinds(t), setOf(rewrites)
+	c.single.onPlan = func(dump string) {
+		for _, word := range words.FindAllString(dump, -1) {
+			delete(missing, word)
+			delete(unapplied, word)
+		}
+	}
+	start, rounds, checked, generated, found := time.Now(), 0, 0, 0, 0
+	for ; time.Since(start) < *duration || len(missing) > 0 && rounds < maxBriefRounds; rounds++ {
+		report := c.round(t, *seed+uint64(rounds), &generated, &checked)
+		if report == "" {
+			continue
+		}
+		t.Errorf("seed %d:\n%s", *seed+uint64(rounds), report)
+		if found++; found == *findings {
+			break
+		}
+	}
+	t.Logf("%d rounds: %d of %d statements were checked in %d executions, and %d of them return rows", rounds, checked,
+		generated, c.executions, c.nonEmpty)
+	for _, reason := range slices.Sorted(maps.Keys(c.skipped)) {
+		t.Logf("%6d skipped: %s", c.skipped[reason], reason)
+	}
+	if checked < generated*3/4 || c.nonEmpty < checked/3 {
+		t.Error("the generator writes too many statements that cannot be checked or return no rows")
+	}
+	if len(missing) > 0 {
+		t.Errorf("these kinds of plan nodes and expressions were never generated: %v",
+			slices.Sorted(maps.Keys(missing)))
+	}
+	if len(unapplied) > 0 && *duration >= longRun {
+		t.Errorf("these rewrites were never applied: %v", slices.Sorted(maps.Keys(unapplied)))
+	}
+	t.Logf("rewrites that were never applied: %v", slices.Sorted(maps.Keys(unapplied)))
+	// After a failure the gateway repeats the work alone, which would hide a fault of the distributed execution.
+	completed, _ := gateway.Metric("cairn_sql_distributed_total")
+	failed, _ := gateway.Metric("cairn_sql_distributed_failed_total")
+	if t.Logf("%.0f distributed executions have succeeded, and %.0f have failed", completed,
+		failed); failed >= completed/5 {
+		t.Error("too few queries were distributed")
+	}
+}
+
+var words = regexp.MustCompile(`[A-Za-z_]+`)
+
+func setOf(list []string) map[string]bool {
+	set := map[string]bool{}
+	for _, s := range list {
+		set[s] = true
+	}
+	return set
+}
+
+// newChecker starts the servers. It also returns the node of the cluster to which the checker is connected.
+func newChecker(t *testing.T) (*checker, *cluster.Node) {
+	nodes := cluster.StartCluster(t, 3)
+	single := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
+	c := &checker{
+		postgres:  &session{ctx: t.Context(), name: "PostgreSQL", url: oracle.StartPostgres(t)},
+		single:    &session{ctx: t.Context(), name: "one node", url: single.URL(), isCairn: true},
+		cluster:   &session{ctx: t.Context(), name: "a cluster of three", url: nodes.Nodes[1].URL(), isCairn: true},
+		shrinkFor: *shrinkFor, typeNames: map[uint32]string{}, skipped: map[string]int{},
+		reported: map[string]bool{},
+	}
+	nodes.WaitReplicated(t)
+	for _, s := range []*session{c.postgres, c.single, c.cluster} {
+		t.Cleanup(s.close)
+		if err := s.setUp(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return c, nodes.Nodes[1]
+}
+
+// round checks statements over a new schema, and returns the report of the first finding or "".
+func (c *checker) round(t *testing.T, seed uint64, generated, checked *int) string {
+	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0))}
+	g.sample = oracle.OrderedTypes[seed%uint64(len(oracle.OrderedTypes))]
+	c.schema = g.schema()
+	c.hasLargeTable = g.hasLargeTable
+	if err := c.learnValues(g.sample); err != nil {
+		t.Fatal(err)
+	}
+	if c.postgres.install(c.schema) != nil {
+		c.skipped["PostgreSQL refuses the schema: "+c.postgres.failure.message]++
+		*generated += statementsPerRound
+		return ""
+	}
+	for _, s := range []*session{c.single, c.cluster} {
+		if s.install(c.schema) != nil {
+			return c.refusal(s)
+		}
+	}
+	for i := range uint64(statementsPerRound) {
+		report, usable := c.check(g.statement(), rand.New(rand.NewPCG(seed, i+1)))
+		if *generated++; usable {
+			*checked++
+		}
+		if report != "" {
+			return report
+		}
+	}
+	return ""
+}
+
+// planKinds returns the names of all types of package plan that are nodes or expressions, and that a generated
+// statement can contain.
+func planKinds(t *testing.T) map[string]bool {
+	files, err := filepath.Glob("../../../sql/planner/plan/*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	kinds := map[string]bool{}
+	for _, name := range files {
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, d := range file.Decls {
+			if f, ok := d.(*ast.FuncDecl); ok && f.Recv != nil && f.Type.Params.NumFields() == 0 &&
+				(f.Name.Name == "Inputs" || f.Name.Name == "scalar") {
+				kinds[f.Recv.List[0].Type.(*ast.StarExpr).X.(*ast.Ident).Name] = true
+			}
+		}
+	}
+	if !kinds["Scan"] || !kinds["Constant"] {
+		t.Fatalf("package plan has only the kinds %v", kinds)
+	}
+	delete(kinds, "JoinGroup")           // It exists only during optimization.
+	delete(kinds, "BidirectionalSearch") // PostgreSQL has no graph patterns. TestRandomGraphs in test/sql/views has them.
+	return kinds
+}
+
+func TestShrink(t *testing.T) {
+	n := func(sql marked) marked { return mark(string(number), sql) }
+	sql := "SELECT " + n("abs("+n(n("a.x")+" + "+n("needed"))+")") + " FROM a" +
+		mark(optional, " WHERE "+n("a.y")+" > 0")
+	got := shrink(sql, func(sql marked) bool { return strings.Contains(sql, "needed") })
+	if plain(got) != "SELECT needed FROM a" {
+		t.Errorf("shrinking gives %q", plain(got))
+	}
+}

@@ -1,0 +1,73 @@
+package transactions_test
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/test/sql/oracle"
+)
+
+// knownDifference returns the name of a difference from PostgreSQL that docs/reference/isolation.md describes, if it
+// can explain why a statement had the outcome got instead of want. waiting are the statements that waited before the
+// step.
+func knownDifference(x *interleaving, taken []step, waiting []oracle.Event, want, got oracle.Event) string {
+	matches := func(pattern, s string) bool { return regexp.MustCompile(pattern).MatchString(s) }
+	is := func(pattern string) bool { return matches(pattern, want.Statement) }
+	waits := func(pattern string) bool {
+		return slices.ContainsFunc(waiting, func(e oracle.Event) bool { return matches(pattern, e.Statement) })
+	}
+	// count returns the number of matching steps of the statement's own session, and of the others.
+	count := func(pattern string) (own, others int) {
+		for _, s := range taken {
+			if matches(pattern, s.statement) && s.session == want.Session {
+				own++
+			} else if matches(pattern, s.statement) {
+				others++
+			}
+		}
+		return own, others
+	}
+	usesForeignKey := `INTO child|SET parent|(DELETE FROM|MERGE INTO) parent|parent SET id`
+	if matches(`BEFORE .* ON (parent|child)`, strings.Join(x.schema, "\n")) {
+		usesForeignKey += `|(UPDATE|INTO) (parent|child)` // The trigger may change any column.
+	}
+	const writesChild = `(UPDATE|INTO) child`
+	ownLocks, otherLocks := count(`^LOCK`)
+	childWrites, _ := count(writesChild)
+	_, parentLocks := count(`parent.*(FOR UPDATE|SET id|SET code|DELETE|MODE)|DELETE FROM parent`)
+	_, updateLocks := count(`FOR UPDATE|SET id|SET code`)
+	switch blocked := isBlocked(want); {
+	case !blocked && !isBlocked(got):
+		if updateLocks > 0 && want.Err == nil && got.Err == nil && usesKeyShare(taken, want) {
+			return "FOR KEY SHARE returns the version of its snapshot"
+		}
+	case blocked && is(`^LOCK.*NOWAIT`) && len(waiting) > 0 && got.Err == nil:
+		return "NOWAIT passes the waiters"
+	case blocked && ownLocks+otherLocks > 1 && (waits(`^LOCK`) || is(`^LOCK`) && isBlocked(got)):
+		return "strong table locks queue among themselves first"
+	case ownLocks+otherLocks > 0 && (is(usesForeignKey) || waits(usesForeignKey) || is(`^LOCK`) && !blocked &&
+		slices.ContainsFunc(taken, func(s step) bool { return matches(usesForeignKey, s.statement) })):
+		return "the tables of foreign keys are locked early"
+	case blocked && childWrites > 1 && parentLocks > 0 && is(`^COMMIT|`+writesChild):
+		return "an unchanged foreign key is not checked"
+	}
+	return ""
+}
+
+func isBlocked(e oracle.Event) bool {
+	return len(e.Blockers) > 0 || e.SQLState() == "55P03" || e.SQLState() == "40P01"
+}
+
+// usesKeyShare reports whether a statement, or the cursor from which it fetches, has FOR KEY SHARE.
+func usesKeyShare(taken []step, e oracle.Event) bool {
+	query := e.Statement
+	if words := strings.Fields(query); words[0] == "FETCH" {
+		for _, s := range taken {
+			if strings.HasPrefix(s.statement, "DECLARE "+words[len(words)-1]+" ") {
+				query = s.statement
+			}
+		}
+	}
+	return strings.Contains(query, "FOR KEY SHARE")
+}
