@@ -3,16 +3,13 @@ package sql
 import (
 	"context"
 	"errors"
-	"math"
-	"strconv"
-	"strings"
-	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/session/asof"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -147,90 +144,26 @@ func timestampOf(ctx *types.Context, t *types.T, d types.Datum) (hlc.Timestamp, 
 	}
 	switch t.OID {
 	case types.Unknown.OID, types.Text.OID, types.Varchar.OID:
-		return timestampText(ctx, d.S)
+		return asof.Parse(ctx, d.S)
 	case types.Int2.OID, types.Int4.OID, types.Int8.OID, types.Numeric.OID:
 		text, err := cast(types.Text)
 		if err != nil {
 			return hlc.Timestamp{}, err
 		}
-		at, ok := decimalTimestamp(text.S)
+		at, ok := asof.ParseDecimal(text.S)
 		if !ok {
 			return at, pgerror.Newf(pgerror.InvalidParameterValue, "invalid AS OF SYSTEM TIME: %s", text.S)
 		}
 		return at, nil
 	case types.Interval.OID:
-		return timestampAgo(ctx, d)
+		return asof.Ago(ctx, d)
 	case types.Date.OID, types.Timestamp.OID, types.TimestampTZ.OID:
 		instant, err := cast(types.TimestampTZ)
 		if err != nil {
 			return hlc.Timestamp{}, err
 		}
-		return wallTime(instant.I)
+		return asof.At(instant.I)
 	default:
 		return hlc.Timestamp{}, wrong()
 	}
-}
-
-// timestampText converts a string that contains a number, a timestamp or an interval.
-func timestampText(ctx *types.Context, text string) (hlc.Timestamp, error) {
-	text = strings.TrimSpace(text)
-	if at, ok := decimalTimestamp(text); ok {
-		return at, nil
-	}
-	if instant, err := types.Parse(ctx, types.TimestampTZ, text); err == nil {
-		return wallTime(instant.I)
-	}
-	interval, err := types.Parse(ctx, types.Interval, text)
-	if err != nil {
-		return hlc.Timestamp{}, pgerror.Newf(pgerror.InvalidDatetimeFormat, "invalid AS OF SYSTEM TIME: \"%s\"", text).
-			WithDetail("It is neither a timestamp, nor an interval like '-10s', nor a number of nanoseconds.")
-	}
-	return timestampAgo(ctx, interval)
-}
-
-// timestampAgo adds a negative interval to the statement timestamp.
-func timestampAgo(ctx *types.Context, interval types.Datum) (hlc.Timestamp, error) {
-	instant, err := types.AddIntervalTZ(ctx, ctx.StatementTime, interval.Interval())
-	if err != nil {
-		return hlc.Timestamp{}, err
-	}
-	if instant >= ctx.StatementTime {
-		return hlc.Timestamp{},
-			pgerror.New(pgerror.InvalidParameterValue, "an interval of AS OF SYSTEM TIME must be negative")
-	}
-	return wallTime(instant)
-}
-
-// wallTime converts a timestamptz to a clock timestamp. Values that are out of range are clamped.
-func wallTime(micros int64) (hlc.Timestamp, error) {
-	const epoch = 946_684_800 * 1_000_000 // 2000-01-01 in microseconds since 1970
-	unix := micros + epoch
-	switch {
-	case micros > math.MaxInt64-epoch || unix > math.MaxInt64/1000:
-		return hlc.Timestamp{WallTime: math.MaxInt64}, nil // far in the future
-	case unix <= 0:
-		return hlc.Timestamp{}, nil // before 1970
-	}
-	return hlc.Timestamp{WallTime: unix * 1000}, nil
-}
-
-// decimalTimestamp parses nanoseconds since 1970, optionally followed by a decimal point and ten digits of the logical
-// component.
-func decimalTimestamp(text string) (at hlc.Timestamp, ok bool) {
-	whole, fraction, _ := strings.Cut(text, ".")
-	wall, err := strconv.ParseInt(whole, 10, 64)
-	// Reject a number of nanoseconds that falls within the first minute of 1970. A small number such as '2024' is more
-	// likely a year or a mistake.
-	if err != nil || wall < int64(time.Minute) || len(fraction) > 10 {
-		return at, false
-	}
-	if fraction != "" {
-		logical, err := strconv.ParseInt(fraction+strings.Repeat("0", 10-len(fraction)), 10, 32)
-		if err != nil || logical < 0 {
-			return at, false
-		}
-		at.Logical = int32(logical)
-	}
-	at.WallTime = wall
-	return at, true
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/kv/keys"
@@ -114,24 +113,10 @@ func (s *Session) describeKey(ctx context.Context, key []byte) string {
 		return text
 	}
 	text += fmt.Sprintf(", index %q", index.Name)
-	if values := s.keyValues(s.observerRights(ctx), table, index, key); values != "" {
+	if values := rowenc.DescribeVisible(&s.types, s.observerRights(ctx), table, index, key); values != "" {
 		text += ", " + values
 	}
 	return text
-}
-
-// keyValues formats the columns in a key of an index as "(id)=(5)". It returns "" if the key cannot be decoded, or if
-// rights is nil or does not allow reading the columns.
-func (s *Session) keyValues(rights *catalog.Rights, table *catalog.Table, index *catalog.Index, key []byte) string {
-	var columns []catalog.ColumnID
-	for _, c := range slices.Concat(index.Columns, table.Primary.Columns) {
-		columns = append(columns, c.Column)
-	}
-	if rights == nil || !rights.MaySee(table, columns...) {
-		return ""
-	}
-	described, _ := rowenc.Describe(&s.types, rowenc.NewLayout(table, index), key)
-	return described
 }
 
 // describeWait names the lock that a transaction waits for. As in PostgreSQL, a wait for a row is reported as a wait

@@ -9,16 +9,18 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/session/querystats"
+	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 func init() {
-	cairnView{name: "contention", rows: (*Session).contentionRows, columns: `started timestamptz, wait_time float8,
+	feature.View{Name: "contention", Rows: sessionRows((*Session).contentionRows), Columns: `started timestamptz, wait_time float8,
 		database text, lock_type text, relation oid, table_name text, index_name text, key text, waiting_queryid int8,
 		waiting_node int4, waiting_pid int4, waiting_user text, waiting_application text, waiting_query text,
 		blocking_node int4, blocking_pid int4, blocking_user text, blocking_application text,
-		blocking_query text`}.register()
+		blocking_query text`}.Register()
 }
 
 // recordWaits moves the lock waits of the observed statement to its statistics and to the contention log.
@@ -116,7 +118,7 @@ func (s *Server) findBlockers(ids []kvpb.TxnID) (blockers []querystats.Party) {
 	return blockers
 }
 
-func (s *Session) contentionRows(ctx context.Context, emit emitRow) error {
+func (s *Session) contentionRows(ctx context.Context, emit feature.Emit) error {
 	rights, err := s.Rights(ctx)
 	if err != nil {
 		return err
@@ -130,11 +132,11 @@ func (s *Session) contentionRows(ctx context.Context, emit emitRow) error {
 	for _, w := range waits {
 		l := s.lockedObjectOf(rights, w.Key)
 		row := []types.Datum{
-			timeOrNull(w.Began), types.Float(querystats.Milliseconds(w.Duration)), text(w.Database), text(l.kind),
-			idOrNull(int64(l.relation)), text(l.table), text(l.index), text(l.key), types.Int(w.QueryID),
+			systemtable.TimeOrNull(w.Began), types.Float(querystats.Milliseconds(w.Duration)), text(w.Database), text(l.kind),
+			systemtable.IDOrNull(int64(l.relation)), text(l.table), text(l.index), text(l.key), types.Int(w.QueryID),
 		}
 		for _, p := range []querystats.Party{w.Waiter, w.Blocker} {
-			row = append(row, idOrNull(p.Node), idOrNull(p.PID), text(p.User), text(p.Application), text(p.Query))
+			row = append(row, systemtable.IDOrNull(p.Node), systemtable.IDOrNull(p.PID), text(p.User), text(p.Application), text(p.Query))
 		}
 		if err := emit(row...); err != nil {
 			return err
@@ -164,7 +166,7 @@ func (s *Session) lockedObjectOf(rights *catalog.Rights, key []byte) lockedObjec
 	if table := s.server.config.Catalog.Table(l.relation); table != nil {
 		l.table = table.Name
 		if index := table.Index(catalog.IndexID(indexID)); index != nil {
-			l.index, l.key = index.Name, s.keyValues(rights, table, index, key)
+			l.index, l.key = index.Name, rowenc.DescribeVisible(&s.types, rights, table, index, key)
 		}
 	}
 	return l

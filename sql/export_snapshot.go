@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -121,12 +122,12 @@ func (s *Server) findSnapshot(ctx context.Context, id string) (*ExportedSnapshot
 	}
 	asking, cancel := context.WithTimeout(ctx, snapshotTimeout)
 	defer cancel()
-	answer, err := s.ask(asking, nodeOf(pid), &PeerRequest{Snapshot: id, PID: pid})
+	answer, err := s.ask(asking, catalog.NodeOfProcess(pid), &PeerRequest{Snapshot: id, PID: pid})
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case err != nil:
-		return nil, invalid.WithDetail("Node %d, which the identifier names, did not answer.", nodeOf(pid))
+		return nil, invalid.WithDetail("Node %d, which the identifier names, did not answer.", catalog.NodeOfProcess(pid))
 	case answer.Snapshot == nil:
 		return nil, invalid
 	}

@@ -5,16 +5,13 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/jobs/analyze"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/table/access"
 	"github.com/cairndb/cairn/txn"
 )
-
-// maintenanceJob is the kind of job that vacuums a table whose GIN indexes may have many stale rows, and rebuilds its
-// vector indexes once it has outgrown their centroids. The ID of the job is that of the table.
-const maintenanceJob = "index maintenance"
 
 // usesSegments reports whether a table has an index that VACUUM cleans.
 func usesSegments(t *catalog.Table) bool {
@@ -49,17 +46,17 @@ func (s *Server) scheduleMaintenance(ctx context.Context, id catalog.ID) error {
 	if untrained == nil && !vacuum {
 		return err
 	}
-	return s.config.Jobs.Ensure(ctx, int64(id), maintenanceJob)
+	return s.config.Jobs.Ensure(ctx, int64(id), jobs.IndexMaintenance)
 }
 
-// maintainIndexes runs a maintenanceJob. It needs no role, because only the expressions of the indexes are the code of
+// maintainIndexes runs a jobs.IndexMaintenance. It needs no role, because only the expressions of the indexes are the code of
 // a user, and those are always evaluated as the table's owner.
 func (s *Server) maintainIndexes(ctx context.Context, job *jobs.Job) error {
 	t, untrained, vacuum, err := s.dueMaintenance(ctx, catalog.ID(job.ID))
 	if untrained == nil && !vacuum {
 		return err
 	}
-	login := jobLogin{application: maintenanceJob, activity: "maintain the indexes of " + t.Name}
+	login := feature.Login{Application: jobs.IndexMaintenance, Activity: "maintain the indexes of " + t.Name}
 	err = s.read(ctx, catalog.Names{}, func(x *catalog.Transaction) error {
 		databases, err := catalog.Find[*catalog.Database](ctx, x.Newest(), catalog.WithOID(t.Database))
 		if err != nil || len(databases) == 0 {
@@ -67,15 +64,15 @@ func (s *Server) maintainIndexes(ctx context.Context, job *jobs.Job) error {
 		}
 		schema, err := x.SchemaByID(ctx, t.Schema)
 		if schema != nil && !schema.IsTemporary() {
-			login.database = databases[0].Name
+			login.Database = databases[0].Name
 		}
 		return err
 	})
-	if login.database == "" {
+	if login.Database == "" {
 		return err
 	}
 	for _, index := range untrained {
-		err := s.runForJob(ctx, login, func(ctx context.Context, session *Session) error {
+		err := s.runForJob(ctx, login, func(ctx context.Context, session jobSession) error {
 			session.tx.ranDDL = true
 			defer session.frame.setChangingSchema(true)()
 			return session.schemaEnv("", nil).RebuildIndex(txn.OnBehalfOf(ctx, session.tx.kv), t, index)
@@ -87,7 +84,7 @@ func (s *Server) maintainIndexes(ctx context.Context, job *jobs.Job) error {
 	if !vacuum {
 		return nil
 	}
-	return s.runForJob(ctx, login, func(ctx context.Context, session *Session) error {
+	return s.runForJob(ctx, login, func(ctx context.Context, session jobSession) error {
 		return session.vacuumTable(ctx, &parser.Vacuum{SkipLocked: true}, &analyze.Request{Table: t})
 	})
 }

@@ -180,9 +180,6 @@ func (s *Server) notifyPeers() <-chan struct{} {
 	return answered
 }
 
-// nodeOf returns the node that is encoded in a session's process ID.
-func nodeOf(pid int32) kvpb.NodeID { return kvpb.NodeID(pid >> 20 & 0x7ff) }
-
 // ask sends a request to one node. A request to the local node needs no RPC.
 func (s *Server) ask(ctx context.Context, node kvpb.NodeID, r *PeerRequest) (*PeerAnswer, error) {
 	if node == s.config.Node || s.config.Peers == nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // lockSnapshot holds the sessions and locks that the cluster's nodes reported at about the same time. It is not atomic:
@@ -159,7 +160,7 @@ func (p *lockSnapshot) appendWaiter(
 	if session == nil {
 		return rows
 	}
-	since := w.Since/1000 - unixToPostgresMicros
+	since := w.Since/1000 - types.EpochMicros
 	if database, form, number, ok := keys.DecodeAdvisory(k.Key); ok {
 		l := catalog.AdvisoryLock{
 			Database: catalog.ID(database), Form: form, Number: number, Shared: w.Strength == kvpb.LockShare,

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/stream/replication"
 	"github.com/cairndb/cairn/sql/types"
@@ -16,7 +17,7 @@ import (
 
 // This file defines PostgreSQL's functions for replication slots and publications.
 
-// replicationFunction declares a function of pg_catalog. Its other fields are as in adminFunction.
+// replicationFunction declares a function of pg_catalog. Its other fields are as in feature.Function.
 type replicationFunction struct {
 	oid        types.OID
 	name       string
@@ -28,7 +29,7 @@ type replicationFunction struct {
 	result  *types.T
 	columns string
 	set     bool
-	call    func(*Session, context.Context, []types.Datum) (rowList, error)
+	call    func(*Session, context.Context, []types.Datum) (feature.RowList, error)
 }
 
 func init() {
@@ -41,8 +42,8 @@ func init() {
 		},
 		{
 			oid: 3780, name: "pg_drop_replication_slot", parameters: "slot_name name", usesSlots: true,
-			result: types.Void, call: func(s *Session, ctx context.Context, a []types.Datum) (rowList, error) {
-				return rowList{{{}}}, s.dropSlot(ctx, a[0].S, false)
+			result: types.Void, call: func(s *Session, ctx context.Context, a []types.Datum) (feature.RowList, error) {
+				return feature.RowList{{{}}}, s.dropSlot(ctx, a[0].S, false)
 			},
 		},
 		{
@@ -74,7 +75,7 @@ func init() {
 			usesSlots: true, set: true, acceptsNull: true,
 			parameters: "slot_name name, upto_lsn pg_lsn, upto_nchanges int4",
 			columns:    "lsn pg_lsn, xid xid, data " + data,
-			call: func(s *Session, ctx context.Context, a []types.Datum) (rowList, error) {
+			call: func(s *Session, ctx context.Context, a []types.Datum) (feature.RowList, error) {
 				return s.slotChanges(ctx, a, consumes, data == "bytea")
 			},
 		}
@@ -95,12 +96,12 @@ func (f replicationFunction) overload() types.Overload {
 		o.Volatility = 's'
 	}
 	if f.parameters != "" {
-		o.ArgNames, o.Args = parseDeclarations(f.parameters)
+		o.ArgNames, o.Args = feature.ParseDeclarations(f.parameters)
 	}
 	o.Variadic, o.CalledOnNull = strings.HasSuffix(f.parameters, "[]"), f.acceptsNull
 	if f.columns != "" {
 		o.Return = types.Record
-		o.ReturnNames, o.ReturnTypes = parseDeclarations(f.columns)
+		o.ReturnNames, o.ReturnTypes = feature.ParseDeclarations(f.columns)
 	}
 	if f.set {
 		o.Kind = types.SetFunction
@@ -123,7 +124,7 @@ func (f replicationFunction) overload() types.Overload {
 	return o
 }
 
-func (f *replicationFunction) run(c *types.Context, values []types.Datum) (_ rowList, err error) {
+func (f *replicationFunction) run(c *types.Context, values []types.Datum) (_ feature.RowList, err error) {
 	s, ok := c.Session().(*sessionFunctions)
 	if !ok || s.tx.catalog == nil {
 		return nil, pgerror.Unsupported(f.name + "() outside a session")
@@ -138,20 +139,20 @@ func (f *replicationFunction) run(c *types.Context, values []types.Datum) (_ row
 
 func lsnDatum(l replication.LSN) types.Datum { return types.Int(int64(l)) }
 
-func (s *Session) currentLSN(ctx context.Context, _ []types.Datum) (rowList, error) {
+func (s *Session) currentLSN(ctx context.Context, _ []types.Datum) (feature.RowList, error) {
 	now, err := s.server.slots.Source.Present(ctx)
-	return rowList{{lsnDatum(replication.After(now))}}, err
+	return feature.RowList{{lsnDatum(replication.After(now))}}, err
 }
 
-func (s *Session) createLogicalSlot(ctx context.Context, a []types.Datum) (rowList, error) {
+func (s *Session) createLogicalSlot(ctx context.Context, a []types.Datum) (feature.RowList, error) {
 	if a[3].Bool() {
 		return nil, pgerror.Unsupported("decoding prepared transactions (two_phase)")
 	}
 	position, err := s.createSlot(ctx, a[0].S, a[1].S, a[2].Bool(), s.tx.catalog.CurrentDatabase())
-	return rowList{{a[0], lsnDatum(position)}}, err
+	return feature.RowList{{a[0], lsnDatum(position)}}, err
 }
 
-func (s *Session) advanceSlot(ctx context.Context, a []types.Datum) (rowList, error) {
+func (s *Session) advanceSlot(ctx context.Context, a []types.Datum) (feature.RowList, error) {
 	now, err := s.server.slots.Source.Present(ctx)
 	if err == nil {
 		err = s.server.slots.Fence(ctx, s.tx.catalog.CurrentDatabase().ID, now)
@@ -168,11 +169,11 @@ func (s *Session) advanceSlot(ctx context.Context, a []types.Datum) (rowList, er
 		claim.Confirm(to)
 		return nil
 	})
-	return rowList{{a[0], lsnDatum(to)}}, err
+	return feature.RowList{{a[0], lsnDatum(to)}}, err
 }
 
 // slotChanges implements pg_logical_slot_get_changes and its variants.
-func (s *Session) slotChanges(ctx context.Context, a []types.Datum, consumes, binary bool) (rows rowList, _ error) {
+func (s *Session) slotChanges(ctx context.Context, a []types.Datum, consumes, binary bool) (rows feature.RowList, _ error) {
 	options, err := pluginOptions(a)
 	if err != nil {
 		return nil, err
@@ -247,7 +248,7 @@ func pluginOptions(a []types.Datum) (options []replication.Option, _ error) {
 	return options, nil
 }
 
-func (s *Session) publicationTables(ctx context.Context, a []types.Datum) (rows rowList, err error) {
+func (s *Session) publicationTables(ctx context.Context, a []types.Datum) (rows feature.RowList, err error) {
 	p := s.tx.catalog.CurrentDatabase().PublicationNamed(a[0].S)
 	if p == nil {
 		return nil, pgerror.Newf(pgerror.UndefinedObject, "publication %q does not exist", a[0].S)
@@ -263,20 +264,20 @@ func (s *Session) publicationTables(ctx context.Context, a []types.Datum) (rows 
 	return rows, err
 }
 
-func (s *Session) replicaIdentityIndex(ctx context.Context, a []types.Datum) (_ rowList, err error) {
+func (s *Session) replicaIdentityIndex(ctx context.Context, a []types.Datum) (_ feature.RowList, err error) {
 	if t, ok := catalog.GetterOf(ctx, s.tx.catalog, &err)(catalog.ID(a[0].I)).(*catalog.Table); ok {
 		if ix := t.ReplicaIndex(); ix != nil {
-			return rowList{{systemtable.ID(ix.OID)}}, nil
+			return feature.RowList{{systemtable.ID(ix.OID)}}, nil
 		}
 	}
 	return nil, err
 }
 
-func (s *Session) isPublishable(ctx context.Context, a []types.Datum) (_ rowList, err error) {
+func (s *Session) isPublishable(ctx context.Context, a []types.Datum) (_ feature.RowList, err error) {
 	get := catalog.GetterOf(ctx, s.tx.catalog, &err)
 	t, isTable := get(catalog.ID(a[0].I)).(*catalog.Table)
 	publishable := isTable && catalog.IsPublishable(t, get)
-	return rowList{{types.Bool(publishable)}}, err
+	return feature.RowList{{types.Bool(publishable)}}, err
 }
 
 // ReplicationSlots implements catalog.SessionState.

@@ -18,20 +18,18 @@ import (
 	_ "github.com/cairndb/cairn/sql/catalog/pgcatalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/exec/scancache"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
-	"github.com/cairndb/cairn/sql/jobs/backup"
-	"github.com/cairndb/cairn/sql/jobs/transfer"
-	"github.com/cairndb/cairn/sql/jobs/ttl"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/session/admission"
 	"github.com/cairndb/cairn/sql/session/querystats"
 	"github.com/cairndb/cairn/sql/session/settings"
-	"github.com/cairndb/cairn/sql/stream/changefeed"
 	"github.com/cairndb/cairn/sql/stream/notify"
 	"github.com/cairndb/cairn/sql/stream/replication"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
 	"github.com/cairndb/cairn/sql/stream/subscription"
+	"github.com/cairndb/cairn/sql/types"
 	_ "github.com/cairndb/cairn/sql/types/functions"
 	"github.com/cairndb/cairn/txn"
 )
@@ -61,7 +59,7 @@ type Config struct {
 	// Peers reaches the other nodes. It is nil if there are none.
 	Peers Peers
 	// Topology describes the nodes and the ranges. If it is nil, cairn.nodes and cairn.ranges are empty.
-	Topology Topology
+	Topology feature.Topology
 	// FollowerReadAge returns how old a timestamp must be for any replica to serve reads at it. It may be nil if there
 	// are no followers.
 	FollowerReadAge func() time.Duration
@@ -111,10 +109,7 @@ type Server struct {
 	contention  *querystats.ContentionLog
 	ended       querystats.History
 	exchange    *exec.Exchange // nil without Config.Peers
-	backups     *backup.Service
-	transfers   *transfer.Service
-	rowTTL      *ttl.Service
-	changefeeds *changefeed.Service
+	features    *feature.Node
 	slots       replication.Slots
 
 	subscriptions *subscription.Service
@@ -153,11 +148,11 @@ func NewServer(c Config) (*Server, error) {
 		DB: c.DB, Catalog: c.Catalog, Memory: s.memory, ParseExpression: schemachange.ParseExpression,
 	}
 	c.Jobs.SetAccounts(func() jobs.Account { return s.newMemory() })
-	c.Jobs.Register(maintenanceJob, s.maintainIndexes)
+	c.Jobs.Register(jobs.IndexMaintenance, s.maintainIndexes)
 	s.changes.chore = c.Jobs.NewChore("store row counts", flushTimeout,
 		func(ctx context.Context) error { return s.changes.flush(ctx, 0) })
-	s.backups, s.transfers, s.rowTTL = s.newBackupService(), s.newTransferService(), s.newTTLService()
-	s.changefeeds, s.subscriptions = s.newChangefeedService(), s.newSubscriptionService()
+	s.startFeatures()
+	s.subscriptions = s.newSubscriptionService()
 	return s, nil
 }
 
@@ -166,11 +161,8 @@ func (s *Server) newMemory() *exec.Memory { return exec.NewMemory(s.config.MaxSQ
 
 // now returns the current time as a timestamptz.
 func (s *Server) now() int64 {
-	return s.config.Clock.PhysicalNow()/1000 - unixToPostgresMicros
+	return s.config.Clock.PhysicalNow()/1000 - types.EpochMicros
 }
-
-// unixToPostgresMicros is PostgreSQL's epoch, 2000-01-01, in microseconds since the Unix epoch.
-const unixToPostgresMicros = 946684800 * 1e6
 
 // Sessions returns the number of open sessions.
 func (s *Server) Sessions() int {
@@ -204,7 +196,7 @@ func (s *Server) Close() {
 	if s.exchange != nil {
 		s.exchange.Close()
 	}
-	s.changefeeds.Close()
+	s.features.Close()
 	s.notifiers.Wait()
 	s.contention.Close()
 	s.queue.Close()

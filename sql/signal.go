@@ -44,9 +44,9 @@ func (s *sessionFunctions) signalBackend(
 	asking, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
 	ask := func(r *PeerRequest) *PeerAnswer {
-		a, err := s.server.ask(asking, nodeOf(pid), r)
+		a, err := s.server.ask(asking, catalog.NodeOfProcess(pid), r)
 		if err != nil { // An unreachable node is treated as having no sessions.
-			s.server.config.Logger.Debug("failed to forward a signal to another node", "node", nodeOf(pid),
+			s.server.config.Logger.Debug("failed to forward a signal to another node", "node", catalog.NodeOfProcess(pid),
 				"error", err)
 			return &PeerAnswer{}
 		}
@@ -84,8 +84,8 @@ func (s *sessionFunctions) signalBackend(
 func (s *Server) Cancel(pid, secret int32) {
 	ctx, cancel := context.WithTimeout(context.Background(), peerTimeout)
 	defer cancel()
-	if _, err := s.ask(ctx, nodeOf(pid), &PeerRequest{Signal: signalCancel, PID: pid, Secret: secret}); err != nil {
-		s.config.Logger.Debug("failed to forward a cancel request to another node", "node", nodeOf(pid), "error", err)
+	if _, err := s.ask(ctx, catalog.NodeOfProcess(pid), &PeerRequest{Signal: signalCancel, PID: pid, Secret: secret}); err != nil {
+		s.config.Logger.Debug("failed to forward a cancel request to another node", "node", catalog.NodeOfProcess(pid), "error", err)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/querystats"
 	"github.com/cairndb/cairn/sql/types"
@@ -13,12 +14,12 @@ import (
 
 // The extension pg_stat_statements is a script that defines its views in terms of these.
 func init() {
-	cairnView{name: "statements", public: true, rows: (*Session).statementRows, columns: `database text, username text,
+	feature.View{Name: "statements", Public: true, Rows: sessionRows((*Session).statementRows), Columns: `database text, username text,
 		queryid int8, query text, calls int8, rows int8, total_exec_time float8, mean_exec_time float8,
 		min_exec_time float8, max_exec_time float8, stddev_exec_time float8, errors int8, retries int8,
-		contention_time float8, last_executed timestamptz, plan text, dbid oid, userid oid`}.register()
-	cairnView{name: "statements_info", public: true, rows: (*Session).statementsInfoRow,
-		columns: "dealloc int8, stats_reset timestamptz"}.register()
+		contention_time float8, last_executed timestamptz, plan text, dbid oid, userid oid`}.Register()
+	feature.View{Name: "statements_info", Public: true, Rows: sessionRows((*Session).statementsInfoRow),
+		Columns: "dealloc int8, stats_reset timestamptz"}.Register()
 }
 
 // answerMonitoring serves the parts of a request that concern statement statistics and contention.
@@ -54,7 +55,7 @@ func (s *Session) warnOfSilentNodes(omitted string, silent []kvpb.NodeID) {
 	}
 }
 
-func (s *Session) statementRows(ctx context.Context, emit emitRow) error {
+func (s *Session) statementRows(ctx context.Context, emit feature.Emit) error {
 	rights, err := s.Rights(ctx)
 	if err != nil {
 		return err
@@ -76,7 +77,7 @@ func (s *Session) statementRows(ctx context.Context, emit emitRow) error {
 		if err := emit(text(names[q.Database]), text(names[q.User]), id, text(q.Text), types.Int(q.Calls),
 			types.Int(q.Rows), types.Float(q.Time), types.Float(q.Mean()), types.Float(q.Min), types.Float(q.Max),
 			types.Float(q.Deviation()), types.Int(q.Errors), types.Int(q.Retries), types.Float(q.Contention),
-			timeOrNull(q.Last), text(q.Plan), types.Int(int64(q.Database)), types.Int(int64(q.User))); err != nil {
+			systemtable.TimeOrNull(q.Last), text(q.Plan), types.Int(int64(q.Database)), types.Int(int64(q.User))); err != nil {
 			return err
 		}
 	}
@@ -99,7 +100,7 @@ func (s *Session) roleAndDatabaseNames(ctx context.Context) (map[uint32]string, 
 	return names, err
 }
 
-func (s *Session) statementsInfoRow(ctx context.Context, emit emitRow) error {
+func (s *Session) statementsInfoRow(ctx context.Context, emit feature.Emit) error {
 	var total querystats.Info
 	for _, a := range s.gather(ctx, &PeerRequest{StatementsInfo: true}) {
 		if info := a.StatementsInfo; info != nil {
@@ -109,7 +110,7 @@ func (s *Session) statementsInfoRow(ctx context.Context, emit emitRow) error {
 			}
 		}
 	}
-	return emit(types.Int(total.Evictions), timeOrNull(total.Reset))
+	return emit(types.Int(total.Evictions), systemtable.TimeOrNull(total.Reset))
 }
 
 // ResetStatements implements types.SessionFunctions.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/session/copyio"
 	"github.com/cairndb/cairn/sql/stream/subscription"
@@ -46,10 +47,10 @@ func (c *countingClient) Complete(tag CommandTag) { c.rows = tag.Rows }
 func (s *Server) connectSubscription(
 	ctx context.Context, database string, d *catalog.Subscription,
 ) (subscription.Session, error) {
-	login := jobLogin{
-		database: database, user: d.Owner, application: "subscription " + d.Name, settings: []StartupSetting{
-			{"session_replication_role", "replica"}, {"datestyle", "ISO"}, {"intervalstyle", "postgres"},
-			{"row_security", "off"},
+	login := feature.Login{
+		Database: database, User: d.Owner, Application: "subscription " + d.Name, Settings: map[string]string{
+			"session_replication_role": "replica", "datestyle": "ISO", "intervalstyle": "postgres",
+			"row_security": "off",
 		},
 	}
 	output := &countingClient{}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -44,6 +45,9 @@ func (st *streamState) close() {
 	}
 	st.temporary = nil
 }
+
+// Slots returns the cluster's replication slots.
+func (s *Server) Slots() replication.Slots { return s.slots }
 
 // mayReplicate reports whether a role may use replication slots.
 func mayReplicate(role *catalog.Role) bool {
@@ -108,9 +112,9 @@ func (s *Session) checkReplication(ctx context.Context, x *catalog.Transaction) 
 	return x.CurrentDatabase(), nil
 }
 
-// sendRow sends a result of one row. columns is as in cairnView.
+// sendRow sends a result of one row. columns is as in feature.View.
 func (s *Session) sendRow(columns string, row ...types.Datum) error {
-	names, columnTypes := parseDeclarations(columns)
+	names, columnTypes := feature.ParseDeclarations(columns)
 	rows := &Rows{Types: &s.types, Batch: vector.NewBatch(columnTypes), End: 1}
 	rows.Batch.Length = 1
 	for i, name := range names {

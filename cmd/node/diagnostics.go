@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/feature"
 )
 
 // diagnostic is a file of "cairn debug zip". Operators share the archive, so no file may contain row data, the text of
@@ -114,7 +115,7 @@ func (n *Node) diagnoseRanges(ctx context.Context) (any, error) {
 		return nil, errNotInitialized
 	}
 	type redactedRange struct {
-		sql.RangeStatus
+		feature.RangeStatus
 		Start, End string // These hide the keys, which contain column values.
 	}
 	ranges, err := topology{n}.Ranges(ctx)

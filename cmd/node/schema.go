@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/catalog/placement"
+	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/jobs/ttl"
 )
 
 // schemaInterval is how often a node checks whether the schema has changed.
@@ -21,12 +23,14 @@ func (n *Node) followSchema(ctx context.Context) {
 			n.config.Logger.Debug("failed to read the placement policies", "error", err)
 		} else if epoch != known {
 			n.kv.SetPolicies(placement.Policies(descriptors))
-			n.sql.RowTTL().SetSchema(descriptors)
+			n.rowTTL().SetSchema(descriptors)
 			known = epoch
 		}
-		if err := n.sql.RowTTL().Schedule(attempt); err != nil {
+		if err := n.rowTTL().Schedule(attempt); err != nil {
 			n.config.Logger.Debug("failed to schedule the deletion of expired rows", "error", err)
 		}
 		cancel()
 	}
 }
+
+func (n *Node) rowTTL() *ttl.Service { return feature.ServiceOf[ttl.Service](n.sql.Features()) }

@@ -67,7 +67,7 @@ func (n *Node) registerTTLMetrics(counter func(name, help string, value func() f
 		if !n.ready.Load() {
 			return ttl.Statistics{}
 		}
-		return n.sql.RowTTL().Statistics()
+		return n.rowTTL().Statistics()
 	}
 	counter("cairn_ttl_deleted_rows_total", "Expired rows that the row TTL job has deleted while it ran on this node.",
 		func() float64 { return float64(figures().Deleted) })

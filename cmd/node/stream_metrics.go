@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/stream/changefeed"
 	"github.com/cairndb/cairn/sql/stream/replication"
 )
@@ -62,7 +63,7 @@ func (n *Node) countChangefeedOutput() {
 				if !n.ready.Load() {
 					return 0
 				}
-				return float64(of(n.sql.Changefeeds()).Load())
+				return float64(of(n.changefeeds()).Load())
 			}))
 	}
 	counter("cairn_changefeed_messages_total", "Messages that this node has passed to the sinks of changefeeds.",
@@ -77,10 +78,14 @@ func (n *Node) readChangeStreams() ([]changefeed.Status, []*replication.Slot, er
 	}
 	ctx, cancel := context.WithTimeout(n.running, streamCheckInterval)
 	defer cancel()
-	feeds, err := n.sql.Changefeeds().List(ctx)
+	feeds, err := n.changefeeds().List(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 	slots, err := n.sql.Slots().List(ctx)
 	return feeds, slots, err
+}
+
+func (n *Node) changefeeds() *changefeed.Service {
+	return feature.ServiceOf[changefeed.Service](n.sql.Features())
 }

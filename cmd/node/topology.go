@@ -14,30 +14,30 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/kv/server"
-	"github.com/cairndb/cairn/sql"
+	"github.com/cairndb/cairn/sql/feature"
 )
 
-// topology implements sql.Topology. It uses gossip and asks the nodes directly, so it needs no range to be available.
+// topology implements feature.Topology. It uses gossip and asks the nodes directly, so it needs no range to be available.
 type topology struct{ node *Node }
 
-// Nodes implements sql.Topology.
-func (t topology) Nodes() (all []sql.NodeStatus) {
+// Nodes implements feature.Topology.
+func (t topology) Nodes() (all []feature.NodeStatus) {
 	for _, s := range t.node.directory.Nodes() {
 		all = append(all, nodeStatusOf(s))
 	}
 	// Gossip does not know a member that has been down since the other nodes started.
 	for id, m := range t.node.directory.State().Members {
-		if !slices.ContainsFunc(all, func(n sql.NodeStatus) bool { return n.ID == id }) {
+		if !slices.ContainsFunc(all, func(n feature.NodeStatus) bool { return n.ID == id }) {
 			all = append(all, nodeStatusOf(cluster.Status{
 				Node: cluster.Node{ID: id, RPCAddress: m.RPCAddress}, Membership: m.Membership}))
 		}
 	}
-	slices.SortFunc(all, func(a, b sql.NodeStatus) int { return cmp.Compare(a.ID, b.ID) })
+	slices.SortFunc(all, func(a, b feature.NodeStatus) int { return cmp.Compare(a.ID, b.ID) })
 	return all
 }
 
-func nodeStatusOf(s cluster.Status) sql.NodeStatus {
-	n := sql.NodeStatus{
+func nodeStatusOf(s cluster.Status) feature.NodeStatus {
+	n := feature.NodeStatus{
 		ID: s.ID, Status: "live", Membership: cmp.Or(string(s.Membership), "active"), SQLAddress: s.SQLAddress,
 		RPCAddress: s.RPCAddress, HTTPAddress: s.HTTPAddress, Locality: s.Locality, Version: s.Version,
 		Started: s.StartedAt,
@@ -109,8 +109,8 @@ func askForStatus[Request, Result any](
 	return rpc.Call[Request, Result](ctx, n.dialer, target.RPCAddress, name, request)
 }
 
-// Ranges implements sql.Topology.
-func (t topology) Ranges(ctx context.Context) ([]sql.RangeStatus, error) {
+// Ranges implements feature.Topology.
+func (t topology) Ranges(ctx context.Context) ([]feature.RangeStatus, error) {
 	var mu sync.Mutex // guards reports
 	reports := rangeReports{}
 	t.node.askLiveNodes(func(s cluster.Status) {
@@ -160,11 +160,11 @@ func (reports rangeReports) current() []server.ReplicaStatus {
 }
 
 // ranges returns the current ranges, and an entry for each gap between them.
-func (reports rangeReports) ranges() (all []sql.RangeStatus) {
+func (reports rangeReports) ranges() (all []feature.RangeStatus) {
 	covered := keys.Min
 	fillGap := func(end []byte) {
 		if bytes.Compare(covered, end) < 0 {
-			all = append(all, sql.RangeStatus{Start: covered, End: end, Status: "unknown"})
+			all = append(all, feature.RangeStatus{Start: covered, End: end, Status: "unknown"})
 		}
 	}
 	for _, r := range reports.current() {
@@ -175,8 +175,8 @@ func (reports rangeReports) ranges() (all []sql.RangeStatus) {
 	return all
 }
 
-func rangeStatusOf(r server.ReplicaStatus) sql.RangeStatus {
-	s := sql.RangeStatus{
+func rangeStatusOf(r server.ReplicaStatus) feature.RangeStatus {
+	s := feature.RangeStatus{
 		ID: r.Descriptor.Range, Start: r.Descriptor.Start, End: r.Descriptor.End, Status: "healthy",
 		LiveBytes: r.LiveBytes, TotalBytes: r.TotalBytes, Reads: r.Reads, Writes: r.Writes, Violation: r.Violation,
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strconv"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -232,3 +233,6 @@ type Updatability struct {
 	// Columns has an element for each column of the view, which is true if the view and the column are updatable.
 	Columns []bool
 }
+
+// NodeOfProcess returns the node that is encoded in a session's process ID.
+func NodeOfProcess(pid int32) kvpb.NodeID { return kvpb.NodeID(pid >> 20 & 0x7ff) }

@@ -182,6 +182,10 @@ func NewRegistry(c Config, kinds map[string]Kind) *Registry {
 	return r
 }
 
+// IndexMaintenance is the kind of job that vacuums a table whose GIN indexes may have many stale rows, and rebuilds its
+// vector indexes once it has outgrown their centroids. The ID of the job is that of the table.
+const IndexMaintenance = "index maintenance"
+
 // Register adds a kind of job.
 func (r *Registry) Register(name string, kind Kind) {
 	r.mu.Lock()

@@ -161,6 +161,9 @@ func (c *Context) location() *time.Location {
 // postgresEpoch is 2000-01-01 in Unix seconds.
 const postgresEpoch = 946684800
 
+// EpochMicros is the time of the timestamptz 0, 2000-01-01, in microseconds since the Unix epoch.
+const EpochMicros = postgresEpoch * 1_000_000
+
 // TimestampOf converts a time.Time to a timestamptz value.
 func TimestampOf(t time.Time) int64 { return (t.Unix()-postgresEpoch)*1e6 + int64(t.Nanosecond()/1000) }
 

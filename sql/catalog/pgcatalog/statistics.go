@@ -140,8 +140,7 @@ func timeOf(nanoseconds int64) types.Datum {
 	if nanoseconds == 0 {
 		return types.DNull
 	}
-	const unixToPostgresMicros = 946684800 * 1e6
-	return types.Int(nanoseconds/1000 - unixToPostgresMicros)
+	return types.Int(nanoseconds/1000 - types.EpochMicros)
 }
 
 func tableStatRows(s *systemtable.Scan) error {

@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
@@ -246,4 +247,25 @@ func Integers[N ~int | ~int16 | ~int32 | ~int64 | ~uint32](array *types.T, numbe
 		return types.ArrayOf(types.VectorOf(array, elements))
 	}
 	return types.ArrayOf(types.NewArray(array.Elem, elements))
+}
+
+// TimeOrNull returns a timestamptz, or NULL for the zero time.
+func TimeOrNull(t time.Time) types.Datum {
+	if t.IsZero() {
+		return types.DNull
+	}
+	return types.Int(t.UnixMicro() - types.EpochMicros)
+}
+
+// IDOrNull returns an integer, or NULL for 0.
+func IDOrNull[N ~int32 | ~int64](id N) types.Datum {
+	if id == 0 {
+		return types.DNull
+	}
+	return types.Int(int64(id))
+}
+
+// Lag returns a delay as an interval of whole milliseconds that is not negative.
+func Lag(d time.Duration) types.Datum {
+	return types.IntervalOf(types.IntervalValue{Micros: max(0, d).Truncate(time.Millisecond).Microseconds()})
 }

@@ -51,7 +51,7 @@ func (s *Service) Backup(ctx context.Context, x *catalog.Transaction, user strin
 }
 
 func (s *Service) submitBackup(ctx context.Context, t *txn.Txn, user, location string, r *Request) (int64, error) {
-	return s.config.Jobs.Submit(ctx, t, backupJob, fmt.Sprintf("back up %s to %s", r.Scope, location), user, r)
+	return s.node.Jobs.Submit(ctx, t, backupJob, fmt.Sprintf("back up %s to %s", r.Scope, location), user, r)
 }
 
 // check finds the usual mistakes before there is a job. It returns the location without credentials.
@@ -109,14 +109,14 @@ func (s *Service) runBackup(ctx context.Context, job *jobs.Job) error {
 		if r.Schedule != "" {
 			owner = scheduleProtector(r.Schedule)
 		}
-		sender := s.config.DB.NonTransactional()
+		sender := s.node.DB.NonTransactional()
 		err := retention.Protect(ctx, sender, plan.Protected, m.End, owner, s.now().Add(r.KeepHistory))
 		if err != nil && !needsFullBackup(explainCollected(err)) { // That concerns only the next backup.
 			return err
 		}
 	}
 	result := fmt.Sprintf("%s backup %s of %s as of %s", m.Kind(), m.ID, m.Scope, archive.FormatTime(m.End))
-	return s.config.DB.Run(ctx, txn.Options{Name: backupJob}, func(ctx context.Context, t *txn.Txn) error {
+	return s.node.DB.Run(ctx, txn.Options{Name: backupJob}, func(ctx context.Context, t *txn.Txn) error {
 		return job.Succeed(ctx, t, strings.Join(append([]string{result}, plan.Notes...), "\n"))
 	})
 }
@@ -127,7 +127,7 @@ func (s *Service) commit(ctx context.Context, r *Request, a archive.Archive, m *
 	if m.Start != m.End {
 		return a.Commit(ctx, m)
 	}
-	return s.config.DB.Run(ctx, txn.Options{Name: backupJob}, func(ctx context.Context, t *txn.Txn) error {
+	return s.node.DB.Run(ctx, txn.Options{Name: backupJob}, func(ctx context.Context, t *txn.Txn) error {
 		if _, err := lockSchedule(ctx, t, "\x00"+a.Store.String()); err != nil { // No schedule has such a name.
 			return err
 		}
@@ -163,7 +163,7 @@ func (s *Service) writeBackup(
 	if contents.Catalog, err = h.write(ctx, a, m.ID); err != nil {
 		return err
 	}
-	if contents.TransactionID, err = s.config.Catalog.RaiseTransactionIDs(ctx, 0); err != nil {
+	if contents.TransactionID, err = s.node.Catalog.RaiseTransactionIDs(ctx, 0); err != nil {
 		return err
 	}
 	return a.WriteContents(ctx, m, contents)
@@ -190,10 +190,10 @@ func (s *Service) endBackup(ctx context.Context, job *jobs.Job, failure error) e
 			err = a.Delete(ctx, plan.Manifest.ID)
 		}
 		if err != nil {
-			s.config.Logger.Warn("failed to remove the unused files of a backup", "job", job.ID, "error", err)
+			s.node.Logger.Warn("failed to remove the unused files of a backup", "job", job.ID, "error", err)
 		}
 	}
-	if err := retention.Release(ctx, s.config.DB.NonTransactional(), protectorOf(job)); err != nil || r.Schedule == "" {
+	if err := retention.Release(ctx, s.node.DB.NonTransactional(), protectorOf(job)); err != nil || r.Schedule == "" {
 		return err
 	}
 	return s.endScheduled(ctx, &r, job.ID, a, failure)

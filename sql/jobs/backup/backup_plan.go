@@ -64,7 +64,7 @@ func (s *Service) planBackup(ctx context.Context, job *jobs.Job, r *Request, a a
 	}
 	m := archive.Manifest{
 		ID: archive.NewID(end, job.ID), Start: end, End: end, Scope: r.Scope, Schedule: r.Schedule,
-		Cluster: s.config.ClusterID, Version: s.config.DB.Version(),
+		Cluster: s.node.ClusterID, Version: s.node.DB.Version(),
 	}
 	var notes []string
 	switch {
@@ -97,8 +97,8 @@ func needsFullBackup(err error) bool {
 // presentTime returns a timestamp above those of all acknowledged commits. It is a whole number of microseconds, so
 // that a timestamptz can name it.
 func (s *Service) presentTime(ctx context.Context) (hlc.Timestamp, error) {
-	err := s.config.DB.PassBarrier(ctx)
-	clock := s.config.DB.Clock()
+	err := s.node.DB.PassBarrier(ctx)
+	clock := s.node.DB.Clock()
 	now := hlc.Timestamp{WallTime: clock.Now().Time().Truncate(time.Microsecond).Add(time.Microsecond).UnixNano()}
 	clock.Update(now)
 	return now, err
@@ -156,7 +156,7 @@ func (s *Service) planData(
 		plan.Notes = append(plan.Notes, fmt.Sprintf("At that time, %v. Earlier times can be restored.", err))
 	}
 	plan.Protected = protectedSpans(last, plan.Selection)
-	sender, expires := s.config.DB.NonTransactional(), s.now().Add(jobProtection)
+	sender, expires := s.node.DB.NonTransactional(), s.now().Add(jobProtection)
 	needed := protectedSpans(first, plan.Selection)
 	if err := retention.Protect(ctx, sender, needed, m.Start, protectorOf(job), expires); err != nil {
 		return explainCollected(err)

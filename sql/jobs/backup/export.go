@@ -42,7 +42,7 @@ func (s *Service) planExports(ctx context.Context, indexes []archive.Index, posi
 			histories = append(histories, txn.Export{Span: spanOf(ix.Prefix), Since: ix.From, Until: ix.To})
 		}
 	}
-	ranges := s.config.RangeSpans(ctx, spanOf(keys.TableMin))
+	ranges := s.node.RangeSpans(ctx, spanOf(keys.TableMin))
 	parts := divideByRange(snapshots, ranges)
 	for i := range parts {
 		response, err := s.send(ctx, kvpb.Request{Kind: kvpb.RangeStats, Key: parts[i].Reads[0].Span.Key})
@@ -154,10 +154,10 @@ func (s *Service) export(ctx context.Context, t *exportTask) (*exportPart, error
 }
 
 func (s *Service) exportPage(ctx context.Context, read *txn.Export, buffer *kvpb.Buffer, w *archive.Writer) error {
-	if err := s.config.Pace(ctx); err != nil {
+	if err := s.node.Admission.Pace(ctx); err != nil {
 		return err
 	}
-	rows, err := s.config.DB.Export(ctx, read, pageBytes, buffer)
+	rows, err := s.node.DB.Export(ctx, read, pageBytes, buffer)
 	if err != nil {
 		return explainCollected(err)
 	}

@@ -45,7 +45,7 @@ func (h *history) read(
 	for _, e := range []txn.Export{{Span: span, Since: start, Until: end}, {Span: span, Until: start}} {
 		var last kvpb.KeyValue
 		for !e.Done() {
-			rows, err := h.service.config.DB.Export(ctx, &e, pageBytes, nil)
+			rows, err := h.service.node.DB.Export(ctx, &e, pageBytes, nil)
 			if err != nil {
 				return explainCollected(err)
 			}
@@ -88,7 +88,7 @@ func (h *history) visible(span kvpb.Span, at hlc.Timestamp) (rows []kvpb.KeyValu
 }
 
 func (h *history) image(at hlc.Timestamp) (catalog.Image, error) {
-	return h.service.config.Catalog.NewImage(h.visible(catalog.DescriptorSpan(), at))
+	return h.service.node.Catalog.NewImage(h.visible(catalog.DescriptorSpan(), at))
 }
 
 // eachDescriptor calls visit with each version of each descriptor, and the timestamp of the version that replaced it or

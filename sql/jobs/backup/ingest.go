@@ -20,7 +20,7 @@ const (
 	partsPerRange = 8
 	// loaderMemory is the memory of a txn.Loader with sorted input.
 	loaderMemory = 8 << 20
-	// Config.Pace is not enough for a restore, because its SSTables also occupy the disk, for which the commits of
+	// Pace is not enough for a restore, because its SSTables also occupy the disk, for which the commits of
 	// clients then wait. On a node with clients, a restore therefore runs one task at a time, which sends one SSTable
 	// of gentleBytes at a time.
 	gentleBytes = 1 << 20
@@ -130,7 +130,7 @@ func (s *Service) ingestParts(
 	homes, rows := make([]kvpb.NodeID, len(plan.Parts)), make([][]catalog.RowChanges, len(plan.Parts))
 	for i, part := range plan.Parts {
 		if key := plan.firstKey(part); key != nil {
-			homes[i] = s.config.RangeSpans(ctx, kvpb.Span{Key: key, EndKey: keys.Next(key)})[0].Node
+			homes[i] = s.node.RangeSpans(ctx, kvpb.Span{Key: key, EndKey: keys.Next(key)})[0].Node
 		}
 	}
 	// A task waits for replication half of the time, so twice as many run as in a backup.
@@ -138,7 +138,7 @@ func (s *Service) ingestParts(
 		result, err := jobs.Once(ctx, job, strconv.Itoa(i), func() (*ingestResult, error) {
 			task := &ingestTask{
 				From: access{r.Location, set.Key}, Span: plan.Parts[i], At: r.At, Roles: plan.Roles,
-				Indexes: movesIn(plan.Indexes, plan.Parts[i]), WriteAt: plan.WriteAt, Sent: s.config.DB.Clock().Now(),
+				Indexes: movesIn(plan.Indexes, plan.Parts[i]), WriteAt: plan.WriteAt, Sent: s.node.DB.Clock().Now(),
 			}
 			task.Layers = set.layersFor(task.Indexes, task.Span)
 			result := &ingestResult{}
@@ -160,7 +160,7 @@ func (s *Service) ingest(ctx context.Context, t *ingestTask) (*ingestResult, err
 		return nil, err
 	}
 	defer a.Store.Close()
-	gentle := s.config.HasClients()
+	gentle := s.node.Admission.HasClients()
 	if gentle {
 		select {
 		case s.gentleTurn <- struct{}{}:
@@ -173,7 +173,7 @@ func (s *Service) ingest(ctx context.Context, t *ingestTask) (*ingestResult, err
 		return nil, err
 	}
 	defer jobs.Memory(ctx).Shrink(loaderMemory)
-	loader := s.config.DB.NewBackfiller(t.WriteAt, nil)
+	loader := s.node.DB.NewBackfiller(t.WriteAt, nil)
 	defer loader.Close()
 	loader.ReadAt(t.Sent)
 	result, moves := &ingestResult{}, t.Indexes
@@ -195,7 +195,7 @@ func (s *Service) ingest(ctx context.Context, t *ingestTask) (*ingestResult, err
 			}
 		}
 		if result.count(move.Table, len(key)+len(value)); result.Bytes > paced {
-			if err := s.config.Pace(ctx); err != nil {
+			if err := s.node.Admission.Pace(ctx); err != nil {
 				return err
 			}
 			paced = result.Bytes + pageBytes

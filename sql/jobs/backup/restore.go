@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/jobs/backup/archive"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -58,7 +59,7 @@ func (s *Service) Restore(ctx context.Context, t *txn.Txn, user string, r *Resto
 	}
 	p := &restorePayload{RestoreRequest: *r}
 	_, err = a.Unlock(m, r.Passphrase)
-	if err := cmp.Or(m.CheckVersion(s.config.DB.Version()), err, p.complete(m)); err != nil {
+	if err := cmp.Or(m.CheckVersion(s.node.DB.Version()), err, p.complete(m)); err != nil {
 		return 0, err
 	}
 	for _, member := range listing.Chain(m) {
@@ -67,7 +68,7 @@ func (s *Service) Restore(ctx context.Context, t *txn.Txn, user string, r *Resto
 	if last := listing[len(listing)-1].ID; r.At.IsEmpty() && last != m.ID {
 		p.Notes = append(p.Notes, fmt.Sprintf("The newer backup %s is incomplete and was not used.", last))
 	}
-	return s.config.Jobs.Submit(ctx, t, restoreJob, fmt.Sprintf("restore %s from %s", p.target(), a.Store), user, p)
+	return s.node.Jobs.Submit(ctx, t, restoreJob, fmt.Sprintf("restore %s from %s", p.target(), a.Store), user, p)
 }
 
 // complete fills in the defaults from the backup, and checks the options.
@@ -148,7 +149,7 @@ func (s *Service) runRestore(ctx context.Context, job *jobs.Job) error {
 	if err != nil {
 		return err
 	}
-	if _, err := s.config.Catalog.RaiseTransactionIDs(ctx, set.last.TransactionID); err != nil {
+	if _, err := s.node.Catalog.RaiseTransactionIDs(ctx, set.last.TransactionID); err != nil {
 		return err
 	}
 	if err := s.changeSplits(ctx, kvpb.AdminSplit, plan.splitKeys()); err != nil {
@@ -159,7 +160,7 @@ func (s *Service) runRestore(ctx context.Context, job *jobs.Job) error {
 		return err
 	}
 	result := strings.Join(slices.Concat([]string{"restored " + p.target()}, p.Notes, plan.Notes), "\n")
-	return s.config.ChangeSchema(ctx,
+	return s.changeSchema(ctx,
 		func(ctx context.Context, x *catalog.Transaction, env *schemachange.Env) ([]catalog.RowChanges, error) {
 			if err := plan.publish(ctx, x, env); err != nil {
 				return nil, err
@@ -196,7 +197,27 @@ func (s *Service) endRestore(ctx context.Context, job *jobs.Job, failure error) 
 	if len(unused) == 0 {
 		return nil
 	}
-	return s.config.DB.Run(ctx, txn.Options{Name: restoreJob}, func(ctx context.Context, t *txn.Txn) error {
-		return schemachange.DiscardTables(ctx, s.config.Jobs, t, slices.Compact(unused))
+	return s.node.DB.Run(ctx, txn.Options{Name: restoreJob}, func(ctx context.Context, t *txn.Txn) error {
+		return schemachange.DiscardTables(ctx, s.node.Jobs, t, slices.Compact(unused))
+	})
+}
+
+// changeSchema runs a schema change in a session of any database, and commits it. It may retry.
+func (s *Service) changeSchema(ctx context.Context, change feature.SchemaChange) error {
+	login := feature.Login{Activity: "restore"}
+	err := s.node.Catalog.Run(ctx, "restore", catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
+		databases, err := x.Databases(ctx)
+		for _, d := range slices.Backward(databases) {
+			if login.Database == "" || !d.IsTemplate { // A session in a template would block CREATE DATABASE.
+				login.Database = d.Name
+			}
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return s.node.InSession(ctx, login, func(ctx context.Context, session feature.JobSession) error {
+		return session.ChangeSchema(ctx, change)
 	})
 }

@@ -68,11 +68,11 @@ func (s *Service) planRestore(ctx context.Context, r *RestoreRequest, set *backu
 		return nil, err
 	}
 	var plan *restorePlan
-	manager := s.config.Catalog
+	manager := s.node.Catalog
 	err = manager.Run(ctx, restoreJob, catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
 		plan = &restorePlan{
 			OIDs: catalog.OIDMap{}, Roles: catalog.OIDMap{}, Staged: map[catalog.ID]catalog.ID{},
-			RoleSettings: map[catalog.ID]map[catalog.ID]catalog.Settings{}, WriteAt: s.config.DB.Clock().Now(),
+			RoleSettings: map[catalog.ID]map[catalog.ID]catalog.Settings{}, WriteAt: s.node.DB.Clock().Now(),
 		}
 		p := &restorePlanner{service: s, request: r, set: set, history: h, source: source, x: x, plan: plan}
 		if p.target, err = x.Image(ctx); err != nil {
@@ -274,7 +274,7 @@ func (p *restorePlanner) separateViews(t *catalog.Table, isAbsent func(catalog.I
 
 // renumber returns copies of the objects with the OIDs and index IDs that they will have in this cluster.
 func (p *restorePlanner) renumber(ctx context.Context) ([]catalog.Descriptor, error) {
-	keep, err := p.service.config.Catalog.ReserveOIDs(ctx, p.source)
+	keep, err := p.service.node.Catalog.ReserveOIDs(ctx, p.source)
 	if err != nil {
 		return nil, err
 	}

@@ -105,7 +105,7 @@ func (s *Service) CreateSchedule(ctx context.Context, x *catalog.Transaction, c 
 	} else if old != nil {
 		return pgerror.Newf(pgerror.DuplicateObject, "backup schedule %q already exists", name)
 	}
-	if c.Timer, err = s.config.Jobs.Create(ctx, x.Txn(), scheduleJob, name); err != nil {
+	if c.Timer, err = s.node.Jobs.Create(ctx, x.Txn(), scheduleJob, name); err != nil {
 		return err
 	}
 	return c.store(ctx, x.Txn())
@@ -153,7 +153,7 @@ func (s *Service) runSchedule(ctx context.Context, job *jobs.Job) error {
 		return jobs.ErrGivenUp
 	}
 	var c *Schedule
-	err := s.config.DB.Run(ctx, txn.Options{Name: scheduleJob}, func(ctx context.Context, t *txn.Txn) (err error) {
+	err := s.node.DB.Run(ctx, txn.Options{Name: scheduleJob}, func(ctx context.Context, t *txn.Txn) (err error) {
 		now := s.now()
 		if c, err = lockSchedule(ctx, t, name); err != nil || c == nil || c.Running != 0 || now.Before(c.NextRun) {
 			return err
@@ -180,9 +180,9 @@ func (s *Service) runSchedule(ctx context.Context, job *jobs.Job) error {
 func (s *Service) endScheduled(ctx context.Context, r *Request, job int64, a archive.Archive, failure error) error {
 	succeeded := failure == nil
 	if succeeded && r.Retention > 0 {
-		failure = deleteExpired(ctx, a, r.Schedule, s.config.DB.Clock().Now().Add(-r.Retention))
+		failure = deleteExpired(ctx, a, r.Schedule, s.node.DB.Clock().Now().Add(-r.Retention))
 	}
-	return s.config.DB.Run(ctx, txn.Options{Name: scheduleJob}, func(ctx context.Context, t *txn.Txn) error {
+	return s.node.DB.Run(ctx, txn.Options{Name: scheduleJob}, func(ctx context.Context, t *txn.Txn) error {
 		c, err := lockSchedule(ctx, t, r.Schedule)
 		switch {
 		case err != nil || c != nil && c.Running != job:

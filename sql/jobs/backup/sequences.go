@@ -34,7 +34,7 @@ func (h *history) addSequences(ctx context.Context, start hlc.Timestamp) error {
 	}); err != nil {
 		return err
 	}
-	db := h.service.config.DB
+	db := h.service.node.DB
 	if err := db.PassBarrier(ctx); err != nil {
 		return err
 	}
@@ -42,7 +42,7 @@ func (h *history) addSequences(ctx context.Context, start hlc.Timestamp) error {
 		q := byKey[key]
 		// The stored counter runs ahead. With the exact one, the restored sequence of an idle database has no gap.
 		before := db.Clock().Now()
-		exact, err := h.service.config.Catalog.ExactCounter(ctx, q)
+		exact, err := h.service.node.Catalog.ExactCounter(ctx, q)
 		if err != nil {
 			return err
 		}

@@ -14,45 +14,20 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"log/slog"
 	"time"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/jobs/backup/archive"
 	"github.com/cairndb/cairn/sql/jobs/objectstore"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/schemachange"
-	"github.com/cairndb/cairn/txn"
 )
-
-// Config holds the dependencies of a Service.
-type Config struct {
-	DB        *txn.DB
-	Catalog   *catalog.Manager
-	Jobs      *jobs.Registry
-	ClusterID string
-	Logger    *slog.Logger
-	// RangeSpans divides a span into its ranges.
-	RangeSpans func(context.Context, kvpb.Span) []exec.RangeSpan
-	// Pace is called between chunks of work, and waits while clients need the node.
-	Pace func(context.Context) error
-	// HasClients reports whether the node is serving statements, so that a restore must be gentle.
-	HasClients func() bool
-	// ChangeSchema runs a function in a transaction of a superuser's session, and commits it. It may retry.
-	// The function returns the numbers of rows that it has added, so that their tables are analyzed.
-	ChangeSchema func(context.Context, SchemaChange) error
-}
-
-// SchemaChange is the argument of Config.ChangeSchema.
-type SchemaChange func(context.Context, *catalog.Transaction, *schemachange.Env) ([]catalog.RowChanges, error)
 
 // Service starts backups and restores, and runs their jobs on one node. It is safe for concurrent use.
 type Service struct {
-	config Config
+	node *feature.Node
 	// gentleTurn is held by the one task of a restore that runs on a node with clients.
 	gentleTurn chan struct{}
 }
@@ -67,14 +42,14 @@ const (
 // planCheckpoint is the name under which a job stores its plan.
 const planCheckpoint = "plan"
 
-// NewService registers the jobs of this package.
-func NewService(c Config) *Service {
-	s := &Service{config: c, gentleTurn: make(chan struct{}, 1)}
-	c.Jobs.RegisterOperation(backupJob,
+// newService registers the jobs of this package.
+func newService(n *feature.Node) *Service {
+	s := &Service{node: n, gentleTurn: make(chan struct{}, 1)}
+	n.Jobs.RegisterOperation(backupJob,
 		jobs.Operation{Run: s.runBackup, Task: jobs.TaskFunc(s.export), Cleanup: s.endBackup})
-	c.Jobs.RegisterOperation(restoreJob,
+	n.Jobs.RegisterOperation(restoreJob,
 		jobs.Operation{Run: s.runRestore, Task: jobs.TaskFunc(s.ingest), Cleanup: s.endRestore})
-	c.Jobs.Register(scheduleJob, s.runSchedule)
+	n.Jobs.Register(scheduleJob, s.runSchedule)
 	return s
 }
 
@@ -109,10 +84,10 @@ func openJob(job *jobs.Job, request interface {
 	return request.Open()
 }
 
-func (s *Service) now() time.Time { return time.Unix(0, s.config.DB.Clock().PhysicalNow()).UTC() }
+func (s *Service) now() time.Time { return time.Unix(0, s.node.DB.Clock().PhysicalNow()).UTC() }
 
 func (s *Service) send(ctx context.Context, r kvpb.Request) (*kvpb.Response, error) {
-	response, err := s.config.DB.NonTransactional().Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{r}})
+	response, err := s.node.DB.NonTransactional().Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{r}})
 	if err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/retention"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/jobs/objectstore"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -95,7 +96,7 @@ func (s *Service) runExport(ctx context.Context, job *jobs.Job) error {
 	if err := store.Put(ctx, successMarker, []byte("\n")); err != nil {
 		return err
 	}
-	return s.config.DB.Run(ctx, txn.Options{Name: Export}, func(ctx context.Context, t *txn.Txn) error {
+	return s.node.DB.Run(ctx, txn.Options{Name: Export}, func(ctx context.Context, t *txn.Txn) error {
 		return job.Succeed(ctx, t, fmt.Sprintf("exported %d rows to %s", done.Rows, store))
 	})
 }
@@ -133,15 +134,15 @@ func (s *Service) endExport(ctx context.Context, job *jobs.Job, failure error) e
 		err = deleteFiles(ctx, store, job.ID, nil)
 	}
 	if err != nil { // The job must end even if the storage has failed.
-		s.config.Logger.Warn("failed to remove the files of an export", "job", job.ID, "error", err)
+		s.node.Logger.Warn("failed to remove the files of an export", "job", job.ID, "error", err)
 	}
-	return retention.Release(ctx, s.config.DB.NonTransactional(), protectorOf(job))
+	return retention.Release(ctx, s.node.DB.NonTransactional(), protectorOf(job))
 }
 
 func (s *Service) planExport(
 	ctx context.Context, job *jobs.Job, r *Request, store objectstore.Store,
 ) (*exportPlan, error) {
-	db := s.config.DB
+	db := s.node.DB
 	if err := cmp.Or(requireEmpty(ctx, store, startedMarker(job.ID)), db.PassBarrier(ctx)); err != nil {
 		return nil, err
 	}
@@ -152,32 +153,33 @@ func (s *Service) planExport(
 	if err != nil || r.Table == 0 {
 		return plan, err
 	}
-	return plan, s.config.InSession(ctx, r.Login, plan.At, func(ctx context.Context, session Session) error {
-		for ids, i := []catalog.ID{r.Table}, 0; i < len(ids); i++ {
-			t, err := findTable(ctx, session, ids[i])
-			if err != nil {
-				return err
-			}
-			if t.Unpopulated {
-				return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "materialized view %q has not been populated",
-					t.Name)
-			}
-			for _, child := range t.Children {
-				if child != t.Detaching() && !slices.Contains(ids, child) {
-					ids = append(ids, child)
+	return plan, s.node.InSession(ctx, r.Login.at(plan.At),
+		func(ctx context.Context, session feature.JobSession) error {
+			for ids, i := []catalog.ID{r.Table}, 0; i < len(ids); i++ {
+				t, err := findTable(ctx, session, ids[i])
+				if err != nil {
+					return err
+				}
+				if t.Unpopulated {
+					return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "materialized view %q has not been populated",
+						t.Name)
+				}
+				for _, child := range t.Children {
+					if child != t.Detaching() && !slices.Contains(ids, child) {
+						ids = append(ids, child)
+					}
+				}
+				if session.Transaction().IsTemporary(t) {
+					continue
+				}
+				prefix := keys.Index(uint32(t.ID), uint32(t.Primary.ID))
+				for _, part := range s.node.RangeSpans(ctx, kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)}) {
+					plan.Parts = append(plan.Parts,
+						exportPart{Table: t.ID, Node: part.Node, Read: txn.Export{Span: part.Span, Until: plan.At}})
 				}
 			}
-			if session.Catalog().IsTemporary(t) {
-				continue
-			}
-			prefix := keys.Index(uint32(t.ID), uint32(t.Primary.ID))
-			for _, part := range s.config.RangeSpans(ctx, kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)}) {
-				plan.Parts = append(plan.Parts,
-					exportPart{Table: t.ID, Node: part.Node, Read: txn.Export{Span: part.Span, Until: plan.At}})
-			}
-		}
-		return nil
-	})
+			return nil
+		})
 }
 
 // exportParts writes the files of a table on all nodes, with a checkpoint after each.

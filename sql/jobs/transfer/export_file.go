@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/jobs/objectstore"
 	"github.com/cairndb/cairn/sql/jobs/parquetio"
@@ -107,33 +108,34 @@ func (w *fileWriter) end(ctx context.Context) error {
 func (s *Service) exportQuery(
 	ctx context.Context, job *jobs.Job, r *Request, at hlc.Timestamp, store objectstore.Store,
 ) (done written, _ error) {
-	prefix := fmt.Sprint(filePrefix(job.ID), s.config.DB.Clock().Now().Time().UnixMilli())
-	err := s.config.InSession(ctx, r.Login, at, func(ctx context.Context, session Session) error {
-		session.WorkFor(r.Login.User)
-		q, columns, err := session.Query(ctx, r.Query)
-		if err != nil {
-			return err
-		}
-		defer func() { _ = q.Close() }()
-		w := &fileWriter{request: r, store: store, env: session.Env(), prefix: prefix, done: &done}
-		for _, c := range columns {
-			w.names, w.types = append(w.names, c.Name), append(w.types, c.Type)
-		}
-		for err = w.begin(); err == nil; err = s.config.Pace(ctx) {
-			before := done.Bytes
-			b, err := q.Next(ctx)
-			if err == nil && b == nil {
-				err = w.end(ctx)
-			}
-			for i := 0; err == nil && b != nil && i < b.Length; i++ {
-				_, err = w.add(ctx, b, b.Row(i), q.Columns)
-			}
-			if job.Advance(0, done.Bytes-before); err != nil || b == nil {
+	prefix := fmt.Sprint(filePrefix(job.ID), s.node.DB.Clock().Now().Time().UnixMilli())
+	err := s.node.InSession(ctx, r.Login.at(at),
+		func(ctx context.Context, session feature.JobSession) error {
+			session.WorkFor(r.Login.User)
+			q, columns, err := session.OpenQuery(ctx, r.Query)
+			if err != nil {
 				return err
 			}
-		}
-		return err
-	})
+			defer func() { _ = q.Close() }()
+			w := &fileWriter{request: r, store: store, env: session.CopyEnv(), prefix: prefix, done: &done}
+			for _, c := range columns {
+				w.names, w.types = append(w.names, c.Name), append(w.types, c.Type)
+			}
+			for err = w.begin(); err == nil; err = s.node.Admission.Pace(ctx) {
+				before := done.Bytes
+				b, err := q.Next(ctx)
+				if err == nil && b == nil {
+					err = w.end(ctx)
+				}
+				for i := 0; err == nil && b != nil && i < b.Length; i++ {
+					_, err = w.add(ctx, b, b.Row(i), q.Columns)
+				}
+				if job.Advance(0, done.Bytes-before); err != nil || b == nil {
+					return err
+				}
+			}
+			return err
+		})
 	return done, err
 }
 
@@ -156,40 +158,41 @@ func (s *Service) exportFile(ctx context.Context, t *exportTask) (*exportPart, e
 	if err := objectstore.CheckShared(ctx, store, startedMarker(t.Job)); err != nil {
 		return nil, err
 	}
-	return part, s.config.InSession(ctx, r.Login, part.Read.Until, func(ctx context.Context, session Session) error {
-		root, err := findTable(ctx, session, r.Table)
-		if err != nil {
-			return err
-		}
-		table, err := findTable(ctx, session, part.Table)
-		if err != nil {
-			return err
-		}
-		w := &fileWriter{request: r, store: store, env: session.Env(), done: &part.Done}
-		w.prefix = fmt.Sprintf("%s%06d", filePrefix(t.Job), t.Number)
-		var ids []catalog.ColumnID
-		for _, c := range root.VisibleColumns() {
-			if c.Generated == "" { // As in COPY, so that the files can be imported again.
-				w.names, w.types = append(w.names, c.Name), append(w.types, c.Type)
-				ids = append(ids, table.ColumnLike(root, c.ID))
+	return part, s.node.InSession(ctx, r.Login.at(part.Read.Until),
+		func(ctx context.Context, session feature.JobSession) error {
+			root, err := findTable(ctx, session, r.Table)
+			if err != nil {
+				return err
 			}
-		}
-		rows := exportedRows{expiry: table.Expiry(), now: session.Env().Types.ExpiryTime}
-		if rows.expiry != nil {
-			if rows.ttlColumn = slices.Index(ids, rows.expiry.Column); rows.ttlColumn < 0 {
-				rows.ttlColumn, ids = len(ids), append(ids, rows.expiry.Column)
+			table, err := findTable(ctx, session, part.Table)
+			if err != nil {
+				return err
 			}
-		}
-		rows.values = make([]types.Datum, len(ids))
-		rows.decoder, err = rowenc.NewDecoder(rowenc.NewLayout(table, &table.Primary), ids)
-		if err == nil && t.Number == 0 && len(part.Done.Files) == 0 {
-			err = w.begin() // Even an empty table gets a file, which names its columns.
-		}
-		if err != nil {
-			return err
-		}
-		return s.fillFile(ctx, w, &rows, &part.Read)
-	})
+			w := &fileWriter{request: r, store: store, env: session.CopyEnv(), done: &part.Done}
+			w.prefix = fmt.Sprintf("%s%06d", filePrefix(t.Job), t.Number)
+			var ids []catalog.ColumnID
+			for _, c := range root.VisibleColumns() {
+				if c.Generated == "" { // As in COPY, so that the files can be imported again.
+					w.names, w.types = append(w.names, c.Name), append(w.types, c.Type)
+					ids = append(ids, table.ColumnLike(root, c.ID))
+				}
+			}
+			rows := exportedRows{expiry: table.Expiry(), now: session.CopyEnv().Types.ExpiryTime}
+			if rows.expiry != nil {
+				if rows.ttlColumn = slices.Index(ids, rows.expiry.Column); rows.ttlColumn < 0 {
+					rows.ttlColumn, ids = len(ids), append(ids, rows.expiry.Column)
+				}
+			}
+			rows.values = make([]types.Datum, len(ids))
+			rows.decoder, err = rowenc.NewDecoder(rowenc.NewLayout(table, &table.Primary), ids)
+			if err == nil && t.Number == 0 && len(part.Done.Files) == 0 {
+				err = w.begin() // Even an empty table gets a file, which names its columns.
+			}
+			if err != nil {
+				return err
+			}
+			return s.fillFile(ctx, w, &rows, &part.Read)
+		})
 }
 
 // exportedRows decodes the rows of a table.
@@ -216,10 +219,10 @@ func (s *Service) fillFile(ctx context.Context, w *fileWriter, source *exportedR
 		positions[i] = i
 	}
 	for !read.Done() {
-		if err := s.config.Pace(ctx); err != nil {
+		if err := s.node.Admission.Pace(ctx); err != nil {
 			return err
 		}
-		rows, err := s.config.DB.Export(ctx, read, pageBytes, nil)
+		rows, err := s.node.DB.Export(ctx, read, pageBytes, nil)
 		if err != nil {
 			return err
 		}

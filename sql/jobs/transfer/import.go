@@ -9,6 +9,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/jobs/objectstore"
 	"github.com/cairndb/cairn/sql/jobs/parquetio"
@@ -85,27 +86,28 @@ func (s *Service) runImport(ctx context.Context, job *jobs.Job) error {
 		}
 		statement.Columns = first.Columns()
 	}
-	return s.config.InSession(ctx, r.Login, hlc.Timestamp{}, func(ctx context.Context, session Session) error {
-		t, err := findTable(ctx, session, r.Table)
-		if err != nil {
-			return err
-		}
-		schema, err := session.Catalog().SchemaByID(ctx, t.Schema)
-		if err != nil {
-			return err
-		}
-		session.WorkFor(t.Owner) // The owner has chosen the triggers, defaults and constraints.
-		statement.Table = &parser.TableName{Schema: schema.Name, Name: t.Name}
-		open := func(t *catalog.Table, columns []*catalog.Column) (copyio.Source, error) {
-			source := s.newFileSource(ctx, r, in, t, columns)
-			source.job = job
-			job.Expect(source.bytes)
-			return source, nil
-		}
-		rows, err := session.CopyFrom(ctx, statement, open)
-		if err != nil {
-			return err
-		}
-		return job.Succeed(ctx, session.Catalog().Txn(), fmt.Sprintf("imported %d rows into %s", rows, t.Name))
-	})
+	return s.node.InSession(ctx, r.Login.at(hlc.Timestamp{}),
+		func(ctx context.Context, session feature.JobSession) error {
+			t, err := findTable(ctx, session, r.Table)
+			if err != nil {
+				return err
+			}
+			schema, err := session.Transaction().SchemaByID(ctx, t.Schema)
+			if err != nil {
+				return err
+			}
+			session.WorkFor(t.Owner) // The owner has chosen the triggers, defaults and constraints.
+			statement.Table = &parser.TableName{Schema: schema.Name, Name: t.Name}
+			open := func(t *catalog.Table, columns []*catalog.Column) (copyio.Source, error) {
+				source := s.newFileSource(ctx, r, in, t, columns)
+				source.job = job
+				job.Expect(source.bytes)
+				return source, nil
+			}
+			rows, err := session.CopyFrom(ctx, statement, open)
+			if err != nil {
+				return err
+			}
+			return job.Succeed(ctx, session.Transaction().Txn(), fmt.Sprintf("imported %d rows into %s", rows, t.Name))
+		})
 }

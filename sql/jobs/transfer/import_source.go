@@ -13,6 +13,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/jobs/objectstore"
 	"github.com/cairndb/cairn/sql/jobs/parquetio"
@@ -83,7 +84,7 @@ func (f *fileSource) Next(ctx context.Context) (*vector.Batch, error) {
 		f.current = f.files[0].Name
 		if b, ok := <-f.started[0].batches; ok {
 			f.memory.Shrink(b.charged)
-			return b.rows, f.service.config.Pace(ctx)
+			return b.rows, f.service.node.Admission.Pace(ctx)
 		}
 		if err := f.started[0].err; err != nil {
 			return nil, err
@@ -126,7 +127,7 @@ func inFile(err error, name string) error {
 
 // decode starts to decode a file.
 func (f *fileSource) decode(file objectstore.Entry) *decoding {
-	d, config := &decoding{batches: make(chan decodedBatch, batchesAhead)}, &f.service.config
+	d, node := &decoding{batches: make(chan decodedBatch, batchesAhead)}, f.service.node
 	emit := func(b *vector.Batch) error {
 		var size int64
 		for _, v := range b.Columns {
@@ -142,14 +143,15 @@ func (f *fileSource) decode(file objectstore.Entry) *decoding {
 	}
 	f.running.Go(func() {
 		defer close(d.batches)
-		d.err = config.InSession(f.ctx, f.request.Login, hlc.Timestamp{}, func(ctx context.Context, s Session) error {
-			s.WorkFor(f.table.Owner)
-			in := &fileReader{ctx: ctx, store: f.store, file: file, job: f.job}
-			if f.request.Format == Parquet {
-				return f.decodeParquet(s.Env(), in, emit)
-			}
-			return f.decodeCSV(s.Env(), in, emit)
-		})
+		d.err = node.InSession(f.ctx, f.request.Login.at(hlc.Timestamp{}),
+			func(ctx context.Context, s feature.JobSession) error {
+				s.WorkFor(f.table.Owner)
+				in := &fileReader{ctx: ctx, store: f.store, file: file, job: f.job}
+				if f.request.Format == Parquet {
+					return f.decodeParquet(s.CopyEnv(), in, emit)
+				}
+				return f.decodeCSV(s.CopyEnv(), in, emit)
+			})
 	})
 	return d
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/jobs/objectstore"
 	"github.com/cairndb/cairn/sql/schemachange"
@@ -62,7 +63,7 @@ func (f *fileSource) LoadInTasks(ctx context.Context, target schemachange.LoadTa
 		if err := w.CallOnce(ctx, task, &result); err != nil {
 			return err
 		}
-		f.service.config.DB.Clock().Update(result.Now)
+		f.service.node.DB.Clock().Update(result.Now)
 		rows.Add(result.Rows)
 		f.job.Advance(sizeOf(groups[i]), sizeOf(groups[i]))
 		return nil
@@ -95,13 +96,14 @@ func (s *Service) loadFiles(ctx context.Context, task *loadTask) (*loadResult, e
 		in.store, _ = location.Parent()
 	}
 	result, login := &loadResult{}, task.Request.Login
-	err = s.config.InSession(ctx, login, hlc.Timestamp{}, func(ctx context.Context, session Session) error {
-		open := func(t *catalog.Table, columns []*catalog.Column) (copyio.Source, error) {
-			return s.newFileSource(ctx, &task.Request, in, t, columns), nil
-		}
-		result.Rows, err = session.Load(ctx, task.Target, task.Columns, open)
-		return err
-	})
-	result.Now = s.config.DB.Clock().Now()
+	err = s.node.InSession(ctx, login.at(hlc.Timestamp{}),
+		func(ctx context.Context, session feature.JobSession) error {
+			open := func(t *catalog.Table, columns []*catalog.Column) (copyio.Source, error) {
+				return s.newFileSource(ctx, &task.Request, in, t, columns), nil
+			}
+			result.Rows, err = session.Load(ctx, task.Target, task.Columns, open)
+			return err
+		})
+	result.Now = s.node.DB.Clock().Now()
 	return result, err
 }

@@ -15,34 +15,18 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"log/slog"
 	"slices"
 
 	"github.com/cairndb/cairn/kv/hlc"
-	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/jobs/objectstore"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/planner/plan"
-	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/session/copyio"
 	"github.com/cairndb/cairn/txn"
 )
-
-// Config holds the dependencies of a Service. RangeSpans and Pace are as in backup.Config.
-type Config struct {
-	DB         *txn.DB
-	Jobs       *jobs.Registry
-	Logger     *slog.Logger
-	RangeSpans func(context.Context, kvpb.Span) []exec.RangeSpan
-	Pace       func(context.Context) error
-	// InSession calls a function once in a transaction of a new session, and commits. Unless the timestamp is empty,
-	// the transaction is a historical one.
-	InSession func(context.Context, Login, hlc.Timestamp, func(context.Context, Session) error) error
-}
 
 // Login has the properties of the session that has started a job.
 type Login struct {
@@ -51,18 +35,12 @@ type Login struct {
 	Settings map[string]string `json:"settings"`
 }
 
-// Session is a running statement. It is not safe for concurrent use.
-type Session interface {
-	// WorkFor gives the rest of the transaction the rights of a role. Until then it has none, and can run no routine.
-	WorkFor(role string)
-	Env() copyio.Env
-	Catalog() *catalog.Transaction
-	// Query opens a query, which the caller must close.
-	Query(ctx context.Context, text string) (*exec.Query, []plan.ResultColumn, error)
-	// CopyFrom runs COPY with the rows of a source, and returns their number.
-	CopyFrom(context.Context, *parser.Copy, copyio.OpenSource) (int64, error)
-	// Load adds the rows of a source to the bulk load of another session as the table's owner, and counts them.
-	Load(ctx context.Context, target schemachange.LoadTarget, columns []string, open copyio.OpenSource) (int64, error)
+// at describes a session whose transaction runs once, because the job retries. Unless the timestamp is empty, the
+// transaction is a historical one.
+func (l Login) at(asOf hlc.Timestamp) feature.Login {
+	return feature.Login{
+		Database: l.Database, Activity: "import or export", Settings: l.Settings, AsOf: asOf, Once: true,
+	}
 }
 
 // The formats of files.
@@ -86,7 +64,7 @@ type Request struct {
 }
 
 // Service starts imports and exports, and runs their jobs on one node. It is safe for concurrent use.
-type Service struct{ config Config }
+type Service struct{ node *feature.Node }
 
 // The kinds of jobs. The names are stored and must not change.
 const (
@@ -94,11 +72,11 @@ const (
 	Export = "export"
 )
 
-// NewService registers the jobs of this package.
-func NewService(c Config) *Service {
-	s := &Service{c}
-	c.Jobs.RegisterOperation(Import, jobs.Operation{Run: s.runImport, Task: jobs.TaskFunc(s.loadFiles)})
-	c.Jobs.RegisterOperation(Export,
+// newService registers the jobs of this package.
+func newService(n *feature.Node) *Service {
+	s := &Service{n}
+	n.Jobs.RegisterOperation(Import, jobs.Operation{Run: s.runImport, Task: jobs.TaskFunc(s.loadFiles)})
+	n.Jobs.RegisterOperation(Export,
 		jobs.Operation{Run: s.runExport, Task: jobs.TaskFunc(s.exportFile), Cleanup: s.endExport})
 	return s
 }
@@ -132,7 +110,7 @@ func (s *Service) Submit(ctx context.Context, t *txn.Txn, kind, subject string, 
 		return 0, err
 	}
 	description := fmt.Sprintf("%s %s %s %s", kind, subject, direction, store)
-	return s.config.Jobs.Submit(ctx, t, kind, description, r.Login.User, r)
+	return s.node.Jobs.Submit(ctx, t, kind, description, r.Login.User, r)
 }
 
 // csvFormat returns the options of a CSV file. It has a header by default, which an import checks, because columns in
@@ -156,8 +134,8 @@ func openJob(job *jobs.Job) (*Request, objectstore.Store, error) {
 }
 
 // findTable returns a table that a job names by its ID.
-func findTable(ctx context.Context, s Session, id catalog.ID) (*catalog.Table, error) {
-	r, err := s.Catalog().Unlocked().RelationByID(ctx, id)
+func findTable(ctx context.Context, s feature.JobSession, id catalog.ID) (*catalog.Table, error) {
+	r, err := s.Transaction().Unlocked().RelationByID(ctx, id)
 	if t, ok := r.(*catalog.Table); ok || err != nil {
 		return t, err
 	}

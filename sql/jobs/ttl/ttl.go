@@ -12,7 +12,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"log/slog"
 	"maps"
 	"slices"
 	"sync/atomic"
@@ -20,6 +19,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -50,17 +50,6 @@ const (
 	// it had to scan the whole table.
 	scanPauseRatio = 9
 )
-
-// Config holds the dependencies of a Service.
-type Config struct {
-	DB     *txn.DB
-	Jobs   *jobs.Registry
-	Logger *slog.Logger
-	// Pace is called before each page, and yields to the statements of clients.
-	Pace func(context.Context) error
-	// Delete commits a transaction that calls exec.DeleteExpired without waiting for row locks, and returns its result.
-	Delete func(ctx context.Context, database string, table catalog.ID, rowKeys [][]byte) (int, error)
-}
 
 // Status is the state of the job's work on one table.
 type Status struct {
@@ -103,7 +92,7 @@ type Statistics struct{ Deleted, Passes, Errors int64 }
 
 // Service schedules and runs the job on one node. It is safe for concurrent use.
 type Service struct {
-	config                  Config
+	node                    *feature.Node
 	tables                  atomic.Pointer[[]table] // nil until SetSchema is called
 	deleted, passes, errors atomic.Int64
 }
@@ -114,10 +103,10 @@ type table struct {
 	database string
 }
 
-// NewService returns a Service, and registers its job.
-func NewService(c Config) *Service {
-	s := &Service{config: c}
-	c.Jobs.RegisterEndless(jobKind, s.run)
+// newService returns a Service, and registers its job.
+func newService(n *feature.Node) *Service {
+	s := &Service{node: n}
+	n.Jobs.RegisterEndless(jobKind, s.run)
 	return s
 }
 
@@ -142,12 +131,12 @@ func (s *Service) Schedule(ctx context.Context) error {
 	if tables := s.tables.Load(); tables == nil || len(*tables) == 0 {
 		return nil
 	}
-	return s.config.Jobs.Ensure(ctx, jobID, jobKind)
+	return s.node.Jobs.Ensure(ctx, jobID, jobKind)
 }
 
 // Statuses returns the last checkpoint of the job, wherever it runs. It lacks the tables that have had no pass yet.
 func (s *Service) Statuses(ctx context.Context) (map[catalog.ID]Status, error) {
-	progress, err := s.config.Jobs.Progress(ctx, jobID)
+	progress, err := s.node.Jobs.Progress(ctx, jobID)
 	if err != nil {
 		return nil, err
 	}
@@ -167,7 +156,7 @@ func (s *Service) Statistics() Statistics {
 	return Statistics{Deleted: s.deleted.Load(), Passes: s.passes.Load(), Errors: s.errors.Load()}
 }
 
-func (s *Service) now() time.Time { return time.Unix(0, s.config.DB.Clock().PhysicalNow()).UTC() }
+func (s *Service) now() time.Time { return time.Unix(0, s.node.DB.Clock().PhysicalNow()).UTC() }
 
 // run is the job. It gives each table that is due a turn, round after round.
 func (s *Service) run(ctx context.Context, job *jobs.Job) error {
@@ -218,7 +207,7 @@ func (s *Service) round(
 			return false, ctx.Err()
 		} else if err != nil {
 			s.errors.Add(1)
-			s.config.Logger.Warn("failed to delete expired rows", "database", t.database, "table", t.Name, "error", err)
+			s.node.Logger.Warn("failed to delete expired rows", "database", t.database, "table", t.Name, "error", err)
 			status.Error, status.Failed, status.Failures = err.Error(), s.now(), status.Failures+1
 		}
 		statuses[t.ID], busy, unsaved = status, true, true
@@ -241,7 +230,7 @@ func (s *Service) takeTurn(ctx context.Context, t table, status *Status) error {
 		status.Started, status.Resume, status.Searching = began, nil, 0
 	}
 	for s.now().Sub(began) < turn {
-		if err := s.config.Pace(ctx); err != nil {
+		if err := s.node.Admission.Pace(ctx); err != nil {
 			return err
 		}
 		rowKeys, next, err := s.find(ctx, t, status)
@@ -250,7 +239,7 @@ func (s *Service) takeTurn(ctx context.Context, t table, status *Status) error {
 		}
 		deleted := 0
 		if len(rowKeys) > 0 {
-			deleted, err = s.config.Delete(ctx, t.database, t.ID, rowKeys)
+			deleted, err = s.deleteExpired(ctx, t.database, t.ID, rowKeys)
 		}
 		s.deleted.Add(int64(deleted))
 		// The pass moves on even after an error, so that a row that cannot be deleted does not protect all later ones.
@@ -274,9 +263,9 @@ func (s *Service) takeTurn(ctx context.Context, t table, status *Status) error {
 // find returns the expired rows in the next page of a pass, and the position after it.
 func (s *Service) find(ctx context.Context, t table, status *Status) (rowKeys [][]byte, next []byte, err error) {
 	began := s.now()
-	at := s.config.DB.Clock().Now().Add(-readAge)
+	at := s.node.DB.Clock().Now().Add(-readAge)
 	options := txn.Options{Name: "find expired rows", ReadOnly: true, AsOf: at}
-	err = s.config.DB.Run(ctx, options, func(ctx context.Context, x *txn.Txn) (err error) {
+	err = s.node.DB.Run(ctx, options, func(ctx context.Context, x *txn.Txn) (err error) {
 		env := &exec.Env{
 			Txn: x, Types: &types.Context{Ctx: ctx, ExpiryTime: types.TimestampOf(at.Time())}, LockTimeout: LockTimeout,
 		}

@@ -16,8 +16,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"log/slog"
-	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -27,7 +25,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/retention"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
@@ -75,20 +73,9 @@ type Request struct {
 	Protected []kvpb.Span `json:"protected"`
 }
 
-// Config holds the dependencies of a Service. RangeSpans and Pace are as in backup.Config.
-type Config struct {
-	Source     *rowfeed.Source
-	Jobs       *jobs.Registry
-	Logger     *slog.Logger
-	RangeSpans func(context.Context, kvpb.Span) []exec.RangeSpan
-	Pace       func(context.Context) error
-	// Dial opens the connections of sinks.
-	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-}
-
 // Service starts changefeeds, and runs their jobs and processors on one node. It is safe for concurrent use.
 type Service struct {
-	config Config
+	node *feature.Node
 	// Messages and Bytes count what this node has passed to sinks.
 	Messages, Bytes atomic.Int64
 
@@ -100,14 +87,14 @@ type Service struct {
 	processors map[uint64]*processor // guarded by mu
 }
 
-// NewService registers the jobs of this package. The caller must call Close.
-func NewService(c Config) *Service {
-	s := &Service{config: c, processors: map[uint64]*processor{}}
+// newService registers the jobs of this package.
+func newService(n *feature.Node) *Service {
+	s := &Service{node: n, processors: map[uint64]*processor{}}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	c.Jobs.RegisterOperation(Kind, jobs.Operation{
+	n.Jobs.RegisterOperation(Kind, jobs.Operation{
 		Run: s.run, Task: jobs.TaskFunc(s.runTask), Endless: true,
 		Cleanup: func(ctx context.Context, job *jobs.Job, _ error) error {
-			return retention.Release(ctx, c.Source.DB.NonTransactional(), owner(job.ID))
+			return retention.Release(ctx, n.DB.NonTransactional(), owner(job.ID))
 		},
 	})
 	return s
@@ -183,7 +170,7 @@ func (s *Service) Submit(ctx context.Context, t *txn.Txn, subject, user string, 
 		return 0, pgerror.New(pgerror.InvalidParameterValue,
 			"keep_history must be at least a minute longer than two checkpoint intervals")
 	}
-	schema, err := s.config.Source.Load(ctx, r.scope(), r.Start)
+	schema, err := s.node.Changes.Load(ctx, r.scope(), r.Start)
 	if err == nil {
 		err = cmp.Or(r.checkTables(schema), schema.Fence(ctx))
 	}
@@ -196,7 +183,7 @@ func (s *Service) Submit(ctx context.Context, t *txn.Txn, subject, user string, 
 	}) {
 		r.Protected = rowfeed.Protected(nil)
 	}
-	out, err := s.openSink(r, s.config.Source.Memory, func(error) {})
+	out, err := s.openSink(r, s.node.Changes.Memory, func(error) {})
 	if err != nil {
 		return 0, err
 	}
@@ -206,7 +193,7 @@ func (s *Service) Submit(ctx context.Context, t *txn.Txn, subject, user string, 
 			return 0, err
 		}
 	}
-	return s.config.Jobs.Submit(ctx, t, Kind, fmt.Sprintf("changefeed of %s to %s", subject, out), user, r)
+	return s.node.Jobs.Submit(ctx, t, Kind, fmt.Sprintf("changefeed of %s to %s", subject, out), user, r)
 }
 
 // Status describes a changefeed that has not ended.
@@ -238,12 +225,12 @@ func (s *Status) Lag(now time.Time) time.Duration {
 
 // List returns the cluster's changefeeds that have not ended, oldest first.
 func (s *Service) List(ctx context.Context) (feeds []Status, _ error) {
-	all, err := s.config.Jobs.Active(ctx)
+	all, err := s.node.Jobs.Active(ctx)
 	for _, job := range all {
 		if err == nil && job.Kind == Kind {
 			feed := Status{Info: job}
-			if _, err = s.config.Jobs.Load(ctx, job.ID, progressName, &feed.Progress); err == nil {
-				_, err = s.config.Jobs.Load(ctx, job.ID, problemName, &feed.Problem)
+			if _, err = s.node.Jobs.Load(ctx, job.ID, progressName, &feed.Progress); err == nil {
+				_, err = s.node.Jobs.Load(ctx, job.ID, problemName, &feed.Problem)
 			}
 			feeds = append(feeds, feed)
 		}

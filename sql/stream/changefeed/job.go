@@ -63,7 +63,7 @@ func (s *Service) run(ctx context.Context, job *jobs.Job) error {
 		if ctx.Err() != nil || !jobs.IsTemporary(err) {
 			return err
 		}
-		s.config.Logger.Warn("changefeed failed and will resume from its checkpoint", "job", job.ID, "error", err)
+		s.node.Logger.Warn("changefeed failed and will resume from its checkpoint", "job", job.ID, "error", err)
 		c.noteProblem(err)
 		_ = job.Store(ctx, problemName, err.Error()) // If this fails, then so will the next attempt.
 		if time.Since(began) > 2*maxPause {
@@ -105,7 +105,7 @@ func (c *coordinator) protection(p *Progress) *retention.Protection {
 }
 
 func (c *coordinator) checkRetained(p *Progress) error {
-	if p.Expires.UnixNano() > c.config.Source.DB.Clock().PhysicalNow() {
+	if p.Expires.UnixNano() > c.node.DB.Clock().PhysicalNow() {
 		return nil
 	}
 	return rowfeed.ErrCollected().
@@ -118,7 +118,7 @@ func (c *coordinator) attempt(ctx context.Context) error {
 	r, p := c.request, Progress{Resolved: c.request.Start, Expires: c.request.Start.Time().Add(c.request.KeepHistory)}
 	found, err := c.job.Load(ctx, progressName, &p)
 	if err == nil && !found {
-		err = c.config.Source.Protect(ctx, c.protection(&p))
+		err = c.node.Changes.Protect(ctx, c.protection(&p))
 	}
 	if err != nil {
 		return err
@@ -132,7 +132,7 @@ func (c *coordinator) attempt(ctx context.Context) error {
 	defer watching.Wait()
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	watching.Go(func() { cancel(c.config.Jobs.Guard(func() error { return c.watch(ctx) })) })
+	watching.Go(func() { cancel(c.node.Jobs.Guard(func() error { return c.watch(ctx) })) })
 	// The descriptions of the tables must precede the initial scan among files.
 	schema, out, err := c.open(ctx, r, p.Resolved, p.Resolved.Prev().Prev(), c.noteSinkProblem)
 	if err != nil {
@@ -256,7 +256,7 @@ func (c *coordinator) changeSchema(
 // places divides the spans of a schema by range.
 func (c *coordinator) places(ctx context.Context, schema *rowfeed.Schema) (places []exec.RangeSpan) {
 	for _, span := range schema.Spans() {
-		places = append(places, c.config.RangeSpans(ctx, span)...)
+		places = append(places, c.node.RangeSpans(ctx, span)...)
 	}
 	return places
 }
@@ -346,7 +346,7 @@ func (c *coordinator) follow(
 		}
 		if time.Since(placed) > placementInterval {
 			if placed = time.Now(); isMisplaced(assigned, c.assign(ctx, schema)) {
-				until.CompareAndSwap(nil, new(c.config.Source.DB.Clock().Now()))
+				until.CompareAndSwap(nil, new(c.node.DB.Clock().Now()))
 			}
 		}
 	}
@@ -373,7 +373,7 @@ func (c *coordinator) drive(
 			t.Until = *at
 		}
 		r := progressOf{node: node}
-		r.err = c.config.Jobs.Guard(func() error { return w.CallOnce(ctx, t, &r.report) })
+		r.err = c.node.Jobs.Guard(func() error { return w.CallOnce(ctx, t, &r.report) })
 		select {
 		case reports <- r:
 		case <-ctx.Done():

@@ -111,7 +111,7 @@ func (s *Service) processorFor(t *task) *processor {
 	s.processors[t.Processor], p.report.Resolved = p, t.Since
 	s.running.Go(func() {
 		var changed hlc.Timestamp
-		err := s.config.Jobs.Work(ctx, func(ctx context.Context) (err error) {
+		err := s.node.Jobs.Work(ctx, func(ctx context.Context) (err error) {
 			changed, err = s.process(ctx, p, t)
 			return err
 		})
@@ -147,7 +147,7 @@ func (p *processor) noteProblem(err error) {
 
 // source returns a source that charges the account of the job or task to which ctx belongs.
 func (s *Service) source(ctx context.Context) *rowfeed.Source {
-	source := *s.config.Source
+	source := *s.node.Changes
 	source.Memory = jobs.Memory(ctx)
 	return &source
 }
@@ -225,7 +225,7 @@ func (s *Service) scan(ctx context.Context, r *Request, e *txn.Export) (*report,
 	done := &report{}
 	out.onMessage = func(bytes int64) { done.Bytes += bytes }
 	for began := time.Now(); err == nil && !e.Done() && time.Since(began) < scanTime; {
-		if err = s.config.Pace(ctx); err == nil {
+		if err = s.node.Admission.Pace(ctx); err == nil {
 			err = schema.Scan(ctx, e, out.rows(ctx))
 		}
 	}

@@ -49,9 +49,9 @@ func (s *Service) openSink(r *Request, memory txn.Budget, report func(error)) (s
 	case err != nil || u.Host == "": // The error would show the password.
 		return nil, pgerror.New(pgerror.InvalidParameterValue, "the sink is not a valid URL")
 	case u.Scheme == "kafka":
-		return newKafkaSink(u, r, s.config.Dial, report)
+		return newKafkaSink(u, r, s.node.Dial, report)
 	}
-	return newWebhookSink(u, s.config.Dial, report), nil
+	return newWebhookSink(u, s.node.Dial, report), nil
 }
 
 type dialFunc = func(ctx context.Context, network, address string) (net.Conn, error)

@@ -14,7 +14,7 @@ import (
 // returns only with an error. It does not protect the history, so it fails with 72000 once it is further behind than
 // the GC TTL.
 func (s *Service) Tail(ctx context.Context, r *Request, deliver func(context.Context, []string) error) error {
-	return s.config.Jobs.Work(ctx, func(ctx context.Context) error { return s.tail(ctx, r, deliver) })
+	return s.node.Jobs.Work(ctx, func(ctx context.Context) error { return s.tail(ctx, r, deliver) })
 }
 
 func (s *Service) tail(ctx context.Context, r *Request, deliver func(context.Context, []string) error) error {

@@ -203,3 +203,29 @@ func changeControl(ctx context.Context, t *txn.Txn, id catalog.ID, change func(*
 	}
 	return put(ctx, t, key(controlKind, id), &c)
 }
+
+// Read returns the state of a subscription, and those of its tables that still exist.
+func Read(
+	ctx context.Context, x *catalog.Transaction, id catalog.ID, now time.Time,
+) (state State, tables []catalog.SubscribedTable, err error) {
+	if state, err = ReadState(ctx, x.Txn(), id, now); err != nil {
+		return state, nil, err
+	}
+	all, err := ReadTables(ctx, x.Txn(), id)
+	if err != nil {
+		return state, nil, err
+	}
+	for _, t := range all {
+		r, err := x.Unlocked().RelationByID(ctx, t.Table)
+		if err != nil {
+			return state, nil, err
+		}
+		if !t.Ready {
+			t.Rows, t.Copying = state.Copied[t.Table]
+		}
+		if r != nil {
+			tables = append(tables, t)
+		}
+	}
+	return state, tables, nil
+}

@@ -1,8 +1,10 @@
 package rowenc
 
 import (
+	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -40,4 +42,20 @@ func Describe(ctx *types.Context, l *Layout, key []byte) (string, error) {
 		names, values = append(names, l.Table.Columns[c.column-1].Name), append(values, text)
 	}
 	return "(" + strings.Join(names, ", ") + ")=(" + strings.Join(values, ", ") + ")", nil
+}
+
+// DescribeVisible formats the columns in a key of an index as "(id)=(5)". It returns "" if the key cannot be decoded, or if
+// rights is nil or does not allow reading the columns.
+func DescribeVisible(
+	ctx *types.Context, rights *catalog.Rights, table *catalog.Table, index *catalog.Index, key []byte,
+) string {
+	var columns []catalog.ColumnID
+	for _, c := range slices.Concat(index.Columns, table.Primary.Columns) {
+		columns = append(columns, c.Column)
+	}
+	if rights == nil || !rights.MaySee(table, columns...) {
+		return ""
+	}
+	described, _ := Describe(ctx, NewLayout(table, index), key)
+	return described
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/exec/scancache"
+	_ "github.com/cairndb/cairn/sql/feature/builtin"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/test/harness/onestore"

@@ -1,0 +1,33 @@
+package cairnviews
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/stream/replication"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+func init() {
+	feature.View{Name: "replication_slots", Rows: slotRows, Columns: `name text, plugin text, database text,
+		active bool, node_id int4, confirmed timestamptz, lag interval, history_expires timestamptz`}.Register()
+}
+
+func slotRows(ctx context.Context, s feature.Session, emit feature.Emit) error {
+	slots, err := replication.Slots{Source: s.Node().Changes}.List(ctx)
+	now := s.Node().Now()
+	for i := 0; err == nil && i < len(slots); i++ {
+		slot, database := slots[i], types.DNull
+		if d := catalog.GetterOf(ctx, s.Transaction(), &err)(slot.Database); d != nil {
+			database = types.String(d.Head().Name)
+		}
+		confirmed := slot.Confirmed.Timestamp().Time()
+		err = cmp.Or(err, emit(types.String(slot.Name), types.String(slot.Plugin), database, types.Bool(slot.PID != 0),
+			systemtable.IDOrNull(int64(catalog.NodeOfProcess(slot.PID))), systemtable.TimeOrNull(confirmed), systemtable.Lag(now.Sub(confirmed)),
+			systemtable.TimeOrNull(slot.Expires())))
+	}
+	return err
+}

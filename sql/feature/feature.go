@@ -1,0 +1,91 @@
+// Package feature connects features such as backups and changefeeds to sessions, so that package sql need not know
+// them. In an init function, a feature registers:
+//
+//   - each Function and View that it adds to the cairn schema, which see their caller as a Session;
+//   - a service (RegisterService), which receives the Node and registers kinds of jobs. A job that evaluates SQL opens
+//     a JobSession.
+//
+// Package builtin lists the features that are linked into a server. docs/contributing.md has an example.
+package feature
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/session/admission"
+	"github.com/cairndb/cairn/sql/stream/rowfeed"
+	"github.com/cairndb/cairn/txn"
+)
+
+// Node has what features may use of the node on which they run. It is safe for concurrent use after Start.
+type Node struct {
+	ID        kvpb.NodeID
+	ClusterID string
+	DB        *txn.DB
+	Catalog   *catalog.Manager
+	Jobs      *jobs.Registry
+	Logger    *slog.Logger
+	// Admission makes background work yield to the statements of clients.
+	Admission *admission.Controller
+	// Changes reads the changes of rows.
+	Changes *rowfeed.Source
+	// Topology may be nil.
+	Topology Topology
+	// RangeSpans divides a span into its ranges.
+	RangeSpans func(context.Context, kvpb.Span) []exec.RangeSpan
+	// Dial opens a connection to another system.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// InSession calls a function as the only statement of a transaction in a new session, and commits. It retries after
+	// a conflict unless Login.Once is set.
+	InSession func(context.Context, Login, func(context.Context, JobSession) error) error
+
+	services []any
+}
+
+// constructors is written only during package initialization.
+var constructors []func(*Node) any
+
+// RegisterService makes every node call start, which registers the feature's kinds of jobs and returns its state on
+// that node. If the result has a method Close without results, Node.Close calls it. RegisterService may be called only
+// during package initialization.
+func RegisterService[Service any](start func(*Node) *Service) {
+	constructors = append(constructors, func(n *Node) any { return start(n) })
+}
+
+// Start creates the services of all registered features. Their jobs may begin before it returns, so those must not call
+// ServiceOf.
+func (n *Node) Start() {
+	for _, start := range constructors {
+		n.services = append(n.services, start(n))
+	}
+}
+
+// Close stops the services.
+func (n *Node) Close() {
+	for _, service := range slices.Backward(n.services) {
+		if s, ok := service.(interface{ Close() }); ok {
+			s.Close()
+		}
+	}
+}
+
+// ServiceOf returns a node's service of a type. It panics if that has not been passed to RegisterService.
+func ServiceOf[Service any](n *Node) *Service {
+	for _, service := range n.services {
+		if s, ok := service.(*Service); ok {
+			return s
+		}
+	}
+	panic(fmt.Sprintf("the service %T is not registered", (*Service)(nil)))
+}
+
+// Now returns the time of the node's clock.
+func (n *Node) Now() time.Time { return time.Unix(0, n.DB.Clock().PhysicalNow()) }

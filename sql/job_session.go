@@ -1,0 +1,184 @@
+package sql
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner"
+	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/session/copyio"
+	"github.com/cairndb/cairn/txn"
+)
+
+// This file gives jobs the sessions that they need.
+
+// jobSettings override the defaults of roles and databases that are meant for applications.
+var jobSettings = []StartupSetting{
+	{"statement_timeout", "0"}, {"lock_timeout", "0"}, {"search_path", safeSearchPath}, {"dialect", "postgres"},
+	{"default_transaction_isolation", "serializable"}, {"default_transaction_read_only", "off"},
+	{"client_encoding", "UTF8"}, {"extra_float_digits", "1"},
+}
+
+// connectJob opens the session of a job, which the end of ctx terminates. No role logs in. The session has only the
+// privileges of PUBLIC and can run no routine, except after Session.workFor and inside Session.restrictTo.
+func (s *Server) connectJob(
+	ctx context.Context, l feature.Login, client Client,
+) (_ *Session, close func(), _ error) {
+	own := []StartupSetting{{"application_name", cmp.Or(l.Application, "job")}}
+	for name, value := range l.Settings {
+		own = append(own, StartupSetting{name, value})
+	}
+	session, err := s.Connect(ConnectRequest{
+		User: cmp.Or(l.User, catalog.DefaultSuperuserName), Database: l.Database,
+		Settings: slices.Concat(jobSettings, own), forJob: true,
+	}, client)
+	if err != nil {
+		return nil, nil, err
+	}
+	session.activity.setApplicationName(session.settings.current.ApplicationName)
+	stop := context.AfterFunc(ctx, func() {
+		session.Terminate(pgerror.New(pgerror.AdminShutdown, "terminating the session of a job"))
+	})
+	return session, func() {
+		stop()
+		session.Close()
+	}, nil
+}
+
+// runForJob calls fn as the only statement of a transaction in a new session, and commits. It may retry fn.
+func (s *Server) runForJob(ctx context.Context, l feature.Login, fn func(context.Context, jobSession) error) error {
+	session, closeSession, err := s.connectJob(ctx, l, silentClient{})
+	if err != nil {
+		return err
+	}
+	defer closeSession()
+	statement := session.beginRequest(l.Activity)
+	defer session.endRequest()
+	if !l.AsOf.IsEmpty() {
+		session.beginImplicit()
+		session.tx.asOf, session.tx.readOnly = l.AsOf, true
+	}
+	attempt := func() error {
+		session.workFor("")
+		if err := session.beginStatement(statement); err != nil {
+			return err
+		}
+		if l.Once {
+			session.preventRetry()
+		}
+		if err := fn(statement, jobSession{&session.functions}); err != nil {
+			return err
+		}
+		return session.commit(statement)
+	}
+	// Errors of the key-value layer are not converted, so that the job recognizes them as temporary.
+	return session.catchPanic(func() error { return session.withTransactionRetry(statement, attempt) })
+}
+
+// jobSession implements feature.JobSession.
+type jobSession struct{ *sessionFunctions }
+
+func (s jobSession) WorkFor(role string) { s.workFor(role) }
+
+func (s jobSession) LockTable(ctx context.Context, u catalog.TableUse) (*catalog.Table, error) {
+	return memberPlanner{s.Session}.Lock(ctx, u)
+}
+
+func (s jobSession) ExecEnv() *exec.Env {
+	env := &exec.Env{}
+	s.fillEnv(env)
+	return env
+}
+
+func (s jobSession) CopyEnv() copyio.Env { return s.copyEnv() }
+
+func (s jobSession) ChangeSchema(ctx context.Context, change feature.SchemaChange) error {
+	s.tx.ranDDL = true
+	defer s.frame.setChangingSchema(true)()
+	rows, err := change(txn.OnBehalfOf(ctx, s.tx.kv), s.tx.catalog, s.schemaEnv("", nil))
+	s.tx.catalog.OnCommit(func(context.Context) { s.server.changes.add(rows) })
+	return err
+}
+
+func (s jobSession) CopyFrom(ctx context.Context, n *parser.Copy, open copyio.OpenSource) (int64, error) {
+	if err := s.useDefaultSearchPath(ctx); err != nil {
+		return 0, err
+	}
+	return s.copyRows(ctx, n, "", true, open)
+}
+
+func (s jobSession) Load(
+	ctx context.Context, target schemachange.LoadTarget, names []string, open copyio.OpenSource,
+) (int64, error) {
+	table, err := target.Resolve(ctx, s.tx.catalog)
+	if err != nil {
+		return 0, err
+	}
+	s.workFor(table.Owner)
+	columns, err := copyColumns(table, names, true)
+	if err != nil {
+		return 0, err
+	}
+	c := s.planContext(ctx, s.tx.catalog, "", nil)
+	c.Authorized = table.ID // A superuser has asked for the rows.
+	insert, err := planner.BuildCopyFrom(c, table, columns, nil)
+	if err != nil {
+		return 0, err
+	}
+	in, err := open(table, columns)
+	if err != nil {
+		return 0, err
+	}
+	defer in.Close()
+	s.tx.statements++
+	env := &exec.Env{Input: in.Next, NewLoader: s.server.config.DB.NewLoader}
+	s.fillEnv(env)
+	env.Changed = nil // The transaction that owns the load counts the rows.
+	rows, err := runToEnd(ctx, env, insert)
+	if err != nil && pgerror.Code(err) != pgerror.UniqueViolation {
+		err = in.Locate(s.statementError(ctx, err))
+	}
+	return rows, err
+}
+
+func (s jobSession) OpenQuery(ctx context.Context, text string) (*exec.Query, []plan.ResultColumn, error) {
+	statements, err := s.parse(text)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(statements) != 1 || !bind.IsPlanned(statements[0].AST) || statements[0].AsOf != nil {
+		return nil, nil, pgerror.Unsupported("exporting anything but one query without AS OF SYSTEM TIME")
+	}
+	c, err := s.buildPlan(ctx, statements[0].AST, text, nil, nil)
+	if err != nil {
+		return nil, nil, err
+	}
+	q, err := s.openCopyQuery(ctx, c.plan)
+	return q, c.plan.Columns, err
+}
+
+// silentClient is the client of a session that runs only statements without rows. It discards their output.
+type silentClient struct{ Client }
+
+func (silentClient) Complete(CommandTag)                {}
+func (silentClient) Notice(string, *pgerror.Error)      {}
+func (silentClient) SendNoticesWithin(time.Duration)    {}
+func (silentClient) SendNotifications()                 {}
+func (silentClient) Full() bool                         { return false }
+func (silentClient) Flush() error                       { return nil }
+func (silentClient) Mark() int64                        { return 0 }
+func (silentClient) Rewind(int64) bool                  { return true }
+func (silentClient) Output(int64, int64) ([]byte, bool) { return nil, false }
+func (silentClient) Put([]byte)                         {}
+func (silentClient) SyncFollows() bool                  { return false }
+func (silentClient) Interrupt()                         {}
+func (silentClient) Wake()                              {}

@@ -1,0 +1,181 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/jobs/backup/archive"
+	"github.com/cairndb/cairn/sql/session/asof"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// This file is the SQL interface of the package. See docs/reference/backups.md.
+
+func init() {
+	feature.RegisterService(newService)
+	const scope = "location text, database text, tables text[], passphrase text"
+	const listing = `id text, kind text, status text, target text, start_time timestamptz, end_time timestamptz,
+		bytes int8, encrypted bool, problem text`
+	for _, f := range []feature.Function{
+		{
+			OID: 9120, Name: "backup", Parameters: scope + ", mode text, keep_history interval", Required: 1,
+			Writes: true, Result: types.Int8, Call: startBackup,
+		},
+		{
+			OID: 9121, Name: "restore", Required: 1, Writes: true, Result: types.Int8, Call: startRestore,
+			Parameters: scope + ", as_of timestamptz, into_database text, into_table text, skip_foreign_keys bool",
+		},
+		{
+			OID: 9122, Name: "list_backups", Parameters: "location text", Required: 1,
+			Columns: listing, Rows: listBackups,
+		},
+		{
+			OID: 9123, Name: "verify_backups", Parameters: "location text, passphrase text, progress bool", Required: 1,
+			Columns: listing, Rows: verifyBackups,
+		},
+		{
+			OID: 9124, Name: "create_backup_schedule", Required: 3, Writes: true, Result: types.Void,
+			Parameters: "name text, recurrence text, " + scope + ", full_every interval, retention interval",
+			Call:       createBackupSchedule,
+		},
+		{
+			OID: 9125, Name: "drop_backup_schedule", Parameters: "name text", Required: 1, Writes: true,
+			Result: types.Void, Call: func(ctx context.Context, s feature.Session, a *feature.Arguments) (types.Datum, error) {
+				return types.Datum{}, serviceOf(s).DropSchedule(ctx, s.Transaction().Txn(), a.Get("name").S)
+			},
+		},
+	} {
+		f.Register()
+	}
+	feature.View{Name: "backup_schedules", Rows: scheduleRows, Columns: `name text, destination text,
+		target text, recurrence text, full_every interval, retention interval, encrypted bool, next_run timestamptz,
+		last_success timestamptz, last_error text, running_job int8`}.Register()
+}
+
+func serviceOf(s feature.Session) *Service { return feature.ServiceOf[Service](s.Node()) }
+
+func sourceArgument(a *feature.Arguments) Source {
+	return Source{Location: a.Text("location"), Passphrase: a.Text("passphrase")}
+}
+
+func scopeArgument(a *feature.Arguments) archive.Scope {
+	return archive.Scope{Database: a.Text("database"), Tables: a.Texts("tables")}
+}
+
+// backupRequest converts the arguments that a backup and a schedule share. Tables default to the current database.
+func backupRequest(s feature.Session, a *feature.Arguments) Request {
+	r := Request{Source: sourceArgument(a), Scope: scopeArgument(a), Mode: Auto}
+	if r.Scope.Tables != nil {
+		r.Scope.Database = cmp.Or(r.Scope.Database, s.CurrentDatabase())
+	}
+	return r
+}
+
+func startBackup(ctx context.Context, s feature.Session, a *feature.Arguments) (types.Datum, error) {
+	r := backupRequest(s, a)
+	if r.Mode, r.KeepHistory = cmp.Or(Mode(a.Text("mode")), r.Mode), a.Duration("keep_history"); a.Err != nil {
+		return types.DNull, a.Err
+	}
+	id, err := serviceOf(s).Backup(ctx, s.Transaction(), s.CurrentUser(), &r)
+	return types.Int(id), err
+}
+
+func startRestore(ctx context.Context, s feature.Session, a *feature.Arguments) (_ types.Datum, err error) {
+	r := &RestoreRequest{
+		Source: sourceArgument(a), Scope: scopeArgument(a), IntoDatabase: a.Text("into_database"),
+		IntoTable: a.Text("into_table"), SkipForeignKeys: a.Get("skip_foreign_keys").Bool(),
+	}
+	if at := a.Get("as_of"); !at.Null {
+		if r.At, err = asof.At(at.I); err != nil || r.At.IsEmpty() {
+			a.Refuse("as_of", "be after 1970")
+		}
+	}
+	if a.Err != nil {
+		return types.DNull, a.Err
+	}
+	id, err := serviceOf(s).Restore(ctx, s.Transaction().Txn(), s.CurrentUser(), r)
+	return types.Int(id), err
+}
+
+// defaultFullEvery is the time between the full backups of a schedule that does not choose one.
+const defaultFullEvery = 7 * 24 * time.Hour
+
+func createBackupSchedule(ctx context.Context, s feature.Session, a *feature.Arguments) (types.Datum, error) {
+	c := &Schedule{Request: backupRequest(s, a), Recurrence: a.Text("recurrence"), User: s.CurrentUser()}
+	r := &c.Request
+	r.Schedule, r.Retention = a.Text("name"), a.Duration("retention")
+	// Only whole chains expire, so a short retention needs short chains.
+	r.FullEvery = cmp.Or(a.Duration("full_every"), min(r.Retention, defaultFullEvery), defaultFullEvery)
+	if a.Err != nil {
+		return types.DNull, a.Err
+	}
+	return types.Datum{}, serviceOf(s).CreateSchedule(ctx, s.Transaction(), c)
+}
+
+func scheduleRows(ctx context.Context, s feature.Session, emit feature.Emit) error {
+	interval := func(d time.Duration) types.Datum {
+		if d == 0 {
+			return types.DNull
+		}
+		const day = 24 * time.Hour
+		return types.IntervalOf(types.IntervalValue{Days: int32(d / day), Micros: (d % day).Microseconds()})
+	}
+	all, err := Schedules(ctx, s.Transaction().Txn())
+	for i := 0; err == nil && i < len(all); i++ {
+		c, r, text := &all[i], &all[i].Request, systemtable.TextOrNull
+		err = emit(text(r.Schedule), text(c.Destination), text(r.Scope.String()), text(c.Recurrence),
+			interval(r.FullEvery), interval(r.Retention), types.Bool(r.Passphrase != ""), systemtable.TimeOrNull(c.NextRun),
+			systemtable.TimeOrNull(c.LastSuccess), text(c.LastError), systemtable.IDOrNull(c.Running))
+	}
+	return err
+}
+
+func listBackups(ctx context.Context, s feature.Session, a *feature.Arguments) (feature.RowList, error) {
+	return describeBackups(ctx, a.Get("location").S, func(archive.Archive, archive.Listing) error { return nil })
+}
+
+func verifyBackups(ctx context.Context, s feature.Session, a *feature.Arguments) (feature.RowList, error) {
+	return describeBackups(ctx, a.Get("location").S, func(at archive.Archive, listing archive.Listing) error {
+		return at.Verify(ctx, listing, a.Get("passphrase").S, func(done, total int64) error {
+			if !a.Get("progress").Bool() {
+				return nil
+			}
+			return s.ReportProgress(fmt.Sprintf("verified %d of %d bytes", done, total))
+		})
+	})
+}
+
+// describeBackups returns a row for each backup at a location, after examine has had the chance to find problems.
+func describeBackups(
+	ctx context.Context, location string, examine func(archive.Archive, archive.Listing) error,
+) (rows feature.RowList, _ error) {
+	at, err := Source{Location: location}.Open()
+	if err != nil {
+		return nil, err
+	}
+	defer at.Store.Close()
+	listing, err := at.List(ctx)
+	if err == nil {
+		err = examine(at, listing)
+	}
+	for _, e := range listing {
+		null, text := types.DNull, types.String
+		row := []types.Datum{text(e.ID), null, text(e.Status()), null, null, null, null, null}
+		if m := e.Manifest; m != nil {
+			row = []types.Datum{
+				text(e.ID), text(m.Kind()), text(e.Status()), text(m.Scope.String()), systemtable.TimeOrNull(m.Start.Time()),
+				systemtable.TimeOrNull(m.End.Time()), types.Int(m.Bytes), types.Bool(m.Salt != nil),
+			}
+		}
+		problem := null
+		if e.Problem != nil {
+			problem = text(e.Problem.Error())
+		}
+		rows = append(rows, append(row, problem))
+	}
+	return rows, err
+}

@@ -1,0 +1,76 @@
+// Package asof converts the ways in which a user names a time, as in AS OF SYSTEM TIME, to clock timestamps.
+package asof
+
+import (
+	"math"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// Parse converts a string that contains a number, a timestamp or an interval.
+func Parse(ctx *types.Context, text string) (hlc.Timestamp, error) {
+	text = strings.TrimSpace(text)
+	if at, ok := ParseDecimal(text); ok {
+		return at, nil
+	}
+	if instant, err := types.Parse(ctx, types.TimestampTZ, text); err == nil {
+		return At(instant.I)
+	}
+	interval, err := types.Parse(ctx, types.Interval, text)
+	if err != nil {
+		return hlc.Timestamp{}, pgerror.Newf(pgerror.InvalidDatetimeFormat, "invalid AS OF SYSTEM TIME: \"%s\"", text).
+			WithDetail("It is neither a timestamp, nor an interval like '-10s', nor a number of nanoseconds.")
+	}
+	return Ago(ctx, interval)
+}
+
+// Ago adds a negative interval to the statement timestamp.
+func Ago(ctx *types.Context, interval types.Datum) (hlc.Timestamp, error) {
+	instant, err := types.AddIntervalTZ(ctx, ctx.StatementTime, interval.Interval())
+	if err != nil {
+		return hlc.Timestamp{}, err
+	}
+	if instant >= ctx.StatementTime {
+		return hlc.Timestamp{},
+			pgerror.New(pgerror.InvalidParameterValue, "an interval of AS OF SYSTEM TIME must be negative")
+	}
+	return At(instant)
+}
+
+// At converts a timestamptz to a clock timestamp. Values that are out of range are clamped.
+func At(micros int64) (hlc.Timestamp, error) {
+	unix := micros + types.EpochMicros
+	switch {
+	case micros > math.MaxInt64-types.EpochMicros || unix > math.MaxInt64/1000:
+		return hlc.Timestamp{WallTime: math.MaxInt64}, nil // far in the future
+	case unix <= 0:
+		return hlc.Timestamp{}, nil // before 1970
+	}
+	return hlc.Timestamp{WallTime: unix * 1000}, nil
+}
+
+// ParseDecimal parses nanoseconds since 1970, optionally followed by a decimal point and ten digits of the logical
+// component.
+func ParseDecimal(text string) (at hlc.Timestamp, ok bool) {
+	whole, fraction, _ := strings.Cut(text, ".")
+	wall, err := strconv.ParseInt(whole, 10, 64)
+	// Reject a number of nanoseconds that falls within the first minute of 1970. A small number such as '2024' is more
+	// likely a year or a mistake.
+	if err != nil || wall < int64(time.Minute) || len(fraction) > 10 {
+		return at, false
+	}
+	if fraction != "" {
+		logical, err := strconv.ParseInt(fraction+strings.Repeat("0", 10-len(fraction)), 10, 32)
+		if err != nil || logical < 0 {
+			return at, false
+		}
+		at.Logical = int32(logical)
+	}
+	at.WallTime = wall
+	return at, true
+}
