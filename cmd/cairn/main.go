@@ -4,6 +4,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	_ "net/http/pprof" // The console serves its pages to administrators.
 	"os"
 
 	"github.com/spf13/cobra"

@@ -18,7 +18,6 @@ import (
 	"io/fs"
 	"net"
 	"net/http"
-	"net/http/pprof"
 	"net/url"
 	"strings"
 
@@ -96,19 +95,16 @@ func (c *Console) serveHealth(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, status, h)
 }
 
+// handleProfiles serves the pages of net/http/pprof if the program has imported it. This package must not, because
+// that would add them to the default server of every program that uses cairntest.
 func (c *Console) handleProfiles(mux *http.ServeMux) {
-	for name, page := range map[string]http.HandlerFunc{
-		"": pprof.Index, "cmdline": pprof.Cmdline, "profile": pprof.Profile, "symbol": pprof.Symbol,
-		"trace": pprof.Trace,
-	} {
-		mux.HandleFunc("GET /debug/pprof/"+name, func(w http.ResponseWriter, r *http.Request) {
-			if !c.config.IsAdministrator(r) {
-				http.Error(w, "profiles require the client certificate of the role postgres", http.StatusForbidden)
-				return
-			}
-			page(w, r)
-		})
-	}
+	mux.HandleFunc("GET /debug/pprof/", func(w http.ResponseWriter, r *http.Request) {
+		if !c.config.IsAdministrator(r) {
+			http.Error(w, "profiles require the client certificate of the role postgres", http.StatusForbidden)
+			return
+		}
+		http.DefaultServeMux.ServeHTTP(w, r)
+	})
 }
 
 // contentPolicy lets a page load only the node's own files. It forbids framing, and turning strings into markup.

@@ -1,6 +1,6 @@
 //go:build cgo && linux
 
-package engine
+package main
 
 // Pebble allocates cached blocks and memtables with malloc. By default, glibc creates several arenas and retains freed
 // memtable-sized chunks in each. One arena and a low mmap threshold keep less unused memory resident. glibc reads the

@@ -1,0 +1,23 @@
+package layers
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// TestLibrariesLeaveTheProcessAlone checks that the public packages import nothing that is known to change a program
+// when it starts: Cairn's own C code, which can have constructors, and the profiler, which adds HTTP handlers.
+func TestLibrariesLeaveTheProcessAlone(t *testing.T) {
+	out, err := exec.Command("go", "list", "-deps", "-f", "{{.ImportPath}} {{len .CgoFiles}}",
+		module+"test/cairntest", module+"pgwire/retry").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(out)) {
+		name, cgoFiles, _ := strings.Cut(strings.TrimSpace(line), " ")
+		if name == "net/http/pprof" || strings.HasPrefix(name, module) && cgoFiles != "0" {
+			t.Errorf("a public package depends on %s", name)
+		}
+	}
+}
