@@ -33,11 +33,11 @@ func (c *Candidates) Release() {
 }
 
 // dropCandidatesLocked ends the validation of all candidates, when no query can lock further rows.
-func (t *Txn) dropCandidatesLocked() {
-	for _, c := range t.candidates {
+func (e *epoch) dropCandidatesLocked() {
+	for _, c := range e.candidates {
 		c.spans = nil
 	}
-	t.candidates = nil
+	e.candidates = nil
 }
 
 // addCandidatesLocked adds spans to c, and reports whether there was room.

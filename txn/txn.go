@@ -57,58 +57,28 @@ type Txn struct {
 	mu sync.Mutex
 	// txn is the state that is sent to the ranges. It is immutable, so changeLocked replaces it. It and all following
 	// fields are guarded by mu.
-	txn    *kvpb.Transaction
-	status kvpb.TxnStatus
-	failed error // if set, only Restart and Rollback are allowed
-	// victim is set if failed is a deadlock error from which RollbackTo can recover. The transaction has given up its
-	// lock wait but keeps its locks, because it has a savepoint (see MarkLocks).
-	victim bool
-	ended  bool
-	// committing is set while the commit is running or its outcome is unknown.
-	committing bool
+	txn *kvpb.Transaction
+	epoch
+	acquired
 	// prepared is set once Prepare has handed the transaction over to its record.
 	prepared bool
+	stepping bool // see Step
 
-	sequence     int32 // of the last write
-	stepping     bool
-	readSequence int32 // the last write that reads see, once stepping is set
-	savepoint    int32 // the sequence number of the last savepoint or ViewOfAllWrites
-	// snapshot is shared by the views of the current ReadCommitted statement; nil if none has been taken.
-	snapshot *snapshot
-	pinned   bool // see PinSnapshot
-
-	buffer writeBuffer
-	// reads holds the spans that a refresh must check. They were read at txn.ReadTimestamp.
-	reads spanSet
 	// newestSeen is at or above the timestamp of every version of a row that the transaction has read.
 	newestSeen hlc.Timestamp
-	// candidates are further such reads, of the SKIP LOCKED queries that are running.
-	candidates []*Candidates
 	// statementBegan is the time of the last BeginStatement of a serializable transaction.
 	statementBegan hlc.Timestamp
-	// existenceReads are keys in reads of which only the existence matters, as for a foreign key. See Prepare.
-	existenceReads [][]byte
-	// locks holds the spans in which the transaction may have locks. hasIntents is set if they may include intents, and
-	// lastIntentSeq is the sequence number of the last intent.
-	locks   spanSet
-	lockLog lockLog
-	grants  grants
 	// session holds the locks of the transaction's client that the commit depends on, or is nil.
 	session *SessionLocks
 	// interrupted is set once a locking request has been canceled. It may still take its lock after the rollback has
 	// released the others, so the rollback must be recorded where the waiters for that lock can find it.
-	interrupted   bool
-	hasIntents    bool
-	lastIntentSeq int32
-	inFlight      int // the number of batches in flight
-	lockedKeys    int // the number of keys that locking reads have asked for, including repetitions
-	flushes       []*pipelinedFlush
+	interrupted bool
+	inFlight    int // the number of batches in flight
+	lockedKeys  int // the number of keys that locking reads have asked for, including repetitions
+	flushes     []*pipelinedFlush
 
-	// names has the strongest lock that LockNames has requested on each name. lateNames are the names that it has
-	// requested during the commit.
-	names       map[string]kvpb.LockStrength
-	downgrades  int32 // see firstNameMark
-	lateNames   []kvpb.Span
+	downgrades  int32       // see firstNameMark
+	lateNames   []kvpb.Span // the names that LockNames has requested during the commit
 	lockTimeout time.Duration
 	origin      hlc.Timestamp // see SetOrigin
 
@@ -116,17 +86,6 @@ type Txn struct {
 	keeper   DeadlineKeeper // extends the deadline; may be nil
 	commit   hlc.Timestamp
 
-	held held // the reads that writes validate; see isolation.go and deferred_reads.go
-	// sent is set once a request has been sent since the start or the last restart.
-	sent bool
-	// begun counts the calls of BeginStatement.
-	begun int
-	// certain is set once the client's current ReadCommitted statement has passed the clock barrier. The snapshots of
-	// its later steps then need no uncertainty interval either.
-	certain bool
-
-	// confirmed is the time of the last heartbeat that found the transaction pending.
-	confirmed hlc.Timestamp
 	onAbort   func()         // may be nil; is called without mu when a heartbeat finds the transaction aborted
 	heartbeat heartbeatState // guarded by db.heartbeats.mu
 
@@ -138,7 +97,7 @@ type Txn struct {
 
 // Begin begins a transaction without sending any request.
 func (db *DB) Begin(o Options) *Txn {
-	t := &Txn{db: db, options: o, reads: spanSet{bound: maxReadBytes}}
+	t := &Txn{db: db, options: o, epoch: epoch{reads: spanSet{bound: maxReadBytes}}}
 	if !o.AsOf.IsEmpty() {
 		// All isolation levels behave alike for a historical read.
 		t.options.ReadOnly, t.options.Isolation = true, kvpb.Serializable
@@ -301,19 +260,11 @@ func (t *Txn) Restart() {
 		t.assertExclusiveLocked("restarts")
 	}
 	aborted := t.status == kvpb.Aborted || errors.As(t.failed, new(*kvpb.TransactionAbortedError))
-	t.failed, t.ended, t.committing, t.status = nil, false, false, kvpb.Pending
-	t.sequence, t.readSequence, t.savepoint, t.lastIntentSeq = 0, 0, 0, 0
-	t.snapshot, t.pinned = nil, false
-	t.buffer.reset()
-	t.lockLog = lockLog{marks: t.lockLog.marks}
-	t.reads.reset()
-	t.dropCandidatesLocked()
-	t.held, t.sent, t.begun, t.certain, t.existenceReads = held{}, false, 0, false, nil
+	t.epoch.reset()
 	if aborted {
 		// The aborted transaction's locks were released when the error occurred.
 		t.txn = new(kvpb.Transaction)
-		t.locks.reset()
-		t.hasIntents, t.names, t.grants, t.confirmed = false, nil, grants{}, hlc.Timestamp{}
+		t.acquired.reset()
 		t.start(make([]kvpb.ObservedTimestamp, 1))
 		return
 	}
