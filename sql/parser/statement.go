@@ -1,6 +1,11 @@
 package parser
 
-import "unicode/utf8"
+import (
+	"strings"
+	"unicode/utf8"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+)
 
 // Statement is one parsed statement and its location in the query string.
 type Statement struct {
@@ -70,6 +75,17 @@ type Option struct {
 	List []string
 	// Star is set if the value is *.
 	Star bool
+}
+
+// Boolean returns the value of an option that is true when it is given without one. The error is 42601.
+func (o Option) Boolean() (bool, error) {
+	switch value := strings.ToLower(o.Value); {
+	case !o.HasValue || value == "true" || value == "on" || value == "1":
+		return true, nil
+	case value == "false" || value == "off" || value == "0":
+		return false, nil
+	}
+	return false, pgerror.Newf(pgerror.Syntax, "%s requires a Boolean value", o.Name)
 }
 
 // TransactionKind is the kind of a transaction control statement.

@@ -75,12 +75,12 @@ func (env *Env) setDatabaseOption(d *catalog.Database, o parser.Option, earlier 
 	case "tablespace":
 		return checkTablespace(o.Value)
 	case "is_template", "allow_connections":
-		on := o.Name == "allow_connections"
-		if o.HasValue {
-			known := false
-			if on, known = optionBooleans[strings.ToLower(o.Value)]; !known {
-				return pgerror.Newf(pgerror.Syntax, "%s requires a Boolean value", o.Name)
-			}
+		on, err := o.Boolean()
+		if err != nil {
+			return err
+		}
+		if !o.HasValue { // DEFAULT
+			on = o.Name == "allow_connections"
 		}
 		if o.Name == "is_template" {
 			d.IsTemplate = on
@@ -91,8 +91,6 @@ func (env *Env) setDatabaseOption(d *catalog.Database, o parser.Option, earlier 
 	}
 	return env.report.at(pgerror.Newf(pgerror.Syntax, "option %q not recognized", o.Name), o.Position)
 }
-
-var optionBooleans = map[string]bool{"true": true, "on": true, "1": true, "false": false, "off": false, "0": false}
 
 func (env *Env) refuseRepeated(o parser.Option, earlier []parser.Option) error {
 	if slices.ContainsFunc(earlier, func(e parser.Option) bool { return e.Name == o.Name }) {

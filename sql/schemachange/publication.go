@@ -58,10 +58,11 @@ func setPublicationOptions(p *catalog.Publication, options []parser.Option) erro
 		}
 		switch value := strings.ToLower(o.Value); o.Name {
 		case "publish_via_partition_root":
-			p.ViaRoot = !o.HasValue || value == "true" || value == "on" || value == "1"
-			if !p.ViaRoot && value != "false" && value != "off" && value != "0" {
-				return pgerror.Newf(pgerror.Syntax, "%s requires a Boolean value", o.Name)
+			viaRoot, err := o.Boolean()
+			if err != nil {
+				return err
 			}
+			p.ViaRoot = viaRoot
 		case "publish":
 			if !o.HasValue {
 				return pgerror.New(pgerror.Syntax, "publish requires a parameter")

@@ -40,18 +40,17 @@ func (env *Env) parseSubscriptionOptions(
 			return nil, env.report.at(pgerror.New(pgerror.Syntax, "conflicting or redundant options"), o.Position)
 		}
 		s.given[o.Name] = true
-		value := strings.ToLower(o.Value)
 		switch flag := flags[o.Name]; {
 		case flag == nil:
 			if err := s.setValue(d, o); err != nil {
 				return nil, err
 			}
-		case !o.HasValue || value == "true" || value == "on" || value == "1":
-			*flag = true
-		case value == "false" || value == "off" || value == "0":
-			*flag = false
 		default:
-			return nil, pgerror.Newf(pgerror.Syntax, "%s requires a Boolean value", o.Name)
+			on, err := o.Boolean()
+			if err != nil {
+				return nil, err
+			}
+			*flag = on
 		}
 	}
 	switch {

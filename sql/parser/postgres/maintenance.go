@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -117,11 +118,9 @@ func (c *converter) reindex(s *pg.ReindexStmt) parser.Node {
 
 // booleanOption returns the value of an option that is true when it is given without one.
 func (c *converter) booleanOption(o parser.Option) bool {
-	switch value := strings.ToLower(o.Value); {
-	case !o.HasValue || value == "true" || value == "on" || value == "1":
-		return true
-	case value != "false" && value != "off" && value != "0":
-		c.fail(pgerror.Newf(pgerror.Syntax, "%s requires a Boolean value", o.Name))
+	on, err := o.Boolean()
+	if e, failed := errors.AsType[*pgerror.Error](err); failed {
+		c.fail(e)
 	}
-	return false
+	return on
 }
