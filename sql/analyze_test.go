@@ -27,7 +27,7 @@ import (
 // paused in every second of many short periods, because the machine's speed varies within seconds. The benchmark
 // reports the ratio of the clients' p99 latency with and without the analysis:
 //
-//	make bench-analysis
+//	make bench NAME=analysis
 func BenchmarkLatencyDuringAnalyze(b *testing.B) {
 	if testing.Short() {
 		b.Skip("it takes minutes")

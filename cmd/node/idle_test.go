@@ -27,7 +27,7 @@ import (
 // splits a table into CAIRN_IDLE_RANGES ranges (default 10,000), and waits until all have quiesced. It reports how much
 // more processor time and memory the nodes use than without these ranges. It then measures the restart of one node.
 //
-//	make bench-idle CAIRN_IDLE_RANGES=100000
+//	make bench NAME=idle CAIRN_IDLE_RANGES=100000
 func BenchmarkIdleRanges(b *testing.B) {
 	count := 10000
 	if s := os.Getenv("CAIRN_IDLE_RANGES"); s != "" {

@@ -3,7 +3,7 @@ package types
 import "strings"
 
 // A cost estimates the working memory that a function needs for one argument, including its share of the result. It
-// need not be exact: `make each-function` reports the calls that use much more than they reserve.
+// need not be exact: `make random NAME=each-function` reports the calls that use much more than they reserve.
 type cost struct {
 	perByte int64
 	// items and perItem are set for a function that parses a string into a tree or list. items returns an upper bound

@@ -7,6 +7,6 @@ unit ~ /^(sec|B|allocs)\/op$/ && match($0, /\+[0-9.]+% \(p=/) {
 	printf "  %-20s %-36s %-10s %s\n", package, $1, unit, substr($0, RSTART, RLENGTH - 4)
 }
 END {
-	if (!compared) print "Nothing to compare with: the record is of another kind of machine. make bench-record makes a new one."
+	if (!compared) print "Nothing to compare with: the record is of another kind of machine. make bench NAME=record makes a new one."
 	else if (!slower) print "Nothing became slower."
 }

@@ -25,7 +25,7 @@ import (
 // update rows. It reports the rebalancing rate and its effect on the clients' latency. It repeats this with long, short
 // and no think times, and decommissions the node after each round.
 //
-//	make bench-fourth-node
+//	make bench NAME=fourth-node
 //
 // If CAIRN_BENCH_PROFILES names a directory, it receives the CPU profiles node1.pprof to node4.pprof.
 func BenchmarkFourthNode(b *testing.B) {

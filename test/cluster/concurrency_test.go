@@ -51,7 +51,7 @@ func TestRandomConcurrency(t *testing.T) {
 	if seed == 0 {
 		seed = rand.Uint64()
 	}
-	t.Logf("to repeat: make random-concurrency SEED=%d DURATION=%s", seed, *concurrencyFor)
+	t.Logf("to repeat: make random NAME=concurrency SEED=%d DURATION=%s", seed, *concurrencyFor)
 	offsets := []string{"0s", "150ms", "-150ms"}
 	c := startCluster(t, len(offsets), func(*Node) []string {
 		offset := offsets[0]

@@ -208,7 +208,7 @@ func checkPrivate(t *testing.T, store string) {
 
 func TestDamagedNodeOfThree(t *testing.T) {
 	if !*allDamage {
-		t.Skip("make damage-test")
+		t.Skip("make drill NAME=damage")
 	}
 	t.Parallel()
 	c := StartCluster(t, 3, "--ballast=1MiB")

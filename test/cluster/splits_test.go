@@ -21,7 +21,7 @@ import (
 // and reports the split rate and the clients' latency. Each client writes its own rows, so any failed transaction fails
 // the benchmark.
 //
-//	make bench-splits
+//	make bench NAME=splits
 func BenchmarkSplits(b *testing.B) {
 	splits := 10000
 	if text := os.Getenv("CAIRN_BENCH_SPLITS"); text != "" {

@@ -64,7 +64,7 @@ func (r *record) finish(t *testing.T) {
 	defer r.mu.Unlock()
 	path, err := filepath.Abs(r.file.Name())
 	if err = errors.Join(err, r.err, r.file.Close()); t.Failed() {
-		t.Logf("to repeat this run: make sim-replay RECORD=%s", path)
+		t.Logf("to repeat this run: make random NAME=sim-replay RECORD=%s", path)
 	} else {
 		err = errors.Join(err, os.Remove(path))
 	}

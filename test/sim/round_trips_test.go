@@ -48,7 +48,7 @@ var roundTripCases = []struct {
 var roundTripDelays = []time.Duration{time.Millisecond, 30 * time.Millisecond}
 
 // TestRoundTrips measures statements in virtual time, in which only the network takes any. If CAIRN_SIM_PAGE names a
-// file, it writes the results there (make bench-round-trips).
+// file, it writes the results there (make bench NAME=round-trips).
 func TestRoundTrips(t *testing.T) {
 	// The dimensions are the case, the gateway and the delay.
 	latencies := make([][2][]time.Duration, len(roundTripCases))

@@ -225,7 +225,7 @@ func atLevel(isolation kvpb.Isolation, level string) func() []workload.Workload 
 func TestEndless(t *testing.T) {
 	hours, err := strconv.ParseFloat(os.Getenv(HoursVariable), 64)
 	if err != nil {
-		t.Skip("make sim HOURS=…")
+		t.Skip("make random NAME=sim HOURS=…")
 	}
 	for end := time.Now().Add(time.Duration(hours * float64(time.Hour))); time.Now().Before(end); {
 		s, seed := scenarios[rand.IntN(len(scenarios))], rand.Uint64N(1<<40)
@@ -243,7 +243,7 @@ const replayAttempts = 50
 func TestReplay(t *testing.T) {
 	path := os.Getenv(ReplayVariable)
 	if path == "" {
-		t.Skip("make sim-replay RECORD=…")
+		t.Skip("make random NAME=sim-replay RECORD=…")
 	}
 	first, events, err := readRecord(path)
 	at := slices.IndexFunc(scenarios, func(s Scenario) bool { return s.Name == first.Scenario })

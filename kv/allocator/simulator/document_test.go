@@ -128,7 +128,7 @@ func TestStory(t *testing.T) {
 func TestDocument(t *testing.T) {
 	dir := os.Getenv("CAIRN_ALLOCATOR_DOC")
 	if dir == "" {
-		t.Skip("writes docs/benchmarks/allocator.md: make allocator-sim")
+		t.Skip("writes docs/benchmarks/allocator.md: make bench NAME=allocator")
 	}
 	const nodes, ranges = 1000, 1_000_000
 	outcomes, c := tell(t, nodes, ranges)
@@ -151,7 +151,7 @@ func document(outcomes []outcome, nodes, ranges int, took time.Duration, memory 
 	var b strings.Builder
 	fmt.Fprintf(&b, `# The allocator in simulation
 
-"make allocator-sim" generates this page. It runs the code of kv/allocator, which places replicas and leases, on a
+"make bench NAME=allocator" generates this page. It runs the code of kv/allocator, which places replicas and leases, on a
 simulated cluster.
 
 - The cluster has %s nodes in three regions of three zones each.

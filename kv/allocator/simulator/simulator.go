@@ -1,6 +1,6 @@
 // Package simulator runs the allocator on clusters of any size in virtual time, while nodes fail, join and are
 // decommissioned, disks fill up and load shifts. It shows that the allocator converges, and measures how long that
-// takes and how much data moves. "make allocator-sim" writes the results to docs/benchmarks/allocator.md.
+// takes and how much data moves. "make bench NAME=allocator" writes the results to docs/benchmarks/allocator.md.
 //
 //	step: metrics ─→ ClusterView ─→ Plan and PlanLease for the ranges that are due
 //	        ↑                                │

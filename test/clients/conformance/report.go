@@ -46,7 +46,7 @@ func readResults(t *testing.T) []result {
 const introduction = `# Clients
 
 This page shows how PostgreSQL's drivers, frameworks, tools and applications work with Cairn. Do not edit it, because
-` + "`make conformance`" + ` generates it from the [result files](../test/clients/conformance/results).
+` + "`make drill NAME=conformance`" + ` generates it from the [result files](../test/clients/conformance/results).
 
 Each client runs unmodified against three Cairn nodes and against PostgreSQL 15, both with TLS and SCRAM. The tables
 count the tests that pass on PostgreSQL. A test that Cairn skips counts as failed. The isolation level is Cairn's

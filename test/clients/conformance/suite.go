@@ -19,7 +19,7 @@ var enabled = flag.Bool("conformance", false, "install the clients and run them"
 func Require(t *testing.T) {
 	t.Helper()
 	if !*enabled {
-		t.Skip("make conformance")
+		t.Skip("make drill NAME=conformance")
 	}
 }
 
@@ -45,7 +45,7 @@ type Suite struct {
 	Description string
 	// ReadCommitted makes READ COMMITTED the default isolation level of all roles.
 	ReadCommitted bool `json:",omitempty"`
-	// External marks a suite that "make conformance" cannot install.
+	// External marks a suite that "make drill NAME=conformance" cannot install.
 	External bool `json:",omitempty"`
 }
 

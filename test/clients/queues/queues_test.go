@@ -1,5 +1,5 @@
 // Package queues runs real job queues on three nodes, and kills one node while they work. It needs Node.js and npm, so
-// it runs only with "make queues".
+// it runs only with "make drill NAME=queues".
 package queues
 
 import (
@@ -29,7 +29,7 @@ func TestPgBoss(t *testing.T) { runScript(t, "pg-boss@10.4.2", "pgboss.mjs") }
 // TestRiver builds its program in a module of its own, so that Cairn's module does not depend on River.
 func TestRiver(t *testing.T) {
 	if *jobs == 0 {
-		t.Skip("make queues")
+		t.Skip("make drill NAME=queues")
 	}
 	const version = "@v0.51.3"
 	dir := t.TempDir()
@@ -53,7 +53,7 @@ func TestRiver(t *testing.T) {
 // runScript installs a package from npm and runs the script that uses it.
 func runScript(t *testing.T, library, script string) {
 	if *jobs == 0 {
-		t.Skip("make queues")
+		t.Skip("make drill NAME=queues")
 	}
 	dir := t.TempDir()
 	install := exec.Command("npm", "install", "--no-fund", "--no-audit", "--prefix", dir, library)

@@ -1,5 +1,5 @@
 // Package console tests the web console's HTTP API and "cairn sql" on real nodes. browser.js tests the console's pages;
-// see "make console-test".
+// see "make drill NAME=console".
 package console
 
 import (

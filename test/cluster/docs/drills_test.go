@@ -47,7 +47,7 @@ func expandDrill(t *testing.T, name string) string {
 // describes, runs the section's commands and checks their effect.
 func TestDrills(t *testing.T) {
 	if *drills == "" {
-		t.Skip("run by make guide-test, package-test and manifest-test")
+		t.Skip("run by make drill NAME=guide, package-test and manifest-test")
 	}
 	repository, err := filepath.Abs(root)
 	if err != nil {

@@ -1,5 +1,5 @@
 // Command coverage merges the coverage counters of test runs into totals, and reports the statements that no test has
-// reached. `make coverage` and `make coverage-add` run it from the root of the repository.
+// reached. `make coverage` and `make coverage NAME=add` run it from the root of the repository.
 //
 // Usage:
 //

@@ -1,5 +1,5 @@
 // Command report writes docs/benchmarks/reliability.md and its chart from the statistics that the simulation tests
-// record as JSON lines. "make reliability" runs it.
+// record as JSON lines. "make bench NAME=reliability" runs it.
 package main
 
 import (
@@ -284,7 +284,7 @@ func writeRules(b *strings.Builder, lines []line) {
 			b.WriteString(`
 ## Broken rules
 
-To show that the checkers work, "make broken-rules" violates each correctness rule of kv/faultinject in turn. The
+To show that the checkers work, "make test NAME=broken-rules" violates each correctness rule of kv/faultinject in turn. The
 simulation must detect every violation.
 
 `)

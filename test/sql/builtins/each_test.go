@@ -36,7 +36,7 @@ const (
 // fails with an internal error.
 func TestEachCall(t *testing.T) {
 	if !*each {
-		t.Skip("run it with make each-function")
+		t.Skip("run it with make random NAME=each-function")
 	}
 	defer debug.SetMaxStack(debug.SetMaxStack(64 << 20))
 	g, m := newGenerator(), &meter{values: map[valueKey]*types.Datum{}}

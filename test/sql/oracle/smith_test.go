@@ -25,7 +25,7 @@ var smithTime = flag.Duration("smith", 0, "for how long TestSmith runs")
 // not report SQLSTATEs.
 func TestSmith(t *testing.T) {
 	if *smithTime == 0 {
-		t.Skip("make smith runs it")
+		t.Skip("make random NAME=smith runs it")
 	}
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	if out := psql(t, node.URL(), "testdata/smith/schema.sql"); strings.Contains(out, "ERROR") {

@@ -1,5 +1,5 @@
 // Package protocol sends random sequences of protocol messages to PostgreSQL 15 and to Cairn, and compares the answers
-// message by message. It has only tests; "make random-protocol" runs them for a given time.
+// message by message. It has only tests; "make random NAME=protocol" runs them for a given time.
 //
 // A session is a list of steps (generate_test.go). The client sends a step's messages together and then reads the
 // answer (client_test.go). It never waits for a duration: each step ends with a message whose answer marks the end, and

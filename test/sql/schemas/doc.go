@@ -15,5 +15,5 @@
 // and for its dump, restored into either server.
 //
 // Statements need not be valid, but both servers must agree on that. One that Cairn refuses with 0A000 is undone in
-// PostgreSQL. "make random-schemas" runs the generator for longer. A new kind of object belongs in the grammar.
+// PostgreSQL. "make random NAME=schemas" runs the generator for longer. A new kind of object belongs in the grammar.
 package schemas

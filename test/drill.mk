@@ -1,0 +1,48 @@
+# The long tests with real programs. `make drill NAME=x` runs the rule drill.x.
+
+drill.damage: build ## corrupt every kind of store file, in simulation and with real processes
+	CAIRN_SIM_SEEDS=$(or $(SEEDS),5) $(TEST) -count=1 -run 'Damaged|CorruptBlock|OutdatedCopy|Recovery|Salvage' ./test/sim
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -run Damaged ./test/cluster -all-damage
+
+# These targets build bin/cairn unless BINARY names an existing binary. FROM names an older binary to upgrade from.
+package drill.package drill.manifest drill.guide drill.rolling: $(if $(BINARY),,build)
+drill.package drill.manifest drill.guide: ALSO := curl
+DEPLOYED := $(abspath $(or $(BINARY),bin/cairn))
+DRILL    := CAIRN_BINARY=$(DEPLOYED) FROM=$(abspath $(FROM)) $(NODE_TEST) -count=1 -v ./test/cluster/docs -run Drills -drills
+
+drill.package: deps package ## install the package on this machine, use it and purge it (needs root and systemd-analyze)
+	$(DRILL) package
+
+drill.manifest: deps ## apply the Kubernetes manifests to a temporary API server (needs micromamba)
+	$(DRILL) kubernetes
+
+drill.guide: deps ## run the guides to running, securing, encrypting, upgrading and recovering a cluster (FROM=...)
+	$(DRILL) run,secure,encrypt,upgrade,recover,outage,full-disk
+
+drill.rolling: deps ## restart or upgrade each node in turn under pgbench (ROUNDS=20, FROM=...)
+	CAIRN_BINARY=$(DEPLOYED) $(NODE_TEST) -count=1 -v ./test/cluster -run RollingRestart \
+	  -rolling-rounds=$(or $(ROUNDS),20) -rolling-from=$(abspath $(FROM))
+
+drill.statement-limits: build ## check memory and time limits with pathological statements
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v -run 'AllShapes|LargeStatements' ./test/cluster/security -all-shapes
+
+drill.queues: build ## run real job queues on three nodes while one is killed (JOBS=10000; needs npm)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -v ./test/clients/queues -jobs $(or $(JOBS),10000)
+
+drill.conformance: deps build ## run drivers, frameworks and applications on three nodes and write docs/clients.md (ONLY=regexp)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -timeout 0 -v ./test/clients/conformance -run '$(ONLY)' -conformance
+
+drill.console: ALSO := chromium-headless-shell npm
+drill.console: deps build ## drive the web console in Chromium and save screenshots in bin/screenshots
+	npm install --silent --no-fund --no-audit --prefix bin/browser playwright-core@1.66.1
+	NODE_PATH=bin/browser/node_modules node test/cluster/console/browser.js bin/cairn bin/screenshots
+
+drill.monitoring: ALSO := prometheus
+drill.monitoring: deps build ## check the metrics, the alert rules and the dashboard with promtool
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/cluster/monitoring -promtool
+
+drill.sqllogictest: deps build ## run SQLite's sqllogictest corpus on Cairn and PostgreSQL 15, then in the MySQL dialect
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestCorpus -v ./test/sql/sqllogictest -whole
+
+drill.backup: build ## restore 20 random times of a cluster whose nodes are killed, and test SeaweedFS (needs micromamba)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -v ./test/cluster/backup -long

@@ -1,0 +1,58 @@
+# The random generators. `make random NAME=x` runs the rule random.x.
+
+HOURS ?= 1
+random.sim: ## simulate with random seeds until the first failure (HOURS=...)
+	CAIRN_SIM_HOURS=$(HOURS) $(GO) test -count=1 -timeout 0 -run 'TestEndless' -v ./test/sim
+
+random.sim-replay: ## repeat a failed simulation with the same faults until it fails again (RECORD=bin/sim-failures/...)
+	CAIRN_SIM_REPLAY=$(abspath $(RECORD)) $(GO) test -count=1 -timeout 0 -run 'TestReplay$$' -v ./test/sim
+
+random.smith: ALSO := sqlsmith
+random.smith: deps build ## look for internal errors with sqlsmith (DURATION=1h)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestSmith -v ./test/sql/oracle -smith $(or $(DURATION),1h)
+
+random.protocol: deps build ## compare random protocol messages with PostgreSQL (DURATION=20m, SEED=...)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/protocol -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
+
+random.transactions: deps build ## compare random transactions with PostgreSQL (DURATION=20m, SEED=...)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/transactions -run /scripts -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
+
+random.interleavings: deps build ## compare random concurrent sessions with PostgreSQL (DURATION=20m, SEED=..., LEVEL=...)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/transactions -run /interleavings -level '$(LEVEL)' \
+	  -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
+
+random.queries: deps build ## compare random statements with PostgreSQL, in every way of execution (DURATION=20m, SEED=...)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/queries \
+	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
+
+random.schemas: deps build ## compare random DDL, its dependencies and its dumps with PostgreSQL (DURATION=20m, SEED=...)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/schemas -steps 300 \
+	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
+
+random.types: deps build ## send each type through each operator, and compare with PostgreSQL (DURATION=20m, SEED=...)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomTypes -v ./test/sql/oracle \
+	  -queries-for $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
+
+random.concurrency: build ## run DML and DDL concurrently on three nodes (DURATION=20m, SEED=...)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomConcurrency -v ./test/cluster \
+	  -concurrency $(or $(DURATION),20m) -concurrency-seed $(or $(SEED),0)
+
+random.functions: build ## call functions with huge arguments under load (DURATION=20m, SEED=..., ONLY=regexp)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestUnderLoad -v ./test/sql/builtins \
+	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s)) -only '$(ONLY)'
+
+random.each-function: ## make the same calls one at a time and list the expensive ones (SEED=..., ONLY=regexp)
+	$(GO) test -count=1 -timeout 0 -run TestEachCall -v ./test/sql/builtins -each -seed $(or $(SEED),$$(date +%s)) -only '$(ONLY)'
+
+random.fuzz: ## run each fuzz target (DURATION=1m); failing inputs are saved in testdata
+	@git grep -o '^func Fuzz[A-Za-z]*' -- '*_test.go' | while read -r file target; do \
+	  $(GO) test -run '^$$' -fuzz "^$$target\$$" -fuzztime $(or $(DURATION),1m) ./$$(dirname $$file) || exit 1; done
+
+random.indexes: ## compare random conditions with and without each kind of index (SEED=n)
+	$(GO) test -count=1 -timeout 0 ./test/sql/indexes -rounds 30 -seed $(or $(SEED),$(shell date +%s))
+
+random.views: ## compare random incremental views with their queries under random statements (SEED=n)
+	$(GO) test -count=1 -timeout 0 -run 'TestRandom$$' ./test/sql/views -rounds 1000 -seed $(or $(SEED),$(shell date +%s))
+
+random.graphs: ## compare random graph patterns with joins and recursive CTEs on random graphs (SEED=n)
+	$(GO) test -count=1 -timeout 0 -run TestRandomGraphs ./test/sql/views -rounds 200 -seed $(or $(SEED),$(shell date +%s))
