@@ -78,7 +78,8 @@ $(QUICK_BUILDS): export CGO_CFLAGS := -O1
 
 # The tests, the simulation and the generators are quick builds that also have the assertions of kv/invariants and of
 # Pebble. All parts of `make test` must be among them, or it would compile most packages twice.
-CHECKED_BUILDS := test.ci long-test test.unit test.race test.simulation test.nodes lint test.vet drill.backup drill.damage test.dumps test.broken-rules
+CHECKED_BUILDS := test.ci long-test test.unit test.race test.simulation test.nodes lint test.vet
+CHECKED_BUILDS += test.dumps test.broken-rules drill.backup drill.damage
 $(CHECKED_BUILDS): export GOFLAGS := $(QUICK_FLAGS) -tags=invariants
 $(CHECKED_BUILDS): export CGO_CFLAGS := -O1
 random.%: export GOFLAGS := $(QUICK_FLAGS) -tags=invariants
@@ -89,7 +90,7 @@ random.%: export CGO_CFLAGS := -O1
 TOOL      := GOGC=300 $(GO)
 TEST      := $(TOOL) test -vet=off -timeout 20m
 NODE_TEST := $(TEST) -exec 'env -u GOGC'
-NODE_TESTS := ./test/cluster/... ./test/sql/... ./test/clients/... ./test/cairntest ./test/bench ./test/harness/... ./test/lint/...
+NODE_TESTS = $(shell $(GO) list ./test/... | grep -v /test/sim)
 # Short tests use fewer seeds and less data. `make long-test` runs them in full.
 SHORT     := -short
 
@@ -140,12 +141,12 @@ test.broken-rules: ## disable safety rules one at a time and check that the simu
 generate.protobuf: ## regenerate the .pb.go files from the .proto files
 	$(GO) run ./kv/wire/protogen
 
-lint: test.vet ## run the checks of make test NAME=vet, and staticcheck
+lint: test.vet ## run gofmt, go vet, the checks of style and staticcheck
 	$(TOOL) run $(STATICCHECK) ./...
 
-test.vet: ## run gofmt and go vet, and check line lengths
+test.vet: ## run gofmt and go vet, and check the style
 	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); [ -z "$$unformatted" ] || { echo "not gofmt'ed: $$unformatted"; exit 1; }
-	$(TOOL) run ./test/lint/linelength .
+	$(TOOL) run ./test/lint/style .
 	$(TOOL) vet ./...
 
 # Build the node with -trimpath, so that the profile does not contain the paths of your machine. Give it varied work

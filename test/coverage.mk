@@ -15,12 +15,12 @@ coverage.all: deps ## measure the statement coverage of all kinds of tests and w
 
 coverage.add: ## add the coverage of some tests to the totals and report them (TESTS='./kv/server -run Split')
 	@rm -rf $(COVERAGE)/counters && mkdir -p $(COVERAGE)/counters
-	$(if $(findstring ./test/,$(TESTS)),$(TOOL) build $(COVER) -o $(COVERAGE)/cairn ./cmd/cairn)
+	$(if $(findstring /test/,$(TESTS)),$(TOOL) build $(COVER) -o $(COVERAGE)/cairn ./cmd/cairn)
 	CAIRN_BINARY=$(COVERAGE)/cairn $(TEST) -timeout 0 -count=1 $(COVER) \
 	  -exec 'env -u GOGC GOCOVERDIR=$(COVERAGE)/counters' $(TESTS) -args -test.gocoverdir=$(COVERAGE)/counters; \
 	status=$$?; $(GO) run ./test/lint/coverage $(COVERAGE) && exit $$status
 
-coverage.page:
+coverage.page: ## write docs/benchmarks/coverage.md from the totals
 	$(GO) run ./test/lint/coverage -page docs/benchmarks/coverage.md $(COVERAGE)
 
 coverage.unit:

@@ -27,3 +27,18 @@ func TestLongLines(t *testing.T) {
 		t.Errorf("got %q, %v; want %q", got, err, want)
 	}
 }
+
+func TestHiddenAssignments(t *testing.T) {
+	for header, count := range map[string]int{
+		"x := f()": 0, "x, err = f()": 0, "x, ok = m[k]": 0,
+		"x = f()": 1, "s.n++": 1, "n += 2": 1, "x, err = 1, f()": 1,
+	} {
+		root := fstest.MapFS{"a/a.go": {Data: []byte("package a\nfunc g() { if " + header + "; true {} }")}}
+		for limit, tolerated := range []string{"", "a 1\n"} {
+			got, err := hiddenAssignments(root, tolerated)
+			if err != nil || (len(got) == 0) != (limit == count) {
+				t.Errorf("%s with a limit of %d: got %q, %v", header, limit, got, err)
+			}
+		}
+	}
+}

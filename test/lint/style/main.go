@@ -1,12 +1,13 @@
-// Command linelength reports the lines of Go and protobuf source files that are longer than 120 columns, and exits with
-// status 1 if there are any. `make lint` runs it.
+// Command style checks two rules that gofmt and go vet do not, and exits with status 1 if one is broken. `make lint`
+// runs it.
 //
 // Usage:
 //
-//	linelength DIRECTORY
+//	style DIRECTORY
 //
-// A tab advances to the next multiple of four columns, and every other character takes one column. Generated files are
-// skipped.
+// No line of a Go or protobuf file may be longer than 120 columns. A tab advances to the next multiple of four columns,
+// and every other character takes one. No package may gain an assignment that is hidden in the header of an if
+// statement. Generated files are skipped.
 package main
 
 import (
@@ -30,21 +31,27 @@ var generated = regexp.MustCompile(`(?m)^// Code generated .* DO NOT EDIT\.$`)
 func main() {
 	log.SetFlags(0)
 	if len(os.Args) != 2 {
-		log.Fatal("usage: linelength DIRECTORY")
+		log.Fatal("usage: style DIRECTORY")
 	}
-	findings, err := longLines(os.DirFS(os.Args[1]))
+	root := os.DirFS(os.Args[1])
+	long, err := longLines(root)
 	if err != nil {
 		log.Fatal(err)
 	}
+	hidden, err := hiddenAssignments(root, toleratedAssignments)
+	if err != nil {
+		log.Fatal(err)
+	}
+	findings := append(long, hidden...)
 	if len(findings) > 0 {
 		log.Fatal(strings.Join(findings, "\n"))
 	}
 }
 
-// longLines returns one message for each line in root that is too long. It ignores hidden directories and bin, which
-// hold no source code of this project.
-func longLines(root fs.FS) (findings []string, err error) {
-	err = fs.WalkDir(root, ".", func(name string, entry fs.DirEntry, err error) error {
+// eachSource visits the Go and protobuf files in root. It ignores hidden directories and bin, which hold no source code
+// of this project.
+func eachSource(root fs.FS, visit func(name string, source []byte) error) error {
+	return fs.WalkDir(root, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
@@ -58,6 +65,13 @@ func longLines(root fs.FS) (findings []string, err error) {
 		if err != nil || generated.Match(source) {
 			return err
 		}
+		return visit(name, source)
+	})
+}
+
+// longLines returns one message for each line in root that is too long.
+func longLines(root fs.FS) (findings []string, err error) {
+	err = eachSource(root, func(name string, source []byte) error {
 		for i, line := range strings.Split(string(source), "\n") {
 			if n := columns(line); n > maxColumns {
 				findings = append(findings,
