@@ -16,7 +16,8 @@ import (
 )
 
 func init() {
-	feature.View{Name: "contention", Rows: sessionRows((*Session).contentionRows), Columns: `started timestamptz, wait_time float8,
+	feature.View{Name: "contention", Rows: sessionRows((*Session).contentionRows),
+		Columns: `started timestamptz, wait_time float8,
 		database text, lock_type text, relation oid, table_name text, index_name text, key text, waiting_queryid int8,
 		waiting_node int4, waiting_pid int4, waiting_user text, waiting_application text, waiting_query text,
 		blocking_node int4, blocking_pid int4, blocking_user text, blocking_application text,
@@ -132,11 +133,13 @@ func (s *Session) contentionRows(ctx context.Context, emit feature.Emit) error {
 	for _, w := range waits {
 		l := s.lockedObjectOf(rights, w.Key)
 		row := []types.Datum{
-			systemtable.TimeOrNull(w.Began), types.Float(querystats.Milliseconds(w.Duration)), text(w.Database), text(l.kind),
-			systemtable.IDOrNull(int64(l.relation)), text(l.table), text(l.index), text(l.key), types.Int(w.QueryID),
+			systemtable.TimeOrNull(w.Began), types.Float(querystats.Milliseconds(w.Duration)), text(w.Database),
+			text(l.kind), systemtable.IDOrNull(int64(l.relation)), text(l.table), text(l.index), text(l.key),
+			types.Int(w.QueryID),
 		}
 		for _, p := range []querystats.Party{w.Waiter, w.Blocker} {
-			row = append(row, systemtable.IDOrNull(p.Node), systemtable.IDOrNull(p.PID), text(p.User), text(p.Application), text(p.Query))
+			row = append(row, systemtable.IDOrNull(p.Node), systemtable.IDOrNull(p.PID), text(p.User),
+				text(p.Application), text(p.Query))
 		}
 		if err := emit(row...); err != nil {
 			return err

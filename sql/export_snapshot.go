@@ -127,7 +127,8 @@ func (s *Server) findSnapshot(ctx context.Context, id string) (*ExportedSnapshot
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case err != nil:
-		return nil, invalid.WithDetail("Node %d, which the identifier names, did not answer.", catalog.NodeOfProcess(pid))
+		return nil, invalid.WithDetail("Node %d, which the identifier names, did not answer.",
+			catalog.NodeOfProcess(pid))
 	case answer.Snapshot == nil:
 		return nil, invalid
 	}

@@ -49,8 +49,8 @@ func (s *Server) scheduleMaintenance(ctx context.Context, id catalog.ID) error {
 	return s.config.Jobs.Ensure(ctx, int64(id), jobs.IndexMaintenance)
 }
 
-// maintainIndexes runs a jobs.IndexMaintenance. It needs no role, because only the expressions of the indexes are the code of
-// a user, and those are always evaluated as the table's owner.
+// maintainIndexes runs a jobs.IndexMaintenance. It needs no role, because only the expressions of the indexes are the
+// code of a user, and those are always evaluated as the table's owner.
 func (s *Server) maintainIndexes(ctx context.Context, job *jobs.Job) error {
 	t, untrained, vacuum, err := s.dueMaintenance(ctx, catalog.ID(job.ID))
 	if untrained == nil && !vacuum {

@@ -173,7 +173,9 @@ func (s *Session) advanceSlot(ctx context.Context, a []types.Datum) (feature.Row
 }
 
 // slotChanges implements pg_logical_slot_get_changes and its variants.
-func (s *Session) slotChanges(ctx context.Context, a []types.Datum, consumes, binary bool) (rows feature.RowList, _ error) {
+func (s *Session) slotChanges(
+	ctx context.Context, a []types.Datum, consumes, binary bool,
+) (rows feature.RowList, _ error) {
 	options, err := pluginOptions(a)
 	if err != nil {
 		return nil, err

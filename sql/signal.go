@@ -46,8 +46,8 @@ func (s *sessionFunctions) signalBackend(
 	ask := func(r *PeerRequest) *PeerAnswer {
 		a, err := s.server.ask(asking, catalog.NodeOfProcess(pid), r)
 		if err != nil { // An unreachable node is treated as having no sessions.
-			s.server.config.Logger.Debug("failed to forward a signal to another node", "node", catalog.NodeOfProcess(pid),
-				"error", err)
+			s.server.config.Logger.Debug("failed to forward a signal to another node",
+				"node", catalog.NodeOfProcess(pid), "error", err)
 			return &PeerAnswer{}
 		}
 		return a
@@ -84,8 +84,9 @@ func (s *sessionFunctions) signalBackend(
 func (s *Server) Cancel(pid, secret int32) {
 	ctx, cancel := context.WithTimeout(context.Background(), peerTimeout)
 	defer cancel()
-	if _, err := s.ask(ctx, catalog.NodeOfProcess(pid), &PeerRequest{Signal: signalCancel, PID: pid, Secret: secret}); err != nil {
-		s.config.Logger.Debug("failed to forward a cancel request to another node", "node", catalog.NodeOfProcess(pid), "error", err)
+	node := catalog.NodeOfProcess(pid)
+	if _, err := s.ask(ctx, node, &PeerRequest{Signal: signalCancel, PID: pid, Secret: secret}); err != nil {
+		s.config.Logger.Debug("failed to forward a cancel request to another node", "node", node, "error", err)
 	}
 }
 

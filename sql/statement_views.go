@@ -14,7 +14,8 @@ import (
 
 // The extension pg_stat_statements is a script that defines its views in terms of these.
 func init() {
-	feature.View{Name: "statements", Public: true, Rows: sessionRows((*Session).statementRows), Columns: `database text, username text,
+	feature.View{Name: "statements", Public: true, Rows: sessionRows((*Session).statementRows),
+		Columns: `database text, username text,
 		queryid int8, query text, calls int8, rows int8, total_exec_time float8, mean_exec_time float8,
 		min_exec_time float8, max_exec_time float8, stddev_exec_time float8, errors int8, retries int8,
 		contention_time float8, last_executed timestamptz, plan text, dbid oid, userid oid`}.Register()
@@ -77,7 +78,8 @@ func (s *Session) statementRows(ctx context.Context, emit feature.Emit) error {
 		if err := emit(text(names[q.Database]), text(names[q.User]), id, text(q.Text), types.Int(q.Calls),
 			types.Int(q.Rows), types.Float(q.Time), types.Float(q.Mean()), types.Float(q.Min), types.Float(q.Max),
 			types.Float(q.Deviation()), types.Int(q.Errors), types.Int(q.Retries), types.Float(q.Contention),
-			systemtable.TimeOrNull(q.Last), text(q.Plan), types.Int(int64(q.Database)), types.Int(int64(q.User))); err != nil {
+			systemtable.TimeOrNull(q.Last), text(q.Plan), types.Int(int64(q.Database)),
+			types.Int(int64(q.User))); err != nil {
 			return err
 		}
 	}

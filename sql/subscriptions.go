@@ -41,7 +41,8 @@ func (s *sessionFunctions) SubscriptionState(ctx context.Context, id catalog.ID)
 	}
 	if state.Streaming {
 		shown.Received, shown.Confirmed = uint64(state.Received), uint64(state.Confirmed)
-		shown.SendTime, shown.ReceiptTime = systemtable.TimeOrNull(state.SendTime).I, systemtable.TimeOrNull(state.ReceiptTime).I
+		shown.SendTime = systemtable.TimeOrNull(state.SendTime).I
+		shown.ReceiptTime = systemtable.TimeOrNull(state.ReceiptTime).I
 		shown.ConfirmTime = systemtable.TimeOrNull(state.ConfirmTime).I
 	}
 	return shown, err

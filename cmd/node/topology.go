@@ -17,7 +17,8 @@ import (
 	"github.com/cairndb/cairn/sql/feature"
 )
 
-// topology implements feature.Topology. It uses gossip and asks the nodes directly, so it needs no range to be available.
+// topology implements feature.Topology. It uses gossip and asks the nodes directly, so it needs no range to be
+// available.
 type topology struct{ node *Node }
 
 // Nodes implements feature.Topology.

@@ -137,8 +137,8 @@ func Index(tableID, indexID uint32) []byte {
 	return EncodeUvarintAscending(Table(tableID), uint64(indexID))
 }
 
-// DecodeIndex splits an index key into the table ID, the index ID and the rest, which sql/table/rowenc decodes. ok is false
-// if k is not in an index of a table.
+// DecodeIndex splits an index key into the table ID, the index ID and the rest, which sql/table/rowenc decodes. ok is
+// false if k is not in an index of a table.
 func DecodeIndex(k []byte) (tableID, indexID uint32, rest []byte, ok bool) {
 	if len(k) == 0 || k[0] != TablePrefix {
 		return 0, 0, nil, false

@@ -209,7 +209,8 @@ const BTree = "btree"
 func (ix *Index) MethodName() string { return cmp.Or(ix.Method, BTree) }
 
 // IsOrdered reports whether the index is stored as a B-tree, with one entry per row in the order of its key columns.
-// All other indexes are inverted, including that of an exclusion constraint whose method is btree. See sql/table/access.
+// All other indexes are inverted, including that of an exclusion constraint whose method is btree. See
+// sql/table/access.
 func (ix *Index) IsOrdered() bool { return ix.Method == "" && ix.Exclusion == nil }
 
 // DeclaredUnique reports whether the index was declared UNIQUE or PRIMARY KEY. Unless Unique is set too, the

@@ -22,8 +22,8 @@ type Grammar struct {
 const SmallText = 16 << 10
 
 // These constants estimate the memory that a query string needs per node and per byte. Parsing builds several
-// intermediate trees and copies of each string, and only the last tree remains. "make drill NAME=statement-limits" checks that the
-// estimates are high enough.
+// intermediate trees and copies of each string, and only the last tree remains. "make drill NAME=statement-limits"
+// checks that the estimates are high enough.
 const (
 	parsingBytesPerNode, parsingBytesPerByte = 600, 5
 	treeBytesPerNode, treeBytesPerByte       = 100, 2

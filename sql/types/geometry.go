@@ -57,8 +57,8 @@ func defineGeometry() {
 	for name := range geometry.Procedures {
 		define(name, GeometricFunction(name))
 	}
-	// polygon(circle) and path_contain_pt are SQL wrappers around other functions in PostgreSQL, so sql/types/geometry has no
-	// procedures for them. They are built from the same functions here.
+	// polygon(circle) and path_contain_pt are SQL wrappers around other functions in PostgreSQL, so sql/types/geometry
+	// has no procedures for them. They are built from the same functions here.
 	circlePolygon := GeometricFunction("circle_poly")
 	define("polygon", func(ctx *Context, a []Datum) (Datum, error) {
 		return circlePolygon(ctx, []Datum{Int(12), a[0]})

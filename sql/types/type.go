@@ -3,8 +3,8 @@ package types
 // OID is a PostgreSQL object identifier.
 type OID uint32
 
-// Family says how the values of a type are represented in a Datum and in a vector (sql/types/vector). Many types share a
-// family.
+// Family says how the values of a type are represented in a Datum and in a vector (sql/types/vector). Many types share
+// a family.
 type Family uint8
 
 // The type families.

@@ -7,8 +7,8 @@
 //	          also tests that the checkers detect deliberate bugs
 //
 // Each run has its seed in its subtest name. CAIRN_SIM_SEED runs only that seed, CAIRN_SIM_SEEDS sets the number of
-// seeds, and CAIRN_SIM_HOURS sets how long TestEndless tries random seeds (make random NAME=sim). If CAIRN_SIM_STATISTICS names a
-// file, each run appends its statistics to it as a JSON line.
+// seeds, and CAIRN_SIM_HOURS sets how long TestEndless tries random seeds (make random NAME=sim). If
+// CAIRN_SIM_STATISTICS names a file, each run appends its statistics to it as a JSON line.
 //
 // A run that fails leaves a record of its faults and its history in bin/sim-failures. If CAIRN_SIM_REPLAY names such a
 // file, TestReplay repeats the run with the same faults (make random NAME=sim-replay).

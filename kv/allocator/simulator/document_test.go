@@ -151,7 +151,7 @@ func document(outcomes []outcome, nodes, ranges int, took time.Duration, memory 
 	var b strings.Builder
 	fmt.Fprintf(&b, `# The allocator in simulation
 
-"make bench NAME=allocator" generates this page. It runs the code of kv/allocator, which places replicas and leases, on a
+"make bench NAME=allocator" generates this page. It runs kv/allocator, which places replicas and leases, on a
 simulated cluster.
 
 - The cluster has %s nodes in three regions of three zones each.

@@ -4,8 +4,8 @@
 //	rows of a table, all or a sample → Collector → Table → sql/catalog stores it
 //	                                                     → sql/planner/opt estimates with it
 //
-// The package performs no I/O: sql/jobs/analyze reads the rows, and sql/catalog stores the result. A Table is immutable, so
-// plans and sessions can share it. A "share" is a fraction of rows, from 0 to 1.
+// The package performs no I/O: sql/jobs/analyze reads the rows, and sql/catalog stores the result. A Table is
+// immutable, so plans and sessions can share it. A "share" is a fraction of rows, from 0 to 1.
 package statistics
 
 import (

@@ -25,7 +25,8 @@ func init() {
 		feature.Function{
 			OID: oid, Name: name, Parameters: "id int8", Required: 1, Writes: true, Result: types.Void,
 			Call: func(ctx context.Context, s feature.Session, a *feature.Arguments) (types.Datum, error) {
-				return types.Datum{}, s.Node().Jobs.Control(txn.OnBehalfOf(ctx, s.Transaction().Txn()), a.Get("id").I, wanted)
+				ctx = txn.OnBehalfOf(ctx, s.Transaction().Txn())
+				return types.Datum{}, s.Node().Jobs.Control(ctx, a.Get("id").I, wanted)
 			},
 		}.Register()
 	}
@@ -51,8 +52,8 @@ func jobRows(ctx context.Context, s feature.Session, emit feature.Emit) error {
 			fraction, bytes = types.Float(j.Fraction), types.Int(j.Bytes)
 		}
 		err = emit(types.Int(j.ID), text(j.Kind), text(j.Description), text(string(j.Status)), fraction, bytes,
-			systemtable.IDOrNull(j.Node), text(j.User), systemtable.TimeOrNull(j.Created), systemtable.TimeOrNull(j.Finished), text(j.Error),
-			text(j.Result))
+			systemtable.IDOrNull(j.Node), text(j.User), systemtable.TimeOrNull(j.Created),
+			systemtable.TimeOrNull(j.Finished), text(j.Error), text(j.Result))
 	}
 	return err
 }

@@ -26,8 +26,8 @@ func slotRows(ctx context.Context, s feature.Session, emit feature.Emit) error {
 		}
 		confirmed := slot.Confirmed.Timestamp().Time()
 		err = cmp.Or(err, emit(types.String(slot.Name), types.String(slot.Plugin), database, types.Bool(slot.PID != 0),
-			systemtable.IDOrNull(int64(catalog.NodeOfProcess(slot.PID))), systemtable.TimeOrNull(confirmed), systemtable.Lag(now.Sub(confirmed)),
-			systemtable.TimeOrNull(slot.Expires())))
+			systemtable.IDOrNull(int64(catalog.NodeOfProcess(slot.PID))), systemtable.TimeOrNull(confirmed),
+			systemtable.Lag(now.Sub(confirmed)), systemtable.TimeOrNull(slot.Expires())))
 	}
 	return err
 }

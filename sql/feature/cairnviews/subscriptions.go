@@ -25,7 +25,8 @@ type privateText func(string) types.Datum
 
 // eachSubscription visits the subscriptions of all databases.
 func eachSubscription(
-	ctx context.Context, s feature.Session, visit func(database string, d *catalog.Subscription, private privateText) error,
+	ctx context.Context, s feature.Session,
+	visit func(database string, d *catalog.Subscription, private privateText) error,
 ) error {
 	rights, err := s.Rights(ctx)
 	if err != nil {
@@ -73,18 +74,20 @@ func subscriptionRows(ctx context.Context, s feature.Session, emit feature.Emit)
 			origin = "none"
 		}
 		return emit(systemtable.ID(d.OID), types.String(database), types.String(d.Name), types.String(status),
-			types.String(origin), systemtable.IDOrNull(catalog.NodeOfProcess(state.PID)), lag, systemtable.IDOrNull(int64(state.Applied)),
-			types.Int(int64(len(tables))), types.Int(ready), types.Int(copied), types.Int(state.Conflicts),
-			types.Int(state.ApplyErrors+state.SyncErrors), private(state.Error))
+			types.String(origin), systemtable.IDOrNull(catalog.NodeOfProcess(state.PID)), lag,
+			systemtable.IDOrNull(int64(state.Applied)), types.Int(int64(len(tables))), types.Int(ready),
+			types.Int(copied), types.Int(state.Conflicts), types.Int(state.ApplyErrors+state.SyncErrors),
+			private(state.Error))
 	})
 }
 
 func conflictRows(ctx context.Context, s feature.Session, emit feature.Emit) error {
 	return eachSubscription(ctx, s, func(database string, d *catalog.Subscription, private privateText) error {
 		return subscription.EachConflict(ctx, s.Transaction().Txn(), d.OID, func(c subscription.Conflict) error {
-			return emit(types.String(database), types.String(d.Name), types.Int(c.Number), systemtable.TimeOrNull(c.Detected),
-				types.String(c.Table), types.String(c.Operation), types.String(c.Found), types.String(c.Resolution),
-				private(c.Key), private(c.Row), systemtable.TimeOrNull(c.RemoteTime), systemtable.TimeOrNull(c.LocalTime))
+			return emit(types.String(database), types.String(d.Name), types.Int(c.Number),
+				systemtable.TimeOrNull(c.Detected), types.String(c.Table), types.String(c.Operation),
+				types.String(c.Found), types.String(c.Resolution), private(c.Key), private(c.Row),
+				systemtable.TimeOrNull(c.RemoteTime), systemtable.TimeOrNull(c.LocalTime))
 		})
 	})
 }

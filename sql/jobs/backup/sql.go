@@ -44,7 +44,8 @@ func init() {
 		},
 		{
 			OID: 9125, Name: "drop_backup_schedule", Parameters: "name text", Required: 1, Writes: true,
-			Result: types.Void, Call: func(ctx context.Context, s feature.Session, a *feature.Arguments) (types.Datum, error) {
+			Result: types.Void,
+			Call: func(ctx context.Context, s feature.Session, a *feature.Arguments) (types.Datum, error) {
 				return types.Datum{}, serviceOf(s).DropSchedule(ctx, s.Transaction().Txn(), a.Get("name").S)
 			},
 		},
@@ -128,8 +129,9 @@ func scheduleRows(ctx context.Context, s feature.Session, emit feature.Emit) err
 	for i := 0; err == nil && i < len(all); i++ {
 		c, r, text := &all[i], &all[i].Request, systemtable.TextOrNull
 		err = emit(text(r.Schedule), text(c.Destination), text(r.Scope.String()), text(c.Recurrence),
-			interval(r.FullEvery), interval(r.Retention), types.Bool(r.Passphrase != ""), systemtable.TimeOrNull(c.NextRun),
-			systemtable.TimeOrNull(c.LastSuccess), text(c.LastError), systemtable.IDOrNull(c.Running))
+			interval(r.FullEvery), interval(r.Retention), types.Bool(r.Passphrase != ""),
+			systemtable.TimeOrNull(c.NextRun), systemtable.TimeOrNull(c.LastSuccess), text(c.LastError),
+			systemtable.IDOrNull(c.Running))
 	}
 	return err
 }
@@ -167,8 +169,9 @@ func describeBackups(
 		row := []types.Datum{text(e.ID), null, text(e.Status()), null, null, null, null, null}
 		if m := e.Manifest; m != nil {
 			row = []types.Datum{
-				text(e.ID), text(m.Kind()), text(e.Status()), text(m.Scope.String()), systemtable.TimeOrNull(m.Start.Time()),
-				systemtable.TimeOrNull(m.End.Time()), types.Int(m.Bytes), types.Bool(m.Salt != nil),
+				text(e.ID), text(m.Kind()), text(e.Status()), text(m.Scope.String()),
+				systemtable.TimeOrNull(m.Start.Time()), systemtable.TimeOrNull(m.End.Time()), types.Int(m.Bytes),
+				types.Bool(m.Salt != nil),
 			}
 		}
 		problem := null

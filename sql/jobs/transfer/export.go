@@ -161,8 +161,8 @@ func (s *Service) planExport(
 					return err
 				}
 				if t.Unpopulated {
-					return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "materialized view %q has not been populated",
-						t.Name)
+					return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+						"materialized view %q has not been populated", t.Name)
 				}
 				for _, child := range t.Children {
 					if child != t.Detaching() && !slices.Contains(ids, child) {

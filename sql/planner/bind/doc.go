@@ -1,6 +1,7 @@
 // Package bind is the binder, which performs semantic analysis. It resolves the names and types in a syntax tree,
-// checks privileges, and builds a logical plan for sql/planner/opt. It corresponds to PostgreSQL's parse analysis and rewriter
-// together, because it also expands views, inlines SQL functions, applies row-level security and folds constants.
+// checks privileges, and builds a logical plan for sql/planner/opt. It corresponds to PostgreSQL's parse analysis and
+// rewriter together, because it also expands views, inlines SQL functions, applies row-level security and folds
+// constants.
 //
 // Most callers use sql/planner, which calls With and Binder.Statement and then the optimizer. Schema changes also bind
 // single expressions with TableExpression. The package contains the deparser too, which prints bound expressions and

@@ -3,6 +3,6 @@
 //
 // Print works in three steps. It finds the name or expression behind each column ID (names.go), describes each node
 // independently of the output format (node.go), and renders the descriptions as text (text.go) or as JSON, YAML or XML
-// (structured.go). It uses the deparser of sql/planner/bind to print expressions. For EXPLAIN ANALYZE, the caller runs the plan
-// first and supplies the measurements.
+// (structured.go). It uses the deparser of sql/planner/bind to print expressions. For EXPLAIN ANALYZE, the caller runs
+// the plan first and supplies the measurements.
 package explain

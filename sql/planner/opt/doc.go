@@ -1,6 +1,6 @@
 // Package opt is the cost-based query optimizer. Optimize turns a bound statement (plan.Logical) into the cheapest
-// physical plan that it can find. It resolves no names and does not import sql/planner/bind. When it needs an operator or
-// constant folding, it calls the Binder interface.
+// physical plan that it can find. It resolves no names and does not import sql/planner/bind. When it needs an operator
+// or constant folding, it calls the Binder interface.
 //
 // Optimize first rewrites the tree in three passes, which apply their rules without comparing costs. It then searches
 // the alternatives in a memo:

@@ -1,5 +1,5 @@
-// Package plannertest supports the tests of sql/planner/bind, sql/planner/opt and sql/planner, which need no server. It has an
-// in-memory catalog, a checker of plan invariants and a runner for datadriven scripts.
+// Package plannertest supports the tests of sql/planner/bind, sql/planner/opt and sql/planner, which need no server. It
+// has an in-memory catalog, a checker of plan invariants and a runner for datadriven scripts.
 package plannertest
 
 import (

@@ -4,7 +4,7 @@
 //
 // There are three ways to store an index, whichever Method was declared:
 //
-//	B-tree     btree                                 one entry per row, in the order of its columns; see sql/table/rowenc
+//	B-tree     btree                                 one entry per row, in the order of its columns; see rowenc
 //	inverted   gin, gist, spgist, hash, brin, bloom  one entry per row, column and term
 //	vector     hnsw, ivfflat                         an inverted index whose term is the nearest centroid
 //

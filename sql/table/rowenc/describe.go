@@ -44,8 +44,8 @@ func Describe(ctx *types.Context, l *Layout, key []byte) (string, error) {
 	return "(" + strings.Join(names, ", ") + ")=(" + strings.Join(values, ", ") + ")", nil
 }
 
-// DescribeVisible formats the columns in a key of an index as "(id)=(5)". It returns "" if the key cannot be decoded, or if
-// rights is nil or does not allow reading the columns.
+// DescribeVisible formats the columns in a key of an index as "(id)=(5)". It returns "" if the key cannot be decoded,
+// or if rights is nil or does not allow reading the columns.
 func DescribeVisible(
 	ctx *types.Context, rights *catalog.Rights, table *catalog.Table, index *catalog.Index, key []byte,
 ) string {

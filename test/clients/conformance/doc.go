@@ -1,7 +1,7 @@
 // Package conformance runs PostgreSQL's clients against Cairn, and writes the report in docs/clients.md.
 //
-// "make drill NAME=conformance" runs everything, and ONLY=regexp selects tests by name. Without the flag -conformance, which that
-// target passes, only TestReport and one quick sample run.
+// "make drill NAME=conformance" runs everything, and ONLY=regexp selects tests by name. Without the flag -conformance,
+// which that target passes, only TestReport and one quick sample run.
 //
 // # Suites
 //

@@ -1,4 +1,5 @@
-// Package backup tests backups and restores with real nodes. test/sql/dump also restores a backup of every kind of object.
+// Package backup tests backups and restores with real nodes. test/sql/dump also restores a backup of every kind of
+// object.
 package backup
 
 import (

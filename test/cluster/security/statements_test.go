@@ -173,7 +173,8 @@ func checkStates(t *testing.T, size int, states []string) {
 	}
 }
 
-// TestAllShapes is "make drill NAME=statement-limits". Its bound on time holds only on a machine that is otherwise idle.
+// TestAllShapes is "make drill NAME=statement-limits". Its bound on time holds only on a machine that is otherwise
+// idle.
 func TestAllShapes(t *testing.T) {
 	if !*allShapes {
 		t.Skip("needs -all-shapes")

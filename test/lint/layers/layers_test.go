@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"os/exec"
+	"path"
 	"strings"
 	"testing"
 )
@@ -21,132 +22,169 @@ var vocabulary = []string{
 // /... matches all subpackages. docs/design/architecture.md describes the layers.
 var allowed = map[string][]string{
 	"cmd/...": {
-		"cmd/...", "docs/examples", "pgwire/...", "sql/...", "txn", "pgwire/retry", "kv/...", "raftstore/...",
+		"cmd/...", "docs/examples", "kv/...", "pgwire/...", "raftstore/...", "sql/...", "txn",
 	},
-	"docs/examples/...":    {"pgwire/retry"},
-	"pgwire":               {"pgwire/hba", "sql/..."},
-	"pgwire/hba":           {},
-	"sql":                  {"sql/...", "txn"},
-	"sql/session/settings": {"sql/catalog", "sql/types/charset", "sql/parser", "sql/planner/plan", "sql/types", "sql/pgerror"},
-	"sql/session/copyio": {"sql/catalog", "sql/types/charset", "sql/parser", "sql/session/settings", "sql/types/vector", "sql/types",
-		"sql/pgerror"},
-	"sql/session/introspect": {
-		"sql/table/access", "sql/planner/bind", "sql/catalog/...", "sql/parser/...", "sql/table/partition", "sql/planner/plan", "sql/types",
-		"sql/pgerror", "sql/types/textsearch",
+	"docs/examples/...": {"pgwire/retry"},
+	"pgwire":            {"pgwire/hba", "sql/..."},
+	"pgwire/hba":        {},
+	"pgwire/retry":      {},
+	"sql":               {"sql/...", "txn"},
+	"sql/catalog/...": {
+		"sql/catalog/...", "sql/parser/...", "sql/pgerror", "sql/table/access", "sql/table/partition",
+		"sql/table/rowenc", "sql/types/...", "txn",
 	},
-	"sql/plpgsql":           {"sql/planner/bind", "sql/parser/...", "sql/types", "sql/pgerror"},
-	"sql/catalog/placement": {"sql/catalog", "sql/pgerror", "kv/allocator"},
-	"sql/table/largeobject": {"sql/catalog", "txn"},
-	"sql/stream/notify":     {"sql/types", "sql/pgerror", "txn"},
-	"sql/jobs":              {"sql/pgerror", "txn"},
-	"sql/schemachange": {
-		"sql/table/access", "sql/jobs/analyze", "sql/catalog/...", "sql/table/rowenc", "sql/parser/...", "sql/jobs", "sql/planner/bind",
-		"sql/planner/plan",
-		"sql/planner", "sql/exec", "sql/table/partition", "sql/types/...", "sql/pgerror", "txn",
-		"sql/types/textsearch", "sql/session/admission", "sql/catalog/placement", "sql/stream/subscription", "sql/table/incremental",
+	"sql/catalog/placement":  {"kv/allocator", "sql/catalog", "sql/pgerror"},
+	"sql/catalog/statistics": {"sql/types"},
+	"sql/exec": {
+		"sql/catalog", "sql/exec/scancache", "sql/parser", "sql/pgerror", "sql/planner/plan", "sql/table/access",
+		"sql/table/incremental", "sql/table/partition", "sql/table/rowenc", "sql/types", "sql/types/vector", "txn",
 	},
-	"sql/stream/subscription": {
-		"sql/planner/bind", "sql/catalog", "sql/jobs", "sql/table/partition", "sql/pgerror", "sql/table/rowenc", "sql/types", "txn",
+	"sql/exec/scancache": {"sql/catalog", "sql/table/rowenc", "sql/types", "sql/types/vector"},
+	"sql/feature": {
+		"sql/catalog", "sql/exec", "sql/jobs", "sql/parser", "sql/pgerror", "sql/planner/plan", "sql/schemachange",
+		"sql/session/admission", "sql/session/copyio", "sql/stream/rowfeed", "sql/types", "txn",
 	},
-	"sql/stream/rowfeed": {
-		"sql/planner/bind", "sql/catalog", "sql/exec", "sql/parser", "sql/pgerror", "sql/planner/plan", "sql/table/rowenc", "sql/types",
-		"txn", "txn/rangefeed", "kv/retention",
+	"sql/feature/builtin": {
+		"sql/feature/cairnviews", "sql/jobs/backup", "sql/jobs/transfer", "sql/jobs/ttl", "sql/stream/changefeed",
 	},
-	"sql/stream/changefeed": {
-		"sql/catalog", "sql/exec", "sql/jobs", "sql/jobs/objectstore", "sql/jobs/parquetio", "sql/pgerror", "sql/table/rowenc",
-		"sql/stream/rowfeed", "sql/types/...", "sql/types/vector", "txn", "kv/retention",
+	"sql/feature/cairnviews": {
+		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/jobs/transfer",
+		"sql/stream/replication", "sql/stream/subscription", "sql/table/rowenc", "sql/types", "txn",
 	},
-	"sql/stream/replication": {"sql/catalog", "sql/pgerror", "sql/table/rowenc", "sql/stream/rowfeed", "sql/types", "txn",
-		"kv/retention"},
-	"txn/rangefeed":           {"txn", "kv/mvcc"},
-	"sql/jobs/objectstore":    {"sql/pgerror"},
-	"sql/jobs/backup/archive": {"sql/jobs/objectstore", "sql/pgerror"},
+	"sql/jobs": {"sql/pgerror", "txn"},
+	"sql/jobs/analyze": {
+		"sql/catalog", "sql/catalog/statistics", "sql/jobs", "sql/table/rowenc", "sql/types", "txn",
+	},
 	"sql/jobs/backup": {
-		"sql/jobs/backup/archive", "sql/catalog", "sql/exec", "sql/jobs", "sql/jobs/objectstore", "sql/pgerror",
-		"sql/schemachange", "sql/types", "txn", "kv/retention",
+		"kv/retention", "sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs",
+		"sql/jobs/backup/archive", "sql/jobs/objectstore", "sql/pgerror", "sql/schemachange", "sql/session/asof",
+		"sql/types", "txn",
 	},
-	"sql/jobs/parquetio": {"sql/catalog", "sql/pgerror", "sql/types", "sql/types/vector"},
-	"sql/jobs/transfer": {
-		"sql/catalog", "sql/session/copyio", "sql/exec", "sql/jobs", "sql/jobs/objectstore", "sql/jobs/parquetio", "sql/parser",
-		"sql/pgerror", "sql/planner/plan", "sql/table/rowenc", "sql/schemachange", "sql/types", "sql/types/vector", "txn", "kv/retention",
-	},
+	"sql/jobs/backup/archive": {"sql/jobs/objectstore", "sql/pgerror"},
 	"sql/jobs/consistency": {
-		"sql/table/access", "sql/catalog", "sql/exec", "sql/planner/bind", "sql/planner/plan", "sql/pgerror", "sql/table/rowenc", "sql/types",
+		"sql/catalog", "sql/exec", "sql/pgerror", "sql/planner/bind", "sql/planner/plan", "sql/table/access",
+		"sql/table/rowenc", "sql/types", "txn",
+	},
+	"sql/jobs/objectstore": {"sql/pgerror"},
+	"sql/jobs/parquetio":   {"sql/catalog", "sql/pgerror", "sql/types", "sql/types/vector"},
+	"sql/jobs/transfer": {
+		"kv/retention", "sql/catalog", "sql/feature", "sql/jobs", "sql/jobs/objectstore", "sql/jobs/parquetio",
+		"sql/parser", "sql/pgerror", "sql/schemachange", "sql/session/copyio", "sql/table/rowenc", "sql/types",
+		"sql/types/vector", "txn",
+	},
+	"sql/jobs/ttl": {
+		"sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs", "sql/pgerror", "sql/types",
 		"txn",
 	},
-	"sql/jobs/ttl":     {"sql/catalog", "sql/exec", "sql/jobs", "sql/pgerror", "sql/types", "txn"},
-	"sql/jobs/analyze": {"sql/catalog", "sql/jobs", "sql/table/rowenc", "sql/catalog/statistics", "sql/types", "txn"},
-	"sql/exec": {"sql/table/access", "sql/table/partition", "sql/planner/plan", "sql/table/rowenc", "sql/catalog", "sql/types/vector", "sql/types",
-		"sql/pgerror", "sql/parser", "sql/exec/scancache", "sql/table/incremental", "txn"},
-	"sql/table/incremental":  {"sql/catalog", "sql/planner/plan", "sql/table/rowenc", "sql/types", "sql/pgerror"},
-	"sql/exec/scancache":     {"sql/catalog", "sql/table/rowenc", "sql/types", "sql/types/vector"},
-	"sql/catalog/statistics": {"sql/types"},
+	"sql/parser/...": {"sql/parser", "sql/parser/postgres", "sql/pgerror", "sql/types/..."},
+	"sql/pgerror":    {},
 	"sql/planner": {
-		"sql/planner/bind", "sql/planner/opt", "sql/planner/plan", "sql/catalog", "sql/table/incremental", "sql/parser", "sql/pgerror",
+		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner/bind", "sql/planner/opt", "sql/planner/plan",
+		"sql/table/incremental",
+	},
+	"sql/planner/advisor": {"sql/catalog", "sql/planner/plan", "sql/table/access", "sql/types"},
+	"sql/planner/bind": {
+		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner/plan", "sql/table/incremental", "sql/table/rowenc",
+		"sql/types/...",
+	},
+	"sql/planner/explain": {"sql/catalog", "sql/planner/bind", "sql/planner/plan", "sql/types"},
+	"sql/planner/opt": {
+		"sql/catalog", "sql/catalog/statistics", "sql/pgerror", "sql/planner/plan", "sql/table/access", "sql/types/...",
+	},
+	"sql/planner/plan": {
+		"sql/catalog", "sql/parser", "sql/pgerror", "sql/table/partition", "sql/table/rowenc", "sql/types",
 	},
 	"sql/planner/plannertest": {
-		"sql/planner", "sql/planner/bind", "sql/planner/explain", "sql/planner/plan", "sql/catalog", "sql/catalog/statistics", "sql/parser/...",
-		"sql/types/...", "sql/pgerror",
+		"sql/catalog", "sql/catalog/statistics", "sql/parser/...", "sql/pgerror", "sql/planner", "sql/planner/bind",
+		"sql/planner/explain", "sql/planner/plan", "sql/types/...",
 	},
-	"sql/planner/explain": {"sql/planner/bind", "sql/planner/plan", "sql/catalog", "sql/types"},
-	"sql/planner/bind": {
-		"sql/planner/plan", "sql/catalog", "sql/table/incremental", "sql/parser", "sql/table/rowenc", "sql/types/...", "sql/pgerror",
+	"sql/plpgsql": {"sql/parser/...", "sql/pgerror", "sql/planner/bind", "sql/types"},
+	"sql/schemachange": {
+		"sql/catalog/...", "sql/exec", "sql/jobs", "sql/jobs/analyze", "sql/parser/...", "sql/pgerror", "sql/planner",
+		"sql/planner/bind", "sql/planner/plan", "sql/session/admission", "sql/stream/subscription", "sql/table/access",
+		"sql/table/incremental", "sql/table/partition", "sql/table/rowenc", "sql/types/...", "txn",
 	},
-	"sql/planner/opt":     {"sql/table/access", "sql/planner/plan", "sql/catalog", "sql/catalog/statistics", "sql/types/...", "sql/pgerror"},
-	"sql/table/partition": {"sql/catalog", "sql/table/rowenc", "sql/types/...", "sql/pgerror"},
-	"sql/planner/plan":    {"sql/table/partition", "sql/table/rowenc", "sql/catalog", "sql/parser", "sql/types", "sql/pgerror"},
-	"sql/catalog/...": {
-		"sql/types/charset",
-		"sql/table/access", "sql/catalog/...", "sql/catalog/statistics", "sql/table/rowenc", "sql/table/partition", "sql/parser/...",
-		"sql/types/textsearch", "sql/types/...",
-		"sql/pgerror", "sql/types/vector", "txn",
+	"sql/session/admission": {},
+	"sql/session/asof":      {"sql/pgerror", "sql/types"},
+	"sql/session/copyio": {
+		"sql/catalog", "sql/parser", "sql/pgerror", "sql/session/settings", "sql/types", "sql/types/charset",
+		"sql/types/vector",
+	},
+	"sql/session/introspect": {
+		"sql/catalog/...", "sql/parser/...", "sql/pgerror", "sql/planner/bind", "sql/planner/plan", "sql/table/access",
+		"sql/table/partition", "sql/types", "sql/types/textsearch",
+	},
+	"sql/session/querystats": {},
+	"sql/session/settings": {
+		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner/plan", "sql/types", "sql/types/charset",
+	},
+	"sql/stream/changefeed": {
+		"kv/retention", "sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs",
+		"sql/jobs/objectstore", "sql/jobs/parquetio", "sql/pgerror", "sql/planner/bind", "sql/schemachange",
+		"sql/session/asof", "sql/stream/rowfeed", "sql/table/rowenc", "sql/types", "sql/types/functions",
+		"sql/types/vector", "txn",
+	},
+	"sql/stream/notify": {"sql/pgerror", "sql/types", "txn"},
+	"sql/stream/replication": {
+		"kv/retention", "sql/catalog", "sql/pgerror", "sql/stream/rowfeed", "sql/table/rowenc", "sql/types", "txn",
+	},
+	"sql/stream/rowfeed": {
+		"kv/retention", "sql/catalog", "sql/exec", "sql/parser", "sql/pgerror", "sql/planner/bind", "sql/planner/plan",
+		"sql/table/rowenc", "sql/types", "txn", "txn/rangefeed",
+	},
+	"sql/stream/subscription": {
+		"sql/catalog", "sql/jobs", "sql/pgerror", "sql/planner/bind", "sql/table/partition", "sql/table/rowenc",
+		"sql/types", "txn",
 	},
 	"sql/table/access": {
-		"sql/catalog", "sql/table/rowenc", "sql/types", "sql/types/extension/...", "sql/types/geometry", "sql/types/regex",
-		"sql/types/textsearch", "sql/pgerror",
+		"sql/catalog", "sql/pgerror", "sql/table/rowenc", "sql/types", "sql/types/extension/...", "sql/types/geometry",
+		"sql/types/regex", "sql/types/textsearch",
 	},
-	"sql/table/rowenc": {"sql/catalog", "sql/types/vector", "sql/types", "sql/pgerror"},
-	"sql/types/vector": {"sql/types"},
-	"sql/parser/...":   {"sql/parser", "sql/parser/postgres", "sql/types/...", "sql/types/xml", "sql/pgerror"},
+	"sql/table/incremental": {
+		"sql/catalog", "sql/pgerror", "sql/planner/plan", "sql/table/rowenc", "sql/types",
+	},
+	"sql/table/largeobject": {"sql/catalog", "txn"},
+	"sql/table/partition":   {"sql/catalog", "sql/pgerror", "sql/table/rowenc", "sql/types/..."},
+	"sql/table/rowenc":      {"sql/catalog", "sql/pgerror", "sql/types", "sql/types/vector"},
 	"sql/types/...": {
-		"sql/types", "sql/types/geometry", "sql/types/regex", "sql/types/textsearch", "sql/types/xml", "sql/pgerror",
-		"sql/types/extension/...", "sql/types/pghash", "sql/types/charset",
+		"sql/pgerror", "sql/types", "sql/types/charset", "sql/types/extension/...", "sql/types/geometry",
+		"sql/types/pghash", "sql/types/regex", "sql/types/textsearch", "sql/types/xml",
 	},
-	"sql/types/extension/...": {"sql/types/extension/boolquery", "sql/pgerror"},
-	"sql/types/xml":           {"sql/pgerror"},
-	"sql/types/regex":         {"sql/pgerror"},
-	"sql/types/geometry":      {"sql/pgerror"},
-	"sql/types/textsearch":    {"sql/pgerror"},
 	"sql/types/charset":       {"sql/pgerror"},
-	"sql/session/querystats":  {},
-	"sql/session/admission":   {},
-	"sql/planner/advisor":     {"sql/table/access", "sql/catalog", "sql/planner/plan", "sql/types"},
+	"sql/types/extension/...": {"sql/pgerror", "sql/types/extension/boolquery"},
+	"sql/types/geometry":      {"sql/pgerror"},
 	"sql/types/limit":         {"sql/pgerror"},
-	"sql/pgerror":             {},
+	"sql/types/regex":         {"sql/pgerror"},
+	"sql/types/textsearch":    {"sql/pgerror"},
+	"sql/types/vector":        {"sql/types"},
+	"sql/types/xml":           {"sql/pgerror"},
 	"txn":                     {"kv"},
-	"pgwire/retry":            {},
+	"txn/rangefeed":           {"kv/mvcc", "txn"},
 	"kv":                      {},
-	"kv/server": {"kv", "kv/allocator", "kv/cluster", "kv/concurrency", "kv/mvcc", "kv/retention",
-		"raftstore/..."},
-	"kv/retention":         {"kv"},
-	"kv/concurrency":       {},
-	"kv/mvcc":              {"raftstore/engine"},
-	"kv/rpc":               {"kv", "raftstore"},
-	"kv/cluster":           {"kv", "raftstore"},
-	"kv/allocator/...":     {"kv/allocator"},
+	"kv/allocator/...":        {"kv/allocator"},
+	"kv/cluster":              {"kv", "raftstore"},
+	"kv/concurrency":          {},
+	"kv/faultinject":          {},
+	"kv/hlc":                  {},
+	"kv/invariants":           {},
+	"kv/keys":                 {},
+	"kv/kvpb":                 {},
+	"kv/mvcc":                 {"raftstore/engine"},
+	"kv/retention":            {"kv"},
+	"kv/rpc":                  {"kv", "raftstore"},
+	"kv/server": {
+		"kv", "kv/allocator", "kv/cluster", "kv/concurrency", "kv/mvcc", "kv/retention", "raftstore/...",
+	},
+	"kv/version":           {},
+	"kv/wire/...":          {},
 	"raftstore":            {"raftstore/closedts", "raftstore/engine", "raftstore/liveness"},
 	"raftstore/closedts":   {},
 	"raftstore/encryption": {"raftstore/engine"},
 	"raftstore/engine":     {},
 	"raftstore/liveness":   {"raftstore/engine"},
-	"kv/hlc":               {},
-	"kv/keys":              {},
-	"kv/kvpb":              {},
-	"kv/faultinject":       {},
-	"kv/invariants":        {},
-	"kv/wire/...":          {},
-	"kv/version":           {},
-	"test/...":             {"cmd/...", "test/...", "pgwire", "sql/...", "txn", "kv/...", "raftstore/..."},
+	"test/...": {
+		"cmd/...", "kv/...", "pgwire/...", "raftstore/...", "sql/...", "test/...", "txn",
+	},
 }
 
 func TestImportOrder(t *testing.T) {
@@ -186,17 +224,13 @@ func TestImportOrder(t *testing.T) {
 	}
 }
 
+// ruleOf returns the rule for a package itself, or else that of the nearest folder that has one for its subpackages.
 func ruleOf(name string) ([]string, bool) {
-	if rule, ok := allowed[name]; ok {
-		return rule, true
+	rule, ok := allowed[name]
+	for folder := name; !ok && folder != "."; folder = path.Dir(folder) {
+		rule, ok = allowed[folder+"/..."]
 	}
-	for pattern, rule := range allowed {
-		if prefix, tree := strings.CutSuffix(pattern, "/..."); tree &&
-			(name == prefix || strings.HasPrefix(name, prefix+"/")) {
-			return rule, true
-		}
-	}
-	return nil, false
+	return rule, ok
 }
 
 func matches(patterns []string, name string) bool {

@@ -284,7 +284,7 @@ func writeRules(b *strings.Builder, lines []line) {
 			b.WriteString(`
 ## Broken rules
 
-To show that the checkers work, "make test NAME=broken-rules" violates each correctness rule of kv/faultinject in turn. The
+To show that the checkers work, "make test NAME=broken-rules" violates each rule of kv/faultinject in turn. The
 simulation must detect every violation.
 
 `)

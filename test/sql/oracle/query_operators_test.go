@@ -9,8 +9,8 @@ import (
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
-// This file generates queries that send each type through each operator, with tables of all sizes. test/sql/queries covers
-// the combinations of operators. The queries here read two tables, lhs and rhs, with these columns:
+// This file generates queries that send each type through each operator, with tables of all sizes. test/sql/queries
+// covers the combinations of operators. The queries here read two tables, lhs and rhs, with these columns:
 //
 //	id  the primary key, 1 to the number of rows
 //	k   a value of the type under test, with repetitions and NULLs

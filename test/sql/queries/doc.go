@@ -18,6 +18,6 @@
 // leaves open which of several equal values represents a group, such as 1.0 or 1.00, so results are compared up to
 // equality.
 //
-// "make random NAME=queries" runs the generator for longer. A new feature of the language belongs in it: TestQueries fails
-// if a kind of plan node or expression is never generated.
+// "make random NAME=queries" runs the generator for longer. A new feature of the language belongs in it: TestQueries
+// fails if a kind of plan node or expression is never generated.
 package queries

@@ -173,7 +173,7 @@ func planKinds(t *testing.T) map[string]bool {
 		t.Fatalf("package plan has only the kinds %v", kinds)
 	}
 	delete(kinds, "JoinGroup")           // It exists only during optimization.
-	delete(kinds, "BidirectionalSearch") // PostgreSQL has no graph patterns. TestRandomGraphs in test/sql/views has them.
+	delete(kinds, "BidirectionalSearch") // PostgreSQL has no graph patterns. TestRandomGraphs has them.
 	return kinds
 }
 

@@ -1,5 +1,5 @@
-// Command clients runs the first use of the Go client that its argument names. The package comment of test/clients/conformance
-// describes its output.
+// Command clients runs the first use of the Go client that its argument names. The package comment of
+// test/clients/conformance describes its output.
 package main
 
 import (
