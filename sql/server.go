@@ -74,7 +74,7 @@ type Config struct {
 	// MaxSQLMemory limits the total memory of all queries, sessions and jobs, in bytes. One session or job may use half
 	// of it. 0 means no limit.
 	MaxSQLMemory int64
-	// Disk holds the temporary files of queries that spill. If it is nil, such queries fail.
+	// Disk holds the temporary files of queries that spill.
 	Disk *exec.Disk
 	// Admission decides when statements run.
 	Admission *admission.Controller

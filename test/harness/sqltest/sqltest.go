@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
@@ -69,9 +70,12 @@ func Start(t testing.TB) *Node {
 	t.Cleanup(services.Close)
 	cache := scancache.New(64<<20, func(int) (release func()) { return func() {} })
 	t.Cleanup(cache.Clear)
+	disk, err := exec.NewDisk(vfs.NewMem(), "spill", 0)
+	must(err)
 	server, err := sql.NewServer(sql.Config{
 		DB: db, Catalog: services.Catalog, Jobs: services.Jobs, Clock: store.Clock, Node: 1, ClusterID: "test",
 		Version: "test", Logger: logger, MaxSQLMemory: 256 << 20, Admission: services.Admission, ScanCache: cache,
+		Disk: disk,
 		RangeSpans: func(ctx context.Context, span kvpb.Span) (parts []exec.RangeSpan) {
 			places, err := store.Router.Places(ctx, span)
 			if err != nil { // The query has been canceled.

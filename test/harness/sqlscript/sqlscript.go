@@ -1,0 +1,101 @@
+// Package sqlscript runs SQL scripts with stored output on a node in this process. A package runs its own scripts with
+//
+//	func TestScripts(t *testing.T) { sqlscript.Run(t) }
+//
+// The output of each statement follows it in comments, so a script is also valid input for psql:
+//
+//	SELECT 1 AS one, NULL AS none;
+//	--> one | none
+//	--> 1 | NULL
+//
+// "go test -run TestScripts/NAME -record" writes that output. It comes from PostgreSQL 15, unless the script has the
+// line "-- Cairn only". Of psql's commands, a script may use \set VERBOSITY and \set SHOW_CONTEXT. The variable :'dir'
+// is an empty directory.
+package sqlscript
+
+import (
+	"context"
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/cairndb/cairn/pgwire"
+	"github.com/cairndb/cairn/pgwire/hba"
+	"github.com/cairndb/cairn/test/harness/postgres"
+	"github.com/cairndb/cairn/test/harness/sqltest"
+)
+
+var record = flag.Bool("record", false, "store the expected output in the SQL scripts; this needs PostgreSQL 15")
+
+// Run runs each file testdata/*.sql as a subtest, on a new node.
+func Run(t *testing.T) {
+	paths, err := filepath.Glob("testdata/*.sql")
+	if err != nil || len(paths) == 0 {
+		t.Fatalf("no scripts: %v", err)
+	}
+	for _, path := range paths {
+		t.Run(strings.TrimSuffix(filepath.Base(path), ".sql"), func(t *testing.T) { runFile(t, path) })
+	}
+}
+
+func runFile(t *testing.T, path string) {
+	content, err := os.ReadFile(path)
+	must(t, err)
+	script := string(content)
+	if *record {
+		start := startPostgres
+		if strings.Contains("\n"+script, "\n-- Cairn only\n") {
+			start = startCairn
+		}
+		script = withOutput(t, start(t), script)
+		must(t, os.WriteFile(path, []byte(script), 0o644))
+	}
+	if got := withOutput(t, startCairn(t), script); got != script {
+		diff := exec.Command("diff", "-U2", path, "-")
+		diff.Stdin = strings.NewReader(got)
+		out, _ := diff.CombinedOutput() // Its status is 1, because the inputs differ.
+		t.Errorf("the output differs (- stored, + Cairn):\n%s", out)
+	}
+}
+
+func startCairn(t *testing.T) (url string) {
+	n := sqltest.Start(t)
+	rules := func() hba.Rules { return hba.Insecure }
+	n.Listen(t, pgwire.NewServer(pgwire.Config{SQL: n.SQL, Rules: rules, Logger: sqltest.Logger()}))
+	return "postgres://postgres@" + n.Address + "/postgres?sslmode=disable"
+}
+
+func startPostgres(t *testing.T) (url string) {
+	server, err := postgres.Start("fsync=off", "jit=off", "max_prepared_transactions=10")
+	must(t, err)
+	t.Cleanup(server.Stop)
+	return server.URL
+}
+
+// withOutput runs a script, and returns it with the server's output in place of the stored one.
+func withOutput(t *testing.T, url, script string) string {
+	config, err := pgconn.ParseConfig(url)
+	must(t, err)
+	config.RuntimeParams = map[string]string{"client_encoding": "UTF8", "timezone": "UTC"}
+	conn, err := pgconn.ConnectConfig(t.Context(), config)
+	must(t, err)
+	defer conn.Close(context.Background())
+	r := &runner{conn: conn, directory: t.TempDir(), variables: map[string]string{}}
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	defer cancel()
+	must(t, r.run(ctx, script))
+	return r.out.String()
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
