@@ -85,5 +85,7 @@
 // Services of the node:
 //
 //   - subscription_session.go runs the statements of package subscription, and subscriptions.go shows its state.
+//   - features.go and job_session.go implement the interfaces of package feature, through which backups, changefeeds
+//     and other features reach sessions.
 //   - peers.go asks other nodes about their sessions and locks. auto_analyze.go schedules statistics collection.
 package sql

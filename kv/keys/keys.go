@@ -18,7 +18,7 @@
 //	0x01 'i' <range id> <suffix>       replica state, such as the applied index and the lease
 //	0x01 'k' <key, escaped> 't' <id>   record of a transaction that is anchored at key
 //	0x01 'k' <key, escaped> 'a' <id>   abort span entry of the range that starts at key
-//	0x01 'k' <key, escaped> 'p' <id>   lock on key of a transaction that is being prepared or is prepared
+//	0x01 'k' <key, escaped> 'p' <id>   lock on key of a transaction that has very many locks or is prepared
 //	0x01 'k' <key, escaped> 'm' <id>   the range that started at key subsumed range id
 //	0x01 'k' <key, escaped> 'g'        GC threshold of the range that starts at key
 //	0x01 'l' <key>                     intent on key
