@@ -43,6 +43,20 @@ type JSONMember struct {
 	Value JSONValue
 }
 
+// Children yields the fields of an object, or the elements of an array with empty keys.
+func (v *JSONValue) Children(yield func(key string, child *JSONValue) bool) {
+	for i := range v.Items {
+		if !yield("", &v.Items[i]) {
+			return
+		}
+	}
+	for i := range v.Fields {
+		if !yield(v.Fields[i].Key, &v.Fields[i].Value) {
+			return
+		}
+	}
+}
+
 // maxJSONDepth bounds recursion.
 const maxJSONDepth = 6000
 

@@ -29,28 +29,30 @@ func defineJSON(d definitions) {
 		defineJSONSets(d, prefix)
 	}
 	d.scalar("json_strip_nulls(json)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		v, err := decodeJSON(a[0].S)
+		v, err := types.ParseJSON(types.JSON, a[0].S)
 		if err != nil {
 			return types.DNull, err
 		}
-		return types.String(string(stripNulls(v).appendCompact(nil))), nil
+		stripNulls(v)
+		return types.String(string(compactJSON.append(nil, v, 0))), nil
 	})
 	d.scalar("jsonb_strip_nulls(jsonb)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		v, err := parseJSON(a[0].S)
+		v, err := types.ParseJSON(types.JSON, a[0].S)
 		if err != nil {
 			return types.DNull, err
 		}
-		return types.String(string(stripNulls(v).appendJSONB(nil))), nil
+		stripNulls(v)
+		return valueAsJSONB(v)
 	})
 	d.scalar("jsonb_pretty(jsonb)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-		v, err := parseJSON(a[0].S)
+		v, err := types.ParseJSON(types.JSON, a[0].S)
 		if err != nil {
 			return types.DNull, err
 		}
-		if err := reserveText(ctx, 3*v.indentation(0)); err != nil {
+		if err := reserveText(ctx, 3*prettyJSON.indentation(v, 0)); err != nil {
 			return types.DNull, err
 		}
-		return types.String(string(v.appendPretty(nil, 0))), nil
+		return types.String(string(prettyJSON.append(nil, v, 0))), nil
 	})
 	d.scalar("jsonb_set(jsonb,_text,jsonb,bool)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return editJSON(a[0], a[1].Array(), a[2], jsonEdit{set: true, create: a[3].Bool()})
@@ -68,89 +70,86 @@ func extractPath(operator string, t *types.T) types.EvalFunc {
 }
 
 func defineJSONSets(d definitions, prefix string) {
-	each := func(name string, form func(*jsonValue) types.Datum) types.RowsFunc {
+	each := func(name string, form func(*types.JSONValue) types.Datum) types.RowsFunc {
 		return func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-			v, err := decodeJSON(a[0].S)
+			v, err := types.ParseJSON(types.JSON, a[0].S)
 			if err != nil {
 				return nil, err
 			}
-			if v.kind != jsonObject {
+			if v.Kind != types.JSONObject {
 				if prefix == "jsonb" {
 					return nil, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s on a non-object", name)
 				}
-				if v.kind == jsonArray {
+				if v.Kind == types.JSONArray {
 					return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot deconstruct an array as an object")
 				}
 				return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot deconstruct a scalar")
 			}
 			rows := &sliceRows{}
-			for i, key := range v.keys {
-				rows.rows = append(rows.rows, []types.Datum{types.String(key), form(v.items[i])})
+			for key, child := range v.Children {
+				rows.rows = append(rows.rows, []types.Datum{types.String(key), form(child)})
 			}
 			return rows, nil
 		}
 	}
-	d.rows(prefix+"_each("+prefix+")", each(prefix+"_each", (*jsonValue).asJSON))
-	d.rows(prefix+"_each_text("+prefix+")", each(prefix+"_each_text", (*jsonValue).asText))
-	type parser = func(string) (*jsonValue, error)
-	elements := func(name string, parse parser, form func(*jsonValue) types.Datum) types.RowsFunc {
-		return func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-			v, err := parse(a[0].S)
-			switch {
+	d.rows(prefix+"_each("+prefix+")", each(prefix+"_each", valueAsJSON))
+	d.rows(prefix+"_each_text("+prefix+")", each(prefix+"_each_text", valueAsText))
+	elements := func(name string, asText bool) types.RowsFunc {
+		return func(_ *types.Context, a []types.Datum) (_ types.RowSource, err error) {
+			text, v := strings.TrimSpace(a[0].S), &types.JSONValue{}
+			if asText { // Otherwise an escape that cannot be converted to text is no error.
+				v, err = types.ParseJSON(types.JSON, a[0].S)
+			}
+			switch kind := types.JSONKindOf(text); {
 			case err != nil:
 				return nil, err
-			case v.kind == jsonObject && prefix == "json":
+			case kind == types.JSONObject && prefix == "json":
 				return nil, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s on a non-array", name)
-			case v.kind == jsonObject:
+			case kind == types.JSONObject:
 				return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot extract elements from an object")
-			case v.kind != jsonArray && prefix == "json":
+			case kind != types.JSONArray && prefix == "json":
 				return nil, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s on a scalar", name)
-			case v.kind != jsonArray:
+			case kind != types.JSONArray:
 				return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot extract elements from a scalar")
 			}
 			rows := &valueRows{}
-			for _, item := range v.items {
-				rows.values = append(rows.values, form(item))
+			if asText {
+				for _, item := range v.Children {
+					rows.values = append(rows.values, valueAsText(item))
+				}
+				return rows, nil
+			}
+			for _, item := range types.JSONMembers(text) {
+				rows.values = append(rows.values, types.String(item))
 			}
 			return rows, nil
 		}
 	}
-	d.rows(prefix+"_array_elements("+prefix+")", elements(prefix+"_array_elements", parseJSON, (*jsonValue).asJSON))
-	d.rows(prefix+"_array_elements_text("+prefix+")",
-		elements(prefix+"_array_elements_text", decodeJSON, (*jsonValue).asText))
+	d.rows(prefix+"_array_elements("+prefix+")", elements(prefix+"_array_elements", false))
+	d.rows(prefix+"_array_elements_text("+prefix+")", elements(prefix+"_array_elements_text", true))
 	d.rows(prefix+"_object_keys("+prefix+")", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-		v, err := decodeJSON(a[0].S)
+		v, err := types.ParseJSON(types.JSON, a[0].S)
 		switch {
 		case err != nil:
 			return nil, err
-		case v.kind == jsonArray:
+		case v.Kind == types.JSONArray:
 			return nil, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s_object_keys on an array", prefix)
-		case v.kind != jsonObject:
+		case v.Kind != types.JSONObject:
 			return nil, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s_object_keys on a scalar", prefix)
 		}
 		rows := &valueRows{}
-		for _, key := range v.keys {
+		for key := range v.Children {
 			rows.values = append(rows.values, types.String(key))
 		}
 		return rows, nil
 	})
 }
 
-func stripNulls(v *jsonValue) *jsonValue {
-	if v.kind != jsonArray && v.kind != jsonObject {
-		return v
+func stripNulls(v *types.JSONValue) {
+	v.Fields = slices.DeleteFunc(v.Fields, func(f types.JSONMember) bool { return f.Value.Kind == types.JSONNull })
+	for _, child := range v.Children {
+		stripNulls(child)
 	}
-	out := &jsonValue{kind: v.kind}
-	for i, item := range v.items {
-		if v.kind == jsonObject {
-			if item.kind == jsonNull {
-				continue
-			}
-			out.keys = append(out.keys, v.keys[i])
-		}
-		out.items = append(out.items, stripNulls(item))
-	}
-	return out
 }
 
 // jsonEdit describes the change that editJSON makes at the end of a path.
@@ -159,122 +158,99 @@ type jsonEdit struct {
 	create bool // with set: add the value if it is missing
 	remove bool // jsonb_delete_path
 	after  bool // jsonb_insert: insert after the element instead of before it
-	value  *jsonValue
+	value  *types.JSONValue
 }
 
 func editJSON(target types.Datum, path *types.Array, value types.Datum, edit jsonEdit) (types.Datum, error) {
 	if len(path.Dims) > 1 {
 		return types.DNull, pgerror.New(pgerror.ArraySubscriptError, "wrong number of array subscripts")
 	}
-	v, err := parseJSON(target.S)
+	v, err := types.ParseJSON(types.JSON, target.S)
 	if err != nil {
 		return types.DNull, err
 	}
-	if v.kind != jsonArray && v.kind != jsonObject {
+	if v.Kind != types.JSONArray && v.Kind != types.JSONObject {
 		what := "cannot set path in scalar"
 		if edit.remove {
 			what = "cannot delete path in scalar"
 		}
 		return types.DNull, pgerror.New(pgerror.InvalidParameterValue, what)
 	}
-	if len(path.Elems) == 0 || len(v.items) == 0 && edit.set && !edit.create {
+	if len(path.Elems) == 0 || len(v.Items)+len(v.Fields) == 0 && edit.set && !edit.create {
 		return target, nil
 	}
 	if !edit.remove {
-		if edit.value, err = parseJSON(value.S); err != nil {
+		if edit.value, err = types.ParseJSON(types.JSON, value.S); err != nil {
 			return types.DNull, err
 		}
 	}
-	if v, err = edit.apply(v, path.Elems, 0); err != nil {
+	if err := edit.apply(v, path.Elems, 0); err != nil {
 		return types.DNull, err
 	}
-	return types.String(string(v.appendJSONB(nil))), nil
+	return valueAsJSONB(v)
 }
 
-func (e jsonEdit) apply(v *jsonValue, path []types.Datum, level int) (*jsonValue, error) {
+// apply edits v in place.
+func (e jsonEdit) apply(v *types.JSONValue, path []types.Datum, level int) error {
 	if path[level].Null {
-		return nil, pgerror.Newf(pgerror.NullValueNotAllowed, "path element at position %d is null", level+1)
+		return pgerror.Newf(pgerror.NullValueNotAllowed, "path element at position %d is null", level+1)
 	}
 	element, last := path[level].S, level == len(path)-1
-	switch v.kind {
-	case jsonObject:
-		return e.applyToObject(v, element, last, path, level)
-	case jsonArray:
+	switch v.Kind {
+	case types.JSONObject:
+		if last {
+			return e.applyToObject(v, element)
+		}
+		if child := v.Field(element); child != nil {
+			return e.apply(child, path, level+1)
+		}
+	case types.JSONArray:
 		index, err := strconv.ParseInt(strings.TrimLeft(element, " "), 10, 32)
 		if err != nil {
-			return nil, pgerror.Newf(pgerror.InvalidTextRepresentation,
+			return pgerror.Newf(pgerror.InvalidTextRepresentation,
 				"path element at position %d is not an integer: \"%s\"", level+1, element)
 		}
-		return e.applyToArray(v, index, last, path, level)
-	}
-	return v, nil
-}
-
-func (e jsonEdit) applyToObject(
-	v *jsonValue, key string, last bool, path []types.Datum, level int,
-) (*jsonValue, error) {
-	i := slices.Index(v.keys, key)
-	if !last {
+		i := int(index)
 		if i < 0 {
-			return v, nil
+			i += len(v.Items)
 		}
-		item, err := e.apply(v.items[i], path, level+1)
-		if err != nil {
-			return nil, err
+		if last {
+			e.applyToArray(v, i)
+		} else if i >= 0 && i < len(v.Items) {
+			return e.apply(&v.Items[i], path, level+1)
 		}
-		return v.put(key, item), nil
 	}
-	switch {
-	case e.remove && i >= 0:
-		return v.without(i), nil
-	case e.remove:
-		return v, nil
-	case i >= 0 && !e.set:
-		return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot replace existing key").
-			WithHint("Try using the function jsonb_set to replace key value.")
-	case i < 0 && e.set && !e.create:
-		return v, nil
-	}
-	return v.put(key, e.value), nil
+	return nil
 }
 
-func (e jsonEdit) applyToArray(
-	v *jsonValue, index int64, last bool, path []types.Datum, level int,
-) (*jsonValue, error) {
-	count := int64(len(v.items))
-	if index < 0 {
-		if -index > count {
-			index = -1 // before the first element
-		} else {
-			index += count
-		}
+func (e jsonEdit) applyToObject(v *types.JSONValue, key string) error {
+	switch existing := v.Field(key); {
+	case e.remove:
+		v.Fields = slices.DeleteFunc(v.Fields, func(f types.JSONMember) bool { return f.Key == key })
+	case existing != nil && !e.set:
+		return pgerror.New(pgerror.InvalidParameterValue, "cannot replace existing key").
+			WithHint("Try using the function jsonb_set to replace key value.")
+	case existing != nil:
+		*existing = *e.value
+	case !e.set || e.create:
+		v.Fields = append(v.Fields, types.JSONMember{Key: key, Value: *e.value})
 	}
-	inside := index >= 0 && index < count
-	if !last {
-		if !inside {
-			return v, nil
-		}
-		item, err := e.apply(v.items[index], path, level+1)
-		if err != nil {
-			return nil, err
-		}
-		return v.with(int(index), item), nil
-	}
-	switch {
+	return nil
+}
+
+// applyToArray edits the element at i, which may lie before or after the array.
+func (e jsonEdit) applyToArray(v *types.JSONValue, i int) {
+	switch inside := i >= 0 && i < len(v.Items); {
 	case e.remove && inside:
-		return v.without(int(index)), nil
+		v.Items = slices.Delete(v.Items, i, i+1)
 	case e.remove || e.set && !inside && !e.create:
-		return v, nil
 	case e.set && inside:
-		return v.with(int(index), e.value), nil
-	case index < 0:
-		return v.insert(0, e.value), nil
-	case !inside:
-		return v.insert(int(count), e.value), nil
-	case e.after:
-		return v.insert(int(index)+1, e.value), nil
+		v.Items[i] = *e.value
+	case e.after && inside:
+		v.Items = slices.Insert(v.Items, i+1, *e.value)
+	default:
+		v.Items = slices.Insert(v.Items, min(max(i, 0), len(v.Items)), *e.value)
 	}
-	return v.insert(int(index), e.value), nil
 }
 
 // setLax implements jsonb_set_lax, which is jsonb_set with a choice of how to treat a NULL value.

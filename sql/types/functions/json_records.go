@@ -74,21 +74,21 @@ func recordOf(ctx *types.Context, function string, t *types.T, base types.Datum,
 	if err := checkRecordType(function, t); err != nil {
 		return types.DNull, err
 	}
-	v, err := decodeJSON(text)
+	v, err := types.ParseJSON(types.JSON, text)
 	switch {
 	case err != nil:
 		return types.DNull, err
-	case v.kind == jsonArray:
+	case v.Kind == types.JSONArray:
 		return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s on an array", function)
-	case v.kind == jsonNull:
+	case v.Kind == types.JSONNull:
 		return base, nil
-	case v.kind != jsonObject:
+	case v.Kind != types.JSONObject:
 		return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s on a scalar", function)
 	}
 	return rowOfObject(ctx, t, base, v)
 }
 
-func rowOfObject(ctx *types.Context, t *types.T, base types.Datum, v *jsonValue) (types.Datum, error) {
+func rowOfObject(ctx *types.Context, t *types.T, base types.Datum, v *types.JSONValue) (types.Datum, error) {
 	fields, err := fieldsOf(ctx, t, base, v)
 	if err != nil {
 		return types.DNull, err
@@ -103,23 +103,23 @@ func recordsOf(
 	if err := checkRecordType(function, t); err != nil {
 		return nil, err
 	}
-	v, err := decodeJSON(text)
+	v, err := types.ParseJSON(types.JSON, text)
 	switch {
 	case err != nil:
 		return nil, err
-	case v.kind == jsonObject:
+	case v.Kind == types.JSONObject:
 		return nil, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s on an object", function)
-	case v.kind != jsonArray:
+	case v.Kind != types.JSONArray:
 		return nil, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s on a scalar", function)
 	}
 	next := 0
 	return funcRows(func() ([]types.Datum, bool, error) {
-		if next >= len(v.items) {
+		if next >= len(v.Items) {
 			return nil, false, nil
 		}
-		item := v.items[next]
+		item := &v.Items[next]
 		next++
-		if item.kind != jsonObject {
+		if item.Kind != types.JSONObject {
 			return nil, false, pgerror.Newf(pgerror.InvalidParameterValue,
 				"argument of %s must be an array of objects", function)
 		}
@@ -129,7 +129,7 @@ func recordsOf(
 }
 
 // fieldsOf converts the members of an object to the fields of a row. Missing members are taken from the base row.
-func fieldsOf(ctx *types.Context, t *types.T, base types.Datum, v *jsonValue) ([]types.Datum, error) {
+func fieldsOf(ctx *types.Context, t *types.T, base types.Datum, v *types.JSONValue) ([]types.Datum, error) {
 	out, bytes := make([]types.Datum, len(t.Fields)), int64(0)
 	for i, f := range t.Fields {
 		out[i] = types.DNull
@@ -138,7 +138,7 @@ func fieldsOf(ctx *types.Context, t *types.T, base types.Datum, v *jsonValue) ([
 				out[i] = tuple.Elems[i]
 			}
 		}
-		item := v.field(f.Name)
+		item := v.Field(f.Name)
 		if item == nil {
 			continue
 		}
@@ -155,42 +155,42 @@ func fieldsOf(ctx *types.Context, t *types.T, base types.Datum, v *jsonValue) ([
 
 // fromJSON converts a JSON value to type t. key is its member name, for error messages. A row takes any missing fields
 // from base.
-func fromJSON(ctx *types.Context, t *types.T, base types.Datum, v *jsonValue, key string) (types.Datum, error) {
+func fromJSON(ctx *types.Context, t *types.T, base types.Datum, v *types.JSONValue, key string) (types.Datum, error) {
 	switch {
-	case v.kind == jsonNull:
+	case v.Kind == types.JSONNull:
 		return types.DNull, nil
 	case t.OID == types.JSONOID:
-		return types.String(v.raw), nil
+		return types.String(v.Raw), nil
 	case t.OID == types.JSONBOID:
-		return toJSONB(ctx, []byte(v.raw))
-	case v.kind == jsonString:
-		return types.Parse(ctx, t, v.text)
+		return toJSONB(ctx, []byte(v.Raw))
+	case v.Kind == types.JSONString:
+		return types.Parse(ctx, t, v.String)
 	case t.Family == types.ArrayFamily && t.Elem != nil && t.OID != types.Int2VectorOID && t.OID != types.OIDVectorOID:
-		if v.kind != jsonArray {
+		if v.Kind != types.JSONArray {
 			return types.DNull, pgerror.New(pgerror.InvalidTextRepresentation, "expected JSON array").
 				WithHint("See the value of key \"%s\".", key)
 		}
 		return arrayFromJSON(ctx, t, v, key)
-	case t.Family == types.TupleFamily && v.kind == jsonObject:
+	case t.Family == types.TupleFamily && v.Kind == types.JSONObject:
 		return rowOfObject(ctx, t, base, v)
 	}
-	return types.Parse(ctx, t, v.raw)
+	return types.Parse(ctx, t, v.Raw)
 }
 
-func arrayFromJSON(ctx *types.Context, t *types.T, v *jsonValue, key string) (types.Datum, error) {
+func arrayFromJSON(ctx *types.Context, t *types.T, v *types.JSONValue, key string) (types.Datum, error) {
 	out := &types.Array{Elem: t.Elem}
-	if len(v.items) == 0 {
+	if len(v.Items) == 0 {
 		return types.ArrayOf(out), nil
 	}
-	for level := v; level.kind == jsonArray && len(level.items) > 0; level = level.items[0] {
-		out.Dims, out.Bounds = append(out.Dims, int32(len(level.items))), append(out.Bounds, 1)
+	for level := v; level.Kind == types.JSONArray && len(level.Items) > 0; level = &level.Items[0] {
+		out.Dims, out.Bounds = append(out.Dims, int32(len(level.Items))), append(out.Bounds, 1)
 	}
 	if len(out.Dims) > types.MaxDimensions {
 		return types.DNull, types.TooManyDimensions(len(out.Dims))
 	}
 	bytes := int64(0)
-	var collect func(v *jsonValue, dimension int) error
-	collect = func(v *jsonValue, dimension int) error {
+	var collect func(v *types.JSONValue, dimension int) error
+	collect = func(v *types.JSONValue, dimension int) error {
 		if dimension == len(out.Dims) {
 			item, err := fromJSON(ctx, t.Elem, types.DNull, v, key)
 			if err != nil {
@@ -199,11 +199,11 @@ func arrayFromJSON(ctx *types.Context, t *types.T, v *jsonValue, key string) (ty
 			out.Elems, bytes = append(out.Elems, item), bytes+datumBytes+item.Size()
 			return ctx.Reserve(bytes)
 		}
-		if v.kind != jsonArray || len(v.items) != int(out.Dims[dimension]) {
+		if v.Kind != types.JSONArray || len(v.Items) != int(out.Dims[dimension]) {
 			return pgerror.New(pgerror.InvalidTextRepresentation, "malformed JSON array").
 				WithDetail("Multidimensional arrays must have sub-arrays with matching dimensions.")
 		}
-		for _, item := range v.items {
+		for _, item := range v.Children {
 			if err := collect(item, dimension+1); err != nil {
 				return err
 			}

@@ -78,9 +78,15 @@ func returnJSON(ctx *types.Context, t *types.T, text string) (types.Datum, error
 	return types.Parse(ctx, t, text)
 }
 
-func hasDuplicateKey(v *jsonValue) bool {
-	return len(slices.Compact(slices.Sorted(slices.Values(v.keys)))) < len(v.keys) ||
-		slices.ContainsFunc(v.items, hasDuplicateKey)
+func hasDuplicateKey(v *types.JSONValue) bool {
+	seen := make(map[string]bool, len(v.Fields))
+	for key, child := range v.Children {
+		if v.Kind == types.JSONObject && seen[key] || hasDuplicateKey(child) {
+			return true
+		}
+		seen[key] = true
+	}
+	return false
 }
 
 // checkJSON returns 22P02 unless text is JSON, and 22030 if it has a duplicate key that the options forbid.
@@ -92,7 +98,7 @@ func checkJSON(ctx *types.Context, text string, options types.JSONOptions) error
 	if err := ctx.Reserve(treeBytesPerByte * int64(len(text))); err != nil {
 		return err
 	}
-	v, err := parseJSON(text)
+	v, err := types.ParseJSON(types.JSON, text)
 	if err == nil && hasDuplicateKey(v) {
 		err = pgerror.New(pgerror.DuplicateJSONKey, "duplicate JSON object key value")
 	}
@@ -309,11 +315,11 @@ func (c *pathCall) convert(ctx *types.Context, text string) (types.Datum, error)
 	if c.result.OID == types.JSONOID || c.result.OID == types.JSONBOID {
 		return types.String(text), nil
 	}
-	v, err := parseJSON(text)
+	v, err := types.ParseJSON(types.JSON, text)
 	if err != nil {
 		return types.DNull, err
 	}
-	if v.kind == jsonString || v.kind == jsonNull {
+	if v.Kind == types.JSONString || v.Kind == types.JSONNull {
 		return types.Parse(ctx, c.result, text)
 	}
 	return fromJSON(ctx, c.result, types.DNull, v, "")

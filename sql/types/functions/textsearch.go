@@ -53,7 +53,7 @@ func defineTextSearch(d definitions) {
 	for _, t := range []string{"json", "jsonb"} {
 		d.configured("to_tsvector", t,
 			func(ctx *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error) {
-				return jsonVector(ctx, c, a[0].S, 1<<jsonString)
+				return jsonVector(ctx, c, a[0].S, 1<<types.JSONString)
 			})
 		d.configured(t+"_to_tsvector", t+",jsonb",
 			func(ctx *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error) {
@@ -81,41 +81,41 @@ func defineTextSearch(d definitions) {
 
 // searchedKeys is the bit that selects object keys in the mask of what json_to_tsvector indexes. Each lower bit,
 // 1<<kind, selects the values of one jsonKind.
-const searchedKeys = 1 << (jsonObject + 1)
+const searchedKeys = 1 << (types.JSONObject + 1)
 
 // searchedKinds reads the flags of json_to_tsvector: a string or an array of strings.
 func searchedKinds(flags string) (int, error) {
-	v, err := parseJSON(flags)
+	v, err := types.ParseJSON(types.JSON, flags)
 	if err != nil {
 		return 0, err
 	}
-	items := v.items
-	switch v.kind {
-	case jsonObject:
+	items := v.Items
+	switch v.Kind {
+	case types.JSONObject:
 		return 0, pgerror.New(pgerror.InvalidParameterValue, "wrong flag type, only arrays and scalars are allowed")
-	case jsonArray:
+	case types.JSONArray:
 	default:
-		items = []*jsonValue{v}
+		items = []types.JSONValue{*v}
 	}
 	kinds := 0
 	for _, item := range items {
 		const hint = `Possible values are: "string", "numeric", "boolean", "key", and "all".`
-		if item.kind != jsonString {
+		if item.Kind != types.JSONString {
 			return 0, pgerror.New(pgerror.InvalidParameterValue, "flag array element is not a string").WithHint(hint)
 		}
-		switch strings.ToLower(item.text) {
+		switch strings.ToLower(item.String) {
 		case "all":
-			kinds |= 1<<jsonString | 1<<jsonNumber | 1<<jsonBool | searchedKeys
+			kinds |= 1<<types.JSONString | 1<<types.JSONNumber | 1<<types.JSONBoolean | searchedKeys
 		case "key":
 			kinds |= searchedKeys
 		case "string":
-			kinds |= 1 << jsonString
+			kinds |= 1 << types.JSONString
 		case "numeric":
-			kinds |= 1 << jsonNumber
+			kinds |= 1 << types.JSONNumber
 		case "boolean":
-			kinds |= 1 << jsonBool
+			kinds |= 1 << types.JSONBoolean
 		default:
-			return 0, pgerror.Newf(pgerror.InvalidParameterValue, "wrong flag in flag array: \"%s\"", item.text).
+			return 0, pgerror.Newf(pgerror.InvalidParameterValue, "wrong flag in flag array: \"%s\"", item.String).
 				WithHint(hint)
 		}
 	}
@@ -124,7 +124,7 @@ func searchedKinds(flags string) (int, error) {
 
 // jsonVector builds a tsvector from the parts of a JSON value that the kinds mask selects.
 func jsonVector(ctx *types.Context, c *textsearch.Configuration, text string, kinds int) (types.Datum, error) {
-	v, err := parseJSON(text)
+	v, err := types.ParseJSON(types.JSON, text)
 	if err != nil {
 		return types.DNull, err
 	}
@@ -134,16 +134,16 @@ func jsonVector(ctx *types.Context, c *textsearch.Configuration, text string, ki
 			err = document.Part(ctx, c, text)
 		}
 	}
-	var walk func(v *jsonValue)
-	walk = func(v *jsonValue) {
-		for i, item := range v.items {
-			if v.kind == jsonObject && kinds&searchedKeys != 0 {
-				add(v.keys[i])
+	var walk func(v *types.JSONValue)
+	walk = func(v *types.JSONValue) {
+		for key, item := range v.Children {
+			if v.Kind == types.JSONObject && kinds&searchedKeys != 0 {
+				add(key)
 			}
 			walk(item)
 		}
-		if len(v.items) == 0 && kinds>>v.kind&1 != 0 {
-			add(v.text)
+		if kinds>>v.Kind&1 != 0 {
+			add(valueAsText(v).S)
 		}
 	}
 	if walk(v); err != nil {
@@ -375,12 +375,12 @@ func defineHeadlines(d definitions) {
 		for _, t := range []string{"json", "jsonb"} {
 			d.configured("ts_headline", t+",tsquery"+options, func(ctx *types.Context, c *textsearch.Configuration,
 				a []types.Datum) (types.Datum, error) {
-				v, err := parseJSON(a[0].S)
+				v, err := types.ParseJSON(types.JSON, a[0].S)
 				if err != nil {
 					return types.DNull, err
 				}
 				q, bytes := a[1].TSQuery(), int64(0)
-				v, err = mapStrings(v, func(text string) (string, error) {
+				err = replaceStrings(v, func(text string) (string, error) {
 					text, err := textsearch.Headline(ctx, c, text, q, optionsOf(a))
 					bytes += 3 * int64(len(text))
 					return text, cmp.Or(err, ctx.Reserve(bytes))
@@ -389,29 +389,25 @@ func defineHeadlines(d definitions) {
 					return types.DNull, err
 				}
 				if t == "json" {
-					return types.String(string(v.appendCompact(nil))), nil
+					return types.String(string(compactJSON.append(nil, v, 0))), nil
 				}
-				return types.String(string(v.appendJSONB(nil))), nil
+				return valueAsJSONB(v)
 			})
 		}
 	}
 }
 
-// mapStrings returns a copy of a value in which f has replaced each string.
-func mapStrings(v *jsonValue, f func(string) (string, error)) (*jsonValue, error) {
-	r := &jsonValue{kind: v.kind, text: v.text, keys: v.keys}
-	var err error
-	if v.kind == jsonString {
-		r.text, err = f(v.text)
-		return r, err
+// replaceStrings replaces each string within v by the result of f.
+func replaceStrings(v *types.JSONValue, f func(string) (string, error)) (err error) {
+	if v.Kind == types.JSONString {
+		v.String, err = f(v.String)
 	}
-	for _, item := range v.items {
-		if item, err = mapStrings(item, f); err != nil {
-			return nil, err
+	for _, child := range v.Children {
+		if err := replaceStrings(child, f); err != nil {
+			return err
 		}
-		r.items = append(r.items, item)
 	}
-	return r, nil
+	return err
 }
 
 // defaultParser is the OID of the only text search parser.

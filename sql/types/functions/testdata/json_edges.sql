@@ -402,3 +402,11 @@ SELECT '$ ? (@ like_regex "(")'::jsonpath;
 --> ERROR 2201B at 8: invalid regular expression: parentheses () not balanced
 SELECT 'last'::jsonpath;
 --> ERROR 42601 at 8: LAST is allowed only in array subscripts
+
+-- Edits at each position, and the layouts of the results.
+SELECT i, jsonb_set(j, p, '0'), jsonb_set(j, p, '0', false), jsonb_insert(j, p, '0'), jsonb_insert(j, p, '0', true),
+    jsonb_set_lax(j, p, NULL, true, 'delete_key'), jsonb_set(j, p || '{aa}', '1.50')
+FROM generate_series(-3, 2) i, LATERAL (SELECT '{"a": [1, {"b": 2, "ccc": 3}]}'::jsonb j, ARRAY['a', i::text] p) x;
+SELECT jsonb_pretty('[[], {}, {"a": [null]}]'), json_strip_nulls('{"b": [null, {"c": null}], "a": 1e2, "b": "\u0041"}');
+SELECT '<' || e || '>' AS element FROM json_array_elements(' [ 1 , "\ud800" , { "a" : [ ] } ,null
+] ') e;
