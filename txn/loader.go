@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -33,7 +34,7 @@ type Loader struct {
 	// runs are earlier contents of pairs that have been sorted but not sent. held is their size as charged to budget.
 	runs    [][]byte
 	held    int64
-	budget  Budget
+	budget  budget.Pool
 	spare   []byte     // the second buffer, for double buffering
 	pending chan error // the result of the request in flight, or nil
 
@@ -51,24 +52,16 @@ const (
 	loadHeldBytes  = 256 << 20
 )
 
-// Budget is a pool of memory.
-type Budget interface {
-	// Grow takes n bytes, or takes nothing and fails.
-	Grow(n int64) error
-	// Shrink gives n bytes back.
-	Shrink(n int64)
-}
-
 // NewLoader returns a Loader. Finish or Close must be called. budget, which may be nil, provides the memory for sorting
 // more than a few megabytes at once.
-func (db *DB) NewLoader(budget Budget) *Loader {
+func (db *DB) NewLoader(budget budget.Pool) *Loader {
 	return &Loader{db: db, ascending: true, budget: budget}
 }
 
 // NewBackfiller returns a Loader for an index that all writers have maintained since the timestamp at. Their writes and
 // deletions take precedence over the loaded pairs. The pairs may be read at any later timestamp, which the caller
 // reports with ReadAt. The keys must be unique.
-func (db *DB) NewBackfiller(at hlc.Timestamp, budget Budget) *Loader {
+func (db *DB) NewBackfiller(at hlc.Timestamp, budget budget.Pool) *Loader {
 	return &Loader{db: db, ascending: true, at: at, budget: budget}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -55,7 +56,7 @@ type Env struct {
 	Input func(ctx context.Context) (*vector.Batch, error)
 	// NewLoader, if set, makes Insert bulk-ingest its rows outside Txn, with one Loader per index. The table's index
 	// IDs must not be visible to any other transaction. Afterwards the caller must advance Txn to the current time.
-	NewLoader func(txn.Budget) *txn.Loader
+	NewLoader func(budget.Pool) *txn.Loader
 	// Memory is the query's memory budget. Nil means no limit.
 	Memory *Memory
 	// Disk receives the rows that spill from Memory. If it is nil, the query fails with 53200 instead of spilling.

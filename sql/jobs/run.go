@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
 )
@@ -158,7 +159,7 @@ func (j *Job) handOver() {
 
 // Account is a memory account, in bytes. It is safe for concurrent use.
 type Account interface {
-	txn.Budget
+	budget.Pool
 	Used() int64
 }
 
@@ -169,8 +170,8 @@ func (r *Registry) SetAccounts(open func() Account) { r.openAccount.Store(&open)
 type accountKey struct{}
 
 // Memory returns the account of the work to which ctx belongs. See Registry.Work.
-func Memory(ctx context.Context) txn.Budget {
-	account, _ := ctx.Value(accountKey{}).(txn.Budget)
+func Memory(ctx context.Context) budget.Pool {
+	account, _ := ctx.Value(accountKey{}).(budget.Pool)
 	return account
 }
 

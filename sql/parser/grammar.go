@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -39,7 +40,7 @@ func (g Grammar) TreeBytes(text string) int64 {
 //
 // If ctx ends first, ParseWithin returns ctx's error immediately. The parser cannot be interrupted, so it finishes in
 // the background. Its memory stays charged until then, so the budget also limits how many such parsers can run.
-func (g Grammar) ParseWithin(ctx context.Context, budget types.Budget, text string) ([]Statement, error) {
+func (g Grammar) ParseWithin(ctx context.Context, budget budget.Pool, text string) ([]Statement, error) {
 	if len(text) <= SmallText {
 		return g.Parse(text)
 	}

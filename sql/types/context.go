@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/charset"
 )
@@ -50,7 +51,7 @@ type Context struct {
 	// canceled (see guard.go). If it is nil, a canceled statement always waits for its calls to return.
 	Abandoned *AbandonedCalls
 	// Budget limits the memory of large values. Nil means no limit. See Reserve.
-	Budget Budget
+	Budget budget.Pool
 	// Reservation holds the memory that the running call reserves. It may be nil.
 	Reservation *Reservation
 	// TriggerDepth is the number of trigger functions that are running, for pg_trigger_depth().

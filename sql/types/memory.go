@@ -5,15 +5,9 @@ import (
 	"unsafe"
 
 	"github.com/cockroachdb/apd/v3"
-)
 
-// Budget is the memory pool that large values are charged to. It is safe for concurrent use.
-type Budget interface {
-	// Grow takes n bytes, or takes nothing and fails with 53200.
-	Grow(n int64) error
-	// Shrink gives n bytes back.
-	Shrink(n int64)
-}
+	"github.com/cairndb/cairn/kv/budget"
+)
 
 // SmallValueBytes is how much one expression may use without asking the Budget, so that ordinary queries do not
 // contend for it.
@@ -89,7 +83,7 @@ func elementsSize(elems []Datum, depth int) int64 {
 // running call has reserved. The caller of a function owns it, puts it in Context.Reservation for the call, and must
 // release it. The zero value holds nothing. It is not safe for concurrent use.
 type Reservation struct {
-	budget     Budget
+	budget     budget.Pool
 	kept, held int64
 }
 
@@ -139,7 +133,7 @@ func (c *Context) reserve(n int64) error {
 }
 
 // hold raises the reservation to n bytes.
-func (r *Reservation) hold(budget Budget, n int64) error {
+func (r *Reservation) hold(budget budget.Pool, n int64) error {
 	if n <= r.held || budget == nil {
 		return nil
 	}
@@ -152,7 +146,7 @@ func (r *Reservation) hold(budget Budget, n int64) error {
 
 // Keep records that the results of the calls so far take n bytes in all. It fails with 53200 if the budget does not
 // have them.
-func (r *Reservation) Keep(budget Budget, n int64) error {
+func (r *Reservation) Keep(budget budget.Pool, n int64) error {
 	r.kept = n
 	return r.hold(budget, n)
 }

@@ -1,11 +1,13 @@
 package types
 
+import "github.com/cairndb/cairn/kv/budget"
+
 // Account tracks the memory of one consumer. The first Allowance bytes are free, and only the excess is taken from the
 // shared Budget. Small amounts therefore need no synchronization, and are available even when other sessions have
 // exhausted the node's budget. It is not safe for concurrent use.
 type Account struct {
 	// Budget may be nil, which means that there is no limit.
-	Budget Budget
+	Budget budget.Pool
 	// Allowance is in bytes. It must not change while the account is in use.
 	Allowance int64
 

@@ -23,6 +23,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn"
@@ -32,7 +33,7 @@ import (
 type Config struct {
 	DB *txn.DB
 	// Memory accounts for the changes that the feed holds, which are about BufferBytes at most.
-	Memory txn.Budget
+	Memory budget.Pool
 	// BufferBytes defaults to 32 MiB.
 	BufferBytes int64
 	// Spans must be sorted and disjoint. The feed delivers their changes above Since, which must not be empty.

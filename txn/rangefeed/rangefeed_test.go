@@ -17,10 +17,10 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-type budget struct{ used atomic.Int64 }
+type countingPool struct{ used atomic.Int64 }
 
-func (b *budget) Grow(size int64) error { b.used.Add(size); return nil }
-func (b *budget) Shrink(size int64)     { b.used.Add(-size) }
+func (b *countingPool) Grow(size int64) error { b.used.Add(size); return nil }
+func (b *countingPool) Shrink(size int64)     { b.used.Add(-size) }
 
 func key(i int) []byte { return []byte{4, byte('a' + i)} }
 
@@ -86,7 +86,7 @@ func TestAFeedDeliversEachChange(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				db := onestore.Open(t).DB(t, 1)
-				memory := new(budget)
+				memory := new(countingPool)
 				config := Config{
 					DB: db, Memory: memory, BufferBytes: c.bufferBytes, Ordered: c.ordered, Since: db.Clock().Now(),
 					Spans: []kvpb.Span{{Key: key(0), EndKey: key(5)}, {Key: key(5), EndKey: key(10)}},

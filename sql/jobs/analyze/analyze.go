@@ -10,6 +10,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -50,7 +51,7 @@ type Request struct {
 	// DB chooses the spans to sample from a large table.
 	DB *txn.DB
 	// Memory, if set, is charged for the sample, which shrinks if it does not fit.
-	Memory types.Budget
+	Memory budget.Pool
 	// Live is the estimated number of rows.
 	Live int64
 	// Yield, if set, is called after every few microseconds of work, and may sleep to throttle the analysis.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -17,7 +18,7 @@ import (
 // history holds the versions of descriptors and sequence counters in memory, in the order of an archive.File. The
 // caller must release it.
 type history struct {
-	memory   txn.Budget
+	memory   budget.Pool
 	service  *Service
 	versions []kvpb.KeyValue
 	charged  int64

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
@@ -16,7 +17,6 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/copyio"
-	"github.com/cairndb/cairn/txn"
 )
 
 // inputFiles are the files of an import, in one directory.
@@ -26,7 +26,7 @@ type inputFiles struct {
 	// inParent is set if store is the parent of the import's location, which is then a file or a pattern.
 	inParent bool
 	// memory is charged for the rows that have been decoded ahead.
-	memory txn.Budget
+	memory budget.Pool
 }
 
 // findFiles lists the files at a location, which is a file, a pattern for files, or a directory. It sets r.Format if

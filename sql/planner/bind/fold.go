@@ -162,7 +162,7 @@ var errWarns = errors.New("the call has a warning")
 // plan cache, where its size is not accounted for.
 var errTooLargeToFold = errors.New("the call needs too much memory to be folded")
 
-// foldingBudget is a types.Budget that refuses every large value.
+// foldingBudget is a budget.Pool that refuses every large value.
 type foldingBudget struct{}
 
 func (foldingBudget) Grow(int64) error { return errTooLargeToFold }

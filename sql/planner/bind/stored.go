@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -72,7 +73,7 @@ func (c *Context) parse(sql catalog.StoredSQL) ([]parser.Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	var budget types.Budget
+	var budget budget.Pool
 	if c.Types != nil {
 		budget = c.Types.Budget
 	}

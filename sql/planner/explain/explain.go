@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/planner/plan"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // Options are the options of EXPLAIN.
@@ -45,7 +45,7 @@ const (
 // output is charged to budget, which may be nil, while it is built. Print fails only if it exceeds one of the
 // plan.Limits.
 func Print(
-	ctx context.Context, budget types.Budget, p *plan.Plan, o Options, stats func(plan.Node) *plan.ActualStats,
+	ctx context.Context, budget budget.Pool, p *plan.Plan, o Options, stats func(plan.Node) *plan.ActualStats,
 ) (_ []string, err error) {
 	if p.Rewritten != nil {
 		return printRewritten(ctx, budget, p.Rewritten.Steps, o, stats)
@@ -62,7 +62,7 @@ func Print(
 // printRewritten prints the statements into which rules have turned a statement. In the text format, a blank line
 // separates them. In the other formats, they are the elements of one list.
 func printRewritten(
-	ctx context.Context, budget types.Budget, steps []*plan.Plan, o Options, stats func(plan.Node) *plan.ActualStats,
+	ctx context.Context, budget budget.Pool, steps []*plan.Plan, o Options, stats func(plan.Node) *plan.ActualStats,
 ) (all []string, _ error) {
 	frame, structured := documentFrames[o.Format]
 	for _, step := range steps {

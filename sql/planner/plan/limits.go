@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
@@ -45,7 +46,7 @@ type Limits struct {
 }
 
 // Begin starts to enforce the limits. budget may be nil for unlimited memory. The caller must defer End.
-func (l *Limits) Begin(ctx context.Context, budget types.Budget) {
+func (l *Limits) Begin(ctx context.Context, budget budget.Pool) {
 	l.ctx, l.memory = ctx, types.Account{Budget: budget, Allowance: planningAllowance}
 	l.stack, l.deepest = l.memory, limit.StackUsed()
 }

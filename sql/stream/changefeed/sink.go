@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
-	"github.com/cairndb/cairn/txn"
 )
 
 // sink delivers messages in order. Its methods wait for a destination that is slow or unreachable. After an error, any
@@ -40,7 +40,7 @@ func writesFiles(location string) bool {
 
 // openSink returns the sink of a feed without accessing the destination. The sink calls report, possibly on another
 // goroutine, with each error after which it tries again, and with nil once it has succeeded.
-func (s *Service) openSink(r *Request, memory txn.Budget, report func(error)) (sink, error) {
+func (s *Service) openSink(r *Request, memory budget.Pool, report func(error)) (sink, error) {
 	if writesFiles(r.Sink) {
 		return newFileSink(r, memory)
 	}

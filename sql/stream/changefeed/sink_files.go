@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/jobs/objectstore"
 	"github.com/cairndb/cairn/sql/jobs/parquetio"
@@ -15,7 +16,6 @@ import (
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
-	"github.com/cairndb/cairn/txn"
 )
 
 // fileSink collects the messages of each table in memory and stores them as a file:
@@ -28,7 +28,7 @@ import (
 type fileSink struct {
 	request *Request
 	store   objectstore.Store
-	memory  txn.Budget
+	memory  budget.Pool
 	checked bool // the location is known to be the same for all nodes
 
 	writer  uint32 // a random number
@@ -55,7 +55,7 @@ type file struct {
 // fileBytes is the size of the messages that a sink collects before it stores them.
 const fileBytes = 16 << 20
 
-func newFileSink(r *Request, memory txn.Budget) (sink, error) {
+func newFileSink(r *Request, memory budget.Pool) (sink, error) {
 	store, err := objectstore.Open(r.Sink)
 	if err != nil {
 		return nil, err

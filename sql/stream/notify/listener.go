@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -21,7 +22,7 @@ const (
 type ListenerConfig struct {
 	Database uint32
 	// Budget is charged for the waiting notifications. It must be safe for concurrent use.
-	Budget types.Budget
+	Budget budget.Pool
 	// Wake is called when notifications have arrived.
 	Wake func()
 	// Disconnect must end the session with a FATAL error, because it would otherwise miss notifications.

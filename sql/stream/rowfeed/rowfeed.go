@@ -23,6 +23,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -39,7 +40,7 @@ import (
 type Source struct {
 	DB      *txn.DB
 	Catalog *catalog.Manager
-	Memory  txn.Budget
+	Memory  budget.Pool
 	// ParseExpression parses a stored expression.
 	ParseExpression func(string) (parser.Expression, error)
 }

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -43,7 +44,7 @@ type worker struct {
 	definition *catalog.Subscription
 	logger     *slog.Logger
 	// memory is charged for the messages that have been received but not yet applied.
-	memory txn.Budget
+	memory budget.Pool
 
 	mu     sync.Mutex // guards the fields below
 	status Status

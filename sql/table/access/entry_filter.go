@@ -4,7 +4,7 @@ import (
 	"hash/maphash"
 	"math/bits"
 
-	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/kv/budget"
 )
 
 // EntryFilter is a Bloom filter for the keys of index entries. It lets VACUUM and the consistency check compare the
@@ -17,7 +17,7 @@ type EntryFilter struct {
 	seed        maphash.Seed
 	blocks      []filterBlock
 	part, parts uint64
-	budget      types.Budget
+	budget      budget.Pool
 }
 
 // filterBlock is a cache line. A key sets one bit in each word of one block.
@@ -33,7 +33,7 @@ const (
 // NewEntryFilter returns an empty filter for about the given number of keys, which covers their first part. The rate of
 // false positives is about 1% with 10 bits for each key, and 0.001% with 32. The filter's memory is charged to budget,
 // which may be nil, until Close. NewEntryFilter returns the budget's error if it has almost no memory.
-func NewEntryFilter(keys int64, bitsPerKey int, budget types.Budget) (*EntryFilter, error) {
+func NewEntryFilter(keys int64, bitsPerKey int, budget budget.Pool) (*EntryFilter, error) {
 	needed := keys*int64(bitsPerKey)/8/filterBlockBytes + 1
 	blocks := min(needed, maxFilterBytes/filterBlockBytes)
 	for budget != nil {

@@ -15,6 +15,7 @@ const module = "github.com/cairndb/cairn/"
 
 // vocabulary lists the leaf packages that any package may import.
 var vocabulary = []string{
+	"kv/budget",
 	"kv/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv/invariants", "kv/version", "kv/wire", "sql/types/limit",
 }
 
@@ -162,6 +163,7 @@ var allowed = map[string][]string{
 	"txn/rangefeed":           {"kv/mvcc", "txn"},
 	"kv":                      {},
 	"kv/allocator/...":        {"kv/allocator"},
+	"kv/budget":               {},
 	"kv/cluster":              {"kv", "raftstore"},
 	"kv/concurrency":          {},
 	"kv/faultinject":          {},

@@ -31,7 +31,7 @@ type orderedStream struct {
 	failure           error // of the last read
 }
 
-// budget is a txn.Budget with a number of bytes.
+// budget is a budget.Pool with a number of bytes.
 type budget struct{ left atomic.Int64 }
 
 func (b *budget) Grow(n int64) error {

@@ -220,7 +220,7 @@ func accumulate(ctx *types.Context, state types.Accumulator, args []types.Datum)
 	return err
 }
 
-// budget is a types.Budget of sessionBytes that remembers its peak.
+// budget is a budget.Pool of sessionBytes that remembers its peak.
 type budget struct {
 	mu         sync.Mutex
 	used, peak int64

@@ -6,6 +6,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -16,19 +17,11 @@ type Layer struct {
 	Position int `json:"position"`
 }
 
-// Budget is a pool of memory.
-type Budget interface {
-	// Grow takes n bytes, or takes nothing and fails.
-	Grow(n int64) error
-	// Shrink gives n bytes back.
-	Shrink(n int64)
-}
-
 // Merge calls visit, in key order, for each key of a span that has a value at the timestamp at. position is that of
 // the layer with the value. The arguments are valid only during the call. A file is open, and charged to budget, only
 // while the current key is within its bounds.
 func (a Archive) Merge(
-	ctx context.Context, layers []Layer, span kvpb.Span, at hlc.Timestamp, budget Budget,
+	ctx context.Context, layers []Layer, span kvpb.Span, at hlc.Timestamp, budget budget.Pool,
 	visit func(key, value []byte, position int) error,
 ) error {
 	waiting := slices.SortedFunc(slices.Values(layers), func(a, b Layer) int { return bytes.Compare(a.First, b.First) })
@@ -80,7 +73,7 @@ type layerReader struct {
 // readerHeap orders readers by their current key, and then from the newest version to the oldest.
 type readerHeap []*layerReader
 
-func (h *readerHeap) add(ctx context.Context, a Archive, l Layer, from []byte, budget Budget) error {
+func (h *readerHeap) add(ctx context.Context, a Archive, l Layer, from []byte, budget budget.Pool) error {
 	r, err := a.NewReader(ctx, l.File, from)
 	if err != nil || r.Version.Key == nil {
 		return err

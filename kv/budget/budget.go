@@ -1,0 +1,10 @@
+// Package budget has the interface through which every layer charges the memory of a statement or a job.
+package budget
+
+// Pool is a limited amount of memory. It is safe for concurrent use.
+type Pool interface {
+	// Grow takes n bytes, or takes nothing and fails with 53200.
+	Grow(n int64) error
+	// Shrink gives n bytes back.
+	Shrink(n int64)
+}
