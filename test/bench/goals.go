@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"math"
+	"strings"
 )
 
 // goal is a performance target with a minimum (must) and a desired value (goal).
@@ -127,4 +128,14 @@ func (g *goal) row(r *Results) string {
 		}
 	}
 	return fmt.Sprintf("| %s | %s | %s | %s | %s |\n", g.text, show(g.must), show(g.goal), measured, reached)
+}
+
+// goalsTable compares the results with the goals. It is for developers, so it is printed and not part of the page.
+func goalsTable(r *Results) string {
+	var b strings.Builder
+	b.WriteString("\n| | minimum | goal | measured | reached |\n|---|---|---|---|---|\n")
+	for _, g := range goals {
+		b.WriteString(g.row(r))
+	}
+	return b.String()
 }

@@ -42,14 +42,15 @@ type measurement struct {
 	resume      bool
 	out         string // path of the page, from which those of the chart and the results are derived
 	page, chart func(*Results) string
-	conclusion  func(*Results) string // returns the last line of the output; may be nil
+	conclusion  func(*Results) string // returns the end of the output; may be nil
 	log         io.Writer
 }
 
 func main() {
 	m := measurement{
-		families: slices.Concat(spreadFamilies, families, scalingFamilies),
-		page:     page, chart: chart, log: os.Stdout,
+		conclusion: goalsTable,
+		families:   slices.Concat(spreadFamilies, families, scalingFamilies),
+		page:       page, chart: chart, log: os.Stdout,
 	}
 	nodes := flag.String("nodes", "1,3", "cluster sizes to measure")
 	clients := flag.String("clients", "1,8,32", "client counts, for workloads that do not set their own")

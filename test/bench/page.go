@@ -27,10 +27,6 @@ var (
 func page(r *Results) string {
 	var b strings.Builder
 	b.WriteString(oltpIntroduction)
-	b.WriteString("\n## Goals\n\n| | minimum | goal | measured | reached |\n|---|---|---|---|---|\n")
-	for _, g := range goals {
-		b.WriteString(g.row(r))
-	}
 	b.WriteString("\n![Cairn's throughput as a multiple of PostgreSQL's](oltp.svg)\n")
 	for _, nodes := range []int{1, 3} {
 		rates := slices.DeleteFunc(slices.Clone(r.Rows), func(row Row) bool {

@@ -130,7 +130,7 @@ func TestGoals(t *testing.T) {
 	for _, w := range []string{"-S, prepared", "-N, prepared", "TPC-B, prepared"} {
 		r.Rows = append(r.Rows, Row{Key: on(1, w, 32), Cairn: Figures{P50: 1, P99: 6}})
 	}
-	content := page(r)
+	content := goalsTable(r)
 	for _, want := range []string{
 		"| 1.20 | 1.30 | goal |", "| 1.20 | 0.95 | minimum |", "| 1.20 | 0.40 | **neither** |",
 		"| 10.0 | 4.0 | 6.0 | minimum |", "| 0.50 s | goal |", "| 2.5% of a core | **neither** |",
