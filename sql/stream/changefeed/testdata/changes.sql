@@ -11,7 +11,7 @@ SELECT c->'after' AS after FROM (
   SELECT cairn.changes('{t}', columns => '{id,name}', filter => 'id > 1', initial_scan => true, resolved => false) c
   OFFSET 1 LIMIT 1) s;
 --> after
---> NULL
+--> {"id":2,"name":"b"}
 
 -- The changes of one row arrive in order.
 SELECT set_config('test.start', clock_timestamp()::text, false) IS NOT NULL AS started;
@@ -27,9 +27,9 @@ SELECT c->'before' AS before, c->'after' AS after FROM (
   SELECT cairn.changes('{t}', since => current_setting('test.start'), before => true, resolved => false) c
   OFFSET 1 LIMIT 3) s;
 --> before | after
---> NULL | NULL
 --> null | {"id":3,"name":"c","secret":null}
 --> {"id":3,"name":"c","secret":null} | {"id":3,"name":"C","secret":null}
+--> {"id":3,"name":"C","secret":null} | null
 
 SELECT cairn.changes('{t}', columns => '{missing}');
 --> ERROR 42703: column "missing" of relation "t" does not exist

@@ -407,6 +407,30 @@ SELECT 'last'::jsonpath;
 SELECT i, jsonb_set(j, p, '0'), jsonb_set(j, p, '0', false), jsonb_insert(j, p, '0'), jsonb_insert(j, p, '0', true),
     jsonb_set_lax(j, p, NULL, true, 'delete_key'), jsonb_set(j, p || '{aa}', '1.50')
 FROM generate_series(-3, 2) i, LATERAL (SELECT '{"a": [1, {"b": 2, "ccc": 3}]}'::jsonb j, ARRAY['a', i::text] p) x;
+--> i | jsonb_set | jsonb_set | jsonb_insert | jsonb_insert | jsonb_set_lax | jsonb_set
+--> -3 | {"a": [0, 1, {"b": 2, "ccc": 3}]} | {"a": [1, {"b": 2, "ccc": 3}]} | {"a": [0, 1, {"b": 2, "ccc": 3}]} | {"a": [0, 1, {"b": 2, "ccc": 3}]} | {"a": [1, {"b": 2, "ccc": 3}]} | {"a": [1, {"b": 2, "ccc": 3}]}
+--> -2 | {"a": [0, {"b": 2, "ccc": 3}]} | {"a": [0, {"b": 2, "ccc": 3}]} | {"a": [0, 1, {"b": 2, "ccc": 3}]} | {"a": [1, 0, {"b": 2, "ccc": 3}]} | {"a": [{"b": 2, "ccc": 3}]} | {"a": [1, {"b": 2, "ccc": 3}]}
+--> -1 | {"a": [1, 0]} | {"a": [1, 0]} | {"a": [1, 0, {"b": 2, "ccc": 3}]} | {"a": [1, {"b": 2, "ccc": 3}, 0]} | {"a": [1]} | {"a": [1, {"b": 2, "aa": 1.50, "ccc": 3}]}
+--> 0 | {"a": [0, {"b": 2, "ccc": 3}]} | {"a": [0, {"b": 2, "ccc": 3}]} | {"a": [0, 1, {"b": 2, "ccc": 3}]} | {"a": [1, 0, {"b": 2, "ccc": 3}]} | {"a": [{"b": 2, "ccc": 3}]} | {"a": [1, {"b": 2, "ccc": 3}]}
+--> 1 | {"a": [1, 0]} | {"a": [1, 0]} | {"a": [1, 0, {"b": 2, "ccc": 3}]} | {"a": [1, {"b": 2, "ccc": 3}, 0]} | {"a": [1]} | {"a": [1, {"b": 2, "aa": 1.50, "ccc": 3}]}
+--> 2 | {"a": [1, {"b": 2, "ccc": 3}, 0]} | {"a": [1, {"b": 2, "ccc": 3}]} | {"a": [1, {"b": 2, "ccc": 3}, 0]} | {"a": [1, {"b": 2, "ccc": 3}, 0]} | {"a": [1, {"b": 2, "ccc": 3}]} | {"a": [1, {"b": 2, "ccc": 3}]}
 SELECT jsonb_pretty('[[], {}, {"a": [null]}]'), json_strip_nulls('{"b": [null, {"c": null}], "a": 1e2, "b": "\u0041"}');
+--> jsonb_pretty | json_strip_nulls
+--> [
+-->     [
+-->     ],
+-->     {
+-->     },
+-->     {
+-->         "a": [
+-->             null
+-->         ]
+-->     }
+--> ] | {"b":[null,{}],"a":1e2,"b":"A"}
 SELECT '<' || e || '>' AS element FROM json_array_elements(' [ 1 , "\ud800" , { "a" : [ ] } ,null
 ] ') e;
+--> element
+--> <1>
+--> <"\ud800">
+--> <{ "a" : [ ] }>
+--> <null>
