@@ -20,7 +20,8 @@ const changeLogLength = 4096
 // logEpoch is an epoch as the key of snapshot.log.
 type logEpoch uint64
 
-func (e logEpoch) compare(other logEpoch) int { return int(int64(e - other)) }
+func (e logEpoch) flatten() flatKey           { return flatKey{high: uint64(e)} }
+func (logEpoch) unflatten(k flatKey) logEpoch { return logEpoch(k.high) }
 
 func changeLogKey(epoch uint64) []byte {
 	return binary.BigEndian.AppendUint16(slices.Clone(keys.SchemaLogPrefix), uint16(epoch%changeLogLength))

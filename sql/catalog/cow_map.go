@@ -8,25 +8,46 @@ import (
 	"github.com/tidwall/btree"
 )
 
-// orderedKey is the key of a cowMap.
-type orderedKey[K any] interface{ compare(K) int }
-
-func (id ID) compare(other ID) int { return cmp.Compare(id, other) }
-
-func (k nameKey) compare(o nameKey) int {
-	if c := cmp.Or(cmp.Compare(k.parent, o.parent), cmp.Compare(k.space, o.space)); c != 0 {
-		return c
-	}
-	return strings.Compare(k.name, o.name)
-}
-
 // cowMap is an ordered copy-on-write map. Its versions share their unchanged nodes, so that a new version of the schema
 // costs time and memory in proportion to the change. The zero value is empty. Concurrent reads are safe.
-type cowMap[K orderedKey[K], V any] struct{ tree *btree.BTreeG[cowItem[K, V]] }
+type cowMap[K cowKey[K], V any] struct{ tree *btree.BTreeG[cowItem] }
 
-type cowItem[K, V any] struct {
-	key   K
-	value V
+// cowItem is deliberately not generic. Go compiles each instantiation of the B-tree again in every package that imports
+// this one, and one for each kind of map took a third of the time of a whole build.
+type cowItem struct {
+	key   flatKey
+	value any
+}
+
+// flatKey is the common form of all keys. It is ordered by its fields, of which high may wrap around.
+type flatKey struct {
+	high uint64
+	name string
+	low  uint64
+}
+
+func (k flatKey) compare(o flatKey) int {
+	if k.high != o.high {
+		return int(int64(k.high - o.high))
+	}
+	return cmp.Or(strings.Compare(k.name, o.name), cmp.Compare(k.low, o.low))
+}
+
+// cowKey is the key of a cowMap. unflatten is the inverse of flatten, and ignores its receiver.
+type cowKey[K any] interface {
+	flatten() flatKey
+	unflatten(flatKey) K
+}
+
+func (id ID) flatten() flatKey    { return flatKey{high: uint64(id)} }
+func (ID) unflatten(k flatKey) ID { return ID(k.high) }
+
+func (k nameKey) flatten() flatKey {
+	return flatKey{high: uint64(k.parent)<<8 | uint64(k.space), name: k.name}
+}
+
+func (nameKey) unflatten(k flatKey) nameKey {
+	return nameKey{ID(k.high >> 8), nameSpace(k.high), k.name}
 }
 
 // cowDegree is small, because a change copies each node on the path to its key.
@@ -52,8 +73,9 @@ func (m cowMap[K, V]) lookUp(key K) (value V, found bool) {
 	if m.tree == nil {
 		return value, false
 	}
-	item, found := m.tree.Get(cowItem[K, V]{key: key})
-	return item.value, found
+	item, found := m.tree.Get(cowItem{key: key.flatten()})
+	value, _ = item.value.(V)
+	return value, found
 }
 
 // get returns the value of a key, or the zero value if the key is absent.
@@ -69,15 +91,15 @@ func (m cowMap[K, V]) has(key K) bool {
 
 func (m *cowMap[K, V]) set(key K, value V) {
 	if m.tree == nil {
-		less := func(a, b cowItem[K, V]) bool { return a.key.compare(b.key) < 0 }
+		less := func(a, b cowItem) bool { return a.key.compare(b.key) < 0 }
 		m.tree = btree.NewBTreeGOptions(less, btree.Options{Degree: cowDegree, NoLocks: true})
 	}
-	m.tree.Set(cowItem[K, V]{key, value})
+	m.tree.Set(cowItem{key.flatten(), value})
 }
 
 func (m *cowMap[K, V]) delete(key K) {
 	if m.tree != nil {
-		m.tree.Delete(cowItem[K, V]{key: key})
+		m.tree.Delete(cowItem{key: key.flatten()})
 	}
 }
 
@@ -85,8 +107,9 @@ func (m *cowMap[K, V]) delete(key K) {
 func (m cowMap[K, V]) from(first K) iter.Seq2[K, V] {
 	return func(yield func(K, V) bool) {
 		if m.tree != nil {
-			m.tree.Ascend(cowItem[K, V]{key: first}, func(item cowItem[K, V]) bool {
-				return yield(item.key, item.value)
+			m.tree.Ascend(cowItem{key: first.flatten()}, func(item cowItem) bool {
+				value, _ := item.value.(V) // A nil interface has no type.
+				return yield(first.unflatten(item.key), value)
 			})
 		}
 	}

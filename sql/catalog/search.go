@@ -92,19 +92,15 @@ type indexEntry struct {
 	descriptor ID
 }
 
-func (e indexEntry) compare(o indexEntry) int {
-	switch {
-	case e.database != o.database:
-		return cmp.Compare(e.database, o.database)
-	case e.by != o.by:
-		return cmp.Compare(e.by, o.by)
-	case e.name != o.name:
-		return strings.Compare(e.name, o.name)
-	case e.id != o.id:
-		return cmp.Compare(e.id, o.id)
-	}
-	return cmp.Compare(e.descriptor, o.descriptor)
+func (e indexEntry) flatten() flatKey {
+	return flatKey{uint64(e.database)<<8 | uint64(e.by), e.name, uint64(e.id)<<32 | uint64(e.descriptor)}
 }
+
+func (indexEntry) unflatten(k flatKey) indexEntry {
+	return indexEntry{Search{ID(k.high >> 8), searchKind(k.high), k.name, ID(k.low >> 32)}, ID(k.low)}
+}
+
+func (e indexEntry) compare(o indexEntry) int { return e.flatten().compare(o.flatten()) }
 
 // descriptorMap holds descriptors by ID, with an index for searches. In the changes of a transaction, a nil descriptor
 // is a dropped one.
