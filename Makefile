@@ -69,10 +69,11 @@ deps: ## install the Debian packages that the tests need
 	fi
 
 # These targets compile quickly and share one build cache. Profile-guided optimization, debug information and the full
-# optimization of PostgreSQL's grammar, which is C, would add minutes to a first build.
+# optimization of PostgreSQL's grammar, which is C, would add minutes to a first build. The tag leaves out a C library
+# for a kind of compression that Cairn's stores do not use.
 QUICK_BUILDS := run demo drill.conformance drill.console drill.monitoring generate.metrics
 QUICK_BUILDS += drill.package drill.manifest drill.guide drill.rolling
-QUICK_FLAGS  := $(shell $(GO) env GOFLAGS) -pgo=off -gcflags=all=-dwarf=false
+QUICK_FLAGS  := $(shell $(GO) env GOFLAGS) -pgo=off -gcflags=all=-dwarf=false -tags=pebblegozstd
 $(QUICK_BUILDS): export GOFLAGS := $(QUICK_FLAGS)
 $(QUICK_BUILDS): export CGO_CFLAGS := -O1
 
@@ -80,9 +81,9 @@ $(QUICK_BUILDS): export CGO_CFLAGS := -O1
 # Pebble. All parts of `make test` must be among them, or it would compile most packages twice.
 CHECKED_BUILDS := test.ci long-test test.unit test.race test.simulation test.nodes lint test.vet
 CHECKED_BUILDS += test.dumps test.broken-rules drill.backup drill.damage
-$(CHECKED_BUILDS): export GOFLAGS := $(QUICK_FLAGS) -tags=invariants
+$(CHECKED_BUILDS): export GOFLAGS := $(QUICK_FLAGS),invariants
 $(CHECKED_BUILDS): export CGO_CFLAGS := -O1
-random.%: export GOFLAGS := $(QUICK_FLAGS) -tags=invariants
+random.%: export GOFLAGS := $(QUICK_FLAGS),invariants
 random.%: export CGO_CFLAGS := -O1
 
 # The compiler and the linters are faster if they collect garbage less often. Nodes tune their own collector unless GOGC

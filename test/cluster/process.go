@@ -21,9 +21,6 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-
-	"github.com/cairndb/cairn/cmd/node"
-	"github.com/cairndb/cairn/kv/cluster"
 )
 
 // startTimeout limits the start of a node. It allows for a machine that is busy with other tests.
@@ -305,22 +302,6 @@ func (n *Node) Metric(name string) (float64, bool) {
 		}
 	}
 	return sum, found
-}
-
-// status returns n's view of the node about, which may be n itself.
-func (n *Node) status(t Owner, about *Node) cluster.Status {
-	t.Helper()
-	nodes, err := node.Connection{Host: n.RPC, Insecure: true}.Nodes(context.Background())
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, s := range nodes {
-		if s.SQLAddress == about.SQL {
-			return s
-		}
-	}
-	t.Fatalf("the node at %s does not know the one at %s", n.SQL, about.SQL)
-	return cluster.Status{}
 }
 
 // WaitReplicated waits until each range has a replica on three nodes.
