@@ -220,8 +220,8 @@ func atLevel(isolation kvpb.Isolation, level string) func() []workload.Workload 
 	}
 }
 
-// TestEndless runs scenarios with random seeds for CAIRN_SIM_HOURS hours, or until the first failure. Run it with "make
-// sim HOURS=…".
+// TestEndless runs scenarios with random seeds for CAIRN_SIM_HOURS hours, or until the first failure. Run it with
+// "make random NAME=sim HOURS=…".
 func TestEndless(t *testing.T) {
 	hours, err := strconv.ParseFloat(os.Getenv(HoursVariable), 64)
 	if err != nil {

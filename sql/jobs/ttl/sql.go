@@ -28,7 +28,7 @@ func serviceOf(s feature.Session) *Service { return feature.ServiceOf[Service](s
 // DATABASE finds the database vacant in between.
 func (s *Service) deleteExpired(ctx context.Context, database string, table catalog.ID, rowKeys [][]byte) (int, error) {
 	login := feature.Login{Database: database, Activity: "delete expired rows", Settings: map[string]string{
-		"lock_timeout": LockTimeout.String(), "statement_timeout": DeleteTimeout.String(),
+		"lock_timeout": lockTimeout.String(), "statement_timeout": deleteTimeout.String(),
 	}}
 	var deleted int
 	err := s.node.InSession(ctx, login, func(ctx context.Context, session feature.JobSession) (err error) {

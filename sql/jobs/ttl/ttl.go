@@ -40,10 +40,10 @@ const (
 	turn = 2 * time.Second
 	// tick is how often the job looks for tables that are due, and the least time between two checkpoints.
 	tick = time.Second
-	// LockTimeout bounds the job's waits for locks, and DeleteTimeout a deletion, whose index expressions the table's
+	// lockTimeout bounds the job's waits for locks, and deleteTimeout a deletion, whose index expressions the table's
 	// owner has chosen. One table thus cannot stop the work on the others.
-	LockTimeout   = 2 * time.Second
-	DeleteTimeout = 30 * time.Second
+	lockTimeout   = 2 * time.Second
+	deleteTimeout = 30 * time.Second
 	// maxRetryPause bounds how long the job leaves a table alone after errors, which may concern only one of its rows.
 	maxRetryPause = time.Minute
 	// scanPauseRatio is the least ratio of the pause after a pass to the time that the pass has spent on searching, if
@@ -267,7 +267,7 @@ func (s *Service) find(ctx context.Context, t table, status *Status) (rowKeys []
 	options := txn.Options{Name: "find expired rows", ReadOnly: true, AsOf: at}
 	err = s.node.DB.Run(ctx, options, func(ctx context.Context, x *txn.Txn) (err error) {
 		env := &exec.Env{
-			Txn: x, Types: &types.Context{Ctx: ctx, ExpiryTime: types.TimestampOf(at.Time())}, LockTimeout: LockTimeout,
+			Txn: x, Types: &types.Context{Ctx: ctx, ExpiryTime: types.TimestampOf(at.Time())}, LockTimeout: lockTimeout,
 		}
 		rowKeys, next, err = exec.FindExpired(ctx, env, t.Table, status.Resume)
 		return err
