@@ -225,10 +225,14 @@ func (k *bufferedKey) appendWrites(requests []kvpb.Request, versions []bufferedV
 	return requests
 }
 
+// updatesStoredRow reports whether the key's first buffered write is a non-key update, so that its range has a row.
+func (k *bufferedKey) updatesStoredRow() bool { return k.versions[0].weak }
+
 // merge overlays the buffered writes up to a sequence number on the rows of a scan of span. The rows are in scan order.
-// Once the result has more than limit rows, merge may leave out the rest.
+// Once the result has more than limit rows, merge may leave out the rest. With omitsSkipped, it does not bring back an
+// updated row that the scan lacks; see maySkipOwnRows.
 func (b *writeBuffer) merge(
-	rows []kvpb.KeyValue, span kvpb.Span, reverse bool, sequence int32, limit int64,
+	rows []kvpb.KeyValue, span kvpb.Span, reverse, omitsSkipped bool, sequence int32, limit int64,
 ) []kvpb.KeyValue {
 	if !b.touches(span) {
 		return rows
@@ -240,6 +244,7 @@ func (b *writeBuffer) merge(
 		if !visible {
 			return true
 		}
+		skipped := omitsSkipped && k.updatesStoredRow()
 		for next < len(rows) {
 			c := bytes.Compare(rows[next].Key, k.key)
 			if reverse {
@@ -250,10 +255,12 @@ func (b *writeBuffer) merge(
 			}
 			if c < 0 {
 				merged = append(merged, rows[next])
+			} else {
+				skipped = false
 			}
 			next++
 		}
-		if v.value != nil {
+		if v.value != nil && !skipped {
 			merged = append(merged, kvpb.KeyValue{Key: k.key, Value: v.value})
 		}
 		return int64(len(merged)) <= limit

@@ -103,7 +103,7 @@ func checkMerge(t *testing.T, seed uint64, b *writeBuffer, m model, random *rand
 		slices.Reverse(want)
 	}
 	for limit := range len(want) + 1 {
-		got := b.merge(below, span, reverse, visible, int64(limit))
+		got := b.merge(below, span, reverse, false, visible, int64(limit))
 		if len(got) < min(limit+1, len(want)) || len(got) > len(want) || pairs(got) != pairs(want[:len(got)]) {
 			t.Fatalf("seed %d: merged %s with the limit %d, want %s", seed, pairs(got), limit, pairs(want))
 		}

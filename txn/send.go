@@ -624,10 +624,10 @@ func (t *Txn) applyLocked(b *Batch, p *plan, got []kvpb.Response) ([]kvpb.Respon
 		var err error
 		switch q.Kind {
 		case kvpb.Get:
-			t.readLocked(q, a, from, p.visible)
+			t.readLocked(b, q, a, from, p.visible)
 		case kvpb.Scan, kvpb.ReverseScan:
 			*a = *from
-			left = t.overlayLocked(q, a, p.visible, b.MaxKeys > 0, left)
+			left = t.overlayLocked(b, q, a, p.visible, left)
 		default:
 			err = t.writeLocked(q, a, from)
 		}
@@ -639,20 +639,27 @@ func (t *Txn) applyLocked(b *Batch, p *plan, got []kvpb.Response) ([]kvpb.Respon
 	return responses, nil
 }
 
-func (t *Txn) readLocked(q *kvpb.Request, a, from *kvpb.Response, visible int32) {
+// maySkipOwnRows reports whether a range may skip a row that the transaction has updated, because another holds it FOR
+// KEY SHARE. The write buffer must not supply that row, which has not been locked.
+func (b *Batch) maySkipOwnRows(q *kvpb.Request) bool {
+	return b.Wait == kvpb.WaitSkip && q.Lock == kvpb.LockUpdate
+}
+
+func (t *Txn) readLocked(b *Batch, q *kvpb.Request, a, from *kvpb.Response, visible int32) {
 	if from != nil {
 		*a = *from
 	}
 	if k := t.buffer.get(q.Key); k != nil {
-		if v, ok := k.at(visible); ok {
+		skipped := a.Value == nil && b.maySkipOwnRows(q) && k.updatesStoredRow()
+		if v, ok := k.at(visible); ok && !skipped {
 			a.Value, a.Found, a.Timestamp = v.value, v.value != nil, hlc.Timestamp{}
 		}
 	}
 }
 
 // overlayLocked overlays the write buffer on a scan's rows, and returns the remainder of the key limit.
-func (t *Txn) overlayLocked(q *kvpb.Request, a *kvpb.Response, visible int32, bounded bool, left int64) int64 {
-	reverse := q.Kind == kvpb.ReverseScan
+func (t *Txn) overlayLocked(b *Batch, q *kvpb.Request, a *kvpb.Response, visible int32, left int64) int64 {
+	reverse, bounded := q.Kind == kvpb.ReverseScan, b.MaxKeys > 0
 	if bounded && left <= 0 {
 		a.Rows, a.NumKeys, a.Resume = nil, 0, &kvpb.Span{Key: q.Key, EndKey: q.EndKey}
 		return 0
@@ -666,7 +673,7 @@ func (t *Txn) overlayLocked(q *kvpb.Request, a *kvpb.Response, visible int32, bo
 	if bounded {
 		limit = left
 	}
-	a.Rows = t.buffer.merge(a.Rows, scanned(q, a), reverse, visible, limit)
+	a.Rows = t.buffer.merge(a.Rows, scanned(q, a), reverse, b.maySkipOwnRows(q), visible, limit)
 	if int64(len(a.Rows)) > limit {
 		first := a.Rows[left].Key // the first row beyond the limit
 		a.Resume = &kvpb.Span{Key: q.Key, EndKey: q.EndKey}
