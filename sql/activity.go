@@ -12,6 +12,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/monitor"
+	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/session/querystats"
 	"github.com/cairndb/cairn/txn"
 )
@@ -54,7 +56,7 @@ type activity struct {
 	// statements are those of the open transaction, for cairn.contention.
 	statements querystats.StatementList
 	// exported holds the snapshots that the open transaction has exported, by their identifiers.
-	exported map[string]ExportedSnapshot
+	exported map[string]peer.ExportedSnapshot
 	advisory *advisoryLocks // is never changed, and has its own mutex
 }
 
@@ -64,7 +66,7 @@ const maxShownQuery = 64 << 10
 func (a *activity) init(now int64) {
 	a.renewContext()
 	a.state = "idle"
-	a.backendStart, a.xactStart, a.queryStart, a.stateChange = now, noTime, now, now
+	a.backendStart, a.xactStart, a.queryStart, a.stateChange = now, monitor.NoTime, now, now
 }
 
 func (a *activity) renewContext() {
@@ -78,7 +80,7 @@ func (a *activity) beginStatement(text string, now int64, timeout time.Duration)
 	defer a.mu.Unlock()
 	a.running = true
 	a.state, a.query, a.queryStart, a.stateChange = "active", shownText(text), now, now
-	if a.xactStart == noTime {
+	if a.xactStart == monitor.NoTime {
 		a.xactStart = now
 	}
 	a.setTimeoutLocked(timeout)
@@ -109,7 +111,7 @@ func (a *activity) endStatement(state transactionState, at int64) context.Contex
 	case failedBlock:
 		a.state = "idle in transaction (aborted)"
 	default:
-		a.state, a.xactStart = "idle", noTime
+		a.state, a.xactStart = "idle", monitor.NoTime
 	}
 	if a.ctx.Err() != nil && a.terminated.Load() == nil {
 		a.renewContext()
@@ -207,7 +209,7 @@ func (a *activity) setApplicationName(name string) {
 }
 
 // exportSnapshot publishes a snapshot of the session with the given process ID, and returns its identifier.
-func (a *activity) exportSnapshot(pid int32, snapshot ExportedSnapshot) (string, error) {
+func (a *activity) exportSnapshot(pid int32, snapshot peer.ExportedSnapshot) (string, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if len(a.exported) == maxExportedSnapshots {
@@ -215,7 +217,7 @@ func (a *activity) exportSnapshot(pid int32, snapshot ExportedSnapshot) (string,
 			"cannot export more than %d snapshots from one transaction", maxExportedSnapshots)
 	}
 	if a.exported == nil {
-		a.exported = map[string]ExportedSnapshot{}
+		a.exported = map[string]peer.ExportedSnapshot{}
 	}
 	id := fmt.Sprintf(snapshotIDFormat, pid, rand.Uint32(), len(a.exported)+1)
 	a.exported[id] = snapshot
@@ -237,7 +239,7 @@ func (a *activity) forgetSnapshots() {
 }
 
 // exportedSnapshot returns a snapshot that the open transaction has exported, or nil.
-func (a *activity) exportedSnapshot(id string) *ExportedSnapshot {
+func (a *activity) exportedSnapshot(id string) *peer.ExportedSnapshot {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if snapshot, ok := a.exported[id]; ok {
@@ -293,35 +295,27 @@ func shownText(text string) string {
 	return strings.Clone(strings.ToValidUTF8(text[:maxShownQuery], ""))
 }
 
-// noTime represents an unknown timestamptz.
-const noTime = -1 << 63
-
-// hiddenQuery replaces the statements of sessions that the current user may not inspect.
-const hiddenQuery = "<insufficient privilege>"
-
-// hideActivity clears all fields of a pg_stat_activity row except those that identify the session. It does nothing if
-// rights, which are those of the user who reads the view, include the privileges of the session's role or of
-// pg_read_all_stats.
-func hideActivity(rights *catalog.Rights, a *catalog.Activity) {
-	if rights != nil && (rights.Has(a.User) || rights.Has(catalog.ReadAllStats)) {
-		return
-	}
-	if a.Progress != nil {
-		a.Progress = &catalog.Progress{Command: a.Progress.Command}
-	}
-	*a = catalog.Activity{
-		PID: a.PID, Database: a.Database, User: a.User, ApplicationName: a.ApplicationName, Query: hiddenQuery,
-		Transaction: a.Transaction, Ended: a.Ended, XID: a.XID, Progress: a.Progress,
-		BackendStart: noTime, QueryStart: noTime, XactStart: noTime, StateChange: noTime,
-	}
+func (a *activity) addStatement(k querystats.Key) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.statements.Add(k)
 }
 
-// observerRights returns the current user's rights, or nil if they cannot be read. It does not use the session's
-// transaction, which may have failed.
-func (s *Session) observerRights(ctx context.Context) (rights *catalog.Rights) {
-	_ = s.server.read(ctx, s.names(), func(x *catalog.Transaction) (err error) {
-		rights, err = x.Rights(ctx, s.CurrentUser())
-		return err
-	})
-	return rights
+func (a *activity) forgetStatements() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	clear(a.statements[:])
+}
+
+// lockHolders returns the transactions through which the session holds locks.
+func (a *activity) lockHolders() (ids []kvpb.TxnID) {
+	if open := a.txn.Load(); open != nil {
+		ids = append(ids, open.ID())
+	}
+	a.advisory.mu.Lock()
+	defer a.advisory.mu.Unlock()
+	if locks := a.advisory.kvLocks; locks != nil {
+		ids = append(ids, locks.Transaction())
+	}
+	return ids
 }

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"sync"
 
@@ -13,6 +12,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/monitor"
+	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -107,7 +108,7 @@ func (s *sessionFunctions) acquireAdvisory(ctx context.Context, lock catalog.Adv
 	case err != nil:
 		// The error must not look retryable, because retrying the session's transaction would not help.
 		e := clientError(err)
-		s.describeBlockers(ctx, err, e)
+		s.functions.DescribeBlockers(ctx, err, e)
 		return false, e
 	}
 	a.kvLocks.Protect(s.tx.kv)
@@ -127,7 +128,8 @@ func (s *sessionFunctions) AdvisoryUnlock(ctx context.Context, request types.Adv
 		return false, err
 	}
 	if a.held[lock].session == 0 {
-		s.notice("WARNING", pgerror.Newf(pgerror.Warning, "you don't own a lock of type %s", advisoryMode(lock)))
+		s.notice("WARNING",
+			pgerror.Newf(pgerror.Warning, "you don't own a lock of type %s", monitor.AdvisoryMode(lock)))
 		return false, nil
 	}
 	if last := len(a.recent) - 1; last >= 0 && a.recent[last].lock == lock && !a.recent[last].transaction {
@@ -170,23 +172,6 @@ func (s *Session) advisoryLocksLost() error {
 		WithDetail("The node was unreachable for so long that the locks expired.")
 	s.Terminate(e)
 	return e
-}
-
-func advisoryMode(l catalog.AdvisoryLock) string {
-	if l.Shared {
-		return "ShareLock"
-	}
-	return "ExclusiveLock"
-}
-
-// describeAdvisory formats the key of an advisory lock as PostgreSQL does: the database, the two halves of the number,
-// and whether it was given as one or two integers. It returns "" for other keys.
-func describeAdvisory(key []byte) string {
-	database, form, number, ok := keys.DecodeAdvisory(key)
-	if !ok {
-		return ""
-	}
-	return fmt.Sprintf("advisory lock [%d,%d,%d,%d]", database, uint32(number>>32), uint32(number), form)
 }
 
 func (a *advisoryLocks) size() int64 {
@@ -265,12 +250,13 @@ func (a *advisoryLocks) describe() (holder kvpb.TxnID, locks []catalog.AdvisoryL
 		return holder, nil
 	}
 	for lock := range a.held {
-		if locks = append(locks, lock); len(locks) == maxShownLocks {
+		if locks = append(locks, lock); len(locks) == peer.MaxLocks {
 			break
 		}
 	}
 	slices.SortFunc(locks, func(x, y catalog.AdvisoryLock) int {
-		return cmp.Or(bytes.Compare(advisoryKey(x), advisoryKey(y)), cmp.Compare(advisoryMode(x), advisoryMode(y)))
+		return cmp.Or(bytes.Compare(advisoryKey(x), advisoryKey(y)),
+			cmp.Compare(monitor.AdvisoryMode(x), monitor.AdvisoryMode(y)))
 	})
 	return a.kvLocks.Transaction(), locks
 }

@@ -7,14 +7,12 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/monitor"
+	"github.com/cairndb/cairn/sql/session/peer"
 )
 
-const (
-	// vacateTimeout is how long DROP DATABASE waits for other sessions to disconnect, as in PostgreSQL.
-	vacateTimeout = 5 * time.Second
-	// sessionPollInterval is the longest pause between two checks of a statement that waits for sessions to end.
-	sessionPollInterval = 20 * time.Millisecond
-)
+// vacateTimeout is how long DROP DATABASE waits for other sessions to disconnect, as in PostgreSQL.
+const vacateTimeout = 5 * time.Second
 
 // vacateDatabase waits until no other session on any node uses a database, and terminates such sessions if force is
 // set. It returns error 55006 if some remain, or if the database has prepared transactions. what is the term for the
@@ -24,8 +22,8 @@ func (s *Session) vacateDatabase(ctx context.Context, what, name string, force b
 		return err
 	}
 	var sessions []catalog.Activity
-	vacant, err := poll(ctx, vacateTimeout, func() (bool, error) {
-		all := s.server.askAll(ctx, &PeerRequest{Sessions: true}).Sessions
+	vacant, err := monitor.Poll(ctx, vacateTimeout, func() (bool, error) {
+		all := s.server.peers.AskAll(ctx, &peer.Request{Sessions: true}).Sessions
 		sessions = slices.DeleteFunc(all, func(a catalog.Activity) bool { return a.Database != name || a.PID == s.pid })
 		for i := 0; force && i < len(sessions); i++ {
 			if _, err := s.functions.TerminateBackend(ctx, sessions[i].PID); err != nil {
@@ -45,19 +43,4 @@ func (s *Session) vacateDatabase(ctx context.Context, what, name string, force b
 		return e.WithDetail("There is 1 other session using the database.")
 	}
 	return e.WithDetail("There are %d other sessions using the database.", len(sessions))
-}
-
-// poll calls done until it returns true or an error, or until the timeout has passed, and returns its last result.
-func poll(ctx context.Context, timeout time.Duration, done func() (bool, error)) (bool, error) {
-	began := time.Now()
-	for pause := time.Millisecond; ; pause = min(2*pause, sessionPollInterval) {
-		if ok, err := done(); ok || err != nil || time.Since(began) > timeout {
-			return ok, err
-		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return false, ctx.Err()
-		}
-	}
 }

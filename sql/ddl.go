@@ -11,12 +11,14 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/session/settings"
+	"github.com/cairndb/cairn/sql/stream/subscription"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -199,7 +201,7 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 			FireTruncateTriggers: s.fireTruncateTriggers, FillIncrementalView: s.fillIncrementalView,
 			CallEventTrigger: s.callEventTrigger, Replica: s.settings.current.Replica,
 			BeginTemporary: s.beginTemporary, VacateDatabase: s.vacateDatabase, ActAs: s.restrictTo,
-			ForbidBlock: s.tx.forbidBlock, Subscriptions: s.server.subscriptions,
+			ForbidBlock: s.tx.forbidBlock, Subscriptions: feature.ServiceOf[subscription.Service](s.server.features),
 			RequireRanges: func(action string) error {
 				return s.requireAllowed(s.types.Ctx, settings.AllowRanges, action)
 			},
@@ -367,4 +369,13 @@ func (tx *transaction) referencedByDroppedKeys(
 		}
 	}
 	return referenced, nil
+}
+
+// hideConnectionString keeps the password in a statement about a subscription out of pg_stat_activity.
+func (s *Session) hideConnectionString(p *prepared) {
+	alter, _ := p.statement.AST.(*parser.AlterSubscription)
+	_, create := p.statement.AST.(*parser.CreateSubscription)
+	if create || alter != nil && alter.Action == parser.SetSubscriptionConnection {
+		s.activity.replaceQuery(p.syntax.redact(p.statement.Text))
+	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner/advisor"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/planner/explain"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -138,7 +139,11 @@ func (s *Session) runExplain(
 	}
 	planning := s.planContext(ctx, s.tx.catalog, p.text, declared)
 	planning.Values = parameters
-	if err := s.recommendIndexes(ctx, planning, statement, c.plan, &options); err != nil {
+	var notice func(*pgerror.Error)
+	if !s.tx.inRoutine && s.wantsNotice("NOTICE") {
+		notice = func(e *pgerror.Error) { s.notice("NOTICE", e) }
+	}
+	if err := advisor.AddToExplain(ctx, planning, statement, c.plan, &options, notice); err != nil {
 		return err
 	}
 	var stats func(plan.Node) *plan.ActualStats

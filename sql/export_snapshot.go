@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"time"
 
-	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/peer"
 )
 
 // A snapshot is a timestamp, so any node can read at it. The identifier of an exported snapshot nevertheless names only
@@ -18,18 +19,6 @@ import (
 
 // snapshotIDFormat prints the process ID of the exporting session, a random number and a serial number.
 const snapshotIDFormat = "%08X-%08X-%d"
-
-// ExportedSnapshot describes a snapshot of pg_export_snapshot and the transaction that exported it.
-type ExportedSnapshot struct {
-	Timestamp    hlc.Timestamp `json:"timestamp"`
-	Database     string        `json:"database"`
-	Serializable bool          `json:"serializable,omitempty"`
-	ReadOnly     bool          `json:"readOnly,omitempty"`
-	// Historical is set for a transaction AS OF SYSTEM TIME, whose importers also see the schema of that time.
-	Historical bool `json:"historical,omitempty"`
-	// ExpiryTime is the exporter's types.Context.ExpiryTime. It is 0 if the exporter's node does not know row TTL.
-	ExpiryTime int64 `json:"expiryTime,omitempty"`
-}
 
 // ExportSnapshot implements types.SessionFunctions.
 func (s *sessionFunctions) ExportSnapshot(ctx context.Context) (string, error) {
@@ -41,7 +30,7 @@ func (s *sessionFunctions) ExportSnapshot(ctx context.Context) (string, error) {
 		return "", err
 	}
 	s.tx.kv.PinSnapshot()
-	snapshot := ExportedSnapshot{
+	snapshot := peer.ExportedSnapshot{
 		Timestamp:    s.tx.kv.ReadTimestamp(),
 		Database:     s.request.Database,
 		Serializable: isolationLevel(s.tx.isolation) == kvpb.Serializable,
@@ -56,7 +45,7 @@ func (s *sessionFunctions) ExportSnapshot(ctx context.Context) (string, error) {
 const maxExportedSnapshots = 1000
 
 // exportedSnapshot returns a snapshot that a session of this node has exported, or nil if its transaction has ended.
-func (s *Server) exportedSnapshot(pid int32, id string) *ExportedSnapshot {
+func (s *Server) exportedSnapshot(pid int32, id string) *peer.ExportedSnapshot {
 	session := s.session(pid)
 	if session == nil {
 		return nil
@@ -112,8 +101,11 @@ func (s *Session) importSnapshot(ctx context.Context, id string) error {
 	return s.openSchema(ctx)
 }
 
+// snapshotTimeout limits the request for an exported snapshot, without which a dump fails.
+const snapshotTimeout = 10 * time.Second
+
 // findSnapshot asks the node of the exporting session for a snapshot.
-func (s *Server) findSnapshot(ctx context.Context, id string) (*ExportedSnapshot, error) {
+func (s *Server) findSnapshot(ctx context.Context, id string) (*peer.ExportedSnapshot, error) {
 	invalid := pgerror.Newf(pgerror.InvalidParameterValue, "invalid snapshot identifier: \"%s\"", id)
 	var pid int32
 	var random, serial uint32
@@ -122,7 +114,7 @@ func (s *Server) findSnapshot(ctx context.Context, id string) (*ExportedSnapshot
 	}
 	asking, cancel := context.WithTimeout(ctx, snapshotTimeout)
 	defer cancel()
-	answer, err := s.ask(asking, catalog.NodeOfProcess(pid), &PeerRequest{Snapshot: id, PID: pid})
+	answer, err := s.peers.Ask(asking, catalog.NodeOfProcess(pid), &peer.Request{Snapshot: id, PID: pid})
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()

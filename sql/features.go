@@ -7,8 +7,13 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/jobs/vacuum"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/stream/rowfeed"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
 )
 
 // This file is the side of the server and its sessions that package feature describes.
@@ -18,13 +23,14 @@ func (s *Server) startFeatures() {
 	c := &s.config
 	s.features = &feature.Node{
 		ID: c.Node, ClusterID: c.ClusterID, DB: c.DB, Catalog: c.Catalog, Jobs: c.Jobs, Logger: c.Logger,
-		Admission: c.Admission, Changes: s.slots.Source, Topology: c.Topology, RangeSpans: s.rangeSpans,
-		Dial: c.DialSink,
-		InSession: func(ctx context.Context, l feature.Login, f func(context.Context, feature.JobSession) error) error {
-			return s.runForJob(ctx, l, func(ctx context.Context, session jobSession) error { return f(ctx, session) })
+		Admission: c.Admission, Peers: &s.peers, Topology: c.Topology, RangeSpans: s.rangeSpans,
+		Dial: c.DialSink, InSession: s.runForJob, Connect: s.openJobConnection,
+		Changes: &rowfeed.Source{
+			DB: c.DB, Catalog: c.Catalog, Memory: s.memory, ParseExpression: schemachange.ParseExpression,
 		},
 	}
 	s.features.Start()
+	s.changes = feature.ServiceOf[vacuum.Service](s.features)
 }
 
 // Features returns the node as features see it, which has their services.
@@ -38,13 +44,18 @@ func (s *Server) rangeSpans(ctx context.Context, span kvpb.Span) []exec.RangeSpa
 	return s.config.RangeSpans(ctx, span)
 }
 
-// sessionRows adapts a method to feature.View.Rows, for a view of the sessions' own state.
-func sessionRows(
-	rows func(*Session, context.Context, feature.Emit) error,
-) func(context.Context, feature.Session, feature.Emit) error {
-	return func(ctx context.Context, s feature.Session, emit feature.Emit) error {
-		return rows(s.(*sessionFunctions).Session, ctx, emit)
+// featureState is what features keep in a session.
+type featureState struct {
+	feature.States
+	// atEnd is called when the transaction ends.
+	atEnd []func()
+}
+
+func (f *featureState) endTransaction() {
+	for _, fn := range f.atEnd {
+		fn()
 	}
+	f.atEnd = nil
 }
 
 var _ feature.Host = (*sessionFunctions)(nil)
@@ -53,9 +64,13 @@ func (s *sessionFunctions) Node() *feature.Node { return s.server.features }
 
 func (s *sessionFunctions) Transaction() *catalog.Transaction { return s.tx.catalog }
 
-func (s *sessionFunctions) OnTransactionEnd(fn func()) { s.streams.stops = append(s.streams.stops, fn) }
+func (s *sessionFunctions) OnTransactionEnd(fn func()) {
+	s.features.atEnd = append(s.features.atEnd, fn)
+}
 
 func (s *sessionFunctions) HasChangedSchema() bool { return s.tx.ranDDL }
+
+func (s *sessionFunctions) States() *feature.States { return &s.features.States }
 
 func (s *sessionFunctions) Evaluation() *types.Context { return &s.types }
 
@@ -81,3 +96,38 @@ func (s *sessionFunctions) BeginOperation(name string, writes bool) error {
 }
 
 func (s *sessionFunctions) AuditOperation(name string, err error) { s.audit("operation", name, err) }
+
+func (s *sessionFunctions) ExecEnv() *exec.Env {
+	env := &exec.Env{}
+	s.fillEnv(env)
+	return env
+}
+
+func (s *sessionFunctions) BeginMaintenance() (_ feature.Maintenance, end func()) {
+	return maintenance{s}, s.frame.setBarred(true)
+}
+
+// maintenance implements feature.Maintenance.
+type maintenance struct{ *sessionFunctions }
+
+func (s maintenance) RestrictTo(role string) (restore func()) { return s.restrictTo(role) }
+func (s maintenance) AutoCommits() bool                       { return s.tx.autoCommits() }
+func (s maintenance) TakeSnapshot(ctx context.Context) error  { return s.tx.takeCertainSnapshot(ctx) }
+func (s maintenance) TemporarySchema() string                 { return s.temporary.schema }
+
+func (s maintenance) BindContext(ctx context.Context) *bind.Context {
+	return s.planContext(ctx, s.tx.catalog, "", nil)
+}
+
+func (s maintenance) BeginProgress(p catalog.Progress) (end func()) {
+	_, end = s.activity.beginProgress(p)
+	return end
+}
+
+func (s maintenance) VacuumIndexes(ctx context.Context, t *catalog.Table) error {
+	if err := s.beginStatement(ctx); err != nil {
+		return err
+	}
+	defer s.frame.setChangingSchema(true)()
+	return s.schemaEnv("", nil).VacuumIndexes(txn.OnBehalfOf(ctx, s.tx.kv), t)
+}

@@ -55,7 +55,9 @@ func (s *Server) connectJob(
 }
 
 // runForJob calls fn as the only statement of a transaction in a new session, and commits. It may retry fn.
-func (s *Server) runForJob(ctx context.Context, l feature.Login, fn func(context.Context, jobSession) error) error {
+func (s *Server) runForJob(
+	ctx context.Context, l feature.Login, fn func(context.Context, feature.JobSession) error,
+) error {
 	session, closeSession, err := s.connectJob(ctx, l, silentClient{})
 	if err != nil {
 		return err
@@ -93,19 +95,15 @@ func (s jobSession) LockTable(ctx context.Context, u catalog.TableUse) (*catalog
 	return memberPlanner{s.Session}.Lock(ctx, u)
 }
 
-func (s jobSession) ExecEnv() *exec.Env {
-	env := &exec.Env{}
-	s.fillEnv(env)
-	return env
-}
-
 func (s jobSession) CopyEnv() copyio.Env { return s.copyEnv() }
 
 func (s jobSession) ChangeSchema(ctx context.Context, change feature.SchemaChange) error {
 	s.tx.ranDDL = true
 	defer s.frame.setChangingSchema(true)()
 	rows, err := change(txn.OnBehalfOf(ctx, s.tx.kv), s.tx.catalog, s.schemaEnv("", nil))
-	s.tx.catalog.OnCommit(func(context.Context) { s.server.changes.add(rows) })
+	if len(rows) > 0 {
+		s.tx.catalog.OnCommit(func(context.Context) { s.server.changes.Add(rows) })
+	}
 	return err
 }
 

@@ -10,7 +10,9 @@ import (
 	"github.com/cairndb/cairn/sql/catalog/placement"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/session/settings"
+	"github.com/cairndb/cairn/sql/stream/replication"
 )
 
 // connectTimeout bounds how long a new session waits for the catalog.
@@ -26,7 +28,7 @@ func (s *Session) login() error {
 		if err != nil {
 			return err
 		}
-		s.notifications.database, s.counters = uint32(database.ID), s.server.countersOf(database.ID)
+		s.notifications.database, s.counters = uint32(database.ID), s.server.databases.Of(database.ID)
 		s.observer.database = database.ID
 		s.settings.restore(settingsSnapshot{current: s.server.defaults, nonLocal: s.server.defaults})
 		if !s.request.forJob {
@@ -79,7 +81,7 @@ func (s *Session) checkLogin(ctx context.Context, x *catalog.Transaction) (*cata
 	if !role.Login && !s.request.forJob {
 		return nil, nil, pgerror.Newf(pgerror.InvalidAuthorization, "role \"%s\" is not permitted to log in", role.Name)
 	}
-	if s.request.Replication && !mayReplicate(role) {
+	if s.request.Replication && !replication.MayReplicate(role) {
 		return nil, nil,
 			pgerror.New(pgerror.InsufficientPrivilege, "must be superuser or replication role to start walsender")
 	}
@@ -115,7 +117,7 @@ func (s *Session) checkConnectionLimits(ctx context.Context, role *catalog.Role,
 		return nil
 	}
 	var ofRole, ofDatabase int32
-	for _, a := range s.server.askAll(ctx, &PeerRequest{Sessions: true}).Sessions {
+	for _, a := range s.server.peers.AskAll(ctx, &peer.Request{Sessions: true}).Sessions {
 		if a.User == role.Name {
 			ofRole++
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/stream/notify"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
@@ -182,7 +183,7 @@ func (s *sessionFunctions) ListeningChannels() []string {
 
 // NotificationQueueUsage implements types.SessionFunctions.
 func (s *sessionFunctions) NotificationQueueUsage(ctx context.Context) float64 {
-	return s.server.askAll(ctx, &PeerRequest{QueueUsage: true}).QueueUsage
+	return s.server.peers.AskAll(ctx, &peer.Request{QueueUsage: true}).QueueUsage
 }
 
 // commitWithNotifications commits the KV transaction, if there is one, with the effects of LISTEN, UNLISTEN and NOTIFY.
@@ -268,10 +269,10 @@ func (s *Session) NextNotification() (notify.Notification, bool) {
 func (s *Server) Notifications() (sent, delivered int64) { return s.queue.Sent(), s.queue.Delivered() }
 
 // queuePeers implements notify.Peers.
-type queuePeers struct{ Peers }
+type queuePeers struct{ peer.Transport }
 
 func (p queuePeers) Await(ctx context.Context, node kvpb.NodeID, known notify.Progress) (notify.Progress, error) {
-	a, err := p.Ask(ctx, node, &PeerRequest{Progress: &known})
+	a, err := p.Ask(ctx, node, &peer.Request{Progress: &known})
 	if err != nil {
 		return notify.Progress{}, err
 	}

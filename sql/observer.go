@@ -3,9 +3,11 @@ package sql
 import (
 	"time"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/session/monitor"
 	"github.com/cairndb/cairn/sql/session/querystats"
 	"github.com/cairndb/cairn/sql/session/settings"
 )
@@ -157,5 +159,38 @@ func (s *Session) observeTransaction() {
 	s.rememberTransaction()
 	if observe := s.server.config.ObserveTransaction; observe != nil {
 		observe(float64(max(s.server.now()-s.types.TransactionTime, 0)) / 1e6)
+	}
+}
+
+// recordWaits moves the lock waits of the observed statement to its statistics and to the contention log.
+func (s *Session) recordWaits() {
+	o := &s.observer
+	waits, total := s.activity.waits.Take()
+	o.execution.Contention += total
+	if len(waits) == 0 {
+		return
+	}
+	waiter := s.describeTransaction(kvpb.TxnID{}).Party
+	waiter.Query = abbreviate(o.subject.normalizedText(), monitor.MaxShownStatement)
+	for _, w := range waits {
+		w.Database, w.QueryID, w.Waiter = s.request.Database, o.execution.Query, waiter
+		s.server.contention.Add(w)
+	}
+}
+
+// describeTransaction describes the session and its open transaction. It is safe for concurrent use.
+func (s *Session) describeTransaction(id kvpb.TxnID) querystats.Transaction {
+	a := &s.activity
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return querystats.Transaction{Statements: a.statements, Party: querystats.Party{
+		Transaction: id, Node: s.server.config.Node, PID: s.pid, User: s.request.User, Application: a.applicationName,
+	}}
+}
+
+// rememberTransaction keeps a transaction that is ending identifiable for the sessions that have waited for it.
+func (s *Session) rememberTransaction() {
+	if s.tx.kv != nil && s.tx.kv.MayBlockOthers() {
+		s.server.ended.Add(s.describeTransaction(s.tx.kv.ID()))
 	}
 }

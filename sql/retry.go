@@ -79,7 +79,7 @@ func (r *retrier) restart(ctx context.Context, err error, keepsLocks bool) error
 	}
 	r.failures++
 	if txn.IsDeadlock(err) {
-		s.counters.deadlocks.Add(1)
+		s.counters.Deadlocks.Add(1)
 	}
 	if s.tx.catalog != nil {
 		r.tables = s.tx.catalog.AddReservations(r.tables)

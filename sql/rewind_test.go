@@ -37,7 +37,7 @@ var otherFields = map[string]string{
 		types.Ctx types.background types.Reservation types.TriggerDepth types.DDLEvent types.Collation types.Call`,
 	"decides on retries and rollbacks": `tx.start tx.attempt tx.replay tx.irreversible tx.retried tx.pipelined
 		tx.failedAt tx.undoErr`,
-	"prevents a retry when it changes":                            "streams tx.continued tx.unused",
+	"prevents a retry when it changes":                            "features tx.continued tx.unused",
 	"only names the temporary schema, which the catalog restores": "temporary",
 }
 

@@ -20,15 +20,14 @@ import (
 	"github.com/cairndb/cairn/sql/exec/scancache"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/jobs/vacuum"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/session/admission"
+	"github.com/cairndb/cairn/sql/session/monitor"
+	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/session/querystats"
 	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/stream/notify"
-	"github.com/cairndb/cairn/sql/stream/replication"
-	"github.com/cairndb/cairn/sql/stream/rowfeed"
-	"github.com/cairndb/cairn/sql/stream/subscription"
 	"github.com/cairndb/cairn/sql/types"
 	_ "github.com/cairndb/cairn/sql/types/functions"
 	"github.com/cairndb/cairn/txn"
@@ -57,14 +56,14 @@ type Config struct {
 	// AuthenticationRules returns the rules that are in effect, for pg_hba_file_rules. It may be nil.
 	AuthenticationRules func() []catalog.AuthenticationRule
 	// Peers reaches the other nodes. It is nil if there are none.
-	Peers Peers
+	Peers peer.Transport
 	// Topology describes the nodes and the ranges. If it is nil, cairn.nodes and cairn.ranges are empty.
 	Topology feature.Topology
 	// FollowerReadAge returns how old a timestamp must be for any replica to serve reads at it. It may be nil if there
 	// are no followers.
 	FollowerReadAge func() time.Duration
 	// Locks returns up to limit locked keys of this node's ranges. It may be nil.
-	Locks func(limit int) []LockedKey
+	Locks func(limit int) []peer.LockedKey
 	// RangeSpans divides a key span by the nodes that hold its leases. If it is nil, this node serves all keys.
 	RangeSpans func(context.Context, kvpb.Span) []exec.RangeSpan
 	// SplitKeys returns split keys for a parallel scan of a key span. It is passed to the executor and may be nil.
@@ -102,23 +101,21 @@ type Server struct {
 	xids        *catalog.TransactionIDs
 	notifying   atomic.Bool // notifying is set while notifyPeers has requests in flight.
 	notifiers   sync.WaitGroup
-	changes     changeCounter
+	changes     *vacuum.Service
 	scans       catalog.ScanCounts
 	queue       *notify.Queue
 	statistics  *querystats.Store
 	contention  *querystats.ContentionLog
 	ended       querystats.History
+	databases   monitor.Databases
 	exchange    *exec.Exchange // nil without Config.Peers
+	peers       peer.Cluster
 	features    *feature.Node
-	slots       replication.Slots
 
-	subscriptions *subscription.Service
-
-	mu        sync.Mutex // guards the fields below
-	sessions  map[int32]*Session
-	databases map[catalog.ID]*databaseCounters
-	lastPID   int32
-	closed    bool
+	mu       sync.Mutex // guards the fields below
+	sessions map[int32]*Session
+	lastPID  int32
+	closed   bool
 }
 
 // NewServer returns a server, which the caller must eventually close.
@@ -130,7 +127,7 @@ func NewServer(c Config) (*Server, error) {
 	s.cacheMemory = exec.NewMemory(c.MaxSQLMemory/cacheShare, s.memory)
 	c.Catalog.LimitStatistics(c.MaxSQLMemory / statisticsShare)
 	s.defaults = settings.Defaults().With(settings.Builtin("ssl"), settings.OnOff(c.TLS))
-	s.changes.server = s
+	s.peers = peer.Cluster{Node: c.Node, Local: s.Answer, Transport: c.Peers, Logger: c.Logger}
 	s.started, s.xids = s.now(), catalog.NewTransactionIDs(c.DB.NonTransactional())
 	queue := notify.Config{DB: c.DB, Node: c.Node, Logger: c.Logger}
 	if c.Peers != nil {
@@ -144,15 +141,8 @@ func NewServer(c Config) (*Server, error) {
 	s.statistics = querystats.NewStore(settings.MaxTrackedStatements)
 	s.contention = querystats.NewContentionLog(s.identifyBlockers)
 	c.Catalog.OnWaiting(s.notifyPeers)
-	s.slots.Source = &rowfeed.Source{
-		DB: c.DB, Catalog: c.Catalog, Memory: s.memory, ParseExpression: schemachange.ParseExpression,
-	}
 	c.Jobs.SetAccounts(func() jobs.Account { return s.newMemory() })
-	c.Jobs.Register(jobs.IndexMaintenance, s.maintainIndexes)
-	s.changes.chore = c.Jobs.NewChore("store row counts", flushTimeout,
-		func(ctx context.Context) error { return s.changes.flush(ctx, 0) })
 	s.startFeatures()
-	s.subscriptions = s.newSubscriptionService()
 	return s, nil
 }
 
@@ -219,15 +209,9 @@ func (s *Server) Role(ctx context.Context, name string) (role *catalog.Role, gro
 	return role, groups, err
 }
 
-// read runs fn in a new read-only transaction that sees the current schema.
+// read is feature.Node.Read with errors for a client.
 func (s *Server) read(ctx context.Context, names catalog.Names, fn func(*catalog.Transaction) error) error {
-	err := s.config.DB.Run(ctx, txn.Options{Name: "session", ReadOnly: true},
-		func(ctx context.Context, t *txn.Txn) error {
-			x := s.config.Catalog.Begin(t, names)
-			defer x.RolledBack(ctx)
-			return fn(x)
-		})
-	if err != nil {
+	if err := s.features.Read(ctx, names, fn); err != nil {
 		return clientError(err)
 	}
 	return nil
@@ -263,7 +247,7 @@ func (s *Server) Connect(r ConnectRequest, client Client) (*Session, error) {
 		return nil, err
 	}
 	s.xids.Prepare()
-	session.counters.sessions.Add(1)
+	session.counters.Sessions.Add(1)
 	return session, nil
 }
 

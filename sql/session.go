@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/introspect"
+	"github.com/cairndb/cairn/sql/session/monitor"
 	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -29,7 +30,7 @@ type Session struct {
 	request  ConnectRequest
 	pid      int32
 	secret   int32
-	counters *databaseCounters // set by login
+	counters *monitor.Counters // set by login
 
 	tx            transaction
 	frame         statementFrame
@@ -40,7 +41,7 @@ type Session struct {
 	advisory      advisoryLocks
 	temporary     temporary
 	notifications notifications
-	streams       streamState
+	features      featureState
 	sequences     *catalog.SequenceState
 	dialect       dialectHooks
 	observer      observer
@@ -90,6 +91,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.activity.init(server.now())
 
 	s.functions = sessionFunctions{Session: s, Inspector: introspect.New(inspectedSession{s})}
+	s.functions.Monitor = monitor.Monitor{Session: &s.functions, PreparedName: server.preparedName}
 	s.dialect, s.functions.dialectFunctions = newDialect(s)
 	s.views.s, s.frame.barred = s, r.forJob
 	s.callbacks = execCallbacks{
@@ -141,8 +143,8 @@ func (s *Session) Close() {
 	s.closeTemporary()
 	s.advisory.close()
 	s.notifications.close()
-	s.streams.endTransaction()
-	s.streams.close()
+	s.features.endTransaction()
+	s.features.Close()
 	s.types.Abandoned.Wait()
 	s.server.remove(s)
 	s.account.Clear()
@@ -204,7 +206,7 @@ func (s *Session) catchPanic(fn func() error) (err error) {
 func (s *Session) statementError(ctx context.Context, err error) *pgerror.Error {
 	e := causeOfFailure(ctx, err)
 	if e != context.Cause(ctx) {
-		s.describeBlockers(ctx, err, e)
+		s.functions.DescribeBlockers(ctx, err, e)
 	}
 	if e.Code == pgerror.SerializationFailure && e.Hint == retryHint && s.tx.isolation == "serializable" {
 		hinted := *e
@@ -239,7 +241,7 @@ func (s *Session) Fail() {
 // failStatement ends a statement with an error, and returns the error in the form that the client sees.
 func (s *Session) failStatement(e *pgerror.Error) error {
 	if e.Code == pgerror.DeadlockDetected {
-		s.counters.deadlocks.Add(1)
+		s.counters.Deadlocks.Add(1)
 	}
 	numbered := s.dialect.rules().numberedErrors
 	if !s.dialect.undoStatement(e) {

@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/session/introspect"
+	"github.com/cairndb/cairn/sql/session/monitor"
 	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -20,6 +21,7 @@ import (
 type sessionFunctions struct {
 	*Session
 	*introspect.Inspector
+	monitor.Monitor
 	dialectFunctions
 }
 

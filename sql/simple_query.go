@@ -24,7 +24,7 @@ func (s *Session) Query(text string) error {
 	s.tx.replay.deliver()
 	err = s.catchPanic(func() error {
 		if s.request.Replication {
-			if ran, err := s.runReplicationCommand(ctx, text); ran {
+			if ran, err := (replicationConnection{&s.functions}).run(ctx, text); ran {
 				return err
 			}
 		}

@@ -257,9 +257,9 @@ func (s *Session) commitBy(ctx context.Context, end func(context.Context) error)
 	if s.tx.kv != nil {
 		s.auditEnd("committed")
 		s.tx.catalog.Committed(ctx)
-		s.counters.addCommit(s.tx.changed)
+		s.counters.AddCommit(s.tx.changed)
 		if len(s.tx.changed) > 0 {
-			s.server.changes.add(s.tx.changed)
+			s.server.changes.Add(s.tx.changed)
 		}
 	}
 	s.portals.closeIf(ended)
@@ -286,7 +286,7 @@ func (s *Session) rollbackKV() {
 	if s.tx.kv == nil {
 		return
 	}
-	s.counters.rollbacks.Add(1)
+	s.counters.Rollbacks.Add(1)
 	s.observeTransaction()
 	s.discardKV()
 }
@@ -308,7 +308,7 @@ func (s *Session) discardKV() {
 func (s *Session) finishTransaction() {
 	s.notifications.rollbackTo(notificationMark{})
 	s.tx.deferred.Reset()
-	s.streams.endTransaction()
+	s.features.endTransaction()
 	if s.tx.kv != nil {
 		s.observeTransaction()
 		s.activity.setTransaction(nil)
@@ -575,4 +575,15 @@ func (tx *transaction) checkFailed(ast parser.Node) error {
 func errInFailedBlock() error {
 	return pgerror.New(pgerror.InFailedSQLTransaction,
 		"current transaction is aborted, commands ignored until end of transaction block")
+}
+
+// countChanges adds to the transaction's row modification counts.
+func (tx *transaction) countChanges(c *catalog.RowChanges) {
+	for i := range tx.changed {
+		if known := &tx.changed[i]; known.Table == c.Table {
+			known.Add(c)
+			return
+		}
+	}
+	tx.changed = append(tx.changed, *c)
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/session/monitor"
+	"github.com/cairndb/cairn/sql/session/peer"
 )
 
 // A read-only transaction must not fail because of clock uncertainty. There are two ways to ensure that:
@@ -119,8 +121,8 @@ func (r *Rows) Release() error {
 func (s *Session) awaitSerializableWriters() {
 	defer s.activity.awaitedWriters.Store(nil)
 	var first []catalog.Activity
-	_, _ = poll(s.types.Ctx, math.MaxInt64, func() (bool, error) { // The caller notices the end of the context.
-		sessions := s.server.askAll(s.types.Ctx, &PeerRequest{Sessions: true}).Sessions
+	_, _ = monitor.Poll(s.types.Ctx, math.MaxInt64, func() (bool, error) { // The caller notices the end of the context.
+		sessions := s.server.peers.AskAll(s.types.Ctx, &peer.Request{Sessions: true}).Sessions
 		if first == nil {
 			first = sessions
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/jobs/vacuum"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -228,4 +229,20 @@ func (o *output) store(columns []plan.ResultColumn, kinds []*types.T, rows [][]t
 		o.count++
 	}
 	return nil
+}
+
+// runVacuum runs ANALYZE and VACUUM.
+func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, error) {
+	tag := "VACUUM"
+	if n.Analyze {
+		tag = "ANALYZE"
+	} else if err := s.tx.forbidBlock("VACUUM"); err != nil {
+		return "", err
+	}
+	if err := s.openSchema(ctx); err != nil {
+		return "", err
+	}
+	return tag, vacuum.Run(ctx, &s.functions, n, func(name *parser.TableName) (catalog.Relation, error) {
+		return s.resolveRelation(ctx, name, s.tx.catalog.Unlocked().Relation)
+	})
 }

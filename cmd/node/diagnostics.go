@@ -14,9 +14,9 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"github.com/cairndb/cairn/kv/keys"
-	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/session/peer"
 )
 
 // diagnostic is a file of "cairn debug zip". Operators share the archive, so no file may contain row data, the text of
@@ -98,7 +98,7 @@ func (n *Node) diagnoseStatus(context.Context) (any, error) {
 }
 
 func (n *Node) diagnoseSessions(ctx context.Context) (any, error) {
-	answer, err := n.handleSessions(ctx, &sql.PeerRequest{Sessions: true})
+	answer, err := n.handleSessions(ctx, &peer.Request{Sessions: true})
 	if err != nil {
 		return nil, err
 	}

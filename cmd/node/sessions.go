@@ -8,21 +8,21 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
-	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/peer"
 )
 
 // peers lets this node's SQL layer query the sessions of other nodes, and run tasks on them.
 type peers struct{ node *Node }
 
-var _ sql.Peers = peers{}
+var _ peer.Transport = peers{}
 
 // silentPeer is the time without a heartbeat after which a node is no longer asked for its sessions. Asking a dead node
 // would only delay the result.
 const silentPeer = 5 * time.Second
 
-// Nodes implements sql.Peers.
+// Nodes implements peer.Transport.
 func (p peers) Nodes() []kvpb.NodeID {
 	var ids []kvpb.NodeID
 	for _, s := range p.node.directory.Nodes() {
@@ -33,12 +33,12 @@ func (p peers) Nodes() []kvpb.NodeID {
 	return ids
 }
 
-// Ask implements sql.Peers.
-func (p peers) Ask(ctx context.Context, node kvpb.NodeID, r *sql.PeerRequest) (*sql.PeerAnswer, error) {
-	return callPeer[sql.PeerAnswer](ctx, p, node, callSessions, r)
+// Ask implements peer.Transport.
+func (p peers) Ask(ctx context.Context, node kvpb.NodeID, r *peer.Request) (*peer.Answer, error) {
+	return callPeer[peer.Answer](ctx, p, node, callSessions, r)
 }
 
-// Exchange implements sql.Peers.
+// Exchange implements peer.Transport.
 func (p peers) Exchange(ctx context.Context, node kvpb.NodeID, request []byte) ([]byte, error) {
 	address, ok := p.node.directory.Address(node)
 	if !ok {
@@ -65,11 +65,11 @@ func callPeer[Result, Request any](
 var errNoSQL = errors.New("this node does not serve clients yet")
 
 // handleSessions serves a request from another node's SQL layer.
-func (n *Node) handleSessions(ctx context.Context, r *sql.PeerRequest) (*sql.PeerAnswer, error) {
+func (n *Node) handleSessions(ctx context.Context, r *peer.Request) (*peer.Answer, error) {
 	if !n.ready.Load() {
 		return nil, errNoSQL
 	}
-	var answer *sql.PeerAnswer
+	var answer *peer.Answer
 	err := pgerror.Guard(func() error {
 		answer = n.sql.Answer(ctx, r)
 		return nil
@@ -94,18 +94,18 @@ func (n *Node) handleTask(ctx context.Context, t *jobs.Task) (*jobs.TaskResult, 
 }
 
 // lockedKeys returns up to limit entries of this node's lock tables, for pg_locks.
-func (n *Node) lockedKeys(limit int) []sql.LockedKey {
+func (n *Node) lockedKeys(limit int) []peer.LockedKey {
 	locks := n.kv.Locks(limit)
-	all := make([]sql.LockedKey, len(locks))
+	all := make([]peer.LockedKey, len(locks))
 	for i := range locks {
 		all[i].Key = locks[i].Key
 		for _, h := range locks[i].Holders {
-			all[i].Holders = append(all[i].Holders, sql.LockHolder{
+			all[i].Holders = append(all[i].Holders, peer.LockHolder{
 				Transaction: h.Txn.ID.String(), Strength: h.Strength,
 			})
 		}
 		for _, w := range locks[i].Waiters {
-			waiting := sql.WaitingLock{Transaction: w.Txn.ID.String(), Strength: w.Strength}
+			waiting := peer.WaitingLock{Transaction: w.Txn.ID.String(), Strength: w.Strength}
 			if !w.Since.IsZero() {
 				waiting.Since = w.Since.UnixNano()
 			}

@@ -82,7 +82,7 @@ func (n *Node) readChangeStreams() ([]changefeed.Status, []*replication.Slot, er
 	if err != nil {
 		return nil, nil, err
 	}
-	slots, err := n.sql.Slots().List(ctx)
+	slots, err := replication.SlotsOf(n.sql.Features()).List(ctx)
 	return feeds, slots, err
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/stream/subscription"
 	"github.com/cairndb/cairn/txn"
 )
@@ -22,7 +23,7 @@ func (n *Node) watchSubscriptions() {
 				if !n.ready.Load() {
 					return 0
 				}
-				return float64(value(n.sql.Subscriptions()).Load())
+				return float64(value(feature.ServiceOf[subscription.Service](n.sql.Features())).Load())
 			}))
 	}
 	counter("cairn_subscription_transactions_total", "Transactions of publishers that this node has applied.",

@@ -28,6 +28,7 @@ func init() {
 	})
 	feature.Function{
 		OID: 9199, Name: "greet", Parameters: "name text", Required: 1, Writes: true, Result: types.Int8, Call: greet,
+		RetrySafe: true,
 	}.Register()
 	feature.View{Name: "greeting", Columns: "message text", Rows: greetingRows}.Register()
 }

@@ -11,6 +11,7 @@ package feature
 import (
 	"context"
 	"fmt"
+	"hash/fnv"
 	"log/slog"
 	"net"
 	"slices"
@@ -21,6 +22,7 @@ import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/session/admission"
+	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
 	"github.com/cairndb/cairn/txn"
 )
@@ -37,6 +39,8 @@ type Node struct {
 	Admission *admission.Controller
 	// Changes reads the changes of rows.
 	Changes *rowfeed.Source
+	// Peers asks the nodes about their sessions.
+	Peers *peer.Cluster
 	// Topology may be nil.
 	Topology Topology
 	// RangeSpans divides a span into its ranges.
@@ -46,6 +50,8 @@ type Node struct {
 	// InSession calls a function as the only statement of a transaction in a new session, and commits. It retries after
 	// a conflict unless Login.Once is set.
 	InSession func(context.Context, Login, func(context.Context, JobSession) error) error
+	// Connect opens a session for many transactions, which the end of the context terminates.
+	Connect func(context.Context, Login) (Connection, error)
 
 	services []any
 }
@@ -69,23 +75,50 @@ func (n *Node) Start() {
 }
 
 // Close stops the services.
-func (n *Node) Close() {
-	for _, service := range slices.Backward(n.services) {
-		if s, ok := service.(interface{ Close() }); ok {
-			s.Close()
+func (n *Node) Close() { closeAll(n.services) }
+
+// closeAll calls Close on the values that have it, in reverse order.
+func closeAll(values []any) {
+	for _, value := range slices.Backward(values) {
+		if v, ok := value.(interface{ Close() }); ok {
+			v.Close()
 		}
 	}
 }
 
+// find returns the value of a type, or nil if there is none.
+func find[T any](values []any) *T {
+	for _, value := range values {
+		if v, ok := value.(*T); ok {
+			return v
+		}
+	}
+	return nil
+}
+
 // ServiceOf returns a node's service of a type. It panics if that has not been passed to RegisterService.
 func ServiceOf[Service any](n *Node) *Service {
-	for _, service := range n.services {
-		if s, ok := service.(*Service); ok {
-			return s
-		}
+	if s := find[Service](n.services); s != nil {
+		return s
 	}
 	panic(fmt.Sprintf("the service %T is not registered", (*Service)(nil)))
 }
 
 // Now returns the time of the node's clock.
 func (n *Node) Now() time.Time { return time.Unix(0, n.DB.Clock().PhysicalNow()) }
+
+// Read calls fn in a new read-only transaction that sees the current schema.
+func (n *Node) Read(ctx context.Context, names catalog.Names, fn func(*catalog.Transaction) error) error {
+	return n.DB.Run(ctx, txn.Options{Name: "session", ReadOnly: true}, func(ctx context.Context, t *txn.Txn) error {
+		x := n.Catalog.Begin(t, names)
+		defer x.RolledBack(ctx)
+		return fn(x)
+	})
+}
+
+// SystemID returns the cluster's system identifier.
+func (n *Node) SystemID() string {
+	id := fnv.New64a()
+	id.Write([]byte(n.ClusterID))
+	return fmt.Sprint(id.Sum64() >> 1)
+}

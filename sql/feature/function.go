@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Function declares a function in the cairn schema that only superusers may call.
+// Function declares a function in the cairn schema.
 type Function struct {
 	// OID must be unique among the built-in functions.
 	OID  types.OID
@@ -18,10 +18,17 @@ type Function struct {
 	// default to NULL.
 	Parameters string
 	Required   int
+	// Defaults replaces those NULLs, unless it is nil.
+	Defaults []types.Datum
+	// Public lets every role call the function, which must check privileges itself. Otherwise only superusers may.
+	Public bool
+	// RetrySafe is set if the function has no effect outside the transaction. Otherwise a call keeps the server from
+	// retrying its statement.
+	RetrySafe bool
 	// Writes is set if the function starts or changes jobs. Its calls are audited, and need a read-write transaction.
 	Writes bool
-	// A scalar function has Result and Call. A function that returns rows has Columns and Rows. One that returns an
-	// endless set of values has Result and Stream.
+	// A scalar function has Result and Call. A function that returns rows has Columns and Rows. One whose result
+	// may be large or endless has Stream, and either Result or Columns.
 	Result  *types.T
 	Call    func(context.Context, Session, *Arguments) (types.Datum, error)
 	Columns string
@@ -33,9 +40,16 @@ type Function struct {
 func (f Function) Register() {
 	o := &types.Overload{
 		OID: f.OID, Name: f.Name, Volatility: 'v', OrderedSetArgs: -1, CalledOnNull: true, Return: f.Result,
+		Defaults: f.Defaults, RetrySafe: f.RetrySafe,
 	}
 	o.ArgNames, o.Args = ParseDeclarations(f.Parameters)
-	o.Defaults = slices.Repeat([]types.Datum{types.DNull}, len(o.Args)-f.Required)
+	if o.Defaults == nil {
+		o.Defaults = slices.Repeat([]types.Datum{types.DNull}, len(o.Args)-f.Required)
+	}
+	if f.Columns != "" {
+		o.Return = types.Record
+		o.ReturnNames, o.ReturnTypes = ParseDeclarations(f.Columns)
+	}
 	switch {
 	case f.Call != nil:
 		o.Eval = func(c *types.Context, values []types.Datum) (types.Datum, error) {
@@ -47,8 +61,7 @@ func (f Function) Register() {
 			return call(c, &f, &Arguments{names: o.ArgNames, values: values}, f.Stream)
 		}
 	default:
-		o.Kind, o.Return = types.SetFunction, types.Record
-		o.ReturnNames, o.ReturnTypes = ParseDeclarations(f.Columns)
+		o.Kind = types.SetFunction
 		o.Rows = func(c *types.Context, values []types.Datum) (types.RowSource, error) {
 			rows, err := call(c, &f, &Arguments{names: o.ArgNames, values: values}, f.Rows)
 			return &rows, err
@@ -74,7 +87,7 @@ func call[Result any](
 	if err != nil {
 		return result, err
 	}
-	if !rights.Superuser() {
+	if !f.Public && !rights.Superuser() {
 		return result, pgerror.Newf(pgerror.InsufficientPrivilege, "must be superuser to call %s", name)
 	}
 	if i := slices.IndexFunc(a.values[:f.Required], func(d types.Datum) bool { return d.Null }); i >= 0 {

@@ -3,13 +3,9 @@ package feature
 import (
 	"context"
 
-	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/planner/plan"
-	"github.com/cairndb/cairn/sql/schemachange"
-	"github.com/cairndb/cairn/sql/session/copyio"
+	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -22,6 +18,9 @@ type Session interface {
 	OnTransactionEnd(func())
 	// HasChangedSchema reports whether the transaction has run DDL.
 	HasChangedSchema() bool
+	// States returns what features keep in the session. See StateOf.
+	States() *States
+	ProcessID() int32
 	CurrentUser() string
 	CurrentDatabase() string
 	// Rights returns the rights of the current user.
@@ -30,11 +29,58 @@ type Session interface {
 	Setting(ctx context.Context, name string) (string, bool)
 	// Evaluation returns the context in which the session converts values and evaluates expressions.
 	Evaluation() *types.Context
+	// Memory returns the account for what the session retains.
+	Memory() *types.Account
+	// Notice sends a notice with a SQLSTATE, unless client_min_messages suppresses it.
+	Notice(severity, code, message string)
 	// ReportProgress sends a message to the client at once.
 	ReportProgress(message string) error
 	// Yield sends the rows so far to the client, and lets admission control admit another statement. A function calls
 	// it before it waits for an unlimited time.
 	Yield() error
+	// BeginMaintenance keeps all routines from running until end is called, except under Maintenance.RestrictTo.
+	BeginMaintenance() (_ Maintenance, end func())
+}
+
+// States holds what features keep for the life of a session. A retry does not rewind it. The zero value is empty.
+type States struct{ list []any }
+
+// StateOf returns a session's state of a type, which begins as the zero value. If it has a method Close without
+// results, that is called when the session ends.
+func StateOf[State any](s Session) *State {
+	states := s.States()
+	state := find[State](states.list)
+	if state == nil {
+		state = new(State)
+		states.list = append(states.list, state)
+	}
+	return state
+}
+
+// Close closes the states and forgets them.
+func (s *States) Close() {
+	closeAll(s.list)
+	s.list = nil
+}
+
+// Maintenance is a session while it works on tables whose owners it need not trust.
+type Maintenance interface {
+	Session
+	// RestrictTo makes the session act as a role in a security-restricted operation, until restore is called.
+	RestrictTo(role string) (restore func())
+	// AutoCommits reports whether the statement is the only one of its transaction.
+	AutoCommits() bool
+	// TakeSnapshot ensures that clock uncertainty cannot fail the statement's reads.
+	TakeSnapshot(context.Context) error
+	// TemporarySchema returns the name of the session's temporary schema, or "".
+	TemporarySchema() string
+	// BindContext and ExecEnv return the environments of the binder and the executor.
+	BindContext(context.Context) *bind.Context
+	ExecEnv() *exec.Env
+	// BeginProgress shows a command in the pg_stat_progress_* views until end is called.
+	BeginProgress(catalog.Progress) (end func())
+	// VacuumIndexes removes the stale rows from a table's GIN indexes.
+	VacuumIndexes(context.Context, *catalog.Table) error
 }
 
 // Host is a Session with the methods that only this package calls, around each call of a Function.
@@ -46,39 +92,3 @@ type Host interface {
 	// AuditOperation logs the outcome of a function.
 	AuditOperation(name string, err error)
 }
-
-// Login describes the session of a job.
-type Login struct {
-	Database string
-	// User, Application and Activity are shown in pg_stat_activity. The defaults are the first superuser and "job".
-	User, Application, Activity string
-	Settings                    map[string]string
-	// AsOf is the timestamp of a historical transaction, or empty.
-	AsOf hlc.Timestamp
-	// Once leaves it to the job to retry the transaction.
-	Once bool
-}
-
-// JobSession is the session of a job. No role has logged in, so it has only the privileges of PUBLIC and can run no
-// routine until WorkFor is called.
-type JobSession interface {
-	Session
-	// WorkFor gives the rest of the transaction the rights of a role.
-	WorkFor(role string)
-	// LockTable locks a table as a statement does, and returns it.
-	LockTable(context.Context, catalog.TableUse) (*catalog.Table, error)
-	// ExecEnv and CopyEnv return the environments of the executor and of the formats of COPY.
-	ExecEnv() *exec.Env
-	CopyEnv() copyio.Env
-	// ChangeSchema runs a schema change.
-	ChangeSchema(context.Context, SchemaChange) error
-	// OpenQuery opens a query, which the caller must close.
-	OpenQuery(ctx context.Context, text string) (*exec.Query, []plan.ResultColumn, error)
-	// CopyFrom runs COPY with the rows of a source, and returns their number.
-	CopyFrom(context.Context, *parser.Copy, copyio.OpenSource) (int64, error)
-	// Load adds the rows of a source to the bulk load of another session as the table's owner, and counts them.
-	Load(ctx context.Context, target schemachange.LoadTarget, columns []string, open copyio.OpenSource) (int64, error)
-}
-
-// SchemaChange changes the schema. It returns the numbers of rows that it has added, so that their tables are analyzed.
-type SchemaChange func(context.Context, *catalog.Transaction, *schemachange.Env) ([]catalog.RowChanges, error)

@@ -11,7 +11,6 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
-	"github.com/cairndb/cairn/sql/jobs/analyze"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -51,8 +50,8 @@ type undoPayload struct {
 	Index catalog.IndexID `json:"index"`
 }
 
-// jobKinds returns the jobs of schema changes and the auto-analyze job.
-func jobKinds(db *txn.DB, m *catalog.Manager, pace func(context.Context) error) map[string]jobs.Kind {
+// jobKinds returns the jobs of schema changes.
+func jobKinds(db *txn.DB, m *catalog.Manager) map[string]jobs.Kind {
 	return map[string]jobs.Kind{
 		clearJob: func(ctx context.Context, j *jobs.Job) error {
 			var p clearPayload
@@ -79,7 +78,6 @@ func jobKinds(db *txn.DB, m *catalog.Manager, pace func(context.Context) error) 
 			}
 			return clearIndex(ctx, db, m, j, p, version, false)
 		},
-		analyze.JobKind: analyze.Job(db, m, pace),
 	}
 }
 

@@ -24,7 +24,7 @@ type Services struct {
 func NewServices(db *txn.DB, node kvpb.NodeID, logger *slog.Logger) *Services {
 	s := &Services{Catalog: catalog.NewManager(catalog.Config{DB: db, Node: node, Logger: logger})}
 	s.Admission = admission.NewController()
-	kinds := jobKinds(db, s.Catalog, s.Admission.Pace)
+	kinds := jobKinds(db, s.Catalog)
 	kinds[temporaryJob] = func(ctx context.Context, j *jobs.Job) error { return s.dropTemporary(ctx, db, j) }
 	s.Jobs = jobs.NewRegistry(jobs.Config{DB: db, Node: node, Logger: logger}, kinds)
 	return s

@@ -102,6 +102,8 @@ type Overload struct {
 	// CalledOnNull is the opposite of STRICT. If it is false, a NULL argument makes the result NULL without a call, and
 	// an aggregate skips the row.
 	CalledOnNull bool
+	// RetrySafe has the same effect as an entry in retrySafe, for a function that a feature registers.
+	RetrySafe bool
 
 	// UserDefined is set for a function that CREATE FUNCTION has defined. It has no implementation of its own, and its
 	// Defaults are placeholders, because the binder supplies their expressions. DefaultTypes are their types.

@@ -18,12 +18,11 @@ var retrySafe = nameSet(
 	pg_total_relation_size pg_is_in_recovery pg_is_wal_replay_paused pg_last_wal_receive_lsn pg_last_wal_replay_lsn
 	pg_last_xact_replay_timestamp pg_current_wal_lsn pg_current_wal_insert_lsn pg_current_wal_flush_lsn
 	suppress_redundant_updates_trigger tsvector_update_trigger tsvector_update_trigger_column
-	row_security_check store check await_job list_backups verify_backups changes`,
+	row_security_check store`,
 	// These run other functions or queries, which are judged by themselves.
 	`array_cast ts_rewrite ts_stat`,
 	// These only write in the transaction.
-	`lo_creat lo_create lo_from_bytea lo_get lo_put lo_unlink backup restore import export create_backup_schedule
-	drop_backup_schedule create_changefeed pause_job resume_job cancel_job`,
+	`lo_creat lo_create lo_from_bytea lo_get lo_put lo_unlink`,
 	// These change a part of the session that a retry rewinds.
 	`nextval auto_increment mysql_last_insert_id random normal_rand setseed set_config set_limit pg_notify
 	lo_open lo_close lo_lseek lo_lseek64 lo_tell lo_tell64 lo_truncate lo_truncate64 loread lowrite
@@ -42,7 +41,7 @@ func nameSet(lists ...string) map[string]bool {
 // PreventsRetry reports whether a call of the function keeps the session from retrying its statement. It is false for a
 // user-defined function, because the calls and statements in its body are judged by themselves.
 func (o *Overload) PreventsRetry() bool {
-	return o.Volatility == 'v' && !o.UserDefined && !retrySafe[o.Name]
+	return o.Volatility == 'v' && !o.UserDefined && !o.RetrySafe && !retrySafe[o.Name]
 }
 
 // CountIrreversibleCalls makes each call increment Context.Irreversible if the function prevents a retry. It must be

@@ -131,11 +131,6 @@ type ConnectionFunctions interface {
 	TerminateBackend(ctx context.Context, pid int32) (bool, error)
 	// AwaitTermination waits for a terminated session to end. If it does not in time, it warns and returns false.
 	AwaitTermination(ctx context.Context, pid int32, timeout time.Duration) (bool, error)
-	// CheckConsistency returns the rows of cairn.check for a table, or for all tables if relation is 0. If progress is
-	// set, it sends notices while it runs.
-	CheckConsistency(ctx context.Context, relation OID, progress bool) (RowSource, error)
-	// ResetStatements discards the statistics of the matching statements on all nodes. An argument of 0 matches all.
-	ResetStatements(ctx context.Context, user, database OID, query int64) error
 	// BlockingPIDs returns the sessions, on any node, that block the given session: first the holders of the lock, then
 	// those ahead of it in the queue. The result is empty if the session is not waiting.
 	BlockingPIDs(ctx context.Context, pid int32) ([]int32, error)

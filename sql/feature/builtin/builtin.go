@@ -3,8 +3,13 @@ package builtin
 
 import (
 	_ "github.com/cairndb/cairn/sql/feature/cairnviews"
+	_ "github.com/cairndb/cairn/sql/feature/subscriptions"
 	_ "github.com/cairndb/cairn/sql/jobs/backup"
+	_ "github.com/cairndb/cairn/sql/jobs/consistency"
 	_ "github.com/cairndb/cairn/sql/jobs/transfer"
 	_ "github.com/cairndb/cairn/sql/jobs/ttl"
+	_ "github.com/cairndb/cairn/sql/jobs/vacuum"
+	_ "github.com/cairndb/cairn/sql/session/monitor"
 	_ "github.com/cairndb/cairn/sql/stream/changefeed"
+	_ "github.com/cairndb/cairn/sql/stream/replication"
 )

@@ -20,6 +20,7 @@ func init() {
 		result text`}.Register()
 	feature.Function{
 		OID: 9110, Name: "await_job", Parameters: "id int8", Required: 1, Result: types.Text, Call: awaitJob,
+		RetrySafe: true,
 	}.Register()
 	control := func(oid types.OID, name string, wanted jobs.Status) {
 		feature.Function{
@@ -28,6 +29,7 @@ func init() {
 				ctx = txn.OnBehalfOf(ctx, s.Transaction().Txn())
 				return types.Datum{}, s.Node().Jobs.Control(ctx, a.Get("id").I, wanted)
 			},
+			RetrySafe: true,
 		}.Register()
 	}
 	control(9111, "pause_job", jobs.Paused)

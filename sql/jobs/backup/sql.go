@@ -24,23 +24,28 @@ func init() {
 		{
 			OID: 9120, Name: "backup", Parameters: scope + ", mode text, keep_history interval", Required: 1,
 			Writes: true, Result: types.Int8, Call: startBackup,
+			RetrySafe: true,
 		},
 		{
 			OID: 9121, Name: "restore", Required: 1, Writes: true, Result: types.Int8, Call: startRestore,
 			Parameters: scope + ", as_of timestamptz, into_database text, into_table text, skip_foreign_keys bool",
+			RetrySafe:  true,
 		},
 		{
 			OID: 9122, Name: "list_backups", Parameters: "location text", Required: 1,
 			Columns: listing, Rows: listBackups,
+			RetrySafe: true,
 		},
 		{
 			OID: 9123, Name: "verify_backups", Parameters: "location text, passphrase text, progress bool", Required: 1,
 			Columns: listing, Rows: verifyBackups,
+			RetrySafe: true,
 		},
 		{
 			OID: 9124, Name: "create_backup_schedule", Required: 3, Writes: true, Result: types.Void,
 			Parameters: "name text, recurrence text, " + scope + ", full_every interval, retention interval",
 			Call:       createBackupSchedule,
+			RetrySafe:  true,
 		},
 		{
 			OID: 9125, Name: "drop_backup_schedule", Parameters: "name text", Required: 1, Writes: true,
@@ -48,6 +53,7 @@ func init() {
 			Call: func(ctx context.Context, s feature.Session, a *feature.Arguments) (types.Datum, error) {
 				return types.Datum{}, serviceOf(s).DropSchedule(ctx, s.Transaction().Txn(), a.Get("name").S)
 			},
+			RetrySafe: true,
 		},
 	} {
 		f.Register()

@@ -18,10 +18,12 @@ func init() {
 	feature.Function{
 		OID: 9130, Name: "import", Parameters: "location text, relation regclass, columns text[]" + options,
 		Required: 2, Writes: true, Result: types.Int8, Call: startImport,
+		RetrySafe: true,
 	}.Register()
 	feature.Function{
 		OID: 9131, Name: "export", Parameters: "location text, relation regclass, query text" + options,
 		Required: 1, Writes: true, Result: types.Int8, Call: startExport,
+		RetrySafe: true,
 	}.Register()
 }
 

@@ -28,9 +28,11 @@ func init() {
 		OID: 9140, Name: "create_changefeed", Required: 1, Writes: true, Result: types.Int8,
 		Parameters: "sink text, " + options + ", format text, checkpoint_interval interval, keep_history interval",
 		Call:       createChangefeed,
+		RetrySafe:  true,
 	}.Register()
 	feature.Function{
 		OID: 9141, Name: "changes", Parameters: options, Result: types.JSON, Stream: tailChanges,
+		RetrySafe: true,
 	}.Register()
 	feature.View{Name: "changefeeds", Rows: changefeedRows, Columns: `job_id int8, description text,
 		status text, resolved timestamptz, lag interval, resolved_timestamp text, history_expires timestamptz,

@@ -7,5 +7,6 @@
 //	ordered rowfeed ─→ transactions (decode.go) ─→ plugin (pgoutput.go, test_decoding.go) ─→ messages
 //
 // There is no log to decode. An LSN is a commit timestamp (lsn.go), so any node can resume a slot from the MVCC
-// history. Package sql runs the commands of the replication protocol, which command.go parses, and checks privileges.
+// history. walsender.go runs the commands of the replication protocol, which command.go parses, and functions.go has
+// the same for SQL. Both check privileges through session.go.
 package replication

@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -228,4 +229,22 @@ func Read(
 		}
 	}
 	return state, tables, nil
+}
+
+// Show is like Read, but for the system catalogs.
+func Show(
+	ctx context.Context, x *catalog.Transaction, id catalog.ID, now time.Time,
+) (*catalog.SubscriptionState, error) {
+	state, tables, err := Read(ctx, x, id, now)
+	shown := &catalog.SubscriptionState{
+		Tables: tables, Skip: uint64(state.Skip), PID: state.PID, ApplyErrors: state.ApplyErrors,
+		SyncErrors: state.SyncErrors,
+	}
+	if state.Streaming {
+		shown.Received, shown.Confirmed = uint64(state.Received), uint64(state.Confirmed)
+		shown.SendTime = systemtable.TimeOrNull(state.SendTime).I
+		shown.ReceiptTime = systemtable.TimeOrNull(state.ReceiptTime).I
+		shown.ConfirmTime = systemtable.TimeOrNull(state.ConfirmTime).I
+	}
+	return shown, err
 }

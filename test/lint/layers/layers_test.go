@@ -42,15 +42,22 @@ var allowed = map[string][]string{
 	},
 	"sql/exec/scancache": {"sql/catalog", "sql/table/rowenc", "sql/types", "sql/types/vector"},
 	"sql/feature": {
-		"sql/catalog", "sql/exec", "sql/jobs", "sql/parser", "sql/pgerror", "sql/planner/plan", "sql/schemachange",
-		"sql/session/admission", "sql/session/copyio", "sql/stream/rowfeed", "sql/types", "txn",
+		"sql/catalog", "sql/exec", "sql/jobs", "sql/parser", "sql/pgerror", "sql/planner/bind", "sql/planner/plan",
+		"sql/schemachange", "sql/session/admission", "sql/session/copyio", "sql/session/peer", "sql/stream/rowfeed",
+		"sql/types", "txn",
 	},
 	"sql/feature/builtin": {
-		"sql/feature/cairnviews", "sql/jobs/backup", "sql/jobs/transfer", "sql/jobs/ttl", "sql/stream/changefeed",
+		"sql/feature/cairnviews", "sql/feature/subscriptions", "sql/jobs/backup", "sql/jobs/consistency",
+		"sql/jobs/transfer", "sql/jobs/ttl", "sql/jobs/vacuum", "sql/session/monitor", "sql/stream/changefeed",
+		"sql/stream/replication",
 	},
 	"sql/feature/cairnviews": {
-		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/jobs/transfer",
-		"sql/stream/replication", "sql/stream/subscription", "sql/table/rowenc", "sql/types", "txn",
+		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/jobs/transfer", "sql/table/rowenc",
+		"sql/types", "txn",
+	},
+	"sql/feature/subscriptions": {
+		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/parser", "sql/session/copyio", "sql/session/peer",
+		"sql/stream/subscription", "sql/types", "txn",
 	},
 	"sql/jobs": {"sql/pgerror", "txn"},
 	"sql/jobs/analyze": {
@@ -63,8 +70,8 @@ var allowed = map[string][]string{
 	},
 	"sql/jobs/backup/archive": {"sql/jobs/objectstore", "sql/pgerror"},
 	"sql/jobs/consistency": {
-		"sql/catalog", "sql/exec", "sql/pgerror", "sql/planner/bind", "sql/planner/plan", "sql/table/access",
-		"sql/table/rowenc", "sql/types", "txn",
+		"sql/catalog", "sql/exec", "sql/feature", "sql/pgerror", "sql/planner/bind", "sql/planner/plan",
+		"sql/table/access", "sql/table/rowenc", "sql/types", "txn",
 	},
 	"sql/jobs/objectstore": {"sql/pgerror"},
 	"sql/jobs/parquetio":   {"sql/catalog", "sql/pgerror", "sql/types", "sql/types/vector"},
@@ -77,13 +84,20 @@ var allowed = map[string][]string{
 		"sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs", "sql/pgerror", "sql/types",
 		"txn",
 	},
+	"sql/jobs/vacuum": {
+		"sql/catalog", "sql/feature", "sql/jobs", "sql/jobs/analyze", "sql/parser", "sql/pgerror", "sql/schemachange",
+		"sql/table/access", "txn",
+	},
 	"sql/parser/...": {"sql/parser", "sql/parser/postgres", "sql/pgerror", "sql/types/..."},
 	"sql/pgerror":    {},
 	"sql/planner": {
 		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner/bind", "sql/planner/opt", "sql/planner/plan",
 		"sql/table/incremental",
 	},
-	"sql/planner/advisor": {"sql/catalog", "sql/planner/plan", "sql/table/access", "sql/types"},
+	"sql/planner/advisor": {
+		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner", "sql/planner/bind", "sql/planner/explain",
+		"sql/planner/plan", "sql/table/access", "sql/types",
+	},
 	"sql/planner/bind": {
 		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner/plan", "sql/table/incremental", "sql/table/rowenc",
 		"sql/types/...",
@@ -115,6 +129,13 @@ var allowed = map[string][]string{
 		"sql/catalog/...", "sql/parser/...", "sql/pgerror", "sql/planner/bind", "sql/planner/plan", "sql/table/access",
 		"sql/table/partition", "sql/types", "sql/types/textsearch",
 	},
+	"sql/session/monitor": {
+		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/session/peer",
+		"sql/session/querystats", "sql/table/rowenc", "sql/types",
+	},
+	"sql/session/peer": {
+		"sql/catalog", "sql/exec", "sql/session/querystats", "sql/stream/notify",
+	},
 	"sql/session/querystats": {},
 	"sql/session/settings": {
 		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner/plan", "sql/types", "sql/types/charset",
@@ -127,15 +148,16 @@ var allowed = map[string][]string{
 	},
 	"sql/stream/notify": {"sql/pgerror", "sql/types", "txn"},
 	"sql/stream/replication": {
-		"kv/retention", "sql/catalog", "sql/pgerror", "sql/stream/rowfeed", "sql/table/rowenc", "sql/types", "txn",
+		"kv/retention", "sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/pgerror",
+		"sql/stream/rowfeed", "sql/table/rowenc", "sql/types", "txn",
 	},
 	"sql/stream/rowfeed": {
 		"kv/retention", "sql/catalog", "sql/exec", "sql/parser", "sql/pgerror", "sql/planner/bind", "sql/planner/plan",
 		"sql/table/rowenc", "sql/types", "txn", "txn/rangefeed",
 	},
 	"sql/stream/subscription": {
-		"sql/catalog", "sql/jobs", "sql/pgerror", "sql/planner/bind", "sql/table/partition", "sql/table/rowenc",
-		"sql/types", "txn",
+		"sql/catalog", "sql/catalog/systemtable", "sql/jobs", "sql/pgerror", "sql/planner/bind", "sql/table/partition",
+		"sql/table/rowenc", "sql/types", "txn",
 	},
 	"sql/table/access": {
 		"sql/catalog", "sql/pgerror", "sql/table/rowenc", "sql/types", "sql/types/extension/...", "sql/types/geometry",

@@ -1,72 +1,67 @@
-package sql
+package monitor
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/session/querystats"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // The extension pg_stat_statements is a script that defines its views in terms of these.
 func init() {
-	feature.View{Name: "statements", Public: true, Rows: sessionRows((*Session).statementRows),
+	feature.View{Name: "statements", Public: true, Rows: statementRows,
 		Columns: `database text, username text,
 		queryid int8, query text, calls int8, rows int8, total_exec_time float8, mean_exec_time float8,
 		min_exec_time float8, max_exec_time float8, stddev_exec_time float8, errors int8, retries int8,
 		contention_time float8, last_executed timestamptz, plan text, dbid oid, userid oid`}.Register()
-	feature.View{Name: "statements_info", Public: true, Rows: sessionRows((*Session).statementsInfoRow),
+	feature.View{Name: "statements_info", Public: true, Rows: statementsInfoRow,
 		Columns: "dealloc int8, stats_reset timestamptz"}.Register()
-}
-
-// answerMonitoring serves the parts of a request that concern statement statistics and contention.
-func (s *Server) answerMonitoring(ctx context.Context, r *PeerRequest, a *PeerAnswer) {
-	if r.ResetStatements != nil {
-		s.statistics.Reset(*r.ResetStatements)
-	}
-	if r.Statements {
-		a.Statements = s.statistics.Statements()
-	}
-	if r.StatementsInfo {
-		a.StatementsInfo = new(s.statistics.Info())
-	}
-	if r.Contention {
-		a.Contention = s.contention.Recent(ctx)
-	}
-	if len(r.Blockers) > 0 {
-		a.Blockers = s.findBlockers(r.Blockers)
-	}
+	feature.Function{
+		OID: 9150, Name: "reset_statements", Parameters: "userid oid, dbid oid, queryid int8", Public: true,
+		Defaults: []types.Datum{types.Int(0), types.Int(0), types.Int(0)}, Result: types.Void,
+		Call: func(ctx context.Context, s feature.Session, a *feature.Arguments) (types.Datum, error) {
+			user, database, query := a.Get("userid"), a.Get("dbid"), a.Get("queryid")
+			if user.Null || database.Null || query.Null {
+				return types.DNull, nil
+			}
+			pattern := querystats.Key{Database: uint32(database.I), User: uint32(user.I), Query: query.I}
+			return types.Datum{}, resetStatements(ctx, s, pattern)
+		},
+	}.Register()
 }
 
 // gather returns the answers of all live nodes, and warns the client of those that are missing.
-func (s *Session) gather(ctx context.Context, r *PeerRequest) []*PeerAnswer {
-	answers, silent := s.server.askOthers(ctx, r)
-	s.warnOfSilentNodes("statistics", silent)
-	return append(answers, s.server.Answer(ctx, r))
+func gather(ctx context.Context, s feature.Session, r *peer.Request) []*peer.Answer {
+	answers, silent := s.Node().Peers.AskOthers(ctx, r)
+	warnOfSilentNodes(s, "statistics", silent)
+	return append(answers, s.Node().Peers.Local(ctx, r))
 }
 
-func (s *Session) warnOfSilentNodes(omitted string, silent []kvpb.NodeID) {
+func warnOfSilentNodes(s feature.Session, omitted string, silent []kvpb.NodeID) {
 	for _, node := range silent {
-		s.notice("WARNING",
-			pgerror.Newf(pgerror.Warning, "the %s of node %d are omitted because it did not answer", omitted, node))
+		s.Notice("WARNING", pgerror.Warning,
+			fmt.Sprintf("the %s of node %d are omitted because it did not answer", omitted, node))
 	}
 }
 
-func (s *Session) statementRows(ctx context.Context, emit feature.Emit) error {
+func statementRows(ctx context.Context, s feature.Session, emit feature.Emit) error {
 	rights, err := s.Rights(ctx)
 	if err != nil {
 		return err
 	}
-	names, err := s.roleAndDatabaseNames(ctx)
+	names, err := roleAndDatabaseNames(ctx, s)
 	if err != nil {
 		return err
 	}
 	var all []querystats.Statement
-	for _, a := range s.gather(ctx, &PeerRequest{Statements: true}) {
+	for _, a := range gather(ctx, s, &peer.Request{Statements: true}) {
 		all = append(all, a.Statements...)
 	}
 	text := systemtable.TextOrNull
@@ -86,8 +81,8 @@ func (s *Session) statementRows(ctx context.Context, emit feature.Emit) error {
 	return nil
 }
 
-func (s *Session) roleAndDatabaseNames(ctx context.Context) (map[uint32]string, error) {
-	roles, err := s.tx.catalog.Roles(ctx)
+func roleAndDatabaseNames(ctx context.Context, s feature.Session) (map[uint32]string, error) {
+	roles, err := s.Transaction().Roles(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -95,16 +90,16 @@ func (s *Session) roleAndDatabaseNames(ctx context.Context) (map[uint32]string, 
 	for _, r := range roles {
 		names[uint32(r.ID)] = r.Name
 	}
-	databases, err := s.tx.catalog.Databases(ctx)
+	databases, err := s.Transaction().Databases(ctx)
 	for _, d := range databases {
 		names[uint32(d.ID)] = d.Name
 	}
 	return names, err
 }
 
-func (s *Session) statementsInfoRow(ctx context.Context, emit feature.Emit) error {
+func statementsInfoRow(ctx context.Context, s feature.Session, emit feature.Emit) error {
 	var total querystats.Info
-	for _, a := range s.gather(ctx, &PeerRequest{StatementsInfo: true}) {
+	for _, a := range gather(ctx, s, &peer.Request{StatementsInfo: true}) {
 		if info := a.StatementsInfo; info != nil {
 			total.Evictions += info.Evictions
 			if info.Reset.After(total.Reset) {
@@ -115,8 +110,8 @@ func (s *Session) statementsInfoRow(ctx context.Context, emit feature.Emit) erro
 	return emit(types.Int(total.Evictions), systemtable.TimeOrNull(total.Reset))
 }
 
-// ResetStatements implements types.SessionFunctions.
-func (s *sessionFunctions) ResetStatements(ctx context.Context, user, database types.OID, query int64) error {
+// resetStatements discards the statistics that match a pattern on all nodes.
+func resetStatements(ctx context.Context, s feature.Session, pattern querystats.Key) error {
 	rights, err := s.Rights(ctx)
 	if err != nil {
 		return err
@@ -124,9 +119,9 @@ func (s *sessionFunctions) ResetStatements(ctx context.Context, user, database t
 	if !rights.Superuser() {
 		return pgerror.New(pgerror.InsufficientPrivilege, "permission denied for function reset_statements")
 	}
-	pattern := querystats.Key{Database: uint32(database), User: uint32(user), Query: query}
-	s.server.statistics.Reset(pattern)
-	_, silent := s.server.askOthers(ctx, &PeerRequest{ResetStatements: &pattern})
+	request := &peer.Request{ResetStatements: &pattern}
+	s.Node().Peers.Local(ctx, request)
+	_, silent := s.Node().Peers.AskOthers(ctx, request)
 	if len(silent) > 0 && ctx.Err() == nil {
 		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 			"could not reset the statement statistics of node %d because it did not answer", silent[0]).

@@ -1,4 +1,4 @@
-package cairnviews
+package replication
 
 import (
 	"cmp"
@@ -7,7 +7,6 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/feature"
-	"github.com/cairndb/cairn/sql/stream/replication"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -17,7 +16,7 @@ func init() {
 }
 
 func slotRows(ctx context.Context, s feature.Session, emit feature.Emit) error {
-	slots, err := replication.Slots{Source: s.Node().Changes}.List(ctx)
+	slots, err := SlotsOf(s.Node()).List(ctx)
 	now := s.Node().Now()
 	for i := 0; err == nil && i < len(slots); i++ {
 		slot, database := slots[i], types.DNull
@@ -30,4 +29,17 @@ func slotRows(ctx context.Context, s feature.Session, emit feature.Emit) error {
 			systemtable.Lag(now.Sub(confirmed)), systemtable.TimeOrNull(slot.Expires())))
 	}
 	return err
+}
+
+// ShownSlots returns the rows of pg_replication_slots.
+func ShownSlots(ctx context.Context, s feature.Session) (rows []catalog.ReplicationSlot, _ error) {
+	slots, err := SlotsOf(s.Node()).List(ctx)
+	for _, slot := range slots {
+		rows = append(rows, catalog.ReplicationSlot{
+			Name: slot.Name, Plugin: slot.Plugin, Database: slot.Database, Temporary: slot.Temporary, PID: slot.PID,
+			Confirmed: uint64(slot.Confirmed), Sender: slot.Sender,
+			Lost: slot.Expires().UnixNano() <= s.Node().Now().UnixNano(),
+		})
+	}
+	return rows, err
 }

@@ -1,26 +1,31 @@
-package sql
+package monitor
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 )
 
-// maxShownStatement is the length in bytes at which an error's detail truncates a blocker's statement.
-const maxShownStatement = 1024
+// blockerTimeout limits the requests for the detail of an error.
+const blockerTimeout = 250 * time.Millisecond
 
-// describeBlockers adds information about the other side of a conflict to the DETAIL of e: the key, and the blocking
+// MaxShownStatement is the length in bytes at which an error's detail truncates a blocker's statement.
+const MaxShownStatement = 1024
+
+// DescribeBlockers adds information about the other side of a conflict to the DETAIL of e: the key, and the blocking
 // process with its application name and statement. For a deadlock it adds PostgreSQL's description of the wait cycle,
 // followed by that information for each member. It waits only briefly for other nodes, and omits what they do not
 // report in time.
-func (s *Session) describeBlockers(ctx context.Context, err error, e *pgerror.Error) {
+func (m Monitor) DescribeBlockers(ctx context.Context, err error, e *pgerror.Error) {
 	var key []byte
 	var blocker kvpb.TxnMeta
 	var cycle []kvpb.WaitEdge
@@ -42,16 +47,16 @@ func (s *Session) describeBlockers(ctx context.Context, err error, e *pgerror.Er
 	var lines []string
 	separator := " "
 	if e.Code == pgerror.DeadlockDetected && len(cycle) > 0 {
-		lines, separator = s.describeCycle(ctx, cycle), "\n"
+		lines, separator = m.describeCycle(ctx, cycle), "\n"
 		e.Detail = "" // The lines about the cycle replace the generic detail.
 	} else {
-		if text := s.describeKey(ctx, key); text != "" {
+		if text := m.describeKey(ctx, key); text != "" {
 			lines = append(lines, "Key: "+text+".")
 		}
 		if !blocker.ID.IsZero() {
-			if a, ok := s.findTransaction(ctx, blocker); ok {
+			if a, ok := m.findTransaction(ctx, blocker); ok {
 				lines = append(lines, "Blocked by "+describeProcess(&a, blocker.Gateway))
-			} else if name, ok := s.server.preparedName(ctx, blocker.ID); ok {
+			} else if name, ok := m.PreparedName(ctx, blocker.ID); ok {
 				lines = append(lines, fmt.Sprintf("Blocked by the prepared transaction \"%s\".", name))
 			} else {
 				lines = append(lines,
@@ -67,21 +72,21 @@ func (s *Session) describeBlockers(ctx context.Context, err error, e *pgerror.Er
 }
 
 // findTransaction asks a transaction's gateway node for the session that runs it.
-func (s *Session) findTransaction(ctx context.Context, t kvpb.TxnMeta) (catalog.Activity, bool) {
-	a, err := s.server.ask(ctx, t.Gateway, &PeerRequest{Transaction: t.ID.String()})
+func (m Monitor) findTransaction(ctx context.Context, t kvpb.TxnMeta) (catalog.Activity, bool) {
+	a, err := m.Session.Node().Peers.Ask(ctx, t.Gateway, &peer.Request{Transaction: t.ID.String()})
 	if err != nil || len(a.Sessions) == 0 {
 		return catalog.Activity{}, false
 	}
 	found := a.Sessions[0]
-	hideActivity(s.observerRights(ctx), &found)
+	hideActivity(m.observerRights(ctx), &found)
 	return found, true
 }
 
 // describeProcess formats a session, for example `process 5 (application "psql", user "app", node 1): SELECT 1`.
 func describeProcess(a *catalog.Activity, node kvpb.NodeID) string {
 	statement := strings.Join(strings.Fields(a.Query), " ")
-	if len(statement) > maxShownStatement {
-		statement = strings.ToValidUTF8(statement[:maxShownStatement], "") + "…"
+	if len(statement) > MaxShownStatement {
+		statement = strings.ToValidUTF8(statement[:MaxShownStatement], "") + "…"
 	}
 	state := ""
 	if a.Ended {
@@ -95,7 +100,7 @@ func describeProcess(a *catalog.Activity, node kvpb.NodeID) string {
 
 // describeKey formats a KV key, for example `table "t", index "t_pkey", (id)=(5)`. It returns "" if the key belongs to
 // no existing table. The column values are omitted unless the user may read them.
-func (s *Session) describeKey(ctx context.Context, key []byte) string {
+func (m Monitor) describeKey(ctx context.Context, key []byte) string {
 	if text := describeAdvisory(key); text != "" {
 		return text
 	}
@@ -103,7 +108,7 @@ func (s *Session) describeKey(ctx context.Context, key []byte) string {
 	if !ok {
 		return ""
 	}
-	table := s.server.config.Catalog.Table(catalog.ID(id))
+	table := m.Session.Node().Catalog.Table(catalog.ID(id))
 	if table == nil {
 		return ""
 	}
@@ -113,7 +118,8 @@ func (s *Session) describeKey(ctx context.Context, key []byte) string {
 		return text
 	}
 	text += fmt.Sprintf(", index %q", index.Name)
-	if values := rowenc.DescribeVisible(&s.types, s.observerRights(ctx), table, index, key); values != "" {
+	values := rowenc.DescribeVisible(m.Session.Evaluation(), m.observerRights(ctx), table, index, key)
+	if values != "" {
 		text += ", " + values
 	}
 	return text
@@ -121,14 +127,14 @@ func (s *Session) describeKey(ctx context.Context, key []byte) string {
 
 // describeWait names the lock that a transaction waits for. As in PostgreSQL, a wait for a row is reported as a wait
 // for the transaction that holds the row.
-func (s *Session) describeWait(edge *kvpb.WaitEdge, waiter *catalog.Activity) string {
+func (m Monitor) describeWait(edge *kvpb.WaitEdge, waiter *catalog.Activity) string {
 	if text := describeAdvisory(edge.Wait.Key); text != "" {
-		return advisoryMode(catalog.AdvisoryLock{Shared: edge.Wait.Strength == kvpb.LockShare}) + " on " + text
+		return AdvisoryMode(catalog.AdvisoryLock{Shared: edge.Wait.Strength == kvpb.LockShare}) + " on " + text
 	}
 	if isTableLock(edge.Wait.Key) {
 		id, _, _, _ := keys.DecodeIndex(edge.Wait.Key)
 		var database catalog.ID
-		if table := s.server.config.Catalog.Table(catalog.ID(id)); table != nil {
+		if table := m.Session.Node().Catalog.Table(catalog.ID(id)); table != nil {
 			database = table.Database
 		}
 		return fmt.Sprintf("%s on relation %d of database %d", waiter.Wanted.Mode, id, database)
@@ -138,13 +144,13 @@ func (s *Session) describeWait(edge *kvpb.WaitEdge, waiter *catalog.Activity) st
 
 // describeCycle describes a deadlock. It returns PostgreSQL's lines about the waits, followed by the statement and the
 // awaited key of each process.
-func (s *Session) describeCycle(ctx context.Context, cycle []kvpb.WaitEdge) []string {
+func (m Monitor) describeCycle(ctx context.Context, cycle []kvpb.WaitEdge) []string {
 	var waits, processes []string
 	sessions := map[kvpb.TxnID]catalog.Activity{}
 	find := func(t kvpb.TxnMeta) catalog.Activity {
 		a, known := sessions[t.ID]
 		if !known {
-			a, _ = s.findTransaction(ctx, t)
+			a, _ = m.findTransaction(ctx, t)
 			// The session was waiting when the cycle was detected, although it may have continued since.
 			a.State, a.Ended = "active", false
 			sessions[t.ID] = a
@@ -155,9 +161,9 @@ func (s *Session) describeCycle(ctx context.Context, cycle []kvpb.WaitEdge) []st
 		waiter, holder := find(edge.Waiter), find(edge.Holder)
 		waits = append(waits,
 			fmt.Sprintf("Process %d waits for %s; blocked by process %d.", waiter.PID,
-				s.describeWait(&edge, &waiter), holder.PID))
+				m.describeWait(&edge, &waiter), holder.PID))
 		line := "Process " + strings.TrimPrefix(describeProcess(&waiter, edge.Waiter.Gateway), "process ")
-		if text := s.describeKey(ctx, edge.Wait.Key); text != "" {
+		if text := m.describeKey(ctx, edge.Wait.Key); text != "" {
 			line += "\nIt waits for " + text + "."
 		}
 		processes = append(processes, line)

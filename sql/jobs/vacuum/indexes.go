@@ -1,4 +1,4 @@
-package sql
+package vacuum
 
 import (
 	"context"
@@ -9,8 +9,8 @@ import (
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/jobs/analyze"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/table/access"
-	"github.com/cairndb/cairn/txn"
 )
 
 // usesSegments reports whether a table has an index that VACUUM cleans.
@@ -19,15 +19,15 @@ func usesSegments(t *catalog.Table) bool {
 }
 
 // dueMaintenance returns a table, the OIDs of its indexes that need training, and whether it needs a vacuum.
-func (s *Server) dueMaintenance(
+func (v *Service) dueMaintenance(
 	ctx context.Context, id catalog.ID,
 ) (t *catalog.Table, untrained []catalog.ID, vacuum bool, _ error) {
-	t = s.config.Catalog.Table(id)
+	t = v.node.Catalog.Table(id)
 	isVector := func(ix catalog.Index) bool { return access.MethodOf(&ix).IsVector() }
 	if t == nil || !t.AnalyzesAutomatically() || !usesSegments(t) && !slices.ContainsFunc(t.Indexes, isVector) {
 		return nil, nil, false, nil
 	}
-	counters, err := s.config.Catalog.ReadRowCounters(ctx, id)
+	counters, err := v.node.Catalog.ReadRowCounters(ctx, id)
 	if err != nil {
 		return nil, nil, false, err
 	}
@@ -41,23 +41,23 @@ func (s *Server) dueMaintenance(
 
 // scheduleMaintenance creates the job of a table if it needs one. It is called after the row counts of the table have
 // been stored.
-func (s *Server) scheduleMaintenance(ctx context.Context, id catalog.ID) error {
-	_, untrained, vacuum, err := s.dueMaintenance(ctx, id)
+func (v *Service) scheduleMaintenance(ctx context.Context, id catalog.ID) error {
+	_, untrained, vacuum, err := v.dueMaintenance(ctx, id)
 	if untrained == nil && !vacuum {
 		return err
 	}
-	return s.config.Jobs.Ensure(ctx, int64(id), jobs.IndexMaintenance)
+	return v.node.Jobs.Ensure(ctx, int64(id), jobs.IndexMaintenance)
 }
 
 // maintainIndexes runs a jobs.IndexMaintenance. It needs no role, because only the expressions of the indexes are the
 // code of a user, and those are always evaluated as the table's owner.
-func (s *Server) maintainIndexes(ctx context.Context, job *jobs.Job) error {
-	t, untrained, vacuum, err := s.dueMaintenance(ctx, catalog.ID(job.ID))
+func (v *Service) maintainIndexes(ctx context.Context, job *jobs.Job) error {
+	t, untrained, vacuum, err := v.dueMaintenance(ctx, catalog.ID(job.ID))
 	if untrained == nil && !vacuum {
 		return err
 	}
 	login := feature.Login{Application: jobs.IndexMaintenance, Activity: "maintain the indexes of " + t.Name}
-	err = s.read(ctx, catalog.Names{}, func(x *catalog.Transaction) error {
+	err = v.node.Read(ctx, catalog.Names{}, func(x *catalog.Transaction) error {
 		databases, err := catalog.Find[*catalog.Database](ctx, x.Newest(), catalog.WithOID(t.Database))
 		if err != nil || len(databases) == 0 {
 			return err
@@ -72,10 +72,13 @@ func (s *Server) maintainIndexes(ctx context.Context, job *jobs.Job) error {
 		return err
 	}
 	for _, index := range untrained {
-		err := s.runForJob(ctx, login, func(ctx context.Context, session jobSession) error {
-			session.tx.ranDDL = true
-			defer session.frame.setChangingSchema(true)()
-			return session.schemaEnv("", nil).RebuildIndex(txn.OnBehalfOf(ctx, session.tx.kv), t, index)
+		rebuild := func(
+			ctx context.Context, _ *catalog.Transaction, e *schemachange.Env,
+		) ([]catalog.RowChanges, error) {
+			return nil, e.RebuildIndex(ctx, t, index)
+		}
+		err := v.node.InSession(ctx, login, func(ctx context.Context, s feature.JobSession) error {
+			return s.ChangeSchema(ctx, rebuild)
 		})
 		if err != nil {
 			return err
@@ -84,7 +87,7 @@ func (s *Server) maintainIndexes(ctx context.Context, job *jobs.Job) error {
 	if !vacuum {
 		return nil
 	}
-	return s.runForJob(ctx, login, func(ctx context.Context, session jobSession) error {
-		return session.vacuumTable(ctx, &parser.Vacuum{SkipLocked: true}, &analyze.Request{Table: t})
+	return v.node.InSession(ctx, login, func(ctx context.Context, s feature.JobSession) error {
+		return v.vacuumTable(ctx, s, &parser.Vacuum{SkipLocked: true}, &analyze.Request{Table: t}, true)
 	})
 }

@@ -1,4 +1,4 @@
-package sql
+package replication
 
 import (
 	"cmp"
@@ -11,14 +11,13 @@ import (
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/stream/replication"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // This file defines PostgreSQL's functions for replication slots and publications.
 
-// replicationFunction declares a function of pg_catalog. Its other fields are as in feature.Function.
-type replicationFunction struct {
+// function declares a function of pg_catalog. Its other fields are as in feature.Function.
+type function struct {
 	oid        types.OID
 	name       string
 	parameters string
@@ -29,54 +28,55 @@ type replicationFunction struct {
 	result  *types.T
 	columns string
 	set     bool
-	call    func(*Session, context.Context, []types.Datum) (feature.RowList, error)
+	call    func(context.Context, feature.Session, []types.Datum) (feature.RowList, error)
 }
 
 func init() {
 	no := types.Bool(false)
-	all := []replicationFunction{
+	all := []function{
 		{
 			oid: 3786, name: "pg_create_logical_replication_slot", usesSlots: true, defaults: []types.Datum{no, no},
 			parameters: "slot_name name, plugin name, temporary bool, twophase bool",
-			columns:    "slot_name name, lsn pg_lsn", call: (*Session).createLogicalSlot,
+			columns:    "slot_name name, lsn pg_lsn", call: createLogicalSlot,
 		},
 		{
 			oid: 3780, name: "pg_drop_replication_slot", parameters: "slot_name name", usesSlots: true,
-			result: types.Void, call: func(s *Session, ctx context.Context, a []types.Datum) (feature.RowList, error) {
-				return feature.RowList{{{}}}, s.dropSlot(ctx, a[0].S, false)
+			result: types.Void,
+			call: func(ctx context.Context, s feature.Session, a []types.Datum) (feature.RowList, error) {
+				return feature.RowList{{{}}}, dropSlot(ctx, s, a[0].S, false)
 			},
 		},
 		{
 			oid: 3878, name: "pg_replication_slot_advance", parameters: "slot_name name, upto_lsn pg_lsn",
-			usesSlots: true, columns: "slot_name name, end_lsn pg_lsn", call: (*Session).advanceSlot,
+			usesSlots: true, columns: "slot_name name, end_lsn pg_lsn", call: advanceSlot,
 		},
 		{
 			oid: 6119, name: "pg_get_publication_tables", parameters: "pubname text", stable: true, set: true,
-			columns: "relid oid, attrs int2vector, qual pg_node_tree", call: (*Session).publicationTables,
+			columns: "relid oid, attrs int2vector, qual pg_node_tree", call: publicationTables,
 		},
 		{
 			oid: 6120, name: "pg_get_replica_identity_index", parameters: "relation regclass", stable: true,
-			result: types.Regclass, call: (*Session).replicaIdentityIndex,
+			result: types.Regclass, call: replicaIdentityIndex,
 		},
 		{
 			oid: 6121, name: "pg_relation_is_publishable", parameters: "relation regclass", stable: true,
-			result: types.Boolean, call: (*Session).isPublishable,
+			result: types.Boolean, call: isPublishable,
 		},
 	}
 	for oid, name := range map[types.OID]string{2849: "wal", 2852: "wal_insert", 3330: "wal_flush"} {
-		all = append(all, replicationFunction{
-			oid: oid, name: "pg_current_" + name + "_lsn", result: types.PgLSN, call: (*Session).currentLSN,
+		all = append(all, function{
+			oid: oid, name: "pg_current_" + name + "_lsn", result: types.PgLSN, call: currentLSN,
 		})
 	}
 	for i, name := range []string{"get", "get_binary", "peek", "peek_binary"} {
 		consumes, data := i < 2, [...]string{"text", "bytea"}[i%2]
-		f := replicationFunction{
+		f := function{
 			oid: types.OID(9170 + i), name: "pg_logical_slot_" + name + "_changes",
 			usesSlots: true, set: true, acceptsNull: true,
 			parameters: "slot_name name, upto_lsn pg_lsn, upto_nchanges int4",
 			columns:    "lsn pg_lsn, xid xid, data " + data,
-			call: func(s *Session, ctx context.Context, a []types.Datum) (feature.RowList, error) {
-				return s.slotChanges(ctx, a, consumes, data == "bytea")
+			call: func(ctx context.Context, s feature.Session, a []types.Datum) (feature.RowList, error) {
+				return slotChanges(ctx, s, a, consumes, data == "bytea")
 			},
 		}
 		// In PostgreSQL, the options have a default, which a variadic built-in function cannot have here.
@@ -84,13 +84,13 @@ func init() {
 		f.oid, f.parameters = types.OID(3782+i), f.parameters+", options text[]"
 		all = append(all, f)
 	}
-	slices.SortStableFunc(all, func(a, b replicationFunction) int { return cmp.Compare(a.oid, b.oid) })
+	slices.SortStableFunc(all, func(a, b function) int { return cmp.Compare(a.oid, b.oid) })
 	for _, f := range all {
 		types.Register(f.overload())
 	}
 }
 
-func (f replicationFunction) overload() types.Overload {
+func (f function) overload() types.Overload {
 	o := types.Overload{OID: f.oid, Name: f.name, Volatility: 'v', Return: f.result, Defaults: f.defaults}
 	if f.stable {
 		o.Volatility = 's'
@@ -124,44 +124,44 @@ func (f replicationFunction) overload() types.Overload {
 	return o
 }
 
-func (f *replicationFunction) run(c *types.Context, values []types.Datum) (_ feature.RowList, err error) {
-	s, ok := c.Session().(*sessionFunctions)
-	if !ok || s.tx.catalog == nil {
+func (f *function) run(c *types.Context, values []types.Datum) (_ feature.RowList, err error) {
+	s, ok := c.Session().(feature.Session)
+	if !ok || s.Transaction() == nil {
 		return nil, pgerror.Unsupported(f.name + "() outside a session")
 	}
 	if f.usesSlots {
-		if _, err := s.checkReplication(c.Ctx, s.tx.catalog); err != nil {
+		if _, err := checkReplication(c.Ctx, s, s.Transaction()); err != nil {
 			return nil, err
 		}
 	}
-	return f.call(s.Session, c.Ctx, values)
+	return f.call(c.Ctx, s, values)
 }
 
-func lsnDatum(l replication.LSN) types.Datum { return types.Int(int64(l)) }
+func lsnDatum(l LSN) types.Datum { return types.Int(int64(l)) }
 
-func (s *Session) currentLSN(ctx context.Context, _ []types.Datum) (feature.RowList, error) {
-	now, err := s.server.slots.Source.Present(ctx)
-	return feature.RowList{{lsnDatum(replication.After(now))}}, err
+func currentLSN(ctx context.Context, s feature.Session, _ []types.Datum) (feature.RowList, error) {
+	now, err := s.Node().Changes.Present(ctx)
+	return feature.RowList{{lsnDatum(After(now))}}, err
 }
 
-func (s *Session) createLogicalSlot(ctx context.Context, a []types.Datum) (feature.RowList, error) {
+func createLogicalSlot(ctx context.Context, s feature.Session, a []types.Datum) (feature.RowList, error) {
 	if a[3].Bool() {
 		return nil, pgerror.Unsupported("decoding prepared transactions (two_phase)")
 	}
-	position, err := s.createSlot(ctx, a[0].S, a[1].S, a[2].Bool(), s.tx.catalog.CurrentDatabase())
+	position, err := createSlot(ctx, s, a[0].S, a[1].S, a[2].Bool(), s.Transaction().CurrentDatabase())
 	return feature.RowList{{a[0], lsnDatum(position)}}, err
 }
 
-func (s *Session) advanceSlot(ctx context.Context, a []types.Datum) (feature.RowList, error) {
-	now, err := s.server.slots.Source.Present(ctx)
+func advanceSlot(ctx context.Context, s feature.Session, a []types.Datum) (feature.RowList, error) {
+	now, err := s.Node().Changes.Present(ctx)
 	if err == nil {
-		err = s.server.slots.Fence(ctx, s.tx.catalog.CurrentDatabase().ID, now)
+		err = SlotsOf(s.Node()).Fence(ctx, s.Transaction().CurrentDatabase().ID, now)
 	}
 	if err != nil {
 		return nil, err
 	}
-	to := min(replication.LSN(a[1].I), replication.After(now))
-	err = s.withSlot(ctx, a[0].S, s.tx.catalog.CurrentDatabase(), func(claim *replication.Claim) error {
+	to := min(LSN(a[1].I), After(now))
+	err = withSlot(ctx, s, a[0].S, s.Transaction().CurrentDatabase(), func(claim *Claim) error {
 		if least := claim.Slot().Confirmed; to < least {
 			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 				"cannot advance replication slot to %s, minimum is %s", to, least)
@@ -173,35 +173,35 @@ func (s *Session) advanceSlot(ctx context.Context, a []types.Datum) (feature.Row
 }
 
 // slotChanges implements pg_logical_slot_get_changes and its variants.
-func (s *Session) slotChanges(
-	ctx context.Context, a []types.Datum, consumes, binary bool,
+func slotChanges(
+	ctx context.Context, s feature.Session, a []types.Datum, consumes, binary bool,
 ) (rows feature.RowList, _ error) {
 	options, err := pluginOptions(a)
 	if err != nil {
 		return nil, err
 	}
-	until, err := s.server.slots.Source.Present(ctx)
+	until, err := s.Node().Changes.Present(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if upTo := replication.LSN(a[1].I); !a[1].Null && upTo != 0 && upTo < replication.After(until) {
+	if upTo := LSN(a[1].I); !a[1].Null && upTo != 0 && upTo < After(until) {
 		until = upTo.Timestamp()
 	}
 	var charged int64
-	defer s.account.Release(&charged)
-	database, enough := s.tx.catalog.CurrentDatabase(), errors.New("enough rows")
-	err = s.withSlot(ctx, a[0].S, database, func(claim *replication.Claim) error {
+	defer s.Memory().Release(&charged)
+	database, enough := s.Transaction().CurrentDatabase(), errors.New("enough rows")
+	err = withSlot(ctx, s, a[0].S, database, func(claim *Claim) error {
 		slot := claim.Slot()
 		reached := slot.Confirmed
-		stream, err := s.newStream(replication.Decoder{
+		stream, err := newSessionStream(s, Decoder{
 			Slot: slot, Start: slot.Confirmed, Until: until, Options: options,
-			OnProgress: func(position replication.LSN) error {
+			OnProgress: func(position LSN) error {
 				reached = position
 				return nil
 			},
-			OnMessage: func(m replication.Message) error {
+			OnMessage: func(m Message) error {
 				const overhead = 160
-				if err := s.account.Resize(&charged, charged+int64(len(m.Data)+overhead)); err != nil {
+				if err := s.Memory().Resize(&charged, charged+int64(len(m.Data)+overhead)); err != nil {
 					return err
 				}
 				data := types.String(string(m.Data))
@@ -233,7 +233,7 @@ func (s *Session) slotChanges(
 }
 
 // pluginOptions checks the arguments of slotChanges that must not be NULL, and returns the options.
-func pluginOptions(a []types.Datum) (options []replication.Option, _ error) {
+func pluginOptions(a []types.Datum) (options []Option, _ error) {
 	var list []types.Datum
 	if len(a) > 3 && !a[3].Null {
 		list = a[3].Array().Elems
@@ -245,18 +245,18 @@ func pluginOptions(a []types.Datum) (options []replication.Option, _ error) {
 		return nil, pgerror.New(pgerror.FeatureNotSupported, "array must have even number of elements")
 	}
 	for pair := range slices.Chunk(list, 2) {
-		options = append(options, replication.Option{Name: pair[0].S, Value: pair[1].S})
+		options = append(options, Option{Name: pair[0].S, Value: pair[1].S})
 	}
 	return options, nil
 }
 
-func (s *Session) publicationTables(ctx context.Context, a []types.Datum) (rows feature.RowList, err error) {
-	p := s.tx.catalog.CurrentDatabase().PublicationNamed(a[0].S)
+func publicationTables(ctx context.Context, s feature.Session, a []types.Datum) (rows feature.RowList, err error) {
+	p := s.Transaction().CurrentDatabase().PublicationNamed(a[0].S)
 	if p == nil {
 		return nil, pgerror.Newf(pgerror.UndefinedObject, "publication %q does not exist", a[0].S)
 	}
-	relations, err := s.tx.catalog.Relations(ctx)
-	for _, how := range p.Tables(relations, catalog.GetterOf(ctx, s.tx.catalog, &err)) {
+	relations, err := s.Transaction().Relations(ctx)
+	for _, how := range p.Tables(relations, catalog.GetterOf(ctx, s.Transaction(), &err)) {
 		columns := types.DNull
 		if how.Columns != nil {
 			columns = systemtable.Integers(types.Int2Vector, how.As.AttributeNumbers(how.Columns))
@@ -266,8 +266,8 @@ func (s *Session) publicationTables(ctx context.Context, a []types.Datum) (rows 
 	return rows, err
 }
 
-func (s *Session) replicaIdentityIndex(ctx context.Context, a []types.Datum) (_ feature.RowList, err error) {
-	if t, ok := catalog.GetterOf(ctx, s.tx.catalog, &err)(catalog.ID(a[0].I)).(*catalog.Table); ok {
+func replicaIdentityIndex(ctx context.Context, s feature.Session, a []types.Datum) (_ feature.RowList, err error) {
+	if t, ok := catalog.GetterOf(ctx, s.Transaction(), &err)(catalog.ID(a[0].I)).(*catalog.Table); ok {
 		if ix := t.ReplicaIndex(); ix != nil {
 			return feature.RowList{{systemtable.ID(ix.OID)}}, nil
 		}
@@ -275,22 +275,9 @@ func (s *Session) replicaIdentityIndex(ctx context.Context, a []types.Datum) (_ 
 	return nil, err
 }
 
-func (s *Session) isPublishable(ctx context.Context, a []types.Datum) (_ feature.RowList, err error) {
-	get := catalog.GetterOf(ctx, s.tx.catalog, &err)
+func isPublishable(ctx context.Context, s feature.Session, a []types.Datum) (_ feature.RowList, err error) {
+	get := catalog.GetterOf(ctx, s.Transaction(), &err)
 	t, isTable := get(catalog.ID(a[0].I)).(*catalog.Table)
 	publishable := isTable && catalog.IsPublishable(t, get)
 	return feature.RowList{{types.Bool(publishable)}}, err
-}
-
-// ReplicationSlots implements catalog.SessionState.
-func (s *sessionFunctions) ReplicationSlots(ctx context.Context) (rows []catalog.ReplicationSlot, _ error) {
-	slots, err := s.server.slots.List(ctx)
-	for _, slot := range slots {
-		rows = append(rows, catalog.ReplicationSlot{
-			Name: slot.Name, Plugin: slot.Plugin, Database: slot.Database, Temporary: slot.Temporary, PID: slot.PID,
-			Confirmed: uint64(slot.Confirmed), Sender: slot.Sender,
-			Lost: slot.Expires().UnixNano() <= s.server.config.Clock.PhysicalNow(),
-		})
-	}
-	return rows, err
 }

@@ -1,4 +1,4 @@
-package sql
+package vacuum
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/jobs/analyze"
 	"github.com/cairndb/cairn/txn"
@@ -21,12 +22,12 @@ const (
 	flushTimeout = 10 * time.Second
 )
 
-// changeCounter drives automatic statistics collection (auto-analyze). It counts the rows that the node's sessions have
+// Service drives automatic statistics collection (auto-analyze). It counts the rows that the node's sessions have
 // modified, periodically adds the counts to the catalog, and creates an ANALYZE job for each table that has changed
-// enough. It does no work on a node without writes.
-type changeCounter struct {
-	server *Server
-	chore  *jobs.Chore // calls flush
+// enough. It does no work on a node without writes, and is safe for concurrent use.
+type Service struct {
+	node  *feature.Node
+	chore *jobs.Chore // calls flush
 
 	mu      sync.Mutex // guards the fields below
 	pending map[catalog.ID]*catalog.RowChanges
@@ -34,35 +35,46 @@ type changeCounter struct {
 	left map[catalog.ID]int64
 }
 
-// maxTrackedTables limits the size of changeCounter.left.
+func init() {
+	feature.RegisterService(func(n *feature.Node) *Service {
+		v := &Service{node: n}
+		v.chore = n.Jobs.NewChore("store row counts", flushTimeout,
+			func(ctx context.Context) error { return v.flush(ctx, 0) })
+		n.Jobs.Register(analyze.JobKind, analyze.Job(n.DB, n.Catalog, n.Admission.Pace))
+		n.Jobs.Register(jobs.IndexMaintenance, v.maintainIndexes)
+		return v
+	})
+}
+
+// maxTrackedTables limits the size of Service.left.
 const maxTrackedTables = 10_000
 
-// add records the changes of a committed transaction.
-func (t *changeCounter) add(changes []catalog.RowChanges) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	due, first := false, t.pending == nil
+// Add records the changes of a committed transaction.
+func (v *Service) Add(changes []catalog.RowChanges) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	due, first := false, v.pending == nil
 	for i := range changes {
 		c := &changes[i]
-		known := t.pending[c.Table]
+		known := v.pending[c.Table]
 		if known == nil {
 			known = &catalog.RowChanges{Table: c.Table}
-			if t.pending == nil {
-				t.pending = map[catalog.ID]*catalog.RowChanges{}
+			if v.pending == nil {
+				v.pending = map[catalog.ID]*catalog.RowChanges{}
 			}
-			t.pending[c.Table] = known
+			v.pending[c.Table] = known
 		}
 		known.Add(c)
-		left := max(t.left[c.Table], minUrgentChanges)
+		left := max(v.left[c.Table], minUrgentChanges)
 		// Flush early only if this one transaction changed more rows than the table has left before it is due for
 		// analysis, or if the pending inserts are several times that number. Otherwise a small table with a steady
 		// stream of small transactions would be analyzed constantly, although its statistics hardly change.
 		due = due || c.Rows() > left || known.Inserted > urgentGrowth*left
 	}
 	if due {
-		t.chore.RunWithin(urgentFlushInterval)
+		v.chore.RunWithin(urgentFlushInterval)
 	} else if first {
-		t.chore.RunWithin(flushInterval)
+		v.chore.RunWithin(flushInterval)
 	}
 }
 
@@ -77,18 +89,18 @@ const urgentGrowth = 5
 // flush stores the pending row modification counts in the catalog, and creates an ANALYZE job for each table that has
 // become due. The parameter analyzed is a table that the caller is about to analyze itself and that therefore gets no
 // job, or 0.
-func (t *changeCounter) flush(ctx context.Context, analyzed catalog.ID) error {
-	t.mu.Lock()
-	pending := make([]*catalog.RowChanges, 0, len(t.pending))
-	for _, c := range t.pending {
+func (v *Service) flush(ctx context.Context, analyzed catalog.ID) error {
+	v.mu.Lock()
+	pending := make([]*catalog.RowChanges, 0, len(v.pending))
+	for _, c := range v.pending {
 		pending = append(pending, c)
 	}
-	t.pending = nil
-	t.mu.Unlock()
+	v.pending = nil
+	v.mu.Unlock()
 	if len(pending) == 0 {
 		return nil
 	}
-	c := t.server.config
+	c := v.node
 	asked := false
 	manual := func(id catalog.ID) bool {
 		table := c.Catalog.Table(id)
@@ -109,30 +121,19 @@ func (t *changeCounter) flush(ctx context.Context, analyzed catalog.ID) error {
 		c.Jobs.Wake()
 	}
 	for _, changes := range pending {
-		if err := t.server.scheduleMaintenance(ctx, changes.Table); err != nil {
+		if err := v.scheduleMaintenance(ctx, changes.Table); err != nil {
 			return err
 		}
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.left == nil || len(t.left) > maxTrackedTables {
-		t.left = map[catalog.ID]int64{}
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if v.left == nil || len(v.left) > maxTrackedTables {
+		v.left = map[catalog.ID]int64{}
 	}
 	for id, n := range left {
-		if t.left[id] = n; manual(id) {
-			t.left[id] = math.MaxInt32 // The table is never due, so its counts need no early flush.
+		if v.left[id] = n; manual(id) {
+			v.left[id] = math.MaxInt32 // The table is never due, so its counts need no early flush.
 		}
 	}
 	return nil
-}
-
-// countChanges adds to the transaction's row modification counts.
-func (tx *transaction) countChanges(c *catalog.RowChanges) {
-	for i := range tx.changed {
-		if known := &tx.changed[i]; known.Table == c.Table {
-			known.Add(c)
-			return
-		}
-	}
-	tx.changed = append(tx.changed, *c)
 }

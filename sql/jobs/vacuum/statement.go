@@ -1,68 +1,71 @@
-package sql
+// Package vacuum runs VACUUM and ANALYZE, both as statements and automatically once enough rows have changed. VACUUM
+// only updates the recorded size of a table and cleans its GIN indexes, because the KV layer collects old row versions.
+// Package analyze computes the statistics.
+package vacuum
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs/analyze"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/txn"
 )
 
-// runVacuum runs ANALYZE and VACUUM. VACUUM only updates the recorded size of its tables and cleans their GIN indexes,
-// because old row versions are garbage-collected by the KV layer.
-func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, error) {
-	tag := "VACUUM"
-	if n.Analyze {
-		tag = "ANALYZE"
-	} else if err := s.tx.forbidBlock("VACUUM"); err != nil {
-		return "", err
-	}
-	if err := s.openSchema(ctx); err != nil {
-		return "", err
-	}
-	requests, err := s.vacuumTargets(ctx, n)
+// Resolver returns the relation with a name without locking it, or error 42P01.
+type Resolver func(*parser.TableName) (catalog.Relation, error)
+
+// Run runs VACUUM or ANALYZE in the session's transaction. It skips the tables that the user may not maintain with a
+// warning.
+func Run(ctx context.Context, s feature.Session, n *parser.Vacuum, resolve Resolver) error {
+	requests, err := vacuumTargets(ctx, s, n, resolve)
 	if err != nil {
-		return "", err
+		return err
 	}
+	v := feature.ServiceOf[Service](s.Node())
 	for i := range requests {
-		if err := s.vacuumTable(ctx, n, &requests[i]); err != nil {
-			return "", err
+		if err := v.vacuumTable(ctx, s, n, &requests[i], false); err != nil {
+			return err
 		}
 	}
-	return tag, nil
+	return nil
 }
 
-// vacuumTable runs n for one table, without checking privileges.
-func (s *Session) vacuumTable(ctx context.Context, n *parser.Vacuum, r *analyze.Request) error {
-	defer s.frame.setBarred(true)()
-	before := s.tx.catalog.MarkLocks()
-	locked, err := s.lockForMaintenance(ctx, n, r)
+// vacuumTable runs n for one table, without checking privileges. automatic is set in a job.
+func (v *Service) vacuumTable(
+	ctx context.Context, session feature.Session, n *parser.Vacuum, r *analyze.Request, automatic bool,
+) error {
+	s, end := session.BeginMaintenance()
+	defer end()
+	before := s.Transaction().MarkLocks()
+	locked, err := lockForMaintenance(ctx, s, n, r)
 	if err == nil && locked && (n.Analyze || n.AlsoAnalyze) {
-		err = s.analyze(ctx, r)
+		err = v.analyzeTable(ctx, s, r)
 	} else if id := r.Table.ID; err == nil && locked {
-		if err = s.server.changes.flush(ctx, id); err == nil {
-			err = s.server.config.Catalog.RecordSize(ctx, id)
+		if err = v.flush(ctx, id); err == nil {
+			err = s.Node().Catalog.RecordSize(ctx, id)
 		}
 	}
-	if err == nil && s.tx.autoCommits() { // As in PostgreSQL, only one table is locked at a time.
-		err = s.tx.catalog.ReleaseLocks(ctx, before)
+	if err == nil && s.AutoCommits() { // As in PostgreSQL, only one table is locked at a time.
+		err = s.Transaction().ReleaseLocks(ctx, before)
 	}
 	if err == nil && locked && !n.Analyze {
-		err = s.finishVacuum(ctx, n, r.Table)
+		err = finishVacuum(ctx, s, n, r.Table, automatic)
 	}
 	return err
 }
 
 // finishVacuum removes the stale rows from a table's GIN indexes, if it may have any, and records the VACUUM.
-func (s *Session) finishVacuum(ctx context.Context, n *parser.Vacuum, t *catalog.Table) (err error) {
-	_, end := s.activity.beginProgress(catalog.Progress{Command: "VACUUM", Phase: "vacuuming indexes", Relation: t.ID})
-	defer end()
-	m := s.server.config.Catalog
+func finishVacuum(
+	ctx context.Context, s feature.Maintenance, n *parser.Vacuum, t *catalog.Table, automatic bool,
+) (err error) {
+	defer s.BeginProgress(catalog.Progress{Command: "VACUUM", Phase: "vacuuming indexes", Relation: t.ID})()
+	m := s.Node().Catalog
 	var before catalog.RowCounters
 	if usesSegments(t) && !n.SkipIndexes {
 		if before, err = m.ReadRowCounters(ctx, t.ID); err != nil {
@@ -70,28 +73,24 @@ func (s *Session) finishVacuum(ctx context.Context, n *parser.Vacuum, t *catalog
 		}
 	}
 	if before.Unindexed > 0 {
-		if err := s.beginStatement(ctx); err != nil {
-			return err
-		}
-		defer s.frame.setChangingSchema(true)()
-		if err := s.schemaEnv("", nil).VacuumIndexes(txn.OnBehalfOf(ctx, s.tx.kv), t); err != nil {
+		if err := s.VacuumIndexes(ctx, t); err != nil {
 			return err
 		}
 	}
-	return m.RecordVacuum(ctx, t.ID, before.Unindexed, s.request.forJob)
+	return m.RecordVacuum(ctx, t.ID, before.Unindexed, automatic)
 }
 
 // lockForMaintenance takes a ShareUpdateExclusive lock on the table that r analyzes or vacuums. It then updates r to
 // the table's current descriptor, because the table may have changed before the lock was granted. It returns false if
 // the table must be skipped, because it was dropped or because SKIP_LOCKED found it locked.
-func (s *Session) lockForMaintenance(ctx context.Context, n *parser.Vacuum, r *analyze.Request) (bool, error) {
-	x := s.tx.catalog
+func lockForMaintenance(ctx context.Context, s feature.Session, n *parser.Vacuum, r *analyze.Request) (bool, error) {
+	x := s.Transaction()
 	if n.SkipLocked {
 		if locked, err := x.TryBlockSchemaChanges(ctx, r.Table.ID); err != nil {
 			return false, err
 		} else if !locked {
 			if r.Named {
-				s.notice("WARNING", pgerror.Newf(pgerror.LockNotAvailable,
+				s.Notice("WARNING", pgerror.LockNotAvailable, fmt.Sprintf(
 					"skipping %s of \"%s\" --- lock not available",
 					maintenanceVerb(n), r.Table.Name))
 			}
@@ -105,7 +104,7 @@ func (s *Session) lockForMaintenance(ctx context.Context, n *parser.Vacuum, r *a
 	t, exists := now.(*catalog.Table)
 	if !exists {
 		if err == nil && r.Named {
-			s.notice("WARNING", pgerror.Newf(pgerror.UndefinedTable,
+			s.Notice("WARNING", pgerror.UndefinedTable, fmt.Sprintf(
 				"skipping %s of \"%s\" --- relation no longer exists",
 				maintenanceVerb(n), r.Table.Name))
 		}
@@ -118,10 +117,12 @@ func (s *Session) lockForMaintenance(ctx context.Context, n *parser.Vacuum, r *a
 }
 
 // vacuumTargets returns the tables and columns that a VACUUM or ANALYZE names, or all tables if it names none.
-func (s *Session) vacuumTargets(ctx context.Context, n *parser.Vacuum) ([]analyze.Request, error) {
+func vacuumTargets(
+	ctx context.Context, s feature.Session, n *parser.Vacuum, resolve Resolver,
+) ([]analyze.Request, error) {
 	var requests []analyze.Request
 	for i := range n.Tables {
-		r, err := s.resolveRelation(ctx, &n.Tables[i].Table, s.tx.catalog.Unlocked().Relation)
+		r, err := resolve(&n.Tables[i].Table)
 		if err != nil {
 			return nil, err
 		}
@@ -130,12 +131,12 @@ func (s *Session) vacuumTargets(ctx context.Context, n *parser.Vacuum) ([]analyz
 			continue // It is computed when it is read.
 		}
 		if !ok {
-			s.notice("WARNING", pgerror.Newf(pgerror.Warning,
+			s.Notice("WARNING", pgerror.Warning, fmt.Sprintf(
 				"skipping \"%s\" --- cannot %s non-tables or special system tables",
 				r.Head().Name, maintenanceVerb(n)))
 			continue
 		}
-		if owns, err := s.mayMaintain(ctx, t, n); err != nil {
+		if owns, err := mayMaintain(ctx, s, t, n); err != nil {
 			return nil, err
 		} else if !owns {
 			continue
@@ -157,12 +158,12 @@ func (s *Session) vacuumTargets(ctx context.Context, n *parser.Vacuum) ([]analyz
 		if !t.IsPartitioned() {
 			continue
 		}
-		family, err := catalog.Family(ctx, s.tx.catalog.Unlocked(), t)
+		family, err := catalog.Family(ctx, s.Transaction().Unlocked(), t)
 		if err != nil {
 			return nil, err
 		}
 		for _, member := range family[1:] {
-			if owns, err := s.mayMaintain(ctx, member, n); err != nil {
+			if owns, err := mayMaintain(ctx, s, member, n); err != nil {
 				return nil, err
 			} else if owns {
 				requests = append(requests,
@@ -173,7 +174,7 @@ func (s *Session) vacuumTargets(ctx context.Context, n *parser.Vacuum) ([]analyz
 	if len(n.Tables) > 0 {
 		return requests, nil
 	}
-	relations, err := s.tx.catalog.Relations(ctx)
+	relations, err := s.Transaction().Relations(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -182,7 +183,7 @@ func (s *Session) vacuumTargets(ctx context.Context, n *parser.Vacuum) ([]analyz
 		if !ok || t.IsVirtual() {
 			continue
 		}
-		owns, err := s.mayMaintain(ctx, t, n)
+		owns, err := mayMaintain(ctx, s, t, n)
 		if err != nil {
 			return nil, err
 		}
@@ -195,12 +196,12 @@ func (s *Session) vacuumTargets(ctx context.Context, n *parser.Vacuum) ([]analyz
 
 // mayMaintain reports whether the current user owns the table or the database, and may therefore analyze the table. If
 // not, it sends a warning.
-func (s *Session) mayMaintain(ctx context.Context, t *catalog.Table, n *parser.Vacuum) (bool, error) {
+func mayMaintain(ctx context.Context, s feature.Session, t *catalog.Table, n *parser.Vacuum) (bool, error) {
 	rights, err := s.Rights(ctx)
-	if err != nil || rights.Owns(t) || rights.Owns(s.tx.catalog.CurrentDatabase()) {
+	if err != nil || rights.Owns(t) || rights.Owns(s.Transaction().CurrentDatabase()) {
 		return err == nil, err
 	}
-	s.notice("WARNING", pgerror.Newf(pgerror.Warning, "skipping \"%s\" --- only table or database owner can %s it",
+	s.Notice("WARNING", pgerror.Warning, fmt.Sprintf("skipping \"%s\" --- only table or database owner can %s it",
 		t.Name, maintenanceVerb(n)))
 	return false, nil
 }
@@ -212,55 +213,54 @@ func maintenanceVerb(n *parser.Vacuum) string {
 	return "vacuum"
 }
 
-// analyze collects a table's statistics for the planner. An autocommit statement reads a historical snapshot, which
-// does not conflict with writers. In a transaction block, the statistics include the transaction's own writes.
-func (s *Session) analyze(ctx context.Context, r *analyze.Request) error {
-	_, end := s.activity.beginProgress(
-		catalog.Progress{Command: "ANALYZE", Phase: "acquiring sample rows", Relation: r.Table.ID})
-	defer end()
-	c := s.server.config
-	target, err := strconv.Atoi(s.settings.current.Get(settings.Builtin("default_statistics_target")))
+// analyzeTable collects a table's statistics for the planner. An autocommit statement reads a historical snapshot,
+// which does not conflict with writers. In a transaction block, the statistics include the transaction's own writes.
+func (v *Service) analyzeTable(ctx context.Context, s feature.Maintenance, r *analyze.Request) error {
+	defer s.BeginProgress(catalog.Progress{Command: "ANALYZE", Phase: "acquiring sample rows", Relation: r.Table.ID})()
+	c, x := s.Node(), s.Transaction()
+	setting, _ := s.Setting(ctx, "default_statistics_target")
+	target, err := strconv.Atoi(setting)
 	if err != nil {
 		return err
 	}
-	r.Target, r.DB, r.Memory = target, c.DB, s.memory
+	r.Target, r.DB, r.Memory = target, c.DB, s.Evaluation().Budget
 	if r.Table.IsPartitioned() {
-		if r.Partitions, err = catalog.Family(ctx, s.tx.catalog, r.Table); err != nil {
+		if r.Partitions, err = catalog.Family(ctx, x, r.Table); err != nil {
 			return err
 		}
 		r.Partitions = slices.DeleteFunc(r.Partitions, (*catalog.Table).IsPartitioned)
 	}
-	held, _ := s.tx.catalog.Locks()
-	if !slices.ContainsFunc(held, func(u catalog.TableUse) bool { return s.tx.catalog.HasSchemaLock(u.ID) }) &&
-		!s.tx.catalog.HasSchemaLock(r.Table.ID) {
+	held, _ := x.Locks()
+	if !slices.ContainsFunc(held, func(u catalog.TableUse) bool { return x.HasSchemaLock(u.ID) }) &&
+		!x.HasSchemaLock(r.Table.ID) {
 		// Store this node's pending row modification counts first. This ANALYZE sees those changes, so they must not
 		// count toward the next automatic one. A transaction that has truncated any table cannot do that, because it
 		// would wait for its own lock on that table's counters.
-		if err := s.server.changes.flush(ctx, r.Table.ID); err != nil {
+		if err := v.flush(ctx, r.Table.ID); err != nil {
 			return err
 		}
 	}
-	before, err := s.tx.catalog.ReadRowCounters(ctx, r.Table.ID)
+	before, err := x.ReadRowCounters(ctx, r.Table.ID)
 	if err != nil {
 		return err
 	}
 	r.Live = before.Live
 	a := &catalog.Analysis{Before: before}
-	if s.tx.autoCommits() {
+	if s.AutoCommits() {
 		r.Pace = c.Admission.Pace
-		err = c.DB.Run(ctx, txn.Options{Name: "analyze", ReadOnly: true, AsOf: c.Clock.Now()},
+		err = c.DB.Run(ctx, txn.Options{Name: "analyze", ReadOnly: true, AsOf: c.DB.Clock().Now()},
 			func(ctx context.Context, t *txn.Txn) error {
 				r.Read = t.Send
 				a.Content, err = analyze.Run(ctx, r)
 				return err
 			})
 	} else {
-		r.Read = s.tx.kv.Send
+		r.Read = x.Txn().Send
 		a.Content, err = analyze.Run(ctx, r)
 	}
 	if err != nil {
 		return err
 	}
-	a.Content.At = c.Clock.PhysicalNow()
-	return s.tx.catalog.StoreStatistics(ctx, r.Table.ID, a)
+	a.Content.At = c.DB.Clock().PhysicalNow()
+	return x.StoreStatistics(ctx, r.Table.ID, a)
 }

@@ -1,4 +1,4 @@
-package sql
+package monitor
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -16,16 +17,16 @@ import (
 // a lock may change hands between the answers of two nodes.
 type lockSnapshot struct {
 	sessions []catalog.Activity
-	locks    []LockedKey
+	locks    []peer.LockedKey
 	// open maps the ID of each open transaction to the index of its session.
 	open map[string]int
 }
 
 // lockSnapshot collects the sessions and locks of all nodes, and sets the wait event of each blocked session.
 // It warns the client of the nodes that are missing.
-func (s *Session) lockSnapshot(ctx context.Context) *lockSnapshot {
-	a := s.server.askAll(ctx, &PeerRequest{Sessions: true, Locks: maxShownLocks})
-	s.warnOfSilentNodes("sessions and locks", a.silent)
+func (m Monitor) lockSnapshot(ctx context.Context) *lockSnapshot {
+	a := m.Session.Node().Peers.AskAll(ctx, &peer.Request{Sessions: true, Locks: peer.MaxLocks})
+	warnOfSilentNodes(m.Session, "sessions and locks", a.Silent)
 	p := &lockSnapshot{sessions: a.Sessions, locks: a.Locks, open: make(map[string]int, len(a.Sessions))}
 	for i := range p.sessions {
 		t := &p.sessions[i]
@@ -47,7 +48,7 @@ func (s *Session) lockSnapshot(ctx context.Context) *lockSnapshot {
 				session.WaitEvent = "advisory"
 			} else if isTableLock(p.locks[i].Key) {
 				session.WaitEvent = "relation"
-			} else if p.locks[i].queued(&w) {
+			} else if isQueued(&p.locks[i], &w) {
 				session.WaitEvent = "tuple"
 			}
 		}
@@ -77,9 +78,9 @@ func isTableLock(key []byte) bool {
 	return ok && index == 0 && len(part) == 1
 }
 
-// queued reports whether a waiter is queued behind another waiter. In PostgreSQL it would then wait for the tuple lock,
-// which the first waiter holds.
-func (k *LockedKey) queued(w *WaitingLock) bool {
+// isQueued reports whether a waiter is queued behind another waiter. In PostgreSQL it would then wait for the tuple
+// lock, which the first waiter holds.
+func isQueued(k *peer.LockedKey, w *peer.WaitingLock) bool {
 	for _, other := range k.Waiters {
 		if other.Transaction != w.Transaction && slices.Contains(w.BlockedBy, other.Transaction) {
 			return true
@@ -118,7 +119,7 @@ func (p *lockSnapshot) rows() []catalog.Lock {
 		a := &p.sessions[i]
 		for _, l := range a.Advisory {
 			rows = append(rows, catalog.Lock{
-				Type: "advisory", Advisory: l, PID: a.PID, Mode: advisoryMode(l), Granted: true, WaitStart: noTime,
+				Type: "advisory", Advisory: l, PID: a.PID, Mode: AdvisoryMode(l), Granted: true, WaitStart: NoTime,
 			})
 		}
 		if a.Transaction == "" || a.Ended {
@@ -127,16 +128,16 @@ func (p *lockSnapshot) rows() []catalog.Lock {
 		for _, t := range a.Tables {
 			rows = append(rows, catalog.Lock{
 				Type: "relation", Database: a.Database, Relation: t.ID, PID: a.PID, Mode: t.Mode.String(),
-				Granted: true, WaitStart: noTime,
+				Granted: true, WaitStart: NoTime,
 			})
 		}
 		rows = append(rows, catalog.Lock{
 			Type: "virtualxid", Virtual: fmt.Sprintf("%d/1", a.PID), PID: a.PID, Mode: "ExclusiveLock", Granted: true,
-			WaitStart: noTime,
+			WaitStart: NoTime,
 		})
 		if a.XID != 0 {
 			rows = append(rows, catalog.Lock{
-				Type: "transactionid", XID: a.XID, PID: a.PID, Mode: "ExclusiveLock", Granted: true, WaitStart: noTime,
+				Type: "transactionid", XID: a.XID, PID: a.PID, Mode: "ExclusiveLock", Granted: true, WaitStart: NoTime,
 			})
 		}
 	}
@@ -154,7 +155,7 @@ func (p *lockSnapshot) rows() []catalog.Lock {
 
 // appendWaiter appends the pg_locks rows of one waiter.
 func (p *lockSnapshot) appendWaiter(
-	rows []catalog.Lock, k *LockedKey, w *WaitingLock, table catalog.ID, isRow bool,
+	rows []catalog.Lock, k *peer.LockedKey, w *peer.WaitingLock, table catalog.ID, isRow bool,
 ) []catalog.Lock {
 	session := p.sessionOf(w.Transaction)
 	if session == nil {
@@ -166,7 +167,7 @@ func (p *lockSnapshot) appendWaiter(
 			Database: catalog.ID(database), Form: form, Number: number, Shared: w.Strength == kvpb.LockShare,
 		}
 		return append(rows, catalog.Lock{
-			Type: "advisory", Advisory: l, PID: session.PID, Mode: advisoryMode(l), WaitStart: since,
+			Type: "advisory", Advisory: l, PID: session.PID, Mode: AdvisoryMode(l), WaitStart: since,
 		})
 	}
 	if isTableLock(k.Key) {
@@ -175,7 +176,7 @@ func (p *lockSnapshot) appendWaiter(
 			Mode: session.Wanted.Mode.String(), WaitStart: since,
 		})
 	}
-	queued := k.queued(w)
+	queued := isQueued(k, w)
 	if isRow && w.Strength != kvpb.LockNone {
 		h := fnv.New64a()
 		h.Write(k.Key)
@@ -183,7 +184,7 @@ func (p *lockSnapshot) appendWaiter(
 		l := catalog.Lock{
 			Type: "tuple", Database: session.Database, Relation: table, Page: int64(place >> 33),
 			Tuple: int64(place&0x7ffe) + 1, PID: session.PID, Mode: tupleModes[min(int(w.Strength), len(tupleModes)-1)],
-			Granted: !queued, WaitStart: noTime,
+			Granted: !queued, WaitStart: NoTime,
 		}
 		if queued {
 			l.WaitStart = since
@@ -194,4 +195,22 @@ func (p *lockSnapshot) appendWaiter(
 	return append(rows, catalog.Lock{
 		Type: "transactionid", XID: p.xidOf(w.BlockedBy[0]), PID: session.PID, Mode: "ShareLock", WaitStart: since,
 	})
+}
+
+// AdvisoryMode returns the name of the mode of an advisory lock.
+func AdvisoryMode(l catalog.AdvisoryLock) string {
+	if l.Shared {
+		return "ShareLock"
+	}
+	return "ExclusiveLock"
+}
+
+// describeAdvisory formats the key of an advisory lock as PostgreSQL does: the database, the two halves of the number,
+// and whether it was given as one or two integers. It returns "" for other keys.
+func describeAdvisory(key []byte) string {
+	database, form, number, ok := keys.DecodeAdvisory(key)
+	if !ok {
+		return ""
+	}
+	return fmt.Sprintf("advisory lock [%d,%d,%d,%d]", database, uint32(number>>32), uint32(number), form)
 }

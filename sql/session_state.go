@@ -7,6 +7,8 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/session/settings"
+	"github.com/cairndb/cairn/sql/stream/replication"
+	"github.com/cairndb/cairn/sql/stream/subscription"
 )
 
 // Settings implements catalog.SessionState. It returns the rows of pg_settings.
@@ -77,39 +79,20 @@ func (s *sessionFunctions) PreparedStatements() []catalog.PreparedStatement {
 	return list
 }
 
-// Activity implements catalog.SessionState. It returns the rows of pg_stat_activity for all nodes.
-func (s *sessionFunctions) Activity(ctx context.Context) []catalog.Activity {
-	sessions := s.lockSnapshot(ctx).sessions
-	rights := s.observerRights(ctx)
-	for i := range sessions {
-		hideActivity(rights, &sessions[i])
-	}
-	return sessions
+// TransactionChanges implements catalog.SessionState.
+func (s *sessionFunctions) TransactionChanges() []catalog.RowChanges { return s.tx.changed }
+
+// DatabaseStatistics implements catalog.SessionState.
+func (s *sessionFunctions) DatabaseStatistics(database catalog.ID) catalog.DatabaseStatistics {
+	return s.server.databases.Of(database).Read(s.server.started)
 }
 
-// Locks implements catalog.SessionState. It returns the rows of pg_locks for all nodes.
-func (s *sessionFunctions) Locks(ctx context.Context) []catalog.Lock {
-	return s.lockSnapshot(ctx).rows()
+// ReplicationSlots implements catalog.SessionState.
+func (s *sessionFunctions) ReplicationSlots(ctx context.Context) ([]catalog.ReplicationSlot, error) {
+	return replication.ShownSlots(ctx, s)
 }
 
-// BlockingPIDs implements types.SessionFunctions.
-func (s *sessionFunctions) BlockingPIDs(ctx context.Context, pid int32) ([]int32, error) {
-	return s.lockSnapshot(ctx).blocking(pid), nil
-}
-
-// SafeSnapshotBlockers implements types.SessionFunctions.
-func (s *sessionFunctions) SafeSnapshotBlockers(ctx context.Context, pid int32) []int32 {
-	sessions := s.server.askAll(ctx, &PeerRequest{Sessions: true}).Sessions
-	var blockers []int32
-	for _, waiter := range sessions {
-		if waiter.PID != pid {
-			continue
-		}
-		for _, a := range sessions { // The waiter may not have noticed yet that a transaction has ended.
-			if a.SerializableWriter && slices.Contains(waiter.AwaitedWriters, a.PID) {
-				blockers = append(blockers, a.PID)
-			}
-		}
-	}
-	return blockers
+// SubscriptionState implements catalog.SessionState.
+func (s *sessionFunctions) SubscriptionState(ctx context.Context, id catalog.ID) (*catalog.SubscriptionState, error) {
+	return subscription.Show(ctx, s.tx.catalog, id, s.Node().Now())
 }

@@ -1,4 +1,4 @@
-package cairnviews
+package subscriptions
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package sql
+package advisor
 
 import (
 	"context"
@@ -9,7 +9,6 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner"
-	"github.com/cairndb/cairn/sql/planner/advisor"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/planner/explain"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -19,16 +18,18 @@ import (
 // plans the statement many times.
 const maxUnrequestedPlanning = 250 * time.Millisecond
 
-// recommendIndexes looks for indexes that would improve the plan p, which was made from a statement in the context c.
-// They become part of EXPLAIN's output only on request, because tools parse it. Otherwise they are sent as a notice.
-func (s *Session) recommendIndexes(
+// AddToExplain looks for indexes that would improve the plan p, which was made from a statement in the context c.
+// They become part of EXPLAIN's output only on request, because tools parse it. Otherwise they are passed to
+// notice, unless that is nil.
+func AddToExplain(
 	ctx context.Context, c *bind.Context, statement parser.Node, p *plan.Plan, o *explain.Options,
+	notice func(*pgerror.Error),
 ) error {
-	if !o.Recommend && (!o.Costs || o.Format != explain.TextFormat || s.tx.inRoutine || !s.wantsNotice("NOTICE") ||
+	if !o.Recommend && (!o.Costs || o.Format != explain.TextFormat || notice == nil ||
 		o.Planning > maxUnrequestedPlanning) {
 		return nil
 	}
-	list, err := advisor.Recommend(ctx, c.Resolver, p, func(r catalog.Resolver) (*plan.Plan, error) {
+	list, err := Recommend(ctx, c.Resolver, p, func(r catalog.Resolver) (*plan.Plan, error) {
 		other := *c
 		other.Resolver, other.Unlocked = r, r
 		return planner.Build(&other, statement)
@@ -42,9 +43,8 @@ func (s *Session) recommendIndexes(
 		o.Recommendations = append(o.Recommendations, explain.Recommendation(r))
 	}
 	if !o.Recommend {
-		s.notice("NOTICE",
-			pgerror.Newf(pgerror.SuccessfulCompletion, "index recommendation: %s", strings.Join(statements, " ")).
-				WithDetail("The estimated cost would fall from %.2f to %.2f.", advisor.Cost(p), list[len(list)-1].Cost))
+		notice(pgerror.Newf(pgerror.SuccessfulCompletion, "index recommendation: %s", strings.Join(statements, " ")).
+			WithDetail("The estimated cost would fall from %.2f to %.2f.", Cost(p), list[len(list)-1].Cost))
 	}
 	return nil
 }

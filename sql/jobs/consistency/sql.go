@@ -1,12 +1,13 @@
-package sql
+package consistency
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/jobs/consistency"
+	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -14,25 +15,37 @@ import (
 // progressInterval is how often cairn.check reports its progress within one table.
 const progressInterval = 2 * time.Second
 
-// CheckConsistency implements types.SessionFunctions. The whole check runs before the first row is returned, so that it
-// sees one snapshot even under a cursor. The problems spill to disk if there are many.
-func (s *sessionFunctions) CheckConsistency(
-	ctx context.Context, relation types.OID, progress bool,
-) (types.RowSource, error) {
-	tables, err := s.tablesToCheck(ctx, catalog.ID(relation))
+const problemColumns = "relation text, object text, kind text, key text, detail text"
+
+func init() {
+	feature.Function{
+		OID: 9100, Name: "check", Parameters: "relation regclass, progress bool", Public: true, RetrySafe: true,
+		Defaults: []types.Datum{types.Int(0), types.Bool(false)}, Columns: problemColumns, Stream: checkTables,
+	}.Register()
+}
+
+// checkTables implements cairn.check. The whole check runs before the first row is returned, so that it sees one
+// snapshot even under a cursor. The problems spill to disk if there are many.
+func checkTables(ctx context.Context, caller feature.Session, a *feature.Arguments) (types.RowSource, error) {
+	relation, progress := a.Get("relation"), a.Flag("progress", false)
+	if relation.Null { // An empty result would mean that no inconsistency was found.
+		return nil, pgerror.New(pgerror.NullValueNotAllowed, "the relation to check must not be null")
+	}
+	s, end := caller.BeginMaintenance()
+	defer end()
+	tables, err := tablesToCheck(ctx, s, catalog.ID(relation.I))
 	if err != nil {
 		return nil, err
 	}
-	if err := s.tx.takeCertainSnapshot(ctx); err != nil {
+	if err := s.TakeSnapshot(ctx); err != nil {
 		return nil, err
 	}
-	defer s.frame.setBarred(true)()
-	env := &exec.Env{}
-	s.fillEnv(env)
-	problems := &problemRows{rows: exec.NewRowList(env, types.CheckColumnTypes)}
-	s.tx.catalog.OnEnd(func(context.Context) { problems.close() })
+	env := s.ExecEnv()
+	_, columns := feature.ParseDeclarations(problemColumns)
+	problems := &problemRows{rows: exec.NewRowList(env, columns)}
+	s.Transaction().OnEnd(func(context.Context) { problems.close() })
 	for i, t := range tables {
-		schema, err := s.tx.catalog.SchemaByID(ctx, t.Schema)
+		schema, err := s.Transaction().SchemaByID(ctx, t.Schema)
 		if err != nil {
 			return nil, err
 		}
@@ -43,14 +56,13 @@ func (s *sessionFunctions) CheckConsistency(
 				return nil
 			}
 			reported = time.Now()
-			s.notice("INFO", pgerror.Newf(pgerror.SuccessfulCompletion,
+			return s.ReportProgress(fmt.Sprintf(
 				"%s %s (table %d of %d): %d rows and index entries read", verb, name, i+1, len(tables), read))
-			return s.client.Flush()
 		}
-		checker := consistency.Checker{
-			Binding: s.planContext(ctx, s.tx.catalog, "", nil),
+		checker := Checker{
+			Binding: s.BindContext(ctx),
 			Env:     env,
-			Report:  func(p consistency.Problem) error { return problems.add(name, p) },
+			Report:  func(p Problem) error { return problems.add(name, p) },
 			Progress: func(pairs int) error {
 				if read += pairs; time.Since(reported) < progressInterval {
 					return nil
@@ -58,7 +70,7 @@ func (s *sessionFunctions) CheckConsistency(
 				return announce("checking")
 			},
 		}
-		if err := s.checkAsOwner(ctx, &checker, t); err != nil {
+		if err := checkAsOwner(ctx, s, &checker, t); err != nil {
 			return nil, err
 		}
 		if err := announce("checked"); err != nil {
@@ -70,18 +82,18 @@ func (s *sessionFunctions) CheckConsistency(
 
 // checkAsOwner checks a table with the privileges of its owner instead of the current user's, because the check
 // evaluates the expressions in the table's constraints, which the owner wrote.
-func (s *sessionFunctions) checkAsOwner(ctx context.Context, checker *consistency.Checker, t *catalog.Table) error {
-	defer s.restrictTo(t.Owner)()
+func checkAsOwner(ctx context.Context, s feature.Maintenance, checker *Checker, t *catalog.Table) error {
+	defer s.RestrictTo(t.Owner)()
 	return checker.Table(ctx, t)
 }
 
 // tablesToCheck returns the table with the given ID and its partitions, or all tables of the database if the ID is 0.
 // It fails if the user may not read one of them. Checking such a table would reveal its values in the reported
 // problems, and silently skipping it would make it look consistent.
-func (s *sessionFunctions) tablesToCheck(ctx context.Context, id catalog.ID) (tables []*catalog.Table, err error) {
+func tablesToCheck(ctx context.Context, s feature.Maintenance, id catalog.ID) (tables []*catalog.Table, err error) {
 	ids := []catalog.ID{id}
 	if id == 0 {
-		all, err := s.tx.catalog.StoredTables(ctx)
+		all, err := s.Transaction().StoredTables(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -91,7 +103,7 @@ func (s *sessionFunctions) tablesToCheck(ctx context.Context, id catalog.ID) (ta
 		}
 	}
 	for i := 0; i < len(ids); i++ {
-		r, err := s.tx.catalog.RelationByID(ctx, ids[i])
+		r, err := s.Transaction().RelationByID(ctx, ids[i])
 		switch {
 		case err != nil:
 			return nil, err
@@ -104,28 +116,30 @@ func (s *sessionFunctions) tablesToCheck(ctx context.Context, id catalog.ID) (ta
 		if !ok || t.IsVirtual() {
 			return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not a table or materialized view", r.Head().Name)
 		}
-		schema, err := s.tx.catalog.SchemaByID(ctx, t.Schema)
+		schema, err := s.Transaction().SchemaByID(ctx, t.Schema)
 		if err != nil {
 			return nil, err
 		}
-		if schema.Name != s.temporary.schema {
+		rights, err := s.Rights(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if schema.Name != s.TemporarySchema() {
 			if schema.IsTemporary() {
 				return nil, pgerror.New(pgerror.FeatureNotSupported, "cannot access temporary tables of other sessions")
 			}
-			if err := s.require(ctx, schema, catalog.MayUse); err != nil {
+			if err := rights.Require(schema, catalog.MayUse); err != nil {
 				return nil, err
 			}
 		}
-		if err := s.require(ctx, t, catalog.MaySelect); err != nil {
+		if err := rights.Require(t, catalog.MaySelect); err != nil {
 			return nil, err
 		}
-		if restricted, err := s.RowSecurityActive(ctx, types.OID(t.ID)); err != nil {
-			return nil, err
-		} else if restricted {
+		if rights.SubjectToRowSecurity(t) {
 			return nil, pgerror.Newf(pgerror.InsufficientPrivilege,
 				"query would be affected by row-level security policy for table %q", t.Name)
 		}
-		if err := s.tx.requireCurrentStorage(ctx, t); err != nil {
+		if err := requireCurrentStorage(ctx, s.Transaction(), t); err != nil {
 			return nil, err
 		}
 		tables = append(tables, t)
@@ -138,13 +152,13 @@ func (s *sessionFunctions) tablesToCheck(ctx context.Context, id catalog.ID) (ta
 
 // requireCurrentStorage fails with 40001 if the snapshot is older than an index of t or of a table that it
 // references. Such an index would look damaged, and skipping it would hide real damage.
-func (tx *transaction) requireCurrentStorage(ctx context.Context, t *catalog.Table) error {
+func requireCurrentStorage(ctx context.Context, x *catalog.Transaction, t *catalog.Table) error {
 	for _, key := range t.ForeignKeys {
-		if err := tx.catalog.RequireCurrentStorage(ctx, key.ReferencedTable); err != nil {
+		if err := x.RequireCurrentStorage(ctx, key.ReferencedTable); err != nil {
 			return err
 		}
 	}
-	return tx.catalog.RequireCurrentStorage(ctx, t.ID)
+	return x.RequireCurrentStorage(ctx, t.ID)
 }
 
 // problemRows is the result of cairn.check. It is closed when it has been read, or else when the transaction ends.
@@ -153,7 +167,7 @@ type problemRows struct {
 	count, next int
 }
 
-func (r *problemRows) add(table string, p consistency.Problem) error {
+func (r *problemRows) add(table string, p Problem) error {
 	r.count++
 	return r.rows.Append([]types.Datum{
 		types.String(table), types.String(p.Object), types.String(string(p.Kind)), types.String(p.Key),
