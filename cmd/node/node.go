@@ -44,7 +44,9 @@ import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/exec/scancache"
 	_ "github.com/cairndb/cairn/sql/feature/builtin"
+	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/session/admission"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -75,7 +77,9 @@ type Node struct {
 	kv        *server.Server
 	router    *kv.Router
 	db        *txn.DB
-	services  *schemachange.Services
+	catalog   *catalog.Manager
+	jobs      *jobs.Registry
+	admission *admission.Controller
 	sqlDisk   *exec.Disk
 	scanCache *scancache.Cache // nil if the block cache is too small to share
 	sql       *sql.Server
@@ -391,8 +395,11 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		transactions.BufferBytes, transactions.LargeBufferBytes, transactions.SpillLocks = 300, 0, 3
 	}
 	n.db = txn.NewDB(transactions)
-	n.services = schemachange.NewServices(n.db, n.identity.Node, n.config.Logger)
-	n.services.Jobs.SetPeers(peers{n})
+	n.catalog = catalog.NewManager(catalog.Config{DB: n.db, Node: n.identity.Node, Logger: n.config.Logger})
+	n.admission = admission.NewController()
+	n.jobs = jobs.NewRegistry(jobs.Config{DB: n.db, Node: n.identity.Node, Logger: n.config.Logger})
+	schemachange.RegisterJobs(n.jobs, n.db, n.catalog)
+	n.jobs.SetPeers(peers{n})
 	if n.identity.Bootstrapping {
 		if err := n.db.Run(ctx, txn.Options{Name: "bootstrap"}, catalog.Bootstrap); err != nil {
 			return fmt.Errorf("creating the first database: %w", err)
@@ -415,12 +422,12 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	}
 	var err error
 	if n.sql, err = sql.NewServer(sql.Config{
-		DB: n.db, Catalog: n.services.Catalog, Jobs: n.services.Jobs, Clock: n.clock, Node: n.identity.Node,
+		DB: n.db, Catalog: n.catalog, Jobs: n.jobs, Clock: n.clock, Node: n.identity.Node,
 		ClusterID: n.identity.ClusterID, Version: Version, Logger: n.config.Logger, Peers: peers{n},
 		FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, RangeSpans: n.rangeSpans, Topology: topology{n},
 		SplitKeys: n.engines.State.SplitKeys, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(), Disk: n.sqlDisk,
 		Audit: n.audit, TLS: n.secure(), AuthenticationRules: n.authenticationRules,
-		Admission: n.services.Admission, Trace: n.tracer.Statements(), ScanCache: n.scanCache,
+		Admission: n.admission, Trace: n.tracer.Statements(), ScanCache: n.scanCache,
 		ObserveStatement: n.sqlMetrics.statements.Observe, ObserveTransaction: n.sqlMetrics.transactions.Observe,
 		TakeCommitFault: n.config.TakeCommitFault,
 		DialSink: func(ctx context.Context, _, address string) (net.Conn, error) {
@@ -464,7 +471,10 @@ func (n *Node) startServices(ctx context.Context) error {
 			err = n.register(attempt)
 		}
 		if err == nil {
-			err = n.services.Start(attempt)
+			err = n.catalog.Start(attempt)
+		}
+		if err == nil {
+			err = n.jobs.Start(attempt)
 		}
 		cancel()
 		if err == nil {
@@ -503,8 +513,9 @@ func (n *Node) closeSQL() {
 		if n.scanCache != nil {
 			n.scanCache.Clear()
 		}
-		if n.services != nil {
-			n.services.Close()
+		if n.jobs != nil {
+			n.jobs.Close()
+			n.catalog.Close()
 		}
 		if n.db != nil {
 			n.db.Close()
@@ -572,7 +583,7 @@ func (n *Node) DB() *txn.DB { return n.db }
 func (n *Node) Router() *kv.Router { return n.router }
 
 // Catalog returns the node's copy of the schema.
-func (n *Node) Catalog() *catalog.Manager { return n.services.Catalog }
+func (n *Node) Catalog() *catalog.Manager { return n.catalog }
 
 // Server returns the node's range server, for tests in the same process.
 func (n *Node) Server() *server.Server { return n.kv }

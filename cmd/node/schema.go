@@ -18,7 +18,7 @@ func (n *Node) followSchema(ctx context.Context) {
 	var known uint64
 	for pause := time.Duration(0); sleep(ctx, pause) == nil; pause = n.clock.InStep(schemaInterval) {
 		attempt, cancel := context.WithTimeout(ctx, schemaInterval)
-		descriptors, epoch, err := n.services.Catalog.DescriptorsIfChanged(attempt, known)
+		descriptors, epoch, err := n.catalog.DescriptorsIfChanged(attempt, known)
 		if err != nil {
 			n.config.Logger.Debug("failed to read the placement policies", "error", err)
 		} else if epoch != known {

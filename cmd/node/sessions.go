@@ -90,7 +90,7 @@ func (n *Node) handleTask(ctx context.Context, t *jobs.Task) (*jobs.TaskResult, 
 	if !n.ready.Load() || n.draining.Load() {
 		return nil, errNoSQL
 	}
-	return n.services.Jobs.RunTask(ctx, t), nil
+	return n.jobs.RunTask(ctx, t), nil
 }
 
 // lockedKeys returns up to limit entries of this node's lock tables, for pg_locks.

@@ -24,27 +24,27 @@ func (n *Node) registerSQLMetrics(r *prometheus.Registry) {
 		"Duration of SQL transactions, including the time spent waiting for the client.")
 }
 
-// admission returns the figures of admission control, which are zero until the node serves clients.
-func (n *Node) admission() admission.Statistics {
+// admissionStatistics returns the figures of admission control, which are zero until the node serves clients.
+func (n *Node) admissionStatistics() admission.Statistics {
 	if !n.ready.Load() {
 		return admission.Statistics{}
 	}
-	return n.services.Admission.Statistics()
+	return n.admission.Statistics()
 }
 
 func (n *Node) registerAdmissionMetrics(gauge, counter func(name, help string, value func() float64)) {
 	gauge("cairn_admission_slots", "Statements that admission control currently lets run at once.",
-		func() float64 { return float64(n.admission().Limit) })
+		func() float64 { return float64(n.admissionStatistics().Limit) })
 	gauge("cairn_admission_waiting", "Statements that are waiting for admission.",
-		func() float64 { return float64(n.admission().Waiting) })
+		func() float64 { return float64(n.admissionStatistics().Waiting) })
 	counter("cairn_admission_delayed_total", "Statements that have waited for admission.",
-		func() float64 { return float64(n.admission().Delayed) })
+		func() float64 { return float64(n.admissionStatistics().Delayed) })
 	counter("cairn_admission_abandoned_total", "Statements that timed out or were canceled before their admission.",
-		func() float64 { return float64(n.admission().Abandoned) })
+		func() float64 { return float64(n.admissionStatistics().Abandoned) })
 	counter("cairn_admission_wait_seconds_total", "Time that statements have waited for admission.",
-		func() float64 { return n.admission().Waited.Seconds() })
+		func() float64 { return n.admissionStatistics().Waited.Seconds() })
 	counter("cairn_admission_background_pause_seconds_total", "Time that background work has yielded to statements.",
-		func() float64 { return n.admission().Paused.Seconds() })
+		func() float64 { return n.admissionStatistics().Paused.Seconds() })
 }
 
 func (n *Node) registerExchangeMetrics(counter func(name, help string, value func() float64)) {

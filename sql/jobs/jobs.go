@@ -159,8 +159,8 @@ type Registry struct {
 // All operations share one such limit. Endless jobs do not count.
 const maxRunning = 4
 
-// NewRegistry returns a Registry that can run the given kinds of jobs.
-func NewRegistry(c Config, kinds map[string]Kind) *Registry {
+// NewRegistry returns a Registry without kinds of jobs.
+func NewRegistry(c Config) *Registry {
 	if c.ClaimDuration == 0 {
 		c.ClaimDuration = 15 * time.Second
 	}
@@ -173,7 +173,7 @@ func NewRegistry(c Config, kinds map[string]Kind) *Registry {
 	if c.Logger == nil {
 		c.Logger = slog.Default()
 	}
-	r := &Registry{config: c, kinds: kinds, wake: make(chan struct{}, 1), held: map[int64]*Job{}}
+	r := &Registry{config: c, kinds: map[string]Kind{}, wake: make(chan struct{}, 1), held: map[int64]*Job{}}
 	r.operations, r.endless, r.running = map[string]Operation{}, map[string]bool{}, map[string]int{}
 	var random [8]byte
 	binary.BigEndian.PutUint64(random[:], rand.Uint64())

@@ -62,12 +62,12 @@ func (p *processes) start(process kvpb.NodeID) (*jobs.Registry, *txn.DB) {
 	r := jobs.NewRegistry(jobs.Config{
 		DB: db, Node: process, Logger: logger, ClaimDuration: 300 * time.Millisecond,
 		ScanInterval: 20 * time.Millisecond, Deadline: p.deadline,
-	},
-		map[string]jobs.Kind{"work": func(ctx context.Context, j *jobs.Job) error {
-			this := run{process, j.ID, string(j.Progress)}
-			p.runs <- this
-			return p.result(ctx, this, j)
-		}})
+	})
+	r.Register("work", func(ctx context.Context, j *jobs.Job) error {
+		this := run{process, j.ID, string(j.Progress)}
+		p.runs <- this
+		return p.result(ctx, this, j)
+	})
 	if err := r.Start(p.t.Context()); err != nil {
 		p.t.Fatal(err)
 	}

@@ -39,5 +39,5 @@
 //	object.go, object_kinds.go            COMMENT, DROP, RENAME, SET SCHEMA and OWNER TO for all kinds of objects
 //	removal*.go, describe.go              DROP and its CASCADE, over the dependency graph
 //	row_type.go                           adapting the users of a composite or row type whose fields change
-//	jobs.go, services.go                  the background jobs
+//	jobs.go                               the background jobs
 package schemachange

@@ -50,35 +50,34 @@ type undoPayload struct {
 	Index catalog.IndexID `json:"index"`
 }
 
-// jobKinds returns the jobs of schema changes.
-func jobKinds(db *txn.DB, m *catalog.Manager) map[string]jobs.Kind {
-	return map[string]jobs.Kind{
-		clearJob: func(ctx context.Context, j *jobs.Job) error {
-			var p clearPayload
-			if err := json.Unmarshal(j.Payload, &p); err != nil {
-				return jobs.ErrGivenUp
-			}
-			return clearSpans(ctx, db, j, p)
-		},
-		undoJob: func(ctx context.Context, j *jobs.Job) error {
-			var p undoPayload
-			if err := json.Unmarshal(j.Payload, &p); err != nil {
-				return jobs.ErrGivenUp
-			}
-			return undoIndex(ctx, db, m, j, p)
-		},
-		retireJob: func(ctx context.Context, j *jobs.Job) error {
-			var p undoPayload
-			if err := json.Unmarshal(j.Payload, &p); err != nil {
-				return jobs.ErrGivenUp
-			}
-			version, public, err := retireIndex(ctx, m, p, m.WaitForVersion)
-			if err != nil || public {
-				return err
-			}
-			return clearIndex(ctx, db, m, j, p, version, false)
-		},
-	}
+// RegisterJobs registers the kinds of jobs that schema changes create.
+func RegisterJobs(r *jobs.Registry, db *txn.DB, m *catalog.Manager) {
+	r.Register(clearJob, func(ctx context.Context, j *jobs.Job) error {
+		var p clearPayload
+		if err := json.Unmarshal(j.Payload, &p); err != nil {
+			return jobs.ErrGivenUp
+		}
+		return clearSpans(ctx, db, j, p)
+	})
+	r.Register(undoJob, func(ctx context.Context, j *jobs.Job) error {
+		var p undoPayload
+		if err := json.Unmarshal(j.Payload, &p); err != nil {
+			return jobs.ErrGivenUp
+		}
+		return undoIndex(ctx, db, m, j, p)
+	})
+	r.Register(retireJob, func(ctx context.Context, j *jobs.Job) error {
+		var p undoPayload
+		if err := json.Unmarshal(j.Payload, &p); err != nil {
+			return jobs.ErrGivenUp
+		}
+		version, public, err := retireIndex(ctx, m, p, m.WaitForVersion)
+		if err != nil || public {
+			return err
+		}
+		return clearIndex(ctx, db, m, j, p, version, false)
+	})
+	r.Register(temporaryJob, func(ctx context.Context, j *jobs.Job) error { return dropTemporary(ctx, r, db, m, j) })
 }
 
 // clearProgress is the checkpoint of a clear job.

@@ -65,14 +65,14 @@ func (env *Env) temporarySchema(ctx context.Context) (*catalog.Schema, error) {
 }
 
 // dropTemporary runs a temporaryJob. It drops the schema and everything in it.
-func (s *Services) dropTemporary(ctx context.Context, db *txn.DB, j *jobs.Job) error {
+func dropTemporary(ctx context.Context, r *jobs.Registry, db *txn.DB, m *catalog.Manager, j *jobs.Job) error {
 	var p temporaryPayload
 	if err := json.Unmarshal(j.Payload, &p); err != nil {
 		return jobs.ErrGivenUp
 	}
-	return s.Catalog.Run(ctx, temporaryJob, catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
+	return m.Run(ctx, temporaryJob, catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
 		env := NewEnv(Config{
-			Txn: x.Txn(), Catalog: x, Manager: s.Catalog, DB: db, Jobs: s.Jobs, Types: &types.Context{Ctx: ctx},
+			Txn: x.Txn(), Catalog: x, Manager: m, DB: db, Jobs: r, Types: &types.Context{Ctx: ctx},
 		})
 		env.auth.rights = catalog.SuperuserRights()
 		schema, err := x.SchemaByID(ctx, p.Schema)

@@ -26,6 +26,7 @@ import (
 	_ "github.com/cairndb/cairn/sql/feature/builtin"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/session/admission"
 	"github.com/cairndb/cairn/test/harness/onestore"
 	"github.com/cairndb/cairn/txn"
 )
@@ -64,18 +65,22 @@ func Start(t testing.TB) *Node {
 	noPeers := func() (peers []kv.Sender, complete bool) { return nil, true }
 	db := txn.NewDB(txn.Config{Sender: store.Router, Clock: store.Clock, Node: 1, Logger: logger, ClockPeers: noPeers})
 	t.Cleanup(db.Close)
-	services := schemachange.NewServices(db, 1, logger)
+	schema := catalog.NewManager(catalog.Config{DB: db, Node: 1, Logger: logger})
+	registry := jobs.NewRegistry(jobs.Config{DB: db, Node: 1, Logger: logger})
+	schemachange.RegisterJobs(registry, db, schema)
 	must(db.Run(t.Context(), txn.Options{Name: "bootstrap"}, catalog.Bootstrap))
-	must(services.Start(t.Context()))
-	t.Cleanup(services.Close)
+	must(schema.Start(t.Context()))
+	t.Cleanup(schema.Close)
+	must(registry.Start(t.Context()))
+	t.Cleanup(registry.Close)
 	cache := scancache.New(64<<20, func(int) (release func()) { return func() {} })
 	t.Cleanup(cache.Clear)
 	disk, err := exec.NewDisk(vfs.NewMem(), "spill", 0)
 	must(err)
 	server, err := sql.NewServer(sql.Config{
-		DB: db, Catalog: services.Catalog, Jobs: services.Jobs, Clock: store.Clock, Node: 1, ClusterID: "test",
-		Version: "test", Logger: logger, MaxSQLMemory: 256 << 20, Admission: services.Admission, ScanCache: cache,
-		Disk: disk,
+		DB: db, Catalog: schema, Jobs: registry, Clock: store.Clock, Node: 1, ClusterID: "test",
+		Version: "test", Logger: logger, MaxSQLMemory: 256 << 20, Admission: admission.NewController(),
+		ScanCache: cache, Disk: disk,
 		RangeSpans: func(ctx context.Context, span kvpb.Span) (parts []exec.RangeSpan) {
 			places, err := store.Router.Places(ctx, span)
 			if err != nil { // The query has been canceled.
@@ -89,7 +94,7 @@ func Start(t testing.TB) *Node {
 	})
 	must(err)
 	t.Cleanup(server.Close)
-	return &Node{SQL: server, DB: db, Catalog: services.Catalog, Jobs: services.Jobs, ScanCache: cache}
+	return &Node{SQL: server, DB: db, Catalog: schema, Jobs: registry, ScanCache: cache}
 }
 
 // WireServer is the part of pgwire.Server that Listen needs.

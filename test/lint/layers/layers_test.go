@@ -115,8 +115,8 @@ var allowed = map[string][]string{
 	},
 	"sql/plpgsql": {"sql/parser/...", "sql/pgerror", "sql/planner/bind", "sql/types"},
 	"sql/schemachange": {
-		"sql/catalog/...", "sql/exec", "sql/jobs", "sql/jobs/analyze", "sql/parser/...", "sql/pgerror", "sql/planner",
-		"sql/planner/bind", "sql/planner/plan", "sql/session/admission", "sql/stream/subscription", "sql/table/access",
+		"sql/catalog/...", "sql/exec", "sql/jobs", "sql/parser/...", "sql/pgerror", "sql/planner",
+		"sql/planner/bind", "sql/planner/plan", "sql/stream/subscription", "sql/table/access",
 		"sql/table/incremental", "sql/table/partition", "sql/table/rowenc", "sql/types/...", "txn",
 	},
 	"sql/session/admission": {},
