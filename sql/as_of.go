@@ -112,7 +112,7 @@ func (s *Session) evalOperand(ctx context.Context, e parser.Expression) (types.D
 	if err := s.openSchema(ctx); err != nil {
 		return types.DNull, nil, err
 	}
-	planning := s.planContext(ctx, s.tx.catalog, s.frame.query, nil)
+	planning := s.planner.bindContext(ctx, s.tx.catalog, s.frame.query, nil)
 	scalar, _, err := bind.TableExpression(planning, nil, e, nil, "AS OF SYSTEM TIME")
 	if err != nil {
 		return types.DNull, nil, err

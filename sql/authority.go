@@ -27,7 +27,7 @@ type authority struct {
 	restrictedTo string
 	isolated     bool
 	// barred is set while no routine may run, because a job or a maintenance statement has not named the owner on
-	// whose behalf it works. Session.runBody enforces it.
+	// whose behalf it works. callStack.runBody enforces it.
 	barred bool
 	// borrowed is set in a historical transaction below a SECURITY DEFINER routine whose caller lacks the privileges of
 	// its owner.
@@ -90,14 +90,14 @@ func isMaintenance(n parser.Node) bool {
 func (s *Session) actAs(role string) (restore func()) {
 	outer, before := s.frame.authority, s.settings.snapshot()
 	s.frame.acting, s.frame.barred = role, false
-	s.applyNames()
+	s.settings.applyNames()
 	return func() {
 		s.frame.authority = outer
 		if s.settings.snapshot() != before {
 			s.settings.restore(before)
-			s.applySettings()
+			s.settings.apply()
 		}
-		s.applyNames()
+		s.settings.applyNames()
 	}
 }
 
@@ -122,9 +122,9 @@ func (s *Session) restrictTo(role string) (restore func()) {
 	if path := settings.Builtin("search_path"); !trusted {
 		s.frame.isolated = true
 		if s.settings.current.Get(path) != safeSearchPath {
-			s.put(path, safeSearchPath, true)
+			s.settings.put(path, safeSearchPath, true)
 		}
-		s.applyNames()
+		s.settings.applyNames()
 	}
 	return func() {
 		restoreRole()
@@ -138,7 +138,7 @@ func (s *Session) restrictTo(role string) (restore func()) {
 // the commit. With the role "" it takes all rights away again.
 func (s *Session) workFor(role string) {
 	s.frame.authority = authority{acting: role, restrictedTo: role, barred: role == ""}
-	s.applyNames()
+	s.settings.applyNames()
 }
 
 // useDefaultSearchPath gives a job the search path that a session of its current role would begin with. The owner of
@@ -158,10 +158,10 @@ func (s *Session) useDefaultSearchPath(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.put(path, s.server.defaults.Get(path), true)
+	s.settings.put(path, s.server.defaults.Get(path), true)
 	for _, setting := range defaults {
 		if name, value, _ := strings.Cut(setting, "="); name == path.Name {
-			s.put(path, value, true)
+			s.settings.put(path, value, true)
 		}
 	}
 	return nil

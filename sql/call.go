@@ -46,16 +46,16 @@ func (s *Session) runDo(ctx context.Context, n *parser.Do, p *prepared) error {
 	}
 	const name = "inline_code_block"
 	signature := plpgsql.Signature{Kind: plpgsql.Block, Name: name, Display: name, Return: types.Void}
-	text, err := s.standardStrings(n.Body)
+	text, err := s.settings.standardStrings(n.Body)
 	if err != nil {
 		return schemachange.LocateInLiteral(err, p.text, n.Body)
 	}
-	body, err := s.compilePLpgSQL(ctx, signature, text, s.settings.value("check_function_bodies") == "on")
+	body, err := s.routines.compilePLpgSQL(ctx, signature, text, s.settings.value("check_function_bodies") == "on")
 	if err != nil {
 		return schemachange.LocateInLiteral(err, p.text, n.Body)
 	}
-	s.refreshEnvironment()
-	_, err = s.runBody(ctx, body, &plpgsql.Invocation{}, false, mayCommit)
+	s.routines.refreshEnvironment()
+	_, err = s.calls.runBody(ctx, body, &plpgsql.Invocation{}, false, mayCommit)
 	return err
 }
 
@@ -68,7 +68,7 @@ func (s *Session) runCall(ctx context.Context, p *prepared, parameters []types.D
 	if out.describe {
 		p.described = false // The simple protocol describes the columns in every execution.
 	}
-	if err := s.ensurePlan(ctx, p); err != nil {
+	if err := s.planner.ensurePlan(ctx, p); err != nil {
 		return err
 	}
 	if len(p.parameters) > len(parameters) {
@@ -92,7 +92,7 @@ func (s *Session) callProcedure(
 	if err != nil {
 		return nil, err
 	}
-	result, err := s.callRoutine(ctx, c.call.Routine, &plpgsql.Invocation{Arguments: rows[0]}, mayCommit)
+	result, err := s.calls.call(ctx, c.call.Routine, &plpgsql.Invocation{Arguments: rows[0]}, mayCommit)
 	switch {
 	case err != nil || c.call.Routine.Columns == nil:
 		return nil, err
@@ -102,14 +102,15 @@ func (s *Session) callProcedure(
 	return result.Tuple().Elems, nil
 }
 
-// endTransactionInRoutine runs COMMIT or ROLLBACK in a procedure or a DO block, and begins the next transaction.
-func (s *Session) endTransactionInRoutine(ctx context.Context, commit, chain bool) error {
+// endTransaction runs COMMIT or ROLLBACK in a procedure or a DO block, and begins the next transaction.
+func (c *callStack) endTransaction(ctx context.Context, commit, chain bool) error {
+	s := c.session
 	switch {
-	case !s.calls.top().mayCommit:
+	case !c.top().mayCommit:
 		return pgerror.New(pgerror.InvalidTransactionTermination, "invalid transaction termination")
-	case len(s.calls.subtransactions) > 0 && commit:
+	case len(c.subtransactions) > 0 && commit:
 		return pgerror.New(pgerror.InvalidTransactionTermination, "cannot commit while a subtransaction is active")
-	case len(s.calls.subtransactions) > 0:
+	case len(c.subtransactions) > 0:
 		return pgerror.New(pgerror.InvalidTransactionTermination, "cannot roll back while a subtransaction is active")
 	}
 	if err := s.portals.holdLoopCursors(ctx); err != nil {
@@ -140,8 +141,8 @@ func (s *Session) endTransactionInRoutine(ctx context.Context, commit, chain boo
 	}
 	s.ensureTxn()
 	s.tx.unused = true
-	s.refreshEnvironment()
-	if !s.calls.noticed {
+	s.routines.refreshEnvironment()
+	if !c.noticed {
 		return ctx.Err()
 	}
 	return s.client.Flush()
@@ -152,7 +153,7 @@ func (s *Session) endTransactionInRoutine(ctx context.Context, commit, chain boo
 func (s *Session) setBeforeUse(n *parser.Set) error {
 	s.rollbackKV()
 	defer s.ensureTxn()
-	_, err := s.runSet(n)
+	_, err := s.settings.runSet(n)
 	return err
 }
 

@@ -19,6 +19,7 @@ import (
 
 // callStack is the state of the routine calls that are in progress in a session.
 type callStack struct {
+	session *Session
 	// frames[:depth] are the calls, the outermost first. The remaining elements are kept for reuse.
 	frames []*routineFrame
 	depth  int
@@ -96,13 +97,14 @@ func endlessRecursion() error {
 // makes another call: intermediate results, settings that it will restore, and a body that is not cached. Every
 // statement may have a little of this, but recursion multiplies it. The first few levels are exempt, which keeps
 // ordinary calls fast.
-func (s *Session) heldByCaller() int64 {
+func (c *callStack) heldByCaller() int64 {
+	s := c.session
 	const exempt = 4
-	if s.calls.depth < exempt {
+	if c.depth < exempt {
 		return 0
 	}
-	caller := s.calls.top()
-	bytes := s.calls.rows.BytesAbove(caller.height) + s.callers.BytesFrom(min(caller.callers, s.callers.Len()))
+	caller := c.top()
+	bytes := c.rows.BytesAbove(caller.height) + s.callers.BytesFrom(min(caller.callers, s.callers.Len()))
 	if body := caller.body; !body.cached || body.resets != s.routines.resets {
 		bytes += body.bytes
 	}
@@ -143,11 +145,11 @@ func (c *callStack) transitionTables() []types.TransitionTable {
 }
 
 // triggerOfStatement returns the event of the trigger function whose statement is being bound, or nil.
-func (s *Session) triggerOfStatement() *types.TriggerEvent {
-	if s.frame.substitution == nil || !s.tx.inRoutine {
+func (c *callStack) triggerOfStatement() *types.TriggerEvent {
+	if c.session.frame.substitution == nil || !c.session.tx.inRoutine {
 		return nil
 	}
-	return s.calls.top().invocation.Trigger
+	return c.top().invocation.Trigger
 }
 
 func (c *callStack) beginActivity(a plpgsql.Activity) { c.activities = append(c.activities, a) }
@@ -174,14 +176,14 @@ func (c *callStack) backtrace() string {
 
 // trace returns an error with the current backtrace as its CONTEXT, unless it has one already. The original error stays
 // its cause, so that the session can still tell whether to retry.
-func (s *Session) trace(err error) error {
+func (c *callStack) trace(err error) error {
 	if e, ok := err.(*pgerror.Error); ok && e.Traced {
 		return err
 	}
-	traced := *causeOfFailure(s.types.Ctx, err)
+	traced := *causeOfFailure(c.session.types.Ctx, err)
 	if !traced.Traced {
 		traced.Position, traced.Traced = 0, true
-		traced.AddContext(s.calls.backtrace())
+		traced.AddContext(c.backtrace())
 	}
 	return traced.WithCause(err)
 }
@@ -189,12 +191,13 @@ func (s *Session) trace(err error) error {
 // useTransaction must be called before a routine does anything that reads or changes the transaction. It suspends the
 // statements that wait for the routine, and sets the savepoints that exception blocks have put off. A routine that only
 // computes therefore costs neither a round trip nor a savepoint.
-func (s *Session) useTransaction(ctx context.Context) error {
+func (c *callStack) useTransaction(ctx context.Context) error {
+	s := c.session
 	s.tx.unused = false
 	if err := s.callers.Suspend(ctx); err != nil {
 		return err
 	}
-	for c := &s.calls; c.begun < len(c.subtransactions); c.begun++ {
+	for ; c.begun < len(c.subtransactions); c.begun++ {
 		p := &c.subtransactions[c.begun]
 		atEntry := p.settings // A function that has been called since then may have settings of its own.
 		s.mark(p, 0)
@@ -204,8 +207,8 @@ func (s *Session) useTransaction(ctx context.Context) error {
 }
 
 // subtransaction implements plpgsql.Host.Subtransaction.
-func (s *Session) subtransaction(ctx context.Context, run func() error) (caught *pgerror.Error, fatal error) {
-	c := &s.calls
+func (c *callStack) subtransaction(ctx context.Context, run func() error) (caught *pgerror.Error, fatal error) {
+	s := c.session
 	level := len(c.subtransactions)
 	c.subtransactions = append(c.subtransactions, sessionMark{settings: s.settings.snapshot()})
 	readOnly := s.tx.readOnly
@@ -232,9 +235,9 @@ func (s *Session) subtransaction(ctx context.Context, run func() error) (caught 
 		if s.rewind(ctx, start, rolledBack) != nil {
 			return nil, err
 		}
-		s.refreshEnvironment()
+		s.routines.refreshEnvironment()
 	}
-	caught, _ = errors.AsType[*pgerror.Error](s.trace(err))
+	caught, _ = errors.AsType[*pgerror.Error](c.trace(err))
 	return caught, nil
 }
 
@@ -243,11 +246,12 @@ func (s *Session) subtransaction(ctx context.Context, run func() error) (caught 
 //
 // A statement of a VOLATILE routine sees everything that the transaction has done, and at READ COMMITTED takes a new
 // snapshot. A STABLE or IMMUTABLE function sees what the statement that called it sees.
-func (s *Session) nestedView(ctx context.Context) (*txn.View, error) {
-	if s.calls.top().readOnly {
-		return s.viewOfCall(s.calls.depth - 1), nil
+func (c *callStack) nestedView(ctx context.Context) (*txn.View, error) {
+	s := c.session
+	if c.top().readOnly {
+		return c.viewOfCall(c.depth - 1), nil
 	}
-	s.step()
+	s.tx.step()
 	if s.tx.rechecks() { // This passes the clock barrier at most once for each statement of the client.
 		return nil, s.tx.kv.RemoveUncertainty(ctx)
 	}
@@ -255,48 +259,50 @@ func (s *Session) nestedView(ctx context.Context) (*txn.View, error) {
 }
 
 // viewOfCall returns the read view of the read-only call at the given depth.
-func (s *Session) viewOfCall(i int) *txn.View {
-	f := s.calls.frames[i]
+func (c *callStack) viewOfCall(i int) *txn.View {
+	f := c.frames[i]
 	if !f.hasView {
-		f.view, f.hasView = s.viewOfCaller(i, f.callers), true
+		f.view, f.hasView = c.viewOfCaller(i, f.callers), true
 	}
 	return &f.view
 }
 
 // viewOfCaller returns the read view of the statement that calls a function while the given numbers of routines and
 // executions are in progress.
-func (s *Session) viewOfCaller(routines, executions int) txn.View {
+func (c *callStack) viewOfCaller(routines, executions int) txn.View {
+	s := c.session
 	var outer routineFrame
 	if routines > 0 {
-		outer = *s.calls.frames[routines-1]
+		outer = *c.frames[routines-1]
 	}
 	switch {
 	case executions > outer.callers:
 		return s.callers.View(executions - 1)
 	case outer.readOnly:
-		return *s.viewOfCall(routines - 1)
+		return *c.viewOfCall(routines - 1)
 	}
 	// The caller is an expression that runs without a query, and counts as a statement of its own.
-	s.step()
+	s.tx.step()
 	return s.tx.kv.View()
 }
 
 // step makes the transaction's writes so far visible, and at READ COMMITTED takes a new snapshot.
-func (s *Session) step() {
-	if s.tx.kv.Options().Isolation == kvpb.ReadCommitted {
-		s.tx.catalog.NewSnapshot()
+func (tx *transaction) step() {
+	if tx.kv.Options().Isolation == kvpb.ReadCommitted {
+		tx.catalog.NewSnapshot()
 	}
-	s.tx.kv.Step()
+	tx.kv.Step()
 }
 
 // noticeDelay is how long the notices of a routine stay in the connection's buffer. A retry within that time
 // discards them. Then they are sent, so that a long job shows its progress, and the statement is no longer retried.
 const noticeDelay = 500 * time.Millisecond
 
-// routineNotice sends a notice that a routine has raised.
-func (s *Session) routineNotice(severity string, e *pgerror.Error) error {
+// notice sends a notice that a routine has raised.
+func (c *callStack) notice(severity string, e *pgerror.Error) error {
+	s := c.session
 	if severity == "LOG" {
-		s.server.config.Logger.Info("message from a routine", "message", e.Message, "context", s.calls.backtrace())
+		s.server.config.Logger.Info("message from a routine", "message", e.Message, "context", c.backtrace())
 	}
 	if !s.wantsNotice(severity) {
 		return nil
@@ -308,7 +314,7 @@ func (s *Session) routineNotice(severity string, e *pgerror.Error) error {
 		return nil
 	}
 	s.notice(severity, e)
-	s.calls.noticed = true
+	c.noticed = true
 	// A block at READ COMMITTED or with a stable snapshot is not retried after a conflict over rows.
 	runsOnce := s.tx.state == inBlock && (s.tx.rechecks() || s.tx.kv != nil && s.tx.kv.Options().StableSnapshot)
 	if s.client.Full() || s.tx.continued || runsOnce {

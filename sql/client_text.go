@@ -25,23 +25,23 @@ func (s *Session) standardText(text string) (string, error) {
 		}
 		text = string(decoded)
 	}
-	return s.standardStrings(text)
+	return s.settings.standardStrings(text)
 }
 
 // backslashEscapes reports whether the session uses PostgreSQL's dialect with standard_conforming_strings off.
-func (s *Session) backslashEscapes() bool {
-	return s.settings.current.BackslashEscapes && !s.settings.current.MySQL
+func (st *sessionSettings) backslashEscapes() bool {
+	return st.current.BackslashEscapes && !st.current.MySQL
 }
 
 // standardStrings converts SQL that is written for the session's standard_conforming_strings to standard SQL.
-func (s *Session) standardStrings(text string) (string, error) {
-	if !s.backslashEscapes() {
+func (st *sessionSettings) standardStrings(text string) (string, error) {
+	if !st.backslashEscapes() {
 		return text, nil
 	}
 	text, warnings, err := postgres.MarkEscapeStrings(text)
-	if s.settings.current.Get(settings.Builtin("escape_string_warning")) == "on" {
+	if st.current.Get(settings.Builtin("escape_string_warning")) == "on" {
 		for _, w := range warnings {
-			s.notice("WARNING", w)
+			st.session.notice("WARNING", w)
 		}
 	}
 	return text, err
@@ -49,8 +49,8 @@ func (s *Session) standardStrings(text string) (string, error) {
 
 // checkBodyStrings returns error 0A000 if the body of a new routine relies on the session's
 // standard_conforming_strings = off, which does not apply to it.
-func (s *Session) checkBodyStrings(f *catalog.Function) error {
-	if !s.backslashEscapes() || f.BackslashEscapes() {
+func (st *sessionSettings) checkBodyStrings(f *catalog.Function) error {
+	if !st.backslashEscapes() || f.BackslashEscapes() {
 		return nil
 	}
 	if marked, _, err := postgres.MarkEscapeStrings(f.Body); err != nil || marked == f.Body {
@@ -62,20 +62,20 @@ func (s *Session) checkBodyStrings(f *catalog.Function) error {
 
 // Definition implements types.ObjectFunctions.
 func (s *sessionFunctions) Definition(ctx context.Context, request types.DefinitionRequest) (string, bool, error) {
-	return s.printedSQL(s.Inspector.Definition(ctx, request))
+	return s.settings.printedSQL(s.Inspector.Definition(ctx, request))
 }
 
 // Expression implements types.ObjectFunctions.
 func (s *sessionFunctions) Expression(
 	ctx context.Context, stored string, relation types.OID, pretty bool,
 ) (string, bool, error) {
-	return s.printedSQL(s.Inspector.Expression(ctx, stored, relation, pretty))
+	return s.settings.printedSQL(s.Inspector.Expression(ctx, stored, relation, pretty))
 }
 
 // printedSQL adapts a definition to the session's standard_conforming_strings, because a dump is restored with the
 // value under which it was taken.
-func (s *Session) printedSQL(text string, found bool, err error) (string, bool, error) {
-	if s.backslashEscapes() {
+func (st *sessionSettings) printedSQL(text string, found bool, err error) (string, bool, error) {
+	if st.backslashEscapes() {
 		text = postgres.DoubleBackslashes(text)
 	}
 	return text, found, err

@@ -37,7 +37,7 @@ func (s *Session) commitWithFaults(ctx context.Context) error {
 				return f.clientError()
 			}
 		}
-		return s.commitWithNotifications(ctx)
+		return s.notifications.commit(ctx)
 	})
 	if err == nil && writes && take(UnknownCommitted) {
 		return UnknownCommitted.clientError()

@@ -16,8 +16,11 @@ import (
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
-// runCopy runs COPY.
-func (s *Session) runCopy(ctx context.Context, n *parser.Copy, p *prepared) (CommandTag, error) {
+// copier moves rows into tables and out of queries, for COPY and for the jobs that import and export data.
+type copier struct{ session *Session }
+
+// run runs COPY.
+func (cp *copier) run(ctx context.Context, n *parser.Copy, p *prepared) (CommandTag, error) {
 	tag := CommandTag{Name: "COPY", Counted: true}
 	switch {
 	case n.Program:
@@ -31,9 +34,9 @@ func (s *Session) runCopy(ctx context.Context, n *parser.Copy, p *prepared) (Com
 		return tag, err
 	}
 	if n.From {
-		tag.Rows, err = s.copyFrom(ctx, n, format, p)
+		tag.Rows, err = cp.copyFrom(ctx, n, format, p)
 	} else {
-		tag.Rows, err = s.copyTo(ctx, n, format, p)
+		tag.Rows, err = cp.copyTo(ctx, n, format, p)
 	}
 	return tag, err
 }
@@ -69,7 +72,8 @@ func copyColumns(t *catalog.Table, names []string, from bool) ([]*catalog.Column
 }
 
 // copyFrom runs COPY table FROM STDIN and returns the number of rows.
-func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyio.Format, p *prepared) (int64, error) {
+func (cp *copier) copyFrom(ctx context.Context, n *parser.Copy, format *copyio.Format, p *prepared) (int64, error) {
+	s := cp.session
 	var in *copyio.Reader
 	meter, end := s.activity.beginProgress(catalog.Progress{Command: "COPY FROM"})
 	defer end()
@@ -84,13 +88,13 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyio.F
 		}
 		s.preventRetry()
 		meter.Update(func(p *catalog.Progress) { p.Relation = t.ID })
-		in = copyio.NewReader(s.copyEnv(), format, t, columns, receive)
+		in = copyio.NewReader(cp.env(), format, t, columns, receive)
 		if n.Where == nil && !t.Triggers.MayFire(catalog.OnInsert) && !t.IsPartitioned() {
 			in.StopAtNull()
 		}
 		return meteredSource{in, meter}, s.client.CopyIn(len(columns), format.Binary())
 	}
-	rows, err := s.copyRows(ctx, n, p.text, false, open)
+	rows, err := cp.copyRows(ctx, n, p.text, false, open)
 	if err != nil {
 		return 0, err
 	}
@@ -118,23 +122,24 @@ func (m meteredSource) Next(ctx context.Context) (*vector.Batch, error) {
 
 // copyRows inserts the rows of a COPY FROM with the given text, and returns their number.
 // If authorized is set, a superuser has asked for the rows, and neither privileges nor policies apply to the table.
-func (s *Session) copyRows(
+func (cp *copier) copyRows(
 	ctx context.Context, n *parser.Copy, text string, authorized bool, open copyio.OpenSource,
 ) (int64, error) {
+	s := cp.session
 	if err := s.beginStatement(ctx); err != nil {
 		return 0, err
 	}
 	var table *catalog.Table
 	var columns []*catalog.Column
 	build := func(r catalog.Resolver, t *catalog.Table) (*plan.Plan, error) {
-		c := s.planContext(ctx, r, text, nil)
+		c := s.planner.bindContext(ctx, r, text, nil)
 		if authorized {
 			c.Authorized = t.ID
 		}
 		return planner.BuildCopyFrom(c, t, columns, n.Where)
 	}
 	insert, _, _, err := s.tx.planAndLock(ctx, func(r catalog.Resolver) (_ *plan.Plan, err error) {
-		if table, err = s.copyTarget(ctx, n.Table, r); err != nil {
+		if table, err = cp.target(ctx, n.Table, r); err != nil {
 			return nil, err
 		}
 		if columns, err = copyColumns(table, n.Columns, true); err != nil {
@@ -152,7 +157,7 @@ func (s *Session) copyRows(
 	if err != nil {
 		return 0, err
 	}
-	rows, err := s.runCopyInsert(ctx, insert, table, in, func(t *catalog.Table) (*plan.Plan, error) {
+	rows, err := cp.runInsert(ctx, insert, table, in, func(t *catalog.Table) (*plan.Plan, error) {
 		return build(s.tx.catalog, t)
 	})
 	if err != nil {
@@ -161,9 +166,9 @@ func (s *Session) copyRows(
 	return rows, nil
 }
 
-// copyTarget resolves the table of a COPY FROM.
-func (s *Session) copyTarget(ctx context.Context, name *parser.TableName, r catalog.Resolver) (*catalog.Table, error) {
-	relation, err := s.resolveRelation(ctx, name, r.Relation)
+// target resolves the table of a COPY FROM.
+func (cp *copier) target(ctx context.Context, name *parser.TableName, r catalog.Resolver) (*catalog.Table, error) {
+	relation, err := cp.session.resolveRelation(ctx, name, r.Relation)
 	if err != nil {
 		return nil, err
 	}
@@ -186,13 +191,14 @@ func (s *Session) copyTarget(ctx context.Context, name *parser.TableName, r cata
 	return table, nil
 }
 
-// runCopyInsert runs the plan that inserts the rows of a COPY FROM. A large input for a nearly empty table is
+// runInsert runs the plan that inserts the rows of a COPY FROM. A large input for a nearly empty table is
 // bulk-loaded as SSTables instead of being written through the transaction. The load writes to new indexes, so replan
 // is called to make a plan for the table descriptor that has them.
-func (s *Session) runCopyInsert(
+func (cp *copier) runInsert(
 	ctx context.Context, insert *plan.Plan, table *catalog.Table, in copyio.Source,
 	replan func(*catalog.Table) (*plan.Plan, error),
 ) (int64, error) {
+	s := cp.session
 	s.tx.statements++
 	defer in.Close()
 	env := &exec.Env{Input: in.Next}
@@ -238,12 +244,13 @@ func runToEnd(ctx context.Context, env *exec.Env, insert *plan.Plan) (int64, err
 }
 
 // copyTo runs COPY TO STDOUT and returns the number of rows.
-func (s *Session) copyTo(ctx context.Context, n *parser.Copy, format *copyio.Format, p *prepared) (int64, error) {
-	query, names, err := s.copyQuery(ctx, n, format)
+func (cp *copier) copyTo(ctx context.Context, n *parser.Copy, format *copyio.Format, p *prepared) (int64, error) {
+	s := cp.session
+	query, names, err := cp.query(ctx, n, format)
 	if err != nil {
 		return 0, err
 	}
-	c, err := s.buildPlan(ctx, query, p.text, nil, nil)
+	c, err := s.planner.build(ctx, query, p.text, nil, nil)
 	if err != nil {
 		return 0, err
 	}
@@ -266,16 +273,17 @@ func (s *Session) copyTo(ctx context.Context, n *parser.Copy, format *copyio.For
 	}
 	meter, end := s.activity.beginProgress(progress)
 	defer end()
-	q, err := s.openCopyQuery(ctx, c.plan)
+	q, err := cp.openQuery(ctx, c.plan)
 	if err != nil {
 		return 0, err
 	}
 	defer func() { _ = q.Close() }()
-	return s.sendCopy(ctx, q, columns, names, format, meter)
+	return cp.send(ctx, q, columns, names, format, meter)
 }
 
-// openCopyQuery starts the plan of a COPY TO or an export.
-func (s *Session) openCopyQuery(ctx context.Context, p *plan.Plan) (*exec.Query, error) {
+// openQuery starts the plan of a COPY TO or an export.
+func (cp *copier) openQuery(ctx context.Context, p *plan.Plan) (*exec.Query, error) {
+	s := cp.session
 	if err := s.beginStatement(ctx); err != nil {
 		return nil, err
 	}
@@ -298,8 +306,8 @@ func (s *Session) openCopyQuery(ctx context.Context, p *plan.Plan) (*exec.Query,
 	return q, nil
 }
 
-// copyQuery returns the query of a COPY TO. For a table it builds a SELECT, and also returns the column names.
-func (s *Session) copyQuery(ctx context.Context, n *parser.Copy, format *copyio.Format) (parser.Node, []string, error) {
+// query returns the query of a COPY TO. For a table it builds a SELECT, and also returns the column names.
+func (cp *copier) query(ctx context.Context, n *parser.Copy, format *copyio.Format) (parser.Node, []string, error) {
 	if n.Table == nil {
 		if !bind.IsPlanned(n.Query) {
 			return nil, nil, pgerror.Unsupported("COPY of this statement")
@@ -309,7 +317,7 @@ func (s *Session) copyQuery(ctx context.Context, n *parser.Copy, format *copyio.
 		}
 		return n.Query, nil, nil
 	}
-	relation, err := s.relationOf(ctx, n.Table)
+	relation, err := cp.session.relationOf(ctx, n.Table)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -369,17 +377,18 @@ func resultless(n parser.Node) string {
 	return ""
 }
 
-// sendCopy sends the rows of a query as COPY data and returns their number.
-func (s *Session) sendCopy(
+// send sends the rows of a query as COPY data and returns their number.
+func (cp *copier) send(
 	ctx context.Context, q *exec.Query, columns []plan.ResultColumn, names []string, format *copyio.Format,
 	meter *catalog.ProgressMeter,
 ) (count int64, _ error) {
+	s := cp.session
 	columnTypes := make([]*types.T, len(columns))
 	for i, c := range columns {
 		columnTypes[i] = c.Type
 	}
 	s.client.CopyOut(len(columns), format.Binary())
-	w := copyio.NewWriter(s.copyEnv(), format, columnTypes, func(data []byte) error {
+	w := copyio.NewWriter(cp.env(), format, columnTypes, func(data []byte) error {
 		meter.Add(0, len(data))
 		return s.client.CopyOutData(data)
 	})
@@ -411,6 +420,6 @@ func (s *Session) sendCopy(
 	return count, nil
 }
 
-func (s *Session) copyEnv() copyio.Env {
-	return copyio.Env{Types: &s.types, Account: &s.account, ClientError: clientError}
+func (cp *copier) env() copyio.Env {
+	return copyio.Env{Types: &cp.session.types, Account: &cp.session.account, ClientError: clientError}
 }

@@ -61,9 +61,10 @@ const (
 const fewRowsBytes = 1 << 20
 
 // runDeclare runs DECLARE CURSOR.
-func (s *Session) runDeclare(
+func (ps *portalSet) runDeclare(
 	ctx context.Context, n *parser.DeclareCursor, p *prepared, parameters []types.Datum,
 ) error {
+	s := ps.session
 	if !n.Hold {
 		if err := s.tx.requireBlock("DECLARE CURSOR"); err != nil {
 			return err
@@ -72,13 +73,13 @@ func (s *Session) runDeclare(
 	if err := checkCursorOptions(n); err != nil {
 		return err
 	}
-	if s.portals.byName[n.Name] != nil {
+	if ps.byName[n.Name] != nil {
 		return pgerror.Newf(pgerror.DuplicateCursor, "cursor \"%s\" already exists", n.Name)
 	}
 	if err := s.beginStatement(ctx); err != nil {
 		return err
 	}
-	c, err := s.buildPlan(ctx, n, p.text, p.declared, parameters)
+	c, err := s.planner.build(ctx, n, p.text, p.declared, parameters)
 	if err != nil {
 		return err
 	}
@@ -89,21 +90,22 @@ func (s *Session) runDeclare(
 	if err != nil {
 		return err
 	}
-	_, err = s.openCursor(ctx, n, p, c, executable, parameters, nil)
+	_, err = ps.openCursor(ctx, n, p, c, executable, parameters, nil)
 	return err
 }
 
 // openCursor starts a cursor's query and registers its portal. p is the statement that contains the query, and view is
 // the query's read view, or nil for the transaction's current one.
-func (s *Session) openCursor(
+func (ps *portalSet) openCursor(
 	ctx context.Context, n *parser.DeclareCursor, p *prepared, c *cachedPlan, executable *exec.Prepared,
 	parameters []types.Datum, view *txn.View,
 ) (_ *portal, err error) {
+	s := ps.session
 	q := &prepared{text: p.text, statement: parser.Statement{AST: n.Query, Text: p.statement.Text}}
 	if err := s.prepared.setPlan(q, c); err != nil {
 		return nil, err
 	}
-	portal := s.portals.create(n.Name, q, parameters, nil)
+	portal := ps.create(n.Name, q, parameters, nil)
 	noScroll := n.NoScroll || !n.Scroll && !c.plan.ReadOnly // A cursor that locks rows cannot move backward.
 	portal.cursor = &cursor{declared: true, hold: n.Hold, binary: n.Binary, noScroll: noScroll, newRows: s.newRowList}
 	portal.created = s.activity.queryStart
@@ -119,15 +121,15 @@ func (s *Session) openCursor(
 	}
 	if err == nil {
 		portal.statementBytes = p.sourceBytes() + c.plan.Bytes
-		err = s.portals.charge(portal)
+		err = ps.charge(portal)
 	}
 	if err != nil {
-		_ = s.portals.stop(portal)
+		_ = ps.stop(portal)
 		return nil, err
 	}
 	portal.cursor.view, portal.cursor.changed = s.tx.kv.View(), slices.Clone(s.tx.changed)
 	s.tx.kv.PinSnapshot()
-	s.portals.byName[n.Name] = portal
+	ps.byName[n.Name] = portal
 	return portal, nil
 }
 
@@ -156,7 +158,7 @@ func checkCursorOptions(n *parser.DeclareCursor) error {
 }
 
 // makeCursor lets FETCH and MOVE continue a portal that Bind created, from the row at which Execute left it.
-func (s *Session) makeCursor(ctx context.Context, p *portal) error {
+func (ps *portalSet) makeCursor(ctx context.Context, p *portal) error {
 	if err := p.checkRunnable(); err != nil || p.cursor != nil {
 		return err
 	}
@@ -165,10 +167,10 @@ func (s *Session) makeCursor(ctx context.Context, p *portal) error {
 		return pgerror.Newf(pgerror.InvalidCursorState, "portal \"%s\" does not return rows", p.name)
 	case p.started:
 	case !p.prepared.planned():
-		_, err := s.runUtilityPortal(ctx, p, true)
+		_, err := ps.session.runUtilityPortal(ctx, p, true)
 		return err
 	default:
-		if err := s.startPortal(ctx, p); err != nil {
+		if err := ps.session.startPortal(ctx, p); err != nil {
 			p.failed = true
 			return err
 		}
@@ -321,12 +323,12 @@ func (p *portal) fetch(
 }
 
 // runFetch runs FETCH and MOVE.
-func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (CommandTag, error) {
+func (ps *portalSet) runFetch(ctx context.Context, n *parser.Fetch, out *output) (CommandTag, error) {
 	tag := CommandTag{Name: "FETCH", Counted: true}
 	if n.Move {
 		tag.Name = "MOVE"
 	}
-	p, err := s.findCursor(ctx, n.Cursor)
+	p, err := ps.findCursor(ctx, n.Cursor)
 	if err != nil {
 		return tag, err
 	}
@@ -341,7 +343,7 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 	// As in PostgreSQL, the columns are not described if the fetch fails before any rows are sent.
 	send := func() error {
 		if describe {
-			s.client.Columns(p.columns, out.formats)
+			ps.session.client.Columns(p.columns, out.formats)
 			describe = false
 		}
 		err := out.rows(p.columns, rows)
@@ -369,12 +371,12 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 }
 
 // findCursor returns the portal that FETCH or MOVE names, or error 34000.
-func (s *Session) findCursor(ctx context.Context, name string) (*portal, error) {
-	p := s.portals.byName[name]
+func (ps *portalSet) findCursor(ctx context.Context, name string) (*portal, error) {
+	p := ps.byName[name]
 	if p == nil {
 		return nil, pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", name)
 	}
-	return p, s.makeCursor(ctx, p)
+	return p, ps.makeCursor(ctx, p)
 }
 
 // move moves a cursor as a FETCH or MOVE says, passes the rows to emit, and returns their number.
@@ -438,8 +440,9 @@ func (p *portal) fetchAt(ctx context.Context, n int64, emit func([]types.Datum) 
 }
 
 // currentKey returns the primary key of a cursor's current row in a table, for WHERE CURRENT OF.
-func (s *Session) currentKey(ctx context.Context, name string, table *catalog.Table) ([]types.Datum, error) {
-	p := s.portals.byName[name]
+func (ps *portalSet) currentKey(ctx context.Context, name string, table *catalog.Table) ([]types.Datum, error) {
+	s := ps.session
+	p := ps.byName[name]
 	if p == nil {
 		return nil, pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", name)
 	}
@@ -536,8 +539,8 @@ func changesOf(all []catalog.RowChanges, table catalog.ID) catalog.RowChanges {
 }
 
 // runCursor handles Execute for a cursor's portal. It continues from the cursor's position.
-func (s *Session) runCursor(ctx context.Context, p *portal, limit int64) (suspended bool, err error) {
-	out := &output{session: s, formats: p.formats}
+func (ps *portalSet) runCursor(ctx context.Context, p *portal, limit int64) (suspended bool, err error) {
+	out := &output{session: ps.session, formats: p.formats}
 	if limit == 0 {
 		limit = math.MaxInt64
 	}
@@ -548,8 +551,7 @@ func (s *Session) runCursor(ctx context.Context, p *portal, limit int64) (suspen
 }
 
 // runCloseCursor runs CLOSE.
-func (s *Session) runCloseCursor(n *parser.CloseCursor) (string, error) {
-	ps := &s.portals
+func (ps *portalSet) runCloseCursor(n *parser.CloseCursor) (string, error) {
 	if n.Name == "" {
 		ps.closeIf(func(p *portal) bool { return !p.running && (p.cursor == nil || !p.cursor.pinned) })
 		return "CLOSE CURSOR ALL", nil

@@ -80,7 +80,7 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 	text := p.text
 	if t, ok := n.(*parser.CreateTable); ok {
 		if execute, ok := t.As.(*parser.Execute); ok {
-			source, arguments, err := s.bindExecute(ctx, execute)
+			source, arguments, err := s.prepared.bindExecute(ctx, execute)
 			if err != nil {
 				return "", err
 			}
@@ -194,13 +194,13 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 		Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB,
 		Jobs: s.server.config.Jobs, Types: &s.types, Text: text, AutoCommit: s.tx.autoCommits(),
 		User: s.CurrentUser(), SessionUser: s.SessionUser(), Notice: s.notice, Restricted: s.frame.restrictedTo != "",
-		Substitution: s.frame.substitution, Trigger: s.triggerOfStatement(),
+		Substitution: s.frame.substitution, Trigger: s.calls.triggerOfStatement(),
 		SkipForeignKeyChecks: s.dialect.skipsForeignKeyChecks(), Following: following,
 		Session: schemachange.Session{
-			Internal: s.fillNewTable, InternalAs: s.internalQueryAs, ChangeSettings: s.changeDefaults,
-			FireTruncateTriggers: s.fireTruncateTriggers, FillIncrementalView: s.fillIncrementalView,
+			Internal: s.fillNewTable, InternalAs: s.internalQueryAs, ChangeSettings: s.settings.changeDefaults,
+			FireTruncateTriggers: s.fireTruncateTriggers, FillIncrementalView: s.views.fill,
 			CallEventTrigger: s.callEventTrigger, Replica: s.settings.current.Replica,
-			BeginTemporary: s.beginTemporary, VacateDatabase: s.vacateDatabase, ActAs: s.restrictTo,
+			BeginTemporary: s.temporary.begin, VacateDatabase: s.vacateDatabase, ActAs: s.restrictTo,
 			ForbidBlock: s.tx.forbidBlock, Subscriptions: feature.ServiceOf[subscription.Service](s.server.features),
 			RequireRanges: func(action string) error {
 				return s.requireAllowed(s.types.Ctx, settings.AllowRanges, action)
@@ -210,7 +210,7 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 			HasPendingEvents:   func(table catalog.ID) bool { return s.tx.deferred.HasPending(table) },
 			CountChanges:       s.tx.countChanges,
 			Scanning:           s.frame.beginScan,
-			CheckFunctionBody:  s.checkFunctionBody,
+			CheckFunctionBody:  s.routines.checkFunctionBody,
 			SkipFunctionBodies: s.settings.current.Get(settings.Builtin("check_function_bodies")) == "off",
 		},
 	})

@@ -43,9 +43,9 @@
 //   - statement_cache.go parses and auto-parameterizes. plan_cache.go plans, and validates cached plans. cache.go is
 //     the map behind both. table_locks.go takes the table locks that a plan needs.
 //   - admit.go makes the statement wait if the node is overloaded.
-//   - execute.go runs a plan and sends its rows. errors.go and blockers.go convert and annotate errors.
+//   - execute.go runs a plan and sends its rows. errors.go converts errors.
 //
-// The parts of a Session, each of which owns its state:
+// The parts of a Session, each of which owns its state and the operations on it:
 //
 //   - transaction.go and savepoint.go: the transaction. retry.go, reservation.go, replay.go, uncertainty.go,
 //     as_of.go, export_snapshot.go and constraints.go add retries, snapshots and deferred constraints.
@@ -66,26 +66,25 @@
 //
 // Statements that do not go through the planner:
 //
-//   - utility.go dispatches them to ddl.go, set.go, explain.go, analyze.go, copy.go and the files above. The data
-//     formats of COPY are in package copyio.
-//   - recommend.go adds the index recommendations of package advisor to EXPLAIN.
+//   - utility.go dispatches them to ddl.go, set.go, explain.go, copy.go, the files above and package vacuum. The
+//     data formats of COPY are in package copyio.
 //   - audit.go logs schema changes, and database.go disconnects sessions for DROP DATABASE.
 //
 // Services for built-in functions and system views:
 //
-//   - session_functions.go, sequences.go, signal.go, check.go, session_views.go and pg_locks.go. Functions that
-//     describe database objects are in package introspect.
+//   - session_functions.go, sequences.go, large_objects.go and session_state.go. Functions that describe database
+//     objects are in package introspect, and those about other sessions in package monitor.
 //
 // Monitoring:
 //
 //   - observer.go measures each statement. statement_log.go logs it, and statement_text.go keeps secrets out of its
-//     text. statement_views.go and contention.go show what package querystats has collected on all nodes.
+//     text. Package monitor shows what package querystats has collected on all nodes.
 //   - trace.go makes a statement the root of a trace.
 //
 // Services of the node:
 //
-//   - subscription_session.go runs the statements of package subscription, and subscriptions.go shows its state.
-//   - features.go and job_session.go implement the interfaces of package feature, through which backups, changefeeds
-//     and other features reach sessions.
-//   - peers.go asks other nodes about their sessions and locks. auto_analyze.go schedules statistics collection.
+//   - features.go, job_session.go and job_connection.go implement the interfaces of package feature, through which
+//     backups, changefeeds and other features reach sessions.
+//   - replication_connection.go lets package replication run the commands of its protocol.
+//   - peers.go answers the requests of package peer.
 package sql

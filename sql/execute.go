@@ -19,7 +19,7 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 	if err := s.beginStatement(ctx); err != nil {
 		return err
 	}
-	if err := s.planPortal(ctx, p); err != nil {
+	if err := s.planner.planPortal(ctx, p); err != nil {
 		return err
 	}
 	if err := s.frame.checkNotScanned(p.prepared.cached.uses); err != nil {
@@ -27,7 +27,7 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 	}
 	plan := p.prepared.cached.plan
 	if p.simple && p.prepared.template == nil && len(plan.Parameters) > 0 {
-		return s.refuseParameters(ctx, p.prepared.statement.AST, p.prepared.text)
+		return s.planner.refuseParameters(ctx, p.prepared.statement.AST, p.prepared.text)
 	}
 	if s.tx.readOnly && !plan.ReadOnly {
 		if err := s.tx.checkPlanWritable(ctx, plan, writingName(p.prepared.statement.AST, plan)); err != nil {
@@ -35,7 +35,7 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 		}
 	}
 	p.columns = p.prepared.columns
-	custom, err := s.customPlan(ctx, p)
+	custom, err := s.planner.customPlan(ctx, p)
 	if err != nil {
 		return err
 	}
@@ -161,7 +161,7 @@ func (s *Session) startAnnounced(ctx context.Context, p *portal, announce func([
 // the limit.
 func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspended bool, err error) {
 	if p.cursor != nil {
-		return s.runCursor(ctx, p, limit)
+		return s.portals.runCursor(ctx, p, limit)
 	}
 	p.count = 0
 	if !p.done {
@@ -269,10 +269,10 @@ func (s *Session) fillEnv(e *exec.Env) {
 }
 
 // boundExpression binds a default, a check constraint or a generated column for the executor.
-func (s *Session) boundExpression(
+func (sp *sessionPlanner) boundExpression(
 	ctx context.Context, table *catalog.Table, sql catalog.StoredSQL, want *types.T,
 ) (plan.Scalar, error) {
-	c := s.planContext(ctx, s.tx.catalog, "", nil)
+	c := sp.bindContext(ctx, sp.session.tx.catalog, "", nil)
 	scalar, _, err := bind.TableExpression(c, table, bind.StoredNode(sql), want, "expressions")
 	if err != nil || want == nil {
 		return scalar, err
@@ -299,7 +299,7 @@ func (s *Session) internalQuery(ctx context.Context, n parser.Node) (rows [][]ty
 	if !bind.IsPlanned(n) {
 		return nil, 0, pgerror.New(pgerror.Internal, "an internal statement that is not a query")
 	}
-	c, err := s.buildPlan(ctx, n, "", nil, nil)
+	c, err := s.planner.build(ctx, n, "", nil, nil)
 	if err != nil {
 		return nil, 0, err
 	}

@@ -109,7 +109,7 @@ func (s *Session) runExplain(
 	statement := n.Statement
 	declared := p.declared
 	if e, ok := statement.(*parser.Execute); ok {
-		q, arguments, err := s.bindExecute(ctx, e)
+		q, arguments, err := s.prepared.bindExecute(ctx, e)
 		if err != nil {
 			return err
 		}
@@ -129,7 +129,7 @@ func (s *Session) runExplain(
 		return pgerror.Unsupported("EXPLAIN of this statement")
 	}
 	began := time.Now()
-	c, err := s.buildPlan(ctx, &parser.Explain{Statement: statement}, p.text, declared, parameters)
+	c, err := s.planner.build(ctx, &parser.Explain{Statement: statement}, p.text, declared, parameters)
 	if err != nil {
 		return err
 	}
@@ -137,7 +137,7 @@ func (s *Session) runExplain(
 	if err := s.frame.checkNotScanned(c.uses); err != nil {
 		return err
 	}
-	planning := s.planContext(ctx, s.tx.catalog, p.text, declared)
+	planning := s.planner.bindContext(ctx, s.tx.catalog, p.text, declared)
 	planning.Values = parameters
 	var notice func(*pgerror.Error)
 	if !s.tx.inRoutine && s.wantsNotice("NOTICE") {

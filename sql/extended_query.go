@@ -114,10 +114,10 @@ func (s *Session) describePrepared(ctx context.Context, p *prepared) (err error)
 	}
 	if !p.planned() {
 		p.columns, p.parameters, err = s.describeUtility(ctx, p)
-	} else if err = s.ensurePlan(ctx, p); err != nil && isStatementError(err) {
+	} else if err = s.planner.ensurePlan(ctx, p); err != nil && isStatementError(err) {
 		// Planning failed, for example on 1/0. Parse must not report such an error, so only describe the statement
 		// here. Bind plans it again and reports the error, as in PostgreSQL.
-		p.columns, p.parameters, err = s.describe(ctx, p.statement.AST, p.text, p.declared)
+		p.columns, p.parameters, err = s.planner.describe(ctx, p.statement.AST, p.text, p.declared)
 	}
 	if p.name != "" && p.cached != nil {
 		p.firstLiterals = p.cached.plan.Literals
@@ -139,13 +139,13 @@ func (s *Session) describeUtility(
 	case *parser.DeclareCursor:
 		query = n.Query
 	case *parser.CallProcedure:
-		err = s.ensurePlan(ctx, p)
+		err = s.planner.ensurePlan(ctx, p)
 		return p.columns, p.parameters, err
 	default:
 		columns = s.indirectColumns(p)
 	}
 	if bind.IsPlanned(query) {
-		_, parameters, err = s.describe(ctx, query, p.text, p.declared)
+		_, parameters, err = s.planner.describe(ctx, query, p.text, p.declared)
 		return columns, parameters, err
 	}
 	parameters = make([]*types.T, max(p.statement.Parameters, len(p.declared)))
@@ -190,9 +190,9 @@ func (s *Session) DescribeStatement(name []byte) (d Description, err error) {
 	if e := s.tx.checkFailed(p.statement.AST); e != nil && p.columns != nil {
 		return d, s.refuse(e)
 	}
-	if p.planned() && p.columns != nil && !s.bindingIsCurrent(p.cached) {
+	if p.planned() && p.columns != nil && !s.planner.bindingIsCurrent(p.cached) {
 		err = s.runExtended(p.text, func(ctx context.Context) error {
-			columns, _, err := s.describe(ctx, p.statement.AST, p.text, p.parameters)
+			columns, _, err := s.planner.describe(ctx, p.statement.AST, p.text, p.parameters)
 			if err == nil && !sameColumns(p.columns, columns) {
 				err = errResultTypeChanged()
 			}
@@ -255,9 +255,9 @@ func (s *Session) Bind(portalName, statementName []byte, a *BindArguments) error
 	if err := s.bindInterruptibly(portalName, p, a); err != nil {
 		return err
 	}
-	if p.planned() && p.statement.AsOf == nil && !s.bindingIsCurrent(p.cached) {
+	if p.planned() && p.statement.AsOf == nil && !s.planner.bindingIsCurrent(p.cached) {
 		err = s.runExtended(p.text, func(ctx context.Context) error {
-			return s.withTransactionRetry(ctx, func() error { return s.ensurePlan(ctx, p) })
+			return s.withTransactionRetry(ctx, func() error { return s.planner.ensurePlan(ctx, p) })
 		})
 	}
 	if err == nil {
@@ -345,7 +345,7 @@ func (s *Session) bindPortal(portalName []byte, p *prepared, a *BindArguments) e
 	portal := s.portals.create("", p, nil, a.ResultFormats)
 	portal.name, portal.columns = string(portalName), s.indirectColumns(p)
 	for i, text := range a.Parameters {
-		d, err := s.parseParameter(s.currentType(p.parameters[i]), text, formatOf(a.ParameterFormats, i))
+		d, err := s.parseParameter(s.planner.currentType(p.parameters[i]), text, formatOf(a.ParameterFormats, i))
 		if err != nil {
 			return parameterError(err, portal.name, i)
 		}
@@ -421,9 +421,9 @@ func (s *Session) Execute(name []byte, limit int64) error {
 		if len(s.portals.byName) > 1 {
 			s.startBoundQueries(ctx, p)
 		}
-		s.beginObservation(p.prepared, p)
+		s.observer.begin(p.prepared, p)
 		err := s.execute(s.StatementContext(), p, limit, last)
-		s.endObservation(s.observer.rows, err)
+		s.observer.end(s.observer.rows, err)
 		if err == nil && p.name != "" && s.portals.byName[p.name] == p {
 			err = s.portals.charge(p)
 		}
@@ -491,7 +491,7 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 	}
 	err := s.withTransactionRetry(ctx, run)
 	if err != nil {
-		err = s.retryByReplay(ctx, err, mark, run)
+		err = s.tx.replay.retry(ctx, err, mark, run)
 	}
 	if err != nil {
 		return err
@@ -500,7 +500,7 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 	if suspended || p.cursor != nil {
 		s.tx.replay.abandon()
 	}
-	s.recordStep(replayStep{
+	s.tx.replay.record(replayStep{
 		prepared: statement, parameters: p.parameters, formats: p.formats, limit: limit, begin: mark,
 	})
 	if hooks {
@@ -579,7 +579,7 @@ func (s *Session) endImplicit(ctx context.Context) error {
 	}
 	err := s.commit(ctx)
 	if err != nil {
-		err = s.retryByReplay(ctx, err, s.client.Mark(), func() error { return s.commit(ctx) })
+		err = s.tx.replay.retry(ctx, err, s.client.Mark(), func() error { return s.commit(ctx) })
 	}
 	return err
 }

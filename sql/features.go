@@ -95,7 +95,9 @@ func (s *sessionFunctions) BeginOperation(name string, writes bool) error {
 	return nil
 }
 
-func (s *sessionFunctions) AuditOperation(name string, err error) { s.audit("operation", name, err) }
+func (s *sessionFunctions) AuditOperation(name string, err error) {
+	s.audit.record("operation", name, err)
+}
 
 func (s *sessionFunctions) ExecEnv() *exec.Env {
 	env := &exec.Env{}
@@ -116,7 +118,7 @@ func (s maintenance) TakeSnapshot(ctx context.Context) error  { return s.tx.take
 func (s maintenance) TemporarySchema() string                 { return s.temporary.schema }
 
 func (s maintenance) BindContext(ctx context.Context) *bind.Context {
-	return s.planContext(ctx, s.tx.catalog, "", nil)
+	return s.planner.bindContext(ctx, s.tx.catalog, "", nil)
 }
 
 func (s maintenance) BeginProgress(p catalog.Progress) (end func()) {

@@ -18,7 +18,7 @@ type memberPlanner struct{ s *Session }
 func (m memberPlanner) Scan(
 	ctx context.Context, outer *plan.Plan, n *plan.Append, member *catalog.Table,
 ) (*plan.Plan, error) {
-	return planner.BuildMemberScan(m.s.planContext(ctx, m.s.tx.catalog, "", nil), outer, n, member)
+	return planner.BuildMemberScan(m.s.planner.bindContext(ctx, m.s.tx.catalog, "", nil), outer, n, member)
 }
 
 func (m memberPlanner) Write(
@@ -26,7 +26,7 @@ func (m memberPlanner) Write(
 ) (*plan.Plan, func(context.Context) (bool, error), error) {
 	s := m.s
 	p, r, uses, err := s.tx.planAndLock(ctx, func(r catalog.Resolver) (*plan.Plan, error) {
-		return planner.BuildMemberWrite(s.planContext(ctx, r, "", nil), outer, w)
+		return planner.BuildMemberWrite(s.planner.bindContext(ctx, r, "", nil), outer, w)
 	})
 	if err == nil {
 		err = s.checkJobWrites(r.tables, uses, false)
@@ -34,11 +34,11 @@ func (m memberPlanner) Write(
 	if err != nil {
 		return nil, nil, err
 	}
-	c := s.newCachedPlan(p)
+	c := s.planner.newCachedPlan(p)
 	c.tables, c.uses = r.tables, uses
 	reusable := !r.uncommitted
 	return p, func(ctx context.Context) (bool, error) {
-		if !reusable || !s.bindingIsCurrent(c) {
+		if !reusable || !s.planner.bindingIsCurrent(c) {
 			return false, nil
 		}
 		current, err := s.tx.catalog.LockStatementTables(ctx, c.tables, c.uses)

@@ -16,7 +16,7 @@ import (
 
 // viewMaintainer implements exec.ViewMaintainer, and caches the plans that maintain a session's incremental views.
 type viewMaintainer struct {
-	s *Session
+	session *Session
 	// views were all planned for the version of the schema in schema.
 	views  map[catalog.ID]*maintainedView
 	schema catalog.SchemaVersion
@@ -42,9 +42,9 @@ func (m *viewMaintainer) WithView(
 	if err != nil || view == nil {
 		return err
 	}
-	writer := m.s.CurrentUser()
-	defer m.s.restrictTo(view.Owner)()
-	env := m.s.viewEnv()
+	writer := m.session.CurrentUser()
+	defer m.session.restrictTo(view.Owner)()
+	env := m.env()
 	v, err := m.planned(ctx, view, env.Types)
 	if err == nil {
 		err = apply(v.IncrementalView, env)
@@ -55,7 +55,7 @@ func (m *viewMaintainer) WithView(
 	}
 	located := *e
 	if class := e.Code[:2]; class == "22" || class == "23" { // Such an error may quote the rows of any base table.
-		if may, _ := m.s.tx.catalog.MayReadBaseTables(ctx, writer, view); !may {
+		if may, _ := m.session.tx.catalog.MayReadBaseTables(ctx, writer, view); !may {
 			located = pgerror.Error{Code: e.Code, Message: "the change would make a materialized view invalid"}
 		}
 	}
@@ -69,7 +69,7 @@ func (m *viewMaintainer) WithView(
 // lock locks a view for a change of one of its tables, and returns it. It returns nil if the view has been dropped or
 // stopped. It stops a view whose owner may no longer read its tables.
 func (m *viewMaintainer) lock(ctx context.Context, id catalog.ID) (*catalog.Table, error) {
-	x := m.s.tx.catalog
+	x := m.session.tx.catalog
 	r, err := x.Unlocked().RelationByID(ctx, id)
 	view, ok := r.(*catalog.Table)
 	if err != nil || !ok || view.Unpopulated {
@@ -78,20 +78,20 @@ func (m *viewMaintainer) lock(ctx context.Context, id catalog.ID) (*catalog.Tabl
 	if may, err := x.MayReadBaseTables(ctx, view.Owner, view); err != nil {
 		return nil, err
 	} else if !may {
-		m.s.tx.ranDDL = true
-		return nil, m.s.schemaEnv("", nil).StopView(txn.OnBehalfOf(ctx, m.s.tx.kv), view)
+		m.session.tx.ranDDL = true
+		return nil, m.session.schemaEnv("", nil).StopView(txn.OnBehalfOf(ctx, m.session.tx.kv), view)
 	}
 	// The tables come first, as in TRUNCATE and REFRESH. Their mode is one that fails if the snapshot is older than a
 	// rewrite, because the rows that the snapshot shows could then not be validated.
 	var uses []catalog.TableUse
 	if tables := view.Incremental.Tables; len(tables) > 1 {
-		m.s.step() // At READ COMMITTED, the statement's snapshot may be older than a rewrite.
+		m.session.tx.step() // At READ COMMITTED, the statement's snapshot may be older than a rewrite.
 		for _, table := range tables {
 			uses = append(uses, catalog.TableUse{ID: table, Mode: catalog.RowShare})
 		}
 	}
 	uses = append(uses, catalog.TableUse{ID: id, Mode: catalog.RowExclusive})
-	if err := m.s.frame.checkNotScanned(uses); err != nil {
+	if err := m.session.frame.checkNotScanned(uses); err != nil {
 		return nil, err
 	}
 	if _, err := x.LockStatementTables(ctx, nil, uses); err != nil {
@@ -108,7 +108,7 @@ func (m *viewMaintainer) lock(ctx context.Context, id catalog.ID) (*catalog.Tabl
 func (m *viewMaintainer) planned(
 	ctx context.Context, view *catalog.Table, settings *types.Context,
 ) (*maintainedView, error) {
-	s, x := m.s, m.s.tx.catalog
+	s, x := m.session, m.session.tx.catalog
 	if now := x.SchemaVersion(); now != m.schema || m.views == nil || len(m.views) >= maxMaintainedViews {
 		m.views, m.schema = map[catalog.ID]*maintainedView{}, now
 	}
@@ -125,7 +125,7 @@ func (m *viewMaintainer) planned(
 	for i := range sources {
 		sources[i] = i
 	}
-	c := s.viewPlanContext(ctx, r, settings)
+	c := m.bindContext(ctx, r, settings)
 	c.Disabled = plan.FullScans // Such a scan would conflict with all writers of its table.
 	c.DisabledRewrites = 0
 	var err error
@@ -139,21 +139,21 @@ func (m *viewMaintainer) planned(
 	return v, nil
 }
 
-// viewEnv returns the environment for the plans that write a view. Its settings are the defaults, because all sessions
+// env returns the environment for the plans that write a view. Its settings are the defaults, because all sessions
 // must compute the same rows.
-func (s *Session) viewEnv() *exec.Env {
-	env, settings := &exec.Env{}, s.types
-	s.fillEnv(env)
+func (m *viewMaintainer) env() *exec.Env {
+	env, settings := &exec.Env{}, m.session.types
+	m.session.fillEnv(env)
 	settings.Location, settings.DateStyle, settings.DateOrder, settings.IntervalStyle = nil, 0, 0, 0
 	settings.ExtraFloatDigits, settings.ByteaEscape, settings.Warn = 0, false, nil
 	env.Types = &settings
 	return env
 }
 
-// viewPlanContext returns the context for the plans that write a view. They check no privileges, because a writer must
+// bindContext returns the context for the plans that write a view. They check no privileges, because a writer must
 // not fail for those of another role. The maintenance ends when the owner loses theirs.
-func (s *Session) viewPlanContext(ctx context.Context, r catalog.Resolver, settings *types.Context) *bind.Context {
-	c := s.planContext(ctx, r, "", nil)
+func (m *viewMaintainer) bindContext(ctx context.Context, r catalog.Resolver, settings *types.Context) *bind.Context {
+	c := m.session.planner.bindContext(ctx, r, "", nil)
 	c.Types, c.Rights, c.Substitution, c.Trigger, c.Disabled = settings, nil, nil, nil, 0
 	return c
 }
@@ -182,11 +182,11 @@ func planView(c *bind.Context, view *catalog.Table, sources ...int) (_ *exec.Inc
 	return exec.NewIncrementalView(view, shape, deltas, joinKeys, computed)
 }
 
-// fillIncrementalView implements schemachange.Session.FillIncrementalView.
-func (s *Session) fillIncrementalView(ctx context.Context, view *catalog.Table) error {
-	defer s.restrictTo(view.Owner)()
-	env := s.viewEnv()
-	v, err := planView(s.viewPlanContext(ctx, s.tx.catalog, env.Types), view, bind.AllRows)
+// fill implements schemachange.Session.FillIncrementalView.
+func (m *viewMaintainer) fill(ctx context.Context, view *catalog.Table) error {
+	defer m.session.restrictTo(view.Owner)()
+	env := m.env()
+	v, err := planView(m.bindContext(ctx, m.session.tx.catalog, env.Types), view, bind.AllRows)
 	if err != nil {
 		return err
 	}

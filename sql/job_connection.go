@@ -137,5 +137,5 @@ func (s *jobConnection) Run(
 }
 
 func (s *jobConnection) CopyFrom(ctx context.Context, n *parser.Copy, open copyio.OpenSource) (int64, error) {
-	return s.copyRows(ctx, n, "", false, open)
+	return s.copier.copyRows(ctx, n, "", false, open)
 }

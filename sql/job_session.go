@@ -95,7 +95,7 @@ func (s jobSession) LockTable(ctx context.Context, u catalog.TableUse) (*catalog
 	return memberPlanner{s.Session}.Lock(ctx, u)
 }
 
-func (s jobSession) CopyEnv() copyio.Env { return s.copyEnv() }
+func (s jobSession) CopyEnv() copyio.Env { return s.copier.env() }
 
 func (s jobSession) ChangeSchema(ctx context.Context, change feature.SchemaChange) error {
 	s.tx.ranDDL = true
@@ -111,7 +111,7 @@ func (s jobSession) CopyFrom(ctx context.Context, n *parser.Copy, open copyio.Op
 	if err := s.useDefaultSearchPath(ctx); err != nil {
 		return 0, err
 	}
-	return s.copyRows(ctx, n, "", true, open)
+	return s.copier.copyRows(ctx, n, "", true, open)
 }
 
 func (s jobSession) Load(
@@ -126,7 +126,7 @@ func (s jobSession) Load(
 	if err != nil {
 		return 0, err
 	}
-	c := s.planContext(ctx, s.tx.catalog, "", nil)
+	c := s.planner.bindContext(ctx, s.tx.catalog, "", nil)
 	c.Authorized = table.ID // A superuser has asked for the rows.
 	insert, err := planner.BuildCopyFrom(c, table, columns, nil)
 	if err != nil {
@@ -156,11 +156,11 @@ func (s jobSession) OpenQuery(ctx context.Context, text string) (*exec.Query, []
 	if len(statements) != 1 || !bind.IsPlanned(statements[0].AST) || statements[0].AsOf != nil {
 		return nil, nil, pgerror.Unsupported("exporting anything but one query without AS OF SYSTEM TIME")
 	}
-	c, err := s.buildPlan(ctx, statements[0].AST, text, nil, nil)
+	c, err := s.planner.build(ctx, statements[0].AST, text, nil, nil)
 	if err != nil {
 		return nil, nil, err
 	}
-	q, err := s.openCopyQuery(ctx, c.plan)
+	q, err := s.copier.openQuery(ctx, c.plan)
 	return q, c.plan.Columns, err
 }
 

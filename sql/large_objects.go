@@ -135,7 +135,7 @@ func (s *sessionFunctions) OpenLargeObject(ctx context.Context, oid types.OID, w
 	}
 	var view *txn.View
 	if !writable {
-		view = new(s.viewOfCaller(s.calls.depth, s.callers.Len()))
+		view = new(s.calls.viewOfCaller(s.calls.depth, s.callers.Len()))
 		s.tx.kv.PinSnapshot()
 	}
 	o, err := s.tx.catalog.LargeObjectAt(ctx, catalog.ID(oid), lock, view)
@@ -226,7 +226,7 @@ func (s *sessionFunctions) ReadLargeObject(ctx *types.Context, descriptor int, l
 
 // WriteLargeObject implements types.SessionFunctions.
 func (s *sessionFunctions) WriteLargeObject(ctx context.Context, descriptor int, data string) error {
-	o, err := s.writableLargeObject(descriptor, "lowrite()")
+	o, err := s.tx.writableLargeObject(descriptor, "lowrite()")
 	if err != nil {
 		return err
 	}
@@ -243,7 +243,7 @@ func (s *sessionFunctions) WriteLargeObject(ctx context.Context, descriptor int,
 
 // TruncateLargeObject implements types.SessionFunctions.
 func (s *sessionFunctions) TruncateLargeObject(ctx context.Context, descriptor int, size int64) error {
-	o, err := s.writableLargeObject(descriptor, "lo_truncate()")
+	o, err := s.tx.writableLargeObject(descriptor, "lo_truncate()")
 	if err != nil {
 		return err
 	}
@@ -253,11 +253,11 @@ func (s *sessionFunctions) TruncateLargeObject(ctx context.Context, descriptor i
 	return largeobject.Open(s.tx.kv, o.view, o.object).Truncate(ctx, size)
 }
 
-func (s *Session) writableLargeObject(descriptor int, function string) (openLargeObject, error) {
-	if err := s.tx.checkWritable(function); err != nil {
+func (tx *transaction) writableLargeObject(descriptor int, function string) (openLargeObject, error) {
+	if err := tx.checkWritable(function); err != nil {
 		return openLargeObject{}, err
 	}
-	return s.tx.largeObjects.get(descriptor, true)
+	return tx.largeObjects.get(descriptor, true)
 }
 
 // EachLargeObject implements catalog.SessionState.
@@ -305,7 +305,7 @@ func (m largeObjectManager) Call(ctx context.Context, in *plpgsql.Invocation) (t
 		return result, nil
 	}
 	oid, _ := strconv.ParseUint(old, 10, 32) // Other text stands for 0, which no large object has.
-	if err := s.useTransaction(ctx); err != nil {
+	if err := s.calls.useTransaction(ctx); err != nil {
 		return types.DNull, err
 	}
 	return result, s.functions.UnlinkLargeObject(ctx, types.OID(oid))

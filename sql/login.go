@@ -32,7 +32,7 @@ func (s *Session) login() error {
 		s.observer.database = database.ID
 		s.settings.restore(settingsSnapshot{current: s.server.defaults, nonLocal: s.server.defaults})
 		if !s.request.forJob {
-			s.become(settings.Builtin("session_authorization"), role, false)
+			s.settings.become(settings.Builtin("session_authorization"), role, false)
 		}
 		defaults, err := defaultSettings(ctx, x, role, database)
 		if err != nil {
@@ -43,13 +43,13 @@ func (s *Session) login() error {
 			if placement.IsParameter(name) {
 				continue // It applies to the database's tables, not to sessions.
 			}
-			if err := s.assignAtLogin(ctx, x, name, value, true); err != nil && !s.request.forJob {
+			if err := s.settings.assignAtLogin(ctx, x, name, value, true); err != nil && !s.request.forJob {
 				s.server.config.Logger.Warn("a default setting was not applied", "role", role.Name,
 					"database", database.Name, "setting", name, "error", err)
 			}
 		}
 		for _, w := range s.request.Settings {
-			if err := s.assignAtLogin(ctx, x, w.Name, w.Value, s.request.forJob); err != nil {
+			if err := s.settings.assignAtLogin(ctx, x, w.Name, w.Value, s.request.forJob); err != nil {
 				return err
 			}
 		}
@@ -138,16 +138,18 @@ func (s *Session) checkConnectionLimits(ctx context.Context, role *catalog.Role,
 // ALTER ROLE or ALTER DATABASE … SET, and otherwise it comes from the client's startup packet. A stored default needs
 // no privilege check, because that was done when it was stored. The exception is a setting that names a role, for which
 // the user's membership is always checked now.
-func (s *Session) assignAtLogin(ctx context.Context, x *catalog.Transaction, name, text string, stored bool) error {
+func (st *sessionSettings) assignAtLogin(
+	ctx context.Context, x *catalog.Transaction, name, text string, stored bool,
+) error {
 	g, err := settings.FindForAssignment(name)
 	if err != nil {
 		return err
 	}
 	if g.NamesRole() {
-		return s.setRole(ctx, x, g, text, false)
+		return st.setRole(ctx, x, g, text, false)
 	}
 	if !stored {
-		if err := s.authorizeSetting(ctx, x, g); err != nil {
+		if err := st.authorize(ctx, x, g); err != nil {
 			return err
 		}
 	}
@@ -155,13 +157,15 @@ func (s *Session) assignAtLogin(ctx context.Context, x *catalog.Transaction, nam
 	if err != nil {
 		return err
 	}
-	s.put(g, value, false)
+	st.put(g, value, false)
 	return nil
 }
 
 // changeDefaults applies SET or RESET to the stored settings of a role, a database or a routine. As in PostgreSQL,
 // RESET ALL keeps the settings that the user may not change.
-func (s *Session) changeDefaults(ctx context.Context, old catalog.Settings, n *parser.Set) (catalog.Settings, error) {
+func (st *sessionSettings) changeDefaults(
+	ctx context.Context, old catalog.Settings, n *parser.Set,
+) (catalog.Settings, error) {
 	if n.Modes != nil {
 		return nil, pgerror.Unsupported("a transaction mode as a default").
 			WithHint("Set default_transaction_isolation or default_transaction_read_only.")
@@ -170,14 +174,14 @@ func (s *Session) changeDefaults(ctx context.Context, old catalog.Settings, n *p
 		return slices.DeleteFunc(slices.Clone(old), func(setting string) bool {
 			name, _, _ := strings.Cut(setting, "=")
 			g, err := settings.FindForAssignment(name)
-			return err != nil || s.authorizeDefault(ctx, g) == nil
+			return err != nil || st.authorizeDefault(ctx, g) == nil
 		}), nil
 	}
 	g, err := settings.FindForAssignment(n.Name)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.authorizeDefault(ctx, g); err != nil {
+	if err := st.authorizeDefault(ctx, g); err != nil {
 		return nil, err
 	}
 	if n.ToDefault {
@@ -186,7 +190,7 @@ func (s *Session) changeDefaults(ctx context.Context, old catalog.Settings, n *p
 	if strings.HasPrefix(g.Name, "transaction_") || g.Name == "seed" || g.Name == "session_authorization" {
 		return nil, pgerror.Unsupported("a default for " + g.Name)
 	}
-	text, err := s.valueOf(g, n)
+	text, err := st.valueOf(g, n)
 	if err == nil {
 		_, err = g.Canonical(text)
 	}
@@ -196,9 +200,9 @@ func (s *Session) changeDefaults(ctx context.Context, old catalog.Settings, n *p
 // authorizeDefault checks that the current user may store a default for the setting g with ALTER ROLE or ALTER DATABASE
 // … SET. That needs the same privilege as SET, except that, as in PostgreSQL, only a superuser may store a default for
 // a custom setting such as myapp.option.
-func (s *Session) authorizeDefault(ctx context.Context, g *settings.Parameter) error {
+func (st *sessionSettings) authorizeDefault(ctx context.Context, g *settings.Parameter) error {
 	if _, err := settings.Find(g.Name); err != nil {
 		g = &settings.Parameter{Name: g.Name, Context: "superuser"}
 	}
-	return s.authorizeSetting(ctx, s.tx.catalog, g)
+	return st.authorize(ctx, st.session.tx.catalog, g)
 }

@@ -118,7 +118,7 @@ func (m *mysqlSession) runSetVariables(
 		}
 		query.Targets = append(query.Targets, parser.Target{Position: parser.NoPosition, Expression: a.Value})
 	}
-	c, err := m.session.buildPlan(ctx, query, p.text, p.parameters, parameters)
+	c, err := m.session.planner.build(ctx, query, p.text, p.parameters, parameters)
 	if err != nil {
 		return err
 	}
@@ -229,7 +229,7 @@ func (m *mysqlSession) applyVariable(ctx context.Context, v *mysqltypes.Variable
 // putPermanently changes a setting so that no rollback undoes the change.
 func (m *mysqlSession) putPermanently(g *settings.Parameter, value string) {
 	s := m.session
-	s.put(g, value, false)
+	s.settings.put(g, value, false)
 	s.tx.start.settings.set(g, value)
 	for i := range s.tx.savepoints {
 		s.tx.savepoints[i].settings.set(g, value)

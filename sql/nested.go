@@ -55,7 +55,7 @@ func (n *nestedStatement) begin(ctx context.Context) (err error) {
 		return nil
 	}
 	if n.source.Kind == plpgsql.Dynamic {
-		if n.source.SQL, err = n.session.standardStrings(n.source.SQL); err != nil {
+		if n.source.SQL, err = n.session.settings.standardStrings(n.source.SQL); err != nil {
 			return err
 		}
 	}
@@ -84,17 +84,17 @@ func (n *nestedStatement) begin(ctx context.Context) (err error) {
 // shows the statement as its internal query instead of in a CONTEXT line.
 func (n *nestedStatement) end(err error) error {
 	s := n.session
-	s.refreshEnvironment()
+	s.routines.refreshEnvironment()
 	if err == nil {
 		s.calls.endActivity()
 		return nil
 	}
 	if located := insideText(err, n.source.Text, n.source.Offset); located != err {
 		s.calls.endActivity()
-		return s.trace(located)
+		return s.calls.trace(located)
 	}
 	defer s.calls.endActivity()
-	return s.trace(err)
+	return s.calls.trace(err)
 }
 
 func (n *nestedStatement) Borrows() bool { return n.plan != nil && n.plan.borrows }
@@ -131,13 +131,13 @@ func (n *nestedStatement) evaluateSimple(
 	env := &s.calls.rows
 	locals := env.Push(p.simple.Locals)
 	if current = p.readVariables(v, locals); current && p.volatile {
-		err = s.useTransaction(ctx)
+		err = s.calls.useTransaction(ctx)
 	}
 	if current && err == nil {
 		err = p.simple.Eval(env, locals, result)
 	}
 	if env.Pop(locals); p.volatile {
-		s.refreshEnvironment()
+		s.routines.refreshEnvironment()
 	}
 	return current, err
 }
@@ -216,7 +216,7 @@ func (n *nestedStatement) execute(
 			result, err = plpgsql.Result{Tag: "SET", Utility: true}, n.session.setBeforeUse(set)
 			continue
 		}
-		if err = n.session.useTransaction(ctx); err != nil {
+		if err = n.session.calls.useTransaction(ctx); err != nil {
 			break
 		}
 		switch _, isCall := statement.AST.(*parser.CallProcedure); {
@@ -280,8 +280,8 @@ func commandName(n parser.Node) string {
 }
 
 // checkVolatile returns error 0A000 inside a STABLE or IMMUTABLE function. what names a statement that may write.
-func (s *Session) checkVolatile(what string) error {
-	if s.calls.top().readOnly {
+func (c *callStack) checkVolatile(what string) error {
+	if c.top().readOnly {
 		return pgerror.Newf(pgerror.FeatureNotSupported, "%s is not allowed in a non-volatile function", what)
 	}
 	return nil
@@ -293,7 +293,7 @@ func (s *Session) checkNestedWrites(ctx context.Context, n parser.Node, c *cache
 	if p.ReadOnly {
 		return nil
 	}
-	err := cmp.Or(s.checkVolatile(writingName(n, p)), s.frame.checkNotScanned(c.uses))
+	err := cmp.Or(s.calls.checkVolatile(writingName(n, p)), s.frame.checkNotScanned(c.uses))
 	if err != nil || !s.tx.readOnly {
 		return err
 	}
@@ -305,7 +305,7 @@ func (n *nestedStatement) runPlanned(
 	ctx context.Context, statement *parser.Statement, v bind.Variables, want *types.T, limit int64, emit plpgsql.Emit,
 ) (result plpgsql.Result, err error) {
 	s := n.session
-	view, err := s.nestedView(ctx)
+	view, err := s.calls.nestedView(ctx)
 	if err != nil {
 		return result, err
 	}
@@ -385,7 +385,7 @@ func (n *nestedStatement) runCall(
 	ctx context.Context, statement *parser.Statement, v bind.Variables, emit plpgsql.Emit,
 ) (result plpgsql.Result, err error) {
 	s := n.session
-	if err := s.checkVolatile("CALL"); err != nil {
+	if err := s.calls.checkVolatile("CALL"); err != nil {
 		return result, err
 	}
 	p, err := n.ensurePlan(ctx, statement.AST, v, nil)
@@ -433,7 +433,8 @@ func (n *nestedStatement) runUtility(
 	ctx context.Context, statement *parser.Statement, v bind.Variables, limit int64, emit plpgsql.Emit,
 ) (result plpgsql.Result, err error) {
 	s := n.session
-	if err := cmp.Or(s.checkVolatile(commandName(statement.AST)), s.checkUnrestricted(statement.AST)); err != nil {
+	if err := cmp.Or(s.calls.checkVolatile(commandName(statement.AST)),
+		s.checkUnrestricted(statement.AST)); err != nil {
 		return result, err
 	}
 	p := &prepared{text: n.source.SQL, statement: *statement}

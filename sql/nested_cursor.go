@@ -35,10 +35,10 @@ func (c *nestedCursor) Close()            { c.session.portals.close(c.portal) }
 func (c *nestedCursor) Next(ctx context.Context) (row []types.Datum, err error) {
 	s, p := c.session, c.portal
 	if p.batch == nil && p.query != nil {
-		if err := s.useTransaction(ctx); err != nil {
+		if err := s.calls.useTransaction(ctx); err != nil {
 			return nil, err
 		}
-		defer s.refreshEnvironment()
+		defer s.routines.refreshEnvironment()
 		if c.promised == 0 {
 			c.promised = laterPrefetch
 		}
@@ -68,7 +68,7 @@ func (n *nestedStatement) Open(ctx context.Context, v bind.Variables, o plpgsql.
 	}
 	err := n.begin(ctx)
 	if err == nil {
-		err = s.useTransaction(ctx)
+		err = s.calls.useTransaction(ctx)
 	}
 	var c *nestedCursor
 	if err == nil && len(n.statements) == 1 {
@@ -103,7 +103,7 @@ func (n *nestedStatement) openQuery(
 	if q, ok := query.(*parser.Select); o.Updatable || ok && len(q.Locks) > 0 {
 		planned = declare
 	}
-	view, err := s.nestedView(ctx)
+	view, err := s.calls.nestedView(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +124,7 @@ func (n *nestedStatement) openQuery(
 		return nil, err
 	}
 	source := &prepared{text: n.source.SQL, statement: n.statements[0]}
-	portal, err := s.openCursor(ctx, declare, source, p.cached, executable, e.env.Parameters, view)
+	portal, err := s.portals.openCursor(ctx, declare, source, p.cached, executable, e.env.Parameters, view)
 	if err != nil {
 		return nil, err
 	}
@@ -195,11 +195,11 @@ func (n *nestedStatement) openStored(
 
 // fetchInRoutine implements plpgsql.Host.Fetch.
 func (s *Session) fetchInRoutine(ctx context.Context, f *parser.Fetch, emit plpgsql.Emit) (plpgsql.Result, error) {
-	if err := s.useTransaction(ctx); err != nil {
+	if err := s.calls.useTransaction(ctx); err != nil {
 		return plpgsql.Result{}, err
 	}
-	defer s.refreshEnvironment()
-	p, err := s.findCursor(ctx, f.Cursor)
+	defer s.routines.refreshEnvironment()
+	p, err := s.portals.findCursor(ctx, f.Cursor)
 	if err != nil {
 		return plpgsql.Result{}, err
 	}

@@ -50,7 +50,7 @@ func (p *nestedPlan) isValid(s *Session, v bind.Variables, want *types.T) bool {
 	if p == nil || p.Inline || (p.Result == nil) != (want == nil) || want != nil && !sameVariableType(p.Result, want) {
 		return false
 	}
-	if s.refreshEnvironment(); p.generation != s.routines.generation && !p.suits(s) {
+	if s.routines.refreshEnvironment(); p.generation != s.routines.generation && !p.suits(s) {
 		return false
 	}
 	p.generation, p.Result = s.routines.generation, want
@@ -75,7 +75,7 @@ func (p *nestedPlan) suits(s *Session) bool {
 			return false
 		}
 	}
-	return (made.settings == now.settings && made.temporary == now.temporary || c.names == s.planNames()) &&
+	return (made.settings == now.settings && made.temporary == now.temporary || c.names == s.settings.planNames()) &&
 		c.suitsIsolation(&s.tx) && s.server.statisticsAreCurrent(c)
 }
 
@@ -111,7 +111,7 @@ func (n *nestedStatement) newPlan(v bind.Variables, want *types.T) *nestedPlan {
 
 // finish completes a plan that has been bound as c.
 func (p *nestedPlan) finish(s *Session, c *cachedPlan) {
-	s.refreshEnvironment()
+	s.routines.refreshEnvironment()
 	p.cached, p.environment, p.generation, p.Variables = c, s.routines.environment, s.routines.generation, nil
 	if c.plan.Epoch != 0 {
 		p.environment.transaction = nil
@@ -132,7 +132,7 @@ func (n *nestedStatement) planSimple(ctx context.Context, v bind.Variables, want
 	}
 	before := s.tx.catalog.SchemaVersion()
 	s.frame.substitution = &p.Substitution
-	binding := s.planContext(ctx, s.tx.catalog, n.source.SQL, nil)
+	binding := s.planner.bindContext(ctx, s.tx.catalog, n.source.SQL, nil)
 	s.frame.substitution = nil
 	value, bound, err := bind.SimpleExpression(binding, n.statements[0].AST)
 	if err != nil || value == nil {
@@ -141,7 +141,7 @@ func (n *nestedStatement) planSimple(ctx context.Context, v bind.Variables, want
 	if p.simple = exec.NewRowExpression(value, len(p.References)); p.simple == nil {
 		return nil, nil
 	}
-	p.finish(s, s.newCachedPlan(bound))
+	p.finish(s, s.planner.newCachedPlan(bound))
 	p.environment.schema = before
 	p.valueType, p.volatile = value.Type(), plan.IsVolatile(value)
 	family := p.valueType.Family
@@ -183,7 +183,7 @@ func (n *nestedStatement) build(
 	s := n.session
 	s.frame.substitution = sub
 	defer func() { s.frame.substitution = nil }()
-	return s.buildParameterizedPlan(ctx, statement, n.source.SQL, nil, nil, values, nil)
+	return s.planner.buildParameterized(ctx, statement, n.source.SQL, nil, nil, values, nil)
 }
 
 // takeExecution returns operators for the plan, with the current values of the variables as their parameters.
@@ -214,7 +214,7 @@ func (p *nestedPlan) putExecution(e *execution) {
 }
 
 // customPlan returns the operators of a plan for the current values of the variables, or those of the generic plan if
-// that is good enough. See Session.customPlan.
+// that is good enough. See sessionPlanner.customPlan.
 func (n *nestedStatement) customPlan(
 	ctx context.Context, statement parser.Node, p *nestedPlan, v bind.Variables, e *execution,
 ) (*exec.Prepared, error) {
@@ -224,7 +224,8 @@ func (n *nestedStatement) customPlan(
 	sub := p.Substitution
 	sub.Variables = v
 	custom, err := n.build(ctx, statement, &sub, e.env.Parameters)
-	if err != nil || !n.session.differsFromGeneric(ctx, p.cached, custom) || len(sub.References) > len(p.References) {
+	if err != nil || !n.session.planner.differsFromGeneric(ctx, p.cached, custom) ||
+		len(sub.References) > len(p.References) {
 		return e.executable, err
 	}
 	return exec.Prepare(custom.plan)

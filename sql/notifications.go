@@ -28,6 +28,7 @@ const (
 
 // notifications is a session's state for LISTEN and NOTIFY. Package notify carries notifications between sessions.
 type notifications struct {
+	session  *Session
 	account  *types.Account
 	database uint32
 
@@ -127,20 +128,21 @@ func (n *notifications) close() {
 }
 
 // runListen runs LISTEN, UNLISTEN and NOTIFY.
-func (s *Session) runListen(l *parser.Listen) (string, error) {
+func (n *notifications) runListen(l *parser.Listen) (string, error) {
+	s := n.session
 	switch l.Kind {
 	case "notify":
 		return "NOTIFY", s.functions.Notify(l.Channel, l.Payload)
 	case "listen":
-		return "LISTEN", s.notifications.change(*l)
+		return "LISTEN", n.change(*l)
 	default:
 		// An idle session of PostgreSQL receives a notification almost at once, so clients expect those that were
 		// committed before they sent UNLISTEN.
-		if s.notifications.listener != nil && s.tx.state == implicit && s.tx.statements == 0 && !s.tx.inRoutine {
+		if n.listener != nil && s.tx.state == implicit && s.tx.statements == 0 && !s.tx.inRoutine {
 			s.AwaitNotifications()
 			s.client.SendNotifications()
 		}
-		return "UNLISTEN", s.notifications.change(*l)
+		return "UNLISTEN", n.change(*l)
 	}
 }
 
@@ -186,13 +188,12 @@ func (s *sessionFunctions) NotificationQueueUsage(ctx context.Context) float64 {
 	return s.server.peers.AskAll(ctx, &peer.Request{QueueUsage: true}).QueueUsage
 }
 
-// commitWithNotifications commits the KV transaction, if there is one, with the effects of LISTEN, UNLISTEN and NOTIFY.
-func (s *Session) commitWithNotifications(ctx context.Context) error {
-	n := &s.notifications
+// commit commits the KV transaction, if there is one, with the effects of LISTEN, UNLISTEN and NOTIFY.
+func (n *notifications) commit(ctx context.Context) error {
 	// Listening begins before the commit, so that the session misses nothing that commits afterwards.
-	err := s.listenToNewChannels(ctx)
+	err := n.listenToNewChannels(ctx)
 	if err == nil {
-		err = s.commitAndNotify(ctx)
+		err = n.commitAndNotify(ctx)
 	}
 	if err == nil {
 		n.applyChanges()
@@ -202,8 +203,8 @@ func (s *Session) commitWithNotifications(ctx context.Context) error {
 	return err
 }
 
-func (s *Session) listenToNewChannels(ctx context.Context) error {
-	n := &s.notifications
+func (n *notifications) listenToNewChannels(ctx context.Context) error {
+	s := n.session
 	var added []string
 	for _, c := range n.changes {
 		if c.Kind == "listen" && n.channels[c.Channel] == 0 {
@@ -221,8 +222,9 @@ func (s *Session) listenToNewChannels(ctx context.Context) error {
 	return n.listener.Listen(ctx, added)
 }
 
-func (s *Session) commitAndNotify(ctx context.Context) error {
-	n, kv := &s.notifications, s.tx.kv
+func (n *notifications) commitAndNotify(ctx context.Context) error {
+	s := n.session
+	kv := s.tx.kv
 	commit := func(ctx context.Context, t *txn.Txn) error {
 		return s.server.queue.Commit(ctx, t, n.database, n.pending)
 	}

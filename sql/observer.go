@@ -16,6 +16,7 @@ import (
 // covers all retries and the commit of an implicit transaction. It does not allocate for a statement that the node has
 // seen before.
 type observer struct {
+	session  *Session
 	database catalog.ID
 	// user is the current role under the settings userFor.
 	user    catalog.ID
@@ -30,55 +31,54 @@ type observation struct {
 	execution          querystats.Execution
 	tracked            bool
 	plan               *plan.Plan            // nil for most utility statements
-	endTrace           func(TracedStatement) // nil unless the statement is traced
+	finishTrace        func(TracedStatement) // nil unless the statement is traced
 	// rows is the result of an Execute message, and suspended is its portal if that has further rows.
 	rows      int64
 	suspended *portal
 }
 
-// beginObservation begins to measure a statement, which must then run in StatementContext. portal is nil in the simple
+// begin begins to measure a statement, which must then run in StatementContext. portal is nil in the simple
 // protocol.
-func (s *Session) beginObservation(p *prepared, portal *portal) {
-	o := &s.observer
-	o.observation = observation{statement: p, subject: s.subjectOf(p)}
-	o.tracked = s.tracks(o.subject)
+func (o *observer) begin(p *prepared, portal *portal) {
+	o.observation = observation{statement: p, subject: o.subjectOf(p)}
+	o.tracked = o.tracks(o.subject)
 	switch {
 	case portal != nil && portal.unrecorded != nil:
 		o.execution, portal.unrecorded = *portal.unrecorded, nil
 	case portal != nil && portal.done:
-		o.execution.Key, o.execution.Outcome = s.identify(), querystats.Auxiliary
+		o.execution.Key, o.execution.Outcome = o.identify(), querystats.Auxiliary
 	default:
-		o.execution.Key = s.identify()
-		s.logStatement()
+		o.execution.Key = o.identify()
+		o.logStatement()
 	}
 	if _, control := p.statement.AST.(*parser.Transaction); !control {
-		s.activity.addStatement(o.execution.Key)
+		o.session.activity.addStatement(o.execution.Key)
 	}
-	s.beginTrace()
+	o.beginTrace()
 	o.execution.Began = time.Now()
 }
 
 // subjectOf returns the prepared statement that an EXECUTE names, and otherwise p itself.
-func (s *Session) subjectOf(p *prepared) *prepared {
-	if n, ok := p.statement.AST.(*parser.Execute); ok && s.prepared.byName[n.Name] != nil {
-		return s.prepared.byName[n.Name]
+func (o *observer) subjectOf(p *prepared) *prepared {
+	if n, ok := p.statement.AST.(*parser.Execute); ok && o.session.prepared.byName[n.Name] != nil {
+		return o.session.prepared.byName[n.Name]
 	}
 	return p
 }
 
 // tracks reports whether the session collects statistics for a statement.
-func (s *Session) tracks(p *prepared) bool {
+func (o *observer) tracks(p *prepared) bool {
 	switch p.statement.AST.(type) {
 	case *parser.Prepare, *parser.Execute, *parser.Deallocate:
 		return false
 	}
-	return s.settings.current.TrackStatements && (s.settings.current.TrackUtility || p.planned())
+	return o.session.settings.current.TrackStatements && (o.session.settings.current.TrackUtility || p.planned())
 }
 
 // identify returns the key of the observed statement. It makes a new statement known to the statistics at once,
 // because cairn.contention may need its text before it ends.
-func (s *Session) identify() querystats.Key {
-	o := &s.observer
+func (o *observer) identify() querystats.Key {
+	s := o.session
 	if o.userFor != s.settings.current {
 		o.user, o.userFor = s.identities.ids[s.CurrentUser()], s.settings.current
 	}
@@ -93,9 +93,8 @@ func (s *Session) identify() querystats.Key {
 	return key
 }
 
-// endObservation ends the measurement in progress, if there is one.
-func (s *Session) endObservation(rows int64, err error) {
-	o := &s.observer
+// end ends the measurement in progress, if there is one.
+func (o *observer) end(rows int64, err error) {
 	if o.statement == nil {
 		return
 	}
@@ -105,18 +104,18 @@ func (s *Session) endObservation(rows int64, err error) {
 	if err != nil {
 		o.execution.Outcome, o.suspended = querystats.Failed, nil
 	}
-	if observe := s.server.config.ObserveStatement; observe != nil {
+	if observe := o.session.server.config.ObserveStatement; observe != nil {
 		observe(elapsed.Seconds())
 	}
-	s.recordWaits()
-	s.logDuration(elapsed, err)
-	s.endTrace(err)
-	s.recordExecution()
+	o.recordWaits()
+	o.logDuration(elapsed, err)
+	o.endTrace(err)
+	o.recordExecution()
 }
 
 // recordExecution adds the observed statement to the statistics, and ends the observation.
-func (s *Session) recordExecution() {
-	o, store := &s.observer, s.server.statistics
+func (o *observer) recordExecution() {
+	store := o.session.server.statistics
 	x := &o.execution
 	if o.plan != nil {
 		x.Schema = o.plan.Epoch
@@ -133,7 +132,7 @@ func (s *Session) recordExecution() {
 			_, wantsPlan = store.Record(x)
 		}
 		if wantsPlan && o.plan != nil {
-			store.SetPlan(x.Key, s.planText(o.plan))
+			store.SetPlan(x.Key, o.planText(o.plan))
 		}
 	}
 	o.observation = observation{}
@@ -141,36 +140,37 @@ func (s *Session) recordExecution() {
 
 // recordUnattributed records the lock waits and retries of a message that executes no statement, such as a Parse that
 // waits for a table lock or a Sync that commits. They count for the text of the latest statement.
-func (s *Session) recordUnattributed() {
-	o := &s.observer
+func (o *observer) recordUnattributed() {
+	s := o.session
 	if s.activity.waits.Empty() && o.execution.Retries == 0 {
 		o.plan = nil
 		return
 	}
 	o.subject = &prepared{statement: parser.Statement{Text: s.frame.query}, syntax: s.dialect.syntax()}
 	o.tracked, o.plan = s.settings.current.TrackStatements && s.frame.query != "", nil
-	o.execution.Key, o.execution.Outcome, o.execution.Began = s.identify(), querystats.Auxiliary, time.Now()
-	s.recordWaits()
-	s.recordExecution()
+	o.execution.Key, o.execution.Outcome, o.execution.Began = o.identify(), querystats.Auxiliary, time.Now()
+	o.recordWaits()
+	o.recordExecution()
 }
 
-// observeTransaction is called when the KV transaction has ended.
-func (s *Session) observeTransaction() {
-	s.rememberTransaction()
+// endTransaction is called when the KV transaction has ended.
+func (o *observer) endTransaction() {
+	s := o.session
+	o.rememberTransaction()
 	if observe := s.server.config.ObserveTransaction; observe != nil {
 		observe(float64(max(s.server.now()-s.types.TransactionTime, 0)) / 1e6)
 	}
 }
 
 // recordWaits moves the lock waits of the observed statement to its statistics and to the contention log.
-func (s *Session) recordWaits() {
-	o := &s.observer
+func (o *observer) recordWaits() {
+	s := o.session
 	waits, total := s.activity.waits.Take()
 	o.execution.Contention += total
 	if len(waits) == 0 {
 		return
 	}
-	waiter := s.describeTransaction(kvpb.TxnID{}).Party
+	waiter := o.describeTransaction(kvpb.TxnID{}).Party
 	waiter.Query = abbreviate(o.subject.normalizedText(), monitor.MaxShownStatement)
 	for _, w := range waits {
 		w.Database, w.QueryID, w.Waiter = s.request.Database, o.execution.Query, waiter
@@ -179,7 +179,8 @@ func (s *Session) recordWaits() {
 }
 
 // describeTransaction describes the session and its open transaction. It is safe for concurrent use.
-func (s *Session) describeTransaction(id kvpb.TxnID) querystats.Transaction {
+func (o *observer) describeTransaction(id kvpb.TxnID) querystats.Transaction {
+	s := o.session
 	a := &s.activity
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -189,8 +190,9 @@ func (s *Session) describeTransaction(id kvpb.TxnID) querystats.Transaction {
 }
 
 // rememberTransaction keeps a transaction that is ending identifiable for the sessions that have waited for it.
-func (s *Session) rememberTransaction() {
+func (o *observer) rememberTransaction() {
+	s := o.session
 	if s.tx.kv != nil && s.tx.kv.MayBlockOthers() {
-		s.server.ended.Add(s.describeTransaction(s.tx.kv.ID()))
+		s.server.ended.Add(o.describeTransaction(s.tx.kv.ID()))
 	}
 }

@@ -114,7 +114,7 @@ func (s *Server) findBlockers(ids []kvpb.TxnID) (blockers []querystats.Party) {
 	for _, session := range s.allSessions() {
 		for _, id := range session.activity.lockHolders() {
 			if wanted[id] {
-				open = append(open, session.describeTransaction(id))
+				open = append(open, session.observer.describeTransaction(id))
 			}
 		}
 	}

@@ -23,6 +23,10 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
+// sessionPlanner plans statements with the schema, rights and settings of a session, and decides whether it may use a
+// cached plan.
+type sessionPlanner struct{ session *Session }
+
 // cachedPlan is an entry of the plan cache: a plan and the conditions under which it is valid. Sessions share it, so
 // only its atomic fields may change.
 type cachedPlan struct {
@@ -142,53 +146,54 @@ func (r *recorder) TableByID(ctx context.Context, id catalog.ID) (*catalog.Table
 
 // currentType returns the current definition of a type that a prepared statement refers to. For example, an enum may
 // have gained labels since the statement was prepared. t may be nil.
-func (s *Session) currentType(t *types.T) *types.T {
+func (sp *sessionPlanner) currentType(t *types.T) *types.T {
 	if t == nil || !catalog.IsUserDefined(t) {
 		return t
 	}
-	s.ensureTxn()
-	return s.tx.catalog.TypeSet().Current(t)
+	sp.session.ensureTxn()
+	return sp.session.tx.catalog.TypeSet().Current(t)
 }
 
-// planContext returns the context in which a statement of this session is bound and optimized.
-func (s *Session) planContext(
+// bindContext returns the context in which a statement of this session is bound and optimized.
+func (sp *sessionPlanner) bindContext(
 	ctx context.Context, resolver catalog.Resolver, text string, parameters []*types.T,
 ) *bind.Context {
+	s := sp.session
 	parameters = slices.Clone(parameters)
 	for i, t := range parameters {
-		parameters[i] = s.currentType(t)
+		parameters[i] = sp.currentType(t)
 	}
 	return &bind.Context{
 		Ctx: ctx, Resolver: resolver, Types: &s.types, ParameterTypes: parameters, Text: text,
 		StoredGrammar: postgres.StoredGrammar, BodyGrammar: schemachange.BodyGrammar,
-		ParseExpression: s.parseExpression, Rights: s.rightsOf, Disabled: s.settings.current.Disabled,
-		CurrentKey: s.currentKey, Variable: s.dialect.variable, List: s.dialect.list,
-		Substitution: s.frame.substitution, Trigger: s.triggerOfStatement(), Unlocked: s.tx.catalog.Unlocked(),
+		ParseExpression: sp.parseExpression, Rights: s.rightsOf, Disabled: s.settings.current.Disabled,
+		CurrentKey: s.portals.currentKey, Variable: s.dialect.variable, List: s.dialect.list,
+		Substitution: s.frame.substitution, Trigger: s.calls.triggerOfStatement(), Unlocked: s.tx.catalog.Unlocked(),
 		DisabledRewrites: s.settings.current.DisabledRewrites, Distrusts: s.distrusts, Rechecks: s.tx.rechecks(),
 	}
 }
 
-// buildPlan plans a statement, or the one within DECLARE CURSOR or EXPLAIN, for one execution with the given parameter
+// build plans a statement, or the one within DECLARE CURSOR or EXPLAIN, for one execution with the given parameter
 // values. It returns error 42P02 if the statement refers to a parameter that has no value.
-func (s *Session) buildPlan(
+func (sp *sessionPlanner) build(
 	ctx context.Context, n parser.Node, text string, declared []*types.T, values []types.Datum,
 ) (*cachedPlan, error) {
-	c, err := s.buildParameterizedPlan(ctx, n, text, declared, nil, values, nil)
+	c, err := sp.buildParameterized(ctx, n, text, declared, nil, values, nil)
 	if err == nil && len(c.plan.Parameters) > len(values) {
-		return nil, s.refuseParameters(ctx, n, text)
+		return nil, sp.refuseParameters(ctx, n, text)
 	}
 	return c, err
 }
 
 // refuseParameters returns error 42P02 with the position of the first parameter in a statement.
-func (s *Session) refuseParameters(ctx context.Context, n parser.Node, text string) error {
+func (sp *sessionPlanner) refuseParameters(ctx context.Context, n parser.Node, text string) error {
 	if explained, ok := n.(*parser.Explain); ok {
 		n = explained.Statement
 	}
 	if cursor, ok := n.(*parser.DeclareCursor); ok {
 		n = cursor.Query
 	}
-	c := s.planContext(ctx, s.tx.catalog, text, nil)
+	c := sp.bindContext(ctx, sp.session.tx.catalog, text, nil)
 	c.NoParameters = true
 	if _, err := planner.Build(c, n); err != nil {
 		return err
@@ -196,13 +201,14 @@ func (s *Session) refuseParameters(ctx context.Context, n parser.Node, text stri
 	return pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
 }
 
-// buildParameterizedPlan plans a statement and takes the table locks that it needs. The parameter open lists the
+// buildParameterized plans a statement and takes the table locks that it needs. The parameter open lists the
 // literals to be auto-parameterized, and may be nil. values holds the parameter values for a custom plan, and is nil
 // for a generic plan. literals is as in bind.Context.
-func (s *Session) buildParameterizedPlan(
+func (sp *sessionPlanner) buildParameterized(
 	ctx context.Context, n parser.Node, text string, parameters []*types.T, open map[*parser.Constant]int,
 	values []types.Datum, literals map[plan.Literal]types.Datum,
 ) (*cachedPlan, error) {
+	s := sp.session
 	if err := s.openSchema(ctx); err != nil {
 		return nil, err
 	}
@@ -219,7 +225,7 @@ func (s *Session) buildParameterizedPlan(
 	var footprint *catalog.Footprint
 	guarded := false
 	built, r, uses, err := s.tx.planAndLock(ctx, func(r catalog.Resolver) (built *plan.Plan, err error) {
-		planning := s.planContext(ctx, r, text, parameters)
+		planning := sp.bindContext(ctx, r, text, parameters)
 		planning.AutoParameters, planning.Values, planning.Cursor = open, values, cursor
 		planning.PlanMembers, planning.Literals = planMembers, literals
 		planning.GuardsHistory = func() { guarded = true }
@@ -239,7 +245,7 @@ func (s *Session) buildParameterizedPlan(
 	if err != nil {
 		return nil, err
 	}
-	c := s.newCachedPlan(built)
+	c := sp.newCachedPlan(built)
 	c.tables, c.uses, c.call, c.footprint = r.tables, uses, call, footprint
 	c.statisticsEpoch.Store(analyzed)
 	// An auto-parameterized plan cannot use a partial index or an expression index whose match depends on a literal, as
@@ -256,8 +262,9 @@ func (s *Session) buildParameterizedPlan(
 }
 
 // newCachedPlan records the session state on which a new plan depends.
-func (s *Session) newCachedPlan(built *plan.Plan) *cachedPlan {
-	c := &cachedPlan{plan: built, names: s.planNames(), rechecks: s.tx.rechecks()}
+func (sp *sessionPlanner) newCachedPlan(built *plan.Plan) *cachedPlan {
+	s := sp.session
+	c := &cachedPlan{plan: built, names: s.settings.planNames(), rechecks: s.tx.rechecks()}
 	c.readsOnce = exec.ReadsOnce(built)
 	for _, name := range built.Settings {
 		c.settings = append(c.settings, s.settings.value(name))
@@ -276,22 +283,24 @@ func (c *cachedPlan) resultColumns() (columns []plan.ResultColumn) {
 	return columns
 }
 
-func (s *Session) planNames() planNames {
+func (st *sessionSettings) planNames() planNames {
+	s := st.session
 	return planNames{
 		database: s.request.Database, user: s.CurrentUser(),
-		searchPath: s.settings.current.Get(settings.Builtin("search_path")), temporary: s.visibleTemporary(),
-		disabled: s.settings.current.Disabled, disabledRewrites: s.settings.current.DisabledRewrites,
+		searchPath: st.current.Get(settings.Builtin("search_path")), temporary: s.visibleTemporary(),
+		disabled: st.current.Disabled, disabledRewrites: st.current.DisabledRewrites,
 		forJob: s.request.forJob && !s.frame.definer,
 	}
 }
 
-// planIsValid reports whether the session can still use a cached plan, which may be nil.
-func (s *Session) planIsValid(c *cachedPlan) bool {
-	return s.bindingIsCurrent(c) && s.server.statisticsAreCurrent(c)
+// isValid reports whether the session can still use a cached plan, which may be nil.
+func (sp *sessionPlanner) isValid(c *cachedPlan) bool {
+	return sp.bindingIsCurrent(c) && sp.session.server.statisticsAreCurrent(c)
 }
 
 // bindingIsCurrent reports whether the schema and the settings under which a plan was bound are still the session's.
-func (s *Session) bindingIsCurrent(c *cachedPlan) bool {
+func (sp *sessionPlanner) bindingIsCurrent(c *cachedPlan) bool {
+	s := sp.session
 	epoch := s.server.config.Catalog.Epoch()
 	if s.tx.catalog != nil {
 		epoch = s.tx.catalog.Epoch()
@@ -318,14 +327,14 @@ func (c *cachedPlan) suitsIsolation(tx *transaction) bool {
 
 // describe binds a statement without planning it, and returns its result columns and parameter types. As in
 // PostgreSQL, it neither evaluates constant expressions nor checks privileges on relations.
-func (s *Session) describe(
+func (sp *sessionPlanner) describe(
 	ctx context.Context, n parser.Node, text string, parameters []*types.T,
 ) ([]plan.ResultColumn, []*types.T, error) {
-	if err := s.openSchema(ctx); err != nil {
+	if err := sp.session.openSchema(ctx); err != nil {
 		return nil, nil, err
 	}
-	p, _, err := s.tx.buildRecorded(ctx, func(r catalog.Resolver) (*plan.Plan, error) {
-		c := s.planContext(ctx, r, text, parameters)
+	p, _, err := sp.session.tx.buildRecorded(ctx, func(r catalog.Resolver) (*plan.Plan, error) {
+		c := sp.bindContext(ctx, r, text, parameters)
 		c.DescribeOnly = true
 		return planner.Build(c, n)
 	})
@@ -356,11 +365,12 @@ func (s *Server) statisticsAreCurrent(c *cachedPlan) bool {
 
 // ensurePlan gives p a valid generic plan, and takes the table locks that the plan needs. It tries the statement's own
 // plan, then the node's plan cache, and plans the statement only if neither is valid.
-func (s *Session) ensurePlan(ctx context.Context, p *prepared) error {
+func (sp *sessionPlanner) ensurePlan(ctx context.Context, p *prepared) error {
+	s := sp.session
 	if err := s.openSchema(ctx); err != nil {
 		return err
 	}
-	if s.planIsValid(p.cached) && !p.discarded {
+	if sp.isValid(p.cached) && !p.discarded {
 		if ok, err := s.tx.catalog.LockStatementTables(ctx, p.cached.tables, p.cached.uses); ok || err != nil {
 			return err
 		}
@@ -369,14 +379,14 @@ func (s *Session) ensurePlan(ctx context.Context, p *prepared) error {
 		text: p.cacheText(), dialect: p.syntax, names: s.settings.names, types: typesKey(p.declared),
 		rechecks: s.tx.rechecks(),
 	}
-	if c := s.server.plans.get(key); c != nil && s.planIsValid(c) && p.firstLiterals == nil {
+	if c := s.server.plans.get(key); c != nil && sp.isValid(c) && p.firstLiterals == nil {
 		if ok, err := s.tx.catalog.LockStatementTables(ctx, c.tables, c.uses); err != nil {
 			return err
 		} else if ok {
 			return s.prepared.setPlan(p, c)
 		}
 	}
-	c, err := s.planStatement(ctx, p, nil)
+	c, err := sp.planStatement(ctx, p, nil)
 	if err != nil {
 		return err
 	}
@@ -389,7 +399,7 @@ func (s *Session) ensurePlan(ctx context.Context, p *prepared) error {
 }
 
 // planStatement makes a custom plan for the given parameter values, or a generic plan if values is nil.
-func (s *Session) planStatement(ctx context.Context, p *prepared, values []types.Datum) (*cachedPlan, error) {
+func (sp *sessionPlanner) planStatement(ctx context.Context, p *prepared, values []types.Datum) (*cachedPlan, error) {
 	types, open := p.declared, map[*parser.Constant]int(nil)
 	switch {
 	case p.template != nil:
@@ -397,7 +407,7 @@ func (s *Session) planStatement(ctx context.Context, p *prepared, values []types
 	case p.described:
 		types = p.parameters
 	}
-	return s.buildParameterizedPlan(ctx, p.statement.AST, p.text, types, open, values, p.firstLiterals)
+	return sp.buildParameterized(ctx, p.statement.AST, p.text, types, open, values, p.firstLiterals)
 }
 
 // genericPlanThreshold is the number of consecutive custom plans that must equal the generic plan before custom
@@ -406,13 +416,13 @@ const genericPlanThreshold = 5
 
 // customPlan plans a portal's statement for its parameter values and returns the operators. It returns nil if the
 // generic plan is good enough.
-func (s *Session) customPlan(ctx context.Context, p *portal) (*exec.Prepared, error) {
+func (sp *sessionPlanner) customPlan(ctx context.Context, p *portal) (*exec.Prepared, error) {
 	c := p.prepared.cached
 	if !c.wantsCustomPlan() {
 		return nil, nil
 	}
-	custom, err := s.planStatement(ctx, p.prepared, p.parameters)
-	if err != nil || !s.differsFromGeneric(ctx, c, custom) {
+	custom, err := sp.planStatement(ctx, p.prepared, p.parameters)
+	if err != nil || !sp.differsFromGeneric(ctx, c, custom) {
 		return nil, err
 	}
 	return exec.Prepare(custom.plan)
@@ -424,8 +434,8 @@ func (c *cachedPlan) wantsCustomPlan() bool {
 }
 
 // differsFromGeneric compares a custom plan with the generic one, and records the outcome for wantsCustomPlan.
-func (s *Session) differsFromGeneric(ctx context.Context, generic, custom *cachedPlan) bool {
-	if !custom.plan.Specialized && s.samePlan(ctx, generic.plan, custom.plan) {
+func (sp *sessionPlanner) differsFromGeneric(ctx context.Context, generic, custom *cachedPlan) bool {
+	if !custom.plan.Specialized && sp.samePlan(ctx, generic.plan, custom.plan) {
 		generic.sameAsGeneric.Add(1)
 		return false
 	}
@@ -435,12 +445,12 @@ func (s *Session) differsFromGeneric(ctx context.Context, generic, custom *cache
 
 // samePlan reports whether two plans have the same EXPLAIN output. Plans that are too large to print count as
 // different.
-func (s *Session) samePlan(ctx context.Context, a, b *plan.Plan) bool {
-	first, err := explain.Print(ctx, s.types.Budget, a, explain.Options{}, nil)
+func (sp *sessionPlanner) samePlan(ctx context.Context, a, b *plan.Plan) bool {
+	first, err := explain.Print(ctx, sp.session.types.Budget, a, explain.Options{}, nil)
 	if err != nil {
 		return false
 	}
-	second, err := explain.Print(ctx, s.types.Budget, b, explain.Options{}, nil)
+	second, err := explain.Print(ctx, sp.session.types.Budget, b, explain.Options{}, nil)
 	return err == nil && slices.Equal(first, second)
 }
 

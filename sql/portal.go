@@ -107,6 +107,7 @@ func (p *portal) checkRunnable() error {
 
 // portalSet holds a session's portals and cursors, and accounts for their memory.
 type portalSet struct {
+	session    *Session
 	account    *types.Account
 	statements *preparedStatements
 	statistics *querystats.Store

@@ -75,6 +75,7 @@ func (p *prepared) sourceBytes() int64 {
 // preparedStatements holds a session's prepared statements and its cache of simple queries, and accounts for their
 // memory.
 type preparedStatements struct {
+	session *Session
 	account *types.Account
 	portals *portalSet
 
@@ -261,7 +262,8 @@ func undefinedStatement(name string) error {
 }
 
 // runPrepare runs PREPARE.
-func (s *Session) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare) error {
+func (ps *preparedStatements) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare) error {
+	s := ps.session
 	if !bind.IsPlanned(n.Query) {
 		return pgerror.Unsupported("PREPARE of this statement")
 	}
@@ -287,15 +289,15 @@ func (s *Session) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare
 	if err := s.describePrepared(ctx, q); err != nil {
 		return err
 	}
-	if s.prepared.byName[n.Name] != nil {
+	if ps.byName[n.Name] != nil {
 		if !n.Replace {
 			return duplicateStatement(n.Name)
 		}
 		s.preventRetry()
 	}
-	s.prepared.serial++
-	q.created, q.serial = s.activity.queryStart, s.prepared.serial
-	return s.prepared.add(q)
+	ps.serial++
+	q.created, q.serial = s.activity.queryStart, ps.serial
+	return ps.add(q)
 }
 
 // resolveType resolves a type name with its modifiers.
@@ -315,8 +317,8 @@ func (s *Session) resolveType(ctx context.Context, n *parser.TypeName) (*types.T
 }
 
 // bindExecute returns the prepared statement that an EXECUTE names, and the values of its arguments.
-func (s *Session) bindExecute(ctx context.Context, n *parser.Execute) (*prepared, *bind.Arguments, error) {
-	p := s.prepared.byName[n.Name]
+func (ps *preparedStatements) bindExecute(ctx context.Context, n *parser.Execute) (*prepared, *bind.Arguments, error) {
+	p := ps.byName[n.Name]
 	if p == nil || n.Name == "" {
 		return nil, nil, undefinedStatement(n.Name)
 	}
@@ -330,8 +332,8 @@ func (s *Session) bindExecute(ctx context.Context, n *parser.Execute) (*prepared
 	}
 	arguments := &bind.Arguments{}
 	for i, a := range n.Arguments {
-		t := s.currentType(p.parameters[i])
-		d, err := s.evaluate(ctx, a, t)
+		t := ps.session.planner.currentType(p.parameters[i])
+		d, err := ps.session.evaluate(ctx, a, t)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -341,8 +343,9 @@ func (s *Session) bindExecute(ctx context.Context, n *parser.Execute) (*prepared
 }
 
 // runExecute runs EXECUTE.
-func (s *Session) runExecute(ctx context.Context, n *parser.Execute, out *output) (CommandTag, error) {
-	p, arguments, err := s.bindExecute(ctx, n)
+func (ps *preparedStatements) runExecute(ctx context.Context, n *parser.Execute, out *output) (CommandTag, error) {
+	s := ps.session
+	p, arguments, err := ps.bindExecute(ctx, n)
 	if err != nil {
 		return CommandTag{}, err
 	}
@@ -352,7 +355,7 @@ func (s *Session) runExecute(ctx context.Context, n *parser.Execute, out *output
 		return CommandTag{}, err
 	}
 	if out.stores && portal.columns != nil {
-		if err = s.makeCursor(ctx, portal); err == nil {
+		if err = s.portals.makeCursor(ctx, portal); err == nil {
 			portal.count, err = portal.fetch(ctx, math.MaxInt64, func(row []types.Datum) error {
 				return out.rows(portal.columns, [][]types.Datum{row})
 			})
@@ -373,12 +376,13 @@ func (s *Session) evaluate(ctx context.Context, e parser.Expression, t *types.T)
 		return types.Parse(&s.types, t, from.Text(&s.types, d))
 	}
 	s.ensureTxn()
-	scalar, _, err := bind.TableExpression(s.planContext(ctx, s.tx.catalog, s.frame.query, nil), nil, e, t,
+	scalar, _, err := bind.TableExpression(s.planner.bindContext(ctx, s.tx.catalog, s.frame.query, nil), nil, e, t,
 		"EXECUTE parameters")
 	if err != nil {
 		return types.Datum{}, err
 	}
-	if scalar, err = bind.DomainOf(s.planContext(ctx, s.tx.catalog, s.frame.query, nil), scalar, t); err != nil {
+	if scalar, err = bind.DomainOf(s.planner.bindContext(ctx, s.tx.catalog, s.frame.query, nil), scalar,
+		t); err != nil {
 		return types.Datum{}, err
 	}
 	env := &exec.Env{}

@@ -56,6 +56,7 @@ type replayStep struct {
 
 // replayLog records the statements that a transaction has run so far.
 type replayLog struct {
+	session *Session
 	account *types.Account
 	bytes   int64 // the memory charged to account
 
@@ -122,9 +123,9 @@ func copyInto[T any](storage *[]T, values []T) []T {
 	return (*storage)[len(*storage)-len(values):]
 }
 
-// recordStep logs a statement that has just completed, and whose output begins at step.begin.
-func (s *Session) recordStep(step replayStep) {
-	l := &s.tx.replay
+// record logs a statement that has just completed, and whose output begins at step.begin.
+func (l *replayLog) record(step replayStep) {
+	s := l.session
 	if l.abandoned || s.tx.state == idle {
 		return
 	}
@@ -145,7 +146,7 @@ func (s *Session) recordStep(step replayStep) {
 	}
 	step.end = s.client.Mark()
 	output, buffered := s.client.Output(step.begin, step.end)
-	if step.output = output; !replayable || !buffered || s.tx.state == inBlock && !s.mayVerifyResults() {
+	if step.output = output; !replayable || !buffered || s.tx.state == inBlock && !l.mayVerifyResults() {
 		l.abandon()
 		return
 	}
@@ -155,14 +156,16 @@ func (s *Session) recordStep(step replayStep) {
 // mayVerifyResults reports whether the transaction is of a kind whose delivered statements are replayed. A block that
 // names its level expects PostgreSQL's serialization failures, and one at READ COMMITTED retries single statements
 // instead. In the MySQL dialect, a restart does not undo assignments to variables.
-func (s *Session) mayVerifyResults() bool {
+func (l *replayLog) mayVerifyResults() bool {
+	s := l.session
 	return !s.tx.namedLevel && isolationLevel(s.tx.isolation) != kvpb.ReadCommitted &&
 		!s.dialect.rules().statementHooks
 }
 
 // canReplay reports whether a replay may follow the error err. verified is the number of delivered steps.
-func (s *Session) canReplay(ctx context.Context, r *retrier, err error, verified int) bool {
-	if s.tx.replay.abandoned || !r.mayRetry(ctx, err) {
+func (l *replayLog) canReplay(ctx context.Context, r *retrier, err error, verified int) bool {
+	s := l.session
+	if l.abandoned || !r.mayRetry(ctx, err) {
 		return false
 	}
 	if s.tx.state == implicit && verified == 0 {
@@ -175,19 +178,20 @@ func (s *Session) canReplay(ctx context.Context, r *retrier, err error, verified
 	}
 	// The client may rely on its locks outside the database. An aborted transaction has lost them, and a rewind would
 	// release the advisory ones. Other transactions wait for the locks, so the attempts are few.
-	return s.mayVerifyResults() && !s.tx.ranDDL && !s.attemptTookAdvisoryLock() &&
+	return l.mayVerifyResults() && !s.tx.ranDDL && !s.attemptTookAdvisoryLock() &&
 		r.failures < minRetries && !r.reserved && !errors.As(err, new(*kvpb.TransactionAbortedError))
 }
 
-// retryByReplay retries a transaction that has failed with err. It replays the statements that had completed, and then
+// retry retries a transaction that has failed with err. It replays the statements that had completed, and then
 // calls rest to redo the statement or the commit that failed, whose output began at the Client.Mark position mark. It
 // returns err if the transaction cannot be replayed or a delivered result has changed.
-func (s *Session) retryByReplay(ctx context.Context, err error, mark int64, rest func() error) error {
-	l, state := &s.tx.replay, s.tx.state
+func (l *replayLog) retry(ctx context.Context, err error, mark int64, rest func() error) error {
+	s := l.session
+	state := s.tx.state
 	if len(l.steps) == 0 || state != implicit && state != inBlock {
 		return err
 	}
-	verified, between, ok := s.undeliveredOutput(mark)
+	verified, between, ok := l.undeliveredOutput(mark)
 	if !ok {
 		return err
 	}
@@ -198,7 +202,7 @@ func (s *Session) retryByReplay(ctx context.Context, err error, mark int64, rest
 	}
 	r, incomplete := retrier{s: s}, false
 	defer r.limitReservations()
-	for err != nil && s.canReplay(ctx, &r, err, verified) {
+	for err != nil && l.canReplay(ctx, &r, err, verified) {
 		if _, buffered := s.client.Output(first, first); !buffered {
 			break
 		}
@@ -207,16 +211,16 @@ func (s *Session) retryByReplay(ctx context.Context, err error, mark int64, rest
 		if r.restart(ctx, err, state != implicit || verified > 0) != nil {
 			break
 		}
-		if err = s.verifySteps(ctx, steps[:verified]); err != nil {
-			if !txn.IsRetryable(err) || !s.canReplay(ctx, &r, err, verified) {
-				return s.failReplay(ctx, conflict, savepoints)
+		if err = l.verifySteps(ctx, steps[:verified]); err != nil {
+			if !txn.IsRetryable(err) || !l.canReplay(ctx, &r, err, verified) {
+				return l.fail(ctx, conflict, savepoints)
 			}
 			continue
 		}
 		if !s.client.Rewind(first) {
-			return s.failReplay(ctx, conflict, savepoints)
+			return l.fail(ctx, conflict, savepoints)
 		}
-		if err = s.replaceSteps(ctx, steps[verified:], between); err != nil {
+		if err = l.replaceSteps(ctx, steps[verified:], between); err != nil {
 			continue
 		}
 		// The portals of the first attempt still exist, and ROLLBACK TO must remove them.
@@ -226,21 +230,20 @@ func (s *Session) retryByReplay(ctx context.Context, err error, mark int64, rest
 		incomplete, err = false, rest()
 	}
 	if incomplete && txn.IsRetryable(err) {
-		return s.failReplay(ctx, err, savepoints)
+		return l.fail(ctx, err, savepoints)
 	}
 	return err
 }
 
 // undeliveredOutput returns the number of delivered steps, and for each other step a copy of the output that follows it
 // up to the next step or the position end. ok is false if output after end has been sent.
-func (s *Session) undeliveredOutput(end int64) (delivered int, between [][]byte, ok bool) {
-	l := &s.tx.replay
-	if _, ok := s.client.Output(end, end); !ok {
+func (l *replayLog) undeliveredOutput(end int64) (delivered int, between [][]byte, ok bool) {
+	if _, ok := l.session.client.Output(end, end); !ok {
 		return 0, nil, false
 	}
 	for delivered = len(l.steps); delivered > l.delivered; delivered-- {
 		step := &l.steps[delivered-1]
-		output, buffered := s.client.Output(step.begin, end)
+		output, buffered := l.session.client.Output(step.begin, end)
 		if !buffered {
 			break
 		}
@@ -250,9 +253,10 @@ func (s *Session) undeliveredOutput(end int64) (delivered int, between [][]byte,
 	return delivered, between, true
 }
 
-// failReplay ends an unsuccessful replay, and returns the error for the client. The transaction is no longer in a state
+// fail ends an unsuccessful replay, and returns the error for the client. The transaction is no longer in a state
 // that the client knows, so ROLLBACK TO any of its savepoints reports the conflict again.
-func (s *Session) failReplay(ctx context.Context, conflict error, savepoints []savepoint) error {
+func (l *replayLog) fail(ctx context.Context, conflict error, savepoints []savepoint) error {
+	s := l.session
 	s.tx.truncateSavepoints(0)
 	for _, p := range savepoints {
 		s.tx.savepoints = append(s.tx.savepoints, savepoint{name: p.name})
@@ -267,12 +271,13 @@ func (s *Session) failReplay(ctx context.Context, conflict error, savepoints []s
 var errResultChanged = errors.New("a replayed statement has returned another result")
 
 // verifySteps runs delivered steps again and discards their output. It fails if that differs from the original.
-func (s *Session) verifySteps(ctx context.Context, steps []replayStep) error {
+func (l *replayLog) verifySteps(ctx context.Context, steps []replayStep) error {
+	s := l.session
 	defer s.client.HoldUntil(0)
 	for i := range steps {
 		mark := s.client.Mark()
 		s.client.HoldUntil(mark + int64(len(steps[i].output)))
-		err := s.runStep(ctx, &steps[i])
+		err := l.runStep(ctx, &steps[i])
 		output, _ := s.client.Output(mark, s.client.Mark())
 		same := bytes.Equal(output, steps[i].output) || faultinject.Broken(faultinject.ReplayComparesResults)
 		if s.client.Rewind(mark); err != nil {
@@ -286,17 +291,18 @@ func (s *Session) verifySteps(ctx context.Context, steps []replayStep) error {
 }
 
 // replaceSteps runs undelivered steps again, and puts the output in between after each one.
-func (s *Session) replaceSteps(ctx context.Context, steps []replayStep, between [][]byte) error {
+func (l *replayLog) replaceSteps(ctx context.Context, steps []replayStep, between [][]byte) error {
+	s := l.session
 	for i := range steps {
 		step := &steps[i]
 		step.begin = s.client.Mark()
-		if err := s.runStep(ctx, step); err != nil {
+		if err := l.runStep(ctx, step); err != nil {
 			return err
 		}
 		step.end = s.client.Mark()
 		output, buffered := s.client.Output(step.begin, step.end)
 		growth := max(int64(len(output)-len(step.output)), 0)
-		if l := &s.tx.replay; buffered && l.account.Resize(&l.bytes, l.bytes+growth) == nil {
+		if buffered && l.account.Resize(&l.bytes, l.bytes+growth) == nil {
 			step.output = bytes.Clone(output)
 		} else {
 			l.abandon()
@@ -307,7 +313,8 @@ func (s *Session) replaceSteps(ctx context.Context, steps []replayStep, between 
 }
 
 // runStep runs a logged statement in the middle of the statement that has failed.
-func (s *Session) runStep(ctx context.Context, step *replayStep) error {
+func (l *replayLog) runStep(ctx context.Context, step *replayStep) error {
+	s := l.session
 	f, o := &s.frame, &s.observer
 	query, literals, plan, rows := f.query, f.literals, o.plan, o.rows
 	defer func() { f.query, f.literals, o.plan, o.rows = query, literals, plan, rows }()
@@ -328,7 +335,7 @@ func (s *Session) runStep(ctx context.Context, step *replayStep) error {
 	suspended, err := s.executeOnce(ctx, p, step.limit)
 	if suspended {
 		// The result no longer fits in the row limit, and the client's portal cannot be resumed.
-		s.tx.replay.abandon()
+		l.abandon()
 		return &kvpb.TransactionRetryError{Reason: kvpb.RetrySerializable}
 	}
 	return err

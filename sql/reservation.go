@@ -89,7 +89,7 @@ func (r *retrier) reserveTables(ctx context.Context, limit time.Duration, keepsL
 			s.ensureTxn()
 		}
 		s.tx.kv.MakeExpendable()
-		locked, err := s.reserveInOrder(ctx, tables, r.lapse)
+		locked, err := r.reserveInOrder(ctx, tables, r.lapse)
 		if err == nil || keepsLocks {
 			return err == nil
 		}
@@ -105,12 +105,13 @@ func (r *retrier) reserveTables(ctx context.Context, limit time.Duration, keepsL
 }
 
 // reserveInOrder returns the number of tables that it has dealt with.
-func (s *Session) reserveInOrder(ctx context.Context, tables []catalog.TableUse, lapse time.Time) (int, error) {
+func (r *retrier) reserveInOrder(ctx context.Context, tables []catalog.TableUse, lapse time.Time) (int, error) {
+	s := r.s
 	if err := s.openSchema(ctx); err != nil {
 		return 0, err
 	}
 	for i, u := range tables {
-		privileged, err := s.mayBlockWriters(ctx, u.ID)
+		privileged, err := r.mayBlockWriters(ctx, u.ID)
 		switch {
 		case err != nil:
 		case privileged:
@@ -126,7 +127,8 @@ func (s *Session) reserveInOrder(ctx context.Context, tables []catalog.TableUse,
 }
 
 // mayBlockWriters reports whether the current user may lock a table in a strong mode, directly or through an ancestor.
-func (s *Session) mayBlockWriters(ctx context.Context, id catalog.ID) (bool, error) {
+func (r *retrier) mayBlockWriters(ctx context.Context, id catalog.ID) (bool, error) {
+	s := r.s
 	rights, err := s.Rights(ctx)
 	if err != nil {
 		return false, err

@@ -146,9 +146,9 @@ func (s *Session) attemptTookAdvisoryLock() bool { return s.advisory.serial != s
 // restartTransaction begins the transaction again at the present time, as if the client had. If it can, it restarts the
 // KV transaction instead of replacing it, because the locks of the failed attempt help the next one to succeed.
 func (s *Session) restartTransaction(to *transactionMark) {
-	s.auditEnd("rolled back for a retry")
+	s.audit.endTransaction("rolled back for a retry")
 	s.observer.execution.Retries++
-	s.rememberTransaction()
+	s.observer.rememberTransaction()
 	// Keeping row locks while the advisory locks are released would invert the order in which the client takes them.
 	if s.tx.ranDDL || s.tx.transactionModes != to.modes || s.attemptTookAdvisoryLock() {
 		s.rollbackKV()

@@ -164,7 +164,7 @@ func (transactionPart) mark(s *Session, m *sessionMark) {
 	t := &m.transaction
 	if !m.isWhole() {
 		s.ensureTxn()
-		t.kv, t.locks, t.audited = s.tx.kv.Savepoint(), s.tx.kv.MarkLocks(), s.tx.audited
+		t.kv, t.locks, t.audited = s.tx.kv.Savepoint(), s.tx.kv.MarkLocks(), s.audit.statements
 		t.catalog, t.tableLocks = s.tx.catalog.Savepoint(), s.tx.catalog.MarkLocks()
 	}
 	t.state, t.modes = s.tx.state, s.tx.transactionModes
@@ -183,8 +183,8 @@ func (transactionPart) rewind(ctx context.Context, s *Session, m *sessionMark, w
 	if err := s.tx.kv.RollbackTo(ctx, t.kv); err != nil {
 		return err
 	}
-	if s.tx.audited > t.audited {
-		s.auditUndo(t.audited)
+	if s.audit.statements > t.audited {
+		s.audit.undo(t.audited)
 	}
 	s.tx.kv.ReleaseLocks(ctx, t.locks)
 	s.tx.catalog.RollbackTo(t.catalog)
@@ -250,7 +250,7 @@ func (settingsPart) rewind(_ context.Context, s *Session, m *sessionMark, why re
 	} else {
 		s.settings.restore(m.settings)
 	}
-	s.applySettings()
+	s.settings.apply()
 	return nil
 }
 

@@ -12,7 +12,7 @@ import (
 // rewoundFields lists, for each part, the fields of Session, transaction and types.Context that it restores.
 var rewoundFields = map[sessionPart]string{
 	portalPart{}: "portals",
-	transactionPart{}: `tx.state tx.kv tx.catalog tx.transactionModes tx.savepoints tx.statements tx.ranDDL tx.audited
+	transactionPart{}: `tx.state tx.kv tx.catalog tx.transactionModes tx.savepoints tx.statements tx.ranDDL audit
 		tx.showedTemporary tx.xid tx.recentXID tx.changed tx.guardsHistory tx.firstDraw tx.slow
 		types.StatementTime types.TransactionTime types.ExpiryTime`,
 	advisoryPart{}:     "advisory",
@@ -31,7 +31,7 @@ var rewoundFields = map[sessionPart]string{
 // otherFields lists the fields that no part restores, by the reason why that is right.
 var otherFields = map[string]string{
 	"does not change": `server client request pid secret counters memory schemaLimits functions callbacks tx.account
-		types.Now types.session types.Abandoned types.Budget types.Warn types.Irreversible`,
+		types.Now types.session types.Abandoned types.Budget types.Warn types.Irreversible planner copier`,
 	"is a cache or a measurement": "identities observer activity account caches routines",
 	"belongs to a running statement or call": `frame callers calls views tx.inRoutine tx.multiStatement tx.moreFollows
 		types.Ctx types.background types.Reservation types.TriggerDepth types.DDLEvent types.Collation types.Call`,

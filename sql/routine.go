@@ -27,7 +27,7 @@ type routineBody interface {
 func (s *sessionFunctions) CallFunction(
 	ctx context.Context, call *types.RoutineCall, args []types.Datum,
 ) (types.Datum, error) {
-	return s.callRoutine(ctx, call, &plpgsql.Invocation{Arguments: args}, false)
+	return s.calls.call(ctx, call, &plpgsql.Invocation{Arguments: args}, false)
 }
 
 // CallSetFunction implements types.RoutineFunctions. As in PL/pgSQL, the function runs to its end before the first row
@@ -54,7 +54,7 @@ func (s *sessionFunctions) CallSetFunction(
 		}
 		return rows.list.Append(one)
 	}
-	if _, err := s.callRoutine(ctx, call, &plpgsql.Invocation{Arguments: args, Emit: emit}, false); err != nil {
+	if _, err := s.calls.call(ctx, call, &plpgsql.Invocation{Arguments: args, Emit: emit}, false); err != nil {
 		rows.Close()
 		return nil, err
 	}
@@ -85,18 +85,19 @@ func (s *sessionFunctions) CallTrigger(
 ) (types.Datum, error) {
 	if catalog.ID(function) == catalog.CatalogWriteFunction {
 		body := &compiledBody{routineBody: catalogWriter{s.Session}}
-		return s.runBody(ctx, body, &plpgsql.Invocation{Trigger: event}, false, false)
+		return s.calls.runBody(ctx, body, &plpgsql.Invocation{Trigger: event}, false, false)
 	}
 	call := types.RoutineCall{Function: function, Return: types.Trigger}
-	return s.callRoutine(ctx, &call, &plpgsql.Invocation{Trigger: event}, false)
+	return s.calls.call(ctx, &call, &plpgsql.Invocation{Trigger: event}, false)
 }
 
-// callRoutine runs a routine with its privileges and settings. mayCommit allows a procedure to end the transaction.
-func (s *Session) callRoutine(
+// call runs a routine with its privileges and settings. mayCommit allows a procedure to end the transaction.
+func (c *callStack) call(
 	ctx context.Context, call *types.RoutineCall, in *plpgsql.Invocation, mayCommit bool,
 ) (_ types.Datum, err error) {
+	s := c.session
 	s.ensureTxn()
-	r, err := s.routines.find(ctx, s, call.Function)
+	r, err := s.routines.find(ctx, call.Function)
 	if err != nil {
 		return types.DNull, err
 	}
@@ -128,7 +129,7 @@ func (s *Session) callRoutine(
 		defer s.restrictTo(author)()
 	}
 	if f.SecurityDefiner || len(f.Settings) > 0 {
-		leave, err := s.enterRoutineContext(ctx, f)
+		leave, err := c.enterRoutineContext(ctx, f)
 		if err != nil {
 			return types.DNull, err
 		}
@@ -139,7 +140,7 @@ func (s *Session) callRoutine(
 	if err != nil {
 		return types.DNull, err
 	}
-	return s.runBody(ctx, body, in, f.Volatility != 'v', mayCommit)
+	return c.runBody(ctx, body, in, f.Volatility != 'v', mayCommit)
 }
 
 // checkInvocation refuses a call of a trigger function that does not come from a trigger.
@@ -153,39 +154,41 @@ func checkInvocation(f *catalog.Function, in *plpgsql.Invocation) error {
 
 // runBody runs a body in a new routine frame. All routines are entered here. See routineFrame for readOnly and
 // mayCommit.
-func (s *Session) runBody(
+func (c *callStack) runBody(
 	ctx context.Context, body *compiledBody, in *plpgsql.Invocation, readOnly, mayCommit bool,
 ) (types.Datum, error) {
+	s := c.session
 	if err := s.frame.checkNotBarred(); err != nil {
 		return types.DNull, err
 	}
-	if held := s.heldByCaller(); held > 0 {
-		if err := s.calls.account.Grow(held); err != nil {
-			return types.DNull, s.trace(s.calls.outOfMemory(err))
+	if held := c.heldByCaller(); held > 0 {
+		if err := c.account.Grow(held); err != nil {
+			return types.DNull, c.trace(c.outOfMemory(err))
 		}
-		defer s.calls.account.Shrink(held)
+		defer c.account.Shrink(held)
 	}
-	outer, err := s.calls.descend()
+	outer, err := c.descend()
 	if err != nil {
-		return types.DNull, s.trace(err)
+		return types.DNull, c.trace(err)
 	}
-	defer s.calls.ascend(outer)
+	defer c.ascend(outer)
 	// The expression that made the call goes on after it, so its part of the evaluation context is restored.
 	reservation, position, substitution := s.types.Reservation, s.types.Call, s.frame.substitution
 	s.types.Reservation, s.frame.substitution = nil, nil
-	top := s.calls.push()
+	top := c.push()
 	top.invocation, top.readOnly, top.mayCommit, top.callers = *in, readOnly, mayCommit, s.callers.Len()
-	top.body, top.height, top.settings = body, s.calls.rows.Height(), s.settings.current
+	top.body, top.height, top.settings = body, c.rows.Height(), s.settings.current
 	s.tx.inRoutine = true
 	result, err := body.Call(ctx, &top.invocation)
-	s.calls.pop()
-	s.tx.inRoutine = s.calls.depth > 0
+	c.pop()
+	s.tx.inRoutine = c.depth > 0
 	s.types.Reservation, s.types.Call, s.frame.substitution = reservation, position, substitution
 	return result, err
 }
 
 // enterRoutineContext applies a routine's SECURITY DEFINER and SET clauses until leave is called.
-func (s *Session) enterRoutineContext(ctx context.Context, f *catalog.Function) (leave func(), _ error) {
+func (c *callStack) enterRoutineContext(ctx context.Context, f *catalog.Function) (leave func(), _ error) {
+	s := c.session
 	outer, before := s.frame.authority, s.settings.snapshot()
 	var entered settingsSnapshot
 	var saved int64 // the memory of the values that leave restores
@@ -200,25 +203,25 @@ func (s *Session) enterRoutineContext(ctx context.Context, f *catalog.Function) 
 		}
 		borrowed = borrowed || !rights.Has(f.Owner)
 	}
-	if err := s.calls.account.Grow(saved); err != nil {
+	if err := c.account.Grow(saved); err != nil {
 		return nil, err
 	}
 	if f.SecurityDefiner {
 		s.frame.acting, s.frame.definer, s.frame.borrowed = f.Owner, true, borrowed
 	}
 	leave = func() {
-		s.calls.account.Shrink(saved)
+		c.account.Shrink(saved)
 		s.frame.authority = outer
 		s.settings.leaveRoutine(f.Settings, before, entered)
-		s.applySettings()
-		s.applyNames()
-		s.refreshEnvironment()
+		s.settings.apply()
+		s.settings.applyNames()
+		s.routines.refreshEnvironment()
 	}
 	for _, setting := range f.Settings {
 		name, value, _ := strings.Cut(setting, "=")
 		g, err := settings.FindForAssignment(name)
 		if err == nil {
-			_, err = s.assign(g, value, true)
+			_, err = s.settings.assign(g, value, true)
 		}
 		if err == nil {
 			err = ctx.Err()
@@ -230,8 +233,8 @@ func (s *Session) enterRoutineContext(ctx context.Context, f *catalog.Function) 
 		}
 	}
 	entered = s.settings.snapshot()
-	s.applyNames()
-	s.refreshEnvironment()
+	s.settings.applyNames()
+	s.routines.refreshEnvironment()
 	return leave, nil
 }
 
@@ -261,7 +264,8 @@ func (st *sessionSettings) leaveRoutine(clauses catalog.Settings, before, entere
 func (s *sessionFunctions) RunQuery(ctx context.Context, query string) ([]types.Field, types.QueryRows, error) {
 	s.ensureTxn()
 	body := &queryBody{session: s.Session, query: query}
-	if _, err := s.runBody(ctx, &compiledBody{routineBody: body}, &plpgsql.Invocation{}, true, false); err != nil {
+	if _, err := s.calls.runBody(ctx, &compiledBody{routineBody: body}, &plpgsql.Invocation{}, true,
+		false); err != nil {
 		if body.rows != nil {
 			body.rows.Close()
 		}

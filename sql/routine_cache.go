@@ -17,8 +17,9 @@ import (
 // empties it, because a compiled body depends on the types that its declarations name. Parsing is the expensive part of
 // compiling, and the node's statement cache saves that.
 type routineCache struct {
-	schema catalog.SchemaVersion
-	byOID  map[types.OID]*cachedRoutine
+	session *Session
+	schema  catalog.SchemaVersion
+	byOID   map[types.OID]*cachedRoutine
 	// conversions holds the statements that convert values for PL/pgSQL.
 	conversions map[conversionKey]*nestedStatement
 	// bytes is the estimated size of the cache, which is charged to account. resets counts how often it was emptied.
@@ -78,7 +79,8 @@ type triggerKey struct {
 
 // refreshEnvironment must be called before a routine goes on after anything that may have changed the schema, the
 // settings or the current user.
-func (s *Session) refreshEnvironment() {
+func (c *routineCache) refreshEnvironment() {
+	s := c.session
 	now := planEnvironment{
 		transaction: s.tx.catalog, settings: s.settings.current, authority: s.frame.authority,
 		temporary: s.temporary.schema, statistics: s.server.config.Catalog.StatisticsEpoch(),
@@ -86,7 +88,7 @@ func (s *Session) refreshEnvironment() {
 	if s.tx.catalog != nil {
 		now.schema = s.tx.catalog.SchemaVersion()
 	}
-	if c := &s.routines; now != c.environment {
+	if now != c.environment {
 		c.environment = now
 		c.generation++
 	}
@@ -114,15 +116,16 @@ func (c *routineCache) trim() {
 }
 
 // find returns the entry of a routine, or error 42883 if it has been dropped.
-func (c *routineCache) find(ctx context.Context, s *Session, oid types.OID) (*cachedRoutine, error) {
-	if s.refreshEnvironment(); c.schema != c.environment.schema {
+func (c *routineCache) find(ctx context.Context, oid types.OID) (*cachedRoutine, error) {
+	c.refreshEnvironment()
+	if c.schema != c.environment.schema {
 		c.reset()
 		c.schema = c.environment.schema
 	}
 	if r := c.byOID[oid]; r != nil {
 		return r, nil
 	}
-	f, err := catalog.DefinitionByOID[*catalog.Function](ctx, s.tx.catalog, oid)
+	f, err := catalog.DefinitionByOID[*catalog.Function](ctx, c.session.tx.catalog, oid)
 	if err != nil {
 		return nil, err
 	}
@@ -168,9 +171,9 @@ func (r *cachedRoutine) body(
 			return b, nil
 		}
 	}
-	b, err := s.compileBody(ctx, r.descriptor, call)
+	b, err := s.routines.compileBody(ctx, r.descriptor, call)
 	if err != nil {
-		return nil, s.trace(insideText(err, r.descriptor.Body, 0))
+		return nil, s.calls.trace(insideText(err, r.descriptor.Body, 0))
 	}
 	b.arguments, b.collation, b.trigger = call.Args, collation, key
 	r.bodies = append(r.bodies, b)
@@ -180,24 +183,24 @@ func (r *cachedRoutine) body(
 }
 
 // compileBody compiles a routine for the types of a call. The Position of an error refers to the routine's Body.
-func (s *Session) compileBody(
+func (c *routineCache) compileBody(
 	ctx context.Context, f *catalog.Function, call *types.RoutineCall,
 ) (*compiledBody, error) {
 	if f.ManagesLargeObjects() {
-		return &compiledBody{routineBody: largeObjectManager{s}}, nil
+		return &compiledBody{routineBody: largeObjectManager{c.session}}, nil
 	}
 	if f.Language == catalog.LanguageSQL {
-		body, err := s.compileSQL(ctx, f, call)
+		body, err := c.compileSQL(ctx, f, call)
 		return &compiledBody{routineBody: body}, err
 	}
-	return s.compilePLpgSQLRoutine(ctx, f, call)
+	return c.compilePLpgSQLRoutine(ctx, f, call)
 }
 
 // compilePLpgSQLRoutine is compileBody for PL/pgSQL. If call is nil, it validates the body.
-func (s *Session) compilePLpgSQLRoutine(
+func (c *routineCache) compilePLpgSQLRoutine(
 	ctx context.Context, f *catalog.Function, call *types.RoutineCall,
 ) (*compiledBody, error) {
-	signature, err := s.signatureOf(ctx, f, call)
+	signature, err := c.signatureOf(ctx, f, call)
 	text := f.Body
 	if err == nil && f.BackslashEscapes() {
 		text, _, err = postgres.MarkEscapeStrings(text)
@@ -205,12 +208,13 @@ func (s *Session) compilePLpgSQLRoutine(
 	if err != nil {
 		return nil, err
 	}
-	return s.compilePLpgSQL(ctx, signature, text, call == nil)
+	return c.compilePLpgSQL(ctx, signature, text, call == nil)
 }
 
-func (s *Session) compilePLpgSQL(
+func (c *routineCache) compilePLpgSQL(
 	ctx context.Context, signature plpgsql.Signature, text string, validate bool,
 ) (*compiledBody, error) {
+	s := c.session
 	var bytes int64
 	if err := s.account.Resize(&bytes, int64(len(text))*compilingBytesPerByte); err != nil {
 		return nil, err
@@ -225,7 +229,7 @@ func (s *Session) compilePLpgSQL(
 
 // signatureOf describes a routine for PL/pgSQL. call supplies the polymorphic types. If it is nil, they are replaced by
 // the integer types, which is good enough for checking the syntax.
-func (s *Session) signatureOf(
+func (c *routineCache) signatureOf(
 	ctx context.Context, f *catalog.Function, call *types.RoutineCall,
 ) (signature plpgsql.Signature, err error) {
 	resolve := func(stored catalog.StoredType, actual func() *types.T) *types.T {
@@ -277,7 +281,7 @@ func (s *Session) signatureOf(
 	case declared.OID == types.EventTriggerOID:
 		signature.Kind = plpgsql.EventTrigger
 	}
-	name, found, err := s.functions.ObjectName(ctx, types.Regprocedure, types.OID(f.ID))
+	name, found, err := c.session.functions.ObjectName(ctx, types.Regprocedure, types.OID(f.ID))
 	if signature.Display = name; !found {
 		signature.Display = f.Display()
 	}
@@ -298,22 +302,22 @@ func exampleOf(polymorphic *types.T) *types.T {
 }
 
 // checkFunctionBody implements schemachange.Session.CheckFunctionBody.
-func (s *Session) checkFunctionBody(ctx context.Context, f *catalog.Function) error {
+func (c *routineCache) checkFunctionBody(ctx context.Context, f *catalog.Function) error {
 	// The body is checked under the routine's settings, because its search path determines the types that it names.
 	withSettings := *f
 	withSettings.SecurityDefiner = false
-	leave, err := s.enterRoutineContext(ctx, &withSettings)
+	leave, err := c.session.calls.enterRoutineContext(ctx, &withSettings)
 	if err != nil {
 		return err
 	}
 	defer leave()
-	if err := s.checkBodyStrings(f); err != nil {
+	if err := c.session.settings.checkBodyStrings(f); err != nil {
 		return err
 	}
 	if f.Language == catalog.LanguageSQL {
-		return s.checkSQLBody(ctx, f)
+		return c.checkSQLBody(ctx, f)
 	}
-	_, err = s.compilePLpgSQLRoutine(ctx, f, nil)
+	_, err = c.compilePLpgSQLRoutine(ctx, f, nil)
 	return err
 }
 

@@ -20,19 +20,19 @@ func (h routineHost) Types() *types.Context       { return &h.s.types }
 func (h routineHost) Memory() *types.Account      { return &h.s.account }
 func (h routineHost) Setting(name string) string  { return h.s.settings.value(name) }
 func (h routineHost) Describe(a plpgsql.Activity) { h.s.calls.describe(a) }
-func (h routineHost) Trace(err error) error       { return h.s.trace(err) }
+func (h routineHost) Trace(err error) error       { return h.s.calls.trace(err) }
 func (h routineHost) Backtrace() string           { return h.s.calls.backtrace() }
 
 func (h routineHost) Notice(severity string, e *pgerror.Error) error {
-	return h.s.routineNotice(severity, e)
+	return h.s.calls.notice(severity, e)
 }
 
 func (h routineHost) Subtransaction(ctx context.Context, run func() error) (*pgerror.Error, error) {
-	return h.s.subtransaction(ctx, run)
+	return h.s.calls.subtransaction(ctx, run)
 }
 
 func (h routineHost) EndTransaction(ctx context.Context, commit, chain bool) error {
-	return h.s.endTransactionInRoutine(ctx, commit, chain)
+	return h.s.calls.endTransaction(ctx, commit, chain)
 }
 
 // Parse uses PostgreSQL's dialect whatever the session's is.
@@ -122,6 +122,6 @@ func (h routineHost) CloseCursor(name string) error {
 	if name == "" { // CLOSE would take this for ALL.
 		return pgerror.New(pgerror.InvalidCursorName, `cursor "" does not exist`)
 	}
-	_, err := h.s.runCloseCursor(&parser.CloseCursor{Name: name})
+	_, err := h.s.portals.runCloseCursor(&parser.CloseCursor{Name: name})
 	return err
 }

@@ -17,8 +17,8 @@ import (
 // statements run in order, and the rows of the last one are the result.
 
 // checkSQLBody validates the body of a routine that is written in SQL.
-func (s *Session) checkSQLBody(ctx context.Context, f *catalog.Function) error {
-	return bind.CheckRoutine(s.planContext(ctx, s.tx.catalog, "", nil), f)
+func (c *routineCache) checkSQLBody(ctx context.Context, f *catalog.Function) error {
+	return bind.CheckRoutine(c.session.planner.bindContext(ctx, c.session.tx.catalog, "", nil), f)
 }
 
 // sqlBody is the compiled body of a SQL routine. It implements routineBody.
@@ -35,8 +35,11 @@ type sqlBody struct {
 }
 
 // compileSQL parses the body of a routine that is written in SQL. Each statement is planned when it first runs.
-func (s *Session) compileSQL(ctx context.Context, f *catalog.Function, call *types.RoutineCall) (routineBody, error) {
-	statements, err := bind.ParseBody(s.planContext(ctx, s.tx.catalog, "", nil), f)
+func (c *routineCache) compileSQL(
+	ctx context.Context, f *catalog.Function, call *types.RoutineCall,
+) (routineBody, error) {
+	s := c.session
+	statements, err := bind.ParseBody(s.planner.bindContext(ctx, s.tx.catalog, "", nil), f)
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +76,7 @@ func (b *sqlBody) Call(ctx context.Context, in *plpgsql.Invocation) (types.Datum
 	b.session.calls.describe(c)
 	d, err := c.run(ctx)
 	if err != nil {
-		return types.DNull, b.session.trace(err)
+		return types.DNull, b.session.calls.trace(err)
 	}
 	return d, nil
 }

@@ -45,6 +45,9 @@ type Session struct {
 	sequences     *catalog.SequenceState
 	dialect       dialectHooks
 	observer      observer
+	audit         auditLog
+	planner       sessionPlanner
+	copier        copier
 	activity      activity // the only part that other goroutines use
 
 	// memory is the session's budget. Running queries draw from it directly, and the session's own objects through
@@ -75,27 +78,34 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.account = types.Account{Budget: s.memory, Allowance: sessionAllowance}
 	s.caches = types.Account{Budget: server.cacheMemory, Allowance: sessionAllowance}
 	s.schemaLimits = catalog.Limits{Account: &s.account, Quota: s.schemaQuota, SessionUser: s.SessionUser}
-	s.routines.account = &s.caches
 
-	s.tx.account, s.calls.account, s.calls.rows.Types = &s.account, &s.account, &s.types
+	s.tx.account = &s.account
+	s.tx.replay = replayLog{session: s, account: &s.account}
+	s.routines = routineCache{session: s, account: &s.caches}
+	s.calls = callStack{session: s, account: &s.account, rows: exec.RowEnv{Types: &s.types}}
 	s.prepared = preparedStatements{
-		account: &s.account, portals: &s.portals, byName: map[string]*prepared{}, simple: map[string]cachedQuery{},
+		session: s, account: &s.account, portals: &s.portals,
+		byName: map[string]*prepared{}, simple: map[string]cachedQuery{},
 	}
-	s.portals = portalSet{account: &s.account, statements: &s.prepared, byName: map[string]*portal{}}
-	s.settings = newSessionSettings(server.defaults, &s.account)
+	s.portals = portalSet{
+		session: s, account: &s.account, statements: &s.prepared, statistics: server.statistics,
+		byName: map[string]*portal{},
+	}
+	s.settings = newSessionSettings(s, server.defaults)
 	s.identities.ids = map[string]catalog.ID{}
 	s.advisory.account, s.activity.advisory = &s.account, &s.advisory
-	s.notifications.account, s.tx.replay.account = &s.account, &s.account
+	s.notifications = notifications{session: s, account: &s.account}
+	s.observer, s.audit, s.temporary = observer{session: s}, auditLog{session: s}, temporary{session: s}
+	s.planner, s.copier, s.views = sessionPlanner{s}, copier{s}, viewMaintainer{session: s}
 	s.sequences = catalog.NewSequenceState(config.DB.NonTransactional())
-	s.portals.statistics = server.statistics
 	s.activity.init(server.now())
 
 	s.functions = sessionFunctions{Session: s, Inspector: introspect.New(inspectedSession{s})}
 	s.functions.Monitor = monitor.Monitor{Session: &s.functions, PreparedName: server.preparedName}
 	s.dialect, s.functions.dialectFunctions = newDialect(s)
-	s.views.s, s.frame.barred = s, r.forJob
+	s.frame.barred = r.forJob
 	s.callbacks = execCallbacks{
-		s.boundExpression, s.boundTriggerCondition, s.tx.countChanges, s.runReferentialAction,
+		s.planner.boundExpression, s.planner.boundTriggerCondition, s.tx.countChanges, s.runReferentialAction,
 		s.functions.TransactionID, s.mayDeferChecks,
 	}
 	s.types.SetSession(&s.functions)
@@ -140,7 +150,7 @@ func (s *Session) Terminated() *pgerror.Error { return s.activity.terminated.Loa
 func (s *Session) Close() {
 	s.portals.closeIf(func(*portal) bool { return true })
 	s.rollback()
-	s.closeTemporary()
+	s.temporary.close()
 	s.advisory.close()
 	s.notifications.close()
 	s.features.endTransaction()
@@ -179,7 +189,7 @@ func (s *Session) beginRequest(text string) context.Context {
 // endRequest ends the work that beginRequest began.
 func (s *Session) endRequest() {
 	s.releaseSlot()
-	s.recordUnattributed()
+	s.observer.recordUnattributed()
 	s.frame.finish(&s.account)
 	s.prepared.trimIdle(&s.caches)
 	s.routines.trim()

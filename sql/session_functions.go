@@ -39,7 +39,7 @@ func (i inspectedSession) Catalog() *catalog.Transaction {
 }
 
 func (i inspectedSession) BindContext(ctx context.Context, r catalog.Resolver) *bind.Context {
-	return i.s.planContext(ctx, r, "", nil)
+	return i.s.planner.bindContext(ctx, r, "", nil)
 }
 
 // Setting implements types.SessionFunctions.
@@ -48,7 +48,7 @@ func (s *sessionFunctions) Setting(_ context.Context, name string) (string, bool
 	if err != nil {
 		return "", false
 	}
-	return s.show(g), true
+	return s.settings.show(g), true
 }
 
 // SetSetting implements types.SessionFunctions.
@@ -58,10 +58,10 @@ func (s *sessionFunctions) SetSetting(_ context.Context, name string, value type
 		return "", err
 	}
 	if value.Null {
-		err := s.resetSetting(g, local)
-		return s.show(g), err
+		err := s.settings.reset(g, local)
+		return s.settings.show(g), err
 	}
-	return s.assign(g, value.S, local)
+	return s.settings.assign(g, value.S, local)
 }
 
 // CurrentDatabase implements types.SessionFunctions.

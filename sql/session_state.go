@@ -30,7 +30,7 @@ func (s *sessionFunctions) Settings() []catalog.Setting {
 		}
 		minimum, maximum, choices := g.ValidValues()
 		list = append(list, catalog.Setting{
-			Name: g.Name, Value: g.WithoutUnit(s.show(g)), Unit: g.Unit, Category: g.Category,
+			Name: g.Name, Value: g.WithoutUnit(s.settings.show(g)), Unit: g.Unit, Category: g.Category,
 			Description: g.Description, Context: g.Context, VarType: g.Kind, Source: source,
 			Default: g.WithoutUnit(g.Default), Reset: g.WithoutUnit(reset),
 			Minimum: minimum, Maximum: maximum, Choices: choices,

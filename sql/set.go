@@ -12,35 +12,37 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// authorizeSetting returns an error unless the current user may change a setting. Every way to change one calls it:
+// authorize returns an error unless the current user may change a setting. Every way to change one calls it:
 // SET, RESET, set_config, the startup packet, and the defaults of roles and databases.
-func (s *Session) authorizeSetting(ctx context.Context, x *catalog.Transaction, g *settings.Parameter) error {
+func (st *sessionSettings) authorize(ctx context.Context, x *catalog.Transaction, g *settings.Parameter) error {
 	if g.Context != "superuser" {
 		return g.Settable()
 	}
-	rights, err := x.Rights(ctx, s.CurrentUser())
+	rights, err := x.Rights(ctx, st.session.CurrentUser())
 	if err == nil && !rights.Superuser() {
 		err = pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied to set parameter \"%s\"", g.Name)
 	}
 	return err
 }
 
-// authorizeSet is authorizeSetting in the session's transaction, which it opens only if it has to read the catalog.
-func (s *Session) authorizeSet(g *settings.Parameter) error {
+// authorizeSet is authorize in the session's transaction, which it opens only if it has to read the catalog.
+func (st *sessionSettings) authorizeSet(g *settings.Parameter) error {
+	s := st.session
 	if g.Context == "superuser" {
 		s.ensureTxn()
 	}
-	return s.authorizeSetting(s.types.Ctx, s.tx.catalog, g)
+	return st.authorize(s.types.Ctx, s.tx.catalog, g)
 }
 
 // runSet runs SET and RESET.
-func (s *Session) runSet(n *parser.Set) (tag string, err error) {
+func (st *sessionSettings) runSet(n *parser.Set) (tag string, err error) {
+	s := st.session
 	tag = "SET"
 	if n.Reset {
 		tag = "RESET"
 	}
 	if n.Modes != nil {
-		return tag, s.runSetModes(s.types.Ctx, n)
+		return tag, st.runSetModes(s.types.Ctx, n)
 	}
 	if n.Snapshot != nil {
 		if n.Local {
@@ -49,8 +51,8 @@ func (s *Session) runSet(n *parser.Set) (tag string, err error) {
 		return tag, s.importSnapshot(s.types.Ctx, *n.Snapshot)
 	}
 	if n.All {
-		s.settings.resetAll()
-		s.applySettings()
+		st.resetAll()
+		st.apply()
 		return tag, nil
 	}
 	g, err := settings.FindForAssignment(n.Name)
@@ -62,29 +64,30 @@ func (s *Session) runSet(n *parser.Set) (tag string, err error) {
 			pgerror.New(pgerror.NoActiveSQLTransaction, "SET LOCAL can only be used in transaction blocks"))
 	}
 	if n.ToDefault {
-		return tag, s.resetSetting(g, n.Local)
+		return tag, st.reset(g, n.Local)
 	}
-	text, err := s.valueOf(g, n)
+	text, err := st.valueOf(g, n)
 	if err != nil {
 		return "", err
 	}
-	_, err = s.assign(g, text, n.Local)
+	_, err = st.assign(g, text, n.Local)
 	return tag, err
 }
 
 // valueOf returns the value that a SET assigns to the setting g.
-func (s *Session) valueOf(g *settings.Parameter, n *parser.Set) (string, error) {
+func (st *sessionSettings) valueOf(g *settings.Parameter, n *parser.Set) (string, error) {
 	if !n.FromCurrent {
 		return settings.Text(g, n.Values)
 	}
-	g, err := s.settings.find(n.Name)
+	g, err := st.find(n.Name)
 	if err != nil {
 		return "", err
 	}
-	return s.show(g), nil
+	return st.show(g), nil
 }
 
-func (s *Session) runSetModes(ctx context.Context, n *parser.Set) error {
+func (st *sessionSettings) runSetModes(ctx context.Context, n *parser.Set) error {
+	s := st.session
 	if !n.Session {
 		if s.dialect.deferModes(n.Modes) {
 			return nil
@@ -99,19 +102,20 @@ func (s *Session) runSetModes(ctx context.Context, n *parser.Set) error {
 	}
 	m := n.Modes
 	if m.Isolation != "" {
-		s.put(settings.Builtin("default_transaction_isolation"), m.Isolation, false)
+		st.put(settings.Builtin("default_transaction_isolation"), m.Isolation, false)
 	}
 	if m.ReadOnly != nil {
-		s.put(settings.Builtin("default_transaction_read_only"), settings.OnOff(*m.ReadOnly), false)
+		st.put(settings.Builtin("default_transaction_read_only"), settings.OnOff(*m.ReadOnly), false)
 	}
 	if m.Deferrable != nil {
-		s.put(settings.Builtin("default_transaction_deferrable"), settings.OnOff(*m.Deferrable), false)
+		st.put(settings.Builtin("default_transaction_deferrable"), settings.OnOff(*m.Deferrable), false)
 	}
 	return nil
 }
 
 // assign validates and sets the value of a setting, and returns the value as SHOW prints it.
-func (s *Session) assign(g *settings.Parameter, text string, local bool) (string, error) {
+func (st *sessionSettings) assign(g *settings.Parameter, text string, local bool) (string, error) {
+	s := st.session
 	switch g.Name {
 	case "transaction_isolation":
 		value, err := g.Canonical(text)
@@ -131,15 +135,15 @@ func (s *Session) assign(g *settings.Parameter, text string, local bool) (string
 		return settings.OnOff(on), s.setModes(s.types.Ctx, &parser.TransactionModes{Deferrable: &on})
 	case "session_authorization", "role":
 		s.ensureTxn()
-		return text, s.setRole(s.types.Ctx, s.tx.catalog, g, text, local)
+		return text, st.setRole(s.types.Ctx, s.tx.catalog, g, text, local)
 	case "DateStyle":
 		var err error
-		if text, err = settings.ReadDateStyle(text, s.show(g)); err != nil {
+		if text, err = settings.ReadDateStyle(text, st.show(g)); err != nil {
 			return "", err
 		}
 	case "default_text_search_config":
 		var err error
-		if text, err = s.qualifiedConfiguration(g, text); err != nil {
+		if text, err = st.qualifiedConfiguration(g, text); err != nil {
 			return "", err
 		}
 	case "seed":
@@ -149,10 +153,10 @@ func (s *Session) assign(g *settings.Parameter, text string, local bool) (string
 		}
 		return "unavailable", err
 	}
-	if err := s.authorizeSet(g); err != nil {
+	if err := st.authorizeSet(g); err != nil {
 		return "", err
 	}
-	if err := s.settings.reserve(s.types.Ctx, g, text); err != nil {
+	if err := st.reserve(s.types.Ctx, g, text); err != nil {
 		return "", err
 	}
 	// The text is copied because it may be a substring that would keep a much larger string in memory.
@@ -160,15 +164,16 @@ func (s *Session) assign(g *settings.Parameter, text string, local bool) (string
 	if err != nil {
 		return "", err
 	}
-	s.put(g, value, local)
+	st.put(g, value, local)
 	return value, nil
 }
 
 // setRole runs SET ROLE and SET SESSION AUTHORIZATION. SET ROLE is allowed if the session user is a member of the role
 // or a superuser. SET SESSION AUTHORIZATION is allowed if the user that logged in is that role or a superuser.
-func (s *Session) setRole(
+func (st *sessionSettings) setRole(
 	ctx context.Context, x *catalog.Transaction, g *settings.Parameter, name string, local bool,
 ) error {
+	s := st.session
 	if s.frame.definer {
 		return pgerror.Newf(pgerror.InsufficientPrivilege,
 			"cannot set parameter \"%s\" within security-definer function", g.Name)
@@ -190,8 +195,8 @@ func (s *Session) setRole(
 		return err
 	}
 	if name == "none" && g.Name == "role" {
-		s.put(g, name, local)
-		s.put(settings.Builtin("is_superuser"), settings.OnOff(rights.Superuser()), local)
+		st.put(g, name, local)
+		st.put(settings.Builtin("is_superuser"), settings.OnOff(rights.Superuser()), local)
 		return nil
 	}
 	role, err := x.RoleNamed(ctx, name)
@@ -211,63 +216,65 @@ func (s *Session) setRole(
 		return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied to set %s \"%s\"",
 			strings.ReplaceAll(g.Name, "_", " "), name)
 	}
-	s.become(g, role, local)
+	st.become(g, role, local)
 	return nil
 }
 
 // become makes a role the current user, and the session user too if g is session_authorization.
-func (s *Session) become(g *settings.Parameter, role *catalog.Role, local bool) {
+func (st *sessionSettings) become(g *settings.Parameter, role *catalog.Role, local bool) {
+	s := st.session
 	if _, known := s.identities.ids[role.Name]; !known || role.Name != s.request.User {
 		s.identities.ids[role.Name] = role.ID
 	}
 	s.identities.epoch = 0
-	s.put(g, role.Name, local)
+	st.put(g, role.Name, local)
 	if g.Name == "session_authorization" {
-		s.put(settings.Builtin("role"), "none", local)
+		st.put(settings.Builtin("role"), "none", local)
 	}
-	s.put(settings.Builtin("is_superuser"), settings.OnOff(role.Superuser), local)
+	st.put(settings.Builtin("is_superuser"), settings.OnOff(role.Superuser), local)
 }
 
-// resetSetting restores the value that a setting had when the session began.
-func (s *Session) resetSetting(g *settings.Parameter, local bool) error {
+// reset restores the value that a setting had when the session began.
+func (st *sessionSettings) reset(g *settings.Parameter, local bool) error {
 	switch g.Name {
 	case "transaction_isolation", "transaction_read_only", "transaction_deferrable":
 		return pgerror.Newf(pgerror.FeatureNotSupported, "parameter \"%s\" cannot be reset", g.Name)
 	case "session_authorization", "role":
-		_, err := s.assign(g, s.settings.initial.Get(g), local)
+		_, err := st.assign(g, st.initial.Get(g), local)
 		return err
 	}
-	if err := s.authorizeSet(g); err != nil {
+	if err := st.authorizeSet(g); err != nil {
 		return err
 	}
-	if settings.IsCustom(g.Name) && s.settings.custom[strings.ToLower(g.Name)] == 0 {
-		if err := s.settings.reserve(s.types.Ctx, g, ""); err != nil {
+	if settings.IsCustom(g.Name) && st.custom[strings.ToLower(g.Name)] == 0 {
+		if err := st.reserve(st.session.types.Ctx, g, ""); err != nil {
 			return err
 		}
 	}
-	s.put(g, s.settings.initial.Get(g), local)
+	st.put(g, st.initial.Get(g), local)
 	return nil
 }
 
 // show returns the value of a setting as SHOW prints it.
-func (s *Session) show(g *settings.Parameter) string {
+func (st *sessionSettings) show(g *settings.Parameter) string {
+	s := st.session
 	modes := s.tx.state != idle
 	switch g.Name {
 	case "transaction_isolation":
 		if modes {
 			return s.tx.isolation
 		}
-		return s.settings.current.Isolation
+		return st.current.Isolation
 	case "transaction_read_only":
 		if modes {
 			return settings.OnOff(s.tx.readOnly)
 		}
-		return settings.OnOff(s.settings.current.ReadOnly)
+		return settings.OnOff(st.current.ReadOnly)
 	case "transaction_deferrable":
 		if modes {
 			return settings.OnOff(s.tx.deferrable)
 		}
-		return settings.OnOff(s.settings.current.Deferrable)
+		return settings.OnOff(st.current.Deferrable)
 	case "standard_conforming_strings":
 		if d := s.dialect.syntax(); d.mysql {
 			return settings.OnOff(d.standardStrings())
@@ -279,12 +286,12 @@ func (s *Session) show(g *settings.Parameter) string {
 			return strconv.Itoa(int(p))
 		}
 	}
-	return s.settings.current.Get(g)
+	return st.current.Get(g)
 }
 
 // runShow runs SHOW.
-func (s *Session) runShow(n *parser.Show, out *output) error {
-	columns, err := s.settings.showColumns(n.Name)
+func (st *sessionSettings) runShow(n *parser.Show, out *output) error {
+	columns, err := st.showColumns(n.Name)
 	if err != nil {
 		return err
 	}
@@ -295,15 +302,15 @@ func (s *Session) runShow(n *parser.Show, out *output) error {
 				continue
 			}
 			rows = append(rows, []types.Datum{
-				types.String(g.Name), types.String(s.show(g)), types.String(g.Description),
+				types.String(g.Name), types.String(st.show(g)), types.String(g.Description),
 			})
 		}
 	} else {
-		g, err := s.settings.find(n.Name)
+		g, err := st.find(n.Name)
 		if err != nil {
 			return err
 		}
-		rows = [][]types.Datum{{types.String(s.show(g))}}
+		rows = [][]types.Datum{{types.String(st.show(g))}}
 	}
 	out.columns(columns)
 	return out.rows(columns, rows)
@@ -318,12 +325,12 @@ func (s *Session) runDiscard(ctx context.Context, target string) (string, error)
 		}
 		s.portals.closeIf(func(*portal) bool { return true })
 		for _, name := range []string{"session_authorization", "role"} {
-			if err := s.resetSetting(settings.Builtin(name), false); err != nil {
+			if err := s.settings.reset(settings.Builtin(name), false); err != nil {
 				return "", err
 			}
 		}
 		s.settings.resetAll()
-		s.applySettings()
+		s.settings.apply()
 		s.dialect.discard()
 		s.prepared.removeNamed()
 		clear(s.prepared.simple)
@@ -332,7 +339,7 @@ func (s *Session) runDiscard(ctx context.Context, target string) (string, error)
 		}
 		s.sequences.Discard()
 		s.functions.AdvisoryUnlockAll(context.Background())
-		return "DISCARD ALL", s.discardTemporary(ctx)
+		return "DISCARD ALL", s.temporary.discard(ctx)
 	case "plans":
 		s.prepared.discardPlans()
 		s.routines.reset()
@@ -341,13 +348,14 @@ func (s *Session) runDiscard(ctx context.Context, target string) (string, error)
 		s.sequences.Discard()
 		return "DISCARD SEQUENCES", nil
 	default:
-		return "DISCARD TEMP", s.discardTemporary(ctx)
+		return "DISCARD TEMP", s.temporary.discard(ctx)
 	}
 }
 
 // qualifiedConfiguration checks a value of default_text_search_config, and adds the schema of a user-defined
 // configuration, so that the value does not depend on the search path.
-func (s *Session) qualifiedConfiguration(g *settings.Parameter, text string) (string, error) {
+func (st *sessionSettings) qualifiedConfiguration(g *settings.Parameter, text string) (string, error) {
+	s := st.session
 	d, err := types.Parse(&s.types, types.Regconfig, text)
 	switch code := pgerror.Code(err); {
 	case code == pgerror.UndefinedObject || code == pgerror.InvalidSchemaName:

@@ -26,15 +26,16 @@ func (v *settingsSnapshot) set(g *settings.Parameter, value string) {
 }
 
 // sessionSettings holds a session's run-time parameters. After changing them, the caller must call
-// Session.applySettings.
+// sessionSettings.apply.
 type sessionSettings struct {
+	session *Session
 	settingsSnapshot
 	initial *settings.Values // the values that RESET restores
 	// custom holds the names, such as "app.user", that the session has ever set. As in PostgreSQL they stay defined,
 	// with an empty value, after a rollback or RESET ALL. They are numbered from 1 in the order of their definition.
 	custom map[string]int
 
-	// applied is the value of current at the last call of Session.applySettings.
+	// applied is the value of current at the last call of sessionSettings.apply.
 	applied *settings.Values
 	// names is the current name resolution context, which cached plans are compared with.
 	names planNames
@@ -57,10 +58,10 @@ const (
 	maxCustomSettings = 10_000
 )
 
-func newSessionSettings(defaults *settings.Values, account *types.Account) sessionSettings {
+func newSessionSettings(s *Session, defaults *settings.Values) sessionSettings {
 	return sessionSettings{
 		settingsSnapshot: settingsSnapshot{current: defaults, nonLocal: defaults},
-		custom:           map[string]int{}, reported: map[string]string{}, account: account,
+		custom:           map[string]int{}, reported: map[string]string{}, session: s, account: &s.account,
 	}
 }
 
@@ -84,8 +85,8 @@ func (st *sessionSettings) rewind(to settingsSnapshot) {
 // commit discards the values of SET LOCAL.
 func (st *sessionSettings) commit() { st.current = st.nonLocal }
 
-// put stores a value that is already in canonical form. local is set for SET LOCAL.
-func (st *sessionSettings) put(g *settings.Parameter, value string, local bool) {
+// store stores a value that is already in canonical form. local is set for SET LOCAL.
+func (st *sessionSettings) store(g *settings.Parameter, value string, local bool) {
 	if settings.IsCustom(g.Name) && st.custom[strings.ToLower(g.Name)] == 0 {
 		st.custom[strings.ToLower(g.Name)] = len(st.custom) + 1
 		st.customBytes += settings.Size(g.Name, "")
@@ -155,7 +156,7 @@ func (st *sessionSettings) size() int64 {
 	return bytes
 }
 
-// reserve charges the memory of a value that is about to be set. Session.applySettings releases any excess.
+// reserve charges the memory of a value that is about to be set. sessionSettings.apply releases any excess.
 func (st *sessionSettings) reserve(ctx context.Context, g *settings.Parameter, value string) error {
 	if len(value) > maxSettingLength && !settings.IsCustom(g.Name) {
 		return pgerror.Newf(pgerror.ProgramLimitExceeded, "value for parameter \"%s\" is longer than %d bytes", g.Name,
@@ -169,30 +170,31 @@ func (st *sessionSettings) reserve(ctx context.Context, g *settings.Parameter, v
 }
 
 // put stores and applies a value that is already in canonical form.
-func (s *Session) put(g *settings.Parameter, value string, local bool) {
-	s.settings.put(g, value, local)
-	s.applySettings()
+func (st *sessionSettings) put(g *settings.Parameter, value string, local bool) {
+	st.store(g, value, local)
+	st.apply()
 }
 
-// applySettings copies the current settings to the evaluation context and to name resolution. It must be called after
+// apply copies the current settings to the evaluation context and to name resolution. It must be called after
 // each change of settings.
-func (s *Session) applySettings() {
-	s.account.Trim(&s.settings.bytes, s.settings.size())
-	v := s.settings.current
-	if s.settings.applied == v {
+func (st *sessionSettings) apply() {
+	st.session.account.Trim(&st.bytes, st.size())
+	v := st.current
+	if st.applied == v {
 		return
 	}
-	s.settings.applied = v
-	s.applyNames()
-	t := &s.types
+	st.applied = v
+	st.applyNames()
+	t := &st.session.types
 	t.Location, t.DateStyle, t.DateOrder, t.IntervalStyle, t.ExtraFloatDigits, t.ByteaEscape = v.Location, v.DateStyle,
 		v.DateOrder, v.IntervalStyle, v.ExtraFloatDigits, v.ByteaEscape
 	t.ClientEncoding = v.ClientEncoding
 }
 
 // applyNames passes the current search path, user and temporary schema to the transaction's catalog.
-func (s *Session) applyNames() {
-	s.settings.names = s.planNames()
+func (st *sessionSettings) applyNames() {
+	s := st.session
+	st.names = st.planNames()
 	s.types.SettingsVersion++
 	if s.tx.catalog != nil {
 		names := s.names()
@@ -217,7 +219,7 @@ func (s *Session) Changed(report func(name, value string)) {
 	s.settings.reportedFor = s.settings.current
 	for _, name := range settings.Reported {
 		g := settings.Builtin(strings.ToLower(name))
-		value := s.show(g)
+		value := s.settings.show(g)
 		if old, ok := s.settings.reported[name]; !ok || old != value {
 			s.settings.reported[name] = value
 			report(name, value)

@@ -63,7 +63,7 @@ func (s *Session) runQueryString(ctx context.Context, text string) error {
 // runInDialect runs the statements of a query string until the dialect changes, and returns the offset of the first
 // statement that it did not run.
 func (s *Session) runInDialect(ctx context.Context, text string) (end int, _ error) {
-	list, err := s.simpleStatements(text)
+	list, err := s.prepared.simpleStatements(text)
 	if err != nil {
 		return 0, err
 	}
@@ -124,7 +124,7 @@ func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bo
 				s.activity.restartTimeout(s.settings.current.StatementTimeout)
 			}
 			if s.observer.statement == nil {
-				s.beginObservation(list[n], nil)
+				s.observer.begin(list[n], nil)
 			}
 			ctx := s.StatementContext()
 			s.frame.remaining = list[n:]
@@ -144,7 +144,7 @@ func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bo
 			s.client.Complete(tag)
 			if n > recorded {
 				recorded = n
-				s.endObservation(tag.Rows, nil)
+				s.observer.end(tag.Rows, nil)
 			}
 			if s.tx.state != implicit {
 				// A block has begun or ended, so the statements so far must not be retried with later ones.
@@ -154,13 +154,13 @@ func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bo
 		}
 	}
 	if err = s.withTransactionRetry(ctx, run); err != nil && inBlockBefore {
-		err = s.retryByReplay(ctx, err, mark, run)
+		err = s.tx.replay.retry(ctx, err, mark, run)
 	}
-	if s.endObservation(0, err); err != nil {
+	if s.observer.end(0, err); err != nil {
 		return n, err
 	}
 	if inBlockBefore {
-		s.recordStep(replayStep{prepared: list[0], query: s.frame.query, begin: mark})
+		s.tx.replay.record(replayStep{prepared: list[0], query: s.frame.query, begin: mark})
 		s.tx.replay.deliver()
 	}
 	if rules.statementHooks {

@@ -142,7 +142,8 @@ func appendFixed(key []byte, text string, l *postgres.Literals, fixed []int) []b
 }
 
 // parseExpression parses an expression that the catalog stores as text, such as a default or a check constraint.
-func (s *Session) parseExpression(text string) (parser.Expression, error) {
+func (sp *sessionPlanner) parseExpression(text string) (parser.Expression, error) {
+	s := sp.session
 	expressions := &s.server.parsed.expressions
 	e := expressions.get(text)
 	if e != nil {
@@ -178,14 +179,15 @@ type cachedQuery struct {
 
 // simpleStatements returns the statements of a simple query. If the session has cached a query with the same key, they
 // already have plans and operators. A query is cached in the session once the node has seen its key twice.
-func (s *Session) simpleStatements(text string) ([]*prepared, error) {
+func (ps *preparedStatements) simpleStatements(text string) ([]*prepared, error) {
+	s := ps.session
 	if len(text) > maxCachedText {
 		list, err := s.parse(text)
-		return s.newPrepared(text, list, nil), err
+		return ps.newPrepared(text, list, nil), err
 	}
 	l := &s.frame.literals
 	s.scan(text)
-	if list, ok := s.prepared.findSimple(text, l); ok {
+	if list, ok := ps.findSimple(text, l); ok {
 		return list, nil
 	}
 	e, again, err := s.server.parsed.lookupFingerprint(text, l, s.parse)
@@ -193,21 +195,21 @@ func (s *Session) simpleStatements(text string) ([]*prepared, error) {
 		return nil, err
 	}
 	if !again {
-		return s.newPrepared(text, e.list, nil), nil
+		return ps.newPrepared(text, e.list, nil), nil
 	}
-	list := s.newPrepared(text, e.list, e)
-	s.prepared.addSimple(text, l, e, list)
+	list := ps.newPrepared(text, e.list, e)
+	ps.addSimple(text, l, e, list)
 	return list, nil
 }
 
 // newPrepared wraps parsed statements for execution. e is their cache entry if they may be auto-parameterized, or nil.
-func (s *Session) newPrepared(text string, statements []parser.Statement, e *statementEntry) []*prepared {
+func (ps *preparedStatements) newPrepared(text string, statements []parser.Statement, e *statementEntry) []*prepared {
 	list := make([]*prepared, 0, len(statements))
 	for _, st := range statements {
 		if st.AST == nil {
 			continue
 		}
-		p := &prepared{text: text, statement: st, syntax: s.dialect.syntax()}
+		p := &prepared{text: text, statement: st, syntax: ps.session.dialect.syntax()}
 		if e != nil && e.parameterized != nil {
 			p.template = e
 		}
@@ -218,14 +220,15 @@ func (s *Session) newPrepared(text string, statements []parser.Statement, e *sta
 
 // planPortal ensures that a portal's statement has a plan. For an auto-parameterized statement it also sets the
 // portal's parameters from the literals of the running query.
-func (s *Session) planPortal(ctx context.Context, p *portal) error {
+func (sp *sessionPlanner) planPortal(ctx context.Context, p *portal) error {
+	s := sp.session
 	shape := p.prepared.template
-	err := s.ensurePlan(ctx, p.prepared)
+	err := sp.ensurePlan(ctx, p.prepared)
 	if shape == nil || err != nil && !isStatementError(err) {
 		return err
 	}
 	if err == nil && !p.prepared.cached.needsLiterals && s.frame.readLiterals(&s.types, p) == nil &&
-		s.checkConstants(ctx, p) == nil {
+		sp.checkConstants(ctx, p) == nil {
 		return nil
 	}
 	// The shared auto-parameterized plan failed, or it does not suit these literals. Parse and plan the query's own
@@ -234,8 +237,8 @@ func (s *Session) planPortal(ctx context.Context, p *portal) error {
 	if wrong != nil {
 		return wrong
 	}
-	p.prepared, p.parameters = s.newPrepared(s.frame.query, list, nil)[0], p.parameters[:0]
-	if wrong = s.ensurePlan(ctx, p.prepared); wrong == nil && err != nil {
+	p.prepared, p.parameters = s.prepared.newPrepared(s.frame.query, list, nil)[0], p.parameters[:0]
+	if wrong = sp.ensurePlan(ctx, p.prepared); wrong == nil && err != nil {
 		// This query is valid, so the planning error came from the literals of the earlier query whose syntax tree is
 		// in the cache entry. Evict that entry.
 		s.server.parsed.statements.forget(shape.key, shape)
@@ -257,13 +260,13 @@ func isStatementError(err error) bool {
 // checkConstants evaluates the expressions that consist only of auto-parameterized literals and other constants, such
 // as 1 / 0. Constant folding would have raised their errors during planning if the literals had not been replaced by
 // parameters.
-func (s *Session) checkConstants(ctx context.Context, p *portal) error {
+func (sp *sessionPlanner) checkConstants(ctx context.Context, p *portal) error {
 	constants := p.prepared.cached.plan.ConstantExpressions
 	if len(constants) == 0 {
 		return nil
 	}
 	env := &exec.Env{Parameters: p.parameters}
-	s.fillEnv(env)
+	sp.session.fillEnv(env)
 	e, err := exec.NewEvaluator(ctx, env, nil, nil, constants)
 	if err == nil {
 		_, err = e.Row(nil)

@@ -12,33 +12,34 @@ import (
 )
 
 // logStatement implements log_statement for the observed statement, which is about to run.
-func (s *Session) logStatement() {
-	level := s.settings.current.LogStatement
-	if level != settings.LogNone && level >= s.logLevelOf(s.observer.statement.statement.AST) {
-		s.server.config.Logger.Info("statement", s.logAttributes()...)
+func (o *observer) logStatement() {
+	level := o.session.settings.current.LogStatement
+	if level != settings.LogNone && level >= o.logLevelOf(o.statement.statement.AST) {
+		o.session.server.config.Logger.Info("statement", o.logAttributes()...)
 	}
 }
 
 // logDuration implements log_min_duration_statement for the observed statement. Unlike PostgreSQL, it includes
 // statements that have failed, because those that time out are the slowest.
-func (s *Session) logDuration(elapsed time.Duration, err error) {
+func (o *observer) logDuration(elapsed time.Duration, err error) {
+	s := o.session
 	if limit := s.settings.current.LogMinDuration; limit < 0 || elapsed < limit {
 		return
 	}
-	x := &s.observer.execution
-	attributes := append(s.logAttributes(), "duration_ms", querystats.Milliseconds(elapsed), "rows", x.Rows,
+	x := &o.execution
+	attributes := append(o.logAttributes(), "duration_ms", querystats.Milliseconds(elapsed), "rows", x.Rows,
 		"retries", x.Retries, "contention_ms", querystats.Milliseconds(x.Contention))
 	if err != nil {
 		attributes = append(attributes, "sqlstate", causeOfFailure(s.types.Ctx, err).Code)
 	}
-	if s.observer.plan != nil {
-		attributes = append(attributes, "plan", s.planText(s.observer.plan))
+	if o.plan != nil {
+		attributes = append(attributes, "plan", o.planText(o.plan))
 	}
 	s.server.config.Logger.Info("slow statement", attributes...)
 }
 
-func (s *Session) logAttributes() []any {
-	o := &s.observer
+func (o *observer) logAttributes() []any {
+	s := o.session
 	text := o.statement.statement.Text
 	if o.statement.template != nil { // The statement has the literals of an earlier query.
 		text = s.frame.query
@@ -69,7 +70,7 @@ func (s *Session) logAttributes() []any {
 }
 
 // logLevelOf returns the lowest value of log_statement that includes a statement.
-func (s *Session) logLevelOf(statement parser.Node) settings.LogLevel {
+func (o *observer) logLevelOf(statement parser.Node) settings.LogLevel {
 	switch n := statement.(type) {
 	case *parser.Insert, *parser.Update, *parser.Delete, *parser.Merge, *parser.Truncate:
 		return settings.LogModifications
@@ -78,14 +79,14 @@ func (s *Session) logLevelOf(statement parser.Node) settings.LogLevel {
 			return settings.LogModifications
 		}
 	case *parser.Prepare:
-		return s.logLevelOf(n.Query)
+		return o.logLevelOf(n.Query)
 	case *parser.Execute:
-		if p := s.prepared.byName[n.Name]; p != nil && p.planned() {
-			return s.logLevelOf(p.statement.AST)
+		if p := o.session.prepared.byName[n.Name]; p != nil && p.planned() {
+			return o.logLevelOf(p.statement.AST)
 		}
 	case *parser.Explain:
 		if options, _ := explainOptions(n.Options, ""); options.Analyze {
-			return s.logLevelOf(n.Statement)
+			return o.logLevelOf(n.Statement)
 		}
 	case parser.Query, *parser.Transaction, *parser.Set, *parser.SetVariables, *parser.Use, *parser.LockTables,
 		*parser.Show, *parser.Deallocate, *parser.Discard, *parser.DeclareCursor, *parser.Fetch, *parser.CloseCursor,

@@ -121,7 +121,8 @@ func quotedLength(text string) (length int) {
 
 // planText returns the output of EXPLAIN for a plan that has run, without its constants. It returns "" if the plan
 // cannot be printed, which must not affect the statement, because that may have committed.
-func (s *Session) planText(p *plan.Plan) string {
+func (o *observer) planText(p *plan.Plan) string {
+	s := o.session
 	defer func() {
 		if r := recover(); r != nil {
 			s.server.config.Logger.Error("printing a plan panicked", "panic", fmt.Sprint(r),

@@ -280,7 +280,7 @@ func (s *Session) lockedBy(
 			},
 			From: []parser.TableExpression{&parser.TableReference{TableName: *name}},
 		}
-		c := s.planContext(ctx, below, "", nil)
+		c := s.planner.bindContext(ctx, below, "", nil)
 		c.LockPrivileges = oneOf
 		_, err := planner.Build(c, query)
 		return below.tables, err

@@ -16,15 +16,16 @@ type TracedStatement struct {
 }
 
 // beginTrace may replace the statement's context by one that belongs to a trace.
-func (s *Session) beginTrace() {
+func (o *observer) beginTrace() {
+	s := o.session
 	if trace := s.server.config.Trace; trace != nil {
-		s.types.Ctx, s.observer.endTrace = trace(s.activity.ctx, s.frame.query)
+		s.types.Ctx, o.finishTrace = trace(s.activity.ctx, s.frame.query)
 	}
 }
 
-func (s *Session) endTrace(err error) {
-	o := &s.observer
-	if o.endTrace == nil {
+func (o *observer) endTrace(err error) {
+	s := o.session
+	if o.finishTrace == nil {
 		return
 	}
 	t := TracedStatement{
@@ -34,6 +35,6 @@ func (s *Session) endTrace(err error) {
 	if err != nil {
 		t.SQLState = causeOfFailure(s.types.Ctx, err).Code
 	}
-	o.endTrace(t)
+	o.finishTrace(t)
 	s.types.Ctx = s.activity.ctx
 }

@@ -75,8 +75,6 @@ type transaction struct {
 	// showedTemporary is set if current_schema has returned the temporary schema before it exists. PostgreSQL creates
 	// the schema at that point, and then refuses to prepare the transaction.
 	showedTemporary bool
-	// audited counts the statements in the audit log that succeeded and have not been undone.
-	audited int
 	// multiStatement is set in the implicit transaction of a query string with more than one statement, which counts as
 	// a transaction block.
 	multiStatement bool
@@ -200,7 +198,7 @@ func (s *Session) commit(ctx context.Context) error {
 	if s.server.config.TakeCommitFault != nil && !s.request.forJob {
 		return s.commitWithFaults(ctx)
 	}
-	return s.commitBy(ctx, s.commitWithNotifications)
+	return s.commitBy(ctx, s.notifications.commit)
 }
 
 // commitBy is commit with a function that ends the KV transaction, which either commits or prepares it.
@@ -217,7 +215,7 @@ func (s *Session) commitBy(ctx context.Context, end func(context.Context) error)
 		if err := s.keepSequenceOrder(ctx); err != nil {
 			return err
 		}
-		if err := s.commitTemporary(ctx); err != nil {
+		if err := s.temporary.commit(ctx); err != nil {
 			return err
 		}
 		// Stop the portals that end with the transaction, but do not close them yet, because a retry must run them
@@ -250,12 +248,12 @@ func (s *Session) commitBy(ctx context.Context, end func(context.Context) error)
 			return s.tx.catalog.StaleDescriptorError(0)
 		}
 		if isAmbiguous(err) {
-			s.auditEnd("unknown")
+			s.audit.endTransaction("unknown")
 		}
 		return err
 	}
 	if s.tx.kv != nil {
-		s.auditEnd("committed")
+		s.audit.endTransaction("committed")
 		s.tx.catalog.Committed(ctx)
 		s.counters.AddCommit(s.tx.changed)
 		if len(s.tx.changed) > 0 {
@@ -282,12 +280,12 @@ func (s *Session) rollback() {
 
 // rollbackKV rolls back the KV transaction and releases its locks, without changing the SQL transaction state.
 func (s *Session) rollbackKV() {
-	s.auditEnd("rolled back")
+	s.audit.endTransaction("rolled back")
 	if s.tx.kv == nil {
 		return
 	}
 	s.counters.Rollbacks.Add(1)
-	s.observeTransaction()
+	s.observer.endTransaction()
 	s.discardKV()
 }
 
@@ -310,7 +308,7 @@ func (s *Session) finishTransaction() {
 	s.tx.deferred.Reset()
 	s.features.endTransaction()
 	if s.tx.kv != nil {
-		s.observeTransaction()
+		s.observer.endTransaction()
 		s.activity.setTransaction(nil)
 	}
 	s.activity.forgetStatements()
@@ -321,7 +319,7 @@ func (s *Session) finishTransaction() {
 	s.sequences.EndTransaction()
 	s.tx.statements, s.tx.undoErr, s.tx.largeObjects = 0, nil, nil
 	s.advisory.endTransaction()
-	s.applySettings()
+	s.settings.apply()
 }
 
 // runTransaction runs a transaction control statement, such as BEGIN, COMMIT or SAVEPOINT.
@@ -437,7 +435,7 @@ func (s *Session) runCommit(ctx context.Context) error {
 	if err == nil || s.tx.state != inBlock {
 		return err
 	}
-	if err = s.retryByReplay(ctx, err, mark, func() error { return s.commit(ctx) }); err == nil {
+	if err = s.tx.replay.retry(ctx, err, mark, func() error { return s.commit(ctx) }); err == nil {
 		return nil
 	}
 	e := s.statementError(ctx, err)

@@ -12,12 +12,12 @@ import (
 )
 
 // boundTriggerCondition binds the WHEN condition of a trigger for the executor.
-func (s *Session) boundTriggerCondition(ctx context.Context, t *catalog.Table,
+func (sp *sessionPlanner) boundTriggerCondition(ctx context.Context, t *catalog.Table,
 	stored catalog.StoredSQL) (plan.Scalar, error) {
-	if s.distrusts(t.Owner) {
+	if sp.session.distrusts(t.Owner) {
 		return nil, errDistrusted(t)
 	}
-	return bind.StoredTriggerCondition(s.planContext(ctx, s.tx.catalog, "", nil), t, stored)
+	return bind.StoredTriggerCondition(sp.bindContext(ctx, sp.session.tx.catalog, "", nil), t, stored)
 }
 
 // fireTruncateTriggers calls the BEFORE or the AFTER triggers of a table for TRUNCATE.
@@ -37,6 +37,6 @@ func (s *Session) callEventTrigger(ctx context.Context, function catalog.ID, e *
 	// Only table_rewrite fires in the middle of a schema change.
 	defer s.frame.setChangingSchema(e.Name == catalog.TableRewrite)()
 	call := types.RoutineCall{Function: types.OID(function), Return: types.EventTrigger}
-	_, err := s.callRoutine(ctx, &call, &plpgsql.Invocation{Event: e.Name, Tag: e.Tag}, false)
+	_, err := s.calls.call(ctx, &call, &plpgsql.Invocation{Event: e.Name, Tag: e.Tag}, false)
 	return err
 }

@@ -113,7 +113,7 @@ func (s *Session) prepareKV(ctx context.Context, name string) error {
 	}
 	switch err = s.tx.catalog.Prepare(ctx); {
 	case err == nil:
-		s.auditEnd("prepared")
+		s.audit.endTransaction("prepared")
 	case !isAmbiguous(err):
 		s.server.forgetPrepared(ctx, entry)
 	}

@@ -29,7 +29,7 @@ func (s *Session) runUtility(
 		return tag, err
 	}
 	name, err := s.runDDL(ctx, p)
-	s.auditDDL(p, err)
+	s.audit.recordDDL(p, err)
 	if count, ok := strings.CutPrefix(name, "SELECT "); ok && err == nil { // CREATE TABLE AS reports its rows.
 		rows, err := strconv.ParseInt(count, 10, 64)
 		return CommandTag{Name: "SELECT", Rows: rows, Counted: true}, err
@@ -47,7 +47,7 @@ func (s *Session) runSessionStatement(
 	case *parser.Transaction:
 		return named(s.runTransaction(ctx, n))
 	case *parser.Set:
-		return named(s.runSet(n))
+		return named(s.settings.runSet(n))
 	case *parser.SetVariables:
 		return named("SET", s.dialect.runSetVariables(ctx, n, p, parameters))
 	case *parser.Use:
@@ -55,25 +55,25 @@ func (s *Session) runSessionStatement(
 	case *parser.LockTables:
 		return named(s.dialect.runLockTables(ctx, n))
 	case *parser.Show:
-		return named("SHOW", s.runShow(n, out))
+		return named("SHOW", s.settings.runShow(n, out))
 	case *parser.Explain:
 		return named("EXPLAIN", s.runExplain(ctx, n, p, parameters, out))
 	case *parser.Prepare:
-		return named("PREPARE", s.runPrepare(ctx, p, n))
+		return named("PREPARE", s.prepared.runPrepare(ctx, p, n))
 	case *parser.Execute:
-		return s.runExecute(ctx, n, out)
+		return s.prepared.runExecute(ctx, n, out)
 	case *parser.Deallocate:
 		return named(s.prepared.runDeallocate(n))
 	case *parser.Discard:
 		return named(s.runDiscard(ctx, n.Target))
 	case *parser.DeclareCursor:
-		return named("DECLARE CURSOR", s.runDeclare(ctx, n, p, parameters))
+		return named("DECLARE CURSOR", s.portals.runDeclare(ctx, n, p, parameters))
 	case *parser.Fetch:
-		return s.runFetch(ctx, n, out)
+		return s.portals.runFetch(ctx, n, out)
 	case *parser.CloseCursor:
-		return named(s.runCloseCursor(n))
+		return named(s.portals.runCloseCursor(n))
 	case *parser.Copy:
-		return s.runCopy(ctx, n, p)
+		return s.copier.run(ctx, n, p)
 	case *parser.Vacuum:
 		return named(s.runVacuum(ctx, n))
 	case *parser.Maintenance:
@@ -81,7 +81,7 @@ func (s *Session) runSessionStatement(
 	case *parser.LockTable:
 		return named("LOCK TABLE", s.runLock(ctx, n))
 	case *parser.Listen:
-		return named(s.runListen(n))
+		return named(s.notifications.runListen(n))
 	case *parser.Do:
 		return named("DO", s.runDo(ctx, n, p))
 	case *parser.CallProcedure:
