@@ -62,7 +62,7 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	if len(requests) == 0 && !t.hasIntents {
 		return responses, t.commitReads(ctx)
 	}
-	t.committing = true
+	t.state = stateCommitting
 	hadIntents, lastIntentSeq := t.hasIntents, t.lastIntentSeq
 	if len(requests) > 0 {
 		t.beginIntentsLocked(requests[0].Key)
@@ -107,7 +107,7 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	if invariants.Enabled {
 		t.assertCommitLocked(ended)
 	}
-	t.ended, t.status = true, kvpb.Committed
+	t.state, t.status = stateEnded, kvpb.Committed
 	t.commit = ended.WriteTimestamp
 	t.db.heartbeats.remove(t)
 	c := *t.txn
@@ -279,7 +279,7 @@ func (t *Txn) refreshWrites(ctx context.Context) (err error) {
 func (t *Txn) commitReads(ctx context.Context) error {
 	at, locks := t.txn.ReadTimestamp, t.excludesOthersLocked()
 	if locks || t.session != nil || !t.deadline.IsEmpty() && t.deadline.Less(at) {
-		t.committing = true
+		t.state = stateCommitting
 		t.mu.Unlock()
 		err := t.extendDeadline(ctx, at)
 		if err == nil && !locks {
@@ -288,14 +288,15 @@ func (t *Txn) commitReads(ctx context.Context) error {
 			err = cmp.Or(t.confirmLocks(ctx, at), t.confirmPending(ctx))
 		}
 		t.mu.Lock()
-		t.committing, t.lateNames = false, nil // t.locks has them.
+		t.state.stopCommitting()
+		t.lateNames = nil // t.locks has them.
 		if err != nil {
 			t.failed = err
 			t.mu.Unlock()
 			return t.fail(err)
 		}
 	}
-	t.ended, t.status, t.commit = true, kvpb.Committed, at
+	t.state, t.status, t.commit = stateEnded, kvpb.Committed, at
 	if t.locks.empty() {
 		t.mu.Unlock()
 		return nil
@@ -383,7 +384,7 @@ func (t *Txn) resolveAmbiguousCommit(ctx context.Context, f *commitFailure) erro
 	case known && response.Responses[0].Txn.Status == kvpb.Committed:
 		record := response.Responses[0].Txn
 		t.mu.Lock()
-		t.ended, t.status, t.commit = true, kvpb.Committed, record.WriteTimestamp
+		t.state, t.status, t.commit = stateEnded, kvpb.Committed, record.WriteTimestamp
 		t.db.heartbeats.remove(t)
 		t.mu.Unlock()
 		c := *present
@@ -398,12 +399,13 @@ func (t *Txn) resolveAmbiguousCommit(ctx context.Context, f *commitFailure) erro
 			err = aborted
 		}
 		t.mu.Lock()
-		t.committing, t.failed = false, aborted
+		t.state.stopCommitting()
+		t.failed = aborted
 		t.abandon()
 		return err
 	}
 	t.mu.Lock()
-	t.ended = true
+	t.state = stateEnded
 	t.db.heartbeats.remove(t)
 	t.mu.Unlock()
 	// Abort the transaction in case it has not committed. This has no effect if it has.
@@ -418,7 +420,7 @@ func (t *Txn) resolveAmbiguousCommit(ctx context.Context, f *commitFailure) erro
 // commitFailed restores the transaction's state after a commit that has certainly failed, and returns the error for the
 // caller. It is called with t.mu held and unlocks it.
 func (t *Txn) commitFailed(ctx context.Context, f *commitFailure) error {
-	t.committing = false
+	t.state.stopCommitting()
 	// The transaction may continue after this error, so roll back the writes of the failed batch, some of which may
 	// have become intents. Writes that were buffered before the batch stay in the buffer and are sent again by the next
 	// commit.
@@ -481,7 +483,7 @@ func awaitRelease(ctx context.Context, done <-chan struct{}) {
 func (t *Txn) Rollback(ctx context.Context) error {
 	defer t.releaseBuffer()
 	t.mu.Lock()
-	if t.ended {
+	if t.state.over() {
 		t.mu.Unlock()
 		return nil
 	}
@@ -491,7 +493,7 @@ func (t *Txn) Rollback(ctx context.Context) error {
 		t.mu.Lock()
 	}
 	wasAborted := t.status == kvpb.Aborted
-	t.ended, t.status = true, kvpb.Aborted
+	t.state, t.status = stateEnded, kvpb.Aborted
 	c := t.changeLocked()
 	c.Status = kvpb.Aborted
 	t.buffer.reset()

@@ -167,7 +167,7 @@ func OnBehalfOf(ctx context.Context, parent *Txn) context.Context {
 func (t *Txn) actOnBehalfOf(parent *Txn) {
 	parent.mu.Lock()
 	timeout, companions := parent.lockTimeout, parent.txn.Companions
-	if len(parent.txn.Key) > 0 && !parent.ended {
+	if len(parent.txn.Key) > 0 && !parent.state.over() {
 		companions = append(slices.Clip(companions), parent.txn.TxnMeta)
 	}
 	parent.mu.Unlock()
@@ -185,5 +185,5 @@ func IsDeadlock(err error) bool {
 func (t *Txn) isEnded() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.ended
+	return t.state.over()
 }

@@ -25,7 +25,8 @@ const (
 // deferReadsLocked defers the reads of the keys in the write buffer, and of those that the requests write. final is
 // set if the commit is about to send these writes. Otherwise they must be certain to stay in the buffer.
 func (t *Txn) deferReadsLocked(requests []kvpb.Request, final bool) {
-	if t.options.Isolation.IsWeak() || t.options.StableSnapshot || t.committing || !final && t.held.mark > 0 ||
+	if t.options.Isolation.IsWeak() || t.options.StableSnapshot || t.state == stateCommitting ||
+		!final && t.held.mark > 0 ||
 		t.buffer.empty() && len(requests) == 0 || t.reads.condensedBytes > 0 ||
 		max(len(t.reads.spans), len(t.locks.spans), len(requests)) > maxDeferred {
 		return

@@ -5,16 +5,37 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
+// state says what the coordinator is doing with a transaction. Whether it has failed is independent of that.
+type state uint8
+
+const (
+	stateOpen state = iota
+	// stateCommitting lasts while Commit or Prepare is running. If that certainly fails, the transaction is open again.
+	stateCommitting
+	// stateEnded follows a rollback or a commit, even one whose outcome is unknown.
+	stateEnded
+	// statePrepared means that Prepare has handed the transaction over to its record.
+	statePrepared
+)
+
+// over reports whether the coordinator has finished with the transaction.
+func (s state) over() bool { return s == stateEnded || s == statePrepared }
+
+// stopCommitting leaves stateCommitting, unless the transaction has been rolled back meanwhile.
+func (s *state) stopCommitting() {
+	if *s == stateCommitting {
+		*s = stateOpen
+	}
+}
+
 // epoch is the part of a Txn that every Restart discards. It is guarded by Txn.mu.
 type epoch struct {
+	state  state
 	status kvpb.TxnStatus
 	failed error // if set, only Restart and Rollback are allowed
 	// victim is set if failed is a deadlock error from which RollbackTo can recover. The transaction has given up its
 	// lock wait but keeps its locks, because it has a savepoint (see MarkLocks).
 	victim bool
-	ended  bool
-	// committing is set while the commit is running or its outcome is unknown.
-	committing bool
 
 	sequence     int32 // of the last write
 	readSequence int32 // the last write that reads see, once stepping is set

@@ -151,7 +151,7 @@ func (h *heartbeats) due() (due []*Txn, paused chan struct{}) {
 func (t *Txn) sendHeartbeat(ctx context.Context) {
 	t.mu.Lock()
 	present := t.txn
-	over := t.ended || t.failed != nil || present.Key == nil
+	over := t.state.over() || t.failed != nil || present.Key == nil
 	t.mu.Unlock()
 	if over {
 		return
@@ -160,7 +160,7 @@ func (t *Txn) sendHeartbeat(ctx context.Context) {
 	defer cancel()
 	record, err := t.beat(ctx)
 	t.mu.Lock()
-	if t.ended || t.failed != nil || t.committing || t.txn.ID != present.ID || t.txn.Epoch != present.Epoch {
+	if t.state != stateOpen || t.failed != nil || t.txn.ID != present.ID || t.txn.Epoch != present.Epoch {
 		t.mu.Unlock()
 		return
 	}

@@ -112,7 +112,7 @@ func (t *Txn) ReleaseLocks(ctx context.Context, m LockMark) {
 		return
 	}
 	t.mu.Lock()
-	if t.ended || m.id != t.txn.ID || m.epoch != t.txn.Epoch {
+	if t.state.over() || m.id != t.txn.ID || m.epoch != t.txn.Epoch {
 		t.mu.Unlock()
 		return
 	}

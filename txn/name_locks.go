@@ -81,7 +81,8 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 	response, err := t.db.config.Sender.Send(ctx, &kvpb.BatchRequest{Header: header, Requests: requests})
 	t.mu.Lock()
 	t.interrupted = t.interrupted || err != nil && ctx.Err() != nil
-	over, committing, prepared := t.ended || t.txn.ID != present.ID, t.committing, t.prepared
+	over := t.state.over() || t.txn.ID != present.ID
+	committing, prepared := t.state == stateCommitting, t.state == statePrepared
 	if err == nil && !over {
 		t.grants.add(response.Grants, 0)
 		endsEarly := func(g kvpb.Grant) bool { return g.Until.Less(t.grants.relied) }
@@ -115,7 +116,7 @@ func (t *Txn) noteNameLocked(l NameLock) {
 	if !known {
 		t.locks.add(kvpb.Span{Key: l.Key})
 	}
-	if t.committing {
+	if t.state == stateCommitting {
 		t.lateNames = append(t.lateNames, kvpb.Span{Key: l.Key})
 	}
 }
@@ -149,7 +150,7 @@ func (t *Txn) DowngradeNames(ctx context.Context, kept []NameLock) {
 func (t *Txn) releaseLateNames() {
 	t.mu.Lock()
 	spans := t.lateNames
-	if t.lateNames = nil; !t.ended || len(spans) == 0 {
+	if t.lateNames = nil; !t.state.over() || len(spans) == 0 {
 		t.mu.Unlock()
 		return
 	}

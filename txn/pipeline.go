@@ -96,7 +96,7 @@ func (t *Txn) sendFlush(ctx context.Context, b *writeBuffer, checks lockChecks, 
 // flushFailed fails the transaction after a failed flush, unless that attempt has already ended.
 func (t *Txn) flushFailed(id kvpb.TxnID, epoch int32, err error) {
 	t.mu.Lock()
-	over := t.ended || t.failed != nil || t.txn.ID != id || t.txn.Epoch != epoch
+	over := t.state.over() || t.failed != nil || t.txn.ID != id || t.txn.Epoch != epoch
 	t.mu.Unlock()
 	if over {
 		return
@@ -104,7 +104,7 @@ func (t *Txn) flushFailed(id kvpb.TxnID, epoch int32, err error) {
 	err = t.fail(err)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.failed == nil && !t.ended {
+	if t.failed == nil && !t.state.over() {
 		t.failed = err
 	}
 	// A deadlock victim can normally recover by rolling back to a savepoint. That is impossible here, because the

@@ -88,7 +88,9 @@ func (t *Txn) Prepare(ctx context.Context, names []NameLock) error {
 	}
 	t.mu.Lock()
 	err := t.usableLocked()
-	t.committing = err == nil
+	if err == nil {
+		t.state = stateCommitting
+	}
 	t.mu.Unlock()
 	if err != nil {
 		return err
@@ -97,12 +99,13 @@ func (t *Txn) Prepare(ctx context.Context, names []NameLock) error {
 		err = t.prepareRecord(ctx)
 	}
 	t.mu.Lock()
-	t.committing, t.lateNames = false, nil
+	t.state.stopCommitting()
+	t.lateNames = nil
 	if err != nil {
 		t.mu.Unlock()
 		return t.fail(err)
 	}
-	t.ended, t.prepared = true, true
+	t.state = statePrepared
 	t.db.heartbeats.remove(t)
 	t.mu.Unlock()
 	return nil

@@ -168,7 +168,7 @@ func (t *Txn) readOnce(ctx context.Context, b *Batch) (responses []kvpb.Response
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.ended, t.status, t.commit = true, kvpb.Committed, readAt
+	t.state, t.status, t.commit = stateEnded, kvpb.Committed, readAt
 	return response.Responses, true, nil
 }
 

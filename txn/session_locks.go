@@ -327,7 +327,7 @@ func (t *Txn) SetCompanion(other *Txn) {
 	var companions []kvpb.TxnMeta
 	if other != nil {
 		other.mu.Lock()
-		if len(other.txn.Key) > 0 && !other.ended {
+		if len(other.txn.Key) > 0 && !other.state.over() {
 			companions = []kvpb.TxnMeta{other.txn.TxnMeta}
 		}
 		other.mu.Unlock()

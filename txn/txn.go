@@ -60,8 +60,6 @@ type Txn struct {
 	txn *kvpb.Transaction
 	epoch
 	acquired
-	// prepared is set once Prepare has handed the transaction over to its record.
-	prepared bool
 	stepping bool // see Step
 
 	// newestSeen is at or above the timestamp of every version of a row that the transaction has read.
@@ -155,9 +153,9 @@ func (t *Txn) usableLocked() error {
 	switch {
 	case t.failed != nil:
 		return t.failed
-	case t.ended:
+	case t.state.over():
 		return errEnded
-	case t.committing:
+	case t.state == stateCommitting:
 		return errCommitting
 	case t.sequence > maxSequence, t.lockLog.marks > maxSequence, t.downgrades > maxDowngrades:
 		return errTooManyWrites
