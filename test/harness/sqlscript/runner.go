@@ -36,7 +36,7 @@ func (r *runner) run(ctx context.Context, script string) error {
 		if pending == "" && strings.HasPrefix(line, `\`) {
 			words := strings.Fields(line)
 			if len(words) != 3 || words[0] != `\set` || words[1] != "VERBOSITY" && words[1] != "SHOW_CONTEXT" {
-				return fmt.Errorf("the command %q needs psql; such scripts belong in test/sql/oracle", line)
+				return fmt.Errorf("the command %q needs psql; name the script *.psql", line)
 			}
 			r.variables[words[1]] = words[2]
 			continue

@@ -11,13 +11,14 @@
 // "go test -run TestScripts/NAME -record" writes that output. It comes from PostgreSQL 15, unless the script has the
 // line "-- Cairn only". Of psql's commands, a script may use \set VERBOSITY and \set SHOW_CONTEXT. The variable :'dir'
 // is an empty directory.
+//
+// A script that needs other commands, such as \d, is named NAME.psql. It runs in psql, whose output is in NAME.out.
 package sqlscript
 
 import (
 	"context"
 	"flag"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -33,14 +34,18 @@ import (
 
 var record = flag.Bool("record", false, "store the expected output in the SQL scripts; this needs PostgreSQL 15")
 
-// Run runs each file testdata/*.sql as a subtest, on a new node.
+// Run runs each file testdata/*.sql and testdata/*.psql as a subtest, on a new node.
 func Run(t *testing.T) {
-	paths, err := filepath.Glob("testdata/*.sql")
+	paths, err := filepath.Glob("testdata/*.*sql")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no scripts: %v", err)
 	}
 	for _, path := range paths {
-		t.Run(strings.TrimSuffix(filepath.Base(path), ".sql"), func(t *testing.T) { runFile(t, path) })
+		run, extension := runFile, filepath.Ext(path)
+		if extension == ".psql" {
+			run = runPsqlFile
+		}
+		t.Run(strings.TrimSuffix(filepath.Base(path), extension), func(t *testing.T) { run(t, path) })
 	}
 }
 
@@ -56,11 +61,12 @@ func runFile(t *testing.T, path string) {
 		script = withOutput(t, start(t), script)
 		must(t, os.WriteFile(path, []byte(script), 0o644))
 	}
-	if got := withOutput(t, startCairn(t), script); got != script {
-		diff := exec.Command("diff", "-U2", path, "-")
-		diff.Stdin = strings.NewReader(got)
-		out, _ := diff.CombinedOutput() // Its status is 1, because the inputs differ.
-		t.Errorf("the output differs (- stored, + Cairn):\n%s", out)
+	compare(t, script, withOutput(t, startCairn(t), script))
+}
+
+func compare(t *testing.T, stored, got string) {
+	if got != stored {
+		t.Errorf("the output differs (- stored, + Cairn):\n%s", Diff(t, stored, got))
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
@@ -84,7 +85,7 @@ func TestCompatibility(t *testing.T) {
 	}
 	if before, err := os.ReadFile(compatibilityPage); err != nil || string(before) != now {
 		t.Errorf("%s is out of date, run this test with -rewrite: %v\n%s", compatibilityPage, err,
-			diff(t, string(before), now))
+			sqlscript.Diff(t, string(before), now))
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
@@ -56,7 +57,7 @@ func TestIsolation(t *testing.T) {
 				t.Fatal(err)
 			}
 			if got != string(want) {
-				t.Errorf("other outcomes (- expected, + now):\n%s", diff(t, string(want), got))
+				t.Errorf("other outcomes (- expected, + now):\n%s", sqlscript.Diff(t, string(want), got))
 			}
 		})
 	}
@@ -142,7 +143,7 @@ func (s *interleaving) run(t *testing.T, servers [2]string) string {
 			}
 			if why == "" {
 				t.Errorf("%s, %s: Cairn differs, and the script does not say why:\n%s", test.name, level,
-					diff(t, printed[0], printed[1]))
+					sqlscript.Diff(t, printed[0], printed[1]))
 			}
 			fmt.Fprintf(&out, "-- PostgreSQL\n%s-- Cairn: %s\n%s", printed[0], why, printed[1])
 		}

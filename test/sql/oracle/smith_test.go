@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
@@ -28,7 +29,7 @@ func TestSmith(t *testing.T) {
 		t.Skip("make random NAME=smith runs it")
 	}
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
-	if out := psql(t, node.URL(), "testdata/smith/schema.sql"); strings.Contains(out, "ERROR") {
+	if out := sqlscript.Psql(t, node.URL(), "testdata/smith/schema.sql"); strings.Contains(out, "ERROR") {
 		t.Fatal(out)
 	}
 	smith := exec.CommandContext(t.Context(), "sqlsmith", "--dry-run", fmt.Sprint("--seed=", *randomSeed),

@@ -1,0 +1,62 @@
+package sqlscript
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"os/exec"
+)
+
+// runPsqlFile runs a script that uses psql's commands, and compares its output with the file NAME.out.
+func runPsqlFile(t *testing.T, path string) {
+	version, _ := exec.Command("psql", "--version").Output()
+	if !strings.Contains(string(version), "(PostgreSQL) 15.") {
+		t.Skip("this script needs psql 15, which `make deps` installs")
+	}
+	stored := strings.TrimSuffix(path, ".psql") + ".out"
+	if *record {
+		must(t, os.WriteFile(stored, []byte(Psql(t, startPostgres(t), path)), 0o644))
+	}
+	want, err := os.ReadFile(stored)
+	must(t, err)
+	compare(t, string(want), Psql(t, startCairn(t), path))
+}
+
+// Psql runs a script in the database with a URL, and returns what psql prints.
+func Psql(t *testing.T, database, script string) string {
+	t.Helper()
+	cmd := exec.Command("psql", "-X", "-a", "-f", filepath.Base(script), database)
+	cmd.Dir = filepath.Dir(script)
+	cmd.Env = append(os.Environ(), "PGCLIENTENCODING=UTF8", "PGTZ=UTC", "PAGER=cat")
+	// Merge stdout and stderr, so that the order of errors and results is compared too.
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("psql: %v\n%s", err, out)
+	}
+	return place.ReplaceAllString(moment.ReplaceAllString(string(out), "a moment of today"), "")
+}
+
+// place matches the LOCATION lines that \set VERBOSITY verbose prints. They name a place in PostgreSQL's source code.
+var place = regexp.MustCompile(`(?m)^LOCATION:  .*\n`)
+
+// moment matches timestamps on the current day, which cannot be equal on both servers.
+var moment = regexp.MustCompile(time.Now().UTC().Format("2006-01-02") + ` \d\d:\d\d:\d\d(\.\d+)?(\+00)?`)
+
+// Diff returns a unified diff of two outputs.
+func Diff(t *testing.T, want, got string) string {
+	t.Helper()
+	dir := t.TempDir()
+	for name, text := range map[string]string{"want": want, "got": got} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	cmd := exec.Command("diff", "-U2", "want", "got")
+	cmd.Dir = dir
+	out, _ := cmd.CombinedOutput() // diff exits with status 1 if the files differ
+	return string(out)
+}
