@@ -12,6 +12,7 @@ import (
 
 	"github.com/cairndb/cairn/cmd/certs"
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/cmd/tuning"
 	"github.com/cairndb/cairn/kv/hlc"
 )
 
@@ -156,7 +157,7 @@ func run(ctx context.Context, config node.Config) error {
 		os.Exit(1)
 	}
 	syscall.Umask(storeUmask)
-	config.TuneCollector()
+	tuning.Apply(config.Cache.Resolve(), config.MaxSQLMemory.Resolve())
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
 	reload := make(chan os.Signal, 1)

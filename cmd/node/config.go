@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/cairndb/cairn/cmd/tracing"
+	"github.com/cairndb/cairn/cmd/tuning"
 	"github.com/cairndb/cairn/kv/allocator"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/rpc"
@@ -262,7 +263,7 @@ func (s *Size) Set(text string) error {
 }
 
 // Resolve returns the number of bytes. A percentage refers to the machine's memory.
-func (s Size) Resolve() int64 { return s.of(machineMemory()) }
+func (s Size) Resolve() int64 { return s.of(tuning.MachineMemory()) }
 
 // of returns the number of bytes. A percentage refers to whole.
 func (s Size) of(whole int64) int64 {
@@ -270,24 +271,6 @@ func (s Size) of(whole int64) int64 {
 		return int64(s.percent / 100 * float64(whole))
 	}
 	return s.bytes
-}
-
-// machineMemory returns the machine's memory in bytes, or the cgroup v2 limit if that is lower. It returns 4 GiB if
-// neither can be read.
-func machineMemory() int64 {
-	memory := int64(4 << 30)
-	if b, err := os.ReadFile("/proc/meminfo"); err == nil {
-		var kib int64
-		if _, err := fmt.Sscanf(string(b), "MemTotal: %d kB", &kib); err == nil {
-			memory = kib << 10
-		}
-	}
-	if b, err := os.ReadFile("/sys/fs/cgroup/memory.max"); err == nil {
-		if limit, err := strconv.ParseInt(strings.TrimSpace(string(b)), 10, 64); err == nil {
-			memory = min(memory, limit)
-		}
-	}
-	return memory
 }
 
 // FormatSize formats a number of bytes in binary units.

@@ -3,6 +3,8 @@ package node
 import (
 	"errors"
 	"testing"
+
+	"github.com/cairndb/cairn/cmd/tuning"
 )
 
 func TestSize(t *testing.T) {
@@ -22,7 +24,7 @@ func TestSize(t *testing.T) {
 		}
 	}
 	var s Size
-	if err := s.Set("50%"); err != nil || s.Resolve() <= 0 || s.Resolve() != machineMemory()/2 {
+	if err := s.Set("50%"); err != nil || s.Resolve() <= 0 || s.Resolve() != tuning.MachineMemory()/2 {
 		t.Errorf("50%%: %d, %v", s.Resolve(), err)
 	}
 }

@@ -1,4 +1,5 @@
-package node
+// Package tuning adapts the Go runtime to a process that runs one node.
+package tuning
 
 import (
 	"os"
@@ -17,12 +18,11 @@ var reserve []byte
 // maxReserve is the maximum size of reserve in bytes.
 const maxReserve = 128 << 20
 
-// TuneCollector configures Go's garbage collector for a process that runs only this node. It allocates a heap ballast
-// of a quarter of the cache size. It sets GOGC to 50 if the cache is small, and otherwise adjusts it as the heap grows.
-// It also sets a soft memory limit that leaves room for the block cache, which is outside the Go heap. GOGC and
-// GOMEMLIMIT in the environment take precedence.
-func (c *Config) TuneCollector() {
-	cache := c.Cache.Resolve()
+// Apply configures Go's garbage collector for the node's --cache and --max-sql-memory in bytes. It allocates a heap
+// ballast of a quarter of the cache size. It sets GOGC to 50 if the cache is small, and otherwise adjusts it as the
+// heap grows. It also sets a soft memory limit that leaves room for the block cache, which is outside the Go heap. GOGC
+// and GOMEMLIMIT in the environment take precedence.
+func Apply(cache, sqlMemory int64) {
 	percent, limit := os.Getenv("GOGC"), os.Getenv("GOMEMLIMIT")
 	if percent == "" && limit == "" {
 		reserve = make([]byte, min(cache/4, maxReserve))
@@ -36,9 +36,9 @@ func (c *Config) TuneCollector() {
 		followHeap(min(cache/8, maxSlack))
 	}
 	if limit == "" {
-		memory := machineMemory()
+		memory := MachineMemory()
 		limitHeap(heapLimits{
-			wanted:  baseHeap + 2*c.MaxSQLMemory.Resolve() + int64(len(reserve)),
+			wanted:  baseHeap + 2*sqlMemory + int64(len(reserve)),
 			machine: max(memory-memory/10-cache, memory/4) + int64(len(reserve)),
 		})
 	}
