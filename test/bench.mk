@@ -17,7 +17,7 @@ RECORDED  := test/bench/benchmarks.txt
 bench.micro: ## run the microbenchmarks
 	$(GO) test -run '^$$' -short -bench . -benchmem $(HOT)
 
-bench.record: ## record the microbenchmark results as the baseline for bench-check
+bench.record: ## record the microbenchmark results as the baseline for NAME=check
 	$(GO) test -run '^$$' -short -bench . -benchmem -count 6 -benchtime 50ms $(HOT) | grep -E '^(goos|goarch|pkg|cpu|Benchmark)' > $(RECORDED)
 
 bench.check: ## list the microbenchmarks that are slower than the baseline

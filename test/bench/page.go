@@ -48,11 +48,11 @@ func page(r *Results) string {
 func runsTable(r *Results, how string, of func(Run) string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b,
-		"\n## Runs\n\n| run | date | Cairn | PostgreSQL | machine | load average | durable write of 8 KiB | %s |\n"+
-			"|---|---|---|---|---|---|---|---|\n",
+		"\n## Runs\n\n| run | date | PostgreSQL | machine | load average | durable write of 8 KiB | %s |\n"+
+			"|---|---|---|---|---|---|---|\n",
 		how)
 	for _, run := range r.Runs {
-		fmt.Fprintf(&b, "| %d | %s | %s | %s | %s | %.1f | %d µs | %s |\n", run.Number, run.Date, run.Cairn,
+		fmt.Fprintf(&b, "| %d | %s | %s | %s | %.1f | %d µs | %s |\n", run.Number, run.Date,
 			run.Postgres, run.Machine, run.Load, run.Sync, of(run))
 	}
 	return b.String()
