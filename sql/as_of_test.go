@@ -221,19 +221,28 @@ func TestAsOfSystemTimeUsesPresentCode(t *testing.T) {
 		`+begin+`TABLE guarded -> (1)`)
 }
 
-// TestWritesFollowTheirSchema checks that a transaction which began before DROP INDEX and writes after it does not
-// commit at a time at which the index still existed.
+// TestWritesFollowTheirSchema checks that a transaction which began before a schema change and writes after it does
+// not commit at a time at which the old schema still applied.
 func TestWritesFollowTheirSchema(t *testing.T) {
-	s := startNode(t)
-	writer, other := s.Connect(t, ""), s.Connect(t, "")
-	sqltest.Script(t, writer, `
-		CREATE TABLE t (id int PRIMARY KEY, a int); CREATE INDEX i ON t (a); CREATE TABLE u (id int) -> CREATE TABLE
-		BEGIN; SELECT FROM u -> SELECT 0`)
-	between := sqltest.Rows(t, other, "SELECT clock_timestamp()")
-	sqltest.Script(t, other, "DROP INDEX i -> DROP INDEX")
-	sqltest.Script(t, writer, `
-		INSERT INTO t VALUES (1, 1); COMMIT -> COMMIT
-		BEGIN AS OF SYSTEM TIME '`+between+`' -> BEGIN
-		SELECT count(*) FROM t WHERE id = 1 -> (0)
-		COMMIT -> COMMIT`)
+	for change, setup := range map[string]string{
+		"DROP INDEX i":                     "CREATE TABLE t (a int); CREATE INDEX i ON t (a)",
+		"ALTER DOMAIN d DROP CONSTRAINT c": "CREATE DOMAIN d int CONSTRAINT c CHECK (VALUE > 1); CREATE TABLE t (a d)",
+		"ALTER TYPE e ADD VALUE '1'":       "CREATE TYPE e AS ENUM (); CREATE TABLE t (a e)",
+		"DROP TABLE one": `CREATE TABLE p (a int) PARTITION BY LIST (a);
+			CREATE TABLE one PARTITION OF p FOR VALUES IN (1); CREATE TABLE t PARTITION OF p DEFAULT`,
+	} {
+		t.Run(change, func(t *testing.T) {
+			s := startNode(t)
+			writer, other := s.Connect(t, ""), s.Connect(t, "")
+			sqltest.Rows(t, writer, setup+"; CREATE TABLE u (id int)")
+			sqltest.Script(t, writer, "BEGIN; SELECT FROM u -> SELECT 0")
+			between := sqltest.Rows(t, other, "SELECT clock_timestamp()")
+			sqltest.Rows(t, other, change)
+			sqltest.Script(t, writer, `
+				INSERT INTO t VALUES ('1'); COMMIT -> COMMIT
+				BEGIN AS OF SYSTEM TIME '`+between+`' -> BEGIN
+				SELECT count(*) FROM t WHERE a::text = '1' -> (0)
+				COMMIT -> COMMIT`)
+		})
+	}
 }

@@ -145,6 +145,9 @@ func (x *Transaction) lockForStatement(ctx context.Context, u TableUse) error {
 	if err != nil || !ok || u.Mode == AccessShare || x.changed(u.ID) {
 		return err
 	}
+	if u.Mode == RowExclusive && len(t.Parents) > 0 {
+		x.commitAfterSchema(t) // An ancestor may have changed since x began to write to t.
+	}
 	seen, err := x.atSnapshot(ctx, t)
 	if err != nil || seen == t {
 		return err
@@ -248,13 +251,29 @@ func (x *Transaction) holdRelation(ctx context.Context, u TableUse) (Descriptor,
 		if !x.register(t, u.Mode) {
 			continue
 		}
-		if _, isTable := t.(*Table); isTable && max(held, u.Mode) == RowExclusive {
-			// Rows that follow this version must not appear in a snapshot that has an older one. A historical query or
-			// a backup would otherwise find them missing from an index that this version has dropped.
-			x.txn.CommitAfter(t.Head().ModificationTime)
+		if table, ok := t.(*Table); ok && max(held, u.Mode) == RowExclusive {
+			x.commitAfterSchema(table)
 		}
 		return t, nil
 	}
+}
+
+// commitAfterSchema keeps the rows that x writes to t out of the snapshots with an older version of t, of its types or
+// of its ancestors. A historical query or a backup would otherwise find them missing from a dropped index, in violation
+// of a dropped constraint, or in the wrong partition.
+func (x *Transaction) commitAfterSchema(t *Table) {
+	s, at := x.manager.current.Load(), t.ModificationTime
+	if t.types != nil {
+		at = at.Max(s.typesAsOf)
+	}
+	for len(t.Parents) == 1 { // Only a partition is constrained by its ancestors, and it has one parent.
+		parent, ok := s.byID.get(t.Parents[0]).(*Table)
+		if !ok {
+			break
+		}
+		t, at = parent, at.Max(parent.ModificationTime)
+	}
+	x.txn.CommitAfter(at)
 }
 
 // register records that x uses a table in a weak mode. It returns false if d is no longer the cached version.
