@@ -113,7 +113,9 @@ func (tx *transaction) buildRecorded(
 ) (*plan.Plan, *recorder, error) {
 	for {
 		r := &recorder{Resolver: tx.catalog}
-		p, err := build(r)
+		var p *plan.Plan
+		var err error
+		tx.catalog.WhileBinding(func() { p, err = build(r) })
 		if ctx.Err() != nil || !slices.ContainsFunc(r.definitions, tx.catalog.HasNewerVersion) {
 			return p, r, err
 		}

@@ -17,6 +17,8 @@ import (
 type tableHold struct {
 	id    ID
 	modes modeSet
+	// provisional is set if the transaction has used the table only to bind statements. See WhileBinding.
+	provisional bool
 	// upgrade is the strong mode for which LockTable is waiting, or 0.
 	upgrade TableMode
 	// reserved is the mode in modes that EndReservations releases, or 0.
@@ -113,11 +115,45 @@ func (m *Manager) eachHold(visit func(*Transaction, *tableHold)) {
 	}
 }
 
+// WhileBinding calls bind, which resolves the names of a statement but reads no rows. The AccessShare locks that this
+// takes are provisional until the tables are used in any other way: one is given up if the statement has to wait for
+// its real mode. PostgreSQL asks for that mode at once, so the transaction that blocks it can still upgrade its lock.
+func (x *Transaction) WhileBinding(bind func()) {
+	defer func(outer bool) { x.binding = outer }(x.binding)
+	x.binding = true
+	bind()
+}
+
+// upgradeHold is holdRelation for a table on which x may have a provisional lock, which it does not keep while it
+// waits. LockStatementTables notices if the table changes meanwhile.
+func (x *Transaction) upgradeHold(ctx context.Context, u TableUse) (Descriptor, error) {
+	h, wait := x.copyHold(u.ID), x.wait
+	if !h.provisional || h.modes != modeSet(0).with(AccessShare) || wait != kvpb.WaitBlock {
+		return x.holdRelation(ctx, u)
+	}
+	x.wait = kvpb.WaitError
+	d, err := x.holdRelation(ctx, u)
+	x.wait = wait
+	if !isLockNotAvailable(err) {
+		return d, err
+	}
+	x.mu.Lock()
+	x.hold(u.ID).restrict(0)
+	x.mu.Unlock()
+	x.trimNames(ctx, u.ID)
+	x.manager.wakeDrains()
+	return x.holdRelation(ctx, u)
+}
+
 // LockStatementTables takes the table locks for a statement that is about to run. It locks each of tables in
 // AccessShare mode, and each entry of uses in the mode given there, such as RowExclusive for the target of an UPDATE.
 // It returns false if a descriptor in tables is no longer the version that x sees, for example because a schema change
 // committed during the wait. The statement must then be planned again.
 func (x *Transaction) LockStatementTables(ctx context.Context, tables []*Table, uses []TableUse) (bool, error) {
+	if x.binding { // Constant folding has called a routine.
+		x.binding = false
+		defer func() { x.binding = true }()
+	}
 	for _, u := range uses {
 		if err := x.lockForStatement(ctx, u); err != nil {
 			return false, err
@@ -140,7 +176,7 @@ func (x *Transaction) lockForStatement(ctx context.Context, u TableUse) error {
 	if virtualByID[u.ID] != nil || x.Created(u.ID) || x.private != nil {
 		return nil
 	}
-	d, err := x.holdRelation(ctx, u)
+	d, err := x.upgradeHold(ctx, u)
 	t, ok := d.(*Table)
 	if err != nil || !ok || u.Mode == AccessShare || x.changed(u.ID) {
 		return err
@@ -214,7 +250,7 @@ func (x *Transaction) holdRelation(ctx context.Context, u TableUse) (Descriptor,
 		s := x.manager.current.Load()
 		t, ok := s.byID.lookUp(u.ID)
 		h := x.copyHold(u.ID)
-		if ok && h.table == t && h.modes.has(u.Mode) {
+		if ok && h.table == t && h.modes.has(u.Mode) && (x.binding || !h.provisional) {
 			return t, nil
 		}
 		if err := x.ensureLease(ctx); err != nil {
@@ -286,6 +322,7 @@ func (x *Transaction) register(d Descriptor, mode TableMode) bool {
 		return false
 	}
 	h := x.hold(t.ID)
+	h.provisional = x.binding && mode == AccessShare && (h.modes == 0 || h.provisional)
 	h.table, h.modes = d, h.modes.with(mode)
 	if h.first == 0 {
 		h.first = t.Version

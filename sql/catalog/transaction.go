@@ -92,6 +92,8 @@ type Transaction struct {
 	types  transactionTypes
 	// footprint is set during Record.
 	footprint *Footprint
+	// binding is set during WhileBinding.
+	binding bool
 
 	// charged is the amount in limits.Account. copiedBytes is the memory of private or listed.
 	limits               Limits
