@@ -81,6 +81,11 @@ CREATE VIEW v AS SELECT * FROM target;
 MERGE INTO v USING source s ON tid = sid WHEN MATCHED THEN DELETE;
 --> ERROR 0A000: cannot execute MERGE on relation "v"
 --> DETAIL: This operation is not supported for views.
+CREATE MATERIALIZED VIEW stored AS SELECT 1 AS tid;
+--> SELECT 1
+MERGE INTO stored USING source s ON tid = sid WHEN MATCHED THEN DELETE;
+--> ERROR 0A000: cannot execute MERGE on relation "stored"
+--> DETAIL: This operation is not supported for materialized views.
 CREATE TABLE child (tid int REFERENCES target);
 --> CREATE TABLE
 INSERT INTO child SELECT min(tid) FROM target;

@@ -40,7 +40,7 @@ func (b *binder) target(s *scope, n parser.TableName, need catalog.Privileges, t
 			return b.catalogTarget(d, use, tag)
 		}
 		if d.Query != "" && tag == plan.TagMerge {
-			return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot execute MERGE on relation %q", d.Name).
+			return nil, pgerror.Newf(pgerror.FeatureNotSupported, "cannot execute MERGE on relation %q", d.Name).
 				WithDetail("This operation is not supported for materialized views.")
 		}
 		if d.Query != "" {
