@@ -25,6 +25,11 @@ type DefineOption struct {
 	Number bool
 }
 
+// Boolean is like Option.Boolean. An empty value counts as none.
+func (o DefineOption) Boolean() (bool, error) {
+	return Option{Name: o.Name, Value: o.Value, HasValue: o.Value != ""}.Boolean()
+}
+
 // AlterOperator is ALTER OPERATOR … SET (…).
 type AlterOperator struct {
 	Name       TableName

@@ -1,10 +1,9 @@
 package parser
 
 import (
-	"strings"
 	"unicode/utf8"
 
-	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/boolean"
 )
 
 // Statement is one parsed statement and its location in the query string.
@@ -79,13 +78,10 @@ type Option struct {
 
 // Boolean returns the value of an option that is true when it is given without one. The error is 42601.
 func (o Option) Boolean() (bool, error) {
-	switch value := strings.ToLower(o.Value); {
-	case !o.HasValue || value == "true" || value == "on" || value == "1":
+	if !o.HasValue {
 		return true, nil
-	case value == "false" || value == "off" || value == "0":
-		return false, nil
 	}
-	return false, pgerror.Newf(pgerror.Syntax, "%s requires a Boolean value", o.Name)
+	return boolean.ParseOption(o.Name, o.Value)
 }
 
 // TransactionKind is the kind of a transaction control statement.

@@ -132,8 +132,8 @@ func (env *Env) readOptions(
 			}
 		} else if o.Type == nil && !isOptional {
 			return nil, pgerror.Newf(pgerror.Syntax, "%s requires a parameter", o.Name)
-		} else if _, ok := flagValues[strings.ToLower(o.Value)]; isFlag && !ok {
-			return nil, pgerror.Newf(pgerror.Syntax, "%s requires a Boolean value", o.Name)
+		} else if _, err := o.Boolean(); isFlag && err != nil {
+			return nil, err
 		}
 		options[o.Name] = o
 	}
@@ -155,14 +155,11 @@ func (env *Env) warn(e *pgerror.Error) {
 	}
 }
 
-var flagValues = map[string]bool{
-	"": true, "true": true, "on": true, "1": true, "false": false, "off": false, "0": false,
-}
-
 func (o defineOptions) has(name string) bool { return o[name].Name != "" }
 
 func (o defineOptions) flag(name string) bool {
-	return o.has(name) && flagValues[strings.ToLower(o[name].Value)]
+	on, _ := o[name].Boolean() // readOptions has checked the value.
+	return o.has(name) && on
 }
 
 // alias makes the option old, if it is given, stand for the option name.

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/boolean"
 )
 
 // MaxValueBytes is the size of the largest string that a function may return, as in PostgreSQL.
@@ -50,15 +51,11 @@ func appendCharType(b []byte, s string) []byte {
 }
 
 func parseBoolean(text string) (Datum, error) {
-	s := strings.ToLower(trimSpace(text))
-	prefixOf := func(word string, least int) bool { return len(s) >= least && strings.HasPrefix(word, s) }
-	switch {
-	case prefixOf("true", 1), prefixOf("yes", 1), s == "on", s == "1":
-		return Bool(true), nil
-	case prefixOf("false", 1), prefixOf("no", 1), prefixOf("off", 2), s == "0":
-		return Bool(false), nil
+	value, ok := boolean.Parse(trimSpace(text))
+	if !ok {
+		return DNull, invalidInput(Boolean, text)
 	}
-	return DNull, invalidInput(Boolean, text)
+	return Bool(value), nil
 }
 
 func parseBytea(text string) (Datum, error) {

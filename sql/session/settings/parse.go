@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/boolean"
 )
 
 // Canonical validates a value and returns it as SHOW prints it. It returns error 22023 for an invalid value, and 0A000
@@ -45,21 +46,8 @@ func (p *Parameter) invalid(text string) *pgerror.Error {
 	return pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter \"%s\": \"%s\"", p.Name, text)
 }
 
-// ParseBool reads a Boolean as PostgreSQL does, which accepts any unambiguous prefix of true, false, yes, no, on and
-// off, as well as 1 and 0.
-func ParseBool(text string) (value, ok bool) {
-	t := strings.ToLower(strings.TrimSpace(text))
-	if t == "" {
-		return false, false
-	}
-	switch {
-	case strings.HasPrefix("true", t), strings.HasPrefix("yes", t), t == "on", t == "1":
-		return true, true
-	case strings.HasPrefix("false", t), strings.HasPrefix("no", t), t == "of", t == "off", t == "0":
-		return false, true
-	}
-	return false, false
-}
+// ParseBool is boolean.Parse for a value that may have spaces around it.
+func ParseBool(text string) (value, ok bool) { return boolean.Parse(strings.TrimSpace(text)) }
 
 // OnOff returns the canonical form of a Boolean value.
 func OnOff(on bool) string {

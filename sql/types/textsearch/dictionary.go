@@ -12,6 +12,7 @@ import (
 	"github.com/blevesearch/snowballstem"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/boolean"
 )
 
 // stopWordFiles holds the stop words of each language. They are PostgreSQL's lists, which come from Snowball.
@@ -182,10 +183,9 @@ func NewDictionary(oid uint32, t Template, options []Option) (*Dictionary, error
 func (d *Dictionary) set(o Option) error {
 	switch value := strings.ToLower(o.Value); o.Name {
 	case "accept":
-		if d.passes = value == "false" || value == "off" || value == "0"; !d.passes && value != "true" &&
-			value != "on" && value != "1" {
-			return pgerror.New(pgerror.Syntax, "accept requires a Boolean value")
-		}
+		accepts, err := boolean.ParseOption(o.Name, o.Value)
+		d.passes = !accepts
+		return err
 	case "stopwords":
 		if d.stop = stopWords[o.Value]; d.stop == nil && o.Value != "" {
 			return missingFile(o.Value, ".stop")

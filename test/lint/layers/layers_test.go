@@ -16,7 +16,8 @@ const module = "github.com/cairndb/cairn/"
 // vocabulary lists the leaf packages that any package may import.
 var vocabulary = []string{
 	"kv/budget",
-	"kv/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv/invariants", "kv/version", "kv/wire", "sql/types/limit",
+	"kv/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv/invariants", "kv/version", "kv/wire", "sql/types/boolean",
+	"sql/types/limit",
 }
 
 // allowed lists the packages that each package may import in production code, in addition to vocabulary. A trailing
@@ -173,6 +174,7 @@ var allowed = map[string][]string{
 		"sql/pgerror", "sql/types", "sql/types/charset", "sql/types/extension/...", "sql/types/geometry",
 		"sql/types/pghash", "sql/types/regex", "sql/types/textsearch", "sql/types/xml",
 	},
+	"sql/types/boolean":       {"sql/pgerror"},
 	"sql/types/charset":       {"sql/pgerror"},
 	"sql/types/extension/...": {"sql/pgerror", "sql/types/extension/boolquery"},
 	"sql/types/geometry":      {"sql/pgerror"},
