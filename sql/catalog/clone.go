@@ -12,10 +12,7 @@ func Clone[D Descriptor](d D) D {
 	switch d := Descriptor(d).(type) {
 	case *Database:
 		n := *d
-		n.Subscriptions = slices.Clone(d.Subscriptions)
 		n.DefaultPrivileges = slices.Clone(d.DefaultPrivileges)
-		n.EventTriggers = slices.Clone(d.EventTriggers)
-		n.Publications = slices.Clone(d.Publications)
 		c = &n
 	case *Role:
 		n := *d
@@ -28,7 +25,7 @@ func Clone[D Descriptor](d D) D {
 		c = &n
 	case *Type:
 		n := *d
-		n.Labels, n.Checks, n.Columns = slices.Clone(d.Labels), slices.Clone(d.Checks), slices.Clone(d.Columns)
+		n.Labels, n.Columns = slices.Clone(d.Labels), slices.Clone(d.Columns)
 		c = &n
 	case *Function:
 		n := *d
@@ -48,14 +45,11 @@ func Clone[D Descriptor](d D) D {
 	for _, acl := range ACLsOf(c) {
 		*acl = slices.Clone(*acl)
 	}
-	if triggers := TriggersOf(c); triggers != nil {
-		*triggers = slices.Clone(*triggers)
+	for _, list := range partListsOf(c) {
+		list.unshare()
 	}
 	if memberships := MembershipsOf(c); memberships != nil {
 		*memberships = slices.Clone(*memberships)
-	}
-	if rules := RulesOf(c); rules != nil {
-		*rules = rules.clone()
 	}
 	h.Uncommitted, h.entries = false, nil
 	return c.(D)
@@ -79,19 +73,7 @@ func cloneTable(t *Table) *Table {
 	for i := range n.Indexes {
 		n.Indexes[i] = cloneIndex(n.Indexes[i])
 	}
-	n.Checks = slices.Clone(t.Checks)
-	for i := range n.Checks {
-		n.Checks[i].Columns = slices.Clone(n.Checks[i].Columns)
-	}
 	n.UnresolvedKeys, n.Order = slices.Clone(t.UnresolvedKeys), slices.Clone(t.Order)
-	n.Statistics = slices.Clone(t.Statistics)
-	for i := range n.Statistics {
-		n.Statistics[i].Expressions = slices.Clone(n.Statistics[i].Expressions)
-	}
-	n.Policies = slices.Clone(t.Policies)
-	for i := range n.Policies {
-		n.Policies[i].Roles = slices.Clone(n.Policies[i].Roles)
-	}
 	n.ForeignKeys = cloneForeignKeys(t.ForeignKeys)
 	n.ReferencedBy = cloneForeignKeys(t.ReferencedBy)
 	return &n

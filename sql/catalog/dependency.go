@@ -137,10 +137,7 @@ func DependenciesOf(d Descriptor, get Getter) []Dependency {
 	e.add(self, Address{Catalog: PgExtension, ID: d.Head().MemberOf}, ExtensionDependency)
 	switch d := d.(type) {
 	case *Database:
-		for _, g := range d.EventTriggers {
-			e.add(Address{Catalog: PgEventTrigger, ID: g.OID}, Address{Catalog: PgProc, ID: g.Function},
-				NormalDependency)
-		}
+		e.ofParts(d)
 	case *Schema:
 		for _, m := range e.memberships(d) {
 			e.ofMembership(Address{Catalog: PgPublicationNamespace, ID: m.OID}, m, self)
@@ -153,14 +150,17 @@ func DependenciesOf(d Descriptor, get Getter) []Dependency {
 		e.add(self, ColumnAddress(d.OwnerTable, d.OwnerColumn), owner)
 	case *View:
 		e.ofRelation(d.AsTable(), d.Query)
+		e.ofParts(d)
 	case *Table:
 		e.ofRelation(d, d.Query)
 		e.ofIndexes(d)
 		e.ofConstraints(d)
-		e.ofTableParts(d)
+		e.ofParts(d)
+		e.ofPublishedTable(d)
 		e.ofHierarchy(d)
 	case *Type:
 		e.ofType(d)
+		e.ofParts(d)
 	case Definition:
 		e.ofDefinition(d)
 	}
@@ -379,18 +379,13 @@ func (e *edges) ofConstraints(t *Table) {
 	}
 }
 
-func (e *edges) ofTableParts(t *Table) {
-	for _, p := range t.Policies {
-		object := Address{Catalog: PgPolicy, ID: p.OID}
-		e.add(object, RelationAddress(t.ID), AutomaticDependency)
-		e.onSQL(object, t.ID, NormalDependency, p.Using, p.Check)
+func (e *edges) ofParts(d Descriptor) {
+	for _, list := range partListsOf(d) {
+		list.addEdges(e, d)
 	}
-	for _, o := range t.Statistics {
-		object := Address{Catalog: PgStatisticExt, ID: o.OID}
-		e.add(object, Address{Catalog: PgNamespace, ID: o.Schema}, NormalDependency)
-		e.onColumns(object, t, o.Columns, AutomaticDependency)
-		e.onSQL(object, t.ID, AutomaticDependency, o.Expressions...)
-	}
+}
+
+func (e *edges) ofPublishedTable(t *Table) {
 	for _, m := range e.memberships(t) {
 		object := Address{Catalog: PgPublicationRel, ID: m.OID}
 		if e.ofMembership(object, m, RelationAddress(t.ID)); len(m.Columns) > 0 {

@@ -136,6 +136,10 @@ type Database struct {
 	LargeObjectComments bool `json:"largeObjectComments,omitempty"`
 }
 
+func (d *Database) partLists() []partList {
+	return []partList{listOf(&d.EventTriggers), listOf(&d.Publications), listOf(&d.Subscriptions)}
+}
+
 // BuiltInComment is a comment on an object without a descriptor. It replaces the object's own, even if Text is empty.
 type BuiltInComment struct {
 	// Catalog is the name of the system catalog that lists the object. Object is not of type types.OID, because the
@@ -200,6 +204,10 @@ type View struct {
 	Orphaned string   `json:"orphaned,omitempty"`
 	Triggers Triggers `json:"triggers,omitempty"`
 	Rules    Rules    `json:"rules,omitempty"`
+}
+
+func (v *View) partLists() []partList {
+	return []partList{listOf((*[]Rule)(&v.Rules)), listOf((*[]Trigger)(&v.Triggers))}
 }
 
 // Sequence is the descriptor of a sequence. The sequence's current value is stored separately, in the counter at Key.

@@ -48,6 +48,7 @@
 // # Files
 //
 //	descriptor.go, table.go, type.go, function.go, role.go, policy.go   descriptor types
+//	kind.go, definition.go, part.go                  how a kind of object declares itself
 //	event_trigger.go                                 event triggers, and the changes that they report
 //	subscription.go                                  the definitions of subscriptions
 //	rule.go                                          rewrite rules

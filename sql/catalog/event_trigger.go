@@ -19,6 +19,14 @@ type EventTrigger struct {
 	Comment string   `json:"comment,omitempty"`
 }
 
+func (g *EventTrigger) part() Part {
+	return newPart("event trigger", PgEventTrigger, g.OID, &g.Name, &g.Comment).withOwner(&g.Owner)
+}
+
+func (g *EventTrigger) addEdges(e *edges, _ Descriptor) {
+	e.add(g.part().Address, Address{Catalog: PgProc, ID: g.Function}, NormalDependency)
+}
+
 // The events of event triggers.
 const (
 	DDLCommandStart = "ddl_command_start"

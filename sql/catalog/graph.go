@@ -449,8 +449,8 @@ func keepsParts(old, d Descriptor) bool {
 		return false
 	}
 	lost := map[ID]bool{}
-	visitParts(old, func(oid ID, _ string) { lost[oid] = true })
-	visitParts(d, func(oid ID, _ string) { delete(lost, oid) })
+	visitSearchKeys(old, func(oid ID, _ string) { lost[oid] = true })
+	visitSearchKeys(d, func(oid ID, _ string) { delete(lost, oid) })
 	return len(lost) == 0 && !slices.ContainsFunc(columnsOf(old), func(c Column) bool {
 		return !c.Dropped && ColumnOf(d, c.ID) == nil
 	})

@@ -1,7 +1,5 @@
 package catalog
 
-import "iter"
-
 // Descriptor is the stored definition of an object, and of the objects that are its parts. There is one type of
 // descriptor for each Kind.
 type Descriptor interface {
@@ -96,73 +94,4 @@ func KindName(d Descriptor) string {
 		return d.Form.String()
 	}
 	return d.Kind().String()
-}
-
-// Annotations points to the fields of an object that statements treat alike for all kinds. Owner is nil if the object
-// belongs to the owner of its descriptor, and Comment if it cannot have one.
-type Annotations struct{ Owner, Comment *string }
-
-// AnnotationsOf returns the fields of an object of the descriptor d, which may be changed if d is a clone.
-func AnnotationsOf(d Descriptor, a Address) (found Annotations) {
-	note := func(in Catalog, oid ID, owner, comment *string) {
-		if in == a.Catalog && oid == a.ID {
-			found = Annotations{owner, comment}
-		}
-	}
-	if a.IsColumn() {
-		if c := ColumnOf(d, a.Column); c != nil {
-			found.Comment = &c.Comment
-		}
-		return found
-	}
-	note(d.Kind().Catalog(), d.Head().ID, nil, &d.Head().Comment)
-	for i, g := range TriggersOf(d).All() {
-		note(PgTrigger, g.OID, nil, &(*TriggersOf(d))[i].Comment)
-		note(PgConstraint, g.Constraint.OID, nil, &(*TriggersOf(d))[i].Constraint.Comment)
-	}
-	for i, rule := range RulesOf(d).All() {
-		note(PgRewrite, rule.OID, nil, &(*RulesOf(d))[i].Comment)
-	}
-	switch d := d.(type) {
-	case *Database:
-		for g := range pointers(d.EventTriggers) {
-			note(PgEventTrigger, g.OID, &g.Owner, &g.Comment)
-		}
-		for p := range pointers(d.Publications) {
-			note(PgPublication, p.OID, &p.Owner, &p.Comment)
-		}
-		for b := range pointers(d.Subscriptions) {
-			note(PgSubscription, b.OID, &b.Owner, &b.Comment)
-		}
-	case *Type:
-		for k := range pointers(d.Checks) {
-			note(PgConstraint, k.OID, nil, &k.Comment)
-		}
-	case *Table:
-		for _, ix := range d.AllIndexes() {
-			note(PgClass, ix.OID, nil, &ix.Comment)
-			note(PgConstraint, ix.ConstraintOID, nil, &ix.ConstraintComment)
-		}
-		for k := range pointers(d.Checks) {
-			note(PgConstraint, k.OID, nil, &k.Comment)
-		}
-		for f := range pointers(d.ForeignKeys) {
-			note(PgConstraint, f.OID, nil, &f.Comment)
-		}
-		for p := range pointers(d.Policies) {
-			note(PgPolicy, p.OID, nil, &p.Comment)
-		}
-		for o := range pointers(d.Statistics) {
-			note(PgStatisticExt, o.OID, &o.Owner, &o.Comment)
-		}
-	}
-	return found
-}
-
-// pointers yields a pointer to each element of a list.
-func pointers[E any](list []E) iter.Seq[*E] {
-	return func(yield func(*E) bool) {
-		for i := 0; i < len(list) && yield(&list[i]); i++ {
-		}
-	}
 }

@@ -17,6 +17,18 @@ type Policy struct {
 	Comment string    `json:"comment,omitempty"`
 }
 
+func (p *Policy) part() Part {
+	return newPart("policy", PgPolicy, p.OID, &p.Name, &p.Comment)
+}
+
+func (p *Policy) unshare() { p.Roles = slices.Clone(p.Roles) }
+
+func (p *Policy) addEdges(e *edges, table Descriptor) {
+	self := p.part().Address
+	e.add(self, AddressOf(table), AutomaticDependency)
+	e.onSQL(self, table.Head().ID, NormalDependency, p.Using, p.Check)
+}
+
 // PolicyCommand is the kind of statement that a policy applies to, as pg_policy.polcmd has it.
 type PolicyCommand byte
 

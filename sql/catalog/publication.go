@@ -23,6 +23,10 @@ type Publication struct {
 	Comment string `json:"comment,omitempty"`
 }
 
+func (p *Publication) part() Part {
+	return newPart("publication", PgPublication, p.OID, &p.Name, &p.Comment).withOwner(&p.Owner)
+}
+
 // Membership makes a table or a schema a part of a publication.
 type Membership struct {
 	OID         ID `json:"oid"`

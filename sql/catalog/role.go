@@ -149,24 +149,17 @@ func roleReferences(d Descriptor) []*string {
 		add(d.MemberOf)
 		add(d.AdminOf)
 	case *Database:
-		for i := range d.EventTriggers {
-			names = append(names, &d.EventTriggers[i].Owner)
-		}
-		for i := range d.Publications {
-			names = append(names, &d.Publications[i].Owner)
-		}
 		for i := range d.DefaultPrivileges {
 			names = append(names, &d.DefaultPrivileges[i].Role)
-		}
-		for i := range d.Subscriptions {
-			names = append(names, &d.Subscriptions[i].Owner)
 		}
 	case *Table:
 		for _, p := range d.Policies {
 			add(p.Roles)
 		}
-		for i := range d.Statistics {
-			names = append(names, &d.Statistics[i].Owner)
+	}
+	for p := range Parts(d) {
+		if p.Owner != nil {
+			names = append(names, p.Owner)
 		}
 	}
 	return names

@@ -20,6 +20,12 @@ type Rule struct {
 	Comment string          `json:"comment,omitempty"`
 }
 
+func (r *Rule) part() Part {
+	return newPart("rule", PgRewrite, r.OID, &r.Name, &r.Comment)
+}
+
+func (r *Rule) unshare() { r.Actions = slices.Clone(r.Actions) }
+
 // RuleStatement is the condition or an action of a rule.
 type RuleStatement struct {
 	// In Text, old and new are the rows of the rule's relation.
@@ -80,12 +86,4 @@ func (list *Rules) Put(r Rule) {
 // Remove removes the rule with an OID, if there is one.
 func (list *Rules) Remove(oid ID) {
 	*list = slices.DeleteFunc(*list, func(r Rule) bool { return r.OID == oid })
-}
-
-func (list Rules) clone() Rules {
-	list = slices.Clone(list)
-	for i := range list {
-		list[i].Actions = slices.Clone(list[i].Actions)
-	}
-	return list
 }

@@ -204,7 +204,7 @@ func indexEntriesOf(d Descriptor) []indexEntry {
 	}
 	add(database, ofClass(kinds[d.Kind()].class))
 	own := map[ID]bool{}
-	visitParts(d, func(oid ID, name string) {
+	visitSearchKeys(d, func(oid ID, name string) {
 		if oid != 0 {
 			own[oid] = true
 			add(database, Search{by: byOID, id: oid})
@@ -234,17 +234,20 @@ func isDangling(d Descriptor) bool {
 	return isTable && len(t.UnresolvedKeys) > 0 || isView && v.Orphaned != ""
 }
 
-// visitParts calls visit with the OID and the name of a descriptor, and with those of each object that is stored in it.
-// The OID is 0 or the name is empty if the object has none by which it can be searched for.
-func visitParts(d Descriptor, visit func(oid ID, name string)) {
+// visitSearchKeys calls visit with the OID and the name of a descriptor, and with those of each object that is stored
+// in it. The OID is 0 or the name is empty if the object has none by which it can be searched for.
+func visitSearchKeys(d Descriptor, visit func(oid ID, name string)) {
 	id := d.Head().ID
 	visit(id, d.Head().Name)
-	for _, g := range TriggersOf(d).All() {
-		visit(g.OID, g.Name)
-		visit(g.Constraint.OID, g.Constraint.Name)
+	for p := range Parts(d) {
+		if p.searchable {
+			visit(p.ID, *p.Name)
+		} else {
+			visit(p.ID, "")
+		}
 	}
-	for _, rule := range RulesOf(d).All() {
-		visit(rule.OID, "")
+	for _, g := range TriggersOf(d).All() {
+		visit(g.Constraint.OID, g.Constraint.Name)
 	}
 	for _, c := range columnsOf(d) {
 		if c.Default != "" || c.Generated != "" {
@@ -255,63 +258,20 @@ func visitParts(d Descriptor, visit func(oid ID, name string)) {
 		visit((*MembershipsOf(d))[i].OID, "")
 	}
 	switch d := d.(type) {
-	case *Database:
-		for _, g := range d.EventTriggers {
-			visit(g.OID, "")
-		}
-		for _, p := range d.Publications {
-			visit(p.OID, "")
-		}
-		for _, b := range d.Subscriptions {
-			visit(b.OID, "")
-		}
 	case *View:
 		visit(ViewRuleOID(id), "")
 	case *Type:
 		visit(d.ArrayID, "")
 		visit(d.RelationID, "")
-		for _, c := range d.Checks {
-			visit(c.OID, c.Name)
-		}
 		for _, l := range d.Labels {
 			visit(ID(l.OID), "")
 		}
 	case *Table:
-		visitTableParts(d, visit)
+		visitTableSearchKeys(d, visit)
 	}
 }
 
-// NameOfPart returns the name of the object with an OID that is stored in a descriptor, or "" if it has none.
-func NameOfPart(d Descriptor, oid ID) (name string) {
-	note := func(part ID, partName string) {
-		if part == oid {
-			name = cmp.Or(name, partName)
-		}
-	}
-	visitParts(d, note)
-	for _, rule := range RulesOf(d).All() {
-		note(rule.OID, rule.Name)
-	}
-	switch d := d.(type) {
-	case *Database:
-		for _, g := range d.EventTriggers {
-			note(g.OID, g.Name)
-		}
-		for _, p := range d.Publications {
-			note(p.OID, p.Name)
-		}
-	case *Table:
-		for _, ix := range d.AllIndexes() {
-			note(ix.ConstraintOID, ix.Name)
-		}
-		for _, p := range d.Policies {
-			note(p.OID, p.Name)
-		}
-	}
-	return name
-}
-
-func visitTableParts(t *Table, visit func(oid ID, name string)) {
+func visitTableSearchKeys(t *Table, visit func(oid ID, name string)) {
 	if t.Query != "" {
 		visit(ViewRuleOID(t.ID), "")
 	}
@@ -323,20 +283,11 @@ func visitTableParts(t *Table, visit func(oid ID, name string)) {
 	for i := range t.Indexes {
 		visitIndex(&t.Indexes[i])
 	}
-	for _, c := range t.Checks {
-		visit(c.OID, c.Name)
-	}
 	for _, f := range t.ForeignKeys {
 		visit(f.OID, f.Name)
 	}
 	for _, k := range t.KeyTriggers() {
 		visit(k.OID, k.Name)
-	}
-	for _, o := range t.Statistics {
-		visit(o.OID, o.Name)
-	}
-	for _, p := range t.Policies {
-		visit(p.OID, "")
 	}
 }
 

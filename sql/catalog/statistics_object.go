@@ -34,6 +34,20 @@ type StatisticsObject struct {
 	Comment     string      `json:"comment,omitempty"`
 }
 
+func (o *StatisticsObject) part() Part {
+	return newPart("statistics object", PgStatisticExt, o.OID, &o.Name, &o.Comment).
+		withOwner(&o.Owner).withSearchableName()
+}
+
+func (o *StatisticsObject) unshare() { o.Expressions = slices.Clone(o.Expressions) }
+
+func (o *StatisticsObject) addEdges(e *edges, table Descriptor) {
+	self, t := o.part().Address, table.(*Table)
+	e.add(self, Address{Catalog: PgNamespace, ID: o.Schema}, NormalDependency)
+	e.onColumns(self, t, o.Columns, AutomaticDependency)
+	e.onSQL(self, t.ID, AutomaticDependency, o.Expressions...)
+}
+
 // statisticsKinds pairs each kind with its name in CREATE STATISTICS, in the order in which PostgreSQL shows them.
 var statisticsKinds = []namedStatisticsKind{
 	{"ndistinct", DistinctStatistics}, {"dependencies", DependencyStatistics}, {"mcv", CommonStatistics},

@@ -26,6 +26,10 @@ type Subscription struct {
 	Revision int64 `json:"revision"`
 }
 
+func (s *Subscription) part() Part {
+	return newPart("subscription", PgSubscription, s.OID, &s.Name, &s.Comment).withOwner(&s.Owner)
+}
+
 // SubscriptionNamed returns the subscription with a name, or nil.
 func (d *Database) SubscriptionNamed(name string) *Subscription {
 	if i := slices.IndexFunc(d.Subscriptions, func(s Subscription) bool { return s.Name == name }); i >= 0 {

@@ -242,6 +242,12 @@ type Check struct {
 	Inherited
 }
 
+func (c *Check) part() Part {
+	return newPart("constraint", PgConstraint, c.OID, &c.Name, &c.Comment).withSearchableName()
+}
+
+func (c *Check) unshare() { c.Columns = slices.Clone(c.Columns) }
+
 // Action is the referential action of a foreign key, which runs when a referenced row is deleted or updated.
 type Action uint8
 
@@ -353,6 +359,13 @@ type Table struct {
 
 	// Virtual generates the rows of a virtual table. It is nil for a stored table.
 	Virtual *VirtualTable `json:"-"`
+}
+
+func (t *Table) partLists() []partList {
+	return []partList{
+		listOf((*[]Rule)(&t.Rules)), listOf((*[]Trigger)(&t.Triggers)), listOf(&t.Policies), listOf(&t.Statistics),
+		listOf(&t.Checks),
+	}
 }
 
 // IsVirtual reports whether the table has no storage.

@@ -33,6 +33,10 @@ type Trigger struct {
 	Parent ID `json:"parent,omitempty"`
 }
 
+func (t *Trigger) part() Part {
+	return newPart("trigger", PgTrigger, t.OID, &t.Name, &t.Comment).withSearchableName()
+}
+
 // TriggerConstraint is the constraint that CREATE CONSTRAINT TRIGGER defines along with its trigger.
 type TriggerConstraint struct {
 	OID               ID     `json:"oid"`

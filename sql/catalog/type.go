@@ -53,6 +53,8 @@ type Type struct {
 	Range      *Range   `json:"range,omitempty"`
 }
 
+func (t *Type) partLists() []partList { return []partList{listOf(&t.Checks)} }
+
 // Kind returns TypeKind.
 func (*Type) Kind() Kind { return TypeKind }
 

@@ -49,10 +49,6 @@ func (ds *descriptors) describeAddress(ctx context.Context, holder catalog.Descr
 		return "rule " + name + " on " + whole
 	case catalog.PgTrigger:
 		return "trigger " + name + " on " + whole
-	case catalog.PgPolicy:
-		return "policy " + name + " on " + whole
-	case catalog.PgEventTrigger:
-		return "event trigger " + name
 	case catalog.PgStatisticExt:
 		return "statistics object " + ds.statisticsName(ctx, holder.(*catalog.Table), a.ID)
 	case catalog.PgPublicationRel, catalog.PgPublicationNamespace:
@@ -62,6 +58,12 @@ func (ds *descriptors) describeAddress(ctx context.Context, holder catalog.Descr
 			}
 		}
 		return "publication of " + whole + " in publication " + name
+	}
+	if p, ok := catalog.PartAt(holder, a); ok {
+		if p.Owner != nil {
+			return p.Noun + " " + name
+		}
+		return p.Noun + " " + name + " on " + whole
 	}
 	switch t, isTable := holder.(*catalog.Table); {
 	case a.IsColumn():

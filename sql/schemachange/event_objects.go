@@ -14,7 +14,7 @@ import (
 )
 
 // Event triggers learn what a statement has done from a comparison of the descriptors before and after it. No statement
-// reports anything itself, and a new kind of object needs only an entry in pgcatalog.ObjectsOf.
+// reports anything itself, and pgcatalog.ObjectsOf finds a new kind of definition or part by itself.
 
 // objectChanges holds the objects of the descriptors that a statement has written.
 type objectChanges struct {

@@ -16,6 +16,8 @@ type objectKind struct {
 	// part is set for a kind whose names are unique within a relation or a type. find then returns that holder, and
 	// part looks up the object in it.
 	part func(holder catalog.Descriptor, name string) (catalog.Address, error)
+	// inDatabase is the catalog of a kind whose objects are parts of their database.
+	inDatabase catalog.Catalog
 	// requireOwner replaces the usual check that the user may change an object.
 	requireOwner func(*Env, context.Context, object) error
 
@@ -26,10 +28,22 @@ type objectKind struct {
 	// move gets another schema, in which the user may create objects.
 	move func(*Env, context.Context, object, *catalog.Schema) error
 	// setOwner gets a role of which the user is a member.
-	setOwner func(*Env, context.Context, object, string) error
-	drop     func(*Env, context.Context, *parser.Drop, []object) error
+	setOwner setOwnerFunc
+	drop     dropFunc
 	// hasPrivileges is set if GRANT applies to the kind.
 	hasPrivileges bool
+}
+
+type (
+	setOwnerFunc func(*Env, context.Context, object, string) error
+	dropFunc     func(*Env, context.Context, *parser.Drop, []object) error
+)
+
+// databasePart returns a kind whose objects are parts of their database.
+func databasePart(in catalog.Catalog, setOwner setOwnerFunc, drop dropFunc) objectKind {
+	return objectKind{
+		inDatabase: in, find: (*Env).findInDatabase, rename: (*Env).renameInDatabase, setOwner: setOwner, drop: drop,
+	}
 }
 
 // objectKinds is set by init, because its functions refer to it.
@@ -105,18 +119,12 @@ func init() {
 			find: (*Env).findRole, requireOwner: (*Env).requireRoleManager, rename: (*Env).renameRole,
 		},
 		parser.ObjectLargeObject: {find: (*Env).findLargeObject, setOwner: (*Env).setOwner, hasPrivileges: true},
-		parser.ObjectEventTrigger: {
-			find: (*Env).findInDatabase, rename: (*Env).renameInDatabase, setOwner: (*Env).setSuperuserOwner,
-			drop: drop,
-		},
-		parser.ObjectPublication: {
-			find: (*Env).findInDatabase, rename: (*Env).renameInDatabase, setOwner: (*Env).setPublicationOwner,
-			drop: (*Env).dropPublications,
-		},
-		parser.ObjectSubscription: {
-			find: (*Env).findInDatabase, rename: (*Env).renameInDatabase, setOwner: (*Env).setSuperuserOwner,
-			drop: (*Env).dropSubscriptions,
-		},
+
+		parser.ObjectEventTrigger: databasePart(catalog.PgEventTrigger, (*Env).setSuperuserOwner, drop),
+		parser.ObjectPublication: databasePart(catalog.PgPublication, (*Env).setPublicationOwner,
+			(*Env).dropPublications),
+		parser.ObjectSubscription: databasePart(catalog.PgSubscription, (*Env).setSuperuserOwner,
+			(*Env).dropSubscriptions),
 	}
 	for kind := parser.ObjectAccessMethod; kind <= parser.ObjectTransform; kind++ {
 		objectKinds[kind] = objectKind{find: (*Env).findSystemObject}

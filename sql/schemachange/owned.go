@@ -33,7 +33,7 @@ func (env *Env) reassignOwned(ctx context.Context, s *parser.ReassignOwned) erro
 	}
 	for _, d := range objects {
 		owned := slices.Contains(owners, d.Head().Owner)
-		if !owned && statisticsOwnedBy(d, owners...) == nil {
+		if !owned && relationPartsOwnedBy(d, owners...) == nil {
 			continue
 		}
 		if err := env.auth.checkNewOwner(ctx, d, to.Name); err != nil {
@@ -43,8 +43,8 @@ func (env *Env) reassignOwned(ctx context.Context, s *parser.ReassignOwned) erro
 			if owned {
 				catalog.ChangeOwner(n, to.Name)
 			}
-			for _, o := range statisticsOwnedBy(n, owners...) {
-				o.Owner = to.Name
+			for _, p := range relationPartsOwnedBy(n, owners...) {
+				*p.Owner = to.Name
 			}
 			return nil
 		})
@@ -53,6 +53,20 @@ func (env *Env) reassignOwned(ctx context.Context, s *parser.ReassignOwned) erro
 		}
 	}
 	return nil
+}
+
+// relationPartsOwnedBy returns the parts of a relation, such as statistics objects, that belong to one of some roles.
+// It returns none for a database, whose parts disownParts handles.
+func relationPartsOwnedBy(d catalog.Descriptor, roles ...string) (owned []catalog.Part) {
+	if d.Kind() == catalog.DatabaseKind {
+		return nil
+	}
+	for p := range catalog.Parts(d) {
+		if p.Owner != nil && slices.Contains(roles, *p.Owner) {
+			owned = append(owned, p)
+		}
+	}
+	return owned
 }
 
 // dropOwned runs DROP OWNED. It drops the roles' objects in the current database, and revokes their privileges on the
@@ -98,13 +112,11 @@ func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 	return nil
 }
 
-// revokeAll revokes all privileges that the roles have in a descriptor, and drops their statistics objects in it.
+// revokeAll revokes all privileges that the roles have in a descriptor, and drops their parts of a relation.
 // Default privileges are changed only in the current database.
 func revokeAll(d catalog.Descriptor, roles []string, currentDatabase catalog.ID) (err error) {
-	if t, ok := d.(*catalog.Table); ok {
-		t.Statistics = slices.DeleteFunc(t.Statistics, func(o catalog.StatisticsObject) bool {
-			return slices.Contains(roles, o.Owner)
-		})
+	for _, p := range relationPartsOwnedBy(d, roles...) {
+		catalog.RemovePart(d, p.Address)
 	}
 	acls := catalog.ACLsOf(d)
 	database, isDatabase := d.(*catalog.Database)
@@ -154,8 +166,8 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 		} else if h.Grants.Mentions(role) {
 			lines = append(lines, "privileges for "+env.objects.describe(ctx, d))
 		}
-		for _, o := range statisticsOwnedBy(d, role) {
-			lines = append(lines, "owner of statistics object "+quote(o.Name))
+		for _, p := range relationPartsOwnedBy(d, role) {
+			lines = append(lines, "owner of "+p.Noun+" "+quote(*p.Name))
 		}
 		for _, c := range catalog.RelationColumns(d) {
 			if !c.Dropped && h.Owner != role && c.Grants.Mentions(role) {
@@ -176,9 +188,9 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 				return nil, err
 			}
 			lines = append(lines, more...)
-			for _, p := range partsOf(database) {
-				if *p.owner == role {
-					lines = append(lines, "owner of "+noun(p.kind)+" "+*p.name)
+			for p := range catalog.Parts(database) {
+				if *p.Owner == role {
+					lines = append(lines, "owner of "+p.Noun+" "+*p.Name)
 				}
 			}
 			for _, p := range database.DefaultPrivileges {

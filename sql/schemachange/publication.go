@@ -160,8 +160,7 @@ func (env *Env) dropPublications(ctx context.Context, _ *parser.Drop, objects []
 		name := objects[i].name.Name.Name
 		err = env.changePublication(ctx, name, func(database *catalog.Database, p *catalog.Publication) error {
 			err := env.changePublished(ctx, p, "SET", nil)
-			database.Publications = slices.DeleteFunc(database.Publications,
-				func(p catalog.Publication) bool { return p.Name == name })
+			catalog.RemovePart(database, objects[i].Address)
 			return err
 		})
 	}

@@ -205,29 +205,15 @@ func (a *alteration) removeParts(parts []catalog.Address) {
 
 // removePart removes an object other than a foreign key or a primary index from a clone of its descriptor.
 func removePart(d catalog.Descriptor, a catalog.Address, clear *clearPayload) {
-	switch a.Catalog {
-	case catalog.PgAttrdef:
-		if c := catalog.ColumnOf(d, a.Column); c != nil {
-			c.Default = ""
-		}
-	case catalog.PgTrigger:
-		catalog.TriggersOf(d).Remove(a.ID)
-	case catalog.PgRewrite:
-		catalog.RulesOf(d).Remove(a.ID)
-	}
-	if c := catalog.ColumnOf(d, a.Column); a.IsColumn() && c != nil {
+	catalog.RemovePart(d, a)
+	switch c := catalog.ColumnOf(d, a.Column); {
+	case c == nil:
+	case a.Catalog == catalog.PgAttrdef:
+		c.Default = ""
+	case a.IsColumn():
 		c.Dropped, c.NotNull, c.Default, c.Generated, c.OwnedSequence = true, false, "", "", 0
 	}
-	isCheck := func(k catalog.Check) bool { return k.OID == a.ID }
-	switch d := d.(type) {
-	case *catalog.Database:
-		d.EventTriggers = slices.DeleteFunc(d.EventTriggers, func(g catalog.EventTrigger) bool { return g.OID == a.ID })
-	case *catalog.Type:
-		d.Checks = slices.DeleteFunc(d.Checks, isCheck)
-	case *catalog.Table:
-		d.Checks = slices.DeleteFunc(d.Checks, isCheck)
-		d.Policies = slices.DeleteFunc(d.Policies, func(p catalog.Policy) bool { return p.OID == a.ID })
-		d.Statistics = slices.DeleteFunc(d.Statistics, func(o catalog.StatisticsObject) bool { return o.OID == a.ID })
+	if d, ok := d.(*catalog.Table); ok {
 		d.Publications = slices.DeleteFunc(d.Publications, func(m catalog.Membership) bool { return m.OID == a.ID })
 		d.RemoveIndexes(func(ix *catalog.Index) bool {
 			if ix.OID == a.ID {

@@ -156,23 +156,11 @@ func (env *Env) changeStatistics(ctx context.Context, o object, change func(*cat
 	})
 }
 
-// statisticsOwnedBy returns the statistics objects of a descriptor that belong to one of some roles.
-func statisticsOwnedBy(d catalog.Descriptor, roles ...string) (owned []*catalog.StatisticsObject) {
-	if t, ok := d.(*catalog.Table); ok {
-		for i := range t.Statistics {
-			if slices.Contains(roles, t.Statistics[i].Owner) {
-				owned = append(owned, &t.Statistics[i])
-			}
-		}
-	}
-	return owned
-}
-
 // dropStatistics does not lock the tables, because nothing can depend on a statistics object.
 func (env *Env) dropStatistics(ctx context.Context, _ *parser.Drop, objects []object) (err error) {
 	for i := 0; i < len(objects) && err == nil; i++ {
 		err = env.objects.amend(ctx, objects[i].holder, func(d catalog.Descriptor) error {
-			removePart(d, objects[i].Address, nil)
+			catalog.RemovePart(d, objects[i].Address)
 			return nil
 		})
 	}

@@ -226,8 +226,7 @@ func (env *Env) dropSubscriptions(ctx context.Context, _ *parser.Drop, objects [
 		}
 	}
 	id := d.OID
-	database.Subscriptions = slices.DeleteFunc(database.Subscriptions,
-		func(d catalog.Subscription) bool { return d.OID == id })
+	catalog.RemovePart(database, objects[0].Address)
 	if err := env.catalog.Write(ctx, database); err != nil {
 		return err
 	}

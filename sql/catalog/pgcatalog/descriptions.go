@@ -63,6 +63,7 @@ func descriptionRows(s *systemtable.Scan) error {
 			s.Emit(systemtable.ID(object), class.Datum(), types.Int(int64(column)), types.String(text))
 		}
 	}
+	partRow := func(p catalog.Part) { row(p.ID, p.Catalog, 0, *p.Comment) }
 	builtInDescriptionRows(s)
 	schemas, err := s.Schemas()
 	if err != nil {
@@ -82,9 +83,7 @@ func descriptionRows(s *systemtable.Scan) error {
 				row(t.RelationID, catalog.PgClass, i+1, c.Comment)
 			}
 		}
-		for _, c := range t.Checks {
-			row(c.OID, catalog.PgConstraint, 0, c.Comment)
-		}
+		catalog.VisitNamedParts(t, partRow)
 	}
 	definitions, err := s.Definitions()
 	if err != nil {
@@ -93,15 +92,7 @@ func descriptionRows(s *systemtable.Scan) error {
 	for _, f := range definitions {
 		row(f.Head().ID, f.Kind().Catalog(), 0, f.Head().Comment)
 	}
-	for _, p := range publications(s) {
-		row(p.OID, catalog.PgPublication, 0, p.Comment)
-	}
-	for _, g := range eventTriggers(s) {
-		row(g.OID, catalog.PgEventTrigger, 0, g.Comment)
-	}
-	for _, b := range s.Resolver.CurrentDatabase().Subscriptions {
-		row(b.OID, catalog.PgSubscription, 0, b.Comment)
-	}
+	catalog.VisitNamedParts(s.Resolver.CurrentDatabase(), partRow)
 	for _, c := range s.Resolver.CurrentDatabase().Comments {
 		system, err := s.Resolver.Relation(s.Ctx, catalog.Name{Schema: catalog.PgCatalogSchemaName, Object: c.Catalog})
 		if err != nil {
@@ -124,43 +115,19 @@ func descriptionRows(s *systemtable.Scan) error {
 	}
 	for _, r := range all {
 		row(r.Head().ID, catalog.PgClass, 0, r.Head().Comment)
-		for _, rule := range catalog.RulesOf(r).All() {
-			row(rule.OID, catalog.PgRewrite, 0, rule.Comment)
-		}
-		for _, g := range catalog.TriggersOf(r).All() {
-			row(g.OID, catalog.PgTrigger, 0, g.Comment)
-			row(g.Constraint.OID, catalog.PgConstraint, 0, g.Constraint.Comment)
-		}
-		if v, ok := r.(*catalog.View); ok {
-			for i, c := range v.Columns {
-				row(v.ID, catalog.PgClass, i+1, c.Comment)
+		switch r := r.(type) {
+		case *catalog.View:
+			for i, c := range r.Columns {
+				row(r.ID, catalog.PgClass, i+1, c.Comment)
+			}
+		case *catalog.Table:
+			for i, c := range r.Attributes() {
+				if !c.Dropped {
+					row(r.ID, catalog.PgClass, i+1, c.Comment)
+				}
 			}
 		}
-		t, ok := r.(*catalog.Table)
-		if !ok {
-			continue
-		}
-		for i, c := range t.Attributes() {
-			if !c.Dropped {
-				row(t.ID, catalog.PgClass, i+1, c.Comment)
-			}
-		}
-		for _, p := range t.Policies {
-			row(p.OID, catalog.PgPolicy, 0, p.Comment)
-		}
-		for _, o := range t.Statistics {
-			row(o.OID, catalog.PgStatisticExt, 0, o.Comment)
-		}
-		for _, ix := range t.AllIndexes() {
-			row(ix.OID, catalog.PgClass, 0, ix.Comment)
-			row(ix.ConstraintOID, catalog.PgConstraint, 0, ix.ConstraintComment)
-		}
-		for _, c := range t.Checks {
-			row(c.OID, catalog.PgConstraint, 0, c.Comment)
-		}
-		for _, f := range t.ForeignKeys {
-			row(f.OID, catalog.PgConstraint, 0, f.Comment)
-		}
+		catalog.VisitNamedParts(r, partRow)
 	}
 	return largeObjectDescriptionRows(s)
 }

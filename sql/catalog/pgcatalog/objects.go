@@ -51,9 +51,7 @@ func ObjectsOf(d catalog.Descriptor, byID func(catalog.ID) catalog.Descriptor) [
 	}
 	switch d := d.(type) {
 	case *catalog.Database:
-		for _, b := range d.Subscriptions {
-			l.named(catalog.PgSubscription, b.OID, "subscription", b.Name)
-		}
+		l.parts(d)
 	case *catalog.Schema:
 		if !d.IsTemporary() {
 			l.named(catalog.PgNamespace, d.ID, "schema", d.Name)
@@ -148,17 +146,20 @@ func (l *objectList) relation(r catalog.Relation, t *catalog.Table) {
 	if hasViewRule(r) {
 		l.part(catalog.PgRewrite, catalog.ViewRuleOID(t.ID), "rule", catalog.ViewRuleName).Implicit = true
 	}
-	for _, rule := range catalog.RulesOf(r).All() {
-		l.part(catalog.PgRewrite, rule.OID, "rule", rule.Name)
-	}
-	for _, g := range t.Triggers {
-		l.part(catalog.PgTrigger, g.OID, "trigger", g.Name)
-	}
-	for _, p := range t.Policies {
-		l.part(catalog.PgPolicy, p.OID, "policy", p.Name)
-	}
-	for _, o := range t.Statistics {
-		l.named(catalog.PgStatisticExt, o.OID, "statistics object", o.Name)
+	l.parts(r)
+}
+
+// parts adds the elements of catalog.Parts. One that has an owner of its own is named without its holder.
+func (l *objectList) parts(d catalog.Descriptor) {
+	for p := range catalog.Parts(d) {
+		switch {
+		case p.Catalog == catalog.PgConstraint: // See constraints.
+		case p.Catalog == catalog.PgEventTrigger, p.Catalog == catalog.PgPublication: // Events do not report them.
+		case p.Owner != nil:
+			l.named(p.Catalog, p.ID, p.Noun, *p.Name)
+		default:
+			l.part(p.Catalog, p.ID, p.Noun, *p.Name)
+		}
 	}
 }
 
