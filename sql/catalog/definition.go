@@ -10,13 +10,15 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Definition is a descriptor that defines an object of a schema other than a relation or a type: a *Function,
-// *Operator, *Cast, *Collation, *Extension, *TextSearchConfiguration or *TextSearchDictionary. Each of these kinds has
-// a namespace of its own.
+// Definition is a descriptor that defines an object of a schema other than a relation or a type, such as a *Function
+// or a *Collation. Each kind has a namespace of its own.
 type Definition interface {
 	Relation
 	// InputTypes returns the types that tell the object from others with the same name.
 	InputTypes() []StoredType
+	// uses returns the objects on which the definition depends, other than its schema and its types. It may include
+	// built-in objects and the OID 0. DefinitionHeader has no default, so that a new kind cannot forget it.
+	uses() []Address
 }
 
 // DefinitionHeader holds the fields that the definitions other than functions have in common. Their slices are
@@ -114,6 +116,8 @@ type Operator struct {
 // Kind returns OperatorKind.
 func (*Operator) Kind() Kind { return OperatorKind }
 
+func (o *Operator) uses() []Address { return addressesIn(PgProc, o.Function, o.Restrict, o.Join) }
+
 // InputTypes returns the types of the operands.
 func (o *Operator) InputTypes() []StoredType { return o.Operands }
 
@@ -148,6 +152,8 @@ const CastName = "cast"
 // Kind returns CastKind.
 func (*Cast) Kind() Kind { return CastKind }
 
+func (c *Cast) uses() []Address { return addressesIn(PgProc, c.Function) }
+
 // InputTypes returns the source and the target type.
 func (c *Cast) InputTypes() []StoredType { return []StoredType{c.Source, c.Target} }
 
@@ -159,6 +165,8 @@ type Collation struct {
 
 // Kind returns CollationKind.
 func (*Collation) Kind() Kind { return CollationKind }
+
+func (*Collation) uses() []Address { return nil }
 
 // Range holds what only the descriptor of a range type has. Its subtype is Type.Base.
 type Range struct {

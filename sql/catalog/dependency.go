@@ -3,7 +3,6 @@ package catalog
 import (
 	"cmp"
 	"slices"
-	"strconv"
 
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -11,53 +10,6 @@ import (
 // This file defines the edges of the dependency graph, after PostgreSQL's catalog/dependency.h. They are derived from
 // the fields and the stored SQL of the dependent object's descriptor, and are stored nowhere else, so they cannot
 // become stale. graph.go follows them in both directions.
-
-// Catalog is the OID of the system catalog that lists the objects of one kind.
-type Catalog uint32
-
-// The catalogs.
-const (
-	PgAm                   Catalog = 2601
-	PgAttrdef              Catalog = 2604
-	PgAuthID               Catalog = 1260
-	PgCast                 Catalog = 2605
-	PgClass                Catalog = 1259
-	PgCollation            Catalog = 3456
-	PgConstraint           Catalog = 2606
-	PgDatabase             Catalog = 1262
-	PgEventTrigger         Catalog = 3466
-	PgExtension            Catalog = 3079
-	PgLanguage             Catalog = 2612
-	PgLargeObject          Catalog = 2613
-	PgNamespace            Catalog = 2615
-	PgOpclass              Catalog = 2616
-	PgOperator             Catalog = 2617
-	PgOpfamily             Catalog = 2753
-	PgPolicy               Catalog = 3256
-	PgProc                 Catalog = 1255
-	PgPublication          Catalog = 6104
-	PgPublicationNamespace Catalog = 6237
-	PgPublicationRel       Catalog = 6106
-	PgRewrite              Catalog = 2618
-	PgStatisticExt         Catalog = 3381
-	PgSubscription         Catalog = 6100
-	PgTrigger              Catalog = 2620
-	PgTSConfig             Catalog = 3602
-	PgTSDict               Catalog = 3600
-	PgTSTemplate           Catalog = 3764
-	PgType                 Catalog = 1247
-)
-
-// String returns the name of the catalog.
-func (c Catalog) String() string {
-	if d := virtualDescriptors.get(ID(c)); d != nil {
-		return d.Head().Name
-	}
-	return strconv.FormatUint(uint64(c), 10)
-}
-
-// Datum returns the OID of the catalog as a value.
-func (c Catalog) Datum() types.Datum { return types.Int(int64(c)) }
 
 // Address identifies an object or, in PgClass, one of its columns. Two kinds of objects have no ID of their own: a
 // default has that of its relation and its column, and the rule that stands for a view's query has that of the view.
@@ -461,49 +413,24 @@ func (e *edges) ofType(t *Type) {
 	}
 }
 
-func (e *edges) ofDefinition(d Definition) {
-	self := AddressOf(d)
-	var used []Address
-	uses := func(in Catalog, oids ...types.OID) {
-		for _, oid := range oids {
-			used = append(used, Address{Catalog: in, ID: ID(oid)})
-		}
+// addressesIn returns the addresses of objects of one catalog.
+func addressesIn(in Catalog, oids ...types.OID) []Address {
+	addresses := make([]Address, len(oids))
+	for i, oid := range oids {
+		addresses[i] = Address{Catalog: in, ID: ID(oid)}
 	}
+	return addresses
+}
+
+func (e *edges) ofDefinition(d Definition) {
+	self, used := AddressOf(d), d.uses()
 	for _, stored := range storedTypesOf(d) {
 		if t, err := d.Head().LoadType(stored); err == nil {
-			uses(PgType, t.DeclaredOID())
+			used = append(used, TypeAddress(ID(t.DeclaredOID())))
 		}
 	}
-	switch d := d.(type) {
-	case *Function:
-		for _, p := range d.Parameters {
-			used = append(used, p.Default.Uses()...)
-		}
-		for i := 0; d.Standard != nil && i < len(d.Standard.Statements); i++ {
-			used = append(used, d.Standard.Statements[i].Uses()...)
-		}
-		if d.Language == LanguagePLpgSQL {
-			uses(PgLanguage, types.OID(PLpgSQLLanguageID))
-		}
-		if a := d.Aggregate; a != nil {
-			uses(PgProc, a.Plain.Transition, a.Plain.Final, a.Combine, a.Serialize, a.Deserialize)
-			if uses(PgOperator, a.SortOperator); a.Moving != nil {
-				uses(PgProc, a.Moving.Transition, a.Moving.Inverse, a.Moving.Final)
-			}
-		}
-	case *Operator:
-		uses(PgProc, d.Function, d.Restrict, d.Join)
-	case *Cast:
-		uses(PgProc, d.Function)
-	case *TextSearchDictionary:
-		uses(PgTSTemplate, types.OID(d.Template))
-	case *TextSearchConfiguration:
-		for _, m := range d.Mappings {
-			uses(PgTSDict, m.Dictionary)
-		}
-	case *Extension:
-		uses(PgExtension, types.OID(d.Requires))
-		for _, l := range d.Linked {
+	if extension, ok := d.(*Extension); ok {
+		for _, l := range extension.Linked {
 			e.add(l, self, LinkDependency)
 		}
 	}

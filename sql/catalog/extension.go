@@ -34,6 +34,8 @@ type Extension struct {
 // Kind returns ExtensionKind.
 func (*Extension) Kind() Kind { return ExtensionKind }
 
+func (e *Extension) uses() []Address { return []Address{{Catalog: PgExtension, ID: e.Requires}} }
+
 // MemberAsAltered returns a built-in function with the volatility that it has in the current database.
 func MemberAsAltered(ctx context.Context, r Resolver, o *types.Overload) (*types.Overload, error) {
 	if o.Volatility != 's' || !o.OID.IsOfExtension() {

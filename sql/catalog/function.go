@@ -147,6 +147,28 @@ func (m Mode) IsOutput() bool { return m != In && m != Variadic }
 // Kind returns FunctionKind.
 func (*Function) Kind() Kind { return FunctionKind }
 
+func (f *Function) uses() (used []Address) {
+	for _, p := range f.Parameters {
+		used = append(used, p.Default.Uses()...)
+	}
+	if f.Standard != nil {
+		for _, statement := range f.Standard.Statements {
+			used = append(used, statement.Uses()...)
+		}
+	}
+	if f.Language == LanguagePLpgSQL {
+		used = append(used, Address{Catalog: PgLanguage, ID: PLpgSQLLanguageID})
+	}
+	if a := f.Aggregate; a != nil {
+		support := []types.OID{a.Plain.Transition, a.Plain.Final, a.Combine, a.Serialize, a.Deserialize}
+		if a.Moving != nil {
+			support = append(support, a.Moving.Transition, a.Moving.Inverse, a.Moving.Final)
+		}
+		used = slices.Concat(used, addressesIn(PgProc, support...), addressesIn(PgOperator, a.SortOperator))
+	}
+	return used
+}
+
 // SchemaOf returns the ID of the function's schema.
 func (f *Function) SchemaOf() ID { return f.Schema }
 

@@ -1,5 +1,11 @@
 package catalog
 
+import (
+	"strconv"
+
+	"github.com/cairndb/cairn/sql/types"
+)
+
 // Descriptor is the stored definition of an object, and of the objects that are its parts. There is one type of
 // descriptor for each Kind.
 type Descriptor interface {
@@ -95,3 +101,50 @@ func KindName(d Descriptor) string {
 	}
 	return d.Kind().String()
 }
+
+// Catalog is the OID of the system catalog that lists the objects of one kind.
+type Catalog uint32
+
+// The catalogs.
+const (
+	PgAm                   Catalog = 2601
+	PgAttrdef              Catalog = 2604
+	PgAuthID               Catalog = 1260
+	PgCast                 Catalog = 2605
+	PgClass                Catalog = 1259
+	PgCollation            Catalog = 3456
+	PgConstraint           Catalog = 2606
+	PgDatabase             Catalog = 1262
+	PgEventTrigger         Catalog = 3466
+	PgExtension            Catalog = 3079
+	PgLanguage             Catalog = 2612
+	PgLargeObject          Catalog = 2613
+	PgNamespace            Catalog = 2615
+	PgOpclass              Catalog = 2616
+	PgOperator             Catalog = 2617
+	PgOpfamily             Catalog = 2753
+	PgPolicy               Catalog = 3256
+	PgProc                 Catalog = 1255
+	PgPublication          Catalog = 6104
+	PgPublicationNamespace Catalog = 6237
+	PgPublicationRel       Catalog = 6106
+	PgRewrite              Catalog = 2618
+	PgStatisticExt         Catalog = 3381
+	PgSubscription         Catalog = 6100
+	PgTrigger              Catalog = 2620
+	PgTSConfig             Catalog = 3602
+	PgTSDict               Catalog = 3600
+	PgTSTemplate           Catalog = 3764
+	PgType                 Catalog = 1247
+)
+
+// String returns the name of the catalog.
+func (c Catalog) String() string {
+	if d := virtualDescriptors.get(ID(c)); d != nil {
+		return d.Head().Name
+	}
+	return strconv.FormatUint(uint64(c), 10)
+}
+
+// Datum returns the OID of the catalog as a value.
+func (c Catalog) Datum() types.Datum { return types.Int(int64(c)) }

@@ -41,8 +41,19 @@ func MappingsOf(c *textsearch.Configuration) (mappings []TokenMapping) {
 // Kind returns ConfigurationKind.
 func (*TextSearchConfiguration) Kind() Kind { return ConfigurationKind }
 
+func (c *TextSearchConfiguration) uses() (used []Address) {
+	for _, m := range c.Mappings {
+		used = append(used, Address{Catalog: PgTSDict, ID: ID(m.Dictionary)})
+	}
+	return used
+}
+
 // Kind returns DictionaryKind.
 func (*TextSearchDictionary) Kind() Kind { return DictionaryKind }
+
+func (d *TextSearchDictionary) uses() []Address {
+	return addressesIn(PgTSTemplate, types.OID(d.Template))
+}
 
 // TextSearchType returns the reg* type of ConfigurationKind or DictionaryKind.
 func (k Kind) TextSearchType() *types.T {

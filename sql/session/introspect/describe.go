@@ -47,8 +47,8 @@ func (in *Inspector) DescribeObject(ctx context.Context, class, object types.OID
 	holders, err := x.Find(ctx, catalog.WithOID(catalog.ID(object)))
 	wanted := pgcatalog.Address{Class: catalog.Catalog(class), ID: catalog.ID(object), Column: int(column)}
 	for _, d := range holders {
-		if c, ok := d.(*catalog.Cast); ok && wanted.Class == catalog.PgCast {
-			return catalog.DescribeDefinition(ctx, x, c), true, nil
+		if f, ok := d.(catalog.Definition); ok && wanted.Class == d.Kind().Catalog() {
+			return catalog.DescribeDefinition(ctx, x, f), true, nil
 		}
 		if text, err := in.describeUnlisted(ctx, d, wanted); text != "" || err != nil {
 			return text, err == nil, err
