@@ -27,7 +27,10 @@ type aggregateDefinition struct {
 	args, aggregated []*types.T
 }
 
-func (env *Env) createAggregate(ctx context.Context, f *catalog.Function, s *parser.Define) error {
+func (env *Env) createAggregate(ctx context.Context, h catalog.DefinitionHeader, s *parser.Define) error {
+	f := &catalog.Function{
+		Header: h.Header, Schema: h.Schema, Database: h.Database, Volatility: 'i', Form: catalog.AggregateForm,
+	}
 	options, err := env.readOptions(s.Options, aggregateOptions, false, env.warnOfOption("aggregate"))
 	if err != nil {
 		return err

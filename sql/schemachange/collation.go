@@ -11,7 +11,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-func (env *Env) createCollation(ctx context.Context, f *catalog.Collation, s *parser.Define) error {
+func (env *Env) createCollation(ctx context.Context, h catalog.DefinitionHeader, s *parser.Define) error {
+	f := &catalog.Collation{DefinitionHeader: h}
 	const known = "from locale lc_collate lc_ctype provider deterministic version"
 	options, err := env.readOptions(s.Options, known, true, func(o parser.DefineOption) error {
 		return env.report.at(pgerror.Newf(pgerror.Syntax, "collation attribute %q not recognized", o.Name), o.Position)

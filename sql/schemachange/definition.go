@@ -22,18 +22,7 @@ func (env *Env) define(ctx context.Context, s *parser.Define) error {
 	if err != nil {
 		return err
 	}
-	h := env.newDefinition(s.Name.Name, schema.ID)
-	switch s.Kind {
-	case parser.ObjectAggregate:
-		return env.createAggregate(ctx, &catalog.Function{
-			Header: h.Header, Schema: h.Schema, Database: h.Database, Volatility: 'i', Form: catalog.AggregateForm,
-		}, s)
-	case parser.ObjectOperator:
-		return env.createOperator(ctx, &catalog.Operator{DefinitionHeader: h}, s)
-	case parser.ObjectCollation:
-		return env.createCollation(ctx, &catalog.Collation{DefinitionHeader: h}, s)
-	}
-	return env.createTextSearchObject(ctx, h, s)
+	return objectKinds[s.Kind].define(env, ctx, env.newDefinition(s.Name.Name, schema.ID), s)
 }
 
 func (env *Env) newDefinition(name string, schema catalog.ID) catalog.DefinitionHeader {

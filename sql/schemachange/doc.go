@@ -37,6 +37,7 @@
 //	bulk_load.go                          SSTable ingestion for COPY
 //	database_template.go                  copying the rows of a template database
 //	object.go, object_kinds.go            COMMENT, DROP, RENAME, SET SCHEMA and OWNER TO for all kinds of objects
+//	definition.go, database_parts.go      what the kinds of definitions, and of parts of a database, have in common
 //	removal*.go, describe.go              DROP and its CASCADE, over the dependency graph
 //	row_type.go                           adapting the users of a composite or row type whose fields change
 //	jobs.go                               the background jobs

@@ -12,12 +12,14 @@ import (
 // is PostgreSQL's catalog/objectaddress.c.
 type objectKind struct {
 	// find looks up the object. It checks no privileges.
-	find func(*Env, context.Context, parser.ObjectName) (object, error)
+	find findFunc
 	// part is set for a kind whose names are unique within a relation or a type. find then returns that holder, and
 	// part looks up the object in it.
 	part func(holder catalog.Descriptor, name string) (catalog.Address, error)
 	// inDatabase is the catalog of a kind whose objects are parts of their database.
 	inDatabase catalog.Catalog
+	// define runs CREATE for a kind whose statement is a parser.Define. It gets the header of the new descriptor.
+	define defineFunc
 	// requireOwner replaces the usual check that the user may change an object.
 	requireOwner func(*Env, context.Context, object) error
 
@@ -35,9 +37,19 @@ type objectKind struct {
 }
 
 type (
+	findFunc     func(*Env, context.Context, parser.ObjectName) (object, error)
+	defineFunc   func(*Env, context.Context, catalog.DefinitionHeader, *parser.Define) error
 	setOwnerFunc func(*Env, context.Context, object, string) error
 	dropFunc     func(*Env, context.Context, *parser.Drop, []object) error
 )
+
+// definition returns a kind whose descriptors are a catalog.Definition. define may be nil.
+func definition(find findFunc, define defineFunc) objectKind {
+	return objectKind{
+		find: find, define: define, rename: (*Env).renameDefinition, move: (*Env).setDefinitionSchema,
+		setOwner: (*Env).setOwner, drop: (*Env).dropWithDependents,
+	}
+}
 
 // databasePart returns a kind whose objects are parts of their database.
 func databasePart(in catalog.Catalog, setOwner setOwnerFunc, drop dropFunc) objectKind {
@@ -61,14 +73,10 @@ func init() {
 		find: (*Env).findType, rename: (*Env).renameType, move: (*Env).setTypeSchema, setOwner: (*Env).setTypeOwner,
 		drop: drop, hasPrivileges: true,
 	}
-	definition := func(find func(*Env, context.Context, parser.ObjectName) (object, error)) objectKind {
-		return objectKind{
-			find: find, rename: (*Env).renameDefinition, move: (*Env).setDefinitionSchema, setOwner: (*Env).setOwner,
-			drop: drop,
-		}
-	}
-	routine := definition((*Env).findRoutine)
+	routine := definition((*Env).findRoutine, nil)
 	routine.drop, routine.hasPrivileges = (*Env).dropRoutines, true
+	aggregate := routine
+	aggregate.define = (*Env).createAggregate
 	holder := (*Env).findHolder
 
 	objectKinds = map[parser.ObjectKind]objectKind{
@@ -98,11 +106,11 @@ func init() {
 		parser.ObjectFunction:      routine,
 		parser.ObjectProcedure:     routine,
 		parser.ObjectRoutine:       routine,
-		parser.ObjectAggregate:     routine,
-		parser.ObjectOperator:      definition((*Env).findOperator),
-		parser.ObjectCollation:     definition((*Env).findCollation),
-		parser.ObjectConfiguration: definition((*Env).findTextSearchObject),
-		parser.ObjectDictionary:    definition((*Env).findTextSearchObject),
+		parser.ObjectAggregate:     aggregate,
+		parser.ObjectOperator:      definition((*Env).findOperator, (*Env).createOperator),
+		parser.ObjectCollation:     definition((*Env).findCollation, (*Env).createCollation),
+		parser.ObjectConfiguration: definition((*Env).findTextSearchObject, (*Env).createTextSearchObject),
+		parser.ObjectDictionary:    definition((*Env).findTextSearchObject, (*Env).createTextSearchObject),
 		parser.ObjectCast:          {find: (*Env).findCast, requireOwner: (*Env).requireOwnerOfCast, drop: drop},
 		parser.ObjectExtension: {
 			find: (*Env).findExtension, move: (*Env).moveExtension, drop: (*Env).dropExtensions,

@@ -18,7 +18,8 @@ const operatorOptions = `leftarg rightarg function procedure commutator negator 
 // obsoleteMergeOptions imply MERGES. Their values are ignored.
 var obsoleteMergeOptions = []string{"sort1", "sort2", "ltcmp", "gtcmp"}
 
-func (env *Env) createOperator(ctx context.Context, f *catalog.Operator, s *parser.Define) error {
+func (env *Env) createOperator(ctx context.Context, h catalog.DefinitionHeader, s *parser.Define) error {
+	f := &catalog.Operator{DefinitionHeader: h}
 	options, err := env.readOptions(s.Options, operatorOptions, false, env.warnOfOption("operator"))
 	if err != nil {
 		return err
