@@ -95,7 +95,7 @@ func (b *builder) build(n plan.Node) (Operator, schema, error) {
 	if b.stats == nil {
 		b.stats = map[plan.Node]*measured{}
 	}
-	m := &measured{rt: b.rt, node: n, op: op, schema: s, repeats: repeatsValues(n)}
+	m := &measured{rt: b.rt, node: n, op: op, schema: s, repeats: !n.Properties().Has(plan.NoRepeatedValues)}
 	for _, input := range n.Inputs() {
 		if built := b.stats[input]; built != nil { // The members of an Append are built later.
 			m.inputs = append(m.inputs, built)
@@ -203,7 +203,7 @@ type measured struct {
 	// (freeColumns). The memory of their vectors is charged to the session through the vectors field.
 	meteredColumns int
 	vectors        valueMemory
-	repeats        bool      // the operator can repeat one large value in many rows; see repeatsValues
+	repeats        bool      // the operator can repeat one large value in many rows; see splitter
 	split          *splitter // splits the last batch, if it was oversized
 }
 

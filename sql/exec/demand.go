@@ -49,23 +49,13 @@ func (d demand) allOrNext() demand {
 // demandOnInputs derives the demand on the inputs of a node from the demand on the node. Limit, With and the right
 // side of a Join refine it when they are built.
 func demandOnInputs(n plan.Node, d demand) demand {
-	switch n := n.(type) {
-	case *plan.Insert, *plan.Update, *plan.Delete, *plan.Window:
+	switch properties := n.Properties(); {
+	case properties.Has(plan.ReadsAllInput):
 		return nil
-	case *plan.Sort:
-		if n.Presorted == 0 {
-			return nil
-		}
-		return d.allOrNext()
-	case *plan.Aggregate:
-		if !n.Ordered {
-			return nil
-		}
-		return d.allOrNext()
-	case *plan.Join, *plan.LookupJoin, *plan.ProjectSet, *plan.RecursiveUnion, *plan.BidirectionalSearch:
-		return d.allOrNext()
+	case properties.Has(plan.NoExtraRows):
+		return d
 	}
-	return d // Each input row produces at most one output row.
+	return d.allOrNext()
 }
 
 // buildFor builds a node whose consumer has the given demand and goal.

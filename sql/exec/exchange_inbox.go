@@ -122,6 +122,12 @@ func (n *inboxScan) Output() []plan.ColumnID { return n.Columns }
 // Inputs implements plan.Node.
 func (*inboxScan) Inputs() []plan.Node { return nil }
 
+// InputColumns implements plan.Node.
+func (*inboxScan) InputColumns(int) plan.ColumnSet { return plan.ColumnSet{} }
+
+// Properties implements plan.Node.
+func (*inboxScan) Properties() plan.Properties { return plan.Pure | plan.NoExtraRows }
+
 func (b *builder) inboxScan(n *inboxScan) (Operator, schema, error) {
 	var s schema
 	for i, id := range n.Columns {

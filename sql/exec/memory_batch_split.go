@@ -1,7 +1,6 @@
 package exec
 
 import (
-	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -9,16 +8,6 @@ import (
 // A value that is repeated in many rows of a batch takes memory only once, so its producer sees no reason to end the
 // batch. But the consumer may copy, hash or compare it for each row before it next accounts for its memory or looks
 // for a cancel request. The batches of the operators that can repeat values are therefore split.
-
-// repeatsValues reports whether the operator of a node can put one large value into many rows or columns of a batch.
-func repeatsValues(n plan.Node) bool {
-	switch n.(type) {
-	case *plan.Project, *plan.ProjectSet, *plan.FunctionScan, *plan.Values, *plan.Window, *plan.Aggregate,
-		*plan.Join, *plan.LookupJoin, *inboxScan:
-		return true
-	}
-	return false
-}
 
 // maxRepeatedBytes is the size above which a batch is split, where a repeated value counts once for each occurrence. It
 // is larger than vector.MaxBytes, so that batches that an operator has already limited to about that size are not split

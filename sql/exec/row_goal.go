@@ -17,8 +17,8 @@ type rowGoal struct {
 
 // onInputs returns the goal for the inputs of a node that has the goal g.
 func (g rowGoal) onInputs(n plan.Node) rowGoal {
-	if demandOnInputs(n, nextRowOnly) == nil {
-		return rowGoal{} // The node reads all of its input first.
+	if n.Properties().Has(plan.ReadsAllInput) {
+		return rowGoal{}
 	}
 	return g
 }

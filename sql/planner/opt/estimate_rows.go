@@ -35,6 +35,12 @@ func (g *group) Inputs() []plan.Node {
 	return []plan.Node{g.pairs[0].left, g.pairs[0].right}
 }
 
+// InputColumns implements plan.Node.
+func (*group) InputColumns(int) plan.ColumnSet { return plan.ColumnSet{} }
+
+// Properties implements plan.Node.
+func (*group) Properties() plan.Properties { return plan.Pure }
+
 // Estimated returns the estimated row count.
 func (g *group) Estimated() *plan.Estimate { return &plan.Estimate{Rows: g.rows} }
 

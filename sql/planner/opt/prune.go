@@ -30,8 +30,6 @@ func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) (result plan.Node)
 		c := *x
 		c.Columns = keepColumns(x.Columns, withScalars(needed, x.Filter))
 		return &c
-	case *plan.Filter:
-		return &plan.Filter{Input: o.prune(x.Input, withScalars(needed, x.Conditions)), Conditions: x.Conditions}
 	case *plan.Project:
 		return o.pruneProject(x, needed)
 	case *plan.Join:
@@ -61,107 +59,41 @@ func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) (result plan.Node)
 		if o.IsUnique(x.Input, plan.ColumnSetOf(x.On...)) && o.Apply(plan.EliminateGrouping) {
 			return o.prune(x.Input, needed)
 		}
-		c := *x
-		need := needed.Clone()
-		need.AddAll(x.On)
-		c.Input = o.prune(x.Input, need)
-		return &c
-	case *plan.Sort:
-		c := *x
-		c.Input = o.prune(x.Input, withKeys(needed, x.Keys))
-		return &c
-	case *plan.Limit:
-		c := *x
-		c.Input = o.prune(x.Input, withKeys(needed, x.Keys))
-		return &c
 	case *plan.SetOperation:
 		return o.pruneSetOperation(x, needed)
 	case *plan.Window:
 		return o.pruneWindow(x, needed)
-	case *plan.ProjectSet:
-		need := needed.Clone()
-		for _, s := range x.Sets {
-			need = withScalars(need, s.Arguments)
-			if s.Scalar != nil {
-				plan.AddColumns(&need, s.Scalar)
-			}
-		}
-		c := *x
-		c.Input = o.prune(x.Input, need)
-		return &c
 	case *plan.With:
 		tables := slices.Clone(x.CTEs)
 		for i, t := range tables {
 			tables[i].Query = o.prune(t.Query, plan.ColumnSetOf(t.Columns...))
 		}
 		return &plan.With{CTEs: tables, Input: o.prune(x.Input, needed)}
-	case *plan.RecursiveUnion:
-		c := *x
-		c.Initial = o.prune(x.Initial, plan.ColumnSetOf(x.InitialColumns...))
-		c.Step = o.prune(x.Step, plan.ColumnSetOf(x.StepColumns...))
-		return &c
-	case *plan.BidirectionalSearch:
-		c := *x
-		c.Forward = o.prune(x.Forward, plan.ColumnSetOf(x.ForwardColumns...))
-		c.Backward = o.prune(x.Backward, plan.ColumnSetOf(x.BackwardColumns...))
-		return &c
 	case *plan.LockRows:
 		return o.pruneLock(x, needed)
-	case *plan.Insert, *plan.Update, *plan.Delete, *plan.RowTriggers, *plan.StatementTriggers:
-		return o.pruneChange(n, needed)
 	}
-	return n
+	return o.pruneInputs(n, needed)
 }
 
-// pruneChange prunes the input of a node that changes rows or fires triggers.
-func (o *optimizer) pruneChange(n plan.Node, needed plan.ColumnSet) plan.Node {
-	need := needed.Clone()
-	switch x := n.(type) {
-	case *plan.Insert:
-		need.AddAll(plan.TableColumnIDs(x.Row))
-		for _, k := range x.Checks {
-			plan.AddColumns(&need, k.Expr)
-		}
-		c := *x
-		c.Input = o.prune(x.Input, need)
-		return &c
-	case *plan.Update:
-		need.AddAll(plan.TableColumnIDs(x.Old))
-		need.AddAll(plan.TableColumnIDs(x.New))
-		c := *x
-		c.Input = o.prune(x.Input, need)
-		return &c
-	case *plan.RowTriggers:
-		need.AddAll(plan.TableColumnIDs(x.Old))
-		need.AddAll(plan.TableColumnIDs(x.New))
-		c := *x
-		c.Input = o.prune(x.Input, need)
-		return &c
-	case *plan.StatementTriggers:
-		c := *x
-		c.Input = o.prune(x.Input, need)
-		return &c
-	case *plan.Delete:
-		need.AddAll(plan.TableColumnIDs(x.Old))
-		c := *x
-		c.Input = o.prune(x.Input, need)
-		return &c
+// pruneInputs keeps n as it is, and reduces its inputs to the columns that n or its ancestors use.
+func (o *optimizer) pruneInputs(n plan.Node, needed plan.ColumnSet) plan.Node {
+	if len(n.Inputs()) == 0 {
+		return n
 	}
-	return n
+	i := -1
+	return plan.CopyNode(n, func(input plan.Node) plan.Node {
+		i++
+		need := n.InputColumns(i)
+		need.Union(needed)
+		plan.VisitNodeScalars(n, func(s plan.Scalar) { plan.AddColumns(&need, s) })
+		return o.prune(input, need)
+	})
 }
 
 func withScalars(needed plan.ColumnSet, list []plan.Scalar) plan.ColumnSet {
 	need := needed.Clone()
 	for _, s := range list {
 		plan.AddColumns(&need, s)
-	}
-	return need
-}
-
-func withKeys(needed plan.ColumnSet, keys []plan.OrderKey) plan.ColumnSet {
-	need := needed.Clone()
-	for _, k := range keys {
-		need.Add(k.ID)
 	}
 	return need
 }
@@ -269,19 +201,14 @@ func (o *optimizer) mergeProjects(above, below *plan.Project) plan.Node {
 func (o *optimizer) pruneAggregate(x *plan.Aggregate, needed plan.ColumnSet) plan.Node {
 	c := *x
 	c.Aggregates = nil
-	need := plan.ColumnSetOf(x.GroupBy...)
 	for _, a := range x.Aggregates {
 		if !needed.Has(a.ID) &&
 			!(len(x.GroupBy) == 0 && len(c.Aggregates) == 0 && a.ID == x.Aggregates[len(x.Aggregates)-1].ID) {
 			continue
 		}
 		c.Aggregates = append(c.Aggregates, a)
-		need.AddAll(a.Arguments)
-		need = withKeys(need, a.OrderBy)
-		if a.Filter != 0 {
-			need.Add(a.Filter)
-		}
 	}
+	need := c.InputColumns(0)
 	if !needed.Has(x.GroupingID) {
 		c.GroupingID = 0
 	}
@@ -298,21 +225,16 @@ func (o *optimizer) pruneAggregate(x *plan.Aggregate, needed plan.ColumnSet) pla
 func (o *optimizer) pruneWindow(x *plan.Window, needed plan.ColumnSet) plan.Node {
 	c := *x
 	c.Functions = nil
-	need := needed.Clone()
 	for _, f := range x.Functions {
 		if needed.Has(f.ID) {
 			c.Functions = append(c.Functions, f)
-			need.AddAll(f.Arguments)
-			if f.Filter != 0 {
-				need.Add(f.Filter)
-			}
 		}
 	}
 	if len(c.Functions) == 0 {
 		return o.prune(x.Input, needed)
 	}
-	need.AddAll(x.PartitionBy)
-	need = withKeys(need, x.OrderBy)
+	need := c.InputColumns(0)
+	need.Union(needed)
 	c.Input = o.prune(x.Input, need)
 	return &c
 }

@@ -336,13 +336,8 @@ func (r *recheckBuilder) previous(s plan.Scalar) plan.Scalar {
 
 // pruneLock prunes the recheck of x, and then its input, which must supply the columns that the recheck holds fixed.
 func (o *optimizer) pruneLock(x *plan.LockRows, needed plan.ColumnSet) plan.Node {
-	c, need := *x, needed.Clone()
-	for _, t := range x.Tables {
-		need.AddAll(t.Keys)
-		if t.Strength != 0 {
-			need.Add(t.Strength)
-		}
-	}
+	c, need := *x, x.InputColumns(0)
+	need.Union(needed)
 	if x.Recheck != nil {
 		need.Union(pruneRecheck(&c, need))
 	}

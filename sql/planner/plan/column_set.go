@@ -19,6 +19,31 @@ func ColumnSetOf(ids ...ColumnID) ColumnSet {
 	return s
 }
 
+func keyColumnSet(keys []OrderKey) ColumnSet {
+	var s ColumnSet
+	for _, k := range keys {
+		s.Add(k.ID)
+	}
+	return s
+}
+
+func tableColumnSet(lists ...[]TableColumn) ColumnSet {
+	var s ColumnSet
+	for _, columns := range lists {
+		for _, c := range columns {
+			s.Add(c.ID)
+		}
+	}
+	return s
+}
+
+// addOptional adds id unless it is 0, which stands for no column.
+func (s *ColumnSet) addOptional(id ColumnID) {
+	if id != 0 {
+		s.Add(id)
+	}
+}
+
 // end returns the position after the last stored word.
 func (s ColumnSet) end() int { return s.first + len(s.words) }
 

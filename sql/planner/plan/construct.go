@@ -83,6 +83,21 @@ func UniqueIDs(ids []ColumnID) []ColumnID {
 	return out
 }
 
+// TableColumnIDs returns the plan's IDs of columns, followed by more.
+func TableColumnIDs(columns []TableColumn, more ...ColumnID) []ColumnID {
+	ids := make([]ColumnID, 0, len(columns)+len(more))
+	for _, c := range columns {
+		ids = append(ids, c.ID)
+	}
+	return append(ids, more...)
+}
+
+// ConcatIDs returns a new slice with the elements of a followed by those of b.
+func ConcatIDs(a, b []ColumnID) []ColumnID {
+	ids := make([]ColumnID, 0, len(a)+len(b))
+	return append(append(ids, a...), b...)
+}
+
 // KeyColumns returns the columns of sort keys.
 func KeyColumns(keys []OrderKey) []ColumnID {
 	ids := make([]ColumnID, len(keys))

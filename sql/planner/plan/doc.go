@@ -19,9 +19,8 @@
 // The types are defined in these files:
 //
 //	plan.go             Plan, result columns and column metadata
-//	node.go             relational operators, with Output and Inputs in node_methods.go
-//	node_write.go       INSERT, UPDATE and DELETE
-//	node_hierarchy.go   reads and writes of partitioned tables and of tables with children
+//	node.go             Node, through which each relational operator declares its structure and properties
+//	node_*.go           the operators by family, such as node_scan.go, node_join.go and node_write.go
 //	scalar.go           expressions
 //	column_set.go       sets of column IDs
 //	auto_parameter.go   parameters that replace literals, for the plan cache

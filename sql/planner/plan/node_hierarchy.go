@@ -47,6 +47,22 @@ func (n *Append) Output() []ColumnID { return TableColumnIDs(n.Columns) }
 // Inputs implements Node.
 func (n *Append) Inputs() []Node { return n.Members }
 
+// InputColumns implements Node.
+func (n *Append) InputColumns(int) ColumnSet { return ColumnSet{} }
+
+// Properties implements Node.
+func (n *Append) Properties() Properties { return Pure | NoExtraRows | NoRepeatedValues }
+
+func (n *Append) ownColumns() []ColumnID { return n.Output() }
+
+func (n *Append) mapped(m *mapper) Node {
+	c := *n
+	// The members are finished plans that evaluate the same conditions, so only the conditions are visited.
+	c.Filter = m.list(n.Filter)
+	c.Pruning, c.Members, c.MemberIDs = nil, nil, nil
+	return ifChanged(m, n, &c)
+}
+
 // KeySet is a set of partition keys.
 type KeySet struct {
 	Spans []Span
@@ -187,23 +203,12 @@ func UnpackRemainder(remainder Scalar, i int, t *types.T) Scalar {
 
 // PruningValues returns the expressions for which Partitions can call its argument.
 func (n *Append) PruningValues() (values []Scalar) {
+	m := &mapper{onScalar: func(s Scalar) Scalar { values = append(values, s); return s }}
 	for _, keys := range n.Pruning {
 		if keys.AnyOf != nil {
 			values = append(values, keys.AnyOf)
 		}
-		mapSpans(keys.Spans, func(s Scalar) Scalar { values = append(values, s); return s })
+		mapEach(m, keys.Spans, m.span)
 	}
 	return values
-}
-
-// mapAppend is MapNode for an Append. The members are finished plans that evaluate the same conditions, so it visits
-// only those.
-func mapAppend(n *Append, f func(Scalar) Scalar) Node {
-	filter, changed := MapList(n.Filter, f)
-	if !changed {
-		return n
-	}
-	c := *n
-	c.Filter, c.Pruning, c.Members, c.MemberIDs = filter, nil, nil, nil
-	return &c
 }

@@ -30,6 +30,34 @@ type LockRows struct {
 	InScan bool
 }
 
+// Output returns the input's columns.
+func (n *LockRows) Output() []ColumnID { return n.Input.Output() }
+
+// Inputs returns the input.
+func (n *LockRows) Inputs() []Node { return []Node{n.Input} }
+
+// InputColumns implements Node.
+func (n *LockRows) InputColumns(int) ColumnSet {
+	var used ColumnSet
+	for _, t := range n.Tables {
+		used.AddAll(t.Keys)
+		used.addOptional(t.Strength)
+	}
+	return used
+}
+
+// Properties implements Node.
+func (n *LockRows) Properties() Properties { return NoExtraRows | NoRepeatedValues }
+
+func (n *LockRows) ownColumns() []ColumnID { return n.RecheckedColumns() }
+
+func (n *LockRows) mapped(m *mapper) Node {
+	c := *n
+	c.Input = m.input(n.Input)
+	c.Recheck = mapPointer(m, n.Recheck, m.recheck)
+	return ifChanged(m, n, &c)
+}
+
 // LockedTable is a table whose rows LockRows locks. Keys are the input columns that hold its primary key.
 type LockedTable struct {
 	Table *catalog.Table
@@ -52,6 +80,12 @@ type Recheck struct {
 	Steps    []RecheckStep
 }
 
+func (m *mapper) recheck(r Recheck) Recheck {
+	r.Previous = m.items(r.Previous)
+	r.Steps = mapEach(m, r.Steps, m.recheckStep)
+	return r
+}
+
 // RecheckStep corresponds to one node of the query. It tests its Conditions, and then computes its Items again.
 type RecheckStep struct {
 	// Branch, unless it is 0, is a column that is NULL unless the row comes from the step's branch of a UNION ALL.
@@ -60,6 +94,12 @@ type RecheckStep struct {
 	// Nulls is set within an outer join. A condition that fails then sets these columns to NULL and keeps the row.
 	Nulls []ColumnID
 	Items []Item
+}
+
+func (m *mapper) recheckStep(s RecheckStep) RecheckStep {
+	s.Conditions = m.list(s.Conditions)
+	s.Items = m.items(s.Items)
+	return s
 }
 
 // RecheckedColumns returns the columns to which a recheck assigns values. Input need not yield all of them.
@@ -78,22 +118,4 @@ func (n *LockRows) RecheckedColumns() (ids []ColumnID) {
 		ids = append(ids, item.ID)
 	}
 	return ids
-}
-
-// mapRecheck applies f to the expressions of r, which may be nil. It returns r itself if none changes.
-func mapRecheck(r *Recheck, f func(Scalar) Scalar) *Recheck {
-	if r == nil {
-		return nil
-	}
-	previous, changed := MapItems(r.Previous, f)
-	steps := slices.Clone(r.Steps)
-	for i := range steps {
-		conditions, a := MapList(steps[i].Conditions, f)
-		items, b := MapItems(steps[i].Items, f)
-		steps[i].Conditions, steps[i].Items, changed = conditions, items, changed || a || b
-	}
-	if !changed {
-		return r
-	}
-	return &Recheck{Previous: previous, Steps: steps}
 }

@@ -260,19 +260,11 @@ func IndexContains(t *catalog.Table, ix *catalog.Index, column catalog.ColumnID)
 		t.Primary.IsKeyColumn(column)
 }
 
-// NodeIsVolatile reports whether a tree calls a volatile function or locks rows.
+// NodeIsVolatile reports whether a tree calls a volatile function or has other side effects, such as row locks.
 func NodeIsVolatile(n Node) bool {
-	return AnyNodeScalar(n, IsVolatile) || anySetFunction(n, isVolatileFunction) || locksRows(n)
+	return AnyNodeScalar(n, IsVolatile) || anySetFunction(n, isVolatileFunction) || hasSideEffects(n)
 }
 
-func locksRows(n Node) bool {
-	if _, ok := n.(*LockRows); ok {
-		return true
-	}
-	for _, in := range n.Inputs() {
-		if locksRows(in) {
-			return true
-		}
-	}
-	return false
+func hasSideEffects(n Node) bool {
+	return !n.Properties().Has(Pure) || slices.ContainsFunc(n.Inputs(), hasSideEffects)
 }

@@ -24,6 +24,16 @@ type Search struct {
 	Any   bool
 }
 
+func (m *mapper) search(s *Search) *Search {
+	return mapPointer(m, s, func(s Search) Search {
+		if s.Parts == nil {
+			s.Value = m.scalar(s.Value)
+		}
+		s.Parts = mapEach(m, s.Parts, m.search)
+		return s
+	})
+}
+
 // Nearest tells a Scan that its consumer needs only the rows with the smallest Distance, and sorts them itself. The
 // scan then reads rows in order of increasing distance, roughly, and stops when enough have passed its Filter.
 type Nearest struct {
@@ -34,38 +44,10 @@ type Nearest struct {
 	Count, Offset Scalar
 }
 
-func mapSearch(s *Search, f func(Scalar) Scalar) *Search {
-	if s == nil {
-		return nil
-	}
-	c, changed := *s, false
-	if s.Parts == nil {
-		c.Value = f(s.Value)
-		changed = c.Value != s.Value
-	} else {
-		c.Parts = make([]*Search, len(s.Parts))
-	}
-	for i, part := range s.Parts {
-		c.Parts[i] = mapSearch(part, f)
-		changed = changed || c.Parts[i] != part
-	}
-	if !changed {
-		return s
-	}
-	return &c
-}
-
-func mapNearest(n *Nearest, f func(Scalar) Scalar) *Nearest {
-	if n == nil {
-		return nil
-	}
-	c := *n
-	c.Value, c.Distance, c.Count = f(n.Value), f(n.Distance), f(n.Count)
-	if n.Offset != nil {
-		c.Offset = f(n.Offset)
-	}
-	if c == *n {
-		return n
-	}
-	return &c
+func (m *mapper) nearest(n Nearest) Nearest {
+	n.Value = m.scalar(n.Value)
+	n.Distance = m.scalar(n.Distance)
+	n.Count = m.scalar(n.Count)
+	n.Offset = m.scalar(n.Offset)
+	return n
 }

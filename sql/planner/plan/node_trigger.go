@@ -43,6 +43,21 @@ func (n *RowTriggers) Output() []ColumnID {
 // Inputs implements Node.
 func (n *RowTriggers) Inputs() []Node { return []Node{n.Input} }
 
+// InputColumns implements Node.
+func (n *RowTriggers) InputColumns(int) ColumnSet { return tableColumnSet(n.Old, n.New) }
+
+// Properties implements Node.
+func (n *RowTriggers) Properties() Properties { return NoExtraRows | NoRepeatedValues }
+
+func (n *RowTriggers) ownColumns() []ColumnID { return TableColumnIDs(n.Result) }
+
+func (n *RowTriggers) mapped(m *mapper) Node {
+	c := *n
+	c.Input = m.input(n.Input)
+	c.Checks = mapEach(m, n.Checks, m.check)
+	return ifChanged(m, n, &c)
+}
+
 // LockStrength returns the lock that the old row gets before the triggers see it.
 func (n *RowTriggers) LockStrength() kvpb.LockStrength {
 	switch {
@@ -77,3 +92,17 @@ func (n *StatementTriggers) Output() []ColumnID { return n.Input.Output() }
 
 // Inputs implements Node.
 func (n *StatementTriggers) Inputs() []Node { return []Node{n.Input} }
+
+// InputColumns implements Node.
+func (n *StatementTriggers) InputColumns(int) ColumnSet { return ColumnSet{} }
+
+// Properties implements Node.
+func (n *StatementTriggers) Properties() Properties {
+	return NoNewColumns | NoExtraRows | NoRepeatedValues
+}
+
+func (n *StatementTriggers) mapped(m *mapper) Node {
+	c := *n
+	c.Input = m.input(n.Input)
+	return ifChanged(m, n, &c)
+}

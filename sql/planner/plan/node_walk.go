@@ -13,49 +13,6 @@ func mapNodeScalars(n Node, f func(Scalar) Scalar) Node {
 	return MapNode(n, func(in Node) Node { return mapNodeScalars(in, f) }, f)
 }
 
-func mapSpans(spans []Span, f func(Scalar) Scalar) ([]Span, bool) {
-	changed := false
-	out := make([]Span, len(spans))
-	bound := func(b *Bound) *Bound {
-		if b == nil {
-			return nil
-		}
-		if v := f(b.Value); v != b.Value {
-			changed = true
-			return &Bound{Value: v, Inclusive: b.Inclusive, Optional: b.Optional}
-		}
-		return b
-	}
-	for i, s := range spans {
-		list, ok := MapList(s.Equal, f)
-		changed = changed || ok
-		out[i] = Span{Equal: list, NullEqual: s.NullEqual, Low: bound(s.Low), High: bound(s.High), NotNull: s.NotNull}
-	}
-	if !changed {
-		return spans, false
-	}
-	return out, true
-}
-
-func mapSets(sets []SetItem, f func(Scalar) Scalar) ([]SetItem, bool) {
-	changed := false
-	out := make([]SetItem, len(sets))
-	for i, s := range sets {
-		list, ok := MapList(s.Arguments, f)
-		changed = changed || ok
-		out[i] = s
-		out[i].Arguments = list
-		if s.Scalar != nil {
-			out[i].Scalar = f(s.Scalar)
-			changed = changed || out[i].Scalar != s.Scalar
-		}
-	}
-	if !changed {
-		return sets, false
-	}
-	return out, true
-}
-
 // MapItems is MapList for the values of projection items.
 func MapItems(items []Item, f func(Scalar) Scalar) ([]Item, bool) {
 	var out []Item
@@ -74,334 +31,164 @@ func MapItems(items []Item, f func(Scalar) Scalar) ([]Item, bool) {
 }
 
 // MapNode rebuilds n with input applied to its inputs and f applied to its own expressions. It returns n itself if
-// nothing changes.
+// nothing changes, and then allocates nothing.
 func MapNode(n Node, input func(Node) Node, f func(Scalar) Scalar) Node {
-	switch x := n.(type) {
-	case *Scan:
-		spans, a := mapSpans(x.Spans, f)
-		filter, b := MapList(x.Filter, f)
-		search, nearest := mapSearch(x.Search, f), mapNearest(x.Nearest, f)
-		if a || b || search != x.Search || nearest != x.Nearest {
-			c := *x
-			c.Spans, c.Filter, c.Search, c.Nearest = spans, filter, search, nearest
-			return &c
-		}
-	case *IndexJoin:
-		in := input(x.Input)
-		filter, ok := MapList(x.Filter, f)
-		if ok || in != x.Input {
-			c := *x
-			c.Input, c.Filter = in, filter
-			return &c
-		}
-	case *LookupJoin:
-		in := input(x.Input)
-		equal, a := MapList(x.Equal, f)
-		on, b := MapList(x.On, f)
-		if a || b || in != x.Input {
-			c := *x
-			c.Input, c.Equal, c.On = in, equal, on
-			return &c
-		}
-	case *Append:
-		return mapAppend(x, f)
-	case *VirtualScan:
-		return mapVirtualScan(x, f)
-	case *Values:
-		return mapValues(x, f)
-	case *Filter:
-		in := input(x.Input)
-		list, ok := MapList(x.Conditions, f)
-		if ok || in != x.Input {
-			c := *x
-			c.Input, c.Conditions = in, list
-			return &c
-		}
-	case *Project:
-		in := input(x.Input)
-		items, ok := MapItems(x.Items, f)
-		if ok || in != x.Input {
-			c := *x
-			c.Input, c.Items = in, items
-			return &c
-		}
-	case *Join:
-		l, r := input(x.Left), input(x.Right)
-		on, ok := MapList(x.On, f)
-		if ok || l != x.Left || r != x.Right {
-			c := *x
-			c.Left, c.Right, c.On = l, r, on
-			return &c
-		}
-	case *JoinGroup:
-		return mapJoinGroup(x, input, f)
+	m := mapper{onInput: input, onScalar: f}
+	return m.node(n)
+}
+
+// CopyNode returns a copy of n, which must have inputs, with input applied to each of them in order.
+func CopyNode(n Node, input func(Node) Node) Node {
+	m := mapper{onInput: input, onScalar: func(s Scalar) Scalar { return s }, changes: 1}
+	return m.node(n)
+}
+
+// mapper replaces the inputs and expressions of one node. It counts the replacements, so that only the structs and
+// slices that contain one are copied.
+type mapper struct {
+	onInput  func(Node) Node
+	onScalar func(Scalar) Scalar
+	changes  int
+}
+
+// node calls the method mapped, which every operator with inputs or expressions has. It is not a method of Node,
+// because a call through an interface would move the closures of all traversals to the heap.
+func (m *mapper) node(n Node) Node {
+	switch n := n.(type) {
 	case *Aggregate:
-		return mapAggregate(x, input, f)
-	case *Limit:
-		in, count, offset := input(x.Input), mapOptional(x.Count, f), mapOptional(x.Offset, f)
-		if in != x.Input || count != x.Count || offset != x.Offset {
-			c := *x
-			c.Input, c.Count, c.Offset = in, count, offset
-			return &c
-		}
-	case *Window:
-		return mapWindow(x, input, f)
-	case *LockRows:
-		if in, recheck := input(x.Input), mapRecheck(x.Recheck, f); in != x.Input || recheck != x.Recheck {
-			c := *x
-			c.Input, c.Recheck = in, recheck
-			return &c
-		}
-	case *ProjectSet:
-		in := input(x.Input)
-		sets, ok := mapSets(x.Sets, f)
-		if ok || in != x.Input {
-			c := *x
-			c.Input, c.Sets = in, sets
-			return &c
-		}
-	case *FunctionScan:
-		if sets, ok := mapSets(x.Sets, f); ok {
-			c := *x
-			c.Sets = sets
-			return &c
-		}
-	case *Insert:
-		return mapInsert(x, input, f)
-	case *Update:
-		in := input(x.Input)
-		checks, ok := mapChecks(x.Checks, f)
-		if ok || in != x.Input {
-			c := *x
-			c.Input, c.Checks = in, checks
-			return &c
-		}
-	case *RowTriggers:
-		in := input(x.Input)
-		checks, ok := mapChecks(x.Checks, f)
-		if ok || in != x.Input {
-			c := *x
-			c.Input, c.Checks = in, checks
-			return &c
-		}
-	default:
-		return mapInputs(n, input)
-	}
-	return n
-}
-
-func mapVirtualScan(x *VirtualScan, f func(Scalar) Scalar) Node {
-	changed := false
-	constraints := make([]VirtualConstraint, len(x.Constraints))
-	for i, k := range x.Constraints {
-		list, ok := MapList(k.Values, f)
-		constraints[i] = VirtualConstraint{Column: k.Column, Values: list, Array: k.Array}
-		changed = changed || ok
-	}
-	filter, ok := MapList(x.Filter, f)
-	if ok || changed {
-		c := *x
-		c.Constraints, c.Filter = constraints, filter
-		return &c
-	}
-	return x
-}
-
-func mapValues(x *Values, f func(Scalar) Scalar) Node {
-	var rows [][]Scalar
-	for i, r := range x.Rows {
-		if list, ok := MapList(r, f); ok {
-			if rows == nil {
-				rows = slices.Clone(x.Rows)
-			}
-			rows[i] = list
-		}
-	}
-	if rows != nil {
-		c := *x
-		c.Rows = rows
-		return &c
-	}
-	return x
-}
-
-func mapJoinGroup(x *JoinGroup, input func(Node) Node, f func(Scalar) Scalar) Node {
-	inputs := make([]Node, len(x.Members))
-	for i, in := range x.Members {
-		inputs[i] = input(in)
-	}
-	if on, ok := MapList(x.On, f); ok || !slices.Equal(inputs, x.Members) {
-		c := *x
-		c.Members, c.On = inputs, on
-		return &c
-	}
-	return x
-}
-
-func mapAggregate(x *Aggregate, input func(Node) Node, f func(Scalar) Scalar) Node {
-	in := input(x.Input)
-	changed := false
-	items := make([]AggregateItem, len(x.Aggregates))
-	for i, a := range x.Aggregates {
-		list, ok := MapList(a.Direct, f)
-		items[i] = a
-		items[i].Direct = list
-		changed = changed || ok
-	}
-	if changed || in != x.Input {
-		c := *x
-		c.Input, c.Aggregates = in, items
-		return &c
-	}
-	return x
-}
-
-func mapWindow(x *Window, input func(Node) Node, f func(Scalar) Scalar) Node {
-	in := input(x.Input)
-	changed := false
-	items := make([]WindowItem, len(x.Functions))
-	for i, w := range x.Functions {
-		items[i] = w
-		items[i].Frame.Start.Offset = mapOptional(w.Frame.Start.Offset, f)
-		items[i].Frame.End.Offset = mapOptional(w.Frame.End.Offset, f)
-		changed = changed || items[i].Frame != w.Frame
-	}
-	if changed || in != x.Input {
-		c := *x
-		c.Input, c.Functions = in, items
-		return &c
-	}
-	return x
-}
-
-// mapInputs is MapNode for nodes without expressions.
-func mapInputs(n Node, input func(Node) Node) Node {
-	switch x := n.(type) {
-	case *DistinctRows:
-		if in := input(x.Input); in != x.Input {
-			c := *x
-			c.Input = in
-			return &c
-		}
-	case *Sort:
-		if in := input(x.Input); in != x.Input {
-			c := *x
-			c.Input = in
-			return &c
-		}
-	case *SetOperation:
-		if l, r := input(x.Left), input(x.Right); l != x.Left || r != x.Right {
-			c := *x
-			c.Left, c.Right = l, r
-			return &c
-		}
-	case *RecursiveUnion:
-		if l, r := input(x.Initial), input(x.Step); l != x.Initial || r != x.Step {
-			c := *x
-			c.Initial, c.Step = l, r
-			return &c
-		}
+		return n.mapped(m)
+	case *Append:
+		return n.mapped(m)
 	case *BidirectionalSearch:
-		if l, r := input(x.Forward), input(x.Backward); l != x.Forward || r != x.Backward {
-			c := *x
-			c.Forward, c.Backward = l, r
-			return &c
-		}
-	case *With:
-		tables := slices.Clone(x.CTEs)
-		for i := range tables {
-			tables[i].Query = input(tables[i].Query)
-		}
-		if in := input(x.Input); in != x.Input || !slices.Equal(tables, x.CTEs) {
-			c := *x
-			c.CTEs, c.Input = tables, in
-			return &c
-		}
-	case *StatementTriggers:
-		if in := input(x.Input); in != x.Input {
-			c := *x
-			c.Input = in
-			return &c
-		}
+		return n.mapped(m)
 	case *Delete:
-		if in := input(x.Input); in != x.Input {
-			c := *x
-			c.Input = in
-			return &c
-		}
+		return n.mapped(m)
+	case *DistinctRows:
+		return n.mapped(m)
+	case *Filter:
+		return n.mapped(m)
+	case *FunctionScan:
+		return n.mapped(m)
+	case *IndexJoin:
+		return n.mapped(m)
+	case *Insert:
+		return n.mapped(m)
+	case *Join:
+		return n.mapped(m)
+	case *JoinGroup:
+		return n.mapped(m)
+	case *Limit:
+		return n.mapped(m)
+	case *LockRows:
+		return n.mapped(m)
+	case *LookupJoin:
+		return n.mapped(m)
+	case *Project:
+		return n.mapped(m)
+	case *ProjectSet:
+		return n.mapped(m)
+	case *RecursiveUnion:
+		return n.mapped(m)
+	case *RowTriggers:
+		return n.mapped(m)
+	case *Scan:
+		return n.mapped(m)
+	case *SetOperation:
+		return n.mapped(m)
+	case *Sort:
+		return n.mapped(m)
+	case *StatementTriggers:
+		return n.mapped(m)
+	case *Update:
+		return n.mapped(m)
+	case *Values:
+		return n.mapped(m)
+	case *VirtualScan:
+		return n.mapped(m)
+	case *Window:
+		return n.mapped(m)
+	case *With:
+		return n.mapped(m)
 	}
 	return n
 }
 
-func mapChecks(checks []Check, f func(Scalar) Scalar) ([]Check, bool) {
-	if len(checks) == 0 {
-		return nil, false
+func (m *mapper) count(changed bool) {
+	if changed {
+		m.changes++
 	}
-	changed := false
-	out := make([]Check, len(checks))
-	for i, k := range checks {
-		out[i] = k
-		out[i].Expr = f(k.Expr)
-		changed = changed || out[i].Expr != k.Expr
-	}
-	if !changed {
-		return checks, false
-	}
-	return out, true
 }
 
-func mapInsert(x *Insert, input func(Node) Node, f func(Scalar) Scalar) Node {
-	in := input(x.Input)
-	checks, changed := mapChecks(x.Checks, f)
-	conflict := x.OnConflict
-	if conflict != nil {
-		c := *conflict
-		var ok bool
-		c.Visible, ok = mapChecks(conflict.Visible, f)
-		for _, values := range []*[]ColumnValue{&c.Set, &c.Generated} {
-			*values = slices.Clone(*values)
-			for i, v := range *values {
-				(*values)[i].Value = f(v.Value)
-				ok = ok || (*values)[i].Value != v.Value
-			}
+func (m *mapper) input(n Node) Node {
+	mapped := m.onInput(n)
+	m.count(mapped != n)
+	return mapped
+}
+
+// scalar maps an expression, which may be nil.
+func (m *mapper) scalar(s Scalar) Scalar {
+	mapped := mapOptional(s, m.onScalar)
+	m.count(mapped != s)
+	return mapped
+}
+
+func (m *mapper) list(list []Scalar) []Scalar {
+	list, changed := MapList(list, m.onScalar)
+	m.count(changed)
+	return list
+}
+
+func (m *mapper) items(items []Item) []Item {
+	items, changed := MapItems(items, m.onScalar)
+	m.count(changed)
+	return items
+}
+
+// mapEach applies f, a method of m, to each element. It returns list itself if none changes.
+func mapEach[T any](m *mapper, list []T, f func(T) T) []T {
+	start := m.changes
+	for i := range list {
+		before := m.changes
+		mapped := f(list[i])
+		if m.changes == before {
+			continue
 		}
-		c.Shared = slices.Clone(c.Shared)
-		for i, item := range c.Shared {
-			c.Shared[i].Value = f(item.Value)
-			ok = ok || c.Shared[i].Value != item.Value
+		if before == start {
+			list = slices.Clone(list)
 		}
-		if conflict.Where != nil {
-			c.Where = f(conflict.Where)
-			ok = ok || c.Where != conflict.Where
-		}
-		if ok {
-			conflict = &c
-		}
+		list[i] = mapped
 	}
-	if changed || in != x.Input || conflict != x.OnConflict {
-		c := *x
-		c.Input, c.Checks, c.OnConflict = in, checks, conflict
-		return &c
+	return list
+}
+
+// mapPointer applies f, a method of m, to *p. It returns p itself if that is nil or does not change.
+func mapPointer[T any](m *mapper, p *T, f func(T) T) *T {
+	if p == nil {
+		return nil
 	}
-	return x
+	before := m.changes
+	mapped := f(*p)
+	if m.changes == before {
+		return p
+	}
+	return new(mapped)
+}
+
+// ifChanged returns original if m has changed nothing, and otherwise a copy of mapped, which can thus stay on the
+// caller's stack.
+func ifChanged[T any](m *mapper, original, mapped *T) *T {
+	if m.changes == 0 {
+		return original
+	}
+	return new(*mapped)
 }
 
 // producedHere adds the columns that n itself introduces to set, including those that are visible only to its own
 // expressions.
 func producedHere(n Node, set *ColumnSet) {
-	switch x := n.(type) {
-	case *Filter, *Join, *DistinctRows, *Sort, *Limit, *Update, *Delete, *With, *StatementTriggers:
-	case *LockRows:
-		set.AddAll(x.RecheckedColumns())
-	case *LookupJoin:
-		set.AddAll(TableColumnIDs(x.Columns))
-	case *RowTriggers:
-		set.AddAll(TableColumnIDs(x.Result))
-	case *Insert:
-		if x.OnConflict != nil {
-			set.AddAll(x.OnConflict.columns())
-		}
-	default:
+	if owner, ok := n.(columnOwner); ok {
+		set.AddAll(owner.ownColumns())
+	} else if !n.Properties().Has(NoNewColumns) {
 		set.AddAll(n.Output())
 	}
 }

@@ -19,6 +19,11 @@ type Check struct {
 	Policy bool
 }
 
+func (m *mapper) check(c Check) Check {
+	c.Expr = m.scalar(c.Expr)
+	return c
+}
+
 // Insert adds the rows of Input to a table, and yields them. With OnConflict, it yields only the rows that were
 // inserted or updated, with their final values in the columns of Row.
 type Insert struct {
@@ -33,6 +38,37 @@ type Insert struct {
 	// Supplied are the columns whose values the statement itself supplies. The detail of a constraint violation may
 	// show these values even to a user who lacks the SELECT privilege on the columns.
 	Supplied []catalog.ColumnID
+}
+
+// Output returns the input's columns.
+func (n *Insert) Output() []ColumnID { return n.Input.Output() }
+
+// Inputs returns the input.
+func (n *Insert) Inputs() []Node { return []Node{n.Input} }
+
+// InputColumns implements Node.
+func (n *Insert) InputColumns(int) ColumnSet { return tableColumnSet(n.Row) }
+
+// Properties implements Node.
+func (n *Insert) Properties() Properties { return NoRepeatedValues | ReadsAllInput }
+
+func (n *Insert) ownColumns() []ColumnID {
+	if n.OnConflict == nil {
+		return nil
+	}
+	ids := TableColumnIDs(n.OnConflict.Existing)
+	for _, item := range n.OnConflict.Shared {
+		ids = append(ids, item.ID)
+	}
+	return ids
+}
+
+func (n *Insert) mapped(m *mapper) Node {
+	c := *n
+	c.Input = m.input(n.Input)
+	c.Checks = mapEach(m, n.Checks, m.check)
+	c.OnConflict = mapPointer(m, n.OnConflict, m.onConflict)
+	return ifChanged(m, n, &c)
 }
 
 // OnConflict specifies what Insert does with a row that violates a unique index.
@@ -68,19 +104,24 @@ type OnConflict struct {
 	SkipViolations bool
 }
 
-// columns returns the columns that the clause introduces for its own expressions.
-func (c *OnConflict) columns() []ColumnID {
-	ids := TableColumnIDs(c.Existing)
-	for _, item := range c.Shared {
-		ids = append(ids, item.ID)
-	}
-	return ids
+func (m *mapper) onConflict(c OnConflict) OnConflict {
+	c.Visible = mapEach(m, c.Visible, m.check)
+	c.Set = mapEach(m, c.Set, m.columnValue)
+	c.Generated = mapEach(m, c.Generated, m.columnValue)
+	c.Shared = m.items(c.Shared)
+	c.Where = m.scalar(c.Where)
+	return c
 }
 
 // ColumnValue is a new value of a column.
 type ColumnValue struct {
 	Column catalog.ColumnID
 	Value  Scalar
+}
+
+func (m *mapper) columnValue(v ColumnValue) ColumnValue {
+	v.Value = m.scalar(v.Value)
+	return v
 }
 
 // Update modifies the table rows that Input identifies, and yields the rows of Input.
@@ -105,6 +146,25 @@ type Update struct {
 	ChangesPartitionKey bool
 }
 
+// Output returns the input's columns.
+func (n *Update) Output() []ColumnID { return n.Input.Output() }
+
+// Inputs returns the input.
+func (n *Update) Inputs() []Node { return []Node{n.Input} }
+
+// InputColumns implements Node.
+func (n *Update) InputColumns(int) ColumnSet { return tableColumnSet(n.Old, n.New) }
+
+// Properties implements Node.
+func (n *Update) Properties() Properties { return NoNewColumns | NoRepeatedValues | ReadsAllInput }
+
+func (n *Update) mapped(m *mapper) Node {
+	c := *n
+	c.Input = m.input(n.Input)
+	c.Checks = mapEach(m, n.Checks, m.check)
+	return ifChanged(m, n, &c)
+}
+
 // Delete removes the table rows that Input identifies, and yields the rows of Input.
 type Delete struct {
 	Estimate
@@ -116,11 +176,29 @@ type Delete struct {
 	Merge            bool // as in Update
 }
 
+// Output returns the input's columns.
+func (n *Delete) Output() []ColumnID { return n.Input.Output() }
+
+// Inputs returns the input.
+func (n *Delete) Inputs() []Node { return []Node{n.Input} }
+
+// InputColumns implements Node.
+func (n *Delete) InputColumns(int) ColumnSet { return tableColumnSet(n.Old) }
+
+// Properties implements Node.
+func (n *Delete) Properties() Properties { return NoNewColumns | NoRepeatedValues | ReadsAllInput }
+
+func (n *Delete) mapped(m *mapper) Node {
+	c := *n
+	c.Input = m.input(n.Input)
+	return ifChanged(m, n, &c)
+}
+
 // Assigns reports whether the statement may change the value of a column.
-func (x *Update) Assigns(column catalog.ColumnID) bool {
-	for i, c := range x.New {
+func (n *Update) Assigns(column catalog.ColumnID) bool {
+	for i, c := range n.New {
 		if c.Column == column {
-			return c.ID != x.Old[i].ID
+			return c.ID != n.Old[i].ID
 		}
 	}
 	return false
@@ -128,10 +206,10 @@ func (x *Update) Assigns(column catalog.ColumnID) bool {
 
 // AssignedKeys returns the assigned columns that a foreign key could reference. As in PostgreSQL, a row is locked FOR
 // UPDATE if one of them changes, and FOR NO KEY UPDATE otherwise.
-func (x *Update) AssignedKeys() (columns []catalog.ColumnID) {
-	for _, ix := range append(x.Table.PublicIndexes(), &x.Table.Primary) {
+func (n *Update) AssignedKeys() (columns []catalog.ColumnID) {
+	for _, ix := range append(n.Table.PublicIndexes(), &n.Table.Primary) {
 		for _, c := range ix.Columns {
-			if ix.Unique && ix.Predicate == 0 && x.Assigns(c.Column) && !slices.Contains(columns, c.Column) {
+			if ix.Unique && ix.Predicate == 0 && n.Assigns(c.Column) && !slices.Contains(columns, c.Column) {
 				columns = append(columns, c.Column)
 			}
 		}

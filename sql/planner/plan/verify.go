@@ -45,9 +45,9 @@ func (v *verifier) fail(n Node, format string, arguments ...any) {
 }
 
 // yields checks that an input of n has some columns. It ignores the ID 0, which stands for none.
-func (v *verifier) yields(n, input Node, lists ...[]ColumnID) {
+func (v *verifier) yields(n, input Node, columns []ColumnID) {
 	output := ColumnSetOf(input.Output()...)
-	for _, id := range slices.Concat(lists...) {
+	for _, id := range columns {
 		if id != 0 && !output.Has(id) {
 			v.fail(n, "the input %T does not yield column %d", input, id)
 		}
@@ -67,11 +67,23 @@ func (v *verifier) node(n Node) (free ColumnSet) {
 		} else if ok && needs.Intersects(visible) {
 			v.fail(n, "the right input refers to the left, but the join is not lateral")
 		}
+		v.yields(n, input, n.InputColumns(i).IDs())
 		free.Union(needs)
 		visible.AddAll(input.Output())
 	}
-	v.namedColumns(n)
-	visible.AddAll(ownColumns(n))
+	if owner, ok := n.(columnOwner); ok {
+		visible.AddAll(owner.ownColumns())
+	}
+	switch x := n.(type) {
+	case *CTEScan:
+		v.reads(n, x.CTE, x.CTE.Name)
+	case *WorkScan:
+		v.reads(n, x.Work, x.Work.Name)
+	case *Insert:
+		if x.OnConflict != nil {
+			visible.AddAll(x.OnConflict.TableOID[:])
+		}
+	}
 	VisitNodeScalars(n, func(s Scalar) {
 		Walk(s, func(x Scalar) {
 			if q, ok := x.(*Subquery); ok {
@@ -95,24 +107,6 @@ func (v *verifier) enterInput(n Node, i int) {
 	}
 }
 
-// ownColumns returns the columns that a node reads itself, and that its expressions can use besides those of its
-// inputs.
-func ownColumns(n Node) []ColumnID {
-	switch x := n.(type) {
-	case *Scan, *Append, *VirtualScan, *IndexJoin, *RowTriggers:
-		return n.Output()
-	case *LookupJoin:
-		return TableColumnIDs(x.Columns)
-	case *LockRows:
-		return x.RecheckedColumns()
-	case *Insert:
-		if c := x.OnConflict; c != nil {
-			return append(c.columns(), c.TableOID[:]...)
-		}
-	}
-	return nil
-}
-
 func (v *verifier) subquery(n Node, q *Subquery) {
 	free := v.node(q.Query)
 	v.yields(n, q.Query, q.Columns)
@@ -121,64 +115,6 @@ func (v *verifier) subquery(n Node, q *Subquery) {
 	free.Union(compared)
 	if !free.SubsetOf(ColumnSetOf(q.Outer...)) {
 		v.fail(n, "a subquery uses the outer columns %v, but lists %v", free.IDs(), q.Outer)
-	}
-}
-
-// namedColumns checks the columns and the sources that a node names outside of its expressions.
-func (v *verifier) namedColumns(n Node) {
-	switch x := n.(type) {
-	case *IndexJoin:
-		v.yields(n, x.Input, x.PrimaryKey, x.Keep)
-	case *Project:
-		v.yields(n, x.Input, x.Keep)
-	case *Join:
-		v.yields(n, x.Left, x.EqualLeft)
-		v.yields(n, x.Right, x.EqualRight)
-	case *Aggregate:
-		v.yields(n, x.Input, x.GroupBy)
-		for _, a := range x.Aggregates {
-			v.yields(n, x.Input, a.Arguments, KeyColumns(a.OrderBy), []ColumnID{a.Filter})
-		}
-	case *DistinctRows:
-		v.yields(n, x.Input, x.On)
-	case *Sort:
-		v.yields(n, x.Input, KeyColumns(x.Keys))
-	case *Limit:
-		v.yields(n, x.Input, KeyColumns(x.Keys))
-	case *SetOperation:
-		v.yields(n, x.Left, x.LeftColumns)
-		v.yields(n, x.Right, x.RightColumns)
-	case *Window:
-		v.yields(n, x.Input, x.PartitionBy, KeyColumns(x.OrderBy))
-		for _, f := range x.Functions {
-			v.yields(n, x.Input, f.Arguments, []ColumnID{f.Filter})
-		}
-	case *With:
-		for _, t := range x.CTEs {
-			v.yields(n, t.Query, t.Columns)
-		}
-	case *CTEScan:
-		v.reads(n, x.CTE, x.CTE.Name)
-	case *WorkScan:
-		v.reads(n, x.Work, x.Work.Name)
-	case *RecursiveUnion:
-		v.yields(n, x.Initial, x.InitialColumns)
-		v.yields(n, x.Step, x.StepColumns)
-	case *BidirectionalSearch:
-		v.yields(n, x.Forward, x.ForwardColumns)
-		v.yields(n, x.Backward, x.BackwardColumns)
-	case *LockRows:
-		for _, t := range x.Tables {
-			v.yields(n, x.Input, t.Keys, []ColumnID{t.Strength})
-		}
-	case *Insert:
-		v.yields(n, x.Input, TableColumnIDs(x.Row))
-	case *Update:
-		v.yields(n, x.Input, TableColumnIDs(x.Old), TableColumnIDs(x.New))
-	case *Delete:
-		v.yields(n, x.Input, TableColumnIDs(x.Old))
-	case *RowTriggers:
-		v.yields(n, x.Input, TableColumnIDs(x.Old), TableColumnIDs(x.New))
 	}
 }
 

@@ -1,0 +1,79 @@
+package plan
+
+// OrderKey is a column to sort by.
+type OrderKey struct {
+	ID         ColumnID
+	Descending bool
+	NullsFirst bool
+}
+
+// Sort sorts its input. If Limit is not 0, it yields only the first Limit rows (a top-K sort).
+type Sort struct {
+	Estimate
+	Input Node
+	Keys  []OrderKey
+	// Presorted is the number of leading Keys by which the input is already sorted (an incremental sort).
+	Presorted int
+	Limit     int64
+}
+
+// Output returns the input's columns.
+func (n *Sort) Output() []ColumnID { return n.Input.Output() }
+
+// Inputs returns the input.
+func (n *Sort) Inputs() []Node { return []Node{n.Input} }
+
+// InputColumns implements Node.
+func (n *Sort) InputColumns(int) ColumnSet { return keyColumnSet(n.Keys) }
+
+// Properties implements Node.
+func (n *Sort) Properties() Properties {
+	if n.Presorted > 0 {
+		return Pure | NoNewColumns | NoRepeatedValues
+	}
+	return Pure | NoNewColumns | NoRepeatedValues | ReadsAllInput
+}
+
+func (n *Sort) mapped(m *mapper) Node {
+	c := *n
+	c.Input = m.input(n.Input)
+	return ifChanged(m, n, &c)
+}
+
+// Limit skips Offset rows and then yields Count rows. Each is nil or an int8 expression that uses no column of Input.
+// With WithTies, it also yields the rows that equal the last row in Keys.
+type Limit struct {
+	Estimate
+	Input         Node
+	Count, Offset Scalar
+	WithTies      bool
+	Keys          []OrderKey
+	// Barrier marks a security barrier, which has neither Count nor Offset.
+	Barrier bool
+	// InFrom is true for the barrier of a view that the statement reads, as opposed to one that it changes.
+	InFrom bool
+	// InScan is true for a row-level security barrier whose input is a single scan that can evaluate all the policy
+	// conditions itself, because none is volatile or has a subquery. The optimizer may remove such a barrier if no
+	// expression could leak the table's columns.
+	InScan bool
+}
+
+// Output returns the input's columns.
+func (n *Limit) Output() []ColumnID { return n.Input.Output() }
+
+// Inputs returns the input.
+func (n *Limit) Inputs() []Node { return []Node{n.Input} }
+
+// InputColumns implements Node.
+func (n *Limit) InputColumns(int) ColumnSet { return keyColumnSet(n.Keys) }
+
+// Properties implements Node.
+func (n *Limit) Properties() Properties { return Pure | NoNewColumns | NoExtraRows | NoRepeatedValues }
+
+func (n *Limit) mapped(m *mapper) Node {
+	c := *n
+	c.Input = m.input(n.Input)
+	c.Count = m.scalar(n.Count)
+	c.Offset = m.scalar(n.Offset)
+	return ifChanged(m, n, &c)
+}
