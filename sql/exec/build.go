@@ -7,7 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
-	limits "github.com/cairndb/cairn/sql/types/limit"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
@@ -81,7 +81,7 @@ func (b *builder) schemaOf(ids []plan.ColumnID) schema {
 
 // build compiles a node and its inputs into operators.
 func (b *builder) build(n plan.Node) (Operator, schema, error) {
-	if err := limits.CheckStack(); err != nil {
+	if err := limit.CheckStack(); err != nil {
 		return nil, nil, err
 	}
 	demand, goal, bounded := b.demand, b.goal, b.canRetryRowByRow

@@ -144,7 +144,7 @@ func (x *Exchange) use(m *message) (f *flow, done func()) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if f = x.flows[id]; f == nil {
-		memory := NewMemory(x.config.Memory.limit/2, x.config.Memory)
+		memory := NewMemory(x.config.Memory.Limit()/2, x.config.Memory)
 		f = &flow{env: Env{Memory: memory, Disk: x.config.Disk, DiskLimit: m.DiskLimit}, inboxes: map[int]*inbox{}}
 		f.ctx, f.cancel = context.WithCancel(context.Background())
 		f.expiry = time.AfterFunc(flowTimeout, func() { x.discard(id) })

@@ -54,7 +54,7 @@ func (in *inbox) add(from kvpb.NodeID, chunks []byte, rows int64) (err error) {
 		return errFlowEnded
 	case in.rt.env.Disk == nil:
 		err = in.account.grow(size)
-	case in.account.used+size > in.rt.env.Memory.available(math.MaxInt64)/inboxShare || !in.account.tryGrow(size):
+	case in.account.used+size > in.rt.env.Memory.Available(math.MaxInt64)/inboxShare || !in.account.tryGrow(size):
 		if in.spilled == nil {
 			in.spilled = in.rt.newRun()
 		}

@@ -30,9 +30,9 @@ type lookupReader struct {
 	key      []scalar // a row with a NULL in its key matches nothing, unless nullKeys is set
 	nullKeys bool
 	fetcher  fetcher
-	anyOrder bool   // see allowAnyOrder
-	offset   *limit // a limit whose OFFSET is skipped without lookups, or nil
-	counted  bool   // each lookup counts as an index scan in the statistics views
+	anyOrder bool      // see allowAnyOrder
+	offset   *rowLimit // a limit whose OFFSET is skipped without lookups, or nil
+	counted  bool      // each lookup counts as an index scan in the statistics views
 
 	taken int  // input rows read since Open
 	ended bool // the input is exhausted
@@ -111,7 +111,7 @@ func (l *lookupReader) gather(ctx context.Context) error {
 	rows := l.gathered
 	rows.reset()
 	l.wanted, l.order = l.wanted[:0], l.order[:0]
-	most := l.rt.env.Memory.available(8*gatherBytes) / 8
+	most := l.rt.env.Memory.Available(8*gatherBytes) / 8
 	for room := true; room; {
 		b, keyBytes, err := l.take(ctx)
 		if err != nil {

@@ -9,8 +9,8 @@ import (
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
-// limit skips offset rows and then returns at most count rows.
-type limit struct {
+// rowLimit skips offset rows and then returns at most count rows.
+type rowLimit struct {
 	Operator
 	demand        demand
 	count, offset scalar
@@ -23,7 +23,7 @@ type limit struct {
 }
 
 func (b *builder) limit(n *plan.Limit) (Operator, schema, error) {
-	l, goal := &limit{demand: b.demand}, b.goal
+	l, goal := &rowLimit{demand: b.demand}, b.goal
 	if n.Count != nil {
 		goal = rowGoal{l, n.Input.Estimated().Rows}
 	}
@@ -80,7 +80,7 @@ func isSkippable(n plan.Node) bool {
 
 // discard lets the operator below skip rows of the OFFSET itself, before it decodes or fetches them. It returns how
 // many of the next n rows to skip. l may be nil.
-func (l *limit) discard(n int) int {
+func (l *rowLimit) discard(n int) int {
 	if l == nil || l.skip == 0 {
 		return 0
 	}
@@ -91,7 +91,7 @@ func (l *limit) discard(n int) int {
 
 // demandOnInput returns how many more input rows are certain to be read: the rest of the OFFSET, plus the rest of the
 // LIMIT or the consumer's demand, whichever is smaller.
-func (l *limit) demandOnInput() int {
+func (l *rowLimit) demandOnInput() int {
 	rows := int64(l.demand.rows())
 	if l.left >= 0 {
 		rows = min(rows, l.left)
@@ -114,7 +114,7 @@ func countedInput(op Operator) Operator {
 	}
 }
 
-func (l *limit) Open(ctx context.Context) error {
+func (l *rowLimit) Open(ctx context.Context) error {
 	l.left, l.skip = -1, 0
 	if l.offset != nil {
 		d, err := evalOne(l.offset)
@@ -144,7 +144,7 @@ func (l *limit) Open(ctx context.Context) error {
 	return l.Operator.Open(ctx)
 }
 
-func (l *limit) Next(ctx context.Context) (*vector.Batch, error) {
+func (l *rowLimit) Next(ctx context.Context) (*vector.Batch, error) {
 	for l.left != 0 || l.ties != nil && l.ties.length > 0 {
 		b, err := l.Operator.Next(ctx)
 		if err != nil || b == nil {
@@ -185,7 +185,7 @@ func (l *limit) Next(ctx context.Context) (*vector.Batch, error) {
 // withTies implements FETCH … WITH TIES once the limit has been reached. The n rows of b that start at row first are
 // within the limit. withTies returns n plus the number of following rows of b whose sort keys equal those of the last
 // row within the limit.
-func (l *limit) withTies(b *vector.Batch, first, n int) int {
+func (l *rowLimit) withTies(b *vector.Batch, first, n int) int {
 	if l.ties.length == 0 {
 		if n == 0 {
 			return 0
@@ -203,7 +203,7 @@ func (l *limit) withTies(b *vector.Batch, first, n int) int {
 	return n
 }
 
-func (l *limit) Close() error {
+func (l *rowLimit) Close() error {
 	if l.ties != nil {
 		l.ties.reset()
 	}

@@ -9,14 +9,14 @@ import (
 // Memory is a memory budget in bytes. A session's budget has the node's budget as its parent. It is safe for concurrent
 // use.
 //
-// An operator that can spill asks whether more bytes fit (account.fits). At each level it may hold at most shareFactor
+// An operator that can spill asks whether more bytes fit (WithinShare). At each level it may hold at most shareFactor
 // times the memory that is still free (Choudhury and Hahne, "Dynamic Queue Length Thresholds for Shared-Memory Packet
 // Switches", 1998). One large query can therefore use most of the budget, while many concurrent queries each get less,
 // without being counted. An operator above its share spills when it receives its next rows, and releases its memory.
 //
 //	0 ─────── spillable ─────── 3/4 ── required ── 15/16 ── guaranteed ── limit
 //
-// The last quarter is reserved for data that cannot be spilled, and for the guaranteedBytes that every operator gets so
+// The last quarter is reserved for data that cannot be spilled, and for the small amount that every operator gets so
 // that it can make progress.
 type Memory struct {
 	limit  int64
@@ -25,20 +25,34 @@ type Memory struct {
 	peak   atomic.Int64
 }
 
+const shareFactor = 4
+
+// Priority determines how much of a Memory a request must leave free: 1/Priority of its limit, or nothing for 0.
+type Priority int64
+
+// The priorities, in ascending order.
 const (
-	shareFactor = 4
-	// Spillable data must leave 1/fitReserve of a budget free, and required data 1/needReserve.
-	fitReserve  = 4
-	needReserve = 16
-	// guaranteedBytes is the memory that each operator may use even if the budget is exhausted.
-	guaranteedBytes = 64 << 10
+	Spillable  Priority = 4
+	Required   Priority = 16
+	Guaranteed Priority = 0
 )
+
+// ceiling returns the number of bytes up to which requests of the priority p may fill m.
+func (m *Memory) ceiling(p Priority) int64 {
+	if p == Guaranteed {
+		return m.limit
+	}
+	return m.limit - m.limit/int64(p)
+}
 
 // NewMemory returns a budget of limit bytes, or one without a limit of its own if limit is 0. Allocations are also
 // charged to parent, unless it is nil.
 func NewMemory(limit int64, parent *Memory) *Memory {
 	return &Memory{limit: limit, parent: parent}
 }
+
+// Limit returns the limit that was passed to NewMemory.
+func (m *Memory) Limit() int64 { return m.limit }
 
 // Used returns the number of bytes that are currently reserved.
 func (m *Memory) Used() int64 { return m.used.Load() }
@@ -48,7 +62,7 @@ func (m *Memory) Peak() int64 { return m.peak.Load() }
 
 // Grow reserves n bytes. If that would exceed a limit, it reserves nothing and fails with SQLSTATE 53200.
 func (m *Memory) Grow(n int64) error {
-	if full := m.take(n, needReserve); full != nil {
+	if full := m.take(n, Required); full != nil {
 		return pgerror.New(pgerror.OutOfMemory, "out of memory").
 			WithDetail("Queries need more than their budget of %d bytes (failed on a request of %d bytes).",
 				full.limit, n).
@@ -58,17 +72,15 @@ func (m *Memory) Grow(n int64) error {
 	return nil
 }
 
-// take reserves n bytes from m and from all its ancestors, and returns nil on success. The reserve parameter sets the
-// headroom that must remain in each budget: 4 means a quarter of its limit, and 0 means none. If a budget lacks the
-// room, take reserves nothing and returns that budget.
-func (m *Memory) take(n, reserve int64) *Memory {
+// TryGrow reserves n bytes if they are available at the priority p, and reports whether it did.
+func (m *Memory) TryGrow(n int64, p Priority) bool { return m.take(n, p) == nil }
+
+// take reserves n bytes from m and from all its ancestors, and returns nil on success. If a budget lacks the room, take
+// reserves nothing and returns that budget.
+func (m *Memory) take(n int64, p Priority) *Memory {
 	for at := m; at != nil; at = at.parent {
 		used := at.used.Add(n)
-		most := at.limit
-		if reserve > 0 {
-			most -= at.limit / reserve
-		}
-		if n > 0 && at.limit > 0 && used > most {
+		if n > 0 && at.limit > 0 && used > at.ceiling(p) {
 			for back := m; back != at; back = back.parent {
 				back.used.Add(-n)
 			}
@@ -82,12 +94,12 @@ func (m *Memory) take(n, reserve int64) *Memory {
 	return nil
 }
 
-// fits reports whether an operator stays within its share of every budget if it reserves n more bytes. The own
-// parameter is the number of bytes that it already holds. The share is described at Memory.
-func (m *Memory) fits(own, n int64) bool {
+// WithinShare reports whether an operator that holds own bytes stays within its share of every budget if it reserves n
+// more. The share is described at Memory.
+func (m *Memory) WithinShare(own, n int64) bool {
 	for ; m != nil; m = m.parent {
 		used := m.used.Load()
-		if m.limit > 0 && own+n > shareFactor*(m.limit-m.limit/fitReserve-used-n) {
+		if m.limit > 0 && own+n > shareFactor*(m.ceiling(Spillable)-used-n) {
 			return false
 		}
 		own = used
@@ -102,17 +114,20 @@ func (m *Memory) Shrink(n int64) {
 	}
 }
 
-// available returns the number of bytes that can still be reserved, but no more than the argument most.
-func (m *Memory) available(most int64) int64 {
+// Available returns the number of bytes that can still be reserved, but no more than the argument most.
+func (m *Memory) Available(most int64) int64 {
 	for ; m != nil; m = m.parent {
 		if m.limit > 0 {
-			most = min(most, m.limit-m.limit/needReserve-m.used.Load())
+			most = min(most, m.ceiling(Required)-m.used.Load())
 		}
 	}
 	return max(most, 0)
 }
 
-// account tracks one operator's use of the query's memory budget.
+// guaranteedBytes is the memory that each operator may use even if the budget is exhausted.
+const guaranteedBytes = 64 << 10
+
+// account tracks one operator's use of the query's memory budget, and decides when the operator must spill.
 type account struct {
 	rt   *runtime
 	used int64
@@ -140,7 +155,7 @@ func (a *account) take(n int64) error {
 		if a.used+n > guaranteedBytes {
 			return err
 		}
-		if memory.take(missing, 0) != nil {
+		if !memory.TryGrow(missing, Guaranteed) {
 			return nil
 		}
 	}
@@ -166,13 +181,13 @@ func (a *account) fits(n int64) (bool, error) {
 	// Reserve a little extra, so that rows that arrive one at a time do not each update the budget.
 	missing := a.used + n - a.held
 	ahead := min(a.used/8, 64<<10)
-	fits := memory.fits(a.held, missing+ahead) && memory.take(missing+ahead, fitReserve) == nil
+	fits := memory.WithinShare(a.held, missing+ahead) && memory.TryGrow(missing+ahead, Spillable)
 	switch {
 	case fits:
 		missing += ahead
-	case a.used+n <= guaranteedBytes && memory.take(missing, 0) == nil:
+	case a.used+n <= guaranteedBytes && memory.TryGrow(missing, Guaranteed):
 		fits = true
-	case memory.take(missing, needReserve) != nil:
+	case !memory.TryGrow(missing, Required):
 		return false, nil
 	}
 	a.held += missing
@@ -186,7 +201,7 @@ func (a *account) tryGrow(n int64) bool {
 	memory := a.rt.env.Memory
 	if a.used+n > a.held {
 		missing := a.used + n - a.held
-		if !memory.fits(a.held, missing) || memory.take(missing, fitReserve) != nil {
+		if !memory.WithinShare(a.held, missing) || !memory.TryGrow(missing, Spillable) {
 			return false
 		}
 		a.held += missing

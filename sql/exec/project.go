@@ -13,8 +13,8 @@ type project struct {
 	paced
 	keep   []int
 	items  []scalar
-	limit  *limit // the LIMIT directly above, if any; rows beyond it are not computed
-	scan   *scan  // the input, if it is a scan
+	limit  *rowLimit // the LIMIT directly above, if any; rows beyond it are not computed
+	scan   *scan     // the input, if it is a scan
 	wanted vector.Batch
 	out    vector.Batch
 }

@@ -10,7 +10,7 @@ import (
 // page, and so do the lookups and joins that it feeds. Unlike demand it is only an estimate: a scan that must go on
 // fetches ever larger pages. The zero value stands for no limit.
 type rowGoal struct {
-	limit *limit
+	limit *rowLimit
 	// rows is the optimizer's estimate of the rows that the limit's input has in all.
 	rows float64
 }

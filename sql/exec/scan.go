@@ -29,7 +29,7 @@ type scan struct {
 	page       []kvpb.KeyValue
 	left       int64 // rows that may still be returned, or -1 for no limit
 	goal       rowGoal
-	offset     *limit // a limit whose OFFSET the scan skips, or nil
+	offset     *rowLimit // a limit whose OFFSET the scan skips, or nil
 	types      []*types.T
 	scratch    []types.Datum
 	ranges     []keySpan

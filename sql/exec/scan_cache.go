@@ -167,7 +167,7 @@ func (f *fetcher) sendCopy(ctx context.Context, c *kvpb.Copy, maxKeys int64) (*k
 // copySegment reads the beginning of a span into a new segment. It returns nil if that could not be cached.
 func (f *fetcher) copySegment(ctx context.Context, span kvpb.Span) (*scancache.Segment, error) {
 	cache, local := f.rt.env.ScanCache, f.rt.localRanges(ctx, span)
-	if len(local) == 0 || !cache.MakeRoom(2*pageBytes) || f.rt.env.Memory.available(readerBytes) < readerBytes ||
+	if len(local) == 0 || !cache.MakeRoom(2*pageBytes) || f.rt.env.Memory.Available(readerBytes) < readerBytes ||
 		f.account.resize(3*pageBytes) != nil {
 		return nil, nil
 	}

@@ -255,7 +255,7 @@ func (f *fetcher) prepare() {
 	f.batch.Latest, f.batch.Coarse = f.latest, f.asked > manyLookups && !f.rt.writes
 	f.batch.MaxKeys, f.batch.TargetBytes, f.batch.GetBytes = 0, 0, 0
 	if !points || len(f.batch.Requests) > 1 {
-		f.batch.TargetBytes = max(f.rt.env.Memory.available(4*pageBytes)/4, minPageBytes)
+		f.batch.TargetBytes = max(f.rt.env.Memory.Available(4*pageBytes)/4, minPageBytes)
 	}
 	if points {
 		f.batch.GetBytes = f.batch.TargetBytes

@@ -58,7 +58,7 @@ func (s *scan) parallelize(ctx context.Context) error {
 	if !s.pushDown {
 		parts = s.subdivide(parts)
 	}
-	readers := min(len(parts), int(s.rt.env.Memory.available(maxReaders*readerBytes)/readerBytes))
+	readers := min(len(parts), int(s.rt.env.Memory.Available(maxReaders*readerBytes)/readerBytes))
 	if !s.pushDown {
 		readers = min(readers, goruntime.GOMAXPROCS(0))
 	}

@@ -94,7 +94,7 @@ func (r *postingReader) read(
 	sent := spans[:min(len(spans), maxScans)]
 	r.batch = txn.Batch{
 		Requests: r.batch.Requests[:0], MaxKeys: int64(n), LockTimeout: f.rt.env.LockTimeout,
-		TargetBytes: max(f.rt.env.Memory.available(4*pageBytes)/4, minPageBytes),
+		TargetBytes: max(f.rt.env.Memory.Available(4*pageBytes)/4, minPageBytes),
 	}
 	for _, s := range sent {
 		r.batch.Requests = append(r.batch.Requests, kvpb.Request{Kind: kvpb.Scan, Key: s.start, EndKey: s.end})

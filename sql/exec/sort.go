@@ -14,10 +14,10 @@ import (
 type sorter struct {
 	*rowSorter
 	input  Operator
-	above  *limit // a LIMIT whose count was unknown during planning, or nil
-	left   int64  // rows remaining under the limit, or -1 if there is none
-	filled bool   // the rowSorter has rows to return
-	end    bool   // the input is exhausted
+	above  *rowLimit // a LIMIT whose count was unknown during planning, or nil
+	left   int64     // rows remaining under the limit, or -1 if there is none
+	filled bool      // the rowSorter has rows to return
+	end    bool      // the input is exhausted
 	// These fields are used for an incremental sort. presorted lists the columns by which the input is already sorted,
 	// and groupKey holds their values for the current group. The next input row is row number at of batch.
 	presorted []int

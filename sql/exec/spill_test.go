@@ -162,8 +162,8 @@ func beginning(s string) string { return s[:min(len(s), 600)] }
 // TestManySpill runs as many concurrent large queries as a busy node may have. Each of them alone would fill a fifth of
 // their shared budget.
 func TestManySpill(t *testing.T) {
-	const sessions, limit = 64, 16 << 20
-	node := NewMemory(limit, nil)
+	const sessions, total = 64, 16 << 20
+	node := NewMemory(total, nil)
 	disk, err := NewDisk(vfs.Default, t.TempDir(), 0)
 	if err != nil {
 		t.Fatal(err)
@@ -191,7 +191,7 @@ func TestManySpill(t *testing.T) {
 	for n := range sessions {
 		running.Go(func() {
 			s := newSession()
-			s.env.Memory, s.env.Disk = NewMemory(limit/2, node), disk
+			s.env.Memory, s.env.Disk = NewMemory(total/2, node), disk
 			q := queries[n%len(queries)]
 			if got := s.run(t, q.text); got != q.want {
 				t.Errorf("%s\ngot  %s\nwant %s", q.text, got, q.want)
@@ -199,8 +199,8 @@ func TestManySpill(t *testing.T) {
 		})
 	}
 	running.Wait()
-	if peak := node.Peak(); peak > limit || peak < limit/4 {
-		t.Errorf("%d of %d bytes were used at a time", peak, limit)
+	if peak := node.Peak(); peak > total || peak < total/4 {
+		t.Errorf("%d of %d bytes were used at a time", peak, total)
 	}
 	if node.Used() != 0 || disk.Used() != 0 {
 		t.Errorf("%d bytes of memory and %d on disk were not released", node.Used(), disk.Used())

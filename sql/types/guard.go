@@ -171,14 +171,14 @@ func runGuarded[R any](ctx *Context, g *guard, size int64, args []Datum, f func(
 		if err := inner.reserve(memory); err != nil {
 			return result, 0, err
 		}
-		own.kept = own.held // Keep the estimate reserved, so that whatever f reserves itself comes on top of it.
+		own.KeepAll() // Keep the estimate reserved, so that whatever f reserves itself comes on top of it.
 	}
 	if large && !g.volatile && ctx.Abandoned != nil {
 		return runAbandonable(&inner, slices.Clone(args), f)
 	}
 	defer own.Release()
 	result, err = f(&inner, args)
-	return result, own.held, err
+	return result, own.Held(), err
 }
 
 // runAbandonable calls f in a new goroutine, which takes over ctx and releases its Reservation.
@@ -200,7 +200,7 @@ func runAbandonable[R any](ctx *Context, args []Datum, f func(*Context, []Datum)
 			}
 		}()
 		outcome.result, outcome.err = f(ctx, args)
-		outcome.reserved = ctx.Reservation.held
+		outcome.reserved = ctx.Reservation.Held()
 	}()
 	select {
 	case <-call.done:

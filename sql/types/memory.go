@@ -129,8 +129,12 @@ func (c *Context) reserve(n int64) error {
 		r = &Reservation{}
 		defer r.Release()
 	}
-	return r.hold(c.Budget, r.kept+n)
+	return r.Reserve(c.Budget, n)
 }
+
+// Reserve makes r hold at least n bytes for the running call, in addition to those that it keeps. It fails with 53200
+// if the budget, which may be nil for no limit, does not have them.
+func (r *Reservation) Reserve(budget budget.Pool, n int64) error { return r.hold(budget, r.kept+n) }
 
 // hold raises the reservation to n bytes.
 func (r *Reservation) hold(budget budget.Pool, n int64) error {
@@ -150,6 +154,12 @@ func (r *Reservation) Keep(budget budget.Pool, n int64) error {
 	r.kept = n
 	return r.hold(budget, n)
 }
+
+// KeepAll keeps the bytes that r holds, so that later calls of Reserve add to them.
+func (r *Reservation) KeepAll() { r.kept = r.held }
+
+// Held returns the bytes that r has taken from the budget.
+func (r *Reservation) Held() int64 { return r.held }
 
 // IsEmpty reports whether the reservation holds nothing.
 func (r *Reservation) IsEmpty() bool { return r.held == 0 }
