@@ -18,6 +18,7 @@ import (
 	"github.com/cairndb/cairn/sql/stream/notify"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/charset"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // session is the part of *sql.Session that a connection uses; see there for the methods. Tests substitute a fake.
@@ -47,7 +48,7 @@ type session interface {
 	NextNotification() (notify.Notification, bool)
 	ResultsBuffer() int
 	Encoding() *charset.Encoding
-	Memory() *types.Account
+	Memory() *limit.Account
 	StatementContext() context.Context
 	Terminated() *pgerror.Error
 	Terminate(reason *pgerror.Error)

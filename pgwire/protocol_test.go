@@ -24,6 +24,7 @@ import (
 	"github.com/cairndb/cairn/sql/stream/notify"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/charset"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/types/vector"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
@@ -621,4 +622,4 @@ func TestFatalErrorsEndTheAnswer(t *testing.T) {
 	}
 }
 
-func (s *fakeSession) Memory() *types.Account { return &types.Account{} }
+func (s *fakeSession) Memory() *limit.Account { return &limit.Account{} }

@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 const (
@@ -31,7 +31,7 @@ type reader struct {
 	unread  int
 	// memory is the session's account, or nil before there is a session. charged is the amount charged for a large
 	// buffer.
-	memory  *types.Account
+	memory  *limit.Account
 	charged int64
 }
 

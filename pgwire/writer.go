@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/charset"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 const (
@@ -51,7 +52,7 @@ type writer struct {
 	encoding func() *charset.Encoding
 	// memory is the session's account, or nil before there is a session. charged is the amount charged for a large
 	// buffer.
-	memory  *types.Account
+	memory  *limit.Account
 	charged int64
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/monitor"
 	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -22,7 +23,7 @@ import (
 // session or for the transaction, and is held until every acquisition has been released. The locks themselves are held
 // by kvLocks, outside the session's transaction.
 type advisoryLocks struct {
-	account *types.Account
+	account *limit.Account
 	bytes   int64 // the memory charged for held and recent
 	// recent lists the acquisitions of the current transaction in the order of their serial numbers, except those of a
 	// transaction-level lock that it already had.

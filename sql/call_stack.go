@@ -32,7 +32,7 @@ type callStack struct {
 
 	// stack is the depth of the innermost call, and is charged to account.
 	stack   limit.Depth
-	account *types.Account
+	account *limit.Account
 	// rows is the environment of the expressions that need no query.
 	rows exec.RowEnv
 	// noticed is set once the outermost call has raised a notice.

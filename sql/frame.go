@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/session/admission"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // statementFrame is the state of the statement that a session is running. The statement's timestamp and context are
@@ -88,7 +89,7 @@ func (f *statementFrame) remainingTimeout(timeout time.Duration) time.Duration {
 }
 
 // finish releases the statement's memory. It drops a large query string, so that an idle session does not retain it.
-func (f *statementFrame) finish(account *types.Account) {
+func (f *statementFrame) finish(account *limit.Account) {
 	account.Release(&f.queryBytes)
 	if len(f.query) > maxShownQuery {
 		f.query = ""

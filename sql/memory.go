@@ -3,6 +3,7 @@ package sql
 import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // Session.account covers everything that a client can make its session retain: messages, syntax trees, prepared
@@ -31,7 +32,7 @@ const (
 )
 
 // Memory returns the account to which the connection charges its buffers. Only the session's goroutine may use it.
-func (s *Session) Memory() *types.Account { return &s.account }
+func (s *Session) Memory() *limit.Account { return &s.account }
 
 // newRowList returns a list for rows of the given types, which spills to disk when the session's memory is exhausted.
 func (s *Session) newRowList(columns []*types.T) *exec.RowList {

@@ -13,7 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/stream/notify"
-	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -29,7 +29,7 @@ const (
 // notifications is a session's state for LISTEN and NOTIFY. Package notify carries notifications between sessions.
 type notifications struct {
 	session  *Session
-	account  *types.Account
+	account  *limit.Account
 	database uint32
 
 	// channels maps the channels on which the session listens to numbers that give their order. Each is charged with

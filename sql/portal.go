@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/session/querystats"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
@@ -108,7 +109,7 @@ func (p *portal) checkRunnable() error {
 // portalSet holds a session's portals and cursors, and accounts for their memory.
 type portalSet struct {
 	session    *Session
-	account    *types.Account
+	account    *limit.Account
 	statements *preparedStatements
 	statistics *querystats.Store
 

@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // prepared is a statement of one session: a named or unnamed prepared statement, or a statement of a simple query.
@@ -76,7 +77,7 @@ func (p *prepared) sourceBytes() int64 {
 // memory.
 type preparedStatements struct {
 	session *Session
-	account *types.Account
+	account *limit.Account
 	portals *portalSet
 
 	byName map[string]*prepared // "" is the unnamed statement
@@ -187,7 +188,7 @@ func (ps *preparedStatements) noteIdle(p *prepared, parameters []types.Datum) {
 
 // trimIdle drops the cached simple queries and the idle operators if they exceed maxIdleBytes, or if they cannot be
 // charged to caches. No statement may be running.
-func (ps *preparedStatements) trimIdle(caches *types.Account) {
+func (ps *preparedStatements) trimIdle(caches *limit.Account) {
 	if ps.idleBytes <= maxIdleBytes && caches.Resize(&ps.idleCharged, ps.idleBytes) == nil {
 		return
 	}

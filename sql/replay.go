@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -57,7 +58,7 @@ type replayStep struct {
 // replayLog records the statements that a transaction has run so far.
 type replayLog struct {
 	session *Session
-	account *types.Account
+	account *limit.Account
 	bytes   int64 // the memory charged to account
 
 	steps []replayStep

@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/plpgsql"
 	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // routineCache holds the routines that a session has compiled, with the plans of their statements. Any schema change
@@ -24,7 +25,7 @@ type routineCache struct {
 	conversions map[conversionKey]*nestedStatement
 	// bytes is the estimated size of the cache, which is charged to account. resets counts how often it was emptied.
 	bytes, resets int64
-	account       *types.Account
+	account       *limit.Account
 
 	// environment holds everything that the validity of a nested statement's plan depends on. generation changes
 	// whenever it does, so that a statement in a loop checks its plan with one comparison.

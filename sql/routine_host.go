@@ -11,13 +11,14 @@ import (
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/plpgsql"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // routineHost implements plpgsql.Host, which documents the methods.
 type routineHost struct{ s *Session }
 
 func (h routineHost) Types() *types.Context       { return &h.s.types }
-func (h routineHost) Memory() *types.Account      { return &h.s.account }
+func (h routineHost) Memory() *limit.Account      { return &h.s.account }
 func (h routineHost) Setting(name string) string  { return h.s.settings.value(name) }
 func (h routineHost) Describe(a plpgsql.Activity) { h.s.calls.describe(a) }
 func (h routineHost) Trace(err error) error       { return h.s.calls.trace(err) }

@@ -30,6 +30,7 @@ import (
 	"github.com/cairndb/cairn/sql/stream/notify"
 	"github.com/cairndb/cairn/sql/types"
 	_ "github.com/cairndb/cairn/sql/types/functions"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -91,8 +92,8 @@ type Config struct {
 // and the plan cache. It is safe for concurrent use.
 type Server struct {
 	config      Config
-	memory      *exec.Memory
-	cacheMemory *exec.Memory // the part of memory for Session.caches
+	memory      *limit.Memory
+	cacheMemory *limit.Memory // the part of memory for Session.caches
 	plans       cache[planKey, *cachedPlan]
 	parsed      statementCache
 	defaults    *settings.Values // the default settings
@@ -123,8 +124,8 @@ func NewServer(c Config) (*Server, error) {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	s := &Server{config: c, memory: exec.NewMemory(c.MaxSQLMemory, nil), sessions: make(map[int32]*Session)}
-	s.cacheMemory = exec.NewMemory(c.MaxSQLMemory/cacheShare, s.memory)
+	s := &Server{config: c, memory: limit.NewMemory(c.MaxSQLMemory, nil), sessions: make(map[int32]*Session)}
+	s.cacheMemory = limit.NewMemory(c.MaxSQLMemory/cacheShare, s.memory)
 	c.Catalog.LimitStatistics(c.MaxSQLMemory / statisticsShare)
 	s.defaults = settings.Defaults().With(settings.Builtin("ssl"), settings.OnOff(c.TLS))
 	s.peers = peer.Cluster{Node: c.Node, Local: s.Answer, Transport: c.Peers, Logger: c.Logger}
@@ -147,7 +148,7 @@ func NewServer(c Config) (*Server, error) {
 }
 
 // newMemory returns the budget of a session or a job.
-func (s *Server) newMemory() *exec.Memory { return exec.NewMemory(s.config.MaxSQLMemory/2, s.memory) }
+func (s *Server) newMemory() *limit.Memory { return limit.NewMemory(s.config.MaxSQLMemory/2, s.memory) }
 
 // now returns the current time as a timestamptz.
 func (s *Server) now() int64 {

@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/monitor"
 	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // Session is the state of one client connection. It coordinates parts that each own one kind of state, and has a
@@ -52,10 +53,10 @@ type Session struct {
 
 	// memory is the session's budget. Running queries draw from it directly, and the session's own objects through
 	// account. See memory.go.
-	memory  *exec.Memory
-	account types.Account
+	memory  *limit.Memory
+	account limit.Account
 	// caches covers the plans, operators and routines that the session can drop at any time.
-	caches       types.Account
+	caches       limit.Account
 	schemaLimits catalog.Limits
 
 	// types is the context in which expressions are evaluated. Built-in functions reach the session through the field
@@ -75,8 +76,8 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	config := &server.config
 	s := &Session{server: server, client: client, request: r}
 	s.memory = server.newMemory()
-	s.account = types.Account{Budget: s.memory, Allowance: sessionAllowance}
-	s.caches = types.Account{Budget: server.cacheMemory, Allowance: sessionAllowance}
+	s.account = limit.Account{Budget: s.memory, Allowance: sessionAllowance}
+	s.caches = limit.Account{Budget: server.cacheMemory, Allowance: sessionAllowance}
 	s.schemaLimits = catalog.Limits{Account: &s.account, Quota: s.schemaQuota, SessionUser: s.SessionUser}
 
 	s.tx.account = &s.account

@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/session/settings"
-	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // settingsSnapshot is the transactional part of a session's settings, which a rollback restores.
@@ -44,7 +44,7 @@ type sessionSettings struct {
 	reported    map[string]string
 	reportedFor *settings.Values
 
-	account     *types.Account
+	account     *limit.Account
 	bytes       int64 // the memory charged to account
 	customBytes int64 // the size of custom
 }

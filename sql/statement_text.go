@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/planner/explain"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 const (
@@ -129,7 +129,7 @@ func (o *observer) planText(p *plan.Plan) string {
 				"statement", s.dialect.syntax().redact(s.frame.query))
 		}
 	}()
-	lines, err := explain.Print(context.Background(), exec.NewMemory(maxPlanTextMemory, nil), p,
+	lines, err := explain.Print(context.Background(), limit.NewMemory(maxPlanTextMemory, nil), p,
 		explain.Options{Costs: true, Executable: true}, nil)
 	if err != nil {
 		return ""

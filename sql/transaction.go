@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -100,7 +101,7 @@ type transaction struct {
 	deferred exec.Deferred
 
 	// account is charged for the savepoints.
-	account *types.Account
+	account *limit.Account
 
 	largeObjects openLargeObjects
 }

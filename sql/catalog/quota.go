@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // Every node keeps the whole schema in memory. Uncommitted definitions and private copies of the schema are charged to
@@ -19,7 +19,7 @@ import (
 // system's own transactions.
 type Limits struct {
 	// Account is charged until the transaction ends.
-	Account *types.Account
+	Account *limit.Account
 	// Quota returns the bytes that the definitions of one role may take.
 	Quota func() int64
 	// SessionUser returns the name of the session's role. See preempt.go.

@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -66,7 +67,8 @@ func runPrepared(b *testing.B, f *instantTxn, plan *plan.Plan, parameters ...typ
 		b.Fatal(err)
 	}
 	env := &Env{
-		Txn: f, Types: &types.Context{Ctx: context.Background()}, Memory: NewMemory(64<<20, NewMemory(1<<30, nil)),
+		Txn: f, Types: &types.Context{Ctx: context.Background()},
+		Memory:     limit.NewMemory(64<<20, limit.NewMemory(1<<30, nil)),
 		Parameters: parameters,
 	}
 	ctx := context.Background()

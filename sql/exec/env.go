@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/exec/scancache"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/types/vector"
 	"github.com/cairndb/cairn/txn"
 )
@@ -58,7 +59,7 @@ type Env struct {
 	// IDs must not be visible to any other transaction. Afterwards the caller must advance Txn to the current time.
 	NewLoader func(budget.Pool) *txn.Loader
 	// Memory is the query's memory budget. Nil means no limit.
-	Memory *Memory
+	Memory *limit.Memory
 	// Disk receives the rows that spill from Memory. If it is nil, the query fails with 53200 instead of spilling.
 	Disk *Disk
 	// DiskLimit bounds the query's temporary file, in bytes. If it is 0, only the limit of Disk applies.

@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec/scancache"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -56,7 +57,7 @@ type ExchangeConfig struct {
 	DB     *txn.DB
 	Logger *slog.Logger
 	// Memory is the node's budget, of which one query may use half.
-	Memory     *Memory
+	Memory     *limit.Memory
 	Disk       *Disk
 	RangeSpans func(context.Context, kvpb.Span) []RangeSpan
 	SplitKeys  func(start, end []byte) [][]byte
@@ -144,7 +145,7 @@ func (x *Exchange) use(m *message) (f *flow, done func()) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if f = x.flows[id]; f == nil {
-		memory := NewMemory(x.config.Memory.Limit()/2, x.config.Memory)
+		memory := limit.NewMemory(x.config.Memory.Limit()/2, x.config.Memory)
 		f = &flow{env: Env{Memory: memory, Disk: x.config.Disk, DiskLimit: m.DiskLimit}, inboxes: map[int]*inbox{}}
 		f.ctx, f.cancel = context.WithCancel(context.Background())
 		f.expiry = time.AfterFunc(flowTimeout, func() { x.discard(id) })

@@ -15,6 +15,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -78,7 +79,7 @@ func newTestCluster(t *testing.T, memory int64) *testCluster {
 	for id := kvpb.NodeID(1); id <= 3; id++ {
 		c.nodes[id] = NewExchange(ExchangeConfig{
 			Node: id, Peers: testPeers{c, id}, DB: c.db, Logger: slog.New(slog.DiscardHandler),
-			Memory: NewMemory(memory, nil), Disk: memoryDisk(t), RangeSpans: inThirds(id),
+			Memory: limit.NewMemory(memory, nil), Disk: memoryDisk(t), RangeSpans: inThirds(id),
 		})
 		t.Cleanup(c.nodes[id].Close)
 	}

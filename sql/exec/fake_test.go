@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/types/vector"
 	"github.com/cairndb/cairn/txn"
 )
@@ -271,7 +272,9 @@ func (p *planning) plan(root plan.Node) *plan.Plan {
 }
 
 func testEnv(f *fakeTxn, c *fakeCatalog) *Env {
-	return &Env{Txn: f, Types: &types.Context{Ctx: context.Background()}, Resolver: c, Memory: NewMemory(64<<20, nil)}
+	return &Env{
+		Txn: f, Types: &types.Context{Ctx: context.Background()}, Resolver: c, Memory: limit.NewMemory(64<<20, nil),
+	}
 }
 
 // operator returns an overload that uses the kernel of the named PostgreSQL function.

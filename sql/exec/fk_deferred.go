@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -22,7 +23,7 @@ type Deferred struct {
 	pending []pendingCheck
 	rows    map[deferredRowsID]*deferredRows
 	bytes   int64 // charged to memory
-	memory  *Memory
+	memory  *limit.Memory
 }
 
 // pendingCheck is a list of keys or, if keys is nil, a call of a constraint trigger for one of the rows.
@@ -117,7 +118,7 @@ func (d *Deferred) defers(id catalog.ID, deferrable, initially bool) bool {
 }
 
 // add queues a check for the end of the transaction, and charges the given number of bytes for it.
-func (d *Deferred) add(m *Memory, p pendingCheck, bytes int64) error {
+func (d *Deferred) add(m *limit.Memory, p pendingCheck, bytes int64) error {
 	if err := m.Grow(bytes); err != nil {
 		return err
 	}

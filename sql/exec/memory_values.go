@@ -4,14 +4,15 @@ import (
 	"sync"
 
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // valueMemory accounts for the large values of one function call in a plan. They stay charged to the session until
 // the expression is evaluated again or the query is closed.
 type valueMemory struct {
-	types.Reservation
+	limit.Reservation
 	// outer is the reservation that the types.Context had before begin, and that end restores.
-	outer *types.Reservation
+	outer *limit.Reservation
 	// listedIn is the number of the last execution in which the reservation was added to runtime.largeValues. It
 	// prevents adding the reservation twice in one execution.
 	listedIn uint64
@@ -42,10 +43,10 @@ func (m *valueMemory) end(rt *runtime, c *types.Context) {
 type largeValues struct {
 	// mu guards reservations, because a scan evaluates expressions in several goroutines.
 	mu           sync.Mutex
-	reservations []*types.Reservation
+	reservations []*limit.Reservation
 }
 
-func (l *largeValues) add(r *types.Reservation) {
+func (l *largeValues) add(r *limit.Reservation) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.reservations = append(l.reservations, r)

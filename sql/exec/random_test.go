@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 var (
@@ -230,7 +231,7 @@ func TestRandomStrategies(t *testing.T) {
 		), d.one(tables...), from, d.condition(1, tables...))
 		var want []string
 		for i, way := range ways {
-			d.disabled, d.txn.pageRows, d.env.Memory, d.env.RangeSpans = way.disabled, way.batchRows, NewMemory(
+			d.disabled, d.txn.pageRows, d.env.Memory, d.env.RangeSpans = way.disabled, way.batchRows, limit.NewMemory(
 				way.memory, nil), nil
 			if way.nthIsHere > 0 {
 				d.env.RangeSpans = inRanges(way.nthIsHere)

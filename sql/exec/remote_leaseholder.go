@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/types/vector"
 	"github.com/cairndb/cairn/txn"
 )
@@ -116,7 +117,7 @@ func runFragment(ctx context.Context, raw []byte, found []kvpb.KeyValue) ([]byte
 	if err != nil {
 		return nil, err
 	}
-	memory := NewMemory(fragmentMemory, nil)
+	memory := limit.NewMemory(fragmentMemory, nil)
 	env := &Env{Txn: &foundRows{rows: found}, Types: &types.Context{Ctx: ctx, Budget: memory}, Memory: memory}
 	q, err := Build(ctx, env, plan)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -69,7 +70,7 @@ func TestSpillWithPushdown(t *testing.T) {
 		query, ordered := strings.CutPrefix(query, "*")
 		s.env.Memory, s.env.Disk, s.env.Txn, s.env.RangeSpans = enough, nil, s.txn, nil
 		want := s.run(t, query)
-		s.env.Memory, s.env.Disk, s.env.Txn, s.env.RangeSpans = NewMemory(384<<10,
+		s.env.Memory, s.env.Disk, s.env.Txn, s.env.RangeSpans = limit.NewMemory(384<<10,
 			nil), memoryDisk(t), remoteTxn{s.txn}, mostlyRemote
 		if got := s.run(t, query); !sameRows(want, got, ordered) {
 			t.Errorf("%s\ngot  %s\nwant %s", query, beginning(got), beginning(want))

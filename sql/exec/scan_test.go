@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // TestScansReadAhead checks that scans return the same results with many short pages, which trigger read-ahead, as with
@@ -50,7 +51,7 @@ func TestPageWithoutMemory(t *testing.T) {
 	rt := &runtime{env: s.env, view: s.txn.View()}
 	f := fetcher{rt: rt, table: wide, account: account{rt: rt}}
 	f.start([]keySpan{{prefix, keys.PrefixEnd(prefix)}}, nil, 1000)
-	s.env.Memory = NewMemory(1<<20, nil)
+	s.env.Memory = limit.NewMemory(1<<20, nil)
 	if err := s.env.Memory.Grow(900 << 10); err != nil {
 		t.Fatal(err)
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
@@ -133,7 +134,7 @@ func TestSpill(t *testing.T) {
 			pageRows int
 		}{{384 << 10, 0}, {384 << 10, 3}, {1 << 20, 1}, {0, 0}} {
 			disk := memoryDisk(t)
-			s.env.Memory, s.env.Disk, s.txn.pageRows = NewMemory(with.budget, nil), disk, with.pageRows
+			s.env.Memory, s.env.Disk, s.txn.pageRows = limit.NewMemory(with.budget, nil), disk, with.pageRows
 			if got := s.run(t, query); !sameRows(want, got, ordered) {
 				t.Errorf("%+v: %s\ngot  %s\nwant %s", with, query, beginning(got), beginning(want))
 			}
@@ -163,7 +164,7 @@ func beginning(s string) string { return s[:min(len(s), 600)] }
 // their shared budget.
 func TestManySpill(t *testing.T) {
 	const sessions, total = 64, 16 << 20
-	node := NewMemory(total, nil)
+	node := limit.NewMemory(total, nil)
 	disk, err := NewDisk(vfs.Default, t.TempDir(), 0)
 	if err != nil {
 		t.Fatal(err)
@@ -191,7 +192,7 @@ func TestManySpill(t *testing.T) {
 	for n := range sessions {
 		running.Go(func() {
 			s := newSession()
-			s.env.Memory, s.env.Disk = NewMemory(total/2, node), disk
+			s.env.Memory, s.env.Disk = limit.NewMemory(total/2, node), disk
 			q := queries[n%len(queries)]
 			if got := s.run(t, q.text); got != q.want {
 				t.Errorf("%s\ngot  %s\nwant %s", q.text, got, q.want)
@@ -215,7 +216,7 @@ func TestDiskLimits(t *testing.T) {
 	if s.env.Disk, err = NewDisk(vfs.NewMem(), "temporary", 256<<10); err != nil {
 		t.Fatal(err)
 	}
-	s.env.Memory = NewMemory(1<<20, nil)
+	s.env.Memory = limit.NewMemory(1<<20, nil)
 	if got := s.run(t, query); !strings.HasPrefix(
 		got, "ERROR: 53400: temporary files of all queries exceed --max-sql-disk (256kB)",
 	) {
@@ -239,7 +240,7 @@ func TestDiskLimits(t *testing.T) {
 
 // TestPartitionsReleaseMemory checks that no memory leaks on either side if the final flush of the partitions fails.
 func TestPartitionsReleaseMemory(t *testing.T) {
-	memory := NewMemory(1<<20, nil)
+	memory := limit.NewMemory(1<<20, nil)
 	rt := &runtime{env: &Env{Disk: memoryDisk(t), DiskLimit: 1, Memory: memory}}
 	defer rt.closeTemporary()
 	ts := []*types.T{types.Int8}
@@ -260,7 +261,7 @@ func TestPartitionsReleaseMemory(t *testing.T) {
 
 // TestSpoolKeepsTwoRows checks that a row stays valid while another one is read, even if both were spilled.
 func TestSpoolKeepsTwoRows(t *testing.T) {
-	rt := &runtime{env: &Env{Disk: memoryDisk(t), Memory: NewMemory(128<<10, nil)}}
+	rt := &runtime{env: &Env{Disk: memoryDisk(t), Memory: limit.NewMemory(128<<10, nil)}}
 	defer rt.closeTemporary()
 	s := newSpool(rt, []*types.T{types.Int8, types.Text})
 	defer s.reset()
@@ -307,7 +308,7 @@ func TestLargeGroupIsAccounted(t *testing.T) {
 			},
 		}
 		env := testEnv(newFakeTxn(), &fakeCatalog{})
-		env.Memory, env.Disk = NewMemory(1<<20, nil), memoryDisk(t)
+		env.Memory, env.Disk = limit.NewMemory(1<<20, nil), memoryDisk(t)
 		batch := vector.NewBatch(in.Types)
 		batch.Length = vector.Size
 		batches := 0
@@ -345,7 +346,7 @@ func TestSpillIsExplained(t *testing.T) {
 			`Batches: \d+  Memory Usage: \d+kB  Disk Usage: \d{3,}kB`,
 		},
 	} {
-		s.env.Memory, s.env.Disk = NewMemory(test.limit, nil), memoryDisk(t)
+		s.env.Memory, s.env.Disk = limit.NewMemory(test.limit, nil), memoryDisk(t)
 		planned, err := s.plan(test.query)
 		if err != nil {
 			t.Fatal(err)

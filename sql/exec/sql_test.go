@@ -20,6 +20,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	_ "github.com/cairndb/cairn/sql/types/functions" // registers them
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // The methods of fakeCatalog that the binder needs.
@@ -154,7 +155,7 @@ func (s *session) command(t *testing.T, d *datadriven.TestData) string {
 			return describe(err)
 		}
 	case "memory":
-		s.env.Memory, s.env.Disk = NewMemory(1<<20, nil), memoryDisk(t)
+		s.env.Memory, s.env.Disk = limit.NewMemory(1<<20, nil), memoryDisk(t)
 	default:
 		t.Fatalf("unknown command %s", d.Cmd)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // Session is a session during one of its statements. It is not safe for concurrent use.
@@ -30,7 +31,7 @@ type Session interface {
 	// Evaluation returns the context in which the session converts values and evaluates expressions.
 	Evaluation() *types.Context
 	// Memory returns the account for what the session retains.
-	Memory() *types.Account
+	Memory() *limit.Account
 	// Notice sends a notice with a SQLSTATE, unless client_min_messages suppresses it.
 	Notice(severity, code, message string)
 	// ReportProgress sends a message to the client at once.

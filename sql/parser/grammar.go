@@ -6,7 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // Grammar is a dialect's parser together with a way to predict its cost. The generated parsers of both dialects can
@@ -44,7 +44,7 @@ func (g Grammar) ParseWithin(ctx context.Context, budget budget.Pool, text strin
 	if len(text) <= SmallText {
 		return g.Parse(text)
 	}
-	memory := types.Account{Budget: budget}
+	memory := limit.Account{Budget: budget}
 	if err := memory.Grow(int64(len(text)) * parsingBytesPerByte); err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // Host is the session in which routines are compiled and run. Its methods are called on the session's goroutine.
@@ -14,7 +15,7 @@ type Host interface {
 	// Types returns the context in which values are printed and compared.
 	Types() *types.Context
 	// Memory returns the account to which the values of variables are charged.
-	Memory() *types.Account
+	Memory() *limit.Account
 	// Setting returns the value of a built-in setting.
 	Setting(name string) string
 	// Notice sends a message to the client. It fails if the client does not accept it before the statement ends.

@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/charset"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // Context holds everything other than its arguments that a function's result may depend on. Each session has one, and
@@ -53,7 +54,7 @@ type Context struct {
 	// Budget limits the memory of large values. Nil means no limit. See Reserve.
 	Budget budget.Pool
 	// Reservation holds the memory that the running call reserves. It may be nil.
-	Reservation *Reservation
+	Reservation *limit.Reservation
 	// TriggerDepth is the number of trigger functions that are running, for pg_trigger_depth().
 	TriggerDepth int
 	// DDLEvent is the event of the innermost event trigger that is running, or nil.

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // Every function, operator, aggregate, cast and input function is called through a guard, which protects the node from
@@ -165,7 +166,7 @@ func runGuarded[R any](ctx *Context, g *guard, size int64, args []Datum, f func(
 		result, err = f(ctx, args)
 		return result, 0, err
 	}
-	inner, own := *ctx, &Reservation{}
+	inner, own := *ctx, &limit.Reservation{}
 	inner.Reservation = own
 	if large {
 		if err := inner.reserve(memory); err != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog/statistics"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -63,7 +64,7 @@ type Request struct {
 // Run reads a table and returns its statistics. A large table is sampled, so the time does not grow with its size.
 // The error is 53200 if not even the smallest sample fits in r.Memory.
 func Run(ctx context.Context, r *Request) (*statistics.Table, error) {
-	a := &analysis{request: r, account: types.Account{Budget: r.Memory, Allowance: pageBytes}}
+	a := &analysis{request: r, account: limit.Account{Budget: r.Memory, Allowance: pageBytes}}
 	defer a.account.Clear()
 	options := a.options()
 	if r.Table.IsPartitioned() {
@@ -135,7 +136,7 @@ type analysis struct {
 	decoder   *rowenc.Decoder
 	row       []types.Datum
 	buffer    kvpb.Buffer
-	account   types.Account
+	account   limit.Account
 	charged   int64
 }
 

@@ -5,7 +5,6 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/kv/budget"
-	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
@@ -37,9 +36,9 @@ type limitExceeded struct{ err error }
 // used by one goroutine, between Begin and End, and must not be copied after Begin.
 type Limits struct {
 	ctx    context.Context
-	memory types.Account
+	memory limit.Account
 	// stack is charged for the deepest point of the recursion so far, which lies at deepest bytes.
-	stack   types.Account
+	stack   limit.Account
 	deepest int64
 	// outermost is set by Nest.
 	outermost *Limits
@@ -47,7 +46,7 @@ type Limits struct {
 
 // Begin starts to enforce the limits. budget may be nil for unlimited memory. The caller must defer End.
 func (l *Limits) Begin(ctx context.Context, budget budget.Pool) {
-	l.ctx, l.memory = ctx, types.Account{Budget: budget, Allowance: planningAllowance}
+	l.ctx, l.memory = ctx, limit.Account{Budget: budget, Allowance: planningAllowance}
 	l.stack, l.deepest = l.memory, limit.StackUsed()
 }
 
@@ -70,7 +69,7 @@ func (l *Limits) End(err *error) {
 // been charged yet, and the caller must call Unnest afterwards.
 func (l *Limits) Nest(outer *Limits) {
 	l.outermost = cmp.Or(outer.outermost, outer) // A chain of accounts would make deep nesting slow.
-	l.memory, l.stack = types.Account{Budget: &l.outermost.memory}, types.Account{Budget: &l.outermost.stack}
+	l.memory, l.stack = limit.Account{Budget: &l.outermost.memory}, limit.Account{Budget: &l.outermost.stack}
 }
 
 // Unnest ends the sharing that Nest began. It moves the memory charged to l over to outer, so that the charge remains

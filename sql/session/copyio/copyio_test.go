@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
@@ -26,7 +27,7 @@ func setUp(t *testing.T, format string) (Env, *Format) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Env{Types: &types.Context{Ctx: t.Context()}, Account: &types.Account{}, ClientError: asClientError}, f
+	return Env{Types: &types.Context{Ctx: t.Context()}, Account: &limit.Account{}, ClientError: asClientError}, f
 }
 
 // read parses data for a table t (k int, v text). It delivers one byte at a time, so that every field is split.

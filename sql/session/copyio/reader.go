@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
@@ -19,7 +20,7 @@ type Env struct {
 	// Types is the context for parsing and printing values.
 	Types *types.Context
 	// Account is charged for buffered data.
-	Account *types.Account
+	Account *limit.Account
 	// ClientError converts any error to one with a SQLSTATE, so that a position can be added to it.
 	ClientError func(error) *pgerror.Error
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 const (
@@ -37,7 +37,7 @@ type Listener struct {
 
 	mu      sync.Mutex // guards the fields below
 	waiting []Notification
-	account types.Account
+	account limit.Account
 	ended   bool
 }
 
@@ -49,7 +49,7 @@ func (q *Queue) NewListener(c ListenerConfig) *Listener {
 		q.startFeedLocked()
 	}
 	l := &Listener{config: c, feed: q.feed, channels: map[string]bool{}}
-	l.account = types.Account{Budget: c.Budget, Allowance: listenerAllowance}
+	l.account = limit.Account{Budget: c.Budget, Allowance: listenerAllowance}
 	q.feed.mu.Lock()
 	defer q.feed.mu.Unlock()
 	q.feed.listeners[l] = true

@@ -17,6 +17,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 const (
@@ -145,7 +146,7 @@ func (m *meter) value(t *types.T, s sample, size int) *types.Datum {
 }
 
 func newContext(ctx context.Context, b *budget) *types.Context {
-	return &types.Context{Ctx: ctx, Budget: b, Reservation: &types.Reservation{}, Abandoned: &types.AbandonedCalls{},
+	return &types.Context{Ctx: ctx, Budget: b, Reservation: &limit.Reservation{}, Abandoned: &types.AbandonedCalls{},
 		Warn: func(*pgerror.Error) error { return nil }}
 }
 

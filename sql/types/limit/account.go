@@ -1,4 +1,4 @@
-package types
+package limit
 
 import "github.com/cairndb/cairn/kv/budget"
 
