@@ -142,7 +142,7 @@ func NewServer(c Config) (*Server, error) {
 	s.statistics = querystats.NewStore(settings.MaxTrackedStatements)
 	s.contention = querystats.NewContentionLog(s.identifyBlockers)
 	c.Catalog.OnWaiting(s.notifyPeers)
-	c.Jobs.SetAccounts(func() jobs.Account { return s.newMemory() })
+	c.Jobs.SetAccounts(s.newMemory)
 	s.startFeatures()
 	return s, nil
 }

@@ -1,4 +1,5 @@
-// Package budget has the interface through which every layer charges the memory of a statement or a job.
+// Package budget has the interface through which every layer charges the memory of a statement or a job. Package
+// sql/types/limit implements it, and explains which type to use when.
 package budget
 
 // Pool is a limited amount of memory. It is safe for concurrent use.

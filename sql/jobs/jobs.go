@@ -33,6 +33,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -142,7 +143,7 @@ type Registry struct {
 	done     sync.WaitGroup
 	wake     chan struct{}
 
-	openAccount atomic.Pointer[func() Account]
+	openAccount atomic.Pointer[func() *limit.Memory]
 
 	mu         sync.Mutex     // guards the fields below
 	held       map[int64]*Job // the jobs that this process runs, and nil for those that it only holds

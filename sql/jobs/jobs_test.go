@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/test/harness/onestore"
 	"github.com/cairndb/cairn/txn"
 )
@@ -201,21 +202,14 @@ func (p *processes) awaitError(r *jobs.Registry, text string) {
 	}
 }
 
-// account is a jobs.Account without a limit.
-type account struct{ atomic.Int64 }
-
-func (a *account) Grow(n int64) error { a.Add(n); return nil }
-func (a *account) Shrink(n int64)     { a.Add(-n) }
-func (a *account) Used() int64        { return a.Load() }
-
 func TestAPanicFailsTheJobAndReleasesItsMemory(t *testing.T) {
 	p := newProcesses(t)
 	p.result = func(ctx context.Context, _ run, _ *jobs.Job) error {
 		panic(fmt.Sprint("charged: ", jobs.Memory(ctx).Grow(100)))
 	}
 	r, db := p.start(1)
-	var memory account
-	r.SetAccounts(func() jobs.Account { return &memory })
+	memory := limit.NewMemory(0, nil)
+	r.SetAccounts(func() *limit.Memory { return memory })
 	p.submit(r, db)
 	p.awaitError(r, "charged: <nil>")
 	r.Close()

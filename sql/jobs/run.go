@@ -11,6 +11,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -157,15 +158,9 @@ func (j *Job) handOver() {
 	_ = j.registry.update(ctx, j.ID, func(stored *record) { stored.release(0) }) // Otherwise the claim expires.
 }
 
-// Account is a memory account, in bytes. It is safe for concurrent use.
-type Account interface {
-	budget.Pool
-	Used() int64
-}
-
 // SetAccounts sets the function that opens the memory account of a job or a task. It must be called before a kind of
 // job that uses Memory is registered.
-func (r *Registry) SetAccounts(open func() Account) { r.openAccount.Store(&open) }
+func (r *Registry) SetAccounts(open func() *limit.Memory) { r.openAccount.Store(&open) }
 
 type accountKey struct{}
 
