@@ -55,7 +55,8 @@ func subscriptionRows(ctx context.Context, s feature.Session, emit feature.Emit)
 		}
 		var ready, copied int64
 		for _, t := range tables {
-			if copied += t.Rows; t.Ready {
+			copied += t.Rows
+			if t.Ready {
 				ready++
 			}
 		}

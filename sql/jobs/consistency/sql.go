@@ -64,7 +64,8 @@ func checkTables(ctx context.Context, caller feature.Session, a *feature.Argumen
 			Env:     env,
 			Report:  func(p Problem) error { return problems.add(name, p) },
 			Progress: func(pairs int) error {
-				if read += pairs; time.Since(reported) < progressInterval {
+				read += pairs
+				if time.Since(reported) < progressInterval {
 					return nil
 				}
 				return announce("checking")

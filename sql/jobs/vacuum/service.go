@@ -131,7 +131,8 @@ func (v *Service) flush(ctx context.Context, analyzed catalog.ID) error {
 		v.left = map[catalog.ID]int64{}
 	}
 	for id, n := range left {
-		if v.left[id] = n; manual(id) {
+		v.left[id] = n
+		if manual(id) {
 			v.left[id] = math.MaxInt32 // The table is never due, so its counts need no early flush.
 		}
 	}
