@@ -3,7 +3,6 @@ package replication
 import (
 	"cmp"
 	"context"
-	"strings"
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
@@ -11,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/boolean"
 )
 
 const (
@@ -51,11 +51,8 @@ type Option struct{ Name, Value string }
 
 // boolean returns the value of an option. The error is 22023.
 func (o Option) boolean() (bool, error) {
-	switch strings.ToLower(o.Value) {
-	case "", "true", "on", "1", "yes", "t":
-		return true, nil
-	case "false", "off", "0", "no", "f":
-		return false, nil
+	if value, ok := boolean.Parse(cmp.Or(o.Value, "on")); ok {
+		return value, nil
 	}
 	return false,
 		pgerror.Newf(pgerror.InvalidParameterValue, "could not parse value %q for parameter %q", o.Value, o.Name)
