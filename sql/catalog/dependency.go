@@ -101,10 +101,10 @@ func DependenciesOf(d Descriptor, get Getter) []Dependency {
 		}
 		e.add(self, ColumnAddress(d.OwnerTable, d.OwnerColumn), owner)
 	case *View:
-		e.ofRelation(d.AsTable(), d.Query)
+		e.ofRelation(d.AsTable(), d.Query, d.Rules)
 		e.ofParts(d)
 	case *Table:
-		e.ofRelation(d, d.Query)
+		e.ofRelation(d, d.Query, d.Rules)
 		e.ofIndexes(d)
 		e.ofConstraints(d)
 		e.ofParts(d)
@@ -188,7 +188,7 @@ func (e *edges) onCollation(object Address, t *types.T) {
 }
 
 // ofRelation adds what tables and views have in common.
-func (e *edges) ofRelation(t *Table, query StoredSQL) {
+func (e *edges) ofRelation(t *Table, query StoredSQL, rules []Rule) {
 	self, row := RelationAddress(t.ID), TypeAddress(RowTypeID(t.ID))
 	e.add(row, self, InternalDependency)
 	e.add(TypeAddress(RowArrayID(t.ID)), row, InternalDependency)
@@ -210,7 +210,7 @@ func (e *edges) ofRelation(t *Table, query StoredSQL) {
 		e.add(rule, self, InternalDependency)
 		e.addAll(rule, append(query.Uses(), self), NormalDependency)
 	}
-	for _, rule := range t.Rules {
+	for _, rule := range rules {
 		object, used := Address{Catalog: PgRewrite, ID: rule.OID}, []Address{self}
 		for _, action := range rule.Actions {
 			used = append(used, action.Text.Uses()...)

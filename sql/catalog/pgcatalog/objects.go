@@ -154,7 +154,7 @@ func (l *objectList) parts(d catalog.Descriptor) {
 	for p := range catalog.Parts(d) {
 		switch {
 		case p.Catalog == catalog.PgConstraint: // See constraints.
-		case p.Catalog == catalog.PgEventTrigger, p.Catalog == catalog.PgPublication: // Events do not report them.
+		case p.Catalog == catalog.PgEventTrigger: // Events do not report them.
 		case p.Owner != nil:
 			l.named(p.Catalog, p.ID, p.Noun, *p.Name)
 		default:

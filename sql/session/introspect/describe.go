@@ -80,7 +80,7 @@ func (in *Inspector) describeUnlisted(ctx context.Context, d catalog.Descriptor,
 	switch t, isTable := d.(*catalog.Table); {
 	case isTable && a.Class == catalog.PgClass && a.Column < 0 && -a.Column <= len(catalog.SystemColumns()):
 		return "column " + catalog.SystemColumns()[-1-a.Column].Name + " of " + whole, nil
-	case d.Kind() == catalog.DatabaseKind && a.Class != catalog.PgSubscription:
+	case d.Kind() == catalog.DatabaseKind:
 		if p, ok := catalog.PartAt(d, catalog.Address{Catalog: a.Class, ID: a.ID}); ok {
 			return p.Noun + " " + name, nil
 		}
