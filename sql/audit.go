@@ -15,7 +15,7 @@ func (a *auditLog) recordDDL(p *prepared, err error) {
 	}
 }
 
-// record records a statement, which must not contain secrets, and its outcome.
+// record logs a statement, which must not contain secrets, and its outcome.
 func (a *auditLog) record(kind, statement string, err error) {
 	s := a.session
 	if s.server.config.Audit == nil {

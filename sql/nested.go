@@ -433,8 +433,8 @@ func (n *nestedStatement) runUtility(
 	ctx context.Context, statement *parser.Statement, v bind.Variables, limit int64, emit plpgsql.Emit,
 ) (result plpgsql.Result, err error) {
 	s := n.session
-	if err := cmp.Or(s.calls.checkVolatile(commandName(statement.AST)),
-		s.checkUnrestricted(statement.AST)); err != nil {
+	err = cmp.Or(s.calls.checkVolatile(commandName(statement.AST)), s.checkUnrestricted(statement.AST))
+	if err != nil {
 		return result, err
 	}
 	p := &prepared{text: n.source.SQL, statement: *statement}

@@ -37,8 +37,7 @@ type observation struct {
 	suspended *portal
 }
 
-// begin begins to measure a statement, which must then run in StatementContext. portal is nil in the simple
-// protocol.
+// begin starts to measure a statement, which must then run in StatementContext. portal is nil in the simple protocol.
 func (o *observer) begin(p *prepared, portal *portal) {
 	o.observation = observation{statement: p, subject: o.subjectOf(p)}
 	o.tracked = o.tracks(o.subject)

@@ -382,8 +382,8 @@ func (s *Session) evaluate(ctx context.Context, e parser.Expression, t *types.T)
 	if err != nil {
 		return types.Datum{}, err
 	}
-	if scalar, err = bind.DomainOf(s.planner.bindContext(ctx, s.tx.catalog, s.frame.query, nil), scalar,
-		t); err != nil {
+	scalar, err = bind.DomainOf(s.planner.bindContext(ctx, s.tx.catalog, s.frame.query, nil), scalar, t)
+	if err != nil {
 		return types.Datum{}, err
 	}
 	env := &exec.Env{}

@@ -183,7 +183,7 @@ func (l *replayLog) canReplay(ctx context.Context, r *retrier, err error, verifi
 		r.failures < minRetries && !r.reserved && !errors.As(err, new(*kvpb.TransactionAbortedError))
 }
 
-// retry retries a transaction that has failed with err. It replays the statements that had completed, and then
+// retry restarts a transaction that has failed with err. It replays the statements that had completed, and then
 // calls rest to redo the statement or the commit that failed, whose output began at the Client.Mark position mark. It
 // returns err if the transaction cannot be replayed or a delivered result has changed.
 func (l *replayLog) retry(ctx context.Context, err error, mark int64, rest func() error) error {

@@ -264,8 +264,8 @@ func (st *sessionSettings) leaveRoutine(clauses catalog.Settings, before, entere
 func (s *sessionFunctions) RunQuery(ctx context.Context, query string) ([]types.Field, types.QueryRows, error) {
 	s.ensureTxn()
 	body := &queryBody{session: s.Session, query: query}
-	if _, err := s.calls.runBody(ctx, &compiledBody{routineBody: body}, &plpgsql.Invocation{}, true,
-		false); err != nil {
+	_, err := s.calls.runBody(ctx, &compiledBody{routineBody: body}, &plpgsql.Invocation{}, true, false)
+	if err != nil {
 		if body.rows != nil {
 			body.rows.Close()
 		}

@@ -85,7 +85,7 @@ func (st *sessionSettings) rewind(to settingsSnapshot) {
 // commit discards the values of SET LOCAL.
 func (st *sessionSettings) commit() { st.current = st.nonLocal }
 
-// store stores a value that is already in canonical form. local is set for SET LOCAL.
+// store sets a value that is already in canonical form. local is set for SET LOCAL.
 func (st *sessionSettings) store(g *settings.Parameter, value string, local bool) {
 	if settings.IsCustom(g.Name) && st.custom[strings.ToLower(g.Name)] == 0 {
 		st.custom[strings.ToLower(g.Name)] = len(st.custom) + 1

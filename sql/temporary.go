@@ -74,7 +74,7 @@ func (tmp *temporary) end() {
 // maxCleanupWait is the longest time for which a session that has ended keeps its advisory locks.
 const maxCleanupWait = 2 * time.Second
 
-// close is end for the end of the session. If the session holds advisory locks, it waits for the
+// close calls end when the session ends. If the session holds advisory locks, it waits for the
 // relations to be dropped, because PostgreSQL drops them before the next holder of a lock can look.
 func (tmp *temporary) close() {
 	jobs := tmp.jobs

@@ -1,6 +1,7 @@
 package types
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 )
@@ -12,8 +13,16 @@ const CairnSchema = "cairn"
 // cairnFunctions is constant after package initialization.
 var cairnFunctions = map[string][]*Overload{}
 
-// RegisterCairnFunction adds a function to CairnSchema. It may be called only during package initialization.
-func RegisterCairnFunction(f *Overload) { cairnFunctions[f.Name] = append(cairnFunctions[f.Name], f) }
+// RegisterCairnFunction adds a function to CairnSchema. It may be called only during package initialization, and
+// panics if another one has the same OID.
+func RegisterCairnFunction(f *Overload) {
+	for _, other := range AllCairnFunctions() {
+		if other.OID == f.OID {
+			panic(fmt.Sprintf("cairn.%s and cairn.%s both have the OID %d", other.Name, f.Name, f.OID))
+		}
+	}
+	cairnFunctions[f.Name] = append(cairnFunctions[f.Name], f)
+}
 
 // AllCairnFunctions returns the functions of CairnSchema, in no particular order.
 func AllCairnFunctions() []*Overload {

@@ -1,11 +1,12 @@
 -- Cairn only
 SELECT * FROM cairn.greeting;
 --> message
-SELECT cairn.greet('Ada') > 0 AS started;
+SELECT set_config('test.job', cairn.greet('Ada')::text, false) <> '' AS started;
 --> started
 --> t
-DO $$BEGIN WHILE NOT EXISTS (SELECT FROM cairn.greeting) LOOP PERFORM pg_sleep(0.01); END LOOP; END$$;
---> DO
+SELECT cairn.await_job(current_setting('test.job')::int8);
+--> await_job
+--> greeted
 SELECT * FROM cairn.greeting;
 --> message
 --> Hello, Ada

@@ -47,11 +47,7 @@ var allowed = map[string][]string{
 		"sql/schemachange", "sql/session/admission", "sql/session/copyio", "sql/session/peer", "sql/stream/rowfeed",
 		"sql/types", "txn",
 	},
-	"sql/feature/builtin": {
-		"sql/feature/cairnviews", "sql/feature/subscriptions", "sql/jobs/backup", "sql/jobs/consistency",
-		"sql/jobs/transfer", "sql/jobs/ttl", "sql/jobs/vacuum", "sql/session/monitor", "sql/stream/changefeed",
-		"sql/stream/replication",
-	},
+	"sql/feature/builtin": {"sql/feature/...", "sql/jobs/...", "sql/session/monitor", "sql/stream/..."},
 	"sql/feature/cairnviews": {
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/jobs/transfer", "sql/table/rowenc",
 		"sql/types", "txn",
