@@ -228,6 +228,8 @@ func TestWritesFollowTheirSchema(t *testing.T) {
 		"DROP INDEX i":                     "CREATE TABLE t (a int); CREATE INDEX i ON t (a)",
 		"ALTER DOMAIN d DROP CONSTRAINT c": "CREATE DOMAIN d int CONSTRAINT c CHECK (VALUE > 1); CREATE TABLE t (a d)",
 		"ALTER TYPE e ADD VALUE '1'":       "CREATE TYPE e AS ENUM (); CREATE TABLE t (a e)",
+		"ALTER DOMAIN d DROP CONSTRAINT inner_check": `CREATE DOMAIN d int CONSTRAINT inner_check CHECK (VALUE > 1);
+			CREATE DOMAIN outer_domain d; CREATE TABLE t (a outer_domain)`,
 		"DROP TABLE one": `CREATE TABLE p (a int) PARTITION BY LIST (a);
 			CREATE TABLE one PARTITION OF p FOR VALUES IN (1); CREATE TABLE t PARTITION OF p DEFAULT`,
 	} {

@@ -23,8 +23,6 @@ type snapshot struct {
 	byID  descriptorMap
 	names cowMap[nameKey, ID]
 	types *TypeSet
-	// typesAsOf is at or above the commit timestamp of the last change of an existing type.
-	typesAsOf hlc.Timestamp
 	// log has the IDs of the descriptors that changed in each of the most recent epochs, without gaps.
 	log cowMap[logEpoch, []ID]
 	// generalEpoch is the last epoch that may have changed something other than a table, view or sequence.
@@ -147,10 +145,7 @@ func (s *snapshot) finder() finder {
 func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestamp, log [][]ID) (*snapshot, error) {
 	n := &snapshot{
 		epoch: epoch, asOf: at, byID: s.byID.fork(), names: s.names.fork(), generalEpoch: s.generalEpoch,
-		types: s.types.with(maps.All(changes), s.finder().with(changes)), owned: s.owned.fork(), typesAsOf: s.typesAsOf,
-	}
-	if s.epoch == 0 { // The whole schema is being loaded, so the history of its types is unknown.
-		n.typesAsOf = at
+		types: s.types.with(maps.All(changes), s.finder().with(changes)), owned: s.owned.fork(),
 	}
 	if log != nil {
 		n.log = s.log.fork()
@@ -179,7 +174,7 @@ func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestam
 	}
 	n.byID.reindex()
 	if n.types.lineage != s.types.lineage {
-		n.generalEpoch, n.typesAsOf = epoch, at
+		n.generalEpoch = epoch
 		for d := range s.byID.search(ofClass(typedClass)) {
 			if _, changed := changes[d.Head().ID]; !changed {
 				// attach cannot fail here, because d's types were resolved before, and it keeps any that the set lacks.

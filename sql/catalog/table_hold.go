@@ -4,7 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -299,8 +301,8 @@ func (x *Transaction) holdRelation(ctx context.Context, u TableUse) (Descriptor,
 // of a dropped constraint, or in the wrong partition.
 func (x *Transaction) commitAfterSchema(t *Table) {
 	s, at := x.manager.current.Load(), t.ModificationTime
-	if t.types != nil {
-		at = at.Max(s.typesAsOf)
+	if t.types != nil && x.txn.ReadTimestamp().LessEq(s.asOf) {
+		at = at.Max(s.typesModified(t, map[types.OID]bool{}))
 	}
 	for len(t.Parents) == 1 { // Only a partition is constrained by its ancestors, and it has one parent.
 		parent, ok := s.byID.get(t.Parents[0]).(*Table)
@@ -310,6 +312,23 @@ func (x *Transaction) commitAfterSchema(t *Table) {
 		t, at = parent, at.Max(parent.ModificationTime)
 	}
 	x.txn.CommitAfter(at)
+}
+
+// typesModified returns the time of the last change of a type that d stores, directly or within another. It skips the
+// types in seen, and adds the others.
+func (s *snapshot) typesModified(d Descriptor, seen map[types.OID]bool) (at hlc.Timestamp) {
+	for _, stored := range storedTypesOf(d) {
+		for _, oid := range []types.OID{stored.OID, stored.Domain, stored.ElementDomain} {
+			if ID(oid) < FirstUserID || seen[oid] {
+				continue
+			}
+			seen[oid] = true
+			for holder := range s.byID.search(WithOID(ID(oid))) {
+				at = at.Max(holder.Head().ModificationTime).Max(s.typesModified(holder, seen))
+			}
+		}
+	}
+	return at
 }
 
 // register records that x uses a table in a weak mode. It returns false if d is no longer the cached version.
