@@ -129,13 +129,13 @@ func (x *Transaction) WhileBinding(bind func()) {
 // upgradeHold is holdRelation for a table on which x may have a provisional lock, which it does not keep while it
 // waits. LockStatementTables notices if the table changes meanwhile.
 func (x *Transaction) upgradeHold(ctx context.Context, u TableUse) (Descriptor, error) {
-	h, wait := x.copyHold(u.ID), x.wait
-	if !h.provisional || h.modes != modeSet(0).with(AccessShare) || wait != kvpb.WaitBlock {
+	h := x.copyHold(u.ID)
+	if !h.provisional || h.modes != modeSet(0).with(AccessShare) || x.wait != kvpb.WaitBlock {
 		return x.holdRelation(ctx, u)
 	}
-	x.wait = kvpb.WaitError
+	restore := x.forbidWaiting()
 	d, err := x.holdRelation(ctx, u)
-	x.wait = wait
+	restore()
 	if !isLockNotAvailable(err) {
 		return d, err
 	}
@@ -356,16 +356,24 @@ func (x *Transaction) register(d Descriptor, mode TableMode) bool {
 // which means that another transaction may want a strong lock (see table_lock.go). If the statement has read nothing
 // yet, its snapshot is then renewed, so that it sees the transactions that committed while it waited.
 func (x *Transaction) lockWeakly(ctx context.Context, u TableUse, fenced bool) error {
-	if err := x.lockNames(ctx, u, u.Mode.locks(u.ID, 0)...); err != nil {
+	locks := u.Mode.locks(u.ID, 0)
+	restore := x.forbidWaiting()
+	err := x.lockNames(ctx, u, locks...)
+	restore()
+	waits := isLockNotAvailable(err) && x.wait == kvpb.WaitBlock
+	if waits {
+		err = x.lockNames(ctx, u, locks...)
+	}
+	if err != nil {
 		return err
 	}
 	x.mu.Lock()
 	h := x.hold(u.ID)
 	h.locked = max(h.locked, u.Mode)
 	x.mu.Unlock()
-	if fenced {
-		// While x waited, the owner of the shared fence may have upgraded its lock, changed the table and committed.
-		// Refresh the cache to see that change.
+	if fenced || waits {
+		// While x waited, the owner of the shared fence may have upgraded its lock, changed the table and committed, or
+		// the holder of a strong lock may have revoked a privilege. Refresh the cache to see that change.
 		if err := x.manager.refresh(ctx); err != nil {
 			return err
 		}

@@ -505,11 +505,17 @@ func (x *Transaction) DowngradeForOnlineChange(ctx context.Context, id ID) error
 	return nil
 }
 
+// forbidWaiting makes requests for table locks fail instead of waiting, until restore is called.
+func (x *Transaction) forbidWaiting() (restore func()) {
+	before := x.wait
+	x.wait = kvpb.WaitError
+	return func() { x.wait = before }
+}
+
 // TryBlockSchemaChanges takes ShareUpdateExclusive on a table without waiting. It returns false if another transaction
 // is changing the table or holds a strong lock on it.
 func (x *Transaction) TryBlockSchemaChanges(ctx context.Context, id ID) (bool, error) {
-	defer x.SetLockWait(x.wait, x.lockTimeout)
-	x.SetLockWait(kvpb.WaitError, x.lockTimeout)
+	defer x.forbidWaiting()()
 	err := x.LockTable(ctx, TableUse{id, ShareUpdateExclusive})
 	if isLockNotAvailable(err) {
 		return false, nil
