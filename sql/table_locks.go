@@ -26,7 +26,8 @@ func (tx *transaction) planAndLock(
 		}
 		u := tableUses{ctx: ctx, resolver: r}
 		for _, step := range p.Statements() {
-			if err := u.visit(step.Root); err != nil {
+			tx.catalog.WhileBinding(func() { err = u.visit(step.Root) })
+			if err != nil {
 				return nil, nil, nil, err
 			}
 		}
