@@ -20,6 +20,8 @@ import (
 
 // startFeatures starts the services of the registered features.
 func (s *Server) startFeatures() {
+	s.starting.Add(1)
+	defer s.starting.Done()
 	c := &s.config
 	s.features = &feature.Node{
 		ID: c.Node, ClusterID: c.ClusterID, DB: c.DB, Catalog: c.Catalog, Jobs: c.Jobs, Logger: c.Logger,
@@ -90,8 +92,8 @@ func (s *sessionFunctions) BeginOperation(name string, writes bool) error {
 			return err
 		}
 		s.tx.catalog.OnCommit(func(context.Context) { s.server.config.Jobs.Wake() })
+		s.tx.replay.abandon() // The function may change files or other nodes.
 	}
-	s.tx.replay.abandon() // The function may change files or other nodes.
 	return nil
 }
 

@@ -33,6 +33,7 @@ var jobSettings = []StartupSetting{
 func (s *Server) connectJob(
 	ctx context.Context, l feature.Login, client Client,
 ) (_ *Session, close func(), _ error) {
+	s.starting.Wait() // A job can begin as soon as its own feature has started.
 	own := []StartupSetting{{"application_name", cmp.Or(l.Application, "job")}}
 	for name, value := range l.Settings {
 		own = append(own, StartupSetting{name, value})

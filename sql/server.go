@@ -112,6 +112,7 @@ type Server struct {
 	exchange    *exec.Exchange // nil without Config.Peers
 	peers       peer.Cluster
 	features    *feature.Node
+	starting    sync.WaitGroup // is done once all features have their services
 
 	mu       sync.Mutex // guards the fields below
 	sessions map[int32]*Session

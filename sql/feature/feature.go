@@ -1,5 +1,5 @@
 // Package feature connects features such as backups and changefeeds to sessions, so that package sql need not know
-// them. In an init function, a feature registers:
+// them unless a statement or a catalog of PostgreSQL leads there. In an init function, a feature registers:
 //
 //   - each Function and View that it adds to the cairn schema, which see their caller as a Session;
 //   - a service (RegisterService), which receives the Node and registers kinds of jobs. A job that evaluates SQL opens

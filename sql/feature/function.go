@@ -23,10 +23,10 @@ type Function struct {
 	// Public lets every role call the function, which must check privileges itself. Otherwise only superusers may.
 	Public bool
 	// RetrySafe is set if the function has no effect outside the transaction. Otherwise a call keeps the server from
-	// retrying its statement. A block that has called any Function is not replayed.
+	// retrying its statement.
 	RetrySafe bool
 	// Writes is set if the function starts or changes jobs. Its calls are audited and need a read-write transaction,
-	// whose commit wakes the runner of jobs.
+	// which is then not replayed, and whose commit wakes the runner of jobs.
 	Writes bool
 	// A scalar function has Result and Call. A function that returns rows has Columns and Rows. One whose result
 	// may be large or endless has Stream, and either Result or Columns.

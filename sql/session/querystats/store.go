@@ -4,8 +4,8 @@
 //	its lock waits     ─→ ContentionLog  recent waits with both parties        ─→ cairn.contention
 //	ended transaction  ─→ History        lets any node's ContentionLog name it as a blocker
 //
-// Package sql feeds these types and merges the contents of all nodes, which travel as JSON. Nothing is persisted. The
-// three types are safe for concurrent use.
+// Package sql feeds these types, and package monitor merges the contents of all nodes, which travel as JSON. Nothing is
+// persisted. The three types are safe for concurrent use.
 package querystats
 
 import (
