@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/cmd/sim/network"
+	"github.com/cairndb/cairn/kv/server"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/test/sim/workload"
 )
@@ -152,7 +153,8 @@ func TestPlacementOfPartitionsAndCopies(t *testing.T) {
 		s.rows("ALTER TABLE a RESET (lease_preferences)")
 		const others = "SELECT id FROM cairn.ranges WHERE tables && '{copied.public.a,copied.public.b}'"
 		before := s.rows(others)
-		time.Sleep(6 * time.Minute)
+		// The ranges are those of p, a and b and two for the OIDs in between, and each merge delays the next.
+		time.Sleep(4 * server.DefaultMergeAfter)
 		s.await("postgres.public.a", "'postgres.public.b' = ANY (tables)")
 		expect(t, "the ranges with different policies", s.rows(others), before)
 	})
