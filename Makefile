@@ -7,7 +7,7 @@ LDFLAGS  := -X github.com/cairndb/cairn/cmd/node.Version=$(VERSION)
 # two SQL grammars, which take minutes to build with the detector. `make long-test` adds the packages that do.
 RACE     := ./raftstore ./raftstore/closedts ./raftstore/engine ./kv/server ./kv ./kv/cluster ./kv/concurrency ./kv/rpc \
             ./txn ./kv/hlc ./sql/catalog ./sql/jobs
-RACE_SQL := ./pgwire/retry ./pgwire ./sql ./sql/exec
+RACE_SQL := ./pgwire/retry ./pgwire ./sql ./sql/exec ./sql/jobs/consistency ./sql/jobs/vacuum
 # These tests move a lot of data with few goroutines. They take minutes under the detector, and other tests cover the
 # same code.
 RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFindsWhatWasChanged|TestJoins|TestSpill$$

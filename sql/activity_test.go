@@ -9,11 +9,12 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 func TestCancel(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
 	sqltest.Run(t, c, "create table t(k int primary key)")
 	sqltest.Run(t, c, "insert into t values (1)")
@@ -42,7 +43,7 @@ func TestCancel(t *testing.T) {
 }
 
 func TestTerminateBackend(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	a, b := s.Connect(t, ""), s.Connect(t, "")
 	sqltest.Script(t, a,
 		fmt.Sprintf("select pg_terminate_backend(%d) -> (t)\nselect pg_terminate_backend(1) -> (f)", b.PgConn().PID()))
@@ -53,7 +54,7 @@ func TestTerminateBackend(t *testing.T) {
 }
 
 func TestDropDatabaseForce(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
 	sqltest.Run(t, c, "create database used")
 	user := s.Connect(t, "&dbname=used")

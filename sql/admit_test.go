@@ -7,13 +7,14 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 func TestAdmissionWithMoreLockWaitersThanSlots(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
 	const waiters = 24
-	n := startNode(t)
+	n := sqlscript.StartNode(t)
 	holder, watcher := n.Connect(t, ""), n.Connect(t, "")
 	sqltest.Run(t, holder, "create table t (k int primary key, v int); insert into t values (1, 0)")
 	sqltest.Run(t, holder, "begin; select from t for update")

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
@@ -25,7 +26,7 @@ func refused(t *testing.T, what string, err error, code, says string) {
 // TestAsOfSystemTime checks that historical queries and transactions see the rows and the schema of their timestamp,
 // for each way of writing the timestamp.
 func TestAsOfSystemTime(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	ctx := context.Background()
 	conn := s.Connect(t, "")
 	run := func(text string) {
@@ -132,7 +133,7 @@ func TestAsOfSystemTime(t *testing.T) {
 
 // TestAsOfSystemTimeRefusals checks the errors for invalid and unsupported uses of AS OF SYSTEM TIME.
 func TestAsOfSystemTimeRefusals(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	ctx := context.Background()
 	conn := s.Connect(t, "")
 	if _, err := conn.Exec(ctx, "CREATE TABLE past (id INT)"); err != nil {
@@ -183,7 +184,7 @@ func TestAsOfSystemTimeRefusals(t *testing.T) {
 
 // TestAsOfSystemTimeUsesPresentCode requires that a historical read revives nothing but rows.
 func TestAsOfSystemTimeUsesPresentCode(t *testing.T) {
-	n := startNode(t)
+	n := sqlscript.StartNode(t)
 	c, reader := n.Connect(t, ""), n.Connect(t, "")
 	sqltest.Script(t, c, `CREATE ROLE guest; CREATE TABLE t AS SELECT 1 AS v; CREATE SCHEMA private -> CREATE SCHEMA
 		CREATE FUNCTION private.moment() RETURNS timestamptz RETURN now() -> CREATE FUNCTION
@@ -234,7 +235,7 @@ func TestWritesFollowTheirSchema(t *testing.T) {
 			CREATE TABLE one PARTITION OF p FOR VALUES IN (1); CREATE TABLE t PARTITION OF p DEFAULT`,
 	} {
 		t.Run(change, func(t *testing.T) {
-			s := startNode(t)
+			s := sqlscript.StartNode(t)
 			writer, other := s.Connect(t, ""), s.Connect(t, "")
 			sqltest.Rows(t, writer, setup+"; CREATE TABLE u (id int)")
 			sqltest.Script(t, writer, "BEGIN; SELECT FROM u -> SELECT 0")

@@ -16,6 +16,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/txn"
 )
@@ -65,14 +66,14 @@ func rowsUnder(t *testing.T, s *sqltest.Node, table uint32) (n int) {
 // TestLoads checks a bulk load into a table that the same transaction created or truncated. Other sessions see the rows
 // only after the commit, and never after a rollback.
 func TestLoads(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c, other := s.Connect(t, ""), s.Connect(t, "")
 	const rows = 5000
 	sum := fmt.Sprintf("(%d,%d,%d)", rows, rows*(rows-1)/2, rows)
 	sqltest.Script(t, c,
 		"create table t(k int primary key, v text); create index on t(v); "+
 			"insert into t values (-1, 'old') -> INSERT 0 1")
-	id := uint32(tableOf(t, s, c, "t").ID)
+	id := uint32(sqltest.TableOf(t, s, c, "t").ID)
 	for _, level := range []string{"serializable", "read committed", "repeatable read"} {
 		t.Run(level, func(t *testing.T) {
 			sqltest.Run(t, c, "begin isolation level "+level+"; select count(*) from pg_class; truncate t")
@@ -155,7 +156,7 @@ func TestLoads(t *testing.T) {
 // TestLoadsOfTablesInUse checks that an autocommit bulk load into a table that other sessions use has the same result
 // as transactional writes would.
 func TestLoadsOfTablesInUse(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c, other := s.Connect(t, ""), s.Connect(t, "")
 	const rows = 5000
 	sqltest.Run(t, c,
@@ -235,7 +236,7 @@ func (r *endingWith) Read(b []byte) (int, error) {
 
 // TestConcurrentLoads checks that concurrent COPY statements into one table do not deadlock.
 func TestConcurrentLoads(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
 	const rows = 5000
 	sqltest.Run(t, c, "create table t(k int primary key, v text)")
@@ -262,7 +263,7 @@ func TestConcurrentLoads(t *testing.T) {
 // TestLoadsAtWeakLevels checks that neither loaded rows nor concurrently written rows are lost at isolation levels
 // below SERIALIZABLE.
 func TestLoadsAtWeakLevels(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c, other := s.Connect(t, ""), s.Connect(t, "")
 	const rows = 5000
 	sqltest.Run(t, c, "create table t(k int primary key, v text); create table u(k int)")
@@ -294,7 +295,7 @@ func TestLoadsAtWeakLevels(t *testing.T) {
 // TestIndexBuildWithConcurrentWriters checks that an index built during concurrent inserts, updates and deletes ends up
 // with exactly one entry for each row.
 func TestIndexBuildWithConcurrentWriters(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
 	const rows = 10_000
 	sqltest.Run(t, c, "create table t(k int primary key, v int, w text)")

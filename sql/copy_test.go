@@ -7,11 +7,12 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 func TestCopyBothWays(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Run(t, c, "create table t(k int primary key, a text, b text)")
 	for _, format := range []string{
 		"", " with (format csv)", " with (format csv, header match, delimiter ';', quote '''', escape '!', null 'nil')",

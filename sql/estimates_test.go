@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 )
 
 // estimated lists queries over the tables of loadShop whose row counts the planner should estimate well.
@@ -167,7 +169,7 @@ var planLine = regexp.MustCompile(`rows=(\d+) width=\d+\) \(actual.* rows=(\d+) 
 // TestEstimates checks that the planner's row estimates are within a factor of two for half of the queries, and far off
 // for only a few.
 func TestEstimates(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	loadShop(t, c)
 	var factors []float64
 	for _, q := range estimated {
@@ -197,7 +199,7 @@ func TestEstimates(t *testing.T) {
 // TestStatisticsObjects checks that CREATE STATISTICS improves the estimates for correlated columns, and that the
 // system catalogs show the statistics object as PostgreSQL does.
 func TestStatisticsObjects(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	execute := func(text string) {
 		t.Helper()
 		if _, err := c.Exec(t.Context(), text); err != nil {

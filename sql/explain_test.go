@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"testing"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
@@ -17,7 +18,7 @@ type planNode struct {
 }
 
 func TestExplain(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	explain := func(query string) planNode {
 		var plans []struct{ Plan planNode }
 		output := sqltest.Rows(t, c, "explain (analyze, format json) "+query)

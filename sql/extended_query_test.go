@@ -8,12 +8,13 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgproto3"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // TestParameterDescription checks the types that Describe reports for parameters.
 func TestParameterDescription(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Script(t, c, "CREATE DOMAIN d AS int; CREATE TABLE t (a d, b d[]) -> CREATE TABLE")
 	d, err := c.PgConn().Prepare(t.Context(), "", "UPDATE t SET a = $1, b = $2 WHERE a = $3", nil)
 	if err != nil {
@@ -36,7 +37,7 @@ func TestParameterDescription(t *testing.T) {
 
 // TestTimeoutBetweenMessages checks that statement_timeout runs from Parse to Execute, even while the client is idle.
 func TestTimeoutBetweenMessages(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Script(t, c, "SET statement_timeout = '20ms' -> SET")
 	code := exchange(t, c, &pgproto3.Parse{Query: "SHOW TimeZone"}, &pgproto3.Flush{})
 	if code == "" {
@@ -50,7 +51,7 @@ func TestTimeoutBetweenMessages(t *testing.T) {
 
 // TestCopyReportsNullEarly checks that COPY fails on a NULL in a NOT NULL column while the client still has data.
 func TestCopyReportsNullEarly(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Script(t, c, "CREATE TABLE t (n int NOT NULL) -> CREATE TABLE")
 	exchange(t, c, &pgproto3.Query{String: "COPY t FROM STDIN"})
 	if code := exchange(t, c, &pgproto3.CopyData{Data: []byte("1\n\\N\n")}); code != "23502" {

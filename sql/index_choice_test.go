@@ -4,12 +4,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // TestIndexChoice checks plans with expression indexes and partial indexes, which the optimizer's test catalog lacks.
 func TestIndexChoice(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Run(t, c, `
 		CREATE TABLE post (id int PRIMARY KEY, at int, title text, seen bool);
 		CREATE INDEX by_title ON post (lower(title));

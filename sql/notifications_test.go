@@ -4,12 +4,13 @@ import (
 	"context"
 	"testing"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // TestUnlistenAfterNotify checks that a session receives a notification that was committed before it sent UNLISTEN.
 func TestUnlistenAfterNotify(t *testing.T) {
-	n := startNode(t)
+	n := sqlscript.StartNode(t)
 	listener, sender := n.Connect(t, ""), n.Connect(t, "")
 	// With this context, WaitForNotification returns only a notification that has already been received.
 	ended, cancel := context.WithCancel(t.Context())

@@ -5,11 +5,12 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 func TestStatementStatistics(t *testing.T) {
-	sqltest.Script(t, startNode(t).Connect(t, ""), `
+	sqltest.Script(t, sqlscript.StartNode(t).Connect(t, ""), `
 		table pg_stat_statements -> 42P01
 		create extension pg_stat_statements schema pg_catalog -> 0A000
 		create extension pg_stat_statements -> CREATE EXTENSION
@@ -63,7 +64,7 @@ func TestStatementStatistics(t *testing.T) {
 }
 
 func TestPortalCountsAsOneCall(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	f := c.PgConn().Frontend()
 	f.Send(&pgproto3.Parse{Query: "select generate_series(1, 5)"})
 	for _, fetches := range []int{4, 2} { // The first portal is read beyond its end, and the second is abandoned.
@@ -87,7 +88,7 @@ func TestPortalCountsAsOneCall(t *testing.T) {
 }
 
 func TestRetriedStatementsCountOnce(t *testing.T) {
-	n := startNode(t)
+	n := sqlscript.StartNode(t)
 	c, other := n.Connect(t, ""), n.Connect(t, "")
 	sqltest.Run(t, other, "create table t (k int primary key, v int); insert into t values (1, 0); create sequence s")
 	sqltest.Run(t, other, "select pg_advisory_lock(1)")

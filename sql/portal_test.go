@@ -6,11 +6,12 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 func TestPlansFollowTheSchema(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	a, b := s.Connect(t, ""), s.Connect(t, "")
 	sqltest.Script(t, a, `
 		create table t(k int primary key, v text) -> CREATE TABLE
@@ -40,7 +41,7 @@ func TestPlansFollowTheSchema(t *testing.T) {
 }
 
 func TestCursors(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Script(t, c, `
 		declare c cursor for select 1 -> 25P01
 		begin -> BEGIN
@@ -76,7 +77,7 @@ func TestCursors(t *testing.T) {
 }
 
 func TestBindChecksItsParameters(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	pg := c.PgConn()
 	for _, q := range []struct {
 		values [][]byte

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
@@ -120,7 +121,7 @@ var unreplayable = []string{
 
 // TestReplay checks that a transaction block survives a conflict if, and only if, a replay returns the same results.
 func TestReplay(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	run := func(name, script string) {
 		for _, mode := range []pgx.QueryExecMode{
 			pgx.QueryExecModeSimpleProtocol, pgx.QueryExecModeExec, pgx.QueryExecModeCacheStatement,
@@ -175,7 +176,7 @@ func checkOutcome(t *testing.T, conn *pgx.Conn, mode pgx.QueryExecMode, statemen
 
 // TestReplayOfBatchInBlock checks that the results of a batch may change as long as they have not been sent.
 func TestReplayOfBatchInBlock(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	conn, other := s.Connect(t, ""), s.Connect(t, "")
 	sqltest.Run(t, conn, replaySchema)
 	sqltest.Script(t, conn, "BEGIN -> BEGIN\nSELECT name FROM customer WHERE id = 1 -> (Ada)")

@@ -10,13 +10,14 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // TestStatementRetryAtCommit checks that an autocommit statement whose reads are stale at commit time is retried
 // without the client noticing, in both the simple and the extended protocol.
 func TestStatementRetryAtCommit(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	ctx := context.Background()
 	const clients, times = 4, 25
 	for name, mode := range map[string]pgx.QueryExecMode{
@@ -53,7 +54,7 @@ func TestStatementRetryAtCommit(t *testing.T) {
 // TestPipelineRetry checks that several statements before one Sync are retried as one transaction, and that the client
 // receives each response once and in order.
 func TestPipelineRetry(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	ctx := context.Background()
 	first := s.Connect(t, "")
 	if _, err := first.Exec(
@@ -103,7 +104,7 @@ func TestPipelineRetry(t *testing.T) {
 // TestReadCommittedDoesNotFail checks that READ COMMITTED transactions that update the same rows wait for each other,
 // and never return a serialization failure to the client.
 func TestReadCommittedDoesNotFail(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	ctx := context.Background()
 	first := s.Connect(t, "")
 	if _, err := first.Exec(
@@ -154,7 +155,7 @@ func TestReadCommittedDoesNotFail(t *testing.T) {
 
 // TestResultsBuffer checks the limits of results_buffer_size, and a result that is larger than the buffer.
 func TestResultsBuffer(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
 	sqltest.Script(t, c, `
 		show results_buffer_size -> (64kB)
@@ -168,7 +169,7 @@ func TestResultsBuffer(t *testing.T) {
 // TestDeferredUniquenessChecks checks that an INSERT that leaves its checks to the commit reports a duplicate key as
 // any other does, and has no further effects.
 func TestDeferredUniquenessChecks(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	for _, level := range []string{"serializable", "read committed"} {
 		for _, mode := range []pgx.QueryExecMode{pgx.QueryExecModeSimpleProtocol, pgx.QueryExecModeCacheStatement} {
 			conn := s.Connect(t, "")
@@ -245,7 +246,7 @@ var conflictScripts = map[string]string{
 
 // TestRetryRewindsSession checks that a retry has each effect on the session once, or is not made.
 func TestRetryRewindsSession(t *testing.T) {
-	n := startNode(t)
+	n := sqlscript.StartNode(t)
 	other, watcher := n.Connect(t, ""), n.Connect(t, "")
 	sqltest.Run(t, other, `CREATE TABLE t (id int PRIMARY KEY, n int, changed timestamptz); INSERT INTO t VALUES (0, 0);
 		CREATE TABLE log (note text); CREATE SEQUENCE s; CREATE SEQUENCE arrived`)
@@ -281,7 +282,7 @@ func TestRetryRewindsSession(t *testing.T) {
 // TestLongStatementBesideWriter checks that a statement whose reads are always overwritten succeeds in its third
 // attempt, and that a writer who uses the tables in the opposite order does not fail because of that.
 func TestLongStatementBesideWriter(t *testing.T) {
-	n := startNode(t)
+	n := sqlscript.StartNode(t)
 	c, writer := n.Connect(t, ""), n.Connect(t, "")
 	sqltest.Run(t, c, `CREATE TABLE source (id int PRIMARY KEY, n int); INSERT INTO source VALUES (0, 0);
 		CREATE TABLE target (n int); CREATE SEQUENCE attempts; SET default_transaction_isolation = serializable;
@@ -315,7 +316,7 @@ func TestLongStatementBesideWriter(t *testing.T) {
 
 // TestLongStatementInABlock checks that the conflict is found, and avoided, before the client has seen the row count.
 func TestLongStatementInABlock(t *testing.T) {
-	n := startNode(t)
+	n := sqlscript.StartNode(t)
 	c, writer := n.Connect(t, ""), n.Connect(t, "")
 	sqltest.Run(t, c, "CREATE TABLE source AS SELECT 0 AS n")
 	var stop atomic.Bool
@@ -336,7 +337,7 @@ func TestLongStatementInABlock(t *testing.T) {
 
 // TestReservationLapses checks that a role that may only read a table cannot keep its writers waiting.
 func TestReservationLapses(t *testing.T) {
-	n := startNode(t)
+	n := sqlscript.StartNode(t)
 	c, writer := n.Connect(t, ""), n.Connect(t, "")
 	sqltest.Run(t, c, `CREATE TABLE source AS SELECT 0 AS n; CREATE TABLE target (n int); CREATE SEQUENCE attempts;
 		CREATE ROLE reader; GRANT SELECT ON source TO reader; GRANT ALL ON target, attempts TO reader;
@@ -369,7 +370,7 @@ func TestReservationLapses(t *testing.T) {
 // TestSequenceOrder checks that a serializable transaction cannot commit after it has seen the row of one that drew a
 // higher value.
 func TestSequenceOrder(t *testing.T) {
-	n := startNode(t)
+	n := sqlscript.StartNode(t)
 	a, b := n.Connect(t, ""), n.Connect(t, "")
 	sqltest.Run(t, a, `CREATE TABLE ledger (id serial PRIMARY KEY); CREATE TABLE total (id int PRIMARY KEY, n int);
 		INSERT INTO total VALUES (0, 0)`)

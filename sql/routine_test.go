@@ -13,13 +13,14 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // TestRunawayRoutines checks that no routine can run on after its timeout or overflow the stack, even if it has a
 // handler for every error.
 func TestRunawayRoutines(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	deep := strings.Repeat("BEGIN ", 400) + "PERFORM blocks();" + strings.Repeat(" END;", 400)
 	const twice = "BEGIN RETURN twice(); EXCEPTION WHEN OTHERS THEN RETURN twice(); END"
 	sqltest.Script(t, c, `
@@ -95,7 +96,7 @@ func TestRoutineRetries(t *testing.T) {
 		{"read committed after a commit", "read committed", "COMMIT;", "DO [saw 0] 101 1"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			n := startNode(t)
+			n := sqlscript.StartNode(t)
 			var notices []string
 			c := connectWithNotices(t, n, &notices)
 			sqltest.Script(t, c, `
@@ -121,7 +122,7 @@ func TestRoutineRetries(t *testing.T) {
 // TestNoticeOfWaitingRoutine checks that a notice arrives while its routine waits, and that the statement is not
 // retried afterwards, because the client has seen a value of its attempt.
 func TestNoticeOfWaitingRoutine(t *testing.T) {
-	n := startNode(t)
+	n := sqlscript.StartNode(t)
 	other := n.Connect(t, "")
 	sqltest.Script(t, other, `
 		CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (0, 0) -> INSERT 0 1
@@ -153,7 +154,7 @@ func TestNoticeOfWaitingRoutine(t *testing.T) {
 
 // TestManyNotices checks that notices are sent as they accumulate, instead of filling the session's memory.
 func TestManyNotices(t *testing.T) {
-	n := startNode(t)
+	n := sqlscript.StartNode(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	config := n.Connect(t, "").Config()
 	config.OnNotice = func(*pgconn.PgConn, *pgconn.Notice) { cancel() }
@@ -170,7 +171,7 @@ func TestManyNotices(t *testing.T) {
 
 // TestCallWithParameters calls a procedure that commits through the extended protocol.
 func TestCallWithParameters(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Run(t, c, `CREATE TABLE t (n int);
 		CREATE PROCEDURE add(step int, OUT total bigint, INOUT label text) LANGUAGE plpgsql AS $$
 		BEGIN INSERT INTO t VALUES (step); COMMIT; total := sum(n) FROM t; label := label || '!'; END$$`)
@@ -188,7 +189,7 @@ func TestCallWithParameters(t *testing.T) {
 
 // TestFunctionCannotDisturbItsPortal checks that a function can neither close nor fetch from the portal that calls it.
 func TestFunctionCannotDisturbItsPortal(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Script(t, c, `
 		CREATE FUNCTION run(q text) RETURNS int LANGUAGE plpgsql AS 'BEGIN EXECUTE q; RETURN 1; END' -> CREATE FUNCTION
 		BEGIN; DECLARE c CURSOR FOR SELECT run('CLOSE c'); FETCH c -> 24000
@@ -207,7 +208,7 @@ func TestFunctionCannotDisturbItsPortal(t *testing.T) {
 // TestRoutinesCannotUndermineStatements checks that a routine cannot change the table under a running schema change or
 // under a statement that is writing to it, and that replacing a function keeps its indexes correct.
 func TestRoutinesCannotUndermineStatements(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Script(t, c, `
 		CREATE FUNCTION run(q text) RETURNS int LANGUAGE plpgsql AS 'BEGIN EXECUTE q; RETURN 1; END' -> CREATE FUNCTION
 		CREATE FUNCTION hide(q text, n int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT run(q) + n' -> CREATE FUNCTION
@@ -237,7 +238,7 @@ func TestRoutinesCannotUndermineStatements(t *testing.T) {
 // TestTemporaryRowTypeInIndexedTable checks that the job that drops a temporary table can rewrite a table that contains
 // its row type and has an expression index, although the job has no session.
 func TestTemporaryRowTypeInIndexedTable(t *testing.T) {
-	n := startNode(t)
+	n := sqlscript.StartNode(t)
 	c, other := n.Connect(t, ""), n.Connect(t, "")
 	sqltest.Script(t, c, `
 		CREATE TEMP TABLE scratch (a int); CREATE TYPE outer_row AS (a int, b scratch) -> CREATE TYPE

@@ -4,13 +4,14 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // TestScanCache checks that queries return the same rows from the scan cache as from storage, and that they see exactly
 // their snapshot and their own writes.
 func TestScanCache(t *testing.T) {
-	n := startNode(t)
+	n := sqlscript.StartNode(t)
 	a, b := n.Connect(t, ""), n.Connect(t, "")
 	sqltest.Script(t, a, `
 		CREATE TABLE t (g int, k int, v bigint, f float8, d numeric, c char(3), s text, PRIMARY KEY (g, k))`+

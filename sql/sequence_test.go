@@ -3,13 +3,14 @@ package sql_test
 import (
 	"testing"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // TestAlterSequenceWithConcurrentUse checks that no value is committed twice when a session takes values of a sequence
 // that another one has altered through its identity column, which does not lock the sequence.
 func TestAlterSequenceWithConcurrentUse(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	altering, other := s.Connect(t, ""), s.Connect(t, "")
 	sqltest.Run(t, other, "create table t (id int generated always as identity)")
 	sqltest.Script(t, altering,

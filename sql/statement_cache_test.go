@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 )
 
 // texts lists statements with placeholders, and lists of literals to substitute for them. The first list of each
@@ -275,7 +277,7 @@ var texts = []struct {
 // each again in a form that bypasses the caches. The rows, column names, types, command tags and errors must be the
 // same.
 func TestAutoParameterization(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
 	pg := c.PgConn()
 	change := func(text string) {

@@ -6,11 +6,12 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 func TestTransactions(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
 	sqltest.Run(t, c, "create table t(k int primary key, v int)")
 	t.Run("several statements are one implicit transaction", func(t *testing.T) {
@@ -110,7 +111,7 @@ func TestTransactions(t *testing.T) {
 }
 
 func TestConflicts(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	a, b := s.Connect(t, ""), s.Connect(t, "")
 	sqltest.Run(t, a, "create table t(k int primary key, v int)")
 	sqltest.Run(t, a, "insert into t values (1, 0), (2, 0)")

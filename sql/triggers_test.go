@@ -3,12 +3,13 @@ package sql_test
 import (
 	"testing"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // TestTriggersInMySQLDialect checks the statements that the scripts cannot compare with PostgreSQL.
 func TestTriggersInMySQLDialect(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	for _, statement := range []string{
 		"create table a (id int primary key, u int unique)",
 		"create table b (id int primary key, u int)",

@@ -9,12 +9,13 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // TestRefusedInsteadOfWrong checks that statements fail with 0A000 where Cairn cannot give PostgreSQL's result.
 func TestRefusedInsteadOfWrong(t *testing.T) {
-	sqltest.Script(t, startNode(t).Connect(t, ""), `
+	sqltest.Script(t, sqlscript.StartNode(t).Connect(t, ""), `
 		CREATE TABLE t (k int PRIMARY KEY); INSERT INTO t VALUES (1), (2) -> INSERT 0 2
 		BEGIN; DECLARE c CURSOR FOR TABLE t; MOVE c; UPDATE t SET k = 10 WHERE CURRENT OF c -> UPDATE 1
 		DELETE FROM t WHERE CURRENT OF c -> 0A000
@@ -44,7 +45,7 @@ func TestRefusedInsteadOfWrong(t *testing.T) {
 // TestOnlineBuildWithMislabeledFunction builds an index online whose function gives each session another result. No
 // entry may be left behind for the rows that the sessions change meanwhile.
 func TestOnlineBuildWithMislabeledFunction(t *testing.T) {
-	n := startNode(t)
+	n := sqlscript.StartNode(t)
 	c := n.Connect(t, "")
 	sqltest.Script(t, c, `
 		CREATE TABLE t (k int PRIMARY KEY, v int) -> CREATE TABLE

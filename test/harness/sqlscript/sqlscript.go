@@ -70,15 +70,21 @@ func compare(t *testing.T, stored, got string) {
 	}
 }
 
-func startCairn(t *testing.T) (url string) {
+// StartNode starts an in-memory node that accepts clients without a password.
+func StartNode(t testing.TB) *sqltest.Node {
+	t.Helper()
 	n := sqltest.Start(t)
 	rules := func() hba.Rules { return hba.Insecure }
 	n.Listen(t, pgwire.NewServer(pgwire.Config{SQL: n.SQL, Rules: rules, Logger: sqltest.Logger()}))
-	return "postgres://postgres@" + n.Address + "/postgres?sslmode=disable"
+	return n
+}
+
+func startCairn(t *testing.T) (url string) {
+	return "postgres://postgres@" + StartNode(t).Address + "/postgres?sslmode=disable"
 }
 
 func startPostgres(t *testing.T) (url string) {
-	server, err := postgres.Start("fsync=off", "jit=off", "max_prepared_transactions=10")
+	server, err := postgres.Start("fsync=off", "jit=off", "max_prepared_transactions=10", "wal_level=logical")
 	must(t, err)
 	t.Cleanup(server.Stop)
 	return server.URL

@@ -7,6 +7,7 @@ package sqltest
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net"
 	"os"
@@ -187,4 +188,35 @@ func Script(t *testing.T, c *pgx.Conn, lines string) {
 			t.Errorf("%s: %s instead of %s", statement, got, want)
 		}
 	}
+}
+
+// TableOf returns the descriptor of a table.
+func TableOf(t testing.TB, s *Node, c *pgx.Conn, name string) (table *catalog.Table) {
+	var id catalog.ID
+	if _, err := fmt.Sscan(Rows(t, c, "select '"+name+"'::regclass::oid"), &id); err != nil {
+		t.Fatal(err)
+	}
+	err := s.Catalog.Run(t.Context(), "test", catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
+		r, err := x.RelationByID(ctx, id)
+		table, _ = r.(*catalog.Table)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return table
+}
+
+// Explain returns the EXPLAIN output of a statement, without costs.
+func Explain(t *testing.T, c *pgx.Conn, text string) string {
+	t.Helper()
+	rows, err := c.Query(t.Context(), "EXPLAIN (COSTS OFF) "+text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines, err := pgx.CollectRows(rows, pgx.RowTo[string])
+	if err != nil {
+		t.Fatalf("%s: %v", text, err)
+	}
+	return strings.Join(lines, "\n")
 }

@@ -1,4 +1,4 @@
-package sql_test
+package vacuum_test
 
 import (
 	"context"
@@ -14,10 +14,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/statistics"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/jobs/analyze"
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/txn"
 )
@@ -33,13 +33,13 @@ func BenchmarkLatencyDuringAnalyze(b *testing.B) {
 		b.Skip("it takes minutes")
 	}
 	const rows, analyses, turn = 500_000, 6, 100 * time.Millisecond
-	s := startNode(b)
+	s := sqlscript.StartNode(b)
 	clients := []*pgx.Conn{s.Connect(b, ""), s.Connect(b, ""), s.Connect(b, ""), s.Connect(b, "")}
 	sqltest.Run(b, clients[0], "create table t (k int primary key, v text)")
-	copyIn(b, clients[0], "t", lines(0, rows))
+	sqltest.Rows(b, clients[0], fmt.Sprintf("insert into t select k, 'v' || k from generate_series(0, %d) k", rows-1))
 	sqltest.Run(b, clients[0], "analyze t")
 	request := &analyze.Request{
-		Table: tableOf(b, s, clients[0], "t"), Target: statistics.DefaultTarget, DB: s.DB, Live: rows,
+		Table: sqltest.TableOf(b, s, clients[0], "t"), Target: statistics.DefaultTarget, DB: s.DB, Live: rows,
 	}
 
 	start := time.Now()
@@ -86,30 +86,14 @@ func BenchmarkLatencyDuringAnalyze(b *testing.B) {
 	b.ReportMetric(float64(p99[0])/float64(p99[1]), "p99-times")
 }
 
-func tableOf(t testing.TB, s *sqltest.Node, c *pgx.Conn, name string) (table *catalog.Table) {
-	var id catalog.ID
-	if _, err := fmt.Sscan(sqltest.Rows(t, c, "select '"+name+"'::regclass::oid"), &id); err != nil {
-		t.Fatal(err)
-	}
-	err := s.Catalog.Run(t.Context(), "test", catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
-		r, err := x.RelationByID(ctx, id)
-		table, _ = r.(*catalog.Table)
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return table
-}
-
 // TestAnalysisIsNotDoneTwice checks that a statistics job does nothing if a manual ANALYZE has already run.
 func TestAnalysisIsNotDoneTwice(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
 	sqltest.Run(t, c, "create table t (k int primary key)")
 	sqltest.Run(t, c, "insert into t select generate_series(1, 1000)")
 	sqltest.Run(t, c, "analyze t")
-	id := tableOf(t, s, c, "t").ID
+	id := sqltest.TableOf(t, s, c, "t").ID
 	payload, _ := json.Marshal(analyze.Payload{Table: id})
 	if err := analyze.Job(s.DB, s.Catalog, nil)(t.Context(), &jobs.Job{Payload: payload}); err != nil {
 		t.Fatal(err)
@@ -120,24 +104,10 @@ func TestAnalysisIsNotDoneTwice(t *testing.T) {
 	}
 }
 
-// explained returns the EXPLAIN output of a statement, without costs.
-func explained(t *testing.T, c *pgx.Conn, text string) string {
-	t.Helper()
-	rows, err := c.Query(t.Context(), "EXPLAIN (COSTS OFF) "+text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	lines, err := pgx.CollectRows(rows, pgx.RowTo[string])
-	if err != nil {
-		t.Fatalf("%s: %v", text, err)
-	}
-	return strings.Join(lines, "\n")
-}
-
 // TestAutoAnalyze checks that a newly filled table is analyzed automatically, and that statements are then replanned
 // with the new statistics.
 func TestAutoAnalyze(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
 	for _, text := range []string{
 		"CREATE TABLE facts (id INT PRIMARY KEY, kind INT, value TEXT)",
@@ -174,7 +144,7 @@ func TestAutoAnalyze(t *testing.T) {
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
-	rare, frequent := explained(t, c, "EXECUTE q (3)"), explained(t, c, "EXECUTE q (100)")
+	rare, frequent := sqltest.Explain(t, c, "EXECUTE q (3)"), sqltest.Explain(t, c, "EXECUTE q (100)")
 	if !strings.Contains(rare, "facts_kind") || !strings.Contains(frequent, "Seq Scan") {
 		t.Errorf("rare values are found by\n%s\nfrequent ones by\n%s", rare, frequent)
 	}
@@ -182,7 +152,7 @@ func TestAutoAnalyze(t *testing.T) {
 
 // TestAnalyzeLargeTable checks that sampling a large table gives nearly exact statistics.
 func TestAnalyzeLargeTable(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	if _, err := c.Exec(t.Context(), "CREATE TABLE large (id INT PRIMARY KEY, part INT, name TEXT)"); err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package sql_test
+package consistency_test
 
 import (
 	"context"
@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/txn"
 )
@@ -72,7 +73,7 @@ func (d damager) remove(index string, values ...any) {
 const problems = "select object, kind, key from cairn.check() order by 1, 2, 3"
 
 func TestReindexRepairsWhatCheckFinds(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
 	sqltest.Script(t, c, `
 		create table t(k int primary key, u int unique, v int, w int) -> CREATE TABLE
@@ -108,7 +109,7 @@ func TestReindexRepairsWhatCheckFinds(t *testing.T) {
 }
 
 func TestCheckContinuesAfterInvalidDefinitions(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
 	sqltest.Script(t, c, `
 		create table t(k int primary key, v int check (v > 0)) -> CREATE TABLE
@@ -130,7 +131,7 @@ func TestCheckContinuesAfterInvalidDefinitions(t *testing.T) {
 
 // TestCheckOnAnOlderSnapshot checks that an index which is newer than the snapshot is not reported as damaged.
 func TestCheckOnAnOlderSnapshot(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c, other := s.Connect(t, ""), s.Connect(t, "")
 	sqltest.Script(t, c, `
 		create table unrelated(); create table parent(k int primary key, u int unique, v int) -> CREATE TABLE
@@ -149,7 +150,7 @@ func TestCheckOnAnOlderSnapshot(t *testing.T) {
 }
 
 func TestCheckFindsViolatedConstraints(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
 	sqltest.Script(t, c, `
 		create domain small as int check (value < 100) -> CREATE DOMAIN
@@ -184,7 +185,7 @@ func TestCheckFindsViolatedConstraints(t *testing.T) {
 }
 
 func TestReindexWithConcurrentWriters(t *testing.T) {
-	s := startNode(t)
+	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
 	sqltest.Script(t, c, `
 		create table t(k int primary key, u int unique, v int); create index on t((v + 1)) where v > 5 -> CREATE INDEX

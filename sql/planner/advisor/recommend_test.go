@@ -1,15 +1,16 @@
-package sql_test
+package advisor_test
 
 import (
 	"encoding/json"
 	"strings"
 	"testing"
 
+	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 func TestIndexRecommendations(t *testing.T) {
-	c := startNode(t).Connect(t, "")
+	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Rows(t, c, `
 		create table t (k int primary key, a int, b int, "C" varchar, half int, p point);
 		insert into t select i, i % 200, i, i, i % 2, point(i, i) from generate_series(1, 4000) i;
