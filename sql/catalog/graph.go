@@ -404,9 +404,7 @@ func (g *Graph) keepsTypes(user Descriptor, oids []ID, older *snapshot, seen map
 		// The constraints of a domain matter where rows may have been written.
 		if t, ok := now.(*Type); ok && (isTable || user.Kind() == TypeKind) {
 			old := was.(*Type)
-			same = same && t.NotNull == old.NotNull && slices.EqualFunc(t.Checks, old.Checks, func(a, b Check) bool {
-				return a.OID == b.OID && a.NotValid == b.NotValid
-			})
+			same = same && t.NotNull == old.NotNull && slices.Equal(validatedChecks(t), validatedChecks(old))
 		}
 		var inner []ID
 		for _, t := range storedTypesOf(now) {
@@ -418,6 +416,16 @@ func (g *Graph) keepsTypes(user Descriptor, oids []ID, older *snapshot, seen map
 		}
 	}
 	return true
+}
+
+// validatedChecks returns the OIDs of the constraints of a domain that all stored values satisfy.
+func validatedChecks(t *Type) (oids []ID) {
+	for _, c := range t.Checks {
+		if !c.NotValid {
+			oids = append(oids, c.OID)
+		}
+	}
+	return oids
 }
 
 // checkEdges asserts that every edge from or to a descriptor that x has changed leads to an object that exists, and
