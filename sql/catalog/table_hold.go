@@ -323,7 +323,9 @@ func (s *snapshot) typesModified(d Descriptor, seen map[types.OID]bool) (at hlc.
 				continue
 			}
 			seen[oid] = true
-			for holder := range s.byID.search(WithOID(ID(oid))) {
+			search := WithOID(ID(oid))
+			search.database = DatabaseOf(d)
+			for holder := range s.byID.search(search) {
 				at = at.Max(holder.Head().ModificationTime).Max(s.typesModified(holder, seen))
 			}
 		}
