@@ -27,9 +27,6 @@ func Apply(cache, sqlMemory int64) {
 	if percent == "" && limit == "" {
 		reserve = make([]byte, min(cache/4, maxReserve))
 	}
-	if cache >= smallCache {
-		useHugePages(min(cache, maxSlack))
-	}
 	if percent == "" && cache < smallCache {
 		debug.SetGCPercent(50)
 	} else if reserve != nil {
@@ -67,22 +64,6 @@ func limitHeap(l heapLimits) {
 		debug.SetMemoryLimit(limit) // It stops the world.
 	}
 	runtime.AddCleanup(new(*byte), limitHeap, l)
-}
-
-// useHugePages requests transparent huge pages for the heap, which reduces TLB misses. It first makes the runtime map
-// heapBytes of untouched memory, so that the advice covers it. The runtime keeps the mapping after the memory is freed.
-// docs/design/performance.md has the measured gain.
-func useHugePages(heapBytes int64) {
-	room := make([]byte, heapBytes)
-	followMappings(struct{}{})
-	runtime.KeepAlive(room)
-	runtime.GC()
-}
-
-// followMappings requests huge pages now and after each garbage collection, which covers new mappings.
-func followMappings(none struct{}) {
-	adviseHugePages()
-	runtime.AddCleanup(new(*byte), followMappings, none)
 }
 
 // With thousands of ranges or sessions, each collection marks the same large set of objects. To collect less often, the
