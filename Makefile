@@ -95,14 +95,18 @@ NODE_TESTS = $(shell $(GO) list ./test/... | grep -v /test/sim)
 # Short tests use fewer seeds and less data. `make long-test` runs them in full.
 SHORT     := -short
 
-# Tests of real nodes mostly wait for clocks and disks, so the checks that need only a processor run beside them at a
-# lower priority. The build comes first, or each part would compile the same packages.
+# Tests of real nodes mostly wait for clocks and disks, so the others run beside them, and vet at a lower priority. The
+# build comes first, or each part would compile the same packages. The simulation uses only one processor, so it must not
+# be the last.
 test.ci: ## install the test dependencies and run the same checks as CI
 	@$(MAKE) --no-print-directory -j2 deps build
-	@$(MAKE) --no-print-directory -j3 test.nodes test.unit test.background
+	@$(MAKE) --no-print-directory -j3 test.nodes test.in-process test.background
+
+test.in-process:
+	@MAKEFLAGS= $(MAKE) --no-print-directory test.simulation test.unit
 
 test.background:
-	@MAKEFLAGS= nice $(MAKE) --no-print-directory test.vet test.simulation
+	@MAKEFLAGS= nice $(MAKE) --no-print-directory test.vet
 
 long-test: RACE += $(RACE_SQL)
 long-test: RACE_LONG :=
