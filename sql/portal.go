@@ -108,10 +108,8 @@ func (p *portal) checkRunnable() error {
 
 // portalSet holds a session's portals and cursors, and accounts for their memory.
 type portalSet struct {
-	session    *Session
-	account    *limit.Account
-	statements *preparedStatements
-	statistics *querystats.Store
+	session *Session
+	account *limit.Account
 
 	byName map[string]*portal // "" is the unnamed portal
 	free   *portal            // the last unnamed portal, kept for reuse
@@ -171,7 +169,7 @@ func (ps *portalSet) stop(p *portal) error {
 	}
 	if p.shared && p.prepared.executable == p.executable {
 		p.prepared.busy = false
-		ps.statements.noteIdle(p.prepared, p.parameters)
+		ps.session.prepared.noteIdle(p.prepared, p.parameters)
 	}
 	if p.release != nil {
 		p.release()
@@ -193,7 +191,7 @@ func (ps *portalSet) reset(p *portal) {
 // close stops a portal and removes it.
 func (ps *portalSet) close(p *portal) {
 	if p.unrecorded != nil {
-		ps.statistics.Record(p.unrecorded)
+		ps.session.server.statistics.Record(p.unrecorded)
 		p.unrecorded = nil
 	}
 	_ = ps.stop(p)

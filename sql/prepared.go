@@ -78,7 +78,6 @@ func (p *prepared) sourceBytes() int64 {
 type preparedStatements struct {
 	session *Session
 	account *limit.Account
-	portals *portalSet
 
 	byName map[string]*prepared // "" is the unnamed statement
 	serial int64                // the serial number of the latest PREPARE
@@ -121,7 +120,7 @@ func (ps *preparedStatements) remove(name string) {
 	delete(ps.byName, name)
 	// A portal keeps its statement in memory even after the statement is removed. A named portal is already charged for
 	// that, but the unnamed portal is not, so it takes over the statement's charge.
-	if portal := ps.portals.byName[""]; portal != nil && portal.prepared == p {
+	if portal := ps.session.portals.byName[""]; portal != nil && portal.prepared == p {
 		portal.inherited, p.bytes = p.bytes, 0
 	}
 	ps.account.Release(&p.bytes)

@@ -85,13 +85,9 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.routines = routineCache{session: s, account: &s.caches}
 	s.calls = callStack{session: s, account: &s.account, rows: exec.RowEnv{Types: &s.types}}
 	s.prepared = preparedStatements{
-		session: s, account: &s.account, portals: &s.portals,
-		byName: map[string]*prepared{}, simple: map[string]cachedQuery{},
+		session: s, account: &s.account, byName: map[string]*prepared{}, simple: map[string]cachedQuery{},
 	}
-	s.portals = portalSet{
-		session: s, account: &s.account, statements: &s.prepared, statistics: server.statistics,
-		byName: map[string]*portal{},
-	}
+	s.portals = portalSet{session: s, account: &s.account, byName: map[string]*portal{}}
 	s.settings = newSessionSettings(s, server.defaults)
 	s.identities.ids = map[string]catalog.ID{}
 	s.advisory.account, s.activity.advisory = &s.account, &s.advisory

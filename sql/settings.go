@@ -178,7 +178,7 @@ func (st *sessionSettings) put(g *settings.Parameter, value string, local bool) 
 // apply copies the current settings to the evaluation context and to name resolution. It must be called after
 // each change of settings.
 func (st *sessionSettings) apply() {
-	st.session.account.Trim(&st.bytes, st.size())
+	st.account.Trim(&st.bytes, st.size())
 	v := st.current
 	if st.applied == v {
 		return
