@@ -22,8 +22,8 @@ import (
 // Only failures that are known to have had no effect count, and only requests that have not been sent are refused. A
 // write with an ambiguous outcome stays ambiguous.
 
-// tripAfter must exceed a normal failover. A range has no leaseholder for up to 4 s when a node dies, and for up to 6 s
-// if that happens during a merge.
+// tripAfter must exceed a normal failover. A range has no leaseholder for up to 4 s when a disk stalls, and for up to
+// 6 s if that happens during a merge.
 const (
 	tripAfter     = 7 * time.Second
 	probeInterval = time.Second

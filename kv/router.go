@@ -227,9 +227,12 @@ type backoff struct {
 
 func (r *Router) newBackoff() backoff { return backoff{} }
 
-// maxPause is the mean backoff after the first few retries. A client waits about this much longer than a range is
-// unavailable.
-const maxPause = 150 * time.Millisecond
+// The mean backoff grows to failoverPause within a few retries, and to maxPause if the outage outlasts a failover. A
+// client waits up to that much longer than a range is unavailable.
+const (
+	failoverPause = 40 * time.Millisecond
+	maxPause      = 150 * time.Millisecond
+)
 
 // pause waits before the next attempt. It fails if ctx ends or RetryTimeout has passed.
 func (r *Router) pause(ctx context.Context, b *backoff, cause error) error {
@@ -242,7 +245,8 @@ func (r *Router) pause(ctx context.Context, b *backoff, cause error) error {
 	}
 	timer := time.NewTimer(b.wait/2 + rand.N(b.wait))
 	defer timer.Stop()
-	b.wait = min(2*b.wait, maxPause)
+	waited := r.config.RetryTimeout - b.end.Sub(now)
+	b.wait = min(2*b.wait, max(failoverPause, waited/25), maxPause)
 	select {
 	case <-timer.C:
 		return nil
@@ -528,11 +532,11 @@ func (r *Router) ambiguous(cause error) error {
 func isIdempotent(b *kvpb.BatchRequest) bool {
 	for i := range b.Requests {
 		switch q := &b.Requests[i]; q.Kind {
-		case kvpb.Put, kvpb.Delete:
+		case kvpb.Put, kvpb.ConditionalPut, kvpb.Delete, kvpb.DeleteRange:
 			if b.Txn == nil {
 				return false
 			}
-		case kvpb.ConditionalPut, kvpb.DeleteRange, kvpb.Increment, kvpb.AllocateSequence:
+		case kvpb.Increment, kvpb.AllocateSequence:
 			return false
 		case kvpb.EndTxn:
 			if q.EndTxn == nil || q.EndTxn.Commit && q.EndTxn.Prepare == nil {

@@ -203,6 +203,9 @@ func (r *Replica) applyCommand(batch *pebble.Batch, c *Command) error {
 			return err
 		}
 	}
+	if len(c.commits) > 0 {
+		r.store.commits.add(c.commits, r.store.Clock)
+	}
 	addStatistics(&r.raftMu.applied.stats, &c.Stats, 1)
 	if r.raftMu.applied.closed.Less(c.Closed) {
 		r.raftMu.applied.closed = c.Closed

@@ -79,8 +79,7 @@ func (c *sideTransport) publish() {
 		c.next = now.Add(TickInterval)
 		return
 	}
-	// Align with the heartbeats, so that one wakeup serves both.
-	c.next = now.Add(closedts.Interval).Min(s.support.core.Next())
+	c.next = now.Add(closedts.Interval - liveness.Interval/2) // A heartbeat wakes the supporter for it.
 	c.mu.Lock()
 	c.sender.Close(s.closeTarget().Min(now))
 	messages := c.sender.Messages(func(id kvpb.StoreID) bool { return view.Given(id) != 0 })
@@ -97,6 +96,10 @@ func (c *sideTransport) examine(view *liveness.View, now hlc.Timestamp) {
 		r.mu.Lock()
 		if !now.Less(r.leasing.leadership.Until(view, r.replicaID, r.Descriptor())) {
 			r.markActive()
+			if r.leads() && !r.quiescence.active {
+				r.quiescence.needsWakeup = true // It rejoins the side transport if the support was only late.
+				c.store.queueWakeup(r, true)
+			}
 		}
 		r.mu.Unlock()
 	}

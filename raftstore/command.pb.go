@@ -48,6 +48,8 @@ type Command struct {
 	handover []byte
 	// change is the descriptor after a membership change.
 	change *kvpb.RangeDescriptor
+	// commits lists the transactions that the command commits. See AddCommit.
+	commits []byte // In the log engine, field 17 holds a SideloadedSSTable in place of field 2. See sideload.go.
 }
 
 // sideloadedSSTable refers to a file with the SSTable of a command.
@@ -163,6 +165,7 @@ func (m *Command) Append(b []byte) []byte {
 	if m.change != nil {
 		b = wire.AppendMessage(b, 16, m.change.Append)
 	}
+	b = wire.AppendBytes(b, 18, m.commits)
 	return b
 }
 
@@ -209,6 +212,8 @@ func (m *Command) Unmarshal(b []byte) error {
 		case 16:
 			m.change = new(kvpb.RangeDescriptor)
 			d.Check(m.change.Unmarshal(d.Bytes()))
+		case 18:
+			m.commits = d.Bytes()
 		}
 	}
 	return d.Err()

@@ -6,6 +6,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -55,15 +56,33 @@ func (s *Store) watchDisk() {
 	}
 }
 
+// tickStalled takes the place of tick during a disk stall. Once the lease has expired, the replica gives up its term
+// and its proposals, so that this node's own clients can continue with the next leaseholder.
+func (r *Replica) tickStalled() {
+	if faultinject.Broken(faultinject.RequestsLeaveDownNodes) {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.mu.removed || r.mu.proposals.empty() || r.isAlone() || r.fastPath.active || !r.leaseHasEndedLocked() {
+		return
+	}
+	if r.leads() {
+		r.markActive()
+		r.leasing.leadership.End()
+		r.stepDownLocked()
+		r.store.sched.enqueue(r)
+	}
+	faultinject.Reach(faultinject.StalledProposalsAbandoned)
+	r.failProposalsLocked(errStalled.Error())
+}
+
 // beginFlush starts a flush of the state engine without waiting for it.
 func (s *Store) beginFlush() {
 	if _, err := s.Engines.State.AsyncFlush(); err != nil {
 		s.Logger.Warn("failed to flush the state engine", "error", err)
 	}
 }
-
-// DiskStalled reports whether the store has stopped sending messages because its disk is stalled.
-func (s *Store) DiskStalled() bool { return s.stalled.Load() }
 
 // silentWhileStalled wraps the store's Transport and drops all outgoing messages during a disk stall.
 type silentWhileStalled struct {

@@ -80,12 +80,12 @@ func TestStalledDiskGivesLeasesUp(t *testing.T) {
 		if took := time.Since(begin); took > 10*time.Second {
 			t.Errorf("others took over after %s", took)
 		}
-		if !machines[at].store.DiskStalled() {
+		if machines[at].store.Condition() != kvpb.DiskStalled {
 			t.Error("the stall was not noticed")
 		}
 		disks[at].release()
 		waitEqual(t, machines, "a", "2")
-		if machines[at].store.DiskStalled() {
+		if machines[at].store.Condition() == kvpb.DiskStalled {
 			t.Error("the disk is back, and the store is not")
 		}
 		if err := put(holder(t, machines, 1), "a", "3"); err != nil {

@@ -2,6 +2,7 @@ package raftstore
 
 import (
 	"bytes"
+	"math"
 	"math/rand/v2"
 	"slices"
 
@@ -83,6 +84,7 @@ func (r *Replica) tickRaftLocked() {
 			// Back off exponentially. With many concurrent elections each one is slow, and a competing campaign would
 			// restart it.
 			pause := int32(campaignPause) << min(r.election.campaigns, maxCampaignDoublings)
+			pause += r.store.electionDelayTicks()
 			r.election.campaigns++
 			r.election.campaignIn = pause + rand.Int32N(pause)
 			r.campaignLocked()
@@ -191,10 +193,14 @@ func (r *Replica) fortifyLocked(m *raftpb.Message) uint64 {
 // Any later request on this replica then runs under a lease or term that follows those proposals in the log, and sees
 // their effects if they applied.
 func (r *Replica) abandonProposalsLocked() {
-	until := r.view.Load().lease.Expiration.Max(r.leasing.leadership.Relied())
-	if until.Less(r.store.Clock.Now()) {
+	if r.leaseHasEndedLocked() {
 		r.failProposalsLocked("the range's other replicas are unreachable")
 	}
+}
+
+// leaseHasEndedLocked reports whether both the lease's expiration and the replica's support as leader have passed.
+func (r *Replica) leaseHasEndedLocked() bool {
+	return r.view.Load().lease.Expiration.Max(r.relyLocked()).Less(r.store.Clock.Now())
 }
 
 // campaignForLease starts an election if this replica holds a usable lease but the range has no leader. The right-hand
@@ -226,15 +232,23 @@ func (r *Replica) Wake() {
 // firstCampaignLocked returns the number of ticks until the replica's first campaign.
 func (r *Replica) firstCampaignLocked() int32 {
 	support := r.store.support.view.Load()
-	return 1 +
-		campaignStaggerTicks*int32(r.campaignRankLocked(func(id kvpb.StoreID) bool { return support.Given(id) != 0 }))
+	rank := r.campaignRankLocked(func(id kvpb.StoreID) bool { return support.Given(id) != 0 })
+	return 1 + max(campaignStaggerTicks, r.store.electionDelayTicks())*int32(rank)
+}
+
+// electionDelayTicks returns the duration of the two round trips of an election, which another campaign would disturb.
+func (s *Store) electionDelayTicks() int32 {
+	return int32(2 * s.support.view.Load().Delay() / TickInterval)
 }
 
 // campaignRankLocked returns the number of live voters that should campaign before this one. The last leaseholder comes
-// first. The others follow in an order that varies between ranges but is the same on all stores.
+// first and sick stores last. The order of the others varies between ranges but is the same on all stores.
 func (r *Replica) campaignRankLocked(alive func(kvpb.StoreID) bool) (before int) {
 	holder := r.view.Load().lease.Holder.Replica
 	place := func(m *kvpb.ReplicaDescriptor) uint64 {
+		if r.store.PeerStatus(m.Store).Condition != kvpb.Healthy {
+			return math.MaxUint64 - uint64(m.Store)
+		}
 		if m.Replica == holder {
 			return 0
 		}

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/raftstore/liveness"
 )
 
 // TestCampaignRanks checks that each live voter has a distinct rank, that the leaseholder comes first, and that the
@@ -21,6 +23,8 @@ func TestCampaignRanks(t *testing.T) {
 			}
 			d.Replicas = append(d.Replicas, m)
 		}
+		r.store.Engines, r.store.support = new(engine.Engines), new(supporter)
+		r.store.support.view.Store(new(liveness.View))
 		r.storeDescriptor(d)
 		r.view.Store(&view{
 			appliedState: appliedState{

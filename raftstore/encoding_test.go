@@ -65,7 +65,8 @@ func encodingFixtures() map[string]any {
 		}}},
 		"initial-snapshot": &SnapshotHeader{Descriptor: left, From: from, To: to, Index: 15, Term: 5},
 		"snapshot":         &SnapshotHeader{Descriptor: left, Message: raft, Clock: ts(8)},
-		"own-support":      &liveness.Own{Epoch: 13, Until: ts(4), Met: true, Now: ts(8)},
+		"own-support":      &liveness.Own{Epoch: 13, Met: true},
+		"horizon":          &liveness.Horizon{Until: ts(4), Now: ts(8)},
 		"promise":          &promise,
 		"journal":          &journalEntry{rangeID: 7, index: 15, term: 5, data: []byte("e")},
 	}

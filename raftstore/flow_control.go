@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/raftstore/liveness"
 )
 
 // This file implements flow control and log truncation. They keep a slow follower from growing the leader's memory and
@@ -141,8 +142,9 @@ func (r *Replica) watchFollowersLocked() (needed uint64) {
 		}
 		needed = min(needed, p.Match)
 		// A match index of zero means that the follower has not answered this leader yet or is waiting for its first
-		// snapshot. That can take long, so writers do not wait for it.
-		if p.Match > 0 {
+		// snapshot. That can take long, so writers do not wait for it. Nor do they wait for a sick store.
+		follower, _ := replicaByID(r.Descriptor(), id)
+		if p.Match > 0 && r.store.PeerStatus(follower.Store) == (liveness.Status{}) {
 			slowest = min(slowest, p.Match)
 		}
 	})

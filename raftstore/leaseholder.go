@@ -54,14 +54,24 @@ func (r *Replica) Lease(now hlc.Timestamp) LeaseStatus {
 		status.State = LeaseUsable
 	}
 	if status.Mine && status.State == LeaseUsable && !now.Less(r.store.support.view.Load().Own()) {
-		// The store may serve only below the support expiration that it has persisted. Its disk is lagging, or it has
-		// just started.
+		// The store may serve only below the horizon that it has persisted, and its disk is lagging.
 		status.State = LeaseStasis
 	}
 	if faultinject.Broken(faultinject.LeaseEnds) && status.Mine {
 		status.State = LeaseUsable
 	}
 	return status
+}
+
+// LeaseEnd returns a time until which no other replica can take the lease with the given sequence by force. It returns
+// zero unless this replica can use that lease at now.
+func (r *Replica) LeaseEnd(now hlc.Timestamp, sequence int64) hlc.Timestamp {
+	supported := r.supportedBeyond(now.Add(liveness.MinDuration - liveness.Interval))
+	l := r.Lease(now)
+	if !l.Mine || l.State != LeaseUsable || l.Sequence != sequence {
+		return hlc.Timestamp{}
+	}
+	return supported.Max(l.Expiration).Min(r.store.support.view.Load().Own())
 }
 
 // supportedBeyond returns the time until which a quorum supports this replica as leader. It returns the cached value
@@ -332,8 +342,8 @@ func (r *Replica) TakeHandover(lease int64) []byte {
 	return p.state
 }
 
-// successorTimeout is how long a lease transfer waits for its target to become ready. It allows for one lost heartbeat.
-const successorTimeout = 3 * liveness.Interval / 2
+// successorTimeout is how long a lease transfer waits for its target to become ready.
+const successorTimeout = 1500 * time.Millisecond
 
 // awaitSuccessor waits up to successorTimeout until a replica can take over.
 func (r *Replica) awaitSuccessor(ctx context.Context, m *kvpb.ReplicaDescriptor) error {
@@ -353,10 +363,11 @@ func (r *Replica) canTakeOver(m *kvpb.ReplicaDescriptor) bool {
 	return progress.State == tracker.StateReplicate && !r.store.Silent(m.Store)
 }
 
-// Silent reports whether a store that shares ranges with this one is unable to lead, because it is dead or has just
-// restarted.
+// Silent reports whether a store that shares ranges with this one is unable to lead, because it does not answer or
+// has just restarted.
 func (s *Store) Silent(id kvpb.StoreID) bool {
-	return id != s.Config.Store && s.support.view.Load().Silent(id)
+	view := s.support.view.Load()
+	return view.Silent(id) || view.Status(id).Reachability != liveness.Reachable
 }
 
 // transferLeadership asks Raft to make another replica the leader. Votes for the target bypass fortification, so this
@@ -378,7 +389,7 @@ func (r *Replica) transferLeadership(to kvpb.ReplicaID) {
 // not the leader cannot serve writes.
 func (r *Replica) followLease() {
 	l := r.Lease(r.store.Clock.Now())
-	if l.State == LeaseUsable && l.Holder.Replica != r.replicaID {
+	if l.State == LeaseUsable && l.Holder.Replica != r.replicaID && !r.store.Silent(l.Holder.Store) {
 		r.transferLeadership(l.Holder.Replica)
 	}
 }

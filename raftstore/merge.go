@@ -189,7 +189,9 @@ func (r *Replica) prepareMerge(batch *pebble.Batch, m *MergeTrigger) error {
 		return err
 	}
 	addStatistics(&r.raftMu.applied.stats, &right.raftMu.applied.stats, 1)
-	r.raftMu.applied.lease.MemorySince = r.raftMu.applied.lease.MemorySince.Max(m.MemorySince)
+	lease := &r.raftMu.applied.lease
+	lease.MemorySince = lease.MemorySince.Max(m.MemorySince)
+	lease.Expiration = lease.Expiration.Max(m.FrozenAt.Add(kvpb.GrantDuration)) // It must outlast the right's grants.
 	return nil
 }
 
@@ -222,6 +224,7 @@ func (r *Replica) finishMerge(m *MergeTrigger) error {
 	right.mu.removed = true
 	right.failProposalsLocked("the range was merged into another")
 	right.mu.Unlock()
+	r.witnessSince.Store(max(r.witnessSince.Load(), right.witnessSince.Load()))
 	// Notify the observer before the new bounds are visible, because serving them requires the right range's state.
 	r.store.Observer.Merged(r, right, m)
 	r.store.creating.Lock()

@@ -39,6 +39,8 @@ type envelope struct {
 	Support *liveness.Message
 	// Closed is set in a closed timestamp side transport message, which belongs to no range.
 	Closed *closedts.Message
+	// FullBytes is set if the sender's disk is full. It is the size of the sender's replica, and at least 1.
+	FullBytes int64
 }
 
 // checkReport is one replica's result of a consistency check.
@@ -64,6 +66,8 @@ type SnapshotHeader struct {
 	Message *raftpb.Message
 	// Clock is the sender's clock reading. It is set only together with Message.
 	Clock hlc.Timestamp
+	// SizeBytes is the logical size of the range. Compression usually makes the snapshot smaller.
+	SizeBytes int64
 }
 
 // Append appends the encoding of m to b.
@@ -116,6 +120,7 @@ func (m *envelope) Append(b []byte) []byte {
 	if m.Closed != nil {
 		b = wire.AppendMessage(b, 5, m.Closed.Append)
 	}
+	b = wire.AppendInt(b, 6, m.FullBytes)
 	return b
 }
 
@@ -136,6 +141,8 @@ func (m *envelope) Unmarshal(b []byte) error {
 		case 5:
 			m.Closed = new(closedts.Message)
 			d.Check(m.Closed.Unmarshal(d.Bytes()))
+		case 6:
+			m.FullBytes = d.Int()
 		}
 	}
 	return d.Err()
@@ -182,6 +189,7 @@ func (m *SnapshotHeader) Append(b []byte) []byte {
 		b = wire.AppendProto(b, 6, m.Message)
 	}
 	b = wire.AppendTimestamp(b, 7, m.Clock)
+	b = wire.AppendInt(b, 8, m.SizeBytes)
 	return b
 }
 
@@ -205,6 +213,8 @@ func (m *SnapshotHeader) Unmarshal(b []byte) error {
 			d.Proto(m.Message)
 		case 7:
 			m.Clock = d.Timestamp()
+		case 8:
+			m.SizeBytes = d.Int()
 		}
 	}
 	return d.Err()

@@ -55,8 +55,9 @@ const (
 type quiescenceState struct {
 	// active is set while the store ticks the replica.
 	active bool
-	// laggingFollower is set if the leader quiesced while the store of one of its followers was offline.
-	laggingFollower bool
+	// needsWakeup is set if the leader quiesced while the store of one of its followers was offline, or if its support
+	// has lapsed since.
+	needsWakeup bool
 	// idleTicks counts the ticks since the replica last had work.
 	idleTicks int32
 	// appliedBy lists the followers that have applied the log up to appliedAt, which was its last index.
@@ -176,7 +177,7 @@ func (r *Replica) leaderMayQuiesceLocked() bool {
 			return false
 		}
 	}
-	r.quiescence.laggingFollower, r.quiescence.appliedAt, r.quiescence.appliedBy = incomplete, 0, nil
+	r.quiescence.needsWakeup, r.quiescence.appliedAt, r.quiescence.appliedBy = incomplete, 0, nil
 	return true
 }
 
@@ -217,7 +218,7 @@ func (r *Replica) filterMessageLocked(m *Message) bool {
 	if m.FortifyEpoch != 0 && r.leads() && r.leasing.leadership.Term == r.mu.term && m.Raft.GetTerm() == r.mu.term {
 		r.leasing.leadership.Fortified(kvpb.ReplicaID(m.Raft.GetFrom()), m.FortifyEpoch)
 	}
-	return true
+	return !r.pauseFullFollowerLocked(m)
 }
 
 // wakeQueues holds the replicas that the store's tick loop has yet to pick up. It is guarded by Store.wakeMu, which is
@@ -286,7 +287,7 @@ func (s *Store) queueLeaderless() {
 func (s *Store) queueLaggingLeaders(back []kvpb.StoreID) {
 	for _, r := range s.Replicas() {
 		r.mu.Lock()
-		if r.quiescence.laggingFollower && !r.quiescence.active && !r.mu.removed {
+		if r.quiescence.needsWakeup && !r.quiescence.active && !r.mu.removed {
 			for _, id := range back {
 				if _, member := r.Descriptor().ReplicaOn(id); member {
 					s.queueWakeup(r, true)
@@ -298,12 +299,16 @@ func (s *Store) queueLaggingLeaders(back []kvpb.StoreID) {
 	}
 }
 
+// takeWoken returns the replicas that have unquiesced since the last call.
+func (s *Store) takeWoken() (woken []*Replica) {
+	s.wakeMu.Lock()
+	defer s.wakeMu.Unlock()
+	woken, s.wakeQueues.woken = s.wakeQueues.woken, nil
+	return woken
+}
+
 // tickActive ticks the active replicas, wakes queued ones, and returns those that stay active.
 func (s *Store) tickActive(active []*Replica) []*Replica {
-	s.wakeMu.Lock()
-	active = append(active, s.wakeQueues.woken...)
-	s.wakeQueues.woken = nil
-	s.wakeMu.Unlock()
 	waiting := s.sched.waiting()
 	kept, elections := active[:0], 0
 	for _, r := range active {
@@ -343,8 +348,8 @@ func (s *Store) wakeQueued(room int) {
 		}
 		r.mu.Lock()
 		if !r.quiescence.active && !r.mu.removed &&
-			(r.quiescence.laggingFollower || !r.leads() && !r.fortifiesLeaderLocked()) {
-			r.quiescence.laggingFollower = false
+			(r.quiescence.needsWakeup || !r.leads() && !r.fortifiesLeaderLocked()) {
+			r.quiescence.needsWakeup = false
 			if r.mu.leader == 0 && r.election.campaignIn == 0 {
 				r.election.campaignIn = 1
 			}

@@ -33,6 +33,9 @@ type Replica struct {
 
 	// replayTo is the last index of the log when the replica was loaded. The entries up to it predate the restart.
 	replayTo uint64
+	// witnessSince is the wall time at which the replica last obtained data other than by applying commands. See
+	// recent_commits.go.
+	witnessSince atomic.Int64
 
 	// ObserverState is reserved for the store's Observer, which keeps its own state for the replica there and guards
 	// it.
@@ -117,6 +120,7 @@ func loadReplica(s *Store, id kvpb.RangeID) (*Replica, error) {
 // readReplica loads a replica without creating its RawNode. The replica can apply its log but sends no messages.
 func readReplica(s *Store, id kvpb.RangeID) (*Replica, error) {
 	r := &Replica{store: s, id: id}
+	r.beginWitnessing()
 	d := &kvpb.RangeDescriptor{}
 	if err := readState(s.Engines.State, r.id, kindDescriptor, d.Unmarshal); err != nil {
 		return nil, err
@@ -353,6 +357,9 @@ func (r *Replica) appendOutgoingLocked(out []Message, m *raftpb.Message) []Messa
 		e := envelope{FortifyEpoch: r.fortifyLocked(m)}
 		if m.GetType() == raftpb.MsgHeartbeatResp {
 			e.Applied = r.view.Load().index
+		}
+		if r.store.Engines.Full() {
+			e.FullBytes = max(r.sizeBytes(), 1)
 		}
 		out = append(out, Message{Range: r.id, To: to, Raft: m, envelope: e})
 	}

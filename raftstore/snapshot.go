@@ -112,6 +112,7 @@ func (r *Replica) sendSnapshot(
 		return 0, nil, err
 	}
 	header := SnapshotHeader{From: r.Self(), To: to, Index: applied.index, Term: applied.term}
+	header.SizeBytes = applied.stats.KeyBytes + applied.stats.ValueBytes
 	if err := readState(pinned, r.id, kindDescriptor, header.Descriptor.Unmarshal); err != nil {
 		return 0, nil, err
 	}
@@ -204,7 +205,7 @@ func (s *Store) HandleSnapshot(ctx context.Context, header SnapshotHeader, conte
 	if !s.updateClock(header.Clock) {
 		return fmt.Errorf("the clock of store %d is too far from that of store %d", header.From.Store, s.Config.Store)
 	}
-	if s.Engines.Full() {
+	if !s.hasRoomFor(&header) {
 		return fmt.Errorf("the disk of store %d has no space for range %d", s.Config.Store, id)
 	}
 	if _, here := s.Replica(id); !here {
@@ -442,6 +443,7 @@ func (r *Replica) installSnapshot(m *raftpb.Message) error {
 		return err
 	}
 	taken = nil
+	r.beginWitnessing()
 	before := r.raftMu.applied.lease
 	if err := readState(r.store.Engines.State, r.id, kindApplied, r.raftMu.applied.decode); err != nil {
 		return err

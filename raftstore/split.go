@@ -73,6 +73,7 @@ func (r *Replica) createRightReplica(s *SplitTrigger) (*Replica, error) {
 	if err != nil {
 		return nil, err
 	}
+	right.witnessSince.Store(r.witnessSince.Load())
 	// loadReplica assumes that a lease of its own store predates a restart and revokes it. This lease is still valid if
 	// it was inherited from a valid lease of the left-hand range, or has just been given to this store.
 	r.mu.Lock()

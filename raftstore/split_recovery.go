@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/raftstore/liveness"
 )
 
 // This file makes splits survive a crash without flushing the state engine.
@@ -103,8 +104,9 @@ type noopObserver struct{}
 
 var _ Observer = noopObserver{}
 
-func (noopObserver) LeaseChanged(*Replica, Lease, Lease)   {}
-func (noopObserver) DescriptorChanged(*Replica)            {}
-func (noopObserver) Split(*Replica, *Replica)              {}
-func (noopObserver) Merged(_, _ *Replica, _ *MergeTrigger) {}
-func (noopObserver) Removed(*Replica)                      {}
+func (noopObserver) LeaseChanged(*Replica, Lease, Lease)                     {}
+func (noopObserver) DescriptorChanged(*Replica)                              {}
+func (noopObserver) Split(*Replica, *Replica)                                {}
+func (noopObserver) Merged(_, _ *Replica, _ *MergeTrigger)                   {}
+func (noopObserver) ReachabilityChanged(kvpb.StoreID, liveness.Reachability) {}
+func (noopObserver) Removed(*Replica)                                        {}

@@ -54,6 +54,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/raftstore/liveness"
 )
 
 // Key kinds of a replica's metadata in the state engine; see keys.Replica.
@@ -86,6 +87,8 @@ type Observer interface {
 	Merged(left, right *Replica, m *MergeTrigger)
 	// Removed is called when the replica has been removed from this store.
 	Removed(r *Replica)
+	// ReachabilityChanged is called when a store that shares ranges with this one has stopped or resumed answering.
+	ReachabilityChanged(peer kvpb.StoreID, now liveness.Reachability)
 }
 
 // Config configures a store.
@@ -141,7 +144,9 @@ type Store struct {
 	hashing      pacer
 	flusher      flusher
 	group        appendGroup
-	stalled      atomic.Bool // see disk.go
+	stalled      atomic.Bool  // see disk_stall.go
+	slow         atomic.Int32 // a kvpb.Condition; see SetSlow
+	commits      commitMemory
 	entries      entryCaches
 	sideloader   sideloader
 	inFlight     atomic.Int64  // total bytes of undecided proposals
@@ -179,11 +184,15 @@ func Open(c Config) (*Store, error) {
 		return nil, err
 	}
 	s.Observer = c.Observer
+	if err := s.support.extendHorizon(); err != nil {
+		return nil, err
+	}
 	if err := s.support.step(); err != nil {
 		return nil, err
 	}
 	c.Engines.OnCorruption(s.fail)
 	s.sideloader.sweep() // Loading has truncated some logs.
+	s.done.Go(s.support.keepHorizon)
 	s.done.Add(4 + workers)
 	go func() { defer s.done.Done(); s.support.run() }()
 	go func() { defer s.done.Done(); s.watchDisk() }()
@@ -521,7 +530,12 @@ func (s *Store) tick() {
 			return
 		case <-timer.C:
 		}
-		if !s.stalled.Load() { // During a disk stall, other stores lead the ranges.
+		active = append(active, s.takeWoken()...)
+		if s.stalled.Load() {
+			for _, r := range active {
+				r.tickStalled()
+			}
+		} else {
 			s.entries.tick()
 			active = s.tickActive(active)
 		}

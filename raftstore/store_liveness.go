@@ -28,10 +28,11 @@ type supporter struct {
 	restartWaitEnd hlc.Timestamp
 	wake           chan struct{} // holds at most one token
 
-	mu    sync.Mutex
-	inbox []liveness.Message    // guarded by mu; at most supportInbox
-	meet  []kvpb.StoreID        // guarded by mu; new stores to request support from
-	met   map[kvpb.StoreID]bool // guarded by mu
+	mu      sync.Mutex
+	horizon liveness.Horizon      // guarded by mu; the last one that was synced
+	inbox   []liveness.Message    // guarded by mu; at most supportInbox
+	meet    []kvpb.StoreID        // guarded by mu; new stores to request support from
+	met     map[kvpb.StoreID]bool // guarded by mu
 }
 
 // supportInbox limits the number of queued messages. Further ones are dropped, which the next heartbeat repairs.
@@ -40,6 +41,7 @@ const supportInbox = 4096
 // Key kinds of the store liveness records in the log engine.
 const (
 	supportOwn      = 'm'
+	supportHorizon  = 'o'
 	supportPromised = 'p' // followed by the other store's ID
 )
 
@@ -54,12 +56,12 @@ func openSupport(s *Store) (*supporter, error) {
 		return nil, fmt.Errorf("reading the store liveness state: %w", err)
 	}
 	p := &supporter{store: s, wake: make(chan struct{}, 1), met: map[kvpb.StoreID]bool{s.Config.Store: true, 0: true}}
-	if now := s.Clock.Now(); !state.Own.Met && now.Less(state.Own.Now) {
+	if now := s.Clock.Now(); !state.Own.Met && now.Less(state.Horizon.Now) {
 		// The system clock was set back, and the store has no peer whose clock could correct it.
-		s.Clock.Update(state.Own.Until)
+		s.Clock.Update(state.Horizon.Until)
 	}
-	s.Clock.Update(state.Own.Now)
-	p.core = liveness.New(s.Config.Store, state)
+	s.Clock.Update(state.Horizon.Now)
+	p.core = liveness.New(s.Config.Store, state, s.Clock.MaxOffset())
 	// The store would disown a lease that it received any earlier (see mayHaveUsedBeforeRestart), and lose the locks
 	// and transactions that came with it. No lease is transferred to a store in its restart wait.
 	p.core.ExtendRestartWait(s.opened.Add(s.Clock.MaxOffset()))
@@ -79,6 +81,8 @@ func readSupport(db *engine.Log) (liveness.State, error) {
 		switch key := iter.Key(); {
 		case len(key) == 9 && key[8] == supportOwn:
 			err = state.Own.Unmarshal(iter.Value())
+		case len(key) == 9 && key[8] == supportHorizon:
+			err = state.Horizon.Unmarshal(iter.Value())
 		case len(key) == 17 && key[8] == supportPromised:
 			var p liveness.Promise
 			err = p.Unmarshal(iter.Value())
@@ -96,12 +100,7 @@ const leastPause = 10 * time.Millisecond
 
 // pause returns the time until the next step is due if no message arrives.
 func (p *supporter) pause() time.Duration {
-	now := p.store.Clock.Now()
-	closes := p.store.sideTransport.next
-	if closes.LessEq(now) {
-		closes = now.Add(TickInterval) // No timestamp can be closed yet.
-	}
-	return max(time.Duration(p.core.Next().Min(closes).WallTime-now.WallTime), leastPause)
+	return max(time.Duration(p.core.Next().WallTime-p.store.Clock.Now().WallTime), leastPause)
 }
 
 // run runs the protocol until the store stops.
@@ -110,10 +109,7 @@ func (p *supporter) run() {
 	defer timer.Stop()
 	for {
 		if err := p.step(); err != nil {
-			if errors.Is(err, syscall.ENOSPC) {
-				p.store.Engines.MarkFull()
-			}
-			p.store.fail(fmt.Errorf("writing the store liveness state: %w", err))
+			p.fail(err)
 			return
 		}
 		p.store.sideTransport.publish()
@@ -131,12 +127,51 @@ func (p *supporter) run() {
 	}
 }
 
+// keepHorizon extends the horizon until the store stops. It has a goroutine of its own, so that a slow sync delays no
+// heartbeat.
+func (p *supporter) keepHorizon() {
+	ticker := time.NewTicker(liveness.HorizonInterval)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-p.store.stop:
+			return
+		case <-ticker.C:
+		}
+		if p.store.failed.Load() {
+			p.nudge()
+			return
+		}
+		if err := p.extendHorizon(); err != nil {
+			p.fail(err)
+		}
+	}
+}
+
+func (p *supporter) extendHorizon() error {
+	horizon := p.core.NextHorizon(p.store.Clock.Now())
+	if err := writeSupport(p.store.Engines.Log, &liveness.Ready{Horizon: &horizon}); err != nil {
+		return err
+	}
+	p.mu.Lock()
+	p.horizon = horizon
+	p.mu.Unlock()
+	p.nudge()
+	return nil
+}
+
+func (p *supporter) fail(err error) {
+	if errors.Is(err, syscall.ENOSPC) {
+		p.store.Engines.MarkFull()
+	}
+	p.store.fail(fmt.Errorf("writing the store liveness state: %w", err))
+}
+
 // abandon releases the supporters of a failed store. It persists nothing, because the disk may be unwritable. The
 // messages are valid regardless, because the store serves no more requests.
 func (p *supporter) abandon() {
 	p.core.Stop(p.store.Clock.Now())
-	ready, _ := p.core.Ready()
-	p.send(ready.Messages)
+	p.send(p.core.Ready().Messages)
 	p.view.Store(p.core.View())
 }
 
@@ -145,7 +180,9 @@ func (p *supporter) step() error {
 	p.mu.Lock()
 	inbox, meet := p.inbox, p.meet
 	p.inbox, p.meet = nil, nil
+	p.core.Extend(p.horizon)
 	p.mu.Unlock()
+	p.core.SetCondition(p.store.Condition())
 	clock := p.store.Clock
 	for _, id := range meet {
 		p.core.Meet(clock.Now(), id)
@@ -158,15 +195,15 @@ func (p *supporter) step() error {
 }
 
 func (p *supporter) handleReady() error {
-	ready, ok := p.core.Ready()
-	if !ok {
-		return nil
-	}
+	ready := p.core.Ready()
 	if err := writeSupport(p.store.Engines.Log, &ready); err != nil {
 		return err
 	}
 	p.view.Store(p.core.View())
 	p.send(ready.Messages)
+	for _, id := range ready.Changed {
+		p.store.Observer.ReachabilityChanged(id, p.store.PeerStatus(id).Reachability)
+	}
 	// These functions visit all replicas, which must not delay the next heartbeat.
 	if len(ready.Withdrawn) > 0 {
 		p.store.spawn(p.store.queueLeaderless)
@@ -180,15 +217,18 @@ func (p *supporter) handleReady() error {
 func (p *supporter) send(messages []liveness.Message) {
 	for i := range messages {
 		m := &messages[i]
-		p.store.Transport.Send(m.To, []Message{{
+		sent := p.store.Transport.Send(m.To, []Message{{
 			From: kvpb.ReplicaDescriptor{Store: m.From}, To: kvpb.ReplicaDescriptor{Store: m.To},
 			Raft:     &raftpb.Message{},
 			envelope: envelope{Clock: m.Now, Support: m}}})
+		if !sent && !p.store.stalled.Load() {
+			p.core.Refused(m.To)
+		}
 	}
 }
 
 func writeSupport(db *engine.Log, ready *liveness.Ready) error {
-	if ready.Own == nil && len(ready.Promised) == 0 {
+	if ready.Own == nil && ready.Horizon == nil && len(ready.Promised) == 0 {
 		return nil
 	}
 	batch := db.NewBatch()
@@ -196,6 +236,9 @@ func writeSupport(db *engine.Log, ready *liveness.Ready) error {
 	// Commit reports any error of these in-memory operations.
 	if ready.Own != nil {
 		_ = batch.Set(logKey(0, supportOwn), ready.Own.Append(nil), nil)
+	}
+	if ready.Horizon != nil {
+		_ = batch.Set(logKey(0, supportHorizon), ready.Horizon.Append(nil), nil)
 	}
 	for id, promise := range ready.Promised {
 		_ = batch.Set(promiseKey(id), promise.Append(nil), nil)

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -77,7 +79,7 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	header := kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout}
 	t.mu.Unlock()
 
-	began := time.Now()
+	began, sent := time.Now(), hlc.Timestamp{WallTime: t.db.config.Clock.PhysicalNow()}
 	got, ended, err := t.finish(ctx, header, requests, end)
 	if observe := t.db.config.OnCommit; observe != nil {
 		observe(time.Since(began), err)
@@ -87,7 +89,7 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	if err != nil {
 		t.hasIntents = true
 		failure := commitFailure{
-			err: err, start: start, lastIntentSeq: lastIntentSeq, directs: len(direct), places: places,
+			err: err, start: start, lastIntentSeq: lastIntentSeq, directs: len(direct), places: places, sent: sent,
 		}
 		if !failure.mayHaveCommitted() {
 			return nil, t.commitFailed(ctx, &failure)
@@ -321,6 +323,7 @@ type commitFailure struct {
 	start, lastIntentSeq int32 // the sequence numbers before the batch and of the last intent
 	directs              int
 	places               []int
+	sent                 hlc.Timestamp // see kvpb.PushArgs.Sent
 }
 
 // mayHaveCommitted reports whether the transaction may have committed despite the error, or may still commit. That is
@@ -328,8 +331,8 @@ type commitFailure struct {
 // transient reason, because that write may yet be applied.
 //
 // Two kinds of failed write rule a commit out. A write that was too old can never succeed at the staging timestamp. A
-// write whose condition failed can never appear either, because it was not sent twice and no later write reuses its
-// sequence number.
+// write whose condition failed can never appear either, because no later write reuses its sequence number. If it was
+// sent twice, the router reports an ambiguous result instead.
 func (f *commitFailure) mayHaveCommitted() bool {
 	e, replied := errors.AsType[*kvpb.Error](f.err)
 	if !replied {
@@ -377,11 +380,12 @@ func (t *Txn) resolveAmbiguousCommit(ctx context.Context, f *commitFailure) erro
 	response, err := t.db.config.Sender.Send(settleCtx, &kvpb.BatchRequest{
 		Header: kvpb.Header{Gateway: t.db.config.Node},
 		Requests: []kvpb.Request{{Kind: kvpb.RecoverTxn, Key: present.Key,
-			Push: &kvpb.PushArgs{Pushee: present.TxnMeta, Recover: kvpb.RecoverSettle}}},
+			Push: &kvpb.PushArgs{Pushee: present.TxnMeta, Recover: kvpb.RecoverSettle, Sent: f.sent}}},
 	})
 	known := err == nil && response.Responses[0].Found && response.Responses[0].Txn != nil
 	switch {
 	case known && response.Responses[0].Txn.Status == kvpb.Committed:
+		faultinject.Reach(faultinject.LostCommitSucceeded)
 		record := response.Responses[0].Txn
 		t.mu.Lock()
 		t.state, t.status, t.commit = stateEnded, kvpb.Committed, record.WriteTimestamp
@@ -392,6 +396,7 @@ func (t *Txn) resolveAmbiguousCommit(ctx context.Context, f *commitFailure) erro
 		t.db.release(&c, record.LockSpans)
 		return nil
 	case known:
+		faultinject.Reach(faultinject.LostCommitFailed)
 		err := f.mapped()
 		aborted := &kvpb.Error{Detail: &kvpb.TransactionAbortedError{Reason: kvpb.AbortPushed}, Index: -1, Txn: present}
 		if e, replied := errors.AsType[*kvpb.Error](err); !replied ||
@@ -404,6 +409,7 @@ func (t *Txn) resolveAmbiguousCommit(ctx context.Context, f *commitFailure) erro
 		t.abandon()
 		return err
 	}
+	faultinject.Reach(faultinject.LostCommitUnknown)
 	t.mu.Lock()
 	t.state = stateEnded
 	t.db.heartbeats.remove(t)

@@ -215,7 +215,8 @@ func abortedError(record *kvpb.Transaction) *kvpb.TransactionAbortedError {
 	return &kvpb.TransactionAbortedError{Reason: kvpb.AbortPushed}
 }
 
-// aliveUntil returns the time before which no other transaction can take this one for abandoned.
+// aliveUntil returns the time before which no other transaction can take this one, which holds session locks, for
+// abandoned.
 func (t *Txn) aliveUntil() hlc.Timestamp {
 	t.mu.Lock()
 	defer t.mu.Unlock()

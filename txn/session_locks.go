@@ -210,6 +210,7 @@ func (c *SessionLocks) holder(ctx context.Context, name []byte) (*Txn, error) {
 		t = c.db.Begin(Options{Name: "session locks"})
 		t.mu.Lock()
 		t.onAbort = c.onLoss
+		t.changeLocked().HoldsSessionLocks = true
 		t.anchorLocked(name)
 		t.mu.Unlock()
 		record, err := t.beat(ctx)

@@ -43,6 +43,8 @@ type Health struct {
 	Ready bool `json:"ready"`
 	// Reason says why the node is not ready.
 	Reason string `json:"reason,omitempty"`
+	// Problem is as in cairn.nodes. A node can be ready in spite of it.
+	Problem string `json:"problem,omitempty"`
 	// UnreachableNodes lists the IDs of the members whose heartbeats the node does not receive.
 	UnreachableNodes []int `json:"unreachableNodes,omitempty"`
 }

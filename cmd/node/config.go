@@ -78,6 +78,8 @@ type Config struct {
 	Dial   rpc.DialFunc
 	// Transport, if set, wraps the Raft transport. Simulations use it to drop, duplicate and reorder messages.
 	Transport func(raftstore.Transport) raftstore.Transport
+	// ProcessorWait, if set, replaces the measurement of how long the node waits for a processor.
+	ProcessorWait func() time.Duration
 	// TinyLimits makes transactions flush their writes and store their locks almost at once, as otherwise only very
 	// large ones do.
 	TinyLimits bool

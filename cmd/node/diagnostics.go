@@ -84,7 +84,7 @@ func (n *Node) diagnoseStatus(context.Context) (any, error) {
 	c := &n.config
 	status := map[string]any{
 		"version": Version, "go": runtime.Version(), "processors": runtime.GOMAXPROCS(0), "started": n.started,
-		"health": n.health(),
+		"health": n.Health(),
 		"flags": map[string]any{
 			"store": c.StoreDir, "join": c.Join, "locality": c.Locality, "insecure": c.Insecure,
 			"cache": c.Cache.Resolve(), "max-sql-memory": c.MaxSQLMemory.Resolve(), "max-offset": c.MaxOffset.String(),

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/kv/cluster"
@@ -57,19 +58,54 @@ func (n *Node) watchDisk(ctx context.Context) {
 	}
 }
 
-// beat increments the node's gossip heartbeat and publishes the store's current metrics.
-func (n *Node) beat() {
-	statistics := n.kv.Statistics()
-	// Count incoming replicas too, so that the allocators of other nodes do not send too many.
-	store := cluster.Store{
-		ID: n.identity.Store, At: n.clock.PhysicalNow(), Ranges: statistics.Ranges + statistics.Arriving,
-		Leases: statistics.Leases, UsedBytes: statistics.DiskBytes, Reads: statistics.Reads, Writes: statistics.Writes,
-		Scans:         statistics.Scans,
-		CapacityBytes: statistics.CapacityBytes, AvailableBytes: statistics.AvailableBytes,
+// awaitSpace is called when the Raft log cannot be written at all. It waits a moment, and reports whether to try again.
+// A node that is starting or stopping fails instead.
+func (n *Node) awaitSpace() bool {
+	if !isClosed(n.hasRanges) {
+		return false
 	}
-	draining, accepted := n.draining.Load(), version.Version(n.accepted.Load())
+	n.engines.MarkFull()
+	return sleep(n.running, diskInterval/5) == nil
+}
+
+// storeFigures holds the store's metrics for gossip. They are collected in the background, because that can hang with
+// the disk.
+type storeFigures struct {
+	collecting atomic.Bool
+	latest     atomic.Pointer[cluster.Store]
+}
+
+// figuresTimeout is how long a heartbeat waits for new metrics before it repeats the previous ones.
+const figuresTimeout = 100 * time.Millisecond
+
+func (n *Node) collectFigures() {
+	if n.figures.collecting.Swap(true) {
+		return
+	}
+	ctx, done := context.WithTimeout(n.running, figuresTimeout)
+	n.run(func() {
+		defer done()
+		defer n.figures.collecting.Store(false)
+		s := n.kv.Statistics()
+		n.figures.latest.Store(&cluster.Store{
+			// Count incoming replicas too, so that the allocators of other nodes do not send too many.
+			ID: n.identity.Store, At: n.clock.PhysicalNow(), Ranges: s.Ranges + s.Arriving, Leases: s.Leases,
+			Reads: s.Reads, Writes: s.Writes, Scans: s.Scans, Unreplicated: s.Unreplicated,
+			UsedBytes: s.DiskBytes, CapacityBytes: s.CapacityBytes, AvailableBytes: s.AvailableBytes,
+		})
+	})
+	<-ctx.Done()
+}
+
+// beat increments the node's gossip heartbeat and publishes its condition and the store's metrics.
+func (n *Node) beat() {
+	n.collectFigures()
+	store, brokenLinks := n.figures.latest.Load(), n.brokenLinks()
 	n.directory.Beat(func(self *cluster.Node) {
-		self.Stores = []cluster.Store{store}
-		self.Draining, self.Accepted = draining, accepted
+		if store != nil {
+			self.Stores = []cluster.Store{*store}
+		}
+		self.Draining, self.Accepted = n.draining.Load(), version.Version(n.accepted.Load())
+		self.Condition, self.Delays, self.BrokenLinks = n.condition(), *n.delays.Load(), brokenLinks
 	})
 }

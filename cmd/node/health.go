@@ -1,20 +1,25 @@
 package node
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/cairndb/cairn/cmd/console"
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// health returns the node's state for /health. It may be called at any time.
-func (n *Node) health() console.Health {
+// Health returns the node's state for /health. It may be called at any time.
+func (n *Node) Health() console.Health {
 	h := console.Health{Reason: n.notReady()}
 	h.Ready = h.Reason == ""
 	for _, id := range n.unreachableNodes() {
 		h.UnreachableNodes = append(h.UnreachableNodes, int(id))
+	}
+	if isClosed(n.hasIdentity) {
+		self := n.directory.Self()
+		self.Condition = n.condition()
+		h.Problem = self.Problem()
 	}
 	return h
 }
@@ -31,13 +36,36 @@ func (n *Node) notReady() string {
 	case !n.ready.Load():
 		return "waiting for enough of the cluster's nodes"
 	}
-	if first, ok := n.directory.FirstRange(); ok && !first.HasQuorum(n.directory.HasLiveNode) {
-		return "the range directory has lost its quorum"
-	}
-	if _, unavailable := n.kv.Replication(); unavailable > 0 {
-		return fmt.Sprintf("%d of this node's ranges have lost their quorum", unavailable)
+	// Every statement needs the first range. The loss of any other one does not count, because no node can serve it.
+	first, known := n.directory.FirstRange()
+	switch {
+	case n.condition() == kvpb.DiskStalled:
+		return "the disk is stalled"
+	case known && !first.HasQuorum(n.canReach) && !faultinject.Broken(faultinject.CutOffNodesAreUnready):
+		return "the range directory has lost its quorum, or this node cannot reach it"
+	case n.condition() == kvpb.DiskFull && n.mostNodesHaveRoom():
+		return "the disk is full" // Statements that spill to disk fail here, but not on the other nodes.
 	}
 	return ""
+}
+
+// condition may be called at any time.
+func (n *Node) condition() kvpb.Condition {
+	if !isClosed(n.hasRanges) {
+		return kvpb.Healthy
+	}
+	return n.kv.Condition()
+}
+
+// mostNodesHaveRoom reports whether more than half of the nodes could take the clients of one whose disk is full.
+func (n *Node) mostNodesHaveRoom() bool {
+	able := 0
+	for _, s := range n.directory.Nodes() {
+		if s.ID != n.identity.Node && s.Live && !s.Draining && s.Condition < kvpb.DiskFull {
+			able++
+		}
+	}
+	return 2*able > n.countPeers()+1
 }
 
 // unreachableNodes returns the members of the cluster that are not live, in order.

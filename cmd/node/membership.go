@@ -24,6 +24,7 @@ var errNotInitialized = errors.New("this node is not part of a cluster yet")
 
 // handleCalls registers the RPCs that a node serves even before it has joined a cluster.
 func (n *Node) handleCalls() {
+	n.rpcServer.HandleTunnels(n.dialer, n.isMemberAddress)
 	rpc.Handle(n.rpcServer, callInit, rpc.Administrator, n.handleInit)
 	rpc.Handle(n.rpcServer, callJoin, rpc.Node, n.handleJoin)
 	rpc.Handle(n.rpcServer, callExchange, rpc.Node, n.handleExchange)
@@ -147,7 +148,7 @@ func (n *Node) handleExchange(_ context.Context, r *cluster.ExchangeRequest) (*c
 		return &cluster.ExchangeResponse{ClusterID: n.clusterID(), Refused: refusal}, nil
 	}
 	answer := n.directory.Answer(r)
-	answer.Clock = n.clock.PhysicalNow()
+	answer.Clock, answer.Stalled = n.clock.PhysicalNow(), n.condition() == kvpb.DiskStalled
 	// A node sends its first heartbeat as soon as its store accepts replicas.
 	if r.From.Heartbeat == 1 {
 		select {
@@ -325,7 +326,7 @@ func (n *Node) writeFirstKeys(ctx context.Context) error {
 // exchangeInterval is the interval between gossip rounds, and therefore between heartbeats.
 const exchangeInterval = time.Second
 
-// silentAfter is the timeout of a gossip request. It is about as long as a lease takes to expire.
+// silentAfter is the timeout of a gossip request.
 const silentAfter = 2 * time.Second
 
 // exchangePeers is the number of peers that a node gossips with in each round.
@@ -389,7 +390,6 @@ func (n *Node) exchangeWith(ctx context.Context, address string) {
 	case err == nil && r.Refused != nil:
 		n.fail(hint(errors.New(r.Refused.Message), "%s", r.Refused.Hint))
 	case err == nil:
-		n.dialer.MarkResponsive(address)
 		n.timings.noteHeartbeat(asked, r.Clock, n.clock.PhysicalNow())
 		n.offsets.note(address, asked, r.Clock, n.clock.PhysicalNow())
 		if err := n.offsets.checkRunning(address, n.countPeers()); err != nil {
@@ -398,13 +398,15 @@ func (n *Node) exchangeWith(ctx context.Context, address string) {
 		}
 		n.directory.Learn(r.Nodes, r.FirstRange)
 		n.directory.LearnState(r.State)
+		n.noteAnswer(ctx, address, r)
 		return
 	case ctx.Err() != nil:
 		// The peer is unresponsive but has not closed its connections. Fail the RPCs that wait for it, and fail new
 		// ones until it responds again.
-		n.dialer.MarkUnresponsive(address)
+		n.dialer.SetUnresponsive(address, rpc.GossipTimedOut, true)
 	}
 	n.offsets.forget(address)
+	n.reroute(address)
 }
 
 // countPeers returns the number of other nodes that are members of the cluster, whether or not they are alive.

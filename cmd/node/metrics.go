@@ -1,8 +1,11 @@
 package node
 
 import (
+	"slices"
+
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/server"
 )
 
@@ -58,11 +61,23 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 	counter("cairn_snapshot_received_bytes_total",
 		"Bytes of Raft snapshots received by this node, including snapshots in progress.",
 		func() float64 { return float64(n.statistics().SnapshotsReceived) })
-	gauge("cairn_disk_stalled", "1 while the disk is stalled and the node is giving up its leases.", func() float64 {
-		if n.statistics().DiskStalled {
-			return 1
+	condition := func(name, help string, conditions ...kvpb.Condition) {
+		gauge(name, help, func() float64 {
+			if slices.Contains(conditions, n.condition()) {
+				return 1
+			}
+			return 0
+		})
+	}
+	condition("cairn_disk_stalled", "1 while the disk is stalled and the node is giving up its leases.",
+		kvpb.DiskStalled)
+	condition("cairn_node_slow", "1 while the node avoids leases because its disk or processor is slow.",
+		kvpb.SlowDisk, kvpb.SlowProcessor)
+	gauge("cairn_broken_links", "Nodes that this node reaches only through a third one.", func() float64 {
+		if !isClosed(n.hasIdentity) {
+			return 0
 		}
-		return 0
+		return float64(len(n.brokenLinks()))
 	})
 	gauge("cairn_store_used_bytes", "Bytes of the store's files.", func() float64 {
 		return float64(n.statistics().DiskBytes)

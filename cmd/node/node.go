@@ -74,6 +74,8 @@ type Node struct {
 	recovery  *Recovery // the plan that the node was started with, or nil; set before hasIdentity is closed
 	directory *cluster.Directory
 	offsets   offsets
+	delays    atomic.Pointer[cluster.Delays] // see slowness.go
+	figures   storeFigures
 	kv        *server.Server
 	router    *kv.Router
 	db        *txn.DB
@@ -158,6 +160,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 		offsets: offsets{bound: c.MaxOffset, byAddress: map[string]time.Duration{}},
 	}
 	n.hasRanges = make(chan struct{})
+	n.delays.Store(new(cluster.Delays))
 	n.web.registry = console.NewRegistry()
 	n.timings = newTimings(n.web.registry)
 	starting, abandon := context.WithCancelCause(ctx)
@@ -319,6 +322,7 @@ func (n *Node) startKV(running context.Context) error {
 		Logger: n.config.Logger, Router: n.router, Directory: n.directory, Failed: n.storeFailed,
 		ClosedLag:      n.closedLag,
 		OnProposalEnd:  n.timings.proposal,
+		OnReachability: n.noteReachability,
 		AwaitPolicies:  true,
 		LockBytes:      lockBytes,
 		LastKnownRange: n.recovery.lastRange(),
@@ -334,6 +338,7 @@ func (n *Node) startKV(running context.Context) error {
 	n.rpcServer.HandleKV(n.tracer.Incoming(exec.NewLeaseholder(n.kv)), n.kv)
 	n.run(func() { n.exchange(running) })
 	n.run(func() { n.watchDisk(running) })
+	n.run(func() { n.watchSpeed(running) })
 	return nil
 }
 
@@ -372,7 +377,7 @@ func (n *Node) senderOf(node kvpb.NodeID) (kv.Sender, bool) {
 
 // clockPeers implements txn.ClockPeers.
 func (n *Node) clockPeers() (peers []kv.Sender, complete bool) {
-	addresses, complete := n.directory.ClockPeers()
+	addresses, complete := n.directory.ClockPeers(n.dialer.IsUnresponsive)
 	for _, address := range addresses {
 		peers = append(peers, n.tracer.Outgoing(n.dialer.Sender(address)))
 	}

@@ -36,7 +36,7 @@ func (n *Node) openStore(ctx context.Context) error {
 		capacity = int64(usage.TotalBytes)
 		n.ballast.keep(time.Now(), int64(usage.AvailBytes), capacity)
 	}
-	if c.FS, err = c.StoreKeys.unlock(c.FS, c.StoreDir); err != nil {
+	if c.FS, err = c.StoreKeys.unlock(engine.AwaitSpace(c.FS, n.awaitSpace), c.StoreDir); err != nil {
 		return err
 	}
 	err = n.openEngines()

@@ -16,6 +16,7 @@ type timings struct {
 	heartbeat, clockOffset  func(time.Duration)
 	restart                 func()
 	engine                  engine.Timings
+	syncs                   *syncMeter
 }
 
 func newTimings(r *prometheus.Registry) *timings {
@@ -43,7 +44,10 @@ func newTimings(r *prometheus.Registry) *timings {
 	restarts := prometheus.NewCounter(prometheus.CounterOpts{Name: "cairn_txn_restarts_total",
 		Help: "Key-value transactions that this node has restarted after a conflict."})
 	r.MustRegister(restarts)
+	syncs := new(syncMeter)
+	logSync := plain("cairn_raft_log_sync_duration_seconds", "Time to write and sync the Raft log.")
 	return &timings{
+		syncs:   syncs,
 		restart: restarts.Inc,
 		commit: byOutcome("cairn_txn_commit_duration_seconds",
 			"Time to commit a key-value transaction that writes, including internal ones."),
@@ -55,7 +59,10 @@ func newTimings(r *prometheus.Registry) *timings {
 		clockOffset: plain("cairn_clock_offset_seconds",
 			"Offset from another node's clock at each heartbeat, less the uncertainty of the measurement."),
 		engine: engine.Timings{
-			LogSync:    plain("cairn_raft_log_sync_duration_seconds", "Time to write and sync the Raft log."),
+			LogSync: func(d time.Duration) {
+				logSync(d)
+				syncs.observe(d)
+			},
 			Flush:      plain("cairn_pebble_flush_duration_seconds", "Time to flush memtables to SSTables."),
 			Compaction: plain("cairn_pebble_compaction_duration_seconds", "Duration of a compaction."),
 			WriteStall: plain("cairn_pebble_write_stall_duration_seconds",

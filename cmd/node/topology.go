@@ -57,6 +57,9 @@ func nodeStatusOf(s cluster.Status) feature.NodeStatus {
 			n.Writes += store.Writes
 		}
 	}
+	if s.Live {
+		n.Problem = s.Problem()
+	}
 	if !s.Live {
 		n.Status = "unreachable"
 	} else if s.Draining {

@@ -34,7 +34,7 @@ func (n *Node) serveHTTP() {
 	n.watchChangeStreams()
 	n.watchSubscriptions()
 	config := console.Config{
-		Registry: n.web.registry, Health: n.health, IsAdministrator: n.isAdministrator, SQL: n.wireServer,
+		Registry: n.web.registry, Health: n.Health, IsAdministrator: n.isAdministrator, SQL: n.wireServer,
 		Samples: n.clusterSamples,
 	}
 	config.Host, _, _ = net.SplitHostPort(n.config.HTTPAddress) // The address has been validated.

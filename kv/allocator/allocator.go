@@ -20,7 +20,7 @@
 //  6. Replicas are spread over localities as widely as possible, so that a range survives the loss of one region, zone
 //     or rack wherever the cluster allows it. No later rule reduces this diversity.
 //  7. Replica counts, disk usage and load are balanced.
-//  8. The lease moves to the healthy voter that the policy prefers.
+//  8. The lease moves off a sick store, and to the healthy voter that the policy prefers.
 //  9. The lease moves to the range's main gateway, or away from the leases of neighboring ranges if those are scanned.
 //     Lease counts and load are balanced last.
 //
@@ -63,6 +63,8 @@ type Store struct {
 	Decommissioning bool
 	// Decommissioned is true if the node has been removed permanently.
 	Decommissioned bool
+	// Condition affects only leases. A sick store is still better than none for a replica.
+	Condition kvpb.Condition
 }
 
 // State classifies a store for placement decisions.
@@ -169,7 +171,7 @@ type Urgency uint8
 const (
 	// Balance is for rebalancing, which can wait.
 	Balance Urgency = iota
-	// Evacuate is for draining and decommissioning, which an operator waits for.
+	// Evacuate is for draining and decommissioning, which an operator waits for, and for the leases of a sick store.
 	Evacuate
 	// Repair is for ranges that have the wrong number of healthy replicas.
 	Repair

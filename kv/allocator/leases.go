@@ -1,9 +1,11 @@
 package allocator
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -18,7 +20,8 @@ func (p *ClusterView) PlanLease(r *Range) Action {
 	leaves := holder.state == Draining || holder.state == Decommissioning
 	gap := p.evenLeases()
 	spares := float64(holder.Leases) >= p.meanLeases || p.overloaded(holder)
-	if !leaves && (r.Gateway == holder.Node || r.Gateway == 0 && !spares && r.crowding(holder.ID) == 0) {
+	settled := r.Gateway == holder.Node || r.Gateway == 0 && !spares && r.crowding(holder.ID) == 0
+	if settled && !leaves && !r.avoids(holder) {
 		return Action{}
 	}
 	x := &p.scratch
@@ -36,6 +39,9 @@ func (p *ClusterView) PlanLease(r *Range) Action {
 	if leaves {
 		return x.moveLease(Evacuate, fmt.Sprintf("store %d is %s", holder.ID, holder.state))
 	}
+	if r.avoids(holder) {
+		return x.shedLease(holder)
+	}
 	if to := x.bestHolder(func(s *store) bool { return s.Node == r.Gateway && !x.prefers(holder, s) }); to != nil {
 		return Action{
 			Kind: TransferLease, Lease: to.ID, Reason: fmt.Sprintf("node %d sends most of the requests", r.Gateway),
@@ -48,6 +54,42 @@ func (p *ClusterView) PlanLease(r *Range) Action {
 		return a
 	}
 	return x.leaseByLoad(holder)
+}
+
+// avoids reports whether a store is too sick to hold the range's lease. A lack of processor time does not count on the
+// main gateway, because sending the requests elsewhere would cost that node even more.
+func (r *Range) avoids(s *store) bool {
+	switch {
+	case s.Condition == kvpb.Healthy, s.Condition == kvpb.SlowProcessor && s.Node == r.Gateway:
+		return false
+	case s.Condition < kvpb.DiskFull:
+		return !faultinject.Broken(faultinject.SlowStoresShedLeases)
+	}
+	return !faultinject.Broken(faultinject.FullStoresShedLeases)
+}
+
+// shedLease transfers the lease of a sick store to a healthy one, or else to one that is less sick.
+func (x *plan) shedLease(holder *store) Action {
+	to := cmp.Or(x.bestHolder(nil), x.lastResort())
+	if to == nil || to.Condition >= holder.Condition {
+		return Action{}
+	}
+	reason := fmt.Sprintf("store %d is sick: %s", holder.ID, holder.Condition)
+	return Action{Kind: TransferLease, Urgency: Evacuate, Lease: to.ID, Reason: reason}
+}
+
+// lastResort returns the least sick of the other voters that are running and not about to stop, or nil.
+func (x *plan) lastResort() (best *store) {
+	for i := range x.voters {
+		s := x.voters[i].store
+		if s == nil || !s.Live || s.state > Suspect || s.ID == x.r.Leaseholder {
+			continue
+		}
+		if best == nil || s.Condition < best.Condition {
+			best = s
+		}
+	}
+	return best
 }
 
 // Neighbors is the number of ranges on each side whose leases count in crowding.
@@ -97,7 +139,7 @@ func (p *ClusterView) SparesLeases(id kvpb.StoreID) bool {
 	}
 	gap := p.evenLeases()
 	return float64(holder.Leases) >= p.meanLeases && slices.ContainsFunc(p.stores, func(s store) bool {
-		return s.state == Healthy && holder.Leases-s.Leases >= gap
+		return s.state == Healthy && s.Condition == kvpb.Healthy && holder.Leases-s.Leases >= gap
 	})
 }
 
@@ -126,7 +168,7 @@ func (x *plan) leaseByLoad(holder *store) Action {
 	}
 	var to *store
 	for i := range x.voters {
-		if s := x.voters[i].store; s != nil && s.state == Healthy && x.relieves(holder, s) &&
+		if s := x.voters[i].store; s != nil && s.state == Healthy && !x.r.avoids(s) && x.relieves(holder, s) &&
 			(to == nil || s.Load < to.Load) {
 			to = s
 		}

@@ -260,11 +260,8 @@ func (x *plan) replace(leaving int, state State) (Action, bool) {
 // moveLease transfers the lease. A leaseholder cannot remove its own replica, so this precedes the removal.
 func (x *plan) moveLease(urgency Urgency, reason string) Action {
 	to := x.bestHolder(nil)
-	for i := 0; i < len(x.voters) && to == nil && urgency > Balance; i++ {
-		// A store that was recently unreachable is better than one that is shutting down.
-		if s := x.voters[i].store; s != nil && s.Live && s.state == Suspect && s.ID != x.r.Leaseholder {
-			to = s
-		}
+	if to == nil && urgency > Balance {
+		to = x.lastResort() // A store that is sick or was recently unreachable is better than one that stops.
 	}
 	if to == nil {
 		return Action{Reason: reason + ", and no other replica can take the lease"}
@@ -278,7 +275,7 @@ func (x *plan) bestHolder(fits func(*store) bool) *store {
 	var best *store
 	for i := range x.voters {
 		s := x.voters[i].store
-		if s != nil && s.state == Healthy && s.ID != x.r.Leaseholder && (fits == nil || fits(s)) &&
+		if s != nil && s.state == Healthy && !x.r.avoids(s) && s.ID != x.r.Leaseholder && (fits == nil || fits(s)) &&
 			(best == nil || x.prefers(s, best) || !x.prefers(best, s) && s.Leases < best.Leases) {
 			best = s
 		}

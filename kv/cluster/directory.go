@@ -16,7 +16,9 @@
 package cluster
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -46,6 +48,8 @@ type Store struct {
 	Writes float64 `json:"writes,omitempty"`
 	// Scans is the work of large scans, as an equivalent number of requests per second.
 	Scans float64 `json:"scans,omitempty"`
+	// Unreplicated is set if the store has the only voter of some range.
+	Unreplicated bool `json:"unreplicated,omitempty"`
 }
 
 // Node is a node's record. Only the node itself changes it.
@@ -69,6 +73,22 @@ type Node struct {
 	StartedAt time.Time `json:"startedAt"`
 	Draining  bool      `json:"draining,omitempty"`
 	Stores    []Store   `json:"stores"`
+
+	Condition kvpb.Condition `json:"condition,omitempty"`
+	Delays    Delays         `json:"delays,omitzero"`
+	// BrokenLinks lists the nodes that this one reaches only through a third.
+	BrokenLinks []kvpb.NodeID `json:"brokenLinks,omitempty"`
+}
+
+// Problem describes what is wrong with a running node, or returns "".
+func (n *Node) Problem() string {
+	switch {
+	case n.Condition != kvpb.Healthy:
+		return n.Condition.String()
+	case len(n.BrokenLinks) > 0:
+		return "no link to node " + strings.ReplaceAll(strings.Trim(fmt.Sprint(n.BrokenLinks), "[]"), " ", ", ")
+	}
+	return ""
 }
 
 func (n *Node) newerThan(incarnation, heartbeat int64) bool {
@@ -95,11 +115,14 @@ type ExchangeRequest struct {
 
 // ExchangeResponse has the records that are newer than the request's digest.
 type ExchangeResponse struct {
-	ClusterID string `json:"clusterId"`
+	ClusterID string      `json:"clusterId"`
+	From      kvpb.NodeID `json:"from,omitempty"`
 	// Clock is the peer's physical time in nanoseconds when it answered.
 	Clock      int64                 `json:"clock,omitempty"`
 	Nodes      []Node                `json:"nodes"`
 	FirstRange *kvpb.RangeDescriptor `json:"firstRange,omitempty"`
+	// Stalled is set if the peer's disk is stalled, so that requests to it may hang.
+	Stalled bool `json:"stalled,omitempty"`
 	// StateGeneration is always set. State is set only if the sender's copy is older.
 	StateGeneration int64  `json:"stateGeneration,omitempty"`
 	State           *State `json:"state,omitempty"`
@@ -180,6 +203,7 @@ func (d *Directory) Answer(r *ExchangeRequest) *ExchangeResponse {
 	}
 	response := &ExchangeResponse{
 		ClusterID: d.clusterID, Nodes: []Node{d.self}, FirstRange: d.firstRange, StateGeneration: d.state.Generation,
+		From: d.self.ID,
 	}
 	if d.state.Generation > r.StateGeneration {
 		response.State = d.state
@@ -307,15 +331,20 @@ func (d *Directory) Nodes() []Status {
 // together with this node's, bound the timestamps of all acknowledged commits.
 //
 // That holds if no member is missing. It also holds if one is missing and ranges have at least three replicas: a commit
-// is acknowledged only after a second replica has received it, and Raft messages carry the sender's clock.
-func (d *Directory) ClockPeers() (addresses []string, complete bool) {
+// is acknowledged only after a second replica has received it, and Raft messages carry the sender's clock. For the same
+// reason, one node that is slow or unresponsive is left out if no other is missing.
+func (d *Directory) ClockPeers(unresponsive func(address string) bool) (addresses []string, complete bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	now, missing := d.now(), 0
+	now, missing, spared := d.now(), 0, -1
 	for id, e := range d.peers {
 		switch {
 		case d.state.Membership(id) == Decommissioned:
 		case d.statusLocked(e, now).Live:
+			slow := e.node.Condition == kvpb.SlowProcessor && spared < 0 || unresponsive(e.node.RPCAddress)
+			if slow && !slices.ContainsFunc(e.node.Stores, func(s Store) bool { return s.Unreplicated }) {
+				spared = len(addresses)
+			}
 			addresses = append(addresses, e.node.RPCAddress)
 		default:
 			missing++
@@ -327,6 +356,9 @@ func (d *Directory) ClockPeers() (addresses []string, complete bool) {
 		}
 	}
 	replicated := len(addresses) > 0 && d.state.Settings.ReplicationFactor != 1
+	if missing == 0 && spared >= 0 && replicated && len(addresses) > 1 {
+		return slices.Delete(addresses, spared, spared+1), true
+	}
 	return addresses, missing == 0 || missing == 1 && replicated
 }
 

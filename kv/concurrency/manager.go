@@ -523,6 +523,13 @@ func (m *Manager) LockFound(l *kvpb.HeldLock) {
 	m.table.acquire(&l.Txn, l.Key, l.Strength, l.Last, mayChange, false)
 }
 
+// RepeatPushes makes all waiting pushes evaluate again, because their pushees may have become abandoned.
+func (m *Manager) RepeatPushes() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.pushes.clear(nil, nil)
+}
+
 // LeaseLost discards all locks and fails all waiters with a *kvpb.NotLeaseholderError that has no hint. Latches are
 // kept, because their holders are still evaluating. The manager can be used again immediately.
 func (m *Manager) LeaseLost() {

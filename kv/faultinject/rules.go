@@ -180,6 +180,25 @@ const (
 	// ChangedRowsAreRechecked requires a READ COMMITTED statement to use the newest version of a row that it has waited
 	// for. If it is broken, the statement uses the version in its snapshot, and loses the other transaction's update.
 	ChangedRowsAreRechecked
+	// RequestsLeaveDownNodes requires a gateway to end its requests to a node whose store has stopped answering, and
+	// a stalled leader to end them too. If it is broken, they wait for as long as the disk is stalled.
+	RequestsLeaveDownNodes
+	// FullStoresShedLeases and SlowStoresShedLeases require such stores to give their leases away. If they are broken,
+	// the stores keep them.
+	FullStoresShedLeases
+	SlowStoresShedLeases
+	// CutOffNodesAreUnready requires a node to fail its readiness check if it cannot reach the first range. If it is
+	// broken, the node stays ready.
+	CutOffNodesAreUnready
+	// BrokenLinksAreBypassed requires a node to connect through a third one if it cannot reach a peer. If it is broken,
+	// the node keeps trying the direct link.
+	BrokenLinksAreBypassed
+	// FollowersWitnessCommits requires a new leaseholder to know the commits of its predecessor. If it is broken, their
+	// outcomes are unknown.
+	FollowersWitnessCommits
+	// CommandsDeclareCommits requires a Raft command to name the transactions that it commits. If it is broken, the
+	// next leaseholder reports them as aborted.
+	CommandsDeclareCommits
 	count
 )
 
@@ -245,6 +264,13 @@ var names = [count]string{
 	LostLocksAreNotRenewed:       "lost locks are not renewed",
 	CommitsWhileSessionLocksLast: "a transaction commits before its advisory locks expire",
 	ChangedRowsAreRechecked:      "changed rows are rechecked",
+	RequestsLeaveDownNodes:       "requests leave a node that is down",
+	FullStoresShedLeases:         "a full store gives its leases away",
+	SlowStoresShedLeases:         "a slow store gives its leases away",
+	CutOffNodesAreUnready:        "a node that is cut off is not ready",
+	BrokenLinksAreBypassed:       "a broken link is bypassed",
+	FollowersWitnessCommits:      "followers remember commits",
+	CommandsDeclareCommits:       "a command names its commits",
 }
 
 // String returns a short description of the rule.

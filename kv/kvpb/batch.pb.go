@@ -424,6 +424,8 @@ type PushArgs struct {
 	// Uncertain is set if PushTo lies in the pusher's uncertainty interval. A Staging pushee above PushTo then does not
 	// count as pushed, because it may have committed before the pusher began.
 	Uncertain bool
+	// Sent is set for RecoverSettle. It is the coordinator's clock reading before it first sent the commit.
+	Sent hlc.Timestamp
 }
 
 // LockWait describes the lock that a transaction waits for.
@@ -980,6 +982,7 @@ func (m *PushArgs) Append(b []byte) []byte {
 	b = wire.AppendMessage(b, 7, m.Wait.Append)
 	b = wire.AppendUint(b, 6, uint64(m.Recover))
 	b = wire.AppendBool(b, 8, m.Uncertain)
+	b = wire.AppendTimestamp(b, 9, m.Sent)
 	return b
 }
 
@@ -1004,6 +1007,8 @@ func (m *PushArgs) Unmarshal(b []byte) error {
 			m.Recover = Recovery(d.Uint())
 		case 8:
 			m.Uncertain = d.Bool()
+		case 9:
+			m.Sent = d.Timestamp()
 		}
 	}
 	return d.Err()

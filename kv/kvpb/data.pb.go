@@ -52,6 +52,22 @@ const (
 	Outgoing ReplicaType = 3
 )
 
+// Condition is what keeps a running node from doing its full share of the work. The later ones are more severe.
+type Condition uint8
+
+// The values of Condition.
+const (
+	Healthy Condition = 0
+	// SlowProcessor means that the node waits much longer for a processor than its peers do.
+	SlowProcessor Condition = 1
+	// SlowDisk means that the node's syncs take much longer than those of its peers.
+	SlowDisk Condition = 2
+	// DiskFull means that the node's disk has less free space than its reserve.
+	DiskFull Condition = 3
+	// DiskStalled means that a write to the node's disk has been hanging for seconds.
+	DiskStalled Condition = 4
+)
+
 // Span is the key interval [Key, EndKey), or the single key Key if EndKey is empty.
 type Span struct {
 	Key    []byte
@@ -140,6 +156,9 @@ type Transaction struct {
 	PersistsLocks bool
 	// Deadlocked, with Aborted, means that the transaction was aborted to break a deadlock.
 	Deadlocked bool
+	// HoldsSessionLocks is set if other transactions rely on this one's locks. It is then never taken for abandoned
+	// within MinExpiry of a heartbeat, even if its gateway is down.
+	HoldsSessionLocks bool
 }
 
 // Preparation is the state that a prepared transaction keeps in its record in place of a coordinator.
@@ -390,6 +409,7 @@ func (m *Transaction) Append(b []byte) []byte {
 	b = wire.AppendBool(b, 13, m.Implicit)
 	b = wire.AppendBool(b, 14, m.PersistsLocks)
 	b = wire.AppendBool(b, 15, m.Deadlocked)
+	b = wire.AppendBool(b, 16, m.HoldsSessionLocks)
 	return b
 }
 
@@ -434,6 +454,8 @@ func (m *Transaction) Unmarshal(b []byte) error {
 			m.PersistsLocks = d.Bool()
 		case 15:
 			m.Deadlocked = d.Bool()
+		case 16:
+			m.HoldsSessionLocks = d.Bool()
 		}
 	}
 	return d.Err()

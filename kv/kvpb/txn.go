@@ -51,11 +51,12 @@ func (r *ResolveArgs) Ended() *Transaction {
 	return &Transaction{TxnMeta: r.Txn, Status: r.Status, IgnoredSeqNums: r.IgnoredSeqNums, Implicit: r.Implicit}
 }
 
-// GrantDuration is how far ahead of its clock a healthy leaseholder sets Grant.Until. A transaction that commits later
+// GrantDuration is how far ahead of its clock a leaseholder may set Grant.Until. A transaction that commits later
 // needs one more round trip. It must be well below the duration of a lease.
 const GrantDuration = time.Second
 
-// MinExpiry is how long after its start or its last heartbeat a transaction cannot be taken for abandoned.
+// MinExpiry is how long after its start or its last heartbeat a transaction cannot be taken for abandoned, unless its
+// gateway is down. See Transaction.HoldsSessionLocks.
 const MinExpiry = 2500 * time.Millisecond
 
 // RefreshRequests returns the requests that check that nothing in the spans has changed after a timestamp.

@@ -20,9 +20,10 @@ func (d *Dialer) exchange(ctx context.Context, address string, request []byte) (
 	if err := ctx.Err(); err != nil {
 		return 0, nil, err
 	}
-	s, ok := d.batchStreams.Take(address)
+	to := d.routeTo(address)
+	s, ok := d.batchStreams.Take(to)
 	if !ok {
-		conn, err := d.connect(ctx, address, true)
+		conn, err := d.connect(ctx, to, true)
 		if err != nil {
 			return 0, nil, err
 		}
@@ -36,7 +37,7 @@ func (d *Dialer) exchange(ctx context.Context, address string, request []byte) (
 		s.stream = nil
 	}
 	if keep() {
-		d.batchStreams.Put(address, s)
+		d.batchStreams.Put(to, s)
 	} else if err != nil {
 		err = ctx.Err()
 	}

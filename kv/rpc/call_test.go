@@ -79,6 +79,11 @@ func startServer(t testing.TB, server *Server) (d *Dialer, address string, write
 // connection is reused.
 func TestCallWritesOnceEachWay(t *testing.T) {
 	d, address, writes := startEcho(t)
+	dials, dial := 0, d.dial
+	d.dial = func(ctx context.Context, address string) (net.Conn, error) {
+		dials++
+		return dial(ctx, address)
+	}
 	for i := range 100 {
 		_, err := d.Sender(address).Send(context.Background(), &kvpb.BatchRequest{})
 		if err != nil {
@@ -92,10 +97,8 @@ func TestCallWritesOnceEachWay(t *testing.T) {
 	if n := writes.Load(); n != 400 {
 		t.Errorf("200 calls took %d writes", n)
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if n := len(d.open[address]); n != 1 {
-		t.Errorf("%d connections", n)
+	if dials != 1 {
+		t.Errorf("%d connections", dials)
 	}
 }
 

@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -24,39 +25,84 @@ const dialTimeout = 3 * time.Second
 // Dialer pools connections to other nodes. A connection carries one call at a time, and idle connections are reused.
 type Dialer struct {
 	dial         DialFunc
-	pool         *drpcpool.Pool[string, unaryConn]
-	batchStreams *drpcpool.Pool[string, *batchStream]
+	pool         *drpcpool.Pool[route, unaryConn]
+	batchStreams *drpcpool.Pool[route, *batchStream]
+	ctx          context.Context // canceled by Close
+	cancel       context.CancelFunc
 
-	mu           sync.Mutex
-	open         map[string]map[*trackedConn]struct{} // guarded by mu; by address
-	unresponsive map[string]bool                      // guarded by mu; see MarkUnresponsive
-	closed       bool                                 // guarded by mu
+	mu      sync.Mutex
+	remotes map[string]*remote // guarded by mu, including the values; by address
 }
+
+// remote is the state of the connections to one address.
+type remote struct {
+	// connections ends when the node is disconnected. That closes the connections to it and through it.
+	connections   context.Context
+	disconnect    context.CancelFunc
+	unresponsive  Evidence
+	relay         string // the address of the node through which to connect, or ""
+	rerouting     bool   // Reroute is running
+	directAnswers int    // consecutive pings that the direct link has carried since relay was set
+}
+
+// route is the way to a node. relay is empty for the direct link.
+type route struct{ address, relay string }
 
 // NewDialer returns a Dialer that connects with dial.
 func NewDialer(dial DialFunc) *Dialer {
 	kept := drpcpool.Options{Expiration: time.Minute, KeyCapacity: 64}
-	return &Dialer{
+	d := &Dialer{
 		dial:         dial,
-		pool:         drpcpool.New[string, unaryConn](kept),
-		batchStreams: drpcpool.New[string, *batchStream](kept),
-		open:         map[string]map[*trackedConn]struct{}{},
-		unresponsive: map[string]bool{},
+		pool:         drpcpool.New[route, unaryConn](kept),
+		batchStreams: drpcpool.New[route, *batchStream](kept),
+		remotes:      map[string]*remote{},
 	}
+	d.ctx, d.cancel = context.WithCancel(context.Background())
+	return d
 }
 
-// trackedConn is a connection that removes itself from Dialer.open when it is closed.
-type trackedConn struct {
+// withRemote calls f with the state of an address, under the mutex.
+func (d *Dialer) withRemote(address string, f func(*remote)) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	r := d.remotes[address]
+	if r == nil {
+		r = new(remote)
+		d.remotes[address] = r
+	}
+	if r.connections == nil || r.connections.Err() != nil {
+		r.connections, r.disconnect = context.WithCancel(d.ctx)
+	}
+	f(r)
+}
+
+// routeTo returns the current route to an address.
+func (d *Dialer) routeTo(address string) (to route) {
+	d.withRemote(address, func(r *remote) { to = route{address, r.relay} })
+	return to
+}
+
+// boundConn is a connection that is closed when one of the nodes on its route is disconnected.
+type boundConn struct {
 	net.Conn
-	dialer  *Dialer
-	address string
+	release func()
 }
 
-func (c *trackedConn) Close() error {
-	c.dialer.mu.Lock()
-	delete(c.dialer.open[c.address], c)
-	c.dialer.mu.Unlock()
+func (c boundConn) Close() error {
+	defer c.release()
 	return c.Conn.Close()
+}
+
+// lifetime returns a context that ends when one of the nodes on a route is disconnected, or release is called.
+func (d *Dialer) lifetime(to route) (ctx context.Context, release func()) {
+	var cancel context.CancelFunc
+	d.withRemote(to.address, func(r *remote) { ctx, cancel = context.WithCancel(r.connections) })
+	if to.relay == "" {
+		return ctx, cancel
+	}
+	var stop func() bool
+	d.withRemote(to.relay, func(r *remote) { stop = context.AfterFunc(r.connections, cancel) })
+	return ctx, func() { stop(); cancel() }
 }
 
 // unaryConn is a pooled connection that carries one request-response call at a time.
@@ -86,31 +132,44 @@ func (c unaryConn) Invoke(ctx context.Context, name string, encoding drpc.Encodi
 }
 
 // dialUnary opens a connection for the pool.
-func (d *Dialer) dialUnary(ctx context.Context, address string) (unaryConn, error) {
-	conn, err := d.connect(ctx, address, true)
+func (d *Dialer) dialUnary(ctx context.Context, to route) (unaryConn, error) {
+	conn, err := d.connect(ctx, to, true)
 	return unaryConn{conn}, err
 }
 
 // connect opens a connection outside the pool. See managerOptions for calls.
-func (d *Dialer) connect(ctx context.Context, address string, calls bool) (*drpcconn.Conn, error) {
+func (d *Dialer) connect(ctx context.Context, to route, calls bool) (*drpcconn.Conn, error) {
+	conn, err := d.open(ctx, to)
+	if err != nil {
+		return nil, &ConnectError{Address: to.address, Cause: err}
+	}
+	return drpcconn.NewWithOptions(conn, drpcconn.Options{Manager: managerOptions(calls)}), nil
+}
+
+// open returns a byte stream to a node.
+func (d *Dialer) open(ctx context.Context, to route) (net.Conn, error) {
+	if d.ctx.Err() != nil {
+		return nil, net.ErrClosed
+	}
+	lifetime, release := d.lifetime(to)
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
-	raw, err := d.dial(ctx, address)
+	defer context.AfterFunc(lifetime, cancel)()
+	conn, err := d.dial(ctx, cmp.Or(to.relay, to.address))
+	if err == nil {
+		context.AfterFunc(lifetime, func() { conn.Close() })
+		if to.relay != "" {
+			err = requestTunnel(ctx, conn, to.address)
+		}
+	}
 	if err != nil {
-		return nil, &ConnectError{Address: address, Cause: err}
+		if lifetime.Err() != nil {
+			err = errUnresponsive // The caller's context has not been canceled.
+		}
+		release()
+		return nil, err
 	}
-	conn := &trackedConn{Conn: raw, dialer: d, address: address}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.closed {
-		raw.Close()
-		return nil, &ConnectError{Address: address, Cause: net.ErrClosed}
-	}
-	if d.open[address] == nil {
-		d.open[address] = map[*trackedConn]struct{}{}
-	}
-	d.open[address][conn] = struct{}{}
-	return drpcconn.NewWithOptions(conn, drpcconn.Options{Manager: managerOptions(calls)}), nil
+	return boundConn{conn, release}, nil
 }
 
 // ConnectError reports that no connection could be made, so nothing was sent.
@@ -131,58 +190,47 @@ func (e *ConnectError) NotSent() bool { return true }
 
 // pooledConn returns a pooled connection, which dials on its first use.
 func (d *Dialer) pooledConn(ctx context.Context, address string) drpc.Conn {
-	return d.pool.Get(ctx, address, d.dialUnary)
+	return d.pool.Get(ctx, d.routeTo(address), d.dialUnary)
 }
 
 // errUnresponsive reports that a node does not respond, although its machine may still accept connections.
 var errUnresponsive = errors.New("the node is not responding")
 
-// MarkUnresponsive closes all connections to a node that has stopped responding without closing them, so that their
-// calls fail. Until MarkResponsive is called, the node's Sender rejects batches without sending them, because the
-// result of a batch that was sent would be ambiguous.
-func (d *Dialer) MarkUnresponsive(address string) {
-	d.mu.Lock()
-	d.unresponsive[address] = true
-	d.mu.Unlock()
-	d.disconnect(address)
+// Evidence is a set of reasons to consider a node unresponsive.
+type Evidence uint8
+
+// These are the reasons. Each is set and cleared by its own observer.
+const (
+	GossipTimedOut Evidence = 1 << iota
+	ReportsStall
+	StoreDown
+)
+
+// SetUnresponsive records whether a reason holds. When one begins to hold, all connections to the node are closed, so
+// that their calls fail. While any holds, batches and binary calls fail without being sent, because the result of one
+// that was sent would be ambiguous.
+func (d *Dialer) SetUnresponsive(address string, reason Evidence, holds bool) {
+	d.withRemote(address, func(r *remote) {
+		// JSON calls are still sent, so each further timeout must end them too.
+		if holds && (r.unresponsive&reason == 0 || reason == GossipTimedOut) {
+			r.disconnect()
+		}
+		r.unresponsive &^= reason
+		if holds {
+			r.unresponsive |= reason
+		}
+	})
 }
 
-// MarkResponsive records that the node at an address has responded to a call.
-func (d *Dialer) MarkResponsive(address string) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	delete(d.unresponsive, address)
-}
-
-func (d *Dialer) isUnresponsive(address string) bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.unresponsive[address]
-}
-
-// disconnect closes all connections to an address.
-func (d *Dialer) disconnect(address string) {
-	d.mu.Lock()
-	conns := d.open[address]
-	delete(d.open, address)
-	d.mu.Unlock()
-	for c := range conns {
-		c.Conn.Close()
-	}
+// IsUnresponsive reports whether any reason of SetUnresponsive holds.
+func (d *Dialer) IsUnresponsive(address string) (unresponsive bool) {
+	d.withRemote(address, func(r *remote) { unresponsive = r.unresponsive != 0 })
+	return unresponsive
 }
 
 // Close closes all connections and prevents new ones.
 func (d *Dialer) Close() error {
-	d.mu.Lock()
-	d.closed = true
-	addresses := make([]string, 0, len(d.open))
-	for a := range d.open {
-		addresses = append(addresses, a)
-	}
-	d.mu.Unlock()
-	for _, a := range addresses {
-		d.disconnect(a)
-	}
+	d.cancel()
 	return errors.Join(d.pool.Close(), d.batchStreams.Close())
 }
 
@@ -209,7 +257,7 @@ func Call[Request, Result any](
 // CallBinary calls the handler that HandleBinary registered under name. It returns an error of the handler as a
 // *RemoteError.
 func (d *Dialer) CallBinary(ctx context.Context, address, name string, request []byte) ([]byte, error) {
-	if d.isUnresponsive(address) {
+	if d.IsUnresponsive(address) {
 		return nil, &ConnectError{Address: address, Cause: errUnresponsive}
 	}
 	var out frame

@@ -4,6 +4,8 @@
 //	Dialer ── pooled connections, each with one call at a time ──→ Server ──→ kv.Sender
 //	Transport (raftstore.Transport) ── streams to each peer ─────→ Server ──→ raftstore.Store
 //
+// If the link to a node is broken, its connections pass through a third node (relay.go).
+//
 // The caller provides the listener and the dial function, so the package never opens a socket itself and can run on a
 // simulated network. All types are safe for concurrent use.
 package rpc
@@ -26,6 +28,7 @@ const (
 	methodBatch    = "/cairn.KV/Batch"
 	methodRaft     = "/cairn.Raft/Messages"
 	methodSnapshot = "/cairn.Raft/Snapshot"
+	methodPing     = "/cairn.Link/Ping"
 	jsonPrefix     = "/cairn.JSON/"
 	binaryPrefix   = "/cairn.Binary/"
 )

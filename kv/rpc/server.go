@@ -36,6 +36,7 @@ const (
 type Server struct {
 	identify func(net.Conn) Identity
 	kv       atomic.Pointer[kvHandler] // nil until the node serves ranges
+	forward  DialFunc                  // see HandleTunnels; may be nil
 	json     map[string]jsonHandler
 	binary   map[string]func(context.Context, []byte) ([]byte, error)
 }
@@ -82,7 +83,7 @@ func (s *Server) HandleKV(sender kv.Sender, raft RaftHandler) {
 // Serve accepts connections until ctx is canceled, and returns when all calls have finished.
 func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	server := drpcserver.NewWithOptions(s, drpcserver.Options{Manager: managerOptions(true)})
-	err := server.Serve(ctx, listener)
+	err := server.Serve(ctx, tunnelListener{listener, s, ctx})
 	if ctx.Err() != nil || errors.Is(err, net.ErrClosed) {
 		return nil
 	}
@@ -97,7 +98,7 @@ func (s *Server) HandleRPC(stream drpc.Stream, name string) error {
 		required = handler.required
 	}
 	transport, _ := drpcctx.Transport(stream.Context())
-	if conn, ok := transport.(net.Conn); !ok || s.identify(conn) < required {
+	if conn, ok := transport.(*acceptedConn); !ok || s.identify(conn.Conn) < required {
 		return fmt.Errorf("permission denied for %s", name)
 	}
 	switch r := s.kv.Load(); {
@@ -105,6 +106,8 @@ func (s *Server) HandleRPC(stream drpc.Stream, name string) error {
 		return s.serveJSON(stream, handler.handle)
 	case s.binary[name] != nil:
 		return serveBinary(stream, s.binary[name])
+	case name == methodPing:
+		return serveBinary(stream, func(context.Context, []byte) ([]byte, error) { return nil, nil })
 	case name == methodBatch:
 		return s.serveBatches(stream)
 	case name == methodRaft && r != nil:

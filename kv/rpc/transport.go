@@ -7,6 +7,8 @@ import (
 	"io"
 	"log/slog"
 	"sync"
+	"sync/atomic"
+	"syscall"
 	"time"
 
 	"storj.io/drpc"
@@ -26,7 +28,7 @@ const (
 	maxQueuedMessages = 8192
 	// chunkBytes is the size of a snapshot chunk, and the size at which buffered Raft messages are sent.
 	chunkBytes = 128 << 10
-	// redialDelay is the pause before reconnecting to a peer after its stream has failed.
+	// redialDelay is the least time between two attempts to connect to a peer.
 	redialDelay = 200 * time.Millisecond
 	// drainTimeout limits how long Close waits for queued messages to be sent.
 	drainTimeout = 300 * time.Millisecond
@@ -57,7 +59,8 @@ type peerKey struct {
 var _ raftstore.Transport = (*Transport)(nil)
 
 type peer struct {
-	wake chan struct{} // holds at most one token
+	refused atomic.Bool   // nothing was listening at the last attempt to connect
+	wake    chan struct{} // holds at most one token
 
 	mu    sync.Mutex
 	queue []raftstore.Message // guarded by mu; at most maxQueuedMessages
@@ -125,7 +128,7 @@ func (t *Transport) Send(to kvpb.StoreID, messages []raftstore.Message) bool {
 	case p.wake <- struct{}{}:
 	default:
 	}
-	return room
+	return room && !p.refused.Load()
 }
 
 func (p *peer) take() []raftstore.Message {
@@ -139,13 +142,14 @@ func (p *peer) take() []raftstore.Message {
 // run sends a peer's messages until the transport is closed.
 func (t *Transport) run(to kvpb.StoreID, p *peer) {
 	for !t.isClosing() {
+		redial := time.After(redialDelay)
 		if err := t.stream(to, p); err != nil && !t.isClosing() {
 			t.logger.Debug("raft stream ended", "store", to, "error", err)
+			p.take() // Drop the unsent messages. Raft retransmits them.
 		}
-		p.take() // Drop the unsent messages. Raft retransmits them.
 		select {
 		case <-t.closing:
-		case <-time.After(redialDelay):
+		case <-redial:
 		}
 	}
 }
@@ -155,7 +159,9 @@ func (t *Transport) stream(to kvpb.StoreID, p *peer) error {
 	if !ok {
 		return fmt.Errorf("the address of store %d is not known yet", to)
 	}
-	conn, err := t.dialer.connect(t.ctx, address, false)
+	route := t.dialer.routeTo(address)
+	conn, err := t.dialer.connect(t.ctx, route, false)
+	p.refused.Store(errors.Is(err, syscall.ECONNREFUSED))
 	if err != nil {
 		return err
 	}
@@ -171,6 +177,7 @@ func (t *Transport) stream(to kvpb.StoreID, p *peer) error {
 		case <-stream.Context().Done():
 			return stream.Context().Err()
 		case <-p.wake:
+			last = route.relay != "" && t.dialer.routeTo(address) != route
 		case <-t.closing:
 			last = true
 		}
@@ -200,7 +207,7 @@ func (t *Transport) Snapshot(ctx context.Context, header raftstore.SnapshotHeade
 	if !ok {
 		return fmt.Errorf("the address of store %d is not known yet", header.To.Store)
 	}
-	conn, err := t.dialer.connect(ctx, address, false)
+	conn, err := t.dialer.connect(ctx, t.dialer.routeTo(address), false)
 	if err != nil {
 		return err
 	}

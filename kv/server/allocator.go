@@ -195,6 +195,7 @@ func (s *Server) stores() []allocator.Store {
 				CapacityBytes: store.CapacityBytes, AvailableBytes: store.AvailableBytes,
 				Ranges: store.Ranges, Leases: store.Leases, Load: store.Reads + store.Writes + store.Scans,
 				Live: n.Live, Silent: n.Silent, Unsteady: n.Unsteady || s.store.Silent(store.ID),
+				Condition:       max(n.Condition, s.store.PeerStatus(store.ID).Condition),
 				Draining:        n.Draining || n.ID == s.Node && s.draining.Load(),
 				Decommissioning: n.Membership == cluster.Decommissioning,
 				Decommissioned:  n.Membership == cluster.Decommissioned,
@@ -303,6 +304,7 @@ func (s *Server) runLeases(ctx context.Context) {
 	var next []byte
 	for pause := queueInterval; sleep(ctx, queueInterval) == nil; {
 		if !s.draining.Load() {
+			s.shedLeases(ctx)
 			s.followGateways(ctx)
 			s.spreadScannedLeases(ctx)
 		}
@@ -463,6 +465,14 @@ func (s *Server) leased(all []*raftstore.Replica, f func(*raftstore.Replica) (go
 	}
 }
 
+// usedReplicas returns the replicas that have had requests recently.
+func (s *Server) usedReplicas() (used []*raftstore.Replica) {
+	for _, r := range s.activeReplicas() {
+		used = append(used, r.raft)
+	}
+	return used
+}
+
 // drainPause is the time between two attempts to transfer the remaining leases.
 const drainPause = 20 * time.Millisecond
 
@@ -488,11 +498,7 @@ func (s *Server) Drain(ctx context.Context) error {
 			r.release()
 			return ctx.Err() == nil
 		}
-		var used []*raftstore.Replica
-		for _, r := range s.activeReplicas() {
-			used = append(used, r.raft)
-		}
-		s.leased(used, give)
+		s.leased(s.usedReplicas(), give)
 		s.leased(s.store.Replicas(), give)
 		for id, raft := range given {
 			if _, leads := raft.Leader(); leads {

@@ -685,7 +685,8 @@ func (x *execution) evaluateWrites(c *raftstore.Command) error {
 			for _, s := range x.writer.Settled {
 				x.effects.resolved = append(x.effects.resolved, resolution{s.Args, kvpb.Span{Key: s.Key}})
 			}
-			c.Batch, c.SSTable, c.Stats = nonEmpty(x.writer.Batch), x.sstable, x.writer.Stats
+			*c = raftstore.Command{Batch: nonEmpty(x.writer.Batch), SSTable: x.sstable, Stats: x.writer.Stats}
+			x.declareCommits(c)
 			x.noteReads()
 			return nil
 		}

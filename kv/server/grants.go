@@ -49,11 +49,10 @@ func (x *execution) grant(response *kvpb.BatchResponse) {
 }
 
 // grantEnd returns the end of a grant that is made at now under the lease with the given sequence, or zero if that
-// lease does not last long enough. A lease lasts for the maximum clock offset beyond the time at which it is usable.
+// lease is no longer usable.
 func (s *Server) grantEnd(raft *raftstore.Replica, now hlc.Timestamp, sequence int64) hlc.Timestamp {
-	end := now.Add(kvpb.GrantDuration)
-	l := raft.Lease(now.Max(end.Add(-s.Clock.MaxOffset())))
-	if !l.Mine || l.State != raftstore.LeaseUsable || l.Sequence != sequence || s.ctx.Err() != nil {
+	end := now.Add(kvpb.GrantDuration).Min(raft.LeaseEnd(now, sequence))
+	if s.ctx.Err() != nil {
 		return hlc.Timestamp{}
 	}
 	return end
@@ -66,6 +65,7 @@ func (x *execution) memorySince() hlc.Timestamp { return x.replica.raft.Lease(x.
 // renewLocks evaluates a RenewLocks request.
 func (x *execution) renewLocks(r *kvpb.Request) error {
 	if r.RefreshFrom.Less(x.memorySince()) && !faultinject.Broken(faultinject.LostLocksAreNotRenewed) {
+		faultinject.Reach(faultinject.LocksLost)
 		return &kvpb.TransactionAbortedError{Reason: kvpb.AbortLockLost, Key: r.Key}
 	}
 	return nil

@@ -125,7 +125,7 @@ func (c *commit) sequence(ctx context.Context, s *Server) bool {
 		h.execution = newExecution(s, r, &h.requests)
 		h.responses = slices.Grow(h.responses, len(h.indexes))[:len(h.indexes)]
 		h.commit, h.answers = c, h.responses
-		if h.begin() != nil {
+		if h.begin() != nil || h.info.grows && h.server.Engines.Full() {
 			return false
 		}
 		if h.info.grows {

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -79,6 +80,9 @@ func mayMergeAt(key []byte) bool {
 
 // merge makes the range subsume its right neighbor.
 func (s *Server) merge(ctx context.Context, r *replica) error {
+	if slices.ContainsFunc(r.raft.Descriptor().Replicas, s.cannotFollow) {
+		return &kvpb.UnavailableError{Cause: "not all replicas could take part in a merge"}
+	}
 	release, ok := r.raft.Hold()
 	if !ok {
 		return unavailable(raftstore.ErrBusy)
@@ -205,9 +209,6 @@ func (s *Server) subsume(ctx context.Context, r, right *replica, frozen *raftsto
 	return r.commit(ctx, wholeRangeLatch(), func(batch *pebble.Batch, c *raftstore.Command) (err error) {
 		if c.Merge, err = r.raft.NewMerge(right.raft, since); err != nil {
 			return &kvpb.UnavailableError{Cause: err.Error()}
-		}
-		if now := s.Clock.Now(); s.grantEnd(r.raft, now, r.ready.Load()).Less(now.Add(kvpb.GrantDuration)) {
-			return &kvpb.UnavailableError{Cause: "the lease may end before the grants of the next range"}
 		}
 		if now := right.raft.Frozen(); now == nil || now.Index != frozen.Index {
 			return &kvpb.UnavailableError{Cause: "the next range has been thawed"}

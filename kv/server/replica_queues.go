@@ -590,8 +590,8 @@ type Statistics struct {
 	// SnapshotsSent and SnapshotsReceived are the snapshot bytes since the store was opened, including snapshots in
 	// progress.
 	SnapshotsSent, SnapshotsReceived int64
-	// DiskStalled is set while the store sends no messages because its disk is stalled.
-	DiskStalled bool
+	// Unreplicated is set if the store has the only voter of some range.
+	Unreplicated bool
 }
 
 // Statistics returns the store's statistics. Its cost does not depend on the number of idle ranges.
@@ -602,7 +602,7 @@ func (s *Server) Statistics() Statistics {
 		Unquiesced: s.store.ActiveReplicas(), Used: s.countActive(),
 		LiveBytes: totals.LiveBytes, TotalBytes: totals.TotalBytes,
 		DiskBytes: int64(s.Engines.State.Metrics().DiskSpaceUsage() + s.Engines.Log.Metrics().DiskSpaceUsage()),
-		Divergent: s.divergent.Load(), FollowerReads: s.followerReads.Load(), DiskStalled: s.store.DiskStalled(),
+		Divergent: s.divergent.Load(), FollowerReads: s.followerReads.Load(), Unreplicated: s.hasOnlyVoter(),
 	}
 	t.Underreplicated, t.Unavailable = s.Replication()
 	served := s.served.Load()

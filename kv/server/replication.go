@@ -5,6 +5,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/allocator"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/raftstore"
 )
 
 // Replication counts the store's ranges that are short of live replicas.
@@ -49,4 +50,11 @@ func (s *Server) lacksVoters(d *kvpb.RangeDescriptor) bool {
 		wanted = min(p.Wanted(voters, allocator.Policy{}), p.Wanted(voters, s.policyOf(d).Policy))
 	})
 	return liveVoters < max(voters, wanted)
+}
+
+// hasOnlyVoter reports whether the store can commit to one of its ranges without any other store.
+func (s *Server) hasOnlyVoter() bool {
+	return slices.ContainsFunc(s.store.ReplicaGroups(), func(g raftstore.ReplicaGroup) bool {
+		return g.Example.HasQuorum(func(m kvpb.ReplicaDescriptor) bool { return m.Store == s.Store })
+	})
 }

@@ -277,6 +277,9 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 		return nil, err
 	}
 	if x.info.grows {
+		if err := x.replica.checkRoom(ctx); err != nil {
+			return nil, err
+		}
 		x.replica.applyBackpressure(ctx)
 	}
 	if x.batch.AnyReplica {
@@ -322,6 +325,9 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 			continue
 		}
 		if rejected, ok := errors.AsType[*raftstore.RejectedError](err); ok {
+			if x.info.end != nil && x.info.end.Commit {
+				faultinject.Reach(faultinject.LeaseChangedDuringCommit)
+			}
 			// The command was not applied, so evaluate the batch again under the current lease.
 			if deadline.IsZero() {
 				deadline = time.Now().Add(leaseTimeout)
@@ -392,9 +398,6 @@ func (x *execution) begin() error {
 			return err
 		}
 		x.began = s.Clock.Now()
-	}
-	if x.info.grows && s.Engines.Full() {
-		return &kvpb.StoreFullError{Store: s.Store}
 	}
 	if b.Requests[0].Kind != kvpb.PollChanges { // A feed must neither split a range nor attract its lease.
 		x.replica.noteRequest(b, x.info.writes)

@@ -38,6 +38,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/raftstore/liveness"
 )
 
 // Config configures a server.
@@ -80,6 +81,8 @@ type Config struct {
 	ClosedLag func() time.Duration
 	// OnProposalEnd is passed to raftstore.Config.
 	OnProposalEnd func(time.Duration, error)
+	// OnReachability, if not nil, is called when another store has stopped or resumed answering. It must not block.
+	OnReachability func(kvpb.StoreID, liveness.Reachability)
 	// LastKnownRange is a range ID up to which all IDs count as used, whatever the cluster's counter says. The counter
 	// can have gone back after a recovery from the loss of quorum.
 	LastKnownRange kvpb.RangeID

@@ -21,8 +21,8 @@ import (
 
 // A transaction is abandoned if its record has had no heartbeat for recordExpiry. One without a record must be at least
 // that old, and a pusher must have waited firstHeartbeat for it, because a transaction with locks sends its first
-// heartbeat within a second. A transaction is abandoned immediately if its coordinator has restarted, and after
-// silentExpiry if its coordinator has been unreachable that long.
+// heartbeat within a second. A transaction is abandoned immediately if its coordinator has restarted or is down
+// according to store liveness, and after silentExpiry if gossip has not heard of its coordinator for that long.
 const (
 	recordExpiry   = 5 * time.Second
 	firstHeartbeat = 2500 * time.Millisecond
@@ -274,6 +274,10 @@ func (x *execution) pushee(meta *kvpb.TxnMeta) (t *kvpb.Transaction, recorded bo
 // abandoned reports whether the transaction's coordinator is presumed dead.
 func (x *execution) abandoned(t *kvpb.Transaction, recorded bool) bool {
 	if faultinject.Broken(faultinject.LiveTxnsAreNotAborted) {
+		return true
+	}
+	if !t.HoldsSessionLocks && x.server.IsDown(t.Gateway) {
+		faultinject.Reach(faultinject.GatewayDown)
 		return true
 	}
 	now := x.began.WallTime

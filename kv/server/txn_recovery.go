@@ -4,7 +4,9 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/raftstore"
 )
 
 // This file implements parallel commits and their recovery. A multi-range commit takes one round of replication: the
@@ -157,7 +159,7 @@ func (x *execution) recoverTxn(r *kvpb.Request, a *kvpb.Response) error {
 	case p.Recover == kvpb.CommitPrepared, p.Recover == kvpb.RollbackPrepared:
 		return x.finishPrepared(p, record, a)
 	case record == nil && p.Recover == kvpb.RecoverSettle:
-		return x.settleUnrecorded(&p.Pushee, a)
+		return x.settleUnrecorded(&p.Pushee, p.Sent, a)
 	case record == nil:
 		a.Txn, _, err = x.pushee(&p.Pushee)
 		return err
@@ -173,8 +175,10 @@ func (x *execution) recoverTxn(r *kvpb.Request, a *kvpb.Response) error {
 		a.Txn = record
 		return nil
 	case p.Recover == kvpb.RecoverCommit:
+		faultinject.Reach(faultinject.RecoveryCommitted)
 		record.Status = kvpb.Committed
 	default:
+		faultinject.Reach(faultinject.RecoveryAborted)
 		record.Status = kvpb.Aborted
 	}
 	a.Txn, a.Found = record, true
@@ -183,7 +187,7 @@ func (x *execution) recoverTxn(r *kvpb.Request, a *kvpb.Response) error {
 
 // settleUnrecorded determines the outcome of a transaction without a record. If it has not committed yet, it is
 // aborted.
-func (x *execution) settleUnrecorded(meta *kvpb.TxnMeta, a *kvpb.Response) error {
+func (x *execution) settleUnrecorded(meta *kvpb.TxnMeta, sent hlc.Timestamp, a *kvpb.Response) error {
 	t := &kvpb.Transaction{TxnMeta: *meta, Status: kvpb.Aborted}
 	a.Txn = t
 	if may, _ := x.replica.mayRecord(meta, *x.since); may {
@@ -196,6 +200,21 @@ func (x *execution) settleUnrecorded(meta *kvpb.TxnMeta, a *kvpb.Response) error
 		t.Status, t.WriteTimestamp, a.Found = kvpb.Committed, t.WriteTimestamp.Max(at), true
 	case endedAborted:
 		a.Found = true
+	default: // The transaction can no longer commit, but it may have under an earlier lease.
+		at, a.Found = x.replica.raft.RecentCommit(meta.ID, sent)
+		if !at.IsEmpty() {
+			faultinject.Reach(faultinject.CommitWitnessed)
+			t.Status, t.WriteTimestamp = kvpb.Committed, at
+		}
 	}
 	return nil
+}
+
+// declareCommits lists the transactions that the batch commits in its command, for settleUnrecorded on other replicas.
+func (x *execution) declareCommits(c *raftstore.Command) {
+	for _, t := range x.effects.ended {
+		if t.Status == kvpb.Committed && !faultinject.Broken(faultinject.CommandsDeclareCommits) {
+			c.AddCommit(t.ID, t.WriteTimestamp)
+		}
+	}
 }

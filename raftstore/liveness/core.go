@@ -10,27 +10,24 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// A store requests support for Duration ahead, once per Interval. A dead store is supported for at most Duration.
-const (
-	Duration = 2800 * time.Millisecond
-	Interval = time.Second
-)
-
-// State is the persisted state of the protocol. Ready's records update it, and New starts from it.
+// State is the persisted state of the protocol. Ready's records and the horizons update it, and New starts from it.
 type State struct {
 	Own      Own
+	Horizon  Horizon
 	Promised map[kvpb.StoreID]Promise
 }
 
-// Ready is the output of a Core. The caller must first persist and sync Own (unless it is nil) and Promised. Only then
-// may it call Core.View and send Messages. Withdrawn and Regained list the stores that this store has stopped or
-// started supporting.
+// Ready is the output of a Core. The caller must first persist and sync Own, Horizon and Promised, which are nil
+// for an ordinary heartbeat. Only then may it call Core.View and send Messages. Withdrawn and Regained list the stores
+// that this store has stopped or started supporting, and Changed those whose Reachability has changed.
 type Ready struct {
 	Own       *Own
+	Horizon   *Horizon
 	Promised  map[kvpb.StoreID]Promise
 	Messages  []Message
 	Withdrawn []kvpb.StoreID
 	Regained  []kvpb.StoreID
+	Changed   []kvpb.StoreID
 }
 
 // Core is one store's side of the protocol. It is not safe for concurrent use. Callers pass readings of the store's
@@ -38,6 +35,9 @@ type Ready struct {
 type Core struct {
 	self           kvpb.StoreID
 	own            Own
+	horizon        hlc.Timestamp // the Until of the persisted Horizon
+	stasis         time.Duration // see link
+	condition      kvpb.Condition
 	restartWaitEnd hlc.Timestamp
 	peers          map[kvpb.StoreID]*peer
 	nextBeat       hlc.Timestamp
@@ -54,23 +54,37 @@ type peer struct {
 	restored bool
 	// restarting is set if the peer's last response showed that it is in its restart wait.
 	restarting bool
-	// unanswered is set if the peer has sent nothing since the last request. pinged is set if that request was only a
-	// ping.
-	unanswered, pinged bool
+	// reviewAt is when to reconsider the promise to the peer. It is at or after the promise's end, and zero without a
+	// promise. expired is set during the grace period that follows.
+	reviewAt hlc.Timestamp
+	expired  bool
+	heard    hlc.Timestamp // when the last message arrived
+	link     link
+	status   Status // as of the last Ready
 }
 
-// New returns the Core of a store with the persisted state s.
-func New(self kvpb.StoreID, s State) *Core {
-	c := &Core{self: self, own: s.Own, peers: map[kvpb.StoreID]*peer{}}
+// New returns the Core of a store with the persisted state s. maxOffset is the bound on the offsets between clocks.
+func New(self kvpb.StoreID, s State, maxOffset time.Duration) *Core {
+	c := &Core{
+		self: self, own: s.Own, horizon: s.Horizon.Until, stasis: max(maxOffset, minStasis),
+		peers: map[kvpb.StoreID]*peer{},
+	}
 	c.own.Epoch++
+	c.noteOwn()
 	if c.own.Met {
-		c.restartWaitEnd = c.own.Until
+		c.restartWaitEnd = c.horizon
 	}
 	for id, p := range s.Promised {
 		if faultinject.Broken(faultinject.PromisesPersist) {
 			break
 		}
-		c.peers[id] = &peer{asked: c.own.Epoch, given: p, restored: !p.Until.IsEmpty()}
+		restored := !p.Until.IsEmpty()
+		if restored {
+			p.Until = p.Until.Max(c.horizon)
+		}
+		c.peers[id] = &peer{
+			asked: c.own.Epoch, given: p, restored: restored, reviewAt: p.Until, link: link{stasis: c.stasis},
+		}
 		c.restartWaitEnd = c.restartWaitEnd.Max(p.Until)
 	}
 	return c
@@ -93,43 +107,56 @@ func (c *Core) RestartWaitEnd() hlc.Timestamp {
 	return c.restartWaitEnd
 }
 
+// NextHorizon returns the horizon that the store should persist at now. It must do so every HorizonInterval, and then
+// call Extend. Unlike the other methods, NextHorizon is safe for concurrent use.
+func (c *Core) NextHorizon(now hlc.Timestamp) Horizon {
+	return Horizon{Until: now.Add(c.maxDuration()).Max(c.restartWaitEnd), Now: now}
+}
+
+func (c *Core) maxDuration() time.Duration { return c.stasis + Interval + 2*maxDelay }
+
+// Extend records that a horizon is durable.
+func (c *Core) Extend(h Horizon) { c.horizon = h.Until }
+
+// SetCondition sets the condition that the store reports to its peers. A stalled store requests no support.
+func (c *Core) SetCondition(condition kvpb.Condition) { c.condition = condition }
+
+// Refused records that a message to a peer could not be sent.
+func (c *Core) Refused(id kvpb.StoreID) { c.peers[id].link.refused = true }
+
 // Meet starts requesting support from another store.
 func (c *Core) Meet(now hlc.Timestamp, id kvpb.StoreID) {
 	if id == c.self || c.peers[id] != nil || id == 0 {
 		return
 	}
-	c.peers[id] = &peer{asked: c.own.Epoch}
+	c.peers[id] = &peer{asked: c.own.Epoch, heard: now, link: link{stasis: c.stasis}}
 	if !c.own.Met {
 		c.own.Met = true
-		c.noteOwn(now)
+		c.noteOwn()
 	}
 	c.ask(now, id)
 }
 
-// ask sends a request for support to one peer.
+// ask sends a request for support to one peer, and reports whether it has.
 //
-// A peer that has not answered the previous request is only pinged. Otherwise a store that can send but not receive
+// The support that it requests ends soon after the peer was last heard. Otherwise a store that can send but not receive
 // would stay supported, and its followers would never elect another leader.
-func (c *Core) ask(now hlc.Timestamp, id kvpb.StoreID) {
-	if c.stopped || now.Less(c.restartWaitEnd) || c.own.Until.LessEq(now) {
-		return
+func (c *Core) ask(now hlc.Timestamp, id kvpb.StoreID) bool {
+	if c.stopped || now.Less(c.restartWaitEnd) || c.horizon.LessEq(now) || c.condition == kvpb.DiskStalled {
+		return false
 	}
 	p := c.peers[id]
-	m := Message{To: id, Promise: Promise{p.asked, c.own.Until}, Now: now}
-	if p.pinged = p.unanswered; p.pinged {
-		m.Until = hlc.Timestamp{}
-	}
-	p.unanswered = true
-	c.send(m)
+	until := now.Min(p.heard.Add(Interval)).Add(p.link.duration()).Min(c.horizon)
+	c.send(Message{To: id, Promise: Promise{p.asked, until}, Now: now})
+	return true
 }
 
 func (c *Core) send(m Message) {
-	m.From = c.self
+	m.From, m.Condition = c.self, c.condition
 	c.out.Messages = append(c.out.Messages, m)
 }
 
-func (c *Core) noteOwn(now hlc.Timestamp) {
-	c.own.Now = c.own.Now.Max(now)
+func (c *Core) noteOwn() {
 	own := c.own
 	c.out.Own = &own
 }
@@ -144,12 +171,12 @@ func (c *Core) notePromise(id kvpb.StoreID) {
 // Next returns the time at which Tick next has work to do, unless a message arrives first.
 func (c *Core) Next() hlc.Timestamp {
 	next := hlc.Timestamp{WallTime: math.MaxInt64}
-	if !c.stopped {
+	if !c.stopped && len(c.peers) > 0 {
 		next = c.nextBeat
 	}
 	for _, p := range c.peers {
-		if !p.given.Until.IsEmpty() {
-			next = next.Min(p.given.Until)
+		if !p.reviewAt.IsEmpty() {
+			next = next.Min(p.reviewAt)
 		}
 	}
 	return next
@@ -158,35 +185,46 @@ func (c *Core) Next() hlc.Timestamp {
 // Tick withdraws expired promises and sends heartbeats. It must be called at Next or shortly afterwards.
 func (c *Core) Tick(now hlc.Timestamp) {
 	for id, p := range c.peers {
-		early := faultinject.Broken(faultinject.PromisesLast) && p.given.Until.Add(-Interval).LessEq(now)
-		if !p.given.Until.IsEmpty() && (p.given.Until.LessEq(now) || early) {
-			p.given = Promise{Epoch: p.given.Epoch + 1}
-			if faultinject.Broken(faultinject.EpochEnds) {
-				p.given.Epoch--
-			}
-			p.restored = false
-			c.notePromise(id)
-			c.out.Withdrawn = append(c.out.Withdrawn, id)
+		switch {
+		case p.reviewAt.IsEmpty():
+		case faultinject.Broken(faultinject.PromisesLast) && p.reviewAt.Add(-2*Interval).LessEq(now):
+			c.withdraw(id)
+		case now.Less(p.reviewAt):
+		case p.expired, p.restored, p.link.refused:
+			c.withdraw(id)
+		default:
+			p.reviewAt, p.expired = now.Add(grace), true
 		}
 	}
 	if c.stopped || now.Less(c.nextBeat) {
 		return
 	}
-	if now.Less(c.restartWaitEnd) {
-		c.nextBeat = now.Add(Interval).Min(c.restartWaitEnd)
-		for id, p := range c.peers {
-			if p.restored {
-				c.sendEmptyPromise(now, id)
-			}
-		}
-		return
-	}
 	c.nextBeat = now.Add(Interval)
-	c.own.Until = c.own.Until.Max(now.Add(Duration))
-	c.noteOwn(now)
-	for id := range c.peers {
-		c.ask(now, id)
+	if now.Less(c.restartWaitEnd) {
+		c.nextBeat = c.nextBeat.Min(c.restartWaitEnd)
 	}
+	for id, p := range c.peers {
+		if c.ask(now, id) {
+			p.link.missed++
+		} else if p.restored {
+			c.sendEmptyPromise(now, id)
+		}
+	}
+}
+
+// withdraw ends the epoch in which this store supports a peer.
+func (c *Core) withdraw(id kvpb.StoreID) {
+	p := c.peers[id]
+	p.beginEpoch(p.given.Epoch + 1)
+	if faultinject.Broken(faultinject.EpochEnds) {
+		p.given.Epoch--
+	}
+	c.notePromise(id)
+	c.out.Withdrawn = append(c.out.Withdrawn, id)
+}
+
+func (p *peer) beginEpoch(epoch uint64) {
+	p.given, p.restored, p.reviewAt, p.expired = Promise{Epoch: epoch}, false, hlc.Timestamp{}, false
 }
 
 // Step handles a message from another store.
@@ -196,50 +234,53 @@ func (c *Core) Step(now hlc.Timestamp, m Message) {
 	}
 	c.Meet(now, m.From)
 	p := c.peers[m.From]
-	p.unanswered = false
+	wasSilent := p.heard.Add(2 * Interval).Less(now)
+	p.heard, p.status.Condition = now, m.Condition
 	if m.Answer {
 		c.handleResponse(now, m)
 	} else {
 		c.handleRequest(now, m)
 	}
-	if p.pinged && !p.unanswered {
-		c.ask(now, m.From) // The peer is reachable again.
+	if wasSilent {
+		c.ask(now, m.From)
 	}
 }
 
 // handleRequest responds to a request for support.
 func (c *Core) handleRequest(now hlc.Timestamp, m Message) {
 	p := c.peers[m.From]
-	until := m.Until.Min(m.Now.Add(Duration))
-	switch {
-	case m.Epoch < p.given.Epoch:
-		// Support in that epoch was withdrawn. The response tells the peer the current epoch.
-	case m.Epoch == p.given.Epoch && p.restored && !faultinject.Broken(faultinject.PromisesNotRenewed):
-		c.sendEmptyPromise(now, m.From)
-		return
-	case m.Epoch == p.given.Epoch:
-		if until.LessEq(now.Max(p.given.Until)) {
-			break
-		}
-		if p.given.Until.IsEmpty() {
-			c.out.Regained = append(c.out.Regained, m.From)
-		}
-		p.given.Until = until
-		c.notePromise(m.From)
-	default:
+	if m.Epoch > p.given.Epoch {
 		// The peer has restarted or is shutting down. Everything that it served in earlier epochs is below its clock,
 		// and therefore below this store's.
 		if !p.given.Until.IsEmpty() {
 			c.out.Withdrawn = append(c.out.Withdrawn, m.From)
 		}
-		p.given, p.restored = Promise{Epoch: m.Epoch}, false
-		if now.Less(until) {
-			p.given.Until = until
-			c.out.Regained = append(c.out.Regained, m.From)
-		}
+		p.beginEpoch(m.Epoch)
 		c.notePromise(m.From)
 	}
-	c.send(Message{To: m.From, Answer: true, Promise: p.given, Now: now})
+	switch {
+	case m.Epoch < p.given.Epoch:
+		// Support in that epoch was withdrawn. The response tells the peer the current epoch.
+	case p.restored && !faultinject.Broken(faultinject.PromisesNotRenewed):
+		c.sendEmptyPromise(now, m.From)
+		return
+	case now.Less(m.Until):
+		c.promise(m.From, m.Until.Min(m.Now.Add(c.maxDuration())))
+	}
+	c.send(Message{To: m.From, Answer: true, Promise: p.given, Now: now, Asked: m.Now})
+}
+
+// promise extends the support for a peer as far toward until as the horizon allows. Only the first promise of an epoch
+// is persisted, because a restart extends it to the horizon.
+func (c *Core) promise(id kvpb.StoreID, until hlc.Timestamp) {
+	p := c.peers[id]
+	first := p.given.Until.IsEmpty()
+	p.given.Until = p.given.Until.Max(until.Min(c.horizon))
+	p.reviewAt, p.expired = p.reviewAt.Max(until), false
+	if first {
+		c.out.Regained = append(c.out.Regained, id)
+		c.notePromise(id)
+	}
 }
 
 // sendEmptyPromise tells a peer that this store is in its restart wait, during which it keeps its earlier promise but
@@ -251,6 +292,7 @@ func (c *Core) sendEmptyPromise(now hlc.Timestamp, id kvpb.StoreID) {
 // handleResponse records a peer's promise.
 func (c *Core) handleResponse(now hlc.Timestamp, m Message) {
 	p := c.peers[m.From]
+	p.link.answered(now, m.Asked)
 	switch {
 	case m.Epoch == p.asked && !m.Until.IsEmpty():
 		if p.from.Epoch != m.Epoch {
@@ -264,44 +306,51 @@ func (c *Core) handleResponse(now hlc.Timestamp, m Message) {
 		p.asked, p.from = m.Epoch, Promise{}
 		if p.asked > c.own.Epoch {
 			c.own.Epoch = p.asked
-			c.noteOwn(now)
+			c.noteOwn()
 		}
 		c.ask(now, m.From)
 	}
 }
 
-// Stop releases the store's supporters. The store must not serve requests from now on. Its own promises remain in
-// force.
+// Stop releases the store's supporters. The store must neither serve requests nor extend its horizon from now on. Its
+// own promises remain in force.
 func (c *Core) Stop(now hlc.Timestamp) {
 	if c.stopped {
 		return
 	}
 	c.stopped = true
 	c.own.Epoch++
-	if c.restartWaitEnd.LessEq(now) {
-		c.own.Until = now
-	}
-	c.noteOwn(now)
+	c.horizon = now.Max(c.restartWaitEnd)
+	c.out.Horizon = &Horizon{Until: c.horizon, Now: now}
+	c.noteOwn()
 	for id := range c.peers {
+		c.notePromise(id) // The horizon no longer covers it.
 		c.send(Message{To: id, Promise: Promise{Epoch: c.own.Epoch}, Now: now})
 	}
 }
 
-// Ready returns and clears the pending output. ok is false if there is none.
-func (c *Core) Ready() (r Ready, ok bool) {
+// Ready returns and clears the pending output.
+func (c *Core) Ready() (r Ready) {
 	r, c.out = c.out, Ready{}
-	slices.SortFunc(r.Messages, func(a, b Message) int { return int(a.To) - int(b.To) })
+	for id, p := range c.peers {
+		if p.status.Reachability != p.link.reachability() {
+			p.status.Reachability = p.link.reachability()
+			r.Changed = append(r.Changed, id)
+		}
+	}
+	slices.SortStableFunc(r.Messages, func(a, b Message) int { return int(a.To) - int(b.To) })
 	slices.Sort(r.Withdrawn)
 	slices.Sort(r.Regained)
-	return r, r.Own != nil || r.Promised != nil || len(r.Messages)+len(r.Withdrawn)+len(r.Regained) > 0
+	slices.Sort(r.Changed)
+	return r
 }
 
 // View returns the support that the store may rely on. It must not be called after Ready until Ready's records have
 // been persisted.
 func (c *Core) View() *View {
 	v := &View{
-		own: c.own.Until, from: make(map[kvpb.StoreID]Promise, len(c.peers)),
-		given: make(map[kvpb.StoreID]Promise, len(c.peers)),
+		own: c.horizon, from: make(map[kvpb.StoreID]Promise, len(c.peers)),
+		given: make(map[kvpb.StoreID]Promise, len(c.peers)), troubled: map[kvpb.StoreID]Status{},
 	}
 	if c.stopped {
 		v.own = hlc.Timestamp{}
@@ -311,50 +360,12 @@ func (c *Core) View() *View {
 		if p.restarting {
 			v.restarting = append(v.restarting, id)
 		}
-	}
-	return v
-}
-
-// View is an immutable snapshot of the support that a store gives and receives.
-type View struct {
-	own         hlc.Timestamp
-	from, given map[kvpb.StoreID]Promise
-	restarting  []kvpb.StoreID
-}
-
-// Own returns the time until which the store supports itself.
-func (v *View) Own() hlc.Timestamp { return v.own }
-
-// From returns the time until which another store supports this one in an epoch, or zero if it does not.
-func (v *View) From(id kvpb.StoreID, epoch uint64) hlc.Timestamp {
-	if p := v.from[id]; p.Epoch == epoch || faultinject.Broken(faultinject.FortificationHasEpoch) {
-		return p.Until
-	}
-	return hlc.Timestamp{}
-}
-
-// Unbroken reports whether every store that supported this one at the time at, according to the view before, has
-// continued to do so until now.
-func (v *View) Unbroken(before *View, at, now hlc.Timestamp) bool {
-	for id, p := range before.from {
-		if at.Less(p.Until) && !now.Less(v.From(id, p.Epoch)) {
-			return false
+		if p.status != (Status{}) {
+			v.troubled[id] = p.status
+		}
+		if p.status.Reachability == Reachable {
+			v.delay = max(v.delay, p.link.delay)
 		}
 	}
-	return true
-}
-
-// Silent reports whether a known peer is not taking part in the protocol, because it is not requesting support or is in
-// its restart wait.
-func (v *View) Silent(id kvpb.StoreID) bool {
-	_, met := v.from[id]
-	return met && (v.Given(id) == 0 || slices.Contains(v.restarting, id))
-}
-
-// Given returns the epoch in which this store supports another one, or zero if it does not.
-func (v *View) Given(id kvpb.StoreID) uint64 {
-	if p := v.given[id]; !p.Until.IsEmpty() {
-		return p.Epoch
-	}
-	return 0
+	return v
 }

@@ -1,8 +1,8 @@
 // Package liveness implements store liveness, on which the leader leases of all ranges depend. Each pair of stores
-// exchanges one heartbeat per second, however many ranges they share.
+// exchanges five heartbeats per second, however many ranges they share.
 //
-//	         request(epoch, until, now)             once per second, for 2.8 s ahead
-//	store A ───────────────────────────→ store B    B persists its promise, then responds
+//	         request(epoch, until, now)             every 0.2 s, for 0.9 s or more ahead
+//	store A ───────────────────────────→ store B    B promises up to its horizon
 //	        ←───────────────────────────
 //	         promise(epoch, until, now)             A's replicas may lead until then
 //
@@ -24,7 +24,7 @@
 //
 // A leader is supported until the latest time that a quorum of voters (both quorums in a joint configuration) have
 // promised to its store, each in the epoch of its fortification in this term. For its own store, the leader counts the
-// time that it has requested and persisted. A leader does not vote while it is supported.
+// horizon. A leader does not vote while it is supported.
 //
 // # Why two leases never overlap
 //
@@ -47,16 +47,23 @@
 //
 // # Restarts
 //
-// A store persists three things before it relies on them: the time until which it has requested support (its leaders
-// serve only below that), its own highest epoch, and its promises. After a restart it requests support in a new epoch,
-// which ends the fortification of its former leaders. It does so only after its clock has passed the time that it had
-// requested.
+// A store persists three things before it relies on them: its own highest epoch, the epochs in which it supports
+// others, and a horizon. It neither requests nor promises support beyond the horizon, and its leaders serve only below
+// it. The horizon is extended in the background to 2.8 s ahead, so a heartbeat never waits for the disk, but a store
+// whose disk hangs still loses its support. After a restart the store assumes that all promises reached the horizon.
+// Once its clock has passed that, it requests support in a new epoch, which ends the fortification of its former
+// leaders.
 //
 // A restarted store has forgotten which leaders its replicas fortified. It therefore keeps each promise until it
 // expires but extends none, and its replicas neither vote nor campaign until the last one has expired. This is the
 // restart wait (Core.RestartWaitEnd). During it, the store answers requests with an empty promise, so that other stores
 // know not to transfer leases to it. A store that shuts down cleanly persists its last clock reading and releases its
 // supporters. A store that has never had a peer depends on no other clock, and does not wait.
+//
+// # Timeouts
+//
+// The proof holds for support of any duration, and however late it is withdrawn. A store therefore derives the duration
+// for each peer from the delay of its answers (timing.go).
 //
 // # Clock jumps
 //

@@ -23,18 +23,24 @@ type Message struct {
 	Promise
 	// Now is the sender's clock reading.
 	Now hlc.Timestamp
+	// Asked is the Now of the request that a response answers.
+	Asked     hlc.Timestamp
+	Condition kvpb.Condition // of the sender
 }
 
 // Own is the state that a store persists about its own requests.
 type Own struct {
 	// Epoch is the highest epoch in which the store has requested support.
 	Epoch uint64
-	// Until is the latest time for which the store has requested support. All requests served under that support are
-	// below it.
-	Until hlc.Timestamp
 	// Met is set once the store has had a peer. Its hybrid logical clock may then have been ahead of its physical
 	// clock.
 	Met bool
+}
+
+// Horizon is the record that a store persists ahead of its heartbeats, so that those need no sync.
+type Horizon struct {
+	// Until is a time beyond which the store has neither requested nor promised support, nor served a request.
+	Until hlc.Timestamp
 	// Now is a clock reading. The clock must not go below it after a restart.
 	Now hlc.Timestamp
 }
@@ -67,6 +73,8 @@ func (m *Message) Append(b []byte) []byte {
 	b = wire.AppendBool(b, 3, m.Answer)
 	b = wire.AppendMessage(b, 4, m.Promise.Append)
 	b = wire.AppendTimestamp(b, 5, m.Now)
+	b = wire.AppendTimestamp(b, 6, m.Asked)
+	b = wire.AppendUint(b, 7, uint64(m.Condition))
 	return b
 }
 
@@ -85,6 +93,10 @@ func (m *Message) Unmarshal(b []byte) error {
 			d.Check(m.Promise.Unmarshal(d.Bytes()))
 		case 5:
 			m.Now = d.Timestamp()
+		case 6:
+			m.Asked = d.Timestamp()
+		case 7:
+			m.Condition = kvpb.Condition(d.Uint())
 		}
 	}
 	return d.Err()
@@ -93,9 +105,7 @@ func (m *Message) Unmarshal(b []byte) error {
 // Append appends the encoding of m to b.
 func (m *Own) Append(b []byte) []byte {
 	b = wire.AppendUint(b, 1, m.Epoch)
-	b = wire.AppendTimestamp(b, 2, m.Until)
 	b = wire.AppendBool(b, 3, m.Met)
-	b = wire.AppendTimestamp(b, 4, m.Now)
 	return b
 }
 
@@ -106,11 +116,28 @@ func (m *Own) Unmarshal(b []byte) error {
 		switch d.Field() {
 		case 1:
 			m.Epoch = d.Uint()
-		case 2:
-			m.Until = d.Timestamp()
 		case 3:
 			m.Met = d.Bool()
-		case 4:
+		}
+	}
+	return d.Err()
+}
+
+// Append appends the encoding of m to b.
+func (m *Horizon) Append(b []byte) []byte {
+	b = wire.AppendTimestamp(b, 1, m.Until)
+	b = wire.AppendTimestamp(b, 2, m.Now)
+	return b
+}
+
+// Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
+func (m *Horizon) Unmarshal(b []byte) error {
+	d := wire.NewDecoder(b)
+	for d.Next() {
+		switch d.Field() {
+		case 1:
+			m.Until = d.Timestamp()
+		case 2:
 			m.Now = d.Timestamp()
 		}
 	}

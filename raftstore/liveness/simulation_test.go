@@ -103,6 +103,7 @@ type simulatedStore struct {
 	leadership      Leadership
 	holds           bool // has started a lease in its term
 	nextAppend      time.Duration
+	nextHorizon     time.Duration
 	electionTimeout time.Duration
 }
 
@@ -121,8 +122,9 @@ func (s *simulation) quorum() int { return len(s.stores)/2 + 1 }
 func (n *simulatedStore) open() {
 	n.up = true
 	n.clock = hlc.NewClock(func() int64 { return int64(time.Hour + n.s.now + n.skew) }, simulatedOffset)
-	n.clock.Update(n.disk.Own.Now)
-	n.core = New(n.id, copyState(n.disk))
+	n.clock.Update(n.disk.Horizon.Now)
+	n.core = New(n.id, copyState(n.disk), simulatedOffset)
+	n.extendHorizon()
 	n.view = n.core.View()
 	n.leads, n.fortification, n.leader, n.leadership, n.holds = false, Fortification{}, 0, Leadership{}, false
 	n.log = n.synced
@@ -133,7 +135,7 @@ func (n *simulatedStore) open() {
 }
 
 func copyState(s State) State {
-	c := State{Own: s.Own, Promised: map[kvpb.StoreID]Promise{}}
+	c := State{Own: s.Own, Horizon: s.Horizon, Promised: map[kvpb.StoreID]Promise{}}
 	for id, p := range s.Promised {
 		c.Promised[id] = p
 	}
@@ -146,8 +148,8 @@ func (n *simulatedStore) wait() {
 
 // flush handles the core's Ready. The store may crash before or after it persists the records.
 func (n *simulatedStore) flush() {
-	r, ok := n.core.Ready()
-	if !ok {
+	r := n.core.Ready()
+	if r.Own == nil && len(r.Promised)+len(r.Messages) == 0 {
 		return
 	}
 	if n.s.random.IntN(5000) == 0 {
@@ -156,6 +158,9 @@ func (n *simulatedStore) flush() {
 	}
 	if r.Own != nil {
 		n.disk.Own = *r.Own
+	}
+	if r.Horizon != nil {
+		n.disk.Horizon = *r.Horizon
 	}
 	for id, p := range r.Promised {
 		n.disk.Promised[id] = p
@@ -331,7 +336,20 @@ func (n *simulatedStore) serve() {
 	}
 }
 
+// extendHorizon persists a new horizon. Sometimes the disk then stalls.
+func (n *simulatedStore) extendHorizon() {
+	n.disk.Horizon = n.core.NextHorizon(n.clock.Now())
+	n.core.Extend(n.disk.Horizon)
+	n.nextHorizon = n.s.now + HorizonInterval
+	if n.s.random.IntN(10) == 0 {
+		n.nextHorizon += time.Duration(n.s.random.Int64N(int64(8 * time.Second)))
+	}
+}
+
 func (n *simulatedStore) turn() {
+	if n.s.now >= n.nextHorizon {
+		n.extendHorizon()
+	}
 	if now := n.clock.Now(); n.core.Next().LessEq(now) {
 		n.core.Tick(now)
 	}
@@ -412,7 +430,7 @@ func (s *simulation) forsake() {
 		s.separate(leader, o)
 	}
 	s.planned = append(s.planned,
-		plannedEvent{s.now + Duration + time.Duration(s.random.Int64N(int64(2*time.Second))), func() {
+		plannedEvent{s.now + MinDuration + time.Duration(s.random.Int64N(int64(2*time.Second))), func() {
 			if s.random.IntN(2) == 0 {
 				s.restart(leader)
 			}
@@ -445,7 +463,7 @@ func (s *simulation) isolate() {
 		for _, o := range s.stores {
 			s.separate(leader, o)
 		}
-		s.later(2*Duration, func() {
+		s.later(4*MinDuration, func() {
 			o := s.stores[s.random.IntN(len(s.stores))]
 			delete(s.cut, [2]kvpb.StoreID{leader.id, o.id})
 			delete(s.cut, [2]kvpb.StoreID{o.id, leader.id})
@@ -529,6 +547,7 @@ func (s *simulation) step() {
 		if n := s.stores[m.to-1]; n.up && !s.cut[[2]kvpb.StoreID{m.from, m.to}] {
 			n.receive(m)
 			n.flush()
+			n.view = n.core.View()
 		}
 	}
 	for _, n := range s.stores {

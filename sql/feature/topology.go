@@ -18,7 +18,7 @@ type Topology interface {
 // NodeStatus is a row of cairn.nodes. See docs/reference/system-views.md for the fields.
 type NodeStatus struct {
 	ID                                       kvpb.NodeID
-	Status, Membership                       string
+	Status, Membership, Problem              string
 	SQLAddress, RPCAddress, HTTPAddress      string
 	Locality, Version                        string
 	Started, LastHeartbeat                   time.Time

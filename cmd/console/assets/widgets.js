@@ -7,11 +7,12 @@ const tones = {
   good: ['live', 'healthy', 'succeeded', 'running', 'active', 'streaming'],
   warning: ['underreplicated', 'draining', 'decommissioning', 'paused', 'canceling', 'starting', 'stopping',
     'idle in transaction', 'in transaction', 'waiting', 'copying'],
-  bad: ['unreachable', 'stopped', 'unavailable', 'unknown', 'failed', 'failed transaction', 'failing', 'lost'],
+  bad: ['unreachable', 'stopped', 'unavailable', 'unknown', 'failed', 'failed transaction', 'failing', 'lost',
+    'disk full', 'disk stalled'],
 };
 
-export const badge = (text) =>
-  text && h('span.badge', {class: Object.keys(tones).find((tone) => tones[tone].includes(text))}, text);
+export const badge = (text, otherwise) =>
+  text && h('span.badge', {class: Object.keys(tones).find((tone) => tones[tone].includes(text)) ?? otherwise}, text);
 export const card = (title, aside, ...content) => h('section.card', h('header', h('h2', title), aside), content);
 export const empty = (text) => h('p.empty', text);
 export const sql = (text) => h('code.clamped', {title: text}, text);

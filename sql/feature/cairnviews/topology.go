@@ -20,7 +20,8 @@ func init() {
 	feature.View{Name: "nodes", Rows: nodeRows, Columns: `id int4, status text, membership text,
 		sql_address text, rpc_address text, http_address text, locality text, version text, started timestamptz,
 		last_heartbeat timestamptz, replicas int8, leases int8, used_bytes int8, available_bytes int8,
-		capacity_bytes int8, reads_per_second float8, writes_per_second float8, is_gateway bool`}.Register()
+		capacity_bytes int8, reads_per_second float8, writes_per_second float8, is_gateway bool,
+		problem text`}.Register()
 	feature.View{Name: "ranges", Rows: rangeRows, Columns: `id int8, start_key text, end_key text,
 		tables text[], indexes text[], table_oids oid[], status text, replicas int4[], learners int4[],
 		leaseholder int4, live_bytes int8, total_bytes int8, reads_per_second float8,
@@ -37,7 +38,8 @@ func nodeRows(_ context.Context, s feature.Session, emit feature.Emit) error {
 			text(n.RPCAddress), text(n.HTTPAddress), text(n.Locality), text(n.Version),
 			systemtable.TimeOrNull(n.Started), systemtable.TimeOrNull(n.LastHeartbeat), types.Int(n.Replicas),
 			types.Int(n.Leases), types.Int(n.UsedBytes), types.Int(n.AvailableBytes), types.Int(n.CapacityBytes),
-			types.Float(n.Reads), types.Float(n.Writes), types.Bool(n.ID == s.Node().ID)); err != nil {
+			types.Float(n.Reads), types.Float(n.Writes), types.Bool(n.ID == s.Node().ID),
+			text(n.Problem)); err != nil {
 			return err
 		}
 	}

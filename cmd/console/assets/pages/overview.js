@@ -11,6 +11,8 @@ function verdict(nodes, totals) {
   if (!nodes || !totals || state.errors.ranges) return ['', 'Unknown', 'waiting for the cluster'];
   const {total_unavailable: unavailable, total_underreplicated: underreplicated} = totals;
   if (unavailable) return ['bad', 'Unavailable', `${format.count(unavailable, 'range')} without a quorum`];
+  const sick = nodes.filter((node) => isUp(node) && node.problem);
+  if (sick.length) return ['warning', 'Degraded', sick.map((node) => `node ${node.id}: ${node.problem}`).join('; ')];
   if (underreplicated) return ['warning', 'Degraded', `${format.count(underreplicated, 'range')} underreplicated`];
   const down = nodes.filter((node) => !isUp(node)).length;
   if (down) return ['warning', 'Serving', `${format.count(down, 'node')} down`];
@@ -44,7 +46,7 @@ function demoButton(id) {
 
 const nodeColumns = [
   ['Node', (n) => [dot(n.id), h('b', `Node ${n.id}`)]],
-  ['Status', (n) => badge(statusOf(n))],
+  ['Status', (n) => [badge(statusOf(n)), ' ', isUp(n) && badge(n.problem, 'warning')]],
   ['SQL address', (n) => [n.sql_address, h('div.muted', n.locality)]],
   ['Version', (n) => n.version],
   ['Uptime', (n) => format.distance(isUp(n) ? n.started : null), 'number'],

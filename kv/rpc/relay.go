@@ -1,0 +1,229 @@
+package rpc
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"sync"
+	"time"
+
+	"github.com/cairndb/cairn/kv/faultinject"
+)
+
+// This file routes around a broken link. The connections to the unreachable node are opened as tunnels through a third
+// node, which only copies bytes. Batches, Raft messages, snapshots and all other calls thus continue unchanged:
+//
+//	dialer ── tunnelMark, length, address ──→ relay ── connects ──→ node
+//	       ←─────────── tunnelMark ──────────
+//
+// Each hop has its own TLS session. A relay always uses its direct link, so there are no loops.
+
+// tunnelMark is the first byte of a request for a tunnel. No drpc frame begins with it.
+const tunnelMark = 0xff
+
+const (
+	// patience is how much longer than twice the round trip of another route the current one may take to answer.
+	patience = 200 * time.Millisecond
+	// steadyAnswers is the number of consecutive pings that a broken link must carry before it is used again.
+	steadyAnswers = 5
+)
+
+// Relay returns the address of the node through which an address is reached, or "" if the link is direct.
+func (d *Dialer) Relay(address string) string { return d.routeTo(address).relay }
+
+// Reroute looks for a better route to a node that does not answer. It tries the direct link and the nodes at the
+// addresses relays. If one of them works and the current route does not, it closes the existing connections and returns
+// true. It returns false at once if another call for the address is running.
+func (d *Dialer) Reroute(ctx context.Context, address string, relays []string) (changed bool) {
+	var running bool
+	d.withRemote(address, func(r *remote) { running, r.rerouting = r.rerouting, true })
+	if running {
+		return false
+	}
+	defer d.withRemote(address, func(r *remote) { r.rerouting = false })
+	current := d.routeTo(address)
+	var others []route
+	for _, relay := range append([]string{""}, relays...) {
+		if relay != current.relay {
+			others = append(others, route{address, relay})
+		}
+	}
+	began := time.Now()
+	better, found := d.firstToAnswer(ctx, dialTimeout, others...)
+	if !found {
+		return false
+	}
+	if !d.outruns(ctx, better, current, patience+2*time.Since(began)) {
+		return false
+	}
+	faultinject.Reach(faultinject.LinkBypassed)
+	d.withRemote(address, func(r *remote) {
+		r.relay, r.directAnswers = better.relay, 0
+		r.disconnect()
+	})
+	return true
+}
+
+// outruns reports whether one route answers before another that has been given a head start. A node that is merely
+// paused or overloaded answers on the second one first.
+func (d *Dialer) outruns(ctx context.Context, better, current route, headStart time.Duration) bool {
+	ctx, cancel := context.WithCancel(ctx)
+	var pinging sync.WaitGroup
+	defer pinging.Wait()
+	defer cancel()
+	pinging.Go(func() {
+		if d.ping(ctx, current) {
+			cancel()
+		}
+	})
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(headStart):
+	}
+	_, answers := d.firstToAnswer(ctx, headStart, better)
+	return answers && ctx.Err() == nil
+}
+
+// RetryDirect pings a node that is reached through a relay on the direct link. After steadyAnswers successful calls
+// in a row, it makes new calls use that link and returns true.
+func (d *Dialer) RetryDirect(ctx context.Context, address string) (restored bool) {
+	if d.Relay(address) == "" {
+		return false
+	}
+	answers := d.ping(ctx, route{address: address})
+	d.withRemote(address, func(r *remote) {
+		r.directAnswers++
+		if !answers {
+			r.directAnswers = 0
+		}
+		if r.directAnswers == steadyAnswers {
+			r.relay, restored = "", true
+		}
+	})
+	return restored
+}
+
+// firstToAnswer pings a node on several routes at once.
+func (d *Dialer) firstToAnswer(ctx context.Context, timeout time.Duration, routes ...route) (first route, found bool) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	var pinging sync.WaitGroup
+	var once sync.Once
+	for _, to := range routes {
+		pinging.Go(func() {
+			if d.ping(ctx, to) {
+				once.Do(func() { first, found = to, true })
+				cancel()
+			}
+		})
+	}
+	pinging.Wait()
+	return first, found
+}
+
+// ping reports whether a node answers on a new connection.
+func (d *Dialer) ping(ctx context.Context, to route) bool {
+	conn, err := d.dialUnary(ctx, to)
+	if err != nil {
+		return false
+	}
+	defer conn.Close()
+	return conn.Invoke(ctx, methodPing, frameEncoding{}, &frame{}, &frame{}) == nil
+}
+
+// requestTunnel asks the node at the other end of a new connection to forward it to an address.
+func requestTunnel(ctx context.Context, conn net.Conn, address string) error {
+	keep := context.AfterFunc(ctx, func() { conn.Close() })
+	request := binary.BigEndian.AppendUint16([]byte{tunnelMark}, uint16(len(address)))
+	_, err := conn.Write(append(request, address...))
+	if err == nil {
+		_, err = io.ReadFull(conn, request[:1])
+	}
+	if !keep() {
+		err = ctx.Err()
+	}
+	if err != nil {
+		return fmt.Errorf("through %s: %w", conn.RemoteAddr(), err)
+	}
+	return nil
+}
+
+// HandleTunnels lets other nodes connect through this one to the addresses for which isMember is true.
+func (s *Server) HandleTunnels(d *Dialer, isMember func(address string) bool) {
+	s.forward = func(ctx context.Context, address string) (net.Conn, error) {
+		if !isMember(address) {
+			return nil, fmt.Errorf("%q is not a member of the cluster", address)
+		}
+		return d.open(ctx, route{address: address})
+	}
+}
+
+// tunnelListener wraps each connection in an acceptedConn.
+type tunnelListener struct {
+	net.Listener
+	server *Server
+	ctx    context.Context // of Serve
+}
+
+func (l tunnelListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return &acceptedConn{Conn: conn, listener: l}, nil
+}
+
+// acceptedConn is a connection that may turn out to be a tunnel. Its first Read then serves the tunnel to its end, so
+// drpc owns the goroutine and sees a connection without calls.
+type acceptedConn struct {
+	net.Conn
+	listener tunnelListener
+	examined bool
+}
+
+func (c *acceptedConn) Read(p []byte) (int, error) {
+	if c.examined || len(p) == 0 {
+		return c.Conn.Read(p)
+	}
+	c.examined = true
+	n, err := io.ReadFull(c.Conn, p[:1])
+	if err != nil || p[0] != tunnelMark {
+		return n, err
+	}
+	return 0, c.listener.server.serveTunnel(c.listener.ctx, c.Conn)
+}
+
+// serveTunnel serves a connection after its tunnelMark. It returns the reason for its end, which is never nil.
+func (s *Server) serveTunnel(ctx context.Context, from net.Conn) error {
+	if s.forward == nil || s.identify(from) < Node {
+		return errors.New("permission denied for a tunnel")
+	}
+	var length uint16
+	if err := binary.Read(from, binary.BigEndian, &length); err != nil {
+		return err
+	}
+	address := make([]byte, length)
+	if _, err := io.ReadFull(from, address); err != nil {
+		return err
+	}
+	to, err := s.forward(ctx, string(address))
+	if err != nil {
+		return err
+	}
+	defer context.AfterFunc(ctx, func() { to.Close() })()
+	var back sync.WaitGroup
+	back.Go(func() {
+		_, _ = io.Copy(from, io.MultiReader(bytes.NewReader([]byte{tunnelMark}), to)) // The other copy then fails too.
+		from.Close()
+	})
+	_, err = io.Copy(to, from)
+	to.Close()
+	back.Wait()
+	return cmp.Or(err, io.EOF)
+}
