@@ -182,6 +182,13 @@ var brokenRules = []brokenRule{
 	{faultinject.LostLocksAreNotRenewed, hard(mutexes, nemesis.Kill)},
 	{faultinject.CommitsWhileSessionLocksLast, hard(mutexes, nemesis.Stop, nemesis.Partition)},
 	{faultinject.ChangedRowsAreRechecked, moment(busy(1, weakBank))},
+	{faultinject.RequestsLeaveDownNodes, sickNodes("", 3, nemesis.StalledDisk)},
+	{faultinject.FullStoresShedLeases, once(nemesis.NearlyFullDisk, 1)},
+	{faultinject.SlowStoresShedLeases, once(nemesis.SlowDisk, 1)},
+	{faultinject.BrokenLinksAreBypassed, once(nemesis.Bridge, 1)},
+	{faultinject.CutOffNodesAreUnready, once(nemesis.Partition, 1)},
+	{faultinject.FollowersWitnessCommits, sickNodes("", 3, nemesis.Kill)},
+	{faultinject.CommandsDeclareCommits, sickNodes("", 3, nemesis.Kill)},
 }
 
 func weakBank() workload.Workload { return &workload.SQLBank{Level: "READ COMMITTED"} }

@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/sim/check"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -52,9 +53,6 @@ func cutClient(c *cluster.Cluster, m *cluster.Machine) {
 	c.Network.Cut(m.Name, "client")
 }
 
-// failoverBound is the limit for every fault. It is what clients would tolerate, not the target.
-const failoverBound = 15 * time.Second
-
 // TestFailover measures the virtual time from a fault of a range's leaseholder until a write that began afterwards
 // succeeds on another node.
 func TestFailover(t *testing.T) {
@@ -65,7 +63,7 @@ func TestFailover(t *testing.T) {
 					c := cluster.Start(t, cluster.Options{Nodes: 3, Seed: seed, Skewed: true})
 					took := failover(t, c, f.inject)
 					t.Logf("seed %d: %s", seed, took)
-					if took > failoverBound {
+					if took > check.AnswerBound {
 						t.Errorf("seed %d: writes were possible again after %s", seed, took)
 					}
 					if err := writeStatistics(&Failover{

@@ -18,6 +18,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"strconv"
@@ -29,6 +30,8 @@ import (
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/cmd/sim/nemesis"
+	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/test/sim/check"
 	"github.com/cairndb/cairn/test/sim/workload"
 )
 
@@ -62,6 +65,7 @@ type Statistics struct {
 	RealSeconds    float64        `json:"realSeconds"`
 	Operations     map[string]int `json:"operations"`
 	Faults         map[string]int `json:"faults"`
+	Probes         map[string]int `json:"probes"` // see faultinject.Probe
 	Anomaly        string         `json:"anomaly,omitempty"`
 }
 
@@ -132,6 +136,7 @@ func run(t *testing.T, s Scenario, seed uint64, record *record) Statistics {
 		}
 		plan.SplitKeys = append(plan.SplitKeys, w.SplitKeys()...)
 	}
+	faultinject.TakeProbes() // They belong to earlier tests.
 	if s.Prepared != nil {
 		s.Prepared()
 	}
@@ -156,6 +161,7 @@ func run(t *testing.T, s Scenario, seed uint64, record *record) Statistics {
 	}
 	clients.Wait()
 	n.Stop()
+	e.Outages = outagesOf(n, began)
 	statistics := Statistics{Scenario: s.Name, Seed: seed, Operations: map[string]int{}}
 	finish, cancelFinish := context.WithTimeout(ctx, finishTimeout)
 	defer cancelFinish()
@@ -179,10 +185,25 @@ func run(t *testing.T, s Scenario, seed uint64, record *record) Statistics {
 		}
 	}
 	statistics.VirtualSeconds = time.Since(began).Seconds()
-	statistics.Faults = c.Faults()
-	t.Logf("seed %d: %.0f s of virtual time, operations %v, faults %v", seed, statistics.VirtualSeconds,
-		statistics.Operations, statistics.Faults)
+	statistics.Faults, statistics.Probes = c.Faults(), faultinject.TakeProbes()
+	reached := maps.Clone(statistics.Probes)
+	maps.DeleteFunc(reached, func(_ string, times int) bool { return times == 0 })
+	t.Logf("seed %d: %.0f s of virtual time, operations %v, faults %v, probes %v", seed, statistics.VirtualSeconds,
+		statistics.Operations, statistics.Faults, reached)
 	return statistics
+}
+
+// outagesOf returns the hardware faults of a run, with times since its start.
+func outagesOf(n *nemesis.Nemesis, began time.Time) (all []check.Outage) {
+	for _, o := range n.Outages() {
+		outage := check.Outage{Fault: string(o.Fault)}
+		outage.Begin, outage.End = o.Begin.Sub(began), o.End.Sub(began)
+		for _, m := range o.Machines {
+			outage.Nodes = append(outage.Nodes, m.Name)
+		}
+		all = append(all, outage)
+	}
+	return all
 }
 
 // pacer makes the clients pause between their operations. It is safe for concurrent use.

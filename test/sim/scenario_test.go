@@ -160,6 +160,8 @@ var scenarios = []Scenario{
 	},
 	light("light, three nodes", 3, keyValue, everything.Faults),
 	light("light, five nodes", 5, keyValue, everything.Faults),
+	sickNodes("sick nodes", 3, sicknesses...),
+	sickNodes("sick nodes of five", 5, sicknesses...),
 	light("light, sql", 3, mixedSQL, everything.Faults),
 }
 

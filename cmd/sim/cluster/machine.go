@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -19,11 +20,12 @@ import (
 
 // Machine is a simulated host that runs one node process at a time. Its methods are safe for concurrent use.
 type Machine struct {
-	cluster *Cluster
-	Name    string // also its host name on the network
-	index   int
-	clock   *clock
-	disk    *disk
+	cluster       *Cluster
+	Name          string // also its host name on the network
+	index         int
+	clock         *clock
+	disk          *disk
+	processorWait atomic.Int64 // a time.Duration; see SetProcessorWait
 
 	mu      sync.Mutex
 	process *process    // guarded by mu; nil if the node is down
@@ -94,6 +96,7 @@ func (m *Machine) config(p *process) node.Config {
 	c.Fatal = func(err error) { p.over(err); p.cancel() }
 	c.Listen = func(address string) (net.Listener, error) { return host.Listen(address) }
 	c.Dial = host.Dial
+	c.ProcessorWait = func() time.Duration { return time.Microsecond + time.Duration(m.processorWait.Load()) }
 	c.Transport = func(t raftstore.Transport) raftstore.Transport { return faultyTransport{t, m.cluster, p} }
 	if configure := m.cluster.options.Configure; configure != nil {
 		configure(m.index, &c)
@@ -304,6 +307,10 @@ func (m *Machine) ClientConfig() (*pgx.ConnConfig, error) {
 
 // Disk returns the handle for injecting disk faults.
 func (m *Machine) Disk() *Disk { return (*Disk)(m.disk) }
+
+// SetProcessorWait sets how long the machine's node finds itself waiting for a processor. Computing takes no virtual
+// time, so the caller must also delay the machine's messages.
+func (m *Machine) SetProcessorWait(d time.Duration) { m.processorWait.Store(int64(d)) }
 
 // Clock returns the handle for injecting clock faults.
 func (m *Machine) Clock() *Clock { return (*Clock)(m.clock) }

@@ -41,9 +41,10 @@ const (
 	ClockJump       Fault = "clock jump"         // within the maximum offset
 	ClockOutOfBound Fault = "clock out of bound" // only for scenarios in which nodes may stop
 	SlowDisk        Fault = "slow disk"
+	SlowProcessor   Fault = "slow processor"
 	StalledDisk     Fault = "stalled disk"
 	SyncError       Fault = "sync failure"     // the node must stop before it acknowledges
-	NearlyFullDisk  Fault = "disk nearly full" // the node rejects writes
+	NearlyFullDisk  Fault = "disk nearly full" // only the reserve is left
 	FullDisk        Fault = "disk full"
 	FlippedBit      Fault = "flipped bit" // in an SSTable block that the node reads
 	// DamagedStore is for clusters of three nodes. The next fault waits until the store has been rebuilt.
@@ -62,7 +63,7 @@ const (
 // Hardware lists the faults that every cluster must tolerate.
 var Hardware = []Fault{
 	Kill, KillAll, KillSyncing, KillAgain, KillVoter, KillCandidate, Stop, Partition, OneWay, Bridge, SlowLinks,
-	BadMessages, ClockJump, SlowDisk, StalledDisk, SyncError, NearlyFullDisk, FullDisk, FlippedBit,
+	BadMessages, ClockJump, SlowDisk, SlowProcessor, StalledDisk, SyncError, NearlyFullDisk, FullDisk, FlippedBit,
 }
 
 // Operator lists the administrative operations that work on any cluster.
@@ -77,6 +78,8 @@ type Plan struct {
 	// Pause is the maximum time between two hardware faults, and Last the maximum duration of one. Operate is the
 	// maximum time between two administrative operations.
 	Pause, Last, Operate time.Duration
+	// Least is added to the duration of each hardware fault.
+	Least time.Duration
 	// Lead is the time from an Event until its fault is injected. Clients can use it to get busy.
 	Lead time.Duration
 	// SplitKeys are the keys at which ranges may be split.
@@ -104,7 +107,18 @@ type Nemesis struct {
 	ctx     context.Context
 	cancel  context.CancelFunc
 	work    sync.WaitGroup
+	outages []Outage // owned by the goroutine for hardware faults until Stop
 }
+
+// Outage is a hardware fault that was injected.
+type Outage struct {
+	Fault      Fault
+	Begin, End time.Time
+	Machines   []*cluster.Machine // those that were not healthy
+}
+
+// Outages returns the hardware faults of a nemesis that has been stopped.
+func (n *Nemesis) Outages() []Outage { return n.outages }
 
 // Start starts injecting faults.
 func Start(c *cluster.Cluster, p Plan) *Nemesis {
@@ -167,6 +181,7 @@ type injection struct {
 	*Nemesis
 	fault  Fault
 	random *rand.Rand
+	struck []*cluster.Machine // see Outage.Machines
 }
 
 func (n *injection) note(format string, arguments ...any) {
@@ -178,7 +193,7 @@ func (n *injection) sleep(most time.Duration) bool { return n.wait(upTo(n.random
 
 // last waits for the random duration of a fault.
 func (n *injection) last() {
-	n.sleep(n.plan.Last)
+	n.wait(n.plan.Least + upTo(n.random, n.plan.Last))
 	n.note("healing")
 }
 
@@ -186,6 +201,7 @@ func (n *injection) last() {
 func (n *injection) victim() *cluster.Machine {
 	m := n.anyMachine()
 	n.note("%s", m.Name)
+	n.struck = []*cluster.Machine{m}
 	return m
 }
 
@@ -206,6 +222,9 @@ func (n *injection) inject() {
 		return
 	}
 	c.Count(string(f))
+	began := time.Now()
+	n.struck = c.Machines()
+	defer func() { n.outages = append(n.outages, Outage{f, began, time.Now(), n.struck}) }()
 	switch f {
 	case Kill:
 		m := n.victim()
@@ -261,14 +280,28 @@ func (n *injection) inject() {
 		m.Start()
 	case SlowDisk:
 		m := n.victim()
-		m.Disk().SetSyncTime(time.Duration(1+n.random.IntN(80)) * time.Millisecond)
+		m.Disk().SetSyncTime(time.Duration(3+n.random.IntN(80)) * time.Millisecond)
 		n.last()
 		m.Disk().Heal()
+	case SlowProcessor:
+		n.slowProcessor()
 	case StalledDisk, SyncError, NearlyFullDisk, FullDisk, FlippedBit:
 		n.failDisk(f)
 	case DamagedStore:
 		n.damageStore()
 	}
+}
+
+// slowProcessor makes a node wait for a processor whenever a message from another node arrives.
+func (n *injection) slowProcessor() {
+	m, wait := n.victim(), time.Duration(10+n.random.IntN(80))*time.Millisecond
+	m.SetProcessorWait(wait)
+	for _, other := range n.cluster.Machines() {
+		n.cluster.Network.SetQuality(other.Name, m.Name, network.Quality{Latency: wait / 2, Jitter: wait / 2})
+	}
+	n.last()
+	m.SetProcessorWait(0)
+	n.cluster.Network.HealAll()
 }
 
 // damageStore kills a node's process, damages its Raft log, and waits until all ranges have three replicas again.
@@ -406,7 +439,11 @@ func (n *injection) cut(f Fault) {
 	hears := n.random.IntN(2) == 0
 	other := n.anyMachine().Name
 	if f == Bridge {
+		for other == victim && len(n.cluster.Machines()) > 2 {
+			other = n.anyMachine().Name
+		}
 		n.note("%s", other)
+		n.struck = nil
 	}
 	n.eachLink(func(from, to string) {
 		switch {

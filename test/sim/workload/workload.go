@@ -41,6 +41,8 @@ type Env struct {
 	Began   time.Time
 	// Record receives each entry of the workloads' histories. It must be safe for concurrent use.
 	Record func(entry any)
+	// Outages lists the hardware faults. It is set before Finish.
+	Outages []check.Outage
 }
 
 func (e *Env) now() time.Duration { return time.Since(e.Began) }
@@ -81,12 +83,14 @@ type client struct {
 	id     int
 	// eager disables write buffering.
 	eager bool
+	// stays makes the client always use its usual machine.
+	stays bool
 }
 
 // machine returns the machine for the client's next operation. Nine times out of ten it is the client's usual one.
 func (c *client) machine() *cluster.Machine {
 	machines := c.env.Cluster.Machines()
-	if c.random.IntN(10) > 0 {
+	if c.stays || c.random.IntN(10) > 0 {
 		if m := machines[c.id%len(machines)]; !m.Removed() {
 			return m
 		}
