@@ -15,7 +15,6 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
-	"github.com/cairndb/cairn/raftstore/liveness"
 )
 
 // This file implements flow control and log truncation. They keep a slow follower from growing the leader's memory and
@@ -144,7 +143,7 @@ func (r *Replica) watchFollowersLocked() (needed uint64) {
 		// A match index of zero means that the follower has not answered this leader yet or is waiting for its first
 		// snapshot. That can take long, so writers do not wait for it. Nor do they wait for a sick store.
 		follower, _ := replicaByID(r.Descriptor(), id)
-		if p.Match > 0 && r.store.PeerStatus(follower.Store) == (liveness.Status{}) {
+		if p.Match > 0 && r.store.PeerStatus(follower.Store).Condition == kvpb.Healthy {
 			slowest = min(slowest, p.Match)
 		}
 	})
