@@ -230,6 +230,9 @@ func (r *Replica) markIdleLocked() bool {
 // at or below it. See package closedts.
 func (r *Replica) Closed() hlc.Timestamp {
 	v, c := r.view.Load(), r.store.sideTransport
+	if r.hasGaps() {
+		return hlc.Timestamp{}
+	}
 	if v.index < r.replayTo && r.isAlone() {
 		return hlc.Timestamp{} // The state engine may be ahead of the applied index; see recordApplied.
 	}

@@ -199,6 +199,10 @@ func (r *Replica) beginCheck(c *Command) {
 	check := r.mu.check
 	r.mu.Unlock()
 	mine := check != nil && check.id == c.Check
+	if r.hasGaps() {
+		r.sendReport(to, report)
+		return
+	}
 	select {
 	case r.store.checks <- struct{}{}:
 	default:

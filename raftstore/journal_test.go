@@ -258,7 +258,7 @@ func (s *fastPathStore) check() {
 // the applied index, which the replay briefly overwrites with older values.
 func TestNothingIsClosedWhileStateIsAhead(t *testing.T) {
 	self := kvpb.ReplicaDescriptor{Store: 1, Replica: 1}
-	r := &Replica{store: &Store{Config: Config{Store: 1}}, replicaID: 1, replayTo: 20}
+	r := &Replica{store: &Store{Config: Config{Store: 1, Engines: &engine.Engines{}}}, replicaID: 1, replayTo: 20}
 	r.storeDescriptor(&kvpb.RangeDescriptor{Replicas: []kvpb.ReplicaDescriptor{self}})
 	for index, want := range map[uint64]hlc.Timestamp{19: {}, 20: at(time.Second)} {
 		r.view.Store(&view{

@@ -41,6 +41,7 @@ type leaseholderState struct {
 func (r *Replica) Lease(now hlc.Timestamp) LeaseStatus {
 	v := r.view.Load()
 	status := LeaseStatus{Lease: v.lease, State: LeaseExpired, Mine: r.holds(&v.lease) && v.lease.Sequence > v.revoked}
+	status.Mine = status.Mine && !r.hasGaps()
 	if v.lease.Sequence == 0 {
 		return status
 	}
@@ -166,6 +167,9 @@ func (r *Replica) acquireLease(ctx context.Context) error {
 		return &RejectedError{Cause: "this replica is not the Raft leader"}
 	case !begun:
 		return &RejectedError{Cause: "the new Raft leader has not applied an entry of its term yet"}
+	case r.hasGaps():
+		r.passLeadershipOn()
+		return errHasGaps
 	}
 	v := r.view.Load()
 	if !r.holds(&v.lease) || v.lease.Sequence <= v.revoked {

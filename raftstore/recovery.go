@@ -1,6 +1,7 @@
 package raftstore
 
 import (
+	"context"
 	"errors"
 	"fmt"
 
@@ -33,11 +34,17 @@ func ApplyRecovery(e *engine.Engines, store kvpb.StoreID, plan *RecoveryPlan) er
 			return fmt.Errorf("range %d: %w", discard.Range, err)
 		}
 	}
+	var lost engine.Gaps // No other replica is left to fill these.
 	for i := range plan.Ranges {
 		r := &plan.Ranges[i]
 		if r.Descriptor.Replicas[0].Store != store {
 			continue
 		}
+		gaps := gapsOf(&r.Descriptor, e.Gaps())
+		if len(gaps) > 0 && r.Source != nil && !r.Source.Damaged {
+			return fmt.Errorf("range %d: %w", r.Descriptor.Range, ErrPlanOutdated)
+		}
+		lost = append(lost, gaps...)
 		if err := recoverRange(e, state, log, r); err != nil {
 			return fmt.Errorf("range %d: %w", r.Descriptor.Range, err)
 		}
@@ -50,7 +57,10 @@ func ApplyRecovery(e *engine.Engines, store kvpb.StoreID, plan *RecoveryPlan) er
 	if err := state.Commit(pebble.NoSync); err != nil {
 		return err
 	}
-	return e.State.Flush()
+	if err := e.State.Flush(); err != nil {
+		return err
+	}
+	return e.CloseGaps(context.Background(), lost...)
 }
 
 // storedDescriptor returns the descriptor of the store's replica of a range, or nil if it has none.

@@ -31,13 +31,15 @@ type ReplicaReport struct {
 	LastIndex uint64 `json:"lastIndex"`
 	// Closed is the replica's closed timestamp: it has all writes at or below it. It is zero if it is unknown.
 	Closed hlc.Timestamp `json:"closed"`
+	// Damaged is set if the replica has gaps, which a recovery makes permanent.
+	Damaged bool `json:"damaged,omitempty"`
 }
 
 // Report describes the store's replicas for PlanRecovery.
 func (s *Store) Report() StoreReport {
 	report := StoreReport{Node: s.Node, Store: s.Config.Store}
 	for _, r := range s.Replicas() {
-		replica := ReplicaReport{Descriptor: *r.Descriptor(), Self: r.Self(), Closed: r.Closed()}
+		replica := ReplicaReport{Descriptor: *r.Descriptor(), Self: r.Self(), Closed: r.Closed(), Damaged: r.hasGaps()}
 		r.mu.Lock()
 		replica.LastTerm, replica.LastIndex = r.mu.log.lastTerm, r.mu.log.last
 		r.mu.Unlock()
@@ -127,7 +129,8 @@ func (p *recoveryPlanner) chooseNewest() {
 	slices.SortFunc(p.replicas, func(a, b *ReplicaReport) int {
 		return cmp.Or(cmp.Compare(b.Descriptor.Generation, a.Descriptor.Generation),
 			cmp.Compare(b.LastTerm, a.LastTerm), cmp.Compare(b.LastIndex, a.LastIndex),
-			cmp.Compare(a.Self.Store, b.Self.Store), cmp.Compare(a.Descriptor.Range, b.Descriptor.Range))
+			intactFirst(a, b), cmp.Compare(a.Self.Store, b.Self.Store),
+			cmp.Compare(a.Descriptor.Range, b.Descriptor.Range))
 	})
 	for _, r := range p.replicas {
 		d, overlaps := &r.Descriptor, false
@@ -221,4 +224,14 @@ func (p *recoveryPlanner) findLost() {
 	p.plan.Lost = slices.SortedFunc(maps.Values(lost), func(a, b kvpb.ReplicaTarget) int {
 		return cmp.Compare(a.Node, b.Node)
 	})
+}
+
+func intactFirst(a, b *ReplicaReport) int {
+	switch {
+	case a.Damaged == b.Damaged:
+		return 0
+	case a.Damaged:
+		return 1
+	}
+	return -1
 }

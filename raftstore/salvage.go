@@ -2,11 +2,17 @@ package raftstore
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
+	"io"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
 )
 
 // ErrHasPeers reports that a store shares ranges with other stores.
@@ -54,3 +60,65 @@ func CheckSalvaged(c Config) (closed hlc.Timestamp, err error) {
 	}
 	return closed, nil
 }
+
+// AcceptGaps makes the current content of the gaps final, in a store that has passed CheckSalvaged. It applies the Raft
+// logs and recomputes the statistics of the affected ranges, because a wrong count of intents would hide them from
+// readers. It returns the ranges in key order. It uses the same fields of c as CheckSalvaged, and Measure.
+func AcceptGaps(ctx context.Context, c Config) (ranges []*kvpb.RangeDescriptor, err error) {
+	replicas, err := applyLogs(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	batch := c.Engines.State.NewBatch()
+	defer batch.Close()
+	allAffected := len(c.Engines.Gaps().Within(metadataSpan())) > 0
+	for _, r := range replicas {
+		ranges = append(ranges, r.Descriptor())
+		if !allAffected && !r.hasGaps() {
+			continue
+		}
+		r.raftMu.applied.stats, err = c.Measure(c.Engines.State, r.Descriptor())
+		if err != nil {
+			return nil, err
+		}
+		if err := setReplica(batch, r.id, kindApplied, r.raftMu.applied.encode()); err != nil {
+			return nil, err
+		}
+	}
+	if err := batch.Commit(pebble.NoSync); err != nil {
+		return nil, err
+	}
+	return ranges, c.Engines.CloseGaps(ctx, c.Engines.Gaps()...)
+}
+
+// applyLogs runs a store without peers until it has applied all of its logs, and returns its stopped replicas.
+func applyLogs(ctx context.Context, c Config) ([]*Replica, error) {
+	ctx, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	c.Transport, c.Observer, c.Failed = noTransport{}, noopObserver{}, fail
+	s, err := Open(c)
+	if err != nil {
+		return nil, err
+	}
+	defer s.Close()
+	isBehind := func(r *Replica) bool {
+		r.raftMu.Lock() // Wait for a split that is being applied.
+		defer r.unlockRaft()
+		if !r.isAlone() {
+			fail(ErrHasPeers)
+		}
+		return r.raftMu.applied.index < r.replayTo
+	}
+	_, _ = poll(ctx, TickInterval, 0, func() bool {
+		replicas := s.Replicas()
+		return !slices.ContainsFunc(replicas, isBehind) && slices.Equal(replicas, s.Replicas())
+	})
+	return s.Replicas(), context.Cause(ctx)
+}
+
+// noTransport reaches no other store.
+type noTransport struct{}
+
+func (noTransport) Send(kvpb.StoreID, []Message) bool { return false }
+
+func (noTransport) Snapshot(context.Context, SnapshotHeader, io.Reader) error { return ErrHasPeers }

@@ -54,15 +54,22 @@ const (
 	numberOfSpans = 3
 )
 
-// spansOf returns the spans of a range's transaction records, locks and data, in that order.
-func spansOf(d *kvpb.RangeDescriptor) []span {
+// keySpansOf returns the spans of a range's transaction records, locks and data, in that order.
+func keySpansOf(d *kvpb.RangeDescriptor) [numberOfSpans]kvpb.Span {
 	records, recordsEnd := keys.TxnRecordSpan(d.Start, d.End)
 	locks, locksEnd := keys.LockSpan(d.Start, d.End)
-	return []span{
-		{engine.AppendKey(nil, records), engine.AppendKey(nil, recordsEnd)},
-		{engine.AppendKey(nil, locks), engine.AppendKey(nil, locksEnd)},
-		{engine.AppendKey(nil, d.Start), engine.AppendKey(nil, d.End)},
+	return [...]kvpb.Span{
+		{Key: records, EndKey: recordsEnd}, {Key: locks, EndKey: locksEnd}, {Key: d.Start, EndKey: d.End},
 	}
+}
+
+// spansOf is keySpansOf with the keys of the state engine.
+func spansOf(d *kvpb.RangeDescriptor) []span {
+	spans := make([]span, numberOfSpans)
+	for i, s := range keySpansOf(d) {
+		spans[i] = span{engine.AppendKey(nil, s.Key), engine.AppendKey(nil, s.EndKey)}
+	}
+	return spans
 }
 
 func clearRange(w *pebble.Batch, d *kvpb.RangeDescriptor) error {
@@ -102,6 +109,9 @@ func (r *Replica) sendSnapshot(
 		return 0, nil, errNoLeader
 	}
 	d := r.Descriptor()
+	if len(gapsOf(d, r.store.Engines.Gaps())) > 0 {
+		return 0, nil, errHasGaps
+	}
 	pinned, err := r.pinState(d)
 	if err != nil {
 		return 0, nil, err

@@ -52,13 +52,17 @@ nodes.
 
   cairn node decommission 4 5 --host=127.0.0.1:26357
 
+Before a running node gives up anything, the stores of the remaining nodes are
+verified as by "cairn node scrub". If that fails or is interrupted, nothing is
+decommissioned.
+
 Until a node is empty, "cairn node recommission" cancels the operation. After
 that, the machine can join again only as a new node with an empty store.
 
 With --wait=all (the default), the command shows its progress and returns when the
-nodes are empty. Interrupting it with Ctrl-C does not stop the decommissioning.
-With --wait=none, it returns immediately. Run it again to check the progress and
-to complete the operation.`,
+nodes are empty. Once replicas move, Ctrl-C does not stop the decommissioning.
+With --wait=none, it returns after the verification. Run it again to check the
+progress and to complete the operation.`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, arguments []string) error {
 			if wait != "all" && wait != "none" {
@@ -70,11 +74,11 @@ to complete the operation.`,
 			}
 			ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
 			defer stop()
-			members, err := connection.Decommission(ctx, ids)
+			out := cmd.OutOrStdout()
+			members, err := connection.Decommission(ctx, ids, scrubPrinter(out))
 			if err != nil {
 				return err
 			}
-			out := cmd.OutOrStdout()
 			if wait == "none" {
 				printMembers(out, members, "")
 				if !allGone(members) {
@@ -86,7 +90,7 @@ to complete the operation.`,
 		},
 	}
 	connectionFlags(cmd, &connection)
-	cmd.Flags().StringVar(&wait, "wait", wait, "all to wait until the nodes are empty, or none to return immediately")
+	cmd.Flags().StringVar(&wait, "wait", wait, "all to wait until the nodes are empty, or none to only start")
 	return cmd
 }
 

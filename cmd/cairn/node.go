@@ -15,8 +15,8 @@ import (
 func nodeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "node",
-		Short: "List, drain and decommission nodes",
-		Long: `List, drain and decommission the nodes of a cluster. For example:
+		Short: "List, scrub, drain and decommission nodes",
+		Long: `List, scrub, drain and decommission the nodes of a cluster. For example:
 
   cairn node status --host=127.0.0.1:26357
   cairn node drain 2 --host=127.0.0.1:26357
@@ -24,7 +24,7 @@ func nodeCommand() *cobra.Command {
 	}
 	cmd.AddCommand(nodeListCommand("ls", "List the IDs and addresses of the nodes", false),
 		nodeListCommand("status", "Show the health, ranges, leases and disk usage of the nodes", true),
-		drainCommand(), decommissionCommand(), recommissionCommand())
+		scrubCommand(), drainCommand(), decommissionCommand(), recommissionCommand())
 	return cmd
 }
 

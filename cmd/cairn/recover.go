@@ -49,7 +49,7 @@ The data that is still readable is kept, and so are the damaged files.
 
   cairn recover --store=cairn-data
 
-A damaged node of a cluster needs neither: it rebuilds itself from the others.
+A damaged node of a cluster needs neither: it repairs itself from the others.
 See docs/how-to/recover.md.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -125,6 +125,8 @@ func printRecovery(out io.Writer, plan *node.Recovery) error {
 		switch {
 		case r.Source == nil:
 			action, loss = "create it empty on node %d", "ALL ROWS: no current replica survives"
+		case r.Source.Damaged:
+			loss = "writes and deletions of any age: the replica is damaged"
 		case !r.Source.Closed.IsEmpty():
 			loss = "writes after " + formatTime(r.Source.Closed.Time())
 		}
@@ -165,12 +167,7 @@ func salvageStore(cmd *cobra.Command, o *recoverOptions) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(out, `The %v
-
-The store can be opened with the data that is still readable. Acknowledged writes
-after %s may be lost, and a transaction that wrote to several
-ranges may survive in part. The damaged files will be kept in the store.
-`, salvage.Damage, formatTime(salvage.CompleteUntil))
+	printSalvage(out, salvage)
 	if confirmed, err := o.confirm(cmd); !confirmed {
 		return errors.Join(err, salvage.Abandon())
 	}
@@ -181,4 +178,28 @@ ranges may survive in part. The damaged files will be kept in the store.
 	fmt.Fprintf(out,
 		"\nThe damaged files are in %s.\nStart the node, and run \"cairn check\" on each database.\n", kept)
 	return nil
+}
+
+func printSalvage(out io.Writer, s *node.Salvage) {
+	fmt.Fprintf(out, `The %v
+
+The store can be opened with the data that is still readable. The damaged files
+will be kept in the store.
+`, s.Damage)
+	if !s.LogIntact {
+		fmt.Fprintf(out, `
+Acknowledged writes after %s may be lost, and a transaction
+that wrote to several ranges may survive in part.
+`, formatTime(s.CompleteUntil))
+	}
+	if len(s.Losses) > 0 {
+		fmt.Fprintf(out, `
+Writes of any age are lost in:
+
+  %s
+
+There, rows may be missing or have older values, and deleted rows may return.
+Restore them from a backup, and run REINDEX TABLE on each of these tables.
+`, strings.Join(s.Losses, "\n  "))
+	}
 }

@@ -21,6 +21,9 @@ func settingCommand() *cobra.Command {
   hold_version        if on, an upgrade is not finalized automatically (default off)
   snapshot_rate       how fast a node sends snapshots of ranges; a higher rate repairs
                       faster but slows down clients (default 52MiB/s)
+  scrub_interval      pause between two verifications of a node's store (default 24h)
+  scrub_rate          how fast a node verifies its store in the background; it is eight
+                      times as fast on command (default 16MiB/s)
   follower_read_lag   how old a timestamp must be before any replica can serve
                       reads at it (default 3s)
 

@@ -20,6 +20,8 @@ const (
 	callExchange = "Exchange"
 	callNodes    = "Nodes"
 	callRetire   = "Retire"
+	callRewrite  = "Rewrite"
+	callScrub    = "Scrub"
 
 	callStopping   = "Stopping"
 	callDrain      = "Drain"
@@ -132,8 +134,12 @@ func (c Connection) Drain(ctx context.Context, id kvpb.NodeID, timeout time.Dura
 	return call[drainRequest, DrainStatus](ctx, c, callDrain, &drainRequest{Node: id, Timeout: timeout})
 }
 
-// Decommission starts decommissioning nodes and returns their progress. It is idempotent.
-func (c Connection) Decommission(ctx context.Context, ids []kvpb.NodeID) ([]MemberStatus, error) {
+// Decommission verifies the stores of the other nodes, starts decommissioning nodes and returns their progress. It is
+// idempotent.
+func (c Connection) Decommission(ctx context.Context, ids []kvpb.NodeID, report ScrubProgress) ([]MemberStatus, error) {
+	if err := c.scrubRemaining(ctx, ids, report); err != nil {
+		return nil, err
+	}
 	return c.membership(ctx, beginDecommission, ids)
 }
 

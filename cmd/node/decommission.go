@@ -12,6 +12,7 @@ import (
 
 // These are the actions of a membershipRequest.
 const (
+	checkDecommission = "check" // fails if beginDecommission would
 	beginDecommission = "decommission"
 	endDecommission   = "decommissioned"
 	recommission      = "recommission"
@@ -62,9 +63,13 @@ func (n *Node) handleMembership(ctx context.Context, r *membershipRequest) (*mem
 	}
 	_, err = n.changeState(ctx, func(s *cluster.State) (*cluster.State, error) {
 		switch r.Action {
-		case beginDecommission:
-			return s.PlanDecommission(r.Nodes, n.directory.Nodes(), exists, allocator.DefaultReplicationFactor,
+		case checkDecommission, beginDecommission:
+			next, err := s.PlanDecommission(r.Nodes, n.directory.Nodes(), exists, allocator.DefaultReplicationFactor,
 				n.kv.PolicyFactors())
+			if r.Action == checkDecommission {
+				return s, err
+			}
+			return next, err
 		case endDecommission:
 			return s.PlanDecommissioned(r.Nodes), nil
 		case recommission:
@@ -75,7 +80,7 @@ func (n *Node) handleMembership(ctx context.Context, r *membershipRequest) (*mem
 	if err != nil {
 		return nil, err
 	}
-	if r.Action != showMembership {
+	if r.Action != showMembership && r.Action != checkDecommission {
 		n.config.Logger.Info("changed node membership", "action", r.Action, "nodes", r.Nodes)
 	}
 	all, err := n.memberships(ctx, r.Nodes)

@@ -29,6 +29,8 @@ func (n *Node) handleCalls() {
 	rpc.Handle(n.rpcServer, callJoin, rpc.Node, n.handleJoin)
 	rpc.Handle(n.rpcServer, callExchange, rpc.Node, n.handleExchange)
 	rpc.Handle(n.rpcServer, callRetire, rpc.Node, n.handleRetire)
+	rpc.Handle(n.rpcServer, callRewrite, rpc.Node, n.handleRewrite)
+	rpc.Handle(n.rpcServer, callScrub, rpc.Administrator, n.handleScrub)
 	rpc.Handle(n.rpcServer, callNodes, rpc.Administrator, n.handleNodes)
 	rpc.Handle(n.rpcServer, callStopping, rpc.Node, n.stopping.add)
 	rpc.Handle(n.rpcServer, callDrain, rpc.Administrator, n.handleDrain)
@@ -150,12 +152,8 @@ func (n *Node) handleExchange(_ context.Context, r *cluster.ExchangeRequest) (*c
 	answer := n.directory.Answer(r)
 	answer.Clock, answer.Stalled = n.clock.PhysicalNow(), n.condition() == kvpb.DiskStalled
 	// A node sends its first heartbeat as soon as its store accepts replicas.
-	if r.From.Heartbeat == 1 {
-		select {
-		case <-n.hasRanges:
-			n.kv.NoticeNewStore()
-		default:
-		}
+	if r.From.Heartbeat == 1 && n.hasLoadedReplicas() {
+		n.kv.NoticeNewStore()
 	}
 	return answer, nil
 }

@@ -91,6 +91,7 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 				return 0
 			}
 		})
+	n.registerScrubMetrics(gauge, counter)
 	n.registerSQLMetrics(r)
 	n.registerAdmissionMetrics(gauge, counter)
 	r.MustRegister(queueCollector{n}, pebbleCollector{n})

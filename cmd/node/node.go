@@ -8,7 +8,7 @@
 //
 // It also implements the cluster's administration: joining and gossip (membership.go), the cluster state and upgrades
 // (state.go, upgrade.go), draining and decommissioning (drain.go, decommission.go), and recovery from damaged stores
-// and the loss of quorum (rebuild.go, salvage.go, recovery.go).
+// and the loss of quorum (scrub.go, repair.go, rebuild.go, salvage.go, recovery.go).
 package node
 
 import (
@@ -77,6 +77,7 @@ type Node struct {
 	delays    atomic.Pointer[cluster.Delays] // see slowness.go
 	figures   storeFigures
 	kv        *server.Server
+	scrubber  *raftstore.Scrubber
 	router    *kv.Router
 	db        *txn.DB
 	catalog   *catalog.Manager
@@ -333,6 +334,12 @@ func (n *Node) startKV(running context.Context) error {
 		}
 		return err
 	}
+	n.scrubber, err = n.kv.NewScrubber(n.scrubSettings)
+	if err != nil {
+		return err
+	}
+	n.run(func() { n.scrubber.Run(running) })
+	n.run(func() { n.repair(running) })
 	close(n.hasRanges)
 	n.router.SetLocal(n.tracer.Local(n.kv))
 	n.rpcServer.HandleKV(n.tracer.Incoming(exec.NewLeaseholder(n.kv)), n.kv)

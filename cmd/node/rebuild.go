@@ -26,6 +26,8 @@ import (
 //
 // A crash at any point leaves a store that is either still damaged or empty, and each step can be repeated. A node that
 // finds damage while it runs records that in the store and restarts, so that there is only this one procedure.
+//
+// Damage that is confined to replicated data needs none of this; see repair.go.
 
 // RestartError reports that the node has stopped and should be started again at once.
 type RestartError struct{ Cause error }

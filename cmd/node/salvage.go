@@ -1,14 +1,19 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
@@ -24,6 +29,10 @@ type Salvage struct {
 	Damage error
 	// CompleteUntil is shortly before the last write that survives.
 	CompleteUntil time.Time
+	// LogIntact is set if the writes after CompleteUntil survive too.
+	LogIntact bool
+	// Losses describes the data that damaged SSTables held, whatever its age. It may be missing or outdated.
+	Losses []string
 
 	fs  vfs.FS
 	dir string
@@ -46,17 +55,19 @@ func PrepareSalvage(fs vfs.FS, dir string, keys StoreKeys) (*Salvage, error) {
 	}
 	s := &Salvage{fs: fs, dir: dir}
 	o := engine.Options{FS: fs, Dir: dir, Logger: slog.New(slog.DiscardHandler)}
-	o.MustExist, o.MustHaveWatermarks = true, true
+	o.MustExist, o.MustHaveWatermarks, o.VerifyAll = true, true, true
 	engines, err := engine.Open(o)
 	if err == nil {
 		return nil, errors.Join(engines.Close(), hint(fmt.Errorf("store %s is not damaged", dir),
 			"start the node; if its cluster has lost its quorum, run: cairn recover --host=RPCADDR"))
 	}
-	if _, damaged := errors.AsType[*engine.DamageError](err); !damaged {
+	damage, damaged := errors.AsType[*engine.DamageError](err)
+	if !damaged {
 		return nil, explainLocked(err)
 	}
-	s.Damage = err
+	s.Damage, s.LogIntact = err, damage.LogIntact
 	if err = s.try(id, true); err != nil && !errors.Is(err, raftstore.ErrHasPeers) {
+		s.LogIntact = false
 		err = s.try(id, false)
 	}
 	switch {
@@ -77,7 +88,7 @@ func (s *Salvage) try(id *identity, withLog bool) error {
 		return err
 	}
 	o := engine.Options{FS: s.fs, Dir: s.fs.PathJoin(s.dir, salvageDir), Logger: slog.New(slog.DiscardHandler),
-		MustExist: withLog}
+		MustExist: withLog, VerifyAll: true, AllowGaps: func(engine.Reader, engine.Gaps) error { return nil }}
 	if err := engine.CopyForSalvage(s.fs, s.dir, o.Dir, withLog); err != nil {
 		return err
 	}
@@ -85,19 +96,56 @@ func (s *Salvage) try(id *identity, withLog bool) error {
 	if err != nil {
 		return err
 	}
-	// The damage may be in an SSTable that Open has not verified because the database is large.
-	err = engines.VerifyTables()
-	var closed hlc.Timestamp
-	if err == nil {
-		closed, err = raftstore.CheckSalvaged(raftstore.Config{
-			Node: id.Node, Store: id.Store, Engines: engines, Clock: hlc.NewClock(hlc.SystemClock, 0),
-			Logger: o.Logger})
+	c := raftstore.Config{
+		Node: id.Node, Store: id.Store, Engines: engines, Clock: hlc.NewClock(hlc.SystemClock, 0), Logger: o.Logger,
 	}
+	closed, err := raftstore.CheckSalvaged(c)
 	if err == nil && closed.IsEmpty() {
 		err = errors.New("no write has survived")
 	}
+	if err == nil && len(engines.Gaps()) > 0 {
+		s.Losses, err = acceptGaps(c)
+	}
 	s.CompleteUntil = closed.Time()
 	return errors.Join(err, engines.Close())
+}
+
+// acceptGaps gives up the data that damaged SSTables have lost, and describes it.
+func acceptGaps(c raftstore.Config) (losses []string, err error) {
+	gaps := c.Engines.Gaps()
+	c.Measure = func(from engine.Reader, d *kvpb.RangeDescriptor) (kvpb.RangeStatistics, error) {
+		return mvcc.Statistics(from, d.Start, d.End)
+	}
+	ranges, err := raftstore.AcceptGaps(context.Background(), c)
+	if err != nil {
+		return nil, err
+	}
+	return describeLosses(c.Engines.State, gaps), checkDirectory(c.Engines.State, ranges)
+}
+
+// checkDirectory returns an error if a replica has fallen back to an older descriptor than the range directory has.
+// Requests would never find such a range.
+func checkDirectory(state engine.Reader, ranges []*kvpb.RangeDescriptor) error {
+	rows, err := readLatest(state, kvpb.Span{Key: keys.MetaMin, EndKey: keys.MetaMax})
+	for _, row := range rows {
+		var listed kvpb.RangeDescriptor
+		if err := listed.Unmarshal(row.Value); err != nil {
+			return err
+		}
+		at := slices.IndexFunc(ranges, func(d *kvpb.RangeDescriptor) bool { return d.Contains(listed.Start) })
+		if at < 0 || ranges[at].Generation < listed.Generation {
+			return fmt.Errorf("the descriptor of range %d is lost", listed.Range)
+		}
+	}
+	return err
+}
+
+// readLatest returns the latest committed values in a span.
+func readLatest(state engine.Reader, span kvpb.Span) ([]kvpb.KeyValue, error) {
+	reader := mvcc.NewReader(state, false)
+	defer reader.Close()
+	found, err := reader.Scan(span, false, &mvcc.ReadOptions{Timestamp: hlc.MaxTimestamp})
+	return found.Rows, err
 }
 
 // Commit replaces the damaged files with the working copy, and returns the directory that keeps the damaged files.

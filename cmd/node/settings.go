@@ -54,6 +54,7 @@ func (n *Node) handleSettings(ctx context.Context, r *settingsRequest) (*setting
 	defaults := cluster.Settings{
 		ReplicationFactor: allocator.DefaultReplicationFactor, TimeUntilDead: allocator.DefaultTimeUntilDead,
 		FollowerReadLag: closedts.DefaultLag, SnapshotRate: raftstore.DefaultSnapshotBytesPerSecond,
+		ScrubInterval: raftstore.DefaultScrubInterval, ScrubRate: raftstore.DefaultScrubBytesPerSecond,
 	}
 	var all []Setting
 	for _, name := range cluster.SettingNames {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/encryption"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/sql/exec"
@@ -69,7 +70,7 @@ func (n *Node) openEngines() (err error) {
 		return err
 	}
 	o := engine.Options{FS: c.FS, Dir: c.StoreDir, CacheBytes: c.Cache.Resolve(), Logger: c.Logger, Fatal: c.Fatal}
-	o.Timings = &n.timings.engine
+	o.Timings, o.AllowGaps = &n.timings.engine, raftstore.CheckRepairable
 	if n.identity != nil {
 		o.MustExist, o.MustHaveWatermarks = true, true
 	}

@@ -50,6 +50,10 @@ type Settings struct {
 	FollowerReadLag time.Duration `json:"followerReadLag,omitempty"`
 	// SnapshotRate limits the snapshots that a store sends, in bytes per second. The default is 52 MiB/s.
 	SnapshotRate int64 `json:"snapshotRate,omitempty"`
+	// ScrubInterval is the pause between two passes of a store's scrub. The default is 24 hours.
+	ScrubInterval time.Duration `json:"scrubInterval,omitempty"`
+	// ScrubRate limits the reads of a background scrub, in bytes per second. The default is 16 MiB/s.
+	ScrubRate int64 `json:"scrubRate,omitempty"`
 	// HoldVersion prevents the automatic finalization of an upgrade.
 	HoldVersion bool `json:"holdVersion,omitempty"`
 }
@@ -259,12 +263,14 @@ const (
 	minTimeUntilDead     = 10 * time.Second
 	minFollowerReadLag   = 100 * time.Millisecond
 	maxFollowerReadLag   = time.Hour
-	maxSnapshotMiB       = 10_000
+	minScrubInterval     = 10 * time.Second
+	maxRateMiB           = 10_000
 )
 
 // SettingNames lists the names that Settings.Set and Settings.Get accept.
 var SettingNames = []string{
-	"follower_read_lag", "hold_version", "replication_factor", "snapshot_rate", "time_until_dead",
+	"follower_read_lag", "hold_version", "replication_factor", "scrub_interval", "scrub_rate", "snapshot_rate",
+	"time_until_dead",
 }
 
 // Set parses and changes the named setting. It returns a *RefusedError for an invalid name or value.
@@ -296,14 +302,17 @@ func (s *Settings) Set(name, value string) error {
 				))
 		}
 		s.FollowerReadLag = d
-	case "snapshot_rate":
-		number, hasUnit := strings.CutSuffix(strings.TrimSuffix(value, "/s"), "MiB")
-		n, err := strconv.ParseInt(number, 10, 64)
-		if !hasUnit || err != nil || n < 1 || n > maxSnapshotMiB {
-			return refused(fmt.Sprintf("snapshot_rate can't be %q", value),
-				fmt.Sprintf("use a rate from 1MiB/s to %dMiB/s, such as 100MiB/s", maxSnapshotMiB))
+	case "scrub_interval":
+		d, err := time.ParseDuration(value)
+		if err != nil || d < minScrubInterval {
+			return refused(fmt.Sprintf("scrub_interval can't be %q", value),
+				fmt.Sprintf("use a duration of at least %s, such as 24h", minScrubInterval))
 		}
-		s.SnapshotRate = n << 20
+		s.ScrubInterval = d
+	case "scrub_rate":
+		return setRate(&s.ScrubRate, name, value)
+	case "snapshot_rate":
+		return setRate(&s.SnapshotRate, name, value)
 	case "hold_version":
 		switch value {
 		case "on", "true":
@@ -320,6 +329,17 @@ func (s *Settings) Set(name, value string) error {
 	return nil
 }
 
+func setRate(bytesPerSecond *int64, name, value string) error {
+	number, hasUnit := strings.CutSuffix(strings.TrimSuffix(value, "/s"), "MiB")
+	n, err := strconv.ParseInt(number, 10, 64)
+	if !hasUnit || err != nil || n < 1 || n > maxRateMiB {
+		return refused(fmt.Sprintf("%s can't be %q", name, value),
+			fmt.Sprintf("use a rate from 1MiB/s to %dMiB/s, such as 100MiB/s", maxRateMiB))
+	}
+	*bytesPerSecond = n << 20
+	return nil
+}
+
 // Get returns the named setting as a string. If it is not set, Get returns the value from defaults.
 func (s *Settings) Get(name string, defaults *Settings) string {
 	switch name {
@@ -329,6 +349,10 @@ func (s *Settings) Get(name string, defaults *Settings) string {
 		return cmp.Or(s.TimeUntilDead, defaults.TimeUntilDead).String()
 	case "follower_read_lag":
 		return cmp.Or(s.FollowerReadLag, defaults.FollowerReadLag).String()
+	case "scrub_interval":
+		return cmp.Or(s.ScrubInterval, defaults.ScrubInterval).String()
+	case "scrub_rate":
+		return fmt.Sprintf("%dMiB/s", cmp.Or(s.ScrubRate, defaults.ScrubRate)>>20)
 	case "snapshot_rate":
 		return fmt.Sprintf("%dMiB/s", cmp.Or(s.SnapshotRate, defaults.SnapshotRate)>>20)
 	case "hold_version":

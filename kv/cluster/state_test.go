@@ -159,15 +159,16 @@ func TestSettings(t *testing.T) {
 	for _, c := range [][2]string{
 		{"replication_factor", "5"}, {"time_until_dead", "1m30s"}, {"hold_version", "on"},
 		{"follower_read_lag", "500ms"}, {"snapshot_rate", "100MiB/s"},
+		{"scrub_interval", "30s"}, {"scrub_rate", "3MiB/s"},
 	} {
 		if err := s.Set(c[0], c[1]); err != nil || s.Get(c[0], &Settings{}) != c[1] {
 			t.Errorf("%s = %s: %v, %s", c[0], c[1], err, s.Get(c[0], &Settings{}))
 		}
 	}
-	for i, want := range []string{"3s", "off", "3", "8MiB/s", "5m0s"} {
+	for i, want := range []string{"3s", "off", "3", "1h0m0s", "2MiB/s", "8MiB/s", "5m0s"} {
 		if got := (&Settings{}).Get(SettingNames[i], &Settings{
 			ReplicationFactor: 3, SnapshotRate: 8 << 20, TimeUntilDead: 5 * time.Minute,
-			FollowerReadLag: 3 * time.Second,
+			FollowerReadLag: 3 * time.Second, ScrubInterval: time.Hour, ScrubRate: 2 << 20,
 		}); got != want {
 			t.Errorf("%s is %s by default", SettingNames[i], got)
 		}

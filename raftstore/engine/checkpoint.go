@@ -20,6 +20,7 @@ func (e *Engines) Checkpoint(dir string, spans []pebble.KeyRange) (*Checkpoint, 
 		restricted[i] = pebble.CheckpointSpan(s)
 	}
 	if err := e.State.Checkpoint(dir, pebble.WithRestrictToSpans(restricted)); err != nil {
+		e.noteLostFiles()
 		return nil, err
 	}
 	o := e.stateOptions(e.options)
@@ -29,9 +30,24 @@ func (e *Engines) Checkpoint(dir string, spans []pebble.KeyRange) (*Checkpoint, 
 	o.Local.ReadaheadConfig.Set(objstorageprovider.NoReadahead, objstorageprovider.NoReadahead)
 	db, err := pebble.Open(dir, o)
 	if err != nil {
+		e.noteLostFiles()
 		return nil, errors.Join(err, e.FS.RemoveAll(dir))
 	}
 	return &Checkpoint{DB: db, engines: e, fs: o.FS, dir: dir}, nil
+}
+
+// noteLostFiles looks for SSTables that are missing or truncated. They make a checkpoint fail, but Pebble does not
+// report that as corruption.
+func (e *Engines) noteLostFiles() {
+	files, _ := e.filesOf(e.State.DB, stateDir)
+	for _, f := range files {
+		file, err := e.FS.Open(f.path) // This checks the footer.
+		if err == nil {
+			_ = file.Close()
+		} else if e.Scrub(&f, unpaced) != nil {
+			return
+		}
+	}
 }
 
 // Checkpoint is a Reader with its own directory of SSTables. See Engines.Checkpoint.

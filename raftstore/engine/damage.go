@@ -5,14 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"math"
-	"slices"
 	"strings"
 	"syscall"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/sstable"
-	"github.com/cockroachdb/pebble/v2/sstable/block"
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
@@ -20,6 +16,8 @@ import (
 type DamageError struct {
 	Dir   string
 	Cause error
+	// LogIntact is set if the damage is known to be confined to the state engine.
+	LogIntact bool
 }
 
 func (e *DamageError) Error() string { return fmt.Sprintf("store %s is damaged: %v", e.Dir, e.Cause) }
@@ -31,8 +29,8 @@ func damaged(dir string, cause error) error { return &DamageError{Dir: dir, Caus
 
 // Damage that is found while a store is open is recorded in one of two files, which contain the cause.
 const (
-	// suspectFile makes Open verify all SSTables. Open removes it if they are intact, because then the failed read
-	// was transient.
+	// suspectFile makes Open verify all SSTables. Open removes it once it has patched them, or if they are intact,
+	// because then the failed read was transient.
 	suspectFile = "SUSPECT"
 	// damagedFile makes Open fail. It records damage that the files themselves do not show.
 	damagedFile = "DAMAGED"
@@ -86,7 +84,7 @@ func (e *Engines) noteCorruption(what string, cause error) {
 // ReadFailed handles the failure to read a file that the caller keeps in LogDir, and returns the error to report.
 // Unless the operating system refused the read, the store is marked as damaged.
 func (e *Engines) ReadFailed(path string, cause error) error {
-	err := readError(e.Dir, path+" cannot be read", cause)
+	err := readError(e.Dir, path+" cannot be read", markCorruption(cause))
 	damage, ok := errors.AsType[*DamageError](err)
 	if !ok {
 		return err
@@ -120,103 +118,29 @@ func (e *Engines) Damage() error {
 	return c.found
 }
 
-// readError classifies a failure to open or read a database. It is damage unless the operating system refused an
-// operation, for example because of permissions or a full disk.
+// IsUnreadable reports whether an error of a read means that the data is lost. It does not if the read was canceled or
+// the operating system refused an operation, for example because of permissions or a full disk.
+func IsUnreadable(err error) bool {
+	if err == nil || errors.Is(err, context.Canceled) {
+		return false
+	}
+	errno, refused := errors.AsType[syscall.Errno](err)
+	return !refused || errno == syscall.ENOENT || pebble.IsCorruptionError(err)
+}
+
+// readError classifies a failure to open or read a database.
 func readError(dir, database string, err error) error {
-	if errno, ok := errors.AsType[syscall.Errno](err); ok && errno != syscall.ENOENT {
+	if !IsUnreadable(err) {
 		return fmt.Errorf("store %s: %w", dir, err)
 	}
 	return damaged(dir, fmt.Errorf("%s: %w", database, err))
 }
 
-// quickVerifyBytes is the size up to which a database's SSTables are verified at every start. Corruption in a larger
-// database is found when the block is read, at the latest by the daily consistency check.
-const quickVerifyBytes = 128 << 20
-
-// VerifyTables verifies the block checksums of all SSTables. It returns a *DamageError if one is corrupt.
-func (e *Engines) VerifyTables() error { return e.verifyTables(math.MaxUint64) }
-
-// verifyTables is VerifyTables for the databases that are no larger than maxBytes.
-func (e *Engines) verifyTables(maxBytes uint64) error {
-	if err := e.verifyDatabase(e.Log.DB, logDir, sstable.ReaderOptions{}, maxBytes); err != nil {
-		return err
-	}
-	return e.verifyDatabase(e.State.DB, stateDir, e.readerOptions(), maxBytes)
-}
-
-// verifyAtStart verifies the databases that are small, or both if the store is suspect.
-func (e *Engines) verifyAtStart() error {
-	marker := e.FS.PathJoin(e.Dir, suspectFile)
-	if _, err := e.FS.Stat(marker); errors.Is(err, fs.ErrNotExist) {
-		return e.verifyTables(quickVerifyBytes)
-	}
-	if err := e.VerifyTables(); err != nil {
-		return err
-	}
-	if e.Damage() != nil {
-		return nil // the marker is about a read that has failed since
-	}
-	e.options.Logger.Warn("a read returned corrupt data before the restart, but all SSTables are intact; "+
-		"check the machine's disk and memory", "store", e.Dir)
-	return e.FS.Remove(marker)
-}
-
-func (e *Engines) verifyDatabase(db *pebble.DB, dir string, o sstable.ReaderOptions, maxBytes uint64) error {
-	// An open iterator keeps compactions from deleting the SSTables that exist now.
-	pin, err := db.NewIter(nil)
-	if err != nil {
-		return err
-	}
-	defer pin.Close()
-	levels, err := db.SSTables()
-	if err != nil {
-		return err
-	}
-	var names []string
-	var sizeBytes uint64
-	for _, t := range slices.Concat(levels...) {
-		names = append(names, fileOf(&t))
-		sizeBytes += t.Size
-	}
-	if sizeBytes > maxBytes {
-		return nil
-	}
-	slices.Sort(names)
-	for _, name := range slices.Compact(names) { // virtual SSTables share files
-		path := e.FS.PathJoin(e.Dir, dir, name)
-		err := verifyTable(e.FS, path, o)
-		if err != nil {
-			err = verifyTable(e.FS, path, o) // one bad read does not condemn a store
-		}
-		// A missing SSTable was created after the iterator and has been compacted since. Pebble has checked that all
-		// older ones exist.
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return readError(e.Dir, path+" is corrupt", err)
-		}
-	}
-	return nil
-}
-
-func verifyTable(base vfs.FS, path string, o sstable.ReaderOptions) error {
-	return readTable(base, path, o, func(r *sstable.Reader) error {
-		layout, err := r.Layout() // reads and verifies the indexes
-		if err != nil {
-			return err
-		}
-		var content []byte
-		for _, b := range append(contentBlocks(layout), layout.RangeDel, layout.RangeKey) {
-			if b.Length == 0 {
-				continue
-			}
-			length := int(b.Length + block.TrailerLen)
-			content = slices.Grow(content[:0], length)[:length]
-			if err := r.BlockReader().Readable().ReadAt(context.Background(), content, int64(b.Offset)); err != nil {
-				return err
-			}
-			if err := block.ValidateChecksum(r.BlockReader().ChecksumType(), content, b); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+// clearSuspicion forgets the failed reads, after all SSTables have been verified or patched.
+func (e *Engines) clearSuspicion() error {
+	c := &e.corruption
+	c.Lock()
+	defer c.Unlock()
+	c.found = nil
+	return e.FS.RemoveAll(e.FS.PathJoin(e.Dir, suspectFile))
 }

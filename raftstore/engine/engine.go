@@ -12,7 +12,8 @@
 // caller decides how to react.
 //
 // Open refuses a store that has lost durable data, with a DamageError. It checks WALs and manifests against their
-// watermarks (watermark.go), and SSTables against the manifests and their block checksums (damage.go).
+// watermarks (watermark.go), and SSTables against the manifests and their block checksums (verify.go). It can
+// patch damaged SSTables of the state engine instead (patch.go), which leaves gaps for the caller to fill (gaps.go).
 //
 // Keys of the state engine use the format of Pebble's cockroachkvs package: the user key, a zero byte, and for an MVCC
 // version a timestamp that sorts newest first. That package's comparer treats the timestamp as a suffix, its columnar
@@ -131,6 +132,11 @@ type Options struct {
 	// MustHaveWatermarks makes missing or outdated watermarks count as damage. Otherwise they are created anew, as the
 	// working copy of a salvaged store requires.
 	MustHaveWatermarks bool
+	// VerifyAll makes Open verify all SSTables, however long that takes.
+	VerifyAll bool
+	// AllowGaps, if not nil, lets Open patch the damaged SSTables of the state engine. It is called before anything is
+	// changed, with the gaps that would result. If it returns an error, the store is refused as damaged.
+	AllowGaps func(state Reader, gaps Gaps) error
 }
 
 // Memory holds the limits of a store's buffers, in bytes.
@@ -181,6 +187,7 @@ type Engines struct {
 	reclaimer  *reclaimer
 	watermarks *watermarkFS
 	lock       *pebble.Lock // on the log engine's directory, for the whole store
+	patches    atomic.Pointer[patchRecord]
 	// corruption holds the first error about corrupt data, and the function that OnCorruption was given.
 	corruption struct {
 		Mutex
@@ -227,7 +234,7 @@ func Open(o Options) (*Engines, error) {
 		o.Fatal = func(err error) { panic(err) }
 	}
 	e.cache = pebble.NewCache(max(o.CacheBytes, 8<<20))
-	e.FS = &watchedFS{FS: &footerCheckingFS{&zeroingFS{e.watermarks}}, watch: &e.watch, fatal: o.Fatal}
+	e.FS = &watchedFS{FS: &checkedFS{&zeroingFS{e.watermarks}}, watch: &e.watch, fatal: o.Fatal}
 	e.reclaimer = newReclaimer(e.FS, e.Full)
 	o.FS = e.reclaimer
 	e.options = o
@@ -262,26 +269,56 @@ func LockStore(fs vfs.FS, dir string) (*pebble.Lock, error) {
 }
 
 func (e *Engines) openDatabases() error {
+	e.tables = e.stateOptions(e.options).MakeWriterOptions(0, formatVersion.MaxTableFormat())
+	// Value blocks would be buffered until the SSTable is finished and then written in one burst.
+	e.tables.DisableValueBlocks = true
+	if err := e.openLog(); err != nil {
+		return err
+	}
+	err := e.openState()
+	damage, isDamaged := errors.AsType[*DamageError](err)
+	if isDamaged {
+		damage.LogIntact = true
+		return e.patchAndReopen(damage)
+	}
+	if err != nil || !e.isSuspect() || e.Damage() != nil { // A read may have failed since the verification.
+		return err
+	}
+	e.options.Logger.Warn("a read failed before the restart, but all SSTables are intact; "+
+		"check the machine's disk and memory", "store", e.Dir)
+	return e.clearSuspicion()
+}
+
+func (e *Engines) openLog() error {
 	o := e.options
-	logOptions, stateOptions := e.logOptions(o), e.stateOptions(o)
-	o.Timings.attach(logOptions.EventListener)
-	o.Timings.attach(stateOptions.EventListener)
-	logOptions.Lock = e.lock
-	logOptions.ErrorIfNotExists, stateOptions.ErrorIfNotExists = o.MustExist, o.MustExist
-	logDB, err := pebble.Open(o.FS.PathJoin(o.Dir, logDir), logOptions)
+	p := e.logOptions(o)
+	o.Timings.attach(p.EventListener)
+	p.Lock, p.ErrorIfNotExists = e.lock, o.MustExist
+	db, err := pebble.Open(o.FS.PathJoin(o.Dir, logDir), p)
 	if err != nil {
 		return readError(o.Dir, "the Raft log database cannot be opened", err)
 	}
-	e.Log = &Log{DB: logDB, timings: o.Timings}
-	stateDB, err := pebble.Open(o.FS.PathJoin(o.Dir, stateDir), stateOptions)
+	e.Log = &Log{DB: db, timings: o.Timings}
+	if err := e.verifyAtStart(db, logDir); err != nil {
+		return err
+	}
+	return e.loadPatches()
+}
+
+func (e *Engines) openState() error {
+	o := e.options
+	p := e.stateOptions(o)
+	o.Timings.attach(p.EventListener)
+	p.ErrorIfNotExists = o.MustExist
+	db, err := pebble.Open(o.FS.PathJoin(o.Dir, stateDir), p)
 	if err != nil {
 		return readError(o.Dir, "the state database cannot be opened", err)
 	}
-	e.State = &State{stateDB}
-	e.tables = stateOptions.MakeWriterOptions(len(stateOptions.Levels)-1, stateDB.TableFormat())
-	// Value blocks would be buffered until the SSTable is finished and then written in one burst.
-	e.tables.DisableValueBlocks = true
-	return e.verifyAtStart()
+	if err := e.verifyAtStart(db, stateDir); err != nil {
+		return errors.Join(err, db.Close())
+	}
+	e.State = &State{db}
+	return nil
 }
 
 func (e *Engines) logOptions(o Options) *pebble.Options {

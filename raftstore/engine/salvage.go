@@ -9,7 +9,7 @@ import (
 
 // CopyForSalvage copies a damaged store's databases into a new directory, without the Raft log database unless withLog
 // is set. SSTables are linked. Open accepts the copy although its WALs are truncated, corrupt or missing, and reads
-// them up to the damage. It still refuses damaged manifests and SSTables, which would lose data of any age.
+// them up to the damage. It still refuses damaged manifests, which would lose unknown data of any age.
 func CopyForSalvage(fs vfs.FS, from, to string, withLog bool) error {
 	dirs := []string{stateDir}
 	if withLog {

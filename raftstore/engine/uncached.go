@@ -166,7 +166,7 @@ func (f *directFile) ReadAt(p []byte, offset int64) (n int, err error) {
 			return n, err
 		}
 		if within >= int64(len(content)) {
-			return n, io.EOF
+			return n, markCorruption(io.EOF)
 		}
 		n += copy(p[n:], content[within:])
 	}

@@ -245,7 +245,7 @@ func (w *watermarkFS) verify() error {
 		length, err := io.Copy(hash, io.LimitReader(file, want.length))
 		switch err = errors.Join(err, file.Close()); {
 		case err != nil:
-			return err
+			return readError(w.dir, path+" cannot be read", markCorruption(err))
 		case length < want.length:
 			return damaged(w.dir,
 				fmt.Errorf("%s is truncated: it has %d bytes, but %d were synced", path, length, want.length))

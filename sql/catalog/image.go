@@ -36,6 +36,16 @@ func (s *Stored) UnmarshalJSON(value []byte) (err error) {
 
 // NewImage returns the schema that consists of some pairs of DescriptorSpan.
 func (m *Manager) NewImage(rows []kvpb.KeyValue) (Image, error) {
+	return newImage(m.emptySnapshot(), rows)
+}
+
+// NewDetachedImage is NewImage without a running cluster.
+func NewDetachedImage(rows []kvpb.KeyValue) (Image, error) {
+	noLateLabel := func(ID, int64) (string, bool) { return "", false }
+	return newImage(&snapshot{types: newTypeSet(nil, nil, nil, noLateLabel)}, rows)
+}
+
+func newImage(empty *snapshot, rows []kvpb.KeyValue) (Image, error) {
 	all := map[ID]Descriptor{}
 	for _, row := range rows {
 		d, err := decode(row)
@@ -44,7 +54,7 @@ func (m *Manager) NewImage(rows []kvpb.KeyValue) (Image, error) {
 		}
 		all[d.Head().ID] = d
 	}
-	s, err := m.emptySnapshot().with(all, 0, hlc.Timestamp{}, nil)
+	s, err := empty.with(all, 0, hlc.Timestamp{}, nil)
 	return Image{s}, err
 }
 

@@ -228,7 +228,7 @@ func TestDamagedNodeOfThree(t *testing.T) {
 		s.checkComplete(n)
 	}
 
-	// A running node that reads a corrupt block restarts and rebuilds itself, in the same process.
+	// A running node that reads a corrupt block restarts and repairs itself, in the same process.
 	n := c.Nodes[0]
 	restartCleanly(t, n)
 	logBefore := n.Log()
@@ -245,8 +245,8 @@ func TestDamagedNodeOfThree(t *testing.T) {
 	n.WaitReady(t)
 	c.WaitReplicated(t)
 	s.checkComplete(n)
-	if !strings.Contains(strings.TrimPrefix(n.Log(), logBefore), "the damaged files were moved aside") {
-		t.Error("the node still uses its damaged store")
+	if !strings.Contains(strings.TrimPrefix(n.Log(), logBefore), "replaced with their readable parts") {
+		t.Error("the node has not patched its store")
 	}
 }
 

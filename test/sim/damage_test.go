@@ -296,9 +296,8 @@ func TestCorruptBlockAtRunTime(t *testing.T) {
 	t.Run("three nodes", func(t *testing.T) {
 		simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
 			m := r.Machines()[1]
-			oldID := m.ID()
 			r.readCorruptBlock(m)
-			r.checkRebuilt(m, oldID)
+			r.checkRepaired(m)
 		})
 	})
 }

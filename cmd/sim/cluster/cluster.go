@@ -423,7 +423,7 @@ func (c *Cluster) Decommission(ctx context.Context, m *Machine) error {
 	ids := []kvpb.NodeID{m.ID()}
 	for {
 		err := c.command(func(command node.Connection) error {
-			status, err := command.Decommission(ctx, ids)
+			status, err := command.Decommission(ctx, ids, func(kvpb.NodeID, string) {})
 			if err == nil && status[0].Replicas == 0 {
 				status, err = command.EndDecommission(ctx, ids)
 			}

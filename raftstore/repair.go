@@ -1,0 +1,221 @@
+package raftstore
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/raftstore/engine"
+)
+
+// This file fills the gaps that damaged SSTables have left in the state engine (see engine.Gaps).
+//
+// A replica with a gap has lost no vote and no log entry, and applying a command never reads the range's data. It
+// therefore remains a voter, and splits and merges like any other replica. But its data must not be read: it uses no
+// lease, serves no follower reads, sends no snapshots and takes no part in consistency checks.
+//
+// The store asks the leaseholder to rewrite the gap. The leaseholder proposes a command that deletes the span and sets
+// the pairs that it has there itself. That changes nothing on an intact replica. The gap is closed once the local
+// replica has applied the command, or a snapshot that follows it.
+
+var errHasGaps = &RejectedError{Cause: "the replica is damaged and waits for its repair"}
+
+// metadataSpan returns the keys of the metadata of all replicas. Other stores have no copy of it.
+func metadataSpan() kvpb.Span {
+	start, end := keys.AllReplicasSpan()
+	return kvpb.Span{Key: start, EndKey: end}
+}
+
+// CheckRepairable returns an error unless other stores have copies of everything in the gaps.
+func CheckRepairable(state engine.Reader, gaps engine.Gaps) error {
+	if len(gaps.Within(metadataSpan())) > 0 {
+		return errors.New("the damage includes the metadata of the store's replicas")
+	}
+	iter, err := state.NewIter(boundsOf(metadataSpan()))
+	if err != nil {
+		return err
+	}
+	defer iter.Close()
+	for iter.First(); iter.Valid(); iter.Next() {
+		key, _, err := engine.DecodeKey(iter.Key())
+		if err != nil {
+			return err
+		}
+		_, kind, _ := keys.DecodeReplica(key)
+		if kind != kindDescriptor {
+			continue
+		}
+		var d kvpb.RangeDescriptor
+		if err := d.Unmarshal(iter.Value()); err != nil {
+			return err
+		}
+		voters := slices.DeleteFunc(d.Replicas, func(m kvpb.ReplicaDescriptor) bool { return m.Type == kvpb.Learner })
+		if len(voters) == 1 && len(gapsOf(&d, gaps)) > 0 {
+			return fmt.Errorf("range %d has no other replica", d.Range)
+		}
+	}
+	return iter.Error()
+}
+
+func boundsOf(s kvpb.Span) *pebble.IterOptions {
+	return &pebble.IterOptions{LowerBound: engine.AppendKey(nil, s.Key), UpperBound: engine.AppendKey(nil, s.EndKey)}
+}
+
+// gapsOf returns the parts of the gaps that belong to a range.
+func gapsOf(d *kvpb.RangeDescriptor, gaps engine.Gaps) (own engine.Gaps) {
+	if len(gaps) == 0 {
+		return nil
+	}
+	for _, s := range keySpansOf(d) {
+		own = append(own, gaps.Within(s)...)
+	}
+	return own
+}
+
+func (r *Replica) gaps() engine.Gaps { return gapsOf(r.Descriptor(), r.store.Engines.Gaps()) }
+
+func (r *Replica) hasGaps() bool { return len(r.gaps()) > 0 }
+
+// passLeadershipOn is called on a leader with gaps. Such a replica must be able to win an election, because the intact
+// ones may lack entries of its log. The choice is random because other replicas may have gaps too.
+func (r *Replica) passLeadershipOn() {
+	r.mu.Lock()
+	passing := r.leasing.leadership.Ended()
+	r.mu.Unlock()
+	candidates := slices.DeleteFunc(slices.Clone(r.Descriptor().Replicas), func(m kvpb.ReplicaDescriptor) bool {
+		return m.Replica == r.replicaID || !m.Type.VotesNew() || !r.canTakeOver(&m)
+	})
+	if !passing && len(candidates) > 0 {
+		r.transferLeadership(candidates[rand.IntN(len(candidates))].Replica)
+	}
+}
+
+// RewriteRequest asks the leaseholder of a range to rewrite a gap.
+type RewriteRequest struct {
+	Range kvpb.RangeID
+	Span  kvpb.Span
+}
+
+// RewriteResponse says that the span was rewritten from its start up to End, by a command at or before Index.
+type RewriteResponse struct {
+	End       []byte
+	Index     uint64
+	SizeBytes int
+}
+
+// rewriteBytes is the size at which a rewrite stops at the next key, because the range's requests wait for it.
+const rewriteBytes = 1 << 20
+
+// NewRewrite adds the effects that rewrite the beginning of a span to an empty batch, and returns where they end. The
+// caller holds the lease, and blocks all requests to the range until the batch has been applied.
+func (r *Replica) NewRewrite(batch *pebble.Batch, s kvpb.Span) (end []byte, err error) {
+	own := gapsOf(r.Descriptor(), engine.Gaps{s})
+	if len(own) == 0 || !bytes.Equal(own[0].Key, s.Key) {
+		return nil, fmt.Errorf("key %x no longer belongs to range %d", s.Key, r.id)
+	}
+	iter, err := r.store.Engines.State.NewIter(boundsOf(own[0]))
+	if err != nil {
+		return nil, err
+	}
+	defer iter.Close()
+	pairs := r.store.Engines.State.NewBatch()
+	defer pairs.Close()
+	end = own[0].EndKey
+	var previous []byte
+	for iter.First(); iter.Valid(); iter.Next() {
+		key, _, err := engine.DecodeKey(iter.Key())
+		if err != nil {
+			return nil, err
+		}
+		if pairs.Len() >= rewriteBytes && !bytes.Equal(key, previous) {
+			end = bytes.Clone(key)
+			break
+		}
+		previous = append(previous[:0], key...)
+		value, err := iter.ValueAndErr()
+		if err != nil {
+			return nil, err
+		}
+		if err := pairs.Set(iter.Key(), value, nil); err != nil {
+			return nil, err
+		}
+	}
+	err = batch.DeleteRange(engine.AppendKey(nil, s.Key), engine.AppendKey(nil, end), nil)
+	return end, errors.Join(iter.Error(), err, batch.Apply(pairs, nil))
+}
+
+// RewriteFunc sends a request to a node.
+type RewriteFunc func(context.Context, kvpb.NodeID, *RewriteRequest) (*RewriteResponse, error)
+
+// FillGaps tries once to fill each of the store's gaps, and returns the last failure. Calls must not be concurrent.
+func (s *Store) FillGaps(ctx context.Context, rewrite RewriteFunc) error {
+	// A gap outside of all replicas needs no repair, because a new replica's snapshot replaces its spans. The lock
+	// excludes the moments in which a split or a merge has taken keys from one replica but not given them to the other.
+	s.creating.Lock()
+	unused := s.Engines.Gaps()
+	for _, r := range s.Replicas() {
+		unused = unused.Without(r.gaps()...)
+	}
+	s.creating.Unlock()
+	failure := s.Engines.CloseGaps(ctx, unused...)
+	for _, r := range s.Replicas() {
+		filled, err := r.fillGaps(ctx, rewrite)
+		err = errors.Join(err, s.Engines.CloseGaps(ctx, filled...))
+		if err != nil {
+			failure = fmt.Errorf("range %d: %w", r.id, err)
+		} else if len(filled) > 0 {
+			s.Logger.Info("repaired a damaged replica", "range", r.id)
+		}
+	}
+	return failure
+}
+
+// fillGaps returns the spans that it has filled, even after an error.
+func (r *Replica) fillGaps(ctx context.Context, rewrite RewriteFunc) (filled []kvpb.Span, err error) {
+	pace := pacer{bytesPerSecond: r.store.sendingPacer.bytesPerSecond}
+	for _, rest := range r.gaps() {
+		for bytes.Compare(rest.Key, rest.EndKey) < 0 {
+			response, err := r.requestRewrite(ctx, rewrite, rest)
+			if err != nil {
+				return filled, err
+			}
+			filled = append(filled, kvpb.Span{Key: rest.Key, EndKey: response.End})
+			rest.Key = response.End
+			if err := pace.wait(ctx, response.SizeBytes); err != nil {
+				return filled, err
+			}
+		}
+	}
+	return filled, nil
+}
+
+// rewriteTimeout keeps one unavailable range from holding up the repair of the others.
+const rewriteTimeout = 10 * time.Second
+
+// requestRewrite returns when this replica has applied the rewrite.
+func (r *Replica) requestRewrite(ctx context.Context, rewrite RewriteFunc, s kvpb.Span) (*RewriteResponse, error) {
+	leader, leads := r.Leader()
+	if leads {
+		r.passLeadershipOn()
+	}
+	if leads || leader.Node == 0 {
+		r.Wake()
+		return nil, errors.New("no intact replica leads the range")
+	}
+	ctx, cancel := context.WithTimeout(ctx, rewriteTimeout)
+	defer cancel()
+	response, err := rewrite(ctx, leader.Node, &RewriteRequest{Range: r.id, Span: s})
+	if err != nil {
+		return nil, err
+	}
+	_, err = poll(ctx, TickInterval/10, 0, func() bool { return r.AppliedIndex() >= response.Index })
+	return response, err
+}

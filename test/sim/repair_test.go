@@ -1,0 +1,251 @@
+package sim
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/cmd/sim/cluster"
+	"github.com/cairndb/cairn/cmd/sim/crashfs"
+	"github.com/cairndb/cairn/cmd/sim/damage"
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/raftstore"
+)
+
+// fillSSTables leaves many blocks of rows in an SSTable of each machine.
+func (r *damageRun) fillSSTables(machines ...*cluster.Machine) {
+	r.awaitReplicated(r.Machines()...)
+	r.write(40, 20<<10)
+	r.Await("the replicas have caught up", r.IsCaughtUp)
+	for _, m := range machines {
+		m.Stop()
+		r.must(r.start(m))
+	}
+}
+
+func (r *damageRun) flip(m *cluster.Machine) {
+	r.must(damage.FlipInLargestTable(m.Disk().Files(), cluster.StoreDir))
+}
+
+// supervise restarts a node whenever it asks for that, as the cairn command does, until stop is called.
+func supervise(m *cluster.Machine) (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() {
+		for ; ctx.Err() == nil; time.Sleep(100 * time.Millisecond) {
+			_, asked := errors.AsType[*node.RestartError](m.Failure())
+			if asked {
+				m.Start()
+			}
+		}
+	})
+	return func() { cancel(); running.Wait() }
+}
+
+func (r *damageRun) awaitScrub(m *cluster.Machine, what string, holds func(raftstore.ScrubStatus) bool) {
+	r.t.Helper()
+	r.Await(m.Name+" "+what, func(ctx context.Context) bool {
+		status, err := m.Connection().ScrubStatus(ctx, m.ID())
+		return err == nil && holds(status)
+	})
+}
+
+// checkRepaired checks that a machine has patched its store rather than rebuilt it, and has all rows itself.
+func (r *damageRun) checkRepaired(m *cluster.Machine) {
+	r.t.Helper()
+	r.must(r.start(m))
+	r.awaitScrub(m, "has repaired its store", func(s raftstore.ScrubStatus) bool {
+		return s.PatchedFiles == 1 && s.DamagedReplicas == 0
+	})
+	m.Kill() // The repair must be durable.
+	r.must(r.start(m))
+	for row := range 2 {
+		r.Await(m.Name+" has the lease", func(ctx context.Context) bool {
+			return r.TransferLease(ctx, damageRowKey(row), m.Node().Server().Store) == nil
+		})
+	}
+	r.checkComplete()
+}
+
+// TestDamagedMajorityIsRepaired damages the same rows on two nodes. While the third is down, they must not serve them.
+func TestDamagedMajorityIsRepaired(t *testing.T) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
+		intact, damaged := r.Machines()[0], r.Machines()[1:]
+		r.fillSSTables(damaged...)
+		past := intact.Node().DB().Clock().Now()
+		time.Sleep(5 * time.Second) // Followers may serve that timestamp from now on.
+		intact.Kill()
+		r.write(2, 100) // The intact replicas cannot win an election without these.
+		for _, m := range damaged {
+			m.Kill()
+			r.flip(m)
+		}
+		for _, m := range damaged {
+			m.Start()
+		}
+		readPast := func(m *cluster.Machine) error {
+			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+			defer cancel()
+			all := kvpb.Request{Kind: kvpb.Scan, Key: keys.Table(firstDamageTable), EndKey: keys.TableMax}
+			_, err := m.Node().Router().Send(ctx,
+				&kvpb.BatchRequest{Header: kvpb.Header{Timestamp: past}, Requests: []kvpb.Request{all}})
+			return err
+		}
+		for _, m := range damaged {
+			r.must(r.start(m))
+			if readPast(m) == nil {
+				t.Errorf("%s has read from a damaged replica", m.Name)
+			}
+		}
+		r.must(r.start(intact))
+		r.write(10, 100)
+		for _, m := range damaged {
+			r.checkRepaired(m)
+			r.must(readPast(m))
+		}
+	})
+}
+
+// TestDamagedReplicaKeepsTheQuorum repairs a node while another one is down.
+func TestDamagedReplicaKeepsTheQuorum(t *testing.T) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
+		m := r.Machines()[1]
+		r.fillSSTables(m)
+		_, err := m.Connection().Settings(t.Context(), "scrub_interval", "10s")
+		r.must(err)
+		r.Machines()[2].Kill()
+		r.flip(m)
+		r.Await("the background scrub finds the damage", func(context.Context) bool { return m.Failure() != nil })
+		r.checkRepaired(m)
+	})
+}
+
+func TestDecommissioningRepairsTheRemainingReplicasFirst(t *testing.T) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
+		m, leaving := r.Machines()[1], r.Machines()[2]
+		r.fillSSTables(m)
+		r.must(r.start(r.Join()))
+		r.flip(m)
+		stop := supervise(m)
+		defer stop()
+		r.Await("the new node is known", func(ctx context.Context) bool {
+			nodes, _ := m.Connection().Nodes(ctx)
+			return len(nodes) == 4
+		})
+		_, err := m.Connection().Decommission(t.Context(), []kvpb.NodeID{leaving.ID()}, func(kvpb.NodeID, string) {})
+		r.must(err)
+		status, err := m.Connection().ScrubStatus(t.Context(), m.ID())
+		if err != nil || status.PatchedFiles != 1 || status.DamagedReplicas != 0 {
+			t.Fatalf("the decommissioning began with %+v, %v", status, err)
+		}
+		leaving.Kill()
+		r.checkComplete()
+	})
+}
+
+func TestScrubIsPacedAndResumes(t *testing.T) {
+	simulateEncrypted(t, 1, func(r *damageRun, _ *node.StoreKeys) {
+		m := r.Machines()[0]
+		r.write(12, 256<<10)
+		m.Stop()
+		r.must(r.start(m))
+		for name, value := range map[string]string{"scrub_rate": "1MiB/s", "scrub_interval": "10s"} {
+			_, err := m.Connection().Settings(r.t.Context(), name, value)
+			r.must(err)
+		}
+		var before, after raftstore.ScrubStatus
+		r.awaitScrub(m, "is in the middle of a pass", func(s raftstore.ScrubStatus) bool {
+			before = s
+			return s.Begun > s.Finished && s.DoneBytes > 1<<20
+		})
+		m.Kill()
+		r.must(r.start(m))
+		r.awaitScrub(m, "has finished the pass", func(s raftstore.ScrubStatus) bool {
+			after = s
+			return s.Finished == before.Begun
+		})
+		if after.ReadBytes == 0 || after.ReadBytes > before.TotalBytes-before.DoneBytes/2 {
+			r.t.Errorf("the scrub went from %+v to %+v", before, after)
+		}
+	})
+}
+
+func TestSalvageNamesTheLostRows(t *testing.T) {
+	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
+		m := r.Machines()[0]
+		connect := func() *pgx.Conn {
+			config, err := m.ClientConfig()
+			r.must(err)
+			conn, err := pgx.ConnectConfig(t.Context(), config)
+			r.must(err)
+			return conn
+		}
+		conn := connect()
+		for _, statement := range []string{
+			"CREATE TABLE orders (id int PRIMARY KEY, note text)",
+			"INSERT INTO orders SELECT i, repeat(md5(i::text), 20) FROM generate_series(1, 600) i",
+		} {
+			_, err := conn.Exec(t.Context(), statement)
+			r.must(err)
+		}
+		r.must(conn.Close(t.Context()))
+		m.Stop()
+		r.flip(m)
+		r.checkRefusal(r.start(m))
+
+		salvage, err := node.PrepareSalvage(m.Disk().Files(), cluster.StoreDir, node.StoreKeys{})
+		r.must(err)
+		var from, to, outside int
+		_, bounds, _ := strings.Cut(strings.Join(salvage.Losses, "\n"), "public.orders: ")
+		_, err = fmt.Sscanf(bounds, "rows from (id)=(%d) to (id)=(%d)", &from, &to)
+		if err != nil || len(salvage.Losses) != 1 || to-from > 100 || !salvage.LogIntact {
+			t.Fatalf("the salvage is %+v", salvage)
+		}
+		_, err = salvage.Commit()
+		r.must(err)
+		r.must(r.start(m))
+		conn = connect()
+		defer conn.Close(t.Context())
+		const count = "SELECT count(note) FILTER (WHERE id NOT BETWEEN $1 AND $2) FROM orders"
+		r.must(conn.QueryRow(t.Context(), count, from, to).Scan(&outside))
+		if outside != 600-(to-from+1) {
+			t.Errorf("%d rows are left besides %q", outside, salvage.Losses)
+		}
+	})
+}
+
+// TestSalvageOfALostFlush deletes the newest SSTable, which also holds the metadata of replicas.
+func TestSalvageOfALostFlush(t *testing.T) {
+	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
+		m := r.Machines()[0]
+		r.fillSSTables(m)
+		older, state := r.rows, m.Node().Server().Engines.State
+		var files *crashfs.FS
+		r.Await("the disk is copied between a flush and its compaction", func(context.Context) bool {
+			r.write(2, 100)
+			r.must(state.Flush())
+			files = copyOf(m.Disk().Files())
+			levels, err := state.SSTables()
+			return err == nil && len(levels[0]) > 0 &&
+				files.Remove(fmt.Sprintf("%s/state/%s.sst", cluster.StoreDir, levels[0][0].BackingSSTNum)) == nil
+		})
+		m.Kill()
+		m.Disk().Replace(files)
+		salvage, err := node.PrepareSalvage(files, cluster.StoreDir, node.StoreKeys{})
+		r.must(err)
+		_, err = salvage.Commit()
+		r.must(err)
+		r.must(r.start(m))
+		if len(salvage.Losses) == 0 || r.count() < older {
+			t.Errorf("%d rows are left after %+v", r.count(), salvage)
+		}
+	})
+}
