@@ -18,11 +18,13 @@ func (s *Store) Condition() kvpb.Condition {
 		return kvpb.DiskStalled
 	case s.Engines.Full():
 		return kvpb.DiskFull
+	case len(s.Engines.Gaps()) > 0:
+		return kvpb.Damaged
 	}
 	return kvpb.Condition(s.slow.Load())
 }
 
-// SetSlow sets the store's condition apart from a full or stalled disk. The store cannot tell by itself that it is
+// SetSlow sets the store's condition while it has no worse problem. The store cannot tell by itself that it is
 // slow, because that takes a comparison with other nodes.
 func (s *Store) SetSlow(c kvpb.Condition) { s.slow.Store(int32(c)) }
 

@@ -78,11 +78,11 @@ func (x *plan) shedLease(holder *store) Action {
 	return Action{Kind: TransferLease, Urgency: Evacuate, Lease: to.ID, Reason: reason}
 }
 
-// lastResort returns the least sick of the other voters that are running and not about to stop, or nil.
+// lastResort returns the least sick of the other voters that are running, intact and not about to stop, or nil.
 func (x *plan) lastResort() (best *store) {
 	for i := range x.voters {
 		s := x.voters[i].store
-		if s == nil || !s.Live || s.state > Suspect || s.ID == x.r.Leaseholder {
+		if s == nil || !s.Live || s.state > Suspect || s.Condition == kvpb.Damaged || s.ID == x.r.Leaseholder {
 			continue
 		}
 		if best == nil || s.Condition < best.Condition {

@@ -62,10 +62,12 @@ const (
 	SlowProcessor Condition = 1
 	// SlowDisk means that the node's syncs take much longer than those of its peers.
 	SlowDisk Condition = 2
+	// Damaged means that some replicas have lost keys and wait for their repair.
+	Damaged Condition = 3
 	// DiskFull means that the node's disk has less free space than its reserve.
-	DiskFull Condition = 3
+	DiskFull Condition = 4
 	// DiskStalled means that a write to the node's disk has been hanging for seconds.
-	DiskStalled Condition = 4
+	DiskStalled Condition = 5
 )
 
 // Span is the key interval [Key, EndKey), or the single key Key if EndKey is empty.

@@ -8,7 +8,7 @@ const tones = {
   warning: ['underreplicated', 'draining', 'decommissioning', 'paused', 'canceling', 'starting', 'stopping',
     'idle in transaction', 'in transaction', 'waiting', 'copying'],
   bad: ['unreachable', 'stopped', 'unavailable', 'unknown', 'failed', 'failed transaction', 'failing', 'lost',
-    'disk full', 'disk stalled'],
+    'damaged', 'disk full', 'disk stalled'],
 };
 
 export const badge = (text, otherwise) =>
