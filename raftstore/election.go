@@ -168,6 +168,14 @@ func (r *Replica) mayVoteLocked(m *raftpb.Message) bool {
 // transferMark is the context of a vote request that results from a leadership transfer.
 var transferMark = []byte("CampaignTransfer")
 
+// beginsElection reports whether a message asks for a vote, although the leader has not handed over.
+func beginsElection(m *raftpb.Message) bool {
+	return m.GetType() == raftpb.MsgVote && !bytes.Equal(m.GetContext(), transferMark)
+}
+
+// Elections returns the number of elections that the store's replicas have begun, without transfers of leadership.
+func (s *Store) Elections() int64 { return s.elections.Load() }
+
 // fortifyLocked fortifies the leader if m is a response to it, and returns the support epoch to send with m. It returns
 // zero for other messages and if the store does not support the leader's store.
 func (r *Replica) fortifyLocked(m *raftpb.Message) uint64 {

@@ -199,6 +199,9 @@ func (r *Replica) processRawNode() (more bool, err error) {
 	if ready.SoftState != nil {
 		r.leaderChangedLocked(ready.SoftState)
 	}
+	if slices.ContainsFunc(ready.Messages, beginsElection) {
+		r.store.elections.Add(1)
+	}
 	var toApply *raftpb.Message
 	var toAppend []appendRequest
 	// Send the commit index before applying a membership change, because a removed replica cannot be addressed

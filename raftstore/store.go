@@ -139,6 +139,7 @@ type Store struct {
 	outgoing, incoming, incomingLarge semaphore
 	sendingPacer, receivingPacer      pacer
 	arriving                          atomic.Int64 // see Arriving
+	elections                         atomic.Int64 // see Elections
 	// checks and hashing limit the concurrency and the rate of consistency checks.
 	checks       semaphore
 	hashing      pacer

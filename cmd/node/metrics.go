@@ -38,6 +38,9 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 	gauge("cairn_leaders", "Ranges whose Raft group this node leads.", func() float64 {
 		return float64(n.statistics().Leaders)
 	})
+	counter("cairn_raft_elections_total",
+		"Elections that this node has begun for ranges that were new or had lost their leader.",
+		func() float64 { return float64(n.statistics().Elections) })
 	gauge("cairn_replicas_awake", "Replicas that are not quiesced, because their range has writes or no leader.",
 		func() float64 { return float64(n.statistics().Unquiesced) })
 	gauge("cairn_ranges_used", "Ranges for which this node has recently served requests.", func() float64 {

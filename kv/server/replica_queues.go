@@ -592,6 +592,8 @@ type Statistics struct {
 	SnapshotsSent, SnapshotsReceived int64
 	// Unreplicated is set if the store has the only voter of some range.
 	Unreplicated bool
+	// Elections is the result of raftstore.Store.Elections.
+	Elections int64
 }
 
 // Statistics returns the store's statistics. Its cost does not depend on the number of idle ranges.
@@ -608,6 +610,7 @@ func (s *Server) Statistics() Statistics {
 	served := s.served.Load()
 	t.Reads, t.Writes, t.Scans = served.reads, served.writes, served.scans
 	t.SnapshotsSent, t.SnapshotsReceived = s.store.SnapshotBytes()
+	t.Elections = s.store.Elections()
 	if usage, err := s.Engines.FS.GetDiskUsage(s.Engines.Dir); err == nil {
 		// Like df, leave out the blocks that the file system reserves, which would otherwise count as used.
 		t.CapacityBytes, t.AvailableBytes = int64(usage.UsedBytes+usage.AvailBytes), int64(usage.AvailBytes)
