@@ -46,3 +46,15 @@ drill.sqllogictest: deps build ## run SQLite's sqllogictest corpus on Cairn and 
 
 drill.backup: build ## restore 20 random times of a cluster whose nodes are killed, and test SeaweedFS (needs micromamba)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -v ./test/cluster/backup -long
+
+# The page shows failed drills too, so it is written in either case.
+drill.faults drill.soak: $(if $(BINARY),,build)
+FAULTS := CAIRN_BINARY=$(DEPLOYED) $(NODE_TEST) -count=1 -timeout 0 -v ./test/cluster/faults -drill \
+  -results $(CURDIR)/docs/benchmarks/data/drills -rate $(or $(RATE),80)
+REPORT := status=$$?; $(GO) run ./test/sim/report && exit $$status
+
+drill.faults: ## make real nodes sick and chart the effects (needs root; ONLY=regexp, RATE=80, ROUNDS=9, DURATION=10m)
+	$(FAULTS) -run '$(ONLY)' -skip Soak -repeats $(or $(ROUNDS),9) -saturation $(or $(DURATION),10m); $(REPORT)
+
+drill.soak: ## look for leaks under a mixed workload and random faults (needs root; DURATION=2h, RATE=80)
+	$(FAULTS) -run Soak -soak $(or $(DURATION),2h); $(REPORT)

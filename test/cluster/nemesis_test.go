@@ -148,7 +148,7 @@ func (n *nemesis) inject(t *testing.T, fault string) {
 	case partition, oneWayIn, oneWayOut, bridgeCut:
 		n.cut(t, fault, i)
 		n.last()
-		n.links.heal(t)
+		n.links.Heal(t)
 	case lowDisk, fullDisk:
 		n.fill(t, fault)
 	}
@@ -162,10 +162,10 @@ func (n *nemesis) cut(t *testing.T, fault string, i int) {
 			continue
 		}
 		if fault != oneWayOut {
-			n.links.cut(t, other, nodes[i])
+			n.links.Cut(t, other, nodes[i])
 		}
 		if fault != oneWayIn {
-			n.links.cut(t, nodes[i], other)
+			n.links.Cut(t, nodes[i], other)
 		}
 	}
 }

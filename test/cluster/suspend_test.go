@@ -45,7 +45,7 @@ type proxy struct {
 	conns []net.Conn
 }
 
-func startProxy(t *testing.T, to string) *proxy {
+func startProxy(t Owner, to string) *proxy {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -1,5 +1,6 @@
-// Command report writes docs/benchmarks/reliability.md and its chart from the statistics that the simulation tests
-// record as JSON lines. "make bench NAME=reliability" runs it.
+// Command report writes docs/benchmarks/reliability.md and its charts from the statistics that the simulation tests
+// record as JSON lines, and from the results of test/cluster/faults. "make bench NAME=reliability" runs it, and so do
+// those drills.
 package main
 
 import (
@@ -10,6 +11,7 @@ import (
 	"fmt"
 	"math"
 	"os"
+	"path/filepath"
 	"slices"
 	"sort"
 	"strings"
@@ -37,7 +39,7 @@ type line struct {
 }
 
 func main() {
-	statistics := flag.String("statistics", "", "file of JSON lines")
+	statistics := flag.String("statistics", "", "file of JSON lines; without it, only the drills are updated")
 	out := flag.String("out", "docs/benchmarks/reliability.md", "path of the generated page")
 	flag.Parse()
 	if err := run(*statistics, *out); err != nil {
@@ -47,16 +49,31 @@ func main() {
 }
 
 func run(statistics, out string) error {
-	lines, err := read(statistics)
+	simulation, err := simulationSections(statistics, out)
 	if err != nil {
 		return err
 	}
-	chart := strings.TrimSuffix(out, ".md") + ".svg"
-	failovers := failovers(lines, func(l *line) string { return l.Failover })
-	if err := os.WriteFile(chart, []byte(draw(failovers)), 0o644); err != nil {
+	drills, err := drillsSection(filepath.Dir(out))
+	if err != nil {
 		return err
 	}
-	return os.WriteFile(out, []byte(page(lines, failovers)), 0o644)
+	return os.WriteFile(out, []byte(simulation+drills), 0o644)
+}
+
+// simulationSections returns the page up to the drills, and writes its chart. Without statistics, both stay the same.
+func simulationSections(statistics, out string) (string, error) {
+	if statistics == "" {
+		old, err := os.ReadFile(out)
+		kept, _, _ := strings.Cut(string(old), drillsHeading)
+		return kept, err
+	}
+	lines, err := read(statistics)
+	if err != nil {
+		return "", err
+	}
+	chart := strings.TrimSuffix(out, ".md") + ".svg"
+	failovers := failovers(lines, func(l *line) string { return l.Failover })
+	return page(lines, failovers), os.WriteFile(chart, []byte(draw(failovers)), 0o644)
 }
 
 func read(name string) ([]line, error) {

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 func TestPage(t *testing.T) {
@@ -49,5 +50,31 @@ func TestPage(t *testing.T) {
 	}
 	if err := run(write("bad", "{"), out); err == nil {
 		t.Error("a broken file is no error")
+	}
+}
+
+func TestDrillsAreUpdatedAlone(t *testing.T) {
+	dir := t.TempDir()
+	err := os.CopyFS(dir, fstest.MapFS{
+		"page.md": {Data: []byte("simulation\n" + drillsHeading + "outdated\n")},
+		"data/drills/disk-full.json": {Data: []byte(`{"name":"disk-full","impact":{"requests":9,"failed":2},` +
+			`"charts":[{"times":[0,10],"lines":[{"values":[0,50]}]}]}`)},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := run("", filepath.Join(dir, "page.md")); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ file, want string }{
+		{"page.md", "simulation\n" + drillsHeading + "\n" + drillsIntroduction},
+		{"page.md", "| [Disk full](#disk-full) | 9 | 2 |"},
+		{"page.md", "The drill **failed**."},
+		{"drills/disk-full.svg", "50.0,180.0 760.0,34.0"},
+	} {
+		content, err := os.ReadFile(filepath.Join(dir, c.file))
+		if err != nil || !strings.Contains(string(content), c.want) {
+			t.Errorf("%s has no %q: %v\n%s", c.file, c.want, err, content)
+		}
 	}
 }
