@@ -119,6 +119,8 @@ func (d *disk) cutPower() (restore func()) {
 	d.control(ioctlShutdown, shutdownNoLogFlush)
 	return func() {
 		d.unmount()
+		// Removing the mount point also detaches the copies of the mount that other mount namespaces may have.
+		must(d.t, errors.Join(os.Remove(d.dir), os.Mkdir(d.dir, 0o755)))
 		d.mount()
 		content, _ := os.ReadFile(canary) // The file may be missing or empty.
 		if string(content) == "unsynced" {
