@@ -1,11 +1,19 @@
 # The random generators. `make random NAME=x` runs the rule random.x.
 
-HOURS ?= 1
-random.sim: ## simulate with random seeds until the first failure (HOURS=...)
-	CAIRN_SIM_HOURS=$(HOURS) $(GO) test -count=1 -timeout 0 -run 'TestEndless' -v ./test/sim
+# The overlay patches Go's runtime so that a seed repeats a run exactly. Its first use recompiles every package.
+REPEATABLE := $(GO) test -overlay bin/_overlay/overlay.json -exec 'env GOMAXPROCS=1' -vet=off -count=1 -timeout 0 -v ./test/sim
+random.overlay:
+	$(GO) run ./test/sim/overlay bin/_overlay
 
-random.sim-replay: ## repeat a failed simulation with the same faults until it fails again (RECORD=bin/sim-failures/...)
-	CAIRN_SIM_REPLAY=$(abspath $(RECORD)) $(GO) test -count=1 -timeout 0 -run 'TestReplay$$' -v ./test/sim
+HOURS ?= 1
+random.sim: random.overlay ## simulate with random seeds until the first failure (HOURS=...)
+	CAIRN_SIM_HOURS=$(HOURS) $(REPEATABLE) -run TestEndless
+
+random.sim-replay: random.overlay ## repeat a failed simulation (RECORD=bin/sim-failures/...)
+	CAIRN_SIM_REPLAY=$(abspath $(RECORD)) $(REPEATABLE) -run 'TestReplay$$'
+
+random.sim-twice: random.overlay ## run each scenario twice and compare the histories (SEED=..., ONLY=regexp)
+	CAIRN_SIM_SEED=$(SEED) $(REPEATABLE) -run 'TestSeedRepeatsTheRun/$(ONLY)' -twice
 
 random.smith: ALSO := sqlsmith
 random.smith: deps build ## look for internal errors with sqlsmith (DURATION=1h)

@@ -1,9 +1,11 @@
 package sim
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash"
 	"io"
 	"os"
 	"path/filepath"
@@ -20,9 +22,10 @@ const recordDir = "../../bin/sim-failures"
 // record is the file with the faults and the history of one run, as JSON lines. Each line is written at once, so the
 // file survives a panic. It is safe for concurrent use.
 type record struct {
-	mu   sync.Mutex
-	file *os.File // guarded by mu
-	err  error    // guarded by mu
+	mu     sync.Mutex
+	file   *os.File  // guarded by mu
+	digest hash.Hash // guarded by mu; of the file's content
+	err    error     // guarded by mu
 }
 
 // recordLine is a line of a record. The first one has the scenario and the seed.
@@ -35,6 +38,7 @@ type recordLine struct {
 	Note      string         `json:"note,omitempty"`
 	Operation string         `json:"operation,omitempty"`
 	Anomaly   string         `json:"anomaly,omitempty"`
+	Random    uint64         `json:"random,omitempty"`
 }
 
 func newRecord(t *testing.T, scenario string, seed uint64) *record {
@@ -45,7 +49,7 @@ func newRecord(t *testing.T, scenario string, seed uint64) *record {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &record{file: file}
+	r := &record{file: file, digest: sha256.New()}
 	r.add(recordLine{Scenario: scenario, Seed: seed})
 	return r
 }
@@ -54,7 +58,7 @@ func (r *record) add(line recordLine) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.err == nil {
-		r.err = json.NewEncoder(r.file).Encode(&line)
+		r.err = json.NewEncoder(io.MultiWriter(r.file, r.digest)).Encode(&line)
 	}
 }
 
@@ -62,6 +66,7 @@ func (r *record) add(line recordLine) {
 func (r *record) finish(t *testing.T) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	t.Logf("digest of the history: %x", r.digest.Sum(nil)[:8])
 	path, err := filepath.Abs(r.file.Name())
 	if err = errors.Join(err, r.err, r.file.Close()); t.Failed() {
 		t.Logf("to repeat this run: make random NAME=sim-replay RECORD=%s", path)

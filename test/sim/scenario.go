@@ -3,6 +3,7 @@
 //
 //	workload  generates the clients' operations
 //	check     pure functions that find anomalies in histories
+//	overlay   patches Go's runtime so that a seed repeats a run exactly
 //	sim       scenarios that combine these, and the tests; with -tags brokenrules,
 //	          also tests that the checkers detect deliberate bugs
 //
@@ -11,7 +12,7 @@
 // CAIRN_SIM_STATISTICS names a file, each run appends its statistics to it as a JSON line.
 //
 // A run that fails leaves a record of its faults and its history in bin/sim-failures. If CAIRN_SIM_REPLAY names such a
-// file, TestReplay repeats the run with the same faults (make random NAME=sim-replay).
+// file, TestReplay repeats the run (make random NAME=sim-replay).
 package sim
 
 import (
@@ -184,6 +185,8 @@ func run(t *testing.T, s Scenario, seed uint64, record *record) Statistics {
 			t.Errorf("seed %d: %s: %v", seed, w.Name(), a)
 		}
 	}
+	// Under the overlay, scheduling decisions draw from this generator too, so the number reveals most divergences.
+	record.add(recordLine{Time: time.Since(began), Random: rand.Uint64()})
 	statistics.VirtualSeconds = time.Since(began).Seconds()
 	statistics.Faults, statistics.Probes = c.Faults(), faultinject.TakeProbes()
 	reached := maps.Clone(statistics.Probes)

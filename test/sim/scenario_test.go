@@ -231,7 +231,7 @@ func TestEndless(t *testing.T) {
 	}
 	for end := time.Now().Add(time.Duration(hours * float64(time.Hour))); time.Now().Before(end); {
 		s, seed := scenarios[rand.IntN(len(scenarios))], rand.Uint64N(1<<40)
-		if !t.Run(fmt.Sprintf("%s/seed=%d", s.Name, seed), func(t *testing.T) { Run(t, s, seed) }) {
+		if !t.Run(fmt.Sprintf("%s/seed=%d", s.Name, seed), func(t *testing.T) { runAlone(t, s, seed) }) {
 			return
 		}
 	}
@@ -240,8 +240,9 @@ func TestEndless(t *testing.T) {
 // replayAttempts is the number of times that TestReplay repeats a run.
 const replayAttempts = 50
 
-// TestReplay repeats the run that a record describes until it fails. The faults, their victims and their times are the
-// same in each attempt, and so are the clients' operations. The order of goroutines is not.
+// TestReplay repeats the run that a record describes until it fails. The seed alone repeats a run of TestEndless, if
+// the code is unchanged. For other records, the further attempts keep the faults, their victims and their times and the
+// clients' operations, and vary the order of goroutines.
 func TestReplay(t *testing.T) {
 	path := os.Getenv(ReplayVariable)
 	if path == "" {
@@ -253,6 +254,7 @@ func TestReplay(t *testing.T) {
 		t.Fatalf("cannot replay the scenario %q: %v", first.Scenario, err)
 	}
 	s := scenarios[at]
+	t.Run("seed", func(t *testing.T) { runAlone(t, s, first.Seed) })
 	s.Plan.Replay = events
 	for attempt := 1; attempt <= replayAttempts && !t.Failed(); attempt++ {
 		t.Run(fmt.Sprint("attempt=", attempt), func(t *testing.T) { Run(t, s, first.Seed) })
