@@ -150,21 +150,20 @@ func cut(d *drill, m *machine, peers []*machine) (heal func()) {
 	return func() { d.network.Heal(d) }
 }
 
-// cutPower stops machines at the same moment. The processes stop first, so that they cannot react to their disks.
+// cutPower stops machines at the same moment. The processes are killed first, so that they cannot react to their disks.
 func cutPower(d *drill, machines ...*machine) (restore func()) {
-	var steps []func()
 	for _, m := range machines {
-		suspend(d, m)
+		m.Signal(d, syscall.SIGKILL)
 	}
+	var restoreDisk []func()
 	for _, m := range machines {
-		steps = append(steps, m.disk.cutPower())
-	}
-	for _, m := range machines {
-		steps = append(steps, kill(d, m))
+		restoreDisk = append(restoreDisk, m.disk.cutPower())
 	}
 	return func() {
-		for _, step := range steps {
-			step()
+		for i, m := range machines {
+			<-m.Exited()
+			restoreDisk[i]()
+			m.Start(d)
 		}
 	}
 }
