@@ -96,25 +96,26 @@ func startDrill(t *testing.T, name, description string, nodes int) *drill {
 	return d
 }
 
+func (d *drill) write(dir, name string, content []byte) {
+	must(d.T, os.MkdirAll(dir, 0o755))
+	must(d.T, os.WriteFile(filepath.Join(dir, name), content, 0o644))
+}
+
 // save writes the result, and the nodes' logs if the drill has failed.
 func (d *drill) save() {
-	write := func(dir, name string, content []byte) {
-		must(d.T, os.MkdirAll(dir, 0o755))
-		must(d.T, os.WriteFile(filepath.Join(dir, name), content, 0o644))
-	}
 	d.result.Passed = !d.Failed()
 	if d.Failed() {
 		dir, err := filepath.Abs(filepath.Join(failureDir, d.result.Name))
 		must(d.T, err)
 		for _, m := range d.machines {
-			write(dir, strings.ReplaceAll(m.name, " ", "")+".log", []byte(m.Log()))
+			d.write(dir, strings.ReplaceAll(m.name, " ", "")+".log", []byte(m.Log()))
 		}
 		d.Logf("the nodes' logs are in %s", dir)
 	}
 	if *results != "" && interrupted.Err() == nil {
 		content, err := json.Marshal(d.result)
 		must(d.T, err)
-		write(*results, d.result.Name+".json", append(content, '\n'))
+		d.write(*results, d.result.Name+".json", append(content, '\n'))
 	}
 }
 

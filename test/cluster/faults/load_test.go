@@ -153,16 +153,21 @@ func (l *load) record(j *journal, through *machine, kind string, send func() err
 
 // probe returns an error unless the node says in time that it is ready.
 func (m *machine) probe() error {
-	response, err := (&http.Client{Timeout: 2 * time.Second}).Get("http://" + m.HTTP + "/health?ready=1")
+	_, err := m.get("/health?ready=1", 2*time.Second)
+	return err
+}
+
+func (m *machine) get(path string, timeout time.Duration) ([]byte, error) {
+	response, err := (&http.Client{Timeout: timeout}).Get("http://" + m.HTTP + path)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
 	if response.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s: %s", response.Status, strings.TrimSpace(string(body)))
+		return nil, fmt.Errorf("%s: %s", response.Status, strings.TrimSpace(string(body)))
 	}
-	return err
+	return body, err
 }
 
 // sqlState returns the code of an error from the server, and "" for other errors.

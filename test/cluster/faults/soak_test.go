@@ -31,17 +31,19 @@ const (
 
 // resource is something that a node could leak. slack is the growth that is allowed on top of maxGrowth.
 type resource struct {
-	name    string
-	slack   float64
-	measure func(*drill, *machine) float64
+	name  string
+	slack float64
+	// volatile resources are checked only on the first node. On the others they depend on the time of the last restart.
+	volatile bool
+	measure  func(*drill, *machine) float64
 }
 
 var resources = []resource{
-	{"Resident memory in MiB", 16, func(d *drill, m *machine) float64 {
+	{"Resident memory in MiB", 16, true, func(d *drill, m *machine) float64 {
 		return d.metric(m, "process_resident_memory_bytes") / (1 << 20)
 	}},
-	{"Goroutines", 10, func(d *drill, m *machine) float64 { return d.metric(m, "go_goroutines") }},
-	{"Disk use in MiB", 32, func(_ *drill, m *machine) float64 {
+	{"Goroutines", 10, true, func(d *drill, m *machine) float64 { return d.metric(m, "go_goroutines") }},
+	{"Disk use in MiB", 32, false, func(_ *drill, m *machine) float64 {
 		used, _ := m.disk.space()
 		return float64(used) / (1 << 20)
 	}},
@@ -84,6 +86,16 @@ func TestSoak(t *testing.T) {
 	for i, r := range resources {
 		d.checkFlat(r, usage[i])
 	}
+	if *soakFor < minFlatSoak {
+		d.found("The soak was too short to check that these are flat.")
+	}
+	if t.Failed() {
+		for _, profile := range []string{"heap", "goroutine"} {
+			content, err := survivor.get("/debug/pprof/"+profile, patience)
+			must(t, err)
+			d.write(filepath.Join(failureDir, d.result.Name), profile+".pprof", content)
+		}
+	}
 	run(t, cluster.Binary(t), "check", "--url="+survivor.URL())
 	d.found("`cairn check` found no problem.")
 }
@@ -123,11 +135,12 @@ func (l *load) sample(usage []Chart) {
 // checkFlat compares medians, because compactions and garbage collections make single samples vary.
 func (d *drill) checkFlat(r resource, chart Chart) {
 	var changes []string
-	for _, line := range chart.Lines {
+	for i, line := range chart.Lines {
 		n := len(line.Values)
 		early, late := quantile(line.Values[n/4:n/2], 0.5), quantile(line.Values[3*n/4:], 0.5)
 		changes = append(changes, fmt.Sprintf("%.0f and %.0f on %s", early, late, line.Name))
-		if *soakFor >= minFlatSoak && late > maxGrowth*early+r.slack {
+		checked := *soakFor >= minFlatSoak && (i == 0 || !r.volatile)
+		if checked && late > maxGrowth*early+r.slack {
 			d.Errorf("%s: %s has grown from %.0f to %.0f", r.name, line.Name, early, late)
 		}
 	}
