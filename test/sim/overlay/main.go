@@ -57,6 +57,11 @@ var goPatches = []patch{
 		"func rand() uint64\n//go:linkname stableHash\nfunc stableHash(*abi.Type, unsafe.Pointer, uintptr) uintptr"},
 	{"runtime/mheap.go", "case _KindSpecialBubble:", "case _KindSpecialBubble, kindSpecialIdentity:"},
 
+	// Neither does the order in which a select starts its timers.
+	{"runtime/select.go", "\tblockTimerChan(c)", ""},
+	after("runtime/select.go", "nextp = &gp.waiting",
+		"for _, i := range pollorder { if c := scases[i].c; c.timer != nil { blockTimerChan(c) } }"),
+
 	// Pools, mutexes and admission control do not observe the garbage collector or real time.
 	{"runtime/mgc.go", "if poolcleanup != nil {", "if false {"},
 	after("runtime/sema.go", "func internal_sync_nanotime() int64 {", "return 1"),
