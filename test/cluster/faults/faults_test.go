@@ -219,8 +219,9 @@ func (c *client) writeLastRow(ctx context.Context) error {
 // TestSaturation checks that busy nodes do not take each other for dead.
 func TestSaturation(t *testing.T) {
 	d := startDrill(t, "saturation", "Unthrottled clients, large queries and busy loops saturate all processors.", 3)
+	live := d.machines
 	total := func(metric string) (sum float64) {
-		for _, m := range d.machines {
+		for _, m := range live {
 			sum += d.metric(m, metric)
 		}
 		return sum
@@ -252,4 +253,14 @@ func TestSaturation(t *testing.T) {
 	}
 	d.forbid("failed requests", failed(requests))
 	l.checkData()
+
+	// The count means something only if a real failure raises it.
+	_, victim := d.leaseholders()
+	live = d.others(victim)
+	elections = total("cairn_raft_elections_total")
+	victim.Kill(d)
+	d.await("a failover", func() error { return live[0].query("SELECT count(*) FROM items") })
+	if total("cairn_raft_elections_total") == elections {
+		t.Error("the elections after a node's death were not counted")
+	}
 }
