@@ -83,6 +83,7 @@ func (t *Txn) sendWithRefresh(
 		if t.options.StableSnapshot || b.Follows && b.MaxKeys > 0 {
 			b.CanForwardReadTimestamp = false
 		}
+		b.Opens = !t.sent && len(b.Requests) == 1
 		t.sent = true
 		t.inFlight++
 		t.mu.Unlock()

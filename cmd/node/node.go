@@ -83,6 +83,7 @@ type Node struct {
 	catalog   *catalog.Manager
 	jobs      *jobs.Registry
 	admission *admission.Controller
+	incoming  *admission.Remote
 	sqlDisk   *exec.Disk
 	scanCache *scancache.Cache // nil if the block cache is too small to share
 	sql       *sql.Server
@@ -340,9 +341,10 @@ func (n *Node) startKV(running context.Context) error {
 	}
 	n.run(func() { n.scrubber.Run(running) })
 	n.run(func() { n.repair(running) })
+	n.incoming = admission.NewRemote(exec.NewLeaseholder(n.kv))
 	close(n.hasRanges)
 	n.router.SetLocal(n.tracer.Local(n.kv))
-	n.rpcServer.HandleKV(n.tracer.Incoming(exec.NewLeaseholder(n.kv)), n.kv)
+	n.rpcServer.HandleKV(n.tracer.Incoming(n.incoming), n.kv)
 	n.run(func() { n.exchange(running) })
 	n.run(func() { n.watchDisk(running) })
 	n.run(func() { n.watchSpeed(running) })

@@ -32,6 +32,14 @@ func (n *Node) admissionStatistics() admission.Statistics {
 	return n.admission.Statistics()
 }
 
+// incomingStatistics is admissionStatistics for the requests of other gateways.
+func (n *Node) incomingStatistics() admission.Statistics {
+	if !isClosed(n.hasRanges) {
+		return admission.Statistics{}
+	}
+	return n.incoming.Statistics()
+}
+
 func (n *Node) registerAdmissionMetrics(gauge, counter func(name, help string, value func() float64)) {
 	gauge("cairn_admission_slots", "Statements that admission control currently lets run at once.",
 		func() float64 { return float64(n.admissionStatistics().Limit) })
@@ -43,6 +51,12 @@ func (n *Node) registerAdmissionMetrics(gauge, counter func(name, help string, v
 		func() float64 { return float64(n.admissionStatistics().Abandoned) })
 	counter("cairn_admission_wait_seconds_total", "Time that statements have waited for admission.",
 		func() float64 { return n.admissionStatistics().Waited.Seconds() })
+	gauge("cairn_admission_remote_waiting", "Requests of other gateways that are waiting for admission.",
+		func() float64 { return float64(n.incomingStatistics().Waiting) })
+	counter("cairn_admission_remote_delayed_total", "Requests of other gateways that have waited for admission.",
+		func() float64 { return float64(n.incomingStatistics().Delayed) })
+	counter("cairn_admission_remote_wait_seconds_total", "Time that requests of other gateways have waited.",
+		func() float64 { return n.incomingStatistics().Waited.Seconds() })
 	counter("cairn_admission_background_pause_seconds_total", "Time that background work has yielded to statements.",
 		func() float64 { return n.admissionStatistics().Paused.Seconds() })
 }

@@ -131,7 +131,8 @@ const (
 	AllocateSequence Kind = 33
 	// Purge removes all versions of a prefix of the span [Key, Value), which has been unused since RefreshFrom, or was
 	// never used if that is empty. It returns the key at which to continue in Value. That is Key itself if the keys
-	// have intents, or if RefreshFrom must remain readable; Int then estimates for how many more nanoseconds.
+	// have intents, or if RefreshFrom must remain readable; Int then estimates for how many more nanoseconds. If the
+	// span has at most Delta bytes on a range, Purge skips them and leaves them to garbage collection.
 	Purge Kind = 34
 	// QueryReads forwards the write timestamp of Header.Txn above the reads of Key by other transactions, as a write of
 	// Key would. It neither reads, writes nor locks the key.
@@ -289,6 +290,9 @@ type Header struct {
 	InOrder bool
 	// Unchanged makes locking Gets take back Changes for keys that the transaction has locked already.
 	Unchanged bool
+	// Opens marks the first batch of a transaction if it has a single request. The transaction holds no locks yet, so
+	// the batch may wait for admission.
+	Opens bool
 }
 
 // Request is one operation of a batch. Key is always set, and EndKey is set for kinds that operate on a span. The
@@ -322,6 +326,8 @@ type Request struct {
 	Origins bool
 	// Trail lists the rows that have left Key since the transaction's previous request wrote it. See Departure.
 	Trail []byte
+	// Urgent makes a Purge disregard the GC TTL. It still obeys protected timestamps.
+	Urgent bool
 	// Buffer is optional memory for the Rows of a Scan or ReverseScan that is served by the local node. The caller must
 	// not touch it until the response has arrived, and its next use invalidates the rows.
 	Buffer *Buffer
@@ -623,6 +629,7 @@ func (m *Header) Append(b []byte) []byte {
 	b = wire.AppendBool(b, 31, m.Follows)
 	b = wire.AppendBool(b, 32, m.InOrder)
 	b = wire.AppendBool(b, 33, m.Unchanged)
+	b = wire.AppendBool(b, 34, m.Opens)
 	return b
 }
 
@@ -682,6 +689,8 @@ func (m *Header) Unmarshal(b []byte) error {
 			m.InOrder = d.Bool()
 		case 33:
 			m.Unchanged = d.Bool()
+		case 34:
+			m.Opens = d.Bool()
 		}
 	}
 	return d.Err()
@@ -721,6 +730,7 @@ func (m *Request) Append(b []byte) []byte {
 	}
 	b = wire.AppendBool(b, 18, m.Origins)
 	b = wire.AppendBytes(b, 30, m.Trail)
+	b = wire.AppendBool(b, 32, m.Urgent)
 	return b
 }
 
@@ -775,6 +785,8 @@ func (m *Request) Unmarshal(b []byte) error {
 			m.Origins = d.Bool()
 		case 30:
 			m.Trail = d.Bytes()
+		case 32:
+			m.Urgent = d.Bool()
 		}
 	}
 	return d.Err()

@@ -8,7 +8,7 @@
 //
 // queue.go makes the decisions about statements, and controller.go connects it to the clock, the scheduler and the
 // callers. A slot expires within a second, so no wait here can be part of a deadlock. docs/design/admission.md gives
-// the reasons for the rules.
+// the reasons for the rules. remote.go applies them to the requests of other gateways.
 package admission
 
 import (

@@ -52,6 +52,9 @@ var allowed = map[string][]string{
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/jobs/transfer", "sql/table/rowenc",
 		"sql/types", "txn",
 	},
+	"sql/feature/freespace": {
+		"sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/pgerror", "sql/schemachange", "sql/types",
+	},
 	"sql/feature/subscriptions": {
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/parser", "sql/session/copyio", "sql/session/peer",
 		"sql/stream/subscription", "sql/types", "txn",
@@ -116,7 +119,7 @@ var allowed = map[string][]string{
 		"sql/planner/bind", "sql/planner/plan", "sql/stream/subscription", "sql/table/access",
 		"sql/table/incremental", "sql/table/partition", "sql/table/rowenc", "sql/types/...", "txn",
 	},
-	"sql/session/admission": {},
+	"sql/session/admission": {"kv"},
 	"sql/session/asof":      {"sql/pgerror", "sql/types"},
 	"sql/session/copyio": {
 		"sql/catalog", "sql/parser", "sql/pgerror", "sql/session/settings", "sql/types", "sql/types/charset",

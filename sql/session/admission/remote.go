@@ -1,0 +1,82 @@
+package admission
+
+import (
+	"bytes"
+	"context"
+	"time"
+
+	"github.com/cairndb/cairn/kv"
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+)
+
+const (
+	// maxLookups is the number of Gets above which a batch counts as a scan.
+	maxLookups = 128
+	// lockWait is the time after which a locking read is assumed to wait for its lock, and loses its slot.
+	lockWait = 5 * time.Millisecond
+)
+
+// Remote admits the batches that other gateways send to this node. They do not share the slots of statements, because
+// the statements of two nodes would then wait for each other. It is safe for concurrent use.
+type Remote struct {
+	next kv.Sender
+	// There are two queues, so that a lookup does not wait behind scans that each cost a thousand times as much.
+	lookups, scans *Controller
+}
+
+// NewRemote returns a Remote that passes batches on to next.
+func NewRemote(next kv.Sender) *Remote {
+	return &Remote{next: next, lookups: NewController(), scans: NewController()}
+}
+
+// controllerOf returns the controller that admits a batch, or nil if the batch must not wait. Only reads of tables
+// wait, and only if their transaction holds no locks, so no other request can be waiting for them.
+func (r *Remote) controllerOf(b *kvpb.BatchRequest) *Controller {
+	if len(b.Requests) == 0 {
+		return nil
+	}
+	takesFirstLock := b.Opens && b.Requests[0].Kind == kvpb.Get && !b.Yields
+	if !takesFirstLock && !b.IsNonLockingRead() {
+		return nil
+	}
+	c := r.lookups
+	for i := range b.Requests {
+		q := &b.Requests[i]
+		if !bytes.HasPrefix(q.Key, keys.TableMin) || keys.IsNotification(q.Key) {
+			return nil
+		}
+		if q.Kind != kvpb.Get || i >= maxLookups {
+			c = r.scans
+		}
+	}
+	return c
+}
+
+// Send implements kv.Sender.
+func (r *Remote) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
+	c := r.controllerOf(b)
+	if c == nil {
+		return r.next.Send(ctx, b)
+	}
+	slot, err := c.Admit(ctx, false, nil)
+	if err != nil {
+		return nil, &kvpb.Error{Detail: &kvpb.UnavailableError{Cause: err.Error()}, Index: -1}
+	}
+	if b.Requests[0].Lock == kvpb.LockNone {
+		defer c.Release(slot)
+		return r.next.Send(ctx, b)
+	}
+	expiry := time.AfterFunc(lockWait, func() { c.Release(slot) })
+	response, err := r.next.Send(ctx, b)
+	if expiry.Stop() {
+		c.Release(slot)
+	}
+	return response, err
+}
+
+// Statistics returns the figures about waits, summed over both queues.
+func (r *Remote) Statistics() Statistics {
+	a, b := r.lookups.Statistics(), r.scans.Statistics()
+	return Statistics{Waiting: a.Waiting + b.Waiting, Delayed: a.Delayed + b.Delayed, Waited: a.Waited + b.Waited}
+}
