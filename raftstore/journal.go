@@ -46,6 +46,8 @@ type journal struct {
 	replicas []*Replica
 	// checkpointing is set until the records before first have been deleted.
 	checkpointing atomic.Bool
+	// requested makes the next checkpoint begin regardless of the size. Any goroutine may set it.
+	requested atomic.Bool
 }
 
 // add appends entries to the record being built.
@@ -79,9 +81,11 @@ func (j *journal) write(batch *pebble.Batch) error {
 // maybeCheckpoint starts a checkpoint when the journal would fill most of a memtable of the state engine. All replicas
 // must have been notified that their entries are durable.
 func (j *journal) maybeCheckpoint(s *Store) {
-	if j.bytes < s.Engines.Memory.StateMemtable*3/4 || j.checkpointing.Swap(true) {
+	due := j.bytes >= s.Engines.Memory.StateMemtable*3/4 || j.requested.Load()
+	if !due || j.checkpointing.Swap(true) {
 		return
 	}
+	j.requested.Store(false)
 	from, to, replicas := j.first, j.next, j.replicas
 	j.first, j.bytes, j.replicas = to, 0, nil
 	s.spawn(func() {
@@ -105,6 +109,9 @@ func (s *Store) checkpoint(from, to uint64, replicas []*Replica) error {
 		if err := s.Engines.Flush(s.ctx); err != nil {
 			return err
 		}
+	}
+	if from == to {
+		return nil
 	}
 	defer s.sideloader.sweep()
 	// No sync is needed, because records that reappear after a crash are already applied.

@@ -30,7 +30,8 @@ func clientError(err error) *pgerror.Error {
 	if e, ok := errors.AsType[*kvpb.StoreFullError](err); ok {
 		return pgerror.New(pgerror.DiskFull, "could not write: no space left on device").
 			WithDetail("Store %d is full and accepts only deletions.", e.Store).
-			WithHint("Free disk space, delete data or add a node.")
+			WithHint("Drop or delete data and then run SELECT * FROM cairn.free_space() as a superuser, " +
+				"or enlarge the disk, or add a node.")
 	}
 	if e, ok := errors.AsType[*kvpb.BatchTimestampBeforeGCError](err); ok {
 		const layout = "2006-01-02 15:04:05.999999-07"

@@ -80,7 +80,7 @@ var irreversibleFunctions = strings.Fields(`setval pg_advisory_unlock pg_advisor
 	pg_create_logical_replication_slot pg_drop_replication_slot pg_replication_slot_advance pg_logical_slot_get_changes
 	pg_logical_slot_get_binary_changes pg_logical_slot_peek_changes pg_logical_slot_peek_binary_changes
 	heap_tableam_handler bthandler hashhandler gisthandler ginhandler spghandler brinhandler dsnowball_init
-	dsnowball_lexize plpgsql_call_handler plpgsql_inline_handler plpgsql_validator`)
+	dsnowball_lexize plpgsql_call_handler plpgsql_inline_handler plpgsql_validator free_space`)
 
 // TestVolatileFunctionsAreClassified fails for a new volatile built-in, until it is declared safe or listed above.
 func TestVolatileFunctionsAreClassified(t *testing.T) {

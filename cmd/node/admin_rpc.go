@@ -28,6 +28,7 @@ const (
 	callMembership = "Membership"
 	callSettings   = "Settings"
 	callUpgrade    = "Upgrade"
+	callFreeSpace  = "FreeSpace"
 	callTask       = "Task"
 	callSessions   = "Sessions"
 	callStage      = "Stage"

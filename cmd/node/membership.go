@@ -38,6 +38,7 @@ func (n *Node) handleCalls() {
 	rpc.Handle(n.rpcServer, callSettings, rpc.Administrator, n.handleSettings)
 	rpc.Handle(n.rpcServer, callUpgrade, rpc.Administrator, n.handleUpgrade)
 	rpc.Handle(n.rpcServer, callSessions, rpc.Node, n.handleSessions)
+	rpc.Handle(n.rpcServer, callFreeSpace, rpc.Node, n.handleFreeSpace)
 	rpc.Handle(n.rpcServer, callTask, rpc.Node, n.handleTask)
 	n.rpcServer.HandleBinary(callStage, n.handleStage)
 	rpc.Handle(n.rpcServer, callReplicas, rpc.Node, n.handleReplicas)

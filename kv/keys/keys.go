@@ -82,8 +82,8 @@ var (
 	SlotPrefix = []byte("\x03slot/")
 	// SubscriptionPrefix holds the positions, tables and conflicts of sql/stream/subscription.
 	SubscriptionPrefix = []byte("\x03subscription/")
-	// RetentionPrefix holds each table's GC TTL in seconds, as an unsigned varint. ProtectionPrefix holds protected
-	// timestamps. See package kv/retention.
+	// RetentionPrefix holds each table's GC TTL in seconds, as an unsigned varint. For a dropped table, the ID of its
+	// database follows. ProtectionPrefix holds protected timestamps. See package kv/retention.
 	RetentionPrefix  = []byte("\x03retention/")
 	ProtectionPrefix = []byte("\x03protect/")
 	// StatisticsPrefix holds the table statistics of sql/catalog.

@@ -119,6 +119,16 @@ func Purge(
 	return next, change, w.DeleteRange(engine.AppendKey(nil, span.Key), engine.AppendKey(nil, next), nil)
 }
 
+// HasAtMost reports whether a span has no intents, and versions of at most sizeBytes.
+func HasAtMost(from engine.Reader, span kvpb.Span, sizeBytes int64) (bool, error) {
+	s, _, err := measure(from, span.Key, span.EndKey, nil, sizeBytes+1)
+	if err != nil || s.KeyBytes+s.ValueBytes > sizeBytes {
+		return false, err
+	}
+	_, none, err := LockedKeys(from, span.Key, span.EndKey, 0)
+	return none, err
+}
+
 // garbageRun accumulates the garbage of one key.
 type garbageRun struct {
 	key                  []byte

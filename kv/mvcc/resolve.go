@@ -3,6 +3,8 @@ package mvcc
 import (
 	"bytes"
 
+	"github.com/cockroachdb/pebble/v2"
+
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
@@ -116,20 +118,9 @@ func (w *Writer) ResolveRange(
 	}
 	defer iter.Close()
 	for iter.First(); iter.Valid(); iter.Next() {
-		lockKey, _, err := engine.DecodeKey(iter.Key())
-		if err != nil {
-			return 0, nil, err
-		}
-		key, err := keys.DecodeLock(lockKey)
-		if err != nil {
-			return 0, nil, err
-		}
-		value, err := iter.ValueAndErr()
-		if err != nil {
-			return 0, nil, err
-		}
 		var intent Intent
-		if err := intent.decode(value); err != nil {
+		key, err := currentIntent(iter, &intent)
+		if err != nil {
 			return 0, nil, err
 		}
 		if intent.Txn.ID != a.Txn.ID {
@@ -145,4 +136,60 @@ func (w *Writer) ResolveRange(
 		resolved++
 	}
 	return resolved, nil, iter.Error()
+}
+
+// IntentGroup summarizes intents of one transaction.
+type IntentGroup struct {
+	Txn  kvpb.TxnMeta
+	Span kvpb.Span // from the first of them to the last
+}
+
+// GroupIntents groups the first limit intents in span by transaction. next is the key at which to continue, or nil.
+func GroupIntents(from engine.Reader, span kvpb.Span, limit int) (groups []IntentGroup, next []byte, err error) {
+	iter, err := from.NewIter(&pebble.IterOptions{
+		KeyTypes:   pebble.IterKeyTypePointsOnly,
+		LowerBound: append(keys.AppendLock(nil, span.Key), 0), UpperBound: append(keys.AppendLock(nil, span.EndKey), 0),
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	defer iter.Close()
+	positions := map[kvpb.TxnID]int{}
+	var intent Intent
+	for iter.First(); iter.Valid(); iter.Next() {
+		key, err := currentIntent(iter, &intent)
+		if err != nil {
+			return nil, nil, err
+		}
+		if limit == 0 {
+			return groups, bytes.Clone(key), nil
+		}
+		limit--
+		at, known := positions[intent.Txn.ID]
+		if !known {
+			at = len(groups)
+			positions[intent.Txn.ID] = at
+			intent.Txn.Key = bytes.Clone(intent.Txn.Key)
+			groups = append(groups, IntentGroup{Txn: intent.Txn, Span: kvpb.Span{Key: bytes.Clone(key)}})
+		}
+		g := &groups[at]
+		g.Span.EndKey = append(append(g.Span.EndKey[:0], key...), 0)
+	}
+	return groups, nil, iter.Error()
+}
+
+// currentIntent decodes the intent at an iterator's position and returns its key. Both alias the iterator's memory.
+func currentIntent(iter *pebble.Iterator, intent *Intent) (key []byte, err error) {
+	lockKey, _, err := engine.DecodeKey(iter.Key())
+	if err != nil {
+		return nil, err
+	}
+	value, err := iter.ValueAndErr()
+	if err != nil {
+		return nil, err
+	}
+	if err := intent.decode(value); err != nil {
+		return nil, err
+	}
+	return keys.DecodeLock(lockKey)
 }

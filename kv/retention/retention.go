@@ -53,6 +53,19 @@ type Policy struct {
 	Default     time.Duration // TTL of tables without their own, and of system data
 	Tables      map[uint32]time.Duration
 	Protections []Protection
+	// cutoff is the time before which tables keep no history, whatever their TTLs are. It is normally empty.
+	cutoff hlc.Timestamp
+}
+
+// FirstUserKey separates the tables of users from the system's data and the notification queue.
+var FirstUserKey = keys.Table(keys.NotificationTable + 1)
+
+// WithCutoff returns a policy that gives up the history before a time, unless it is protected. That applies only to
+// spans from FirstUserKey on, because nodes read the system's data at past timestamps.
+func (p *Policy) WithCutoff(at hlc.Timestamp) *Policy {
+	c := *p
+	c.cutoff = at
+	return &c
 }
 
 func protectionKey(owner string) []byte { return append(bytes.Clone(keys.ProtectionPrefix), owner...) }
@@ -71,6 +84,9 @@ func Load(ctx context.Context, sender kv.Sender, at hlc.Timestamp, byDefault tim
 		seconds, n := binary.Uvarint(row.Value)
 		if len(row.Key) != len(keys.RetentionPrefix)+4 || n <= 0 {
 			return nil, fmt.Errorf("malformed retention entry %x", row.Key)
+		}
+		if seconds == 0 {
+			continue // The entry of a dropped table exists even if the default applies.
 		}
 		p.Tables[binary.BigEndian.Uint32(row.Key[len(keys.RetentionPrefix):])] = time.Duration(
 			min(seconds, uint64(MaxTTL/time.Second))) * time.Second
@@ -138,21 +154,27 @@ func overlap(a, b kvpb.Span) bool {
 // Threshold returns the GC threshold for a range's span. An empty timestamp means that nothing may be collected.
 func (p *Policy) Threshold(span kvpb.Span, now hlc.Timestamp) hlc.Timestamp {
 	threshold := hlc.Timestamp{WallTime: now.WallTime - int64(p.TTL(span))}
-	for i := range p.Protections {
-		protection := &p.Protections[i]
-		if protection.Expires.UnixNano() <= now.WallTime {
-			continue
-		}
-		for _, s := range protection.Spans {
-			if overlap(s, span) {
-				threshold = threshold.Min(protection.Timestamp)
-			}
-		}
+	if bytes.Compare(span.Key, FirstUserKey) >= 0 {
+		threshold = threshold.Max(p.cutoff)
+	}
+	for _, protection := range p.Protecting(span, now) {
+		threshold = threshold.Min(protection.Timestamp)
 	}
 	if threshold.WallTime <= 0 {
 		return hlc.Timestamp{}
 	}
 	return threshold
+}
+
+// Protecting returns the unexpired protections that overlap a span.
+func (p *Policy) Protecting(span kvpb.Span, now hlc.Timestamp) (found []Protection) {
+	overlaps := func(s kvpb.Span) bool { return overlap(s, span) }
+	for _, protection := range p.Protections {
+		if now.WallTime < protection.Expires.UnixNano() && slices.ContainsFunc(protection.Spans, overlaps) {
+			found = append(found, protection)
+		}
+	}
+	return found
 }
 
 // Protect prevents garbage collection of the versions in spans that are visible at or after the timestamp at, until the

@@ -95,7 +95,7 @@ func (s *Server) cleanRange(ctx context.Context, id kvpb.RangeID) (again time.Du
 // considerGarbage queues an inactive range for garbage collection. trackLoad does that for active ranges. leaseExpired
 // is set if no store holds the lease.
 func (s *Server) considerGarbage(raft *raftstore.Replica, leaseExpired bool, now hlc.Timestamp) {
-	if stats := raft.Statistics(); stats.VersionCount <= stats.LiveCount {
+	if !hasGarbage(raft) {
 		return
 	}
 	r := s.acquireIfActive(raft)
@@ -143,7 +143,7 @@ func (s *Server) cleanRecords(ctx context.Context, r *replica, now hlc.Timestamp
 		}
 		for _, t := range old.pending {
 			// The push aborts an abandoned transaction or recovers its parallel commit. Its intents are resolved by the
-			// requests that meet them, for which the record stays until the next pass.
+			// ranges that have them, for which the record stays until the next pass.
 			args := &kvpb.PushArgs{Pushee: t.TxnMeta, Type: kvpb.PushTouch}
 			if _, err := s.push(ctx, kvpb.PushTxn, args); err != nil && ctx.Err() != nil {
 				return err

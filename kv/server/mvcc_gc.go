@@ -36,9 +36,9 @@ const policyAge = 20 * time.Second
 // policyLoad is the timeout for loading the policy.
 const policyLoad = 10 * time.Second
 
-// policyFor returns a policy that is recent enough to collect the range's garbage.
-func (s *Server) policyFor(ctx context.Context, r *replica) (*retention.Policy, error) {
-	at := r.lastProtected().Max(r.raft.Lease(s.Clock.Now()).Start)
+// policyFor returns a policy that is recent enough to collect the range's garbage, and not older than since.
+func (s *Server) policyFor(ctx context.Context, r *replica, since hlc.Timestamp) (*retention.Policy, error) {
+	at := r.lastProtected().Max(r.raft.Lease(s.Clock.Now()).Start).Max(since)
 	s.retention.loading.Lock()
 	defer s.retention.loading.Unlock()
 	now := s.Clock.Now()
@@ -110,16 +110,23 @@ const (
 	chunkPause = 10 * time.Millisecond
 )
 
-// cleanVersions deletes the versions below the policy's threshold. It searches for them without latches and sends a
-// GarbageCollect request for each chunk, so that writes are blocked only briefly.
+// cleanVersions deletes the versions below the policy's threshold.
 func (s *Server) cleanVersions(ctx context.Context, r *replica, now hlc.Timestamp) error {
-	policy, err := s.policyFor(ctx, r)
+	policy, err := s.policyFor(ctx, r, hlc.Timestamp{})
 	if err != nil {
 		return err
 	}
 	if err := s.splitOffGarbage(ctx, r, policy, now); err != nil {
 		return err
 	}
+	return s.collectVersions(ctx, r, policy, now, chunkPause)
+}
+
+// collectVersions searches a range for garbage without latches, and sends a GarbageCollect request for each chunk, so
+// that writes are blocked only briefly.
+func (s *Server) collectVersions(
+	ctx context.Context, r *replica, policy *retention.Policy, now hlc.Timestamp, pause time.Duration,
+) error {
 	span := rangeSpan(r)
 	threshold := policy.Threshold(span, now)
 	if threshold.IsEmpty() {
@@ -149,10 +156,10 @@ func (s *Server) cleanVersions(ctx context.Context, r *replica, now hlc.Timestam
 		if g.Resume == nil {
 			r.gc.due.Store(due.WallTime)
 			r.gc.remaining.Store(remaining)
-			return sleep(ctx, chunkPause) // Pause before the next range too.
+			return sleep(ctx, pause) // Pause before the next range too.
 		}
 		span.Key = g.Resume
-		if err := sleep(ctx, chunkPause); err != nil {
+		if err := sleep(ctx, pause); err != nil {
 			return err
 		}
 	}

@@ -131,15 +131,23 @@ func eachPersistedLock(iter *pebble.Iterator, span kvpb.Span, visit func(*kvpb.H
 
 // findPersistedLocks finds out whether the range has stored locks.
 func (r *replica) findPersistedLocks(d *kvpb.RangeDescriptor) error {
-	iter, err := r.server.newLockIterator()
+	found, err := r.server.hasPersistedLocks(d)
+	if found {
+		r.storedLocks.Store(&storedLocks{first: d.Start, last: d.End})
+	}
+	return err
+}
+
+func (s *Server) hasPersistedLocks(d *kvpb.RangeDescriptor) (found bool, _ error) {
+	iter, err := s.newLockIterator()
 	if err != nil {
-		return err
+		return false, err
 	}
 	err = eachPersistedLock(iter, kvpb.Span{Key: d.Start, EndKey: d.End}, func(*kvpb.HeldLock) bool {
-		r.storedLocks.Store(&storedLocks{first: d.Start, last: d.End})
+		found = true
 		return false
 	})
-	return cmp.Or(err, iter.Close())
+	return found, cmp.Or(err, iter.Close())
 }
 
 // eachStored is eachPersistedLock with the batch's iterator, which shows the locks as of the first call.
@@ -296,25 +304,30 @@ func (x *execution) deletePersistedLocks(args *kvpb.ResolveArgs, span kvpb.Span)
 }
 
 // cleanPersistedLocks deletes those of the stored locks whose transactions have ended. No record lists the locks of a
-// transaction whose coordinator has died.
+// transaction whose coordinator has died. The locks must be in the order of their keys.
 func (s *Server) cleanPersistedLocks(ctx context.Context, locks []kvpb.HeldLock) error {
 	var requests []kvpb.Request
-	ended := map[kvpb.TxnID]*kvpb.ResolveArgs{} // nil for a transaction that is alive
+	last := map[kvpb.TxnID][]byte{}
 	for _, l := range locks {
-		args, known := ended[l.Txn.ID]
-		if !known {
-			t, err := s.push(ctx, kvpb.PushTxn, &kvpb.PushArgs{Pushee: l.Txn, Type: kvpb.PushTouch})
-			if err == nil {
-				args = t.Resolution()
-				args.Persisted = true
-			} else if !errors.As(err, new(*kvpb.TransactionPushError)) {
-				return err
-			}
-			ended[l.Txn.ID] = args
+		last[l.Txn.ID] = l.Key
+	}
+	for _, l := range locks {
+		end, isFirst := last[l.Txn.ID]
+		if !isFirst {
+			continue
 		}
-		if args != nil {
-			requests = append(requests, kvpb.Request{Kind: kvpb.ResolveIntent, Key: l.Key, Resolve: args})
+		delete(last, l.Txn.ID)
+		t, err := s.touchTxn(ctx, &l.Txn)
+		if err != nil {
+			return err
 		}
+		if t == nil {
+			continue
+		}
+		args := t.Resolution()
+		args.Persisted, args.Poison = true, t.Status == kvpb.Aborted
+		requests = append(requests,
+			kvpb.Request{Kind: kvpb.ResolveIntentRange, Key: l.Key, EndKey: keys.Next(end), Resolve: args})
 	}
 	return s.sendResolutions(ctx, requests)
 }

@@ -9,8 +9,10 @@ import (
 
 	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
+	"github.com/cairndb/cairn/kv/retention"
 	"github.com/cairndb/cairn/raftstore"
 )
 
@@ -24,9 +26,30 @@ func (s *Server) purge(ctx context.Context, r *replica, b *kvpb.BatchRequest, a 
 	if bytes.Compare(q.Key, q.Value) >= 0 {
 		return malformed("a purge of an empty span")
 	}
-	policy, err := s.policyFor(ctx, r)
+	part := kvpb.Span{Key: q.Key, EndKey: keys.Earlier(q.Value, r.raft.Descriptor().End)}
+	if err := s.checkBounds(r.raft.Descriptor(), b); err != nil {
+		return err
+	}
+	negligible, err := mvcc.HasAtMost(s.Engines.State, part, q.Delta)
+	if err != nil || negligible {
+		a.Value = part.EndKey
+		return err
+	}
+	policy, err := s.purgePolicy(ctx, r, q, now)
 	if err != nil {
 		return err
+	}
+	if threshold := policy.Threshold(part, now); threshold.Less(q.RefreshFrom) {
+		a.Value, a.Int = q.Key, q.RefreshFrom.WallTime-threshold.WallTime+int64(time.Second)
+		return nil
+	}
+	if policy.Threshold(rangeSpan(r), now).Less(q.RefreshFrom) {
+		// A range has one GC threshold, and its other data must keep its history. The router follows the split.
+		for _, key := range [][]byte{part.EndKey, part.Key} {
+			if err := s.splitWithin(ctx, r, key); err != nil {
+				return err
+			}
+		}
 	}
 	writers := []concurrency.Latch{
 		{Span: kvpb.Span{Key: q.Key, EndKey: q.Value}, Write: true, Timestamp: hlc.MaxTimestamp},
@@ -36,21 +59,29 @@ func (s *Server) purge(ctx context.Context, r *replica, b *kvpb.BatchRequest, a 
 		if err := s.checkBounds(d, b); err != nil {
 			return err
 		}
-		*a = kvpb.Response{Value: q.Key}
-		if threshold := policy.Threshold(rangeSpan(r), now); threshold.Less(q.RefreshFrom) {
-			a.Int = int64(min(time.Duration(q.RefreshFrom.WallTime-threshold.WallTime)+time.Second, s.ttl(r)))
-			return nil
+		if policy.Threshold(rangeSpan(r), now).Less(q.RefreshFrom) {
+			return &kvpb.UnavailableError{Cause: "the range was merged during a purge"}
 		}
 		if !r.advanceGC(q.RefreshFrom, policy.ReadAt, r.raft.Lease(now).Start) {
 			return errPolicyOutdated
 		}
-		span := kvpb.Span{Key: q.Key, EndKey: q.Value}
-		if bytes.Compare(d.End, span.EndKey) < 0 {
-			span.EndKey = d.End
-		}
+		span := kvpb.Span{Key: q.Key, EndKey: keys.Earlier(q.Value, d.End)}
 		if a.Value, c.Stats, err = mvcc.Purge(s.Engines.State, batch, span, purgeBytes); err != nil {
 			return err
 		}
 		return r.writeGCThreshold(batch)
 	})
+}
+
+func (s *Server) purgePolicy(
+	ctx context.Context, r *replica, q *kvpb.Request, now hlc.Timestamp,
+) (*retention.Policy, error) {
+	if !q.Urgent {
+		return s.policyFor(ctx, r, hlc.Timestamp{})
+	}
+	policy, err := s.policyFor(ctx, r, now) // The operator may just have released a protection.
+	if err != nil {
+		return nil, err
+	}
+	return policy.WithCutoff(q.RefreshFrom), nil
 }

@@ -50,7 +50,7 @@ const (
 
 // queues holds the replica queues and the state that feeds them.
 type queues struct {
-	split, merge, replicate, publish, clean, check *workQueue
+	split, merge, replicate, publish, clean, intents, check *workQueue
 	// looks is signaled when noticed is not empty.
 	looks chan struct{}
 
@@ -78,11 +78,12 @@ func (q *queues) init(s *Server) {
 	q.replicate = newWorkQueue("replicate", 0, s.onLeaderReplica(s.processReplicate))
 	q.publish = newWorkQueue("publish", 0, s.onLeader(s.publish))
 	q.clean = newWorkQueue("clean", 0, s.cleanRange)
+	q.intents = newWorkQueue("intents", 0, s.sweepIntents)
 	q.check = newWorkQueue("check", 0, s.checkRange)
 }
 
 func (q *queues) all() []*workQueue {
-	return []*workQueue{q.split, q.merge, q.replicate, q.publish, q.clean, q.check}
+	return []*workQueue{q.split, q.merge, q.replicate, q.publish, q.clean, q.intents, q.check}
 }
 
 // Queues returns the statistics of the replica queues.
@@ -194,6 +195,7 @@ const (
 	replicateWorkers = 2
 	publishWorkers   = 4
 	cleanWorkers     = 1
+	intentWorkers    = 2
 	checkWorkers     = 1
 )
 
@@ -211,6 +213,8 @@ func (s *Server) startQueues() {
 	start(replicateWorkers, s.queues.replicate.work)
 	start(publishWorkers, s.queues.publish.work)
 	start(cleanWorkers, s.queues.clean.work)
+	start(intentWorkers, s.queues.intents.work)
+	start(1, s.reclaimAfterShrinking)
 	start(checkWorkers, s.queues.check.work)
 	start(1, s.scanReplicas)
 	start(1, s.trackLoad)
@@ -279,6 +283,9 @@ func (s *Server) consider(raft *raftstore.Replica) (busy bool) {
 	}
 	if s.tooLarge(raft) || s.policyOf(d).splitKey != nil {
 		q.split.add(d.Range)
+	}
+	if raft.Statistics().LockCount > 0 {
+		q.intents.addAbsent(d.Range, sweepPause)
 	}
 	s.considerGarbage(raft, l.State == raftstore.LeaseExpired, now)
 	a := s.planReplicas(raft)

@@ -249,6 +249,8 @@ func (s *Server) LeaseChanged(raft *raftstore.Replica, _, now raftstore.Lease) {
 			r.load.restart(requestRates{})
 			r.release()
 		}
+	} else {
+		s.queues.intents.addAbsent(raft.Range(), sweepPause) // The range's statistics do not count persisted locks.
 	}
 	s.queues.notice(raft.Range())
 }
@@ -319,6 +321,10 @@ const maxResolveRequests = 100
 
 // Resolve implements concurrency.Pusher.
 func (p pusher) Resolve(ctx context.Context, spans []kvpb.Span, txn *kvpb.Transaction, pendingAt hlc.Timestamp) error {
+	spans, err := p.s.widenResolution(spans, txn)
+	if err != nil {
+		return err
+	}
 	requests := appendResolutions(nil, spans, txn, txn.Status == kvpb.Aborted)
 	if txn.Status == kvpb.Pending && len(requests) > 0 {
 		// All requests share these arguments.

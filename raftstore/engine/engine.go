@@ -198,6 +198,8 @@ type Engines struct {
 	full, scarce atomic.Bool
 	// ranOut is set if a write has run out of space since SetAvailable last found enough of it.
 	ranOut atomic.Bool
+	// urgentReclaims counts the running calls of ReclaimAtOnce.
+	urgentReclaims atomic.Int32
 }
 
 // LockedError reports that another process has the store open.
@@ -235,7 +237,7 @@ func Open(o Options) (*Engines, error) {
 	}
 	e.cache = pebble.NewCache(max(o.CacheBytes, 8<<20))
 	e.FS = &watchedFS{FS: &checkedFS{&zeroingFS{e.watermarks}}, watch: &e.watch, fatal: o.Fatal}
-	e.reclaimer = newReclaimer(e.FS, e.Full)
+	e.reclaimer = newReclaimer(e.FS, func() bool { return e.Full() || e.urgentReclaims.Load() > 0 })
 	o.FS = e.reclaimer
 	e.options = o
 	if err := e.openDatabases(); err != nil {

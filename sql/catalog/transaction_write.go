@@ -74,9 +74,6 @@ func (x *Transaction) Drop(ctx context.Context, d Descriptor) error {
 		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Delete, Key: contentKey(t.ID)}, kvpb.Request{
 			Kind: kvpb.Delete, Key: countersKey(t.ID),
 		})
-		if db, ok := x.peek(t.Database).(*Database); ok && db.GCTTL > 0 {
-			batch.Requests = append(batch.Requests, retentionOf(t.ID, 0))
-		}
 	}
 	if _, err := x.txn.Send(ctx, batch); err != nil {
 		return err

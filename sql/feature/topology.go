@@ -13,6 +13,8 @@ type Topology interface {
 	Nodes() []NodeStatus
 	// Ranges returns ranges that cover the key space, in key order. It fails only if the context ends.
 	Ranges(context.Context) ([]RangeStatus, error)
+	// FreeSpace makes a node take a step of cairn.free_space.
+	FreeSpace(context.Context, kvpb.NodeID, *SpaceRequest) (*SpaceReport, error)
 }
 
 // NodeStatus is a row of cairn.nodes. See docs/reference/system-views.md for the fields.

@@ -313,6 +313,15 @@ func (r *Registry) Progress(ctx context.Context, id int64) (progress json.RawMes
 	return progress, err
 }
 
+// Each calls visit for each unfinished job, until it fails. progress is nil if the job has saved none.
+func (r *Registry) Each(ctx context.Context, visit func(kind string, payload, progress json.RawMessage) error) error {
+	found, err := r.scan(ctx, keys.JobPrefix)
+	for i := 0; i < len(found) && err == nil; i++ {
+		err = visit(found[i].Kind, found[i].Payload, found[i].Progress)
+	}
+	return err
+}
+
 // firstID returns the lowest ID of a job that is created at a time, in nanoseconds since 1970.
 func firstID(now int64) int64 { return now / 1e6 << 20 }
 

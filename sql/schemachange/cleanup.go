@@ -33,6 +33,12 @@ func (cl *cleanup) clearLater(ctx context.Context, p clearPayload) error {
 	return nil
 }
 
+// retain keeps a dropped table under its database's GC TTL until the job for p has finished.
+func (cl *cleanup) retain(ctx context.Context, p *clearPayload, table, database catalog.ID) error {
+	p.Retained = append(p.Retained, table)
+	return cl.catalog.RetainDropped(ctx, table, database)
+}
+
 // holdClear creates, in a separate transaction, a job that deletes the data in p's spans. The job is held (see
 // jobs.Registry.CreateHeld), so it runs only after it is released or this node dies.
 func (cl *cleanup) holdClear(ctx context.Context, p clearPayload) (job int64, err error) {

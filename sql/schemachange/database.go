@@ -272,6 +272,9 @@ func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error 
 	}
 	var largeObjects clearPayload
 	largeObjects.addTable(catalog.LargeObjectTable(d.ID).ID)
+	if err := env.cleanup.retain(ctx, &largeObjects, catalog.LargeObjectTable(d.ID).ID, d.ID); err != nil {
+		return err
+	}
 	if err := env.cleanup.clearLater(ctx, largeObjects); err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package schemachange
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"time"
@@ -27,6 +28,8 @@ type clearPayload struct {
 	Spans []clearSpan `json:"spans"`
 	// NeverVisible is set if no committed descriptor has made the data readable, so historical reads do not need it.
 	NeverVisible bool `json:"neverVisible,omitempty"`
+	// Retained lists the dropped tables whose GC TTLs the job deletes at its end.
+	Retained []catalog.ID `json:"retained,omitempty"`
 }
 
 type clearSpan struct {
@@ -85,7 +88,9 @@ type clearProgress struct {
 	// Since is when the job started. Reads at later timestamps do not need the data.
 	Since hlc.Timestamp `json:"since"`
 	Span  int           `json:"span"`
-	Key   []byte        `json:"key"` // resume key within the span; nil for its start
+	Key   []byte        `json:"key"` // resume key within the span; nil before the first step
+	// Emptied is set if the first step has deleted all keys of the span.
+	Emptied bool `json:"emptied,omitempty"`
 }
 
 const (
@@ -95,6 +100,10 @@ const (
 	clearPause = 20 * time.Millisecond
 	// clearSteps is the number of steps between checkpoints.
 	clearSteps = 100
+	// smallSpanBytes is the size up to which the old versions in an emptied span are left to garbage collection.
+	smallSpanBytes = 1 << 20
+	// maxClearWait is how soon a waiting job notices that the GC TTL has been lowered or a protection released.
+	maxClearWait = time.Minute
 )
 
 // clearSpans removes all data in the spans. A small span is cleared with MVCC deletions. A large one is left in place
@@ -112,12 +121,21 @@ func clearSpans(ctx context.Context, db *txn.DB, j *jobs.Job, p clearPayload) er
 	}
 	for steps := 1; progress.Span < len(p.Spans); steps++ {
 		rest := p.Spans[progress.Span]
-		if progress.Key != nil {
-			rest.Key = progress.Key
-		} else if err := removeSplits(ctx, db, rest); err != nil {
-			return err
+		if progress.Key == nil {
+			if err := removeSplits(ctx, db, rest); err != nil {
+				return err
+			}
+			next, err := deleteSome(ctx, db, rest)
+			if err != nil {
+				return err
+			}
+			progress.Key, progress.Emptied = rest.Key, bytes.Equal(next, rest.EndKey)
 		}
-		next, wait, err := clearSome(ctx, db, rest, progress.Since, progress.Key != nil)
+		purge := kvpb.Request{Kind: kvpb.Purge, Key: progress.Key, Value: rest.EndKey, RefreshFrom: progress.Since}
+		if progress.Emptied {
+			purge.Delta = smallSpanBytes
+		}
+		next, wait, err := purgeSome(ctx, db, purge)
 		if err != nil {
 			return err
 		}
@@ -131,13 +149,67 @@ func clearSpans(ctx context.Context, db *txn.DB, j *jobs.Job, p clearPayload) er
 			}
 		}
 		if wait > 0 {
-			return jobs.Later(wait)
+			return jobs.Later(min(wait, maxClearWait))
 		}
 		if err := jobs.Sleep(ctx, clearPause); err != nil {
 			return err
 		}
 	}
-	return nil
+	return catalog.ForgetDropped(ctx, db, p.Retained)
+}
+
+// DroppedData is the data of dropped tables and indexes that is waiting for the GC TTL.
+type DroppedData struct{ purges []kvpb.Request }
+
+// FindDroppedData returns the data that the existing jobs have yet to clear.
+func FindDroppedData(ctx context.Context, r *jobs.Registry, db *txn.DB) (*DroppedData, error) {
+	found := &DroppedData{}
+	err := r.Each(ctx, func(kind string, payload, saved json.RawMessage) error {
+		var p clearPayload
+		switch {
+		case kind == clearJob:
+			if err := json.Unmarshal(payload, &p); err != nil {
+				return err
+			}
+		case kind == retireJob && saved != nil: // The job saves progress only after it has removed the index.
+			var index undoPayload
+			if err := json.Unmarshal(payload, &index); err != nil {
+				return err
+			}
+			p.addIndex(index.Table, index.Index)
+		}
+		if len(p.Spans) == 0 || p.NeverVisible {
+			return nil // Data that was never visible may belong to a running load, and otherwise waits for no TTL.
+		}
+		progress := clearProgress{Since: db.Clock().Now()}
+		if saved != nil {
+			if err := json.Unmarshal(saved, &progress); err != nil {
+				return err
+			}
+		}
+		for _, s := range p.Spans[progress.Span:] {
+			found.purges = append(found.purges,
+				kvpb.Request{Kind: kvpb.Purge, Key: s.Key, Value: s.EndKey, RefreshFrom: progress.Since, Urgent: true})
+		}
+		return nil
+	})
+	return found, err
+}
+
+// Purge removes the data that was dropped up to cutoff, unless a protected timestamp keeps it. Its jobs then end by
+// themselves. If a span fails, Purge continues with the others and returns the first error.
+func (d *DroppedData) Purge(ctx context.Context, db *txn.DB, cutoff hlc.Timestamp) (failure error) {
+	for _, purge := range d.purges {
+		for purge.RefreshFrom.LessEq(cutoff) && !bytes.Equal(purge.Key, purge.Value) {
+			next, wait, err := purgeSome(ctx, db, purge)
+			if err != nil || wait > 0 {
+				failure = cmp.Or(failure, err)
+				break
+			}
+			purge.Key = next
+		}
+	}
+	return failure
 }
 
 // removeSplits lets the ranges of a span be merged once they are empty.
@@ -149,33 +221,31 @@ func removeSplits(ctx context.Context, db *txn.DB, span clearSpan) error {
 	return changeSplits(ctx, db, kvpb.AdminUnsplit, splits)
 }
 
-// clearSome performs one step of clearing a span. If purge is set, it asks KV to remove the data outright, which KV may
-// postpone while historical reads from before the timestamp since are still possible. Otherwise it deletes up to
-// clearRows keys with MVCC deletions. It returns the key at which to resume, and how long to wait before that.
-func clearSome(
-	ctx context.Context, db *txn.DB, s clearSpan, since hlc.Timestamp, purge bool,
-) (next []byte, wait time.Duration, err error) {
-	sender := db.NonTransactional()
-	if purge {
-		response, err := sender.Send(ctx, &kvpb.BatchRequest{
-			Requests: []kvpb.Request{{Kind: kvpb.Purge, Key: s.Key, Value: s.EndKey, RefreshFrom: since}},
-		})
-		if err != nil {
-			return nil, 0, err
-		}
-		if a := &response.Responses[0]; a.Int > 0 || !bytes.Equal(a.Value, s.Key) {
-			return a.Value, time.Duration(a.Int), nil
-		}
-		// The purge is blocked by intents, which a deletion resolves.
+// purgeSome sends a Purge request, which KV may postpone while historical reads can still reach the data. It returns
+// the key at which to resume, and how long to wait before that.
+func purgeSome(ctx context.Context, db *txn.DB, purge kvpb.Request) (next []byte, wait time.Duration, err error) {
+	response, err := db.NonTransactional().Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{purge}})
+	if err != nil {
+		return nil, 0, err
 	}
-	response, err := sender.Send(ctx, &kvpb.BatchRequest{
+	if a := &response.Responses[0]; a.Int > 0 || !bytes.Equal(a.Value, purge.Key) {
+		return a.Value, time.Duration(a.Int), nil
+	}
+	// The purge is blocked by intents, which a deletion resolves.
+	next, err = deleteSome(ctx, db, clearSpan{purge.Key, purge.Value})
+	return next, 0, err
+}
+
+// deleteSome deletes up to clearRows keys with MVCC deletions, and returns the key at which to resume.
+func deleteSome(ctx context.Context, db *txn.DB, s clearSpan) (next []byte, err error) {
+	response, err := db.NonTransactional().Send(ctx, &kvpb.BatchRequest{
 		Header:   kvpb.Header{MaxKeys: clearRows},
 		Requests: []kvpb.Request{{Kind: kvpb.DeleteRange, Key: s.Key, EndKey: s.EndKey}},
 	})
 	if err != nil || response.Responses[0].Resume == nil {
-		return s.EndKey, 0, err
+		return s.EndKey, err
 	}
-	return response.Responses[0].Resume.Key, 0, nil
+	return response.Responses[0].Resume.Key, nil
 }
 
 // undoIndex removes an index whose build did not become part of a committed

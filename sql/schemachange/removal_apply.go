@@ -59,6 +59,11 @@ func (env *Env) dropDescriptors(ctx context.Context, all []catalog.Descriptor, c
 		if d.Kind() == catalog.TableKind || d.Kind() == catalog.SequenceKind {
 			clear.addTable(d.Head().ID)
 		}
+		if t, ok := d.(*catalog.Table); ok {
+			if err := env.cleanup.retain(ctx, &clear, t.ID, t.Database); err != nil {
+				return err
+			}
+		}
 		if d.Kind() != catalog.SchemaKind { // It may have been locked or changed since it was found.
 			now, err := env.catalog.RelationByID(ctx, d.Head().ID)
 			if err != nil || now == nil {

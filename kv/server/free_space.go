@@ -1,0 +1,178 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/retention"
+	"github.com/cairndb/cairn/raftstore"
+	"github.com/cairndb/cairn/raftstore/engine"
+)
+
+// This file returns the space of deleted data to the file system. Pebble compacts as a side effect of writes, so a
+// store that is idle or full would otherwise keep it.
+
+// Collection is the result of CollectBefore.
+type Collection struct {
+	// Applied holds, for each range that has been dealt with, the index of the log from which its garbage is gone.
+	Applied map[kvpb.RangeID]uint64
+	// Protected holds the timestamps of the protections that keep earlier history, by their owners.
+	Protected map[string]hlc.Timestamp
+}
+
+// CollectBefore garbage collects the tables whose leases this store has, without pauses. It gives up their history
+// before cutoff regardless of TTLs. If a range fails, it continues with the others and returns the first error.
+func (s *Server) CollectBefore(ctx context.Context, cutoff hlc.Timestamp) (c Collection, failure error) {
+	if !s.serving.TryRLock() {
+		return c, errStopping
+	}
+	defer s.serving.RUnlock()
+	s.Clock.Update(cutoff)
+	c = Collection{Applied: map[kvpb.RangeID]uint64{}, Protected: map[string]hlc.Timestamp{}}
+	began := s.Clock.Now()
+	for next := s.store.ReplicasFrom(nil, 1); len(next) > 0 && ctx.Err() == nil; {
+		raft := next[0]
+		err := s.collectRange(ctx, raft, cutoff, began, &c)
+		if err != nil && !errors.As(err, new(*kvpb.NotLeaseholderError)) {
+			failure = cmp.Or(failure, fmt.Errorf("range %d: %w", raft.Range(), err))
+		}
+		next = s.store.ReplicasFrom(keys.Next(raft.Descriptor().Start), 1) // This finds the result of a split too.
+	}
+	return c, cmp.Or(ctx.Err(), failure)
+}
+
+func hasGarbage(raft *raftstore.Replica) bool {
+	stats := raft.Statistics()
+	return stats.VersionCount > stats.LiveCount
+}
+
+func (s *Server) collectRange(
+	ctx context.Context, raft *raftstore.Replica, cutoff, began hlc.Timestamp, c *Collection,
+) error {
+	if _, leads := raft.Leader(); !leads && !hasGarbage(raft) {
+		return nil
+	}
+	r := s.acquire(raft)
+	defer r.release()
+	if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {
+		return err
+	}
+	if err := s.splitWithin(ctx, r, retention.FirstUserKey); err != nil {
+		return err
+	}
+	policy, err := s.policyFor(ctx, r, began)
+	if err != nil {
+		return err
+	}
+	for _, p := range policy.Protecting(rangeSpan(r), began) {
+		if p.Timestamp.Less(cutoff) {
+			c.Protected[p.Owner] = p.Timestamp
+		}
+	}
+	if hasGarbage(raft) {
+		r.gc.due.Store(0)
+		if err := s.collectVersions(ctx, r, policy.WithCutoff(cutoff), began, 0); err != nil {
+			return err
+		}
+	}
+	c.Applied[raft.Range()] = raft.AppliedIndex()
+	return nil
+}
+
+// catchUpTimeout is how long Compact waits for replicas to apply the deletions of their leaseholders.
+const catchUpTimeout = 5 * time.Second
+
+// Compact returns as much space as possible to the file system. applied combines the results of CollectBefore on all
+// stores. missed counts the replicas that may still have garbage, because they lag or no store has collected them.
+func (s *Server) Compact(ctx context.Context, applied map[kvpb.RangeID]uint64) (missed int, _ error) {
+	if !s.serving.TryRLock() {
+		return 0, errStopping
+	}
+	defer s.serving.RUnlock()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(s.ctx, cancel)()
+	deadline := time.Now().Add(catchUpTimeout)
+	for _, raft := range s.store.Replicas() {
+		index, collected := applied[raft.Range()]
+		for raft.AppliedIndex() < index && time.Now().Before(deadline) {
+			if err := sleep(ctx, chunkPause); err != nil {
+				return 0, err
+			}
+		}
+		if raft.AppliedIndex() < index || !collected && hasGarbage(raft) {
+			missed++
+		}
+	}
+	return missed, s.Engines.ReclaimAtOnce(ctx, func() error {
+		return cmp.Or(s.reclaim(ctx, math.MinInt64), s.Engines.Log.CompactAll(ctx),
+			s.Engines.State.CompactSpan(ctx, []byte{keys.LocalPrefix}, keys.Min))
+	})
+}
+
+// reclaim truncates the Raft logs, and compacts the ranges that take at least minExcess bytes more on disk than their
+// data has. It begins with the largest excess, because a compaction needs room before it frees any.
+func (s *Server) reclaim(ctx context.Context, minExcess int64) (failure error) {
+	if err := s.store.TruncateLogs(ctx); err != nil {
+		return err
+	}
+	type candidate struct {
+		*kvpb.RangeDescriptor
+		excess int64
+	}
+	var candidates []candidate
+	for _, raft := range s.store.Replicas() {
+		d, stats := raft.Descriptor(), raft.Statistics()
+		onDisk, err := s.Engines.State.EstimateDiskUsage(engine.AppendKey(nil, d.Start), engine.AppendKey(nil, d.End))
+		if err != nil {
+			return err
+		}
+		// Data that cannot be compressed takes slightly more than its size.
+		excess := int64(onDisk) - (stats.KeyBytes+stats.ValueBytes)*9/8
+		if onDisk > 0 && excess >= minExcess {
+			candidates = append(candidates, candidate{d, excess})
+		}
+	}
+	slices.SortFunc(candidates, func(a, b candidate) int { return cmp.Compare(b.excess, a.excess) })
+	for _, c := range candidates {
+		failure = cmp.Or(failure, s.Engines.State.CompactSpan(ctx, c.Start, c.End))
+	}
+	return failure
+}
+
+// A store reclaims space by itself if its data has shrunk by shrunkBytes and by 1/shrunkShare, and has stopped
+// shrinking for shrinkInterval. It then compacts the ranges with an excess of excessBytes.
+const (
+	shrunkBytes    = 4 << 20
+	shrunkShare    = 20
+	shrinkInterval = 5 * time.Second
+	excessBytes    = 256 << 10
+)
+
+// reclaimAfterShrinking watches the size of the store's data until ctx ends.
+func (s *Server) reclaimAfterShrinking(ctx context.Context) {
+	var peak, previous int64
+	for sleep(ctx, s.Clock.InStep(shrinkInterval)) == nil {
+		size := s.store.Totals().TotalBytes
+		enough := max(shrunkBytes, peak/shrunkShare)
+		if s.Engines.Full() {
+			enough = shrunkBytes
+		}
+		if peak-size >= enough && size >= previous {
+			peak = size
+			err := cmp.Or(s.reclaim(ctx, excessBytes), s.Engines.Log.FlushDeletions())
+			if err != nil && ctx.Err() == nil {
+				s.Logger.Warn("failed to free the space of deleted data; try cairn.free_space()", "error", err)
+			}
+		}
+		peak, previous = max(peak, size), size
+	}
+}
