@@ -78,6 +78,8 @@ type Config struct {
 	Disk *exec.Disk
 	// Admission decides when statements run.
 	Admission *admission.Controller
+	// AdmitStage is exec.ExchangeConfig.Admit.
+	AdmitStage func(context.Context) (release func(), _ error)
 	// Trace records traces of statements. It may be nil.
 	Trace TraceFunc
 	// ObserveStatement and ObserveTransaction receive the duration of each statement and transaction in seconds. They
@@ -136,7 +138,7 @@ func NewServer(c Config) (*Server, error) {
 		queue.Peers = queuePeers{c.Peers}
 		s.exchange = exec.NewExchange(exec.ExchangeConfig{
 			Node: c.Node, Peers: c.Peers, DB: c.DB, Memory: s.memory, Disk: c.Disk, RangeSpans: s.rangeSpans,
-			SplitKeys: c.SplitKeys, ScanCache: c.ScanCache, Scans: &s.scans, Logger: c.Logger,
+			SplitKeys: c.SplitKeys, ScanCache: c.ScanCache, Scans: &s.scans, Logger: c.Logger, Admit: c.AdmitStage,
 		})
 	}
 	s.queue = notify.NewQueue(queue)

@@ -443,7 +443,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		Audit: n.audit, TLS: n.secure(), AuthenticationRules: n.authenticationRules,
 		Admission: n.admission, Trace: n.tracer.Statements(), ScanCache: n.scanCache,
 		ObserveStatement: n.sqlMetrics.statements.Observe, ObserveTransaction: n.sqlMetrics.transactions.Observe,
-		TakeCommitFault: n.config.TakeCommitFault,
+		TakeCommitFault: n.config.TakeCommitFault, AdmitStage: n.incoming.AdmitStage,
 		DialSink: func(ctx context.Context, _, address string) (net.Conn, error) {
 			return orTCP(n.config.Dial)(ctx, address)
 		},

@@ -63,6 +63,8 @@ type ExchangeConfig struct {
 	SplitKeys  func(start, end []byte) [][]byte
 	ScanCache  *scancache.Cache
 	Scans      *catalog.ScanCounts
+	// Admit waits until a stage of another gateway may run. It may be nil.
+	Admit func(context.Context) (release func(), _ error)
 }
 
 // Exchange runs the stages of distributed queries on one node, and keeps their rows in between. It is safe for

@@ -244,6 +244,14 @@ func (x *Exchange) runStage(ctx context.Context, m *message) (*stageResult, []by
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(f.ctx, cancel)()
+	// The gateway has admitted its own statement, and a transaction with locks must not be delayed.
+	if x.config.Admit != nil && m.Flow.Gateway != x.config.Node && m.Run.View.Untouched {
+		release, err := x.config.Admit(ctx)
+		if err != nil {
+			return &stageResult{Error: err.Error()}, nil
+		}
+		defer release()
+	}
 	e := &stageExecution{exchange: x, flow: f, header: *m, request: m.Run}
 	e.header.Run = nil
 	defer e.closeInboxes()

@@ -17,17 +17,17 @@ const (
 	lockWait = 5 * time.Millisecond
 )
 
-// Remote admits the batches that other gateways send to this node. They do not share the slots of statements, because
+// Remote admits the batches and query stages of other gateways. They do not share the slots of statements, because
 // the statements of two nodes would then wait for each other. It is safe for concurrent use.
 type Remote struct {
 	next kv.Sender
-	// There are two queues, so that a lookup does not wait behind scans that each cost a thousand times as much.
-	lookups, scans *Controller
+	// The queues are separate, because a scan can cost as much as a thousand lookups, and a stage can wait for both.
+	lookups, scans, stages *Controller
 }
 
 // NewRemote returns a Remote that passes batches on to next.
 func NewRemote(next kv.Sender) *Remote {
-	return &Remote{next: next, lookups: NewController(), scans: NewController()}
+	return &Remote{next: next, lookups: NewController(), scans: NewController(), stages: NewController()}
 }
 
 // controllerOf returns the controller that admits a batch, or nil if the batch must not wait. Only reads of tables
@@ -75,8 +75,22 @@ func (r *Remote) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 	return response, err
 }
 
-// Statistics returns the figures about waits, summed over both queues.
-func (r *Remote) Statistics() Statistics {
-	a, b := r.lookups.Statistics(), r.scans.Statistics()
-	return Statistics{Waiting: a.Waiting + b.Waiting, Delayed: a.Delayed + b.Delayed, Waited: a.Waited + b.Waited}
+// AdmitStage waits until a stage of a distributed query may run. The only error is that of ctx.
+func (r *Remote) AdmitStage(ctx context.Context) (release func(), _ error) {
+	slot, err := r.stages.Admit(ctx, false, nil)
+	if err != nil {
+		return nil, err
+	}
+	return func() { r.stages.Release(slot) }, nil
+}
+
+// Statistics returns the figures about waits, summed over the queues.
+func (r *Remote) Statistics() (sum Statistics) {
+	for _, c := range []*Controller{r.lookups, r.scans, r.stages} {
+		s := c.Statistics()
+		sum.Waiting += s.Waiting
+		sum.Delayed += s.Delayed
+		sum.Waited += s.Waited
+	}
+	return sum
 }
