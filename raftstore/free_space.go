@@ -7,6 +7,7 @@ import (
 	"go.etcd.io/raft/v3/tracker"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/raftstore/engine"
 )
 
 const (
@@ -18,9 +19,15 @@ const (
 
 // TruncateLogs flushes the state engine, and deletes the log entries that neither this store nor a follower needs.
 func (s *Store) TruncateLogs(ctx context.Context) error {
+	if !s.Engines.CanFlush() {
+		return engine.ErrNoRoom
+	}
 	journal := &s.log.journal
 	journal.requested.Store(true)
 	for journal.requested.Load() || journal.checkpointing.Load() {
+		if !s.Engines.CanFlush() {
+			return engine.ErrNoRoom
+		}
 		if err := s.log.drain(); err != nil { // The writer considers a checkpoint after each write.
 			return err
 		}

@@ -113,8 +113,8 @@ func (s *Server) Compact(ctx context.Context, applied map[kvpb.RangeID]uint64) (
 		}
 	}
 	return missed, s.Engines.ReclaimAtOnce(ctx, func() error {
-		return cmp.Or(s.reclaim(ctx, math.MinInt64), s.Engines.Log.CompactAll(ctx),
-			s.Engines.State.CompactSpan(ctx, []byte{keys.LocalPrefix}, keys.Min))
+		return cmp.Or(s.reclaim(ctx, math.MinInt64), s.Engines.CompactLog(ctx),
+			s.Engines.CompactSpan(ctx, []byte{keys.LocalPrefix}, keys.Min))
 	})
 }
 
@@ -143,7 +143,7 @@ func (s *Server) reclaim(ctx context.Context, minExcess int64) (failure error) {
 	}
 	slices.SortFunc(candidates, func(a, b candidate) int { return cmp.Compare(b.excess, a.excess) })
 	for _, c := range candidates {
-		failure = cmp.Or(failure, s.Engines.State.CompactSpan(ctx, c.Start, c.End))
+		failure = cmp.Or(failure, s.Engines.CompactSpan(ctx, c.Start, c.End))
 	}
 	return failure
 }
@@ -168,7 +168,7 @@ func (s *Server) reclaimAfterShrinking(ctx context.Context) {
 		}
 		if peak-size >= enough && size >= previous {
 			peak = size
-			err := cmp.Or(s.reclaim(ctx, excessBytes), s.Engines.Log.FlushDeletions())
+			err := cmp.Or(s.reclaim(ctx, excessBytes), s.Engines.FlushLog())
 			if err != nil && ctx.Err() == nil {
 				s.Logger.Warn("failed to free the space of deleted data; try cairn.free_space()", "error", err)
 			}

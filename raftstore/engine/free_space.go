@@ -9,12 +9,15 @@ import (
 
 // CompactSpan compacts the keys in [start, end) down to the last level. It takes a few SSTables at a time, because the
 // inputs of a compaction are deleted only when its outputs are complete.
-func (s *State) CompactSpan(ctx context.Context, start, end []byte) error {
-	for _, next := range append(s.SplitKeys(start, end), end) {
+func (e *Engines) CompactSpan(ctx context.Context, start, end []byte) error {
+	for _, next := range append(e.State.SplitKeys(start, end), end) {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := s.Compact(ctx, AppendKey(nil, start), AppendKey(nil, next), false); err != nil {
+		if !e.CanFlush() {
+			return ErrNoRoom
+		}
+		if err := e.State.Compact(ctx, AppendKey(nil, start), AppendKey(nil, next), false); err != nil {
 			return err
 		}
 		start = next
@@ -22,26 +25,45 @@ func (s *State) CompactSpan(ctx context.Context, start, end []byte) error {
 	return nil
 }
 
-// isSmall reports whether the log engine's SSTables are not worth a flush, which may allocate another WAL.
-func (l *Log) isSmall() bool { return l.Metrics().Table.Local.LiveSize < 1<<20 }
+// ErrNoRoom means that the disk is too full even for the work that would free space.
+var ErrNoRoom = errors.New("the disk has no room for a flush; remove other files or enlarge it slightly, and try again")
 
-// FlushDeletions starts a flush, after which Pebble drops the SSTables that hold only deleted entries.
-func (l *Log) FlushDeletions() error {
-	if l.isSmall() {
+// hasRoom reports whether the disk has a number of free bytes, or does not tell.
+func (e *Engines) hasRoom(sizeBytes int64) bool {
+	usage, err := e.FS.GetDiskUsage(e.Dir)
+	return err != nil || int64(usage.AvailBytes) >= sizeBytes
+}
+
+// CanFlush reports whether a flush may succeed. Pebble would retry one that lacks space forever.
+func (e *Engines) CanFlush() bool {
+	if e.full.Load() {
+		return e.hasRoom(e.Memory.StateMemtable)
+	}
+	return e.hasRoom(1 << 20)
+}
+
+// logCanShrink reports whether the log engine's SSTables are worth a flush, and there is room for another WAL.
+func (e *Engines) logCanShrink() bool {
+	return e.Log.Metrics().Table.Local.LiveSize >= 1<<20 && e.hasRoom(e.Memory.LogMemtable*3/2)
+}
+
+// FlushLog starts a flush of the log engine, after which Pebble drops the SSTables that hold only deleted entries.
+func (e *Engines) FlushLog() error {
+	if !e.logCanShrink() {
 		return nil
 	}
-	l.writing.Lock()
-	defer l.writing.Unlock()
-	_, err := l.AsyncFlush()
+	e.Log.writing.Lock()
+	defer e.Log.writing.Unlock()
+	_, err := e.Log.AsyncFlush()
 	return err
 }
 
-// CompactAll removes all deleted entries from the SSTables.
-func (l *Log) CompactAll(ctx context.Context) error {
-	if l.isSmall() {
+// CompactLog removes all deleted entries from the SSTables of the log engine.
+func (e *Engines) CompactLog(ctx context.Context) error {
+	if !e.logCanShrink() {
 		return nil
 	}
-	return l.Compact(ctx, []byte{0}, []byte{0xff}, false)
+	return e.Log.Compact(ctx, []byte{0}, []byte{0xff}, false)
 }
 
 // ReclaimAtOnce waits for the deletion of SSTables in steps of deletionPoll. It gives up after deletionTimeout, because
