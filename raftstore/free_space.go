@@ -49,16 +49,13 @@ func (s *Store) TruncateLogs(ctx context.Context) error {
 // lastUnneeded returns the index up to which TruncateLogs may truncate, or 0. A leader keeps the entries of all lagging
 // followers, because a full store may have no room for a snapshot.
 func (r *Replica) lastUnneeded() uint64 {
-	_, leads := r.Leader()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.mu.removed || r.mu.log.bytes <= negligibleLogBytes {
 		return 0
 	}
 	to := r.mu.log.last
-	if leads {
-		r.eachProgressLocked(func(_ kvpb.ReplicaID, p tracker.Progress) { to = min(to, p.Match) })
-	}
+	r.eachProgressLocked(func(_ kvpb.ReplicaID, p tracker.Progress) { to = min(to, p.Match) })
 	for _, pin := range r.flow.pins {
 		to = min(to, pin)
 	}

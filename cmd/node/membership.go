@@ -153,7 +153,7 @@ func (n *Node) handleExchange(_ context.Context, r *cluster.ExchangeRequest) (*c
 	answer := n.directory.Answer(r)
 	answer.Clock, answer.Stalled = n.clock.PhysicalNow(), n.condition() == kvpb.DiskStalled
 	// A node sends its first heartbeat as soon as its store accepts replicas.
-	if r.From.Heartbeat == 1 && n.hasLoadedReplicas() {
+	if r.From.Heartbeat == 1 && isClosed(n.hasRanges) {
 		n.kv.NoticeNewStore()
 	}
 	return answer, nil

@@ -64,24 +64,7 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 	counter("cairn_snapshot_received_bytes_total",
 		"Bytes of Raft snapshots received by this node, including snapshots in progress.",
 		func() float64 { return float64(n.statistics().SnapshotsReceived) })
-	condition := func(name, help string, conditions ...kvpb.Condition) {
-		gauge(name, help, func() float64 {
-			if slices.Contains(conditions, n.condition()) {
-				return 1
-			}
-			return 0
-		})
-	}
-	condition("cairn_disk_stalled", "1 while the disk is stalled and the node is giving up its leases.",
-		kvpb.DiskStalled)
-	condition("cairn_node_slow", "1 while the node avoids leases because its disk or processor is slow.",
-		kvpb.SlowDisk, kvpb.SlowProcessor)
-	gauge("cairn_broken_links", "Nodes that this node reaches only through a third one.", func() float64 {
-		if !isClosed(n.hasIdentity) {
-			return 0
-		}
-		return float64(len(n.brokenLinks()))
-	})
+	n.registerConditionMetrics(gauge)
 	gauge("cairn_store_used_bytes", "Bytes of the store's files.", func() float64 {
 		return float64(n.statistics().DiskBytes)
 	})
@@ -112,53 +95,27 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 		}
 		return 0
 	})
-	gauge("cairn_sql_connections", "Open client connections.", func() float64 {
-		if !n.ready.Load() {
-			return 0
-		}
-		return float64(n.sql.Sessions())
-	})
-	gauge("cairn_sql_memory_bytes", "Bytes of memory used by queries, limited by --max-sql-memory.", func() float64 {
-		if !n.ready.Load() {
-			return 0
-		}
-		return float64(n.sql.MemoryBytes())
-	})
-	gauge("cairn_sql_scan_cache_bytes", "Bytes in the scan cache, which takes them from --cache.", func() float64 {
-		if !n.ready.Load() || n.scanCache == nil {
-			return 0
-		}
-		return float64(n.scanCache.Bytes())
-	})
-	gauge("cairn_sql_disk_bytes", "Bytes of temporary files of queries that spill, limited by --max-sql-disk.",
-		func() float64 {
-			if !n.ready.Load() {
-				return 0
+	n.registerSessionMetrics(gauge, counter)
+}
+
+func (n *Node) registerConditionMetrics(gauge func(name, help string, value func() float64)) {
+	condition := func(name, help string, conditions ...kvpb.Condition) {
+		gauge(name, help, func() float64 {
+			if slices.Contains(conditions, n.condition()) {
+				return 1
 			}
-			return float64(n.sqlDisk.Used())
+			return 0
 		})
-	counter("cairn_sql_notifications_sent_total", "Notifications committed by this node's sessions.", func() float64 {
-		if !n.ready.Load() {
+	}
+	condition("cairn_disk_stalled", "1 while the disk is stalled and the node is giving up its leases.",
+		kvpb.DiskStalled)
+	condition("cairn_node_slow", "1 while the node avoids leases because its disk or processor is slow.",
+		kvpb.SlowDisk, kvpb.SlowProcessor)
+	gauge("cairn_broken_links", "Nodes that this node reaches only through a third one.", func() float64 {
+		if !isClosed(n.hasIdentity) {
 			return 0
 		}
-		sent, _ := n.sql.Notifications()
-		return float64(sent)
-	})
-	counter("cairn_sql_notifications_delivered_total", "Notifications that reached this node's listeners.",
-		func() float64 {
-			if !n.ready.Load() {
-				return 0
-			}
-			_, delivered := n.sql.Notifications()
-			return float64(delivered)
-		})
-	n.registerExchangeMetrics(counter)
-	n.registerTTLMetrics(counter)
-	counter("cairn_sql_statements_total", "SQL statements executed.", func() float64 {
-		if !n.ready.Load() {
-			return 0
-		}
-		return float64(n.sql.Statements())
+		return float64(len(n.brokenLinks()))
 	})
 }
 

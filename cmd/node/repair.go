@@ -2,11 +2,9 @@ package node
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/raftstore"
 )
 
@@ -30,25 +28,12 @@ func (n *Node) repair(ctx context.Context) {
 func (n *Node) askToRewrite(
 	ctx context.Context, node kvpb.NodeID, r *raftstore.RewriteRequest,
 ) (*raftstore.RewriteResponse, error) {
-	address, known := n.directory.Address(node)
-	if !known {
-		return nil, fmt.Errorf("the address of node %d is unknown", node)
-	}
-	return rpc.Call[raftstore.RewriteRequest, raftstore.RewriteResponse](ctx, n.dialer, address, callRewrite, r)
+	return callPeer[raftstore.RewriteResponse](ctx, peers{n}, node, callRewrite, r)
 }
 
 func (n *Node) handleRewrite(ctx context.Context, r *raftstore.RewriteRequest) (*raftstore.RewriteResponse, error) {
-	if !n.hasLoadedReplicas() {
+	if !isClosed(n.hasRanges) {
 		return nil, errNoReplicas
 	}
 	return n.kv.Rewrite(ctx, r)
-}
-
-func (n *Node) hasLoadedReplicas() bool {
-	select {
-	case <-n.hasRanges:
-		return true
-	default:
-		return false
-	}
 }

@@ -15,11 +15,7 @@ import (
 )
 
 func (n *Node) scrubSettings() raftstore.ScrubSettings {
-	var s cluster.Settings
-	state := n.directory.State()
-	if state != nil {
-		s = state.Settings
-	}
+	s := n.directory.State().Settings
 	return raftstore.ScrubSettings{
 		Interval:       cmp.Or(s.ScrubInterval, raftstore.DefaultScrubInterval),
 		BytesPerSecond: cmp.Or(s.ScrubRate, raftstore.DefaultScrubBytesPerSecond),
@@ -28,7 +24,7 @@ func (n *Node) scrubSettings() raftstore.ScrubSettings {
 
 func (n *Node) registerScrubMetrics(gauge, counter func(name, help string, value func() float64)) {
 	status := func() raftstore.ScrubStatus {
-		if !n.hasLoadedReplicas() {
+		if !isClosed(n.hasRanges) {
 			return raftstore.ScrubStatus{}
 		}
 		return n.scrubber.Status()
@@ -60,7 +56,7 @@ type scrubResponse struct {
 }
 
 func (n *Node) handleScrub(ctx context.Context, r *scrubRequest) (*scrubResponse, error) {
-	if !n.hasLoadedReplicas() {
+	if !isClosed(n.hasRanges) {
 		return nil, errNoReplicas
 	}
 	if r.Node == n.identity.Node {

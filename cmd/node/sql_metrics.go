@@ -90,3 +90,54 @@ func (n *Node) registerTTLMetrics(counter func(name, help string, value func() f
 	counter("cairn_ttl_errors_total", "Errors of the row TTL job on this node. The view cairn.ttl_tables shows them.",
 		func() float64 { return float64(figures().Errors) })
 }
+
+func (n *Node) registerSessionMetrics(gauge, counter func(name, help string, value func() float64)) {
+	gauge("cairn_sql_connections", "Open client connections.", func() float64 {
+		if !n.ready.Load() {
+			return 0
+		}
+		return float64(n.sql.Sessions())
+	})
+	gauge("cairn_sql_memory_bytes", "Bytes of memory used by queries, limited by --max-sql-memory.", func() float64 {
+		if !n.ready.Load() {
+			return 0
+		}
+		return float64(n.sql.MemoryBytes())
+	})
+	gauge("cairn_sql_scan_cache_bytes", "Bytes in the scan cache, which takes them from --cache.", func() float64 {
+		if !n.ready.Load() || n.scanCache == nil {
+			return 0
+		}
+		return float64(n.scanCache.Bytes())
+	})
+	gauge("cairn_sql_disk_bytes", "Bytes of temporary files of queries that spill, limited by --max-sql-disk.",
+		func() float64 {
+			if !n.ready.Load() {
+				return 0
+			}
+			return float64(n.sqlDisk.Used())
+		})
+	counter("cairn_sql_notifications_sent_total", "Notifications committed by this node's sessions.", func() float64 {
+		if !n.ready.Load() {
+			return 0
+		}
+		sent, _ := n.sql.Notifications()
+		return float64(sent)
+	})
+	counter("cairn_sql_notifications_delivered_total", "Notifications that reached this node's listeners.",
+		func() float64 {
+			if !n.ready.Load() {
+				return 0
+			}
+			_, delivered := n.sql.Notifications()
+			return float64(delivered)
+		})
+	n.registerExchangeMetrics(counter)
+	n.registerTTLMetrics(counter)
+	counter("cairn_sql_statements_total", "SQL statements executed.", func() float64 {
+		if !n.ready.Load() {
+			return 0
+		}
+		return float64(n.sql.Statements())
+	})
+}

@@ -15,12 +15,11 @@ type batchStream struct {
 	stream drpc.Stream // nil if the next batch must open a stream
 }
 
-// exchange sends an encoded batch to an address, and returns the tag and the body of the response.
-func (d *Dialer) exchange(ctx context.Context, address string, request []byte) (tag byte, body []byte, err error) {
+// exchange sends an encoded batch to a node, and returns the tag and the body of the response.
+func (d *Dialer) exchange(ctx context.Context, to route, request []byte) (tag byte, body []byte, err error) {
 	if err := ctx.Err(); err != nil {
 		return 0, nil, err
 	}
-	to := d.routeTo(address)
 	s, ok := d.batchStreams.Take(to)
 	if !ok {
 		conn, err := d.connect(ctx, to, true)

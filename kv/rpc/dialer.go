@@ -82,6 +82,17 @@ func (d *Dialer) routeTo(address string) (to route) {
 	return to
 }
 
+// responsiveRoute is like routeTo, but returns a *ConnectError if the node is unresponsive.
+func (d *Dialer) responsiveRoute(address string) (to route, err error) {
+	d.withRemote(address, func(r *remote) {
+		to = route{address, r.relay}
+		if r.unresponsive != 0 {
+			err = &ConnectError{Address: address, Cause: errUnresponsive}
+		}
+	})
+	return to, err
+}
+
 // boundConn is a connection that is closed when one of the nodes on its route is disconnected.
 type boundConn struct {
 	net.Conn
@@ -188,11 +199,6 @@ func (e *ConnectError) Unwrap() error { return e.Cause }
 // NotSent reports that the request cannot have arrived, so the router may safely retry it on another node.
 func (e *ConnectError) NotSent() bool { return true }
 
-// pooledConn returns a pooled connection, which dials on its first use.
-func (d *Dialer) pooledConn(ctx context.Context, address string) drpc.Conn {
-	return d.pool.Get(ctx, d.routeTo(address), d.dialUnary)
-}
-
 // errUnresponsive reports that a node does not respond, although its machine may still accept connections.
 var errUnresponsive = errors.New("the node is not responding")
 
@@ -244,7 +250,8 @@ func Call[Request, Result any](
 		return nil, err
 	}
 	var out frame
-	if err := d.pooledConn(ctx, address).Invoke(ctx, jsonPrefix+name, frameEncoding{}, &frame{body}, &out); err != nil {
+	conn := d.pool.Get(ctx, d.routeTo(address), d.dialUnary)
+	if err := conn.Invoke(ctx, jsonPrefix+name, frameEncoding{}, &frame{body}, &out); err != nil {
 		return nil, err
 	}
 	result := new(Result)
@@ -257,11 +264,12 @@ func Call[Request, Result any](
 // CallBinary calls the handler that HandleBinary registered under name. It returns an error of the handler as a
 // *RemoteError.
 func (d *Dialer) CallBinary(ctx context.Context, address, name string, request []byte) ([]byte, error) {
-	if d.IsUnresponsive(address) {
-		return nil, &ConnectError{Address: address, Cause: errUnresponsive}
+	to, err := d.responsiveRoute(address)
+	if err != nil {
+		return nil, err
 	}
 	var out frame
-	err := d.pooledConn(ctx, address).Invoke(ctx, binaryPrefix+name, frameEncoding{}, &frame{request}, &out)
+	err = d.pool.Get(ctx, to, d.dialUnary).Invoke(ctx, binaryPrefix+name, frameEncoding{}, &frame{request}, &out)
 	switch {
 	case err != nil:
 		return nil, err

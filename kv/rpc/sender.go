@@ -20,11 +20,12 @@ func (d *Dialer) Sender(address string) kv.Sender { return nodeSender{d, address
 // Send implements kv.Sender. After an error that is neither a *kvpb.Error nor a *ConnectError, the batch may or may not
 // have taken effect.
 func (n nodeSender) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
-	if n.dialer.IsUnresponsive(n.address) {
-		return nil, &ConnectError{Address: n.address, Cause: errUnresponsive}
+	to, err := n.dialer.responsiveRoute(n.address)
+	if err != nil {
+		return nil, err
 	}
 	request := b.Append(make([]byte, 0, typicalBatchBytes))
-	tag, body, err := n.dialer.exchange(ctx, n.address, request)
+	tag, body, err := n.dialer.exchange(ctx, to, request)
 	if err != nil {
 		return nil, err
 	}
