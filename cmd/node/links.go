@@ -9,7 +9,6 @@ import (
 	"github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/raftstore/liveness"
 )
 
@@ -24,21 +23,18 @@ func (n *Node) noteReachability(store kvpb.StoreID, now liveness.Reachability) {
 		return
 	}
 	if !faultinject.Broken(faultinject.RequestsLeaveDownNodes) {
-		n.dialer.SetUnresponsive(address, rpc.StoreDown, now == liveness.Down)
+		n.dialer.SetUnresponsive(address, now == liveness.Down)
 	}
 	if now != liveness.Reachable {
 		n.run(func() { n.reroute(address) })
 	}
 }
 
-// noteAnswer updates the link to a node that has answered a gossip request. ctx is that of the request.
+// noteAnswer updates the link to a node that has answered a gossip request. ctx is that of the request. The answer
+// shows that requests reach the node even if its store seems down, as it does if a firewall admits no connections to
+// this one.
 func (n *Node) noteAnswer(ctx context.Context, address string, r *cluster.ExchangeResponse) {
-	n.dialer.SetUnresponsive(address, rpc.GossipTimedOut, false)
-	n.dialer.SetUnresponsive(address, rpc.ReportsStall,
-		r.Stalled && !faultinject.Broken(faultinject.RequestsLeaveDownNodes))
-	if !n.kv.IsDown(r.From) { // The store that was down may have been replaced, or may have moved.
-		n.dialer.SetUnresponsive(address, rpc.StoreDown, false)
-	}
+	n.dialer.SetUnresponsive(address, r.Stalled && !faultinject.Broken(faultinject.RequestsLeaveDownNodes))
 	if n.dialer.RetryDirect(ctx, address) {
 		n.config.Logger.Info("the link to another node works again", "peer", address)
 	}

@@ -402,7 +402,7 @@ func (n *Node) exchangeWith(ctx context.Context, address string) {
 	case ctx.Err() != nil:
 		// The peer is unresponsive but has not closed its connections. Fail the RPCs that wait for it, and fail new
 		// ones until it responds again.
-		n.dialer.SetUnresponsive(address, rpc.GossipTimedOut, true)
+		n.dialer.SetUnresponsive(address, true)
 	}
 	n.offsets.forget(address)
 	n.reroute(address)

@@ -115,8 +115,7 @@ type ExchangeRequest struct {
 
 // ExchangeResponse has the records that are newer than the request's digest.
 type ExchangeResponse struct {
-	ClusterID string      `json:"clusterId"`
-	From      kvpb.NodeID `json:"from,omitempty"`
+	ClusterID string `json:"clusterId"`
 	// Clock is the peer's physical time in nanoseconds when it answered.
 	Clock      int64                 `json:"clock,omitempty"`
 	Nodes      []Node                `json:"nodes"`
@@ -203,7 +202,6 @@ func (d *Directory) Answer(r *ExchangeRequest) *ExchangeResponse {
 	}
 	response := &ExchangeResponse{
 		ClusterID: d.clusterID, Nodes: []Node{d.self}, FirstRange: d.firstRange, StateGeneration: d.state.Generation,
-		From: d.self.ID,
 	}
 	if d.state.Generation > r.StateGeneration {
 		response.State = d.state

@@ -39,7 +39,7 @@ type remote struct {
 	// connections ends when the node is disconnected. That closes the connections to it and through it.
 	connections   context.Context
 	disconnect    context.CancelFunc
-	unresponsive  Evidence
+	unresponsive  bool
 	relay         string // the address of the node through which to connect, or ""
 	rerouting     bool   // Reroute is running
 	directAnswers int    // consecutive pings that the direct link has carried since relay was set
@@ -86,7 +86,7 @@ func (d *Dialer) routeTo(address string) (to route) {
 func (d *Dialer) responsiveRoute(address string) (to route, err error) {
 	d.withRemote(address, func(r *remote) {
 		to = route{address, r.relay}
-		if r.unresponsive != 0 {
+		if r.unresponsive {
 			err = &ConnectError{Address: address, Cause: errUnresponsive}
 		}
 	})
@@ -202,35 +202,21 @@ func (e *ConnectError) NotSent() bool { return true }
 // errUnresponsive reports that a node does not respond, although its machine may still accept connections.
 var errUnresponsive = errors.New("the node is not responding")
 
-// Evidence is a set of reasons to consider a node unresponsive.
-type Evidence uint8
-
-// These are the reasons. Each is set and cleared by its own observer.
-const (
-	GossipTimedOut Evidence = 1 << iota
-	ReportsStall
-	StoreDown
-)
-
-// SetUnresponsive records whether a reason holds. When one begins to hold, all connections to the node are closed, so
-// that their calls fail. While any holds, batches and binary calls fail without being sent, because the result of one
-// that was sent would be ambiguous.
-func (d *Dialer) SetUnresponsive(address string, reason Evidence, holds bool) {
+// SetUnresponsive records the latest evidence on whether a node answers. If it does not, all connections to it are
+// closed, so that their calls fail. Batches and binary calls then fail without being sent, because the result of one
+// that was sent would be ambiguous. JSON calls are still sent, and end with the next such evidence.
+func (d *Dialer) SetUnresponsive(address string, unresponsive bool) {
 	d.withRemote(address, func(r *remote) {
-		// JSON calls are still sent, so each further timeout must end them too.
-		if holds && (r.unresponsive&reason == 0 || reason == GossipTimedOut) {
+		r.unresponsive = unresponsive
+		if unresponsive {
 			r.disconnect()
-		}
-		r.unresponsive &^= reason
-		if holds {
-			r.unresponsive |= reason
 		}
 	})
 }
 
-// IsUnresponsive reports whether any reason of SetUnresponsive holds.
+// IsUnresponsive returns the value that SetUnresponsive has last recorded.
 func (d *Dialer) IsUnresponsive(address string) (unresponsive bool) {
-	d.withRemote(address, func(r *remote) { unresponsive = r.unresponsive != 0 })
+	d.withRemote(address, func(r *remote) { unresponsive = r.unresponsive })
 	return unresponsive
 }
 

@@ -10,7 +10,7 @@ import (
 )
 
 // TestUnresponsiveNode uses a node that accepts connections but never responds. SetUnresponsive must end the call in
-// flight, and later batches must fail without being sent until the reason is cleared.
+// flight, and later batches must fail without being sent until it responds again.
 func TestUnresponsiveNode(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -38,7 +38,7 @@ func TestUnresponsiveNode(t *testing.T) {
 	<-dialed
 	// Repeat, because the connection is registered only some time after it was dialed.
 	for {
-		d.SetUnresponsive(address, GossipTimedOut, true)
+		d.SetUnresponsive(address, true)
 		select {
 		case err = <-lost:
 		default:
@@ -52,7 +52,7 @@ func TestUnresponsiveNode(t *testing.T) {
 	if err := send(); !notSent(err) {
 		t.Errorf("a batch for an unresponsive node: %v", err)
 	}
-	d.SetUnresponsive(address, GossipTimedOut, false)
+	d.SetUnresponsive(address, false)
 	// The node must be dialed again. The first attempt may still get the closed connection from the pool, and then
 	// fails immediately.
 	for tried := false; !tried; {
@@ -64,7 +64,7 @@ func TestUnresponsiveNode(t *testing.T) {
 		}
 	}
 	for {
-		d.SetUnresponsive(address, GossipTimedOut, true)
+		d.SetUnresponsive(address, true)
 		select {
 		case <-lost:
 			return

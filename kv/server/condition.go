@@ -35,8 +35,8 @@ func (s *Server) ReachabilityChanged(peer kvpb.StoreID, now liveness.Reachabilit
 	}
 }
 
-// IsDown reports whether a node's store has stopped answering this one.
-func (s *Server) IsDown(id kvpb.NodeID) bool {
+// isDown reports whether a node's store has stopped answering this one.
+func (s *Server) isDown(id kvpb.NodeID) bool {
 	if s.Directory == nil {
 		return false
 	}

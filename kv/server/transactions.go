@@ -276,7 +276,7 @@ func (x *execution) abandoned(t *kvpb.Transaction, recorded bool) bool {
 	if faultinject.Broken(faultinject.LiveTxnsAreNotAborted) {
 		return true
 	}
-	if !t.HoldsSessionLocks && x.server.IsDown(t.Gateway) {
+	if !t.HoldsSessionLocks && x.server.isDown(t.Gateway) {
 		faultinject.Reach(faultinject.GatewayDown)
 		return true
 	}
