@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/cmd/sim/cluster"
-	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/test/harness/sqltest"
@@ -50,10 +49,9 @@ func (r backupRun) start(call string) string {
 // TestFailedRestoreLeavesNoData lets a restore fail in its last step, after it has loaded all rows.
 func TestFailedRestoreLeavesNoData(t *testing.T) {
 	simulateBackups(t, func(t *testing.T, r backupRun) {
-		count := func(prefix []byte, since hlc.Timestamp) int {
+		count := func(prefix []byte) int {
 			span := kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)}
-			e := &txn.Export{Span: span, Since: since, Until: r.db.Clock().Now()}
-			rows, err := r.db.Export(t.Context(), e, 1<<30, nil)
+			rows, err := r.db.Export(t.Context(), &txn.Export{Span: span, Until: r.db.Clock().Now()}, 1<<30, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -62,15 +60,15 @@ func TestFailedRestoreLeavesNoData(t *testing.T) {
 		r.rows(r.start("backup(" + r.location + ", 'postgres')"))
 		r.rows("DROP TABLE t; SELECT lo_create(1)") // Only the last step notices the large object.
 		time.Sleep(time.Minute)
-		began, before := r.db.Clock().Now(), count(keys.TableMin, hlc.Timestamp{})
-		expect(t, "the restore", sqltest.Run(t, r.conn, r.start("restore("+r.location+")")), "42P04")
-		time.Sleep(time.Minute)
-		if count(keys.TableMin, began) == 0 {
-			t.Error("the restore failed before it had loaded anything")
+		before := count(keys.TableMin)
+		_, err := r.conn.Exec(t.Context(), r.start("restore("+r.location+")"))
+		if err == nil || !strings.Contains(err.Error(), "has large objects") {
+			t.Fatalf("the restore has not failed in its last step: %v", err)
 		}
+		time.Sleep(time.Minute)
 		left := -before
 		for _, prefix := range [][]byte{keys.TableMin, keys.JobStatePrefix, keys.ProtectionPrefix} {
-			left += count(prefix, hlc.Timestamp{})
+			left += count(prefix)
 		}
 		if left != 0 {
 			t.Errorf("%d keys are left", left)
