@@ -22,7 +22,7 @@ func (d *Dialer) exchange(ctx context.Context, to route, request []byte) (tag by
 	}
 	s, ok := d.batchStreams.Take(to)
 	if !ok {
-		conn, err := d.connect(ctx, to, true)
+		conn, err := d.connect(ctx, to, forCalls)
 		if err != nil {
 			return 0, nil, err
 		}

@@ -144,21 +144,31 @@ func (c unaryConn) Invoke(ctx context.Context, name string, encoding drpc.Encodi
 
 // dialUnary opens a connection for the pool.
 func (d *Dialer) dialUnary(ctx context.Context, to route) (unaryConn, error) {
-	conn, err := d.connect(ctx, to, true)
+	conn, err := d.connect(ctx, to, forCalls)
 	return unaryConn{conn}, err
 }
 
-// connect opens a connection outside the pool. See managerOptions for calls.
-func (d *Dialer) connect(ctx context.Context, to route, calls bool) (*drpcconn.Conn, error) {
-	conn, err := d.open(ctx, to)
+// purpose says what a connection carries.
+type purpose int
+
+const (
+	forCalls purpose = iota
+	forMessages
+	// forBulk is for data whose receiver may stop reading for a long time, which is a snapshot or unknown.
+	forBulk
+)
+
+// connect opens a connection outside the pool.
+func (d *Dialer) connect(ctx context.Context, to route, p purpose) (*drpcconn.Conn, error) {
+	conn, err := d.open(ctx, to, p)
 	if err != nil {
 		return nil, &ConnectError{Address: to.address, Cause: err}
 	}
-	return drpcconn.NewWithOptions(conn, drpcconn.Options{Manager: managerOptions(calls)}), nil
+	return drpcconn.NewWithOptions(conn, drpcconn.Options{Manager: managerOptions(p == forCalls)}), nil
 }
 
 // open returns a byte stream to a node.
-func (d *Dialer) open(ctx context.Context, to route) (net.Conn, error) {
+func (d *Dialer) open(ctx context.Context, to route, p purpose) (net.Conn, error) {
 	if d.ctx.Err() != nil {
 		return nil, net.ErrClosed
 	}
@@ -169,7 +179,10 @@ func (d *Dialer) open(ctx context.Context, to route) (net.Conn, error) {
 	conn, err := d.dial(ctx, cmp.Or(to.relay, to.address))
 	if err == nil {
 		context.AfterFunc(lifetime, func() { conn.Close() })
-		if to.relay != "" {
+		if p != forBulk {
+			err = limitSilence(conn)
+		}
+		if err == nil && to.relay != "" {
 			err = requestTunnel(ctx, conn, to.address)
 		}
 	}

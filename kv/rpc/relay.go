@@ -160,7 +160,7 @@ func (s *Server) HandleTunnels(d *Dialer, isMember func(address string) bool) {
 		if !isMember(address) {
 			return nil, fmt.Errorf("%q is not a member of the cluster", address)
 		}
-		return d.open(ctx, route{address: address})
+		return d.open(ctx, route{address: address}, forBulk)
 	}
 }
 

@@ -160,7 +160,7 @@ func (t *Transport) stream(to kvpb.StoreID, p *peer) error {
 		return fmt.Errorf("the address of store %d is not known yet", to)
 	}
 	route := t.dialer.routeTo(address)
-	conn, err := t.dialer.connect(t.ctx, route, false)
+	conn, err := t.dialer.connect(t.ctx, route, forMessages)
 	p.refused.Store(errors.Is(err, syscall.ECONNREFUSED))
 	if err != nil {
 		return err
@@ -207,7 +207,7 @@ func (t *Transport) Snapshot(ctx context.Context, header raftstore.SnapshotHeade
 	if !ok {
 		return fmt.Errorf("the address of store %d is not known yet", header.To.Store)
 	}
-	conn, err := t.dialer.connect(ctx, t.dialer.routeTo(address), false)
+	conn, err := t.dialer.connect(ctx, t.dialer.routeTo(address), forBulk)
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,54 @@
+package rpc
+
+import (
+	"context"
+	"errors"
+	"net"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+)
+
+// dropAllPackets makes the kernel ignore what arrives for a connection, as a firewall would.
+func dropAllPackets(conn *net.TCPConn) error {
+	raw, err := conn.SyscallConn()
+	if err != nil {
+		return err
+	}
+	drop := unix.SockFprog{Len: 1, Filter: &unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K}}
+	controlErr := raw.Control(func(fd uintptr) {
+		err = unix.SetsockoptSockFprog(int(fd), unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, &drop)
+	})
+	return errors.Join(controlErr, err)
+}
+
+func TestBatchOnSilentConnectionFails(t *testing.T) {
+	t.Parallel()
+	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	d := NewDialer(func(_ context.Context, address string) (net.Conn, error) {
+		conn, err := net.Dial("tcp", address)
+		if err != nil {
+			return nil, err
+		}
+		accepted, err := listener.AcceptTCP()
+		if err != nil {
+			return nil, err
+		}
+		t.Cleanup(func() { accepted.Close() })
+		return conn, dropAllPackets(accepted)
+	})
+	defer d.Close()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute) // TCP's own timeout is 15 minutes.
+	defer cancel()
+	_, err = d.Sender(listener.Addr().String()).Send(ctx, &kvpb.BatchRequest{})
+	if err == nil || ctx.Err() != nil || errors.As(err, new(*ConnectError)) {
+		t.Errorf("the batch has ended with %v", err)
+	}
+}
