@@ -33,6 +33,12 @@ func TestPurgeObeysTheTablesTTL(t *testing.T) {
 		if c.get(ctx, dropped) != "" || must[string](c.t)(n.getAt(ctx, kept, before)) != "1" {
 			c.t.Error("the dropped table is still there, or its neighbor has lost its history")
 		}
+		c.await("a merge is refused", time.Second, func() bool {
+			raft, _ := n.server.store.ReplicaFor([]byte(dropped))
+			r := n.server.acquire(raft)
+			defer r.release()
+			return errors.Is(n.server.merge(ctx, r), errHistoryNeeded)
+		})
 	})
 }
 

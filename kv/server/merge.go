@@ -23,6 +23,7 @@ import (
 // leaseholder performs these steps:
 //
 //	colocate  move the right range's replicas to the left range's stores, and its lease to this store
+//	align     give both ranges the same GC threshold, unless one must keep history that the other has given up
 //	freeze    freeze the right range under a latch on all of its keys
 //	wait      until every right-hand replica has the freeze in its log
 //	merge     propose the merge in the left range's log under a latch on all of its keys
@@ -93,6 +94,9 @@ func (s *Server) merge(ctx context.Context, r *replica) error {
 		return err
 	}
 	defer right.release()
+	if err := s.alignGCThresholds(ctx, r, right); err != nil {
+		return err
+	}
 	frozen, since, err := s.freeze(ctx, r, right)
 	if err != nil {
 		return err
@@ -212,6 +216,9 @@ func (s *Server) subsume(ctx context.Context, r, right *replica, frozen *raftsto
 		}
 		if now := right.raft.Frozen(); now == nil || now.Index != frozen.Index {
 			return &kvpb.UnavailableError{Cause: "the next range has been thawed"}
+		}
+		if *r.gcThreshold.Load() != *right.gcThreshold.Load() {
+			return &kvpb.UnavailableError{Cause: "garbage has been collected during the merge"}
 		}
 		return s.joinRangeState(batch, &c.Merge.Left, &c.Merge.Right, c.Merge.FrozenAt)
 	})
@@ -507,7 +514,11 @@ func (s *Server) processMerge(ctx context.Context, id kvpb.RangeID) (again time.
 		if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {
 			return err
 		}
-		return s.merge(ctx, r)
+		err = s.merge(ctx, r)
+		if errors.Is(err, errHistoryNeeded) {
+			again, err = s.MergeAfter, nil
+		}
+		return err
 	})
 	_, err = process(ctx, id)
 	return again, err

@@ -211,6 +211,37 @@ func (s *Server) mergeOverridesTTL(left, right *kvpb.RangeDescriptor) bool {
 	return shorter < p.Default && shorter < ttl(left.Start, right.End)
 }
 
+// alignGCThresholds prepares a merge by raising the lower of two GC thresholds to the higher. That obeys TTLs and
+// protected timestamps as a collection does. This store must hold both leases.
+func (s *Server) alignGCThresholds(ctx context.Context, left, right *replica) error {
+	both := []*replica{left, right}
+	for _, r := range both {
+		if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil { // This loads the threshold.
+			return &kvpb.UnavailableError{Cause: err.Error()}
+		}
+	}
+	threshold := left.gcThreshold.Load().Max(*right.gcThreshold.Load())
+	for _, r := range both {
+		if !r.gcThreshold.Load().Less(threshold) {
+			continue
+		}
+		policy, err := s.policyFor(ctx, r, hlc.Timestamp{})
+		if err != nil {
+			return err
+		}
+		now := s.Clock.Now()
+		if policy.Threshold(rangeSpan(r), now).Less(threshold) {
+			return errHistoryNeeded
+		}
+		if !r.advanceGC(threshold, policy.ReadAt, r.raft.Lease(now).Start) {
+			return errPolicyOutdated
+		}
+	}
+	return nil
+}
+
+var errHistoryNeeded = &kvpb.UnavailableError{Cause: "one range must keep history that the other has given up"}
+
 // maxGarbage limits the versions that one GarbageCollect request examines.
 const maxGarbage = 10_000
 

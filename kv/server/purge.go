@@ -31,16 +31,21 @@ func (s *Server) purge(ctx context.Context, r *replica, b *kvpb.BatchRequest, a 
 		return err
 	}
 	negligible, err := mvcc.HasAtMost(s.Engines.State, part, q.Delta)
-	if err != nil || negligible {
-		a.Value = part.EndKey
+	if err != nil {
 		return err
 	}
 	policy, err := s.purgePolicy(ctx, r, q, now)
 	if err != nil {
 		return err
 	}
-	if threshold := policy.Threshold(part, now); threshold.Less(q.RefreshFrom) {
+	// Garbage collection can take care of a little data, but it applies the default TTL once the caller is done.
+	threshold := policy.Threshold(part, now)
+	if threshold.Less(q.RefreshFrom) && (!negligible || policy.TTL(part) > policy.Default) {
 		a.Value, a.Int = q.Key, q.RefreshFrom.WallTime-threshold.WallTime+int64(time.Second)
+		return nil
+	}
+	if negligible {
+		a.Value = part.EndKey
 		return nil
 	}
 	if policy.Threshold(rangeSpan(r), now).Less(q.RefreshFrom) {
