@@ -55,6 +55,9 @@ func (n *Node) watchSpeed(ctx context.Context) {
 			sample.Processor = n.config.ProcessorWait()
 		}
 		sample.Sync = n.timings.syncs.take()
+		if running, ok := n.engines.OldestOperation(); ok && time.Since(running.Began) >= cluster.MinHang {
+			sample.Sync = max(sample.Sync, time.Since(running.Began))
+		}
 		own, condition := detector.Observe(time.Now(), sample, peers)
 		n.delays.Store(&own)
 		n.kv.SetSlow(condition)

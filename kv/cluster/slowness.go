@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -11,7 +12,12 @@ import (
 type Delays struct {
 	Sync      time.Duration `json:"sync,omitempty"`      // for a sync of the Raft log
 	Processor time.Duration `json:"processor,omitempty"` // for a processor, when a goroutine has become runnable
+	// Hang is the longest recent wait for the disk. It is not set in a single sample.
+	Hang time.Duration `json:"hang,omitempty"`
 }
+
+// MinHang is the wait for the disk of which a single one makes a node slow, because such hangs tend to recur.
+const MinHang = time.Second
 
 const (
 	// slowWindow is the number of samples of which a node reports the median, so that a brief disturbance is ignored.
@@ -20,6 +26,14 @@ const (
 	slowFactor       = 4
 	minSlowSync      = 2 * time.Millisecond
 	minSlowProcessor = 8 * time.Millisecond
+	// With delays of severeDelay, requests could queue up for seconds before the median moves, so severeSamples of them
+	// in a row are enough.
+	severeDelay   = 50 * time.Millisecond
+	severeSamples = 3
+	// A hang counts after hangLag samples, by which time the peers have reported whether they had it too.
+	hangLag = 2
+	// waitsPerSync is how often a sync may have to wait for a processor while it is being timed.
+	waitsPerSync = 8
 	// A node stays slow for minProbation after its delays have become normal, because they may be normal only for lack
 	// of work. The time doubles up to maxProbation if the node relapses within maxProbation.
 	minProbation = time.Minute
@@ -44,9 +58,12 @@ func (d *SlownessDetector) Observe(now time.Time, sample Delays, peers []Delays)
 		return Delays{}, kvpb.Healthy
 	}
 	own := median(d.samples)
+	own.Hang = longestHang(d.samples)
+	lasting := own
+	lasting.Hang = min(own.Hang, longestHang(d.samples[:slowWindow-hangLag]))
 	d.samples = slices.Delete(d.samples, 0, 1)
 	peers = slices.DeleteFunc(slices.Clone(peers), func(p Delays) bool { return p == Delays{} })
-	verdict := judge(own, peers)
+	verdict := cmp.Or(judge(lasting, peers), judge(d.severeDelays(), peers))
 	switch {
 	case verdict == kvpb.Healthy && now.Before(d.until):
 		return own, d.condition
@@ -64,15 +81,39 @@ func (d *SlownessDetector) Observe(now time.Time, sample Delays, peers []Delays)
 	return own, verdict
 }
 
+// longestHang returns the longest wait for the disk, less the longest pause of the process, which prolongs a sync too.
+func longestHang(samples []Delays) time.Duration {
+	var longest Delays
+	for _, s := range samples {
+		longest.Sync, longest.Processor = max(longest.Sync, s.Sync), max(longest.Processor, s.Processor)
+	}
+	return max(longest.Sync-longest.Processor, 0)
+}
+
+// severeDelays returns the least of the latest samples for each delay that is severe, and zero for the other.
+func (d *SlownessDetector) severeDelays() Delays {
+	latest := d.samples[len(d.samples)-severeSamples:]
+	least := latest[0]
+	for _, s := range latest {
+		least = Delays{Sync: min(least.Sync, s.Sync), Processor: min(least.Processor, s.Processor)}
+	}
+	if least.Sync < severeDelay {
+		least.Sync = 0
+	}
+	if least.Processor < severeDelay {
+		least.Processor = 0
+	}
+	return least
+}
+
 func judge(own Delays, peers []Delays) kvpb.Condition {
 	if len(peers) == 0 {
 		return kvpb.Healthy
 	}
 	usual := median(peers)
-	// A sync also appears slow if its goroutine has to wait for a processor afterwards.
-	sync := own.Sync - max(own.Processor-usual.Processor, 0)
+	sync := own.Sync - waitsPerSync*max(own.Processor-usual.Processor, 0)
 	switch {
-	case sync >= max(slowFactor*usual.Sync, minSlowSync):
+	case sync >= max(slowFactor*usual.Sync, minSlowSync), own.Hang >= max(slowFactor*usual.Hang, MinHang):
 		return kvpb.SlowDisk
 	case own.Processor >= max(slowFactor*usual.Processor, minSlowProcessor):
 		return kvpb.SlowProcessor
@@ -82,11 +123,17 @@ func judge(own Delays, peers []Delays) kvpb.Condition {
 
 // median returns the median of each delay. Of two middle values it takes the larger.
 func median(all []Delays) Delays {
-	var syncs, processors []time.Duration
-	for _, d := range all {
-		syncs, processors = append(syncs, d.Sync), append(processors, d.Processor)
+	of := func(delay func(Delays) time.Duration) time.Duration {
+		var values []time.Duration
+		for _, d := range all {
+			values = append(values, delay(d))
+		}
+		slices.Sort(values)
+		return values[len(all)/2]
 	}
-	slices.Sort(syncs)
-	slices.Sort(processors)
-	return Delays{Sync: syncs[len(all)/2], Processor: processors[len(all)/2]}
+	return Delays{
+		Sync:      of(func(d Delays) time.Duration { return d.Sync }),
+		Processor: of(func(d Delays) time.Duration { return d.Processor }),
+		Hang:      of(func(d Delays) time.Duration { return d.Hang }),
+	}
 }

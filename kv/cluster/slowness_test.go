@@ -9,7 +9,8 @@ import (
 
 func TestSlownessIsRelativeAndLasting(t *testing.T) {
 	const ms = time.Millisecond
-	fast, slowDisk, starved := Delays{ms / 2, ms}, Delays{5 * ms, ms}, Delays{50 * ms, 80 * ms}
+	fast, slowDisk, starved := Delays{ms / 2, ms, 0}, Delays{5 * ms, ms, 0}, Delays{300 * ms, 80 * ms, 0}
+	hanging, paused, hung := Delays{1800 * ms, ms, 0}, Delays{3000 * ms, 2800 * ms, 0}, Delays{ms / 2, ms, 1500 * ms}
 	var d SlownessDetector
 	now := time.Now()
 	for _, step := range []struct {
@@ -22,15 +23,22 @@ func TestSlownessIsRelativeAndLasting(t *testing.T) {
 		{"without peers", 20, slowDisk, nil, kvpb.Healthy},
 		{"with peers that have just started", 20, slowDisk, []Delays{{}, {}}, kvpb.Healthy},
 		{"like most nodes", 20, slowDisk, []Delays{fast, slowDisk}, kvpb.Healthy},
-		{"too fast to notice", 20, Delays{ms, ms}, []Delays{slowDisk, slowDisk}, kvpb.Healthy},
-		{"still too fast to notice", 20, Delays{ms, ms}, []Delays{{ms / 20, ms}}, kvpb.Healthy},
+		{"too fast to notice", 20, Delays{ms, ms, 0}, []Delays{slowDisk, slowDisk}, kvpb.Healthy},
+		{"still too fast to notice", 20, Delays{ms, ms, 0}, []Delays{{ms / 20, ms, 0}}, kvpb.Healthy},
 		{"briefly", 5, slowDisk, []Delays{fast, fast}, kvpb.Healthy},
 		{"for longer", 1, slowDisk, []Delays{fast, fast}, kvpb.SlowDisk},
 		{"on probation", 60, fast, []Delays{fast, fast}, kvpb.SlowDisk},
 		{"afterwards", 10, fast, []Delays{fast, fast}, kvpb.Healthy},
-		{"without a processor", 10, starved, []Delays{fast, fast}, kvpb.SlowProcessor},
-		{"on the second probation", 120, fast, []Delays{fast, fast}, kvpb.SlowProcessor},
-		{"after that", 10, fast, []Delays{fast, fast}, kvpb.Healthy},
+		{"severely for a moment", 2, starved, []Delays{fast, fast}, kvpb.Healthy},
+		{"severely for longer", 1, starved, []Delays{fast, fast}, kvpb.SlowProcessor},
+		{"on the second probation", 110, fast, []Delays{fast, fast}, kvpb.SlowProcessor},
+		{"after that", 20, fast, []Delays{fast, fast}, kvpb.Healthy},
+		{"paused", 1, paused, []Delays{fast, fast}, kvpb.Healthy},
+		{"after the pause", 11, fast, []Delays{fast, fast}, kvpb.Healthy},
+		{"a hang of a shared disk", 1, hanging, []Delays{fast, fast}, kvpb.Healthy},
+		{"once the peers have reported it", 11, fast, []Delays{hung, hung}, kvpb.Healthy},
+		{"a hang of its own disk", 1, hanging, []Delays{fast, fast}, kvpb.Healthy},
+		{"once the peers have not reported it", 2, fast, []Delays{fast, fast}, kvpb.SlowDisk},
 	} {
 		var got kvpb.Condition
 		for range step.seconds {

@@ -47,6 +47,12 @@ var faults = []fault{
 		inject: func(_ *drill, m *machine) func() { return mostOfTheTime(m.disk.freeze) },
 	},
 	{
+		name: "disk-hanging", description: "A node's file system is frozen for 3 s of every 3.5.", slows: true,
+		inject: func(_ *drill, m *machine) func() {
+			return repeatedly(m.disk.freeze, 3*time.Second, 500*time.Millisecond)
+		},
+	},
+	{
 		name: "disk-throttled", description: "A control group limits a node to 50 disk writes per second.", slows: true,
 		controller: "blkio",
 		inject: func(d *drill, m *machine) func() {
@@ -111,11 +117,15 @@ func suspend(d *drill, m *machine) (resume func()) {
 
 // mostOfTheTime makes a resource ten times slower, however little of it is used, by pausing it again and again.
 func mostOfTheTime(pause func() (resume func())) (heal func()) {
+	return repeatedly(pause, 45*time.Millisecond, 5*time.Millisecond)
+}
+
+func repeatedly(pause func() (resume func()), paused, running time.Duration) (heal func()) {
 	return every(0, func() {
 		resume := pause()
-		time.Sleep(45 * time.Millisecond)
+		time.Sleep(paused)
 		resume()
-		time.Sleep(5 * time.Millisecond)
+		time.Sleep(running)
 	})
 }
 
