@@ -4,7 +4,9 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
+	"math/bits"
 	"strings"
 	"syscall"
 
@@ -53,6 +55,42 @@ func markCorruption(err error) error {
 		return fmt.Errorf("%w: %w", pebble.ErrCorruption, err)
 	}
 	return err
+}
+
+// largeBlockBytes is the size from which blockCheckingFS verifies a block.
+const largeBlockBytes = 2 * stateBlock
+
+// blockCheckingFS verifies large blocks before Pebble does. After a mismatch, Pebble searches for a flipped bit with
+// 327,680 more checksums of the block, which takes minutes if that holds a large value. It may be given only to readers
+// that, like Pebble's, read one block of an SSTable at a time.
+type blockCheckingFS struct{ vfs.FS }
+
+// Open implements vfs.FS.
+func (f blockCheckingFS) Open(name string, options ...vfs.OpenOption) (vfs.File, error) {
+	file, err := f.FS.Open(name, options...)
+	if err != nil || !strings.HasSuffix(name, ".sst") {
+		return file, err
+	}
+	return blockCheckingFile{file}, nil
+}
+
+// Unwrap implements vfs.FS.
+func (f blockCheckingFS) Unwrap() vfs.FS { return f.FS }
+
+type blockCheckingFile struct{ vfs.File }
+
+// ReadAt checks the last four bytes of a block, which are a CRC of the others, masked as in LevelDB's table format.
+func (f blockCheckingFile) ReadAt(p []byte, offset int64) (int, error) {
+	n, err := f.File.ReadAt(p, offset)
+	if err != nil || n < largeBlockBytes {
+		return n, err
+	}
+	const maskDelta = 0xa282ead8
+	content, stored := p[:n-4], binary.LittleEndian.Uint32(p[n-4:])
+	if bits.RotateLeft32(crc32.Checksum(content, castagnoli), -15)+maskDelta != stored {
+		return 0, fmt.Errorf("checksum mismatch in the block at offset %d: %w", offset, pebble.ErrCorruption)
+	}
+	return n, nil
 }
 
 // checkFooter checks the end of an SSTable, which is a four-byte version and an eight-byte magic string.

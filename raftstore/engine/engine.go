@@ -325,7 +325,7 @@ func (e *Engines) openState() error {
 
 func (e *Engines) logOptions(o Options) *pebble.Options {
 	p := &pebble.Options{
-		FS:                    o.FS,
+		FS:                    blockCheckingFS{o.FS},
 		Cache:                 e.cache,
 		FormatMajorVersion:    formatVersion,
 		MemTableSize:          uint64(e.Memory.LogMemtable),
@@ -340,7 +340,7 @@ func (e *Engines) logOptions(o Options) *pebble.Options {
 
 func (e *Engines) stateOptions(o Options) *pebble.Options {
 	p := &pebble.Options{
-		FS:                          o.FS,
+		FS:                          blockCheckingFS{o.FS},
 		Cache:                       e.cache,
 		Comparer:                    &cockroachkvs.Comparer,
 		KeySchema:                   cockroachkvs.KeySchema.Name,

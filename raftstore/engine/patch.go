@@ -111,7 +111,7 @@ func (e *Engines) writePatch(path string, sizeBytes int64) (Gaps, error) {
 	o.DisableValueBlocks = false
 	o.FilterPolicy = nil // This makes room, in case the entries compress less well than before.
 	c := &entryCopier{
-		from: &failFastFS{FS: e.FS, failed: map[int64]error{}},
+		from: &failFastFS{FS: blockCheckingFS{e.FS}, failed: map[int64]error{}},
 		to:   sstable.NewRawWriter(&paddedWriter{uncachedWriter: uncachedWriter{file: file}, room: sizeBytes}, o),
 	}
 	err = readTable(c.from, path, e.readerOptions(), c.copy)

@@ -147,6 +147,33 @@ func TestPatchLosesOnlyItsGaps(t *testing.T) {
 	}
 }
 
+// TestLargeBlockIsNotSearchedForAFlippedBit checks by its error that Pebble never sees a large damaged block.
+func TestLargeBlockIsNotSearchedForAFlippedBit(t *testing.T) {
+	fs, value := crashfs.New(), make([]byte, 100<<10)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(value)
+	e, err := openStore(fs, false)
+	must(t, err)
+	must(t, errors.Join(e.State.Set(key(1), value, pebble.NoSync), e.State.Flush()))
+	levels, err := e.State.SSTables()
+	must(t, errors.Join(err, e.Close()))
+	e, err = openStore(fs, true)
+	must(t, err)
+	if !slices.Contains(slices.Collect(maps.Values(pairsOutside(t, e, nil))), string(value)) {
+		t.Error("the intact block was not read")
+	}
+	must(t, e.Close())
+
+	path := "s/state/" + slices.Concat(levels...)[0].BackingSSTNum.String() + ".sst"
+	content, err := engine.ReadFile(fs, path)
+	must(t, err)
+	content[1000]++
+	must(t, engine.WriteFile(fs, path, content))
+	_, err = openStore(fs, true)
+	if !isDamage(err) || !strings.Contains(err.Error(), "checksum mismatch in the block at offset 0") {
+		t.Errorf("opening returned %v", err)
+	}
+}
+
 // TestEveryReadErrorIsReported combines the ways in which a file fails with the ways in which it is read.
 func TestEveryReadErrorIsReported(t *testing.T) {
 	intact, _, _ := versionedStore(t)

@@ -168,7 +168,7 @@ func evict(from vfs.FS, path string) {
 }
 
 func verifyTable(base vfs.FS, path string, o sstable.ReaderOptions, pace Pace) error {
-	return readTable(base, path, o, func(r *sstable.Reader) error {
+	return readTable(blockCheckingFS{base}, path, o, func(r *sstable.Reader) error {
 		layout, err := r.Layout() // reads and verifies the indexes
 		if err != nil {
 			return err
