@@ -102,44 +102,41 @@ func (r *Replica) passLeadershipOn() {
 type RewriteRequest struct {
 	Range kvpb.RangeID
 	Span  kvpb.Span
+	// Resume, if not nil, is the engine key of the version of Span.Key at which to begin.
+	Resume []byte
 }
 
-// RewriteResponse says that the span was rewritten from its start up to End, by a command at or before Index.
+// RewriteResponse says that the span was rewritten from its start up to End, by a command at or before Index. Resume is
+// for the request that continues at End.
 type RewriteResponse struct {
-	End       []byte
-	Index     uint64
-	SizeBytes int
+	End, Resume []byte
+	Index       uint64
+	SizeBytes   int
 }
 
-// rewriteBytes is the size at which a rewrite stops at the next key, because the range's requests wait for it.
+// rewriteBytes is the size at which a rewrite stops, because the range's requests wait for it. It may stop between two
+// versions of a key, whose number has no limit.
 const rewriteBytes = 1 << 20
 
-// NewRewrite adds the effects that rewrite the beginning of a span to an empty batch, and returns where they end. The
-// caller holds the lease, and blocks all requests to the range until the batch has been applied.
-func (r *Replica) NewRewrite(batch *pebble.Batch, s kvpb.Span) (end []byte, err error) {
-	own := gapsOf(r.Descriptor(), engine.Gaps{s})
-	if len(own) == 0 || !bytes.Equal(own[0].Key, s.Key) {
-		return nil, fmt.Errorf("key %x no longer belongs to range %d", s.Key, r.id)
+// NewRewrite adds the effects that rewrite the beginning of a span to an empty batch. The caller holds the lease,
+// blocks all requests to the range until the batch has been applied, and then sets the Index of the response.
+func (r *Replica) NewRewrite(batch *pebble.Batch, q *RewriteRequest) (*RewriteResponse, error) {
+	own := gapsOf(r.Descriptor(), engine.Gaps{q.Span})
+	if len(own) == 0 || !bytes.Equal(own[0].Key, q.Span.Key) {
+		return nil, fmt.Errorf("key %x no longer belongs to range %d", q.Span.Key, r.id)
 	}
-	iter, err := r.store.Engines.State.NewIter(boundsOf(own[0]))
+	bounds := boundsOf(own[0])
+	if q.Resume != nil {
+		bounds.LowerBound = q.Resume
+	}
+	iter, err := r.store.Engines.State.NewIter(bounds)
 	if err != nil {
 		return nil, err
 	}
 	defer iter.Close()
 	pairs := r.store.Engines.State.NewBatch()
 	defer pairs.Close()
-	end = own[0].EndKey
-	var previous []byte
-	for iter.First(); iter.Valid(); iter.Next() {
-		key, _, err := engine.DecodeKey(iter.Key())
-		if err != nil {
-			return nil, err
-		}
-		if pairs.Len() >= rewriteBytes && !bytes.Equal(key, previous) {
-			end = bytes.Clone(key)
-			break
-		}
-		previous = append(previous[:0], key...)
+	for iter.First(); iter.Valid() && pairs.Len() < rewriteBytes; iter.Next() {
 		value, err := iter.ValueAndErr()
 		if err != nil {
 			return nil, err
@@ -148,8 +145,14 @@ func (r *Replica) NewRewrite(batch *pebble.Batch, s kvpb.Span) (end []byte, err 
 			return nil, err
 		}
 	}
-	err = batch.DeleteRange(engine.AppendKey(nil, s.Key), engine.AppendKey(nil, end), nil)
-	return end, errors.Join(iter.Error(), err, batch.Apply(pairs, nil))
+	response, end := &RewriteResponse{End: own[0].EndKey, SizeBytes: pairs.Len()}, bounds.UpperBound
+	if iter.Valid() {
+		end = bytes.Clone(iter.Key())
+		response.Resume = end
+		response.End, _, err = engine.DecodeKey(end)
+	}
+	return response, errors.Join(iter.Error(), err,
+		batch.DeleteRange(bounds.LowerBound, end, nil), batch.Apply(pairs, nil))
 }
 
 // RewriteFunc sends a request to a node.
@@ -181,14 +184,15 @@ func (s *Store) FillGaps(ctx context.Context, rewrite RewriteFunc) error {
 // fillGaps returns the spans that it has filled, even after an error.
 func (r *Replica) fillGaps(ctx context.Context, rewrite RewriteFunc) (filled []kvpb.Span, err error) {
 	pace := pacer{bytesPerSecond: r.store.sendingPacer.bytesPerSecond}
-	for _, rest := range r.gaps() {
-		for bytes.Compare(rest.Key, rest.EndKey) < 0 {
+	for _, gap := range r.gaps() {
+		rest := &RewriteRequest{Range: r.id, Span: gap}
+		for bytes.Compare(rest.Span.Key, gap.EndKey) < 0 {
 			response, err := r.requestRewrite(ctx, rewrite, rest)
 			if err != nil {
 				return filled, err
 			}
-			filled = append(filled, kvpb.Span{Key: rest.Key, EndKey: response.End})
-			rest.Key = response.End
+			filled = append(filled, kvpb.Span{Key: rest.Span.Key, EndKey: response.End})
+			rest.Span.Key, rest.Resume = response.End, response.Resume
 			if err := pace.wait(ctx, response.SizeBytes); err != nil {
 				return filled, err
 			}
@@ -201,7 +205,9 @@ func (r *Replica) fillGaps(ctx context.Context, rewrite RewriteFunc) (filled []k
 const rewriteTimeout = 10 * time.Second
 
 // requestRewrite returns when this replica has applied the rewrite.
-func (r *Replica) requestRewrite(ctx context.Context, rewrite RewriteFunc, s kvpb.Span) (*RewriteResponse, error) {
+func (r *Replica) requestRewrite(
+	ctx context.Context, rewrite RewriteFunc, q *RewriteRequest,
+) (*RewriteResponse, error) {
 	leader, leads := r.Leader()
 	if leads {
 		r.passLeadershipOn()
@@ -212,7 +218,7 @@ func (r *Replica) requestRewrite(ctx context.Context, rewrite RewriteFunc, s kvp
 	}
 	ctx, cancel := context.WithTimeout(ctx, rewriteTimeout)
 	defer cancel()
-	response, err := rewrite(ctx, leader.Node, &RewriteRequest{Range: r.id, Span: s})
+	response, err := rewrite(ctx, leader.Node, q)
 	if err != nil {
 		return nil, err
 	}

@@ -61,6 +61,30 @@ func CheckSalvaged(c Config) (closed hlc.Timestamp, err error) {
 	return closed, nil
 }
 
+// ResetReplicas prepares the salvage of a store whose gaps include the metadata of its replicas. It discards their Raft
+// logs, and gives all keys to one new range whose statistics AcceptGaps must compute. closed is the time of the last
+// write. The store must never have had a peer, because the lost descriptors cannot tell whether it still has one.
+func ResetReplicas(c Config, closed hlc.Timestamp) error {
+	if len(c.Engines.Gaps().Within(metadataSpan())) == 0 {
+		return errors.New("the replicas cannot be loaded, although no SSTable has lost their metadata")
+	}
+	support, err := readSupport(c.Engines.Log)
+	if err != nil {
+		return err
+	}
+	if support.Own.Met {
+		return ErrHasPeers
+	}
+	batch, metadata := c.Engines.State.NewBatch(), boundsOf(metadataSpan())
+	defer batch.Close()
+	err = errors.Join(batch.DeleteRange(metadata.LowerBound, metadata.UpperBound, nil),
+		writeFirstReplica(batch, &c, closed), c.Engines.Log.DeleteRange(logKey(0, 0), []byte{0xff}, pebble.Sync))
+	if err != nil {
+		return err
+	}
+	return batch.Commit(pebble.NoSync)
+}
+
 // AcceptGaps makes the current content of the gaps final, in a store that has passed CheckSalvaged. It applies the Raft
 // logs and recomputes the statistics of the affected ranges, because a wrong count of intents would hide them from
 // readers. It returns the ranges in key order. It uses the same fields of c as CheckSalvaged, and Measure.

@@ -364,14 +364,8 @@ func (s *Store) unindexLocked(r *Replica) {
 // Bootstrap creates the first range of a new cluster. The range covers the whole key space and has its only replica on
 // this store.
 func (s *Store) Bootstrap() error {
-	me := kvpb.ReplicaDescriptor{Node: s.Node, Store: s.Config.Store, Replica: 1}
-	d := &kvpb.RangeDescriptor{
-		Range: 1, Start: keys.Min, End: keys.Max, Replicas: []kvpb.ReplicaDescriptor{me}, NextReplicaID: 2,
-		Generation: 1,
-	}
 	batch := s.Engines.State.NewBatch()
-	applied := &appliedState{index: initialIndex, term: initialTerm}
-	if err := writeReplica(batch, d, me.Replica, applied); err != nil {
+	if err := writeFirstReplica(batch, &s.Config, hlc.Timestamp{}); err != nil {
 		return err
 	}
 	if err := batch.Commit(pebble.NoSync); err != nil {
@@ -380,13 +374,25 @@ func (s *Store) Bootstrap() error {
 	if err := s.Engines.State.Flush(); err != nil {
 		return err
 	}
-	r, err := loadReplica(s, d.Range)
+	r, err := loadReplica(s, firstRange)
 	if err != nil {
 		return err
 	}
 	s.add(r)
 	r.start()
 	return nil
+}
+
+const firstRange kvpb.RangeID = 1
+
+// writeFirstReplica writes the metadata of a range that has all keys and no other replica.
+func writeFirstReplica(w *pebble.Batch, c *Config, closed hlc.Timestamp) error {
+	me := kvpb.ReplicaDescriptor{Node: c.Node, Store: c.Store, Replica: 1}
+	d := &kvpb.RangeDescriptor{
+		Range: firstRange, Start: keys.Min, End: keys.Max, Replicas: []kvpb.ReplicaDescriptor{me}, NextReplicaID: 2,
+		Generation: 1,
+	}
+	return writeReplica(w, d, me.Replica, &appliedState{index: initialIndex, term: initialTerm, closed: closed})
 }
 
 // writeReplica writes the metadata of a new replica.

@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
+	"github.com/cairndb/cairn/kv/server"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
@@ -66,9 +67,13 @@ func PrepareSalvage(fs vfs.FS, dir string, keys StoreKeys) (*Salvage, error) {
 		return nil, explainLocked(err)
 	}
 	s.Damage, s.LogIntact = err, damage.LogIntact
-	if err = s.try(id, true); err != nil && !errors.Is(err, raftstore.ErrHasPeers) {
+	err = s.try(id, keepAll)
+	if err != nil && !errors.Is(err, raftstore.ErrHasPeers) {
 		s.LogIntact = false
-		err = s.try(id, false)
+		err = s.try(id, dropLog)
+	}
+	if err != nil && !errors.Is(err, raftstore.ErrHasPeers) && damage.LogIntact {
+		err = s.try(id, dropRanges)
 	}
 	switch {
 	case errors.Is(err, raftstore.ErrHasPeers):
@@ -82,8 +87,18 @@ func PrepareSalvage(fs vfs.FS, dir string, keys StoreKeys) (*Salvage, error) {
 	return nil, errors.Join(err, s.Abandon())
 }
 
-// try makes the working copy, with or without the Raft log, and checks that a node can start with it.
-func (s *Salvage) try(id *identity, withLog bool) error {
+// salvageMethod says what a salvage gives up besides the unreadable data.
+type salvageMethod int
+
+const (
+	keepAll    salvageMethod = iota
+	dropLog                  // the writes that are only in the Raft log
+	dropRanges               // those, and the boundaries of the ranges
+)
+
+// try makes the working copy and checks that a node can start with it.
+func (s *Salvage) try(id *identity, method salvageMethod) error {
+	withLog := method != dropLog // dropRanges needs it to know that the store has no peers.
 	if err := s.Abandon(); err != nil {
 		return err
 	}
@@ -98,6 +113,11 @@ func (s *Salvage) try(id *identity, withLog bool) error {
 	}
 	c := raftstore.Config{
 		Node: id.Node, Store: id.Store, Engines: engines, Clock: hlc.NewClock(hlc.SystemClock, 0), Logger: o.Logger,
+	}
+	if method == dropRanges {
+		if err := server.ResetRanges(c); err != nil {
+			return errors.Join(err, engines.Close())
+		}
 	}
 	closed, err := raftstore.CheckSalvaged(c)
 	if err == nil && closed.IsEmpty() {

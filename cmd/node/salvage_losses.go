@@ -18,7 +18,8 @@ func describeLosses(state engine.Reader, gaps engine.Gaps) (losses []string) {
 	if len(gaps.Within(kvpb.Span{EndKey: keys.Min})) > 0 {
 		losses = append(losses, "the latest transactions, which may survive in part in any table")
 	}
-	if len(gaps.Within(kvpb.Span{Key: keys.Min, EndKey: keys.TableMin})) > 0 {
+	catalogHasGaps := len(gaps.Within(kvpb.Span{Key: keys.Min, EndKey: keys.TableMin})) > 0
+	if catalogHasGaps {
 		losses = append(losses, "the system catalog: schemas, roles and jobs (dump the data into a new store)")
 	}
 	gaps = gaps.Without(kvpb.Span{EndKey: keys.TableMin})
@@ -35,8 +36,8 @@ func describeLosses(state engine.Reader, gaps engine.Gaps) (losses []string) {
 			unnamed = unnamed.Without(prefixSpan(keys.Table(uint32(d.Head().ID))))
 		}
 	}
-	// These keys may have belonged to relations that were dropped, or whose descriptors are lost too.
-	if len(unnamed) > 0 {
+	// These keys may have belonged to relations whose descriptors are lost too.
+	if len(unnamed) > 0 && (err != nil || catalogHasGaps) {
 		first, _ := keys.TableOf(unnamed[0].Key)
 		losses = append(losses, fmt.Sprintf("possibly relations without a readable name, from OID %d on", first))
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/cmd/node"
@@ -18,6 +19,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
+	"github.com/cairndb/cairn/raftstore/engine"
 )
 
 // fillSSTables leaves many blocks of rows in an SSTable of each machine.
@@ -128,6 +130,34 @@ func TestDamagedReplicaKeepsTheQuorum(t *testing.T) {
 	})
 }
 
+// TestRepairOfManyVersions damages a row whose versions do not fit into one rewrite.
+func TestRepairOfManyVersions(t *testing.T) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
+		m := r.Machines()[1]
+		r.awaitReplicated(r.Machines()...)
+		for range 12 {
+			r.rows = 0
+			r.write(1, 256<<10)
+		}
+		r.Await("the replicas have caught up", r.IsCaughtUp)
+		m.Stop()
+		r.flip(m)
+		r.checkRepaired(m)
+		start, versions := damageRowKey(0), 0
+		iter, err := m.Node().Server().Engines.State.NewIter(&pebble.IterOptions{
+			LowerBound: engine.AppendKey(nil, start), UpperBound: engine.AppendKey(nil, keys.Next(start)),
+		})
+		r.must(err)
+		for iter.First(); iter.Valid(); iter.Next() {
+			versions++
+		}
+		r.must(iter.Close())
+		if versions != 12 {
+			t.Errorf("the repaired replica has %d of 12 versions", versions)
+		}
+	})
+}
+
 func TestDecommissioningRepairsTheRemainingReplicasFirst(t *testing.T) {
 	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
 		m, leaving := r.Machines()[1], r.Machines()[2]
@@ -219,6 +249,38 @@ func TestSalvageNamesTheLostRows(t *testing.T) {
 		if outside != 600-(to-from+1) {
 			t.Errorf("%d rows are left besides %q", outside, salvage.Losses)
 		}
+	})
+}
+
+// TestSalvageOfLostDescriptors damages the block that has the metadata of all replicas.
+func TestSalvageOfLostDescriptors(t *testing.T) {
+	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
+		m := r.Machines()[0]
+		r.fillSSTables(m)
+		// This ends the first block before the system's keys, as the transaction records of a busy store do.
+		state, filler := m.Node().Server().Engines.State, []byte{keys.LocalPrefix, 0xff}
+		r.must(state.Set(engine.AppendKey(nil, filler), make([]byte, 1<<20), pebble.NoSync))
+		r.must(state.Compact(t.Context(), engine.AppendKey(nil, []byte{0}), engine.AppendKey(nil, keys.Max), false))
+		levels, err := state.SSTables()
+		r.must(err)
+		m.Kill()
+		first := fmt.Sprintf("%s/state/%s.sst", cluster.StoreDir, levels[len(levels)-1][0].BackingSSTNum)
+		content, err := engine.ReadFile(m.Disk().Files(), first)
+		r.must(err)
+		content[10]++
+		r.must(engine.WriteFile(m.Disk().Files(), first, content))
+
+		salvage, err := node.PrepareSalvage(m.Disk().Files(), cluster.StoreDir, node.StoreKeys{})
+		r.must(err)
+		if salvage.LogIntact || time.Since(salvage.CompleteUntil) > time.Minute {
+			t.Errorf("the salvage is %+v", salvage)
+		}
+		_, err = salvage.Commit()
+		r.must(err)
+		r.must(r.start(m))
+		r.Await("the range is split", func(ctx context.Context) bool { return r.Split(ctx, damageRowKey(1)) == nil })
+		r.write(2, 100)
+		r.checkComplete()
 	})
 }
 
