@@ -35,6 +35,13 @@ func reserveBytes(capacity int64) int64 {
 	return min(max(capacity/50, minReserveBytes), maxReserveBytes)
 }
 
+// roomForSpills returns how many more bytes queries may spill. They must fail before the store has to reject writes, so
+// they leave it a second reserve. Where that is impossible they leave half, so that a node that is ready can spill.
+func roomForSpills(available, reserve, spilled int64) int64 {
+	shared := available + spilled - reserve
+	return shared - min(reserve, shared/2) - spilled
+}
+
 // watchDisk monitors free disk space until ctx ends, and keeps the store from filling the disk.
 func (n *Node) watchDisk(ctx context.Context) {
 	timer := time.NewTimer(0)
@@ -45,8 +52,7 @@ func (n *Node) watchDisk(ctx context.Context) {
 			n.ballast.keep(time.Now(), int64(usage.AvailBytes), int64(usage.TotalBytes))
 			reserve := reserveBytes(int64(usage.TotalBytes))
 			n.engines.SetAvailable(int64(usage.AvailBytes), reserve, n.config.Logger)
-			// Spilling queries must fail before the store has to reject writes.
-			n.sqlDisk.SetAvailable(int64(usage.AvailBytes) - 2*reserve)
+			n.sqlDisk.SetAvailable(roomForSpills(int64(usage.AvailBytes), reserve, n.sqlDisk.Used()))
 			pause = diskPause(int64(usage.AvailBytes), int64(usage.TotalBytes))
 		}
 		timer.Reset(n.clock.InStep(pause))
