@@ -185,7 +185,7 @@ func rangeStatusOf(r server.ReplicaStatus) feature.RangeStatus {
 		LiveBytes: r.LiveBytes, TotalBytes: r.TotalBytes, Reads: r.Reads, Writes: r.Writes, Violation: r.Violation,
 	}
 	for _, replica := range r.Descriptor.Replicas {
-		if replica.Type == kvpb.Learner {
+		if !replica.Type.VotesOld() { // The range cannot rely on an incoming voter yet.
 			s.Learners = append(s.Learners, replica.Node)
 		} else {
 			s.Replicas = append(s.Replicas, replica.Node)
