@@ -84,13 +84,14 @@ func (r *Replica) pauseFullFollowerLocked(m *Message) bool {
 	return true
 }
 
-// hasRoomFor reports whether the store may receive a snapshot. A full store takes no new replicas. But a leader sends
-// it a snapshot for an existing one only with good reason, so that may use half of the remaining space.
+// hasRoomFor reports whether the store may receive a snapshot. A full store takes no new replicas. But a leader sends a
+// snapshot to a full voter only with good reason, so that may use half of the remaining space. The store may have no
+// such replica yet, if it has missed a split.
 func (s *Store) hasRoomFor(snapshot *SnapshotHeader) bool {
 	if !s.Engines.Full() {
 		return true
 	}
-	_, exists := s.Replica(snapshot.Descriptor.Range)
 	usage, err := s.Engines.FS.GetDiskUsage(s.Engines.Dir)
-	return exists && err == nil && snapshot.SizeBytes < int64(usage.AvailBytes/2)
+	return votesIn(&snapshot.Descriptor, snapshot.To.Replica) && err == nil &&
+		snapshot.SizeBytes < int64(usage.AvailBytes/2)
 }

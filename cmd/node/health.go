@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/cmd/console"
@@ -38,13 +39,20 @@ func (n *Node) notReady() string {
 	}
 	// Every statement needs the first range. The loss of any other one does not count, because no node can serve it.
 	first, known := n.directory.FirstRange()
-	switch {
-	case n.condition() == kvpb.DiskStalled:
+	if known && !first.HasQuorum(n.canReach) && !faultinject.Broken(faultinject.CutOffNodesAreUnready) {
+		return cmp.Or(n.diskProblem(), "the range directory has lost its quorum, or this node cannot reach it")
+	}
+	return n.diskProblem()
+}
+
+// diskProblem says why work that needs the disk, such as a statement that spills, should go to other nodes, or returns
+// "" if it need not.
+func (n *Node) diskProblem() string {
+	switch condition := n.condition(); {
+	case condition == kvpb.DiskStalled:
 		return "the disk is stalled"
-	case known && !first.HasQuorum(n.canReach) && !faultinject.Broken(faultinject.CutOffNodesAreUnready):
-		return "the range directory has lost its quorum, or this node cannot reach it"
-	case n.condition() == kvpb.DiskFull && n.mostNodesHaveRoom():
-		return "the disk is full" // Statements that spill to disk fail here, but not on the other nodes.
+	case condition == kvpb.DiskFull && n.mostNodesHaveRoom():
+		return "the disk is full"
 	}
 	return ""
 }

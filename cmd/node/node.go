@@ -409,9 +409,14 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		transactions.BufferBytes, transactions.LargeBufferBytes, transactions.SpillLocks = 300, 0, 3
 	}
 	n.db = txn.NewDB(transactions)
-	n.catalog = catalog.NewManager(catalog.Config{DB: n.db, Node: n.identity.Node, Logger: n.config.Logger})
+	n.catalog = catalog.NewManager(catalog.Config{
+		DB: n.db, Node: n.identity.Node, Logger: n.config.Logger,
+		Stalled: func() bool { return n.condition() == kvpb.DiskStalled },
+	})
 	n.admission = admission.NewController()
-	n.jobs = jobs.NewRegistry(jobs.Config{DB: n.db, Node: n.identity.Node, Logger: n.config.Logger})
+	n.jobs = jobs.NewRegistry(jobs.Config{
+		DB: n.db, Node: n.identity.Node, Logger: n.config.Logger, Unfit: func() bool { return n.diskProblem() != "" },
+	})
 	schemachange.RegisterJobs(n.jobs, n.db, n.catalog)
 	n.jobs.SetPeers(peers{n})
 	if n.identity.Bootstrapping {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -31,6 +32,14 @@ func (p peers) Nodes() []kvpb.NodeID {
 		}
 	}
 	return ids
+}
+
+// HealthyNodes implements jobs.Peers.
+func (p peers) HealthyNodes() []kvpb.NodeID {
+	return slices.DeleteFunc(p.Nodes(), func(id kvpb.NodeID) bool {
+		s, _ := p.node.directory.Status(id)
+		return s.Condition != kvpb.Healthy || p.node.dialer.IsUnresponsive(s.RPCAddress)
+	})
 }
 
 // Ask implements peer.Transport.

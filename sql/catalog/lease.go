@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"slices"
 	"time"
 
@@ -63,11 +64,14 @@ func (m *Manager) renew(ctx context.Context, force bool) error {
 		}
 		// The versions in use are collected after the new schema has been published, because from then on no
 		// transaction can start to use an older version.
+		using := m.using()
+		if len(using) > 0 && m.config.Stalled != nil && m.config.Stalled() {
+			return errors.New("this node's disk is stalled, and a schema change must not wait for its transactions")
+		}
 		expiration = m.now() + int64(m.config.LeaseDuration)
 		leased = epoch
 		row, err := json.Marshal(lease{
-			Node: int32(m.config.Node), Incarnation: m.incarnation, Expiration: expiration, Epoch: epoch,
-			Using: m.using(),
+			Node: int32(m.config.Node), Incarnation: m.incarnation, Expiration: expiration, Epoch: epoch, Using: using,
 		})
 		if err != nil {
 			return err

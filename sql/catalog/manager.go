@@ -23,8 +23,11 @@ type Config struct {
 	DB     *txn.DB
 	Node   kvpb.NodeID
 	Logger *slog.Logger
+	// Stalled, if not nil, reports whether the node's disk is stalled, so that its transactions may hang for any time.
+	// The node then gives up its lease rather than make a schema change wait for them.
+	Stalled func() bool
 	// LeaseDuration is how long a node may use its cached schema without renewing its lease. A dead node delays schema
-	// changes by up to this long. The default is 6 s.
+	// changes by up to this long. The default is 4 s, of which 3 s are always left to bridge a failover.
 	LeaseDuration time.Duration
 	// PollInterval is how often an active node checks whether the schema has changed, which bounds how long a schema
 	// change waits for other nodes. The default is 250 ms.
@@ -94,7 +97,7 @@ type Names struct {
 // NewManager returns a Manager. Call Start before using it.
 func NewManager(c Config) *Manager {
 	if c.LeaseDuration == 0 {
-		c.LeaseDuration = 6 * time.Second
+		c.LeaseDuration = 4 * time.Second
 	}
 	if c.PollInterval == 0 {
 		c.PollInterval = 250 * time.Millisecond
@@ -387,7 +390,7 @@ func (m *Manager) poll() {
 		// to stop listing old versions that are no longer in use. So rewrite the lease as soon as either has changed.
 		behind := m.current.Load().epoch != m.leased.Load() || !slices.Equal(using, published)
 		released := behind && idle > idlePolls && m.release(m.ctx)
-		if err == nil && !released && (behind || idle <= idlePolls && left < m.config.LeaseDuration/2) {
+		if err == nil && !released && (behind || idle <= idlePolls && left < m.config.LeaseDuration*3/4) {
 			published = using
 			err = m.renew(m.ctx, true)
 		}

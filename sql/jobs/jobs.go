@@ -42,6 +42,9 @@ type Config struct {
 	DB     *txn.DB
 	Node   kvpb.NodeID
 	Logger *slog.Logger
+	// Unfit, if not nil, reports whether this node should leave jobs to the others. It then claims none, and lets the
+	// claims of its running jobs expire.
+	Unfit func() bool
 	// ClaimDuration is how long a claim on a job lasts unless it is extended. The default is 15 s.
 	ClaimDuration time.Duration
 	// ScanInterval is how often a node looks for unclaimed jobs. The default is 30 s.
@@ -173,6 +176,9 @@ func NewRegistry(c Config) *Registry {
 	}
 	if c.Logger == nil {
 		c.Logger = slog.Default()
+	}
+	if c.Unfit == nil {
+		c.Unfit = func() bool { return false }
 	}
 	r := &Registry{config: c, kinds: map[string]Kind{}, wake: make(chan struct{}, 1), held: map[int64]*Job{}}
 	r.operations, r.endless, r.running = map[string]Operation{}, map[string]bool{}, map[string]int{}
@@ -444,6 +450,9 @@ func (r *Registry) extendClaims() {
 	held := maps.Clone(r.held)
 	r.mu.Unlock()
 	for id, job := range held {
+		if job != nil && r.config.Unfit() {
+			continue
+		}
 		began := time.Now()
 		err := r.update(r.ctx, id, func(j *record) {
 			j.Expiration = r.expiration()
@@ -498,7 +507,7 @@ func (r *Registry) startUnclaimed(found []record) error {
 		_, own := r.held[j.ID]
 		wanted := !own && r.kinds[j.Kind] != nil && (r.endless[j.Kind] || r.running[j.group()] < maxRunning)
 		r.mu.Unlock()
-		if !wanted || !j.isReady(r.now()) {
+		if !wanted || !j.isReady(r.now()) || r.config.Unfit() {
 			continue
 		}
 		began, claimed := time.Now(), false

@@ -34,7 +34,8 @@ type processes struct {
 	result   func(ctx context.Context, r run, j *jobs.Job) error
 	deadline time.Duration
 	// dead is set for the processes that can no longer reach the store.
-	dead [5]atomic.Bool
+	dead  [5]atomic.Bool
+	unfit [5]atomic.Bool
 }
 
 // connection fails all requests once its process is dead.
@@ -62,7 +63,7 @@ func (p *processes) start(process kvpb.NodeID) (*jobs.Registry, *txn.DB) {
 	p.t.Cleanup(db.Close)
 	r := jobs.NewRegistry(jobs.Config{
 		DB: db, Node: process, Logger: logger, ClaimDuration: 300 * time.Millisecond,
-		ScanInterval: 20 * time.Millisecond, Deadline: p.deadline,
+		ScanInterval: 20 * time.Millisecond, Deadline: p.deadline, Unfit: p.unfit[process].Load,
 	})
 	r.Register("work", func(ctx context.Context, j *jobs.Job) error {
 		this := run{process, j.ID, string(j.Progress)}
@@ -235,6 +236,27 @@ func TestAJobStopsWhenItsClaimIsLost(t *testing.T) {
 	<-p.runs
 	p.dead[1].Store(true)
 	<-stopped
+}
+
+func TestAJobLeavesAnUnfitNode(t *testing.T) {
+	p := newProcesses(t)
+	p.result = func(context.Context, run, *jobs.Job) error {
+		<-t.Context().Done() // A write to a stalled disk ignores its context too.
+		return nil
+	}
+	r, db := p.start(1)
+	running := p.submit(r, db)
+	<-p.runs
+	p.unfit[1].Store(true)
+	want := map[int64]bool{running: true, p.submit(r, db): true}
+	p.start(2)
+	for len(want) > 0 {
+		got := <-p.runs
+		if got.process != 2 {
+			t.Fatalf("the unfit node has begun job %d", got.id)
+		}
+		delete(want, got.id)
+	}
 }
 
 func TestAJobWithoutProgressEndsAtItsDeadline(t *testing.T) {

@@ -13,12 +13,13 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // Peers reaches the registries of the other nodes. It is safe for concurrent use.
 type Peers interface {
-	// Nodes returns the other nodes that appear to be live.
-	Nodes() []kvpb.NodeID
+	// HealthyNodes returns the other nodes that appear to be live and report no problem.
+	HealthyNodes() []kvpb.NodeID
 	// RunTask calls Registry.RunTask on another node.
 	RunTask(context.Context, kvpb.NodeID, *Task) (*TaskResult, error)
 }
@@ -96,12 +97,12 @@ func (r *Registry) currentPeers() Peers {
 func (j *Job) Nodes() []kvpb.NodeID {
 	nodes := []kvpb.NodeID{j.registry.config.Node}
 	if peers := j.registry.currentPeers(); peers != nil {
-		nodes = append(nodes, peers.Nodes()...)
+		nodes = append(nodes, peers.HealthyNodes()...)
 	}
 	return nodes
 }
 
-// Distribute calls do for each part of an operation's work, with up to perNode concurrent calls for each live node.
+// Distribute calls do for each part of an operation's work, with up to perNode concurrent calls for each healthy node.
 // homes has, for each part, the node that has its data, or 0. A node takes its own parts first, and then helps with
 // the others. Distribute returns the first error, after all calls have returned.
 func (j *Job) Distribute(
@@ -165,7 +166,10 @@ const taskGrace = 15 * time.Second
 func (w *Worker) Call(ctx context.Context, request, result any) error {
 	remote := w.isRemote()
 	err := w.CallOnce(ctx, request, result)
-	if err == nil || !remote || ctx.Err() != nil || !failureOf(err).isTemporary() {
+	if err == nil || !remote || ctx.Err() != nil {
+		return err
+	}
+	if !IsTemporary(err) && failureOf(err).Code != pgerror.DiskFull {
 		return err
 	}
 	w.job.registry.config.Logger.Warn("a task failed on another node and will run on this one",
@@ -189,7 +193,7 @@ func (w *Worker) CallOnce(ctx context.Context, request, result any) error {
 
 func (w *Worker) isRemote() bool { return w.node != w.job.registry.config.Node && !w.lost }
 
-// send runs a task. It gives up taskGrace after ctx has ended, or when the remote node no longer seems live.
+// send runs a task. It gives up taskGrace after ctx has ended, or when the remote node no longer seems healthy.
 func (w *Worker) send(ctx context.Context, task *Task, remote bool) *TaskResult {
 	var watching sync.WaitGroup
 	defer watching.Wait()
@@ -198,7 +202,7 @@ func (w *Worker) send(ctx context.Context, task *Task, remote bool) *TaskResult 
 	watching.Go(func() {
 		defer cancel()
 		for grace := taskGrace; grace > 0 && Sleep(call, time.Second) == nil; {
-			if remote && !slices.Contains(w.peers.Nodes(), w.node) {
+			if remote && !slices.Contains(w.peers.HealthyNodes(), w.node) {
 				return
 			}
 			if ctx.Err() != nil {

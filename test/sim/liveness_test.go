@@ -1,15 +1,19 @@
 package sim
 
 import (
+	"context"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/cmd/sim/nemesis"
 	"github.com/cairndb/cairn/cmd/sim/network"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/test/sim/check"
 	"github.com/cairndb/cairn/test/sim/workload"
 	"github.com/cairndb/cairn/txn"
@@ -49,6 +53,55 @@ func TestHealthyMajorityServes(t *testing.T) {
 			Seeds(t, 1, func(t *testing.T, seed uint64) { Run(t, once(fault, seed), seed) })
 		})
 	}
+}
+
+// TestStalledNodeDoesNotHoldUpSchemaChanges leaves a transaction open on a node, as if it were writing to its disk.
+func TestStalledNodeDoesNotHoldUpSchemaChanges(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := cluster.Start(t, cluster.Options{Nodes: 3, Seed: 1})
+		var sessions []*pgx.Conn
+		for _, m := range c.Machines()[:2] {
+			conn, err := workload.Connect(t.Context(), m)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer conn.Close(t.Context())
+			sessions = append(sessions, conn)
+		}
+		stalled, healthy := sessions[0], sessions[1]
+		sqltest.Rows(t, healthy, "CREATE TABLE t (k int PRIMARY KEY)")
+		sqltest.Rows(t, stalled, "BEGIN; INSERT INTO t VALUES (1)")
+		c.Machines()[0].Disk().Stall()
+		defer c.Heal()
+		time.Sleep(check.AnswerBound)
+		began := time.Now()
+		sqltest.Rows(t, healthy, "ALTER TABLE t ADD CHECK (k > 1)")
+		if time.Since(began) > check.AnswerBound {
+			t.Errorf("the schema change took %s", time.Since(began))
+		}
+		c.Heal()
+		c.Await("the stall has ended", func(context.Context) bool { return c.Machines()[0].Node().Health().Ready })
+		expect(t, "the stalled node's commit", sqltest.Run(t, stalled, "COMMIT"), "40001")
+	})
+}
+
+// TestFullNodeCompletesTheQuorumOfANewRange splits a range while a node is full, so that it misses the split.
+func TestFullNodeCompletesTheQuorumOfANewRange(t *testing.T) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
+		r.awaitReplicated(r.Machines()...)
+		full := r.Machines()[2]
+		full.Disk().Fill()
+		r.Await("the node is full", func(context.Context) bool { return !full.Node().Health().Ready })
+		r.write(4, 100)
+		r.Await("the range is split", func(ctx context.Context) bool { return r.Split(ctx, damageRowKey(2)) == nil })
+		r.write(4, 100)
+		for _, m := range r.Machines()[:2] { // This truncates their logs.
+			m.Stop()
+			r.must(r.start(m))
+		}
+		r.Machines()[1].Kill()
+		r.checkComplete()
+	})
 }
 
 // TestDistantNodesHoldNoElections checks that the timeouts follow the round trips, which here are longer than the
