@@ -31,6 +31,8 @@ const (
 	patience = 200 * time.Millisecond
 	// steadyAnswers is the number of consecutive pings that a broken link must carry before it is used again.
 	steadyAnswers = 5
+	// pingBytes exceeds a jumbo frame, because a link with a wrong MTU carries only small packets.
+	pingBytes = 10_000
 )
 
 // Relay returns the address of the node through which an address is reached, or "" if the link is direct.
@@ -134,7 +136,7 @@ func (d *Dialer) ping(ctx context.Context, to route) bool {
 		return false
 	}
 	defer conn.Close()
-	return conn.Invoke(ctx, methodPing, frameEncoding{}, &frame{}, &frame{}) == nil
+	return conn.Invoke(ctx, methodPing, frameEncoding{}, &frame{make([]byte, pingBytes)}, &frame{}) == nil
 }
 
 // requestTunnel asks the node at the other end of a new connection to forward it to an address.

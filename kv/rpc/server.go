@@ -107,7 +107,7 @@ func (s *Server) HandleRPC(stream drpc.Stream, name string) error {
 	case s.binary[name] != nil:
 		return serveBinary(stream, s.binary[name])
 	case name == methodPing:
-		return serveBinary(stream, func(context.Context, []byte) ([]byte, error) { return nil, nil })
+		return serveBinary(stream, func(_ context.Context, echo []byte) ([]byte, error) { return echo, nil })
 	case name == methodBatch:
 		return s.serveBatches(stream)
 	case name == methodRaft && r != nil:
