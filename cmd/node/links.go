@@ -25,6 +25,9 @@ func (n *Node) noteReachability(store kvpb.StoreID, now liveness.Reachability) {
 	if !faultinject.Broken(faultinject.RequestsLeaveDownNodes) {
 		n.dialer.SetUnresponsive(address, now == liveness.Down)
 	}
+	if node, _ := n.directory.NodeOf(store); now == liveness.Down {
+		n.directory.NoteOutage(node)
+	}
 	if now != liveness.Reachable {
 		n.run(func() { n.reroute(address) })
 	}

@@ -135,6 +135,8 @@ type entry struct {
 	risen time.Time
 	// steady is the time at which the node stops being unsteady.
 	steady time.Time
+	// failed is the time of the last NoteOutage.
+	failed time.Time
 }
 
 // Directory is a node's gossiped view of the cluster.
@@ -310,6 +312,21 @@ func (d *Directory) statusLocked(e *entry, now time.Time) Status {
 		Node: e.node, Live: silent < DeadAfter, Silent: silent, Unsteady: now.Before(e.steady),
 		Membership: d.state.Membership(e.node.ID),
 	}
+}
+
+// NoteOutage records that a node has stopped answering, perhaps too briefly for gossip to notice. The second time
+// within UnsteadyFor makes it unsteady.
+func (d *Directory) NoteOutage(id kvpb.NodeID) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	e, now := d.peers[id], d.now()
+	if e == nil {
+		return
+	}
+	if now.Sub(e.failed) < UnsteadyFor {
+		e.steady = now.Add(UnsteadyFor)
+	}
+	e.failed = now
 }
 
 // Nodes returns all known nodes, including this one, ordered by ID.
