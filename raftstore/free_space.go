@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// negligibleLogBytes is the size up to which TruncateLogs keeps a log, which may spare a follower a snapshot.
+	// negligibleLogBytes is the size up to which a log is always kept, which may spare a follower a snapshot.
 	negligibleLogBytes = 64 << 10
 	// checkpointPoll is how often TruncateLogs checks whether the journal's checkpoint has ended.
 	checkpointPoll = 20 * time.Millisecond
@@ -38,20 +38,36 @@ func (s *Store) TruncateLogs(ctx context.Context) error {
 		}
 	}
 	for _, r := range s.Replicas() {
-		if to := r.lastUnneeded(); to > 0 {
-			r.truncate(to)
-		}
+		r.truncateUnneeded(negligibleLogBytes)
 	}
 	s.sideloader.sweep()
 	return nil
 }
 
-// lastUnneeded returns the index up to which TruncateLogs may truncate, or 0. A leader keeps the entries of all lagging
+// TrimLogs is like TruncateLogs, but forces no flush, and keeps the logs that are cheaper to send than a snapshot.
+// Without it, every range would keep up to truncateBytes, however small it is.
+func (s *Store) TrimLogs() {
+	trimmed := false
+	for _, r := range s.Replicas() {
+		trimmed = r.truncateUnneeded(max(r.sizeBytes(), negligibleLogBytes)) || trimmed
+	}
+	if trimmed {
+		s.sideloader.sweep()
+	}
+}
+
+// truncateUnneeded reports whether it has deleted anything. It ignores a log of at most keptBytes.
+func (r *Replica) truncateUnneeded(keptBytes int64) bool {
+	to := r.lastUnneeded(keptBytes)
+	return to > 0 && r.truncate(to)
+}
+
+// lastUnneeded returns the index up to which the log may be truncated, or 0. A leader keeps the entries of all lagging
 // followers, because a full store may have no room for a snapshot.
-func (r *Replica) lastUnneeded() uint64 {
+func (r *Replica) lastUnneeded(keptBytes int64) uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.mu.removed || r.mu.log.bytes <= negligibleLogBytes {
+	if r.mu.removed || r.mu.log.bytes <= keptBytes {
 		return 0
 	}
 	to := r.mu.log.last

@@ -148,6 +148,15 @@ func (s *Server) reclaim(ctx context.Context, minExcess int64) (failure error) {
 	return failure
 }
 
+// trimInterval is the time between two calls of TrimLogs.
+const trimInterval = time.Minute
+
+func (s *Server) trimLogs(ctx context.Context) {
+	for sleep(ctx, s.Clock.InStep(trimInterval)) == nil {
+		s.store.TrimLogs()
+	}
+}
+
 // A store reclaims space by itself if its data has shrunk by shrunkBytes and by 1/shrunkShare, and has stopped
 // shrinking for shrinkInterval. It then compacts the ranges with an excess of excessBytes.
 const (

@@ -229,6 +229,13 @@ func (s *Server) alignGCThresholds(ctx context.Context, left, right *replica) er
 		if err != nil {
 			return err
 		}
+		empty, err := mvcc.HasAtMost(s.Engines.State, rangeSpan(r), 0)
+		if err != nil {
+			return err
+		}
+		if empty { // It lies between dropped tables, for example, and has no history for a TTL to keep.
+			policy = policy.WithCutoff(threshold)
+		}
 		now := s.Clock.Now()
 		if policy.Threshold(rangeSpan(r), now).Less(threshold) {
 			return errHistoryNeeded

@@ -215,6 +215,7 @@ func (s *Server) startQueues() {
 	start(cleanWorkers, s.queues.clean.work)
 	start(intentWorkers, s.queues.intents.work)
 	start(1, s.reclaimAfterShrinking)
+	start(1, s.trimLogs)
 	start(checkWorkers, s.queues.check.work)
 	start(1, s.scanReplicas)
 	start(1, s.trackLoad)
