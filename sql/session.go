@@ -94,7 +94,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.notifications = notifications{session: s, account: &s.account}
 	s.observer, s.audit, s.temporary = observer{session: s}, auditLog{session: s}, temporary{session: s}
 	s.planner, s.copier, s.views = sessionPlanner{s}, copier{s}, viewMaintainer{session: s}
-	s.sequences = catalog.NewSequenceState(config.DB.NonTransactional())
+	s.sequences = catalog.NewSequenceState(config.DB)
 	s.activity.init(server.now())
 
 	s.functions = sessionFunctions{Session: s, Inspector: introspect.New(inspectedSession{s})}

@@ -93,7 +93,7 @@ func (e *TransactionAbortedError) Error() string {
 	case AbortExpired:
 		return "the transaction was aborted because its node stopped sending heartbeats for it"
 	default:
-		return "the transaction was aborted by a concurrent transaction"
+		return "the transaction was aborted by a concurrent transaction or by the failure of a node"
 	}
 }
 

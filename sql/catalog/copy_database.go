@@ -163,7 +163,7 @@ func (m OIDMap) renumber(d Descriptor) {
 // copyPosition makes the new sequence to continue where from stands. It may add a write to batch.
 func (x *Transaction) copyPosition(ctx context.Context, batch *txn.Batch, from, to *Sequence) error {
 	db := x.manager.config.DB
-	at, err := NewSequenceState(db.NonTransactional()).position(ctx, from)
+	at, err := NewSequenceState(db).position(ctx, from)
 	if to.Base += at.counter; at.called {
 		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: to.markKey(), Value: alwaysCalled})
 	}

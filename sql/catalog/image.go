@@ -197,6 +197,6 @@ func CounterValue(value []byte) int64 { return decodeCounter(value) }
 
 // ExactCounter returns the value that q.Key would have now if it were not stored ahead of the allocated values.
 func (m *Manager) ExactCounter(ctx context.Context, q *Sequence) ([]byte, error) {
-	at, err := NewSequenceState(m.config.DB.NonTransactional()).position(ctx, q)
+	at, err := NewSequenceState(m.config.DB).position(ctx, q)
 	return encodeCounter(at.counter), err
 }

@@ -478,14 +478,14 @@ func TestConcurrentChangesOfOneObjectDontOverwriteEachOther(t *testing.T) {
 }
 
 func TestSequences(t *testing.T) {
-	sender := cluster(t, 1)[0].db.NonTransactional()
+	db := cluster(t, 1)[0].db
 	ctx, one := t.Context(), types.Call{First: true, Rows: 1}
 	q := &catalog.Sequence{
 		Header: catalog.Header{ID: 20000, Name: "s", Version: 1}, Increment: 2, Min: 1, Max: 9, Start: 1, Base: -1,
 		Cache: 2,
 	}
 	cached := []int64{1, 5, 3, 7, 9}
-	a, b := catalog.NewSequenceState(sender), catalog.NewSequenceState(sender)
+	a, b := catalog.NewSequenceState(db), catalog.NewSequenceState(db)
 	if _, err := a.Last(); pgerror.Code(err) != pgerror.ObjectNotInPrerequisiteState {
 		t.Errorf("lastval: %v", err)
 	}
@@ -545,14 +545,17 @@ func (c *counted) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRe
 // TestSequenceValuesOfManyRows checks that the values for a multi-row statement are allocated with one request, and
 // that the values left over after an error are never returned.
 func TestSequenceValuesOfManyRows(t *testing.T) {
-	sender := &counted{Sender: cluster(t, 1)[0].db.NonTransactional()}
+	node := cluster(t, 1)[0].db
+	sender := &counted{Sender: node.NonTransactional()}
+	db := txn.NewDB(txn.Config{Sender: sender, Clock: node.Clock(), Node: 1})
+	defer db.Close()
 	ctx := t.Context()
 	for _, cache := range []int64{1, 30} {
 		q := &catalog.Sequence{
 			Header: catalog.Header{ID: catalog.ID(20000 + cache), Name: "s", Version: 1}, Increment: 1, Min: 1,
 			Max: 1000, Start: 1, Cache: cache,
 		}
-		s, other := catalog.NewSequenceState(sender), catalog.NewSequenceState(sender)
+		s, other := catalog.NewSequenceState(db), catalog.NewSequenceState(db)
 		sender.sent = 0
 		for i := range 60 { // the statement fails after 60 of its 100 rows
 			if v, err := s.Next(ctx, q, types.Call{First: i == 0, Rows: 100 - i}); err != nil || v != int64(i+1) {

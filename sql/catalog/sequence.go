@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
 )
 
 // Key returns the key of the sequence's counter.
@@ -70,7 +71,7 @@ func advanceCounter(ctx context.Context, sender counterSender, r kvpb.Request) (
 // obtained from each. Its methods implement nextval, currval, lastval and setval, which are not transactional. It is
 // not safe for concurrent use.
 type SequenceState struct {
-	sender counterSender
+	db     *txn.DB
 	cached map[ID]*reserved
 	last   ID // the sequence of the last call to Next
 
@@ -106,9 +107,9 @@ type sequenceUndo struct {
 	last     ID
 }
 
-// NewSequenceState returns the state for a new session. s is the database's non-transactional sender.
-func NewSequenceState(s counterSender) *SequenceState {
-	return &SequenceState{sender: s, cached: map[ID]*reserved{}}
+// NewSequenceState returns the state for a new session.
+func NewSequenceState(db *txn.DB) *SequenceState {
+	return &SequenceState{db: db, cached: map[ID]*reserved{}}
 }
 
 // Next implements nextval. The error is 2200H if the sequence has reached its limit. The values for all rows of a call
@@ -274,7 +275,7 @@ func counterOverflow(q *Sequence) error {
 func (s *SequenceState) allocate(
 	ctx context.Context, q *Sequence, a *kvpb.AllocateArgs,
 ) (last, taken int64, err error) {
-	response, err := advanceCounter(ctx, s.sender, kvpb.Request{Kind: kvpb.AllocateSequence, Key: q.Key(), Allocate: a})
+	response, err := advanceCounter(ctx, s.db.NonTransactional(), kvpb.Request{Kind: kvpb.AllocateSequence, Key: q.Key(), Allocate: a})
 	if err != nil {
 		return 0, 0, err
 	}
@@ -413,29 +414,29 @@ func (s *SequenceState) position(ctx context.Context, q *Sequence) (position, er
 // alwaysCalled is the value stored at Sequence.markKey to say that is_called is true whatever the counter's value is.
 var alwaysCalled = []byte{0}
 
-// store sets the shared position of a sequence.
+// store sets the shared position of a sequence. It uses a transaction of its own, whose outcome can be determined after
+// a failover. Repeating a plain write could hand out the same values twice.
 func (s *SequenceState) store(ctx context.Context, q *Sequence, at position) error {
-	if err := s.storeMark(ctx, q, at); err != nil {
+	return s.db.Run(ctx, txn.Options{Name: "setval"}, func(ctx context.Context, t *txn.Txn) error {
+		counter := kvpb.Request{Kind: kvpb.Put, Key: q.Key(), Value: encodeCounter(at.counter)}
+		_, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{counter, putMark(q, at)}, Commit: true})
 		return err
-	}
-	_, err := s.send(ctx, kvpb.Request{Kind: kvpb.Put, Key: q.Key(), Value: encodeCounter(at.counter)})
-	return err
+	})
 }
 
-func (s *SequenceState) storeMark(ctx context.Context, q *Sequence, at position) error {
+func putMark(q *Sequence, at position) kvpb.Request {
 	mark := alwaysCalled
 	if !at.called {
 		mark = encodeCounter(at.counter)
 	}
-	_, err := s.send(ctx, kvpb.Request{Kind: kvpb.Put, Key: q.markKey(), Value: mark})
-	return err
+	return kvpb.Request{Kind: kvpb.Put, Key: q.markKey(), Value: mark}
 }
 
 // Discard implements DISCARD SEQUENCES.
 func (s *SequenceState) Discard() { s.cached, s.last = map[ID]*reserved{}, 0 }
 
 func (s *SequenceState) send(ctx context.Context, r kvpb.Request) (*kvpb.Response, error) {
-	response, err := s.sender.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{r}})
+	response, err := s.db.NonTransactional().Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{r}})
 	if err != nil {
 		return nil, err
 	}

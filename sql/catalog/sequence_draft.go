@@ -80,7 +80,8 @@ func (x *Transaction) publishDraft(ctx context.Context, s *SequenceState, q *Seq
 		if err != nil || !d.set {
 			return err
 		}
-		return s.storeMark(ctx, q, d.position)
+		_, err = s.send(ctx, putMark(q, d.position))
+		return err
 	}
 	// Moving the shared counter backward makes the sequence repeat values, so do it only after the commit has
 	// succeeded.

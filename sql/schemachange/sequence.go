@@ -304,7 +304,7 @@ func (env *Env) alterSequenceOf(ctx context.Context, q *catalog.Sequence, option
 	if err := env.changeSequence(ctx, q, options, false); err != nil {
 		return err
 	}
-	state := catalog.NewSequenceState(env.tx.db.NonTransactional())
+	state := catalog.NewSequenceState(env.tx.db)
 	value, called, err := state.Stored(ctx, old)
 	if err != nil {
 		return err
