@@ -42,7 +42,7 @@ func (r *Replica) applyBatch(entries []*raftpb.Entry) (n int, err error) {
 	defer batch.Close()
 	defer r.unlockSubsumed() // Unlock the right-hand replica if a merge fails halfway.
 	var results []proposalResult
-	onlyWrites := true
+	onlyWrites, ingested := true, false
 	var special *Command
 	var change *raftpb.ConfChangeV2
 	before, beforeTerm, beforeFrozen := r.raftMu.applied.lease, r.raftMu.applied.term, r.raftMu.applied.frozen
@@ -82,6 +82,7 @@ func (r *Replica) applyBatch(entries []*raftpb.Entry) (n int, err error) {
 			if err := r.store.ingest(r.id, e, c.SSTable); err != nil {
 				return 0, err
 			}
+			ingested = true
 		}
 		if c.proposer == r.replicaID {
 			results = append(results, proposalResult{id: c.id, err: rejection})
@@ -105,7 +106,13 @@ func (r *Replica) applyBatch(entries []*raftpb.Entry) (n int, err error) {
 	if err := batch.Commit(pebble.NoSync); err != nil {
 		return 0, err
 	}
+	// Damage costs more until these are flushed. A repair would not know the range's voters, and a replay would need
+	// the log's copy of the SSTable, which shares its blocks with the ingested one.
+	if ingested || change != nil {
+		r.store.Engines.FlushSoon()
+	}
 	if special != nil && special.Split != nil {
+		r.flow.splitIndex.Store(r.raftMu.applied.index)
 		// The applied state of the left-hand range is published below, but its new bounds may follow much later.
 		// Follower reads must not run in between.
 		r.setReplacing(true)

@@ -61,7 +61,8 @@ func (r *Replica) sizeBytes() int64 {
 
 // pauseFullFollowerLocked reports whether a leader ignores a response because the follower's disk is full. Raft then
 // sends that follower only heartbeats, so it keeps its reserve, and it catches up like any lagging follower once it has
-// space. It is not paused if the quorum needs it, or if the range has shrunk, so that catching up frees space.
+// space. It is not paused if the quorum needs it, or if the range has shrunk, so that catching up frees space. Nor may
+// it miss a split, because it could not even vote in the new range.
 func (r *Replica) pauseFullFollowerLocked(m *Message) bool {
 	kind := m.Raft.GetType()
 	if m.FullBytes == 0 || kind != raftpb.MsgAppResp && kind != raftpb.MsgHeartbeatResp {
@@ -69,6 +70,9 @@ func (r *Replica) pauseFullFollowerLocked(m *Message) bool {
 	}
 	progress, known := r.progressLocked(m.From.Replica)
 	if !known || m.Raft.GetTerm() != r.mu.term || progress.Match == r.mu.log.last || r.sizeBytes() < m.FullBytes {
+		return false
+	}
+	if progress.Match < r.flow.splitIndex.Load() {
 		return false
 	}
 	replicates := func(other kvpb.ReplicaDescriptor) bool {

@@ -57,6 +57,8 @@ type flowControl struct {
 	followers map[kvpb.ReplicaID]*followerWatch
 	// backlogged is set while proposals wait for a lagging follower.
 	backlogged atomic.Bool
+	// splitIndex is the index of the last split that the replica has applied since it was loaded, or 0.
+	splitIndex atomic.Uint64
 	// truncating is set while a background truncation runs.
 	truncating atomic.Bool
 	// rewriteMu is held while the log is truncated or replaced, from the change in memory until the change on disk. It

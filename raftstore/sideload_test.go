@@ -69,6 +69,34 @@ func TestAThinEntryIsCompletedExactly(t *testing.T) {
 	})
 }
 
+// TestAnIngestionSoonNeedsNoLog also checks that TrimLogs keeps the entries that a follower lacks.
+func TestAnIngestionSoonNeedsNoLog(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		machines := newMachines(t, newNetwork(1), 3)
+		replicate(t, machines, 1)
+		machines[2].stop()
+		mustPutTable(t, machines[:2], "a")
+		leader := holder(t, machines[:2], 1)
+		time.Sleep(2 * stallAfter)
+		leader.mu.Lock()
+		leader.mu.log.bytes += negligibleLogBytes
+		leader.mu.Unlock()
+		wantKept := func(count int) {
+			t.Helper()
+			leader.store.TrimLogs()
+			wantSideloaded(machines[leader.store.Config.Store-1], count)
+		}
+		wantKept(1)
+		machines[2].start()
+		waitEqual(t, machines, "a0", "table")
+		time.Sleep(time.Second)
+		wantKept(0)
+		for _, m := range machines {
+			m.stop()
+		}
+	})
+}
+
 // TestAFollowerCatchesUpFromSideloadedFiles restarts the leaders, so that they have the entries only on disk.
 func TestAFollowerCatchesUpFromSideloadedFiles(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

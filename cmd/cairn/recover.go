@@ -188,8 +188,8 @@ will be kept in the store.
 `, s.Damage)
 	if !s.LogIntact {
 		fmt.Fprintf(out, `
-Acknowledged writes after %s may be lost, and a transaction
-that wrote to several ranges may survive in part.
+Acknowledged writes after %s may be lost in any table, and a
+transaction that wrote to several ranges may survive in part.
 `, formatTime(s.CompleteUntil))
 	}
 	if len(s.Losses) > 0 {

@@ -62,6 +62,22 @@ func TestNodeIsAliveWhileItsHeartbeatRises(t *testing.T) {
 	}
 }
 
+func TestRepeatedOutagesMakeANodeUnsteady(t *testing.T) {
+	clock := &fakeClock{time.Now()}
+	a, b := newNode(1, clock), newNode(2, clock)
+	exchange(a, b)
+	for _, step := range []struct {
+		after time.Duration
+		want  bool
+	}{{0, false}, {UnsteadyFor / 2, true}, {UnsteadyFor, false}} {
+		clock.t = clock.t.Add(step.after)
+		a.NoteOutage(2)
+		if s, _ := a.Status(2); s.Unsteady != step.want {
+			t.Errorf("an outage after %s gives %+v", step.after, s)
+		}
+	}
+}
+
 func TestRestartedNodeReplacesItsOldRecord(t *testing.T) {
 	clock := &fakeClock{}
 	a, b := newNode(1, clock), newNode(2, clock)

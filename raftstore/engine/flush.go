@@ -13,6 +13,7 @@ type backlog struct {
 	// These are the values of total at the start of the last flush, at the last call of BurstIsOver, and before the
 	// last flush that FlushMost waited for.
 	begun, looked, flushed atomic.Int64
+	wanted                 atomic.Bool // see FlushSoon
 }
 
 // A burst leaves at least burstBytes unflushed. It is over when less than 1/calmShare of those bytes were written
@@ -24,6 +25,9 @@ const (
 
 // NoteWritten counts bytes written to the state engine, for BurstIsOver and FlushMost.
 func (e *Engines) NoteWritten(bytes int) { e.backlog.total.Add(int64(bytes)) }
+
+// FlushSoon makes the next call of BurstIsOver return true, however little has been written.
+func (e *Engines) FlushSoon() { e.backlog.wanted.Store(true) }
 
 // negligibleBytes is the amount of unflushed data that is not worth a flush and the resulting compaction.
 const negligibleBytes = 256 << 10
@@ -62,7 +66,7 @@ func (e *Engines) BurstIsOver() bool {
 	b := &e.backlog
 	total := b.total.Load()
 	unflushed, came := total-b.begun.Load(), total-b.looked.Swap(total)
-	if unflushed < burstBytes || came > unflushed/calmShare {
+	if !b.wanted.Swap(false) && (unflushed < burstBytes || came > unflushed/calmShare) {
 		return false
 	}
 	b.reset()

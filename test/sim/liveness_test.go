@@ -85,7 +85,7 @@ func TestStalledNodeDoesNotHoldUpSchemaChanges(t *testing.T) {
 	})
 }
 
-// TestFullNodeCompletesTheQuorumOfANewRange splits a range while a node is full, so that it misses the split.
+// TestFullNodeCompletesTheQuorumOfANewRange splits a range while replication to a full node is paused.
 func TestFullNodeCompletesTheQuorumOfANewRange(t *testing.T) {
 	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
 		r.awaitReplicated(r.Machines()...)
@@ -95,10 +95,9 @@ func TestFullNodeCompletesTheQuorumOfANewRange(t *testing.T) {
 		r.write(4, 100)
 		r.Await("the range is split", func(ctx context.Context) bool { return r.Split(ctx, damageRowKey(2)) == nil })
 		r.write(4, 100)
-		for _, m := range r.Machines()[:2] { // This truncates their logs.
-			m.Stop()
-			r.must(r.start(m))
-		}
+		r.Await("the full node has applied the split", func(context.Context) bool {
+			return full.Node().Server().Statistics().Ranges == r.Machines()[0].Node().Server().Statistics().Ranges
+		})
 		r.Machines()[1].Kill()
 		r.checkComplete()
 	})
