@@ -71,6 +71,29 @@ groups:
           summary: "The disk of {{ $labels.instance }} has stalled."
           description: "Check the kernel's log and the device."
 
+      - alert: CairnNodeSlow
+        expr: cairn_node_slow == 1
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is much slower than its peers, and has given its leases away."
+          description: "The column problem of cairn.nodes says whether its disk or its processor is the cause."
+
+      - alert: CairnLinkBroken
+        expr: cairn_broken_links > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reaches another node only through a third."
+          description: "See problem in cairn.nodes. Check the firewalls and the MTU between the two."
+
+      - alert: CairnStoreDamaged
+        expr: cairn_replicas_damaged > 0 or delta(cairn_store_damaged_sstables_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found damaged data, which it repairs from the other nodes."
+          description: "Check its disk, and replace it if this happens again."
+
       - alert: CairnSlowLogSync
         expr: >-
           histogram_quantile(0.99, sum by (job, instance, le) (rate(cairn_raft_log_sync_duration_seconds_bucket[5m]))) > 0.1

@@ -275,7 +275,8 @@ func counterOverflow(q *Sequence) error {
 func (s *SequenceState) allocate(
 	ctx context.Context, q *Sequence, a *kvpb.AllocateArgs,
 ) (last, taken int64, err error) {
-	response, err := advanceCounter(ctx, s.db.NonTransactional(), kvpb.Request{Kind: kvpb.AllocateSequence, Key: q.Key(), Allocate: a})
+	response, err := advanceCounter(ctx, s.db.NonTransactional(),
+		kvpb.Request{Kind: kvpb.AllocateSequence, Key: q.Key(), Allocate: a})
 	if err != nil {
 		return 0, 0, err
 	}

@@ -25,6 +25,7 @@ type line struct {
 	RealSeconds    float64        `json:"realSeconds"`
 	Operations     map[string]int `json:"operations"`
 	Faults         map[string]int `json:"faults"`
+	Probes         map[string]int `json:"probes"`
 	Anomaly        string         `json:"anomaly"`
 
 	Failover string  `json:"failover"`
@@ -167,10 +168,34 @@ They checked %d operations and found %d anomalies.
 	for _, k := range sorted(faults) {
 		fmt.Fprintf(&b, "| %s | %d |\n", k, faults[k])
 	}
+	writeProbes(&b, lines)
 	writeFailovers(&b, failovers)
 	writeProcesses(&b, lines)
 	writeRules(&b, lines)
 	return b.String()
+}
+
+func writeProbes(b *strings.Builder, lines []line) {
+	times, runs := map[string]int{}, 0
+	for _, l := range lines {
+		for probe, n := range l.Probes {
+			times[probe] += n
+		}
+		if l.Probes != nil {
+			runs++
+		}
+	}
+	fmt.Fprintf(b, `
+## Rare branches
+
+A run says nothing about the code that it has not reached. Probes (kv/faultinject) counted these events in %d runs.
+
+| event | times |
+|---|---|
+`, runs)
+	for _, probe := range sorted(times) {
+		fmt.Fprintf(b, "| %s | %d |\n", probe, times[probe])
+	}
 }
 
 //go:embed introduction.md
