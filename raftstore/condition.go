@@ -59,10 +59,14 @@ func (r *Replica) sizeBytes() int64 {
 	return stats.KeyBytes + stats.ValueBytes
 }
 
+// splitCatchUpBytes is how much of a full follower's reserve is worth spending on a split. A store that misses one
+// cannot even vote in the new range.
+const splitCatchUpBytes = 512 << 10
+
 // pauseFullFollowerLocked reports whether a leader ignores a response because the follower's disk is full. Raft then
 // sends that follower only heartbeats, so it keeps its reserve, and it catches up like any lagging follower once it has
-// space. It is not paused if the quorum needs it, or if the range has shrunk, so that catching up frees space. Nor may
-// it miss a split, because it could not even vote in the new range.
+// space. It is not paused if the quorum needs it, if the range has shrunk, so that catching up frees space, or if it is
+// just behind a split.
 func (r *Replica) pauseFullFollowerLocked(m *Message) bool {
 	kind := m.Raft.GetType()
 	if m.FullBytes == 0 || kind != raftpb.MsgAppResp && kind != raftpb.MsgHeartbeatResp {
@@ -72,7 +76,8 @@ func (r *Replica) pauseFullFollowerLocked(m *Message) bool {
 	if !known || m.Raft.GetTerm() != r.mu.term || progress.Match == r.mu.log.last || r.sizeBytes() < m.FullBytes {
 		return false
 	}
-	if progress.Match < r.flow.splitIndex.Load() {
+	if r.mu.log.truncatedIndex <= progress.Match && progress.Match < r.flow.splitIndex.Load() &&
+		r.mu.log.bytesBehind(progress.Match) <= splitCatchUpBytes {
 		return false
 	}
 	replicates := func(other kvpb.ReplicaDescriptor) bool {

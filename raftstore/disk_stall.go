@@ -40,9 +40,9 @@ func (s *Store) watchDisk() {
 			timer.Reset(max(stallAfter-time.Since(operation.Began), stallInterval))
 		} else {
 			timer.Reset(stallAfter) // An operation that starts now cannot become a stall sooner.
-			if s.Engines.BurstIsOver() {
-				s.spawn(s.beginFlush)
-			}
+		}
+		if (!under || time.Since(operation.Began) < stallAfter/2) && s.Engines.BurstIsOver() {
+			s.spawn(s.beginFlush)
 		}
 		if s.stalled.Swap(stalled) == stalled {
 			continue

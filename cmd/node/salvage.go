@@ -18,6 +18,7 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/sql/catalog"
 )
 
 // salvageDir is the subdirectory of a store in which a Salvage is prepared.
@@ -140,7 +141,22 @@ func acceptGaps(c raftstore.Config) (losses []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return describeLosses(c.Engines.State, gaps), checkDirectory(c.Engines.State, ranges)
+	state := c.Engines.State
+	return describeLosses(state, gaps), errors.Join(checkDirectory(state, ranges), checkSystemData(state))
+}
+
+// checkSystemData returns an error if data is lost without which a node cannot serve any client.
+func checkSystemData(state engine.Reader) error {
+	for _, span := range []kvpb.Span{prefixSpan(keys.ClusterState), catalog.DescriptorSpan()} {
+		rows, err := readLatest(state, span)
+		if err != nil {
+			return err
+		}
+		if len(rows) == 0 {
+			return errors.New("the system catalog is lost")
+		}
+	}
+	return nil
 }
 
 // checkDirectory returns an error if a replica has fallen back to an older descriptor than the range directory has.

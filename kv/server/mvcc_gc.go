@@ -212,7 +212,8 @@ func (s *Server) mergeOverridesTTL(left, right *kvpb.RangeDescriptor) bool {
 }
 
 // alignGCThresholds prepares a merge by raising the lower of two GC thresholds to the higher. That obeys TTLs and
-// protected timestamps as a collection does. This store must hold both leases.
+// protected timestamps as a collection does, even in an empty range, which may be a table that is being read. This
+// store must hold both leases.
 func (s *Server) alignGCThresholds(ctx context.Context, left, right *replica) error {
 	both := []*replica{left, right}
 	for _, r := range both {
@@ -228,13 +229,6 @@ func (s *Server) alignGCThresholds(ctx context.Context, left, right *replica) er
 		policy, err := s.policyFor(ctx, r, hlc.Timestamp{})
 		if err != nil {
 			return err
-		}
-		empty, err := mvcc.HasAtMost(s.Engines.State, rangeSpan(r), 0)
-		if err != nil {
-			return err
-		}
-		if empty { // It lies between dropped tables, for example, and has no history for a TTL to keep.
-			policy = policy.WithCutoff(threshold)
 		}
 		now := s.Clock.Now()
 		if policy.Threshold(rangeSpan(r), now).Less(threshold) {
