@@ -105,7 +105,10 @@ func (c boundConn) Close() error {
 }
 
 // lifetime returns a context that ends when one of the nodes on a route is disconnected, or release is called.
-func (d *Dialer) lifetime(to route) (ctx context.Context, release func()) {
+func (d *Dialer) lifetime(to route, p purpose) (ctx context.Context, release func()) {
+	if p == forPing {
+		return context.WithCancel(d.ctx)
+	}
 	var cancel context.CancelFunc
 	d.withRemote(to.address, func(r *remote) { ctx, cancel = context.WithCancel(r.connections) })
 	if to.relay == "" {
@@ -153,6 +156,9 @@ type purpose int
 
 const (
 	forCalls purpose = iota
+	// forPing is for a call that tests a route. It outlives the disconnection of its node, which a broken link causes
+	// again and again.
+	forPing
 	forMessages
 	// forBulk is for data whose receiver may stop reading for a long time, which is a snapshot or unknown.
 	forBulk
@@ -164,7 +170,8 @@ func (d *Dialer) connect(ctx context.Context, to route, p purpose) (*drpcconn.Co
 	if err != nil {
 		return nil, &ConnectError{Address: to.address, Cause: err}
 	}
-	return drpcconn.NewWithOptions(conn, drpcconn.Options{Manager: managerOptions(p == forCalls)}), nil
+	calls := p == forCalls || p == forPing
+	return drpcconn.NewWithOptions(conn, drpcconn.Options{Manager: managerOptions(calls)}), nil
 }
 
 // open returns a byte stream to a node.
@@ -172,7 +179,7 @@ func (d *Dialer) open(ctx context.Context, to route, p purpose) (net.Conn, error
 	if d.ctx.Err() != nil {
 		return nil, net.ErrClosed
 	}
-	lifetime, release := d.lifetime(to)
+	lifetime, release := d.lifetime(to, p)
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	defer context.AfterFunc(lifetime, cancel)()

@@ -131,12 +131,12 @@ func (d *Dialer) firstToAnswer(ctx context.Context, timeout time.Duration, route
 
 // ping reports whether a node answers on a new connection.
 func (d *Dialer) ping(ctx context.Context, to route) bool {
-	conn, err := d.dialUnary(ctx, to)
+	conn, err := d.connect(ctx, to, forPing)
 	if err != nil {
 		return false
 	}
 	defer conn.Close()
-	return conn.Invoke(ctx, methodPing, frameEncoding{}, &frame{make([]byte, pingBytes)}, &frame{}) == nil
+	return unaryConn{conn}.Invoke(ctx, methodPing, frameEncoding{}, &frame{make([]byte, pingBytes)}, &frame{}) == nil
 }
 
 // requestTunnel asks the node at the other end of a new connection to forward it to an address.
