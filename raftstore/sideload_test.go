@@ -78,11 +78,11 @@ func TestAnIngestionSoonNeedsNoLog(t *testing.T) {
 		mustPutTable(t, machines[:2], "a")
 		leader := holder(t, machines[:2], 1)
 		time.Sleep(2 * stallAfter)
-		leader.mu.Lock()
-		leader.mu.log.bytes += negligibleLogBytes
-		leader.mu.Unlock()
 		wantKept := func(count int) {
 			t.Helper()
+			leader.mu.Lock()
+			leader.mu.log.bytes += negligibleLogBytes
+			leader.mu.Unlock()
 			leader.store.TrimLogs()
 			wantSideloaded(machines[leader.store.Config.Store-1], count)
 		}

@@ -187,9 +187,11 @@ var brokenRules = []brokenRule{
 	{faultinject.SlowStoresShedLeases, once(nemesis.SlowDisk, 1)},
 	{faultinject.BrokenLinksAreBypassed, once(nemesis.Bridge, 1)},
 	{faultinject.CutOffNodesAreUnready, once(nemesis.Partition, 1)},
-	{faultinject.FollowersWitnessCommits, sickNodes("", 3, nemesis.Kill)},
-	{faultinject.CommandsDeclareCommits, sickNodes("", 3, nemesis.Kill)},
+	{faultinject.FollowersWitnessCommits, bursts(liveness, nemesis.Kill)},
+	{faultinject.CommandsDeclareCommits, bursts(liveness, nemesis.Kill)},
 }
+
+func liveness() workload.Workload { return &workload.Liveness{} }
 
 func weakBank() workload.Workload { return &workload.SQLBank{Level: "READ COMMITTED"} }
 
