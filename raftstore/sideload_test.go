@@ -72,7 +72,8 @@ func TestAThinEntryIsCompletedExactly(t *testing.T) {
 // TestAnIngestionSoonNeedsNoLog also checks that TrimLogs keeps the entries that a follower lacks.
 func TestAnIngestionSoonNeedsNoLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		machines := newMachines(t, newNetwork(1), 3)
+		net := newNetwork(1)
+		machines := newMachines(t, net, 3)
 		replicate(t, machines, 1)
 		machines[2].stop()
 		mustPutTable(t, machines[:2], "a")
@@ -94,6 +95,7 @@ func TestAnIngestionSoonNeedsNoLog(t *testing.T) {
 		for _, m := range machines {
 			m.stop()
 		}
+		net.wait.Wait()
 	})
 }
 
