@@ -187,11 +187,16 @@ var brokenRules = []brokenRule{
 	{faultinject.SlowStoresShedLeases, once(nemesis.SlowDisk, 1)},
 	{faultinject.BrokenLinksAreBypassed, once(nemesis.Bridge, 1)},
 	{faultinject.CutOffNodesAreUnready, once(nemesis.Partition, 1)},
-	{faultinject.FollowersWitnessCommits, bursts(liveness, nemesis.Kill)},
-	{faultinject.CommandsDeclareCommits, bursts(liveness, nemesis.Kill)},
+	{faultinject.FollowersWitnessCommits, lostCommits()},
+	{faultinject.CommandsDeclareCommits, lostCommits()},
 }
 
-func liveness() workload.Workload { return &workload.Liveness{} }
+// lostCommits returns a scenario that kills nodes while commits are in flight.
+func lostCommits() Scenario {
+	s := bursts(func() workload.Workload { return &workload.Liveness{} }, nemesis.Kill)
+	s.Plan.Least, s.Plan.Pause, s.For = 2*time.Second, 12*time.Second, 4*time.Minute
+	return s
+}
 
 func weakBank() workload.Workload { return &workload.SQLBank{Level: "READ COMMITTED"} }
 
