@@ -242,6 +242,11 @@ func finishMerge(t *testing.T, machines []*machine, left, right kvpb.RangeID) {
 	r := holder(t, machines, right)
 	awaitAll(t, r, r.Frozen().Index)
 	l := holder(t, machines, left)
+	for l.store != r.store { // After a restart, the ranges elect their leaders separately.
+		_ = l.TransferLease(t.Context(), r.store.Config.Store)
+		time.Sleep(TickInterval)
+		l, r = holder(t, machines, left), holder(t, machines, right)
+	}
 	here, _ := l.store.Replica(right)
 	for here.Frozen() == nil {
 		time.Sleep(TickInterval)
