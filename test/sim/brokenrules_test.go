@@ -188,7 +188,7 @@ var brokenRules = []brokenRule{
 	{faultinject.BrokenLinksAreBypassed, once(nemesis.Bridge, 1)},
 	{faultinject.CutOffNodesAreUnready, once(nemesis.Partition, 1)},
 	{faultinject.FollowersWitnessCommits, lostCommits()},
-	{faultinject.CommandsDeclareCommits, lostCommits()},
+	{faultinject.CommandsDeclareCommits, once(nemesis.StalledDisk, 1)},
 }
 
 // lostCommits returns a scenario that kills nodes while commits are in flight.
