@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/cmd/console"
@@ -37,12 +36,15 @@ func (n *Node) notReady() string {
 	case !n.ready.Load():
 		return "waiting for enough of the cluster's nodes"
 	}
+	if problem := n.diskProblem(); problem != "" {
+		return problem
+	}
 	// Every statement needs the first range. The loss of any other one does not count, because no node can serve it.
 	first, known := n.directory.FirstRange()
 	if known && !first.HasQuorum(n.canReach) && !faultinject.Broken(faultinject.CutOffNodesAreUnready) {
-		return cmp.Or(n.diskProblem(), "the range directory has lost its quorum, or this node cannot reach it")
+		return "the range directory has lost its quorum, or this node cannot reach it"
 	}
-	return n.diskProblem()
+	return ""
 }
 
 // diskProblem says why work that needs the disk, such as a statement that spills, should go to other nodes, or returns

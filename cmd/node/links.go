@@ -18,14 +18,15 @@ const maxRelays = 3
 // noteReachability implements server.Config.OnReachability. The requests to a node that is down end at about the time
 // at which its leases do, and the router takes them to the next leaseholders.
 func (n *Node) noteReachability(store kvpb.StoreID, now liveness.Reachability) {
-	address, known := n.addressOfStore(store)
-	if !known {
+	node, hasNode := n.directory.NodeOf(store)
+	address, hasAddress := n.directory.Address(node)
+	if !hasNode || !hasAddress {
 		return
 	}
 	if !faultinject.Broken(faultinject.RequestsLeaveDownNodes) {
 		n.dialer.SetUnresponsive(address, now == liveness.Down)
 	}
-	if node, _ := n.directory.NodeOf(store); now == liveness.Down {
+	if now == liveness.Down {
 		n.directory.NoteOutage(node)
 	}
 	if now != liveness.Reachable {
