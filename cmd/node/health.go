@@ -36,7 +36,7 @@ func (n *Node) notReady() string {
 	case !n.ready.Load():
 		return "waiting for enough of the cluster's nodes"
 	}
-	if problem := n.diskProblem(); problem != "" {
+	if problem := n.handicap(); problem != "" {
 		return problem
 	}
 	// Every statement needs the first range. The loss of any other one does not count, because no node can serve it.
@@ -47,14 +47,16 @@ func (n *Node) notReady() string {
 	return ""
 }
 
-// diskProblem says why work that needs the disk, such as a statement that spills, should go to other nodes, or returns
-// "" if it need not.
-func (n *Node) diskProblem() string {
+// handicap says why clients and jobs should go to other nodes, or returns "" if they need not.
+func (n *Node) handicap() string {
 	switch condition := n.condition(); {
 	case condition == kvpb.DiskStalled:
 		return "the disk is stalled"
-	case condition == kvpb.DiskFull && n.mostNodesHaveRoom():
-		return "the disk is full"
+	case condition == kvpb.DiskFull && n.mostNodesAreBetterThan(kvpb.DiskFull):
+		return "the disk is full" // A statement that spills would fail.
+	case condition != kvpb.Healthy && n.delays.Load().Processor >= cluster.SevereDelay &&
+		n.mostNodesAreBetterThan(kvpb.SlowProcessor):
+		return "the node gets too little processor time"
 	}
 	return ""
 }
@@ -67,11 +69,11 @@ func (n *Node) condition() kvpb.Condition {
 	return n.kv.Condition()
 }
 
-// mostNodesHaveRoom reports whether more than half of the nodes could take the clients of one whose disk is full.
-func (n *Node) mostNodesHaveRoom() bool {
+// mostNodesAreBetterThan reports whether more than half of the nodes could take the clients of one in that condition.
+func (n *Node) mostNodesAreBetterThan(c kvpb.Condition) bool {
 	able := 0
 	for _, s := range n.directory.Nodes() {
-		if s.ID != n.identity.Node && s.Live && !s.Draining && s.Condition < kvpb.DiskFull {
+		if s.ID != n.identity.Node && s.Live && !s.Draining && s.Condition < c {
 			able++
 		}
 	}

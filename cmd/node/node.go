@@ -415,7 +415,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	})
 	n.admission = admission.NewController()
 	n.jobs = jobs.NewRegistry(jobs.Config{
-		DB: n.db, Node: n.identity.Node, Logger: n.config.Logger, Unfit: func() bool { return n.diskProblem() != "" },
+		DB: n.db, Node: n.identity.Node, Logger: n.config.Logger, Unfit: func() bool { return n.handicap() != "" },
 	})
 	schemachange.RegisterJobs(n.jobs, n.db, n.catalog)
 	n.jobs.SetPeers(peers{n})

@@ -62,7 +62,7 @@ func (n *Node) watchSpeed(ctx context.Context) {
 		n.delays.Store(&own)
 		n.kv.SetSlow(condition)
 		switch {
-		case condition == reported:
+		case (condition == kvpb.Healthy) == (reported == kvpb.Healthy):
 		case condition == kvpb.Healthy:
 			n.config.Logger.Info("this node is no longer slow, and takes leases again")
 		default:

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -19,6 +18,9 @@ type Delays struct {
 // MinHang is the wait for the disk of which a single one makes a node slow, because such hangs tend to recur.
 const MinHang = time.Second
 
+// SevereDelay is the delay at which a node's requests can queue up for seconds.
+const SevereDelay = 50 * time.Millisecond
+
 const (
 	// slowWindow is the number of samples of which a node reports the median, so that a brief disturbance is ignored.
 	slowWindow = 11
@@ -26,9 +28,7 @@ const (
 	slowFactor       = 4
 	minSlowSync      = 2 * time.Millisecond
 	minSlowProcessor = 8 * time.Millisecond
-	// With delays of severeDelay, requests could queue up for seconds before the median moves, so severeSamples of them
-	// in a row are enough.
-	severeDelay   = 50 * time.Millisecond
+	// severeSamples in a row count without waiting for the median if they all reach SevereDelay.
 	severeSamples = 3
 	// A hang counts after hangLag samples, by which time the peers have reported whether they had it too.
 	hangLag = 2
@@ -57,13 +57,16 @@ func (d *SlownessDetector) Observe(now time.Time, sample Delays, peers []Delays)
 	if len(d.samples) < slowWindow {
 		return Delays{}, kvpb.Healthy
 	}
-	own := median(d.samples)
-	own.Hang = longestHang(d.samples)
+	own := Delays{
+		Sync:      lastingDelay(d.samples, func(s Delays) time.Duration { return s.Sync }),
+		Processor: lastingDelay(d.samples, func(s Delays) time.Duration { return s.Processor }),
+		Hang:      longestHang(d.samples),
+	}
 	lasting := own
 	lasting.Hang = min(own.Hang, longestHang(d.samples[:slowWindow-hangLag]))
 	d.samples = slices.Delete(d.samples, 0, 1)
 	peers = slices.DeleteFunc(slices.Clone(peers), func(p Delays) bool { return p == Delays{} })
-	verdict := cmp.Or(judge(lasting, peers), judge(d.severeDelays(), peers))
+	verdict := judge(lasting, peers)
 	switch {
 	case verdict == kvpb.Healthy && now.Before(d.until):
 		return own, d.condition
@@ -90,27 +93,27 @@ func longestHang(samples []Delays) time.Duration {
 	return max(longest.Sync-longest.Processor, 0)
 }
 
-// severeDelays returns the least of the latest samples for each delay that is severe, and zero for the other.
-func (d *SlownessDetector) severeDelays() Delays {
-	latest := d.samples[len(d.samples)-severeSamples:]
-	least := latest[0]
-	for _, s := range latest {
-		least = Delays{Sync: min(least.Sync, s.Sync), Processor: min(least.Processor, s.Processor)}
+// lastingDelay returns the median of a delay, or the least of its latest samples if that is severe and longer.
+func lastingDelay(samples []Delays, delay func(Delays) time.Duration) time.Duration {
+	least := delay(samples[len(samples)-1])
+	for _, s := range samples[len(samples)-severeSamples:] {
+		least = min(least, delay(s))
 	}
-	if least.Sync < severeDelay {
-		least.Sync = 0
+	if least < SevereDelay {
+		least = 0
 	}
-	if least.Processor < severeDelay {
-		least.Processor = 0
-	}
-	return least
+	return max(median(samples, delay), least)
 }
 
 func judge(own Delays, peers []Delays) kvpb.Condition {
 	if len(peers) == 0 {
 		return kvpb.Healthy
 	}
-	usual := median(peers)
+	usual := Delays{
+		Sync:      median(peers, func(p Delays) time.Duration { return p.Sync }),
+		Processor: median(peers, func(p Delays) time.Duration { return p.Processor }),
+		Hang:      median(peers, func(p Delays) time.Duration { return p.Hang }),
+	}
 	sync := own.Sync - waitsPerSync*max(own.Processor-usual.Processor, 0)
 	switch {
 	case sync >= max(slowFactor*usual.Sync, minSlowSync), own.Hang >= max(slowFactor*usual.Hang, MinHang):
@@ -121,19 +124,12 @@ func judge(own Delays, peers []Delays) kvpb.Condition {
 	return kvpb.Healthy
 }
 
-// median returns the median of each delay. Of two middle values it takes the larger.
-func median(all []Delays) Delays {
-	of := func(delay func(Delays) time.Duration) time.Duration {
-		var values []time.Duration
-		for _, d := range all {
-			values = append(values, delay(d))
-		}
-		slices.Sort(values)
-		return values[len(all)/2]
+// median returns the median of a delay. Of two middle values it takes the larger.
+func median(all []Delays, delay func(Delays) time.Duration) time.Duration {
+	var values []time.Duration
+	for _, d := range all {
+		values = append(values, delay(d))
 	}
-	return Delays{
-		Sync:      of(func(d Delays) time.Duration { return d.Sync }),
-		Processor: of(func(d Delays) time.Duration { return d.Processor }),
-		Hang:      of(func(d Delays) time.Duration { return d.Hang }),
-	}
+	slices.Sort(values)
+	return values[len(all)/2]
 }

@@ -151,6 +151,7 @@ type Registry struct {
 	mu         sync.Mutex     // guards the fields below
 	held       map[int64]*Job // the jobs that this process runs, and nil for those that it only holds
 	running    map[string]int // the number of running jobs in each group
+	survived   map[int64]bool // the jobs whose attempts have ended here since the last scan
 	chores     []string
 	kinds      map[string]Kind
 	endless    map[string]bool // the kinds of RegisterEndless
@@ -182,6 +183,7 @@ func NewRegistry(c Config) *Registry {
 	}
 	r := &Registry{config: c, kinds: map[string]Kind{}, wake: make(chan struct{}, 1), held: map[int64]*Job{}}
 	r.operations, r.endless, r.running = map[string]Operation{}, map[string]bool{}, map[string]int{}
+	r.survived = map[int64]bool{}
 	var random [8]byte
 	binary.BigEndian.PutUint64(random[:], rand.Uint64())
 	r.claimant = hex.EncodeToString(random[:])
@@ -414,7 +416,13 @@ func (r *Registry) loop() {
 		case <-r.wake:
 		case <-scan.C:
 		}
+		r.mu.Lock()
+		survived := maps.Clone(r.survived)
+		r.mu.Unlock()
 		found, err := r.scan(r.ctx, keys.JobPrefix)
+		if err == nil {
+			err = r.acquitSurvived(found, survived)
+		}
 		if err == nil {
 			err = r.startUnclaimed(found)
 		}

@@ -189,12 +189,12 @@ func (p *processes) submit(r *jobs.Registry, db *txn.DB) (id int64) {
 	return id
 }
 
-// awaitError waits until the only job has an error that contains a text.
+// awaitError waits until the only job has an error that contains a text, or has none if the text is empty.
 func (p *processes) awaitError(r *jobs.Registry, text string) {
 	p.t.Helper()
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
 		all, err := r.List(p.t.Context())
-		if len(all) == 1 && strings.Contains(all[0].Error, text) {
+		if len(all) == 1 && strings.Contains(all[0].Error, text) && (text != "" || all[0].Error == "") {
 			return
 		}
 		if err != nil || time.Now().After(deadline) {
@@ -286,4 +286,8 @@ func TestAJobWhoseNodesKeepDyingIsPostponed(t *testing.T) {
 		r, _ = p.start(process)
 	}
 	p.awaitError(r, "the last 3 attempts")
+
+	// A process that was only cut off shows that the job is not the cause.
+	p.dead[1].Store(false)
+	p.awaitError(r, "")
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/budget"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
@@ -21,7 +22,8 @@ const (
 	// maxPause bounds the pause between two attempts.
 	maxPause = time.Hour
 	// freeTakeovers is the number of consecutive attempts that may die with their nodes before the job is suspected of
-	// being the cause. An attempt that has lasted for steadyClaims times Config.ClaimDuration clears the suspicion.
+	// being the cause. The suspicion is cleared by an attempt that has lasted for steadyClaims times
+	// Config.ClaimDuration, or whose process turns out to be alive.
 	freeTakeovers = 2
 	steadyClaims  = 20
 	// releaseTimeout is how long Close tries to give up the claims of the running jobs.
@@ -55,6 +57,47 @@ func (j *record) claim(r *Registry, now int64) bool {
 	return true
 }
 
+// acquit is called on behalf of a process that has outlived an attempt at the job and is not running it. If the end of
+// that attempt went unrecorded, the process was only suspended, cut off or unfit, and the job is not to blame.
+func (j *record) acquit(claimant string) {
+	suspected := j.Abandoned > freeTakeovers
+	if j.Running && j.Claimant == claimant || suspected && !j.Running {
+		j.release(0)
+	}
+	if suspected {
+		j.Error = ""
+	}
+	j.Abandoned = 0
+}
+
+// acquitSurvived acquits the jobs in survived, which is a copy of r.survived from before the scan that gave found. Only
+// the goroutine that starts jobs may call it.
+func (r *Registry) acquitSurvived(found []record, survived map[int64]bool) error {
+	for _, j := range found {
+		if !survived[j.ID] || j.Abandoned == 0 && !(j.Running && j.Claimant == r.claimant) {
+			continue
+		}
+		err := r.config.DB.Run(r.ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
+			stored, err := get(ctx, t, key(j.ID), kvpb.LockUpdate)
+			if err != nil || stored == nil {
+				return err
+			}
+			stored.acquit(r.claimant)
+			return put(ctx, t, stored)
+		})
+		if err != nil {
+			return err
+		}
+		r.Wake()
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for id := range survived {
+		delete(r.survived, id)
+	}
+	return nil
+}
+
 // release gives up the claim. No node may run the job before a time, in nanoseconds since 1970.
 func (j *record) release(until int64) { j.Claimant, j.Running, j.Expiration = "", false, until }
 
@@ -73,6 +116,7 @@ func (r *Registry) start(claimed record, at time.Time) {
 		group = ""
 	}
 	r.held[job.ID] = job
+	delete(r.survived, job.ID)
 	r.running[group]++
 	r.mu.Unlock()
 	job.deadline = time.AfterFunc(job.patience, func() {
@@ -95,6 +139,7 @@ func (r *Registry) start(claimed record, at time.Time) {
 		r.mu.Lock()
 		delete(r.held, job.ID)
 		r.running[group]--
+		r.survived[job.ID] = true
 		r.mu.Unlock()
 		r.Wake()
 	})

@@ -22,6 +22,7 @@ var (
 const (
 	answerWithin   = 5 * time.Second  // for each request through a healthy node
 	unreadyWithin  = 10 * time.Second // for a node that cannot serve
+	shedWithin     = 15 * time.Second // for the leases of a slow node, and the requests that wait for it
 	avoidedWithin  = 30 * time.Second // for a slow node, which may then cost the others maxSlowdown times their p99
 	maxSlowdown    = 2
 	medianFailover = 1500 * time.Millisecond
@@ -77,6 +78,11 @@ func (d *drill) survive(f fault) {
 	d.result.Impact = &impact
 	d.Logf("%d requests, %d retries, longest %.2f s; p99 %.1f ms before and %.1f ms at the end; the victim was %s",
 		impact.Requests, l.retries.Load(), impact.Longest, 1000*impact.P99Before, 1000*impact.P99During, impact.Victim)
+	if f.slows { // A slow node answers, so it is waited for until it has given its leases away.
+		requests = slices.DeleteFunc(requests, func(r request) bool {
+			return r.err == nil && r.To < period.From+shedWithin.Seconds()
+		})
+	}
 	d.forbid("failed or late requests through healthy nodes", unserved(requests))
 	d.forbid("probes that found a healthy node unready", failed(l.probes.during(always, d.others(victim)...)))
 	d.forbid("failed or late requests after the recovery",
