@@ -110,10 +110,8 @@ func (c *Core) RestartWaitEnd() hlc.Timestamp {
 // NextHorizon returns the horizon that the store should persist at now. It must do so every HorizonInterval, and then
 // call Extend. Unlike the other methods, NextHorizon is safe for concurrent use.
 func (c *Core) NextHorizon(now hlc.Timestamp) Horizon {
-	return Horizon{Until: now.Add(c.maxDuration()).Max(c.restartWaitEnd), Now: now}
+	return Horizon{Until: now.Add(maxDuration(c.stasis)).Max(c.restartWaitEnd), Now: now}
 }
-
-func (c *Core) maxDuration() time.Duration { return c.stasis + Interval + 2*maxDelay }
 
 // Extend records that a horizon is durable.
 func (c *Core) Extend(h Horizon) { c.horizon = h.Until }
@@ -216,6 +214,7 @@ func (c *Core) Tick(now hlc.Timestamp) {
 func (c *Core) withdraw(id kvpb.StoreID) {
 	p := c.peers[id]
 	p.beginEpoch(p.given.Epoch + 1)
+	p.link.withdrawn = true
 	if faultinject.Broken(faultinject.EpochEnds) {
 		p.given.Epoch--
 	}
@@ -265,7 +264,7 @@ func (c *Core) handleRequest(now hlc.Timestamp, m Message) {
 		c.sendEmptyPromise(now, m.From)
 		return
 	case now.Less(m.Until):
-		c.promise(m.From, m.Until.Min(m.Now.Add(c.maxDuration())))
+		c.promise(m.From, m.Until.Min(m.Now.Add(maxDuration(c.stasis))))
 	}
 	c.send(Message{To: m.From, Answer: true, Promise: p.given, Now: now, Asked: m.Now})
 }

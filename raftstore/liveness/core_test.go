@@ -310,3 +310,19 @@ func TestDurationFollowsRoundTrips(t *testing.T) {
 		t.Errorf("after one outage, the duration is %s", l.duration())
 	}
 }
+
+// TestPauseThatEndsSupportIsNoRoundTrip checks that one failover does not prolong the next.
+func TestPauseThatEndsSupportIsNoRoundTrip(t *testing.T) {
+	c := open(2, State{})
+	answer := func(now time.Duration) {
+		c.Step(at(now), Message{From: 1, To: 2, Answer: true, Now: at(now), Asked: at(now)})
+	}
+	ask(t, c, at(0), Promise{1, at(MinDuration)})
+	answer(Interval)
+	c.Tick(at(MinDuration))
+	c.Tick(at(MinDuration + grace))
+	answer(MinDuration + grace)
+	if len(c.Ready().Withdrawn) != 1 || c.peers[1].link.duration() != MinDuration {
+		t.Errorf("the link is %+v", c.peers[1].link)
+	}
+}

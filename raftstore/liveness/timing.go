@@ -22,8 +22,8 @@ const (
 	grace = 300 * time.Millisecond
 	// maxDelay limits the estimate of a peer's delay, and thus the time that a failover can take.
 	maxDelay = 1050 * time.Millisecond
-	// outageDelay is what an outage adds to the estimate. A single outage says nothing about round trips, but a series
-	// of them means that the estimate is too low.
+	// outageDelay is what an outage adds to the estimate, if the longest duration would have bridged it. A single
+	// outage says nothing about round trips, but a series of them means that the estimate is too low.
 	outageDelay = 50 * time.Millisecond
 	// Each answer reduces the estimate by one part in delayDecay, which halves it in 18 s.
 	delayDecay = 128
@@ -52,25 +52,33 @@ type link struct {
 	missed int
 	// refused is set if a message could not be sent since the last answer, as when the peer's process has died.
 	refused bool
+	// withdrawn is set if this store has withdrawn its support for the peer since the last answer.
+	withdrawn bool
 }
 
 // duration returns how far ahead to request support, so that leases stay usable even if the delay doubles.
 func (l *link) duration() time.Duration { return l.stasis + Interval + max(Interval, 2*l.delay) }
 
+func maxDuration(stasis time.Duration) time.Duration { return stasis + Interval + 2*maxDelay }
+
 // answered records an answer to the request that was made at asked.
 func (l *link) answered(now, asked hlc.Timestamp) {
 	l.missed, l.refused = 0, false
+	if asked.LessEq(l.measured) {
+		return
+	}
 	gap := time.Duration(now.WallTime - l.measured.WallTime)
 	switch {
-	case asked.LessEq(l.measured):
 	case l.measured.IsEmpty():
 		l.measured = now // The first requests have waited for a connection.
-	case gap > l.duration()+grace:
-		l.delay, l.measured = l.delay+outageDelay, now // Ignore the backlog of the outage.
+	case gap > maxDuration(l.stasis)+grace:
+		l.measured = now // Ignore the backlog of the outage.
+	case gap > l.duration()+grace, l.withdrawn:
+		l.delay, l.measured = l.delay+outageDelay, now
 	default:
 		l.delay, l.measured = max(l.delay-l.delay/delayDecay, gap-Interval), asked
 	}
-	l.delay = min(l.delay, maxDelay)
+	l.delay, l.withdrawn = min(l.delay, maxDelay), false
 }
 
 func (l *link) reachability() Reachability {
