@@ -6,9 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
+	"go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
@@ -17,6 +20,59 @@ import (
 
 // ErrHasPeers reports that a store shares ranges with other stores.
 var ErrHasPeers = errors.New("the store has replicas on other nodes")
+
+// PatchLogs replaces the damaged sideloaded SSTables of a store's logs with their readable parts, so that the later
+// entries can be applied. What they have lost becomes gaps. It uses the same fields of c as CheckSalvaged.
+func PatchLogs(c Config) error {
+	s := &Store{Config: c}
+	if err := s.loadSideloaded(); err != nil {
+		return err
+	}
+	for _, number := range slices.Sorted(maps.Keys(s.sideloader.files)) {
+		if err := s.sideloader.patch(s.sideloader.files[number]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// patch completes a thin entry in the log engine if its file is damaged. The file is then removed at the next start.
+func (l *sideloader) patch(f sideloadedFile) error {
+	engines := l.store.Engines
+	stored, closer, err := engines.Log.Get(f.key)
+	if err != nil {
+		return err
+	}
+	defer closer.Close()
+	e := &raftpb.Entry{}
+	if err := proto.Unmarshal(stored, e); err != nil {
+		return err
+	}
+	file, rest, _, err := decodeThinEntry(e)
+	if err != nil {
+		return err
+	}
+	_, err = l.read(f.rangeID, file)
+	if err == nil {
+		return nil
+	}
+	// A range's start never changes. It stays empty if a split in another log has yet to create the range.
+	var d kvpb.RangeDescriptor
+	err = readState(engines.State, f.rangeID, kindDescriptor, d.Unmarshal)
+	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
+		return err
+	}
+	table, err := engines.SalvageSSTable(l.path(f.rangeID, file.number), file.sizeBytes, d.Start)
+	if err != nil {
+		return err
+	}
+	e.Data = joinField(sstableField, table, rest)
+	complete, err := proto.Marshal(e)
+	if err != nil {
+		return err
+	}
+	return engines.Log.Set(f.key, complete, pebble.Sync)
+}
 
 // CheckSalvaged checks that a store that has lost the end of its log can serve by itself: it holds the only replica of
 // every range, and no log has a gap. It returns the highest closed timestamp of any surviving write, or zero if there

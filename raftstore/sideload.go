@@ -170,16 +170,21 @@ func (l *sideloader) inline(id kvpb.RangeID, e *raftpb.Entry) error {
 	if !thin || err != nil {
 		return err
 	}
-	path := l.path(id, file.number)
-	table, err := engine.ReadFile(l.store.Engines.FS, path)
-	if err == nil && (int64(len(table)) != file.sizeBytes || checksumOf(table) != file.checksum) {
-		err = fmt.Errorf("its checksum is wrong: %w", pebble.ErrCorruption)
-	}
+	table, err := l.read(id, file)
 	if err != nil {
-		return l.store.Engines.ReadFailed(path, err)
+		return l.store.Engines.ReadFailed(l.path(id, file.number), err)
 	}
 	e.Data = joinField(sstableField, table, rest)
 	return nil
+}
+
+// read returns the content of a file after verifying it.
+func (l *sideloader) read(id kvpb.RangeID, file sideloadedSSTable) ([]byte, error) {
+	table, err := engine.ReadFile(l.store.Engines.FS, l.path(id, file.number))
+	if err == nil && (int64(len(table)) != file.sizeBytes || checksumOf(table) != file.checksum) {
+		err = fmt.Errorf("its checksum is wrong: %w", pebble.ErrCorruption)
+	}
+	return table, err
 }
 
 func decodeThinEntry(e *raftpb.Entry) (file sideloadedSSTable, rest []byte, thin bool, err error) {

@@ -243,12 +243,8 @@ func loadStore(c Config) (*Store, error) {
 	}
 	s.Observer = noopObserver{}
 	s.sideTransport = newSideTransport(s)
-	if err := s.unpackJournal(); err != nil {
-		return nil, fmt.Errorf("recovering the journal: %w", err)
-	}
-	s.sideloader = sideloader{store: s, files: map[uint64]sideloadedFile{}}
-	if err := s.sideloader.load(); err != nil {
-		return nil, fmt.Errorf("finding the SSTables of the Raft logs: %w", err)
+	if err := s.loadSideloaded(); err != nil {
+		return nil, err
 	}
 	if err := s.load(); errors.Is(err, errLostState) {
 		return nil, c.Engines.MarkDamaged(err)
@@ -256,6 +252,18 @@ func loadStore(c Config) (*Store, error) {
 		return nil, err
 	}
 	return s, nil
+}
+
+// loadSideloaded unpacks the journal, and finds the files to which the logs then refer.
+func (s *Store) loadSideloaded() error {
+	if err := s.unpackJournal(); err != nil {
+		return fmt.Errorf("recovering the journal: %w", err)
+	}
+	s.sideloader = sideloader{store: s, files: map[uint64]sideloadedFile{}}
+	if err := s.sideloader.load(); err != nil {
+		return fmt.Errorf("finding the SSTables of the Raft logs: %w", err)
+	}
+	return nil
 }
 
 // load loads all replicas in the state engine and repairs the effects of a crash.

@@ -115,10 +115,14 @@ func (s *Salvage) try(id *identity, method salvageMethod) error {
 	c := raftstore.Config{
 		Node: id.Node, Store: id.Store, Engines: engines, Clock: hlc.NewClock(hlc.SystemClock, 0), Logger: o.Logger,
 	}
-	if method == dropRanges {
-		if err := server.ResetRanges(c); err != nil {
-			return errors.Join(err, engines.Close())
-		}
+	switch method {
+	case keepAll:
+		err = raftstore.PatchLogs(c)
+	case dropRanges:
+		err = server.ResetRanges(c)
+	}
+	if err != nil {
+		return errors.Join(err, engines.Close())
 	}
 	closed, err := raftstore.CheckSalvaged(c)
 	if err == nil && closed.IsEmpty() {

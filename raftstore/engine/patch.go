@@ -124,6 +124,22 @@ func (e *Engines) writePatch(path string, sizeBytes int64) (Gaps, error) {
 	return c.lost, e.verifyTwice(path+patchSuffix, e.readerOptions(), fromPageCache, unpaced)
 }
 
+// SalvageSSTable returns an SSTable with the readable entries of a damaged one that has yet to be ingested, and records
+// the rest as gaps. No key of the SSTable is less than start.
+func (e *Engines) SalvageSSTable(path string, sizeBytes int64, start []byte) ([]byte, error) {
+	lost, err := e.writePatch(path, sizeBytes)
+	if err != nil {
+		return nil, err
+	}
+	table, err := ReadFile(e.FS, path+patchSuffix)
+	if err != nil {
+		return nil, err
+	}
+	gaps := e.Gaps().with(lost.Within(kvpb.Span{Key: start, EndKey: keys.Max})...)
+	err = e.storePatches(&patchRecord{Files: e.PatchedFiles(), Gaps: gaps})
+	return table, errors.Join(err, e.FS.Remove(path+patchSuffix))
+}
+
 // entryCopier copies the readable entries of an SSTable with their sequence numbers.
 type entryCopier struct {
 	from *failFastFS

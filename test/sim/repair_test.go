@@ -2,8 +2,10 @@ package sim
 
 import (
 	"context"
+	"crypto/sha512"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -208,17 +210,18 @@ func TestScrubIsPacedAndResumes(t *testing.T) {
 	})
 }
 
+func (r *damageRun) connect(m *cluster.Machine) *pgx.Conn {
+	config, err := m.ClientConfig()
+	r.must(err)
+	conn, err := pgx.ConnectConfig(r.t.Context(), config)
+	r.must(err)
+	return conn
+}
+
 func TestSalvageNamesTheLostRows(t *testing.T) {
 	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
 		m := r.Machines()[0]
-		connect := func() *pgx.Conn {
-			config, err := m.ClientConfig()
-			r.must(err)
-			conn, err := pgx.ConnectConfig(t.Context(), config)
-			r.must(err)
-			return conn
-		}
-		conn := connect()
+		conn := r.connect(m)
 		for _, statement := range []string{
 			"CREATE TABLE orders (id int PRIMARY KEY, note text)",
 			"INSERT INTO orders SELECT i, repeat(md5(i::text), 20) FROM generate_series(1, 600) i",
@@ -242,12 +245,61 @@ func TestSalvageNamesTheLostRows(t *testing.T) {
 		_, err = salvage.Commit()
 		r.must(err)
 		r.must(r.start(m))
-		conn = connect()
+		conn = r.connect(m)
 		defer conn.Close(t.Context())
 		const count = "SELECT count(note) FILTER (WHERE id NOT BETWEEN $1 AND $2) FROM orders"
 		r.must(conn.QueryRow(t.Context(), count, from, to).Scan(&outside))
 		if outside != 600-(to-from+1) {
 			t.Errorf("%d rows are left besides %q", outside, salvage.Losses)
+		}
+	})
+}
+
+// TestSalvageAfterABulkLoad damages an SSTable that the Raft log shares with the state engine.
+func TestSalvageAfterABulkLoad(t *testing.T) {
+	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
+		m := r.Machines()[0]
+		conn := r.connect(m)
+		_, err := conn.Exec(t.Context(), "CREATE TABLE loaded (id int PRIMARY KEY, note text); CREATE TABLE later ()")
+		r.must(err)
+		const rows = 20000
+		_, err = conn.CopyFrom(t.Context(), pgx.Identifier{"loaded"}, []string{"id", "note"},
+			pgx.CopyFromSlice(rows, func(i int) ([]any, error) {
+				return []any{i, fmt.Sprintf("%x", sha512.Sum512(fmt.Append(nil, i)))}, nil
+			}))
+		r.must(err)
+		_, err = conn.Exec(t.Context(), "INSERT INTO later SELECT FROM generate_series(1, 20)")
+		r.must(err)
+		m.Kill()
+		_ = conn.Close(t.Context()) // Its node is dead.
+		files := m.Disk().Files()
+		names, err := files.List(cluster.StoreDir + "/log")
+		r.must(err)
+		names = slices.DeleteFunc(names, func(name string) bool { return !strings.HasPrefix(name, "range-") })
+		if len(names) == 0 {
+			t.Fatal("the log refers to no SSTable")
+		}
+		for _, name := range names {
+			path := cluster.StoreDir + "/log/" + name
+			content, err := engine.ReadFile(files, path)
+			r.must(err)
+			content[len(content)/2]++
+			r.must(engine.WriteFile(files, path, content))
+		}
+		r.flip(m)
+
+		salvage, err := node.PrepareSalvage(files, cluster.StoreDir, node.StoreKeys{})
+		r.must(err)
+		_, err = salvage.Commit()
+		r.must(err)
+		r.must(r.start(m))
+		conn = r.connect(m)
+		defer conn.Close(t.Context())
+		var loaded, later int
+		const counts = "SELECT (SELECT count(note) FROM loaded), (SELECT count(*) FROM later)"
+		r.must(conn.QueryRow(t.Context(), counts).Scan(&loaded, &later))
+		if loaded < rows*9/10 || later != 20 || !strings.Contains(fmt.Sprint(salvage.Losses), "public.loaded") {
+			t.Errorf("%d and %d rows are left after %+v", loaded, later, salvage)
 		}
 	})
 }
