@@ -22,6 +22,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/sim/workload"
 )
 
 // fillSSTables leaves many blocks of rows in an SSTable of each machine.
@@ -211,9 +213,7 @@ func TestScrubIsPacedAndResumes(t *testing.T) {
 }
 
 func (r *damageRun) connect(m *cluster.Machine) *pgx.Conn {
-	config, err := m.ClientConfig()
-	r.must(err)
-	conn, err := pgx.ConnectConfig(r.t.Context(), config)
+	conn, err := workload.Connect(r.t.Context(), m)
 	r.must(err)
 	return conn
 }
@@ -260,16 +260,14 @@ func TestSalvageAfterABulkLoad(t *testing.T) {
 	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
 		m := r.Machines()[0]
 		conn := r.connect(m)
-		_, err := conn.Exec(t.Context(), "CREATE TABLE loaded (id int PRIMARY KEY, note text); CREATE TABLE later ()")
-		r.must(err)
+		sqltest.Rows(t, conn, "CREATE TABLE loaded (id int PRIMARY KEY, note text); CREATE TABLE later ()")
 		const rows = 20000
-		_, err = conn.CopyFrom(t.Context(), pgx.Identifier{"loaded"}, []string{"id", "note"},
-			pgx.CopyFromSlice(rows, func(i int) ([]any, error) {
-				return []any{i, fmt.Sprintf("%x", sha512.Sum512(fmt.Append(nil, i)))}, nil
-			}))
-		r.must(err)
-		_, err = conn.Exec(t.Context(), "INSERT INTO later SELECT FROM generate_series(1, 20)")
-		r.must(err)
+		var data strings.Builder
+		for i := range rows {
+			fmt.Fprintf(&data, "%d\t%x\n", i, sha512.Sum512(fmt.Append(nil, i)))
+		}
+		r.must(workload.CopyFrom(t.Context(), conn.PgConn(), "COPY loaded FROM STDIN", data.String()))
+		sqltest.Rows(t, conn, "INSERT INTO later SELECT FROM generate_series(1, 20)")
 		m.Kill()
 		_ = conn.Close(t.Context()) // Its node is dead.
 		files := m.Disk().Files()

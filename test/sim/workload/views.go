@@ -212,16 +212,16 @@ func loadReceipts(ctx context.Context, conn *pgx.Conn, inBlock bool, random *ran
 	for id := range 30 {
 		fmt.Fprintf(&data, "%d\t%s\n", id, strings.Repeat("x", 10_000))
 	}
-	err := copyFrom(ctx, conn.PgConn(), "COPY receipts (id, body) FROM STDIN", data.String())
+	err := CopyFrom(ctx, conn.PgConn(), "COPY receipts (id, body) FROM STDIN", data.String())
 	if err == nil && after != "" {
 		_, err = conn.Exec(ctx, after)
 	}
 	return err
 }
 
-// copyFrom runs COPY FROM STDIN. It cannot use PgConn.CopyFrom, which may wait for a mutex while another goroutine
+// CopyFrom runs COPY FROM STDIN. It cannot use PgConn.CopyFrom, which may wait for a mutex while another goroutine
 // waits for the network, so that virtual time stands still.
-func copyFrom(ctx context.Context, conn *pgconn.PgConn, statement, data string) (failure error) {
+func CopyFrom(ctx context.Context, conn *pgconn.PgConn, statement, data string) (failure error) {
 	out := conn.Frontend()
 	out.Send(&pgproto3.Query{String: statement})
 	out.Send(&pgproto3.CopyData{Data: []byte(data)})
