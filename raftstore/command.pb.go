@@ -57,6 +57,8 @@ type sideloadedSSTable struct {
 	number    uint64
 	sizeBytes int64
 	checksum  uint64 // CRC-32 of the file
+	// span covers the keys of the SSTable. It tells a salvage what a damaged file may have held.
+	span kvpb.Span
 }
 
 // Lease is the right to serve a range's reads and to evaluate its writes. See lease.go.
@@ -224,6 +226,7 @@ func (m *sideloadedSSTable) Append(b []byte) []byte {
 	b = wire.AppendUint(b, 1, m.number)
 	b = wire.AppendInt(b, 2, m.sizeBytes)
 	b = wire.AppendUint(b, 3, m.checksum)
+	b = wire.AppendMessage(b, 4, m.span.Append)
 	return b
 }
 
@@ -238,6 +241,8 @@ func (m *sideloadedSSTable) Unmarshal(b []byte) error {
 			m.sizeBytes = d.Int()
 		case 3:
 			m.checksum = d.Uint()
+		case 4:
+			d.Check(m.span.Unmarshal(d.Bytes()))
 		}
 	}
 	return d.Err()

@@ -56,13 +56,7 @@ func (l *sideloader) patch(f sideloadedFile) error {
 	if err == nil {
 		return nil
 	}
-	// A range's start never changes. It stays empty if a split in another log has yet to create the range.
-	var d kvpb.RangeDescriptor
-	err = readState(engines.State, f.rangeID, kindDescriptor, d.Unmarshal)
-	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
-		return err
-	}
-	table, err := engines.SalvageSSTable(l.path(f.rangeID, file.number), file.sizeBytes, d.Start)
+	table, err := engines.SalvageSSTable(l.path(f.rangeID, file.number), file.sizeBytes, file.span)
 	if err != nil {
 		return err
 	}

@@ -94,6 +94,7 @@ func (l *sideloader) write(id kvpb.RangeID, data []byte) *thinEntry {
 	}
 	file := sideloadedSSTable{
 		number: l.store.nextID.Add(1), sizeBytes: int64(len(table)), checksum: checksumOf(table),
+		span: l.store.Engines.SpanOfSSTable(table),
 	}
 	err := l.store.writeFile(l.path(id, file.number), table)
 	if err == nil {

@@ -22,11 +22,11 @@ func (d *Dialer) exchange(ctx context.Context, to route, request []byte) (tag by
 	}
 	s, ok := d.batchStreams.Take(to)
 	if !ok {
-		conn, err := d.connect(ctx, to, forCalls)
+		conn, err := d.dialAccepted(ctx, to)
 		if err != nil {
 			return 0, nil, err
 		}
-		s = &batchStream{Conn: conn}
+		s = &batchStream{Conn: conn.Conn}
 	}
 	// Closing the connection tells the other node that the request was canceled.
 	keep := context.AfterFunc(ctx, func() { _ = s.Close() })

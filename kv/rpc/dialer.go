@@ -42,6 +42,7 @@ type remote struct {
 	unresponsive  bool
 	relay         string // the address of the node through which to connect, or ""
 	rerouting     bool   // Reroute is running
+	accepted      int    // the successful calls of dialAccepted
 	directAnswers int    // consecutive pings that the direct link has carried since relay was set
 }
 
@@ -149,6 +150,35 @@ func (c unaryConn) Invoke(ctx context.Context, name string, encoding drpc.Encodi
 func (d *Dialer) dialUnary(ctx context.Context, to route) (unaryConn, error) {
 	conn, err := d.connect(ctx, to, forCalls)
 	return unaryConn{conn}, err
+}
+
+// dialAccepted is like dialUnary, but waits until the node's process has accepted the connection, as its kernel does
+// even if the process has no file descriptors left.
+//
+// A node that accepts no connection for dialTimeout loses its existing ones too. Its heartbeats would otherwise let it
+// keep leases that it cannot serve.
+func (d *Dialer) dialAccepted(ctx context.Context, to route) (unaryConn, error) {
+	began, before := time.Now(), 0
+	d.withRemote(to.address, func(r *remote) { before = r.accepted })
+	limited, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
+	conn, err := d.dialUnary(limited, to)
+	if err == nil {
+		keep := context.AfterFunc(limited, func() { _ = conn.Close() })
+		err = conn.Invoke(context.Background(), methodPing, frameEncoding{}, &frame{}, &frame{})
+		if !keep() || err != nil {
+			_ = conn.Close()
+			err = &ConnectError{Address: to.address, Cause: cmp.Or(limited.Err(), err)}
+		}
+	}
+	d.withRemote(to.address, func(r *remote) {
+		if err == nil {
+			r.accepted++
+		} else if time.Since(began) >= dialTimeout && r.accepted == before {
+			r.disconnect()
+		}
+	})
+	return conn, err
 }
 
 // purpose says what a connection carries.
@@ -275,7 +305,7 @@ func (d *Dialer) CallBinary(ctx context.Context, address, name string, request [
 		return nil, err
 	}
 	var out frame
-	err = d.pool.Get(ctx, to, d.dialUnary).Invoke(ctx, binaryPrefix+name, frameEncoding{}, &frame{request}, &out)
+	err = d.pool.Get(ctx, to, d.dialAccepted).Invoke(ctx, binaryPrefix+name, frameEncoding{}, &frame{request}, &out)
 	switch {
 	case err != nil:
 		return nil, err

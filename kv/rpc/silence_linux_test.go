@@ -8,8 +8,6 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/cairndb/cairn/kv/kvpb"
 )
 
 // dropAllPackets makes the kernel ignore what arrives for a connection, as a firewall would.
@@ -25,7 +23,7 @@ func dropAllPackets(conn *net.TCPConn) error {
 	return errors.Join(controlErr, err)
 }
 
-func TestBatchOnSilentConnectionFails(t *testing.T) {
+func TestCallOnSilentConnectionFails(t *testing.T) {
 	t.Parallel()
 	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
@@ -47,8 +45,8 @@ func TestBatchOnSilentConnectionFails(t *testing.T) {
 	defer d.Close()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute) // TCP's own timeout is 15 minutes.
 	defer cancel()
-	_, err = d.Sender(listener.Addr().String()).Send(ctx, &kvpb.BatchRequest{})
+	_, err = Call[struct{}, struct{}](ctx, d, listener.Addr().String(), "any", nil)
 	if err == nil || ctx.Err() != nil || errors.As(err, new(*ConnectError)) {
-		t.Errorf("the batch has ended with %v", err)
+		t.Errorf("the call has ended with %v", err)
 	}
 }

@@ -4,71 +4,82 @@ import (
 	"context"
 	"errors"
 	"net"
+	"sync/atomic"
 	"testing"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// TestUnresponsiveNode uses a node that accepts connections but never responds. SetUnresponsive must end the call in
-// flight, and later batches must fail without being sent until it responds again.
+// hanging reports the arrival of each batch, and never responds.
+type hanging chan struct{}
+
+func (h hanging) Send(ctx context.Context, _ *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
+	h <- struct{}{}
+	<-ctx.Done()
+	return nil, ctx.Err()
+}
+
+// startHanging returns a dialer, the address of a hanging node, and a function that sends it a batch in the background.
+func startHanging(t *testing.T, arrived hanging) (d *Dialer, address string, send func() <-chan error) {
+	server := NewServer(func(net.Conn) Identity { return Node })
+	server.HandleKV(arrived, nil)
+	d, address, _ = startServer(t, server)
+	return d, address, func() <-chan error {
+		result := make(chan error, 1)
+		go func() {
+			_, err := d.Sender(address).Send(context.Background(), &kvpb.BatchRequest{})
+			result <- err
+		}()
+		return result
+	}
+}
+
+func wantSent(t *testing.T, result <-chan error, sent bool) {
+	t.Helper()
+	err := <-result
+	if _, notSent := errors.AsType[*ConnectError](err); err == nil || notSent == sent {
+		t.Errorf("with sent=%t, the error is %v", sent, err)
+	}
+}
+
+// TestUnresponsiveNode checks that SetUnresponsive ends the call in flight, and that later batches fail without being
+// sent until the node responds again.
 func TestUnresponsiveNode(t *testing.T) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	arrived := make(hanging, 1)
+	d, address, send := startHanging(t, arrived)
+	inFlight := send()
+	<-arrived
+	d.SetUnresponsive(address, true)
+	wantSent(t, inFlight, true)
+	wantSent(t, send(), false)
+	d.SetUnresponsive(address, false)
+	for {
+		select {
+		case <-arrived:
+			return
+		case <-send(): // The attempt may have got the closed connection from the pool.
+		}
+	}
+}
+
+// TestNodeThatAcceptsNothingIsDisconnected leaves all connections but the first in the backlog of a listener.
+func TestNodeThatAcceptsNothingIsDisconnected(t *testing.T) {
+	backlog, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer listener.Close()
-	address := listener.Addr().String()
-	dialed := make(chan struct{}, 10)
-	d := NewDialer(func(ctx context.Context, address string) (net.Conn, error) {
-		defer func() { dialed <- struct{}{} }()
+	defer backlog.Close()
+	arrived := make(hanging, 1)
+	d, _, send := startHanging(t, arrived)
+	var dialed atomic.Bool
+	d.dial = func(ctx context.Context, address string) (net.Conn, error) {
+		if dialed.Swap(true) {
+			address = backlog.Addr().String()
+		}
 		return new(net.Dialer).DialContext(ctx, "tcp", address)
-	})
-	defer d.Close()
-	send := func() error {
-		_, err := d.Sender(address).Send(context.Background(), &kvpb.BatchRequest{})
-		return err
 	}
-	notSent := func(err error) bool {
-		e, ok := errors.AsType[*ConnectError](err)
-		return ok && e.NotSent()
-	}
-
-	lost := make(chan error, 1)
-	go func() { lost <- send() }()
-	<-dialed
-	// Repeat, because the connection is registered only some time after it was dialed.
-	for {
-		d.SetUnresponsive(address, true)
-		select {
-		case err = <-lost:
-		default:
-			continue
-		}
-		break
-	}
-	if err == nil || notSent(err) {
-		t.Errorf("the call in flight: %v", err)
-	}
-	if err := send(); !notSent(err) {
-		t.Errorf("a batch for an unresponsive node: %v", err)
-	}
-	d.SetUnresponsive(address, false)
-	// The node must be dialed again. The first attempt may still get the closed connection from the pool, and then
-	// fails immediately.
-	for tried := false; !tried; {
-		go func() { lost <- send() }()
-		select {
-		case <-dialed:
-			tried = true
-		case <-lost:
-		}
-	}
-	for {
-		d.SetUnresponsive(address, true)
-		select {
-		case <-lost:
-			return
-		default:
-		}
-	}
+	inFlight := send()
+	<-arrived
+	wantSent(t, send(), false)
+	wantSent(t, inFlight, true)
 }

@@ -125,8 +125,8 @@ func (e *Engines) writePatch(path string, sizeBytes int64) (Gaps, error) {
 }
 
 // SalvageSSTable returns an SSTable with the readable entries of a damaged one that has yet to be ingested, and records
-// the rest as gaps. No key of the SSTable is less than start.
-func (e *Engines) SalvageSSTable(path string, sizeBytes int64, start []byte) ([]byte, error) {
+// the rest of its span as gaps.
+func (e *Engines) SalvageSSTable(path string, sizeBytes int64, span kvpb.Span) ([]byte, error) {
 	lost, err := e.writePatch(path, sizeBytes)
 	if err != nil {
 		return nil, err
@@ -135,7 +135,7 @@ func (e *Engines) SalvageSSTable(path string, sizeBytes int64, start []byte) ([]
 	if err != nil {
 		return nil, err
 	}
-	gaps := e.Gaps().with(lost.Within(kvpb.Span{Key: start, EndKey: keys.Max})...)
+	gaps := e.Gaps().with(lost.Within(span)...)
 	err = e.storePatches(&patchRecord{Files: e.PatchedFiles(), Gaps: gaps})
 	return table, errors.Join(err, e.FS.Remove(path+patchSuffix))
 }

@@ -5,6 +5,9 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/objstorage"
 	"github.com/cockroachdb/pebble/v2/sstable"
+
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
 )
 
 // MemorySSTable builds an SSTable for the state engine in memory. The caller adds the pairs in order and then calls
@@ -44,6 +47,28 @@ func (t *MemorySSTable) Finish() ([]byte, error) {
 // readerOptions returns the options for reading the state engine's SSTables directly.
 func (e *Engines) readerOptions() sstable.ReaderOptions {
 	return sstable.ReaderOptions{Comparer: e.tables.Comparer, KeySchemas: sstable.MakeKeySchemas(e.tables.KeySchema)}
+}
+
+// SpanOfSSTable returns the span from the first to the last key of an SSTable, or all keys if it cannot be read.
+func (e *Engines) SpanOfSSTable(content []byte) kvpb.Span {
+	span := kvpb.Span{EndKey: keys.Max}
+	r, err := sstable.NewMemReader(content, e.readerOptions())
+	if err != nil {
+		return span
+	}
+	defer r.Close()
+	iter, err := r.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles)
+	if err != nil {
+		return span
+	}
+	defer iter.Close()
+	if first := iter.First(); first != nil {
+		span.Key = unversioned(first.K.UserKey)
+	}
+	if last := iter.Last(); last != nil {
+		span.EndKey = keys.Next(unversioned(last.K.UserKey))
+	}
+	return span
 }
 
 // EachInSSTable calls visit for each pair of an SSTable in order. The key and value are valid only during the call.

@@ -281,7 +281,7 @@ func TestSalvageAfterABulkLoad(t *testing.T) {
 			path := cluster.StoreDir + "/log/" + name
 			content, err := engine.ReadFile(files, path)
 			r.must(err)
-			content[len(content)/2]++
+			content[0]++
 			r.must(engine.WriteFile(files, path, content))
 		}
 		r.flip(m)
@@ -296,7 +296,8 @@ func TestSalvageAfterABulkLoad(t *testing.T) {
 		var loaded, later int
 		const counts = "SELECT (SELECT count(note) FROM loaded), (SELECT count(*) FROM later)"
 		r.must(conn.QueryRow(t.Context(), counts).Scan(&loaded, &later))
-		if loaded < rows*9/10 || later != 20 || !strings.Contains(fmt.Sprint(salvage.Losses), "public.loaded") {
+		other := slices.ContainsFunc(salvage.Losses, func(s string) bool { return !strings.Contains(s, ".loaded:") })
+		if loaded < rows*9/10 || later != 20 || len(salvage.Losses) == 0 || other {
 			t.Errorf("%d and %d rows are left after %+v", loaded, later, salvage)
 		}
 	})
