@@ -174,12 +174,18 @@ func (g *Guard) Skipped() map[kvpb.TxnID]kvpb.TxnMeta { return g.skippedTxns }
 // serves locking reads with a limit, which can end before their span does. Such reads declare only the locks that they
 // have reached, so that they do not wait for rows that they will not return. The caller must hold the request's
 // latches.
+//
+// It releases the locks of transactions that have ended, because the read would otherwise be repeated for each of them.
 func (g *Guard) FirstConflict(a LockAccess) []byte {
 	g.manager.mu.Lock()
 	defer g.manager.mu.Unlock()
 	for _, l := range g.manager.table.in(a.Span) {
-		if _, blocked := l.blocks(g, a.Strength); blocked {
-			return l.key
+		for b, blocked := l.blocks(g, a.Strength); blocked; b, blocked = l.blocks(g, a.Strength) {
+			ended := g.Ended(b.txn.ID)
+			if ended == nil || !b.held {
+				return l.key
+			}
+			g.manager.table.releaseEnded(l, &ended.TxnMeta, ended.Status)
 		}
 	}
 	return nil

@@ -447,3 +447,26 @@ func newManager(c Config) *Manager {
 	m.Init(c)
 	return m
 }
+
+// TestFirstConflictPassesEndedTransactions checks that a read need not be repeated for each lock of a dead transaction.
+func TestFirstConflictPassesEndedTransactions(t *testing.T) {
+	m := newManager(Config{})
+	dead, alive := benchmarkRequest(1).Txn, benchmarkRequest(2).Txn
+	m.LockAcquired(&dead.TxnMeta, []byte("a"), kvpb.LockUpdate, 0, false)
+	m.LockAcquired(&dead.TxnMeta, []byte("b"), kvpb.LockUpdate, 0, true)
+	m.LockAcquired(&alive.TxnMeta, []byte("c"), kvpb.LockUpdate, 0, false)
+	dead.Status = kvpb.Aborted
+	// A request may rely only on what was known before its evaluation began.
+	for _, want := range []string{"a", "c"} {
+		g, err := m.Sequence(t.Context(), nil, benchmarkRequest(3))
+		if err != nil {
+			t.Fatal(err)
+		}
+		m.TransactionUpdated(dead)
+		all := LockAccess{Span: kvpb.Span{Key: []byte("a"), EndKey: []byte("z")}, Strength: kvpb.LockUpdate}
+		if got := g.FirstConflict(all); string(got) != want {
+			t.Errorf("the first conflict is at %q, want %q", got, want)
+		}
+		m.Finish(g)
+	}
+}
