@@ -109,6 +109,8 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	for {
 		conn, err := l.Accept()
 		switch {
+		case err == nil && takesReservedDescriptor(conn, descriptorLimit()):
+			refuseForLackOfDescriptors(conn)
 		case err == nil:
 			s.waitForLoginSlot(ctx)
 			s.startConnection(conn)

@@ -42,8 +42,20 @@ type remote struct {
 	unresponsive  bool
 	relay         string // the address of the node through which to connect, or ""
 	rerouting     bool   // Reroute is running
-	accepted      int    // the successful calls of dialAccepted
 	directAnswers int    // consecutive pings that the direct link has carried since relay was set
+	// acceptedAt is the last success of dialAccepted, and failingSince the first of the failures that have followed it.
+	acceptedAt, failingSince time.Time
+}
+
+// refusalPatience is how long a node may refuse new connections and keep its existing ones.
+const refusalPatience = time.Second
+
+// hasKeptFailing records a failure to connect, and reports whether those have lasted for refusalPatience.
+func (r *remote) hasKeptFailing() bool {
+	if time.Since(r.failingSince) > dialTimeout { // An older failure belongs to another incident.
+		r.failingSince = time.Now()
+	}
+	return time.Since(r.failingSince) >= refusalPatience
 }
 
 // route is the way to a node. relay is empty for the direct link.
@@ -155,11 +167,10 @@ func (d *Dialer) dialUnary(ctx context.Context, to route) (unaryConn, error) {
 // dialAccepted is like dialUnary, but waits until the node's process has accepted the connection, as its kernel does
 // even if the process has no file descriptors left.
 //
-// A node that accepts no connection for dialTimeout loses its existing ones too. Its heartbeats would otherwise let it
-// keep leases that it cannot serve.
+// A node that keeps refusing or ignoring new connections loses its existing ones too. Its heartbeats would
+// otherwise let it keep leases that it cannot serve, and no other route to it would be tried.
 func (d *Dialer) dialAccepted(ctx context.Context, to route) (unaryConn, error) {
-	began, before := time.Now(), 0
-	d.withRemote(to.address, func(r *remote) { before = r.accepted })
+	began := time.Now()
 	limited, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	conn, err := d.dialUnary(limited, to)
@@ -172,9 +183,12 @@ func (d *Dialer) dialAccepted(ctx context.Context, to route) (unaryConn, error) 
 		}
 	}
 	d.withRemote(to.address, func(r *remote) {
-		if err == nil {
-			r.accepted++
-		} else if time.Since(began) >= dialTimeout && r.accepted == before {
+		switch {
+		case err == nil:
+			r.acceptedAt, r.failingSince = time.Now(), time.Time{}
+		case ctx.Err() != nil || r.acceptedAt.After(began):
+		case time.Since(began) >= dialTimeout, r.hasKeptFailing():
+			r.failingSince = time.Time{}
 			r.disconnect()
 		}
 	})

@@ -4,8 +4,9 @@ import (
 	"context"
 	"errors"
 	"net"
-	"sync/atomic"
+	"syscall"
 	"testing"
+	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -62,24 +63,31 @@ func TestUnresponsiveNode(t *testing.T) {
 	}
 }
 
-// TestNodeThatAcceptsNothingIsDisconnected leaves all connections but the first in the backlog of a listener.
+// TestNodeThatAcceptsNothingIsDisconnected sends all connections but the first to a listener that leaves them in its
+// backlog, or refuses them.
 func TestNodeThatAcceptsNothingIsDisconnected(t *testing.T) {
-	backlog, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
+	for _, symptom := range []string{"silence", "refusal"} {
+		t.Run(symptom, func(t *testing.T) {
+			t.Parallel()
+			backlog, err := net.Listen("tcp", "127.0.0.1:0")
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer backlog.Close()
+			arrived := make(hanging, 1)
+			d, _, send := startHanging(t, arrived)
+			inFlight := send()
+			<-arrived
+			d.dial = func(ctx context.Context, _ string) (net.Conn, error) {
+				if symptom == "refusal" {
+					return nil, syscall.ECONNREFUSED
+				}
+				return new(net.Dialer).DialContext(ctx, "tcp", backlog.Addr().String())
+			}
+			for ; len(inFlight) == 0; time.Sleep(10 * time.Millisecond) {
+				wantSent(t, send(), false)
+			}
+			wantSent(t, inFlight, true)
+		})
 	}
-	defer backlog.Close()
-	arrived := make(hanging, 1)
-	d, _, send := startHanging(t, arrived)
-	var dialed atomic.Bool
-	d.dial = func(ctx context.Context, address string) (net.Conn, error) {
-		if dialed.Swap(true) {
-			address = backlog.Addr().String()
-		}
-		return new(net.Dialer).DialContext(ctx, "tcp", address)
-	}
-	inFlight := send()
-	<-arrived
-	wantSent(t, send(), false)
-	wantSent(t, inFlight, true)
 }
