@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -26,7 +25,7 @@ import (
 
 // retentionPolicy is the node's cached retention policy.
 type retentionPolicy struct {
-	loading sync.Mutex // serializes loads
+	loading engine.Mutex // serializes loads
 	policy  atomic.Pointer[retention.Policy]
 }
 
