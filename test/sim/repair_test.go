@@ -310,7 +310,7 @@ func TestSalvageOfLostDescriptors(t *testing.T) {
 		r.fillSSTables(m)
 		// This ends the first block before the system's keys, as the transaction records of a busy store do.
 		state, filler := m.Node().Server().Engines.State, []byte{keys.LocalPrefix, 0xff}
-		r.must(state.Set(engine.AppendKey(nil, filler), make([]byte, 1<<20), pebble.NoSync))
+		r.must(state.Set(engine.AppendKey(nil, filler), make([]byte, 64<<10), pebble.NoSync))
 		r.must(state.Compact(t.Context(), engine.AppendKey(nil, []byte{0}), engine.AppendKey(nil, keys.Max), false))
 		levels, err := state.SSTables()
 		r.must(err)

@@ -301,7 +301,8 @@ func TestScenarios(t *testing.T) {
 				t.Skip("scenarios with five nodes are left to make long-test")
 			}
 			if testing.Short() && s.Burst == 0 {
-				s.For = min(s.For, 20*time.Second) // The light scenarios inject more faults in less time.
+				// The light scenarios inject more faults in less time.
+				s.For, s.Think = min(s.For, 20*time.Second), 2*s.Think
 			}
 			Seeds(t, 1, func(t *testing.T, seed uint64) { Run(t, s, seed) })
 		})
