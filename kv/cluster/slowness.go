@@ -115,8 +115,9 @@ func judge(own Delays, peers []Delays) kvpb.Condition {
 		Hang:      median(peers, func(p Delays) time.Duration { return p.Hang }),
 	}
 	sync := own.Sync - waitsPerSync*max(own.Processor-usual.Processor, 0)
+	noise := 2 * own.Processor // On a busy machine, chance decides whose syncs wait for a processor.
 	switch {
-	case sync >= max(slowFactor*usual.Sync, minSlowSync), own.Hang >= max(slowFactor*usual.Hang, MinHang):
+	case sync >= max(slowFactor*usual.Sync, minSlowSync, noise), own.Hang >= max(slowFactor*usual.Hang, MinHang):
 		return kvpb.SlowDisk
 	case own.Processor >= max(slowFactor*usual.Processor, minSlowProcessor):
 		return kvpb.SlowProcessor

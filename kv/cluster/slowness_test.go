@@ -25,6 +25,8 @@ func TestSlownessIsRelativeAndLasting(t *testing.T) {
 		{"like most nodes", 20, slowDisk, []Delays{fast, slowDisk}, kvpb.Healthy},
 		{"too fast to notice", 20, Delays{ms, ms, 0}, []Delays{slowDisk, slowDisk}, kvpb.Healthy},
 		{"still too fast to notice", 20, Delays{ms, ms, 0}, []Delays{{ms / 20, ms, 0}}, kvpb.Healthy},
+		{"on a busy machine", 20, Delays{9 * ms, 7 * ms, 0}, []Delays{{ms, 7 * ms, 0}}, kvpb.Healthy},
+		{"once that is idle", 20, fast, []Delays{fast, fast}, kvpb.Healthy},
 		{"briefly", 5, slowDisk, []Delays{fast, fast}, kvpb.Healthy},
 		{"for longer", 1, slowDisk, []Delays{fast, fast}, kvpb.SlowDisk},
 		{"on probation", 60, fast, []Delays{fast, fast}, kvpb.SlowDisk},

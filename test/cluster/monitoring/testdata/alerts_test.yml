@@ -1,5 +1,5 @@
 # For "promtool test rules": no alert fires for a healthy node, and all of them fire for a node with every problem.
-rule_files: [../../../docs/monitoring/alerts.yml]
+rule_files: [../../../../docs/monitoring/alerts.yml]
 tests:
   - name: healthy
     interval: 1m
@@ -11,6 +11,13 @@ tests:
       - {series: 'cairn_ranges_unavailable{job="cairn"}', values: '0+0x60'}
       - {series: 'cairn_ranges_underreplicated{job="cairn"}', values: '0+0x60'}
       - {series: 'cairn_disk_stalled{job="cairn"}', values: '0+0x60'}
+      - {series: 'cairn_node_slow{job="cairn"}', values: '0+0x60'}
+      - {series: 'cairn_broken_links{job="cairn"}', values: '0+0x60'}
+      - {series: 'cairn_replicas_damaged{job="cairn"}', values: '0+0x60'}
+      - {series: 'cairn_changefeed_max_lag_seconds{job="cairn"}', values: '5+0x60'}
+      - {series: 'cairn_replication_slot_max_lag_seconds{job="cairn"}', values: '5+0x60'}
+      - {series: 'cairn_subscriptions_failing{job="cairn"}', values: '0+0x60'}
+      - {series: 'cairn_subscription_lag_seconds{job="cairn"}', values: '5+0x60'}
       - {series: 'cairn_backup_schedules_failing{job="cairn"}', values: '0+0x60'}
       - {series: 'cairn_backup_schedules_overdue{job="cairn"}', values: '0+0x60'}
       - {series: 'cairn_ranges_unserved{job="cairn"}', values: '0+0x60'}
@@ -41,6 +48,13 @@ tests:
       - {series: 'cairn_ranges_unavailable{job="cairn"}', values: '1+0x60'}
       - {series: 'cairn_ranges_underreplicated{job="cairn"}', values: '1+0x60'}
       - {series: 'cairn_disk_stalled{job="cairn"}', values: '1+0x60'}
+      - {series: 'cairn_node_slow{job="cairn"}', values: '1+0x60'}
+      - {series: 'cairn_broken_links{job="cairn"}', values: '1+0x60'}
+      - {series: 'cairn_replicas_damaged{job="cairn"}', values: '1+0x60'}
+      - {series: 'cairn_changefeed_max_lag_seconds{job="cairn"}', values: '5000+0x60'}
+      - {series: 'cairn_replication_slot_max_lag_seconds{job="cairn"}', values: '5000+0x60'}
+      - {series: 'cairn_subscriptions_failing{job="cairn"}', values: '1+0x60'}
+      - {series: 'cairn_subscription_lag_seconds{job="cairn"}', values: '5000+0x60'}
       - {series: 'cairn_backup_schedules_failing{job="cairn"}', values: '1+0x60'}
       - {series: 'cairn_backup_schedules_overdue{job="cairn"}', values: '1+0x60'}
       - {series: 'cairn_ranges_unserved{job="cairn"}', values: '0+0x60'}
@@ -60,4 +74,4 @@ tests:
     promql_expr_test:
       - expr: count(ALERTS{alertstate="firing"})
         eval_time: 30m
-        exp_samples: [{labels: '{}', value: 16}]
+        exp_samples: [{labels: '{}', value: 23}]
