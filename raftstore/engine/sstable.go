@@ -49,48 +49,48 @@ func (e *Engines) readerOptions() sstable.ReaderOptions {
 	return sstable.ReaderOptions{Comparer: e.tables.Comparer, KeySchemas: sstable.MakeKeySchemas(e.tables.KeySchema)}
 }
 
-// SpanOfSSTable returns the span from the first to the last key of an SSTable, or all keys if it cannot be read.
-func (e *Engines) SpanOfSSTable(content []byte) kvpb.Span {
-	span := kvpb.Span{EndKey: keys.Max}
+// iterate calls use with an iterator over an SSTable, which is valid only during the call.
+func (e *Engines) iterate(content []byte, use func(sstable.Iterator) error) error {
 	r, err := sstable.NewMemReader(content, e.readerOptions())
 	if err != nil {
-		return span
+		return err
 	}
 	defer r.Close()
 	iter, err := r.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles)
 	if err != nil {
-		return span
+		return err
 	}
 	defer iter.Close()
-	if first := iter.First(); first != nil {
-		span.Key = unversioned(first.K.UserKey)
-	}
-	if last := iter.Last(); last != nil {
-		span.EndKey = keys.Next(unversioned(last.K.UserKey))
-	}
+	return use(iter)
+}
+
+// SpanOfSSTable returns the span from the first to the last key of an SSTable, or all keys if it cannot be read.
+func (e *Engines) SpanOfSSTable(content []byte) kvpb.Span {
+	span := kvpb.Span{EndKey: keys.Max}
+	_ = e.iterate(content, func(iter sstable.Iterator) error { // After an error the span stays open.
+		if first := iter.First(); first != nil {
+			span.Key = unversioned(first.K.UserKey)
+		}
+		if last := iter.Last(); last != nil {
+			span.EndKey = keys.Next(unversioned(last.K.UserKey))
+		}
+		return nil
+	})
 	return span
 }
 
 // EachInSSTable calls visit for each pair of an SSTable in order. The key and value are valid only during the call.
 func (e *Engines) EachInSSTable(content []byte, visit func(key, value []byte) error) error {
-	r, err := sstable.NewMemReader(content, e.readerOptions())
-	if err != nil {
-		return err
-	}
-	defer r.Close()
-	iter, err := r.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles)
-	if err != nil {
-		return err
-	}
-	defer iter.Close()
-	for kv := iter.First(); kv != nil; kv = iter.Next() {
-		value, _, err := kv.Value(nil)
-		if err != nil {
-			return err
+	return e.iterate(content, func(iter sstable.Iterator) error {
+		for kv := iter.First(); kv != nil; kv = iter.Next() {
+			value, _, err := kv.Value(nil)
+			if err != nil {
+				return err
+			}
+			if err := visit(kv.K.UserKey, value); err != nil {
+				return err
+			}
 		}
-		if err := visit(kv.K.UserKey, value); err != nil {
-			return err
-		}
-	}
-	return iter.Error()
+		return iter.Error()
+	})
 }
