@@ -72,8 +72,13 @@ func (r *Router) commitLocal(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.B
 	return committer.CommitLocal(ctx, b, ranges)
 }
 
-// IsLocalOnly reports whether the range of a key is known to have its only replica on this node.
-func (r *Router) IsLocalOnly(key []byte) bool { return r.isLocalOnly(r.cache.lookup(key)) }
+// CommitsInOnePhase reports whether writes from the key first to the key last are likely to commit in one phase,
+// because one range has both keys or this node has the only replicas of both.
+func (r *Router) CommitsInOnePhase(first, last []byte) bool {
+	known := r.cache.lookup(first)
+	return known != nil && known.descriptor.Contains(last) ||
+		r.isLocalOnly(known) && r.isLocalOnly(r.cache.lookup(last))
+}
 
 // isLocalOnly reports whether the cached descriptor shows that a range's only replica is on this node.
 func (r *Router) isLocalOnly(known *cachedRange) bool {

@@ -172,7 +172,8 @@ func (r *Router) areLookups(b *kvpb.BatchRequest) bool {
 	var known *cachedRange
 	for i := range b.Requests {
 		q := &b.Requests[i]
-		if q.Kind != kvpb.Get && q.Kind != kvpb.Scan || q.Lock != kvpb.LockNone || q.Fragment != nil {
+		if q.Kind != kvpb.Get && q.Kind != kvpb.Scan && !hasOwnLimit(q) ||
+			q.Lock != kvpb.LockNone || q.Fragment != nil {
 			return false
 		}
 		if known == nil || !known.descriptor.Contains(q.Key) {
@@ -230,7 +231,7 @@ func (r *Router) sendLookups(
 		if ended && bounded(q) {
 			*a = kvpb.Response{Resume: &kvpb.Span{Key: q.Key, EndKey: q.EndKey}}
 		}
-		ended = ended || a.Resume != nil
+		ended = ended || a.Resume != nil && !hasOwnLimit(q)
 	}
 	return response, nil
 }
@@ -370,7 +371,9 @@ func (r *Router) sendBounded(ctx context.Context, b *kvpb.BatchRequest, pauses *
 			// The results of a pushed-down fragment on different ranges cannot be concatenated.
 			if got.Resume != nil || rest != nil && q.Fragment != nil {
 				total.Responses[i].Resume = joinResume(part.Kind, got.Resume, rest)
-				maxKeys, targetBytes = exhaust(b, maxKeys, targetBytes)
+				if !hasOwnLimit(&q) {
+					maxKeys, targetBytes = exhaust(b, maxKeys, targetBytes)
+				}
 				break
 			}
 			if rest == nil {
@@ -393,6 +396,11 @@ func exhaust(b *kvpb.BatchRequest, maxKeys, targetBytes int64) (int64, int64) {
 }
 
 func bounded(q *kvpb.Request) bool { return len(spanEnd(q)) > 0 }
+
+// hasOwnLimit reports whether a scan may stop early without ending its batch. See kvpb.Scan.
+func hasOwnLimit(q *kvpb.Request) bool {
+	return (q.Kind == kvpb.Scan || q.Kind == kvpb.ReverseScan) && q.Delta > 0
+}
 
 // joinResume returns the resume span of a scan from the rest of the current range (which may be nil) and the span of
 // the following ranges.

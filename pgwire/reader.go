@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// MaxBodyLen is the length in bytes of the largest message body that is accepted. It is slightly more than the
-	// longest statement.
+	// MaxBodyLen is the length in bytes of the largest message body that is accepted, unless the message has only
+	// values. It is slightly more than the longest statement.
 	MaxBodyLen = 65 << 20
 	// maxDeclaredLen is PostgreSQL's PQ_LARGE_MESSAGE_LIMIT. A larger length means that the framing is broken.
 	maxDeclaredLen   = 0x3fffffff - 1
@@ -43,7 +43,7 @@ func newReader(source io.Reader) *reader {
 type tooLarge struct {
 	kind   byte
 	length int
-	// noMemory is set if the message is within MaxBodyLen, but the session has no memory for it.
+	// noMemory is set if the message is within its limit, but the session has no memory for it.
 	noMemory *pgerror.Error
 }
 
@@ -55,7 +55,7 @@ func (e *tooLarge) response() *pgerror.Error {
 	}
 	return pgerror.Newf(pgerror.ProgramLimitExceeded, "message of %d bytes is too large; the limit is %d bytes",
 		e.length, MaxBodyLen).
-		WithHint("Load large data with COPY, or in several statements.")
+		WithHint("Send large values as parameters or with COPY.")
 }
 
 // protocolViolation returns the error for a stream that cannot be interpreted any further.
@@ -148,10 +148,11 @@ func (r *reader) next() (kind byte, body []byte, err error) {
 		return 0, nil, protocolViolation("invalid message length")
 	}
 	var noMemory *pgerror.Error
-	if length <= MaxBodyLen {
+	allowed := length <= MaxBodyLen || r.memory != nil && (kind == 'B' || kind == 'd') // Bind or CopyData
+	if allowed {
 		noMemory = r.reserve(length)
 	}
-	if length > MaxBodyLen || noMemory != nil {
+	if !allowed || noMemory != nil {
 		r.begin += 5
 		r.skipped, r.unread = &tooLarge{kind: kind, length: length, noMemory: noMemory}, length
 		return 0, nil, r.skip()

@@ -113,6 +113,7 @@ func (s *sessionFunctions) acquireAdvisory(ctx context.Context, lock catalog.Adv
 		return false, e
 	}
 	a.kvLocks.Protect(s.tx.kv)
+	s.sequences.ReturnSpare(ctx)
 	// The previous holder of the advisory lock may have committed after this transaction began. Renew moves the
 	// snapshot to the present if nothing has been read at it yet, so that this transaction sees that holder's writes.
 	// After a nextval, that would fail every holder in turn (see keepSequenceOrder).

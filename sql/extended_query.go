@@ -492,6 +492,7 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 	err := s.withTransactionRetry(ctx, run)
 	if err != nil {
 		err = s.tx.replay.retry(ctx, err, mark, run)
+		s.sequences.ReturnSpare(ctx)
 	}
 	if err != nil {
 		return err

@@ -51,7 +51,8 @@ func (m *mysqlSession) AutoIncrement(sequence types.OID, given types.Datum, call
 		}
 		return given.I, err
 	}
-	n, err = s.sequences.Next(ctx, q, types.Call{First: !x.generating, Rows: max(x.left+1, 1)})
+	n, err = s.sequences.Next(ctx, q, types.Call{First: !x.generating, Rows: max(x.left+1, 1)},
+		s.tx.kv.NewestSeen())
 	if x.generating = true; len(x.generated) < 2*vector.Size {
 		x.generated = append(x.generated, n)
 	}

@@ -24,6 +24,7 @@ const (
 // output of fn has been sent to the client.
 func (s *Session) withTransactionRetry(ctx context.Context, fn func() error) error {
 	s.beginImplicit()
+	defer s.sequences.ReturnSpare(ctx)
 	if s.tx.statements > 0 || s.tx.state == failedBlock || len(s.tx.savepoints) > 0 ||
 		s.tx.state == implicit && s.tx.pipelined {
 		return fn()

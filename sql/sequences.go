@@ -67,7 +67,7 @@ func (s *sessionFunctions) next(ctx context.Context, q *catalog.Sequence, call t
 	if s.tx.firstDraw.IsEmpty() {
 		s.tx.firstDraw = s.server.config.Clock.Now()
 	}
-	return s.sequences.Next(ctx, q, call)
+	return s.sequences.Next(ctx, q, call, s.tx.kv.NewestSeen())
 }
 
 // keepSequenceOrder is called before a commit. In PostgreSQL a serializable transaction sees only transactions that
@@ -78,6 +78,7 @@ func (s *sessionFunctions) next(ctx context.Context, q *catalog.Sequence, call t
 //     first draw, and another session has drawn since, it fails with a retryable error.
 //   - The commit timestamp can precede the draws. A transaction of several statements avoids that if it can.
 func (s *Session) keepSequenceOrder(ctx context.Context) error {
+	s.sequences.ReturnSpare(ctx)
 	kv := s.tx.kv
 	if s.tx.firstDraw.IsEmpty() || kv.Options().Isolation != kvpb.Serializable || !kv.HasWrites() {
 		return nil

@@ -155,6 +155,7 @@ func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bo
 	}
 	if err = s.withTransactionRetry(ctx, run); err != nil && inBlockBefore {
 		err = s.tx.replay.retry(ctx, err, mark, run)
+		s.sequences.ReturnSpare(ctx)
 	}
 	if s.observer.end(0, err); err != nil {
 		return n, err

@@ -42,6 +42,11 @@ func TestBufferAgainstModel(t *testing.T) {
 		var b writeBuffer
 		var m model
 		var sequence, keepUpTo int32
+		for range seed % 2 * uint64(maxTreeKeys-random.IntN(8)) { // The buffer then grows and shrinks across the limit.
+			sequence++
+			b.put(fmt.Appendf(nil, "z%d", sequence), nil, sequence, 0, false)
+			keepUpTo = sequence
+		}
 		for range 60 {
 			switch random.IntN(8) {
 			case 0: // a savepoint or a step
@@ -117,14 +122,16 @@ func TestBufferKeepsWhatCanStillBeSeen(t *testing.T) {
 	b.put([]byte("k"), []byte("3"), 3, 2, false) // a savepoint at 2
 	b.put([]byte("k"), nil, 4, 2, false)
 	var got []string
-	history, _ := b.nextFlushBatch(nil)
-	for _, q := range history {
+	for _, q := range b.sorted().nextFlushBatch() {
+		for _, e := range q.Earlier {
+			got = append(got, fmt.Sprintf("%d:%s", e.Sequence, e.Value))
+		}
 		got = append(got, fmt.Sprintf("%d:%s", q.Sequence, q.Value))
 	}
 	if s := strings.Join(got, " "); s != "2:2 4:" {
 		t.Errorf("history %s", s)
 	}
-	if all := b.appendRequests(nil); len(all) != 1 || all[0].Kind != kvpb.Delete || all[0].Sequence != 4 {
+	if all := b.sorted().appendRequests(nil); len(all) != 1 || all[0].Kind != kvpb.Delete || all[0].Sequence != 4 {
 		t.Errorf("newest %+v", all)
 	}
 }
@@ -157,21 +164,20 @@ func TestSpansOfABufferCoverItsKeys(t *testing.T) {
 	for _, count := range []int{1, 2, 40, 5000} {
 		var b writeBuffer
 		for i := range count {
-			b.put(fmt.Appendf(nil, "\x04%06d", i), nil, int32(i), 0, false)
+			b.put(fmt.Appendf(nil, "\x04%06d", i), nil, int32(i+1), 0, false)
 		}
-		b.put([]byte("\x01system"), nil, 0, 0, false)
+		b.put([]byte("\x01system"), nil, int32(count+1), 0, false)
 		var s spanSet
-		b.eachSpan(s.add)
+		b.sorted().eachSpan(s.add)
 		covered := 0
-		b.keys.Scan(func(k *bufferedKey) bool {
+		for _, k := range b.sorted() {
 			for _, span := range s.spans {
 				if bytes.Equal(span.Key, k.key) ||
 					bytes.Compare(span.Key, k.key) < 0 && bytes.Compare(k.key, span.EndKey) < 0 {
 					covered++
 				}
 			}
-			return true
-		})
+		}
 		if covered != count+1 || len(s.spans[0].EndKey) > 0 || count == 5000 && len(s.spans) > 200 {
 			t.Errorf("%d keys: %d are covered by %d spans, the first %q", count+1, covered, len(s.spans), s.spans[0])
 		}

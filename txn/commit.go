@@ -57,7 +57,8 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	}
 	t.dropCandidatesLocked()
 	t.deferReadsLocked(direct, true)
-	requests := t.buffer.appendRequests(direct)
+	buffered := t.buffer.sorted()
+	requests := buffered.appendRequests(direct)
 	if len(requests) > 0 && len(t.held.reads) > 0 {
 		t.held.checks().stamp(requests)
 	}
@@ -68,7 +69,7 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	hadIntents, lastIntentSeq := t.hasIntents, t.lastIntentSeq
 	if len(requests) > 0 {
 		t.beginIntentsLocked(requests[0].Key)
-		t.locks.addWrites(requests[:len(direct)], &t.buffer)
+		t.locks.addWrites(requests[:len(direct)], buffered)
 		// beginIntentsLocked has set hasIntents, but the commit's writes have not been sent yet. Restore it, so that
 		// exchange can still let the server move the read timestamp (a server-side refresh).
 		t.hasIntents = hadIntents
@@ -166,11 +167,7 @@ func (t *Txn) gatherLocked(b *Batch, responses []kvpb.Response) (direct []kvpb.R
 	if len(b.Requests) > maxLinear {
 		seen = make(map[string]struct{}, len(b.Requests))
 	}
-	room := len(b.Requests) + 1 // for EndTxn
-	if !t.buffer.empty() {
-		room += t.buffer.keys.Len()
-	}
-	direct = make([]kvpb.Request, 0, room)
+	direct = make([]kvpb.Request, 0, len(b.Requests)+t.buffer.count+1) // The last slot is for the EndTxn.
 	for i := range b.Requests {
 		q := &b.Requests[i]
 		if seen != nil {
@@ -432,7 +429,7 @@ func (t *Txn) commitFailed(ctx context.Context, f *commitFailure) error {
 	// commit.
 	t.lastIntentSeq = max(f.lastIntentSeq, t.sequence)
 	t.undoLocked(f.start)
-	if retry := t.buffer.deferredCheckFailed(f.err); retry != nil {
+	if retry := deferredCheckFailed(f.err, t.buffer.get); retry != nil {
 		defer t.mu.Unlock()
 		t.failed = retry
 		return retry

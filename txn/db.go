@@ -187,3 +187,9 @@ func (t *Txn) isEnded() bool {
 	defer t.mu.Unlock()
 	return t.state.over()
 }
+
+// ReadOnce sends a batch of non-locking reads in a transaction of its own.
+func (db *DB) ReadOnce(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
+	b.Commit = true
+	return db.Begin(Options{Name: "read", ReadOnly: true}).Send(ctx, b)
+}

@@ -11,14 +11,14 @@ import (
 // trust, and later sends it as a ConditionalPut, with the commit or with a flush. If the key exists, the transaction
 // has been working with a wrong assumption, so it must be restarted.
 
-// deferredCheckFailed returns the retryable error for err if that is the failure of a deferred check of a key in the
-// buffer, and nil otherwise.
-func (b *writeBuffer) deferredCheckFailed(err error) error {
+// deferredCheckFailed returns the retryable error for err if that is the failure of a deferred check of a key that get
+// finds, and nil otherwise.
+func deferredCheckFailed(err error, get func(key []byte) *bufferedKey) error {
 	failed, ok := errors.AsType[*kvpb.ConditionFailedError](err)
 	if !ok {
 		return nil
 	}
-	if k := b.get(failed.Key); k == nil || !k.unchecked {
+	if k := get(failed.Key); k == nil || !k.unchecked {
 		return nil
 	}
 	return &kvpb.TransactionRetryError{Reason: kvpb.RetryRefreshFailed, Key: failed.Key}

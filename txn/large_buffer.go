@@ -2,12 +2,8 @@ package txn
 
 // A flushed write costs three entries in the state engine: its intent, the deletion of the intent, and its version. A
 // one-phase commit needs only the version. One transaction of a node at a time may therefore let its write buffer grow
-// to Config.LargeBufferBytes, if its writes are on ranges that can commit them together (see kv.Committer). The other
+// to Config.LargeBufferBytes, if its writes are on ranges that can commit them together. The other
 // transactions flush at Config.BufferBytes, or sooner if the buffers of all transactions together are large.
-
-// maxBufferedLocks limits the locks of a transaction with a large buffer. They stay in the ranges' lock tables until
-// the commit, and must leave room there for the locks of other transactions.
-const maxBufferedLocks = 64 << 10
 
 // A buffer of up to smallBufferBytes is not counted. The others are flushed while they take more than sharedBuffers
 // times Config.BufferBytes together.
@@ -16,9 +12,9 @@ const (
 	sharedBuffers    = 32
 )
 
-// localSender is implemented by a kv.Sender that knows which ranges have their only replica on this node.
-type localSender interface {
-	IsLocalOnly(key []byte) bool
+// onePhaseSender is implemented by kv.Router.
+type onePhaseSender interface {
+	CommitsInOnePhase(first, last []byte) bool
 }
 
 // mustFlushLocked reports whether the write buffer is full. It claims the node's large buffer if that avoids a flush.
@@ -26,17 +22,15 @@ func (t *Txn) mustFlushLocked() bool {
 	if size := t.buffer.sizeBytes; size <= t.db.config.BufferBytes {
 		return size > smallBufferBytes && t.countBuffer(size) > sharedBuffers*int64(t.db.config.BufferBytes)
 	}
-	sender, ok := t.db.config.Sender.(localSender)
-	if !ok || t.hasIntents || t.lockedKeys > maxBufferedLocks || t.buffer.sizeBytes > t.db.config.LargeBufferBytes ||
+	sender, ok := t.db.config.Sender.(onePhaseSender)
+	if !ok || t.hasIntents || t.buffer.sizeBytes > t.db.config.LargeBufferBytes ||
 		t.buffer.dataBytes() > maxCommitBytes {
 		return true
 	}
 	if t.db.largeBuffer.Load() == t {
 		return false
 	}
-	first, _ := t.buffer.keys.Min()
-	last, _ := t.buffer.keys.Max()
-	return !sender.IsLocalOnly(first.key) || !sender.IsLocalOnly(last.key) || !t.db.largeBuffer.CompareAndSwap(nil, t)
+	return !sender.CommitsInOnePhase(t.buffer.bounds()) || !t.db.largeBuffer.CompareAndSwap(nil, t)
 }
 
 // countBuffer sets the transaction's part of DB.buffered, and returns the total.

@@ -13,7 +13,7 @@ import (
 // localDouble is a rangeDouble whose ranges are local, except for that of one key.
 type localDouble struct{ rangeDouble }
 
-func (*localDouble) IsLocalOnly(key []byte) bool { return string(key) != "\x04remote" }
+func (*localDouble) CommitsInOnePhase(_, last []byte) bool { return string(last) != "\x04remote" }
 
 func TestOneTransactionHasTheLargeBuffer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -49,14 +49,6 @@ func TestOneTransactionHasTheLargeBuffer(t *testing.T) {
 		put(holder, "with intents", true)
 		end(put(db.Begin(Options{}), "after a flush", false).Commit(ctx))
 		end(holder.Commit(ctx))
-
-		locker := db.Begin(Options{})
-		locker.lockedKeys = maxBufferedLocks
-		_, err := locker.Send(ctx, &Batch{
-			Requests: []kvpb.Request{{Kind: kvpb.Get, Lock: kvpb.LockUpdate, Key: []byte("\x04locked")}},
-		})
-		end(err)
-		end(put(locker, "with many locks", true).Commit(ctx))
 	})
 }
 
@@ -68,7 +60,7 @@ func TestLockSpansCoverTheWritesOfACommit(t *testing.T) {
 		}
 		direct := []kvpb.Request{{Kind: kvpb.Put, Key: []byte("\x04z")}}
 		var set spanSet
-		set.addWrites(direct, &buffer)
+		set.addWrites(direct, buffer.sorted())
 		spans := mergeSpans(set.spans)
 		covered := 0
 		for i := range spans {

@@ -1,7 +1,6 @@
 package txn
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"slices"
@@ -28,7 +27,7 @@ const (
 
 // pipelinedFlush is a write buffer that is being flushed. The buffer is immutable.
 type pipelinedFlush struct {
-	buffer writeBuffer
+	buffer sortedKeys
 	cancel context.CancelFunc
 	done   chan struct{}
 }
@@ -48,15 +47,14 @@ func (t *Txn) startFlush(ctx context.Context) error {
 		t.mu.Unlock()
 		return nil
 	}
-	first, _ := t.buffer.keys.Min()
-	t.beginIntentsLocked(first.key)
-	t.buffer.eachSpan(func(span kvpb.Span) {
+	f := &pipelinedFlush{buffer: t.buffer.sorted(), done: make(chan struct{})}
+	t.beginIntentsLocked(f.buffer[0].key)
+	f.buffer.eachSpan(func(span kvpb.Span) {
 		t.locks.add(span)
 		t.lockLog.add(span)
 	})
 	checks, mark := t.held.checks(), t.lockLog.writeMark()
 	t.held.forget(&t.buffer)
-	f := &pipelinedFlush{buffer: t.buffer, done: make(chan struct{})}
 	t.buffer.reset()
 	// The flush must outlive the statement's context.
 	var flushCtx context.Context
@@ -70,7 +68,7 @@ func (t *Txn) startFlush(ctx context.Context) error {
 		defer f.cancel()
 		defer t.releaseBuffer()
 		defer stop()
-		if err := t.sendFlush(flushCtx, &f.buffer, checks, mark); err != nil {
+		if err := t.sendFlush(flushCtx, f.buffer, checks, mark); err != nil {
 			t.flushFailed(id, epoch, err)
 		}
 	})
@@ -78,19 +76,17 @@ func (t *Txn) startFlush(ctx context.Context) error {
 }
 
 // sendFlush sends a buffer's writes in batches of limited size.
-func (t *Txn) sendFlush(ctx context.Context, b *writeBuffer, checks lockChecks, mark int32) error {
-	requests, next := b.nextFlushBatch(nil)
-	for {
+func (t *Txn) sendFlush(ctx context.Context, b sortedKeys, checks lockChecks, mark int32) error {
+	for len(b) > 0 {
+		requests := b.nextFlushBatch()
 		checks.stamp(requests)
 		batch := &kvpb.BatchRequest{Header: kvpb.Header{LockMark: mark}, Requests: requests}
 		if _, _, err := t.sendWithRefresh(ctx, batch, t.maxRefreshes()); err != nil {
-			return cmp.Or(b.deferredCheckFailed(err), unambiguous(err))
+			return cmp.Or(deferredCheckFailed(err, b.get), unambiguous(err))
 		}
-		if next == nil {
-			return nil
-		}
-		requests, next = b.nextFlushBatch(next)
+		b = b[len(requests):]
 	}
+	return nil
 }
 
 // flushFailed fails the transaction after a failed flush, unless that attempt has already ended.
@@ -184,22 +180,6 @@ func (t *Txn) cancelFlushes() {
 }
 
 // shares reports whether two buffers have a key in common.
-func (b *writeBuffer) shares(other *writeBuffer) bool {
-	if b.empty() || other.empty() {
-		return false
-	}
-	left, right := b.keys.Iter(), other.keys.Iter()
-	defer left.Release()
-	defer right.Release()
-	for more := left.First() && right.First(); more; {
-		switch bytes.Compare(left.Item().key, right.Item().key) {
-		case -1:
-			more = left.Next()
-		case 1:
-			more = right.Next()
-		default:
-			return true
-		}
-	}
-	return false
+func (s sortedKeys) shares(other *writeBuffer) bool {
+	return slices.ContainsFunc(s, func(k *bufferedKey) bool { return other.get(k.key) != nil })
 }

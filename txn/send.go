@@ -277,7 +277,7 @@ func (t *Txn) planLocked(b *Batch, kinds requestKinds) plan {
 		case kvpb.Get:
 			if q.Lock == kvpb.LockNone {
 				if k := t.buffer.get(q.Key); k != nil {
-					if _, visible := k.at(p.visible); visible {
+					if _, visible := k.readBy(q, p.visible); visible {
 						continue
 					}
 				}
@@ -290,6 +290,9 @@ func (t *Txn) planLocked(b *Batch, kinds requestKinds) plan {
 			if (q.Fragment != nil || q.Copy != nil) && t.buffer.touches(kvpb.Span{Key: q.Key, EndKey: q.EndKey}) {
 				send.Fragment, send.Copy = nil, nil // The gateway must merge the rows with the write buffer first.
 			}
+		}
+		if p.requests == nil {
+			p.requests = make([]kvpb.Request, 0, len(b.Requests)-i)
 		}
 		p.source[i] = len(p.requests)
 		p.requests = append(p.requests, send)
@@ -321,6 +324,17 @@ func (t *Txn) anchorLocked(key []byte) {
 
 // lockBeforeLocked records the locks that the requests are about to take.
 func (t *Txn) lockBeforeLocked(requests []kvpb.Request) {
+	isOther := func(q kvpb.Request) bool { return q.Kind != kvpb.Get || q.Lock == kvpb.LockNone }
+	if t.lockedKeys > maxLoggedLocks && len(requests) > maxLockedKeys && !slices.ContainsFunc(requests, isOther) {
+		// The keys would be joined into spans anyway.
+		t.anchorLocked(requests[0].Key)
+		t.lockedKeys += len(requests)
+		for _, span := range indexBounds(requests) {
+			t.locks.add(span)
+			t.lockLog.add(span)
+		}
+		return
+	}
 	for i := range requests {
 		q := &requests[i]
 		if q.Lock == kvpb.LockNone && q.Kind != kvpb.DeleteRange {
@@ -651,8 +665,8 @@ func (t *Txn) readLocked(b *Batch, q *kvpb.Request, a, from *kvpb.Response, visi
 	}
 	if k := t.buffer.get(q.Key); k != nil {
 		skipped := a.Value == nil && b.maySkipOwnRows(q) && k.updatesStoredRow()
-		if v, ok := k.at(visible); ok && !skipped {
-			a.Value, a.Found, a.Timestamp = v.value, v.value != nil, hlc.Timestamp{}
+		if v, ok := k.readBy(q, visible); ok && !skipped {
+			a.Value, a.Found, a.Timestamp = v.Value, v.Value != nil, hlc.Timestamp{}
 		}
 	}
 }
@@ -702,7 +716,7 @@ func (t *Txn) writeLocked(q *kvpb.Request, a, from *kvpb.Response) error {
 	default:
 		var present []byte
 		if k := t.buffer.get(q.Key); k != nil {
-			present = k.versions[len(k.versions)-1].value
+			present = k.newest().Value
 		} else if from != nil {
 			present = from.Value
 		} else {
@@ -723,14 +737,12 @@ func (t *Txn) writeLocked(q *kvpb.Request, a, from *kvpb.Response) error {
 	}
 	t.sequence++
 	q.Sequence = t.sequence
-	t.buffer.put(q.Key, value, t.sequence, max(t.savepoint, t.readSequence),
+	k := t.buffer.put(q.Key, value, t.sequence, max(t.savepoint, t.readSequence),
 		q.Kind == kvpb.Put && q.Lock == kvpb.LockNoKeyUpdate)
 	if q.Kind == kvpb.Delete && q.Value != nil {
-		t.buffer.depart(q.Key, kvpb.Departure{Sequence: t.sequence, Successor: q.Value})
+		t.buffer.depart(k, kvpb.Departure{Sequence: t.sequence, Successor: q.Value})
 	}
-	if unchecked {
-		t.buffer.get(q.Key).unchecked = true
-	}
+	k.unchecked = k.unchecked || unchecked
 	return nil
 }
 

@@ -57,11 +57,11 @@ const joinedKeys = 32
 // isLarge reports whether a value is so large that its key must be listed as a span rather than as a single key.
 // Resolving an intent rewrites its value. A range resolves hundreds of single keys in one Raft command regardless of
 // their size, and limits the bytes per command only for spans.
-func isLarge(v bufferedValue) bool { return len(v.value) > 8<<10 }
+func isLarge(v kvpb.Provisional) bool { return len(v.Value) > 8<<10 }
 
 // eachSpan calls add with spans that cover the keys of a buffer that is being flushed.
-func (b *writeBuffer) eachSpan(add func(kvpb.Span)) {
-	many := b.keys.Len() > maxLinear*joinedKeys
+func (b sortedKeys) eachSpan(add func(kvpb.Span)) {
+	many := len(b) > maxLinear*joinedKeys
 	var span kvpb.Span
 	var last []byte
 	n, large := 0, false
@@ -71,7 +71,7 @@ func (b *writeBuffer) eachSpan(add func(kvpb.Span)) {
 		}
 		add(span)
 	}
-	b.keys.Scan(func(k *bufferedKey) bool {
+	for _, k := range b {
 		if n > 0 && (!many || n == joinedKeys || !mayJoin(&span, &kvpb.Span{Key: k.key})) {
 			end()
 			n = 0
@@ -81,14 +81,13 @@ func (b *writeBuffer) eachSpan(add func(kvpb.Span)) {
 		}
 		last, large = k.key, slices.ContainsFunc(k.versions, isLarge)
 		n++
-		return true
-	})
+	}
 	end()
 }
 
 // addWrites adds the keys that a commit writes, which are those of the requests and of the buffer. It lists them
 // individually unless the set would have to join them anyway.
-func (s *spanSet) addWrites(requests []kvpb.Request, b *writeBuffer) {
+func (s *spanSet) addWrites(requests []kvpb.Request, b sortedKeys) {
 	addKey := func(key []byte) {
 		if !s.endsWith(key) {
 			s.add(kvpb.Span{Key: key})
@@ -97,13 +96,39 @@ func (s *spanSet) addWrites(requests []kvpb.Request, b *writeBuffer) {
 	for i := range requests {
 		addKey(requests[i].Key)
 	}
-	switch {
-	case b.empty():
-	case b.keys.Len()*spanOverhead > s.maxBytes():
+	if len(b)*spanOverhead > s.maxBytes() {
 		b.eachSpan(s.add)
-	default:
-		b.keys.Scan(func(k *bufferedKey) bool { addKey(k.key); return true })
+		return
 	}
+	for _, k := range b {
+		addKey(k.key)
+	}
+}
+
+// indexBounds returns a span for each index in which the requests have keys, from the lowest of them to the highest.
+// Each other key gets a span of its own.
+func indexBounds(requests []kvpb.Request) (spans []kvpb.Span) {
+	positions := map[[2]uint32]int{}
+	for i := range requests {
+		key := requests[i].Key
+		table, index, _, inIndex := keys.DecodeIndex(key)
+		at, known := positions[[2]uint32{table, index}]
+		switch {
+		case !inIndex || index == 0:
+			spans = append(spans, kvpb.Span{Key: key})
+		case !known:
+			positions[[2]uint32{table, index}] = len(spans)
+			spans = append(spans, kvpb.Span{Key: key, EndKey: key})
+		case bytes.Compare(spans[at].EndKey, key) < 0:
+			spans[at].EndKey = key
+		case bytes.Compare(key, spans[at].Key) < 0:
+			spans[at].Key = key
+		}
+	}
+	for _, at := range positions {
+		spans[at].EndKey = keys.Next(spans[at].EndKey)
+	}
+	return spans
 }
 
 func (s *spanSet) empty() bool { return len(s.spans) == 0 }

@@ -33,11 +33,10 @@ func (t *Txn) CheckCanCommit(ctx context.Context) error {
 	}
 	var requests []kvpb.Request
 	t.mu.Lock()
-	if t.usableLocked() == nil && !t.reads.empty() && !t.buffer.empty() && t.buffer.keys.Len() <= maxCheckedWrites {
-		t.buffer.keys.Scan(func(k *bufferedKey) bool {
+	if t.usableLocked() == nil && !t.reads.empty() && t.buffer.count <= maxCheckedWrites {
+		for _, k := range t.buffer.sorted() {
 			requests = append(requests, kvpb.Request{Kind: kvpb.QueryReads, Key: k.key})
-			return true
-		})
+		}
 	}
 	t.mu.Unlock()
 	if len(requests) == 0 {

@@ -184,7 +184,7 @@ func (t *Txn) Modified(ctx context.Context, since View, keys [][]byte) ([]bool, 
 	var asked []int
 	for i, key := range keys {
 		if k := t.buffer.get(key); k != nil {
-			modified[i] = k.versions[len(k.versions)-1].sequence > since.Sequence
+			modified[i] = k.newest().Sequence > since.Sequence
 		} else if t.lastIntentSeq > since.Sequence {
 			ask.Requests = append(ask.Requests, kvpb.Request{Kind: kvpb.Get, Key: key, ReturnKeys: true})
 			asked = append(asked, i)

@@ -84,6 +84,9 @@ func describeLossesOf(schema catalog.Image, d catalog.Descriptor, gaps engine.Ga
 				describeBound(layout, gap.Key, "the first"), describeBound(layout, gap.EndKey, "the last")))
 		}
 	}
+	if len(gaps.Within(prefixSpan(keys.LargeValues(id, uint32(table.Primary.ID))))) > 0 {
+		losses = append(losses, fmt.Sprintf("table %s: large values, whose rows cairn.check lists", name))
+	}
 	return losses
 }
 

@@ -24,6 +24,7 @@ func (m *Manager) collectLocks() (result lockHandover, waiting []kvpb.TxnMeta) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	index := map[kvpb.TxnID]uint64{}
+	m.table.unpackAll(kvpb.Span{EndKey: pastAllKeys})
 	m.table.locks.Scan(func(l *lock) bool {
 		for _, w := range l.queue {
 			if t := w.guard.txnMeta(); !t.ID.IsZero() {

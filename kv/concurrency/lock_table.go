@@ -72,6 +72,11 @@ func (h *holder) isChanging() bool {
 // acquisitions holds the kvpb.Header.LockMark, plus one, of the first and the last locking read. Zero means none.
 type acquisitions struct{ first, last int32 }
 
+// with returns the union of two sets of acquisitions. b must not be zero.
+func (a acquisitions) with(b acquisitions) acquisitions {
+	return acquisitions{min(cmp.Or(a.first, b.first), b.first), max(a.last, b.last)}
+}
+
 // takenBefore reports whether a locking read with a lower mark has acquired the lock.
 func (h *holder) takenBefore(mark int32) bool {
 	return slices.ContainsFunc(h.taken[:], func(t acquisitions) bool { return t.first != 0 && t.first <= mark })
@@ -240,21 +245,27 @@ func (l *lock) holder(id kvpb.TxnID) *holder {
 // lockTable holds the locks of a range and their queues. It is a state machine that performs no I/O and reads no clock.
 // It is guarded by the Manager's mutex.
 type lockTable struct {
-	locks    btree.BTreeG[*lock] // by key
-	finished *Finished
-	bytes    *atomic.Int64 // see Config.Bytes
-	reads    Reads
-	waiting  map[*Guard]struct{} // requests that are waiting for a lock
-	probe    lock                // reusable search key
-	hint     btree.PathHint      // speeds up locks, because a request's keys are adjacent and sorted
+	locks      btree.BTreeG[*lock] // by key
+	runs       []*lockRun          // the locks without entries, oldest first; see lock_runs.go
+	minRunKeys int                 // the constant, except in tests
+	finished   *Finished
+	bytes      *atomic.Int64 // see Config.Bytes
+	reads      Reads
+	waiting    map[*Guard]struct{} // requests that are waiting for a lock
+	probe      lock                // reusable search key
+	hint       btree.PathHint      // speeds up locks, because a request's keys are adjacent and sorted
 }
 
 func (t *lockTable) init(c *Config) {
 	t.finished, t.bytes, t.reads, t.waiting = c.Finished, c.Bytes, c.Reads, map[*Guard]struct{}{}
+	t.minRunKeys = minRunKeys
 	t.locks = *btree.NewBTreeGOptions(func(a, b *lock) bool { return bytes.Compare(a.key, b.key) < 0 },
 		btree.Options{NoLocks: true})
 }
 
+func (t *lockTable) empty() bool { return t.locks.Len() == 0 && len(t.runs) == 0 }
+
+// get returns the entry of a key, or nil if it has none. The key may still have packed locks then.
 func (t *lockTable) get(key []byte) *lock {
 	if t.locks.Len() == 0 {
 		return nil
@@ -270,6 +281,7 @@ func (t *lockTable) getOrCreate(key []byte) *lock {
 		l = &lock{key: bytes.Clone(key)} // The key may be a part of a large block of rows.
 		l.holders = l.first[:0]
 		t.locks.SetHint(l, &t.hint)
+		t.unpack(l)
 	}
 	return l
 }
@@ -340,11 +352,14 @@ const maxResolve = 1000
 func (t *lockTable) scan(g *Guard) decision {
 	g.toResolve, g.passed = nil, nil
 	t.stopWaiting(g)
-	if t.locks.Len() == 0 {
+	if t.empty() {
 		return proceed
 	}
 	found := 0
 	for i, access := range g.request.Locks {
+		if g.request.Wait != kvpb.WaitSkip { // skips looks at the keys that such a request reaches.
+			t.unpackConflicts(g, &access)
+		}
 		for _, l := range t.in(access.Span) {
 			for {
 				b, blocked := l.blocks(g, access.Strength)
@@ -534,7 +549,11 @@ func (t *lockTable) acquire(
 	l := t.get(key)
 	if l == nil {
 		if durable {
-			return // An uncontended intent needs no entry, because evaluation finds it in the state engine.
+			// An uncontended intent needs no entry, because evaluation finds it in the state engine.
+			t.eachPacked(txn.ID, kvpb.Span{Key: key}, func(r *lockRun, i int) bool {
+				return strength < r.strength || r.locks[i].taken.first <= mark
+			})
+			return
 		}
 		l = t.getOrCreate(key)
 	}
@@ -543,11 +562,7 @@ func (t *lockTable) acquire(
 		h.txn = *txn
 	}
 	if !durable {
-		taken := &h.taken[strength-1]
-		if taken.first == 0 || taken.first > mark {
-			taken.first = mark + 1
-		}
-		taken.last = max(taken.last, mark+1)
+		h.taken[strength-1] = h.taken[strength-1].with(acquisitions{mark + 1, mark + 1})
 	}
 	h.strength = max(h.strength, strength)
 	h.durable, h.changes = h.durable || durable, cmp.Or(h.changes, changes)
@@ -577,17 +592,23 @@ func (t *lockTable) release(l *lock, id kvpb.TxnID) {
 	}
 }
 
-// releaseEnded removes the lock of a transaction that has ended. A transaction below Serializable does not refresh its
-// reads. Its lock therefore counts as a read at the commit timestamp, so that the next writer commits after it.
+// releaseEnded removes the lock of a transaction that has ended.
 func (t *lockTable) releaseEnded(l *lock, txn *kvpb.TxnMeta, status kvpb.TxnStatus) {
-	if t.reads != nil && status == kvpb.Committed && txn.Isolation.IsWeak() {
-		t.reads(kvpb.Span{Key: l.key}, txn.WriteTimestamp, txn.ID)
-	}
+	t.noteEnd(l.key, txn, status)
 	t.release(l, txn.ID)
+}
+
+// noteEnd is called for each lock of a transaction that has ended. A transaction below Serializable does not refresh
+// its reads. Its lock therefore counts as a read at the commit timestamp, so that the next writer commits after it.
+func (t *lockTable) noteEnd(key []byte, txn *kvpb.TxnMeta, status kvpb.TxnStatus) {
+	if t.reads != nil && status == kvpb.Committed && txn.Isolation.IsWeak() {
+		t.reads(kvpb.Span{Key: key}, txn.WriteTimestamp, txn.ID)
+	}
 }
 
 // resolved records that a transaction's intents in a span have been resolved.
 func (t *lockTable) resolved(r *kvpb.ResolveArgs, span kvpb.Span) {
+	t.resolvePacked(r, span)
 	for _, l := range t.in(span) {
 		h := l.holder(r.Txn.ID)
 		if h == nil {
@@ -616,7 +637,11 @@ func (t *lockTable) resolved(r *kvpb.ResolveArgs, span kvpb.Span) {
 
 // clear evicts all locks at or after the key from. Their waiters fail with err.
 func (t *lockTable) clear(from []byte, err error) {
-	for _, l := range t.in(kvpb.Span{Key: from, EndKey: pastAllKeys}) {
+	span := kvpb.Span{Key: from, EndKey: pastAllKeys}
+	for _, r := range slices.Clone(t.runs) {
+		t.eachPacked(r.txn.ID, span, func(*lockRun, int) bool { return false })
+	}
+	for _, l := range t.in(span) {
 		t.evict(l, err)
 	}
 }
@@ -643,7 +668,9 @@ func (t *lockTable) evict(l *lock, err error) {
 // moveTo moves the locks at or after the key from to the lock table of a split's right-hand range. Their waiters are
 // woken and then discover that their keys belong to another range.
 func (t *lockTable) moveTo(from []byte, right *lockTable) {
-	for _, l := range t.in(kvpb.Span{Key: from, EndKey: pastAllKeys}) {
+	span := kvpb.Span{Key: from, EndKey: pastAllKeys}
+	t.unpackAll(span)
+	for _, l := range t.in(span) {
 		holders := l.holders
 		t.evict(l, nil)
 		if len(holders) > 0 {
@@ -668,6 +695,7 @@ func (t *lockTable) ended(txn *kvpb.Transaction) {
 
 // skips reports whether a SKIP LOCKED read must skip key.
 func (t *lockTable) skips(g *Guard, key []byte) bool {
+	t.unpackIn(kvpb.Span{Key: key}, 1, func(r *lockRun) bool { return r.txn.ID != g.txnID() })
 	l := t.get(key)
 	if l == nil {
 		return false

@@ -179,6 +179,7 @@ func (g *Guard) Skipped() map[kvpb.TxnID]kvpb.TxnMeta { return g.skippedTxns }
 func (g *Guard) FirstConflict(a LockAccess) []byte {
 	g.manager.mu.Lock()
 	defer g.manager.mu.Unlock()
+	g.manager.table.unpackConflicts(g, &a)
 	for _, l := range g.manager.table.in(a.Span) {
 		for b, blocked := l.blocks(g, a.Strength); blocked; b, blocked = l.blocks(g, a.Strength) {
 			ended := g.Ended(b.txn.ID)
@@ -414,18 +415,28 @@ func (m *Manager) LockAcquired(txn *kvpb.TxnMeta, key []byte, strength kvpb.Lock
 	m.table.acquire(txn, key, strength, mark, 0, durable)
 }
 
-// LockAcquiredToChange is LockAcquired for an unreplicated lock that a transaction has taken in order to change
-// the key. See kvpb.Header.Changes.
-func (m *Manager) LockAcquiredToChange(txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStrength, mark int32) {
+// LocksAcquired is LockAcquired for the unreplicated locks on n keys in ascending order. toChange says that the
+// transaction has taken them in order to change the keys; see kvpb.Header.Changes.
+func (m *Manager) LocksAcquired(
+	txn *kvpb.TxnMeta, n int, key func(int) []byte, strength kvpb.LockStrength, mark int32, toChange bool,
+) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.table.acquire(txn, key, strength, mark, mark, false)
+	changes := int32(0)
+	if toChange {
+		changes = mark
+	}
+	m.table.acquireAll(txn, n, key, strength, mark, changes)
 }
 
-// LeftUnchanged records that a transaction keeps the lock of LockAcquiredToChange, but does not change the key.
+// LeftUnchanged records that a transaction keeps a lock that it has taken to change a key, but does not change it.
 func (m *Manager) LeftUnchanged(txn kvpb.TxnID, key []byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.table.eachPacked(txn, kvpb.Span{Key: key}, func(r *lockRun, i int) bool {
+		r.locks[i].changes = 0
+		return true
+	})
 	if l := m.table.get(key); l != nil && l.holder(txn) != nil {
 		l.holder(txn).changes = 0
 		m.table.notify(l)
@@ -442,7 +453,7 @@ func (m *Manager) LocksResolved(r *kvpb.ResolveArgs, span kvpb.Span) {
 		// Deleting the stored locks can take long, and requests must not wait for those that are still there.
 		m.table.ended(r.Ended())
 	}
-	if m.table.locks.Len() == 0 {
+	if m.table.empty() {
 		return
 	}
 	m.table.resolved(r, span)
@@ -477,6 +488,7 @@ func (m *Manager) CommitAnnounced(r *kvpb.ResolveArgs, key []byte) {
 func (m *Manager) HeldBy(txn kvpb.TxnID, span kvpb.Span, limit int) (held []kvpb.HeldLock, next []byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.table.unpackIn(span, limit+1, func(r *lockRun) bool { return r.txn.ID == txn })
 	m.table.locks.Ascend(&lock{key: span.Key}, func(l *lock) bool {
 		if !contains(span, l.key) {
 			return false
@@ -590,7 +602,7 @@ type LockWaiter struct {
 func (m *Manager) Empty() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.table.locks.Len() == 0
+	return m.table.empty()
 }
 
 // Waiting returns up to limit entries of the lock table: first the contended locks in key order, and then the others.
@@ -627,5 +639,12 @@ func (m *Manager) waiting(limit int, contended bool) []WaitingLock {
 		all = append(all, w)
 		return len(all) < limit
 	})
+	for _, r := range m.table.runs {
+		for i := 0; !contended && i < len(r.locks) && len(all) < limit; i++ {
+			if r.locks[i].isHeld() {
+				all = append(all, WaitingLock{Key: r.key(i), Holders: []LockHolder{{Txn: r.txn, Strength: r.strength}}})
+			}
+		}
+	}
 	return all
 }

@@ -137,6 +137,12 @@ func Index(tableID, indexID uint32) []byte {
 	return EncodeUvarintAscending(Table(tableID), uint64(indexID))
 }
 
+// LargeValues returns the prefix of the values that the rows of a primary index store out of line. It sorts after all
+// indexes of the table.
+func LargeValues(tableID, indexID uint32) []byte {
+	return EncodeUvarintAscending(Table(tableID), 1<<32|uint64(indexID))
+}
+
 // DecodeIndex splits an index key into the table ID, the index ID and the rest, which sql/table/rowenc decodes. ok is
 // false if k is not in an index of a table.
 func DecodeIndex(k []byte) (tableID, indexID uint32, rest []byte, ok bool) {

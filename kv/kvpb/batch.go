@@ -12,13 +12,17 @@ type Buffer struct {
 // is about to make. The Scan is an ordinary read of its whole span in all other respects.
 //
 // The leaseholder sets Response.Timestamp to the read timestamp, which is the At of a copy of the returned rows. If the
-// rows are certain to equal the sender's copy, it omits them and sets Response.Found. It ignores the Copy and sets
-// neither field if the transaction has written anything, or if the request does not have exactly the given Span because
-// the router has divided it.
+// rows are certain to equal the sender's copy except at a few keys, it sets Response.Found and returns only those keys,
+// with a nil value if they have none. It ignores the Copy and sets neither field if the transaction has written
+// anything, or if the request does not have exactly the given Span because the router has divided it.
 type Copy struct {
 	Span Span
 	// At is the timestamp at which the copy was read, or zero if there is no copy yet.
 	At hlc.Timestamp
+	// Confirmed is zero, or a later timestamp at which the rows were the same.
+	Confirmed hlc.Timestamp
+	// MaxChanges is the number of changed keys up to which the sender can use its copy.
+	MaxChanges int
 }
 
 // IsNonLockingRead reports whether the batch has only non-locking reads, and its transaction, if any, has neither

@@ -33,6 +33,11 @@ const (
 	// first, and a nil value for a deletion. If a limit stops it among the versions of a key, Resume begins at that
 	// key. A history scan must be non-transactional. With Origins, its values have the form
 	// that mvcc.DecodeVersion reads.
+	//
+	// Response.Int counts deleted keys that the scan has had to step over, unless there is a FragmentResult.
+	//
+	// A positive Delta limits the rows of this request in each range. Reaching it does not end the batch, which must have
+	// TargetBytes.
 	Scan Kind = 2
 	// ReverseScan is Scan in descending order.
 	ReverseScan Kind = 3
@@ -304,6 +309,9 @@ type Request struct {
 	// IfAbsent makes a locking Get lock Key only if it has no value, as the check of a unique key requires. Otherwise
 	// the Get waits only for the transactions that are changing the key. See Header.Changes.
 	IfAbsent bool
+	// Immutable makes a non-locking Get return the value that Key has or has had, at any timestamp or in any intent. It
+	// is for keys that only ever get one value. Such a Get conflicts with nothing, and is not recorded as a read.
+	Immutable bool
 	// Sequence is the sequence number of a transactional write. A read sees the transaction's own writes up to it.
 	Sequence    int32
 	Key         []byte
@@ -326,6 +334,9 @@ type Request struct {
 	Origins bool
 	// Trail lists the rows that have left Key since the transaction's previous request wrote it. See Departure.
 	Trail []byte
+	// Earlier has the writes of Key that precede a Put, ConditionalPut or Delete, and that the intent must keep for read
+	// views and savepoints. They are in ascending order. A condition applies to the state before the first.
+	Earlier []Provisional
 	// Urgent makes a Purge disregard the GC TTL. It still obeys protected timestamps.
 	Urgent bool
 	// Buffer is optional memory for the Rows of a Scan or ReverseScan that is served by the local node. The caller must
@@ -343,6 +354,9 @@ type AllocateArgs struct {
 	// Cycle restarts the sequence at First when it has reached Limit.
 	Cycle bool
 	First int64
+	// A negative Count gives back the last values of the allocation whose Response.Timestamp is Drawn. It has no effect
+	// if the counter has been used since.
+	Drawn hlc.Timestamp
 }
 
 // PollArgs holds the arguments of PollChanges.
@@ -702,6 +716,7 @@ func (m *Request) Append(b []byte) []byte {
 	b = wire.AppendUint(b, 2, uint64(m.Lock))
 	b = wire.AppendBool(b, 3, m.ReturnKeys)
 	b = wire.AppendBool(b, 31, m.IfAbsent)
+	b = wire.AppendBool(b, 33, m.Immutable)
 	b = wire.AppendInt(b, 4, int64(m.Sequence))
 	b = wire.AppendBytes(b, 5, m.Key)
 	b = wire.AppendBytes(b, 6, m.EndKey)
@@ -730,6 +745,9 @@ func (m *Request) Append(b []byte) []byte {
 	}
 	b = wire.AppendBool(b, 18, m.Origins)
 	b = wire.AppendBytes(b, 30, m.Trail)
+	for i := range m.Earlier {
+		b = wire.AppendMessage(b, 34, m.Earlier[i].Append)
+	}
 	b = wire.AppendBool(b, 32, m.Urgent)
 	return b
 }
@@ -747,6 +765,8 @@ func (m *Request) Unmarshal(b []byte) error {
 			m.ReturnKeys = d.Bool()
 		case 31:
 			m.IfAbsent = d.Bool()
+		case 33:
+			m.Immutable = d.Bool()
 		case 4:
 			m.Sequence = int32(d.Int())
 		case 5:
@@ -785,6 +805,9 @@ func (m *Request) Unmarshal(b []byte) error {
 			m.Origins = d.Bool()
 		case 30:
 			m.Trail = d.Bytes()
+		case 34:
+			m.Earlier = append(m.Earlier, Provisional{})
+			d.Check(m.Earlier[len(m.Earlier)-1].Unmarshal(d.Bytes()))
 		case 32:
 			m.Urgent = d.Bool()
 		}
@@ -799,6 +822,7 @@ func (m *AllocateArgs) Append(b []byte) []byte {
 	b = wire.AppendInt(b, 3, m.Limit)
 	b = wire.AppendBool(b, 4, m.Cycle)
 	b = wire.AppendInt(b, 5, m.First)
+	b = wire.AppendTimestamp(b, 6, m.Drawn)
 	return b
 }
 
@@ -817,6 +841,8 @@ func (m *AllocateArgs) Unmarshal(b []byte) error {
 			m.Cycle = d.Bool()
 		case 5:
 			m.First = d.Int()
+		case 6:
+			m.Drawn = d.Timestamp()
 		}
 	}
 	return d.Err()

@@ -16,6 +16,8 @@ type Counter struct {
 	// continues from the stored value.
 	At   hlc.Timestamp
 	Last int64 // last value allocated
+	// Drawn identifies the last allocation by its Writer.Clock. It is empty once values have been given back.
+	Drawn hlc.Timestamp
 }
 
 // storedAhead is how many values the stored counter runs ahead. PostgreSQL logs the same number of sequence values in
@@ -42,6 +44,13 @@ func (w *Writer) Allocate(
 	if now = known; now.At != c.at {
 		now = Counter{At: c.at, Last: stored}
 	}
+	if a.Count < 0 {
+		if !now.Drawn.IsEmpty() && now.Drawn == a.Drawn {
+			now.Last, now.Drawn = now.Last+a.Count*a.Step, hlc.Timestamp{}
+		}
+		return now, 0, 0, nil
+	}
+	now.Drawn = w.Clock
 	taken = min(a.Count, steps(now.Last, a.Limit, a.Step))
 	again := taken <= 0 && a.Count > 0 && a.Cycle
 	if again {

@@ -1,43 +1,11 @@
 package mvcc
 
 import (
-	"encoding/binary"
 	"slices"
+	"sort"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 )
-
-// provisional is an earlier value in an Intent. It is encoded as its zigzag sequence number, followed by a byte and the
-// value unless it is a deletion. The byte is 2 if weak is set, and otherwise 1.
-type provisional struct {
-	sequence int32
-	value    []byte // nil for a deletion
-	weak     bool   // Intent.Weak as of this write
-}
-
-// Append appends the encoding of p to b.
-func (p *provisional) Append(b []byte) []byte {
-	b = binary.AppendVarint(b, int64(p.sequence))
-	if p.value == nil {
-		return b
-	}
-	if p.weak {
-		return append(append(b, 2), p.value...)
-	}
-	return append(append(b, 1), p.value...)
-}
-
-// Unmarshal decodes b into p, which must be zero. The value aliases b.
-func (p *provisional) Unmarshal(b []byte) error {
-	sequence, n := binary.Varint(b)
-	if n <= 0 {
-		return errMalformed
-	}
-	if p.sequence = int32(sequence); n < len(b) {
-		p.value, p.weak = b[n+1:], b[n] == 2
-	}
-	return nil
-}
 
 // decode replaces i with a stored intent. The result aliases b.
 func (i *Intent) decode(b []byte) error {
@@ -67,8 +35,8 @@ func (i *Intent) at(sequence int32, ignored []kvpb.SequenceRange) (value []byte,
 		return i.Value, true
 	}
 	for n := len(i.earlier) - 1; n >= 0; n-- {
-		if e := &i.earlier[n]; e.sequence <= sequence && !isIgnored(e.sequence, ignored) {
-			return e.value, true
+		if e := &i.earlier[n]; e.Sequence <= sequence && !isIgnored(e.Sequence, ignored) {
+			return e.Value, true
 		}
 	}
 	return nil, false
@@ -82,7 +50,7 @@ func (i *Intent) undo(from int32) bool {
 			return false
 		}
 		e := i.earlier[last]
-		i.Txn.Sequence, i.Value, i.Weak, i.earlier = e.sequence, e.value, e.weak, i.earlier[:last]
+		i.Txn.Sequence, i.Value, i.Weak, i.earlier = e.Sequence, e.Value, e.Weak, i.earlier[:last]
 	}
 	return true
 }
@@ -93,8 +61,8 @@ func (i *Intent) written(sequence int32) (value []byte, ok bool) {
 		return i.Value, true
 	}
 	for n := range i.earlier {
-		if i.earlier[n].sequence == sequence {
-			return i.earlier[n].value, true
+		if i.earlier[n].Sequence == sequence {
+			return i.earlier[n].Value, true
 		}
 	}
 	return nil, false
@@ -108,13 +76,10 @@ func (i *Intent) keptTrail(ignored []kvpb.SequenceRange) []byte {
 	return kvpb.FilterTrail(i.Trail, func(sequence int32) bool { return !isIgnored(sequence, ignored) })
 }
 
+// isIgnored reports whether a sequence number is in one of some ascending ranges.
 func isIgnored(sequence int32, ignored []kvpb.SequenceRange) bool {
-	for _, r := range ignored {
-		if r.Start <= sequence && sequence <= r.End {
-			return true
-		}
-	}
-	return false
+	at := sort.Search(len(ignored), func(i int) bool { return sequence <= ignored[i].End })
+	return at < len(ignored) && ignored[at].Start <= sequence
 }
 
 // Has reports whether the intent contains the write with exactly meta's transaction, epoch and sequence number, as its

@@ -20,7 +20,7 @@ type Intent struct {
 	// NO KEY UPDATE instead of FOR UPDATE. Older versions ignore the field and assume the stronger lock.
 	Weak bool
 	// earlier holds the transaction's earlier values of the key in this epoch, in ascending order of sequence number.
-	earlier []provisional
+	earlier []kvpb.Provisional
 	// Trail has the departures of all the transaction's writes to the key in this epoch. See kvpb.Departure.
 	Trail []byte
 }
@@ -52,7 +52,7 @@ func (m *Intent) Unmarshal(b []byte) error {
 		case 5:
 			m.Weak = d.Bool()
 		case 4:
-			m.earlier = append(m.earlier, provisional{})
+			m.earlier = append(m.earlier, kvpb.Provisional{})
 			d.Check(m.earlier[len(m.earlier)-1].Unmarshal(d.Bytes()))
 		case 6:
 			m.Trail = d.Bytes()

@@ -15,7 +15,8 @@ func TestIntentEncoding(t *testing.T) {
 		"220302016122010422020601"
 	want := Intent{
 		Txn: kvpb.TxnMeta{ID: kvpb.TxnID{1}, Sequence: 4}, Value: []byte("v"), Local: hlc.Timestamp{WallTime: 5},
-		Weak: true, earlier: []provisional{{1, []byte("a"), false}, {2, nil, false}, {3, []byte{}, false}},
+		Weak:    true,
+		earlier: []kvpb.Provisional{{Sequence: 1, Value: []byte("a")}, {Sequence: 2}, {Sequence: 3, Value: []byte{}}},
 	}
 	b := want.Append(nil)
 	if hex.EncodeToString(b) != golden {

@@ -79,6 +79,7 @@ type Reader struct {
 	answer   *kvpb.Transaction
 
 	versions, locks *pebble.Iterator
+	sweep           sweep
 	options         pebble.IterOptions
 	scratch         []byte // buffer for an engine key
 	key             []byte // key of a scan's current row
@@ -144,9 +145,9 @@ func (r *Reader) Open() error {
 func (r *Reader) Renew() error { return r.closeIterators() }
 
 func (r *Reader) closeIterators() error {
-	var err error
+	err := r.sweep.close()
 	if r.versions != nil {
-		err = r.versions.Close()
+		err = errors.Join(err, r.versions.Close())
 	}
 	if r.locks != nil {
 		err = errors.Join(err, r.locks.Close())
@@ -160,7 +161,7 @@ func (r *Reader) Close() error {
 	err := r.closeIterators()
 	r.from, r.intent, r.block, r.rows, r.rowsMade = nil, Intent{}, nil, nil, 0
 	r.narrowed, r.lockedKeys, r.absent, r.dead = false, nil, false, nil
-	r.ended, r.asked, r.answer = nil, false, nil
+	r.ended, r.asked, r.answer, r.sweep = nil, false, nil, sweep{}
 	if max(cap(r.scratch), cap(r.key), cap(r.deadFrom), cap(r.deadLast)) > 4<<10 {
 		r.scratch, r.key, r.deadFrom, r.deadLast = nil, nil, nil, nil
 	}
@@ -200,7 +201,7 @@ func (r *Reader) OwnSequence(key []byte, txn *kvpb.Transaction) (int64, error) {
 		return 0, err
 	}
 	if kept := i.keep(txn.IgnoredSeqNums); len(kept) > 0 {
-		return int64(kept[len(kept)-1].sequence), nil
+		return int64(kept[len(kept)-1].Sequence), nil
 	}
 	return 0, nil
 }
@@ -293,11 +294,42 @@ func (r *Reader) Get(key []byte, o *ReadOptions) (value []byte, at hlc.Timestamp
 		top = hlc.Timestamp{}
 	}
 	r.scratch = engine.AppendVersion(r.scratch[:0], key, top)
-	if !r.versions.SeekPrefixGE(r.scratch) {
-		return nil, at, r.versions.Error()
+	versions, err := r.seekNewest(key)
+	if versions == nil {
+		return nil, at, err
 	}
-	value, at, err = r.visible(key, o)
+	value, at, err = r.visible(versions, key, o)
 	return bytes.Clone(value), at, err
+}
+
+// GetImmutable returns a copy of any value that key has had, committed or not, or nil if there is none. See
+// kvpb.Request.Immutable.
+func (r *Reader) GetImmutable(key []byte) ([]byte, error) {
+	intent, err := r.IntentAt(key)
+	if err != nil {
+		return nil, err
+	}
+	if intent != nil {
+		for _, p := range intent.keep(nil) {
+			if p.Value != nil {
+				return bytes.Clone(p.Value), nil
+			}
+		}
+	}
+	if err := r.Open(); err != nil {
+		return nil, err
+	}
+	r.scratch = engine.AppendKey(r.scratch[:0], key)
+	for valid := r.versions.SeekPrefixGE(r.scratch); valid; valid = r.versions.Next() {
+		raw, err := r.versions.ValueAndErr()
+		if err != nil {
+			return nil, err
+		}
+		if value, _, err := decodeValue(raw); value != nil || err != nil {
+			return bytes.Clone(value), err
+		}
+	}
+	return nil, r.versions.Error()
 }
 
 // lock describes the intent for a conflict error. The result shares no memory with the intent.
@@ -313,14 +345,16 @@ const stepsBeforeSeek = 4
 // visible returns the value of key that is visible under o, or nil if there is none. The iterator must be at a version
 // of key that is at least as new as any version that o can see. It is left at the visible version, at an older one, or
 // past key.
-func (r *Reader) visible(key []byte, o *ReadOptions) (value []byte, at hlc.Timestamp, err error) {
+func (r *Reader) visible(
+	versions *pebble.Iterator, key []byte, o *ReadOptions,
+) (value []byte, at hlc.Timestamp, err error) {
 	top := o.Timestamp.Max(o.UncertaintyLimit)
 	for steps := 0; ; steps++ {
-		_, ts, err := engine.DecodeKey(r.versions.Key())
+		_, ts, err := engine.DecodeKey(versions.Key())
 		if err != nil {
 			return nil, at, err
 		}
-		raw, err := r.versions.ValueAndErr()
+		raw, err := versions.ValueAndErr()
 		if err != nil {
 			return nil, at, err
 		}
@@ -347,8 +381,8 @@ func (r *Reader) visible(key []byte, o *ReadOptions) (value []byte, at hlc.Times
 			}
 		}
 		if steps < stepsBeforeSeek {
-			if !r.versions.Next() {
-				return nil, at, r.versions.Error()
+			if !versions.Next() {
+				return nil, at, versions.Error()
 			}
 		} else {
 			target := o.Timestamp
@@ -356,11 +390,11 @@ func (r *Reader) visible(key []byte, o *ReadOptions) (value []byte, at hlc.Times
 				target = top
 			}
 			r.scratch = engine.AppendVersion(r.scratch[:0], key, target)
-			if !r.versions.SeekGE(r.scratch) {
-				return nil, at, r.versions.Error()
+			if !versions.SeekGE(r.scratch) {
+				return nil, at, versions.Error()
 			}
 		}
-		if !engine.SamePrefix(r.versions.Key(), key) {
+		if !engine.SamePrefix(versions.Key(), key) {
 			return nil, at, nil
 		}
 	}

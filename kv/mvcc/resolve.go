@@ -117,8 +117,8 @@ func (w *Writer) ResolveRange(
 		return 0, nil, err
 	}
 	defer iter.Close()
+	var intent Intent
 	for iter.First(); iter.Valid(); iter.Next() {
-		var intent Intent
 		key, err := currentIntent(iter, &intent)
 		if err != nil {
 			return 0, nil, err

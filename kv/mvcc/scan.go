@@ -20,6 +20,8 @@ type ScanResult struct {
 	Resume *kvpb.Span
 	// Bytes is the size of the rows' keys and values.
 	Bytes int64
+	// Dead counts the deleted keys that the scan has stepped over, if it uses DeadSpans.
+	Dead int64
 }
 
 // arena copies byte slices into large blocks, so that a scan needs few allocations. It needs none if its buffer has
@@ -419,7 +421,7 @@ func (s *scan) row(hasVersion, hasLock bool) error {
 	if s.reverse {
 		value, at, err = s.visibleFromOldest()
 	} else {
-		value, at, err = s.r.visible(s.r.key, s.o)
+		value, at, err = s.r.visible(s.r.versions, s.r.key, s.o)
 	}
 	if err != nil {
 		return err
@@ -487,7 +489,7 @@ func (s *scan) visibleFromOldest() (value []byte, at hlc.Timestamp, err error) {
 	if s.dead.cache != nil {
 		s.diedAt, s.isDead = s.deadSince()
 	}
-	return s.r.visible(s.r.key, o)
+	return s.r.visible(s.r.versions, s.r.key, o)
 }
 
 // The capacity of a scan's row slice starts at firstRows and grows to lastRows over the scans of one reader.

@@ -93,7 +93,9 @@ func (s *scan) behind(b, key []byte) bool { return bytes.Compare(b, key) <= 0 !=
 // the version iterator past that span and sets skipped.
 func (s *scan) passDead(key []byte, since hlc.Timestamp) (skipped, valid bool) {
 	d := &s.dead
-	if !d.looked || d.near != nil && s.behind(d.far, key) {
+	s.result.Dead++
+	// Most runs of a table with scattered deletions are too short to be in the cache.
+	if (!d.looked || d.near != nil && s.behind(d.far, key)) && d.open && (d.bridges || d.count >= minDeadRun/4) {
 		rest := kvpb.Span{Key: key, EndKey: s.span.EndKey}
 		if s.reverse {
 			rest = kvpb.Span{Key: s.span.Key, EndKey: keys.Next(key)}
@@ -101,7 +103,7 @@ func (s *scan) passDead(key []byte, since hlc.Timestamp) (skipped, valid bool) {
 		d.near, d.far = d.cache.next(rest, s.reverse, s.o.Timestamp)
 		d.looked = true
 	}
-	if d.near != nil && s.behind(d.near, key) {
+	if d.near != nil && s.behind(d.near, key) && !s.behind(d.far, key) {
 		if d.open && (d.bridges || d.count >= minDeadRun) {
 			s.learn(d.near)
 		}

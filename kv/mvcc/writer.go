@@ -35,8 +35,9 @@ type Writer struct {
 	Direct bool
 	// Weak is set if the writes do not change the key columns of their rows. See Intent.Weak.
 	Weak bool
-	// Trail is kvpb.Request.Trail of the next write.
-	Trail []byte
+	// Trail and Earlier are the fields of the next write's kvpb.Request.
+	Trail   []byte
+	Earlier []kvpb.Provisional
 	// Floor, if set, is the timestamp at which the transaction took an in-memory lock on the key. A newer version shows
 	// that the lock was lost. See kvpb.Put.
 	Floor hlc.Timestamp
@@ -88,14 +89,15 @@ func (w *Writer) newest(key []byte) (p previous, value []byte, err error) {
 		return p, nil, err
 	}
 	w.scratch = engine.AppendKey(w.scratch[:0], key)
-	if !w.versions.SeekPrefixGE(w.scratch) {
-		return p, nil, w.versions.Error()
+	version, err := w.seekNewest(key)
+	if version == nil {
+		return p, nil, err
 	}
-	_, p.at, err = engine.DecodeKey(w.versions.Key())
+	_, p.at, err = engine.DecodeKey(version.Key())
 	if err != nil {
 		return p, nil, err
 	}
-	raw, err := w.versions.ValueAndErr()
+	raw, err := version.ValueAndErr()
 	if err != nil {
 		return p, nil, err
 	}
@@ -288,13 +290,17 @@ func (w *Writer) write(key, value []byte, sequence int32, c *current) error {
 			if _, again := old.written(sequence); again {
 				return nil // a replay
 			}
-			if sequence < old.Txn.Sequence {
+			if sequence < old.Txn.Sequence || len(w.Earlier) > 0 && w.Earlier[0].Sequence <= old.Txn.Sequence {
 				return &kvpb.RequestError{Message: "a transaction's writes to a key came out of order"}
 			}
 			next.earlier = old.keep(w.Txn.IgnoredSeqNums)
 		}
 	} else {
 		w.Stats.LockCount++
+	}
+	for _, e := range w.Earlier {
+		e.Weak = e.Weak && (c.own == nil || c.own.Weak)
+		next.earlier = append(next.earlier, e)
 	}
 	if invariants.Enabled && c.exists && next.Txn.WriteTimestamp.LessEq(c.at) {
 		invariants.Violated("the intent on %x at %s is not above the version at %s", key, next.Txn.WriteTimestamp, c.at)
@@ -304,10 +310,10 @@ func (w *Writer) write(key, value []byte, sequence int32, c *current) error {
 }
 
 // keep returns the intent's values that have not been rolled back to a savepoint.
-func (i *Intent) keep(ignored []kvpb.SequenceRange) []provisional {
-	kept := make([]provisional, 0, len(i.earlier)+1)
-	for _, e := range append(i.earlier, provisional{i.Txn.Sequence, i.Value, i.Weak}) {
-		if !isIgnored(e.sequence, ignored) {
+func (i *Intent) keep(ignored []kvpb.SequenceRange) []kvpb.Provisional {
+	kept := make([]kvpb.Provisional, 0, len(i.earlier)+1)
+	for _, e := range append(i.earlier, kvpb.Provisional{Sequence: i.Txn.Sequence, Value: i.Value, Weak: i.Weak}) {
+		if !isIgnored(e.Sequence, ignored) {
 			kept = append(kept, e)
 		}
 	}

@@ -3,6 +3,7 @@ package server
 import (
 	"bytes"
 	"slices"
+	"sort"
 
 	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/faultinject"
@@ -26,7 +27,14 @@ type batchInfo struct {
 	resolves    bool // it resolves intents
 	// latest is the highest timestamp in its pushes and intent resolutions.
 	latest hlc.Timestamp
+	// ascending is set if each request, apart from an EndTxn, follows the keys of the one before.
+	ascending bool
+	// lastKey is the highest key of a batch that looks up many keys, and otherwise nil. See mvcc.Reader.Sweep.
+	lastKey []byte
 }
+
+// sweptKeys is the number of requests from which a batch has a batchInfo.lastKey.
+const sweptKeys = 32
 
 // isWrite reports whether requests of the kind write MVCC keys.
 func isWrite(k kvpb.Kind) bool {
@@ -62,10 +70,26 @@ func inspectBatch(b *kvpb.BatchRequest) batchInfo {
 			return s
 		}
 	}
-	if (s.txnWrites || s.resolves) && len(b.Requests) > 1 {
-		s.overlaps = overlap(b.Requests)
+	s.ascending = ascend(b.Requests)
+	s.overlaps = (s.txnWrites || s.resolves) && !s.ascending && overlap(b.Requests)
+	if len(b.Requests) >= sweptKeys || b.Requests[0].Kind == kvpb.ResolveIntentRange {
+		s.lastKey = lastLookup(b.Requests)
 	}
 	return s
+}
+
+// lastLookup returns the highest key whose versions the requests look up, or nil if there is none.
+func lastLookup(requests []kvpb.Request) (last []byte) {
+	for i := range requests {
+		r, key := &requests[i], requests[i].Key
+		if r.Kind == kvpb.ResolveIntentRange {
+			key = r.EndKey
+		}
+		if (r.Kind == kvpb.Get || isWrite(r.Kind) || isResolution(r.Kind)) && bytes.Compare(last, key) < 0 {
+			last = key
+		}
+	}
+	return last
 }
 
 func (s *batchInfo) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
@@ -78,6 +102,10 @@ func (s *batchInfo) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 		return malformed("a request for one key has an end key")
 	}
 	switch k := r.Kind; {
+	case r.Immutable:
+		if k != kvpb.Get || r.Lock != kvpb.LockNone {
+			return malformed("only a non-locking Get can be immutable")
+		}
 	case isRead(k):
 		s.touchesKeys, s.reads = true, s.reads || r.Lock == kvpb.LockNone
 		if r.Lock != kvpb.LockNone && b.Txn == nil {
@@ -89,10 +117,13 @@ func (s *batchInfo) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 			return malformed("a sequence allocation must be alone in a non-transactional batch")
 		}
 		deletes := k == kvpb.Delete || k == kvpb.DeleteRange || k == kvpb.ConditionalPut && r.Value == nil ||
-			k == kvpb.AllocateSequence && r.Allocate.Count == 0
+			k == kvpb.AllocateSequence && r.Allocate.Count <= 0
 		// System keys are small and may use the disk's reserve. Without catalog leases, for example, even reads would
 		// fail.
 		s.grows = s.grows || !deletes && r.Key[0] >= keys.TablePrefix
+		if len(r.Earlier) > 0 && b.Txn == nil {
+			return malformed("a write without a transaction has earlier values")
+		}
 		if b.Txn != nil && len(b.Txn.Key) == 0 {
 			return malformed("a transaction writes without an anchor")
 		}
@@ -169,10 +200,8 @@ func (s *batchInfo) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 	return nil
 }
 
-// overlap reports whether a request touches a key that an earlier request wrote or resolved. Such a batch must read its
-// own writes, for example so that an intent that is resolved twice is counted once. Batches in ascending key order, as
-// bulk writes are, take linear time.
-func overlap(requests []kvpb.Request) bool {
+// ascend computes batchInfo.ascending.
+func ascend(requests []kvpb.Request) bool {
 	rising := true
 	for i := 1; i < len(requests) && rising; i++ {
 		if requests[i].Kind == kvpb.EndTxn {
@@ -186,9 +215,12 @@ func overlap(requests []kvpb.Request) bool {
 			rising = bytes.Compare(end, requests[i].Key) <= 0
 		}
 	}
-	if rising {
-		return false
-	}
+	return rising
+}
+
+// overlap reports whether a request touches a key that an earlier request wrote or resolved. Such a batch must read its
+// own writes, for example so that an intent that is resolved twice is counted once.
+func overlap(requests []kvpb.Request) bool {
 	if len(requests) > 64 {
 		return hashOverlap(requests)
 	}
@@ -297,6 +329,8 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 		q.Latches = append(q.Latches, concurrency.Latch{Span: span, Write: write, Timestamp: ts})
 	}
 	switch k := r.Kind; {
+	case r.Immutable:
+		// The write of the value has released its latches before any request could learn of the key.
 	case isRead(k):
 		latch(span, r.Lock != kvpb.LockNone, x.readAt)
 		if faultinject.Broken(faultinject.ReadsWaitForIntents) && r.Lock == kvpb.LockNone {
@@ -390,6 +424,13 @@ func resolvesHere(d *kvpb.RangeDescriptor, s kvpb.Span, count int) bool {
 // written reports whether the batch itself writes key.
 func (x *execution) written(key []byte) bool {
 	requests := x.batch.Requests
+	if len(requests) > 32 && x.info.ascending {
+		if x.info.end != nil {
+			requests = requests[:len(requests)-1]
+		}
+		at := sort.Search(len(requests), func(i int) bool { return bytes.Compare(requests[i].Key, key) >= 0 })
+		requests = requests[at:min(at+1, len(requests))]
+	}
 	if len(requests) > 32 && x.writtenKeys == nil {
 		x.writtenKeys = make(map[string]struct{}, len(requests))
 		for i := range requests {

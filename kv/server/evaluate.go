@@ -92,6 +92,9 @@ func (x *execution) open(from pebble.Reader, hasLocks bool) error {
 	if x.info.txnWrites && len(x.batch.Requests) >= manyWrites {
 		x.reader.ExpectAbsentKeys()
 	}
+	if last := x.info.lastKey; last != nil && !x.info.overlaps {
+		x.reader.Sweep(last)
+	}
 	x.reader.ReadThrough(x.guard)
 	if err := x.reader.Open(); err != nil {
 		return err
@@ -156,7 +159,7 @@ func (x *execution) readOnly() (err error) {
 	}
 	x.reader.SkipDead(dead, mark)
 	x.keysLeft, x.bytesLeft = x.batch.MaxKeys, x.batch.TargetBytes
-	for i := range x.batch.Requests {
+	for i, done := 0, x.getInKeyOrder(); !done && i < len(x.batch.Requests); i++ {
 		if x.postponesGet(i) {
 			continue
 		}
@@ -187,6 +190,26 @@ func (x *execution) readOnly() (err error) {
 		x.takeLocks()
 	}
 	return nil
+}
+
+// getInKeyOrder evaluates a large batch of Gets that are not sorted in the order of their keys, and reports whether
+// that has succeeded. Otherwise the caller evaluates them in their own order, which decides the error.
+func (x *execution) getInKeyOrder() bool {
+	requests := x.batch.Requests
+	if x.info.lastKey == nil || x.info.ascending || x.batch.VisibleOnly || x.batch.Wait == kvpb.WaitSkip {
+		return false
+	}
+	var gotBytes int64
+	for _, p := range new(keys.Sorter).Sort(len(requests), func(i int) []byte { return requests[i].Key }) {
+		failed := requests[p.Index].Kind != kvpb.Get || x.read(p.Index) != nil
+		gotBytes += int64(len(x.answers[p.Index].Value))
+		if failed || x.batch.GetBytes > 0 && gotBytes >= x.batch.GetBytes {
+			x.effects.reset()
+			clear(x.answers)
+			return false
+		}
+	}
+	return true
 }
 
 // postponesGet reports whether the batch's GetBytes limit was reached before request i, and if so gives it a resume
@@ -310,6 +333,11 @@ func (x *execution) read(i int) error {
 	var err error
 	switch r.Kind {
 	case kvpb.Get:
+		if r.Immutable {
+			a.Value, err = x.reader.GetImmutable(r.Key)
+			a.Found = a.Value != nil
+			return err
+		}
 		o := x.readOptions(r)
 		a.Value, a.Timestamp, err = x.reader.Get(r.Key, o)
 		a.Found = a.Value != nil
@@ -397,12 +425,14 @@ func (x *execution) scan(r *kvpb.Request, a *kvpb.Response) error {
 			return err
 		}
 	}
-	x.bound(o)
+	if x.bound(o); r.Delta > 0 {
+		o.MaxKeys = min(cmp.Or(o.MaxKeys, r.Delta), r.Delta)
+	}
 	found, err := x.reader.Scan(span, r.Kind == kvpb.ReverseScan, o)
 	if err != nil {
 		return err
 	}
-	a.Rows, a.Resume, a.NumKeys = found.Rows, found.Resume, int64(len(found.Rows))
+	a.Rows, a.Resume, a.NumKeys, a.Int = found.Rows, found.Resume, int64(len(found.Rows)), found.Dead
 	x.keysLeft -= a.NumKeys
 	x.bytesLeft -= found.Bytes
 	if a.NumKeys >= rowsPerRequest && x.txn != nil {
@@ -414,22 +444,6 @@ func (x *execution) scan(r *kvpb.Request, a *kvpb.Response) error {
 		}
 	}
 	return nil
-}
-
-// checkCopy sets the fields of a scan's response that kvpb.Copy describes.
-func (x *execution) checkCopy(r *kvpb.Request, a *kvpb.Response) (err error) {
-	c := r.Copy
-	if x.guard == nil || // A follower does not keep its GC threshold in memory.
-		!x.batch.IsNonLockingRead() || !bytes.Equal(r.Key, c.Span.Key) || !bytes.Equal(r.EndKey, c.Span.EndKey) {
-		return nil
-	}
-	a.Timestamp = x.readAt
-	// Garbage collection may have removed a tombstone at or below the threshold without a trace.
-	if x.replica.gcThreshold.Load().Less(c.At) && c.At.LessEq(x.readAt) {
-		a.Found, err = x.reader.Unchanged(c.Span, c.At)
-		a.Found = a.Found || faultinject.Broken(faultinject.CachedScansAreChecked)
-	}
-	return err
 }
 
 // readsNotifications reports whether a span lies within the notification queue, whose readers must not push writers.
@@ -471,7 +485,7 @@ func (x *execution) noteReads() {
 		if len(r.EndKey) > 0 && string(span.Key) >= string(span.EndKey) {
 			continue // Nothing was scanned.
 		}
-		if readsNotifications(span) {
+		if readsNotifications(span) || r.Immutable {
 			continue
 		}
 		x.replica.reads.add(span, x.readAt, x.id)
@@ -480,17 +494,25 @@ func (x *execution) noteReads() {
 
 // takeLocks adds the locks of locking reads to the lock table.
 func (x *execution) takeLocks() {
-	mark := x.batch.LockMark
-	for _, l := range x.effects.locked {
-		switch {
-		case faultinject.Broken(faultinject.LocksAreRecorded) && x.server.isCrowded():
-		case x.batch.Unchanged:
+	locked := x.effects.locked
+	if faultinject.Broken(faultinject.LocksAreRecorded) && x.server.isCrowded() {
+		return
+	}
+	if x.batch.Unchanged {
+		for _, l := range locked {
 			x.replica.locks.LeftUnchanged(x.id, l.key)
-		case x.batch.Changes && l.strength >= kvpb.LockNoKeyUpdate:
-			x.replica.locks.LockAcquiredToChange(&x.txn.TxnMeta, l.key, l.strength, mark)
-		default:
-			x.replica.locks.LockAcquired(&x.txn.TxnMeta, l.key, l.strength, mark, false)
 		}
+		return
+	}
+	keys.SortBy(locked, func(l *lockTaken) []byte { return l.key })
+	for len(locked) > 0 {
+		strength, n := locked[0].strength, 1
+		for n < len(locked) && locked[n].strength == strength {
+			n++
+		}
+		x.replica.locks.LocksAcquired(&x.txn.TxnMeta, n, func(i int) []byte { return locked[i].key }, strength,
+			x.batch.LockMark, x.batch.Changes && strength >= kvpb.LockNoKeyUpdate)
+		locked = locked[n:]
 	}
 }
 
@@ -517,6 +539,7 @@ func (x *execution) propose(ctx context.Context) (*raftstore.Proposal, error) {
 		return nil, err
 	}
 	x.replica.changes.add(x)
+	x.replica.lastWrites.note(x)
 	proposal, err := x.replica.raft.Propose(ctx, &command)
 	if err != nil {
 		x.replica.changes.discard()
@@ -632,7 +655,7 @@ func (x *execution) raiseAboveReads() error {
 	if err := x.writesMeetStoredLocks(); err != nil {
 		return err
 	}
-	if x.replica.reads.maxTimestamp().Less(x.writeAt) {
+	if x.replica.reads.allows(x.writeAt, x.id) {
 		return x.forwardReads() // No key of the range was read that late.
 	}
 	for i := range x.batch.Requests {
@@ -805,7 +828,7 @@ func (x *execution) evaluateOnce() error {
 // evaluate evaluates one request of a batch with writes.
 func (x *execution) evaluate(i int) (err error) {
 	r, a, w := &x.batch.Requests[i], &x.answers[i], &x.writer
-	w.Weak, w.Trail = r.Lock == kvpb.LockNoKeyUpdate, r.Trail
+	w.Weak, w.Trail, w.Earlier = r.Lock == kvpb.LockNoKeyUpdate, r.Trail, r.Earlier
 	w.Floor = r.RefreshFrom
 	if isWrite(r.Kind) || r.Kind == kvpb.AddSSTable || r.Kind == kvpb.Backfill {
 		x.effects.written = append(x.effects.written, spanOf(r))

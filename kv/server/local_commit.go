@@ -184,6 +184,7 @@ func (c *commit) propose() (proposed bool, err error) {
 	}
 	for _, h := range c.subBatches {
 		h.replica.changes.add(h.execution)
+		h.replica.lastWrites.note(h.execution)
 	}
 	if proposed = anchor.server.store.ProposeAtomically(c.parts); !proposed {
 		for _, h := range c.subBatches {

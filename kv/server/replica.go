@@ -48,8 +48,9 @@ type replica struct {
 	intents intentKeys
 	// dead caches the spans whose keys are all deleted. Like intents, it begins anew with each lease, and it is nil
 	// while a command with an ambiguous outcome may still apply.
-	dead    atomic.Pointer[mvcc.DeadSpans]
-	changes changeLog // serves rangefeeds, which recover from its loss
+	dead       atomic.Pointer[mvcc.DeadSpans]
+	lastWrites lastWrites
+	changes    changeLog // serves rangefeeds, which recover from its loss
 
 	mu      sync.Mutex
 	aborted map[kvpb.TxnID]struct{} // guarded by mu; a cache of the abort span

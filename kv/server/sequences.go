@@ -51,6 +51,7 @@ func (x *execution) allocateSequence(r *kvpb.Request, a *kvpb.Response) error {
 		a.NumKeys = ahead
 		return nil
 	}
+	a.Timestamp = now.Drawn
 	x.server.counters.keep(r.Key, now)
 	return nil
 }

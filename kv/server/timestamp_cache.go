@@ -18,7 +18,7 @@ type timestampCache struct {
 	points *pointReads
 
 	mu       sync.Mutex
-	latest   hlc.Timestamp      // guarded by mu; the maximum of all reads and the low-water mark
+	latest   read               // guarded by mu; the maximum of all reads and the low-water mark
 	lowWater read               // guarded by mu
 	spans    [2]*readGeneration // guarded by mu; the younger first; nil if empty
 }
@@ -59,7 +59,7 @@ type readGeneration struct {
 // raise raises the low-water mark to ts.
 func (c *timestampCache) raise(ts hlc.Timestamp) {
 	c.mu.Lock()
-	c.lowWater, c.latest = c.lowWater.later(read{at: ts}), c.latest.Max(ts)
+	c.lowWater, c.latest = c.lowWater.later(read{at: ts}), c.latest.later(read{at: ts})
 	c.mu.Unlock()
 }
 
@@ -78,7 +78,14 @@ func (c *timestampCache) trim(ts hlc.Timestamp) {
 func (c *timestampCache) maxTimestamp() hlc.Timestamp {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.latest
+	return c.latest.at
+}
+
+// allows reports whether the transaction id may write any key at ts.
+func (c *timestampCache) allows(ts hlc.Timestamp, id kvpb.TxnID) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.latest.floor(id).LessEq(ts)
 }
 
 // rotateLocked evicts the older generation and starts a new one.
@@ -97,7 +104,7 @@ func (c *timestampCache) add(span kvpb.Span, ts hlc.Timestamp, id kvpb.TxnID) {
 	if c.lowWater.later(r) == c.lowWater {
 		return
 	}
-	c.latest = c.latest.Max(ts)
+	c.latest = c.latest.later(r)
 	if len(span.EndKey) == 0 {
 		c.points.add(span.Key, r)
 		return
@@ -159,12 +166,12 @@ func (c *timestampCache) floor(key []byte, id kvpb.TxnID) hlc.Timestamp {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r := c.points.latest(key)
-	if c.latest.Less(r.at) {
-		r = read{at: c.latest} // The shared table's floor comes from another range's read.
+	if c.latest.at.Less(r.at) {
+		r = read{at: c.latest.at} // The shared table's floor comes from another range's read.
 	}
 	r = r.later(c.lowWater)
 	for _, g := range c.spans {
-		if g != nil {
+		if g != nil && r.at.LessEq(g.latest.at) {
 			r = r.later(g.boundAt(string(key)))
 		}
 	}

@@ -58,7 +58,7 @@ func markCorruption(err error) error {
 }
 
 // largeBlockBytes is the size from which blockCheckingFS verifies a block.
-const largeBlockBytes = 2 * stateBlock
+const largeBlockBytes = 64 << 10
 
 // blockCheckingFS verifies large blocks before Pebble does. After a mismatch, Pebble searches for a flipped bit with
 // 327,680 more checksums of the block, which takes minutes if that holds a large value. It may be given only to readers

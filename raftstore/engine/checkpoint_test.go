@@ -76,7 +76,7 @@ func TestWholeTableThatIsCorruptIsNotCopied(t *testing.T) {
 	e := open(t, vfs.NewMem(), "s")
 	defer e.Close()
 	key := func(i byte) []byte { return AppendKey(nil, []byte{'k', i}) }
-	table, value := e.NewMemorySSTable(), make([]byte, stateBlock)
+	table, value := e.NewMemorySSTable(), make([]byte, 32<<10)
 	for i := range byte(10) {
 		rand.NewChaCha8([32]byte{i}).Read(value)
 		must(table.Set(key(i), value))

@@ -39,6 +39,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/keys"
 )
 
 // formatVersion is the Pebble format of both databases. It may be raised only when no older binary can open the store
@@ -151,9 +152,9 @@ type Memory struct {
 // stateMemtables is the number of memtables, including the mutable one, at which the state engine stalls writes.
 const stateMemtables = 4
 
-// stateBlock is the block size of the state engine in bytes. It matches Pebble's block buffers and keeps the overhead
-// per block small.
-const stateBlock = 32 << 10
+// stateBlock is the block size of the state engine in bytes. A read that misses the cache pays for a whole block.
+// docs/design/storage.md has the measurements.
+const stateBlock = 8 << 10
 
 // MemoryFor returns the buffer limits for a cache size. They shrink with the cache below 512 MiB.
 func MemoryFor(cacheBytes int64) Memory {
@@ -361,6 +362,7 @@ func (e *Engines) stateOptions(o Options) *pebble.Options {
 	// A new index often lies within one large SSTable of the last level. Split that SSTable instead of rewriting it for
 	// each ingestion.
 	p.Experimental.IngestSplit = func() bool { return true }
+	p.Experimental.SpanPolicyFunc = splitBeforeTables
 	p.Experimental.CompactionScheduler = newCompactions()
 	p.EventListener = e.listener(o.Logger)
 	p.EventListener.FlushBegin = func(pebble.FlushInfo) { e.backlog.reset() }
@@ -369,7 +371,7 @@ func (e *Engines) stateOptions(o Options) *pebble.Options {
 		p.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 		p.Levels[i].BlockSize = stateBlock
 		// A single-level index saves each seek one step.
-		p.Levels[i].IndexBlockSize = 8 * stateBlock
+		p.Levels[i].IndexBlockSize = 256 << 10
 	}
 	// Limit the file size, because an SSTable writer buffers the values of old versions until it finishes.
 	for i := range p.TargetFileSizes {
@@ -377,6 +379,15 @@ func (e *Engines) stateOptions(o Options) *pebble.Options {
 	}
 	p.EnsureDefaults()
 	return p
+}
+
+// splitBeforeTables ends an SSTable where the tables' keys begin. Each flush has some local keys. Without this bound,
+// its compaction would rewrite all tables that precede the first one with new writes.
+func splitBeforeTables(start []byte) (_ pebble.SpanPolicy, end []byte, _ error) {
+	if len(start) == 0 || start[0] < keys.TablePrefix {
+		end = AppendKey(nil, keys.TableMin)
+	}
+	return pebble.SpanPolicy{}, end, nil
 }
 
 // listener handles Pebble's events for a full disk and for corruption. Pebble retries its background work on a full

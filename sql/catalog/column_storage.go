@@ -1,6 +1,9 @@
 package catalog
 
-import "github.com/cairndb/cairn/sql/types"
+import (
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/sql/types"
+)
 
 // DefaultStorage returns the storage mode of a type, as in pg_type.typstorage.
 func DefaultStorage(t *types.T) byte {
@@ -14,6 +17,37 @@ func DefaultStorage(t *types.T) byte {
 	default:
 		return 'x'
 	}
+}
+
+// MayBeLarge reports whether rows may store the column's values out of line. The type of a dropped column is unknown.
+func (c *Column) MayBeLarge() bool {
+	return c.Computed == "" && (c.Dropped || DefaultStorage(c.Type) == 'x')
+}
+
+// MayHaveLargeValues reports whether the table's rows may store values out of line. Those of an incremental view do
+// not, because they are deleted without being read.
+func (t *Table) MayHaveLargeValues() bool {
+	if t.Incremental != nil || t.View != nil || t.IsVirtual() {
+		return false
+	}
+	for i := range t.Columns {
+		if t.Columns[i].MayBeLarge() {
+			return true
+		}
+	}
+	return false
+}
+
+// DataPrefixes returns the key prefixes of all data that readers of the table need, with the primary index first.
+func (t *Table) DataPrefixes() [][]byte {
+	prefixes := [][]byte{keys.Index(uint32(t.ID), uint32(t.Primary.ID))}
+	for _, ix := range t.PublicIndexes() {
+		prefixes = append(prefixes, keys.Index(uint32(t.ID), uint32(ix.ID)))
+	}
+	if t.MayHaveLargeValues() {
+		prefixes = append(prefixes, keys.LargeValues(uint32(t.ID), uint32(t.Primary.ID)))
+	}
+	return prefixes
 }
 
 // RelationFile returns pg_class.relfilenode for a table. As in PostgreSQL, it changes when the table is rewritten.

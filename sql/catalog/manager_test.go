@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -494,7 +495,7 @@ func TestSequences(t *testing.T) {
 		if i == 4 {
 			s = b
 		}
-		got, err := s.Next(ctx, q, one)
+		got, err := s.Next(ctx, q, one, hlc.Timestamp{})
 		if err != nil || got != want {
 			t.Fatalf("call %d: %d, %v; want %d", i, got, err, want)
 		}
@@ -558,7 +559,8 @@ func TestSequenceValuesOfManyRows(t *testing.T) {
 		s, other := catalog.NewSequenceState(db), catalog.NewSequenceState(db)
 		sender.sent = 0
 		for i := range 60 { // the statement fails after 60 of its 100 rows
-			if v, err := s.Next(ctx, q, types.Call{First: i == 0, Rows: 100 - i}); err != nil || v != int64(i+1) {
+			v, err := s.Next(ctx, q, types.Call{First: i == 0, Rows: 100 - i}, hlc.Timestamp{})
+			if err != nil || v != int64(i+1) {
 				t.Fatalf("row %d gets %d, %v", i, v, err)
 			}
 		}
@@ -569,7 +571,7 @@ func TestSequenceValuesOfManyRows(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		v, err := s.Next(ctx, q, types.Call{First: true, Rows: 1})
+		v, err := s.Next(ctx, q, types.Call{First: true, Rows: 1}, hlc.Timestamp{})
 		if err != nil || cache == 1 && v <= between {
 			t.Errorf("got %d after the error, although another session already had %d: %v", v, between, err)
 		}

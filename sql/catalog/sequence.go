@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -79,6 +80,10 @@ type SequenceState struct {
 	// calls of Mark.
 	undo  []sequenceUndo
 	marks int64
+
+	// sparing lists the sequences that the current statement has drawn single values from. See sequence_spare.go.
+	sparing []*spareValues
+	drawn   hlc.Timestamp // of the last request
 }
 
 // reserved is a session's state for one sequence. The session has reserved a block of values, of which next is the
@@ -96,6 +101,8 @@ type reserved struct {
 	// begin with first. skipped is set if there were others before them.
 	mark, first, run int64
 	skipped          bool
+
+	spare spareValues
 }
 
 // sequenceUndo is the state of currval and lastval before a call of Next.
@@ -114,8 +121,8 @@ func NewSequenceState(db *txn.DB) *SequenceState {
 
 // Next implements nextval. The error is 2200H if the sequence has reached its limit. The values for all rows of a call
 // are reserved with one request. Values that are left over after an error are discarded, because other sessions may
-// have obtained higher ones in the meantime.
-func (s *SequenceState) Next(ctx context.Context, q *Sequence, call types.Call) (int64, error) {
+// have obtained higher ones in the meantime. seen is the transaction's txn.Txn.NewestSeen.
+func (s *SequenceState) Next(ctx context.Context, q *Sequence, call types.Call, seen hlc.Timestamp) (int64, error) {
 	r := s.cached[q.ID]
 	if r == nil {
 		r = &reserved{}
@@ -126,7 +133,12 @@ func (s *SequenceState) Next(ctx context.Context, q *Sequence, call types.Call) 
 		s.undo = append(s.undo, sequenceUndo{q, r, r.current, r.defined, s.last})
 	}
 	stale, err := s.isStale(ctx, q, r, call)
-	if err == nil && stale {
+	switch {
+	case err != nil || !stale:
+	case call.Rows <= 1 && q.Cache <= 1 && q.draft == nil:
+		err = s.takeOne(ctx, q, r, seen)
+	default:
+		s.giveBack(ctx, &r.spare)
 		err = s.reserve(ctx, q, r, int64(call.Rows))
 	}
 	if err != nil {
@@ -156,6 +168,7 @@ func (s *SequenceState) isStale(ctx context.Context, q *Sequence, r *reserved, c
 	case !r.returned || q.draft != nil:
 		return true, nil
 	}
+	s.giveBack(ctx, &r.spare)
 	counter, _, err := s.allocate(ctx, q, &kvpb.AllocateArgs{Step: q.Increment})
 	return q.Base+counter != r.next+(r.left-1)*q.Increment, err
 }
@@ -163,6 +176,7 @@ func (s *SequenceState) isStale(ctx context.Context, q *Sequence, r *reserved, c
 // Overtaken reports whether another session has drawn from a sequence after the current transaction has. It ignores
 // sequences with CACHE, whose values have no order across sessions.
 func (s *SequenceState) Overtaken(ctx context.Context) (bool, error) {
+	s.ReturnSpare(ctx)
 	for _, u := range s.undo {
 		q, r := u.sequence, u.reserved
 		if q.Cache > 1 || q.draft != nil {
@@ -280,6 +294,7 @@ func (s *SequenceState) allocate(
 	if err != nil {
 		return 0, 0, err
 	}
+	s.drawn = response.Timestamp
 	return response.Int, response.NumKeys, nil
 }
 
@@ -341,6 +356,7 @@ func (s *SequenceState) Set(ctx context.Context, q *Sequence, value int64, calle
 		return pgerror.Newf(pgerror.NumericValueOutOfRange,
 			"setval: value %d is out of bounds for sequence %q (%d..%d)", value, q.Name, q.Min, q.Max)
 	}
+	s.ReturnSpare(ctx)
 	counter := value - q.Base
 	if counter != q.counterOf(value) {
 		return counterOverflow(q)
@@ -373,6 +389,7 @@ func (s *SequenceState) AdvancePast(ctx context.Context, q *Sequence, value int6
 	}
 	r := s.cached[q.ID]
 	if r != nil {
+		s.giveBack(ctx, &r.spare)
 		r.run = 0 // The values so far no longer adjoin the block.
 	}
 	if r != nil && r.left > 0 && r.next <= value {
@@ -404,6 +421,7 @@ func (s *SequenceState) position(ctx context.Context, q *Sequence) (position, er
 	if q.draft != nil {
 		return q.draft.position, nil
 	}
+	s.ReturnSpare(ctx)
 	mark, err := s.send(ctx, kvpb.Request{Kind: kvpb.Get, Key: q.markKey()})
 	if err != nil {
 		return position{}, err

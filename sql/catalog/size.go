@@ -25,19 +25,18 @@ func (x *Transaction) EstimateBytes(ctx context.Context, t *Table, indexes []*In
 	}
 	var counters *RowCounters
 	for _, ix := range indexes {
-		prefix := keys.Index(uint32(t.ID), uint32(ix.ID))
-		found, err := x.txn.Send(ctx, &txn.Batch{
-			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: prefix, EndKey: keys.PrefixEnd(prefix)}},
-			MaxKeys:  sizeSampleEntries, TargetBytes: sizeSampleBytes, Untracked: true,
-		})
+		if ix.ID == t.Primary.ID && t.MayHaveLargeValues() {
+			large, err := x.estimateLargeValues(ctx, t)
+			if err != nil {
+				return 0, err
+			}
+			total += large
+		}
+		bytes, found, err := x.measureFirst(ctx, keys.Index(uint32(t.ID), uint32(ix.ID)))
 		if err != nil {
 			return 0, err
 		}
-		var bytes int64
-		for _, e := range found[0].Rows {
-			bytes += int64(len(e.Key) + len(e.Value))
-		}
-		if sampled := int64(len(found[0].Rows)); found[0].Resume != nil && sampled > 0 {
+		if sampled := int64(len(found.Rows)); found.Resume != nil && sampled > 0 {
 			if counters == nil {
 				c, err := x.ReadRowCounters(ctx, t.ID)
 				if err != nil {
@@ -54,4 +53,30 @@ func (x *Transaction) EstimateBytes(ctx context.Context, t *Table, indexes []*In
 		total += (bytes + pageBytes - 1) / pageBytes * pageBytes
 	}
 	return total, nil
+}
+
+// measureFirst reads the first entries under a prefix, and returns their size.
+func (x *Transaction) measureFirst(ctx context.Context, prefix []byte) (bytes int64, _ *kvpb.Response, _ error) {
+	found, err := x.txn.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: prefix, EndKey: keys.PrefixEnd(prefix)}},
+		MaxKeys:  sizeSampleEntries, TargetBytes: sizeSampleBytes, Untracked: true,
+	})
+	if err != nil {
+		return 0, nil, err
+	}
+	for _, e := range found[0].Rows {
+		bytes += int64(len(e.Key) + len(e.Value))
+	}
+	return bytes, &found[0], nil
+}
+
+// estimateLargeValues returns the size of a table's large values. If there are many, that is their size on disk.
+func (x *Transaction) estimateLargeValues(ctx context.Context, t *Table) (int64, error) {
+	prefix := keys.LargeValues(uint32(t.ID), uint32(t.Primary.ID))
+	bytes, found, err := x.measureFirst(ctx, prefix)
+	if err != nil || found.Resume == nil {
+		return bytes, err
+	}
+	_, onDisk, err := x.manager.config.DB.Sample(ctx, kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)}, 0)
+	return max(bytes, onDisk), err
 }

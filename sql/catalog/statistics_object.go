@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"hash/crc32"
 	"slices"
 	"strings"
 
@@ -25,7 +26,7 @@ type StatisticsObject struct {
 	Columns []ColumnID       `json:"columns"` // in ascending order
 	Kinds   []StatisticsKind `json:"kinds"`
 	Schema  ID               `json:"schema"`
-	// Expressions are SQL texts, and Uses the columns that they refer to. They are only recorded. Target is the
+	// Expressions are SQL texts, and Uses the columns that they refer to. Target is the
 	// value of SET STATISTICS, or nil.
 	Expressions []StoredSQL `json:"expressions,omitempty"`
 	Uses        []ColumnID  `json:"uses,omitempty"`
@@ -86,4 +87,28 @@ func (o *StatisticsObject) KindNames() string {
 		}
 	}
 	return strings.Join(names, ", ")
+}
+
+// AnalyzedExpressions returns the expressions of the table that get statistics, as computed columns: the keys of its
+// complete B-trees, and the expressions of its statistics objects. The ID of one of the latter is derived from its
+// text, and its Uses and Type are not known.
+func (t *Table) AnalyzedExpressions() (columns []*Column) {
+	add := func(c *Column) {
+		if c.Computed != "" && !slices.ContainsFunc(columns, func(o *Column) bool { return o.Computed == c.Computed }) {
+			columns = append(columns, c)
+		}
+	}
+	for _, ix := range t.PublicIndexes() {
+		if ix.IsOrdered() && ix.Predicate == 0 && ix.Shards == 0 {
+			for _, key := range ix.Columns {
+				add(t.Column(key.Column))
+			}
+		}
+	}
+	for i := range t.Statistics {
+		for _, text := range t.Statistics[i].Expressions {
+			add(&Column{ID: ColumnID(1<<30 | crc32.ChecksumIEEE([]byte(text))>>2), Computed: text})
+		}
+	}
+	return columns
 }

@@ -94,10 +94,20 @@ func StoredColumn(relation ID, column ColumnID) StoredSQL {
 func (s StoredSQL) Parts() (texts []string, references []Reference, _ error) {
 	parts := strings.Split(string(s), referenceMark)
 	references = make([]Reference, len(parts)/2)
+	decoded := map[string]*Reference{} // Most references occur several times, and decoding one is slow.
 	for i, part := range parts {
 		if i%2 == 0 {
 			texts = append(texts, part)
-		} else if i == len(parts)-1 || json.Unmarshal([]byte(part), &references[i/2]) != nil {
+			continue
+		}
+		r := &references[i/2]
+		if same := decoded[part]; same != nil && same.Value == nil {
+			*r = *same
+			r.Columns = slices.Clone(r.Columns)
+			continue
+		}
+		decoded[part] = r
+		if i == len(parts)-1 || json.Unmarshal([]byte(part), r) != nil {
 			return nil, nil, pgerror.New(pgerror.DataCorrupted, "stored SQL has a damaged reference")
 		}
 	}

@@ -10,7 +10,10 @@ import (
 // The IDs of the system columns. Table.Column knows them, but they are not in Table.Columns. A scan can read all but
 // TableOIDColumn, which only dependencies use. See docs/design/system-columns.md.
 const (
-	TableOIDColumn ColumnID = math.MaxUint32 - 3 + iota
+	TableOIDColumn ColumnID = math.MaxUint32 - 4 + iota
+	// StoredRowColumn is the row's value in the primary index, in which large values are only references. It has no
+	// name in SQL.
+	StoredRowColumn
 	XMinColumn
 	XMaxColumn
 	TIDColumn
@@ -31,6 +34,8 @@ var systemColumns = []Column{
 	{Name: "cmax", Type: types.Cid, NotNull: true, Hidden: true},
 	{ID: TableOIDColumn, Name: "tableoid", Type: types.OIDType, NotNull: true, Hidden: true},
 }
+
+var storedRowColumn = Column{ID: StoredRowColumn, Name: "stored_row", Type: types.Bytea, NotNull: true, Hidden: true}
 
 // SystemColumns returns all of PostgreSQL's system columns, in the order of their attribute numbers -1, -2 and so on.
 // Those that Cairn lacks have the ID 0. The caller must not modify them.

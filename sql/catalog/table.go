@@ -377,6 +377,9 @@ func (t *Table) Column(id ColumnID) *Column {
 	if i := int(id) - 1; i >= 0 && i < len(t.Columns) && t.Columns[i].ID == id && !t.Columns[i].Dropped {
 		return &t.Columns[i]
 	}
+	if id == StoredRowColumn {
+		return &storedRowColumn
+	}
 	if id.IsSystem() {
 		return &systemColumns[systemColumnIndex(id)]
 	}
@@ -488,6 +491,24 @@ func (t *Table) Index(id IndexID) *Index {
 		}
 	}
 	return nil
+}
+
+// StoredColumnIDs returns the IDs of StoredColumns.
+func (t *Table) StoredColumnIDs() (ids []ColumnID) {
+	for _, c := range t.StoredColumns() {
+		ids = append(ids, c.ID)
+	}
+	return ids
+}
+
+// MaintainedIndexes returns the secondary indexes that writers must update.
+func (t *Table) MaintainedIndexes() (maintained []*Index) {
+	for i := range t.Indexes {
+		if t.Indexes[i].State != Absent {
+			maintained = append(maintained, &t.Indexes[i])
+		}
+	}
+	return maintained
 }
 
 // PublicIndexes returns the secondary indexes that readers may use.

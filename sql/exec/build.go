@@ -50,6 +50,8 @@ type builder struct {
 	operations, singles, columns int
 	// member is set while the plan for one member of a hierarchy is built.
 	member *writeMember
+	// hedged is set while the first input of a plan.Hedge is built.
+	hedged *hedge
 }
 
 // use locates a column that a correlated subquery or the right side of a lateral join refers to. If the input schema s
@@ -118,6 +120,10 @@ func (b *builder) node(n plan.Node) (Operator, schema, error) {
 		return b.indexJoin(n)
 	case *plan.LookupJoin:
 		return b.lookupJoin(n)
+	case *plan.Hedge:
+		return b.hedge(n)
+	case *plan.Fetch:
+		return b.fetch(n)
 	case *plan.VirtualScan:
 		return b.virtualScan(n)
 	case *plan.Values:

@@ -21,6 +21,17 @@ type Callers struct {
 	firing []*catalog.Table
 }
 
+// noteWrite tells the waiting executions that the innermost one writes to a table. The receiver may be nil.
+func (c *Callers) noteWrite(writer *runtime, table catalog.ID) {
+	for i := 0; c != nil && i < len(c.stack) && c.stack[i].rt != writer; i++ {
+		for _, w := range c.stack[i].rt.writers {
+			if w.table.ID == table {
+				w.nestedWrites++
+			}
+		}
+	}
+}
+
 // Suspend stops the background reads of the waiting executions and sends their pending writes. The session must call it
 // before a routine starts or resumes a statement, and also before a routine sets a savepoint, because a rollback to
 // that savepoint must not undo the caller's writes.

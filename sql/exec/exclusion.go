@@ -20,9 +20,9 @@ import (
 )
 
 // Conflicting rows of an exclusion constraint have no key in common that their writers could lock. Instead, a writer
-// first publishes its index entries as intents, and then searches the latest committed data for conflicts, waiting for
-// any intent that could be one. Of two writers with conflicting rows, at least the later therefore sees the other,
-// whatever their isolation levels. If both publish before either searches, they wait for each other, and one fails with
+// first locks the keys of its index entries, and then searches the latest committed data for conflicts, waiting for any
+// locked entry that could be one. Of two writers with conflicting rows, at least the later therefore sees the other,
+// whatever their isolation levels. If both lock before either searches, they wait for each other, and one fails with
 // 40P01, as can happen in PostgreSQL.
 
 // ExclusionChecker searches for the rows that violate an exclusion constraint. It is not safe for concurrent use.
@@ -31,7 +31,7 @@ type ExclusionChecker struct {
 	table   *catalog.Table
 	index   *access.Index
 	primary *rowenc.Layout
-	decoder *rowenc.Decoder
+	decoder *rowDecoder
 	stored  []catalog.ColumnID // the columns that decoder yields
 	exprs   *IndexEvaluator
 	// operators has the constraint's operator for each key column.
@@ -70,7 +70,7 @@ func newExclusionChecker(
 			c.stored = append(c.stored, column.ID)
 		}
 	}
-	if c.decoder, err = rowenc.NewDecoder(c.primary, c.stored); err != nil {
+	if c.decoder, err = rt.newDecoder(c.primary, c.stored); err != nil {
 		return nil, err
 	}
 	if c.operators, err = access.ExclusionOperators(t, ix); err != nil {
@@ -139,7 +139,7 @@ func (c *ExclusionChecker) get(ctx context.Context, key []byte, latest bool) (st
 var errConflictFound = errors.New("a conflicting row was found")
 
 // scan calls visit for each entry of the spans whose term can match. A span without an access.Span is part of the
-// primary index. scan waits for the intents of other transactions on such entries, but skips those on others.
+// primary index. scan waits for the locks of other transactions on such entries, but skips those on others.
 func (c *ExclusionChecker) scan(
 	ctx context.Context, spans []postingSpan, visit func(rowKey, rowValue []byte) error,
 ) error {
@@ -150,8 +150,8 @@ func (c *ExclusionChecker) scan(
 			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Scan, Key: s.start, EndKey: s.end})
 		}
 		responses, err := c.send(ctx, batch, c.latest)
-		if intent, ok := errors.AsType[*kvpb.LockNotAvailableError](err); ok {
-			spans, err = c.passIntent(ctx, spans, intent.Key)
+		if locked, ok := errors.AsType[*kvpb.LockNotAvailableError](err); ok {
+			spans, err = c.passLock(ctx, spans, locked.Key)
 		}
 		if err != nil {
 			return err
@@ -179,9 +179,9 @@ func (c *ExclusionChecker) visitEntry(s postingSpan, entry kvpb.KeyValue, visit 
 	return visit(slices.Concat(c.primary.Prefix(), row), nil)
 }
 
-// passIntent deals with another transaction's intent on a key of the spans. It waits for that transaction if the entry
+// passLock deals with another transaction's lock on a key of the spans. It waits for that transaction if the entry
 // can match. Otherwise, and for the key of a term that lockTerms has locked, it returns the spans without the key.
-func (c *ExclusionChecker) passIntent(ctx context.Context, spans []postingSpan, key []byte) ([]postingSpan, error) {
+func (c *ExclusionChecker) passLock(ctx context.Context, spans []postingSpan, key []byte) ([]postingSpan, error) {
 	for i, s := range spans {
 		if s.Span == nil || bytes.Compare(key, s.start) < 0 || bytes.Compare(key, s.end) >= 0 {
 			continue
@@ -275,7 +275,7 @@ func (c *ExclusionChecker) EachViolation(ctx context.Context, report func(row, o
 const fewExclusionRows = 16
 
 // lockTerms locks the first term of each row, although no value is stored under that key. Writers of equal values then
-// take turns, instead of waiting for each other's intents.
+// take turns, instead of waiting for each other's entries.
 func (c *ExclusionChecker) lockTerms(ctx context.Context, rows ...[]types.Datum) error {
 	var terms [][]byte
 	for _, row := range rows {
@@ -288,8 +288,7 @@ func (c *ExclusionChecker) lockTerms(ctx context.Context, rows ...[]types.Datum)
 		}
 		terms = append(terms, term)
 	}
-	slices.SortFunc(terms, bytes.Compare)
-	return (&keyChecks{rt: c.rt}).get(ctx, c.table, terms, kvpb.LockUpdate, ignoreKey)
+	return c.lock(ctx, terms, kvpb.LockUpdate)
 }
 
 // checkExclusion checks the rows whose primary keys are in a list, and fails with 23P01 if one conflicts with another.
@@ -312,45 +311,77 @@ func (k *keyChecks) checkExclusion(ctx context.Context, l *keyList) error {
 	if err != nil {
 		return err
 	}
-	if len(rowKeys) <= fewExclusionRows {
-		if err := c.checkRows(ctx, rowKeys, true); err != nil {
-			return err
-		}
-	}
-	if err := k.rt.env.Txn.Flush(ctx); err != nil {
-		return lockError(err, l.table)
-	}
-	return c.checkRows(ctx, rowKeys, false)
-}
-
-// checkRows checks the current versions of some rows, after locking their terms if lock is set. If two of them
-// conflict, it blames the later, as PostgreSQL does.
-func (c *ExclusionChecker) checkRows(ctx context.Context, rowKeys [][]byte, lock bool) error {
 	positions := make(map[string]int, len(rowKeys))
 	for i, key := range rowKeys {
 		positions[string(key)] = i + 1
 	}
-	for i, key := range rowKeys {
-		row, err := c.get(ctx, key, false)
-		if err == nil && row.key != nil && lock {
-			err = c.lockTerms(ctx, row.values)
-		}
-		if err != nil {
+	for part := range slices.Chunk(rowKeys, maxScans) {
+		if err := c.checkRows(ctx, part, positions); err != nil {
 			return err
-		}
-		if row.key == nil {
-			continue
-		}
-		isLater := func(other []byte) bool { return positions[string(other)] > i }
-		other, err := c.findLiveConflict(ctx, row.values, isLater)
-		if err != nil {
-			return err
-		}
-		if other.key != nil {
-			return c.violation(ctx, row.values, other.values)
 		}
 	}
 	return nil
+}
+
+// checkRows checks the current versions of some rows. If two rows with positions conflict, it blames the later, as
+// PostgreSQL does.
+func (c *ExclusionChecker) checkRows(ctx context.Context, rowKeys [][]byte, positions map[string]int) error {
+	var rows []storedRow
+	var locks [][]byte
+	for _, key := range rowKeys {
+		row, err := c.get(ctx, key, false)
+		if err == nil && row.key != nil {
+			rows = append(rows, row)
+			locks, err = c.appendEntryKeys(append(locks, key), row.values)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for i := 0; len(positions) <= fewExclusionRows && i < len(rows); i++ {
+		if err := c.lockTerms(ctx, rows[i].values); err != nil {
+			return err
+		}
+		if err := c.checkRow(ctx, rows[i], positions); err != nil {
+			return err
+		}
+	}
+	if err := c.lock(ctx, locks, kvpb.LockNoKeyUpdate); err != nil {
+		return err
+	}
+	for _, row := range rows {
+		if err := c.checkRow(ctx, row, positions); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *ExclusionChecker) checkRow(ctx context.Context, row storedRow, positions map[string]int) error {
+	own := positions[string(row.key)]
+	other, err := c.findLiveConflict(ctx, row.values,
+		func(other []byte) bool { return positions[string(other)] >= own })
+	if err != nil || other.key == nil {
+		return err
+	}
+	return c.violation(ctx, row.values, other.values)
+}
+
+// appendEntryKeys appends the keys of a row's entries in the constraint's index.
+func (c *ExclusionChecker) appendEntryKeys(keys [][]byte, row []types.Datum) ([][]byte, error) {
+	if !c.index.CanConflict(row) {
+		return keys, nil
+	}
+	err := c.index.Entries(c.rt.env.Types, row, func(key, _ []byte) error {
+		keys = append(keys, bytes.Clone(key))
+		return nil
+	})
+	return keys, err
+}
+
+func (c *ExclusionChecker) lock(ctx context.Context, keys [][]byte, strength kvpb.LockStrength) error {
+	slices.SortFunc(keys, bytes.Compare)
+	return (&keyChecks{rt: c.rt}).get(ctx, c.table, keys, strength, ignoreKey)
 }
 
 func (c *ExclusionChecker) violation(ctx context.Context, row, other []types.Datum) error {
@@ -376,7 +407,7 @@ func (k *keyChecks) addExclusion(t *catalog.Table, x *access.Index, row []types.
 }
 
 // conflictsByExclusion reports whether a row that ON CONFLICT DO NOTHING proposes conflicts with another under one of
-// the exclusion constraints among the arbiters. If not, it has published the row's entries in their indexes, so no
+// the exclusion constraints among the arbiters. If not, it has locked the row's entries in their indexes, so no
 // conflicting row can be committed before this transaction ends.
 func (u *upsert) conflictsByExclusion(ctx context.Context, row []types.Datum) (bool, error) {
 	if len(u.exclusions) == 0 {
@@ -403,22 +434,21 @@ func (u *upsert) conflictsByExclusion(ctx context.Context, row []types.Datum) (b
 	if found, err := conflictsWithAny(ctx, checkers, row); found || err != nil || w.expired.includes(row) {
 		return found, err
 	}
-	before := x.Savepoint()
-	for _, c := range checkers {
-		if err := w.changeEntries(c.index, nil, row); err != nil {
-			return false, err
+	found := false
+	err := x.LockTentatively(ctx, func() (entries [][]byte, err error) {
+		for _, c := range checkers {
+			if entries, err = c.appendEntryKeys(entries, row); err != nil {
+				return nil, err
+			}
 		}
-	}
-	if err := w.send(ctx); err != nil {
-		return false, err
-	}
-	if err := x.Flush(ctx); err != nil {
-		return false, lockError(err, u.table)
-	}
-	found, err := conflictsWithAny(ctx, checkers, row)
-	if found && err == nil {
-		err = x.RollbackTo(ctx, before)
-	}
+		if err := checkers[0].lock(ctx, entries, kvpb.LockNoKeyUpdate); err != nil {
+			return nil, err
+		}
+		if found, err = conflictsWithAny(ctx, checkers, row); !found {
+			return nil, err
+		}
+		return entries, err
+	})
 	return found, err
 }
 

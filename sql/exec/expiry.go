@@ -197,7 +197,7 @@ func (x *expiredRows) delete(ctx context.Context, rowKeys [][]byte) (deleted int
 type expiredDeleter struct {
 	*expiredRows
 	writer      *tableWriter
-	decoder     *rowenc.Decoder
+	decoder     *rowDecoder
 	stored      []catalog.ColumnID // the columns that decoder yields
 	values, row []types.Datum
 	deleted     int
@@ -206,9 +206,8 @@ type expiredDeleter struct {
 func (x *expiredRows) newDeleter(ctx context.Context) (*expiredDeleter, error) {
 	t := x.table
 	d := &expiredDeleter{expiredRows: x, row: slices.Repeat([]types.Datum{types.DNull}, len(t.Columns))}
-	for _, c := range t.StoredColumns() {
-		d.stored, d.values = append(d.stored, c.ID), append(d.values, types.DNull)
-	}
+	d.stored = readColumns(t)
+	d.values = make([]types.Datum, len(d.stored))
 	computed, err := (&keyChecks{rt: x.rt}).computedColumns(ctx, t)
 	if err != nil {
 		return nil, err
@@ -216,7 +215,7 @@ func (x *expiredRows) newDeleter(ctx context.Context) (*expiredDeleter, error) {
 	if d.writer, err = newTableWriter(x.rt, t, computed); err != nil {
 		return nil, err
 	}
-	d.decoder, err = rowenc.NewDecoder(d.writer.primary, d.stored)
+	d.decoder, err = x.rt.newDecoder(d.writer.primary, d.stored)
 	return d, err
 }
 
@@ -236,7 +235,7 @@ func (d *expiredDeleter) deleteIfExpired(ctx context.Context, key, value []byte)
 		defer roles.RestrictTo(d.table.Owner)()
 	}
 	d.deleted++
-	return d.writer.delete(ctx, d.row)
+	return d.writer.delete(ctx, value, d.row)
 }
 
 // lockEntriesWithoutWaiting locks the entries of unique indexes whose deletion is pending. An upsert locks such an

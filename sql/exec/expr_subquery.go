@@ -25,13 +25,14 @@ type outerUse struct {
 // subquery evaluates a query within an expression. It runs the query for each row, unless the query is uncorrelated or
 // the result for the same outer values is cached.
 type subquery struct {
-	rt     *runtime
-	kind   plan.SubqueryKind
-	t      *types.T
-	query  Operator
-	column int  // position of the result column, for a scalar subquery or ARRAY(SELECT …)
-	nested bool // the result column is itself an array, so ARRAY(SELECT …) adds a dimension
-	outer  []outerUse
+	rt      *runtime
+	kind    plan.SubqueryKind
+	t       *types.T
+	query   Operator
+	column  int  // position of the result column, for a scalar subquery or ARRAY(SELECT …)
+	nested  bool // the result column is itself an array, so ARRAY(SELECT …) adds a dimension
+	outer   []outerUse
+	batched *batchedReads // may be nil
 	// correlated is set if one of outer is a column of the query directly around the subquery.
 	correlated bool
 	// volatile is set if the query calls a volatile function.
@@ -124,6 +125,9 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 		q.query = b.materialized(q.query, inner, uses)
 	}
 	b.rt.atEnd = append(b.rt.atEnd, q.memory.release)
+	if q.batched, err = b.batchReads(e.Query, q.outer); err != nil {
+		return nil, err
+	}
 	if q.left, err = b.scalars(e.Left, s); err != nil {
 		return nil, err
 	}
@@ -204,6 +208,7 @@ func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	}
 	for n := range r.n {
 		i := r.at(n)
+		q.batched.follow(b, r, n+1)
 		d, err := q.forRow(b, i)
 		if err != nil {
 			return nil, err

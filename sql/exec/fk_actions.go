@@ -83,7 +83,10 @@ func (k *keyChecks) propagateAll(ctx context.Context, l *keyList, m *KeyMapper, 
 	if action == catalog.Cascade && l.replacements[0] == nil {
 		event = catalog.OnDelete
 	}
-	if t := m.referencing; t.Rules.Has(event) || t.IsPartitioned() || t.IsPartition() && event == catalog.OnUpdate {
+	if m.referencing.IsPartitioned() {
+		return k.propagateToPartitions(ctx, l, m, action, event)
+	}
+	if t := m.referencing; t.Rules.Has(event) || t.IsPartition() && event == catalog.OnUpdate {
 		return k.propagateAsStatements(ctx, l, m, action)
 	}
 	if !m.referencing.Triggers.HasRowTrigger(catalog.Before, event) {
@@ -103,10 +106,15 @@ func (k *keyChecks) propagate(
 	ctx context.Context, l *keyList, m *KeyMapper, action catalog.Action, event catalog.TriggerEvents,
 ) error {
 	rt, t := k.rt, m.referencing
-	r, err := newReferencing(rt, m)
+	columns := t.StoredColumnIDs()
+	if event == catalog.OnDelete {
+		columns = readColumns(t)
+	}
+	r, err := newReferencing(rt, m, columns)
 	if err != nil {
 		return err
 	}
+	defer r.decoder.release()
 	// In PostgreSQL the action is itself a trigger, which pg_trigger_depth counts.
 	rt.env.Types.TriggerDepth++
 	defer func() { rt.env.Types.TriggerDepth-- }()
@@ -122,7 +130,7 @@ func (k *keyChecks) propagate(
 		lock = kvpb.LockUpdate
 	}
 	err = r.findReferencing(ctx, l.keys, lock, func(key int, old []types.Datum) error {
-		return p.change(ctx, old, l.replacements[key])
+		return p.change(ctx, r.stored, old, l.replacements[key])
 	})
 	if err != nil {
 		return err
@@ -210,7 +218,7 @@ func (p *propagation) beginStatement(ctx context.Context) error {
 
 // change deletes or updates a row whose referenced key was updated to replacement, or deleted if that is nil. It
 // acts as the table's owner, who has defined the defaults, constraints, index expressions and BEFORE triggers.
-func (p *propagation) change(ctx context.Context, old, replacement []types.Datum) (err error) {
+func (p *propagation) change(ctx context.Context, stored []byte, old, replacement []types.Datum) (err error) {
 	defer p.checks.rt.asOwner(p.writer.table)()
 	var row []types.Datum
 	if !p.deletes {
@@ -238,7 +246,7 @@ func (p *propagation) change(ctx context.Context, old, replacement []types.Datum
 	if err := p.unmodified.confirm(ctx, old); err != nil {
 		return err
 	}
-	return p.writer.change(ctx, p.triggers, old, row)
+	return p.writer.change(ctx, p.triggers, stored, old, row)
 }
 
 func (p *propagation) fireBefore(ctx context.Context, old, row []types.Datum) (bool, error) {

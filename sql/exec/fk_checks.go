@@ -407,7 +407,7 @@ func (k *keyChecks) checkReferenced(ctx context.Context, l *keyList) error {
 	if err != nil || len(missing) == 0 {
 		return err
 	}
-	r, err := newReferencing(k.rt, m)
+	r, err := newReferencing(k.rt, m, m.fk.Columns)
 	if err != nil {
 		return err
 	}
@@ -445,7 +445,7 @@ func (k *keyChecks) checkUnreferenced(ctx context.Context, m *KeyMapper, keys []
 	search := func(lock kvpb.LockStrength) (int, error) {
 		return firstFound(func(each foundRow) error {
 			return k.eachReferencing(ctx, m, func(m *KeyMapper) error {
-				r, err := newReferencing(k.rt, m)
+				r, err := newReferencing(k.rt, m, m.fk.Columns)
 				if err != nil {
 					return err
 				}

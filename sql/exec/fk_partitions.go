@@ -136,12 +136,71 @@ func (k *keyChecks) eachReferencing(ctx context.Context, m *KeyMapper, visit fun
 		if err != nil {
 			return err
 		}
-		fk, own := *m.fk, *m
-		fk.Table, fk.Columns = id, t.ColumnsLike(m.referencing, fk.Columns)
-		own.fk, own.referencing = &fk, t
-		if err := k.eachReferencing(ctx, &own, visit); err != nil {
+		if err := k.eachReferencing(ctx, m.fromPartition(t), visit); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// propagateToPartitions is propagateAll for a partitioned referencing table. It handles all keys together in each
+// partition if that has the effect of a statement for each key, unless such statements could prune more partitions.
+func (k *keyChecks) propagateToPartitions(
+	ctx context.Context, l *keyList, m *KeyMapper, action catalog.Action, event catalog.TriggerEvents,
+) error {
+	var leaves []*KeyMapper
+	plain := action != catalog.SetDefault && len(m.referencing.Children) <= len(l.keys) && !m.referencing.IsPartition()
+	for pending := []*KeyMapper{m}; plain && len(pending) > 0; pending = pending[1:] {
+		t := pending[0].referencing
+		plain = isPlainMember(t, pending[0].fk, event)
+		if !t.IsPartitioned() {
+			leaves = append(leaves, pending[0])
+		}
+		for _, id := range t.Children {
+			child, err := k.rt.env.Members.Lock(ctx, catalog.TableUse{ID: id, Mode: catalog.RowExclusive})
+			if err != nil {
+				return err
+			}
+			pending = append(pending, pending[0].fromPartition(child))
+		}
+	}
+	if !plain {
+		return k.propagateAsStatements(ctx, l, m, action)
+	}
+	for _, leaf := range leaves {
+		own := *l
+		own.fk = leaf.fk
+		if err := k.propagate(ctx, &own, leaf, action, event); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isPlainMember reports whether an action on a table of a hierarchy neither moves rows nor depends on the statement.
+func isPlainMember(t *catalog.Table, fk *catalog.ForeignKey, event catalog.TriggerEvents) bool {
+	if t.Rules.Has(event) || t.IsPartitioned() && t.Detaching() != 0 {
+		return false
+	}
+	if t.IsPartitioned() && event == catalog.OnUpdate {
+		for _, key := range t.Partitioning.Key {
+			if c := t.Column(key.Column); c == nil || c.Computed != "" || slices.Contains(fk.Columns, c.ID) {
+				return false
+			}
+		}
+	}
+	return !slices.ContainsFunc(t.Triggers, func(g catalog.Trigger) bool {
+		return g.Events&event != 0 && (!g.ForEachRow || g.Timing == catalog.Before)
+	})
+}
+
+// fromPartition returns the mapper for a partition of the referencing table.
+func (m *KeyMapper) fromPartition(t *catalog.Table) *KeyMapper {
+	fk, own := *m.fk, *m
+	fk.Table, fk.Columns = t.ID, t.ColumnsLike(m.referencing, fk.Columns)
+	if len(fk.DeleteSets) > 0 {
+		fk.DeleteSets = t.ColumnsLike(m.referencing, fk.DeleteSets)
+	}
+	own.fk, own.referencing = &fk, t
+	return &own
 }

@@ -23,20 +23,22 @@ type referencing struct {
 	mapper  *KeyMapper
 	layout  *rowenc.Layout // of the index that is read
 	order   []int          // result of keyOrder; nil if the whole table is scanned
-	decoder *rowenc.Decoder
+	decoder *rowDecoder
 	row     []types.Datum
 	ids     []catalog.ColumnID
+	values  []types.Datum
+	stored  []byte // the value of row in the primary index
 }
 
-func newReferencing(rt *runtime, m *KeyMapper) (*referencing, error) {
+// newReferencing returns a search that decodes the given columns, which must include those of the foreign key.
+func newReferencing(rt *runtime, m *KeyMapper, columns []catalog.ColumnID) (*referencing, error) {
 	t, fk := m.referencing, m.fk
 	r := &referencing{rt: rt, table: t, fk: fk, mapper: m, row: make([]types.Datum, len(t.Columns))}
 	for i := range r.row {
 		r.row[i] = types.DNull
 	}
-	for _, c := range t.StoredColumns() {
-		r.ids = append(r.ids, c.ID)
-	}
+	r.ids = slices.Compact(slices.Sorted(slices.Values(columns)))
+	r.values = make([]types.Datum, len(r.ids))
 	ix, order := &t.Primary, keyOrder(&t.Primary, fk.Columns)
 	for i := 0; order == nil && i < len(t.Indexes); i++ {
 		if t.Indexes[i].State == catalog.Public && t.Indexes[i].Predicate == 0 && t.Indexes[i].IsOrdered() {
@@ -47,7 +49,7 @@ func newReferencing(rt *runtime, m *KeyMapper) (*referencing, error) {
 	}
 	r.layout, r.order = rowenc.NewLayout(t, ix), order
 	var err error
-	r.decoder, err = rowenc.NewDecoder(rowenc.NewLayout(t, &t.Primary), r.ids)
+	r.decoder, err = rt.newDecoder(rowenc.NewLayout(t, &t.Primary), r.ids)
 	return r, err
 }
 
@@ -237,12 +239,12 @@ func (r *referencing) recheckRows(
 }
 
 func (r *referencing) call(kv kvpb.KeyValue, key int, each foundRow) error {
-	out := make([]types.Datum, len(r.ids))
-	if err := r.decoder.Decode(kv.Key, kv.Value, out); err != nil {
+	r.stored = kv.Value
+	if err := r.decoder.Decode(kv.Key, kv.Value, r.values); err != nil {
 		return err
 	}
 	for i, id := range r.ids {
-		r.row[id-1] = out[i]
+		r.row[id-1] = r.values[i]
 	}
 	return each(key, r.row)
 }

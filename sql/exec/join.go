@@ -57,7 +57,8 @@ func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 			j.memo.valid.fixed = !p.pace.stable
 			j.right = j.memo
 		}
-		return j, out, nil
+		j.batched, err = b.batchReads(n.Right, outer)
+		return j, out, err
 	}
 	if (n.Kind == plan.Semi || n.Kind == plan.Anti) && len(n.On) == 0 {
 		p.right = nil // the right columns are never read

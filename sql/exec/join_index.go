@@ -5,7 +5,6 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
-	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
@@ -14,7 +13,7 @@ import (
 type indexJoin struct {
 	*lookupReader
 	node      *plan.IndexJoin
-	decoder   *rowenc.Decoder
+	decoder   *rowDecoder
 	keep      []int
 	filter    []scalar
 	columns   []*vector.Vector
@@ -38,7 +37,7 @@ func (b *builder) indexJoin(n *plan.IndexJoin) (Operator, schema, error) {
 	l.nullKeys = n.Table.StoresAggregateStates()
 	out, wanted := tableSchema(n.Table, n.Columns)
 	j := &indexJoin{lookupReader: l, node: n, columns: newVectors(out.types())}
-	if j.decoder, err = rowenc.NewDecoder(j.layout, wanted); err != nil {
+	if j.decoder, err = b.rt.newDecoder(j.layout, wanted); err != nil {
 		return nil, nil, err
 	}
 	if j.keep, err = s.positions(n.Keep); err != nil {
@@ -102,11 +101,14 @@ func (j *indexJoin) read(ctx context.Context) error {
 			j.batch = nil
 			break
 		}
+		if err := j.decoder.Prefetch(j.page[j.at:]); err != nil {
+			return err
+		}
 		if err := j.decoder.DecodeTo(entry.Key, entry.Value, j.columns, b.Row(n)); err != nil {
 			return err
 		}
 		j.selection = append(j.selection, int32(b.Row(n)))
-		j.found, bytes = j.found+1, bytes+len(entry.Value)
+		j.found, bytes = j.found+1, bytes+j.decoder.Bytes(entry.Value)
 	}
 	if j.batch == nil && j.found < b.Length && j.node.Lock == (plan.Locking{}) {
 		return pgerror.Newf(pgerror.DataCorrupted, "index entries of table %q point to rows that do not exist",

@@ -12,8 +12,9 @@ type lateralJoin struct {
 	left, right Operator
 	output      *joinOutput
 	outer       []outerUse
-	current     []outerValue // the values of outer for the left row whose right rows are being read
-	memo        *memoized    // the same as right, or nil if its results cannot be reused
+	current     []outerValue  // the values of outer for the left row whose right rows are being read
+	memo        *memoized     // the same as right, or nil if its results cannot be reused
+	batched     *batchedReads // may be nil
 	input       *vector.Batch
 	row         int
 	open        bool // the right side is being read
@@ -77,6 +78,7 @@ func (j *lateralJoin) add(ctx context.Context) (done bool, err error) {
 				j.rt.setOuter(u.id, j.input.Columns[u.position].Datum(i))
 				j.current = append(j.current, j.rt.outer[u.id])
 			}
+			j.batched.follow(j.input, rowsOf(j.input), j.row+1)
 			if err := j.right.Open(ctx); err != nil {
 				return false, err
 			}

@@ -4,14 +4,13 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/planner/plan"
-	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // lookupJoin looks up index entries for each input row. It preserves the input order if that matters.
 type lookupJoin struct {
 	*lookupReader
-	decoder *rowenc.Decoder
+	decoder *rowDecoder
 	output  *joinOutput
 	batch   *vector.Batch // current input batch
 	next    int           // row of batch whose candidates are being added
@@ -25,7 +24,7 @@ func (b *builder) lookupJoin(n *plan.LookupJoin) (Operator, schema, error) {
 	l.counted = true
 	right, wanted := tableSchema(n.Table, n.Columns)
 	j := &lookupJoin{lookupReader: l}
-	if j.decoder, err = rowenc.NewDecoder(j.layout, wanted); err != nil {
+	if j.decoder, err = b.rt.newDecoder(j.layout, wanted); err != nil {
 		return nil, nil, err
 	}
 	j.output, s, err = b.joinOutput(n.Kind, s, right, n.On)
@@ -77,7 +76,10 @@ func (j *lookupJoin) add(ctx context.Context) (done bool, err error) {
 		if entry == nil || j.output.full() || bytes >= vector.MaxBytes {
 			return entry == nil, nil
 		}
-		bytes += len(entry.Value)
+		if err := j.decoder.Prefetch(j.page[j.at:]); err != nil {
+			return false, err
+		}
+		bytes += j.decoder.Bytes(entry.Value)
 		to := j.output.add(j.batch, j.batch.Row(upTo))
 		if err := j.decoder.DecodeTo(entry.Key, entry.Value, j.output.right, to); err != nil {
 			return false, err

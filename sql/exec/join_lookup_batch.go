@@ -73,7 +73,7 @@ func (b *builder) lookupReader(
 	}
 	l := &lookupReader{input: paced{Operator: op}, rt: b.rt, layout: rowenc.NewLayout(t, ix),
 		gathered: newRowStore(b.rt, s.types()), out: vector.Batch{Columns: newVectors(s.types())}}
-	l.fetcher = fetcher{rt: b.rt, table: t, lock: lock, account: account{rt: b.rt}}
+	l.fetcher = fetcher{rt: b.rt, table: t, lock: lock, account: account{rt: b.rt}, hedged: b.hedged}
 	if lock.Strength != kvpb.LockNone {
 		l.input.pace, l.fetcher.revisions = b.lockingPace(), b.revisions
 	}

@@ -25,8 +25,8 @@ type rowLocker struct {
 	row     []types.Datum
 	decoder *rowenc.Decoder // decodes the entries of index
 	index   *rowenc.Layout
-	// versions decodes whole rows. It is nil until decode needs it.
-	versions *rowenc.Decoder
+	// columns has a decoder for each column that lockedRow.decodeOne has needed.
+	columns map[catalog.ColumnID]*rowDecoder
 }
 
 func newRowLocker(rt *runtime, t *catalog.Table, l plan.Locking) *rowLocker {

@@ -9,7 +9,6 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
-	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -100,68 +99,70 @@ func referenceableColumns(t *catalog.Table) (columns []catalog.ColumnID) {
 
 // sameValues reports whether two versions of a row have equal values in some columns.
 func sameValues(a, b lockedRow, columns []catalog.ColumnID) (bool, error) {
-	first, err := a.decode()
+	first, err := a.decode(columns)
 	if err != nil {
 		return false, err
 	}
-	second, err := b.decode()
-	return err == nil && sameIn(a.locker.table, first.row, second.row, columns), err
+	second, err := b.decode(columns)
+	return err == nil && sameIn(a.locker.table, first, second, columns), err
 }
 
-// decodedVersion has the values of a lockedRow. row is in the layout that rowenc expects.
-type decodedVersion struct {
-	lockedRow
-	row        []types.Datum
-	xmin, xmax types.Datum
-}
-
-func (v lockedRow) decode() (d decodedVersion, err error) {
+// decode returns a row, in the layout that rowenc expects, in which only the given columns are set.
+func (v lockedRow) decode(columns []catalog.ColumnID) ([]types.Datum, error) {
 	k := v.locker
-	ids := []catalog.ColumnID{catalog.XMinColumn, catalog.XMaxColumn}
-	for _, c := range k.table.StoredColumns() {
-		ids = append(ids, c.ID)
-	}
-	if k.versions == nil {
-		if k.versions, err = rowenc.NewDecoder(k.primary, ids); err != nil {
-			return d, err
+	row := make([]types.Datum, len(k.table.Columns))
+	columns = slices.Compact(slices.Sorted(slices.Values(columns)))
+	return row, k.rt.decodeColumns(k.primary, v.key, v.value, columns, row)
+}
+
+// decodeOne returns the value of a column of the row's own table, which may be a system column other than ctid.
+func (v lockedRow) decodeOne(id catalog.ColumnID) (types.Datum, error) {
+	k := v.locker
+	if k.columns[id] == nil {
+		d, err := k.rt.newDecoder(k.primary, []catalog.ColumnID{id})
+		if err != nil {
+			return types.DNull, err
 		}
+		if k.columns == nil {
+			k.columns = map[catalog.ColumnID]*rowDecoder{}
+		}
+		k.columns[id] = d
 	}
-	values := make([]types.Datum, len(ids))
-	if err := k.versions.Decode(v.key, v.value, values); err != nil {
-		return d, err
-	}
-	d = decodedVersion{v, slices.Repeat([]types.Datum{types.DNull}, len(k.table.Columns)), values[0], values[1]}
-	for i := 2; i < len(ids); i++ {
-		d.row[ids[i]-1] = values[i]
-	}
-	return d, nil
+	defer k.columns[id].release()
+	var out [1]types.Datum
+	err := k.columns[id].Decode(v.key, v.value, out[:])
+	return out[0], err
 }
 
 // column returns the value that a scan of t yields for the row. t is the row's table, or a hierarchy that includes it.
-func (d *decodedVersion) column(t *catalog.Table, id catalog.ColumnID) (types.Datum, error) {
-	own, h := d.locker.table, t.Hierarchy
+func (v lockedRow) column(t *catalog.Table, id catalog.ColumnID) (types.Datum, error) {
+	own, h := v.locker.table, t.Hierarchy
 	switch {
-	case id == catalog.XMinColumn:
-		return d.xmin, nil
-	case id == catalog.XMaxColumn:
-		return d.xmax, nil
 	case id == catalog.TIDColumn:
-		return d.locker.primary.TID(d.row)
-	case h == nil:
-		return d.row[id-1], nil
+		row, err := v.decode(own.Primary.KeyColumnIDs())
+		if err != nil {
+			return types.DNull, err
+		}
+		return v.locker.primary.TID(row)
+	case h == nil || id.IsSystem():
+		return v.decodeOne(id)
 	case id == h.TableOID:
 		return types.Int(int64(own.ID)), nil
 	case id == h.RowKey:
-		return types.String(string(d.key)), nil
+		return types.String(string(v.key)), nil
 	case id == h.Remainder:
 		var packed []byte
 		for _, c := range h.RemainderOf(own) {
-			packed = plan.AppendRemainder(packed, c.Type, d.row[c.ID-1])
+			d, err := v.decodeOne(c.ID)
+			if err != nil {
+				return types.DNull, err
+			}
+			packed = plan.AppendRemainder(packed, c.Type, d)
 		}
 		return types.String(string(packed)), nil
 	}
 	if id = own.ColumnLike(t, id); id == 0 {
 		return types.DNull, nil
 	}
-	return d.row[id-1], nil
+	return v.decodeOne(id)
 }

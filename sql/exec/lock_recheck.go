@@ -272,12 +272,8 @@ func (r *recheckingLock) setVersion(t *plan.LockedTable, v lockedRow) error {
 		r.setNull(plan.TableColumnIDs(t.Columns))
 		return nil
 	}
-	decoded, err := v.decode()
-	if err != nil {
-		return err
-	}
 	for _, c := range t.Columns {
-		d, err := decoded.column(t.Table, c.Column)
+		d, err := v.column(t.Table, c.Column)
 		if err != nil {
 			return err
 		}

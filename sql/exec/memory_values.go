@@ -41,9 +41,10 @@ func (m *valueMemory) end(rt *runtime, c *types.Context) {
 
 // largeValues lists the reservations that an execution has used.
 type largeValues struct {
-	// mu guards reservations, because a scan evaluates expressions in several goroutines.
+	// mu guards the lists, because a scan evaluates expressions in several goroutines.
 	mu           sync.Mutex
 	reservations []*limit.Reservation
+	decoders     []*rowDecoder // those that have fetched large values
 }
 
 func (l *largeValues) add(r *limit.Reservation) {
@@ -56,6 +57,10 @@ func (l *largeValues) add(r *limit.Reservation) {
 func (l *largeValues) release() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	for _, d := range l.decoders {
+		d.release()
+	}
+	l.decoders = nil
 	used := l.reservations
 	l.reservations = nil
 	for _, r := range used {

@@ -113,7 +113,7 @@ func (u *upsert) removeConflicting(ctx context.Context, key []byte) error {
 		return err
 	}
 	u.count(1)
-	return u.writer.change(ctx, u.onConflict, row, nil)
+	return u.writer.change(ctx, u.onConflict, u.update.stored, row, nil)
 }
 
 // affectedByUpdate returns how many affected rows MySQL counts for replacing old with row: 2, or 0 if nothing changes.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/types/vector"
@@ -100,7 +101,10 @@ func (f *foundRows) View() txn.View { return txn.View{} }
 
 func (f *foundRows) Modified(context.Context, txn.View, [][]byte) ([]bool, error) { return nil, nil }
 
-func (f *foundRows) Send(context.Context, *txn.Batch) ([]kvpb.Response, error) {
+func (f *foundRows) Send(_ context.Context, b *txn.Batch) ([]kvpb.Response, error) {
+	if b.Requests[0].Immutable {
+		return nil, rowenc.ErrOutOfLine
+	}
 	rows := f.rows
 	f.rows = nil
 	return []kvpb.Response{{Rows: rows}}, nil

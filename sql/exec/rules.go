@@ -108,7 +108,7 @@ func (k *keyChecks) propagateAsStatements(ctx context.Context, l *keyList, m *Ke
 	if rt.env.Isolation == kvpb.Snapshot {
 		// The statements cannot see referencing rows that are newer than the snapshot. Locking one of them fails.
 		err := k.eachReferencing(ctx, m, func(m *KeyMapper) error {
-			r, err := newReferencing(rt, m)
+			r, err := newReferencing(rt, m, m.fk.Columns)
 			if err != nil {
 				return err
 			}

@@ -19,7 +19,7 @@ type scan struct {
 	rt         *runtime
 	node       *plan.Scan
 	layout     *rowenc.Layout
-	decoder    *rowenc.Decoder
+	decoder    *rowDecoder
 	spans      []indexSpan
 	filter     []scalar
 	filterOn   [][]int // the columns that each condition of filter uses
@@ -41,6 +41,7 @@ type scan struct {
 	cached     segmentRange
 	packed     []*scancache.Column
 	cachedPage []kvpb.KeyValue
+	uncached   kvpb.Span // the span of a scan that is too small for the cache, if any
 	// pushDown is set if the scan is large and other nodes serve some of its ranges.
 	pushDown     bool
 	anyOrder     bool          // see allowAnyOrder
@@ -96,7 +97,7 @@ func (b *builder) scan(n *plan.Scan) (Operator, schema, error) {
 	op := &scan{rt: b.rt, node: n, goal: b.goal, layout: rowenc.NewLayout(n.Table, n.Index), types: s.types()}
 	op.wanted = wanted
 	var err error
-	if op.decoder, err = rowenc.NewDecoder(op.layout, wanted); err != nil {
+	if op.decoder, err = b.rt.newDecoder(op.layout, wanted); err != nil {
 		return nil, nil, err
 	}
 	if op.spans, err = b.spans(n.Spans); err != nil {
@@ -127,7 +128,7 @@ func (b *builder) scan(n *plan.Scan) (Operator, schema, error) {
 	if n.Lock.Strength != kvpb.LockNone {
 		op.fetcher.pace, op.fetcher.revisions = b.lockingPace(), b.revisions
 	}
-	op.fetcher.statementRows, op.fetcher.filtered = true, len(n.Filter) > 0
+	op.fetcher.statementRows, op.fetcher.filtered, op.fetcher.hedged = true, len(n.Filter) > 0, b.hedged
 	if n.Lock.Strength != kvpb.LockNone && n.Index.ID != n.Table.Primary.ID {
 		return nil, nil, internalf("a scan of the secondary index %q cannot lock rows", n.Index.Name)
 	}
@@ -181,6 +182,9 @@ func (s *scan) Open(ctx context.Context) error {
 	s.skipping = s.offset != nil && s.source == nil && !s.pushDown
 	s.fetcher.cache.use = s.cacheUse(first)
 	s.fetcher.start(s.ranges, nil, first)
+	if batched := s.fetcher.batched; batched != nil && !s.pushDown && s.fetcher.cache.use == noCache {
+		return batched.prepare(ctx, first)
+	}
 	return nil
 }
 
@@ -267,7 +271,7 @@ const fewEntries = 8
 // decode decodes and filters the next n entries of the page into a batch. If the filter fails, the batch ends before
 // the failing entry and s.failure is set.
 func (s *scan) decode(out *scanned, n int) error {
-	if n > fewEntries {
+	if n > fewEntries || len(s.filter) > 0 && s.decoder.HasLarge(s.page[:n]) {
 		prepareVectors(out.columns, n)
 		out.Batch = vector.Batch{Columns: out.columns, Length: n}
 		r, err := rows{n: n}, s.entries.Locate(s.page[:n], nil)
@@ -290,6 +294,9 @@ func (s *scan) decodeEach(out *scanned, entries []kvpb.KeyValue) error {
 	prepareVectors(out.columns, n)
 	out.Batch = vector.Batch{Columns: out.columns, Length: n}
 	for i := range entries {
+		if err := s.decoder.Prefetch(entries[i:]); err != nil {
+			return err
+		}
 		if err := s.decoder.DecodeTo(entries[i].Key, entries[i].Value, out.columns, i); err != nil {
 			return err
 		}
@@ -402,6 +409,7 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 		if s.left > 0 && len(s.filter) == 0 {
 			n = int(min(int64(n), s.left))
 		}
+		n = s.decoder.Fit(s.page[:n])
 		if err := s.decode(out, n); err != nil {
 			return false, err
 		}
@@ -460,6 +468,7 @@ func (s *scan) details() (lines []string) {
 
 func (s *scan) Close() error {
 	s.endAhead()
+	s.noteSparse()
 	s.page, s.remoteRows.chunks = nil, nil
 	s.cached, s.packed, s.cachedPage = segmentRange{}, nil, nil
 	s.bloomFilters = nil

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 
 	"github.com/cairndb/cairn/kv/hlc"
@@ -16,7 +17,7 @@ import (
 // Large scans of this node's ranges copy their entries into the scan cache, and later scans and lookups read them from
 // there. A query still sends a Scan for each span that it reads, with a kvpb.Copy. That Scan takes latches, checks the
 // lease, and is recorded in the timestamp cache and in the transaction's reads like any other. Only its rows are
-// omitted if the copy is current, so the cache has no consistency protocol of its own.
+// omitted as far as the copy is current, so the cache has no consistency protocol of its own.
 
 const (
 	// minCachedRows is the estimated number of rows per span from which a scan uses the cache.
@@ -26,6 +27,8 @@ const (
 	minCachedLookups = 128
 	// A segment has at most segmentRows entries and about pageBytes bytes.
 	segmentRows = 32 * vector.Size
+	// maxChanges is the number of changed keys up to which a scan updates a segment.
+	maxChanges = 2 * vector.Size
 )
 
 // cacheUse says how a fetcher uses the scan cache.
@@ -75,10 +78,31 @@ func (rt *runtime) cacheUseFor(use cacheUse, lock plan.Locking) cacheUse {
 func (s *scan) cacheUse(first int64) cacheUse {
 	n := s.node
 	small := n.Cost-n.Startup < float64(minCachedRows*max(len(s.spans), 1)) && !s.rt.env.ForceParallel
-	if small || first > 0 || s.left > 0 || n.Reverse || s.offset != nil || s.source != nil {
+	s.uncached = kvpb.Span{}
+	if first > 0 || s.left > 0 || n.Reverse || s.offset != nil || s.source != nil ||
+		s.rt.cacheUseFor(cacheScans, n.Lock) == noCache {
 		return noCache
 	}
-	return s.rt.cacheUseFor(cacheScans, n.Lock)
+	if !small {
+		return cacheScans
+	}
+	if len(s.ranges) != 1 || s.ranges[0].end == nil {
+		return noCache
+	}
+	if found, _ := s.rt.env.ScanCache.Find(s.ranges[0].start); found != nil &&
+		bytes.Equal(found.Span.Key, s.ranges[0].start) && bytes.Compare(found.Span.EndKey, s.ranges[0].end) <= 0 {
+		return cacheScans
+	}
+	s.uncached = kvpb.Span{Key: s.ranges[0].start, EndKey: s.ranges[0].end}
+	return noCache
+}
+
+// noteSparse makes the next scan of the same span use the cache if this one has stepped over many deleted keys.
+func (s *scan) noteSparse() {
+	if s.uncached.Key != nil && s.fetcher.dead >= minCachedRows && len(s.fetcher.spans) == 0 {
+		s.rt.env.ScanCache.MarkSparse(s.uncached)
+	}
+	s.uncached = kvpb.Span{}
 }
 
 // fetchCached is like fetch, but reads from the cache. It returns false if the first remaining span is not there.
@@ -105,13 +129,18 @@ func (f *fetcher) mayBeCached() bool {
 func (f *fetcher) scanCached(ctx context.Context) (ok bool, err error) {
 	span := kvpb.Span{Key: f.spans[0].start, EndKey: f.spans[0].end}
 	s, next := f.rt.env.ScanCache.Find(span.Key)
-	if s != nil && s.Changed && f.rt.env.ForceParallel {
+	if s != nil && (s.Sparse || s.Changed && f.rt.env.ForceParallel) {
 		f.rt.env.ScanCache.Remove(s)
 		s, next = f.rt.env.ScanCache.Find(span.Key)
 	}
 	if s != nil {
 		span.EndKey = keys.Earlier(span.EndKey, s.Span.EndKey)
-		ok, err = f.isCurrent(ctx, s, span)
+		most := 0
+		if bytes.Equal(span.Key, s.Span.Key) && bytes.Equal(span.EndKey, s.Span.EndKey) {
+			most = maxChanges
+		}
+		s, err = f.current(ctx, s, span, most)
+		ok = s != nil
 	} else {
 		if next != nil {
 			span.EndKey = keys.Earlier(span.EndKey, next)
@@ -187,30 +216,49 @@ func (f *fetcher) copySegment(ctx context.Context, span kvpb.Span) (*scancache.S
 	return s, nil
 }
 
-// isCurrent reports whether the segment has exactly the entries that the query would read in a part of its span. If so,
-// the transaction has now read that part.
-func (f *fetcher) isCurrent(ctx context.Context, s *scancache.Segment, span kvpb.Span) (bool, error) {
+// current returns a segment that has exactly the entries that the query would read in a part of the span of s. The
+// transaction has then read that part. It returns nil if more than a number of keys have changed, which must be 0
+// unless the part is the whole span.
+func (f *fetcher) current(
+	ctx context.Context, s *scancache.Segment, span kvpb.Span, mostChanges int,
+) (*scancache.Segment, error) {
 	if s.Changed {
-		return false, nil
+		return nil, nil
 	}
-	local := f.rt.localRanges(ctx, span)
+	cache, local := f.rt.env.ScanCache, f.rt.localRanges(ctx, span)
 	if len(local) == 0 || !bytes.Equal(local[len(local)-1].EndKey, span.EndKey) {
-		return false, nil
+		return nil, nil
 	}
+	var changes []kvpb.KeyValue
+	at, confirmed := hlc.Timestamp{}, s.Confirmed()
 	for _, part := range local {
-		r, err := f.sendCopy(ctx, &kvpb.Copy{Span: part, At: s.At}, 1)
+		r, err := f.sendCopy(ctx,
+			&kvpb.Copy{Span: part, At: s.At, Confirmed: confirmed, MaxChanges: mostChanges}, 1)
 		if err != nil {
-			return false, err
+			return nil, err
 		}
 		if !r.Found {
-			if s.At.LessEq(r.Timestamp) { // Otherwise the snapshot is older than the segment, or Copy was ignored.
-				f.rt.env.ScanCache.MarkChanged(s)
+			// A snapshot that is older than the segment says nothing about it. A later scan may still update it.
+			if s.At.LessEq(r.Timestamp) && f.cache.use == cacheScans {
+				cache.MarkChanged(s)
 			}
-			return false, nil
+			return nil, nil
+		}
+		changes, at = append(changes, r.Rows...), cmp.Or(at, r.Timestamp)
+	}
+	if s.Touch(); !bytes.Equal(span.Key, s.Span.Key) || !bytes.Equal(span.EndKey, s.Span.EndKey) {
+		return s, nil
+	}
+	if len(changes) > 0 && f.account.resize(3*pageBytes) != nil {
+		return nil, nil
+	}
+	updated := s.With(at, changes)
+	if updated != s {
+		if cache.Remove(s); updated.Len() <= 2*segmentRows && updated.Bytes(0, updated.Len()) <= 2*pageBytes {
+			cache.Add(updated)
 		}
 	}
-	s.Touch()
-	return true, nil
+	return updated, nil
 }
 
 // lookUpCached fills the page with the entries of the first remaining spans, as far as they are in the cache.
@@ -264,10 +312,11 @@ func (f *fetcher) segmentAt(ctx context.Context, key []byte) (*scancache.Segment
 	}
 	current, known := c.current[segmentID{string(s.Span.Key), string(s.Span.EndKey), s.At}]
 	if !known {
-		var err error
-		if current, err = f.isCurrent(ctx, s, s.Span); err != nil {
+		same, err := f.current(ctx, s, s.Span, 0)
+		if err != nil {
 			return nil, err
 		}
+		current = same != nil
 		if c.current == nil {
 			c.current = map[segmentID]bool{}
 		}
@@ -302,6 +351,10 @@ func (s *scan) beginCached() error {
 func (s *scan) decodeCached(out *scanned) error {
 	c := &s.cached
 	n := min(c.end-c.first, vector.Size)
+	if c.HasLargeValues {
+		s.cachedPage = c.AppendEntries(s.cachedPage[:0], c.first, c.first+n)
+		n = s.decoder.Fit(s.cachedPage)
+	}
 	prepareVectors(out.columns, n)
 	out.Batch = vector.Batch{Columns: out.columns, Length: n}
 	located := false

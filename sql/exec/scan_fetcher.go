@@ -66,6 +66,7 @@ type fetcher struct {
 	// buffers alternate as the memory of pages: one is consumed while the other is filled.
 	buffers [2]kvpb.Buffer
 	turn    int
+	dead    int64     // number of deleted keys that scans have stepped over since close
 	asked   int       // number of spans requested since close
 	call    uint64    // value of runtime.calls when the page was read
 	ahead   *prefetch // in-flight request for the next page
@@ -74,8 +75,12 @@ type fetcher struct {
 	fragment       []byte
 	fragmentResult []byte
 	cache          cacheReader
-	ownStats       fetchStats
-	sharedStats    *fetchStats // if set, used instead of ownStats
+	// batched, if set, may have the responses already. served is a buffer for them.
+	batched     *batchedReads
+	served      []kvpb.Response
+	hedged      *hedge // the hedge whose budget the reads count against, or nil
+	ownStats    fetchStats
+	sharedStats *fetchStats // if set, used instead of ownStats
 }
 
 // fetchStats counts a fetcher's reads in one execution, for EXPLAIN ANALYZE.
@@ -126,6 +131,9 @@ func (f *fetcher) next(ctx context.Context) ([]kvpb.KeyValue, error) {
 // not both. In a mixed batch, a scan could stop at the row limit while a later lookup still returned its row, which
 // would put the rows out of order.
 func (f *fetcher) fetch(ctx context.Context) error {
+	if f.hedged.isOverBudget() {
+		return errOverBudget
+	}
 	if f.ahead != nil {
 		select {
 		case <-f.ahead.done:
@@ -138,6 +146,9 @@ func (f *fetcher) fetch(ctx context.Context) error {
 			return f.take(responses)
 		}
 		// The prefetch failed. Send the request again, so that any error reflects the current state.
+	}
+	if found, err := f.fetchBatched(); found || err != nil {
+		return err
 	}
 	if found, err := f.fetchCached(ctx); found || err != nil {
 		return err
@@ -288,6 +299,7 @@ func (f *fetcher) take(responses []kvpb.Response) error {
 	for i := range responses {
 		r := &responses[i]
 		span := f.spans[i]
+		f.hedged.spend(r.NumKeys)
 		for _, revision := range r.Revisions {
 			f.revisions[string(revision.Key)] = revision
 		}
@@ -314,6 +326,9 @@ func (f *fetcher) take(responses []kvpb.Response) error {
 			continue
 		}
 		f.fragmentResult = r.FragmentResult
+		if r.FragmentResult == nil {
+			f.dead += r.Int
+		}
 		if sent == 1 && len(r.Rows) > maxKeptPage {
 			f.page, f.borrowed = r.Rows, true
 		} else {
@@ -381,7 +396,7 @@ func (f *fetcher) close() {
 			*b = kvpb.Buffer{}
 		}
 	}
-	f.spans, f.origins, f.asked, f.doublings, f.cache = nil, nil, 0, 0, cacheReader{}
+	f.spans, f.origins, f.asked, f.dead, f.doublings, f.cache = nil, nil, 0, 0, 0, cacheReader{}
 	// Drop references to values, but keep small buffers for reuse.
 	if f.borrowed || cap(f.page) > maxKeptPage {
 		f.borrowed = false

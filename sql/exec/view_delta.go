@@ -239,7 +239,7 @@ func (v *IncrementalView) change(
 	copy(v.row, values) // The visible columns come first.
 	v.row[v.table.Primary.Columns[0].Column-1] = types.String(string(v.identity))
 	if sign < 0 {
-		return v.writer.delete(ctx, v.row)
+		return v.writer.delete(ctx, nil, v.row)
 	}
 	return v.writer.insert(ctx, v.row)
 }

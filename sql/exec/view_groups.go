@@ -109,7 +109,7 @@ func (g *groupWriter) changeInput(
 	g.scratch = append(g.scratch, identity...)
 	row := g.newRow(g.scratch)
 	if sign < 0 {
-		return g.writer.delete(ctx, row)
+		return g.writer.delete(ctx, nil, row)
 	}
 	row[g.state-1] = a.EncodeInput(input)
 	return g.writer.insert(ctx, row)
@@ -250,9 +250,9 @@ func (g *groupWriter) merge(ctx context.Context, c *groupChange, entries []kvpb.
 		}
 		if i == 0 && !c.state.IsEmpty() {
 			c.row[g.key.Slot-1], c.row[g.state-1] = old[g.key.Slot-1], types.String(c.state.Encode())
-			return g.writer.update(ctx, old, c.row)
+			return g.writer.update(ctx, nil, old, c.row)
 		}
-		if err := g.writer.delete(ctx, old); err != nil {
+		if err := g.writer.delete(ctx, nil, old); err != nil {
 			return err
 		}
 	}

@@ -14,6 +14,8 @@ import (
 type rowReader struct {
 	positions []int // batch position of each table column, or -1 for NULL
 	row       []types.Datum
+	storedRow int // batch position of catalog.StoredRowColumn, or -1
+	value     []byte
 }
 
 func newRowReader(t *catalog.Table, columns []plan.TableColumn, s schema) (*rowReader, error) {
@@ -22,6 +24,7 @@ func newRowReader(t *catalog.Table, columns []plan.TableColumn, s schema) (*rowR
 		r.positions[i] = -1
 		r.row[i] = types.DNull
 	}
+	r.storedRow = s.find(plan.FindColumn(columns, catalog.StoredRowColumn))
 	for _, c := range columns {
 		if c.Column.IsSystem() {
 			continue
@@ -43,6 +46,16 @@ func (r *rowReader) read(columns []*vector.Vector, i int) []types.Datum {
 		}
 	}
 	return r.row
+}
+
+// stored returns the stored value of the row at position i, or nil if the batch lacks it. It is valid until the next
+// call.
+func (r *rowReader) stored(columns []*vector.Vector, i int) []byte {
+	if r.storedRow < 0 {
+		return nil
+	}
+	r.value = append(r.value[:0], columns[r.storedRow].Strings[i]...)
+	return r.value
 }
 
 // insert executes plan.Insert.
@@ -71,7 +84,7 @@ func (b *builder) insert(n *plan.Insert) (Operator, schema, error) {
 		triggers: b.triggerSet(n.Table, catalog.OnInsert, nil),
 	}
 	if i.writer, err = b.tableWriter(
-		n.Table, n.IndexExpressions, n.OnConflict != nil && n.OnConflict.Update,
+		n.Table, n.Table.MaintainedIndexes(), n.IndexExpressions, n.OnConflict != nil && n.OnConflict.Update,
 	); err != nil {
 		return nil, nil, err
 	}
@@ -163,9 +176,10 @@ func (b *builder) update(n *plan.Update) (Operator, schema, error) {
 		Operator: b.pacedWrite(op, false), rt: b.rt, table: n.Table, counts: b.depth == 0,
 		triggers: b.triggerSet(n.Table, catalog.OnUpdate, n.Assigned), movement: b.rowMovement(n),
 	}
-	if u.writer, err = b.tableWriter(n.Table, n.IndexExpressions, true); err != nil {
+	if u.writer, err = b.tableWriter(n.Table, n.ChangedIndexes(), n.IndexExpressions, true); err != nil {
 		return nil, nil, err
 	}
+	u.writer.leaveUnread(n.Old)
 	if u.old, err = newRowReader(n.Table, n.Old, s); err != nil {
 		return nil, nil, err
 	}
@@ -183,6 +197,9 @@ func (b *builder) update(n *plan.Update) (Operator, schema, error) {
 		}
 	}
 	u.constraints.notNull = changed
+	u.constraints.complete = func(b *vector.Batch, i int, row []types.Datum) []types.Datum {
+		return u.writer.withUnread(row, u.old.stored(b.Columns, i))
+	}
 	u.locks = b.targetLocks(n.Table, n.Input, kvpb.LockNoKeyUpdate, false)
 	u.locks.keyColumns, u.locks.changed = n.AssignedKeys(), u.new
 	u.locks.held = u.triggers.hasBefore()
@@ -233,7 +250,7 @@ func (u *update) Next(ctx context.Context) (*vector.Batch, error) {
 			if err := u.unmodified.confirm(ctx, old); err != nil {
 				return nil, err
 			}
-			if err := u.writer.change(ctx, u.triggers, old, row); err != nil {
+			if err := u.writer.change(ctx, u.triggers, u.old.stored(b.Columns, i), old, row); err != nil {
 				return nil, err
 			}
 		}
@@ -270,7 +287,7 @@ func (b *builder) delete(n *plan.Delete) (Operator, schema, error) {
 		Operator: b.pacedWrite(op, false), rt: b.rt, table: n.Table, counts: b.depth == 0,
 		triggers: b.triggerSet(n.Table, catalog.OnDelete, nil),
 	}
-	if d.writer, err = b.tableWriter(n.Table, n.IndexExpressions, true); err != nil {
+	if d.writer, err = b.tableWriter(n.Table, n.Table.MaintainedIndexes(), n.IndexExpressions, true); err != nil {
 		return nil, nil, err
 	}
 	if d.old, err = newRowReader(n.Table, n.Old, s); err != nil {
@@ -314,7 +331,7 @@ func (d *remove) Next(ctx context.Context) (*vector.Batch, error) {
 			if err := d.unmodified.confirm(ctx, row); err != nil {
 				return nil, err
 			}
-			if err := d.writer.change(ctx, d.triggers, row, nil); err != nil {
+			if err := d.writer.change(ctx, d.triggers, d.old.stored(b.Columns, b.Row(n)), row, nil); err != nil {
 				return nil, err
 			}
 		}

@@ -23,6 +23,8 @@ type constraints struct {
 	// nil.
 	partition *partitionCheck
 	router    *router
+	// complete, if set, adds the columns that were left unread to the row at position i of a batch. It may return nil.
+	complete func(b *vector.Batch, i int, row []types.Datum) []types.Datum
 }
 
 func (b *builder) constraints(
@@ -99,20 +101,20 @@ func (c *constraints) test(ctx context.Context, b *vector.Batch) error {
 				if err := c.earlierRowViolation(ctx, b, k, n); err != nil {
 					return err
 				}
-				return c.violation(ctx, &c.sources[k], c.reader.read(b.Columns, i))
+				return c.violation(ctx, &c.sources[k], b, i)
 			}
 		}
 	}
 	if failed < b.Length {
-		detail := c.failingRow(ctx, c.reader.read(b.Columns, b.Row(failed)))
+		detail := c.failingRow(ctx, b, b.Row(failed))
 		return notNullViolation(ctx, c.rt, c.table, &c.table.Columns[column], detail)
 	}
 	return c.testPartition(ctx, c.partition, b)
 }
 
-// violation returns the error for a row that fails a check.
-func (c *constraints) violation(ctx context.Context, k *plan.Check, row []types.Datum) error {
-	detail := c.failingRow(ctx, row)
+// violation returns the error for the row at position i of b, which fails a check.
+func (c *constraints) violation(ctx context.Context, k *plan.Check, b *vector.Batch, i int) error {
+	detail := c.failingRow(ctx, b, i)
 	if !k.View {
 		return checkViolation(ctx, c.rt, c.table, k.Name, detail)
 	}
@@ -133,7 +135,7 @@ func (c *constraints) earlierRowViolation(ctx context.Context, b *vector.Batch, 
 				return err
 			}
 			if !v.Null(i) && v.Ints[i] == 0 {
-				return c.violation(ctx, &c.sources[k2], c.reader.read(b.Columns, i))
+				return c.violation(ctx, &c.sources[k2], b, i)
 			}
 		}
 	}

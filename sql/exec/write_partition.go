@@ -16,7 +16,14 @@ import (
 
 // failingRow returns the detail of a constraint violation. A row that was routed is shown as a row of the table that
 // the statement names, and with the privileges on that table.
-func (c *constraints) failingRow(ctx context.Context, row []types.Datum) string {
+func (c *constraints) failingRow(ctx context.Context, b *vector.Batch, i int) string {
+	row := c.reader.read(b.Columns, i)
+	if c.complete != nil {
+		row = c.complete(b, i, row)
+		if row == nil {
+			return ""
+		}
+	}
 	if r := c.router; r != nil {
 		return failingRow(ctx, c.rt, r.table.Named(), r.toRoot(c.table, row), c.given)
 	}
@@ -30,7 +37,7 @@ func (c *constraints) testPartition(ctx context.Context, check *partitionCheck, 
 		if holds, err := check.holds(ctx, row); err != nil {
 			return err
 		} else if !holds {
-			return partitionViolation(ctx, c.rt, c.table, c.failingRow(ctx, row))
+			return partitionViolation(ctx, c.rt, c.table, c.failingRow(ctx, b, b.Row(n)))
 		}
 	}
 	return nil
@@ -118,7 +125,7 @@ func (u *update) leavePartition(ctx context.Context, b *vector.Batch) (bool, err
 	if err := cmp.Or(u.unmodified.confirm(ctx, old), u.requireKeysOfRoot(ctx)); err != nil {
 		return true, err
 	}
-	if err := u.writer.remove(ctx, old, rowLeftPartition); err != nil {
+	if err := u.writer.remove(ctx, u.old.stored(b.Columns, b.Row(0)), old, rowLeftPartition); err != nil {
 		return true, err
 	}
 	if m.deletion != nil {

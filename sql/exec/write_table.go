@@ -27,9 +27,13 @@ const (
 // It sends the writes in order and in batches, so the caller must call send at the end. As in rowenc, the column with
 // ID n is at position n-1 of a row.
 type tableWriter struct {
-	rt         *runtime
-	table      *catalog.Table
-	primary    *rowenc.Layout
+	rt      *runtime
+	table   *catalog.Table
+	primary *rowenc.Layout
+	encoder *rowenc.Encoder
+	// large is set if the table may have large values. unread is rowenc.Previous.Unread for updates.
+	large      bool
+	unread     []bool
 	secondary  []*access.Index
 	indexExprs *IndexEvaluator // nil if no index has expressions or a predicate
 	recorded   recordedIndexes
@@ -43,10 +47,12 @@ type tableWriter struct {
 	newKey  []byte
 	value   []byte
 	xmin    uint32 // of the row that is being written
-	// loaders, if set, bulk-ingest new entries outside the transaction. The first is for the primary index, and the
-	// others correspond to secondary.
+	// loaders, if set, bulk-ingest new entries outside the transaction. The first is for the primary index, the next
+	// ones correspond to secondary, and the last is for large values.
 	loaders []*txn.Loader
 	packing packing
+	// nestedWrites counts the batches that nested statements have written to the table.
+	nestedWrites int
 	// changes counts the row changes that have not yet been reported to Env.Changed.
 	changes catalog.RowChanges
 	// unindexed is set if the row that is being written has lost a term in an index that uses segments.
@@ -82,15 +88,25 @@ type uniqueCheck struct {
 }
 
 func newTableWriter(rt *runtime, t *catalog.Table, computed []plan.ColumnValue) (*tableWriter, error) {
+	return newIndexWriter(rt, t, t.MaintainedIndexes(), computed)
+}
+
+// newIndexWriter returns a writer for changes that affect only the given secondary indexes.
+func newIndexWriter(
+	rt *runtime, t *catalog.Table, indexes []*catalog.Index, computed []plan.ColumnValue,
+) (*tableWriter, error) {
 	w := &tableWriter{
 		rt: rt, table: t, primary: rowenc.NewLayout(t, &t.Primary), account: account{rt: rt},
-		changes: catalog.RowChanges{Table: t.ID},
+		changes: catalog.RowChanges{Table: t.ID}, large: t.MayHaveLargeValues(),
 	}
-	for i := range t.Indexes {
-		if t.Indexes[i].State != catalog.Absent {
-			w.secondary = append(w.secondary, access.NewIndex(t, &t.Indexes[i]))
-		}
+	w.encoder = rowenc.NewEncoder(w.primary)
+	var needed []catalog.ColumnID
+	for _, ix := range indexes {
+		w.secondary, needed = append(w.secondary, access.NewIndex(t, ix)), append(needed, t.ComputedColumnsOf(ix)...)
 	}
+	computed = slices.DeleteFunc(slices.Clone(computed), func(v plan.ColumnValue) bool {
+		return !slices.Contains(needed, v.Column)
+	})
 	w.packing, w.recorded = newPacking(rt, w.secondary), newRecordedIndexes(t, w.secondary)
 	var err error
 	if w.expired, err = newExpiredRows(rt, t); err != nil {
@@ -101,8 +117,10 @@ func newTableWriter(rt *runtime, t *catalog.Table, computed []plan.ColumnValue) 
 }
 
 // tableWriter returns the writer for one node of the plan. modifies says that the node updates or deletes rows.
-func (b *builder) tableWriter(t *catalog.Table, computed []plan.ColumnValue, modifies bool) (*tableWriter, error) {
-	w, err := newTableWriter(b.rt, t, computed)
+func (b *builder) tableWriter(
+	t *catalog.Table, indexes []*catalog.Index, computed []plan.ColumnValue, modifies bool,
+) (*tableWriter, error) {
+	w, err := newIndexWriter(b.rt, t, indexes, computed)
 	if err != nil {
 		return nil, err
 	}
@@ -162,8 +180,8 @@ func (w *tableWriter) reset() {
 		w.indexExprs.renew(w.rt)
 	}
 	if w.rt.env.NewLoader != nil {
-		w.loaders = []*txn.Loader{w.rt.env.NewLoader(w.rt.env.Memory)}
-		for range w.secondary {
+		w.loaders = nil
+		for range 2 + len(w.secondary) {
 			w.loaders = append(w.loaders, w.rt.env.NewLoader(w.rt.env.Memory))
 		}
 		w.rt.atEnd = append(w.rt.atEnd, w.closeLoaders)
@@ -191,8 +209,14 @@ func (w *tableWriter) load(ctx context.Context, row []types.Datum) (err error) {
 	if w.newKey, err = w.primary.AppendKey(w.newKey[:0], row); err != nil {
 		return err
 	}
-	if w.value, err = w.primary.AppendValueBy(w.value[:0], row, w.xmin); err != nil {
+	var chunks []rowenc.Chunk
+	if w.value, chunks, err = w.encoder.Append(w.value[:0], row, w.xmin, &rowenc.Previous{}); err != nil {
 		return err
+	}
+	for _, c := range chunks {
+		if err := w.loaders[len(w.loaders)-1].Add(ctx, c.Key, c.Value); err != nil {
+			return err
+		}
 	}
 	if err := w.loaders[0].Add(ctx, w.newKey, w.value); err != nil {
 		return w.explainLoad(ctx, w.primary, err)
@@ -225,7 +249,7 @@ func (w *tableWriter) finishLoad(ctx context.Context) error {
 	for i, loader := range w.loaders {
 		if err := loader.Finish(ctx); err != nil {
 			l := w.primary
-			if i > 0 {
+			if i > 0 && i <= len(w.secondary) {
 				l = w.secondary[i-1].Layout
 			}
 			return w.explainLoad(ctx, l, err)
@@ -252,11 +276,16 @@ func (w *tableWriter) explainLoad(ctx context.Context, l *rowenc.Layout, err err
 	return uniqueViolation(ctx, w.rt, w.table, l.Index, values)
 }
 
-// request queues a write. It takes ownership of key and value.
-func (w *tableWriter) request(kind kvpb.Kind, key, value []byte) {
+// queue queues a write. It takes ownership of key and value.
+func (w *tableWriter) queue(kind kvpb.Kind, key, value []byte) {
 	w.batch.Requests = append(w.batch.Requests, kvpb.Request{Kind: kind, Key: key, Value: value})
 	w.bytes += len(key) + len(value) + 64
 	w.requests++
+}
+
+// request is queue for the entry of an index.
+func (w *tableWriter) request(kind kvpb.Kind, key, value []byte) {
+	w.queue(kind, key, value)
 	if w.observe != nil {
 		w.observe(&w.batch.Requests[len(w.batch.Requests)-1])
 	}
@@ -269,12 +298,38 @@ func (w *tableWriter) replace(key, value []byte) {
 	w.batch.Requests[len(w.batch.Requests)-1].Lock = kvpb.LockNoKeyUpdate
 }
 
-// add queues a new entry of an index, with a uniqueness check if the index requires one.
-func (w *tableWriter) add(l *rowenc.Layout, key []byte, row []types.Datum) error {
-	value, err := l.AppendValueBy(make([]byte, 0, 64), row, w.xmin)
+// encode returns a row's value in the primary index, and queues the writes of its large values.
+func (w *tableWriter) encode(row []types.Datum, previous *rowenc.Previous) ([]byte, error) {
+	value, chunks, err := w.encoder.Append(w.value[:0], row, w.xmin, previous)
+	if err != nil {
+		return nil, err
+	}
+	w.writeChunks(chunks...)
+	return w.keep(&w.value, value), nil
+}
+
+// keep returns a copy of a key or a value that has been built in a buffer, and makes the buffer reusable unless it has
+// become large.
+func (w *tableWriter) keep(buffer *[]byte, built []byte) []byte {
+	if cap(built) > guaranteedBytes {
+		*buffer = nil
+		return built
+	}
+	*buffer = built
+	return bytes.Clone(built)
+}
+
+// addEntry queues a new entry of a secondary B-tree.
+func (w *tableWriter) addEntry(l *rowenc.Layout, key []byte, row []types.Datum) error {
+	value, err := l.AppendValue(w.value[:0], row)
 	if err != nil {
 		return err
 	}
+	return w.add(l, key, w.keep(&w.value, value), row)
+}
+
+// add queues a new entry of an index, with a uniqueness check if the index requires one.
+func (w *tableWriter) add(l *rowenc.Layout, key, value []byte, row []types.Datum) error {
 	if l.Index.Deferrable {
 		if err := w.rt.keyChecks.addUnique(w.table, l, row); err != nil {
 			return err
@@ -331,7 +386,11 @@ func (w *tableWriter) insert(ctx context.Context, row []types.Datum) error {
 	if err != nil {
 		return err
 	}
-	if err := w.add(w.primary, key, row); err != nil {
+	value, err := w.encode(row, &rowenc.Previous{})
+	if err != nil {
+		return err
+	}
+	if err := w.add(w.primary, key, value, row); err != nil {
 		return err
 	}
 	return w.changeSecondary(ctx, nil, row)
@@ -371,12 +430,15 @@ func (w *tableWriter) changeSecondary(ctx context.Context, old, row []types.Datu
 }
 
 // change updates the row old to row, or deletes it if row is nil, and queues the work that follows from that. triggers
-// may be nil.
-func (w *tableWriter) change(ctx context.Context, triggers *triggerSet, old, row []types.Datum) (err error) {
+// may be nil. Here and below, stored is the value of old in the primary index, which may be nil unless the table may
+// have large values.
+func (w *tableWriter) change(
+	ctx context.Context, triggers *triggerSet, stored []byte, old, row []types.Datum,
+) (err error) {
 	if row == nil {
-		err = w.delete(ctx, old)
+		err = w.delete(ctx, stored, old)
 	} else if err = triggers.lockIfKeyChanged(ctx, old, row); err == nil {
-		err = w.update(ctx, old, row)
+		err = w.update(ctx, stored, old, row)
 	}
 	if err != nil {
 		return err
@@ -385,12 +447,15 @@ func (w *tableWriter) change(ctx context.Context, triggers *triggerSet, old, row
 }
 
 // delete removes a row.
-func (w *tableWriter) delete(ctx context.Context, row []types.Datum) error {
-	return w.remove(ctx, row, rowDeleted)
+func (w *tableWriter) delete(ctx context.Context, stored []byte, row []types.Datum) error {
+	return w.remove(ctx, stored, row, rowDeleted)
 }
 
 // remove is delete with the kvpb.Departure.Successor that tells concurrent statements what has become of the row.
-func (w *tableWriter) remove(ctx context.Context, row []types.Datum, successor []byte) error {
+func (w *tableWriter) remove(ctx context.Context, stored []byte, row []types.Datum, successor []byte) error {
+	if err := w.requireStored(stored); err != nil {
+		return err
+	}
 	w.changes.Deleted++
 	if err := w.noteOwnRow(row); err != nil {
 		return err
@@ -406,13 +471,27 @@ func (w *tableWriter) remove(ctx context.Context, row []types.Datum, successor [
 		return err
 	}
 	w.request(kvpb.Delete, key, successor)
+	if err := w.primary.EachChunk(stored, func(key []byte) { w.writeChunks(rowenc.Chunk{Key: key}) }); err != nil {
+		return err
+	}
 	return w.changeSecondary(ctx, row, nil)
 }
 
+// requireStored fails if a row cannot be changed without leaving large values behind.
+func (w *tableWriter) requireStored(stored []byte) error {
+	if w.large && len(stored) == 0 {
+		return internalf("a row of table %s is changed without its stored value", w.table.Name)
+	}
+	return nil
+}
+
 // update replaces a row, or deletes it if the new version has expired already.
-func (w *tableWriter) update(ctx context.Context, old, row []types.Datum) error {
+func (w *tableWriter) update(ctx context.Context, stored []byte, old, row []types.Datum) error {
 	if w.expired.includes(row) {
-		return w.delete(ctx, old)
+		return w.delete(ctx, stored, old)
+	}
+	if err := w.requireStored(stored); err != nil {
+		return err
 	}
 	w.changes.Updated++
 	if err := w.identifyWriter(ctx); err != nil {
@@ -433,13 +512,43 @@ func (w *tableWriter) update(ctx context.Context, old, row []types.Datum) error 
 	if err := w.recordChange(ctx, old, row); err != nil {
 		return err
 	}
-	if err := w.updateEntry(w.primary, old, row); err != nil {
+	if err := w.updatePrimary(&rowenc.Previous{Value: stored, Row: old, Unread: w.unread}, row); err != nil {
 		return err
 	}
 	return w.changeSecondary(ctx, old, row)
 }
 
-// updateEntry updates a B-tree for the change of old to row, either of which may be nil.
+// updatePrimary updates the primary index.
+func (w *tableWriter) updatePrimary(previous *rowenc.Previous, row []types.Datum) (err error) {
+	l, old := w.primary, previous.Row
+	if w.oldKey, err = l.AppendKey(w.oldKey[:0], old); err != nil {
+		return err
+	}
+	if w.newKey, err = l.AppendKey(w.newKey[:0], row); err != nil {
+		return err
+	}
+	key := bytes.Clone(w.newKey)
+	value, err := w.encode(row, previous)
+	if err != nil {
+		return err
+	}
+	if !bytes.Equal(w.oldKey, key) {
+		w.changes.Rekeyed++
+		w.request(kvpb.Delete, bytes.Clone(w.oldKey), key)
+		return w.add(l, key, value, row)
+	}
+	if w.keyColumns == nil {
+		w.keyColumns = referenceableColumns(w.table)
+	}
+	if sameIn(w.table, old, row, w.keyColumns) {
+		w.replace(key, value)
+	} else { // FOR KEY SHARE must not ignore the intent, which can outlast the row's lock.
+		w.request(kvpb.Put, key, value)
+	}
+	return nil
+}
+
+// updateEntry updates a secondary B-tree for the change of old to row, either of which may be nil.
 func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) error {
 	var err error
 	if was, is := old != nil && w.indexExprs.hasEntry(l, old), row != nil && l.HasEntryFor(row); !was || !is {
@@ -451,9 +560,7 @@ func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) erro
 	if w.newKey, err = l.AppendKey(w.newKey[:0], row); err != nil {
 		return err
 	}
-	same := bytes.Equal(w.oldKey, w.newKey)
-	isPrimary := l.Index.ID == w.table.Primary.ID
-	if same && !isPrimary && receivesNewEntries(l.Index) {
+	if bytes.Equal(w.oldKey, w.newKey) && receivesNewEntries(l.Index) {
 		before, err := l.AppendValue(nil, old)
 		if err != nil {
 			return err
@@ -467,32 +574,11 @@ func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) erro
 		}
 		return nil
 	}
-	if same && isPrimary {
-		value, err := l.AppendValueBy(make([]byte, 0, 64), row, w.xmin)
-		if err != nil {
-			return err
-		}
-		if w.keyColumns == nil {
-			w.keyColumns = referenceableColumns(w.table)
-		}
-		if sameIn(w.table, old, row, w.keyColumns) {
-			w.replace(bytes.Clone(w.newKey), value)
-		} else { // FOR KEY SHARE must not ignore the intent, which can outlast the row's lock.
-			w.request(kvpb.Put, bytes.Clone(w.newKey), value)
-		}
-		return nil
-	}
-	key := bytes.Clone(w.newKey)
-	var successor []byte
-	if isPrimary {
-		w.changes.Rekeyed++
-		successor = key
-	}
-	w.request(kvpb.Delete, bytes.Clone(w.oldKey), successor)
+	w.request(kvpb.Delete, bytes.Clone(w.oldKey), nil)
 	if !receivesNewEntries(l.Index) {
 		return nil
 	}
-	return w.add(l, key, row)
+	return w.addEntry(l, bytes.Clone(w.newKey), row)
 }
 
 // updatePartialEntry updates a B-tree that has no entry for the old row, the new row, or both, because it is a partial
@@ -513,7 +599,7 @@ func (w *tableWriter) updatePartialEntry(l *rowenc.Layout, old, row []types.Datu
 	if err != nil {
 		return err
 	}
-	return w.add(l, key, row)
+	return w.addEntry(l, key, row)
 }
 
 func (w *tableWriter) sendIfFull(ctx context.Context) error {
@@ -569,6 +655,8 @@ func (w *tableWriter) sendBatch(ctx context.Context) error {
 	if err == nil && hidden {
 		err = pgerror.New(pgerror.SerializationFailure, "could not serialize access due to concurrent delete")
 	}
+	w.rt.env.Callers.noteWrite(w.rt, w.table.ID)
+	clear(w.batch.Requests) // They may refer to large values.
 	w.batch.Requests, w.checks, w.values, w.bytes = w.batch.Requests[:0], w.checks[:0], w.values[:0], 0
 	w.account.release()
 	return err

@@ -46,11 +46,10 @@ type upsert struct {
 	// entries caches the batch's keys, their rows' primary keys, and everything written since the batch was read.
 	entries map[string]conflictEntry
 	cached  account
-	// peerRequests and suspensions are the values of tableWriter.peerRequests and runtime.suspensions when entries was
-	// read.
-	peerRequests, suspensions int
-	batch                     txn.Batch
-	out                       vector.Batch
+	// peerRequests and nestedWrites are the values of those counters of the tableWriter when entries was read.
+	peerRequests, nestedWrites int
+	batch                      txn.Batch
+	out                        vector.Batch
 }
 
 // conflictEntry is the current state of one key.
@@ -63,7 +62,7 @@ type conflictEntry struct {
 
 // conflictUpdate evaluates DO UPDATE for one conflicting row.
 type conflictUpdate struct {
-	decoder  *rowenc.Decoder
+	decoder  *rowDecoder
 	ordinals []int // of the existing row's stored columns in the table; its system columns follow those
 	existing []*vector.Vector
 	// combined is a batch with the proposed row's columns, followed by those of the existing row. The expressions of DO
@@ -85,6 +84,7 @@ type conflictUpdate struct {
 	final  []*vector.Vector
 	values []types.Datum // of the existing row, in the order of existing
 	old    []types.Datum
+	stored []byte // the value of old in the primary index
 	// readsTID is set if the last column of the existing row is ctid. The updated row then has new values of ctid and
 	// xmax, in system.
 	readsTID bool
@@ -137,6 +137,10 @@ func (b *builder) upsert(n *plan.Insert, i *insert, s schema) (Operator, schema,
 			i.Operator = b.pacedWrite(i.Operator, true)
 		}
 		u.update, err = b.conflictUpdate(n, i, s)
+		i.writer.leaveUnread(c.Existing)
+		for _, k := range []*constraints{u.policies, i.constraints, u.views} {
+			k.complete = u.withUnread
+		}
 	}
 	return u, s, err
 }
@@ -167,7 +171,7 @@ func (b *builder) conflictUpdate(n *plan.Insert, i *insert, s schema) (*conflict
 		}
 	}
 	var err error
-	if u.decoder, err = rowenc.NewDecoder(i.writer.primary, wanted); err != nil {
+	if u.decoder, err = b.rt.newDecoder(i.writer.primary, wanted); err != nil {
 		return nil, err
 	}
 	for _, id := range wanted {
@@ -235,16 +239,20 @@ func (u *upsert) Next(ctx context.Context) (*vector.Batch, error) {
 			return nil, err
 		}
 		u.beginOutput(b)
-		width := len(u.arbiters)
+		width, singly := len(u.arbiters), false
 		for n := range b.Length {
-			if u.isStale() {
-				if err := u.readLiveConflicts(ctx, b); err != nil {
+			i, first := b.Row(n), n*width
+			singly = singly || u.isStale()
+			if singly { // Whatever has written to the table will do so for each row.
+				first = 0
+				one := vector.Batch{Columns: b.Columns, Length: 1, Selection: []int32{int32(i)}}
+				if err := u.readLiveConflicts(ctx, &one); err != nil {
 					return nil, err
 				}
 			}
-			i := b.Row(n)
-			written, err := u.insertOrResolveConflict(ctx, b, i, u.keys[n*width:(n+1)*width])
-			if err != nil && u.suspensions == u.rt.suspensions { // A nested statement's error cannot be ignored.
+			suspensions := u.rt.suspensions
+			written, err := u.insertOrResolveConflict(ctx, b, i, u.keys[first:first+width])
+			if err != nil && suspensions == u.rt.suspensions { // A nested statement's error cannot be ignored.
 				err = u.tolerate(err, u.reader.read(b.Columns, i))
 			}
 			if err != nil {
@@ -325,7 +333,7 @@ func (u *upsert) readConflicts(ctx context.Context, b *vector.Batch) error {
 			u.keys = append(u.keys, key)
 		}
 	}
-	u.suspensions = u.rt.suspensions
+	u.nestedWrites = u.writer.nestedWrites
 	if u.update == nil {
 		return u.lockFreeKeys(ctx)
 	}
@@ -342,11 +350,13 @@ func (u *upsert) peersHaveWritten() bool { return u.writer.peerRequests() != u.p
 
 // isStale reports whether another part of the statement or a nested statement may have written to the table since the
 // cache u.entries was filled.
-func (u *upsert) isStale() bool { return u.suspensions != u.rt.suspensions || u.peersHaveWritten() }
+func (u *upsert) isStale() bool {
+	return u.nestedWrites != u.writer.nestedWrites || u.peersHaveWritten()
+}
 
 // confirmCached returns error 27000 if a nested statement has changed the cached row with the given primary key.
 func (u *upsert) confirmCached(ctx context.Context, key []byte) error {
-	if u.suspensions == u.rt.suspensions {
+	if u.nestedWrites == u.writer.nestedWrites {
 		return nil
 	}
 	if err := u.writer.flush(ctx); err != nil {
@@ -490,6 +500,7 @@ func (u *upsert) existingRow(key []byte) ([]types.Datum, error) {
 			u.table.Name).
 			WithHint("Run REINDEX on the table.")
 	}
+	up.stored = value
 	if err := up.decoder.Decode(key, value, up.values); err != nil {
 		return nil, err
 	}
@@ -555,7 +566,15 @@ func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32
 	if err := u.setSystemColumns(ctx, row, int(at[0])); err != nil {
 		return false, err
 	}
-	return true, u.writer.change(ctx, u.onConflict, old, row)
+	return true, u.writer.change(ctx, u.onConflict, u.update.stored, old, row)
+}
+
+// withUnread implements constraints.complete. Only an updated row, which is in the output, has unread columns.
+func (u *upsert) withUnread(b *vector.Batch, _ int, row []types.Datum) []types.Datum {
+	if len(b.Columns) == 0 || &b.Columns[0] != &u.out.Columns[0] {
+		return row
+	}
+	return u.writer.withUnread(row, u.update.stored)
 }
 
 // setSystemColumns sets ctid and xmax for the updated row at position i of the output. As in PostgreSQL, xmax is the

@@ -32,6 +32,31 @@ func Character(text string, p Position) int32 {
 	return int32(utf8.RuneCountInString(text[:p])) + 1
 }
 
+// Characters is Character for many positions. It counts from the previous one, so that a pass over a text takes linear
+// time. Its zero value is ready for use.
+type Characters struct {
+	text   string
+	at     Position
+	before int32 // the number of characters before at
+}
+
+// At returns Character(text, p).
+func (c *Characters) At(text string, p Position) int32 {
+	if p < 0 || int(p) > len(text) {
+		return 0
+	}
+	if c.text != text || p < c.at-p {
+		*c = Characters{text: text}
+	}
+	if c.at <= p {
+		c.before += int32(utf8.RuneCountInString(text[c.at:p]))
+	} else {
+		c.before -= int32(utf8.RuneCountInString(text[p:c.at]))
+	}
+	c.at = p
+	return c.before + 1
+}
+
 // Node is the syntax tree of a statement.
 type Node interface{ statement() }
 

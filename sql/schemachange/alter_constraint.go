@@ -115,6 +115,7 @@ func (a *alteration) constraintUsingIndex(ctx context.Context, k *parser.Constra
 	key.Encoding = catalog.PrimaryEncoding
 	t.RemoveIndexes(func(o *catalog.Index) bool { return o.ID == key.ID })
 	a.clear.addIndex(t.ID, t.Primary.ID)
+	a.clear.addLargeValues(t.ID, t.Primary.ID)
 	a.replacePrimaryIndex(key)
 	return nil
 }

@@ -173,10 +173,17 @@ func (b *indexBuild) load(ctx context.Context, s *rowScanner, indexes []*access.
 		} else {
 			l.loader = b.env.tx.db.NewLoader(b.env.types.Budget)
 		}
+		if x.LargePrefix() != nil {
+			l.chunks = b.env.tx.db.NewLoader(b.env.types.Budget)
+		}
 		loaders[i] = l
 		defer l.close()
 	}
 	row := make([]types.Datum, len(b.target.Columns))
+	s.decoder.Chunks = rowenc.ChunksThrough(ctx, b.env.tx.db.ReadOnce)
+	if !b.separateTxns {
+		s.decoder.Chunks = rowenc.ChunksThrough(ctx, b.env.tx.kv.Send)
+	}
 	pages := b.readAhead(ctx, s)
 	defer pages.close()
 	for page := range pages.read {
@@ -193,7 +200,7 @@ func (b *indexBuild) load(ctx context.Context, s *rowScanner, indexes []*access.
 			for j := range row {
 				row[j] = types.DNull
 			}
-			if err := s.decode(&page.rows[i], row); err != nil {
+			if err := s.decodeFirst(page.rows[i:], row); err != nil {
 				return err
 			}
 			if err := b.convert(row); err != nil {
@@ -545,8 +552,16 @@ func (env *Env) keyText(t *catalog.Table, columns []catalog.ColumnID, row []type
 
 // indexSpan returns the span of an index's keys.
 func indexSpan(table catalog.ID, index catalog.IndexID) kvpb.Span {
-	p := keys.Index(uint32(table), uint32(index))
-	return kvpb.Span{Key: p, EndKey: keys.PrefixEnd(p)}
+	return prefixSpan(keys.Index(uint32(table), uint32(index)))
+}
+
+// largeValueSpan returns the span of the large values of a primary index.
+func largeValueSpan(table catalog.ID, index catalog.IndexID) kvpb.Span {
+	return prefixSpan(keys.LargeValues(uint32(table), uint32(index)))
+}
+
+func prefixSpan(prefix []byte) kvpb.Span {
+	return kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)}
 }
 
 // entrySpan returns the span of an index's entries. Unlike indexSpan, it does not include the records of its rows.

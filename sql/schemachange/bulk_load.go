@@ -144,6 +144,7 @@ func (l *Load) publish(ctx context.Context, now *catalog.Table) error {
 	l.keep()
 	if !l.env.catalog.Created(now.ID) {
 		var old clearPayload
+		old.addLargeValues(now.ID, now.Primary.ID)
 		for _, id := range indexIDs(now) {
 			old.addIndex(now.ID, id)
 		}

@@ -91,6 +91,7 @@ func (cl *cleanup) reserve(ctx context.Context, t *catalog.Table, n int) (*reser
 			p := clearPayload{NeverVisible: true}
 			for i := range n {
 				p.addIndex(t.ID, r.first+catalog.IndexID(i))
+				p.addLargeValues(t.ID, r.first+catalog.IndexID(i))
 			}
 			held, err = cl.jobs.CreateHeld(ctx, x.Txn(), clearJob, p)
 			return err
@@ -131,6 +132,7 @@ func (cl *cleanup) loadedIndexes(
 		ids = append(ids, loadedIndex|catalog.IndexID(id))
 		spans.addIndex(t.ID, loadedIndex|catalog.IndexID(id))
 	}
+	spans.addLargeValues(t.ID, ids[0]) // The first ID is for the primary index.
 	keep, err = cl.clearUnlessKept(ctx, spans)
 	return ids, keep, err
 }

@@ -116,8 +116,9 @@ type indexCopy struct {
 func (c *rowCopier) run(ctx context.Context) error {
 	var pending []indexCopy
 	for _, t := range c.tables {
-		for _, ix := range append(t.To.PublicIndexes(), &t.To.Primary) {
-			pending = append(pending, indexCopy{t, indexSpan(t.From.ID, ix.ID)})
+		from, to := keys.Table(uint32(t.From.ID)), keys.Table(uint32(t.To.ID))
+		for _, prefix := range t.To.DataPrefixes() {
+			pending = append(pending, indexCopy{t, prefixSpan(slices.Concat(from, prefix[len(to):]))})
 		}
 	}
 	defer func() {

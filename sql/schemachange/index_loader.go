@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"bytes"
 	"context"
 
 	"github.com/cairndb/cairn/kv/hlc"
@@ -14,6 +15,7 @@ type indexLoader struct {
 	index  *access.Index
 	types  *types.Context
 	loader *txn.Loader
+	chunks *txn.Loader    // for large values; nil unless the index is a primary one
 	packer *access.Packer // may be nil
 	// reserved is the memory that the packer may use, in bytes.
 	reserved int64
@@ -33,7 +35,12 @@ func (l *indexLoader) add(ctx context.Context, row []types.Datum) error {
 	if !l.index.HasEntryFor(row) {
 		return nil
 	}
-	add := func(key, value []byte) error { return l.loader.Add(ctx, key, value) }
+	add := func(key, value []byte) error {
+		if l.chunks != nil && bytes.HasPrefix(key, l.index.LargePrefix()) {
+			return l.chunks.Add(ctx, key, value)
+		}
+		return l.loader.Add(ctx, key, value)
+	}
 	if err := l.index.Record(row, add); err != nil {
 		return err
 	}
@@ -64,12 +71,20 @@ func (l *indexLoader) finish(ctx context.Context) error {
 			return err
 		}
 	}
+	if l.chunks != nil {
+		if err := l.chunks.Finish(ctx); err != nil {
+			return err
+		}
+	}
 	return l.loader.Finish(ctx)
 }
 
 // close releases the loader's memory.
 func (l *indexLoader) close() {
 	l.loader.Close()
+	if l.chunks != nil {
+		l.chunks.Close()
+	}
 	if l.types.Budget != nil {
 		l.types.Budget.Shrink(l.reserved)
 	}

@@ -42,6 +42,12 @@ func (p *clearPayload) addIndex(table catalog.ID, index catalog.IndexID) {
 	p.Spans = append(p.Spans, clearSpan{s.Key, s.EndKey})
 }
 
+// addLargeValues adds the large values of an index that is or may be a primary one.
+func (p *clearPayload) addLargeValues(table catalog.ID, index catalog.IndexID) {
+	s := largeValueSpan(table, index)
+	p.Spans = append(p.Spans, clearSpan{s.Key, s.EndKey})
+}
+
 func (p *clearPayload) addTable(table catalog.ID) {
 	k := keys.Table(uint32(table))
 	p.Spans = append(p.Spans, clearSpan{k, keys.PrefixEnd(k)})

@@ -17,6 +17,7 @@ func (env *Env) assignNewIndexIDs(ctx context.Context, t *catalog.Table, r *rese
 		next = r.first
 	}
 	var old clearPayload
+	old.addLargeValues(t.ID, t.Primary.ID)
 	take := func(ix *catalog.Index) {
 		old.addIndex(t.ID, ix.ID)
 		ix.ID = next

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"bytes"
 	"context"
 	"slices"
 
@@ -67,15 +68,22 @@ func (s *rowScanner) fetch(
 	if err != nil {
 		return nil, nil, err
 	}
+	rows = responses[0].Rows
+	if n := s.decoder.Fit(rows); n < len(rows) {
+		return rows[:n], bytes.Clone(rows[n].Key), nil
+	}
 	if responses[0].Resume != nil {
 		next = responses[0].Resume.Key
 	}
-	return responses[0].Rows, next, nil
+	return rows, next, nil
 }
 
-// decode decodes a row. The column with ID n is stored in row[n-1].
-func (s *rowScanner) decode(kv *kvpb.KeyValue, row []types.Datum) error {
-	if err := s.decoder.Decode(kv.Key, kv.Value, s.out); err != nil {
+// decodeFirst decodes the first of some rows. The column with ID n is stored in row[n-1].
+func (s *rowScanner) decodeFirst(rows []kvpb.KeyValue, row []types.Datum) error {
+	if err := s.decoder.Prefetch(rows); err != nil {
+		return err
+	}
+	if err := s.decoder.Decode(rows[0].Key, rows[0].Value, s.out); err != nil {
 		return err
 	}
 	for i, id := range s.wanted {
@@ -90,6 +98,7 @@ func (s *rowScanner) chunk(ctx context.Context, t *txn.Txn) (rows [][]types.Datu
 	if err != nil {
 		return nil, nil, err
 	}
+	s.decoder.Chunks = rowenc.ChunksThrough(ctx, t.Send)
 	width := len(s.table.Columns)
 	s.values = slices.Grow(s.values[:0], len(fetched)*width)
 	all := s.values[:len(fetched)*width]
@@ -98,7 +107,7 @@ func (s *rowScanner) chunk(ctx context.Context, t *txn.Txn) (rows [][]types.Datu
 	}
 	for i := range fetched {
 		row := all[i*width : (i+1)*width : (i+1)*width]
-		if err := s.decode(&fetched[i], row); err != nil {
+		if err := s.decodeFirst(fetched[i:], row); err != nil {
 			return nil, nil, err
 		}
 		rows = append(rows, row)

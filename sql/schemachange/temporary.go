@@ -151,6 +151,11 @@ func (env *Env) emptyOnCommit(ctx context.Context, tables []*catalog.Table) erro
 						other.Name, t.Name)
 			}
 		}
+		if t.MayHaveLargeValues() {
+			if _, err := env.deleteEntries(ctx, largeValueSpan(t.ID, t.Primary.ID)); err != nil {
+				return err
+			}
+		}
 		for _, ix := range append([]catalog.Index{t.Primary}, t.Indexes...) {
 			deleted, err := env.deleteEntries(ctx, indexSpan(t.ID, ix.ID))
 			if err != nil {

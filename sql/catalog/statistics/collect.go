@@ -84,6 +84,7 @@ type Collector struct {
 type columnCounter struct {
 	distinct distinct
 	nulls    float64 // weighted, like rows and bytes
+	large    float64
 	rows     float64
 	bytes    float64
 }
@@ -138,17 +139,26 @@ func (c *Collector) BeginPart(weight float64) {
 // Rows returns the number of rows that have been added.
 func (c *Collector) Rows() int64 { return c.rows }
 
-// Add adds a row, given the values of Options.Columns and its stored size in bytes. It does not retain the slice.
-func (c *Collector) Add(values []types.Datum, bytes int) {
+// Add adds a row, given the values of Options.Columns and its stored size in bytes. largeBytes is nil, or has the size
+// of each value that is stored out of line and 0 for the others. An integer that identifies such a value takes its
+// place in values, which Add may modify but does not retain.
+func (c *Collector) Add(values []types.Datum, bytes int, largeBytes []int) {
 	c.rows++
 	c.bytes += int64(bytes)
 	c.hashes = c.hashes[:0]
 	for i := range c.columns {
 		c.step()
 		t, column := c.options.Columns[i].Type, &c.columns[i]
+		column.rows += c.weight
+		if largeBytes != nil && largeBytes[i] > 0 {
+			h := uint64(values[i].I)
+			c.hashes, values[i] = append(c.hashes, h), types.DNull
+			column.large, column.bytes = column.large+c.weight, column.bytes+c.weight*float64(largeBytes[i])
+			column.distinct.add(h, c.part, c.kept)
+			continue
+		}
 		h := types.HashTo(0, t, values[i])
 		c.hashes = append(c.hashes, h)
-		column.rows += c.weight
 		if values[i].Null {
 			column.nulls += c.weight
 			continue
@@ -248,6 +258,7 @@ func (c *Collector) Finish(rows, share float64) *Table {
 	for i := range c.columns {
 		t.Columns = append(t.Columns, c.column(i, rows, share))
 	}
+	slices.SortFunc(t.Columns, func(a, b *Column) int { return cmp.Compare(a.ID, b.ID) })
 	for i := range c.groups {
 		t.Groups = append(t.Groups, c.group(i, rows, share))
 	}
@@ -268,7 +279,7 @@ func (c *Collector) column(i int, rows, share float64) *Column {
 	o, counter := c.options.Columns[i], &c.columns[i]
 	s := &Column{ID: o.ID, Type: o.Type}
 	if counter.rows > 0 {
-		s.NullShare = counter.nulls / counter.rows
+		s.NullShare, s.LargeShare = counter.nulls/counter.rows, counter.large/counter.rows
 	}
 	if filled := counter.rows - counter.nulls; filled > 0 {
 		s.Width = counter.bytes / filled

@@ -37,6 +37,8 @@ type Column struct {
 	Type      *types.T
 	NullShare float64
 	Width     float64 // average size of a non-NULL value, in bytes
+	// LargeShare is the share of the values that are stored out of line. They are not sampled.
+	LargeShare float64
 	// Distinct is the number of distinct non-NULL values.
 	Distinct float64
 	// Common lists the most common values (MCVs), most frequent first. Shares has their frequencies.
@@ -59,6 +61,11 @@ type Group struct {
 	// They are collected only if a statistics object (CREATE STATISTICS) requests them.
 	Common [][]types.Datum
 	Shares []float64
+}
+
+// HasLargeValues reports whether any analyzed value is stored out of line. t may be nil.
+func (t *Table) HasLargeValues() bool {
+	return t != nil && slices.ContainsFunc(t.Columns, func(c *Column) bool { return c.LargeShare > 0 })
 }
 
 // Column returns the statistics of a column, or nil if there are none. t may be nil.
@@ -153,6 +160,7 @@ type storedColumn struct {
 	Typmod      int32     `json:"typmod"`
 	NullShare   float64   `json:"null,omitempty"`
 	Width       float64   `json:"width,omitempty"`
+	LargeShare  float64   `json:"large,omitempty"`
 	Distinct    float64   `json:"distinct"`
 	Common      [][]byte  `json:"common,omitempty"`
 	Shares      []float64 `json:"shares,omitempty"`
@@ -164,7 +172,8 @@ type storedColumn struct {
 func (c *Column) MarshalJSON() ([]byte, error) {
 	return json.Marshal(storedColumn{
 		ID: c.ID, OID: c.Type.OID, Typmod: c.Type.Typmod, NullShare: c.NullShare, Width: c.Width, Distinct: c.Distinct,
-		Common: storeValues(c.Type, c.Common), Shares: c.Shares, Bounds: storeValues(c.Type, c.Bounds),
+		LargeShare: c.LargeShare,
+		Common:     storeValues(c.Type, c.Common), Shares: c.Shares, Bounds: storeValues(c.Type, c.Bounds),
 		Correlation: c.Correlation,
 	})
 }
@@ -184,6 +193,7 @@ func (c *Column) UnmarshalJSON(b []byte) error {
 	}
 	*c = Column{
 		ID: s.ID, Type: t, NullShare: s.NullShare, Width: s.Width, Distinct: s.Distinct, Shares: s.Shares,
+		LargeShare:  s.LargeShare,
 		Correlation: s.Correlation,
 	}
 	var err error

@@ -26,7 +26,7 @@ func collect(t *testing.T, rows, every int, row func(i int) []types.Datum) *Tabl
 		shown++
 		c.BeginPart(1)
 		for n := i; n < i+block; n++ {
-			c.Add(row(n), 50)
+			c.Add(row(n), 50, nil)
 		}
 	}
 	return c.Finish(float64(rows), float64(shown)/float64(parts))

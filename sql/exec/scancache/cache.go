@@ -3,7 +3,7 @@
 // row again.
 //
 // The cache knows nothing about transactions and is never told about writes. A Segment records the timestamp at which
-// it was read, and a query must have the leaseholder confirm that nothing has changed since then before it uses one.
+// it was read, and a query must have the leaseholder tell it what has changed since then before it uses one.
 // See kvpb.Copy and sql/exec/scan_cache.go.
 //
 // Lock order: Segment.mu before Cache.mu.
@@ -16,6 +16,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/kvpb"
 )
 
 // Cache is a set of disjoint segments of bounded total size. It is safe for concurrent use.
@@ -124,6 +127,14 @@ func (c *Cache) Remove(s *Segment) {
 func (c *Cache) MarkChanged(s *Segment) {
 	c.Remove(s)
 	c.Add(&Segment{Span: s.Span, Changed: true})
+}
+
+// MarkSparse adds a placeholder for a span in which most keys are deleted. A copy is then worthwhile even if it is
+// small.
+func (c *Cache) MarkSparse(span kvpb.Span) {
+	s := NewSegment(span, hlc.Timestamp{}, nil)
+	s.Changed, s.Sparse = true, true
+	c.Add(s)
 }
 
 func (c *Cache) expire() {

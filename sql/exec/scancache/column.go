@@ -113,10 +113,11 @@ func (s *Segment) decode(layout *rowenc.Layout, ids []catalog.ColumnID) ([]*Colu
 				continue
 			}
 			values.Reset(decoder.Types()[i])
-			if err := page.Column(i, values, nil, len(entries)); err != nil {
+			err := page.Column(i, values, nil, len(entries))
+			if err != nil && err != rowenc.ErrOutOfLine {
 				return nil, err
 			}
-			if !b.add(values, len(entries)) {
+			if err != nil || !b.add(values, len(entries)) {
 				builders[i] = nil
 			}
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/table/rowenc"
 )
 
 // Segment is a copy of all entries in a span of one index. It is safe for concurrent use. Its entries are immutable,
@@ -18,8 +19,11 @@ type Segment struct {
 	Span kvpb.Span
 	// At is the timestamp at which the entries were read.
 	At hlc.Timestamp
-	// Changed is set for a placeholder without entries. See Cache.MarkChanged.
-	Changed bool
+	// Changed is set for a placeholder without entries, and Sparse if the next scan should replace it with a copy. See
+	// Cache.MarkChanged and Cache.MarkSparse.
+	Changed, Sparse bool
+	// HasLargeValues is set if an entry may refer to a value that is stored out of line.
+	HasLargeValues bool
 
 	// The key of entry i begins at data[offsets[2i]], and its value at data[offsets[2i+1]]. A last offset ends data.
 	data    []byte
@@ -28,7 +32,8 @@ type Segment struct {
 	prefix []byte
 	heads  []uint64
 
-	used atomic.Int64 // the time of the last Touch, in Unix nanoseconds
+	confirmed atomic.Pointer[hlc.Timestamp]
+	used      atomic.Int64 // the time of the last Touch, in Unix nanoseconds
 	// charged is the size that the cache has counted, or 0 if the segment is not in the cache. releases return that
 	// memory. Both are guarded by Cache.mu.
 	charged  int64
@@ -62,9 +67,47 @@ func NewSegment(span kvpb.Span, at hlc.Timestamp, entries []kvpb.KeyValue) *Segm
 		offsets = append(offsets, uint32(len(data)), uint32(len(data)+len(e.Key)))
 		data = append(append(data, e.Key...), e.Value...)
 		s.heads[i] = head(e.Key[len(s.prefix):])
+		s.HasLargeValues = s.HasLargeValues || rowenc.HasReferences(e.Value)
 	}
 	s.data, s.offsets = data, append(offsets, uint32(size))
 	return s
+}
+
+// With returns a copy of s as of a later timestamp. changes has the keys that differ then, in ascending order, with a
+// nil value for one that is absent. It returns s itself if none of them really differs.
+func (s *Segment) With(at hlc.Timestamp, changes []kvpb.KeyValue) *Segment {
+	changes = slices.DeleteFunc(slices.Clone(changes), func(c kvpb.KeyValue) bool {
+		if i := s.Search(c.Key, 0); i < s.Len() && bytes.Equal(s.Key(i), c.Key) {
+			return c.Value != nil && bytes.Equal(s.Entry(i).Value, c.Value)
+		}
+		return c.Value == nil
+	})
+	if len(changes) == 0 {
+		if s.Confirmed().Less(at) {
+			s.confirmed.Store(&at)
+		}
+		return s
+	}
+	entries, next := make([]kvpb.KeyValue, 0, s.Len()+len(changes)), 0
+	for _, c := range changes {
+		end := s.Search(c.Key, next)
+		entries, next = s.AppendEntries(entries, next, end), end
+		if end < s.Len() && bytes.Equal(s.Key(end), c.Key) {
+			next++
+		}
+		if c.Value != nil {
+			entries = append(entries, c)
+		}
+	}
+	return NewSegment(s.Span, at, s.AppendEntries(entries, next, s.Len()))
+}
+
+// Confirmed returns the latest timestamp at which With has found the entries unchanged, or zero.
+func (s *Segment) Confirmed() hlc.Timestamp {
+	if at := s.confirmed.Load(); at != nil {
+		return *at
+	}
+	return hlc.Timestamp{}
 }
 
 // head returns the first eight bytes of b, padded with zeros, as a number that sorts like them.

@@ -46,6 +46,8 @@ type Request struct {
 	Named bool
 	// Columns are the columns that ANALYZE names. If it is empty, all are analyzed.
 	Columns []catalog.ColumnID
+	// Expressions, unless it is nil, has expressions that are analyzed too.
+	Expressions *Expressions
 	// Target is default_statistics_target.
 	Target int
 	Read   Reader
@@ -70,7 +72,7 @@ func Run(ctx context.Context, r *Request) (*statistics.Table, error) {
 	if r.Table.IsPartitioned() {
 		return a.readPartitions(ctx, options)
 	}
-	if err := a.decodeRowsOf(r.Table, options); err != nil {
+	if err := a.decodeRowsOf(ctx, r.Table, options); err != nil {
 		return nil, err
 	}
 	span := rowSpan(r.Table)
@@ -103,14 +105,21 @@ func rowSpan(t *catalog.Table) kvpb.Span {
 }
 
 // decodeRowsOf prepares for reading the rows of t, which is the analyzed table or one of its partitions.
-func (a *analysis) decodeRowsOf(t *catalog.Table, options statistics.Options) (err error) {
-	wanted := make([]catalog.ColumnID, len(options.Columns))
-	for i, c := range options.Columns {
+func (a *analysis) decodeRowsOf(ctx context.Context, t *catalog.Table, options statistics.Options) (err error) {
+	columns := options.Columns
+	if e := a.request.Expressions; e != nil {
+		columns = columns[:len(columns)-len(e.IDs)]
+		if a.expressions, err = a.newExpressionReader(ctx, t); err != nil {
+			return err
+		}
+	}
+	wanted := make([]catalog.ColumnID, len(columns))
+	for i, c := range columns {
 		if wanted[i] = catalog.ColumnID(c.ID); t.ID != a.request.Table.ID {
 			wanted[i] = t.ColumnLike(a.request.Table, wanted[i])
 		}
 	}
-	a.row = make([]types.Datum, len(wanted))
+	a.row, a.largeBytes = make([]types.Datum, len(options.Columns)), make([]int, len(options.Columns))
 	a.decoder, err = rowenc.NewDecoder(rowenc.NewLayout(t, &t.Primary), wanted)
 	return err
 }
@@ -131,13 +140,15 @@ func (a *analysis) readParts(ctx context.Context, parts []txn.Part) (rows, read 
 
 // analysis is the state of one call of Run.
 type analysis struct {
-	request   *Request
-	collector *statistics.Collector
-	decoder   *rowenc.Decoder
-	row       []types.Datum
-	buffer    kvpb.Buffer
-	account   limit.Account
-	charged   int64
+	request     *Request
+	collector   *statistics.Collector
+	decoder     *rowenc.Decoder
+	expressions *expressionReader // may be nil
+	row         []types.Datum     // the columns, and then the expressions
+	largeBytes  []int
+	buffer      kvpb.Buffer
+	account     limit.Account
+	charged     int64
 }
 
 // charge brings the account up to date with the collector, whose sample it shrinks as far as necessary.
@@ -170,10 +181,15 @@ func (a *analysis) read(ctx context.Context, span kvpb.Span, onlySmall bool) (en
 			for n := range a.row {
 				a.row[n] = types.DNull
 			}
-			if err := a.decoder.Decode(kv.Key, kv.Value, a.row); err != nil {
+			if err := a.decoder.DecodeInline(kv.Key, kv.Value, a.row, a.largeBytes); err != nil {
 				return false, err
 			}
-			a.collector.Add(a.row, len(kv.Key)+len(kv.Value))
+			if e := a.expressions; e != nil {
+				if err := e.readFirst(responses[0].Rows[i:], a.row[len(a.row)-len(e.IDs):]); err != nil {
+					return false, err
+				}
+			}
+			a.collector.Add(a.row, len(kv.Key)+len(kv.Value), a.largeBytes)
 			readBytes += len(kv.Key) + len(kv.Value)
 		}
 		if err := a.charge(); err != nil {
@@ -187,6 +203,12 @@ func (a *analysis) read(ctx context.Context, span kvpb.Span, onlySmall bool) (en
 		}
 		span.Key = responses[0].Resume.Key
 	}
+}
+
+// HasOrder reports whether the values of an expression's type can be sorted and kept in statistics.
+func HasOrder(t *types.T) bool {
+	return catalog.ID(t.OID) < catalog.FirstUserID && t.OID != types.JSONOID && t.OID != types.XMLOID &&
+		t.Family != types.TupleFamily && (t.Elem == nil || HasOrder(t.Elem))
 }
 
 // options selects the columns and the column sets to analyze.
@@ -217,6 +239,11 @@ func (a *analysis) options() statistics.Options {
 			target = 0 // the type has no ordering
 		}
 		o.Columns = append(o.Columns, statistics.ColumnOptions{ID: uint32(c.ID), Type: c.Type, Target: target})
+	}
+	for i := 0; a.request.Expressions != nil && i < len(a.request.Expressions.IDs); i++ {
+		e := a.request.Expressions
+		o.Columns = append(o.Columns,
+			statistics.ColumnOptions{ID: uint32(e.IDs[i]), Type: e.Types[i], Target: a.request.Target})
 	}
 	add := func(columns []uint32, target int) {
 		slices.Sort(columns)

@@ -30,8 +30,11 @@ const (
 )
 
 // Job returns the job that analyzes tables automatically. It is throttled so that it does not disturb foreground work.
-// pace is as in Request.
-func Job(db *txn.DB, m *catalog.Manager, pace func(context.Context) error) jobs.Kind {
+// pace is as in Request. inSession analyzes a table that has expressions. If it fails, the columns are still analyzed.
+func Job(
+	db *txn.DB, m *catalog.Manager, pace func(context.Context) error,
+	inSession func(context.Context, *catalog.Table) error,
+) jobs.Kind {
 	turn := make(chan struct{}, 1) // allows one analysis at a time
 	return func(ctx context.Context, j *jobs.Job) error {
 		var p Payload
@@ -57,6 +60,9 @@ func Job(db *txn.DB, m *catalog.Manager, pace func(context.Context) error) jobs.
 		}
 		if due, err := m.ConfirmDue(ctx, p.Table); err != nil || !due {
 			return err
+		}
+		if len(t.AnalyzedExpressions()) > 0 && inSession(ctx, t) == nil {
+			return nil
 		}
 		r := &Request{Table: t, Target: statistics.DefaultTarget, DB: db, Live: before.Live, Pace: pace}
 		a := &catalog.Analysis{Before: before, Automatic: true}

@@ -21,7 +21,7 @@ func (a *analysis) readPartitions(ctx context.Context, options statistics.Option
 	a.collector = statistics.NewCollector(options)
 	rows, read := 0.0, 0.0
 	for _, t := range r.Partitions {
-		if err := a.decodeRowsOf(t, options); err != nil {
+		if err := a.decodeRowsOf(ctx, t, options); err != nil {
 			return nil, err
 		}
 		parts := []txn.Part{{Span: rowSpan(t), Weight: 1}}

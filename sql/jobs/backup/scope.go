@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/hlc"
-	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs/backup/archive"
@@ -171,15 +170,12 @@ func storageOf(d catalog.Descriptor) *catalog.Table {
 	return nil
 }
 
-// prefixesOf returns the key prefixes of a table's readable indexes, with the primary index first. t may be nil.
-func prefixesOf(t *catalog.Table) (prefixes [][]byte) {
+// prefixesOf returns catalog.Table.DataPrefixes for a table that stores rows. t may be nil.
+func prefixesOf(t *catalog.Table) [][]byte {
 	if t == nil || t.IsPartitioned() {
 		return nil
 	}
-	for _, ix := range indexesOf(t) {
-		prefixes = append(prefixes, keys.Index(uint32(t.ID), uint32(ix.ID)))
-	}
-	return prefixes
+	return t.DataPrefixes()
 }
 
 func indexesOf(t *catalog.Table) []*catalog.Index {

@@ -2,6 +2,7 @@ package consistency
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -72,6 +73,10 @@ type tableCheck struct {
 	rows    *rowDecoder
 	// largestRow is the size in bytes of the largest row, which bounds how many rows are looked up at once.
 	largestRow int
+	// chunks counts the chunks of large values that the rows refer to. failure is the first error of reading one, which
+	// must not be taken for a problem of its row.
+	chunks  int
+	failure error
 }
 
 // Table reports all problems of a base table. An error means that the check is incomplete.
@@ -80,6 +85,12 @@ func (c *Checker) Table(ctx context.Context, t *catalog.Table) (err error) {
 	if tc.rows, err = newRowDecoder(tc.primary); err != nil {
 		return err
 	}
+	send := func(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
+		responses, err := c.Env.Txn.Send(ctx, b)
+		tc.failure = cmp.Or(tc.failure, err)
+		return responses, err
+	}
+	tc.rows.decoder.Chunks = rowenc.ChunksThrough(ctx, send)
 	constraints, err := tc.newConstraintCheck(ctx)
 	if err != nil {
 		return err
@@ -113,13 +124,43 @@ func (c *Checker) Table(ctx context.Context, t *catalog.Table) (err error) {
 			return err
 		}
 	}
-	return nil
+	return cmp.Or(tc.failure, tc.checkChunks(ctx))
+}
+
+// checkChunks reports the large values to which no row refers. The missing ones have made their rows unreadable.
+func (c *tableCheck) checkChunks(ctx context.Context) error {
+	extra := -c.chunks
+	err := c.scanPrefix(ctx, c.primary.LargePrefix(), func(pairs []kvpb.KeyValue) error {
+		extra += len(pairs)
+		return nil
+	})
+	if err != nil || extra <= 0 {
+		return err
+	}
+	detail := fmt.Sprintf("%d chunks of large values belong to no row.", extra)
+	return c.Report(Problem{Object: c.table.Primary.Name, Kind: DanglingEntry, Detail: detail})
 }
 
 // scan passes all pairs of an index to visit, a batch at a time.
 func (c *tableCheck) scan(ctx context.Context, l *rowenc.Layout, visit func([]kvpb.KeyValue) error) error {
-	end := keys.PrefixEnd(l.Prefix())
-	for start := l.Prefix(); ; {
+	return c.scanPrefix(ctx, l.Prefix(), func(pairs []kvpb.KeyValue) error {
+		for len(pairs) > 0 {
+			n := len(pairs)
+			if l == c.primary {
+				n = c.rows.decoder.Fit(pairs)
+			}
+			if err := cmp.Or(visit(pairs[:n]), c.failure); err != nil {
+				return err
+			}
+			pairs = pairs[n:]
+		}
+		return nil
+	})
+}
+
+func (c *tableCheck) scanPrefix(ctx context.Context, prefix []byte, visit func([]kvpb.KeyValue) error) error {
+	end := keys.PrefixEnd(prefix)
+	for start := prefix; ; {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
@@ -155,9 +196,14 @@ func (c *tableCheck) get(ctx context.Context, wanted ...[]byte) ([]kvpb.Response
 // decodeRows returns the rows of a batch that are readable, and reports the others.
 func (c *tableCheck) decodeRows(pairs []kvpb.KeyValue) ([][]types.Datum, error) {
 	rows := make([][]types.Datum, 0, len(pairs))
-	for _, pair := range pairs {
+	for i, pair := range pairs {
 		c.largestRow = max(c.largestRow, len(pair.Key)+len(pair.Value))
+		// Decoding the row reports what makes these calls fail.
+		_, _ = c.primary.EachChunk(pair.Value, func([]byte) { c.chunks++ }), c.rows.decoder.Prefetch(pairs[i:])
 		row, err := c.rows.decode(pair.Key, pair.Value)
+		if c.failure != nil {
+			return nil, c.failure
+		}
 		if err != nil {
 			if err := c.reportUnreadable(c.primary, pair.Key, err); err != nil {
 				return nil, err

@@ -191,6 +191,7 @@ func (s *Service) exportFile(ctx context.Context, t *exportTask) (*exportPart, e
 			if err != nil {
 				return err
 			}
+			rows.decoder.Chunks = rowenc.ChunksThrough(ctx, s.node.DB.ReadOnce)
 			return s.fillFile(ctx, w, &rows, &part.Read)
 		})
 }
@@ -226,7 +227,10 @@ func (s *Service) fillFile(ctx context.Context, w *fileWriter, source *exportedR
 		if err != nil {
 			return err
 		}
-		for _, row := range rows {
+		for n, row := range rows {
+			if err := source.decoder.Prefetch(rows[n:]); err != nil {
+				return err
+			}
 			if live, err := source.decode(row.Key, row.Value); err != nil {
 				return err
 			} else if !live {

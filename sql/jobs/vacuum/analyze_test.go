@@ -95,7 +95,7 @@ func TestAnalysisIsNotDoneTwice(t *testing.T) {
 	sqltest.Run(t, c, "analyze t")
 	id := sqltest.TableOf(t, s, c, "t").ID
 	payload, _ := json.Marshal(analyze.Payload{Table: id})
-	if err := analyze.Job(s.DB, s.Catalog, nil)(t.Context(), &jobs.Job{Payload: payload}); err != nil {
+	if err := analyze.Job(s.DB, s.Catalog, nil, nil)(t.Context(), &jobs.Job{Payload: payload}); err != nil {
 		t.Fatal(err)
 	}
 	if tally, err := s.Catalog.ReadRowCounters(t.Context(), id); err != nil || tally.Analyses != 1 ||

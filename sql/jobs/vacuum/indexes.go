@@ -56,18 +56,7 @@ func (v *Service) maintainIndexes(ctx context.Context, job *jobs.Job) error {
 	if untrained == nil && !vacuum {
 		return err
 	}
-	login := feature.Login{Application: jobs.IndexMaintenance, Activity: "maintain the indexes of " + t.Name}
-	err = v.node.Read(ctx, catalog.Names{}, func(x *catalog.Transaction) error {
-		databases, err := catalog.Find[*catalog.Database](ctx, x.Newest(), catalog.WithOID(t.Database))
-		if err != nil || len(databases) == 0 {
-			return err
-		}
-		schema, err := x.SchemaByID(ctx, t.Schema)
-		if schema != nil && !schema.IsTemporary() {
-			login.Database = databases[0].Name
-		}
-		return err
-	})
+	login, err := v.loginFor(ctx, t, jobs.IndexMaintenance, "maintain the indexes of "+t.Name)
 	if login.Database == "" {
 		return err
 	}
@@ -90,4 +79,21 @@ func (v *Service) maintainIndexes(ctx context.Context, job *jobs.Job) error {
 	return v.node.InSession(ctx, login, func(ctx context.Context, s feature.JobSession) error {
 		return v.vacuumTable(ctx, s, &parser.Vacuum{SkipLocked: true}, &analyze.Request{Table: t}, true)
 	})
+}
+
+// loginFor returns the login of a job on a table. It has no database if the table is temporary or has been dropped.
+func (v *Service) loginFor(ctx context.Context, t *catalog.Table, job, activity string) (feature.Login, error) {
+	login := feature.Login{Application: job, Activity: activity}
+	err := v.node.Read(ctx, catalog.Names{}, func(x *catalog.Transaction) error {
+		databases, err := catalog.Find[*catalog.Database](ctx, x.Newest(), catalog.WithOID(t.Database))
+		if err != nil || len(databases) == 0 {
+			return err
+		}
+		schema, err := x.SchemaByID(ctx, t.Schema)
+		if schema != nil && !schema.IsTemporary() {
+			login.Database = databases[0].Name
+		}
+		return err
+	})
+	return login, err
 }

@@ -40,7 +40,7 @@ func init() {
 		v := &Service{node: n}
 		v.chore = n.Jobs.NewChore("store row counts", flushTimeout,
 			func(ctx context.Context) error { return v.flush(ctx, 0) })
-		n.Jobs.Register(analyze.JobKind, analyze.Job(n.DB, n.Catalog, n.Admission.Pace))
+		n.Jobs.Register(analyze.JobKind, analyze.Job(n.DB, n.Catalog, n.Admission.Pace, v.analyzeInSession))
 		n.Jobs.Register(jobs.IndexMaintenance, v.maintainIndexes)
 		return v
 	})

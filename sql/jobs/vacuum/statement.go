@@ -45,7 +45,7 @@ func (v *Service) vacuumTable(
 	before := s.Transaction().MarkLocks()
 	locked, err := lockForMaintenance(ctx, s, n, r)
 	if err == nil && locked && (n.Analyze || n.AlsoAnalyze) {
-		err = v.analyzeTable(ctx, s, r)
+		err = v.analyzeTable(ctx, s, r, automatic)
 	} else if id := r.Table.ID; err == nil && locked {
 		if err = v.flush(ctx, id); err == nil {
 			err = s.Node().Catalog.RecordSize(ctx, id)
@@ -215,7 +215,7 @@ func maintenanceVerb(n *parser.Vacuum) string {
 
 // analyzeTable collects a table's statistics for the planner. An autocommit statement reads a historical snapshot,
 // which does not conflict with writers. In a transaction block, the statistics include the transaction's own writes.
-func (v *Service) analyzeTable(ctx context.Context, s feature.Maintenance, r *analyze.Request) error {
+func (v *Service) analyzeTable(ctx context.Context, s feature.Maintenance, r *analyze.Request, automatic bool) error {
 	defer s.BeginProgress(catalog.Progress{Command: "ANALYZE", Phase: "acquiring sample rows", Relation: r.Table.ID})()
 	c, x := s.Node(), s.Transaction()
 	setting, _ := s.Setting(ctx, "default_statistics_target")
@@ -245,7 +245,16 @@ func (v *Service) analyzeTable(ctx context.Context, s feature.Maintenance, r *an
 		return err
 	}
 	r.Live = before.Live
-	a := &catalog.Analysis{Before: before}
+	if len(r.Columns) == 0 && len(r.Table.AnalyzedExpressions()) > 0 {
+		defer s.RestrictTo(r.Table.Owner)()
+		if r.Expressions, err = compileExpressions(ctx, s, r.Table); err != nil {
+			return err
+		}
+	}
+	if automatic {
+		r.Yield = analyze.Paced(ctx)
+	}
+	a := &catalog.Analysis{Before: before, Automatic: automatic}
 	if s.AutoCommits() {
 		r.Pace = c.Admission.Pace
 		err = c.DB.Run(ctx, txn.Options{Name: "analyze", ReadOnly: true, AsOf: c.DB.Clock().Now()},

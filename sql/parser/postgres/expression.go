@@ -21,6 +21,22 @@ func (c *converter) expressions(list []*pg.Node) []parser.Expression {
 	return out
 }
 
+// elements is expressions for the list of IN or ARRAY, some of whose elements may have been elided.
+func (c *converter) elements(list []*pg.Node) []parser.Expression {
+	kept := c.expressions(list)
+	if c.lists == nil {
+		return kept
+	}
+	var all []parser.Expression
+	for i := range kept {
+		all = append(all, kept[i])
+		for _, element := range c.elidedAfter(kept[i:i+1], false) {
+			all = append(all, element[0])
+		}
+	}
+	return all
+}
+
 // expression converts a scalar expression. It returns nil for nil.
 func (c *converter) expression(n *pg.Node) parser.Expression {
 	if n == nil || n.Node == nil || c.err != nil {
@@ -90,7 +106,7 @@ func (c *converter) expression(n *pg.Node) parser.Expression {
 			Arguments: c.expressions(v.MinMaxExpr.Args),
 		}
 	case *pg.Node_AArrayExpr:
-		return &parser.Array{Position: position(v.AArrayExpr.Location), Elements: c.expressions(v.AArrayExpr.Elements)}
+		return &parser.Array{Position: position(v.AArrayExpr.Location), Elements: c.elements(v.AArrayExpr.Elements)}
 	case *pg.Node_RowExpr:
 		return &parser.Row{
 			Position: position(v.RowExpr.Location), Elements: c.expressions(v.RowExpr.Args),
@@ -214,7 +230,7 @@ func (c *converter) operator(e *pg.A_Expr) parser.Expression {
 	case pg.A_Expr_Kind_AEXPR_IN:
 		return &parser.In{
 			Schema:   c.operatorSchema(nil),
-			Position: at, Left: c.expression(e.Lexpr), List: c.expressions(e.Rexpr.GetList().GetItems()),
+			Position: at, Left: c.expression(e.Lexpr), List: c.elements(e.Rexpr.GetList().GetItems()),
 			Not: last(name) == "<>",
 		}
 	case pg.A_Expr_Kind_AEXPR_LIKE, pg.A_Expr_Kind_AEXPR_ILIKE, pg.A_Expr_Kind_AEXPR_SIMILAR:

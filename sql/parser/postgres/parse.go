@@ -5,7 +5,7 @@
 //
 // The converter is in statement.go, query.go, expression.go and the ddl files. asof.go and split_at.go add Cairn's own
 // syntax, the graph files add SQL/PGQ, literals.go computes query fingerprints without parsing, and redact.go removes
-// secrets from statements that are logged.
+// secrets from statements that are logged. lists.go takes long lists of constants off the grammar.
 package postgres
 
 import (
@@ -58,16 +58,45 @@ func parseGrammar(text string) ([]parser.Statement, error) { return parseWith(co
 
 // parseWith parses c.text, and converts each of its statements with a copy of c.
 func parseWith(c converter) ([]parser.Statement, error) {
-	text := c.text
-	if err := guard(text); err != nil {
+	if err := guard(c.text); err != nil {
 		return nil, err
 	}
+	if statements := parseElided(c); statements != nil {
+		return statements, nil
+	}
+	return parseWhole(c)
+}
+
+// parseElided parses c.text without showing its long lists to the grammar. It returns nil if that is not possible.
+func parseElided(c converter) []parser.Statement {
+	var shorter string
+	shorter, c.lists = elideLists(c.text)
+	if c.lists == nil {
+		return nil
+	}
+	tree, err := parseTree(shorter)
+	if err != nil {
+		return nil
+	}
+	statements, err := convertAll(c, tree)
+	if err != nil || !c.lists.areInserted() {
+		return nil
+	}
+	return statements
+}
+
+func parseWhole(c converter) ([]parser.Statement, error) {
+	text := c.text
 	tree, err := parseTree(text)
 	if err != nil {
 		if tree, err = parseGraphs(&c, syntaxError(text, err)); err != nil {
 			return nil, err
 		}
 	}
+	return convertAll(c, tree)
+}
+
+func convertAll(c converter, tree *pg.ParseResult) ([]parser.Statement, error) {
 	statements := make([]parser.Statement, 0, len(tree.Stmts))
 	for _, raw := range tree.Stmts {
 		s, err := convert(c, raw)
@@ -184,6 +213,7 @@ type converter struct {
 	statementText string       // the part of text that is being converted
 	stored        bool         // see ParseStored
 	graphs        *graphParser // nil unless text contains SQL/PGQ
+	lists         *elidedLists // nil unless the grammar has seen only a part of text
 	err           error
 	parameters    int
 }

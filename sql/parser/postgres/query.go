@@ -79,9 +79,10 @@ func (c *converter) limit(n *pg.Node) parser.Expression {
 }
 
 func (c *converter) rows(lists []*pg.Node) [][]parser.Expression {
-	out := make([][]parser.Expression, len(lists))
-	for i, l := range lists {
-		out[i] = c.expressions(l.GetList().GetItems())
+	out := make([][]parser.Expression, 0, len(lists))
+	for _, l := range lists {
+		row := c.expressions(l.GetList().GetItems())
+		out = append(append(out, row), c.elidedAfter(row, true)...)
 	}
 	return out
 }

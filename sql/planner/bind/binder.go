@@ -25,7 +25,8 @@ type binder struct {
 	ctx   context.Context
 	types *types.Context
 	// text is the query string that positions refer to. It is empty while SQL from the catalog is being bound.
-	text string
+	text       string
+	characters parser.Characters
 	// aliasedRows maps a whole-row value with the relation's original field names to the same row with the column
 	// aliases as field names. For example, in FROM t AS x(a, b), the row x keeps the column names of t, but (x).a must
 	// resolve.
@@ -171,7 +172,7 @@ func (b *binder) at(p parser.Position) int32 {
 	if b.text == "" {
 		return 0
 	}
-	return parser.Character(b.text, p)
+	return b.characters.At(b.text, p)
 }
 
 func (b *binder) fail(p parser.Position, code, format string, args ...any) *pgerror.Error {

@@ -245,6 +245,10 @@ func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored b
 	for _, c := range b.systemColumnsOf(t) {
 		add(c)
 	}
+	if stored && (t.MayHaveLargeValues() || t.Hierarchy != nil) {
+		c := t.Column(catalog.StoredRowColumn)
+		columns = append(columns, plan.TableColumn{ID: b.NewColumn(c.Name, c.Type), Column: c.ID})
+	}
 	r.sortColumns()
 	if b.tables == nil {
 		b.tables = map[catalog.ID]*catalog.Table{}

@@ -108,9 +108,11 @@ func (m *memberBinder) rowOf(
 // storedRow is rowOf for a row that the statement has read.
 func (m *memberBinder) storedRow(p *plan.Projector, old []plan.TableColumn) ([]plan.TableColumn, error) {
 	remainder := m.b.Variable(m.inputID(plan.FindColumn(old, m.table.Hierarchy.Remainder)))
-	return m.rowOf(p, old, func(i int, c *catalog.Column) (plan.Scalar, error) {
+	own, err := m.rowOf(p, old, func(i int, c *catalog.Column) (plan.Scalar, error) {
 		return plan.UnpackRemainder(remainder, i, c.Type), nil
 	})
+	stored := m.inputID(plan.FindColumn(old, catalog.StoredRowColumn))
+	return append(own, plan.TableColumn{ID: stored, Column: catalog.StoredRowColumn}), err
 }
 
 // publish gives the IDs of the template's row to the values of own, the member's final row, and applies the checks of

@@ -326,7 +326,9 @@ func (m *mergeBinder) action(c *parser.MergeClause, number int) (plan.WithQuery,
 		return out, err
 	}
 	for _, k := range m.scan.Columns {
-		fresh[k.ID] = plan.FindColumn(row, k.Column)
+		if k.Column != catalog.StoredRowColumn {
+			fresh[k.ID] = plan.FindColumn(row, k.Column)
+		}
 	}
 	p := m.b.NewProjector(node)
 	out.Columns, _ = m.freshColumns()

@@ -183,6 +183,9 @@ func (b *binder) sharedSubqueries(set []plan.ColumnValue) (items []plan.Item) {
 func (b *binder) showNewRow(s *scope, scan *plan.Scan, row []plan.TableColumn) {
 	fresh := map[plan.ColumnID]plan.ColumnID{}
 	for i, c := range scan.Columns {
+		if c.Column == catalog.StoredRowColumn { // It is the last, and has no name.
+			break
+		}
 		fresh[c.ID] = row[i].ID
 		if m := &b.Metadata[row[i].ID-1]; m.Table == 0 {
 			m.SetSource(scan.Table, c.Column)

@@ -113,6 +113,11 @@ func (e *explainer) describe(x *explained, n plan.Node) {
 		if v.Barrier {
 			x.setKind("Security Barrier")
 		}
+	case *plan.Hedge:
+		x.setKind("Hedge")
+		x.add("Fallback After Cost", fmt.Sprintf("%.0f", v.Budget))
+	case *plan.Fetch:
+		x.setKind("Fetch Large Values")
 	case *plan.SetOperation:
 		e.setNode(x, v)
 	case *plan.Window:
@@ -202,7 +207,7 @@ func (e *explainer) indexJoinNode(v *plan.IndexJoin) *explained {
 func canFilter(n plan.Node) bool {
 	switch n.(type) {
 	case *plan.Values, *plan.Sort, *plan.Limit, *plan.SetOperation, *plan.DistinctRows, *plan.With, *plan.LockRows,
-		*plan.RecursiveUnion, *plan.BidirectionalSearch, *plan.Insert, *plan.Update, *plan.Delete:
+		*plan.RecursiveUnion, *plan.BidirectionalSearch, *plan.Insert, *plan.Update, *plan.Delete, *plan.Hedge:
 		return false
 	}
 	return true

@@ -13,7 +13,11 @@ import (
 // indexExpression binds the index expression or predicate id over the columns of a scan. It returns nil if the scan
 // does not read all columns that the expression uses.
 func (o *optimizer) indexExpression(scan *plan.Scan, id catalog.ColumnID) plan.Scalar {
-	column := scan.Table.Column(id)
+	return o.expressionOver(scan, scan.Table.Column(id))
+}
+
+// expressionOver is indexExpression for any computed column, which may be nil.
+func (o *optimizer) expressionOver(scan *plan.Scan, column *catalog.Column) plan.Scalar {
 	if column == nil ||
 		slices.ContainsFunc(column.Uses, func(c catalog.ColumnID) bool {
 			return plan.FindColumn(scan.Columns, c) == 0

@@ -168,7 +168,7 @@ func (o *optimizer) selectivity(conditions []plan.Scalar) float64 {
 	var restrictions []*restriction
 	var pairs [][2]plan.ColumnID
 	for _, c := range conditions {
-		for _, c := range plan.Conjuncts(c, nil) {
+		for _, c := range plan.Conjuncts(o.withAnalyzedColumns(c), nil) {
 			if a, b, ok := o.columnPair(c); ok {
 				pairs = append(pairs, [2]plan.ColumnID{a, b})
 			} else if r := o.restrict(c); r != nil {
@@ -601,9 +601,9 @@ func (o *optimizer) spanRows(scan *plan.Scan, ix *catalog.Index, spans []plan.Sp
 			continue
 		}
 		var restrictions []*restriction
-		selectivity := 1.0 // The selectivity of the constraints on index expressions, which have no statistics.
+		selectivity := 1.0 // The selectivity of the constraints on index expressions without statistics.
 		for n, v := range s.Equal {
-			id := plan.FindColumn(scan.Columns, ix.Columns[n].Column)
+			id := o.keyColumn(scan, ix.Columns[n])
 			if id == 0 {
 				selectivity /= defaultDistinct
 				continue
@@ -615,7 +615,7 @@ func (o *optimizer) spanRows(scan *plan.Scan, ix *catalog.Index, spans []plan.Sp
 			restrictions = append(restrictions, r)
 		}
 		if s.Low != nil || s.High != nil {
-			r := &restriction{column: plan.FindColumn(scan.Columns, ix.Columns[len(s.Equal)].Column)}
+			r := &restriction{column: o.keyColumn(scan, ix.Columns[len(s.Equal)])}
 			if s.Low != nil {
 				r.low = []*plan.Bound{s.Low}
 			}
@@ -629,7 +629,7 @@ func (o *optimizer) spanRows(scan *plan.Scan, ix *catalog.Index, spans []plan.Sp
 			}
 		}
 		if s.NotNull {
-			if id := plan.FindColumn(scan.Columns, ix.Columns[len(s.Equal)].Column); id != 0 {
+			if id := o.keyColumn(scan, ix.Columns[len(s.Equal)]); id != 0 {
 				selectivity *= o.nullTestSelectivity(&plan.IsNull{Argument: o.Variable(id), Negated: true})
 			}
 		}

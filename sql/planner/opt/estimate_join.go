@@ -161,6 +161,7 @@ func (o *optimizer) distinctAmong(columns []plan.ColumnID, input plan.Node, rows
 			total *= defaultDistinct
 			return
 		}
+		value = o.withAnalyzedColumns(value)
 		used := plan.ColumnsOf(value)
 		if n, ok := o.sampledDistinct(value, used.IDs()); ok {
 			total *= n

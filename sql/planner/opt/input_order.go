@@ -34,8 +34,8 @@ func (o *optimizer) hasDefinedOrder(n plan.Node) bool {
 		return x.Lateral && o.hasDefinedOrder(x.Left)
 	case *plan.DistinctRows:
 		return x.Ordered
-	case *plan.Project, *plan.Filter, *plan.Limit, *plan.LockRows, *plan.Insert, *plan.RowTriggers,
-		*plan.StatementTriggers:
+	case *plan.Project, *plan.Filter, *plan.Limit, *plan.Hedge, *plan.LockRows, *plan.Insert,
+		*plan.RowTriggers, *plan.StatementTriggers:
 		return o.hasDefinedOrder(n.Inputs()[0])
 	}
 	return false

@@ -7,7 +7,7 @@ import (
 )
 
 // maxExhaustive is the largest number of relations for which all join orders are considered. Larger joins are ordered
-// greedily.
+// greedily and by a beam search.
 const maxExhaustive = 8
 
 // joinPair is one way to compute a set of relations by joining two subsets.
@@ -36,7 +36,9 @@ func (o *optimizer) joinedGroup(n plan.Node) *group {
 	if len(g.relations) <= maxExhaustive {
 		top = g.searchAll(o, all)
 	} else {
-		top = g.searchGreedily(o)
+		known := g.searchGreedily(o)
+		g.addOrders(o, known, g.searchBeam(o))
+		top = known[all]
 	}
 	if top == nil {
 		top = g.asWritten(o)
@@ -148,14 +150,14 @@ type component struct {
 	group *group
 }
 
-// searchGreedily repeatedly joins the two components that add the least cost and rows, until one remains. It returns
-// nil if it reaches a state in which no two can be joined.
-func (g *joinGraph) searchGreedily(o *optimizer) *group {
+// searchGreedily repeatedly joins the two components that add the least cost and rows, until one remains or no two
+// can be joined. It returns all groups that it has considered.
+func (g *joinGraph) searchGreedily(o *optimizer) map[relationSet]*group {
 	var parts []component
-	for i, r := range g.relations {
-		parts = append(parts, component{1 << i, r})
-	}
 	joined := map[relationSet]*group{}
+	for i, r := range g.relations {
+		parts, joined[1<<i] = append(parts, component{1 << i, r}), r
+	}
 	costOf := func(g *group) float64 { return o.best(g, allRowsAnyOrder).Estimated().Cost }
 	price := map[relationSet]float64{}
 	for len(parts) > 1 {
@@ -179,13 +181,13 @@ func (g *joinGraph) searchGreedily(o *optimizer) *group {
 			}
 		}
 		if first < 0 {
-			return nil
+			break
 		}
 		set := parts[first].set | parts[second].set
 		parts[first] = component{set, joined[set]}
 		parts = append(parts[:second], parts[second+1:]...)
 	}
-	return parts[0].group
+	return joined
 }
 
 // asWritten joins the relations in the order of the normalized tree.

@@ -64,7 +64,10 @@ func (o *optimizer) groupOf(n plan.Node) *group {
 		if !x.Lateral {
 			return o.joinedGroup(n)
 		}
-	case *plan.Scan, *plan.VirtualScan:
+	case *plan.Scan:
+		o.noteExpressions(x)
+		return &group{node: n, rows: -1}
+	case *plan.VirtualScan:
 		return &group{node: n, rows: -1}
 	case *plan.With:
 		// Plan the CTEs first, because the estimates of their scans need their row counts.

@@ -64,6 +64,8 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	}
 	logical.Plan.Root = o.best(o.groupOf(root), allRowsAnyOrder)
 	o.verify("search", logical.Plan.Root)
+	logical.Plan.Root = o.postponeFetches(logical.Plan.Root)
+	o.verify("postpone", logical.Plan.Root)
 	logical.Plan.ParameterSensitive = o.parameterSensitive
 	return nil
 }
@@ -88,7 +90,8 @@ type optimizer struct {
 	equals  equalColumns
 	exposed *exposure
 	// statistics has an entry for each scanned table that has statistics.
-	statistics map[catalog.ID]*statistics.Table
+	statistics  map[catalog.ID]*statistics.Table
+	expressions []analyzedExpression
 	// cteRows has the estimated row count of each CTE that has been planned.
 	cteRows map[*plan.CTE]float64
 	// hierarchySizes caches the results of hierarchySize.

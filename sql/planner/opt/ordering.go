@@ -43,6 +43,12 @@ func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
 		return x.Keys, constants
 	case *plan.Limit:
 		return o.provided(x.Input)
+	case *plan.Hedge: // Its fallback has the required order, but may lack one that Input happens to have.
+		keys, _ := o.provided(x.Fallback)
+		if own, constants := o.provided(x.Input); o.ordered(own, constants, keys, x.Input) {
+			return keys, plan.ColumnSet{}
+		}
+		return nil, plan.ColumnSet{}
 	case *plan.LockRows:
 		return o.provided(x.Input)
 	case *plan.DistinctRows:

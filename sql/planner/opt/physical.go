@@ -433,16 +433,23 @@ func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {
 	if l, ok := g.inputs[0].node.(*plan.LockRows); ok && x.Count != nil && (!known || !locksOnlyLimitedRows(in)) {
 		in = lockAbove(l, o.best(g.inputs[0].inputs[0], need))
 	}
-	if known && n > 0 {
-		in = limitScan(in, n)
+	limitOver := func(in plan.Node) *plan.Limit {
+		if known && n > 0 {
+			in = limitScan(in, n)
+		}
+		if x.Count != nil && !x.WithTies {
+			in = o.useNearestSearch(in, x)
+		}
+		c := *x
+		c.Input = in
+		e := in.Estimated()
+		costed(&c, o.rowsOf(g), e.Startup, need.costOf(e.Startup, e.Cost))
+		return &c
 	}
-	if x.Count != nil && !x.WithTies {
-		in = o.useNearestSearch(in, x)
+	if need.fraction == 1 {
+		return limitOver(in)
 	}
-	c := *x
-	c.Input = in
-	e := in.Estimated()
-	return costed(&c, o.rowsOf(g), e.Startup, need.costOf(e.Startup, e.Cost))
+	return o.hedged(g, limitOver(in), limitOver)
 }
 
 // limitScan pushes a limit into the scan or sort below n, if no node in between can discard rows.

@@ -71,6 +71,8 @@ func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) (result plan.Node)
 		return &plan.With{CTEs: tables, Input: o.prune(x.Input, needed)}
 	case *plan.LockRows:
 		return o.pruneLock(x, needed)
+	case *plan.Update, *plan.Delete, *plan.Insert:
+		n = o.leaveUnread(n, needed)
 	}
 	return o.pruneInputs(n, needed)
 }

@@ -112,6 +112,13 @@ func (s *ColumnSet) Subtract(o ColumnSet) {
 	}
 }
 
+// Intersect removes the columns that are not in o.
+func (s *ColumnSet) Intersect(o ColumnSet) {
+	for i := range s.words {
+		s.words[i] &= o.word(s.first + i)
+	}
+}
+
 // Has reports whether a column is a member of s.
 func (s ColumnSet) Has(id ColumnID) bool { return s.word(int(id)/64)&(1<<(uint(id)%64)) != 0 }
 

@@ -77,3 +77,30 @@ func (n *Limit) mapped(m *mapper) Node {
 	c.Offset = m.scalar(n.Offset)
 	return ifChanged(m, n, &c)
 }
+
+// Hedge has two plans for the same few rows. It yields those of Input, unless Input's reads cost more than Budget
+// before it has ended. It then yields those of Fallback. Neither may have any effects.
+type Hedge struct {
+	Estimate
+	Input, Fallback Node
+	Budget          float64
+	Columns         []ColumnID // those that both plans yield
+}
+
+// Output returns Columns.
+func (n *Hedge) Output() []ColumnID { return n.Columns }
+
+// Inputs returns Input and Fallback.
+func (n *Hedge) Inputs() []Node { return []Node{n.Input, n.Fallback} }
+
+// InputColumns implements Node.
+func (n *Hedge) InputColumns(int) ColumnSet { return ColumnSetOf(n.Columns...) }
+
+// Properties implements Node.
+func (*Hedge) Properties() Properties { return Pure }
+
+func (n *Hedge) mapped(m *mapper) Node {
+	c := *n
+	c.Input, c.Fallback = m.input(n.Input), m.input(n.Fallback)
+	return ifChanged(m, n, &c)
+}

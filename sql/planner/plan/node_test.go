@@ -10,8 +10,9 @@ import (
 )
 
 var operators = []Node{
-	&Aggregate{}, &Append{}, &BidirectionalSearch{}, &CTEScan{}, &Delete{}, &DistinctRows{}, &Filter{},
-	&FunctionScan{}, &IndexJoin{}, &Input{}, &Insert{}, &Join{}, &JoinGroup{}, &Limit{}, &LockRows{}, &LookupJoin{},
+	&Aggregate{}, &Append{}, &BidirectionalSearch{}, &CTEScan{}, &Delete{}, &DistinctRows{}, &Fetch{}, &Filter{},
+	&FunctionScan{}, &Hedge{},
+	&IndexJoin{}, &Input{}, &Insert{}, &Join{}, &JoinGroup{}, &Limit{}, &LockRows{}, &LookupJoin{},
 	&Project{}, &ProjectSet{}, &RecursiveUnion{}, &RowTriggers{}, &Scan{}, &SetOperation{}, &Sort{},
 	&StatementTriggers{}, &Update{}, &Values{}, &VirtualScan{}, &Window{}, &With{}, &WorkScan{},
 }

@@ -65,9 +65,13 @@ func (m *mapper) node(n Node) Node {
 		return n.mapped(m)
 	case *DistinctRows:
 		return n.mapped(m)
+	case *Fetch:
+		return n.mapped(m)
 	case *Filter:
 		return n.mapped(m)
 	case *FunctionScan:
+		return n.mapped(m)
+	case *Hedge:
 		return n.mapped(m)
 	case *IndexJoin:
 		return n.mapped(m)

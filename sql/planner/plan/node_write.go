@@ -129,7 +129,8 @@ type Update struct {
 	Estimate
 	Input Node
 	Table *catalog.Table
-	// Old and New each have a column of Input for each stored column. They have the same ID for a column that is not
+	// Old and New each have a column of Input for each stored column, except for those that are left unread, and for
+	// catalog.StoredRowColumn if the table may have large values. They have the same ID for a column that is not
 	// assigned.
 	Old, New         []TableColumn
 	IndexExpressions []ColumnValue // see bind.IndexExpressions

@@ -129,7 +129,7 @@ func (in *Reader) more() error {
 }
 
 // maxLineBytes limits the length of a line, or of a field in the binary format.
-const maxLineBytes = 256 << 20
+const maxLineBytes = 1<<30 - 1
 
 // ReadAhead reports whether the client has enough data for a bulk load. It parses the rows as they arrive, so that a
 // malformed row is reported without waiting for more data. Next returns the parsed rows and any error.

@@ -61,7 +61,7 @@ func (s *Schema) Follow(ctx context.Context, f Follower) (changed hlc.Timestamp,
 
 func (s *Schema) decoded(b rangefeed.Batch) Changes {
 	return func(ctx context.Context, visit func(*Change) error) error {
-		return explain(b.Each(ctx, func(c *kvpb.Change) error { return s.tableOf(c.Key).report(c, visit) }))
+		return explain(b.Each(ctx, func(c *kvpb.Change) error { return s.tableOf(c.Key).report(ctx, c, visit) }))
 	}
 }
 

@@ -172,8 +172,8 @@ func (s *Schema) tableOf(key []byte) *Table {
 func (s *Schema) Scan(ctx context.Context, e *txn.Export, visit func(*Change) error) error {
 	rows, err := s.source.page(ctx, e)
 	for i := 0; err == nil && i < len(rows); i++ {
-		t := s.tableOf(rows[i].Key)
-		err = t.report(&kvpb.Change{Key: rows[i].Key, Value: rows[i].Value, Timestamp: s.At}, func(c *Change) error {
+		row := &kvpb.Change{Key: rows[i].Key, Value: rows[i].Value, Timestamp: s.At}
+		err = s.tableOf(row.Key).report(ctx, row, func(c *Change) error {
 			c.Op = Read
 			return visit(c)
 		})

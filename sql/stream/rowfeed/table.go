@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
 )
 
 // Selection says how a stream reports the rows of a table.
@@ -43,6 +44,7 @@ type Table struct {
 	// Positions has the indexes in Columns of the columns in Shown, and Key those of the primary key of Source.
 	Positions, Key []int
 
+	db      *txn.DB
 	scope   *Scope
 	expiry  *catalog.Expiry
 	span    kvpb.Span
@@ -59,7 +61,7 @@ type Table struct {
 func (t *Table) Position(id catalog.ColumnID) int { return slices.Index(t.stored, id) }
 
 func (s *Schema) newTable(ctx context.Context, selection Selection) (_ *Table, err error) {
-	t := &Table{Selection: selection, Schema: s.image.Get(selection.As.Schema).Head().Name}
+	t := &Table{Selection: selection, Schema: s.image.Get(selection.As.Schema).Head().Name, db: s.source.DB}
 	t.Columns, t.scope, t.expiry = t.As.VisibleColumns(), &s.scope, t.Source.Expiry()
 	for i, c := range t.Columns {
 		t.stored = append(t.stored, t.Source.ColumnLike(t.As, c.ID))
@@ -121,20 +123,23 @@ func (s *Schema) compile(ctx context.Context, t *Table, sql catalog.StoredSQL) (
 }
 
 // decode decodes a value into a buffer, and returns nil for a nil value.
-func (t *Table) decode(key, value []byte, buffer []types.Datum) ([]types.Datum, error) {
+func (t *Table) decode(ctx context.Context, key, value []byte, buffer []types.Datum) ([]types.Datum, error) {
 	if value == nil {
 		return nil, nil
+	}
+	if rowenc.HasReferences(value) {
+		t.decoder.Chunks = rowenc.ChunksThrough(ctx, t.db.ReadOnce)
 	}
 	return buffer, t.decoder.Decode(key, value, buffer)
 }
 
 // report decodes a change of a key, and visits it unless the selection omits it.
-func (t *Table) report(c *kvpb.Change, visit func(*Change) error) (err error) {
+func (t *Table) report(ctx context.Context, c *kvpb.Change, visit func(*Change) error) (err error) {
 	t.change = Change{At: c.Timestamp, Origin: c.Origin}
-	if t.change.Before, err = t.decode(c.Key, c.Previous, t.before); err != nil {
+	if t.change.Before, err = t.decode(ctx, c.Key, c.Previous, t.before); err != nil {
 		return err
 	}
-	if t.change.After, err = t.decode(c.Key, c.Value, t.after); err != nil {
+	if t.change.After, err = t.decode(ctx, c.Key, c.Value, t.after); err != nil {
 		return err
 	}
 	return t.filter(&t.change, visit)

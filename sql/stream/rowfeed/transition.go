@@ -261,6 +261,6 @@ func (r *indexReader) next(ctx context.Context) (err error) {
 	}
 	entry := r.page[0]
 	r.key, r.page = entry.Key[len(r.table.span.Key):], r.page[1:]
-	r.row, err = r.table.decode(entry.Key, entry.Value, r.table.after)
+	r.row, err = r.table.decode(ctx, entry.Key, entry.Value, r.table.after)
 	return err
 }

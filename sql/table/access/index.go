@@ -20,6 +20,7 @@ type Index struct {
 	// Records is nil unless the index keeps a record for each row.
 	Records *rowenc.Records
 	primary *rowenc.Layout
+	encoder *rowenc.Encoder // nil unless this is a primary index
 	// codecs has the codec of each key column of an inverted index.
 	codecs []codec
 	vector *vectorIndex // nil unless this is a vector index
@@ -34,6 +35,9 @@ type Index struct {
 // NewIndex returns the Index for ix, which must be an index of t.
 func NewIndex(t *catalog.Table, ix *catalog.Index) *Index {
 	x := &Index{Layout: rowenc.NewLayout(t, ix), Records: rowenc.NewRecords(t, ix)}
+	if ix.Encoding == catalog.PrimaryEncoding {
+		x.encoder = rowenc.NewEncoder(x.Layout)
+	}
 	if ix.IsOrdered() {
 		return x
 	}
@@ -73,13 +77,16 @@ var invertedValue = []byte{1}
 
 // Entries calls visit with the key and value of each of a row's entries, in key order. They are valid only during the
 // call. The row must have its computed columns. Entries does not consider the predicate of a partial index; see
-// HasEntryFor.
+// HasEntryFor. For a primary index, the chunks of the row's large values precede its entry.
 func (x *Index) Entries(ctx *types.Context, row []types.Datum, visit func(key, value []byte) error) (err error) {
 	if x.Index.IsOrdered() {
 		if x.key, err = x.AppendKey(x.key[:0], row); err != nil {
 			return err
 		}
-		if x.value, err = x.AppendValueBy(x.value[:0], row, x.Writer); err != nil {
+		if x.encoder != nil {
+			return x.primaryEntries(row, visit)
+		}
+		if x.value, err = x.AppendValue(x.value[:0], row); err != nil {
 			return err
 		}
 		return visit(x.key, x.value)
@@ -103,6 +110,20 @@ func (x *Index) Entries(ctx *types.Context, row []types.Datum, visit func(key, v
 		}
 	}
 	return nil
+}
+
+// primaryEntries visits the chunks of a row's large values, and then its entry, whose key is x.key.
+func (x *Index) primaryEntries(row []types.Datum, visit func(key, value []byte) error) (err error) {
+	var chunks []rowenc.Chunk
+	if x.value, chunks, err = x.encoder.Append(x.value[:0], row, x.Writer, &rowenc.Previous{}); err != nil {
+		return err
+	}
+	for _, c := range chunks {
+		if err := visit(c.Key, c.Value); err != nil {
+			return err
+		}
+	}
+	return visit(x.key, x.value)
 }
 
 // columnEntries visits an entry for each term of the key column at a position. x.key must hold the prefix of the keys.

@@ -49,6 +49,9 @@ func needsValueCopy(t *types.T, d types.Datum) bool {
 
 // Decoder decodes selected columns from the entries of one index. It is not safe for concurrent use.
 type Decoder struct {
+	// Chunks fetches the values that are stored out of line. It may be nil if no wanted column can have any.
+	Chunks ChunkReader
+
 	layout *Layout
 	// slots maps a column ID to its position in the output, or to -1 if the column is not wanted.
 	slots    []int32
@@ -62,6 +65,11 @@ type Decoder struct {
 	keyUpTo     int
 	fromPrimary bool
 	wantsValue  bool
+	// storedRow is the position of catalog.StoredRowColumn in the output, or -1.
+	storedRow int
+	// wantsLarge is set if a wanted column may be stored out of line. fetched has the values that were fetched last.
+	wantsLarge bool
+	fetched    map[valueID]types.Datum
 
 	// DecodeTo uses these fields to find the wanted columns that an entry lacks. It increments row for each entry, and
 	// sets seen[i] to that number when it decodes wanted column i. That avoids clearing seen for each entry.
@@ -74,7 +82,7 @@ type Decoder struct {
 // NewDecoder returns a Decoder whose output has column wanted[i] at position i. The columns must be distinct and
 // present in the index (Layout.Contains).
 func NewDecoder(l *Layout, wanted []catalog.ColumnID) (*Decoder, error) {
-	d := &Decoder{layout: l, slots: make([]int32, len(l.Table.Columns)+1), wanted: wanted}
+	d := &Decoder{layout: l, slots: make([]int32, len(l.Table.Columns)+1), wanted: wanted, storedRow: -1}
 	for i := range d.slots {
 		d.slots[i] = -1
 	}
@@ -119,17 +127,22 @@ func NewDecoder(l *Layout, wanted []catalog.ColumnID) (*Decoder, error) {
 			}
 		}
 		d.wantsValue = d.wantsValue || inValue
+		d.wantsLarge = d.wantsLarge || inValue && l.primary == nil && kindOf(c.Type) == wireBytes
 	}
 	return d, nil
 }
 
-// wantSystemColumn makes xmin or xmax the output at position i. A visible row has no deleter, so xmax is always 0.
+// wantSystemColumn makes xmin, xmax or the stored row the output at position i. A visible row has no deleter, so xmax
+// is always 0.
 func (d *Decoder) wantSystemColumn(i int, id catalog.ColumnID) error {
 	if !d.layout.Contains(id) {
 		return damaged("index " + d.layout.Index.Name + " lacks column " + d.layout.Table.Column(id).Name)
 	}
-	d.typs, d.missing[i] = append(d.typs, types.Xid), types.Int(0)
-	if id == catalog.XMinColumn {
+	d.typs, d.missing[i] = append(d.typs, d.layout.Table.Column(id).Type), types.Int(0)
+	switch id {
+	case catalog.StoredRowColumn:
+		d.storedRow = i
+	case catalog.XMinColumn:
 		d.slots[writerColumn], d.missing[i], d.wantsValue = int32(i), types.Int(catalog.FrozenTransactionID), true
 	}
 	return nil
@@ -144,7 +157,18 @@ func (d *Decoder) NeedsValue() bool { return d.wantsValue || d.fromPrimary }
 // Decode sets out[i] to the entry's wanted column i. The datums do not share memory with key or value. A malformed
 // entry causes SQLSTATE XX001.
 func (d *Decoder) Decode(key, value []byte, out []types.Datum) error {
+	if err := d.fetchFor(value); err != nil {
+		return err
+	}
+	return d.decode(key, value, out)
+}
+
+// decode is Decode for an entry whose large values have been fetched.
+func (d *Decoder) decode(key, value []byte, out []types.Datum) error {
 	copy(out, d.missing)
+	if d.storedRow >= 0 {
+		out[d.storedRow] = types.String(string(value))
+	}
 	if d.keyUpTo > 0 {
 		if err := d.decodeKey(key, func(slot int32, v types.Datum) { out[slot] = v }); err != nil {
 			return err
@@ -156,10 +180,6 @@ func (d *Decoder) Decode(key, value []byte, out []types.Datum) error {
 	return d.eachColumn(value,
 		func(slot int32, v types.Datum) { out[slot] = v },
 		func(slot int32, raw []byte) (err error) {
-			if raw == nil {
-				out[slot] = types.DNull
-				return nil
-			}
 			out[slot], err = DecodeValue(raw, d.typs[slot])
 			return err
 		})
@@ -190,14 +210,14 @@ func (d *Decoder) decodeKey(key []byte, set func(slot int32, v types.Datum)) err
 }
 
 // eachColumn visits the wanted columns in an entry's value, and passes each one's output position (slot) to a callback.
-// The callback set receives the decoded primary key columns that a unique index stores. The callback raw receives the
-// encoded bytes of every other column, which are nil for an explicit NULL.
+// The callback set receives the primary key columns that a unique index stores, explicit NULLs and large values. The
+// callback raw receives the encoded bytes of every other column.
 func (d *Decoder) eachColumn(
 	value []byte, set func(slot int32, v types.Datum), raw func(slot int32, raw []byte) error,
 ) error {
 	l := d.layout
-	if len(value) == 0 || value[0] != formatVersion {
-		return damaged("unknown version of the row format")
+	if !isKnownFormat(value) {
+		return errUnknownFormat()
 	}
 	rest := value[1:]
 	if l.primary != nil && l.Index.Unique {
@@ -222,16 +242,24 @@ func (d *Decoder) eachColumn(
 	}
 	id := uint32(0)
 	for len(rest) > 0 {
-		delta, column, after, err := nextColumn(rest)
+		delta, kind, column, after, err := nextColumn(rest)
 		if err != nil {
 			return err
 		}
 		rest = after
 		id += delta
-		if id < uint32(len(d.slots)) && d.slots[id] >= 0 {
-			if err := raw(d.slots[id], column); err != nil {
-				return err
-			}
+		if id >= uint32(len(d.slots)) || d.slots[id] < 0 {
+			continue
+		}
+		if kind == wireElsewhere {
+			var v types.Datum
+			v, err = d.elsewhere(column)
+			set(d.slots[id], v)
+		} else {
+			err = raw(d.slots[id], column)
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil

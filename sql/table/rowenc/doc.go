@@ -20,6 +20,9 @@
 // than the column. In the primary index, the column with ID 0 is the system column xmin. The system column ctid is
 // computed from the primary key (tid.go).
 //
+// The largest values of a long row are stored out of line, and the primary index has references to them (large.go). A
+// Decoder fetches those that are in its wanted columns (large_fetch.go).
+//
 // A row is a slice of datums with the column of ID n at position n-1, as in catalog.Table.Columns. Dropped columns keep
 // their position and are ignored.
 //

@@ -39,9 +39,22 @@ type valueColumn struct {
 	hasMissing bool
 }
 
-// These are the size limits of an index entry. Exceeding one causes SQLSTATE 54000. A row is one key-value pair in one
-// Raft command, which each replica copies several times while its range can do nothing else. Keys are limited further
-// because they are constantly compared, and copied into locks and caches.
+// append appends a value of the column, unless its absence says the same. last is the ID of the last column that has
+// been written, before and after.
+func (c *valueColumn) append(b []byte, d types.Datum, last catalog.ColumnID) ([]byte, catalog.ColumnID) {
+	switch {
+	case d.Null && c.hasMissing:
+		return (&storedColumn{id: c.column, kind: wireElsewhere}).append(b, last), c.column
+	case d.Null || c.alsoInKey && !needsValueCopy(c.typ, d):
+		return b, last
+	}
+	return appendColumn(b, uint32(c.column-last), c.typ, d), c.column
+}
+
+// These are the size limits of an index entry, without the values that are stored out of line. Exceeding one causes
+// SQLSTATE 54000. An entry is one key-value pair in one Raft command, which each replica copies several times while its
+// range can do nothing else. Keys are limited further because they are constantly compared, and copied into locks and
+// caches.
 const (
 	MaxRowBytes = 16 << 20
 	MaxKeyBytes = 64 << 10
@@ -52,7 +65,8 @@ type Layout struct {
 	Table *catalog.Table
 	Index *catalog.Index
 
-	prefix  []byte
+	prefix, largePrefix []byte
+
 	key     []keyColumn   // the index's key columns
 	suffix  []keyColumn   // the primary key columns that are not in key
 	primary []keyColumn   // all primary key columns; nil for PrimaryEncoding
@@ -72,6 +86,7 @@ func NewLayout(t *catalog.Table, ix *catalog.Index) *Layout {
 	}
 	var inValue []catalog.ColumnID
 	if ix.Encoding == catalog.PrimaryEncoding {
+		l.largePrefix = keys.LargeValues(uint32(t.ID), uint32(ix.ID))
 		for i := range t.Columns {
 			if c := &t.Columns[i]; !c.Dropped && c.Computed == "" && (!inKey[c.ID] || KeyIsLossy(c.Type)) {
 				inValue = append(inValue, c.ID)
@@ -245,22 +260,23 @@ func (l *Layout) Contains(column catalog.ColumnID) bool {
 		slices.ContainsFunc(l.value, func(c valueColumn) bool { return c.column == column })
 }
 
-// AppendValue appends the value of a row's entry.
-func (l *Layout) AppendValue(b []byte, row []types.Datum) ([]byte, error) {
-	return l.AppendValueBy(b, row, 0)
-}
-
 // writerColumn is the ID under which a value of the primary index stores xmin. No other column has it, so it comes
-// first, and binaries that do not know it skip it.
+// first.
 const writerColumn = 0
 
-// AppendValueBy is like AppendValue, but in a primary index it also records writer as the row's xmin, unless it is 0.
-func (l *Layout) AppendValueBy(b []byte, row []types.Datum, writer uint32) ([]byte, error) {
+// appendWriter appends xmin, unless it is 0.
+func appendWriter(b []byte, writer uint32) []byte {
+	if writer == 0 {
+		return b
+	}
+	return binary.AppendVarint(append(b, writerColumn*wireKinds+byte(wireVarint)), int64(writer))
+}
+
+// AppendValue appends the value of a row's entry, with all columns inline and without xmin. The rows that are stored in
+// a primary index need an Encoder instead.
+func (l *Layout) AppendValue(b []byte, row []types.Datum) ([]byte, error) {
 	start := len(b)
 	b = append(b, formatVersion)
-	if writer != 0 && l.primary == nil {
-		b = binary.AppendVarint(append(b, writerColumn*wireKinds+byte(wireVarint)), int64(writer))
-	}
 	if l.primary != nil && l.Index.Unique {
 		var scratch [64]byte
 		pk, err := appendKeyColumns(scratch[:0], l.primary, row)
@@ -270,30 +286,14 @@ func (l *Layout) AppendValueBy(b []byte, row []types.Datum, writer uint32) ([]by
 		b = binary.AppendUvarint(b, uint64(len(pk)))
 		b = append(b, pk...)
 	}
-	last, omitted := catalog.ColumnID(0), 0
+	last := catalog.ColumnID(0)
 	for i := range l.value {
-		c := &l.value[i]
-		d := row[c.ordinal]
-		if d.Null && c.hasMissing {
-			b = binary.AppendUvarint(b, uint64(c.column-last)*wireKinds+uint64(wireNull))
-			last = c.column
-			continue
-		}
-		if d.Null || c.alsoInKey && !needsValueCopy(c.typ, d) {
-			continue
-		}
-		if len(b)-start+len(d.S) > MaxRowBytes { // The row will be rejected, so the value need not be copied.
-			omitted += len(d.S)
-			continue
-		}
-		b = appendColumn(b, uint32(c.column-last), c.typ, d)
-		last = c.column
+		b, last = l.value[i].append(b, row[l.value[i].ordinal], last)
 	}
-	if size := len(b) - start + omitted; size > MaxRowBytes {
-		return nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "row is too big: size %d, maximum size %d",
-			size, MaxRowBytes).
-			WithDetail("The row belongs to table \"%s\".", l.Table.Name).
-			WithHint("Split large values across several rows.")
+	if size := len(b) - start; size > MaxRowBytes && l.largePrefix == nil {
+		return nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "index row size %d exceeds maximum %d for index \"%s\"",
+			size, MaxRowBytes, l.Index.Name).
+			WithHint("Do not include large columns in the index.")
 	}
 	return b, nil
 }

@@ -32,10 +32,17 @@ type pageColumn struct {
 }
 
 // byteRange locates a column within an entry's value. The zero range means that the column is absent, which is
-// unambiguous because a value begins with its version. nullRange stands for an explicit NULL.
+// unambiguous because a value begins with its version. For a column of the kind wireElsewhere, the two ends are swapped
+// and start is one higher, so that it is always greater than end.
 type byteRange struct{ start, end uint32 }
 
-var nullRange = byteRange{1, 0}
+// elsewhere returns the bytes of a column of the kind wireElsewhere, as nextColumn does.
+func (r byteRange) elsewhere(value []byte) []byte {
+	if r.start-1 == r.end {
+		return nil
+	}
+	return value[r.end : r.start-1]
+}
 
 // NewPage returns a Page for a decoder's columns.
 func (d *Decoder) NewPage() *Page {
@@ -104,8 +111,8 @@ func (p *Page) locate(entry int, value []byte) error {
 			}
 			at += n - 1
 		}
-		found := nullRange
-		switch wireKind(header % wireKinds) {
+		var found byteRange
+		switch kind := wireKind(header % wireKinds); kind {
 		case wireVarint:
 			start := at
 			for at < len(value) && value[at] >= 0x80 {
@@ -116,7 +123,7 @@ func (p *Page) locate(entry int, value []byte) error {
 		case wireFixed64:
 			found = byteRange{uint32(at), uint32(at + 8)}
 			at += 8
-		case wireBytes:
+		default:
 			length, n := uint64(0), 1
 			if at < len(value) && value[at] < 0x80 {
 				length = uint64(value[at])
@@ -125,6 +132,9 @@ func (p *Page) locate(entry int, value []byte) error {
 			}
 			found = byteRange{uint32(at + n), uint32(at + n + int(length))}
 			at += n + int(length)
+			if kind == wireElsewhere {
+				found = byteRange{found.end + 1, found.start}
+			}
 		}
 		if at > len(value) {
 			return damaged("truncated column")
@@ -141,8 +151,8 @@ func (p *Page) locate(entry int, value []byte) error {
 
 // primaryBytes returns the primary key in an entry's value, or nil if it has none, and the offset of the first column.
 func (l *Layout) primaryBytes(value []byte) (pk []byte, at int, err error) {
-	if len(value) == 0 || value[0] != formatVersion {
-		return nil, 0, damaged("unknown version of the row format")
+	if !isKnownFormat(value) {
+		return nil, 0, errUnknownFormat()
 	}
 	if l.primary == nil || !l.Index.Unique {
 		return nil, 1, nil
@@ -156,9 +166,12 @@ func (l *Layout) primaryBytes(value []byte) (pk []byte, at int, err error) {
 }
 
 // Column decodes wanted column i into v, for the first n positions in selection, or for 0 to n-1 if selection is nil. v
-// must have the column's type and enough capacity. Its values do not share memory with the entries.
+// must have the column's type and enough capacity. Its values do not share memory with the entries. It fetches the
+// large values together, so the entries should have passed Decoder.Fit.
 func (p *Page) Column(i int, v *vector.Vector, selection []int32, n int) error {
 	c := &p.columns[i]
+	var large []wantedValue
+	var largeRows []int
 	for k := range n {
 		row := k
 		if selection != nil {
@@ -166,11 +179,22 @@ func (p *Page) Column(i int, v *vector.Vector, selection []int32, n int) error {
 		}
 		at := c.ranges[row]
 		if at.end == 0 {
-			if at == nullRange {
-				v.SetNull(row)
-			} else if err := p.decodeAbsent(i, v, row); err != nil {
+			if err := p.decodeAbsent(i, v, row); err != nil {
 				return err
 			}
+			continue
+		}
+		if at.start > at.end {
+			raw := at.elsewhere(p.entries[row].Value)
+			if raw == nil {
+				v.SetNull(row)
+				continue
+			}
+			r, err := decodeReference(raw)
+			if err != nil {
+				return err
+			}
+			large, largeRows = append(large, wantedValue{r, int32(i)}), append(largeRows, row)
 			continue
 		}
 		raw := p.entries[row].Value[at.start:at.end]
@@ -201,6 +225,20 @@ func (p *Page) Column(i int, v *vector.Vector, selection []int32, n int) error {
 			}
 		}
 	}
+	if large == nil {
+		return nil
+	}
+	return p.fetchInto(v, largeRows, large)
+}
+
+// fetchInto sets some rows of v to large values.
+func (p *Page) fetchInto(v *vector.Vector, rows []int, values []wantedValue) error {
+	if err := p.decoder.fetch(values); err != nil {
+		return err
+	}
+	for k, row := range rows {
+		v.Set(row, p.decoder.fetched[values[k].id])
+	}
 	return nil
 }
 
@@ -227,6 +265,9 @@ func (c *pageColumn) text(d *Decoder, raw []byte) string {
 func (p *Page) decodeAbsent(i int, v *vector.Vector, row int) error {
 	c, l := &p.columns[i], p.decoder.layout
 	switch {
+	case i == p.decoder.storedRow:
+		v.Set(row, types.String(p.decoder.texts.Make(p.entries[row].Value)))
+		return nil
 	case c.keyPosition >= 0:
 		columns, err := l.keyColumnBytes(p.entries[row].Key)
 		if err != nil {

@@ -146,7 +146,7 @@ func decodeRange(b []byte, subtype *types.T) (*types.Range, []byte, error) {
 		if bound.Infinite {
 			continue
 		}
-		_, raw, rest, err := nextColumn(b)
+		_, _, raw, rest, err := nextColumn(b)
 		if err != nil {
 			return nil, nil, err
 		}

@@ -10,8 +10,17 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// formatVersion is the first byte of every value.
-const formatVersion = 1
+// The first byte of a value is formatWithReferences if a column is stored out of line, and otherwise formatVersion.
+const (
+	formatVersion        = 1
+	formatWithReferences = 2
+)
+
+func isKnownFormat(value []byte) bool {
+	return len(value) > 0 && (value[0] == formatVersion || value[0] == formatWithReferences)
+}
+
+func errUnknownFormat() error { return damaged("unknown version of the row format") }
 
 // wireKind tells a reader how to find the end of a column without knowing its type. The values are persisted and must
 // never be renumbered.
@@ -21,7 +30,9 @@ const (
 	wireVarint wireKind = iota // zigzag
 	wireFixed64
 	wireBytes // length, bytes
-	wireNull  // an explicit NULL, for a column that has a Missing value
+	// wireElsewhere is followed by a length and a reference to a large value. The length 0 stands for an explicit NULL,
+	// in a column that has a Missing value.
+	wireElsewhere
 	wireKinds = 4
 )
 
@@ -294,11 +305,11 @@ func decodeArray(b []byte, t *types.T) (types.Datum, error) {
 			a.Elems, b = append(a.Elems, types.DNull), b[1:]
 			continue
 		}
-		_, raw, rest, err := nextColumn(b)
+		_, kind, raw, rest, err := nextColumn(b)
 		if err != nil {
 			return types.Datum{}, err
 		}
-		if raw == nil {
+		if kind == wireElsewhere {
 			return bad()
 		}
 		e, err := DecodeValue(raw, t.Elem)
@@ -324,7 +335,7 @@ func decodeTuple(b []byte, t *types.T) (types.Datum, error) {
 		if len(b) > 0 && b[0] == 0 {
 			b = b[1:]
 		} else {
-			_, raw, rest, err := nextColumn(b)
+			_, _, raw, rest, err := nextColumn(b)
 			if err != nil {
 				return types.Datum{}, err
 			}
@@ -339,18 +350,18 @@ func decodeTuple(b []byte, t *types.T) (types.Datum, error) {
 }
 
 // nextColumn parses the first column in b. It returns the difference between its ID and the previous column's, and its
-// bytes for DecodeValue, which are nil for an explicit NULL.
-func nextColumn(b []byte) (delta uint32, raw, rest []byte, err error) {
+// bytes. Those are for DecodeValue unless the kind is wireElsewhere. They are then a reference, or nil for NULL.
+func nextColumn(b []byte) (delta uint32, kind wireKind, raw, rest []byte, err error) {
 	header, n := uint64(0), 1
 	if len(b) > 0 && b[0] < 0x80 {
 		header = uint64(b[0])
 	} else if header, n = binary.Uvarint(b); n <= 0 || header/wireKinds > math.MaxUint32 {
-		return 0, nil, nil, damaged("invalid column header")
+		return 0, 0, nil, nil, damaged("invalid column header")
 	}
 	b = b[n:]
-	delta = uint32(header / wireKinds)
+	delta, kind = uint32(header/wireKinds), wireKind(header%wireKinds)
 	length := 0
-	switch wireKind(header % wireKinds) {
+	switch kind {
 	case wireVarint:
 		for length < len(b) && b[length] >= 0x80 {
 			length++
@@ -358,17 +369,18 @@ func nextColumn(b []byte) (delta uint32, raw, rest []byte, err error) {
 		length++
 	case wireFixed64:
 		length = 8
-	case wireBytes:
+	default:
 		v, n := binary.Uvarint(b)
 		if n <= 0 || v > uint64(len(b)-n) {
-			return 0, nil, nil, damaged("invalid column length")
+			return 0, 0, nil, nil, damaged("invalid column length")
 		}
 		b, length = b[n:], int(v)
-	default: // wireNull, the only kind for which raw is nil
-		return delta, nil, b, nil
+		if kind == wireElsewhere && length == 0 {
+			return delta, kind, nil, b, nil
+		}
 	}
 	if length > len(b) {
-		return 0, nil, nil, damaged("truncated column")
+		return 0, 0, nil, nil, damaged("truncated column")
 	}
-	return delta, b[:length], b[length:], nil
+	return delta, kind, b[:length], b[length:], nil
 }

@@ -21,6 +21,13 @@ func (d *Decoder) DecodeTo(key, value []byte, columns []*vector.Vector, row int)
 		clear(d.seen)
 		d.row = 1
 	}
+	if d.storedRow >= 0 {
+		columns[d.storedRow].Set(row, types.String(d.texts.Make(value)))
+		d.seen[d.storedRow] = d.row
+	}
+	if err := d.fetchFor(value); err != nil {
+		return err
+	}
 	if d.keyUpTo > 0 {
 		if err := d.keyTo(key, columns, row); err != nil {
 			return err
@@ -66,8 +73,8 @@ func (d *Decoder) keyTo(key []byte, columns []*vector.Vector, row int) error {
 
 func (d *Decoder) valueTo(value []byte, columns []*vector.Vector, row int) error {
 	l := d.layout
-	if len(value) == 0 || value[0] != formatVersion {
-		return damaged("unknown version of the row format")
+	if !isKnownFormat(value) {
+		return errUnknownFormat()
 	}
 	rest := value[1:]
 	if l.primary != nil && l.Index.Unique {
@@ -84,7 +91,7 @@ func (d *Decoder) valueTo(value []byte, columns []*vector.Vector, row int) error
 	}
 	id := uint32(0)
 	for len(rest) > 0 {
-		delta, raw, after, err := nextColumn(rest)
+		delta, kind, raw, after, err := nextColumn(rest)
 		if err != nil {
 			return err
 		}
@@ -95,11 +102,13 @@ func (d *Decoder) valueTo(value []byte, columns []*vector.Vector, row int) error
 		}
 		slot := d.slots[id]
 		d.seen[slot] = d.row
-		if raw == nil {
-			columns[slot].SetNull(row)
-			continue
-		}
-		if err := d.columnTo(columns[slot], row, raw); err != nil {
+		if kind == wireElsewhere {
+			v, err := d.elsewhere(raw)
+			if err != nil {
+				return err
+			}
+			columns[slot].Set(row, v)
+		} else if err := d.columnTo(columns[slot], row, raw); err != nil {
 			return err
 		}
 	}

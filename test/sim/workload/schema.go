@@ -229,6 +229,7 @@ func tableRows(ctx context.Context, t *txn.Txn, table *catalog.Table) ([][]types
 	if err != nil {
 		return nil, err
 	}
+	decoder.Chunks = rowenc.ChunksThrough(ctx, t.Send)
 	pairs, err := scan(ctx, t, layout.Prefix())
 	if err != nil {
 		return nil, err

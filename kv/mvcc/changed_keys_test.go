@@ -7,9 +7,9 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// TestUnchanged checks which versions and intents count as a change, both in the memtable and in SSTables, where a
+// TestChangedKeys checks which versions and intents count as a change, both in the memtable and in SSTables, where a
 // block property filter hides old blocks.
-func TestUnchanged(t *testing.T) {
+func TestChangedKeys(t *testing.T) {
 	s := newScript(t)
 	for _, line := range []string{
 		"put k=a v=1 ts=10", "put k=b v=1 ts=10", "del k=b ts=20", "begin txn=T ts=30", "put txn=T k=d v=1",
@@ -20,10 +20,10 @@ func TestUnchanged(t *testing.T) {
 		for _, c := range []struct {
 			from, to string
 			since    int64
-			want     bool
+			want     int
 		}{
-			{"a", "b", 11, true}, {"a", "b", 10, false}, {"a", "c", 11, false}, {"a", "c", 20, false},
-			{"a", "d", 21, true}, {"a", "e", 21, false}, {"c", "e", 40, false}, {"e", "f", 1, true},
+			{"a", "b", 11, 0}, {"a", "b", 10, 1}, {"a", "c", 11, 1}, {"a", "c", 20, 1}, {"a", "e", 10, 3},
+			{"a", "d", 21, 0}, {"a", "e", 21, 1}, {"c", "e", 40, 1}, {"e", "f", 1, 0},
 		} {
 			for _, narrowed := range []bool{false, true} {
 				r := NewReader(s.state, true)
@@ -31,9 +31,9 @@ func TestUnchanged(t *testing.T) {
 					r.OnlyLocksAt([][]byte{key("d")})
 				}
 				span := kvpb.Span{Key: key(c.from), EndKey: key(c.to)}
-				got, err := r.Unchanged(span, hlc.Timestamp{WallTime: c.since})
-				if r.Close(); got != c.want || err != nil {
-					t.Errorf("%+v, flushed %t, narrowed %t: got %t, %v", c, flushed, narrowed, got, err)
+				got, few, err := r.ChangedKeys(span, hlc.Timestamp{WallTime: c.since}, false, 2)
+				if r.Close(); len(got) != c.want || few != (c.want <= 2) || err != nil {
+					t.Errorf("%+v, flushed %t, narrowed %t: got %q, %v", c, flushed, narrowed, got, err)
 				}
 			}
 		}

@@ -1,0 +1,126 @@
+package exec
+
+import (
+	"context"
+	"errors"
+	"math"
+	"sync/atomic"
+
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types/vector"
+)
+
+// hedge executes plan.Hedge. It holds back the rows of its first input until that has ended or has yielded a full
+// batch.
+type hedge struct {
+	node   *plan.Hedge
+	inputs [2]Operator
+	// positions has the positions of the output's columns in each input.
+	positions [2][]int
+	current   int // the input that is open
+	// budget is the cost that the first input's reads may still have.
+	budget         atomic.Int64
+	held           *rowStore
+	emitted        int
+	decided, ended bool
+	stored, out    vector.Batch
+}
+
+// errOverBudget makes a hedge abandon its first input.
+var errOverBudget = errors.New("the plan has read more than its budget")
+
+// lookupPairs is the cost of a lookup, in pairs that a scan reads.
+const lookupPairs = 10
+
+func (b *builder) hedge(n *plan.Hedge) (Operator, schema, error) {
+	out, enclosing := b.schemaOf(n.Columns), b.hedged
+	h := &hedge{node: n, held: newRowStore(b.rt, out.types()), stored: vector.Batch{Columns: newVectors(out.types())}}
+	b.hedged = h
+	for i, input := range n.Inputs() {
+		op, s, err := b.buildFor(nil, rowGoal{}, input)
+		b.hedged = enclosing
+		if err != nil {
+			return nil, nil, err
+		}
+		h.inputs[i] = op
+		if h.positions[i], err = s.positions(n.Columns); err != nil {
+			return nil, nil, err
+		}
+	}
+	return h, out, nil
+}
+
+// spend is called for each request of the first input, with the number of pairs that it has read. h may be nil.
+func (h *hedge) spend(pairs int64) {
+	if h != nil {
+		h.budget.Add(-pairs - lookupPairs)
+	}
+}
+
+// isOverBudget reports whether the first input must not send further requests. h may be nil.
+func (h *hedge) isOverBudget() bool { return h != nil && h.budget.Load() < 0 }
+
+func (h *hedge) Open(ctx context.Context) error {
+	h.held.reset()
+	h.current, h.emitted, h.decided, h.ended = 0, 0, false, false
+	h.budget.Store(int64(min(h.node.Budget, math.MaxInt64/2)))
+	return h.inputs[0].Open(ctx)
+}
+
+// read returns the next batch of the current input.
+func (h *hedge) read(ctx context.Context) (*vector.Batch, error) {
+	b, err := h.inputs[h.current].Next(ctx)
+	if b == nil || err != nil {
+		h.ended = err == nil
+		return nil, err
+	}
+	columns := pick(h.out.Columns, b, h.positions[h.current])
+	h.out = vector.Batch{Columns: columns, Length: b.Length, Selection: b.Selection}
+	return &h.out, nil
+}
+
+// decide reads the first input until it is clear which one to use.
+func (h *hedge) decide(ctx context.Context) error {
+	h.decided = true
+	for room := true; room && !h.ended; {
+		b, err := h.read(ctx)
+		if errors.Is(err, errOverBudget) {
+			h.held.reset()
+			if err := h.inputs[0].Close(); err != nil {
+				return err
+			}
+			h.current = 1
+			return h.inputs[1].Open(ctx)
+		}
+		if err != nil {
+			return err
+		}
+		if b != nil {
+			h.held.appendBatch(b)
+			room = h.held.length < vector.Size && h.held.uncharged < guaranteedBytes
+		}
+	}
+	h.budget.Store(math.MaxInt64)
+	return nil
+}
+
+func (h *hedge) Next(ctx context.Context) (*vector.Batch, error) {
+	if !h.decided {
+		if err := h.decide(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if h.emitted < h.held.length {
+		h.emitted += h.held.emit(&h.stored, h.emitted)
+		return &h.stored, nil
+	}
+	if h.ended {
+		return nil, nil
+	}
+	return h.read(ctx)
+}
+
+func (h *hedge) Close() error {
+	h.held.reset()
+	return h.inputs[h.current].Close()
+}

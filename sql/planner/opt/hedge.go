@@ -1,0 +1,66 @@
+package opt
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// The cheapest plan below a LIMIT often reads an index in order and discards rows until it has enough. Its estimate
+// assumes that the matches are spread evenly, but they may all be at the other end. The plan for all rows has no such
+// risk, and is much slower if the assumption holds. A plan.Hedge has both, and costs about twice the better at most.
+
+const (
+	// minHedgedCost is the cost of reading all rows from which a plan is hedged.
+	minHedgedCost = 10_000
+	// hedgeGain is how many times cheaper the fallback must be than that.
+	hedgeGain = 4
+)
+
+// hedged returns limit, the plan of the group g, with a fallback if it needs one. limitOver plans g for another input.
+func (o *optimizer) hedged(g *group, limit *plan.Limit, limitOver func(plan.Node) *plan.Limit) plan.Node {
+	bet := limit.Input.Estimated()
+	if bet.Cost-bet.Startup < minHedgedCost || entriesRead(limit.Input) < 2*bet.Rows || !isRepeatable(limit) {
+		return limit
+	}
+	safe := o.best(g.inputs[0], allRowsAnyOrder)
+	cost := safe.Estimated().Cost
+	if hedgeGain*cost > bet.Cost || !o.Apply(plan.HedgeLimit) {
+		return limit
+	}
+	h := &plan.Hedge{Input: limit, Fallback: limitOver(safe), Budget: max(cost, 2*limit.Cost), Columns: g.Output()}
+	return costed(h, limit.Rows, limit.Cost, limit.Cost)
+}
+
+// entriesRead estimates how many entries the scan that drives a plan reads if it runs to its end.
+func entriesRead(n plan.Node) float64 {
+	if inputs := n.Inputs(); len(inputs) > 0 {
+		return entriesRead(inputs[0])
+	}
+	return n.Estimated().Cost - n.Estimated().Startup
+}
+
+// isRepeatable reports whether a physical plan can be abandoned at any point without any effect.
+func isRepeatable(n plan.Node) bool {
+	switch x := n.(type) {
+	case *plan.Scan:
+		if x.Lock != (plan.Locking{}) || x.Nearest != nil {
+			return false
+		}
+	case *plan.IndexJoin:
+		if x.Lock != (plan.Locking{}) {
+			return false
+		}
+	case *plan.Limit, *plan.Project, *plan.Filter, *plan.Sort, *plan.Join, *plan.LookupJoin, *plan.DistinctRows,
+		*plan.Aggregate, *plan.Values:
+	default:
+		return false
+	}
+	pure := true
+	plan.VisitNodeScalars(n, func(s plan.Scalar) {
+		pure = pure && !plan.HasSubquery(s) && !plan.IsVolatile(s) &&
+			!plan.AnyCall(s, func(f *types.Bound) bool { return f.Routine != nil })
+	})
+	return pure && !slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !isRepeatable(in) })
+}

@@ -1,0 +1,53 @@
+-- Values that are stored out of line, through all ways to read and write a row.
+CREATE FUNCTION long(seed int, n int) RETURNS text IMMUTABLE LANGUAGE sql AS $$ SELECT substr(repeat(md5(seed::text), n / 32 + 1), 1, n) $$;
+CREATE TABLE doc (id int PRIMARY KEY, n int CHECK (n < 100), body text, data jsonb, list int[], raw bytea);
+CREATE INDEX ON doc (n);
+INSERT INTO doc SELECT i, i % 3, long(i, i * i * 3000), jsonb_build_object('k', i, 'v', long(-i, 5000)), ARRAY(SELECT generate_series(1, 400 * i)), convert_to(long(i, 262144 + i - 5), 'UTF8') FROM generate_series(1, 12) i;
+CREATE VIEW state AS SELECT count(*), sum(n) AS n, md5(string_agg(concat_ws('|', id, body, data, list, raw), '' ORDER BY id)) FROM doc;
+ANALYZE doc;
+TABLE state;
+SELECT id, length(body), data -> 'k' AS k, cardinality(list), length(raw) FROM doc ORDER BY n, id DESC LIMIT 4;
+SELECT a.id, md5(b.body) FROM doc a LEFT JOIN doc b ON b.id = a.id + 10 WHERE a.n = 1 ORDER BY a.id;
+SELECT id FROM doc WHERE body LIKE long(7, 100) || '%';
+UPDATE doc SET n = n + 1;
+UPDATE doc SET body = body, data = data || '{"k": 0}' WHERE id < 3 RETURNING id, length(body), md5(raw);
+UPDATE doc SET id = id + 100, body = NULL WHERE id IN (3, 4);
+UPDATE doc SET body = 'short', list = list[1:2] WHERE id = 5;
+UPDATE doc SET n = 100 WHERE id = 1;
+TABLE state;
+INSERT INTO doc (id, n, body) VALUES (1, 7, long(50, 9000)), (2, 8, NULL), (50, 9, long(51, 600000)) ON CONFLICT (id) DO UPDATE SET n = excluded.n RETURNING id, length(body);
+INSERT INTO doc (id, body) VALUES (6, long(52, 9000)) ON CONFLICT (id) DO UPDATE SET body = excluded.body || doc.body;
+MERGE INTO doc USING (VALUES (7), (8), (60)) v (k) ON id = k WHEN MATCHED AND k = 7 THEN DELETE WHEN MATCHED THEN UPDATE SET n = 0 WHEN NOT MATCHED THEN INSERT (id, body) VALUES (k, long(k, 4000));
+DELETE FROM doc WHERE id = 9 RETURNING md5(body);
+TABLE state;
+-- A cursor and a savepoint keep the values that later statements replace.
+BEGIN;
+UPDATE doc SET body = long(70, 300000) WHERE id = 10;
+DECLARE c CURSOR FOR SELECT id, md5(body) FROM doc WHERE id BETWEEN 10 AND 11 ORDER BY id;
+SAVEPOINT s;
+UPDATE doc SET body = long(71, 5000000) WHERE id = 10;
+DELETE FROM doc WHERE id = 11;
+FETCH 1 FROM c;
+ROLLBACK TO s;
+FETCH 1 FROM c;
+COMMIT;
+TABLE state;
+-- Schema changes.
+ALTER TABLE doc DROP COLUMN raw CASCADE;
+UPDATE doc SET n = 1 WHERE id = 12;
+CREATE INDEX ON doc (md5(body));
+ALTER TABLE doc ALTER n TYPE bigint, ADD COLUMN note text DEFAULT long(1, 3000), ADD CHECK (length(body) > 1);
+UPDATE doc SET n = 2 WHERE md5(body) = md5(long(70, 300000)) RETURNING id, length(note);
+SELECT md5(string_agg(doc::text, '' ORDER BY id)) FROM doc;
+-- Partitions, cascades and triggers.
+CREATE TABLE part (doc int REFERENCES doc ON DELETE CASCADE ON UPDATE CASCADE, k int, body text) PARTITION BY LIST (k);
+CREATE TABLE part_0 PARTITION OF part FOR VALUES IN (0);
+CREATE TABLE part_1 (body text, k int, doc int);
+ALTER TABLE part ATTACH PARTITION part_1 DEFAULT;
+INSERT INTO part SELECT id, id % 2, body FROM doc;
+UPDATE part SET k = 1 - k WHERE doc < 9;
+CREATE FUNCTION count_body() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.n := length(OLD.body) % 97; RETURN NEW; END $$;
+CREATE TRIGGER count_body BEFORE UPDATE ON doc FOR EACH ROW EXECUTE FUNCTION count_body();
+UPDATE doc SET id = -id WHERE id > 10;
+DELETE FROM doc WHERE id IN (1, 2, 6);
+SELECT p.tableoid::regclass, doc, n, length(p.body), p.body = d.body AS same FROM part p JOIN doc d ON id = doc ORDER BY doc;
