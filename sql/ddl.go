@@ -26,6 +26,7 @@ import (
 func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 	n := p.statement.AST
 	s.hideConnectionString(p)
+	s.sequences.ReturnSpare(ctx)
 	if err := s.tx.checkWritable(ddlName(n)); err != nil {
 		return "", err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/test/harness/sqlscript"
+	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
 // estimated lists queries over the tables of loadShop whose row counts the planner should estimate well.
@@ -240,5 +241,26 @@ func TestStatisticsObjects(t *testing.T) {
 	if _, err := c.Exec(t.Context(), "DROP STATISTICS pairs_together"); err == nil ||
 		!strings.Contains(err.Error(), "42704") {
 		t.Errorf("the statistics object outlived its column: %v", err)
+	}
+}
+
+// TestExpressionStatistics checks the estimates for expressions that an index or a statistics object has.
+func TestExpressionStatistics(t *testing.T) {
+	c := sqlscript.StartNode(t).Connect(t, "")
+	sqltest.Rows(t, c, `CREATE TABLE doc (id int PRIMARY KEY, data jsonb, name text);
+		CREATE INDEX ON doc ((data ->> 'state')); CREATE STATISTICS lengths ON (length(name)) FROM doc;
+		INSERT INTO doc SELECT i, jsonb_build_object('n', i, 'state', CASE WHEN i % 100 = 0 THEN 'open' ELSE 'done' END), i
+		FROM generate_series(1, 5000) i`)
+	sqltest.Rows(t, c, "ANALYZE doc")
+	for _, condition := range []string{
+		"data ->> 'state' = 'open'", "data ->> 'state' = 'done'", "length(name) = 4", "length(name) < 3",
+	} {
+		plan := sqltest.Rows(t, c, "EXPLAIN (ANALYZE, TIMING OFF) SELECT * FROM doc WHERE "+condition)
+		m := planLine.FindStringSubmatch(plan)
+		guess, _ := strconv.ParseFloat(m[1], 64)
+		actual, _ := strconv.ParseFloat(m[2], 64)
+		if max(guess/actual, actual/guess) > 1.5 {
+			t.Errorf("%s: %.0f rows are expected of %.0f", condition, guess, actual)
+		}
 	}
 }

@@ -14,7 +14,8 @@ import (
 func TestUnreadLargeValuesCostNothing(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Rows(t, c, `CREATE TABLE t (k int PRIMARY KEY, n int, body text); CREATE INDEX ON t (n);
-		INSERT INTO t VALUES (1, 1, 'short'), (2, 2, repeat('x', 8000000)); ANALYZE t`)
+		INSERT INTO t VALUES (1, 1, 'short'), (2, 2, repeat('x', 8000000))`)
+	sqltest.Rows(t, c, "ANALYZE t")
 	for _, statement := range []string{
 		"SELECT sum(n) FROM t", "UPDATE t SET n = n + 1", "SELECT * FROM t ORDER BY n + 0 LIMIT 1",
 		"SELECT n FROM t FOR UPDATE", "INSERT INTO t VALUES (2, 5) ON CONFLICT (k) DO UPDATE SET n = excluded.n",

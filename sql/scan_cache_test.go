@@ -2,6 +2,7 @@ package sql_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"testing"
 
 	"github.com/cairndb/cairn/test/harness/sqlscript"
@@ -93,4 +94,69 @@ func TestScanCache(t *testing.T) {
 	sqltest.Script(t, a, `
 		ALTER TABLE t ADD COLUMN added int DEFAULT 2 -> ALTER TABLE
 		SELECT sum(added) FROM t -> (12000)`)
+}
+
+// TestScanCacheFollowsChanges changes few or many random rows between scans, so that segments are updated or replaced.
+// An older snapshot keeps reading beside them.
+func TestScanCacheFollowsChanges(t *testing.T) {
+	n := sqlscript.StartNode(t)
+	reader, writer, old := n.Connect(t, ""), n.Connect(t, ""), n.Connect(t, "")
+	sqltest.Rows(t, writer, `CREATE TABLE t (k int PRIMARY KEY, v int, s text);
+		INSERT INTO t SELECT 2 * i, i, i FROM generate_series(1, 8000) i`)
+	sqltest.Rows(t, writer, "ALTER TABLE t SPLIT AT VALUES (9001)")
+	sqltest.Rows(t, writer, "ANALYZE t")
+	const query = "SELECT count(*), sum(k::bigint * v), sum(length(s)) FROM t"
+	random, oldSums := rand.New(rand.NewPCG(1, 1)), ""
+	for step := range 60 {
+		from, count := random.IntN(16000), []int{1, 20, 500, 7000}[random.IntN(4)]
+		sqltest.Rows(t, writer, fmt.Sprintf([]string{
+			"UPDATE t SET v = v + 1 WHERE k BETWEEN %d AND %d",
+			"UPDATE t SET s = repeat('x', k %% 7 * 500) WHERE k BETWEEN %d AND %d AND k %% 50 = 0",
+			"DELETE FROM t WHERE k BETWEEN %d AND %d AND k %% 3 = 0",
+			"INSERT INTO t SELECT i, 1 FROM generate_series(%d, %d, 3) i ON CONFLICT DO NOTHING",
+			"BEGIN; DELETE FROM t WHERE k BETWEEN %d AND %d; ROLLBACK",
+		}[random.IntN(5)], from, from+count))
+		// A transaction with locks does not use the cache.
+		want := sqltest.Rows(t, writer, "SELECT FROM t LIMIT 1 FOR SHARE; "+query)
+		if got := sqltest.Rows(t, reader, query); got != want {
+			t.Fatalf("step %d: the cache gives %s instead of %s", step, got, want)
+		}
+		if step%10 == 0 {
+			sqltest.Rows(t, old, "COMMIT; BEGIN ISOLATION LEVEL REPEATABLE READ")
+			oldSums = want
+		}
+		if got := sqltest.Rows(t, old, query); got != oldSums {
+			t.Fatalf("step %d: the older snapshot has %s instead of %s", step, got, oldSums)
+		}
+	}
+	if n.ScanCache.Bytes() == 0 {
+		t.Error("the scans have not used the cache")
+	}
+}
+
+// TestScansBesideALargeTransaction reads a table while another transaction has intents on all of its rows, and inserts
+// rows among deleted ones.
+func TestScansBesideALargeTransaction(t *testing.T) {
+	n := sqlscript.StartNode(t)
+	reader, writer, other := n.Connect(t, ""), n.Connect(t, ""), n.Connect(t, "")
+	sqltest.Rows(t, writer, `CREATE TABLE t (k int PRIMARY KEY, v int, s text); CREATE TABLE large (s text);
+		INSERT INTO t SELECT i, 1 FROM generate_series(1, 30000) i`)
+	sqltest.Rows(t, writer, "DELETE FROM t WHERE k BETWEEN 20001 AND 21000; ANALYZE t")
+	// Only one transaction of a node keeps a large write buffer.
+	sqltest.Rows(t, other, "BEGIN; INSERT INTO large SELECT repeat('x', 1000000) FROM generate_series(1, 10)")
+	sums := func(all, deleted int) {
+		t.Helper()
+		for range 3 {
+			sqltest.Script(t, reader, fmt.Sprintf(`SELECT sum(v) FROM t -> (%d)
+				SELECT count(*) FROM t WHERE k BETWEEN 20001 AND 21000 -> (%d)`, all, deleted))
+		}
+	}
+	sums(29000, 0)
+	sqltest.Rows(t, writer, `BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE t SET v = 2, s = repeat('x', 300) WHERE k > 1;
+		INSERT INTO t SELECT i, 2, repeat('x', 10000) FROM generate_series(20001, 21000) i`)
+	sums(29000, 0)
+	sqltest.Rows(t, other, "ROLLBACK; UPDATE t SET v = 2 WHERE k = 1")
+	sums(29001, 0)
+	sqltest.Rows(t, writer, "COMMIT")
+	sums(60000, 1000)
 }

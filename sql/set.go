@@ -337,7 +337,7 @@ func (s *Session) runDiscard(ctx context.Context, target string) (string, error)
 		if err := s.notifications.unlistenAll(); err != nil {
 			return "", err
 		}
-		s.sequences.Discard()
+		s.sequences.Discard(ctx)
 		s.functions.AdvisoryUnlockAll(context.Background())
 		return "DISCARD ALL", s.temporary.discard(ctx)
 	case "plans":
@@ -345,7 +345,7 @@ func (s *Session) runDiscard(ctx context.Context, target string) (string, error)
 		s.routines.reset()
 		return "DISCARD PLANS", nil
 	case "sequences":
-		s.sequences.Discard()
+		s.sequences.Discard(ctx)
 		return "DISCARD SEQUENCES", nil
 	default:
 		return "DISCARD TEMP", s.temporary.discard(ctx)

@@ -35,11 +35,12 @@ bench.oltp: deps build ## compare OLTP with PostgreSQL 15 and write docs/benchma
 	  $(if $(CLIENTS),-clients=$(CLIENTS)) $(if $(DURATION),-duration=$(DURATION)) $(if $(REPETITIONS),-repetitions=$(REPETITIONS)) $(if $(WORKLOADS),-workloads='$(WORKLOADS)')
 
 # SCALE=1 QUERIES=1,6 REPETITIONS=3 LIMIT=1m select the measurements. RESUME=1 continues an interrupted run.
+# CONDITIONS=cold restarts the servers before each query, and CONDITIONS=writers changes the tables meanwhile.
 DUCKDB := @duckdb/node-api@1.5.6-r.1
 bench.tpch: deps build ## compare TPC-H with PostgreSQL 15 and write docs/benchmarks/tpch.md (SCALE=1)
 	@mkdir -p bin/duckdb && npm install --silent --no-fund --no-audit --prefix bin/duckdb $(DUCKDB) >/dev/null || echo "npm could not install $(DUCKDB); continuing without DuckDB"
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -tpch=$(or $(SCALE),1) -queries=$(or $(QUERIES),all) $(if $(RESUME),-resume) \
-	  $(if $(REPETITIONS),-repetitions=$(REPETITIONS)) $(if $(LIMIT),-limit=$(LIMIT))
+	  $(if $(REPETITIONS),-repetitions=$(REPETITIONS)) $(if $(LIMIT),-limit=$(LIMIT)) -conditions=$(or $(CONDITIONS),warm)
 
 bench.shapes: deps build ## compare typical statements with PostgreSQL and write docs/benchmarks/shapes.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -shapes

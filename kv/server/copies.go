@@ -33,10 +33,14 @@ func (x *execution) checkCopy(r *kvpb.Request, a *kvpb.Response) error {
 		return nil
 	}
 	changed, few, err := x.reader.ChangedKeys(c.Span, since, unwritten, c.MaxChanges)
-	if err != nil || !few {
+	if err != nil {
 		return err
 	}
 	o := x.readOptions(r)
+	if !few { // They may be the intents of one large transaction, which the next attempt ignores once it is pushed.
+		_, err := x.reader.GetAll(changed[:1], o)
+		return err
+	}
 	o.TargetBytes = x.batch.TargetBytes
 	a.Rows, err = x.reader.GetAll(changed, o)
 	a.Found = len(a.Rows) == len(changed)

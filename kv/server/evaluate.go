@@ -82,8 +82,9 @@ const manyWrites = 64
 func (x *execution) open(from pebble.Reader, hasLocks bool) error {
 	r := x.replica
 	var known bool
+	x.ignoresIntents = false
 	if hasLocks && !(x.info.overlaps && x.info.txnWrites) { // An overlapping batch must also see its own new intents.
-		x.lockedKeys, known = r.intents.narrow(x.lockedKeys[:0], x, r.lockCount)
+		x.lockedKeys, known = r.intents.narrow(x.lockedKeys[:0], x, r.lockCount, x.ignoresIntentsOf)
 	}
 	x.reader = mvcc.NewReader(from, hasLocks)
 	if known {
@@ -157,7 +158,9 @@ func (x *execution) readOnly() (err error) {
 	if err := x.open(x.server.Engines.State, x.replica.lockCount() != 0); err != nil {
 		return err
 	}
-	x.reader.SkipDead(dead, mark)
+	if !x.ignoresIntents { // It would take a span for dead in which an intent may yet commit.
+		x.reader.SkipDead(dead, mark)
+	}
 	x.keysLeft, x.bytesLeft = x.batch.MaxKeys, x.batch.TargetBytes
 	for i, done := 0, x.getInKeyOrder(); !done && i < len(x.batch.Requests); i++ {
 		if x.postponesGet(i) {
@@ -984,7 +987,7 @@ func (x *execution) applied() {
 		x.assertApplied()
 	}
 	r := x.replica
-	r.intents.applied(x.lease.Sequence, x.writer.IntentsWritten, x.writer.IntentsRemoved)
+	r.intents.applied(x.lease.Sequence, x.id, x.writer.IntentsWritten, x.writer.IntentsRemoved)
 	if dead := r.dead.Load(); dead != nil && len(x.effects.written) > 0 {
 		dead.Written(x.effects.written) // A scan that counts this write must find its intents in the set above.
 	}

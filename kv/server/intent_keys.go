@@ -24,23 +24,47 @@ import (
 // The set is reloaded from the state engine for each new lease. Commands of other leases are ignored, because they were
 // either applied before the load or never will be. If there are too many keys, the set is disabled until the range has
 // no intents.
+//
+// The set also knows whose intents they are. A scan that has pushed a transaction above its timestamp ignores all
+// intents of that transaction, and therefore need not look at any of them.
 type intentKeys struct {
 	mu       sync.Mutex
-	lease    int64                 // guarded by mu; the sequence of the lease that the set was loaded for
-	complete bool                  // guarded by mu; if it is false, the set is disabled and empty
-	keys     *btree.BTreeG[[]byte] // guarded by mu; the keys are immutable
-	bytes    int                   // guarded by mu; the total size of keys
+	lease    int64                    // guarded by mu; the sequence of the lease that the set was loaded for
+	complete bool                     // guarded by mu; if it is false, the set is disabled and empty
+	keys     *btree.BTreeG[intentKey] // guarded by mu
+	bytes    int                      // guarded by mu; the total size of keys
+	// bulk covers the intents of large transactions for which keys had no room, until the range has no intents. It is
+	// guarded by mu.
+	bulk []bulkIntents
+}
+
+// intentKey is an immutable key that may have an intent. The owner is zero if it is unknown.
+type intentKey struct {
+	key   []byte
+	owner kvpb.TxnID
+}
+
+// bulkIntents has the lowest and the highest key of some intents of one transaction.
+type bulkIntents struct {
+	owner       kvpb.TxnID
+	first, last []byte
+}
+
+func (b *bulkIntents) overlaps(s kvpb.Span) bool {
+	return bytes.Compare(s.Key, b.last) <= 0 &&
+		(bytes.Compare(b.first, s.Key) <= 0 || bytes.Compare(b.first, s.EndKey) < 0)
 }
 
 // Limits of a range's intent set.
 const (
 	maxIntentKeys  = 16 << 10
 	maxIntentBytes = 1 << 20
+	maxBulkOwners  = 16
 )
 
 // newKeySet returns an empty set of keys.
-func newKeySet() *btree.BTreeG[[]byte] {
-	return btree.NewBTreeGOptions(func(a, b []byte) bool { return bytes.Compare(a, b) < 0 },
+func newKeySet() *btree.BTreeG[intentKey] {
+	return btree.NewBTreeGOptions(func(a, b intentKey) bool { return bytes.Compare(a.key, b.key) < 0 },
 		btree.Options{NoLocks: true})
 }
 
@@ -52,28 +76,53 @@ func (k *intentKeys) load(lease int64, from engine.Reader, d *kvpb.RangeDescript
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.lease, k.complete, k.keys, k.bytes = lease, all, newKeySet(), 0
+	k.forgetLocked()
+	k.lease, k.complete = lease, all
 	if all {
-		k.addLocked(found)
+		k.addLocked(kvpb.TxnID{}, found)
 	}
 	return nil
 }
 
-func (k *intentKeys) addLocked(written [][]byte) {
-	for _, key := range written {
+func (k *intentKeys) addLocked(owner kvpb.TxnID, written [][]byte) {
+	for i, key := range written {
+		// A bulk write leaves half of the set to other transactions.
+		if len(written) >= manyWrites && (2*k.keys.Len() >= maxIntentKeys || 2*k.bytes >= maxIntentBytes) &&
+			owner != (kvpb.TxnID{}) && k.addBulkLocked(owner, written[i:]) {
+			return
+		}
 		if k.keys.Len() >= maxIntentKeys || k.bytes+len(key) > maxIntentBytes {
 			k.forgetLocked()
 			return
 		}
-		if _, known := k.keys.Get(key); !known {
-			k.keys.Set(bytes.Clone(key))
+		if _, known := k.keys.Set(intentKey{bytes.Clone(key), owner}); !known {
 			k.bytes += len(key)
 		}
 	}
 }
 
+// addBulkLocked covers some keys by their owner's entry in k.bulk. It returns false if there are too many owners.
+func (k *intentKeys) addBulkLocked(owner kvpb.TxnID, written [][]byte) bool {
+	i := slices.IndexFunc(k.bulk, func(b bulkIntents) bool { return b.owner == owner })
+	if i < 0 && len(k.bulk) == maxBulkOwners {
+		return false
+	}
+	first, last := slices.MinFunc(written, bytes.Compare), slices.MaxFunc(written, bytes.Compare)
+	if i < 0 {
+		k.bulk = append(k.bulk, bulkIntents{owner, bytes.Clone(first), bytes.Clone(last)})
+		return true
+	}
+	if b := &k.bulk[i]; bytes.Compare(first, b.first) < 0 {
+		b.first = bytes.Clone(first)
+	}
+	if b := &k.bulk[i]; bytes.Compare(b.last, last) < 0 {
+		b.last = bytes.Clone(last)
+	}
+	return true
+}
+
 func (k *intentKeys) forgetLocked() {
-	k.complete, k.keys, k.bytes = false, newKeySet(), 0
+	k.complete, k.keys, k.bytes, k.bulk = false, newKeySet(), 0, nil
 }
 
 // forget disables the set until the next lease. It is called when a command with an ambiguous outcome may still apply.
@@ -92,8 +141,9 @@ func (k *intentKeys) canReload(ready int64) bool {
 	return k.lease == ready
 }
 
-// applied records the intents that a command has written and removed under a lease. The command's latches must be held.
-func (k *intentKeys) applied(lease int64, written, gone [][]byte) {
+// applied records the intents that a command has written for their owner, and those that it has removed, under a
+// lease. The command's latches must be held.
+func (k *intentKeys) applied(lease int64, owner kvpb.TxnID, written, gone [][]byte) {
 	if len(written) == 0 && len(gone) == 0 {
 		return
 	}
@@ -103,12 +153,12 @@ func (k *intentKeys) applied(lease int64, written, gone [][]byte) {
 		return
 	}
 	for _, key := range gone {
-		if old, known := k.keys.Delete(key); known {
-			k.bytes -= len(old)
+		if old, known := k.keys.Delete(intentKey{key: key}); known {
+			k.bytes -= len(old.key)
 		}
 	}
 	// Add last, so that a key that is in both lists stays in the set.
-	k.addLocked(written)
+	k.addLocked(owner, written)
 }
 
 // split removes the keys of the right-hand range, which begins at start.
@@ -118,14 +168,14 @@ func (k *intentKeys) split(start []byte) {
 	if k.keys == nil {
 		return
 	}
-	var moved [][]byte
-	k.keys.Ascend(start, func(key []byte) bool {
-		moved = append(moved, key)
+	var moved []intentKey
+	k.keys.Ascend(intentKey{key: start}, func(e intentKey) bool {
+		moved = append(moved, e)
 		return true
 	})
-	for _, key := range moved {
-		k.keys.Delete(key)
-		k.bytes -= len(key)
+	for _, e := range moved {
+		k.keys.Delete(e)
+		k.bytes -= len(e.key)
 	}
 }
 
@@ -133,47 +183,47 @@ func (k *intentKeys) split(start []byte) {
 const maxNarrowed = 64
 
 // narrow appends the batch's keys that have intents to locked, in ascending order. known is false if the set is
-// disabled or there are too many. intents returns the range's applied intent count.
-func (k *intentKeys) narrow(locked [][]byte, x *execution, intents func() int64) (_ [][]byte, known bool) {
+// disabled or there are too many. intents returns the range's applied intent count. The intents of the owners for which
+// ignores returns true are omitted.
+func (k *intentKeys) narrow(
+	locked [][]byte, x *execution, intents func() int64, ignores func(kvpb.TxnID) bool,
+) (_ [][]byte, known bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if !k.complete {
-		// The set can be enabled again if the range has no intents. A concurrent writer is either already counted, or
-		// adds its intents after this mutex is released.
-		if k.lease != x.lease.Sequence || intents() != 0 {
-			return locked, false
-		}
-		k.complete = true
+	// The set can start anew if the range has no intents. A concurrent writer is either already counted, or adds its
+	// intents after this mutex is released.
+	if (!k.complete || k.bulk != nil) && k.lease == x.lease.Sequence && intents() == 0 {
+		k.complete, k.bulk = true, nil
 	}
-	if k.keys.Len() == 0 {
-		return locked, true
+	if !k.complete || k.keys.Len() == 0 && k.bulk == nil {
+		return locked, k.complete
 	}
 	most := maxNarrowed + len(x.batch.Requests)
-	for i := range x.batch.Requests {
-		r := &x.batch.Requests[i]
-		span := spanOf(r)
-		if r.Kind == kvpb.PollChanges && r.Poll.Lag > 0 {
-			span, most = x.polledSpan(r), maxIntentKeys
+	add := func(span kvpb.Span) bool {
+		if slices.ContainsFunc(k.bulk, func(b bulkIntents) bool { return b.overlaps(span) && !ignores(b.owner) }) {
+			return false
 		}
-		switch {
-		case r.Kind == kvpb.EndTxn:
-			for _, s := range r.EndTxn.LockSpans {
-				if len(s.EndKey) == 0 {
-					locked = k.pointLocked(locked, s.Key)
-				}
+		k.keys.Ascend(intentKey{key: span.Key}, func(e intentKey) bool {
+			inside := bytes.Equal(e.key, span.Key) || bytes.Compare(e.key, span.EndKey) < 0
+			if inside && !ignores(e.owner) {
+				locked = append(locked, e.key)
 			}
-		case len(span.EndKey) == 0:
-			locked = k.pointLocked(locked, r.Key)
+			return inside && len(span.EndKey) > 0 && len(locked) <= most
+		})
+		return len(locked) <= most
+	}
+	for i := range x.batch.Requests {
+		switch r := &x.batch.Requests[i]; {
+		case r.Kind == kvpb.EndTxn:
+			known = !slices.ContainsFunc(r.EndTxn.LockSpans,
+				func(s kvpb.Span) bool { return len(s.EndKey) == 0 && !add(s) })
+		case r.Kind == kvpb.PollChanges && r.Poll.Lag > 0:
+			most = maxIntentKeys
+			known = add(x.polledSpan(r))
 		default:
-			k.keys.Ascend(r.Key, func(key []byte) bool {
-				if bytes.Compare(key, span.EndKey) >= 0 || len(locked) > most {
-					return false
-				}
-				locked = append(locked, key)
-				return true
-			})
+			known = add(spanOf(r))
 		}
-		if len(locked) > most {
+		if !known {
 			return locked, false
 		}
 	}
@@ -181,9 +231,11 @@ func (k *intentKeys) narrow(locked [][]byte, x *execution, intents func() int64)
 	return slices.CompactFunc(locked, bytes.Equal), true
 }
 
-func (k *intentKeys) pointLocked(locked [][]byte, key []byte) [][]byte {
-	if found, ok := k.keys.Get(key); ok {
-		locked = append(locked, found)
-	}
-	return locked
+// ignoresIntentsOf reports whether the batch need not see any intent of a transaction, because it only scans below the
+// timestamp to which it has pushed that transaction.
+func (x *execution) ignoresIntentsOf(owner kvpb.TxnID) bool {
+	ignores := x.guard != nil && x.guard.Pushed(owner) && x.batch.IsNonLockingRead() && len(x.batch.Requests) == 1 &&
+		x.batch.Requests[0].Kind == kvpb.Scan && x.batch.Requests[0].RefreshFrom.IsEmpty()
+	x.ignoresIntents = x.ignoresIntents || ignores
+	return ignores
 }

@@ -183,10 +183,11 @@ type execution struct {
 	stored *pebble.Iterator
 
 	// resolvesAtEnd is set if the EndTxn may resolve intents and has latched them.
-	resolvesAtEnd bool
-	hasLocks      bool                // the range may have intents
-	lockedKeys    [][]byte            // the batch's keys with intents; see intentKeys.narrow
-	writtenKeys   map[string]struct{} // built lazily by written
+	resolvesAtEnd  bool
+	hasLocks       bool                // the range may have intents
+	lockedKeys     [][]byte            // the batch's keys with intents; see intentKeys.narrow
+	ignoresIntents bool                // lockedKeys may lack some; see ignoresIntentsOf
+	writtenKeys    map[string]struct{} // built lazily by written
 
 	reader     *mvcc.Reader
 	writer     mvcc.Writer

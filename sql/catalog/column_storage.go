@@ -38,16 +38,14 @@ func (t *Table) MayHaveLargeValues() bool {
 	return false
 }
 
-// DataPrefixes returns the key prefixes of all data that readers of the table need, with the primary index first.
+// DataPrefixes returns the key prefixes of all data that readers of the table need, with the primary index first. The
+// types of the columns need not be resolved.
 func (t *Table) DataPrefixes() [][]byte {
 	prefixes := [][]byte{keys.Index(uint32(t.ID), uint32(t.Primary.ID))}
 	for _, ix := range t.PublicIndexes() {
 		prefixes = append(prefixes, keys.Index(uint32(t.ID), uint32(ix.ID)))
 	}
-	if t.MayHaveLargeValues() {
-		prefixes = append(prefixes, keys.LargeValues(uint32(t.ID), uint32(t.Primary.ID)))
-	}
-	return prefixes
+	return append(prefixes, keys.LargeValues(uint32(t.ID), uint32(t.Primary.ID)))
 }
 
 // RelationFile returns pg_class.relfilenode for a table. As in PostgreSQL, it changes when the table is rewritten.

@@ -501,18 +501,18 @@ func TestSequences(t *testing.T) {
 		}
 	}
 	for range 2 {
-		if _, err := a.Next(ctx, q, one); pgerror.Code(err) != pgerror.SequenceLimitExceeded {
+		if _, err := a.Next(ctx, q, one, hlc.Timestamp{}); pgerror.Code(err) != pgerror.SequenceLimitExceeded {
 			t.Fatalf("past the end: %v", err)
 		}
 	}
 	q.Max, q.Version = 11, 2
-	if v, err := a.Next(ctx, q, one); v != 11 || err != nil {
+	if v, err := a.Next(ctx, q, one, hlc.Timestamp{}); v != 11 || err != nil {
 		t.Errorf("after the maximum was raised: %d, %v", v, err)
 	}
 	if err := a.Set(ctx, q, 4, true); err != nil {
 		t.Fatal(err)
 	}
-	if v, err := a.Next(ctx, q, one); v != 6 || err != nil {
+	if v, err := a.Next(ctx, q, one, hlc.Timestamp{}); v != 6 || err != nil {
 		t.Errorf("after setval: %d, %v", v, err)
 	}
 	if err := a.Set(ctx, q, 12, true); pgerror.Code(err) != pgerror.NumericValueOutOfRange {
@@ -520,14 +520,14 @@ func TestSequences(t *testing.T) {
 	}
 	q.RestartAt(3)
 	q.Version++
-	if v, err := a.Next(ctx, q, one); v != 3 || err != nil {
+	if v, err := a.Next(ctx, q, one, hlc.Timestamp{}); v != 3 || err != nil {
 		t.Errorf("after a restart: %d, %v", v, err)
 	}
 	q.Cycle, q.Version = true, q.Version+1
 	if err := a.Set(ctx, q, 11, true); err != nil {
 		t.Fatal(err)
 	}
-	if v, err := a.Next(ctx, q, one); v != 1 || err != nil {
+	if v, err := a.Next(ctx, q, one, hlc.Timestamp{}); v != 1 || err != nil {
 		t.Errorf("a cycle begins with %d, %v", v, err)
 	}
 }
@@ -567,7 +567,7 @@ func TestSequenceValuesOfManyRows(t *testing.T) {
 		if sender.sent != 1 {
 			t.Errorf("cache %d: %d requests", cache, sender.sent)
 		}
-		between, err := other.Next(ctx, q, types.Call{First: true, Rows: 1})
+		between, err := other.Next(ctx, q, types.Call{First: true, Rows: 1}, hlc.Timestamp{})
 		if err != nil {
 			t.Fatal(err)
 		}

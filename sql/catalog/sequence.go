@@ -452,7 +452,10 @@ func putMark(q *Sequence, at position) kvpb.Request {
 }
 
 // Discard implements DISCARD SEQUENCES.
-func (s *SequenceState) Discard() { s.cached, s.last = map[ID]*reserved{}, 0 }
+func (s *SequenceState) Discard(ctx context.Context) {
+	s.ReturnSpare(ctx)
+	s.cached, s.last = map[ID]*reserved{}, 0
+}
 
 func (s *SequenceState) send(ctx context.Context, r kvpb.Request) (*kvpb.Response, error) {
 	response, err := s.db.NonTransactional().Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{r}})

@@ -76,7 +76,7 @@ func (s *SequenceState) giveBack(ctx context.Context, v *spareValues) {
 }
 
 // ReturnSpare gives back all spare values. The session must call it at the end of each of its client's statements,
-// before a commit, and when it takes an advisory lock.
+// before a commit or a schema change, and when it takes an advisory lock.
 func (s *SequenceState) ReturnSpare(ctx context.Context) {
 	for _, v := range s.sparing {
 		s.giveBack(ctx, v)

@@ -468,7 +468,7 @@ func (c *cascade) assign(replacement []types.Datum) (err error) {
 func (k *keyChecks) cascadeTriggers(
 	ctx context.Context, t *catalog.Table, fk *catalog.ForeignKey, event catalog.TriggerEvents,
 ) (*triggerSet, error) {
-	q, id := &k.rt.after, cascadeID{fk.OID, event}
+	q, id := &k.rt.after, cascadeID{fk.OID, t.ID, event}
 	if q.cascades[id] == nil {
 		assigned, err := k.assignedColumns(ctx, t, fk)
 		if err != nil {

@@ -141,6 +141,9 @@ func (f *fetcher) scanCached(ctx context.Context) (ok bool, err error) {
 		}
 		s, err = f.current(ctx, s, span, most)
 		ok = s != nil
+		if now, _ := f.rt.env.ScanCache.Find(span.Key); !ok && err == nil && now == nil && f.cache.use == cacheScans {
+			return f.scanCached(ctx) // The segment has been removed, so the span may be copied again.
+		}
 	} else {
 		if next != nil {
 			span.EndKey = keys.Earlier(span.EndKey, next)

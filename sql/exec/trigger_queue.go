@@ -32,6 +32,7 @@ type afterQueue struct {
 
 type cascadeID struct {
 	key   catalog.ID
+	table catalog.ID // The key of a partitioned table acts on each of its partitions.
 	event catalog.TriggerEvents
 }
 

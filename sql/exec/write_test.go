@@ -120,14 +120,14 @@ func TestInsertScanUpdateDelete(t *testing.T) {
 
 	// age = age + 1 where age >= 30.
 	p = &planning{}
-	s = p.scan(table, &table.Primary)
+	s = scanToChange(p, table)
 	newAge := p.column("age", types.Int4)
 	s.Filter = []plan.Scalar{
 		callOf(operator("int4ge", types.Boolean, types.Int4, types.Int4), p.variable(s.Columns[3].ID),
 			&plan.Constant{Value: i(30), T: types.Int4}),
 	}
 	up := &plan.Update{
-		Table: table, Old: s.Columns, New: slices.Clone(s.Columns),
+		Table: table, Old: s.Columns, New: slices.Clone(s.Columns[:4]),
 		Input: &plan.Project{
 			Input: s, Keep: s.Output(),
 			Items: []plan.Item{{
@@ -138,7 +138,8 @@ func TestInsertScanUpdateDelete(t *testing.T) {
 		},
 	}
 	up.New[3].ID = newAge
-	prepared, err := Prepare(p.plan(up))
+	returned := slices.Concat(up.New[:3], up.Old[3:4], up.New[3:])
+	prepared, err := Prepare(p.plan(&plan.Project{Input: up, Keep: plan.TableColumnIDs(returned)}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -165,7 +166,7 @@ func TestInsertScanUpdateDelete(t *testing.T) {
 	}
 
 	p = &planning{}
-	s = p.scan(table, &table.Primary)
+	s = scanToChange(p, table)
 	s.Spans = []plan.Span{
 		{Equal: []plan.Scalar{&plan.Constant{Value: i(5), T: types.Int4}}},
 		{Equal: []plan.Scalar{&plan.Constant{Value: i(1), T: types.Int4}}},
@@ -249,8 +250,15 @@ func orders(c *fakeCatalog, u *catalog.Table, onDelete, onUpdate catalog.Action)
 	return o
 }
 
-func deletePlan(p *planning, table *catalog.Table, ids ...int64) *plan.Delete {
+// scanToChange returns a scan that provides the old rows of an UPDATE or DELETE.
+func scanToChange(p *planning, table *catalog.Table) *plan.Scan {
 	s := p.scan(table, &table.Primary)
+	s.Columns = append(s.Columns, plan.TableColumn{ID: p.column("row", types.Bytea), Column: catalog.StoredRowColumn})
+	return s
+}
+
+func deletePlan(p *planning, table *catalog.Table, ids ...int64) *plan.Delete {
+	s := scanToChange(p, table)
 	for _, id := range ids {
 		s.Spans = append(s.Spans, plan.Span{Equal: []plan.Scalar{&plan.Constant{Value: i(id), T: types.Int4}}})
 	}

@@ -66,6 +66,7 @@ func main() {
 	render := flag.Bool("render", false, "only regenerate the page and its chart from the stored results")
 	scale := flag.Float64("tpch", 0, "measure TPC-H at this scale instead, into docs/benchmarks/tpch.md")
 	queries := flag.String("queries", "all", "with -tpch: numbers from 1 to 22")
+	conditions := flag.String("conditions", "warm", "with -tpch: warm, cold or writers")
 	limit := flag.Duration("limit", time.Minute, "with -tpch: how long a query may take")
 	evaluate := flag.Bool("expressions", false,
 		"measure expressions over a million rows instead, into docs/benchmarks/expressions.md")
@@ -105,7 +106,12 @@ func main() {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(2)
 		}
-		m.ofQueries(tpch(*scale, *limit), tpchIntroduction, "docs/benchmarks/tpch.md")
+		c, ok := tpchConditions[*conditions]
+		if !ok {
+			fmt.Fprintln(os.Stderr, "-conditions must be warm, cold or writers")
+			os.Exit(2)
+		}
+		m.ofQueries(tpch(*scale, *limit, c), c.introduction, c.page)
 		*workloads = tpchPattern(numbers)
 	}
 	if *evaluate {
@@ -401,6 +407,11 @@ const jobTimeout = 10 * time.Minute
 func measureOnce(ctx context.Context, s *server, t todo, d time.Duration) (timed, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, d+jobTimeout, errors.New("the run timed out"))
 	defer cancel()
+	if t.job.before != nil {
+		if err := t.job.before(ctx, s); err != nil {
+			return timed{}, err
+		}
+	}
 	before, err := s.cpu()
 	if err != nil {
 		return timed{}, err

@@ -15,6 +15,10 @@ var (
 	oltpIntroduction string
 	//go:embed introductions/tpch.md
 	tpchIntroduction string
+	//go:embed introductions/tpch-cold.md
+	tpchColdIntroduction string
+	//go:embed introductions/tpch-writers.md
+	tpchWritersIntroduction string
 	//go:embed introductions/expressions.md
 	expressionsText string
 	//go:embed introductions/routines.md

@@ -146,7 +146,7 @@ func TestGoals(t *testing.T) {
 }
 
 func TestTPCHPage(t *testing.T) {
-	f := tpch(1, time.Second)
+	f := tpch(1, time.Second, tpchCondition{})
 	row := func(number int, cairn, postgres, duckdb float64) Row {
 		return Row{
 			Key: Key{1, f.name, tpchName(number), 1}, Cairn: Figures{Value: cairn}, Postgres: Figures{Value: postgres},

@@ -52,6 +52,25 @@ func pgbenchJobs() []job {
 		job{name: "start", unit: seconds, clients: []int{0}, run: firstAnswer})
 }
 
+// beyondCacheFamily reads and changes random rows of a table of 640 MiB, which is five times the cache of each server.
+var beyondCacheFamily = family{
+	name: "five times the cache", nodes: 1, needs: "pgbench", from: "Debian's postgresql-15",
+	flags: [2][]string{{"--cache=128MiB"}, {"shared_buffers=128MB"}},
+	load: func(ctx context.Context, s *server) error {
+		return s.execute(ctx, `CREATE TABLE wide AS SELECT i AS id, 0 AS n, md5(i || 'a') || md5(i || 'b') ||
+			md5(i || 'c') || md5(i || 'd') || md5(i || 'e') || md5(i || 'f') AS text FROM generate_series(1, 3000000) i`,
+			"ALTER TABLE wide ADD PRIMARY KEY (id)", "VACUUM ANALYZE wide")
+	},
+	workloads: []job{
+		{name: "point select", unit: perSecond, clients: []int{chartClients}, duration: 10 * time.Second,
+			run: pgbenchScript(anyWideRow + "SELECT text FROM wide WHERE id = :id;")},
+		{name: "update", unit: perSecond, clients: []int{chartClients}, duration: 10 * time.Second,
+			run: pgbenchScript(anyWideRow + "UPDATE wide SET n = n + 1 WHERE id = :id;")},
+	},
+}
+
+const anyWideRow = "\\set id random(1, 3000000)\n"
+
 // pgbench returns a job that runs pgbench with the given arguments.
 func pgbench(arguments ...string) func(context.Context, *server, int, time.Duration) (sample, error) {
 	return func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error) {

@@ -48,28 +48,33 @@ func idleCPU(ctx context.Context, s *server, _ int, d time.Duration) (sample, er
 
 // firstAnswer measures the time from restarting a node to the result of the first query on its data.
 func firstAnswer(ctx context.Context, s *server, _ int, _ time.Duration) (sample, error) {
+	took, err := s.restart(ctx, "SELECT abalance FROM pgbench_accounts WHERE aid = 1")
+	return sample{value: took.Seconds()}, err
+}
+
+// restart restarts the first node, and returns the time from its start until it has answered a query for an integer.
+func (s *server) restart(ctx context.Context, query string) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	if err := s.stop(); err != nil {
-		return sample{}, err
+		return 0, err
 	}
 	began := time.Now()
 	if err := s.start(); err != nil {
-		return sample{}, err
+		return 0, err
 	}
 	for {
-		balance := 0
 		conn, err := pgx.Connect(ctx, s.urls[0])
 		if err == nil {
-			err = conn.QueryRow(ctx, "SELECT abalance FROM pgbench_accounts WHERE aid = 1").Scan(&balance)
+			err = conn.QueryRow(ctx, query).Scan(new(int))
 			conn.Close(ctx)
 		}
 		if err == nil {
-			return sample{value: time.Since(began).Seconds()}, nil
+			return time.Since(began), nil
 		}
 		select {
 		case <-ctx.Done():
-			return sample{}, err
+			return 0, err
 		case <-time.After(5 * time.Millisecond):
 		}
 	}

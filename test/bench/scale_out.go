@@ -230,7 +230,7 @@ func (m *measurement) distributedQueries(scale float64) error {
 }
 
 func loadSpreadTPCH(ctx context.Context, s *server, scale float64) error {
-	if err := tpch(scale, 0).load(ctx, s); err != nil {
+	if err := tpch(scale, 0, tpchCondition{}).load(ctx, s); err != nil {
 		return err
 	}
 	orders, parts, customers := int(6e6*scale), int(2e5*scale), int(1.5e5*scale)

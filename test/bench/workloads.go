@@ -34,7 +34,9 @@ type job struct {
 	// single count 0.
 	clients  []int
 	duration time.Duration // 0 selects the duration from the options
-	run      func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error)
+	// before, if set, prepares each run. It is not measured.
+	before func(context.Context, *server) error
+	run    func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error)
 }
 
 // sample is one run of a job.
@@ -66,6 +68,7 @@ var families = []family{
 	}},
 	{name: "sysbench", needs: "sysbench", from: "Debian's sysbench", load: loadSysbench, workloads: sysbenchJobs()},
 	queueFamily,
+	beyondCacheFamily,
 	{name: "YCSB", load: loadYCSB, workloads: ycsbJobs()},
 	{name: "TPC-C", load: loadTPCC, workloads: []job{
 		{

@@ -28,6 +28,11 @@ var roundTripCases = []struct {
 	{"`SELECT` through a secondary index", "SELECT v FROM c WHERE u = %d", 0, 2},
 	{"join by key", "SELECT b.v FROM a JOIN b ON b.k = a.v WHERE a.k = %d", 0, 2},
 	{"aggregate over a table", "SELECT count(*) + %d FROM a", 0, 1},
+	{
+		"correlated subquery for 200 rows",
+		"SELECT (SELECT v FROM b WHERE k > a.k ORDER BY k LIMIT 1) FROM a WHERE k BETWEEN %d AND %[1]d + 199", 0, 8,
+	},
+	{"500 calls of `nextval` in a loop", "DO 'BEGIN FOR i IN 0..499 LOOP PERFORM nextval(''s''), %d; END LOOP; END'", 12, 24},
 	{"`INSERT`", "INSERT INTO a VALUES (10000 + %d, 0)", 1, 2},
 	{"`INSERT` with an index in another range", "INSERT INTO c VALUES (10000 + %[1]d, 10000 + %[1]d, 0)", 1, 2},
 	{"`INSERT` with a foreign key", "INSERT INTO d VALUES (%[1]d, %[1]d)", 1, 3},
@@ -95,7 +100,7 @@ func startForRoundTrips(t *testing.T) (*cluster.Cluster, []placementSession) {
 	s.rows("ALTER DATABASE postgres SET lease_preferences = 'region=ap'")
 	s.rows(`CREATE TABLE a (k int PRIMARY KEY, v int); CREATE TABLE b (k int PRIMARY KEY, v int);
 		CREATE TABLE c (k int PRIMARY KEY, u int, v int); CREATE INDEX c_u ON c (u);
-		CREATE TABLE d (k int PRIMARY KEY, a int REFERENCES a);
+		CREATE TABLE d (k int PRIMARY KEY, a int REFERENCES a); CREATE SEQUENCE s;
 		INSERT INTO a SELECT g, g FROM generate_series(0, 1999) g; INSERT INTO b SELECT * FROM a;
 		INSERT INTO c SELECT k, k, k FROM a`)
 	for _, object := range []string{"TABLE a", "TABLE b", "TABLE c", "INDEX c_u", "TABLE d"} {

@@ -122,11 +122,13 @@ func (c *Cache) Remove(s *Segment) {
 	c.removeLocked(func(other *Segment) bool { return other == s })
 }
 
-// MarkChanged replaces a segment with a placeholder that has no entries, which keeps scans from copying its span again
-// for a while.
+// MarkChanged removes an outdated segment. If no scan has found it current since it was copied, a placeholder without
+// entries keeps scans from copying its span again for a while.
 func (c *Cache) MarkChanged(s *Segment) {
 	c.Remove(s)
-	c.Add(&Segment{Span: s.Span, Changed: true})
+	if s.Confirmed().IsEmpty() {
+		c.Add(&Segment{Span: s.Span, Changed: true})
+	}
 }
 
 // MarkSparse adds a placeholder for a span in which most keys are deleted. A copy is then worthwhile even if it is

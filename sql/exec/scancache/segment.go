@@ -99,10 +99,12 @@ func (s *Segment) With(at hlc.Timestamp, changes []kvpb.KeyValue) *Segment {
 			entries = append(entries, c)
 		}
 	}
-	return NewSegment(s.Span, at, s.AppendEntries(entries, next, s.Len()))
+	updated := NewSegment(s.Span, at, s.AppendEntries(entries, next, s.Len()))
+	updated.confirmed.Store(&at)
+	return updated
 }
 
-// Confirmed returns the latest timestamp at which With has found the entries unchanged, or zero.
+// Confirmed returns the latest timestamp at which With has confirmed or updated the entries, or zero.
 func (s *Segment) Confirmed() hlc.Timestamp {
 	if at := s.confirmed.Load(); at != nil {
 		return *at

@@ -115,7 +115,9 @@ func (e *explainer) describe(x *explained, n plan.Node) {
 		}
 	case *plan.Hedge:
 		x.setKind("Hedge")
-		x.add("Fallback After Cost", fmt.Sprintf("%.0f", v.Budget))
+		if e.o.Costs {
+			x.add("Fallback After Cost", fmt.Sprintf("%.0f", v.Budget))
+		}
 	case *plan.Fetch:
 		x.setKind("Fetch Large Values")
 	case *plan.SetOperation:

@@ -3,6 +3,7 @@ package opt
 import (
 	"math"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -33,7 +34,8 @@ func (o *optimizer) predictedValue(s plan.Scalar) (*plan.Constant, bool) {
 }
 
 // predict is constant folding for estimates. It also evaluates expressions whose value may change before the plan runs,
-// such as now() and parameters with known values.
+// such as now() and parameters with known values. It never runs a user's code, which must not see the values in the
+// statistics of a table that row security or a view hides from that user.
 func (o *optimizer) predict(s plan.Scalar) plan.Scalar {
 	x := o.binder.Fold(plan.MapChildren(s, o.predict, func(n plan.Node) plan.Node { return n }))
 	switch e := x.(type) {
@@ -44,7 +46,7 @@ func (o *optimizer) predict(s plan.Scalar) plan.Scalar {
 	case *plan.Call:
 		f := e.Function
 		if f.Volatility != 's' || f.Eval == nil || f.Kind != types.ScalarFunction || !plan.AllConstant(e.Arguments) ||
-			!f.IsOperator() && !isClock(f.Name) {
+			f.Routine != nil || !f.IsOperator() && !isClock(f.Name) {
 			return x
 		}
 		args := make([]types.Datum, len(e.Arguments))
@@ -58,9 +60,11 @@ func (o *optimizer) predict(s plan.Scalar) plan.Scalar {
 			return &plan.Constant{Value: d, T: f.Return}
 		}
 	case *plan.Cast:
-		if k, ok := e.Input.(*plan.Constant); ok && e.Cast.Volatility == 's' && !k.Value.Null {
+		to := e.Cast.To
+		mayRunCode := to.HasDomain() || to.OID >= types.OID(catalog.FirstUserID) && to.Category != 'E'
+		if k, ok := e.Input.(*plan.Constant); ok && e.Cast.Volatility == 's' && !k.Value.Null && !mayRunCode {
 			if d, err := e.Cast.Eval(o.logical.Types, k.Value); err == nil {
-				return &plan.Constant{Value: d, T: e.Cast.To}
+				return &plan.Constant{Value: d, T: to}
 			}
 		}
 	}

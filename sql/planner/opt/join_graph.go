@@ -6,8 +6,8 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
-// maxRelations is the maximum number of relations in one joinGraph.
-const maxRelations = 62
+// maxRelations is the maximum number of relations in one joinGraph. Ordering them costs the cube of their number.
+const maxRelations = 24
 
 // relationSet is a bitmap of indexes into joinGraph.relations.
 type relationSet uint64

@@ -8,7 +8,7 @@ import (
 )
 
 // maxGroup is the maximum number of members of a JoinGroup. Larger joins are split into nested groups.
-const maxGroup = 32
+const maxGroup = maxRelations
 
 // emptyNode returns a node that has the columns of n but no rows.
 func emptyNode(n plan.Node) plan.Node { return &plan.Values{Columns: plan.UniqueIDs(n.Output())} }

@@ -13,13 +13,13 @@ import (
 
 // computeTID replaces the column ctid of a scan by a projection. A hierarchy leaves that to each of its members.
 func (o *optimizer) computeTID(scan *plan.Scan) plan.Node {
-	last := len(scan.Columns) - 1
-	if last < 0 || scan.Columns[last].Column != catalog.TIDColumn || scan.Table.Hierarchy != nil {
+	at := slices.IndexFunc(scan.Columns, func(c plan.TableColumn) bool { return c.Column == catalog.TIDColumn })
+	if at < 0 || scan.Table.Hierarchy != nil {
 		return scan
 	}
 	c := *scan
-	c.Columns = slices.Clip(scan.Columns[:last])
-	item := plan.Item{ID: scan.Columns[last].ID, Value: o.TIDOf(c.Table, c.Columns)}
+	c.Columns = slices.Concat(scan.Columns[:at], scan.Columns[at+1:])
+	item := plan.Item{ID: scan.Columns[at].ID, Value: o.TIDOf(c.Table, c.Columns)}
 	return &plan.Project{Input: &c, Keep: c.Output(), Items: []plan.Item{item}}
 }
 
