@@ -249,7 +249,8 @@ func TestExpressionStatistics(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Rows(t, c, `CREATE TABLE doc (id int PRIMARY KEY, data jsonb, name text);
 		CREATE INDEX ON doc ((data ->> 'state')); CREATE STATISTICS lengths ON (length(name)) FROM doc;
-		INSERT INTO doc SELECT i, jsonb_build_object('n', i, 'state', CASE WHEN i % 100 = 0 THEN 'open' ELSE 'done' END), i
+		INSERT INTO doc
+		SELECT i, jsonb_build_object('n', i, 'state', CASE WHEN i % 100 = 0 THEN 'open' ELSE 'done' END), i
 		FROM generate_series(1, 5000) i`)
 	sqltest.Rows(t, c, "ANALYZE doc")
 	for _, condition := range []string{

@@ -36,7 +36,9 @@ var dimensions = []dimension{
 	{"arms of UNION ALL", 20, keyed, "{ UNION ALL |SELECT v FROM t WHERE k = #}"},
 	{"common table expressions", 20, keyed, "WITH {,|c# AS (SELECT # AS a)} { UNION ALL |TABLE c#}"},
 	{"columns", 25, "", "CREATE TABLE t ({,|c# int}); INSERT INTO t VALUES ({,|#}); UPDATE t SET {,|c# = 0}; TABLE t"},
-	{"joins", 12, keyed, "SELECT t.v FROM t { |LEFT JOIN t t# ON t#.v = t.k + #}"},
+	// The search for a join order is cubic up to 24 relations, so the smaller statement has that many.
+	{"joins", 24, "CREATE TABLE t (a int, b int, c int, d int, e int, f int, g int, h int, i int, j int, k int, v int)",
+		"SELECT t.v FROM t { |LEFT JOIN t t# ON t#.v = t.k + #}"},
 	{"partitions", 8, "CREATE TABLE t (k int, v int) PARTITION BY LIST (k);" +
 		"{;|CREATE TABLE t# PARTITION OF t FOR VALUES IN (#)}",
 		"INSERT INTO t SELECT generate_series(1, {n}); UPDATE t SET v = 1; SELECT count(*) FROM t"},

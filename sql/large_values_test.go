@@ -14,12 +14,18 @@ import (
 func TestUnreadLargeValuesCostNothing(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Rows(t, c, `CREATE TABLE t (k int PRIMARY KEY, n int, body text); CREATE INDEX ON t (n);
-		INSERT INTO t VALUES (1, 1, 'short'), (2, 2, repeat('x', 8000000))`)
-	sqltest.Rows(t, c, "ANALYZE t")
+		INSERT INTO t VALUES (1, 1, 'short'), (2, 2, repeat('x', 8000000));
+		CREATE TABLE parted (LIKE t) PARTITION BY HASH (k);
+		CREATE TABLE part PARTITION OF parted FOR VALUES WITH (MODULUS 1, REMAINDER 0); INSERT INTO parted TABLE t;
+		CREATE TABLE stamped AS TABLE t;
+		CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.n = OLD.n + 1; RETURN NEW; END';
+		CREATE TRIGGER stamp BEFORE UPDATE OR DELETE ON stamped FOR EACH ROW WHEN (OLD.k > 0) EXECUTE FUNCTION stamp()`)
+	sqltest.Rows(t, c, "ANALYZE")
 	for _, statement := range []string{
 		"SELECT sum(n) FROM t", "UPDATE t SET n = n + 1", "SELECT * FROM t ORDER BY n + 0 LIMIT 1",
 		"SELECT n FROM t FOR UPDATE", "INSERT INTO t VALUES (2, 5) ON CONFLICT (k) DO UPDATE SET n = excluded.n",
-		"BEGIN; DELETE FROM t; ROLLBACK",
+		"BEGIN; DELETE FROM t; DELETE FROM parted; DELETE FROM stamped; ROLLBACK", "UPDATE parted SET n = n + 1",
+		"UPDATE stamped SET k = k", "SELECT sum(octet_length(body)) FROM t WHERE body IS NOT NULL",
 	} {
 		least := 1e9
 		for range 5 { // Background work can only add to the allocations.

@@ -37,6 +37,11 @@ func (t *Trigger) part() Part {
 	return newPart("trigger", PgTrigger, t.OID, &t.Name, &t.Comment).withSearchableName()
 }
 
+// SeesRows reports whether the trigger may get the rows that one of the events changes.
+func (t *Trigger) SeesRows(events TriggerEvents) bool {
+	return t.Events&events != 0 && t.Firing != FiresNever && (t.ForEachRow || t.OldTable != "" || t.NewTable != "")
+}
+
 // TriggerConstraint is the constraint that CREATE CONSTRAINT TRIGGER defines along with its trigger.
 type TriggerConstraint struct {
 	OID               ID     `json:"oid"`
@@ -206,6 +211,11 @@ func (list Triggers) HasRowTrigger(timing TriggerTiming, events TriggerEvents) b
 // MayFire reports whether any trigger that is not disabled exists for one of the events.
 func (list Triggers) MayFire(events TriggerEvents) bool {
 	return slices.ContainsFunc(list, func(t Trigger) bool { return t.Events&events != 0 && t.Firing != FiresNever })
+}
+
+// SeeRows reports whether Trigger.SeesRows holds for any of the triggers.
+func (list Triggers) SeeRows(events TriggerEvents) bool {
+	return slices.ContainsFunc(list, func(t Trigger) bool { return t.SeesRows(events) })
 }
 
 // AsTable returns a table with the view's name, columns and triggers, and with no storage. A statement that changes the

@@ -88,7 +88,7 @@ func (rt *runtime) decodeColumns(
 func readColumns(t *catalog.Table) (ids []catalog.ColumnID) {
 	indexes := t.MaintainedIndexes()
 	for _, c := range t.StoredColumns() {
-		if !plan.MayLeaveUnread(t, catalog.OnDelete, c.ID, indexes) {
+		if t.Triggers.SeeRows(catalog.OnDelete) || !plan.MayLeaveUnread(t, c.ID, indexes) {
 			ids = append(ids, c.ID)
 		}
 	}
@@ -143,6 +143,7 @@ type fetch struct {
 	Operator
 	decoder   *rowDecoder
 	storedRow int
+	key       int // -1 if the input lacks it
 	keep      []int
 	columns   []*vector.Vector
 	// batch is the last batch of the input, and rest has the stored rows of those of its rows that remain.
@@ -158,7 +159,7 @@ func (b *builder) fetch(n *plan.Fetch) (Operator, schema, error) {
 		return nil, nil, err
 	}
 	fetched, wanted := tableSchema(n.Table, n.Columns)
-	f := &fetch{Operator: op, storedRow: s.find(n.StoredRow), columns: newVectors(fetched.types())}
+	f := &fetch{Operator: op, storedRow: s.find(n.StoredRow), key: s.find(n.Key), columns: newVectors(fetched.types())}
 	if f.keep, err = s.positions(n.Keep); err != nil {
 		return nil, nil, err
 	}
@@ -184,6 +185,9 @@ func (f *fetch) Next(ctx context.Context) (_ *vector.Batch, err error) {
 		for n := range f.rest {
 			if d := f.batch.Columns[f.storedRow].Datum(f.batch.Row(n)); !d.Null {
 				f.rest[n].Value = []byte(d.S)
+			}
+			if f.key >= 0 {
+				f.rest[n].Key = []byte(f.batch.Columns[f.key].Datum(f.batch.Row(n)).S)
 			}
 		}
 	}
@@ -216,7 +220,7 @@ func (f *fetch) decodeFirst(i int) error {
 	if err := f.decoder.Prefetch(f.rest); err != nil {
 		return err
 	}
-	return f.decoder.DecodeTo(nil, f.rest[0].Value, f.columns, i)
+	return f.decoder.DecodeTo(f.rest[0].Key, f.rest[0].Value, f.columns, i)
 }
 
 func (f *fetch) Close() error {

@@ -139,3 +139,93 @@ SELECT p.tableoid::regclass, doc, n, length(p.body), p.body = d.body AS same FRO
 --> part_0 | 5 | 3 | 5 | t
 --> part_1 | 8 | 0 | 192000 | t
 --> part_0 | 10 | 2 | 300000 | t
+-- A trigger gets the large values that it may use, however it names them.
+CREATE TABLE page (id int PRIMARY KEY, n int, body text NOT NULL, "Notes" text, size int GENERATED ALWAYS AS (length("Notes")) STORED);
+--> CREATE TABLE
+INSERT INTO page SELECT i, 0, repeat('b', 3000 * i), CASE WHEN i > 1 THEN repeat('n', 4000) END FROM generate_series(1, 4) i;
+--> INSERT 0 4
+ANALYZE page;
+--> ANALYZE
+CREATE FUNCTION on_page() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN /* the new row */ NEW.n = NEW.n + 10; RETURN NEW; END $$;
+--> CREATE FUNCTION
+CREATE TRIGGER on_page BEFORE UPDATE ON page FOR EACH ROW EXECUTE FUNCTION on_page();
+--> CREATE TRIGGER
+PREPARE touch AS UPDATE page SET n = n + 1 WHERE id = 2;
+--> PREPARE
+EXECUTE touch;
+--> UPDATE 1
+UPDATE page SET n = n + 1 WHERE id = 3 RETURNING n, length(body);
+--> n | length
+--> 11 | 9000
+--> UPDATE 1
+CREATE OR REPLACE FUNCTION on_page() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "new" . "body" = OLD.BODY || '!'; RETURN NEW; END $$;
+--> CREATE FUNCTION
+EXECUTE touch;
+--> UPDATE 1
+CREATE OR REPLACE FUNCTION on_page() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE NOTICE '%', md5(NEW::text); RETURN OLD; END $$;
+--> CREATE FUNCTION
+EXECUTE touch;
+--> NOTICE: 20af1070557b59f7dcd6dfd0e4d1bd73
+--> UPDATE 1
+CREATE OR REPLACE FUNCTION on_page() RETURNS trigger LANGUAGE plpgsql AS $$ DECLARE r page; BEGIN r = (NEW.id, 5, 'short', NULL); RETURN r; END $$;
+--> CREATE FUNCTION
+UPDATE page SET n = 0 WHERE id = 4;
+--> UPDATE 1
+CREATE OR REPLACE FUNCTION on_page() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE NOTICE '% of %', TG_OP, OLD.id; RETURN OLD; END $$;
+--> CREATE FUNCTION
+CREATE TRIGGER long_page AFTER UPDATE OR DELETE ON page FOR EACH ROW WHEN (length(OLD.body) > 5000) EXECUTE FUNCTION on_page();
+--> CREATE TRIGGER
+DELETE FROM page WHERE id IN (1, 3);
+--> NOTICE: DELETE of 3
+--> DELETE 2
+SELECT id, n, length(body), right(body, 2), size FROM page ORDER BY id;
+--> id | n | length | right | size
+--> 2 | 12 | 6001 | b! | 4000
+--> 4 | 5 | 5 | rt | NULL
+-- So does a partition that has an index, a constraint or a key of its own, and a row that moves.
+CREATE TABLE mail (id int, n int, body text, tag text) PARTITION BY LIST (id);
+--> CREATE TABLE
+CREATE TABLE mail_1 PARTITION OF mail FOR VALUES IN (1);
+--> CREATE TABLE
+CREATE TABLE mail_2 PARTITION OF mail (PRIMARY KEY (tag), CHECK (n < length(body))) FOR VALUES IN (2);
+--> CREATE TABLE
+CREATE TABLE mail_3 PARTITION OF mail FOR VALUES IN (3) PARTITION BY RANGE (n);
+--> CREATE TABLE
+CREATE TABLE mail_31 PARTITION OF mail_3 FOR VALUES FROM (0) TO (2);
+--> CREATE TABLE
+CREATE TABLE mail_32 PARTITION OF mail_3 DEFAULT;
+--> CREATE TABLE
+CREATE INDEX ON mail_1 (n, md5(body));
+--> CREATE INDEX
+INSERT INTO mail SELECT i, 0, repeat(i::text, 5000), 'tag ' || i FROM generate_series(1, 3) i;
+--> INSERT 0 3
+UPDATE mail SET n = n + 1;
+--> UPDATE 3
+UPDATE mail SET n = n + 1;
+--> UPDATE 3
+UPDATE mail SET id = 1 WHERE id = 2;
+--> UPDATE 1
+DELETE FROM mail WHERE tag = 'tag 1' RETURNING md5(body);
+--> md5
+--> 0bf9edfe605a79ba7a8bea72b894729f
+--> DELETE 1
+SELECT tableoid::regclass, id, n, md5(body), tag FROM mail ORDER BY tag;
+--> tableoid | id | n | md5 | tag
+--> mail_1 | 1 | 2 | 7ba07bf88fd0aa9f847054a1bbaaab58 | tag 2
+--> mail_32 | 3 | 2 | 0e65ddd9ddc049cfae4d203d84f95a03 | tag 3
+-- The length of a value is known without it.
+ALTER TABLE page ADD COLUMN added text DEFAULT 'default';
+--> ALTER TABLE
+INSERT INTO page (id, body, "Notes", added) VALUES (5, '', repeat('é', 3000), repeat('a', 3000)), (6, 'b', NULL, NULL);
+--> INSERT 0 2
+ANALYZE page;
+--> ANALYZE
+SELECT id, octet_length(body), octet_length("Notes"), "Notes" IS NULL, octet_length(added) FROM page WHERE body IS NOT NULL ORDER BY id;
+--> id | octet_length | octet_length | ?column? | octet_length
+--> 2 | 6001 | 4000 | f | 7
+--> 4 | 5 | NULL | t | 7
+--> 5 | 0 | 6000 | f | 3000
+--> 6 | 1 | NULL | t | NULL
+SELECT count(*), sum(octet_length(body)), max(md5(body)) FROM page WHERE "Notes" IS NULL AND added IS NOT NULL;
+--> count | sum | max
+--> 1 | 5 | 4f09daa9d95bcb166a302407a0e0babe

@@ -58,7 +58,8 @@ var beyondCacheFamily = family{
 	flags: [2][]string{{"--cache=128MiB"}, {"shared_buffers=128MB"}},
 	load: func(ctx context.Context, s *server) error {
 		return s.execute(ctx, `CREATE TABLE wide AS SELECT i AS id, 0 AS n, md5(i || 'a') || md5(i || 'b') ||
-			md5(i || 'c') || md5(i || 'd') || md5(i || 'e') || md5(i || 'f') AS text FROM generate_series(1, 3000000) i`,
+			md5(i || 'c') || md5(i || 'd') || md5(i || 'e') || md5(i || 'f') AS text
+			FROM generate_series(1, 3000000) i`,
 			"ALTER TABLE wide ADD PRIMARY KEY (id)", "VACUUM ANALYZE wide")
 	},
 	workloads: []job{

@@ -32,7 +32,10 @@ var roundTripCases = []struct {
 		"correlated subquery for 200 rows",
 		"SELECT (SELECT v FROM b WHERE k > a.k ORDER BY k LIMIT 1) FROM a WHERE k BETWEEN %d AND %[1]d + 199", 0, 8,
 	},
-	{"500 calls of `nextval` in a loop", "DO 'BEGIN FOR i IN 0..499 LOOP PERFORM nextval(''s''), %d; END LOOP; END'", 12, 24},
+	{
+		"500 calls of `nextval` in a loop",
+		"DO 'BEGIN FOR i IN 0..499 LOOP PERFORM nextval(''s''), %d; END LOOP; END'", 12, 24,
+	},
 	{"`INSERT`", "INSERT INTO a VALUES (10000 + %d, 0)", 1, 2},
 	{"`INSERT` with an index in another range", "INSERT INTO c VALUES (10000 + %[1]d, 10000 + %[1]d, 0)", 1, 2},
 	{"`INSERT` with a foreign key", "INSERT INTO d VALUES (%[1]d, %[1]d)", 1, 3},

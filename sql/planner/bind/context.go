@@ -76,6 +76,8 @@ type Context struct {
 	BodyGrammar func(*catalog.Function) parser.Grammar
 	// Trigger is set for a statement of a trigger function, which can read the event's transition tables.
 	Trigger *types.TriggerEvent
+	// TriggerFields is plpgsql.TriggerFields. It may be nil.
+	TriggerFields func(body string) (names []string, ok bool)
 	// Substitution is set for a statement of a routine, and is nil otherwise.
 	Substitution *Substitution
 	// Definition is true if the query defines a view or a new table, so that no client sees its result.

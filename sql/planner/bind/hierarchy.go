@@ -7,6 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // This file binds the parts of a statement that concern one member of a hierarchy. See plan/node_hierarchy.go.
@@ -227,11 +228,15 @@ func (m *memberBinder) update(template *plan.Update) (plan.Node, error) {
 			set = append(set, plan.ColumnValue{Column: own.ID, Value: b.Variable(m.given[c.ID])})
 		}
 	}
+	late := m.readLate(p.Finish(), template.Old, old, template.Unread)
 	n, err := b.updateOf(&relationUse{},
-		&plan.Update{Input: p.Finish(), Table: t, Old: old, Dedupe: template.Dedupe, Merge: template.Merge}, set, true)
+		&plan.Update{Input: late, Table: t, Old: old, Dedupe: template.Dedupe, Merge: template.Merge}, set, true)
 	if err != nil {
 		return nil, err
 	}
+	unread := m.skipUnused(late, n, n.ChangedIndexes(), n.ChangesPartitionKey || t.Triggers.SeeRows(catalog.OnUpdate),
+		n.Assigns)
+	n.Old, n.New = plan.WithoutColumns(n.Old, unread), plan.WithoutColumns(n.New, unread)
 	input, checks := m.publish(n.Input, template.New, n.New, template.Checks)
 	n.Input, n.Checks, n.Supplied = input, append(n.Checks, checks...), template.Supplied
 	return n, nil
@@ -243,9 +248,56 @@ func (m *memberBinder) delete(template *plan.Delete) (plan.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	return m.b.deleteOf(&plan.Delete{
-		Input: p.Finish(), Table: m.member, Old: old, Dedupe: template.Dedupe, Merge: template.Merge,
-	})
+	t, late := m.member, m.readLate(p.Finish(), template.Old, old, template.Unread)
+	n, err := m.b.deleteOf(
+		&plan.Delete{Input: late, Table: t, Old: old, Dedupe: template.Dedupe, Merge: template.Merge})
+	if err != nil {
+		return nil, err
+	}
+	n.Old = plan.WithoutColumns(n.Old, m.skipUnused(late, n, t.MaintainedIndexes(),
+		t.Triggers.SeeRows(catalog.OnDelete), func(catalog.ColumnID) bool { return false }))
+	return n, nil
+}
+
+// readLate returns a projection over a Fetch of the columns that the template has left unread, and puts their IDs into
+// own, the member's old row. The caller must pass it to skipUnused.
+func (m *memberBinder) readLate(input plan.Node, old, own []plan.TableColumn, unread []catalog.ColumnID) *plan.Project {
+	f := &plan.Fetch{
+		Input: input, Table: m.member, Keep: plan.UniqueIDs(input.Output()),
+		StoredRow: plan.FindColumn(own, catalog.StoredRowColumn),
+		Key:       m.inputID(plan.FindColumn(old, m.table.Hierarchy.RowKey)),
+	}
+	for i, c := range own {
+		if !c.Column.IsSystem() && slices.Contains(unread, m.table.ColumnLike(m.member, c.Column)) {
+			own[i].ID = m.b.NewColumn(m.b.Metadata[c.ID-1].Name, m.b.TypeOf(c.ID))
+			f.Columns = append(f.Columns, own[i])
+		}
+	}
+	return &plan.Project{Input: f, Keep: f.Output()}
+}
+
+// skipUnused makes a result of readLate yield NULL for the columns that the write above it does not need, and returns
+// those. indexes are as for plan.MayLeaveUnread.
+func (m *memberBinder) skipUnused(
+	late *plan.Project, write plan.Node, indexes []*catalog.Index, needsAll bool, assigns func(catalog.ColumnID) bool,
+) (unread []catalog.ColumnID) {
+	var used plan.ColumnSet
+	for n := write; n != late; n = n.Inputs()[0] {
+		plan.VisitNodeScalars(n, func(s plan.Scalar) { plan.AddColumns(&used, s) })
+	}
+	f := late.Input.(*plan.Fetch)
+	for _, c := range f.Columns {
+		if !needsAll && !used.Has(c.ID) && !assigns(c.Column) && plan.MayLeaveUnread(m.member, c.Column, indexes) {
+			null := &plan.Constant{Value: types.DNull, T: m.b.TypeOf(c.ID)}
+			unread, late.Items = append(unread, c.Column), append(late.Items, plan.Item{ID: c.ID, Value: null})
+		}
+	}
+	f.Columns = plan.WithoutColumns(f.Columns, unread)
+	late.Keep = f.Output()
+	if len(f.Columns) == 0 {
+		late.Input = f.Input
+	}
+	return unread
 }
 
 // securedInput applies the checks of row-level security to the input of a node that writes rows to t. For a hierarchy

@@ -495,6 +495,9 @@ func (o *optimizer) rangeSelectivity(known *statistics.Column, low, high []*plan
 	case unknown > 1:
 		selectivity *= twoBoundsSelectivity
 	}
+	if len(known.Bounds) == 0 && selectivity > 0 { // All values are known.
+		return selectivity
+	}
 	// Never estimate zero, because a histogram cannot distinguish an empty range from one with few rows.
 	return math.Max(selectivity, known.EqualUnknown()/2)
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // This file keeps plans from fetching large values that they do not need. See plan/large_values.go.
@@ -12,28 +13,24 @@ import (
 // leaveUnread removes from a write the columns that it can copy from the stored row, or does not need at all. needed
 // are the columns that its ancestors use.
 func (o *optimizer) leaveUnread(n plan.Node, needed plan.ColumnSet) plan.Node {
-	without := func(row []plan.TableColumn, unread func(catalog.ColumnID) bool) []plan.TableColumn {
-		return slices.DeleteFunc(slices.Clone(row), func(c plan.TableColumn) bool {
-			return unread(c.Column) && o.Apply(plan.LeaveUnread)
-		})
-	}
 	switch x := n.(type) {
 	case *plan.Update:
-		c, indexes := *x, x.ChangedIndexes()
-		unread := func(id catalog.ColumnID) bool {
-			return !x.ChangesPartitionKey && plan.MayLeaveUnread(x.Table, catalog.OnUpdate, id, indexes) &&
-				!x.Assigns(id)
+		if x.ChangesPartitionKey {
+			return n
 		}
-		c.Old, c.New = without(x.Old, unread), without(x.New, unread)
+		c, used := *x, needed.Clone()
+		plan.VisitNodeScalars(n, func(s plan.Scalar) { plan.AddColumns(&used, s) })
+		w := rowChange{x.Table, catalog.OnUpdate, &c.Input, &c.Old, &c.New, &c.Unread}
+		o.leaveUnreadIn(w, x.ChangedIndexes(), used)
 		return &c
 	case *plan.Delete:
-		c, indexes := *x, x.Table.MaintainedIndexes()
-		c.Old = without(x.Old, func(id catalog.ColumnID) bool {
-			return plan.MayLeaveUnread(x.Table, catalog.OnDelete, id, indexes)
-		})
+		c := *x
+		w := rowChange{x.Table, catalog.OnDelete, &c.Input, &c.Old, new([]plan.TableColumn), &c.Unread}
+		o.leaveUnreadIn(w, x.Table.MaintainedIndexes(), needed.Clone())
 		return &c
 	case *plan.Insert:
-		if x.OnConflict == nil || !x.OnConflict.Update || x.OnConflict.InOrder {
+		if x.OnConflict == nil || !x.OnConflict.Update || x.OnConflict.InOrder || x.Table.Hierarchy != nil ||
+			x.Table.IsPartition() || x.Table.Triggers.SeeRows(catalog.OnUpdate) {
 			return n
 		}
 		c, conflict, indexes := *x, *x.OnConflict, x.Table.MaintainedIndexes()
@@ -41,15 +38,112 @@ func (o *optimizer) leaveUnread(n plan.Node, needed plan.ColumnSet) plan.Node {
 		used := needed.Clone()
 		plan.VisitNodeScalars(n, func(s plan.Scalar) { plan.AddColumns(&used, s) })
 		assignments := slices.Concat(conflict.Set, conflict.Generated)
-		conflict.Existing = without(conflict.Existing, func(id catalog.ColumnID) bool {
-			return plan.MayLeaveUnread(x.Table, catalog.OnUpdate, id, indexes) && !x.Table.IsPartition() &&
-				!used.Has(plan.FindColumn(x.Row, id)) && !used.Has(plan.FindColumn(x.OnConflict.Existing, id)) &&
-				!slices.ContainsFunc(assignments, func(v plan.ColumnValue) bool { return v.Column == id })
+		conflict.Existing = slices.DeleteFunc(slices.Clone(conflict.Existing), func(k plan.TableColumn) bool {
+			return plan.MayLeaveUnread(x.Table, k.Column, indexes) &&
+				!used.Has(plan.FindColumn(x.Row, k.Column)) && !used.Has(k.ID) &&
+				!slices.ContainsFunc(assignments, func(v plan.ColumnValue) bool { return v.Column == k.Column }) &&
+				o.Apply(plan.LeaveUnread)
 		})
 		c.OnConflict = &conflict
 		return &c
 	}
 	return n
+}
+
+// rowChange points to the fields of an Update or a Delete.
+type rowChange struct {
+	table    *catalog.Table
+	event    catalog.TriggerEvents
+	input    *plan.Node
+	old, new *[]plan.TableColumn
+	unread   *[]catalog.ColumnID
+}
+
+// leaveUnreadIn is leaveUnread for an Update or a Delete. used has the columns of its expressions and its ancestors.
+func (o *optimizer) leaveUnreadIn(w rowChange, indexes []*catalog.Index, used plan.ColumnSet) {
+	t, assigned := w.table, *w.new
+	var triggers *plan.RowTriggers
+	if t.Triggers.HasRowTrigger(catalog.Before, w.event) {
+		triggers = triggersBelow(*w.input, &used)
+		if triggers != nil {
+			assigned = triggers.New
+		} else if len(t.Triggers.Matching(catalog.Before, true, w.event, t.StoredColumnIDs())) > 0 {
+			return
+		}
+	}
+	var unread []catalog.ColumnID
+	for _, c := range *w.old {
+		final := plan.FindColumn(*w.new, c.Column)
+		isKept := w.event == catalog.OnDelete || plan.FindColumn(assigned, c.Column) == c.ID &&
+			(final == c.ID || triggers != nil && !used.Has(final) &&
+				plan.FindColumn(triggers.Result, c.Column) == final)
+		// The members of a hierarchy supply the columns that the statement uses afterwards.
+		if isKept && plan.MayLeaveUnread(t, c.Column, indexes) && !slices.Contains(*w.unread, c.Column) &&
+			(t.Hierarchy == nil || !used.Has(c.ID)) {
+			unread = append(unread, c.Column)
+		}
+	}
+	if t.Triggers.SeeRows(w.event) {
+		// The triggers' source text is examined only if that is likely to save something.
+		unread = slices.DeleteFunc(unread, func(id catalog.ColumnID) bool { return !o.hasLargeValues(t, id) })
+		if len(unread) == 0 {
+			return
+		}
+		seen, known := o.binder.TriggerColumns(t, w.event)
+		unread = slices.DeleteFunc(unread,
+			func(id catalog.ColumnID) bool { return !known || slices.Contains(seen, id) })
+	}
+	switch {
+	case len(unread) == 0 || !o.Apply(plan.LeaveUnread):
+	case t.Hierarchy != nil:
+		o.leaveToMembers(w, unread)
+	default:
+		*w.old, *w.new = plan.WithoutColumns(*w.old, unread), plan.WithoutColumns(*w.new, unread)
+		if triggers != nil {
+			*w.input = hideFromTriggers(*w.input, unread)
+		}
+	}
+}
+
+// triggersBelow returns the RowTriggers from which a write gets its rows, or nil. It adds the columns that the nodes in
+// between use to a set.
+func triggersBelow(n plan.Node, used *plan.ColumnSet) *plan.RowTriggers {
+	switch x := n.(type) {
+	case *plan.RowTriggers:
+		return x
+	case *plan.Project, *plan.Filter:
+		plan.VisitNodeScalars(n, func(s plan.Scalar) { plan.AddColumns(used, s) })
+		return triggersBelow(n.Inputs()[0], used)
+	}
+	return nil
+}
+
+// hideFromTriggers makes some columns NULL for the result of triggersBelow.
+func hideFromTriggers(n plan.Node, columns []catalog.ColumnID) plan.Node {
+	x, ok := n.(*plan.RowTriggers)
+	if !ok {
+		return plan.CopyNode(n, func(input plan.Node) plan.Node { return hideFromTriggers(input, columns) })
+	}
+	c := *x
+	c.Old, c.New = plan.WithoutColumns(x.Old, columns), plan.WithoutColumns(x.New, columns)
+	return &c
+}
+
+// leaveToMembers replaces columns in the rows of a hierarchy with NULL.
+func (o *optimizer) leaveToMembers(w rowChange, unread []catalog.ColumnID) {
+	p := o.NewProjector(*w.input)
+	*w.old, *w.new, *w.unread = slices.Clone(*w.old), slices.Clone(*w.new), slices.Concat(*w.unread, unread)
+	for i, c := range *w.old {
+		if column := w.table.Column(c.Column); slices.Contains(unread, c.Column) {
+			id := o.NewColumn(column.Name, o.TypeOf(c.ID))
+			p.Items = append(p.Items, plan.Item{ID: id, Value: &plan.Constant{Value: types.DNull, T: o.TypeOf(id)}})
+			(*w.old)[i].ID = id
+			if w.event == catalog.OnUpdate {
+				(*w.new)[i].ID = id
+			}
+		}
+	}
+	*w.input = p.Finish()
 }
 
 // postponedRead describes the columns that a read has replaced with the stored row.
@@ -64,7 +158,7 @@ type postponedRead struct {
 func (o *optimizer) postponeFetches(root plan.Node) plan.Node {
 	for _, s := range o.statistics {
 		if s.HasLargeValues() {
-			root, _ = o.postpone(root, plan.ColumnSet{})
+			root, _ = o.postpone(o.readLengths(root), plan.ColumnSet{})
 			break
 		}
 	}
@@ -138,9 +232,7 @@ func (o *optimizer) replaceColumns(
 	read := func(t *catalog.Table, ix *catalog.Index, columns []plan.TableColumn) []plan.TableColumn {
 		r, kept := postponedRead{table: t}, []plan.TableColumn(nil)
 		for _, c := range columns {
-			s := o.statistics[t.ID].Column(uint32(c.Column))
-			if ix.ID == t.Primary.ID && idle.Has(c.ID) && s != nil && s.LargeShare > 0 &&
-				!t.Primary.IsKeyColumn(c.Column) {
+			if ix.ID == t.Primary.ID && idle.Has(c.ID) && o.hasLargeValues(t, c.Column) {
 				r.columns = append(r.columns, c)
 			} else {
 				kept = append(kept, c)

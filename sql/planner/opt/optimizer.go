@@ -17,6 +17,8 @@ type Binder interface {
 	// IndexExpression binds the index expression or partial-index predicate that column stands for, over the columns of
 	// a scan of t.
 	IndexExpression(t *catalog.Table, column *catalog.Column, scanned []plan.TableColumn) (plan.Scalar, error)
+	// TriggerColumns returns the columns that the triggers of t may use for an event, or false if that could be any.
+	TriggerColumns(t *catalog.Table, event catalog.TriggerEvents) ([]catalog.ColumnID, bool)
 }
 
 // Options are the inputs of the optimizer other than the statement.

@@ -1,9 +1,12 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/table/rowenc"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // A column that may be large costs a fetch when it is read, so plans avoid that in two ways. Both rely on
@@ -18,8 +21,10 @@ type Fetch struct {
 	Table *catalog.Table
 	// StoredRow is the column of Input that has catalog.StoredRowColumn. Where it is NULL, so are Columns.
 	StoredRow ColumnID
-	Keep      []ColumnID
-	Columns   []TableColumn
+	// Key is the column with the row's encoded key. It may be 0 unless Columns has a column of the primary key.
+	Key     ColumnID
+	Keep    []ColumnID
+	Columns []TableColumn
 }
 
 // Output returns Keep, then Columns.
@@ -30,7 +35,7 @@ func (n *Fetch) Inputs() []Node { return []Node{n.Input} }
 
 // InputColumns implements Node.
 func (n *Fetch) InputColumns(int) ColumnSet {
-	return ColumnSetOf(ConcatIDs(n.Keep, []ColumnID{n.StoredRow})...)
+	return ColumnSetOf(ConcatIDs(n.Keep, []ColumnID{n.StoredRow, cmp.Or(n.Key, n.StoredRow)})...)
 }
 
 // Properties implements Node.
@@ -40,6 +45,20 @@ func (n *Fetch) mapped(m *mapper) Node {
 	c := *n
 	c.Input = m.input(n.Input)
 	return ifChanged(m, n, &c)
+}
+
+// StoredLength returns the length in bytes that a column has in a stored row, or NULL if the column is NULL. The
+// column must have been written with the row, and must not be part of the primary key.
+func StoredLength(storedRow Scalar, column catalog.ColumnID) Scalar {
+	return strictCall("stored_length", types.Int4, []Scalar{storedRow},
+		func(_ *types.Context, arguments []types.Datum) (types.Datum, error) {
+			return rowenc.StoredLength([]byte(arguments[0].S), column)
+		})
+}
+
+// WithoutColumns returns a copy of a row that lacks some columns of its table.
+func WithoutColumns(row []TableColumn, columns []catalog.ColumnID) []TableColumn {
+	return slices.DeleteFunc(slices.Clone(row), func(c TableColumn) bool { return slices.Contains(columns, c.Column) })
 }
 
 // ChangedIndexes returns the secondary indexes whose entries the update may change.
@@ -62,12 +81,11 @@ func (n *Update) ChangedIndexes() (changed []*catalog.Index) {
 }
 
 // MayLeaveUnread reports whether a column may be large, and need not be read in order to update or delete a row, unless
-// the statement assigns it or uses it in an expression. indexes are the secondary indexes whose entries may change.
-func MayLeaveUnread(
-	t *catalog.Table, event catalog.TriggerEvents, id catalog.ColumnID, indexes []*catalog.Index,
-) bool {
-	if id.IsSystem() || !t.Column(id).MayBeLarge() || t.Column(id).State != catalog.Public || t.Hierarchy != nil ||
-		!t.MayHaveLargeValues() || t.Triggers.MayFire(event) || len(t.MaintainedViews) > 0 {
+// the statement assigns it or an expression or a trigger uses it. indexes are the secondary indexes whose entries may
+// change.
+func MayLeaveUnread(t *catalog.Table, id catalog.ColumnID, indexes []*catalog.Index) bool {
+	if id.IsSystem() || !t.Column(id).MayBeLarge() || t.Column(id).State != catalog.Public || t.Column(id).Hidden ||
+		!t.MayHaveLargeValues() || len(t.MaintainedViews) > 0 {
 		return false
 	}
 	references := func(k catalog.ForeignKey) bool { return slices.Contains(k.Columns, id) }

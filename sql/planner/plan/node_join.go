@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"slices"
+
 	"github.com/cairndb/cairn/sql/catalog"
 )
 
@@ -58,7 +60,15 @@ func (n *Join) Output() []ColumnID {
 	if n.Kind == Semi || n.Kind == Anti {
 		return n.Left.Output()
 	}
-	return ConcatIDs(n.Left.Output(), n.Right.Output())
+	return slices.Clip(appendOutput(nil, n))
+}
+
+// appendOutput appends the output of a node without copying it once for each level of a tree of joins.
+func appendOutput(ids []ColumnID, n Node) []ColumnID {
+	if j, ok := n.(*Join); ok && j.Kind != Semi && j.Kind != Anti {
+		return appendOutput(appendOutput(ids, j.Left), j.Right)
+	}
+	return append(ids, n.Output()...)
 }
 
 // Inputs returns both sides.

@@ -145,6 +145,8 @@ type Update struct {
 	Merge bool
 	// ChangesPartitionKey is set if Table is a partition, and the new rows may not belong in it.
 	ChangesPartitionKey bool
+	// Unread is used for a hierarchy. These columns are NULL in Input, and the members that need them fetch them.
+	Unread []catalog.ColumnID
 }
 
 // Output returns the input's columns.
@@ -174,7 +176,8 @@ type Delete struct {
 	Old              []TableColumn
 	IndexExpressions []ColumnValue // see bind.IndexExpressions
 	Dedupe           bool
-	Merge            bool // as in Update
+	Merge            bool               // as in Update
+	Unread           []catalog.ColumnID // as in Update
 }
 
 // Output returns the input's columns.

@@ -89,6 +89,8 @@ const (
 	LeaveUnread
 	// PostponeFetch fetches large values above sorts, limits and joins. A recheck below must have them already.
 	PostponeFetch
+	// ReadLength takes the length of a large value from its row. A column that was added with a default is not there.
+	ReadLength
 	// HedgeLimit gives a fallback to a plan that bets on an early LIMIT. A volatile call would be repeated.
 	HedgeLimit
 
@@ -102,7 +104,8 @@ var rewriteNames = strings.Fields(`inline_function inline_cte remove_barrier lim
 	decorrelate_lateral regroup_lateral hoist_bounds expand_column_list pull_up_projections merge_projections
 	push_conditions simplify_outer_join semi_join_as_inner close_equalities factor_or derive_from_or compare_dates
 	eliminate_left_join eliminate_grouping eliminate_group_columns equal_orders extrema_from_index push_limit
-	merge_union parameterize_join reduce_by_semi_join prune_partitions leave_unread postpone_fetch hedge_limit`)
+	merge_union parameterize_join reduce_by_semi_join prune_partitions leave_unread postpone_fetch read_length
+	hedge_limit`)
 
 // ParseRewrites returns the rewrites in a comma-separated list of names, or false if a name is unknown.
 func ParseRewrites(list string) (set Rewrites, ok bool) {

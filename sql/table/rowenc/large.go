@@ -113,6 +113,22 @@ func appendColumns(columns []storedColumn, value []byte) (_ []storedColumn, err 
 	return columns, nil
 }
 
+// StoredLength returns the length of a column of variable size in a value of a primary index, without fetching it. The
+// result is NULL if the column is NULL or absent.
+func StoredLength(value []byte, column catalog.ColumnID) (types.Datum, error) {
+	var few [16]storedColumn
+	columns, err := appendColumns(few[:0], value)
+	switch i := slices.IndexFunc(columns, func(c storedColumn) bool { return c.id == column }); {
+	case i < 0 || columns[i].kind == wireElsewhere && columns[i].raw == nil:
+		return types.DNull, err
+	case columns[i].isReference():
+		r, err := decodeReference(columns[i].raw)
+		return types.Int(int64(r.bytes)), err
+	default:
+		return types.Int(int64(len(columns[i].raw))), nil
+	}
+}
+
 // EachChunk calls visit with the key of each chunk that a row refers to, given its value in the primary index.
 func (l *Layout) EachChunk(value []byte, visit func(key []byte)) error {
 	if !HasReferences(value) {
