@@ -251,8 +251,8 @@ func TestExpressionStatistics(t *testing.T) {
 		CREATE INDEX ON doc ((data ->> 'state')); CREATE STATISTICS lengths ON (length(name)) FROM doc;
 		INSERT INTO doc
 		SELECT i, jsonb_build_object('n', i, 'state', CASE WHEN i % 100 = 0 THEN 'open' ELSE 'done' END), i
-		FROM generate_series(1, 5000) i`)
-	sqltest.Rows(t, c, "ANALYZE doc")
+		FROM generate_series(1, 5000) i;
+		ANALYZE doc`) // It must see the rows of its own transaction.
 	for _, condition := range []string{
 		"data ->> 'state' = 'open'", "data ->> 'state' = 'done'", "length(name) = 4", "length(name) < 3",
 	} {

@@ -114,6 +114,10 @@ func (w *Writer) overwrite(key []byte, i *Intent) (p previous, value []byte, ok 
 	if !known || w.answer.Status != kvpb.Committed {
 		return p, nil, false, nil // An aborted transaction may need an abort span entry.
 	}
+	w.settledBytes += len(s.value)
+	if w.HasSettledEnough() && len(w.Settled) > 0 {
+		return p, nil, false, nil
+	}
 	a := w.answer.Resolution()
 	a.Persisted = false
 	if err := w.resolve(key, i, a); err != nil {
@@ -125,6 +129,25 @@ func (w *Writer) overwrite(key []byte, i *Intent) (p previous, value []byte, ok 
 		return p, value, true, err
 	}
 	return previous{exists: true, at: s.at, live: s.value != nil, size: len(w.valueBuffer)}, s.value, true, nil
+}
+
+// maxSettledBytes limits the values that the writes of a batch copy from the intents that they resolve. A small batch of
+// deletions could otherwise become a Raft entry of any size.
+const maxSettledBytes = 4 << 20
+
+// HasSettledEnough reports whether the writer has stopped resolving intents for that reason.
+func (w *Writer) HasSettledEnough() bool { return w.settledBytes > maxSettledBytes }
+
+// AppendCommitted appends the intent on key to locks, if its transaction is known to have committed.
+func (w *Writer) AppendCommitted(locks []kvpb.Lock, key []byte) ([]kvpb.Lock, error) {
+	i, err := w.IntentAt(key)
+	if i == nil || err != nil {
+		return locks, err
+	}
+	if _, known := w.settle(i); known && w.answer.Status == kvpb.Committed {
+		locks = append(locks, i.lock(key))
+	}
+	return locks, nil
 }
 
 // Settled is an intent of a committed transaction that a Writer resolved because it blocked a write.

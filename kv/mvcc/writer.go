@@ -47,7 +47,8 @@ type Writer struct {
 	// IntentsWritten and IntentsRemoved list the keys whose intents the batch writes and removes.
 	IntentsWritten, IntentsRemoved [][]byte
 	// Settled lists the intents of committed transactions that the writes resolved.
-	Settled []Settled
+	Settled      []Settled
+	settledBytes int
 	// Strong records, for each key in IntentsWritten, whether its intent is not weak.
 	Strong []bool
 	// Versions lists the committed versions that the batch writes.

@@ -159,6 +159,29 @@ func TestLargeIntentsAreResolvedInSteps(t *testing.T) {
 	})
 }
 
+// TestDeletionsOverLargeIntents deletes keys whose committed intents are too large for the batch to resolve itself.
+func TestDeletionsOverLargeIntents(t *testing.T) {
+	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
+		const keys = 12
+		c.split(ctx, "\x04m")
+		x := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, newTxn(n, 1, "\x04a"), "\x04a", "1"))
+		var deletions []kvpb.Request
+		for i := range keys {
+			key := fmt.Sprintf("\x04n%02d", i)
+			x = must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, x, key, string(make([]byte, 1<<20))))
+			deletions = append(deletions, kvpb.Request{Kind: kvpb.Delete, Key: []byte(key)})
+		}
+		x.LockSpans = []kvpb.Span{{Key: []byte("\x04a")}, {Key: []byte("\x04n"), EndKey: []byte("\x04o")}}
+		must[*kvpb.Transaction](c.t)(c.end(ctx, x, true))
+		response := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Requests: deletions}))
+		for i, a := range response.Responses {
+			if !a.Found || c.get(ctx, string(deletions[i].Key)) != "" {
+				c.t.Errorf("%q was not found, or is still there", deletions[i].Key)
+			}
+		}
+	})
+}
+
 // TestWaitersLearnOfTheEndAtOnce checks that all waiters for a transaction's locks proceed as soon as one request on
 // the store learns that it has finished.
 func TestWaitersLearnOfTheEndAtOnce(t *testing.T) {

@@ -817,7 +817,7 @@ func (x *execution) evaluateOnce() error {
 	x.effects.written = slices.Grow(x.effects.written, len(x.batch.Requests))
 	for i := range x.batch.Requests {
 		if err := x.evaluate(i); err != nil {
-			return &requestError{i, err}
+			return &requestError{i, x.withAllCommitted(err)}
 		}
 		if x.info.overlaps {
 			if err := x.reader.Renew(); err != nil {
@@ -826,6 +826,22 @@ func (x *execution) evaluateOnce() error {
 		}
 	}
 	return nil
+}
+
+// withAllCommitted is called when a write has failed. If the batch has met too many large intents of committed
+// transactions to resolve them itself, it adds all of them to the conflict, so that one more attempt suffices.
+func (x *execution) withAllCommitted(failure error) (err error) {
+	conflict, ok := errors.AsType[*kvpb.LockConflictError](failure)
+	if !ok || !x.writer.HasSettledEnough() {
+		return failure
+	}
+	met := conflict.Locks[0].Key
+	for i := 0; err == nil && i < len(x.batch.Requests); i++ {
+		if r := &x.batch.Requests[i]; isWrite(r.Kind) && len(r.EndKey) == 0 && !bytes.Equal(r.Key, met) {
+			conflict.Locks, err = x.writer.AppendCommitted(conflict.Locks, r.Key)
+		}
+	}
+	return cmp.Or(err, failure)
 }
 
 // evaluate evaluates one request of a batch with writes.

@@ -26,8 +26,15 @@ import (
 // concurrent inserters of one key wait for each other.
 type upsert struct {
 	*insert
-	conflict *plan.OnConflict
-	arbiters []*rowenc.Layout
+	// input is the last batch of the input, of which the first next rows have been handled. singly is set once the
+	// conflicts of each row must be read again.
+	input  *vector.Batch
+	next   int
+	singly bool
+	// existingBytes is the size of the existing rows to which the output may refer, with their large values.
+	existingBytes int
+	conflict      *plan.OnConflict
+	arbiters      []*rowenc.Layout
 	// exclusions are the arbiters that belong to exclusion constraints, and computed the table's index expressions.
 	exclusions []*catalog.Index
 	computed   []plan.ColumnValue
@@ -226,24 +233,32 @@ func (b *builder) conflictUpdate(n *plan.Insert, i *insert, s schema) (*conflict
 	return u, err
 }
 
+func (u *upsert) Open(ctx context.Context) error {
+	u.input = nil
+	return u.insert.Open(ctx)
+}
+
 func (u *upsert) Next(ctx context.Context) (*vector.Batch, error) {
 	for {
-		b, err := u.Operator.Next(ctx)
-		if err != nil {
-			return nil, err
+		if u.input == nil || u.next == u.input.Length {
+			b, err := u.Operator.Next(ctx)
+			u.input, u.next, u.singly = b, 0, false
+			if err != nil {
+				return nil, err
+			}
+			if b == nil {
+				return nil, u.writer.send(ctx)
+			}
+			if err := u.readLiveConflicts(ctx, b); err != nil {
+				return nil, err
+			}
 		}
-		if b == nil {
-			return nil, u.writer.send(ctx)
-		}
-		if err := u.readLiveConflicts(ctx, b); err != nil {
-			return nil, err
-		}
+		b, width := u.input, len(u.arbiters)
 		u.beginOutput(b)
-		width, singly := len(u.arbiters), false
-		for n := range b.Length {
-			i, first := b.Row(n), n*width
-			singly = singly || u.isStale()
-			if singly { // Whatever has written to the table will do so for each row.
+		for ; u.next < b.Length && u.existingBytes <= vector.MaxBytes; u.next++ {
+			i, first := b.Row(u.next), u.next*width
+			u.singly = u.singly || u.isStale()
+			if u.singly { // Whatever has written to the table will do so for each row.
 				first = 0
 				one := vector.Batch{Columns: b.Columns, Length: 1, Selection: []int32{int32(i)}}
 				if err := u.readLiveConflicts(ctx, &one); err != nil {
@@ -272,6 +287,7 @@ func (u *upsert) Next(ctx context.Context) (*vector.Batch, error) {
 }
 
 func (u *upsert) Close() error {
+	u.input = nil
 	clear(u.entries)
 	u.cached.release()
 	return u.insert.Close()
@@ -286,6 +302,14 @@ func (u *upsert) beginOutput(b *vector.Batch) {
 	if up == nil {
 		return
 	}
+	if u.existingBytes > vector.MaxBytes {
+		for _, v := range slices.Concat(up.existing, up.final) {
+			if v != nil {
+				*v = vector.Vector{Type: v.Type} // Release the large values.
+			}
+		}
+	}
+	u.existingBytes = 0
 	prepareVectors(up.existing, b.End())
 	up.combined.Columns = append(append(up.combined.Columns[:0], b.Columns...), up.existing...)
 	if up.tableOID >= 0 {
@@ -500,7 +524,7 @@ func (u *upsert) existingRow(key []byte) ([]types.Datum, error) {
 			u.table.Name).
 			WithHint("Run REINDEX on the table.")
 	}
-	up.stored = value
+	up.stored, u.existingBytes = value, u.existingBytes+up.decoder.Bytes(value)
 	if err := up.decoder.Decode(key, value, up.values); err != nil {
 		return nil, err
 	}

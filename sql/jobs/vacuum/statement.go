@@ -264,6 +264,7 @@ func (v *Service) analyzeTable(ctx context.Context, s feature.Maintenance, r *an
 				return err
 			})
 	} else {
+		x.Txn().Step() // The reads must see the writes of the previous statement.
 		r.Read = x.Txn().Send
 		a.Content, err = analyze.Run(ctx, r)
 	}

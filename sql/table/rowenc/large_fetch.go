@@ -215,9 +215,13 @@ func (s *chunkStream) assemble(r reference) (_ string, err error) {
 		}
 		part := s.responses[0].Value
 		if len(part) != min(chunkBytes, r.bytes-value.Len()) {
+			// An ordinary read fails if the history that the snapshot needs has been collected.
+			probe := []kvpb.Request{{Kind: kvpb.Get, Key: s.requests[0].Key}}
+			if _, err := s.reader.Read(&txn.Batch{Requests: probe, Untracked: true}); err != nil {
+				return "", err
+			}
 			return "", pgerror.Newf(pgerror.DataCorrupted, "missing chunk number %d for large value %x in table %q",
-				chunk, r.id, s.layout.Table.Name).
-				WithHint("If the transaction is older than the GC TTL, run it again. Otherwise run cairn.check.")
+				chunk, r.id, s.layout.Table.Name).WithHint("Run cairn.check on the table.")
 		}
 		value.Write(part)
 		s.requests, s.responses = s.requests[1:], s.responses[1:]
