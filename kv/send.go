@@ -92,6 +92,9 @@ func (r *Router) sendSplit(ctx context.Context, b *kvpb.BatchRequest, pauses *ba
 		}
 		return r.sendThenEnd(ctx, b, pauses)
 	}
+	if response, err := r.sendFirstParts(ctx, b, pauses); response != nil || err != nil {
+		return response, err
+	}
 	// All ranges must read at the same timestamp, so none may forward it by itself.
 	stamped := *b
 	stamped.CanForwardReadTimestamp = false
@@ -134,6 +137,39 @@ func (r *Router) sendSplit(ctx context.Context, b *kvpb.BatchRequest, pauses *ba
 		return r.sendBounded(ctx, b, pauses)
 	}
 	return response, err
+}
+
+// sendFirstParts ends each scan that has its own limit at the end of its first range, so that the batch can be sent as
+// lookups. It returns neither a response nor an error if that changes nothing.
+func (r *Router) sendFirstParts(
+	ctx context.Context, b *kvpb.BatchRequest, pauses *backoff,
+) (*kvpb.BatchResponse, error) {
+	if len(b.Requests) < 2 || !hasOwnLimit(&b.Requests[0]) {
+		return nil, nil
+	}
+	clipped, rests := *b, map[int]*kvpb.Span{}
+	clipped.Requests = slices.Clone(b.Requests)
+	for i, q := range b.Requests {
+		part, rest, err := r.firstPart(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		if rest != nil && hasOwnLimit(&q) {
+			clipped.Requests[i], rests[i] = part, rest
+		}
+	}
+	if len(rests) == 0 {
+		return nil, nil
+	}
+	response, err := r.send(ctx, &clipped, pauses)
+	if err != nil {
+		return nil, err
+	}
+	for i, rest := range rests {
+		a := &response.Responses[i]
+		a.Resume = joinResume(b.Requests[i].Kind, a.Resume, rest)
+	}
+	return response, nil
 }
 
 // OutOfOrderError means that a batch with kvpb.Header.InOrder has met a conflict on one of its ranges. It may have

@@ -124,6 +124,7 @@ func (c *callStack) call(
 		}
 		r.allowedIn = s.routines.generation
 	}
+	in.Types = call.Args
 	if call.Columns != nil && !r.hasOutputs {
 		in.Expected = types.RecordOf(call.Columns)
 	}

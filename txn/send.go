@@ -464,7 +464,9 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 			return nil, t.failBatch(b, kinds, p.mapIndex(err))
 		}
 		got = response.Responses
-		t.noteSeen(p.requests, got, readAt)
+		if !b.Probe || b.AwaitsChanges { // The client learns nothing from a constraint check that succeeds.
+			t.noteSeen(p.requests, got, readAt)
+		}
 		tracked := p.requests
 		if b.Untracked || irrevocable && !kinds.reads && lockedAllAsAbsent(tracked, got) {
 			tracked = nil

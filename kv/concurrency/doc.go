@@ -16,7 +16,8 @@
 // held until a transaction ends. They are either intents, which are durable, or the locks of locking reads, which exist
 // only in memory. The lock table contains all in-memory locks, but only those intents that a request has run into.
 // Every lock that a request is told it has is recorded; the table has no limit of its own. Package kv/server keeps it
-// small by having large holders move their locks to storage, and deals with its loss in a failure.
+// small by having large holders move their locks to storage, and deals with its loss in a failure. The locks of a bulk
+// write are packed into runs (lock_runs.go).
 //
 // Each lock has a queue in the order in which requests arrived. A request keeps its position in every queue until it
 // finishes, so a later request cannot overtake it between the release of a lock and its acquisition. Compatible waiters

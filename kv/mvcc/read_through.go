@@ -131,8 +131,8 @@ func (w *Writer) overwrite(key []byte, i *Intent) (p previous, value []byte, ok 
 	return previous{exists: true, at: s.at, live: s.value != nil, size: len(w.valueBuffer)}, s.value, true, nil
 }
 
-// maxSettledBytes limits the values that the writes of a batch copy from the intents that they resolve. A small batch of
-// deletions could otherwise become a Raft entry of any size.
+// maxSettledBytes limits the values that the writes of a batch copy from the intents that they resolve. A small batch
+// of deletions could otherwise become a Raft entry of any size.
 const maxSettledBytes = 4 << 20
 
 // HasSettledEnough reports whether the writer has stopped resolving intents for that reason.

@@ -144,7 +144,11 @@ type IntentGroup struct {
 	Span kvpb.Span // from the first of them to the last
 }
 
-// GroupIntents groups the first limit intents in span by transaction. next is the key at which to continue, or nil.
+// maxGroupedBytes limits the values that GroupIntents reads.
+const maxGroupedBytes = 4 << 20
+
+// GroupIntents groups the first limit intents in span by transaction, or fewer if they are large. next is the key at
+// which to continue, or nil.
 func GroupIntents(from engine.Reader, span kvpb.Span, limit int) (groups []IntentGroup, next []byte, err error) {
 	iter, err := from.NewIter(&pebble.IterOptions{
 		KeyTypes:   pebble.IterKeyTypePointsOnly,
@@ -154,17 +158,17 @@ func GroupIntents(from engine.Reader, span kvpb.Span, limit int) (groups []Inten
 		return nil, nil, err
 	}
 	defer iter.Close()
-	positions := map[kvpb.TxnID]int{}
+	positions, size := map[kvpb.TxnID]int{}, 0
 	var intent Intent
 	for iter.First(); iter.Valid(); iter.Next() {
 		key, err := currentIntent(iter, &intent)
 		if err != nil {
 			return nil, nil, err
 		}
-		if limit == 0 {
+		if limit == 0 || size > maxGroupedBytes {
 			return groups, bytes.Clone(key), nil
 		}
-		limit--
+		limit, size = limit-1, size+len(intent.Value)
 		at, known := positions[intent.Txn.ID]
 		if !known {
 			at = len(groups)

@@ -29,11 +29,13 @@ type spareValues struct {
 	// drawn is the timestamp of the request that has reserved them, and streak counts the consecutive calls before.
 	drawn  hlc.Timestamp
 	streak int64
+	// received is the physical time of the response, in nanoseconds.
+	received int64
 }
 
 // isFresh reports whether the session cannot know of any draw since its last one. seen is txn.Txn.NewestSeen.
 func (s *SequenceState) isFresh(v *spareValues, seen hlc.Timestamp) bool {
-	return seen.Less(v.drawn) && s.db.Clock().PhysicalNow()-v.drawn.WallTime < spareAge
+	return seen.Less(v.drawn) && s.db.Clock().PhysicalNow()-v.received < spareAge
 }
 
 // takeOne sets the block to a single value of a sequence without CACHE.
@@ -61,7 +63,7 @@ func (s *SequenceState) takeOne(ctx context.Context, q *Sequence, r *reserved, s
 	if v.sequence == nil || r.next != v.next {
 		v.streak = 0
 	}
-	*v = spareValues{q, r.next + q.Increment, r.left - 1, s.drawn, v.streak + 1}
+	*v = spareValues{q, r.next + q.Increment, r.left - 1, s.drawn, v.streak + 1, s.db.Clock().PhysicalNow()}
 	r.left = 1
 	return nil
 }

@@ -23,6 +23,7 @@
 //	query.go, build.go, env.go   the public interface, and compilation of a plan into operators
 //	expr*.go                     expressions and their vectorized kernels
 //	scan*.go                     table and index scans, read-ahead, parallel scans
+//	large_values.go              values that are stored out of line
 //	join*.go                     hash, merge, lookup and lateral joins; Bloom filters (join_bloom.go)
 //	aggregate*.go, window*.go    GROUP BY, aggregate functions, window functions
 //	sort*.go, distinct.go, …     the other relational operators, one per file

@@ -55,6 +55,11 @@ func (d *rowDecoder) Reserve(bytes int64) error {
 	return d.memory.resize(bytes)
 }
 
+// Room implements rowenc.ChunkReader. It leaves most of a small budget to others.
+func (d *rowDecoder) Room() int {
+	return int(max(d.rt.env.Memory.Available(4*vector.MaxBytes)/4, maxRetainedBytes))
+}
+
 // Read implements rowenc.ChunkReader.
 func (d *rowDecoder) Read(b *txn.Batch) ([]kvpb.Response, error) {
 	return d.rt.env.Txn.Send(d.rt.ctx, b)

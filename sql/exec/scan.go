@@ -177,7 +177,8 @@ func (s *scan) Open(ctx context.Context) error {
 		return err
 	}
 	s.count()
-	s.pushDown = s.shouldPushDown(ctx)
+	needsFew := s.fetcher.batched != nil && first > 0 && first <= batchedPageRows
+	s.pushDown = !needsFew && s.shouldPushDown(ctx)
 	s.bloomFilters, s.begun = nil, false
 	s.skipping = s.offset != nil && s.source == nil && !s.pushDown
 	s.fetcher.cache.use = s.cacheUse(first)

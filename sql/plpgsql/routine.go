@@ -68,6 +68,8 @@ type Routine struct {
 type Invocation struct {
 	// Arguments has a value for each input parameter.
 	Arguments []types.Datum
+	// Types has their types, from which a parameter of type record gets its fields if it is NULL. It may be nil.
+	Types []*types.T
 	// Expected is the row type that the caller expects of a function that is declared to return record, or nil.
 	Expected *types.T
 	// Emit receives the rows of a set-returning function, each as one value.
@@ -198,6 +200,8 @@ func (f *frame) call() (types.Datum, error) {
 		d, t := &f.in.Arguments[i], v.t
 		if v.isRecord() && !d.Null {
 			t = d.Tuple().RowType()
+		} else if v.isRecord() && i < len(f.in.Types) && f.in.Types[i].Fields != nil {
+			t = f.in.Types[i].AsDomain(nil)
 		}
 		if err := f.storeFrom(v, d, t); err != nil {
 			return types.DNull, err

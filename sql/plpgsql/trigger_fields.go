@@ -28,6 +28,8 @@ func TriggerFields(body string) (names []string, ok bool) {
 			names = append(names, third.Text)
 		case isRow(t), t.Kind == postgres.Symbol && strings.HasPrefix(strings.ToLower(t.Text), `u&"`):
 			return nil, false
+		case t.Kind == postgres.String && !strings.ContainsAny(t.Text[:1], "eE$") && strings.Contains(t.Text, `\`):
+			return nil, false // Where this string ends depends on standard_conforming_strings.
 		}
 	}
 	return names, true

@@ -335,7 +335,7 @@ func TestSalvageOfLostDescriptors(t *testing.T) {
 	})
 }
 
-// TestSalvageOfALostFlush deletes the newest SSTable, which also holds the metadata of replicas.
+// TestSalvageOfALostFlush deletes the SSTables of the last flush, which also hold the metadata of replicas.
 func TestSalvageOfALostFlush(t *testing.T) {
 	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
 		m := r.Machines()[0]
@@ -347,8 +347,10 @@ func TestSalvageOfALostFlush(t *testing.T) {
 			r.must(state.Flush())
 			files = copyOf(m.Disk().Files())
 			levels, err := state.SSTables()
-			return err == nil && len(levels[0]) > 0 &&
-				files.Remove(fmt.Sprintf("%s/state/%s.sst", cluster.StoreDir, levels[0][0].BackingSSTNum)) == nil
+			for i := 0; err == nil && i < len(levels[0]); i++ {
+				err = files.Remove(fmt.Sprintf("%s/state/%s.sst", cluster.StoreDir, levels[0][i].BackingSSTNum))
+			}
+			return err == nil && len(levels[0]) > 0
 		})
 		m.Kill()
 		m.Disk().Replace(files)

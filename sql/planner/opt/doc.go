@@ -31,6 +31,7 @@
 //	evaluation_errors.go     the expressions that may fail, and the order of conditions
 //	input_order.go           the rows whose order decorrelation must not change
 //	recheck.go               the conditions and expressions that READ COMMITTED evaluates again for a changed row
+//	large_*.go               not fetching the values that are stored out of line
 //	security_barrier.go      removal of unnecessary security barriers
 //
 // Search:
@@ -41,7 +42,8 @@
 //	access*.go               access paths: index spans, index unions, expression and partial indexes
 //	hierarchy.go             partition pruning, and the plans of a hierarchy's members
 //	join_graph.go            the join hypergraph and the valid reorderings
-//	join_search.go           exhaustive and greedy join enumeration
+//	join_search.go           exhaustive and greedy join enumeration; see also join_beam.go
+//	hedge.go                 a fallback for a plan that bets on an early LIMIT
 //	join_methods.go          hash, merge and nested-loop joins; see also join_lookup.go and join_semi_reduction.go
 //	ordering.go              the sort orders that plans provide
 //	locking.go               where row locks are acquired

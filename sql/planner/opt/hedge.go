@@ -20,16 +20,20 @@ const (
 
 // hedged returns limit, the plan of the group g, with a fallback if it needs one. limitOver plans g for another input.
 func (o *optimizer) hedged(g *group, limit *plan.Limit, limitOver func(plan.Node) *plan.Limit) plan.Node {
-	bet := limit.Input.Estimated()
-	if bet.Cost-bet.Startup < minHedgedCost || entriesRead(limit.Input) < 2*bet.Rows || !isRepeatable(limit) {
+	bet, forced := limit.Input.Estimated(), o.options.Disabled&plan.UnhedgedLimits != 0
+	if !forced && (bet.Cost-bet.Startup < minHedgedCost || entriesRead(limit.Input) < 2*bet.Rows) ||
+		!isRepeatable(limit) {
 		return limit
 	}
 	safe := o.best(g.inputs[0], allRowsAnyOrder)
 	cost := safe.Estimated().Cost
-	if hedgeGain*cost > bet.Cost || !o.Apply(plan.HedgeLimit) {
+	if !forced && hedgeGain*cost > bet.Cost || !o.Apply(plan.HedgeLimit) {
 		return limit
 	}
 	h := &plan.Hedge{Input: limit, Fallback: limitOver(safe), Budget: max(cost, 2*limit.Cost), Columns: g.Output()}
+	if forced {
+		h.Budget = 0
+	}
 	return costed(h, limit.Rows, limit.Cost, limit.Cost)
 }
 

@@ -178,7 +178,12 @@ func installHooks() {
 	}
 	apply("max_parallel_workers_per_gather", func(v *Values, value string) { v.Distribute = value != "0" })
 	apply("debug_print_plan", func(v *Values, value string) { v.PrintPlan = value == "on" })
-	apply("force_parallel_mode", func(v *Values, value string) { v.ForceParallel = value != "off" })
+	apply("force_parallel_mode", func(v *Values, value string) {
+		v.ForceParallel, v.Disabled = value != "off", v.Disabled&^plan.UnhedgedLimits
+		if v.ForceParallel {
+			v.Disabled |= plan.UnhedgedLimits
+		}
+	})
 	apply("session_replication_role", func(v *Values, value string) { v.Replica = value == "replica" })
 	apply("application_name", func(v *Values, value string) { v.ApplicationName = value })
 	apply(catalog.DialectSetting, func(v *Values, value string) { v.MySQL = value == "mysql" })

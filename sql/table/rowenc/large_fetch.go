@@ -19,6 +19,8 @@ type ChunkReader interface {
 	// Reserve is called with the total size of some values before they are fetched. The Decoder has then dropped those
 	// that it has fetched before.
 	Reserve(bytes int64) error
+	// Room returns the size of the values that may be fetched together. It may be called concurrently.
+	Room() int
 	// Read sends a batch of reads.
 	Read(*txn.Batch) ([]kvpb.Response, error)
 }
@@ -32,6 +34,8 @@ func ChunksThrough(ctx context.Context, send func(context.Context, *txn.Batch) (
 type chunkSender func(*txn.Batch) ([]kvpb.Response, error)
 
 func (chunkSender) Reserve(int64) error { return nil }
+
+func (chunkSender) Room() int { return vector.MaxBytes }
 
 func (s chunkSender) Read(b *txn.Batch) ([]kvpb.Response, error) { return s(b) }
 
@@ -82,15 +86,19 @@ func (d *Decoder) largeBytes(value []byte) (sum int) {
 	return sum
 }
 
-// Fit returns the number of leading entries whose wanted large values take up to vector.MaxBytes together, but at least
+// Fit returns the number of leading entries whose wanted large values fit in ChunkReader.Room together, but at least
 // one unless there are none. Unlike the other methods, it may be called concurrently.
 func (d *Decoder) Fit(entries []kvpb.KeyValue) int {
+	room := vector.MaxBytes
 	for i, sum := 0, 0; d.wantsLarge && i < len(entries); i++ {
 		if !HasReferences(entries[i].Value) {
 			continue
 		}
+		if sum == 0 && d.Chunks != nil {
+			room = d.Chunks.Room()
+		}
 		sum += d.largeBytes(entries[i].Value)
-		if sum > vector.MaxBytes {
+		if sum > room {
 			return max(i, 1)
 		}
 	}

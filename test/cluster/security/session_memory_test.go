@@ -49,7 +49,7 @@ func TestStatementLimits(t *testing.T) {
 		{"EXPLAIN of expressions", 40, pgerror.OutOfMemory},
 		{"CASE", 700, pgerror.OutOfMemory},
 		{"constants", 2000, pgerror.OutOfMemory},
-		{"stored column", 100, pgerror.ProgramLimitExceeded},
+		{"stored column", 100, pgerror.OutOfMemory},
 		{"repeated column", 10, pgerror.OutOfMemory},
 		{"copied column", 10, pgerror.OutOfMemory},
 		{"prepared statements", 50, pgerror.OutOfMemory},

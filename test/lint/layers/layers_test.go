@@ -85,8 +85,8 @@ var allowed = map[string][]string{
 		"txn",
 	},
 	"sql/jobs/vacuum": {
-		"sql/catalog", "sql/feature", "sql/jobs", "sql/jobs/analyze", "sql/parser", "sql/pgerror", "sql/schemachange",
-		"sql/table/access", "txn",
+		"sql/catalog", "sql/exec", "sql/feature", "sql/jobs", "sql/jobs/analyze", "sql/parser", "sql/pgerror",
+		"sql/planner/bind", "sql/planner/plan", "sql/schemachange", "sql/table/access", "sql/types", "txn",
 	},
 	"sql/parser/...": {"sql/parser", "sql/parser/postgres", "sql/pgerror", "sql/types/..."},
 	"sql/pgerror":    {},
@@ -168,7 +168,7 @@ var allowed = map[string][]string{
 	},
 	"sql/table/largeobject": {"sql/catalog", "txn"},
 	"sql/table/partition":   {"sql/catalog", "sql/pgerror", "sql/table/rowenc", "sql/types/..."},
-	"sql/table/rowenc":      {"sql/catalog", "sql/pgerror", "sql/types", "sql/types/vector"},
+	"sql/table/rowenc":      {"sql/catalog", "sql/pgerror", "sql/types", "sql/types/vector", "txn"},
 	"sql/types/...": {
 		"sql/pgerror", "sql/types", "sql/types/charset", "sql/types/extension/...", "sql/types/geometry",
 		"sql/types/pghash", "sql/types/regex", "sql/types/textsearch", "sql/types/xml",

@@ -146,6 +146,9 @@ func (g *generator) table(t *table) []marked {
 			"chr(97 + i %% 26), %s FROM generate_series(12, %d) i", g.sample.Cast(g.sample.Series),
 			choose(g, 60, 1100)))
 	}
+	if strings.Contains(list, "t text") && !g.hasLargeTable && g.percent(50) { // These values are stored out of line.
+		statements = append(statements, "UPDATE "+t.name+" SET t = t || repeat('x', 2100) WHERE b < 3")
+	}
 	if g.percent(60) {
 		statements = append(statements, "ANALYZE "+t.name)
 	}
