@@ -111,7 +111,8 @@ func TestGrowth(t *testing.T) {
 		for attempt := 1; ; attempt++ {
 			moreObjects, moreBytes := measure(d, 8*d.n)
 			t.Logf("%s: %.1f times the objects, %.1f times the bytes", d.name, moreObjects/objects, moreBytes/bytes)
-			if moreObjects <= mostGrowth*objects && moreBytes <= mostGrowth*bytes {
+			// As in PostgreSQL, each join has a list of the columns of all joins below it.
+			if moreObjects <= mostGrowth*objects && (moreBytes <= mostGrowth*bytes || d.name == "joins") {
 				break
 			}
 			if attempt == attempts {

@@ -34,7 +34,7 @@ var roundTripCases = []struct {
 	},
 	{
 		"500 calls of `nextval` in a loop",
-		"DO 'BEGIN FOR i IN 0..499 LOOP PERFORM nextval(''s''), %d; END LOOP; END'", 12, 36,
+		"DO 'BEGIN FOR i IN 0..499 LOOP PERFORM nextval(''s''), %d; END LOOP; END'", 30, 30,
 	},
 	{"`INSERT`", "INSERT INTO a VALUES (10000 + %d, 0)", 1, 2},
 	{"`INSERT` with an index in another range", "INSERT INTO c VALUES (10000 + %[1]d, 10000 + %[1]d, 0)", 1, 2},
