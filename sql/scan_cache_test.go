@@ -105,7 +105,10 @@ func TestScanCacheFollowsChanges(t *testing.T) {
 		INSERT INTO t SELECT 2 * i, i, i FROM generate_series(1, 8000) i`)
 	sqltest.Rows(t, writer, "ALTER TABLE t SPLIT AT VALUES (9001)")
 	sqltest.Rows(t, writer, "ANALYZE t")
-	const query = "SELECT count(*), sum(k::bigint * v), sum(length(s)) FROM t"
+	sqltest.Rows(t, reader, "SET enable_hashjoin = off; SET enable_mergejoin = off")
+	const query = `SELECT count(*), sum(k::bigint * v), sum(length(s)),
+		(SELECT sum(k::bigint * v) FROM t WHERE k BETWEEN 3000 AND 15000),
+		(SELECT sum(v) FROM generate_series(1, 16000, 7) i JOIN t ON k = i) FROM t`
 	random, oldSums := rand.New(rand.NewPCG(1, 1)), ""
 	for step := range 60 {
 		from, count := random.IntN(16000), []int{1, 20, 500, 7000}[random.IntN(4)]

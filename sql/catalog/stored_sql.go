@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -94,24 +95,47 @@ func StoredColumn(relation ID, column ColumnID) StoredSQL {
 func (s StoredSQL) Parts() (texts []string, references []Reference, _ error) {
 	parts := strings.Split(string(s), referenceMark)
 	references = make([]Reference, len(parts)/2)
-	decoded := map[string]*Reference{} // Most references occur several times, and decoding one is slow.
 	for i, part := range parts {
 		if i%2 == 0 {
 			texts = append(texts, part)
-			continue
-		}
-		r := &references[i/2]
-		if same := decoded[part]; same != nil && same.Value == nil {
-			*r = *same
-			r.Columns = slices.Clone(r.Columns)
-			continue
-		}
-		decoded[part] = r
-		if i == len(parts)-1 || json.Unmarshal([]byte(part), r) != nil {
+		} else if i == len(parts)-1 || decodeReference(part, &references[i/2]) != nil {
 			return nil, nil, pgerror.New(pgerror.DataCorrupted, "stored SQL has a damaged reference")
 		}
 	}
 	return texts, references, nil
+}
+
+// decodedReferences has recent results of decodeReference. A schema change meets the same references many times, and
+// decoding one is slow.
+var decodedReferences struct {
+	sync.Mutex
+	byText map[string]Reference
+	bytes  int // of the texts
+}
+
+const maxDecodedReferenceBytes = 1 << 20
+
+func decodeReference(text string, r *Reference) error {
+	known := &decodedReferences
+	known.Lock()
+	same, ok := known.byText[text]
+	known.Unlock()
+	if !ok {
+		if err := json.Unmarshal([]byte(text), &same); err != nil {
+			return err
+		}
+	}
+	if !ok && same.Value == nil {
+		known.Lock()
+		if known.byText == nil || known.bytes > maxDecodedReferenceBytes {
+			known.byText, known.bytes = map[string]Reference{}, 0
+		}
+		known.byText[strings.Clone(text)], known.bytes = same, known.bytes+len(text)
+		known.Unlock()
+	}
+	*r = same
+	r.Columns = slices.Clone(r.Columns)
+	return nil
 }
 
 // References returns the references. A damaged value, which cannot be bound either, has none.

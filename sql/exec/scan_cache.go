@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
@@ -29,6 +30,9 @@ const (
 	segmentRows = 32 * vector.Size
 	// maxChanges is the number of changed keys up to which a scan updates a segment.
 	maxChanges = 2 * vector.Size
+	// Up to fewChanges changes with fewChangedBytes are merged in by each reader. Updating a segment copies it, and
+	// loses its decoded columns.
+	fewChanges, fewChangedBytes = 256, 64 << 10
 )
 
 // cacheUse says how a fetcher uses the scan cache.
@@ -46,13 +50,58 @@ const (
 type cacheReader struct {
 	use  cacheUse
 	rows segmentRange
-	// current records whether the lookups of one execution may use a segment. It does not refer to the segments, which
-	// could then not be freed after their eviction.
+	// following has the entries after rows, up to the key followingEnd, that the scan has been told about already.
+	following    []segmentRange
+	followingEnd []byte
+	// changes has, for the lookups of one execution, the changes of each segment that they may use. unusable has the
+	// other segments. Neither refers to the segments, which could then not be freed after their eviction.
 	execution uint64
-	current   map[segmentID]bool
-	// last is the current segment of the previous lookup, and at the position of that lookup in it.
-	last *scancache.Segment
+	changes   map[segmentID][]kvpb.KeyValue
+	unusable  map[segmentID]bool
+	// last is the segment of the previous lookup, and at the position of that lookup in it.
+	last changedSegment
 	at   int
+}
+
+// changedSegment is a segment with the differences that a query sees in it, in ascending order.
+type changedSegment struct {
+	*scancache.Segment
+	changes []kvpb.KeyValue
+}
+
+// changesIn returns the changes in a span.
+func (s changedSegment) changesIn(span keySpan) []kvpb.KeyValue {
+	search := func(key []byte) (int, bool) {
+		return slices.BinarySearchFunc(s.changes, key,
+			func(c kvpb.KeyValue, key []byte) int { return bytes.Compare(c.Key, key) })
+	}
+	first, found := search(span.start)
+	end := first
+	if span.end != nil {
+		end, _ = search(span.end)
+	} else if found {
+		end++
+	}
+	return s.changes[first:end]
+}
+
+// ranges returns the entries from first to before end with the changes, which must be among them.
+func (s changedSegment) ranges(first, end int) (all []segmentRange) {
+	present := slices.DeleteFunc(slices.Clone(s.changes), func(c kvpb.KeyValue) bool { return c.Value == nil })
+	added, n := scancache.NewSegment(s.Span, s.At, present), 0
+	s.Merge(first, end, s.changes, func(first, end int) { all = append(all, segmentRange{s.Segment, first, end}) },
+		func(kvpb.KeyValue) {
+			if last := len(all) - 1; last < 0 || all[last].Segment != added {
+				all = append(all, segmentRange{added, n, n})
+			}
+			n++
+			all[len(all)-1].end = n
+		})
+	return all
+}
+
+func idOf(s *scancache.Segment) segmentID {
+	return segmentID{string(s.Span.Key), string(s.Span.EndKey), s.At}
 }
 
 type segmentID struct {
@@ -122,45 +171,61 @@ func (f *fetcher) mayBeCached() bool {
 		return false
 	}
 	s, _ := f.rt.env.ScanCache.Find(f.spans[0].start)
-	return s != nil && !s.Changed
+	return s != nil && !s.Changed || len(f.cache.following) > 0
 }
 
 // scanCached sets f.cache.rows to the first entries of the first remaining span.
 func (f *fetcher) scanCached(ctx context.Context) (ok bool, err error) {
-	span := kvpb.Span{Key: f.spans[0].start, EndKey: f.spans[0].end}
-	s, next := f.rt.env.ScanCache.Find(span.Key)
-	if s != nil && (s.Sparse || s.Changed && f.rt.env.ForceParallel) {
-		f.rt.env.ScanCache.Remove(s)
-		s, next = f.rt.env.ScanCache.Find(span.Key)
-	}
-	if s != nil {
-		span.EndKey = keys.Earlier(span.EndKey, s.Span.EndKey)
-		most := 0
-		if bytes.Equal(span.Key, s.Span.Key) && bytes.Equal(span.EndKey, s.Span.EndKey) {
-			most = maxChanges
+	c := &f.cache
+	if len(c.following) == 0 {
+		if ok, err = f.findFollowing(ctx); !ok || err != nil {
+			return false, err
 		}
-		s, err = f.current(ctx, s, span, most)
-		ok = s != nil
-		if now, _ := f.rt.env.ScanCache.Find(span.Key); !ok && err == nil && now == nil && f.cache.use == cacheScans {
-			return f.scanCached(ctx) // The segment has been removed, so the span may be copied again.
+	}
+	next := c.followingEnd
+	if len(c.following) > 0 {
+		c.rows, c.following = c.following[0], c.following[1:]
+		f.countCached(c.rows)
+	}
+	if len(c.following) > 0 {
+		next = c.following[0].Key(c.following[0].first)
+	}
+	f.spans[0].start = next
+	if bytes.Equal(next, f.spans[0].end) {
+		f.spans = f.spans[1:]
+	}
+	return true, nil
+}
+
+// findFollowing sets f.cache.following for the beginning of the first remaining span. It returns false if that is not
+// in the cache and cannot be added.
+func (f *fetcher) findFollowing(ctx context.Context) (ok bool, err error) {
+	span, cache := kvpb.Span{Key: f.spans[0].start, EndKey: f.spans[0].end}, f.rt.env.ScanCache
+	found, next := cache.Find(span.Key)
+	if found != nil && (found.Sparse || found.Changed && f.rt.env.ForceParallel) {
+		cache.Remove(found)
+		found, next = cache.Find(span.Key)
+	}
+	var s changedSegment
+	if found != nil {
+		span.EndKey = keys.Earlier(span.EndKey, found.Span.EndKey)
+		s, err = f.current(ctx, found, span)
+		if now, _ := cache.Find(span.Key); s.Segment == nil && err == nil && now == nil && f.cache.use == cacheScans {
+			return f.findFollowing(ctx) // The segment has been removed, so the span may be copied again.
 		}
 	} else {
 		if next != nil {
 			span.EndKey = keys.Earlier(span.EndKey, next)
 		}
-		if s, err = f.copySegment(ctx, span); s != nil {
-			ok, span = true, s.Span
+		if s.Segment, err = f.copySegment(ctx, span); s.Segment != nil {
+			span = s.Span
 		}
 	}
-	if !ok || err != nil {
+	if s.Segment == nil || err != nil {
 		return false, err
 	}
 	first := s.Search(span.Key, 0)
-	f.cache.rows = segmentRange{s, first, s.Search(span.EndKey, first)}
-	f.countCached(f.cache.rows)
-	if f.spans[0].start = span.EndKey; bytes.Equal(span.EndKey, f.spans[0].end) {
-		f.spans = f.spans[1:]
-	}
+	f.cache.following, f.cache.followingEnd = s.ranges(first, s.Search(span.EndKey, first)), span.EndKey
 	return true, nil
 }
 
@@ -219,49 +284,50 @@ func (f *fetcher) copySegment(ctx context.Context, span kvpb.Span) (*scancache.S
 	return s, nil
 }
 
-// current returns a segment that has exactly the entries that the query would read in a part of the span of s. The
-// transaction has then read that part. It returns nil if more than a number of keys have changed, which must be 0
-// unless the part is the whole span.
-func (f *fetcher) current(
-	ctx context.Context, s *scancache.Segment, span kvpb.Span, mostChanges int,
-) (*scancache.Segment, error) {
+// current returns the entries that the query would read in a part of the span of s. The transaction has then read that
+// part. The result has no segment if too many keys have changed.
+func (f *fetcher) current(ctx context.Context, s *scancache.Segment, span kvpb.Span) (none changedSegment, _ error) {
 	if s.Changed {
-		return nil, nil
+		return none, nil
 	}
 	cache, local := f.rt.env.ScanCache, f.rt.localRanges(ctx, span)
 	if len(local) == 0 || !bytes.Equal(local[len(local)-1].EndKey, span.EndKey) {
-		return nil, nil
+		return none, nil
 	}
 	var changes []kvpb.KeyValue
-	at, confirmed := hlc.Timestamp{}, s.Confirmed()
+	at, confirmed, size := hlc.Timestamp{}, s.Confirmed(), 0
 	for _, part := range local {
-		r, err := f.sendCopy(ctx,
-			&kvpb.Copy{Span: part, At: s.At, Confirmed: confirmed, MaxChanges: mostChanges}, 1)
+		r, err := f.sendCopy(ctx, &kvpb.Copy{Span: part, At: s.At, Confirmed: confirmed, MaxChanges: maxChanges}, 1)
 		if err != nil {
-			return nil, err
+			return none, err
 		}
 		if !r.Found {
 			// A snapshot that is older than the segment says nothing about it. A later scan may still update it.
 			if s.At.LessEq(r.Timestamp) && f.cache.use == cacheScans {
 				cache.MarkChanged(s)
 			}
-			return nil, nil
+			return none, nil
 		}
 		changes, at = append(changes, r.Rows...), cmp.Or(at, r.Timestamp)
 	}
 	if s.Touch(); !bytes.Equal(span.Key, s.Span.Key) || !bytes.Equal(span.EndKey, s.Span.EndKey) {
-		return s, nil
+		return changedSegment{s, changes}, nil
 	}
-	if len(changes) > 0 && f.account.resize(3*pageBytes) != nil {
-		return nil, nil
+	changes = s.Differences(at, changes)
+	for _, c := range changes {
+		size += len(c.Key) + len(c.Value)
+	}
+	if len(changes) <= fewChanges && size <= fewChangedBytes {
+		return changedSegment{s, changes}, nil
+	}
+	if f.account.resize(3*pageBytes) != nil {
+		return none, nil
 	}
 	updated := s.With(at, changes)
-	if updated != s {
-		if cache.Remove(s); updated.Len() <= 2*segmentRows && updated.Bytes(0, updated.Len()) <= 2*pageBytes {
-			cache.Add(updated)
-		}
+	if cache.Remove(s); updated.Len() <= 2*segmentRows && updated.Bytes(0, updated.Len()) <= 2*pageBytes {
+		cache.Add(updated)
 	}
-	return updated, nil
+	return changedSegment{Segment: updated}, nil
 }
 
 // lookUpCached fills the page with the entries of the first remaining spans, as far as they are in the cache.
@@ -272,13 +338,13 @@ func (f *fetcher) lookUpCached(ctx context.Context) (ok bool, err error) {
 		if err != nil && len(f.page) > 0 {
 			return true, nil // The next call meets the error again, and the page is not lost.
 		}
-		if s == nil {
+		if s.Segment == nil {
 			return ok, err
 		}
 		if c.at > 0 && bytes.Compare(span.start, s.Key(c.at-1)) <= 0 {
 			c.at = 0
 		}
-		first, done := s.Search(span.start, c.at), true
+		first, changes, done := s.Search(span.start, c.at), s.changesIn(*span), true
 		end := first
 		if span.end != nil {
 			end = s.Search(span.end, first)
@@ -288,11 +354,11 @@ func (f *fetcher) lookUpCached(ctx context.Context) (ok bool, err error) {
 		} else if first < s.Len() && bytes.Equal(s.Key(first), span.start) {
 			end++
 		}
-		c.at, size, f.page = first, size+s.Bytes(first, end), s.AppendEntries(f.page, first, end)
-		for range end - first {
+		c.at, size, f.page = first, size+s.Bytes(first, end), s.AppendMerged(f.page, first, end, changes)
+		for len(f.origin) < len(f.page) {
 			f.origin = append(f.origin, f.origins[0])
 		}
-		f.countCached(segmentRange{s, first, end})
+		f.countCached(segmentRange{s.Segment, first, end})
 		if done {
 			f.spans, f.origins, f.asked = f.spans[1:], f.origins[1:], f.asked+1
 		}
@@ -300,35 +366,27 @@ func (f *fetcher) lookUpCached(ctx context.Context) (ok bool, err error) {
 	return ok, nil
 }
 
-// segmentAt returns the current segment that contains key, or nil.
-func (f *fetcher) segmentAt(ctx context.Context, key []byte) (*scancache.Segment, error) {
+// segmentAt returns the segment that contains key, if lookups may use it.
+func (f *fetcher) segmentAt(ctx context.Context, key []byte) (s changedSegment, err error) {
 	c := &f.cache
-	if c.execution != f.rt.execution {
-		c.execution, c.current, c.last = f.rt.execution, nil, nil
+	if c.execution != f.rt.execution || c.changes == nil {
+		c.execution, c.last = f.rt.execution, changedSegment{}
+		c.changes, c.unusable = map[segmentID][]kvpb.KeyValue{}, map[segmentID]bool{}
 	}
-	if s := c.last; s != nil && bytes.Compare(key, s.Span.EndKey) < 0 && bytes.Compare(s.Span.Key, key) <= 0 {
+	if s := c.last; s.Segment != nil && bytes.Compare(key, s.Span.EndKey) < 0 && bytes.Compare(s.Span.Key, key) <= 0 {
 		return s, nil
 	}
-	s, _ := f.rt.env.ScanCache.Find(key)
-	if s == nil {
-		return nil, nil
+	found, _ := f.rt.env.ScanCache.Find(key)
+	if found == nil || c.unusable[idOf(found)] {
+		return s, nil
 	}
-	current, known := c.current[segmentID{string(s.Span.Key), string(s.Span.EndKey), s.At}]
-	if !known {
-		same, err := f.current(ctx, s, s.Span, 0)
-		if err != nil {
-			return nil, err
-		}
-		current = same != nil
-		if c.current == nil {
-			c.current = map[segmentID]bool{}
-		}
-		c.current[segmentID{string(s.Span.Key), string(s.Span.EndKey), s.At}] = current
+	if changes, known := c.changes[idOf(found)]; known {
+		s = changedSegment{found, changes}
+	} else if s, err = f.current(ctx, found, found.Span); s.Segment == nil {
+		c.unusable[idOf(found)] = err == nil
+		return s, err
 	}
-	if !current {
-		return nil, nil
-	}
-	c.last, c.at = s, 0
+	c.changes[idOf(s.Segment)], c.last, c.at = s.changes, s, 0
 	return s, nil
 }
 

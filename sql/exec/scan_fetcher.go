@@ -102,7 +102,7 @@ type prefetch struct {
 // start begins to read spans, and takes ownership of the slice. first is the expected number of rows, or 0 if it is
 // unknown.
 func (f *fetcher) start(spans []keySpan, origins []int32, first int64) {
-	f.spans, f.origins = spans, origins
+	f.spans, f.origins, f.cache.following = spans, origins, nil
 	f.most = firstPageRows
 	if first > 0 {
 		f.most = min(first, lastPageRows)

@@ -73,38 +73,60 @@ func NewSegment(span kvpb.Span, at hlc.Timestamp, entries []kvpb.KeyValue) *Segm
 	return s
 }
 
-// With returns a copy of s as of a later timestamp. changes has the keys that differ then, in ascending order, with a
-// nil value for one that is absent. It returns s itself if none of them really differs.
-func (s *Segment) With(at hlc.Timestamp, changes []kvpb.KeyValue) *Segment {
+// Differences returns those changes that s does not have already. changes are the keys of its span that may differ at
+// a later timestamp, in ascending order, with a nil value for one that is absent. If none does, s is confirmed.
+func (s *Segment) Differences(at hlc.Timestamp, changes []kvpb.KeyValue) []kvpb.KeyValue {
 	changes = slices.DeleteFunc(slices.Clone(changes), func(c kvpb.KeyValue) bool {
 		if i := s.Search(c.Key, 0); i < s.Len() && bytes.Equal(s.Key(i), c.Key) {
 			return c.Value != nil && bytes.Equal(s.Entry(i).Value, c.Value)
 		}
 		return c.Value == nil
 	})
-	if len(changes) == 0 {
-		if s.Confirmed().Less(at) {
-			s.confirmed.Store(&at)
-		}
-		return s
+	if len(changes) == 0 && s.Confirmed().Less(at) {
+		s.confirmed.Store(&at)
 	}
-	entries, next := make([]kvpb.KeyValue, 0, s.Len()+len(changes)), 0
+	return changes
+}
+
+// Merge visits, in key order, the entries from first to before end as they are after some changes among them: kept for
+// each run of unchanged entries, and changed for each new one.
+func (s *Segment) Merge(
+	first, end int, changes []kvpb.KeyValue, kept func(first, end int), changed func(kvpb.KeyValue),
+) {
 	for _, c := range changes {
-		end := s.Search(c.Key, next)
-		entries, next = s.AppendEntries(entries, next, end), end
-		if end < s.Len() && bytes.Equal(s.Key(end), c.Key) {
-			next++
+		at := s.Search(c.Key, first)
+		if first < at {
+			kept(first, at)
+		}
+		first = at
+		if at < s.Len() && bytes.Equal(s.Key(at), c.Key) {
+			first++
 		}
 		if c.Value != nil {
-			entries = append(entries, c)
+			changed(c)
 		}
 	}
-	updated := NewSegment(s.Span, at, s.AppendEntries(entries, next, s.Len()))
+	if first < end {
+		kept(first, end)
+	}
+}
+
+// AppendMerged is AppendEntries with some changes, as for Merge.
+func (s *Segment) AppendMerged(entries []kvpb.KeyValue, first, end int, changes []kvpb.KeyValue) []kvpb.KeyValue {
+	s.Merge(first, end, changes, func(first, end int) { entries = s.AppendEntries(entries, first, end) },
+		func(c kvpb.KeyValue) { entries = append(entries, c) })
+	return entries
+}
+
+// With returns a copy of s that has the Differences of a later timestamp.
+func (s *Segment) With(at hlc.Timestamp, changes []kvpb.KeyValue) *Segment {
+	entries := s.AppendMerged(make([]kvpb.KeyValue, 0, s.Len()+len(changes)), 0, s.Len(), changes)
+	updated := NewSegment(s.Span, at, entries)
 	updated.confirmed.Store(&at)
 	return updated
 }
 
-// Confirmed returns the latest timestamp at which With has confirmed or updated the entries, or zero.
+// Confirmed returns the latest timestamp at which the entries were found current or were updated, or zero.
 func (s *Segment) Confirmed() hlc.Timestamp {
 	if at := s.confirmed.Load(); at != nil {
 		return *at

@@ -30,7 +30,10 @@ func (o *optimizer) hedged(g *group, limit *plan.Limit, limitOver func(plan.Node
 	if !forced && hedgeGain*cost > bet.Cost || !o.Apply(plan.HedgeLimit) {
 		return limit
 	}
-	h := &plan.Hedge{Input: limit, Fallback: limitOver(safe), Budget: max(cost, 2*limit.Cost), Columns: g.Output()}
+	if !forced && cost <= 2*limit.Cost { // The bet would gain too little.
+		return limitOver(safe)
+	}
+	h := &plan.Hedge{Input: limit, Fallback: limitOver(safe), Budget: cost, Columns: g.Output()}
 	if forced {
 		h.Budget = 0
 	}
