@@ -162,7 +162,7 @@ func TestSalvageOfASingleNode(t *testing.T) {
 			t.Logf("%s: %d rows are left, and %d were promised", c, rows, promised)
 			// The rows in a lost SSTable are gone whatever their age. Salvage.Losses would name their tables, but the
 			// keys of this test have no descriptors.
-			if rows < max(promised, 6) && c.Pattern != "state:*.sst" {
+			if rows < max(promised, 6) && !strings.HasSuffix(c.String(), "state:*.sst") {
 				t.Errorf("%s: too few rows are left", c)
 			}
 			m.Kill()
