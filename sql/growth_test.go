@@ -93,7 +93,7 @@ func allocated(f func()) (objects, bytes float64) {
 // It counts allocations instead of time. Background work can only add to them, so it takes the least of several
 // attempts.
 func TestGrowth(t *testing.T) {
-	const attempts, mostGrowth = 3, 22
+	const attempts, mostGrowth = 10, 22
 	c := sqlscript.StartNode(t).Connect(t, "")
 	schemas := 0
 	measure := func(d dimension, n int) (objects, bytes float64) {

@@ -2,6 +2,7 @@ package sql_test
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"strings"
 	"testing"
@@ -27,12 +28,15 @@ func TestUnreadLargeValuesCostNothing(t *testing.T) {
 		"BEGIN; DELETE FROM t; DELETE FROM parted; DELETE FROM stamped; ROLLBACK", "UPDATE parted SET n = n + 1",
 		"UPDATE stamped SET k = k", "SELECT sum(octet_length(body)) FROM t WHERE body IS NOT NULL",
 	} {
-		least := 1e9
-		for range 5 { // Background work can only add to the allocations.
+		// The count includes background work, such as the compactions that follow the setup, so the test repeats the
+		// statement until an execution is free of it. One that fetches the value always allocates 8 MB.
+		const limit, attempts = 2e6, 1000
+		least := math.Inf(1)
+		for attempt := 0; attempt < attempts && least > limit; attempt++ {
 			_, bytes := allocated(func() { sqltest.Rows(t, c, statement) })
 			least = min(least, bytes)
 		}
-		if least > 2e6 {
+		if least > limit {
 			t.Errorf("%s allocates %.0f bytes", statement, least)
 		}
 	}
