@@ -94,7 +94,7 @@ func TestCallWritesOnceEachWay(t *testing.T) {
 			t.Fatalf("call %d: %v", i, err)
 		}
 	}
-	if n := writes.Load(); n != 2+400 { // A new connection begins with a ping.
+	if n := writes.Load(); n != 2+400 { // A new connection begins with a handshake.
 		t.Errorf("200 calls took %d writes", n)
 	}
 	if dials != 1 {

@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -24,11 +26,10 @@ const dialTimeout = 3 * time.Second
 
 // Dialer pools connections to other nodes. A connection carries one call at a time, and idle connections are reused.
 type Dialer struct {
-	dial         DialFunc
-	pool         *drpcpool.Pool[route, unaryConn]
-	batchStreams *drpcpool.Pool[route, *batchStream]
-	ctx          context.Context // canceled by Close
-	cancel       context.CancelFunc
+	dial   DialFunc
+	pool   *drpcpool.Pool[route, unaryConn]
+	ctx    context.Context // canceled by Close
+	cancel context.CancelFunc
 
 	mu      sync.Mutex
 	remotes map[string]*remote // guarded by mu, including the values; by address
@@ -45,6 +46,9 @@ type remote struct {
 	directAnswers int    // consecutive pings that the direct link has carried since relay was set
 	// acceptedAt is the last success of dialAccepted, and failingSince the first of the failures that have followed it.
 	acceptedAt, failingSince time.Time
+	// idle holds the unused connections for batches, with the most recently used last. expiry is set if there are any.
+	idle   []*batchConn
+	expiry *time.Timer
 }
 
 // refusalPatience is how long a node may refuse new connections and keep its existing ones.
@@ -63,12 +67,11 @@ type route struct{ address, relay string }
 
 // NewDialer returns a Dialer that connects with dial.
 func NewDialer(dial DialFunc) *Dialer {
-	kept := drpcpool.Options{Expiration: time.Minute, KeyCapacity: 64}
+	kept := drpcpool.Options{Expiration: idleTime, KeyCapacity: maxIdle}
 	d := &Dialer{
-		dial:         dial,
-		pool:         drpcpool.New[route, unaryConn](kept),
-		batchStreams: drpcpool.New[route, *batchStream](kept),
-		remotes:      map[string]*remote{},
+		dial:    dial,
+		pool:    drpcpool.New[route, unaryConn](kept),
+		remotes: map[string]*remote{},
 	}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
 	return d
@@ -164,23 +167,40 @@ func (d *Dialer) dialUnary(ctx context.Context, to route) (unaryConn, error) {
 	return unaryConn{conn}, err
 }
 
-// dialAccepted is like dialUnary, but waits until the node's process has accepted the connection, as its kernel does
-// even if the process has no file descriptors left.
+// dialUnaryAccepted is like dialUnary, but uses dialAccepted.
+func (d *Dialer) dialUnaryAccepted(ctx context.Context, to route) (accepted unaryConn, _ error) {
+	_, err := d.dialAccepted(ctx, to, func(ctx context.Context, conn net.Conn) error {
+		accepted.Conn = drpcconn.NewWithOptions(conn, drpcconn.Options{Manager: managerOptions(true)})
+		keep := context.AfterFunc(ctx, func() { _ = accepted.Close() })
+		err := accepted.Invoke(context.Background(), methodPing, frameEncoding{}, &frame{}, &frame{})
+		if !keep() || err != nil {
+			_ = accepted.Close()
+			return cmp.Or(ctx.Err(), err)
+		}
+		return nil
+	})
+	return accepted, err
+}
+
+// dialAccepted opens a connection and calls greet, which waits until the node's process has accepted it. The node's
+// kernel does that even if the process has no file descriptors left.
 //
 // A node that keeps refusing or ignoring new connections loses its existing ones too. Its heartbeats would
 // otherwise let it keep leases that it cannot serve, and no other route to it would be tried.
-func (d *Dialer) dialAccepted(ctx context.Context, to route) (unaryConn, error) {
+func (d *Dialer) dialAccepted(
+	ctx context.Context, to route, greet func(context.Context, net.Conn) error,
+) (net.Conn, error) {
 	began := time.Now()
 	limited, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
-	conn, err := d.dialUnary(limited, to)
+	conn, err := d.open(limited, to, forCalls)
 	if err == nil {
-		keep := context.AfterFunc(limited, func() { _ = conn.Close() })
-		err = conn.Invoke(context.Background(), methodPing, frameEncoding{}, &frame{}, &frame{})
-		if !keep() || err != nil {
-			_ = conn.Close()
-			err = &ConnectError{Address: to.address, Cause: cmp.Or(limited.Err(), err)}
+		if err = greet(limited, conn); err != nil {
+			conn.Close()
 		}
+	}
+	if err != nil {
+		err = &ConnectError{Address: to.address, Cause: err}
 	}
 	d.withRemote(to.address, func(r *remote) {
 		switch {
@@ -287,7 +307,13 @@ func (d *Dialer) IsUnresponsive(address string) (unresponsive bool) {
 // Close closes all connections and prevents new ones.
 func (d *Dialer) Close() error {
 	d.cancel()
-	return errors.Join(d.pool.Close(), d.batchStreams.Close())
+	d.mu.Lock()
+	addresses := slices.Collect(maps.Keys(d.remotes))
+	d.mu.Unlock()
+	for _, address := range addresses {
+		d.closeIdle(address, func(*batchConn) bool { return true })
+	}
+	return d.pool.Close()
 }
 
 // Call makes a JSON call to the handler that Handle registered under name. It returns an error of the handler as a
@@ -319,7 +345,8 @@ func (d *Dialer) CallBinary(ctx context.Context, address, name string, request [
 		return nil, err
 	}
 	var out frame
-	err = d.pool.Get(ctx, to, d.dialAccepted).Invoke(ctx, binaryPrefix+name, frameEncoding{}, &frame{request}, &out)
+	conn := d.pool.Get(ctx, to, d.dialUnaryAccepted)
+	err = conn.Invoke(ctx, binaryPrefix+name, frameEncoding{}, &frame{request}, &out)
 	switch {
 	case err != nil:
 		return nil, err

@@ -23,9 +23,6 @@ import (
 //
 // Each hop has its own TLS session. A relay always uses its direct link, so there are no loops.
 
-// tunnelMark is the first byte of a request for a tunnel. No drpc frame begins with it.
-const tunnelMark = 0xff
-
 const (
 	// patience is how much longer than twice the round trip of another route the current one may take to answer.
 	patience = 200 * time.Millisecond
@@ -141,16 +138,8 @@ func (d *Dialer) ping(ctx context.Context, to route) bool {
 
 // requestTunnel asks the node at the other end of a new connection to forward it to an address.
 func requestTunnel(ctx context.Context, conn net.Conn, address string) error {
-	keep := context.AfterFunc(ctx, func() { conn.Close() })
 	request := binary.BigEndian.AppendUint16([]byte{tunnelMark}, uint16(len(address)))
-	_, err := conn.Write(append(request, address...))
-	if err == nil {
-		_, err = io.ReadFull(conn, request[:1])
-	}
-	if !keep() {
-		err = ctx.Err()
-	}
-	if err != nil {
+	if err := handshake(ctx, conn, append(request, address...)); err != nil {
 		return fmt.Errorf("through %s: %w", conn.RemoteAddr(), err)
 	}
 	return nil
@@ -181,8 +170,8 @@ func (l tunnelListener) Accept() (net.Conn, error) {
 	return &acceptedConn{Conn: conn, listener: l}, nil
 }
 
-// acceptedConn is a connection that may turn out to be a tunnel. Its first Read then serves the tunnel to its end, so
-// drpc owns the goroutine and sees a connection without calls.
+// acceptedConn is a connection that may turn out to be a tunnel or to carry frames. Its first Read then serves it to
+// its end, so drpc owns the goroutine and sees a connection without calls.
 type acceptedConn struct {
 	net.Conn
 	listener tunnelListener
@@ -195,10 +184,13 @@ func (c *acceptedConn) Read(p []byte) (int, error) {
 	}
 	c.examined = true
 	n, err := io.ReadFull(c.Conn, p[:1])
-	if err != nil || p[0] != tunnelMark {
-		return n, err
+	switch {
+	case err == nil && p[0] == tunnelMark:
+		return 0, c.listener.server.serveTunnel(c.listener.ctx, c.Conn)
+	case err == nil && (p[0] == batchMark || p[0] == raftMark):
+		return 0, c.listener.server.serveFrames(c.listener.ctx, c.Conn, p[0])
 	}
-	return 0, c.listener.server.serveTunnel(c.listener.ctx, c.Conn)
+	return n, err
 }
 
 // serveTunnel serves a connection after its tunnelMark. It returns the reason for its end, which is never nil.

@@ -1,5 +1,5 @@
 // Package rpc carries messages between nodes: batches of KV requests, Raft messages, snapshots, and small JSON calls.
-// It is built on storj.io/drpc; the documentation of the dependencies has the measurement behind that choice.
+// Snapshots and calls use storj.io/drpc. Batches and Raft messages are sent as plain frames (frames.go).
 //
 //	Dialer ── pooled connections, each with one call at a time ──→ Server ──→ kv.Sender
 //	Transport (raftstore.Transport) ── streams to each peer ─────→ Server ──→ raftstore.Store
@@ -25,16 +25,14 @@ const maxMessageBytes = 256 << 20
 
 // The names of the RPC methods. They are sent between nodes and must not change.
 const (
-	methodBatch    = "/cairn.KV/Batch"
-	methodRaft     = "/cairn.Raft/Messages"
 	methodSnapshot = "/cairn.Raft/Snapshot"
 	methodPing     = "/cairn.Link/Ping"
 	jsonPrefix     = "/cairn.JSON/"
 	binaryPrefix   = "/cairn.Binary/"
 )
 
-// managerOptions returns the options of a connection. A streaming connection flushes each message immediately. If calls
-// is set, flushing is manual, so that a message and the end of its stream go out in one write.
+// managerOptions returns the options of a drpc connection. A streaming connection flushes each message immediately. If
+// calls is set, flushing is manual, so that a message and the end of its stream go out in one write.
 func managerOptions(calls bool) drpcmanager.Options {
 	return drpcmanager.Options{
 		Reader: drpcwire.ReaderOptions{MaximumBufferSize: maxMessageBytes},

@@ -20,19 +20,14 @@ func (d *Dialer) Sender(address string) kv.Sender { return nodeSender{d, address
 // Send implements kv.Sender. After an error that is neither a *kvpb.Error nor a *ConnectError, the batch may or may not
 // have taken effect.
 func (n nodeSender) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
-	to, err := n.dialer.responsiveRoute(n.address)
-	if err != nil {
-		return nil, err
-	}
-	request := b.Append(make([]byte, 0, typicalBatchBytes))
-	tag, body, err := n.dialer.exchange(ctx, to, request)
+	response, bytes, err := n.dialer.exchange(ctx, n.address, b)
 	if err != nil {
 		return nil, err
 	}
 	if m := kvpb.MeterOf(ctx); m != nil {
-		m.NetworkBytes.Add(int64(len(request) + 1 + len(body)))
+		m.NetworkBytes.Add(int64(bytes))
 	}
-	switch tag {
+	switch tag, body := response[0], response[1:]; tag {
 	case tagResponse:
 		r := new(kvpb.BatchResponse)
 		if err := r.Unmarshal(body); err != nil {
@@ -48,6 +43,8 @@ func (n nodeSender) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Batch
 			return nil, err
 		}
 		return nil, e
+	case tagFailure:
+		return nil, &RemoteError{Message: string(body)}
 	default:
 		return nil, fmt.Errorf("rpc: unknown response tag %d", tag)
 	}

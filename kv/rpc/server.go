@@ -108,10 +108,6 @@ func (s *Server) HandleRPC(stream drpc.Stream, name string) error {
 		return serveBinary(stream, s.binary[name])
 	case name == methodPing:
 		return serveBinary(stream, func(_ context.Context, echo []byte) ([]byte, error) { return echo, nil })
-	case name == methodBatch:
-		return s.serveBatches(stream)
-	case name == methodRaft && r != nil:
-		return r.serveRaftMessages(stream)
 	case name == methodSnapshot && r != nil:
 		return r.serveSnapshot(stream)
 	}
@@ -151,46 +147,54 @@ func serveBinary(stream drpc.Stream, handler func(context.Context, []byte) ([]by
 	return stream.MsgSend(&frame{append([]byte{tagResponse}, response...)}, frameEncoding{})
 }
 
-// The response to a batch begins with a tag that says whether a kvpb.BatchResponse or a kvpb.Error follows.
+// The response to a batch begins with a tag that says whether a kvpb.BatchResponse, a kvpb.Error or the text of another
+// error follows.
 const (
 	tagResponse = 0
 	tagError    = 1
+	tagFailure  = 2
 )
 
-// typicalBatchBytes is a buffer size that is enough for most batches and responses.
-const typicalBatchBytes = 384
-
-// serveBatches serves the batches of one stream.
-func (s *Server) serveBatches(stream drpc.Stream) error {
-	for {
-		if err := s.serveBatch(stream); err != nil {
-			return err
+// serveFrames serves a connection after its mark. It returns the reason for its end, which is never nil.
+func (s *Server) serveFrames(ctx context.Context, conn net.Conn, mark byte) error {
+	if s.identify(conn) < Node {
+		return errors.New("permission denied for batches and Raft messages")
+	}
+	c := newFrameConn(ctx, conn)
+	defer c.close()
+	_, err := conn.Write([]byte{mark})
+	for err == nil {
+		var content []byte
+		if content, err = c.read(); err != nil {
+			break
+		}
+		if mark == batchMark {
+			c.leave() // The dialer cancels a batch by closing the connection.
+			_, err = c.write(s.serveBatch(c.ctx, content, c.newFrame()))
+		} else if r := s.kv.Load(); r != nil {
+			err = r.serveRaftMessages(content)
 		}
 	}
+	return err
 }
 
-func (s *Server) serveBatch(stream drpc.Stream) error {
-	var in frame
-	if err := stream.MsgRecv(&in, frameEncoding{}); err != nil {
-		return err
-	}
+// serveBatch appends the tagged response to an encoded batch to out.
+func (s *Server) serveBatch(ctx context.Context, encoded, out []byte) []byte {
 	r := s.kv.Load()
-	if r == nil { // Ending the stream instead would leave the sender in doubt whether the batch has taken effect.
+	if r == nil {
 		refusal := kvpb.Error{Detail: &kvpb.UnavailableError{Cause: "the node is starting"}, Index: -1}
-		return stream.MsgSend(&frame{refusal.Append([]byte{tagError})}, frameEncoding{})
+		return refusal.Append(append(out, tagError))
 	}
 	request := new(kvpb.BatchRequest)
-	if err := request.Unmarshal(in.bytes); err != nil {
-		return fmt.Errorf("malformed batch: %w", err)
+	if err := request.Unmarshal(encoded); err != nil {
+		return fmt.Appendf(append(out, tagFailure), "malformed batch: %v", err)
 	}
-	response, err := r.sender.Send(stream.Context(), request)
-	if err != nil {
-		detail, ok := errors.AsType[*kvpb.Error](err)
-		if !ok {
-			return err
-		}
-		return stream.MsgSend(&frame{detail.Append([]byte{tagError})}, frameEncoding{})
+	response, err := r.sender.Send(ctx, request)
+	if err == nil {
+		return response.Append(append(out, tagResponse))
 	}
-	return stream.MsgSend(&frame{response.Append(append(make([]byte, 0, typicalBatchBytes), tagResponse))},
-		frameEncoding{})
+	if detail, ok := errors.AsType[*kvpb.Error](err); ok {
+		return detail.Append(append(out, tagError))
+	}
+	return append(append(out, tagFailure), err.Error()...)
 }

@@ -131,11 +131,12 @@ func (t *Transport) Send(to kvpb.StoreID, messages []raftstore.Message) bool {
 	return room && !p.refused.Load()
 }
 
-func (p *peer) take() []raftstore.Message {
+// take returns the queued messages. The memory of spare is used for the next ones.
+func (p *peer) take(spare []raftstore.Message) []raftstore.Message {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	q := p.queue
-	p.queue = nil
+	p.queue = spare[:0]
 	return q
 }
 
@@ -145,7 +146,7 @@ func (t *Transport) run(to kvpb.StoreID, p *peer) {
 		redial := time.After(redialDelay)
 		if err := t.stream(to, p); err != nil && !t.isClosing() {
 			t.logger.Debug("raft stream ended", "store", to, "error", err)
-			p.take() // Drop the unsent messages. Raft retransmits them.
+			p.take(nil) // Drop the unsent messages. Raft retransmits them.
 		}
 		select {
 		case <-t.closing:
@@ -160,42 +161,40 @@ func (t *Transport) stream(to kvpb.StoreID, p *peer) error {
 		return fmt.Errorf("the address of store %d is not known yet", to)
 	}
 	route := t.dialer.routeTo(address)
-	conn, err := t.dialer.connect(t.ctx, route, forMessages)
+	conn, err := t.dialer.open(t.ctx, route, forMessages)
 	p.refused.Store(errors.Is(err, syscall.ECONNREFUSED))
 	if err != nil {
 		return err
 	}
-	defer conn.Close()
-	stream, err := conn.NewStream(t.ctx, methodRaft, frameEncoding{})
-	if err != nil {
+	c := newFrameConn(t.ctx, conn)
+	defer c.close()
+	defer context.AfterFunc(t.ctx, func() { conn.Close() })()
+	if err := handshake(t.ctx, conn, []byte{raftMark}); err != nil {
 		return err
 	}
-	defer stream.Close()
-	var buffer []byte
+	c.leave() // The receiver sends nothing.
+	var messages []raftstore.Message
 	for last := false; !last; {
 		select {
-		case <-stream.Context().Done():
-			return stream.Context().Err()
+		case <-c.ctx.Done():
+			return c.ctx.Err()
 		case <-p.wake:
 			last = route.relay != "" && t.dialer.routeTo(address) != route
 		case <-t.closing:
 			last = true
 		}
-		for _, m := range p.take() {
-			buffer = m.Encode(buffer)
-			if len(buffer) >= chunkBytes {
-				if err := stream.MsgSend(&frame{buffer}, frameEncoding{}); err != nil {
+		messages = p.take(messages)
+		frame := c.newFrame()
+		for i := range messages {
+			frame = messages[i].Encode(frame)
+			if len(frame) >= chunkBytes || i == len(messages)-1 {
+				if _, err := c.write(frame); err != nil {
 					return err
 				}
-				buffer = buffer[:0]
+				frame = frame[:frameHeaderBytes]
 			}
 		}
-		if len(buffer) > 0 {
-			if err := stream.MsgSend(&frame{buffer}, frameEncoding{}); err != nil {
-				return err
-			}
-			buffer = buffer[:0]
-		}
+		clear(messages)
 	}
 	return nil
 }
@@ -250,26 +249,18 @@ func sendPart(stream drpc.Stream, part []byte) error {
 	return err
 }
 
-func (r *kvHandler) serveRaftMessages(stream drpc.Stream) error {
-	for {
-		var in frame
-		if err := stream.MsgRecv(&in, frameEncoding{}); err != nil {
-			if errors.Is(err, io.EOF) {
-				return nil
-			}
+// serveRaftMessages handles the messages of one frame.
+func (r *kvHandler) serveRaftMessages(encoded []byte) error {
+	var messages []raftstore.Message
+	for len(encoded) > 0 {
+		m, rest, err := raftstore.DecodeMessage(encoded)
+		if err != nil {
 			return err
 		}
-		var messages []raftstore.Message
-		for rest := in.bytes; len(rest) > 0; {
-			var m raftstore.Message
-			var err error
-			if m, rest, err = raftstore.DecodeMessage(rest); err != nil {
-				return err
-			}
-			messages = append(messages, m)
-		}
-		r.raft.HandleMessages(messages)
+		messages, encoded = append(messages, m), rest
 	}
+	r.raft.HandleMessages(messages)
+	return nil
 }
 
 func (r *kvHandler) serveSnapshot(stream drpc.Stream) error {
