@@ -108,13 +108,15 @@ func (s *Server) identifyBlockers(ctx context.Context, node kvpb.NodeID, ids []k
 func (s *Server) findBlockers(ids []kvpb.TxnID) (blockers []querystats.Party) {
 	wanted := map[kvpb.TxnID]bool{}
 	for _, id := range ids {
-		wanted[id] = !id.IsZero()
+		wanted[id] = true
 	}
+	delete(wanted, kvpb.TxnID{})
 	var open []querystats.Transaction
 	for _, session := range s.allSessions() {
 		for _, id := range session.activity.lockHolders() {
 			if wanted[id] {
 				open = append(open, session.observer.describeTransaction(id))
+				delete(wanted, id)
 			}
 		}
 	}

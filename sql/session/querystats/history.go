@@ -61,8 +61,10 @@ func (h *History) Add(t Transaction) {
 func (h *History) Find(wanted map[kvpb.TxnID]bool) (found []Transaction) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for i := range h.ended.values {
-		if t := &h.ended.values[i]; wanted[t.Transaction] {
+	// Blockers are asked about at once, so the search begins with the latest transaction and seldom goes far.
+	all := h.ended.values
+	for age := 1; age <= len(all) && len(found) < len(wanted); age++ {
+		if t := &all[(h.ended.oldest-age+len(all))%len(all)]; wanted[t.Transaction] {
 			found = append(found, *t)
 		}
 	}
