@@ -11,7 +11,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/invariants"
-	"github.com/cairndb/cairn/kv/kvpb"
 )
 
 // apply applies committed entries to the state engine. Consecutive writes share one Pebble batch. A command that
@@ -213,7 +212,7 @@ func (r *Replica) applyCommand(batch *pebble.Batch, c *Command) error {
 	if len(c.commits) > 0 {
 		r.store.commits.add(c.commits, r.store.Clock)
 	}
-	addStatistics(&r.raftMu.applied.stats, &c.Stats, 1)
+	r.raftMu.applied.stats.Add(&c.Stats, 1)
 	if r.raftMu.applied.closed.Less(c.Closed) {
 		r.raftMu.applied.closed = c.Closed
 	}
@@ -239,16 +238,6 @@ func (s *Store) mayHaveUsedBeforeRestart(l *Lease) bool {
 	return !s.isNew && l.Start.LessEq(s.opened.Add(s.Clock.MaxOffset()))
 }
 
-func addStatistics(to, delta *kvpb.RangeStatistics, sign int64) {
-	to.LiveBytes += sign * delta.LiveBytes
-	to.LiveCount += sign * delta.LiveCount
-	to.KeyBytes += sign * delta.KeyBytes
-	to.ValueBytes += sign * delta.ValueBytes
-	to.KeyCount += sign * delta.KeyCount
-	to.VersionCount += sign * delta.VersionCount
-	to.LockCount += sign * delta.LockCount
-}
-
 // prepareTrigger adds the metadata that a split, a merge or a descriptor change writes to the batch.
 func (r *Replica) prepareTrigger(batch *pebble.Batch, c *Command) error {
 	switch {
@@ -262,7 +251,7 @@ func (r *Replica) prepareTrigger(batch *pebble.Batch, c *Command) error {
 		return nil
 	}
 	left, right := &c.Split.Left, &c.Split.Right
-	addStatistics(&r.raftMu.applied.stats, &c.Split.RightStats, -1)
+	r.raftMu.applied.stats.Add(&c.Split.RightStats, -1)
 	if err := setReplica(batch, r.id, kindDescriptor, left.Append(nil)); err != nil {
 		return err
 	}

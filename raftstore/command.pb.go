@@ -36,6 +36,8 @@ type Command struct {
 	Amend *kvpb.RangeDescriptor
 	// Check is the ID of a consistency check. Each replica hashes its data at this log index. See consistency.go.
 	Check uint64
+	// CheckSpan limits the check to a part of the range.
+	CheckSpan *kvpb.Span
 	// LeaseSequence identifies the lease under which the command was evaluated. The command is applied only if that
 	// lease is still the current one.
 	LeaseSequence int64
@@ -157,6 +159,9 @@ func (m *Command) Append(b []byte) []byte {
 		b = wire.AppendMessage(b, 9, m.Amend.Append)
 	}
 	b = wire.AppendUint(b, 10, m.Check)
+	if m.CheckSpan != nil {
+		b = wire.AppendMessage(b, 19, m.CheckSpan.Append)
+	}
 	b = wire.AppendInt(b, 11, m.LeaseSequence)
 	b = wire.AppendUint(b, 12, m.id)
 	b = wire.AppendInt(b, 13, int64(m.proposer))
@@ -200,6 +205,9 @@ func (m *Command) Unmarshal(b []byte) error {
 			d.Check(m.Amend.Unmarshal(d.Bytes()))
 		case 10:
 			m.Check = d.Uint()
+		case 19:
+			m.CheckSpan = new(kvpb.Span)
+			d.Check(m.CheckSpan.Unmarshal(d.Bytes()))
 		case 11:
 			m.LeaseSequence = d.Int()
 		case 12:

@@ -1,6 +1,7 @@
 package raftstore
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -101,9 +102,9 @@ func contentOf(r checkReport) string {
 	return string(binary.BigEndian.AppendUint64(nil, r.index)) + string(r.sum) + string(r.kept.Append(nil))
 }
 
-// CheckConsistency compares the data of all replicas of the range. It must be called on the leaseholder, and takes as
-// long as reading the range at checkBytesPerSecond.
-func (r *Replica) CheckConsistency(ctx context.Context) (CheckResult, error) {
+// CheckConsistency compares the data of all replicas of the range within a span. It must be called on the leaseholder,
+// and takes as long as reading that data at checkBytesPerSecond. It measures the statistics only of a whole range.
+func (r *Replica) CheckConsistency(ctx context.Context, span kvpb.Span) (CheckResult, error) {
 	id := r.store.nextID.Add(1)
 	check := &consistencyCheck{id: id, reports: map[kvpb.ReplicaID]checkReport{}, changed: make(chan struct{}, 1)}
 	r.mu.Lock()
@@ -119,7 +120,7 @@ func (r *Replica) CheckConsistency(ctx context.Context) (CheckResult, error) {
 		r.mu.Unlock()
 	}()
 	members := r.Descriptor().Replicas
-	p, err := r.Propose(ctx, &Command{LeaseSequence: r.view.Load().lease.Sequence, Check: id})
+	p, err := r.Propose(ctx, &Command{LeaseSequence: r.view.Load().lease.Sequence, Check: id, CheckSpan: &span})
 	if err != nil {
 		return CheckResult{}, err
 	}
@@ -199,7 +200,12 @@ func (r *Replica) beginCheck(c *Command) {
 	check := r.mu.check
 	r.mu.Unlock()
 	mine := check != nil && check.id == c.Check
-	if r.hasGaps() {
+	part := *d
+	if c.CheckSpan != nil {
+		part.Start, part.End = keys.Later(d.Start, c.CheckSpan.Key), keys.Earlier(d.End, c.CheckSpan.EndKey)
+	}
+	whole := bytes.Equal(part.Start, d.Start) && bytes.Equal(part.End, d.End)
+	if r.hasGaps() || bytes.Compare(part.Start, part.End) >= 0 {
 		r.sendReport(to, report)
 		return
 	}
@@ -209,12 +215,12 @@ func (r *Replica) beginCheck(c *Command) {
 		r.sendReport(to, report)
 		return
 	}
-	pinned := r.store.Engines.State.NewEventuallyFileOnlySnapshot(r.pinnedRanges(d))
+	pinned := r.store.Engines.State.NewEventuallyFileOnlySnapshot(r.pinnedRanges(&part))
 	started := r.store.spawn(func() {
 		defer r.store.checks.release()
 		defer pinned.Close()
-		sum, err := r.store.HashContent(pinned, d)
-		if err == nil && mine && r.store.Measure != nil {
+		sum, err := r.store.HashContent(pinned, &part)
+		if err == nil && mine && whole && r.store.Measure != nil {
 			var measured kvpb.RangeStatistics
 			if measured, err = r.store.Measure(pinned, d); err == nil {
 				r.mu.Lock()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
 )
@@ -100,7 +101,8 @@ func TestCheckFindsWhatWasChangedBehindAReplicasBack(t *testing.T) {
 		}()
 		check := func() CheckResult {
 			for {
-				v, err := holder(t, machines, 1).CheckConsistency(context.Background())
+				all := kvpb.Span{Key: keys.Min, EndKey: keys.Max}
+				v, err := holder(t, machines, 1).CheckConsistency(t.Context(), all)
 				if _, rejected := errors.AsType[*RejectedError](err); rejected {
 					continue
 				}

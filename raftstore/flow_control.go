@@ -27,6 +27,10 @@ import (
 // than backlogBytes behind, and while the store's undecided proposals exceed engine.Memory.InFlight. The log is
 // retained for such a follower up to maxLogBytes. A reachable follower that makes no progress for stuckFollowerTicks no
 // longer holds anything back, and will need a snapshot.
+//
+// A snapshot of a large range (Config.LargeRangeBytes) costs far more than its log, and a short outage would otherwise
+// cause one. All replicas of such a range therefore keep the log for any absent follower, up to a share of the range's
+// size. Proposals do not wait while the follower works through that backlog.
 
 // Limits of flow control and log truncation.
 const (
@@ -34,6 +38,8 @@ const (
 	truncateBytes = 8 << 20
 	// maxLogBytes is the log size above which the log is truncated even if followers still need it.
 	maxLogBytes = 64 << 20
+	// A large range keeps a log of up to 1/largeLogShare of its size.
+	largeLogShare = 8
 	// backlogBytes is how far a follower may lag before proposals wait.
 	backlogBytes = 16 << 20
 	// watchBytes is the log size above which the leader tracks its followers' progress.
@@ -55,6 +61,8 @@ type flowControl struct {
 	pins []uint64
 	// followers is maintained while the log exceeds watchBytes. It is guarded by Replica.mu.
 	followers map[kvpb.ReplicaID]*followerWatch
+	// replicated is the latest envelope.Replicated from a leader. It is guarded by Replica.mu.
+	replicated uint64
 	// backlogged is set while proposals wait for a lagging follower.
 	backlogged atomic.Bool
 	// splitIndex is the index of the last split that the replica has applied since it was loaded, or 0.
@@ -73,6 +81,8 @@ type followerWatch struct {
 	// silent counts the ticks since the follower was last active. Raft's RecentActive is not enough, because each
 	// quorum check resets it.
 	silent int
+	// returning is set from the time when the follower is more than maxLogBytes behind until it has caught up.
+	returning bool
 }
 
 // waitForBackpressure waits until the range's followers have caught up and the store has fewer bytes in flight.
@@ -145,7 +155,9 @@ func (r *Replica) watchFollowersLocked() (needed uint64) {
 		// A match index of zero means that the follower has not answered this leader yet or is waiting for its first
 		// snapshot. That can take long, so writers do not wait for it. Nor do they wait for a sick store.
 		follower, _ := replicaByID(r.Descriptor(), id)
-		if p.Match > 0 && r.store.PeerStatus(follower.Store).Condition == kvpb.Healthy {
+		behind := r.mu.log.bytesBehind(p.Match)
+		w.returning = behind > maxLogBytes || w.returning && behind > backlogBytes
+		if p.Match > 0 && !w.returning && r.store.PeerStatus(follower.Store).Condition == kvpb.Healthy {
 			slowest = min(slowest, p.Match)
 		}
 	})
@@ -156,6 +168,26 @@ func (r *Replica) watchFollowersLocked() (needed uint64) {
 	}
 	r.flow.backlogged.Store(r.mu.log.bytesBehind(slowest) > backlogBytes)
 	return needed
+}
+
+// isLarge reports whether the range keeps its log for absent followers.
+func (r *Replica) isLarge() bool {
+	return r.store.LargeRangeBytes > 0 && r.sizeBytes() > r.store.LargeRangeBytes
+}
+
+// replicatedLocked returns the index up to which no follower of a large range needs the log. A follower that has not
+// answered this leader may need all of it, and one that is behind its beginning needs none.
+func (r *Replica) replicatedLocked() uint64 {
+	if !r.leads() {
+		return r.flow.replicated
+	}
+	index := r.mu.log.last
+	r.eachProgressLocked(func(_ kvpb.ReplicaID, p tracker.Progress) {
+		if p.State != tracker.StateSnapshot && (p.Match == 0 || p.Match >= r.mu.log.truncatedIndex) {
+			index = min(index, p.Match)
+		}
+	})
+	return index
 }
 
 // maybeTruncateLog is called on each tick while the log exceeds watchBytes.
@@ -174,7 +206,11 @@ func (r *Replica) maybeTruncateLog(leads bool) {
 	for _, pin := range r.flow.pins {
 		to = min(to, pin)
 	}
-	if r.mu.log.bytes > maxLogBytes {
+	limit := int64(maxLogBytes)
+	if r.isLarge() && !r.store.Engines.Full() {
+		to, limit = min(to, r.replicatedLocked()), max(limit, r.sizeBytes()/largeLogShare)
+	}
+	if r.mu.log.bytes > limit {
 		to = r.mu.log.last
 	}
 	bytes, begin := r.mu.log.bytes, r.mu.log.truncatedIndex

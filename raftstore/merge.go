@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
+	"go.etcd.io/raft/v3/tracker"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -111,6 +112,16 @@ func (r *Replica) ReplicatedToAll(index uint64) bool {
 	return true
 }
 
+// AwaitsSnapshot reports whether this replica is the leader and is sending a snapshot, or trying to.
+func (r *Replica) AwaitsSnapshot() (awaits bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.eachProgressLocked(func(_ kvpb.ReplicaID, p tracker.Progress) {
+		awaits = awaits || p.State == tracker.StateSnapshot
+	})
+	return awaits
+}
+
 // Hold prevents other callers from splitting the range or changing its membership until release is called. It returns
 // false if such a change is in progress.
 func (r *Replica) Hold() (release func(), ok bool) {
@@ -188,7 +199,7 @@ func (r *Replica) prepareMerge(batch *pebble.Batch, m *MergeTrigger) error {
 	if err := writeTombstone(batch, right.id, right.replicaID); err != nil {
 		return err
 	}
-	addStatistics(&r.raftMu.applied.stats, &right.raftMu.applied.stats, 1)
+	r.raftMu.applied.stats.Add(&right.raftMu.applied.stats, 1)
 	lease := &r.raftMu.applied.lease
 	lease.MemorySince = lease.MemorySince.Max(m.MemorySince)
 	lease.Expiration = lease.Expiration.Max(m.FrozenAt.Add(kvpb.GrantDuration)) // It must outlast the right's grants.

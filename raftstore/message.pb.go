@@ -41,6 +41,8 @@ type envelope struct {
 	Closed *closedts.Message
 	// FullBytes is set if the sender's disk is full. It is the size of the sender's replica, and at least 1.
 	FullBytes int64
+	// Replicated is set in the heartbeats of a large range. No follower needs the log up to this index.
+	Replicated uint64
 }
 
 // checkReport is one replica's result of a consistency check.
@@ -121,6 +123,7 @@ func (m *envelope) Append(b []byte) []byte {
 		b = wire.AppendMessage(b, 5, m.Closed.Append)
 	}
 	b = wire.AppendInt(b, 6, m.FullBytes)
+	b = wire.AppendUint(b, 7, m.Replicated)
 	return b
 }
 
@@ -143,6 +146,8 @@ func (m *envelope) Unmarshal(b []byte) error {
 			d.Check(m.Closed.Unmarshal(d.Bytes()))
 		case 6:
 			m.FullBytes = d.Int()
+		case 7:
+			m.Replicated = d.Uint()
 		}
 	}
 	return d.Err()

@@ -208,6 +208,7 @@ func (r *Replica) filterMessageLocked(m *Message) bool {
 			r.hasAppliedLocked(m.From.Replica, m.Applied)
 		}
 	case raftpb.MsgHeartbeat:
+		r.flow.replicated = m.Replicated
 		// A follower that fortifies the sender responds without unquiescing.
 		if m.Raft.GetTerm() != r.mu.term || !r.fortifiesLeaderLocked() {
 			r.unquiesceLocked()

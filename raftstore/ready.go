@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
@@ -22,7 +23,13 @@ type raftHandoff struct {
 	contended atomic.Bool
 	// queued is set while the replica is in the scheduler's queue.
 	queued atomic.Bool
+	// busy is the result of ProcessingTime.
+	busy atomic.Int64
 }
+
+// ProcessingTime returns the total time for which the replica has handled Raft's work and applied entries. Only one
+// goroutine does that at a time, so it limits the range's writes on a machine with many processors.
+func (r *Replica) ProcessingTime() time.Duration { return time.Duration(r.handoff.busy.Load()) }
 
 // receive queues a message from another replica. It drops the message if the inbox is full.
 func (r *Replica) receive(m Message) {
@@ -147,7 +154,9 @@ func (r *Replica) processOnce() bool {
 	if r.fastPath.active {
 		handle = r.processFastPath
 	}
+	began := time.Now()
 	more, err := handle()
+	r.handoff.busy.Add(int64(time.Since(began)))
 	if err != nil {
 		r.store.fail(fmt.Errorf("range %d: %w", r.id, err))
 	}

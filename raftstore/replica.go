@@ -358,6 +358,9 @@ func (r *Replica) appendOutgoingLocked(out []Message, m *raftpb.Message) []Messa
 		if m.GetType() == raftpb.MsgHeartbeatResp {
 			e.Applied = r.view.Load().index
 		}
+		if m.GetType() == raftpb.MsgHeartbeat && r.isLarge() {
+			e.Replicated = r.replicatedLocked()
+		}
 		if r.store.Engines.Full() {
 			e.FullBytes = max(r.sizeBytes(), 1)
 		}

@@ -189,6 +189,12 @@ func (r *Replica) pinLog(index uint64) (unpin func()) {
 func (r *Replica) sendRaftSnapshot(to kvpb.ReplicaDescriptor, m *raftpb.Message) {
 	status := raft.SnapshotFinish
 	if !r.awaitInitialSnapshot(to.Replica) {
+		others := func(m kvpb.ReplicaDescriptor) bool {
+			return m.Replica == r.replicaID || m.Replica != to.Replica && !r.store.Silent(m.Store)
+		}
+		if r.store.BeforeSnapshot != nil && r.Descriptor().HasQuorum(others) {
+			r.store.BeforeSnapshot(r.store.ctx, r)
+		}
 		_, unpin, err := r.sendSnapshot(r.store.ctx, to, m)
 		if err != nil {
 			status = raft.SnapshotFailure

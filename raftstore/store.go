@@ -115,6 +115,11 @@ type Config struct {
 	// leaseholder obtains from TakeHandover. This is best effort, because a leaseholder that dies hands over nothing.
 	// The replica must not evaluate requests between its return and the call of done. It may be nil.
 	Handover func(context.Context, *Replica) (state []byte, done func(), err error)
+	// BeforeSnapshot, if not nil, is called before an outdated follower is sent a snapshot, unless the range has no
+	// quorum without that follower. It may split the range.
+	BeforeSnapshot func(context.Context, *Replica)
+	// LargeRangeBytes is the size above which a range keeps its log for absent followers. If it is 0, no range does.
+	LargeRangeBytes int64
 	// Failed is called when the store has stopped because of a broken invariant or a failed write. The node must then
 	// stop too.
 	Failed func(error)

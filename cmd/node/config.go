@@ -81,7 +81,7 @@ type Config struct {
 	// ProcessorWait, if set, replaces the measurement of how long the node waits for a processor.
 	ProcessorWait func() time.Duration
 	// TinyLimits makes transactions flush their writes and store their locks almost at once, as otherwise only very
-	// large ones do.
+	// large ones do. It also makes ranges of some kilobytes count as large.
 	TinyLimits bool
 	// TakeCommitFault is as in sql.Config.
 	TakeCommitFault func(sql.CommitFault) bool

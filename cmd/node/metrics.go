@@ -56,6 +56,8 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 	counter("cairn_replicas_divergent_total",
 		"Replicas that failed a consistency check. Any increase suggests a faulty disk.",
 		func() float64 { return float64(n.statistics().Divergent) })
+	counter("cairn_batches_total", "Batches of key-value requests that this node's ranges have received.",
+		func() float64 { return float64(n.statistics().Batches) })
 	counter("cairn_follower_reads_total",
 		"Follower reads served by this node.",
 		func() float64 { return float64(n.statistics().FollowerReads) })

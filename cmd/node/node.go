@@ -315,9 +315,9 @@ func (n *Node) startKV(running context.Context) error {
 		transport = n.config.Transport(transport)
 	}
 	var err error
-	var lockBytes int64
+	var lockBytes, pieceBytes int64
 	if n.config.TinyLimits {
-		lockBytes = 1000
+		lockBytes, pieceBytes = 1000, 64<<10
 	}
 	n.kv, err = server.Open(server.Config{
 		Node: n.identity.Node, Store: n.identity.Store, Engines: n.engines, Clock: n.clock, Transport: transport,
@@ -326,6 +326,8 @@ func (n *Node) startKV(running context.Context) error {
 		OnProposalEnd:  n.timings.proposal,
 		OnReachability: n.noteReachability,
 		AwaitPolicies:  true,
+		ProcessorTime:  processorTime,
+		PieceBytes:     pieceBytes,
 		LockBytes:      lockBytes,
 		LastKnownRange: n.recovery.lastRange(),
 	})

@@ -240,6 +240,12 @@ func (p *ClusterView) Wanted(voters int, policy Policy) int {
 	return max(n, 1)
 }
 
+// FillsCluster reports whether a range with the policy is meant to have as many replicas as there are nodes, or more.
+// Rebalancing then never moves it.
+func (p *ClusterView) FillsCluster(policy Policy) bool {
+	return p.staying <= cmp.Or(policy.ReplicationFactor, p.options.ReplicationFactor)
+}
+
 // sampled selects about the fraction share of all ranges, and a different subset in each round. It limits the combined
 // effect of decisions that many stores make from the same metrics.
 func (p *ClusterView) sampled(id kvpb.RangeID, share float64) bool {

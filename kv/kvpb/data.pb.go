@@ -200,6 +200,9 @@ type RangeDescriptor struct {
 	Generation int64
 	// Sticky is set if Start is a manually requested split key. The range is then not merged into its left neighbor.
 	Sticky bool
+	// ForLoad is set if Start was chosen to divide the load of a range. The range is then not merged into its left
+	// neighbor while they are busy.
+	ForLoad bool
 }
 
 // RangeInfo is an update for a range cache.
@@ -549,6 +552,7 @@ func (m *RangeDescriptor) Append(b []byte) []byte {
 	b = wire.AppendInt(b, 5, int64(m.NextReplicaID))
 	b = wire.AppendInt(b, 6, m.Generation)
 	b = wire.AppendBool(b, 7, m.Sticky)
+	b = wire.AppendBool(b, 8, m.ForLoad)
 	return b
 }
 
@@ -572,6 +576,8 @@ func (m *RangeDescriptor) Unmarshal(b []byte) error {
 			m.Generation = d.Int()
 		case 7:
 			m.Sticky = d.Bool()
+		case 8:
+			m.ForLoad = d.Bool()
 		}
 	}
 	return d.Err()

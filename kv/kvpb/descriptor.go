@@ -90,3 +90,14 @@ func (p *PackedDescriptor) Pack(d *RangeDescriptor) {
 		p.Replicas = p.replicas[:copy(p.replicas[:], d.Replicas):n]
 	}
 }
+
+// Add adds the MVCC statistics of delta, multiplied by sign.
+func (s *RangeStatistics) Add(delta *RangeStatistics, sign int64) {
+	s.LiveBytes += sign * delta.LiveBytes
+	s.LiveCount += sign * delta.LiveCount
+	s.KeyBytes += sign * delta.KeyBytes
+	s.ValueBytes += sign * delta.ValueBytes
+	s.KeyCount += sign * delta.KeyCount
+	s.VersionCount += sign * delta.VersionCount
+	s.LockCount += sign * delta.LockCount
+}

@@ -97,6 +97,20 @@ func (w *Writer) CollectGarbage(span kvpb.Span, threshold hlc.Timestamp, limit i
 	return g, w.finishRun(&run, &g)
 }
 
+// SkipUnchanged returns a key in span, or its end, before which the span has no version after since.
+func SkipUnchanged(from engine.Reader, span kvpb.Span, since hlc.Timestamp) ([]byte, error) {
+	iter, err := from.NewIter(timeBound(span, since, hlc.MaxTimestamp))
+	if err != nil {
+		return nil, err
+	}
+	defer iter.Close()
+	if !iter.First() {
+		return span.EndKey, iter.Error()
+	}
+	key, _, err := engine.DecodeKey(iter.Key())
+	return bytes.Clone(key), err
+}
+
 // Purge removes all versions of the first keys of span, up to about sizeBytes. It removes nothing if these keys have
 // intents. It returns the key at which to continue and the change in the range's statistics.
 func Purge(

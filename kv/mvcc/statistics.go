@@ -2,6 +2,8 @@ package mvcc
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -64,9 +66,17 @@ func LockedKeys(from engine.Reader, start, end []byte, limit int) (found [][]byt
 // SplitKey returns a key that divides [start, end) into two halves of about equal size and is not before notBefore. It
 // returns nil if there is no such key. left holds the statistics of the left half, without its intents.
 func SplitKey(
-	from engine.Reader, start, end, notBefore []byte, totalBytes int64,
+	ctx context.Context, from engine.Reader, start, end, notBefore []byte, totalBytes int64,
 ) (key []byte, left kvpb.RangeStatistics, err error) {
-	left, key, err = measure(from, start, end, notBefore, max(totalBytes/2, 1))
+	// An iterator keeps its SSTables from being deleted, so each one reads only stepBytes.
+	const stepBytes = 64 << 20
+	key = start
+	for missing := max(totalBytes/2, 1); missing > 0 && key != nil && err == nil; {
+		var step kvpb.RangeStatistics
+		step, key, err = measure(from, key, end, notBefore, min(missing, stepBytes))
+		left.Add(&step, 1)
+		missing, err = missing-step.KeyBytes-step.ValueBytes, cmp.Or(err, ctx.Err())
+	}
 	return key, left, err
 }
 

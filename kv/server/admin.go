@@ -164,28 +164,54 @@ func (s *Server) adminSplit(ctx context.Context, r *replica, key []byte) error {
 		// The router will find the range that contains the key.
 		return &kvpb.RangeKeyMismatchError{Requested: kvpb.Span{Key: key}, Ranges: []kvpb.RangeInfo{{Descriptor: *d}}}
 	}
-	return s.splitAt(ctx, r, key, true)
+	return s.splitAt(ctx, r, key, boundary{sticky: true})
 }
 
+// boundary says why a range is split. See the fields Sticky and ForLoad of kvpb.RangeDescriptor.
+type boundary struct{ sticky, forLoad bool }
+
 // splitAt allocates a range ID, computes the left-hand statistics and splits the range at key.
-func (s *Server) splitAt(ctx context.Context, r *replica, key []byte, sticky bool) error {
+func (s *Server) splitAt(ctx context.Context, r *replica, key []byte, kind boundary) error {
 	id, err := s.allocateRangeID(ctx)
 	if err != nil {
 		return err
 	}
 	// Measure the left side before taking the latches, so that requests do not wait for the scan. Writes in the
 	// meantime may be attributed to the wrong side.
-	left, err := mvcc.Statistics(s.Engines.State, r.raft.Descriptor().Start, key)
+	left, err := s.leftStatistics(r.raft, key)
 	if err != nil {
 		return err
 	}
-	return s.split(ctx, r, id, key, left, sticky)
+	return s.split(ctx, r, id, key, left, kind)
+}
+
+// leftStatistics returns the statistics of a range's data before key. Of a large range, it reads the smaller side.
+func (s *Server) leftStatistics(raft *raftstore.Replica, key []byte) (left kvpb.RangeStatistics, _ error) {
+	d, total := raft.Descriptor(), raft.Statistics()
+	if s.isLarge(raft) {
+		before, beforeErr := s.diskUsage(kvpb.Span{Key: d.Start, EndKey: key})
+		after, afterErr := s.diskUsage(kvpb.Span{Key: key, EndKey: d.End})
+		if beforeErr == nil && afterErr == nil && after < before {
+			right, err := mvcc.Statistics(s.Engines.State, key, d.End)
+			return remainder(total, right), err
+		}
+	}
+	return mvcc.Statistics(s.Engines.State, d.Start, key)
+}
+
+// remainder returns the statistics of a range without a part of it, except for the number of intents.
+func remainder(total, part kvpb.RangeStatistics) kvpb.RangeStatistics {
+	return kvpb.RangeStatistics{
+		LiveBytes: max(total.LiveBytes-part.LiveBytes, 0), LiveCount: max(total.LiveCount-part.LiveCount, 0),
+		KeyBytes: max(total.KeyBytes-part.KeyBytes, 0), ValueBytes: max(total.ValueBytes-part.ValueBytes, 0),
+		KeyCount: max(total.KeyCount-part.KeyCount, 0), VersionCount: max(total.VersionCount-part.VersionCount, 0),
+	}
 }
 
 // split splits the range at key. id is the new right-hand range's ID, and left holds the statistics of the data before
-// key. A sticky boundary was requested by a user and is not merged automatically.
+// key.
 func (s *Server) split(
-	ctx context.Context, r *replica, id kvpb.RangeID, key []byte, left kvpb.RangeStatistics, sticky bool,
+	ctx context.Context, r *replica, id kvpb.RangeID, key []byte, left kvpb.RangeStatistics, kind boundary,
 ) error {
 	var update splitMetaUpdate
 	var done *raftstore.SplitTrigger
@@ -203,7 +229,7 @@ func (s *Server) split(
 		if c.Split, err = r.raft.NewSplit(key, id, right, s.rightLeaseholder(r, id)); err != nil {
 			return &kvpb.UnavailableError{Cause: err.Error()}
 		}
-		c.Split.Right.Sticky = sticky
+		c.Split.Right.Sticky, c.Split.Right.ForLoad = kind.sticky, kind.forLoad
 		done = c.Split
 		s.claimMetaUpdate(&update, d, c.Split)
 		return s.copyRangeState(batch, d.Start, key)
@@ -269,12 +295,9 @@ func (s *Server) rightStatistics(
 	if faultinject.Broken(faultinject.SplitKeepsIntents) {
 		locks = 0
 	}
-	return kvpb.RangeStatistics{
-		LiveBytes: max(total.LiveBytes-left.LiveBytes, 0), LiveCount: max(total.LiveCount-left.LiveCount, 0),
-		KeyBytes: max(total.KeyBytes-left.KeyBytes, 0), ValueBytes: max(total.ValueBytes-left.ValueBytes, 0),
-		KeyCount: max(total.KeyCount-left.KeyCount, 0), VersionCount: max(total.VersionCount-left.VersionCount, 0),
-		LockCount: locks,
-	}, err
+	right := remainder(total, left)
+	right.LockCount = locks
+	return right, err
 }
 
 // copyRangeState copies the abort span and the GC threshold, which are stored under the range's start key, to the

@@ -217,9 +217,9 @@ func (s *Server) stores() []allocator.Store {
 
 // allocatorRange describes a range for the allocator, with this store as the leaseholder.
 func (s *Server) allocatorRange(raft *raftstore.Replica) allocator.Range {
-	d, stats := raft.Descriptor(), raft.Statistics()
+	d := raft.Descriptor()
 	return allocator.Range{
-		ID: d.Range, Replicas: d.Replicas, Leaseholder: s.Store, Bytes: stats.KeyBytes + stats.ValueBytes,
+		ID: d.Range, Replicas: d.Replicas, Leaseholder: s.Store, Bytes: sizeOf(raft),
 		Load: s.rate(d.Range), Policy: s.policyOf(d).Policy, Gateway: s.mainGateway(d.Range),
 	}
 }
@@ -434,11 +434,11 @@ const splitLeaseIdle = 3 * time.Second
 
 // rightLeaseholder returns the store that should get the right-hand lease of a split, or 0 for this store. Spreading
 // leases at the split saves transferring them later when a table is split into very many ranges. The lease stays here
-// if this store may have unreplicated locks or transaction state.
+// if this store may have unreplicated locks or transaction state, or has more pieces to split off.
 func (s *Server) rightLeaseholder(r *replica, right kvpb.RangeID) kvpb.StoreID {
 	now := s.Clock.Now()
 	if now.Add(-splitLeaseIdle).Less(r.raft.Lease(now).Start) || r.load.unwritten(now.Time()) < splitLeaseIdle ||
-		!r.locks.Empty() {
+		!r.locks.Empty() || r.dividing.Load() {
 		return 0
 	}
 	d := r.raft.Descriptor()

@@ -32,13 +32,20 @@ func (s *Server) checkRange(ctx context.Context, id kvpb.RangeID) (again time.Du
 	if l := raft.Lease(s.Clock.Now()); !l.Mine || l.State != raftstore.LeaseUsable {
 		return 0, nil // The next leaseholder checks the range.
 	}
-	result, err := raft.CheckConsistency(ctx)
+	// Each check keeps the SSTables of its part from being deleted while it runs.
+	parts, err := s.parts(raft)
 	if err != nil {
 		return 0, err
 	}
-	if err := s.repair(ctx, raft, &result); err != nil {
-		s.Logger.Error("failed to remove an inconsistent replica", "range", id, "error", err)
-		return 0, err
+	for _, part := range parts {
+		result, err := raft.CheckConsistency(ctx, part)
+		if err != nil {
+			return 0, err
+		}
+		if err := s.repair(ctx, raft, &result); err != nil {
+			s.Logger.Error("failed to remove an inconsistent replica", "range", id, "error", err)
+			return 0, err
+		}
 	}
 	return s.CheckInterval, nil
 }

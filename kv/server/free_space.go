@@ -12,9 +12,9 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/kv/retention"
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/raftstore/engine"
 )
 
 // This file returns the space of deleted data to the file system. Pebble compacts as a side effect of writes, so a
@@ -65,7 +65,7 @@ func (s *Server) collectRange(
 	if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {
 		return err
 	}
-	if err := s.splitWithin(ctx, r, retention.FirstUserKey); err != nil {
+	if err := s.splitWithin(ctx, r, retention.FirstUserKey, boundary{}); err != nil {
 		return err
 	}
 	policy, err := s.policyFor(ctx, r, began)
@@ -79,6 +79,7 @@ func (s *Server) collectRange(
 	}
 	if hasGarbage(raft) {
 		r.gc.due.Store(0)
+		r.gc.swept.Store(nil)
 		if err := s.collectVersions(ctx, r, policy.WithCutoff(cutoff), began, 0); err != nil {
 			return err
 		}
@@ -118,34 +119,58 @@ func (s *Server) Compact(ctx context.Context, applied map[kvpb.RangeID]uint64) (
 	})
 }
 
-// reclaim truncates the Raft logs, and compacts the ranges that take at least minExcess bytes more on disk than their
-// data has. It begins with the largest excess, because a compaction needs room before it frees any.
+// reclaim truncates the Raft logs, and compacts the parts of ranges that take at least minExcess bytes more on disk
+// than their data has. It begins with the largest excess, because a compaction needs room before it frees any.
 func (s *Server) reclaim(ctx context.Context, minExcess int64) (failure error) {
 	if err := s.store.TruncateLogs(ctx); err != nil {
 		return err
 	}
-	type candidate struct {
-		*kvpb.RangeDescriptor
-		excess int64
-	}
-	var candidates []candidate
+	var candidates []oversizedPart
 	for _, raft := range s.store.Replicas() {
-		d, stats := raft.Descriptor(), raft.Statistics()
-		onDisk, err := s.Engines.State.EstimateDiskUsage(engine.AppendKey(nil, d.Start), engine.AppendKey(nil, d.End))
+		found, err := s.oversizedParts(ctx, raft, minExcess)
 		if err != nil {
 			return err
 		}
-		// Data that cannot be compressed takes slightly more than its size.
-		excess := int64(onDisk) - (stats.KeyBytes+stats.ValueBytes)*9/8
-		if onDisk > 0 && excess >= minExcess {
-			candidates = append(candidates, candidate{d, excess})
-		}
+		candidates = append(candidates, found...)
 	}
-	slices.SortFunc(candidates, func(a, b candidate) int { return cmp.Compare(b.excess, a.excess) })
+	slices.SortFunc(candidates, func(a, b oversizedPart) int { return cmp.Compare(b.excess, a.excess) })
 	for _, c := range candidates {
-		failure = cmp.Or(failure, s.Engines.CompactSpan(ctx, c.Start, c.End))
+		failure = cmp.Or(failure, s.Engines.CompactSpan(ctx, c.Key, c.EndKey))
 	}
 	return failure
+}
+
+// oversizedPart is a span that takes excess bytes more on disk than its data has.
+type oversizedPart struct {
+	kvpb.Span
+	excess int64
+}
+
+// oversizedParts reads a large range, because its statistics do not say where data has been deleted.
+func (s *Server) oversizedParts(
+	ctx context.Context, raft *raftstore.Replica, minExcess int64,
+) (found []oversizedPart, _ error) {
+	parts, err := s.parts(raft)
+	if err != nil {
+		return nil, err
+	}
+	for _, part := range parts {
+		stats := raft.Statistics()
+		if len(parts) > 1 {
+			if stats, err = mvcc.Statistics(s.Engines.State, part.Key, part.EndKey); err != nil {
+				return nil, err
+			}
+		}
+		onDisk, err := s.diskUsage(part)
+		if err != nil || ctx.Err() != nil {
+			return nil, cmp.Or(err, ctx.Err())
+		}
+		// Data that cannot be compressed takes slightly more than its size.
+		if excess := onDisk - (stats.KeyBytes+stats.ValueBytes)*9/8; onDisk > 0 && excess >= minExcess {
+			found = append(found, oversizedPart{part, excess})
+		}
+	}
+	return found, nil
 }
 
 // trimInterval is the time between two calls of TrimLogs.

@@ -21,12 +21,14 @@ import (
 type gcState struct {
 	// next and nextRecords are the wall times of the next GC pass and the next check of transaction records.
 	next, nextRecords atomic.Int64
-	// index is the applied index after the last pass.
+	// index is the applied index before the last pass.
 	index atomic.Uint64
 	// remaining is the amount of garbage that was too recent to collect in the last pass.
 	remaining atomic.Int64
 	// due is the wall time that the GC threshold must reach before a pass can collect anything.
 	due atomic.Int64
+	// swept describes the last complete pass over a large range, or is nil.
+	swept atomic.Pointer[sweep]
 }
 
 // Intervals of garbage collection.
@@ -74,6 +76,7 @@ func (s *Server) cleanRange(ctx context.Context, id kvpb.RangeID) (again time.Du
 		s.logCleaning("records", raft, s.cleanRecords(ctx, r, now))
 	}
 	if s.wantsGC(r, now) {
+		index := raft.AppliedIndex() // The pass may miss the garbage of later writes.
 		s.logCleaning("garbage", raft, s.cleanVersions(ctx, r, now))
 		pause := s.gcPause(r)
 		if idle {
@@ -81,7 +84,7 @@ func (s *Server) cleanRange(ctx context.Context, id kvpb.RangeID) (again time.Du
 			pause = s.ttl(r)
 		}
 		r.gc.next.Store(now.WallTime + int64(pause))
-		r.gc.index.Store(raft.AppliedIndex())
+		r.gc.index.Store(index)
 	}
 	if r.gc.remaining.Load() > 0 {
 		// Some garbage is still too recent.

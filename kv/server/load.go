@@ -125,6 +125,7 @@ func (r *replica) noteRequest(b *kvpb.BatchRequest, writes bool) {
 	if sample := r.load.sample.Load(); sample != nil {
 		sample.add(spanOf(&b.Requests[0]))
 	}
+	r.server.batches.Add(1)
 	r.load.gateways.note(b)
 	if writes {
 		r.load.writes.Add(1)
@@ -150,13 +151,15 @@ const maxLoadSlowdown = 10
 func (s *Server) trackLoad(ctx context.Context) {
 	ticker := time.NewTicker(queueInterval)
 	defer ticker.Stop()
+	var processors utilization
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
 		}
-		now, helps := s.Clock.Now(), s.loadCanMove()
+		now := s.Clock.Now()
+		node := nodeLoad{hasPeers: s.loadCanMove(), saturated: s.processorsSaturated(&processors, now.Time())}
 		var served requestRates
 		used := s.activeReplicas()
 		ticker.Reset(s.Clock.InStep(queueInterval * time.Duration(min(1+len(used)/scanChunk, maxLoadSlowdown))))
@@ -173,9 +176,8 @@ func (s *Server) trackLoad(ctx context.Context) {
 				continue // A split or a queue activated the range, not a request.
 			}
 			serves := isServed(r.raft, r.raft.Lease(now))
-			// The parts of a range that one gateway uses would stay together, so splitting it would gain nothing.
 			r.load.gateways.advance()
-			s.considerLoad(r, rates.reads, rates.writes, now.Time(), serves && helps && r.load.gateways.steady() == 0)
+			s.considerLoad(r, rates, now.Time(), node, serves)
 			if serves && s.wantsCleaning(r, now) {
 				s.queues.clean.add(r.raft.Range())
 			}

@@ -3,6 +3,7 @@ package server
 import (
 	"bytes"
 	"math/rand/v2"
+	"runtime"
 	"sync"
 	"time"
 
@@ -13,7 +14,7 @@ import (
 
 // This file implements load-based splitting. A busy range is split so that one part can move to another node. That has
 // a cost, because a transaction on one range may then span two. The threshold (Config.SplitRate) is therefore high: by
-// default a range must use about half a core. Nothing is split by load if there is no other node.
+// default a range must use about half a core. The split must also relieve something (see splitHelps).
 //
 // The split key comes from a sample of the requests (splitSample). Some of their keys become candidates, and for each
 // one the sample counts the later requests that lie to its left, lie to its right, or span it. The best candidate
@@ -112,8 +113,9 @@ func (s *splitSample) key(d *kvpb.RangeDescriptor) []byte {
 
 // loadSplit decides when a range is sampled and split. Only trackLoad uses it.
 type loadSplit struct {
-	began time.Time // the start of the current sample, or zero
-	after time.Time // the earliest start of the next sample
+	began time.Time   // the start of the current sample, or zero
+	after time.Time   // the earliest start of the next sample
+	raft  utilization // of the range's Raft processing
 }
 
 // step advances the state machine with the range's load and whether a split would help. sample reports whether requests
@@ -137,8 +139,10 @@ func (l *loadSplit) step(now time.Time, load, bound float64, helps bool) (sample
 }
 
 // considerLoad starts sampling an overloaded range, and queues a split when the sample yields a key.
-func (s *Server) considerLoad(r *replica, reads, writes float64, now time.Time, helps bool) {
-	sample, ripe := r.loadSplit.step(now, weightedLoad(reads, writes), s.SplitRate, helps)
+func (s *Server) considerLoad(r *replica, rates requestRates, now time.Time, node nodeLoad, serves bool) {
+	load := weightedLoad(rates.reads, rates.writes)
+	helps := serves && load >= s.SplitRate && s.splitHelps(r, node, now)
+	sample, ripe := r.loadSplit.step(now, load, s.SplitRate, helps)
 	present := r.load.sample.Load()
 	switch {
 	case ripe && present != nil:
@@ -154,8 +158,45 @@ func (s *Server) considerLoad(r *replica, reads, writes float64, now time.Time, 
 	}
 }
 
-// loadCanMove reports whether there is another node that a part of a range could
-// move to.
+// utilization measures the share of time for which something is busy.
+type utilization struct {
+	at   time.Time
+	busy time.Duration
+}
+
+// saturatedShare is the utilization from which a resource limits the throughput.
+const saturatedShare = 0.75
+
+// saturated takes the total busy time of a resource, and reports whether it has been saturated since the last call.
+func (u *utilization) saturated(now time.Time, busy time.Duration) bool {
+	last := *u
+	*u = utilization{now, busy}
+	return !last.at.IsZero() && (busy-last.busy).Seconds() > saturatedShare*now.Sub(last.at).Seconds()
+}
+
+// processorsSaturated measures the process with u.
+func (s *Server) processorsSaturated(u *utilization, now time.Time) bool {
+	return s.ProcessorTime == nil || u.saturated(now, s.ProcessorTime()/time.Duration(runtime.GOMAXPROCS(0)))
+}
+
+// nodeLoad holds the facts about the node that decide whether a split by load helps.
+type nodeLoad struct {
+	hasPeers  bool // see loadCanMove
+	saturated bool // the node's processors are saturated
+}
+
+// splitHelps reports whether two ranges could serve more requests than one.
+func (s *Server) splitHelps(r *replica, node nodeLoad, now time.Time) bool {
+	// One goroutine at a time processes a range's Raft group and applies its entries.
+	if r.loadSplit.raft.saturated(now, r.raft.ProcessingTime()) && (node.hasPeers || !node.saturated) {
+		return true
+	}
+	// The parts of a range that one gateway uses would stay together. If every node has all the data, a split moves
+	// only the work of the leaseholder, and that is worth its cost only if this node has no time left.
+	return node.hasPeers && r.load.gateways.steady() == 0 && (node.saturated || !s.isEverywhere(r.raft.Descriptor()))
+}
+
+// loadCanMove reports whether there is another node that a part of a range could move to.
 func (s *Server) loadCanMove() bool {
 	if s.Directory == nil || s.SplitRate <= 0 {
 		return false

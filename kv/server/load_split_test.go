@@ -127,3 +127,43 @@ func TestSplitByLoad(t *testing.T) {
 		c.stopAll()
 	})
 }
+
+// TestSplitByLoadMustRelieveANode checks that a busy range on idle processors is split only if a part can move to
+// a node that has no replica of it.
+func TestSplitByLoadMustRelieveANode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, stop := routedCluster(t, t.Context(), func(c *Config) {
+			c.SplitRate, c.ProcessorTime = 20, func() time.Duration { return 0 }
+		})
+		defer c.stopAll()
+		defer stop()
+		isSplitWithin := func(d time.Duration) bool {
+			for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+				c.get(t.Context(), fmt.Sprintf("\x04k%03d", c.noise.IntN(1000)))
+			}
+			all := c.ranges(t.Context())
+			return len(all) > 1 && all[1].ForLoad
+		}
+		if isSplitWithin(time.Minute) {
+			t.Error("three idle nodes have split the range")
+		}
+		c.start(4, nil)
+		if !isSplitWithin(time.Minute) {
+			t.Error("four nodes have not split the range")
+		}
+	})
+}
+
+func TestUtilization(t *testing.T) {
+	var u utilization
+	now := time.Unix(1, 0)
+	for i, step := range []struct {
+		busy      time.Duration
+		saturated bool
+	}{{time.Hour, false}, {800 * time.Millisecond, true}, {700 * time.Millisecond, false}, {time.Second, true}} {
+		now = now.Add(time.Second)
+		if u.saturated(now, u.busy+step.busy) != step.saturated {
+			t.Errorf("step %d: saturated is not %t", i, step.saturated)
+		}
+	}
+}

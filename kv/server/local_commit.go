@@ -128,9 +128,6 @@ func (c *commit) sequence(ctx context.Context, s *Server) bool {
 		if h.begin() != nil || h.info.grows && h.server.Engines.Full() {
 			return false
 		}
-		if h.info.grows {
-			r.applyBackpressure(ctx)
-		}
 	}
 	return !slices.ContainsFunc(c.subBatches, func(h *subBatch) bool { return h.sequence(ctx) != nil })
 }

@@ -94,6 +94,9 @@ func (s *Server) merge(ctx context.Context, r *replica) error {
 		return err
 	}
 	defer right.release()
+	if r.raft.AwaitsSnapshot() || right.raft.AwaitsSnapshot() {
+		return &kvpb.UnavailableError{Cause: "a replica of one of the ranges is waiting for a snapshot"}
+	}
 	if err := s.alignGCThresholds(ctx, r, right); err != nil {
 		return err
 	}
@@ -450,8 +453,8 @@ func (s *Server) stick(ctx context.Context, r *replica, key []byte, sticky bool)
 	return s.publish(ctx, r.raft)
 }
 
-// Two ranges are merged only if their combined size is below 1/mergeSizePart of the split size, and their combined load
-// is below 1/mergeLoadPart of the split threshold.
+// Two ranges are merged only if their combined size is below 1/mergeSizePart of the split size. If they were split by
+// load, their combined load must also be below 1/mergeLoadPart of the split threshold.
 const (
 	mergeSizePart = 2
 	mergeLoadPart = 4
@@ -461,27 +464,32 @@ const (
 // weightedLoad.
 func mayMerge(left, right *kvpb.RangeDescriptor, bytes int64, load float64, maxBytes int64, splitRate float64) bool {
 	return string(left.End) == string(right.Start) && mayMergeAt(right.Start) && !right.Sticky &&
-		bytes < maxBytes/mergeSizePart && (splitRate <= 0 || load < splitRate/mergeLoadPart)
+		bytes < maxBytes/mergeSizePart && (!right.ForLoad || splitRate <= 0 || load < splitRate/mergeLoadPart)
+}
+
+// mergeLimit returns the split size that applies to a merge of a range with its right neighbor. The pieces of a large
+// range stay apart until both have reached all their replicas.
+func (s *Server) mergeLimit(left *raftstore.Replica, right *kvpb.RangeDescriptor) int64 {
+	d := left.Descriptor()
+	if !raftstore.Aligned(d, right) || !s.isEverywhere(d) || !s.planReplicas(left).None() {
+		return s.PieceBytes
+	}
+	return s.MaxRangeBytes
 }
 
 // considerMerge adds a range to the merge queue if it is frozen or might subsume its right neighbor.
 func (s *Server) considerMerge(raft *raftstore.Replica) {
-	switch d, stats := raft.Descriptor(), raft.Statistics(); {
+	switch d := raft.Descriptor(); {
 	case raft.Frozen() != nil:
 		s.queues.merge.addAfter(d.Range, resolveMergeAfter)
-	case s.MergeAfter < 0 || !mayMergeAt(d.End) || stats.KeyBytes+stats.ValueBytes >= s.MaxRangeBytes/mergeSizePart ||
-		!s.policyOf(d).continues:
+	case s.MergeAfter < 0 || !mayMergeAt(d.End) || !s.policyOf(d).continues:
 	default:
-		if right, ok := s.store.ReplicaFor(d.End); ok {
-			other := right.Statistics()
-			if !mayMerge(
-				d, right.Descriptor(), stats.KeyBytes+stats.ValueBytes+other.KeyBytes+other.ValueBytes, 0,
-				s.MaxRangeBytes, 0,
-			) {
-				return
-			}
+		limit := s.sizeLimit(d)
+		right, isLocal := s.store.ReplicaFor(d.End)
+		if sizeOf(raft) < limit/mergeSizePart &&
+			(!isLocal || mayMerge(d, right.Descriptor(), sizeOf(raft)+sizeOf(right), 0, limit, 0)) {
+			s.queues.merge.addAfter(d.Range, s.MergeAfter)
 		}
-		s.queues.merge.addAfter(d.Range, s.MergeAfter)
 	}
 }
 
@@ -505,10 +513,10 @@ func (s *Server) processMerge(ctx context.Context, id kvpb.RangeID) (again time.
 			return err
 		}
 		bytes := mine.KeyBytes + mine.ValueBytes + other.KeyBytes + other.ValueBytes
-		if !mayMerge(
-			r.raft.Descriptor(), &info.Descriptor, bytes,
-			weightedLoad(mine.Reads+other.Reads, mine.Writes+other.Writes), s.MaxRangeBytes, s.SplitRate,
-		) || s.mergeOverridesTTL(r.raft.Descriptor(), &info.Descriptor) {
+		left, right := r.raft.Descriptor(), &info.Descriptor
+		load := weightedLoad(mine.Reads+other.Reads, mine.Writes+other.Writes)
+		if !mayMerge(left, right, bytes, load, s.mergeLimit(r.raft, right), s.SplitRate) ||
+			s.mergeOverridesTTL(left, right) {
 			return nil
 		}
 		if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {

@@ -348,6 +348,8 @@ func TestMayMerge(t *testing.T) {
 	}
 	sticky := at("\x04m", "\x04z")
 	sticky.Sticky = true
+	forLoad := at("\x04m", "\x04z")
+	forLoad.ForLoad = true
 	for _, x := range []struct {
 		what        string
 		left, right *kvpb.RangeDescriptor
@@ -357,7 +359,9 @@ func TestMayMerge(t *testing.T) {
 	}{
 		{"small and cold", at("\x04a", "\x04m"), at("\x04m", "\x04z"), 49, 20, true},
 		{"too large", at("\x04a", "\x04m"), at("\x04m", "\x04z"), 50, 0, false},
-		{"too warm", at("\x04a", "\x04m"), at("\x04m", "\x04z"), 10, 25, false},
+		{"busy, and split by size", at("\x04a", "\x04m"), at("\x04m", "\x04z"), 10, 25, true},
+		{"busy, and split by load", at("\x04a", "\x04m"), forLoad, 10, 25, false},
+		{"cold again", at("\x04a", "\x04m"), forLoad, 10, 24, true},
 		{"asked for", at("\x04a", "\x04m"), sticky, 10, 0, false},
 		{"not neighbours", at("\x04a", "\x04l"), at("\x04m", "\x04z"), 10, 0, false},
 		{"directory", at("\x02", "\x03"), at("\x03", "\x04"), 10, 0, false},

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"slices"
@@ -74,7 +75,7 @@ func rangeSpan(r *replica) kvpb.Span {
 // gcPause returns the time between two GC passes over a range.
 func (s *Server) gcPause(r *replica) time.Duration { return min(gcPause, s.ttl(r)) }
 
-// wantsGC reports whether a range has enough garbage to justify a pass, which reads the whole range.
+// wantsGC reports whether a range has enough garbage to justify a pass, which may read the whole range.
 func (s *Server) wantsGC(r *replica, now hlc.Timestamp) bool {
 	if now.WallTime < r.gc.next.Load() {
 		return false
@@ -121,6 +122,17 @@ func (s *Server) cleanVersions(ctx context.Context, r *replica, now hlc.Timestam
 	return s.collectVersions(ctx, r, policy, now, chunkPause)
 }
 
+// sweep records that the keys of a range before end have no garbage below threshold. New garbage takes a later version,
+// so the next pass skips the SSTable blocks that have none. A version that is written into the past can leave garbage
+// there, which the next full pass finds.
+type sweep struct {
+	threshold hlc.Timestamp
+	end       []byte
+	full      hlc.Timestamp // the time of the last pass that skipped nothing
+}
+
+const fullPassInterval = 24 * time.Hour
+
 // collectVersions searches a range for garbage without latches, and sends a GarbageCollect request for each chunk, so
 // that writes are blocked only briefly.
 func (s *Server) collectVersions(
@@ -136,8 +148,18 @@ func (s *Server) collectVersions(
 		r.gc.remaining.Store(max(r.gc.remaining.Load(), 1))
 		return nil
 	}
+	last := r.gc.swept.Load()
+	if last == nil || bytes.Compare(last.end, span.EndKey) < 0 || last.full.Add(fullPassInterval).Less(now) {
+		last = &sweep{full: now}
+	}
 	due, remaining := now, int64(0)
 	for {
+		if !last.threshold.IsEmpty() {
+			var err error
+			if span.Key, err = mvcc.SkipUnchanged(s.Engines.State, span, last.threshold); err != nil {
+				return err
+			}
+		}
 		g, err := s.findGarbage(span, threshold)
 		if err != nil {
 			return err
@@ -155,6 +177,9 @@ func (s *Server) collectVersions(
 		if g.Resume == nil {
 			r.gc.due.Store(due.WallTime)
 			r.gc.remaining.Store(remaining)
+			if s.isLarge(r.raft) {
+				r.gc.swept.Store(&sweep{threshold: threshold, end: span.EndKey, full: last.full})
+			}
 			return sleep(ctx, pause) // Pause before the next range too.
 		}
 		span.Key = g.Resume
@@ -191,7 +216,7 @@ func (s *Server) splitOffGarbage(ctx context.Context, r *replica, policy *retent
 			continue
 		}
 		for _, key := range [][]byte{table.EndKey, table.Key} {
-			if err := s.splitWithin(ctx, r, key); err != nil {
+			if err := s.splitWithin(ctx, r, key, boundary{}); err != nil {
 				return err
 			}
 		}

@@ -51,7 +51,7 @@ func (s *Server) purge(ctx context.Context, r *replica, b *kvpb.BatchRequest, a 
 	if policy.Threshold(rangeSpan(r), now).Less(q.RefreshFrom) {
 		// A range has one GC threshold, and its other data must keep its history. The router follows the split.
 		for _, key := range [][]byte{part.EndKey, part.Key} {
-			if err := s.splitWithin(ctx, r, key); err != nil {
+			if err := s.splitWithin(ctx, r, key, boundary{}); err != nil {
 				return err
 			}
 		}

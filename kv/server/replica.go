@@ -58,8 +58,10 @@ type replica struct {
 	protectedAt hlc.Timestamp
 
 	// The following fields belong to the queues, each of which processes a range on one goroutine at a time.
-	noticed atomic.Bool // the range is in the split queue because of its size
-	gc      gcState
+	noticed atomic.Bool // the range has been queued because it is large
+	// dividing is set while the range is split into pieces for a snapshot.
+	dividing atomic.Bool
+	gc       gcState
 	// survivors may be nil. See handover.go.
 	survivors    atomic.Pointer[survivors]
 	decisions    decisions

@@ -12,7 +12,6 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/raftstore"
 )
 
@@ -282,7 +281,7 @@ func (s *Server) consider(raft *raftstore.Replica) (busy bool) {
 	if !q.isPublished(d) {
 		q.publish.add(d.Range)
 	}
-	if s.tooLarge(raft) || s.policyOf(d).splitKey != nil {
+	if s.wantsSplit(raft) || s.policyOf(d).splitKey != nil {
 		q.split.add(d.Range)
 	}
 	if raft.Statistics().LockCount > 0 {
@@ -329,8 +328,7 @@ func (s *Server) onLeader(
 		if l := raft.Lease(s.Clock.Now()); l.State != raftstore.LeaseExpired && !l.Mine {
 			return 0, nil
 		}
-		stats := raft.Statistics()
-		copying := time.Duration((stats.KeyBytes+stats.ValueBytes)/s.snapshotRate()) * time.Second
+		copying := time.Duration(sizeOf(raft)/s.snapshotRate()) * time.Second
 		ctx, cancel := context.WithTimeout(ctx, queueTimeout+slowestCopy*copying)
 		defer cancel()
 		err := work(ctx, raft)
@@ -341,40 +339,19 @@ func (s *Server) onLeader(
 	}
 }
 
-// noticeSize queues a split if the range has exceeded the maximum size.
-func (s *Server) noticeSize(r *replica) {
-	if s.tooLarge(r.raft) && !r.noticed.Swap(true) {
-		s.queues.split.add(r.raft.Range())
-	}
-}
-
-func (s *Server) tooLarge(raft *raftstore.Replica) bool {
-	stats := raft.Statistics()
-	return stats.KeyBytes+stats.ValueBytes > s.MaxRangeBytes
-}
-
 // processSplit is the split queue's work. It splits a range between placement policies, by load or by size.
 func (s *Server) processSplit(ctx context.Context, r *replica) error {
 	if key := s.policyOf(r.raft.Descriptor()).splitKey; key != nil {
-		if err := s.splitWithin(ctx, r, key); err != nil {
+		if err := s.splitWithin(ctx, r, key, boundary{}); err != nil {
 			return err
 		}
 	}
 	if key := r.splitKey.Swap(nil); key != nil {
-		if err := s.splitWithin(ctx, r, *key); err != nil {
+		if err := s.splitWithin(ctx, r, *key, boundary{forLoad: true}); err != nil {
 			return err
 		}
 	}
-	r.noticed.Store(false)
-	if !s.tooLarge(r.raft) || s.Clock.PhysicalNow() < r.splitAfter.Load() {
-		return nil
-	}
-	r.noticed.Store(true)
-	defer r.noticed.Store(false)
-	if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {
-		return err
-	}
-	return s.splitLarge(ctx, r)
+	return s.splitBySize(ctx, r)
 }
 
 // processReplicate is the replicate queue's work. It applies the allocator's membership changes one at a time.
@@ -387,6 +364,9 @@ func (s *Server) processReplicate(ctx context.Context, r *replica) error {
 		}
 		if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {
 			return err
+		}
+		if len(change.Add) > 0 && s.divide(r) {
+			return nil // Each piece is queued when it has been split off.
 		}
 		if err := s.carryOut(ctx, r, change); err != nil {
 			return err
@@ -452,37 +432,8 @@ func (s *Server) askMembership(raft *raftstore.Replica) {
 	}
 }
 
-// splitPause is the backoff for a range that could not be split.
-const splitPause = 2 * time.Minute
-
-// splitLarge splits a range in the middle until it is within the maximum size.
-func (s *Server) splitLarge(ctx context.Context, r *replica) error {
-	for s.tooLarge(r.raft) {
-		d := r.raft.Descriptor()
-		id, err := s.allocateRangeID(ctx)
-		if err != nil {
-			return err
-		}
-		stats := r.raft.Statistics()
-		key, left, err := mvcc.SplitKey(s.Engines.State, d.Start, d.End, keys.SystemMin,
-			min(stats.KeyBytes+stats.ValueBytes, 2*s.MaxRangeBytes))
-		if err != nil || key == nil {
-			// A range with a single huge key cannot be split, and each attempt reads all of it.
-			r.splitAfter.Store(s.Clock.PhysicalNow() + int64(splitPause))
-			return err
-		}
-		if err := s.split(ctx, r, id, key, left, false); err != nil {
-			return err
-		}
-		if err := s.publish(ctx, r.raft); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // splitWithin splits a range at a key, if that still lies inside the range.
-func (s *Server) splitWithin(ctx context.Context, r *replica, key []byte) error {
+func (s *Server) splitWithin(ctx context.Context, r *replica, key []byte, kind boundary) error {
 	d := r.raft.Descriptor()
 	if !d.Contains(key) || bytes.Equal(d.Start, key) {
 		return nil // The range has been split in the meantime.
@@ -490,7 +441,7 @@ func (s *Server) splitWithin(ctx context.Context, r *replica, key []byte) error 
 	if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {
 		return err
 	}
-	if err := s.splitAt(ctx, r, key, false); err != nil {
+	if err := s.splitAt(ctx, r, key, kind); err != nil {
 		return err
 	}
 	return s.publish(ctx, r.raft)
@@ -593,8 +544,9 @@ type Statistics struct {
 	CapacityBytes, AvailableBytes int64 // of the disk; 0 if unknown
 	// Divergent counts the inconsistent replicas that this store's consistency checks have found since it was opened.
 	Divergent int64
-	// FollowerReads counts the batches that were served as follower reads since the store was opened.
-	FollowerReads int64
+	// Batches counts the batches of reads and writes since the store was opened, and FollowerReads those of them that
+	// were served as follower reads.
+	Batches, FollowerReads int64
 	// SnapshotsSent and SnapshotsReceived are the snapshot bytes since the store was opened, including snapshots in
 	// progress.
 	SnapshotsSent, SnapshotsReceived int64
@@ -618,7 +570,7 @@ func (s *Server) Statistics() Statistics {
 	served := s.served.Load()
 	t.Reads, t.Writes, t.Scans = served.reads, served.writes, served.scans
 	t.SnapshotsSent, t.SnapshotsReceived = s.store.SnapshotBytes()
-	t.Elections = s.store.Elections()
+	t.Elections, t.Batches = s.store.Elections(), s.batches.Load()
 	if usage, err := s.Engines.FS.GetDiskUsage(s.Engines.Dir); err == nil {
 		// Like df, leave out the blocks that the file system reserves, which would otherwise count as used.
 		t.CapacityBytes, t.AvailableBytes = int64(usage.UsedBytes+usage.AvailBytes), int64(usage.AvailBytes)

@@ -281,7 +281,6 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 		if err := x.replica.checkRoom(ctx); err != nil {
 			return nil, err
 		}
-		x.replica.applyBackpressure(ctx)
 	}
 	if x.batch.AnyReplica {
 		if response, err := x.followerRead(); response != nil || err != nil {

@@ -22,6 +22,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -56,8 +57,9 @@ type Config struct {
 	Directory *cluster.Directory
 	// AwaitPolicies keeps the ranges of tables from being moved or merged before the first call of SetPolicies.
 	AwaitPolicies bool
-	// MaxRangeBytes is the size at which a range is split. The default is DefaultMaxRangeBytes.
-	MaxRangeBytes int64
+	// MaxRangeBytes is the size at which any range is split, and PieceBytes the size at which one is split if it may
+	// have to be copied to another store. The defaults are DefaultMaxRangeBytes and DefaultPieceBytes.
+	MaxRangeBytes, PieceBytes int64
 	// LockBytes is the memory for the locks of all ranges. Beyond it, transactions move their locks to storage. The
 	// default is DefaultLockBytes.
 	LockBytes int64
@@ -73,6 +75,9 @@ type Config struct {
 	// SplitRate is the number of requests per second at which a range is split by load. A write counts as four
 	// requests. The default is 10,000, and a negative value disables load-based splitting.
 	SplitRate float64
+	// ProcessorTime returns the processor time that the process has used. If it is nil, the processors count as
+	// saturated for load-based splitting.
+	ProcessorTime func() time.Duration
 	// CheckInterval is the time between two consistency checks of a range. The default is DefaultCheckInterval, and a
 	// negative value disables the checks.
 	CheckInterval time.Duration
@@ -93,7 +98,8 @@ type Config struct {
 
 // Defaults of Config.
 const (
-	DefaultMaxRangeBytes    = 512 << 20
+	DefaultMaxRangeBytes    = 64 << 30
+	DefaultPieceBytes       = 512 << 20
 	DefaultLockBytes        = 64 << 20
 	DefaultGCTTL            = time.Hour
 	DefaultReplaceDeadAfter = 5 * time.Minute
@@ -135,6 +141,7 @@ type Server struct {
 	counters      counters
 	served        atomic.Pointer[requestRates] // summed over all ranges
 	divergent     atomic.Int64                 // inconsistent replicas found since the store was opened
+	batches       atomic.Int64                 // batches that have begun to execute
 	followerReads atomic.Int64                 // batches served as follower reads
 }
 
@@ -146,6 +153,7 @@ func Open(c Config) (*Server, error) {
 	if c.MaxRangeBytes <= 0 {
 		c.MaxRangeBytes = DefaultMaxRangeBytes
 	}
+	c.PieceBytes = min(cmp.Or(c.PieceBytes, DefaultPieceBytes), c.MaxRangeBytes)
 	if c.LockBytes <= 0 {
 		c.LockBytes = DefaultLockBytes
 	}
@@ -176,6 +184,8 @@ func Open(c Config) (*Server, error) {
 	store, err := raftstore.Open(raftstore.Config{
 		Node: c.Node, Store: c.Store, Engines: c.Engines, Clock: c.Clock, Transport: c.Transport,
 		Observer: s, Logger: c.Logger, Failed: c.Failed, Measure: measure,
+		BeforeSnapshot:         s.divideForSnapshot,
+		LargeRangeBytes:        c.PieceBytes,
 		Handover:               s.collectHandover,
 		OnProposalEnd:          c.OnProposalEnd,
 		ClosedLag:              c.ClosedLag,
@@ -247,6 +257,7 @@ func (s *Server) LeaseChanged(raft *raftstore.Replica, _, now raftstore.Lease) {
 			}
 			r.survivors.Store(nil)
 			r.load.restart(requestRates{})
+			r.dividing.Store(false)
 			r.release()
 		}
 	} else {
@@ -288,6 +299,9 @@ func (s *Server) Split(leftRaft, rightRaft *raftstore.Replica) {
 	right.protect(left.lastProtected())
 	right.load.splitOff(&left.load, s.Clock.Now().Time())
 	left.locks.Split(start, &right.locks)
+	if left.dividing.Load() && s.isLarge(rightRaft) {
+		right.dividing.Store(true) // The range is considered when it has a leader.
+	}
 }
 
 // Removed implements raftstore.Observer.

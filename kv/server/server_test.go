@@ -38,7 +38,10 @@ type testCluster struct {
 	// arrivals holds the arrival time of the last message between each pair of stores. Messages stay in order, as on a
 	// real connection, because Raft treats reordering as a gap and waits for a tick.
 	arrivals map[[2]kvpb.StoreID]time.Time // guarded by mu
-	config   func(*Config)
+	// largestSnapshot is the size in bytes of the largest range that has been sent. It is guarded by mu.
+	largestSnapshot int64
+	noise           *rand.Rand // for the goroutine of the test
+	config          func(*Config)
 	// If routers is set, each node has its own router for its transactions.
 	routers bool
 }
@@ -61,7 +64,7 @@ func newTestCluster(t testing.TB, config func(*Config)) *testCluster {
 	return &testCluster{
 		t: t, random: rand.New(rand.NewPCG(1, 1)), nodes: map[kvpb.StoreID]*testNode{},
 		arrivals: map[[2]kvpb.StoreID]time.Time{}, cut: map[kvpb.StoreID]bool{}, config: config,
-		fs: crashfs.New,
+		fs: crashfs.New, noise: rand.New(rand.NewPCG(2, 2)),
 	}
 }
 
@@ -216,6 +219,7 @@ func (e endpoint) Send(to kvpb.StoreID, messages []raftstore.Message) bool {
 
 func (e endpoint) Snapshot(ctx context.Context, h raftstore.SnapshotHeader, content io.Reader) error {
 	e.c.mu.Lock()
+	e.c.largestSnapshot = max(e.c.largestSnapshot, h.SizeBytes)
 	n := e.c.nodes[h.To.Store]
 	unreachable := n == nil || e.c.cut[e.from] || e.c.cut[h.To.Store]
 	e.c.mu.Unlock()

@@ -1,0 +1,175 @@
+package server
+
+import (
+	"context"
+	"time"
+
+	"github.com/cairndb/cairn/kv/allocator"
+	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/mvcc"
+	"github.com/cairndb/cairn/raftstore"
+	"github.com/cairndb/cairn/raftstore/engine"
+)
+
+// This file decides how large ranges are. A transaction that writes to two ranges costs about twice as much as one that
+// writes to one, so a range is split by size only in order to be copied:
+//
+//   - If there are more nodes than replicas, ranges move all the time, and they are kept below Config.PieceBytes.
+//   - Otherwise every node has all the data, and a range grows up to Config.MaxRangeBytes. It is divided into pieces of
+//     PieceBytes when a new or an outdated replica needs a snapshot. An interrupted copy thus loses only one piece, and
+//     the receiver needs no room for a second copy of the whole range. The merge queue joins the pieces afterwards.
+//
+// A range above PieceBytes is called large. Background work visits it part by part; see Server.parts.
+
+func sizeOf(raft *raftstore.Replica) int64 {
+	stats := raft.Statistics()
+	return stats.KeyBytes + stats.ValueBytes
+}
+
+func (s *Server) isLarge(raft *raftstore.Replica) bool { return sizeOf(raft) > s.PieceBytes }
+
+// isEverywhere reports whether a range belongs on every node.
+func (s *Server) isEverywhere(d *kvpb.RangeDescriptor) (everywhere bool) {
+	policy := s.policyOf(d).Policy
+	s.withClusterView(func(p *allocator.ClusterView) { everywhere = p.FillsCluster(policy) })
+	return everywhere
+}
+
+// sizeLimit returns the size in bytes above which a range is split even if no replica needs a snapshot.
+func (s *Server) sizeLimit(d *kvpb.RangeDescriptor) int64 {
+	if s.isEverywhere(d) {
+		return s.MaxRangeBytes
+	}
+	return s.PieceBytes
+}
+
+// wantsSplit reports whether splitBySize has work on a range.
+func (s *Server) wantsSplit(raft *raftstore.Replica) bool {
+	if !s.isLarge(raft) {
+		return false
+	}
+	if r := s.acquireIfActive(raft); r != nil {
+		defer r.release()
+		if r.dividing.Load() {
+			return true
+		}
+	}
+	return sizeOf(raft) > s.sizeLimit(raft.Descriptor())
+}
+
+// noticeSize queues a range that has just become large. The replica scanner watches it from then on.
+func (s *Server) noticeSize(r *replica) {
+	if s.isLarge(r.raft) && !r.noticed.Swap(true) {
+		s.queues.split.add(r.raft.Range())
+	}
+}
+
+// divide has a large range split into pieces. It returns false if the range is as small as it can be.
+func (s *Server) divide(r *replica) bool {
+	if !s.isLarge(r.raft) || s.Clock.PhysicalNow() < r.splitAfter.Load() {
+		return false
+	}
+	if !r.dividing.Swap(true) {
+		s.queues.split.add(r.raft.Range())
+	}
+	return true
+}
+
+// divideTimeout is how long a snapshot waits for its range to be divided. The whole range is sent afterwards, because
+// the split may depend on a range that is unavailable.
+const (
+	divideTimeout = time.Minute
+	dividePoll    = 50 * time.Millisecond
+)
+
+// divideForSnapshot implements raftstore.Config.BeforeSnapshot.
+func (s *Server) divideForSnapshot(ctx context.Context, raft *raftstore.Replica) {
+	if !s.isLarge(raft) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, divideTimeout)
+	defer cancel()
+	r := s.acquire(raft)
+	defer r.release()
+	for s.divide(r) {
+		if _, leads := raft.Leader(); !leads || sleep(ctx, dividePoll) != nil {
+			return
+		}
+	}
+}
+
+// splitPause is the backoff for a range that could not be split.
+const splitPause = 2 * time.Minute
+
+// splitBySize splits a range until it is within its limit. Each split reads the data to its left, so a range that is
+// far too large loses three quarters of the limit at a time, and the new range continues with the rest.
+func (s *Server) splitBySize(ctx context.Context, r *replica) error {
+	for s.Clock.PhysicalNow() >= r.splitAfter.Load() {
+		d, size, limit := r.raft.Descriptor(), sizeOf(r.raft), s.PieceBytes
+		if size > limit && !r.dividing.Load() {
+			limit = s.sizeLimit(d)
+		}
+		if size <= limit {
+			break
+		}
+		if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {
+			return err
+		}
+		id, err := s.allocateRangeID(ctx)
+		if err != nil {
+			return err
+		}
+		key, left, err := mvcc.SplitKey(ctx, s.Engines.State, d.Start, d.End, keys.SystemMin, min(size, limit*3/2))
+		if err != nil {
+			return err
+		}
+		if key == nil {
+			// A range with a single huge key cannot be split, and each attempt reads all of it.
+			r.splitAfter.Store(s.Clock.PhysicalNow() + int64(splitPause))
+			break
+		}
+		if err := s.split(ctx, r, id, key, left, boundary{}); err != nil {
+			return err
+		}
+		if err := s.publish(ctx, r.raft); err != nil {
+			return err
+		}
+	}
+	r.dividing.Store(false)
+	r.noticed.Store(s.isLarge(r.raft))
+	return nil
+}
+
+// parts divides a range into spans that each hold about PieceBytes or less. It reads no data.
+func (s *Server) parts(raft *raftstore.Replica) ([]kvpb.Span, error) {
+	d := raft.Descriptor()
+	rest := kvpb.Span{Key: d.Start, EndKey: d.End}
+	if !s.isLarge(raft) {
+		return []kvpb.Span{rest}, nil
+	}
+	total, err := s.diskUsage(rest)
+	if err != nil {
+		return nil, err
+	}
+	share := total / (sizeOf(raft)/s.PieceBytes + 1)
+	var parts []kvpb.Span
+	for _, key := range s.Engines.State.SplitKeys(d.Start, d.End) {
+		part := kvpb.Span{Key: rest.Key, EndKey: key}
+		used, err := s.diskUsage(part)
+		if err != nil {
+			return nil, err
+		}
+		if used >= share {
+			parts, rest.Key = append(parts, part), key
+		}
+	}
+	return append(parts, rest), nil
+}
+
+// diskUsage estimates the bytes that a span takes in SSTables.
+func (s *Server) diskUsage(span kvpb.Span) (int64, error) {
+	used, err := s.Engines.State.EstimateDiskUsage(engine.AppendKey(nil, span.Key), engine.AppendKey(nil, span.EndKey))
+	return int64(used), err
+}

@@ -1,0 +1,236 @@
+package server
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/mvcc"
+	"github.com/cairndb/cairn/raftstore/engine"
+)
+
+const testPieceBytes = 128 << 10
+
+func smallPieces(c *Config) { c.PieceBytes, c.MergeAfter = testPieceBytes, 20*time.Second }
+
+// withLargeRange runs a test on three nodes whose only range has eight times the size of a piece.
+func withLargeRange(t *testing.T, config func(*Config), test func(t *testing.T, ctx context.Context, c *testCluster)) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
+		defer cancel()
+		c, stop := routedCluster(t, ctx, config)
+		defer c.stopAll()
+		defer stop()
+		c.fill(ctx, "k", 64, int(c.running()[0].server.PieceBytes/8))
+		c.work(ctx, "\x04k", 5*time.Second)
+		if n := len(c.ranges(ctx)); n != 1 {
+			t.Fatalf("three nodes have %d ranges", n)
+		}
+		test(t, ctx, c)
+	})
+}
+
+// fill writes count keys with a prefix, each with a value of the given number of bytes.
+func (c *testCluster) fill(ctx context.Context, prefix string, count, valueBytes int) {
+	c.t.Helper()
+	for i := range count {
+		if err := c.put(ctx, fmt.Sprintf("\x04%s%04d", prefix, i), strings.Repeat("x", valueBytes)); err != nil {
+			c.t.Fatal(err)
+		}
+	}
+}
+
+// follower returns a node that does not have the lease of the first table key.
+func (c *testCluster) follower() *testNode {
+	all := c.running()
+	if all[0].id == c.leaseholder("\x04k") {
+		return all[1]
+	}
+	return all[0]
+}
+
+// dataBytes returns the size of a node's replicas.
+func (n *testNode) dataBytes() (total int64) {
+	for _, raft := range n.server.store.Replicas() {
+		total += sizeOf(raft)
+	}
+	return total
+}
+
+func (c *testCluster) expectOnlyPieces(pieceBytes int64) {
+	c.t.Helper()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.largestSnapshot > pieceBytes {
+		c.t.Errorf("a snapshot had %d bytes", c.largestSnapshot)
+	}
+}
+
+func TestFourthNodeGetsPiecesOfALargeRange(t *testing.T) {
+	withLargeRange(t, smallPieces, func(t *testing.T, ctx context.Context, c *testCluster) {
+		total := c.running()[0].dataBytes()
+		fourth := c.start(4, nil)
+		c.await("the fourth node has its share", 5*time.Minute, func() bool { return fourth.dataBytes() > total/2 })
+		c.expectOnlyPieces(testPieceBytes)
+		time.Sleep(2 * time.Minute)
+		if n := len(c.ranges(ctx)); n < 8 {
+			t.Errorf("four nodes have merged the pieces into %d ranges", n)
+		}
+	})
+}
+
+func TestLargeRangeIsReplicatedInPiecesAndMerged(t *testing.T) {
+	withRoutedStore(t, smallPieces, func(c *testCluster, n *testNode, ctx context.Context) {
+		c.fill(ctx, "k", 64, testPieceBytes/8)
+		c.start(2, nil)
+		c.start(3, nil)
+		defer c.gossip()()
+		c.await("the data has three replicas", time.Minute, func() bool { return c.replicated(ctx, 3) })
+		c.expectOnlyPieces(testPieceBytes)
+		c.await("the pieces are merged", 10*time.Minute, func() bool { return len(c.ranges(ctx)) == 1 })
+	})
+}
+
+// TestShortOutageCausesNoSnapshot writes more than a small range keeps in its log, and moves the lease, while a
+// follower is down.
+func TestShortOutageCausesNoSnapshot(t *testing.T) {
+	withLargeRange(t, smallPieces, func(t *testing.T, ctx context.Context, c *testCluster) {
+		absent := c.follower()
+		disk := c.stop(absent, false)
+		c.fill(ctx, "m", 12, 1<<20)
+		c.flush()
+		c.work(ctx, "\x04k", 20*time.Second)
+		c.transferLease(ctx, "\x04k", c.follower().id)
+		c.work(ctx, "\x04k", 20*time.Second)
+		absent = c.start(absent.id, disk)
+		c.checkReplicas(ctx)
+		if _, received := absent.server.store.SnapshotBytes(); received > 0 || len(c.ranges(ctx)) > 1 {
+			t.Errorf("the follower needed snapshots of %d bytes", received)
+		}
+		c.await("the logs are truncated", time.Minute, func() bool {
+			return c.running()[0].server.store.ActiveReplicas()+c.running()[1].server.store.ActiveReplicas() == 0
+		})
+	})
+}
+
+func (c *testCluster) flush() {
+	for _, n := range c.running() {
+		if err := n.engines.State.Flush(); err != nil {
+			c.t.Fatal(err)
+		}
+	}
+}
+
+// TestInterruptedCatchUpResumes outruns the log of a follower, and crashes it when it has received half of the data.
+func TestInterruptedCatchUpResumes(t *testing.T) {
+	const pieceBytes = 12 << 20
+	configure := func(c *Config) { c.PieceBytes, c.MergeAfter = pieceBytes, time.Minute }
+	synctest.Test(t, func(t *testing.T) {
+		ctx := t.Context()
+		c, stop := routedCluster(t, ctx, configure)
+		defer c.stopAll()
+		defer stop()
+		c.fill(ctx, "k", 1, 1)
+		absent := c.follower()
+		disk := c.stop(absent, false)
+		c.fill(ctx, "m", 70, 1<<20)
+		c.flush()
+		c.work(ctx, "\x04k", 10*time.Second)
+		total := c.running()[0].dataBytes()
+		absent = c.start(absent.id, disk)
+		for absent.dataBytes() < total/2 {
+			time.Sleep(5 * time.Millisecond)
+		}
+		absent = c.start(absent.id, c.stop(absent, true))
+		kept := absent.dataBytes()
+		if kept < total/3 || kept >= total {
+			t.Errorf("the follower has %d of %d bytes after its crash", kept, total)
+		}
+		c.await("the follower has all data", time.Minute, func() bool { return absent.dataBytes() >= total })
+		c.expectOnlyPieces(pieceBytes)
+		if _, received := absent.server.store.SnapshotBytes(); received > total-kept+pieceBytes {
+			t.Errorf("the follower lacked %d bytes, and has received %d", total-kept, received)
+		}
+		c.await("the pieces are merged", 20*time.Minute, func() bool { return len(c.ranges(ctx)) == 1 })
+	})
+}
+
+// spreadOverSSTables writes count SSTables of more than 1 MiB each.
+func (c *testCluster) spreadOverSSTables(ctx context.Context, count int) {
+	value := make([]byte, 1200<<10)
+	for i := range count {
+		for j := range value {
+			value[j] = byte(c.noise.Uint32())
+		}
+		if err := c.put(ctx, fmt.Sprintf("\x04p%d", i), string(value)); err != nil {
+			c.t.Fatal(err)
+		}
+		time.Sleep(time.Second)
+		c.flush()
+	}
+}
+
+func TestConsistencyCheckCoversAllParts(t *testing.T) {
+	configure := func(c *Config) { c.PieceBytes, c.CheckInterval = testPieceBytes, -1 }
+	withLargeRange(t, configure, func(t *testing.T, ctx context.Context, c *testCluster) {
+		c.spreadOverSSTables(ctx, 6)
+		victim := c.follower()
+		s := c.nodes[c.leaseholder("\x04k")].server
+		raft, _ := s.store.Replica(1)
+		parts, err := s.parts(raft)
+		if err != nil || len(parts) < 2 {
+			t.Fatalf("%d parts, %v", len(parts), err)
+		}
+		end := keys.Min
+		for _, part := range parts {
+			if !bytes.Equal(part.Key, end) {
+				t.Errorf("a part begins at %q instead of %q", part.Key, end)
+			}
+			end = part.EndKey
+		}
+		for _, divergent := range []int64{0, 1} {
+			if _, err := s.checkRange(ctx, 1); err != nil || s.divergent.Load() != divergent {
+				t.Fatalf("the check has found %d divergent replicas, want %d: %v", s.divergent.Load(), divergent, err)
+			}
+			if err := victim.engines.State.Set(engine.AppendKey(nil, []byte("\x04z")), nil, pebble.NoSync); err != nil {
+				t.Fatal(err)
+			}
+		}
+	})
+}
+
+func TestCollectionSkipsWhatIsUnchanged(t *testing.T) {
+	configure := func(c *Config) { c.PieceBytes, c.GCTTL = testPieceBytes, 30*time.Second }
+	withRoutedStore(t, configure, func(c *testCluster, n *testNode, ctx context.Context) {
+		c.fill(ctx, "k", 64, testPieceBytes/8)
+		raft, _ := n.server.store.Replica(1)
+		r := n.server.acquire(raft)
+		defer r.release()
+		for _, prefix := range []string{"z", "a", "z"} {
+			for range 3 {
+				c.fill(ctx, prefix, 5, 10)
+			}
+			c.flush()
+			c.await("the garbage is gone", 10*time.Minute, func() bool {
+				c.get(ctx, "\x04k")
+				return !hasGarbage(raft) && r.gc.swept.Load() != nil
+			})
+		}
+		since := n.clock.Now()
+		time.Sleep(time.Second)
+		c.fill(ctx, "z", 1, 10)
+		c.flush()
+		span := rangeSpan(r)
+		span.Key = []byte("\x04k")
+		if key, err := mvcc.SkipUnchanged(n.engines.State, span, since); err != nil || string(key) < "\x04k0060" {
+			c.t.Errorf("a pass would begin at %q: %v", key, err)
+		}
+	})
+}
