@@ -161,12 +161,16 @@ func (r *damageRun) checkRefusal(err error) {
 	}
 }
 
+// operatorClient returns an HTTP client on the simulated network.
+func operatorClient(c *cluster.Cluster) *http.Client {
+	dial := c.Network.Host("operator").Dial
+	return &http.Client{Transport: &http.Transport{DisableKeepAlives: true,
+		DialContext: func(ctx context.Context, _, address string) (net.Conn, error) { return dial(ctx, address) }}}
+}
+
 // page returns the status and the body of one of a node's HTTP pages, or 0 if the node does not answer.
 func (r *damageRun) page(m *cluster.Machine, path string) (status int, body string) {
-	dial := r.Network.Host("operator").Dial
-	transport := &http.Transport{DisableKeepAlives: true,
-		DialContext: func(ctx context.Context, _, address string) (net.Conn, error) { return dial(ctx, address) }}
-	response, err := (&http.Client{Transport: transport}).Get("http://" + m.Name + ":8080" + path)
+	response, err := operatorClient(r.Cluster).Get("http://" + m.Name + ":8080" + path)
 	if err != nil {
 		return 0, ""
 	}
