@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -57,12 +58,20 @@ func newFrameConn(ctx context.Context, conn net.Conn) *frameConn {
 	return c
 }
 
+// refusal is the answer to a mark from anybody but a node.
+const refusal = 0
+
+var errRefused = errors.New("permission denied: only nodes may open this connection")
+
 // handshake sends a request and reads an answer of one byte. It closes the connection if ctx ends.
 func handshake(ctx context.Context, conn net.Conn, request []byte) error {
 	keep := context.AfterFunc(ctx, func() { conn.Close() })
 	_, err := conn.Write(request)
 	if err == nil {
 		_, err = io.ReadFull(conn, request[:1])
+	}
+	if err == nil && request[0] == refusal {
+		err = errRefused
 	}
 	if !keep() {
 		err = ctx.Err()

@@ -91,7 +91,7 @@ func TestOnlyNodesSendBatches(t *testing.T) {
 		server := NewServer(func(net.Conn) Identity { return Administrator })
 		server.HandleKV(echo{}, nil)
 		d, _, _ := pipeDialer(t, server)
-		if _, err := d.Sender("node").Send(t.Context(), &kvpb.BatchRequest{}); !errors.As(err, new(*ConnectError)) {
+		if _, err := d.Sender("node").Send(t.Context(), &kvpb.BatchRequest{}); !errors.Is(err, errRefused) {
 			t.Errorf("got %v", err)
 		}
 	})

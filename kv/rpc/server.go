@@ -158,7 +158,8 @@ const (
 // serveFrames serves a connection after its mark. It returns the reason for its end, which is never nil.
 func (s *Server) serveFrames(ctx context.Context, conn net.Conn, mark byte) error {
 	if s.identify(conn) < Node {
-		return errors.New("permission denied for batches and Raft messages")
+		_, _ = conn.Write([]byte{refusal}) // The connection ends in any case.
+		return errRefused
 	}
 	c := newFrameConn(ctx, conn)
 	defer c.close()
@@ -182,8 +183,8 @@ func (s *Server) serveFrames(ctx context.Context, conn net.Conn, mark byte) erro
 func (s *Server) serveBatch(ctx context.Context, encoded, out []byte) []byte {
 	r := s.kv.Load()
 	if r == nil {
-		refusal := kvpb.Error{Detail: &kvpb.UnavailableError{Cause: "the node is starting"}, Index: -1}
-		return refusal.Append(append(out, tagError))
+		starting := kvpb.Error{Detail: &kvpb.UnavailableError{Cause: "the node is starting"}, Index: -1}
+		return starting.Append(append(out, tagError))
 	}
 	request := new(kvpb.BatchRequest)
 	if err := request.Unmarshal(encoded); err != nil {
