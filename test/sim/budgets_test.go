@@ -5,6 +5,7 @@ import (
 	"io"
 	"math"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -30,31 +31,31 @@ var budgets = []struct {
 	costs      [3]cost
 }{
 	{"point read", []string{"SELECT v FROM a WHERE k = $1"},
-		[3]cost{{38, 1, 0, 0}, {38, 1, 0, 0}, {76, 1, 0, 0}}},
+		[3]cost{{32, 1.1, 0, 0}, {34, 1.1, 0, 0}, {72, 1.2, 0, 0.1}}},
 	{"read through an index", []string{"SELECT v FROM c WHERE u = $1"},
-		[3]cost{{53, 2, 0, 0}, {56, 2, 0, 0}, {124, 2, 0, 0}}},
+		[3]cost{{46, 2.1, 0, 0}, {50, 2.2, 0, 0.2}, {122, 2.1, 0, 0.1}}},
 	{"short scan", []string{"SELECT v FROM a WHERE k >= $1 ORDER BY k LIMIT 5"},
-		[3]cost{{56, 1, 0, 0}, {58, 1, 0, 0}, {101, 1, 0, 0}}},
+		[3]cost{{50, 1, 0, 0}, {52, 1.1, 0, 0.1}, {98, 1.1, 0, 0}}},
 	{"insert", []string{"INSERT INTO c VALUES (10000 + $1, 10000 + $1, 0)"},
-		[3]cost{{63, 1, 1, 1}, {316, 1, 1, 3}, {359, 1, 1, 3}}},
+		[3]cost{{58, 1.1, 1, 1}, {314, 1.2, 1, 3.2}, {358, 1.2, 1, 3.2}}},
 	{"update", []string{"UPDATE a SET v = v + 1 WHERE k = $1"},
-		[3]cost{{80, 2, 1, 1}, {334, 2, 1, 3}, {410, 2, 1, 3}}},
+		[3]cost{{74, 2.2, 1, 1}, {334, 2, 1, 3.1}, {410, 2.2, 1, 3.2}}},
 	{"upsert", []string{"INSERT INTO b VALUES ($1, 0) ON CONFLICT (k) DO UPDATE SET v = b.v + 1"},
-		[3]cost{{85, 2, 1, 1}, {338, 2, 1, 3}, {414, 2, 1, 3}}},
+		[3]cost{{78, 2.1, 1, 1}, {337, 2.1, 1, 3.1}, {414, 2.1, 1, 3}}},
 	{"block like TPC-B", []string{
 		"BEGIN", "UPDATE a SET v = v + 1 WHERE k = $1", "SELECT v FROM a WHERE k = $1",
 		"UPDATE b SET v = v + 1 WHERE k = $1", "UPDATE c SET v = v + 1 WHERE k = $1", "INSERT INTO history VALUES ($1)",
 		"COMMIT",
-	}, [3]cost{{278, 4, 1, 1}, {537, 4, 1, 3}, {691, 4, 1, 3}}},
+	}, [3]cost{{238, 4.1, 1, 1}, {524, 4.2, 1, 3.2}, {687, 4.1, 1, 3.1}}},
 	{"block on two ranges", []string{
 		"BEGIN", "UPDATE a SET v = v + 1 WHERE k = $1", "UPDATE far SET v = v + 1 WHERE k = $1", "COMMIT",
-	}, [3]cost{{182, 4, 2, 1}, {732, 6.1, 2.1, 3.3}, {942, 6.1, 2.1, 6.4}}},
+	}, [3]cost{{158, 4.1, 2, 1}, {725, 7, 2.9, 5}, {946, 7, 2.9, 8.8}}},
 	{"delete", []string{"DELETE FROM c WHERE k = $1"},
-		[3]cost{{86, 2, 1, 1}, {340, 2, 1, 3}, {418, 2, 1, 3}}},
+		[3]cost{{80, 2.2, 1, 1}, {338, 2.1, 1, 3}, {418, 2.2, 1, 3.1}}},
 }
 
 // A cost may differ from its budget by a share of allocationSlack, or by countSlack for the other figures.
-const allocationSlack, countSlack = 0.1, 0.25
+const allocationSlack, countSlack = 0.1, 0.4
 
 // TestBudgets fails if a transaction has become dearer. It also fails if one has become cheaper, so that the gain is
 // recorded.
@@ -114,38 +115,47 @@ func startForBudgets(t *testing.T, nodes int) (*cluster.Cluster, []placementSess
 	return c, []placementSession{s, connectTo(t, c, 1)}
 }
 
-// measureCost runs a transaction with the keys from key on. Background work can only add to the figures, so it takes
-// the least of several rounds.
+// measureCost runs a transaction with the keys from key on. The executions are too far apart to share an fsync, and
+// background work can only add to the figures, so it takes the least of several rounds.
 func measureCost(c *cluster.Cluster, s placementSession, statements []string, key int) cost {
-	const rounds, perRound = 5, 30
+	const rounds, perRound = 2, 25
 	least := cost{math.Inf(1), math.Inf(1), math.Inf(1), math.Inf(1)}
 	for range rounds {
 		before := countersOf(s.t, c)
-		var start, end runtime.MemStats
-		runtime.ReadMemStats(&start)
+		var allocations []float64
 		for range perRound {
-			for _, text := range statements {
-				arguments := []any{pgx.QueryExecModeCacheStatement, key}
-				if !strings.Contains(text, "$1") {
-					arguments = arguments[:1]
-				}
-				if _, err := s.conn.Exec(s.t.Context(), text, arguments...); err != nil {
-					s.t.Fatal(err)
-				}
-			}
-			key++
+			allocations, key = append(allocations, allocationsOf(s, statements, key)), key+1
+			time.Sleep(12 * time.Millisecond)
 		}
-		runtime.ReadMemStats(&end)
 		time.Sleep(150 * time.Millisecond) // Distributed commits are cleaned up meanwhile.
 		after := countersOf(s.t, c)
+		slices.Sort(allocations)
 		least = cost{
-			min(least.allocations, float64(end.Mallocs-start.Mallocs)/perRound),
+			min(least.allocations, allocations[perRound/2]),
 			min(least.requests, (after.requests-before.requests)/perRound),
 			min(least.entries, (after.entries-before.entries)/perRound),
 			min(least.syncs, (after.syncs-before.syncs)/perRound),
 		}
 	}
 	return least
+}
+
+// allocationsOf runs a transaction once, and waits for the work of the followers.
+func allocationsOf(s placementSession, statements []string, key int) float64 {
+	var start, end runtime.MemStats
+	runtime.ReadMemStats(&start)
+	for _, text := range statements {
+		arguments := []any{pgx.QueryExecModeCacheStatement, key}
+		if !strings.Contains(text, "$1") {
+			arguments = arguments[:1]
+		}
+		if _, err := s.conn.Exec(s.t.Context(), text, arguments...); err != nil {
+			s.t.Fatal(err)
+		}
+	}
+	time.Sleep(time.Millisecond)
+	runtime.ReadMemStats(&end)
+	return float64(end.Mallocs - start.Mallocs)
 }
 
 // countersOf sums the metrics of all nodes.

@@ -359,8 +359,9 @@ func TestSalvageOfALostFlush(t *testing.T) {
 		_, err = salvage.Commit()
 		r.must(err)
 		r.must(r.start(m))
-		if len(salvage.Losses) == 0 || r.count() < older {
-			t.Errorf("%d rows are left after %+v", r.count(), salvage)
+		// The SSTable with the rows may have left the first level already, and then nothing is lost.
+		if left := r.count(); left < older || left < r.rows && len(salvage.Losses) == 0 {
+			t.Errorf("%d rows are left after %+v", left, salvage)
 		}
 	})
 }

@@ -126,7 +126,8 @@ func (a Action) Apply(fs vfs.FS, name string, random *rand.Rand) error {
 }
 
 // FlipInLargestTable inverts a bit in the middle data block of the state database's largest SSTable. It does so in
-// place, so that a running node reads it.
+// place, so that a running node reads it. Of SSTables with about the same size it takes the newest, because a crash
+// can bring back the deleted input of a compaction.
 func FlipInLargestTable(fs vfs.FS, dir string) error {
 	names, err := entries(fs, dir)
 	if err != nil {
@@ -134,11 +135,11 @@ func FlipInLargestTable(fs vfs.FS, dir string) error {
 	}
 	var largest string
 	var content []byte
-	for _, name := range names {
+	for _, name := range slices.Sorted(slices.Values(names)) {
 		if !matches("state/*.sst", name) {
 			continue
 		}
-		if c, err := engine.ReadFile(fs, fs.PathJoin(dir, name)); err == nil && len(c) > len(content) {
+		if c, err := engine.ReadFile(fs, fs.PathJoin(dir, name)); err == nil && len(c) > len(content)*9/10 {
 			largest, content = fs.PathJoin(dir, name), c
 		}
 	}
