@@ -52,6 +52,7 @@ test bench random drill coverage generate:
 	  awk -F ':.*## ' 'sub(/^$@\./, "") && NF == 2 {printf "  make $@ NAME=%-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST); \
 	  [ -z '$(filter-out list,$(NAME))' ]; fi
 
+# ALSO lists further programs, each with its package after a colon if that has another name.
 deps: ## install the Debian packages that the tests need
 	@missing=""; \
 	[ -x /usr/lib/postgresql/15/bin/postgres ] && command -v pgbench >/dev/null || missing="$$missing postgresql-15"; \
@@ -59,7 +60,7 @@ deps: ## install the Debian packages that the tests need
 	command -v psql >/dev/null || missing="$$missing postgresql-client-15"; \
 	/usr/bin/python3 -c 'import psycopg2' 2>/dev/null || missing="$$missing python3-psycopg2"; \
 	[ -x /usr/sbin/mariadbd ] && command -v mysqldump >/dev/null || missing="$$missing mariadb-server mariadb-client"; \
-	for also in curl $(ALSO); do command -v $$also >/dev/null || missing="$$missing $$also"; done; \
+	for also in curl $(ALSO); do command -v $${also%:*} >/dev/null || missing="$$missing $${also#*:}"; done; \
 	if [ -n "$$missing" ]; then \
 	  echo "This needs Debian's$$missing; installing."; \
 	  sudo=""; [ "$$(id -u)" = 0 ] || sudo=sudo; \

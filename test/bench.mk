@@ -60,6 +60,10 @@ bench.backup: deps build ## compare backup and restore with pg_dump and write do
 bench.scale-out: deps build ## measure the processor time of 3, 5 and 9 nodes and write docs/benchmarks/scale-out.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -scale-out
 
+bench.peers: ALSO := sysbench rsync etcd:etcd-server patroni
+bench.peers: deps build ## compare with Galera's throughput and Patroni's failover, and write docs/benchmarks/peers.md
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -peers
+
 bench.distributed-queries: build ## run TPC-H's joins on three nodes and write docs/benchmarks/distributed-queries.md (SCALE=1)
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -distributed-queries $(or $(SCALE),1)
 

@@ -24,7 +24,7 @@ func accountRows() io.Reader {
 }
 
 // copyRows returns a job that loads a new table like pgbench_accounts. more is appended to the column definitions.
-func copyRows(more string) func(context.Context, *server, int, time.Duration) (sample, error) {
+func copyRows(more string) runner {
 	return func(ctx context.Context, s *server, _ int, _ time.Duration) (sample, error) {
 		conn, err := pgx.Connect(ctx, s.url())
 		if err != nil {

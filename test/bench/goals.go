@@ -17,19 +17,24 @@ type goal struct {
 
 // goals are the project's performance targets.
 var goals = []goal{
-	{"three nodes, spread data, `-S`", 0.7, 1, false, "%.2f", lowestRatio(Key{3, "spread pgbench", "-S", 8})},
-	{"three nodes, spread data, `-N`", 0.7, 1, false, "%.2f", lowestRatio(Key{3, "spread pgbench", "-N", 8})},
-	{"three nodes, spread data, TPC-B", 0.6, 1, false, "%.2f", lowestRatio(Key{3, "spread pgbench", "TPC-B", 8})},
+	{"three nodes, 4 GB, TPC-B", 0.85, 1, false, "%.2f", lowestRatio(throughOne("4 GB pgbench", tpcb))},
+	{"three nodes, 4 GB, TPC-C", 0.7, 1, false, "%.2f", lowestRatio(Key{3, "4 GB TPC-C", "50 warehouses", 8})},
+	{"three nodes, spread data, TPC-B", 0.7, 1, false, "%.2f", lowestRatio(throughOne("spread pgbench", tpcb))},
+	{"the same with clients on all nodes, `-S`", 0.6, 0.8, false, "%.2f", lowestRatio(throughAll(selectOnly))},
+	{"the same, `-N`", 0.5, 0.8, false, "%.2f", lowestRatio(throughAll(simpleUpdate))},
+	{"the same, TPC-B", 0.45, 0.8, false, "%.2f", lowestRatio(throughAll(tpcb))},
 	{"three nodes, spread data, TPC-C", 0.6, 1, false, "%.2f", lowestRatio(Key{3, "spread TPC-C", "10 warehouses", 8})},
-	{"one node, sysbench `oltp_read_write` at `READ COMMITTED`", 0.8, 1, false, "%.2f", lowestRatio(readWrite(1))},
+	{"one node, TPC-C", 0.9, 1.2, false, "%.2f", lowestRatio(Key{1, "TPC-C", "10 warehouses", 8})},
+	{"one node, YCSB A", 0.9, 1.2, false, "%.2f", lowestRatio(Key{1, "YCSB", "A", 8})},
+	{"one node, sysbench `oltp_read_write` at `READ COMMITTED`", 0.9, 1.2, false, "%.2f", lowestRatio(readWrite(1))},
 	{"three nodes, the same", 0.6, 1, false, "%.2f", lowestRatio(readWrite(3))},
 	{
 		"one node, eight `SKIP LOCKED` workers after a million jobs", 0.7, 1, false, "%.2f",
 		lowestRatio(Key{1, "queue", "after a million jobs, eight workers", 8}),
 	},
-	{"one node, `-S` prepared, 8 clients", 0.9, 1.2, false, "%.2f", lowestRatio(on(1, "-S, prepared", 8))},
-	{"one node, `-N` prepared, 8 clients", 0.9, 1.2, false, "%.2f", lowestRatio(on(1, "-N, prepared", 8))},
-	{"one node, TPC-B prepared, 8 clients", 0.9, 1.2, false, "%.2f", lowestRatio(on(1, "TPC-B, prepared", 8))},
+	{"one node, `-S` prepared, 8 clients", 1, 1.3, false, "%.2f", lowestRatio(on(1, "-S, prepared", 8))},
+	{"one node, `-N` prepared, 8 clients", 1, 1.3, false, "%.2f", lowestRatio(on(1, "-N, prepared", 8))},
+	{"one node, TPC-B prepared, 8 clients", 1, 1.3, false, "%.2f", lowestRatio(on(1, "TPC-B, prepared", 8))},
 	{"the lowest of these three ratios with the simple protocol", 0.5, 1, false, "%.2f",
 		lowestRatio(on(1, "-S, simple", 8), on(1, "-N, simple", 8), on(1, "TPC-B, simple", 8))},
 	{
@@ -59,6 +64,14 @@ var goals = []goal{
 
 // on returns the key of a pgbench workload.
 func on(nodes int, workload string, clients int) Key { return Key{nodes, "pgbench", workload, clients} }
+
+func throughOne(family string, s script) Key {
+	return Key{3, family, s.name + ", clients on one node", 8}
+}
+
+func throughAll(s script) Key {
+	return Key{3, "spread pgbench", s.name + ", clients on all nodes", peerClients}
+}
 
 func readWrite(nodes int) Key {
 	return Key{nodes, "sysbench", "oltp_read_write, both at READ COMMITTED", 8}

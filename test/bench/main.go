@@ -79,6 +79,7 @@ func main() {
 	overload := flag.Bool("overload", false, "measure admission control instead, into docs/benchmarks/overload.md")
 	backup := flag.Int("backup", 0, "measure backups of this many MiB instead, into docs/benchmarks/backup.md")
 	scaleOut := flag.Bool("scale-out", false, "measure 3, 5 and 9 nodes instead, into docs/benchmarks/scale-out.md")
+	peers := flag.Bool("peers", false, "compare with Galera and Patroni instead, into docs/benchmarks/peers.md")
 	distributed := flag.Float64("distributed-queries", 0,
 		"measure TPC-H at this scale on three nodes instead, into docs/benchmarks/distributed-queries.md")
 	flag.Parse()
@@ -88,6 +89,8 @@ func main() {
 		run = m.overload
 	case *backup > 0:
 		run = func() error { return m.backup(*backup) }
+	case *peers:
+		run = m.peers
 	case *scaleOut:
 		run = m.scaleOut
 	case *distributed > 0:
@@ -402,7 +405,7 @@ type timed struct {
 }
 
 // jobTimeout limits a load, and how far a run may exceed its duration.
-const jobTimeout = 10 * time.Minute
+const jobTimeout = 20 * time.Minute
 
 func measureOnce(ctx context.Context, s *server, t todo, d time.Duration) (timed, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, d+jobTimeout, errors.New("the run timed out"))

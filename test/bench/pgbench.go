@@ -21,8 +21,13 @@ import (
 // pgbenchScale is pgbench's scale factor. Each unit has 100,000 accounts.
 const pgbenchScale = 10
 
+func initializePgbench(ctx context.Context, s *server, scale int) error {
+	_, err := runProgram(ctx, "pgbench", "-i", "-q", "-s", strconv.Itoa(scale), s.url())
+	return err
+}
+
 func loadPgbench(ctx context.Context, s *server) error {
-	if _, err := runProgram(ctx, "pgbench", "-i", "-q", "-s", strconv.Itoa(pgbenchScale), s.url()); err != nil {
+	if err := initializePgbench(ctx, s, pgbenchScale); err != nil {
 		return err
 	}
 	return s.execute(ctx, "CREATE TABLE hot (id INT PRIMARY KEY, value BIGINT NOT NULL)",
@@ -73,7 +78,7 @@ var beyondCacheFamily = family{
 const anyWideRow = "\\set id random(1, 3000000)\n"
 
 // pgbench returns a job that runs pgbench with the given arguments.
-func pgbench(arguments ...string) func(context.Context, *server, int, time.Duration) (sample, error) {
+func pgbench(arguments ...string) runner {
 	return func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error) {
 		dir, err := os.MkdirTemp("", "cairn-pgbench-*")
 		if err != nil {
@@ -110,7 +115,7 @@ func pgbench(arguments ...string) func(context.Context, *server, int, time.Durat
 }
 
 // pgbenchScript returns a job that runs a custom pgbench script.
-func pgbenchScript(text string) func(context.Context, *server, int, time.Duration) (sample, error) {
+func pgbenchScript(text string) runner {
 	return func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error) {
 		f, err := os.CreateTemp("", "cairn-script-*")
 		if err != nil {

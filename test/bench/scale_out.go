@@ -162,7 +162,7 @@ func scaleOutChart(points []scaleOutPoint) string {
 	label := func(x float64, y int, text string) {
 		fmt.Fprintf(&b, `<text x="%.0f" y="%d">%s</text>`+"\n", x, y, text)
 	}
-	bar := func(x float64, y int, length float64, color, text string) {
+	drawBar := func(x float64, y int, length float64, color, text string) {
 		fmt.Fprintf(&b, `<rect x="%.0f" y="%d" width="%.0f" height="18" fill="%s"/>`+"\n", x, y, length, color)
 		label(x+length+6, y+14, text)
 	}
@@ -171,8 +171,8 @@ func scaleOutChart(points []scaleOutPoint) string {
 	for i, p := range points {
 		y := top + i*rowHeight
 		label(10, y+14, fmt.Sprintf("%s, %d nodes", p.script, p.nodes))
-		bar(timeLeft, y, width*p.microseconds/most, "#3b7ea1", fmt.Sprintf("%.0f µs", p.microseconds))
-		bar(shareLeft, y, 2*width*p.busiest, "#e0946f", fmt.Sprintf("%.0f%%", 100*p.busiest))
+		drawBar(timeLeft, y, width*p.microseconds/most, "#3b7ea1", fmt.Sprintf("%.0f µs", p.microseconds))
+		drawBar(shareLeft, y, 2*width*p.busiest, "#e0946f", fmt.Sprintf("%.0f%%", 100*p.busiest))
 		fmt.Fprintf(&b, `<path d="M%d %dv22" stroke="black"/>`+"\n", shareLeft+2*width/p.nodes, y-2)
 	}
 	return b.String() + "</svg>\n"

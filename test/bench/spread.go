@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/cairndb/cairn/cmd/workload"
 )
@@ -15,25 +16,78 @@ import (
 // longRun is the duration of the workloads whose leases or caches need several seconds to settle.
 const longRun = 20 * time.Second
 
-// spreadFamilies run on three nodes with data in many ranges, as it would be in production.
+// These sizes take more than 4 GB.
+const largeScale, largeWarehouses = 340, 50
+
+// spreadFamilies run on three nodes, with much data in the ranges that Cairn chooses, or with little data that is split
+// by hand.
 var spreadFamilies = []family{
 	{
-		name: "spread pgbench", nodes: 3, needs: "pgbench", from: "Debian's postgresql-15",
-		load: func(ctx context.Context, s *server) error { return loadSpreadPgbench(ctx, s, 12) },
-		workloads: []job{
-			spreadJob(selectOnly), spreadJob(simpleUpdate), spreadJob(tpcb),
-		},
+		name: "4 GB pgbench", nodes: 3, needs: "pgbench", from: "Debian's postgresql-15", flags: largeCaches,
+		load:      func(ctx context.Context, s *server) error { return initializePgbench(ctx, s, largeScale) },
+		workloads: clusterJobs(),
 	},
-	{name: "spread TPC-C", nodes: 3, load: loadSpreadTPCC, workloads: []job{{
-		name: "10 warehouses", unit: perSecond, clients: []int{chartClients}, duration: longRun,
-		run: ours(func() (workload.Workload, error) { return &workload.TPCC{}, nil }),
-	}}},
+	{
+		name: "4 GB TPC-C", nodes: 3, flags: largeCaches,
+		load:      func(ctx context.Context, s *server) error { return loadWarehouses(ctx, s, largeWarehouses) },
+		workloads: []job{longTPCC(largeWarehouses)},
+	},
+	{
+		name: "spread pgbench", nodes: 3, needs: "pgbench", from: "Debian's postgresql-15",
+		load:      func(ctx context.Context, s *server) error { return loadSpreadPgbench(ctx, s, 12) },
+		workloads: clusterJobs(),
+	},
+	{name: "spread TPC-C", nodes: 3, load: loadSpreadTPCC, workloads: []job{longTPCC(10)}},
 }
 
-func spreadJob(s script) job {
+// largeCaches gives each of the six servers the same memory, because their defaults differ widely.
+var largeCaches = [2][]string{{"--cache=2GiB"}, {"shared_buffers=2GB", "max_wal_size=4GB"}}
+
+func longTPCC(warehouses int) job {
 	return job{
-		name: s.name, unit: perSecond, clients: []int{chartClients}, duration: longRun,
-		run: pgbench("-b", s.builtin, "-M", "prepared"),
+		name: fmt.Sprint(warehouses, " warehouses"), unit: perSecond, clients: []int{chartClients}, duration: longRun,
+		run: ours(func() (workload.Workload, error) { return &workload.TPCC{}, nil }),
+	}
+}
+
+// clusterJobs returns pgbench's scripts with clients on all nodes, and then on one, to which the leases move.
+func clusterJobs() (all []job) {
+	for _, where := range []string{"all nodes", "one node"} {
+		for _, s := range []script{selectOnly, simpleUpdate, tpcb} {
+			j := job{
+				name: s.name + ", clients on " + where, unit: perSecond, clients: []int{chartClients},
+				duration: longRun, run: pgbench("-b", s.builtin, "-M", "prepared"),
+			}
+			if where == "all nodes" {
+				j.clients, j.duration, j.run = []int{peerClients}, longRun/2, onAllNodes(j.run)
+			}
+			all = append(all, j)
+		}
+	}
+	return all
+}
+
+// onAllNodes divides the clients of a workload among three load generators, each of which uses the next node.
+func onAllNodes(run runner) runner {
+	return func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error) {
+		var parts [3]sample
+		var generators errgroup.Group
+		for i := range parts {
+			one := &server{urls: []string{s.url()}}
+			generators.Go(func() (err error) {
+				parts[i], err = run(ctx, one, clients/len(parts), d)
+				return err
+			})
+		}
+		if err := generators.Wait(); err != nil {
+			return sample{}, err
+		}
+		total := sample{latencies: &workload.Histogram{}}
+		for _, p := range parts {
+			total.value, total.count, total.failed = total.value+p.value, total.count+p.count, total.failed+p.failed
+			total.latencies.Merge(p.latencies)
+		}
+		return total, nil
 	}
 }
 

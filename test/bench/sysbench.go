@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"regexp"
+	"slices"
 	"strconv"
 	"time"
 
@@ -20,15 +21,18 @@ func sysbench(ctx context.Context, s *server, arguments ...string) (string, erro
 	if err != nil {
 		return "", err
 	}
-	return runProgram(ctx, "sysbench",
-		append(
-			[]string{
-				"--db-driver=pgsql", "--pgsql-host=" + u.Hostname(), "--pgsql-port=" + u.Port(),
-				"--pgsql-user=" + u.User.Username(), "--pgsql-db=" + u.Path[1:], "--tables=1",
-				"--table-size=" + strconv.Itoa(sysbenchRows),
-			},
-			arguments...,
-		)...)
+	driver, flags := "pgsql", []string{"--tables=1", "--table-size=" + strconv.Itoa(sysbenchRows)}
+	if u.Scheme == "mysql" {
+		// The driver for PostgreSQL also counts a duplicate key as a conflict.
+		driver, flags = u.Scheme, append(flags, "--mysql-ignore-errors=1213,1020,1205,1062")
+	}
+	flags = append(flags, "--db-driver="+driver)
+	for _, setting := range []string{
+		"host=" + u.Hostname(), "port=" + u.Port(), "user=" + u.User.Username(), "db=" + u.Path[1:],
+	} {
+		flags = append(flags, "--"+driver+"-"+setting)
+	}
+	return runProgram(ctx, "sysbench", append(flags, arguments...)...)
 }
 
 func loadSysbench(ctx context.Context, s *server) error {
@@ -57,10 +61,12 @@ func sysbenchJobs() []job {
 	return all
 }
 
-func runSysbench(script string) func(context.Context, *server, int, time.Duration) (sample, error) {
+func runSysbench(script string, flags ...string) runner {
 	return func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error) {
-		out, err := sysbench(ctx, s, "--threads="+strconv.Itoa(clients), "--time="+strconv.Itoa(int(d.Seconds())),
-			"--histogram=on", script, "run")
+		out, err := sysbench(ctx, s, slices.Concat(flags, []string{
+			"--threads=" + strconv.Itoa(clients), "--time=" + strconv.Itoa(int(d.Seconds())), "--histogram=on",
+			script, "run",
+		})...)
 		if err != nil {
 			return sample{}, err
 		}

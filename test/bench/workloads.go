@@ -36,8 +36,11 @@ type job struct {
 	duration time.Duration // 0 selects the duration from the options
 	// before, if set, prepares each run. It is not measured.
 	before func(context.Context, *server) error
-	run    func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error)
+	run    runner
 }
+
+// runner runs a workload once.
+type runner = func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error)
 
 // sample is one run of a job.
 type sample struct {

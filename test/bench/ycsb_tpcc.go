@@ -19,13 +19,15 @@ func loadYCSB(ctx context.Context, s *server) error {
 	return workload.LoadYCSB(ctx, pool, ycsbRows)
 }
 
-func loadTPCC(ctx context.Context, s *server) error {
+func loadTPCC(ctx context.Context, s *server) error { return loadWarehouses(ctx, s, 10) }
+
+func loadWarehouses(ctx context.Context, s *server, warehouses int) error {
 	pool, err := workload.Connect(ctx, s.url(), 2)
 	if err != nil {
 		return err
 	}
 	defer pool.Close()
-	return workload.LoadTPCC(ctx, pool, workload.SpecifiedTPCC(10), func(string) {})
+	return workload.LoadTPCC(ctx, pool, workload.SpecifiedTPCC(warehouses), func(string) {})
 }
 
 // checkTPCC counts the consistency conditions that hold. A violated condition is an error.
@@ -52,7 +54,7 @@ func ycsbJobs() []job {
 }
 
 // ours returns a job that runs a workload of package cmd/workload.
-func ours(choose func() (workload.Workload, error)) func(context.Context, *server, int, time.Duration) (sample, error) {
+func ours(choose func() (workload.Workload, error)) runner {
 	return func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error) {
 		w, err := choose()
 		if err != nil {

@@ -105,7 +105,7 @@ func newServer(settings []string) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := handOver(dir); err != nil {
+	if err := HandOver(dir); err != nil {
 		return nil, err
 	}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -124,8 +124,8 @@ func newServer(settings []string) (*Server, error) {
 	}, nil
 }
 
-// credential returns the user that runs PostgreSQL if this process is root, because PostgreSQL refuses to run as root.
-func credential() (*syscall.Credential, error) {
+// Credential returns the user that runs PostgreSQL if this process is root, because PostgreSQL refuses to run as root.
+func Credential() (*syscall.Credential, error) {
 	if os.Getuid() != 0 {
 		return nil, nil
 	}
@@ -138,9 +138,9 @@ func credential() (*syscall.Credential, error) {
 	return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}, nil
 }
 
-// handOver makes the user that runs PostgreSQL the owner of a file.
-func handOver(path string) error {
-	c, err := credential()
+// HandOver makes the user that runs PostgreSQL the owner of a file.
+func HandOver(path string) error {
+	c, err := Credential()
 	if c == nil {
 		return err
 	}
@@ -157,7 +157,7 @@ func (s *Server) PID() int { return s.server.Process.Pid }
 
 // command prepares one of PostgreSQL's programs.
 func (s *Server) command(program string, arguments ...string) (*exec.Cmd, error) {
-	c, err := credential()
+	c, err := Credential()
 	command := exec.Command(binaries+program, arguments...)
 	// Kill the server if the process that started it dies.
 	command.SysProcAttr = &syscall.SysProcAttr{Credential: c, Pdeathsig: syscall.SIGQUIT}

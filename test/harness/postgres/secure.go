@@ -37,7 +37,7 @@ func (s *Server) startSecure(certificate, key, password string) error {
 		if err := os.WriteFile(path, content, 0o600); err != nil {
 			return err
 		}
-		if err := handOver(path); err != nil {
+		if err := HandOver(path); err != nil {
 			return err
 		}
 	}
