@@ -122,7 +122,7 @@ func TestResultsAreMerged(t *testing.T) {
 func TestGoals(t *testing.T) {
 	r := &Results{Rows: []Row{
 		{Key: on(1, "-S, prepared", 8), Cairn: Figures{Value: 130}, Postgres: Figures{Value: 100}},
-		{Key: on(1, "-N, prepared", 8), Cairn: Figures{Value: 95}, Postgres: Figures{Value: 100}},
+		{Key: on(1, "-N, prepared", 8), Cairn: Figures{Value: 110}, Postgres: Figures{Value: 100}},
 		{Key: on(1, "TPC-B, prepared", 8), Cairn: Figures{Value: 40}, Postgres: Figures{Value: 100}},
 		{Key: on(1, "start", 0), Cairn: Figures{Value: 0.5}},
 		{Key: on(3, "idle CPU", 0), Cairn: Figures{Value: 2.5}},
@@ -132,7 +132,7 @@ func TestGoals(t *testing.T) {
 	}
 	content := goalsTable(r)
 	for _, want := range []string{
-		"| 1.20 | 1.30 | goal |", "| 1.20 | 0.95 | minimum |", "| 1.20 | 0.40 | **neither** |",
+		"| 1.30 | 1.30 | goal |", "| 1.30 | 1.10 | minimum |", "| 1.30 | 0.40 | **neither** |",
 		"| 10.0 | 4.0 | 6.0 | minimum |", "| 0.50 s | goal |", "| 2.5% of a core | **neither** |",
 		"| not measured |  |",
 	} {
