@@ -54,7 +54,8 @@ func (r *Replica) FullVoter() (full kvpb.StoreID) {
 	return full
 }
 
-func (r *Replica) sizeBytes() int64 {
+// SizeBytes returns the size of the keys and values of all versions in the range, as of the applied index.
+func (r *Replica) SizeBytes() int64 {
 	stats := r.Statistics()
 	return stats.KeyBytes + stats.ValueBytes
 }
@@ -73,7 +74,7 @@ func (r *Replica) pauseFullFollowerLocked(m *Message) bool {
 		return false
 	}
 	progress, known := r.progressLocked(m.From.Replica)
-	if !known || m.Raft.GetTerm() != r.mu.term || progress.Match == r.mu.log.last || r.sizeBytes() < m.FullBytes {
+	if !known || m.Raft.GetTerm() != r.mu.term || progress.Match == r.mu.log.last || r.SizeBytes() < m.FullBytes {
 		return false
 	}
 	if r.mu.log.truncatedIndex <= progress.Match && progress.Match < r.flow.splitIndex.Load() &&

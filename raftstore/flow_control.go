@@ -172,7 +172,7 @@ func (r *Replica) watchFollowersLocked() (needed uint64) {
 
 // isLarge reports whether the range keeps its log for absent followers.
 func (r *Replica) isLarge() bool {
-	return r.store.LargeRangeBytes > 0 && r.sizeBytes() > r.store.LargeRangeBytes
+	return r.store.LargeRangeBytes > 0 && r.SizeBytes() > r.store.LargeRangeBytes
 }
 
 // replicatedLocked returns the index up to which no follower of a large range needs the log. A follower that has not
@@ -208,7 +208,7 @@ func (r *Replica) maybeTruncateLog(leads bool) {
 	}
 	limit := int64(maxLogBytes)
 	if r.isLarge() && !r.store.Engines.Full() {
-		to, limit = min(to, r.replicatedLocked()), max(limit, r.sizeBytes()/largeLogShare)
+		to, limit = min(to, r.replicatedLocked()), max(limit, r.SizeBytes()/largeLogShare)
 	}
 	if r.mu.log.bytes > limit {
 		to = r.mu.log.last

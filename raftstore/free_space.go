@@ -49,7 +49,7 @@ func (s *Store) TruncateLogs(ctx context.Context) error {
 func (s *Store) TrimLogs() {
 	trimmed := false
 	for _, r := range s.Replicas() {
-		trimmed = r.truncateUnneeded(max(r.sizeBytes(), negligibleLogBytes)) || trimmed
+		trimmed = r.truncateUnneeded(max(r.SizeBytes(), negligibleLogBytes)) || trimmed
 	}
 	if trimmed {
 		s.sideloader.sweep()

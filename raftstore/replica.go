@@ -362,7 +362,7 @@ func (r *Replica) appendOutgoingLocked(out []Message, m *raftpb.Message) []Messa
 			e.Replicated = r.replicatedLocked()
 		}
 		if r.store.Engines.Full() {
-			e.FullBytes = max(r.sizeBytes(), 1)
+			e.FullBytes = max(r.SizeBytes(), 1)
 		}
 		out = append(out, Message{Range: r.id, To: to, Raft: m, envelope: e})
 	}

@@ -219,7 +219,7 @@ func (s *Server) stores() []allocator.Store {
 func (s *Server) allocatorRange(raft *raftstore.Replica) allocator.Range {
 	d := raft.Descriptor()
 	return allocator.Range{
-		ID: d.Range, Replicas: d.Replicas, Leaseholder: s.Store, Bytes: sizeOf(raft),
+		ID: d.Range, Replicas: d.Replicas, Leaseholder: s.Store, Bytes: raft.SizeBytes(),
 		Load: s.rate(d.Range), Policy: s.policyOf(d).Policy, Gateway: s.mainGateway(d.Range),
 	}
 }

@@ -486,8 +486,8 @@ func (s *Server) considerMerge(raft *raftstore.Replica) {
 	default:
 		limit := s.sizeLimit(d)
 		right, isLocal := s.store.ReplicaFor(d.End)
-		if sizeOf(raft) < limit/mergeSizePart &&
-			(!isLocal || mayMerge(d, right.Descriptor(), sizeOf(raft)+sizeOf(right), 0, limit, 0)) {
+		if raft.SizeBytes() < limit/mergeSizePart &&
+			(!isLocal || mayMerge(d, right.Descriptor(), raft.SizeBytes()+right.SizeBytes(), 0, limit, 0)) {
 			s.queues.merge.addAfter(d.Range, s.MergeAfter)
 		}
 	}

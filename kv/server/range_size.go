@@ -10,7 +10,6 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/raftstore/engine"
 )
 
 // This file decides how large ranges are. A transaction that writes to two ranges costs about twice as much as one that
@@ -23,12 +22,7 @@ import (
 //
 // A range above PieceBytes is called large. Background work visits it part by part; see Server.parts.
 
-func sizeOf(raft *raftstore.Replica) int64 {
-	stats := raft.Statistics()
-	return stats.KeyBytes + stats.ValueBytes
-}
-
-func (s *Server) isLarge(raft *raftstore.Replica) bool { return sizeOf(raft) > s.PieceBytes }
+func (s *Server) isLarge(raft *raftstore.Replica) bool { return raft.SizeBytes() > s.PieceBytes }
 
 // isEverywhere reports whether a range belongs on every node.
 func (s *Server) isEverywhere(d *kvpb.RangeDescriptor) (everywhere bool) {
@@ -56,7 +50,7 @@ func (s *Server) wantsSplit(raft *raftstore.Replica) bool {
 			return true
 		}
 	}
-	return sizeOf(raft) > s.sizeLimit(raft.Descriptor())
+	return raft.SizeBytes() > s.sizeLimit(raft.Descriptor())
 }
 
 // noticeSize queues a range that has just become large. The replica scanner watches it from then on.
@@ -107,7 +101,7 @@ const splitPause = 2 * time.Minute
 // far too large loses three quarters of the limit at a time, and the new range continues with the rest.
 func (s *Server) splitBySize(ctx context.Context, r *replica) error {
 	for s.Clock.PhysicalNow() >= r.splitAfter.Load() {
-		d, size, limit := r.raft.Descriptor(), sizeOf(r.raft), s.PieceBytes
+		d, size, limit := r.raft.Descriptor(), r.raft.SizeBytes(), s.PieceBytes
 		if size > limit && !r.dividing.Load() {
 			limit = s.sizeLimit(d)
 		}
@@ -153,7 +147,7 @@ func (s *Server) parts(raft *raftstore.Replica) ([]kvpb.Span, error) {
 	if err != nil {
 		return nil, err
 	}
-	share := total / (sizeOf(raft)/s.PieceBytes + 1)
+	share := total / (raft.SizeBytes()/s.PieceBytes + 1)
 	var parts []kvpb.Span
 	for _, key := range s.Engines.State.SplitKeys(d.Start, d.End) {
 		part := kvpb.Span{Key: rest.Key, EndKey: key}
@@ -170,6 +164,6 @@ func (s *Server) parts(raft *raftstore.Replica) ([]kvpb.Span, error) {
 
 // diskUsage estimates the bytes that a span takes in SSTables.
 func (s *Server) diskUsage(span kvpb.Span) (int64, error) {
-	used, err := s.Engines.State.EstimateDiskUsage(engine.AppendKey(nil, span.Key), engine.AppendKey(nil, span.EndKey))
+	used, err := mvcc.DiskUsage(s.Engines.State)(span.Key, span.EndKey)
 	return int64(used), err
 }

@@ -59,7 +59,7 @@ func (c *testCluster) follower() *testNode {
 // dataBytes returns the size of a node's replicas.
 func (n *testNode) dataBytes() (total int64) {
 	for _, raft := range n.server.store.Replicas() {
-		total += sizeOf(raft)
+		total += raft.SizeBytes()
 	}
 	return total
 }

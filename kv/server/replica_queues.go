@@ -328,7 +328,7 @@ func (s *Server) onLeader(
 		if l := raft.Lease(s.Clock.Now()); l.State != raftstore.LeaseExpired && !l.Mine {
 			return 0, nil
 		}
-		copying := time.Duration(sizeOf(raft)/s.snapshotRate()) * time.Second
+		copying := time.Duration(raft.SizeBytes()/s.snapshotRate()) * time.Second
 		ctx, cancel := context.WithTimeout(ctx, queueTimeout+slowestCopy*copying)
 		defer cancel()
 		err := work(ctx, raft)
