@@ -175,6 +175,8 @@ func describeSpan(d *kvpb.RangeDescriptor) string {
 		return " (the directory of ranges)"
 	case string(d.Start) < string(keys.TableMin):
 		return " (the system's own keys)"
+	case keys.GroupOf(d.Start) != nil:
+		return " (of colocated tables)"
 	}
 	if id, ok := keys.TableOf(d.Start); ok {
 		return fmt.Sprintf(" (of the table with the oid %d)", id)

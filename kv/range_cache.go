@@ -7,6 +7,7 @@ import (
 	"sort"
 	"sync"
 
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -88,6 +89,7 @@ func (c *rangeCache) afterLocked(key []byte) int {
 
 // lookup returns the cached range that contains key, or nil.
 func (c *rangeCache) lookup(key []byte) *cachedRange {
+	key = keys.Address(key)
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	_, found := c.lookupLocked(key)

@@ -109,8 +109,9 @@ func (r *Router) Places(ctx context.Context, span kvpb.Span) ([]Place, error) {
 			return nil, err
 		}
 		place := Place{span, known.leaseholder.Node}
-		if bytes.Compare(known.descriptor.End, span.EndKey) < 0 {
-			place.EndKey = known.descriptor.End
+		place.EndKey, err = known.partEnd(&kvpb.Request{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey})
+		if err != nil {
+			return nil, err
 		}
 		places, span.Key = append(places, place), place.EndKey
 	}
@@ -157,7 +158,7 @@ func (r *Router) readMeta(
 	response, err := r.Send(ctx, &kvpb.BatchRequest{
 		Header: kvpb.Header{MaxKeys: 16, Timestamp: at},
 		Requests: []kvpb.Request{{
-			Kind: kvpb.Scan, Key: keys.Meta(keys.Next(key)), EndKey: keys.MetaMax,
+			Kind: kvpb.Scan, Key: keys.Meta(keys.Next(keys.Address(key))), EndKey: keys.MetaMax,
 		}},
 	})
 	if err != nil {

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/cairndb/cairn/kv/invariants"
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -23,6 +25,9 @@ var errEmptyBatch = &kvpb.Error{Detail: &kvpb.RequestError{Message: "a batch wit
 func (r *Router) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
 	if len(b.Requests) == 0 {
 		return nil, errEmptyBatch
+	}
+	if invariants.Enabled {
+		assertRoutable(b.Requests)
 	}
 	pauses := r.newBackoff()
 	if len(b.Requests) >= 2*fewLookups && runtime.GOMAXPROCS(0) > 1 && r.areLookups(b) {
@@ -64,12 +69,43 @@ func (r *Router) send(ctx context.Context, b *kvpb.BatchRequest, pauses *backoff
 
 func within(requests []kvpb.Request, d *kvpb.RangeDescriptor) bool {
 	for i := range requests {
-		q := &requests[i]
-		if !d.ContainsSpan(kvpb.Span{Key: q.Key, EndKey: spanEnd(q)}) {
+		if q := &requests[i]; bounded(q) && !d.ContainsRequest(q) || !bounded(q) && !d.Contains(q.Key) {
 			return false
 		}
 	}
 	return true
+}
+
+var errSpansIndexes = &kvpb.Error{
+	Detail: &kvpb.RequestError{Message: "the span of a request enters or leaves a colocated index"}, Index: -1,
+}
+
+// isRoutable reports whether a span request that touches a group of colocated indexes can be divided among its ranges.
+// See keys.MayShareSpan.
+func isRoutable(q *kvpb.Request) bool {
+	return q.Kind == kvpb.VerifyProtection || kvpb.Span{Key: q.Key, EndKey: q.EndKey}.InOneIndex()
+}
+
+// assertRoutable finds the requests that would fail once their group has been divided.
+func assertRoutable(requests []kvpb.Request) {
+	for i := range requests {
+		q := &requests[i]
+		if bounded(q) && (keys.GroupOf(q.Key) != nil || keys.GroupOf(q.EndKey) != nil) && !isRoutable(q) {
+			invariants.Violated("a request of kind %d from %x to %x leaves a colocated index", q.Kind, q.Key, q.EndKey)
+		}
+	}
+}
+
+// partEnd returns the end of the first part of a span request that begins in the range.
+func (r *cachedRange) partEnd(q *kvpb.Request) ([]byte, error) {
+	end := r.descriptor.RequestEnd(q)
+	if bytes.Compare(q.EndKey, end) <= 0 {
+		return q.EndKey, nil
+	}
+	if !r.descriptor.Bounds().IsContiguous() && !isRoutable(q) {
+		return nil, errSpansIndexes
+	}
+	return end, nil
 }
 
 // spanEnd returns the end key of a span request, or nil for a point request.
@@ -360,7 +396,7 @@ func touches(q *kvpb.Request, d *kvpb.RangeDescriptor) bool {
 	if len(end) == 0 {
 		return d.Contains(q.Key)
 	}
-	return bytes.Compare(q.Key, d.End) < 0 && bytes.Compare(d.Start, end) < 0
+	return d.Bounds().Overlaps(kvpb.Span{Key: q.Key, EndKey: end}.Bounds())
 }
 
 // sendBounded sends the requests one by one, each range by range in its scan direction, until the batch's limit is
@@ -457,41 +493,26 @@ func joinResume(kind kvpb.Kind, left, behind *kvpb.Span) *kvpb.Span {
 
 // firstPart splits a request into the part on the first range that it visits and the rest.
 func (r *Router) firstPart(ctx context.Context, q kvpb.Request) (part kvpb.Request, rest *kvpb.Span, err error) {
-	end := spanEnd(&q)
-	if len(end) == 0 {
+	if !bounded(&q) {
 		return q, nil, nil
 	}
-	if q.Kind != kvpb.ReverseScan {
-		known, err := r.find(ctx, q.Key)
+	// The last range of a reverse scan is searched from the front, because the range cache and the meta range are
+	// ordered by end key. Its descriptor's start is of no use. That may predate a split of which only the left half is
+	// known, and send would then divide the same request again without end.
+	for part = q; ; {
+		known, err := r.find(ctx, part.Key)
 		if err != nil {
 			return q, nil, err
 		}
-		if bytes.Compare(known.descriptor.End, end) >= 0 {
-			return q, nil, nil
+		end, err := known.partEnd(&part)
+		if err != nil || bytes.Equal(end, q.EndKey) {
+			return part, rest, err
 		}
-		part = q
-		part.EndKey = known.descriptor.End
-		return part, &kvpb.Span{Key: known.descriptor.End, EndKey: end}, nil
-	}
-	// Find the last range of the span. Search from the front, because the range cache and the meta range are ordered by
-	// end key.
-	from := q.Key
-	for {
-		known, err := r.find(ctx, from)
-		if err != nil {
-			return q, nil, err
+		if q.Kind != kvpb.ReverseScan {
+			part.EndKey = end
+			return part, &kvpb.Span{Key: end, EndKey: q.EndKey}, nil
 		}
-		if bytes.Compare(known.descriptor.End, end) >= 0 {
-			if bytes.Equal(from, q.Key) {
-				return q, nil, nil
-			}
-			// Do not use the descriptor's start. It may predate a split of which only the left half is known, and send
-			// would then divide the same request again without end.
-			part = q
-			part.Key = from
-			return part, &kvpb.Span{Key: q.Key, EndKey: part.Key}, nil
-		}
-		from = known.descriptor.End
+		part.Key, rest = end, &kvpb.Span{Key: q.Key, EndKey: end}
 	}
 }
 
@@ -540,7 +561,6 @@ func (r *Router) splitByRange(ctx context.Context, b *kvpb.BatchRequest) ([]*par
 	var p *part // the part of the previous request
 	for done, i := range visitingOrder(b.Requests) {
 		q := b.Requests[i]
-		end := spanEnd(&q)
 		for {
 			if p == nil || !p.known.descriptor.Contains(q.Key) {
 				known, err := r.find(ctx, q.Key)
@@ -555,19 +575,18 @@ func (r *Router) splitByRange(ctx context.Context, b *kvpb.BatchRequest) ([]*par
 					parts = append(parts, p)
 				}
 			}
-			known := p.known
-			cut := q
-			over := len(end) == 0 || bytes.Compare(end, known.descriptor.End) <= 0
-			if !over {
-				q.Fragment = nil
-				cut = q
-				cut.EndKey = known.descriptor.End
-			}
-			p.add(cut, i)
-			if over {
+			if !bounded(&q) || p.known.descriptor.ContainsRequest(&q) {
+				p.add(q, i)
 				break
 			}
-			q.Key = known.descriptor.End
+			end, err := p.known.partEnd(&q)
+			if err != nil {
+				return nil, err
+			}
+			q.Fragment = nil
+			cut := q
+			cut.EndKey, q.Key = end, end
+			p.add(cut, i)
 		}
 	}
 	return parts, nil

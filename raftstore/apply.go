@@ -324,10 +324,13 @@ func (r *Replica) remove() error {
 	r.store.mu.Lock()
 	r.store.forgetLocked(r)
 	r.store.mu.Unlock()
-	large := r.store.isLarge(d)
+	large, err := r.store.largeSpans(d)
+	if err != nil {
+		return err
+	}
 	batch := r.store.Engines.State.NewBatch()
 	defer batch.Close()
-	if err := clearRange(batch, d); err != nil {
+	if err := clearBounds(r.store.Engines.State, batch, d.Bounds()); err != nil {
 		return err
 	}
 	if err := clearReplica(batch, r.id); err != nil {
@@ -342,11 +345,9 @@ func (r *Replica) remove() error {
 	if err := r.store.flusher.flush(); err != nil {
 		return err
 	}
-	if data := spansOf(d)[dataSpan]; large {
+	for _, data := range large {
 		// The data is already deleted. Excising it saves compactions from reading all of it only to drop it.
-		if err := r.store.Engines.State.Excise(r.store.ctx, pebble.KeyRange{
-			Start: data.from, End: data.to,
-		}); err != nil {
+		if err := r.store.Engines.State.Excise(r.store.ctx, data); err != nil {
 			r.store.Logger.Warn("failed to excise the SSTables of a removed replica", "range", r.id, "error", err)
 		}
 	}

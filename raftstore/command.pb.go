@@ -36,7 +36,7 @@ type Command struct {
 	Amend *kvpb.RangeDescriptor
 	// Check is the ID of a consistency check. Each replica hashes its data at this log index. See consistency.go.
 	Check uint64
-	// CheckSpan limits the check to a part of the range.
+	// CheckSpan limits the check to a part of the range. Its keys are addresses.
 	CheckSpan *kvpb.Span
 	// LeaseSequence identifies the lease under which the command was evaluated. The command is applied only if that
 	// lease is still the current one.

@@ -102,9 +102,10 @@ func contentOf(r checkReport) string {
 	return string(binary.BigEndian.AppendUint64(nil, r.index)) + string(r.sum) + string(r.kept.Append(nil))
 }
 
-// CheckConsistency compares the data of all replicas of the range within a span. It must be called on the leaseholder,
+// CheckConsistency compares the data of all replicas of the range within b. It must be called on the leaseholder,
 // and takes as long as reading that data at checkBytesPerSecond. It measures the statistics only of a whole range.
-func (r *Replica) CheckConsistency(ctx context.Context, span kvpb.Span) (CheckResult, error) {
+func (r *Replica) CheckConsistency(ctx context.Context, b kvpb.Bounds) (CheckResult, error) {
+	span := kvpb.Span{Key: b.Start, EndKey: b.End}
 	id := r.store.nextID.Add(1)
 	check := &consistencyCheck{id: id, reports: map[kvpb.ReplicaID]checkReport{}, changed: make(chan struct{}, 1)}
 	r.mu.Lock()
@@ -252,11 +253,11 @@ func (r *Replica) sendReport(to kvpb.ReplicaDescriptor, report checkReport) {
 	})
 }
 
-// pinnedRanges returns the spans of the state engine that hold a replica's data and metadata.
+// pinnedRanges returns the spans of the state engine that cover a replica's data and metadata.
 func (r *Replica) pinnedRanges(d *kvpb.RangeDescriptor) []pebble.KeyRange {
 	from, to := keys.ReplicaSpan(int64(r.id))
 	ranges := []pebble.KeyRange{{Start: engine.AppendKey(nil, from), End: engine.AppendKey(nil, to)}}
-	for _, s := range spansOf(d) {
+	for _, s := range engineSpans(d.Bounds().Extent()) {
 		ranges = append(ranges, pebble.KeyRange{Start: s.from, End: s.to})
 	}
 	return ranges
@@ -267,7 +268,11 @@ func (r *Replica) pinnedRanges(d *kvpb.RangeDescriptor) []pebble.KeyRange {
 func (s *Store) HashContent(from engine.Reader, d *kvpb.RangeDescriptor) ([]byte, error) {
 	hash := sha256.New()
 	unpaid := 0
-	for _, span := range spansOf(d) {
+	global, err := engine.Spans(from, d.Bounds())
+	if err != nil {
+		return nil, err
+	}
+	for _, span := range engineSpans(global...) {
 		iter, err := from.NewIter(&pebble.IterOptions{LowerBound: span.from, UpperBound: span.to})
 		if err != nil {
 			return nil, err

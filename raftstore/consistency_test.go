@@ -100,7 +100,7 @@ func TestCheckFindsWhatWasChangedBehindAReplicasBack(t *testing.T) {
 		}()
 		check := func() CheckResult {
 			for {
-				all := kvpb.Span{Key: keys.Min, EndKey: keys.Max}
+				all := kvpb.Bounds{Start: keys.Min, End: keys.Max}
 				v, err := holder(t, machines, 1).CheckConsistency(t.Context(), all)
 				if _, rejected := errors.AsType[*RejectedError](err); rejected {
 					continue

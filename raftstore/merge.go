@@ -325,7 +325,7 @@ func (s *Store) dropSubsumed(d *kvpb.RangeDescriptor, taken []*Replica) error {
 	batch := s.Engines.State.NewBatch()
 	defer batch.Close()
 	for _, r := range taken {
-		if err := clearSubsumed(batch, d, r.Descriptor(), r.replicaID); err != nil {
+		if err := s.clearSubsumed(batch, d, r.Descriptor(), r.replicaID); err != nil {
 			return err
 		}
 	}
@@ -347,13 +347,9 @@ func (s *Store) dropSubsumed(d *kvpb.RangeDescriptor, taken []*Replica) error {
 
 // clearSubsumed adds the removal of a subsumed replica to the batch. It deletes the replica's metadata and any data
 // beyond the end of the subsuming range.
-func clearSubsumed(batch *pebble.Batch, by, d *kvpb.RangeDescriptor, id kvpb.ReplicaID) error {
-	if string(by.End) < string(d.End) {
-		beyond := *d
-		beyond.Start = by.End
-		if err := clearRange(batch, &beyond); err != nil {
-			return err
-		}
+func (s *Store) clearSubsumed(batch *pebble.Batch, by, d *kvpb.RangeDescriptor, id kvpb.ReplicaID) error {
+	if err := clearBounds(s.Engines.State, batch, kvpb.Bounds{Start: by.End, End: d.End}); err != nil {
+		return err
 	}
 	if err := clearReplica(batch, d.Range); err != nil {
 		return err
@@ -398,7 +394,7 @@ func (s *Store) dropSubsumedReplicas() error {
 			if !subsumes(over, gone.Descriptor()) || slices.Contains(dead, gone.id) {
 				continue
 			}
-			if err := clearSubsumed(batch, over, gone.Descriptor(), gone.replicaID); err != nil {
+			if err := s.clearSubsumed(batch, over, gone.Descriptor(), gone.replicaID); err != nil {
 				return err
 			}
 			dead = append(dead, gone.id)

@@ -70,6 +70,8 @@ type SnapshotHeader struct {
 	Clock hlc.Timestamp
 	// SizeBytes is the logical size of the range. Compression usually makes the snapshot smaller.
 	SizeBytes int64
+	// Indexes has the prefixes of the colocated indexes of which the content has a part. See engine.DividedIndexes.
+	Indexes [][]byte
 }
 
 // Append appends the encoding of m to b.
@@ -195,6 +197,9 @@ func (m *SnapshotHeader) Append(b []byte) []byte {
 	}
 	b = wire.AppendTimestamp(b, 7, m.Clock)
 	b = wire.AppendInt(b, 8, m.SizeBytes)
+	for _, v := range m.Indexes {
+		b = wire.AppendBytes(b, 9, v)
+	}
 	return b
 }
 
@@ -220,6 +225,8 @@ func (m *SnapshotHeader) Unmarshal(b []byte) error {
 			m.Clock = d.Timestamp()
 		case 8:
 			m.SizeBytes = d.Int()
+		case 9:
+			m.Indexes = append(m.Indexes, d.Bytes())
 		}
 	}
 	return d.Err()

@@ -34,17 +34,19 @@ func ApplyRecovery(e *engine.Engines, store kvpb.StoreID, plan *RecoveryPlan) er
 			return fmt.Errorf("range %d: %w", discard.Range, err)
 		}
 	}
-	var lost engine.Gaps // No other replica is left to fill these.
+	var damaged []*kvpb.RangeDescriptor // No other replica is left to fill their gaps.
 	for i := range plan.Ranges {
 		r := &plan.Ranges[i]
 		if r.Descriptor.Replicas[0].Store != store {
 			continue
 		}
-		gaps := gapsOf(&r.Descriptor, e.Gaps())
+		gaps := unfilledGaps(e, &r.Descriptor)
 		if len(gaps) > 0 && r.Source != nil && !r.Source.Damaged {
 			return fmt.Errorf("range %d: %w", r.Descriptor.Range, ErrPlanOutdated)
 		}
-		lost = append(lost, gaps...)
+		if len(gaps) > 0 {
+			damaged = append(damaged, &r.Descriptor)
+		}
 		if err := recoverRange(e, state, log, r); err != nil {
 			return fmt.Errorf("range %d: %w", r.Descriptor.Range, err)
 		}
@@ -60,7 +62,19 @@ func ApplyRecovery(e *engine.Engines, store kvpb.StoreID, plan *RecoveryPlan) er
 	if err := e.State.Flush(); err != nil {
 		return err
 	}
-	return e.CloseGaps(context.Background(), lost...)
+	for _, d := range damaged {
+		if err := acceptGapsOf(e, d); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func acceptGapsOf(e *engine.Engines, d *kvpb.RangeDescriptor) error {
+	if d.Bounds().IsContiguous() {
+		return e.CloseGaps(context.Background(), unfilledGaps(e, d)...)
+	}
+	return e.MarkValid(context.Background(), d.Bounds())
 }
 
 // storedDescriptor returns the descriptor of the store's replica of a range, or nil if it has none.
@@ -82,7 +96,7 @@ func discardReplica(e *engine.Engines, state *pebble.Batch, discard Discard) err
 	if _, same := replicaByID(d, discard.Replica.Replica); !same {
 		return ErrPlanOutdated
 	}
-	return errors.Join(clearRange(state, d), clearReplica(state, d.Range),
+	return errors.Join(clearBounds(e.State, state, d.Bounds()), clearReplica(state, d.Range),
 		writeTombstone(state, d.Range, discard.Replica.Replica))
 }
 

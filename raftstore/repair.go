@@ -2,6 +2,7 @@ package raftstore
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -69,18 +70,23 @@ func boundsOf(s kvpb.Span) *pebble.IterOptions {
 	return &pebble.IterOptions{LowerBound: engine.AppendKey(nil, s.Key), UpperBound: engine.AppendKey(nil, s.EndKey)}
 }
 
-// gapsOf returns the parts of the gaps that belong to a range.
+// gapsOf returns the parts of the gaps in which a range may have keys.
 func gapsOf(d *kvpb.RangeDescriptor, gaps engine.Gaps) (own engine.Gaps) {
 	if len(gaps) == 0 {
 		return nil
 	}
-	for _, s := range keySpansOf(d) {
+	for _, s := range withLocalKeys(d.Bounds().Extent()) {
 		own = append(own, gaps.Within(s)...)
 	}
 	return own
 }
 
-func (r *Replica) gaps() engine.Gaps { return gapsOf(r.Descriptor(), r.store.Engines.Gaps()) }
+// unfilledGaps returns the gaps of a store that a range has yet to fill.
+func unfilledGaps(e *engine.Engines, d *kvpb.RangeDescriptor) engine.Gaps {
+	return gapsOf(d, e.GapsFor(d.Bounds()))
+}
+
+func (r *Replica) gaps() engine.Gaps { return unfilledGaps(r.store.Engines, r.Descriptor()) }
 
 func (r *Replica) hasGaps() bool { return len(r.gaps()) > 0 }
 
@@ -100,14 +106,17 @@ func (r *Replica) passLeadershipOn() {
 
 // RewriteRequest asks the leaseholder of a range to rewrite a gap.
 type RewriteRequest struct {
-	Range kvpb.RangeID
-	Span  kvpb.Span
+	Range  kvpb.RangeID
+	Bounds kvpb.Bounds // those of the damaged replica
+	// Indexes is engine.DividedIndexes of the damaged replica, on which deleted keys may have returned.
+	Indexes [][]byte
+	Span    kvpb.Span
 	// Resume, if not nil, is the engine key of the version of Span.Key at which to begin.
 	Resume []byte
 }
 
-// RewriteResponse says that the span was rewritten from its start up to End, by a command at or before Index. Resume is
-// for the request that continues at End.
+// RewriteResponse says that the range's keys in the span were rewritten up to End, by a command at or before Index.
+// Resume is for the request that continues at End.
 type RewriteResponse struct {
 	End, Resume []byte
 	Index       uint64
@@ -121,12 +130,12 @@ const rewriteBytes = 1 << 20
 // NewRewrite adds the effects that rewrite the beginning of a span to an empty batch. The caller holds the lease,
 // blocks all requests to the range until the batch has been applied, and then sets the Index of the response.
 func (r *Replica) NewRewrite(batch *pebble.Batch, q *RewriteRequest) (*RewriteResponse, error) {
-	own := gapsOf(r.Descriptor(), engine.Gaps{q.Span})
-	if len(own) == 0 || !bytes.Equal(own[0].Key, q.Span.Key) {
-		return nil, fmt.Errorf("key %x no longer belongs to range %d", q.Span.Key, r.id)
+	own, err := r.spansToRewrite(q)
+	if err != nil || len(own) == 0 {
+		return &RewriteResponse{End: q.Span.EndKey}, err
 	}
 	bounds := boundsOf(own[0])
-	if q.Resume != nil {
+	if q.Resume != nil && bytes.Equal(own[0].Key, q.Span.Key) {
 		bounds.LowerBound = q.Resume
 	}
 	iter, err := r.store.Engines.State.NewIter(bounds)
@@ -155,37 +164,71 @@ func (r *Replica) NewRewrite(batch *pebble.Batch, q *RewriteRequest) (*RewriteRe
 		batch.DeleteRange(bounds.LowerBound, end, nil), batch.Apply(pairs, nil))
 }
 
+// spansToRewrite returns the parts of a request's span in which either replica may have keys of the range.
+func (r *Replica) spansToRewrite(q *RewriteRequest) ([]kvpb.Span, error) {
+	b := r.Descriptor().Bounds()
+	if !bytes.Equal(b.Start, q.Bounds.Start) || !bytes.Equal(b.End, q.Bounds.End) {
+		return nil, fmt.Errorf("the bounds of range %d have changed", r.id)
+	}
+	indexes, err := engine.DividedIndexes(r.store.Engines.State, b)
+	if err := cmp.Or(err, checkIndexes(q.Indexes)); err != nil {
+		return nil, err
+	}
+	indexes = append(indexes, q.Indexes...)
+	slices.SortFunc(indexes, bytes.Compare)
+	return engine.Gaps(withLocalKeys(b.Spans(slices.CompactFunc(indexes, bytes.Equal))...)).Within(q.Span), nil
+}
+
 // RewriteFunc sends a request to a node.
 type RewriteFunc func(context.Context, kvpb.NodeID, *RewriteRequest) (*RewriteResponse, error)
 
 // FillGaps tries once to fill each of the store's gaps, and returns the last failure. Calls must not be concurrent.
 func (s *Store) FillGaps(ctx context.Context, rewrite RewriteFunc) error {
-	// A gap outside of all replicas needs no repair, because a new replica's snapshot replaces its spans. The lock
-	// excludes the moments in which a split or a merge has taken keys from one replica but not given them to the other.
+	failure := s.closeUnusedGaps(ctx)
+	for _, r := range s.Replicas() {
+		if !r.hasGaps() {
+			continue
+		}
+		d := r.Descriptor()
+		filled, err := r.fillGaps(ctx, d, rewrite)
+		if d.Bounds().IsContiguous() {
+			err = errors.Join(err, s.Engines.CloseGaps(ctx, filled...))
+		} else if err == nil {
+			err = s.Engines.MarkValid(ctx, d.Bounds())
+		}
+		if err != nil {
+			failure = fmt.Errorf("range %d: %w", r.id, err)
+		} else {
+			s.Logger.Info("repaired a damaged replica", "range", r.id)
+		}
+	}
+	return cmp.Or(s.closeUnusedGaps(ctx), failure)
+}
+
+// closeUnusedGaps closes the gaps that no replica has to fill. A new replica's snapshot replaces its spans.
+func (s *Store) closeUnusedGaps(ctx context.Context) error {
+	// The lock excludes the moments in which a split or a merge has taken keys from one replica but not given them to
+	// the other.
 	s.creating.Lock()
 	unused := s.Engines.Gaps()
 	for _, r := range s.Replicas() {
 		unused = unused.Without(r.gaps()...)
 	}
 	s.creating.Unlock()
-	failure := s.Engines.CloseGaps(ctx, unused...)
-	for _, r := range s.Replicas() {
-		filled, err := r.fillGaps(ctx, rewrite)
-		err = errors.Join(err, s.Engines.CloseGaps(ctx, filled...))
-		if err != nil {
-			failure = fmt.Errorf("range %d: %w", r.id, err)
-		} else if len(filled) > 0 {
-			s.Logger.Info("repaired a damaged replica", "range", r.id)
-		}
-	}
-	return failure
+	return s.Engines.CloseGaps(ctx, unused...)
 }
 
-// fillGaps returns the spans that it has filled, even after an error.
-func (r *Replica) fillGaps(ctx context.Context, rewrite RewriteFunc) (filled []kvpb.Span, err error) {
+// fillGaps returns the spans in which it has filled the keys of d, even after an error.
+func (r *Replica) fillGaps(
+	ctx context.Context, d *kvpb.RangeDescriptor, rewrite RewriteFunc,
+) (filled []kvpb.Span, err error) {
 	pace := pacer{bytesPerSecond: r.store.sendingPacer.bytesPerSecond}
-	for _, gap := range r.gaps() {
-		rest := &RewriteRequest{Range: r.id, Span: gap}
+	indexes, err := engine.DividedIndexes(r.store.Engines.State, d.Bounds())
+	if err != nil {
+		return nil, err
+	}
+	for _, gap := range unfilledGaps(r.store.Engines, d) {
+		rest := &RewriteRequest{Range: r.id, Bounds: d.Bounds(), Indexes: indexes, Span: gap}
 		for bytes.Compare(rest.Span.Key, gap.EndKey) < 0 {
 			response, err := r.requestRewrite(ctx, rewrite, rest)
 			if err != nil {

@@ -2,6 +2,7 @@ package raftstore
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,39 +47,42 @@ const DefaultSnapshotBytesPerSecond = 52 << 20
 // span is the keys [from, to) of the state engine.
 type span struct{ from, to []byte }
 
-// Indexes into the result of spansOf.
-const (
-	locksSpan = 1
-	dataSpan  = 2
-
-	numberOfSpans = 3
-)
-
-// keySpansOf returns the spans of a range's transaction records, locks and data, in that order.
-func keySpansOf(d *kvpb.RangeDescriptor) [numberOfSpans]kvpb.Span {
-	records, recordsEnd := keys.TxnRecordSpan(d.Start, d.End)
-	locks, locksEnd := keys.LockSpan(d.Start, d.End)
-	return [...]kvpb.Span{
-		{Key: records, EndKey: recordsEnd}, {Key: locks, EndKey: locksEnd}, {Key: d.Start, EndKey: d.End},
+// withLocalKeys returns the spans of the transaction records, then of the locks, and then of the data that belong to
+// some sorted spans of global keys. That is their order in the state engine.
+func withLocalKeys(global ...kvpb.Span) []kvpb.Span {
+	n := len(global)
+	all := slices.Repeat(global, 3)
+	for i, s := range global {
+		all[i].Key, all[i].EndKey = keys.TxnRecordSpan(s.Key, s.EndKey)
+		all[n+i].Key, all[n+i].EndKey = keys.LockSpan(s.Key, s.EndKey)
 	}
+	return all
 }
 
-// spansOf is keySpansOf with the keys of the state engine.
-func spansOf(d *kvpb.RangeDescriptor) []span {
-	spans := make([]span, numberOfSpans)
-	for i, s := range keySpansOf(d) {
-		spans[i] = span{engine.AppendKey(nil, s.Key), engine.AppendKey(nil, s.EndKey)}
+// engineSpans is withLocalKeys with the keys of the state engine.
+func engineSpans(global ...kvpb.Span) (spans []span) {
+	for _, s := range withLocalKeys(global...) {
+		spans = append(spans, span{engine.AppendKey(nil, s.Key), engine.AppendKey(nil, s.EndKey)})
 	}
 	return spans
 }
 
-func clearRange(w *pebble.Batch, d *kvpb.RangeDescriptor) error {
-	for _, s := range spansOf(d) {
-		if err := w.DeleteRange(s.from, s.to, nil); err != nil {
-			return err
-		}
+// dataSpanOf returns the position of the data among the engineSpans of contiguous bounds, and -1 for other bounds. Only
+// that span can be replaced with whole SSTables, because Pebble excises one span in an ingestion.
+func dataSpanOf(b kvpb.Bounds) int {
+	if b.IsContiguous() {
+		return 2
 	}
-	return nil
+	return -1
+}
+
+// clearBounds adds the deletion of everything that the state engine has within some bounds to a batch.
+func clearBounds(state engine.Reader, w *pebble.Batch, b kvpb.Bounds) error {
+	global, err := engine.Spans(state, b)
+	for _, s := range engineSpans(global...) {
+		err = cmp.Or(err, w.DeleteRange(s.from, s.to, nil))
+	}
+	return err
 }
 
 func clearReplica(w *pebble.Batch, id kvpb.RangeID) error {
@@ -109,7 +113,7 @@ func (r *Replica) sendSnapshot(
 		return 0, nil, errNoLeader
 	}
 	d := r.Descriptor()
-	if len(gapsOf(d, r.store.Engines.Gaps())) > 0 {
+	if len(unfilledGaps(r.store.Engines, d)) > 0 {
 		return 0, nil, errHasGaps
 	}
 	pinned, err := r.pinState(d)
@@ -128,6 +132,9 @@ func (r *Replica) sendSnapshot(
 	}
 	if bytes.Compare(header.Descriptor.Start, d.Start) < 0 || bytes.Compare(d.End, header.Descriptor.End) < 0 {
 		return 0, nil, errors.New("the range's bounds changed")
+	}
+	if header.Indexes, err = engine.DividedIndexes(pinned, header.Descriptor.Bounds()); err != nil {
+		return 0, nil, err
 	}
 	unpin = r.pinLog(applied.index)
 	if message != nil {
@@ -153,9 +160,20 @@ const largeRangeBytes = 4 << 20
 
 // isLarge reports whether a range is known to take at least largeRangeBytes on this store.
 func (s *Store) isLarge(d *kvpb.RangeDescriptor) bool {
-	data := spansOf(d)[dataSpan]
-	size, err := s.Engines.State.EstimateDiskUsage(data.from, data.to)
+	size, err := s.Engines.State.DiskUsage(d.Bounds())
 	return err == nil && size >= largeRangeBytes
+}
+
+// largeSpans returns those spans of a range's data that are known to take at least largeRangeBytes.
+func (s *Store) largeSpans(d *kvpb.RangeDescriptor) (large []pebble.KeyRange, _ error) {
+	spans, err := engine.Spans(s.Engines.State, d.Bounds())
+	for _, span := range spans {
+		data := pebble.KeyRange{Start: engine.AppendKey(nil, span.Key), End: engine.AppendKey(nil, span.EndKey)}
+		if size, err := s.Engines.State.EstimateDiskUsage(data.Start, data.End); err == nil && size >= largeRangeBytes {
+			large = append(large, data)
+		}
+	}
+	return large, err
 }
 
 // pinState returns a consistent view of the replica's current state, which the caller reads once and closes. The view
@@ -218,6 +236,9 @@ func (s *Store) HandleSnapshot(ctx context.Context, header SnapshotHeader, conte
 		return fmt.Errorf("the snapshot is for store %d, this is store %d", header.To.Store, s.Config.Store)
 	}
 	id := header.Descriptor.Range
+	if err := checkIndexes(header.Indexes); err != nil {
+		return err
+	}
 	if !s.updateClock(header.Clock) {
 		return fmt.Errorf("the clock of store %d is too far from that of store %d", header.From.Store, s.Config.Store)
 	}
@@ -259,6 +280,18 @@ func (s *Store) HandleSnapshot(ctx context.Context, header SnapshotHeader, conte
 	return s.receiveSnapshot(ctx, header, content)
 }
 
+// checkIndexes returns an error unless a list from another store could be the result of engine.DividedIndexes.
+func checkIndexes(indexes [][]byte) error {
+	var previous []byte
+	for _, index := range indexes {
+		if bytes.Compare(previous, index) >= 0 || !bytes.Equal(index, keys.ColocatedIndexOf(index)) {
+			return fmt.Errorf("the prefix %x of a colocated index is malformed or out of order", index)
+		}
+		previous = index
+	}
+	return nil
+}
+
 // Arriving returns the number of new replicas whose snapshots are queued or being received.
 func (s *Store) Arriving() int { return int(s.arriving.Load()) }
 
@@ -278,7 +311,7 @@ func (s *Store) receiveSnapshot(ctx context.Context, header SnapshotHeader, cont
 			return err
 		}
 	}
-	received := &receivedSnapshot{header: header, content: s.newIncomingState(&header.Descriptor)}
+	received := &receivedSnapshot{header: header, content: s.newIncomingState(&header)}
 	if err := s.readSnapshot(ctx, received, content); err != nil {
 		received.content.discard()
 		return err

@@ -16,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
@@ -56,11 +57,13 @@ func writeSnapshot(out io.Writer, from engine.Reader, h *SnapshotHeader, applied
 	if err := w.write(applied); err != nil {
 		return err
 	}
-	for i, s := range spansOf(&h.Descriptor) {
+	bounds := h.Descriptor.Bounds()
+	for i, s := range engineSpans(bounds.Spans(h.Indexes)...) {
+		hasLocks := bytes.HasPrefix(s.from, keys.AppendLock(nil, nil))
 		var err error
-		if checkpoint, ok := from.(*engine.Checkpoint); ok && i == dataSpan {
+		if checkpoint, ok := from.(*engine.Checkpoint); ok && i == dataSpanOf(bounds) {
 			err = w.writeSSTables(checkpoint, s)
-		} else if i != locksSpan || !faultinject.Broken(faultinject.SnapshotCarriesLocks) {
+		} else if !hasLocks || !faultinject.Broken(faultinject.SnapshotCarriesLocks) {
 			err = w.writePairs(from, s, nil)
 		}
 		if err != nil {

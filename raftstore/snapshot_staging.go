@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
@@ -30,12 +31,13 @@ import (
 type incomingState struct {
 	store      *Store
 	descriptor *kvpb.RangeDescriptor
-	spans      []span // spansOf(descriptor)
+	spans      []span // those that the sender has announced
+	dataSpan   int    // see dataSpanOf
 
 	batch *pebble.Batch // nil after the content has spilled to SSTables
 	files []string
-	// filled records which of the spans have at least one key.
-	filled [numberOfSpans]bool
+	// filled has the starts of the spans with at least one key.
+	filled map[string]bool
 	// writer writes the last of files, which belongs to spans[part].
 	writer *sstable.Writer
 	part   int
@@ -69,8 +71,12 @@ func (s *Store) clearIncoming() error {
 	return s.Engines.FS.MkdirAll(s.incomingDir(), engine.DirMode)
 }
 
-func (s *Store) newIncomingState(d *kvpb.RangeDescriptor) *incomingState {
-	return &incomingState{store: s, descriptor: d, spans: spansOf(d), batch: s.Engines.State.NewBatch(), part: -1}
+func (s *Store) newIncomingState(h *SnapshotHeader) *incomingState {
+	bounds := h.Descriptor.Bounds()
+	return &incomingState{
+		store: s, descriptor: &h.Descriptor, spans: engineSpans(bounds.Spans(h.Indexes)...),
+		dataSpan: dataSpanOf(bounds), batch: s.Engines.State.NewBatch(), filled: map[string]bool{}, part: -1,
+	}
 }
 
 // advance checks that key is in order and within the range, and reports whether it starts a new span.
@@ -87,7 +93,7 @@ func (i *incomingState) advance(key []byte) (changes bool, err error) {
 		return false, fmt.Errorf("a snapshot of range %d has key %x out of order", i.descriptor.Range, key)
 	}
 	changes = part != i.part
-	i.part, i.filled[part] = part, true
+	i.part, i.filled[string(i.spans[part].from)] = part, true
 	i.last = append(i.last[:0], key...)
 	return changes, nil
 }
@@ -98,7 +104,7 @@ func (i *incomingState) addSSTable(first, last []byte, content io.Reader) error 
 		if _, err := i.advance(key); err != nil {
 			return err
 		}
-		if i.part != dataSpan {
+		if i.part != i.dataSpan {
 			return fmt.Errorf("a snapshot of range %d has an SSTable at key %x, outside its data span",
 				i.descriptor.Range, key)
 		}
@@ -165,7 +171,7 @@ func (i *incomingState) spill() error {
 func (i *incomingState) write(part int, changes bool, key, value []byte) error {
 	// Only the data span is split into several SSTables. The others have one each, which starts with a range tombstone
 	// for the whole span.
-	full := part == dataSpan && i.writer != nil && i.writer.Raw().EstimatedSize() >= incomingFileBytes
+	full := part == i.dataSpan && i.writer != nil && i.writer.Raw().EstimatedSize() >= incomingFileBytes
 	if changes || full || i.writer == nil {
 		if err := i.endFile(); err != nil {
 			return err
@@ -173,7 +179,7 @@ func (i *incomingState) write(part int, changes bool, key, value []byte) error {
 		if err := i.beginFile(); err != nil {
 			return err
 		}
-		if changes && part != dataSpan {
+		if changes && part != i.dataSpan {
 			// The old content of the data span is excised instead.
 			if err := i.writer.DeleteRange(i.spans[part].from, i.spans[part].to); err != nil {
 				return err
@@ -235,12 +241,19 @@ func (i *incomingState) finish(id kvpb.ReplicaID, applied *appliedState) error {
 // install durably replaces the range's data in the state engine. old is the descriptor of the existing replica, or nil
 // if there is none. The caller must prevent concurrent writes to the range.
 func (i *incomingState) install(ctx context.Context, old *kvpb.RangeDescriptor) error {
+	if i.dataSpan < 0 {
+		faultinject.Reach(faultinject.ColocatedSnapshot)
+	}
 	if i.batch != nil {
 		return i.installBatch(old)
 	}
 	state := i.store.Engines.State
-	for part, s := range i.spans {
-		if part == dataSpan || i.filled[part] {
+	stored, err := engine.Spans(state, i.descriptor.Bounds())
+	if err != nil {
+		return err
+	}
+	for part, s := range engineSpans(stored...) {
+		if part == i.dataSpan || i.filled[string(s.from)] {
 			continue
 		}
 		// The snapshot has no keys in this span, but the state engine may have old ones.
@@ -265,10 +278,13 @@ func (i *incomingState) install(ctx context.Context, old *kvpb.RangeDescriptor) 
 	if err := i.store.flusher.flush(); err != nil {
 		return err
 	}
-	data := i.spans[dataSpan]
-	if _, err := state.IngestAndExcise(ctx, i.files, nil, nil, pebble.KeyRange{
-		Start: data.from, End: data.to,
-	}); err != nil {
+	if i.dataSpan < 0 {
+		err = state.Ingest(ctx, i.files)
+	} else {
+		data := i.spans[i.dataSpan]
+		_, err = state.IngestAndExcise(ctx, i.files, nil, nil, pebble.KeyRange{Start: data.from, End: data.to})
+	}
+	if err != nil {
 		return err
 	}
 	i.files = nil
@@ -282,11 +298,11 @@ func (i *incomingState) installBatch(old *kvpb.RangeDescriptor) error {
 	batch := i.store.Engines.State.NewBatch()
 	defer batch.Close()
 	if old != nil {
-		if err := clearRange(batch, old); err != nil {
+		if err := clearBounds(i.store.Engines.State, batch, old.Bounds()); err != nil {
 			return err
 		}
 	}
-	if err := clearRange(batch, i.descriptor); err != nil {
+	if err := clearBounds(i.store.Engines.State, batch, i.descriptor.Bounds()); err != nil {
 		return err
 	}
 	if err := batch.Apply(i.batch, nil); err != nil {
@@ -303,17 +319,12 @@ func (i *incomingState) installBatch(old *kvpb.RangeDescriptor) error {
 func (i *incomingState) clearRest(old *kvpb.RangeDescriptor) error {
 	batch := i.store.Engines.State.NewBatch()
 	defer batch.Close()
-	for part, was := range spansOf(old) {
-		now := i.spans[part]
-		if bytes.Compare(was.from, now.from) < 0 {
-			if err := batch.DeleteRange(was.from, keys.Earlier(was.to, now.from), nil); err != nil {
-				return err
-			}
-		}
-		if bytes.Compare(now.to, was.to) < 0 {
-			if err := batch.DeleteRange(keys.Later(was.from, now.to), was.to, nil); err != nil {
-				return err
-			}
+	for _, outside := range []kvpb.Bounds{
+		{Start: old.Start, End: keys.Earlier(old.End, i.descriptor.Start)},
+		{Start: keys.Later(old.Start, i.descriptor.End), End: old.End},
+	} {
+		if err := clearBounds(i.store.Engines.State, batch, outside); err != nil {
+			return err
 		}
 	}
 	if batch.Empty() {

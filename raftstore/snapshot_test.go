@@ -76,7 +76,7 @@ func fill(t *testing.T, machines []*machine, prefix string, sizeBytes int) {
 func content(t *testing.T, m *machine, d *kvpb.RangeDescriptor) string {
 	t.Helper()
 	var all strings.Builder
-	for _, s := range spansOf(d) {
+	for _, s := range engineSpans(d.Bounds().Extent()) {
 		iter, err := m.store.Engines.State.NewIter(&pebble.IterOptions{LowerBound: s.from, UpperBound: s.to})
 		if err != nil {
 			t.Fatal(err)
@@ -254,7 +254,7 @@ func TestLaggingReplicaTakesASnapshotOfANarrowerRange(t *testing.T) {
 		if err := write(r, func(b *pebble.Batch) error {
 			return errors.Join(
 				b.DeleteRange(engine.AppendKey(nil, []byte("\x04a")), engine.AppendKey(nil, []byte("\x04b")), nil),
-				clearRange(b, &kvpb.RangeDescriptor{Start: []byte("\x04z"), End: []byte("\x05")}))
+				clearBounds(r.store.Engines.State, b, kvpb.Bounds{Start: []byte("\x04z"), End: []byte("\x05")}))
 		}); err != nil {
 			t.Fatal(err)
 		}

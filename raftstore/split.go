@@ -3,21 +3,24 @@ package raftstore
 import (
 	"fmt"
 
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
 // This file implements range splits. prepareTrigger writes their persistent state, and split_recovery.go makes
 // them survive a crash.
 
-// NewSplit returns the trigger that splits the range at key. The right-hand range gets the ID right and the given
-// statistics. The caller proposes the trigger in a command and blocks all requests to the range until it has applied.
+// NewSplit returns the trigger that splits the range at key, which must be an address. The right-hand range gets the ID
+// right and the given statistics.
+//
+// The caller proposes the trigger in a command and blocks all requests to the range until it has applied.
 // If rightLeaseholder is not zero and that store can lead, it gets the right-hand lease as if by an immediate transfer.
 // Otherwise the current leaseholder keeps both leases.
 func (r *Replica) NewSplit(
 	key []byte, right kvpb.RangeID, rightStats kvpb.RangeStatistics, rightLeaseholder kvpb.StoreID,
 ) (*SplitTrigger, error) {
 	d := r.Descriptor()
-	if !d.Contains(key) || string(key) == string(d.Start) {
+	if !d.Contains(key) || string(key) == string(d.Start) || string(key) != string(keys.Address(key)) {
 		return nil, fmt.Errorf("range %d cannot be split at %x: its bounds are [%x, %x)", r.id, key, d.Start, d.End)
 	}
 	left := *d

@@ -458,6 +458,7 @@ func (s *Store) Replica(id kvpb.RangeID) (*Replica, bool) {
 // ReplicaFor returns the store's replica of the range that holds key.
 func (s *Store) ReplicaFor(key []byte) (*Replica, bool) {
 	var found *Replica
+	key = keys.Address(key)
 	s.mu.RLock()
 	// The unsafe conversion is safe because the tree does not retain the key.
 	s.byStart.Descend(unsafe.String(unsafe.SliceData(key), len(key)), func(_ string, r *Replica) bool {

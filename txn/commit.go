@@ -116,6 +116,10 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	c := *t.txn
 	t.mu.Unlock()
 	c.Status, c.ReadTimestamp, c.WriteTimestamp = kvpb.Committed, ended.ReadTimestamp, ended.WriteTimestamp
+	inOnePhase := !hadIntents && end.EndTxn.Parallel && ended.Status != kvpb.Staging && len(ended.LockSpans) == 0
+	if observe := t.db.config.OnDistributedCommit; observe != nil && !inOnePhase {
+		observe()
+	}
 	switch {
 	case ended.Status == kvpb.Staging:
 		t.db.finishParallelCommit(&c, end.EndTxn.LockSpans)

@@ -31,6 +31,8 @@ type Config struct {
 	// Txn.Restart. They may be nil and must not block.
 	OnCommit  func(time.Duration, error)
 	OnRestart func()
+	// OnDistributedCommit is like OnRestart, for each commit that has needed intents or a transaction record.
+	OnDistributedCommit func()
 	// BufferBytes is the size at which a transaction's write buffer is flushed as intents. The default is 4 MiB.
 	BufferBytes int
 	// LargeBufferBytes is the size up to which the buffer of one transaction at a time may grow instead; see

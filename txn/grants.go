@@ -18,7 +18,7 @@ import (
 // explains why that is safe.
 
 // grants holds one grant for each range on which a transaction has taken locks. A range has several if it has changed
-// its bounds or lost locks in between.
+// its bounds or lost locks in between, and one for each colocated index.
 type grants struct {
 	list   []grant
 	relied hlc.Timestamp // the deadline of the last EndTxn
@@ -49,7 +49,7 @@ func (g *grants) add(granted []kvpb.Grant, mark int32) (crowded bool) {
 func (g *grants) continuedBy(next *kvpb.Grant) *grant {
 	for i := len(g.list) - 1; i >= 0; i-- {
 		if k := &g.list[i]; k.Range == next.Range && k.Generation == next.Generation && next.Since.LessEq(k.At) &&
-			k.Since.LessEq(next.At) {
+			k.Since.LessEq(next.At) && keys.MayShareSpan(k.Span.Key, next.Span.Key) {
 			return k
 		}
 	}

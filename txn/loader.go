@@ -181,9 +181,17 @@ func (l *Loader) send(ctx context.Context, pairs []byte) error {
 	}
 	var last []byte
 	for rest := pairs; len(rest) > 0; {
-		if last, _, rest, err = kvpb.NextPair(rest); err != nil {
+		key, _, next, err := kvpb.NextPair(rest)
+		if err != nil {
 			return err
 		}
+		if !keys.MayShareSpan(first, key) {
+			if err := l.send(ctx, pairs[:len(pairs)-len(rest)]); err != nil {
+				return err
+			}
+			return l.send(ctx, rest)
+		}
+		last, rest = key, next
 	}
 	// Give the request a new timestamp, which is above those of all earlier requests. A range that finds one of the
 	// keys already present can then tell from its timestamp whether this request is being retried or the key is a

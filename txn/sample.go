@@ -29,10 +29,10 @@ func (db *DB) Sample(ctx context.Context, span kvpb.Span, space int64) (parts []
 		}
 		found := &response.Responses[0]
 		size += found.Int
-		if len(response.Ranges) == 0 || bytes.Compare(response.Ranges[0].Descriptor.End, key) <= 0 {
+		if len(response.Ranges) == 0 || !response.Ranges[0].Descriptor.Contains(key) {
 			return nil, 0, &kvpb.RequestError{Message: "a sample response lacks the range's end key"}
 		}
-		end := response.Ranges[0].Descriptor.End
+		end := response.Ranges[0].Descriptor.Bounds().SpanEnd(key)
 		if bytes.Compare(end, span.EndKey) > 0 {
 			end = span.EndKey
 		}

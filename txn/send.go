@@ -590,7 +590,8 @@ func (p *plan) mapIndex(err error) error {
 // readSpans returns the spans that the requests have actually read. If coarse is set, it returns one span that covers
 // them all.
 func readSpans(requests []kvpb.Request, responses []kvpb.Response, coarse bool) []kvpb.Span {
-	if coarse && len(requests) > 0 {
+	isApart := func(q kvpb.Request) bool { return !keys.MayShareSpan(requests[0].Key, q.Key) }
+	if coarse && len(requests) > 0 && !slices.ContainsFunc(requests, isApart) {
 		return []kvpb.Span{kvpb.BoundingSpan(requests)}
 	}
 	spans := make([]kvpb.Span, 0, len(requests))

@@ -202,7 +202,7 @@ func mayJoin(a, b *kvpb.Span) bool {
 	table := func(key []byte) bool { return bytes.Compare(key, keys.TableMin) >= 0 }
 	first, _ := keys.TableOf(a.Key)
 	second, _ := keys.TableOf(b.Key)
-	return table(a.Key) && table(b.Key) && first == second
+	return table(a.Key) && table(b.Key) && first == second && keys.MayShareSpan(a.Key, b.Key)
 }
 
 func (s *spanSet) measure() {

@@ -171,8 +171,13 @@ Fewer customers and items load faster, but do not conform to the specification.`
 	f.IntVar(&scale.Customers, "customers", scale.Customers,
 		"number of customers in each of a warehouse's ten districts")
 	f.IntVar(&scale.Items, "items", scale.Items, "number of items that each warehouse stocks")
+	colocate := f.Bool("colocate", false, "keep the rows of each warehouse in one range (only for Cairn)")
 	return initAction(cmd, func(ctx context.Context, pool *pgxpool.Pool, say func(string)) error {
-		return workload.LoadTPCC(ctx, pool, scale, say)
+		if err := workload.LoadTPCC(ctx, pool, scale, say); err != nil || !*colocate {
+			return err
+		}
+		say("colocating the tables")
+		return workload.ColocateTPCC(ctx, pool)
 	})
 }
 

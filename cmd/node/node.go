@@ -405,7 +405,8 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	transactions := txn.Config{
 		Sender: n.router, Clock: n.clock, Node: n.identity.Node, Logger: n.config.Logger, Version: n.version,
 		ClockPeers: n.clockPeers, OnCommit: n.timings.commit, OnRestart: n.timings.restart,
-		LargeBufferBytes: int(min(n.config.MaxSQLMemory.Resolve()/32, 64<<20)),
+		OnDistributedCommit: n.timings.distributedCommit,
+		LargeBufferBytes:    int(min(n.config.MaxSQLMemory.Resolve()/32, 64<<20)),
 	}
 	if n.config.TinyLimits {
 		transactions.BufferBytes, transactions.LargeBufferBytes, transactions.SpillLocks = 300, 0, 3

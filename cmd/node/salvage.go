@@ -139,7 +139,7 @@ func (s *Salvage) try(id *identity, method salvageMethod) error {
 func acceptGaps(c raftstore.Config) (losses []string, err error) {
 	gaps := c.Engines.Gaps()
 	c.Measure = func(from engine.Reader, d *kvpb.RangeDescriptor) (kvpb.RangeStatistics, error) {
-		return mvcc.Statistics(from, d.Start, d.End)
+		return mvcc.Statistics(from, d.Bounds())
 	}
 	ranges, err := raftstore.AcceptGaps(context.Background(), c)
 	if err != nil {

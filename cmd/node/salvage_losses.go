@@ -59,7 +59,8 @@ func readSchema(state engine.Reader) (catalog.Image, error) {
 func describeLossesOf(schema catalog.Image, d catalog.Descriptor, gaps engine.Gaps) (losses []string) {
 	id := uint32(d.Head().ID)
 	relation, isRelation := d.(catalog.Relation)
-	if !isRelation || len(gaps.Within(prefixSpan(keys.Table(id)))) == 0 {
+	table, isTable := d.(*catalog.Table)
+	if !isRelation || !isTable && len(gaps.Within(prefixSpan(keys.Table(id)))) == 0 {
 		return nil
 	}
 	name := d.Head().Name
@@ -69,7 +70,6 @@ func describeLossesOf(schema catalog.Image, d catalog.Descriptor, gaps engine.Ga
 			name = parent.Head().Name + "." + name
 		}
 	}
-	table, isTable := d.(*catalog.Table)
 	if !isTable {
 		return []string{fmt.Sprintf("%s %s", d.Kind(), name)}
 	}
@@ -78,7 +78,7 @@ func describeLossesOf(schema catalog.Image, d catalog.Descriptor, gaps engine.Ga
 		if index.ID == table.Primary.ID {
 			what = fmt.Sprintf("table %s: rows", name)
 		}
-		for _, gap := range gaps.Within(prefixSpan(keys.Index(id, uint32(index.ID)))) {
+		for _, gap := range gaps.Within(prefixSpan(table.IndexPrefix(&index))) {
 			layout := rowenc.NewLayout(table, &index)
 			losses = append(losses, fmt.Sprintf("%s from %s to %s", what,
 				describeBound(layout, gap.Key, "the first"), describeBound(layout, gap.EndKey, "the last")))

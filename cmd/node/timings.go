@@ -12,11 +12,11 @@ import (
 
 // timings holds the functions through which the layers below SQL update their histograms. None of them allocates.
 type timings struct {
-	commit, proposal, batch func(time.Duration, error)
-	heartbeat, clockOffset  func(time.Duration)
-	restart                 func()
-	engine                  engine.Timings
-	syncs                   *syncMeter
+	commit, proposal, batch    func(time.Duration, error)
+	heartbeat, clockOffset     func(time.Duration)
+	restart, distributedCommit func()
+	engine                     engine.Timings
+	syncs                      *syncMeter
 }
 
 func newTimings(r *prometheus.Registry) *timings {
@@ -43,12 +43,14 @@ func newTimings(r *prometheus.Registry) *timings {
 	}
 	restarts := prometheus.NewCounter(prometheus.CounterOpts{Name: "cairn_txn_restarts_total",
 		Help: "Key-value transactions that this node has restarted after a conflict."})
-	r.MustRegister(restarts)
+	distributed := prometheus.NewCounter(prometheus.CounterOpts{Name: "cairn_txn_distributed_commits_total",
+		Help: "Commits that took more than one phase, usually because they changed or locked rows in several ranges."})
+	r.MustRegister(restarts, distributed)
 	syncs := new(syncMeter)
 	logSync := plain("cairn_raft_log_sync_duration_seconds", "Time to write and sync the Raft log.")
 	return &timings{
 		syncs:   syncs,
-		restart: restarts.Inc,
+		restart: restarts.Inc, distributedCommit: distributed.Inc,
 		commit: byOutcome("cairn_txn_commit_duration_seconds",
 			"Time to commit a key-value transaction that writes, including internal ones."),
 		proposal: byOutcome("cairn_raft_proposal_duration_seconds",

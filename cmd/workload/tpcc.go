@@ -123,6 +123,19 @@ func LoadTPCC(ctx context.Context, pool *pgxpool.Pool, scale TPCCScale, say func
 	return execute(ctx, pool, finish...)
 }
 
+// ColocateTPCC makes Cairn keep the rows of each warehouse together. The history gets a primary key for that.
+func ColocateTPCC(ctx context.Context, pool *pgxpool.Pool) error {
+	statements := []string{`ALTER TABLE history
+		ADD h_id UUID DEFAULT gen_random_uuid(), ADD PRIMARY KEY (h_w_id, h_id), SET (colocate_by = h_w_id)`}
+	for _, table := range tpccTables {
+		if table.name != "item" && table.name != "history" {
+			warehouse, _, _ := strings.Cut(table.columns, " ")
+			statements = append(statements, "ALTER TABLE "+table.name+" SET (colocate_by = "+warehouse+")")
+		}
+	}
+	return execute(ctx, pool, statements...)
+}
+
 // tpccLoader generates the rows of one warehouse.
 type tpccLoader struct {
 	scale     TPCCScale

@@ -86,6 +86,9 @@ type Options struct {
 	Duration     time.Duration
 	Seed         uint64
 	Progress     io.Writer // receives one line per second; may be nil
+	// PoolOf, if set, returns the pool of the client with a number, from 0. That of TPC-C's first warehouse is the
+	// first.
+	PoolOf func(client int) *pgxpool.Pool
 }
 
 // Summary holds the results of a run.
@@ -123,6 +126,9 @@ func Run(ctx context.Context, pool *pgxpool.Pool, w Workload, o Options) (*Summa
 	clients := make([]*client, o.Clients)
 	next := make([]operation, o.Clients)
 	for i := range clients {
+		if o.PoolOf != nil {
+			pool = o.PoolOf(i)
+		}
 		c := &client{
 			pool: pool, number: i, random: rand.New(rand.NewPCG(o.Seed, uint64(i))), latencies: map[string]*Histogram{},
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -122,7 +123,7 @@ func (q *pushQueue) updated(t *kvpb.Transaction) {
 func (q *pushQueue) clear(from []byte, err error) {
 	for _, waiting := range q.byPushee {
 		for _, p := range waiting {
-			if string(p.push.Pushee.Key) >= string(from) {
+			if keys.CompareAddresses(p.push.Pushee.Key, from) >= 0 {
 				p.finish(nil, err)
 			}
 		}

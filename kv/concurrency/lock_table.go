@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidwall/btree"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -635,15 +636,23 @@ func (t *lockTable) resolved(r *kvpb.ResolveArgs, span kvpb.Span) {
 	}
 }
 
-// clear evicts all locks at or after the key from. Their waiters fail with err.
+// clear evicts all locks at or after the address from. Their waiters fail with err.
 func (t *lockTable) clear(from []byte, err error) {
-	span := kvpb.Span{Key: from, EndKey: pastAllKeys}
+	b := kvpb.Bounds{Start: from, End: pastAllKeys}
 	for _, r := range slices.Clone(t.runs) {
-		t.eachPacked(r.txn.ID, span, func(*lockRun, int) bool { return false })
+		t.eachPacked(r.txn.ID, b.Extent(), func(r *lockRun, i int) bool { return !b.Contains(r.key(i)) })
 	}
-	for _, l := range t.in(span) {
+	for _, l := range t.within(b) {
 		t.evict(l, err)
 	}
+}
+
+// within returns the unpacked locks within some bounds.
+func (t *lockTable) within(b kvpb.Bounds) []*lock {
+	if faultinject.Broken(faultinject.SplitsDivideLocksByAddress) {
+		return t.in(kvpb.Span{Key: b.Start, EndKey: b.End})
+	}
+	return slices.DeleteFunc(t.in(b.Extent()), func(l *lock) bool { return !b.Contains(l.key) })
 }
 
 // pastAllKeys is greater than every key of the key space.
@@ -665,12 +674,12 @@ func (t *lockTable) evict(l *lock, err error) {
 	l.holders, l.queue, l.readers = nil, nil, nil
 }
 
-// moveTo moves the locks at or after the key from to the lock table of a split's right-hand range. Their waiters are
-// woken and then discover that their keys belong to another range.
+// moveTo moves the locks at or after the address from to the lock table of a split's right-hand range. Their waiters
+// are woken and then discover that their keys belong to another range.
 func (t *lockTable) moveTo(from []byte, right *lockTable) {
-	span := kvpb.Span{Key: from, EndKey: pastAllKeys}
-	t.unpackAll(span)
-	for _, l := range t.in(span) {
+	b := kvpb.Bounds{Start: from, End: pastAllKeys}
+	t.unpackAll(b.Extent())
+	for _, l := range t.within(b) {
 		holders := l.holders
 		t.evict(l, nil)
 		if len(holders) > 0 {

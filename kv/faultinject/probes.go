@@ -24,6 +24,8 @@ const (
 	StalledProposalsAbandoned
 	FullFollowerPaused
 	LinkBypassed
+	DividedForSnapshot
+	ColocatedSnapshot
 	probeCount
 )
 
@@ -40,6 +42,8 @@ var probeNames = [probeCount]string{
 	StalledProposalsAbandoned: "a stalled leader abandoned its proposals",
 	FullFollowerPaused:        "replication to a full store was paused",
 	LinkBypassed:              "a broken link was bypassed",
+	DividedForSnapshot:        "a large range was divided for a snapshot",
+	ColocatedSnapshot:         "a snapshot had parts of colocated indexes",
 }
 
 // reached is shared by all nodes of a process, so it is written only under the build tag "invariants".

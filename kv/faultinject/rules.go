@@ -125,6 +125,14 @@ const (
 	// WritesEndDeadSpans requires a write to remove its key from the cache of dead spans. If it is broken, scans go on
 	// skipping the key.
 	WritesEndDeadSpans
+	// SpansCoverLocalKeys requires the spans of a range to include the colocated indexes that have only local keys,
+	// such as intents. If it is broken, snapshots and new leaseholders miss those.
+	SpansCoverLocalKeys
+	// SplitsDivideLocksByAddress requires a split to leave a lock with the range of its address. If it is broken, the
+	// right-hand range takes all locks whose keys follow its start.
+	SplitsDivideLocksByAddress
+	// SplitsDivideIntentsByAddress is the same rule for the leaseholder's set of the keys that have intents.
+	SplitsDivideIntentsByAddress
 	// EarlyResolutionLeavesReceipt requires a receipt for an intent that is resolved while its transaction's record is
 	// still staging. If it is broken, a recovery finds the write missing.
 	EarlyResolutionLeavesReceipt
@@ -248,6 +256,9 @@ var names = [count]string{
 	PreparedIsNotAbandoned:       "prepared transactions are not aborted",
 	PreparedReadsAreRefreshed:    "a push refreshes the reads of a prepared transaction",
 	WritesEndDeadSpans:           "a write ends a dead span",
+	SpansCoverLocalKeys:          "the spans of a range cover indexes without versions",
+	SplitsDivideLocksByAddress:   "a split divides locks by address",
+	SplitsDivideIntentsByAddress: "a split divides intents by address",
 	EarlyResolutionLeavesReceipt: "early intent resolution leaves a receipt",
 	WritesCheckDeferredReads:     "a write validates its deferred read",
 	SharedReadsAreRecorded:       "the reads of a distributed query are validated",

@@ -6,6 +6,7 @@
 //	0x02 meta    /meta/<end key>            → range descriptor (the range directory)
 //	0x03 system  /system/...                → node records, ID allocators, settings, jobs
 //	0x04 table   /table/<id>/<index>/<...>  → rows and index entries, see sql/table/rowenc
+//	             /table/colocated/<database>/<id>/<index>/<...>  → the same for colocated indexes, see colocation.go
 //
 // The first range starts at Min and is never split below SystemMin, so it holds all meta keys. The authoritative
 // descriptor of a range is in the range's own replicated state. The leaseholder publishes it to the directory after
@@ -101,7 +102,7 @@ func Meta(endKey []byte) []byte {
 	return append(k, endKey...)
 }
 
-// Table returns the prefix of all keys of a table or sequence.
+// Table returns the prefix of all keys of a table or sequence, except those of colocated indexes.
 func Table(tableID uint32) []byte {
 	return EncodeUvarintAscending([]byte{TablePrefix}, uint64(tableID))
 }
@@ -132,7 +133,21 @@ func Retention(tableID uint32) []byte {
 	return binary.BigEndian.AppendUint32(bytes.Clone(RetentionPrefix), tableID)
 }
 
-// Index returns the prefix of all keys of an index of a table.
+// GroupRetention returns the key that stores the GC TTL of a database's colocated indexes.
+func GroupRetention(databaseID uint32) []byte { return append(Retention(databaseID), colocatedMarker) }
+
+// RetainedPrefix returns the prefix of the addresses whose GC TTL a key stores, or nil if the key is malformed.
+func RetainedPrefix(key []byte) []byte {
+	switch id := bytes.TrimPrefix(key, RetentionPrefix); {
+	case len(id) == 4:
+		return Table(binary.BigEndian.Uint32(id))
+	case len(id) == 5 && id[4] == colocatedMarker:
+		return Group(binary.BigEndian.Uint32(id))
+	}
+	return nil
+}
+
+// Index returns the prefix of all keys of an index of a table, unless it is colocated.
 func Index(tableID, indexID uint32) []byte {
 	return EncodeUvarintAscending(Table(tableID), uint64(indexID))
 }
@@ -149,6 +164,10 @@ func DecodeIndex(k []byte) (tableID, indexID uint32, rest []byte, ok bool) {
 	if len(k) == 0 || k[0] != TablePrefix {
 		return 0, 0, nil, false
 	}
+	if len(k) >= colocatedLength && k[1] == colocatedMarker {
+		ids := k[groupLength:]
+		return binary.BigEndian.Uint32(ids), binary.BigEndian.Uint32(ids[4:]), k[colocatedLength:], true
+	}
 	rest, table, err := DecodeUvarintAscending(k[1:])
 	if err != nil || table > 1<<32-1 {
 		return 0, 0, nil, false
@@ -164,6 +183,10 @@ func DecodeIndex(k []byte) (tableID, indexID uint32, rest []byte, ok bool) {
 func TableOf(key []byte) (tableID uint32, ok bool) {
 	if len(key) == 0 || key[0] != TablePrefix {
 		return 0, false
+	}
+	if GroupOf(key) != nil {
+		tableID, _, _, _ = DecodeIndex(key)
+		return tableID, tableID != 0
 	}
 	_, id, err := DecodeUvarintAscending(key[1:])
 	return uint32(id), err == nil && id <= 1<<32-1
@@ -222,11 +245,11 @@ func DecodeAdvisory(k []byte) (database uint32, form byte, number int64, ok bool
 	return binary.BigEndian.Uint32(rest), rest[4], int64(binary.BigEndian.Uint64(rest[5:])), true
 }
 
-// SplitPoint returns the last key at or before k at which a range may be split. The keys of one advisory lock must stay
-// in one range.
+// SplitPoint returns the last address at or before that of k at which a range may be split. The keys of one advisory
+// lock must stay in one range.
 func SplitPoint(k []byte) []byte {
 	if bytes.HasPrefix(k, AdvisoryPrefix) && len(k) > advisoryLength {
 		return k[:advisoryLength]
 	}
-	return k
+	return Address(k)
 }

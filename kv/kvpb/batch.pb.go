@@ -90,7 +90,7 @@ const (
 	// batch, and the keys must have no locks or intents. A key with a live value is a ConditionFailedError, unless an
 	// earlier attempt wrote that value at or after RefreshFrom.
 	AddSSTable Kind = 20
-	// AdminSplit splits the range of Key at Admin.SplitKey. It is idempotent.
+	// AdminSplit splits the range of Key at the address of Admin.SplitKey. It is idempotent.
 	AdminSplit Kind = 21
 	// AdminChangeReplicas moves the replicas of Key's range to Admin.Targets.
 	AdminChangeReplicas Kind = 22
@@ -113,7 +113,7 @@ const (
 	// VerifyProtection makes all ranges in [Key, EndKey) keep the versions that are visible at RefreshFrom, as required
 	// by a protected timestamp record that was written at the batch's timestamp (see package retention). From then on
 	// they reject garbage collection by a sender that has not seen the record. It fails with a
-	// BatchTimestampBeforeGCError if the versions are already gone.
+	// BatchTimestampBeforeGCError if the versions are already gone. Key and EndKey are addresses; see Bounds.
 	VerifyProtection Kind = 30
 	// Backfill is AddSSTable for an index that is not readable yet, but that other transactions have maintained since
 	// RefreshFrom. It writes versions at RefreshFrom and skips keys that have a version at or above it, so concurrent
@@ -362,7 +362,7 @@ type AllocateArgs struct {
 // PollArgs holds the arguments of PollChanges.
 type PollArgs struct {
 	// Spans are the watched keys. They are sorted and disjoint, and begin at Request.Key. The range ignores the keys
-	// beyond its end.
+	// of other ranges.
 	Spans []Span
 	// Cursor is the result of the previous poll, or zero for the first.
 	Cursor ChangeCursor
@@ -386,7 +386,7 @@ type Changes struct {
 	// Gap is set if the leaseholder could not continue from the request's cursor. Versions is then empty, and the polls
 	// from the new cursor on return all versions above BatchResponse.Now.
 	Gap bool
-	// End is the end key of the range.
+	// End is the end of the range's span that contains Request.Key.
 	End []byte
 	// Versions has the versions of each key in ascending order.
 	Versions []Change

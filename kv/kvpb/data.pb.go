@@ -190,7 +190,8 @@ type ReplicaDescriptor struct {
 // RangeDescriptor gives the key bounds [Start, End) and the replicas of a range. Its encoding must never change for
 // existing values, not even in the order of the fields, because ConditionalPut compares meta records byte for byte.
 type RangeDescriptor struct {
-	Range         RangeID
+	Range RangeID
+	// Start and End are addresses, so the keys between them need not be those of the range. See Bounds.
 	Start         []byte
 	End           []byte
 	Replicas      []ReplicaDescriptor

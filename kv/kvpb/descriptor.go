@@ -39,16 +39,24 @@ func (d *RangeDescriptor) HasQuorum(available func(ReplicaDescriptor) bool) bool
 }
 
 // Contains reports whether key lies in the range.
-func (d *RangeDescriptor) Contains(key []byte) bool {
-	return string(key) >= string(d.Start) && string(key) < string(d.End)
-}
+func (d *RangeDescriptor) Contains(key []byte) bool { return d.Bounds().Contains(key) }
 
 // ContainsSpan reports whether all of s lies in the range.
 func (d *RangeDescriptor) ContainsSpan(s Span) bool {
-	if !d.Contains(s.Key) {
-		return false
+	return d.Contains(s.Key) && (len(s.EndKey) == 0 || string(s.EndKey) <= string(d.Bounds().SpanEnd(s.Key)))
+}
+
+// ContainsRequest reports whether all of a request lies in the range.
+func (d *RangeDescriptor) ContainsRequest(q *Request) bool {
+	return d.Contains(q.Key) && (len(q.EndKey) == 0 || string(q.EndKey) <= string(d.RequestEnd(q)))
+}
+
+// RequestEnd returns the highest EndKey with which a request that begins in the range stays in it.
+func (d *RangeDescriptor) RequestEnd(q *Request) []byte {
+	if q.Kind == VerifyProtection {
+		return d.End
 	}
-	return len(s.EndKey) == 0 || string(s.EndKey) <= string(d.End)
+	return d.Bounds().SpanEnd(q.Key)
 }
 
 // IsJoint reports whether the range is in a joint configuration.

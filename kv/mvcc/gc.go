@@ -123,7 +123,7 @@ func Purge(
 	if next == nil {
 		next = span.EndKey
 	}
-	if locks, err := CountLocks(from, span.Key, next); locks > 0 || err != nil {
+	if _, none, err := LockedKeys(from, []kvpb.Span{{Key: span.Key, EndKey: next}}, 0); !none || err != nil {
 		return span.Key, change, err
 	}
 	change = kvpb.RangeStatistics{
@@ -139,7 +139,7 @@ func HasAtMost(from engine.Reader, span kvpb.Span, sizeBytes int64) (bool, error
 	if err != nil || s.KeyBytes+s.ValueBytes > sizeBytes {
 		return false, err
 	}
-	_, none, err := LockedKeys(from, span.Key, span.EndKey, 0)
+	_, none, err := LockedKeys(from, []kvpb.Span{span}, 0)
 	return none, err
 }
 

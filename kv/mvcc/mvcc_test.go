@@ -406,7 +406,7 @@ func add(to, delta *kvpb.RangeStatistics) {
 // checkStatistics compares the incrementally maintained statistics with recomputed ones.
 func (s *script) checkStatistics(t *testing.T) {
 	t.Helper()
-	actual, err := Statistics(s.state, keys.TableMin, keys.TableMax)
+	actual, err := Statistics(s.state, kvpb.Bounds{Start: keys.TableMin, End: keys.TableMax})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -148,7 +148,7 @@ type IntentGroup struct {
 const maxGroupedBytes = 4 << 20
 
 // GroupIntents groups the first limit intents in span by transaction, or fewer if they are large. next is the key at
-// which to continue, or nil.
+// which to continue, or nil. Each colocated index has groups of its own.
 func GroupIntents(from engine.Reader, span kvpb.Span, limit int) (groups []IntentGroup, next []byte, err error) {
 	iter, err := from.NewIter(&pebble.IterOptions{
 		KeyTypes:   pebble.IterKeyTypePointsOnly,
@@ -170,7 +170,7 @@ func GroupIntents(from engine.Reader, span kvpb.Span, limit int) (groups []Inten
 		}
 		limit, size = limit-1, size+len(intent.Value)
 		at, known := positions[intent.Txn.ID]
-		if !known {
+		if !known || !keys.MayShareSpan(groups[at].Span.Key, key) {
 			at = len(groups)
 			positions[intent.Txn.ID] = at
 			intent.Txn.Key = bytes.Clone(intent.Txn.Key)

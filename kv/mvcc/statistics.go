@@ -2,8 +2,6 @@ package mvcc
 
 import (
 	"bytes"
-	"cmp"
-	"context"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -12,72 +10,71 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// Statistics computes the MVCC statistics of [start, end) by scanning it.
-func Statistics(from engine.Reader, start, end []byte) (kvpb.RangeStatistics, error) {
-	s, _, err := measure(from, start, end, nil, 0)
+// Statistics computes the MVCC statistics of some bounds by scanning them.
+func Statistics(from engine.Reader, b kvpb.Bounds) (total kvpb.RangeStatistics, _ error) {
+	spans, err := engine.Spans(from, b)
 	if err != nil {
-		return s, err
+		return total, err
 	}
-	s.LockCount, err = CountLocks(from, start, end)
-	return s, err
+	for _, span := range spans {
+		s, _, err := measure(from, span.Key, span.EndKey, nil, 0)
+		if err != nil {
+			return total, err
+		}
+		total.Add(&s, 1)
+	}
+	total.LockCount, err = CountLocks(from, b)
+	return total, err
 }
 
-// CountLocks counts the intents on keys in [start, end).
-func CountLocks(from engine.Reader, start, end []byte) (count int64, err error) {
-	iter, err := from.NewIter(&pebble.IterOptions{
-		KeyTypes:   pebble.IterKeyTypePointsOnly,
-		LowerBound: append(keys.AppendLock(nil, start), 0), UpperBound: append(keys.AppendLock(nil, end), 0)})
+// CountLocks counts the intents within some bounds.
+func CountLocks(from engine.Reader, b kvpb.Bounds) (count int64, err error) {
+	spans, err := engine.Spans(from, b)
 	if err != nil {
 		return 0, err
 	}
-	defer iter.Close()
-	for iter.First(); iter.Valid(); iter.Next() {
+	err = eachLockedKey(from, spans, func([]byte) bool {
 		count++
-	}
-	return count, iter.Error()
+		return true
+	})
+	return count, err
 }
 
-// LockedKeys returns up to limit keys in [start, end) that have intents. It also reports whether the list is complete.
-func LockedKeys(from engine.Reader, start, end []byte, limit int) (found [][]byte, all bool, err error) {
-	iter, err := from.NewIter(&pebble.IterOptions{
-		KeyTypes:   pebble.IterKeyTypePointsOnly,
-		LowerBound: append(keys.AppendLock(nil, start), 0), UpperBound: append(keys.AppendLock(nil, end), 0)})
+// LockedKeys returns up to limit keys in some spans that have intents, and whether the list is complete.
+func LockedKeys(from engine.Reader, spans []kvpb.Span, limit int) (found [][]byte, all bool, err error) {
+	all = true
+	err = eachLockedKey(from, spans, func(key []byte) bool {
+		all = len(found) < limit
+		if all {
+			found = append(found, bytes.Clone(key))
+		}
+		return all
+	})
+	return found, all, err
+}
+
+// eachLockedKey calls visit for the keys in some spans that have intents, until it returns false.
+func eachLockedKey(from engine.Reader, spans []kvpb.Span, visit func(key []byte) bool) error {
+	iter, err := from.NewIter(&pebble.IterOptions{KeyTypes: pebble.IterKeyTypePointsOnly})
 	if err != nil {
-		return nil, false, err
+		return err
 	}
 	defer iter.Close()
-	for iter.First(); iter.Valid(); iter.Next() {
-		if len(found) >= limit {
-			return found, false, nil
+	for i := 0; i < len(spans) && iter.Error() == nil; i++ {
+		start, end := keys.LockSpan(spans[i].Key, spans[i].EndKey)
+		iter.SetBounds(engine.AppendKey(nil, start), engine.AppendKey(nil, end))
+		for iter.First(); iter.Valid(); iter.Next() {
+			lockKey, _, err := engine.DecodeKey(iter.Key())
+			if err != nil {
+				return err
+			}
+			key, err := keys.DecodeLock(lockKey)
+			if err != nil || !visit(key) {
+				return err
+			}
 		}
-		lockKey, _, err := engine.DecodeKey(iter.Key())
-		if err != nil {
-			return nil, false, err
-		}
-		key, err := keys.DecodeLock(lockKey)
-		if err != nil {
-			return nil, false, err
-		}
-		found = append(found, bytes.Clone(key))
 	}
-	return found, true, iter.Error()
-}
-
-// SplitKey returns a key that divides [start, end) into two halves of about equal size and is not before notBefore. It
-// returns nil if there is no such key. left holds the statistics of the left half, without its intents.
-func SplitKey(
-	ctx context.Context, from engine.Reader, start, end, notBefore []byte, totalBytes int64,
-) (key []byte, left kvpb.RangeStatistics, err error) {
-	// An iterator keeps its SSTables from being deleted, so each one reads only stepBytes.
-	const stepBytes = 64 << 20
-	key = start
-	for missing := max(totalBytes/2, 1); missing > 0 && key != nil && err == nil; {
-		var step kvpb.RangeStatistics
-		step, key, err = measure(from, key, end, notBefore, min(missing, stepBytes))
-		left.Add(&step, 1)
-		missing, err = missing-step.KeyBytes-step.ValueBytes, cmp.Or(err, ctx.Err())
-	}
-	return key, left, err
+	return iter.Error()
 }
 
 // measure computes statistics from start up to the first key that is at or after notBefore and is preceded by at least

@@ -51,10 +51,16 @@ type Protection struct {
 type Policy struct {
 	ReadAt      hlc.Timestamp
 	Default     time.Duration // TTL of tables without their own, and of system data
-	Tables      map[uint32]time.Duration
+	Tables      []TableTTL
 	Protections []Protection
 	// cutoff is the time before which tables keep no history, whatever their TTLs are. It is normally empty.
 	cutoff hlc.Timestamp
+}
+
+// TableTTL is the GC TTL of a table, or of a group of colocated indexes.
+type TableTTL struct {
+	Bounds kvpb.Bounds
+	TTL    time.Duration
 }
 
 // FirstUserKey separates the tables of users from the system's data and the notification queue.
@@ -79,17 +85,18 @@ func Load(ctx context.Context, sender kv.Sender, at hlc.Timestamp, byDefault tim
 	if err != nil {
 		return nil, err
 	}
-	p := &Policy{ReadAt: at, Default: byDefault, Tables: map[uint32]time.Duration{}}
+	p := &Policy{ReadAt: at, Default: byDefault}
 	for _, row := range response.Responses[0].Rows {
 		seconds, n := binary.Uvarint(row.Value)
-		if len(row.Key) != len(keys.RetentionPrefix)+4 || n <= 0 {
+		prefix := keys.RetainedPrefix(row.Key)
+		if prefix == nil || n <= 0 {
 			return nil, fmt.Errorf("malformed retention entry %x", row.Key)
 		}
 		if seconds == 0 {
 			continue // The entry of a dropped table exists even if the default applies.
 		}
-		p.Tables[binary.BigEndian.Uint32(row.Key[len(keys.RetentionPrefix):])] = time.Duration(
-			min(seconds, uint64(MaxTTL/time.Second))) * time.Second
+		ttl := time.Duration(min(seconds, uint64(MaxTTL/time.Second))) * time.Second
+		p.Tables = append(p.Tables, TableTTL{kvpb.Bounds{Start: prefix, End: keys.PrefixEnd(prefix)}, ttl})
 	}
 	for _, row := range response.Responses[1].Rows {
 		var protection Protection
@@ -101,63 +108,51 @@ func Load(ctx context.Context, sender kv.Sender, at hlc.Timestamp, byDefault tim
 	return p, nil
 }
 
-// TTL returns the GC TTL of a range's span, which is the longest TTL of the tables in it.
-func (p *Policy) TTL(span kvpb.Span) time.Duration {
-	var longest time.Duration
-	for table, ttl := range p.Tables {
-		of := tableSpan(table)
-		if bytes.Compare(of.Key, span.Key) <= 0 && bytes.Compare(span.EndKey, of.EndKey) <= 0 {
-			return ttl
+// TTL returns the GC TTL of a range's bounds, which is the longest TTL of the tables in them.
+func (p *Policy) TTL(b kvpb.Bounds) time.Duration {
+	longest := p.Default
+	for _, t := range p.Tables {
+		if bytes.Compare(t.Bounds.Start, b.Start) <= 0 && bytes.Compare(b.End, t.Bounds.End) <= 0 {
+			return t.TTL
 		}
-		if overlap(of, span) {
-			longest = max(longest, ttl)
+		if b.Overlaps(t.Bounds) {
+			longest = max(longest, t.TTL)
 		}
 	}
-	return max(longest, p.Default)
+	return longest
 }
 
-// Overridden returns the parts of a range's span that belong to tables whose TTL is shorter than the range's, in key
+// Overridden returns the parts of a range's bounds that belong to tables whose TTL is shorter than the range's, in
 // order. Their TTL applies only once they have ranges of their own.
-func (p *Policy) Overridden(span kvpb.Span) (parts []kvpb.Span) {
-	applied := p.TTL(span)
-	for table, ttl := range p.Tables {
-		if of := tableSpan(table); ttl < applied && overlap(of, span) {
-			parts = append(parts, kvpb.Span{
-				Key: keys.Later(of.Key, span.Key), EndKey: keys.Earlier(of.EndKey, span.EndKey),
-			})
+func (p *Policy) Overridden(b kvpb.Bounds) (parts []kvpb.Bounds) {
+	applied := p.TTL(b)
+	for _, t := range p.Tables {
+		if t.TTL < applied && b.Overlaps(t.Bounds) {
+			parts = append(parts, b.Intersect(t.Bounds))
 		}
 	}
-	slices.SortFunc(parts, func(a, b kvpb.Span) int { return bytes.Compare(a.Key, b.Key) })
+	slices.SortFunc(parts, func(x, y kvpb.Bounds) int { return bytes.Compare(x.Start, y.Start) })
 	return parts
 }
 
-// ShortestTTL returns the shortest GC TTL of the tables in a range's span.
-func (p *Policy) ShortestTTL(span kvpb.Span) time.Duration {
-	shortest := p.TTL(span)
-	for table, ttl := range p.Tables {
-		if ttl < shortest && overlap(tableSpan(table), span) {
-			shortest = ttl
+// ShortestTTL returns the shortest GC TTL of the tables in a range's bounds.
+func (p *Policy) ShortestTTL(b kvpb.Bounds) time.Duration {
+	shortest := p.TTL(b)
+	for _, t := range p.Tables {
+		if t.TTL < shortest && b.Overlaps(t.Bounds) {
+			shortest = t.TTL
 		}
 	}
 	return shortest
 }
 
-func tableSpan(table uint32) kvpb.Span {
-	prefix := keys.Table(table)
-	return kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)}
-}
-
-func overlap(a, b kvpb.Span) bool {
-	return bytes.Compare(a.Key, b.EndKey) < 0 && bytes.Compare(b.Key, a.EndKey) < 0
-}
-
-// Threshold returns the GC threshold for a range's span. An empty timestamp means that nothing may be collected.
-func (p *Policy) Threshold(span kvpb.Span, now hlc.Timestamp) hlc.Timestamp {
-	threshold := hlc.Timestamp{WallTime: now.WallTime - int64(p.TTL(span))}
-	if bytes.Compare(span.Key, FirstUserKey) >= 0 {
+// Threshold returns the GC threshold for a range's bounds. An empty timestamp means that nothing may be collected.
+func (p *Policy) Threshold(b kvpb.Bounds, now hlc.Timestamp) hlc.Timestamp {
+	threshold := hlc.Timestamp{WallTime: now.WallTime - int64(p.TTL(b))}
+	if bytes.Compare(b.Start, FirstUserKey) >= 0 {
 		threshold = threshold.Max(p.cutoff)
 	}
-	for _, protection := range p.Protecting(span, now) {
+	for _, protection := range p.Protecting(b, now) {
 		threshold = threshold.Min(protection.Timestamp)
 	}
 	if threshold.WallTime <= 0 {
@@ -166,9 +161,9 @@ func (p *Policy) Threshold(span kvpb.Span, now hlc.Timestamp) hlc.Timestamp {
 	return threshold
 }
 
-// Protecting returns the unexpired protections that overlap a span.
-func (p *Policy) Protecting(span kvpb.Span, now hlc.Timestamp) (found []Protection) {
-	overlaps := func(s kvpb.Span) bool { return overlap(s, span) }
+// Protecting returns the unexpired protections that overlap some bounds.
+func (p *Policy) Protecting(b kvpb.Bounds, now hlc.Timestamp) (found []Protection) {
+	overlaps := func(s kvpb.Span) bool { return b.Overlaps(s.Bounds()) }
 	for _, protection := range p.Protections {
 		if now.WallTime < protection.Expires.UnixNano() && slices.ContainsFunc(protection.Spans, overlaps) {
 			found = append(found, protection)
@@ -206,7 +201,7 @@ func verify(ctx context.Context, sender kv.Sender, spans []kvpb.Span, at, writte
 	b := &kvpb.BatchRequest{Header: kvpb.Header{Timestamp: written}}
 	for _, s := range spans {
 		b.Requests = append(b.Requests, kvpb.Request{
-			Kind: kvpb.VerifyProtection, Key: s.Key, EndKey: s.EndKey, RefreshFrom: at,
+			Kind: kvpb.VerifyProtection, Key: s.Bounds().Start, EndKey: s.Bounds().End, RefreshFrom: at,
 		})
 	}
 	_, err := sender.Send(ctx, b)

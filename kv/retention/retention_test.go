@@ -60,10 +60,11 @@ func TestThreshold(t *testing.T) {
 		},
 	} {
 		p := Policy{
-			Default: hour, Tables: map[uint32]time.Duration{7: 10 * time.Minute, 10: 4 * hour},
+			Default:     hour,
+			Tables:      []TableTTL{{table(7, 8).Bounds(), 10 * time.Minute}, {table(10, 11).Bounds(), 4 * hour}},
 			Protections: test.protections,
 		}
-		if got := p.Threshold(test.span, now); got != test.want {
+		if got := p.Threshold(test.span.Bounds(), now); got != test.want {
 			t.Errorf("%s: %s ago", name, time.Duration(now.WallTime-got.WallTime))
 		}
 	}

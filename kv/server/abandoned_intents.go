@@ -27,7 +27,7 @@ const (
 )
 
 // widenResolution extends the keys on which a request has met the intents of a finished transaction to the intents that
-// follow them. The search wraps around at the end of the range, so that requests in any order need few resolutions. It
+// follow them. The search wraps around in the range's span, so that requests in any order need few resolutions. It
 // is limited, so that a small request does not wait for millions of intents.
 func (s *Server) widenResolution(met []kvpb.Span, txn *kvpb.Transaction) ([]kvpb.Span, error) {
 	finished := txn.Status == kvpb.Aborted || txn.Status == kvpb.Committed && !txn.Implicit
@@ -39,8 +39,17 @@ func (s *Server) widenResolution(met []kvpb.Span, txn *kvpb.Transaction) ([]kvpb
 	if !ok || raft.Statistics().LockCount < manyIntents {
 		return met, nil
 	}
-	d, spans := raft.Descriptor(), slices.Clone(met)
-	for _, part := range []kvpb.Span{{Key: first, EndKey: keys.Later(first, d.End)}, {Key: d.Start, EndKey: first}} {
+	var indexes [][]byte
+	if index := keys.ColocatedIndexOf(first); index != nil {
+		indexes = append(indexes, index)
+	}
+	own := raft.Descriptor().Bounds().Spans(indexes)
+	at := slices.IndexFunc(own, func(s kvpb.Span) bool { return touch(s, kvpb.Span{Key: first}) })
+	if at < 0 {
+		return met, nil
+	}
+	spans := slices.Clone(met)
+	for _, part := range []kvpb.Span{{Key: first, EndKey: own[at].EndKey}, {Key: own[at].Key, EndKey: first}} {
 		groups, next, err := mvcc.GroupIntents(s.Engines.State, part, maxResolveRange)
 		if err != nil {
 			return nil, err
@@ -77,18 +86,15 @@ func (s *Server) sweepIntents(ctx context.Context, id kvpb.RangeID) (again time.
 		s.queues.clean.add(id) // That queue removes them, but would not visit a range without requests.
 		return recordsPause, nil
 	}
-	for rest := (kvpb.Span{Key: d.Start, EndKey: d.End}); rest.Key != nil; {
+	err = s.eachChunk(ctx, d.Bounds(), chunkPause, func(rest kvpb.Span) ([]byte, error) {
 		groups, next, err := mvcc.GroupIntents(s.Engines.State, rest, maxResolveRange)
 		if err != nil {
-			return 0, err
+			return nil, err
 		}
-		if err := s.resolveAbandoned(ctx, groups); err != nil {
-			return 0, err
-		}
-		if err := sleep(ctx, chunkPause); err != nil {
-			return 0, err
-		}
-		rest.Key = next
+		return next, s.resolveAbandoned(ctx, groups)
+	})
+	if err != nil {
+		return 0, err
 	}
 	return max(sweepPause, sweepShare*time.Since(began)), nil
 }

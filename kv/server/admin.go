@@ -46,18 +46,18 @@ func (s *Server) admin(ctx context.Context, r *replica, b *kvpb.BatchRequest) (*
 	case kvpb.Purge:
 		err = s.purge(ctx, r, b, a)
 	case kvpb.AdminUnsplit:
-		err = s.adminUnsplit(ctx, r, q.Key)
+		err = s.adminUnsplit(ctx, r, keys.Address(q.Key))
 	case kvpb.AdminSplit, kvpb.AdminChangeReplicas, kvpb.AdminTransferLease, kvpb.AdminMerge, kvpb.AdminSettleMerge:
 		if q.Admin == nil {
 			return nil, malformed("an admin request without arguments")
 		}
 		switch q.Kind {
 		case kvpb.AdminSplit:
-			err = s.adminSplit(ctx, r, q.Admin.SplitKey)
+			err = s.adminSplit(ctx, r, keys.Address(q.Admin.SplitKey))
 		case kvpb.AdminChangeReplicas:
 			err = s.changeReplicas(ctx, r, q.Admin.Targets)
 		case kvpb.AdminMerge:
-			err = s.adminMerge(ctx, r, q.Admin.SplitKey)
+			err = s.adminMerge(ctx, r, keys.Address(q.Admin.SplitKey))
 		case kvpb.AdminSettleMerge:
 			a.Found, err = s.adminSettleMerge(ctx, r, q.Key, q.Admin)
 		default:
@@ -188,15 +188,16 @@ func (s *Server) splitAt(ctx context.Context, r *replica, key []byte, kind bound
 // leftStatistics returns the statistics of a range's data before key. Of a large range, it reads the smaller side.
 func (s *Server) leftStatistics(raft *raftstore.Replica, key []byte) (left kvpb.RangeStatistics, _ error) {
 	d, total := raft.Descriptor(), raft.Statistics()
+	leftBounds, rightBounds := kvpb.Bounds{Start: d.Start, End: key}, kvpb.Bounds{Start: key, End: d.End}
 	if s.isLarge(raft) {
-		before, beforeErr := s.diskUsage(kvpb.Span{Key: d.Start, EndKey: key})
-		after, afterErr := s.diskUsage(kvpb.Span{Key: key, EndKey: d.End})
+		before, beforeErr := s.Engines.State.DiskUsage(leftBounds)
+		after, afterErr := s.Engines.State.DiskUsage(rightBounds)
 		if beforeErr == nil && afterErr == nil && after < before {
-			right, err := mvcc.Statistics(s.Engines.State, key, d.End)
+			right, err := mvcc.Statistics(s.Engines.State, rightBounds)
 			return remainder(total, right), err
 		}
 	}
-	return mvcc.Statistics(s.Engines.State, d.Start, key)
+	return mvcc.Statistics(s.Engines.State, leftBounds)
 }
 
 // remainder returns the statistics of a range without a part of it, except for the number of intents.
@@ -291,7 +292,7 @@ func (s *Server) publishSplit(ctx context.Context, n *splitMetaUpdate) error {
 func (s *Server) rightStatistics(
 	d *kvpb.RangeDescriptor, key []byte, total, left kvpb.RangeStatistics,
 ) (kvpb.RangeStatistics, error) {
-	locks, err := mvcc.CountLocks(s.Engines.State, key, d.End)
+	locks, err := mvcc.CountLocks(s.Engines.State, kvpb.Bounds{Start: key, End: d.End})
 	if faultinject.Broken(faultinject.SplitKeepsIntents) {
 		locks = 0
 	}

@@ -130,7 +130,7 @@ func (c *testCluster) checkReplicas(ctx context.Context) {
 				c.t.Fatal(err)
 			}
 			sums[string(sum)] = append(sums[string(sum)], n.id)
-			actual, err := mvcc.Statistics(n.engines.State, d.Start, d.End)
+			actual, err := mvcc.Statistics(n.engines.State, d.Bounds())
 			if err != nil {
 				c.t.Fatal(err)
 			}

@@ -116,5 +116,5 @@ func (s *Server) correctStatistics(ctx context.Context, raft *raftstore.Replica,
 
 // measure computes a range's statistics from its data.
 func measure(from engine.Reader, d *kvpb.RangeDescriptor) (kvpb.RangeStatistics, error) {
-	return mvcc.Statistics(from, d.Start, d.End)
+	return mvcc.Statistics(from, d.Bounds())
 }

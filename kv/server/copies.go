@@ -97,8 +97,8 @@ func (w *lastWrites) note(x *execution) {
 
 // latest returns an upper bound for the versions in a span. The batch must have opened its view of the state engine.
 func (w *lastWrites) latest(x *execution, span kvpb.Span) hlc.Timestamp {
-	table, index, _, ok := keys.DecodeIndex(span.Key)
-	if !ok || bytes.Compare(keys.PrefixEnd(keys.Index(table, index)), span.EndKey) < 0 {
+	table, index, columns, ok := keys.DecodeIndex(span.Key)
+	if !ok || bytes.Compare(keys.PrefixEnd(span.Key[:len(span.Key)-len(columns)]), span.EndKey) < 0 {
 		return hlc.MaxTimestamp
 	}
 	w.mu.Lock()

@@ -72,7 +72,7 @@ func (s *Server) collectRange(
 	if err != nil {
 		return err
 	}
-	for _, p := range policy.Protecting(rangeSpan(r), began) {
+	for _, p := range policy.Protecting(r.bounds(), began) {
 		if p.Timestamp.Less(cutoff) {
 			c.Protected[p.Owner] = p.Timestamp
 		}
@@ -135,14 +135,16 @@ func (s *Server) reclaim(ctx context.Context, minExcess int64) (failure error) {
 	}
 	slices.SortFunc(candidates, func(a, b oversizedPart) int { return cmp.Compare(b.excess, a.excess) })
 	for _, c := range candidates {
-		failure = cmp.Or(failure, s.Engines.CompactSpan(ctx, c.Key, c.EndKey))
+		failure = cmp.Or(failure, s.eachChunk(ctx, c.Bounds, 0, func(span kvpb.Span) ([]byte, error) {
+			return nil, s.Engines.CompactSpan(ctx, span.Key, span.EndKey)
+		}))
 	}
 	return failure
 }
 
-// oversizedPart is a span that takes excess bytes more on disk than its data has.
+// oversizedPart is a part of a range that takes excess bytes more on disk than its data has.
 type oversizedPart struct {
-	kvpb.Span
+	kvpb.Bounds
 	excess int64
 }
 
@@ -157,11 +159,11 @@ func (s *Server) oversizedParts(
 	for _, part := range parts {
 		stats := raft.Statistics()
 		if len(parts) > 1 {
-			if stats, err = mvcc.Statistics(s.Engines.State, part.Key, part.EndKey); err != nil {
+			if stats, err = mvcc.Statistics(s.Engines.State, part); err != nil {
 				return nil, err
 			}
 		}
-		onDisk, err := s.diskUsage(part)
+		onDisk, err := s.Engines.State.DiskUsage(part)
 		if err != nil || ctx.Err() != nil {
 			return nil, cmp.Or(err, ctx.Err())
 		}

@@ -126,15 +126,21 @@ const cleanBatch = 1000
 // cleanRecords deletes the records of long-finished transactions after resolving the intents that they list. It also
 // aborts abandoned transactions and deletes old abort span entries and leftover persisted locks.
 func (s *Server) cleanRecords(ctx context.Context, r *replica, now hlc.Timestamp) error {
-	stored, hasLocks := r.storedLocks.Load(), false
+	stored, hasLocks, hasRecords := r.storedLocks.Load(), false, false
 	d := r.raft.Descriptor()
-	from, end := keys.TxnRecordSpan(d.Start, d.End)
-	for {
-		old, next, err := s.oldRecords(from, end, now)
+	spans, err := engine.Spans(s.Engines.State, d.Bounds())
+	if err != nil {
+		return err
+	}
+	for i, span := range spans {
+		spans[i].Key, spans[i].EndKey = keys.TxnRecordSpan(span.Key, span.EndKey)
+	}
+	for len(spans) > 0 {
+		old, next, err := s.oldRecords(spans[0].Key, spans[0].EndKey, now)
 		if err != nil {
 			return err
 		}
-		hasLocks = hasLocks || len(old.locks) > 0
+		hasLocks, hasRecords = hasLocks || len(old.locks) > 0, hasRecords || old.met
 		if err := s.removeRecords(ctx, r, old.ended); err != nil {
 			return err
 		}
@@ -152,17 +158,18 @@ func (s *Server) cleanRecords(ctx context.Context, r *replica, now hlc.Timestamp
 				return err
 			}
 		}
+		spans[0].Key = next
 		if next == nil {
-			if !hasLocks && r.raft.Descriptor() == d {
-				r.storedLocks.CompareAndSwap(stored, nil)
-			}
-			if !old.met {
-				r.gc.nextRecords.Store(now.WallTime + int64(noRecordsPause))
-			}
-			return nil
+			spans = spans[1:]
 		}
-		from = next
 	}
+	if !hasLocks && r.raft.Descriptor() == d {
+		r.storedLocks.CompareAndSwap(stored, nil)
+	}
+	if !hasRecords {
+		r.gc.nextRecords.Store(now.WallTime + int64(noRecordsPause))
+	}
+	return nil
 }
 
 // oldEntries holds the expired transaction records and abort span entries of a range.

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"bytes"
 	"slices"
 	"time"
 
@@ -22,7 +21,8 @@ import (
 //   - RenewLocks extends a grant if the range has lost no lock since. The lease records when it last may have
 //     (raftstore.Lease.MemorySince). Transfers, splits and merges lose none.
 
-// grant adds the Grant to the response of a batch that has taken or renewed locks.
+// grant adds the Grant to the response of a batch that has taken or renewed locks. Each colocated index gets its own,
+// because requests will name its span.
 func (x *execution) grant(response *kvpb.BatchResponse) {
 	locked, renews := x.effects.locked, x.batch.Requests[0].Kind == kvpb.RenewLocks
 	if !renews && (len(locked) == 0 || x.batch.Probe) {
@@ -31,21 +31,38 @@ func (x *execution) grant(response *kvpb.BatchResponse) {
 	s, d := x.server, x.replica.raft.Descriptor()
 	g := kvpb.Grant{
 		Range: d.Range, Generation: d.Generation, Since: x.memorySince(), At: x.began.Max(x.lease.Start),
-		Locks: int64(len(locked)), Crowded: s.isCrowded(),
+		Crowded: s.isCrowded(),
 	}
 	// The only replica of a range serves again right after a restart, which other nodes' transactions survive.
 	g.Until = x.began
 	if len(d.Replicas) > 1 || x.txn.Gateway == s.Node {
 		g.Until = g.Until.Max(s.grantEnd(x.replica.raft, response.Now, x.lease.Sequence))
 	}
-	if !renews {
-		byKey := func(a, b lockTaken) int { return bytes.Compare(a.key, b.key) }
-		g.Span.Key = slices.MinFunc(locked, byKey).key
-		if len(locked) > 1 {
-			g.Span.EndKey = keys.Next(slices.MaxFunc(locked, byKey).key)
+	if renews {
+		response.Grants = append(response.Grants, g)
+		return
+	}
+	first := len(response.Grants)
+	for _, l := range locked {
+		at := len(response.Grants) - 1
+		for at >= first && !keys.MayShareSpan(response.Grants[at].Span.Key, l.key) {
+			at--
+		}
+		if at < first {
+			at, g.Span.Key = len(response.Grants), l.key
+			response.Grants = append(response.Grants, g)
+		}
+		own := &response.Grants[at]
+		own.Span = kvpb.Span{Key: keys.Earlier(own.Span.Key, l.key), EndKey: keys.Later(own.Span.EndKey, l.key)}
+		own.Locks++
+	}
+	for i := first; i < len(response.Grants); i++ {
+		if own := &response.Grants[i]; own.Locks == 1 {
+			own.Span.EndKey = nil
+		} else {
+			own.Span.EndKey = keys.Next(own.Span.EndKey)
 		}
 	}
-	response.Grants = append(response.Grants, g)
 }
 
 // grantEnd returns the end of a grant that is made at now under the lease with the given sequence, or zero if that

@@ -7,6 +7,8 @@ import (
 
 	"github.com/tidwall/btree"
 
+	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/raftstore/engine"
@@ -70,7 +72,11 @@ func newKeySet() *btree.BTreeG[intentKey] {
 
 // load reloads the set for a lease.
 func (k *intentKeys) load(lease int64, from engine.Reader, d *kvpb.RangeDescriptor) error {
-	found, all, err := mvcc.LockedKeys(from, d.Start, d.End, maxIntentKeys)
+	spans, err := engine.Spans(from, d.Bounds())
+	if err != nil {
+		return err
+	}
+	found, all, err := mvcc.LockedKeys(from, spans, maxIntentKeys)
 	if err != nil {
 		return err
 	}
@@ -170,7 +176,9 @@ func (k *intentKeys) split(start []byte) {
 	}
 	var moved []intentKey
 	k.keys.Ascend(intentKey{key: start}, func(e intentKey) bool {
-		moved = append(moved, e)
+		if keys.CompareAddresses(e.key, start) >= 0 || faultinject.Broken(faultinject.SplitsDivideIntentsByAddress) {
+			moved = append(moved, e)
+		}
 		return true
 	})
 	for _, e := range moved {

@@ -19,7 +19,8 @@ import (
 // The split key comes from a sample of the requests (splitSample). Some of their keys become candidates, and for each
 // one the sample counts the later requests that lie to its left, lie to its right, or span it. The best candidate
 // balances the two sides and is spanned by few requests. A single hot key has all requests on one side of every
-// candidate, so it causes no split.
+// candidate, so it causes no split. Nor does a single tenant of colocated indexes, whose transactions would all
+// become distributed.
 
 // writeWeight is the number of reads that a write counts as, because writes are replicated.
 const writeWeight = 4
@@ -67,12 +68,16 @@ func (s *splitSample) add(span kvpb.Span) {
 		return
 	}
 	defer s.mu.Unlock()
+	b := kvpb.Bounds{Start: keys.Address(span.Key)}
+	if len(span.EndKey) > 0 {
+		b = span.Bounds()
+	}
 	for i := range s.candidates {
 		c := &s.candidates[i]
-		switch before := bytes.Compare(span.Key, c.key) < 0; {
+		switch before := bytes.Compare(b.Start, c.key) < 0; {
 		case !before:
 			c.right++
-		case len(span.EndKey) == 0 || bytes.Compare(span.EndKey, c.key) <= 0:
+		case bytes.Compare(b.End, c.key) <= 0:
 			c.left++
 		default:
 			c.cut++
@@ -80,7 +85,7 @@ func (s *splitSample) add(span kvpb.Span) {
 	}
 	s.seen++
 	// Reservoir sampling (Vitter's algorithm R) makes every request's key equally likely to be a candidate.
-	c := splitCandidate{key: keys.SplitPoint(span.Key)}
+	c := splitCandidate{key: keys.TenantOf(keys.SplitPoint(span.Key))}
 	if len(s.candidates) < splitCandidates {
 		s.candidates = append(s.candidates, c)
 	} else if at := s.random.IntN(s.seen); at < splitCandidates {

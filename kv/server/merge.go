@@ -321,7 +321,7 @@ func (s *Server) Merged(leftRaft, rightRaft *raftstore.Replica, m *raftstore.Mer
 		defer left.release()
 		defer right.release()
 		// Neither range is evaluating requests, because the merge latches the left one and the right one is frozen.
-		left.reads.add(kvpb.Span{Key: m.Right.Start, EndKey: m.Right.End}, m.FrozenAt, kvpb.TxnID{})
+		left.reads.add(m.Right.Bounds().Extent(), m.FrozenAt, kvpb.TxnID{})
 		left.inherit(right, m.Since, m.Left.End)
 		left.addSurvivors(right)
 		left.decisions.join(&right.decisions)

@@ -64,13 +64,10 @@ func (s *Server) ttlOf(d *kvpb.RangeDescriptor) time.Duration {
 	if policy == nil {
 		return s.GCTTL
 	}
-	return policy.ShortestTTL(kvpb.Span{Key: d.Start, EndKey: d.End})
+	return policy.ShortestTTL(d.Bounds())
 }
 
-func rangeSpan(r *replica) kvpb.Span {
-	d := r.raft.Descriptor()
-	return kvpb.Span{Key: d.Start, EndKey: d.End}
-}
+func (r *replica) bounds() kvpb.Bounds { return r.raft.Descriptor().Bounds() }
 
 // gcPause returns the time between two GC passes over a range.
 func (s *Server) gcPause(r *replica) time.Duration { return min(gcPause, s.ttl(r)) }
@@ -138,8 +135,8 @@ const fullPassInterval = 24 * time.Hour
 func (s *Server) collectVersions(
 	ctx context.Context, r *replica, policy *retention.Policy, now hlc.Timestamp, pause time.Duration,
 ) error {
-	span := rangeSpan(r)
-	threshold := policy.Threshold(span, now)
+	bounds := r.bounds()
+	threshold := policy.Threshold(bounds, now)
 	if threshold.IsEmpty() {
 		return nil
 	}
@@ -149,44 +146,35 @@ func (s *Server) collectVersions(
 		return nil
 	}
 	last := r.gc.swept.Load()
-	if last == nil || bytes.Compare(last.end, span.EndKey) < 0 || last.full.Add(fullPassInterval).Less(now) {
+	if last == nil || bytes.Compare(last.end, bounds.End) < 0 || last.full.Add(fullPassInterval).Less(now) {
 		last = &sweep{full: now}
 	}
 	due, remaining := now, int64(0)
-	for {
+	err := s.eachChunk(ctx, bounds, pause, func(rest kvpb.Span) (_ []byte, err error) {
 		if !last.threshold.IsEmpty() {
-			var err error
-			if span.Key, err = mvcc.SkipUnchanged(s.Engines.State, span, last.threshold); err != nil {
-				return err
+			if rest.Key, err = mvcc.SkipUnchanged(s.Engines.State, rest, last.threshold); err != nil {
+				return nil, err
 			}
 		}
-		g, err := s.findGarbage(span, threshold)
-		if err != nil {
-			return err
-		}
-		if g.First != nil {
-			_, err := s.Send(ctx, &kvpb.BatchRequest{
+		g, err := s.findGarbage(rest, threshold)
+		if err == nil && g.First != nil {
+			_, err = s.Send(ctx, &kvpb.BatchRequest{
 				Header: kvpb.Header{Range: r.raft.Range(), Gateway: s.Node, Timestamp: policy.ReadAt},
 				Requests: []kvpb.Request{
 					{Kind: kvpb.GarbageCollect, Key: g.First, EndKey: keys.Next(g.Last), RefreshFrom: threshold}}})
-			if err != nil {
-				return err
-			}
 		}
 		due, remaining = due.Min(g.Due), remaining+g.Remaining
-		if g.Resume == nil {
-			r.gc.due.Store(due.WallTime)
-			r.gc.remaining.Store(remaining)
-			if s.isLarge(r.raft) {
-				r.gc.swept.Store(&sweep{threshold: threshold, end: span.EndKey, full: last.full})
-			}
-			return sleep(ctx, pause) // Pause before the next range too.
-		}
-		span.Key = g.Resume
-		if err := sleep(ctx, pause); err != nil {
-			return err
-		}
+		return g.Resume, err
+	})
+	if err != nil {
+		return err
 	}
+	r.gc.due.Store(due.WallTime)
+	r.gc.remaining.Store(remaining)
+	if s.isLarge(r.raft) {
+		r.gc.swept.Store(&sweep{threshold: threshold, end: bounds.End, full: last.full})
+	}
+	return nil
 }
 
 // findGarbage describes the garbage in the first chunk of a span.
@@ -200,22 +188,26 @@ func (s *Server) findGarbage(span kvpb.Span, threshold hlc.Timestamp) (mvcc.Garb
 // A range has one GC threshold, which follows the longest TTL of its data.
 func (s *Server) splitOffGarbage(ctx context.Context, r *replica, policy *retention.Policy, now hlc.Timestamp) error {
 	// Going from right to left leaves the remaining tables in r.
-	for _, table := range slices.Backward(policy.Overridden(rangeSpan(r))) {
+	for _, table := range slices.Backward(policy.Overridden(r.bounds())) {
 		threshold, expired := policy.Threshold(table, now), int64(0)
-		for rest := table; rest.Key != nil && expired < fewVersions; {
+		err := s.eachChunk(ctx, table, 0, func(rest kvpb.Span) ([]byte, error) {
+			if expired >= fewVersions {
+				return nil, nil
+			}
 			g, err := s.findGarbage(rest, threshold)
 			if err == nil && g.Resume != nil {
 				err = sleep(ctx, chunkPause)
 			}
-			if err != nil {
-				return err
-			}
-			rest.Key, expired = g.Resume, expired+g.Versions
+			expired += g.Versions
+			return g.Resume, err
+		})
+		if err != nil {
+			return err
 		}
 		if expired < fewVersions {
 			continue
 		}
-		for _, key := range [][]byte{table.EndKey, table.Key} {
+		for _, key := range [][]byte{table.End, table.Start} {
 			if err := s.splitWithin(ctx, r, key, boundary{}); err != nil {
 				return err
 			}
@@ -230,7 +222,7 @@ func (s *Server) mergeOverridesTTL(left, right *kvpb.RangeDescriptor) bool {
 	if p == nil {
 		return false
 	}
-	ttl := func(start, end []byte) time.Duration { return p.TTL(kvpb.Span{Key: start, EndKey: end}) }
+	ttl := func(start, end []byte) time.Duration { return p.TTL(kvpb.Bounds{Start: start, End: end}) }
 	shorter := min(ttl(left.Start, left.End), ttl(right.Start, right.End))
 	return shorter < p.Default && shorter < ttl(left.Start, right.End)
 }
@@ -255,7 +247,7 @@ func (s *Server) alignGCThresholds(ctx context.Context, left, right *replica) er
 			return err
 		}
 		now := s.Clock.Now()
-		if policy.Threshold(rangeSpan(r), now).Less(threshold) {
+		if policy.Threshold(r.bounds(), now).Less(threshold) {
 			return errHistoryNeeded
 		}
 		if !r.advanceGC(threshold, policy.ReadAt, r.raft.Lease(now).Start) {

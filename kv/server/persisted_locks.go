@@ -133,7 +133,8 @@ func eachPersistedLock(iter *pebble.Iterator, span kvpb.Span, visit func(*kvpb.H
 func (r *replica) findPersistedLocks(d *kvpb.RangeDescriptor) error {
 	found, err := r.server.hasPersistedLocks(d)
 	if found {
-		r.storedLocks.Store(&storedLocks{first: d.Start, last: d.End})
+		extent := d.Bounds().Extent()
+		r.storedLocks.Store(&storedLocks{first: extent.Key, last: extent.EndKey})
 	}
 	return err
 }
@@ -143,10 +144,13 @@ func (s *Server) hasPersistedLocks(d *kvpb.RangeDescriptor) (found bool, _ error
 	if err != nil {
 		return false, err
 	}
-	err = eachPersistedLock(iter, kvpb.Span{Key: d.Start, EndKey: d.End}, func(*kvpb.HeldLock) bool {
-		found = true
-		return false
-	})
+	spans, err := engine.Spans(s.Engines.State, d.Bounds())
+	for i := 0; i < len(spans) && err == nil && !found; i++ {
+		err = eachPersistedLock(iter, spans[i], func(*kvpb.HeldLock) bool {
+			found = true
+			return false
+		})
+	}
 	return found, cmp.Or(err, iter.Close())
 }
 
@@ -307,16 +311,17 @@ func (x *execution) deletePersistedLocks(args *kvpb.ResolveArgs, span kvpb.Span)
 // transaction whose coordinator has died. The locks must be in the order of their keys.
 func (s *Server) cleanPersistedLocks(ctx context.Context, locks []kvpb.HeldLock) error {
 	var requests []kvpb.Request
-	last := map[kvpb.TxnID][]byte{}
+	requestOf := func(l *kvpb.HeldLock) string { return string(l.Txn.ID[:]) + string(keys.ColocatedIndexOf(l.Key)) }
+	last := map[string][]byte{}
 	for _, l := range locks {
-		last[l.Txn.ID] = l.Key
+		last[requestOf(&l)] = l.Key
 	}
 	for _, l := range locks {
-		end, isFirst := last[l.Txn.ID]
+		end, isFirst := last[requestOf(&l)]
 		if !isFirst {
 			continue
 		}
-		delete(last, l.Txn.ID)
+		delete(last, requestOf(&l))
 		t, err := s.touchTxn(ctx, &l.Txn)
 		if err != nil {
 			return err

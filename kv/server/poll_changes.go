@@ -72,10 +72,10 @@ func checkPoll(b *kvpb.BatchRequest, r *kvpb.Request) error {
 	return nil
 }
 
-// polledSpan returns the smallest span that contains the range's watched keys.
+// polledSpan returns a span that contains the range's watched keys.
 func (x *execution) polledSpan(r *kvpb.Request) kvpb.Span {
 	end := r.Poll.Spans[len(r.Poll.Spans)-1].EndKey
-	return kvpb.Span{Key: r.Key, EndKey: keys.Earlier(end, x.replica.raft.Descriptor().End)}
+	return kvpb.Span{Key: r.Key, EndKey: keys.Earlier(end, x.replica.bounds().Extent().EndKey)}
 }
 
 // declarePoll declares the latch of a poll that resolves a timestamp, and the intents that it has met.
@@ -94,7 +94,7 @@ func (x *execution) declarePoll(q *concurrency.Request, r *kvpb.Request) {
 func (x *execution) poll(r *kvpb.Request, a *kvpb.Response) error {
 	d := x.replica.raft.Descriptor()
 	entries, end, gap := x.replica.changes.read(r.Poll.Cursor, x.lease.Sequence, d.Generation)
-	c := &kvpb.Changes{Cursor: end, Gap: gap, End: d.End}
+	c := &kvpb.Changes{Cursor: end, Gap: gap, End: d.Bounds().SpanEnd(r.Key)}
 	if a.Changes = c; gap {
 		return nil
 	}
@@ -110,7 +110,7 @@ func (x *execution) poll(r *kvpb.Request, a *kvpb.Response) error {
 			continue
 		}
 		if e.end != nil {
-			a.Changes = &kvpb.Changes{Cursor: end, Gap: true, End: d.End}
+			a.Changes = &kvpb.Changes{Cursor: end, Gap: true, End: c.End}
 			return nil
 		}
 		if !stopped {
@@ -135,12 +135,13 @@ func (x *execution) poll(r *kvpb.Request, a *kvpb.Response) error {
 
 // resolveTimestamp returns the highest timestamp up to the batch's at or below which no intent will become a version.
 func (x *execution) resolveTimestamp(r *kvpb.Request) (hlc.Timestamp, error) {
-	whole := x.polledSpan(r)
+	whole, bounds := x.polledSpan(r), x.replica.bounds()
 	x.unresolved = mvcc.Unresolved{}
 	for _, span := range r.Poll.Spans {
-		if span.EndKey = keys.Earlier(span.EndKey, whole.EndKey); bytes.Compare(span.Key, span.EndKey) >= 0 {
-			break
+		if !bounds.Contains(span.Key) {
+			continue
 		}
+		span.EndKey = keys.Earlier(span.EndKey, bounds.SpanEnd(span.Key))
 		if err := x.reader.FindUnresolved(span, x.readOptions(r), &x.unresolved); err != nil {
 			return hlc.Timestamp{}, err
 		}

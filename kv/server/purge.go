@@ -26,7 +26,10 @@ func (s *Server) purge(ctx context.Context, r *replica, b *kvpb.BatchRequest, a 
 	if bytes.Compare(q.Key, q.Value) >= 0 {
 		return malformed("a purge of an empty span")
 	}
-	part := kvpb.Span{Key: q.Key, EndKey: keys.Earlier(q.Value, r.raft.Descriptor().End)}
+	part := kvpb.Span{Key: q.Key, EndKey: keys.Earlier(q.Value, r.bounds().SpanEnd(q.Key))}
+	// A colocated index cannot be separated from its group, so the history of the whole group counts.
+	extent := part.Bounds().Extent()
+	separable := kvpb.Bounds{Start: extent.Key, End: extent.EndKey}
 	if err := s.checkBounds(r.raft.Descriptor(), b); err != nil {
 		return err
 	}
@@ -39,8 +42,8 @@ func (s *Server) purge(ctx context.Context, r *replica, b *kvpb.BatchRequest, a 
 		return err
 	}
 	// Garbage collection can take care of a little data, but it applies the default TTL once the caller is done.
-	threshold := policy.Threshold(part, now)
-	if threshold.Less(q.RefreshFrom) && (!negligible || policy.TTL(part) > policy.Default) {
+	threshold := policy.Threshold(separable, now)
+	if threshold.Less(q.RefreshFrom) && (!negligible || policy.TTL(separable) > policy.Default) {
 		a.Value, a.Int = q.Key, q.RefreshFrom.WallTime-threshold.WallTime+int64(time.Second)
 		return nil
 	}
@@ -48,9 +51,9 @@ func (s *Server) purge(ctx context.Context, r *replica, b *kvpb.BatchRequest, a 
 		a.Value = part.EndKey
 		return nil
 	}
-	if policy.Threshold(rangeSpan(r), now).Less(q.RefreshFrom) {
+	if policy.Threshold(r.bounds(), now).Less(q.RefreshFrom) {
 		// A range has one GC threshold, and its other data must keep its history. The router follows the split.
-		for _, key := range [][]byte{part.EndKey, part.Key} {
+		for _, key := range [][]byte{separable.End, separable.Start} {
 			if err := s.splitWithin(ctx, r, key, boundary{}); err != nil {
 				return err
 			}
@@ -64,13 +67,13 @@ func (s *Server) purge(ctx context.Context, r *replica, b *kvpb.BatchRequest, a 
 		if err := s.checkBounds(d, b); err != nil {
 			return err
 		}
-		if policy.Threshold(rangeSpan(r), now).Less(q.RefreshFrom) {
+		if policy.Threshold(r.bounds(), now).Less(q.RefreshFrom) {
 			return &kvpb.UnavailableError{Cause: "the range was merged during a purge"}
 		}
 		if !r.advanceGC(q.RefreshFrom, policy.ReadAt, r.raft.Lease(now).Start) {
 			return errPolicyOutdated
 		}
-		span := kvpb.Span{Key: q.Key, EndKey: keys.Earlier(q.Value, d.End)}
+		span := kvpb.Span{Key: q.Key, EndKey: keys.Earlier(q.Value, d.Bounds().SpanEnd(q.Key))}
 		if a.Value, c.Stats, err = mvcc.Purge(s.Engines.State, batch, span, purgeBytes); err != nil {
 			return err
 		}

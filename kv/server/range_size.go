@@ -1,15 +1,21 @@
 package server
 
 import (
+	"bytes"
+	"cmp"
 	"context"
+	"slices"
+	"sort"
 	"time"
 
 	"github.com/cairndb/cairn/kv/allocator"
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/raftstore"
+	"github.com/cairndb/cairn/raftstore/engine"
 )
 
 // This file decides how large ranges are. A transaction that writes to two ranges costs about twice as much as one that
@@ -66,6 +72,7 @@ func (s *Server) divide(r *replica) bool {
 		return false
 	}
 	if !r.dividing.Swap(true) {
+		faultinject.Reach(faultinject.DividedForSnapshot)
 		s.queues.split.add(r.raft.Range())
 	}
 	return true
@@ -115,7 +122,7 @@ func (s *Server) splitBySize(ctx context.Context, r *replica) error {
 		if err != nil {
 			return err
 		}
-		key, left, err := mvcc.SplitKey(ctx, s.Engines.State, d.Start, d.End, keys.SystemMin, min(size, limit*3/2))
+		key, left, err := mvcc.SplitKey(ctx, s.Engines.State, d.Bounds(), keys.SystemMin, min(size, limit*3/2))
 		if err != nil {
 			return err
 		}
@@ -136,34 +143,50 @@ func (s *Server) splitBySize(ctx context.Context, r *replica) error {
 	return nil
 }
 
-// parts divides a range into spans that each hold about PieceBytes or less. It reads no data.
-func (s *Server) parts(raft *raftstore.Replica) ([]kvpb.Span, error) {
-	d := raft.Descriptor()
-	rest := kvpb.Span{Key: d.Start, EndKey: d.End}
+// parts divides a range into bounds that each hold about PieceBytes or less. It scans no data.
+func (s *Server) parts(raft *raftstore.Replica) (parts []kvpb.Bounds, _ error) {
+	rest := raft.Descriptor().Bounds()
 	if !s.isLarge(raft) {
-		return []kvpb.Span{rest}, nil
+		return []kvpb.Bounds{rest}, nil
 	}
-	total, err := s.diskUsage(rest)
-	if err != nil {
-		return nil, err
-	}
-	share := total / (raft.SizeBytes()/s.PieceBytes + 1)
-	var parts []kvpb.Span
-	for _, key := range s.Engines.State.SplitKeys(d.Start, d.End) {
-		part := kvpb.Span{Key: rest.Key, EndKey: key}
-		used, err := s.diskUsage(part)
-		if err != nil {
-			return nil, err
-		}
-		if used >= share {
-			parts, rest.Key = append(parts, part), key
+	total, err := s.Engines.State.DiskUsage(rest)
+	share := max(total/(raft.SizeBytes()/s.PieceBytes+1), 1)
+	var ends [][]byte
+	for _, key := range s.Engines.State.SplitKeys(rest.Extent().Key, rest.Extent().EndKey) {
+		if rest.Contains(key) {
+			ends = append(ends, keys.Address(key))
 		}
 	}
-	return append(parts, rest), nil
+	slices.SortFunc(ends, bytes.Compare)
+	for err == nil {
+		ends = ends[sort.Search(len(ends), func(i int) bool {
+			used, failure := s.Engines.State.DiskUsage(kvpb.Bounds{Start: rest.Start, End: ends[i]})
+			err = cmp.Or(err, failure)
+			return used >= share
+		}):]
+		if len(ends) == 0 {
+			break
+		}
+		parts, rest.Start = append(parts, kvpb.Bounds{Start: rest.Start, End: ends[0]}), ends[0]
+	}
+	return append(parts, rest), err
 }
 
-// diskUsage estimates the bytes that a span takes in SSTables.
-func (s *Server) diskUsage(span kvpb.Span) (int64, error) {
-	used, err := mvcc.DiskUsage(s.Engines.State)(span.Key, span.EndKey)
-	return int64(used), err
+// eachChunk passes over the keys within some bounds. work processes the beginning of a span, and returns the key at
+// which to continue, or nil. There is a pause before a span is continued, and one at the end.
+func (s *Server) eachChunk(
+	ctx context.Context, b kvpb.Bounds, pause time.Duration, work func(rest kvpb.Span) (next []byte, _ error),
+) error {
+	spans, err := engine.Spans(s.Engines.State, b)
+	for err == nil && len(spans) > 0 {
+		spans[0].Key, err = work(spans[0])
+		continues := spans[0].Key != nil
+		if !continues {
+			spans = spans[1:]
+		}
+		if err == nil && (continues || len(spans) == 0) {
+			err = sleep(ctx, pause)
+		}
+	}
+	return err
 }

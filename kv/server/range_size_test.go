@@ -190,10 +190,10 @@ func TestConsistencyCheckCoversAllParts(t *testing.T) {
 		}
 		end := keys.Min
 		for _, part := range parts {
-			if !bytes.Equal(part.Key, end) {
-				t.Errorf("a part begins at %q instead of %q", part.Key, end)
+			if !bytes.Equal(part.Start, end) {
+				t.Errorf("a part begins at %q instead of %q", part.Start, end)
 			}
-			end = part.EndKey
+			end = part.End
 		}
 		for _, divergent := range []int64{0, 1} {
 			if _, err := s.checkRange(ctx, 1); err != nil || s.divergent.Load() != divergent {
@@ -227,7 +227,7 @@ func TestCollectionSkipsWhatIsUnchanged(t *testing.T) {
 		time.Sleep(time.Second)
 		c.fill(ctx, "z", 1, 10)
 		c.flush()
-		span := rangeSpan(r)
+		span := r.bounds().Extent()
 		span.Key = []byte("\x04k")
 		if key, err := mvcc.SkipUnchanged(n.engines.State, span, since); err != nil || string(key) < "\x04k0060" {
 			c.t.Errorf("a pass would begin at %q: %v", key, err)

@@ -15,8 +15,8 @@ const samplePart = 64 << 10
 func (s *Server) sample(ctx context.Context, r *replica, q *kvpb.Request, a *kvpb.Response) error {
 	d := r.raft.Descriptor()
 	start, end := q.Key, q.Value
-	if len(end) == 0 || string(end) > string(d.End) {
-		end = d.End
+	if limit := d.Bounds().SpanEnd(start); len(end) == 0 || string(end) > string(limit) {
+		end = limit
 	}
 	if string(start) >= string(end) {
 		return malformed("a sample of an empty span")
@@ -40,12 +40,13 @@ func (s *Server) sample(ctx context.Context, r *replica, q *kvpb.Request, a *kvp
 	if q.Delta <= 0 {
 		return nil
 	}
+	onDisk := a.Int
 	if !whole {
-		if size, err = usage(d.Start, d.End); err != nil {
+		if onDisk, err = s.Engines.State.DiskUsage(d.Bounds()); err != nil {
 			return err
 		}
 	}
-	compressed := float64(size) / float64(max(rangeBytes, 1))
+	compressed := float64(onDisk) / float64(max(rangeBytes, 1))
 	part := max(1024, uint64(samplePart*min(compressed, 1)))
 	if uint64(q.Delta) < 2*part {
 		a.Found = true

@@ -136,10 +136,10 @@ func spanOf(r *kvpb.Request) kvpb.Span { return kvpb.Span{Key: r.Key, EndKey: r.
 // checkBounds returns an error unless all of the batch's keys are in the range.
 func (s *Server) checkBounds(d *kvpb.RangeDescriptor, b *kvpb.BatchRequest) error {
 	for i := range b.Requests {
-		span := spanOf(&b.Requests[i])
-		if d.ContainsSpan(span) {
+		if d.ContainsRequest(&b.Requests[i]) {
 			continue
 		}
+		span := spanOf(&b.Requests[i])
 		e := &kvpb.RangeKeyMismatchError{Requested: span, Ranges: []kvpb.RangeInfo{{Descriptor: *d}}}
 		if raft, ok := s.store.ReplicaFor(span.Key); ok && raft.Range() != d.Range {
 			e.Ranges = append(e.Ranges, kvpb.RangeInfo{Descriptor: *raft.Descriptor()})

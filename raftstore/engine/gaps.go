@@ -65,6 +65,9 @@ func (g Gaps) appendSpan(start, end []byte) Gaps {
 type patchRecord struct {
 	Files int
 	Gaps  Gaps
+	// Valid has the addresses whose keys are valid even in the gaps. The ranges of a group of colocated indexes share
+	// their gaps, so none of them can close one by itself.
+	Valid Gaps
 }
 
 // patchRecordKey sorts after the keys of all Raft logs.
@@ -113,9 +116,33 @@ func (e *Engines) CloseGaps(ctx context.Context, spans ...kvpb.Span) error {
 	if len(spans) == 0 {
 		return nil
 	}
+	record := *e.patches.Load()
+	record.Gaps = record.Gaps.Without(spans...)
+	return e.storeFilled(ctx, &record)
+}
+
+// MarkValid durably records that all keys within some bounds are valid, until another SSTable is patched. It must not
+// be concurrent with itself or CloseGaps.
+func (e *Engines) MarkValid(ctx context.Context, b kvpb.Bounds) error {
+	record := *e.patches.Load()
+	record.Valid = record.Valid.with(kvpb.Span{Key: b.Start, EndKey: b.End})
+	return e.storeFilled(ctx, &record)
+}
+
+// GapsFor is like Gaps, but returns nil for bounds that have been marked valid.
+func (e *Engines) GapsFor(b kvpb.Bounds) Gaps {
+	record := e.patches.Load()
+	if record == nil || len(record.Gaps) == 0 ||
+		len(Gaps{{Key: b.Start, EndKey: b.End}}.Without(record.Valid...)) == 0 {
+		return nil
+	}
+	return record.Gaps
+}
+
+func (e *Engines) storeFilled(ctx context.Context, record *patchRecord) error {
 	// A crash must not lose the writes that have filled the gaps.
 	if err := e.Flush(ctx); err != nil {
 		return err
 	}
-	return e.storePatches(&patchRecord{Files: e.PatchedFiles(), Gaps: e.Gaps().Without(spans...)})
+	return e.storePatches(record)
 }

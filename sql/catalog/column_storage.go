@@ -41,9 +41,9 @@ func (t *Table) MayHaveLargeValues() bool {
 // DataPrefixes returns the key prefixes of all data that readers of the table need, with the primary index first. The
 // types of the columns need not be resolved.
 func (t *Table) DataPrefixes() [][]byte {
-	prefixes := [][]byte{keys.Index(uint32(t.ID), uint32(t.Primary.ID))}
+	prefixes := [][]byte{t.IndexPrefix(&t.Primary)}
 	for _, ix := range t.PublicIndexes() {
-		prefixes = append(prefixes, keys.Index(uint32(t.ID), uint32(ix.ID)))
+		prefixes = append(prefixes, t.IndexPrefix(ix))
 	}
 	return append(prefixes, keys.LargeValues(uint32(t.ID), uint32(t.Primary.ID)))
 }

@@ -235,9 +235,7 @@ func (x *Transaction) createAll(ctx context.Context, batch *txn.Batch, all []Des
 			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: n.key(), Value: encodeID(id)})
 			x.changes.names.set(n, id)
 		}
-		if db, ok := x.peek(DatabaseOf(d)).(*Database); ok && db.GCTTL > 0 && d.Kind() == TableKind {
-			batch.Requests = append(batch.Requests, retentionOf(id, db.GCTTL))
-		}
+		batch.Requests = x.appendRetention(batch.Requests, nil, d)
 	}
 	for requests := range slices.Chunk(batch.Requests, 1024) {
 		if _, err := x.txn.Send(ctx, &txn.Batch{Requests: requests}); err != nil {

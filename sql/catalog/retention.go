@@ -13,6 +13,7 @@ import (
 // The GC TTL, for which old row versions are kept, is a property of a database. Ranges know only about tables, so the
 // TTL is published under one key per table, by the transaction that creates the table or alters the database. Package
 // kv/retention reads those keys. The key of a dropped table also names its database, and stays until its data is gone.
+// So does the key of the colocated indexes of a database, which stays until the database is gone.
 
 // retentionOf returns the request that publishes a table's GC TTL in seconds. Zero selects the cluster's default.
 func retentionOf(table ID, seconds int64) kvpb.Request {
@@ -23,9 +24,26 @@ func retentionOf(table ID, seconds int64) kvpb.Request {
 	return kvpb.Request{Kind: kvpb.Put, Key: key, Value: binary.AppendUvarint(nil, uint64(seconds))}
 }
 
-func droppedRetention(key []byte, database *Database) kvpb.Request {
+func databaseRetention(key []byte, database *Database) kvpb.Request {
 	ttl := binary.AppendUvarint(nil, uint64(database.GCTTL))
 	return kvpb.Request{Kind: kvpb.Put, Key: key, Value: append(ttl, encodeID(database.ID)...)}
+}
+
+// appendRetention appends the requests that publish the GC TTL of a table that is new or has become colocated.
+func (x *Transaction) appendRetention(requests []kvpb.Request, old, d Descriptor) []kvpb.Request {
+	t, isTable := d.(*Table)
+	if !isTable {
+		return requests
+	}
+	db, _ := x.peek(t.Database).(*Database)
+	before, _ := old.(*Table)
+	if db != nil && db.GCTTL > 0 && before == nil {
+		requests = append(requests, retentionOf(t.ID, db.GCTTL))
+	}
+	if db != nil && t.Tenant != 0 && (before == nil || before.Tenant == 0) {
+		requests = append(requests, databaseRetention(keys.GroupRetention(uint32(db.ID)), db))
+	}
+	return requests
 }
 
 // RetainDropped keeps the data of a dropped table under its database's GC TTL until ForgetDropped is called.
@@ -37,12 +55,12 @@ func (x *Transaction) RetainDropped(ctx context.Context, table, database ID) err
 	if err != nil || d == nil {
 		return err
 	}
-	_, err = x.txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{droppedRetention(keys.Retention(uint32(table)), d)}})
+	_, err = x.txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{databaseRetention(keys.Retention(uint32(table)), d)}})
 	return err
 }
 
-// ForgetDropped deletes the GC TTLs of dropped tables.
-func ForgetDropped(ctx context.Context, db *txn.DB, tables []ID) error {
+// ForgetDropped deletes the GC TTLs of dropped tables, and of their dropped database unless that is 0.
+func ForgetDropped(ctx context.Context, db *txn.DB, tables []ID, database ID) error {
 	if len(tables) == 0 {
 		return nil
 	}
@@ -50,6 +68,9 @@ func ForgetDropped(ctx context.Context, db *txn.DB, tables []ID) error {
 		batch := &txn.Batch{}
 		for _, id := range tables {
 			batch.Requests = append(batch.Requests, retentionOf(id, 0))
+		}
+		if key := keys.GroupRetention(uint32(database)); database != 0 {
+			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Delete, Key: key})
 		}
 		_, err := t.Send(ctx, batch)
 		return err
@@ -78,7 +99,7 @@ func (x *Transaction) SetGCTTL(ctx context.Context, database *Database, seconds 
 	for _, row := range published[0].Rows {
 		_, n := binary.Uvarint(row.Value)
 		if n > 0 && bytes.Equal(row.Value[n:], encodeID(d.ID)) {
-			batch.Requests = append(batch.Requests, droppedRetention(row.Key, d))
+			batch.Requests = append(batch.Requests, databaseRetention(row.Key, d))
 		}
 	}
 	for _, t := range all {

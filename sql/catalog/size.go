@@ -32,7 +32,7 @@ func (x *Transaction) EstimateBytes(ctx context.Context, t *Table, indexes []*In
 			}
 			total += large
 		}
-		bytes, found, err := x.measureFirst(ctx, keys.Index(uint32(t.ID), uint32(ix.ID)))
+		bytes, found, err := x.measureFirst(ctx, t.IndexPrefix(ix))
 		if err != nil {
 			return 0, err
 		}

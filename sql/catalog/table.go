@@ -329,6 +329,8 @@ type Table struct {
 
 	// Parameters are the storage parameters, each as "name=value". The slice is replaced, never changed in place.
 	Parameters []string `json:"parameters,omitempty"`
+	// Tenant is the column that the parameter colocate_by names, or 0. Only a rewrite may change it; see IndexPrefix.
+	Tenant ColumnID `json:"tenant,omitempty"`
 	// Unlogged records CREATE UNLOGGED TABLE for the system catalogs. Such a table is stored as durably as any other.
 	Unlogged bool `json:"unlogged,omitempty"`
 	// ReplicaIdentity is pg_class.relreplident, or 0 for the default.

@@ -254,11 +254,7 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 	for _, n := range freed {
 		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Delete, Key: n.key()})
 	}
-	if t, ok := d.(*Table); ok && old == nil {
-		if db, ok := x.peek(t.Database).(*Database); ok && db.GCTTL > 0 {
-			batch.Requests = append(batch.Requests, retentionOf(t.ID, db.GCTTL))
-		}
-	}
+	batch.Requests = x.appendRetention(batch.Requests, old, d)
 	if _, err := x.txn.Send(ctx, batch); err != nil {
 		return err
 	}

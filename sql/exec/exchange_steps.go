@@ -313,7 +313,7 @@ func canPartition(join *stageOperator) bool { return len(join.EqualLeft) > 0 && 
 func canBroadcast(join *stageOperator) bool { return join.Join != plan.Right && join.Join != plan.Full }
 
 func (b *stepBuilder) placeIndex(s *step, t *catalog.Table, ix *catalog.Index) bool {
-	prefix := keys.Index(uint32(t.ID), uint32(ix.ID))
+	prefix := t.IndexPrefix(ix)
 	return b.place(s, []keySpan{{prefix, keys.PrefixEnd(prefix)}})
 }
 

@@ -27,6 +27,9 @@ const maxBloomFilterBytes = pageBytes / 64
 // indexRead is the wire form of an index and of the columns that a plan node reads from it.
 type indexRead struct {
 	Table catalog.ID `json:"table"`
+	// Database and Tenant are as in catalog.Table.
+	Database catalog.ID       `json:"database,omitempty"`
+	Tenant   catalog.ColumnID `json:"tenant,omitempty"`
 	// Columns are the table columns that are read or belong to a key, reduced to the fields that decoding needs.
 	Columns []catalog.Column   `json:"columns"`
 	Primary catalog.Index      `json:"primary"`

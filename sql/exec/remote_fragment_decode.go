@@ -14,7 +14,7 @@ import (
 
 // table returns a table that has the columns which the read refers to.
 func (p *indexRead) table() (*catalog.Table, error) {
-	table := &catalog.Table{Primary: p.Primary}
+	table := &catalog.Table{Primary: p.Primary, Database: p.Database, Tenant: p.Tenant}
 	table.ID = p.Table
 	for _, c := range p.Columns {
 		t, err := typeOfStored(&c.StoredType)

@@ -74,6 +74,7 @@ func (p *fragmentBuilder) indexRead(t *catalog.Table, index *catalog.Index, colu
 	}
 	out := &indexRead{
 		Table: t.ID, Primary: layoutOf(&t.Primary, needed), Index: layoutOf(index, needed), Reads: columns,
+		Database: t.Database, Tenant: t.Tenant,
 	}
 	for i := range t.Columns {
 		if c := &t.Columns[i]; needed[c.ID] {

@@ -114,7 +114,7 @@ func (a *alteration) constraintUsingIndex(ctx context.Context, k *parser.Constra
 	key := *ix
 	key.Encoding = catalog.PrimaryEncoding
 	t.RemoveIndexes(func(o *catalog.Index) bool { return o.ID == key.ID })
-	a.clear.addIndex(t.ID, t.Primary.ID)
+	a.clear.addIndex(t, t.Primary.ID)
 	a.clear.addLargeValues(t.ID, t.Primary.ID)
 	a.replacePrimaryIndex(key)
 	return nil
@@ -128,7 +128,7 @@ func (a *alteration) makeDeferrable(ix *catalog.Index, initiallyDeferred bool) e
 			"cannot use a deferrable unique constraint for referenced table %q", t.Name)
 	}
 	ix.Unique, ix.Deferrable, ix.InitiallyDeferred = false, true, initiallyDeferred
-	a.clear.addIndex(t.ID, ix.ID)
+	a.clear.addIndex(t, ix.ID)
 	ix.ID = t.NextIndex
 	t.NextIndex++
 	a.built = append(a.built, ix.ID)

@@ -197,7 +197,8 @@ func (env *Env) alterOnline(ctx context.Context, t *catalog.Table, commands []pa
 			err = env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error { return env.alterHint(n, &c) })
 		default:
 			err = env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
-				return cmp.Or(env.alterStorage(n, &c), checkPartitionedTable(n), n.CheckExpiry())
+				return cmp.Or(env.alterStorage(n, &c), checkPartitionedTable(n), n.CheckExpiry(),
+					checkColocatedPlacement(n))
 			})
 		}
 		if err != nil {
@@ -222,7 +223,7 @@ func (env *Env) beginAlteration(
 		case parser.AddConstraint:
 			return c.Constraint.Kind == parser.PrimaryKey || c.Constraint.Kind == parser.Unique
 		}
-		return false
+		return changesTenant(&c)
 	})
 	if mayWrite && env.tx.canUseSeparateTxns(t) && !env.catalog.HasSchemaLock(t.ID) {
 		small, err := env.tx.isSmall(ctx, t)

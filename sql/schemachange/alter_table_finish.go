@@ -15,9 +15,10 @@ func (a *alteration) finishAlteration(ctx context.Context) error {
 	if err := cmp.Or(checkPartitionedTable(a.table), checkStillMaintainable(a.table)); err != nil {
 		return err
 	}
-	if err := cmp.Or(a.checkTTLColumnKept(), a.checkExpiry(ctx)); err != nil {
+	if err := cmp.Or(a.checkTTLColumnKept(), a.checkTenantKept(), a.applyParameters(ctx)); err != nil {
 		return err
 	}
+	a.moveToTenant()
 	if a.dependsOnExpiredRows() {
 		if err := a.env.deleteExpired(ctx, a.old); err != nil {
 			return err

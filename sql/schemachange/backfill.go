@@ -551,8 +551,8 @@ func (env *Env) keyText(t *catalog.Table, columns []catalog.ColumnID, row []type
 }
 
 // indexSpan returns the span of an index's keys.
-func indexSpan(table catalog.ID, index catalog.IndexID) kvpb.Span {
-	return prefixSpan(keys.Index(uint32(table), uint32(index)))
+func indexSpan(t *catalog.Table, ix *catalog.Index) kvpb.Span {
+	return prefixSpan(t.IndexPrefix(ix))
 }
 
 // largeValueSpan returns the span of the large values of a primary index.

@@ -54,7 +54,7 @@ func (env *Env) BeginLoad(ctx context.Context, t *catalog.Table) (*Load, error) 
 		return nil, nil
 	}
 	if exclusive {
-		span := indexSpan(t.ID, t.Primary.ID)
+		span := indexSpan(t, &t.Primary)
 		found, err := env.tx.kv.Send(ctx, &txn.Batch{
 			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, MaxKeys: 1,
 		})
@@ -74,10 +74,10 @@ func (env *Env) BeginLoad(ctx context.Context, t *catalog.Table) (*Load, error) 
 	for i, before := range indexIDs(t) {
 		moved[before] = ids[i]
 	}
-	if err := env.copySplits(ctx, t.ID, moved); err != nil {
+	l := &Load{env: env, before: t, shared: !exclusive, keep: keep, Table: withIndexes(t, ids)}
+	if err := env.copySplits(ctx, l.Table, moved); err != nil {
 		return nil, err
 	}
-	l := &Load{env: env, before: t, shared: !exclusive, keep: keep, Table: withIndexes(t, ids)}
 	if exclusive {
 		return l, l.publish(ctx, t)
 	}
@@ -146,7 +146,7 @@ func (l *Load) publish(ctx context.Context, now *catalog.Table) error {
 		var old clearPayload
 		old.addLargeValues(now.ID, now.Primary.ID)
 		for _, id := range indexIDs(now) {
-			old.addIndex(now.ID, id)
+			old.addIndex(now, id)
 		}
 		if err := l.env.cleanup.clearLater(ctx, old); err != nil {
 			return err

@@ -90,8 +90,9 @@ func (cl *cleanup) reserve(ctx context.Context, t *catalog.Table, n int) (*reser
 			}
 			p := clearPayload{NeverVisible: true}
 			for i := range n {
-				p.addIndex(t.ID, r.first+catalog.IndexID(i))
-				p.addLargeValues(t.ID, r.first+catalog.IndexID(i))
+				id := r.first + catalog.IndexID(i)
+				p.addPrefixes(undoPayload{t.ID, id, t.Database}.prefixes()...) // The statement may colocate the table.
+				p.addLargeValues(t.ID, id)
 			}
 			held, err = cl.jobs.CreateHeld(ctx, x.Txn(), clearJob, p)
 			return err
@@ -130,7 +131,7 @@ func (cl *cleanup) loadedIndexes(
 			return nil, nil, err
 		}
 		ids = append(ids, loadedIndex|catalog.IndexID(id))
-		spans.addIndex(t.ID, loadedIndex|catalog.IndexID(id))
+		spans.addIndex(t, loadedIndex|catalog.IndexID(id))
 	}
 	spans.addLargeValues(t.ID, ids[0]) // The first ID is for the primary index.
 	keep, err = cl.clearUnlessKept(ctx, spans)
@@ -165,12 +166,10 @@ func (cl *cleanup) holdRetirement(ctx context.Context, x *catalog.Transaction, p
 // a rollback, while the ingested data would still be there.
 const loadedIndex = 1 << 31
 
-// DiscardTables creates, in t, a job that deletes the data under table IDs that no descriptor has ever had.
-func DiscardTables(ctx context.Context, r *jobs.Registry, t *txn.Txn, tables []catalog.ID) error {
+// DiscardIndexes creates, in t, a job that deletes the data under key prefixes that no descriptor has ever had.
+func DiscardIndexes(ctx context.Context, r *jobs.Registry, t *txn.Txn, prefixes [][]byte) error {
 	p := clearPayload{NeverVisible: true}
-	for _, id := range tables {
-		p.addTable(id)
-	}
+	p.addPrefixes(prefixes...)
 	_, err := r.Create(ctx, t, clearJob, p)
 	return err
 }

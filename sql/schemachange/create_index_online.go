@@ -37,7 +37,7 @@ func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t 
 	env.catalog.OnRollback(func(ctx context.Context) {
 		if job != 0 {
 			// Remove the index at once, because the statement may be retried. If this fails, the job removes it.
-			_, _, _ = removeUnfinishedIndex(ctx, env.tx.manager, undoPayload{id, ix.ID})
+			_, _, _ = removeUnfinishedIndex(ctx, env.tx.manager, undoOf(t, ix.ID))
 		}
 		release(ctx)
 	})
@@ -49,7 +49,7 @@ func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t 
 				return err
 			}
 			ix.State, ix.Centroids, ix.TrainedRows = catalog.DeleteOnly, prepared.Centroids, prepared.TrainedRows
-			if job, err = env.cleanup.jobs.CreateHeld(ctx, x.Txn(), undoJob, undoPayload{id, ix.ID}); err != nil {
+			if job, err = env.cleanup.jobs.CreateHeld(ctx, x.Txn(), undoJob, undoOf(n, ix.ID)); err != nil {
 				return err
 			}
 			ix.Job = job

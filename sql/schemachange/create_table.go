@@ -207,7 +207,7 @@ func (env *Env) changeOf(ctx context.Context, t *catalog.Table) (*tableChange, e
 
 // create stores the new table and its dependencies.
 func (c *tableChange) create(ctx context.Context) error {
-	if err := c.checkExpiry(ctx); err != nil {
+	if err := c.applyParameters(ctx); err != nil {
 		return err
 	}
 	if err := c.env.create(ctx, c.table); err != nil {

@@ -267,15 +267,12 @@ func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error 
 	if err := env.catalog.Lock(ctx, tables...); err != nil {
 		return err
 	}
-	if err := env.dropDescriptors(ctx, contents, clearPayload{}); err != nil {
+	data, largeObjects := clearPayload{Database: d.ID}, catalog.LargeObjectTable(d.ID)
+	data.addRelation(largeObjects)
+	if err := env.cleanup.retain(ctx, &data, largeObjects.ID, d.ID); err != nil {
 		return err
 	}
-	var largeObjects clearPayload
-	largeObjects.addTable(catalog.LargeObjectTable(d.ID).ID)
-	if err := env.cleanup.retain(ctx, &largeObjects, catalog.LargeObjectTable(d.ID).ID, d.ID); err != nil {
-		return err
-	}
-	if err := env.cleanup.clearLater(ctx, largeObjects); err != nil {
+	if err := env.dropDescriptors(ctx, contents, data); err != nil {
 		return err
 	}
 	return env.catalog.Drop(ctx, d)

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/hlc"
-	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -109,16 +108,18 @@ type rowCopier struct {
 
 // indexCopy is the part of an index that remains to be copied.
 type indexCopy struct {
-	table catalog.TableCopy
-	span  kvpb.Span
+	table    *catalog.Table // the copy
+	from, to []byte         // the prefixes of the keys
+	span     kvpb.Span
 }
 
 func (c *rowCopier) run(ctx context.Context) error {
 	var pending []indexCopy
 	for _, t := range c.tables {
-		from, to := keys.Table(uint32(t.From.ID)), keys.Table(uint32(t.To.ID))
-		for _, prefix := range t.To.DataPrefixes() {
-			pending = append(pending, indexCopy{t, prefixSpan(slices.Concat(from, prefix[len(to):]))})
+		source, targets := catalog.Clone(t.To), t.To.DataPrefixes() // The copy may lack some indexes.
+		source.ID, source.Database = t.From.ID, t.From.Database
+		for i, prefix := range source.DataPrefixes() {
+			pending = append(pending, indexCopy{t.To, prefix, targets[i], prefixSpan(prefix)})
 		}
 	}
 	defer func() {
@@ -137,7 +138,7 @@ func (c *rowCopier) run(ctx context.Context) error {
 			return err
 		}
 		for _, r := range responses {
-			if err := c.write(ctx, pending[0].table, r.Rows, r.Resume == nil); err != nil {
+			if err := c.write(ctx, &pending[0], r.Rows, r.Resume == nil); err != nil {
 				return err
 			}
 			if r.Resume != nil {
@@ -154,17 +155,16 @@ func (c *rowCopier) run(ctx context.Context) error {
 }
 
 // write stores consecutive entries of an index in the copy of its table. last is set if the index has no more.
-func (c *rowCopier) write(ctx context.Context, t catalog.TableCopy, rows []kvpb.KeyValue, last bool) error {
-	if c.loader == nil && !last && c.written > transactionalCopyBytes && c.env.tx.canLoad() && !storesOIDs(t.To) {
+func (c *rowCopier) write(ctx context.Context, ix *indexCopy, rows []kvpb.KeyValue, last bool) error {
+	if c.loader == nil && !last && c.written > transactionalCopyBytes && c.env.tx.canLoad() && !storesOIDs(ix.table) {
 		if err := c.protect(ctx); err != nil {
 			return err
 		}
 		c.loader = c.env.tx.db.NewLoader(nil)
 	}
-	from, to := keys.Table(uint32(t.From.ID)), keys.Table(uint32(t.To.ID))
 	batch := &txn.Batch{}
 	for _, row := range rows {
-		key := slices.Concat(to, row.Key[len(from):])
+		key := slices.Concat(ix.to, row.Key[len(ix.from):])
 		if c.loader == nil {
 			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: key, Value: row.Value})
 			c.written += len(key) + len(row.Value)
@@ -190,7 +190,7 @@ func (c *rowCopier) protect(ctx context.Context) error {
 	}
 	spans := clearPayload{NeverVisible: true}
 	for _, t := range c.tables {
-		spans.addTable(t.To.ID)
+		spans.addRelation(t.To)
 	}
 	keep, err := c.env.cleanup.clearUnlessKept(ctx, spans)
 	if c.protected = err == nil; c.protected {

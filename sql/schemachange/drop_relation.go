@@ -84,7 +84,7 @@ func (env *Env) dropIndexOnline(ctx context.Context, t *catalog.Table, ix *catal
 		return err
 	}
 	var clear clearPayload
-	clear.addIndex(t.ID, ix.ID)
+	clear.addIndex(t, ix.ID)
 	return env.cleanup.clearLater(ctx, clear)
 }
 

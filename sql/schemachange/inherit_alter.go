@@ -39,7 +39,7 @@ func (a *alteration) hierarchyCommand(ctx context.Context, c *parser.AlterComman
 	if err := a.command(ctx, c); err != nil || !t.IsParent() {
 		return err
 	}
-	if err := cmp.Or(a.passOnAdditions(before), a.passOnExpiry(c)); err != nil {
+	if err := cmp.Or(a.passOnAdditions(before), a.passOnParameters(c)); err != nil {
 		return err
 	}
 	a.passOn(before, c)
@@ -370,7 +370,7 @@ func (env *Env) alterFamilyOnline(
 		if !only && (validates || c.Kind == parser.SetStatistics) {
 			inherited = append(inherited, c)
 		}
-		if options := ttlOptions(&c); !only && t.IsPartitioned() && len(options) > 0 {
+		if options := inheritedOptions(&c); !only && t.IsPartitioned() && len(options) > 0 {
 			inherited = append(inherited, parser.AlterCommand{Kind: c.Kind, Options: options})
 		}
 	}

@@ -30,6 +30,8 @@ type clearPayload struct {
 	NeverVisible bool `json:"neverVisible,omitempty"`
 	// Retained lists the dropped tables whose GC TTLs the job deletes at its end.
 	Retained []catalog.ID `json:"retained,omitempty"`
+	// Database is set if the tables are all those of a dropped database.
+	Database catalog.ID `json:"database,omitempty"`
 }
 
 type clearSpan struct {
@@ -37,26 +39,53 @@ type clearSpan struct {
 	EndKey []byte `json:"endKey"`
 }
 
-func (p *clearPayload) addIndex(table catalog.ID, index catalog.IndexID) {
-	s := indexSpan(table, index)
-	p.Spans = append(p.Spans, clearSpan{s.Key, s.EndKey})
+func (p *clearPayload) addPrefixes(prefixes ...[]byte) {
+	for _, prefix := range prefixes {
+		p.Spans = append(p.Spans, clearSpan{prefix, keys.PrefixEnd(prefix)})
+	}
+}
+
+// addIndex adds the keys that an index of a table may have, whatever its columns are.
+func (p *clearPayload) addIndex(t *catalog.Table, index catalog.IndexID) {
+	p.addPrefixes(undoOf(t, index).prefixes()...)
 }
 
 // addLargeValues adds the large values of an index that is or may be a primary one.
 func (p *clearPayload) addLargeValues(table catalog.ID, index catalog.IndexID) {
-	s := largeValueSpan(table, index)
-	p.Spans = append(p.Spans, clearSpan{s.Key, s.EndKey})
+	p.addPrefixes(keys.LargeValues(uint32(table), uint32(index)))
 }
 
-func (p *clearPayload) addTable(table catalog.ID) {
-	k := keys.Table(uint32(table))
-	p.Spans = append(p.Spans, clearSpan{k, keys.PrefixEnd(k)})
+// addRelation adds all keys of a table or a sequence.
+func (p *clearPayload) addRelation(d catalog.Descriptor) {
+	p.addPrefixes(keys.Table(uint32(d.Head().ID)))
+	if t, ok := d.(*catalog.Table); ok {
+		p.addPrefixes(t.ColocatedPrefixes()...)
+	}
 }
 
 // undoPayload identifies an index that is being built or removed online.
 type undoPayload struct {
 	Table catalog.ID      `json:"table"`
 	Index catalog.IndexID `json:"index"`
+	// Group is the table's database if the index may be colocated.
+	Group catalog.ID `json:"group,omitempty"`
+}
+
+func undoOf(t *catalog.Table, index catalog.IndexID) undoPayload {
+	p := undoPayload{Table: t.ID, Index: index}
+	if t.Tenant != 0 {
+		p.Group = t.Database
+	}
+	return p
+}
+
+// prefixes returns the prefixes that the keys of the index may have.
+func (p undoPayload) prefixes() [][]byte {
+	all := [][]byte{keys.Index(uint32(p.Table), uint32(p.Index))}
+	if p.Group != 0 {
+		all = append(all, keys.ColocatedIndex(uint32(p.Group), uint32(p.Table), uint32(p.Index)))
+	}
+	return all
 }
 
 // RegisterJobs registers the kinds of jobs that schema changes create.
@@ -161,7 +190,12 @@ func clearSpans(ctx context.Context, db *txn.DB, j *jobs.Job, p clearPayload) er
 			return err
 		}
 	}
-	return catalog.ForgetDropped(ctx, db, p.Retained)
+	if group := keys.Group(uint32(p.Database)); p.Database != 0 {
+		if err := removeSplits(ctx, db, clearSpan{group, keys.PrefixEnd(group)}); err != nil {
+			return err
+		}
+	}
+	return catalog.ForgetDropped(ctx, db, p.Retained, p.Database)
 }
 
 // DroppedData is the data of dropped tables and indexes that is waiting for the GC TTL.
@@ -182,7 +216,7 @@ func FindDroppedData(ctx context.Context, r *jobs.Registry, db *txn.DB) (*Droppe
 			if err := json.Unmarshal(payload, &index); err != nil {
 				return err
 			}
-			p.addIndex(index.Table, index.Index)
+			p.addPrefixes(index.prefixes()...)
 		}
 		if len(p.Spans) == 0 || p.NeverVisible {
 			return nil // Data that was never visible may belong to a running load, and otherwise waits for no TTL.
@@ -277,7 +311,7 @@ func clearIndex(
 		}
 	}
 	spans := clearPayload{NeverVisible: neverVisible}
-	spans.addIndex(p.Table, p.Index)
+	spans.addPrefixes(p.prefixes()...)
 	return clearSpans(ctx, db, j, spans)
 }
 

@@ -161,7 +161,7 @@ func (c *tableChange) startPartition(ctx context.Context, s *parser.CreateTable)
 		return err
 	}
 	c.likeIndexes(parent, false)
-	inheritExpiry(parent, c.table)
+	inheritParameters(parent, c.table)
 	return c.env.addPartition(ctx, parent, c.table, s.Bound)
 }
 
@@ -317,7 +317,7 @@ func (env *Env) attachPartition(ctx context.Context, parent, child *catalog.Tabl
 				WithDetail("The new partition may contain only the columns present in parent.")
 		}
 	}
-	if err := requireParentsExpiry(parent, child); err != nil {
+	if err := requireParentsParameters(parent, child); err != nil {
 		return err
 	}
 	if g := transitionRowTrigger(child); g != nil {

@@ -52,7 +52,7 @@ func checkPartitionedTable(t *catalog.Table) error {
 	}
 	for _, setting := range t.Parameters {
 		name, _, _ := strings.Cut(setting, "=")
-		if !strings.Contains(name, ".") && !placement.IsParameter(name) && !catalog.IsTTLParameter(name) {
+		if !strings.Contains(name, ".") && !placement.IsParameter(name) && !slices.Contains(inheritedParameters, name) {
 			return pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized parameter %q", name)
 		}
 	}

@@ -257,7 +257,7 @@ func (env *Env) rebuildLocked(ctx context.Context, table, oid catalog.ID) (strin
 		return "", err
 	}
 	var entries clearPayload
-	entries.addIndex(table, old)
+	entries.addIndex(t, old)
 	return ix.Name, env.cleanup.clearLater(ctx, entries)
 }
 
@@ -301,7 +301,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 			if added.OID, err = x.NewID(ctx); err != nil {
 				return err
 			}
-			added.Job, err = env.cleanup.holdRetirement(ctx, x, undoPayload{table, added.ID})
+			added.Job, err = env.cleanup.holdRetirement(ctx, x, undoOf(t, added.ID))
 			t.Indexes = append(t.Indexes, added)
 			return err
 		})
@@ -310,7 +310,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 	}
 	env.catalog.OnRollback(func(ctx context.Context) {
 		// Writers stop maintaining the copy at once. If this fails, the job removes it.
-		_, _, _ = removeUnfinishedIndex(ctx, env.tx.manager, undoPayload{table, added.ID})
+		_, _, _ = removeUnfinishedIndex(ctx, env.tx.manager, undoOf(current, added.ID))
 	})
 	if err := env.backfillOnline(ctx, table, &added, version); err != nil {
 		return "", err
@@ -329,7 +329,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 		*built = withoutIdentity(old)
 		built.OID, built.Name, built.State = added.OID, added.Name, catalog.WriteOnly
 		ix.ID, ix.Centroids, ix.TrainedRows = added.ID, added.Centroids, added.TrainedRows
-		if built.Job, err = env.cleanup.holdRetirement(ctx, x, undoPayload{table, old.ID}); err != nil {
+		if built.Job, err = env.cleanup.holdRetirement(ctx, x, undoOf(t, old.ID)); err != nil {
 			return err
 		}
 		if err := env.cleanup.jobs.Finish(ctx, x.Txn(), added.Job); err != nil {
@@ -341,7 +341,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 		return "", err
 	}
 	env.progress.SetPhase("waiting for readers before dropping")
-	_, _, err = retireIndex(ctx, env.tx.manager, undoPayload{table, old.ID}, env.catalog.WaitForVersion)
+	_, _, err = retireIndex(ctx, env.tx.manager, undoOf(current, old.ID), env.catalog.WaitForVersion)
 	return old.Name, err
 }
 

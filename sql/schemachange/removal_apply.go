@@ -57,7 +57,7 @@ func (r *removal) apply(ctx context.Context) error {
 func (env *Env) dropDescriptors(ctx context.Context, all []catalog.Descriptor, clear clearPayload) error {
 	for _, d := range all {
 		if d.Kind() == catalog.TableKind || d.Kind() == catalog.SequenceKind {
-			clear.addTable(d.Head().ID)
+			clear.addRelation(d)
 		}
 		if t, ok := d.(*catalog.Table); ok {
 			if err := env.cleanup.retain(ctx, &clear, t.ID, t.Database); err != nil {
@@ -222,7 +222,7 @@ func removePart(d catalog.Descriptor, a catalog.Address, clear *clearPayload) {
 		d.Publications = slices.DeleteFunc(d.Publications, func(m catalog.Membership) bool { return m.OID == a.ID })
 		d.RemoveIndexes(func(ix *catalog.Index) bool {
 			if ix.OID == a.ID {
-				clear.addIndex(d.ID, ix.ID)
+				clear.addIndex(d, ix.ID)
 			}
 			return ix.OID == a.ID
 		})

@@ -123,7 +123,7 @@ func (env *Env) renameOwnColumn(ctx context.Context, t *catalog.Table, s *parser
 		(&tableChange{env: env, table: n}).renameRowID(other)
 	}
 	column.Name = s.NewName
-	renameTTLColumn(n, s.Part, s.NewName)
+	renameInParameters(n, s.Part, s.NewName)
 	for i := range n.Checks {
 		if k := &n.Checks[i]; slices.Contains(k.Columns, column.ID) {
 			k.SourceExpr = ""

@@ -19,7 +19,7 @@ func (env *Env) assignNewIndexIDs(ctx context.Context, t *catalog.Table, r *rese
 	var old clearPayload
 	old.addLargeValues(t.ID, t.Primary.ID)
 	take := func(ix *catalog.Index) {
-		old.addIndex(t.ID, ix.ID)
+		old.addIndex(t, ix.ID)
 		ix.ID = next
 		next++
 	}
@@ -37,7 +37,7 @@ func (env *Env) assignNewIndexIDs(ctx context.Context, t *catalog.Table, r *rese
 	if err := env.objects.moveReferences(ctx, t, moved); err != nil {
 		return err
 	}
-	if err := env.copySplits(ctx, t.ID, moved); err != nil {
+	if err := env.copySplits(ctx, t, moved); err != nil {
 		return err
 	}
 	return env.cleanup.clearLater(ctx, old)

@@ -121,7 +121,7 @@ func (s *rowScanner) done() bool { return s.next == nil }
 
 // hasFewRows reports whether transaction x sees at most smallTable rows in a table.
 func hasFewRows(ctx context.Context, x *txn.Txn, t *catalog.Table) (bool, error) {
-	span := indexSpan(t.ID, t.Primary.ID)
+	span := indexSpan(t, &t.Primary)
 	responses, err := x.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, MaxKeys: smallTable,
 	})

@@ -20,19 +20,9 @@ var ttlParameters = []string{
 	catalog.TTLParameter, catalog.TTLColumnParameter, catalog.TTLJobIntervalParameter, catalog.TTLJobEnabledParameter,
 }
 
-// ttlOptions returns the TTL parameters that a subcommand sets or resets.
-func ttlOptions(c *parser.AlterCommand) []parser.Option {
-	if c.Kind != parser.SetStorageOptions && c.Kind != parser.ResetStorageOptions {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(c.Options), func(o parser.Option) bool {
-		return o.Namespace != "" || !catalog.IsTTLParameter(o.Name)
-	})
-}
-
 // changesExpiry reports whether a subcommand can change which rows have expired.
 func changesExpiry(c *parser.AlterCommand) bool {
-	return slices.ContainsFunc(ttlOptions(c), func(o parser.Option) bool {
+	return slices.ContainsFunc(inheritedOptions(c), func(o parser.Option) bool {
 		return o.Name == catalog.TTLParameter || o.Name == catalog.TTLColumnParameter
 	})
 }
@@ -50,7 +40,7 @@ func resetTableParameters(recorded []string, options []parser.Option) []string {
 }
 
 // checkExpiry returns an error unless the TTL parameters of a new or changed table are valid.
-func (c *tableChange) checkExpiry(ctx context.Context) error {
+func (c *tableChange) checkExpiry() error {
 	t := c.table
 	if err := t.CheckExpiry(); err != nil {
 		return err
@@ -58,14 +48,7 @@ func (c *tableChange) checkExpiry(ctx context.Context) error {
 	if t.Expiry() != nil && c.schema.IsTemporary() {
 		return pgerror.Unsupported("row TTL on a temporary table")
 	}
-	if !t.IsPartition() {
-		return nil
-	}
-	parent, err := c.env.catalog.TableByID(ctx, t.Parents[0])
-	if err != nil {
-		return err
-	}
-	return requireParentsExpiry(parent, t)
+	return nil
 }
 
 // requireParentsExpiry returns error 42P16 if a partitioned table has a TTL that its partition does not share.
@@ -76,39 +59,6 @@ func requireParentsExpiry(parent, partition *catalog.Table) error {
 	}
 	return invalidTable("partition %q must have the same %s and %s as its parent %q", partition.Name,
 		catalog.TTLParameter, catalog.TTLColumnParameter, parent.Name)
-}
-
-// inheritExpiry gives a new partition the TTL parameters of its parent that it does not set itself.
-func inheritExpiry(parent, partition *catalog.Table) {
-	for _, name := range ttlParameters {
-		value, inherited := parent.Parameter(name)
-		if _, own := partition.Parameter(name); inherited && !own {
-			partition.Parameters = append(slices.Clip(partition.Parameters), name+"="+value)
-		}
-	}
-}
-
-// passOnExpiry queues the step that applies the TTL parameters of a subcommand to the partitions.
-func (a *alteration) passOnExpiry(c *parser.AlterCommand) error {
-	options := ttlOptions(c)
-	if len(options) == 0 || !a.table.IsPartitioned() || len(a.table.Children) == 0 {
-		return nil
-	}
-	if a.only && changesExpiry(c) {
-		return onlyPartitioned("change the TTL")
-	}
-	a.toChildren(func(ctx context.Context, child *alteration) error {
-		return child.hierarchyCommand(ctx, &parser.AlterCommand{Kind: c.Kind, Options: options})
-	})
-	return nil
-}
-
-// renameTTLColumn updates the parameter ttl_column, if it names a column that is being renamed.
-func renameTTLColumn(t *catalog.Table, from, to string) {
-	if i := slices.Index(t.Parameters, catalog.TTLColumnParameter+"="+from); i >= 0 {
-		t.Parameters = slices.Clone(t.Parameters)
-		t.Parameters[i] = catalog.TTLColumnParameter + "=" + to
-	}
 }
 
 // checkTTLColumnKept returns error 2BP01 if the statement has dropped the TTL column, but not the TTL.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -77,7 +78,7 @@ func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 		kind = kvpb.AdminUnsplit
 	}
 	if env.catalog.Created(t.ID) {
-		env.splitAtCommit(t.ID, *ix, kind, keys)
+		env.splitAtCommit(t, *ix, kind, keys)
 		return nil
 	}
 	return changeSplits(ctx, env.tx.db, kind, keys)
@@ -86,7 +87,8 @@ func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 // splitAtCommit changes the split points of an index of a new table just before the transaction commits. Until then the
 // table may be dropped again, and a load or a rewrite may move the index to other keys. If the commit fails, a job
 // removes the split points.
-func (env *Env) splitAtCommit(table catalog.ID, ix catalog.Index, kind kvpb.Kind, keys [][]byte) {
+func (env *Env) splitAtCommit(t *catalog.Table, ix catalog.Index, kind kvpb.Kind, keys [][]byte) {
+	table, before := t.ID, t.IndexPrefix(&ix)
 	x, cleanup, db := env.catalog, env.cleanup, env.tx.db
 	x.OnBeforeCommit(func(ctx context.Context) error {
 		t, err := x.TableByID(ctx, table)
@@ -101,26 +103,29 @@ func (env *Env) splitAtCommit(table catalog.ID, ix catalog.Index, kind kvpb.Kind
 			return nil
 		}
 		spans := clearPayload{NeverVisible: true}
-		spans.addIndex(table, indexes[i].ID)
+		spans.addIndex(t, indexes[i].ID)
 		keep, err := cleanup.clearUnlessKept(ctx, spans)
 		if err != nil {
 			return err
 		}
 		keep()
-		return changeSplits(ctx, db, kind, moveKeys(keys, table, ix.ID, indexes[i].ID))
+		return changeSplits(ctx, db, kind, moveKeys(keys, before, t.IndexPrefix(indexes[i])))
 	})
 }
 
-// moveKeys translates keys of the index before into the corresponding keys of the index after.
-func moveKeys(keys [][]byte, table catalog.ID, before, after catalog.IndexID) (moved [][]byte) {
+// moveKeys replaces the prefix before of some keys with after.
+func moveKeys(keys [][]byte, before, after []byte) (moved [][]byte) {
 	for _, key := range keys {
-		moved = append(moved, slices.Concat(indexSpan(table, after).Key, key[len(indexSpan(table, before).Key):]))
+		moved = append(moved, slices.Concat(after, key[len(before):]))
 	}
 	return moved
 }
 
 // manualSplits returns the keys within a span at which SPLIT AT has split ranges. It asks each range of the span.
 func manualSplits(ctx context.Context, db *txn.DB, span clearSpan) (splits [][]byte, err error) {
+	if kvpb.Span(span).InOneIndex() {
+		return nil, nil // The split points belong to the group of colocated indexes.
+	}
 	for key := span.Key; bytes.Compare(key, span.EndKey) < 0; {
 		d, err := db.Locate(ctx, key)
 		if err != nil {
@@ -134,20 +139,20 @@ func manualSplits(ctx context.Context, db *txn.DB, span clearSpan) (splits [][]b
 	return splits, nil
 }
 
-// copySplits gives the indexes that replace those of a table the same manual split points. moved maps the old IDs to
+// copySplits gives the indexes of t the manual split points of those that they replace. moved maps the old IDs to
 // the new ones. The old split points are removed together with the old data.
-func (env *Env) copySplits(ctx context.Context, table catalog.ID, moved map[catalog.IndexID]catalog.IndexID) error {
-	if env.catalog.Created(table) {
+func (env *Env) copySplits(ctx context.Context, t *catalog.Table, moved map[catalog.IndexID]catalog.IndexID) error {
+	if env.catalog.Created(t.ID) {
 		return nil
 	}
 	var copies [][]byte
 	for before, after := range moved {
-		old := indexSpan(table, before)
+		old := prefixSpan(keys.Index(uint32(t.ID), uint32(before)))
 		splits, err := manualSplits(ctx, env.tx.db, clearSpan{Key: old.Key, EndKey: old.EndKey})
 		if err != nil {
 			return err
 		}
-		copies = append(copies, moveKeys(splits, table, before, after)...)
+		copies = append(copies, moveKeys(splits, old.Key, t.IndexPrefix(t.Index(after)))...)
 	}
 	return changeSplits(ctx, env.tx.db, kvpb.AdminSplit, copies)
 }

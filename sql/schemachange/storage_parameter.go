@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -17,8 +18,8 @@ import (
 )
 
 // Storage parameters are validated and recorded, so that a schema reads back as it was written. All but
-// autovacuum_enabled, shards and those of row TTL and of package placement tune parts of PostgreSQL that Cairn does not
-// have; docs/reference/sql.md lists them.
+// autovacuum_enabled, shards, colocate_by and those of row TTL and of package placement tune parts of PostgreSQL that
+// Cairn does not have; docs/reference/sql.md lists them.
 
 // storageParameter is the type and range of a storage parameter.
 type storageParameter struct {
@@ -62,6 +63,7 @@ var (
 		placement.ReplicationFactor:       {kind: "string"},
 		placement.Constraints:             {kind: "string"},
 		placement.LeasePreferences:        {kind: "string"},
+		catalog.ColocateParameter:         {kind: "string"},
 		catalog.TTLParameter:              {kind: "interval"},
 		catalog.TTLColumnParameter:        {kind: "string"},
 		catalog.TTLJobIntervalParameter:   {kind: "interval"},
@@ -249,6 +251,29 @@ func (env *Env) alterStorage(t *catalog.Table, c *parser.AlterCommand) (err erro
 		err = markClustered(t, c.Name)
 	}
 	return err
+}
+
+// applyParameters checks the storage parameters that refer to the columns of a new or changed table, and makes them
+// take effect.
+func (c *tableChange) applyParameters(ctx context.Context) error {
+	if err := cmp.Or(c.checkExpiry(), c.resolveTenant()); err != nil || !c.table.IsPartition() {
+		return err
+	}
+	parent, err := c.env.catalog.TableByID(ctx, c.table.Parents[0])
+	if err != nil {
+		return err
+	}
+	return requireParentsParameters(parent, c.table)
+}
+
+// renameInParameters updates the storage parameters that name a column that is being renamed.
+func renameInParameters(t *catalog.Table, from, to string) {
+	for _, name := range []string{catalog.TTLColumnParameter, catalog.ColocateParameter} {
+		if i := slices.Index(t.Parameters, name+"="+from); i >= 0 {
+			t.Parameters = slices.Clone(t.Parameters)
+			t.Parameters[i] = name + "=" + to
+		}
+	}
 }
 
 // markClustered makes the named index the one that CLUSTER uses by default, or none if name is empty.

@@ -157,7 +157,7 @@ func (env *Env) emptyOnCommit(ctx context.Context, tables []*catalog.Table) erro
 			}
 		}
 		for _, ix := range append([]catalog.Index{t.Primary}, t.Indexes...) {
-			deleted, err := env.deleteEntries(ctx, indexSpan(t.ID, ix.ID))
+			deleted, err := env.deleteEntries(ctx, indexSpan(t, &ix))
 			if err != nil {
 				return err
 			}

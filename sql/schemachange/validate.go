@@ -109,9 +109,9 @@ func (env *Env) findByMatch(
 	if err != nil {
 		return err
 	}
-	prefix, found := len(indexSpan(referenced.ID, f.ReferencedIndex).Key), foundKeys{}
-	if referenced.IsPartitioned() {
-		prefix = 0
+	prefix, found := 0, foundKeys{}
+	if !referenced.IsPartitioned() {
+		prefix = len(referenced.IndexPrefix(referenced.Index(f.ReferencedIndex)))
 	}
 	return env.eachRow(ctx, t, separate, f.Columns, func(rows [][]types.Datum, x *txn.Txn) error {
 		batch := &txn.Batch{TargetBytes: chunkBytes, Coarse: true, Latest: env.catalog.ScansNewestRows(t.ID)}

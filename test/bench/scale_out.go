@@ -71,7 +71,7 @@ type scaleOutPoint struct {
 	script       string
 	microseconds float64 // of processor time per transaction
 	busiest      float64
-	hottest      string // the range with the most requests
+	remark       string
 }
 
 // scaleOut measures clusters of several sizes, and writes the page and its chart.
@@ -82,27 +82,25 @@ func (m *measurement) scaleOut() error {
 	var points []scaleOutPoint
 	page := scaleOutIntroduction + measuredOn() +
 		"\n![Processor time and the busiest node's share](scale-out.svg)\n\n" +
-		"| script | nodes | CPU per transaction, µs | busiest node's share | even share | busiest range |\n" +
+		"| script | nodes | CPU per transaction, µs | busiest node's share | even share | |\n" +
 		"|---|--:|--:|--:|--:|---|\n"
-	for _, nodes := range scaleOutSizes {
-		o := &owner{log: m.log}
-		err := o.attempt(func() {
-			s := startCairn(o, nodes)
-			o.check(loadSpreadPgbench(context.Background(), s, scaleOutRanges))
-			s.settle(context.Background())
-			for _, script := range scaleOutScripts {
-				points = append(points, measureScaleOut(s, script))
-				o.Logf("%+v", points[len(points)-1])
+	for _, measure := range []func(*server) []scaleOutPoint{scaleOutTPCC, scaleOutPgbench} {
+		for _, nodes := range scaleOutSizes {
+			o := &owner{log: m.log}
+			err := o.attempt(func() {
+				measured := measure(startCairn(o, nodes))
+				points = append(points, measured...)
+				o.Logf("%+v", measured)
+			})
+			if o.end(); err != nil {
+				return err
 			}
-		})
-		if o.end(); err != nil {
-			return err
 		}
 	}
 	slices.SortStableFunc(points, func(a, b scaleOutPoint) int { return strings.Compare(b.script, a.script) })
 	for _, p := range points {
 		page += fmt.Sprintf("| `%s` | %d | %.0f | %.0f%% | %.0f%% | %s |\n", p.script, p.nodes, p.microseconds,
-			100*p.busiest, 100/float64(p.nodes), p.hottest)
+			100*p.busiest, 100/float64(p.nodes), p.remark)
 	}
 	return errors.Join(os.WriteFile(m.out, []byte(page), 0o644),
 		os.WriteFile(strings.TrimSuffix(m.out, ".md")+".svg", []byte(scaleOutChart(points)), 0o644))
@@ -111,6 +109,15 @@ func (m *measurement) scaleOut() error {
 func measuredOn() string {
 	return fmt.Sprintf("\nMeasured on %s on %s. The load average at the start was %.1f.\n",
 		time.Now().UTC().Format(time.DateOnly), describe(), loadAverage())
+}
+
+func scaleOutPgbench(s *server) (points []scaleOutPoint) {
+	s.owner.check(loadSpreadPgbench(context.Background(), s, scaleOutRanges))
+	s.settle(context.Background())
+	for _, script := range scaleOutScripts {
+		points = append(points, measureScaleOut(s, script))
+	}
+	return points
 }
 
 // measureScaleOut runs a script through all nodes at once, first to warm up and then to measure.
@@ -140,11 +147,11 @@ func measureScaleOut(s *server, script script) scaleOutPoint {
 	conn, err := pgx.Connect(ctx, s.url())
 	s.owner.check(err)
 	defer conn.Close(ctx)
-	s.owner.check(conn.QueryRow(ctx, `SELECT format('%s, %s%% of all requests',
+	s.owner.check(conn.QueryRow(ctx, `SELECT format('busiest range: %s, %s%% of all requests',
 			CASE WHEN start_key = '/min' THEN 'the first range' ELSE substring(start_key FROM 'public\.(\w+)') END,
 			round(100 * rate / sum(rate) OVER ()))
 		FROM (SELECT start_key, reads_per_second + writes_per_second AS rate FROM cairn.ranges) r
-		ORDER BY rate DESC LIMIT 1`).Scan(&p.hottest))
+		ORDER BY rate DESC LIMIT 1`).Scan(&p.remark))
 	return p
 }
 

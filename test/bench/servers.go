@@ -92,8 +92,10 @@ type server struct {
 	stop  func() error                       // shuts down the first node cleanly
 	start func() error                       // restarts the first node without waiting for it
 	heap  func() (bytes float64, known bool) // heap size of the first node
-	turn  int
-	owner *owner
+	// counter returns the sum of a metric over the nodes of Cairn.
+	counter func(name string) float64
+	turn    int
+	owner   *owner
 	// plain is the baseline server that this one is compared with, or nil.
 	plain *server
 	// ask runs a statement and returns its duration. It is set for servers that do not implement the PostgreSQL
@@ -170,6 +172,16 @@ func startCairn(o *owner, count int, flags ...string) *server {
 	}
 	for _, n := range nodes {
 		s.urls = append(s.urls, n.URL())
+	}
+	s.counter = func(name string) (sum float64) {
+		for _, n := range nodes {
+			value, found := n.Metric(name)
+			if !found {
+				o.Fatalf("a node has no metric %s", name)
+			}
+			sum += value
+		}
+		return sum
 	}
 	s.pids = func() (pids []int) {
 		for _, n := range nodes {

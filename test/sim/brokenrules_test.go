@@ -163,6 +163,9 @@ var brokenRules = []brokenRule{
 	{faultinject.PreparedIsNotAbandoned, busy(1, prepared)},
 	{faultinject.PreparedReadsAreRefreshed, busy(1, prepared)},
 	{faultinject.WritesEndDeadSpans, busy(1, queue)},
+	{faultinject.SpansCoverLocalKeys, ofTenants(crowded(busy(4, sparseLists, nemesis.Operator...)))},
+	{faultinject.SplitsDivideLocksByAddress, ofTenants(busy(1, mutexes, nemesis.Split, nemesis.Merge))},
+	{faultinject.SplitsDivideIntentsByAddress, ofTenants(busy(1, slowLists, nemesis.Split, nemesis.Merge))},
 	{faultinject.EarlyResolutionLeavesReceipt, bursts(manyAccounts, nemesis.KillAll, nemesis.Split)},
 	{faultinject.WritesCheckDeferredReads, busy(1, lists)},
 	{faultinject.SharedReadsAreRecorded, busy(3, sqlBank)},
@@ -202,10 +205,15 @@ func weakBank() workload.Workload { return &workload.SQLBank{Level: "READ COMMIT
 
 func mutexes() workload.Workload { return &workload.Locks{} }
 
-// tiny makes the transactions of a scenario store their locks.
-func tiny(s Scenario) Scenario {
-	s.TinyLimits = true
+// ofTenants makes a scenario use colocated indexes.
+func ofTenants(s Scenario) Scenario {
+	s.Colocated = true
 	return s
+}
+
+// sparseLists has many colocated indexes whose first write is still an intent.
+func sparseLists() workload.Workload {
+	return &workload.Lists{Keys: 400, Linger: 300 * time.Millisecond}
 }
 
 func ledger() workload.Workload  { return &workload.Ledger{} }

@@ -20,10 +20,12 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/damage"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/test/sim/workload"
+	"github.com/cairndb/cairn/txn"
 )
 
 // fillSSTables leaves many blocks of rows in an SSTable of each machine.
@@ -131,6 +133,39 @@ func TestDamagedReplicaKeepsTheQuorum(t *testing.T) {
 		r.flip(m)
 		r.Await("the background scrub finds the damage", func(context.Context) bool { return m.Failure() != nil })
 		r.checkRepaired(m)
+	})
+}
+
+// TestRepairOfColocatedRanges damages a group of colocated indexes, whose ranges share the gap.
+func TestRepairOfColocatedRanges(t *testing.T) {
+	const indexes, tenants = 150, 3
+	keyOf := func(n int) []byte {
+		return keys.EncodeVarintAscending(keys.ColocatedIndex(5, firstDamageTable, uint32(n/tenants)), int64(n%tenants))
+	}
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
+		m, values := r.Machines()[1], make([][700]byte, indexes*tenants)
+		for tenant := range tenants {
+			r.must(r.Split(t.Context(), keyOf(tenant)))
+		}
+		r.awaitReplicated(r.Machines()...)
+		for n := range values {
+			for i := range values[n] {
+				values[n][i] = byte(r.random.Uint32())
+			}
+			r.transact(func(ctx context.Context, x *txn.Txn) error {
+				return put(ctx, x, string(keyOf(n)), values[n][:])
+			})
+		}
+		r.Await("the replicas have caught up", r.IsCaughtUp)
+		m.Stop()
+		r.flip(m)
+		r.checkRepaired(m)
+		engines := m.Node().Server().Engines
+		stats, err := mvcc.Statistics(engines.State, kvpb.Bounds{Start: keys.ColocatedMin, End: keys.Max})
+		if err != nil || stats.LiveCount != indexes*tenants {
+			t.Errorf("the repaired store has %d of %d rows: %v", stats.LiveCount, indexes*tenants, err)
+		}
+		r.Await("the gap is closed", func(context.Context) bool { return len(engines.Gaps()) == 0 })
 	})
 }
 

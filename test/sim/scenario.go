@@ -22,6 +22,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strconv"
 	"sync"
 	"testing"
@@ -54,6 +55,8 @@ type Scenario struct {
 	MayStop, Unchecked bool
 	// TinyLimits is passed on in node.Config.
 	TinyLimits bool
+	// Colocated is passed on in workload.Env.
+	Colocated bool
 	// Prepared, if set, is called when the clients are about to begin.
 	Prepared func()
 }
@@ -124,13 +127,14 @@ func run(t *testing.T, s Scenario, seed uint64, record *record) Statistics {
 	began := time.Now()
 	c := cluster.Start(t, cluster.Options{Nodes: s.Nodes, Seed: seed, Skewed: true, MayStop: s.MayStop,
 		Configure: func(_ int, c *node.Config) { c.TinyLimits = s.TinyLimits }})
-	e := &workload.Env{Cluster: c, Began: began, Record: func(entry any) {
+	e := &workload.Env{Cluster: c, Began: began, Colocated: s.Colocated, Record: func(entry any) {
 		record.add(recordLine{Time: time.Since(began), Operation: fmt.Sprintf("%T%+v", entry, entry)})
 	}}
 	workloads := s.Workloads()
 	ctx, cancel := context.WithTimeout(context.Background(), s.For+2*finishTimeout)
 	defer cancel()
 	plan := s.Plan
+	plan.SplitKeys = slices.Concat(plan.SplitKeys, e.SplitKeys())
 	for _, w := range workloads {
 		if err := w.Setup(ctx, e); err != nil {
 			t.Fatalf("seed %d: %s: %v", seed, w.Name(), err)

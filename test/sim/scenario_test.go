@@ -163,6 +163,46 @@ var scenarios = []Scenario{
 	sickNodes("sick nodes", 3, sicknesses...),
 	sickNodes("sick nodes of five", 5, sicknesses...),
 	light("light, sql", 3, mixedSQL, everything.Faults),
+	colocated("transactions", 4, mixedTransactions),
+	colocated("streams and schemas", 4, streamsAndSchemas),
+	tiny(colocated("locks, tiny limits", 5, locksAndPrepared)),
+	// Each new replica makes its range divide, and the pieces are merged again.
+	{
+		Name: "large ranges, everything", Nodes: 3, Workloads: withBallast, Clients: 6, For: 40 * time.Second,
+		Think: 100 * time.Millisecond, TinyLimits: true, Colocated: true,
+		Plan: nemesis.Plan{
+			Faults: append([]nemesis.Fault{nemesis.Move, nemesis.Merge, nemesis.Transfer}, nemesis.Hardware...),
+			Pause:  4 * time.Second, Last: 4 * time.Second, Operate: 300 * time.Millisecond,
+		},
+	},
+}
+
+// colocated returns a scenario in which the ranges of colocated indexes split, merge and move under all faults.
+func colocated(name string, nodes int, workloads func() []workload.Workload) Scenario {
+	plan := everything
+	plan.Operate = 500 * time.Millisecond
+	return Scenario{
+		Name: "colocated " + name, Nodes: nodes, Workloads: workloads, Clients: 8, For: 40 * time.Second,
+		Think: 100 * time.Millisecond, Plan: plan, Colocated: true,
+	}
+}
+
+// tiny makes the transactions of a scenario store their locks.
+func tiny(s Scenario) Scenario {
+	s.TinyLimits = true
+	return s
+}
+
+func mixedTransactions() []workload.Workload {
+	return append(sqlWorkloads(), &workload.Lists{Keys: 24}, &workload.Triggers{})
+}
+
+func streamsAndSchemas() []workload.Workload { return append(changeStreams(), &workload.Schema{}) }
+
+func locksAndPrepared() []workload.Workload { return append(locks(), &workload.TwoPhase{}) }
+
+func withBallast() []workload.Workload {
+	return []workload.Workload{&workload.Lists{Keys: 12}, &workload.Bank{Accounts: 8}, &workload.Ballast{}}
 }
 
 // light returns a scenario whose clients are nearly idle, except when a fault is about to strike.

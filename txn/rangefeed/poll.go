@@ -66,13 +66,18 @@ func (f *feed) follow(ctx context.Context) error {
 // getCursors divides the spans by range. The polls from the parts' cursors return all versions above start.
 func (f *feed) getCursors(ctx context.Context) (parts []*part, start hlc.Timestamp, _ error) {
 	start = f.target()
+	byLog := map[uint64]*part{} // A range has a span in each colocated index.
 	for spans := f.Spans; len(spans) > 0; {
 		response, err := f.poll(ctx, &kvpb.PollArgs{Spans: spans[:1]})
 		if err != nil {
 			return nil, start, err
 		}
 		changes := response.Responses[0].Changes
-		p := &part{cursor: changes.Cursor}
+		p := byLog[changes.Cursor.Log]
+		if p == nil {
+			p = &part{cursor: changes.Cursor}
+			parts, byLog[changes.Cursor.Log] = append(parts, p), p
+		}
 		for len(spans) > 0 && bytes.Compare(spans[0].Key, changes.End) < 0 {
 			span := spans[0]
 			p.spans = append(p.spans, kvpb.Span{Key: span.Key, EndKey: keys.Earlier(span.EndKey, changes.End)})
@@ -80,7 +85,7 @@ func (f *feed) getCursors(ctx context.Context) (parts []*part, start hlc.Timesta
 				spans = slices.Concat([]kvpb.Span{{Key: changes.End, EndKey: span.EndKey}}, spans)
 			}
 		}
-		parts, start = append(parts, p), start.Max(response.Now)
+		start = start.Max(response.Now)
 	}
 	return parts, start, nil
 }

@@ -101,8 +101,10 @@ func (g *generator) scalarCodec(f protoreflect.FieldDescriptor, goType string) c
 	case !supported:
 		g.fail(f, "the type "+f.Kind().String()+" is not supported")
 		return codec{}
+	case f.IsList() && goType == "[]byte":
+		return codec{"for _, v := range $F {\nb = wire.AppendBytes(b, $N, v)\n}", "$F = append($F, d.Bytes())"}
 	case f.IsList() || f.ContainingOneof() != nil:
-		g.fail(f, "only messages can be optional, repeated or part of a oneof")
+		g.fail(f, "only messages can be optional or part of a oneof, and only messages and bytes can be repeated")
 		return codec{}
 	case flag(f, "full_width"):
 		return codec{"b = wire.AppendFullTimestamp(b, $N, $F)", "$F = d.Timestamp()"}

@@ -14,6 +14,7 @@
 //	M                              M, which is encoded even if it is zero
 //	optional M                     *M
 //	repeated M                     []M
+//	repeated bytes                 [][]byte, without nil elements
 //	oneof                          an interface that holds a pointer to one of the messages
 //
 // Names become CamelCase and comments are copied, so comments should refer to the Go names. The options in

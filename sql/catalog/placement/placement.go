@@ -7,6 +7,7 @@ package placement
 
 import (
 	"errors"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -56,13 +57,15 @@ func set(p *allocator.Policy, name, value string) (err error) {
 }
 
 // Policies returns the policies of all tables, given the descriptors of all databases in the order of their IDs.
-// Consecutive tables with the same policy share a span, so that they can share ranges.
+// Consecutive tables with the same policy share a span, so that they can share ranges. Colocated indexes have the
+// policy of their database.
 func Policies(descriptors []catalog.Descriptor) (all allocator.Policies) {
 	byID := make(schema, len(descriptors))
 	for _, d := range descriptors {
 		byID[d.Head().ID] = d
 	}
 	var previous allocator.Policy
+	colocating := map[catalog.ID]bool{}
 	for _, t := range catalog.Only[*catalog.Table](descriptors) {
 		policy, start := byID.policyOf(t.ID), keys.Table(uint32(t.ID))
 		switch {
@@ -73,6 +76,14 @@ func Policies(descriptors []catalog.Descriptor) (all allocator.Policies) {
 			all = append(all, allocator.PolicySpan{Start: start, End: keys.Table(uint32(t.ID) + 1), Policy: policy})
 		}
 		previous = policy
+		if t.Tenant != 0 {
+			colocating[t.Database] = true
+		}
+	}
+	for _, database := range slices.Sorted(maps.Keys(colocating)) {
+		if policy, group := byID.policyOf(database), keys.Group(uint32(database)); !policy.Equal(allocator.Policy{}) {
+			all = append(all, allocator.PolicySpan{Start: group, End: keys.PrefixEnd(group), Policy: policy})
+		}
 	}
 	return all
 }

@@ -2,6 +2,7 @@ package cairnviews
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -86,6 +87,9 @@ func nodeArray(nodes []kvpb.NodeID) types.Datum {
 func rangeBoundary(s feature.Session, rights *catalog.Rights, spans indexSpans, key []byte) string {
 	if found := spans.overlapping(key, keys.Next(key)); len(found) > 0 {
 		span := found[0]
+		if keys.GroupOf(key) != nil {
+			return tenantBoundary(s, rights, found, key)
+		}
 		text := "/" + span.tableName + "/" + span.index.Name
 		if len(key) == len(span.start) {
 			return text
@@ -96,6 +100,8 @@ func rangeBoundary(s feature.Session, rights *catalog.Rights, spans indexSpans, 
 		return text + "/…"
 	}
 	switch table, inTable := keys.TableOf(key); {
+	case keys.GroupOf(key) != nil:
+		return "/colocated"
 	case inTable:
 		return fmt.Sprintf("/table/%d", table)
 	case bytes.Compare(key, keys.SystemMin) < 0:
@@ -108,12 +114,36 @@ func rangeBoundary(s feature.Session, rights *catalog.Rights, spans indexSpans, 
 	return "/max"
 }
 
-// indexSpan is the part of the key space that holds an index.
+// tenantBoundary formats an address in a group of colocated indexes, for example /shop/colocated/(tenant)=(5). The
+// tenant may stem from any of them, so it appears only if rights allow reading all.
+func tenantBoundary(s feature.Session, rights *catalog.Rights, group indexSpans, address []byte) string {
+	text, tenant := "/"+group[0].databaseName+"/colocated", keys.ColocatedColumns(keys.TenantOf(address))
+	if tenant == nil {
+		return text
+	}
+	value := ""
+	for _, span := range group {
+		if rights == nil || !rights.MaySee(span.table, span.table.Tenant) {
+			return text + "/…"
+		}
+		if value == "" {
+			key := slices.Concat(span.table.IndexPrefix(span.index), tenant)
+			value = rowenc.DescribeVisible(s.Evaluation(), rights, span.table, span.index, key)
+		}
+	}
+	if value != "" && len(tenant) < len(keys.ColocatedColumns(address)) {
+		value += "/…"
+	}
+	return text + "/" + cmp.Or(value, "…")
+}
+
+// indexSpan has the addresses of an index. They are the same for all colocated indexes of a database.
 type indexSpan struct {
-	start, end []byte
-	tableName  string // qualified with the database and the schema
-	table      *catalog.Table
-	index      *catalog.Index
+	start, end   []byte
+	databaseName string
+	tableName    string // qualified with the database and the schema
+	table        *catalog.Table
+	index        *catalog.Index
 }
 
 // indexSpans is sorted by key.
@@ -130,11 +160,11 @@ func indexSpansOf(descriptors []catalog.Descriptor) (spans indexSpans) {
 		}
 		name := names[t.Database] + "." + names[t.Schema] + "." + t.Name
 		for _, index := range append(t.PublicIndexes(), &t.Primary) {
-			start := keys.Index(uint32(t.ID), uint32(index.ID))
-			spans = append(spans, indexSpan{start, keys.PrefixEnd(start), name, t, index})
+			start := keys.Address(t.IndexPrefix(index))
+			spans = append(spans, indexSpan{start, keys.PrefixEnd(start), names[t.Database], name, t, index})
 		}
 	}
-	slices.SortFunc(spans, func(a, b indexSpan) int { return bytes.Compare(a.start, b.start) })
+	slices.SortStableFunc(spans, func(a, b indexSpan) int { return bytes.Compare(a.start, b.start) })
 	return spans
 }
 
@@ -147,8 +177,10 @@ func (spans indexSpans) overlapping(start, end []byte) indexSpans {
 func (spans indexSpans) arrays() (tables, indexes, oids types.Datum) {
 	var tableNames, indexNames []types.Datum
 	var ids []catalog.ID
-	for i, span := range spans {
-		if i == 0 || spans[i-1].table != span.table {
+	listed := map[catalog.ID]bool{}
+	for _, span := range spans {
+		if !listed[span.table.ID] {
+			listed[span.table.ID] = true
 			tableNames, ids = append(tableNames, types.String(span.tableName)), append(ids, span.table.ID)
 		}
 		indexNames = append(indexNames, types.String(span.index.Name))

@@ -34,7 +34,11 @@ type exportPart struct {
 // planExports divides the reads of the backup at a position of its chain into parts.
 func (s *Service) planExports(ctx context.Context, indexes []archive.Index, position int) ([]exportPart, error) {
 	var snapshots, histories []txn.Export
+	ranges := s.node.RangeSpans(ctx, kvpb.Span{Key: keys.TableMin, EndKey: keys.ColocatedMin})
 	for _, ix := range indexes {
+		if keys.GroupOf(ix.Prefix) != nil {
+			ranges = append(ranges, s.node.RangeSpans(ctx, spanOf(ix.Prefix))...)
+		}
 		if ix.Base == position {
 			snapshots = append(snapshots, txn.Export{Span: spanOf(ix.Prefix), Until: ix.From})
 		}
@@ -42,16 +46,29 @@ func (s *Service) planExports(ctx context.Context, indexes []archive.Index, posi
 			histories = append(histories, txn.Export{Span: spanOf(ix.Prefix), Since: ix.From, Until: ix.To})
 		}
 	}
-	ranges := s.node.RangeSpans(ctx, spanOf(keys.TableMin))
 	parts := divideByRange(snapshots, ranges)
 	for i := range parts {
-		response, err := s.send(ctx, kvpb.Request{Kind: kvpb.RangeStats, Key: parts[i].Reads[0].Span.Key})
+		size, err := s.estimateBytes(ctx, parts[i].Reads[0].Span)
 		if err != nil {
 			return nil, err
 		}
-		parts[i].Work += response.Stats.LiveBytes
+		parts[i].Work += size
 	}
 	return append(parts, divideByRange(histories, ranges)...), nil
+}
+
+// estimateBytes returns the approximate size of the part that begins with a span. A part of a colocated index has no
+// other spans, and shares its range with other parts.
+func (s *Service) estimateBytes(ctx context.Context, first kvpb.Span) (int64, error) {
+	if first.InOneIndex() {
+		_, size, err := s.node.DB.Sample(ctx, first, 0)
+		return size, err
+	}
+	response, err := s.send(ctx, kvpb.Request{Kind: kvpb.RangeStats, Key: first.Key})
+	if err != nil {
+		return 0, err
+	}
+	return response.Stats.LiveBytes, nil
 }
 
 // divideByRange cuts sorted reads at the bounds of ranges, and returns a part for each range that has some.

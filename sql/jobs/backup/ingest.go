@@ -84,7 +84,7 @@ func (plan *restorePlan) splitKeys() (splits [][]byte) {
 	}
 	for parts := range slices.Chunk(plan.Parts, partsPerRange) {
 		if key := plan.firstKey(parts[0]); key != nil {
-			splits = append(splits, key)
+			splits = append(splits, keys.TenantOf(key))
 		}
 	}
 	return splits

@@ -188,17 +188,17 @@ func (s *Service) endRestore(ctx context.Context, job *jobs.Job, failure error) 
 	if err := s.changeSplits(ctx, kvpb.AdminUnsplit, plan.splitKeys()); err != nil {
 		return err
 	}
-	var unused []catalog.ID
+	var unused [][]byte
 	for _, ix := range plan.Indexes {
 		if table, _ := keys.TableOf(ix.To); failure != nil || plan.Staged[catalog.ID(table)] != 0 {
-			unused = append(unused, catalog.ID(table))
+			unused = append(unused, ix.To)
 		}
 	}
 	if len(unused) == 0 {
 		return nil
 	}
 	return s.node.DB.Run(ctx, txn.Options{Name: restoreJob}, func(ctx context.Context, t *txn.Txn) error {
-		return schemachange.DiscardTables(ctx, s.node.Jobs, t, slices.Compact(unused))
+		return schemachange.DiscardIndexes(ctx, s.node.Jobs, t, unused)
 	})
 }
 

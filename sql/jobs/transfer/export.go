@@ -172,7 +172,7 @@ func (s *Service) planExport(
 				if session.Transaction().IsTemporary(t) {
 					continue
 				}
-				prefix := keys.Index(uint32(t.ID), uint32(t.Primary.ID))
+				prefix := t.IndexPrefix(&t.Primary)
 				for _, part := range s.node.RangeSpans(ctx, kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)}) {
 					plan.Parts = append(plan.Parts,
 						exportPart{Table: t.ID, Node: part.Node, Read: txn.Export{Span: part.Span, Until: plan.At}})

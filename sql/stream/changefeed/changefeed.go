@@ -177,11 +177,11 @@ func (s *Service) Submit(ctx context.Context, t *txn.Txn, subject, user string, 
 	if err != nil {
 		return 0, err
 	}
-	if r.Protected = rowfeed.Protected(r.Tables); slices.ContainsFunc(r.Tables, func(id catalog.ID) bool {
+	if r.Protected = rowfeed.Protected(r.Database, r.Tables); slices.ContainsFunc(r.Tables, func(id catalog.ID) bool {
 		t, _ := schema.Get(id).(*catalog.Table)
 		return t == nil || t.IsPartitioned()
 	}) {
-		r.Protected = rowfeed.Protected(nil)
+		r.Protected = rowfeed.Protected(r.Database, nil)
 	}
 	out, err := s.openSink(r, s.node.Changes.Memory, func(error) {})
 	if err != nil {

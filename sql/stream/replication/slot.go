@@ -63,7 +63,7 @@ func (s *Slot) Expires() time.Time {
 
 func (s *Slot) protection() *retention.Protection {
 	return &retention.Protection{
-		Spans: rowfeed.Protected(nil), Timestamp: s.Confirmed.Timestamp(), Owner: "slot " + s.Name,
+		Spans: rowfeed.Protected(s.Database, nil), Timestamp: s.Confirmed.Timestamp(), Owner: "slot " + s.Name,
 		Expires: s.Expires(),
 	}
 }

@@ -132,6 +132,7 @@ func (s *Source) Load(ctx context.Context, scope Scope, at hlc.Timestamp) (*Sche
 		}
 		schema.Tables = append(schema.Tables, t)
 	}
+	slices.SortStableFunc(schema.Tables, func(a, b *Table) int { return bytes.Compare(a.span.Key, b.span.Key) })
 	schema.fingerprint = fingerprint(schema.image, selections)
 	return schema, nil
 }
@@ -193,7 +194,8 @@ func (s *Source) page(ctx context.Context, e *txn.Export) (rows []kvpb.KeyValue,
 }
 
 // Protected returns the spans whose history a stream needs. With nil, they cover all tables that may ever exist.
-func Protected(tables []catalog.ID) []kvpb.Span {
+// Otherwise they include the colocated indexes of the tables' database, which a table may join at any time.
+func Protected(database catalog.ID, tables []catalog.ID) []kvpb.Span {
 	spans := []kvpb.Span{catalog.HistorySpan()}
 	if tables == nil {
 		return append(spans, kvpb.Span{Key: keys.TableMin, EndKey: keys.PrefixEnd(keys.TableMin)})
@@ -202,7 +204,8 @@ func Protected(tables []catalog.ID) []kvpb.Span {
 		prefix := keys.Table(uint32(id))
 		spans = append(spans, kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)})
 	}
-	return spans
+	group := keys.Group(uint32(database))
+	return append(spans, kvpb.Span{Key: group, EndKey: keys.PrefixEnd(group)})
 }
 
 // ErrCollected returns the error, with SQLSTATE 72000, for a stream whose history is no longer retained.

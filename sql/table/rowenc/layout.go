@@ -75,7 +75,7 @@ type Layout struct {
 
 // NewLayout returns the layout of ix, which must be an index of t.
 func NewLayout(t *catalog.Table, ix *catalog.Index) *Layout {
-	l := &Layout{Table: t, Index: ix, prefix: keys.Index(uint32(t.ID), uint32(ix.ID))}
+	l := &Layout{Table: t, Index: ix, prefix: t.IndexPrefix(ix)}
 	if ix.Recorded {
 		l.prefix = append(l.prefix, entriesPart)
 	}

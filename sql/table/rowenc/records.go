@@ -3,7 +3,6 @@ package rowenc
 import (
 	"slices"
 
-	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -34,7 +33,7 @@ func NewRecords(t *catalog.Table, ix *catalog.Index) *Records {
 		return nil
 	}
 	l := &Layout{
-		Table: t, prefix: append(keys.Index(uint32(t.ID), uint32(ix.ID)), recordsPart),
+		Table: t, prefix: append(t.IndexPrefix(ix), recordsPart),
 		Index: &catalog.Index{ID: ix.ID, Name: ix.Name, Columns: t.Primary.Columns, Encoding: catalog.PrimaryEncoding},
 	}
 	for _, c := range t.Primary.Columns {

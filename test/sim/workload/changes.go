@@ -156,7 +156,8 @@ func (w *Changes) alter(ctx context.Context, e *Env, c *client) {
 		"ALTER TABLE followed ADD COLUMN extra int DEFAULT 7", "ALTER TABLE followed DROP COLUMN extra",
 		"ALTER TABLE followed ALTER v TYPE int8 USING v + 1", "ALTER TABLE followed ALTER v TYPE int4 USING v - 1",
 		"ALTER TABLE followed ALTER id TYPE int8", "ALTER TABLE followed ALTER id TYPE int4",
-	}[c.random.IntN(10)]
+		"ALTER TABLE followed SET (colocate_by = id)", "ALTER TABLE followed RESET (colocate_by)",
+	}[c.random.IntN(12)]
 	w.sessions.run(ctx, e, c, []string{"", "BEGIN"}[c.random.IntN(2)],
 		func(ctx context.Context, conn *pgx.Conn) (err error) {
 			if statement == "COPY" {

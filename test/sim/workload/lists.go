@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/test/sim/check"
 	"github.com/cairndb/cairn/txn"
@@ -23,9 +24,10 @@ type Lists struct {
 	// Linger is the maximum pause between the steps of a transaction. It is at least 2 ms.
 	Linger time.Duration
 
-	elements atomic.Int64
-	history  history[check.Transaction]
-	final    map[int][]int64
+	colocated bool
+	elements  atomic.Int64
+	history   history[check.Transaction]
+	final     map[int][]int64
 }
 
 // Name implements Workload.
@@ -48,14 +50,25 @@ func (l *Lists) level() check.Level {
 }
 
 // Setup implements Workload.
-func (l *Lists) Setup(context.Context, *Env) error { return nil }
+func (l *Lists) Setup(_ context.Context, e *Env) error {
+	l.colocated = e.Colocated
+	return nil
+}
 
-func listKey(k int) []byte { return key(fmt.Sprintf("list/%03d", k)) }
+// listTenants is the number of lists in each colocated index.
+const listTenants = 4
+
+func (l *Lists) key(k int) []byte {
+	if l.colocated {
+		return tenantKey(k/listTenants, k%listTenants)
+	}
+	return key(fmt.Sprintf("list/%03d", k))
+}
 
 // SplitKeys implements Workload.
 func (l *Lists) SplitKeys() (all [][]byte) {
 	for k := 1; k < l.Keys; k += 2 {
-		all = append(all, listKey(k))
+		all = append(all, l.key(k))
 	}
 	return all
 }
@@ -118,12 +131,15 @@ func (l *Lists) step(ctx context.Context, t *txn.Txn, a *check.Transaction, rand
 	switch kind {
 	case 0: // a scan over some lists
 		to := min(k+1+random.IntN(4), l.Keys)
+		for !keys.MayShareSpan(l.key(k), l.key(to-1)) {
+			to--
+		}
 		direction := kvpb.Scan
 		if random.IntN(2) == 0 {
 			direction = kvpb.ReverseScan
 		}
 		r, err := t.Send(ctx, &txn.Batch{
-			Requests: []kvpb.Request{{Kind: direction, Key: listKey(k), EndKey: listKey(to)}},
+			Requests: []kvpb.Request{{Kind: direction, Key: l.key(k), EndKey: keys.Next(l.key(to - 1))}},
 		})
 		if err != nil {
 			return err
@@ -133,11 +149,11 @@ func (l *Lists) step(ctx context.Context, t *txn.Txn, a *check.Transaction, rand
 			seen[string(row.Key)] = row.Value
 		}
 		for ; k < to; k++ {
-			a.Operations = append(a.Operations, check.Operation{Key: k, List: decodeList(seen[string(listKey(k))])})
+			a.Operations = append(a.Operations, check.Operation{Key: k, List: decodeList(seen[string(l.key(k))])})
 		}
 		return nil
 	case 1, 2: // a read
-		value, err := get(ctx, t, listKey(k), kvpb.LockNone)
+		value, err := get(ctx, t, l.key(k), kvpb.LockNone)
 		if err != nil {
 			return err
 		}
@@ -151,13 +167,13 @@ func (l *Lists) step(ctx context.Context, t *txn.Txn, a *check.Transaction, rand
 		}
 		return t.RollbackTo(ctx, s)
 	case 4: // a conditional append
-		value, err := get(ctx, t, listKey(k), kvpb.LockNone)
+		value, err := get(ctx, t, l.key(k), kvpb.LockNone)
 		if err != nil {
 			return err
 		}
 		a.Operations = append(a.Operations, check.Operation{Key: k, List: decodeList(value)})
 		element := l.elements.Add(1)
-		_, err = t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.ConditionalPut, Key: listKey(k),
+		_, err = t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.ConditionalPut, Key: l.key(k),
 			Expected: value, Value: appendElement(value, element)}}})
 		a.Operations = append(a.Operations, check.Operation{Key: k, Append: element})
 		return err
@@ -174,14 +190,14 @@ func (l *Lists) step(ctx context.Context, t *txn.Txn, a *check.Transaction, rand
 }
 
 func (l *Lists) append(ctx context.Context, t *txn.Txn, a *check.Transaction, k int, lock kvpb.LockStrength) error {
-	value, err := get(ctx, t, listKey(k), lock)
+	value, err := get(ctx, t, l.key(k), lock)
 	if err != nil {
 		return err
 	}
 	a.Operations = append(a.Operations, check.Operation{Key: k, List: decodeList(value)})
 	element := l.elements.Add(1)
 	a.Operations = append(a.Operations, check.Operation{Key: k, Append: element})
-	return put(ctx, t, listKey(k), appendElement(value, element))
+	return put(ctx, t, l.key(k), appendElement(value, element))
 }
 
 // Finish implements Workload.
@@ -189,7 +205,7 @@ func (l *Lists) Finish(ctx context.Context, e *Env) error {
 	return e.must(ctx, func(ctx context.Context, t *txn.Txn) error {
 		l.final = map[int][]int64{}
 		for k := range l.Keys {
-			value, err := get(ctx, t, listKey(k), kvpb.LockNone)
+			value, err := get(ctx, t, l.key(k), kvpb.LockNone)
 			if err != nil {
 				return err
 			}

@@ -12,7 +12,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/cmd/sim/cluster"
-	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/table/rowenc"
@@ -118,7 +117,7 @@ func write(random *rand.Rand) string {
 // rolled back.
 func (w *Schema) change(ctx context.Context, e *Env, c *client) {
 	random := c.random
-	columns := []string{"a", "b", "c", "a, b", "c DESC, a", "b DESC", "extra1", "extra2, c"}[random.IntN(8)]
+	columns := []string{"a", "b", "c", "a, b", "c DESC, a", "b DESC", "extra1", "extra2, c", "id, a"}[random.IntN(9)]
 	index, extra := random.IntN(4), 1+random.IntN(2)
 	statement := []string{
 		fmt.Sprintf("CREATE INDEX changing_%d ON changing (%s)", index, columns),
@@ -132,9 +131,10 @@ func (w *Schema) change(ctx context.Context, e *Env, c *client) {
 		fmt.Sprintf("ALTER TABLE changing DROP COLUMN extra%d", extra),
 		fmt.Sprintf("ALTER TABLE changing ALTER COLUMN c TYPE %s", []string{"BIGINT", "INT"}[random.IntN(2)]),
 		"ALTER TABLE changing ALTER COLUMN extra1 TYPE TEXT",
+		"ALTER TABLE changing " + []string{"SET (colocate_by = id)", "RESET (colocate_by)"}[random.IntN(2)],
 		"ALTER TABLE changing ALTER COLUMN b SET NOT NULL",
 		"ALTER TABLE changing ALTER COLUMN b DROP NOT NULL",
-	}[random.IntN(12)]
+	}[random.IntN(13)]
 	begin, timeout, undo := "", 0, false
 	switch random.IntN(6) {
 	case 0, 1:
@@ -267,7 +267,7 @@ func compareIndex(
 		}
 		expected[string(key)] = value
 	}
-	pairs, err := scan(ctx, t, keys.Index(uint32(table.ID), uint32(ix.ID)))
+	pairs, err := scan(ctx, t, table.IndexPrefix(ix))
 	if err != nil {
 		return nil, err
 	}

@@ -125,7 +125,7 @@ func (s *sessions) run(
 func (e *Env) exec(ctx context.Context, statements ...string) error {
 	for _, statement := range statements {
 		for {
-			err := e.query(ctx, statement, nil)
+			err := e.query(ctx, e.colocate(statement), nil)
 			if err == nil {
 				break
 			}

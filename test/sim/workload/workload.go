@@ -41,6 +41,8 @@ type Env struct {
 	Began   time.Time
 	// Record receives each entry of the workloads' histories. It must be safe for concurrent use.
 	Record func(entry any)
+	// Colocated makes the workloads use colocated indexes where they can.
+	Colocated bool
 	// Outages lists the hardware faults. It is set before Finish.
 	Outages []check.Outage
 }
