@@ -102,7 +102,7 @@ func (r *Replica) applyBatch(entries []*raftpb.Entry) (n int, err error) {
 		return 0, err
 	}
 	r.store.Engines.NoteWritten(batch.Len())
-	if err := batch.Commit(pebble.NoSync); err != nil {
+	if err := r.store.Engines.State.Commit(batch); err != nil {
 		return 0, err
 	}
 	// Damage costs more until these are flushed. A repair would not know the range's voters, and a replay would need
@@ -339,7 +339,7 @@ func (r *Replica) remove() error {
 	if err := writeTombstone(batch, r.id, r.replicaID); err != nil {
 		return err
 	}
-	if err := batch.Commit(pebble.NoSync); err != nil {
+	if err := r.store.Engines.State.Commit(batch); err != nil {
 		return err
 	}
 	if err := r.store.flusher.flush(); err != nil {

@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"syscall"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"go.etcd.io/raft/v3/raftpb"
 
@@ -48,7 +47,7 @@ func (s *Store) ingestAsBatch(table []byte) error {
 	if err != nil {
 		return err
 	}
-	return batch.Commit(pebble.NoSync)
+	return s.Engines.State.Commit(batch)
 }
 
 // writeFile writes and syncs a file. It copies the content piece by piece, because a vfs.File may modify its argument

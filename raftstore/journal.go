@@ -149,7 +149,7 @@ func (r *Replica) record() error {
 	if err := setReplica(batch, r.id, kindApplied, v.appliedState.encode()); err != nil {
 		return err
 	}
-	return batch.Commit(pebble.NoSync)
+	return r.store.Engines.State.Commit(batch)
 }
 
 // recordAll writes all deferred applied states, so that the next start need not replay the journal. Raft processing

@@ -329,7 +329,7 @@ func (s *Store) dropSubsumed(d *kvpb.RangeDescriptor, taken []*Replica) error {
 			return err
 		}
 	}
-	if err := batch.Commit(pebble.NoSync); err != nil {
+	if err := s.Engines.State.Commit(batch); err != nil {
 		return err
 	}
 	s.mu.Lock()
@@ -403,7 +403,7 @@ func (s *Store) dropSubsumedReplicas() error {
 	if len(dead) == 0 {
 		return nil
 	}
-	if err := batch.Commit(pebble.NoSync); err != nil {
+	if err := s.Engines.State.Commit(batch); err != nil {
 		return err
 	}
 	if err := s.Engines.State.Flush(); err != nil {

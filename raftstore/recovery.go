@@ -56,7 +56,7 @@ func ApplyRecovery(e *engine.Engines, store kvpb.StoreID, plan *RecoveryPlan) er
 			return err
 		}
 	}
-	if err := state.Commit(pebble.NoSync); err != nil {
+	if err := e.State.Commit(state); err != nil {
 		return err
 	}
 	if err := e.State.Flush(); err != nil {

@@ -132,7 +132,7 @@ func ResetReplicas(c Config, closed hlc.Timestamp) error {
 	if err != nil {
 		return err
 	}
-	return batch.Commit(pebble.NoSync)
+	return c.Engines.State.Commit(batch)
 }
 
 // AcceptGaps makes the current content of the gaps final, in a store that has passed CheckSalvaged. It applies the Raft
@@ -159,7 +159,7 @@ func AcceptGaps(ctx context.Context, c Config) (ranges []*kvpb.RangeDescriptor, 
 			return nil, err
 		}
 	}
-	if err := batch.Commit(pebble.NoSync); err != nil {
+	if err := c.Engines.State.Commit(batch); err != nil {
 		return nil, err
 	}
 	return ranges, c.Engines.CloseGaps(ctx, c.Engines.Gaps()...)

@@ -308,7 +308,7 @@ func (i *incomingState) installBatch(old *kvpb.RangeDescriptor) error {
 	if err := batch.Apply(i.batch, nil); err != nil {
 		return err
 	}
-	if err := batch.Commit(pebble.NoSync); err != nil {
+	if err := i.store.Engines.State.Commit(batch); err != nil {
 		return err
 	}
 	return i.store.flusher.flush()
@@ -330,7 +330,7 @@ func (i *incomingState) clearRest(old *kvpb.RangeDescriptor) error {
 	if batch.Empty() {
 		return nil
 	}
-	return batch.Commit(pebble.NoSync)
+	return i.store.Engines.State.Commit(batch)
 }
 
 func isEmpty(from engine.Reader, s span) (bool, error) {

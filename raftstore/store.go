@@ -381,7 +381,7 @@ func (s *Store) Bootstrap() error {
 	if err := writeFirstReplica(batch, &s.Config, hlc.Timestamp{}); err != nil {
 		return err
 	}
-	if err := batch.Commit(pebble.NoSync); err != nil {
+	if err := s.Engines.State.Commit(batch); err != nil {
 		return err
 	}
 	if err := s.Engines.State.Flush(); err != nil {

@@ -25,6 +25,10 @@ func (c pebbleCollector) Collect(to chan<- prometheus.Metric) {
 	emit(gauge, "block_cache_bytes", float64(state.BlockCache.Size), "Bytes in the block cache, limited by --cache.")
 	emit(counter, "block_cache_hits_total", float64(state.BlockCache.Hits), "Blocks found in the cache.")
 	emit(counter, "block_cache_misses_total", float64(state.BlockCache.Misses), "Blocks read from files.")
+	rows := c.n.engines.State.RowCacheMetrics()
+	emit(gauge, "row_cache_bytes", float64(rows.Bytes), "Bytes that the row cache has taken from the block cache.")
+	emit(counter, "row_cache_hits_total", float64(rows.Hits), "Lookups of single keys that the row cache answered.")
+	emit(counter, "row_cache_misses_total", float64(rows.Misses), "Lookups of single keys that needed a seek.")
 	for name, m := range map[string]*pebble.Metrics{"state": state, "log": c.n.engines.Log.Metrics()} {
 		labels = prometheus.Labels{"engine": name}
 		emit(gauge, "read_amplification", float64(m.ReadAmp()), "SSTables that a read may have to consult.")

@@ -133,6 +133,9 @@ const (
 	SplitsDivideLocksByAddress
 	// SplitsDivideIntentsByAddress is the same rule for the leaseholder's set of the keys that have intents.
 	SplitsDivideIntentsByAddress
+	// WritesUpdateCachedRows requires a write to update its key's entry in the row cache. If it is broken, point reads
+	// go on returning the cached version.
+	WritesUpdateCachedRows
 	// EarlyResolutionLeavesReceipt requires a receipt for an intent that is resolved while its transaction's record is
 	// still staging. If it is broken, a recovery finds the write missing.
 	EarlyResolutionLeavesReceipt
@@ -259,6 +262,7 @@ var names = [count]string{
 	SpansCoverLocalKeys:          "the spans of a range cover indexes without versions",
 	SplitsDivideLocksByAddress:   "a split divides locks by address",
 	SplitsDivideIntentsByAddress: "a split divides intents by address",
+	WritesUpdateCachedRows:       "a write updates the row cache",
 	EarlyResolutionLeavesReceipt: "early intent resolution leaves a receipt",
 	WritesCheckDeferredReads:     "a write validates its deferred read",
 	SharedReadsAreRecorded:       "the reads of a distributed query are validated",

@@ -48,7 +48,7 @@ func (c *churn) write(from, to int, deletes bool, txn *kvpb.Transaction) {
 
 func (c *churn) commit(w *Writer) {
 	w.Close()
-	if err := w.Batch.Commit(pebble.NoSync); err != nil {
+	if err := c.state.Commit(w.Batch); err != nil {
 		c.t.Fatal(err)
 	}
 }

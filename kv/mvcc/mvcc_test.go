@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/datadriven"
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/cairndb/cairn/kv/hlc"
@@ -280,7 +279,7 @@ func (s *script) write(o operation) string {
 	if err != nil {
 		return s.err(err)
 	}
-	if err := w.Batch.Commit(pebble.NoSync); err != nil {
+	if err := s.state.Commit(w.Batch); err != nil {
 		return err.Error()
 	}
 	add(&s.stats, &w.Stats)

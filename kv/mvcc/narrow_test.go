@@ -6,8 +6,6 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -49,7 +47,7 @@ func TestNarrowedReaderReadsTheSame(t *testing.T) {
 				locked = append(locked, key(i))
 			}
 			w.Close()
-			if err := w.Batch.Commit(pebble.NoSync); err != nil {
+			if err := s.state.Commit(w.Batch); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -78,6 +78,11 @@ type Reader struct {
 	askedFor kvpb.TxnID
 	answer   *kvpb.Transaction
 
+	// cached is the row cache as of the view, and cachedValue is a buffer for it. checker is set by OpenLazily.
+	cached      engine.Rows
+	cachedValue []byte
+	checker     ViewChecker
+
 	versions, locks *pebble.Iterator
 	sweep           sweep
 	options         pebble.IterOptions
@@ -134,9 +139,13 @@ func (r *Reader) Open() error {
 	}
 	var err error
 	r.options = pebble.IterOptions{KeyTypes: pebble.IterKeyTypePointsOnly, UseL6Filters: r.absent}
+	r.cached = engine.RowsOf(r.from)
 	r.versions, err = r.from.NewIter(&r.options)
 	if err == nil && r.hasLocks {
 		r.locks, err = r.versions.Clone(pebble.CloneOptions{IterOptions: &r.options})
+	}
+	if err == nil && r.checker != nil {
+		err = r.checker.CheckView()
 	}
 	return err
 }
@@ -152,7 +161,7 @@ func (r *Reader) closeIterators() error {
 	if r.locks != nil {
 		err = errors.Join(err, r.locks.Close())
 	}
-	r.versions, r.locks, r.bounded = nil, nil, false
+	r.versions, r.locks, r.bounded, r.cached = nil, nil, false, engine.Rows{}
 	return err
 }
 
@@ -160,7 +169,7 @@ func (r *Reader) closeIterators() error {
 func (r *Reader) Close() error {
 	err := r.closeIterators()
 	r.from, r.intent, r.block, r.rows, r.rowsMade = nil, Intent{}, nil, nil, 0
-	r.narrowed, r.lockedKeys, r.absent, r.dead = false, nil, false, nil
+	r.narrowed, r.lockedKeys, r.absent, r.dead, r.checker = false, nil, false, nil, nil
 	r.ended, r.asked, r.answer, r.sweep = nil, false, nil, sweep{}
 	if max(cap(r.scratch), cap(r.key), cap(r.deadFrom), cap(r.deadLast)) > 4<<10 {
 		r.scratch, r.key, r.deadFrom, r.deadLast = nil, nil, nil, nil
@@ -253,9 +262,6 @@ func (o *ReadOptions) skips(at, local hlc.Timestamp) bool {
 // Get returns a copy of the value of key that is visible under o, or nil if there is none, and the timestamp of its
 // version.
 func (r *Reader) Get(key []byte, o *ReadOptions) (value []byte, at hlc.Timestamp, err error) {
-	if err := r.Open(); err != nil {
-		return nil, at, err
-	}
 	if o.Skip != nil && o.Skip(key) {
 		return nil, at, nil
 	}
@@ -289,17 +295,34 @@ func (r *Reader) Get(key []byte, o *ReadOptions) (value []byte, at hlc.Timestamp
 			}
 		}
 	}
-	top := o.Timestamp.Max(o.UncertaintyLimit)
-	if o.Newest {
-		top = hlc.Timestamp{}
-	}
-	r.scratch = engine.AppendVersion(r.scratch[:0], key, top)
-	versions, err := r.seekNewest(key)
-	if versions == nil {
+	value, at, err = r.getVersion(key, o)
+	return bytes.Clone(value), at, err
+}
+
+// getVersion is Get without regard to intents. The value is valid until the next call.
+func (r *Reader) getVersion(key []byte, o *ReadOptions) (value []byte, at hlc.Timestamp, err error) {
+	row, versions, err := r.newestRow(key, true)
+	if err != nil || !row.Exists() {
 		return nil, at, err
 	}
-	value, at, err = r.visible(versions, key, o)
-	return bytes.Clone(value), at, err
+	if row.Timestamp.LessEq(o.Timestamp) {
+		value, _, err = decodeValue(row.Value)
+		return value, row.Timestamp, err
+	}
+	if versions == nil {
+		if err := r.Open(); err != nil {
+			return nil, at, err
+		}
+		top := o.Timestamp.Max(o.UncertaintyLimit)
+		if o.Newest {
+			top = hlc.Timestamp{}
+		}
+		r.scratch = engine.AppendVersion(r.scratch[:0], key, top)
+		if versions, err = seekVersion(r.versions, r.scratch); versions == nil {
+			return nil, at, err
+		}
+	}
+	return r.visible(versions, key, o)
 }
 
 // GetImmutable returns a copy of any value that key has had, committed or not, or nil if there is none. See

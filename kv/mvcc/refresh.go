@@ -34,6 +34,9 @@ func (r *Reader) Refresh(key []byte, id kvpb.TxnID, from, to hlc.Timestamp) erro
 	if err := r.Open(); err != nil {
 		return err
 	}
+	if row, ok := r.cachedRow(key); ok && row.Timestamp.LessEq(from) {
+		return nil
+	}
 	r.scratch = engine.AppendVersion(r.scratch[:0], key, to)
 	if !r.versions.SeekPrefixGE(r.scratch) {
 		return r.versions.Error()

@@ -33,22 +33,21 @@ const (
 // must be called at most once.
 func (r *Reader) Sweep(last []byte) { r.sweep.last, r.sweep.credit = last, sweepCredit }
 
-// seekNewest returns an iterator at the newest version of key, or nil if it has none. Unless the key is part of a
-// sweep, it skips the versions above the engine key in r.scratch. The reader must be open.
-func (r *Reader) seekNewest(key []byte) (*pebble.Iterator, error) {
-	s := &r.sweep
+// serves reports whether the next lookup, which is that of key, is part of the sweep.
+func (s *sweep) serves(key []byte) bool {
 	if s.credit < 0 {
 		s.credit++
 		if s.credit == 0 {
 			s.credit = sweepCredit
 		}
 	}
-	if s.credit <= 0 || bytes.Compare(key, s.previous) <= 0 || bytes.Compare(s.last, key) < 0 {
-		if !r.versions.SeekPrefixGE(r.scratch) {
-			return nil, r.versions.Error()
-		}
-		return r.versions, nil
-	}
+	return s.credit > 0 && bytes.Compare(s.previous, key) < 0 && bytes.Compare(key, s.last) <= 0
+}
+
+// sweepTo returns an iterator at the newest version of a key that the sweep serves, or nil if it has none. The reader
+// must be open.
+func (r *Reader) sweepTo(key []byte) (*pebble.Iterator, error) {
+	s := &r.sweep
 	s.previous = append(s.previous[:0], key...)
 	if s.iterator == nil {
 		options := r.options

@@ -86,25 +86,12 @@ type previous struct {
 
 // newest returns the newest version of key. value is nil for a tombstone and is valid until the next call.
 func (w *Writer) newest(key []byte) (p previous, value []byte, err error) {
-	if err := w.Open(); err != nil {
+	row, _, err := w.newestRow(key, false)
+	if err != nil || !row.Exists() {
 		return p, nil, err
 	}
-	w.scratch = engine.AppendKey(w.scratch[:0], key)
-	version, err := w.seekNewest(key)
-	if version == nil {
-		return p, nil, err
-	}
-	_, p.at, err = engine.DecodeKey(version.Key())
-	if err != nil {
-		return p, nil, err
-	}
-	raw, err := version.ValueAndErr()
-	if err != nil {
-		return p, nil, err
-	}
-	value, _, err = decodeValue(raw)
-	p.exists, p.live, p.size = true, value != nil, len(raw)
-	return p, value, err
+	value, _, err = decodeValue(row.Value)
+	return previous{exists: true, at: row.Timestamp, live: value != nil, size: len(row.Value)}, value, err
 }
 
 // current is the state of a key before a write.

@@ -97,9 +97,18 @@ func (x *execution) open(from pebble.Reader, hasLocks bool) error {
 		x.reader.Sweep(last)
 	}
 	x.reader.ReadThrough(x.guard)
+	if len(x.batch.Requests) == 1 && x.batch.Requests[0].Kind == kvpb.Get {
+		return x.reader.OpenLazily(x)
+	}
 	if err := x.reader.Open(); err != nil {
 		return err
 	}
+	return x.CheckView()
+}
+
+// CheckView implements mvcc.ViewChecker.
+func (x *execution) CheckView() error {
+	r := x.replica
 	if err := x.checkLease(); err != nil {
 		return err
 	}

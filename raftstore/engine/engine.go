@@ -18,7 +18,7 @@
 // Keys of the state engine use the format of Pebble's cockroachkvs package: the user key, a zero byte, and for an MVCC
 // version a timestamp that sorts newest first. That package's comparer treats the timestamp as a suffix, its columnar
 // blocks store keys and timestamps in separate columns, and its block properties let scans skip blocks by time. Each
-// SSTable has a Bloom filter for point reads.
+// SSTable has a Bloom filter for point reads, and the row cache (row_cache.go) answers the repeated ones.
 package engine
 
 import (
@@ -111,9 +111,6 @@ func (l *Log) DeleteRange(start, end []byte, o *pebble.WriteOptions) error {
 	}
 	return l.Commit(b, o)
 }
-
-// State is the state engine, which holds the applied data of all ranges.
-type State struct{ *pebble.DB }
 
 // Options configures a store's databases.
 type Options struct {
@@ -320,7 +317,7 @@ func (e *Engines) openState() error {
 	if err := e.verifyAtStart(db, stateDir); err != nil {
 		return errors.Join(err, db.Close())
 	}
-	e.State = &State{db}
+	e.State = &State{db, newRowCache(rowCacheBytes(e.cache.MaxSize()), e.ReserveCache)}
 	return nil
 }
 

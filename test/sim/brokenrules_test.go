@@ -162,6 +162,7 @@ var brokenRules = []brokenRule{
 	{faultinject.LocalCommitIsOneWrite, alone(hard(bank, nemesis.Split, nemesis.KillSyncing))},
 	{faultinject.PreparedIsNotAbandoned, busy(1, prepared)},
 	{faultinject.PreparedReadsAreRefreshed, busy(1, prepared)},
+	{faultinject.WritesUpdateCachedRows, moment(busy(1, lists))},
 	{faultinject.WritesEndDeadSpans, busy(1, queue)},
 	{faultinject.SpansCoverLocalKeys, ofTenants(crowded(busy(4, sparseLists, nemesis.Operator...)))},
 	{faultinject.SplitsDivideLocksByAddress, ofTenants(busy(1, mutexes, nemesis.Split, nemesis.Merge))},
