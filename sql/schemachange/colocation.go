@@ -20,6 +20,10 @@ func changesTenant(c *parser.AlterCommand) bool {
 	})
 }
 
+func errCannotColocate() error {
+	return pgerror.Unsupported(catalog.ColocateParameter + " on a materialized view or a temporary table")
+}
+
 // resolveTenant checks colocate_by in a new or changed table, and sets catalog.Table.Tenant accordingly.
 func (c *tableChange) resolveTenant() error {
 	t := c.table
@@ -30,7 +34,7 @@ func (c *tableChange) resolveTenant() error {
 		t.Tenant = 0
 		return nil
 	case t.Query != "" || c.schema.IsTemporary():
-		return pgerror.Unsupported(catalog.ColocateParameter + " on a materialized view or a temporary table")
+		return errCannotColocate()
 	case column == nil || column.Hidden:
 		return pgerror.Newf(pgerror.UndefinedColumn, "column %q named in %s does not exist", name,
 			catalog.ColocateParameter)

@@ -53,6 +53,9 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 	if slices.ContainsFunc(s.Options, func(o parser.Option) bool { return catalog.IsTTLParameter(o.Name) }) {
 		return "", pgerror.Unsupported("row TTL on a materialized view")
 	}
+	if _, found := c.table.Parameter(catalog.ColocateParameter); found {
+		return "", errCannotColocate()
+	}
 	for _, column := range v.Columns {
 		if _, err := c.newColumn(column.Name, column.Type, parser.NoPosition); err != nil {
 			return "", err

@@ -41,7 +41,7 @@ func (a *alteration) passOnParameters(c *parser.AlterCommand) error {
 	case a.only && changesExpiry(c):
 		return onlyPartitioned("change the TTL")
 	case a.only && changesTenant(c):
-		return onlyPartitioned("change " + catalog.ColocateParameter)
+		return onlyPartitioned("change the colocation")
 	}
 	a.toChildren(func(ctx context.Context, child *alteration) error {
 		return child.hierarchyCommand(ctx, &parser.AlterCommand{Kind: c.Kind, Options: options})

@@ -183,7 +183,7 @@ func colocated(name string, nodes int, workloads func() []workload.Workload) Sce
 	plan.Operate = 500 * time.Millisecond
 	return Scenario{
 		Name: "colocated " + name, Nodes: nodes, Workloads: workloads, Clients: 8, For: 40 * time.Second,
-		Think: 100 * time.Millisecond, Plan: plan, Colocated: true,
+		Think: 150 * time.Millisecond, Plan: plan, Colocated: true,
 	}
 }
 

@@ -102,7 +102,7 @@ CREATE TABLE visits_1 PARTITION OF visits FOR VALUES FROM (0) TO (10);
 INSERT INTO visits VALUES (1, 1), (7, 2);
 --> INSERT 0 2
 ALTER TABLE ONLY visits SET (colocate_by = shop);
---> ERROR 42P16: cannot change colocate_by from only the partitioned table when partitions exist
+--> ERROR 42P16: cannot change the colocation from only the partitioned table when partitions exist
 --> HINT: Do not specify the ONLY keyword.
 ALTER TABLE visits SET (colocate_by = shop);
 --> ALTER TABLE
@@ -140,8 +140,7 @@ CREATE TABLE refused (a int PRIMARY KEY DEFERRABLE) WITH (colocate_by = a);
 CREATE TEMP TABLE refused (a int PRIMARY KEY) WITH (colocate_by = a);
 --> ERROR 0A000: colocate_by on a materialized view or a temporary table is not supported by Cairn yet
 CREATE MATERIALIZED VIEW refused WITH (colocate_by = a) AS SELECT 1 AS a;
---> NOTICE: the rows of table "refused" will be colocated once it has a primary key
---> SELECT 1
+--> ERROR 0A000: colocate_by on a materialized view or a temporary table is not supported by Cairn yet
 ALTER TABLE events SET (replication_factor = 5);
 --> ERROR 42P16: colocated table "events" cannot have its own replication_factor
 --> HINT: The colocated tables of a database share their ranges. Set it with ALTER DATABASE.

@@ -103,6 +103,7 @@ func TestBank(t *testing.T) {
 	c.WaitReplicated(t)
 	s := newSession(t, c.Nodes[0])
 	s.rows(bankSchema)
+	s.rows("ALTER TABLE accounts SET (colocate_by = id)")
 	s.rows("ALTER TABLE accounts SPLIT AT VALUES (1000), (2000), (3000), (4000)")
 	s.job("backup('@', 'postgres')", "full")
 	urls := []string{c.Nodes[0].URL(), c.Nodes[1].URL(), c.Nodes[2].URL()}

@@ -9,3 +9,7 @@ import (
 func TestPlacementGuide(t *testing.T) {
 	runGuide(t, "place-data.md", "CAIRN_URL="+cluster.StartSingle(t, t.TempDir()).URL())
 }
+
+func TestColocationGuide(t *testing.T) {
+	runGuide(t, "colocate-tenants.md", "CAIRN_URL="+cluster.StartSingle(t, t.TempDir()).URL())
+}

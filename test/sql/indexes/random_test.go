@@ -222,6 +222,9 @@ func TestRandomConditions(t *testing.T) {
 			primaryKey := []string{"", ", PRIMARY KEY (id)", ", PRIMARY KEY (id) WITH (shards = 3)"}[random.IntN(3)]
 			run(t, c, "CREATE TABLE plain (id int, k int, v %s); CREATE TABLE indexed (LIKE plain%s)", s.column,
 				primaryKey)
+			if primaryKey == ", PRIMARY KEY (id)" && i%2 == 0 {
+				run(t, c, "ALTER TABLE indexed SET (colocate_by = id); ALTER TABLE indexed SPLIT AT VALUES (90), (200)")
+			}
 			x.insert(0, 300)
 			run(t, c, "CREATE INDEX the_index ON indexed USING %s", s.index)
 			for round := range *rounds {

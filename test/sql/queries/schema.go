@@ -130,7 +130,11 @@ func (g *generator) table(t *table) []marked {
 		statements = append(statements, fmt.Sprintf("CREATE TABLE %s (extra text) INHERITS (%s)", child, t.name),
 			g.tableRows(child, notNull, 1+g.IntN(5)))
 	case primary && !t.deferrable:
-		statements = append(statements, "ALTER TABLE "+t.name+" SPLIT AT VALUES (2), (4)")
+		split := "ALTER TABLE " + t.name + " SPLIT AT VALUES (2), (4)"
+		if slices.Contains(columns, t.key[0]+" int NOT NULL") {
+			split = "ALTER TABLE " + t.name + " SET (colocate_by = " + t.key[0] + "); " + split
+		}
+		statements = append(statements, split)
 	}
 	for range g.IntN(4) {
 		statements = append(statements, "CREATE INDEX ON "+t.name+g.pick(

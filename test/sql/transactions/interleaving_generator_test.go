@@ -102,7 +102,9 @@ func randomSchema(g *generator) []string {
 				g.pick("parent", "child", "part")))
 	}
 	if g.IntN(2) == 0 {
-		schema = append(schema, "ALTER TABLE parent SPLIT AT VALUES (2), (4)", "ALTER TABLE child SPLIT AT VALUES (3)")
+		colocate := g.pick("", "ALTER TABLE parent SET (colocate_by = id); ALTER TABLE child SET (colocate_by = id); ")
+		schema = append(schema, colocate+"ALTER TABLE parent SPLIT AT VALUES (2), (4)",
+			"ALTER TABLE child SPLIT AT VALUES (3)")
 	}
 	return schema
 }
