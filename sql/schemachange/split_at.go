@@ -45,7 +45,7 @@ func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 		return pgerror.Newf(pgerror.WrongObjectType, "cannot split partitioned table %q, which stores no rows", t.Name).
 			WithHint("Split its partitions instead.")
 	}
-	if !s.Undo {
+	if !s.Undo || t.IsColocated(ix) { // The split points of a colocated index are those of other owners' tables too.
 		if err := env.session.RequireRanges("split ranges"); err != nil {
 			return err
 		}
@@ -147,6 +147,9 @@ func (env *Env) copySplits(ctx context.Context, t *catalog.Table, moved map[cata
 	}
 	var copies [][]byte
 	for before, after := range moved {
+		if t.IsColocated(t.Index(after)) {
+			continue // The split points of its group apply.
+		}
 		old := prefixSpan(keys.Index(uint32(t.ID), uint32(before)))
 		splits, err := manualSplits(ctx, env.tx.db, clearSpan{Key: old.Key, EndKey: old.EndKey})
 		if err != nil {

@@ -58,7 +58,7 @@ func scaleOutTPCC(s *server) []scaleOutPoint {
 // homesOf returns the leaseholder of each warehouse, in order.
 func homesOf(ctx context.Context, pool *pgxpool.Pool) ([]int, error) {
 	rows, err := pool.Query(ctx, `SELECT leaseholder
-		FROM warehouse JOIN cairn.ranges ON start_key LIKE '%/colocated/%=(' || w_id || ')' ORDER BY w_id`)
+		FROM warehouse JOIN cairn.ranges ON start_key LIKE '%/colocated/(' || w_id || ')' ORDER BY w_id`)
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,6 @@ package placement
 
 import (
 	"errors"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -65,7 +64,6 @@ func Policies(descriptors []catalog.Descriptor) (all allocator.Policies) {
 		byID[d.Head().ID] = d
 	}
 	var previous allocator.Policy
-	colocating := map[catalog.ID]bool{}
 	for _, t := range catalog.Only[*catalog.Table](descriptors) {
 		policy, start := byID.policyOf(t.ID), keys.Table(uint32(t.ID))
 		switch {
@@ -76,12 +74,10 @@ func Policies(descriptors []catalog.Descriptor) (all allocator.Policies) {
 			all = append(all, allocator.PolicySpan{Start: start, End: keys.Table(uint32(t.ID) + 1), Policy: policy})
 		}
 		previous = policy
-		if t.Tenant != 0 {
-			colocating[t.Database] = true
-		}
 	}
-	for _, database := range slices.Sorted(maps.Keys(colocating)) {
-		if policy, group := byID.policyOf(database), keys.Group(uint32(database)); !policy.Equal(allocator.Policy{}) {
+	// An empty group has its policy too, so that a table stays within its constraints when it becomes colocated.
+	for _, d := range catalog.Only[*catalog.Database](descriptors) {
+		if policy, group := byID.policyOf(d.ID), keys.Group(uint32(d.ID)); !policy.Equal(allocator.Policy{}) {
 			all = append(all, allocator.PolicySpan{Start: group, End: keys.PrefixEnd(group), Policy: policy})
 		}
 	}

@@ -2,11 +2,15 @@ package cairnviews
 
 import (
 	"bytes"
-	"cmp"
 	"context"
+	"encoding/hex"
 	"fmt"
 	"slices"
 	"sort"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -88,7 +92,7 @@ func rangeBoundary(s feature.Session, rights *catalog.Rights, spans indexSpans, 
 	if found := spans.overlapping(key, keys.Next(key)); len(found) > 0 {
 		span := found[0]
 		if keys.GroupOf(key) != nil {
-			return tenantBoundary(s, rights, found, key)
+			return "/" + span.databaseName + "/colocated" + describeTenant(rights, key)
 		}
 		text := "/" + span.tableName + "/" + span.index.Name
 		if len(key) == len(span.start) {
@@ -114,27 +118,30 @@ func rangeBoundary(s feature.Session, rights *catalog.Rights, spans indexSpans, 
 	return "/max"
 }
 
-// tenantBoundary formats an address in a group of colocated indexes, for example /shop/colocated/(tenant)=(5). The
-// tenant may stem from any of them, so it appears only if rights allow reading all.
-func tenantBoundary(s feature.Session, rights *catalog.Rights, group indexSpans, address []byte) string {
-	text, tenant := "/"+group[0].databaseName+"/colocated", keys.ColocatedColumns(keys.TenantOf(address))
-	if tenant == nil {
-		return text
+// describeTenant formats the columns of an address in a group of colocated indexes, for example /(5). They may stem
+// from any table, even a dropped one. Their type is therefore judged by their encoding, and only a superuser sees them.
+func describeTenant(rights *catalog.Rights, address []byte) (text string) {
+	columns := keys.ColocatedColumns(address)
+	if columns == nil {
+		return ""
 	}
-	value := ""
-	for _, span := range group {
-		if rights == nil || !rights.MaySee(span.table, span.table.Tenant) {
-			return text + "/…"
+	rest, number, err := keys.DecodeVarintAscending(columns)
+	text = strconv.FormatInt(number, 10)
+	if err != nil {
+		var value []byte
+		rest, value, err = keys.DecodeBytesAscending(columns)
+		text = string(value)
+		if !utf8.Valid(value) || strings.ContainsFunc(text, unicode.IsControl) {
+			text = hex.EncodeToString(value)
 		}
-		if value == "" {
-			key := slices.Concat(span.table.IndexPrefix(span.index), tenant)
-			value = rowenc.DescribeVisible(s.Evaluation(), rights, span.table, span.index, key)
-		}
 	}
-	if value != "" && len(tenant) < len(keys.ColocatedColumns(address)) {
-		value += "/…"
+	switch {
+	case err != nil || rights == nil || !rights.Superuser():
+		return "/…"
+	case len(rest) > 0:
+		return "/(" + text + ")/…"
 	}
-	return text + "/" + cmp.Or(value, "…")
+	return "/(" + text + ")"
 }
 
 // indexSpan has the addresses of an index. They are the same for all colocated indexes of a database.

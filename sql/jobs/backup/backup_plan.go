@@ -213,17 +213,24 @@ func (h *history) lifetimes(s selection, start, end hlc.Timestamp) ([]archive.In
 const maxProtectedSpans = 1000
 
 // protectedSpans returns the keys that a backup may read if it starts at a schema. A table that is created later can
-// have any unused ID, so these are all keys except for those of the tables that are not selected.
+// have any unused ID, so these are all keys except for those of the tables and databases that are not selected.
 func protectedSpans(im catalog.Image, s selection) []kvpb.Span {
+	var omitted [][]byte
+	for _, d := range im.All() {
+		switch id := uint32(d.Head().ID); {
+		case d.Kind() == catalog.TableKind && !s.hasData(d):
+			omitted = append(omitted, keys.Table(id))
+		case d.Kind() == catalog.DatabaseKind && !s.hasDefinition(d):
+			omitted = append(omitted, keys.Group(id))
+		}
+	}
+	slices.SortFunc(omitted, bytes.Compare)
 	spans, from := []kvpb.Span{catalog.DescriptorSpan()}, keys.TableMin
-	for _, t := range catalog.Only[*catalog.Table](im.All()) {
-		if s.hasData(t) || len(spans) == maxProtectedSpans {
-			continue
+	for i := 0; i < len(omitted) && len(spans) < maxProtectedSpans; i++ {
+		if bytes.Compare(from, omitted[i]) < 0 {
+			spans = append(spans, kvpb.Span{Key: from, EndKey: omitted[i]})
 		}
-		if start := keys.Table(uint32(t.ID)); bytes.Compare(from, start) < 0 {
-			spans = append(spans, kvpb.Span{Key: from, EndKey: start})
-		}
-		from = keys.Table(uint32(t.ID) + 1)
+		from = keys.PrefixEnd(omitted[i])
 	}
 	return append(spans, kvpb.Span{Key: from, EndKey: keys.TableMax})
 }

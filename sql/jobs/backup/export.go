@@ -34,11 +34,7 @@ type exportPart struct {
 // planExports divides the reads of the backup at a position of its chain into parts.
 func (s *Service) planExports(ctx context.Context, indexes []archive.Index, position int) ([]exportPart, error) {
 	var snapshots, histories []txn.Export
-	ranges := s.node.RangeSpans(ctx, kvpb.Span{Key: keys.TableMin, EndKey: keys.ColocatedMin})
 	for _, ix := range indexes {
-		if keys.GroupOf(ix.Prefix) != nil {
-			ranges = append(ranges, s.node.RangeSpans(ctx, spanOf(ix.Prefix))...)
-		}
 		if ix.Base == position {
 			snapshots = append(snapshots, txn.Export{Span: spanOf(ix.Prefix), Until: ix.From})
 		}
@@ -46,29 +42,50 @@ func (s *Service) planExports(ctx context.Context, indexes []archive.Index, posi
 			histories = append(histories, txn.Export{Span: spanOf(ix.Prefix), Since: ix.From, Until: ix.To})
 		}
 	}
+	colocated, err := s.divideColocated(ctx, indexes)
+	if err != nil {
+		return nil, err
+	}
+	ranges := append(s.node.RangeSpans(ctx, kvpb.Span{Key: keys.TableMin, EndKey: keys.ColocatedMin}), colocated...)
 	parts := divideByRange(snapshots, ranges)
 	for i := range parts {
-		size, err := s.estimateBytes(ctx, parts[i].Reads[0].Span)
+		first := parts[i].Reads[0].Span
+		if first.InOneIndex() {
+			parts[i].Work = fileBytes
+			continue
+		}
+		response, err := s.send(ctx, kvpb.Request{Kind: kvpb.RangeStats, Key: first.Key})
 		if err != nil {
 			return nil, err
 		}
-		parts[i].Work += size
+		parts[i].Work += response.Stats.LiveBytes
 	}
 	return append(parts, divideByRange(histories, ranges)...), nil
 }
 
-// estimateBytes returns the approximate size of the part that begins with a span. A part of a colocated index has no
-// other spans, and shares its range with other parts.
-func (s *Service) estimateBytes(ctx context.Context, first kvpb.Span) (int64, error) {
-	if first.InOneIndex() {
-		_, size, err := s.node.DB.Sample(ctx, first, 0)
-		return size, err
+// colocatedPartBytes is the size on disk from which colocated data is worth a part, and thus a file, of its own.
+const colocatedPartBytes = fileBytes / 4
+
+// divideColocated divides the colocated ones of some sorted indexes at the bounds of ranges. Each index has a span in
+// each range of its group, so it joins consecutive spans until they are large enough, also across indexes.
+func (s *Service) divideColocated(ctx context.Context, indexes []archive.Index) (parts []exec.RangeSpan, _ error) {
+	missingBytes := int64(0)
+	for _, ix := range indexes {
+		if keys.GroupOf(ix.Prefix) == nil {
+			continue
+		}
+		for _, r := range s.node.RangeSpans(ctx, spanOf(ix.Prefix)) {
+			_, size, err := s.node.DB.Sample(ctx, r.Span, 0)
+			if err != nil {
+				return nil, err
+			}
+			if missingBytes <= 0 || size >= colocatedPartBytes {
+				parts, missingBytes = append(parts, r), colocatedPartBytes
+			}
+			parts[len(parts)-1].Span.EndKey, missingBytes = r.Span.EndKey, missingBytes-size
+		}
 	}
-	response, err := s.send(ctx, kvpb.Request{Kind: kvpb.RangeStats, Key: first.Key})
-	if err != nil {
-		return 0, err
-	}
-	return response.Stats.LiveBytes, nil
+	return parts, nil
 }
 
 // divideByRange cuts sorted reads at the bounds of ranges, and returns a part for each range that has some.

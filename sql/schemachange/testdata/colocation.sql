@@ -153,3 +153,9 @@ SELECT * FROM events;
 --> id
 --> 1
 --> 1
+
+-- The owner of one table cannot remove the split points of the others.
+CREATE ROLE tenant_owner;
+ALTER TABLE shops OWNER TO tenant_owner;
+SET ROLE tenant_owner;
+ALTER TABLE shops UNSPLIT AT VALUES (3);
