@@ -29,7 +29,8 @@ func (r *Reader) OpenLazily(c ViewChecker) error {
 // added to the cache.
 func (r *Reader) newestRow(key []byte, keep bool) (engine.Row, *pebble.Iterator, error) {
 	swept := r.sweep.serves(key)
-	if !swept {
+	cheap := swept && r.sweep.isDense()
+	if !cheap {
 		if row, ok := r.cachedRow(key); ok {
 			return row, nil, nil
 		}
@@ -49,7 +50,7 @@ func (r *Reader) newestRow(key []byte, keep bool) (engine.Row, *pebble.Iterator,
 		return engine.Row{}, nil, err
 	}
 	row, err := rowAt(version)
-	if err == nil && keep && !swept {
+	if err == nil && keep && !cheap {
 		r.cached.Add(key, row)
 	}
 	return row, version, err

@@ -44,6 +44,9 @@ func (s *sweep) serves(key []byte) bool {
 	return s.credit > 0 && bytes.Compare(s.previous, key) < 0 && bytes.Compare(key, s.last) <= 0
 }
 
+// isDense reports whether the recent lookups have needed only steps, which cost no more than the row cache.
+func (s *sweep) isDense() bool { return s.credit > sweepCredit }
+
 // sweepTo returns an iterator at the newest version of a key that the sweep serves, or nil if it has none. The reader
 // must be open.
 func (r *Reader) sweepTo(key []byte) (*pebble.Iterator, error) {
