@@ -67,6 +67,7 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 
 // runExecutable starts p.executable as a statement of the transaction.
 func (s *Session) runExecutable(ctx context.Context, p *portal) error {
+	p.env.OfClient, p.env.OwesBarrier = p.ofClient && p.cursor == nil && !s.tx.inRoutine, false
 	if !s.tx.inRoutine {
 		if err := s.tx.guardAgainstUncertainty(ctx, p); err != nil {
 			return err

@@ -31,10 +31,11 @@ type sessionPlanner struct{ session *Session }
 // cachedPlan is an entry of the plan cache: a plan and the conditions under which it is valid. Sessions share it, so
 // only its atomic fields may change.
 type cachedPlan struct {
-	// rechecks is set if the plan was made at READ COMMITTED. readsOnce is exec.ReadsOnce.
-	rechecks, readsOnce bool
-	plan                *plan.Plan
-	tables              []*catalog.Table
+	// rechecks is set if the plan was made at READ COMMITTED. The others are exec.ReadsOnce and exec.ScansOnce.
+	rechecks, readsOnce, scansOnce bool
+
+	plan   *plan.Plan
+	tables []*catalog.Table
 	// footprint keeps the plan valid beyond plan.Epoch while only other relations change. It may be nil.
 	footprint *catalog.Footprint
 	// call is set for a CALL statement, whose plan computes the procedure's arguments.
@@ -269,7 +270,7 @@ func (sp *sessionPlanner) buildParameterized(
 func (sp *sessionPlanner) newCachedPlan(built *plan.Plan) *cachedPlan {
 	s := sp.session
 	c := &cachedPlan{plan: built, names: s.settings.planNames(), rechecks: s.tx.rechecks()}
-	c.readsOnce = exec.ReadsOnce(built)
+	c.readsOnce, c.scansOnce = exec.ReadsOnce(built), exec.ScansOnce(built)
 	for _, name := range built.Settings {
 		c.settings = append(c.settings, s.settings.value(name))
 	}

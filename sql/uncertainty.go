@@ -24,7 +24,8 @@ import (
 // result. If the result outgrows the connection's buffer after all, the statement is retried before any of it is sent.
 //
 // At READ COMMITTED, no statement may fail because of uncertainty, and only a whole transaction can be retried. So
-// every other statement takes the barrier, unless it reads its snapshot only once, which can always be moved.
+// every other statement takes the barrier, unless it reads its snapshot only once, which can always be moved. A query
+// with a single scan leaves the barrier to the executor, which finds out whether one request is enough.
 
 // maxOptimisticRows is the largest estimated result for which a statement runs optimistically.
 const maxOptimisticRows = 1000
@@ -40,6 +41,12 @@ func (tx *transaction) guardAgainstUncertainty(ctx context.Context, p *portal) e
 		return nil
 	}
 	if tx.rechecks() && !(c.plan.ReadOnly && !c.plan.CallsRoutines && tx.autoCommits()) {
+		// A custom plan may have another shape than the cached one.
+		scansOnce := c.scansOnce && p.executable.Plan() == c.plan
+		if scansOnce && p.env.OfClient && tx.kv.CanTakeSnapshot() && !tx.kv.HasNoUncertainty() {
+			p.env.OwesBarrier = !tx.kv.RemoveUncertaintyIfAlone()
+			return nil
+		}
 		return tx.takeCertainSnapshot(ctx)
 	}
 	if !c.plan.ReadOnly {

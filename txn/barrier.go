@@ -139,6 +139,14 @@ func (t *Txn) CanTakeSnapshot() bool {
 		(t.options.Isolation == kvpb.ReadCommitted || t.buffer.empty() && !t.hasIntents)
 }
 
+// DiscardReads forgets the reads at the current snapshot. CanTakeSnapshot must have held before them, they must have
+// taken no locks, and the caller must not use their results.
+func (t *Txn) DiscardReads() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.reads.reset()
+}
+
 // RemoveUncertainty passes the clock barrier and moves the snapshot above it. From then on no non-locking read at this
 // snapshot fails because of other transactions, and a transaction that neither writes nor locks always commits. If the
 // transaction has read at the snapshot already, those reads are refreshed, which can fail with a retryable error. No

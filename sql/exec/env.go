@@ -93,6 +93,10 @@ type Env struct {
 	// MayDeferChecks, if set, reports whether an INSERT may leave its uniqueness checks to the commit. That requires
 	// that the commit follows at once, and that the caller can retry the statement without deferring them.
 	MayDeferChecks func() bool
+	// OfClient is set for a client's own statement that is opened at once, so that no other is using the transaction.
+	// OwesBarrier may then be set if ScansOnce holds and nothing depends on the snapshot yet. The execution removes the
+	// snapshot's uncertainty, unless it reads everything with one request.
+	OfClient, OwesBarrier bool
 	// TransactionID returns the number that is recorded as the xmin of written rows. It is nil if there is no session.
 	TransactionID func(context.Context) (uint64, error)
 	// Changed, if set, receives the number of rows that were inserted, updated and deleted in a table.

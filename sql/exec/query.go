@@ -40,6 +40,9 @@ func Prepare(p *plan.Plan) (*Prepared, error) {
 	if err := b.allKnown(); err != nil {
 		return nil, err
 	}
+	if n := soleScan(p); n != nil {
+		b.stats[n].op.(*scan).short.sole = true
+	}
 	rt.keyChecks.rt, rt.writes, rt.rowByRow = rt, b.writes, b.effects.ordered
 	if rt.mayShareMembers = rt.routers > 0 && rt.routers+len(rt.writers) > 1; rt.mayShareMembers {
 		for _, w := range rt.writers {

@@ -53,6 +53,7 @@ type scan struct {
 	readers int      // the number of parallel readers, for EXPLAIN
 	batch   *scanned // the batch that Next returns without read-ahead
 	ahead   scanAhead
+	short   shortScan
 	// projection is the Project directly above, if there is one. Read-ahead goroutines evaluate its items too.
 	projection *plan.Project
 	// search and nearest are the compiled forms of the node's fields, or nil.
@@ -183,6 +184,9 @@ func (s *scan) Open(ctx context.Context) error {
 	s.skipping = s.offset != nil && s.source == nil && !s.pushDown
 	s.fetcher.cache.use = s.cacheUse(first)
 	s.fetcher.start(s.ranges, nil, first)
+	if s.short.sole {
+		return s.openSole(ctx, first)
+	}
 	if batched := s.fetcher.batched; batched != nil && !s.pushDown && s.fetcher.cache.use == noCache {
 		return batched.prepare(ctx, first)
 	}

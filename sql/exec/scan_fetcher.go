@@ -112,10 +112,7 @@ func (f *fetcher) start(spans []keySpan, origins []int32, first int64) {
 // next returns the next page. The page is empty at the end, and also if f.fragmentResult or f.cache.rows is set
 // instead. All are valid until the next call.
 func (f *fetcher) next(ctx context.Context) ([]kvpb.KeyValue, error) {
-	if f.borrowed {
-		f.page, f.borrowed = nil, false
-	}
-	f.page, f.origin, f.fragmentResult, f.cache.rows = f.page[:0], f.origin[:0], nil, segmentRange{}
+	f.clearPage()
 	for len(f.spans) > 0 && len(f.page) == 0 && f.fragmentResult == nil && f.cache.rows.Segment == nil {
 		if err := ctx.Err(); err != nil {
 			return nil, err
@@ -125,6 +122,13 @@ func (f *fetcher) next(ctx context.Context) ([]kvpb.KeyValue, error) {
 		}
 	}
 	return f.page, nil
+}
+
+func (f *fetcher) clearPage() {
+	if f.borrowed {
+		f.page, f.borrowed = nil, false
+	}
+	f.page, f.origin, f.fragmentResult, f.cache.rows = f.page[:0], f.origin[:0], nil, segmentRange{}
 }
 
 // fetch sends one request batch for the next spans and collects its rows. A batch has either point lookups or scans but
@@ -153,6 +157,11 @@ func (f *fetcher) fetch(ctx context.Context) error {
 	if found, err := f.fetchCached(ctx); found || err != nil {
 		return err
 	}
+	return f.request(ctx)
+}
+
+// request is fetch without the prefetched, batched and cached responses.
+func (f *fetcher) request(ctx context.Context) error {
 	f.prepare()
 	responses, err := f.rt.send(f.measured(ctx), &f.batch)
 	if err != nil {

@@ -36,6 +36,9 @@ var budgets = []struct {
 		[3]cost{{46, 2.1, 0, 0}, {50, 2.2, 0, 0.2}, {122, 2.1, 0, 0.1}}},
 	{"short scan", []string{"SELECT v FROM a WHERE k >= $1 ORDER BY k LIMIT 5"},
 		[3]cost{{50, 1, 0, 0}, {52, 1.1, 0, 0.1}, {98, 1.1, 0, 0}}},
+	{"short scan at READ COMMITTED", []string{
+		"BEGIN ISOLATION LEVEL READ COMMITTED", "SELECT sum(v) FROM a WHERE k BETWEEN $1 AND $1 + 9", "COMMIT",
+	}, [3]cost{{69, 1.1, 0, 0}, {75, 1.1, 0, 0}, {132, 1.2, 0, 0.1}}},
 	{"insert", []string{"INSERT INTO c VALUES (10000 + $1, 10000 + $1, 0)"},
 		[3]cost{{58, 1.1, 1, 1}, {314, 1.2, 1, 3.2}, {358, 1.2, 1, 3.2}}},
 	{"update", []string{"UPDATE a SET v = v + 1 WHERE k = $1"},
