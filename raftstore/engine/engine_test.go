@@ -138,6 +138,19 @@ func TestBurstIsOverOnce(t *testing.T) {
 	}
 }
 
+func TestSteadyLoadIsNoBurst(t *testing.T) {
+	var e Engines
+	for i := range 10 * calmShare {
+		e.NoteWritten((1 + i%3) * 100 << 10)
+		if e.BurstIsOver() {
+			t.Fatalf("check %d asks for a flush", i)
+		}
+	}
+	if !e.BurstIsOver() {
+		t.Error("the end of the load does not cause a flush")
+	}
+}
+
 // TestFullDiskRecoversWithoutFlush covers a compaction that runs out of space, after which nothing causes a flush.
 func TestFullDiskRecoversWithoutFlush(t *testing.T) {
 	e, logger := open(t, vfs.NewMem(), "s"), slog.New(slog.DiscardHandler)

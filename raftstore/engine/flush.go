@@ -14,13 +14,17 @@ type backlog struct {
 	// last flush that FlushMost waited for.
 	begun, looked, flushed atomic.Int64
 	wanted                 atomic.Bool // see FlushSoon
+	// peak is the most that was written between two calls of BurstIsOver since the last flush.
+	peak atomic.Int64
 }
 
 // A burst leaves at least burstBytes unflushed. It is over when less than 1/calmShare of those bytes were written
-// between two checks.
+// between two checks, and less than 1/peakShare of its peak. Without the second condition, any steady load would be
+// flushed after calmShare checks, and each small flush of scattered keys makes a compaction rewrite a whole level.
 const (
 	burstBytes = 2 << 20
 	calmShare  = 32
+	peakShare  = 8
 )
 
 // NoteWritten counts bytes written to the state engine, for BurstIsOver and FlushMost.
@@ -66,11 +70,17 @@ func (e *Engines) BurstIsOver() bool {
 	b := &e.backlog
 	total := b.total.Load()
 	unflushed, came := total-b.begun.Load(), total-b.looked.Swap(total)
-	if !b.wanted.Swap(false) && (unflushed < burstBytes || came > unflushed/calmShare) {
+	peak := max(b.peak.Load(), came)
+	b.peak.Store(peak)
+	calm := came <= min(unflushed/calmShare, peak/peakShare)
+	if !b.wanted.Swap(false) && (unflushed < burstBytes || !calm) {
 		return false
 	}
 	b.reset()
 	return true
 }
 
-func (b *backlog) reset() { b.begun.Store(b.total.Load()) }
+func (b *backlog) reset() {
+	b.begun.Store(b.total.Load())
+	b.peak.Store(0)
+}
