@@ -156,6 +156,11 @@ SELECT * FROM events;
 
 -- The owner of one table cannot remove the split points of the others.
 CREATE ROLE tenant_owner;
+--> CREATE ROLE
 ALTER TABLE shops OWNER TO tenant_owner;
+--> ALTER TABLE
 SET ROLE tenant_owner;
+--> SET
 ALTER TABLE shops UNSPLIT AT VALUES (3);
+--> ERROR 42501: permission denied to split ranges
+--> HINT: A superuser can allow it for new sessions with ALTER ROLE postgres SET allow_range_management = on.
