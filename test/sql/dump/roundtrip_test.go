@@ -66,8 +66,19 @@ func TestIncrementalViews(t *testing.T) {
 
 // TestPropertyGraphs copies graphs, which PostgreSQL 15 does not have, in each way.
 func TestPropertyGraphs(t *testing.T) {
+	copyInEachWay(t, "property_graphs.sql", "{2001,2002,2004}",
+		"TABLE routes ORDER BY 1, 2; TABLE neighbors; SELECT graph::text FROM cairn.property_graphs ORDER BY 1")
+}
+
+func TestColocatedTables(t *testing.T) {
+	copyInEachWay(t, "colocation.sql", "82000", "SELECT sum(length(note)) FROM orders; SELECT * FROM cairn.check()")
+}
+
+// copyInEachWay copies the database of a script that only Cairn can run. The queries must give the same output in all
+// copies, which must contain the expected text.
+func copyInEachWay(t *testing.T, file, expected, queries string) {
 	t.Parallel()
-	script, err := os.ReadFile("testdata/cairn/property_graphs.sql")
+	script, err := os.ReadFile("testdata/cairn/" + file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,13 +91,11 @@ func TestPropertyGraphs(t *testing.T) {
 	psql(t, createDatabase(t, cairn, "loaded"), plain)
 	run(t, run(t, "", "pg_dump", "--format=custom", original),
 		"pg_restore", "--clean", "--single-transaction", "--dbname", inDatabase(t, cairn, "cleaned"))
-	const queries = "TABLE routes ORDER BY 1, 2; TABLE neighbors;" +
-		"SELECT graph::text FROM cairn.property_graphs ORDER BY 1"
 	want := psql(t, original, queries)
 	for _, name := range []string{"cloned", "restored", "loaded", "cleaned"} {
 		copied := inDatabase(t, cairn, name)
 		requireSameDump(t, "database "+name+" differs", plain, run(t, "", "pg_dump", copied))
-		if got := psql(t, copied, queries); got != want || !strings.Contains(got, "{2001,2002,2004}") {
+		if got := psql(t, copied, queries); got != want || !strings.Contains(got, expected) {
 			t.Errorf("database %s has\n%s\ninstead of\n%s", name, got, want)
 		}
 	}

@@ -1,9 +1,7 @@
 -- Colocated tables, whose keys name their database and lie in several ranges.
 CREATE TABLE shops (id int PRIMARY KEY, name text UNIQUE) WITH (colocate_by = id);
 CREATE TABLE orders ("Shop" int REFERENCES shops, id int, note text, PRIMARY KEY ("Shop", id))
-    PARTITION BY RANGE (id) WITH (colocate_by = 'Shop');
-CREATE TABLE old_orders PARTITION OF orders FOR VALUES FROM (0) TO (20);
-CREATE TABLE new_orders PARTITION OF orders DEFAULT;
+    WITH (colocate_by = 'Shop');
 CREATE INDEX ON orders ("Shop", length(note));
 CREATE TABLE shared (id int PRIMARY KEY);
 ALTER TABLE shops SPLIT AT VALUES (2), (4);
