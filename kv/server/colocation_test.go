@@ -139,3 +139,16 @@ func TestProtectionOfAnIndexReachesAllItsRanges(t *testing.T) {
 		}
 	})
 }
+
+// TestLoadSplitsBetweenTenants samples requests that are spread evenly over indexes and rows.
+func TestLoadSplitsBetweenTenants(t *testing.T) {
+	for tenants, want := range map[int][]byte{1: nil, 2: keys.TenantOf([]byte(tenantKey(1, 1, 0)))} {
+		sample := newSplitSample(1)
+		for i := range 5000 {
+			sample.add(kvpb.Span{Key: []byte(tenantKey(1+i%testIndexes, i%tenants, i%97))})
+		}
+		if got := sample.key(&kvpb.RangeDescriptor{Start: keys.Min, End: keys.Max}); !bytes.Equal(got, want) {
+			t.Errorf("%d tenants are split at %x instead of %x", tenants, got, want)
+		}
+	}
+}
