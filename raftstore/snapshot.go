@@ -359,7 +359,7 @@ func (s *Store) discardOrphans(h *SnapshotHeader) error {
 	}
 	for _, r := range s.Replicas() {
 		d := r.Descriptor()
-		if bytes.Compare(d.Start, h.Descriptor.End) >= 0 || bytes.Compare(h.Descriptor.Start, d.End) >= 0 {
+		if !d.Bounds().Overlaps(h.Descriptor.Bounds()) {
 			continue
 		}
 		if d.Generation <= h.Descriptor.Generation && !r.isMember() && !r.wasContacted() {
@@ -417,7 +417,7 @@ func (r *Replica) Outdated(now *kvpb.RangeDescriptor) error {
 func (s *Store) checkOverlap(d *kvpb.RangeDescriptor) error {
 	for _, r := range s.Replicas() {
 		other := r.Descriptor()
-		if bytes.Compare(other.Start, d.End) < 0 && bytes.Compare(d.Start, other.End) < 0 && !subsumes(d, other) {
+		if other.Bounds().Overlaps(d.Bounds()) && !subsumes(d, other) {
 			return fmt.Errorf("range %d of store %d overlaps the snapshot of range %d", other.Range,
 				s.Config.Store, d.Range)
 		}

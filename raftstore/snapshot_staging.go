@@ -93,7 +93,9 @@ func (i *incomingState) advance(key []byte) (changes bool, err error) {
 		return false, fmt.Errorf("a snapshot of range %d has key %x out of order", i.descriptor.Range, key)
 	}
 	changes = part != i.part
-	i.part, i.filled[string(i.spans[part].from)] = part, true
+	if changes {
+		i.part, i.filled[string(i.spans[part].from)] = part, true
+	}
 	i.last = append(i.last[:0], key...)
 	return changes, nil
 }

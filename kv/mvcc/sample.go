@@ -6,8 +6,6 @@ import (
 	"hash/crc32"
 	"math/bits"
 	"math/rand/v2"
-
-	"github.com/cairndb/cairn/raftstore/engine"
 )
 
 // Part is a key span with its size on disk in bytes.
@@ -18,13 +16,6 @@ type Part struct {
 
 // Usage estimates how many bytes the keys of a span occupy on disk.
 type Usage func(start, end []byte) (uint64, error)
-
-// DiskUsage returns the Usage function of an engine. It does not count data in memtables.
-func DiskUsage(e *engine.State) Usage {
-	return func(start, end []byte) (uint64, error) {
-		return e.EstimateDiskUsage(engine.AppendKey(nil, start), engine.AppendKey(nil, end))
-	}
-}
 
 // Sample chooses a block sample of [start, end). It picks one pseudorandom offset in every space bytes on disk and
 // returns the part that contains it, so a part's probability is proportional to its size. A part is at most partBytes

@@ -23,16 +23,20 @@ func Statistics(from engine.Reader, b kvpb.Bounds) (total kvpb.RangeStatistics, 
 		}
 		total.Add(&s, 1)
 	}
-	total.LockCount, err = CountLocks(from, b)
+	total.LockCount, err = countLocks(from, spans)
 	return total, err
 }
 
 // CountLocks counts the intents within some bounds.
-func CountLocks(from engine.Reader, b kvpb.Bounds) (count int64, err error) {
+func CountLocks(from engine.Reader, b kvpb.Bounds) (int64, error) {
 	spans, err := engine.Spans(from, b)
 	if err != nil {
 		return 0, err
 	}
+	return countLocks(from, spans)
+}
+
+func countLocks(from engine.Reader, spans []kvpb.Span) (count int64, err error) {
 	err = eachLockedKey(from, spans, func([]byte) bool {
 		count++
 		return true

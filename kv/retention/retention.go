@@ -200,8 +200,9 @@ func Protect(
 func verify(ctx context.Context, sender kv.Sender, spans []kvpb.Span, at, written hlc.Timestamp) error {
 	b := &kvpb.BatchRequest{Header: kvpb.Header{Timestamp: written}}
 	for _, s := range spans {
+		bounds := s.Bounds()
 		b.Requests = append(b.Requests, kvpb.Request{
-			Kind: kvpb.VerifyProtection, Key: s.Bounds().Start, EndKey: s.Bounds().End, RefreshFrom: at,
+			Kind: kvpb.VerifyProtection, Key: bounds.Start, EndKey: bounds.End, RefreshFrom: at,
 		})
 	}
 	_, err := sender.Send(ctx, b)

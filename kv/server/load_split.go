@@ -68,9 +68,11 @@ func (s *splitSample) add(span kvpb.Span) {
 		return
 	}
 	defer s.mu.Unlock()
-	b := kvpb.Bounds{Start: keys.Address(span.Key)}
+	var b kvpb.Bounds
 	if len(span.EndKey) > 0 {
 		b = span.Bounds()
+	} else {
+		b.Start = keys.Address(span.Key)
 	}
 	for i := range s.candidates {
 		c := &s.candidates[i]
@@ -85,11 +87,14 @@ func (s *splitSample) add(span kvpb.Span) {
 	}
 	s.seen++
 	// Reservoir sampling (Vitter's algorithm R) makes every request's key equally likely to be a candidate.
-	c := splitCandidate{key: keys.TenantOf(keys.SplitPoint(span.Key))}
-	if len(s.candidates) < splitCandidates {
-		s.candidates = append(s.candidates, c)
-	} else if at := s.random.IntN(s.seen); at < splitCandidates {
-		s.candidates[at] = c
+	at := len(s.candidates)
+	if at < splitCandidates {
+		s.candidates = append(s.candidates, splitCandidate{})
+	} else {
+		at = s.random.IntN(s.seen)
+	}
+	if at < splitCandidates {
+		s.candidates[at] = splitCandidate{key: keys.TenantOf(keys.SplitPoint(span.Key))}
 	}
 }
 

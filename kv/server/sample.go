@@ -24,7 +24,7 @@ func (s *Server) sample(ctx context.Context, r *replica, q *kvpb.Request, a *kvp
 	stats := r.raft.Statistics()
 	rangeBytes := uint64(max(stats.KeyBytes+stats.ValueBytes, 0))
 	whole := string(start) == string(d.Start) && string(end) == string(d.End)
-	usage := mvcc.DiskUsage(s.Engines.State)
+	usage := s.Engines.State.SpanUsage
 	if whole && rangeBytes <= samplePart {
 		// The range is a single part. Pebble's estimate would be slow and would only return the size of the enclosing
 		// block.

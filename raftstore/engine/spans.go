@@ -94,12 +94,17 @@ func (s keySpace) firstKey(iter *pebble.Iterator, start, end []byte) ([]byte, er
 	return s.globalKey(stored)
 }
 
-// DiskUsage estimates the bytes that the versions within some bounds take in SSTables.
+// SpanUsage estimates the bytes that the versions of the keys from start to end take in SSTables.
+func (s *State) SpanUsage(start, end []byte) (uint64, error) {
+	return s.EstimateDiskUsage(AppendKey(nil, start), AppendKey(nil, end))
+}
+
+// DiskUsage is the sum of SpanUsage over the spans within some bounds.
 func (s *State) DiskUsage(b kvpb.Bounds) (total int64, _ error) {
 	spans, err := Spans(s, b)
 	for i := 0; i < len(spans) && err == nil; i++ {
 		var used uint64
-		used, err = s.EstimateDiskUsage(AppendKey(nil, spans[i].Key), AppendKey(nil, spans[i].EndKey))
+		used, err = s.SpanUsage(spans[i].Key, spans[i].EndKey)
 		total += int64(used)
 	}
 	return total, err
