@@ -84,7 +84,7 @@ func (m *measurement) scaleOut() error {
 		"\n![Processor time and the busiest node's share](scale-out.svg)\n\n" +
 		"| script | nodes | CPU per transaction, µs | busiest node's share | even share | |\n" +
 		"|---|--:|--:|--:|--:|---|\n"
-	for _, measure := range []func(*server) []scaleOutPoint{scaleOutTPCC, scaleOutPgbench} {
+	for _, measure := range []func(*server) []scaleOutPoint{growingTPCC, fixedTPCC, scaleOutPgbench} {
 		for _, nodes := range scaleOutSizes {
 			o := &owner{log: m.log}
 			err := o.attempt(func() {
@@ -158,13 +158,13 @@ func measureScaleOut(s *server, script script) scaleOutPoint {
 // scaleOutChart returns an SVG chart with a row for each point: a bar for its processor time, and one for its busiest
 // node with a mark at the even share.
 func scaleOutChart(points []scaleOutPoint) string {
-	const top, rowHeight, timeLeft, shareLeft, width = 40, 26, 120, 430, 240
+	const top, rowHeight, timeLeft, shareLeft, width = 40, 26, 190, 510, 240
 	most := 1.0
 	for _, p := range points {
 		most = max(most, p.microseconds)
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" width="760" height="%d" font-family="sans-serif" `+
+	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" width="840" height="%d" font-family="sans-serif" `+
 		`font-size="13">`+"\n"+`<rect width="100%%" height="100%%" fill="white"/>`+"\n", top+rowHeight*len(points)+10)
 	label := func(x float64, y int, text string) {
 		fmt.Fprintf(&b, `<text x="%.0f" y="%d">%s</text>`+"\n", x, y, text)

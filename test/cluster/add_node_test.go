@@ -27,7 +27,8 @@ import (
 //
 //	make bench NAME=fourth-node
 //
-// If CAIRN_BENCH_PROFILES names a directory, it receives the CPU profiles node1.pprof to node4.pprof.
+// If CAIRN_BENCH_PROFILES names a directory, it receives the CPU profiles node1.pprof to node4.pprof. If
+// CAIRN_BENCH_COLOCATE is set, the data is colocated.
 func BenchmarkFourthNode(b *testing.B) {
 	sizeMiB := 1024
 	if text := os.Getenv("CAIRN_BENCH_MIB"); text != "" {
@@ -167,6 +168,11 @@ func loadRandom(b *testing.B, c *Cluster, sizeMiB int) {
 			"INTO hot SELECT n, 0 FROM generate_series(1, 2000) AS n",
 	); err != nil {
 		b.Fatal(err)
+	}
+	if os.Getenv("CAIRN_BENCH_COLOCATE") != "" {
+		if _, err := conn.Exec(ctx, "ALTER TABLE bulk SET (colocate_by = id)"); err != nil {
+			b.Fatal(err)
+		}
 	}
 	const rowBytes, rowsAtOnce = 16 << 10, 128 // 2 MiB
 	id := 0
