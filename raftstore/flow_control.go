@@ -207,7 +207,7 @@ func (r *Replica) maybeTruncateLog(leads bool) {
 		to = min(to, pin)
 	}
 	limit := int64(maxLogBytes)
-	if r.isLarge() && !r.store.Engines.Full() {
+	if r.isLarge() && !r.store.Engines.Full() && !faultinject.Broken(faultinject.LargeRangesKeepTheLog) {
 		to, limit = min(to, r.replicatedLocked()), max(limit, r.SizeBytes()/largeLogShare)
 	}
 	if r.mu.log.bytes > limit {

@@ -24,7 +24,7 @@ const (
 	StalledProposalsAbandoned
 	FullFollowerPaused
 	LinkBypassed
-	DividedForSnapshot
+	LargeRangeDivided
 	ColocatedSnapshot
 	probeCount
 )
@@ -42,7 +42,7 @@ var probeNames = [probeCount]string{
 	StalledProposalsAbandoned: "a stalled leader abandoned its proposals",
 	FullFollowerPaused:        "replication to a full store was paused",
 	LinkBypassed:              "a broken link was bypassed",
-	DividedForSnapshot:        "a large range was divided for a snapshot",
+	LargeRangeDivided:         "a large range was divided into pieces",
 	ColocatedSnapshot:         "a snapshot had parts of colocated indexes",
 }
 

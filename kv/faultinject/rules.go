@@ -210,8 +210,29 @@ const (
 	// CommandsDeclareCommits requires a Raft command to name the transactions that it commits. If it is broken, the
 	// next leaseholder reports them as aborted.
 	CommandsDeclareCommits
+	// ShortScansAreComplete allows a scan to end after its first request only if no rows are left. If it is broken, the
+	// scan always ends there.
+	ShortScansAreComplete
+	// LongScansPassTheBarrier requires a scan that has postponed the clock barrier to pass it before it sends several
+	// requests. If it is broken, the scan can fail at an uncertain value.
+	LongScansPassTheBarrier
+
+	// The following rules belong to large ranges. Their violation changes no client's history, so the simulated
+	// clusters of kv/server must detect it.
+
+	// SnapshotsArePieces requires a large range to be divided before it is copied. If it is broken, it is sent whole.
+	SnapshotsArePieces
+	// LargeRangesKeepTheLog requires a large range to keep its log for an absent follower. If it is broken, a short
+	// outage causes snapshots.
+	LargeRangesKeepTheLog
+	// PartsCoverTheRange requires background work to visit all parts of a large range. If it is broken, the last one is
+	// left out.
+	PartsCoverTheRange
 	count
 )
+
+// OfLargeRanges reports whether the rule belongs to large ranges.
+func (r Rule) OfLargeRanges() bool { return r >= SnapshotsArePieces && r <= PartsCoverTheRange }
 
 // OfSupport reports whether the rule belongs to the store liveness protocol.
 func (r Rule) OfSupport() bool { return r >= PromisesLast && r <= TransferEndsSupport }
@@ -286,6 +307,11 @@ var names = [count]string{
 	BrokenLinksAreBypassed:       "a broken link is bypassed",
 	FollowersWitnessCommits:      "followers remember commits",
 	CommandsDeclareCommits:       "a command names its commits",
+	ShortScansAreComplete:        "a short scan returns all its rows",
+	LongScansPassTheBarrier:      "a long scan passes the clock barrier",
+	SnapshotsArePieces:           "a large range is copied in pieces",
+	LargeRangesKeepTheLog:        "a large range keeps its log for absent followers",
+	PartsCoverTheRange:           "the parts of a large range cover it",
 }
 
 // String returns a short description of the rule.

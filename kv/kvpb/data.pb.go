@@ -226,6 +226,8 @@ type RangeStatistics struct {
 	// Reads and Writes are smoothed rates in requests per second. They are not replicated.
 	Reads  float64
 	Writes float64
+	// MostlyScans is set if large reads cause most of the load. It is not replicated.
+	MostlyScans bool
 }
 
 // Append appends the encoding of m to b.
@@ -616,6 +618,7 @@ func (m *RangeStatistics) Append(b []byte) []byte {
 	b = wire.AppendInt(b, 7, m.LockCount)
 	b = wire.AppendUint(b, 8, math.Float64bits(m.Reads))
 	b = wire.AppendUint(b, 9, math.Float64bits(m.Writes))
+	b = wire.AppendBool(b, 10, m.MostlyScans)
 	return b
 }
 
@@ -642,6 +645,8 @@ func (m *RangeStatistics) Unmarshal(b []byte) error {
 			m.Reads = math.Float64frombits(d.Uint())
 		case 9:
 			m.Writes = math.Float64frombits(d.Uint())
+		case 10:
+			m.MostlyScans = d.Bool()
 		}
 	}
 	return d.Err()

@@ -85,7 +85,7 @@ func (s *Server) admin(ctx context.Context, r *replica, b *kvpb.BatchRequest) (*
 func (r *replica) statistics() *kvpb.RangeStatistics {
 	stats := r.raft.Statistics()
 	rates := r.load.update(r.server.Clock.Now().Time())
-	stats.Reads, stats.Writes = rates.reads, rates.writes
+	stats.Reads, stats.Writes, stats.MostlyScans = rates.reads, rates.writes, rates.mostlyScans()
 	return &stats
 }
 

@@ -36,13 +36,40 @@ func TestBrokenRulesViolateInvariants(t *testing.T) {
 		{faultinject.AbortedStaysAborted, "Abandoned|Deadlock", "resurrected"},
 	} {
 		t.Run(c.rule.String(), func(t *testing.T) {
-			child := exec.Command(os.Args[0], "-test.short", "-test.run="+c.tests)
-			child.Env = append(os.Environ(), fmt.Sprintf("%s=%d", breakVariable, c.rule))
-			out, _ := child.CombinedOutput()
-			_, violation, _ := strings.Cut(string(out), "panic: invariant violated: ")
+			out := runWithBrokenRule(c.rule, c.tests)
+			_, violation, _ := strings.Cut(out, "panic: invariant violated: ")
 			if violation, _, _ = strings.Cut(violation, "\n"); !strings.Contains(violation, c.message) {
 				t.Errorf("no assertion says %q:\n%.2000s", c.message, out)
 			}
 		})
 	}
+}
+
+func TestBrokenRulesOfLargeRanges(t *testing.T) {
+	detectors := map[faultinject.Rule]struct{ test, message string }{
+		faultinject.SnapshotsArePieces:    {"TestLargeRangeIsReplicatedInPiecesAndMerged", "a snapshot had"},
+		faultinject.LargeRangesKeepTheLog: {"TestShortOutageCausesNoSnapshot", "the follower needed snapshots"},
+		faultinject.PartsCoverTheRange:    {"TestConsistencyCheckCoversAllParts", "found 0 divergent replicas"},
+	}
+	for _, rule := range faultinject.All() {
+		if !rule.OfLargeRanges() {
+			continue
+		}
+		d, ok := detectors[rule]
+		if !ok {
+			t.Fatalf("%s: no test detects it", rule)
+		}
+		out := runWithBrokenRule(rule, d.test)
+		if !strings.Contains(out, d.message) {
+			t.Errorf("%s: %s does not say %q:\n%.2000s", rule, d.test, d.message, out)
+		}
+	}
+}
+
+// runWithBrokenRule returns the output of the tests that match a pattern.
+func runWithBrokenRule(rule faultinject.Rule, tests string) string {
+	child := exec.Command(os.Args[0], "-test.short", "-test.run="+tests)
+	child.Env = append(os.Environ(), fmt.Sprintf("%s=%d", breakVariable, rule))
+	out, _ := child.CombinedOutput()
+	return string(out)
 }

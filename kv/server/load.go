@@ -30,7 +30,7 @@ type loadMeter struct {
 type requestRates struct {
 	reads, writes float64
 	// scans is the work of large scans, as an equivalent number of requests. It counts when leases are balanced, but
-	// not when ranges are split, because a scan would only have to visit more ranges.
+	// does not split a range below Config.PieceBytes, because a scan would only have to visit more ranges.
 	scans float64
 }
 

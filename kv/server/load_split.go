@@ -21,6 +21,9 @@ import (
 // balances the two sides and is spanned by few requests. A single hot key has all requests on one side of every
 // candidate, so it causes no split. Nor does a single tenant of colocated indexes, whose transactions would all
 // become distributed.
+//
+// Large scans span every candidate. If they saturate the leaseholder of a large range, that range is divided into its
+// pieces (range_size.go), whose leases then spread.
 
 // writeWeight is the number of reads that a write counts as, because writes are replicated.
 const writeWeight = 4
@@ -126,6 +129,23 @@ type loadSplit struct {
 	began time.Time   // the start of the current sample, or zero
 	after time.Time   // the earliest start of the next sample
 	raft  utilization // of the range's Raft processing
+	// scanning rises for each interval in which scans saturate the node, and falls for each other one.
+	scanning int
+}
+
+// scanIntervals is the number of intervals of trackLoad after which scans divide a range. A short burst should not,
+// because it would make the transactions after it distributed.
+const scanIntervals = 60
+
+// scansPersist takes whether scans saturate the node in this interval, and reports whether they have mostly done so for
+// at least scanIntervals.
+func (l *loadSplit) scansPersist(saturated bool) bool {
+	if saturated {
+		l.scanning = min(l.scanning+1, scanIntervals)
+	} else {
+		l.scanning = max(l.scanning-1, 0)
+	}
+	return l.scanning == scanIntervals
 }
 
 // step advances the state machine with the range's load and whether a split would help. sample reports whether requests
@@ -150,6 +170,9 @@ func (l *loadSplit) step(now time.Time, load, bound float64, helps bool) (sample
 
 // considerLoad starts sampling an overloaded range, and queues a split when the sample yields a key.
 func (s *Server) considerLoad(r *replica, rates requestRates, now time.Time, node nodeLoad, serves bool) {
+	if r.loadSplit.scansPersist(serves && node.hasPeers && node.saturated && rates.mostlyScans()) {
+		s.divide(r)
+	}
 	load := weightedLoad(rates.reads, rates.writes)
 	helps := serves && load >= s.SplitRate && s.splitHelps(r, node, now)
 	sample, ripe := r.loadSplit.step(now, load, s.SplitRate, helps)

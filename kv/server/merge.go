@@ -468,8 +468,11 @@ func mayMerge(left, right *kvpb.RangeDescriptor, bytes int64, load float64, maxB
 }
 
 // mergeLimit returns the split size that applies to a merge of a range with its right neighbor. The pieces of a large
-// range stay apart until both have reached all their replicas.
-func (s *Server) mergeLimit(left *raftstore.Replica, right *kvpb.RangeDescriptor) int64 {
+// range stay apart until both have reached all their replicas, and while several nodes can share the scans of either.
+func (s *Server) mergeLimit(left *raftstore.Replica, right *kvpb.RangeDescriptor, scanned bool) int64 {
+	if scanned && s.loadCanMove() {
+		return s.PieceBytes
+	}
 	d := left.Descriptor()
 	if !raftstore.Aligned(d, right) || !s.isEverywhere(d) || !s.planReplicas(left).None() {
 		return s.PieceBytes
@@ -515,8 +518,8 @@ func (s *Server) processMerge(ctx context.Context, id kvpb.RangeID) (again time.
 		bytes := mine.KeyBytes + mine.ValueBytes + other.KeyBytes + other.ValueBytes
 		left, right := r.raft.Descriptor(), &info.Descriptor
 		load := weightedLoad(mine.Reads+other.Reads, mine.Writes+other.Writes)
-		if !mayMerge(left, right, bytes, load, s.mergeLimit(r.raft, right), s.SplitRate) ||
-			s.mergeOverridesTTL(left, right) {
+		limit := s.mergeLimit(r.raft, right, mine.MostlyScans || other.MostlyScans)
+		if !mayMerge(left, right, bytes, load, limit, s.SplitRate) || s.mergeOverridesTTL(left, right) {
 			return nil
 		}
 		if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {

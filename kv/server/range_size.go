@@ -19,7 +19,7 @@ import (
 )
 
 // This file decides how large ranges are. A transaction that writes to two ranges costs about twice as much as one that
-// writes to one, so a range is split by size only in order to be copied:
+// writes to one, so a range is split by size only in order to be copied, or to share its scans (load_split.go):
 //
 //   - If there are more nodes than replicas, ranges move all the time, and they are kept below Config.PieceBytes.
 //   - Otherwise every node has all the data, and a range grows up to Config.MaxRangeBytes. It is divided into pieces of
@@ -68,11 +68,12 @@ func (s *Server) noticeSize(r *replica) {
 
 // divide has a large range split into pieces. It returns false if the range is as small as it can be.
 func (s *Server) divide(r *replica) bool {
-	if !s.isLarge(r.raft) || s.Clock.PhysicalNow() < r.splitAfter.Load() {
+	if !s.isLarge(r.raft) || s.Clock.PhysicalNow() < r.splitAfter.Load() ||
+		faultinject.Broken(faultinject.SnapshotsArePieces) {
 		return false
 	}
 	if !r.dividing.Swap(true) {
-		faultinject.Reach(faultinject.DividedForSnapshot)
+		faultinject.Reach(faultinject.LargeRangeDivided)
 		s.queues.split.add(r.raft.Range())
 	}
 	return true
@@ -168,6 +169,9 @@ func (s *Server) parts(raft *raftstore.Replica) (parts []kvpb.Bounds, _ error) {
 			break
 		}
 		parts, rest.Start = append(parts, kvpb.Bounds{Start: rest.Start, End: ends[0]}), ends[0]
+	}
+	if faultinject.Broken(faultinject.PartsCoverTheRange) {
+		return parts, err
 	}
 	return append(parts, rest), err
 }

@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"runtime"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -12,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/raftstore/engine"
 )
@@ -232,5 +235,49 @@ func TestCollectionSkipsWhatIsUnchanged(t *testing.T) {
 		if key, err := mvcc.SkipUnchanged(n.engines.State, span, since); err != nil || string(key) < "\x04k0060" {
 			c.t.Errorf("a pass would begin at %q: %v", key, err)
 		}
+	})
+}
+
+func TestSaturatingScansDivideALargeRange(t *testing.T) {
+	var busy atomic.Int64
+	configure := func(c *Config) {
+		smallPieces(c)
+		c.ProcessorTime = func() time.Duration { return time.Duration(busy.Load()) }
+	}
+	withLargeRange(t, configure, func(t *testing.T, ctx context.Context, c *testCluster) {
+		n, all := c.running()[0], kvpb.Request{Kind: kvpb.Scan, Key: []byte("\x04k"), EndKey: []byte("\x04l")}
+		var rows []kvpb.Request
+		for i := range 2560 {
+			key := fmt.Appendf(nil, "\x04k%04d/%02d", i/40, i%40)
+			rows = append(rows, kvpb.Request{Kind: kvpb.Put, Key: key, Value: []byte("v")})
+		}
+		c.sendAs(ctx, nil, rows...)
+		// scan runs scans that seem to keep some processors busy.
+		scan := func(seconds, processors int) {
+			for range seconds {
+				b := &kvpb.BatchRequest{Requests: []kvpb.Request{all}}
+				b.Txn = newTxn(n, 1, "\x04k")
+				if _, err := n.router.Send(ctx, b); err != nil {
+					t.Fatal(err)
+				}
+				busy.Add(int64(processors) * int64(time.Second))
+				time.Sleep(time.Second)
+			}
+		}
+		scan(70, 0)
+		scan(40, runtime.GOMAXPROCS(0))
+		if len(c.ranges(ctx)) > 1 {
+			t.Fatal("light scans and a short burst have divided the range")
+		}
+		scan(40, runtime.GOMAXPROCS(0))
+		scan(90, 0)
+		holders := map[kvpb.StoreID]bool{}
+		for _, raft := range n.server.store.Replicas() {
+			holders[raft.Lease(n.clock.Now()).Holder.Store] = true
+		}
+		if len(holders) < 3 || len(c.ranges(ctx)) < 8 {
+			t.Errorf("%d nodes serve the scans of %d ranges", len(holders), len(c.ranges(ctx)))
+		}
+		c.await("the pieces are merged", 20*time.Minute, func() bool { return len(c.ranges(ctx)) == 1 })
 	})
 }

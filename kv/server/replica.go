@@ -59,7 +59,7 @@ type replica struct {
 
 	// The following fields belong to the queues, each of which processes a range on one goroutine at a time.
 	noticed atomic.Bool // the range has been queued because it is large
-	// dividing is set while the range is split into pieces for a snapshot.
+	// dividing is set while the range is split into pieces.
 	dividing atomic.Bool
 	gc       gcState
 	// survivors may be nil. See handover.go.

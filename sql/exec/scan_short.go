@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/txn"
 )
@@ -63,7 +64,7 @@ func (s *scan) openSole(ctx context.Context, first int64) error {
 			t.DiscardReads()
 		}
 	}
-	if env.OwesBarrier {
+	if env.OwesBarrier && !faultinject.Broken(faultinject.LongScansPassTheBarrier) {
 		return t.RemoveUncertainty(ctx)
 	}
 	return nil
@@ -98,7 +99,7 @@ func (s *scan) readAtOnce(ctx context.Context, first int64) (complete bool, err 
 		return false, err
 	}
 	reachedLimit := s.left > 0 && len(s.filter) == 0 && int64(len(f.page)) >= s.left
-	if len(f.spans) > 0 && !reachedLimit {
+	if len(f.spans) > 0 && !reachedLimit && !faultinject.Broken(faultinject.ShortScansAreComplete) {
 		s.ranges[0] = span // The fetcher has replaced it with the rest.
 		f.start(s.ranges, nil, first)
 		return false, nil

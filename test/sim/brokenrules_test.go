@@ -51,6 +51,7 @@ func past() workload.Workload         { return &workload.Past{} }
 func constraints() workload.Workload  { return &workload.Constraints{} }
 func prepared() workload.Workload     { return &workload.TwoPhase{} }
 func queue() workload.Workload        { return &workload.Queue{} }
+func scans() workload.Workload        { return &workload.Scans{} }
 func views() workload.Workload        { return &workload.Views{} }
 func schema() workload.Workload       { return &workload.Schema{} }
 
@@ -193,6 +194,8 @@ var brokenRules = []brokenRule{
 	{faultinject.CutOffNodesAreUnready, once(nemesis.Partition, 1)},
 	{faultinject.FollowersWitnessCommits, lostCommits()},
 	{faultinject.CommandsDeclareCommits, once(nemesis.StalledDisk, 1)},
+	{faultinject.ShortScansAreComplete, moment(busy(3, scans))},
+	{faultinject.LongScansPassTheBarrier, leisurely(scans)},
 }
 
 // lostCommits returns a scenario that kills nodes while commits are in flight.
@@ -263,7 +266,7 @@ func exitOnFailure(t *testing.T) {
 // TestBrokenRulesAreNoticed breaks each rule in turn and requires the simulation to fail: a checker finds an anomaly,
 // the cluster does not recover, or a node stops.
 func TestBrokenRulesAreNoticed(t *testing.T) {
-	for _, r := range faultinject.All() {
+	for _, r := range slices.DeleteFunc(faultinject.All(), faultinject.Rule.OfLargeRanges) {
 		t.Run(r.String(), func(t *testing.T) {
 			t.Parallel()
 			began := time.Now()

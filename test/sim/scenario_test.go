@@ -94,6 +94,10 @@ var scenarios = []Scenario{
 		For: 20 * time.Second, Think: 15 * time.Millisecond, Plan: everything,
 	},
 	{
+		Name: "short and long scans, everything", Nodes: 4, Workloads: rangeScans, Clients: 6, For: 40 * time.Second,
+		Think: 150 * time.Millisecond, Plan: everything,
+	},
+	{
 		Name: "sql, one node", Nodes: 1, Workloads: sqlWorkloads, Clients: 6, For: 5 * time.Second,
 		Think: 5 * time.Millisecond,
 	},
@@ -238,6 +242,8 @@ func mixedSQL() []workload.Workload {
 }
 
 func thePast() []workload.Workload { return []workload.Workload{&workload.Past{}} }
+
+func rangeScans() []workload.Workload { return []workload.Workload{&workload.Scans{}} }
 
 func triggers() []workload.Workload { return []workload.Workload{&workload.Triggers{}} }
 
