@@ -141,6 +141,13 @@ func run(t *testing.T, s Scenario, seed uint64, record *record) Statistics {
 		}
 		plan.SplitKeys = append(plan.SplitKeys, w.SplitKeys()...)
 	}
+	if slices.ContainsFunc(workloads, func(w workload.Workload) bool { return w.SplitKeys() == nil }) {
+		inTables, err := e.TableKeys(ctx)
+		if err != nil {
+			t.Fatalf("seed %d: listing the tables: %v", seed, err)
+		}
+		plan.SplitKeys = append(plan.SplitKeys, inTables...)
+	}
 	faultinject.TakeProbes() // They belong to earlier tests.
 	if s.Prepared != nil {
 		s.Prepared()

@@ -1,9 +1,11 @@
 package workload
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -13,6 +15,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/cmd/sim/cluster"
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/test/sim/check"
 )
 
@@ -183,6 +187,25 @@ func (e *Env) numbers(ctx context.Context, statement string) (all []int64, err e
 		}
 		time.Sleep(200 * time.Millisecond)
 	}
+}
+
+// TableKeys returns the start of each SQL table, and some keys with small integers in each of its indexes.
+func (e *Env) TableKeys(ctx context.Context) (all [][]byte, _ error) {
+	descriptors, _, err := e.Cluster.Machines()[0].Node().Catalog().DescriptorsIfChanged(ctx, 0)
+	for _, d := range descriptors {
+		table, ok := d.(*catalog.Table)
+		if !ok {
+			continue
+		}
+		all = append(all, keys.Table(uint32(table.ID)))
+		for _, index := range table.AllIndexes() {
+			for _, n := range []int64{2, 20} {
+				all = append(all, keys.EncodeVarintAscending(slices.Clone(table.IndexPrefix(index)), n))
+			}
+		}
+	}
+	slices.SortFunc(all, bytes.Compare)
+	return all, err
 }
 
 // SQLBank is a workload of SQL transfers between accounts in several tables, at a given isolation level. About half

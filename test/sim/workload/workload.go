@@ -31,7 +31,7 @@ type Workload interface {
 	Check() *check.Anomaly
 	// Operations returns the number of operations in the history.
 	Operations() int
-	// SplitKeys returns keys at which ranges may be split.
+	// SplitKeys returns keys at which ranges may be split, merged and moved. Nil stands for Env.TableKeys.
 	SplitKeys() [][]byte
 }
 
