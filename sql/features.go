@@ -26,7 +26,8 @@ func (s *Server) startFeatures() {
 	s.features = &feature.Node{
 		ID: c.Node, ClusterID: c.ClusterID, DB: c.DB, Catalog: c.Catalog, Jobs: c.Jobs, Logger: c.Logger,
 		Admission: c.Admission, Peers: &s.peers, Topology: c.Topology, RangeSpans: s.rangeSpans,
-		Dial: c.DialSink, InSession: s.runForJob, Connect: s.openJobConnection,
+		SplitKeys: c.SplitKeys,
+		Dial:      c.DialSink, InSession: s.runForJob, Connect: s.openJobConnection,
 		Changes: &rowfeed.Source{
 			DB: c.DB, Catalog: c.Catalog, Memory: s.memory, ParseExpression: schemachange.ParseExpression,
 		},

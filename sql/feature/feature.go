@@ -9,6 +9,7 @@
 package feature
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"hash/fnv"
@@ -45,6 +46,8 @@ type Node struct {
 	Topology Topology
 	// RangeSpans divides a span into its ranges.
 	RangeSpans func(context.Context, kvpb.Span) []exec.RangeSpan
+	// SplitKeys is as in exec.Env. It may be nil.
+	SplitKeys func(start, end []byte) [][]byte
 	// Dial opens a connection to another system.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// InSession calls a function as the only statement of a transaction in a new session, and commits. It retries after
@@ -54,6 +57,29 @@ type Node struct {
 	Connect func(context.Context, Login) (Connection, error)
 
 	services []any
+}
+
+// splitKeysPerPart is about the number of SSTables in a part.
+const splitKeysPerPart = 8
+
+// Subdivide cuts sorted spans of ranges into parts for parallel work, because one range can hold a whole database.
+// Every node has a replica of such a range, so the bounds of the local SSTables serve as cuts.
+func (n *Node) Subdivide(ranges []exec.RangeSpan) (parts []exec.RangeSpan) {
+	if n.SplitKeys == nil || len(ranges) == 0 {
+		return ranges
+	}
+	cuts := n.SplitKeys(ranges[0].Span.Key, ranges[len(ranges)-1].Span.EndKey)
+	for _, rest := range ranges {
+		first, _ := slices.BinarySearchFunc(cuts, rest.Span.Key, bytes.Compare)
+		end, _ := slices.BinarySearchFunc(cuts, rest.Span.EndKey, bytes.Compare)
+		for i := first + splitKeysPerPart; i < end; i += splitKeysPerPart {
+			part := rest
+			part.Span.EndKey, rest.Span.Key = cuts[i], cuts[i]
+			parts = append(parts, part)
+		}
+		parts = append(parts, rest)
+	}
+	return parts
 }
 
 // constructors is written only during package initialization.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"sort"
 	"strconv"
 
 	"github.com/cairndb/cairn/kv/hlc"
@@ -22,7 +23,7 @@ const (
 	fileBytes = 32 << 20
 )
 
-// exportPart is the work of a backup on one range: either snapshots or histories, in key order. It is also the
+// exportPart is the work of a backup on a part of a range: either snapshots or histories, in key order. It is also the
 // checkpoint of that work.
 type exportPart struct {
 	Node  kvpb.NodeID    `json:"node"`  // the leaseholder
@@ -47,7 +48,8 @@ func (s *Service) planExports(ctx context.Context, indexes []archive.Index, posi
 		return nil, err
 	}
 	ranges := append(s.node.RangeSpans(ctx, kvpb.Span{Key: keys.TableMin, EndKey: keys.ColocatedMin}), colocated...)
-	parts := divideByRange(snapshots, ranges)
+	divided := s.node.Subdivide(ranges)
+	parts := divideByRange(snapshots, divided)
 	for i := range parts {
 		first := parts[i].Reads[0].Span
 		if first.InOneIndex() {
@@ -58,9 +60,16 @@ func (s *Service) planExports(ctx context.Context, indexes []archive.Index, posi
 		if err != nil {
 			return nil, err
 		}
-		parts[i].Work += response.Stats.LiveBytes
+		whole := ranges[countEndedBy(ranges, first.Key)].Span
+		shares := countEndedBy(divided, whole.EndKey) - countEndedBy(divided, whole.Key)
+		parts[i].Work += response.Stats.LiveBytes / int64(shares)
 	}
 	return append(parts, divideByRange(histories, ranges)...), nil
+}
+
+// countEndedBy returns how many of some sorted spans end at or before a key.
+func countEndedBy(spans []exec.RangeSpan, key []byte) int {
+	return sort.Search(len(spans), func(i int) bool { return bytes.Compare(key, spans[i].Span.EndKey) < 0 })
 }
 
 // colocatedPartBytes is the size on disk from which colocated data is worth a part, and thus a file, of its own.

@@ -173,7 +173,8 @@ func (s *Service) planExport(
 					continue
 				}
 				prefix := t.IndexPrefix(&t.Primary)
-				for _, part := range s.node.RangeSpans(ctx, kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)}) {
+				ranges := s.node.RangeSpans(ctx, kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)})
+				for _, part := range s.node.Subdivide(ranges) {
 					plan.Parts = append(plan.Parts,
 						exportPart{Table: t.ID, Node: part.Node, Read: txn.Export{Span: part.Span, Until: plan.At}})
 				}
