@@ -135,6 +135,32 @@ func (p *Policy) Overridden(b kvpb.Bounds) (parts []kvpb.Bounds) {
 	return parts
 }
 
+// HeldBack returns, in order, the parts of a range's user data that have no protection beyond their TTL, but keep
+// expired history because other keys of the range have one.
+func (p *Policy) HeldBack(b kvpb.Bounds, now hlc.Timestamp) (parts []kvpb.Bounds) {
+	threshold := p.expiry(b, now)
+	var protected []kvpb.Bounds
+	for _, protection := range p.Protecting(b, now) {
+		for _, s := range protection.Spans {
+			if protection.Timestamp.Less(threshold) && b.Overlaps(s.Bounds()) {
+				protected = append(protected, s.Bounds())
+			}
+		}
+	}
+	if len(protected) == 0 {
+		return nil
+	}
+	slices.SortFunc(protected, func(x, y kvpb.Bounds) int { return bytes.Compare(x.Start, y.Start) })
+	start := keys.Later(b.Start, FirstUserKey)
+	for _, next := range append(protected, kvpb.Bounds{Start: b.End}) {
+		if bytes.Compare(start, next.Start) < 0 {
+			parts = append(parts, kvpb.Bounds{Start: start, End: next.Start})
+		}
+		start = keys.Later(start, next.End)
+	}
+	return parts
+}
+
 // ShortestTTL returns the shortest GC TTL of the tables in a range's bounds.
 func (p *Policy) ShortestTTL(b kvpb.Bounds) time.Duration {
 	shortest := p.TTL(b)
@@ -146,12 +172,18 @@ func (p *Policy) ShortestTTL(b kvpb.Bounds) time.Duration {
 	return shortest
 }
 
-// Threshold returns the GC threshold for a range's bounds. An empty timestamp means that nothing may be collected.
-func (p *Policy) Threshold(b kvpb.Bounds, now hlc.Timestamp) hlc.Timestamp {
+// expiry returns the GC threshold that some bounds would have without protections.
+func (p *Policy) expiry(b kvpb.Bounds, now hlc.Timestamp) hlc.Timestamp {
 	threshold := hlc.Timestamp{WallTime: now.WallTime - int64(p.TTL(b))}
 	if bytes.Compare(b.Start, FirstUserKey) >= 0 {
 		threshold = threshold.Max(p.cutoff)
 	}
+	return threshold
+}
+
+// Threshold returns the GC threshold for a range's bounds. An empty timestamp means that nothing may be collected.
+func (p *Policy) Threshold(b kvpb.Bounds, now hlc.Timestamp) hlc.Timestamp {
+	threshold := p.expiry(b, now)
 	for _, protection := range p.Protecting(b, now) {
 		threshold = threshold.Min(protection.Timestamp)
 	}

@@ -33,19 +33,19 @@ func (s *Server) checkRange(ctx context.Context, id kvpb.RangeID) (again time.Du
 		return 0, nil // The next leaseholder checks the range.
 	}
 	// Each check keeps the SSTables of its part from being deleted while it runs.
-	parts, err := s.parts(raft)
-	if err != nil {
-		return 0, err
-	}
-	for _, part := range parts {
+	err = s.eachPart(raft, raft.Descriptor().Bounds(), func(part kvpb.Bounds) error {
 		result, err := raft.CheckConsistency(ctx, part)
 		if err != nil {
-			return 0, err
+			return err
 		}
-		if err := s.repair(ctx, raft, &result); err != nil {
+		err = s.repair(ctx, raft, &result)
+		if err != nil {
 			s.Logger.Error("failed to remove an inconsistent replica", "range", id, "error", err)
-			return 0, err
 		}
+		return err
+	})
+	if err != nil {
+		return 0, err
 	}
 	return s.CheckInterval, nil
 }

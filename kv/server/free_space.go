@@ -78,9 +78,13 @@ func (s *Server) collectRange(
 		}
 	}
 	if hasGarbage(raft) {
+		policy = policy.WithCutoff(cutoff)
+		if err := s.splitOffExpired(ctx, r, policy.HeldBack(r.bounds(), began), policy, began); err != nil {
+			return err
+		}
 		r.gc.due.Store(0)
 		r.gc.swept.Store(nil)
-		if err := s.collectVersions(ctx, r, policy.WithCutoff(cutoff), began, 0); err != nil {
+		if err := s.collectVersions(ctx, r, policy, began, 0); err != nil {
 			return err
 		}
 	}

@@ -519,7 +519,7 @@ func (s *Server) processMerge(ctx context.Context, id kvpb.RangeID) (again time.
 		left, right := r.raft.Descriptor(), &info.Descriptor
 		load := weightedLoad(mine.Reads+other.Reads, mine.Writes+other.Writes)
 		limit := s.mergeLimit(r.raft, right, mine.MostlyScans || other.MostlyScans)
-		if !mayMerge(left, right, bytes, load, limit, s.SplitRate) || s.mergeOverridesTTL(left, right) {
+		if !mayMerge(left, right, bytes, load, limit, s.SplitRate) || s.mergeKeepsGarbage(left, right) {
 			return nil
 		}
 		if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {

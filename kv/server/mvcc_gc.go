@@ -150,7 +150,7 @@ func (s *Server) collectVersions(
 		last = &sweep{full: now}
 	}
 	due, remaining := now, int64(0)
-	err := s.eachChunk(ctx, bounds, pause, func(rest kvpb.Span) (_ []byte, err error) {
+	collect := func(rest kvpb.Span) (_ []byte, err error) {
 		if !last.threshold.IsEmpty() {
 			if rest.Key, err = mvcc.SkipUnchanged(s.Engines.State, rest, last.threshold); err != nil {
 				return nil, err
@@ -165,7 +165,8 @@ func (s *Server) collectVersions(
 		}
 		due, remaining = due.Min(g.Due), remaining+g.Remaining
 		return g.Resume, err
-	})
+	}
+	err := s.eachPart(r.raft, bounds, func(part kvpb.Bounds) error { return s.eachChunk(ctx, part, pause, collect) })
 	if err != nil {
 		return err
 	}
@@ -184,11 +185,21 @@ func (s *Server) findGarbage(span kvpb.Span, threshold hlc.Timestamp) (mvcc.Garb
 	return g, errors.Join(err, w.Close())
 }
 
-// splitOffGarbage gives a table a range of its own if it has many expired versions that the range must otherwise keep.
-// A range has one GC threshold, which follows the longest TTL of its data.
+// splitOffGarbage gives tables a range of their own if they have many expired versions that the range must otherwise
+// keep. A range has one GC threshold, which follows the longest TTL and the oldest protection of its data.
 func (s *Server) splitOffGarbage(ctx context.Context, r *replica, policy *retention.Policy, now hlc.Timestamp) error {
-	// Going from right to left leaves the remaining tables in r.
-	for _, table := range slices.Backward(policy.Overridden(r.bounds())) {
+	if err := s.splitOffExpired(ctx, r, policy.HeldBack(r.bounds(), now), policy, now); err != nil {
+		return err
+	}
+	return s.splitOffExpired(ctx, r, policy.Overridden(r.bounds()), policy, now)
+}
+
+// splitOffExpired is splitOffGarbage for some sorted parts of a range.
+func (s *Server) splitOffExpired(
+	ctx context.Context, r *replica, parts []kvpb.Bounds, policy *retention.Policy, now hlc.Timestamp,
+) error {
+	// Going from right to left leaves the remaining parts in r.
+	for _, table := range slices.Backward(parts) {
 		threshold, expired := policy.Threshold(table, now), int64(0)
 		err := s.eachChunk(ctx, table, 0, func(rest kvpb.Span) ([]byte, error) {
 			if expired >= fewVersions {
@@ -216,11 +227,16 @@ func (s *Server) splitOffGarbage(ctx context.Context, r *replica, policy *retent
 	return nil
 }
 
-// mergeOverridesTTL reports whether merging two ranges would undo splitOffGarbage, according to the cached policy.
-func (s *Server) mergeOverridesTTL(left, right *kvpb.RangeDescriptor) bool {
+// mergeKeepsGarbage reports whether merging two ranges would undo splitOffGarbage, according to the cached policy.
+func (s *Server) mergeKeepsGarbage(left, right *kvpb.RangeDescriptor) bool {
 	p := s.retention.policy.Load()
 	if p == nil {
 		return false
+	}
+	now := s.Clock.Now()
+	if p.Threshold(left.Bounds(), now) != p.Threshold(right.Bounds(), now) &&
+		len(p.HeldBack(kvpb.Bounds{Start: left.Start, End: right.End}, now)) > 0 {
+		return true
 	}
 	ttl := func(start, end []byte) time.Duration { return p.TTL(kvpb.Bounds{Start: start, End: end}) }
 	shorter := min(ttl(left.Start, left.End), ttl(right.Start, right.End))

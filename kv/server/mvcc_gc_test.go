@@ -281,3 +281,34 @@ func TestPurgeWaitsForTheTTL(t *testing.T) {
 			detail[*kvpb.BatchTimestampBeforeGCError](c.t, err)
 		})
 }
+
+func TestProtectionInASharedRange(t *testing.T) {
+	configure := func(c *Config) { c.GCTTL, c.MergeAfter = time.Minute, time.Minute }
+	withRoutedStore(t, configure, func(c *testCluster, n *testNode, ctx context.Context) {
+		put := func(key []byte, value string) {
+			c.sendAs(ctx, nil, kvpb.Request{Kind: kvpb.Put, Key: key, Value: []byte(value)})
+		}
+		protected, busy := append(keys.Table(100), 1), append(keys.Table(101), 1)
+		put(protected, "old")
+		at := n.clock.Now()
+		spans := []kvpb.Span{
+			{Key: keys.Table(100), EndKey: keys.Table(101)}, {Key: keys.Group(5), EndKey: keys.Group(6)},
+		}
+		if err := retention.Protect(ctx, n.router, spans, at, "a test", time.Now().Add(time.Hour)); err != nil {
+			c.t.Fatal(err)
+		}
+		put(protected, "new")
+		for i := range 1500 {
+			put(busy, fmt.Sprint(i))
+		}
+		c.await("the other table is collected", 20*time.Minute, func() bool {
+			raft, _ := n.server.store.ReplicaFor(busy)
+			return raft.Statistics().VersionCount == 1
+		})
+		if got, err := n.getAt(ctx, string(protected), at); err != nil || got != "old" {
+			c.t.Errorf("the protected table reads as %q, %v", got, err)
+		}
+		c.sendAs(ctx, nil, retention.ReleaseRequest("a test"))
+		c.await("the ranges are merged", 30*time.Minute, func() bool { return len(c.ranges(ctx)) == 1 })
+	})
+}

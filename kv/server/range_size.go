@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"math/rand/v2"
 	"slices"
 	"sort"
 	"time"
@@ -174,6 +175,18 @@ func (s *Server) parts(raft *raftstore.Replica) (parts []kvpb.Bounds, _ error) {
 		return parts, err
 	}
 	return append(parts, rest), err
+}
+
+// eachPart visits the parts of a range within some bounds. The order is random, because a pass over a large range can
+// take an hour, and one that lease transfers keep interrupting must not always miss the same parts.
+func (s *Server) eachPart(raft *raftstore.Replica, within kvpb.Bounds, visit func(kvpb.Bounds) error) error {
+	parts, err := s.parts(raft)
+	for _, i := range rand.Perm(len(parts)) {
+		if err == nil && parts[i].Overlaps(within) {
+			err = visit(parts[i].Intersect(within))
+		}
+	}
+	return err
 }
 
 // eachChunk passes over the keys within some bounds. work processes the beginning of a span, and returns the key at

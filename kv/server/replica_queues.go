@@ -193,7 +193,7 @@ const (
 	mergeWorkers     = 1
 	replicateWorkers = 2
 	publishWorkers   = 4
-	cleanWorkers     = 1
+	cleanWorkers     = 2 // A pass over a large range must not hold up all others.
 	intentWorkers    = 2
 	checkWorkers     = 1
 )
