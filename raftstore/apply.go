@@ -111,7 +111,7 @@ func (r *Replica) applyBatch(entries []*raftpb.Entry) (n int, err error) {
 		r.store.Engines.FlushSoon()
 	}
 	if special != nil && special.Split != nil {
-		r.flow.splitIndex.Store(r.raftMu.applied.index)
+		r.noteSplit(r.raftMu.applied.index)
 		// The applied state of the left-hand range is published below, but its new bounds may follow much later.
 		// Follower reads must not run in between.
 		r.setReplacing(true)
@@ -194,6 +194,9 @@ func (r *Replica) applyCommand(batch *pebble.Batch, c *Command) error {
 	}
 	if c.LeaseSequence != r.raftMu.applied.lease.Sequence && !faultinject.Broken(faultinject.LeaseCheckedTwice) {
 		return &RejectedError{Cause: "the lease has changed"}
+	}
+	if c.Follows != 0 && c.Follows != r.raftMu.applied.index-1 {
+		return &RejectedError{Cause: "the range has changed since the command was evaluated"}
 	}
 	if err := r.descriptorRejection(c); err != nil {
 		return err

@@ -230,7 +230,7 @@ func (r *Replica) markIdleLocked() bool {
 // at or below it. See package closedts.
 func (r *Replica) Closed() hlc.Timestamp {
 	v, c := r.view.Load(), r.store.sideTransport
-	if r.hasGaps() {
+	if r.HasGaps() {
 		return hlc.Timestamp{}
 	}
 	if v.index < r.replayTo && r.isAlone() {

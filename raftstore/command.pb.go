@@ -41,6 +41,9 @@ type Command struct {
 	// LeaseSequence identifies the lease under which the command was evaluated. The command is applied only if that
 	// lease is still the current one.
 	LeaseSequence int64
+	// Follows, if not 0, is the applied index at which a replica without the lease has evaluated the command. The
+	// command is applied only if it is the next entry, and it closes no timestamp.
+	Follows uint64
 	// id and proposer together identify the proposal.
 	id       uint64
 	proposer kvpb.ReplicaID
@@ -163,6 +166,7 @@ func (m *Command) Append(b []byte) []byte {
 		b = wire.AppendMessage(b, 19, m.CheckSpan.Append)
 	}
 	b = wire.AppendInt(b, 11, m.LeaseSequence)
+	b = wire.AppendUint(b, 20, m.Follows)
 	b = wire.AppendUint(b, 12, m.id)
 	b = wire.AppendInt(b, 13, int64(m.proposer))
 	if m.lease != nil {
@@ -210,6 +214,8 @@ func (m *Command) Unmarshal(b []byte) error {
 			d.Check(m.CheckSpan.Unmarshal(d.Bytes()))
 		case 11:
 			m.LeaseSequence = d.Int()
+		case 20:
+			m.Follows = d.Uint()
 		case 12:
 			m.id = d.Uint()
 		case 13:

@@ -206,7 +206,7 @@ func (r *Replica) beginCheck(c *Command) {
 		part.Start, part.End = keys.Later(d.Start, c.CheckSpan.Key), keys.Earlier(d.End, c.CheckSpan.EndKey)
 	}
 	whole := bytes.Equal(part.Start, d.Start) && bytes.Equal(part.End, d.End)
-	if r.hasGaps() || bytes.Compare(part.Start, part.End) >= 0 {
+	if r.HasGaps() || bytes.Compare(part.Start, part.End) >= 0 {
 		r.sendReport(to, report)
 		return
 	}

@@ -25,18 +25,19 @@ import (
 //
 // Raft limits the entries in flight to each follower. Proposals wait while a follower that is making progress is more
 // than backlogBytes behind, and while the store's undecided proposals exceed engine.Memory.InFlight. The log is
-// retained for such a follower up to maxLogBytes. A reachable follower that makes no progress for stuckFollowerTicks no
-// longer holds anything back, and will need a snapshot.
+// retained for such a follower up to maxLogBytes or the size of the range, whichever is more. A reachable follower that
+// makes no progress for stuckFollowerTicks no longer holds anything back, and will need a snapshot.
 //
 // A snapshot of a large range (Config.LargeRangeBytes) costs far more than its log, and a short outage would otherwise
 // cause one. All replicas of such a range therefore keep the log for any absent follower, up to a share of the range's
-// size. Proposals do not wait while the follower works through that backlog.
+// size. Proposals do not wait while the follower works through that backlog. A follower that misses a split needs
+// snapshots of both sides, so a range counts with its former size until the split has left its log.
 
 // Limits of flow control and log truncation.
 const (
 	// truncateBytes is the log size above which the applied prefix is truncated.
 	truncateBytes = 8 << 20
-	// maxLogBytes is the log size above which the log is truncated even if followers still need it.
+	// maxLogBytes is the log size above which a small range truncates its log even if followers still need it.
 	maxLogBytes = 64 << 20
 	// A large range keeps a log of up to 1/largeLogShare of its size.
 	largeLogShare = 8
@@ -54,6 +55,14 @@ const (
 	backpressureInterval = 5 * time.Millisecond
 )
 
+// logLimit applies Config.TinyLogs to one of the log's limits.
+func (r *Replica) logLimit(bytes int64) int64 {
+	if r.store.TinyLogs {
+		return bytes >> 10
+	}
+	return bytes
+}
+
 // flowControl is a replica's state for backpressure and log truncation.
 type flowControl struct {
 	// pins holds the indexes of the snapshots that are being sent. The log after them is retained for their receivers.
@@ -67,6 +76,8 @@ type flowControl struct {
 	backlogged atomic.Bool
 	// splitIndex is the index of the last split that the replica has applied since it was loaded, or 0.
 	splitIndex atomic.Uint64
+	// splitBytes is the result of Replica.bytesAtStakeLocked just before that split. It is guarded by Replica.mu.
+	splitBytes int64
 	// truncating is set while a background truncation runs.
 	truncating atomic.Bool
 	// rewriteMu is held while the log is truncated or replaced, from the change in memory until the change on disk. It
@@ -156,7 +167,7 @@ func (r *Replica) watchFollowersLocked() (needed uint64) {
 		// snapshot. That can take long, so writers do not wait for it. Nor do they wait for a sick store.
 		follower, _ := replicaByID(r.Descriptor(), id)
 		behind := r.mu.log.bytesBehind(p.Match)
-		w.returning = behind > maxLogBytes || w.returning && behind > backlogBytes
+		w.returning = behind > r.logLimit(maxLogBytes) || w.returning && behind > backlogBytes
 		if p.Match > 0 && !w.returning && r.store.PeerStatus(follower.Store).Condition == kvpb.Healthy {
 			slowest = min(slowest, p.Match)
 		}
@@ -170,9 +181,40 @@ func (r *Replica) watchFollowersLocked() (needed uint64) {
 	return needed
 }
 
-// isLarge reports whether the range keeps its log for absent followers.
-func (r *Replica) isLarge() bool {
-	return r.store.LargeRangeBytes > 0 && r.SizeBytes() > r.store.LargeRangeBytes
+// bytesAtStakeLocked returns the size of the snapshots that a follower would need in place of the log.
+func (r *Replica) bytesAtStakeLocked() int64 {
+	if r.mu.log.truncatedIndex < r.flow.splitIndex.Load() {
+		return max(r.SizeBytes(), r.flow.splitBytes)
+	}
+	return r.SizeBytes()
+}
+
+// noteSplit is called when a split has been applied, before the range's new size is published.
+func (r *Replica) noteSplit(index uint64) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.flow.splitBytes = r.bytesAtStakeLocked()
+	r.flow.splitIndex.Store(index)
+}
+
+// keepsLogLocked reports whether the range keeps its log for absent followers.
+func (r *Replica) keepsLogLocked() bool {
+	return r.store.LargeRangeBytes > 0 && r.bytesAtStakeLocked() > r.store.LargeRangeBytes &&
+		!faultinject.Broken(faultinject.LargeRangesKeepTheLog)
+}
+
+// Lagging returns the nodes whose replicas could not acknowledge a write soon, because they need a snapshot or much of
+// the log, or have not answered yet. It returns nil unless this replica is the leader.
+func (r *Replica) Lagging() (nodes []kvpb.NodeID) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.eachProgressLocked(func(id kvpb.ReplicaID, p tracker.Progress) {
+		follower, _ := replicaByID(r.Descriptor(), id)
+		if p.Match < max(r.mu.log.truncatedIndex, 1) || r.mu.log.bytesBehind(p.Match) > r.logLimit(maxLogBytes) {
+			nodes = append(nodes, follower.Node)
+		}
+	})
+	return nodes
 }
 
 // replicatedLocked returns the index up to which no follower of a large range needs the log. A follower that has not
@@ -183,7 +225,7 @@ func (r *Replica) replicatedLocked() uint64 {
 	}
 	index := r.mu.log.last
 	r.eachProgressLocked(func(_ kvpb.ReplicaID, p tracker.Progress) {
-		if p.State != tracker.StateSnapshot && (p.Match == 0 || p.Match >= r.mu.log.truncatedIndex) {
+		if p.Match == 0 || p.Match >= r.mu.log.truncatedIndex {
 			index = min(index, p.Match)
 		}
 	})
@@ -206,16 +248,16 @@ func (r *Replica) maybeTruncateLog(leads bool) {
 	for _, pin := range r.flow.pins {
 		to = min(to, pin)
 	}
-	limit := int64(maxLogBytes)
-	if r.isLarge() && !r.store.Engines.Full() && !faultinject.Broken(faultinject.LargeRangesKeepTheLog) {
-		to, limit = min(to, r.replicatedLocked()), max(limit, r.SizeBytes()/largeLogShare)
-	}
-	if r.mu.log.bytes > limit {
-		to = r.mu.log.last
-	}
 	bytes, begin := r.mu.log.bytes, r.mu.log.truncatedIndex
+	stake, full := r.bytesAtStakeLocked(), r.store.Engines.Full()
+	switch {
+	case bytes > r.logLimit(maxLogBytes) && (full || bytes > stake):
+		to = r.mu.log.last
+	case r.keepsLogLocked() && !full && bytes <= max(r.logLimit(maxLogBytes), stake/largeLogShare):
+		to = min(to, r.replicatedLocked())
+	}
 	r.mu.Unlock()
-	if bytes <= truncateBytes || to <= begin || r.flow.truncating.Swap(true) {
+	if bytes <= r.logLimit(truncateBytes) || to <= begin || r.flow.truncating.Swap(true) {
 		return
 	}
 	// Truncate in the background, because the ticking goroutine must not block on a stalled disk.
@@ -278,7 +320,7 @@ func (r *Replica) truncate(to uint64) bool {
 		to = min(to, durable.index)
 	}
 	if to <= r.mu.log.truncatedIndex {
-		stuck := (r.mu.log.bytes > 4*truncateBytes || r.quiescence.idleTicks >= flushTicks) &&
+		stuck := (r.mu.log.bytes > 4*r.logLimit(truncateBytes) || r.quiescence.idleTicks >= flushTicks) &&
 			durable.index <= r.mu.log.truncatedIndex
 		r.mu.Unlock()
 		if stuck {

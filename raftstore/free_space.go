@@ -72,6 +72,9 @@ func (r *Replica) lastUnneeded(keptBytes int64) uint64 {
 	}
 	to := r.mu.log.last
 	r.eachProgressLocked(func(_ kvpb.ReplicaID, p tracker.Progress) { to = min(to, p.Match) })
+	if r.keepsLogLocked() && !r.store.Engines.Full() {
+		to = min(to, r.replicatedLocked())
+	}
 	for _, pin := range r.flow.pins {
 		to = min(to, pin)
 	}

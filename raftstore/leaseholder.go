@@ -32,6 +32,9 @@ type leaseholderState struct {
 	handedOver int64
 	// firstTermLed is the first term in which this replica was the leader after the restart, or 0.
 	firstTermLed uint64
+	// turnEnds is the physical time until which a replica with gaps stays the leader of turnTerm.
+	turnEnds int64
+	turnTerm uint64
 	// handover is the state that came with the current lease. It is nil if there was none or it has been taken.
 	handover atomic.Pointer[handoverState]
 }
@@ -41,7 +44,7 @@ type leaseholderState struct {
 func (r *Replica) Lease(now hlc.Timestamp) LeaseStatus {
 	v := r.view.Load()
 	status := LeaseStatus{Lease: v.lease, State: LeaseExpired, Mine: r.holds(&v.lease) && v.lease.Sequence > v.revoked}
-	status.Mine = status.Mine && !r.hasGaps()
+	status.Mine = status.Mine && !r.HasGaps()
 	if v.lease.Sequence == 0 {
 		return status
 	}
@@ -167,7 +170,7 @@ func (r *Replica) acquireLease(ctx context.Context) error {
 		return &RejectedError{Cause: "this replica is not the Raft leader"}
 	case !begun:
 		return &RejectedError{Cause: "the new Raft leader has not applied an entry of its term yet"}
-	case r.hasGaps():
+	case r.HasGaps():
 		r.passLeadershipOn()
 		return errHasGaps
 	}

@@ -35,6 +35,8 @@ type membershipState struct {
 	mu sync.Mutex
 	// unfinishedTicks counts the ticks for which the descriptor has shown an unfinished change.
 	unfinishedTicks atomic.Int32
+	// supplying is set while supplyMissing sends a snapshot.
+	supplying atomic.Bool
 	// initialSnapshots has an entry for each learner that has not caught up yet. It is guarded by Replica.mu.
 	initialSnapshots map[kvpb.ReplicaID]*initialSnapshot
 }

@@ -43,6 +43,8 @@ type envelope struct {
 	FullBytes int64
 	// Replicated is set in the heartbeats of a large range. No follower needs the log up to this index.
 	Replicated uint64
+	// Missing is set in the response to a vote request if the sender's store lacks the replica. Raft does not see it.
+	Missing bool
 }
 
 // checkReport is one replica's result of a consistency check.
@@ -126,6 +128,7 @@ func (m *envelope) Append(b []byte) []byte {
 	}
 	b = wire.AppendInt(b, 6, m.FullBytes)
 	b = wire.AppendUint(b, 7, m.Replicated)
+	b = wire.AppendBool(b, 8, m.Missing)
 	return b
 }
 
@@ -150,6 +153,8 @@ func (m *envelope) Unmarshal(b []byte) error {
 			m.FullBytes = d.Int()
 		case 7:
 			m.Replicated = d.Uint()
+		case 8:
+			m.Missing = d.Bool()
 		}
 	}
 	return d.Err()

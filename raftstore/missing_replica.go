@@ -11,6 +11,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
@@ -21,6 +22,10 @@ import (
 // A split creates the right-hand replica on each store that applies it. A store that was offline and catches up through
 // a snapshot of the left range skips the split, so it is a member of the right range without having a replica. It then
 // asks for a snapshot in Raft's usual way, by rejecting the leader's appends as a replica with an empty log would.
+//
+// The range may need that store's vote to elect a leader at all. The store therefore asks a candidate for a snapshot
+// too. Any replica's applied state is committed, and a replica that starts from it is merely a lagging follower that
+// has never voted. Such a snapshot only creates a replica, and never replaces the state of one.
 //
 // More often the store is only slightly behind: the new range's first candidate requests votes as soon as it has
 // applied the split, and the followers apply it a moment later. The store keeps the vote request until then, so that
@@ -33,7 +38,7 @@ import (
 // replicas of the range with a lower ID have been removed from this store.
 const kindTombstone = 'g'
 
-// missingReplicaDelay is how long the store ignores a leader's messages for a missing replica, which gives the left
+// missingReplicaDelay is how long the store ignores the messages for a missing replica, which gives the left
 // range time to apply a split. missingReplicaInterval is how often it responds afterwards.
 const (
 	missingReplicaDelay    = 5 * time.Second
@@ -57,15 +62,16 @@ type missingReplica struct {
 	since, answered, last int64
 }
 
-// shouldRespond reports whether the store should respond to a leader's message for a missing replica.
-func (m *missingReplicas) shouldRespond(id kvpb.RangeID, replica kvpb.ReplicaID, heartbeat bool, now int64) bool {
+// shouldRespond reports whether the store should respond to a message for a missing replica. periodic is set for
+// heartbeats and vote requests.
+func (m *missingReplicas) shouldRespond(id kvpb.RangeID, replica kvpb.ReplicaID, periodic bool, now int64) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	r := m.entryLocked(id, replica, now)
 	if now-r.since < int64(missingReplicaDelay) {
 		return false
 	}
-	if !heartbeat {
+	if !periodic {
 		return true // Appends only follow a heartbeat response, which is rate limited.
 	}
 	if now-r.answered < int64(missingReplicaInterval) {
@@ -135,32 +141,53 @@ func (m *missingReplicas) forgetLocked(id kvpb.RangeID) (vote *Message) {
 // handleMissingReplica handles a message for a replica that this store does not have.
 func (s *Store) handleMissingReplica(m *Message) {
 	kind := m.Raft.GetType()
-	heartbeat := kind == raftpb.MsgHeartbeat
 	if kind == raftpb.MsgPreVote || kind == raftpb.MsgVote {
 		held := *m
 		s.missing.hold(&held, s.Clock.PhysicalNow())
 		if r, ok := s.Replica(m.Range); ok { // The replica has just been created.
 			s.deliverHeldVote(r)
+			return
 		}
+	} else if kind != raftpb.MsgHeartbeat && kind != raftpb.MsgApp {
 		return
 	}
-	if !heartbeat && kind != raftpb.MsgApp {
-		return
-	}
-	if !s.missing.shouldRespond(m.Range, m.To.Replica, heartbeat, s.Clock.PhysicalNow()) {
+	if !s.missing.shouldRespond(m.Range, m.To.Replica, kind != raftpb.MsgApp, s.Clock.PhysicalNow()) {
 		return
 	}
 	if removed, err := s.hasTombstone(m.Range, m.To.Replica); err != nil || removed {
 		return
 	}
 	answer := &raftpb.Message{To: m.Raft.From, From: m.Raft.To, Term: m.Raft.Term}
-	if heartbeat {
+	response := Message{Range: m.Range, From: m.To, To: m.From, Raft: answer}
+	switch kind {
+	case raftpb.MsgHeartbeat:
 		answer.Type, answer.Context = raftpb.MsgHeartbeatResp.Enum(), m.Raft.Context
-	} else {
+	case raftpb.MsgApp:
 		answer.Type, answer.Index = raftpb.MsgAppResp.Enum(), m.Raft.Index
 		answer.Reject, answer.RejectHint = proto.Bool(true), proto.Uint64(0)
+	default:
+		answer.Type, answer.Reject, response.Missing = raftpb.MsgPreVoteResp.Enum(), proto.Bool(true), true
 	}
-	s.Transport.Send(m.From.Store, []Message{{Range: m.Range, From: m.To, To: m.From, Raft: answer}})
+	s.Transport.Send(m.From.Store, []Message{response})
+}
+
+// supplyMissing starts sending a candidate's state to a voter whose response says that its replica is missing.
+func (r *Replica) supplyMissing(to kvpb.ReplicaDescriptor, response *raftpb.Message) {
+	leader, _ := r.Leader()
+	if leader.Replica != 0 || faultinject.Broken(faultinject.CandidatesSupplyVoters) ||
+		r.membership.supplying.Swap(true) {
+		return
+	}
+	r.store.spawn(func() {
+		defer r.membership.supplying.Store(false)
+		_, unpin, err := r.sendSnapshot(r.store.ctx, to, response)
+		if err != nil {
+			r.store.Logger.Debug("failed to send a snapshot", "range", r.id, "to", to.Store, "error", err)
+			return
+		}
+		faultinject.Reach(faultinject.CandidateSentSnapshot)
+		unpin()
+	})
 }
 
 // deliverHeldVote delivers the vote request that arrived before the replica was created.

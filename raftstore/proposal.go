@@ -160,7 +160,10 @@ func (r *Replica) propose(c *Command, change *raftpb.ConfChangeV2) (*Proposal, e
 
 // newProposal assigns the command its ID and closed timestamp, and returns its proposal and its encoding.
 func (r *Replica) newProposal(c *Command) (p *Proposal, data []byte) {
-	c.id, c.proposer, c.Closed = r.store.nextID.Add(1), r.replicaID, r.closedTimestampFor(c)
+	c.id, c.proposer = r.store.nextID.Add(1), r.replicaID
+	if c.Follows == 0 {
+		c.Closed = r.closedTimestampFor(c)
+	}
 	data = c.Append(make([]byte, 0, len(c.Batch)+len(c.SSTable)+256))
 	return &Proposal{
 		replica: r, done: make(chan struct{}), lease: c.LeaseSequence, sizeBytes: int64(len(data)), id: c.id,

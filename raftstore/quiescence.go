@@ -88,8 +88,8 @@ func (r *Replica) tick() (active, electing bool) {
 	}
 	r.tickRaftLocked()
 	leads, leaderless := r.leads(), r.election.leaderlessTicks
-	long := r.mu.log.bytes > truncateBytes || r.flow.backlogged.Load()
-	watched := long || r.mu.log.bytes > watchBytes
+	long := r.mu.log.bytes > r.logLimit(truncateBytes) || r.flow.backlogged.Load()
+	watched := long || r.mu.log.bytes > r.logLimit(watchBytes)
 	if leaderless > abandonProposalsTicks && !r.mu.proposals.empty() {
 		r.abandonProposalsLocked()
 	}

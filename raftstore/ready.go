@@ -54,7 +54,7 @@ func (r *Replica) persisted(entries []*raftpb.Entry, answers []*raftpb.Message) 
 	} else {
 		r.mu.log.appended(entries)
 	}
-	if r.mu.log.bytes > watchBytes {
+	if r.mu.log.bytes > r.logLimit(watchBytes) {
 		r.unquiesceLocked()
 	}
 	for _, answer := range answers {

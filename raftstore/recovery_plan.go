@@ -39,7 +39,7 @@ type ReplicaReport struct {
 func (s *Store) Report() StoreReport {
 	report := StoreReport{Node: s.Node, Store: s.Config.Store}
 	for _, r := range s.Replicas() {
-		replica := ReplicaReport{Descriptor: *r.Descriptor(), Self: r.Self(), Closed: r.Closed(), Damaged: r.hasGaps()}
+		replica := ReplicaReport{Descriptor: *r.Descriptor(), Self: r.Self(), Closed: r.Closed(), Damaged: r.HasGaps()}
 		r.mu.Lock()
 		replica.LastTerm, replica.LastIndex = r.mu.log.lastTerm, r.mu.log.last
 		r.mu.Unlock()

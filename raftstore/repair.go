@@ -26,6 +26,9 @@ import (
 // The store asks the leaseholder to rewrite the gap. The leaseholder proposes a command that deletes the span and sets
 // the pairs that it has there itself. That changes nothing on an intact replica. The gap is closed once the local
 // replica has applied the command, or a snapshot that follows it.
+//
+// If all replicas have gaps, there is no leaseholder. They then lead in turns, and each rewrites the keys that it still
+// has. Only keys that all of them have lost cannot be repaired.
 
 var errHasGaps = &RejectedError{Cause: "the replica is damaged and waits for its repair"}
 
@@ -88,17 +91,31 @@ func unfilledGaps(e *engine.Engines, d *kvpb.RangeDescriptor) engine.Gaps {
 
 func (r *Replica) gaps() engine.Gaps { return unfilledGaps(r.store.Engines, r.Descriptor()) }
 
-func (r *Replica) hasGaps() bool { return len(r.gaps()) > 0 }
+// HasGaps reports whether the replica has lost keys and waits for its repair.
+func (r *Replica) HasGaps() bool { return len(r.gaps()) > 0 }
+
+// repairTurn is how long a replica with gaps leads if all other stores of its range are damaged too.
+const repairTurn = 2 * time.Second
 
 // passLeadershipOn is called on a leader with gaps. Such a replica must be able to win an election, because the intact
 // ones may lack entries of its log. The choice is random because other replicas may have gaps too.
 func (r *Replica) passLeadershipOn() {
+	now := r.store.Clock.PhysicalNow()
 	r.mu.Lock()
-	passing := r.leasing.leadership.Ended()
+	if r.leasing.turnTerm != r.mu.term {
+		r.leasing.turnTerm, r.leasing.turnEnds = r.mu.term, now+int64(repairTurn)
+	}
+	passing, hasTurn := r.leasing.leadership.Ended(), now < r.leasing.turnEnds
 	r.mu.Unlock()
 	candidates := slices.DeleteFunc(slices.Clone(r.Descriptor().Replicas), func(m kvpb.ReplicaDescriptor) bool {
 		return m.Replica == r.replicaID || !m.Type.VotesNew() || !r.canTakeOver(&m)
 	})
+	intact := slices.DeleteFunc(slices.Clone(candidates), func(m kvpb.ReplicaDescriptor) bool {
+		return r.store.PeerStatus(m.Store).Condition >= kvpb.Damaged
+	})
+	if len(intact) > 0 || hasTurn {
+		candidates = intact
+	}
 	if !passing && len(candidates) > 0 {
 		r.transferLeadership(candidates[rand.IntN(len(candidates))].Replica)
 	}
@@ -164,6 +181,32 @@ func (r *Replica) NewRewrite(batch *pebble.Batch, q *RewriteRequest) (*RewriteRe
 		batch.DeleteRange(bounds.LowerBound, end, nil), batch.Apply(pairs, nil))
 }
 
+// RewriteWithoutLease serves a request on a leader that has gaps itself, up to the first of them. No latch protects the
+// command, so it is rejected if any other entry is applied after its evaluation.
+func (r *Replica) RewriteWithoutLease(ctx context.Context, q RewriteRequest) (*RewriteResponse, error) {
+	r.raftMu.Lock() // The descriptor must not be older than the index.
+	c := &Command{Follows: r.raftMu.applied.index, LeaseSequence: r.raftMu.applied.lease.Sequence}
+	r.unlockRaft()
+	for _, gap := range r.gaps().Within(q.Span) {
+		q.Span.EndKey = keys.Earlier(q.Span.EndKey, gap.Key)
+	}
+	if bytes.Equal(q.Span.Key, q.Span.EndKey) {
+		return nil, errors.New("the range's leader has lost the same keys")
+	}
+	batch := r.store.Engines.State.NewBatch()
+	defer batch.Close()
+	response, err := r.NewRewrite(batch, &q)
+	if err != nil {
+		return nil, err
+	}
+	c.Batch, response.Index = batch.Repr(), c.Follows+1
+	p, err := r.Propose(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	return response, p.Wait(ctx)
+}
+
 // spansToRewrite returns the parts of a request's span in which either replica may have keys of the range.
 func (r *Replica) spansToRewrite(q *RewriteRequest) ([]kvpb.Span, error) {
 	b := r.Descriptor().Bounds()
@@ -186,7 +229,7 @@ type RewriteFunc func(context.Context, kvpb.NodeID, *RewriteRequest) (*RewriteRe
 func (s *Store) FillGaps(ctx context.Context, rewrite RewriteFunc) error {
 	failure := s.closeUnusedGaps(ctx)
 	for _, r := range s.Replicas() {
-		if !r.hasGaps() {
+		if !r.HasGaps() {
 			continue
 		}
 		d := r.Descriptor()
@@ -257,7 +300,7 @@ func (r *Replica) requestRewrite(
 	}
 	if leads || leader.Node == 0 {
 		r.Wake()
-		return nil, errors.New("no intact replica leads the range")
+		return nil, errors.New("no other replica leads the range")
 	}
 	ctx, cancel := context.WithTimeout(ctx, rewriteTimeout)
 	defer cancel()

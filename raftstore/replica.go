@@ -358,7 +358,7 @@ func (r *Replica) appendOutgoingLocked(out []Message, m *raftpb.Message) []Messa
 		if m.GetType() == raftpb.MsgHeartbeatResp {
 			e.Applied = r.view.Load().index
 		}
-		if m.GetType() == raftpb.MsgHeartbeat && r.isLarge() {
+		if m.GetType() == raftpb.MsgHeartbeat && r.keepsLogLocked() {
 			e.Replicated = r.replicatedLocked()
 		}
 		if r.store.Engines.Full() {

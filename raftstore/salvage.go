@@ -148,7 +148,7 @@ func AcceptGaps(ctx context.Context, c Config) (ranges []*kvpb.RangeDescriptor, 
 	allAffected := len(c.Engines.Gaps().Within(metadataSpan())) > 0
 	for _, r := range replicas {
 		ranges = append(ranges, r.Descriptor())
-		if !allAffected && !r.hasGaps() {
+		if !allAffected && !r.HasGaps() {
 			continue
 		}
 		r.raftMu.applied.stats, err = c.Measure(c.Engines.State, r.Descriptor())

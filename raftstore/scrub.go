@@ -114,7 +114,7 @@ func (c *Scrubber) Status() ScrubStatus {
 		return status
 	}
 	for _, r := range c.store.Replicas() {
-		if r.hasGaps() {
+		if r.HasGaps() {
 			status.DamagedReplicas++
 		}
 	}

@@ -100,8 +100,8 @@ type receivedSnapshot struct {
 var errNoLeader = &RejectedError{Cause: "the replica is no longer the Raft leader"}
 
 // sendSnapshot sends the range's current state to a replica and returns the snapshot's index. The log after that index
-// is retained until the caller calls unpin, which is nil after an error. message is Raft's MsgSnap, or nil for a
-// learner's initial snapshot.
+// is retained until the caller calls unpin, which is nil after an error. message is Raft's MsgSnap, the response of a
+// missing replica to a candidate, or nil for a learner's initial snapshot.
 func (r *Replica) sendSnapshot(
 	ctx context.Context, to kvpb.ReplicaDescriptor, message *raftpb.Message,
 ) (index uint64, unpin func(), err error) {
@@ -109,7 +109,7 @@ func (r *Replica) sendSnapshot(
 		return 0, nil, err
 	}
 	defer r.store.outgoing.release()
-	if _, leads := r.Leader(); !leads {
+	if _, leads := r.Leader(); !leads && message.GetType() != raftpb.MsgPreVoteResp {
 		return 0, nil, errNoLeader
 	}
 	d := r.Descriptor()
@@ -303,8 +303,8 @@ func (s *Store) SnapshotBytes() (sent, received int64) {
 
 func (s *Store) receiveSnapshot(ctx context.Context, header SnapshotHeader, content io.Reader) error {
 	if r, here := s.Replica(header.Descriptor.Range); here {
-		if header.Message == nil && r.replicaID == header.To.Replica {
-			return nil // A snapshot that Raft asked for has arrived first.
+		if header.Message.GetType() != raftpb.MsgSnap && r.replicaID == header.To.Replica {
+			return nil // Another snapshot or a split has created the replica.
 		}
 	} else if header.Message != nil {
 		if err := s.admitMissing(&header); err != nil {
@@ -325,7 +325,7 @@ func (s *Store) receiveSnapshot(ctx context.Context, header SnapshotHeader, cont
 		defer received.content.discard()
 		return s.createFromSnapshot(ctx, received)
 	}
-	if header.Message == nil || r.replicaID != header.To.Replica {
+	if header.Message.GetType() != raftpb.MsgSnap || r.replicaID != header.To.Replica {
 		received.content.discard()
 		return fmt.Errorf("store %d already has replica %d of range %d", s.Config.Store, r.replicaID, r.id)
 	}

@@ -120,6 +120,8 @@ type Config struct {
 	BeforeSnapshot func(context.Context, *Replica)
 	// LargeRangeBytes is the size above which a range keeps its log for absent followers. If it is 0, no range does.
 	LargeRangeBytes int64
+	// TinyLogs divides the sizes at which logs are truncated by 1,024, so that tests soon outrun a follower.
+	TinyLogs bool
 	// Failed is called when the store has stopped because of a broken invariant or a failed write. The node must then
 	// stop too.
 	Failed func(error)
@@ -530,6 +532,8 @@ func (s *Store) HandleMessages(messages []Message) {
 			s.handleMissingReplica(m)
 		} else if m.To.Replica == r.replicaID && m.report != nil {
 			r.report(m.From.Replica, *m.report)
+		} else if m.To.Replica == r.replicaID && m.Missing {
+			r.supplyMissing(m.From, m.Raft)
 		} else if m.To.Replica == r.replicaID {
 			r.receive(*m)
 		}

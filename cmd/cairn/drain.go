@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -24,6 +25,9 @@ transactions finish, and transfers its leases to other nodes. Clients that are
 still connected after --timeout are disconnected. A drained node serves clients
 again after a restart.
 
+If another node is still catching up after an outage, stopping this one would
+make data unavailable. The command waits for that too, and fails after --timeout.
+
 Without an ID, the node at --host is drained.
 
   cairn node drain --host=127.0.0.1:26357
@@ -43,7 +47,7 @@ Without an ID, the node at --host is drained.
 			} else if len(ids) == 1 {
 				id = ids[0]
 			}
-			out := cmd.OutOrStdout()
+			out, deadline := cmd.OutOrStdout(), time.Now().Add(timeout)
 			for last := (node.DrainStatus{Connections: -1}); ; {
 				status, err := connection.Drain(cmd.Context(), id, timeout)
 				if err != nil {
@@ -53,16 +57,12 @@ Without an ID, the node at --host is drained.
 					fmt.Fprintf(out, "node %d: %d connections and %d leases left\n", status.Node, status.Connections,
 						status.Leases)
 				}
+				if status.Needed > 0 && status.Needed != last.Needed {
+					fmt.Fprintf(out, "node %d: other nodes are catching up on %d ranges\n", status.Node, status.Needed)
+				}
 				last = *status
-				if status.Done {
-					if status.Leases > 0 {
-						return &node.HintError{
-							Err:  fmt.Errorf("node %d still holds %d leases", status.Node, status.Leases),
-							Hint: "run the command again, or stop the node: the leases then move within seconds",
-						}
-					}
-					fmt.Fprintf(out, "node %d: drained; it can be stopped\n", status.Node)
-					return nil
+				if status.Done && (status.Needed == 0 || time.Now().After(deadline)) {
+					return reportDrained(out, status)
 				}
 				select {
 				case <-cmd.Context().Done():
@@ -73,6 +73,24 @@ Without an ID, the node at --host is drained.
 		},
 	}
 	connectionFlags(cmd, &connection)
-	cmd.Flags().DurationVar(&timeout, "timeout", timeout, "how long to wait for clients to disconnect")
+	cmd.Flags().DurationVar(&timeout, "timeout", timeout, "how long to wait for clients and for lagging nodes")
 	return cmd
+}
+
+// reportDrained says that a node can be stopped, or returns the reason why it should not be.
+func reportDrained(out io.Writer, status *node.DrainStatus) error {
+	switch {
+	case status.Needed > 0:
+		return &node.HintError{
+			Err:  fmt.Errorf("%d ranges need node %d until other nodes have caught up", status.Needed, status.Node),
+			Hint: "leave the node running, and run the command again with a longer --timeout",
+		}
+	case status.Leases > 0:
+		return &node.HintError{
+			Err:  fmt.Errorf("node %d still holds %d leases", status.Node, status.Leases),
+			Hint: "run the command again, or stop the node: the leases then move within seconds",
+		}
+	}
+	fmt.Fprintf(out, "node %d: drained; it can be stopped\n", status.Node)
+	return nil
 }

@@ -83,6 +83,8 @@ type Config struct {
 	// TinyLimits makes transactions flush their writes and store their locks almost at once, as otherwise only very
 	// large ones do. It also makes ranges of some kilobytes count as large.
 	TinyLimits bool
+	// TinyLogs is passed on in raftstore.Config.
+	TinyLogs bool
 	// TakeCommitFault is as in sql.Config.
 	TakeCommitFault func(sql.CommitFault) bool
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -24,6 +25,9 @@ type DrainStatus struct {
 	// Connections and Leases count the remaining client connections and transferable leases.
 	Connections int `json:"connections"`
 	Leases      int `json:"leases"`
+	// Needed counts the ranges that would be unavailable without the node, because other nodes are still catching up.
+	// It is set together with Done.
+	Needed int `json:"needed"`
 	// Done is true if the drain has finished or timed out.
 	Done bool `json:"done"`
 }
@@ -73,10 +77,23 @@ func (n *Node) handleDrain(ctx context.Context, r *drainRequest) (*DrainStatus, 
 		if n.kv.LeasesToMove() > 0 {
 			n.config.Logger.Info("transferred late leases", "error", n.kv.Drain(bounded))
 		}
+		status.Needed = topology{n}.reports(ctx).needing(n.identity.Node, n.directory.Live)
 	default:
 	}
 	status.Connections, status.Leases = n.sql.Sessions(), n.kv.LeasesToMove()
-	return status, nil
+	return status, ctx.Err()
+}
+
+// needing returns DrainStatus.Needed of a node.
+func (reports rangeReports) needing(node kvpb.NodeID, live func(kvpb.NodeID) bool) (count int) {
+	for _, r := range reports.current() {
+		remains := func(m kvpb.ReplicaDescriptor) bool { return m.Node != node && live(m.Node) }
+		ready := func(m kvpb.ReplicaDescriptor) bool { return remains(m) && !slices.Contains(r.Lagging, m.Node) }
+		if r.Descriptor.HasQuorum(remains) && !r.Descriptor.HasQuorum(ready) {
+			count++
+		}
+	}
+	return count
 }
 
 // beginDrain starts disconnecting clients and transferring leases in the background. Later calls do nothing.

@@ -328,6 +328,7 @@ func (n *Node) startKV(running context.Context) error {
 		AwaitPolicies:  true,
 		ProcessorTime:  processorTime,
 		PieceBytes:     pieceBytes,
+		TinyLogs:       n.config.TinyLogs,
 		LockBytes:      lockBytes,
 		LastKnownRange: n.recovery.lastRange(),
 	})

@@ -115,6 +115,11 @@ func askForStatus[Request, Result any](
 
 // Ranges implements feature.Topology.
 func (t topology) Ranges(ctx context.Context) ([]feature.RangeStatus, error) {
+	return t.reports(ctx).ranges(), ctx.Err()
+}
+
+// reports asks all live nodes about their replicas.
+func (t topology) reports(ctx context.Context) rangeReports {
 	var mu sync.Mutex // guards reports
 	reports := rangeReports{}
 	t.node.askLiveNodes(func(s cluster.Status) {
@@ -132,7 +137,7 @@ func (t topology) Ranges(ctx context.Context) ([]feature.RangeStatus, error) {
 			request.From = keys.Next(page.Replicas[len(page.Replicas)-1].Descriptor.Start)
 		}
 	})
-	return reports.ranges(), ctx.Err()
+	return reports
 }
 
 // rangeReports holds the best report of each range: the newest, and among those the leaseholder's.

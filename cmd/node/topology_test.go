@@ -80,3 +80,16 @@ func TestRangeReportsDropStaleRangesAndShowGaps(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestRangesThatNeedADrainedNode(t *testing.T) {
+	d := kvpb.RangeDescriptor{Replicas: []kvpb.ReplicaDescriptor{{Node: 1}, {Node: 2}, {Node: 3}}}
+	for _, c := range []struct {
+		lagging, dead kvpb.NodeID
+		want          int
+	}{{0, 0, 0}, {1, 0, 0}, {2, 0, 1}, {2, 2, 0}} {
+		reports := rangeReports{1: {Descriptor: d, Lagging: []kvpb.NodeID{c.lagging}}}
+		if reports.needing(1, func(id kvpb.NodeID) bool { return id != c.dead }) != c.want {
+			t.Errorf("%+v has the wrong count", c)
+		}
+	}
+}

@@ -26,6 +26,7 @@ const (
 	LinkBypassed
 	LargeRangeDivided
 	ColocatedSnapshot
+	CandidateSentSnapshot
 	probeCount
 )
 
@@ -44,6 +45,7 @@ var probeNames = [probeCount]string{
 	LinkBypassed:              "a broken link was bypassed",
 	LargeRangeDivided:         "a large range was divided into pieces",
 	ColocatedSnapshot:         "a snapshot had parts of colocated indexes",
+	CandidateSentSnapshot:     "a candidate supplied a missing replica",
 }
 
 // reached is shared by all nodes of a process, so it is written only under the build tag "invariants".

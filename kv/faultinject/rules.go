@@ -225,6 +225,9 @@ const (
 	// LargeRangesKeepTheLog requires a large range to keep its log for an absent follower. If it is broken, a short
 	// outage causes snapshots.
 	LargeRangesKeepTheLog
+	// CandidatesSupplyVoters requires a candidate to send a snapshot to a voter that has missed the range's creation.
+	// If it is broken, the pieces of a large range can stay without a leader although most nodes run.
+	CandidatesSupplyVoters
 	// PartsCoverTheRange requires background work to visit all parts of a large range. If it is broken, the last one is
 	// left out.
 	PartsCoverTheRange
@@ -311,6 +314,7 @@ var names = [count]string{
 	LongScansPassTheBarrier:      "a long scan passes the clock barrier",
 	SnapshotsArePieces:           "a large range is copied in pieces",
 	LargeRangesKeepTheLog:        "a large range keeps its log for absent followers",
+	CandidatesSupplyVoters:       "a candidate supplies a missing replica",
 	PartsCoverTheRange:           "the parts of a large range cover it",
 }
 

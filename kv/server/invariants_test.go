@@ -47,9 +47,10 @@ func TestBrokenRulesViolateInvariants(t *testing.T) {
 
 func TestBrokenRulesOfLargeRanges(t *testing.T) {
 	detectors := map[faultinject.Rule]struct{ test, message string }{
-		faultinject.SnapshotsArePieces:    {"TestLargeRangeIsReplicatedInPiecesAndMerged", "a snapshot had"},
-		faultinject.LargeRangesKeepTheLog: {"TestShortOutageCausesNoSnapshot", "the follower needed snapshots"},
-		faultinject.PartsCoverTheRange:    {"TestConsistencyCheckCoversAllParts", "found 0 divergent replicas"},
+		faultinject.SnapshotsArePieces:     {"TestLargeRangeIsReplicatedInPiecesAndMerged", "a snapshot had"},
+		faultinject.LargeRangesKeepTheLog:  {"TestShortOutageCausesNoSnapshot", "the follower needed snapshots"},
+		faultinject.CandidatesSupplyVoters: {"TestCatchUpOutlivesItsSender", "the two remaining nodes"},
+		faultinject.PartsCoverTheRange:     {"TestConsistencyCheckCoversAllParts", "found 0 divergent replicas"},
 	}
 	for _, rule := range faultinject.All() {
 		if !rule.OfLargeRanges() {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -123,6 +124,42 @@ func TestShortOutageCausesNoSnapshot(t *testing.T) {
 	})
 }
 
+// TestSplitDuringOutageKeepsTheLog leaves the log of a large range with a small one.
+func TestSplitDuringOutageKeepsTheLog(t *testing.T) {
+	withLargeRange(t, smallPieces, func(t *testing.T, ctx context.Context, c *testCluster) {
+		absent, at := c.follower(), []byte("\x04k")
+		disk := c.stop(absent, false)
+		c.fill(ctx, "m", 12, 1<<20)
+		c.sendAs(ctx, nil, kvpb.Request{Kind: kvpb.AdminSplit, Key: at, Admin: &kvpb.AdminArgs{SplitKey: at}})
+		c.flush()
+		c.work(ctx, "\x04a", 20*time.Second)
+		absent = c.start(absent.id, disk)
+		c.checkReplicas(ctx)
+		if _, received := absent.server.store.SnapshotBytes(); received > 0 {
+			t.Errorf("the follower needed snapshots of %d bytes", received)
+		}
+	})
+}
+
+// TestCatchUpOutlivesItsSender kills the leaseholder while a follower lacks pieces, whose elections then need its vote.
+func TestCatchUpOutlivesItsSender(t *testing.T) {
+	withOutrunFollower(t, func(t *testing.T, ctx context.Context, c *testCluster, absent *testNode, total int64) {
+		var sender *testNode
+		for _, n := range c.running() {
+			raft, ok := n.server.store.ReplicaFor([]byte("\x04z"))
+			if ok && slices.Equal(raft.Lagging(), []kvpb.NodeID{absent.server.Node}) {
+				sender = n
+			}
+		}
+		if sender == nil {
+			t.Fatal("no leader reports that the follower lacks the last piece")
+		}
+		c.stop(sender, true)
+		c.await("the two remaining nodes agree", time.Minute, func() bool { return absent.dataBytes() >= total })
+		c.fill(ctx, "m", 70, 1)
+	})
+}
+
 func (c *testCluster) flush() {
 	for _, n := range c.running() {
 		if err := n.engines.State.Flush(); err != nil {
@@ -131,10 +168,11 @@ func (c *testCluster) flush() {
 	}
 }
 
-// TestInterruptedCatchUpResumes outruns the log of a follower, and crashes it when it has received half of the data.
-func TestInterruptedCatchUpResumes(t *testing.T) {
-	const pieceBytes = 12 << 20
-	configure := func(c *Config) { c.PieceBytes, c.MergeAfter = pieceBytes, time.Minute }
+const outrunPieceBytes = 12 << 20
+
+// withOutrunFollower outruns the log of a follower, and runs a test when that has received half of the total bytes.
+func withOutrunFollower(t *testing.T, test func(*testing.T, context.Context, *testCluster, *testNode, int64)) {
+	configure := func(c *Config) { c.PieceBytes, c.MergeAfter = outrunPieceBytes, time.Minute }
 	synctest.Test(t, func(t *testing.T) {
 		ctx := t.Context()
 		c, stop := routedCluster(t, ctx, configure)
@@ -151,14 +189,20 @@ func TestInterruptedCatchUpResumes(t *testing.T) {
 		for absent.dataBytes() < total/2 {
 			time.Sleep(5 * time.Millisecond)
 		}
+		test(t, ctx, c, absent, total)
+	})
+}
+
+func TestInterruptedCatchUpResumes(t *testing.T) {
+	withOutrunFollower(t, func(t *testing.T, ctx context.Context, c *testCluster, absent *testNode, total int64) {
 		absent = c.start(absent.id, c.stop(absent, true))
 		kept := absent.dataBytes()
 		if kept < total/3 || kept >= total {
 			t.Errorf("the follower has %d of %d bytes after its crash", kept, total)
 		}
 		c.await("the follower has all data", time.Minute, func() bool { return absent.dataBytes() >= total })
-		c.expectOnlyPieces(pieceBytes)
-		if _, received := absent.server.store.SnapshotBytes(); received > total-kept+pieceBytes {
+		c.expectOnlyPieces(outrunPieceBytes)
+		if _, received := absent.server.store.SnapshotBytes(); received > total-kept+outrunPieceBytes {
 			t.Errorf("the follower lacked %d bytes, and has received %d", total-kept, received)
 		}
 		c.await("the pieces are merged", 20*time.Minute, func() bool { return len(c.ranges(ctx)) == 1 })

@@ -14,7 +14,7 @@ import (
 )
 
 // Rewrite replicates the current content of a span again, for a replica that has lost it; see raftstore/repair.go. It
-// fails unless this store has or can acquire the range's lease.
+// fails unless this store leads the range.
 func (s *Server) Rewrite(ctx context.Context, q *raftstore.RewriteRequest) (*raftstore.RewriteResponse, error) {
 	if !s.serving.TryRLock() {
 		return nil, errStopping
@@ -26,6 +26,9 @@ func (s *Server) Rewrite(ctx context.Context, q *raftstore.RewriteRequest) (*raf
 	raft, ok := s.store.Replica(q.Range)
 	if !ok {
 		return nil, &kvpb.RangeNotFoundError{Range: q.Range, Store: s.Store}
+	}
+	if raft.HasGaps() {
+		return raft.RewriteWithoutLease(ctx, *q)
 	}
 	r := s.acquire(raft)
 	defer r.release()

@@ -12,6 +12,8 @@ type ReplicaStatus struct {
 	// Serves is set if the replica holds the lease, or leads an idle range and will acquire it for the next request.
 	Serves                       bool `json:",omitempty"`
 	Underreplicated, Unavailable bool `json:",omitempty"`
+	// Lagging is the result of raftstore.Replica.Lagging.
+	Lagging []kvpb.NodeID `json:",omitempty"`
 	// Violation describes how the range departs from its placement policy, if it does.
 	Violation string `json:",omitempty"`
 	// LiveBytes and TotalBytes are the logical sizes without and with old MVCC versions.
@@ -27,7 +29,7 @@ func (s *Server) ReplicaStatuses(from []byte, limit int) (all []ReplicaStatus) {
 		d, stats := raft.Descriptor(), raft.Statistics()
 		status := ReplicaStatus{
 			Descriptor: *d, Node: s.Node, Unavailable: !d.HasQuorum(s.isLive), Underreplicated: s.lacksVoters(d),
-			LiveBytes: stats.LiveBytes, TotalBytes: stats.KeyBytes + stats.ValueBytes,
+			LiveBytes: stats.LiveBytes, TotalBytes: stats.KeyBytes + stats.ValueBytes, Lagging: raft.Lagging(),
 		}
 		if lease := raft.Lease(now); lease.State == raftstore.LeaseExpired {
 			_, status.Serves = raft.Leader()

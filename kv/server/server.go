@@ -60,6 +60,8 @@ type Config struct {
 	// MaxRangeBytes is the size at which any range is split, and PieceBytes the size at which one is split if it may
 	// have to be copied to another store. The defaults are DefaultMaxRangeBytes and DefaultPieceBytes.
 	MaxRangeBytes, PieceBytes int64
+	// TinyLogs is passed on in raftstore.Config.
+	TinyLogs bool
 	// LockBytes is the memory for the locks of all ranges. Beyond it, transactions move their locks to storage. The
 	// default is DefaultLockBytes.
 	LockBytes int64
@@ -186,6 +188,7 @@ func Open(c Config) (*Server, error) {
 		Observer: s, Logger: c.Logger, Failed: c.Failed, Measure: measure,
 		BeforeSnapshot:         s.divideForSnapshot,
 		LargeRangeBytes:        c.PieceBytes,
+		TinyLogs:               c.TinyLogs,
 		Handover:               s.collectHandover,
 		OnProposalEnd:          c.OnProposalEnd,
 		ClosedLag:              c.ClosedLag,

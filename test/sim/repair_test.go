@@ -122,6 +122,27 @@ func TestDamagedMajorityIsRepaired(t *testing.T) {
 	})
 }
 
+// TestDamagedReplicasRepairEachOther damages all replicas of a range, two of them in the same rows.
+func TestDamagedReplicasRepairEachOther(t *testing.T) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
+		r.fillSSTables(r.Machines()...)
+		for i, m := range r.Machines() {
+			m.Kill()
+			r.must(damage.FlipInLargestTableAt(m.Disk().Files(), cluster.StoreDir, []int{68, 68, 90}[i]))
+		}
+		for _, m := range r.Machines() {
+			m.Start()
+		}
+		for _, m := range r.Machines() {
+			r.must(r.start(m))
+		}
+		r.write(2, 100)
+		for _, m := range r.Machines() {
+			r.checkRepaired(m)
+		}
+	})
+}
+
 // TestDamagedReplicaKeepsTheQuorum repairs a node while another one is down.
 func TestDamagedReplicaKeepsTheQuorum(t *testing.T) {
 	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {

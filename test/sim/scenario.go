@@ -53,8 +53,8 @@ type Scenario struct {
 	// MayStop allows nodes to stop themselves. Unchecked disables the history checks, for scenarios in which clocks
 	// exceed the maximum offset.
 	MayStop, Unchecked bool
-	// TinyLimits is passed on in node.Config.
-	TinyLimits bool
+	// TinyLimits and TinyLogs are passed on in node.Config.
+	TinyLimits, TinyLogs bool
 	// Colocated is passed on in workload.Env.
 	Colocated bool
 	// Prepared, if set, is called when the clients are about to begin.
@@ -126,7 +126,7 @@ const finishTimeout = 5 * time.Minute
 func run(t *testing.T, s Scenario, seed uint64, record *record) Statistics {
 	began := time.Now()
 	c := cluster.Start(t, cluster.Options{Nodes: s.Nodes, Seed: seed, Skewed: true, MayStop: s.MayStop,
-		Configure: func(_ int, c *node.Config) { c.TinyLimits = s.TinyLimits }})
+		Configure: func(_ int, c *node.Config) { c.TinyLimits, c.TinyLogs = s.TinyLimits, s.TinyLogs }})
 	e := &workload.Env{Cluster: c, Began: began, Colocated: s.Colocated, Record: func(entry any) {
 		record.add(recordLine{Time: time.Since(began), Operation: fmt.Sprintf("%T%+v", entry, entry)})
 	}}

@@ -170,6 +170,19 @@ var scenarios = []Scenario{
 	colocated("transactions", 4, mixedTransactions),
 	colocated("streams and schemas", 4, streamsAndSchemas),
 	tiny(colocated("locks, tiny limits", 5, locksAndPrepared)),
+	// The logs outrun an absent node, and the next node fails before that one has received all pieces.
+	{
+		Name: "outrun followers", Nodes: 3, Workloads: withBallast, Clients: 6, For: 60 * time.Second,
+		Think: 100 * time.Millisecond, TinyLimits: true, TinyLogs: true,
+		Plan: nemesis.Plan{
+			Faults: []nemesis.Fault{nemesis.Kill, nemesis.Partition, nemesis.Split, nemesis.Merge, nemesis.Transfer},
+			Pause:  4 * time.Second, Least: 8 * time.Second, Last: 6 * time.Second, Operate: time.Second,
+		},
+	},
+	{
+		Name: "tiny logs, everything", Nodes: 5, Workloads: withBallast, Clients: 8, For: 60 * time.Second,
+		Think: 100 * time.Millisecond, TinyLimits: true, TinyLogs: true, Colocated: true, Plan: everything,
+	},
 	// Each new replica makes its range divide, and the pieces are merged again.
 	{
 		Name: "large ranges, everything", Nodes: 3, Workloads: withBallast, Clients: 6, For: 40 * time.Second,

@@ -128,7 +128,10 @@ func (a Action) Apply(fs vfs.FS, name string, random *rand.Rand) error {
 // FlipInLargestTable inverts a bit in the middle data block of the state database's largest SSTable. It does so in
 // place, so that a running node reads it. Of SSTables with about the same size it takes the newest, because a crash
 // can bring back the deleted input of a compaction.
-func FlipInLargestTable(fs vfs.FS, dir string) error {
+func FlipInLargestTable(fs vfs.FS, dir string) error { return FlipInLargestTableAt(fs, dir, 50) }
+
+// FlipInLargestTableAt is like FlipInLargestTable, but damages the block after a percentage of the others.
+func FlipInLargestTableAt(fs vfs.FS, dir string, percent int) error {
 	names, err := entries(fs, dir)
 	if err != nil {
 		return err
@@ -157,7 +160,7 @@ func FlipInLargestTable(fs vfs.FS, dir string) error {
 		return err
 	}
 	// Pebble searches a corrupt block for the flipped bit, which takes seconds unless it is near the beginning.
-	offset := int(layout.Data[len(layout.Data)/2].Offset)
+	offset := int(layout.Data[len(layout.Data)*percent/100].Offset)
 	return overwrite(fs, largest, content[offset]^1, offset)
 }
 
