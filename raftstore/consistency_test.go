@@ -126,6 +126,8 @@ func TestCheckFindsWhatWasChangedBehindAReplicasBack(t *testing.T) {
 		if len(v.Agreeing) != 2 || len(v.Divergent) != 1 || v.Divergent[0].Store != victim.id {
 			t.Errorf("store %d was corrupted; the verdict is %+v", victim.id, v)
 		}
+		close(done)
+		<-ended
 		setCut(net, victim.id, true)
 		begin := time.Now()
 		if v := check(); len(v.Unknown) != 1 || v.Unknown[0].Store != victim.id || len(v.Agreeing) != 2 {
@@ -134,8 +136,6 @@ func TestCheckFindsWhatWasChangedBehindAReplicasBack(t *testing.T) {
 		if took := time.Since(begin); took > 2*checkReportTimeout {
 			t.Errorf("the check took %s", took)
 		}
-		close(done)
-		<-ended
 		stopMachines(machines, net)
 	})
 }

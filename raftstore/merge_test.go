@@ -213,7 +213,7 @@ func TestThawedRangeGoesOnAndTheMergeIsVoid(t *testing.T) {
 // TestMergeSurvivesCrashes crashes stores at random points of a merge, with or without a flush, and then completes the
 // merge.
 func TestMergeSurvivesCrashes(t *testing.T) {
-	for seed := range uint64(24) {
+	for seed := range unlessShort[uint64](24, 8) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { crashMerge(t, seed) })
 		})

@@ -56,9 +56,9 @@ func TestQuiescedRangesKeepTheirLease(t *testing.T) {
 		entries := r.mu.log.last
 		r.mu.Unlock()
 		before := r.Lease(r.store.Clock.Now())
-		time.Sleep(time.Hour)
+		time.Sleep(unlessShort(time.Hour, 5*time.Minute))
 		if l := r.Lease(r.store.Clock.Now()); !l.Mine || l.State != LeaseUsable || l.Sequence != before.Sequence {
-			t.Errorf("an hour later the lease is %+v", l)
+			t.Errorf("much later the lease is %+v", l)
 		}
 		for _, m := range machines {
 			if isActive(m, 1) {

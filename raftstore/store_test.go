@@ -510,3 +510,11 @@ func TestProposalsOfACutOffLeaderEnd(t *testing.T) {
 		net.wait.Wait()
 	})
 }
+
+// unlessShort returns the size of a test in make long-test, or its size with -short.
+func unlessShort[T any](long, short T) T {
+	if testing.Short() {
+		return short
+	}
+	return long
+}

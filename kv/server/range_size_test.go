@@ -168,11 +168,11 @@ func (c *testCluster) flush() {
 	}
 }
 
-const outrunPieceBytes = 12 << 20
+const outrunPieceBytes = 768 << 10
 
 // withOutrunFollower outruns the log of a follower, and runs a test when that has received half of the total bytes.
 func withOutrunFollower(t *testing.T, test func(*testing.T, context.Context, *testCluster, *testNode, int64)) {
-	configure := func(c *Config) { c.PieceBytes, c.MergeAfter = outrunPieceBytes, time.Minute }
+	configure := func(c *Config) { c.PieceBytes, c.MergeAfter, c.TinyLogs = outrunPieceBytes, time.Minute, true }
 	synctest.Test(t, func(t *testing.T) {
 		ctx := t.Context()
 		c, stop := routedCluster(t, ctx, configure)
@@ -181,13 +181,13 @@ func withOutrunFollower(t *testing.T, test func(*testing.T, context.Context, *te
 		c.fill(ctx, "k", 1, 1)
 		absent := c.follower()
 		disk := c.stop(absent, false)
-		c.fill(ctx, "m", 70, 1<<20)
+		c.fill(ctx, "m", 70, 64<<10)
 		c.flush()
 		c.work(ctx, "\x04k", 10*time.Second)
 		total := c.running()[0].dataBytes()
 		absent = c.start(absent.id, disk)
 		for absent.dataBytes() < total/2 {
-			time.Sleep(5 * time.Millisecond)
+			time.Sleep(time.Millisecond)
 		}
 		test(t, ctx, c, absent, total)
 	})

@@ -361,7 +361,7 @@ func TestScenarios(t *testing.T) {
 			}
 			if testing.Short() && s.Burst == 0 {
 				// The light scenarios inject more faults in less time.
-				s.For, s.Think = min(s.For, 20*time.Second), 2*s.Think
+				s.For, s.Think = min(s.For, 20*time.Second), 4*s.Think
 			}
 			Seeds(t, 1, func(t *testing.T, seed uint64) { Run(t, s, seed) })
 		})

@@ -211,6 +211,10 @@ func run(t testing.TB, c *pgx.Conn, format string, args ...any) {
 // TestRandomConditions compares the results of random conditions and orderings on two tables with the same rows, of
 // which one has an index. Between rounds it changes the rows, partly in transactions that roll back.
 func TestRandomConditions(t *testing.T) {
+	count := *rounds
+	if testing.Short() {
+		count = 1
+	}
 	c := connect(t, start(t))
 	run(t, c, "%s", generators)
 	for i, s := range scenarios {
@@ -227,7 +231,7 @@ func TestRandomConditions(t *testing.T) {
 			}
 			x.insert(0, 300)
 			run(t, c, "CREATE INDEX the_index ON indexed USING %s", s.index)
-			for round := range *rounds {
+			for round := range count {
 				run(t, c, "BEGIN")
 				x.change(random, round)
 				x.compare()

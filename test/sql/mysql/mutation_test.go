@@ -60,6 +60,9 @@ func mutated(random *rand.Rand, statement, other string) string {
 // TestMutations runs the statements of the test files and random mutations of them. No statement may cause an internal
 // error.
 func TestMutations(t *testing.T) {
+	if testing.Short() {
+		*mutations = 1
+	}
 	names, err := filepath.Glob(*files)
 	if err != nil {
 		t.Fatal(err)

@@ -157,6 +157,9 @@ func (c *comparison) transaction() {
 }
 
 func TestRandomStatements(t *testing.T) {
+	if testing.Short() {
+		*seeds = min(*seeds, 2)
+	}
 	n := startNode(t)
 	for seed := range *seeds {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
