@@ -25,8 +25,8 @@ import (
 //
 // Raft limits the entries in flight to each follower. Proposals wait while a follower that is making progress is more
 // than backlogBytes behind, and while the store's undecided proposals exceed engine.Memory.InFlight. The log is
-// retained for such a follower up to maxLogBytes or the size of the range, whichever is more. A reachable follower that
-// makes no progress for stuckFollowerTicks no longer holds anything back, and will need a snapshot.
+// retained for such a follower up to maxLogBytes or the size of one snapshot, whichever is more. A reachable follower
+// that makes no progress for stuckFollowerTicks no longer holds anything back, and will need a snapshot.
 //
 // A snapshot of a large range (Config.LargeRangeBytes) costs far more than its log, and a short outage would otherwise
 // cause one. All replicas of such a range therefore keep the log for any absent follower, up to a share of the range's
@@ -250,10 +250,11 @@ func (r *Replica) maybeTruncateLog(leads bool) {
 	}
 	bytes, begin := r.mu.log.bytes, r.mu.log.truncatedIndex
 	stake, full := r.bytesAtStakeLocked(), r.store.Engines.Full()
+	share := stake / largeLogShare
 	switch {
-	case bytes > r.logLimit(maxLogBytes) && (full || bytes > stake):
+	case bytes > r.logLimit(maxLogBytes) && (full || bytes > max(share, min(stake, r.store.LargeRangeBytes))):
 		to = r.mu.log.last
-	case r.keepsLogLocked() && !full && bytes <= max(r.logLimit(maxLogBytes), stake/largeLogShare):
+	case r.keepsLogLocked() && !full && bytes <= max(r.logLimit(maxLogBytes), share):
 		to = min(to, r.replicatedLocked())
 	}
 	r.mu.Unlock()

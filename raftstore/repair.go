@@ -138,6 +138,8 @@ type RewriteResponse struct {
 	End, Resume []byte
 	Index       uint64
 	SizeBytes   int
+	// Lost is set if nothing was rewritten, because the leader has lost the keys up to End too.
+	Lost bool
 }
 
 // rewriteBytes is the size at which a rewrite stops, because the range's requests wait for it. It may stop between two
@@ -188,10 +190,10 @@ func (r *Replica) RewriteWithoutLease(ctx context.Context, q RewriteRequest) (*R
 	c := &Command{Follows: r.raftMu.applied.index, LeaseSequence: r.raftMu.applied.lease.Sequence}
 	r.unlockRaft()
 	for _, gap := range r.gaps().Within(q.Span) {
+		if bytes.Equal(gap.Key, q.Span.Key) {
+			return &RewriteResponse{End: gap.EndKey, Lost: true}, nil
+		}
 		q.Span.EndKey = keys.Earlier(q.Span.EndKey, gap.Key)
-	}
-	if bytes.Equal(q.Span.Key, q.Span.EndKey) {
-		return nil, errors.New("the range's leader has lost the same keys")
 	}
 	batch := r.store.Engines.State.NewBatch()
 	defer batch.Close()
@@ -227,17 +229,20 @@ type RewriteFunc func(context.Context, kvpb.NodeID, *RewriteRequest) (*RewriteRe
 
 // FillGaps tries once to fill each of the store's gaps, and returns the last failure. Calls must not be concurrent.
 func (s *Store) FillGaps(ctx context.Context, rewrite RewriteFunc) error {
-	failure := s.closeUnusedGaps(ctx)
+	failure, earlier := s.closeUnusedGaps(ctx), s.partlyFilled
+	s.partlyFilled = map[*kvpb.RangeDescriptor][]kvpb.Span{}
 	for _, r := range s.Replicas() {
 		if !r.HasGaps() {
 			continue
 		}
 		d := r.Descriptor()
-		filled, err := r.fillGaps(ctx, d, rewrite)
+		filled, err := r.fillGaps(ctx, d, earlier[d], rewrite)
 		if d.Bounds().IsContiguous() {
 			err = errors.Join(err, s.Engines.CloseGaps(ctx, filled...))
 		} else if err == nil {
 			err = s.Engines.MarkValid(ctx, d.Bounds())
+		} else {
+			s.partlyFilled[d] = filled
 		}
 		if err != nil {
 			failure = fmt.Errorf("range %d: %w", r.id, err)
@@ -261,30 +266,34 @@ func (s *Store) closeUnusedGaps(ctx context.Context) error {
 	return s.Engines.CloseGaps(ctx, unused...)
 }
 
-// fillGaps returns the spans in which it has filled the keys of d, even after an error.
+// fillGaps adds to filled the spans in which it has filled the keys of d, even after an error.
 func (r *Replica) fillGaps(
-	ctx context.Context, d *kvpb.RangeDescriptor, rewrite RewriteFunc,
-) (filled []kvpb.Span, err error) {
+	ctx context.Context, d *kvpb.RangeDescriptor, filled []kvpb.Span, rewrite RewriteFunc,
+) (_ []kvpb.Span, skipped error) {
 	pace := pacer{bytesPerSecond: r.store.sendingPacer.bytesPerSecond}
 	indexes, err := engine.DividedIndexes(r.store.Engines.State, d.Bounds())
 	if err != nil {
-		return nil, err
+		return filled, err
 	}
-	for _, gap := range unfilledGaps(r.store.Engines, d) {
+	for _, gap := range unfilledGaps(r.store.Engines, d).Without(filled...) {
 		rest := &RewriteRequest{Range: r.id, Bounds: d.Bounds(), Indexes: indexes, Span: gap}
 		for bytes.Compare(rest.Span.Key, gap.EndKey) < 0 {
 			response, err := r.requestRewrite(ctx, rewrite, rest)
 			if err != nil {
 				return filled, err
 			}
-			filled = append(filled, kvpb.Span{Key: rest.Span.Key, EndKey: response.End})
+			if response.Lost {
+				skipped = errors.New("the range's leader has lost some of the same keys")
+			} else {
+				filled = append(filled, kvpb.Span{Key: rest.Span.Key, EndKey: response.End})
+			}
 			rest.Span.Key, rest.Resume = response.End, response.Resume
 			if err := pace.wait(ctx, response.SizeBytes); err != nil {
 				return filled, err
 			}
 		}
 	}
-	return filled, nil
+	return filled, skipped
 }
 
 // rewriteTimeout keeps one unavailable range from holding up the repair of the others.

@@ -182,6 +182,8 @@ type Store struct {
 	wakeQueues    wakeQueues   // guarded by wakeMu
 	// ticksResumed is signaled when a replica is added to the wake queues.
 	ticksResumed chan struct{}
+	// partlyFilled belongs to FillGaps. It has the progress of the ranges that share their gaps with others.
+	partlyFilled map[*kvpb.RangeDescriptor][]kvpb.Span
 }
 
 // Open loads the replicas of a store and starts Raft processing. The transport may deliver messages once it has

@@ -57,11 +57,13 @@ Without an ID, the node at --host is drained.
 					fmt.Fprintf(out, "node %d: %d connections and %d leases left\n", status.Node, status.Connections,
 						status.Leases)
 				}
-				if status.Needed > 0 && status.Needed != last.Needed {
-					fmt.Fprintf(out, "node %d: other nodes are catching up on %d ranges\n", status.Node, status.Needed)
+				if status.Lagging > 0 && status.Lagging != last.Lagging {
+					fmt.Fprintf(out, "node %d: other nodes are catching up on %d ranges\n", status.Node, status.Lagging)
 				}
 				last = *status
-				if status.Done && (status.Needed == 0 || time.Now().After(deadline)) {
+				if !status.Done {
+					deadline = time.Now().Add(timeout)
+				} else if status.Lagging == 0 || time.Now().After(deadline) {
 					return reportDrained(out, status)
 				}
 				select {
@@ -80,9 +82,9 @@ Without an ID, the node at --host is drained.
 // reportDrained says that a node can be stopped, or returns the reason why it should not be.
 func reportDrained(out io.Writer, status *node.DrainStatus) error {
 	switch {
-	case status.Needed > 0:
+	case status.Lagging > 0:
 		return &node.HintError{
-			Err:  fmt.Errorf("%d ranges need node %d until other nodes have caught up", status.Needed, status.Node),
+			Err:  fmt.Errorf("%d ranges need node %d until other nodes have caught up", status.Lagging, status.Node),
 			Hint: "leave the node running, and run the command again with a longer --timeout",
 		}
 	case status.Leases > 0:
@@ -90,7 +92,11 @@ func reportDrained(out io.Writer, status *node.DrainStatus) error {
 			Err:  fmt.Errorf("node %d still holds %d leases", status.Node, status.Leases),
 			Hint: "run the command again, or stop the node: the leases then move within seconds",
 		}
+	case status.Vital > 0:
+		fmt.Fprintf(out, "node %d: drained, but too few other nodes run: stopping it makes %d ranges unavailable\n",
+			status.Node, status.Vital)
+	default:
+		fmt.Fprintf(out, "node %d: drained; it can be stopped\n", status.Node)
 	}
-	fmt.Fprintf(out, "node %d: drained; it can be stopped\n", status.Node)
 	return nil
 }

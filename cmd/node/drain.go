@@ -25,9 +25,10 @@ type DrainStatus struct {
 	// Connections and Leases count the remaining client connections and transferable leases.
 	Connections int `json:"connections"`
 	Leases      int `json:"leases"`
-	// Needed counts the ranges that would be unavailable without the node, because other nodes are still catching up.
-	// It is set together with Done.
-	Needed int `json:"needed"`
+	// Lagging and Vital count the replicated ranges that would be unavailable without the node, because other nodes
+	// are still catching up, or because too few others run. They are set together with Done.
+	Lagging int `json:"lagging"`
+	Vital   int `json:"vital"`
 	// Done is true if the drain has finished or timed out.
 	Done bool `json:"done"`
 }
@@ -77,23 +78,29 @@ func (n *Node) handleDrain(ctx context.Context, r *drainRequest) (*DrainStatus, 
 		if n.kv.LeasesToMove() > 0 {
 			n.config.Logger.Info("transferred late leases", "error", n.kv.Drain(bounded))
 		}
-		status.Needed = topology{n}.reports(ctx).needing(n.identity.Node, n.directory.Live)
+		status.Lagging, status.Vital = topology{n}.reports(ctx).needing(n.identity.Node, n.directory.Live)
 	default:
 	}
 	status.Connections, status.Leases = n.sql.Sessions(), n.kv.LeasesToMove()
 	return status, ctx.Err()
 }
 
-// needing returns DrainStatus.Needed of a node.
-func (reports rangeReports) needing(node kvpb.NodeID, live func(kvpb.NodeID) bool) (count int) {
+// needing returns DrainStatus.Lagging and Vital of a node.
+func (reports rangeReports) needing(node kvpb.NodeID, live func(kvpb.NodeID) bool) (lagging, vital int) {
+	remains := func(m kvpb.ReplicaDescriptor) bool { return m.Node != node && live(m.Node) }
 	for _, r := range reports.current() {
-		remains := func(m kvpb.ReplicaDescriptor) bool { return m.Node != node && live(m.Node) }
-		ready := func(m kvpb.ReplicaDescriptor) bool { return remains(m) && !slices.Contains(r.Lagging, m.Node) }
-		if r.Descriptor.HasQuorum(remains) && !r.Descriptor.HasQuorum(ready) {
-			count++
+		ready := func(m kvpb.ReplicaDescriptor) bool {
+			return remains(m) && slices.Contains(r.reporters, m.Node) && !slices.Contains(r.lagging, m.Node)
+		}
+		switch {
+		case len(r.Descriptor.Replicas) == 1 || !slices.Contains(r.reporters, node):
+		case !r.Descriptor.HasQuorum(remains):
+			vital++
+		case !r.Descriptor.HasQuorum(ready):
+			lagging++
 		}
 	}
-	return count
+	return lagging, vital
 }
 
 // beginDrain starts disconnecting clients and transferring leases in the background. Later calls do nothing.

@@ -141,20 +141,33 @@ func (t topology) reports(ctx context.Context) rangeReports {
 }
 
 // rangeReports holds the best report of each range: the newest, and among those the leaseholder's.
-type rangeReports map[kvpb.RangeID]server.ReplicaStatus
+type rangeReports map[kvpb.RangeID]rangeReport
+
+type rangeReport struct {
+	server.ReplicaStatus
+	// reporters have the newest descriptor, and lagging combines their ReplicaStatus.Lagging.
+	reporters, lagging []kvpb.NodeID
+}
 
 func (reports rangeReports) add(replicas []server.ReplicaStatus) {
 	for _, r := range replicas {
-		old, known := reports[r.Descriptor.Range]
-		if newer := r.Descriptor.Generation - old.Descriptor.Generation; !known || newer > 0 || newer == 0 && r.Serves {
-			reports[r.Descriptor.Range] = r
+		best, known := reports[r.Descriptor.Range]
+		switch {
+		case !known || r.Descriptor.Generation > best.Descriptor.Generation:
+			best = rangeReport{ReplicaStatus: r}
+		case r.Descriptor.Generation < best.Descriptor.Generation:
+			continue
+		case r.Serves:
+			best.ReplicaStatus = r
 		}
+		best.reporters, best.lagging = append(best.reporters, r.Node), append(best.lagging, r.Lagging...)
+		reports[r.Descriptor.Range] = best
 	}
 }
 
 // current returns the reports in key order, without those that a split or a merge has superseded.
-func (reports rangeReports) current() []server.ReplicaStatus {
-	sorted := slices.SortedFunc(maps.Values(reports), func(a, b server.ReplicaStatus) int {
+func (reports rangeReports) current() []rangeReport {
+	sorted := slices.SortedFunc(maps.Values(reports), func(a, b rangeReport) int {
 		return bytes.Compare(a.Descriptor.Start, b.Descriptor.Start)
 	})
 	kept := sorted[:0]
@@ -178,7 +191,7 @@ func (reports rangeReports) ranges() (all []feature.RangeStatus) {
 	}
 	for _, r := range reports.current() {
 		fillGap(r.Descriptor.Start)
-		all, covered = append(all, rangeStatusOf(r)), r.Descriptor.End
+		all, covered = append(all, rangeStatusOf(r.ReplicaStatus)), r.Descriptor.End
 	}
 	fillGap(keys.Max)
 	return all

@@ -84,12 +84,19 @@ func TestRangeReportsDropStaleRangesAndShowGaps(t *testing.T) {
 func TestRangesThatNeedADrainedNode(t *testing.T) {
 	d := kvpb.RangeDescriptor{Replicas: []kvpb.ReplicaDescriptor{{Node: 1}, {Node: 2}, {Node: 3}}}
 	for _, c := range []struct {
-		lagging, dead kvpb.NodeID
-		want          int
-	}{{0, 0, 0}, {1, 0, 0}, {2, 0, 1}, {2, 2, 0}} {
-		reports := rangeReports{1: {Descriptor: d, Lagging: []kvpb.NodeID{c.lagging}}}
-		if reports.needing(1, func(id kvpb.NodeID) bool { return id != c.dead }) != c.want {
-			t.Errorf("%+v has the wrong count", c)
+		behind, missing, dead kvpb.NodeID
+		lagging, vital        int
+	}{{}, {behind: 1}, {behind: 2, lagging: 1}, {missing: 2, lagging: 1}, {dead: 2, vital: 1}} {
+		reports := rangeReports{}
+		reports.add([]server.ReplicaStatus{{Descriptor: d, Node: 1, Lagging: []kvpb.NodeID{c.behind}}})
+		for _, node := range []kvpb.NodeID{2, 3} {
+			if node != c.missing {
+				reports.add([]server.ReplicaStatus{{Descriptor: d, Node: node, Serves: node == 3}})
+			}
+		}
+		lagging, vital := reports.needing(1, func(id kvpb.NodeID) bool { return id != c.dead })
+		if lagging != c.lagging || vital != c.vital {
+			t.Errorf("%+v: %d lagging and %d vital ranges", c, lagging, vital)
 		}
 	}
 }

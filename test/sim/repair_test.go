@@ -157,14 +157,15 @@ func TestDamagedReplicaKeepsTheQuorum(t *testing.T) {
 	})
 }
 
-// TestRepairOfColocatedRanges damages a group of colocated indexes, whose ranges share the gap.
+// TestRepairOfColocatedRanges damages a group of colocated indexes, whose ranges share the gaps. Each damaged block
+// is intact on only one node.
 func TestRepairOfColocatedRanges(t *testing.T) {
 	const indexes, tenants = 150, 3
 	keyOf := func(n int) []byte {
 		return keys.EncodeVarintAscending(keys.ColocatedIndex(5, firstDamageTable, uint32(n/tenants)), int64(n%tenants))
 	}
 	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
-		m, values := r.Machines()[1], make([][700]byte, indexes*tenants)
+		m, values := r.Machines()[1], make([][3000]byte, indexes*tenants)
 		for tenant := range tenants {
 			r.must(r.Split(t.Context(), keyOf(tenant)))
 		}
@@ -178,8 +179,17 @@ func TestRepairOfColocatedRanges(t *testing.T) {
 			})
 		}
 		r.Await("the replicas have caught up", r.IsCaughtUp)
-		m.Stop()
-		r.flip(m)
+		for _, each := range r.Machines() {
+			each.Stop()
+		}
+		for i, each := range r.Machines() {
+			for block := range 6 {
+				if block%3 != i {
+					r.must(damage.FlipInLargestTableAt(each.Disk().Files(), cluster.StoreDir, 15+15*block))
+				}
+			}
+			each.Start()
+		}
 		r.checkRepaired(m)
 		engines := m.Node().Server().Engines
 		stats, err := mvcc.Statistics(engines.State, kvpb.Bounds{Start: keys.ColocatedMin, End: keys.Max})
