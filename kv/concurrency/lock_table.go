@@ -24,6 +24,9 @@ type LockAccess struct {
 	// IfAbsent lets the request pass the holders of a row's key unless one of them is changing it. It may then lock or
 	// write the key only if Guard.Passed does not list it.
 	IfAbsent bool
+	// Resolves is set for an access without a lock whose evaluation cannot read past the intent of an ended
+	// transaction.
+	Resolves bool
 }
 
 // holderBytes estimates the memory of a lock with one holder, apart from its key.
@@ -372,7 +375,7 @@ func (t *lockTable) scan(g *Guard) decision {
 						t.releaseEnded(l, &ended.TxnMeta, ended.Status) // Evaluation reads past any intent.
 						continue
 					}
-					if access.Strength == kvpb.LockNone {
+					if access.Strength == kvpb.LockNone && !access.Resolves {
 						break // The read interprets the intent without resolving it.
 					}
 					g.addFinished(ended, l.key)

@@ -142,7 +142,7 @@ func (s *script) request(d *datadriven.TestData) Request {
 			switch strength, locks := strengths[a.Key]; {
 			case a.Key == "read":
 				r.Latches = append(r.Latches, Latch{Span: span(v), Timestamp: r.Timestamp})
-				r.Locks = append(r.Locks, LockAccess{Span: span(v)})
+				r.Locks = append(r.Locks, LockAccess{Span: span(v), Resolves: d.HasArg("resolves")})
 			case a.Key == "write":
 				r.Latches = append(r.Latches, Latch{Span: span(v), Timestamp: r.Timestamp, Write: true})
 				r.Locks = append(r.Locks, LockAccess{Span: span(v), Strength: kvpb.LockUpdate})

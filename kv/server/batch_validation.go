@@ -391,7 +391,7 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 		latch(span, true, x.writeAt)
 	case k == kvpb.Backfill:
 		latch(span, true, r.RefreshFrom)
-		q.Locks = append(q.Locks, concurrency.LockAccess{Span: span})
+		q.Locks = append(q.Locks, concurrency.LockAccess{Span: span, Resolves: true})
 	}
 }
 
