@@ -317,7 +317,7 @@ func (t *Txn) prepareAnchor(ctx context.Context, key []byte) {
 func (t *Txn) anchorLocked(key []byte) {
 	if t.txn.Key == nil {
 		c := t.changeLocked()
-		c.Key, c.Anchored = key, t.db.config.Clock.Now()
+		c.Key, c.Anchored = bytes.Clone(key), t.db.config.Clock.Now()
 	}
 	t.db.heartbeats.add(t)
 }
@@ -844,7 +844,7 @@ func (t *Txn) beginIntentsLocked(first []byte) {
 	if t.txn.Key == nil || t.txn.Sequence != t.sequence {
 		t.changeLocked().Sequence = t.sequence
 		if t.txn.Key == nil { // changeLocked has just made t.txn a private copy, so it can be modified.
-			t.txn.Key, t.txn.Anchored = first, t.db.config.Clock.Now()
+			t.txn.Key, t.txn.Anchored = bytes.Clone(first), t.db.config.Clock.Now()
 		}
 	}
 	t.db.heartbeats.add(t)

@@ -3,6 +3,7 @@
 package kvpb
 
 import (
+	"bytes"
 	"math"
 
 	"github.com/cairndb/cairn/kv/hlc"
@@ -88,7 +89,7 @@ type KeyValue struct {
 type TxnMeta struct {
 	ID TxnID
 	// Key is the anchor key, which determines the range of the transaction record. It is nil before the first write or
-	// lock.
+	// lock. It shares no memory with a batch, because lock tables and caches keep it long after the batch has ended.
 	Key []byte
 	// Epoch increases when the transaction restarts under the same ID.
 	Epoch int32
@@ -301,7 +302,7 @@ func (m *TxnMeta) Unmarshal(b []byte) error {
 		case 1:
 			d.Array(m.ID[:])
 		case 2:
-			m.Key = d.Bytes()
+			m.Key = bytes.Clone(d.Bytes())
 		case 3:
 			m.Epoch = int32(d.Int())
 		case 4:
