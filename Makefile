@@ -112,7 +112,8 @@ test.background:
 long-test: RACE += $(RACE_SQL)
 long-test: RACE_LONG :=
 long-test: SHORT :=
-long-test: deps lint test.unit test.simulation test.nodes test.race test.broken-rules test.dumps ## run the checks that are too slow for CI: staticcheck, races, all seeds
+long-test: ALSO := spin
+long-test: deps lint test.unit test.simulation test.nodes test.race test.broken-rules test.models test.dumps ## run the checks that are too slow for CI: staticcheck, races, all seeds
 
 test.unit: ## run the unit tests (all packages outside test/)
 	$(NODE_TEST) $(SHORT) $$($(GO) list ./... | grep -v /test/)
@@ -143,6 +144,10 @@ generate.metrics: build ## regenerate docs/reference/metrics.md from a running n
 test.broken-rules: ## disable safety rules one at a time and check that the simulation and the assertions detect them
 	$(TEST) -count=1 -tags brokenrules -run 'BrokenRules' ./test/sim
 	$(TEST) -count=1 -tags brokenrules,invariants -run 'BrokenRules' ./kv/server
+
+test.models: ALSO := spin
+test.models: deps ## check the models of replication protocols with Spin
+	test/sim/models/check.sh
 
 generate.protobuf: ## regenerate the .pb.go files from the .proto files
 	$(GO) run ./kv/wire/protogen
