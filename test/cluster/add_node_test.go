@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -62,7 +63,12 @@ const (
 func dismissFourth(b *testing.B, c *Cluster) {
 	first, fourth := c.Nodes[0], c.Nodes[3]
 	first.expect(b, true, nil, "setting", "set", "snapshot_rate", "500MiB/s")
-	first.expect(b, true, nil, "node", "decommission", fmt.Sprint(first.status(b, fourth).ID))
+	// The command has no timeout here, because it verifies all data first.
+	id := fmt.Sprint(first.status(b, fourth).ID)
+	out, err := exec.Command(Binary(b), "node", "decommission", id, "--host="+first.RPC).CombinedOutput()
+	if err != nil {
+		b.Fatalf("%v:\n%s", err, out)
+	}
 	first.expect(b, true, nil, "setting", "set", "snapshot_rate",
 		fmt.Sprintf("%dMiB/s", raftstore.DefaultSnapshotBytesPerSecond>>20))
 	<-fourth.Exited()
