@@ -97,18 +97,22 @@ func (w *Writer) CollectGarbage(span kvpb.Span, threshold hlc.Timestamp, limit i
 	return g, w.finishRun(&run, &g)
 }
 
-// SkipUnchanged returns a key in span, or its end, before which the span has no version after since.
-func SkipUnchanged(from engine.Reader, span kvpb.Span, since hlc.Timestamp) ([]byte, error) {
-	iter, err := from.NewIter(timeBound(span, since, hlc.MaxTimestamp))
+// SkipUnchanged returns a key in span, or its end, before which the span has no version in (since, until]. It
+// skips whole SSTable blocks by their timestamps, and steps over at most limit other versions.
+func SkipUnchanged(from engine.Reader, span kvpb.Span, since, until hlc.Timestamp, limit int) ([]byte, error) {
+	iter, err := from.NewIter(timeBound(span, since, until))
 	if err != nil {
 		return nil, err
 	}
 	defer iter.Close()
-	if !iter.First() {
-		return span.EndKey, iter.Error()
+	for iter.First(); iter.Valid(); iter.Next() {
+		key, at, err := engine.DecodeKey(iter.Key())
+		if err != nil || limit == 0 || since.Less(at) && at.LessEq(until) {
+			return bytes.Clone(key), err
+		}
+		limit--
 	}
-	key, _, err := engine.DecodeKey(iter.Key())
-	return bytes.Clone(key), err
+	return span.EndKey, iter.Error()
 }
 
 // Purge removes all versions of the first keys of span, up to about sizeBytes. It removes nothing if these keys have

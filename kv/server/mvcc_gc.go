@@ -101,9 +101,11 @@ const (
 )
 
 // gcChunk is the number of versions examined at a time, and chunkPause is the pause between chunks. They leave
-// processor time for clients, whose writes wait behind each deletion.
+// processor time for clients, whose writes wait behind each deletion. skipChunk is the number of versions whose
+// timestamps alone are read before a chunk.
 const (
 	gcChunk    = 2000
+	skipChunk  = 10 * gcChunk
 	chunkPause = 10 * time.Millisecond
 )
 
@@ -119,13 +121,13 @@ func (s *Server) cleanVersions(ctx context.Context, r *replica, now hlc.Timestam
 	return s.collectVersions(ctx, r, policy, now, chunkPause)
 }
 
-// sweep records that the keys of a range before end have no garbage below threshold. New garbage takes a later version,
-// so the next pass skips the SSTable blocks that have none. A version that is written into the past can leave garbage
-// there, which the next full pass finds.
+// sweep records that the keys of a range before end have no garbage below threshold. New garbage takes a version
+// between that threshold and the next, so the next pass skips the keys that have none. A version that is written into
+// the past can leave garbage there, which the next full pass finds.
 type sweep struct {
 	threshold hlc.Timestamp
 	end       []byte
-	full      hlc.Timestamp // the time of the last pass that skipped nothing
+	full      hlc.Timestamp // the time of the last pass that skipped only keys above its threshold
 }
 
 const fullPassInterval = 24 * time.Hour
@@ -149,10 +151,11 @@ func (s *Server) collectVersions(
 	if last == nil || bytes.Compare(last.end, bounds.End) < 0 || last.full.Add(fullPassInterval).Less(now) {
 		last = &sweep{full: now}
 	}
-	due, remaining := now, int64(0)
+	due, remaining, skips := now, int64(0), s.isLarge(r.raft)
 	collect := func(rest kvpb.Span) (_ []byte, err error) {
-		if !last.threshold.IsEmpty() {
-			if rest.Key, err = mvcc.SkipUnchanged(s.Engines.State, rest, last.threshold); err != nil {
+		if skips {
+			rest.Key, err = mvcc.SkipUnchanged(s.Engines.State, rest, last.threshold, threshold, skipChunk)
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -170,11 +173,13 @@ func (s *Server) collectVersions(
 	if err != nil {
 		return err
 	}
-	r.gc.due.Store(due.WallTime)
-	r.gc.remaining.Store(remaining)
-	if s.isLarge(r.raft) {
+	if skips { // The pass has not seen all of the recent garbage.
+		stats := r.raft.Statistics()
+		due, remaining = threshold, stats.VersionCount-stats.LiveCount
 		r.gc.swept.Store(&sweep{threshold: threshold, end: bounds.End, full: last.full})
 	}
+	r.gc.due.Store(due.WallTime)
+	r.gc.remaining.Store(remaining)
 	return nil
 }
 

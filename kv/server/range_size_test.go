@@ -276,8 +276,14 @@ func TestCollectionSkipsWhatIsUnchanged(t *testing.T) {
 		c.flush()
 		span := r.bounds().Extent()
 		span.Key = []byte("\x04k")
-		if key, err := mvcc.SkipUnchanged(n.engines.State, span, since); err != nil || string(key) < "\x04k0060" {
-			c.t.Errorf("a pass would begin at %q: %v", key, err)
+		until := n.clock.Now()
+		time.Sleep(time.Second)
+		c.fill(ctx, "k", 5, 10) // These versions are too recent, and in the memtable.
+		for limit, want := range map[int]string{skipChunk: "\x04z0000", 0: "\x04k0000"} {
+			key, err := mvcc.SkipUnchanged(n.engines.State, span, since, until, limit)
+			if err != nil || string(key) != want {
+				c.t.Errorf("with a limit of %d, a pass would begin at %q, want %q: %v", limit, key, want, err)
+			}
 		}
 	})
 }
