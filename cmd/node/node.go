@@ -150,7 +150,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	if c.Listen == nil {
-		c.Listen = func(address string) (net.Listener, error) { return net.Listen("tcp", address) }
+		c.Listen = listenTCP
 	}
 	if c.Binary.Own == 0 {
 		c.Binary = version.This

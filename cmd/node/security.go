@@ -139,10 +139,6 @@ func orTCP(dial rpc.DialFunc) rpc.DialFunc {
 	return dial
 }
 
-func dialTCP(ctx context.Context, address string) (net.Conn, error) {
-	return new(net.Dialer).DialContext(ctx, "tcp", address)
-}
-
 func dialTLS(config func(host string) *tls.Config) rpc.DialFunc {
 	return func(ctx context.Context, address string) (net.Conn, error) {
 		conn, err := dialTCP(ctx, address)

@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"net"
+	"syscall"
 	"time"
 )
 
@@ -12,12 +13,18 @@ import (
 // to notice. A request may wait for any time, because the kernel also acknowledges keepalive probes.
 const maxSilence = 3 * time.Second
 
+// TCPConn has the methods that a wrapper of a *net.TCPConn must keep, so that a silent peer is noticed.
+type TCPConn interface {
+	syscall.Conn
+	SetKeepAliveConfig(net.KeepAliveConfig) error
+}
+
 // limitSilence makes a TCP connection fail after maxSilence. It ignores other connections.
 func limitSilence(conn net.Conn) error {
 	if secured, ok := conn.(*tls.Conn); ok {
 		conn = secured.NetConn()
 	}
-	tcp, ok := conn.(*net.TCPConn)
+	tcp, ok := conn.(TCPConn)
 	if !ok {
 		return nil
 	}

@@ -2,13 +2,12 @@ package rpc
 
 import (
 	"errors"
-	"net"
 
 	"golang.org/x/sys/unix"
 )
 
 // limitRetransmission applies maxSilence to data in flight, during which TCP sends no keepalive probes.
-func limitRetransmission(conn *net.TCPConn) error {
+func limitRetransmission(conn TCPConn) error {
 	raw, err := conn.SyscallConn()
 	if err != nil {
 		return err

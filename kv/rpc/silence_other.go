@@ -2,7 +2,5 @@
 
 package rpc
 
-import "net"
-
 // limitRetransmission does nothing, because only Linux has TCP_USER_TIMEOUT.
-func limitRetransmission(*net.TCPConn) error { return nil }
+func limitRetransmission(TCPConn) error { return nil }
