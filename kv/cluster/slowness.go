@@ -28,7 +28,7 @@ const (
 	slowFactor       = 4
 	minSlowSync      = 2 * time.Millisecond
 	minSlowProcessor = 8 * time.Millisecond
-	// severeSamples in a row count without waiting for the median if they all reach SevereDelay.
+	// severeSamples in a row count without waiting for the median if they all reach SevereDelay, or all end one.
 	severeSamples = 3
 	// A hang counts after hangLag samples, by which time the peers have reported whether they had it too.
 	hangLag = 2
@@ -93,16 +93,20 @@ func longestHang(samples []Delays) time.Duration {
 	return max(longest.Sync-longest.Processor, 0)
 }
 
-// lastingDelay returns the median of a delay, or the least of its latest samples if that is severe and longer.
+// lastingDelay returns the median of a delay, unless the latest samples show that a severe delay has begun or ended.
 func lastingDelay(samples []Delays, delay func(Delays) time.Duration) time.Duration {
-	least := delay(samples[len(samples)-1])
+	least, most := delay(samples[len(samples)-1]), time.Duration(0)
 	for _, s := range samples[len(samples)-severeSamples:] {
-		least = min(least, delay(s))
+		least, most = min(least, delay(s)), max(most, delay(s))
 	}
-	if least < SevereDelay {
-		least = 0
+	usual := median(samples, delay)
+	switch {
+	case least >= SevereDelay:
+		return max(usual, least)
+	case usual >= SevereDelay && most < SevereDelay:
+		return most
 	}
-	return max(median(samples, delay), least)
+	return usual
 }
 
 func judge(own Delays, peers []Delays) kvpb.Condition {

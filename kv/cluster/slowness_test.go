@@ -52,3 +52,18 @@ func TestSlownessIsRelativeAndLasting(t *testing.T) {
 		}
 	}
 }
+
+// A node is unready while it reports a severe delay, so that report must end sooner than its probation.
+func TestSevereDelayEndsAsFastAsItBegins(t *testing.T) {
+	var d SlownessDetector
+	now, normal := time.Unix(0, 0), Delays{Processor: time.Millisecond}
+	for range slowWindow {
+		d.Observe(now, Delays{Processor: SevereDelay}, []Delays{normal})
+	}
+	for i := 1; i <= slowWindow; i++ {
+		own, condition := d.Observe(now, normal, []Delays{normal})
+		if (own.Processor >= SevereDelay) != (i < severeSamples) || condition != kvpb.SlowProcessor {
+			t.Errorf("after %d normal samples, the delay is %s and the condition is %v", i, own.Processor, condition)
+		}
+	}
+}
