@@ -621,3 +621,28 @@ func BenchmarkResolve(b *testing.B) {
 		}
 	}
 }
+
+// Share is the only mode in which several transactions can try to mark a table at once. All must wait for the mark.
+func TestConcurrentShareLocksWaitForAllNodes(t *testing.T) {
+	nodes := cluster(t, 3)
+	for _, name := range []string{"a", "b", "c", "d", "e", "f"} {
+		id := nodes[0].create(name).ID
+		done := make(chan error)
+		for _, n := range nodes {
+			x := n.begin()
+			go func() {
+				err := x.LockTable(t.Context(), catalog.TableUse{ID: id, Mode: catalog.Share})
+				if err == nil && !n.manager.Table(id).Guarded {
+					err = errors.New("the lock was granted on a node whose writers take no locks")
+				}
+				n.rollback(x)
+				done <- err
+			}()
+		}
+		for range nodes {
+			if err := <-done; err != nil {
+				t.Error(err)
+			}
+		}
+	}
+}

@@ -394,7 +394,8 @@ func (x *Transaction) lockMarked(ctx context.Context, u TableUse) error {
 func isLockNotAvailable(err error) bool { return errors.As(err, new(*kvpb.LockNotAvailableError)) }
 
 // guard sets a table's Guarded flag for LOCK TABLE, which makes all of the table's users take KV locks. The caller must
-// hold a lock on the table's "strong" lock key, which keeps unguard from clearing the flag.
+// hold a lock on the table's "strong" lock key, which keeps unguard from clearing the flag. The node's cache has the
+// flag afterwards, as waitForNodesToLock requires.
 func (m *Manager) guard(ctx context.Context, id ID) error {
 	if err := m.refresh(ctx); err != nil {
 		return err
@@ -402,7 +403,11 @@ func (m *Manager) guard(ctx context.Context, id ID) error {
 	if t, ok := m.current.Load().byID.get(id).(*Table); !ok || t.Guarded {
 		return nil
 	}
-	return m.setGuarded(ctx, id, true, nil)
+	if err := m.setGuarded(ctx, id, true, nil); err != nil {
+		return err
+	}
+	// Another request for Share may have set the flag first, in which case no commit has updated the cache.
+	return m.refresh(ctx)
 }
 
 func (m *Manager) setGuarded(

@@ -201,7 +201,7 @@ func tableLocksExcludeWriters(t *testing.T, d *node.Demo) {
 		var lock sync.WaitGroup
 		for i, l := range lockers {
 			lock.Go(func() {
-				mode := tableModes[4+i%4]
+				mode := tableModes[4+round%2*(i%4)] // Every other round has only SHARE, whose requests overlap.
 				got := l.text(
 					"BEGIN ISOLATION LEVEL READ COMMITTED; LOCK TABLE " + table + " IN " + mode +
 						" MODE; SELECT count(*) FROM " + table,
