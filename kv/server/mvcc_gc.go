@@ -203,12 +203,17 @@ func (s *Server) splitOffGarbage(ctx context.Context, r *replica, policy *retent
 func (s *Server) splitOffExpired(
 	ctx context.Context, r *replica, parts []kvpb.Bounds, policy *retention.Policy, now hlc.Timestamp,
 ) error {
+	common := policy.Threshold(r.bounds(), now) // Older garbage is collected without a split.
 	// Going from right to left leaves the remaining parts in r.
 	for _, table := range slices.Backward(parts) {
 		threshold, expired := policy.Threshold(table, now), int64(0)
-		err := s.eachChunk(ctx, table, 0, func(rest kvpb.Span) ([]byte, error) {
+		err := s.eachChunk(ctx, table, 0, func(rest kvpb.Span) (_ []byte, err error) {
 			if expired >= fewVersions {
 				return nil, nil
+			}
+			rest.Key, err = mvcc.SkipUnchanged(s.Engines.State, rest, common, threshold, skipChunk)
+			if err != nil {
+				return nil, err
 			}
 			g, err := s.findGarbage(rest, threshold)
 			if err == nil && g.Resume != nil {
