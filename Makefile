@@ -143,7 +143,7 @@ generate.metrics: build ## regenerate docs/reference/metrics.md from a running n
 # The simulation runs without the assertions here, because they would stop it before its checkers are put to the test.
 test.broken-rules: ## disable safety rules one at a time and check that the simulation and the assertions detect them
 	$(TEST) -count=1 -tags brokenrules -run 'BrokenRules' ./test/sim
-	$(TEST) -count=1 -tags brokenrules,invariants -run 'BrokenRules' ./kv/server
+	$(TEST) -count=1 -tags brokenrules,invariants -run 'BrokenRules' ./kv/server ./raftstore
 
 test.models: ALSO := spin
 test.models: deps ## check the models of replication protocols with Spin

@@ -258,6 +258,10 @@ func (r *Replica) prepareTrigger(batch *pebble.Batch, c *Command) error {
 	if err := setReplica(batch, r.id, kindDescriptor, left.Append(nil)); err != nil {
 		return err
 	}
+	err := r.extendSplitHistory(batch)
+	if err != nil {
+		return err
+	}
 	self, ok := right.ReplicaOn(r.store.Config.Store)
 	if !ok {
 		return errors.New("the right-hand range of the split has no replica on this store")

@@ -74,6 +74,18 @@ type SnapshotHeader struct {
 	SizeBytes int64
 	// Indexes has the prefixes of the colocated indexes of which the content has a part. See engine.DividedIndexes.
 	Indexes [][]byte
+	History SplitHistory
+}
+
+// SplitHistory has the last committed split of each term in which a range has split, in ascending order.
+type SplitHistory struct {
+	Splits []LogPosition
+}
+
+// LogPosition identifies an entry of a Raft log.
+type LogPosition struct {
+	Index uint64
+	Term  uint64
 }
 
 // Append appends the encoding of m to b.
@@ -205,6 +217,7 @@ func (m *SnapshotHeader) Append(b []byte) []byte {
 	for _, v := range m.Indexes {
 		b = wire.AppendBytes(b, 9, v)
 	}
+	b = wire.AppendMessage(b, 10, m.History.Append)
 	return b
 }
 
@@ -232,6 +245,50 @@ func (m *SnapshotHeader) Unmarshal(b []byte) error {
 			m.SizeBytes = d.Int()
 		case 9:
 			m.Indexes = append(m.Indexes, d.Bytes())
+		case 10:
+			d.Check(m.History.Unmarshal(d.Bytes()))
+		}
+	}
+	return d.Err()
+}
+
+// Append appends the encoding of m to b.
+func (m *SplitHistory) Append(b []byte) []byte {
+	for i := range m.Splits {
+		b = wire.AppendMessage(b, 1, m.Splits[i].Append)
+	}
+	return b
+}
+
+// Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
+func (m *SplitHistory) Unmarshal(b []byte) error {
+	d := wire.NewDecoder(b)
+	for d.Next() {
+		switch d.Field() {
+		case 1:
+			m.Splits = append(m.Splits, LogPosition{})
+			d.Check(m.Splits[len(m.Splits)-1].Unmarshal(d.Bytes()))
+		}
+	}
+	return d.Err()
+}
+
+// Append appends the encoding of m to b.
+func (m *LogPosition) Append(b []byte) []byte {
+	b = wire.AppendUint(b, 1, m.Index)
+	b = wire.AppendUint(b, 2, m.Term)
+	return b
+}
+
+// Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
+func (m *LogPosition) Unmarshal(b []byte) error {
+	d := wire.NewDecoder(b)
+	for d.Next() {
+		switch d.Field() {
+		case 1:
+			m.Index = d.Uint()
+		case 2:
+			m.Term = d.Uint()
 		}
 	}
 	return d.Err()

@@ -136,6 +136,10 @@ func (r *Replica) sendSnapshot(
 	if header.Indexes, err = engine.DividedIndexes(pinned, header.Descriptor.Bounds()); err != nil {
 		return 0, nil, err
 	}
+	header.History, err = readSplitHistory(pinned, r.id)
+	if err != nil {
+		return 0, nil, err
+	}
 	unpin = r.pinLog(applied.index)
 	if message != nil {
 		header.Clock = r.store.Clock.Now()
@@ -329,11 +333,16 @@ func (s *Store) receiveSnapshot(ctx context.Context, header SnapshotHeader, cont
 		received.content.discard()
 		return fmt.Errorf("store %d already has replica %d of range %d", s.Config.Store, r.replicaID, r.id)
 	}
-	// Add both under raftMu, so that Raft processing sees the message only together with its content.
 	r.raftMu.Lock()
+	defer r.unlockRaft()
+	err := r.applyLoggedSplits(&header)
+	if err != nil {
+		received.content.discard()
+		return err
+	}
+	// Add both under raftMu, so that Raft processing sees the message only together with its content.
 	r.raftMu.pendingSnapshots = append(r.raftMu.pendingSnapshots, received)
 	r.receive(Message{Range: r.id, From: header.From, To: header.To, Raft: header.Message})
-	r.unlockRaft()
 	return nil
 }
 

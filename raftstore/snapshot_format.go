@@ -229,7 +229,7 @@ func (s *Store) readSnapshot(ctx context.Context, received *receivedSnapshot, co
 				err = into.addSSTable(first, last, io.LimitReader(in, int64(binary.BigEndian.Uint64(value))))
 			}
 		case len(value) == checksumBytes && binary.BigEndian.Uint32(value) == sum:
-			return into.finish(header.To.Replica, &applied)
+			return into.finish(header, &applied)
 		default:
 			err = fmt.Errorf("a snapshot of range %d was corrupted in transit", header.Descriptor.Range)
 		}

@@ -211,17 +211,21 @@ func (i *incomingState) endFile() error {
 	return w.Close() // Close also syncs the file.
 }
 
-// finish adds the replica's descriptor, ID and applied state to the content.
-func (i *incomingState) finish(id kvpb.ReplicaID, applied *appliedState) error {
+// finish adds the replica's metadata to the content.
+func (i *incomingState) finish(h *SnapshotHeader, applied *appliedState) error {
+	write := func(w *pebble.Batch) error {
+		return errors.Join(writeReplica(w, i.descriptor, h.To.Replica, applied),
+			setReplica(w, i.descriptor.Range, kindSplitHistory, h.History.Append(nil)))
+	}
 	if i.batch != nil {
-		return writeReplica(i.batch, i.descriptor, id, applied)
+		return write(i.batch)
 	}
 	if err := i.endFile(); err != nil {
 		return err
 	}
 	records := i.store.Engines.State.NewIndexedBatch()
 	defer records.Close()
-	if err := writeReplica(records, i.descriptor, id, applied); err != nil {
+	if err := write(records); err != nil {
 		return err
 	}
 	if err := i.beginFile(); err != nil {

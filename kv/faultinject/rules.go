@@ -231,8 +231,14 @@ const (
 	// PartsCoverTheRange requires background work to visit all parts of a large range. If it is broken, the last one is
 	// left out.
 	PartsCoverTheRange
+	// LoggedSplitsAreApplied requires a follower to apply the committed splits in its log before a snapshot replaces
+	// that log. If it is broken, the right-hand range can have a single copy.
+	LoggedSplitsAreApplied
 	count
 )
+
+// HasOwnTest reports whether a test beside the rule's code detects its violation, instead of the simulation.
+func (r Rule) HasOwnTest() bool { return r.OfLargeRanges() || r == LoggedSplitsAreApplied }
 
 // OfLargeRanges reports whether the rule belongs to large ranges.
 func (r Rule) OfLargeRanges() bool { return r >= SnapshotsArePieces && r <= PartsCoverTheRange }
@@ -316,6 +322,7 @@ var names = [count]string{
 	LargeRangesKeepTheLog:        "a large range keeps its log for absent followers",
 	CandidatesSupplyVoters:       "a candidate supplies a missing replica",
 	PartsCoverTheRange:           "the parts of a large range cover it",
+	LoggedSplitsAreApplied:       "a snapshot skips no logged split",
 }
 
 // String returns a short description of the rule.

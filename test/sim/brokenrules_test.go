@@ -266,7 +266,7 @@ func exitOnFailure(t *testing.T) {
 // TestBrokenRulesAreNoticed breaks each rule in turn and requires the simulation to fail: a checker finds an anomaly,
 // the cluster does not recover, or a node stops.
 func TestBrokenRulesAreNoticed(t *testing.T) {
-	for _, r := range slices.DeleteFunc(faultinject.All(), faultinject.Rule.OfLargeRanges) {
+	for _, r := range slices.DeleteFunc(faultinject.All(), faultinject.Rule.HasOwnTest) {
 		t.Run(r.String(), func(t *testing.T) {
 			t.Parallel()
 			began := time.Now()
