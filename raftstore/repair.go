@@ -78,10 +78,26 @@ func gapsOf(d *kvpb.RangeDescriptor, gaps engine.Gaps) (own engine.Gaps) {
 	if len(gaps) == 0 {
 		return nil
 	}
-	for _, s := range withLocalKeys(d.Bounds().Extent()) {
-		own = append(own, gaps.Within(s)...)
+	// The extent includes the other tenants of a divided group. Their keys are known in the indexes in which a gap
+	// begins and ends. Any indexes between those may have been lost entirely.
+	b := d.Bounds()
+	for _, s := range withLocalKeys(b.Extent()) {
+		for _, gap := range gaps.Within(s) {
+			others := append(otherTenants(b, gap.Key), otherTenants(b, gap.EndKey)...)
+			own = append(own, engine.Gaps{gap}.Without(others...)...)
+		}
 	}
 	return own
+}
+
+// otherTenants returns the parts of a key's colocated index that lie outside some bounds, or nil for another key.
+func otherTenants(b kvpb.Bounds, key []byte) []kvpb.Span {
+	index := keys.ColocatedIndexOf(key)
+	if index == nil {
+		return nil
+	}
+	start, end := keys.ColocatedSpan(index)
+	return engine.Gaps{{Key: start, EndKey: end}}.Without(b.Spans([][]byte{index})...)
 }
 
 // unfilledGaps returns the gaps of a store that a range has yet to fill.
