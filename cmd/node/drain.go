@@ -88,12 +88,16 @@ func (n *Node) handleDrain(ctx context.Context, r *drainRequest) (*DrainStatus, 
 // needing returns DrainStatus.Lagging and Vital of a node.
 func (reports rangeReports) needing(node kvpb.NodeID, live func(kvpb.NodeID) bool) (lagging, vital int) {
 	remains := func(m kvpb.ReplicaDescriptor) bool { return m.Node != node && live(m.Node) }
+	hasPeers := false // The operator of a single node knows that stopping it stops everything.
+	for _, r := range reports {
+		hasPeers = hasPeers || len(r.Descriptor.Replicas) > 1
+	}
 	for _, r := range reports.current() {
 		ready := func(m kvpb.ReplicaDescriptor) bool {
 			return remains(m) && slices.Contains(r.reporters, m.Node) && !slices.Contains(r.lagging, m.Node)
 		}
 		switch {
-		case len(r.Descriptor.Replicas) == 1 || !slices.Contains(r.reporters, node):
+		case !hasPeers || !slices.Contains(r.reporters, node):
 		case !r.Descriptor.HasQuorum(remains):
 			vital++
 		case !r.Descriptor.HasQuorum(ready):

@@ -12,7 +12,7 @@ type ReplicaStatus struct {
 	// Serves is set if the replica holds the lease, or leads an idle range and will acquire it for the next request.
 	Serves                       bool `json:",omitempty"`
 	Underreplicated, Unavailable bool `json:",omitempty"`
-	// Lagging is the result of raftstore.Replica.Lagging.
+	// Lagging is the result of raftstore.Replica.Lagging, and also has Node while the replica waits for its repair.
 	Lagging []kvpb.NodeID `json:",omitempty"`
 	// Violation describes how the range departs from its placement policy, if it does.
 	Violation string `json:",omitempty"`
@@ -35,6 +35,9 @@ func (s *Server) ReplicaStatuses(from []byte, limit int) (all []ReplicaStatus) {
 			_, status.Serves = raft.Leader()
 		} else {
 			status.Serves = lease.Mine
+		}
+		if raft.HasGaps() {
+			status.Serves, status.Lagging = false, append(status.Lagging, s.Node)
 		}
 		status.Violation = s.violation(raft, status.Serves)
 		if r := s.acquireIfActive(raft); r != nil {
