@@ -19,6 +19,8 @@ import (
 //	closed ── failures for tripAfter ──→ open ── a probe succeeds ──→ closed
 //	                                     one request per probeInterval is let through as a probe
 //
+// A breaker also closes after failureGap without requests, because the range may have recovered unnoticed.
+//
 // Only failures that are known to have had no effect count, and only requests that have not been sent are refused. A
 // write with an ambiguous outcome stays ambiguous.
 
@@ -53,6 +55,9 @@ func (b *breaker) failed(now time.Time, cause string) bool {
 
 // admits reports whether a request may be sent.
 func (b *breaker) admits(now time.Time) bool {
+	if now.Sub(b.last) > failureGap && now.Sub(b.probed) > failureGap {
+		b.open = false
+	}
 	if !b.open {
 		return true
 	}

@@ -32,7 +32,7 @@ func TestBreaker(t *testing.T) {
 			{7200 * time.Millisecond, "ask", false}, {7300 * time.Millisecond, "fail", true},
 			{8 * time.Second, "ask", false}, {8200 * time.Millisecond, "ask", true},
 			{8300 * time.Millisecond, "ask", false},
-			{time.Hour, "ask", true}, {time.Hour, "ask", false}, {time.Hour, "fail", true}},
+			{time.Hour, "ask", true}, {time.Hour, "ask", true}, {time.Hour, "fail", false}},
 		"failures far apart": {
 			{0, "fail", false}, {10 * time.Second, "fail", false}, {20 * time.Second, "fail", false},
 			{20 * time.Second, "ask", true},
