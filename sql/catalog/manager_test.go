@@ -646,3 +646,28 @@ func TestConcurrentShareLocksWaitForAllNodes(t *testing.T) {
 		}
 	}
 }
+
+func TestShareLocksBehindAWriterDoNotWaitForEachOther(t *testing.T) {
+	n := cluster(t, 1)[0]
+	id, writer := n.create("t").ID, n.begin()
+	if err := writer.LockTable(t.Context(), catalog.TableUse{ID: id, Mode: catalog.RowExclusive}); err != nil {
+		t.Fatal(err)
+	}
+	const holders = 8
+	done := make(chan error, holders)
+	for range holders {
+		x := n.begin()
+		defer n.rollback(x)
+		x.SetLockWait(kvpb.WaitBlock, time.Minute)
+		go func() { done <- x.LockTable(t.Context(), catalog.TableUse{ID: id, Mode: catalog.Share}) }()
+		for wanted := (catalog.TableUse{}); wanted.ID == 0 || !n.manager.Table(id).Guarded; _, wanted = x.Locks() {
+			time.Sleep(time.Millisecond)
+		}
+	}
+	n.rollback(writer)
+	for range holders {
+		if err := <-done; err != nil {
+			t.Error(err)
+		}
+	}
+}

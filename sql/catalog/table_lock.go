@@ -48,10 +48,13 @@ func (m TableMode) String() string { return tableModeNames[min(int(m), len(table
 //	RowShare                           Share
 //	RowExclusive                       Share       Share, on all
 //	ShareUpdateExclusive    Update
-//	Share                   Share                  Update, on any one
+//	Share                   Share                  Update, on its own
 //	ShareRowExclusive       Update                 Update, on one
 //	Exclusive               Update     NoKeyUpdate
 //	AccessExclusive         Update     Update
+//
+// A request for Share first makes one of the "writers" its own by locking the matching name of claims[0…7], so that two
+// requests that wait for a writer do not wait for each other afterwards.
 //
 // As long as no transaction locks a table in a strong mode, weak locks are recorded only in the memory of their node
 // (Transaction.holds). A transaction that wants a strong lock first marks the table, in a separate transaction, and
@@ -76,7 +79,8 @@ const (
 	writersPart = 2
 	// writerParts is how many transactions can hold Share at once.
 	writerParts  = 8
-	outdatedPart = writersPart + writerParts
+	claimsPart   = writersPart + writerParts
+	outdatedPart = claimsPart + writerParts
 	fencePart    = outdatedPart + 1
 )
 
@@ -294,6 +298,9 @@ func (x *Transaction) trimNames(ctx context.Context, id ID) {
 		}
 		for part := range writerParts {
 			keep(m.locks(id, part)...)
+			if m == Share {
+				keep(claimLock(id, part))
+			}
 		}
 		if m > RowExclusive {
 			keep(m.queueLock(id))
@@ -369,26 +376,36 @@ func (x *Transaction) setUpgrade(id ID, mode TableMode) {
 // for conflicting queries and DML. The table must already have a Fence or be Guarded, and all nodes must have seen
 // that, so that their transactions hold KV locks to wait for.
 func (x *Transaction) lockMarked(ctx context.Context, u TableUse) error {
-	if u.Mode == Share {
-		// Share needs only one of the "writers" lock keys, because writers lock all of them. Look for a key that no
-		// other Share holder has taken.
-		for part := range writerParts {
-			err := x.txn.LockNames(ctx, u.Mode.locks(u.ID, part), txn.NameOptions{Wait: kvpb.WaitError})
-			if err == nil {
-				x.granted(u)
-			}
-			if !isLockNotAvailable(err) {
-				return err
-			}
-		}
+	part, err := x.claimPart(ctx, u)
+	if err != nil {
+		return err
 	}
-	if locks := u.Mode.locks(u.ID, rand.IntN(writerParts)); len(locks) > 0 {
+	if locks := u.Mode.locks(u.ID, part); len(locks) > 0 {
 		if err := x.lockNames(ctx, u, locks...); err != nil {
 			return err
 		}
 	}
 	x.granted(u)
 	return nil
+}
+
+func claimLock(id ID, part int) txn.NameLock {
+	return nameLock(id, claimsPart+byte(part), kvpb.LockUpdate)
+}
+
+// claimPart returns one of the "writers" lock keys that no other strong request uses. It waits if there is none.
+func (x *Transaction) claimPart(ctx context.Context, u TableUse) (int, error) {
+	if u.Mode != Share {
+		return 0, nil
+	}
+	for part := range writerParts {
+		err := x.txn.LockNames(ctx, []txn.NameLock{claimLock(u.ID, part)}, txn.NameOptions{Wait: kvpb.WaitError})
+		if !isLockNotAvailable(err) {
+			return part, err
+		}
+	}
+	part := rand.IntN(writerParts)
+	return part, x.lockNames(ctx, u, claimLock(u.ID, part))
 }
 
 func isLockNotAvailable(err error) bool { return errors.As(err, new(*kvpb.LockNotAvailableError)) }
