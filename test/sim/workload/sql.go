@@ -309,7 +309,11 @@ func (w *SQLBank) balances(ctx context.Context, conn *pgx.Conn, atOnce bool) (al
 		return pgx.CollectRows(rows, pgx.RowTo[int64])
 	}
 	for n := range bankTables {
-		rows, err := conn.Query(ctx, fmt.Sprintf("SELECT balance FROM bank%d ORDER BY 1", n))
+		order := "1"
+		if n == 0 { // A reverse scan bypasses the cache. The total would be right if all tables were equally stale.
+			order = "id DESC LIMIT 100"
+		}
+		rows, err := conn.Query(ctx, fmt.Sprintf("SELECT balance FROM bank%d ORDER BY %s", n, order))
 		if err != nil {
 			return nil, err
 		}
