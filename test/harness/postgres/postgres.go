@@ -3,6 +3,7 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,6 +22,12 @@ import (
 
 // binaries is the directory of PostgreSQL's programs, with a trailing slash.
 const binaries = "/usr/lib/postgresql/15/bin/"
+
+// binariesOf returns the directory of the programs of a major version. For a version that Debian does not have, it
+// can be given by a variable such as CAIRN_POSTGRES_17.
+func binariesOf(version string) string {
+	return cmp.Or(os.Getenv("CAIRN_POSTGRES_"+version), "/usr/lib/postgresql/"+version+"/bin") + "/"
+}
 
 // Program returns the path of one of PostgreSQL 15's programs, such as pg_dump.
 func Program(name string) string { return binaries + name }
@@ -43,21 +50,26 @@ var errMissing = errors.New("PostgreSQL 15 is missing; `make deps` installs it (
 
 // Server is a running PostgreSQL server. Its methods are not safe for concurrent use.
 type Server struct {
-	URL    string
-	port   int
-	dir    string
-	flags  []string
-	server *exec.Cmd
-	exited chan struct{}
+	URL      string
+	binaries string
+	port     int
+	dir      string
+	flags    []string
+	server   *exec.Cmd
+	exited   chan struct{}
 }
 
 // Start runs initdb and starts a server with the given settings, each in the form name=value. All other settings have
 // PostgreSQL's defaults, except that the time zone is UTC and the locale is C.
-func Start(settings ...string) (*Server, error) {
+func Start(settings ...string) (*Server, error) { return StartVersion("15", settings...) }
+
+// StartVersion is Start for a major version. See binariesOf.
+func StartVersion(version string, settings ...string) (*Server, error) {
 	s, err := newServer(settings)
 	if err != nil {
 		return nil, err
 	}
+	s.binaries = binariesOf(version)
 	if err = s.initialize("--auth=trust"); err == nil {
 		err = s.Resume()
 	}
@@ -120,7 +132,7 @@ func newServer(settings []string) (*Server, error) {
 	}
 	return &Server{
 		URL: fmt.Sprintf("postgresql://postgres@127.0.0.1:%d/postgres?sslmode=disable", port), port: port, dir: dir,
-		flags: flags,
+		flags: flags, binaries: binaries,
 	}, nil
 }
 
@@ -158,7 +170,7 @@ func (s *Server) PID() int { return s.server.Process.Pid }
 // command prepares one of PostgreSQL's programs.
 func (s *Server) command(program string, arguments ...string) (*exec.Cmd, error) {
 	c, err := Credential()
-	command := exec.Command(binaries+program, arguments...)
+	command := exec.Command(s.binaries+program, arguments...)
 	// Kill the server if the process that started it dies.
 	command.SysProcAttr = &syscall.SysProcAttr{Credential: c, Pdeathsig: syscall.SIGQUIT}
 	command.Dir = s.dir

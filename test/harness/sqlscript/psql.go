@@ -19,7 +19,7 @@ func runPsqlFile(t *testing.T, path string) {
 	}
 	stored := strings.TrimSuffix(path, ".psql") + ".out"
 	if *record {
-		must(t, os.WriteFile(stored, []byte(Psql(t, startPostgres(t), path)), 0o644))
+		must(t, os.WriteFile(stored, []byte(Psql(t, startPostgres(t, ""), path)), 0o644))
 	}
 	want, err := os.ReadFile(stored)
 	must(t, err)

@@ -9,8 +9,8 @@
 //	--> 1 | NULL
 //
 // "go test -run TestScripts/NAME -record" writes that output. It comes from PostgreSQL 15, unless the script has the
-// line "-- Cairn only". Of psql's commands, a script may use \set VERBOSITY and \set SHOW_CONTEXT. The variable :'dir'
-// is an empty directory.
+// line "-- Cairn only" or one such as "-- PostgreSQL 17". Of psql's commands, a script may use \set VERBOSITY and
+// \set SHOW_CONTEXT. The variable :'dir' is an empty directory.
 //
 // A script that needs other commands, such as \d, is named NAME.psql. It runs in psql, whose output is in NAME.out.
 package sqlscript
@@ -20,6 +20,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -54,7 +55,7 @@ func runFile(t *testing.T, path string) {
 	must(t, err)
 	script := string(content)
 	if *record {
-		start := startPostgres
+		start := func(t *testing.T) string { return startPostgres(t, script) }
 		if strings.Contains("\n"+script, "\n-- Cairn only\n") {
 			start = startCairn
 		}
@@ -83,8 +84,15 @@ func startCairn(t *testing.T) (url string) {
 	return "postgres://postgres@" + StartNode(t).Address + "/postgres?sslmode=disable"
 }
 
-func startPostgres(t *testing.T) (url string) {
-	server, err := postgres.Start("fsync=off", "jit=off", "max_prepared_transactions=10", "wal_level=logical")
+var versionLine = regexp.MustCompile(`(?m)^-- PostgreSQL (\d+)$`)
+
+func startPostgres(t *testing.T, script string) (url string) {
+	version, line := "15", versionLine.FindStringSubmatch(script)
+	if line != nil {
+		version = line[1]
+	}
+	server, err := postgres.StartVersion(version,
+		"fsync=off", "jit=off", "max_prepared_transactions=10", "wal_level=logical")
 	must(t, err)
 	t.Cleanup(server.Stop)
 	return server.URL
