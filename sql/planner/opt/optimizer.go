@@ -84,6 +84,9 @@ type optimizer struct {
 	// joined maps each decorrelated subquery to the expression that replaces it. A subquery can occur several times,
 	// for example as the operand of BETWEEN.
 	joined map[*plan.Subquery]plan.Scalar
+	// joinedColumns are the columns of those subqueries. A copy of one that reads other outer columns, such as a
+	// view's column for the old and the new row, has the same ones, and so must not be joined too.
+	joinedColumns plan.ColumnSet
 	// normalized caches the normalized query of each subquery.
 	normalized map[*plan.Subquery]plan.Node
 	// planned caches the planned form of each subquery that remains a subplan.

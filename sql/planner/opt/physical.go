@@ -395,7 +395,7 @@ func (o *optimizer) planExtremum(scan *plan.Scan, items []plan.Item, a plan.Aggr
 		return nil
 	}
 	if at >= 0 || !plan.ColumnNeverNull(scan, id) {
-		if at >= 0 && value.Type().Family == types.TupleFamily {
+		if value.Type().Family == types.TupleFamily {
 			return nil // IS NOT NULL would also reject a value with a NULL field.
 		}
 		c.Filter = append(slices.Clone(scan.Filter), &plan.IsNull{Argument: value, Negated: true})

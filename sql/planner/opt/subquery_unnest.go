@@ -253,7 +253,8 @@ func (d *decorrelation) subquery(e *plan.Subquery, guarded bool) plan.Scalar {
 		}
 		return e
 	}
-	if guarded && !o.needsFullScanPerRow(e) {
+	own := columnsWithin(e.Query)
+	if own.Intersects(o.joinedColumns) || guarded && !o.needsFullScanPerRow(e) {
 		return e
 	}
 	r, joined, ok := o.joinSubquery(e, d.input)
@@ -263,8 +264,18 @@ func (d *decorrelation) subquery(e *plan.Subquery, guarded bool) plan.Scalar {
 	if o.joined == nil {
 		o.joined = map[*plan.Subquery]plan.Scalar{}
 	}
+	o.joinedColumns.Union(own)
 	d.input, o.joined[e] = joined, r
 	return r
+}
+
+// columnsWithin returns the columns that any node of a tree yields.
+func columnsWithin(n plan.Node) plan.ColumnSet {
+	columns := plan.ColumnSetOf(n.Output()...)
+	for _, input := range n.Inputs() {
+		columns.Union(columnsWithin(input))
+	}
+	return columns
 }
 
 // mayChangeSettings reports whether the statement calls a volatile function or a row trigger while it reads its rows.
