@@ -69,6 +69,17 @@ func (c *connection) refusal(client hba.Client, rule *hba.Rule) error {
 	return e
 }
 
+// systemUser returns the value of SYSTEM_USER for a client that has been authenticated with a method.
+func (c *connection) systemUser(method hba.Method, user string) string {
+	switch method {
+	case hba.Password:
+		return string(method) + ":" + user
+	case hba.Certificate:
+		return string(method) + ":" + tlsStateOf(c.conn).VerifiedChains[0][0].Subject.String()
+	}
+	return ""
+}
+
 // certifiedName returns the common name of the client's verified certificate, or false if there is none.
 func certifiedName(conn net.Conn) (string, bool) {
 	if state := tlsStateOf(conn); state != nil && len(state.VerifiedChains) > 0 {

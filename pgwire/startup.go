@@ -222,7 +222,7 @@ func (c *connection) open(r *startupRequest) error {
 	}
 	s, err := c.server.engine.Connect(sql.ConnectRequest{User: r.user, Database: r.database, Settings: r.settings,
 		ClientAddress: addressOf(c.conn.RemoteAddr()), ServerAddress: addressOf(c.conn.LocalAddr()),
-		TLS: describeTLS(c.conn), Replication: r.replication}, c)
+		TLS: describeTLS(c.conn), Replication: r.replication, SystemUser: c.systemUser(r.method, r.user)}, c)
 	if err != nil {
 		return err
 	}

@@ -39,6 +39,8 @@ type activity struct {
 	awaitedWriters     atomic.Pointer[[]int32]
 	// progress belongs to the innermost running command that reports its progress. It is nil if there is none.
 	progress atomic.Pointer[catalog.ProgressMeter]
+	// transactionTimer enforces transaction_timeout, or is nil. Only the session's goroutine uses it.
+	transactionTimer *time.Timer
 
 	mu sync.Mutex // guards the fields below
 	// ctx is the context of the running statement. It is reused for later statements until it is canceled.

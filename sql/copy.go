@@ -89,6 +89,13 @@ func (cp *copier) copyFrom(ctx context.Context, n *parser.Copy, format *copyio.F
 		s.preventRetry()
 		meter.Update(func(p *catalog.Progress) { p.Relation = t.ID })
 		in = copyio.NewReader(cp.env(), format, t, columns, receive)
+		for i, c := range columns {
+			rules, err := cp.columnRules(ctx, c, format)
+			if err != nil {
+				return nil, err
+			}
+			in.SetRules(i, rules)
+		}
 		if n.Where == nil && !t.Triggers.MayFire(catalog.OnInsert) && !t.IsPartitioned() {
 			in.StopAtNull()
 		}
@@ -103,6 +110,20 @@ func (cp *copier) copyFrom(ctx context.Context, n *parser.Copy, format *copyio.F
 		return 0, in.Locate(s.statementError(ctx, err))
 	}
 	return rows, nil
+}
+
+func (cp *copier) columnRules(ctx context.Context, c *catalog.Column, f *copyio.Format) (copyio.ColumnRules, error) {
+	text, err := catalog.DefaultOf(ctx, cp.session.tx.catalog, c)
+	rules := copyio.ColumnRules{HasDefault: text != ""}
+	if err != nil || !f.SkipsInvalid() || !c.Type.HasDomain() {
+		return rules, err
+	}
+	var callsRoutines bool
+	rules.Check, callsRoutines, err = cp.session.domainCheck(ctx, c.Type)
+	if callsRoutines { // The reader runs ahead of the writes, which such a function must see.
+		return rules, pgerror.Unsupported("ON_ERROR with a domain whose constraint calls a user-defined function")
+	}
+	return rules, err
 }
 
 // meteredSource counts the rows of a COPY FROM for pg_stat_progress_copy.
@@ -136,7 +157,7 @@ func (cp *copier) copyRows(
 		if authorized {
 			c.Authorized = t.ID
 		}
-		return planner.BuildCopyFrom(c, t, columns, n.Where)
+		return planner.BuildCopyFrom(c, t, columns, n)
 	}
 	insert, _, _, err := s.tx.planAndLock(ctx, func(r catalog.Resolver) (_ *plan.Plan, err error) {
 		if table, err = cp.target(ctx, n.Table, r); err != nil {
@@ -421,5 +442,7 @@ func (cp *copier) send(
 }
 
 func (cp *copier) env() copyio.Env {
-	return copyio.Env{Types: &cp.session.types, Account: &cp.session.account, ClientError: clientError}
+	s := cp.session
+	notice := func(message string) { s.functions.Notice("NOTICE", "00000", message) }
+	return copyio.Env{Types: &s.types, Account: &s.account, ClientError: clientError, Notice: notice}
 }

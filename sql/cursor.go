@@ -83,6 +83,10 @@ func (ps *portalSet) runDeclare(
 	if err != nil {
 		return err
 	}
+	if modifiesRows(c.plan.Root) {
+		return pgerror.New(pgerror.FeatureNotSupported,
+			"DECLARE CURSOR must not contain data-modifying statements in WITH")
+	}
 	if err := s.tx.checkPlanWritable(ctx, c.plan, "SELECT FOR UPDATE"); err != nil {
 		return err
 	}

@@ -66,6 +66,8 @@ var (
 
 	idleSessionTimeout = pgerror.New(pgerror.IdleSessionTimeout,
 		"terminating connection due to idle-session timeout")
+	transactionTimeout = pgerror.New(pgerror.TransactionTimeout, "terminating connection due to transaction timeout")
+
 	idleInTransactionTimeout = pgerror.New(pgerror.IdleInTransactionTimeout,
 		"terminating connection due to idle-in-transaction timeout")
 )

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/vector"
 )
 
 // explainColumns returns the one result column of EXPLAIN, whose type depends on the FORMAT option.
@@ -42,7 +44,7 @@ func explainOptions(list []parser.Option, text string) (o explain.Options, err e
 	summary, measured := false, ""
 	for _, w := range list {
 		on := true
-		if w.HasValue && w.Name != "format" {
+		if w.HasValue && w.Name != "format" && w.Name != "serialize" {
 			var ok bool
 			if on, ok = settings.ParseBool(w.Value); !ok {
 				return o, pgerror.Newf(pgerror.Syntax, "%s requires a Boolean value", w.Name)
@@ -68,6 +70,19 @@ func explainOptions(list []parser.Option, text string) (o explain.Options, err e
 			o.Recommend = on
 		case "distsql":
 			o.DistSQL = on
+		case "generic_plan":
+			o.Generic = on
+		case "memory":
+			o.Memory = on
+		case "serialize":
+			switch format := cmp.Or(w.Value, "text"); format {
+			case "none", "off":
+				o.Serialization = nil
+			case "text", "binary":
+				o.Serialization, measured = &explain.Serialization{Format: format}, "SERIALIZE"
+			default:
+				return o, errExplainValue(w, text)
+			}
 		case "wal", "settings":
 			// These options are accepted and ignored, because Cairn has nothing to report for them.
 		case "format":
@@ -80,9 +95,7 @@ func explainOptions(list []parser.Option, text string) (o explain.Options, err e
 			case "xml":
 				o.Format = explain.XMLFormat
 			default:
-				return o, pgerror.Newf(pgerror.InvalidParameterValue,
-					"unrecognized value for EXPLAIN option \"%s\": \"%s\"", w.Name, w.Value).
-					WithPosition(parser.Character(text, w.Position))
+				return o, errExplainValue(w, text)
 			}
 		default:
 			return o, pgerror.Newf(pgerror.Syntax, "unrecognized EXPLAIN option \"%s\"", w.Name).
@@ -92,10 +105,22 @@ func explainOptions(list []parser.Option, text string) (o explain.Options, err e
 	if measured != "" && !o.Analyze {
 		return o, pgerror.Newf(pgerror.InvalidParameterValue, "EXPLAIN option %s requires ANALYZE", measured)
 	}
+	if o.Generic && o.Analyze {
+		return o, pgerror.New(pgerror.InvalidParameterValue,
+			"EXPLAIN options ANALYZE and GENERIC_PLAN cannot be used together")
+	}
+	if o.Generic && o.DistSQL {
+		return o, pgerror.Unsupported("EXPLAIN with both DISTSQL and GENERIC_PLAN")
+	}
 	if !summary {
 		o.Summary = o.Analyze
 	}
 	return o, nil
+}
+
+func errExplainValue(o parser.Option, text string) error {
+	return pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized value for EXPLAIN option \"%s\": \"%s\"", o.Name,
+		o.Value).WithPosition(parser.Character(text, o.Position))
 }
 
 // runExplain runs EXPLAIN.
@@ -129,11 +154,19 @@ func (s *Session) runExplain(
 		return pgerror.Unsupported("EXPLAIN of this statement")
 	}
 	began := time.Now()
-	c, err := s.planner.build(ctx, &parser.Explain{Statement: statement}, p.text, declared, parameters)
+	var c *cachedPlan
+	explained := &parser.Explain{Statement: statement}
+	if options.Generic {
+		parameters, s.frame.substitution = nil, nil
+		c, err = s.planner.buildParameterized(ctx, explained, p.text, declared, nil, nil, nil)
+	} else {
+		options.Remains = s.remainingMembers(ctx, parameters)
+		c, err = s.planner.build(ctx, explained, p.text, declared, parameters)
+	}
 	if err != nil {
 		return err
 	}
-	options.Planning = time.Since(began)
+	options.Planning, options.PlanBytes = time.Since(began), c.plan.Bytes
 	if err := s.frame.checkNotScanned(c.uses); err != nil {
 		return err
 	}
@@ -161,7 +194,6 @@ func (s *Session) runExplain(
 		}
 		options.Distribution = func(n plan.Node) [][2]string { return q.Distribution(ctx, n) }
 	}
-	options.Remains = s.remainingMembers(ctx, parameters)
 	lines, err := explain.Print(ctx, s.types.Budget, c.plan, options, stats)
 	if err != nil {
 		return err
@@ -223,9 +255,48 @@ func (s *Session) runWithStatistics(
 		return nil, err
 	}
 	defer func() { _ = q.Close() }()
-	if _, err := q.Run(ctx); err != nil {
+	if o.Serialization == nil {
+		_, err = q.Run(ctx)
+	} else {
+		err = s.serialize(ctx, q, plan.Columns, o.Serialization)
+	}
+	if err != nil {
 		return nil, err
 	}
 	o.Execution, o.Triggers = time.Since(began), q.Triggers()
 	return q.Actual, nil
+}
+
+// serialize runs a query, and measures the conversion of its rows to the messages that a client would receive.
+func (s *Session) serialize(
+	ctx context.Context, q *exec.Query, columns []plan.ResultColumn, measured *explain.Serialization,
+) error {
+	const rowHeaderBytes, lengthBytes = 2, 4
+	var value []byte
+	q.Expect(0)
+	err := q.Open(ctx)
+	for err == nil {
+		var b *vector.Batch
+		b, err = q.Next(ctx)
+		if b == nil {
+			break
+		}
+		began := time.Now()
+		for i := range b.Length {
+			measured.Bytes += rowHeaderBytes
+			for k := 0; k < len(columns) && err == nil; k++ {
+				switch d := b.Columns[k].Datum(b.Row(i)); {
+				case d.Null:
+					value = value[:0]
+				case measured.Format == "binary":
+					value, err = types.AppendBinary(value[:0], columns[k].Type, d)
+				default:
+					value = types.AppendText(value[:0], &s.types, columns[k].Type, d)
+				}
+				measured.Bytes += int64(lengthBytes + len(value))
+			}
+		}
+		measured.Time += time.Since(began)
+	}
+	return err
 }

@@ -24,6 +24,7 @@ import (
 // jobSettings override the defaults of roles and databases that are meant for applications.
 var jobSettings = []StartupSetting{
 	{"statement_timeout", "0"}, {"lock_timeout", "0"}, {"search_path", safeSearchPath}, {"dialect", "postgres"},
+	{"transaction_timeout", "0"},
 	{"default_transaction_isolation", "serializable"}, {"default_transaction_read_only", "off"},
 	{"client_encoding", "UTF8"}, {"extra_float_digits", "1"},
 }
@@ -129,7 +130,7 @@ func (s jobSession) Load(
 	}
 	c := s.planner.bindContext(ctx, s.tx.catalog, "", nil)
 	c.Authorized = table.ID // A superuser has asked for the rows.
-	insert, err := planner.BuildCopyFrom(c, table, columns, nil)
+	insert, err := planner.BuildCopyFrom(c, table, columns, &parser.Copy{})
 	if err != nil {
 		return 0, err
 	}

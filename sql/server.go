@@ -229,6 +229,8 @@ type ConnectRequest struct {
 	User, Database               string
 	Settings                     []StartupSetting
 	ClientAddress, ServerAddress netip.AddrPort
+	// SystemUser is "method:identity" if the client has proved its identity, and otherwise empty.
+	SystemUser string
 	// TLS describes the encryption of the connection, and is nil without one.
 	TLS *catalog.TLSInfo
 	// Replication is set if the client may also send the commands of the replication protocol.

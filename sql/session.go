@@ -168,6 +168,19 @@ func (s *Session) IdleTimeout() (time.Duration, *pgerror.Error) {
 	return s.settings.current.IdleSessionTimeout, idleSessionTimeout
 }
 
+// timeTransaction starts or stops the timer of transaction_timeout. As in PostgreSQL, a timer that is running ignores
+// any new value except 0.
+func (s *Session) timeTransaction(inTransaction bool) {
+	timeout, timer := s.settings.current.TransactionTimeout, &s.activity.transactionTimer
+	switch wanted := inTransaction && timeout > 0; {
+	case wanted && *timer == nil:
+		*timer = time.AfterFunc(timeout, func() { s.Terminate(transactionTimeout) })
+	case !wanted && *timer != nil:
+		(*timer).Stop()
+		*timer = nil
+	}
+}
+
 // beginRequest begins the work for a protocol message. It sets the statement timestamp, updates pg_stat_activity and
 // starts the statement timeout. Cancel requests cancel the returned context.
 func (s *Session) beginRequest(text string) context.Context {
@@ -190,6 +203,7 @@ func (s *Session) endRequest() {
 	s.frame.finish(&s.account)
 	s.prepared.trimIdle(&s.caches)
 	s.routines.trim()
+	s.timeTransaction(s.tx.state != idle)
 	s.types.Ctx = s.activity.endStatement(s.tx.state, s.types.StatementTime)
 }
 

@@ -3,13 +3,18 @@ package sql
 import (
 	"cmp"
 	"context"
+	"errors"
 	"net/netip"
 	"runtime"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/session/copyio"
 	"github.com/cairndb/cairn/sql/session/introspect"
 	"github.com/cairndb/cairn/sql/session/monitor"
 	"github.com/cairndb/cairn/sql/session/settings"
@@ -149,4 +154,62 @@ func (s *sessionFunctions) TransactionIDIfAssigned(context.Context) (uint64, boo
 // Notice implements types.SessionFunctions.
 func (s *sessionFunctions) Notice(severity, code, message string) {
 	s.notice(severity, pgerror.New(code, message))
+}
+
+// SystemUser implements types.SessionFunctions.
+func (s *sessionFunctions) SystemUser() string { return s.request.SystemUser }
+
+// TypeByName implements types.SessionFunctions.
+func (s *sessionFunctions) TypeByName(ctx context.Context, name string) (*types.T, error) {
+	host := routineHost{s: s.Session}
+	statements, err := host.Parse(ctx, "SELECT CAST(NULL AS "+name+"\n)")
+	if err != nil && pgerror.Code(err) != pgerror.Syntax {
+		return nil, err
+	}
+	if len(statements) == 1 {
+		query, _ := statements[0].AST.(*parser.Select)
+		if query != nil && len(query.Targets) == 1 {
+			cast, _ := query.Targets[0].Expression.(*parser.Cast)
+			if cast != nil && !cast.Type.SetOf {
+				t, err := host.ResolveType(ctx, cast.Type)
+				if err != nil {
+					return nil, clientError(err).WithPosition(0)
+				}
+				return t, nil
+			}
+		}
+	}
+	return nil, pgerror.Newf(pgerror.Syntax, "invalid type name \"%s\"", name)
+}
+
+// DomainViolation implements types.SessionFunctions.
+func (s *sessionFunctions) DomainViolation(ctx context.Context, t *types.T, d types.Datum) (*pgerror.Error, error) {
+	check, _, err := s.domainCheck(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	return check(d)
+}
+
+// domainCheck compiles the constraints of the domains in a type, and reports whether they call user-defined functions.
+func (s *Session) domainCheck(ctx context.Context, t *types.T) (_ copyio.Check, callsRoutines bool, _ error) {
+	const id = 1 << 16 // The binder numbers its own columns from 1.
+	c := s.planner.bindContext(ctx, s.tx.catalog, "", nil)
+	checked, err := bind.DomainOf(c, &plan.Variable{ID: id, T: t}, t)
+	if err != nil {
+		return nil, false, err
+	}
+	env := &exec.Env{}
+	s.fillEnv(env)
+	evaluator, err := exec.NewEvaluator(ctx, env, []plan.ColumnID{id}, []*types.T{t}, []plan.Scalar{checked})
+	check := func(d types.Datum) (*pgerror.Error, error) {
+		_, err := evaluator.Row([]types.Datum{d})
+		// An error with a context comes from within a function, whose effects only a rollback can undo.
+		e, _ := errors.AsType[*pgerror.Error](err)
+		if e != nil && e.Where == "" && (e.Code == pgerror.CheckViolation || e.Code == pgerror.NotNullViolation) {
+			return e, nil
+		}
+		return nil, err
+	}
+	return check, plan.AnyCall(checked, func(f *types.Bound) bool { return f.Routine != nil || f.RunsQueries }), err
 }

@@ -184,6 +184,7 @@ func (st *sessionSettings) apply() {
 		return
 	}
 	st.applied = v
+	st.session.timeTransaction(st.session.tx.state != idle)
 	st.applyNames()
 	t := &st.session.types
 	t.Location, t.DateStyle, t.DateOrder, t.IntervalStyle, t.ExtraFloatDigits, t.ByteaEscape = v.Location, v.DateStyle,

@@ -111,6 +111,7 @@ type transaction struct {
 func (s *Session) initTransaction() {
 	s.tx.init(s.settings.current)
 	s.activity.xid.Store(0)
+	s.timeTransaction(true)
 	s.dialect.applyNextModes(&s.tx)
 	s.mark(&s.tx.start, wholeTransaction)
 }
@@ -321,6 +322,7 @@ func (s *Session) finishTransaction() {
 	s.tx.statements, s.tx.undoErr, s.tx.largeObjects = 0, nil, nil
 	s.advisory.endTransaction()
 	s.settings.apply()
+	s.timeTransaction(false)
 }
 
 // runTransaction runs a transaction control statement, such as BEGIN, COMMIT or SAVEPOINT.

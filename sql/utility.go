@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/jobs/vacuum"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -233,6 +235,10 @@ func (o *output) store(columns []plan.ResultColumn, kinds []*types.T, rows [][]t
 
 // runVacuum runs ANALYZE and VACUUM.
 func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, error) {
+	// Like the setting, the option is only validated, because Cairn has no shared buffers.
+	if _, err := settings.Builtin("vacuum_buffer_usage_limit").Canonical(cmp.Or(n.BufferLimit, "0")); err != nil {
+		return "", err
+	}
 	tag := "VACUUM"
 	if n.Analyze {
 		tag = "ANALYZE"

@@ -216,6 +216,9 @@ func (f *frame) rangeEdge(p *partitionRows, row int, b *frameBound, first bool) 
 	// position compares a value with the limit, in ascending order.
 	position := func(v types.Datum) int { return types.Compare(f.sumType, v, limit) }
 	switch {
+	case outOfRange && infiniteSign(f.sumType, value) != 0:
+		// The limit would be infinity minus infinity. Every value lies within this bound.
+		position = func(types.Datum) int { return 0 }
 	case outOfRange:
 		// The limit lies beyond all finite values of the type.
 		position = func(v types.Datum) int { return cmp.Or(infiniteSign(f.sumType, v), -beyond) }
@@ -286,6 +289,8 @@ func (f *frame) limit(value, offset types.Datum, direction int) (_ types.Datum, 
 func infiniteSign(t *types.T, d types.Datum) int {
 	isTimestamp := t.OID == types.TimestampOID || t.OID == types.TimestampTZOID
 	switch isFloat := t.Family == types.FloatFamily; {
+	case t.OID == types.IntervalOID:
+		return d.Interval().Infinity()
 	case isNaN(t, d), isFloat && math.IsInf(d.Float(), 1), isTimestamp && d.I == types.InfiniteTime:
 		return 1
 	case isFloat && math.IsInf(d.Float(), -1), isTimestamp && d.I == types.NegativeInfiniteTime:

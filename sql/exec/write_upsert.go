@@ -93,13 +93,14 @@ type conflictUpdate struct {
 	old    []types.Datum
 	stored []byte // the value of old in the primary index
 	// readsTID is set if the last column of the existing row is ctid. The updated row then has new values of ctid and
-	// xmax, in system.
+	// xmax, in extra.
 	readsTID bool
-	system   []systemColumn
+	extra    []extraColumn
 }
 
-// systemColumn is a system column at a position of an upsert's output.
-type systemColumn struct {
+// extraColumn is a system column or one of plan.OnConflict.Old at a position of an upsert's output.
+type extraColumn struct {
+	old      *vector.Vector // the column of the existing row, or nil
 	id       catalog.ColumnID
 	position int
 	values   *vector.Vector
@@ -174,7 +175,17 @@ func (b *builder) conflictUpdate(n *plan.Insert, i *insert, s schema) (*conflict
 	}
 	for _, id := range []catalog.ColumnID{catalog.XMaxColumn, catalog.TIDColumn} {
 		if p := s.find(plan.FindColumn(n.Row, id)); p >= 0 {
-			u.system = append(u.system, systemColumn{id, p, &vector.Vector{Type: s[p].t}})
+			u.extra = append(u.extra, extraColumn{id: id, position: p, values: &vector.Vector{Type: s[p].t}})
+		}
+	}
+	for _, pair := range c.Old {
+		extra, from := extraColumn{position: s.find(pair[0])}, existing.find(pair[1])
+		if from >= 0 {
+			extra.old = u.existing[from]
+		}
+		if extra.position >= 0 && (from >= 0 || pair[1] == 0) {
+			extra.values = &vector.Vector{Type: s[extra.position].t}
+			u.extra = append(u.extra, extra)
 		}
 	}
 	var err error
@@ -327,7 +338,7 @@ func (u *upsert) beginOutput(b *vector.Batch) {
 			replace(p, up.final[o])
 		}
 	}
-	for _, c := range up.system {
+	for _, c := range up.extra {
 		replace(c.position, c.values)
 	}
 }
@@ -587,7 +598,7 @@ func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32
 		return false, err
 	}
 	u.count(affected)
-	if err := u.setSystemColumns(ctx, row, int(at[0])); err != nil {
+	if err := u.setExtraColumns(ctx, row, int(at[0])); err != nil {
 		return false, err
 	}
 	return true, u.writer.change(ctx, u.onConflict, u.update.stored, old, row)
@@ -601,14 +612,17 @@ func (u *upsert) withUnread(b *vector.Batch, _ int, row []types.Datum) []types.D
 	return u.writer.withUnread(row, u.update.stored)
 }
 
-// setSystemColumns sets ctid and xmax for the updated row at position i of the output. As in PostgreSQL, xmax is the
+// setExtraColumns sets the extra columns of the updated row at position i of the output. As in PostgreSQL, xmax is the
 // current transaction, by which clients tell such a row from an inserted one.
-func (u *upsert) setSystemColumns(ctx context.Context, row []types.Datum, i int) (err error) {
-	for _, c := range u.update.system {
-		var value types.Datum
-		if c.id == catalog.TIDColumn {
+func (u *upsert) setExtraColumns(ctx context.Context, row []types.Datum, i int) (err error) {
+	for _, c := range u.update.extra {
+		value := types.Bool(true)
+		switch {
+		case c.old != nil:
+			value = c.old.Datum(i)
+		case c.id == catalog.TIDColumn:
 			value, err = u.writer.primary.TID(row)
-		} else {
+		case c.id == catalog.XMaxColumn:
 			err = u.writer.identifyWriter(ctx)
 			value = types.Int(int64(u.writer.xmin))
 		}

@@ -47,6 +47,8 @@ type ColumnDefinition struct {
 	Declared *mysqltypes.Declaration
 	// Compression is the method of the clause COMPRESSION, or "".
 	Compression string
+	// Storage is the mode of the clause STORAGE, or "".
+	Storage string
 	// AutoIncrement gives the column a sequence, as a serial type does.
 	AutoIncrement bool
 	Comment       string
@@ -421,6 +423,7 @@ const (
 	SetIdentity
 	DropIdentity
 	DropExpression
+	SetExpression // Default is the generation expression
 	EnableRowSecurity
 	DisableRowSecurity
 	ForceRowSecurity

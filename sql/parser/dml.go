@@ -1,5 +1,7 @@
 package parser
 
+import "slices"
+
 // Insert is INSERT.
 type Insert struct {
 	With       *With
@@ -121,9 +123,24 @@ const (
 	MergeDelete
 )
 
+// Has reports whether the statement has a WHEN clause of a kind.
+func (m *Merge) Has(match MergeMatch) bool {
+	return slices.ContainsFunc(m.Clauses, func(c MergeClause) bool { return c.Match == match })
+}
+
+// MergeMatch says to which rows a WHEN clause applies. Its value is the clause's text.
+type MergeMatch string
+
+// The kinds of WHEN clause.
+const (
+	Matched            MergeMatch = "MATCHED"
+	NotMatchedByTarget MergeMatch = "NOT MATCHED"
+	NotMatchedBySource MergeMatch = "NOT MATCHED BY SOURCE"
+)
+
 // MergeClause is WHEN [NOT] MATCHED [AND Condition] THEN ….
 type MergeClause struct {
-	Matched   bool
+	Match     MergeMatch
 	Condition Expression
 	Kind      MergeKind
 	Set       []Assignment // for MergeUpdate

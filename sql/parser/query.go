@@ -12,7 +12,7 @@ type CTE struct {
 	Position     Position
 	Name         string
 	Columns      []string
-	Query        Node         // a Query, or *Insert, *Update, *Delete
+	Query        Node         // a Query, or *Insert, *Update, *Delete, *Merge
 	Materialized Materialized // the [NOT] MATERIALIZED hint
 	Search       *Search      // nil if absent
 	Cycle        *Cycle       // nil if absent

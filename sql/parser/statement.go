@@ -235,6 +235,10 @@ type Vacuum struct {
 	SkipLocked  bool
 	// SkipIndexes is the option INDEX_CLEANUP OFF.
 	SkipIndexes bool
+	// SkipMain is PROCESS_MAIN OFF, and SkipTables is ONLY_DATABASE_STATS.
+	SkipMain, SkipTables bool
+	// BufferLimit is the value of BUFFER_USAGE_LIMIT, or "".
+	BufferLimit string
 	Tables      []VacuumTable
 }
 

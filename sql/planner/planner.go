@@ -38,15 +38,15 @@ func Build(c *bind.Context, statement parser.Node) (*plan.Plan, error) {
 }
 
 // BuildCopyFrom plans COPY table (columns) FROM as an Insert over an Input that has the columns in the given order, or
-// all visible columns if none are given. where may be nil.
+// all visible columns if none are given. See bind.Binder.CopyFrom.
 func BuildCopyFrom(
-	c *bind.Context, table *catalog.Table, columns []*catalog.Column, where parser.Expression,
+	c *bind.Context, table *catalog.Table, columns []*catalog.Column, statement *parser.Copy,
 ) (*plan.Plan, error) {
 	ids := make([]catalog.ColumnID, len(columns))
 	for i, column := range columns {
 		ids[i] = column.ID
 	}
-	return build(c, func(b bind.Binder) (plan.Logical, error) { return b.CopyFrom(table, ids, where) })
+	return build(c, func(b bind.Binder) (plan.Logical, error) { return b.CopyFrom(table, ids, statement) })
 }
 
 // BuildViewDelta plans the delta query of an incremental view. See bind.Binder.ViewDelta.

@@ -3,6 +3,7 @@ package plpgsql
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -129,11 +130,11 @@ func (c *compiler) dataType() *types.T {
 		c.skipNames(names)
 		c.take()
 		if c.expect("type", "rowtype").Text == "type" {
-			return c.typeOfName(first, names)
+			return c.withArraySuffix(c.typeOfName(first, names))
 		}
 		t, err := c.host.RowType(c.ctx, names)
 		c.check(err)
-		return t
+		return c.withArraySuffix(t)
 	}
 	s, depth := span{begin: c.next}, 0
 	for ; !c.peek().is(";", "collate", "not", "=", ":=", "default") && (depth > 0 || !c.peek().is(",", ")")); c.next++ {
@@ -166,6 +167,31 @@ func (c *compiler) namedType(first token, text string) *types.T {
 	t, err := c.host.ResolveType(c.ctx, cast.Type)
 	c.check(c.relocate(err, first, 0))
 	return t
+}
+
+// withArraySuffix compiles any [] or ARRAY after %TYPE or %ROWTYPE, whose type is t.
+func (c *compiler) withArraySuffix(t *types.T) *types.T {
+	if !c.peek().is("array", "[") {
+		return t
+	}
+	if c.peek().is("array") {
+		c.take()
+	}
+	for c.peek().is("[") {
+		c.take()
+		if !c.peek().isEnd() && strings.Trim(c.text[c.peek().Start:c.peek().End], "0123456789") == "" {
+			c.take()
+		}
+		c.expect("]")
+	}
+	if t.Family == types.ArrayFamily && t.Domain == 0 {
+		return t
+	}
+	array := types.ArrayTypeOf(t)
+	if array == nil {
+		c.fail(pgerror.Newf(pgerror.UndefinedObject, "could not find array type for data type %s", t))
+	}
+	return array
 }
 
 // typeOfName resolves name%TYPE, where the name is that of a variable or a column.

@@ -107,6 +107,44 @@ func (a *alteration) setIdentity(ctx context.Context, column *catalog.Column, c 
 	return a.env.alterSequenceOf(ctx, q, c.Sequence)
 }
 
+// setExpression gives a generated column a new expression, and checks the constraints on its new values.
+func (a *alteration) setExpression(ctx context.Context, c *parser.AlterCommand) error {
+	column, err := a.existingColumn(c.Name)
+	if err != nil {
+		return err
+	}
+	if column.Generated == "" {
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "column %q of relation %q is not a generated column",
+			column.Name, a.table.Name)
+	}
+	a.generated = append(a.generated, pendingExpression{column.ID, c.Default})
+	if err := a.bindDefaults(ctx); err != nil {
+		return err
+	}
+	for _, k := range a.table.Checks {
+		if !k.NotValid { // A check of the whole row does not list the column.
+			a.checksToValidate = append(a.checksToValidate, k.Name)
+		}
+	}
+	if column.NotNull {
+		a.notNullToValidate = append(a.notNullToValidate, column.ID)
+	}
+	a.noteRetypedKeys(column.ID, true)
+	return a.generateValues(ctx, column)
+}
+
+// generateValues schedules a rewrite that computes a generated column for the existing rows.
+func (a *alteration) generateValues(ctx context.Context, column *catalog.Column) error {
+	b, err := a.env.binder.bindStored(ctx, a.table, column.Generated, column.Type, "column generation expressions")
+	if err != nil {
+		return err
+	}
+	value, err := bind.DomainOf(a.env.binder.storedContext(ctx), b.scalar, column.Type)
+	a.rewrite, a.rewriteReason = true, a.rewriteReason|rewriteForDefault
+	a.set = append(a.set, columnValue{column.ID, value, true})
+	return err
+}
+
 // dropExpression turns a generated column into a plain one, which keeps its values.
 func (a *alteration) dropExpression(c *parser.AlterCommand) error {
 	column, err := a.existingColumn(c.Name)
@@ -239,16 +277,7 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 	}
 	switch {
 	case column.Generated != "":
-		b, err := env.binder.bindStored(ctx, a.table, column.Generated, column.Type, "column generation expressions")
-		if err != nil {
-			return err
-		}
-		value, err := bind.DomainOf(env.binder.storedContext(ctx), b.scalar, column.Type)
-		if err != nil {
-			return err
-		}
-		a.rewrite, a.rewriteReason = true, a.rewriteReason|rewriteForDefault
-		a.set = append(a.set, columnValue{id, value, true})
+		return a.generateValues(ctx, column)
 	case column.Default != "":
 		if column.OwnedSequence != 0 &&
 			slices.ContainsFunc(a.sequences, func(q *catalog.Sequence) bool { return q.ID == column.OwnedSequence }) {

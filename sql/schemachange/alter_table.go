@@ -59,7 +59,7 @@ func subcommandPhase(c *parser.AlterCommand) int {
 		return 1
 	case parser.AddColumn:
 		return 2
-	case parser.SetNotNull, parser.AddColumnConstraints:
+	case parser.SetNotNull, parser.AddColumnConstraints, parser.SetExpression:
 		return 3
 	case parser.AddConstraint:
 		if c.Constraint.Kind != parser.ForeignKey && c.Constraint.Kind != parser.Check {
@@ -286,6 +286,8 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 		return a.alterIdentity(ctx, c)
 	case parser.DropExpression:
 		return a.dropExpression(c)
+	case parser.SetExpression:
+		return a.setExpression(ctx, c)
 	case parser.ModifyColumn:
 		return a.modifyColumn(ctx, c)
 	case parser.MoveColumn:

@@ -84,14 +84,8 @@ func (c *tableChange) addColumn(ctx context.Context, d *parser.ColumnDefinition)
 	}
 	id := column.ID
 	column.Dialect, column.Comment = d.Declared, d.Comment
-	if d.Compression != "" { // The column may have inherited a method.
-		declared := *column
-		if err := env.setCompression(&declared, d.Compression); err != nil {
-			return err
-		}
-		if err := mergeHints("column", column, &declared); err != nil {
-			return err
-		}
+	if err := env.declareHints(column, d); err != nil {
+		return err
 	}
 	if serial != nil || d.AutoIncrement {
 		column.NotNull = true

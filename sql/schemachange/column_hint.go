@@ -47,6 +47,7 @@ func (env *Env) alterHint(t *catalog.Table, c *parser.AlterCommand) (err error) 
 func setStorageMode(column *catalog.Column, name string) error {
 	mode := storageModes[strings.ToLower(name)]
 	switch {
+	case strings.EqualFold(name, "default"):
 	case mode == 0:
 		return pgerror.Newf(pgerror.InvalidParameterValue, "invalid storage type %q", name)
 	case mode != 'p' && catalog.DefaultStorage(column.Type) == 'p':
@@ -70,6 +71,19 @@ func (env *Env) setCompression(column *catalog.Column, name string) error {
 		return pgerror.Newf(pgerror.InvalidParameterValue, "invalid compression method %q", name)
 	}
 	return nil
+}
+
+// declareHints applies the clauses STORAGE and COMPRESSION. The latter must agree with an inherited method.
+func (env *Env) declareHints(column *catalog.Column, d *parser.ColumnDefinition) (err error) {
+	declared := *column
+	if d.Compression != "" {
+		err = env.setCompression(&declared, d.Compression)
+	}
+	if d.Storage != "" {
+		err = cmp.Or(err, setStorageMode(&declared, d.Storage))
+	}
+	column.Storage = declared.Storage
+	return cmp.Or(err, mergeHints("column", column, &declared))
 }
 
 // mergeHints gives a column the compression method of another definition, and fails if their hints conflict.

@@ -85,6 +85,10 @@ func (a *alteration) checkColumnCommand(ctx context.Context, c *parser.AlterComm
 		}
 	case parser.DropNotNull:
 		return a.checkDropNotNull(ctx, column)
+	case parser.SetExpression:
+		if inherited || a.only && hasChildren || column.InheritCount > 1 { // pg_dump 15 would lose the difference.
+			return pgerror.Unsupported("a generation expression that differs between a parent and its child")
+		}
 	case parser.DropExpression:
 		if a.only && hasChildren {
 			return pgerror.New(pgerror.FeatureNotSupported,
@@ -295,7 +299,7 @@ func (a *alteration) passOn(before *catalog.Table, c *parser.AlterCommand) {
 		})
 	case c.Kind == parser.ValidateConstraint && isInheritableCheck(before, c.Name), c.Kind == parser.SetColumnDefault,
 		c.Kind == parser.DropColumnDefault, c.Kind == parser.DropNotNull, c.Kind == parser.DropExpression,
-		c.Kind == parser.SetStatistics, c.Kind == parser.SetColumnStorage:
+		c.Kind == parser.SetStatistics, c.Kind == parser.SetColumnStorage, c.Kind == parser.SetExpression:
 		a.toChildren(again)
 	case c.Kind == parser.SetNotNull && before.ColumnNamed(c.Name).NotNull && !before.IsPartitioned():
 		a.toChildren(again) // A child may have dropped the constraint.

@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog/placement"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/table/access"
 	"github.com/cairndb/cairn/sql/table/partition"
 )
 
@@ -19,15 +20,14 @@ import (
 // checkPartitionedIndex returns an error for an index of t whose constraint the partitions could not enforce
 // separately.
 func checkPartitionedIndex(t *catalog.Table, ix *catalog.Index) error {
-	if ix.Exclusion != nil {
-		return pgerror.New(pgerror.FeatureNotSupported, "exclusion constraints are not supported on partitioned tables")
-	}
-	if !ix.DeclaredUnique() {
+	if !ix.DeclaredUnique() && ix.Exclusion == nil {
 		return nil
 	}
 	what := "UNIQUE"
 	if ix.Primary {
 		what = "PRIMARY KEY"
+	} else if ix.Exclusion != nil {
+		what = "EXCLUDE"
 	}
 	for _, k := range t.PartitionKey().Columns {
 		if c := t.Column(k.Column); c.Computed != "" {
@@ -39,6 +39,12 @@ func checkPartitionedIndex(t *catalog.Table, ix *catalog.Index) error {
 				"unique constraint on partitioned table must include all partitioning columns").
 				WithDetail("%s constraint on table %q lacks column %q which is part of the partition key.", what,
 					t.Name, c.Name)
+		}
+		i := slices.IndexFunc(ix.Columns, func(own catalog.IndexColumn) bool { return own.Column == k.Column })
+		if ix.Exclusion != nil && access.OperatorName(ix.Exclusion[i]) != "=" {
+			return pgerror.Newf(pgerror.FeatureNotSupported,
+				"cannot match partition key to index on column %q using non-equal operator %q", t.Column(k.Column).Name,
+				access.OperatorName(ix.Exclusion[i]))
 		}
 	}
 	return nil
@@ -192,10 +198,13 @@ func (env *Env) inheritConstraintIndex(
 	add := []parser.AlterCommand{{Kind: parser.AddConstraint, Constraint: &parser.Constraint{Kind: parser.Unique}}}
 	return env.alterChild(ctx, t, add, func(ctx context.Context, a *alteration) error {
 		a.likeIndexes(source, false)
-		err := a.addPendingConstraints(ctx)
+		err := cmp.Or(a.addPendingConstraints(ctx), a.makeCopies(ctx))
 		for _, own := range a.table.Keys() {
 			if a.old.IndexWithOID(own.OID) == nil {
 				own.Parent = ix.OID
+				if own.Exclusion != nil {
+					a.built = append(a.built, own.ID)
+				}
 			}
 		}
 		return err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -14,24 +15,50 @@ import (
 // maxStatisticsColumns is the maximum number of columns in a statistics object, as in PostgreSQL.
 const maxStatisticsColumns = 8
 
+// statisticsName returns the name that a statement gives, or else an unused one in the table's schema.
+func (env *Env) statisticsName(
+	ctx context.Context, t *catalog.Table, s *parser.CreateStatistics,
+) (parser.TableName, error) {
+	name := s.Name
+	if name.Name != "" {
+		return name, nil
+	}
+	schema, err := env.catalog.SchemaByID(ctx, t.Schema)
+	if err != nil {
+		return name, err
+	}
+	columns := slices.Concat(s.Columns, slices.Repeat([]string{"expr"}, len(s.Expressions)))
+	for pass := 0; ; pass++ {
+		name.Schema, name.Name = schema.Name, objectName(t.Name, strings.Join(columns, "_"), numbered("stat", pass))
+		found, _, err := env.objects.statisticsNamed(ctx, name)
+		if err != nil || found == nil {
+			return name, err
+		}
+	}
+}
+
 // createStatistics implements CREATE STATISTICS.
 func (env *Env) createStatistics(ctx context.Context, s *parser.CreateStatistics) error {
 	t, err := env.findTable(ctx, s.Table, false)
 	if err != nil {
 		return err
 	}
-	schema, err := env.creationSchema(ctx, s.Name)
+	name, err := env.statisticsName(ctx, t, s)
 	if err != nil {
 		return err
 	}
-	qualified := parser.TableName{Schema: schema.Name, Name: s.Name.Name}
+	schema, err := env.creationSchema(ctx, name)
+	if err != nil {
+		return err
+	}
+	qualified := parser.TableName{Schema: schema.Name, Name: name.Name}
 	if found, _, err := env.objects.statisticsNamed(ctx, qualified); err != nil || found != nil && s.IfNotExists {
 		if err == nil {
 			env.report.notice(pgerror.DuplicateObject, "statistics object %q already exists, skipping", s.Name.Name)
 		}
 		return err
 	}
-	o := catalog.StatisticsObject{Name: s.Name.Name, Owner: env.auth.user, Schema: schema.ID}
+	o := catalog.StatisticsObject{Name: name.Name, Owner: env.auth.user, Schema: schema.ID}
 	if err := env.defineStatistics(ctx, t, &o, s); err != nil {
 		return err
 	}

@@ -76,11 +76,6 @@ MERGE INTO target t USING source s ON t.tid = s.sid WHEN NOT MATCHED THEN INSERT
 --> ERROR 42601 at 99: INSERT has more expressions than target columns
 MERGE INTO nothing USING source s ON true WHEN MATCHED THEN DELETE;
 --> ERROR 42P01 at 12: relation "nothing" does not exist
-CREATE VIEW v AS SELECT * FROM target;
---> CREATE VIEW
-MERGE INTO v USING source s ON tid = sid WHEN MATCHED THEN DELETE;
---> ERROR 0A000: cannot execute MERGE on relation "v"
---> DETAIL: This operation is not supported for views.
 CREATE MATERIALIZED VIEW stored AS SELECT 1 AS tid;
 --> SELECT 1
 MERGE INTO stored USING source s ON tid = sid WHEN MATCHED THEN DELETE;

@@ -285,6 +285,9 @@ func (t *T) requireOperators(ordered bool) error {
 	return pgerror.Newf(pgerror.UndefinedFunction, "could not identify %s for type %s", missing, t.WithTypmod(-1))
 }
 
+// CheckOrdered returns error 42883 or 42804 if Compare cannot order two arrays or rows because of what they contain.
+func CheckOrdered(t *T, a, b Datum) error { return checkComparable(t, a, b, true) }
+
 // checkComparable returns an error if comparing the arrays or rows a and b would reach an element or field whose type
 // cannot be compared. Like PostgreSQL, it stops at the first difference, so later fields cause no error. If ordered is
 // true, the types need a sort order, and otherwise only equality.

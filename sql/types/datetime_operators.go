@@ -1,6 +1,7 @@
 package types
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -17,8 +18,13 @@ func AddMonths(days int64, months int32) int64 {
 
 // AddInterval adds an interval to a timestamp: months, then days, then time.
 func AddInterval(timestamp int64, v IntervalValue) (int64, error) {
-	if isInfiniteTime(timestamp) {
-		return timestamp, nil
+	switch sign := timeInfinity(timestamp) + v.Infinity(); {
+	case sign > 0:
+		return InfiniteTime, nil
+	case sign < 0:
+		return NegativeInfiniteTime, nil
+	case isInfiniteTime(timestamp):
+		return 0, timestampOutOfRange()
 	}
 	days, micros := floorDivide(timestamp, microsPerDay)
 	if v.Months != 0 {
@@ -50,8 +56,8 @@ func checkedTimestamp(days, micros, more int64) (int64, error) {
 // AddIntervalTZ adds an interval to a timestamptz. Months and days are added in the session's local time, and the time
 // part as elapsed time.
 func AddIntervalTZ(ctx *Context, timestamp int64, v IntervalValue) (int64, error) {
-	if isInfiniteTime(timestamp) {
-		return timestamp, nil
+	if isInfiniteTime(timestamp) || v.Infinity() != 0 {
+		return AddInterval(timestamp, v)
 	}
 	if v.Months != 0 || v.Days != 0 {
 		location := ctx.location()
@@ -66,14 +72,14 @@ func AddIntervalTZ(ctx *Context, timestamp int64, v IntervalValue) (int64, error
 
 // NegateInterval returns -v.
 func NegateInterval(v IntervalValue) (IntervalValue, error) {
-	if v.Months == math.MinInt32 || v.Days == math.MinInt32 || v.Micros == math.MinInt64 {
-		return v, intervalOutOfRange()
-	}
-	return IntervalValue{Months: -v.Months, Days: -v.Days, Micros: -v.Micros}, nil
+	return SubtractIntervals(IntervalValue{}, v)
 }
 
 // AddIntervals returns a + b.
 func AddIntervals(a, b IntervalValue) (IntervalValue, error) {
+	if a.Infinity() != 0 || b.Infinity() != 0 {
+		return infiniteOrUndefined(a.Infinity() + b.Infinity())
+	}
 	micros, ok := addInt64(a.Micros, b.Micros)
 	if !ok {
 		return a, intervalOutOfRange()
@@ -83,6 +89,9 @@ func AddIntervals(a, b IntervalValue) (IntervalValue, error) {
 
 // SubtractIntervals returns a - b.
 func SubtractIntervals(a, b IntervalValue) (IntervalValue, error) {
+	if a.Infinity() != 0 || b.Infinity() != 0 {
+		return infiniteOrUndefined(a.Infinity() - b.Infinity())
+	}
 	micros, ok := subInt64(a.Micros, b.Micros)
 	if !ok {
 		return a, intervalOutOfRange()
@@ -90,17 +99,21 @@ func SubtractIntervals(a, b IntervalValue) (IntervalValue, error) {
 	return NewInterval(int64(a.Months)-int64(b.Months), int64(a.Days)-int64(b.Days), micros)
 }
 
-// NewInterval returns the interval with the given fields, or 22008 if the months or days do not fit.
+// NewInterval returns the finite interval with the given fields, or 22008 if there is none.
 func NewInterval(months, days, micros int64) (IntervalValue, error) {
-	if months != int64(int32(months)) || days != int64(int32(days)) {
+	v := IntervalValue{Months: int32(months), Days: int32(days), Micros: micros}
+	if months != int64(v.Months) || days != int64(v.Days) || v.Infinity() != 0 {
 		return IntervalValue{}, intervalOutOfRange()
 	}
-	return IntervalValue{Months: int32(months), Days: int32(days), Micros: micros}, nil
+	return v, nil
 }
 
 // MultiplyInterval returns v * factor. Fractional months carry into days, at 30 days per month, and fractional days
 // into the time part.
 func MultiplyInterval(v IntervalValue, factor float64) (IntervalValue, error) {
+	if math.IsInf(factor, 0) {
+		return infiniteOrUndefined(compareIntervals(v, IntervalValue{}) * cmp.Compare(factor, 0))
+	}
 	return scaleInterval(v, func(x float64) float64 { return x * factor })
 }
 
@@ -113,6 +126,13 @@ func DivideInterval(v IntervalValue, divisor float64) (IntervalValue, error) {
 }
 
 func scaleInterval(v IntervalValue, scale func(float64) float64) (IntervalValue, error) {
+	if v.Infinity() != 0 {
+		scaled := scale(math.Inf(v.Infinity()))
+		if math.IsNaN(scaled) {
+			return v, intervalOutOfRange()
+		}
+		return InfiniteInterval(cmp.Compare(scaled, 0)), nil
+	}
 	toMicros := func(x float64) float64 { return math.RoundToEven(x*1e6) / 1e6 }
 	months, days := scale(float64(v.Months)), scale(float64(v.Days))
 	fits := func(x float64) bool { return !math.IsNaN(x) && x >= math.MinInt32 && x < math.MaxInt32+1 }
@@ -134,7 +154,7 @@ func scaleInterval(v IntervalValue, scale func(float64) float64) (IntervalValue,
 // SubtractTimestamps returns a - b as an interval of days and time.
 func SubtractTimestamps(a, b int64) (IntervalValue, error) {
 	if isInfiniteTime(a) || isInfiniteTime(b) {
-		return IntervalValue{}, pgerror.New(pgerror.DatetimeFieldOverflow, "cannot subtract infinite timestamps")
+		return infiniteOrUndefined(timeInfinity(a) - timeInfinity(b))
 	}
 	micros, ok := subInt64(a, b)
 	if !ok {
@@ -355,28 +375,26 @@ func defineTimes() {
 	define("time_mi_time", func(_ *Context, a []Datum) (Datum, error) {
 		return IntervalOf(IntervalValue{Micros: a[0].I - a[1].I}), nil
 	})
-	define("time_pl_interval", func(_ *Context, a []Datum) (Datum, error) {
-		return Int(timeOfDay(a[0].I + a[1].Interval().Micros%microsPerDay)), nil
-	})
-	define("interval_pl_time", func(_ *Context, a []Datum) (Datum, error) {
-		return Int(timeOfDay(a[1].I + a[0].Interval().Micros%microsPerDay)), nil
-	})
-	define("time_mi_interval", func(_ *Context, a []Datum) (Datum, error) {
-		return Int(timeOfDay(a[0].I - a[1].Interval().Micros%microsPerDay)), nil
-	})
-	addTZ := func(packed, more int64) (Datum, error) {
-		micros, offset := unpackTimeTZ(packed)
-		return packTimeTZ(timeOfDay(micros+more%microsPerDay), offset), nil
+	for name, add := range map[string]func(value, micros int64) Datum{
+		"time": func(value, micros int64) Datum { return Int(timeOfDay(value + micros)) },
+		"timetz": func(value, micros int64) Datum {
+			local, offset := unpackTimeTZ(value)
+			return packTimeTZ(timeOfDay(local+micros), offset)
+		},
+	} {
+		shift := func(value, by Datum, sign int64) (Datum, error) {
+			switch {
+			case by.Interval().Infinity() == 0:
+				return add(value.I, sign*(by.Interval().Micros%microsPerDay)), nil
+			case sign > 0:
+				return DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "cannot add infinite interval to time")
+			}
+			return DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "cannot subtract infinite interval from time")
+		}
+		define(name+"_pl_interval", func(_ *Context, a []Datum) (Datum, error) { return shift(a[0], a[1], 1) })
+		define("interval_pl_"+name, func(_ *Context, a []Datum) (Datum, error) { return shift(a[1], a[0], 1) })
+		define(name+"_mi_interval", func(_ *Context, a []Datum) (Datum, error) { return shift(a[0], a[1], -1) })
 	}
-	define("timetz_pl_interval", func(_ *Context, a []Datum) (Datum, error) {
-		return addTZ(a[0].I, a[1].Interval().Micros)
-	})
-	define("interval_pl_timetz", func(_ *Context, a []Datum) (Datum, error) {
-		return addTZ(a[1].I, a[0].Interval().Micros)
-	})
-	define("timetz_mi_interval", func(_ *Context, a []Datum) (Datum, error) {
-		return addTZ(a[0].I, -(a[1].Interval().Micros % microsPerDay))
-	})
 }
 
 func defineDatetimeCasts() {
@@ -432,6 +450,9 @@ func defineDatetimeCasts() {
 		return IntervalOf(IntervalValue{Micros: a[0].I}), nil
 	})
 	define("interval_time", func(_ *Context, a []Datum) (Datum, error) {
+		if a[0].Interval().Infinity() != 0 {
+			return DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "cannot convert infinite interval to time")
+		}
 		return Int(timeOfDay(a[0].Interval().Micros)), nil
 	})
 }

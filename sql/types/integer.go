@@ -1,6 +1,7 @@
 package types
 
 import (
+	"encoding/binary"
 	"math"
 	"math/bits"
 	"strconv"
@@ -21,7 +22,10 @@ func trimSpace(s string) string {
 }
 
 func parseInteger(t *T, text string) (Datum, error) {
-	s := trimSpace(text)
+	s, err := plainNumber(trimSpace(text))
+	if err != nil {
+		return DNull, outOfRange(t, text)
+	}
 	digits := s
 	if len(digits) > 0 && (digits[0] == '-' || digits[0] == '+') {
 		digits = digits[1:]
@@ -146,6 +150,7 @@ func absUint64(v int64) uint64 {
 // defineIntegers implements arithmetic for every combination of int2, int4 and int8, and their bitwise operators and
 // casts.
 func defineIntegers() {
+	defineByteaCasts()
 	for _, mix := range []struct {
 		name string
 		t    *T
@@ -247,4 +252,24 @@ func defineIntegerBits(t *T) {
 	}
 	define(t.Name+"shl", func(_ *Context, a []Datum) (Datum, error) { return narrow(a[0].I << (a[1].I & mask)), nil })
 	define(t.Name+"shr", func(_ *Context, a []Datum) (Datum, error) { return narrow(a[0].I >> (a[1].I & mask)), nil })
+}
+
+// defineByteaCasts defines the casts between integers and their big-endian two's complement.
+func defineByteaCasts() {
+	for _, t := range []*T{Int2, Int4, Int8} {
+		unusedBytes := 8 - int(t.Size)
+		define(t.Name+"_bytea", func(_ *Context, a []Datum) (Datum, error) {
+			return String(string(binary.BigEndian.AppendUint64(nil, uint64(a[0].I))[unusedBytes:])), nil
+		})
+		define("bytea_"+t.Name, func(_ *Context, a []Datum) (Datum, error) {
+			if len(a[0].S) > int(t.Size) {
+				return DNull, pgerror.Newf(pgerror.NumericValueOutOfRange, "%s out of range", t.SQLName)
+			}
+			var n int64
+			for _, b := range []byte(a[0].S) {
+				n = n<<8 | int64(b)
+			}
+			return Int(n << (8 * unusedBytes) >> (8 * unusedBytes)), nil
+		})
+	}
 }

@@ -26,6 +26,12 @@ func absInt64(v int64) int64 {
 }
 
 func appendInterval(b []byte, ctx *Context, v IntervalValue) []byte {
+	switch v.Infinity() {
+	case 1:
+		return append(b, "infinity"...)
+	case -1:
+		return append(b, "-infinity"...)
+	}
 	p := partsOf(v)
 	style := PostgresIntervals
 	if ctx != nil {

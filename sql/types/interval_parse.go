@@ -134,6 +134,12 @@ func (s *intervalSum) value() (IntervalValue, error) {
 }
 
 func parseInterval(ctx *Context, text string, typmod int32) (Datum, error) {
+	switch strings.ToLower(trimSpace(text)) {
+	case "infinity", "+infinity":
+		return IntervalOf(InfiniteInterval(1)), nil
+	case "-infinity":
+		return IntervalOf(InfiniteInterval(-1)), nil
+	}
 	fields := int32(intervalFullRange)
 	if typmod >= 0 {
 		fields = typmod >> 16 & intervalFullRange
@@ -345,7 +351,7 @@ func intervalFieldError(err error) error {
 
 // adjustInterval truncates an interval to the fields of its type, and rounds it to the type's precision.
 func adjustInterval(v IntervalValue, typmod int32) IntervalValue {
-	if typmod < 0 {
+	if typmod < 0 || v.Infinity() != 0 {
 		return v
 	}
 	fields, precision := typmod>>16&intervalFullRange, typmod&0xffff

@@ -1,6 +1,8 @@
 package types
 
 import (
+	"errors"
+	"slices"
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -263,4 +265,14 @@ func typeOutOfRange(t *T) *pgerror.Error {
 
 func cannotCast(from, to *T) *pgerror.Error {
 	return pgerror.Newf(pgerror.CannotCoerce, "cannot cast type %s to %s", from.SQLName, to.SQLName)
+}
+
+// IsInputError reports whether an error of Parse or of a domain's constraint means that the text is not a valid value,
+// as opposed to a canceled statement or a lack of memory, for example. It is false for nil.
+func IsInputError(err error) bool {
+	e, ok := errors.AsType[*pgerror.Error](err)
+	if !ok || e.Code == pgerror.InsufficientPrivilege {
+		return false
+	}
+	return slices.Contains([]string{"22", "23", "3F", "42"}, e.Code[:2]) || e.Code == pgerror.ProgramLimitExceeded
 }

@@ -273,7 +273,7 @@ func defineJSONBCasts() {
 	kinds := [...]string{"null", "string", "numeric", "boolean", "array", "object"}
 	scalar := func(t *T, kind JSONKind, d Datum) (*JSONValue, error) {
 		v, err := mustJSON(d.S)
-		if err == nil && v.Kind != kind {
+		if err == nil && v.Kind != kind && v.Kind != JSONNull {
 			err = pgerror.Newf(pgerror.InvalidParameterValue, "cannot cast jsonb %s to type %s",
 				kinds[v.Kind], t.SQLName)
 		}
@@ -281,7 +281,7 @@ func defineJSONBCasts() {
 	}
 	define("jsonb_bool", func(_ *Context, a []Datum) (Datum, error) {
 		v, err := scalar(Boolean, JSONBoolean, a[0])
-		if err != nil {
+		if err != nil || v.Kind == JSONNull {
 			return DNull, err
 		}
 		return Bool(v.Bool), nil
@@ -292,7 +292,7 @@ func defineJSONBCasts() {
 	} {
 		define(name, func(ctx *Context, a []Datum) (Datum, error) {
 			v, err := scalar(t, JSONNumber, a[0])
-			if err != nil {
+			if err != nil || v.Kind == JSONNull {
 				return DNull, err
 			}
 			if t.Family == FloatFamily {

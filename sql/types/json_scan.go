@@ -2,6 +2,7 @@ package types
 
 import (
 	"iter"
+	"strconv"
 	"strings"
 )
 
@@ -133,8 +134,8 @@ func jsonAt(ctx *Context, s string, path []Datum, unique bool) (_ string, err er
 		}
 		if s[0] != '[' {
 			s, err = jsonField(s, step.S, unique)
-		} else if i, invalid := parseInteger(Int4, step.S); invalid == nil {
-			s = jsonElement(s, i.I)
+		} else if i, invalid := strconv.ParseInt(trimSpace(step.S), 10, 32); invalid == nil {
+			s = jsonElement(s, i)
 		} else {
 			s = ""
 		}

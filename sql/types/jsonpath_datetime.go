@@ -2,15 +2,17 @@ package types
 
 import (
 	"errors"
+	"strings"
+	"time"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // PathDatetime is the result of jsonpath's datetime() method: a date, time, timetz, timestamp or timestamptz.
 type PathDatetime struct {
-	Type  *T
-	Value Datum
-	Text  string // in ISO 8601, with the time zone of the input
+	Type   *T
+	Value  Datum
+	Offset int // of the input's time zone, in seconds east of UTC
 }
 
 // readPathDatetime parses a string strictly with a to_timestamp format.
@@ -26,21 +28,21 @@ func RegisterPathDatetimeParser(read func(text, format string) (*PathDatetime, e
 var isoFormats = func() []string {
 	formats := []string{"yyyy-mm-dd"}
 	for _, date := range []string{"", "yyyy-mm-dd ", `yyyy-mm-dd"T"`} {
-		for _, rest := range []string{".USTZH:TZM", ".USTZH", "TZH:TZM", "TZH", ".US", ""} {
+		for _, rest := range []string{".USTZ", "TZ", ".US", ""} {
 			formats = append(formats, date+"HH24:MI:SS"+rest)
 		}
 	}
 	return formats
 }()
 
-// datetime implements the datetime() method. Its optional format is p.left.
+// datetime implements the datetime() method, whose optional format is p.left, and the methods for single types.
 func (r *pathRun) datetime(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 	switch {
 	case readPathDatetime == nil:
 		return pgerror.Unsupported("jsonpath item method .datetime()")
 	case v.Kind != JSONString || v.datetime != nil:
 		return pathFailure(pgerror.InvalidJSONDatetime,
-			"jsonpath item method .datetime() can only be applied to a string")
+			"jsonpath item method .%s() can only be applied to a string", p.text)
 	}
 	formats := isoFormats
 	if p.left != nil {
@@ -49,13 +51,20 @@ func (r *pathRun) datetime(p *pathItem, v *JSONValue, found *[]*JSONValue) error
 	for _, format := range formats {
 		m, err := readPathDatetime(v.String, format)
 		if err == nil {
-			v = stringValue(m.Text)
+			m, err = r.convertDatetime(p, m, v.String)
+			if err != nil {
+				return err
+			}
+			v = stringValue(m.String())
 			v.datetime = m
 			return r.follow(p, v, found)
 		}
 		if cause, ok := errors.AsType[*pgerror.Error](err); ok && p.left != nil {
 			return pathError{cause}
 		}
+	}
+	if p.text != "datetime" {
+		return p.unrecognized(v.String)
 	}
 	return pathError{pgerror.Newf(pgerror.InvalidJSONDatetime, "datetime format is not recognized: \"%s\"", v.String).
 		WithHint("Use a datetime template argument to specify the input data format.")}
@@ -75,13 +84,59 @@ func (r *pathRun) compareDatetimes(x, y *PathDatetime) (order int, ok bool, err 
 		return 0, false, nil
 	}
 	if cast.Volatility != 'i' && !r.useZone {
-		return 0, false, pgerror.Newf(pgerror.FeatureNotSupported,
-			"cannot convert value from %s to %s without time zone usage", x.Type.Name, y.Type.Name).
-			WithHint("Use *_tz() function for time zone support.")
+		return 0, false, errNeedsZone(x.Type, y.Type)
 	}
 	converted, overflow := cast.Eval(r.ctx, x.Value)
 	if overflow != nil {
 		return sign * compareInts(x.Value.I, 0), true, nil
 	}
 	return sign * Compare(y.Type, converted, y.Value), true, nil
+}
+
+func errNeedsZone(from, to *T) error {
+	return pgerror.Newf(pgerror.FeatureNotSupported, "cannot convert value from %s to %s without time zone usage",
+		from.Name, to.Name).WithHint("Use *_tz() function for time zone support.")
+}
+
+func (p *pathItem) unrecognized(text string) error {
+	return pathFailure(pgerror.InvalidJSONDatetime, "%s format is not recognized: \"%s\"", p.text, text)
+}
+
+// convertDatetime converts the value that was read from text to the type of a method such as date().
+func (r *pathRun) convertDatetime(p *pathItem, m *PathDatetime, text string) (*PathDatetime, error) {
+	t, err := p.resultType()
+	if t == nil {
+		return m, err
+	}
+	cast, ok := FindCast(m.Type, t, ExplicitCast)
+	if !ok {
+		return nil, p.unrecognized(text)
+	}
+	hasZone := func(t *T) bool { return t.OID == TimeTZOID || t.OID == TimestampTZOID }
+	if hasZone(m.Type) != hasZone(t) && !r.useZone {
+		return nil, errNeedsZone(m.Type, t)
+	}
+	out := &PathDatetime{Type: builtins[t.OID], Offset: m.Offset}
+	out.Value, err = cast.Eval(r.ctx, m.Value)
+	if err != nil {
+		return nil, err
+	}
+	if t.OID == TimestampTZOID && !hasZone(m.Type) {
+		out.Offset = offsetAt(r.ctx.location(), out.Value.I)
+	}
+	return out, nil
+}
+
+// String returns the value in ISO 8601, with the time zone of its input.
+func (m *PathDatetime) String() string {
+	text := string(AppendText(nil, &Context{Location: time.FixedZone("", m.Offset)}, m.Type, m.Value))
+	text, isBC := strings.CutSuffix(text, " BC")
+	text = strings.Replace(text, " ", "T", 1)
+	if m.Type.OID != DateOID && strings.LastIndexAny(text, "+-") == len(text)-len("+00") {
+		text += ":00"
+	}
+	if isBC {
+		text += " BC"
+	}
+	return text
 }

@@ -2,8 +2,6 @@ package types
 
 import (
 	"errors"
-	"math"
-	"strconv"
 	"strings"
 
 	"github.com/cockroachdb/apd/v3"
@@ -439,16 +437,16 @@ func (r *pathRun) method(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 				"jsonpath item method .size() can only be applied to an array")
 		}
 		return r.follow(p, numberValue(NumericFromInt(int64(size))), found)
-	case "datetime":
+	case "datetime", "date", "time", "time_tz", "timestamp", "timestamp_tz":
 		return r.datetime(p, v, found)
 	case "keyvalue":
 		return r.keyValue(p, v, found)
-	case "double":
-		d, err := pathDouble(v)
+	case "double", "bigint", "integer", "number", "decimal", "boolean", "string":
+		converted, err := p.convert(r.ctx, v)
 		if err != nil {
 			return err
 		}
-		return r.follow(p, numberValue(d), found)
+		return r.follow(p, converted, found)
 	}
 	if v.Kind != JSONNumber {
 		return pathFailure(pgerror.NonNumericJSONItem,
@@ -483,33 +481,6 @@ func (r *pathRun) method(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 		}
 	}
 	return r.follow(p, numberValue(d), found)
-}
-
-// pathDouble implements the double() method.
-func pathDouble(v *JSONValue) (*apd.Decimal, error) {
-	text, what := v.Raw, "numeric"
-	switch v.Kind {
-	case JSONString:
-		text, what = v.String, "string"
-	case JSONNumber:
-	default:
-		return nil, pathFailure(pgerror.NonNumericJSONItem,
-			"jsonpath item method .double() can only be applied to a string or numeric value")
-	}
-	f, err := parseFloat(Float8, text)
-	if err != nil || math.IsInf(f.Float(), 0) || math.IsNaN(f.Float()) {
-		if what == "string" {
-			return nil, pathFailure(pgerror.NonNumericJSONItem,
-				"string argument of jsonpath item method .double() is not a valid representation of a double "+
-					"precision number")
-		}
-		return nil, pathFailure(pgerror.NonNumericJSONItem,
-			"numeric argument of jsonpath item method .double() is out of range for type double precision")
-	}
-	if what == "numeric" {
-		return decimalFromText(text)
-	}
-	return decimalFromText(strconv.FormatFloat(f.Float(), 'g', 15, 64))
 }
 
 // keyValue implements keyvalue(), which yields an object {key, value, id} for each member. id identifies the containing

@@ -82,7 +82,7 @@ func (p *pathItem) append(b []byte, inKey, parentheses bool) []byte {
 		if p.left != nil {
 			b = AppendJSONString(b, p.left.text)
 		}
-		b = append(b, ')')
+		b = append(append(b, strings.Join(p.modifiers, ",")...), ')')
 	case pathNot:
 		b = append(p.left.append(append(b, "!("...), false, false), ')')
 	case pathIsUnknown:

@@ -46,8 +46,9 @@ const (
 // pathItem is a node of a jsonpath: an operation or an accessor, linked to the accessors that follow it.
 type pathItem struct {
 	kind        pathKind
-	text        string // name, literal, operator, or the pattern of like_regex
-	flags       string // for like_regex
+	text        string   // name, literal, operator, or the pattern of like_regex
+	flags       string   // for like_regex
+	modifiers   []string // the integer arguments of a method
 	left, right *pathItem
 	// indexes holds the start and end of each subscript range. The end is nil for a single subscript.
 	indexes [][2]*pathItem
@@ -208,9 +209,11 @@ func (p *pathParser) advance() {
 func (p *pathParser) number() string {
 	start := p.at
 	digits := func() {
-		for p.at < len(p.text) && isDigit(p.text[p.at]) {
-			p.at++
-		}
+		p.at += spanOf(p.text[p.at:], func(c byte) bool { return isDigit(c) || c == '_' })
+	}
+	if hasBasePrefix(p.text[start:]) && p.text[start+2] != '_' {
+		p.at += spanOf(p.text[start:], func(c byte) bool { return strings.IndexByte(pathSpecials, c) < 0 })
+		return p.numberSince(start)
 	}
 	digits()
 	if whole := p.text[start:p.at]; len(whole) > 1 && whole[0] == '0' {
@@ -238,12 +241,21 @@ func (p *pathParser) number() string {
 		p.syntaxErrorNear("trailing junk after numeric literal", p.text[start:p.at+size])
 		return ""
 	}
-	d, err := decimalFromText(p.text[start:p.at])
-	if err != nil {
+	return p.numberSince(start)
+}
+
+// numberSince returns the output form of the number that has just been read.
+func (p *pathParser) numberSince(start int) string {
+	d, err := parseNumeric(p.text[start:p.at])
+	switch {
+	case err == nil:
+		return string(appendNumeric(nil, d.Decimal()))
+	case pgerror.Code(err) == pgerror.InvalidTextRepresentation:
+		p.syntaxErrorNear("trailing junk after numeric literal", p.text[start:p.at])
+	default:
 		p.fail(err)
-		return ""
 	}
-	return string(appendNumeric(nil, d))
+	return ""
 }
 
 func (p *pathParser) identifier() string {
@@ -632,10 +644,13 @@ func (p *pathParser) member() *pathItem {
 		}
 		i.kind, i.text = pathMethod, strings.ToLower(i.text)
 		switch i.text {
-		case "type", "size", "abs", "floor", "ceiling", "double", "keyvalue":
-			p.advance()
-			p.expect(")")
-			return i
+		case "type", "size", "abs", "floor", "ceiling", "double", "keyvalue", "bigint", "boolean", "date", "integer",
+			"number", "string":
+			return p.methodModifiers(i, 0)
+		case "time", "time_tz", "timestamp", "timestamp_tz":
+			return p.methodModifiers(i, 1)
+		case "decimal":
+			return p.methodModifiers(i, 2)
 		case "datetime":
 			if p.advance(); p.token.kind == 's' {
 				i.left = p.item(pathItem{kind: pathString, text: p.token.text})
@@ -647,6 +662,27 @@ func (p *pathParser) member() *pathItem {
 	}
 	p.syntax()
 	return &pathItem{}
+}
+
+// methodModifiers parses the parentheses of a method that has at most the given number of integer arguments.
+func (p *pathParser) methodModifiers(method *pathItem, most int) *pathItem {
+	p.expect("(")
+	for p.err == nil && len(method.modifiers) < most && p.token.raw != ")" {
+		if len(method.modifiers) > 0 {
+			p.expect(",")
+		}
+		sign := ""
+		if method.text == "decimal" && !p.operator("+") && p.operator("-") {
+			sign = "-"
+		}
+		if p.token.kind != 'n' || strings.Contains(p.token.text, ".") {
+			p.syntax()
+		}
+		method.modifiers = append(method.modifiers, sign+p.token.text)
+		p.advance()
+	}
+	p.expect(")")
+	return method
 }
 
 func (p *pathParser) level() int64 {

@@ -26,7 +26,7 @@ var Keywords = readKeywords()
 
 // quotedWords are the keywords that must be quoted when used as names.
 var quotedWords = func() map[string]bool {
-	words := make(map[string]bool)
+	words := map[string]bool{"system_user": true} // The grammar, which is that of PostgreSQL 17, reserves it.
 	for _, k := range Keywords {
 		if k.Category != "U" {
 			words[k.Word] = true

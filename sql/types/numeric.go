@@ -39,6 +39,10 @@ func parseNumeric(text string) (Datum, error) {
 		}
 		return Decimal(&apd.Decimal{Form: apd.Infinite, Negative: f < 0}), nil
 	}
+	s, err := plainNumber(s)
+	if err != nil {
+		return DNull, err
+	}
 	if !looksLikeNumber(s) {
 		return DNull, invalidInput(Numeric, text)
 	}

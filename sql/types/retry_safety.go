@@ -25,6 +25,7 @@ var retrySafe = nameSet(
 	`lo_creat lo_create lo_from_bytea lo_get lo_put lo_unlink`,
 	// These change a part of the session that a retry rewinds.
 	`nextval auto_increment mysql_last_insert_id random normal_rand setseed set_config set_limit pg_notify
+	random_normal array_sample array_shuffle
 	lo_open lo_close lo_lseek lo_lseek64 lo_tell lo_tell64 lo_truncate lo_truncate64 loread lowrite
 	pg_advisory_lock pg_advisory_lock_shared pg_advisory_xact_lock pg_advisory_xact_lock_shared pg_try_advisory_lock
 	pg_try_advisory_lock_shared pg_try_advisory_xact_lock pg_try_advisory_xact_lock_shared`,

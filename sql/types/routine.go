@@ -1,6 +1,10 @@
 package types
 
-import "context"
+import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+)
 
 // RoutineFunctions runs user-defined routines in the session's transaction. A routine can run statements of its own,
 // so these methods must be called on the session's goroutine, with no read of the calling query in progress and with
@@ -14,6 +18,11 @@ type RoutineFunctions interface {
 	// RunQuery runs a query for a built-in function that RunsQueries. The query sees the caller's snapshot and must not
 	// write. The error is 42P11 for a statement that returns no rows.
 	RunQuery(ctx context.Context, query string) (columns []Field, rows QueryRows, _ error)
+	// TypeByName resolves the name of a type as it is written in a cast, with its modifiers. The error is 42601 for
+	// other text, and 42704 for an unknown type.
+	TypeByName(ctx context.Context, name string) (*T, error)
+	// DomainViolation returns the error for the first constraint of a domain in t that a value violates, or nil.
+	DomainViolation(ctx context.Context, t *T, value Datum) (*pgerror.Error, error)
 	// CallTrigger calls a trigger function. The result is NULL or a row of the type event.RowType.
 	CallTrigger(ctx context.Context, function OID, event *TriggerEvent) (Datum, error)
 }

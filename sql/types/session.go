@@ -95,6 +95,8 @@ type SettingFunctions interface {
 type ConnectionFunctions interface {
 	CurrentUser() string
 	SessionUser() string
+	// SystemUser returns "method:identity" for an authenticated client, and "" for a trusted one.
+	SystemUser() string
 	CurrentDatabase() string
 	// SearchPath returns the schemas of the search path that exist, in order. If the parameter implicit is true, it
 	// includes schemas that are searched without being listed, such as pg_catalog. current_schema() is the first

@@ -66,6 +66,19 @@ func unknownZone(name string) *pgerror.Error {
 	return pgerror.Newf(pgerror.InvalidParameterValue, "time zone \"%s\" not recognized", name)
 }
 
+// LeadingZoneAbbreviation returns the zone and the length of the longest abbreviation with which text begins, or nil.
+func LeadingZoneAbbreviation(text string) (*time.Location, int) {
+	const longest = 10
+	for n := min(len(text), longest); n > 0; n-- {
+		_, known := zoneAbbreviation(text[:n])
+		if known {
+			location, _ := LookupZone(text[:n])
+			return location, n
+		}
+	}
+	return nil, 0
+}
+
 // LookupZone finds a time zone for AT TIME ZONE and for functions that take a zone name. As in PostgreSQL, an
 // abbreviation takes precedence over a zone of the same name. For example, CET is a fixed offset here, whereas in SET
 // TIME ZONE it names the zone that observes summer time.

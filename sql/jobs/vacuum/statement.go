@@ -23,6 +23,9 @@ type Resolver func(*parser.TableName) (catalog.Relation, error)
 // Run runs VACUUM or ANALYZE in the session's transaction. It skips the tables that the user may not maintain with a
 // warning.
 func Run(ctx context.Context, s feature.Session, n *parser.Vacuum, resolve Resolver) error {
+	if n.SkipTables { // A database has no frozen transaction ID to update.
+		return nil
+	}
 	requests, err := vacuumTargets(ctx, s, n, resolve)
 	if err != nil {
 		return err
@@ -54,7 +57,7 @@ func (v *Service) vacuumTable(
 	if err == nil && s.AutoCommits() { // As in PostgreSQL, only one table is locked at a time.
 		err = s.Transaction().ReleaseLocks(ctx, before)
 	}
-	if err == nil && locked && !n.Analyze {
+	if err == nil && locked && !n.Analyze && !n.SkipMain {
 		err = finishVacuum(ctx, s, n, r.Table, automatic)
 	}
 	return err

@@ -196,8 +196,9 @@ func roleNames(list []*pg.Node) []string {
 }
 
 func (c *converter) createStatistics(s *pg.CreateStatsStmt) parser.Node {
-	out := &parser.CreateStatistics{
-		Name: c.qualified(names(s.Defnames), -1), IfNotExists: s.IfNotExists, Kinds: names(s.StatTypes),
+	out := &parser.CreateStatistics{IfNotExists: s.IfNotExists, Kinds: names(s.StatTypes)}
+	if len(s.Defnames) > 0 {
+		out.Name = c.qualified(names(s.Defnames), -1)
 	}
 	if len(s.Relations) != 1 || s.Relations[0].GetRangeVar() == nil {
 		c.unsupported("CREATE STATISTICS on anything but a table", -1)

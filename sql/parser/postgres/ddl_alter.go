@@ -80,6 +80,8 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 		out.Sequence = c.sequenceOptions(sequence)
 	case pg.AlterTableType_AT_DropIdentity:
 		out.Kind = parser.DropIdentity
+	case pg.AlterTableType_AT_SetExpression:
+		out.Kind, out.Default = parser.SetExpression, c.expression(a.Def)
 	case pg.AlterTableType_AT_DropExpression:
 		out.Kind = parser.DropExpression
 	case pg.AlterTableType_AT_EnableRowSecurity:

@@ -96,9 +96,7 @@ func (c *converter) columnDefinition(d *pg.ColumnDef) *parser.ColumnDefinition {
 	if d.CollClause != nil {
 		out.Collation, out.CollationPosition = names(d.CollClause.Collname), position(d.CollClause.Location)
 	}
-	if out.Compression = d.Compression; d.StorageName != "" { // The clause is newer than PostgreSQL 15.
-		c.unsupported("STORAGE in a column definition", d.Location)
-	}
+	out.Compression, out.Storage = d.Compression, d.StorageName
 	if d.RawDefault != nil {
 		out.Constraints = append(out.Constraints, &parser.Constraint{
 			Position: out.Position, Kind: parser.DefaultValue, Expression: c.expression(d.RawDefault),

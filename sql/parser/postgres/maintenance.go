@@ -13,17 +13,22 @@ import (
 )
 
 // vacuumFlags are the Boolean options of VACUUM that ask for work which Cairn's storage does not need.
-var vacuumFlags = []string{"full", "freeze", "disable_page_skipping", "process_toast", "truncate"}
+var vacuumFlags = []string{
+	"full", "freeze", "disable_page_skipping", "process_main", "process_toast", "truncate", "skip_database_stats",
+	"only_database_stats",
+}
 
 func (c *converter) vacuum(s *pg.VacuumStmt) parser.Node {
 	out := &parser.Vacuum{Analyze: !s.IsVacuumcmd}
-	flags, workers := map[string]bool{"process_toast": true}, 0
+	flags, workers := map[string]bool{"process_main": true, "process_toast": true}, 0
 	for _, o := range c.options(s.Options) {
 		switch {
 		case o.Name == "verbose":
 			c.booleanOption(o)
 		case o.Name == "skip_locked":
 			out.SkipLocked = c.booleanOption(o)
+		case o.Name == "buffer_usage_limit":
+			out.BufferLimit = o.Value
 		case out.Analyze:
 			c.unrecognizedOption("ANALYZE", o)
 		case o.Name == "analyze":
@@ -43,8 +48,17 @@ func (c *converter) vacuum(s *pg.VacuumStmt) parser.Node {
 			c.unrecognizedOption("VACUUM", o)
 		}
 	}
+	out.SkipTables, out.SkipMain = flags["only_database_stats"], !flags["process_main"]
 	switch {
+	case out.SkipTables && len(s.Rels) > 0:
+		c.fail(pgerror.New(pgerror.FeatureNotSupported,
+			"ONLY_DATABASE_STATS cannot be specified with a list of tables"))
+	case out.SkipTables && (out.AlsoAnalyze || flags["full"] || flags["freeze"] || flags["skip_database_stats"]):
+		c.fail(pgerror.New(pgerror.FeatureNotSupported,
+			"ONLY_DATABASE_STATS cannot be specified with other VACUUM options"))
 	case !flags["full"]:
+	case out.BufferLimit != "" && !out.AlsoAnalyze:
+		c.fail(pgerror.New(pgerror.FeatureNotSupported, "BUFFER_USAGE_LIMIT cannot be specified for VACUUM FULL"))
 	case workers > 0:
 		c.fail(pgerror.New(pgerror.FeatureNotSupported, "VACUUM FULL cannot be performed in parallel"))
 	case flags["disable_page_skipping"]:

@@ -90,7 +90,7 @@ func parseWhole(c converter) ([]parser.Statement, error) {
 	tree, err := parseTree(text)
 	if err != nil {
 		if tree, err = parseGraphs(&c, syntaxError(text, err)); err != nil {
-			return nil, err
+			return nil, nameNewerSyntax(text, err)
 		}
 	}
 	return convertAll(c, tree)

@@ -380,13 +380,15 @@ func (c *converter) merge(s *pg.MergeStmt) parser.Node {
 		pg.CmdType_CMD_INSERT: parser.MergeInsert, pg.CmdType_CMD_UPDATE: parser.MergeUpdate,
 		pg.CmdType_CMD_DELETE: parser.MergeDelete,
 	}
+	matches := map[pg.MergeMatchKind]parser.MergeMatch{
+		pg.MergeMatchKind_MERGE_WHEN_MATCHED:               parser.Matched,
+		pg.MergeMatchKind_MERGE_WHEN_NOT_MATCHED_BY_TARGET: parser.NotMatchedByTarget,
+		pg.MergeMatchKind_MERGE_WHEN_NOT_MATCHED_BY_SOURCE: parser.NotMatchedBySource,
+	}
 	for _, n := range s.MergeWhenClauses {
 		w := n.GetMergeWhenClause()
-		if w.MatchKind == pg.MergeMatchKind_MERGE_WHEN_NOT_MATCHED_BY_SOURCE {
-			c.unsupported("WHEN NOT MATCHED BY SOURCE", -1)
-		}
 		clause := parser.MergeClause{
-			Matched: w.MatchKind == pg.MergeMatchKind_MERGE_WHEN_MATCHED, Condition: c.expression(w.Condition),
+			Match: matches[w.MatchKind], Condition: c.expression(w.Condition),
 			Kind: kinds[w.CommandType], Values: c.expressions(w.Values),
 		}
 		switch clause.Kind {

@@ -7,10 +7,11 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 func (b *binder) copyFrom(
-	table *catalog.Table, columns []catalog.ColumnID, where parser.Expression,
+	table *catalog.Table, columns []catalog.ColumnID, statement *parser.Copy,
 ) (plan.Logical, error) {
 	b.text = ""
 	b.writes, b.changed = true, []*catalog.Table{table}
@@ -30,7 +31,7 @@ func (b *binder) copyFrom(
 	}
 	x := &insertBinder{
 		b: b, s: &scope{}, e: &parser.Insert{Overriding: parser.OverridingSystem},
-		table: withDescendants(table, false, plan.TagInsert), use: use, where: where, copies: true,
+		table: withDescendants(table, false, plan.TagInsert), use: use, where: statement.Where, copies: true,
 	}
 	input := &plan.Input{}
 	if len(columns) == 0 {
@@ -57,7 +58,8 @@ func (b *binder) copyFrom(
 		input.Columns = append(input.Columns, id)
 		input.Types = append(input.Types, column.Type)
 	}
-	if x.node, x.values, err = b.inputOf(input, x.columns); err != nil {
+	hasDefaults := slices.ContainsFunc(statement.Options, func(o parser.Option) bool { return o.Name == "default" })
+	if err := x.readInput(input, hasDefaults); err != nil {
 		return plan.Logical{}, err
 	}
 	q, err := x.finish()
@@ -84,19 +86,30 @@ func (b *binder) copyWhere(t *catalog.Table, row []plan.TableColumn, node *plan.
 	return nil
 }
 
-// inputOf adds domain checks to the input of COPY FROM, and returns the columns that hold the checked values.
-func (b *binder) inputOf(input *plan.Input, columns []*catalog.Column) (plan.Node, []plan.ColumnID, error) {
+// readInput makes the input of COPY FROM the source of the rows, with its defaults and domain checks.
+func (x *insertBinder) readInput(input *plan.Input, hasDefaults bool) error {
+	b := x.b
+	x.values = slices.Clone(input.Columns)
+	for i := 0; hasDefaults && i < len(x.columns); i++ {
+		input.Columns = append(input.Columns, b.NewColumn("default", types.Boolean))
+		input.Types = append(input.Types, types.Boolean)
+	}
 	p := b.NewProjector(input)
-	values := slices.Clone(input.Columns)
-	for i, c := range columns {
-		if !c.Type.HasDomain() {
+	for i, c := range x.columns {
+		if !c.Type.HasDomain() && !hasDefaults {
 			continue
 		}
 		v, err := b.checked(b.Variable(input.Columns[i]), c.Type)
-		if err != nil {
-			return nil, nil, err
+		if err == nil && hasDefaults {
+			marked := plan.When{Condition: b.Variable(input.Columns[len(x.columns)+i])}
+			marked.Result, err = x.defaultValue(c)
+			v = &plan.Case{Whens: []plan.When{marked}, Else: v, T: c.Type}
 		}
-		values[i] = p.Named(v, c.Name)
+		if err != nil {
+			return err
+		}
+		x.values[i] = p.Named(v, c.Name)
 	}
-	return p.Finish(), values, nil
+	x.node = p.Finish()
+	return nil
 }

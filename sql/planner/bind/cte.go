@@ -194,7 +194,7 @@ func (b *binder) bindCTEQuery(s *scope, bound *boundCTE) error {
 	var q *query
 	var err error
 	switch x := t.Query.(type) {
-	case *parser.Insert, *parser.Update, *parser.Delete:
+	case *parser.Insert, *parser.Update, *parser.Delete, *parser.Merge:
 		if !s.top {
 			return b.fail(t.Position, pgerror.FeatureNotSupported,
 				"WITH clause containing a data-modifying statement must be at the top level")
@@ -225,7 +225,7 @@ func (b *binder) bindCTEQuery(s *scope, bound *boundCTE) error {
 	return nil
 }
 
-// modify binds the INSERT, UPDATE or DELETE of a data-modifying CTE.
+// modify binds the statement of a data-modifying CTE.
 func (b *binder) modify(s *scope, e parser.Node) (*query, error) {
 	switch x := e.(type) {
 	case *parser.Insert:
@@ -234,6 +234,8 @@ func (b *binder) modify(s *scope, e parser.Node) (*query, error) {
 		return b.update(s, x)
 	case *parser.Delete:
 		return b.delete(s, x)
+	case *parser.Merge:
+		return b.merge(s, x)
 	}
 	return nil, pgerror.Unsupported("this kind of statement in WITH")
 }

@@ -54,6 +54,7 @@ func (b *binder) delete(s *scope, e *parser.Delete) (*query, error) {
 		node = triggered(out)
 		if len(e.Returning) > 0 {
 			node = b.showDeleter(s, scan, node)
+			s.oldRow, s.newRow = s.relations[0].present, s.relations[0].absent
 		}
 		q, err := b.returning(s, node, e.Returning)
 		if err != nil {

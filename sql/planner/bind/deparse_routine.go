@@ -205,8 +205,7 @@ func (p *routinePrinter) statement(statement parser.Node) {
 
 func isModifying(t *parser.CTE) bool { return returningOf(t.Query) != nil }
 
-// returningOf returns the query that stands for the RETURNING clause of an INSERT, UPDATE or DELETE, and nil for any
-// other statement.
+// returningOf returns the query that stands for the RETURNING clause of a statement, and nil if it cannot have one.
 func returningOf(statement parser.Node) *parser.Select {
 	switch s := statement.(type) {
 	case *parser.Insert:
@@ -215,6 +214,9 @@ func returningOf(statement parser.Node) *parser.Select {
 		return &parser.Select{With: s.With, Targets: s.Returning, From: withTarget(s.Table, s.Alias, s.From)}
 	case *parser.Delete:
 		return &parser.Select{With: s.With, Targets: s.Returning, From: withTarget(s.Table, s.Alias, s.Using)}
+	case *parser.Merge:
+		from := withTarget(s.Table, s.Alias, []parser.TableExpression{s.Source})
+		return &parser.Select{With: s.With, Targets: s.Returning, From: from}
 	}
 	return nil
 }
@@ -592,10 +594,16 @@ func (p *routinePrinter) merge(s *parser.Merge) {
 		q.expression(traced.where, false)
 	})
 	for _, c := range s.Clauses {
-		set, when := singleAssignments(c.Set), "MATCHED"
+		set, when := singleAssignments(c.Set), string(c.Match)
 		query := &parser.Select{Targets: assignedValues(set), From: both, Where: c.Condition}
-		if !c.Matched {
-			query.Targets, query.From, when = targetsOf(c.Values), both[1:], "NOT MATCHED"
+		switch c.Match {
+		case parser.NotMatchedBySource:
+			query.From = both[:1]
+		case parser.NotMatchedByTarget:
+			query.Targets, query.From = targetsOf(c.Values), both[1:]
+			if s.Has(parser.NotMatchedBySource) {
+				when += " BY TARGET"
+			}
 		}
 		p.clauses(query, func(q *queryPrinter, traced *tracedSelect) {
 			if q.keyword(" WHEN "+when, -indentClause, indentClause, 2); traced.where != nil {

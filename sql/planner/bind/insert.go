@@ -455,6 +455,7 @@ func (x *insertBinder) finish() (*query, error) {
 	if !x.merges {
 		statement = triggered(node)
 	}
+	x.s.oldRow, x.s.newRow = func() *relation { return x.oldRow(r, node) }, r.present
 	q, err := b.returning(x.s, statement, x.e.Returning)
 	if err != nil {
 		return nil, err

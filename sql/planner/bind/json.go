@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -116,10 +117,13 @@ func (b *binder) coerceJSONQuery(values []plan.Scalar, at []parser.Position, res
 	return nil
 }
 
+// datetimeMethod matches a method that yields a date or a time in the stored form of a path, whose keys are quoted.
+var datetimeMethod = regexp.MustCompile(`\.(date|time)\w*\(`)
+
 // dependsOnSettings reports whether the result of a query function may depend on the session's time zone or formats.
 func dependsOnSettings(values []plan.Scalar, result *types.T) bool {
 	path, isConstant := values[jsonPath].(*plan.Constant)
-	if !isConstant || strings.Contains(path.Value.S, ".datetime(") {
+	if !isConstant || datetimeMethod.MatchString(path.Value.S) {
 		return true
 	}
 	return slices.ContainsFunc(append(typesOfScalars(values[jsonPassing:]), result), func(t *types.T) bool {

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -20,14 +21,18 @@ import (
 //
 // For RETURNING, each of these statements yields its rows of the CTE with the target's columns as it has left them, and
 // the result is computed over their union.
+//
+// At READ COMMITTED, a concurrent update can part a target row from its source row. If there are clauses for both kinds
+// of unmatched rows, one row of the join then has two actions. Its number has a digit for each, in the base radix.
 type mergeBinder struct {
-	b        *binder
-	e        *parser.Merge
-	table    *catalog.Table
-	use      *relationUse
-	scan     *plan.Scan
-	whole    *scope // has both the source and the target
-	source   *scope
+	b *binder
+	e *parser.Merge
+	*writeTarget
+	scan *plan.Scan
+	// scopes has the relations that each kind of clause can see, and applies the condition for its rows.
+	scopes   map[parser.MergeMatch]*scope
+	applies  map[parser.MergeMatch]plan.Scalar
+	radix    int // 0 if a row has at most one action
 	joined   plan.WithQuery
 	number   plan.ColumnID
 	updates  []*plan.Update
@@ -39,24 +44,28 @@ var mergePrivileges = map[parser.MergeKind]catalog.Privileges{
 	parser.MergeNothing: catalog.MaySelect,
 }
 
+var mergeTags = map[parser.MergeKind]plan.Tag{
+	parser.MergeInsert: plan.TagInsert, parser.MergeUpdate: plan.TagUpdate, parser.MergeDelete: plan.TagDelete,
+}
+
 // merge binds MERGE.
-func (b *binder) merge(e *parser.Merge) (*query, error) {
+func (b *binder) merge(s *scope, e *parser.Merge) (*query, error) {
 	e = withCurrentNames(b, e, e.Table)
 	if e.With != nil && e.With.Recursive {
 		return nil, pgerror.New(pgerror.Syntax, "WITH RECURSIVE is not supported for MERGE statement")
 	}
 	b.writes = true
-	s := &scope{top: true}
 	return b.withCTEs(s, e.With, func() (*query, error) {
 		var need catalog.Privileges
 		for _, c := range e.Clauses {
 			need |= mergePrivileges[c.Kind]
 		}
-		target, err := b.mergeTarget(e.Table, need)
+		s.merge = e
+		target, err := b.target(s, e.Table, need, plan.TagMerge)
 		if err != nil {
 			return nil, err
 		}
-		m := &mergeBinder{b: b, e: e, table: target.table, use: target.use}
+		m := &mergeBinder{b: b, e: e, writeTarget: target}
 		if err := m.join(s); err != nil {
 			return nil, err
 		}
@@ -80,16 +89,16 @@ func (b *binder) merge(e *parser.Merge) (*query, error) {
 			out.Input, q.columns = m.result(out.CTEs[1:])
 		}
 		q.node = m.withTriggers(out, need)
-		return q, nil
+		return q, m.filterTarget()
 	})
 }
 
-// bindReturning binds the RETURNING list over the join.
-func (m *mergeBinder) bindReturning() (err error) {
+// bindReturning binds the RETURNING list over the join, to which it can add columns through p.
+func (m *mergeBinder) bindReturning(p *plan.Projector) (err error) {
 	if len(m.e.Returning) == 0 {
 		return nil
 	}
-	b, s := m.b, m.whole
+	b, s := m.b, m.scopes[parser.Matched]
 	name := &plan.Case{T: types.Text}
 	for i, c := range m.e.Clauses {
 		applies, err := m.hasNumber(m.number, i+1)
@@ -101,10 +110,16 @@ func (m *mergeBinder) bindReturning() (err error) {
 			Condition: applies, Result: &plan.Constant{Value: types.String(text), T: types.Text},
 		})
 	}
+	unless := func(action string) plan.Scalar {
+		return builtInCall("textne", name, &plan.Constant{Value: types.String(action), T: types.Text})
+	}
+	target := s.relations[0]
+	s.newRow = func() *relation { return target.version(nil, unless("DELETE")) }
+	s.oldRow = func() *relation { return target.version(b.copyRow(p, m.scan.Columns), unless("INSERT")) }
 	// RETURNING * lists the source before the target.
 	relations := s.relations
 	b.mergeAction, s.relations = name, slices.Concat(relations[1:], relations[:1])
-	defer func() { b.mergeAction, s.relations = nil, relations }()
+	defer func() { b.mergeAction, s.relations, s.oldRow, s.newRow = nil, relations, nil, nil }()
 	m.returned, err = b.returningColumns(s, m.e.Returning)
 	return err
 }
@@ -150,9 +165,23 @@ func (m *mergeBinder) over(fresh map[plan.ColumnID]plan.ColumnID, s plan.Scalar)
 	})
 }
 
+// hasNumber returns the condition that a column like m.number selects the clause with a number.
 func (m *mergeBinder) hasNumber(column plan.ColumnID, number int) (plan.Scalar, error) {
-	return m.b.operator("=", m.b.Variable(column), &plan.Constant{Value: types.Int(int64(number)), T: types.Int4},
-		parser.NoPosition)
+	var digit plan.Scalar = m.b.Variable(column)
+	if m.weight(number) > 1 {
+		digit = builtInCall("int4div", digit, integer(int64(m.radix)))
+	} else if m.radix > 0 {
+		digit = builtInCall("int4mod", digit, integer(int64(m.radix)))
+	}
+	return m.b.operator("=", digit, integer(int64(number)), parser.NoPosition)
+}
+
+// weight returns the value of the digit of m.number that selects the clause with a number.
+func (m *mergeBinder) weight(number int) int {
+	if m.radix > 0 && m.e.Clauses[number-1].Match == parser.NotMatchedByTarget {
+		return m.radix
+	}
+	return 1
 }
 
 // withTriggers adds the table's triggers to the statement. The privileges in need tell which actions it has.
@@ -177,16 +206,31 @@ func (m *mergeBinder) withTriggers(statement plan.Node, need catalog.Privileges)
 	return statementTriggers(n)
 }
 
-func (b *binder) mergeTarget(n parser.TableName, need catalog.Privileges) (*writeTarget, error) {
-	found, err := b.resolve(n)
-	if err != nil {
-		return nil, err
+// mergeEndsAtView is endsAtView for MERGE, whose actions must all use INSTEAD OF triggers if any does.
+func mergeEndsAtView(v *catalog.View, e *parser.Merge) (bool, error) {
+	var some, lacking bool
+	for _, c := range e.Clauses {
+		if c.Kind != parser.MergeNothing {
+			has := changesThroughTrigger(v, mergeTags[c.Kind])
+			some, lacking = some || has, lacking || !has
+		}
 	}
-	if v, ok := found.(*catalog.View); ok {
-		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "cannot execute MERGE on relation %q", v.Name).
-			WithDetail("This operation is not supported for views.")
+	if some && lacking {
+		return false, pgerror.Newf(pgerror.FeatureNotSupported, "cannot merge into view %q", v.Name).
+			WithDetail("MERGE is not supported for views with INSTEAD OF triggers for some actions but not all.").
+			WithHint("To enable merging into the view, either provide a full set of INSTEAD OF triggers or drop the " +
+				"existing INSTEAD OF triggers.")
 	}
-	return b.target(nil, n, need, plan.TagMerge)
+	return some, nil
+}
+
+// refuseMergeWithRules returns error 0A000 if a MERGE would change a relation that has rules.
+func refuseMergeWithRules(r catalog.Relation, tag plan.Tag) error {
+	if tag != plan.TagMerge || len(catalog.RulesOf(r).All()) == 0 {
+		return nil
+	}
+	return pgerror.Newf(pgerror.FeatureNotSupported, "cannot execute MERGE on relation %q", r.Head().Name).
+		WithDetail("MERGE is not supported for relations with rules.")
 }
 
 // join binds the join of source and target, and the action number of each row.
@@ -205,45 +249,112 @@ func (m *mergeBinder) join(s *scope) error {
 			WithDetail("The name is used both as MERGE target table and data source.")
 	}
 	setLateral(sourceRelations, false, true)
-	_, r := b.tableRelation(s, m.table, visible, true)
-	m.use.attach(r)
+	target, r, err := b.targetRows(s, m.writeTarget, visible)
+	if err != nil {
+		return err
+	}
 	if err := b.aliasColumns(r, e.Alias); err != nil {
 		return err
 	}
 	m.scan = r.scan
-	m.source = &scope{ctes: s.ctes, relations: sourceRelations, mentioned: append(slices.Clone(sourceRelations), r)}
-	m.whole = &scope{ctes: s.ctes, relations: append([]*relation{r}, sourceRelations...)}
-	for _, o := range m.whole.relations {
+	whole := &scope{ctes: s.ctes, relations: append([]*relation{r}, sourceRelations...)}
+	m.scopes = map[parser.MergeMatch]*scope{
+		parser.Matched:            whole,
+		parser.NotMatchedByTarget: {ctes: s.ctes, relations: sourceRelations, mentioned: whole.relations},
+		parser.NotMatchedBySource: {ctes: s.ctes, relations: []*relation{r}, mentioned: whole.relations},
+	}
+	for _, o := range whole.relations {
 		for _, c := range o.columns {
 			if v, ok := c.value.(*plan.Variable); ok {
-				b.label(v.ID).scope = m.whole
+				b.label(v.ID).scope = whole
 			}
 		}
 	}
-	m.whole.clause = clauseJoin
-	on, err := b.boolean(m.whole, e.On, "JOIN/ON")
+	joined, err := m.joinRows(source, target)
 	if err != nil {
 		return err
 	}
-	kind := plan.Inner
-	if slices.ContainsFunc(e.Clauses, func(c parser.MergeClause) bool { return !c.Matched }) {
-		kind = plan.Left
-	}
-	p := b.NewProjector(plan.NewJoin(kind, source, m.use.visibleRows(r.scan), plan.Conjuncts(on, nil)))
+	p := b.NewProjector(joined)
 	number, err := m.clauseNumber()
 	if err != nil {
 		return err
 	}
 	m.number = p.Named(number, "action")
-	node, err := m.lock(p.Finish(), kind == plan.Left)
+	node, err := m.lock(p.Finish(), e.Has(parser.NotMatchedByTarget))
 	if err != nil {
 		return err
 	}
-	m.joined = plan.WithQuery{CTE: &plan.CTE{Name: "merge", Columns: plan.UniqueIDs(node.Output())}, Query: node}
-	if err := m.bindReturning(); err != nil {
+	p = b.NewProjector(node)
+	if err := m.bindReturning(p); err != nil {
 		return err
 	}
-	return b.filterRows(m.use, catalog.SelectCommand)
+	node = p.Finish()
+	m.joined = plan.WithQuery{CTE: &plan.CTE{Name: "merge", Columns: plan.UniqueIDs(node.Output())}, Query: node}
+	return nil
+}
+
+// filterTarget applies the policies for SELECT, if the statement reads a column of the target.
+func (m *mergeBinder) filterTarget() error {
+	s := m.use.baseTableUse().security
+	if s != nil && m.use.needs()&catalog.MaySelect == 0 {
+		s.barrier.Input = s.scan
+		return nil
+	}
+	return m.b.filterRows(m.use, catalog.SelectCommand)
+}
+
+// joinRows returns the join that keeps the unmatched rows for which there are clauses, and sets m.applies.
+func (m *mergeBinder) joinRows(source, target plan.Node) (plan.Node, error) {
+	b, whole := m.b, m.scopes[parser.Matched]
+	whole.clause = clauseJoin
+	on, err := b.boolean(whole, m.e.On, "JOIN/ON")
+	if err != nil {
+		return nil, err
+	}
+	mark := func(node *plan.Node) plan.ColumnID {
+		p := b.NewProjector(*node)
+		id := p.Named(plan.BoolConstant(true), "present")
+		*node = p.Finish()
+		return id
+	}
+	var key plan.ColumnID
+	if m.table.View != nil {
+		key = mark(&target)
+	} else {
+		key = plan.FindColumn(m.scan.Columns, m.table.Primary.Columns[0].Column)
+	}
+	kind, hasTarget := plan.Inner, isMissing(b.Variable(key), true)
+	m.applies = map[parser.MergeMatch]plan.Scalar{parser.Matched: hasTarget}
+	if m.e.Has(parser.NotMatchedByTarget) {
+		kind, m.applies[parser.NotMatchedByTarget] = plan.Left, isMissing(b.Variable(key), false)
+	}
+	if !m.e.Has(parser.NotMatchedBySource) {
+		return plan.NewJoin(kind, source, target, plan.Conjuncts(on, nil)), nil
+	}
+	present := mark(&source)
+	for _, r := range whole.relations[1:] {
+		if !r.nullable {
+			r.nullable, r.presence = true, func() plan.ColumnID { return present }
+		}
+	}
+	hasSource := isMissing(b.Variable(present), true)
+	both := []plan.Scalar{hasTarget, hasSource}
+	kind = map[plan.JoinKind]plan.JoinKind{plan.Inner: plan.Right, plan.Left: plan.Full}[kind]
+	if kind == plan.Full && b.c.Rechecks { // A recheck keeps both sides of a full join.
+		still, err := b.boolean(whole, m.e.On, "JOIN/ON")
+		if err != nil {
+			return nil, err
+		}
+		both, m.radix = append(both, &plan.IsTruth{Argument: still, Value: plan.True}), len(m.e.Clauses)+1
+	}
+	p := b.NewProjector(plan.NewJoin(kind, source, target, plan.Conjuncts(on, nil)))
+	matched := b.Variable(p.Named(&plan.And{Arguments: both}, "matched"))
+	m.applies = map[parser.MergeMatch]plan.Scalar{
+		parser.Matched:            matched,
+		parser.NotMatchedByTarget: &plan.And{Arguments: []plan.Scalar{hasSource, &plan.Not{Argument: matched}}},
+		parser.NotMatchedBySource: &plan.And{Arguments: []plan.Scalar{hasTarget, &plan.Not{Argument: matched}}},
+	}
+	return p.Finish(), nil
 }
 
 // lock applies lockTarget to the rows of the join that a WHEN clause changes. A recheck can select another clause. With
@@ -278,22 +389,17 @@ func (m *mergeBinder) lock(node plan.Node, optional bool) (plan.Node, error) {
 // clauseNumber returns an expression for the number of the first WHEN clause that matches a row, or 0 if none does.
 func (m *mergeBinder) clauseNumber() (plan.Scalar, error) {
 	b := m.b
-	key := b.Variable(plan.FindColumn(m.scan.Columns, m.table.Primary.Columns[0].Column))
-	out := &plan.Case{T: types.Int4, Else: &plan.Constant{Value: types.Int(0), T: types.Int4}}
-	unconditional := [2]bool{}
+	low, high := &plan.Case{T: types.Int4, Else: integer(0)}, &plan.Case{T: types.Int4, Else: integer(0)}
+	unconditional := map[parser.MergeMatch]bool{}
 	for i, c := range m.e.Clauses {
-		kind := 0
-		if c.Matched {
-			kind = 1
-		}
-		if unconditional[kind] {
+		if unconditional[c.Match] {
 			return nil, pgerror.New(pgerror.Syntax, "unreachable WHEN clause specified after unconditional WHEN clause")
 		}
-		conditions := []plan.Scalar{isMissing(key, c.Matched)}
+		conditions := []plan.Scalar{m.applies[c.Match]}
 		if c.Condition == nil {
-			unconditional[kind] = true
+			unconditional[c.Match] = true
 		} else {
-			s := m.scopeOf(&c)
+			s := m.scopes[c.Match]
 			s.clause = clause{name: "MERGE WHEN conditions"}
 			condition, err := b.boolean(s, c.Condition, "WHEN")
 			if err != nil {
@@ -301,29 +407,31 @@ func (m *mergeBinder) clauseNumber() (plan.Scalar, error) {
 			}
 			conditions = append(conditions, condition)
 		}
-		out.Whens = append(out.Whens, plan.When{
-			Condition: &plan.And{Arguments: conditions},
-			Result:    &plan.Constant{Value: types.Int(int64(i + 1)), T: types.Int4},
+		digit, weight := low, m.weight(i+1)
+		if weight > 1 {
+			digit = high
+		}
+		digit.Whens = append(digit.Whens, plan.When{
+			Condition: &plan.And{Arguments: conditions}, Result: integer(int64(weight * (i + 1))),
 		})
 	}
-	return out, nil
-}
-
-// scopeOf returns the scope of a WHEN clause. WHEN NOT MATCHED cannot see the target.
-func (m *mergeBinder) scopeOf(c *parser.MergeClause) *scope {
-	if c.Matched {
-		return m.whole
+	if m.radix > 0 {
+		return builtInCall("int4pl", low, high), nil
 	}
-	return m.source
+	return low, nil
 }
 
 // action returns the CTE that carries out a WHEN clause.
 func (m *mergeBinder) action(c *parser.MergeClause, number int) (plan.WithQuery, error) {
 	ids, fresh := m.freshColumns()
 	node, row, err := m.clause(c, number, &plan.CTEScan{CTE: m.joined.CTE, Columns: ids}, fresh)
+	if err != nil {
+		return plan.WithQuery{}, err
+	}
+	node = statementOf(node).Input
 	out := plan.WithQuery{CTE: &plan.CTE{Name: "merge", SetsRowCount: true}, Query: node}
-	if err != nil || m.returned == nil {
-		return out, err
+	if m.returned == nil {
+		return out, nil
 	}
 	for _, k := range m.scan.Columns {
 		if k.Column != catalog.StoredRowColumn {
@@ -334,6 +442,9 @@ func (m *mergeBinder) action(c *parser.MergeClause, number int) (plan.WithQuery,
 	out.Columns, _ = m.freshColumns()
 	for i, id := range m.joined.Columns {
 		p.Items = append(p.Items, plan.Item{ID: out.Columns[i], Value: m.b.Variable(fresh[id])})
+		if id == m.number {
+			p.Items[i].Value = integer(int64(m.weight(number) * number))
+		}
 	}
 	out.Query = p.Finish()
 	return out, nil
@@ -354,7 +465,7 @@ func (m *mergeBinder) clause(
 	for i, k := range m.scan.Columns {
 		old[i] = plan.TableColumn{ID: fresh[k.ID], Column: k.Column}
 	}
-	if c.Matched {
+	if c.Kind != parser.MergeInsert {
 		command := catalog.UpdateCommand
 		if c.Kind == parser.MergeDelete {
 			command = catalog.DeleteCommand
@@ -370,8 +481,13 @@ func (m *mergeBinder) clause(
 		out, err := b.deleteOf(&plan.Delete{Input: node, Table: m.table, Old: old, Merge: true})
 		return out, old, err
 	case parser.MergeUpdate:
-		m.whole.clause = clauseUpdate
-		set, err := b.assignments(m.whole, m.table, nil, c.Set, storeMode{})
+		s := m.scopes[c.Match]
+		s.clause = clauseUpdate
+		assigned, err := m.view.assignments(b, c.Set, plan.TagMerge, false)
+		if err != nil {
+			return nil, nil, err
+		}
+		set, err := b.assignments(s, m.table, m.scan.Columns, assigned, storeMode{})
 		if err != nil {
 			return nil, nil, err
 		}
@@ -382,6 +498,7 @@ func (m *mergeBinder) clause(
 		if err != nil {
 			return nil, nil, err
 		}
+		out.Checks = append(out.Checks, m.view.checksOf(b, out.New)...)
 		m.updates = append(m.updates, out)
 		return out, out.New, b.secureUpdate(m.use, out)
 	}
@@ -393,11 +510,11 @@ func (m *mergeBinder) insert(
 	c *parser.MergeClause, node plan.Node, fresh map[plan.ColumnID]plan.ColumnID,
 ) (plan.Node, []plan.TableColumn, error) {
 	b := m.b
-	m.source.clause = clauseValues
-	x := &insertBinder{b: b, s: m.source, table: m.table, use: m.use,
+	m.scopes[c.Match].clause = clauseValues
+	x := &insertBinder{b: b, s: m.scopes[c.Match], table: m.table, view: m.view, use: m.use,
 		merges: true, unread: m.returned == nil,
 		e: &parser.Insert{Table: m.e.Table, Columns: c.Columns, Overriding: c.Overriding}}
-	if err := x.targetColumns(); err != nil {
+	if err := cmp.Or(x.targetColumns(), m.view.checkDefaults()); err != nil {
 		return nil, nil, err
 	}
 	if len(c.Values) == 0 {

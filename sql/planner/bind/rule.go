@@ -81,7 +81,10 @@ func (b *binder) firingRules(r catalog.Relation, tag plan.Tag) (firing []*catalo
 }
 
 // endsAtView reports whether a statement is bound as a change of the view itself, and not of the relation below it.
-func (b *binder) endsAtView(v *catalog.View, tag plan.Tag) (bool, error) {
+func (b *binder) endsAtView(s *scope, v *catalog.View, tag plan.Tag) (bool, error) {
+	if tag == plan.TagMerge {
+		return mergeEndsAtView(v, s.merge)
+	}
 	if step := b.nextStep(); changesThroughTrigger(v, tag) || b.rules.checking || step != nil && step.relation == v.ID {
 		return true, nil
 	}

@@ -47,6 +47,10 @@ type scope struct {
 	clause    clause
 	// top is true for the outermost level of the statement.
 	top bool
+	// merge is the statement whose scope this is, if that is a MERGE.
+	merge *parser.Merge
+	// oldRow and newRow make the relations old and new of a RETURNING list. They are nil elsewhere.
+	oldRow, newRow func() *relation
 	// aggregates, windows and sets are the calls bound so far. Expressions refer to their result columns.
 	aggregates []*aggregateCall
 	windows    []*windowCall
@@ -101,6 +105,8 @@ type relation struct {
 	// the NULL-extended rows.
 	nullable bool
 	presence func() plan.ColumnID
+	// exists, if set, is the condition under which the relation old or new has a row.
+	exists plan.Scalar
 	// scan is the plan node that reads the table. It is nil if the relation is not a stored table, for example if it is
 	// a subquery or a function.
 	scan *plan.Scan
@@ -211,7 +217,10 @@ func (b *binder) relationNamed(s *scope, schema, name string, at parser.Position
 			return found, nil
 		}
 	}
-	return nil, nil
+	if schema != "" {
+		return nil, nil
+	}
+	return b.rowVersion(s, name), nil
 }
 
 func (b *binder) badLateral(r *relation, at parser.Position) error {
@@ -435,13 +444,13 @@ func isMissing(value plan.Scalar, negated bool) plan.Scalar {
 
 // ifPresent wraps value so that it is NULL where an outer join has NULL-extended the relation.
 func (b *binder) ifPresent(r *relation, value plan.Scalar) plan.Scalar {
+	if r.exists != nil {
+		return onlyIf(r.exists, value)
+	}
 	if !r.nullable || b.asWritten {
 		return value
 	}
-	return &plan.Case{
-		Whens: []plan.When{{Condition: isMissing(b.Variable(r.presence()), true), Result: value}},
-		T:     value.Type(),
-	}
+	return onlyIf(isMissing(b.Variable(r.presence()), true), value)
 }
 
 // addRelations adds relations to a scope. A duplicate name is an error.

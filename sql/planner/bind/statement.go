@@ -25,11 +25,12 @@ func (b Binder) Statement(statement parser.Node) (plan.Logical, error) {
 }
 
 // CopyFrom binds COPY table (columns) FROM as an Insert over an Input that has the columns in the given order, or all
-// visible columns if none are given. where may be nil.
+// visible columns if none are given. With the option DEFAULT, they are followed by as many boolean columns, which
+// select the defaults. Of the statement, only that option and WHERE are used.
 func (b Binder) CopyFrom(
-	table *catalog.Table, columns []catalog.ColumnID, where parser.Expression,
+	table *catalog.Table, columns []catalog.ColumnID, statement *parser.Copy,
 ) (plan.Logical, error) {
-	return b.b.copyFrom(table, columns, where)
+	return b.b.copyFrom(table, columns, statement)
 }
 
 // Fold evaluates one node of an expression if it can. The node's operands must have been folded already.
@@ -95,7 +96,7 @@ func (b *binder) statement(statement parser.Node) (plan.Logical, error) {
 		q, err = b.delete(nil, s)
 	case *parser.Merge:
 		p.Tag = plan.TagMerge
-		q, err = b.merge(s)
+		q, err = b.merge(&scope{top: true}, s)
 	case parser.Query:
 		b.opaqueViews = b.c.Definition && b.c.DescribeOnly && !hasDeclaredTypes(s)
 		q, err = b.query(&scope{clause: clauseSelect, top: true}, s, queryOptions{})

@@ -100,8 +100,11 @@ var withoutSystemColumns = []string{
 // xmax of a system table. It returns nil for any other name.
 func (b *binder) constantSystemColumn(s *scope, table, name string) plan.Scalar {
 	r := s.tableNamed(table)
+	if r == nil {
+		r = b.rowVersion(s, table)
+	}
 	switch {
-	case r == nil:
+	case r == nil || r.table == nil:
 	case name == "tableoid" && slices.Contains(withoutSystemColumns, s.clause.name):
 	case name == "tableoid" && b.asWritten:
 		return &plan.Constant{Value: types.Int(int64(r.table.ID)), T: types.OIDType, TableOIDOf: r}

@@ -90,7 +90,11 @@ func (b *binder) assignedColumns(
 }
 
 // triggered returns the node that makes the change of an Insert, Update or Delete as a whole statement.
-func triggered(change plan.Node) plan.Node {
+func triggered(change plan.Node) plan.Node { return statementTriggers(statementOf(change)) }
+
+// statementOf describes an Insert, Update or Delete. The result's Input makes the change, which for a view is the work
+// of its INSTEAD OF triggers.
+func statementOf(change plan.Node) plan.StatementTriggers {
 	var checks []plan.Check
 	n := plan.StatementTriggers{Input: change}
 	switch x := change.(type) {
@@ -110,7 +114,7 @@ func triggered(change plan.Node) plan.Node {
 		instead := change.Inputs()[0].(*plan.RowTriggers)
 		instead.Checks, n.Input = checks, instead
 	}
-	return statementTriggers(n)
+	return n
 }
 
 // statementTriggers returns n, or its input if the relation has no statement-level triggers.

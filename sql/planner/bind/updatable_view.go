@@ -32,7 +32,7 @@ type targetView struct {
 // verbs has the words that errors use for each way of modifying a view.
 var verbs = map[plan.Tag]struct{ verb, gerund, command string }{
 	plan.TagInsert: {"insert into", "inserting into", "INSERT"}, plan.TagUpdate: {"update", "updating", "UPDATE"},
-	plan.TagDelete: {"delete from", "deleting from", "DELETE"},
+	plan.TagDelete: {"delete from", "deleting from", "DELETE"}, plan.TagMerge: {verb: "merge into"},
 }
 
 // NotUpdatable returns the reason why a view is not automatically updatable, or "" if it is.
@@ -183,6 +183,9 @@ func (v *targetView) bindFrom(
 		return nil, nil, err
 	}
 	use.below.above = use
+	if err := refuseMergeWithRules(below, tag); err != nil {
+		return nil, nil, err
+	}
 	switch d := below.(type) {
 	case *catalog.Table:
 		if d.IsVirtual() || d.Query != "" {
@@ -198,7 +201,7 @@ func (v *targetView) bindFrom(
 			}
 		}
 	case *catalog.View:
-		if ends, err := b.endsAtView(d, tag); err != nil {
+		if ends, err := b.endsAtView(s, d, tag); err != nil {
 			return nil, nil, err
 		} else if ends {
 			v.table = d.AsTable()
@@ -270,7 +273,8 @@ func (v *targetView) bindColumns(
 			v.relation.columns = append(v.relation.columns, relationColumn{name: name, value: c.value})
 		}
 	}
-	if !slices.ContainsFunc(v.base, func(c *catalog.Column) bool { return c != nil }) && tag != plan.TagDelete {
+	needsColumns := tag == plan.TagInsert || tag == plan.TagUpdate
+	if needsColumns && !slices.ContainsFunc(v.base, func(c *catalog.Column) bool { return c != nil }) {
 		return refuse("Views that have no updatable columns are not automatically updatable.")
 	}
 	return nil
@@ -300,10 +304,14 @@ const notFromSingleRelation = "Views that do not select from a single table or v
 // errNotUpdatable returns the error for modifying a view that is not automatically updatable.
 func errNotUpdatable(v *catalog.View, tag plan.Tag, reason string) error {
 	words := verbs[tag]
-	return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot %s view %q", words.verb, v.Name).
-		WithDetail("%s", reason).
-		WithHint("To enable %s the view, provide an INSTEAD OF %s trigger or an unconditional ON %s DO INSTEAD rule.",
-			words.gerund, words.command, words.command)
+	e := pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot %s view %q", words.verb, v.Name).
+		WithDetail("%s", reason)
+	if tag == plan.TagMerge {
+		return e.WithHint("To enable merging into the view, provide an INSTEAD OF trigger for each action.")
+	}
+	return e.WithHint(
+		"To enable %s the view, provide an INSTEAD OF %s trigger or an unconditional ON %s DO INSTEAD rule.",
+		words.gerund, words.command, words.command)
 }
 
 // column returns the table column behind a column of the view.

@@ -67,6 +67,10 @@ func (b *binder) update(s *scope, e *parser.Update) (*query, error) {
 			return nil, err
 		}
 		out.Checks = append(out.Checks, view.checksOf(b, out.New)...)
+		if len(e.Returning) > 0 {
+			before := s.relations[0].present()
+			s.oldRow, s.newRow = func() *relation { return b.rowBeforeUpdate(before, out) }, s.relations[0].present
+		}
 		b.showNewRow(s, scan, out.New)
 		q, err := b.returning(s, triggered(out), e.Returning)
 		if err != nil {

@@ -30,9 +30,8 @@ func (b *binder) target(s *scope, n parser.TableName, need catalog.Privileges, t
 	if err != nil {
 		return nil, err
 	}
-	if tag == plan.TagMerge && found.Kind() == catalog.TableKind && len(catalog.RulesOf(found).All()) > 0 {
-		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "cannot execute MERGE on relation %q", n.Name).
-			WithDetail("MERGE is not supported for relations with rules.")
+	if err := refuseMergeWithRules(found, tag); err != nil {
+		return nil, err
 	}
 	switch d := found.(type) {
 	case *catalog.Table:
@@ -49,7 +48,7 @@ func (b *binder) target(s *scope, n parser.TableName, need catalog.Privileges, t
 		b.changed = append(b.changed, d)
 		return &writeTarget{table: withDescendants(d, n.Only, tag), use: use}, nil
 	case *catalog.View:
-		if ends, err := b.endsAtView(d, tag); err != nil {
+		if ends, err := b.endsAtView(s, d, tag); err != nil {
 			return nil, err
 		} else if ends {
 			t := d.AsTable()
@@ -77,32 +76,37 @@ func (b *binder) catalogTarget(t *catalog.Table, use *relationUse, tag plan.Tag)
 	return &writeTarget{table: v.AsTable(), use: use}, nil
 }
 
+// targetRows returns the existing rows of a target, and its relation with the given name.
+func (b *binder) targetRows(s *scope, target *writeTarget, name string) (plan.Node, *relation, error) {
+	switch {
+	case target.view != nil:
+		target.view.relation.name = name
+		return target.view.rows, target.view.relation, nil
+	case target.table.View != nil:
+		node, r, err := b.triggerViewRows(s, target.table, name, plan.TagUpdate)
+		if err == nil {
+			target.use.attach(r)
+		}
+		return node, r, err
+	}
+	_, r := b.tableRelation(s, target.table, name, true)
+	target.use.attach(r)
+	return target.use.visibleRows(r.scan), r, nil
+}
+
 // changedRows binds the input of UPDATE or DELETE: the target table, joined with the other relations and filtered by
 // the condition.
 func (b *binder) changedRows(
 	s *scope, target *writeTarget, name parser.TableName, alias *parser.Alias, from []parser.TableExpression,
 	where parser.Expression,
 ) (plan.Node, *plan.Scan, error) {
-	t, view, visible := target.table, target.view, name.Name
+	t, visible := target.table, name.Name
 	if alias != nil {
 		visible = alias.Name
 	}
-	var r *relation
-	var node plan.Node
-	if view != nil {
-		r = view.relation
-		r.name = visible
-		node = view.rows
-	} else if t.View != nil {
-		var err error
-		if node, r, err = b.triggerViewRows(s, t, visible, plan.TagUpdate); err != nil {
-			return nil, nil, err
-		}
-		target.use.attach(r)
-	} else {
-		_, r = b.tableRelation(s, t, visible, true)
-		target.use.attach(r)
-		node = target.use.visibleRows(r.scan)
+	node, r, err := b.targetRows(s, target, visible)
+	if err != nil {
+		return nil, nil, err
 	}
 	if alias == nil {
 		r.schema = b.schemaName(t, name.Schema)

@@ -14,6 +14,13 @@ import (
 type Options struct {
 	Analyze, Verbose, Costs, Timing, Summary, Buffers bool
 	Format                                            Format
+	// Generic asks for a plan that does not depend on the values of parameters.
+	Generic bool
+	// PlanBytes, the estimated size of the plan, is printed if Memory is set.
+	Memory    bool
+	PlanBytes int64
+	// Serialization is set for the option SERIALIZE.
+	Serialization *Serialization
 	// Executable is set for a plan that was not made for EXPLAIN, and therefore does not list partitions.
 	Executable bool
 	// Planning and Execution are printed if Summary is set and they are not zero.
@@ -28,6 +35,13 @@ type Options struct {
 	Distribution func(plan.Node) [][2]string
 	// Remains, if set, reports whether member i of an Append remains after the pruning that begins an execution.
 	Remains func(n *plan.Append, i int) bool
+}
+
+// Serialization is the cost of converting a result for the client.
+type Serialization struct {
+	Format string // text or binary
+	Bytes  int64
+	Time   time.Duration
 }
 
 // Format is the output format. All formats except TextFormat yield a single row that contains line breaks.
@@ -148,16 +162,26 @@ func (e *explainer) print() []string {
 	if o.Recommend {
 		lines = append(lines, e.recommendationLines()...)
 	}
-	if o.Summary {
-		if o.Planning > 0 {
-			lines = append(lines, "Planning Time: "+milliseconds(o.Planning)+" ms")
+	if o.Memory {
+		lines = append(lines, "Planning:", fmt.Sprintf("  Memory: used=%dkB", kibibytes(o.PlanBytes)))
+	}
+	if o.Summary && o.Planning > 0 {
+		lines = append(lines, "Planning Time: "+milliseconds(o.Planning)+" ms")
+	}
+	if o.Serialization != nil {
+		s, line := o.Serialization, "Serialization: "
+		if o.Timing {
+			line += "time=" + milliseconds(s.Time) + " ms  "
 		}
-		if o.Execution > 0 {
-			lines = append(lines, "Execution Time: "+milliseconds(o.Execution)+" ms")
-		}
+		lines = append(lines, fmt.Sprintf("%soutput=%dkB  format=%s", line, kibibytes(s.Bytes), s.Format))
+	}
+	if o.Summary && o.Execution > 0 {
+		lines = append(lines, "Execution Time: "+milliseconds(o.Execution)+" ms")
 	}
 	return lines
 }
+
+func kibibytes(bytes int64) int64 { return (bytes + 1023) / 1024 }
 
 func milliseconds(d time.Duration) string {
 	return fmt.Sprintf("%.3f", float64(d)/float64(time.Millisecond))

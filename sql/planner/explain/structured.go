@@ -48,6 +48,20 @@ func (e *explainer) document(root *explained) object {
 	if e.o.Recommend && len(e.o.Recommendations) > 0 {
 		top = append(top, e.recommendationList())
 	}
+	if e.o.Memory {
+		var planning object
+		planning.number("Memory Used", "%d", kibibytes(e.o.PlanBytes))
+		top = append(top, property{name: "Planning", inner: []object{planning}})
+	}
+	if e.o.Serialization != nil {
+		var o object
+		if e.o.Timing {
+			o.time("Time", e.o.Serialization.Time)
+		}
+		o.number("Output Volume", "%d", kibibytes(e.o.Serialization.Bytes))
+		o.text("Format", e.o.Serialization.Format)
+		top = append(top, property{name: "Serialization", inner: []object{o}})
+	}
 	if e.o.Summary {
 		if e.o.Planning > 0 {
 			top.time("Planning Time", e.o.Planning)

@@ -37,6 +37,11 @@ func (o *optimizer) leaveUnread(n plan.Node, needed plan.ColumnSet) plan.Node {
 		// Checks and RETURNING see the updated row under the IDs of the proposed one.
 		used := needed.Clone()
 		plan.VisitNodeScalars(n, func(s plan.Scalar) { plan.AddColumns(&used, s) })
+		for _, pair := range conflict.Old {
+			if needed.Has(pair[0]) {
+				used.Add(pair[1])
+			}
+		}
 		assignments := slices.Concat(conflict.Set, conflict.Generated)
 		conflict.Existing = slices.DeleteFunc(slices.Clone(conflict.Existing), func(k plan.TableColumn) bool {
 			return plan.MayLeaveUnread(x.Table, k.Column, indexes) &&

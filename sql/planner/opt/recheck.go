@@ -105,6 +105,8 @@ func (r *recheckBuilder) addJoin(x *plan.Join, nulls []plan.ColumnID) (locked bo
 	case plan.Right:
 		preserved, other = other, preserved
 	case plan.Left:
+	case plan.Full: // Only MERGE locks a side of a full join, and it tests the join condition again itself.
+		return r.yieldsLocked(other) && r.add(other, other.Output())
 	default:
 		return false
 	}

@@ -82,6 +82,9 @@ type OnConflict struct {
 	Existing []TableColumn
 	Set      []ColumnValue
 	Where    Scalar // nil to update unconditionally
+	// Old has pairs of an input column and a column of Existing. An updated row is yielded with the value of the second
+	// in the first, for RETURNING, or with true if the second is 0.
+	Old [][2]ColumnID
 	// Shared are further columns that Set sees. They are computed once for each row that satisfies Where.
 	Shared []Item
 	// Generated computes the generated columns from the row that results from Set and the BEFORE UPDATE triggers. That

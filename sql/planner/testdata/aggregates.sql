@@ -85,9 +85,6 @@ SELECT sum(b) FROM ag;
 SELECT max(b) FROM ag;
 --> ERROR 42883 at 8: function max(boolean) does not exist
 --> HINT: No function matches the given name and argument types. You might need to add explicit type casts.
-SELECT max(ROW(1, 2)) FROM ag;
---> ERROR 42883 at 8: function max(record) does not exist
---> HINT: No function matches the given name and argument types. You might need to add explicit type casts.
 SELECT sum(d) FROM ag;
 --> ERROR 42883 at 8: function sum(date) does not exist
 --> HINT: No function matches the given name and argument types. You might need to add explicit type casts.

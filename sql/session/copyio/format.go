@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/settings"
+	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/charset"
 )
 
@@ -32,13 +33,25 @@ type Format struct {
 	escape    byte
 	encoding  *charset.Encoding // nil for the client's encoding
 
+	defaultMarker *string // the option DEFAULT, or nil
+	skipsInvalid  bool    // ON_ERROR ignore
+	rejectLimit   int64   // 0 for none
+	verbosity     string  // LOG_VERBOSITY
+
 	forceQuote, forceNotNull, forceNull          []string
-	forceQuoteAll                                bool
+	forceQuoteAll, forceNotNullAll, forceNullAll bool
 	quotedColumns, notNullColumns, nullIfColumns []bool
 }
 
 // Binary reports whether the data is in the binary format.
 func (f *Format) Binary() bool { return f.binary }
+
+// HasDefaults reports whether the data can ask for the default of a column. A Reader's batches then have a second,
+// boolean column for each column, after all of the first ones, which is true if the default applies.
+func (f *Format) HasDefaults() bool { return f.defaultMarker != nil }
+
+// SkipsInvalid reports whether rows with invalid values are skipped.
+func (f *Format) SkipsInvalid() bool { return f.skipsInvalid }
 
 // ParseOptions reads and validates the options of a COPY statement. It checks them in the same order as PostgreSQL, so
 // that it reports the same error. text is the query string to which error positions refer.
@@ -74,7 +87,7 @@ func ParseOptions(n *parser.Copy, text string) (*Format, error) {
 		f.escape = f.quote
 	}
 	if f.binary {
-		for _, name := range []string{"delimiter", "null"} {
+		for _, name := range []string{"delimiter", "null", "default"} {
 			if _, ok := given[name]; ok {
 				return nil, pgerror.Newf(pgerror.Syntax, "cannot specify %s in BINARY mode", strings.ToUpper(name))
 			}
@@ -86,7 +99,55 @@ func ParseOptions(n *parser.Copy, text string) (*Format, error) {
 	if f.header == matchHeader && !n.From {
 		return nil, pgerror.New(pgerror.FeatureNotSupported, `cannot use "match" with HEADER in COPY TO`)
 	}
-	return f, f.check(n.From, hasQuote, hasEscape)
+	onError, hasOnError := given["on_error"]
+	if hasOnError && !n.From {
+		return nil, pgerror.New(pgerror.InvalidParameterValue, "COPY ON_ERROR cannot be used with COPY TO").
+			WithPosition(parser.Character(text, onError.Position))
+	}
+	return f, cmp.Or(f.check(n.From, hasQuote, hasEscape), f.checkDefault(n.From))
+}
+
+var optionsWithValues = strings.Fields(
+	"format delimiter null default quote escape encoding on_error log_verbosity reject_limit")
+
+// errorOption reads one of the options about invalid rows.
+func (f *Format) errorOption(o parser.Option, at int32) error {
+	switch value := strings.ToLower(o.Value); {
+	case o.Name == "on_error" && (value == "stop" || value == "ignore"):
+		f.skipsInvalid = value == "ignore"
+	case o.Name == "log_verbosity" && (value == "default" || value == "verbose" || value == "silent"):
+		f.verbosity = value
+	case o.Name == "reject_limit":
+		limit, err := types.Parse(nil, types.Int8, value)
+		if err == nil && limit.I <= 0 {
+			return pgerror.Newf(pgerror.InvalidParameterValue, "REJECT_LIMIT (%d) must be greater than zero", limit.I)
+		}
+		f.rejectLimit = limit.I
+		return err
+	default:
+		return pgerror.Newf(pgerror.InvalidParameterValue, "COPY %s \"%s\" not recognized", strings.ToUpper(o.Name),
+			o.Value).WithPosition(at)
+	}
+	return nil
+}
+
+func (f *Format) checkDefault(from bool) error {
+	unsupported := func(text string) error { return pgerror.New(pgerror.FeatureNotSupported, text) }
+	switch marker := f.defaultMarker; {
+	case marker == nil:
+	case strings.ContainsAny(*marker, "\r\n"):
+		return pgerror.New(pgerror.InvalidParameterValue,
+			"COPY default representation cannot use newline or carriage return")
+	case !from:
+		return unsupported("COPY DEFAULT cannot be used with COPY TO")
+	case strings.IndexByte(*marker, f.delimiter) >= 0:
+		return unsupported("COPY delimiter character must not appear in the DEFAULT specification")
+	case f.csv && strings.IndexByte(*marker, f.quote) >= 0:
+		return unsupported("CSV quote character must not appear in the DEFAULT specification")
+	case *marker == f.null:
+		return unsupported("NULL specification and DEFAULT specification cannot be the same")
+	}
+	return nil
 }
 
 func (f *Format) option(o parser.Option, at int32) error {
@@ -98,11 +159,11 @@ func (f *Format) option(o parser.Option, at int32) error {
 		return nil
 	}
 	switch isList := strings.HasPrefix(o.Name, "force_"); {
-	case isList && o.List == nil && !(o.Star && o.Name == "force_quote"):
+	case isList && o.List == nil && !o.Star:
 		return pgerror.Newf(pgerror.InvalidParameterValue,
 			"argument to option %q must be a list of column names", o.Name).
 			WithPosition(at)
-	case !o.HasValue && slices.Contains([]string{"format", "delimiter", "null", "quote", "escape", "encoding"}, o.Name):
+	case !o.HasValue && slices.Contains(optionsWithValues, o.Name):
 		return pgerror.Newf(pgerror.Syntax, "%s requires a parameter", o.Name)
 	}
 	switch o.Name {
@@ -126,6 +187,10 @@ func (f *Format) option(o parser.Option, at int32) error {
 		return oneByte("delimiter", &f.delimiter)
 	case "null":
 		f.null = o.Value
+	case "default":
+		f.defaultMarker = &o.Value
+	case "on_error", "log_verbosity", "reject_limit":
+		return f.errorOption(o, at)
 	case "header":
 		switch on, ok := settings.ParseBool(o.Value); {
 		case !o.HasValue:
@@ -144,9 +209,9 @@ func (f *Format) option(o parser.Option, at int32) error {
 	case "force_quote":
 		f.forceQuote, f.forceQuoteAll = o.List, o.Star
 	case "force_not_null":
-		f.forceNotNull = o.List
+		f.forceNotNull, f.forceNotNullAll = o.List, o.Star
 	case "force_null":
-		f.forceNull = o.List
+		f.forceNull, f.forceNullAll = o.List, o.Star
 	case "encoding":
 		if f.encoding = charset.Named(o.Value); f.encoding == nil {
 			return pgerror.New(pgerror.InvalidParameterValue,
@@ -181,14 +246,18 @@ func (f *Format) check(from, hasQuote, hasEscape bool) error {
 		return unsupported("COPY force quote available only in CSV mode")
 	case (f.forceQuoteAll || f.forceQuote != nil) && from:
 		return unsupported("COPY force quote only available using COPY TO")
-	case !f.csv && f.forceNotNull != nil:
+	case !f.csv && (f.forceNotNullAll || f.forceNotNull != nil):
 		return unsupported("COPY force not null available only in CSV mode")
-	case f.forceNotNull != nil && !from:
+	case (f.forceNotNullAll || f.forceNotNull != nil) && !from:
 		return unsupported("COPY force not null only available using COPY FROM")
-	case !f.csv && f.forceNull != nil:
+	case !f.csv && (f.forceNullAll || f.forceNull != nil):
 		return unsupported("COPY force null available only in CSV mode")
-	case f.forceNull != nil && !from:
+	case (f.forceNullAll || f.forceNull != nil) && !from:
 		return unsupported("COPY force null only available using COPY FROM")
+	case f.binary && f.skipsInvalid:
+		return pgerror.New(pgerror.Syntax, "only ON_ERROR STOP is allowed in BINARY mode")
+	case f.rejectLimit > 0 && !f.skipsInvalid:
+		return pgerror.New(pgerror.InvalidParameterValue, "COPY REJECT_LIMIT requires ON_ERROR to be set to IGNORE")
 	case strings.IndexByte(f.null, f.delimiter) >= 0:
 		return unsupported("COPY delimiter must not appear in the NULL specification")
 	case f.csv && strings.IndexByte(f.null, f.quote) >= 0:

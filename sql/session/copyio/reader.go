@@ -3,6 +3,7 @@ package copyio
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 	"strconv"
@@ -23,6 +24,17 @@ type Env struct {
 	Account *limit.Account
 	// ClientError converts any error to one with a SQLSTATE, so that a position can be added to it.
 	ClientError func(error) *pgerror.Error
+	// Notice tells the client about skipped rows. Only ON_ERROR needs it.
+	Notice func(message string)
+}
+
+// Check returns the constraint violation that makes a value invalid, or nil.
+type Check func(types.Datum) (*pgerror.Error, error)
+
+// ColumnRules is what the options DEFAULT and ON_ERROR need to know about a column.
+type ColumnRules struct {
+	HasDefault bool
+	Check      Check // nil if the type has no domain
 }
 
 // Reader parses the data of a COPY FROM into batches of rows.
@@ -53,6 +65,8 @@ type Reader struct {
 	cutOff []byte
 	// stopsAtNull is set by StopAtNull, and invalid once a row has had such a value.
 	stopsAtNull, invalid bool
+	rules                []ColumnRules
+	skipped              int64 // rows
 }
 
 // parsedBatch is a batch of parsed rows with the numbers of its first and last lines.
@@ -66,8 +80,14 @@ type parsedBatch struct {
 func NewReader(
 	env Env, format *Format, table *catalog.Table, columns []*catalog.Column, receive func() ([]byte, error),
 ) *Reader {
-	return &Reader{env: env, receive: receive, format: format, table: table, columns: columns}
+	return &Reader{
+		env: env, receive: receive, format: format, table: table, columns: columns,
+		rules: make([]ColumnRules, len(columns)),
+	}
 }
+
+// SetRules sets the rules for column i.
+func (in *Reader) SetRules(i int, rules ColumnRules) { in.rules[i] = rules }
 
 // Close releases the memory that the reader has charged.
 func (in *Reader) Close() { in.env.Account.Release(&in.bytes) }
@@ -89,6 +109,9 @@ func (in *Reader) types() []*types.T {
 	list := make([]*types.T, len(in.columns))
 	for i, c := range in.columns {
 		list[i] = c.Type
+	}
+	if in.format.HasDefaults() {
+		list = append(list, slices.Repeat([]*types.T{types.Boolean}, len(list))...)
 	}
 	return list
 }
@@ -211,11 +234,50 @@ func (in *Reader) rowInto(row int) (bool, error) {
 	if in.format.binary {
 		return in.binaryRow(row)
 	}
-	fields, ok, err := in.row()
-	if err != nil || !ok {
-		return false, err
+	for {
+		fields, ok, err := in.row()
+		if err != nil || !ok {
+			return false, err
+		}
+		err = in.fill(row, fields)
+		if err != errSkipped {
+			return true, err
+		}
+		for _, column := range in.batch.Columns {
+			column.UnsetNull(row)
+		}
+		in.invalid, in.rowBytes = false, 0
+		err = in.env.Types.Interrupted()
+		if err != nil {
+			return false, err
+		}
 	}
-	return true, in.fill(row, fields)
+}
+
+// errSkipped tells rowInto to read another line into the same row.
+var errSkipped = errors.New("the row was skipped")
+
+// reject returns the error for an invalid value of a column, or errSkipped. text is nil for NULL.
+func (in *Reader) reject(cause error, column string, text []byte) error {
+	f := in.format
+	if !f.skipsInvalid || !types.IsInputError(cause) {
+		return in.at(cause, in.line, column, text)
+	}
+	in.skipped++
+	if f.verbosity == "verbose" {
+		value := "null input"
+		if text != nil {
+			value = `"` + shortened(text) + `"`
+		}
+		in.env.Notice(fmt.Sprintf(`skipping row due to data type incompatibility at line %d for column "%s": %s`,
+			in.line, column, value))
+	}
+	if f.rejectLimit > 0 && in.skipped > f.rejectLimit {
+		cause = pgerror.Newf(pgerror.InvalidTextRepresentation,
+			"skipped more than REJECT_LIMIT (%d) rows due to data type incompatibility", f.rejectLimit)
+		return in.at(cause, in.line, column, text)
+	}
+	return errSkipped
 }
 
 // row returns the fields of the next row, or false at the end of the data.
@@ -310,35 +372,69 @@ func (in *Reader) fill(row int, fields []field) error {
 			return in.at(pgerror.Newf(pgerror.BadCopyFileFormat, "missing data for column \"%s\"", c.Name), in.line, "",
 				in.scanner.line)
 		}
-		f := fields[i]
-		if in.format.isNull(f, i) {
-			in.setNull(row, i)
-			continue
-		}
-		if err := types.CheckClientText(f.text); err != nil {
-			return in.at(err, in.line, "", nil)
-		}
-		if (c.Type.OID == types.Int4OID || c.Type.OID == types.Int8OID) && len(f.text) < 10 {
-			if v, ok := types.ShortInteger(f.text); ok {
-				in.batch.Columns[i].Set(row, types.Int(v))
-				continue
-			}
-		}
-		if c.Type.OID == types.NumericOID {
-			if coefficient, scale, ok := types.ShortNumeric(c.Type, f.text); ok {
-				in.batch.Columns[i].Decimals[row] = vector.Decimal{Coefficient: coefficient, Scale: scale}
-				continue
-			}
-		}
-		d, err := types.Parse(in.env.Types, c.Type, string(f.text))
-		if err == nil {
-			err = in.env.Types.ReserveFor(d, &in.rowBytes)
-		}
+		err := in.fillColumn(row, i, fields[i])
 		if err != nil {
-			return in.at(err, in.line, c.Name, f.text)
+			return err
 		}
-		in.batch.Columns[i].Set(row, d)
 	}
+	return nil
+}
+
+func (in *Reader) fillColumn(row, i int, f field) (err error) {
+	c, rules := in.columns[i], in.rules[i]
+	if in.format.HasDefaults() {
+		in.batch.Columns[len(in.columns)+i].Set(row, types.Bool(f.isDefault))
+	}
+	switch {
+	case f.isDefault && !rules.HasDefault:
+		return in.at(pgerror.New(pgerror.BadCopyFileFormat, "unexpected default marker in COPY data").
+			WithDetail("Column \"%s\" has no default value.", c.Name), in.line, "", in.scanner.line)
+	case f.isDefault:
+		in.batch.Columns[i].SetNull(row)
+		return nil
+	case in.format.isNull(f, i):
+		in.setNull(row, i)
+		f.text = nil
+	default:
+		err = in.parseValue(row, i, f.text)
+	}
+	if err != nil || rules.Check == nil {
+		return err
+	}
+	violation, err := rules.Check(in.batch.Columns[i].Datum(row))
+	if violation != nil {
+		return in.reject(violation, c.Name, f.text)
+	}
+	return err
+}
+
+// parseValue stores the value of a text in column i of a row.
+func (in *Reader) parseValue(row, i int, text []byte) error {
+	c := in.columns[i]
+	if err := types.CheckClientText(text); err != nil {
+		return in.at(err, in.line, "", nil)
+	}
+	if (c.Type.OID == types.Int4OID || c.Type.OID == types.Int8OID) && len(text) < 10 {
+		if v, ok := types.ShortInteger(text); ok {
+			in.batch.Columns[i].Set(row, types.Int(v))
+			return nil
+		}
+	}
+	if c.Type.OID == types.NumericOID {
+		if coefficient, scale, ok := types.ShortNumeric(c.Type, text); ok {
+			in.batch.Columns[i].Decimals[row] = vector.Decimal{Coefficient: coefficient, Scale: scale}
+			return nil
+		}
+	}
+	d, err := types.Parse(in.env.Types, c.Type, string(text))
+	if err != nil {
+		return in.reject(err, c.Name, text)
+	}
+	err = in.env.Types.ReserveFor(d, &in.rowBytes)
+	if err != nil {
+		return in.at(err, in.line, c.Name, text)
+	}
+	in.batch.Columns[i].Set(row, d)
 	return nil
 }
 
@@ -388,8 +484,15 @@ func shortened(text []byte) string {
 	return string(text[:end]) + "..."
 }
 
-// Finish reads and discards the rest of the client's data.
+// Finish reads and discards the rest of the client's data, and reports the number of skipped rows.
 func (in *Reader) Finish() error {
+	switch {
+	case in.skipped == 0 || in.format.verbosity == "silent":
+	case in.skipped == 1:
+		in.env.Notice("1 row was skipped due to data type incompatibility")
+	default:
+		in.env.Notice(fmt.Sprintf("%d rows were skipped due to data type incompatibility", in.skipped))
+	}
 	for !in.ended {
 		if err := in.more(); err != nil {
 			return err

@@ -2,23 +2,33 @@ package copyio
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // field is one field of a line, with quotes and escapes removed.
 type field struct {
-	text   []byte
-	null   bool // the field is unquoted and matches the null string
-	quoted bool
+	text      []byte
+	null      bool // the field is unquoted and matches the null string
+	isDefault bool // the field is unquoted and matches the option DEFAULT
+	quoted    bool
+}
+
+// field returns the field with a text that was written as raw.
+func (f *Format) field(text, raw []byte, quoted bool) field {
+	return field{
+		text: text, quoted: quoted, null: !quoted && string(raw) == f.null,
+		isDefault: f.defaultMarker != nil && string(raw) == *f.defaultMarker,
+	}
 }
 
 // isNull reports whether a field is NULL, taking FORCE_NOT_NULL and FORCE_NULL into account.
 func (f *Format) isNull(value field, column int) bool {
 	if value.null {
-		return !marked(f.notNullColumns, column)
+		return !f.forceNotNullAll && !marked(f.notNullColumns, column)
 	}
-	return value.quoted && marked(f.nullIfColumns, column) && string(value.text) == f.null
+	return value.quoted && (f.forceNullAll || marked(f.nullIfColumns, column)) && string(value.text) == f.null
 }
 
 // scanner splits text or CSV data into lines and fields. Its results are valid until the next call.
@@ -116,7 +126,7 @@ func (s *scanner) fields(f *Format) ([]field, error) {
 			if end < 0 {
 				end = len(line)
 			}
-			s.list = append(s.list, field{text: line[:end], null: string(line[:end]) == f.null})
+			s.list = append(s.list, f.field(line[:end], line[:end], false))
 		}
 		if end >= len(line) {
 			return s.list, nil
@@ -176,9 +186,7 @@ func (s *scanner) escapedField(f *Format, line []byte) int {
 		s.buffer = append(s.buffer, c)
 	}
 	// The null string is compared with the raw field, before escapes are processed.
-	s.list = append(s.list, field{
-		text: s.buffer[begin:len(s.buffer):len(s.buffer)], null: string(line[:i]) == f.null,
-	})
+	s.list = append(s.list, f.field(slices.Clip(s.buffer[begin:]), line[:i], false))
 	return i
 }
 
@@ -223,7 +231,7 @@ func (s *scanner) csvFields(f *Format) ([]field, error) {
 			return nil, pgerror.New(pgerror.BadCopyFileFormat, "unterminated CSV quoted field")
 		}
 		text := s.buffer[begin:len(s.buffer):len(s.buffer)]
-		s.list = append(s.list, field{text: text, null: !quoted && string(line[from:i]) == f.null, quoted: quoted})
+		s.list = append(s.list, f.field(text, line[from:i], quoted))
 		if i >= len(line) {
 			return s.list, nil
 		}

@@ -22,6 +22,7 @@ type Values struct {
 	bytes  int64 // the size of values
 
 	// The remaining fields are the parsed values of the parameters that Cairn acts on.
+	TransactionTimeout                           time.Duration
 	StatementTimeout, LockTimeout                time.Duration
 	IdleInTransactionTimeout, IdleSessionTimeout time.Duration
 	WALSenderTimeout                             time.Duration
@@ -141,6 +142,7 @@ func installHooks() {
 	read("plpgsql.extra_warnings", func(text string) (string, error) {
 		return readChecks("plpgsql.extra_warnings", text)
 	})
+	duration("transaction_timeout", func(v *Values) *time.Duration { return &v.TransactionTimeout })
 	duration("statement_timeout", func(v *Values) *time.Duration { return &v.StatementTimeout })
 	duration("lock_timeout", func(v *Values) *time.Duration { return &v.LockTimeout })
 	duration("idle_in_transaction_session_timeout", func(v *Values) *time.Duration {

@@ -108,6 +108,12 @@ func (s *State) AddRow(sign int64, aggregates []Aggregate, inputs []types.Datum)
 		switch {
 		case a.Function == Count:
 			s.add(&t)
+		case a.Input.Family == types.IntervalFamily && inputs[i].Interval().Infinity() != 0:
+			t.class = positiveInfinity
+			if inputs[i].Interval().Infinity() < 0 {
+				t.class = negativeInfinity
+			}
+			s.add(&t)
 		case a.Input.Family == types.IntervalFamily:
 			v := inputs[i].Interval()
 			for class, field := range [...]int64{int64(v.Months), int64(v.Days), v.Micros} {
@@ -255,6 +261,22 @@ func (a Aggregate) numericResult(terms []term) (_ types.Datum, err error) {
 }
 
 func (a Aggregate) intervalResult(terms []term) (types.Datum, error) {
+	var infinite types.IntervalValue
+	for i := range terms {
+		var err error
+		switch terms[i].class {
+		case positiveInfinity:
+			infinite, err = types.AddIntervals(infinite, types.InfiniteInterval(1))
+		case negativeInfinity:
+			infinite, err = types.AddIntervals(infinite, types.InfiniteInterval(-1))
+		}
+		if err != nil {
+			return types.DNull, err
+		}
+	}
+	if infinite.Infinity() != 0 {
+		return types.IntervalOf(infinite), nil
+	}
 	var fields [3]int64
 	if len(terms) != len(fields) {
 		return types.DNull, errMalformed()

@@ -39,6 +39,7 @@ func defineAggregates(d definitions) {
 	for _, name := range []string{
 		"int2", "int4", "int8", "oid", "float4", "float8", "numeric", "date", "time", "timetz", "timestamp",
 		"timestamptz", "interval", "text", "bpchar", "tid", "pg_lsn", "xid8", "inet", "money", "anyarray", "citext",
+		"bytea", "record",
 	} {
 		for aggregate, sign := range map[string]int{"min": -1, "max": 1} {
 			d.aggregate(aggregate+"("+name+")", func(args []*types.T, _ *types.T) func() types.Accumulator {
@@ -267,15 +268,9 @@ func (s *intervalSum) Add(_ *types.Context, a []types.Datum) error {
 	return s.add(a[0].Interval())
 }
 
-func (s *intervalSum) add(v types.IntervalValue) error {
-	months, days := int64(s.sum.Months)+int64(v.Months), int64(s.sum.Days)+int64(v.Days)
-	micros := s.sum.Micros + v.Micros
-	if int64(int32(months)) != months || int64(int32(days)) != days ||
-		(micros < s.sum.Micros) != (v.Micros < 0) && v.Micros != 0 {
-		return errIntervalRange()
-	}
-	s.sum = types.IntervalValue{Months: int32(months), Days: int32(days), Micros: micros}
-	return nil
+func (s *intervalSum) add(v types.IntervalValue) (err error) {
+	s.sum, err = types.AddIntervals(s.sum, v)
+	return err
 }
 
 func (s *intervalSum) Result(*types.Context) (types.Datum, error) {
@@ -283,7 +278,8 @@ func (s *intervalSum) Result(*types.Context) (types.Datum, error) {
 	case s.n == 0:
 		return types.DNull, nil
 	case s.average:
-		return types.IntervalOf(divideInterval(s.sum, float64(s.n))), nil
+		v, err := types.DivideInterval(s.sum, float64(s.n))
+		return types.IntervalOf(v), err
 	}
 	return types.IntervalOf(s.sum), nil
 }
@@ -296,23 +292,6 @@ func (s *intervalSum) Merge(_ *types.Context, o types.Accumulator) error {
 	return s.add(other.sum)
 }
 
-// divideInterval divides as interval_div does: fractional months carry into days, and fractional days into the time
-// part.
-func divideInterval(v types.IntervalValue, by float64) types.IntervalValue {
-	out := types.IntervalValue{Months: int32(float64(v.Months) / by), Days: int32(float64(v.Days) / by)}
-	round := func(x float64) float64 { return math.RoundToEven(x*microsPerSecond) / microsPerSecond }
-	monthDays := round((float64(v.Months)/by - float64(out.Months)) * daysPerMonth)
-	whole := math.Trunc(monthDays)
-	seconds := round((float64(v.Days)/by - float64(out.Days) + monthDays - whole) * secondsPerDay)
-	if math.Abs(seconds) >= secondsPerDay {
-		out.Days += int32(seconds / secondsPerDay)
-		seconds -= math.Trunc(seconds/secondsPerDay) * secondsPerDay
-	}
-	out.Days += int32(whole)
-	out.Micros = int64(math.RoundToEven(float64(v.Micros)/by + seconds*microsPerSecond))
-	return out
-}
-
 // extremum implements min and max.
 type extremum struct {
 	t    *types.T
@@ -323,6 +302,12 @@ type extremum struct {
 
 func (e *extremum) Add(_ *types.Context, a []types.Datum) error {
 	order := 1
+	if e.some && e.t.Family == types.TupleFamily {
+		err := types.CheckOrdered(e.t, a[0], e.best)
+		if err != nil {
+			return err
+		}
+	}
 	if e.some {
 		order = types.Compare(e.t, a[0], e.best) * e.sign
 	}

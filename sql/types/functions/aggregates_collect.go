@@ -11,10 +11,6 @@ func errBigintRange() error {
 	return pgerror.New(pgerror.NumericValueOutOfRange, "bigint out of range")
 }
 
-func errIntervalRange() error {
-	return pgerror.New(pgerror.DatetimeFieldOverflow, "interval out of range")
-}
-
 // defineCollections defines the aggregates that collect values into arrays or JSON.
 func defineCollections(d definitions) {
 	d.aggregateNulls("array_agg(anynonarray)", func(args []*types.T, _ *types.T) func() types.Accumulator {
@@ -30,14 +26,13 @@ func defineCollections(d definitions) {
 		if binary {
 			prefix = "jsonb"
 		}
-		d.aggregateNulls(prefix+"_agg(anyelement)", func(args []*types.T, _ *types.T) func() types.Accumulator {
-			t := args[0]
-			return func() types.Accumulator { return &jsonCollection{t: t, binary: binary} }
-		})
-		d.aggregateNulls(prefix+"_object_agg(any,any)", func(args []*types.T, _ *types.T) func() types.Accumulator {
-			key, value := args[0], args[1]
-			return func() types.Accumulator { return &jsonObjectCollection{key: key, value: value, binary: binary} }
-		})
+		for suffix, strict := range map[string]bool{"": false, "_strict": true} {
+			d.aggregateNulls(prefix+"_agg"+suffix+"(anyelement)", jsonCollection{binary: binary, strict: strict}.bind)
+			object := jsonObjectCollection{binary: binary, strict: strict}
+			d.aggregateNulls(prefix+"_object_agg"+suffix+"(any,any)", object.bind)
+			object.unique = true
+			d.aggregateNulls(prefix+"_object_agg_unique"+suffix+"(any,any)", object.bind)
+		}
 	}
 }
 
@@ -109,13 +104,23 @@ func (c *arrayCollection) MemoryBytes() int64 { return int64(unsafe.Sizeof(*c)) 
 type jsonCollection struct {
 	t      *types.T
 	binary bool
+	strict bool // NULL values are left out
 	b      []byte
+}
+
+func (c jsonCollection) bind(args []*types.T, _ *types.T) func() types.Accumulator {
+	c.t = args[0]
+	return func() types.Accumulator { return new(c) }
 }
 
 func (c *jsonCollection) Add(ctx *types.Context, a []types.Datum) error {
 	if len(c.b) == 0 {
 		c.b = append(c.b, '[')
-	} else {
+	}
+	if c.strict && a[0].Null {
+		return nil
+	}
+	if len(c.b) > len("[") {
 		c.b = append(c.b, ", "...)
 		if !a[0].Null && (c.t.Family == types.ArrayFamily || c.t.Family == types.TupleFamily) {
 			c.b = append(c.b, "\n "...)
@@ -141,22 +146,57 @@ func (c *jsonCollection) MemoryBytes() int64 { return int64(unsafe.Sizeof(*c)) +
 type jsonObjectCollection struct {
 	key, value *types.T
 	binary     bool
+	strict     bool // pairs with a NULL value are left out
+	unique     bool
 	b          []byte
+	keys       map[string]bool // the keys so far, if unique is set
+	keyBytes   int64
 }
 
-func (c *jsonObjectCollection) Add(ctx *types.Context, a []types.Datum) error {
+func (c jsonObjectCollection) bind(args []*types.T, _ *types.T) func() types.Accumulator {
+	c.key, c.value = args[0], args[1]
+	return func() types.Accumulator { return new(c) }
+}
+
+// addKey returns error 22030 if a key is repeated.
+func (c *jsonObjectCollection) addKey(key string) error {
+	switch {
+	case c.keys == nil:
+		c.keys = map[string]bool{}
+	case c.keys[key] && c.binary:
+		return pgerror.New(pgerror.DuplicateJSONKey, "duplicate JSON object key value")
+	case c.keys[key]:
+		return pgerror.New(pgerror.DuplicateJSONKey, "duplicate JSON object key value: "+key)
+	}
+	const entryBytes = 48
+	c.keys[key] = true
+	c.keyBytes += entryBytes + int64(len(key))
+	return nil
+}
+
+func (c *jsonObjectCollection) Add(ctx *types.Context, a []types.Datum) (err error) {
 	if len(c.b) == 0 {
 		c.b = append(c.b, "{ "...)
-	} else {
+	}
+	pairStart := len(c.b)
+	if pairStart > len("{ ") {
 		c.b = append(c.b, ", "...)
 	}
 	if a[0].Null {
 		message := "field name must not be null"
 		return pgerror.New(pgerror.InvalidParameterValue, message)
 	}
-	var err error
-	if c.b, err = jsonKey(c.b, ctx, c.key, a[0]); err != nil {
+	keyStart := len(c.b)
+	c.b, err = jsonKey(c.b, ctx, c.key, a[0])
+	if err == nil && c.unique {
+		err = c.addKey(string(c.b[keyStart:]))
+	}
+	if err != nil {
 		return err
+	}
+	if c.strict && a[1].Null {
+		c.b = c.b[:pairStart]
+		return nil
 	}
 	c.b = append(c.b, " : "...)
 	c.b = appendJSON(c.b, ctx, c.value, a[1], false)
@@ -173,4 +213,6 @@ func (c *jsonObjectCollection) Result(ctx *types.Context) (types.Datum, error) {
 	return finishJSON(ctx, append(c.b[:len(c.b):len(c.b)], " }"...), c.binary)
 }
 
-func (c *jsonObjectCollection) MemoryBytes() int64 { return int64(unsafe.Sizeof(*c)) + int64(cap(c.b)) }
+func (c *jsonObjectCollection) MemoryBytes() int64 {
+	return int64(unsafe.Sizeof(*c)) + int64(cap(c.b)) + c.keyBytes
+}

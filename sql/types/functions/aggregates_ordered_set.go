@@ -197,12 +197,14 @@ func (p *percentile) at(ctx *types.Context, fraction float64) (types.Datum, erro
 	if share == 0 {
 		return low, nil
 	}
-	a, b := low.Interval(), high.Interval()
-	difference := types.IntervalValue{Months: b.Months - a.Months, Days: b.Days - a.Days, Micros: b.Micros - a.Micros}
-	part := divideInterval(difference, 1/share)
-	return types.IntervalOf(types.IntervalValue{
-		Months: a.Months + part.Months, Days: a.Days + part.Days, Micros: a.Micros + part.Micros,
-	}), nil
+	v, err := types.SubtractIntervals(high.Interval(), low.Interval())
+	if err == nil {
+		v, err = types.MultiplyInterval(v, share)
+	}
+	if err == nil {
+		v, err = types.AddIntervals(v, low.Interval())
+	}
+	return types.IntervalOf(v), err
 }
 
 func (p *percentile) MemoryBytes() int64 { return int64(unsafe.Sizeof(*p)) + p.bytes }

@@ -6,7 +6,9 @@ import (
 	"crypto/sha512"
 	"encoding/base64"
 	"encoding/hex"
+	"hash/crc32"
 	"math/bits"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -22,11 +24,23 @@ func defineBytes(d definitions) {
 	d.scalar("sha256(bytea)", text1(func(s string) string { h := sha256.Sum256([]byte(s)); return string(h[:]) }))
 	d.scalar("sha384(bytea)", text1(func(s string) string { h := sha512.Sum384([]byte(s)); return string(h[:]) }))
 	d.scalar("sha512(bytea)", text1(func(s string) string { h := sha512.Sum512([]byte(s)); return string(h[:]) }))
-	d.scalar("to_hex(int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		return types.String(strconv.FormatUint(uint64(uint32(a[0].I)), 16)), nil
-	})
-	d.scalar("to_hex(int8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		return types.String(strconv.FormatUint(uint64(a[0].I), 16)), nil
+	for name, base := range map[string]int{"to_bin": 2, "to_oct": 8, "to_hex": 16} {
+		d.scalar(name+"(int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+			return types.String(strconv.FormatUint(uint64(uint32(a[0].I)), base)), nil
+		})
+		d.scalar(name+"(int8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+			return types.String(strconv.FormatUint(uint64(a[0].I), base)), nil
+		})
+	}
+	for name, polynomial := range map[string]uint32{"crc32": crc32.IEEE, "crc32c": crc32.Castagnoli} {
+		d.scalar(name+"(bytea)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+			return types.Int(int64(crc32.Checksum([]byte(a[0].S), crc32.MakeTable(polynomial)))), nil
+		})
+	}
+	d.scalar("reverse(bytea)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		reversed := []byte(a[0].S)
+		slices.Reverse(reversed)
+		return types.String(string(reversed)), nil
 	})
 	d.scalar("encode(bytea,text)", encodeBytes)
 	d.scalar("decode(text,text)", decodeBytes)

@@ -274,6 +274,24 @@ func defineNames(d definitions) {
 			return v, err
 		})
 	}
+	d.queryingScalar("pg_basetype(regtype)", queryValue(types.DNull, `WITH RECURSIVE chain AS (
+		SELECT oid, typbasetype FROM pg_catalog.pg_type WHERE oid OPERATOR(pg_catalog.=) $1
+		UNION ALL SELECT t.oid, t.typbasetype FROM pg_catalog.pg_type t
+		JOIN chain ON t.oid OPERATOR(pg_catalog.=) chain.typbasetype)
+		SELECT oid FROM chain WHERE typbasetype OPERATOR(pg_catalog.=) 0`))
+	d.session("to_regtypemod(text)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			t, err := s.TypeByName(ctx.Statement(), a[0].S)
+			switch {
+			case err == nil && t.DeclaredOID() != t.OID:
+				return types.Int(-1), nil
+			case err == nil:
+				return types.Int(int64(t.Typmod)), nil
+			case pgerror.Code(err) == pgerror.UndefinedObject || pgerror.Code(err) == pgerror.InvalidSchemaName:
+				return types.DNull, nil
+			}
+			return types.DNull, err
+		})
 	for name, catalog := range map[string]string{
 		"pg_table_is_visible": "pg_class", "pg_type_is_visible": "pg_type", "pg_function_is_visible": "pg_proc",
 		"pg_operator_is_visible": "pg_operator", "pg_opclass_is_visible": "pg_opclass",

@@ -19,8 +19,6 @@ func defineConstants(d definitions) {
 	constant(types.Float(math.Pi), "pi()")
 	constant(types.String("[]"), "json_build_array()", "jsonb_build_array()")
 	constant(types.String("{}"), "json_build_object()", "jsonb_build_object()")
-	// PostgreSQL 15 has no infinite intervals.
-	constant(types.Bool(true), "isfinite(interval)")
 	// CREATE DATABASE refuses other encodings.
 	constant(types.String("UTF8"), "getdatabaseencoding()")
 	// Every node accepts writes, and none has replayed the log of a primary.

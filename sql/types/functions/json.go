@@ -28,20 +28,20 @@ func defineJSON(d definitions) {
 		d.scalar(prefix+"_extract_path_text("+prefix+",_text)", extractPath("#>>", typeNamed(prefix)))
 		defineJSONSets(d, prefix)
 	}
-	d.scalar("json_strip_nulls(json)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.scalar("json_strip_nulls(json,bool)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		v, err := types.ParseJSON(types.JSON, a[0].S)
 		if err != nil {
 			return types.DNull, err
 		}
-		stripNulls(v)
+		stripNulls(v, a[1].Bool())
 		return types.String(string(compactJSON.append(nil, v, 0))), nil
 	})
-	d.scalar("jsonb_strip_nulls(jsonb)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.scalar("jsonb_strip_nulls(jsonb,bool)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		v, err := types.ParseJSON(types.JSON, a[0].S)
 		if err != nil {
 			return types.DNull, err
 		}
-		stripNulls(v)
+		stripNulls(v, a[1].Bool())
 		return valueAsJSONB(v)
 	})
 	d.scalar("jsonb_pretty(jsonb)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
@@ -145,10 +145,13 @@ func defineJSONSets(d definitions, prefix string) {
 	})
 }
 
-func stripNulls(v *types.JSONValue) {
+func stripNulls(v *types.JSONValue, inArrays bool) {
+	if inArrays {
+		v.Items = slices.DeleteFunc(v.Items, func(item types.JSONValue) bool { return item.Kind == types.JSONNull })
+	}
 	v.Fields = slices.DeleteFunc(v.Fields, func(f types.JSONMember) bool { return f.Value.Kind == types.JSONNull })
 	for _, child := range v.Children {
-		stripNulls(child)
+		stripNulls(child, inArrays)
 	}
 }
 

@@ -3,7 +3,6 @@ package functions
 import (
 	"math"
 	"strings"
-	"time"
 
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -72,7 +71,8 @@ func readPathDatetime(text, format string) (*types.PathDatetime, error) {
 	var dated, timed bool
 	for _, n := range timeFormatOf(format).nodes {
 		timed = timed || isClockPattern(n.upper)
-		dated = dated || n.pattern != "" && !isClockPattern(n.upper) && !strings.HasPrefix(n.upper, "TZ")
+		isZone := strings.HasPrefix(n.upper, "TZ") || n.upper == "OF"
+		dated = dated || n.pattern != "" && !isClockPattern(n.upper) && !isZone
 		if n.pattern == "" && !n.quoted && !strings.Contains("-./,':; ", n.text) {
 			return nil, errFormat("invalid datetime format separator: \"%s\"", n.text)
 		}
@@ -90,16 +90,14 @@ func readPathDatetime(text, format string) (*types.PathDatetime, error) {
 	}
 	m := &types.PathDatetime{
 		Type: types.Timestamp, Value: types.Int(days*microsPerDay + micros - int64(offset)*microsPerSecond),
+		Offset: offset,
 	}
 	if zoned {
 		m.Type = types.TimestampTZ
 	} else if !timed {
 		m.Type, m.Value = types.Date, types.Int(days)
 	}
-	m.Text = strings.Trim(
-		string(appendJSONTime(nil, &types.Context{Location: time.FixedZone("", offset)}, m.Type, m.Value)), `"`)
 	if !dated {
-		_, m.Text, _ = strings.Cut(strings.TrimSuffix(m.Text, " BC"), "T")
 		if m.Type, m.Value = types.Time, types.Int(micros); zoned {
 			m.Type, m.Value = types.TimeTZ, types.TimeTZOf(micros, offset)
 		}

@@ -2,7 +2,6 @@ package functions
 
 import (
 	"math"
-	"math/rand/v2"
 
 	"github.com/cockroachdb/apd/v3"
 
@@ -54,7 +53,7 @@ func defineMath(d definitions) {
 		"abs": math.Abs, "ceil": math.Ceil, "ceiling": math.Ceil, "floor": math.Floor, "round": math.RoundToEven,
 		"dround": math.RoundToEven, "trunc": math.Trunc, "dtrunc": math.Trunc, "cbrt": math.Cbrt,
 		"radians": func(x float64) float64 { return x * (math.Pi / 180) }, "atan": math.Atan, "sinh": math.Sinh,
-		"cosh": math.Cosh, "tanh": math.Tanh, "asinh": math.Asinh,
+		"cosh": math.Cosh, "tanh": math.Tanh, "asinh": math.Asinh, "erf": math.Erf, "erfc": math.Erfc,
 		"sign": func(x float64) float64 {
 			switch {
 			case x > 0:
@@ -70,8 +69,8 @@ func defineMath(d definitions) {
 	for name, f := range map[string]func(float64) (float64, error){
 		"degrees": func(x float64) (float64, error) { return checked(x/(math.Pi/180), x) },
 		"sqrt":    squareRoot, "exp": exponential, "dexp": exponential, "ln": naturalLogarithm,
-		"dlog1": naturalLogarithm,
-		"log":   decimalLogarithm, "log10": decimalLogarithm, "dlog10": decimalLogarithm, "sin": periodic(math.Sin),
+		"dlog1": naturalLogarithm, "gamma": gamma, "lgamma": logGamma,
+		"log": decimalLogarithm, "log10": decimalLogarithm, "dlog10": decimalLogarithm, "sin": periodic(math.Sin),
 		"cos": periodic(math.Cos), "tan": periodic(math.Tan),
 		"cot":   periodic(func(x float64) float64 { return 1 / math.Tan(x) }),
 		"asin":  within(-1, 1, math.Asin),
@@ -96,26 +95,27 @@ func defineMath(d definitions) {
 	}
 	d.scalar("power(float8,float8)", power)
 	d.scalar("pow(float8,float8)", power)
-	d.scalar("random()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
-		return types.Float(randomFloat(ctx)), nil
-	})
-	d.scalar("setseed(float8)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-		seed := a[0].Float()
-		if !(seed >= -1 && seed <= 1) {
-			return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue,
-				"setseed parameter %s is out of allowed range [-1,1]", types.AppendText(nil, ctx, types.Float8, a[0]))
-		}
-		ctx.Random = rand.NewPCG(math.Float64bits(seed), 0x9e3779b97f4a7c15)
-		return types.Datum{}, nil
-	})
+	defineRandom(d)
 	defineBuckets(d)
 }
 
-func randomFloat(ctx *types.Context) float64 {
-	if ctx.Random != nil {
-		return rand.New(ctx.Random).Float64()
+func gamma(x float64) (float64, error) {
+	v := math.Gamma(x)
+	switch {
+	case v == 0:
+		return 0, errUnderflow()
+	case math.IsNaN(v) && !math.IsNaN(x):
+		return 0, errOverflow()
 	}
-	return rand.Float64()
+	return checked(v, x)
+}
+
+func logGamma(x float64) (float64, error) {
+	if math.IsInf(x, 0) {
+		return math.Inf(1), nil
+	}
+	v, _ := math.Lgamma(x)
+	return checked(v, x)
 }
 
 // checked returns an overflow error if a finite argument produced an infinite result.
@@ -423,6 +423,9 @@ func defineBuckets(d definitions) {
 				return types.DNull, pgerror.New(pgerror.NumericValueOutOfRange, "integer out of range")
 			}
 			return types.Int(count + 1), nil
+		}
+		if math.IsInf(high-low, 0) {
+			x, low, high = x/2, low/2, high/2
 		}
 		bucket := int64(float64(count) * ((x - low) / (high - low)))
 		return types.Int(min(bucket, count-1) + 1), nil

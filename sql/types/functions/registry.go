@@ -73,7 +73,7 @@ func define() definitions {
 		defineHypotheticalSets, defineWindows, defineBitStrings, defineNetworks, defineMoney, defineRanges,
 		defineJSONPaths, defineTextSearch, defineGeometry, defineVectors, defineCitext, defineUUIDs, defineXML,
 		defineHashes, defineTypeLimits, defineLargeObjects, defineLargeObjectValues, defineMonitoring,
-		defineConstants,
+		defineConstants, defineArrayOrder, defineInputValidity,
 	} {
 		group(d)
 	}

@@ -103,6 +103,10 @@ func defineIdentity(d definitions) {
 	d.session("session_user()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 		return types.String(s.SessionUser()), nil
 	})
+	d.session("system_user()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+		identity := s.SystemUser()
+		return types.Datum{S: identity, Null: identity == ""}, nil
+	})
 	d.session("current_database()",
 		func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 			return types.String(s.CurrentDatabase()), nil

@@ -39,10 +39,15 @@ func defineSets(d definitions) {
 		func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 			return timeSeries(a, nil)
 		})
-	d.rows("generate_series(timestamptz,timestamptz,interval)",
-		func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
-			return timeSeries(a, locationOf(ctx))
-		})
+	zonedSeries := func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
+		location, err := zoneArgument(ctx, a, 3)
+		if err != nil {
+			return nil, err
+		}
+		return timeSeries(a, location)
+	}
+	d.rows("generate_series(timestamptz,timestamptz,interval)", zonedSeries)
+	d.rows("generate_series(timestamptz,timestamptz,interval,text)", zonedSeries)
 	d.rows("unnest(anyarray)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 		return &valueRows{values: a[0].Array().Elems}, nil
 	})
@@ -120,6 +125,9 @@ func numericSeries(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 
 func timeSeries(a []types.Datum, location *time.Location) (types.RowSource, error) {
 	next, end, step := a[0].I, a[1].I, a[2].Interval()
+	if step.Infinity() != 0 {
+		return nil, pgerror.New(pgerror.InvalidParameterValue, "step size cannot be infinite")
+	}
 	sign := types.Compare(types.Interval, a[2], types.IntervalOf(types.IntervalValue{}))
 	if sign == 0 {
 		return nil, errStepZero()

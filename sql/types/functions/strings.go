@@ -42,6 +42,14 @@ func defineStrings(d definitions) {
 	d.bind("lower(text)", changeCase(strings.ToLower, cases.Lower))
 	d.bind("upper(text)", changeCase(strings.ToUpper, cases.Upper))
 	d.bind("initcap(text)", changeCase(capitalizeWords, cases.Title))
+	fold := func(language.Tag, ...cases.Option) cases.Caser { return cases.Fold() }
+	d.bind("casefold(text)", changeCase(strings.ToLower, fold))
+	d.scalar("unicode_version()", func(*types.Context, []types.Datum) (types.Datum, error) {
+		return types.String(strings.TrimSuffix(unicode.Version, ".0")), nil
+	})
+	d.scalar("unicode_assigned(text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		return types.Bool(!strings.ContainsFunc(a[0].S, func(r rune) bool { return unicode.Is(unicode.Cn, r) })), nil
+	})
 	d.scalar("reverse(text)", text1(reverse))
 
 	d.scalar("substring(text,int4)", substringFrom)

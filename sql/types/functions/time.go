@@ -32,6 +32,9 @@ func defineTime(d definitions) {
 		return types.String(t.Format("Mon Jan 02 15:04:05.000000 2006 MST")), nil
 	})
 	d.scalar("to_timestamp(float8)", secondsToTimestamp)
+	d.scalar("isfinite(interval)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		return types.Bool(a[0].Interval().Infinity() == 0), nil
+	})
 	defineAges(d)
 	defineExtract(d)
 	defineTruncation(d)
@@ -39,6 +42,7 @@ func defineTime(d definitions) {
 	defineJustification(d)
 	defineOverlaps(d)
 	defineTimeZones(d)
+	defineZonedArithmetic(d)
 	defineSleep(d)
 }
 
@@ -61,7 +65,8 @@ func secondsToTimestamp(_ *types.Context, a []types.Datum) (types.Datum, error) 
 func defineAges(d definitions) {
 	age := func(a, b int64) (types.Datum, error) {
 		if isInfiniteTimestamp(a) || isInfiniteTimestamp(b) {
-			return types.DNull, errTimestampRange()
+			v, err := types.SubtractTimestamps(a, b)
+			return types.IntervalOf(v), err
 		}
 		return types.IntervalOf(calendarAge(a, b)), nil
 	}
@@ -137,6 +142,9 @@ func defineTruncation(d definitions) {
 			return a[1], nil
 		case isInfiniteTimestamp(a[2].I):
 			return types.DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "origin out of range")
+		case stride.Infinity() != 0:
+			return types.DNull, pgerror.New(pgerror.DatetimeFieldOverflow,
+				"timestamps cannot be binned into infinite intervals")
 		case stride.Months != 0:
 			return types.DNull, pgerror.New(pgerror.FeatureNotSupported,
 				"timestamps cannot be binned into intervals containing months or years")
@@ -238,6 +246,9 @@ func truncateInterval(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.DNull, err
 	}
 	v := a[1].Interval()
+	if v.Infinity() != 0 {
+		return a[1], nil
+	}
 	truncateMonths := func(n int32) { v = types.IntervalValue{Months: v.Months / n * n} }
 	switch unit {
 	case "millennium":
@@ -389,6 +400,9 @@ func defineJustification(d definitions) {
 	justify := func(toDays, toMonths bool) types.EvalFunc {
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			v := a[0].Interval()
+			if v.Infinity() != 0 {
+				return a[0], nil
+			}
 			months, days, micros := int64(v.Months), int64(v.Days), v.Micros
 			if toDays {
 				days, micros = carry(days, micros, microsPerDay)
@@ -429,6 +443,9 @@ func defineOverlaps(d definitions) {
 		end := func(ctx *types.Context, start, length types.Datum) (types.Datum, error) {
 			if start.Null || length.Null {
 				return types.DNull, nil
+			}
+			if t == types.Time && length.Interval().Infinity() != 0 {
+				return types.DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "cannot add infinite interval to time")
 			}
 			if t == types.Time {
 				_, v := floorDivide(start.I+length.Interval().Micros%microsPerDay, microsPerDay)
@@ -510,9 +527,13 @@ func periodsOverlap(t *types.T, start1, end1, start2, end2 types.Datum) types.Da
 const maxZoneOffset = 7 * microsPerDay
 
 func defineTimeZones(d definitions) {
-	byName := func(a []types.Datum) (*time.Location, error) { return types.LookupZone(a[0].S) }
-	byOffset := func(a []types.Datum) (*time.Location, error) {
+	byName := func(_ *types.Context, a []types.Datum) (*time.Location, error) { return types.LookupZone(a[0].S) }
+	byOffset := func(_ *types.Context, a []types.Datum) (*time.Location, error) {
 		v := a[0].Interval()
+		if v.Infinity() != 0 {
+			return nil, pgerror.Newf(pgerror.InvalidParameterValue, "interval time zone \"%s\" must be finite",
+				types.AppendText(nil, nil, types.Interval, a[0]))
+		}
 		if v.Months != 0 || v.Days != 0 {
 			return nil, pgerror.Newf(pgerror.InvalidParameterValue,
 				"interval time zone \"%s\" must not include months or days",
@@ -523,35 +544,39 @@ func defineTimeZones(d definitions) {
 		}
 		return time.FixedZone("", int(v.Micros/microsPerSecond)), nil
 	}
-	for first, zone := range map[string]func([]types.Datum) (*time.Location, error){
-		"text": byName, "interval": byOffset,
+	local := func(ctx *types.Context, _ []types.Datum) (*time.Location, error) { return locationOf(ctx), nil }
+	for first, zone := range map[string]func(*types.Context, []types.Datum) (*time.Location, error){
+		"text,": byName, "interval,": byOffset, "": local,
 	} {
-		d.scalar("timezone("+first+",timestamptz)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			if isInfiniteTimestamp(a[1].I) {
-				return a[1], nil
+		d.scalar("timezone("+first+"timestamptz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			value := a[len(a)-1]
+			if isInfiniteTimestamp(value.I) {
+				return value, nil
 			}
-			location, err := zone(a)
+			location, err := zone(ctx, a)
 			if err != nil {
 				return types.DNull, err
 			}
-			return timestampDatum(toLocal(location, a[1].I))
+			return timestampDatum(toLocal(location, value.I))
 		})
-		d.scalar("timezone("+first+",timestamp)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			if isInfiniteTimestamp(a[1].I) {
-				return a[1], nil
+		d.scalar("timezone("+first+"timestamp)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			value := a[len(a)-1]
+			if isInfiniteTimestamp(value.I) {
+				return value, nil
 			}
-			location, err := zone(a)
+			location, err := zone(ctx, a)
 			if err != nil {
 				return types.DNull, err
 			}
-			return timestampDatum(fromLocal(location, a[1].I))
+			return timestampDatum(fromLocal(location, value.I))
 		})
-		d.scalar("timezone("+first+",timetz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			location, err := zone(a)
+		d.scalar("timezone("+first+"timetz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			value := a[len(a)-1]
+			location, err := zone(ctx, a)
 			if err != nil {
 				return types.DNull, err
 			}
-			micros, old := types.TimeTZParts(a[1].I)
+			micros, old := types.TimeTZParts(value.I)
 			offset := offsetAt(location, ctx.TransactionTime)
 			if max(offset, -offset) >= secondsPerDay { // A timetz cannot represent an offset of a day or more.
 				return types.DNull, pgerror.New(pgerror.InvalidTimeZoneDisplacement,
@@ -560,6 +585,33 @@ func defineTimeZones(d definitions) {
 			_, micros = floorDivide(micros+int64(offset-old)*microsPerSecond, microsPerDay)
 			return types.TimeTZOf(micros, offset), nil
 		})
+	}
+}
+
+// zoneArgument returns the time zone that the optional argument i names, or else that of the session.
+func zoneArgument(ctx *types.Context, a []types.Datum, i int) (*time.Location, error) {
+	if i < len(a) {
+		return types.LookupZone(a[i].S)
+	}
+	return locationOf(ctx), nil
+}
+
+func defineZonedArithmetic(d definitions) {
+	for name, subtracts := range map[string]bool{"date_add": false, "date_subtract": true} {
+		shift := func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			by := a[1].Interval()
+			location, err := zoneArgument(ctx, a, 2)
+			if err == nil && subtracts {
+				by, err = types.NegateInterval(by)
+			}
+			if err != nil {
+				return types.DNull, err
+			}
+			shifted, err := addInterval(a[0].I, by, location)
+			return types.Int(shifted), err
+		}
+		d.scalar(name+"(timestamptz,interval)", shift)
+		d.scalar(name+"(timestamptz,interval,text)", shift)
 	}
 }
 
@@ -592,7 +644,7 @@ func defineSleep(d definitions) {
 		if err != nil {
 			return types.DNull, err
 		}
-		return types.Datum{}, sleep(ctx, time.Duration(min(end-now, int64(math.MaxInt64/1000)))*time.Microsecond)
+		return types.Datum{}, sleep(ctx, time.Duration(min(max(end, now)-now, math.MaxInt64/1000))*time.Microsecond)
 	})
 	d.scalar("pg_sleep_until(timestamptz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		now := ctx.ClockTime()

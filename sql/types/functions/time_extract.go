@@ -311,6 +311,15 @@ func partOfTimestamp(unit string, timestamp int64, ctx *types.Context, withZone 
 }
 
 func partOfInterval(unit string, v types.IntervalValue) *apd.Decimal {
+	if v.Infinity() != 0 {
+		switch unit {
+		case "hour", "day", "year", "decade", "century", "millennium", "epoch":
+			return &apd.Decimal{Form: apd.Infinite, Negative: v.Infinity() < 0}
+		case "microsecond", "millisecond", "second", "minute", "week", "month", "quarter":
+			return partIsNull
+		}
+		return nil
+	}
 	years, months := int64(v.Months/monthsPerYear), int64(v.Months%monthsPerYear)
 	switch unit {
 	case "epoch":
@@ -329,6 +338,8 @@ func partOfInterval(unit string, v types.IntervalValue) *apd.Decimal {
 		return integerPart(months)
 	case "quarter":
 		return integerPart(months/3 + 1)
+	case "week":
+		return integerPart(int64(v.Days / 7))
 	case "day":
 		return integerPart(int64(v.Days))
 	}

@@ -183,10 +183,10 @@ func defineTimeFormats(d definitions) {
 		return formatDatetime(m, a[1].S)
 	})
 	d.scalar("to_char(interval,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		if a[1].S == "" {
+		v := a[0].Interval()
+		if a[1].S == "" || v.Infinity() != 0 {
 			return types.DNull, nil
 		}
-		v := a[0].Interval()
 		m := brokenDownTime{interval: true}
 		m.year, m.month, m.day = int(v.Months/monthsPerYear), int(v.Months%monthsPerYear), int(v.Days)
 		m.setTime(v.Micros)

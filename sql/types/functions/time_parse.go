@@ -4,6 +4,7 @@ import (
 	"math"
 	"strconv"
 	"strings"
+	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -22,7 +23,8 @@ type datetimeFields struct {
 	julian                                     int
 	offsetSign, offsetHours, offsetMinutes     int
 	hasZone                                    bool
-	precision                                  int // for FF1 to FF6
+	zone                                       *time.Location // for an abbreviation, instead of the offset
+	precision                                  int            // for FF1 to FF6
 }
 
 const unset = math.MinInt32
@@ -66,6 +68,10 @@ func readDatetime(input, format string, strict bool) (days, micros int64, offset
 	if f.hasZone && (f.offsetHours > 15 || f.offsetMinutes > 59) {
 		return 0, 0, 0, false, pgerror.Newf(pgerror.InvalidTimeZoneDisplacement,
 			"time zone displacement out of range: \"%s\"", input)
+	}
+	if f.zone != nil && days >= minimumDate && days <= endTimestamp/microsPerDay {
+		local := days*microsPerDay + micros
+		return days, micros, int((local - fromLocal(f.zone, local)) / microsPerSecond), true, nil
 	}
 	return days, micros, f.offsetSign * (f.offsetHours*3600 + f.offsetMinutes*60), f.hasZone, nil
 }
@@ -318,11 +324,15 @@ func (r *timeReader) fraction(n formatNode, next *formatNode, p string) error {
 
 func (r *timeReader) zoneField(n formatNode, next *formatNode, p string) error {
 	f := &r.fields
-	if p == "TZ" {
-		return pgerror.New(pgerror.FeatureNotSupported, "formatting field \"TZ\" is only supported in to_char")
-	}
-	if p == "OF" {
-		return pgerror.New(pgerror.FeatureNotSupported, "formatting field \"OF\" is only supported in to_char")
+	if p == "TZ" && strings.IndexFunc(r.rest, unicode.IsLetter) == 0 {
+		var length int
+		f.zone, length = types.LeadingZoneAbbreviation(r.rest)
+		if f.zone == nil {
+			return errFormat("invalid value \"%s\" for \"%s\"", r.rest, n.pattern).
+				WithDetail("Time zone abbreviation is not recognized.")
+		}
+		f.hasZone, r.rest = true, r.rest[length:]
+		return nil
 	}
 	if p == "TZM" {
 		f.hasZone = true
@@ -345,6 +355,10 @@ func (r *timeReader) zoneField(n formatNode, next *formatNode, p string) error {
 	f.hasZone = true
 	v, _, err := r.integer(n, next, 2)
 	f.offsetHours = v
+	if err == nil && p != "TZH" && strings.HasPrefix(r.rest, ":") {
+		r.rest = r.rest[1:]
+		f.offsetMinutes, _, err = r.integer(n, next, 2)
+	}
 	return err
 }
 

@@ -13,6 +13,8 @@ import (
 
 func defineXML(d definitions) {
 	d.scalar("text(xml)", func(_ *types.Context, a []types.Datum) (types.Datum, error) { return a[0], nil })
+	d.scalar("xmltext(text)",
+		text1(strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;", "\r", "&#13;").Replace))
 	d.scalar("xmlcomment(text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if strings.Contains(a[0].S+"-", "--") {
 			return types.DNull, pgerror.New(pgerror.InvalidXMLComment, "invalid XML comment")

@@ -1,7 +1,8 @@
 #!/bin/sh
 # Regenerates the built-in catalog data (types, casts, operators and time zones) from
-# a running PostgreSQL 15: PGHOST=… PGUSER=… ./generate.sh
+# a running PostgreSQL 15 and one of version 18: PGHOST=… PGUSER=… ./generate.sh URL_OF_18
 set -e
+newer=${1:?the URL of a PostgreSQL 18 server is missing}
 cd "$(dirname "$0")"
 dump() { psql -X -d template1 -A -t -F "$(printf '\t')" -c "$2" >"$1"; }
 
@@ -50,3 +51,18 @@ dump support_functions.tsv "select p.oid, proname, proname, proargtypes, prorett
       union select unnest(array[prsstart, prstoken, prsend, prsheadline, prslextype]) from pg_ts_parser
       union select unnest(array[tmplinit, tmpllexize]) from pg_ts_template where tmplname in ('simple', 'snowball'))
   order by p.oid"
+
+# PostgreSQL 18 adds the casts of bytea, and the names and properties of later functions.
+add() {
+  file=$1 query=$2
+  shift 2
+  psql -X "$newer" -A -t -F "$(printf '\t')" -c "$query" | LC_ALL=C sort -u "$@" -o "$file" "$file" -
+}
+bytea="from pg_cast join pg_proc p on p.oid = castfunc where 'bytea'::regtype in (castsource, casttarget)"
+known=$(psql -X -d template1 -A -t -c "select array_agg(oid) from pg_proc")
+add casts.tsv "select castsource, casttarget, castcontext, castmethod, p.oid, prosrc, pronargs $bytea" -k1,1n -k2,2n
+add procedures.tsv "select p.oid, proname, prosrc, proargtypes, prorettype, provolatile, proisstrict,
+    obj_description(p.oid) $bytea" -n
+add function_names.tsv "select proname from pg_proc where pronamespace = 'pg_catalog'::regnamespace"
+add function_safety.tsv "select oid, proparallel, proleakproof from pg_proc
+  where oid < 10000 and oid <> all ('$known') and (proparallel <> 's' or proleakproof)" -n

@@ -179,8 +179,16 @@ out = subprocess.run(["psql", "-X", "-q", "-v", "ON_ERROR_STOP=1", "-d", "templa
     capture_output=True, text=True)
 if out.returncode:
     sys.exit(out.stderr)
+# Cairn follows later releases in these cases, which the scripts of sql/types/functions test.
+changed = {("in", "int4", "0x10", ""), ("in", "int8", "1_000", ""), ("in", "interval", "infinity", ""),
+    ("cast", "jsonb", "null", "bool"), ("cast", "jsonb", "null", "int4"),
+    ("op", "- timestamp timestamp", "infinity", "2020-01-31")}
+for value, integer in enumerate(["int2", "int4", "int8"], 1):
+    changed |= {("cast", integer, str(value), "bytea"), ("cast", "bytea", "\\x31", integer)}
 with open(os.path.join(here, "expected.tsv"), "w") as f:
     for line, (kind, a, b, c, d) in zip(out.stdout.rstrip("\n").split("\n"), cases):
+        if (kind, a, b, c) in changed:
+            continue
         n, t, r = line.split("\t")
         r = r.replace(" /H/ No operator matches the given name and argument types. "
                       "You might need to add explicit type casts.", " /H/ no match")

@@ -216,6 +216,11 @@ func (c *secureCluster) rulesAreReloaded(t *testing.T) {
 	}
 	c.write(t, "hba.conf", defaultRules)
 	c.nodes[0].reload(t)
+	for parameters, want := range map[string]string{
+		"user=app password=secret": "scram-sha-256:app", "user=app" + withCertificate("app"): "cert:CN=app",
+	} {
+		expect(t, parameters, c.psql(t, 0, parameters, "SELECT SYSTEM_USER"), want)
+	}
 }
 
 func (c *secureCluster) auditLog(t *testing.T) {

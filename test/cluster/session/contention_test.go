@@ -42,6 +42,7 @@ func TestContention(t *testing.T) {
 			demotedSuperuserLosesPowers, reusedRoleNameGainsNothing, connectionLimitsCountAllNodes,
 			lockErrorsHideKeys, extensionStatementsDoNotEscalate, notificationsFollowTransactions, retriesNotifyOnce,
 			largeObjectsAreReadConsistently, largeObjectsKeepTheirOwners, readCommittedWaitsInsteadOfFailing,
+			longTransactionsAreTerminated, mergeActsOnBothPartedRows,
 		} {
 			name := runtime.FuncForPC(reflect.ValueOf(part).Pointer()).Name()
 			t.Run(name[strings.LastIndexByte(name, '.')+1:], func(t *testing.T) { part(t, d) })
@@ -314,6 +315,52 @@ func timeoutsWhileWaiting(t *testing.T, d *node.Demo) {
 	b.run("UPDATE parent SET balance = 1 WHERE id = 5") // succeeds once a's session has been terminated
 	if err := a.try("SELECT 1"); code(err) != "25P03" {
 		t.Errorf("idle_in_transaction_session_timeout: %v", err)
+	}
+}
+
+func longTransactionsAreTerminated(t *testing.T, d *node.Demo) {
+	other := connect(t, d.Nodes[1], "other")
+	other.run("CREATE TABLE timed (id int PRIMARY KEY)")
+	idle := connect(t, d.Nodes[0], "idle")
+	idle.run("BEGIN; INSERT INTO timed VALUES (1)")
+	err := idle.try("SET transaction_timeout = '100ms'")
+	other.run("INSERT INTO timed VALUES (1)") // This succeeds once the idle session has been terminated.
+	if err == nil {
+		err = idle.try("SELECT 1")
+	}
+	if code(err) != "25P04" {
+		t.Errorf("an idle transaction: %v", err)
+	}
+	connect(t, d.Nodes[2], "busy").fails(`SET transaction_timeout = '100ms';
+		DO $$ BEGIN PERFORM pg_sleep(600); EXCEPTION WHEN query_canceled OR transaction_timeout THEN END $$`, "25P04")
+}
+
+// mergeActsOnBothPartedRows changes the rows for which a MERGE waits. The expected actions are PostgreSQL 17's,
+// except that it also acts on row 6, which has left the view.
+func mergeActsOnBothPartedRows(t *testing.T, d *node.Demo) {
+	a, b := connect(t, d.Nodes[0], "changer"), connect(t, d.Nodes[1], "merger")
+	a.run(`CREATE TABLE synced (k int, v int); CREATE TABLE actions (entry text);
+		CREATE VIEW shown AS SELECT * FROM synced WHERE v < 9`)
+	for insert, want := range map[string]string{
+		"": "DELETE(11,0) DELETE(5,1) UPDATE(3,2)",
+		"WHEN NOT MATCHED THEN INSERT VALUES (s, 7)": "DELETE(11,0) DELETE(5,1) INSERT(1,7) INSERT(2,7) UPDATE(3,2)",
+	} {
+		a.run("DELETE FROM actions; DELETE FROM synced; INSERT INTO synced SELECT generate_series(1, 6), 0")
+		a.run(`BEGIN; UPDATE synced SET k = 11 WHERE k = 1; DELETE FROM synced WHERE k IN (2, 4);
+			UPDATE synced SET v = 1 WHERE k IN (3, 5); UPDATE synced SET v = 9 WHERE k = 6`)
+		done := b.begin(`BEGIN ISOLATION LEVEL READ COMMITTED;
+			WITH m AS (MERGE INTO shown USING generate_series(1, 3) s ON k = s WHEN MATCHED THEN UPDATE SET v = v + 1
+				WHEN NOT MATCHED BY SOURCE THEN DELETE ` + insert + ` RETURNING concat(merge_action(), shown))
+			INSERT INTO actions TABLE m; COMMIT`)
+		awaitBlocked(t, connect(t, d.Nodes[2], "observer"), b)
+		a.run("COMMIT")
+		if err := <-done; err != nil {
+			t.Fatal(err)
+		}
+		got := a.text("SELECT string_agg(entry, ' ' ORDER BY entry) FROM actions")
+		if got != want {
+			t.Errorf("%q: got %s, want %s", insert, got, want)
+		}
 	}
 }
 

@@ -184,6 +184,9 @@ func TestAggregates(t *testing.T) {
 		UPDATE t SET name = 'Ann', n = 1.00, f = 0 -> UPDATE 1
 		INSERT INTO t VALUES (2, 'b', 2, 'NaN', '-3 days', -5, 'sad', 'a', 9e18) -> INSERT 0 1
 		INSERT INTO t (k, f, i) VALUES (3, pi(), '1 s') -> INSERT 0 1
+		INSERT INTO t (k, i) VALUES (4, 'infinity'), (5, 'infinity') -> INSERT 0 2
+		UPDATE t SET i = -i WHERE k > 3 -> UPDATE 2
+		DELETE FROM t WHERE k > 3 -> DELETE 2
 		SET extra_float_digits = -10; DELETE FROM t WHERE k = 3; RESET ALL -> RESET
 		DELETE FROM t WHERE k = 1 -> DELETE 1`)
 }

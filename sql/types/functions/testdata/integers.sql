@@ -129,8 +129,6 @@ SELECT factorial(-1);
 --> ERROR 22003: factorial of a negative number is undefined
 SELECT lcm(2147483647, 2);
 --> ERROR 22003: integer out of range
-SELECT '0x1F'::int;
---> ERROR 22P02 at 8: invalid input syntax for type integer: "0x1F"
 SELECT 123abc;
 --> ERROR 42601 at 8: trailing junk after numeric literal at or near "123abc"
 SELECT +5, - -5, -(-5), + - 5;

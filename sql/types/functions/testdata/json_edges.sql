@@ -351,8 +351,6 @@ SELECT '"a"'::jsonb::int;
 --> ERROR 22023: cannot cast jsonb string to type integer
 SELECT '[]'::jsonb::bool;
 --> ERROR 22023: cannot cast jsonb array to type boolean
-SELECT 'null'::jsonb::int;
---> ERROR 22023: cannot cast jsonb null to type integer
 SELECT '100000'::jsonb::int2;
 --> ERROR 22003: smallint out of range
 SELECT '{"a":1}'::jsonb::text::json, '1'::int::text::jsonb, 1::jsonb;
@@ -372,8 +370,6 @@ SELECT jsonb_path_query('[1,"2",{}]', '$[*].type()'), jsonb_path_query('[1.5,-2]
 --> "number" | 1 | {"id": 0, "key": "x", "value": 1} | 1.5 | 2
 --> "string" | -2 | {"id": 0, "key": "y", "value": 2} | NULL | NULL
 --> "object" | NULL | NULL | NULL | NULL
-SELECT jsonb_path_query('"x"', '$.double()');
---> ERROR 22036: string argument of jsonpath item method .double() is not a valid representation of a double precision number
 SELECT jsonb_path_query('1', '$ / 0');
 --> ERROR 22012: division by zero
 SELECT jsonb_path_query('"a"', '$ + 1');

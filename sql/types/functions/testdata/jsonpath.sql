@@ -101,8 +101,6 @@ SELECT jsonb_path_query('["1.23", 4, "1e2"]', '$.double()');
 --> 1.23
 --> 4
 --> 100
-SELECT jsonb_path_query('"x"', '$.double()');
---> ERROR 22036: string argument of jsonpath item method .double() is not a valid representation of a double precision number
 SELECT jsonb_path_query('{"a": 1, "b": [1, 2]}', '$.keyvalue()');
 --> jsonb_path_query
 --> {"id": 0, "key": "a", "value": 1}

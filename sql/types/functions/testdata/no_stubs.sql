@@ -273,7 +273,7 @@ SELECT (SELECT bool_and(pg_opclass_is_visible(oid) IS NOT NULL) FROM pg_opclass)
 --> t | t | t
 
 SELECT oid::regprocedure, proparallel, proleakproof FROM pg_proc
-WHERE proname IN ('nextval', 'random', 'int4eq', 'numeric_eq', 'md5', 'abs', 'pg_backend_pid') ORDER BY oid;
+WHERE proname IN ('nextval', 'random', 'int4eq', 'numeric_eq', 'md5', 'abs', 'pg_backend_pid') AND oid < 6000 ORDER BY oid;
 --> oid | proparallel | proleakproof
 --> int4eq(integer,integer) | s | t
 --> abs(real) | s | f

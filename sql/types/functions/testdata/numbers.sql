@@ -174,10 +174,6 @@ SELECT x, x::int2 AS int2_value FROM (VALUES (-2.5::numeric), (-1.5), (-0.5), (0
 SELECT 1::int2 << 20, 1::int2 >> 1, 5::int2 & 3::int2, 5::int2 | 3::int2, 5::int2 # 3::int2, ~5::int2;
 --> ?column? | ?column? | ?column? | ?column? | ?column? | ?column?
 --> 0 | 0 | 1 | 7 | 6 | -6
-SELECT '1_000'::int2;
---> ERROR 22P02 at 8: invalid input syntax for type smallint: "1_000"
-SELECT '0x1'::int2;
---> ERROR 22P02 at 8: invalid input syntax for type smallint: "0x1"
 SELECT '1e3'::int2;
 --> ERROR 22P02 at 8: invalid input syntax for type smallint: "1e3"
 SELECT int2 '5' + '7', int2 '5' = '5', '5' < int2 '7';
@@ -843,9 +839,6 @@ SELECT x, y, power(x, y) FROM (VALUES (float8 '1', float8 'NaN'), ('NaN', 0), ('
 --> 0 | Infinity | 0
 SELECT asind(1.1);
 --> ERROR 22003: input is out of range
-SELECT erf(1);
---> ERROR 42883 at 8: function erf(integer) does not exist
---> HINT: No function matches the given name and argument types. You might need to add explicit type casts.
 SELECT width_bucket(5.35, 0.024, 10.06, 5), width_bucket(float8 '5.35', 0.024, 10.06, 5), width_bucket(0, 0, 1, 3), width_bucket(10, 10, 1, 4), width_bucket(5, ARRAY[1, 5, 9]);
 --> width_bucket | width_bucket | width_bucket | width_bucket | width_bucket
 --> 3 | 3 | 1 | 1 | 2

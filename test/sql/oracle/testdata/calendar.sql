@@ -95,7 +95,6 @@ SELECT date_bin('5 months'::interval, timestamp '2020-02-01 01:01:01', timestamp
 SELECT date_bin('0 days'::interval, timestamp '1970-01-01 01:00:00', timestamp '1970-01-01 00:00:00');
 SELECT date_bin('-2 days'::interval, timestamp '1970-01-01 01:00:00', timestamp '1970-01-01 00:00:00');
 SELECT timestamp '2024-01-01' - interval '1 month' * 1.5, timestamp 'infinity' - interval '1 day', timestamp '2000-02-29' + interval '1 year', timestamp '2024-01-31 12:00' + interval '1 month 1 day 1 hour', timestamp '294276-12-31 23:59:59' + interval '1 day';
-SELECT timestamp 'infinity' - timestamp 'infinity';
 -- With time zone.
 SET timezone = 'America/New_York';
 SELECT timestamptz '2011-03-13 00:30' + interval '1 day', timestamptz '2011-03-12 12:00' + interval '24 hours', timestamptz '2011-03-13 12:00' - timestamptz '2011-03-12 12:00', date_trunc('day', timestamptz '2011-03-13 12:00'), date_trunc('week', timestamptz '2011-03-13 12:00', 'Australia/Sydney'), age(timestamptz '2011-03-13 12:00', timestamptz '2010-01-31');
@@ -133,7 +132,7 @@ SELECT interval 'P';
 SELECT interval '1 day 1 day', interval '1 year 2 year';
 SELECT make_interval(), make_interval(years := 2), make_interval(1, 2), make_interval(hours := -2, mins := -10, secs := -25.3), make_interval(weeks => 1, days => 2);
 SELECT interval '1 month' < interval '31 days', interval '1 year' = interval '360 days', interval '0' = interval '0 months', interval '24:00' = interval '1 day';
-SELECT to_char(interval '1 year 2 mons 3 days 04:05:06', 'YYYY MM DD HH24 MI SS'), to_char(interval '-1 day 26:00', 'DD HH24 HH12'), interval '1 day' > '23:00', justify_interval(interval '35 days 25 hours'), date_trunc('hour', interval '1 day 02:03'), extract(month FROM interval '14 months'), extract(week FROM interval '14 days');
+SELECT to_char(interval '1 year 2 mons 3 days 04:05:06', 'YYYY MM DD HH24 MI SS'), to_char(interval '-1 day 26:00', 'DD HH24 HH12'), interval '1 day' > '23:00', justify_interval(interval '35 days 25 hours'), date_trunc('hour', interval '1 day 02:03'), extract(month FROM interval '14 months');
 SELECT interval '1 day' / 0;
 SELECT interval '1 day' * 'nan'::float8;
 SELECT interval '1 day' * 1e300::float8;
