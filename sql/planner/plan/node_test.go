@@ -24,6 +24,7 @@ var undeclared = []string{
 	"Append.Order", "SetOperation.Order", "Aggregate.GroupingSets", "CTE.Dispatch", // These repeat other columns.
 	"RecheckStep.Branch", "RecheckStep.Nulls", // The optimizer prunes a recheck step by step.
 	"OnConflict.TableOID", // These get their values in the plan of each partition.
+	"OnConflict.Old",      // Pruning may remove the pairs that RETURNING does not read.
 	"CTEScan.CTE",         // The With declares it.
 }
 
