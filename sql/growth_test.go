@@ -94,6 +94,9 @@ func allocated(f func()) (objects, bytes float64) {
 // attempts.
 func TestGrowth(t *testing.T) {
 	const attempts, mostGrowth = 10, 22
+	// A statement that works in batches allocates less than one object for each element. Linear work that is counted
+	// only at the larger size, such as background work after its setup, would then exceed mostGrowth by itself.
+	const objectsPerElement = 8
 	c := sqlscript.StartNode(t).Connect(t, "")
 	schemas := 0
 	measure := func(d dimension, n int) (objects, bytes float64) {
@@ -108,11 +111,12 @@ func TestGrowth(t *testing.T) {
 	}
 	for _, d := range dimensions {
 		objects, bytes := measure(d, d.n)
+		mostObjects := max(mostGrowth*objects, float64(objectsPerElement*8*d.n))
 		for attempt := 1; ; attempt++ {
 			moreObjects, moreBytes := measure(d, 8*d.n)
 			t.Logf("%s: %.1f times the objects, %.1f times the bytes", d.name, moreObjects/objects, moreBytes/bytes)
 			// As in PostgreSQL, each join has a list of the columns of all joins below it.
-			if moreObjects <= mostGrowth*objects && (moreBytes <= mostGrowth*bytes || d.name == "joins") {
+			if moreObjects <= mostObjects && (moreBytes <= mostGrowth*bytes || d.name == "joins") {
 				break
 			}
 			if attempt == attempts {
