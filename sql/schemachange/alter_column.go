@@ -122,7 +122,7 @@ func (a *alteration) setExpression(ctx context.Context, c *parser.AlterCommand) 
 		return err
 	}
 	for _, k := range a.table.Checks {
-		if !k.NotValid { // A check of the whole row does not list the column.
+		if !k.NotValid {
 			a.checksToValidate = append(a.checksToValidate, k.Name)
 		}
 	}
