@@ -128,15 +128,16 @@ func (cp *copier) columnRules(ctx context.Context, c *catalog.Column, f *copyio.
 
 // meteredSource counts the rows of a COPY FROM for pg_stat_progress_copy.
 type meteredSource struct {
-	copyio.Source
+	*copyio.Reader
 	meter *catalog.ProgressMeter
 }
 
 // Next implements copyio.Source.
 func (m meteredSource) Next(ctx context.Context) (*vector.Batch, error) {
-	b, err := m.Source.Next(ctx)
+	b, err := m.Reader.Next(ctx)
 	if b != nil {
 		m.meter.Add(b.Length, 0)
+		m.meter.Update(func(p *catalog.Progress) { p.Skipped = m.Skipped() })
 	}
 	return b, err
 }

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/stream/replication"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // connectTimeout bounds how long a new session waits for the catalog.
@@ -20,16 +22,17 @@ const connectTimeout = 30 * time.Second
 
 // login checks that an authenticated user may open the session, and applies the session's initial settings. The session
 // must already be registered with the server, so that concurrent logins count each other.
-func (s *Session) login() error {
+func (s *Session) login() (database *catalog.Database, err error) {
 	ctx, cancel := context.WithTimeout(s.activity.ctx, connectTimeout)
 	defer cancel()
-	return s.server.read(ctx, s.names(), func(x *catalog.Transaction) error {
-		role, database, err := s.checkLogin(ctx, x)
+	err = s.server.read(ctx, s.names(), func(x *catalog.Transaction) (err error) {
+		var role *catalog.Role
+		role, database, err = s.checkLogin(ctx, x)
 		if err != nil {
 			return err
 		}
 		s.notifications.database, s.counters = uint32(database.ID), s.server.databases.Of(database.ID)
-		s.observer.database = database.ID
+		s.observer.database, s.settings.locale = database.ID, database.Locale
 		s.settings.restore(settingsSnapshot{current: s.server.defaults, nonLocal: s.server.defaults})
 		if !s.request.forJob {
 			s.settings.become(settings.Builtin("session_authorization"), role, false)
@@ -56,6 +59,35 @@ func (s *Session) login() error {
 		s.settings.initial = s.settings.current
 		return nil
 	})
+	return database, err
+}
+
+// fireLoginTriggers calls the triggers of the event login in one transaction. It retries after a conflict, because
+// clients do not expect one while they connect.
+func (s *Session) fireLoginTriggers() (err error) {
+	const attempts = 20
+	for range attempts {
+		err = s.runExtended("", func(ctx context.Context) error {
+			err := s.beginStatement(ctx)
+			if err != nil {
+				return err
+			}
+			e := &types.DDLEvent{Name: catalog.Login, Tag: "LOGIN"}
+			for _, g := range s.tx.catalog.CurrentDatabase().TriggersOf(e.Name, e.Tag, s.settings.current.Replica) {
+				err = s.callEventTrigger(ctx, g.Function, e)
+				if err != nil {
+					return err
+				}
+			}
+			s.preventRetry() // There is no statement to replay.
+			return nil
+		})
+		err = cmp.Or(err, s.Sync())
+		if pgerror.Code(err) != pgerror.SerializationFailure {
+			break
+		}
+	}
+	return err
 }
 
 // defaultSettings returns the settings of a role in a database, as name=value. Later ones override earlier ones.

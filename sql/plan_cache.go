@@ -64,6 +64,7 @@ type planNames struct {
 	database, user, searchPath, temporary string
 	disabled                              plan.Methods
 	disabledRewrites                      plan.Rewrites
+	version                               types.PostgresVersion
 	// forJob keeps apart the plans to which Session.distrusts applies.
 	forJob bool
 }
@@ -294,7 +295,7 @@ func (st *sessionSettings) planNames() planNames {
 		database: s.request.Database, user: s.CurrentUser(),
 		searchPath: st.current.Get(settings.Builtin("search_path")), temporary: s.visibleTemporary(),
 		disabled: st.current.Disabled, disabledRewrites: st.current.DisabledRewrites,
-		forJob: s.request.forJob && !s.frame.definer,
+		forJob: s.request.forJob && !s.frame.definer, version: st.current.Version,
 	}
 }
 

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -221,6 +222,7 @@ func (c *routineCache) compilePLpgSQL(
 		return nil, err
 	}
 	defer s.account.Release(&bytes)
+	signature.Collation = cmp.Or(signature.Collation, s.tx.catalog.CurrentDatabase().Collation())
 	r, err := plpgsql.Compile(ctx, routineHost{s}, signature, text, validate)
 	if err != nil {
 		return nil, err
@@ -259,7 +261,7 @@ func (c *routineCache) signatureOf(
 			}
 			return call.Columns[outputs].Type
 		})
-		if t != nil && t.Collation == nil && signature.Collation != nil {
+		if t != nil && t.Collation.IsDefault() && signature.Collation != nil {
 			t = t.WithCollation(signature.Collation, false)
 		}
 		signature.Parameters = append(signature.Parameters,

@@ -34,9 +34,6 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// PostgresVersion is the version of PostgreSQL that sessions report and emulate.
-const PostgresVersion = "15.18"
-
 // Config holds the dependencies and limits of a Server.
 type Config struct {
 	DB      *txn.DB
@@ -242,18 +239,26 @@ type ConnectRequest struct {
 
 // Connect opens a session, which the caller must close. It returns error 28000 if the role does not exist or may not
 // log in, 3D000 if the database does not exist, 42501 without the CONNECT privilege, 53300 if a connection limit is
-// reached, or the error of an invalid setting.
+// reached, or the error of an invalid setting or of a login trigger.
 func (s *Server) Connect(r ConnectRequest, client Client) (*Session, error) {
 	session := newSession(s, r, client)
 	if err := s.register(session); err != nil {
 		return nil, err
 	}
-	if err := session.login(); err != nil {
+	database, err := session.login()
+	if err != nil {
 		s.remove(session)
 		return nil, err
 	}
 	s.xids.Prepare()
 	session.counters.Sessions.Add(1)
+	if database.HasLoginTriggers() && !r.forJob {
+		err = session.fireLoginTriggers()
+	}
+	if err != nil {
+		session.Close()
+		return nil, err
+	}
 	return session, nil
 }
 

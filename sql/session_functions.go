@@ -102,8 +102,8 @@ func (s *sessionFunctions) BackendPID() int32 { return s.pid }
 
 // Version implements types.SessionFunctions.
 func (s *sessionFunctions) Version() string {
-	return "PostgreSQL " + PostgresVersion + " (Cairn " + s.server.config.Version + ") on " + runtime.GOARCH + "-" +
-		runtime.GOOS + ", compiled by " + runtime.Version() + ", 64-bit"
+	return "PostgreSQL " + s.types.Version.String() + " (Cairn " + s.server.config.Version + ") on " +
+		runtime.GOARCH + "-" + runtime.GOOS + ", compiled by " + runtime.Version() + ", 64-bit"
 }
 
 // FollowerReadTimestamp implements types.SessionFunctions.

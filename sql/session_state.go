@@ -15,7 +15,7 @@ import (
 func (s *sessionFunctions) Settings() []catalog.Setting {
 	list := make([]catalog.Setting, 0, len(settings.All()))
 	for _, g := range settings.All() {
-		if g.Hidden {
+		if !g.IsListedIn(s.types.Version) {
 			continue
 		}
 		source, reset := "default", g.Default
@@ -72,6 +72,9 @@ func (s *sessionFunctions) PreparedStatements() []catalog.PreparedStatement {
 			GenericPlans: p.genericRuns, CustomPlans: p.customRuns}
 		for _, t := range p.parameters {
 			one.Parameters = append(one.Parameters, t.DeclaredOID())
+		}
+		for _, c := range p.columns {
+			one.Results = append(one.Results, c.Type.DeclaredOID())
 		}
 		list = append(list, one)
 	}

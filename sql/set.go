@@ -208,7 +208,7 @@ func (st *sessionSettings) setRole(
 	}
 	allowed := name == user || rights.Superuser()
 	if !allowed && g.Name == "role" {
-		if allowed, err = catalog.IsMember(ctx, x, user, name); err != nil {
+		if allowed, err = catalog.MaySetRole(ctx, x, user, name); err != nil {
 			return err
 		}
 	}
@@ -280,7 +280,13 @@ func (st *sessionSettings) show(g *settings.Parameter) string {
 			return settings.OnOff(d.standardStrings())
 		}
 	case "server_version":
-		return PostgresVersion
+		return st.current.Version.String()
+	case "server_version_num":
+		return strconv.Itoa(st.current.Version.Number())
+	case "lc_collate":
+		return st.locale.Collate
+	case "lc_ctype":
+		return st.locale.CType
 	case "port":
 		if p := s.request.ServerAddress.Port(); p != 0 {
 			return strconv.Itoa(int(p))
@@ -298,7 +304,7 @@ func (st *sessionSettings) runShow(n *parser.Show, out *output) error {
 	var rows [][]types.Datum
 	if n.Name == "all" {
 		for _, g := range settings.All() {
-			if g.Hidden {
+			if !g.IsListedIn(st.current.Version) {
 				continue
 			}
 			rows = append(rows, []types.Datum{

@@ -28,6 +28,7 @@ func (v *settingsSnapshot) set(g *settings.Parameter, value string) {
 // sessionSettings holds a session's run-time parameters. After changing them, the caller must call
 // sessionSettings.apply.
 type sessionSettings struct {
+	locale  catalog.Locale // of the database
 	session *Session
 	settingsSnapshot
 	initial *settings.Values // the values that RESET restores
@@ -189,7 +190,7 @@ func (st *sessionSettings) apply() {
 	t := &st.session.types
 	t.Location, t.DateStyle, t.DateOrder, t.IntervalStyle, t.ExtraFloatDigits, t.ByteaEscape = v.Location, v.DateStyle,
 		v.DateOrder, v.IntervalStyle, v.ExtraFloatDigits, v.ByteaEscape
-	t.ClientEncoding = v.ClientEncoding
+	t.ClientEncoding, t.Version = v.ClientEncoding, v.Version
 }
 
 // applyNames passes the current search path, user and temporary schema to the transaction's catalog.
@@ -208,7 +209,7 @@ func (st *sessionSettings) applyNames() {
 func (s *Session) names() catalog.Names {
 	return catalog.Names{
 		Database: s.request.Database, SearchPath: s.settings.current.SearchPath, User: s.CurrentUser(),
-		Temporary: s.visibleTemporary(),
+		Temporary: s.visibleTemporary(), Version: s.settings.current.Version,
 	}
 }
 

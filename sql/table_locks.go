@@ -230,7 +230,7 @@ func (s *Session) lockTable(ctx context.Context, name *parser.TableName, mode ca
 }
 
 // strongLockPrivileges each allow LOCK TABLE in the modes that block writers.
-const strongLockPrivileges = catalog.MayUpdate | catalog.MayDelete | catalog.MayTruncate
+const strongLockPrivileges = catalog.MayUpdate | catalog.MayDelete | catalog.MayTruncate | catalog.MayMaintain
 
 func (s *Session) lockRelation(
 	ctx context.Context, r catalog.Relation, name *parser.TableName, mode catalog.TableMode,
@@ -238,8 +238,8 @@ func (s *Session) lockRelation(
 	oneOf := strongLockPrivileges
 	switch mode {
 	case catalog.AccessShare:
-		oneOf = catalog.MaySelect
-	case catalog.RowExclusive:
+		oneOf |= catalog.MaySelect | catalog.MayInsert
+	case catalog.RowShare, catalog.RowExclusive:
 		oneOf |= catalog.MayInsert
 	}
 	if r.Kind() != catalog.SequenceKind {

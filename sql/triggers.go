@@ -33,6 +33,9 @@ func (s *Session) callEventTrigger(ctx context.Context, function catalog.ID, e *
 	if s.request.forJob && s.frame.barred {
 		return nil // As in PostgreSQL, the server's own changes fire no event triggers.
 	}
+	if s.settings.value("event_triggers") == "off" {
+		return nil
+	}
 	defer s.frame.setBarred(false)() // A superuser has chosen to run the function for everyone.
 	// Only table_rewrite fires in the middle of a schema change.
 	defer s.frame.setChangingSchema(e.Name == catalog.TableRewrite)()

@@ -58,6 +58,7 @@ func initialDatabases() (all []Descriptor) {
 	add := func(id, schema ID, name, comment string) *Database {
 		d := &Database{
 			Header: Header{ID: id, Name: name, Version: 1, Owner: DefaultSuperuserName, Comment: comment},
+			Locale: CLocale,
 		}
 		all = append(all, d, &Schema{Database: id, Header: Header{
 			ID: schema, Name: PublicSchemaName, Version: 1, Owner: DatabaseOwnerRoleName,
@@ -142,20 +143,4 @@ func RegisterVirtual(schema string, t *Table) {
 		virtualDescriptors.set(t.ID, t)
 		virtualDescriptors.reindex()
 	}
-}
-
-// RegisterVirtualView is like RegisterVirtual for a view. The caller sets Name, ID, Query and Columns.
-func RegisterVirtualView(schema string, v *View) {
-	s := virtualSchemas[schema]
-	if s == nil || v.ID == 0 || v.ID >= FirstUserID || virtualByID[v.ID] != nil {
-		panic(fmt.Sprintf("catalog: virtual view %s.%s with id %d", schema, v.Name, v.ID))
-	}
-	v.Schema, v.Version, v.Owner = s.ID, 1, DefaultSuperuserName
-	for i := range v.Columns {
-		v.Columns[i].ID = ColumnID(i + 1)
-	}
-	virtualByID[v.ID] = v
-	virtualNames[nameKey{s.ID, relationNames, v.Name}] = v.ID
-	virtualDescriptors.set(v.ID, v)
-	virtualDescriptors.reindex()
 }

@@ -16,8 +16,7 @@ func Clone[D Descriptor](d D) D {
 		c = &n
 	case *Role:
 		n := *d
-		n.MemberOf, n.AdminOf, n.Settings = slices.Clone(d.MemberOf), slices.Clone(d.AdminOf), maps.Clone(d.Settings)
-		n.Grantors = maps.Clone(d.Grantors)
+		n.MemberOf, n.Settings = slices.Clone(d.MemberOf), maps.Clone(d.Settings)
 		c = &n
 	case *View:
 		n := *d

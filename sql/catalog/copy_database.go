@@ -33,7 +33,7 @@ type TableCopy struct{ From, To *Table }
 
 // CopyDatabase creates a database with copies of all objects in a template, except for temporary ones, as the
 // transaction reader sees them. It copies the positions of sequences and the statistics, but no rows. own provides the
-// name, owner and options of the new database. The error is 3D000 if the template does not exist for reader.
+// name, owner, locale and options of the new database. The error is 3D000 if the template does not exist for reader.
 func (x *Transaction) CopyDatabase(
 	ctx context.Context, reader *txn.Txn, template, own *Database,
 ) ([]TableCopy, OIDMap, error) {
@@ -52,7 +52,7 @@ func (x *Transaction) CopyDatabase(
 	}
 	d := copies[0].(*Database)
 	own.ID = d.ID
-	d.Header, d.DatabaseOptions = own.Header, own.DatabaseOptions
+	d.Header, d.DatabaseOptions, d.Locale = own.Header, own.DatabaseOptions, own.Locale
 	if err := x.Create(ctx, d); err != nil {
 		return nil, nil, err
 	}
@@ -223,6 +223,9 @@ func (x *Transaction) createAll(ctx context.Context, batch *txn.Batch, all []Des
 	set := x.TypeSet()
 	for _, d := range all {
 		if err := set.attachInPlace(d); err != nil {
+			return err
+		}
+		if err := x.checkCollations(d); err != nil {
 			return err
 		}
 		value, err := encode(d)

@@ -305,7 +305,7 @@ func Collate(ctx context.Context, r Resolver, t *types.T, names []string) (*type
 		return t.Collate(names)
 	}
 	c, err := CollationNamed(ctx, r, names)
-	return t.WithCollation(c, false), err
+	return t.WithCollation(cmp.Or(c, r.CurrentDatabase().Collation()), false), err
 }
 
 // DescribeDefinition names an object as messages about dependencies do.

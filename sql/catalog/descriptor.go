@@ -125,6 +125,7 @@ func (h *Header) TypeName(s StoredType) string {
 type Database struct {
 	Header
 	DatabaseOptions
+	Locale Locale `json:"locale"`
 	// PLpgSQLComment, unless nil, replaces the built-in comment on the extension plpgsql.
 	PLpgSQLComment    *string             `json:"plpgsqlComment,omitempty"`
 	DefaultPrivileges []DefaultPrivileges `json:"defaultPrivileges,omitempty"`
@@ -252,8 +253,8 @@ type StoredType struct {
 	// ElementDomain is the domain of an array's elements.
 	ElementDomain types.OID `json:"elementDomain,omitempty"`
 	Collation     string    `json:"collation,omitempty"`
-	// UserCollation takes the place of Collation, which names a built-in one.
-	UserCollation types.CollationDefinition `json:"userCollation,omitzero"`
+	// DefinedCollation is that of a user or a database. It takes the place of Collation, which names a built-in one.
+	DefinedCollation types.CollationDefinition `json:"definedCollation,omitzero"`
 }
 
 // Kind returns DatabaseKind.

@@ -3,6 +3,7 @@ package catalog
 import (
 	"cmp"
 	"slices"
+	"strings"
 )
 
 // EventTrigger is an event trigger of a database; see CREATE EVENT TRIGGER in the PostgreSQL manual.
@@ -33,7 +34,25 @@ const (
 	DDLCommandEnd   = "ddl_command_end"
 	SQLDrop         = "sql_drop"
 	TableRewrite    = "table_rewrite"
+	Login           = "login"
 )
+
+// TriggersOf returns the triggers that an event with a command tag fires, in the order of their names. replica is set
+// if session_replication_role is replica.
+func (d *Database) TriggersOf(event, tag string, replica bool) (found []EventTrigger) {
+	for _, g := range d.EventTriggers {
+		if g.Event == event && g.Firing.Fires(replica) && (len(g.Tags) == 0 || slices.Contains(g.Tags, tag)) {
+			found = append(found, g)
+		}
+	}
+	slices.SortFunc(found, func(a, b EventTrigger) int { return strings.Compare(a.Name, b.Name) })
+	return found
+}
+
+// HasLoginTriggers reports whether a trigger, which may be disabled, is defined for the event login.
+func (d *Database) HasLoginTriggers() bool {
+	return slices.ContainsFunc(d.EventTriggers, func(g EventTrigger) bool { return g.Event == Login })
+}
 
 // EventTriggerNamed returns the event trigger with a name, or nil.
 func (d *Database) EventTriggerNamed(name string) *EventTrigger {

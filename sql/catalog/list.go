@@ -58,7 +58,13 @@ func (x *Transaction) Find(ctx context.Context, searches ...Search) (found []Des
 	current := x.databaseID()
 	for _, search := range searches {
 		if search.database == 0 {
-			found = x.appendFound(slices.AppendSeq(found, virtualDescriptors.search(search)), s, search)
+			for d := range virtualDescriptors.search(search) {
+				d = inVersion(d, x.Version())
+				if !isAbsent(d) {
+					found = append(found, d)
+				}
+			}
+			found = x.appendFound(found, s, search)
 			search.database = current
 		}
 		found = x.appendFound(found, s, search)

@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -92,6 +93,8 @@ type Names struct {
 	User       string
 	// Temporary is the name of the session's temporary schema, or "" if it has none yet. It is searched first.
 	Temporary string
+	// Version selects the system catalogs.
+	Version types.PostgresVersion
 }
 
 // NewManager returns a Manager. Call Start before using it.

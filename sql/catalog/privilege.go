@@ -25,6 +25,7 @@ const (
 	MayCreate
 	MayCreateTemporary
 	MayConnect
+	MayMaintain
 )
 
 // privilegeNames are the privileges in the order in which ACLs print them.
@@ -36,7 +37,7 @@ var privilegeNames = []struct {
 	{MayInsert, 'a', "INSERT"}, {MaySelect, 'r', "SELECT"}, {MayUpdate, 'w', "UPDATE"}, {MayDelete, 'd', "DELETE"},
 	{MayTruncate, 'D', "TRUNCATE"}, {MayReference, 'x', "REFERENCES"}, {MayTrigger, 't', "TRIGGER"},
 	{MayExecute, 'X', "EXECUTE"}, {MayUse, 'U', "USAGE"}, {MayCreate, 'C', "CREATE"},
-	{MayCreateTemporary, 'T', "TEMPORARY"}, {MayConnect, 'c', "CONNECT"},
+	{MayCreateTemporary, 'T', "TEMPORARY"}, {MayConnect, 'c', "CONNECT"}, {MayMaintain, 'm', "MAINTAIN"},
 }
 
 // PrivilegeNamed returns the privilege with the given upper-case name, or 0.
@@ -80,7 +81,7 @@ func (g Grant) String() string {
 func AllPrivileges(d Descriptor) Privileges {
 	switch d.(type) {
 	case *Table, *View:
-		return MayInsert | MaySelect | MayUpdate | MayDelete | MayTruncate | MayReference | MayTrigger
+		return MayInsert | MaySelect | MayUpdate | MayDelete | MayTruncate | MayReference | MayTrigger | MayMaintain
 	case *Sequence:
 		return MaySelect | MayUpdate | MayUse
 	case *Schema:

@@ -12,6 +12,8 @@ type Progress struct {
 	Relation, Index ID
 	// Rows and Bytes count what has been processed.
 	Rows, Bytes int64
+	// Skipped counts the rows that COPY has left out because of ON_ERROR.
+	Skipped int64
 }
 
 // ProgressMeter publishes the Progress of a command to other sessions. It is safe for concurrent use.

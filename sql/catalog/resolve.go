@@ -22,6 +22,9 @@ func (x *Transaction) named(k nameKey) ID {
 		return id
 	}
 	if isVirtualSchema(k.parent) && k.space == relationNames {
+		if isAbsent(inVersion(virtualByID[virtualNames[k]], x.Version())) {
+			return 0
+		}
 		return virtualNames[k]
 	}
 	id := x.base().names.get(k)
@@ -161,13 +164,16 @@ func (x *Transaction) CurrentDatabase() *Database {
 	return d
 }
 
+// Version implements Resolver.
+func (x *Transaction) Version() types.PostgresVersion { return x.names.Version }
+
 // peek returns a descriptor from x's changes or from the cache. Unlike get, it takes no lock and does no I/O.
 func (x *Transaction) peek(id ID) Descriptor {
 	if d, own := x.changes.descriptors.lookUp(id); own {
 		return d
 	}
 	if d := virtualByID[id]; d != nil {
-		return d
+		return inVersion(d, x.Version())
 	}
 	d := x.base().byID.get(id)
 	x.footprint.noteDescriptor(id, d)

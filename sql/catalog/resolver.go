@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/catalog/statistics"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // Name is a relation's name as it was written. Schema and Database may be empty.
@@ -29,6 +30,8 @@ func (n Name) String() string {
 type Resolver interface {
 	// CurrentDatabase returns the session's database.
 	CurrentDatabase() *Database
+	// Version returns the version of PostgreSQL whose system catalogs the resolver finds.
+	Version() types.PostgresVersion
 	// SearchPath returns the schemas of the search path that exist. pg_catalog comes first unless the path names it.
 	SearchPath(ctx context.Context) ([]*Schema, error)
 	// CreationSchema returns the schema in which an object with an unqualified name is created, which is the first one

@@ -43,7 +43,7 @@ func (x *Transaction) Rights(ctx context.Context, role string) (*Rights, error) 
 	}
 	r := &Rights{name: role, temporary: x.names.Temporary, present: now.base(), past: past}
 	if role != "" {
-		if r.roles, err = memberships(ctx, now, role, true); err != nil {
+		if r.roles, err = memberships(ctx, now, role, isInherited); err != nil {
 			return nil, err
 		}
 	}
@@ -55,7 +55,7 @@ func (x *Transaction) Rights(ctx context.Context, role string) (*Rights, error) 
 
 // Groups returns the names of a role and of all roles that it is a member of, whether it inherits from them or not.
 func (x *Transaction) Groups(ctx context.Context, role string) ([]string, error) {
-	roles, err := memberships(ctx, x, role, false)
+	roles, err := memberships(ctx, x, role, isAny)
 	names := make([]string, len(roles))
 	for i, r := range roles {
 		names[i] = r.Name
@@ -101,6 +101,9 @@ func (r *Rights) MayCreateRoles() bool { return r.Superuser() || r.attributes().
 
 // MayCreateDatabases reports whether the role is a superuser or has the attribute CREATEDB.
 func (r *Rights) MayCreateDatabases() bool { return r.Superuser() || r.attributes().CreateDB }
+
+// HasAttribute reports whether the role is a superuser or has the attribute that a function reads.
+func (r *Rights) HasAttribute(of func(*Role) bool) bool { return r.Superuser() || of(r.attributes()) }
 
 // Has reports whether the role has the privileges of another role. A superuser has those of every role.
 func (r *Rights) Has(role string) bool { return r.Superuser() || r.inherits(role) }
@@ -195,6 +198,9 @@ func (r *Rights) On(d Descriptor) (may, mayGrant Privileges) {
 	case *Table, *View, *Sequence:
 		if r.inherits(ReadAllData) {
 			may |= MaySelect
+		}
+		if r.inherits(Maintain) {
+			may |= all & MayMaintain
 		}
 		if r.inherits(WriteAllData) && d.Head().ID >= FirstUserID {
 			may |= all & (MayInsert | MayUpdate | MayDelete)

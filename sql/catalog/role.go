@@ -23,18 +23,34 @@ type Role struct {
 	// after which it is not accepted, or nil.
 	Password   string `json:"password,omitempty"`
 	ValidUntil *int64 `json:"validUntil,omitempty"`
-	// MemberOf are the roles that have been granted to this one, and AdminOf those of them with the admin option.
-	MemberOf []string `json:"memberOf,omitempty"`
-	AdminOf  []string `json:"adminOf,omitempty"`
-	// Grantors maps the ID of each role in MemberOf to that of the role that granted it, which may have been dropped
-	// since. The default is the bootstrap superuser.
-	Grantors map[ID]ID `json:"grantors,omitempty"`
+	// MemberOf are the roles that have been granted to this one, with an entry for each grantor.
+	MemberOf []RoleGrant `json:"memberOf,omitempty"`
 	// ConnLimit is how many sessions the role may have in the whole cluster, or -1 for any number.
 	ConnLimit int32 `json:"connLimit,omitempty"`
 	// Settings are the role's defaults by the ID of the database that they apply in, or 0 for all databases.
 	Settings map[ID]Settings `json:"settings,omitempty"`
 	// CommonSettings are the defaults of ALTER ROLE ALL SET. Only the bootstrap superuser has them.
 	CommonSettings Settings `json:"commonSettings,omitempty"`
+}
+
+// RoleGrant is a membership in a role, as in pg_auth_members.
+type RoleGrant struct {
+	OID     ID     `json:"oid"`
+	Role    string `json:"role"`
+	Grantor string `json:"grantor"`
+	// Admin lets the member grant the role, Inherit gives it the role's privileges, and Set lets it use SET ROLE.
+	Admin   bool `json:"admin,omitempty"`
+	Inherit bool `json:"inherit,omitempty"`
+	Set     bool `json:"set,omitempty"`
+}
+
+func isAny(RoleGrant) bool         { return true }
+func isInherited(g RoleGrant) bool { return g.Inherit }
+func isSettable(g RoleGrant) bool  { return g.Set }
+
+// IsAdminOf reports whether the admin option on a role has been granted to r itself.
+func (r *Role) IsAdminOf(role string) bool {
+	return slices.ContainsFunc(r.MemberOf, func(g RoleGrant) bool { return g.Role == role && g.Admin })
 }
 
 // Settings are defaults for run-time parameters, each as "name=value". The slice is never changed in place.
@@ -68,6 +84,7 @@ const (
 	ReadAllStats    = "pg_read_all_stats"
 	SignalBackend   = "pg_signal_backend"
 	Checkpoint      = "pg_checkpoint"
+	Maintain        = "pg_maintain"
 )
 
 // predefinedRoles are the same in every cluster and are not stored. The OIDs are PostgreSQL's. pg_database_owner is an
@@ -77,11 +94,16 @@ var predefinedRoles = func() map[string]*Role {
 	for name, id := range map[string]ID{
 		"pg_monitor": 3373, ReadAllSettings: 3374, ReadAllStats: 3375, "pg_stat_scan_tables": 3377, SignalBackend: 4200,
 		Checkpoint: 4544, "pg_read_server_files": 4569, "pg_write_server_files": 4570,
-		"pg_execute_server_program": 4571, ReadAllData: 6181, WriteAllData: 6182,
+		"pg_execute_server_program": 4571, ReadAllData: 6181, WriteAllData: 6182, Maintain: 6337,
+		"pg_use_reserved_connections": 4550, "pg_create_subscription": 6304,
 	} {
 		roles[name] = &Role{Header: Header{ID: id, Name: name, Version: 1}, Inherit: true, ConnLimit: -1}
 	}
-	roles["pg_monitor"].MemberOf = []string{ReadAllSettings, ReadAllStats, "pg_stat_scan_tables"}
+	const firstOID = 10226
+	for i, name := range []string{ReadAllSettings, ReadAllStats, "pg_stat_scan_tables"} {
+		roles["pg_monitor"].MemberOf = append(roles["pg_monitor"].MemberOf,
+			RoleGrant{OID: firstOID + ID(i), Role: name, Grantor: DefaultSuperuserName, Inherit: true, Set: true})
+	}
 	return roles
 }()
 
@@ -91,23 +113,42 @@ func (r *Role) IsPredefined() bool {
 }
 
 // IsMember reports whether a role is another one or a direct or indirect member of it, whether or not it inherits its
-// privileges. A member may use SET ROLE. Being a superuser does not count.
+// privileges. Being a superuser does not count.
 func IsMember(ctx context.Context, r Resolver, role, of string) (bool, error) {
-	roles, err := memberships(ctx, r, role, false)
+	roles, err := memberships(ctx, r, role, isAny)
 	return slices.ContainsFunc(roles, func(m *Role) bool { return m.Name == of }), err
+}
+
+// MaySetRole is like IsMember, but follows only the memberships with the option SET.
+func MaySetRole(ctx context.Context, r Resolver, role, to string) (bool, error) {
+	roles, err := memberships(ctx, r, role, isSettable)
+	return slices.ContainsFunc(roles, func(m *Role) bool { return m.Name == to }), err
+}
+
+// RoleGrantor returns the role that is recorded as the grantor when this role grants another one, or "" if there is
+// none. That is the nearest role with the admin option whose privileges it has.
+func (r *Rights) RoleGrantor(granted string) string {
+	if r.Superuser() {
+		return DefaultSuperuserName
+	}
+	for _, own := range r.roles {
+		if own.IsAdminOf(granted) {
+			return own.Name
+		}
+	}
+	return ""
 }
 
 // IsAdmin reports whether a role has the admin option on another one, directly or through its memberships. Being a
 // superuser does not count.
 func IsAdmin(ctx context.Context, r Resolver, role, of string) (bool, error) {
-	roles, err := memberships(ctx, r, role, false)
-	return slices.ContainsFunc(roles, func(m *Role) bool { return slices.Contains(m.AdminOf, of) }), err
+	roles, err := memberships(ctx, r, role, isAny)
+	return slices.ContainsFunc(roles, func(m *Role) bool { return m.IsAdminOf(of) }), err
 }
 
 // memberships returns the named role and all roles that it is a direct or indirect member of, nearest first. The result
-// is empty if the role does not exist. If the inherited parameter is true, it includes only the roles whose privileges
-// are inherited, so it does not follow the memberships of a NOINHERIT role.
-func memberships(ctx context.Context, r Resolver, name string, inherited bool) (roles []*Role, _ error) {
+// is empty if the role does not exist. Only the memberships for which follow returns true count.
+func memberships(ctx context.Context, r Resolver, name string, follow func(RoleGrant) bool) (roles []*Role, _ error) {
 	database := r.CurrentDatabase()
 	for pending := []string{name}; len(pending) > 0; pending = pending[1:] {
 		if slices.ContainsFunc(roles, func(seen *Role) bool { return seen.Name == pending[0] }) {
@@ -120,10 +161,12 @@ func memberships(ctx context.Context, r Resolver, name string, inherited bool) (
 		if role == nil {
 			continue
 		}
-		if roles = append(roles, role); inherited && !role.Inherit {
-			continue
+		roles = append(roles, role)
+		for _, g := range role.MemberOf {
+			if follow(g) {
+				pending = append(pending, g.Role)
+			}
 		}
-		pending = append(pending, role.MemberOf...)
 		if database != nil && database.Owner == role.Name {
 			pending = append(pending, DatabaseOwnerRoleName)
 		}
@@ -146,8 +189,9 @@ func roleReferences(d Descriptor) []*string {
 	}
 	switch d := d.(type) {
 	case *Role:
-		add(d.MemberOf)
-		add(d.AdminOf)
+		for i := range d.MemberOf {
+			names = append(names, &d.MemberOf[i].Role, &d.MemberOf[i].Grantor)
+		}
 	case *Database:
 		for i := range d.DefaultPrivileges {
 			names = append(names, &d.DefaultPrivileges[i].Role)

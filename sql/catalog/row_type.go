@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -82,7 +83,7 @@ func (s *Schema) RowType(relation Relation) *Type {
 			t.Columns[i] = *c
 		}
 	case *View:
-		t.Columns = relation.Columns
+		t.Columns = slices.DeleteFunc(slices.Clone(relation.Columns), func(c Column) bool { return c.Hidden })
 	}
 	return t
 }

@@ -184,8 +184,8 @@ func StoredTypeOf(t *types.T) StoredType {
 	if t.Elem != nil {
 		s.ElementDomain = t.Elem.Domain
 	}
-	if t.Collation.IsUserDefined() {
-		s.UserCollation = t.Collation.Definition
+	if t.Collation.IsUserDefined() || t.Collation != nil && t.Collation.IsDefault() {
+		s.DefinedCollation = t.Collation.CollationDefinition
 	} else if t.Collation != nil {
 		s.Collation = t.Collation.Name
 	}

@@ -19,6 +19,10 @@ type Subscription struct {
 	DisableOnError bool   `json:"disableOnError,omitempty"`
 	// MultiLeader is origin = none: only the publisher's own changes are requested, and the last writer wins.
 	MultiLeader bool `json:"multiLeader,omitempty"`
+	// Streaming is pg_subscription.substream, or 0. A transaction is received after its commit in any case.
+	Streaming byte `json:"streaming,omitempty"`
+	// PasswordOptional is password_required = false. That option does not affect superusers, who own all subscriptions.
+	PasswordOptional bool `json:"passwordOptional,omitempty"`
 	// SynchronousCommit is only recorded, because every commit is durable.
 	SynchronousCommit string `json:"synchronousCommit"`
 	Comment           string `json:"comment,omitempty"`

@@ -275,6 +275,9 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 		// A definition resolves its types on demand, so it needs the set that has gained the row types that it uses.
 		err = x.TypeSet().attachInPlace(d)
 	}
+	if err == nil {
+		err = x.checkCollations(d)
+	}
 	return cmp.Or(x.TypeSet().oversized, err, x.charge())
 }
 

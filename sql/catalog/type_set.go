@@ -237,8 +237,8 @@ func (s *TypeSet) Load(stored StoredType) (*types.T, error) {
 		}
 		t = t.AsDomain(domain.DomainName)
 	}
-	if stored.UserCollation.OID != 0 {
-		c, err := stored.UserCollation.Collation()
+	if stored.DefinedCollation.OID != 0 {
+		c, err := stored.DefinedCollation.Collation()
 		return t.WithCollation(c, false), err
 	}
 	if stored.Collation != "" {
@@ -352,6 +352,8 @@ func (s *TypeSet) attachInPlace(d Descriptor) error {
 		}
 	}
 	switch d := d.(type) {
+	case *Database:
+		return d.checkKeyVersion()
 	case *Sequence:
 		return load(&d.Type, d.StoredType)
 	case *Type:

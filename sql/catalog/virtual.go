@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"context"
+	"slices"
 	"strconv"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -20,10 +21,28 @@ type VirtualTable struct {
 	IsView bool
 	// Query, if not empty, computes the rows from other system tables. The binder expands it like a view's.
 	Query string
+	// Versions has the table's descriptor for each version of PostgreSQL, or nil where that is the registered one. All
+	// have the same columns, so that stored SQL works in any session. Those that a version lacks are hidden in it.
+	Versions [types.PostgresVersions]*Table
 	// Rows calls emit for each row, with one datum per column. emit must not retain the slice. Rows may also emit rows
 	// that do not satisfy the constraints, because the caller filters them again.
 	Rows func(ctx context.Context, env *VirtualEnv, constraints []VirtualConstraint,
 		emit func(row []types.Datum) error) error
+}
+
+// inVersion returns a virtual descriptor, which may be nil, as a version of PostgreSQL has it.
+func inVersion(d Descriptor, v types.PostgresVersion) Descriptor {
+	t, ok := d.(*Table)
+	if ok && t.Virtual.Versions[v] != nil {
+		return t.Virtual.Versions[v]
+	}
+	return d
+}
+
+// isAbsent reports whether a result of inVersion is a table that the version lacks.
+func isAbsent(d Descriptor) bool {
+	t, ok := d.(*Table)
+	return ok && !slices.ContainsFunc(t.Columns, func(c Column) bool { return !c.Hidden })
 }
 
 // IsSystemView reports whether t is a virtual table that the catalogs list as a view.
@@ -57,7 +76,7 @@ type SessionState interface {
 	// RecentTransactionID returns the number from which age(xid) counts.
 	RecentTransactionID(context.Context) (uint64, error)
 	// Scans returns the sum of the ScanCounts of all reachable nodes.
-	Scans(context.Context) map[ID]int64
+	Scans(context.Context) map[ID]ScanCount
 	// TransactionChanges returns the number of rows that the transaction has changed in each table.
 	TransactionChanges() []RowChanges
 	// LargeObjectComment returns the comment on a large object, or "" if there is no such comment or object.
@@ -113,6 +132,7 @@ type PreparedStatement struct {
 	Name, Statement string
 	Prepared        int64 // a timestamptz
 	Parameters      []types.OID
+	Results         []types.OID // nil if the statement returns no rows
 	FromSQL         bool
 	// GenericPlans and CustomPlans count the executions with the cached plan and with one for the parameters' values.
 	GenericPlans, CustomPlans int64

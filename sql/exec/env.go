@@ -287,3 +287,9 @@ func (rt *runtime) restoreOuter(columns []outerUse, values []outerValue) {
 	}
 	rt.outerVersion++
 }
+
+func (e *Env) countScans(oid catalog.ID, n int) {
+	if e.Scans != nil {
+		e.Scans.Add(oid, n, e.Types.StatementTime)
+	}
+}

@@ -10,7 +10,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types/vector"
@@ -146,7 +145,7 @@ func (s *scheduler) newRouting(columns schema, r routing) routing {
 func (s *scheduler) reading(r routing, columns schema, received map[kvpb.NodeID]traffic) *pipeline {
 	scan := &inboxScan{Number: r.Inbox, Columns: r.Columns}
 	for _, c := range columns {
-		scan.Types = append(scan.Types, catalog.StoredType{OID: c.t.OID, Typmod: c.t.Typmod})
+		scan.Types = append(scan.Types, transportedType(c.t))
 	}
 	p := &pipeline{received: map[int]map[kvpb.NodeID]traffic{r.Inbox: received}, hashedBy: r.Hash}
 	for _, node := range s.nodes {

@@ -124,7 +124,7 @@ func (r *referencing) findEqual(
 	if r.order == nil {
 		return r.findInAll(ctx, wanted, r.encode, r.encode, lock, each)
 	}
-	r.rt.env.Scans.Add(r.layout.Index.OID, len(wanted))
+	r.rt.env.countScans(r.layout.Index.OID, len(wanted))
 	isPrimary := r.layout.Index.ID == r.table.Primary.ID
 	locks := isPrimary && !r.rechecks(lock)
 	// Rows that were committed after the snapshot must be found too, so read the latest data. One exception is a
@@ -274,7 +274,7 @@ func (r *referencing) findInAll(ctx context.Context, wanted [][]types.Datum,
 		positions[string(key)] = n
 	}
 	locker := newRowLocker(r.rt, r.table, plan.Locking{Strength: lock})
-	r.rt.env.Scans.Add(r.table.ID, 1)
+	r.rt.env.countScans(r.table.ID, 1)
 	prefix := locker.primary.Prefix()
 	f := fetcher{rt: r.rt, table: r.table, account: account{rt: r.rt}, latest: !r.rechecks(lock)}
 	defer f.close()

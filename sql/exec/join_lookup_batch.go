@@ -175,7 +175,7 @@ func (l *lookupReader) take(ctx context.Context) (b *vector.Batch, keyBytes int,
 	}
 	l.taken += b.Length
 	if l.counted {
-		l.rt.env.Scans.Add(l.layout.Index.OID, b.Length)
+		l.rt.env.countScans(l.layout.Index.OID, b.Length)
 	}
 	if free := cap(l.wanted) - len(l.wanted); free < b.Length {
 		l.wanted = slices.Grow(l.wanted, max(b.Length, len(l.wanted)))

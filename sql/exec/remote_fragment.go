@@ -80,4 +80,6 @@ type overload struct {
 	OID       types.OID            `json:"oid"`
 	Operator  bool                 `json:"operator,omitempty"`
 	Arguments []catalog.StoredType `json:"arguments"`
+	// Result is the type text with the collation of the result, which may not follow from the arguments.
+	Result catalog.StoredType `json:"result"`
 }

@@ -89,12 +89,11 @@ func readFragment(raw []byte) (*fragment, error) {
 }
 
 func typeOfStored(s *catalog.StoredType) (*types.T, error) {
-	if s != nil {
-		if t, ok := types.ByOID(s.OID); ok {
-			return t.WithTypmod(s.Typmod), nil
-		}
+	if s == nil {
+		return nil, fmt.Errorf("plan fragment lacks a type")
 	}
-	return nil, fmt.Errorf("plan fragment has an unknown type")
+	var builtIn *catalog.TypeSet
+	return builtIn.Load(*s)
 }
 
 func scalarsOf(list []*expression) ([]plan.Scalar, error) {
@@ -119,7 +118,11 @@ func (o *overload) bound() (*types.Bound, error) {
 			return nil, err
 		}
 	}
-	return types.Rebind(o.OID, o.Operator, arguments)
+	result, err := typeOfStored(&o.Result)
+	if err != nil {
+		return nil, err
+	}
+	return types.Rebind(o.OID, o.Operator, arguments, result.Collation)
 }
 
 // leastArguments is the minimum number of arguments of each form.

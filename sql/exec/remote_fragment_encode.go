@@ -100,12 +100,19 @@ func (p *fragmentBuilder) storedType(t *types.T) catalog.StoredType {
 		p.unsupported = p.unsupported || catalog.ID(at.OID) >= catalog.FirstUserID || at.Family == types.TupleFamily ||
 			at.IsPseudo() || at.OID == types.TidOID
 	}
-	p.unsupported = p.unsupported || t.Collation != nil
-	return catalog.StoredType{OID: t.OID, Typmod: t.Typmod}
+	p.unsupported = p.unsupported || t.Collation.Conflict() != nil
+	return transportedType(t)
+}
+
+// transportedType describes a built-in type for another node. It omits domains, which that node would have to look up.
+func transportedType(t *types.T) catalog.StoredType {
+	s := catalog.StoredTypeOf(t)
+	s.Domain, s.ElementDomain = 0, 0
+	return s
 }
 
 func (p *fragmentBuilder) function(f *types.Bound) *overload {
-	o := &overload{OID: f.OID, Operator: f.IsOperator()}
+	o := &overload{OID: f.OID, Operator: f.IsOperator(), Result: transportedType(types.Text.CollatedAs(f.Return))}
 	if f.Volatility != 'i' || f.Order != nil || f.VariadicArray || catalog.ID(f.OID) >= catalog.FirstUserID {
 		p.unsupported = true
 		return o
@@ -113,7 +120,7 @@ func (p *fragmentBuilder) function(f *types.Bound) *overload {
 	for _, t := range f.Args {
 		o.Arguments = append(o.Arguments, p.storedType(t))
 	}
-	again, err := types.Rebind(f.OID, o.Operator, f.Args)
+	again, err := types.Rebind(f.OID, o.Operator, f.Args, f.Return.Collation)
 	p.unsupported = p.unsupported || err != nil || again.Return.OID != f.Return.OID ||
 		again.Return.Typmod != f.Return.Typmod
 	return o

@@ -199,25 +199,25 @@ const otherWorkers = 8
 
 // count records the scan for the statistics views. Reading the whole primary index is a sequential scan.
 func (s *scan) count() {
-	switch n, counts := s.node, s.rt.env.Scans; {
+	switch n, env := s.node, s.rt.env; {
 	case s.assigned != nil: // The gateway has counted it.
 	case n.Search != nil:
-		countSearch(counts, n.Search)
+		countSearch(env, n.Search)
 	case n.Nearest != nil:
-		counts.Add(n.Nearest.Index.OID, 1)
+		env.countScans(n.Nearest.Index.OID, 1)
 	case n.Spans == nil && n.Index.ID == n.Table.Primary.ID:
-		counts.Add(n.Table.ID, 1)
+		env.countScans(n.Table.ID, 1)
 	default:
-		counts.Add(n.Index.OID, 1)
+		env.countScans(n.Index.OID, 1)
 	}
 }
 
-func countSearch(counts *catalog.ScanCounts, s *plan.Search) {
+func countSearch(env *Env, s *plan.Search) {
 	if s.Parts == nil {
-		counts.Add(s.Index.OID, 1)
+		env.countScans(s.Index.OID, 1)
 	}
 	for _, part := range s.Parts {
-		countSearch(counts, part)
+		countSearch(env, part)
 	}
 }
 

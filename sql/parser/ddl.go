@@ -590,7 +590,8 @@ type GrantRole struct {
 	Revoke  bool
 	Granted []string
 	Roles   []string
-	Admin   bool   // the statement grants or revokes the admin option
+	Options []Option // admin, inherit and set, which are false in REVOKE
+	Cascade bool
 	Grantor string // the role of GRANTED BY, or ""
 }
 

@@ -88,7 +88,9 @@ func (c *compiler) variableDeclaration(name string) *variable {
 		var err error
 		t, err = c.collate(t, names)
 		c.check(err)
-	} else if c.routine.Collation != nil {
+	} else if c.routine.Collation.IsDefault() {
+		t = t.OrCollation(c.routine.Collation)
+	} else {
 		t = t.WithCollation(c.routine.Collation, false)
 	}
 	v := c.newVariable(name, c.variableType(name, t))

@@ -99,19 +99,37 @@ func (auth *authorizer) checkNewOwner(ctx context.Context, d catalog.Descriptor,
 	return nil
 }
 
-// requireAdmin returns error 42501 unless the user may change the members of a role.
-func (auth *authorizer) requireAdmin(ctx context.Context, r *catalog.Role) error {
-	if r.Superuser && !auth.rights.Superuser() {
-		return notPermitted("must be superuser to alter superusers")
-	}
-	if auth.rights.MayCreateRoles() {
-		return nil
-	}
+const onlySuperusers = "Only roles with the SUPERUSER attribute may %s roles with the SUPERUSER attribute."
+
+// requireAdmin returns error 42501 unless the user may change the members of a role. verb is "grant" or "revoke".
+func (auth *authorizer) requireAdmin(ctx context.Context, r *catalog.Role, verb string) error {
 	admin, err := catalog.IsAdmin(ctx, auth.catalog, auth.user, r.Name)
-	if err == nil && !admin {
-		err = notPermitted("must have admin option on role %q", r.Name)
+	denied := notPermitted("permission denied to %s role %q", verb, r.Name)
+	switch {
+	case err != nil || auth.rights.Superuser():
+		return err
+	case r.Superuser:
+		return denied.WithDetail(onlySuperusers, verb)
+	case !admin:
+		return denied.WithDetail("Only roles with the ADMIN option on role %q may %s this role.", r.Name, verb)
 	}
-	return err
+	return nil
+}
+
+// requireManager returns error 42501 unless the user may alter, rename or drop a role, as verb says.
+func (auth *authorizer) requireManager(ctx context.Context, r *catalog.Role, verb string) error {
+	admin, err := catalog.IsAdmin(ctx, auth.catalog, auth.user, r.Name)
+	denied := notPermitted("permission denied to %s role", verb)
+	switch {
+	case err != nil || auth.rights.Superuser():
+		return err
+	case r.Superuser:
+		return denied.WithDetail(onlySuperusers, verb)
+	case !admin || !auth.rights.MayCreateRoles():
+		return denied.WithDetail(
+			"Only roles with the CREATEROLE attribute and the ADMIN option on role %q may %s this role.", r.Name, verb)
+	}
+	return nil
 }
 
 // roleNamed resolves a role name as the parser returns it, including CURRENT_USER and SESSION_USER. It returns error
@@ -139,15 +157,15 @@ func (auth *authorizer) roleToAlter(ctx context.Context, name string) (*catalog.
 }
 
 // ownerOf resolves the name of the role that is to own an object. An empty name means the current user. The error is
-// 42501 unless the current user is a member of that role or a superuser.
+// 42501 unless the current user may use SET ROLE to become that role.
 func (auth *authorizer) ownerOf(ctx context.Context, name string) (string, error) {
 	r, err := auth.roleNamed(ctx, cmp.Or(name, auth.user))
 	if err != nil {
 		return "", err
 	}
-	member, err := catalog.IsMember(ctx, auth.catalog, auth.user, r.Name)
+	member, err := catalog.MaySetRole(ctx, auth.catalog, auth.user, r.Name)
 	if err == nil && !member && !auth.rights.Superuser() {
-		err = notPermitted("must be member of role %q", r.Name)
+		err = notPermitted("must be able to SET ROLE %q", r.Name)
 	}
 	return r.Name, err
 }
@@ -161,7 +179,8 @@ func (auth *authorizer) ownersToActFor(ctx context.Context, names []string, verb
 			return nil, err
 		}
 		if !auth.rights.Has(r.Name) {
-			return nil, notPermitted("permission denied to %s objects", verb)
+			return nil, notPermitted("permission denied to %s objects", verb).
+				WithDetail("Only roles with privileges of role %q may %s objects owned by it.", r.Name, verb)
 		}
 		if r.ID < catalog.FirstUserID {
 			action := map[string]string{"drop": "drop", "reassign": "reassign ownership of"}[verb]
@@ -201,13 +220,28 @@ func (auth *authorizer) isOtherGrantor(ctx context.Context, name string) (bool, 
 	return err == nil && r.Name != auth.user, err
 }
 
-// checkRoleGrantor checks GRANTED BY of a role membership, in which only a superuser may name another role.
-func (auth *authorizer) checkRoleGrantor(ctx context.Context, name string) error {
-	other, err := auth.isOtherGrantor(ctx, name)
-	if err == nil && other && !auth.rights.Superuser() {
-		err = notPermitted("must be superuser to set grantor")
+// roleGrantor returns the grantor of a membership in a role. name is that of GRANTED BY, or empty.
+func (auth *authorizer) roleGrantor(ctx context.Context, role, name string, revoke bool) (string, error) {
+	name = cmp.Or(name, auth.rights.RoleGrantor(role))
+	if name == "" {
+		return "", notPermitted("permission denied to grant role %q", role).
+			WithDetail("The current user does not inherit from a role with the ADMIN option on it.")
 	}
-	return err
+	r, err := auth.roleNamed(ctx, name)
+	switch {
+	case err != nil:
+		return "", err
+	case !auth.rights.Has(r.Name) && revoke:
+		return "", notPermitted("permission denied to revoke privileges granted by role %q", r.Name).
+			WithDetail("Only roles with privileges of role %q may revoke privileges granted by this role.", r.Name)
+	case !auth.rights.Has(r.Name):
+		return "", notPermitted("permission denied to grant privileges as role %q", r.Name).
+			WithDetail("Only roles with privileges of role %q may grant privileges as this role.", r.Name)
+	case !revoke && r.ID != catalog.BootstrapSuperuserID && !r.IsAdminOf(role):
+		return "", notPermitted("permission denied to grant privileges as role %q", r.Name).
+			WithDetail("The grantor must have the ADMIN option on role %q.", role)
+	}
+	return r.Name, nil
 }
 
 // sortedByRole returns an ACL in the order of its grantees' OIDs, in which PostgreSQL keeps default privileges.

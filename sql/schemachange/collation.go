@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -13,7 +14,7 @@ import (
 
 func (env *Env) createCollation(ctx context.Context, h catalog.DefinitionHeader, s *parser.Define) error {
 	f := &catalog.Collation{DefinitionHeader: h}
-	const known = "from locale lc_collate lc_ctype provider deterministic version"
+	const known = "from locale lc_collate lc_ctype provider deterministic version rules"
 	options, err := env.readOptions(s.Options, known, true, func(o parser.DefineOption) error {
 		return env.report.at(pgerror.Newf(pgerror.Syntax, "collation attribute %q not recognized", o.Name), o.Position)
 	})
@@ -30,7 +31,7 @@ func (env *Env) createCollation(ctx context.Context, h catalog.DefinitionHeader,
 	case options.has("from"):
 		d, err = env.copiedCollation(ctx, options["from"].Type.Names)
 	default:
-		d, err = collationFromOptions(options)
+		d, err = env.collationFromOptions(options)
 	}
 	if err != nil {
 		return err
@@ -81,29 +82,39 @@ func (env *Env) copiedCollation(ctx context.Context, names []string) (d types.Co
 		return d, err
 	case c == nil:
 		return d, invalidObject(`collation "default" cannot be copied`)
-	case c.IsUserDefined():
-		return c.Definition, nil
-	case c == types.Insensitive:
-		return types.CollationDefinition{Provider: 'i', Locale: "und-u-ks-level1", Nondeterministic: true}, nil
-	case c.Provider == 'i':
-		return types.CollationDefinition{Provider: 'i', Locale: strings.TrimSuffix(c.Name, "-x-icu")}, nil
-	case c.Name == "ucs_basic":
-		return types.CollationDefinition{Provider: 'c', Locale: "C", CType: "C"}, nil
 	}
-	return types.CollationDefinition{Provider: 'c', Locale: c.Name, CType: c.Name}, nil
+	return c.CollationDefinition, nil
 }
 
-func collationFromOptions(options defineOptions) (d types.CollationDefinition, _ error) {
+// providers maps the names of the providers of collations to their codes.
+var providers = map[string]byte{"libc": types.LibcProvider, "icu": types.ICUProvider, "builtin": types.BuiltinProvider}
+
+// standardLocale returns the form in which the locale of a provider other than libc is stored.
+func (env *Env) standardLocale(provider byte, locale string) string {
+	if provider == types.BuiltinProvider {
+		return strings.Replace(locale, "C.UTF8", "C.UTF-8", 1)
+	}
+	standard := types.StandardICULocale(locale)
+	if standard != locale {
+		env.report.notice(pgerror.SuccessfulCompletion, "using standard form %q for ICU locale %q", standard, locale)
+	}
+	return standard
+}
+
+func (env *Env) collationFromOptions(options defineOptions) (d types.CollationDefinition, _ error) {
 	d.Nondeterministic = options.has("deterministic") && !options.flag("deterministic")
-	switch provider := options["provider"].Value; strings.ToLower(provider) {
-	case "icu":
-		if d.Provider, d.Locale = 'i', options["locale"].Value; !options.has("locale") {
-			return d, invalidObject(`parameter "locale" must be specified`)
-		}
+	d.Provider = providers[strings.ToLower(cmp.Or(options["provider"].Value, "libc"))]
+	switch {
+	case d.Provider == 0:
+		return d, invalidObject("unrecognized collation provider: %s", options["provider"].Value)
+	case options.has("rules"):
+		return d, pgerror.Unsupported("a collation with RULES")
+	case d.Provider == types.LibcProvider:
+	case !options.has("locale"):
+		return d, invalidObject(`parameter "locale" must be specified`)
+	case d.Provider == types.ICUProvider || !d.Nondeterministic:
+		d.Locale = env.standardLocale(d.Provider, options["locale"].Value)
 		return d, nil
-	case "libc", "":
-	default:
-		return d, invalidObject("unrecognized collation provider: %s", provider)
 	}
 	for _, name := range []string{"lc_collate", "lc_ctype"} {
 		if options.alias(name, "locale"); !options.has(name) {
@@ -114,6 +125,6 @@ func collationFromOptions(options defineOptions) (d types.CollationDefinition, _
 		return d, pgerror.New(pgerror.FeatureNotSupported,
 			"nondeterministic collations not supported with this provider")
 	}
-	d.Provider, d.Locale, d.CType = 'c', options["lc_collate"].Value, options["lc_ctype"].Value
+	d.Locale, d.CType = options["lc_collate"].Value, options["lc_ctype"].Value
 	return d, nil
 }

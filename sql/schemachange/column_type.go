@@ -67,12 +67,16 @@ func serialOf(t *parser.TypeName) *types.T {
 	return nil
 }
 
-// collated returns t with the named collation, or t itself if names is empty.
+// collated returns t with the named collation, or with the default one if names is empty and t has none.
 func (env *Env) collated(ctx context.Context, t *types.T, names []string) (*types.T, error) {
 	if len(names) == 0 {
-		return t, nil
+		return env.withDefaultCollation(t), nil
 	}
 	return catalog.Collate(ctx, env.catalog, t, names)
+}
+
+func (env *Env) withDefaultCollation(t *types.T) *types.T {
+	return t.OrCollation(env.catalog.CurrentDatabase().Collation())
 }
 
 // requireStorable returns an error if a column's collation is indeterminate.

@@ -457,7 +457,7 @@ func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema
 			name = s.AsColumns[i]
 		}
 		if t.OID == types.Unknown.OID {
-			t = types.Text
+			t = env.withDefaultCollation(types.Text)
 		}
 		if t.IsPseudo() {
 			return "", pgerror.Newf(pgerror.InvalidTableDefinition, "column %q has pseudo-type %s", name, t.String())

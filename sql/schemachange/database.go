@@ -161,6 +161,10 @@ func (env *Env) createDatabase(ctx context.Context, s *parser.CreateDatabase) er
 	if err != nil {
 		return err
 	}
+	d.Locale, err = env.databaseLocale(ctx, template, s.Options)
+	if err != nil {
+		return err
+	}
 	old, err := env.catalog.DatabaseNamed(ctx, s.Name)
 	if err != nil {
 		return err
@@ -190,20 +194,13 @@ func (env *Env) setCreationOption(
 		if !slices.Contains([]string{"", "utf8", "unicode", "6"}, strings.ReplaceAll(value, "-", "")) {
 			unsupported = "database encoding " + o.Value
 		}
-	case "lc_collate", "lc_ctype", "locale":
-		if o.HasValue && o.Value != "C" && o.Value != "POSIX" && !strings.HasPrefix(o.Value, "C.") {
-			unsupported = "locale \"" + o.Value + "\""
-		}
-	case "locale_provider":
-		if o.HasValue && value != "libc" {
-			unsupported = "locale provider " + o.Value
-		}
+	case "lc_collate", "lc_ctype", "locale", "locale_provider", "icu_locale", "builtin_locale":
 	case "strategy":
 		if o.HasValue && value != "wal_log" && value != "file_copy" {
 			err = pgerror.Newf(pgerror.InvalidParameterValue, "invalid create database strategy %q", o.Value).
 				WithHint(`Valid strategies are "wal_log" and "file_copy".`)
 		}
-	case "icu_locale", "collation_version", "oid", "location":
+	case "icu_rules", "collation_version", "oid", "location":
 		unsupported = "CREATE DATABASE … " + strings.ToUpper(o.Name)
 	default:
 		err = env.setDatabaseOption(d, o, nil)

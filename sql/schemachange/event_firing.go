@@ -3,7 +3,6 @@ package schemachange
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -65,18 +64,11 @@ func (env *Env) shareTransaction(statement parser.Node) parser.Node {
 }
 
 // eventTriggers returns the triggers that an event of the running statement fires, in the order of their names.
-func (env *Env) eventTriggers(event string) (found []catalog.EventTrigger) {
+func (env *Env) eventTriggers(event string) []catalog.EventTrigger {
 	if env.eventTag == "" {
 		return nil
 	}
-	for _, g := range env.catalog.CurrentDatabase().EventTriggers {
-		if g.Event == event && g.Firing.Fires(env.session.Replica) &&
-			(len(g.Tags) == 0 || slices.Contains(g.Tags, env.eventTag)) {
-			found = append(found, g)
-		}
-	}
-	slices.SortFunc(found, func(a, b catalog.EventTrigger) int { return strings.Compare(a.Name, b.Name) })
-	return found
+	return env.catalog.CurrentDatabase().TriggersOf(event, env.eventTag, env.session.Replica)
 }
 
 // fireEvent calls the triggers of an event. The statement sees their changes afterwards.

@@ -21,7 +21,7 @@ func (env *Env) createEventTrigger(ctx context.Context, s *parser.CreateEventTri
 		return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied to create event trigger %q", s.Name).
 			WithHint("Must be superuser to create an event trigger.")
 	}
-	if !slices.Contains(eventNames, s.Event) {
+	if !slices.Contains(eventNames, s.Event) && s.Event != catalog.Login {
 		return pgerror.Newf(pgerror.Syntax, "unrecognized event name %q", s.Event)
 	}
 	g := catalog.EventTrigger{Name: s.Name, Event: s.Event, Owner: env.auth.user}
@@ -58,6 +58,9 @@ func filterTags(s *parser.CreateEventTrigger) (tags []string, _ error) {
 	}
 	if len(s.Filters) == 0 {
 		return nil, nil
+	}
+	if s.Event == catalog.Login {
+		return nil, pgerror.New(pgerror.FeatureNotSupported, "tag filtering is not supported for login event triggers")
 	}
 	for _, written := range s.Filters[0].List {
 		tag := strings.ToUpper(written)

@@ -285,3 +285,15 @@ func (env *Env) ownedIndex(ctx context.Context, name parser.TableName) (*catalog
 	t := o.holder.(*catalog.Table)
 	return t, t.IndexWithOID(o.ID), nil
 }
+
+// findMaintained finds a relation, and checks that the user has the privilege MAINTAIN on it if it is a table.
+func (env *Env) findMaintained(ctx context.Context, name parser.TableName) (catalog.Relation, error) {
+	r, err := env.existingRelation(ctx, name)
+	if err != nil || r.Kind() != catalog.TableKind {
+		return r, err
+	}
+	if r.Head().ID < catalog.FirstUserID {
+		return r, env.requireOwnerOf(ctx, objectOf(r))
+	}
+	return r, env.auth.rights.Require(r, catalog.MayMaintain)
+}

@@ -112,7 +112,7 @@ func (env *Env) populateView(
 
 // refresh implements REFRESH MATERIALIZED VIEW.
 func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
-	r, err := env.findRelation(ctx, s.Name, false)
+	r, err := env.findMaintained(ctx, s.Name)
 	if err != nil {
 		return err
 	}

@@ -19,7 +19,8 @@ func (env *Env) reassignOwned(ctx context.Context, s *parser.ReassignOwned) erro
 		return err
 	}
 	if !env.auth.rights.Has(to.Name) {
-		return notPermitted("permission denied to reassign objects")
+		return notPermitted("permission denied to reassign objects").
+			WithDetail("Only roles with privileges of role %q may reassign objects to it.", to.Name)
 	}
 	if err := env.disownParts(ctx, owners, to.Name); err != nil {
 		return err
@@ -77,6 +78,12 @@ func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 		return err
 	}
 	if err := env.disownParts(ctx, owners, ""); err != nil {
+		return err
+	}
+	err = env.removeMemberships(ctx, func(_ string, g catalog.RoleGrant) bool {
+		return slices.Contains(owners, g.Grantor)
+	})
+	if err != nil {
 		return err
 	}
 	if err := env.dropOwnedLargeObjects(ctx, owners); err != nil {
@@ -165,6 +172,9 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 			lines = append(lines, "owner of "+env.objects.describe(ctx, d))
 		} else if h.Grants.Mentions(role) {
 			lines = append(lines, "privileges for "+env.objects.describe(ctx, d))
+		}
+		if member, ok := d.(*catalog.Role); ok {
+			lines = append(lines, membershipsGrantedBy(member, role)...)
 		}
 		for _, p := range relationPartsOwnedBy(d, role) {
 			lines = append(lines, "owner of "+p.Noun+" "+quote(*p.Name))

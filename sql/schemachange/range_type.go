@@ -89,7 +89,7 @@ func (env *Env) rangeSubtype(ctx context.Context, options defineOptions) (*types
 	case options.has("collation"):
 		return env.collated(ctx, t, options["collation"].Type.Names)
 	}
-	return t, nil
+	return env.withDefaultCollation(t), nil
 }
 
 func (env *Env) rangeDifference(ctx context.Context, name parser.TableName, subtype *types.T) (types.OID, error) {

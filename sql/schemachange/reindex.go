@@ -157,9 +157,17 @@ func (env *Env) reindexTargets(ctx context.Context, s *parser.Reindex) ([]reinde
 }
 
 func (env *Env) namedIndex(ctx context.Context, name parser.TableName) ([]reindexTarget, error) {
-	t, ix, err := env.ownedIndex(ctx, name)
-	if err != nil || ix.ID == t.Primary.ID {
+	o, err := env.find(ctx, parser.ObjectName{Kind: parser.ObjectIndex, Name: name})
+	if err != nil {
 		return nil, err
+	}
+	t := o.holder.(*catalog.Table)
+	ix := t.IndexWithOID(o.ID)
+	if !env.auth.rights.May(t, catalog.MayMaintain) {
+		return nil, notPermitted("permission denied for index %s", ix.Name)
+	}
+	if ix.ID == t.Primary.ID {
+		return nil, nil
 	}
 	return []reindexTarget{{t, []catalog.ID{ix.OID}}}, nil
 }
@@ -178,7 +186,7 @@ func (env *Env) indexesOfTable(ctx context.Context, s *parser.Reindex) ([]reinde
 		}
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not a table or materialized view", s.Name.Name)
 	}
-	if err := env.auth.requireOwner(t); err != nil {
+	if err := env.auth.rights.Require(t, catalog.MayMaintain); err != nil {
 		return nil, err
 	}
 	if t.Schema == catalog.PgCatalogSchemaID && s.Concurrently {
@@ -197,11 +205,12 @@ func (env *Env) indexesOfTable(ctx context.Context, s *parser.Reindex) ([]reinde
 	return []reindexTarget{allIndexes(t)}, nil
 }
 
-// indexesIn returns the indexes of the chosen tables of a schema or database, which the user must own.
+// indexesIn returns the indexes of the chosen tables of a schema or database, which the user must own unless it has
+// the privileges of pg_maintain.
 func (env *Env) indexesIn(
 	ctx context.Context, container catalog.Descriptor, chosen func(*catalog.Table) bool,
 ) (targets []reindexTarget, err error) {
-	if err := env.auth.requireOwner(container); err != nil {
+	if err := env.auth.requireOwner(container); err != nil && !env.auth.rights.Has(catalog.Maintain) {
 		return nil, err
 	}
 	tables, err := env.catalog.StoredTables(ctx)

@@ -32,20 +32,32 @@ func (env *Env) checkRoleName(ctx context.Context, name string) error {
 	return err
 }
 
+// restrictedAttributes are those that only a role that has them may give or take away.
+var restrictedAttributes = []struct {
+	name, option string
+	of           func(*catalog.Role) bool
+}{
+	{"SUPERUSER", "superuser", func(r *catalog.Role) bool { return r.Superuser }},
+	{"CREATEDB", "createdb", func(r *catalog.Role) bool { return r.CreateDB }},
+	{"REPLICATION", "isreplication", func(r *catalog.Role) bool { return r.Replication }},
+	{"BYPASSRLS", "bypassrls", func(r *catalog.Role) bool { return r.BypassRLS }},
+}
+
 func (env *Env) createRole(ctx context.Context, s *parser.CreateRole) error {
 	r := &catalog.Role{Header: catalog.Header{Name: s.Name}, Inherit: true, Login: s.User, ConnLimit: -1}
 	options, err := env.roleOptions(r, s.Options)
-	switch superuser := env.auth.rights.Superuser(); {
-	case err != nil:
+	if err != nil {
 		return err
-	case r.Superuser && !superuser:
-		return notPermitted("must be superuser to create superusers")
-	case r.Replication && !superuser:
-		return notPermitted("must be superuser to create replication users")
-	case r.BypassRLS && !superuser:
-		return notPermitted("must be superuser to create bypassrls users")
-	case !env.auth.rights.MayCreateRoles():
-		return notPermitted("permission denied to create role")
+	}
+	denied := notPermitted("permission denied to create role")
+	if !env.auth.rights.MayCreateRoles() {
+		return denied.WithDetail("Only roles with the CREATEROLE attribute may create roles.")
+	}
+	for _, a := range restrictedAttributes {
+		if a.of(r) && !env.auth.rights.HasAttribute(a.of) {
+			return denied.WithDetail("Only roles with the %s attribute may create roles with the %[1]s attribute.",
+				a.name)
+		}
 	}
 	if err := env.checkRoleName(ctx, s.Name); err != nil {
 		return err
@@ -53,15 +65,11 @@ func (env *Env) createRole(ctx context.Context, s *parser.CreateRole) error {
 	if err := env.catalog.Create(ctx, r); err != nil {
 		return err
 	}
-	for _, of := range options["addroleto"].List {
-		if err := env.changeMembers(ctx, env.auth.user, of, []string{r.Name}, false, false); err != nil {
-			return err
-		}
-	}
-	if err := env.changeMembers(ctx, env.auth.user, r.Name, options["adminmembers"].List, false, true); err != nil {
+	_, err = env.grantRole(ctx, &parser.GrantRole{Granted: options["addroleto"].List, Roles: []string{r.Name}})
+	if err != nil {
 		return err
 	}
-	return env.changeMembers(ctx, env.auth.user, r.Name, options["rolemembers"].List, false, false)
+	return env.addFirstMembers(ctx, r.Name, options["rolemembers"].List, options["adminmembers"].List)
 }
 
 func (env *Env) alterRole(ctx context.Context, s *parser.AlterRole) error {
@@ -77,34 +85,51 @@ func (env *Env) alterRole(ctx context.Context, s *parser.AlterRole) error {
 	if err != nil {
 		return err
 	}
-	has := func(name string) bool { return options[name].Name != "" }
-	if has("rolemembers") { // ALTER GROUP has no other options.
-		return env.changeMembers(ctx, env.auth.user, r.Name, options["rolemembers"].List, s.DropMembers, false)
+	members, isAlterGroup := options["rolemembers"]
+	if isAlterGroup { // It has no other options.
+		_, err = env.grantRole(ctx,
+			&parser.GrantRole{Revoke: s.DropMembers, Granted: []string{r.Name}, Roles: members.List})
+		return err
 	}
-	ownPassword := r.Name == env.auth.user && len(options) == 1 && has("password")
-	switch {
-	case env.auth.rights.Superuser():
-	case r.Superuser || has("superuser"):
-		return notPermitted("must be superuser to alter superuser roles or change superuser attribute")
-	case r.Replication || has("isreplication"):
-		return notPermitted("must be superuser to alter replication roles or change replication attribute")
-	case has("bypassrls"):
-		return notPermitted("must be superuser to change bypassrls attribute")
-	case !env.auth.rights.MayCreateRoles() && !ownPassword:
-		return notPermitted("permission denied")
+	err = env.checkRoleChange(ctx, r, options)
+	if err != nil {
+		return err
 	}
 	if r.ID == catalog.BootstrapSuperuserID && !n.Superuser {
-		// PostgreSQL 16 refuses this too. Cairn has no single-user mode in which to restore a superuser.
 		return pgerror.New(pgerror.FeatureNotSupported, "permission denied to alter role").
-			WithDetail("The bootstrap user must have the SUPERUSER attribute.")
+			WithDetail("The bootstrap superuser must have the SUPERUSER attribute.")
 	}
 	return env.catalog.Write(ctx, n)
+}
+
+// checkRoleChange returns error 42501 unless the user may apply the options of ALTER ROLE to a role.
+func (env *Env) checkRoleChange(ctx context.Context, r *catalog.Role, options map[string]parser.Option) error {
+	has := func(name string) bool { return options[name].Name != "" }
+	denied := notPermitted("permission denied to alter role")
+	err := env.auth.requireManager(ctx, r, "alter")
+	switch {
+	case pgerror.Code(err) != pgerror.InsufficientPrivilege || !r.Superuser && has("superuser"):
+	case r.Superuser || len(options) > 1 || !has("password"):
+		return err
+	case r.Name == env.auth.user:
+		return nil
+	default:
+		return denied.WithDetail("To change another role's password, the current user must have the CREATEROLE " +
+			"attribute and the ADMIN option on the role.")
+	}
+	for _, a := range restrictedAttributes {
+		if has(a.option) && !env.auth.rights.HasAttribute(a.of) {
+			return denied.WithDetail("Only roles with the %s attribute may change the %[1]s attribute.", a.name)
+		}
+	}
+	return err
 }
 
 // alterCommonSettings runs ALTER ROLE ALL SET and RESET without IN DATABASE.
 func (env *Env) alterCommonSettings(ctx context.Context, s *parser.Set) error {
 	if !env.auth.rights.Superuser() {
-		return notPermitted("must be superuser to alter settings globally")
+		return notPermitted("permission denied to alter setting").
+			WithDetail("Only roles with the SUPERUSER attribute may alter settings globally.")
 	}
 	r, err := catalog.BootstrapSuperuser(ctx, env.catalog)
 	if err != nil {
@@ -126,13 +151,11 @@ func (env *Env) alterRoleSettings(ctx context.Context, s *parser.AlterRole) erro
 		return env.alterDatabase(ctx, &parser.AlterDatabase{Name: s.Database, Set: s.Set})
 	}
 	r, err := env.auth.roleToAlter(ctx, s.Name)
-	switch {
-	case err != nil:
+	if err == nil && r.Name != env.auth.user {
+		err = env.auth.requireManager(ctx, r, "alter")
+	}
+	if err != nil {
 		return err
-	case r.Superuser && !env.auth.rights.Superuser():
-		return notPermitted("must be superuser to alter superusers")
-	case !env.auth.rights.MayCreateRoles() && r.Name != env.auth.user:
-		return notPermitted("permission denied")
 	}
 	var database catalog.ID
 	if s.Database != "" {
@@ -222,14 +245,16 @@ func passwordVerifier(password string) (string, error) {
 
 func (env *Env) dropRoles(ctx context.Context, s *parser.DropRole) error {
 	if !env.auth.rights.MayCreateRoles() {
-		return notPermitted("permission denied to drop role")
+		return notPermitted("permission denied to drop role").WithDetail(
+			"Only roles with the CREATEROLE attribute and the ADMIN option on the target roles may drop roles.")
 	}
+	var dropped []string
 	for _, name := range s.Names {
 		r, err := env.catalog.RoleNamed(ctx, name)
 		switch {
 		case err != nil:
 		case r != nil:
-			err = env.dropRole(ctx, r)
+			dropped, err = append(dropped, name), env.prepareDropRole(ctx, r)
 		case s.IfExists:
 			env.report.notice(pgerror.SuccessfulCompletion, "role %q does not exist, skipping", name)
 		default:
@@ -239,22 +264,35 @@ func (env *Env) dropRoles(ctx context.Context, s *parser.DropRole) error {
 			return err
 		}
 	}
-	return nil
+	err := env.removeMemberships(ctx, func(member string, g catalog.RoleGrant) bool {
+		return slices.Contains(dropped, member) || slices.Contains(dropped, g.Role)
+	})
+	for i := 0; i < len(dropped) && err == nil; i++ {
+		err = env.dropRole(ctx, dropped[i])
+	}
+	return err
 }
 
-func (env *Env) dropRole(ctx context.Context, r *catalog.Role) error {
+// prepareDropRole checks that the user may drop a role, and locks it.
+func (env *Env) prepareDropRole(ctx context.Context, r *catalog.Role) error {
+	denied := env.auth.requireManager(ctx, r, "drop")
 	switch {
 	case r.Name == env.auth.user:
 		return pgerror.New(pgerror.ObjectInUse, "current user cannot be dropped")
 	case r.Name == env.auth.sessionUser:
 		return pgerror.New(pgerror.ObjectInUse, "session user cannot be dropped")
-	case r.Superuser && !env.auth.rights.Superuser():
-		return notPermitted("must be superuser to drop superusers")
+	case denied != nil:
+		return denied
 	case r.ID < catalog.FirstUserID:
 		return pgerror.Newf(pgerror.DependentObjectsStillExist,
 			"cannot drop role %s because it is required by the database system", r.Name)
 	}
-	if err := env.catalog.LockRole(ctx, r.Name, kvpb.LockUpdate); err != nil {
+	return env.catalog.LockRole(ctx, r.Name, kvpb.LockUpdate)
+}
+
+func (env *Env) dropRole(ctx context.Context, name string) error {
+	r, err := env.catalog.RoleNamed(ctx, name)
+	if r == nil { // The statement may name it twice.
 		return err
 	}
 	dependencies, err := env.dependenciesOnRole(ctx, r.Name)
@@ -265,17 +303,6 @@ func (env *Env) dropRole(ctx context.Context, r *catalog.Role) error {
 		return pgerror.Newf(pgerror.DependentObjectsStillExist,
 			"role %q cannot be dropped because some objects depend on it", r.Name).
 			WithDetail("%s", joinLimited(dependencies))
-	}
-	all, err := env.catalog.Newest().EveryDescriptor(ctx)
-	if err != nil {
-		return err
-	}
-	for _, d := range all {
-		if member, ok := d.(*catalog.Role); ok && slices.Contains(member.MemberOf, r.Name) {
-			if err := env.removeMember(ctx, r, member, false); err != nil {
-				return err
-			}
-		}
 	}
 	return env.catalog.Drop(ctx, r)
 }
@@ -289,14 +316,18 @@ func (env *Env) findRole(ctx context.Context, n parser.ObjectName) (object, erro
 }
 
 // requireRoleManager is objectKind.requireOwner for roles, which have no owners.
-func (env *Env) requireRoleManager(_ context.Context, o object) error {
+func (env *Env) requireRoleManager(ctx context.Context, o object) error {
+	r, denied := o.holder.(*catalog.Role), notPermitted("permission denied")
+	err := env.auth.requireManager(ctx, r, "alter")
 	switch {
-	case o.holder.(*catalog.Role).Superuser && !env.auth.rights.Superuser():
-		return notPermitted("must be superuser")
+	case pgerror.Code(err) != pgerror.InsufficientPrivilege:
+		return err
+	case r.Superuser:
+		return denied.WithDetail("The current user must have the SUPERUSER attribute.")
 	case !env.auth.rights.MayCreateRoles():
-		return notPermitted("must have CREATEROLE privilege")
+		return denied.WithDetail("The current user must have the CREATEROLE attribute.")
 	}
-	return nil
+	return denied.WithDetail("The current user must have the ADMIN option on role %q.", r.Name)
 }
 
 func (env *Env) renameRole(ctx context.Context, o object, s *parser.Rename) (err error) {
@@ -312,12 +343,10 @@ func (env *Env) renameRole(ctx context.Context, o object, s *parser.Rename) (err
 	if err := env.checkRoleName(ctx, s.NewName); err != nil {
 		return err
 	}
-	switch {
-	case r.Superuser && !env.auth.rights.Superuser():
-		return notPermitted("must be superuser to rename superusers")
-	case !env.auth.rights.MayCreateRoles():
-		return notPermitted("permission denied to rename role")
-	case r.ID == catalog.BootstrapSuperuserID:
+	if err := env.auth.requireManager(ctx, r, "rename"); err != nil {
+		return err
+	}
+	if r.ID == catalog.BootstrapSuperuserID {
 		return pgerror.Unsupported("renaming the bootstrap superuser")
 	}
 	if err := env.catalog.LockRole(ctx, r.Name, kvpb.LockUpdate); err != nil {
@@ -327,11 +356,13 @@ func (env *Env) renameRole(ctx context.Context, o object, s *parser.Rename) (err
 	if err != nil {
 		return err
 	}
-	if err := env.catalog.Rename(ctx, catalog.Clone(r), s.NewName, 0); err != nil {
+	renamed := catalog.Clone(r)
+	catalog.ReplaceRole(renamed, r.Name, s.NewName) // It may be the grantor of its own memberships.
+	if err := env.catalog.Rename(ctx, renamed, s.NewName, 0); err != nil {
 		return err
 	}
 	for _, d := range all {
-		if !catalog.NamesRole(d, r.Name) {
+		if d.Head().ID == r.ID || !catalog.NamesRole(d, r.Name) {
 			continue
 		}
 		err := env.objects.amend(ctx, d, func(n catalog.Descriptor) error {

@@ -302,7 +302,7 @@ func (env *Env) cluster(ctx context.Context, s *parser.Cluster) error {
 	if s.Table == nil {
 		return nil
 	}
-	r, err := env.findRelation(ctx, *s.Table, false)
+	r, err := env.findMaintained(ctx, *s.Table)
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,8 @@ import (
 )
 
 // alterableSubscriptionOptions are the options of ALTER SUBSCRIPTION … SET, which CREATE SUBSCRIPTION also takes.
-const alterableSubscriptionOptions = "slot_name synchronous_commit binary streaming disable_on_error origin"
+const alterableSubscriptionOptions = "slot_name synchronous_commit binary streaming disable_on_error origin " +
+	"password_required run_as_owner failover"
 
 // subscriptionOptions holds the options of a statement that are not part of the subscription's definition.
 type subscriptionOptions struct {
@@ -26,11 +27,12 @@ func (env *Env) parseSubscriptionOptions(
 	d *catalog.Subscription, options []parser.Option, allowed string,
 ) (*subscriptionOptions, error) {
 	s := &subscriptionOptions{connect: true, createSlot: true, copyData: true, refresh: true, given: map[string]bool{}}
-	var streaming, twoPhase bool
+	passwordRequired := !d.PasswordOptional
 	flags := map[string]*bool{
 		"connect": &s.connect, "create_slot": &s.createSlot, "copy_data": &s.copyData, "refresh": &s.refresh,
-		"enabled": &d.Enabled, "binary": &d.Binary, "disable_on_error": &d.DisableOnError, "streaming": &streaming,
-		"two_phase": &twoPhase,
+		"enabled": &d.Enabled, "binary": &d.Binary, "disable_on_error": &d.DisableOnError,
+		"password_required": &passwordRequired, "two_phase": new(bool), "run_as_owner": new(bool),
+		"failover": new(bool),
 	}
 	for _, o := range options {
 		if !slices.Contains(strings.Fields(allowed), o.Name) {
@@ -53,17 +55,20 @@ func (env *Env) parseSubscriptionOptions(
 			*flag = on
 		}
 	}
-	switch {
-	case streaming:
-		return nil, pgerror.Unsupported("a subscription with streaming = true")
-	case twoPhase:
-		return nil, pgerror.Unsupported("a subscription with two_phase = true")
+	for _, name := range []string{"two_phase", "run_as_owner", "failover"} {
+		if *flags[name] {
+			return nil, pgerror.Unsupported("a subscription with " + name + " = true")
+		}
 	}
+	d.PasswordOptional = !passwordRequired
 	return s, nil
 }
 
 // setValue applies an option that is not a Boolean.
 func (s *subscriptionOptions) setValue(d *catalog.Subscription, o parser.Option) error {
+	if o.Name == "streaming" {
+		return setStreaming(d, o)
+	}
 	if !o.HasValue {
 		return pgerror.Newf(pgerror.Syntax, "%s requires a parameter", o.Name)
 	}
@@ -89,6 +94,21 @@ func (s *subscriptionOptions) setValue(d *catalog.Subscription, o parser.Option)
 			return pgerror.Newf(pgerror.InvalidParameterValue, "invalid WAL location (LSN): %s", o.Value)
 		}
 		return err
+	}
+	return nil
+}
+
+func setStreaming(d *catalog.Subscription, o parser.Option) error {
+	on, err := o.Boolean()
+	switch {
+	case strings.EqualFold(o.Value, "parallel"):
+		d.Streaming = 'p'
+	case err != nil:
+		return pgerror.New(pgerror.Syntax, `streaming requires a Boolean value or "parallel"`)
+	case on:
+		d.Streaming = 't'
+	default:
+		d.Streaming = 0
 	}
 	return nil
 }

@@ -133,7 +133,7 @@ func (env *Env) dropMemberComments(ctx context.Context, extension string) error 
 	return env.catalog.Write(ctx, d)
 }
 
-// refreshVersion has nothing to change, because the collations are built into Cairn and record no version.
+// refreshVersion has nothing to change, because a database with another version of the collations is refused.
 func (env *Env) refreshVersion(ctx context.Context, s *parser.RefreshVersion) error {
 	o, err := env.find(ctx, parser.ObjectName{Kind: s.Kind, Name: s.Name})
 	if err == nil {

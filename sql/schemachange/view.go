@@ -133,7 +133,7 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 			name = s.Columns[i]
 		}
 		if t.OID == types.Unknown.OID {
-			t = types.Text
+			t = env.withDefaultCollation(types.Text)
 		}
 		if t.IsPseudo() {
 			return nil, pgerror.Newf(pgerror.InvalidTableDefinition, "column %q has pseudo-type %s", name, t.String())

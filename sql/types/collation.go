@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/cases"
@@ -14,34 +15,35 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/regex"
+	"github.com/cairndb/cairn/sql/types/sortkey"
 )
 
-// Collation is a sort order for strings: either bytewise, or the Unicode Collation Algorithm (UTS #10) with the rules
-// of a language. Most collations are deterministic, which means that strings are equal only if their
-// bytes are. A collation is part of a type (T.Collation), where nil is the database default, which is bytewise.
-// Collations are immutable and are compared by pointer.
+// Collation is a sort order for strings, with the rules for their case and character classes. Most collations are
+// deterministic, which means that strings are equal only if their bytes are. Collations are immutable and are compared
+// by pointer.
+//
+// A collation is part of a type (T.Collation), where nil sorts by bytes. That is the default collation of a database
+// with the locale C. In any other database, the binder and DDL give every string a collation (see T.OrCollation), so
+// the code below them needs no knowledge of the database.
 type Collation struct {
-	OID  OID
-	Name string // stored in descriptors
-	// Provider is pg_collation.collprovider: 'c' for libc locale names and 'i' for ICU names.
-	Provider byte
-	// Language selects the rules for ordering and case conversion. If it is nil, ordering is bytewise.
-	Language *language.Tag
-	// Definition is the zero value for a built-in collation.
-	Definition CollationDefinition
+	CollationDefinition
+	// Rules define the order. They are nil if it is bytewise.
+	Rules *sortkey.Rules
 
-	collators sync.Pool // of *collator
-	numeric   bool      // digits are compared as numbers
+	letters regex.Letters
+	// language selects the rules for case conversion.
+	language language.Tag
 	// conflicting is set only in the placeholder for an indeterminate collation, which an expression gets when its
 	// inputs have different implicit collations. It holds those two collations, for the error message.
 	conflicting []*Collation
 }
 
-// The collation OIDs that are fixed in PostgreSQL, and the first OID of the remaining collations.
+// The collation OIDs that are fixed in PostgreSQL, and the first OIDs of the other built-in and of users' collations.
 const (
-	DefaultCollationOID OID = 100
-	cCollationOID       OID = 950
-	firstCollationOID   OID = 12600
+	DefaultCollationOID   OID = 100
+	cCollationOID         OID = 950
+	firstCollationOID     OID = 12600
+	firstUserCollationOID OID = 16384
 )
 
 // furtherLocales are locales for which Cairn offers collations although collate.Supported omits them. That list leaves
@@ -49,39 +51,53 @@ const (
 const furtherLocales = `de de-AT de-CH en-AU en-CA en-GB en-IE en-IN en-NZ en-ZA es-AR es-CL es-CO es-MX es-US
 	fr fr-BE fr-CH ga id it it-CH ms nl nl-BE pt pt-PT sv-FI sw zh-HK zh-TW`
 
-// Collations returns all collations except the default. The caller must not modify the slice.
+// Collations returns all built-in collations except the default. The caller must not modify the slice.
 var Collations = sync.OnceValue(func() []*Collation {
 	all := []*Collation{
-		{OID: cCollationOID, Name: "C", Provider: 'c'}, {OID: cCollationOID + 1, Name: "POSIX", Provider: 'c'},
+		CCollation, builtInCollation(951, "POSIX", LibcProvider, "POSIX"),
+		builtInCollation(962, "ucs_basic", BuiltinProvider, "C"), builtInCollation(963, "unicode", ICUProvider, "und"),
+		builtInCollation(811, "pg_c_utf8", BuiltinProvider, "C.UTF-8"),
+		builtInCollation(6411, "pg_unicode_fast", BuiltinProvider, "PG_UNICODE_FAST"),
 	}
-	add := func(name string, provider byte, tag *language.Tag) {
+	add := func(name string, provider byte, locale string) {
 		if !slices.ContainsFunc(all, func(c *Collation) bool { return c.Name == name }) {
-			all = append(all, &Collation{
-				OID: firstCollationOID + OID(len(all)), Name: name, Provider: provider, Language: tag,
-			})
+			all = append(all, builtInCollation(firstCollationOID+OID(len(all)), name, provider, locale))
 		}
 	}
-	add("ucs_basic", 'c', nil)
+	add("C.utf8", LibcProvider, "C.utf8")
 	tags := collate.Supported()
 	for name := range strings.FieldsSeq(furtherLocales) {
 		tags = append(tags, language.MustParse(name))
 	}
 	for _, tag := range tags {
-		add(tag.String()+"-x-icu", 'i', &tag)
+		add(tag.String()+"-x-icu", ICUProvider, tag.String())
 		base, script, _ := tag.Raw()
 		if region, _ := tag.Region(); !tag.IsRoot() && script == (language.Script{}) && len(tag.Extensions()) == 0 {
-			add(base.String()+"-"+region.String()+"-x-icu", 'i', &tag)
-			add(base.String()+"_"+region.String(), 'c', &tag)
-			add(base.String()+"_"+region.String()+".utf8", 'c', &tag)
+			icu, libc := base.String()+"-"+region.String(), base.String()+"_"+region.String()
+			add(icu+"-x-icu", ICUProvider, icu)
+			add(libc, LibcProvider, libc+".utf8")
+			add(libc+".utf8", LibcProvider, libc+".utf8")
 		}
 	}
 	return append(all, Insensitive)
 })
 
+// CCollation is the collation "C".
+var CCollation = builtInCollation(cCollationOID, "C", LibcProvider, "C")
+
 // Insensitive ignores case and accents, but not trailing spaces. It is the primary level of the Unicode Collation
 // Algorithm, and the default collation in MySQL mode.
-var Insensitive = &Collation{
-	OID: firstCollationOID - 1, Name: "utf8mb4_0900_ai_ci", Provider: 'i', Language: &language.Und,
+var Insensitive = CollationDefinition{
+	OID: firstCollationOID - 1, Name: "utf8mb4_0900_ai_ci", Provider: ICUProvider, Locale: "und-u-ks-level1",
+	Nondeterministic: true,
+}.mustBuild()
+
+func builtInCollation(oid OID, name string, provider byte, locale string) *Collation {
+	d := CollationDefinition{OID: oid, Name: name, Provider: provider, Locale: locale}
+	if provider == LibcProvider {
+		d.CType = locale
+	}
+	return d.mustBuild()
 }
 
 // CollationNamed finds a collation by its optionally qualified name. It returns nil for "default", and 42704 if there
@@ -108,35 +124,90 @@ func (c *Collation) String() string {
 }
 
 // IsLinguistic reports whether the collation's order differs from bytewise order.
-func (c *Collation) IsLinguistic() bool { return c != nil && c.Language != nil }
+func (c *Collation) IsLinguistic() bool { return c != nil && c.Rules != nil }
+
+// IsDefault reports whether the collation is nil or that of a database.
+func (c *Collation) IsDefault() bool { return c == nil || c.OID == DefaultCollationOID }
 
 // Letters says which characters count as letters under the collation, which may be nil.
 func (c *Collation) Letters() regex.Letters {
-	switch {
-	case c == nil:
+	if c == nil {
 		return regex.DefaultLetters
-	case c.Provider == 'i':
-		return regex.ICULetters
-	case c.Language != nil || strings.Contains(c.Definition.CType, "."): // The locale C.utf8 only sorts like C.
-		return regex.LibcLetters
 	}
-	return regex.ASCIILetters
+	return c.letters
 }
 
-// lower converts a string as the function lower does under the collation, which may be nil.
-func (c *Collation) lower(s string) string {
-	switch c.Letters() {
-	case regex.ICULetters:
-		return cases.Lower(*c.Language).String(s)
-	case regex.ASCIILetters:
-		return strings.Map(func(r rune) rune {
-			if 'A' <= r && r <= 'Z' {
-				return r + 'a' - 'A'
-			}
-			return r
-		}, s)
+// IsTurkic reports whether the collation, which may be nil, pairs I with ı and İ with i.
+func (c *Collation) IsTurkic() bool {
+	return c != nil && (c.language == language.Turkish || c.language == language.Azerbaijani)
+}
+
+// Lower implements the function lower under the collation, which may be nil.
+func (c *Collation) Lower(s string) string {
+	if isASCII(s) && !c.IsTurkic() {
+		return strings.ToLower(s)
 	}
-	return strings.ToLower(s)
+	return c.convertCase(s, cases.Lower, func(r rune) rune { return c.toCase(unicode.LowerCase, r) })
+}
+
+func isASCII(s string) bool {
+	for _, c := range []byte(s) {
+		if c >= utf8.RuneSelf {
+			return false
+		}
+	}
+	return true
+}
+
+// Upper is like Lower for the function upper.
+func (c *Collation) Upper(s string) string {
+	if isASCII(s) && !c.IsTurkic() {
+		return strings.ToUpper(s)
+	}
+	return c.convertCase(s, cases.Upper, func(r rune) rune { return c.toCase(unicode.UpperCase, r) })
+}
+
+// Capitalize is like Lower for the function initcap.
+func (c *Collation) Capitalize(s string) string {
+	next := unicode.UpperCase
+	return c.convertCase(s, cases.Title, func(r rune) rune {
+		converted := c.toCase(next, r)
+		next = unicode.UpperCase
+		if (unicode.IsLetter(r) || unicode.IsDigit(r)) && (r < utf8.RuneSelf || c.Letters() != regex.ASCIILetters) {
+			next = unicode.LowerCase
+		}
+		return converted
+	})
+}
+
+// Fold is like Lower for the function casefold.
+func (c *Collation) Fold(s string) string {
+	if c.Letters() == regex.ICULetters {
+		return cases.Fold().String(s)
+	}
+	return c.Lower(s)
+}
+
+// convertCase applies Unicode's full mapping under the collations that have it, and otherwise maps each character.
+func (c *Collation) convertCase(
+	s string, full func(language.Tag, ...cases.Option) cases.Caser, simple func(rune) rune,
+) string {
+	if c.Letters() == regex.ICULetters {
+		return full(c.language).String(s)
+	}
+	return strings.Map(simple, s)
+}
+
+func (c *Collation) toCase(to int, r rune) rune {
+	switch {
+	case r >= utf8.RuneSelf && c.Letters() == regex.ASCIILetters:
+		return r
+	case !c.IsTurkic():
+		return unicode.To(to, r)
+	case to == unicode.UpperCase:
+		return unicode.TurkishCase.ToUpper(r)
+	}
+	return unicode.TurkishCase.ToLower(r)
 }
 
 const collateHint = "You can choose the collation by applying the COLLATE clause to one or both expressions."
@@ -152,54 +223,6 @@ func (c *Collation) Conflict() error {
 		WithHint(collateHint)
 }
 
-type collator struct {
-	*collate.Collator
-	buffer collate.Buffer
-}
-
-// sortKey returns a key whose bytewise order is the collation's order. If it is deterministic, the string's own bytes
-// break ties. Indexes store these keys, so TestSortKeysAreStable fails if a new version of the library changes them.
-func (c *Collation) sortKey(text string) string {
-	if c.Definition.Nondeterministic {
-		return c.weights(text)
-	}
-	if c != Insensitive {
-		return c.weights(text) + "\x00" + text
-	}
-	// The collation library takes microseconds per string, so the key of an ASCII string is assembled from precomputed
-	// per-character weights. That gives the same key, because no ASCII character affects the weight of its neighbor.
-	key, ascii := make([]byte, 0, 128), asciiWeights()
-	for i := range len(text) {
-		if text[i] >= utf8.RuneSelf {
-			return c.weights(text)
-		}
-		key = append(key, ascii[text[i]]...)
-	}
-	return string(key)
-}
-
-var asciiWeights = sync.OnceValue(func() (all [utf8.RuneSelf]string) {
-	for c := range all {
-		all[c] = Insensitive.weights(string(rune(c)))
-	}
-	return all
-})
-
-func (c *Collation) weights(text string) string {
-	with, ok := c.collators.Get().(*collator)
-	if !ok && c == Insensitive {
-		with = &collator{Collator: collate.New(*c.Language, collate.Loose)}
-	} else if !ok {
-		with = &collator{Collator: collate.New(*c.Language)}
-	}
-	defer c.collators.Put(with)
-	with.buffer.Reset()
-	if c.numeric {
-		text = withoutZeros(text)
-	}
-	return string(with.KeyFromString(&with.buffer, text))
-}
-
 // IsCollatable reports whether t is a string type or an array of one.
 func (t *T) IsCollatable() bool { return t.Category == 'S' || t.Elem != nil && t.Elem.Category == 'S' }
 
@@ -210,7 +233,7 @@ func (t *T) CollationOID() OID {
 		return 0
 	case t.Collation != nil:
 		return t.Collation.OID
-	case t.OID == NameOID || t.OID == Name.ArrayOID:
+	case t.isName():
 		return cCollationOID
 	}
 	return DefaultCollationOID
@@ -238,17 +261,34 @@ func (t *T) WithCollation(c *Collation, explicit bool) *T {
 		return &u
 	}
 	switch {
-	case c.IsLinguistic() && t.OID == CitextOID:
-		u.SortKey = func(s string) string { return c.sortKey(lowerCase(s)) }
-	case c.IsLinguistic() && t.OID == BPCharOID:
-		u.SortKey = func(s string) string { return c.sortKey(trimBPChar(s)) }
 	case c.IsLinguistic():
-		u.SortKey = c.sortKey
+		u.SortKey = func(s string) string { return c.Rules.Key(t.CollatedText(s)) }
 	case t.OID == CitextOID:
 		u.SortKey = lowerCase
 	}
 	return &u
 }
+
+// CollatedText returns the text by which a collation orders a string of type t.
+func (t *T) CollatedText(s string) string {
+	switch t.OID {
+	case CitextOID:
+		return lowerCase(s)
+	case BPCharOID:
+		return trimBPChar(s)
+	}
+	return s
+}
+
+// OrCollation returns t with the collation c if t has none. The type name has one, which is C.
+func (t *T) OrCollation(c *Collation) *T {
+	if c == nil || t.Collation != nil || t.isName() {
+		return t
+	}
+	return t.WithCollation(c, t.ExplicitCollation)
+}
+
+func (t *T) isName() bool { return t.OID == NameOID || t.OID == Name.ArrayOID }
 
 // CollatedAs returns t with the collation of another type.
 func (t *T) CollatedAs(other *T) *T { return t.WithCollation(other.Collation, other.ExplicitCollation) }
@@ -263,26 +303,52 @@ func (t *T) hasCollation() bool { return t.Collation != nil || t.ExplicitCollati
 // commonCollation returns a type that carries the collation of an expression with inputs of the given types (PostgreSQL
 // manual, section 24.2.1). An explicit collation takes precedence over implicit ones, and any collation over the
 // default.
-func commonCollation(ts []*T) (*T, error) {
-	common := Text
+func (r Resolution) commonCollation(ts []*T) (*T, error) {
+	common, standard := Text, r.Collation
 	for _, t := range ts {
 		switch {
 		case t.ExplicitCollation && common.ExplicitCollation && t.Collation != common.Collation:
 			return nil, pgerror.Newf(pgerror.CollationMismatch,
 				"collation mismatch between explicit collations \"%s\" and \"%s\"", common.Collation, t.Collation)
 		case !t.hasCollation() || common.ExplicitCollation:
+		case !t.ExplicitCollation && t.Collation.IsDefault():
+			standard = t.Collation
 		case t.ExplicitCollation || common.Collation == nil || t.Collation.conflicting != nil:
 			common = t
 		case t.Collation != common.Collation && common.Collation.conflicting == nil:
 			common = Text.WithCollation(&Collation{conflicting: []*Collation{common.Collation, t.Collation}}, false)
 		}
 	}
-	return common, nil
+	if standard != nil && slices.ContainsFunc(ts, func(t *T) bool { return t.isName() && t.Collation == nil }) {
+		standard = CCollation
+	}
+	return common.OrCollation(standard), nil
+}
+
+// resultCollatedAs is CollatedAs for the result of an expression. A name keeps its own collation, and does not take the
+// default one.
+func (t *T) resultCollatedAs(common *T) *T {
+	if t.isName() && common.Collation.IsDefault() && !common.ExplicitCollation {
+		return t
+	}
+	return t.CollatedAs(common)
+}
+
+// CastResult returns the type of an explicit cast, which keeps the collation of its operand.
+func (r Resolution) CastResult(from, to *T) *T {
+	if !to.IsCollatable() || !to.Collation.IsDefault() {
+		return to
+	}
+	common, _ := r.commonCollation([]*T{from}) // One collation cannot conflict.
+	return to.resultCollatedAs(common)
 }
 
 // collate assigns the common collation of the actual argument types to a call's arguments and result.
-func (b *Bound) collate(actual []*T) error {
-	common, err := commonCollation(actual)
+func (b *Bound) collate(r Resolution, actual []*T) error {
+	if !slices.ContainsFunc(actual, (*T).hasCollation) && (r.Collation == nil || !b.involvesStrings()) {
+		return nil
+	}
+	common, err := r.commonCollation(actual)
 	if err != nil {
 		return err
 	}
@@ -294,14 +360,18 @@ func (b *Bound) collate(actual []*T) error {
 	for i, t := range b.Args {
 		b.Args[i] = t.CollatedAs(common)
 	}
-	b.Return = b.Return.CollatedAs(common)
+	b.Return = b.Return.resultCollatedAs(common)
 	return b.refuseNondeterministic(common.Collation)
+}
+
+func (b *Bound) involvesStrings() bool {
+	return b.Return.IsCollatable() || slices.ContainsFunc(b.Args, (*T).IsCollatable)
 }
 
 // matchesPattern recognizes the names of the built-in functions that need Context.Collation.
 var matchesPattern = regexp.MustCompile(`regex|icn?like$|^substring$`)
 
-// passCollation makes a call that matches a pattern set Context.Collation, unless its arguments have the default one.
+// passCollation makes a call that matches a pattern set Context.Collation, if its arguments have a collation.
 func (b *Bound) passCollation() {
 	if len(b.Args) == 0 || b.Args[0].Collation == nil || b.UserDefined ||
 		!matchesPattern.MatchString(cmp.Or(b.Procedure, b.Name)) {
@@ -337,5 +407,6 @@ func (b *Bound) comparison() func(order int) bool {
 // ComparesByCollation reports whether the call is a string comparison whose result depends on a collation.
 func (b *Bound) ComparesByCollation() bool {
 	return len(b.Args) == 2 && b.Args[0].hasCollation() &&
+		(b.Args[0].Collation.IsLinguistic() || b.Args[0].Elem != nil) &&
 		(b.Name != "=" && b.Name != "<>" || b.Args[0].Collation.IsNondeterministic()) && b.comparison() != nil
 }

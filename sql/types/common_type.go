@@ -12,11 +12,11 @@ import (
 //
 // context names the construct in errors, as in 42804 "UNION types integer and text cannot be matched" and 42846 "UNION
 // could not convert type uuid to json".
-func UnifyTypes(context string, ts []*T) (*T, error) { return UserCasts(nil).UnifyTypes(context, ts) }
+func UnifyTypes(context string, ts []*T) (*T, error) { return Resolution{}.UnifyTypes(context, ts) }
 
 // UnifyTypes returns the common type of alternatives.
-func (u UserCasts) UnifyTypes(context string, ts []*T) (*T, error) {
-	t, err := u.commonType(context, ts)
+func (r Resolution) UnifyTypes(context string, ts []*T) (*T, error) {
+	t, err := r.commonType(context, ts)
 	if err != nil {
 		return nil, err
 	}
@@ -27,11 +27,11 @@ func (u UserCasts) UnifyTypes(context string, ts []*T) (*T, error) {
 		slices.ContainsFunc(ts, func(u *T) bool { return u.OID != UnknownOID && !sameShape(t, u) }) {
 		t = Record
 	}
-	collated, err := commonCollation(ts)
+	collated, err := r.commonCollation(ts)
 	if err != nil {
 		return nil, err
 	}
-	return t.CollatedAs(collated), nil
+	return t.resultCollatedAs(collated), nil
 }
 
 func sameShape(t, u *T) bool {
@@ -40,7 +40,7 @@ func sameShape(t, u *T) bool {
 	})
 }
 
-func (u UserCasts) commonType(context string, ts []*T) (*T, error) {
+func (r Resolution) commonType(context string, ts []*T) (*T, error) {
 	if len(ts) == 0 {
 		return Text, nil
 	}
@@ -62,7 +62,7 @@ func (u UserCasts) commonType(context string, ts []*T) (*T, error) {
 				return nil, mismatch("arguments of anycompatible family cannot be cast to a common type")
 			}
 			return nil, mismatch("%s types %s and %s cannot be matched", context, result.SQLName, t.SQLName)
-		case !result.Preferred && u.coerces(result, t) && !u.coerces(t, result):
+		case !result.Preferred && r.coerces(result, t) && !r.coerces(t, result):
 			result = t
 		}
 	}
@@ -70,7 +70,7 @@ func (u UserCasts) commonType(context string, ts []*T) (*T, error) {
 		return Text, nil
 	}
 	for _, t := range ts {
-		if !u.coerces(t, result) {
+		if !r.coerces(t, result) {
 			if context == "" {
 				return nil, mismatch("arguments of anycompatible family cannot be cast to a common type")
 			}

@@ -41,6 +41,8 @@ func Compare(t *T, a, b Datum) int {
 		return strings.Compare(trimBPChar(a.S), trimBPChar(b.S))
 	case t.OID == JSONBOID:
 		return compareJSONTexts(a.S, b.S)
+	case t.Collation.IsLinguistic() && a.S != b.S:
+		return t.Collation.Rules.Compare(t.CollatedText(a.S), t.CollatedText(b.S))
 	case t.SortKey != nil && a.S != b.S:
 		return strings.Compare(t.SortKey(a.S), t.SortKey(b.S))
 	}

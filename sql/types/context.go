@@ -34,6 +34,8 @@ type Context struct {
 	DateOrder        DateOrder
 	IntervalStyle    IntervalStyle
 	ExtraFloatDigits ExtraFloatDigits
+	// Version is the setting postgres_version.
+	Version PostgresVersion
 	// ByteaEscape is set if bytea_output is escape rather than hex.
 	ByteaEscape bool
 	// ClientEncoding is the setting client_encoding. Nil means UTF8. Datums are always in UTF-8.

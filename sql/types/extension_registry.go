@@ -142,10 +142,10 @@ func MemberByOID(oid OID) *Overload {
 
 // MemberOperatorsFor returns the operators of extensions that have a name and could take the operands. left is nil for
 // a prefix operator. The result is empty for most expressions, whose binding then needs no look at the catalog.
-func (u UserCasts) MemberOperatorsFor(name string, left, right *T) (found []*Overload) {
+func (r Resolution) MemberOperatorsFor(name string, left, right *T) (found []*Overload) {
 	for _, o := range memberOperators[name] {
-		if (left == nil) == (len(o.Args) == 1) && u.coerces(right, o.Args[len(o.Args)-1]) &&
-			(left == nil || u.coerces(left, o.Args[0])) {
+		if (left == nil) == (len(o.Args) == 1) && r.coerces(right, o.Args[len(o.Args)-1]) &&
+			(left == nil || r.coerces(left, o.Args[0])) {
 			found = append(found, o)
 		}
 	}

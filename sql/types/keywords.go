@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// keywordData is the result of pg_get_keywords() in PostgreSQL 15.
+// keywordData is the result of pg_get_keywords() in PostgreSQL 17.
 //
 //go:embed pgdata/keywords.tsv
 var keywordData string
@@ -26,7 +26,7 @@ var Keywords = readKeywords()
 
 // quotedWords are the keywords that must be quoted when used as names.
 var quotedWords = func() map[string]bool {
-	words := map[string]bool{"system_user": true} // The grammar, which is that of PostgreSQL 17, reserves it.
+	words := map[string]bool{}
 	for _, k := range Keywords {
 		if k.Category != "U" {
 			words[k.Word] = true

@@ -379,7 +379,7 @@ var aclItemText = regexp.MustCompile(
 	`^\s*(?:(?:group|user)\s+)?("(?:[^"]|"")*"|\w*)\s*=([A-Za-z*]*)(?:/\s*("(?:[^"]|"")*"|\w+))?\s*$`)
 
 // aclLetters are the letters of the privileges, in the order in which an aclitem has them.
-const aclLetters = "arwdDxtXUCTcsA"
+const aclLetters = "arwdDxtXUCTcsAm"
 
 // parseACLItem reads an aclitem, which is stored as its canonical text.
 func parseACLItem(ctx *Context, text string) (Datum, error) {

@@ -31,9 +31,8 @@ type candidate struct {
 	defaults int // the number of trailing parameters that take their defaults
 	expanded bool
 	// ambiguous is set if another user-defined function takes the same arguments and neither is preferred.
-	ambiguous bool
-	// casts are the user-defined casts that may convert the arguments.
-	casts UserCasts
+	ambiguous  bool
+	resolution Resolution
 }
 
 // ResolveFunction resolves a function call. args are the argument types, with Unknown for untyped literals and
@@ -47,14 +46,14 @@ func ResolveFunction(name string, args []*T, argNames []string, variadic bool) (
 
 // ResolveAmong is like ResolveFunction, but chooses among the given overloads instead of the built-in ones.
 func ResolveAmong(functions []*Overload, name string, args []*T, argNames []string, variadic bool) (*Bound, error) {
-	return UserCasts(nil).ResolveAmong(functions, name, args, argNames, variadic)
+	return Resolution{}.ResolveAmong(functions, name, args, argNames, variadic)
 }
 
 // ResolveAmong resolves a function call.
-func (u UserCasts) ResolveAmong(
+func (r Resolution) ResolveAmong(
 	functions []*Overload, name string, args []*T, argNames []string, variadic bool,
 ) (*Bound, error) {
-	candidates := u.candidates(functions, args, argNames, variadic)
+	candidates := r.candidates(functions, args, argNames, variadic)
 	var matching []*candidate
 	if exact := exactCandidate(candidates, args); exact != nil {
 		matching = []*candidate{exact}
@@ -133,14 +132,14 @@ func ArgumentList(args []*T, argNames []string) string {
 // candidates returns the overloads that accept the call's number of arguments. Of two with the same argument
 // types, it prefers the one that comes first in the search path, and then the one that is not variadic. Among built-in
 // functions, it finally prefers the one that uses fewer defaults.
-func (u UserCasts) candidates(functions []*Overload, args []*T, argNames []string, variadic bool) []*candidate {
+func (r Resolution) candidates(functions []*Overload, args []*T, argNames []string, variadic bool) []*candidate {
 	var found []*candidate
 	for _, o := range functions {
 		c := layOut(o, len(args), argNames, variadic)
 		if c == nil {
 			continue
 		}
-		c.casts = u
+		c.resolution = r
 		duplicate := slices.IndexFunc(found, func(other *candidate) bool {
 			return sameDeclaredTypes(other.args, c.args)
 		})
@@ -252,7 +251,7 @@ func matchingCandidates(candidates []*candidate, args []*T) []*candidate {
 func candidateMatches(c *candidate, args []*T) bool {
 	polymorphic := false
 	for i, t := range args {
-		if !c.casts.coerces(t, c.args[i]) {
+		if !c.resolution.coerces(t, c.args[i]) {
 			return false
 		}
 		polymorphic = polymorphic || c.args[i].IsPolymorphic()
@@ -389,6 +388,7 @@ func assumingOneType(candidates []*candidate, args []*T) *candidate {
 type operatorKey struct {
 	name        string
 	left, right OID
+	collation   *Collation
 }
 
 var operatorCache sync.Map // operatorKey → *Bound
@@ -398,8 +398,13 @@ var operatorCache sync.Map // operatorKey → *Bound
 //
 // It considers the operators of pg_catalog, and those of the extensions to which the types of the operands belong.
 func ResolveOperator(name string, left, right *T) (*Bound, error) {
+	return Resolution{}.ResolveBuiltInOperator(name, left, right)
+}
+
+// ResolveBuiltInOperator is like the function ResolveOperator. r must have no casts.
+func (r Resolution) ResolveBuiltInOperator(name string, left, right *T) (*Bound, error) {
 	args := []*T{left, right}
-	key := operatorKey{name: name, right: right.OID}
+	key := operatorKey{name: name, right: right.OID, collation: r.Collation}
 	if left == nil {
 		args = args[1:]
 	} else {
@@ -415,7 +420,7 @@ func ResolveOperator(name string, left, right *T) (*Bound, error) {
 			operators = append(operators, o)
 		}
 	}
-	b, err := UserCasts(nil).resolveOperator(operators, name, args)
+	b, err := r.resolveOperator(operators, name, args)
 	if err != nil {
 		return nil, err
 	}
@@ -425,14 +430,14 @@ func ResolveOperator(name string, left, right *T) (*Bound, error) {
 	return b, nil
 }
 
-func (u UserCasts) resolveOperator(operators []*Overload, name string, args []*T) (*Bound, error) {
+func (r Resolution) resolveOperator(operators []*Overload, name string, args []*T) (*Bound, error) {
 	var candidates []*candidate
 	if len(operators) > 0 && operators[0].UserDefined {
-		candidates, operators = u.candidates(operators, args, nil, false), nil // Some of them may hide others.
+		candidates, operators = r.candidates(operators, args, nil, false), nil // Some of them may hide others.
 	}
 	for _, o := range operators {
 		if len(o.Args) == len(args) {
-			candidates = append(candidates, &candidate{overload: o, args: o.Args, casts: u})
+			candidates = append(candidates, &candidate{overload: o, args: o.Args, resolution: r})
 		}
 	}
 	choose := func(c *candidate) (*Bound, error) {
@@ -499,8 +504,8 @@ func castAsFunction(name string, from *T) *Bound {
 }
 
 // Rebind rebuilds a Bound that another node has resolved, from the function's or operator's OID and the Bound's
-// argument types.
-func Rebind(oid OID, operator bool, args []*T) (*Bound, error) {
+// argument types and result collation.
+func Rebind(oid OID, operator bool, args []*T, result *Collation) (*Bound, error) {
 	find := FunctionByOID
 	if operator {
 		find = OperatorByOID
@@ -514,5 +519,6 @@ func Rebind(oid OID, operator bool, args []*T) (*Bound, error) {
 		return nil, pgerror.Newf(pgerror.UndefinedFunction, "function with OID %d does not take %d arguments",
 			oid, len(args))
 	}
+	c.resolution.Collation = result
 	return bind(c, args, false)
 }

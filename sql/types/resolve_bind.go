@@ -2,7 +2,6 @@ package types
 
 import (
 	"cmp"
-	"slices"
 )
 
 // bind builds the Bound for the chosen candidate.
@@ -49,10 +48,8 @@ func bind(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 		}
 		b.Return = RecordOf(fields)
 	}
-	if slices.ContainsFunc(args, (*T).hasCollation) {
-		if err := b.collate(args); err != nil {
-			return nil, err
-		}
+	if err := b.collate(c.resolution, args); err != nil {
+		return nil, err
 	}
 	addEvaluation(b, c)
 	b.addGuard()

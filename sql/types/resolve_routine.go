@@ -52,7 +52,7 @@ func bindRoutine(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 	}
 	call := &RoutineCall{Function: o.OID, Args: slices.Clone(b.Args)}
 	for i, t := range o.ReturnTypes {
-		call.Columns = append(call.Columns, Field{Name: o.ReturnNames[i], Type: t})
+		call.Columns = append(call.Columns, Field{Name: o.ReturnNames[i], Type: t.OrCollation(c.resolution.Collation)})
 	}
 	if call.Columns != nil {
 		b.Return = RecordOf(call.Columns)
@@ -60,12 +60,9 @@ func bindRoutine(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 	call.Return = b.Return
 	b.RoutineName, o.Name = o.Name, "routine "+strconv.FormatUint(uint64(o.OID), 10)
 	b.callRoutine(call)
-	if slices.ContainsFunc(args, (*T).hasCollation) {
-		err = b.collate(args)
-		call.Args = slices.Clone(b.Args)
-		return b, err
-	}
-	return b, nil
+	err = b.collate(c.resolution, args)
+	call.Args = slices.Clone(b.Args)
+	return b, err
 }
 
 // resolveAll returns the concrete types for a list of declared types.

@@ -330,7 +330,7 @@ func defineLikes() {
 				define(prefix+infix+suffix, func(ctx *Context, a []Datum) (Datum, error) {
 					text, pattern := a[0].S, a[1].S
 					if ignoreCase {
-						text, pattern = ctx.Collation.lower(text), ctx.Collation.lower(pattern)
+						text, pattern = ctx.Collation.Lower(text), ctx.Collation.Lower(pattern)
 					}
 					matched, err := Like(ctx.Statement(), text, pattern, bytewise)
 					return Bool(matched != negated), err

@@ -67,7 +67,7 @@ type T struct {
 	Schema string
 	// Enum has the labels of an enum type, and is nil for other types.
 	Enum *Enum
-	// Collation orders strings, including those in an array. Nil is the default collation. ExplicitCollation is set if
+	// Collation orders strings, including those in an array. Nil sorts by bytes. ExplicitCollation is set if
 	// it comes from a COLLATE clause in the expression rather than from a column.
 	Collation         *Collation
 	ExplicitCollation bool

@@ -165,7 +165,7 @@ func ArrayTypeOf(t *T) *T {
 		}
 		return &T{
 			OID: t.ArrayOID, Family: ArrayFamily, Name: "_" + t.Name, SQLName: t.SQLName + "[]", Typmod: t.Typmod,
-			Size: -1, Category: 'A', Elem: t,
+			Size: -1, Category: 'A', Elem: t, Collation: t.Collation, ExplicitCollation: t.ExplicitCollation,
 		}
 	}
 	if array.Elem != t {

@@ -51,7 +51,7 @@ func (r *reader) column(relation catalog.Relation, number int, c *catalog.Column
 	domainCatalog, domainSchema, domainName := r.typeNames(domain)
 	notNull := c.NotNull || domain != nil && domain.NotNull
 	collation := [3]types.Datum{types.DNull, types.DNull, types.DNull}
-	if k := c.Type.Collation; k != nil {
+	if k := c.Type.Collation; !k.IsDefault() {
 		collation = [3]types.Datum{r.database, types.String(catalog.PgCatalogSchemaName), types.String(k.Name)}
 		if defined, ok := r.Descriptor(catalog.ID(k.OID)).(*catalog.Collation); ok {
 			collation[1], collation[2] = r.SchemaName(defined.Schema), types.String(defined.Name)

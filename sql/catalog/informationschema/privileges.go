@@ -30,7 +30,8 @@ func (r *reader) forOwner(d catalog.Descriptor, text string) types.Datum {
 	return systemtable.TextOrNull(text)
 }
 
-const anyPrivilege = ^catalog.Privileges(0)
+// anyPrivilege omits MAINTAIN, which the standard does not have.
+const anyPrivilege = ^catalog.MayMaintain
 
 func enabledRolesRows(s *systemtable.Scan) error {
 	r, err := newReader(s)
@@ -55,11 +56,11 @@ func applicableRolesRows(s *systemtable.Scan) error {
 	for _, member := range roles {
 		groups := member.MemberOf
 		if member.Name == s.Resolver.CurrentDatabase().Owner {
-			groups = append(slices.Clip(groups), catalog.DatabaseOwnerRoleName)
+			groups = append(slices.Clip(groups), catalog.RoleGrant{Role: catalog.DatabaseOwnerRoleName})
 		}
 		for _, group := range groups {
 			if r.rights.Has(member.Name) {
-				s.Emit(types.String(member.Name), types.String(group), yesOrNo(slices.Contains(member.AdminOf, group)))
+				s.Emit(types.String(member.Name), types.String(group.Role), yesOrNo(group.Admin))
 			}
 		}
 	}

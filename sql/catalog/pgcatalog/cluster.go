@@ -1,9 +1,7 @@
 package pgcatalog
 
 import (
-	"cmp"
 	"math"
-	"slices"
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -15,7 +13,7 @@ import (
 var clusterTables = map[string]systemtable.Definition{
 	"pg_database": {
 		Columns: `oid datname datdba encoding datlocprovider datistemplate datallowconn datconnlimit dattablespace
-			datcollate datctype datacl datfrozenxid datminmxid`,
+			datcollate datctype datacl datfrozenxid datminmxid daticulocale datlocale datcollversion dathasloginevt`,
 		Rows: databaseRows,
 	},
 	"pg_authid": {
@@ -37,7 +35,7 @@ var clusterTables = map[string]systemtable.Definition{
 			return userRows(s, func(r *catalog.Role) string { return r.Password })
 		}},
 	"pg_group":         {Columns: "groname grosysid grolist", Rows: groupRows},
-	"pg_auth_members":  {Columns: "roleid member grantor admin_option", Rows: memberRows},
+	"pg_auth_members":  {Columns: "oid roleid member grantor admin_option inherit_option set_option", Rows: memberRows},
 	"pg_shdescription": {Columns: "objoid classoid description", Rows: sharedDescriptionRows},
 	"pg_tablespace":    {Columns: "oid spcname spcowner", Rows: tablespaceRows},
 	"pg_settings": {
@@ -52,7 +50,7 @@ var clusterTables = map[string]systemtable.Definition{
 	},
 	"pg_cursors": {Columns: "name statement is_holdable is_binary is_scrollable creation_time", Rows: cursorRows},
 	"pg_prepared_statements": {
-		Columns: "name statement prepare_time parameter_types from_sql generic_plans custom_plans",
+		Columns: "name statement prepare_time parameter_types from_sql generic_plans custom_plans result_types",
 		Rows:    preparedStatementRows,
 	},
 	"pg_prepared_xacts": {Columns: "transaction gid prepared owner database", Rows: preparedTransactionRows},
@@ -82,9 +80,12 @@ func databaseRows(s *systemtable.Scan) error {
 		if d.ConnLimit != nil {
 			limit = int64(*d.ConnLimit)
 		}
-		s.Emit(systemtable.ID(d.ID), types.String(d.Name), systemtable.ID(owners[d.Owner]), types.Int(utf8), char('c'),
-			types.Bool(d.IsTemplate), types.Bool(!d.RefusesConnections), types.Int(limit), types.Int(defaultTablespace),
-			types.String("C"), types.String("C"), grantsOf(d), frozen, types.Int(1))
+		s.Emit(systemtable.ID(d.ID), types.String(d.Name), systemtable.ID(owners[d.Owner]), types.Int(utf8),
+			char(d.Locale.Provider),
+			types.Bool(d.IsTemplate), types.Bool(!d.RefusesConnections), types.Int(limit),
+			types.Int(defaultTablespace), types.String(d.Locale.Collate), types.String(d.Locale.CType), grantsOf(s, d),
+			frozen, types.Int(1), systemtable.TextOrNull(d.Locale.Name), systemtable.TextOrNull(d.Locale.Name),
+			systemtable.TextOrNull(d.Collation().Version()), types.Bool(d.HasLoginTriggers()))
 	}
 	return nil
 }
@@ -159,8 +160,10 @@ func groupRows(s *systemtable.Scan) error {
 		}
 		var members []catalog.ID
 		for _, r := range roles {
-			if slices.Contains(r.MemberOf, g.Name) {
-				members = append(members, r.ID)
+			for _, m := range r.MemberOf {
+				if m.Role == g.Name {
+					members = append(members, r.ID)
+				}
 			}
 		}
 		s.Emit(types.String(g.Name), systemtable.ID(g.ID),
@@ -180,9 +183,8 @@ func memberRows(s *systemtable.Scan) error {
 	}
 	for _, r := range roles {
 		for _, g := range r.MemberOf {
-			grantor := cmp.Or(r.Grantors[ids[g]], catalog.BootstrapSuperuserID)
-			s.Emit(systemtable.ID(ids[g]), systemtable.ID(r.ID), systemtable.ID(grantor),
-				types.Bool(slices.Contains(r.AdminOf, g)))
+			s.Emit(systemtable.ID(g.OID), systemtable.ID(ids[g.Role]), systemtable.ID(r.ID),
+				systemtable.ID(ids[g.Grantor]), types.Bool(g.Admin), types.Bool(g.Inherit), types.Bool(g.Set))
 		}
 	}
 	return nil
@@ -288,9 +290,13 @@ func preparedStatementRows(s *systemtable.Scan) error {
 		return nil
 	}
 	for _, p := range s.Session.PreparedStatements() {
+		results := types.DNull
+		if p.Results != nil {
+			results = systemtable.Integers(types.ArrayTypeOf(types.Regtype), p.Results)
+		}
 		s.Emit(types.String(p.Name), types.String(p.Statement), types.Int(p.Prepared),
 			systemtable.Integers(types.ArrayTypeOf(types.Regtype), p.Parameters), types.Bool(p.FromSQL),
-			types.Int(p.GenericPlans), types.Int(p.CustomPlans))
+			types.Int(p.GenericPlans), types.Int(p.CustomPlans), results)
 	}
 	return nil
 }

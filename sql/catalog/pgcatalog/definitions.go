@@ -106,19 +106,6 @@ func userCastRows(s *systemtable.Scan) error {
 	})
 }
 
-func userCollationRows(s *systemtable.Scan) error {
-	const utf8Encoding = 6
-	return eachDefinition(s, func(f *catalog.Collation, owner catalog.ID) {
-		c := f.Rules
-		encoding, order, letters, icu := int64(utf8Encoding), types.String(c.Locale), types.String(c.CType), types.DNull
-		if c.Provider == 'i' {
-			encoding, order, letters, icu = -1, types.DNull, types.DNull, order
-		}
-		s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(f.Schema), systemtable.ID(owner),
-			char(c.Provider), types.Bool(!c.Nondeterministic), types.Int(encoding), order, letters, icu)
-	})
-}
-
 func emitRange(s *systemtable.Scan, t *types.T, difference types.OID) {
 	s.Emit(systemtable.OID(t.OID), systemtable.OID(t.Subtype.OID), systemtable.OID(t.Multirange.OID),
 		systemtable.OID(t.Subtype.CollationOID()),

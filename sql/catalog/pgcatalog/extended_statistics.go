@@ -52,9 +52,8 @@ func statisticsObjectRows(s *systemtable.Scan) error {
 	}
 	for _, t := range all {
 		for _, o := range t.Statistics {
-			target := cmp.Or(o.Target, new(int32(-1)))
 			s.Emit(systemtable.ID(o.OID), systemtable.ID(t.ID), types.String(o.Name), systemtable.ID(o.Schema),
-				systemtable.ID(owners[o.Owner]), types.Int(int64(*target)),
+				systemtable.ID(owners[o.Owner]), statisticsTarget(s, o.Target, -1),
 				systemtable.Integers(types.Int2Vector, t.AttributeNumbers(o.Columns)),
 				kindsOf(&o),
 				catalog.NodeTreeOf(o.Expressions))

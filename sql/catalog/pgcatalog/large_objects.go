@@ -22,7 +22,7 @@ func largeObjectRows(s *systemtable.Scan) error {
 	return s.Session.EachLargeObject(s.Ctx, func(o *catalog.LargeObject) error {
 		acl := types.DNull
 		if o.Granted {
-			acl = aclArray(o.Grants)
+			acl = aclArray(s, o.Grants)
 		}
 		s.Emit(systemtable.ID(o.ID), systemtable.ID(roles[o.Owner]), acl)
 		return s.Err()

@@ -16,7 +16,8 @@ var monitoringTables = map[string]systemtable.Definition{
 		Rows: databaseStatRows,
 	},
 	"pg_hba_file_rules": {
-		Columns: "line_number type database user_name address netmask auth_method options", Rows: authenticationRows,
+		Columns: "line_number type database user_name address netmask auth_method options rule_number",
+		Rows:    authenticationRows,
 	},
 	"pg_stat_ssl": {Columns: "pid ssl version cipher bits client_dn client_serial issuer_dn", Rows: sslRows},
 	"pg_stat_xact_user_tables": {
@@ -49,10 +50,10 @@ func authenticationRows(s *systemtable.Scan) error {
 	if s.Session == nil {
 		return nil
 	}
-	for _, r := range s.Session.AuthenticationRules() {
+	for i, r := range s.Session.AuthenticationRules() {
 		s.Emit(types.Int(int64(r.Line)), types.String(r.Type), textsOrNull(r.Databases), textsOrNull(r.Users),
 			systemtable.TextOrNull(r.Address), systemtable.TextOrNull(r.Netmask), systemtable.TextOrNull(r.Method),
-			textsOrNull(r.Options))
+			textsOrNull(r.Options), types.Int(int64(i+1)))
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-// Package pgcatalog implements pg_catalog: the system catalogs of PostgreSQL 15, to the extent that psql, pg_dump,
+// Package pgcatalog implements pg_catalog: the system catalogs of PostgreSQL 15 to 17, as far as psql, pg_dump,
 // drivers and ORMs query them. Each catalog is a virtual table over the descriptors of sql/catalog. Importing the
 // package registers the tables.
 //

@@ -13,11 +13,12 @@ import (
 var progressTables = map[string]systemtable.Definition{
 	"pg_stat_progress_analyze": progressView("phase", phaseOf, "ANALYZE"),
 	"pg_stat_progress_vacuum":  progressView("phase", phaseOf, "VACUUM"),
-	"pg_stat_progress_copy": progressView("command type bytes_processed bytes_total tuples_processed",
+	"pg_stat_progress_copy": progressView("command type bytes_processed bytes_total tuples_processed tuples_skipped",
 		func(p *catalog.Progress) []types.Datum {
 			// COPY always uses the client's connection, whose total is reported as 0 because it is unknown.
 			return []types.Datum{
 				types.String(p.Command), types.String("PIPE"), types.Int(p.Bytes), types.Int(0), types.Int(p.Rows),
+				types.Int(p.Skipped),
 			}
 		}, "COPY"),
 	"pg_stat_progress_create_index": progressView("index_relid command phase tuples_done",

@@ -18,7 +18,7 @@ var publicationTables = map[string]systemtable.Definition{
 	"pg_publication_tables":    {Columns: "pubname schemaname tablename attnames rowfilter", Rows: publishedTableRows},
 	"pg_replication_slots": {
 		Columns: `slot_name plugin slot_type datoid database temporary active active_pid restart_lsn confirmed_flush_lsn
-			wal_status two_phase xmin catalog_xmin safe_wal_size`,
+			wal_status two_phase xmin catalog_xmin safe_wal_size conflicting failover synced invalidation_reason`,
 		Rows: replicationSlotRows,
 	},
 	"pg_stat_replication": {
@@ -104,17 +104,18 @@ func replicationSlotRows(s *systemtable.Scan) error {
 	}
 	slots, err := s.Session.ReplicationSlots(s.Ctx)
 	for _, slot := range slots {
-		database, status, restart := types.DNull, "reserved", slot.Confirmed
+		database, status, restart, reason := types.DNull, "reserved", slot.Confirmed, types.DNull
 		if d := s.Descriptor(slot.Database); d != nil {
 			database = types.String(d.Head().Name)
 		}
 		if slot.Lost {
-			status, restart = "lost", 0
+			status, restart, reason = "lost", 0, types.String("wal_removed")
 		}
 		s.Emit(types.String(slot.Name), types.String(slot.Plugin), types.String("logical"),
 			systemtable.ID(slot.Database), database, types.Bool(slot.Temporary), types.Bool(slot.PID != 0),
 			types.Datum{I: int64(slot.PID), Null: slot.PID == 0}, lsn(restart), lsn(slot.Confirmed),
-			types.String(status), types.Bool(false), types.DNull, types.DNull, types.DNull)
+			types.String(status), types.Bool(false), types.DNull, types.DNull, types.DNull, types.Bool(false),
+			types.Bool(false), types.Bool(false), reason)
 	}
 	return err
 }

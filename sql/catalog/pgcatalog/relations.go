@@ -137,9 +137,9 @@ var sharedCatalogs = []string{
 }
 
 // appendClasses appends the row of a relation and, for a table, the rows of its indexes. counters may be nil.
-func appendClasses(rows []class, r catalog.Relation, counters *catalog.RowCounters) []class {
+func appendClasses(s *systemtable.Scan, rows []class, r catalog.Relation, counters *catalog.RowCounters) []class {
 	h := r.Head()
-	c := class{id: h.ID, name: h.Name, schema: r.SchemaOf(), owner: h.Owner, acl: grantsOf(r)}
+	c := class{id: h.ID, name: h.Name, schema: r.SchemaOf(), owner: h.Owner, acl: grantsOf(s, r)}
 	if catalog.HasRowType(r) {
 		c.rowType = catalog.RowTypeID(h.ID)
 	}
@@ -209,7 +209,7 @@ func classRows(s *systemtable.Scan) error {
 	}
 	var rows []class
 	for _, r := range all {
-		rows = appendClasses(rows[:0], r, counters[r.Head().ID])
+		rows = appendClasses(s, rows[:0], r, counters[r.Head().ID])
 		if rows[0].kind == 'r' || rows[0].kind == 'm' {
 			rows[0].frozen = frozen
 		}
@@ -237,7 +237,7 @@ func classRows(s *systemtable.Scan) error {
 
 // grantsOf returns the ACL of an object, or NULL if it has the default privileges. The initial schemas of a database
 // and the system's relations always show their ACL.
-func grantsOf(d catalog.Descriptor) types.Datum {
+func grantsOf(s *systemtable.Scan, d catalog.Descriptor) types.Datum {
 	initial := false
 	switch d := d.(type) {
 	case *catalog.Schema:
@@ -248,7 +248,7 @@ func grantsOf(d catalog.Descriptor) types.Datum {
 	if !d.Head().Granted && !initial {
 		return types.DNull
 	}
-	return aclArray(catalog.GrantsOf(d))
+	return aclArray(s, catalog.GrantsOf(d))
 }
 
 // textsOrNull returns an array of texts, or NULL if there are none.
@@ -278,9 +278,10 @@ func sizeOf(t *catalog.RowCounters) (pages, rows float64) {
 func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.Column, ofIndex bool) bool {
 	if c.Dropped {
 		return s.Emit(systemtable.ID(relation), types.String(catalog.DroppedColumnName(number)), types.Int(0),
-			types.Int(0), types.Int(int64(c.Type.Size)), types.Int(int64(number)), types.Int(0), types.Int(-1),
-			types.Int(-1), types.Bool(byValue(c.Type)), char(alignment(c.Type)), char(catalog.DefaultStorage(c.Type)),
-			types.Bool(false), types.Bool(false), types.String(""), types.String(""), types.Bool(true),
+			statisticsTarget(s, nil, 0), types.Int(int64(c.Type.Size)), types.Int(int64(number)), types.Int(0),
+			types.Int(-1), types.Int(-1), types.Bool(byValue(c.Type)), char(alignment(c.Type)),
+			char(catalog.DefaultStorage(c.Type)), types.Bool(false), types.Bool(false), types.String(""),
+			types.String(""), types.Bool(true),
 			types.Bool(true), types.Int(0), types.DNull, types.Int(0), types.String(""), types.DNull,
 			types.Bool(false), types.DNull)
 	}
@@ -295,15 +296,15 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 		identity = "d"
 	}
 	hasDefault := !ofIndex && (c.Default != "" && c.Identity == catalog.NoIdentity || c.Generated != "")
-	target := int32(-1)
+	target := statisticsTarget(s, nil, -1)
 	if number < 0 {
-		target = 0
-	} else if c.StatisticsTarget != nil && (!ofIndex || c.Computed != "") {
-		target = *c.StatisticsTarget
+		target = statisticsTarget(s, nil, 0)
+	} else if !ofIndex || c.Computed != "" {
+		target = statisticsTarget(s, c.StatisticsTarget, -1)
 	}
 	acl := types.DNull
 	if len(c.Grants) > 0 && !ofIndex {
-		acl = aclArray(c.Grants)
+		acl = aclArray(s, c.Grants)
 	}
 	origin := c.Inherited
 	if ofIndex {
@@ -321,13 +322,24 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 		dimensions = 1
 	}
 	return s.Emit(systemtable.ID(relation), types.String(c.Name), systemtable.OID(c.Type.DeclaredOID()),
-		types.Int(int64(target)), types.Int(int64(c.Type.Size)), types.Int(int64(number)), types.Int(int64(dimensions)),
+		target, types.Int(int64(c.Type.Size)), types.Int(int64(number)), types.Int(int64(dimensions)),
 		types.Int(-1), types.Int(declaredTypmod(c.Type)), types.Bool(byValue(c.Type)), char(alignment(c.Type)),
 		char(cmp.Or(c.Storage, catalog.DefaultStorage(c.Type))), types.Bool(c.NotNull && !ofIndex),
 		types.Bool(hasDefault), types.String(identity),
 		types.String(generated), types.Bool(false), types.Bool(!origin.OnlyInherited),
 		systemtable.OID(c.Type.CollationOID()), acl, types.Int(int64(origin.InheritCount)),
 		compression, options, types.Bool(!missing.Null), missing)
+}
+
+// statisticsTarget shows a target that may be unset. That is NULL since PostgreSQL 17, and the given number before.
+func statisticsTarget(s *systemtable.Scan, target *int32, unset int64) types.Datum {
+	switch {
+	case target != nil && *target >= 0:
+		return types.Int(int64(*target))
+	case s.Resolver.Version().Major() >= 17:
+		return types.DNull
+	}
+	return types.Int(unset)
 }
 
 // missingValue returns pg_attribute.attmissingval.
@@ -503,7 +515,7 @@ func namespaceRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, x := range schemas {
-		s.Emit(systemtable.ID(x.ID), types.String(x.Name), systemtable.ID(owners[x.Owner]), grantsOf(x))
+		s.Emit(systemtable.ID(x.ID), types.String(x.Name), systemtable.ID(owners[x.Owner]), grantsOf(s, x))
 	}
 	return nil
 }
@@ -519,7 +531,7 @@ func initialPrivilegeRows(s *systemtable.Scan) error {
 		return err
 	}
 	row := func(class catalog.Catalog, d catalog.Descriptor) {
-		if acl := grantsOf(d); !acl.Null {
+		if acl := grantsOf(s, d); !acl.Null {
 			s.Emit(systemtable.ID(d.Head().ID), class.Datum(), types.Int(0), char('i'), acl)
 		}
 	}

@@ -126,7 +126,7 @@ func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) err
 		types.Bool(f.Strict), types.Bool(f.ReturnsSet), char(f.Volatility), char(cmp.Or(f.Parallel, 'u')),
 		types.Int(int64(len(o.Args))), types.Int(int64(len(defaults))), systemtable.OID(o.Return.DeclaredOID()),
 		argumentTypes(o), typeList, modeList, textsOrNull(names), catalog.NodeTreeOf(defaults),
-		types.String(source), systemtable.TextOrNull(f.Library), body, textsOrNull(f.Settings), grantsOf(f))
+		types.String(source), systemtable.TextOrNull(f.Library), body, textsOrNull(f.Settings), grantsOf(s, f))
 	return nil
 }
 

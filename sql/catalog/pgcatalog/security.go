@@ -53,16 +53,21 @@ func defaultACLRows(s *systemtable.Scan) error {
 	}
 	for _, p := range s.Resolver.CurrentDatabase().DefaultPrivileges {
 		s.Emit(systemtable.ID(p.OID), systemtable.ID(roles[p.Role]), systemtable.ID(p.Schema), char(p.Class),
-			aclArray(p.Grants))
+			aclArray(s, p.Grants))
 	}
 	return nil
 }
 
 // aclArray returns an ACL as an aclitem[].
-func aclArray(acl catalog.ACL) types.Datum {
-	items := make([]types.Datum, len(acl))
-	for i, g := range acl {
-		items[i] = types.String(g.String())
+func aclArray(s *systemtable.Scan, acl catalog.ACL) types.Datum {
+	var items []types.Datum
+	for _, g := range acl {
+		if s.Resolver.Version().Major() < 17 {
+			g.Privileges &^= catalog.MayMaintain
+		}
+		if g.Privileges != 0 {
+			items = append(items, types.String(g.String()))
+		}
 	}
 	return types.ArrayOf(types.NewArray(types.ACLItem, items))
 }

@@ -24,14 +24,14 @@ var statisticsTables = map[string]systemtable.Definition{
 	"pg_stat_all_tables":  {Columns: tableStatColumns, Lookups: "relid relname", Rows: tableStatRows},
 	"pg_stat_user_tables": {Columns: tableStatColumns, Lookups: "relid relname", Rows: tableStatRows},
 	"pg_stat_all_indexes": {
-		Columns: "relid indexrelid schemaname relname indexrelname idx_scan",
+		Columns: "relid indexrelid schemaname relname indexrelname idx_scan last_idx_scan",
 		Lookups: "relid indexrelid relname indexrelname", Rows: indexStatRows,
 	},
 }
 
 const tableStatColumns = `relid schemaname relname n_tup_ins n_tup_upd n_tup_del n_live_tup n_mod_since_analyze
 	last_analyze last_autoanalyze analyze_count autoanalyze_count n_dead_tup last_vacuum last_autovacuum vacuum_count
-	autovacuum_count seq_scan idx_scan`
+	autovacuum_count seq_scan idx_scan last_seq_scan last_idx_scan`
 
 // eachColumn calls f for each visible column that has statistics, until f returns false.
 func eachColumn(
@@ -152,11 +152,11 @@ func tableStatRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
-	scans := scanCounts(s, "seq_scan", "idx_scan")
+	scans := scanCounts(s, "seq_scan", "idx_scan", "last_seq_scan", "last_idx_scan")
 	for _, t := range all {
-		indexScans := types.DNull
+		var indexScans catalog.ScanCount
 		for _, ix := range t.AllIndexes() {
-			indexScans = types.Int(indexScans.I + scans[ix.OID])
+			indexScans = indexScans.Plus(scans[ix.OID])
 		}
 		n := counters[t.ID]
 		if n == nil {
@@ -166,13 +166,14 @@ func tableStatRows(s *systemtable.Scan) error {
 			types.Int(n.Updated), types.Int(n.Deleted), types.Int(n.Live), types.Int(n.Modified), timeOf(n.Analyzed),
 			timeOf(n.AutoAnalyzed), types.Int(n.Analyses), types.Int(n.AutoAnalyses), types.Int(n.Unindexed),
 			timeOf(n.Vacuumed), timeOf(n.AutoVacuumed), types.Int(n.Vacuums), types.Int(n.AutoVacuums),
-			types.Int(scans[t.ID]), indexScans)
+			types.Int(scans[t.ID].Count), types.Datum{I: indexScans.Count, Null: len(t.AllIndexes()) == 0},
+			nullIfZero(scans[t.ID].Last), nullIfZero(indexScans.Last))
 	}
 	return nil
 }
 
 // scanCounts asks the nodes for their counts of scans, if the query uses one of the named columns.
-func scanCounts(s *systemtable.Scan, columns ...string) map[catalog.ID]int64 {
+func scanCounts(s *systemtable.Scan, columns ...string) map[catalog.ID]catalog.ScanCount {
 	if s.Session == nil || !s.Uses(columns...) {
 		return nil
 	}
@@ -181,14 +182,14 @@ func scanCounts(s *systemtable.Scan, columns ...string) map[catalog.ID]int64 {
 
 func indexStatRows(s *systemtable.Scan) error {
 	all, err := s.Tables()
-	scans := scanCounts(s, "idx_scan")
+	scans := scanCounts(s, "idx_scan", "last_idx_scan")
 	for _, t := range all {
 		if t.IsPartitioned() {
 			continue
 		}
 		for _, ix := range t.AllIndexes() {
 			s.Emit(systemtable.ID(t.ID), systemtable.ID(ix.OID), s.SchemaName(t.Schema), types.String(t.Name),
-				types.String(ix.Name), types.Int(scans[ix.OID]))
+				types.String(ix.Name), types.Int(scans[ix.OID].Count), nullIfZero(scans[ix.OID].Last))
 		}
 	}
 	return err

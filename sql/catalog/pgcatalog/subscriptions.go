@@ -1,6 +1,8 @@
 package pgcatalog
 
 import (
+	"cmp"
+
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -10,13 +12,14 @@ import (
 var subscriptionTables = map[string]systemtable.Definition{
 	"pg_subscription": {
 		Columns: `oid subdbid subskiplsn subname subowner subenabled subbinary substream subtwophasestate
-			subdisableonerr subconninfo subslotname subsynccommit subpublications`,
+			subdisableonerr subconninfo subslotname subsynccommit subpublications subpasswordrequired subrunasowner
+			subfailover suborigin`,
 		Rows: subscriptionRows,
 	},
 	"pg_subscription_rel": {Columns: "srsubid srrelid srsubstate srsublsn", Rows: subscribedTableRows},
 	"pg_stat_subscription": {
 		Columns: `subid subname pid received_lsn last_msg_send_time last_msg_receipt_time latest_end_lsn
-			latest_end_time`,
+			latest_end_time worker_type`,
 		Rows: subscriptionWorkerRows,
 	},
 	"pg_stat_subscription_stats": {
@@ -57,10 +60,16 @@ func subscriptionRows(s *systemtable.Scan) error {
 		return err
 	}
 	return eachSubscription(s, func(d *catalog.Database, b *catalog.Subscription, state *catalog.SubscriptionState) {
+		origin := "any"
+		if b.MultiLeader {
+			origin = "none"
+		}
 		s.Emit(systemtable.ID(b.OID), systemtable.ID(d.ID), types.Int(int64(state.Skip)), types.String(b.Name),
-			systemtable.ID(owners[b.Owner]), types.Bool(b.Enabled), types.Bool(b.Binary), types.Bool(false), char('d'),
+			systemtable.ID(owners[b.Owner]), types.Bool(b.Enabled), types.Bool(b.Binary),
+			char(cmp.Or(b.Streaming, 'f')), char('d'),
 			types.Bool(b.DisableOnError), types.String(b.Connection), systemtable.TextOrNull(b.Slot),
-			types.String(b.SynchronousCommit), textsOrNull(b.Publications))
+			types.String(b.SynchronousCommit), textsOrNull(b.Publications), types.Bool(!b.PasswordOptional),
+			types.Bool(false), types.Bool(false), types.String(origin))
 	})
 }
 
@@ -85,7 +94,7 @@ func subscriptionWorkerRows(s *systemtable.Scan) error {
 	return eachSubscription(s, func(_ *catalog.Database, b *catalog.Subscription, state *catalog.SubscriptionState) {
 		s.Emit(systemtable.ID(b.OID), types.String(b.Name), nullIfZero(state.PID), nullIfZero(state.Received),
 			nullIfZero(state.SendTime), nullIfZero(state.ReceiptTime), nullIfZero(state.Confirmed),
-			nullIfZero(state.ConfirmTime))
+			nullIfZero(state.ConfirmTime), types.Datum{S: "apply", Null: state.PID == 0})
 	})
 }
 

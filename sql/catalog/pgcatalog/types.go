@@ -31,7 +31,7 @@ var typeTables = map[string]systemtable.Definition{
 	"pg_am":    {Columns: "oid amname amhandler amtype", Rows: methodRows},
 	"pg_collation": {
 		Columns: "oid collname collnamespace collowner collprovider collisdeterministic collencoding collcollate " +
-			"collctype colliculocale",
+			"collctype colliculocale colllocale collversion",
 		Lookups: "oid", Rows: collationRows,
 	},
 	"pg_conversion": {
@@ -129,7 +129,7 @@ func userTypeRows(s *systemtable.Scan) error {
 			if id != 0 && s.WantsID(0, id) {
 				io, typmod, acl := inputOutput(t), int64(-1), types.DNull
 				if id == d.ID {
-					acl = grantsOf(d)
+					acl = grantsOf(s, d)
 				}
 				dimensions := int64(0)
 				if kind == 'd' {
@@ -273,21 +273,32 @@ func methodRows(s *systemtable.Scan) error {
 }
 
 func collationRows(s *systemtable.Scan) error {
-	for _, c := range slices.Concat(
-		[]*types.Collation{{OID: types.DefaultCollationOID, Name: "default", Provider: 'd'}}, types.Collations(),
-	) {
-		library, icu := types.DNull, types.DNull
+	emit := func(c *types.Collation, name string, schema, owner catalog.ID) {
+		const utf8 = 6
+		encoding, order, letters, locale := int64(-1), types.DNull, types.DNull, types.DNull
 		switch c.Provider {
-		case 'c':
-			library = types.String(c.Name)
-		case 'i':
-			icu = types.String(strings.TrimSuffix(c.Name, "-x-icu"))
+		case types.LibcProvider:
+			order, letters = types.String(c.Locale), types.String(c.CType)
+			if c.IsUserDefined() || strings.Contains(c.Locale, ".") {
+				encoding = utf8
+			}
+		case types.BuiltinProvider:
+			encoding, locale = utf8, types.String(c.Locale)
+		case types.ICUProvider:
+			locale = types.String(c.Locale)
 		}
 		if s.WantsID(0, catalog.ID(c.OID)) {
-			s.Emit(systemtable.OID(c.OID), types.String(c.Name), systemtable.ID(catalog.PgCatalogSchemaID),
-				systemtable.ID(catalog.BootstrapSuperuserID), char(c.Provider), types.Bool(c != types.Insensitive),
-				types.Int(-1), library, library, icu)
+			s.Emit(systemtable.OID(c.OID), types.String(name), systemtable.ID(schema), systemtable.ID(owner),
+				char(c.Provider), types.Bool(!c.Nondeterministic), types.Int(encoding), order, letters, locale, locale,
+				systemtable.TextOrNull(c.Version()))
 		}
 	}
-	return userCollationRows(s)
+	standard := types.CollationDefinition{OID: types.DefaultCollationOID, Name: "default", Provider: 'd'}
+	for _, c := range append([]*types.Collation{{CollationDefinition: standard}}, types.Collations()...) {
+		emit(c, c.Name, catalog.PgCatalogSchemaID, catalog.BootstrapSuperuserID)
+	}
+	return eachDefinition(s, func(f *catalog.Collation, owner catalog.ID) {
+		c, _ := f.Rules.Collation() // CREATE COLLATION has checked it.
+		emit(c, f.Name, f.Schema, owner)
+	})
 }

@@ -77,17 +77,35 @@ CREATE VIEW pg_timezone_abbrevs AS SELECT * FROM pg_catalog.pg_timezone_abbrevs(
 
 CREATE VIEW pg_timezone_names AS SELECT * FROM pg_catalog.pg_timezone_names();
 
-CREATE VIEW pg_stat_gssapi (pid, gss_authenticated, encrypted) AS
-SELECT pid, false, false FROM pg_stat_activity WHERE state IS NOT NULL;
+CREATE VIEW pg_stat_gssapi (pid, gss_authenticated, encrypted, credentials_delegated) AS
+SELECT pid, false, false, false FROM pg_stat_activity WHERE state IS NOT NULL;
 
 -- Cairn has no standby, archiver, background writer or PostgreSQL WAL, so their counters stay at zero.
 
-CREATE VIEW pg_stat_database_conflicts AS SELECT oid, datname, 0, 0, 0, 0, 0 FROM pg_database;
+CREATE VIEW pg_stat_database_conflicts (datid, datname, confl_tablespace, confl_lock, confl_snapshot, confl_bufferpin,
+    confl_deadlock, confl_active_logicalslot) AS
+SELECT oid, datname, 0, 0, 0, 0, 0, 0 FROM pg_database;
 
 CREATE VIEW pg_stat_archiver (archived_count, failed_count, stats_reset) AS SELECT 0, 0, pg_postmaster_start_time();
 
-CREATE VIEW pg_stat_bgwriter AS SELECT 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, pg_postmaster_start_time();
+CREATE VIEW pg_stat_checkpointer (num_timed, num_requested, restartpoints_timed, restartpoints_req, restartpoints_done,
+    write_time, sync_time, buffers_written, stats_reset) AS
+SELECT 0, 0, 0, 0, 0, 0, 0, 0, pg_postmaster_start_time();
+
+CREATE VIEW pg_stat_bgwriter (checkpoints_timed, checkpoints_req, checkpoint_write_time, checkpoint_sync_time,
+    buffers_checkpoint, buffers_clean, maxwritten_clean, buffers_backend, buffers_backend_fsync, buffers_alloc,
+    stats_reset) AS
+SELECT 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, pg_postmaster_start_time();
 
 CREATE VIEW pg_stat_wal AS SELECT 0, 0, 0, 0, 0, 0, 0, 0, pg_postmaster_start_time();
 
 CREATE VIEW pg_stat_recovery_prefetch AS SELECT pg_postmaster_start_time(), 0, 0, 0, 0, 0, 0, 0, 0, 0;
+
+CREATE VIEW pg_wait_events (type, name, description) AS VALUES
+    ('Client', 'ClientRead', 'The session is idle until its client sends a message.'),
+    ('IPC', 'Admission', 'A new transaction is queued because the node is overloaded.'),
+    ('IPC', 'SafeSnapshot', 'A DEFERRABLE transaction is waiting for serializable writers to end.'),
+    ('Lock', 'advisory', 'Another session holds an advisory lock.'),
+    ('Lock', 'relation', 'Another transaction holds a conflicting lock on a table.'),
+    ('Lock', 'transactionid', 'Another transaction has written or locked a row.'),
+    ('Lock', 'tuple', 'Other transactions are ahead in the queue for a row.');

@@ -90,6 +90,9 @@ func between(t *types.T, v, low, high types.Datum) float64 {
 		at, from, to = v.Float(), low.Float(), high.Float()
 	case t.Family == types.DecimalFamily:
 		at, from, to = decimalOf(v), decimalOf(low), decimalOf(high)
+	case t.Family == types.BytesFamily && t.Collation.IsLinguistic():
+		v.S, low.S, high.S = t.SortKey(v.S), t.SortKey(low.S), t.SortKey(high.S)
+		fallthrough
 	case t.Family == types.BytesFamily && t.OID != types.JSONBOID && t.SortKey == nil:
 		shared := 0
 		for shared < len(low.S) && shared < len(high.S) && low.S[shared] == high.S[shared] {

@@ -1,7 +1,7 @@
 // Package systemtable builds the virtual tables of pg_catalog and information_schema from a list of their columns and
 // from functions that generate their rows.
 //
-//	columns.tsv (all columns in PostgreSQL 15)  ──┐
+//	columns.tsv (PostgreSQL's columns)          ──┐
 //	Definition (the columns that Cairn fills)   ──┼→ catalog.RegisterVirtual
 //	gaps.txt (the reason for each of the rest)  ──┘
 //
@@ -126,12 +126,13 @@ type Definition struct {
 
 // Register registers the tables that columnList describes, with the rows of definitions, and returns them by name. Each
 // line of columnList has these tab-separated fields: the table's OID, name and kind, and a column's name, type and NOT
-// NULL flag. gapList explains the tables and columns that definitions lack, in the format of parseGaps. Register panics
-// if the three do not agree.
+// NULL flag, optionally followed by the versions of PostgreSQL that have it. gapList explains the tables and columns
+// that definitions lack, in the format of parseGaps. Register panics if the three do not agree.
 func Register(schema, columnList, gapList string, definitions map[string]Definition) map[string]*catalog.Table {
 	tables := map[string]*catalog.Table{}
 	var t *catalog.Table
 	isView := false
+	var versions []string // for each column of t
 	gaps := parseGaps(gapList)
 	var problems []error
 	finish := func() {
@@ -142,7 +143,8 @@ func Register(schema, columnList, gapList string, definitions map[string]Definit
 			t.Virtual.IsView = isView
 			delete(definitions, t.Name)
 			catalog.RegisterVirtual(schema, t)
-			tables[t.Name] = t
+			defineVersions(t, d, versions)
+			tables[t.Name], versions = t, nil
 		}
 	}
 	for line := range strings.Lines(columnList) {
@@ -159,6 +161,7 @@ func Register(schema, columnList, gapList string, definitions map[string]Definit
 		if !ok {
 			panic(fmt.Sprintf("systemtable: column %s.%s has the unknown type %s", f[1], f[3], f[4]))
 		}
+		versions = append(versions, strings.Join(f[6:], ""))
 		t.Columns = append(t.Columns, catalog.Column{Name: f[3], Type: typ, NotNull: f[5] == "t",
 			StoredType: catalog.StoredType{OID: typ.OID, Typmod: -1}})
 	}
@@ -218,8 +221,25 @@ func define(t *catalog.Table, d Definition) {
 			}
 			return s.err
 		}}
-	if d.Query != "" {
-		t.Virtual.Query = completeQuery(t, d)
+}
+
+// defineVersions completes a registered table, and makes its descriptors for the older versions of PostgreSQL.
+func defineVersions(t *catalog.Table, d Definition, versions []string) {
+	for v := range types.PostgresVersions {
+		variant := t
+		if v > 0 {
+			if strings.Join(versions, "") == "" {
+				return
+			}
+			variant = catalog.Clone(t)
+			variant.Virtual, t.Virtual.Versions[v] = new(*t.Virtual), variant
+		}
+		for i, list := range versions {
+			variant.Columns[i].Hidden = list != "" && !strings.Contains(list, strconv.Itoa(v.Major()))
+		}
+		if d.Query != "" {
+			variant.Virtual.Query = completeQuery(variant, d)
+		}
 	}
 }
 

@@ -26,8 +26,8 @@ func Views(script string) map[string]Definition {
 func completeQuery(t *catalog.Table, d Definition) string {
 	supplied := strings.Fields(d.Columns)
 	var targets, aliases []string
-	for i, c := range t.Columns {
-		position := i
+	for _, c := range t.Columns {
+		position := t.AttributeNumber(c.ID) - 1
 		if len(supplied) > 0 {
 			position = slices.Index(supplied, c.Name)
 		}

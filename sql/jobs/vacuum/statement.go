@@ -197,15 +197,15 @@ func vacuumTargets(
 	return requests, nil
 }
 
-// mayMaintain reports whether the current user owns the table or the database, and may therefore analyze the table. If
+// mayMaintain reports whether the current user has the privilege MAINTAIN on the table or owns the database. If
 // not, it sends a warning.
 func mayMaintain(ctx context.Context, s feature.Session, t *catalog.Table, n *parser.Vacuum) (bool, error) {
 	rights, err := s.Rights(ctx)
-	if err != nil || rights.Owns(t) || rights.Owns(s.Transaction().CurrentDatabase()) {
+	if err != nil || rights.May(t, catalog.MayMaintain) || rights.Owns(s.Transaction().CurrentDatabase()) {
 		return err == nil, err
 	}
-	s.Notice("WARNING", pgerror.Warning, fmt.Sprintf("skipping \"%s\" --- only table or database owner can %s it",
-		t.Name, maintenanceVerb(n)))
+	s.Notice("WARNING", pgerror.Warning, fmt.Sprintf("permission denied to %s \"%s\", skipping it",
+		maintenanceVerb(n), t.Name))
 	return false, nil
 }
 

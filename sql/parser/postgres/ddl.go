@@ -176,11 +176,7 @@ func (c *converter) ddl(n *pg.Node) parser.Node {
 		for _, g := range s.GrantedRoles {
 			out.Granted = append(out.Granted, g.GetAccessPriv().GetPrivName())
 		}
-		for _, o := range c.options(s.Opt) {
-			if out.Admin = true; o.Name != "admin" {
-				c.unsupported("the option "+strings.ToUpper(o.Name)+" of a role membership", -1)
-			}
-		}
+		out.Options, out.Cascade = c.options(s.Opt), s.Behavior == pg.DropBehavior_DROP_CASCADE
 		return out
 	default:
 		return c.definition(n)

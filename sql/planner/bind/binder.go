@@ -137,6 +137,9 @@ func newBinder(c *Context) *binder {
 		}
 	}
 	b.body = bodyOverParameters(c.Routine, c.ParameterTypes)
+	if c.Resolver != nil {
+		b.Collation = c.Resolver.CurrentDatabase().Collation()
+	}
 	b.DisabledRewrites = c.DisabledRewrites
 	return b
 }

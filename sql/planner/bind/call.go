@@ -312,11 +312,11 @@ func (b *binder) resolveAmong(
 	if inUserSchema(e) {
 		written = e.Names[len(e.Names)-2] + "." + name
 	}
-	var casts types.UserCasts
+	r := b.builtInResolution()
 	if !e.BuiltIn && (b.stored == nil || b.calledFunction(e) != 0) {
-		casts = b.implicitCasts(typesOfScalars(values)...)
+		r = b.resolution(typesOfScalars(values)...)
 	}
-	bound, err := casts.ResolveAmong(functions, written, typesOfScalars(values), e.ArgumentNames, e.Variadic)
+	bound, err := r.ResolveAmong(functions, written, typesOfScalars(values), e.ArgumentNames, e.Variadic)
 	if err != nil {
 		return nil, b.unresolved(err, written, e)
 	}

@@ -69,7 +69,7 @@ func leftmost(e parser.Expression) parser.Position {
 func (b *binder) coerce(
 	s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
 ) (result plan.Scalar, ok bool, err error) {
-	from := s.Type()
+	from, to := s.Type(), to.OrCollation(b.Collation)
 	if row, ok := s.(*plan.RowOf); ok && to.IsNamedRow() && !from.IsNamedRow() {
 		if s, err = b.typeFields(row, to, context, at); err != nil {
 			return nil, false, err
@@ -110,7 +110,7 @@ func (b *binder) mayCastThroughText(context types.CastContext) bool {
 func (b *binder) castTo(
 	s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
 ) (result plan.Scalar, ok bool, err error) {
-	from := s.Type()
+	from, to := s.Type(), to.OrCollation(b.Collation)
 	if sameType(from, to) {
 		return s, true, nil
 	}
@@ -363,7 +363,7 @@ var withoutQuoting = strings.NewReplacer(`"`, "", `\`, "")
 
 // parameterAs infers the type of a parameter from its context. All uses of a parameter must infer the same type.
 func (b *binder) parameterAs(p *plan.Parameter, to *types.T, at parser.Position) (plan.Scalar, error) {
-	base := to.WithTypmod(-1).WithCollation(nil, false)
+	base := to.WithTypmod(-1).WithCollation(nil, false).OrCollation(b.Collation)
 	known := b.parameters[p.Index-1]
 	if known == nil {
 		b.parameters[p.Index-1] = base
@@ -405,7 +405,7 @@ func (b *binder) coerceList(list []plan.Scalar, to *types.T, at []parser.Positio
 // unify finds the common type of expressions and converts them to it.
 func (b *binder) unify(what string, list []plan.Scalar, at []parser.Position) ([]plan.Scalar, *types.T, error) {
 	ts := typesOfScalars(list)
-	t, err := b.implicitCasts(ts...).UnifyTypes(what, ts)
+	t, err := b.resolution(ts...).UnifyTypes(what, ts)
 	if err != nil {
 		return nil, nil, b.positioned(err, b.mismatch(ts, at))
 	}

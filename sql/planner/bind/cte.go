@@ -272,7 +272,7 @@ func (b *binder) recursiveTerms(s *scope, union *parser.SetOperation, bound *bou
 	for i, c := range left.columns {
 		ts[i] = b.TypeOf(c.id)
 		if ts[i].OID == types.UnknownOID {
-			ts[i] = types.Text
+			ts[i] = types.Text.OrCollation(b.Collation)
 		}
 		// MySQL converts the values of the recursive term to the types of the non-recursive term, so widen those types,
 		// for example from integer to bigint.
@@ -395,7 +395,7 @@ func (b *binder) overridingCollation(initial *types.T, step *queryColumn) *types
 	c := b.TypeOf(step.id).Collation
 	explicit := step.value != nil && step.value.Type().ExplicitCollation
 	if c != initial.Collation &&
-		(initial.Collation == nil && c.IsLinguistic() || initial.Collation != nil && explicit) {
+		(initial.Collation.IsDefault() && c.IsLinguistic() || !initial.Collation.IsDefault() && explicit) {
 		return c
 	}
 	return nil

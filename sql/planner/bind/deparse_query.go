@@ -76,7 +76,7 @@ func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string)
 		deparser: d, binder: b, aliases: map[*relation]string{}, columnAliases: map[parser.TableExpression][]string{},
 	}
 	d.names = func(id plan.ColumnID) string {
-		if d.onlyCondition && d.inSubquery == 0 && len(query.(*parser.Select).From) == 1 {
+		if d.onlyCondition && d.inSubquery == 0 && len(query.(*parser.Select).From) == 1 || b.trace.omitsQualifiers {
 			return types.QuoteIdentifier(b.label(id).column)
 		}
 		return p.columnName(columnName{b.trace.owners[id], b.label(id).column})
@@ -111,8 +111,21 @@ func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string)
 	if _, ok := query.(*parser.SetOperation); ok {
 		names = p.outputNames(query)
 	}
+	if d.store == nil && d.rule == nil && b.body == nil && b.c.Resolver.Version().Major() >= 16 && hasOneItem(query) {
+		b.trace.soleItemQuery = query
+	}
 	err = p.query(query, names, true)
 	return string(d.b), err
+}
+
+// hasOneItem reports whether a query reads one item of FROM that is not a join.
+func hasOneItem(query parser.Query) bool {
+	s, ok := query.(*parser.Select)
+	if !ok || len(s.From) != 1 {
+		return false
+	}
+	_, isJoin := s.From[0].(*parser.Join)
+	return !isJoin
 }
 
 // queryPrinter prints queries. It records a failure in err, which the caller checks at the end.
@@ -131,6 +144,7 @@ type queryPrinter struct {
 // query prints a query. names, if given, override the names of its result columns. visible is true if those names can
 // be seen from outside, so that each must be printed.
 func (p *queryPrinter) query(q parser.Node, names []string, visible bool) error {
+	defer p.trace.omitQualifiers(q == p.trace.soleItemQuery)()
 	level, inScope := p.level, p.inScope
 	switch x := q.(type) {
 	case *parser.Select:
@@ -327,6 +341,12 @@ func (p *queryPrinter) sortTarget(s *tracedSelect, i int) {
 		p.text(strconv.Itoa(i + 1))
 		return
 	}
+	name, isColumn := p.columnOf(value)
+	isCaptured := isColumn && slices.ContainsFunc(s.targets[:s.visible], func(t target) bool {
+		own, _ := p.columnOf(t.value)
+		return t.name == name && own != name
+	})
+	defer p.trace.omitQualifiers(p.trace.omitsQualifiers && !isCaptured)()
 	p.sortExpression(value)
 }
 

@@ -11,15 +11,19 @@ import (
 // trace maps the nodes of a syntax tree to the results of binding them. The query printer walks the syntax tree and
 // uses the trace to print it with names and types resolved.
 type trace struct {
-	scalars    map[parser.Expression]plan.Scalar
-	calls      map[plan.ColumnID]*parser.Call
-	subqueries map[*plan.Subquery]*parser.Subquery
-	selects    map[*parser.Select]*tracedSelect
-	aggregates map[plan.ColumnID]*aggregateCall
-	windows    map[plan.ColumnID]*windowCall
-	groupings  map[plan.ColumnID]*groupingCall
-	sets       map[plan.ColumnID]plan.SetItem
-	relations  map[parser.TableExpression]tracedRelation
+	// soleItemQuery is the outermost query if its own columns are printed without the name of their relation, as
+	// PostgreSQL 16 does if there is only one. omitsQualifiers is set while they are.
+	soleItemQuery   parser.Node
+	omitsQualifiers bool
+	scalars         map[parser.Expression]plan.Scalar
+	calls           map[plan.ColumnID]*parser.Call
+	subqueries      map[*plan.Subquery]*parser.Subquery
+	selects         map[*parser.Select]*tracedSelect
+	aggregates      map[plan.ColumnID]*aggregateCall
+	windows         map[plan.ColumnID]*windowCall
+	groupings       map[plan.ColumnID]*groupingCall
+	sets            map[plan.ColumnID]plan.SetItem
+	relations       map[parser.TableExpression]tracedRelation
 	// names are the names of the column references that go through the alias of a join.
 	names map[*plan.Variable]columnName
 	// items are the FROM items that have or need a name. owners maps columns to their FROM items.
@@ -205,4 +209,11 @@ func (t *trace) rename(q parser.Query, columns []string) {
 			s.targets[i].name = columns[i]
 		}
 	}
+}
+
+// omitQualifiers sets t.omitsQualifiers, and returns a function that restores it.
+func (t *trace) omitQualifiers(omit bool) (restore func()) {
+	old := t.omitsQualifiers
+	t.omitsQualifiers = omit
+	return func() { t.omitsQualifiers = old }
 }

@@ -93,7 +93,7 @@ func withTypeOf(s, alternative plan.Scalar) plan.Scalar {
 	return relabel(alternative, to)
 }
 
-// relabel gives an expression a type that differs from its own only in lacking a modifier or a domain.
+// relabel gives an expression a type that differs from its own only in its modifier, domain or collation.
 func relabel(s plan.Scalar, to *types.T) plan.Scalar {
 	if k, ok := s.(*plan.Constant); ok {
 		return &plan.Constant{Value: k.Value, T: to, Position: k.Position}

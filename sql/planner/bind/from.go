@@ -141,6 +141,7 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 				return nil, nil, err
 			}
 		}
+		b.omitOtherVersions(r, found)
 		b.trace.recordColumns(e, r)
 		if e.Alias == nil {
 			r.schema = b.schemaName(d, e.Schema)
@@ -157,7 +158,11 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 		}
 		r := b.queryRelation(s, name, q)
 		r.view = d
+		for i := range min(len(r.columns), len(d.Columns)) {
+			r.columns[i].hidden = d.Columns[i].Hidden
+		}
 		use.attach(r)
+		b.omitOtherVersions(r, found)
 		b.trace.recordColumns(e, r)
 		if e.Alias == nil {
 			r.schema = b.schemaName(d, e.Schema)
@@ -225,7 +230,7 @@ func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored b
 	r := &relation{name: name, table: t, nameVisible: true, columnsVisible: true}
 	columns := make([]plan.TableColumn, 0, len(t.Columns))
 	add := func(c *catalog.Column) {
-		id := b.newColumn(c.Name, c.Type, columnLabel{scope: s, relation: name, column: c.Name})
+		id := b.newColumn(c.Name, b.scannedType(t, c), columnLabel{scope: s, relation: name, column: c.Name})
 		m := &b.Metadata[id-1]
 		m.SetSource(t, c.ID)
 		m.Relation = name
@@ -264,6 +269,25 @@ func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored b
 		r.scan.Filter = []plan.Scalar{unexpired}
 	}
 	return r.scan, r
+}
+
+// omitOtherVersions removes the columns of a system catalog that the session's version of PostgreSQL lacks. Stored SQL
+// keeps them, because a session with another version may have defined it.
+func (b *binder) omitOtherVersions(r *relation, d catalog.Relation) {
+	if b.stored == nil && d.Head().ID < catalog.FirstUserID {
+		r.columns = slices.DeleteFunc(r.columns, func(c relationColumn) bool {
+			return c.hidden && !catalog.IsSystemColumn(c.name)
+		})
+	}
+}
+
+// scannedType returns the type of a column. Virtual tables are shared by all databases, so their strings declare no
+// collation. That of the system catalogs and of information_schema is C.
+func (b *binder) scannedType(t *catalog.Table, c *catalog.Column) *types.T {
+	if b.Collation != nil && t.IsVirtual() && (!t.IsSystemView() || t.Schema == catalog.InformationSchemaID) {
+		return c.Type.OrCollation(types.CCollation)
+	}
+	return c.Type
 }
 
 // sortColumns puts the columns of a table in the order in which * expands them.

@@ -152,7 +152,7 @@ func SamePropertyType(a, b *types.T) bool {
 }
 
 func describeWithCollation(t *types.T) string {
-	if t.Collation == nil {
+	if t.Collation.IsDefault() {
 		return t.String()
 	}
 	return t.String() + " COLLATE " + types.QuoteIdentifier(t.Collation.Name)

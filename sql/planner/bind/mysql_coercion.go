@@ -121,7 +121,7 @@ func (b *binder) orderValue(s *scope, o parser.OrderItem) (plan.Scalar, error) {
 // isStringLiteral reports whether x is untyped, or is a text parameter without a collation.
 func isStringLiteral(x plan.Scalar) bool {
 	_, isParameter := x.(*plan.Parameter)
-	return isUnknown(x) || isParameter && plan.IsText(x.Type()) && x.Type().Collation == nil
+	return isUnknown(x) || isParameter && plan.IsText(x.Type()) && x.Type().Collation.IsDefault()
 }
 
 // caseInsensitive gives a string literal the case-insensitive collation that MySQL uses for strings which do not come

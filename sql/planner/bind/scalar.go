@@ -22,6 +22,7 @@ func (b *binder) scalar(s *scope, e parser.Expression) (plan.Scalar, error) {
 	if t := r.Type(); t != nil && t.Fields != nil {
 		b.Check(t.CheckParts())
 	}
+	r = b.withDefaultCollation(r)
 	if row, ok := plan.RowConstructor(r); ok && !isRowExpression(e) {
 		r = &plan.RowOf{Fields: row.Fields, T: row.T, Folded: true}
 	}
@@ -29,6 +30,29 @@ func (b *binder) scalar(s *scope, e parser.Expression) (plan.Scalar, error) {
 		b.trace.scalars[e] = r
 	}
 	return r, nil
+}
+
+// withDefaultCollation gives the database's collation to a string that has none, such as a parameter or a field of a
+// record that a built-in function returns. All expressions pass through it.
+func (b *binder) withDefaultCollation(x plan.Scalar) plan.Scalar {
+	if b.Collation == nil || x.Type() == nil {
+		return x
+	}
+	t := x.Type().OrCollation(b.Collation)
+	if t == x.Type() {
+		return x
+	}
+	switch x := x.(type) {
+	case *plan.Parameter:
+		collated := *x
+		collated.T = t
+		return &collated
+	case *plan.Call:
+		collated, function := *x, *x.Function
+		collated.Function, function.Return = &function, t
+		return &collated
+	}
+	return relabel(x, t)
 }
 
 func (b *binder) scalarNode(s *scope, e parser.Expression) (plan.Scalar, error) {
@@ -409,7 +433,7 @@ func (b *binder) cast(s *scope, e *parser.Cast) (plan.Scalar, error) {
 	}
 	var x plan.Scalar
 	if a, ok := e.Argument.(*parser.Array); ok && t.Elem != nil {
-		if x, err = b.array(s, a, t.AsDomain(nil)); err != nil {
+		if x, err = b.array(s, a, t.AsDomain(nil).OrCollation(b.Collation)); err != nil {
 			return nil, err
 		}
 		if array, ok := x.(*plan.ArrayOf); ok && b.stored != nil {
@@ -440,9 +464,7 @@ func (b *binder) explicitCast(x plan.Scalar, t *types.T, at parser.Position) (pl
 		// No other literal can have this type, because it does not say how to read the elements.
 		return &plan.Constant{Value: k.Value, T: t}, nil
 	}
-	if t.Collation == nil {
-		t = t.CollatedAs(x.Type())
-	}
+	t = b.builtInResolution().CastResult(x.Type(), t)
 	r, ok, err := b.coerce(x, t, types.ExplicitCast, at)
 	if err != nil {
 		return nil, err

@@ -367,11 +367,7 @@ func (b *binder) sortedBy(v plan.Scalar, o parser.OrderItem) (plan.Scalar, error
 	if o.Using != "~<~" && o.Using != "~>~" || v.Type().Category != 'S' {
 		return v, b.sortable(v.Type(), o)
 	}
-	t, err := catalog.Collate(b.ctx, b.c.Resolver, v.Type(), []string{catalog.PgCatalogSchemaName, "C"})
-	if err != nil {
-		return nil, err
-	}
-	cast, _ := types.FindCast(v.Type(), t.WithCollation(t.Collation, true), types.ImplicitCast)
+	cast, _ := types.FindCast(v.Type(), v.Type().WithCollation(types.CCollation, true), types.ImplicitCast)
 	return &plan.Cast{Input: v, Cast: cast, Collate: true}, nil
 }
 

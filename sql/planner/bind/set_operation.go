@@ -146,7 +146,7 @@ func (b *binder) combine(e *parser.SetOperation, left, right *query) (*query, er
 	ts := make([]*types.T, len(left.columns))
 	for i := range left.columns {
 		l, r := &left.columns[i], &right.columns[i]
-		t, err := b.implicitCasts().UnifyTypes(what, []*types.T{b.operandType(l), b.operandType(r)})
+		t, err := b.resolution().UnifyTypes(what, []*types.T{b.operandType(l), b.operandType(r)})
 		if err != nil {
 			return nil, b.positioned(err, r.position)
 		}

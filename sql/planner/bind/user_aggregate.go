@@ -18,7 +18,8 @@ func (b *binder) supportFunction(oid types.OID, args []*types.T, role string) (*
 	if err != nil {
 		return nil, err
 	}
-	bound, err := types.ResolveAmong([]*types.Overload{declared}, declared.Name, args, nil, declared.Variadic)
+	bound, err := b.builtInResolution().
+		ResolveAmong([]*types.Overload{declared}, declared.Name, args, nil, declared.Variadic)
 	if err == nil {
 		err = b.checkLentCall(bound, f)
 	}

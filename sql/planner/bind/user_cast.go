@@ -31,19 +31,25 @@ func (b *binder) definedCasts() []*catalog.Cast {
 	})
 }
 
-// implicitCasts returns the implicit casts that are not built in, including those of the given row types.
-func (b *binder) implicitCasts(operands ...*types.T) (casts types.UserCasts) {
+// builtInResolution resolves calls and common types with the built-in casts only.
+func (b *binder) builtInResolution() types.Resolution {
+	return types.Resolution{Collation: b.Collation}
+}
+
+// resolution also has the implicit casts that are not built in, including those of the given row types.
+func (b *binder) resolution(operands ...*types.T) types.Resolution {
+	r := b.builtInResolution()
 	for _, t := range operands {
 		for _, oid := range b.supertypes(t) {
-			casts = append(casts, [2]types.OID{t.OID, oid})
+			r.Casts = append(r.Casts, [2]types.OID{t.OID, oid})
 		}
 	}
 	for _, f := range b.definedCasts() {
 		if f.Context == types.ImplicitCast {
-			casts = append(casts, [2]types.OID{f.Source.OID, f.Target.OID})
+			r.Casts = append(r.Casts, [2]types.OID{f.Source.OID, f.Target.OID})
 		}
 	}
-	return casts
+	return r
 }
 
 // definedCast returns the user-defined cast between two types or, failing that, between their elements, or nil.

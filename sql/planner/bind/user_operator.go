@@ -34,7 +34,7 @@ func (b *binder) definedOperators(
 	case schema == parser.BuiltInOperators || b.stored != nil:
 		return nil, true, nil
 	default:
-		members = b.implicitCasts().MemberOperatorsFor(name, left, right)
+		members = b.resolution().MemberOperatorsFor(name, left, right)
 		members, err = catalog.VisibleMembers(b.ctx, b.c.Resolver, schema, members)
 		if schema == catalog.PgCatalogSchemaName {
 			return members, true, err
@@ -54,7 +54,7 @@ func (b *binder) definedOperators(
 // resolveOperator resolves an operator that the statement names. left is nil for a prefix operator.
 func (b *binder) resolveOperator(schema, name string, left, right *types.T) (*types.Bound, error) {
 	if schema == parser.BuiltInOperators {
-		return types.ResolveOperator(name, left, right)
+		return b.builtInResolution().ResolveBuiltInOperator(name, left, right)
 	}
 	defined, builtIn, err := b.definedOperators(schema, name, left, right)
 	if err != nil {
@@ -64,7 +64,7 @@ func (b *binder) resolveOperator(schema, name string, left, right *types.T) (*ty
 	if !builtIn {
 		written = schema + "." + name
 	}
-	bound, err := b.implicitCasts(left, right).ResolveOperator(defined, builtIn, written, left, right)
+	bound, err := b.resolution(left, right).ResolveOperator(defined, builtIn, written, left, right)
 	if pgerror.Code(err) == pgerror.UndefinedFunction && b.refreshed() {
 		return b.resolveOperator(schema, name, left, right)
 	}

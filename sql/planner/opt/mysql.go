@@ -12,7 +12,7 @@ func collatedLikePrefix(x *plan.Call, own plan.ColumnSet) *constraint {
 	k, isConstant := x.Arguments[1].(*plan.Constant)
 	if !isColumn || !isConstant || indexedColumn(column, own) == nil || !plan.IsText(column.T) || k.Value.Null ||
 		mysqltypes.ClassOf(k.T) != mysqltypes.String || k.T.ExplicitCollation ||
-		column.T.Collation != nil && column.T.Collation != types.Insensitive {
+		column.T.Collation.IsLinguistic() && column.T.Collation != types.Insensitive {
 		return nil
 	}
 	low, high, ok := mysqltypes.LikeBounds(k.Value.S)

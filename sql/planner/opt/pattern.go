@@ -86,7 +86,7 @@ func isPrefix(c plan.Scalar) bool {
 // constrainPattern derives a range from the fixed prefix of a pattern. For example, LIKE 'abc%' gives ['abc', 'abd').
 func constrainPattern(x *plan.Call, column *plan.Variable) *constraint {
 	k, ok := x.Arguments[1].(*plan.Constant)
-	if !ok || k.Value.Null || !plan.SameTextOrder(column.T, types.Text) {
+	if !ok || k.Value.Null || !plan.IsText(column.T) || column.T.Collation.IsNondeterministic() {
 		return nil
 	}
 	constant := func(s string) plan.Scalar { return &plan.Constant{Value: types.String(s), T: column.T.WithTypmod(-1)} }
@@ -96,6 +96,16 @@ func constrainPattern(x *plan.Call, column *plan.Variable) *constraint {
 	}
 	if prefix == "" {
 		return nil
+	}
+	if column.T.Collation.IsLinguistic() {
+		low, high, ok := column.T.Collation.Rules.PrefixRange(prefix)
+		if !ok {
+			return nil
+		}
+		return &constraint{
+			column: column.ID, low: &plan.Bound{Value: constant(low), Inclusive: true},
+			high: &plan.Bound{Value: constant(high)},
+		}
 	}
 	c := &constraint{column: column.ID, low: &plan.Bound{Value: constant(prefix), Inclusive: true}}
 	next := []byte(prefix)

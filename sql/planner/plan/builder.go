@@ -9,6 +9,8 @@ import (
 // on the work. It is used by one goroutine.
 type Builder struct {
 	Limits
+	// Collation is the default collation of the database.
+	Collation *types.Collation
 	// Metadata describes the columns allocated so far, indexed by ColumnID - 1.
 	Metadata []ColumnMetadata
 	// DisabledRewrites must not be applied. AppliedRewrites have been, if only to an alternative that was not chosen.
@@ -18,7 +20,8 @@ type Builder struct {
 // NewColumn allocates a column. The name is used only by EXPLAIN and in error messages.
 func (b *Builder) NewColumn(name string, t *types.T) ColumnID {
 	b.Charge(ColumnBytes)
-	b.Metadata = append(b.Metadata, ColumnMetadata{Name: name, Type: t.WithCollation(t.Collation, false)})
+	t = t.WithCollation(t.Collation, false).OrCollation(b.Collation)
+	b.Metadata = append(b.Metadata, ColumnMetadata{Name: name, Type: t})
 	return ColumnID(len(b.Metadata))
 }
 

@@ -17,5 +17,5 @@ const (
 	IncrementalSorts                     // enable_incremental_sort
 	HashAggregates                       // enable_hashagg
 	FullScans                            // no setting: scans of a whole primary or secondary index
-	UnhedgedLimits                       // force_parallel_mode = on: a LIMIT that could have a Hedge, but has none
+	UnhedgedLimits                       // debug_parallel_query = on: a LIMIT that could have a Hedge, but has none
 )

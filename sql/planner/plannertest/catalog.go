@@ -39,7 +39,7 @@ var publicSchema = &catalog.Schema{Header: catalog.Header{ID: catalog.PublicSche
 
 // CurrentDatabase implements catalog.Resolver.
 func (c *Catalog) CurrentDatabase() *catalog.Database {
-	return &catalog.Database{Header: catalog.Header{Name: "postgres"}}
+	return &catalog.Database{Header: catalog.Header{Name: "postgres"}, Locale: catalog.CLocale}
 }
 
 // SearchPath implements catalog.Resolver.
@@ -336,3 +336,6 @@ func (c *Catalog) Definitions(context.Context, catalog.Kind, catalog.Name) ([]ca
 
 // RefreshAfterMiss implements catalog.Resolver.
 func (c *Catalog) RefreshAfterMiss(context.Context) (bool, error) { return false, nil }
+
+// Version implements catalog.Resolver.
+func (*Catalog) Version() types.PostgresVersion { return types.Postgres17 }

@@ -254,6 +254,9 @@ func (in *Reader) rowInto(row int) (bool, error) {
 	}
 }
 
+// Skipped returns the number of rows that ON_ERROR has left out so far.
+func (in *Reader) Skipped() int64 { return in.skipped }
+
 // errSkipped tells rowInto to read another line into the same row.
 var errSkipped = errors.New("the row was skipped")
 

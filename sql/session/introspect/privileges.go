@@ -137,7 +137,7 @@ func checkedPrivileges(
 	return rights.On(object)
 }
 
-// hasRole implements pg_has_role. MEMBER asks whether r may SET ROLE to the other role, and USAGE whether it inherits
+// hasRole implements pg_has_role. SET asks whether r may SET ROLE to the other role, and USAGE whether it inherits
 // that role's privileges. A historical transaction gets the present answer.
 func (in *Inspector) hasRole(
 	ctx context.Context, r *catalog.Role, of string, check types.PrivilegeCheck,
@@ -152,6 +152,8 @@ func (in *Inspector) hasRole(
 		switch {
 		case i < len(check.WithGrant) && check.WithGrant[i]:
 			has, err = catalog.IsAdmin(ctx, now, r.Name, of)
+		case check.Privileges[i] == "SET":
+			has, err = catalog.MaySetRole(ctx, now, r.Name, of)
 		case check.Privileges[i] == "USAGE":
 			has = rights.Has(of)
 		default:

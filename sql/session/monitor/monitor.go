@@ -60,7 +60,7 @@ func (m Monitor) SafeSnapshotBlockers(ctx context.Context, pid int32) []int32 {
 }
 
 // Scans implements catalog.SessionState.
-func (m Monitor) Scans(ctx context.Context) map[catalog.ID]int64 {
+func (m Monitor) Scans(ctx context.Context) map[catalog.ID]catalog.ScanCount {
 	return m.Session.Node().Peers.AskAll(ctx, &peer.Request{Scans: true}).Scans
 }
 

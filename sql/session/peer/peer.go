@@ -69,12 +69,12 @@ type Answer struct {
 	// Silent is set by AskAll, and lists the live nodes that have not answered.
 	Silent []kvpb.NodeID `json:"-"`
 
-	Sessions   []catalog.Activity   `json:"sessions,omitempty"`
-	Locks      []LockedKey          `json:"locks,omitempty"`
-	Snapshot   *ExportedSnapshot    `json:"snapshot,omitempty"`
-	Progress   *notify.Progress     `json:"progress,omitempty"`
-	QueueUsage float64              `json:"queueUsage,omitempty"`
-	Scans      map[catalog.ID]int64 `json:"scans,omitempty"`
+	Sessions   []catalog.Activity               `json:"sessions,omitempty"`
+	Locks      []LockedKey                      `json:"locks,omitempty"`
+	Snapshot   *ExportedSnapshot                `json:"snapshot,omitempty"`
+	Progress   *notify.Progress                 `json:"progress,omitempty"`
+	QueueUsage float64                          `json:"queueUsage,omitempty"`
+	Scans      map[catalog.ID]catalog.ScanCount `json:"scans,omitempty"`
 
 	Statements     []querystats.Statement `json:"statements,omitempty"`
 	StatementsInfo *querystats.Info       `json:"statementsInfo,omitempty"`
@@ -162,7 +162,7 @@ func (c *Cluster) AskAll(ctx context.Context, r *Request) *Answer {
 		all.Sessions, all.Locks = append(all.Sessions, a.Sessions...), append(all.Locks, a.Locks...)
 		all.QueueUsage = max(all.QueueUsage, a.QueueUsage)
 		for oid, count := range a.Scans {
-			all.Scans[oid] += count
+			all.Scans[oid] = all.Scans[oid].Plus(count)
 		}
 	}
 	return all

@@ -47,7 +47,7 @@ var (
 	sorted []*Parameter
 )
 
-// Reported lists the parameters for which PostgreSQL 15 sends ParameterStatus messages, in its order.
+// Reported lists the parameters for which PostgreSQL sends ParameterStatus messages, in its order.
 var Reported = []string{
 	"application_name", "client_encoding", "DateStyle", "default_transaction_read_only", "in_hot_standby",
 	"integer_datetimes", "IntervalStyle", "is_superuser", "server_encoding", "server_version", "session_authorization",
@@ -65,30 +65,33 @@ var cLocales = []string{"C", "POSIX", "C.UTF-8", "C.utf8"}
 
 // onlyValues lists the accepted values of parameters whose other values would require behavior that Cairn lacks.
 var onlyValues = map[string][]string{
-	"backslash_quote":             {"safe_encoding", "on"},
-	"default_with_oids":           {"off"},
-	"track_activities":            {"on"},
-	"track_counts":                {"on"},
-	"track_functions":             {"none"},
-	"array_nulls":                 {"on"},
-	"transform_null_equals":       {"off"},
-	"allow_in_place_tablespaces":  {"off"},
-	"exit_on_error":               {"off"},
-	"ignore_checksum_failure":     {"off"},
-	"lo_compat_privileges":        {"off"},
-	"zero_damaged_pages":          {"off"},
-	"quote_all_identifiers":       {"off"},
-	"default_table_access_method": {"heap"},
-	"default_tablespace":          {"", "pg_default"},
-	"temp_tablespaces":            {"", `""`, "pg_default"},
-	"allow_system_table_mods":     {"off"},
-	"password_encryption":         {"scram-sha-256"},
-	"lc_monetary":                 cLocales,
-	"lc_numeric":                  cLocales,
-	"lc_time":                     cLocales,
-	"local_preload_libraries":     {""},
-	"session_preload_libraries":   {""},
-	"timezone_abbreviations":      {"Default"},
+	"backslash_quote":                     {"safe_encoding", "on"},
+	"default_with_oids":                   {"off"},
+	"track_activities":                    {"on"},
+	"track_counts":                        {"on"},
+	"track_functions":                     {"none"},
+	"array_nulls":                         {"on"},
+	"transform_null_equals":               {"off"},
+	"allow_in_place_tablespaces":          {"off"},
+	"exit_on_error":                       {"off"},
+	"ignore_checksum_failure":             {"off"},
+	"lo_compat_privileges":                {"off"},
+	"zero_damaged_pages":                  {"off"},
+	"quote_all_identifiers":               {"off"},
+	"default_table_access_method":         {"heap"},
+	"default_tablespace":                  {"", "pg_default"},
+	"temp_tablespaces":                    {"", `""`, "pg_default"},
+	"allow_system_table_mods":             {"off"},
+	"password_encryption":                 {"scram-sha-256"},
+	"lc_monetary":                         cLocales,
+	"lc_numeric":                          cLocales,
+	"lc_time":                             cLocales,
+	"local_preload_libraries":             {""},
+	"session_preload_libraries":           {""},
+	"timezone_abbreviations":              {"Default"},
+	"scram_iterations":                    {"4096"},
+	"icu_validation_level":                {"disabled"},
+	"debug_logical_replication_streaming": {"buffered"},
 
 	"pg_stat_statements.track":          {"none", "top"},
 	"pg_stat_statements.track_planning": {"off"},
@@ -167,7 +170,7 @@ func init() {
 			minimum: "0", maximum: "1",
 		})
 	}
-	sorted = slices.Concat(sorted, monitoringParameters(), debuggingParameters())
+	sorted = slices.Concat(sorted, monitoringParameters(), debuggingParameters(), []*Parameter{versionParameter()})
 	slices.SortFunc(sorted, func(a, b *Parameter) int {
 		return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name))
 	})
@@ -176,6 +179,7 @@ func init() {
 		p.reported = slices.Contains(Reported, p.Name)
 		byName[strings.ToLower(p.Name)] = p
 	}
+	byName["force_parallel_mode"] = byName["debug_parallel_query"] // It was renamed in PostgreSQL 16.
 	installHooks()
 	installLogHooks()
 	for _, p := range sorted {

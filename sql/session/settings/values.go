@@ -43,11 +43,12 @@ type Values struct {
 	// standard_conforming_strings off.
 	MySQL, BackslashEscapes bool
 	ClientEncoding          *charset.Encoding
+	Version                 types.PostgresVersion
 	// Replica is set if session_replication_role is replica.
 	Replica bool
 	// Disabled holds the planner methods that the enable_* parameters turn off.
 	Disabled plan.Methods
-	// Distribute is set unless max_parallel_workers_per_gather is 0, and ForceParallel if force_parallel_mode is on.
+	// Distribute is set unless max_parallel_workers_per_gather is 0, and ForceParallel if debug_parallel_query is on.
 	Distribute, ForceParallel bool
 	// AdmissionControl is set unless the statements of the session bypass admission control.
 	AdmissionControl bool
@@ -180,7 +181,8 @@ func installHooks() {
 	}
 	apply("max_parallel_workers_per_gather", func(v *Values, value string) { v.Distribute = value != "0" })
 	apply("debug_print_plan", func(v *Values, value string) { v.PrintPlan = value == "on" })
-	apply("force_parallel_mode", func(v *Values, value string) {
+	byName["createrole_self_grant"].read = readSelfGrant
+	apply("debug_parallel_query", func(v *Values, value string) {
 		v.ForceParallel, v.Disabled = value != "off", v.Disabled&^plan.UnhedgedLimits
 		if v.ForceParallel {
 			v.Disabled |= plan.UnhedgedLimits
@@ -383,6 +385,18 @@ func readChecks(name, text string) (string, error) {
 		if !slices.Contains([]string{"shadowed_variables", "too_many_rows", "strict_multi_assignment"}, check) {
 			return "", pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter \"%s\": \"%s\"", name,
 				text).WithDetail("Unrecognized key word: \"%s\".", check)
+		}
+	}
+	return text, nil
+}
+
+func readSelfGrant(text string) (string, error) {
+	for word := range strings.SplitSeq(strings.ToLower(text), ",") {
+		word = strings.TrimSpace(word)
+		if word != "set" && word != "inherit" && text != "" {
+			return "", pgerror.Newf(pgerror.InvalidParameterValue,
+				`invalid value for parameter "createrole_self_grant": %q`, text).
+				WithDetail("Unrecognized key word: %q.", word)
 		}
 	}
 	return text, nil

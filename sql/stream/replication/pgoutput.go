@@ -41,7 +41,9 @@ func newPgoutput(s *Stream) (plugin, error) {
 		case "binary":
 			p.binaryValues, err = o.boolean()
 		case "messages", "streaming": // These only allow messages that are never sent.
-			_, err = o.boolean()
+			if o.Name == "messages" || !strings.EqualFold(o.Value, "parallel") {
+				_, err = o.boolean()
+			}
 		case "two_phase":
 			err = refuseTwoPhase(o)
 		case "origin":
@@ -56,9 +58,9 @@ func newPgoutput(s *Stream) (plugin, error) {
 		}
 	}
 	switch {
-	case version < 1 || version > 3:
+	case version < 1 || version > 4:
 		return nil, pgerror.Newf(pgerror.FeatureNotSupported,
-			"client sent proto_version=%d but the server supports protocols 1 to 3", version)
+			"client sent proto_version=%d but the server supports protocols 1 to 4", version)
 	case len(s.Publications) == 0:
 		return nil, pgerror.New(pgerror.InvalidParameterValue, "publication_names parameter missing")
 	}

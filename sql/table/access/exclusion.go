@@ -60,7 +60,7 @@ func ExclusionOperators(t *catalog.Table, ix *catalog.Index) (operators []*types
 	operators = make([]*types.Bound, len(ix.Exclusion))
 	for i := 0; i < len(operators) && err == nil; i++ {
 		column := t.Columns[ix.Columns[i].Column-1].Type
-		operators[i], err = types.Rebind(ix.Exclusion[i], true, []*types.T{column, column})
+		operators[i], err = types.Rebind(ix.Exclusion[i], true, []*types.T{column, column}, nil)
 	}
 	return operators, err
 }

@@ -86,7 +86,8 @@ func (trigramCodec) addTerms(ctx *types.Context, terms *termList, v types.Datum)
 var similarityMeasures = map[string]string{"%": "similarity", "%>": "word_similarity", "%>>": "strict_word_similarity"}
 
 func (trigramCodec) supports(operator string, operand *types.T) bool {
-	return operand.Family == types.BytesFamily && operand.Collation == nil &&
+	return operand.Family == types.BytesFamily && operand.Collation.IsDefault() &&
+		!(operand.Collation.IsTurkic() && strings.HasSuffix(operator, "*")) &&
 		(slices.Contains([]string{"=", "~~", "~~*", "~", "~*"}, operator) || similarityMeasures[operator] != "")
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/sortkey"
 )
 
 // PostgreSQL's OIDs of the types whose encoding differs from their family's.
@@ -80,7 +81,7 @@ func KeyIsLossy(t *types.T) bool {
 		types.RangeFamily, types.MultirangeFamily:
 		return true
 	case types.BytesFamily:
-		return !t.IsOrderedByBytes()
+		return !t.IsEqualByBytes() // The sort key of a deterministic collation ends with the string.
 	}
 	return false
 }
@@ -214,7 +215,7 @@ func DecodeKey(b []byte, t *types.T, descending bool) (rest []byte, d types.Datu
 	case types.DecimalFamily:
 		return decodeDecimalKey(b, descending)
 	case types.BytesFamily, types.UnknownFamily:
-		if t.OID == oidJSONB || t.SortKey != nil {
+		if t.OID == oidJSONB || t.SortKey != nil && KeyIsLossy(t) {
 			break
 		}
 		if t.OID == types.TidOID {
@@ -225,6 +226,9 @@ func DecodeKey(b []byte, t *types.T, descending bool) (rest []byte, d types.Datu
 			rest, v, err = keys.DecodeBytesDescending(b)
 		} else {
 			rest, v, err = keys.DecodeBytesAscending(b)
+		}
+		if t.SortKey != nil {
+			v = sortkey.Value(v)
 		}
 		if t.OID == oidBPChar && t.Typmod >= 4 {
 			return rest, types.String(padded(v, int(t.Typmod)-4)), err

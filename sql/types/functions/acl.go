@@ -3,6 +3,7 @@ package functions
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -13,19 +14,19 @@ import (
 // defaultPrivileges lists the privileges that the owner and PUBLIC have on a new object (table 5.2 of PostgreSQL's
 // manual). The key is the letter that identifies the kind of object in a call of acldefault.
 var defaultPrivileges = map[string]struct{ owner, public string }{
-	"c": {},              // column
-	"r": {"arwdDxt", ""}, // table or view
-	"s": {"rwU", ""},     // sequence
-	"d": {"CTc", "Tc"},   // database
-	"f": {"X", "X"},      // function
-	"l": {"U", "U"},      // language
-	"L": {"rw", ""},      // large object
-	"n": {"UC", ""},      // schema
-	"p": {"sA", ""},      // setting
-	"t": {"C", ""},       // tablespace
-	"F": {"U", ""},       // foreign-data wrapper
-	"S": {"U", ""},       // foreign server
-	"T": {"U", "U"},      // type
+	"c": {},               // column
+	"r": {"arwdDxtm", ""}, // table or view
+	"s": {"rwU", ""},      // sequence
+	"d": {"CTc", "Tc"},    // database
+	"f": {"X", "X"},       // function
+	"l": {"U", "U"},       // language
+	"L": {"rw", ""},       // large object
+	"n": {"UC", ""},       // schema
+	"p": {"sA", ""},       // setting
+	"t": {"C", ""},        // tablespace
+	"F": {"U", ""},        // foreign-data wrapper
+	"S": {"U", ""},        // foreign server
+	"T": {"U", "U"},       // type
 }
 
 // defaultACL is acldefault, which returns the privileges that a NULL in an ACL column of the catalogs stands for.
@@ -38,6 +39,9 @@ func defaultACL(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (
 	if err != nil {
 		return types.DNull, err
 	}
+	if ctx.Version.Major() < 17 {
+		privileges.owner = strings.TrimSuffix(privileges.owner, "m")
+	}
 	var items []types.Datum
 	if privileges.public != "" {
 		items = append(items, types.String("="+privileges.public+"/"+owner))
@@ -48,14 +52,16 @@ func defaultACL(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (
 	return arrayOf(types.ACLItem, items), nil
 }
 
-// aclPrivileges lists the privileges in the order in which aclexplode returns them.
-var aclPrivileges = []struct {
+type aclPrivilege struct {
 	letter byte
 	name   string
-}{
+}
+
+// aclPrivileges lists the privileges in the order in which aclexplode returns them.
+var aclPrivileges = []aclPrivilege{
 	{'a', "INSERT"}, {'r', "SELECT"}, {'w', "UPDATE"}, {'d', "DELETE"}, {'D', "TRUNCATE"}, {'x', "REFERENCES"},
 	{'t', "TRIGGER"}, {'X', "EXECUTE"}, {'U', "USAGE"}, {'C', "CREATE"}, {'T', "TEMPORARY"}, {'c', "CONNECT"},
-	{'s', "SET"}, {'A', "ALTER SYSTEM"},
+	{'s', "SET"}, {'A', "ALTER SYSTEM"}, {'m', "MAINTAIN"},
 }
 
 // aclRole returns the name of a role as an aclitem has it.
@@ -74,13 +80,18 @@ func makeACLItem(ctx *types.Context, s types.SessionFunctions, a []types.Datum) 
 	if a[0].I == 0 {
 		grantee = "" // PUBLIC
 	}
-	for _, p := range aclPrivileges {
-		if strings.EqualFold(a[2].S, p.name) || p.letter == 'T' && strings.EqualFold(a[2].S, "TEMP") {
-			granted := string(p.letter) + strings.Repeat("*", int(a[3].I))
-			return types.String(grantee + "=" + granted + "/" + grantor), cmp.Or(granteeErr, grantorErr)
+	granted := make([]string, len(aclPrivileges))
+	for name := range strings.SplitSeq(a[2].S, ",") {
+		name = strings.TrimSpace(name)
+		i := slices.IndexFunc(aclPrivileges, func(p aclPrivilege) bool {
+			return strings.EqualFold(name, p.name) || p.letter == 'T' && strings.EqualFold(name, "TEMP")
+		})
+		if i < 0 {
+			return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized privilege type: \"%s\"", name)
 		}
+		granted[i] = string(aclPrivileges[i].letter) + strings.Repeat("*", int(a[3].I))
 	}
-	return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized privilege type: \"%s\"", a[2].S)
+	return types.String(grantee + "=" + strings.Join(granted, "") + "/" + grantor), cmp.Or(granteeErr, grantorErr)
 }
 
 // aclItemPattern matches the grantee, the privileges and the grantor of an aclitem.

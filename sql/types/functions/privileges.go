@@ -17,7 +17,8 @@ type privilegeFamily struct {
 }
 
 var privilegeFamilies = []privilegeFamily{
-	{"has_table_privilege", "pg_class", types.Regclass, "SELECT INSERT UPDATE DELETE TRUNCATE REFERENCES TRIGGER RULE"},
+	{"has_table_privilege", "pg_class", types.Regclass,
+		"SELECT INSERT UPDATE DELETE TRUNCATE REFERENCES TRIGGER MAINTAIN RULE"},
 	{"has_any_column_privilege", "pg_class", types.Regclass, "SELECT INSERT UPDATE REFERENCES"},
 	{"has_sequence_privilege", "pg_class", types.Regclass, "USAGE SELECT UPDATE"},
 	{"has_schema_privilege", "pg_namespace", types.Regnamespace, "CREATE USAGE"},
@@ -216,7 +217,7 @@ func roleMembership(role, member string) sessionFunc {
 				return types.DNull, err
 			}
 		}
-		if err := parsePrivileges(&check, rest[1].S, "MEMBER USAGE"); err != nil {
+		if err := parsePrivileges(&check, rest[1].S, "MEMBER USAGE SET"); err != nil {
 			return types.DNull, err
 		}
 		return privilegeAnswer(ctx, s, check)

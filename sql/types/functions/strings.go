@@ -1,17 +1,12 @@
 package functions
 
 import (
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/cases"
-	"golang.org/x/text/language"
-
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/regex"
 )
 
 func defineStrings(d definitions) {
@@ -39,11 +34,10 @@ func defineStrings(d definitions) {
 	d.scalar("bit_length(text)", bits)
 	d.scalar("bit_length(bytea)", bits)
 
-	d.bind("lower(text)", changeCase(strings.ToLower, cases.Lower))
-	d.bind("upper(text)", changeCase(strings.ToUpper, cases.Upper))
-	d.bind("initcap(text)", changeCase(capitalizeWords, cases.Title))
-	fold := func(language.Tag, ...cases.Option) cases.Caser { return cases.Fold() }
-	d.bind("casefold(text)", changeCase(strings.ToLower, fold))
+	d.bind("lower(text)", changeCase((*types.Collation).Lower))
+	d.bind("upper(text)", changeCase((*types.Collation).Upper))
+	d.bind("initcap(text)", changeCase((*types.Collation).Capitalize))
+	d.bind("casefold(text)", changeCase((*types.Collation).Fold))
 	d.scalar("unicode_version()", func(*types.Context, []types.Datum) (types.Datum, error) {
 		return types.String(strings.TrimSuffix(unicode.Version, ".0")), nil
 	})
@@ -180,18 +174,6 @@ func reserveText(ctx *types.Context, n int64) error {
 		return errTooLong()
 	}
 	return ctx.Reserve(n)
-}
-
-func capitalizeWords(s string) string {
-	inWord := false
-	return strings.Map(func(r rune) rune {
-		if inWord {
-			inWord = unicode.IsLetter(r) || unicode.IsDigit(r)
-			return unicode.ToLower(r)
-		}
-		inWord = unicode.IsLetter(r) || unicode.IsDigit(r)
-		return unicode.ToUpper(r)
-	}, s)
 }
 
 func reverse(s string) string {
@@ -446,21 +428,11 @@ func hexValue(c byte) (byte, bool) {
 	return 0, false
 }
 
-// changeCase binds a case conversion according to the argument's collation. ICU collations apply the rules of their
-// language, and "C" converts only ASCII letters. All others convert character by character.
-func changeCase(
-	letters func(string) string, byLanguage func(language.Tag, ...cases.Option) cases.Caser,
-) func([]*types.T, *types.T) types.EvalFunc {
+// changeCase binds a case conversion under the argument's collation.
+func changeCase(change func(*types.Collation, string) string) func([]*types.T, *types.T) types.EvalFunc {
 	return func(args []*types.T, _ *types.T) types.EvalFunc {
-		change := letters
-		switch c := args[0].Collation; c.Letters() {
-		case regex.ICULetters:
-			change = func(s string) string { return byLanguage(*c.Language).String(s) }
-		case regex.ASCIILetters:
-			change = func(s string) string { return asciiRuns.ReplaceAllStringFunc(s, letters) }
+		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+			return types.String(change(args[0].Collation, a[0].S)), nil
 		}
-		return func(_ *types.Context, a []types.Datum) (types.Datum, error) { return types.String(change(a[0].S)), nil }
 	}
 }
-
-var asciiRuns = regexp.MustCompile(`[[:ascii:]]+`)

@@ -107,7 +107,7 @@ func (seed Seed) text(t *types.T, d types.Datum) (uint64, error) {
 	case t.Name == "char":
 		return seed.integer(int64(int8((d.S + "\x00")[0])), 4), nil
 	case t.Collation.IsUserDefined() && t.Collation.IsNondeterministic():
-		return seed.bytes(icuKey(t.SortKey(d.S))), nil
+		return seed.bytes(icuKey(t.Collation.Rules, t.CollatedText(d.S))), nil
 	case !t.IsEqualByBytes():
 		return seed.bytes([]byte(t.SortKey(d.S))), nil
 	}

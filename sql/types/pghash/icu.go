@@ -2,11 +2,9 @@ package pghash
 
 import (
 	"encoding/hex"
-	"strings"
 	"sync"
 
-	"golang.org/x/text/collate"
-	"golang.org/x/text/language"
+	"github.com/cairndb/cairn/sql/types/sortkey"
 )
 
 // PostgreSQL hashes the ICU sort key of a string with a nondeterministic collation. Cairn's sort keys come from
@@ -33,12 +31,10 @@ var icuAccents = map[rune]byte{
 const icuCommon = "\x05"
 
 // icuWeights maps the weights of each of the three levels to ICU's.
-var icuWeights = sync.OnceValue(func() [3]map[string]string {
-	root := collate.New(language.Und)
-	weight := func(r rune, level int) string {
-		return splitKey(string(root.KeyFromString(&collate.Buffer{}, string(r))))[level][0]
-	}
-	levels := [3]map[string]string{{}, {weight('a', 1): icuCommon}, {weight('a', 2): icuCommon, weight('A', 2): "\xdc"}}
+var icuWeights = sync.OnceValue(func() [3]map[uint32]string {
+	root := sortkey.New(sortkey.Options{})
+	weight := func(r rune, level int) uint32 { return root.Weights(string(r))[level][0] }
+	levels := [3]map[uint32]string{{}, {weight('a', 1): icuCommon}, {weight('a', 2): icuCommon, weight('A', 2): "\xdc"}}
 	for i := range byte(26) {
 		levels[0][weight('a'+rune(i), 0)] = string([]byte{0x2a + 2*i})
 	}
@@ -55,31 +51,10 @@ var icuWeights = sync.OnceValue(func() [3]map[string]string {
 	return levels
 })
 
-// splitKey returns the weights of each level of a sort key of golang.org/x/text. Two zero bytes separate the levels. A
-// primary weight has three bytes if its first bit is set and otherwise two, a secondary one two, and a tertiary one.
-func splitKey(key string) [][]string {
-	levels := [][]string{nil}
-	for key != "" {
-		level, size := len(levels)-1, 2
-		if level < 2 && strings.HasPrefix(key, "\x00\x00") {
-			levels, key = append(levels, nil), key[2:]
-			continue
-		}
-		if level == 2 {
-			size = 1
-		} else if level == 0 && key[0] >= 0x80 {
-			size = 3
-		}
-		size = min(size, len(key))
-		levels[level], key = append(levels[level], key[:size]), key[size:]
-	}
-	return levels
-}
-
-// icuKey translates a sort key to ICU's. It returns the key itself if it has a weight that icuWeights lacks.
-func icuKey(key string) []byte {
+// icuKey returns ICU's sort key for a string, or Cairn's if the string has a weight that icuWeights lacks.
+func icuKey(rules *sortkey.Rules, text string) []byte {
 	var out []byte
-	for level, weights := range splitKey(key) {
+	for level, weights := range rules.Weights(text) {
 		if level > 0 {
 			out = append(out, 1)
 		}
@@ -88,7 +63,7 @@ func icuKey(key string) []byte {
 			translated, ok := icuWeights()[level][weight]
 			switch {
 			case !ok:
-				return []byte(key)
+				return []byte(rules.Key(text))
 			case level > 0 && translated == icuCommon:
 				commons++
 			default:

@@ -19,11 +19,11 @@ func runPsqlFile(t *testing.T, path string) {
 	}
 	stored := strings.TrimSuffix(path, ".psql") + ".out"
 	if *record {
-		must(t, os.WriteFile(stored, []byte(Psql(t, startPostgres(t, ""), path)), 0o644))
+		must(t, os.WriteFile(stored, []byte(Psql(t, startPostgres(t, "15"), path)), 0o644))
 	}
 	want, err := os.ReadFile(stored)
 	must(t, err)
-	compare(t, string(want), Psql(t, startCairn(t), path))
+	compare(t, string(want), Psql(t, startCairn(t, "15"), path))
 }
 
 // Psql runs a script in the database with a URL, and returns what psql prints.

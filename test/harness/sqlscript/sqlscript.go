@@ -8,8 +8,8 @@
 //	--> one | none
 //	--> 1 | NULL
 //
-// "go test -run TestScripts/NAME -record" writes that output. It comes from PostgreSQL 15, unless the script has the
-// line "-- Cairn only" or one such as "-- PostgreSQL 17". Of psql's commands, a script may use \set VERBOSITY and
+// "go test -run TestScripts/NAME -record" writes that output. It comes from PostgreSQL 17, unless the script has the
+// line "-- Cairn only" or one such as "-- PostgreSQL 15". Of psql's commands, a script may use \set VERBOSITY and
 // \set SHOW_CONTEXT. The variable :'dir' is an empty directory.
 //
 // A script that needs other commands, such as \d, is named NAME.psql. It runs in psql, whose output is in NAME.out.
@@ -33,7 +33,7 @@ import (
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
-var record = flag.Bool("record", false, "store the expected output in the SQL scripts; this needs PostgreSQL 15")
+var record = flag.Bool("record", false, "store the expected output in the SQL scripts; this needs PostgreSQL")
 
 // Run runs each file testdata/*.sql and testdata/*.psql as a subtest, on a new node.
 func Run(t *testing.T) {
@@ -55,14 +55,14 @@ func runFile(t *testing.T, path string) {
 	must(t, err)
 	script := string(content)
 	if *record {
-		start := func(t *testing.T) string { return startPostgres(t, script) }
+		start := startPostgres
 		if strings.Contains("\n"+script, "\n-- Cairn only\n") {
 			start = startCairn
 		}
-		script = withOutput(t, start(t), script)
+		script = withOutput(t, start(t, versionOf(script)), script)
 		must(t, os.WriteFile(path, []byte(script), 0o644))
 	}
-	compare(t, script, withOutput(t, startCairn(t), script))
+	compare(t, script, withOutput(t, startCairn(t, versionOf(script)), script))
 }
 
 func compare(t *testing.T, stored, got string) {
@@ -80,17 +80,25 @@ func StartNode(t testing.TB) *sqltest.Node {
 	return n
 }
 
-func startCairn(t *testing.T) (url string) {
-	return "postgres://postgres@" + StartNode(t).Address + "/postgres?sslmode=disable"
+func startCairn(t *testing.T, version string) (url string) {
+	return "postgres://postgres@" + StartNode(t).Address + "/postgres?sslmode=disable" +
+		"&options=--postgres_version%3D" + min(version, newestReported)
 }
 
 var versionLine = regexp.MustCompile(`(?m)^-- PostgreSQL (\d+)$`)
 
-func startPostgres(t *testing.T, script string) (url string) {
-	version, line := "15", versionLine.FindStringSubmatch(script)
-	if line != nil {
-		version = line[1]
+// versionOf returns the version of PostgreSQL whose output a script has.
+func versionOf(script string) string {
+	line := versionLine.FindStringSubmatch(script)
+	if line == nil {
+		return newestReported
 	}
+	return line[1]
+}
+
+const newestReported = "17"
+
+func startPostgres(t *testing.T, version string) (url string) {
 	server, err := postgres.StartVersion(version,
 		"fsync=off", "jit=off", "max_prepared_transactions=10", "wal_level=logical")
 	must(t, err)

@@ -1,0 +1,256 @@
+package types
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"golang.org/x/text/language"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/regex"
+	"github.com/cairndb/cairn/sql/types/sortkey"
+)
+
+// The providers of collations, as in pg_collation.collprovider. Cairn implements all of them itself.
+const (
+	LibcProvider    = 'c'
+	ICUProvider     = 'i'
+	BuiltinProvider = 'b'
+)
+
+// CollationDefinition is all that determines a collation. It never changes, so a descriptor can store it with the type
+// of a column, and resolve that type without the catalog.
+type CollationDefinition struct {
+	OID OID `json:"oid"`
+	// Name is the name with which the collation was created.
+	Name     string `json:"name"`
+	Provider byte   `json:"provider"`
+	// Locale determines the order. CType is LC_CTYPE, for the provider libc.
+	Locale           string `json:"locale"`
+	CType            string `json:"ctype,omitempty"`
+	Nondeterministic bool   `json:"nondeterministic,omitempty"`
+}
+
+// definedCollations maps a CollationDefinition to its *Collation, because collations are compared by pointer.
+var definedCollations sync.Map
+
+// Collation returns the collation. The error is 22023 or 42809 for an unknown locale, and 0A000 for an unsupported
+// keyword.
+func (d CollationDefinition) Collation() (*Collation, error) {
+	if c, ok := definedCollations.Load(d); ok {
+		return c.(*Collation), nil
+	}
+	built, err := d.build()
+	if err != nil {
+		return nil, err
+	}
+	c, _ := definedCollations.LoadOrStore(d, built)
+	return c.(*Collation), nil
+}
+
+func (d CollationDefinition) mustBuild() *Collation {
+	c, err := d.build()
+	if err != nil {
+		panic(err)
+	}
+	return c
+}
+
+func (d CollationDefinition) build() (*Collation, error) {
+	c := &Collation{CollationDefinition: d}
+	switch d.Provider {
+	case LibcProvider:
+		return c, c.followLibc()
+	case ICUProvider:
+		return c, c.followICU()
+	}
+	letters, known := builtinLocales[d.Locale]
+	if !known {
+		return nil, pgerror.Newf(pgerror.WrongObjectType, "invalid locale name %q for builtin provider", d.Locale)
+	}
+	c.letters = letters
+	return c, nil
+}
+
+var builtinLocales = map[string]regex.Letters{
+	"C": regex.ASCIILetters, "C.UTF-8": regex.LibcLetters, "PG_UNICODE_FAST": regex.ICULetters,
+}
+
+// Version returns the version of the collation's order. It is empty if that is bytewise, and so can never change.
+func (c *Collation) Version() string {
+	switch {
+	case c.IsLinguistic():
+		return sortkey.Version
+	case c != nil && c.Provider == BuiltinProvider:
+		return "1"
+	}
+	return ""
+}
+
+// isOneOf reports whether a list of languages and locales has a tag or its language.
+func isOneOf(tag language.Tag, list string) bool {
+	base, _, _ := tag.Raw()
+	names := strings.Fields(list)
+	return slices.Contains(names, base.String()) || slices.Contains(names, tag.String())
+}
+
+func languageOf(tag language.Tag) language.Tag {
+	base, _, _ := tag.Raw()
+	return language.Make(base.String())
+}
+
+// followLibc makes the collation behave like a locale of the GNU C library since its version 2.28.
+func (c *Collation) followLibc() error {
+	order, err := libcLocale(c.Locale)
+	if err != nil {
+		return err
+	}
+	letters, err := libcLocale(c.CType)
+	if err != nil {
+		return err
+	}
+	c.language, c.letters = languageOf(letters), regex.LibcLetters
+	if c.CType == "C" || c.CType == "POSIX" {
+		c.letters = regex.ASCIILetters
+	}
+	if order.IsRoot() {
+		return nil
+	}
+	o := sortkey.Options{
+		Language: order, Punctuation: sortkey.Deferred, Deterministic: true,
+		UpperFirst: isOneOf(order, "da en-CA et fo fr-CA kl mt nb nn tr uk"),
+	}
+	if isOneOf(order, "an ast ca es gl oc pl") {
+		o.Punctuation = sortkey.DeferredExceptSpace
+	}
+	c.Rules = sortkey.New(o)
+	return nil
+}
+
+var libcLocaleName = regexp.MustCompile(`^(C|POSIX|[a-z]{2,3}_[A-Z0-9]{2,3})(?i:\.utf-?8)?$`)
+
+// libcLocale returns the language of a locale such as en_US.UTF-8, or the root for a locale that compares bytes.
+func libcLocale(locale string) (language.Tag, error) {
+	match := libcLocaleName.FindStringSubmatch(locale)
+	if match != nil && !strings.Contains(match[1], "_") {
+		return language.Und, nil
+	}
+	if match != nil {
+		tag, err := language.Parse(match[1])
+		if err == nil {
+			return tag, nil
+		}
+	}
+	return language.Und, pgerror.Newf(pgerror.InvalidParameterValue,
+		"could not create locale %q: No such file or directory", locale).
+		WithDetail("The operating system could not find any locale data for the locale name %q.", locale)
+}
+
+func (c *Collation) followICU() error {
+	tag, err := icuLocale(c.Locale)
+	if err != nil {
+		return err
+	}
+	c.language, c.letters = languageOf(tag), regex.ICULetters
+	first := tag.TypeForKey("kf")
+	o := sortkey.Options{
+		UpperFirst: first == "upper" || first == "" && isOneOf(tag, "da mt"), OwnScriptFirst: true,
+		Deterministic: !c.Nondeterministic,
+	}
+	if tag.TypeForKey("ka") == "shifted" {
+		o.Punctuation = sortkey.Shifted
+	}
+	o.Language, err = tag.SetTypeForKey("ka", "")
+	c.Rules = sortkey.New(o)
+	return err
+}
+
+// StandardICULocale returns an ICU locale such as de_DE as a language tag, in which form PostgreSQL stores it.
+func StandardICULocale(locale string) string {
+	tag, err := icuLocale(locale)
+	if err != nil || tag.IsRoot() && locale != "" || !strings.ContainsAny(locale, "_@.") && locale != "" {
+		return locale
+	}
+	return strings.ReplaceAll(tag.String(), "-true", "")
+}
+
+// icuAbbreviations translates the keywords and values of ICU's traditional locale syntax into those of BCP 47.
+var icuAbbreviations = map[string]string{
+	"collation": "co", "colstrength": "ks", "colnumeric": "kn", "colcasefirst": "kf", "colcaselevel": "kc",
+	"colbackwards": "kb", "colalternate": "ka", "colnormalization": "kk", "colreorder": "kr", "yes": "true",
+	"no": "false", "primary": "level1", "secondary": "level2", "tertiary": "level3", "phonebook": "phonebk",
+	"traditional": "trad", "non-ignorable": "noignore",
+}
+
+// icuKeywords lists the values of each keyword that are implemented.
+var icuKeywords = map[string][]string{
+	"ks": {"level1", "level2", "level3"}, "kn": {"true", "false"}, "kb": {"true", "false"}, "kk": {"true", "false"},
+	"kf": {"lower", "upper", "false"}, "kc": {"false"}, "ka": {"noignore", "shifted"}, "va": {"posix"},
+	"co": {"standard", "phonebk", "pinyin", "stroke"},
+}
+
+// icuLocale parses a locale such as de-u-co-phonebk or de@collation=phonebook.
+func icuLocale(locale string) (language.Tag, error) {
+	name, traditional, _ := strings.Cut(strings.ToLower(locale), "@")
+	name, extension, _ := strings.Cut(strings.ReplaceAll(name, "_", "-"), "-u-")
+	name, _, _ = strings.Cut(strings.TrimSuffix(name, "-x-icu"), ".")
+	var settings [][2]string
+	for part := range strings.FieldsFuncSeq(extension, func(r rune) bool { return r == '-' }) {
+		if len(part) == 2 || len(settings) == 0 {
+			settings = append(settings, [2]string{part, "true"})
+		} else {
+			settings[len(settings)-1][1] = part
+		}
+	}
+	for part := range strings.FieldsFuncSeq(traditional, func(r rune) bool { return r == ';' }) {
+		key, value, _ := strings.Cut(part, "=")
+		key, value = cmp.Or(icuAbbreviations[key], key), cmp.Or(icuAbbreviations[value], value)
+		settings = append(settings, [2]string{key, value})
+	}
+	tag, err := language.Parse(name)
+	if err != nil {
+		tag = language.Und // ICU uses the root collation for a language that it does not know.
+	}
+	for _, s := range settings {
+		if tag, err = tag.SetTypeForKey(s[0], s[1]); err != nil || !slices.Contains(icuKeywords[s[0]], s[1]) {
+			return tag, pgerror.Unsupported("the collation setting " + s[0] + "-" + s[1])
+		}
+	}
+	return tag, nil
+}
+
+// IsUserDefined reports whether CREATE COLLATION has defined the collation, which may be nil.
+func (c *Collation) IsUserDefined() bool { return c != nil && c.OID >= firstUserCollationOID }
+
+// IsNondeterministic reports whether strings with different bytes can be equal in the collation, which may be nil.
+func (c *Collation) IsNondeterministic() bool {
+	return c != nil && c.Nondeterministic
+}
+
+// refuseNondeterministic returns error 0A000 if the call searches within strings, which a user-defined
+// nondeterministic collation does not define.
+func (b *Bound) refuseNondeterministic(c *Collation) error {
+	if !c.IsUserDefined() || !c.Nondeterministic || len(b.Args) < 2 || b.Args[0].Category != 'S' {
+		return nil
+	}
+	name, what := strings.TrimPrefix(b.Name, "!"), ""
+	switch {
+	case name == "~~" || name == "like" || name == "notlike" || name == "textlike" || name == "textnlike":
+		what = "LIKE"
+	case name == "~~*":
+		what = "ILIKE"
+	case name == "~" || name == "~*" || strings.HasPrefix(name, "regexp_"),
+		name == "substring" && b.Args[1].Category == 'S':
+		what = "regular expressions"
+	case slices.Contains([]string{
+		"strpos", "position", "replace", "split_part", "string_to_array", "string_to_table", "starts_with", "^@",
+	}, name):
+		what = "substring searches"
+	default:
+		return nil
+	}
+	return pgerror.Newf(pgerror.FeatureNotSupported, "nondeterministic collations are not supported for %s", what)
+}

@@ -1,0 +1,181 @@
+// Package sortkey orders strings by the rules of a language, and makes keys whose bytewise order is that order.
+//
+// The weights of the Unicode Collation Algorithm (UTS #10) come from golang.org/x/text/collate. This package adds what
+// that library lacks: the C library's treatment of punctuation, capitals first, the reordering of scripts, compact
+// keys, and a fast path for ASCII.
+//
+//	string ─→ weights of each level (weights.go) ─→ key (encode.go)
+//
+// Indexes store the keys, so any change to them needs a new Version.
+package sortkey
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"sync"
+	"unicode/utf8"
+
+	"golang.org/x/text/collate"
+	"golang.org/x/text/language"
+)
+
+// Version identifies the keys of all rules. It consists of the release of CLDR and this package's revision.
+const Version = collate.CLDRVersion + ".1"
+
+// Punctuation says how spaces, punctuation and symbols affect the order.
+type Punctuation uint8
+
+const (
+	// Significant sorts them before digits and letters. It is ICU's default.
+	Significant Punctuation = iota
+	// Shifted ignores spaces and punctuation, but not symbols. It is ICU's setting ka-shifted.
+	Shifted
+	// Deferred compares all three only if the strings are otherwise equal, as the GNU C library does (ISO/IEC 14651).
+	Deferred
+	// DeferredExceptSpace is like Deferred, but sorts a space before digits and letters.
+	DeferredExceptSpace
+)
+
+// Options define an order.
+type Options struct {
+	// Language selects the alphabet. Its extensions co, kb, kn and ks apply.
+	Language    language.Tag
+	Punctuation Punctuation
+	// UpperFirst sorts a capital before its small letter.
+	UpperFirst bool
+	// OwnScriptFirst sorts the letters of the language's script before Latin ones.
+	OwnScriptFirst bool
+	// Deterministic breaks ties by the bytes of the strings.
+	Deterministic bool
+}
+
+// Rules implement an order. They are safe for concurrent use.
+type Rules struct {
+	options            Options
+	numeric, backwards bool
+	workers            sync.Pool // of *worker
+
+	// prepare computes the remaining fields at the first use, because most rules are never used.
+	prepare sync.Once
+	// ascii has the weights of each ASCII character. contracts marks the pairs whose weights are not those of their
+	// two characters, such as ch in Czech. It is nil if there are none.
+	ascii     [utf8.RuneSelf]element
+	contracts *[utf8.RuneSelf][utf8.RuneSelf]bool
+	// short has the primary weights of the ASCII characters in ascending order. They take one byte in a key.
+	short []uint32
+	// latin is the first primary weight of the letters. Those from script[0] up to script[1] are moved there.
+	latin  uint32
+	script [2]uint32
+}
+
+// New returns the rules for some options.
+func New(o Options) *Rules {
+	return &Rules{
+		options: o, numeric: o.Language.TypeForKey("kn") == "true", backwards: o.Language.TypeForKey("kb") == "true",
+	}
+}
+
+// Key returns the sort key of s. That of deterministic rules ends with s; see Value.
+func (r *Rules) Key(s string) string {
+	w := r.worker()
+	defer r.release(w)
+	w.key = r.appendKey(w.key[:0], w, s)
+	return string(w.key)
+}
+
+// Value returns the string for which deterministic rules have made a key.
+func Value(key []byte) []byte { return key[bytes.IndexByte(key, 0)+1:] }
+
+// Compare returns the order of the keys of a and b.
+func (r *Rules) Compare(a, b string) int {
+	r.prepare.Do(r.computeTables)
+	if r.contracts == nil && !r.numeric {
+		order := r.compareASCIIPrefixes(a, b)
+		if order != 0 {
+			return order
+		}
+	}
+	w := r.worker()
+	defer r.release(w)
+	w.key = r.appendKey(w.key[:0], w, a)
+	n := len(w.key)
+	w.key = r.appendKey(w.key, w, b)
+	return slices.Compare(w.key[:n], w.key[n:])
+}
+
+// compareASCIIPrefixes compares the primary weights of the ASCII characters with which two strings begin. It returns 0
+// if they do not decide the order.
+func (r *Rules) compareASCIIPrefixes(a, b string) int {
+	// The next character matters too, because an accent can turn a letter into another one.
+	isPlain := func(s string) bool { return s != "" && s[0]|s[min(1, len(s)-1)] < utf8.RuneSelf }
+	for isPlain(a) && isPlain(b) {
+		x, y := r.ascii[a[0]].code, r.ascii[b[0]].code
+		switch {
+		case x == y:
+			a, b = a[1:], b[1:]
+		case x == 0:
+			a = a[1:]
+		case y == 0:
+			b = b[1:]
+		default:
+			return cmp.Compare(x, y)
+		}
+	}
+	return 0
+}
+
+// PrefixRange returns bounds such that low ≤ s < high for every string s that begins with prefix. Other strings lie
+// between them too. ok is false if it finds no bounds.
+func (r *Rules) PrefixRange(prefix string) (low, high string, ok bool) {
+	if r.numeric || r.backwards {
+		return "", "", false
+	}
+	const longest, successors = 256, 256
+	w := r.worker()
+	defer r.release(w)
+	characters := []rune(prefix[:min(len(prefix), longest)])
+	for i, last := range slices.Backward(characters) {
+		end := characters[i : i+1]
+		if r.contracts != nil {
+			end = characters[max(i-1, 0) : i+1]
+		}
+		if !r.endsWeights(w, string(end)) {
+			continue
+		}
+		low = string(characters[:i+1])
+		own := slices.Clone(r.primaries(w, low))
+		for next := last + 1; next <= last+successors; next++ {
+			high = string(characters[:i]) + string(next)
+			other := r.primaries(w, high)
+			if slices.Compare(other[:min(len(own), len(other))], own) > 0 {
+				return low, high, true
+			}
+		}
+	}
+	return "", "", false
+}
+
+// endsWeights reports whether no character after the end of a prefix can change the prefix's primary weights. It finds
+// the contractions of the Latin, Greek and Cyrillic alphabets by trying each next character, which TestPrefixRange
+// shows to be enough. Ideographs have contractions only in Chinese.
+func (r *Rules) endsWeights(w *worker, end string) bool {
+	const endOfCyrillic = 0x530
+	last, _ := utf8.DecodeLastRuneInString(end)
+	if last >= endOfCyrillic {
+		base, _, _ := r.options.Language.Raw()
+		return last >= '一' && last <= '龥' && base.String() != "zh"
+	}
+	ends, known := w.ends[end]
+	if known {
+		return ends
+	}
+	own := slices.Clone(r.primaries(w, end))
+	ends = !variables().symbols.has(last) && w.firstPrimary(last) != 0
+	for next := rune(' '); ends && next < endOfCyrillic; next++ {
+		both := r.primaries(w, end+string(next))
+		ends = slices.Equal(both[:min(len(own), len(both))], own)
+	}
+	w.ends[end] = ends
+	return ends
+}

@@ -1,0 +1,113 @@
+package sortkey
+
+import (
+	"bytes"
+	"cmp"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/text/collate"
+	"golang.org/x/text/language"
+)
+
+// eachRules runs a test for ICU's and the C library's variant of each language, or of those with most contractions.
+func eachRules(t *testing.T, test func(*testing.T, *Rules)) {
+	tags := collate.Supported()
+	if testing.Short() {
+		tags = nil
+		for name := range strings.FieldsSeq("und hu da ru") {
+			tags = append(tags, language.MustParse(name))
+		}
+	}
+	for _, tag := range tags {
+		t.Run(tag.String(), func(t *testing.T) {
+			test(t, New(Options{Language: tag, OwnScriptFirst: true, Deterministic: true}))
+			test(t, New(Options{Language: tag, Punctuation: Deferred, UpperFirst: true, Deterministic: true}))
+		})
+	}
+}
+
+func randomText(random *rand.Rand) string {
+	alphabet := []rune("aaAbcChdzsSl09 -_'\x01éåÅßжии中·😀\u0301\u0306\u030a\U0010ffff")
+	alphabet = alphabet[:2+random.IntN(len(alphabet)-1)]
+	text := ""
+	for range random.IntN(5) {
+		text += string(alphabet[random.IntN(len(alphabet))])
+	}
+	return text
+}
+
+func eachTriple(visit func(string)) {
+	const letters = "abcdefghijklmnopqrstuvwxyz'"
+	for i := range len(letters) * len(letters) * len(letters) {
+		n := len(letters)
+		visit(string([]byte{letters[i/n/n], letters[i/n%n], letters[i%n]}))
+	}
+}
+
+func TestKeysHaveTheOrderOfTheWeights(t *testing.T) {
+	eachRules(t, func(t *testing.T, r *Rules) {
+		random := rand.New(rand.NewPCG(1, 1))
+		for i := range 5000 {
+			shared := strings.Repeat("x", i%2*(115+random.IntN(8))) // around the longest run
+			a, b := shared+randomText(random), shared+randomText(random)
+			x, y := r.Weights(a), r.Weights(b)
+			want, got := slices.CompareFunc(x, y, slices.Compare), cmp.Compare(r.Key(a), r.Key(b))
+			if want != 0 && got != want || r.Compare(a, b) != got || string(Value([]byte(r.Key(a)))) != a {
+				t.Fatalf("%q and %q: weights %d, keys %d, Compare %d", a, b, want, got, r.Compare(a, b))
+			}
+		}
+	})
+}
+
+func TestASCIIShortcuts(t *testing.T) {
+	eachRules(t, func(t *testing.T, r *Rules) {
+		w := r.worker()
+		eachTriple(func(s string) {
+			if r.isSimple(s) && !bytes.Equal(r.appendASCII(nil, s), r.appendWeighed(nil, w, s)) {
+				t.Fatalf("the two keys of %q differ", s)
+			}
+		})
+	})
+}
+
+func TestPrefixRange(t *testing.T) {
+	eachRules(t, func(t *testing.T, r *Rules) {
+		bounds, bounded := map[string][2]string{}, 0
+		check := func(prefix, rest string) {
+			b, known := bounds[prefix]
+			if !known {
+				b[0], b[1], _ = r.PrefixRange(prefix)
+				bounds[prefix] = b
+			}
+			if b[1] == "" {
+				return
+			}
+			bounded++
+			if r.Compare(b[0], prefix+rest) > 0 || r.Compare(prefix+rest, b[1]) >= 0 {
+				t.Fatalf("%q + %q is not within %q", prefix, rest, b)
+			}
+		}
+		eachTriple(func(s string) { check(s[:1], s[1:]); check(s[:2], s[2:]) })
+		random := rand.New(rand.NewPCG(1, 1))
+		for range 5000 {
+			check(randomText(random), randomText(random))
+		}
+		if bounded == 0 && !r.backwards {
+			t.Error("no prefix has bounds")
+		}
+	})
+}
+
+func BenchmarkKey(b *testing.B) {
+	r := New(Options{Punctuation: Deferred, Deterministic: true})
+	for _, s := range []string{"ada.lovelace@example.org", "Ада Лавлейс"} {
+		b.Run(s, func(b *testing.B) {
+			for b.Loop() {
+				r.Key(s)
+			}
+		})
+	}
+}
