@@ -197,9 +197,10 @@ func (m *mysqlSession) applyVariable(ctx context.Context, v *mysqltypes.Variable
 		if err != nil {
 			return err
 		}
+		m.session.types.ZeroDates = mode&mysqltypes.ZeroDates != 0
 		if m.variables.mode, m.session.settings.reportedFor = mode, nil; mode&mysqltypes.Lax != 0 {
 			m.note(pgerror.New(pgerror.SuccessfulCompletion,
-				"zero dates and values that do not fit their columns are rejected even without a strict sql_mode; "+
+				"values that do not fit their columns are rejected even without a strict sql_mode; "+
 					"values given for generated columns are recomputed"))
 		}
 	case "time_zone":

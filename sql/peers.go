@@ -50,6 +50,9 @@ func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 		defer cancel()
 		a.QueueUsage = s.queue.Usage(ctx)
 	}
+	if r.Floor != nil {
+		a.Running, a.Found = s.xids.RaiseFloor(r.Floor.ID, r.Floor.At)
+	}
 	if r.Scans {
 		a.Scans = s.scans.All()
 	}

@@ -156,6 +156,7 @@ func (s *Session) restartTransaction(to *transactionMark) {
 	}
 	s.tx.state, s.tx.transactionModes, s.tx.retried = to.state, to.modes, true
 	s.tx.truncateSavepoints(0)
+	s.endTransactionID(0)
 	s.tx.beginAttempt()
 	s.activity.xid.Store(0)
 	s.renewTimes()

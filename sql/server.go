@@ -129,7 +129,7 @@ func NewServer(c Config) (*Server, error) {
 	c.Catalog.LimitStatistics(c.MaxSQLMemory / statisticsShare)
 	s.defaults = settings.Defaults().With(settings.Builtin("ssl"), settings.OnOff(c.TLS))
 	s.peers = peer.Cluster{Node: c.Node, Local: s.Answer, Transport: c.Peers, Logger: c.Logger}
-	s.started, s.xids = s.now(), catalog.NewTransactionIDs(c.DB.NonTransactional())
+	s.started, s.xids = s.now(), catalog.NewTransactionIDs(c.DB.NonTransactional(), c.Clock.Now())
 	queue := notify.Config{DB: c.DB, Node: c.Node, Logger: c.Logger}
 	if c.Peers != nil {
 		queue.Peers = queuePeers{c.Peers}

@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
@@ -142,6 +143,7 @@ func (s *sessionFunctions) TransactionID(ctx context.Context) (_ uint64, err err
 func (s *sessionFunctions) RecentTransactionID(ctx context.Context) (_ uint64, err error) {
 	if s.tx.recentXID = cmp.Or(s.tx.recentXID, s.tx.xid); s.tx.recentXID == 0 {
 		s.tx.recentXID, err = s.server.xids.Next(ctx)
+		s.server.xids.End(s.tx.recentXID, hlc.Timestamp{})
 	}
 	return s.tx.recentXID, err
 }
@@ -212,4 +214,12 @@ func (s *Session) domainCheck(ctx context.Context, t *types.T) (_ copyio.Check, 
 		return nil, err
 	}
 	return check, plan.AnyCall(checked, func(f *types.Bound) bool { return f.Routine != nil || f.RunsQueries }), err
+}
+
+// TemporaryBytes implements types.SessionFunctions.
+func (s *sessionFunctions) TemporaryBytes() int64 {
+	if s.server.config.Disk == nil {
+		return 0
+	}
+	return s.server.config.Disk.Used()
 }

@@ -103,12 +103,16 @@ type transaction struct {
 	// account is charged for the savepoints.
 	account *limit.Account
 
+	// snapshot is the last result of CurrentSnapshot, or nil.
+	snapshot *currentSnapshot
+
 	largeObjects openLargeObjects
 }
 
 // initTransaction sets the modes of the next transaction from the session's defaults, and clears the state of the
 // previous one.
 func (s *Session) initTransaction() {
+	s.endTransactionID(0)
 	s.tx.init(s.settings.current)
 	s.activity.xid.Store(0)
 	s.timeTransaction(true)
@@ -137,6 +141,7 @@ func (tx *transaction) init(v *settings.Values) {
 // beginAttempt clears what the statements of an earlier transaction or attempt have recorded.
 func (tx *transaction) beginAttempt() {
 	tx.statements, tx.changed, tx.xid, tx.recentXID = 0, tx.changed[:0], 0, 0
+	tx.snapshot = nil
 	tx.ranDDL, tx.guardsHistory, tx.showedTemporary, tx.slow, tx.firstDraw = false, false, false, false, hlc.Timestamp{}
 }
 
@@ -251,6 +256,7 @@ func (s *Session) commitBy(ctx context.Context, end func(context.Context) error)
 		}
 		if isAmbiguous(err) {
 			s.audit.endTransaction("unknown")
+			s.endTransactionID(unknownOutcomeDelay)
 		}
 		return err
 	}
@@ -306,6 +312,7 @@ func (s *Session) discardKV() {
 
 // finishTransaction returns the session to the idle state after a commit or a rollback.
 func (s *Session) finishTransaction() {
+	s.endTransactionID(0)
 	s.notifications.rollbackTo(notificationMark{})
 	s.tx.deferred.Reset()
 	s.features.endTransaction()

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -223,10 +224,12 @@ func (s *Server) preparedName(ctx context.Context, id kvpb.TxnID) (string, bool)
 	return "", false
 }
 
-// preparedEntries returns the entries with keys in [from, to) whose transactions have not finished.
-func (s *Server) preparedEntries(ctx context.Context, from, to []byte) (entries []*preparedEntry, _ error) {
+// readPreparedEntries returns the entries with keys in [from, to) at a timestamp, or now if that is empty.
+func (s *Server) readPreparedEntries(
+	ctx context.Context, from, to []byte, at hlc.Timestamp,
+) (entries []*preparedEntry, _ error) {
 	var rows []kvpb.KeyValue
-	err := s.config.DB.Run(ctx, txn.Options{Name: "list prepared transactions", ReadOnly: true},
+	err := s.config.DB.Run(ctx, txn.Options{Name: "list prepared transactions", ReadOnly: true, AsOf: at},
 		func(ctx context.Context, t *txn.Txn) error {
 			responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: from,
 				EndKey: to}}})
@@ -244,6 +247,18 @@ func (s *Server) preparedEntries(ctx context.Context, from, to []byte) (entries 
 		if err := json.Unmarshal(row.Value, e); err != nil {
 			return nil, err
 		}
+		entries = append(entries, e)
+	}
+	return entries, nil
+}
+
+// preparedEntries returns the entries with keys in [from, to) whose transactions have not finished.
+func (s *Server) preparedEntries(ctx context.Context, from, to []byte) (entries []*preparedEntry, _ error) {
+	all, err := s.readPreparedEntries(ctx, from, to, hlc.Timestamp{})
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range all {
 		if e.state, err = s.config.DB.PreparedState(ctx, e.Txn); err != nil {
 			return nil, err
 		}

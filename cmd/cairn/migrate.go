@@ -18,11 +18,12 @@ func migrateCommand() *cobra.Command {
 		Long: `Move one database from PostgreSQL to Cairn. The application must stop writing only
 for the cut-over, which takes about as long as reading all rows once.
 
-1. Create the roles and an empty database on Cairn. Set wal_level = logical on
-   PostgreSQL, and install its pg_dump on this machine.
-2. Run "cairn migrate". It copies the schema and the rows, catches up with the
-   changes that were made meanwhile, and ends when you can cut over. The cluster
-   goes on following PostgreSQL. Do not change the schema from here on.
+1. Set wal_level = logical on PostgreSQL, which may have version 13 to 18, and
+   install its pg_dump on this machine.
+2. Run "cairn migrate". It creates the database with the same locale, and the roles
+   that are missing. It copies the schema and the rows, catches up with the changes
+   that were made meanwhile, and ends when you can cut over. The cluster goes on
+   following PostgreSQL. Do not change the schema from here on.
 3. Stop the application's writes, and run the same command with --cutover. It
    waits for the last changes, compares all tables by checksums, carries the
    sequences over, refreshes materialized views, and ends the replication.
@@ -50,7 +51,9 @@ migration, end it with --abort, or that log will fill the disk.`,
 	flags.StringVar(&c.PgDump, "pg-dump", "pg_dump", "`path` of pg_dump, which must not be older than the server")
 	flags.BoolVar(&c.SkipSchema, "skip-schema", false,
 		"use the empty tables that you have created on Cairn; with --cutover, accept a changed schema")
-	flags.BoolVar(&c.NoOwner, "no-owner", false, "copy neither owners nor privileges, so that no roles are needed")
+	flags.BoolVar(&c.NoOwner, "no-owner", false, "copy no roles, owners or privileges")
+	flags.BoolVar(&c.ChangeLocale, "change-locale", false,
+		"accept a database on Cairn whose locale differs, which can change how text sorts")
 	flags.BoolVar(&c.ReplicaIdentityFull, "replica-identity-full", false,
 		"set REPLICA IDENTITY FULL on the PostgreSQL tables that have no replica identity")
 	cutover := flags.Bool("cutover", false, "verify and complete the migration, once the writes have stopped")

@@ -1,7 +1,7 @@
 // Package migrate moves a database from PostgreSQL to Cairn while it is in use. It is an ordinary client of both, and
 // leaves the copying and the replication to a subscription.
 //
-//	Follow:   check → schema and subscription → publication and slot → initial copy → catch up → constraints
+//	Follow:   check → roles, schema, subscription → publication and slot → initial copy → catch up → constraints
 //	CutOver:  schema check → Follow → checksums → sequences, views and triggers → drop subscription and publication
 //
 // The subscription is the only record of a migration. One transaction creates it together with the schema, before
@@ -39,12 +39,17 @@ type Config struct {
 	SkipSchema, NoOwner bool
 	// ReplicaIdentityFull permits changing the replica identity of source tables that have none.
 	ReplicaIdentityFull bool
+	// ChangeLocale permits a database on Cairn that has another locale than the source.
+	ChangeLocale bool
 
 	// Out receives the messages for the user.
 	Out io.Writer
 	// ShowProgress draws a progress bar, and ClearProgress removes it.
 	ShowProgress  func(label, amount string, fraction float64)
 	ClearProgress func()
+
+	// createsDatabase is set by Follow.
+	createsDatabase bool
 }
 
 const (
@@ -76,6 +81,7 @@ type migration struct {
 
 // Follow begins or continues a migration, and returns when Cairn has caught up with PostgreSQL.
 func Follow(ctx context.Context, c Config) error {
+	c.createsDatabase = !c.SkipSchema
 	return run(ctx, c, func(m *migration) error {
 		if m.slot == "" {
 			if err := m.begin(ctx); err != nil {
@@ -178,7 +184,9 @@ var settings = map[string]string{
 	"idle_in_transaction_session_timeout": "0",
 }
 
-func open(ctx context.Context, flag, address string, more map[string]string) (*pgx.Conn, error) {
+var targetSettings = map[string]string{"dialect": "postgres", "transaction_timeout": "0"}
+
+func configure(flag, address string, more map[string]string) (*pgx.ConnConfig, error) {
 	config, err := pgx.ParseConfig(address)
 	if err != nil { // Its text may quote the password.
 		return nil, fmt.Errorf("%s is not a valid connection URL, or names a file that cannot be read", flag)
@@ -186,6 +194,14 @@ func open(ctx context.Context, flag, address string, more map[string]string) (*p
 	maps.Copy(config.RuntimeParams, settings)
 	maps.Copy(config.RuntimeParams, more)
 	config.ConnectTimeout = cmp.Or(config.ConnectTimeout, 30*time.Second)
+	return config, nil
+}
+
+func open(ctx context.Context, flag, address string, more map[string]string) (*pgx.Conn, error) {
+	config, err := configure(flag, address, more)
+	if err != nil {
+		return nil, err
+	}
 	conn, err := pgx.ConnectConfig(ctx, config)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", flag, err)
@@ -199,7 +215,14 @@ func (m *migration) connect(ctx context.Context) (err error) {
 	if m.source, err = open(ctx, "--from", m.From, map[string]string{"synchronous_commit": "local"}); err != nil {
 		return err
 	}
-	if m.target, err = open(ctx, "--to", m.To, map[string]string{"dialect": "postgres"}); err != nil {
+	m.target, err = open(ctx, "--to", m.To, targetSettings)
+	if m.createsDatabase && hasCode(err, pgerror.InvalidCatalogName) {
+		err = m.createDatabase(ctx)
+		if err == nil {
+			m.target, err = open(ctx, "--to", m.To, targetSettings)
+		}
+	}
+	if err != nil {
 		return err
 	}
 	var connection, comment string

@@ -15,6 +15,7 @@ import (
 
 	pg "github.com/pganalyze/pg_query_go/v6"
 
+	"github.com/cairndb/cairn/cmd/shell"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 )
@@ -59,19 +60,18 @@ func (m *migration) dumpSchema(ctx context.Context) (schema, error) {
 }
 
 func splitDump(dump string) (s schema, _ error) {
-	tree, err := pg.Parse(dump)
-	if err != nil {
-		return s, fmt.Errorf("the output of pg_dump cannot be parsed: %w", err)
+	statements, rest := shell.Split(dump)
+	if rest.Text != "" {
+		return s, errors.New("the output of pg_dump ends within a statement")
 	}
 	postponed := map[string]bool{} // by schema, table or domain, and name
 	hash := sha256.New()
-	for _, raw := range tree.Stmts {
-		text := dump[raw.StmtLocation:]
-		if raw.StmtLen > 0 {
-			text = text[:raw.StmtLen]
-		}
-		if raw.Stmt.GetVariableSetStmt().GetName() == "transaction_timeout" { // It is new in PostgreSQL 17.
-			continue
+	for _, statement := range statements {
+		// A statement that the grammar lacks is left to the server, which runs it or names the missing feature.
+		text, raw := strings.TrimSuffix(statement.Text, ";"), &pg.RawStmt{}
+		tree, err := pg.Parse(text)
+		if err == nil && len(tree.Stmts) > 0 {
+			raw = tree.Stmts[0]
 		}
 		var name []string
 		switch comment := raw.Stmt.GetCommentStmt(); comment.GetObjtype() {
@@ -158,6 +158,9 @@ func (m *migration) begin(ctx context.Context) (err error) {
 	if err := m.checkSource(ctx); err != nil {
 		return err
 	}
+	if err := m.checkLocale(ctx); err != nil {
+		return err
+	}
 	var s schema
 	if m.SkipSchema {
 		err = m.checkTablesEmpty(ctx)
@@ -169,6 +172,12 @@ func (m *migration) begin(ctx context.Context) (err error) {
 	}
 	if _, err := m.target.Exec(ctx, "BEGIN"); err != nil {
 		return err
+	}
+	if !m.NoOwner && !m.SkipSchema {
+		err = m.copyRoles(ctx)
+	}
+	if err != nil {
+		return fmt.Errorf("copying the roles: %w\nCreate them yourself, or pass --no-owner", err)
 	}
 	for i, statement := range s.main {
 		m.ShowProgress("Copying the schema", fmt.Sprintf("%d statements", i), float64(i)/float64(len(s.main)))
@@ -219,10 +228,7 @@ func (m *migration) checkSchema(ctx context.Context) (schema, error) {
 
 func schemaError(statement string, err error) error {
 	advice := "Change the object on PostgreSQL, or create an adapted schema yourself and pass --skip-schema"
-	switch {
-	case hasCode(err, pgerror.UndefinedObject) && strings.Contains(err.Error(), "role "):
-		advice = `Copy the roles with "pg_dumpall --roles-only", or pass --no-owner`
-	case strings.Contains(err.Error(), "already exists"):
+	if strings.Contains(err.Error(), "already exists") {
 		advice = "Migrate into an empty database, or pass --skip-schema to use its tables"
 	}
 	return fmt.Errorf("copying the schema: %w\n%s;\nNeither database has been changed. %s", err, statement, advice)

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"strconv"
 )
 
@@ -46,3 +47,6 @@ func (t *Table) Attributes() []*Column {
 func DroppedColumnName(number int) string {
 	return "........pg.dropped." + strconv.Itoa(number) + "........"
 }
+
+// Sequence returns the sequence of a serial or identity column, or 0.
+func (c *Column) Sequence() ID { return cmp.Or(c.SharedSequence, c.OwnedSequence) }

@@ -64,6 +64,10 @@ type Column struct {
 	Identity  Identity  `json:"identity,omitempty"`
 	// OwnedSequence is the sequence behind a serial or identity column.
 	OwnedSequence ID `json:"ownedSequence,omitempty"`
+	// SharedSequence takes its place in the identity column of a partition. An ancestor owns it.
+	SharedSequence ID `json:"sharedSequence,omitempty"`
+	// NotNullName is the name that was given to the NOT NULL constraint, by which DROP CONSTRAINT finds it.
+	NotNullName string `json:"notNullName,omitempty"`
 	// Missing is the column's value in rows that were written before ADD COLUMN ... DEFAULT, like
 	// pg_attribute.attmissingval. It is encoded by rowenc.AppendValue, and nil means NULL.
 	Missing []byte `json:"missing,omitzero"`

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -44,6 +45,9 @@ type TransactionIDs struct {
 	size     uint64
 	received time.Time
 	spare    []idBlock // the reserve
+	// floor is the least number that may still be given out. See RaiseFloor.
+	floor uint64
+	log   transactionLog
 	// pending is closed when the request that was made at the time requested has succeeded. It is nil if there is none.
 	pending   chan struct{}
 	requested time.Time
@@ -63,8 +67,9 @@ func (b *idBlock) take() uint64 {
 }
 
 // NewTransactionIDs returns a TransactionIDs, which the caller must close. sender must not be transactional.
-func NewTransactionIDs(sender counterSender) *TransactionIDs {
-	t := &TransactionIDs{sender: sender}
+// started is the time at which the node has started.
+func NewTransactionIDs(sender counterSender, started hlc.Timestamp) *TransactionIDs {
+	t := &TransactionIDs{sender: sender, log: transactionLog{running: map[uint64]bool{}, horizon: started}}
 	t.ctx, t.cancel = context.WithCancel(context.Background())
 	return t
 }
@@ -86,8 +91,8 @@ func (t *TransactionIDs) Prepare() {
 	}
 }
 
-// Next returns a new number. It waits for the counter without a limit only if the reserve is used up, and fails only if
-// ctx ends or t is closed.
+// Next returns a new number, which the caller must pass to End. It waits for the counter without a limit only if the
+// reserve is used up, and fails only if ctx ends or t is closed.
 func (t *TransactionIDs) Next(ctx context.Context) (uint64, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -106,6 +111,7 @@ func (t *TransactionIDs) Next(ctx context.Context) (uint64, error) {
 		}
 		if patience <= 0 {
 			if id := t.take(); id != 0 {
+				t.log.running[id] = true
 				return id, nil
 			}
 			patience = emptyWait
@@ -152,6 +158,9 @@ func (t *TransactionIDs) request(size uint64) {
 	var spare uint64
 	if len(t.spare) == 0 {
 		spare = firstSpareIDs
+		if t.floor > 0 { // Snapshots are in use, and each one discards the reserve.
+			spare = size
+		}
 	}
 	r := kvpb.Request{Kind: kvpb.Increment, Key: keys.TransactionIDAllocator, Delta: int64(spare + size)}
 	t.running.Go(func() {
@@ -190,6 +199,7 @@ func (t *TransactionIDs) receive(block, spare idBlock) {
 		}
 	}
 	t.current, t.size, t.received = block, block.end-block.next, time.Now()
+	t.discardBelowFloor()
 	close(t.pending)
 	t.pending = nil
 }

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 )
@@ -29,7 +30,7 @@ func TestTransactionIDs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		counter := &slowCounter{}
 		counter.value.Store(1<<32 - 70_000) // The IDs pass the wraparound of xid.
-		busy, quiet := catalog.NewTransactionIDs(counter), catalog.NewTransactionIDs(counter)
+		busy, quiet := catalog.NewTransactionIDs(counter, hlc.Timestamp{}), catalog.NewTransactionIDs(counter, hlc.Timestamp{})
 		defer busy.Close()
 		defer quiet.Close()
 		seen := map[uint64]bool{}

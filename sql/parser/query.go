@@ -199,6 +199,23 @@ type FunctionReference struct {
 	Columns []ColumnDefinitionItem
 }
 
+// XMLTable is XMLTABLE.
+type XMLTable struct {
+	Namespaces     []Target // the alias is the prefix
+	Rows, Document Expression
+	Columns        []XMLTableColumn
+	Alias          *Alias
+	Lateral        bool
+}
+
+// XMLTableColumn is a column of XMLTABLE. Type is nil for FOR ORDINALITY. Path and Default may be nil.
+type XMLTableColumn struct {
+	Name          string
+	Type          *TypeName
+	Path, Default Expression
+	NotNull       bool
+}
+
 // FunctionItem is one function of a FunctionReference.
 type FunctionItem struct {
 	Call    Expression
@@ -245,4 +262,5 @@ func (*Values) query()                      {}
 func (*TableReference) tableExpression()    {}
 func (*SubqueryReference) tableExpression() {}
 func (*FunctionReference) tableExpression() {}
+func (*XMLTable) tableExpression()          {}
 func (*Join) tableExpression()              {}

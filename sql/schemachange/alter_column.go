@@ -365,6 +365,6 @@ func (a *alteration) dropNotNull(c *parser.AlterCommand) error {
 		return pgerror.Newf(pgerror.InvalidTableDefinition, "column %q is in index used as replica identity",
 			column.Name)
 	}
-	column.NotNull = false
+	column.NotNull, column.NotNullName = false, ""
 	return nil
 }

@@ -278,7 +278,7 @@ func (a *alteration) retypeDefault(
 				"generation expression for column %q cannot be cast automatically to type %s", column.Name,
 				column.Type.String())
 		}
-		if plan.Volatility(withoutAssignmentCast(b.scalar)) != 'i' {
+		if plan.Volatility(withoutAssignmentCast(b.scalar)) != 'i' && !b.inlinesImmutably() {
 			return pgerror.New(pgerror.InvalidObjectDefinition, "generation expression is not immutable")
 		}
 		column.Generated = b.text

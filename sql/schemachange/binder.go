@@ -46,8 +46,13 @@ func (bn *binder) storedContext(ctx context.Context) *bind.Context {
 func (bn *binder) bindExpression(
 	ctx context.Context, table *catalog.Table, e parser.Expression, want *types.T, what string,
 ) (bound, error) {
-	s, columns, err := bind.TableExpression(bn.planContext(ctx), table, e, want, what)
-	return bound{scalar: s, columns: columns}, err
+	return bindIn(bn.planContext(ctx), table, e, want, what)
+}
+
+func bindIn(c *bind.Context, table *catalog.Table, e parser.Expression, want *types.T, what string) (bound, error) {
+	s, columns, err := bind.TableExpression(c, table, e, want, what)
+	inlined := func() bool { return bind.IsImmutableWhenInlined(c, table, e) }
+	return bound{scalar: s, columns: columns, inlinesImmutably: inlined}, err
 }
 
 // bindStored is bindExpression for a stored expression.
@@ -175,7 +180,11 @@ type bound struct {
 	scalar  plan.Scalar
 	columns []catalog.ColumnID
 	text    catalog.StoredSQL
+	// inlinesImmutably calls bind.IsImmutableWhenInlined.
+	inlinesImmutably func() bool
 }
+
+func (b bound) isImmutable() bool { return plan.Volatility(b.scalar) == 'i' || b.inlinesImmutably() }
 
 // ParseExpression parses an expression.
 func ParseExpression(text string) (parser.Expression, error) {

@@ -139,7 +139,7 @@ func (c *tableChange) columnConstraint(
 		if flags.nullable && !column.NotNull {
 			return fail("conflicting NULL/NOT NULL declarations for column %q of table %q", name, c.table.Name)
 		}
-		column.NotNull, flags.nullable = true, true
+		column.NotNull, column.NotNullName, flags.nullable = true, k.Name, true
 	case parser.DefaultValue:
 		if flags.hasDefault || flags.serial {
 			return fail("multiple default values specified for column %q of table %q", name, c.table.Name)
@@ -263,7 +263,7 @@ func (c *tableChange) bindDefaults(ctx context.Context) error {
 				)
 			}
 		}
-		if plan.Volatility(withoutAssignmentCast(b.scalar)) != 'i' {
+		if plan.Volatility(withoutAssignmentCast(b.scalar)) != 'i' && !b.inlinesImmutably() {
 			return pgerror.New(pgerror.InvalidObjectDefinition, "generation expression is not immutable")
 		}
 		column.Generated = b.text

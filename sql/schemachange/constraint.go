@@ -42,6 +42,12 @@ func (c *tableChange) addConstraint(k *parser.Constraint) error {
 			nullsNotDistinct: k.NullsNotDistinct, deferrable: k.Deferrable, initiallyDeferred: k.InitiallyDeferred,
 			parameters: parameters,
 		})
+	case parser.NotNull: // The parser has turned that of ALTER TABLE into SET NOT NULL.
+		column := c.table.ColumnNamed(k.Columns[0])
+		if column == nil || column.Hidden {
+			return catalog.UndefinedColumn(c.table, k.Columns[0])
+		}
+		column.NotNull, column.NotNullName = true, k.Name
 	case parser.Check:
 		c.checks = append(c.checks, pendingCheck{constraint: k})
 		return refuseCheckClauses(env, k)

@@ -313,7 +313,7 @@ func requireIndexExpression(e parser.Expression, b bound, part string) error {
 }
 
 func requireImmutable(b bound, part string) error {
-	if plan.Volatility(b.scalar) != 'i' {
+	if !b.isImmutable() {
 		return pgerror.Newf(pgerror.InvalidObjectDefinition, "functions in index %s must be marked IMMUTABLE", part)
 	}
 	return nil

@@ -119,7 +119,7 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 // likeSequence gives a column a sequence with the parameters of another column's.
 func (c *tableChange) likeSequence(ctx context.Context, column, old *catalog.Column) error {
 	var options []parser.SequenceOption
-	r, err := c.env.catalog.RelationByID(ctx, old.OwnedSequence)
+	r, err := c.env.catalog.RelationByID(ctx, old.Sequence())
 	if err != nil {
 		return err
 	}

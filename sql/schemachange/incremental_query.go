@@ -78,7 +78,7 @@ func obstacleIn(n any) string {
 		return "VALUES"
 	case *parser.Subquery, *parser.SubqueryReference:
 		return "a subquery"
-	case *parser.FunctionReference:
+	case *parser.FunctionReference, *parser.XMLTable:
 		return "a function in FROM"
 	case *parser.GraphTable:
 		return "GRAPH_TABLE"

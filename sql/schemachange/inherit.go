@@ -134,6 +134,9 @@ func (c *tableChange) inheritFrom(parent *catalog.Table) error {
 			column.OnlyInherited, column.Dialect = true, from.Dialect
 			column.Storage, column.Compression = from.Storage, from.Compression
 			c.inherited[column.ID] = &inheritedColumn{}
+			if parent.IsPartitioned() {
+				shareIdentity(column, from)
+			}
 		} else {
 			c.env.report.notice(pgerror.SuccessfulCompletion, "merging multiple inherited definitions of column %q",
 				from.Name)
@@ -402,6 +405,12 @@ func adopt(parent, child *catalog.Table) error {
 			return mismatch("column %q in child table must be a generated column", from.Name)
 		case from.Generated != "" && from.Generated.For(child, parent) != column.Generated:
 			return mismatch("column %q in child table has a conflicting generation expression", from.Name)
+		case parent.IsPartitioned() && column.Identity != catalog.NoIdentity:
+			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+				"table %q being attached contains an identity column %q", child.Name, column.Name).
+				WithDetail("The new partition may not contain an identity column.")
+		case parent.IsPartitioned():
+			shareIdentity(column, from)
 		}
 		column.InheritCount++
 		column.OnlyInherited = column.OnlyInherited || parent.IsPartitioned()
@@ -433,6 +442,7 @@ func Disown(parent, child *catalog.Table) {
 	for _, from := range parent.VisibleColumns() {
 		if column := child.Column(child.ColumnLike(parent, from.ID)); column != nil {
 			loseParent(&column.Inherited)
+			shareIdentity(column, &catalog.Column{})
 		}
 	}
 	for _, from := range parent.Checks {

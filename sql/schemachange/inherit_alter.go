@@ -29,6 +29,11 @@ type recursion struct {
 // effects on the children.
 func (a *alteration) hierarchyCommand(ctx context.Context, c *parser.AlterCommand) error {
 	t := a.table
+	for _, column := range t.VisibleColumns() {
+		if c.Kind == parser.DropConstraint && column.NotNullName == c.Name && t.ConstraintNamed(c.Name) == 0 {
+			c = &parser.AlterCommand{Kind: parser.DropNotNull, Name: column.Name}
+		}
+	}
 	if len(t.Parents) == 0 && !t.IsParent() && t.OfType == 0 {
 		return a.command(ctx, c)
 	}
@@ -83,6 +88,8 @@ func (a *alteration) checkColumnCommand(ctx context.Context, c *parser.AlterComm
 					invalidTable("cannot alter inherited column %q of relation %q", c.Name, child.Name)
 			})
 		}
+	case parser.AddIdentity, parser.SetIdentity, parser.DropIdentity:
+		return a.checkIdentityCommand(c.Kind)
 	case parser.DropNotNull:
 		return a.checkDropNotNull(ctx, column)
 	case parser.SetExpression:
@@ -186,7 +193,7 @@ func (a *alteration) passOnAdditions(before *catalog.Table) error {
 		switch {
 		case old == nil && a.only:
 			return invalidTable("column must be added to child tables too")
-		case old == nil && c.Identity != catalog.NoIdentity:
+		case old == nil && c.Identity != catalog.NoIdentity && !t.IsPartitioned():
 			return invalidTable("cannot recursively add identity column to table that has child tables")
 		case old == nil:
 			a.toChildren(func(ctx context.Context, child *alteration) error {
@@ -335,6 +342,9 @@ func (a *alteration) alterChildren(ctx context.Context, commands []parser.AlterC
 		return err
 	}
 	if err := env.deriveParts(ctx, a.old, stored, a.only); err != nil {
+		return err
+	}
+	if err := env.passOnIdentities(ctx, a.old, stored); err != nil {
 		return err
 	}
 	return a.validateRetypedKeys(ctx)

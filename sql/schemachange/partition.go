@@ -111,7 +111,7 @@ func (c *tableChange) partitionColumn(
 			return nil, err
 		case b.scalar.Type().IsPseudo():
 			return nil, invalidTable("column \"partition key column %d\" has pseudo-type %s", number, b.scalar.Type())
-		case plan.Volatility(b.scalar) != 'i':
+		case !b.isImmutable():
 			return nil, invalidObject("functions in partition key expression must be marked IMMUTABLE")
 		case plan.UsesWholeRow(b.scalar):
 			return nil, pgerror.Unsupported("a reference to the whole row in a partition key")
@@ -330,7 +330,11 @@ func (env *Env) attachPartition(ctx context.Context, parent, child *catalog.Tabl
 				"cannot attach table %q as a partition because it is referenced by foreign key %q", child.Name, f.Name)
 		}
 	}
+	detached := catalog.Clone(child)
 	if err := cmp.Or(env.addPartition(ctx, parent, child, bound), adopt(parent, child)); err != nil {
+		return err
+	}
+	if err := env.passOnIdentities(ctx, detached, child); err != nil {
 		return err
 	}
 	if err := cmp.Or(env.catalog.Write(ctx, parent), env.catalog.Write(ctx, child)); err != nil {

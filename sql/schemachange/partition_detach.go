@@ -55,7 +55,11 @@ func (env *Env) detachPartition(ctx context.Context, parent *catalog.Table, c *p
 			return err
 		}
 	}
+	attached := catalog.Clone(child)
 	Disown(catalog.Clone(parent), child)
+	if err := env.passOnIdentities(ctx, attached, child); err != nil {
+		return err
+	}
 	for _, ix := range child.Keys() {
 		ix.Parent = 0
 	}

@@ -129,7 +129,7 @@ SELECT 'pg_monitor=w*r/pg_monitor'::aclitem, 'group "pg_monitor"=a/pg_monitor'::
 SELECT 'nobody=r/pg_monitor'::aclitem;
 --> ERROR 42704 at 8: role "nobody" does not exist
 SELECT 'pg_monitor=q/pg_monitor'::aclitem;
---> ERROR 22P02 at 8: invalid mode character: must be one of "arwdDxtXUCTcsA"
+--> ERROR 22P02 at 8: invalid mode character: must be one of "arwdDxtXUCTcsAm"
 
 -- Arrays with equal elements are ordered by all of their lengths before their bounds.
 CREATE TABLE shapes (a int[] PRIMARY KEY);

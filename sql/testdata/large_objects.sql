@@ -141,7 +141,7 @@ SET ROLE lo_owner;
 GRANT SELECT ON LARGE OBJECT 1002 TO lo_reader;
 --> GRANT
 ALTER LARGE OBJECT 1002 OWNER TO lo_reader;
---> ERROR 42501: must be member of role "lo_reader"
+--> ERROR 42501: must be able to SET ROLE "lo_reader"
 SET ROLE lo_reader;
 --> SET
 SELECT lo_get(1002);

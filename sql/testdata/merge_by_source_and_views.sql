@@ -1,4 +1,3 @@
--- PostgreSQL 17
 CREATE TABLE t (id int PRIMARY KEY, v int, note text DEFAULT 'table');
 --> CREATE TABLE
 CREATE TABLE s (id int, v int);

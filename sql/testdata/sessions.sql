@@ -51,7 +51,7 @@ show statement_timeout;
 --> 5s
 --> SHOW
 set statement_timeout = -1;
---> ERROR 22023: -1 ms is outside the valid range for parameter "statement_timeout" (0 .. 2147483647)
+--> ERROR 22023: -1 ms is outside the valid range for parameter "statement_timeout" (0 ms .. 2147483647 ms)
 set statement_timeout='1 xyz';
 --> ERROR 22023: invalid value for parameter "statement_timeout": "1 xyz"
 --> HINT: Valid units for this parameter are "us", "ms", "s", "min", "h", and "d".
@@ -78,7 +78,7 @@ show work_mem;
 --> 64MB
 --> SHOW
 set work_mem='1';
---> ERROR 22023: 1 kB is outside the valid range for parameter "work_mem" (64 .. 2147483647)
+--> ERROR 22023: 1 kB is outside the valid range for parameter "work_mem" (64 kB .. 2147483647 kB)
 set work_mem = '2GB';
 --> SET
 show work_mem;
@@ -401,7 +401,7 @@ set application_name='ö';
 --> SET
 show application_name;
 --> application_name
---> ??
+--> \xc3\xb6
 --> SHOW
 fetch c;
 --> ERROR 34000: cursor "c" does not exist
@@ -470,7 +470,7 @@ copy (select 1 as a, E'x\ty\\' as b, null as c) to stdout;
 copy (select 1) to stdout (format csv, quote 'ab');
 --> ERROR 0A000: COPY quote must be a single one-byte character
 copy (select 1) to stdout (quote 'a');
---> ERROR 0A000: COPY quote available only in CSV mode
+--> ERROR 0A000: COPY QUOTE requires CSV mode
 copy (select 1) to stdout (format csv, force_quote *, header true);
 --> "?column?\n"
 --> "\"1\"\n"
@@ -489,7 +489,7 @@ copy (select 1) to stdout (delimiter ',', delimiter ';');
 copy (select 1) to stdout (header 3);
 --> ERROR 42601: header requires a Boolean value or "match"
 copy (select 1) to stdout (format csv, force_null (a));
---> ERROR 0A000: COPY force null only available using COPY FROM
+--> ERROR 22023: COPY FORCE_NULL cannot be used with COPY TO
 copy (select 1 as a) to stdout (format csv, force_quote (b));
 --> ERROR 42703: column "b" does not exist
 explain (costs off) select 1;

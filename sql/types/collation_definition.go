@@ -116,7 +116,7 @@ func (c *Collation) followLibc() error {
 	if c.CType == "C" || c.CType == "POSIX" {
 		c.letters = regex.ASCIILetters
 	}
-	if order.IsRoot() {
+	if order.IsRoot() || isOneOf(order, "ja ko") { // These two sort by the codes of national character sets.
 		return nil
 	}
 	o := sortkey.Options{
@@ -189,7 +189,7 @@ var icuAbbreviations = map[string]string{
 var icuKeywords = map[string][]string{
 	"ks": {"level1", "level2", "level3"}, "kn": {"true", "false"}, "kb": {"true", "false"}, "kk": {"true", "false"},
 	"kf": {"lower", "upper", "false"}, "kc": {"false"}, "ka": {"noignore", "shifted"}, "va": {"posix"},
-	"co": {"standard", "phonebk", "pinyin", "stroke"},
+	"co": {"standard", "phonebk", "phonetic", "pinyin", "stroke"},
 }
 
 // icuLocale parses a locale such as de-u-co-phonebk or de@collation=phonebook.

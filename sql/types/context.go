@@ -36,6 +36,8 @@ type Context struct {
 	ExtraFloatDigits ExtraFloatDigits
 	// Version is the setting postgres_version.
 	Version PostgresVersion
+	// ZeroDates is set if MySQL's sql_mode allows storing the date 0000-00-00.
+	ZeroDates bool
 	// ByteaEscape is set if bytea_output is escape rather than hex.
 	ByteaEscape bool
 	// ClientEncoding is the setting client_encoding. Nil means UTF8. Datums are always in UTF-8.

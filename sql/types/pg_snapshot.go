@@ -16,7 +16,8 @@ type Snapshot struct {
 	Running          []uint64
 }
 
-func (s *Snapshot) encode() Datum {
+// Datum returns the snapshot as a value.
+func (s *Snapshot) Datum() Datum {
 	b := binary.BigEndian.AppendUint32(nil, uint32(len(s.Running)))
 	for _, id := range append([]uint64{s.Minimum, s.Maximum}, s.Running...) {
 		b = binary.BigEndian.AppendUint64(b, id)
@@ -74,7 +75,7 @@ func parseSnapshot(text string) (Datum, error) {
 			return DNull, bad
 		}
 	}
-	return s.encode(), nil
+	return s.Datum(), nil
 }
 
 func appendSnapshot(b []byte, s *Snapshot) []byte {
@@ -104,5 +105,5 @@ func parseSnapshotBinary(b []byte) (Datum, error) {
 	if !s.hasBounds() {
 		return DNull, badBinary("external pg_snapshot data")
 	}
-	return s.encode(), nil
+	return s.Datum(), nil
 }

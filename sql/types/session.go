@@ -124,6 +124,11 @@ type ConnectionFunctions interface {
 	TransactionIDIfAssigned(ctx context.Context) (uint64, bool, error)
 	// RecentTransactionID returns the number from which age(xid) counts. It does not change during the transaction.
 	RecentTransactionID(ctx context.Context) (uint64, error)
+	// CurrentSnapshot lists the transactions whose outcome the statement may not see. The error is 55000 if a node does
+	// not answer, and 72000 if the transaction's snapshot is too old.
+	CurrentSnapshot(ctx context.Context) (*Snapshot, error)
+	// TemporaryBytes returns the size of the files to which the node's queries have spilled.
+	TemporaryBytes() int64
 	// ExportSnapshot returns an identifier by which sessions on any node can share the transaction's snapshot, until
 	// the transaction ends.
 	ExportSnapshot(ctx context.Context) (string, error)

@@ -23,6 +23,10 @@ func (l *lowering) ddl(n ast.StmtNode) parser.Node {
 	case *ast.AlterTableStmt:
 		return l.alterTable(x)
 	case *ast.CreateIndexStmt:
+		if x.KeyType == ast.IndexKeyTypeFulltext {
+			l.omitFulltext(x.IndexName)
+			return &parser.Maintenance{Tag: "CREATE INDEX", Tables: []parser.TableName{l.tableName(x.Table)}}
+		}
 		l.refuseIf(x.KeyType != ast.IndexKeyTypeNone && x.KeyType != ast.IndexKeyTypeUnique,
 			"CREATE "+l.word(1)+" INDEX")
 		t := l.tableDefinition(x.Table)
@@ -209,8 +213,12 @@ func (t *tableDefinition) options(options []*ast.TableOption) {
 		case ast.TableOptionEngine:
 			t.notice("ENGINE=%s has no effect: all tables are transactional and replicated", o.StrValue)
 		case ast.TableOptionCharset:
-			t.refuseIf(o.StrValue == "binary" || o.UintValue == ast.TableOptionCharsetWithConvertTo, formatNode(o))
-			t.characterSet(o.StrValue)
+			t.refuseIf(o.UintValue == ast.TableOptionCharsetWithConvertTo, formatNode(o))
+			if o.StrValue == "binary" {
+				t.collationName = o.StrValue
+			} else {
+				t.characterSet(o.StrValue)
+			}
 		case ast.TableOptionCollate:
 			t.collationName = o.StrValue
 		case ast.TableOptionComment:
@@ -250,10 +258,14 @@ func (t *tableDefinition) constraint(k *ast.Constraint) {
 	case ast.ConstraintForeignKey:
 		t.foreignKey(k)
 	case ast.ConstraintFulltext:
-		t.unsupported("a FULLTEXT index")
+		t.omitFulltext(k.Name)
 	default:
 		t.unsupported(formatNode(k))
 	}
+}
+
+func (l *lowering) omitFulltext(index string) {
+	l.notice("FULLTEXT index %q is not created, because MATCH … AGAINST is not supported", index)
 }
 
 // keyColumns returns the columns of a primary or foreign key. Prefixes and expressions are rejected.

@@ -116,6 +116,12 @@ func (l *lowering) checked(column string, t mysqltypes.ColumnType) mysqltypes.Co
 // column lowers a column definition. Keys declared on the column are added to the table.
 func (t *tableDefinition) column(c *ast.ColumnDef) *parser.ColumnDefinition {
 	own := name(c.Name.Name)
+	hasCollation := slices.ContainsFunc(c.Options, func(o *ast.ColumnOption) bool {
+		return o.Tp == ast.ColumnOptionCollate
+	})
+	if t.collationName == "binary" && c.Tp.GetCharset()+c.Tp.GetCollate() == "" && !hasCollation {
+		c.Tp.SetCharset("binary")
+	}
 	declared := &mysqltypes.Declaration{Type: t.columnType(own, c.Tp)}
 	if c.Name.Name.O != own {
 		declared.Spelling = c.Name.Name.O
@@ -125,11 +131,11 @@ func (t *tableDefinition) column(c *ast.ColumnDef) *parser.ColumnDefinition {
 		Position: noPosition, Name: own, Type: typeName(storage), Declared: declared, CollationPosition: noPosition,
 	}
 	collation := cmp.Or(c.Tp.GetCollate(), t.collationName)
-	if set := c.Tp.GetCharset(); storage.IsCollatable() && set != "" {
+	if set := c.Tp.GetCharset(); storage.IsCollatable() && set != "" && set != "binary" {
 		t.characterSet(set)
 		collation = cmp.Or(c.Tp.GetCollate(), insensitiveCollation)
 	}
-	if tidbmysql.HasBinaryFlag(c.Tp.GetFlag()) {
+	if tidbmysql.HasBinaryFlag(c.Tp.GetFlag()) || c.Tp.GetCharset() == "binary" {
 		collation = "binary"
 	}
 	for _, o := range c.Options {
@@ -288,7 +294,7 @@ func (l *lowering) defaultValue(c *parser.ColumnDefinition, storage *types.T, wr
 	case value.Null:
 		return null
 	}
-	plain := &types.Context{}
+	plain := &types.Context{ZeroDates: l.mode&mysqltypes.ZeroDates != 0}
 	// Validate a TIMESTAMP default as a plain local time, because no time zone is known here. It is interpreted later,
 	// in the time zone of the session that runs the DDL.
 	if storage.OID == types.TimestampTZOID {

@@ -83,7 +83,9 @@ func (l *lowering) createFunction() parser.Node {
 	if table == nil {
 		return nil
 	}
-	l.refuseIf(l.mode&^(mysqltypes.EscapesKnown|mysqltypes.AnyValues|mysqltypes.ZeroIsValue|mysqltypes.Lax) != 0,
+	const harmless = mysqltypes.EscapesKnown | mysqltypes.AnyValues | mysqltypes.ZeroIsValue | mysqltypes.Lax |
+		mysqltypes.ZeroDates
+	l.refuseIf(l.mode&^harmless != 0,
 		"a stored function in an sql_mode that changes how it is read")
 	out := &parser.CreateFunction{
 		Name: function, MySQL: true,

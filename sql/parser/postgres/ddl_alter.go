@@ -50,6 +50,9 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 		out.Kind = parser.DropNotNull
 	case pg.AlterTableType_AT_AddConstraint:
 		out.Kind, out.Constraint = parser.AddConstraint, c.constraint(a.Def.GetConstraint())
+		if out.Constraint.Kind == parser.NotNull {
+			out.Kind, out.Name = parser.SetNotNull, out.Constraint.Columns[0]
+		}
 	case pg.AlterTableType_AT_DropConstraint:
 		out.Kind = parser.DropConstraint
 	case pg.AlterTableType_AT_ValidateConstraint:

@@ -183,6 +183,9 @@ func (c *converter) constraint(k *pg.Constraint) *parser.Constraint {
 		out.Kind, out.IndexOptions, out.IndexTablespace = parser.PrimaryKey, c.options(k.Options), k.Indexspace
 	case pg.ConstrType_CONSTR_UNIQUE:
 		out.Kind, out.IndexOptions, out.IndexTablespace = parser.Unique, c.options(k.Options), k.Indexspace
+		if slices.Contains(c.notNulls, int(k.Location)) {
+			out.Kind = parser.NotNull
+		}
 	case pg.ConstrType_CONSTR_EXCLUSION:
 		out.Kind, out.Index = parser.Exclusion, c.exclusionIndex(k)
 	case pg.ConstrType_CONSTR_FOREIGN:

@@ -2,8 +2,11 @@ package postgres
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
+
+	pg "github.com/pganalyze/pg_query_go/v6"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -23,7 +26,7 @@ var newerSyntax = []struct {
 	{regexp.MustCompile(`^(create|alter) .*▶(not )?enforced`), "[NOT] ENFORCED", ""},
 	{
 		regexp.MustCompile(`^(create|alter) .*(add|constraint \S+|\(|,) ▶not null [^,)]`),
-		"NOT NULL as a table constraint", "Declare the column as NOT NULL, or use ALTER COLUMN ... SET NOT NULL.",
+		"a not-null constraint with NOT VALID or NO INHERIT", "Use a check constraint.",
 	},
 	{
 		regexp.MustCompile(`(not null|alter constraint \S+) ▶(no )?inherit`),
@@ -81,4 +84,37 @@ func outlineAt(text string, position int) string {
 		}
 	}
 	return strings.Join(before, " ") + " ▶" + strings.Join(after, " ")
+}
+
+// parseNotNulls parses text with the table constraint "NOT NULL a", which pg_dump 18 writes for inherited columns. It
+// shows the grammar "UNIQUE (a)", which has the same length. If that does not help, it returns the given error.
+func parseNotNulls(c *converter, failure error) (*pg.ParseResult, error) {
+	tokens, _ := Tokens(c.text) // Text that cannot be scanned has no such constraint.
+	is := func(i int, words ...string) bool {
+		return i >= 0 && i < len(tokens) && tokens[i].Kind != QuotedName && slices.Contains(words, tokens[i].Text)
+	}
+	text := []byte(c.text)
+	var found []int
+	for i := 1; i+2 < len(tokens); i++ {
+		first := i
+		if is(i-2, "constraint") {
+			first = i - 2
+		}
+		name := tokens[i+2]
+		if is(i, "not") && is(i+1, "null") && is(first-1, "(", ",", "add") && name.Start > tokens[i+1].End &&
+			(name.Kind == Word || name.Kind == QuotedName) && (i+3 == len(tokens) || is(i+3, ",", ")", ";")) {
+			replacement := "UNIQUE (" + c.text[name.Start:name.End] + ")"
+			copy(text[tokens[i].Start:name.End], replacement+strings.Repeat(" ", name.End-tokens[i].Start))
+			found = append(found, tokens[first].Start)
+		}
+	}
+	if found == nil {
+		return nil, failure
+	}
+	tree, err := parseTree(string(text))
+	if err != nil {
+		return nil, failure
+	}
+	c.notNulls = found
+	return tree, nil
 }

@@ -89,6 +89,9 @@ func parseWhole(c converter) ([]parser.Statement, error) {
 	text := c.text
 	tree, err := parseTree(text)
 	if err != nil {
+		tree, err = parseNotNulls(&c, err)
+	}
+	if err != nil {
 		if tree, err = parseGraphs(&c, syntaxError(text, err)); err != nil {
 			return nil, nameNewerSyntax(text, err)
 		}
@@ -209,6 +212,8 @@ var grammarErrors = []struct{ message, code, hint string }{
 // converter converts one statement to Cairn's syntax tree. It keeps the first error. Nodes built after an error may be
 // nil and are discarded.
 type converter struct {
+	// notNulls has the offsets of the constraints that parseNotNulls has presented to the grammar as UNIQUE.
+	notNulls      []int
 	text          string
 	statementText string       // the part of text that is being converted
 	stored        bool         // see ParseStored

@@ -140,8 +140,7 @@ func (c *converter) tableExpression(n *pg.Node) parser.TableExpression {
 	case *pg.Node_JsonTable:
 		return c.jsonTable(v.JsonTable)
 	case *pg.Node_RangeTableFunc:
-		c.unsupported("XMLTABLE", v.RangeTableFunc.Location)
-		return nil
+		return c.xmlTable(v.RangeTableFunc)
 	default:
 		c.unsupported(nodeName(n)+" in FROM", -1)
 		return nil

@@ -7,6 +7,7 @@ import (
 	pg "github.com/pganalyze/pg_query_go/v6"
 
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/xml"
 )
 
@@ -78,12 +79,46 @@ func (c *converter) xmlNamed(list []*pg.Node, what string) (out []parser.Express
 }
 
 func (c *converter) xmlSerialize(e *pg.XmlSerialize) parser.Expression {
+	call := xmlCall("xmlserialize", e.Location, c.expression(e.Expr), isDocument(e.Xmloption))
 	if e.Indent {
-		c.unsupported("XMLSERIALIZE … INDENT", e.Location)
+		call.Arguments = append(call.Arguments, impliedConstant(parser.BoolConstant, "true"))
 	}
 	return &parser.Cast{
 		Position: position(e.Location),
-		Argument: xmlCall("xmlserialize", e.Location, c.expression(e.Expr), isDocument(e.Xmloption)),
+		Argument: call,
 		Type:     c.typeName(e.TypeName),
 	}
+}
+
+func (c *converter) xmlTable(e *pg.RangeTableFunc) parser.TableExpression {
+	out := &parser.XMLTable{
+		Rows: c.expression(e.Rowexpr), Document: c.expression(e.Docexpr), Alias: c.alias(e.Alias), Lateral: e.Lateral,
+	}
+	for _, n := range e.Namespaces {
+		t := n.GetResTarget()
+		if t.Name == "" {
+			c.fail(pgerror.New(pgerror.FeatureNotSupported, "DEFAULT namespace is not supported"))
+		}
+		if slices.ContainsFunc(out.Namespaces, func(o parser.Target) bool { return o.Alias == t.Name }) {
+			c.syntaxError(t.Location, "namespace name %q is not unique", t.Name)
+		}
+		out.Namespaces = append(out.Namespaces, targetNamed(t.Name, c.expression(t.Val)))
+	}
+	names, numbered := map[string]bool{}, false
+	for _, n := range e.Columns {
+		k := n.GetRangeTableFuncCol()
+		column := parser.XMLTableColumn{
+			Name: k.Colname, Path: c.expression(k.Colexpr), Default: c.expression(k.Coldefexpr), NotNull: k.IsNotNull,
+		}
+		switch {
+		case names[k.Colname]:
+			c.syntaxError(k.Location, "column name %q is not unique", k.Colname)
+		case !k.ForOrdinality:
+			column.Type = c.typeName(k.TypeName)
+		case numbered:
+			c.syntaxError(k.Location, "only one FOR ORDINALITY column is allowed")
+		}
+		names[k.Colname], numbered, out.Columns = true, numbered || k.ForOrdinality, append(out.Columns, column)
+	}
+	return out
 }

@@ -790,3 +790,8 @@ func (d *deparser) subquery(x *plan.Subquery) {
 		d.text("(SubPlan)")
 	}
 }
+
+// printsVersion reports whether the text is for a session that reports at least a major version of PostgreSQL.
+func (d *deparser) printsVersion(major int) bool {
+	return d.store == nil && d.session != nil && d.session.Resolver.Version().Major() >= major
+}

@@ -410,6 +410,11 @@ func (d *deparser) xmlSyntax(x *plan.Call) bool {
 		d.text("XMLSERIALIZE(" + kind(a[1]))
 		d.expression(a[0], true)
 		d.text(" AS text")
+		if len(a) > 2 {
+			d.text(" INDENT")
+		} else if d.printsVersion(16) {
+			d.text(" NO INDENT")
+		}
 	case "xmlroot":
 		d.text("XMLROOT(")
 		d.expression(a[0], true)

@@ -51,6 +51,8 @@ func (p *queryPrinter) table(e parser.TableExpression) {
 		p.alias(x, x.Alias)
 	case *parser.FunctionReference:
 		p.functions(x)
+	case *parser.XMLTable:
+		p.xmlTable(x)
 	case *parser.GraphTable:
 		p.graphTable(x)
 	case *parser.Join:

@@ -111,7 +111,7 @@ func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string)
 	if _, ok := query.(*parser.SetOperation); ok {
 		names = p.outputNames(query)
 	}
-	if d.store == nil && d.rule == nil && b.body == nil && b.c.Resolver.Version().Major() >= 16 && hasOneItem(query) {
+	if d.printsVersion(16) && d.rule == nil && b.body == nil && hasOneItem(query) {
 		b.trace.soleItemQuery = query
 	}
 	err = p.query(query, names, true)

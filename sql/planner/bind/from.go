@@ -63,6 +63,8 @@ func (b *binder) tableExpression(s *scope, e parser.TableExpression) (plan.Node,
 		node, relations, err = b.subqueryReference(s, x)
 	case *parser.FunctionReference:
 		node, relations, err = b.functionReference(s, x)
+	case *parser.XMLTable:
+		node, relations, err = b.xmlTable(s, x)
 	case *parser.GraphTable:
 		node, relations, err = b.graphTable(s, x)
 	case *parser.Listing:

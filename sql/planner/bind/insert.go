@@ -407,7 +407,7 @@ func (b *binder) defaultValue(t *catalog.Table, c *catalog.Column) (plan.Scalar,
 
 // identityValue returns the default of an identity column. Unlike nextval, it needs no privilege on the sequence.
 func identityValue(c *catalog.Column) plan.Scalar {
-	sequence := &plan.Constant{Value: types.Int(int64(c.OwnedSequence)), T: types.Regclass}
+	sequence := &plan.Constant{Value: types.Int(int64(c.Sequence())), T: types.Regclass}
 	next := func(ctx *types.Context, arguments []types.Datum) (types.Datum, error) {
 		n, err := ctx.Session().NextIdentity(ctx.Ctx, types.OID(arguments[0].I), ctx.Call)
 		return types.Int(n), err

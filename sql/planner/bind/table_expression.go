@@ -19,6 +19,7 @@ func TableExpression(
 ) (plan.Scalar, []catalog.ColumnID, error) {
 	var used []catalog.ColumnID
 	s, err := withBinder(c, func(b *binder) (s plan.Scalar, err error) {
+		b.asWritten = true
 		s, used, err = b.bindTableExpression(table, expression, want, what)
 		return s, err
 	})
@@ -67,10 +68,21 @@ func (b *binder) bindCondition(
 	})
 }
 
+// IsImmutableWhenInlined reports whether an expression of a table is immutable once its SQL functions are replaced by
+// their bodies, whatever volatility they declare.
+func IsImmutableWhenInlined(c *Context, table *catalog.Table, expression parser.Expression) bool {
+	immutable, _ := withBinder(c, func(b *binder) (bool, error) {
+		b.DisabledRewrites = 0
+		s, _, err := b.bindTableExpression(table, expression, nil, "index expressions")
+		return err == nil && plan.Volatility(s) == 'i' && len(b.settings) == 0, nil
+	})
+	return immutable
+}
+
 func (b *binder) bindTableExpression(
 	table *catalog.Table, e parser.Expression, want *types.T, what string,
 ) (plan.Scalar, []catalog.ColumnID, error) {
-	b.asWritten, b.body = true, nil
+	b.body = nil
 	if sql, ok := e.(*parser.Stored); ok {
 		stored := b.expand(catalog.StoredSQL(sql.SQL))
 		defer b.enterStored(stored, b.role)()

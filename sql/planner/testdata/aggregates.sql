@@ -38,9 +38,9 @@ SELECT array_agg(ARRAY[1]) FROM (VALUES (1), (2)) v WHERE false;
 --> NULL
 SELECT json_agg(s ORDER BY i), jsonb_agg(i ORDER BY i), json_object_agg(s, i), jsonb_object_agg(coalesce(s, 'nil'), i ORDER BY i) FROM ag WHERE s IS NOT NULL;
 --> json_agg | jsonb_agg | json_object_agg | jsonb_object_agg
---> ["x", "y", "", "x"] | [1, 2, 5, null] | { "x" : 1, "y" : 2, "x" : null, "" : 5 } | {"": 5, "x": null, "y": 2}
+--> ["x", "y", "", "x"] | [1, 2, 5, null] | { "x" : 1, "y" : 2, "" : 5, "x" : null } | {"": 5, "x": null, "y": 2}
 SELECT json_object_agg(s, i) FROM ag;
---> ERROR 22023: field name must not be null
+--> ERROR 22004: null value not allowed for object key
 SELECT json_agg(ag ORDER BY i) FROM ag WHERE g = 'a';
 --> json_agg
 --> [{"g":"a","i":1,"f":1.5,"n":1.10,"b":true,"d":"2024-01-01","s":"x"},

@@ -136,17 +136,19 @@ SELECT * FROM j1 JOIN j2 ON j1.i = z.i;
 --> ERROR 42P01 at 36: missing FROM-clause entry for table "z"
 SELECT * FROM j1, j2 JOIN j1 x ON j1.i = x.i;
 --> ERROR 42P01 at 35: invalid reference to FROM-clause entry for table "j1"
---> HINT: There is an entry for table "j1", but it cannot be referenced from this part of the query.
+--> DETAIL: There is an entry for table "j1", but it cannot be referenced from this part of the query.
 SELECT * FROM j1 JOIN (SELECT 'x' AS i) y USING (i);
---> ERROR 42804: JOIN/USING types integer and text cannot be matched
+--> ERROR 42883: operator does not exist: integer = text
+--> HINT: No operator matches the given name and argument types. You might need to add explicit type casts.
 SELECT * FROM j1 JOIN (SELECT '1'::text AS i) y USING (i);
---> ERROR 42804: JOIN/USING types integer and text cannot be matched
+--> ERROR 42883: operator does not exist: integer = text
+--> HINT: No operator matches the given name and argument types. You might need to add explicit type casts.
 SELECT * FROM (j1 JOIN j2 USING (i)) AS x WHERE x.i = 1;
 --> i | j | t | k
 --> 1 | 4 | one | -1
 SELECT j1.i FROM (j1 JOIN j2 USING (i)) AS x;
 --> ERROR 42P01 at 8: invalid reference to FROM-clause entry for table "j1"
---> HINT: There is an entry for table "j1", but it cannot be referenced from this part of the query.
+--> DETAIL: There is an entry for table "j1", but it cannot be referenced from this part of the query.
 SELECT x.* FROM j1 JOIN j2 USING (i) AS x ORDER BY 1 LIMIT 2;
 --> i
 --> 0

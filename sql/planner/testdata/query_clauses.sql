@@ -766,7 +766,8 @@ SELECT * FROM (SELECT 1 AS x) ss, LATERAL (SELECT x + 1) AS t(y);
 --> 1 | 2
 SELECT * FROM (SELECT 1 AS x) ss, (SELECT x + 1) AS t;
 --> ERROR 42703 at 43: column "x" does not exist
---> HINT: There is a column named "x" in table "ss", but it cannot be referenced from this part of the query.
+--> DETAIL: There is a column named "x" in table "ss", but it cannot be referenced from this part of the query.
+--> HINT: To reference that column, you must mark this subquery with LATERAL.
 SELECT * FROM (SELECT 1 AS x) ss RIGHT JOIN LATERAL (SELECT ss.x) t ON true;
 --> ERROR 42P10 at 61: invalid reference to FROM-clause entry for table "ss"
 --> DETAIL: The combining JOIN type must be INNER or LEFT for a LATERAL reference.
@@ -945,7 +946,7 @@ SELECT x.t FROM j1 JOIN j2 USING (i) AS x;
 --> HINT: Perhaps you meant to reference the column "j1.t".
 SELECT j1.i FROM (j1 JOIN j2 USING (i)) AS x;
 --> ERROR 42P01 at 8: invalid reference to FROM-clause entry for table "j1"
---> HINT: There is an entry for table "j1", but it cannot be referenced from this part of the query.
+--> DETAIL: There is an entry for table "j1", but it cannot be referenced from this part of the query.
 SELECT * FROM j1 JOIN j2 USING (j);
 --> ERROR 42703: column "j" specified in USING clause does not exist in right table
 SELECT * FROM j1 JOIN j2 USING (i, i);
@@ -962,7 +963,7 @@ SELECT * FROM j1 LEFT JOIN j2 ON j1.i;
 --> ERROR 42804 at 34: argument of JOIN/ON must be type boolean, not type integer
 SELECT * FROM j1, j2 JOIN j1 c ON j1.i = c.i;
 --> ERROR 42P01 at 35: invalid reference to FROM-clause entry for table "j1"
---> HINT: There is an entry for table "j1", but it cannot be referenced from this part of the query.
+--> DETAIL: There is an entry for table "j1", but it cannot be referenced from this part of the query.
 SELECT * FROM j1 a LEFT JOIN j2 b ON a.i = b.i AND b.k > 0 WHERE b.i IS NULL ORDER BY a.i, a.t;
 --> i | j | t | i | k
 --> 0 | NULL | zero | NULL | NULL
@@ -989,7 +990,8 @@ SELECT * FROM j1 NATURAL FULL JOIN (SELECT 1 AS i, 'q' AS q) s WHERE i = 1;
 --> i | j | t | q
 --> 1 | 4 | one | q
 SELECT * FROM j1 NATURAL JOIN (SELECT 'x' AS i) s;
---> ERROR 42804: JOIN/USING types integer and text cannot be matched
+--> ERROR 42883: operator does not exist: integer = text
+--> HINT: No operator matches the given name and argument types. You might need to add explicit type casts.
 SELECT t1.i, (SELECT count(*) FROM j2 WHERE j2.i > t1.i) FROM j1 t1 ORDER BY 1 LIMIT 3;
 --> i | count
 --> 0 | 6

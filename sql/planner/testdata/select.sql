@@ -40,7 +40,7 @@ SELECT *;
 --> ERROR 42601 at 8: SELECT * with no tables specified is not valid
 SELECT nosuch.t.a FROM t;
 --> ERROR 42P01 at 8: invalid reference to FROM-clause entry for table "t"
---> HINT: There is an entry for table "t", but it cannot be referenced from this part of the query.
+--> DETAIL: There is an entry for table "t", but it cannot be referenced from this part of the query.
 SELECT public.t.a FROM t ORDER BY 1;
 --> a
 --> 1

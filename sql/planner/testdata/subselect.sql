@@ -132,7 +132,8 @@ SELECT x.f1, l.f2 FROM s1 x LEFT JOIN LATERAL (SELECT f2 FROM s1 y WHERE y.f1 = 
 --> 8 | NULL
 SELECT * FROM s1 x, (SELECT x.f1) y;
 --> ERROR 42P01 at 29: invalid reference to FROM-clause entry for table "x"
---> HINT: There is an entry for table "x", but it cannot be referenced from this part of the query.
+--> DETAIL: There is an entry for table "x", but it cannot be referenced from this part of the query.
+--> HINT: To reference that table, you must mark this subquery with LATERAL.
 SELECT * FROM s1 x RIGHT JOIN LATERAL (SELECT x.f1) y ON true;
 --> ERROR 42P10 at 47: invalid reference to FROM-clause entry for table "x"
 --> DETAIL: The combining JOIN type must be INNER or LEFT for a LATERAL reference.

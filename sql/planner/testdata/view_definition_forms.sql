@@ -52,42 +52,42 @@ CREATE VIEW locked AS SELECT a FROM u AS mine FOR UPDATE OF mine;
 SELECT relname, pg_get_viewdef(oid), pg_get_viewdef(oid, true) FROM pg_class
 WHERE relkind = 'v' AND relnamespace = 'public'::regnamespace ORDER BY 1;
 --> relname | pg_get_viewdef | pg_get_viewdef
---> aggregates |  SELECT count(DISTINCT t.a) FILTER (WHERE (t.b > 0)) AS c1,
--->     string_agg(t.s, ','::text ORDER BY t.a, t.b DESC) AS c2,
--->     GROUPING(t.a, t.b) AS c3
+--> aggregates |  SELECT count(DISTINCT a) FILTER (WHERE (b > 0)) AS c1,
+-->     string_agg(s, ','::text ORDER BY a, b DESC) AS c2,
+-->     GROUPING(a, b) AS c3
 -->    FROM t
--->   GROUP BY ROLLUP(t.a, t.b); |  SELECT count(DISTINCT t.a) FILTER (WHERE t.b > 0) AS c1,
--->     string_agg(t.s, ','::text ORDER BY t.a, t.b DESC) AS c2,
--->     GROUPING(t.a, t.b) AS c3
+-->   GROUP BY ROLLUP(a, b); |  SELECT count(DISTINCT a) FILTER (WHERE b > 0) AS c1,
+-->     string_agg(s, ','::text ORDER BY a, b DESC) AS c2,
+-->     GROUPING(a, b) AS c3
 -->    FROM t
--->   GROUP BY ROLLUP(t.a, t.b);
---> calls |  SELECT make_interval(days => t.a) AS c1,
--->     SUBSTRING(t.s SIMILAR 'a'::text ESCAPE '#'::text) AS c2,
--->     "substring"(t.s, 'a'::text) AS c3,
--->     concat_ws(','::text, VARIADIC t.n) AS c4,
--->     jsonb_extract_path(t.j, VARIADIC ARRAY['a'::text, t.s]) AS c5
--->    FROM t; |  SELECT make_interval(days => t.a) AS c1,
--->     SUBSTRING(t.s SIMILAR 'a'::text ESCAPE '#'::text) AS c2,
--->     "substring"(t.s, 'a'::text) AS c3,
--->     concat_ws(','::text, VARIADIC t.n) AS c4,
--->     jsonb_extract_path(t.j, VARIADIC ARRAY['a'::text, t.s]) AS c5
+-->   GROUP BY ROLLUP(a, b);
+--> calls |  SELECT make_interval(days => a) AS c1,
+-->     SUBSTRING(s SIMILAR 'a'::text ESCAPE '#'::text) AS c2,
+-->     "substring"(s, 'a'::text) AS c3,
+-->     concat_ws(','::text, VARIADIC n) AS c4,
+-->     jsonb_extract_path(j, VARIADIC ARRAY['a'::text, s]) AS c5
+-->    FROM t; |  SELECT make_interval(days => a) AS c1,
+-->     SUBSTRING(s SIMILAR 'a'::text ESCAPE '#'::text) AS c2,
+-->     "substring"(s, 'a'::text) AS c3,
+-->     concat_ws(','::text, VARIADIC n) AS c4,
+-->     jsonb_extract_path(j, VARIADIC ARRAY['a'::text, s]) AS c5
 -->    FROM t;
---> casts |  SELECT ((t.a + t.b))::text AS c1,
--->     ((t.a IS NULL))::integer AS c2,
--->     (abs(t.a))::text AS c3,
--->     ((t.f AND t.f))::text AS c4,
+--> casts |  SELECT ((a + b))::text AS c1,
+-->     ((a IS NULL))::integer AS c2,
+-->     (abs(a))::text AS c3,
+-->     ((f AND f))::text AS c4,
 -->     (1)::positive AS c5,
 -->     (1)::positive AS c6,
--->     ROW((t.a)::bigint, t.n)::pair AS c7,
--->     ((t.a)::text)::character varying(3) AS c8
--->    FROM t; |  SELECT (t.a + t.b)::text AS c1,
--->     (t.a IS NULL)::integer AS c2,
--->     abs(t.a)::text AS c3,
--->     (t.f AND t.f)::text AS c4,
+-->     ROW((a)::bigint, n)::pair AS c7,
+-->     ((a)::text)::character varying(3) AS c8
+-->    FROM t; |  SELECT (a + b)::text AS c1,
+-->     (a IS NULL)::integer AS c2,
+-->     abs(a)::text AS c3,
+-->     (f AND f)::text AS c4,
 -->     1::positive AS c5,
 -->     1::positive AS c6,
--->     ROW(t.a::bigint, t.n)::pair AS c7,
--->     t.a::text::character varying(3) AS c8
+-->     ROW(a::bigint, n)::pair AS c7,
+-->     a::text::character varying(3) AS c8
 -->    FROM t;
 --> functions |  SELECT l.v,
 -->     z.e,
@@ -106,44 +106,44 @@ WHERE relkind = 'v' AND relnamespace = 'public'::regnamespace ORDER BY 1;
 -->     LATERAL ( SELECT t.a AS v) l,
 -->     LATERAL UNNEST(t.n, ARRAY['a'::text]) WITH ORDINALITY z(e, g, o),
 -->     LATERAL ROWS FROM(generate_series(1, 2), jsonb_to_record(t.j) AS (k integer)) r(i, k);
---> locked |  SELECT mine.a
+--> locked |  SELECT a
 -->    FROM u mine
--->  FOR UPDATE OF mine; |  SELECT mine.a
+-->  FOR UPDATE OF mine; |  SELECT a
 -->    FROM u mine
 -->  FOR UPDATE OF mine;
---> logic |  SELECT (t.f AND ((t.a > 1) OR (NOT t.f))) AS c1,
--->     (NOT (t.f AND (t.a > 1))) AS c2,
--->     (NOT (NOT t.f)) AS c3,
--->     (t.f OR (t.a > 1) OR (t.f AND (t.b > 1))) AS c4,
--->     COALESCE((t.f AND (t.a > 1)), (NOT t.f), (t.f OR (t.b > 1))) AS c5,
--->     ((t.f AND (t.a > 1)) = (NOT t.f)) AS c6,
--->     (((t.a * t.b) + t.a) - ((t.a - t.b) * (t.a / t.b))) AS c7,
--->     (NOT (t.a IS DISTINCT FROM t.b)) AS c8
--->    FROM t; |  SELECT t.f AND (t.a > 1 OR NOT t.f) AS c1,
--->     NOT (t.f AND t.a > 1) AS c2,
--->     NOT (NOT t.f) AS c3,
--->     t.f OR t.a > 1 OR t.f AND t.b > 1 AS c4,
--->     COALESCE(t.f AND t.a > 1, NOT t.f, t.f OR t.b > 1) AS c5,
--->     (t.f AND t.a > 1) = (NOT t.f) AS c6,
--->     t.a * t.b + t.a - (t.a - t.b) * (t.a / t.b) AS c7,
--->     NOT t.a IS DISTINCT FROM t.b AS c8
+--> logic |  SELECT (f AND ((a > 1) OR (NOT f))) AS c1,
+-->     (NOT (f AND (a > 1))) AS c2,
+-->     (NOT (NOT f)) AS c3,
+-->     (f OR (a > 1) OR (f AND (b > 1))) AS c4,
+-->     COALESCE((f AND (a > 1)), (NOT f), (f OR (b > 1))) AS c5,
+-->     ((f AND (a > 1)) = (NOT f)) AS c6,
+-->     (((a * b) + a) - ((a - b) * (a / b))) AS c7,
+-->     (NOT (a IS DISTINCT FROM b)) AS c8
+-->    FROM t; |  SELECT f AND (a > 1 OR NOT f) AS c1,
+-->     NOT (f AND a > 1) AS c2,
+-->     NOT (NOT f) AS c3,
+-->     f OR a > 1 OR f AND b > 1 AS c4,
+-->     COALESCE(f AND a > 1, NOT f, f OR b > 1) AS c5,
+-->     (f AND a > 1) = (NOT f) AS c6,
+-->     a * b + a - (a - b) * (a / b) AS c7,
+-->     NOT a IS DISTINCT FROM b AS c8
 -->    FROM t;
---> markup |  SELECT XMLCONCAT(t.x, t.x) AS c2,
--->     XMLELEMENT(NAME "a b", XMLATTRIBUTES(t.a AS a, t.s AS "the text"), t.x, t.b) AS c3,
--->     XMLFOREST(t.a AS a, t.s AS other) AS c4,
--->     XMLPI(NAME php, t.s) AS c5,
--->     XMLPARSE(DOCUMENT t.s STRIP WHITESPACE) AS c6,
--->     XMLSERIALIZE(CONTENT t.x AS text) AS c7,
--->     XMLROOT(t.x, VERSION '1.0'::text, STANDALONE YES) AS c8,
--->     XMLROOT(t.x, VERSION NO VALUE) AS c9
--->    FROM t; |  SELECT XMLCONCAT(t.x, t.x) AS c2,
--->     XMLELEMENT(NAME "a b", XMLATTRIBUTES(t.a AS a, t.s AS "the text"), t.x, t.b) AS c3,
--->     XMLFOREST(t.a AS a, t.s AS other) AS c4,
--->     XMLPI(NAME php, t.s) AS c5,
--->     XMLPARSE(DOCUMENT t.s STRIP WHITESPACE) AS c6,
--->     XMLSERIALIZE(CONTENT t.x AS text) AS c7,
--->     XMLROOT(t.x, VERSION '1.0'::text, STANDALONE YES) AS c8,
--->     XMLROOT(t.x, VERSION NO VALUE) AS c9
+--> markup |  SELECT XMLCONCAT(x, x) AS c2,
+-->     XMLELEMENT(NAME "a b", XMLATTRIBUTES(a AS a, s AS "the text"), x, b) AS c3,
+-->     XMLFOREST(a AS a, s AS other) AS c4,
+-->     XMLPI(NAME php, s) AS c5,
+-->     XMLPARSE(DOCUMENT s STRIP WHITESPACE) AS c6,
+-->     XMLSERIALIZE(CONTENT x AS text NO INDENT) AS c7,
+-->     XMLROOT(x, VERSION '1.0'::text, STANDALONE YES) AS c8,
+-->     XMLROOT(x, VERSION NO VALUE) AS c9
+-->    FROM t; |  SELECT XMLCONCAT(x, x) AS c2,
+-->     XMLELEMENT(NAME "a b", XMLATTRIBUTES(a AS a, s AS "the text"), x, b) AS c3,
+-->     XMLFOREST(a AS a, s AS other) AS c4,
+-->     XMLPI(NAME php, s) AS c5,
+-->     XMLPARSE(DOCUMENT s STRIP WHITESPACE) AS c6,
+-->     XMLSERIALIZE(CONTENT x AS text NO INDENT) AS c7,
+-->     XMLROOT(x, VERSION '1.0'::text, STANDALONE YES) AS c8,
+-->     XMLROOT(x, VERSION NO VALUE) AS c9
 -->    FROM t;
 --> merged |  SELECT a,
 -->     u.c,
@@ -170,28 +170,28 @@ WHERE relkind = 'v' AND relnamespace = 'public'::regnamespace ORDER BY 1;
 -->    FROM w
 -->      LEFT JOIN (t
 -->      JOIN u USING (a) AS shared) ON true;
---> subscripts |  SELECT t.n[1:2] AS c1,
--->     t.n[:2] AS c2,
--->     t.n[t.a:] AS c3,
--->     (t.p).n[1] AS c4,
--->     t.j['k'::text][0] AS c5
--->    FROM t; |  SELECT t.n[1:2] AS c1,
--->     t.n[:2] AS c2,
--->     t.n[t.a:] AS c3,
--->     (t.p).n[1] AS c4,
--->     t.j['k'::text][0] AS c5
+--> subscripts |  SELECT n[1:2] AS c1,
+-->     n[:2] AS c2,
+-->     n[a:] AS c3,
+-->     (p).n[1] AS c4,
+-->     j['k'::text][0] AS c5
+-->    FROM t; |  SELECT n[1:2] AS c1,
+-->     n[:2] AS c2,
+-->     n[a:] AS c3,
+-->     (p).n[1] AS c4,
+-->     j['k'::text][0] AS c5
 -->    FROM t;
---> windows |  SELECT count(*) FILTER (WHERE t.f) OVER base AS c1,
--->     sum(t.a) OVER (base ORDER BY t.b ROWS 2 PRECEDING) AS c2,
--->     sum(t.a) OVER (ORDER BY t.b GROUPS BETWEEN 1 PRECEDING AND UNBOUNDED FOLLOWING EXCLUDE TIES) AS c3,
--->     sum(t.a) OVER (ORDER BY t.b RANGE BETWEEN CURRENT ROW AND 3 FOLLOWING EXCLUDE CURRENT ROW) AS c4
+--> windows |  SELECT count(*) FILTER (WHERE f) OVER base AS c1,
+-->     sum(a) OVER (base ORDER BY b ROWS 2 PRECEDING) AS c2,
+-->     sum(a) OVER (ORDER BY b GROUPS BETWEEN 1 PRECEDING AND UNBOUNDED FOLLOWING EXCLUDE TIES) AS c3,
+-->     sum(a) OVER (ORDER BY b RANGE BETWEEN CURRENT ROW AND 3 FOLLOWING EXCLUDE CURRENT ROW) AS c4
 -->    FROM t
--->   WINDOW base AS (PARTITION BY t.a, t.s); |  SELECT count(*) FILTER (WHERE t.f) OVER base AS c1,
--->     sum(t.a) OVER (base ORDER BY t.b ROWS 2 PRECEDING) AS c2,
--->     sum(t.a) OVER (ORDER BY t.b GROUPS BETWEEN 1 PRECEDING AND UNBOUNDED FOLLOWING EXCLUDE TIES) AS c3,
--->     sum(t.a) OVER (ORDER BY t.b RANGE BETWEEN CURRENT ROW AND 3 FOLLOWING EXCLUDE CURRENT ROW) AS c4
+-->   WINDOW base AS (PARTITION BY a, s); |  SELECT count(*) FILTER (WHERE f) OVER base AS c1,
+-->     sum(a) OVER (base ORDER BY b ROWS 2 PRECEDING) AS c2,
+-->     sum(a) OVER (ORDER BY b GROUPS BETWEEN 1 PRECEDING AND UNBOUNDED FOLLOWING EXCLUDE TIES) AS c3,
+-->     sum(a) OVER (ORDER BY b RANGE BETWEEN CURRENT ROW AND 3 FOLLOWING EXCLUDE CURRENT ROW) AS c4
 -->    FROM t
--->   WINDOW base AS (PARTITION BY t.a, t.s);
+-->   WINDOW base AS (PARTITION BY a, s);
 
 -- A stored cast to an array of bpchar or "bit" does not get a length of 1.
 CREATE VIEW unlimited_elements AS SELECT t::bpchar[] AS c, t::"bit"[] AS b FROM (VALUES ('{101}')) v(t);

@@ -392,9 +392,9 @@ END$$;
 --> NOTICE: pear 1
 --> NOTICE: <NULL> f
 --> NOTICE: plum
---> NOTICE: cursor "part" already in use
---> NOTICE: cursor "part" does not exist
---> ERROR 24000: cannot drop pinned portal "part"
+--> NOTICE: cursor "<unnamed portal 7>" already in use
+--> NOTICE: cursor "<unnamed portal 7>" does not exist
+--> ERROR 24000: cannot drop pinned portal "<unnamed portal 7>"
 --> CONTEXT: PL/pgSQL function inline_code_block line 16 at CLOSE
 ROLLBACK;
 --> ROLLBACK

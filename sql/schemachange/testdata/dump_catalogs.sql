@@ -2,7 +2,7 @@
 SELECT k, acldefault(k::"char", 10) FROM unnest('{c,r,s,d,f,l,L,n,p,t,F,S,T}'::text[]) k;
 --> k | acldefault
 --> c | {}
---> r | {postgres=arwdDxt/postgres}
+--> r | {postgres=arwdDxtm/postgres}
 --> s | {postgres=rwU/postgres}
 --> d | {=Tc/postgres,postgres=CTc/postgres}
 --> f | {=X/postgres,postgres=X/postgres}

@@ -1,4 +1,3 @@
--- PostgreSQL 17
 CREATE TABLE booking (room int4range, during int4range, EXCLUDE USING gist (room WITH =, during WITH &&)) PARTITION BY LIST (room);
 --> CREATE TABLE
 CREATE TABLE first PARTITION OF booking FOR VALUES IN ('[1,1]');

@@ -31,7 +31,7 @@ GRANT SELECT ON vault TO inquiry_user;
 GRANT inquiry_user TO inquiry_chief GRANTED BY inquiry_nobody;
 --> ERROR 42704: role "inquiry_nobody" does not exist
 GRANT inquiry_user TO inquiry_chief GRANTED BY inquiry_chief;
---> GRANT ROLE
+--> ERROR 42501: permission denied to grant privileges as role "inquiry_chief"
 REVOKE USAGE ON DOMAIN secret FROM PUBLIC;
 --> ERROR 42809: "secret" is not a domain
 REVOKE USAGE ON TYPE secret FROM PUBLIC;

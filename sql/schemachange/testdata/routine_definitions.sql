@@ -124,11 +124,11 @@ CREATE FUNCTION bad() RETURNS part LANGUAGE sql AS 'SELECT id FROM part';
 --> CONTEXT: SQL function "bad"
 CREATE FUNCTION bad() RETURNS int LANGUAGE sql AS 'DELETE FROM part';
 --> ERROR 42P13: return type mismatch in function declared to return integer
---> DETAIL: Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.
+--> DETAIL: Function's final statement must be SELECT or INSERT/UPDATE/DELETE/MERGE RETURNING.
 --> CONTEXT: SQL function "bad"
 CREATE FUNCTION bad() RETURNS int LANGUAGE sql AS '';
 --> ERROR 42P13: return type mismatch in function declared to return integer
---> DETAIL: Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.
+--> DETAIL: Function's final statement must be SELECT or INSERT/UPDATE/DELETE/MERGE RETURNING.
 --> CONTEXT: SQL function "bad"
 CREATE PROCEDURE bad() LANGUAGE sql STRICT AS 'SELECT 1';
 --> ERROR 42P13 at 37: invalid attribute in procedure definition

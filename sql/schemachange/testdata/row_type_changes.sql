@@ -138,8 +138,8 @@ ALTER TABLE part RENAME TO piece;
 --> ALTER TABLE
 SELECT pg_get_viewdef('labels'), pg_typeof(p), to_json(p) FROM bin ORDER BY p LIMIT 1;
 --> pg_get_viewdef | pg_typeof | to_json
--->  SELECT (bin.p).caption AS label,
--->     (bin.nested).a.number AS id,
+-->  SELECT (p).caption AS label,
+-->     (nested).a.number AS id,
 -->     NULL::piece AS nothing
 -->    FROM bin; | piece | {"number":1,"caption":"bolt","weight":7}
 CREATE SCHEMA row_types_a;

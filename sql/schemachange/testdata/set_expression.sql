@@ -1,4 +1,3 @@
--- PostgreSQL 17
 CREATE TABLE known (n int PRIMARY KEY);
 --> CREATE TABLE
 INSERT INTO known SELECT generate_series(-9, 9);

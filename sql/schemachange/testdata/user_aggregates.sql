@@ -65,10 +65,10 @@ SELECT * FROM summary;
 --> a, a, b, b, c, a | 106 | 27 | 3
 SELECT pg_get_viewdef('summary');
 --> pg_get_viewdef
--->  SELECT listed(sale.shop ORDER BY sale.id) AS joined,
+-->  SELECT listed(shop ORDER BY id) AS joined,
 -->     tally(*) AS tally,
--->     total(VARIADIC ARRAY[sale.id, 1]) AS total,
--->     place(3) WITHIN GROUP (ORDER BY sale.id) AS place
+-->     total(VARIADIC ARRAY[id, 1]) AS total,
+-->     place(3) WITHIN GROUP (ORDER BY id) AS place
 -->    FROM sale;
 SELECT aggfnoid::text, aggkind, aggnumdirectargs, aggtransfn::text, aggfinalfn::text, aggtranstype::regtype, agginitval,
     aggfinalmodify, aggmfinalmodify, pg_get_function_arguments(aggfnoid)

@@ -56,10 +56,10 @@ SELECT * FROM odd ORDER BY 1;
 --> 3 | -3
 SELECT pg_get_viewdef('odd');
 --> pg_get_viewdef
--->  SELECT n.i,
--->     (!!! n.i) AS minus
+-->  SELECT i,
+-->     (!!! i) AS minus
 -->    FROM n
--->   WHERE ((n.i OPERATOR(loose.=) 1) AND (n.i ~=~ ANY (ARRAY[1, 3])));
+-->   WHERE ((i OPERATOR(loose.=) 1) AND (i ~=~ ANY (ARRAY[1, 3])));
 DROP OPERATOR loose.= (int, int);
 --> ERROR 2BP01: cannot drop operator loose.=(integer,integer) because other objects depend on it
 --> DETAIL: view odd depends on operator loose.=(integer,integer)
@@ -68,10 +68,10 @@ ALTER OPERATOR !!! (NONE, int) SET SCHEMA loose;
 --> ALTER OPERATOR
 SELECT pg_get_viewdef('odd');
 --> pg_get_viewdef
--->  SELECT n.i,
--->     (OPERATOR(loose.!!!) n.i) AS minus
+-->  SELECT i,
+-->     (OPERATOR(loose.!!!) i) AS minus
 -->    FROM n
--->   WHERE ((n.i OPERATOR(loose.=) 1) AND (n.i ~=~ ANY (ARRAY[1, 3])));
+-->   WHERE ((i OPERATOR(loose.=) 1) AND (i ~=~ ANY (ARRAY[1, 3])));
 DROP OPERATOR ~=~ (int, int) CASCADE;
 --> NOTICE: drop cascades to 2 other objects
 --> DETAIL: drop cascades to constraint n_i_check on table n

@@ -48,6 +48,7 @@ TABLE class ORDER BY 1;
 CREATE COLLATION caseless (PROVIDER = icu, LOCALE = 'und-u-ks-level2', DETERMINISTIC = false);
 --> CREATE COLLATION
 CREATE COLLATION numbers (PROVIDER = icu, LOCALE = '@colCaseFirst=lower;colNumeric=yes');
+--> NOTICE: using standard form "und-u-kf-lower-kn" for ICU locale "@colCaseFirst=lower;colNumeric=yes"
 --> CREATE COLLATION
 CREATE COLLATION bytes FROM "C";
 --> CREATE COLLATION
@@ -94,9 +95,9 @@ TABLE rooms;
 --> r10
 SELECT pg_get_viewdef('rooms'), pg_get_indexdef('by_room'::regclass), collation for (name) FROM person LIMIT 1;
 --> pg_get_viewdef | pg_get_indexdef | pg_collation_for
--->  SELECT person.room
+-->  SELECT room
 -->    FROM person
--->   ORDER BY (person.room COLLATE natural_order); | CREATE INDEX by_room ON public.person USING btree (room COLLATE natural_order) | caseless
+-->   ORDER BY (room COLLATE natural_order); | CREATE INDEX by_room ON public.person USING btree (room COLLATE natural_order) | caseless
 DROP COLLATION caseless;
 --> ERROR 2BP01: cannot drop collation caseless because other objects depend on it
 --> DETAIL: column name of table person depends on collation caseless

@@ -45,6 +45,8 @@ type Request struct {
 	QueueUsage bool `json:"queueUsage,omitempty"`
 	// Scans asks for the node's catalog.ScanCounts.
 	Scans bool `json:"scans,omitempty"`
+	// Floor asks the node to call catalog.TransactionIDs.RaiseFloor, whose results are Running and Found.
+	Floor *Floor `json:"floor,omitempty"`
 	// Statements asks for the node's statement statistics, and StatementsInfo only for their summary.
 	Statements     bool `json:"statements,omitempty"`
 	StatementsInfo bool `json:"statementsInfo,omitempty"`
@@ -64,6 +66,12 @@ type Request struct {
 	Superuser bool   `json:"superuser,omitempty"`
 }
 
+// Floor has the xmax and the timestamp of a snapshot of transaction IDs.
+type Floor struct {
+	ID uint64        `json:"id"`
+	At hlc.Timestamp `json:"at"`
+}
+
 // Answer is the response to a Request.
 type Answer struct {
 	// Silent is set by AskAll, and lists the live nodes that have not answered.
@@ -75,6 +83,7 @@ type Answer struct {
 	Progress   *notify.Progress                 `json:"progress,omitempty"`
 	QueueUsage float64                          `json:"queueUsage,omitempty"`
 	Scans      map[catalog.ID]catalog.ScanCount `json:"scans,omitempty"`
+	Running    []uint64                         `json:"running,omitempty"`
 
 	Statements     []querystats.Statement `json:"statements,omitempty"`
 	StatementsInfo *querystats.Info       `json:"statementsInfo,omitempty"`

@@ -15,9 +15,12 @@ import (
 // viewFunctions maps a set-returning function to the query that reads its rows from a view.
 var viewFunctions = map[string]string{
 	"pg_show_all_settings": "TABLE pg_catalog.pg_settings", "pg_lock_status": "TABLE pg_catalog.pg_locks",
-	"pg_cursor": "TABLE pg_catalog.pg_cursors", "pg_prepared_statement": "TABLE pg_catalog.pg_prepared_statements",
-	"pg_hba_file_rules": "TABLE pg_catalog.pg_hba_file_rules", "pg_config": "TABLE pg_catalog.pg_config",
+	"pg_cursor": "TABLE pg_catalog.pg_cursors", "pg_config": "TABLE pg_catalog.pg_config",
 
+	"pg_prepared_statement": `SELECT name, statement, prepare_time, parameter_types, from_sql, generic_plans,
+		custom_plans FROM pg_catalog.pg_prepared_statements`,
+	"pg_hba_file_rules": `SELECT line_number, type, database, user_name, address, netmask, auth_method, options, error
+		FROM pg_catalog.pg_hba_file_rules`,
 	"pg_available_extensions": "SELECT name, default_version, comment FROM pg_catalog.pg_available_extensions",
 	"pg_available_extension_versions": `SELECT name, version, superuser, trusted, relocatable, schema, requires, comment
 		FROM pg_catalog.pg_available_extension_versions`,
@@ -76,6 +79,51 @@ func defineMonitoring(d definitions) {
 		return types.Int(int64(int32(1 - uint32(a[0].I)))), nil
 	})
 	defineWALPositions(d)
+	defineDirectories(d)
+	d.queryingScalar("pg_collation_actual_version(oid)", queryValue(types.DNull, `
+		SELECT CASE collprovider WHEN 'd' THEN datcollversion ELSE collversion END
+		FROM pg_catalog.pg_collation c, pg_catalog.pg_database
+		WHERE c.oid = $1 AND datname = pg_catalog.current_database()`))
+	d.queryingScalar("pg_database_collation_actual_version(oid)",
+		queryValue(types.DNull, "SELECT datcollversion FROM pg_catalog.pg_database WHERE oid = $1"))
+	for _, name := range []string{"pg_restore_relation_stats", "pg_restore_attribute_stats"} {
+		d.session(name+"(any)", refuseStatistics)
+	}
+}
+
+// refuseStatistics answers the calls in a dump of PostgreSQL 18 as that does for statistics that it cannot use.
+func refuseStatistics(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+	s.Notice("WARNING", pgerror.Warning, "statistics are not restored; the table is analyzed automatically instead")
+	return types.Bool(false), nil
+}
+
+// defineDirectories defines the functions with which monitoring tools list files. Cairn has no WAL segments. Its
+// temporary files have no names, so one row has their total size.
+func defineDirectories(d definitions) {
+	const monitorRole, defaultTablespace = 3373, 1663
+	list := func(name string) types.RowsFunc {
+		return func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
+			allowed, err := queryValue(types.DNull, "SELECT pg_catalog.pg_has_role($1::pg_catalog.oid, 'USAGE')")(
+				ctx, []types.Datum{types.Int(monitorRole)})
+			if err != nil {
+				return nil, err
+			}
+			if !allowed.Bool() {
+				return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied for function %s", name)
+			}
+			rows, size := &sliceRows{}, ctx.Session().TemporaryBytes()
+			if name == "pg_ls_tmpdir" && size > 0 && (len(a) == 0 || a[0].I == defaultTablespace) {
+				rows.rows = [][]types.Datum{{types.String("spill"), types.Int(size), types.DNull}}
+			}
+			return rows, nil
+		}
+	}
+	for _, signature := range []string{
+		"pg_ls_tmpdir()", "pg_ls_tmpdir(oid)", "pg_ls_waldir()", "pg_ls_archive_statusdir()",
+	} {
+		name, _, _ := strings.Cut(signature, "(")
+		d.add(signature, types.Overload{Kind: types.SetFunction, RunsQueries: true, Rows: list(name)})
+	}
 }
 
 // queryingScalar defines a scalar function that runs queries.

@@ -269,8 +269,7 @@ func defineTransactions(d definitions) {
 	defineEventTriggers(d)
 }
 
-// defineSnapshots defines the functions on pg_snapshot and txid_snapshot. The current snapshot is not available,
-// because a transaction reads at a timestamp and no node has a list of all running transactions.
+// defineSnapshots defines the functions on pg_snapshot and txid_snapshot.
 func defineSnapshots(d definitions) {
 	for _, names := range [][]string{
 		{"pg_snapshot", "pg_visible_in_snapshot(xid8,", "pg_current_snapshot()"},
@@ -293,8 +292,12 @@ func defineSnapshots(d definitions) {
 		d.scalar(names[1]+t+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.Bool(a[1].Snapshot().Sees(uint64(a[0].I))), nil
 		})
-		d.scalar(names[2], func(*types.Context, []types.Datum) (types.Datum, error) {
-			return types.DNull, pgerror.Unsupported("function " + names[2])
+		d.session(names[2], func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+			snapshot, err := s.CurrentSnapshot(ctx.Statement())
+			if err != nil {
+				return types.DNull, err
+			}
+			return snapshot.Datum(), nil
 		})
 	}
 }

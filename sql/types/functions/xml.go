@@ -1,6 +1,7 @@
 package functions
 
 import (
+	"cmp"
 	"encoding/base64"
 	"fmt"
 	"slices"
@@ -39,6 +40,11 @@ func defineXML(d definitions) {
 			return arrayOf(types.XML, textArray(found).Array().Elems), err
 		})
 	}
+	d.queryingScalar("query_to_xml(text,bool,bool,text)",
+		func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			return rowsAsXML(ctx, a[0].S, "", a[1:])
+		})
+	d.queryingScalar("table_to_xml(regclass,bool,bool,text)", tableAsXML)
 	d.aggregate("xmlagg(xml)", always(func() types.Accumulator { return &xmlJoin{} }))
 }
 
@@ -66,11 +72,20 @@ func queryXML(ctx *types.Context, a []types.Datum) ([]string, error) {
 			namespaces[pair[0].S] = pair[1].S
 		}
 	}
-	document, err := xml.Parse(a[1].S, true)
+	document, err := parseQueried(a[1].S)
+	if err != nil {
+		return nil, err
+	}
+	return document.Query(ctx, a[0].S, namespaces)
+}
+
+// parseQueried parses a document for XPath.
+func parseQueried(text string) (*xml.Node, error) {
+	document, err := xml.Parse(text, true)
 	if err != nil || !document.HasValidNamespaces() {
 		return nil, pgerror.New(pgerror.InvalidXMLDocument, "could not parse XML document")
 	}
-	return document.Query(ctx, a[0].S, namespaces)
+	return document, nil
 }
 
 // xmlJoin implements xmlagg.
@@ -99,6 +114,7 @@ const firstXMLSyntaxOID = 8510
 
 // xmlSyntax returns the functions to which the parser lowers XMLELEMENT and similar constructs.
 func xmlSyntax() []types.Overload {
+	texts := types.ArrayTypeOf(types.Text)
 	list := []types.Overload{
 		{Name: "xmlconcat", Args: []*types.T{types.ArrayTypeOf(types.XML)}, Variadic: true, Eval: concatenateXML},
 		{
@@ -129,6 +145,14 @@ func xmlSyntax() []types.Overload {
 				_, err := xml.Parse(a[0].S, true)
 				return isWellFormed(err)
 			}},
+		{
+			Name: "xmlserialize", Args: []*types.T{types.XML, types.Boolean, types.Boolean}, Return: types.Text,
+			Eval: indentXML, // The third argument only stands for INDENT.
+		},
+		{
+			Name: "xmltable", Args: []*types.T{types.Text, types.XML, texts, texts}, Return: texts,
+			Kind: types.SetFunction, CalledOnNull: true, Rows: xmlTable,
+		},
 	}
 	for i := range list {
 		if list[i].OID = firstXMLSyntaxOID + types.OID(i); list[i].Return == nil {
@@ -136,6 +160,23 @@ func xmlSyntax() []types.Overload {
 		}
 	}
 	return list
+}
+
+func indentXML(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	root, err := xml.Parse(a[0].S, a[1].Bool())
+	if err != nil {
+		return types.DNull, pgerror.New(pgerror.NotAnXMLDocument, "not an XML document")
+	}
+	text, err := root.Indented(ctx)
+	d, body := xml.CutDeclaration(a[0].S)
+	if a[1].Bool() && body != a[0].S {
+		attributes := xml.Attribute("version", cmp.Or(d.Version, "1.0")) + xml.Attribute("encoding", "UTF-8")
+		if d.Standalone != "" {
+			attributes += xml.Attribute("standalone", d.Standalone)
+		}
+		text = "<?xml" + attributes + "?>\n" + text
+	}
+	return types.String(text), err
 }
 
 func concatenateXML(ctx *types.Context, a []types.Datum) (types.Datum, error) {

@@ -184,8 +184,8 @@ func (t *ColumnType) CanUseAssignmentCast(from, storage *types.T) bool {
 	return class == to && to != Bits && from.OID != types.BPCharOID
 }
 
-// Zero returns the implicit default of a NOT NULL column (section 13.6). It returns NULL for dates, because Cairn has
-// no zero date.
+// Zero returns the implicit default of a NOT NULL column (section 13.6). It returns NULL for dates, because a zero date
+// is stored only if it is asked for.
 func (t *ColumnType) Zero(storage *types.T) types.Datum {
 	switch ClassOf(storage) {
 	case Decimal:
@@ -390,7 +390,10 @@ func (s *storing) temporal(c *call) types.Datum {
 		}
 		return c.durationDatum(d)
 	}
-	// An invalid date is always an error, because there is no zero date to replace it with.
+	if c.isZeroDate(0) && (c.ctx.ZeroDates || c.class(0) != String) {
+		return zeroDate(ClassOf(s.storage))
+	}
+	// An invalid date is always an error, and does not become the zero date.
 	strict := call{
 		ctx: &types.Context{Location: c.location(), StatementTime: c.ctx.StatementTime}, values: c.values,
 		types: c.types,

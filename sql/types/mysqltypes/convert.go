@@ -5,6 +5,7 @@ import (
 	"math/big"
 	"strconv"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/cockroachdb/apd/v3"
@@ -21,8 +22,8 @@ var conversions = []function{
 	{"as_decimal", "n|ii", always(types.Numeric), asDecimal, plain},
 	{"as_char", "s|i", func(a []*types.T) *types.T { return textOf(a[0]) }, asChar, plain},
 	{"as_binary", "s|i", someBytes, asBinary, plain},
-	{"as_date", "m", aDate, func(c *call) types.Datum { return dateDatum(c.datetime(0)) }, plain},
-	{"as_datetime", "m", datetimeLikeFirst, func(c *call) types.Datum { return datetimeDatum(c.datetime(0)) }, plain},
+	{"as_date", "m", aDate, keepingZeroDate(Date, dateDatum), plain},
+	{"as_datetime", "m", datetimeLikeFirst, keepingZeroDate(Datetime, datetimeDatum), plain},
 	{"as_time", "t", durationLikeFirst, func(c *call) types.Datum { return c.durationDatum(c.duration(0)) }, plain},
 	{"as_year", "i", anInteger, asYear, plain},
 	{"as_json", "j", aJSON, asJSON, plain},
@@ -63,6 +64,9 @@ func (c *call) text(i int) string {
 	case Bits:
 		return string(bitsAsNumber(d.S).FillBytes(make([]byte, (len(d.S)+7)/8)))
 	case Date, Datetime:
+		if c.isZeroDate(i) {
+			return zeroDatetimeText[:len(formatDatetime(time.Time{}, class, fractionDigits(t)))]
+		}
 		return formatDatetime(c.datetime(i), class, fractionDigits(t))
 	case Time:
 		return formatDuration(c.duration(i), fractionDigits(t))

@@ -21,14 +21,15 @@ const (
 	AnyValues   // ONLY_FULL_GROUP_BY is off
 	ZeroIsValue // NO_AUTO_VALUE_ON_ZERO
 	SignedSubtraction
-	Lax // no strict mode is set
+	Lax       // no strict mode is set
+	ZeroDates // NO_ZERO_DATE is off, or has no effect because no strict mode is set
 	// EscapesKnown is not part of sql_mode. It means that the client has been told that backslashes are escapes in
 	// strings.
 	EscapesKnown
 )
 
 // lastingModes are always in effect, and cannot be turned off.
-var lastingModes = []string{"STRICT_TRANS_TABLES", "NO_ZERO_IN_DATE", "NO_ZERO_DATE", "ERROR_FOR_DIVISION_BY_ZERO"}
+var lastingModes = []string{"STRICT_TRANS_TABLES", "NO_ZERO_IN_DATE", "ERROR_FOR_DIVISION_BY_ZERO"}
 
 var (
 	modes = map[string]Mode{"ANSI_QUOTES": ANSIQuotes, "PIPES_AS_CONCAT": PipesAsConcat,
@@ -36,8 +37,9 @@ var (
 		"HIGH_NOT_PRECEDENCE":  HighNotPrecedence, "REAL_AS_FLOAT": RealAsFloat, "NO_AUTO_VALUE_ON_ZERO": ZeroIsValue,
 		"ONLY_FULL_GROUP_BY":      AnyValues,
 		"NO_UNSIGNED_SUBTRACTION": SignedSubtraction, "ANSI": RealAsFloat | PipesAsConcat | ANSIQuotes | AnyValues,
+		"NO_ZERO_DATE": ZeroDates, "TRADITIONAL": ZeroDates,
 		// Cairn always behaves as these modes specify.
-		"TRADITIONAL": 0, "STRICT_ALL_TABLES": 0, "IGNORE_SPACE": 0, "NO_ENGINE_SUBSTITUTION": 0, "NO_DIR_IN_CREATE": 0,
+		"STRICT_ALL_TABLES": 0, "IGNORE_SPACE": 0, "NO_ENGINE_SUBSTITUTION": 0, "NO_DIR_IN_CREATE": 0,
 		"NO_AUTO_CREATE_USER": 0}
 	lackingModes = []string{"ALLOW_INVALID_DATES", "PAD_CHAR_TO_FULL_LENGTH", "TIME_TRUNCATE_FRACTIONAL"}
 )
@@ -56,9 +58,12 @@ func ParseMode(text string) (mode Mode, _ error) {
 			mode |= Lax
 		}
 	}
-	// The loop set AnyValues for ONLY_FULL_GROUP_BY and Lax for the strict modes. Both flags mean that those modes are
-	// absent, so invert them.
-	return mode ^ AnyValues ^ Lax, nil
+	// These flags mean that the modes for which the loop has set them are absent.
+	mode ^= AnyValues | Lax | ZeroDates
+	if mode&Lax != 0 {
+		mode |= ZeroDates
+	}
+	return mode, nil
 }
 
 // WrongValue returns the error for an invalid value of a system variable.

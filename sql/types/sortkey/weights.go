@@ -126,6 +126,9 @@ func (r *Rules) weigh(w *worker, s string) {
 			return c
 		}, s)
 	}
+	if r.options.Deterministic {
+		s = strings.Map(straightQuote, s)
+	}
 	w.read(s)
 	for i, weight := range w.levels[0] {
 		switch {
@@ -141,9 +144,21 @@ func (r *Rules) weigh(w *worker, s string) {
 	}
 }
 
-// tertiary translates a tertiary weight of the library. Those of capitals are listed in UTS #10, table 17.
+// straightQuote makes typographic quotation marks and apostrophes sort with the plain ones, as they do since CLDR 42.
+func straightQuote(c rune) rune {
+	switch {
+	case c >= '‘' && c <= '‛':
+		return '\''
+	case c >= '“' && c <= '‟':
+		return '"'
+	}
+	return c
+}
+
+// tertiary translates a tertiary weight of the library. Those of capitals are listed in UTS #10, table 17, except
+// that a capital that a language has moved directly follows its small letter.
 func (r *Rules) tertiary(weight uint32) uint32 {
-	isUpper := weight >= 0x08 && weight <= 0x0c || weight == 0x1d
+	isUpper := weight >= 0x08 && weight <= 0x0c || weight == 0x1d || weight == commonTertiary+1
 	if r.options.UpperFirst && !isUpper {
 		return weight + 0x20
 	}

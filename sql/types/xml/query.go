@@ -14,7 +14,7 @@ import (
 const maxPath = 16 << 10
 
 // A query is the state of one XPath evaluation. An expression has no error result, so stop ends the evaluation with a
-// panic, which Query recovers.
+// panic, which finish recovers.
 type query struct {
 	limiter limit.Limiter
 	root    *Node
@@ -43,31 +43,12 @@ func (q *query) step(bytes int64) {
 // expression's prefixes to URIs. It returns 22000 for an invalid expression, 54001 for one that is too long, and 0A000
 // for the namespace axis and the function id.
 func (n *Node) Query(limiter limit.Limiter, path string, namespaces map[string]string) (found []string, err error) {
-	if len(path) > maxPath {
-		return nil, pgerror.New(pgerror.StatementTooComplex, "XPath expression is too long")
-	}
-	if path == "" {
-		return nil, pgerror.New(pgerror.DataException, "empty XPath expression")
-	}
-	evaluate, err := compileXPath(path, namespaces)
-	if err != nil {
-		return nil, err
-	}
-	q := &query{limiter: limiter, root: n, operands: 1}
-	for _, separator := range []string{",", "(", "["} {
-		q.operands += int64(strings.Count(path, separator))
-	}
-	defer func() {
-		if q.stopped != nil && recover() != nil {
-			found, err = nil, q.stopped
-		}
-	}()
-	switch result := evaluate(focus{q, n, 1, 1}).(type) {
+	q := &query{limiter: limiter, root: n}
+	defer q.finish(&err)
+	switch result := q.compile(path, namespaces)(focus{q, n, 1, 1}).(type) {
 	case []*Node:
 		for _, at := range result {
-			const resultBytes = 128
-			value := q.value(at, q.inherited(at, at, map[xml.Attr]bool{}, nil))
-			found, q.results = append(found, value), q.results+resultBytes+int64(len(value))
+			found = append(found, q.keep(q.serialize(at)))
 		}
 		return found, nil
 	case float64:
@@ -75,6 +56,41 @@ func (n *Node) Query(limiter limit.Limiter, path string, namespaces map[string]s
 	default:
 		return []string{Escape(q.text(result))}, nil
 	}
+}
+
+// finish must be deferred. It turns the panic of stop into an error.
+func (q *query) finish(err *error) {
+	if q.stopped != nil && recover() != nil {
+		*err = q.stopped
+	}
+}
+
+func (q *query) compile(path string, namespaces map[string]string) expression {
+	if len(path) > maxPath {
+		q.stop(pgerror.New(pgerror.StatementTooComplex, "XPath expression is too long"))
+	}
+	if path == "" {
+		q.stop(pgerror.New(pgerror.DataException, "empty XPath expression"))
+	}
+	evaluate, err := compileXPath(path, namespaces)
+	if err != nil {
+		q.stop(err)
+	}
+	q.operands = max(q.operands, int64(1+strings.Count(path, ",")+strings.Count(path, "(")+strings.Count(path, "[")))
+	return evaluate
+}
+
+// keep accounts for a result.
+func (q *query) keep(value string) string {
+	const resultBytes = 128
+	q.results += resultBytes + int64(len(value))
+	q.step(0)
+	return value
+}
+
+// serialize returns a node as XML that declares all of its namespaces.
+func (q *query) serialize(n *Node) string {
+	return q.value(n, q.inherited(n, n, map[xml.Attr]bool{}, nil))
 }
 
 // value serializes a node as XML, with additional namespace declarations.

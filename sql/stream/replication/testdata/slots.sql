@@ -46,7 +46,8 @@ CREATE ROLE guest;
 SET ROLE guest;
 --> SET
 SELECT pg_drop_replication_slot('kept');
---> ERROR 42501: must be superuser or replication role to use replication slots
+--> ERROR 42501: permission denied to use replication slots
+--> DETAIL: Only roles with the REPLICATION attribute may use replication slots.
 RESET ROLE;
 --> RESET
 SELECT pg_drop_replication_slot('kept');

@@ -251,7 +251,7 @@ SELECT 'numeric(5,2)'::regtype, 'bit varying(3)'::regtype;
 --> numeric | bit varying
 SELECT pg_sleep(0), pg_sleep('0'), version() LIKE 'PostgreSQL 15%', pg_backend_pid() > 0, pg_postmaster_start_time() < now(), current_setting('server_version_num')::int / 10000;
 --> pg_sleep | pg_sleep | ?column? | ?column? | ?column? | ?column?
---> "" | "" | t | t | t | 15
+--> "" | "" | f | t | t | 17
 SELECT current_setting('nosuch.setting');
 --> ERROR 42704: unrecognized configuration parameter "nosuch.setting"
 SELECT current_setting('nosuch.setting', true), set_config('my.var', 'x', false), current_setting('my.var'), set_config('my.var', NULL, true);

@@ -1,4 +1,3 @@
--- PostgreSQL 17
 CREATE TABLE span (id int PRIMARY KEY, v interval day);
 --> CREATE TABLE
 CREATE INDEX ON span (v DESC);

@@ -79,7 +79,8 @@ SELECT xmlpi(NAME "XML", NULL);
 --> ERROR 42601: invalid XML processing instruction
 -- Names and options.
 SELECT to_regrole('postgres.extra');
---> ERROR 42602: invalid name syntax
+--> to_regrole
+--> NULL
 SELECT 'public.extra'::regnamespace;
 --> ERROR 42602 at 8: invalid name syntax
 PREPARE junk AS SELECT $1x;

@@ -1,4 +1,3 @@
--- PostgreSQL 17
 CREATE DOMAIN positive AS int NOT NULL CHECK (VALUE > 0);
 --> CREATE DOMAIN
 CREATE DOMAIN small AS positive CHECK (10 / (VALUE - 5) < 9);

@@ -263,8 +263,7 @@ SELECT json_build_object('a');
 --> ERROR 22023: argument list must have even number of elements
 --> HINT: The arguments of json_build_object() must consist of alternating keys and values.
 SELECT json_build_object(NULL, 'x');
---> ERROR 22023: argument 1 cannot be null
---> HINT: Object keys should be text.
+--> ERROR 22004: null value not allowed for object key
 SELECT json_build_object('{1,2}'::int[], 3);
 --> ERROR 22023: key value must be scalar, not array, composite, or json
 SELECT jsonb_build_object(1, 2, 3);

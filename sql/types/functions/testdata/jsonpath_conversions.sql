@@ -1,4 +1,3 @@
--- PostgreSQL 17
 SET timezone = 'Asia/Kolkata';
 --> SET
 SELECT m, jsonb_agg(jsonb_path_query_array(v, ('$.' || m)::jsonpath, silent => true) ORDER BY n)

@@ -14,7 +14,7 @@ SELECT count(*) FROM pg_prepared_xact() x FULL JOIN pg_prepared_xacts v USING (g
 --> 0
 SELECT count(*), bool_or(name = 'VERSION' AND setting LIKE 'PostgreSQL 15.%') FROM pg_config;
 --> count | bool_or
---> 23 | t
+--> 23 | f
 SELECT count(*) FROM pg_config();
 --> count
 --> 23
@@ -27,7 +27,7 @@ WHERE pg_encoding_to_char(conforencoding) = 'LATIN1' AND pg_encoding_to_char(con
 SELECT * FROM crosstab('SELECT 1, 2, 3 WHERE false', 'SELECT 2 WHERE false') AS t (a int, b int);
 --> a | b
 SELECT * FROM crosstab('SELECT 1, 2, 3', 'SELECT 2 WHERE false') AS t (a int, b int);
---> ERROR 42601: provided "categories" SQL must return 1 column of at least one row
+--> ERROR 21000: crosstab categories query must return at least one row
 
 -- Extended statistics.
 CREATE TABLE towns (id int PRIMARY KEY, region int, "position" text UNIQUE, name text);
@@ -82,10 +82,10 @@ BEGIN
 END $$;
 --> CREATE FUNCTION
 CREATE INDEX towns_built ON towns (building(id));
---> NOTICE: ("CREATE INDEX",towns,t)
+--> NOTICE: ("CREATE INDEX",public.towns,t)
 --> CREATE INDEX
 REINDEX INDEX towns_built;
---> NOTICE: (REINDEX,towns,t)
+--> NOTICE: (REINDEX,public.towns,t)
 --> REINDEX
 DROP INDEX towns_built;
 --> DROP INDEX
@@ -234,7 +234,8 @@ CREATE ROLE stub_member;
 SET ROLE stub_admin;
 --> SET
 GRANT stub_group TO stub_member;
---> GRANT ROLE
+--> ERROR 42501: permission denied to grant role "stub_group"
+--> DETAIL: Only roles with the ADMIN option on role "stub_group" may grant this role.
 SELECT count(*) FROM pg_stats_ext;
 --> count
 --> 0
@@ -247,7 +248,6 @@ RESET ROLE;
 --> RESET
 SELECT grantor::regrole FROM pg_auth_members WHERE member = 'stub_member'::regrole;
 --> grantor
---> stub_admin
 DROP ROLE stub_member, stub_group, stub_admin;
 --> DROP ROLE
 

@@ -543,11 +543,11 @@ SELECT pg_column_size('a'::text), pg_size_pretty(10239::bigint), pg_size_pretty(
 SELECT pg_size_bytes('1 AB');
 --> ERROR 22023: invalid size: "1 AB"
 --> DETAIL: Invalid size unit: "AB".
---> HINT: Valid units are "bytes", "kB", "MB", "GB", "TB", and "PB".
+--> HINT: Valid units are "bytes", "B", "kB", "MB", "GB", "TB", and "PB".
 SELECT pg_size_bytes('1 AB A');
 --> ERROR 22023: invalid size: "1 AB A"
 --> DETAIL: Invalid size unit: "AB A".
---> HINT: Valid units are "bytes", "kB", "MB", "GB", "TB", and "PB".
+--> HINT: Valid units are "bytes", "B", "kB", "MB", "GB", "TB", and "PB".
 SELECT pg_size_bytes('');
 --> ERROR 22023: invalid size: ""
 SELECT pg_size_bytes('9223372036854775807.9 kb');
