@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -25,6 +26,8 @@ type catalogWriter struct{ session *Session }
 func (w catalogWriter) Call(ctx context.Context, in *plpgsql.Invocation) (_ types.Datum, err error) {
 	e := in.Trigger
 	switch e.TableName {
+	case "pg_class":
+		err = w.updateClass(ctx, e)
 	case "pg_database":
 		err = w.updateDatabase(ctx, e)
 	case "pg_description":
@@ -70,12 +73,12 @@ var databaseOptions = map[string]string{
 
 // updateDatabase is equivalent to ALTER DATABASE. It returns error 0A000 for a change of any other column.
 func (w catalogWriter) updateDatabase(ctx context.Context, e *types.TriggerEvent) error {
-	old, row, text := e.Old.Tuple().Elems, e.New.Tuple().Elems, &w.session.types
+	old, row := e.Old.Tuple().Elems, e.New.Tuple().Elems
 	statement := "ALTER DATABASE " + types.QuoteIdentifier(old[fieldIndex(e, "datname")].S)
 	for i, f := range e.RowType.Fields {
 		option, writable := databaseOptions[f.Name]
 		switch {
-		case old[i].Null == row[i].Null && (row[i].Null || f.Type.Text(text, old[i]) == f.Type.Text(text, row[i])):
+		case !w.changes(e, i):
 		case !writable:
 			return pgerror.Unsupported("UPDATE of pg_database." + f.Name)
 		case row[i].Null:
@@ -87,6 +90,50 @@ func (w catalogWriter) updateDatabase(ctx context.Context, e *types.TriggerEvent
 		}
 	}
 	return w.run(ctx, statement)
+}
+
+// changes reports whether an UPDATE gives a column another value.
+func (w catalogWriter) changes(e *types.TriggerEvent, column int) bool {
+	old, value, t := e.Old.Tuple().Elems[column], e.New.Tuple().Elems[column], e.RowType.Fields[column].Type
+	return old.Null != value.Null || !old.Null && t.Text(&w.session.types, old) != t.Text(&w.session.types, value)
+}
+
+// updateClass sets the size that the planner assumes for a table until it is analyzed again. It returns error 0A000 for
+// a change of any column but reltuples and relpages.
+func (w catalogWriter) updateClass(ctx context.Context, e *types.TriggerEvent) error {
+	row, changed := e.New.Tuple().Elems, false
+	for i, f := range e.RowType.Fields {
+		switch {
+		case !w.changes(e, i):
+			continue
+		case f.Name != "reltuples" && f.Name != "relpages":
+			return pgerror.Unsupported("UPDATE of pg_class." + f.Name)
+		case row[i].Null:
+			return errNullInCatalog(e, i)
+		}
+		changed = true
+	}
+	x := w.session.tx.catalog
+	relation, err := x.RelationByID(ctx, catalog.ID(row[fieldIndex(e, "oid")].I))
+	if err != nil || !changed {
+		return err
+	}
+	t, ok := relation.(*catalog.Table)
+	if !ok || t.IsVirtual() {
+		return pgerror.Unsupported("UPDATE of pg_class for anything but a table")
+	}
+	rights, err := w.session.rightsOf(ctx, "")
+	if err != nil {
+		return err
+	}
+	if !rights.Superuser() {
+		return pgerror.New(pgerror.InsufficientPrivilege, "permission denied for table pg_class")
+	}
+	rows, pages := row[fieldIndex(e, "reltuples")].Float(), row[fieldIndex(e, "relpages")].I
+	if math.IsNaN(rows) || rows < 0 || rows >= math.MaxInt64 || pages < 0 {
+		return pgerror.Unsupported("an unknown or infinite size in pg_class")
+	}
+	return x.AssumeSize(ctx, t.ID, rows, float64(pages*pgcatalog.PageBytes))
 }
 
 func errNullInCatalog(e *types.TriggerEvent, column int) error {

@@ -245,7 +245,7 @@ func (c *routineCache) signatureOf(
 		}
 		return actual()
 	}
-	signature = plpgsql.Signature{Name: f.Name, ReturnsSet: f.ReturnsSet}
+	signature = plpgsql.Signature{OID: types.OID(f.ID), Name: f.Name, ReturnsSet: f.ReturnsSet}
 	if call != nil {
 		signature.Collation = collationOf(call)
 	}

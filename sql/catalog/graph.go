@@ -404,7 +404,7 @@ func (g *Graph) keepsTypes(user Descriptor, oids []ID, older *snapshot, seen map
 		// The constraints of a domain matter where rows may have been written.
 		if t, ok := now.(*Type); ok && (isTable || user.Kind() == TypeKind) {
 			old := was.(*Type)
-			same = same && t.NotNull == old.NotNull && slices.Equal(validatedChecks(t), validatedChecks(old))
+			same = same && slices.Equal(validatedChecks(t), validatedChecks(old))
 		}
 		var inner []ID
 		for _, t := range storedTypesOf(now) {

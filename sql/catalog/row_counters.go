@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"encoding/json"
@@ -27,6 +28,8 @@ type RowCounters struct {
 	// Rows and Bytes are the size of the table at the last analysis or VACUUM.
 	Rows  float64 `json:"rows,omitempty"`
 	Bytes float64 `json:"bytes,omitempty"`
+	// Assumed is set once a user has given the table a size in pg_class.
+	Assumed bool `json:"assumed,omitempty"`
 	// Analyzed and AutoAnalyzed are the times of the last manual and automatic analysis, in Unix nanoseconds. Analyses
 	// and AutoAnalyses count them.
 	Analyzed     int64 `json:"analyzed,omitempty"`
@@ -81,7 +84,7 @@ func (t *RowCounters) IsDueForVacuum() bool {
 }
 
 // EverAnalyzed reports whether the table has been analyzed, and thus whether Rows and Bytes are valid.
-func (t *RowCounters) EverAnalyzed() bool { return t.Analyses+t.AutoAnalyses > 0 }
+func (t *RowCounters) EverAnalyzed() bool { return t.Analyses+t.AutoAnalyses > 0 || t.Assumed }
 
 func decodeCounters(value []byte) (t RowCounters, err error) {
 	if value == nil {
@@ -275,15 +278,17 @@ func (x *Transaction) RowCountersOf(ctx context.Context, tables []*Table) (map[I
 		}
 	}
 	all := make(map[ID]*RowCounters, len(rows)+len(x.analyzed))
-	for id, s := range x.analyzed {
-		all[id] = &RowCounters{Live: int64(s.Rows), Rows: s.Rows, Bytes: s.Rows * s.Width, Analyses: 1}
-	}
 	for _, row := range rows {
 		t, err := decodeCounters(row.Value)
 		if err != nil {
 			return nil, err
 		}
 		all[ID(binary.BigEndian.Uint32(row.Key[len(first)-4:]))] = &t
+	}
+	for id, s := range x.analyzed {
+		t := cmp.Or(all[id], &RowCounters{})
+		t.Live, t.Rows, t.Bytes, t.Analyses = int64(s.Rows), s.Rows, s.Rows*s.Width, max(t.Analyses, 1)
+		all[id] = t
 	}
 	return all, nil
 }

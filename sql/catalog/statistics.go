@@ -245,6 +245,8 @@ type Analysis struct {
 	Before RowCounters
 	// Automatic is set for auto-analyze.
 	Automatic bool
+	// assumed is set if Content has a size that a user has given.
+	assumed bool
 }
 
 // StoreStatistics is like Manager.StoreStatistics for a table that x sees. If x owns the table, other transactions do
@@ -253,6 +255,19 @@ func (x *Transaction) StoreStatistics(ctx context.Context, id ID, a *Analysis) e
 	if !x.HasSchemaLock(id) {
 		return x.manager.StoreStatistics(ctx, id, a)
 	}
+	return x.storeOwnStatistics(ctx, id, a)
+}
+
+// AssumeSize replaces the size in a table's statistics. Other transactions see it when x commits.
+func (x *Transaction) AssumeSize(ctx context.Context, id ID, rows, bytes float64) error {
+	if err := x.LockTable(ctx, TableUse{ID: id, Mode: ShareUpdateExclusive}); err != nil {
+		return err
+	}
+	size := &statistics.Table{Rows: rows, Width: bytes / max(rows, 1), At: x.manager.now()}
+	return x.storeOwnStatistics(ctx, id, &Analysis{Content: size, assumed: true})
+}
+
+func (x *Transaction) storeOwnStatistics(ctx context.Context, id ID, a *Analysis) error {
 	content, err := storeAnalysis(ctx, x.txn, id, a, x.manager.now())
 	if err != nil {
 		return err
@@ -342,9 +357,12 @@ func storeAnalysis(ctx context.Context, t *txn.Txn, id ID, a *Analysis, now int6
 	counters.Live = max(0, int64(content.Rows)+counters.Live-a.Before.Live)
 	counters.Modified = max(0, counters.Modified-a.Before.Modified)
 	counters.Rows, counters.Bytes = content.Rows, content.Rows*content.Width
-	if a.Automatic {
+	switch {
+	case a.assumed:
+		counters.Live, counters.Assumed = int64(content.Rows), true
+	case a.Automatic:
 		counters.AutoAnalyzed, counters.AutoAnalyses, counters.Job = now, counters.AutoAnalyses+1, 0
-	} else {
+	default:
 		counters.Analyzed, counters.Analyses = now, counters.Analyses+1
 	}
 	counts, err := json.Marshal(counters)

@@ -112,3 +112,16 @@ func (t *Table) AnalyzedExpressions() (columns []*Column) {
 	}
 	return columns
 }
+
+// DimensionsOf returns the IDs that a statistics object's columns, and then its expressions, have in t's statistics.
+func (t *Table) DimensionsOf(o *StatisticsObject) (ids []uint32) {
+	for _, id := range o.Columns {
+		ids = append(ids, uint32(id))
+	}
+	analyzed := t.AnalyzedExpressions()
+	for _, text := range o.Expressions {
+		at := slices.IndexFunc(analyzed, func(c *Column) bool { return c.Computed == text })
+		ids = append(ids, uint32(analyzed[at].ID))
+	}
+	return ids
+}

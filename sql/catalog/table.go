@@ -118,6 +118,8 @@ type IndexColumn struct {
 	// Collation is an explicit collation, which must sort like the column's own. It is stored only so that the index's
 	// definition is shown as it was written.
 	Collation string `json:"collation,omitempty"`
+	// Recollated is set if Column is computed, and is merely a column of the table with another collation.
+	Recollated bool `json:"recollated,omitempty"`
 }
 
 // ExtensionClass identifies an operator class of an extension.
@@ -574,6 +576,15 @@ func (t *Table) IndexNamed(name string) *Index {
 		}
 	}
 	return nil
+}
+
+// DeclaredColumn returns the column that the definition of an index names for a key, or else its computed column.
+func (t *Table) DeclaredColumn(k IndexColumn) *Column {
+	c := t.Column(k.Column)
+	if k.Recollated {
+		return t.Column(c.Uses[0])
+	}
+	return c
 }
 
 // ConstraintNamed returns the OID of the table's constraint with a name, or 0.

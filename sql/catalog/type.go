@@ -40,10 +40,9 @@ type Type struct {
 	// Base is the underlying type of a domain, which may itself be a domain. See also Range.
 	Base       *types.T   `json:"-"`
 	StoredBase StoredType `json:"base"`
-	NotNull    bool       `json:"notNull,omitempty"`
 	// Default is SQL text, or "". CREATE DOMAIN copies the default of a base domain into it.
 	Default StoredSQL `json:"default,omitempty"`
-	// Checks are the constraints of a domain. They refer to a single column named value.
+	// Checks are the constraints of a domain. They refer to a single column named value. At most one IsNotNull.
 	Checks []Check `json:"checks,omitempty"`
 
 	// Columns are the attributes of a composite type; only their IDs, names and types are set. RelationID is the type's
@@ -51,6 +50,25 @@ type Type struct {
 	Columns    []Column `json:"columns,omitempty"`
 	RelationID ID       `json:"relationID,omitempty"`
 	Range      *Range   `json:"range,omitempty"`
+}
+
+// IsNotNull reports whether c is the NOT NULL constraint of a domain, which has no expression.
+func (c Check) IsNotNull() bool { return c.Expr == "" }
+
+// NotNull reports whether a domain has a NOT NULL constraint of its own.
+func (t *Type) NotNull() bool { return slices.ContainsFunc(t.Checks, Check.IsNotNull) }
+
+// Conditions returns a copy of a domain's constraints without NOT NULL.
+func (t *Type) Conditions() []Check {
+	return slices.DeleteFunc(slices.Clone(t.Checks), Check.IsNotNull)
+}
+
+// ConstraintsIn returns the constraints of a domain that the catalogs of a version list.
+func (t *Type) ConstraintsIn(v types.PostgresVersion) []Check {
+	if v.Major() < 17 {
+		return t.Conditions()
+	}
+	return t.Checks
 }
 
 func (t *Type) partLists() []partList { return []partList{listOf(&t.Checks)} }

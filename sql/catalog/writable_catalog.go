@@ -15,6 +15,7 @@ const CatalogWriteFunction ID = FirstUserID - 1
 
 // writableCatalogs holds the changes that each writable catalog accepts.
 var writableCatalogs = map[string]TriggerEvents{
+	"pg_class":       OnUpdate,
 	"pg_database":    OnUpdate,
 	"pg_description": OnInsert | OnUpdate | OnDelete,
 	"pg_settings":    OnUpdate,
@@ -26,8 +27,9 @@ func WritableCatalog(t *Table, event TriggerEvents) *View {
 	if t.Schema != PgCatalogSchemaID || writableCatalogs[t.Name]&event == 0 {
 		return nil
 	}
-	columns := slices.Clone(t.Columns)
+	columns := slices.DeleteFunc(slices.Clone(t.Columns), func(c Column) bool { return c.Hidden })
 	for i := range columns {
+		columns[i].ID = ColumnID(i + 1)
 		columns[i].NotNull = false // The columns of a view have no constraints.
 	}
 	return &View{

@@ -229,7 +229,7 @@ func (f *frame) initialize(v *variable) error {
 	s := &f.slots[v.slot]
 	s.value, s.t, s.exclusive = types.DNull, v.t, false
 	switch {
-	case v.cursor != nil:
+	case v.cursor != nil && f.host.Types().Version == types.Postgres15: // Later versions generate a name at OPEN.
 		return f.store(v, types.String(v.name), v.t)
 	case v.initial != nil:
 		return f.assignExpression(wholeTarget(v), v.initial)

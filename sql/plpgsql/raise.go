@@ -301,7 +301,7 @@ func (c *compiler) getDiagnostics() statement {
 		item := c.take()
 		ofError := strings.Contains(item.Text, "_") && errorField(&pgerror.Error{}, item.Text) != nil
 		switch {
-		case !ofError && !item.is("row_count", "pg_context"):
+		case !ofError && !item.is("row_count", "pg_context", "pg_routine_oid"):
 			c.failNear(item, "unrecognized GET DIAGNOSTICS item")
 		case ofError != s.stacked && !item.is("pg_context"):
 			c.failAt(first, pgerror.Syntax, "diagnostics item %s is not allowed in GET %s DIAGNOSTICS",
@@ -322,6 +322,8 @@ func (s *getDiagnostics) run(f *frame) (_ flow, err error) {
 		switch item {
 		case "row_count":
 			err = f.assign(s.targets[i], types.Int(f.rowCount), types.Int8)
+		case "pg_routine_oid":
+			err = f.assign(s.targets[i], types.Int(int64(f.routine.OID)), types.OIDType)
 		case "pg_context":
 			err = f.assign(s.targets[i], types.String(f.host.Backtrace()), types.Text)
 		default:

@@ -25,6 +25,7 @@ const (
 // Signature describes a routine for one combination of argument types. None of its types is polymorphic.
 type Signature struct {
 	Kind Kind
+	OID  types.OID // 0 for a DO block
 	// Name qualifies the names of parameters. Display names the routine in errors, as in "add(integer,integer)".
 	Name, Display string
 	Parameters    []Parameter

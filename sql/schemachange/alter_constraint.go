@@ -93,6 +93,9 @@ func (a *alteration) constraintUsingIndex(ctx context.Context, k *parser.Constra
 		ix.Name = k.Name
 	}
 	if k.Kind == parser.PrimaryKey {
+		if ix.NullsNotDistinct {
+			return invalidTable("primary keys cannot use NULLS NOT DISTINCT indexes")
+		}
 		if t.PrimaryKeyConstraint() != nil {
 			return pgerror.Newf(pgerror.InvalidTableDefinition, "multiple primary keys for table %q are not allowed",
 				t.Name)

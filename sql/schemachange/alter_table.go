@@ -268,6 +268,9 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 			return err
 		}
 		column.NotNull = true
+		if c.Constraint != nil {
+			column.NotNullName = c.Constraint.Name
+		}
 		a.notNullToValidate = append(a.notNullToValidate, column.ID)
 		return nil
 	case parser.DropNotNull:

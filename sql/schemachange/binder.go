@@ -46,10 +46,7 @@ func (bn *binder) storedContext(ctx context.Context) *bind.Context {
 func (bn *binder) bindExpression(
 	ctx context.Context, table *catalog.Table, e parser.Expression, want *types.T, what string,
 ) (bound, error) {
-	return bindIn(bn.planContext(ctx), table, e, want, what)
-}
-
-func bindIn(c *bind.Context, table *catalog.Table, e parser.Expression, want *types.T, what string) (bound, error) {
+	c := bn.planContext(ctx)
 	s, columns, err := bind.TableExpression(c, table, e, want, what)
 	inlined := func() bool { return bind.IsImmutableWhenInlined(c, table, e) }
 	return bound{scalar: s, columns: columns, inlinesImmutably: inlined}, err

@@ -216,6 +216,7 @@ func (c *tableChange) defineIndex(
 func (c *tableChange) indexKey(
 	ctx context.Context, m *access.Method, e parser.IndexElement,
 ) (key catalog.IndexColumn, name string, err error) {
+	isColumn := e.Expression == nil
 	column, err := c.indexColumn(ctx, &e)
 	if err != nil {
 		return key, "", err
@@ -225,7 +226,7 @@ func (c *tableChange) indexKey(
 		return key, "", err
 	}
 	if name = column.Name; column.Computed != "" {
-		name = bind.IndexExpressionName(e.Expression)
+		name, key.Recollated = bind.IndexExpressionName(e.Expression), isColumn
 	} else if t, _ := c.env.collated(ctx, column.Type, e.Collation); t != nil && t.Collation != column.Type.Collation {
 		key.Collation = t.Collation.String()
 	}

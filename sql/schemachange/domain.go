@@ -41,10 +41,13 @@ func (env *Env) createDomain(ctx context.Context, s *parser.CreateDomain) error 
 	for _, k := range s.Constraints {
 		switch k.Kind {
 		case parser.NotNull, parser.NullAllowed:
-			if said && t.NotNull != (k.Kind == parser.NotNull) {
+			if said && t.NotNull() != (k.Kind == parser.NotNull) {
 				return env.report.at(pgerror.New(pgerror.Syntax, "conflicting NULL/NOT NULL constraints"), k.Position)
 			}
-			said, t.NotNull = true, k.Kind == parser.NotNull
+			said = true
+			if k.Kind == parser.NotNull && !t.NotNull() {
+				err = env.addDomainConstraint(ctx, t, catalog.Check{Name: k.Name}, "not_null")
+			}
 		case parser.DefaultValue:
 			if hasDefault {
 				return env.report.at(pgerror.New(pgerror.Syntax, "multiple default expressions"), k.Position)
@@ -87,15 +90,21 @@ func (env *Env) addDomainCheck(ctx context.Context, t *catalog.Type, k *parser.C
 	if err != nil {
 		return err
 	}
+	return env.addDomainConstraint(ctx, t, catalog.Check{Name: k.Name, NotValid: k.NotValid, Expr: b.text}, "check")
+}
+
+// addDomainConstraint adds a constraint to a domain. One without a name gets a name that ends in suffix.
+func (env *Env) addDomainConstraint(
+	ctx context.Context, t *catalog.Type, check catalog.Check, suffix string,
+) (err error) {
 	taken := func(name string) bool {
 		return slices.ContainsFunc(t.Checks, func(c catalog.Check) bool { return c.Name == name })
 	}
-	check := catalog.Check{Name: k.Name, NotValid: k.NotValid, Expr: b.text}
 	if check.Name != "" && taken(check.Name) {
 		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for domain %q already exists", check.Name, t.Name)
 	}
 	for pass := 0; check.Name == "" || taken(check.Name); pass++ {
-		check.Name = objectName(t.Name, "", numbered("check", pass))
+		check.Name = objectName(t.Name, "", numbered(suffix, pass))
 	}
 	if check.OID, err = env.catalog.NewID(ctx); err != nil {
 		return err
@@ -121,17 +130,14 @@ func (env *Env) alterDomain(ctx context.Context, s *parser.AlterDomain) error {
 	case parser.DropColumnDefault:
 		n.Default = ""
 	case parser.SetNotNull:
-		n.NotNull = true
-		err = env.checkDomainColumns(ctx, t, func(table *catalog.Table, c *catalog.Column, d types.Datum) error {
-			if d.Null {
-				return pgerror.Newf(pgerror.NotNullViolation, "column %q of table %q contains null values",
-					c.Name, table.Name)
-			}
-			return nil
-		})
+		err = env.setDomainNotNull(ctx, n, "")
 	case parser.DropNotNull:
-		n.NotNull = false
+		n.Checks = n.Conditions()
 	case parser.AddConstraint:
+		if c.Constraint.Kind == parser.NotNull {
+			err = env.setDomainNotNull(ctx, n, c.Constraint.Name)
+			break
+		}
 		if err = env.addDomainCheck(ctx, n, c.Constraint); err == nil && !c.Constraint.NotValid {
 			err = env.validateDomainCheck(ctx, n, &n.Checks[len(n.Checks)-1])
 		}
@@ -148,6 +154,10 @@ func (env *Env) alterDomain(ctx context.Context, s *parser.AlterDomain) error {
 		if at < 0 {
 			return pgerror.Newf(pgerror.UndefinedObject, "constraint %q of domain %q does not exist", c.Name, t.Name)
 		}
+		if n.Checks[at].IsNotNull() {
+			return pgerror.Newf(pgerror.WrongObjectType, "constraint %q of domain %q is not a check constraint", c.Name,
+				t.Name)
+		}
 		n.Checks[at].NotValid = false
 		err = env.validateDomainCheck(ctx, n, &n.Checks[at])
 	}
@@ -155,6 +165,21 @@ func (env *Env) alterDomain(ctx context.Context, s *parser.AlterDomain) error {
 		return err
 	}
 	return env.catalog.Write(ctx, n)
+}
+
+func (env *Env) setDomainNotNull(ctx context.Context, t *catalog.Type, name string) error {
+	if t.NotNull() {
+		return nil
+	}
+	if err := env.addDomainConstraint(ctx, t, catalog.Check{Name: name}, "not_null"); err != nil {
+		return err
+	}
+	return env.checkDomainColumns(ctx, t, func(table *catalog.Table, c *catalog.Column, d types.Datum) error {
+		if d.Null {
+			return pgerror.Newf(pgerror.NotNullViolation, "column %q of table %q contains null values", c.Name, table.Name)
+		}
+		return nil
+	})
 }
 
 // validateDomainCheck verifies that all stored values of a domain satisfy a check constraint.

@@ -98,7 +98,7 @@ func (env *Env) alterEnum(ctx context.Context, s *parser.AlterEnum) error {
 		return err
 	}
 	n.Labels = slices.Insert(n.Labels, place, types.EnumLabel{
-		OID: types.OID(oid), Name: s.New, Rank: rank, Uncommitted: true,
+		OID: types.OID(oid), Name: s.New, Rank: rank, Uncommitted: !env.catalog.Created(n.ID),
 	})
 	return env.catalog.Write(ctx, n)
 }

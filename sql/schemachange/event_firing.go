@@ -28,6 +28,7 @@ func ExecuteWithEvents(ctx context.Context, env *Env, statement parser.Node) (st
 		return "", err
 	}
 	c := compareObjects(env.catalog.ChangesSince(before))
+	c.reindexed = env.reindexed
 	commands, dropped := c.commands(statement, env.eventTag), c.dropped(statement)
 	if len(dropped) > 0 {
 		err = env.fireEvent(ctx, &types.DDLEvent{Name: catalog.SQLDrop, Commands: commands, Dropped: dropped})
@@ -45,6 +46,12 @@ func (env *Env) shareTransaction(statement parser.Node) parser.Node {
 	fires := func(event string) bool { return len(env.eventTriggers(event)) > 0 }
 	switch s := statement.(type) {
 	case *parser.CreateIndex:
+		if !fires(catalog.DDLCommandStart) {
+			return s
+		}
+		locking := *s
+		locking.Concurrently, statement = false, &locking
+	case *parser.Reindex:
 		if !fires(catalog.DDLCommandStart) {
 			return s
 		}

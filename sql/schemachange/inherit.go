@@ -243,10 +243,11 @@ func (c *tableChange) addColumnOptions(ctx context.Context, d *parser.ColumnDefi
 	}
 	var flags columnFlags
 	for _, k := range d.Constraints {
-		if what := map[parser.ConstraintKind]string{
-			parser.Identity: "identity", parser.Generated: "generated",
-		}[k.Kind]; what != "" {
-			return pgerror.Newf(pgerror.FeatureNotSupported, "%s columns are not supported on %s", what, where)
+		switch {
+		case k.Kind == parser.Identity:
+			return pgerror.New(pgerror.FeatureNotSupported, "identity columns are not supported on "+where)
+		case k.Kind == parser.Generated && c.table.OfType != 0:
+			return pgerror.New(pgerror.FeatureNotSupported, "generated columns are not supported on "+where)
 		}
 		if err := c.columnConstraint(ctx, column, k, &flags); err != nil {
 			return err
@@ -267,17 +268,17 @@ func (c *tableChange) applyInherited() error {
 		}
 		column.NotNull = column.NotNull || from.notNull
 		switch {
-		case from.generated != "" && isGenerated:
+		case from.generated == "" && isGenerated:
 			return invalid("child column %q specifies generation expression").
-				WithHint("Omit the generation expression in the definition of the child table column " +
-					"to inherit the generation expression from the parent table.")
+				WithHint("A child table column cannot be generated unless its parent column is.")
 		case from.generated != "" && column.Identity != catalog.NoIdentity:
 			return invalid("column %q inherits from generated column but specifies identity")
 		case from.generated != "" && hasDefault:
 			return invalid("column %q inherits from generated column but specifies default")
 		case hasDefault || isGenerated:
 		case from.conflictingDefault && from.generated != "":
-			return invalid("column %q inherits conflicting generation expressions")
+			return invalid("column %q inherits conflicting generation expressions").
+				WithHint("To resolve the conflict, specify a generation expression explicitly.")
 		case from.conflictingDefault:
 			return invalid("column %q inherits conflicting default values").
 				WithHint("To resolve the conflict, specify a default explicitly.")
@@ -403,8 +404,8 @@ func adopt(parent, child *catalog.Table) error {
 			return mismatch("column %q in child table must be marked NOT NULL", from.Name)
 		case from.Generated != "" && column.Generated == "":
 			return mismatch("column %q in child table must be a generated column", from.Name)
-		case from.Generated != "" && from.Generated.For(child, parent) != column.Generated:
-			return mismatch("column %q in child table has a conflicting generation expression", from.Name)
+		case from.Generated == "" && column.Generated != "":
+			return mismatch("column %q in child table must not be a generated column", from.Name)
 		case parent.IsPartitioned() && column.Identity != catalog.NoIdentity:
 			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 				"table %q being attached contains an identity column %q", child.Name, column.Name).

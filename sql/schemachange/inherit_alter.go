@@ -92,10 +92,6 @@ func (a *alteration) checkColumnCommand(ctx context.Context, c *parser.AlterComm
 		return a.checkIdentityCommand(c.Kind)
 	case parser.DropNotNull:
 		return a.checkDropNotNull(ctx, column)
-	case parser.SetExpression:
-		if inherited || a.only && hasChildren || column.InheritCount > 1 { // pg_dump 15 would lose the difference.
-			return pgerror.Unsupported("a generation expression that differs between a parent and its child")
-		}
 	case parser.DropExpression:
 		if a.only && hasChildren {
 			return pgerror.New(pgerror.FeatureNotSupported,

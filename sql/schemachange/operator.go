@@ -141,34 +141,35 @@ func (env *Env) setEstimators(ctx context.Context, f *catalog.Operator, options 
 	return nil
 }
 
-// linkOperators sets the commutator and the negator of a new operator, and links them back to it.
+// linkOperators sets the commutator and the negator of an operator, and links them back to it.
 func (env *Env) linkOperators(
 	ctx context.Context, f *catalog.Operator, options defineOptions, operands []*types.T,
 ) (err error) {
 	if options.has("commutator") {
 		swapped := []*types.T{operands[1], operands[0]}
 		link := func(o *catalog.Operator) *types.OID { return &o.Commutator }
-		f.Commutator, err = env.linkOperator(ctx, f, options.objectName("commutator"), swapped, link)
+		f.Commutator, err = env.linkOperator(ctx, f, "commutator", options, swapped, link)
 		if err != nil {
 			return err
 		}
 	}
 	if options.has("negator") {
 		link := func(o *catalog.Operator) *types.OID { return &o.Negator }
-		f.Negator, err = env.linkOperator(ctx, f, options.objectName("negator"), operands, link)
+		f.Negator, err = env.linkOperator(ctx, f, "negator", options, operands, link)
 		if f.Negator == types.OID(f.ID) {
-			return invalidDefinition("operator cannot be its own negator or sort operator")
+			return invalidDefinition("operator cannot be its own negator")
 		}
 	}
 	return err
 }
 
-// linkOperator returns the OID of another operator, and makes its field link refer to f unless that is set already.
+// linkOperator returns the OID of the operator that the option role names, and makes its field link refer to f.
 // If there is no such operator, it creates a shell.
 func (env *Env) linkOperator(
-	ctx context.Context, f *catalog.Operator, name parser.TableName, operands []*types.T,
+	ctx context.Context, f *catalog.Operator, role string, options defineOptions, operands []*types.T,
 	link func(*catalog.Operator) *types.OID,
 ) (types.OID, error) {
+	name := options.objectName(role)
 	other, err := catalog.DefinitionTaking(ctx, env.catalog, catalog.OperatorKind, nameOf(name), operands...)
 	if err != nil {
 		return 0, err
@@ -182,6 +183,9 @@ func (env *Env) linkOperator(
 			return 0, err
 		} else if _, isBuiltIn := types.OperatorByOID(*link(linked)); present == nil && !isBuiltIn {
 			*link(linked) = types.OID(f.ID)
+		} else if present != nil && present.Head().ID != f.ID {
+			return 0, invalidDefinition("%s operator %s is already the %[1]s of operator %[3]s", role, other.Name,
+				present.Head().Name)
 		}
 		return types.OID(other.ID), cmp.Or(env.auth.requireOwner(other), env.catalog.Write(ctx, linked))
 	}
@@ -261,7 +265,7 @@ func (env *Env) alterOperator(ctx context.Context, s *parser.AlterOperator) erro
 	for _, o := range s.Options {
 		if !slices.Contains(strings.Fields(operatorOptions), o.Name) {
 			return pgerror.Newf(pgerror.Syntax, "operator attribute %q not recognized", o.Name)
-		} else if o.Name != "restrict" && o.Name != "join" {
+		} else if !slices.Contains(strings.Fields("restrict join commutator negator hashes merges"), o.Name) {
 			return pgerror.Newf(pgerror.Syntax, "operator attribute %q cannot be changed", o.Name)
 		}
 		options[o.Name] = o
@@ -272,8 +276,26 @@ func (env *Env) alterOperator(ctx context.Context, s *parser.AlterOperator) erro
 		return err
 	}
 	f := catalog.Clone(old)
-	if err := cmp.Or(env.setEstimators(ctx, f, options), checkOperator(f, options)); err != nil {
+	if options.has("hashes") {
+		f.Hashes = options.flag("hashes")
+	}
+	if options.has("merges") {
+		f.Merges = options.flag("merges")
+	}
+	operands, err := env.parameterTypes(ctx, s.Parameters)
+	if err := cmp.Or(err, env.setEstimators(ctx, f, options), checkOperator(f, options)); err != nil {
 		return err
+	}
+	if err := env.linkOperators(ctx, f, options, operands); err != nil {
+		return err
+	}
+	changed := slices.Index([]bool{
+		old.Commutator != 0 && f.Commutator != old.Commutator, old.Negator != 0 && f.Negator != old.Negator,
+		old.Merges && !f.Merges, old.Hashes && !f.Hashes,
+	}, true)
+	if changed >= 0 {
+		return invalidDefinition("operator attribute %q cannot be changed if it has already been set",
+			[]string{"commutator", "negator", "merges", "hashes"}[changed])
 	}
 	return env.rewriteOperator(ctx, f)
 }

@@ -72,6 +72,7 @@ func (env *Env) rebuildTargets(ctx context.Context, s *parser.Reindex, targets [
 			if err != nil {
 				return err
 			}
+			env.reindexed = append(env.reindexed, oid)
 			if s.Verbose && env.report.send != nil {
 				env.report.send("INFO", pgerror.Newf(pgerror.SuccessfulCompletion, "index %q was reindexed", name))
 			}

@@ -179,7 +179,7 @@ func (p *arrayParser) braces() error {
 		if p.at >= len(p.text) {
 			return malformedArray(p.text, "Unexpected end of input.")
 		}
-		if p.text[p.at] == '}' && first && p.depth == 1 {
+		if p.text[p.at] == '}' && first {
 			break
 		}
 		if inner := p.text[p.at] == '{'; !first && inner && !nested {

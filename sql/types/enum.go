@@ -30,8 +30,8 @@ type Enum struct {
 // IsEnum reports whether t is an enum type.
 func (t *T) IsEnum() bool { return t.Category == 'E' }
 
-// EnumValue returns the datum of one of t's labels. As in PostgreSQL 15, a label cannot be used in the transaction that
-// adds it (55P04).
+// EnumValue returns the datum of one of t's labels. As in PostgreSQL, a label cannot be used in the transaction that
+// adds it to an older type (55P04).
 func EnumValue(t *T, l EnumLabel) (Datum, error) {
 	if l.Uncommitted {
 		return DNull, pgerror.Newf(pgerror.UnsafeNewEnumValue, "unsafe use of new value \"%s\" of enum type %s",

@@ -54,8 +54,8 @@ var Extensions = []*Extension{
 	{Name: "pgcrypto", Versions: []string{"1.3"}, Comment: "cryptographic functions", members: memberBlock(0)},
 	{Name: "hstore", Versions: strings.Fields("1.4 1.5 1.6 1.7 1.8"),
 		Comment: "data type for storing sets of (key, value) pairs", members: memberBlock(1)},
-	{Name: "ltree", Versions: strings.Fields("1.1 1.2"), Comment: "data type for hierarchical tree-like structures",
-		members: memberBlock(2)},
+	{Name: "ltree", Versions: strings.Fields("1.1 1.2 1.3"),
+		Comment: "data type for hierarchical tree-like structures", members: memberBlock(2)},
 	{Name: "unaccent", Versions: []string{"1.1"}, Comment: "text search dictionary that removes accents",
 		members: memberBlock(3)},
 	{Name: "fuzzystrmatch", Versions: []string{"1.1"}, Comment: "determine similarities and distance between strings",
@@ -64,7 +64,7 @@ var Extensions = []*Extension{
 		Comment: "functions, operators, and index support for 1-D arrays of integers", members: memberBlock(5)},
 	{Name: "cube", Versions: strings.Fields("1.2 1.3 1.4 1.5"), Comment: "data type for multidimensional cubes",
 		members: memberBlock(6)},
-	{Name: "earthdistance", Versions: []string{"1.1"}, Requires: "cube", Untrusted: true,
+	{Name: "earthdistance", Versions: strings.Fields("1.1 1.2"), Requires: "cube", Untrusted: true,
 		Comment: "calculate great-circle distances on the surface of the Earth", members: memberBlock(7)},
 	{Name: "tablefunc", Versions: []string{"1.0"},
 		Comment: "functions that manipulate whole tables, including crosstab", members: memberBlock(8)},
@@ -75,7 +75,7 @@ var Extensions = []*Extension{
 	{Name: "bloom", Versions: []string{"1.0"}, Untrusted: true,
 		Comment: "bloom access method - signature file based index"},
 	{Name: "lo", Versions: []string{"1.1"}, Comment: "Large Object maintenance"},
-	{Name: "pg_stat_statements", Versions: []string{"1.10"}, Untrusted: true,
+	{Name: "pg_stat_statements", Versions: strings.Fields("1.10 1.11"), Untrusted: true,
 		Comment: "track planning and execution statistics of all SQL statements executed"},
 }
 

@@ -2,6 +2,7 @@ package types
 
 import (
 	"encoding/binary"
+	"errors"
 	"math"
 	"math/bits"
 	"strconv"
@@ -63,40 +64,25 @@ func isOutOfRange(err error) bool {
 	return ok && e.Err == strconv.ErrRange
 }
 
-// parseTransactionID parses xid, cid and xid8 as PostgreSQL does. It accepts a C-style octal, decimal or hexadecimal
-// number, ignores any trailing text, and returns 0 if there is no number.
-func parseTransactionID(t *T, text string) Datum {
-	s := strings.TrimLeft(text, " \t\n\v\f\r")
-	negative := strings.HasPrefix(s, "-")
-	if negative || strings.HasPrefix(s, "+") {
-		s = s[1:]
+// parseTransactionID reads an xid, a cid or an xid8 like C's strtoul: a prefix chooses the base, and a negative number
+// wraps around.
+func parseTransactionID(t *T, text string) (Datum, error) {
+	s, negative := strings.CutPrefix(strings.Trim(text, " \t\n\v\f\r"), "-")
+	if !negative {
+		s = strings.TrimPrefix(s, "+")
 	}
-	base := uint64(10)
+	v, err := strconv.ParseUint(s, 0, 8*int(t.Size))
 	switch {
-	case len(s) > 1 && s[0] == '0' && s[1]|0x20 == 'x':
-		base, s = 16, s[2:]
-	case len(s) > 1 && s[0] == '0':
-		base = 8
-	}
-	v := uint64(0)
-	for i := range len(s) {
-		digit := uint64(strings.IndexByte("0123456789abcdef", s[i]|0x20))
-		if digit >= base {
-			break
-		}
-		if v > (math.MaxUint64-digit)/base {
-			v, negative = math.MaxUint64, false
-			break
-		}
-		v = v*base + digit
-	}
-	if negative {
+	case errors.Is(err, strconv.ErrRange):
+		return DNull, pgerror.Newf(pgerror.NumericValueOutOfRange, "value \"%s\" is out of range for type %s", text, t.Name)
+	case err != nil || strings.ContainsAny(s, "_oO"):
+		return DNull, invalidInput(t, text)
+	case negative && t.Size == 4:
+		v = uint64(-uint32(v))
+	case negative:
 		v = -v
 	}
-	if t.Size == 4 {
-		v = uint64(uint32(v))
-	}
-	return Int(int64(v))
+	return Int(int64(v)), nil
 }
 
 var errDivisionByZero = pgerror.New(pgerror.DivisionByZero, "division by zero")

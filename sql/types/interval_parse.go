@@ -202,7 +202,8 @@ func decodeInterval(ctx *Context, text string, rangeFields int32) (IntervalValue
 		case f.kind == wordField || f.kind == specialField:
 			name := f.text[:min(len(f.text), 10)]
 			u, ok := intervalUnits[name]
-			if !ok {
+			followsNumber := i > 0 && fields[i-1].kind != wordField && fields[i-1].kind != specialField
+			if !ok || u == agoUnit && i < len(fields)-1 || u != agoUnit && !followsNumber {
 				return IntervalValue{}, errBadFormat
 			}
 			if unit = u; u == agoUnit {

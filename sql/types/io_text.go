@@ -54,7 +54,7 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 	case OIDTypeOID:
 		return parseOID(t, text)
 	case XidOID, CidOID, Xid8OID:
-		return parseTransactionID(t, text), nil
+		return parseTransactionID(t, text)
 	case Float4OID, Float8OID:
 		return parseFloat(t, text)
 	case NumericOID:

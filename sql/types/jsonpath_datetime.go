@@ -140,3 +140,6 @@ func (m *PathDatetime) String() string {
 	}
 	return text
 }
+
+// Datetime returns the date or time for which a string in the result of a path stands, or nil.
+func (v *JSONValue) Datetime() *PathDatetime { return v.datetime }

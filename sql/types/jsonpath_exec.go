@@ -10,11 +10,19 @@ import (
 	"github.com/cairndb/cairn/sql/types/regex"
 )
 
+// PathVariables holds the variables of a path.
+type PathVariables struct {
+	// JSON is a jsonb object with a member for each.
+	JSON string
+	// Datetimes has the values of those members that are dates or times, and so appear as strings in JSON.
+	Datetimes map[string]*PathDatetime
+}
+
 // QueryJSONPath returns the values that a path selects from a jsonb value. vars is an object with the path's variables.
 // If silent is set, a suppressible error, such as a missing key in strict mode or a non-numeric operand, ends the
 // search and sets failed instead of being returned. useZone permits comparisons between values with and without a time
 // zone, which otherwise fail with 0A000.
-func QueryJSONPath(ctx *Context, useZone bool, target, path, vars string, silent bool) (
+func QueryJSONPath(ctx *Context, useZone bool, target, path string, vars PathVariables, silent bool) (
 	found []*JSONValue, failed bool, err error,
 ) {
 	p, err := compileJSONPath(ctx, path)
@@ -24,19 +32,24 @@ func QueryJSONPath(ctx *Context, useZone bool, target, path, vars string, silent
 	return runJSONPath(&pathRun{ctx: ctx, useZone: useZone, path: p}, target, vars, silent)
 }
 
-func runJSONPath(r *pathRun, target, vars string, silent bool) (found []*JSONValue, failed bool, err error) {
+func runJSONPath(
+	r *pathRun, target string, vars PathVariables, silent bool,
+) (found []*JSONValue, failed bool, err error) {
 	p := r.path
 	root, err := mustJSON(target)
 	if err != nil {
 		return nil, false, err
 	}
 	r.root, r.current, r.lax, r.size = root, root, p.lax, -1
-	if r.vars, err = mustJSON(vars); err != nil {
+	if r.vars, err = mustJSON(vars.JSON); err != nil {
 		return nil, false, err
 	}
 	if r.vars.Kind != JSONObject {
 		return nil, false, pgerror.New(pgerror.InvalidParameterValue, "\"vars\" argument is not an object").
 			WithDetail("Jsonpath parameters should be encoded as key-value pairs of \"vars\" object.")
+	}
+	for name, datetime := range vars.Datetimes {
+		r.vars.Field(name).datetime = datetime
 	}
 	err = r.run(p.root, root, p.lax, &found)
 	if soft, ok := errors.AsType[pathError](err); ok {
@@ -52,7 +65,7 @@ func runJSONPath(r *pathRun, target, vars string, silent bool) (found []*JSONVal
 }
 
 // JSONPathExists reports whether a path selects any value. It returns NULL after a suppressed error.
-func JSONPathExists(ctx *Context, useZone bool, target, path, vars string, silent bool) (Datum, error) {
+func JSONPathExists(ctx *Context, useZone bool, target, path string, vars PathVariables, silent bool) (Datum, error) {
 	p, err := compileJSONPath(ctx, path)
 	if err != nil {
 		return DNull, err
@@ -68,7 +81,7 @@ func JSONPathExists(ctx *Context, useZone bool, target, path, vars string, silen
 
 // JSONPathMatch returns the result of a predicate path, or NULL if that is unknown.
 func JSONPathMatch(ctx *Context, useZone bool, target, path, vars string, silent bool) (Datum, error) {
-	found, _, err := QueryJSONPath(ctx, useZone, target, path, vars, silent)
+	found, _, err := QueryJSONPath(ctx, useZone, target, path, PathVariables{JSON: vars}, silent)
 	if err != nil {
 		return DNull, err
 	}
@@ -679,7 +692,7 @@ func (v *JSONValue) typeName() string {
 
 func defineJSONPaths() {
 	define("jsonb_path_exists_opr", func(ctx *Context, a []Datum) (Datum, error) {
-		return JSONPathExists(ctx, false, a[0].S, a[1].S, "{}", true)
+		return JSONPathExists(ctx, false, a[0].S, a[1].S, PathVariables{JSON: "{}"}, true)
 	})
 	define("jsonb_path_match_opr", func(ctx *Context, a []Datum) (Datum, error) {
 		return JSONPathMatch(ctx, false, a[0].S, a[1].S, "{}", true)

@@ -238,7 +238,7 @@ func PowerNumeric(ctx *Context, a, b *apd.Decimal) (*apd.Decimal, error) {
 	}
 	if isIntegral(b) {
 		if exponent, err := NumericToInt(Int4, b); err == nil {
-			return powerOfInteger(ctx, a, exponent, min(max(numericMinSignificant, scaleOf(a)), numericMaxDisplayScale))
+			return powerOfInteger(ctx, a, exponent, max(scaleOf(a), scaleOf(b)))
 		}
 	}
 	if signA == 0 {
@@ -259,6 +259,17 @@ func PowerNumeric(ctx *Context, a, b *apd.Decimal) (*apd.Decimal, error) {
 }
 
 func powerOfInteger(ctx *Context, a *apd.Decimal, exponent, scale int64) (*apd.Decimal, error) {
+	weight := 0.0 // the decimal logarithm of the result
+	if a.Coeff.Sign() != 0 {
+		weight = (float64(a.NumDigits()-1+int64(a.Exponent)) + math.Log10(leadingFraction(a))) * float64(exponent)
+	}
+	if weight > numericMaxIntegral {
+		return nil, numericOverflow()
+	}
+	scale = min(max(scale, numericMinSignificant-int64(weight)), numericMaxDisplayScale)
+	if weight+1 < -numericMaxDisplayScale {
+		return &apd.Decimal{Exponent: int32(-scale)}, nil
+	}
 	switch exponent {
 	case 0:
 		return rescale(apd.New(1, 0), scale), nil
@@ -268,13 +279,6 @@ func powerOfInteger(ctx *Context, a *apd.Decimal, exponent, scale int64) (*apd.D
 		return DivideToScale(apd.New(1, 0), a, scale), nil
 	}
 	if a.Coeff.Sign() == 0 {
-		return &apd.Decimal{Exponent: int32(-scale)}, nil
-	}
-	weight := (float64(a.NumDigits()-1+int64(a.Exponent)) + math.Log10(leadingFraction(a))) * float64(exponent)
-	if weight > numericMaxIntegral {
-		return nil, numericOverflow()
-	}
-	if weight+1 < float64(-scale) || weight+1 < -numericMaxDisplayScale {
 		return &apd.Decimal{Exponent: int32(-scale)}, nil
 	}
 	digits := uint32(max(1+scale+int64(weight), 1) + int64(math.Log(math.Abs(float64(exponent)))) + 8)

@@ -224,7 +224,7 @@ func checkConstraintsRows(s *systemtable.Scan) error {
 	userTypes, err := s.Types()
 	for _, t := range userTypes {
 		if r.rights.Owns(t) {
-			r.emitChecks(t.Schema, t.Checks)
+			r.emitChecks(t.Schema, t.ConstraintsIn(s.Resolver.Version()))
 		}
 	}
 	return err
@@ -234,6 +234,12 @@ func checkConstraintsRows(s *systemtable.Scan) error {
 func (r *reader) emitChecks(schema catalog.ID, checks []catalog.Check) {
 	for _, c := range checks {
 		clause := strings.TrimPrefix(r.Definition("check_clause", types.ConstraintDefinition, c.OID).S, "CHECK ")
+		switch {
+		case c.IsNotNull():
+			clause = "VALUE IS NOT NULL"
+		case r.Resolver.Version().Major() >= 17 && clause != "": // It shows only the expression.
+			clause = clause[1:strings.LastIndexByte(clause, ')')]
+		}
 		r.Emit(r.database, r.SchemaName(schema), types.String(c.Name), types.String(clause))
 	}
 }

@@ -146,8 +146,12 @@ func domainConstraintRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, t := range all {
-		for _, k := range t.Checks {
-			s.Emit(systemtable.ID(k.OID), types.String(k.Name), systemtable.ID(t.Schema), char('c'), types.Bool(false),
+		for _, k := range t.ConstraintsIn(s.Resolver.Version()) {
+			kind := char('c')
+			if k.IsNotNull() {
+				kind = char('n')
+			}
+			s.Emit(systemtable.ID(k.OID), types.String(k.Name), systemtable.ID(t.Schema), kind, types.Bool(false),
 				types.Bool(false), types.Bool(!k.NotValid), types.Int(0), types.Int(0), types.Int(0), char(' '),
 				char(' '), char(' '), types.Bool(true), types.Bool(false), types.DNull, types.DNull,
 				k.Expr.NodeTree(), systemtable.ID(t.ID), types.Int(0), types.Int(0), types.DNull, types.DNull,

@@ -11,33 +11,29 @@ import (
 	"github.com/cairndb/cairn/sql/catalog/statistics"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/functions"
 )
 
 const statisticsNameColumns = "schemaname tablename statistics_schemaname statistics_name statistics_owner "
 
-// extendedStatisticsTables show the objects of CREATE STATISTICS, and what ANALYZE has collected for them. That covers
-// their columns, but not their expressions.
+// extendedStatisticsTables show the objects of CREATE STATISTICS, and what ANALYZE has collected for them.
 var extendedStatisticsTables = map[string]systemtable.Definition{
 	"pg_statistic_ext": {
 		Columns: `oid stxrelid stxname stxnamespace stxowner stxstattarget stxkeys stxkind stxexprs`,
 		Lookups: "stxrelid oid stxname", Rows: statisticsObjectRows,
 	},
 	"pg_statistic_ext_data": {
-		Columns: "stxoid stxdinherit stxdndistinct stxdmcv", Lookups: "stxoid",
+		Columns: "stxoid stxdinherit stxdndistinct stxddependencies stxdmcv", Lookups: "stxoid",
 		Rows: eachStatisticsObject(false, emitStatisticsData),
 	},
 	"pg_stats_ext": {
-		Columns: statisticsNameColumns + `attnames exprs kinds inherited n_distinct most_common_vals
+		Columns: statisticsNameColumns + `attnames exprs kinds inherited n_distinct dependencies most_common_vals
 			most_common_val_nulls most_common_freqs most_common_base_freqs`,
 		Lookups: "tablename", Schema: "schemaname", Rows: eachStatisticsObject(true, emitExtendedStatistics),
 	},
 	"pg_stats_ext_exprs": {
-		Columns: statisticsNameColumns + "expr", Lookups: "tablename", Schema: "schemaname",
-		Rows: eachStatisticsObject(true, func(s *systemtable.Scan, o *statisticsObject) {
-			for _, stored := range o.Expressions {
-				s.Emit(append(o.names(s), s.Expression("expr", stored, o.table.ID))...)
-			}
-		}),
+		Columns: statisticsNameColumns + "expr " + columnStatisticsColumns, Lookups: "tablename", Schema: "schemaname",
+		Rows: eachStatisticsObject(true, emitExpressionStatistics),
 	},
 }
 
@@ -78,7 +74,9 @@ type statisticsObject struct {
 	*catalog.StatisticsObject
 	table *catalog.Table
 	known *statistics.Table
-	// group has the statistics of all of the object's columns. It is nil until ANALYZE has collected them.
+	// dimensions are the IDs of the columns and the expressions.
+	dimensions []uint32
+	// group has the statistics of all dimensions together. It is nil before ANALYZE, and for a single expression.
 	group *statistics.Group
 }
 
@@ -103,12 +101,9 @@ func eachStatisticsObject(
 			}
 			for i := range t.Statistics {
 				o := &statisticsObject{StatisticsObject: &t.Statistics[i], table: t, known: known}
-				var ids []uint32
-				for _, id := range o.Columns {
-					ids = append(ids, uint32(id))
-				}
+				o.dimensions = t.DimensionsOf(o.StatisticsObject)
 				if known != nil && known.Rows > 0 {
-					o.group = known.Group(ids)
+					o.group = known.Group(slices.Sorted(slices.Values(o.dimensions)))
 				}
 				visit(s, o)
 			}
@@ -126,68 +121,140 @@ func (o *statisticsObject) names(s *systemtable.Scan) []types.Datum {
 }
 
 func emitStatisticsData(s *systemtable.Scan, o *statisticsObject) {
-	if o.group == nil {
+	if !o.isAnalyzed() {
 		return
 	}
-	common := o.commonValues()[0]
-	if !common.Null {
-		common = types.String(string(types.AppendText(nil, nil, types.ArrayTypeOf(types.Text), common)))
+	common := types.DNull
+	if o.hasCommonValues() {
+		common = functions.EncodeMCVList(o.commonValues())
 	}
-	s.Emit(systemtable.ID(o.OID), types.Bool(o.table.IsPartitioned()), o.distinctCounts(), common)
+	s.Emit(systemtable.ID(o.OID), types.Bool(o.table.IsPartitioned()), o.distinctCounts(), o.dependencies(), common)
+}
+
+func (o *statisticsObject) isAnalyzed() bool {
+	return o.group != nil || len(o.dimensions) == 1 && o.known.Column(o.dimensions[0]) != nil
+}
+
+func (o *statisticsObject) hasCommonValues() bool {
+	return slices.Contains(o.Kinds, catalog.CommonStatistics) && o.group != nil && len(o.group.Common) > 0
+}
+
+func emitExpressionStatistics(s *systemtable.Scan, o *statisticsObject) {
+	for i, stored := range o.Expressions {
+		row := append(o.names(s), s.Expression("expr", stored, o.table.ID))
+		s.Emit(append(row, columnStatistics(o.table, o.known, o.known.Column(o.dimensions[len(o.Columns)+i]))...)...)
+	}
 }
 
 func emitExtendedStatistics(s *systemtable.Scan, o *statisticsObject) {
-	if o.group == nil {
+	if !o.isAnalyzed() {
 		return
 	}
 	var names []types.Datum
 	for _, id := range o.Columns {
 		names = append(names, types.String(o.table.Column(id).Name))
 	}
+	attributes := types.DNull
+	if names != nil {
+		attributes = types.ArrayOf(types.NewArray(types.Name, names))
+	}
 	var expressions []string
 	for _, stored := range o.Expressions {
 		expressions = append(expressions, s.Expression("exprs", stored, o.table.ID).S)
 	}
 	s.Emit(slices.Concat(o.names(s), []types.Datum{
-		types.ArrayOf(types.NewArray(types.Name, names)), textsOrNull(expressions), kindsOf(o.StatisticsObject),
-		types.Bool(o.table.IsPartitioned()), o.distinctCounts(),
+		attributes, textsOrNull(expressions), kindsOf(o.StatisticsObject),
+		types.Bool(o.table.IsPartitioned()), o.distinctCounts(), o.dependencies(),
 	}, o.commonValues())...)
 }
 
-// distinctCounts returns the numbers of distinct combinations for those subsets of the object's columns that have been
-// counted, in the format of the type pg_ndistinct, such as {"1, 2": 20}.
+// number returns the attribute number of the dimension at a position. Expressions count down from -1.
+func (o *statisticsObject) number(position int) string {
+	if position < len(o.Columns) {
+		return strconv.Itoa(int(o.table.AttributeNumber(o.Columns[position])))
+	}
+	return strconv.Itoa(len(o.Columns) - position - 1)
+}
+
+// subsetItem is an element of a pg_ndistinct or a pg_dependencies. Its key has the positions of some dimensions.
+type subsetItem struct {
+	key  []int
+	text string
+}
+
+// describeSubsets lists the items of those subsets of the dimensions that have been analyzed. The result is NULL if
+// there is none.
+func (o *statisticsObject) describeSubsets(itemsOf func(g *statistics.Group, positions []int) []subsetItem) types.Datum {
+	var items []subsetItem
+	for _, g := range o.known.Groups {
+		var positions []int
+		for _, id := range g.Columns {
+			positions = append(positions, slices.Index(o.dimensions, id))
+		}
+		if !slices.Contains(positions, -1) {
+			items = append(items, itemsOf(g, positions)...)
+		}
+	}
+	if items == nil {
+		return types.DNull
+	}
+	slices.SortFunc(items, func(a, b subsetItem) int { return cmp.Or(len(a.key)-len(b.key), slices.Compare(a.key, b.key)) })
+	var texts []string
+	for _, item := range items {
+		texts = append(texts, item.text)
+	}
+	return types.String("{" + strings.Join(texts, ", ") + "}")
+}
+
+func (o *statisticsObject) numbers(positions []int) string {
+	var numbers []string
+	for _, position := range positions {
+		numbers = append(numbers, o.number(position))
+	}
+	return strings.Join(numbers, ", ")
+}
+
+// distinctCounts returns the numbers of distinct combinations as a pg_ndistinct, such as {"1, 2": 20}.
 func (o *statisticsObject) distinctCounts() types.Datum {
 	if !slices.Contains(o.Kinds, catalog.DistinctStatistics) {
 		return types.DNull
 	}
-	groups := slices.SortedFunc(slices.Values(o.known.Groups), func(a, b *statistics.Group) int {
-		return cmp.Or(len(a.Columns)-len(b.Columns), slices.Compare(a.Columns, b.Columns))
+	return o.describeSubsets(func(g *statistics.Group, positions []int) []subsetItem {
+		slices.Sort(positions)
+		return []subsetItem{{positions, fmt.Sprintf("%q: %.0f", o.numbers(positions), g.Distinct)}}
 	})
-	var items []string
-	for _, g := range groups {
-		var numbers []string
-		for _, id := range g.Columns {
-			if slices.Contains(o.Columns, catalog.ColumnID(id)) {
-				numbers = append(numbers, strconv.Itoa(int(o.table.AttributeNumber(catalog.ColumnID(id)))))
+}
+
+// dependencies returns the degrees of the functional dependencies as a pg_dependencies, such as {"1 => 2": 0.500000}.
+func (o *statisticsObject) dependencies() types.Datum {
+	if !slices.Contains(o.Kinds, catalog.DependencyStatistics) {
+		return types.DNull
+	}
+	return o.describeSubsets(func(g *statistics.Group, positions []int) (items []subsetItem) {
+		for i, degree := range g.Dependencies {
+			others := slices.Concat(positions[:i], positions[i+1:])
+			slices.Sort(others)
+			if degree > 0 {
+				text := fmt.Sprintf(`"%s => %s": %f`, o.numbers(others), o.number(positions[i]), degree)
+				items = append(items, subsetItem{append(others, positions[i]), text})
 			}
 		}
-		if len(numbers) == len(g.Columns) {
-			items = append(items, fmt.Sprintf("%q: %.0f", strings.Join(numbers, ", "), g.Distinct))
-		}
-	}
-	return types.String("{" + strings.Join(items, ", ") + "}")
+		return items
+	})
 }
 
 // commonValues returns the four columns of pg_stats_ext about the most common combinations of values.
 func (o *statisticsObject) commonValues() []types.Datum {
 	g := o.group
-	if !slices.Contains(o.Kinds, catalog.CommonStatistics) || len(g.Common) == 0 {
+	if !o.hasCommonValues() {
 		return slices.Repeat([]types.Datum{types.DNull}, 4)
 	}
 	var values, nulls, shares, independent []types.Datum
 	for n, combination := range g.Common {
 		product := 1.0
-		for i, v := range combination {
+		for _, id := range o.dimensions {
+			i := slices.Index(g.Columns, id)
+			v := combination[i]
 			product *= valueShare(o.known.Column(g.Columns[i]), g.Types[i], v)
 			if !v.Null {
 				v = types.String(string(types.AppendText(nil, nil, g.Types[i], v)))

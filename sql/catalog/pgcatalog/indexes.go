@@ -1,6 +1,8 @@
 package pgcatalog
 
 import (
+	"slices"
+
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/table/access"
@@ -38,9 +40,13 @@ func indexRows(s *systemtable.Scan) error {
 				collations = append(collations, int64(c.Type.CollationOID()))
 				classes = append(classes, classOID(access.ClassOf(t, ix, i)))
 			}
-			attributes := t.AttributeNumbers(indexColumns(ix))
+			declared := slices.Clone(indexColumns(ix))
+			for i, key := range ix.Columns {
+				declared[i] = t.DeclaredColumn(key).ID
+			}
+			attributes := t.AttributeNumbers(declared)
 			var expressions []catalog.StoredSQL
-			for _, id := range indexColumns(ix) {
+			for _, id := range declared {
 				if c := t.Column(id); c.Computed != "" {
 					expressions = append(expressions, c.Computed)
 				}

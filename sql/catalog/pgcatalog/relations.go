@@ -263,15 +263,15 @@ func textsOrNull(texts []string) types.Datum {
 	return types.ArrayOf(types.NewArray(types.Text, items))
 }
 
-// pageBytes is the size of PostgreSQL's pages.
-const pageBytes = 8192
+// PageBytes is the size of PostgreSQL's pages.
+const PageBytes = 8192
 
 // sizeOf returns relpages and reltuples for a table. They are 0 and -1 if it has never been analyzed.
 func sizeOf(t *catalog.RowCounters) (pages, rows float64) {
 	if t == nil || !t.EverAnalyzed() {
 		return 0, -1
 	}
-	return math.Ceil(t.Bytes / pageBytes), t.Rows
+	return math.Ceil(t.Bytes / PageBytes), t.Rows
 }
 
 // attribute emits one row of pg_attribute.

@@ -2,6 +2,8 @@ package pgcatalog
 
 import (
 	"math"
+	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/statistics"
@@ -12,8 +14,7 @@ import (
 // statisticsTables show planner statistics and the row counters that drive auto-analyze.
 var statisticsTables = map[string]systemtable.Definition{
 	"pg_stats": {
-		Columns: `schemaname tablename attname inherited null_frac avg_width n_distinct most_common_vals
-			most_common_freqs histogram_bounds correlation`,
+		Columns: "schemaname tablename attname " + columnStatisticsColumns,
 		Lookups: "tablename", Schema: "schemaname", Rows: statsRows,
 	},
 	"pg_statistic": {
@@ -50,6 +51,21 @@ func eachColumn(
 		}
 	}
 	return nil
+}
+
+const columnStatisticsColumns = `inherited null_frac avg_width n_distinct most_common_vals most_common_freqs
+	histogram_bounds correlation`
+
+// columnStatistics returns the values of columnStatisticsColumns, which are NULL if c is nil.
+func columnStatistics(t *catalog.Table, known *statistics.Table, c *statistics.Column) []types.Datum {
+	if c == nil {
+		return slices.Repeat([]types.Datum{types.DNull}, len(strings.Fields(columnStatisticsColumns)))
+	}
+	return []types.Datum{
+		types.Bool(t.IsPartitioned()), types.Float(c.NullShare), types.Int(int64(math.Round(c.Width))),
+		distinctShown(known, c), textsOf(c.Type, c.Common), numbersOf(c.Shares), textsOf(c.Type, c.Bounds),
+		types.Float(c.Correlation),
+	}
 }
 
 // distinctShown returns n_distinct. A negative value is a fraction of the rows, used when the number of distinct values
@@ -95,12 +111,8 @@ func statsRows(s *systemtable.Scan) error {
 	}
 	return eachColumn(s, all,
 		func(t *catalog.Table, c *catalog.Column, known *statistics.Table, k *statistics.Column) bool {
-			return !rights.MaySee(t, c.ID) ||
-				s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(c.Name),
-					types.Bool(t.IsPartitioned()),
-					types.Float(k.NullShare), types.Int(int64(math.Round(k.Width))), distinctShown(known, k),
-					textsOf(k.Type, k.Common), numbersOf(k.Shares), textsOf(k.Type, k.Bounds),
-					types.Float(k.Correlation))
+			names := []types.Datum{s.SchemaName(t.Schema), types.String(t.Name), types.String(c.Name)}
+			return !rights.MaySee(t, c.ID) || s.Emit(append(names, columnStatistics(t, known, k)...)...)
 		})
 }
 

@@ -154,7 +154,7 @@ func userTypeRows(s *systemtable.Scan) error {
 			if err != nil {
 				return err
 			}
-			row(d.ID, d.Name, t, 'd', t.Category, 0, d.ArrayID, 0, d.NotNull, d.Base.DeclaredOID(), value)
+			row(d.ID, d.Name, t, 'd', t.Category, 0, d.ArrayID, 0, d.NotNull(), d.Base.DeclaredOID(), value)
 		case catalog.RangeForm:
 			row(d.ID, d.Name, t, 'r', 'R', 0, d.ArrayID, 0, false, 0, "")
 		case catalog.MultirangeForm:

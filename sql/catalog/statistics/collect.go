@@ -55,6 +55,8 @@ type GroupOptions struct {
 	Columns []uint32
 	// Target bounds the number of most common combinations. If it is 0, distinct combinations are only counted.
 	Target int
+	// Dependencies requests Group.Dependencies.
+	Dependencies bool
 }
 
 // Collector computes statistics from a stream of rows, in memory that does not depend on their number. It is not safe
@@ -325,6 +327,11 @@ func (c *Collector) group(i int, rows, share float64) *Group {
 	for _, at := range counter.columns {
 		g.Types = append(g.Types, c.options.Columns[at].Type)
 	}
+	if o.Dependencies && len(c.sample) > 0 {
+		for _, at := range counter.columns {
+			g.Dependencies = append(g.Dependencies, c.dependency(counter.columns, at))
+		}
+	}
 	if o.Target == 0 {
 		return g
 	}
@@ -359,6 +366,35 @@ func (c *Collector) group(i int, rows, share float64) *Group {
 		g.Common, g.Shares = append(g.Common, values), append(g.Shares, float64(one.count)/float64(len(c.sample)))
 	}
 	return g
+}
+
+// dependency groups the sample by all of the columns but one, and returns the share of the rows in the groups that have
+// a single value in that column.
+func (c *Collector) dependency(columns []int, dependent int) float64 {
+	type group struct {
+		value uint64
+		rows  int
+		mixed bool
+	}
+	groups := map[uint64]group{}
+	for _, row := range c.sample {
+		c.step()
+		key, value := uint64(0), types.HashTo(0, c.options.Columns[dependent].Type, row.values[dependent])
+		for _, at := range columns {
+			if at != dependent {
+				key = types.HashTo(key, c.options.Columns[at].Type, row.values[at])
+			}
+		}
+		g, seen := groups[key]
+		groups[key] = group{value, g.rows + 1, g.mixed || seen && g.value != value}
+	}
+	determined := 0
+	for _, g := range groups {
+		if !g.mixed {
+			determined += g.rows
+		}
+	}
+	return float64(determined) / float64(len(c.sample))
 }
 
 func orderOf(t *types.T) func(a, b sampledValue) int {

@@ -61,6 +61,9 @@ type Group struct {
 	// They are collected only if a statistics object (CREATE STATISTICS) requests them.
 	Common [][]types.Datum
 	Shares []float64
+	// Dependencies has, for each column, the share of the rows in which the other columns determine its value. It too is
+	// collected only on request.
+	Dependencies []float64
 }
 
 // HasLargeValues reports whether any analyzed value is stored out of line. t may be nil.
@@ -213,13 +216,14 @@ type storedGroup struct {
 	Types    []types.OID `json:"types"`
 	Distinct float64     `json:"distinct"`
 	// Common has one list of values for each column.
-	Common [][][]byte `json:"common,omitempty"`
-	Shares []float64  `json:"shares,omitempty"`
+	Common       [][][]byte `json:"common,omitempty"`
+	Shares       []float64  `json:"shares,omitempty"`
+	Dependencies []float64  `json:"dependencies,omitempty"`
 }
 
 // MarshalJSON implements json.Marshaler.
 func (g *Group) MarshalJSON() ([]byte, error) {
-	s := storedGroup{Columns: g.Columns, Distinct: g.Distinct, Shares: g.Shares}
+	s := storedGroup{Columns: g.Columns, Distinct: g.Distinct, Shares: g.Shares, Dependencies: g.Dependencies}
 	for i, t := range g.Types {
 		s.Types = append(s.Types, t.OID)
 		if len(g.Common) > 0 {
@@ -239,7 +243,7 @@ func (g *Group) UnmarshalJSON(b []byte) error {
 	if err := json.Unmarshal(b, &s); err != nil {
 		return err
 	}
-	*g = Group{Columns: s.Columns, Distinct: s.Distinct, Shares: s.Shares}
+	*g = Group{Columns: s.Columns, Distinct: s.Distinct, Shares: s.Shares, Dependencies: s.Dependencies}
 	if len(s.Types) != len(s.Columns) || len(s.Common) > 0 && len(s.Common) != len(s.Columns) {
 		return fmt.Errorf("%d columns of %d types with values of %d", len(s.Columns), len(s.Types), len(s.Common))
 	}

@@ -215,9 +215,6 @@ func HasOrder(t *types.T) bool {
 func (a *analysis) options() statistics.Options {
 	t := a.request.Table
 	o := statistics.Options{Seed: uint64(t.ID), Yield: a.request.Yield}
-	looked := func(id catalog.ColumnID) bool {
-		return slices.ContainsFunc(o.Columns, func(c statistics.ColumnOptions) bool { return c.ID == uint32(id) })
-	}
 	columns := t.VisibleColumns()
 	if t.StoresAggregateStates() { // Every query of such a view selects its rows by the first column of their key.
 		columns = append(columns, t.Column(t.Primary.Columns[0].Column))
@@ -245,53 +242,63 @@ func (a *analysis) options() statistics.Options {
 		o.Columns = append(o.Columns,
 			statistics.ColumnOptions{ID: uint32(e.IDs[i]), Type: e.Types[i], Target: a.request.Target})
 	}
-	add := func(columns []uint32, target int) {
-		slices.Sort(columns)
-		known := slices.IndexFunc(o.Groups, func(g statistics.GroupOptions) bool {
-			return slices.Equal(g.Columns, columns)
-		})
-		if known >= 0 {
-			o.Groups[known].Target = max(o.Groups[known].Target, target)
-		} else if len(columns) > 1 && len(o.Groups) < maxGroups {
-			o.Groups = append(o.Groups, statistics.GroupOptions{Columns: columns, Target: target})
-		}
-	}
 	for i := range t.Statistics {
-		object := &t.Statistics[i]
-		if slices.ContainsFunc(object.Columns, func(id catalog.ColumnID) bool { return !looked(id) }) {
-			continue
-		}
-		target := a.request.Target
-		if object.Target != nil && *object.Target >= 0 {
-			target = int(*object.Target)
-		}
-		if target == 0 {
-			continue
-		}
-		if !slices.Contains(object.Kinds, catalog.CommonStatistics) {
-			target = 0
-		}
-		columns := make([]uint32, len(object.Columns))
-		for i, id := range object.Columns {
-			columns[i] = uint32(id)
-		}
-		add(columns, target)
-		for i := range columns {
-			for _, other := range columns[i+1:] {
-				add([]uint32{columns[i], other}, 0)
-			}
-		}
+		a.addStatisticsObject(&o, &t.Statistics[i])
 	}
 	for _, ix := range append([]*catalog.Index{&t.Primary}, t.PublicIndexes()...) {
 		var prefix []uint32
 		for i, k := range ix.Columns {
 			// A complete unique key needs no statistics, because it has as many distinct values as there are rows.
-			if !looked(k.Column) || ix.Unique && i == len(ix.Columns)-1 {
+			if !isAnalyzed(&o, uint32(k.Column)) || ix.Unique && i == len(ix.Columns)-1 {
 				break
 			}
 			prefix = append(prefix, uint32(k.Column))
-			add(slices.Clone(prefix), 0)
+			addGroup(&o, statistics.GroupOptions{Columns: prefix})
 		}
 	}
 	return o
+}
+
+func isAnalyzed(o *statistics.Options, id uint32) bool {
+	return slices.ContainsFunc(o.Columns, func(c statistics.ColumnOptions) bool { return c.ID == id })
+}
+
+// addStatisticsObject adds the column sets of a statistics object: its columns, with and without its expressions, and
+// every pair.
+func (a *analysis) addStatisticsObject(o *statistics.Options, object *catalog.StatisticsObject) {
+	target := a.request.Target
+	if object.Target != nil && *object.Target >= 0 {
+		target = int(*object.Target)
+	}
+	if target == 0 {
+		return
+	}
+	if !slices.Contains(object.Kinds, catalog.CommonStatistics) {
+		target = 0
+	}
+	all, dependencies := a.request.Table.DimensionsOf(object), slices.Contains(object.Kinds, catalog.DependencyStatistics)
+	for _, columns := range [][]uint32{all[:len(object.Columns)], all} {
+		addGroup(o, statistics.GroupOptions{Columns: columns, Target: target, Dependencies: dependencies})
+	}
+	for i := range all {
+		for _, other := range all[i+1:] {
+			addGroup(o, statistics.GroupOptions{Columns: []uint32{all[i], other}, Dependencies: dependencies})
+		}
+	}
+}
+
+// addGroup adds a set of columns, in any order, if all of them are analyzed.
+func addGroup(o *statistics.Options, g statistics.GroupOptions) {
+	g.Columns = slices.Sorted(slices.Values(g.Columns))
+	for i := range o.Groups {
+		known := &o.Groups[i]
+		if slices.Equal(known.Columns, g.Columns) {
+			known.Target, known.Dependencies = max(known.Target, g.Target), known.Dependencies || g.Dependencies
+			return
+		}
+	}
+	missing := slices.ContainsFunc(g.Columns, func(id uint32) bool { return !isAnalyzed(o, id) })
+	if !missing && len(g.Columns) > 1 && len(o.Groups) < maxGroups {
+		o.Groups = append(o.Groups, g)
+	}
 }

@@ -81,6 +81,8 @@ type deparser struct {
 	// print, if set, prints a query in place of queryPrinter.query. keepUnknown is as in queryOptions.
 	print       func(*queryPrinter)
 	keepUnknown bool
+	// merges is set if the query may contain the RETURNING list of a MERGE.
+	merges bool
 	// inherited is a WITH clause that is bound but not printed, and modifying prints the CTEs that stand for statements
 	// that write. See deparse_routine.go.
 	inherited *parser.With

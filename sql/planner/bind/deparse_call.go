@@ -275,6 +275,8 @@ func (d *deparser) writtenSubscript(x *plan.Call) bool {
 // In a template, $n prints argument n, %n prints it as the operand of an operator (in parentheses if necessary), and #n
 // prints a string constant as a bare keyword, such as year in EXTRACT(year FROM x).
 var sqlSyntaxForms = map[string]string{
+	"system_user/0":      "SYSTEM_USER",
+	"timezone/1":         "(%1 AT LOCAL)",
 	"timezone/2":         "(%2 AT TIME ZONE %1)",
 	"overlaps/4":         "(($1, $2) OVERLAPS ($3, $4))",
 	"extract/2":          "EXTRACT(#1 FROM $2)",

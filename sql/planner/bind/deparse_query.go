@@ -62,6 +62,13 @@ func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string)
 	if d.rule != nil {
 		b.enterRule(s, d.rule)
 	}
+	if d.merges { // The call is only printed, so any function of the type text can stand for it.
+		f, err := types.ResolveFunction("version", nil, nil, false)
+		if err != nil {
+			return "", err
+		}
+		b.mergeAction = &plan.Call{Function: f, Operator: "MERGE_ACTION()"}
+	}
 	q, err := b.query(s, query, queryOptions{keepUnknown: d.keepUnknown})
 	if err != nil {
 		return "", err

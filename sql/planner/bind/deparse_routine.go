@@ -173,6 +173,8 @@ func withOf(statement parser.Node) **parser.With {
 
 func (p *routinePrinter) statement(statement parser.Node) {
 	query, isQuery := statement.(parser.Query)
+	_, isMerge := statement.(*parser.Merge)
+	p.style.merges = p.style.merges || isMerge
 	own := withOf(statement)
 	if with := *own; with != nil && (!isQuery || slices.ContainsFunc(with.CTEs, isModifying)) {
 		outer := p.ctes
@@ -215,7 +217,7 @@ func returningOf(statement parser.Node) *parser.Select {
 	case *parser.Delete:
 		return &parser.Select{With: s.With, Targets: s.Returning, From: withTarget(s.Table, s.Alias, s.Using)}
 	case *parser.Merge:
-		from := withTarget(s.Table, s.Alias, []parser.TableExpression{s.Source})
+		from := append([]parser.TableExpression{s.Source}, withTarget(s.Table, s.Alias, nil)...)
 		return &parser.Select{With: s.With, Targets: s.Returning, From: from}
 	}
 	return nil
@@ -240,6 +242,8 @@ func (p *routinePrinter) with(written *parser.With) {
 		if !isModifying(t) {
 			continue
 		}
+		_, isMerge := t.Query.(*parser.Merge)
+		p.style.merges = p.style.merges || isMerge
 		reading := *t
 		reading.Query, with.CTEs[i] = returningOf(t.Query), &reading
 		p.style.modifying[&reading] = func(q *queryPrinter) {
@@ -578,10 +582,6 @@ func (p *queryPrinter) keyName(r catalog.Relation, name string) string {
 }
 
 func (p *routinePrinter) merge(s *parser.Merge) {
-	if len(s.Returning) > 0 {
-		p.refuse("MERGE with RETURNING")
-		return
-	}
 	both := withTarget(s.Table, s.Alias, []parser.TableExpression{s.Source})
 	var table catalog.Relation
 	p.clauses(&parser.Select{From: both, Where: s.On}, func(q *queryPrinter, traced *tracedSelect) {

@@ -94,15 +94,15 @@ func (b *binder) addConstraints(d *plan.DomainValue) error {
 			break
 		}
 		b.dependOnDescriptor(domain)
-		d.NotNull = d.NotNull || domain.NotNull
-		checks := domain.Checks
+		d.NotNull = d.NotNull || domain.NotNull()
+		checks := domain.Conditions()
 		if len(checks) > 0 || domain.Default != "" { // A default is converted to its domain too.
 			if err := b.requireTrusted(domain); err != nil {
 				return err
 			}
 		}
 		if b.validatedOnly {
-			checks = slices.DeleteFunc(slices.Clone(checks), func(k catalog.Check) bool { return k.NotValid })
+			checks = slices.DeleteFunc(checks, func(k catalog.Check) bool { return k.NotValid })
 		}
 		own := make([]plan.Check, len(checks))
 		for i, k := range checks {

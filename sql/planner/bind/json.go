@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/functions"
 )
 
 // The positions of the arguments of JSON_EXISTS, JSON_QUERY and JSON_VALUE. See types.SQLJSONPrefix.
@@ -105,15 +106,6 @@ func (b *binder) coerceJSONQuery(values []plan.Scalar, at []parser.Position, res
 			return b.unsupported(at[i], "a volatile DEFAULT of an SQL/JSON function")
 		}
 	}
-	for i := jsonPassing; i < len(values); i++ {
-		switch values[i].Type().OID {
-		case types.DateOID, types.TimeOID, types.TimeTZOID, types.TimestampOID, types.TimestampTZOID:
-			// The path would see a string, and a comparison with a datetime would silently be unknown.
-			return b.fail(at[i], pgerror.FeatureNotSupported,
-				"a date or time in PASSING is not supported by Cairn yet").
-				WithHint("Pass to_jsonb(value), and write $name.datetime() in the path.")
-		}
-	}
 	return nil
 }
 
@@ -184,7 +176,9 @@ func (d *deparser) jsonSyntax(f *types.Bound, a []plan.Scalar, order []sortKey) 
 		clauses()
 	case "json_exists", "json_query", "json_value":
 		d.text(strings.ToUpper(keyword) + "(")
-		d.list(a[jsonDocument:jsonOnEmpty], true)
+		d.expression(a[jsonDocument], true)
+		d.text(", ")
+		d.withoutCast(a[jsonPath])
 		separator := " PASSING "
 		for i := jsonPassing; i+1 < len(a); i += 2 {
 			if name, ok := a[i].(*plan.Constant); ok {
@@ -199,7 +193,13 @@ func (d *deparser) jsonSyntax(f *types.Bound, a []plan.Scalar, order []sortKey) 
 			break
 		}
 		d.text(returning)
+		if keyword == "json_query" && options&(types.JSONUnconditionalWrapper|types.JSONConditionalWrapper) == 0 {
+			d.text(" WITHOUT WRAPPER")
+		}
 		clauses()
+		if keyword == "json_query" && !options.Has(types.JSONOmitQuotes) {
+			d.text(" KEEP QUOTES")
+		}
 		d.jsonBehavior("EMPTY", a[jsonOnEmpty], options.Has(types.JSONErrorOnEmpty),
 			options.Has(types.JSONArrayOnEmpty), options.Has(types.JSONObjectOnEmpty))
 		d.jsonBehavior("ERROR", a[jsonOnError], options.Has(types.JSONErrorOnError),
@@ -212,6 +212,10 @@ func (d *deparser) jsonSyntax(f *types.Bound, a []plan.Scalar, order []sortKey) 
 				d.text(" : ")
 			} else if i > 0 {
 				d.text(", ")
+			}
+			if isObject && i%2 == 0 && x.Type().OID == types.TextOID {
+				d.withoutCast(x)
+				continue
 			}
 			d.expression(d.argument(x, f, i+1), true)
 		}
@@ -233,6 +237,16 @@ func (d *deparser) jsonSyntax(f *types.Bound, a []plan.Scalar, order []sortKey) 
 	}
 	d.text(")")
 	return true
+}
+
+// withoutCast prints a key or a path. A constant needs no cast there.
+func (d *deparser) withoutCast(x plan.Scalar) {
+	k, isConstant := x.(*plan.Constant)
+	if !isConstant || k.Value.Null || k.T.Domain != 0 || strings.Contains(k.Value.S, `\`) {
+		d.expression(x, true)
+		return
+	}
+	d.text(functions.QuoteLiteral(k.Value.S))
 }
 
 func (d *deparser) jsonExistsOnError(value plan.Scalar, options types.JSONOptions) {

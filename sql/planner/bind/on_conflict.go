@@ -191,6 +191,9 @@ func (x *insertBinder) arbiters(e *parser.OnConflict) (found []*catalog.Index, e
 	}
 	for _, ix := range unique {
 		covers, err := x.coversConflict(ix, columns, expressions, where, row)
+		if covers {
+			covers, err = x.hasCollations(ix, e.Elements)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -232,9 +235,9 @@ func (x *insertBinder) coversConflict(
 	var own []plan.Scalar
 	plain := 0
 	for _, k := range ix.Columns {
-		c := t.Column(k.Column)
+		c := t.DeclaredColumn(k)
 		if c.Computed == "" {
-			if !slices.Contains(columns, k.Column) {
+			if !slices.Contains(columns, c.ID) {
 				return false, nil
 			}
 			plain++
@@ -274,4 +277,21 @@ func (x *insertBinder) conflictScope() (*scope, []plan.TableColumn) {
 		s.relations = []*relation{x.view.relationOver(b, x.targetName(), row)}
 	}
 	return s, row
+}
+
+// hasCollations reports whether an index has the collations that a conflict target gives for its columns.
+func (x *insertBinder) hasCollations(ix *catalog.Index, elements []parser.IndexElement) (bool, error) {
+	for _, e := range elements {
+		c := x.table.ColumnNamed(e.Column)
+		if c == nil || len(e.Collation) == 0 || x.view != nil {
+			continue
+		}
+		wanted, err := x.b.collated(c.Type, e.Collation)
+		if err != nil || !slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool {
+			return x.table.DeclaredColumn(k).ID == c.ID && x.table.Column(k.Column).Type.CollatesLike(wanted)
+		}) {
+			return false, err
+		}
+	}
+	return true, nil
 }

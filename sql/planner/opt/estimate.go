@@ -66,6 +66,11 @@ func (o *optimizer) columnStatistics(id plan.ColumnID) *statistics.Column {
 	if c == nil || c.Type.OID != m.Type.OID {
 		return nil
 	}
+	if !c.Type.CollatesLike(m.Type) { // The histogram is in the column's order, whose collation is not stored with it.
+		collated := *c
+		collated.Type = m.Type
+		return &collated
+	}
 	return c
 }
 

@@ -254,6 +254,8 @@ func (in *Inspector) constraintDefinition(ctx context.Context, c constraint, pre
 			text += " INCLUDE (" + columnNames(c.table, c.index.Stored) + ")"
 		}
 		return text + whenChecked(c.index.Deferrable, c.index.InitiallyDeferred), nil
+	case c.check != nil && c.check.IsNotNull():
+		return "NOT NULL", nil
 	case c.check != nil:
 		expr, err := in.deparsed(ctx, c.check.Expr, c.table, pretty)
 		if err != nil {

@@ -20,7 +20,8 @@ func init() {
 		Columns: `database text, username text,
 		queryid int8, query text, calls int8, rows int8, total_exec_time float8, mean_exec_time float8,
 		min_exec_time float8, max_exec_time float8, stddev_exec_time float8, errors int8, retries int8,
-		contention_time float8, last_executed timestamptz, plan text, dbid oid, userid oid`}.Register()
+		contention_time float8, last_executed timestamptz, plan text, dbid oid, userid oid,
+		first_executed timestamptz`}.Register()
 	feature.View{Name: "statements_info", Public: true, Rows: statementsInfoRow,
 		Columns: "dealloc int8, stats_reset timestamptz"}.Register()
 	feature.Function{
@@ -74,7 +75,7 @@ func statementRows(ctx context.Context, s feature.Session, emit feature.Emit) er
 			types.Int(q.Rows), types.Float(q.Time), types.Float(q.Mean()), types.Float(q.Min), types.Float(q.Max),
 			types.Float(q.Deviation()), types.Int(q.Errors), types.Int(q.Retries), types.Float(q.Contention),
 			systemtable.TimeOrNull(q.Last), text(q.Plan), types.Int(int64(q.Database)),
-			types.Int(int64(q.User))); err != nil {
+			types.Int(int64(q.User)), systemtable.TimeOrNull(q.First)); err != nil {
 			return err
 		}
 	}

@@ -86,8 +86,8 @@ type Statement struct {
 	Key
 	Totals
 	Text, Plan string
-	// Last is when the latest execution began, and Sampled when the one with Plan did.
-	Last, Sampled time.Time
+	// First and Last are when the first and the latest execution began, and Sampled when the one with Plan did.
+	First, Last, Sampled time.Time
 }
 
 // Merge combines the statements that have the same key, and orders the result by descending total time.
@@ -102,6 +102,9 @@ func Merge(all []Statement) (merged []Statement) {
 		m := &merged[i]
 		m.add(&s.Totals)
 		m.Text = min(m.Text, s.Text) // The spelling must not depend on the order in which the nodes answer.
+		if m.First.IsZero() || !s.First.IsZero() && s.First.Before(m.First) {
+			m.First = s.First
+		}
 		if s.Last.After(m.Last) {
 			m.Last = s.Last
 		}
@@ -188,7 +191,7 @@ func (s *Store) Record(x *Execution) (known, wantsPlan bool) {
 		return false, false
 	}
 	e.add(&t)
-	e.Last = x.Began
+	e.First, e.Last = cmp.Or(e.First, x.Began), x.Began
 	e.usage += 1 + ms/100
 	if e.Sampled.IsZero() || x.Schema > e.schema || x.Began.Sub(e.Sampled) > planLifetime {
 		e.Sampled, e.schema, wantsPlan = x.Began, x.Schema, true

@@ -35,8 +35,9 @@ func init() {
 	no := types.Bool(false)
 	all := []function{
 		{
-			oid: 3786, name: "pg_create_logical_replication_slot", usesSlots: true, defaults: []types.Datum{no, no},
-			parameters: "slot_name name, plugin name, temporary bool, twophase bool",
+			oid: 3786, name: "pg_create_logical_replication_slot", usesSlots: true,
+			defaults:   []types.Datum{no, no, no},
+			parameters: "slot_name name, plugin name, temporary bool, twophase bool, failover bool",
 			columns:    "slot_name name, lsn pg_lsn", call: createLogicalSlot,
 		},
 		{
@@ -144,6 +145,7 @@ func currentLSN(ctx context.Context, s feature.Session, _ []types.Datum) (featur
 	return feature.RowList{{lsnDatum(After(now))}}, err
 }
 
+// createLogicalSlot has no use for the argument failover, because every slot survives the loss of a node.
 func createLogicalSlot(ctx context.Context, s feature.Session, a []types.Datum) (feature.RowList, error) {
 	if a[3].Bool() {
 		return nil, pgerror.Unsupported("decoding prepared transactions (two_phase)")

@@ -19,6 +19,13 @@ func defineCatalog(d definitions) {
 	defineSizes(d)
 	d.session("acldefault(char,oid)", defaultACL)
 	d.session("makeaclitem(oid,oid,text,bool)", makeACLItem)
+	d.rows("pg_mcv_list_items(text)", mcvListItems)
+	d.queryingScalar("pg_get_statisticsobjdef_expressions(oid)", queryValue(types.DNull, `
+		SELECT pg_catalog.array_agg(e.expr) FROM pg_catalog.pg_statistic_ext s
+		JOIN pg_catalog.pg_namespace n ON n.oid OPERATOR(pg_catalog.=) s.stxnamespace
+		JOIN pg_catalog.pg_stats_ext_exprs e ON e.statistics_name OPERATOR(pg_catalog.=) s.stxname
+			AND e.statistics_schemaname OPERATOR(pg_catalog.=) n.nspname
+		WHERE s.oid OPERATOR(pg_catalog.=) $1`))
 	d.rows("aclexplode(_aclitem)", explodeACL)
 	d.bind("num_nulls(any)", func([]*types.T, *types.T) types.EvalFunc {
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) { return types.Int(countNulls(a)), nil }
@@ -266,7 +273,7 @@ func defineNames(d definitions) {
 			v, err := types.Parse(ctx, reg, a[0].S)
 			switch pgerror.Code(err) {
 			case pgerror.UndefinedTable, pgerror.UndefinedObject, pgerror.UndefinedFunction, pgerror.InvalidSchemaName,
-				pgerror.AmbiguousFunction:
+				pgerror.AmbiguousFunction, pgerror.InvalidName:
 				if err != nil {
 					return types.DNull, nil
 				}
@@ -476,13 +483,13 @@ func sizeBytes(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 	if unit := strings.TrimSpace(s[end:]); unit != "" {
 		bits := -1
 		for _, u := range sizeUnits {
-			if strings.EqualFold(u.name, unit) {
+			if strings.EqualFold(u.name, unit) || u.bits == 0 && strings.EqualFold("B", unit) {
 				bits = u.bits
 			}
 		}
 		if bits < 0 {
 			return types.DNull, invalid.WithDetail("Invalid size unit: \"%s\".", unit).
-				WithHint("Valid units are \"bytes\", \"kB\", \"MB\", \"GB\", \"TB\", and \"PB\".")
+				WithHint("Valid units are \"bytes\", \"B\", \"kB\", \"MB\", \"GB\", \"TB\", and \"PB\".")
 		}
 		number = multiply(number, apd.New(1<<bits, 0))
 	}

@@ -251,9 +251,10 @@ type jsonQuery struct {
 
 // pathCall holds the arguments of a jsonQuery.
 type pathCall struct {
-	options                   types.JSONOptions
-	document, path, variables string
-	result                    *types.T
+	options        types.JSONOptions
+	document, path string
+	variables      types.PathVariables
+	result         *types.T
 }
 
 func (q jsonQuery) bind(args []*types.T, result *types.T) types.EvalFunc {
@@ -269,7 +270,7 @@ func (q jsonQuery) bind(args []*types.T, result *types.T) types.EvalFunc {
 		if err != nil {
 			return types.DNull, err
 		}
-		c := &pathCall{types.JSONOptions(a[0].I), a[1].S, a[2].S, variables.S, result}
+		c := &pathCall{types.JSONOptions(a[0].I), a[1].S, a[2].S, variables, result}
 		v, ok, err := q.run(ctx, c)
 		switch {
 		case isDataError(err) && !c.options.Has(types.JSONErrorOnError):
@@ -283,20 +284,32 @@ func (q jsonQuery) bind(args []*types.T, result *types.T) types.EvalFunc {
 	}
 }
 
-// pathVariables returns the values of PASSING that a path may use, as a jsonb object. Of two with the same name, the
-// first counts.
-func pathVariables(ctx *types.Context, path string, ts []*types.T, pairs []types.Datum) (types.Datum, error) {
+// pathVariables returns the values of PASSING that a path may use. Of two with the same name, the first counts.
+func pathVariables(ctx *types.Context, path string, ts []*types.T, pairs []types.Datum) (types.PathVariables, error) {
 	var usedTypes []*types.T
 	var used []types.Datum
+	variables := types.PathVariables{JSON: "{}"}
 	for i := len(pairs) - 2; i >= 0; i -= 2 {
-		if strings.Contains(path, string(types.AppendJSONString([]byte{'$'}, pairs[i].S))) {
-			usedTypes, used = append(usedTypes, ts[i:i+2]...), append(used, pairs[i:i+2]...)
+		name, t, value := pairs[i].S, ts[i+1], pairs[i+1]
+		if !strings.Contains(path, string(types.AppendJSONString([]byte{'$'}, name))) {
+			continue
+		}
+		usedTypes, used = append(usedTypes, ts[i], t), append(used, pairs[i], value)
+		delete(variables.Datetimes, name)
+		if t.Category == 'D' && !value.Null && ts[i].OID == types.TextOID {
+			if variables.Datetimes == nil {
+				variables.Datetimes = map[string]*types.PathDatetime{}
+			}
+			base, _ := types.ByOID(t.OID)
+			variables.Datetimes[name] = &types.PathDatetime{Type: base, Value: value}
 		}
 	}
 	if used == nil {
-		return types.String("{}"), nil
+		return variables, nil
 	}
-	return buildObject(ctx, usedTypes, used, true, "jsonb")
+	object, err := buildObject(ctx, usedTypes, used, true, "jsonb")
+	variables.JSON = object.S
+	return variables, err
 }
 
 // substitute returns the result that ON EMPTY or ON ERROR asks for.
@@ -386,6 +399,8 @@ func pathValue(ctx *types.Context, c *pathCall) (types.Datum, bool, error) {
 	text := string(b)
 	switch {
 	case c.result.OID == types.JSONOID || c.result.OID == types.JSONBOID:
+	case item.Datetime() != nil:
+		text = item.Datetime().Type.Text(ctx, item.Datetime().Value)
 	case item.Kind == types.JSONString:
 		text = item.String
 	case item.Kind == types.JSONBoolean:

@@ -12,7 +12,8 @@ func defineJSONPaths(d definitions) {
 		signature := func(name string) string { return "jsonb_path_" + name + suffix + "(jsonb,jsonpath,jsonb,bool)" }
 		useZone := suffix != ""
 		query := func(ctx *types.Context, a []types.Datum, limit int) ([]types.Datum, error) {
-			found, _, err := types.QueryJSONPath(ctx, useZone, a[0].S, a[1].S, a[2].S, a[3].Bool())
+			variables := types.PathVariables{JSON: a[2].S}
+			found, _, err := types.QueryJSONPath(ctx, useZone, a[0].S, a[1].S, variables, a[3].Bool())
 			if err != nil {
 				return nil, err
 			}
@@ -33,7 +34,7 @@ func defineJSONPaths(d definitions) {
 			return values, nil
 		}
 		d.scalar(signature("exists"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			return types.JSONPathExists(ctx, useZone, a[0].S, a[1].S, a[2].S, a[3].Bool())
+			return types.JSONPathExists(ctx, useZone, a[0].S, a[1].S, types.PathVariables{JSON: a[2].S}, a[3].Bool())
 		})
 		d.scalar(signature("match"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.JSONPathMatch(ctx, useZone, a[0].S, a[1].S, a[2].S, a[3].Bool())

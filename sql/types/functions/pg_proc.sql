@@ -2,7 +2,7 @@
 -- then go test -run TestDeclarations -all all.tsv writes the implemented ones to pg_proc.tsv.
 copy (
 select p.oid, p.proname, p.prokind,
- coalesce((select string_agg(t.typname, ',' order by o)
+ coalesce((select string_agg(replace(t.typname, 'pg_mcv_list', 'text'), ',' order by o)
      from unnest(p.proargtypes::oid[]) with ordinality u(x,o) join pg_type t on t.oid=x),'') as args,
  case when provariadic<>0 then 'v' else '' end as variadic,
  pronargdefaults,

@@ -31,6 +31,13 @@ func defineTime(d definitions) {
 		t := types.TimeOf(ctx.ClockTime()).In(locationOf(ctx))
 		return types.String(t.Format("Mon Jan 02 15:04:05.000000 2006 MST")), nil
 	})
+	for signature, operator := range map[string]string{
+		"timestamp(date,time)": "datetime_pl", "timestamptz(date,timetz)": "datetimetz_pl",
+	} {
+		d.scalar(signature, func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			return types.Functions(operator)[0].Eval(ctx, a)
+		})
+	}
 	d.scalar("to_timestamp(float8)", secondsToTimestamp)
 	d.scalar("isfinite(interval)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Bool(a[0].Interval().Infinity() == 0), nil

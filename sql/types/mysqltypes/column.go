@@ -391,7 +391,7 @@ func (s *storing) temporal(c *call) types.Datum {
 		return c.durationDatum(d)
 	}
 	if c.isZeroDate(0) && (c.ctx.ZeroDates || c.class(0) != String) {
-		return zeroDate(ClassOf(s.storage))
+		return zeroDate
 	}
 	// An invalid date is always an error, and does not become the zero date.
 	strict := call{

@@ -141,8 +141,8 @@ var Variables = []Variable{
 	{"sql_auto_is_null", "0", SwitchVariable, Fixed},
 	{"sql_log_bin", "1", SwitchVariable, NoEffect},
 	{
-		"sql_mode", "ONLY_FULL_GROUP_BY," + strings.Join(lastingModes, ",") + ",NO_ENGINE_SUBSTITUTION", StringVariable,
-		Honoured,
+		"sql_mode", "ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE," +
+			"ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION", StringVariable, Honoured,
 	},
 	{"sql_notes", "1", SwitchVariable, Honoured},
 	{"sql_safe_updates", "0", SwitchVariable, Fixed},

@@ -1,7 +1,6 @@
 package mysqltypes
 
 import (
-	"math"
 	"strings"
 	"time"
 
@@ -12,30 +11,25 @@ import (
 
 const zeroDatetimeText = "0000-00-00 00:00:00.000000"
 
-// zeroDate returns the zero date of the class Date or Datetime.
-func zeroDate(class Class) types.Datum {
-	if class == Date {
-		return types.Int(math.MinInt32)
-	}
-	return types.Int(math.MinInt64)
-}
+// zeroDate is the zero date of both classes, Date and Datetime.
+var zeroDate = types.Int(types.NegativeInfiniteTime)
 
 // isZeroDate reports whether an argument is the zero date or its text.
 func (c *call) isZeroDate(i int) bool {
 	switch class, d := c.class(i), c.values[i]; class {
 	case Date, Datetime:
-		return d.I == zeroDate(class).I
+		return d.I == zeroDate.I
 	case String:
 		return len(d.S) >= len(time.DateOnly) && strings.HasPrefix(zeroDatetimeText, d.S)
 	}
 	return false
 }
 
-// keepingZeroDate returns a conversion to a class that applies convert to all other dates.
-func keepingZeroDate(class Class, convert func(time.Time) types.Datum) func(*call) types.Datum {
+// keepingZeroDate returns a conversion that applies convert to all other dates.
+func keepingZeroDate(convert func(time.Time) types.Datum) func(*call) types.Datum {
 	return func(c *call) types.Datum {
 		if c.isZeroDate(0) {
-			return zeroDate(class)
+			return zeroDate
 		}
 		return convert(c.datetime(0))
 	}

@@ -20,7 +20,7 @@ const (
 	// MaxLevels is the largest number of labels in a path.
 	MaxLevels = 65535
 	// maxLabel is the largest number of characters in a label.
-	maxLabel = 255
+	maxLabel = 1000
 )
 
 // Labels returns the labels of a path. The empty path has none.
@@ -124,7 +124,9 @@ func Check(path string) error {
 	return nil
 }
 
-func isLabelCharacter(c rune) bool { return c == '_' || unicode.IsLetter(c) || unicode.IsDigit(c) }
+func isLabelCharacter(c rune) bool {
+	return c == '_' || c == '-' || unicode.IsLetter(c) || unicode.IsDigit(c)
+}
 
 // reader scans the text of a path or a pattern. kind is the name of its type.
 type reader struct {

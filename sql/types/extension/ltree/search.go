@@ -1,6 +1,7 @@
 package ltree
 
 import (
+	"math"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -23,7 +24,7 @@ func cutWord(text string) (Word, string, error) {
 		return w, "", pgerror.New(pgerror.Syntax, "operand syntax error")
 	case r.label() != "":
 		return w, "", pgerror.New(pgerror.Syntax, "modifiers syntax error")
-	case len(w.Text) > maxLabel:
+	case len(w.Text) > math.MaxUint8:
 		return w, "", pgerror.New(pgerror.InvalidParameterValue, "word is too long")
 	default:
 		return w, text[r.at:], nil
