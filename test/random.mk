@@ -29,8 +29,8 @@ random.interleavings: deps build ## compare random concurrent sessions with Post
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/transactions -run /interleavings -level '$(LEVEL)' \
 	  -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
 
-random.queries: deps build ## compare random statements with PostgreSQL, in every way of execution (DURATION=20m, SEED=...)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/queries \
+random.queries: deps build ## compare random statements with PostgreSQL, in every way of execution (DURATION=20m, SEED=..., LOCALE=C)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/queries -locale $(or $(LOCALE),en-US) \
 	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
 
 random.schemas: deps build ## compare random DDL, its dependencies and its dumps with PostgreSQL (DURATION=20m, SEED=...)

@@ -1,4 +1,4 @@
-// Package postgres starts private PostgreSQL 15 servers, each with its data in a temporary directory. Tests use them as
+// Package postgres starts private PostgreSQL servers, each with its data in a temporary directory. Tests use them as
 // the reference for results, and benchmarks as the baseline for speed. The binaries come from Debian's package.
 package postgres
 
@@ -20,8 +20,17 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
+// Major is the version that tests compare with. It is Debian's, unless the variable CAIRN_ORACLE names another.
+var Major = cmp.Or(os.Getenv("CAIRN_ORACLE"), "15")
+
 // binaries is the directory of PostgreSQL's programs, with a trailing slash.
-const binaries = "/usr/lib/postgresql/15/bin/"
+var binaries = binariesOf(Major)
+
+// Reporting adds to the URL of a Cairn node, which must have a query, the option to report a version of PostgreSQL.
+func Reporting(version, url string) string {
+	const newest = "17"
+	return url + "&options=--postgres_version%3D" + min(version, newest)
+}
 
 // binariesOf returns the directory of the programs of a major version. For a version that Debian does not have, it
 // can be given by a variable such as CAIRN_POSTGRES_17.
@@ -29,7 +38,7 @@ func binariesOf(version string) string {
 	return cmp.Or(os.Getenv("CAIRN_POSTGRES_"+version), "/usr/lib/postgresql/"+version+"/bin") + "/"
 }
 
-// Program returns the path of one of PostgreSQL 15's programs, such as pg_dump.
+// Program returns the path of one of PostgreSQL's programs, such as pg_dump.
 func Program(name string) string { return binaries + name }
 
 // startTimeout limits the wait for a server to start and for a standby to begin streaming.
@@ -61,7 +70,7 @@ type Server struct {
 
 // Start runs initdb and starts a server with the given settings, each in the form name=value. All other settings have
 // PostgreSQL's defaults, except that the time zone is UTC and the locale is C.
-func Start(settings ...string) (*Server, error) { return StartVersion("15", settings...) }
+func Start(settings ...string) (*Server, error) { return StartVersion(Major, settings...) }
 
 // StartVersion is Start for a major version. See binariesOf.
 func StartVersion(version string, settings ...string) (*Server, error) {

@@ -10,7 +10,8 @@
 //
 // "go test -run TestScripts/NAME -record" writes that output. It comes from PostgreSQL 17, unless the script has the
 // line "-- Cairn only" or one such as "-- PostgreSQL 15". Of psql's commands, a script may use \set VERBOSITY and
-// \set SHOW_CONTEXT. The variable :'dir' is an empty directory.
+// \set SHOW_CONTEXT. The variable :'dir' is an empty directory. With a line such as
+// "-- Database: LOCALE 'en_US.UTF-8'", the script runs in a new database with those options.
 //
 // A script that needs other commands, such as \d, is named NAME.psql. It runs in psql, whose output is in NAME.out.
 package sqlscript
@@ -59,10 +60,25 @@ func runFile(t *testing.T, path string) {
 		if strings.Contains("\n"+script, "\n-- Cairn only\n") {
 			start = startCairn
 		}
-		script = withOutput(t, start(t, versionOf(script)), script)
+		script = withOutput(t, inDatabase(t, start(t, versionOf(script)), script), script)
 		must(t, os.WriteFile(path, []byte(script), 0o644))
 	}
-	compare(t, script, withOutput(t, startCairn(t, versionOf(script)), script))
+	compare(t, script, withOutput(t, inDatabase(t, startCairn(t, versionOf(script)), script), script))
+}
+
+var databaseLine = regexp.MustCompile(`(?m)^-- Database: (.*)$`)
+
+// inDatabase returns the URL of the database in which a script runs.
+func inDatabase(t *testing.T, url, script string) string {
+	line := databaseLine.FindStringSubmatch(script)
+	if line == nil {
+		return url
+	}
+	conn, err := pgconn.Connect(t.Context(), url)
+	must(t, err)
+	defer conn.Close(context.Background())
+	must(t, conn.Exec(t.Context(), "CREATE DATABASE script TEMPLATE template0 "+line[1]).Close())
+	return url + "&dbname=script"
 }
 
 func compare(t *testing.T, stored, got string) {
@@ -81,8 +97,7 @@ func StartNode(t testing.TB) *sqltest.Node {
 }
 
 func startCairn(t *testing.T, version string) (url string) {
-	return "postgres://postgres@" + StartNode(t).Address + "/postgres?sslmode=disable" +
-		"&options=--postgres_version%3D" + min(version, newestReported)
+	return postgres.Reporting(version, "postgres://postgres@"+StartNode(t).Address+"/postgres?sslmode=disable")
 }
 
 var versionLine = regexp.MustCompile(`(?m)^-- PostgreSQL (\d+)$`)
@@ -91,12 +106,10 @@ var versionLine = regexp.MustCompile(`(?m)^-- PostgreSQL (\d+)$`)
 func versionOf(script string) string {
 	line := versionLine.FindStringSubmatch(script)
 	if line == nil {
-		return newestReported
+		return "17"
 	}
 	return line[1]
 }
-
-const newestReported = "17"
 
 func startPostgres(t *testing.T, version string) (url string) {
 	server, err := postgres.StartVersion(version,
@@ -110,7 +123,9 @@ func startPostgres(t *testing.T, version string) (url string) {
 func withOutput(t *testing.T, url, script string) string {
 	config, err := pgconn.ParseConfig(url)
 	must(t, err)
-	config.RuntimeParams = map[string]string{"client_encoding": "UTF8", "timezone": "UTC"}
+	config.RuntimeParams = map[string]string{
+		"client_encoding": "UTF8", "timezone": "UTC", "options": config.RuntimeParams["options"],
+	}
 	conn, err := pgconn.ConnectConfig(t.Context(), config)
 	must(t, err)
 	defer conn.Close(context.Background())

@@ -20,7 +20,7 @@ func TestRoundTrip(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no schemas: %v", err)
 	}
-	postgres, cairn := startPostgres(t), cluster.StartSingle(t, t.TempDir()).URL()
+	postgres, cairn := startPostgres(t), cluster.StartSingle(t, t.TempDir()).OracleURL()
 	for i, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".sql")
 		t.Run(name, func(t *testing.T) {
@@ -46,7 +46,7 @@ func TestRoundTrip(t *testing.T) {
 // TestIncrementalViews is apart from TestRoundTrip, because PostgreSQL does not know their storage parameter.
 func TestIncrementalViews(t *testing.T) {
 	t.Parallel()
-	cairn := cluster.StartSingle(t, t.TempDir()).URL()
+	cairn := cluster.StartSingle(t, t.TempDir()).OracleURL()
 	original, restored := createDatabase(t, cairn, "original"), createDatabase(t, cairn, "restored")
 	psql(t, original, `CREATE TABLE t (k int PRIMARY KEY, g text, v numeric);
 		INSERT INTO t VALUES (1, 'a', 1.5), (2, 'a', 2), (3, NULL, 4);
@@ -82,7 +82,7 @@ func copyInEachWay(t *testing.T, file, expected, queries string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cairn, backups := cluster.StartSingle(t, t.TempDir()).URL(), t.TempDir()
+	cairn, backups := cluster.StartSingle(t, t.TempDir()).OracleURL(), t.TempDir()
 	original := createDatabase(t, cairn, "original")
 	psql(t, original, string(script))
 	psql(t, cairn, "CREATE DATABASE cloned TEMPLATE original; CREATE DATABASE cleaned TEMPLATE original;\n"+
@@ -164,13 +164,13 @@ func checkCluster(t *testing.T, postgres, cairn string) {
 	script := dumpAll(cairn)
 	requireSameDump(t, "Cairn's dump differs from PostgreSQL's", dumpAll(postgres), script)
 
-	backups, empty := t.TempDir(), cluster.StartSingle(t, t.TempDir()).URL()
+	backups, empty := t.TempDir(), cluster.StartSingle(t, t.TempDir()).OracleURL()
 	psql(t, cairn, job("backup('%s')", backups))
 	psql(t, empty, job("restore('%s')", backups))
 	requireSameDump(t, "a backup of the cluster was restored differently", script, dumpAll(empty))
 
 	script = strings.Replace(script, "CREATE ROLE postgres;\n", "", 1) // It fails in every new cluster.
-	postgres, cairn = startPostgres(t), cluster.StartSingle(t, t.TempDir()).URL()
+	postgres, cairn = startPostgres(t), cluster.StartSingle(t, t.TempDir()).OracleURL()
 	psql(t, postgres, script)
 	psql(t, cairn, script)
 	requireSameDump(t, "the cluster was restored differently", dumpAll(postgres), dumpAll(cairn))

@@ -42,8 +42,13 @@ const (
 )
 
 // setUp creates the objects that all rounds share.
-func (s *session) setUp() error {
+func (s *session) setUp(locale string) error {
 	s.begin()
+	if locale != "C" {
+		s.exec("CREATE DATABASE collated TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE '" + locale + "'")
+		s.close()
+		s.url += "&dbname=collated"
+	}
 	s.exec("SET search_path = public; " + oracle.SampleDefinitions + ";\n" + commonDefinitions)
 	s.exec("RESET search_path; CREATE ROLE " + role)
 	return s.err()

@@ -23,6 +23,7 @@ var (
 	seed     = flag.Uint64("seed", 1, "of the first round; each further round has the next seed")
 	duration = flag.Duration("duration", 0,
 		"for how long to run; by default, until every kind of plan has been generated")
+	locale    = flag.String("locale", "en-US", "the ICU locale of the databases, or C")
 	findings  = flag.Int("findings", 1, "after how many findings to stop")
 	shrinkFor = flag.Duration("shrink-for", 2*time.Minute, "the time for shrinking each finding")
 )
@@ -111,7 +112,7 @@ func newChecker(t *testing.T) (*checker, *cluster.Node) {
 	nodes.WaitReplicated(t)
 	for _, s := range []*session{c.postgres, c.single, c.cluster} {
 		t.Cleanup(s.close)
-		if err := s.setUp(); err != nil {
+		if err := s.setUp(*locale); err != nil {
 			t.Fatal(err)
 		}
 	}
