@@ -119,8 +119,8 @@ type Env struct {
 	following iter.Seq[parser.Node]
 	// eventTag is the tag under which the statement fires event triggers, or "" if it fires none.
 	eventTag string
-	// reindexed has the indexes that the statement has rebuilt, for event triggers.
-	reindexed []catalog.ID
+	// reindexed has the rows of pg_event_trigger_ddl_commands for a REINDEX, which changes no definition.
+	reindexed [][]types.Datum
 	// extension is the extension whose script is running, or 0. It becomes the MemberOf of the new objects.
 	extension catalog.ID
 	// progress belongs to the running index build, or is nil.

@@ -28,8 +28,10 @@ func ExecuteWithEvents(ctx context.Context, env *Env, statement parser.Node) (st
 		return "", err
 	}
 	c := compareObjects(env.catalog.ChangesSince(before))
-	c.reindexed = env.reindexed
 	commands, dropped := c.commands(statement, env.eventTag), c.dropped(statement)
+	if env.eventTag == "REINDEX" {
+		commands, dropped = env.reindexed, nil
+	}
 	if len(dropped) > 0 {
 		err = env.fireEvent(ctx, &types.DDLEvent{Name: catalog.SQLDrop, Commands: commands, Dropped: dropped})
 	}

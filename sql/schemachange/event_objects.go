@@ -22,8 +22,6 @@ type objectChanges struct {
 	before, after []pgcatalog.Object
 	// existed and exists map addresses to the elements of before and after.
 	existed, exists map[pgcatalog.Address]*pgcatalog.Object
-	// reindexed has the OIDs of the indexes that REINDEX has rebuilt, which no comparison shows.
-	reindexed []catalog.ID
 }
 
 func compareObjects(changes catalog.Changes) *objectChanges {
@@ -132,13 +130,6 @@ func (c *objectChanges) commands(statement parser.Node, tag string) (rows [][]ty
 		return [][]types.Datum{privilegesRow(tag, s.Kind.String())}
 	case *parser.AlterDefaultPrivileges:
 		return [][]types.Datum{privilegesRow(tag, s.Action.Kind.String()+"S")}
-	case *parser.Reindex:
-		for i := range c.after {
-			if c.after[i].Type == "index" && slices.Contains(c.reindexed, c.after[i].ID) {
-				rows = append(rows, commandRow(&c.after[i], tag))
-			}
-		}
-		return rows
 	}
 	if strings.HasPrefix(tag, "DROP ") {
 		return nil

@@ -3,6 +3,7 @@ package schemachange
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -92,6 +93,13 @@ func (a *alteration) checkColumnCommand(ctx context.Context, c *parser.AlterComm
 		return a.checkIdentityCommand(c.Kind)
 	case parser.DropNotNull:
 		return a.checkDropNotNull(ctx, column)
+	case parser.SetExpression:
+		isReferenced := slices.ContainsFunc(t.ReferencedBy, func(f catalog.ForeignKey) bool {
+			return f.ToPartition && slices.Contains(f.ReferencedColumns, column.ID)
+		})
+		if inherited && isReferenced { // The key can only be validated against all partitions together.
+			return pgerror.Unsupported("SET EXPRESSION on one partition of a column that a foreign key references")
+		}
 	case parser.DropExpression:
 		if a.only && hasChildren {
 			return pgerror.New(pgerror.FeatureNotSupported,

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/pgcatalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -60,6 +61,11 @@ func (env *Env) rebuildTargets(ctx context.Context, s *parser.Reindex, targets [
 				return err
 			}
 		}
+		for _, o := range pgcatalog.ObjectsOf(target.table, func(catalog.ID) catalog.Descriptor { return schema }) {
+			if o.Type == "index" && slices.Contains(target.indexes, o.ID) {
+				env.reindexed = append(env.reindexed, commandRow(&o, "REINDEX"))
+			}
+		}
 		for _, oid := range target.indexes {
 			rebuild := env.rebuildLocked
 			if s.Concurrently && !schema.IsTemporary() {
@@ -72,7 +78,6 @@ func (env *Env) rebuildTargets(ctx context.Context, s *parser.Reindex, targets [
 			if err != nil {
 				return err
 			}
-			env.reindexed = append(env.reindexed, oid)
 			if s.Verbose && env.report.send != nil {
 				env.report.send("INFO", pgerror.Newf(pgerror.SuccessfulCompletion, "index %q was reindexed", name))
 			}

@@ -1,3 +1,4 @@
+-- PostgreSQL 15
 -- Hash partitioning puts the boundary values of every type into the same partitions as PostgreSQL, because a dump loads
 -- the rows of each partition directly into it.
 CREATE EXTENSION citext;

@@ -1,3 +1,4 @@
+-- PostgreSQL 15
 -- Code that runs as the owner of an object leaves no work for the user who commits.
 CREATE ROLE restricted_owner;
 --> CREATE ROLE

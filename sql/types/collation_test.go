@@ -5,15 +5,17 @@ import (
 	"fmt"
 	"testing"
 	"unicode"
+
+	"github.com/cairndb/cairn/sql/types/sortkey"
 )
 
 // TestSortKeysAreStable guards stored data: indexes contain these keys, and descriptors these names. If a new version
-// of the library changes them, Cairn must keep the old tables for existing data.
+// of the library changes them, sortkey.Version must change too.
 func TestSortKeysAreStable(t *testing.T) {
 	sum := sha256.New()
 	for _, c := range Collations() {
 		if fmt.Fprint(sum, c.Name); c.IsLinguistic() {
-			fmt.Fprint(sum, c.sortKey("aA åäöñ ch ll ß İı ё ω 中 か 한 10"))
+			fmt.Fprint(sum, c.Rules.Key("aA åäöñ ch ll ß İı ё ω 中 か 한 10"))
 		}
 	}
 	root, err := CollationNamed("und-x-icu")
@@ -21,9 +23,9 @@ func TestSortKeysAreStable(t *testing.T) {
 		t.Fatal(err)
 	}
 	for r := range unicode.MaxRune / 8 {
-		fmt.Fprint(sum, root.sortKey(string(r)))
+		fmt.Fprint(sum, root.Rules.Key(string(r)))
 	}
-	if got, want := fmt.Sprintf("%.8x", sum.Sum(nil)), "3a46a3186a97c9a1"; got != want {
+	if got, want := fmt.Sprintf("%s %.8x", sortkey.Version, sum.Sum(nil)), "3a46a3186a97c9a1"; got != want {
 		t.Errorf("the keys' hash is %s, and was %s", got, want)
 	}
 }

@@ -115,13 +115,16 @@ func (l *lowering) dropTable(x *ast.DropTableStmt) parser.Node {
 }
 
 func (l *lowering) createView(x *ast.CreateViewStmt) parser.Node {
-	l.refuseIf(x.Security == ast.SecurityInvoker, "SQL SECURITY INVOKER")
-	if x.Definer != nil && !x.Definer.CurrentUser {
+	invoker := x.Security == ast.SecurityInvoker
+	if !invoker && x.Definer != nil && !x.Definer.CurrentUser {
 		l.notice("DEFINER has no effect: a view runs with the privileges of its creator")
 	}
 	out := &parser.CreateView{
 		Name: l.tableName(x.ViewName), Columns: names(x.Cols), Query: l.query(x.Select), Text: x.Select.Text(),
 		Replace: x.OrReplace, AnyColumns: x.OrReplace,
+	}
+	if invoker {
+		out.Options = []parser.Option{{Position: noPosition, Name: "security_invoker", Value: "true", HasValue: true}}
 	}
 	if last := len(l.tokens) - 1; l.is(last-1, "CHECK", "OPTION") {
 		out.Check = map[bool]string{true: "local", false: "cascaded"}[l.is(last-2, "LOCAL")]
@@ -242,9 +245,7 @@ func (t *tableDefinition) options(options []*ast.TableOption) {
 func (t *tableDefinition) constraint(k *ast.Constraint) {
 	switch k.Tp {
 	case ast.ConstraintPrimaryKey:
-		t.constraints = append(t.constraints, &parser.Constraint{
-			Position: noPosition, Kind: parser.PrimaryKey, Columns: t.keyColumns(k.Keys),
-		})
+		t.primaryKey(k)
 	case ast.ConstraintCheck:
 		t.refuseIf(!k.Enforced, "CHECK … NOT ENFORCED")
 		t.constraints = append(t.constraints, &parser.Constraint{
@@ -268,11 +269,27 @@ func (l *lowering) omitFulltext(index string) {
 	l.notice("FULLTEXT index %q is not created, because MATCH … AGAINST is not supported", index)
 }
 
+// primaryKey adds a primary key. One on prefixes is a key on the whole columns and a unique index on the prefixes.
+func (t *tableDefinition) primaryKey(k *ast.Constraint) {
+	var whole []*ast.IndexPartSpecification
+	for _, p := range k.Keys {
+		whole = append(whole, &ast.IndexPartSpecification{Column: p.Column})
+	}
+	t.constraints = append(t.constraints, &parser.Constraint{
+		Position: noPosition, Kind: parser.PrimaryKey, Columns: t.keyColumns(whole),
+	})
+	if slices.ContainsFunc(k.Keys, func(p *ast.IndexPartSpecification) bool { return p.Length > 0 }) {
+		const index = "primary_prefix"
+		t.notice("the prefixes of the primary key are kept unique by the index %q", index)
+		t.index(&ast.Constraint{Name: index, Keys: k.Keys}, true)
+	}
+}
+
 // keyColumns returns the columns of a primary or foreign key. Prefixes and expressions are rejected.
 func (t *tableDefinition) keyColumns(parts []*ast.IndexPartSpecification) (columns []string) {
 	for _, p := range parts {
 		if p.Column == nil || p.Length > 0 {
-			t.unsupported("a primary or foreign key on an expression or on a prefix")
+			t.unsupported("a key on an expression, or a foreign key on a prefix")
 			return nil
 		}
 		columns = append(columns, name(p.Column.Name))

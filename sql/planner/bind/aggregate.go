@@ -7,6 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // aggregateCall is a call of an aggregate function over the rows of its query level.
@@ -240,6 +241,12 @@ func (b *binder) aggregateArguments(s *scope, name string, e *parser.Call, agg *
 		}
 	}
 	agg.function, agg.arguments, agg.order = bound, arguments, order
+	if agg.distinct && len(order) > 0 && bound.Routine == nil && bound.Name == mysqltypes.Prefix+"group_concat" {
+		agg.distinct = false
+		agg.function, err = types.ResolveFunction(mysqltypes.Prefix+mysqltypes.DistinctConcatenation,
+			typesOfScalars(arguments), nil, false)
+		return err
+	}
 	if agg.distinct {
 		for i, v := range values {
 			if err := b.comparable(v.Type(), at[i]); err != nil {

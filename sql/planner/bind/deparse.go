@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // Deparse prints an expression as PostgreSQL's ruleutils.c does, for example "(amount > (0)::numeric)" or
@@ -244,6 +245,10 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 	case *plan.Constant:
 		d.constant(x, true)
 	case *plan.Variable:
+		if d.trace != nil && slices.Contains(d.trace.anyValues, x) {
+			d.text("pg_catalog." + mysqltypes.Prefix + "any_value(")
+			defer d.text(")")
+		}
 		reference := ""
 		if d.store != nil && d.printer != nil {
 			reference = d.printer.useColumn(x.ID)

@@ -11,6 +11,8 @@ import (
 // trace maps the nodes of a syntax tree to the results of binding them. The query printer walks the syntax tree and
 // uses the trace to print it with names and types resolved.
 type trace struct {
+	// anyValues are the ungrouped columns that MySQL's dialect has accepted. They are printed within an aggregate.
+	anyValues []*plan.Variable
 	// soleItemQuery is the outermost query if its own columns are printed without the name of their relation, as
 	// PostgreSQL 16 does if there is only one. omitsQualifiers is set while they are.
 	soleItemQuery   parser.Node

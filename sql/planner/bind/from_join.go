@@ -189,18 +189,18 @@ func (b *binder) joinUsing(
 		if err != nil {
 			return nil, nil, err
 		}
-		a, err := b.alternatives(e.LooseCoercion, "JOIN/USING", []plan.Scalar{l, r}, []parser.Position{
-			parser.NoPosition, parser.NoPosition,
-		})
-		if err != nil {
-			return nil, nil, err
-		}
 		equal, err := b.binaryOf("=", l, r, &parser.Binary{
 			Position: parser.NoPosition, LooseCoercion: e.LooseCoercion, Schema: operators[name],
 		})
 		if err == nil && isUserOperator(equal) {
 			equal, err = b.asBoolean(equal, "JOIN/USING", parser.NoPosition)
 		}
+		if err != nil {
+			return nil, nil, err
+		}
+		a, err := b.alternatives(e.LooseCoercion, "JOIN/USING", []plan.Scalar{l, r}, []parser.Position{
+			parser.NoPosition, parser.NoPosition,
+		})
 		if err != nil {
 			return nil, nil, err
 		}

@@ -71,6 +71,9 @@ func (q *selectBinder) anyValue(node *plan.Aggregate, v *plan.Variable) (plan.Sc
 	if err != nil {
 		return nil, err
 	}
+	if q.b.trace != nil {
+		q.b.trace.anyValues = append(q.b.trace.anyValues, v)
+	}
 	for _, a := range node.Aggregates {
 		if a.Function.Overload == f.Overload && a.Arguments[0] == v.ID {
 			return q.b.Variable(a.ID), nil

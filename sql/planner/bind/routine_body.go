@@ -163,7 +163,7 @@ func ResultMismatch(result *types.T, detail string, arguments ...any) error {
 
 // NoResult returns error 42P13 for a SQL routine that must return a value, but whose last statement has no rows.
 func NoResult(result *types.T) error {
-	return ResultMismatch(result, "Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.")
+	return ResultMismatch(result, "Function's final statement must be SELECT or INSERT/UPDATE/DELETE/MERGE RETURNING.")
 }
 
 // CallWithOutputs returns error 0A000 for a CALL in a SQL routine that would return a row.

@@ -1,11 +1,25 @@
 package bind
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
+
+// outOfReach adds to an error that a table or a column exists in a relation of s, but is not visible.
+func (s *scope) outOfReach(err *pgerror.Error, r *relation, kind, description string) error {
+	err = err.WithDetail("There is %s, but it cannot be referenced from this part of the query.", description)
+	switch {
+	case !slices.Contains(s.relations, r):
+	case r.lateralOnly && !s.lateralActive && r.lateralAllowed:
+		return err.WithHint("To reference that %s, you must mark this subquery with LATERAL.", kind)
+	case kind == "column" && r.nameVisible && !r.columnsVisible:
+		return err.WithHint("Try using a table-qualified name.")
+	}
+	return err
+}
 
 // missingFrom returns the error for a reference to a table that is not in scope.
 func (b *binder) missingFrom(s *scope, schema, table string, at parser.Position) error {
@@ -19,9 +33,8 @@ func (b *binder) missingFrom(s *scope, schema, table string, at parser.Position)
 				}
 			}
 			if r.name == table || r.table != nil && r.table.Name == table {
-				return b.fail(at, pgerror.UndefinedTable, "invalid reference to FROM-clause entry for table %q", table).
-					WithHint("There is an entry for table %q, but it cannot be referenced from this part of the query.",
-						r.name)
+				err := b.fail(at, pgerror.UndefinedTable, "invalid reference to FROM-clause entry for table %q", table)
+				return level.outOfReach(err, r, "table", fmt.Sprintf("an entry for table %q", r.name))
 			}
 		}
 	}
@@ -66,11 +79,7 @@ func (b *binder) unknownColumn(s *scope, table, column string, at parser.Positio
 			}
 			for _, c := range r.columns {
 				if c.name == column && penalty == 0 {
-					return err.WithHint(
-						"There is a column named %q in table %q, but it cannot be referenced from this part "+
-							"of the query.",
-						column, r.name,
-					)
+					return level.outOfReach(err, r, "column", fmt.Sprintf("a column named %q in table %q", column, r.name))
 				}
 				if c.hidden || penalty > bestDistance {
 					continue

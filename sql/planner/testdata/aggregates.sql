@@ -36,7 +36,7 @@ SELECT array_agg(ARRAY[i, i]) FROM ag WHERE i < 3;
 SELECT array_agg(ARRAY[1]) FROM (VALUES (1), (2)) v WHERE false;
 --> array_agg
 --> NULL
-SELECT json_agg(s ORDER BY i), jsonb_agg(i ORDER BY i), json_object_agg(s, i), jsonb_object_agg(coalesce(s, 'nil'), i ORDER BY i) FROM ag WHERE s IS NOT NULL;
+SELECT json_agg(s ORDER BY i), jsonb_agg(i ORDER BY i), json_object_agg(s, i ORDER BY i), jsonb_object_agg(coalesce(s, 'nil'), i ORDER BY i) FROM ag WHERE s IS NOT NULL;
 --> json_agg | jsonb_agg | json_object_agg | jsonb_object_agg
 --> ["x", "y", "", "x"] | [1, 2, 5, null] | { "x" : 1, "y" : 2, "" : 5, "x" : null } | {"": 5, "x": null, "y": 2}
 SELECT json_object_agg(s, i) FROM ag;

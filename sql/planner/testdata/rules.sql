@@ -1,3 +1,4 @@
+-- PostgreSQL 15
 -- Rules: ALSO and INSTEAD, conditions, command tags, RETURNING, dependencies and the catalogs.
 CREATE TABLE item (id serial PRIMARY KEY, name text NOT NULL DEFAULT 'none', stock int);
 --> CREATE TABLE

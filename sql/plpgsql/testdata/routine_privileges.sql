@@ -1,3 +1,4 @@
+-- PostgreSQL 15
 -- The roles under which user-defined functions are called.
 SET client_min_messages = warning;
 --> SET

@@ -1,3 +1,4 @@
+-- PostgreSQL 15
 -- Event triggers: their definition, the events, and what the functions report about each statement.
 CREATE TABLE seen (n serial, what text);
 --> CREATE TABLE

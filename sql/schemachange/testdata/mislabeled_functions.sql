@@ -1,3 +1,4 @@
+-- PostgreSQL 15
 -- An index survives a function that is marked IMMUTABLE but is not. Its entries keep the values that they were made
 -- with, and UPDATE and DELETE remove them whatever the function returns by then.
 CREATE EXTENSION btree_gist;

@@ -237,23 +237,23 @@ func (f *Format) check(from, hasQuote, hasEscape bool) error {
 	case !f.csv && strings.IndexByte("\\.abcdefghijklmnopqrstuvwxyz0123456789", f.delimiter) >= 0:
 		return pgerror.Newf(pgerror.InvalidParameterValue, "COPY delimiter cannot be \"%s\"", string(f.delimiter))
 	case !f.csv && hasQuote:
-		return unsupported("COPY quote available only in CSV mode")
+		return unsupported("COPY QUOTE requires CSV mode")
 	case f.csv && f.delimiter == f.quote:
 		return pgerror.New(pgerror.InvalidParameterValue, "COPY delimiter and quote must be different")
 	case !f.csv && hasEscape:
-		return unsupported("COPY escape available only in CSV mode")
+		return unsupported("COPY ESCAPE requires CSV mode")
 	case !f.csv && (f.forceQuoteAll || f.forceQuote != nil):
-		return unsupported("COPY force quote available only in CSV mode")
+		return unsupported("COPY FORCE_QUOTE requires CSV mode")
 	case (f.forceQuoteAll || f.forceQuote != nil) && from:
-		return unsupported("COPY force quote only available using COPY TO")
+		return unsupported("COPY FORCE_QUOTE cannot be used with COPY FROM")
 	case !f.csv && (f.forceNotNullAll || f.forceNotNull != nil):
-		return unsupported("COPY force not null available only in CSV mode")
+		return unsupported("COPY FORCE_NOT_NULL requires CSV mode")
 	case (f.forceNotNullAll || f.forceNotNull != nil) && !from:
-		return unsupported("COPY force not null only available using COPY FROM")
+		return pgerror.New(pgerror.InvalidParameterValue, "COPY FORCE_NOT_NULL cannot be used with COPY TO")
 	case !f.csv && (f.forceNullAll || f.forceNull != nil):
-		return unsupported("COPY force null available only in CSV mode")
+		return unsupported("COPY FORCE_NULL requires CSV mode")
 	case (f.forceNullAll || f.forceNull != nil) && !from:
-		return unsupported("COPY force null only available using COPY FROM")
+		return pgerror.New(pgerror.InvalidParameterValue, "COPY FORCE_NULL cannot be used with COPY TO")
 	case f.binary && f.skipsInvalid:
 		return pgerror.New(pgerror.Syntax, "only ON_ERROR STOP is allowed in BINARY mode")
 	case f.rejectLimit > 0 && !f.skipsInvalid:

@@ -138,7 +138,8 @@ func (p *Parameter) readInteger(text string) (string, error) {
 			unit = " " + p.Unit
 		}
 		return "", pgerror.Newf(pgerror.InvalidParameterValue,
-			"%d%s is outside the valid range for parameter \"%s\" (%s .. %s)", n, unit, p.Name, p.minimum, p.maximum)
+			"%d%s is outside the valid range for parameter \"%s\" (%s .. %s)", n, unit, p.Name, p.minimum+unit,
+			p.maximum+unit)
 	}
 	return formatUnits(n, p.Unit), nil
 }

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -229,11 +230,13 @@ func installHooks() {
 	})
 	apply("TimeZone", func(v *Values, value string) { _, v.Location, _ = loadZone(value) })
 	read("application_name", func(text string) (string, error) {
-		// As in PostgreSQL, each byte that is not printable ASCII becomes a question mark.
-		b := []byte(text)
-		for i, c := range b {
+		// As in PostgreSQL, each byte that is not printable ASCII is escaped.
+		var b []byte
+		for _, c := range []byte(text) {
 			if c < 32 || c > 126 {
-				b[i] = '?'
+				b = fmt.Appendf(b, `\x%02x`, c)
+			} else {
+				b = append(b, c)
 			}
 		}
 		return types.TruncateName(string(b)), nil

@@ -43,7 +43,8 @@ func checkReplication(ctx context.Context, s feature.Session, x *catalog.Transac
 		return nil, err
 	case !MayReplicate(role):
 		return nil,
-			pgerror.New(pgerror.InsufficientPrivilege, "must be superuser or replication role to use replication slots")
+			pgerror.New(pgerror.InsufficientPrivilege, "permission denied to use replication slots").
+				WithDetail("Only roles with the REPLICATION attribute may use replication slots.")
 	case x.CurrentDatabase() == nil:
 		return nil, pgerror.Newf(pgerror.InvalidCatalogName, "database %q does not exist", s.CurrentDatabase())
 	}

@@ -183,8 +183,10 @@ func (c *jsonObjectCollection) Add(ctx *types.Context, a []types.Datum) (err err
 		c.b = append(c.b, ", "...)
 	}
 	if a[0].Null {
-		message := "field name must not be null"
-		return pgerror.New(pgerror.InvalidParameterValue, message)
+		if c.binary {
+			return pgerror.New(pgerror.InvalidParameterValue, "field name must not be null")
+		}
+		return pgerror.New(pgerror.NullValueNotAllowed, "null value not allowed for object key")
 	}
 	keyStart := len(c.b)
 	c.b, err = jsonKey(c.b, ctx, c.key, a[0])

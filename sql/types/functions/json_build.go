@@ -259,8 +259,7 @@ func buildObject(
 			b = append(b, ", "...)
 		}
 		if values[i].Null {
-			e := pgerror.Newf(pgerror.InvalidParameterValue, "argument %d cannot be null", i+1).
-				WithHint("Object keys should be text.")
+			e := pgerror.New(pgerror.NullValueNotAllowed, "null value not allowed for object key")
 			if binary {
 				e = pgerror.Newf(pgerror.InvalidParameterValue, "argument %d: key must not be null", i+1)
 			}

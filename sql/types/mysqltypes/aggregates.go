@@ -2,6 +2,7 @@ package mysqltypes
 
 import (
 	"math"
+	"strconv"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -42,6 +43,7 @@ var aggregates = []aggregate{
 		plain,
 	},
 	{"group_concat", "ss*", aString, func() state { return &concatenation{} }, plain},
+	{DistinctConcatenation, "ss*", aString, func() state { return &distinctConcatenation{} }, plain},
 	{"json_arrayagg", "s", aJSON, func() state { return &collection{all: document{Kind: types.JSONArray}} }, seesNulls},
 	{
 		"json_objectagg", "ss", aJSON, func() state { return &collection{all: document{Kind: types.JSONObject}} },
@@ -93,6 +95,36 @@ type bitsState struct {
 func (s *bitsState) add(c *call)             { s.bits = s.combine(s.bits, c.castInteger(0)) }
 func (s *bitsState) value(*call) types.Datum { return unsigned(s.bits) }
 func (s *bitsState) sizeBytes() int64        { return 0 }
+
+// DistinctConcatenation is the name, without Prefix, of GROUP_CONCAT(DISTINCT …) for rows that are sorted by something
+// other than its arguments, so that equal values need not be adjacent.
+const DistinctConcatenation = "group_concat_distinct"
+
+type distinctConcatenation struct {
+	concatenation
+	seen      map[string]bool
+	seenBytes int
+}
+
+func (s *distinctConcatenation) add(c *call) {
+	var key []byte
+	for i := range len(c.values) - 1 {
+		key = strconv.AppendQuote(key, c.types[i].SortKey(c.text(i)))
+	}
+	if s.full || s.seen[string(key)] {
+		return
+	}
+	if s.seen == nil {
+		s.seen = map[string]bool{}
+	}
+	const entryBytes = 48
+	s.seen[string(key)], s.seenBytes = true, s.seenBytes+len(key)+entryBytes
+	s.concatenation.add(c)
+}
+
+func (s *distinctConcatenation) sizeBytes() int64 {
+	return s.concatenation.sizeBytes() + int64(s.seenBytes)
+}
 
 // concatenation implements GROUP_CONCAT, whose last argument is the separator.
 type concatenation struct {

@@ -18,6 +18,9 @@ type Column struct {
 func (n *Node) Table(
 	limiter limit.Limiter, rowPath string, columns []Column, namespaces map[string]string,
 ) (rows [][]*string, err error) {
+	if rowPath == "" {
+		return nil, pgerror.New(pgerror.DataException, "row path filter must not be empty string")
+	}
 	q := &query{limiter: limiter, root: n}
 	defer q.finish(&err)
 	paths := make([]expression, len(columns))

@@ -129,7 +129,6 @@ func TestMigrate(t *testing.T) {
 	m.expect(false, "no migration into this database", "--cutover")
 	m.expect(false, "\n  public.notes\n")
 	m.expect(false, "pg_dump is needed", full, "--pg-dump=absent")
-	m.expect(false, "--roles-only", full)
 	source.expect(leftovers+" UNION ALL SELECT relname FROM pg_class WHERE relreplident = 'f'", "")
 
 	aborted := migration{t, m.from, admin.create(t, "aborted").url}
@@ -137,7 +136,6 @@ func TestMigrate(t *testing.T) {
 	aborted.expect(true, "has ended", "--abort")
 	source.expect(leftovers, "")
 
-	admin.query("CREATE ROLE app")
 	m.expect(true, "unlogged tables are not migrated: public.cache")
 	source.query("INSERT INTO orders (item) VALUES (2); UPDATE notes SET body = 'b'")
 	m.expect(true, "Ready to cut over")
@@ -198,4 +196,23 @@ func TestMigrateStopsAtPermanentError(t *testing.T) {
 	m.expect(false, "Remove the cause and run this command again", "--cutover")
 	target.query("ALTER TABLE t DROP CONSTRAINT two")
 	m.expect(true, "is now READ COMMITTED, as on PostgreSQL", "--cutover")
+}
+
+// TestMigrateLocaleAndRoles checks that the command creates what the target lacks, and that rows keep their order.
+func TestMigrateLocaleAndRoles(t *testing.T) {
+	server, admin := connect(t, startPostgres(t).URL), connect(t, cluster.StartSingle(t, t.TempDir()).URL())
+	server.query("CREATE DATABASE words TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-US'")
+	source := connect(t, server.url+"&dbname=words")
+	source.query(`CREATE ROLE readers; CREATE ROLE ann LOGIN IN ROLE readers; CREATE ROLE bob NOINHERIT IN ROLE readers;
+		CREATE TABLE words (w text PRIMARY KEY) PARTITION BY RANGE (w);
+		CREATE TABLE low PARTITION OF words FOR VALUES FROM ('a') TO ('M'); CREATE TABLE high PARTITION OF words DEFAULT;
+		INSERT INTO words VALUES ('a'), ('B'), ('é'), ('n'), ('Z'); GRANT SELECT ON words TO readers`)
+	migration{t, source.url, admin.url}.expect(false, "--change-locale")
+	m := migration{t, source.url, admin.url + "&dbname=words"}
+	m.expect(true, "Created the database words")
+	m.expect(true, "", "--cutover")
+	target := connect(t, m.to)
+	target.expect("SELECT string_agg(w, '' ORDER BY w) FROM words", "aBénZ")
+	target.expect(`SELECT has_table_privilege('ann', 'words', 'SELECT') AND pg_has_role('bob', 'readers', 'SET')
+		AND NOT has_table_privilege('bob', 'words', 'SELECT')`, "t")
 }

@@ -318,8 +318,8 @@ func copies(t *testing.T, p pair) {
 		FROM pg_subscription s JOIN pg_database d ON d.oid = subdbid WHERE datname = current_database()`
 	admin := connect(t, p.node.URL())
 	restored := admin.create(t, "dumped")
-	script := fmt.Sprintf("%s '%s' | %s -Xq -v ON_ERROR_STOP=1 '%s'", postgres.Program("pg_dump"), p.target.url,
-		postgres.Program("psql"), restored.url)
+	script := fmt.Sprintf("%s '%s' | %s -Xq -v ON_ERROR_STOP=1 '%s'", postgres.Program("pg_dump"),
+		postgres.Reporting(postgres.Major, p.target.url), postgres.Program("psql"), restored.url)
 	out, err := exec.CommandContext(t.Context(), "bash", "-o", "pipefail", "-c", script).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)

@@ -18,12 +18,15 @@ func runPsqlFile(t *testing.T, path string) {
 		t.Skip("this script needs psql 15, which `make deps` installs")
 	}
 	stored := strings.TrimSuffix(path, ".psql") + ".out"
+	script, err := os.ReadFile(path)
+	must(t, err)
+	server := versionOf(string(script), "15")
 	if *record {
-		must(t, os.WriteFile(stored, []byte(Psql(t, startPostgres(t, "15"), path)), 0o644))
+		must(t, os.WriteFile(stored, []byte(Psql(t, startPostgres(t, server), path)), 0o644))
 	}
 	want, err := os.ReadFile(stored)
 	must(t, err)
-	compare(t, string(want), Psql(t, startCairn(t, "15"), path))
+	compare(t, string(want), Psql(t, startCairn(t, server), path))
 }
 
 // Psql runs a script in the database with a URL, and returns what psql prints.

@@ -14,6 +14,7 @@
 // "-- Database: LOCALE 'en_US.UTF-8'", the script runs in a new database with those options.
 //
 // A script that needs other commands, such as \d, is named NAME.psql. It runs in psql, whose output is in NAME.out.
+// Because that is Debian's psql 15, such a script is recorded from 15 unless it names another version.
 package sqlscript
 
 import (
@@ -55,15 +56,16 @@ func runFile(t *testing.T, path string) {
 	content, err := os.ReadFile(path)
 	must(t, err)
 	script := string(content)
+	version := versionOf(script, "17")
 	if *record {
 		start := startPostgres
 		if strings.Contains("\n"+script, "\n-- Cairn only\n") {
 			start = startCairn
 		}
-		script = withOutput(t, inDatabase(t, start(t, versionOf(script)), script), script)
+		script = withOutput(t, inDatabase(t, start(t, version), script), script)
 		must(t, os.WriteFile(path, []byte(script), 0o644))
 	}
-	compare(t, script, withOutput(t, inDatabase(t, startCairn(t, versionOf(script)), script), script))
+	compare(t, script, withOutput(t, inDatabase(t, startCairn(t, version), script), script))
 }
 
 var databaseLine = regexp.MustCompile(`(?m)^-- Database: (.*)$`)
@@ -103,10 +105,10 @@ func startCairn(t *testing.T, version string) (url string) {
 var versionLine = regexp.MustCompile(`(?m)^-- PostgreSQL (\d+)$`)
 
 // versionOf returns the version of PostgreSQL whose output a script has.
-func versionOf(script string) string {
+func versionOf(script, otherwise string) string {
 	line := versionLine.FindStringSubmatch(script)
 	if line == nil {
-		return "17"
+		return otherwise
 	}
 	return line[1]
 }

@@ -48,6 +48,7 @@ func (s *session) setUp(locale string) error {
 		s.exec("CREATE DATABASE collated TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE '" + locale + "'")
 		s.close()
 		s.url += "&dbname=collated"
+		s.begin()
 	}
 	s.exec("SET search_path = public; " + oracle.SampleDefinitions + ";\n" + commonDefinitions)
 	s.exec("RESET search_path; CREATE ROLE " + role)

@@ -1,3 +1,4 @@
+-- PostgreSQL 15
 -- The functions of tablefunc and fuzzystrmatch.
 CREATE EXTENSION tablefunc;
 --> CREATE EXTENSION

@@ -1,3 +1,4 @@
+-- PostgreSQL 15
 -- Functions and views that once answered with nothing, or with a constant, whatever the state was.
 CREATE EXTENSION tablefunc;
 --> CREATE EXTENSION

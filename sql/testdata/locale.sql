@@ -1,0 +1,124 @@
+-- Database: LOCALE 'en_US.UTF-8'
+-- The default collation of a database applies to every string that has no other.
+\set VERBOSITY terse
+CREATE TABLE words (w text PRIMARY KEY, v varchar(20), c char(12), bytes text COLLATE "C", list text[]);
+--> CREATE TABLE
+INSERT INTO words SELECT w, w, w, w, ARRAY[w] FROM unnest('{a,A,ab,a b,a-c,B,b,Éclair,eclair,zoo,Zebra,_x,10,9,Я,ß}'::text[]) w;
+--> INSERT 0 16
+SELECT string_agg(w, ' ' ORDER BY w) AS text, string_agg(w, ' ' ORDER BY bytes) AS bytes FROM words;
+--> text | bytes
+--> 10 9 a A a b ab a-c b B eclair Éclair ß _x Zebra zoo Я | 10 9 A B Zebra _x a a b a-c ab b eclair zoo Éclair ß Я
+SELECT string_agg(w, ' ' ORDER BY v DESC) AS varchar, string_agg(w, ' ' ORDER BY c) AS char FROM words;
+--> varchar | char
+--> Я zoo Zebra _x ß Éclair eclair B b a-c ab a b A a 9 10 | 10 9 a A a b ab a-c b B eclair Éclair ß _x Zebra zoo Я
+SELECT string_agg(w, ' ' ORDER BY list) AS arrays, string_agg(w, ' ' ORDER BY (1, w)) AS rows FROM words;
+--> arrays | rows
+--> 10 9 a A a b ab a-c b B eclair Éclair ß _x Zebra zoo Я | 10 9 a A a b ab a-c b B eclair Éclair ß _x Zebra zoo Я
+SELECT min(w), max(v), min(list), count(*) FILTER (WHERE w < 'B') FROM words;
+--> min | max | min | count
+--> 10 | Я | {10} | 8
+SELECT 'a' < 'B', 'a' < 'B' COLLATE "C", 'a'::name < 'B', chr(97) < chr(66), greatest('a', 'B'), true::text < 'U';
+--> ?column? | ?column? | ?column? | ?column? | greatest | ?column?
+--> t | f | f | t | B | t
+SELECT x FROM (VALUES ('B'), ('a')) v (x) UNION SELECT 'C' ORDER BY 1;
+--> x
+--> a
+--> B
+--> C
+SELECT key FROM jsonb_each_text('{"B": 1, "a": 2}') ORDER BY 1;
+--> key
+--> a
+--> B
+SELECT upper('éßя'), lower('ÉЯ'), initcap('élan vital'), upper('é' COLLATE "C");
+--> upper | lower | initcap | upper
+--> ÉßЯ | éя | Élan Vital | é
+SELECT 'É' ILIKE 'é', 'É' ~* 'é', 'é' ~ '^[[:alpha:]]$', 'é' ~ '\w', 'É' COLLATE "C" ILIKE 'é';
+--> ?column? | ?column? | ?column? | ?column? | ?column?
+--> t | t | t | t | f
+
+-- Indexes.
+CREATE INDEX ON words (v DESC);
+--> CREATE INDEX
+CREATE INDEX ON words (lower(v) text_pattern_ops);
+--> CREATE INDEX
+CREATE UNIQUE INDEX in_bytes ON words (v COLLATE "C");
+--> CREATE INDEX
+SET enable_seqscan = off;
+--> SET
+SELECT w FROM words WHERE w BETWEEN 'a' AND 'b' ORDER BY w;
+--> w
+--> a
+--> A
+--> a b
+--> ab
+--> a-c
+--> b
+SELECT v FROM words WHERE v LIKE 'a%' ORDER BY v DESC;
+--> v
+--> a-c
+--> ab
+--> a b
+--> a
+SELECT v FROM words WHERE lower(v) LIKE 'é%';
+--> v
+--> Éclair
+SELECT v FROM words WHERE v COLLATE "C" < 'B' ORDER BY v COLLATE "C";
+--> v
+--> 10
+--> 9
+--> A
+SELECT count(*) FROM words a JOIN words b ON a.w = b.bytes;
+--> count
+--> 16
+RESET enable_seqscan;
+--> RESET
+INSERT INTO words (w, v) VALUES ('new', 'a') ON CONFLICT (v) DO NOTHING;
+--> INSERT 0 0
+INSERT INTO words (w, v) VALUES ('new', 'a') ON CONFLICT (v COLLATE "C") DO NOTHING;
+--> INSERT 0 0
+INSERT INTO words (w) VALUES ('a') ON CONFLICT (w COLLATE "C") DO NOTHING;
+--> ERROR 42P10: there is no unique or exclusion constraint matching the ON CONFLICT specification
+SELECT indkey, indexprs IS NULL, pg_get_indexdef(indexrelid) FROM pg_index WHERE indexrelid = 'in_bytes'::regclass;
+--> indkey | ?column? | pg_get_indexdef
+--> 2 | t | CREATE UNIQUE INDEX in_bytes ON public.words USING btree (v COLLATE "C")
+
+-- Partitions, constraints and stored expressions.
+CREATE TABLE parts (w text CHECK (w < 'ZZ'), u text GENERATED ALWAYS AS (upper(w)) STORED) PARTITION BY RANGE (w);
+--> CREATE TABLE
+CREATE TABLE low PARTITION OF parts FOR VALUES FROM ('a') TO ('M');
+--> CREATE TABLE
+CREATE TABLE high PARTITION OF parts FOR VALUES FROM ('M') TO (MAXVALUE);
+--> CREATE TABLE
+INSERT INTO parts VALUES ('B'), ('é'), ('n'), ('Z');
+--> INSERT 0 4
+SELECT tableoid::regclass, * FROM parts WHERE w > 'b' ORDER BY w;
+--> tableoid | w | u
+--> low | B | B
+--> low | é | É
+--> high | n | N
+--> high | Z | Z
+SELECT w FROM parts WHERE w COLLATE "C" > 'Z' ORDER BY w;
+--> w
+--> é
+--> n
+CREATE FUNCTION precedes(a text, b text) RETURNS bool LANGUAGE plpgsql AS 'DECLARE x text := a; BEGIN RETURN x < b; END';
+--> CREATE FUNCTION
+SELECT precedes('a', 'B'), precedes('a', 'B' COLLATE "C");
+--> precedes | precedes
+--> t | f
+PREPARE precedes(text, text) AS SELECT $1 < $2;
+--> PREPARE
+EXECUTE precedes('a', 'B');
+--> ?column?
+--> t
+CREATE TYPE span AS RANGE (SUBTYPE = text);
+--> CREATE TYPE
+SELECT span('a', 'C') @> 'B'::text;
+--> ?column?
+--> t
+SELECT datlocprovider, datcollate, datctype, datcollversion = pg_database_collation_actual_version(oid)
+FROM pg_database WHERE datname = current_database();
+--> datlocprovider | datcollate | datctype | ?column?
+--> c | en_US.UTF-8 | en_US.UTF-8 | t
+CREATE DATABASE nowhere TEMPLATE template0 LOCALE 'xx_NOWHERE';
+--> ERROR 42809: invalid LC_COLLATE locale name: "xx_NOWHERE"
