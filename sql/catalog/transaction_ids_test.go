@@ -30,7 +30,8 @@ func TestTransactionIDs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		counter := &slowCounter{}
 		counter.value.Store(1<<32 - 70_000) // The IDs pass the wraparound of xid.
-		busy, quiet := catalog.NewTransactionIDs(counter, hlc.Timestamp{}), catalog.NewTransactionIDs(counter, hlc.Timestamp{})
+		busy := catalog.NewTransactionIDs(counter, hlc.Timestamp{})
+		quiet := catalog.NewTransactionIDs(counter, hlc.Timestamp{})
 		defer busy.Close()
 		defer quiet.Close()
 		seen := map[uint64]bool{}

@@ -176,7 +176,8 @@ func (env *Env) setDomainNotNull(ctx context.Context, t *catalog.Type, name stri
 	}
 	return env.checkDomainColumns(ctx, t, func(table *catalog.Table, c *catalog.Column, d types.Datum) error {
 		if d.Null {
-			return pgerror.Newf(pgerror.NotNullViolation, "column %q of table %q contains null values", c.Name, table.Name)
+			return pgerror.Newf(pgerror.NotNullViolation, "column %q of table %q contains null values",
+				c.Name, table.Name)
 		}
 		return nil
 	})

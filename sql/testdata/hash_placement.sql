@@ -103,15 +103,15 @@ SELECT placement(format('%s COLLATE level%s', type, level), '', 'y', 'Y', 'Émil
     repeat('ab', 60) || 'Çñ', repeat('a', 33), repeat('a', 34))
   FROM generate_series(1, 3) level, unnest('{text,bpchar}'::text[]) type ORDER BY level, type;
 --> placement
---> bpchar COLLATE level1: h5 h5 h5 h1 h3 h0 h1 h5
---> text COLLATE level1: h5 h5 h5 h1 h3 h0 h1 h5
---> bpchar COLLATE level2: h3 h1 h1 h5 h1 h4 h0 h1
---> text COLLATE level2: h3 h1 h1 h5 h1 h4 h0 h1
---> bpchar COLLATE level3: h3 h1 h3 h1 h3 h5 h2 h5
---> text COLLATE level3: h3 h1 h3 h1 h3 h5 h2 h5
+--> bpchar COLLATE level1: h5 h5 h5 h4 h3 h5 h4 h4
+--> text COLLATE level1: h5 h5 h5 h4 h3 h5 h4 h4
+--> bpchar COLLATE level2: h3 h0 h0 h3 h0 h4 h0 h1
+--> text COLLATE level2: h3 h0 h0 h3 h0 h4 h0 h1
+--> bpchar COLLATE level3: h3 h0 h2 h6 h6 h5 h2 h3
+--> text COLLATE level3: h3 h0 h2 h6 h6 h5 h2 h3
 SELECT placement('text COLLATE level2', VARIADIC array_agg(chr(i))) FROM generate_series(32, 126) i;
 --> placement
---> text COLLATE level2: h5 h0 h6 h0 h5 h4 h2 h2 h1 h3 h6 h6 h1 h5 h6 h2 h2 h4 h1 h5 h2 h2 h3 h1 h6 h4 h2 h2 h1 h1 h4 h3 h5 h4 h6 h1 h5 h5 h0 h3 h1 h1 h0 h0 h2 h5 h5 h5 h5 h5 h6 h6 h3 h0 h4 h6 h6 h1 h6 h1 h2 h5 h2 h1 h6 h4 h6 h1 h5 h5 h0 h3 h1 h1 h0 h0 h2 h5 h5 h5 h5 h5 h6 h6 h3 h0 h4 h6 h6 h1 h6 h0 h6 h3 h2
+--> text COLLATE level2: h5 h0 h1 h6 h2 h4 h4 h5 h1 h2 h0 h6 h1 h5 h6 h2 h5 h0 h4 h0 h1 h1 h2 h1 h3 h1 h2 h2 h4 h4 h3 h3 h0 h4 h0 h2 h6 h2 h4 h3 h5 h0 h1 h1 h1 h5 h4 h6 h2 h5 h5 h0 h3 h5 h5 h6 h2 h0 h6 h4 h0 h4 h2 h1 h6 h4 h0 h2 h6 h2 h4 h3 h5 h0 h1 h1 h1 h5 h4 h6 h2 h5 h5 h0 h3 h5 h5 h6 h2 h0 h6 h2 h5 h6 h0
 SELECT placement('varchar(5)', '', 'a', 'a ');
 --> placement
 --> varchar(5): h1 h3 h2

@@ -35,19 +35,19 @@ RESET ROLE;
 INSERT INTO orders VALUES ('INSERT INTO excluding VALUES (1)');
 --> INSERT 0 1
 REFRESH MATERIALIZED VIEW obeying;
---> ERROR 42P01 at 13: relation "excluding" does not exist
+--> REFRESH MATERIALIZED VIEW
 REFRESH MATERIALIZED VIEW obeying;
---> ERROR 42P01 at 13: relation "excluding" does not exist
+--> ERROR 42501: cannot fire deferred trigger within security-restricted operation
 UPDATE orders SET statement = 'INSERT INTO unique_later VALUES (1)';
 --> UPDATE 1
 REFRESH MATERIALIZED VIEW obeying;
---> ERROR 42P01 at 13: relation "unique_later" does not exist
+--> REFRESH MATERIALIZED VIEW
 REFRESH MATERIALIZED VIEW obeying;
---> ERROR 42P01 at 13: relation "unique_later" does not exist
+--> ERROR 42501: cannot fire deferred trigger within security-restricted operation
 UPDATE orders SET statement = 'INSERT INTO referencing VALUES (1)';
 --> UPDATE 1
 REFRESH MATERIALIZED VIEW obeying;
---> ERROR 42P01 at 13: relation "referencing" does not exist
+--> ERROR 42501: cannot fire deferred trigger within security-restricted operation
 SELECT obey_as_owner('INSERT INTO excluding VALUES (2)');
 --> obey_as_owner
 --> 1
@@ -62,7 +62,7 @@ EXECUTE forget;
 UPDATE orders SET statement = 'EXECUTE forget';
 --> UPDATE 1
 REFRESH MATERIALIZED VIEW obeying;
---> ERROR 42P01 at 31: relation "secrets" does not exist
+--> ERROR 42501: permission denied for table secrets
 SELECT obey_as_owner('EXECUTE forget');
 --> ERROR 42501: permission denied for table secrets
 DEALLOCATE forget;

@@ -74,7 +74,8 @@ func parseTransactionID(t *T, text string) (Datum, error) {
 	v, err := strconv.ParseUint(s, 0, 8*int(t.Size))
 	switch {
 	case errors.Is(err, strconv.ErrRange):
-		return DNull, pgerror.Newf(pgerror.NumericValueOutOfRange, "value \"%s\" is out of range for type %s", text, t.Name)
+		return DNull, pgerror.Newf(pgerror.NumericValueOutOfRange, "value \"%s\" is out of range for type %s",
+			text, t.Name)
 	case err != nil || strings.ContainsAny(s, "_oO"):
 		return DNull, invalidInput(t, text)
 	case negative && t.Size == 4:

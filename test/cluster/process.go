@@ -332,8 +332,8 @@ func (n *Node) URL() string {
 	return "postgresql://postgres@" + n.SQL + "/postgres?" + n.tlsParameters()
 }
 
-// OracleURL is like URL for a session that reports the version of the PostgreSQL that tests compare with. The pg_dump of
-// that version needs it too.
+// OracleURL is like URL for a session that reports the version of the PostgreSQL that tests compare with. The pg_dump
+// of that version needs it too.
 func (n *Node) OracleURL() string { return postgres.Reporting(postgres.Major, n.URL()) }
 
 // Connect returns a connection that is closed when the test ends.

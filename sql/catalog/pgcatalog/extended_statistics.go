@@ -184,7 +184,7 @@ type subsetItem struct {
 
 // describeSubsets lists the items of those subsets of the dimensions that have been analyzed. The result is NULL if
 // there is none.
-func (o *statisticsObject) describeSubsets(itemsOf func(g *statistics.Group, positions []int) []subsetItem) types.Datum {
+func (o *statisticsObject) describeSubsets(itemsOf func(*statistics.Group, []int) []subsetItem) types.Datum {
 	var items []subsetItem
 	for _, g := range o.known.Groups {
 		var positions []int
@@ -198,7 +198,9 @@ func (o *statisticsObject) describeSubsets(itemsOf func(g *statistics.Group, pos
 	if items == nil {
 		return types.DNull
 	}
-	slices.SortFunc(items, func(a, b subsetItem) int { return cmp.Or(len(a.key)-len(b.key), slices.Compare(a.key, b.key)) })
+	slices.SortFunc(items, func(a, b subsetItem) int {
+		return cmp.Or(len(a.key)-len(b.key), slices.Compare(a.key, b.key))
+	})
 	var texts []string
 	for _, item := range items {
 		texts = append(texts, item.text)

@@ -61,7 +61,7 @@ type Group struct {
 	// They are collected only if a statistics object (CREATE STATISTICS) requests them.
 	Common [][]types.Datum
 	Shares []float64
-	// Dependencies has, for each column, the share of the rows in which the other columns determine its value. It too is
+	// Dependencies has, for each column, the share of the rows in which the other columns determine its value. It is
 	// collected only on request.
 	Dependencies []float64
 }

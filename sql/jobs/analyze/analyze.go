@@ -276,7 +276,8 @@ func (a *analysis) addStatisticsObject(o *statistics.Options, object *catalog.St
 	if !slices.Contains(object.Kinds, catalog.CommonStatistics) {
 		target = 0
 	}
-	all, dependencies := a.request.Table.DimensionsOf(object), slices.Contains(object.Kinds, catalog.DependencyStatistics)
+	all := a.request.Table.DimensionsOf(object)
+	dependencies := slices.Contains(object.Kinds, catalog.DependencyStatistics)
 	for _, columns := range [][]uint32{all[:len(object.Columns)], all} {
 		addGroup(o, statistics.GroupOptions{Columns: columns, Target: target, Dependencies: dependencies})
 	}

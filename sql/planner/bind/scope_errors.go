@@ -79,7 +79,8 @@ func (b *binder) unknownColumn(s *scope, table, column string, at parser.Positio
 			}
 			for _, c := range r.columns {
 				if c.name == column && penalty == 0 {
-					return level.outOfReach(err, r, "column", fmt.Sprintf("a column named %q in table %q", column, r.name))
+					return level.outOfReach(err, r, "column",
+						fmt.Sprintf("a column named %q in table %q", column, r.name))
 				}
 				if c.hidden || penalty > bestDistance {
 					continue

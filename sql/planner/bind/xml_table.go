@@ -109,7 +109,8 @@ func (x *xmlTableBinder) column(c parser.XMLTableColumn, row plan.ColumnID, path
 		alternatives = append(alternatives, plan.InternalCall("xmltable_missing", 'i', t,
 			[]plan.Scalar{x.Variable(row), textConstant(c.Name)},
 			func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-				return types.DNull, pgerror.Newf(pgerror.NullValueNotAllowed, "null is not allowed in column %q", a[1].S)
+				return types.DNull, pgerror.Newf(pgerror.NullValueNotAllowed, "null is not allowed in column %q",
+					a[1].S)
 			}))
 	}
 	if x.err != nil {

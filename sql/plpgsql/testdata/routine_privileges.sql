@@ -160,11 +160,9 @@ END$$;
 --> NOTICE: refused: DEALLOCATE ALL
 --> NOTICE: refused: LISTEN c
 --> NOTICE: refused: UNLISTEN *
---> ERROR 42P01 at 13: relation "queued" does not exist
---> QUERY: INSERT INTO queued VALUES (1)
---> CONTEXT: PL/pgSQL function plant() line 1 at EXECUTE
---> SQL statement "REFRESH MATERIALIZED VIEW planted"
---> PL/pgSQL function inline_code_block line 10 at SQL statement
+--> NOTICE: refused: INSERT INTO queued VALUES (1)
+--> NOTICE: refused: RESET ROLE
+--> DO
 
 -- Stored expressions and schema changes cannot call a function that the user may not execute.
 CREATE FUNCTION withheld(int) RETURNS int IMMUTABLE SECURITY DEFINER LANGUAGE sql AS 'SELECT 42';

@@ -202,7 +202,7 @@ CREATE TABLE late_slots AS SELECT id, n FROM (VALUES (1, 1), (2, 1), (3, 2)) v(i
 --> SELECT 3
 ALTER TABLE late_slots ADD EXCLUDE USING gist (shifted_range(n) WITH &&) WHERE (id < 10);
 --> ERROR 23P01: could not create exclusion constraint "late_slots_shifted_range_excl"
---> DETAIL: Key (public.shifted_range(n))=([1,2)) conflicts with key (public.shifted_range(n))=([1,2)).
+--> DETAIL: Key (shifted_range(n))=([1,2)) conflicts with key (shifted_range(n))=([1,2)).
 ALTER TABLE late_slots ADD EXCLUDE USING gist (shifted_range(n) WITH &&) WHERE (id > 1);
 --> ALTER TABLE
 

@@ -29,7 +29,8 @@ var versionRanges = func() map[string][2]int {
 		{15, 15}: "lc_collate lc_ctype vacuum_defer_cleanup_age",
 		{16, 17}: `createrole_self_grant debug_logical_replication_streaming debug_parallel_query
 			enable_presorted_aggregate gss_accept_delegation icu_validation_level
-			max_parallel_apply_workers_per_subscription reserved_connections scram_iterations vacuum_buffer_usage_limit`,
+			max_parallel_apply_workers_per_subscription reserved_connections scram_iterations
+			vacuum_buffer_usage_limit`,
 		{17, 17}: `allow_alter_system enable_group_by_reordering event_triggers io_combine_limit summarize_wal
 			sync_replication_slots synchronized_standby_slots transaction_timeout`,
 	} {

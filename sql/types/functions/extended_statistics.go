@@ -12,8 +12,8 @@ func mcvListFields() []*types.T {
 	return []*types.T{types.ArrayTypeOf(types.Text), types.ArrayTypeOf(types.Boolean), frequencies, frequencies}
 }
 
-// EncodeMCVList returns the value of pg_statistic_ext_data.stxdmcv for the four arrays of pg_stats_ext that describe the
-// most common values. It is the text of an array of their texts.
+// EncodeMCVList returns the value of pg_statistic_ext_data.stxdmcv for the four arrays of pg_stats_ext that describe
+// the most common values. It is the text of an array of their texts.
 func EncodeMCVList(arrays []types.Datum) types.Datum {
 	var texts []types.Datum
 	for i, t := range mcvListFields() {

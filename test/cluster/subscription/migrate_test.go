@@ -205,7 +205,8 @@ func TestMigrateLocaleAndRoles(t *testing.T) {
 	source := connect(t, server.url+"&dbname=words")
 	source.query(`CREATE ROLE readers; CREATE ROLE ann LOGIN IN ROLE readers; CREATE ROLE bob NOINHERIT IN ROLE readers;
 		CREATE TABLE words (w text PRIMARY KEY) PARTITION BY RANGE (w);
-		CREATE TABLE low PARTITION OF words FOR VALUES FROM ('a') TO ('M'); CREATE TABLE high PARTITION OF words DEFAULT;
+		CREATE TABLE low PARTITION OF words FOR VALUES FROM ('a') TO ('M');
+		CREATE TABLE high PARTITION OF words DEFAULT;
 		INSERT INTO words VALUES ('a'), ('B'), ('é'), ('n'), ('Z'); GRANT SELECT ON words TO readers`)
 	migration{t, source.url, admin.url}.expect(false, "--change-locale")
 	m := migration{t, source.url, admin.url + "&dbname=words"}

@@ -28,14 +28,15 @@ const (
 	chaptersFile      = "testdata/compatibility/chapters.tsv"
 )
 
-const compatibilityIntroduction = `# Compatibility with PostgreSQL 15
+const compatibilityIntroduction = `# Compatibility with PostgreSQL
 
-This page lists the features of PostgreSQL 15 that Cairn lacks. Using one of them is an error, usually with SQLSTATE
+This page lists the features of PostgreSQL that Cairn lacks. Using one of them is an error, usually with SQLSTATE
 0A000 and the feature's name. [Differences from PostgreSQL](differences.md) lists the features that Cairn supports but
 that behave differently.
 
-This page is generated. A test runs a list of statements on both servers and compares their catalogs of functions,
-operators, types and casts. To update it, run:
+The last two sections cover [later versions](#features-of-postgresql-16-to-18-that-are-missing) and the
+[regression suite](#the-regression-suite-of-postgresql-17). The rest is generated. A test runs a list of statements on
+Cairn and on Debian's PostgreSQL 15, and compares their functions, operators, types and casts. To update it, run:
 
     go test ./test/sql/oracle -run TestCompatibility -rewrite
 
@@ -76,15 +77,21 @@ func TestCompatibility(t *testing.T) {
 	for _, c := range catalogs {
 		writeMissing(&page, c, ", ", "")
 	}
-	now := strings.TrimRight(page.String(), "\n") + "\n"
+	before, err := os.ReadFile(compatibilityPage)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const heading = "## Features of PostgreSQL 16 to 18 that are missing\n"
+	_, handwritten, _ := strings.Cut(string(before), heading)
+	now := page.String() + heading + handwritten
 	if *rewrite {
 		if err := os.WriteFile(compatibilityPage, []byte(now), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		return
 	}
-	if before, err := os.ReadFile(compatibilityPage); err != nil || string(before) != now {
-		t.Errorf("%s is out of date, run this test with -rewrite: %v\n%s", compatibilityPage, err,
+	if string(before) != now {
+		t.Errorf("%s is out of date, run this test with -rewrite:\n%s", compatibilityPage,
 			sqlscript.Diff(t, string(before), now))
 	}
 }

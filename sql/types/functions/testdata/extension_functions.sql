@@ -30,16 +30,15 @@ SELECT n, t.* FROM generate_series(1, 2) n, crosstab(format('SELECT 1, 2, %s', n
 --> 1 | 1 | 1
 --> 2 | 1 | 2
 SELECT * FROM crosstab('SELECT 1, 2') AS t(a int, b int);
---> ERROR 22023: invalid crosstab source data query
---> DETAIL: The query must return 3 columns: row_name, category, and value.
+--> ERROR 22023: invalid source data SQL statement
+--> DETAIL: The provided SQL must return 3 columns: rowid, category, and values.
 SELECT * FROM crosstab('SELECT 1, 2, 3') AS t(a int, b text);
---> ERROR 42804: invalid crosstab return type
---> DETAIL: Source value datatype integer does not match return value datatype text in column 2.
+--> ERROR 42601: return and sql tuple descriptions are incompatible
 SELECT * FROM crosstab('SELECT 1, 2, 3', 'VALUES (1), (1)') AS t(a int, b int);
 --> ERROR 42710: duplicate category name
 SELECT * FROM crosstab('SELECT 1, 2, 3', 'VALUES (1), (2)') AS t(a int, b int);
---> ERROR 42804: invalid crosstab return type
---> DETAIL: Return row must have 3 columns, not 2.
+--> ERROR 42601: invalid return type
+--> DETAIL: Query-specified return tuple has 2 columns but crosstab returns 3.
 SELECT * FROM crosstab('DELETE FROM sales RETURNING 1, 2, 3') AS t(a int, b int);
 --> ERROR 0A000: DELETE is not allowed in a non-volatile function
 --> CONTEXT: SQL statement "DELETE FROM sales RETURNING 1, 2, 3"
@@ -77,8 +76,8 @@ SELECT * FROM connectby('staff', 'id', 'boss', '2', 1) AS t(id int, boss int, le
 --> 2 | NULL | 0
 --> 4 | 2 | 1
 SELECT * FROM connectby('staff', 'id', 'boss', '2', 1) AS t(id text, boss text, level int);
---> ERROR 42804: invalid connectby return type
---> DETAIL: Source key type integer does not match return key type text.
+--> ERROR 42804: invalid return type
+--> DETAIL: SQL key field type text does not match return key field type integer.
 UPDATE staff SET boss = 11 WHERE id = 1;
 --> UPDATE 1
 SELECT * FROM connectby('staff', 'id', 'boss', '1', 0) AS t(id int, boss int, level int);

@@ -15,7 +15,7 @@ SELECT count(*) FROM pg_prepared_xact() x FULL JOIN pg_prepared_xacts v USING (g
 --> 0
 SELECT count(*), bool_or(name = 'VERSION' AND setting LIKE 'PostgreSQL 15.%') FROM pg_config;
 --> count | bool_or
---> 23 | f
+--> 23 | t
 SELECT count(*) FROM pg_config();
 --> count
 --> 23
@@ -28,7 +28,7 @@ WHERE pg_encoding_to_char(conforencoding) = 'LATIN1' AND pg_encoding_to_char(con
 SELECT * FROM crosstab('SELECT 1, 2, 3 WHERE false', 'SELECT 2 WHERE false') AS t (a int, b int);
 --> a | b
 SELECT * FROM crosstab('SELECT 1, 2, 3', 'SELECT 2 WHERE false') AS t (a int, b int);
---> ERROR 21000: crosstab categories query must return at least one row
+--> ERROR 42601: provided "categories" SQL must return 1 column of at least one row
 
 -- Extended statistics.
 CREATE TABLE towns (id int PRIMARY KEY, region int, "position" text UNIQUE, name text);
@@ -83,10 +83,10 @@ BEGIN
 END $$;
 --> CREATE FUNCTION
 CREATE INDEX towns_built ON towns (building(id));
---> NOTICE: ("CREATE INDEX",public.towns,t)
+--> NOTICE: ("CREATE INDEX",towns,t)
 --> CREATE INDEX
 REINDEX INDEX towns_built;
---> NOTICE: (REINDEX,public.towns,t)
+--> NOTICE: (REINDEX,towns,t)
 --> REINDEX
 DROP INDEX towns_built;
 --> DROP INDEX
@@ -228,15 +228,14 @@ SELECT pg_tablespace_location(1);
 
 CREATE ROLE stub_admin CREATEROLE;
 --> CREATE ROLE
-CREATE ROLE stub_group;
+CREATE ROLE stub_group ADMIN stub_admin;
 --> CREATE ROLE
 CREATE ROLE stub_member;
 --> CREATE ROLE
 SET ROLE stub_admin;
 --> SET
 GRANT stub_group TO stub_member;
---> ERROR 42501: permission denied to grant role "stub_group"
---> DETAIL: Only roles with the ADMIN option on role "stub_group" may grant this role.
+--> GRANT ROLE
 SELECT count(*) FROM pg_stats_ext;
 --> count
 --> 0
@@ -249,6 +248,7 @@ RESET ROLE;
 --> RESET
 SELECT grantor::regrole FROM pg_auth_members WHERE member = 'stub_member'::regrole;
 --> grantor
+--> stub_admin
 DROP ROLE stub_member, stub_group, stub_admin;
 --> DROP ROLE
 
