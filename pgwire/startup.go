@@ -220,6 +220,7 @@ func (c *connection) open(r *startupRequest) error {
 	if err := c.server.admit(c, role.Superuser); err != nil {
 		return err
 	}
+	c.writer.send(&pgproto3.AuthenticationOk{}) // libpq accepts no notice of a login trigger before it.
 	s, err := c.server.engine.Connect(sql.ConnectRequest{User: r.user, Database: r.database, Settings: r.settings,
 		ClientAddress: addressOf(c.conn.RemoteAddr()), ServerAddress: addressOf(c.conn.LocalAddr()),
 		TLS: describeTLS(c.conn), Replication: r.replication, SystemUser: c.systemUser(r.method, r.user)}, c)
@@ -228,7 +229,6 @@ func (c *connection) open(r *startupRequest) error {
 	}
 	c.session, c.writer.encoding = s, s.Encoding
 	c.shared.Store(&s)
-	c.writer.send(&pgproto3.AuthenticationOk{})
 	s.Changed(c.writer.parameterStatus)
 	c.writer.send(&pgproto3.BackendKeyData{ProcessID: uint32(s.ProcessID()), SecretKey: uint32(s.Secret())})
 	return nil

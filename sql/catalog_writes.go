@@ -122,18 +122,42 @@ func (w catalogWriter) updateClass(ctx context.Context, e *types.TriggerEvent) e
 	if !ok || t.IsVirtual() {
 		return pgerror.Unsupported("UPDATE of pg_class for anything but a table")
 	}
-	rights, err := w.session.rightsOf(ctx, "")
-	if err != nil {
+	rows, pages := row[fieldIndex(e, "reltuples")].Float(), row[fieldIndex(e, "relpages")].I
+	if rows < 0 || pages < 0 {
+		return pgerror.Unsupported("an unknown size in pg_class")
+	}
+	return w.session.assumeSize(ctx, t, rows, pages)
+}
+
+// AssumeSize implements types.SessionFunctions.
+func (s *sessionFunctions) AssumeSize(
+	ctx context.Context, schema, table string, rows float64, pages int64,
+) (bool, error) {
+	s.ensureTxn()
+	r, err := s.tx.catalog.Relation(ctx, catalog.Name{Schema: schema, Object: table})
+	if r == nil && err == nil { // It may be an index, which has the size of its table.
+		_, err = types.Parse(&s.types, types.Regclass, types.QuoteIdentifier(schema)+"."+types.QuoteIdentifier(table))
+	}
+	t, ok := r.(*catalog.Table)
+	if !ok || t.IsVirtual() {
+		return false, err
+	}
+	return true, s.assumeSize(ctx, t, rows, pages)
+}
+
+func (s *Session) assumeSize(ctx context.Context, t *catalog.Table, rows float64, pages int64) error {
+	x := s.tx.catalog
+	rights, err := s.Rights(ctx)
+	if err == nil && !rights.Owns(x.CurrentDatabase()) {
+		err = rights.Require(t, catalog.MayMaintain)
+	}
+	if err := cmp.Or(err, s.tx.checkWritable("a change of statistics")); err != nil {
 		return err
 	}
-	if !rights.Superuser() {
-		return pgerror.New(pgerror.InsufficientPrivilege, "permission denied for table pg_class")
+	if math.IsNaN(rows) || rows >= math.MaxInt64 {
+		return pgerror.New(pgerror.NumericValueOutOfRange, "reltuples is out of range")
 	}
-	rows, pages := row[fieldIndex(e, "reltuples")].Float(), row[fieldIndex(e, "relpages")].I
-	if math.IsNaN(rows) || rows < 0 || rows >= math.MaxInt64 || pages < 0 {
-		return pgerror.Unsupported("an unknown or infinite size in pg_class")
-	}
-	return x.AssumeSize(ctx, t.ID, rows, float64(pages*pgcatalog.PageBytes))
+	return x.AssumeSize(ctx, t, rows, float64(pages*pgcatalog.PageBytes))
 }
 
 func errNullInCatalog(e *types.TriggerEvent, column int) error {

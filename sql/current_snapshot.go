@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/peer"
@@ -34,9 +35,10 @@ func (s *Session) endTransactionID(delay time.Duration) {
 // CurrentSnapshot implements types.SessionFunctions.
 func (s *sessionFunctions) CurrentSnapshot(ctx context.Context) (*types.Snapshot, error) {
 	s.ensureTxn()
-	err := s.tx.takeCertainSnapshot(ctx)
-	if err != nil {
-		return nil, err
+	if s.tx.kv.CanTakeSnapshot() { // Otherwise the statement has read rows, which the result must describe.
+		if err := s.tx.kv.RemoveUncertainty(ctx); err != nil {
+			return nil, err
+		}
 	}
 	at := s.tx.kv.ReadTimestamp()
 	if s.tx.snapshot != nil && s.tx.snapshot.at == at {
@@ -57,8 +59,7 @@ func (s *sessionFunctions) CurrentSnapshot(ctx context.Context) (*types.Snapshot
 	return &snapshot, nil
 }
 
-// runningTransactions lists the numbers below a floor whose transactions had not ended at its timestamp. It needs an
-// answer from every node, because one that is only cut off may come back with unused numbers.
+// runningTransactions lists the numbers below a floor whose transactions had not ended at its timestamp.
 func (s *Server) runningTransactions(ctx context.Context, floor *peer.Floor) ([]uint64, error) {
 	running, err := s.preparedAt(ctx, floor.At)
 	if err != nil {
@@ -68,28 +69,50 @@ func (s *Server) runningTransactions(ctx context.Context, floor *peer.Floor) ([]
 	if s.config.Topology != nil {
 		nodes = s.config.Topology.Nodes()
 	}
-	asking, cancel := context.WithTimeout(ctx, peer.Timeout)
-	defer cancel()
 	for _, n := range nodes {
 		if n.Membership == "decommissioned" {
 			continue
 		}
-		a, err := s.peers.Ask(asking, n.ID, &peer.Request{Floor: floor})
-		switch {
-		case ctx.Err() != nil:
-			return nil, ctx.Err()
-		case err != nil:
-			return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
-				"could not list the running transactions of node %d", n.ID).WithDetail("%v", err).
-				WithHint("Restart the node, or decommission it.")
-		case !a.Found:
-			return nil, pgerror.Newf(pgerror.SnapshotTooOld,
-				"node %d no longer knows which transactions were running when the snapshot was taken", n.ID).
-				WithHint("Ask for the snapshot at the beginning of the transaction.")
+		own, err := s.runningOn(ctx, n.ID, floor)
+		if err != nil {
+			return nil, err
 		}
-		running = append(running, a.Running...)
+		running = append(running, own...)
 	}
 	return running, nil
+}
+
+// runningOn is runningTransactions for one node. If that does not answer, it waits until the node can be excluded.
+func (s *Server) runningOn(ctx context.Context, node kvpb.NodeID, floor *peer.Floor) ([]uint64, error) {
+	const pause = 250 * time.Millisecond
+	unknown := pgerror.Newf(pgerror.SerializationFailure,
+		"could not find out which transactions were running on node %d when the snapshot was taken", node)
+	for {
+		since, excluded, err := s.config.Catalog.ExcludedSince(ctx, node)
+		switch {
+		case err != nil || excluded && !floor.At.Less(since):
+			return nil, err
+		case excluded:
+			return nil, unknown
+		}
+		asking, cancel := context.WithTimeout(ctx, peer.Timeout)
+		a, err := s.peers.Ask(asking, node, &peer.Request{Floor: floor})
+		cancel()
+		switch {
+		case err == nil && a.Found:
+			return a.Running, nil
+		case err == nil:
+			return nil, unknown
+		}
+		if err := s.config.Catalog.Exclude(ctx, node); err != nil {
+			return nil, err
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
 }
 
 // preparedAt returns the numbers of the transactions that were prepared at a timestamp.

@@ -219,7 +219,8 @@ func (st *sessionSettings) changeDefaults(
 	if n.ToDefault {
 		return old.Without(g.Name), nil
 	}
-	if strings.HasPrefix(g.Name, "transaction_") || g.Name == "seed" || g.Name == "session_authorization" {
+	isMode := strings.HasPrefix(g.Name, "transaction_") && g.Name != "transaction_timeout"
+	if isMode || g.Name == "seed" || g.Name == "session_authorization" {
 		return nil, pgerror.Unsupported("a default for " + g.Name)
 	}
 	text, err := st.valueOf(g, n)

@@ -24,6 +24,7 @@ func TestLoginTriggers(t *testing.T) {
 		{"postgres", "", `CREATE ROLE ann LOGIN; CREATE ROLE banned LOGIN; CREATE TABLE logins (who text);
 			CREATE FUNCTION greet() RETURNS event_trigger LANGUAGE plpgsql SECURITY DEFINER AS $$ BEGIN
 				INSERT INTO logins VALUES (session_user);
+				RAISE NOTICE 'welcome';
 				ASSERT session_user <> 'banned', 'not welcome';
 			END $$;
 			CREATE EVENT TRIGGER greet ON login EXECUTE FUNCTION greet()`, "CREATE EVENT TRIGGER"},

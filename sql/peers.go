@@ -50,7 +50,7 @@ func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 		defer cancel()
 		a.QueueUsage = s.queue.Usage(ctx)
 	}
-	if r.Floor != nil {
+	if r.Floor != nil && s.xids.Rejoin(ctx, s.config.Catalog.RejoinedIn()) == nil {
 		a.Running, a.Found = s.xids.RaiseFloor(r.Floor.ID, r.Floor.At)
 	}
 	if r.Scans {

@@ -149,7 +149,7 @@ func (c *routineCache) find(ctx context.Context, oid types.OID) (*cachedRoutine,
 // collationOf returns the collation that a call's parameters take from its arguments, or nil for the default.
 func collationOf(call *types.RoutineCall) *types.Collation {
 	for _, t := range call.Args {
-		if t.Collation != nil {
+		if t.Collation != nil && t.IsCollatable() {
 			return t.Collation
 		}
 	}

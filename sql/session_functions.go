@@ -133,7 +133,7 @@ func (s *sessionFunctions) CurrentQuery() string { return s.frame.query }
 // TransactionID implements types.SessionFunctions.
 func (s *sessionFunctions) TransactionID(ctx context.Context) (_ uint64, err error) {
 	if s.ensureTxn(); s.tx.xid == 0 {
-		s.tx.xid, err = s.server.xids.Next(ctx)
+		s.tx.xid, err = s.tx.catalog.Number(ctx, s.server.xids)
 		s.activity.xid.Store(uint32(s.tx.xid))
 	}
 	return s.tx.xid, err

@@ -56,7 +56,7 @@ func (m *migration) copyRoles(ctx context.Context) error {
 		return err
 	}
 	m.say("Creating the roles %s.", strings.Join(created, ", "))
-	return m.copyMemberships(ctx, created)
+	return m.copyMemberships(ctx, created, existing)
 }
 
 func (m *migration) createRole(ctx context.Context, r role) error {
@@ -81,7 +81,7 @@ func (m *migration) createRole(ctx context.Context, r role) error {
 
 // copyMemberships copies the memberships of new roles and in new roles. Before PostgreSQL 16, a membership has no
 // options but ADMIN, and its grantor has no meaning.
-func (m *migration) copyMemberships(ctx context.Context, created []string) error {
+func (m *migration) copyMemberships(ctx context.Context, created, existing []string) error {
 	pending, err := collect(ctx, m.source, pgx.RowToStructByPos[membership], `
 		SELECT r.rolname, u.rolname,
 			CASE WHEN j ? 'set_option' AND grantor <> 10 THEN pg_get_userbyid(grantor) ELSE '' END,
@@ -89,6 +89,13 @@ func (m *migration) copyMemberships(ctx context.Context, created []string) error
 				coalesce(j->>'inherit_option', u.rolinherit::text), coalesce(j->>'set_option', 'true')), admin_option
 		FROM pg_auth_members a JOIN pg_roles r ON r.oid = roleid JOIN pg_roles u ON u.oid = member, to_jsonb(a) j
 		WHERE r.rolname = ANY ($1) OR u.rolname = ANY ($1) ORDER BY 3, 1, 2`, created)
+	pending = slices.DeleteFunc(pending, func(g membership) bool {
+		missing := strings.HasPrefix(g.Role, "pg_") && !slices.Contains(existing, g.Role)
+		if missing {
+			m.say("Warning: Cairn has no role %s, of which %s is a member.", g.Role, g.Member)
+		}
+		return missing
+	})
 	admins := map[[2]string]bool{}
 	for len(pending) > 0 && err == nil {
 		// A grantor must get the admin option first. If it never does, the superuser takes its place.
@@ -104,6 +111,28 @@ func (m *migration) copyMemberships(ctx context.Context, created []string) error
 		}
 		_, err = m.target.Exec(ctx, g.Statement)
 		pending = slices.Delete(pending, i, i+1)
+	}
+	return err
+}
+
+// copyDatabasePrivileges gives the target the owner and the privileges of the source, which a dump of the schema lacks.
+func (m *migration) copyDatabasePrivileges(ctx context.Context) error {
+	var name string
+	if err := m.target.QueryRow(ctx, "SELECT current_database()").Scan(&name); err != nil {
+		return err
+	}
+	statements, err := collect(ctx, m.source, pgx.RowTo[string], `
+		SELECT statement FROM pg_database, LATERAL (
+			SELECT 1, format('ALTER DATABASE %I OWNER TO %s', $1::text, datdba::regrole)
+			UNION ALL SELECT 2, format('REVOKE ALL ON DATABASE %I FROM PUBLIC, %s', $1, datdba::regrole)
+			WHERE datacl IS NOT NULL
+			UNION ALL SELECT 3, format('GRANT %s ON DATABASE %I TO %s %s', privilege_type, $1,
+				CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END,
+				CASE WHEN is_grantable THEN 'WITH GRANT OPTION' END)
+			FROM aclexplode(datacl)) steps (step, statement)
+		WHERE datname = current_database() ORDER BY step`, name)
+	if err == nil {
+		_, err = m.target.Exec(ctx, strings.Join(statements, ";"))
 	}
 	return err
 }

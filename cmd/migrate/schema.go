@@ -176,6 +176,9 @@ func (m *migration) begin(ctx context.Context) (err error) {
 	if !m.NoOwner && !m.SkipSchema {
 		err = m.copyRoles(ctx)
 	}
+	if err == nil && !m.NoOwner && !m.SkipSchema {
+		err = m.copyDatabasePrivileges(ctx)
+	}
 	if err != nil {
 		return fmt.Errorf("copying the roles: %w\nCreate them yourself, or pass --no-owner", err)
 	}

@@ -84,7 +84,11 @@ func (m *Manager) renew(ctx context.Context, force bool) error {
 	if err != nil {
 		return err
 	}
-	afterGap := m.expiration.Load() <= m.now()
+	afterGap := m.expiration.Load() <= m.now() || m.wasExcluded
+	if m.wasExcluded {
+		m.rejoinedIn.Store(m.term.Load() + 1)
+		m.wasExcluded = false
+	}
 	if afterGap {
 		m.term.Add(1)
 	}
@@ -106,6 +110,9 @@ func (m *Manager) refreshForLease(ctx context.Context, t *txn.Txn) (epoch uint64
 	expiration := hlc.Timestamp{WallTime: m.expiration.Load()}
 	if !t.ReadTimestamp().Less(expiration) {
 		t.SetDeadline(hlc.Timestamp{}, nil)
+		if err := m.endExclusion(ctx, t); err != nil {
+			return 0, err
+		}
 		return m.refreshThrough(ctx, t)
 	}
 	t.SetDeadline(expiration, nil)
@@ -276,28 +283,31 @@ func (m *Manager) awaitLeases(ctx context.Context, epoch uint64, blocks func(lea
 func (m *Manager) leases(ctx context.Context) (rows []lease, err error) {
 	err = m.config.DB.Run(ctx, txn.Options{Name: "schema leases", ReadOnly: true},
 		func(ctx context.Context, t *txn.Txn) error {
-			rows = rows[:0]
-			responses, err := t.Send(ctx, &txn.Batch{
-				Requests: []kvpb.Request{
-					{Kind: kvpb.Scan, Key: keys.LeasePrefix, EndKey: keys.PrefixEnd(keys.LeasePrefix)},
-				},
-			})
-			if err != nil {
-				return err
-			}
-			expired := min(m.now(), t.ReadTimestamp().WallTime) - int64(m.config.DB.Clock().MaxOffset())
-			for _, kv := range responses[0].Rows {
-				var l lease
-				if err := json.Unmarshal(kv.Value, &l); err != nil {
-					return pgerror.Newf(pgerror.DataCorrupted, "the schema lease at %x is damaged: %v", kv.Key, err)
-				}
-				if l.Expiration > expired {
-					rows = append(rows, l)
-				}
-			}
-			return nil
+			rows, err = m.readLeases(ctx, t, keys.LeasePrefix)
+			return err
 		})
 	return rows, err
+}
+
+// readLeases is leases for the keys with a prefix.
+func (m *Manager) readLeases(ctx context.Context, t *txn.Txn, prefix []byte) (rows []lease, _ error) {
+	responses, err := t.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: prefix, EndKey: keys.PrefixEnd(prefix)}},
+	})
+	if err != nil {
+		return nil, err
+	}
+	expired := min(m.now(), t.ReadTimestamp().WallTime) - int64(m.config.DB.Clock().MaxOffset())
+	for _, kv := range responses[0].Rows {
+		var l lease
+		if err := json.Unmarshal(kv.Value, &l); err != nil {
+			return nil, pgerror.Newf(pgerror.DataCorrupted, "the schema lease at %x is damaged: %v", kv.Key, err)
+		}
+		if l.Expiration > expired {
+			rows = append(rows, l)
+		}
+	}
+	return rows, nil
 }
 
 func pauseFor(ctx context.Context, d time.Duration) error {

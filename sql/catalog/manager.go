@@ -57,7 +57,11 @@ type Manager struct {
 	// a gap, that is, after the previous one had expired.
 	expiration atomic.Int64
 	term       atomic.Int64
-	leased     atomic.Uint64 // the schema epoch that this node's stored lease records
+	// rejoinedIn is the term that ended the node's latest exclusion. wasExcluded, which refreshing guards, is set if
+	// the next term will end one.
+	rejoinedIn  atomic.Int64
+	wasExcluded bool
+	leased      atomic.Uint64 // the schema epoch that this node's stored lease records
 	// aloneAt is an epoch after whose commit no other node had a lease. Any later lease has seen that epoch.
 	aloneAt atomic.Uint64
 	// used is set if the cache has been used since poll last checked.

@@ -258,13 +258,25 @@ func (x *Transaction) StoreStatistics(ctx context.Context, id ID, a *Analysis) e
 	return x.storeOwnStatistics(ctx, id, a)
 }
 
-// AssumeSize replaces the size in a table's statistics. Other transactions see it when x commits.
-func (x *Transaction) AssumeSize(ctx context.Context, id ID, rows, bytes float64) error {
-	if err := x.LockTable(ctx, TableUse{ID: id, Mode: ShareUpdateExclusive}); err != nil {
+// AssumeSize replaces the size in a table's statistics, except where an argument is negative. Other transactions see it
+// when x commits.
+func (x *Transaction) AssumeSize(ctx context.Context, t *Table, rows, bytes float64) error {
+	if err := x.LockTable(ctx, TableUse{ID: t.ID, Mode: ShareUpdateExclusive}); err != nil {
 		return err
 	}
+	all, err := x.RowCountersOf(ctx, []*Table{t})
+	old := cmp.Or(all[t.ID], &RowCounters{})
+	if err != nil || rows < 0 && !old.EverAnalyzed() {
+		return err
+	}
+	if rows < 0 {
+		rows = old.Rows
+	}
+	if bytes < 0 {
+		bytes = old.Bytes
+	}
 	size := &statistics.Table{Rows: rows, Width: bytes / max(rows, 1), At: x.manager.now()}
-	return x.storeOwnStatistics(ctx, id, &Analysis{Content: size, assumed: true})
+	return x.storeOwnStatistics(ctx, t.ID, &Analysis{Content: size, assumed: true})
 }
 
 func (x *Transaction) storeOwnStatistics(ctx context.Context, id ID, a *Analysis) error {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -45,6 +46,9 @@ func (x *Transaction) checkTerm() error {
 	term := x.manager.term.Load()
 	if term == x.term {
 		return nil
+	}
+	if x.term < x.manager.RejoinedIn() && x.txn.HasWrites() {
+		return pgerror.New(pgerror.SerializationFailure, "the transaction was aborted while its node was cut off")
 	}
 	current, writes := x.manager.current.Load(), x.txn.HasWrites()
 	for _, h := range x.copyHolds() {

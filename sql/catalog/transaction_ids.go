@@ -3,6 +3,7 @@ package catalog
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
@@ -38,6 +39,8 @@ type TransactionIDs struct {
 	ctx     context.Context
 	cancel  context.CancelFunc
 	running sync.WaitGroup
+	// rejoinedIn is the last term that was passed to Rejoin.
+	rejoinedIn atomic.Int64
 
 	mu sync.Mutex // guards the fields below
 	// current had size numbers when it arrived at the time received.

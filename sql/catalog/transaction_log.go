@@ -16,6 +16,8 @@ import (
 //  1. Ceiling reads xmax from the cluster's counter.
 //  2. Every node calls RaiseFloor, which discards its unused numbers below xmax, and lists those that it has given to
 //     transactions that had not ended at the reader's timestamp.
+//
+// node_exclusion.go deals with the nodes that do not answer.
 
 // maxEndedTransactions is the number of ended transactions that a node remembers.
 const maxEndedTransactions = 1 << 17

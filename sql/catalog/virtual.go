@@ -67,6 +67,8 @@ type VirtualEnv struct {
 type SessionState interface {
 	// Rights returns the rights of the current user.
 	Rights(context.Context) (*Rights, error)
+	// Notice sends a message to the client.
+	Notice(severity, code, message string)
 	// Settings returns the rows of pg_settings.
 	Settings() []Setting
 	// Activity returns the rows of pg_stat_activity from all reachable nodes.

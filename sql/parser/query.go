@@ -47,14 +47,16 @@ const (
 
 // Select is one SELECT without set operations.
 type Select struct {
-	Position   Position
-	With       *With
-	Distinct   bool
-	DistinctOn []Expression
-	Targets    []Target
-	From       []TableExpression
-	Where      Expression
-	GroupBy    []Expression
+	// ReturningOf is the target of a statement, if the query stands for its RETURNING list. It provides old and new.
+	ReturningOf *TableName
+	Position    Position
+	With        *With
+	Distinct    bool
+	DistinctOn  []Expression
+	Targets     []Target
+	From        []TableExpression
+	Where       Expression
+	GroupBy     []Expression
 	// GroupByDistinct is GROUP BY DISTINCT.
 	GroupByDistinct bool
 	Having          Expression

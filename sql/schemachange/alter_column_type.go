@@ -52,7 +52,7 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 			return err
 		}
 		value = b.scalar
-	} else if from.OID != to.OID || from.Typmod != to.Typmod || !from.CollatesLike(to) {
+	} else if from.OID != to.OID || from.Typmod != to.Typmod || from.Collation != to.Collation {
 		cast, ok := types.FindCast(from, to, types.AssignmentCast)
 		if !ok {
 			return pgerror.Newf(pgerror.DatatypeMismatch, "column %q cannot be cast automatically to type %s",
@@ -191,7 +191,7 @@ func sameStored(from, to *types.T) bool {
 		return t.OID == types.Text.OID || t.OID == types.Varchar.OID
 	}
 	switch {
-	case !from.CollatesLike(to):
+	case from.Collation != to.Collation:
 		return false
 	case text(from) && text(to):
 		return to.Typmod < 0 || from.Typmod >= 0 && from.Typmod <= to.Typmod

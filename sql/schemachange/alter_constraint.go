@@ -286,6 +286,11 @@ func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) 
 	if err := a.validateConstraint(name); err != nil || len(a.checksToValidate)+len(a.keysToValidate) == 0 {
 		return err
 	}
+	for _, key := range a.keysToValidate {
+		if err := env.validateInPartitions(ctx, t, key); err != nil {
+			return err
+		}
+	}
 	if t.Expiry() != nil && !env.tx.canUseSeparateTxns(t) { // The statement's own transaction deletes the expired rows.
 		if _, err := env.catalog.LockStatementTables(ctx, nil, []catalog.TableUse{
 			{ID: id, Mode: catalog.RowExclusive},

@@ -108,6 +108,8 @@ func (auth *authorizer) requireAdmin(ctx context.Context, r *catalog.Role, verb 
 	switch {
 	case err != nil || auth.rights.Superuser():
 		return err
+	case r.ID == catalog.DatabaseOwnerRoleID:
+		return errDatabaseOwnerMember()
 	case r.Superuser:
 		return denied.WithDetail(onlySuperusers, verb)
 	case !admin:

@@ -66,7 +66,7 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 		if err := c.env.auth.requireTypeUsage(ctx, old.Type); err != nil {
 			return err
 		}
-		n, err := c.newColumn(old.Name, old.Type, l.Table.Position)
+		n, err := c.newColumn(old.Name, c.env.withDefaultCollation(old.Type), l.Table.Position)
 		if err != nil {
 			return err
 		}

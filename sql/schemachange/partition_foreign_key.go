@@ -72,14 +72,9 @@ func (env *Env) addDerivedKey(ctx context.Context, t *catalog.Table, f *catalog.
 
 // deriveForeignKey creates all copies of a new foreign key of t.
 func (env *Env) deriveForeignKey(ctx context.Context, t *catalog.Table, f catalog.ForeignKey, only bool) error {
-	referenced := env.objects.tableName(ctx, f.ReferencedTable)
-	switch {
-	case t.IsPartitioned() && only:
+	if t.IsPartitioned() && only {
 		return wrongObject("cannot use ONLY for foreign key on partitioned table %q referencing relation %q",
-			t.Name, referenced)
-	case t.IsPartitioned() && f.NotValid:
-		return wrongObject("cannot add NOT VALID foreign key on partitioned table %q referencing relation %q",
-			t.Name, referenced).WithDetail("This feature is not yet supported on partitioned tables.")
+			t.Name, env.objects.tableName(ctx, f.ReferencedTable))
 	}
 	err := env.keyToAllPartitions(ctx, f)
 	for i := 0; err == nil && t.IsPartitioned() && i < len(t.Children); i++ {
@@ -121,7 +116,7 @@ func (env *Env) keyToPartition(ctx context.Context, f catalog.ForeignKey, id cat
 }
 
 // inheritForeignKey attaches a foreign key of a partition to the key f of its parent. If none fits, it creates one and
-// checks the partition's rows.
+// checks the partition's rows, unless f is NOT VALID.
 func (env *Env) inheritForeignKey(ctx context.Context, f catalog.ForeignKey, id catalog.ID) error {
 	tables, err := env.objects.tables(ctx, f.Table, id)
 	if err != nil {
@@ -130,7 +125,7 @@ func (env *Env) inheritForeignKey(ctx context.Context, f catalog.ForeignKey, id 
 	t := tables[1]
 	f.Table, f.Columns = id, t.ColumnsLike(tables[0], f.Columns)
 	for _, own := range t.ForeignKeys {
-		if own.Parent != 0 || own.NotValid || !sameForeignKey(&own, &f) {
+		if own.Parent != 0 || own.NotValid && !f.NotValid || !sameForeignKey(&own, &f) {
 			continue
 		}
 		for _, o := range t.ForeignKeys { // From now on, the actions of the parent's key cover this table.
@@ -147,6 +142,9 @@ func (env *Env) inheritForeignKey(ctx context.Context, f catalog.ForeignKey, id 
 		return err
 	}
 	if t = tables[0]; !t.IsPartitioned() {
+		if f.NotValid {
+			return nil
+		}
 		return env.checkForeignKey(ctx, t, env.tx.canUseSeparateTxns(t) &&
 			env.tx.canUseSeparateTxns(tables[1]), tables[1], &f)
 	}
@@ -154,6 +152,31 @@ func (env *Env) inheritForeignKey(ctx context.Context, f catalog.ForeignKey, id 
 		err = env.inheritForeignKey(ctx, f, t.Children[i])
 	}
 	return err
+}
+
+// validateInPartitions validates the copies that the partitions of t have of one of its foreign keys.
+func (env *Env) validateInPartitions(ctx context.Context, t *catalog.Table, key catalog.ID) error {
+	if !t.IsPartitioned() {
+		return nil
+	}
+	for _, id := range t.Children {
+		if _, err := env.awaitTable(ctx, id); err != nil {
+			return err
+		}
+		child, err := env.objects.cloneTable(ctx, id)
+		if err != nil {
+			return err
+		}
+		for _, f := range child.ForeignKeys {
+			if f.Parent == key && err == nil {
+				err = env.validateOnline(ctx, id, f.Name)
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func sameForeignKey(a, b *catalog.ForeignKey) bool {

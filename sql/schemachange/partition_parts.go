@@ -91,11 +91,15 @@ func (env *Env) deriveParts(ctx context.Context, old, t *catalog.Table, only boo
 	}
 	for _, f := range t.ForeignKeys {
 		var err error
-		switch was := keyWithOID(old.ForeignKeys, f.OID); {
+		was := keyWithOID(old.ForeignKeys, f.OID)
+		switch {
 		case was == nil:
 			err = env.deriveForeignKey(ctx, t, f, only)
 		case was.Deferrable != f.Deferrable || was.InitiallyDeferred != f.InitiallyDeferred:
 			err = env.passOnDeferral(ctx, t, f)
+		}
+		if err == nil && was != nil && was.NotValid && !f.NotValid {
+			err = env.validateInPartitions(ctx, t, f.OID)
 		}
 		if err != nil {
 			return err

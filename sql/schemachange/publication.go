@@ -78,6 +78,10 @@ func setPublicationOptions(p *catalog.Publication, options []parser.Option) erro
 				}
 				*flags[action] = true
 			}
+		case "publish_generated_columns":
+			if value != "none" {
+				return pgerror.Unsupported("publishing generated columns")
+			}
 		default:
 			return pgerror.Newf(pgerror.Syntax, "unrecognized publication parameter: %q", o.Name)
 		}

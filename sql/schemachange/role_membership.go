@@ -114,7 +114,15 @@ func (env *Env) grantMembership(ctx context.Context, name string, g catalog.Role
 	case member.IsPredefined():
 		return pgerror.Unsupported("granting a role to a predefined role")
 	}
-	return env.catalog.Write(ctx, n)
+	if err := env.catalog.Write(ctx, n); err != nil || g.Grantor == catalog.DefaultSuperuserName {
+		return err
+	}
+	// The membership depends on the grantor's admin option, so it must conflict with a concurrent REVOKE of that.
+	grantor, err := env.auth.roleNamed(ctx, g.Grantor)
+	if err != nil {
+		return err
+	}
+	return env.catalog.Write(ctx, catalog.Clone(grantor))
 }
 
 // checkMembership refuses cycles of members, and cycles of grantors, which REVOKE … CASCADE could not remove.
@@ -124,7 +132,7 @@ func (env *Env) checkMembership(ctx context.Context, member *catalog.Role, g cat
 	case err != nil:
 		return err
 	case g.Role == catalog.DatabaseOwnerRoleName:
-		return pgerror.Newf(pgerror.InvalidGrantOperation, "role %q cannot have explicit members", g.Role)
+		return errDatabaseOwnerMember()
 	case member.ID == catalog.DatabaseOwnerRoleID:
 		return pgerror.Newf(pgerror.InvalidGrantOperation, "role %q cannot be a member of any role", member.Name)
 	case cycle:
@@ -216,4 +224,9 @@ func membershipsGrantedBy(member *catalog.Role, grantor string) (lines []string)
 		}
 	}
 	return lines
+}
+
+func errDatabaseOwnerMember() error {
+	return pgerror.Newf(pgerror.InvalidGrantOperation, "role %q cannot have explicit members",
+		catalog.DatabaseOwnerRoleName)
 }

@@ -122,3 +122,17 @@ FROM pg_database WHERE datname = current_database();
 --> c | en_US.UTF-8 | en_US.UTF-8 | t
 CREATE DATABASE nowhere TEMPLATE template0 LOCALE 'xx_NOWHERE';
 --> ERROR 42809: invalid LC_COLLATE locale name: "xx_NOWHERE"
+
+-- The strings in jsonb have the collation too.
+CREATE TABLE documents (d jsonb PRIMARY KEY);
+INSERT INTO documents SELECT jsonb_build_object('k', w) FROM words WHERE length(w) = 1;
+SELECT jsonb_agg(DISTINCT d->'k'), bool_and('"a"'::jsonb < '"B"'), array_agg(d->>'k' ORDER BY ARRAY[d]) FROM documents;
+SELECT d FROM documents WHERE d BETWEEN '{"k": "A"}' AND '{"k": "B"}' ORDER BY d;
+SELECT text_lt('a', 'B'), text_larger('a', 'B'), bpcharlt('a', 'B');
+CREATE TABLE settings (LIKE pg_settings);
+
+-- Collations with the same order can have different rules for case.
+CREATE TABLE lowered (s text COLLATE "C" CHECK (s = lower(s)));
+INSERT INTO lowered VALUES ('É');
+SELECT lower(x) FROM (SELECT s COLLATE pg_c_utf8 AS x FROM lowered) y;
+ALTER TABLE lowered ALTER s TYPE text COLLATE pg_c_utf8;

@@ -16,3 +16,5 @@ CREATE COLLATION shifted (PROVIDER = icu, LOCALE = 'und-u-ka-shifted-kf-upper');
 SELECT string_agg(w, ' ' ORDER BY w COLLATE shifted) FROM unnest('{ab,Ab,a-c,ad}'::text[]) w;
 --> string_agg
 --> Ab ab a-c ad
+CREATE EXTENSION citext;
+SELECT 'I'::citext = 'i', 'ISI'::citext = 'ısı', count(DISTINCT w) FROM unnest('{I,ı}'::citext[]) w;

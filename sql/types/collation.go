@@ -79,7 +79,7 @@ var Collations = sync.OnceValue(func() []*Collation {
 			add(libc+".utf8", LibcProvider, libc+".utf8")
 		}
 	}
-	return append(all, Insensitive)
+	return append(all, Insensitive, Binary)
 })
 
 // CCollation is the collation "C".
@@ -91,6 +91,9 @@ var Insensitive = CollationDefinition{
 	OID: firstCollationOID - 1, Name: "utf8mb4_0900_ai_ci", Provider: ICUProvider, Locale: "und-u-ks-level1",
 	Nondeterministic: true,
 }.mustBuild()
+
+// Binary stands for MySQL's collations that compare bytes. It overrides only a database's default collation.
+var Binary = builtInCollation(firstCollationOID-2, "utf8mb4_bin", BuiltinProvider, "C.UTF-8")
 
 func builtInCollation(oid OID, name string, provider byte, locale string) *Collation {
 	d := CollationDefinition{OID: oid, Name: name, Provider: provider, Locale: locale}
@@ -249,9 +252,11 @@ func (t *T) Collate(names []string) (*T, error) {
 	return t.WithCollation(c, false), err
 }
 
-// WithCollation returns t with the given collation. It returns t itself if t is not collatable.
+// WithCollation returns t with the given collation. It returns t itself if t is not collatable, except that jsonb
+// takes a database's linguistic collation, by which PostgreSQL orders the strings in its values.
 func (t *T) WithCollation(c *Collation, explicit bool) *T {
-	if t.Collation == c && t.ExplicitCollation == explicit || !t.IsCollatable() {
+	takes := t.IsCollatable() || c.IsLinguistic() && c.IsDefault() && !explicit && t.holdsJSONB()
+	if t.Collation == c && t.ExplicitCollation == explicit || !takes {
 		return t
 	}
 	u := *t
@@ -261,18 +266,24 @@ func (t *T) WithCollation(c *Collation, explicit bool) *T {
 		return &u
 	}
 	switch {
+	case t.OID == JSONBOID:
 	case c.IsLinguistic():
-		u.SortKey = func(s string) string { return c.Rules.Key(t.CollatedText(s)) }
+		u.SortKey = func(s string) string { return c.Rules.Key(u.CollatedText(s)) }
 	case t.OID == CitextOID:
 		u.SortKey = lowerCase
 	}
 	return &u
 }
 
+func (t *T) holdsJSONB() bool { return t.OID == JSONBOID || t.Elem != nil && t.Elem.OID == JSONBOID }
+
 // CollatedText returns the text by which a collation orders a string of type t.
 func (t *T) CollatedText(s string) string {
 	switch t.OID {
 	case CitextOID:
+		if t.Collation.IsLinguistic() && t.Collation.IsDefault() {
+			return t.Collation.Lower(s)
+		}
 		return lowerCase(s)
 	case BPCharOID:
 		return trimBPChar(s)
@@ -311,8 +322,10 @@ func (r Resolution) commonCollation(ts []*T) (*T, error) {
 			return nil, pgerror.Newf(pgerror.CollationMismatch,
 				"collation mismatch between explicit collations \"%s\" and \"%s\"", common.Collation, t.Collation)
 		case !t.hasCollation() || common.ExplicitCollation:
-		case !t.ExplicitCollation && t.Collation.IsDefault():
-			standard = t.Collation
+		case !t.ExplicitCollation && (t.Collation.IsDefault() || t.Collation == Binary):
+			if standard != Binary {
+				standard = t.Collation
+			}
 		case t.ExplicitCollation || common.Collation == nil || t.Collation.conflicting != nil:
 			common = t
 		case t.Collation != common.Collation && common.Collation.conflicting == nil:
@@ -359,13 +372,17 @@ func (b *Bound) collate(r Resolution, actual []*T) error {
 	}
 	for i, t := range b.Args {
 		b.Args[i] = t.CollatedAs(common)
+		if t.holdsJSONB() {
+			b.Args[i] = t.OrCollation(r.Collation)
+		}
 	}
 	b.Return = b.Return.resultCollatedAs(common)
 	return b.refuseNondeterministic(common.Collation)
 }
 
 func (b *Bound) involvesStrings() bool {
-	return b.Return.IsCollatable() || slices.ContainsFunc(b.Args, (*T).IsCollatable)
+	return b.Return.IsCollatable() || slices.ContainsFunc(b.Args, (*T).IsCollatable) ||
+		slices.ContainsFunc(b.Args, (*T).holdsJSONB)
 }
 
 // matchesPattern recognizes the names of the built-in functions that need Context.Collation.
@@ -393,11 +410,51 @@ func underCollation[R any](c *Collation, call func(*Context, []Datum) (R, error)
 	}
 }
 
-// comparison returns the predicate that maps the result of Compare to the operator's result, or nil if the operator is
-// not a comparison.
+// orderingFunction matches the names of the built-in functions behind the order of the types that have a collation.
+var orderingFunction = regexp.MustCompile(
+	`^(?:bt)?(?:text|bpchar|citext|name|jsonb|array)_?(eq|ne|lt|le|gt|ge|cmp|larger|smaller)$`)
+
+// orderingSuffix returns the end of the name of such a function, as "lt" for text_lt, or "" for any other call.
+func (b *Bound) orderingSuffix() string {
+	if b.UserDefined || b.IsOperator() || len(b.Args) != 2 || !b.Args[0].Collation.IsLinguistic() {
+		return ""
+	}
+	parts := orderingFunction.FindStringSubmatch(b.Name)
+	if parts == nil {
+		return ""
+	}
+	return parts[1]
+}
+
+// compareByCollation replaces the implementation of a call that would otherwise compare bytes.
+func (b *Bound) compareByCollation() {
+	var result func(order int, a []Datum) Datum
+	switch suffix := b.orderingSuffix(); {
+	case b.ComparesByCollation():
+		holds := b.comparison()
+		result = func(order int, _ []Datum) Datum { return Bool(holds(order)) }
+	case suffix == "cmp":
+		result = func(order int, _ []Datum) Datum { return Int(int64(order)) }
+	case suffix == "larger" || suffix == "smaller":
+		result = func(order int, a []Datum) Datum {
+			if order > 0 == (suffix == "larger") {
+				return a[0]
+			}
+			return a[1]
+		}
+	default:
+		return
+	}
+	t := b.Args[0]
+	b.Eval = func(_ *Context, a []Datum) (Datum, error) { return result(Compare(t, a[0], a[1]), a), nil }
+}
+
+// comparison returns the predicate that maps the result of Compare to the operator's result, or nil if the call is not
+// a comparison.
 func (b *Bound) comparison() func(order int) bool {
+	suffix := b.orderingSuffix()
 	for _, c := range comparisons {
-		if c.operator == b.Name && len(b.Args) == 2 {
+		if (c.operator == b.Name || c.suffix == suffix) && len(b.Args) == 2 {
 			return c.holds
 		}
 	}
@@ -408,5 +465,6 @@ func (b *Bound) comparison() func(order int) bool {
 func (b *Bound) ComparesByCollation() bool {
 	return len(b.Args) == 2 && b.Args[0].hasCollation() &&
 		(b.Args[0].Collation.IsLinguistic() || b.Args[0].Elem != nil) &&
-		(b.Name != "=" && b.Name != "<>" || b.Args[0].Collation.IsNondeterministic()) && b.comparison() != nil
+		(b.Name != "=" && b.Name != "<>" || b.Args[0].Collation.IsNondeterministic() || b.Args[0].OID == CitextOID) &&
+		b.comparison() != nil
 }

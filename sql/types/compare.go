@@ -40,7 +40,7 @@ func Compare(t *T, a, b Datum) int {
 	case t.OID == BPCharOID && t.SortKey == nil:
 		return strings.Compare(trimBPChar(a.S), trimBPChar(b.S))
 	case t.OID == JSONBOID:
-		return compareJSONTexts(a.S, b.S)
+		return compareJSONTexts(t.Collation, a.S, b.S)
 	case t.Collation.IsLinguistic() && a.S != b.S:
 		return t.Collation.Rules.Compare(t.CollatedText(a.S), t.CollatedText(b.S))
 	case t.SortKey != nil && a.S != b.S:
@@ -91,7 +91,7 @@ func compareNullable(t *T, a, b Datum) int {
 // bounds. An oidvector is compared by length first.
 func compareArrays(t *T, a, b *Array) int {
 	vector, element := t.OID == OIDVectorOID, a.Elem
-	if t.IsCollatable() {
+	if t.IsCollatable() || t.holdsJSONB() {
 		// Use the element type of t, because it has the current collation. A cast or COLLATE does not update a.Elem,
 		// the element type stored in the value.
 		element = t.Elem

@@ -147,10 +147,7 @@ func addEvaluation(b *Bound, c *candidate) {
 	if o.Bind != nil {
 		b.Eval = o.Bind(args, b.Return)
 	}
-	if b.ComparesByCollation() {
-		holds := b.comparison()
-		b.Eval = func(_ *Context, a []Datum) (Datum, error) { return Bool(holds(Compare(args[0], a[0], a[1]))), nil }
-	}
+	b.compareByCollation()
 	if o.BindRows != nil {
 		b.Rows = o.BindRows(args, b.Return)
 	}

@@ -124,9 +124,12 @@ type ConnectionFunctions interface {
 	TransactionIDIfAssigned(ctx context.Context) (uint64, bool, error)
 	// RecentTransactionID returns the number from which age(xid) counts. It does not change during the transaction.
 	RecentTransactionID(ctx context.Context) (uint64, error)
-	// CurrentSnapshot lists the transactions whose outcome the statement may not see. The error is 55000 if a node does
-	// not answer, and 72000 if the transaction's snapshot is too old.
+	// CurrentSnapshot lists the transactions whose outcome the statement may not see. The error is 40001 if a node has
+	// died or restarted since the transaction's snapshot, or no longer remembers that time.
 	CurrentSnapshot(ctx context.Context) (*Snapshot, error)
+	// AssumeSize sets reltuples and relpages of a table, except where the value is negative. It reports false for
+	// another kind of relation. The error is 42501 unless the user may maintain the table.
+	AssumeSize(ctx context.Context, schema, table string, rows float64, pages int64) (bool, error)
 	// TemporaryBytes returns the size of the files to which the node's queries have spilled.
 	TemporaryBytes() int64
 	// ExportSnapshot returns an identifier by which sessions on any node can share the transaction's snapshot, until

@@ -3,6 +3,7 @@ package cluster
 import (
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -51,5 +52,42 @@ func TestSnapshotsOfTransactionIDs(t *testing.T) {
 	}
 	if read != rowsPerNode*len(c.Nodes) {
 		t.Errorf("the reader got %d of %d rows", read, rowsPerNode*len(c.Nodes))
+	}
+}
+
+// TestSnapshotWithoutANode checks that a snapshot can be taken while a node is stopped, and that the node then commits
+// nothing that the snapshot has reported as finished.
+func TestSnapshotWithoutANode(t *testing.T) {
+	t.Parallel()
+	c, ctx := StartCluster(t, 3), t.Context()
+	c.WaitReplicated(t)
+	reader, writer := c.Nodes[0].Connect(t), c.Nodes[2].Connect(t)
+	for _, sql := range []string{
+		"CREATE TABLE outbox (writer xid8)", "BEGIN; INSERT INTO outbox VALUES (pg_current_xact_id()) RETURNING *",
+	} {
+		if _, err := writer.Exec(ctx, sql); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c.Nodes[2].Signal(t, syscall.SIGSTOP)
+	var snapshot string
+	take := func() error { return reader.QueryRow(ctx, "SELECT pg_current_snapshot()::text").Scan(&snapshot) }
+	err := take()
+	if err != nil { // The first attempt began before the node was excluded.
+		err = take()
+	}
+	c.Nodes[2].Signal(t, syscall.SIGCONT)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, _ = writer.Exec(ctx, "COMMIT") // It either fails, or is retried under a new number.
+	if _, err := c.Nodes[2].Connect(t).Exec(ctx, "INSERT INTO outbox VALUES (pg_current_xact_id())"); err != nil {
+		t.Fatal(err)
+	}
+	var missed int
+	err = reader.QueryRow(ctx,
+		"SELECT count(*) FROM outbox WHERE pg_visible_in_snapshot(writer, $1::text::pg_snapshot)", snapshot).Scan(&missed)
+	if err != nil || missed > 0 {
+		t.Errorf("%d later rows count as visible in %s: %v", missed, snapshot, err)
 	}
 }

@@ -1,11 +1,13 @@
 package pgcatalog
 
 import (
+	"fmt"
 	"math"
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -181,11 +183,20 @@ func memberRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
+	omitted := 0
 	for _, r := range roles {
 		for _, g := range r.MemberOf {
+			if s.Resolver.Version() == types.Postgres15 && (!g.Set || !g.Inherit && r.Inherit) {
+				omitted++ // pg_dumpall 15 would turn it into a full membership.
+				continue
+			}
 			s.Emit(systemtable.ID(g.OID), systemtable.ID(ids[g.Role]), systemtable.ID(r.ID),
 				systemtable.ID(ids[g.Grantor]), types.Bool(g.Admin), types.Bool(g.Inherit), types.Bool(g.Set))
 		}
+	}
+	if omitted > 0 {
+		s.Session.Notice("WARNING", pgerror.Warning,
+			fmt.Sprintf("%d role memberships are omitted, because PostgreSQL 15 lacks their options", omitted))
 	}
 	return nil
 }

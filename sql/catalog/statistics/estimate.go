@@ -90,7 +90,7 @@ func between(t *types.T, v, low, high types.Datum) float64 {
 		at, from, to = v.Float(), low.Float(), high.Float()
 	case t.Family == types.DecimalFamily:
 		at, from, to = decimalOf(v), decimalOf(low), decimalOf(high)
-	case t.Family == types.BytesFamily && t.Collation.IsLinguistic():
+	case t.SortKey != nil && t.Collation.IsLinguistic():
 		v.S, low.S, high.S = t.SortKey(v.S), t.SortKey(low.S), t.SortKey(high.S)
 		fallthrough
 	case t.Family == types.BytesFamily && t.OID != types.JSONBOID && t.SortKey == nil:

@@ -29,6 +29,10 @@ func (p *restorePlanner) addTables(ctx context.Context, from *catalog.Database) 
 	if err != nil {
 		return pgerror.New(pgerror.Code(err), err.Error()).WithHint("Create the database before you restore tables.")
 	}
+	if from.Collation() != into.Collation() { // Even a table without strings may compare some in an index or a check.
+		return pgerror.Newf(pgerror.CollationMismatch, "database %q has another locale than the tables in the backup",
+			into.Name).WithHint(restoreWholeHint)
+	}
 	p.plan.OIDs[from.ID] = into.ID
 	for _, name := range p.request.Scope.Tables {
 		found, err := findTable(p.source, from.ID, name)

@@ -416,5 +416,5 @@ func (l *lowering) collation(collation string) []string {
 	case !strings.HasSuffix(collation, "_bin") && collation != "binary":
 		l.fail(mysqltypes.Error(1273, pgerror.UndefinedObject, "Unknown collation: '%s'", collation))
 	}
-	return []string{"default"}
+	return []string{types.Binary.Name}
 }

@@ -130,6 +130,9 @@ func (c *converter) storageCommand(a *pg.AlterTableCmd, out *parser.AlterCommand
 	case pg.AlterTableType_AT_SetStatistics:
 		out.Kind, out.What = parser.SetStatistics, "ALTER COLUMN ... SET STATISTICS"
 		out.Target, out.Number = a.Def.GetInteger().GetIval(), int(a.Num)
+		if a.Def == nil { // DEFAULT
+			out.Target = -1
+		}
 	case pg.AlterTableType_AT_SetRelOptions:
 		out.Kind, out.What = parser.SetStorageOptions, "SET"
 	case pg.AlterTableType_AT_ResetRelOptions:

@@ -209,16 +209,34 @@ func isModifying(t *parser.CTE) bool { return returningOf(t.Query) != nil }
 
 // returningOf returns the query that stands for the RETURNING clause of a statement, and nil if it cannot have one.
 func returningOf(statement parser.Node) *parser.Select {
+	var q parser.Select
 	switch s := statement.(type) {
 	case *parser.Insert:
-		return &parser.Select{With: s.With, Targets: s.Returning, From: withTarget(s.Table, insertAlias(s), nil)}
+		q.With, q.Targets, q.ReturningOf = s.With, s.Returning, &s.Table
+		q.From = withTarget(s.Table, insertAlias(s), nil)
 	case *parser.Update:
-		return &parser.Select{With: s.With, Targets: s.Returning, From: withTarget(s.Table, s.Alias, s.From)}
+		q.With, q.Targets, q.ReturningOf = s.With, s.Returning, &s.Table
+		q.From = withTarget(s.Table, s.Alias, s.From)
 	case *parser.Delete:
-		return &parser.Select{With: s.With, Targets: s.Returning, From: withTarget(s.Table, s.Alias, s.Using)}
+		q.With, q.Targets, q.ReturningOf = s.With, s.Returning, &s.Table
+		q.From = withTarget(s.Table, s.Alias, s.Using)
 	case *parser.Merge:
-		from := append([]parser.TableExpression{s.Source}, withTarget(s.Table, s.Alias, nil)...)
-		return &parser.Select{With: s.With, Targets: s.Returning, From: from}
+		q.With, q.Targets, q.ReturningOf = s.With, s.Returning, &s.Table
+		q.From = append([]parser.TableExpression{s.Source}, withTarget(s.Table, s.Alias, nil)...)
+	default:
+		return nil
+	}
+	return &q
+}
+
+// addRowVersions lets a query that stands for a RETURNING list refer to old and new.
+func (q *selectBinder) addRowVersions() error {
+	for name, build := range map[string]*func() *relation{"old": &q.s.oldRow, "new": &q.s.newRow} {
+		_, found, err := q.b.tableExpression(&scope{}, withTarget(*q.e.ReturningOf, &parser.Alias{Name: name}, nil)[0])
+		if err != nil {
+			return err
+		}
+		*build = func() *relation { return found[0] }
 	}
 	return nil
 }

@@ -341,6 +341,9 @@ func (m *mergeBinder) joinRows(source, target plan.Node) (plan.Node, error) {
 	both := []plan.Scalar{hasTarget, hasSource}
 	kind = map[plan.JoinKind]plan.JoinKind{plan.Inner: plan.Right, plan.Left: plan.Full}[kind]
 	if kind == plan.Full && b.c.Rechecks { // A recheck keeps both sides of a full join.
+		if plan.IsVolatile(on) {
+			return nil, pgerror.Unsupported("a volatile ON in a MERGE with both kinds of NOT MATCHED at READ COMMITTED")
+		}
 		still, err := b.boolean(whole, m.e.On, "JOIN/ON")
 		if err != nil {
 			return nil, err

@@ -105,6 +105,9 @@ func (b *binder) selectQuery(s *scope, e *parser.Select, o queryOptions) (*query
 func (q *selectBinder) bindFrom() error {
 	q.s.locks = slices.Concat(q.e.Locks, q.options.locks)
 	node, err := q.b.from(q.s, q.e.From)
+	if err == nil && q.e.ReturningOf != nil {
+		err = q.addRowVersions()
+	}
 	if err != nil {
 		return err
 	}
@@ -582,6 +585,10 @@ func (q *selectBinder) project(ids []plan.ColumnID, wanted func(target int) bool
 	p := q.b.NewProjector(q.node)
 	for i, t := range q.targets {
 		if wanted(i) {
+			v, isColumn := t.value.(*plan.Variable)
+			if isColumn && i < q.visible && v.T.Collation.Letters() != q.b.TypeOf(v.ID).Collation.Letters() {
+				t.value = relabel(q.b.Variable(v.ID), v.T) // The result must keep the rules for case of a COLLATE.
+			}
 			ids[i] = p.Named(t.value, t.name)
 		}
 		if plan.IsVolatile(t.value) {

@@ -305,12 +305,21 @@ func (o *optimizer) needsFullScanPerRow(e *plan.Subquery) bool {
 		rows = agg.Input
 	}
 	grouped, on, ok := o.pullUpUnindexed(rows)
-	return ok && !slices.ContainsFunc(slices.Concat(on, e.Left), func(s plan.Scalar) bool {
+	if !ok || slices.ContainsFunc(grouped.GroupBy, o.isCatalogLookup) {
+		return false
+	}
+	return !slices.ContainsFunc(slices.Concat(on, e.Left), func(s plan.Scalar) bool {
 		if mine, outer, _ := o.correlation(s, plan.ColumnSetOf(grouped.GroupBy...)); mine != nil {
 			s = outer
 		}
 		return comparedColumn(plan.StripTextCast(s)) == 0
 	})
+}
+
+// isCatalogLookup reports whether a system table finds its rows by a column as if that had an index.
+func (o *optimizer) isCatalogLookup(id plan.ColumnID) bool {
+	m := &o.Metadata[id-1]
+	return m.Source != nil && m.Source.IsVirtual() && slices.Contains(m.Source.Virtual.Lookups, m.Attribute)
 }
 
 // countOf returns count(*) over the rows for which the column filter is true, or over all rows if filter is 0.

@@ -122,3 +122,7 @@ REINDEX INDEX doubled;
 REINDEX INDEX CONCURRENTLY doubled;
 --> NOTICE: report: REINDEX {public.doubled}
 --> REINDEX
+
+ALTER TABLE t ALTER b SET STATISTICS DEFAULT;
+SELECT attstattarget FROM pg_attribute WHERE attrelid = 't'::regclass AND attname = 'b';
+ALTER ROLE CURRENT_USER SET transaction_timeout = '1h';

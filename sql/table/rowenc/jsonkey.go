@@ -20,7 +20,7 @@ const maxJSONKeyTreeBytes = 24 << 20
 // appendJSONKey encodes a jsonb value in PostgreSQL's order: Object > Array > Boolean > Number > String > null, with
 // containers compared by their number of elements first. The encoding is wrapped as a byte string, so that it can be
 // skipped without being parsed.
-func appendJSONKey(b []byte, text string) ([]byte, error) {
+func appendJSONKey(b []byte, c *types.Collation, text string) ([]byte, error) {
 	if strings.TrimSpace(text) == "[]" {
 		return keys.EncodeBytesAscending(b, []byte{jsonEmptyArray}), nil
 	}
@@ -33,19 +33,19 @@ func appendJSONKey(b []byte, text string) ([]byte, error) {
 	if err := decoder.Decode(&v); err != nil {
 		return nil, pgerror.Newf(pgerror.DataCorrupted, "invalid jsonb: %v", err)
 	}
-	inner, err := appendJSON(nil, v)
+	inner, err := appendJSON(nil, c, v)
 	if err != nil {
 		return nil, err
 	}
 	return keys.EncodeBytesAscending(b, inner), nil
 }
 
-func appendJSON(b []byte, v any) ([]byte, error) {
+func appendJSON(b []byte, c *types.Collation, v any) ([]byte, error) {
 	switch v := v.(type) {
 	case nil:
 		return append(b, jsonNull), nil
 	case string:
-		return keys.EncodeStringAscending(append(b, jsonString), v), nil
+		return appendJSONString(append(b, jsonString), c, v), nil
 	case bool:
 		if v {
 			return append(b, jsonTrue), nil
@@ -61,7 +61,7 @@ func appendJSON(b []byte, v any) ([]byte, error) {
 		b = keys.EncodeUvarintAscending(append(b, jsonArray), uint64(len(v)))
 		var err error
 		for _, e := range v {
-			if b, err = appendJSON(b, e); err != nil {
+			if b, err = appendJSON(b, c, e); err != nil {
 				return nil, err
 			}
 		}
@@ -78,14 +78,21 @@ func appendJSON(b []byte, v any) ([]byte, error) {
 		b = keys.EncodeUvarintAscending(append(b, jsonObject), uint64(len(v)))
 		var err error
 		for _, name := range names {
-			b = keys.EncodeStringAscending(b, name)
-			if b, err = appendJSON(b, v[name]); err != nil {
+			b = appendJSONString(b, c, name)
+			if b, err = appendJSON(b, c, v[name]); err != nil {
 				return nil, err
 			}
 		}
 		return b, nil
 	}
 	return nil, pgerror.New(pgerror.DataCorrupted, "invalid jsonb")
+}
+
+func appendJSONString(b []byte, c *types.Collation, s string) []byte {
+	if c.IsLinguistic() {
+		s = c.Rules.Key(s)
+	}
+	return keys.EncodeStringAscending(b, s)
 }
 
 func skipJSONKey(b []byte, flip byte) ([]byte, error) {

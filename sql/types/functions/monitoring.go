@@ -86,14 +86,44 @@ func defineMonitoring(d definitions) {
 		WHERE c.oid = $1 AND datname = pg_catalog.current_database()`))
 	d.queryingScalar("pg_database_collation_actual_version(oid)",
 		queryValue(types.DNull, "SELECT datcollversion FROM pg_catalog.pg_database WHERE oid = $1"))
-	for _, name := range []string{"pg_restore_relation_stats", "pg_restore_attribute_stats"} {
-		d.session(name+"(any)", refuseStatistics)
+	d.session("pg_restore_attribute_stats(any)", refuseStatistics)
+	d.add("pg_restore_relation_stats(any)", types.Overload{RunsQueries: true, Bind: restoreRelationStatistics})
+}
+
+// restoreRelationStatistics is pg_restore_relation_stats, whose arguments are pairs of a name and a value.
+func restoreRelationStatistics(args []*types.T, _ *types.T) types.EvalFunc {
+	wanted := map[string]types.OID{
+		"schemaname": types.TextOID, "relname": types.TextOID, "reltuples": types.Float4OID, "relpages": types.Int4OID,
+		"version": types.Int4OID, "relallvisible": types.Int4OID, "relallfrozen": types.Int4OID,
+	}
+	return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		values := map[string]types.Datum{"reltuples": types.Float(-1), "relpages": types.Int(-1)}
+		for i := 0; i < len(a); i += 2 {
+			name := a[i].S
+			switch {
+			case i+1 == len(a):
+				return types.DNull, pgerror.New(pgerror.InvalidParameterValue, "the arguments must be name/value pairs")
+			case a[i+1].Null:
+			case args[i+1].OID == wanted[name], args[i+1].OID == types.UnknownOID && wanted[name] == types.TextOID:
+				values[name] = a[i+1]
+			default:
+				return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue,
+					"there is no argument %q of type %s", name, args[i+1])
+			}
+		}
+		s, err := sessionOf(ctx)
+		if err != nil {
+			return types.DNull, err
+		}
+		ok, err := s.AssumeSize(ctx.Statement(), values["schemaname"].S, values["relname"].S,
+			values["reltuples"].Float(), values["relpages"].I)
+		return types.Bool(ok), err
 	}
 }
 
 // refuseStatistics answers the calls in a dump of PostgreSQL 18 as that does for statistics that it cannot use.
 func refuseStatistics(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
-	s.Notice("WARNING", pgerror.Warning, "statistics are not restored; the table is analyzed automatically instead")
+	s.Notice("WARNING", pgerror.Warning, "statistics of columns are not restored; run ANALYZE instead")
 	return types.Bool(false), nil
 }
 

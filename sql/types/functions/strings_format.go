@@ -379,7 +379,12 @@ func defineNormalization(d definitions) {
 		if err != nil {
 			return types.DNull, err
 		}
-		return types.String(f.String(a[0].S)), nil
+		const joiner = "\u034f" // The library inserts it to keep its buffer bounded.
+		normal := f.String(a[0].S)
+		if strings.Count(normal, joiner) != strings.Count(a[0].S, joiner) {
+			return types.DNull, pgerror.Unsupported("normalizing more than 30 consecutive combining marks")
+		}
+		return types.String(normal), nil
 	})
 	d.scalar("is_normalized(text,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		f, err := form(a[1].S)

@@ -109,7 +109,11 @@ type distinctConcatenation struct {
 func (s *distinctConcatenation) add(c *call) {
 	var key []byte
 	for i := range len(c.values) - 1 {
-		key = strconv.AppendQuote(key, c.types[i].SortKey(c.text(i)))
+		text := c.text(i)
+		if c.class(i) == String && c.types[i].SortKey != nil {
+			text = c.types[i].SortKey(text)
+		}
+		key = strconv.AppendQuote(key, text)
 	}
 	if s.full || s.seen[string(key)] {
 		return

@@ -390,7 +390,7 @@ func (s *storing) temporal(c *call) types.Datum {
 		}
 		return c.durationDatum(d)
 	}
-	if c.isZeroDate(0) && (c.ctx.ZeroDates || c.class(0) != String) {
+	if c.isZeroDate(0) && (c.ctx.ZeroDates || c.class(0).IsTemporal()) {
 		return zeroDate
 	}
 	// An invalid date is always an error, and does not become the zero date.

@@ -220,6 +220,8 @@ func (c *call) duration(i int) time.Duration {
 		v := value.Interval()
 		seconds := float64(v.Months)*30*86400 + float64(v.Days)*86400 + float64(v.Micros/1e6)
 		return time.Duration(max(min(seconds, 1e9), -1e9))*time.Second + time.Duration(v.Micros%1e6)*time.Microsecond
+	case class.IsTemporal() && c.isZeroDate(i):
+		return 0
 	case class.IsTemporal():
 		m := c.datetime(i)
 		return m.Sub(midnight(m))

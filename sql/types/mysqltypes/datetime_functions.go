@@ -21,13 +21,13 @@ var calendarFunctions = []function{
 	{"addtime", "mt", shifted(Datetime), addTime(1), plain},
 	{"subtime", "mt", shifted(Datetime), addTime(-1), plain},
 	{"convert_tz", "mss", datetimeLikeFirst, convertZone, plain},
-	{"date", "m", aDate, func(c *call) types.Datum { return dateDatum(c.datetime(0)) }, plain},
+	{"date", "m", aDate, keepingZeroDate(dateDatum), plain},
 	{"date_format", "ms", aText, func(c *call) types.Datum { return c.formatted(c.datetime(0), nil) }, plain},
 	{
 		"datediff", "mm", anInteger,
 		func(c *call) types.Datum { return types.Int(dayNumber(c.datetime(0)) - dayNumber(c.datetime(1))) }, plain,
 	},
-	{"day dayofmonth", "m", anInteger, ofDatetime(time.Time.Day), plain},
+	{"day dayofmonth", "m", anInteger, partOfDate(time.Time.Day), plain},
 	{"dayname", "m", aText, func(c *call) types.Datum { return types.String(c.datetime(0).Weekday().String()) }, plain},
 	{"dayofweek", "m", anInteger, ofDatetime(func(m time.Time) int { return int(m.Weekday()) + 1 }), plain},
 	{"dayofyear", "m", anInteger, ofDatetime(time.Time.YearDay), plain},
@@ -42,14 +42,14 @@ var calendarFunctions = []function{
 	{"maketime", "iin", func(a []*types.T) *types.T { return durationLikeFirst(a[2:]) }, makeTime, plain},
 	{"microsecond", "m", anInteger, ofDuration(time.Microsecond, 1e6), plain},
 	{"minute", "m", anInteger, ofDuration(time.Minute, 60), plain},
-	{"month", "m", anInteger, ofDatetime(func(m time.Time) int { return int(m.Month()) }), plain},
+	{"month", "m", anInteger, partOfDate(func(m time.Time) int { return int(m.Month()) }), plain},
 	{"monthname", "m", aText, func(c *call) types.Datum { return types.String(c.datetime(0).Month().String()) }, plain},
 	{"period_add", "ii", anInteger, func(c *call) types.Datum {
 		months := c.period(0) + c.integer(1)
 		return types.Int(months/12*100 + months%12 + 1)
 	}, plain},
 	{"period_diff", "ii", anInteger, func(c *call) types.Datum { return types.Int(c.period(0) - c.period(1)) }, plain},
-	{"quarter", "m", anInteger, ofDatetime(quarter), plain},
+	{"quarter", "m", anInteger, partOfDate(quarter), plain},
 	{
 		"sec_to_time", "n", durationLikeFirst, func(c *call) types.Datum { return c.durationDatum(c.seconds(0, 1e9)) },
 		plain,
@@ -89,7 +89,7 @@ var calendarFunctions = []function{
 	}, plain},
 	{"weekday", "m", anInteger, ofDatetime(func(m time.Time) int { return (int(m.Weekday()) + 6) % 7 }), plain},
 	{"weekofyear", "m", anInteger, ofDatetime(func(m time.Time) int { _, week := m.ISOWeek(); return week }), plain},
-	{"year", "m", anInteger, ofDatetime(time.Time.Year), plain},
+	{"year", "m", anInteger, partOfDate(time.Time.Year), plain},
 	{"yearweek", "m|i", anInteger, func(c *call) types.Datum {
 		year, week := weekOf(c.datetime(0), c.optionalInteger(1, 0)|weeksFromOne)
 		return types.Int(int64(year*100 + week))

@@ -116,6 +116,8 @@ func (c *call) jsonOf(i int) *document {
 		return c.document(i)
 	case class == Binary || class == Bits:
 		return jsonString("base64:type15:" + base64.StdEncoding.EncodeToString([]byte(c.text(i))))
+	case class == Datetime && c.isZeroDate(i):
+		return jsonString(zeroDatetimeText)
 	case class == Datetime:
 		return jsonString(formatDatetime(c.datetime(i), class, 6))
 	case class == Time:

@@ -103,7 +103,7 @@ func (seed Seed) text(t *types.T, d types.Datum) (uint64, error) {
 			return seed.bytes(binary.LittleEndian.AppendUint16(halves, uint16(narrow))), nil
 		}
 	case t.OID == types.CitextOID && !t.Collation.IsNondeterministic():
-		return seed.bytes([]byte(types.Citext.SortKey(d.S))), nil
+		return seed.bytes([]byte(t.CollatedText(d.S))), nil
 	case t.Name == "char":
 		return seed.integer(int64(int8((d.S + "\x00")[0])), 4), nil
 	case t.Collation.IsUserDefined() && t.Collation.IsNondeterministic():

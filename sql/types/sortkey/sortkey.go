@@ -156,15 +156,17 @@ func (r *Rules) PrefixRange(prefix string) (low, high string, ok bool) {
 	return "", "", false
 }
 
-// endsWeights reports whether no character after the end of a prefix can change the prefix's primary weights. It finds
-// the contractions of the Latin, Greek and Cyrillic alphabets by trying each next character, which TestPrefixRange
-// shows to be enough. Ideographs have contractions only in Chinese.
+// endsWeights reports whether no character after the end of a prefix can change the prefix's primary weights or make it
+// sort earlier. It finds the contractions of an alphabet by trying each next character, which TestPrefixRange shows to
+// be enough. The East Asian scripts have contractions only in their own languages.
 func (r *Rules) endsWeights(w *worker, end string) bool {
-	const endOfCyrillic = 0x530
+	const endOfArabic = 0x700
 	last, _ := utf8.DecodeLastRuneInString(end)
-	if last >= endOfCyrillic {
+	if last >= endOfArabic {
 		base, _, _ := r.options.Language.Raw()
-		return last >= '一' && last <= '龥' && base.String() != "zh"
+		isKana := last >= 'ぁ' && last <= 'ん' || last >= 'ァ' && last <= 'ン'
+		return last >= '一' && last <= '龥' && base.String() != "zh" || isKana && base.String() != "ja" ||
+			last >= '가' && last <= '힣' && base.String() != "ko"
 	}
 	ends, known := w.ends[end]
 	if known {
@@ -172,9 +174,10 @@ func (r *Rules) endsWeights(w *worker, end string) bool {
 	}
 	own := slices.Clone(r.primaries(w, end))
 	ends = !variables().symbols.has(last) && w.firstPrimary(last) != 0
-	for next := rune(' '); ends && next < endOfCyrillic; next++ {
+	for next := rune(' '); ends && next < endOfArabic; next++ {
 		both := r.primaries(w, end+string(next))
-		ends = slices.Equal(both[:min(len(own), len(both))], own)
+		ends = slices.Equal(both[:min(len(own), len(both))], own) &&
+			(len(both) > len(own) || r.Compare(end, end+string(next)) <= 0)
 	}
 	w.ends[end] = ends
 	return ends

@@ -95,6 +95,13 @@ func TestPrefixRange(t *testing.T) {
 		for range 5000 {
 			check(randomText(random), randomText(random))
 		}
+		others := strings.Split("a\u0301\u0304김가\u11a8さクー\u3099ゝ中اوم\u0653\u064eשו\u05b4", "")
+		for _, a := range others {
+			for _, b := range others {
+				check(a, b)
+				check(a+b, a)
+			}
+		}
 		if bounded == 0 && !r.backwards {
 			t.Error("no prefix has bounds")
 		}

@@ -21,7 +21,7 @@ func TestSubscriptionGuides(t *testing.T) {
 		"WEST="+cluster.StartSingle(t, t.TempDir()).URL())
 
 	shop := strings.Replace(node.URL(), "/postgres?", "/shop?", 1)
-	runGuide(t, "migrate-without-downtime.md", "OLD="+server.URL, "CAIRN_URL="+node.URL(), "NEW="+shop)
+	runGuide(t, "migrate-without-downtime.md", "OLD="+server.URL, "NEW="+shop)
 	conn, err := pgx.Connect(t.Context(), shop)
 	if err != nil {
 		t.Fatal(err)

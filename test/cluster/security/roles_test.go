@@ -170,7 +170,8 @@ func (n hostile) lastingThingsNeedPrivileges(t *testing.T) {
 }
 
 func (n hostile) lockoutDoesNotWait(t *testing.T) {
-	n.administer(t, `CREATE ROLE puppet CREATEROLE ROLE attacker; CREATE FUNCTION public.change_password() RETURNS void
+	n.administer(t, `CREATE ROLE puppet CREATEROLE ROLE attacker; CREATE ROLE ward ADMIN puppet;
+		CREATE FUNCTION public.change_password() RETURNS void
 		SECURITY DEFINER LANGUAGE plpgsql AS $$ BEGIN ALTER ROLE attacker PASSWORD 'x'; END $$`)
 	const defaults = "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC"
 	for _, c := range []struct{ holds, lockout, atCommit string }{
@@ -178,10 +179,8 @@ func (n hostile) lockoutDoesNotWait(t *testing.T) {
 		{"ALTER ROLE attacker PASSWORD 'mine'", "ALTER ROLE attacker NOLOGIN", pgerror.SerializationFailure},
 		{"ALTER ROLE attacker SET work_mem = 100", "ALTER ROLE attacker PASSWORD 'new'", pgerror.SerializationFailure},
 		{"SELECT change_password()", "ALTER ROLE attacker NOLOGIN", pgerror.SerializationFailure},
-		{
-			"SET ROLE puppet; ALTER ROLE attacker PASSWORD 'x'", "ALTER ROLE attacker NOLOGIN",
-			pgerror.SerializationFailure,
-		},
+		{"SET ROLE puppet; ALTER ROLE ward PASSWORD 'x'", "ALTER ROLE ward PASSWORD 'y'", pgerror.SerializationFailure},
+		{"SET ROLE puppet; GRANT ward TO attacker", "REVOKE ward FROM puppet CASCADE", pgerror.SerializationFailure},
 		{"ALTER ROLE attacker PASSWORD 'x'", "ALTER ROLE attacker SET work_mem = 100", pgerror.SerializationFailure},
 		{"ALTER ROLE attacker PASSWORD 'x'", "COMMENT ON ROLE attacker IS 'x'", pgerror.SerializationFailure},
 		{defaults, "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC", pgerror.SerializationFailure},

@@ -207,7 +207,8 @@ func TestMigrateLocaleAndRoles(t *testing.T) {
 		CREATE TABLE words (w text PRIMARY KEY) PARTITION BY RANGE (w);
 		CREATE TABLE low PARTITION OF words FOR VALUES FROM ('a') TO ('M');
 		CREATE TABLE high PARTITION OF words DEFAULT;
-		INSERT INTO words VALUES ('a'), ('B'), ('é'), ('n'), ('Z'); GRANT SELECT ON words TO readers`)
+		INSERT INTO words VALUES ('a'), ('B'), ('é'), ('n'), ('Z'); GRANT SELECT ON words TO readers;
+		ALTER DATABASE words OWNER TO ann; REVOKE ALL ON DATABASE words FROM PUBLIC`)
 	migration{t, source.url, admin.url}.expect(false, "--change-locale")
 	m := migration{t, source.url, admin.url + "&dbname=words"}
 	m.expect(true, "Created the database words")
@@ -215,5 +216,6 @@ func TestMigrateLocaleAndRoles(t *testing.T) {
 	target := connect(t, m.to)
 	target.expect("SELECT string_agg(w, '' ORDER BY w) FROM words", "aBénZ")
 	target.expect(`SELECT has_table_privilege('ann', 'words', 'SELECT') AND pg_has_role('bob', 'readers', 'SET')
-		AND NOT has_table_privilege('bob', 'words', 'SELECT')`, "t")
+		AND NOT has_table_privilege('bob', 'words', 'SELECT') AND NOT has_database_privilege('bob', 'words', 'CONNECT')
+		AND has_schema_privilege('ann', 'public', 'CREATE')`, "t")
 }
