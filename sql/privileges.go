@@ -40,15 +40,6 @@ func (s *Session) requireSchema(ctx context.Context, name string) error {
 	return s.require(ctx, schema, catalog.MayUse)
 }
 
-// requireRole returns error 42501 with a message unless the current user has the privileges of a role.
-func (s *Session) requireRole(ctx context.Context, role, message string) error {
-	rights, err := s.Rights(ctx)
-	if err == nil && !rights.Has(role) {
-		err = pgerror.New(pgerror.InsufficientPrivilege, message)
-	}
-	return err
-}
-
 // requireAllowed returns error 42501 unless the current user is a superuser or a setting that only a superuser can
 // change is on. action completes "permission denied to".
 func (s *Session) requireAllowed(ctx context.Context, setting, action string) error {

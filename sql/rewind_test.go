@@ -20,19 +20,19 @@ var rewoundFields = map[sessionPart]string{
 	notificationPart{}: "notifications",
 	largeObjectPart{}:  "tx.largeObjects",
 	settingsPart{}: `settings types.SettingsVersion types.Location types.DateStyle types.DateOrder types.IntervalStyle
-		types.ExtraFloatDigits types.ByteaEscape types.ClientEncoding`,
+		types.ExtraFloatDigits types.ByteaEscape types.ClientEncoding types.Version`,
 	heldCursorPart{}: "portals",
 	preparedPart{}:   "prepared",
 	sequencePart{}:   "sequences tx.deferredChecks",
 	randomPart{}:     "types.Random",
-	dialectPart{}:    "dialect",
+	dialectPart{}:    "dialect types.ZeroDates",
 }
 
 // otherFields lists the fields that no part restores, by the reason why that is right.
 var otherFields = map[string]string{
 	"does not change": `server client request pid secret counters memory schemaLimits functions callbacks tx.account
 		types.Now types.session types.Abandoned types.Budget types.Warn types.Irreversible planner copier`,
-	"is a cache or a measurement": "identities observer activity account caches routines",
+	"is a cache or a measurement": "identities observer activity account caches routines tx.snapshot",
 	"belongs to a running statement or call": `frame callers calls views tx.inRoutine tx.multiStatement tx.moreFollows
 		types.Ctx types.background types.Reservation types.TriggerDepth types.DDLEvent types.Collation types.Call`,
 	"decides on retries and rollbacks": `tx.start tx.attempt tx.replay tx.irreversible tx.retried tx.pipelined

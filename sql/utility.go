@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/jobs/vacuum"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
@@ -125,8 +126,12 @@ func (s *Session) resolveRelation(
 // exist, or the privilege for CHECKPOINT.
 func (s *Session) checkMaintenance(ctx context.Context, n *parser.Maintenance) error {
 	if n.Tag == "CHECKPOINT" {
-		return s.requireRole(ctx, catalog.Checkpoint,
-			"must be superuser or have privileges of pg_checkpoint to do CHECKPOINT")
+		rights, err := s.Rights(ctx)
+		if err != nil || rights.Has(catalog.Checkpoint) {
+			return err
+		}
+		return pgerror.New(pgerror.InsufficientPrivilege, "permission denied to execute CHECKPOINT command").
+			WithDetail("Only roles with privileges of the %q role may execute this command.", catalog.Checkpoint)
 	}
 	for i := range n.Tables {
 		if _, err := s.relationOf(ctx, &n.Tables[i]); err != nil {

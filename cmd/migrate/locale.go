@@ -77,6 +77,9 @@ func (m *migration) checkLocale(ctx context.Context) error {
 		return err
 	}
 	if from.equals(to) {
+		if from.Provider == "c" && (from.CType == "C" || from.CType == "POSIX") {
+			m.say("Note: under the locale C, upper, lower and ILIKE also convert non-ASCII letters on Cairn.")
+		}
 		return m.compareOrders(ctx)
 	}
 	return fmt.Errorf("the database on Cairn has another locale, so text could sort and change case differently\n"+

@@ -52,6 +52,9 @@ type virtualConstraint struct {
 
 func (b *builder) virtualScan(n *plan.VirtualScan) (Operator, schema, error) {
 	s, ids := tableSchema(n.Table, n.Columns)
+	for i := range s {
+		s[i].t = s[i].t.OrCollation(n.Collation)
+	}
 	v := &virtualScan{rt: b.rt, table: n.Table, store: newRowStore(b.rt, s.types()), row: make([]types.Datum, len(s)),
 		out: &vector.Batch{Columns: newVectors(s.types())}}
 	v.columns = append([]catalog.ColumnID{}, ids...) // A nil list would stand for all columns.

@@ -69,7 +69,7 @@ func (q *dynamicQuery) prepare(f *frame) (Statement, bind.Variables, error) {
 		if t.Family == types.TupleFamily {
 			t = typeOfRow(d, t)
 		}
-		arguments.Add(d, t)
+		arguments.Add(d, t.WithCollation(nil, false)) // As in PostgreSQL, a parameter has the default collation.
 	}
 	return f.host.Prepare(Source{Kind: Dynamic, Text: text, SQL: text}), arguments, nil
 }

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -77,9 +78,13 @@ func (env *Env) alterDefaultPrivileges(ctx context.Context, s *parser.AlterDefau
 	}
 	database := catalog.Clone(env.catalog.CurrentDatabase())
 	for _, name := range roles {
-		role, err := env.auth.ownerOf(ctx, name)
+		creator, err := env.auth.roleNamed(ctx, cmp.Or(name, env.auth.user))
 		if err != nil {
 			return err
+		}
+		role := creator.Name
+		if !env.auth.rights.Has(role) {
+			return notPermitted("permission denied to change default privileges")
 		}
 		for _, schema := range schemas {
 			if err := env.changeDefaults(ctx, database, role, schema, s.Action, grantees); err != nil {

@@ -125,14 +125,34 @@ CREATE DATABASE nowhere TEMPLATE template0 LOCALE 'xx_NOWHERE';
 
 -- The strings in jsonb have the collation too.
 CREATE TABLE documents (d jsonb PRIMARY KEY);
+--> CREATE TABLE
 INSERT INTO documents SELECT jsonb_build_object('k', w) FROM words WHERE length(w) = 1;
+--> INSERT 0 7
 SELECT jsonb_agg(DISTINCT d->'k'), bool_and('"a"'::jsonb < '"B"'), array_agg(d->>'k' ORDER BY ARRAY[d]) FROM documents;
+--> jsonb_agg | bool_and | array_agg
+--> ["9", "a", "A", "b", "B", "ß", "Я"] | t | {9,a,A,b,B,ß,Я}
 SELECT d FROM documents WHERE d BETWEEN '{"k": "A"}' AND '{"k": "B"}' ORDER BY d;
+--> d
+--> {"k": "A"}
+--> {"k": "b"}
+--> {"k": "B"}
 SELECT text_lt('a', 'B'), text_larger('a', 'B'), bpcharlt('a', 'B');
+--> text_lt | text_larger | bpcharlt
+--> t | B | t
 CREATE TABLE settings (LIKE pg_settings);
+--> CREATE TABLE
 
 -- Collations with the same order can have different rules for case.
 CREATE TABLE lowered (s text COLLATE "C" CHECK (s = lower(s)));
+--> CREATE TABLE
 INSERT INTO lowered VALUES ('É');
+--> INSERT 0 1
 SELECT lower(x) FROM (SELECT s COLLATE pg_c_utf8 AS x FROM lowered) y;
+--> lower
+--> é
 ALTER TABLE lowered ALTER s TYPE text COLLATE pg_c_utf8;
+--> ERROR 23514: check constraint "lowered_s_check" of relation "lowered" is violated by some row
+SELECT name FROM pg_settings WHERE name IN ('DateStyle', 'application_name') ORDER BY 1;
+--> name
+--> application_name
+--> DateStyle

@@ -17,4 +17,7 @@ SELECT string_agg(w, ' ' ORDER BY w COLLATE shifted) FROM unnest('{ab,Ab,a-c,ad}
 --> string_agg
 --> Ab ab a-c ad
 CREATE EXTENSION citext;
+--> CREATE EXTENSION
 SELECT 'I'::citext = 'i', 'ISI'::citext = 'ısı', count(DISTINCT w) FROM unnest('{I,ı}'::citext[]) w;
+--> ?column? | ?column? | count
+--> f | t | 1

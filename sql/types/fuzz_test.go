@@ -89,8 +89,8 @@ func FuzzJSONPath(f *testing.F) {
 		if errPath != nil || errTarget != nil || validText([]byte(text+" "+document)) != nil {
 			return
 		}
-		want, _, _ := QueryJSONPath(nil, false, target.S, text, `{"v": "A"}`, true)
-		got, _, _ := QueryJSONPath(nil, false, target.S, path.S, `{"v": "A"}`, true)
+		want, _, _ := QueryJSONPath(nil, false, target.S, text, PathVariables{JSON: `{"v": "A"}`}, true)
+		got, _, _ := QueryJSONPath(nil, false, target.S, path.S, PathVariables{JSON: `{"v": "A"}`}, true)
 		if _, err := Parse(nil, JSONPath, path.S); err != nil || len(got) != len(want) {
 			t.Errorf("%s is printed as %s, which finds %d values instead of %d: %v", text, path.S, len(got),
 				len(want), err)

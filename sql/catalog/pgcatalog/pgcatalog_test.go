@@ -47,6 +47,8 @@ var (
 	}
 )
 
+func (shop) Version() types.PostgresVersion { return types.Postgres17 }
+
 func (shop) Relations(context.Context) ([]catalog.Relation, error) {
 	return []catalog.Relation{goods, numbers}, nil
 }

@@ -2,7 +2,9 @@ package pgcatalog
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -22,7 +24,7 @@ func wantedTypes(s *systemtable.Scan) (wanted []*catalog.Type, arrayNames map[ca
 		return nil, nil, err
 	}
 	wanted = append(defined, rowTypesOf(relations)...)
-	taken := map[typeName]bool{}
+	taken := map[typeName]catalog.ID{}
 	var contested []*catalog.Type
 	for _, t := range wanted {
 		rivals, err := arrayNameRivals(s, t)
@@ -32,7 +34,7 @@ func wantedTypes(s *systemtable.Scan) (wanted []*catalog.Type, arrayNames map[ca
 		contested = append(contested, rivals...)
 	}
 	for _, t := range contested {
-		taken[typeName{t.Schema, t.Name}] = true
+		taken[typeName{t.Schema, t.Name}] = t.ID
 	}
 	// As in PostgreSQL, the older type gets the shorter name.
 	elements := slices.Concat(contested, wanted)
@@ -82,10 +84,12 @@ func elementsOfArrayNamed(name string) (searches []catalog.Search) {
 	}
 	for strings.HasPrefix(name, "_") {
 		name = name[1:]
-		searches = append(searches, search(name))
+		searches = append(searches, search(name), search(arrayNumber.ReplaceAllString(name, "")))
 	}
 	return searches
 }
+
+var arrayNumber = regexp.MustCompile(`_\d+$`)
 
 // typeName is the name of a type in its schema.
 type typeName struct {
@@ -94,16 +98,21 @@ type typeName struct {
 }
 
 // nameArrays names the array types of the given types, in order. As in PostgreSQL, a name is that of the element type
-// with as many leading underscores as are needed to avoid the taken names, and is cut to the maximum length.
-func nameArrays(elements []*catalog.Type, taken map[typeName]bool) map[catalog.ID]string {
+// after an underscore, cut to the maximum length. It gets a number if an older type has taken it, and another
+// underscore if a younger one has.
+func nameArrays(elements []*catalog.Type, taken map[typeName]catalog.ID) map[catalog.ID]string {
 	names := make(map[catalog.ID]string, len(elements))
 	for _, t := range elements {
-		name := t.Name
-		for tries := 0; names[t.ID] == ""; tries++ {
-			name = "_" + name
-			name = strings.ToValidUTF8(name[:min(len(name), catalog.MaxNameLengthBytes)], "")
-			if key := (typeName{t.Schema, name}); !taken[key] || tries == catalog.MaxNameLengthBytes {
-				taken[key], names[t.ID] = true, name
+		stem, suffix := "_"+t.Name, ""
+		for number := 1; names[t.ID] == ""; {
+			name := strings.ToValidUTF8(stem[:min(len(stem), catalog.MaxNameLengthBytes-len(suffix))], "") + suffix
+			switch key := (typeName{t.Schema, name}); {
+			case taken[key] == 0:
+				taken[key], names[t.ID] = t.ID, name
+			case taken[key] > t.ID && len(stem) < catalog.MaxNameLengthBytes:
+				stem = "_" + stem
+			default:
+				suffix, number = "_"+strconv.Itoa(number), number+1
 			}
 		}
 	}

@@ -12,7 +12,7 @@ func TestNewerSyntaxIsRefusedByName(t *testing.T) {
 		"ALTER TABLE t ADD UNIQUE (a, b WITHOUT OVERLAPS)":                               "WITHOUT OVERLAPS is",
 		"ALTER TABLE t ADD FOREIGN KEY (a, PERIOD b) REFERENCES u":                       "with PERIOD",
 		"ALTER TABLE t ADD CHECK (a) NOT ENFORCED":                                       "ENFORCED is",
-		"CREATE TABLE t (a int, NOT NULL a)":                                             "table constraint",
+		"CREATE TABLE t (a int, NOT NULL a NO INHERIT)":                                  "NO INHERIT",
 		"CREATE TABLE t (a int NOT NULL NO INHERIT)":                                     "INHERIT for",
 		"DELETE FROM t RETURNING WITH (OLD AS o) o.a":                                    "RETURNING WITH",
 		"VACUUM (ANALYZE) u, ONLY t":                                                     "ONLY in",

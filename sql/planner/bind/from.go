@@ -231,8 +231,9 @@ func (b *binder) schemaName(r catalog.Relation, written string) string {
 func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored bool) (plan.Node, *relation) {
 	r := &relation{name: name, table: t, nameVisible: true, columnsVisible: true}
 	columns := make([]plan.TableColumn, 0, len(t.Columns))
+	collation := b.collationIn(t)
 	add := func(c *catalog.Column) {
-		id := b.newColumn(c.Name, b.scannedType(t, c), columnLabel{scope: s, relation: name, column: c.Name})
+		id := b.newColumn(c.Name, c.Type.OrCollation(collation), columnLabel{scope: s, relation: name, column: c.Name})
 		m := &b.Metadata[id-1]
 		m.SetSource(t, c.ID)
 		m.Relation = name
@@ -262,7 +263,7 @@ func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored b
 	}
 	b.tables[t.ID] = t
 	if t.IsVirtual() {
-		return &plan.VirtualScan{Table: t, Columns: columns}, r
+		return &plan.VirtualScan{Table: t, Columns: columns, Collation: collation}, r
 	}
 	r.scan = &plan.Scan{Table: t, Index: &t.Primary, Columns: columns}
 	if expiry := t.Expiry(); expiry != nil && t.Hierarchy == nil { // Each member of a hierarchy applies its own TTL.
@@ -283,13 +284,13 @@ func (b *binder) omitOtherVersions(r *relation, d catalog.Relation) {
 	}
 }
 
-// scannedType returns the type of a column. Virtual tables are shared by all databases, so their strings declare no
-// collation. That of the system catalogs and of information_schema is C.
-func (b *binder) scannedType(t *catalog.Table, c *catalog.Column) *types.T {
+// collationIn returns the collation of a table's strings that declare none. Those of virtual tables do not, because all
+// databases share them. That of the system catalogs and of information_schema is C.
+func (b *binder) collationIn(t *catalog.Table) *types.Collation {
 	if b.Collation != nil && t.IsVirtual() && (!t.IsSystemView() || t.Schema == catalog.InformationSchemaID) {
-		return c.Type.OrCollation(types.CCollation)
+		return types.CCollation
 	}
-	return c.Type
+	return b.Collation
 }
 
 // sortColumns puts the columns of a table in the order in which * expands them.

@@ -121,6 +121,8 @@ type VirtualScan struct {
 	// Constraints restrict the lookup columns of the table, so that it need not generate all of its rows.
 	Constraints []VirtualConstraint
 	Filter      []Scalar
+	// Collation is that of the strings, for which a virtual table declares none.
+	Collation *types.Collation
 }
 
 // Output returns the columns read.

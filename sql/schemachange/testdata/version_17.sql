@@ -124,5 +124,18 @@ REINDEX INDEX CONCURRENTLY doubled;
 --> REINDEX
 
 ALTER TABLE t ALTER b SET STATISTICS DEFAULT;
+--> ALTER TABLE
 SELECT attstattarget FROM pg_attribute WHERE attrelid = 't'::regclass AND attname = 'b';
+--> attstattarget
+--> NULL
 ALTER ROLE CURRENT_USER SET transaction_timeout = '1h';
+--> ALTER ROLE
+
+CREATE TYPE pair AS (a int);
+--> CREATE TYPE
+CREATE TYPE _pair AS (a int);
+--> CREATE TYPE
+SELECT typname FROM pg_type WHERE typname IN ('__pair', '__pair_1', '___pair') ORDER BY 1;
+--> typname
+--> __pair
+--> __pair_1

@@ -12,7 +12,7 @@ import (
 // readWhenUsed are the settings that take effect without an apply function, because their users look them up.
 var readWhenUsed = []string{
 	AllowPrepare, AllowRanges, "check_function_bodies", "default_statistics_target", "default_text_search_config",
-	"escape_string_warning", "pg_trgm.*",
+	"createrole_self_grant", "escape_string_warning", "event_triggers", "pg_trgm.*",
 	"plpgsql.*", "role", "row_security", "seed", "session_authorization", "transaction_*", "xmlbinary", "xmloption",
 }
 

@@ -22,12 +22,12 @@ import (
 )
 
 var oracle = flag.String("oracle", "",
-	"connection string of a PostgreSQL 15: rewrites the results in testdata/expressions")
+	"connection string of a PostgreSQL 17: rewrites the results in testdata/expressions")
 
 const expressionFile = "testdata/expressions"
 
 // TestExpressions evaluates the expressions in testdata/expressions and compares the results with those of PostgreSQL
-// 15. The file alternates between expressions and results. Rows are separated by " | ", and lines that begin with # are
+// 17. The file alternates between expressions and results. Rows are separated by " | ", and lines that begin with # are
 // comments.
 func TestExpressions(t *testing.T) {
 	content, err := os.ReadFile(expressionFile)

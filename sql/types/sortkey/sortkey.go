@@ -136,11 +136,9 @@ func (r *Rules) PrefixRange(prefix string) (low, high string, ok bool) {
 	defer r.release(w)
 	characters := []rune(prefix[:min(len(prefix), longest)])
 	for i, last := range slices.Backward(characters) {
-		end := characters[i : i+1]
-		if r.contracts != nil {
-			end = characters[max(i-1, 0) : i+1]
-		}
-		if !r.endsWeights(w, string(end)) {
+		// A contraction can begin with the last character, or with the one before it.
+		pair := string(characters[max(i-1, 0) : i+1])
+		if !r.endsWeights(w, string(last)) || r.contracts != nil && !r.endsWeights(w, pair) {
 			continue
 		}
 		low = string(characters[:i+1])

@@ -6,12 +6,15 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/postgres"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
@@ -35,6 +38,13 @@ const revokeEverything = `
 	REVOKE m_owner, pg_read_all_data, pg_write_all_data, pg_monitor, pg_checkpoint FROM m_group;
 	ALTER ROLE m_user NOCREATEROLE NOCREATEDB; ALTER ROLE m_group NOCREATEROLE NOCREATEDB`
 
+var (
+	postgres15 = postgres.Major == "15"
+	// reworded matches the statements whose refusals have had other messages since then. Only SQLSTATEs are compared.
+	reworded = regexp.MustCompile(`^(REFRESH|REINDEX|ANALYZE|CLUSTER|CHECKPOINT|GRANT m_)|OWNE[DR]|ROLE|AUTHORIZATION`)
+	wording  = regexp.MustCompile(`(42501|01000) .*`)
+)
+
 // TestPrivilegeMatrix runs every statement of statements.txt under every set of privileges of grants.txt, on PostgreSQL
 // and on Cairn. Rows, warnings, errors and their details must be the same. The user's session stays open throughout, so
 // a cached plan that outlived a REVOKE would show.
@@ -42,6 +52,9 @@ func TestPrivilegeMatrix(t *testing.T) {
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	postgres, cairn := openMatrix(t, oracle.StartPostgres(t)), openMatrix(t, node.OracleURL())
 	statements := linesOf(t, "testdata/privileges/statements.txt")
+	if postgres15 { // Since 16, any privilege that allows a stronger lock allows this one too.
+		statements = slices.DeleteFunc(statements, func(s string) bool { return strings.Contains(s, "ACCESS SHARE") })
+	}
 	reported := map[string]bool{}
 	for i, grant := range linesOf(t, "testdata/privileges/grants.txt") {
 		for r, route := range grantRoutes {
@@ -53,6 +66,9 @@ func TestPrivilegeMatrix(t *testing.T) {
 			cairn.administer(t, setup)
 			for _, statement := range statements {
 				want, got := postgres.try(t, statement), cairn.try(t, statement)
+				if postgres15 && reworded.MatchString(statement) {
+					want, got = wording.ReplaceAllString(want, "$1"), wording.ReplaceAllString(got, "$1")
+				}
 				if want != got && !reported[statement] {
 					reported[statement] = true
 					t.Errorf("%s (%s)\n%s\nPostgreSQL: %s\nCairn:      %s", grant, route.name, statement, want, got)
