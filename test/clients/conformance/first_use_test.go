@@ -267,7 +267,11 @@ func tools() []scenario {
 			Name: "postgres-fdw", Client: "postgres_fdw", Language: "C",
 			Description: "IMPORT FOREIGN SCHEMA, remote estimates, pushed-down joins, and updates by ctid",
 		},
-		install: fromDebian("postgresql-15"),
+		install: func(t *testing.T) string {
+			version, err := postgres.Version()
+			check(t, err)
+			return version
+		},
 		command: func(t *testing.T, s *Server, dir string) Command {
 			local, err := postgres.Start()
 			check(t, err)

@@ -10,7 +10,7 @@ import (
 
 func TestPgx(t *testing.T) {
 	Require(t)
-	const version = "5.12.0"
+	const version = "5.14.1"
 	dir := GoModule(t, "github.com/jackc/pgx/v5@v"+version)
 	Run(t, Suite{
 		Name: "pgx", Client: "pgx", Language: "Go", Version: version, ReadCommitted: true,

@@ -20,6 +20,8 @@ const (
 // result is the content of a file in the directory results.
 type result struct {
 	Suite
+	// PostgreSQL is the major version with which Cairn was compared.
+	PostgreSQL string
 	// Total is the number of tests that pass on PostgreSQL, and Passed is the number of those that pass on Cairn.
 	Total, Passed int
 	// Failures maps each cause to the tests that fail for it.
@@ -48,9 +50,9 @@ const introduction = `# Clients
 This page shows how PostgreSQL's drivers, frameworks, tools and applications work with Cairn. Do not edit it, because
 ` + "`make drill NAME=conformance`" + ` generates it from the [result files](../test/clients/conformance/results).
 
-Each client runs unmodified against three Cairn nodes and against PostgreSQL 15, both with TLS and SCRAM. The tables
-count the tests that pass on PostgreSQL. A test that Cairn skips counts as failed. The isolation level is Cairn's
-default, SERIALIZABLE, unless a row says otherwise.
+Each client runs unmodified against Cairn and against the version of PostgreSQL that its row names, both with TLS and
+SCRAM. The tables count the tests that pass on PostgreSQL. A test that Cairn skips counts as failed. Unless a row says
+otherwise, Cairn has three nodes, and the isolation level is its default, SERIALIZABLE.
 `
 
 var sections = []struct {
@@ -76,12 +78,12 @@ func report(results []result) string {
 			continue
 		}
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n\n", section.heading, section.text)
-		b.WriteString("| Client | Language | Version | What ran | Passed | Failed | Share |\n")
-		b.WriteString("|---|---|---|---|--:|--:|--:|\n")
+		b.WriteString("| Client | Language | Version | What ran | PostgreSQL | Passed | Failed | Share |\n")
+		b.WriteString("|---|---|---|---|--:|--:|--:|--:|\n")
 		for _, r := range rows {
 			// The share is rounded down, so that 100% means that nothing failed.
-			fmt.Fprintf(&b, "| %s | %s | %s | %s | %d | %d | %.1f%% |\n", r.Client, r.Language, r.Version, r.whatRan(),
-				r.Passed, r.Total-r.Passed, float64(1000*r.Passed/r.Total)/10)
+			fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %d | %d | %.1f%% |\n", r.Client, r.Language, r.Version,
+				r.whatRan(), r.PostgreSQL, r.Passed, r.Total-r.Passed, float64(1000*r.Passed/r.Total)/10)
 		}
 		for _, r := range rows {
 			r.writeFailures(&b)

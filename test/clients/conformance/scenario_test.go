@@ -53,7 +53,7 @@ func runScenarios(t *testing.T, scenarios []scenario) {
 				t.Errorf("%s fails on PostgreSQL at the step %s:\n%s", sc.Name, step, detail)
 				selected = slices.DeleteFunc(selected, func(other scenario) bool { return other.Name == sc.Name })
 			} else {
-				writeJSON(t, cachePath(t, "baseline", sc.Name+".json"), baseline{sc.Suite, sc.steps})
+				writeJSON(t, sc.baselinePath(t), baseline{sc.Suite, sc.steps})
 			}
 		}
 	}

@@ -37,7 +37,7 @@ type Server struct {
 	log      string // path of the file that receives the output of commands
 }
 
-// startPostgreSQL starts PostgreSQL 15, and returns the superuser's login to the database postgres.
+// startPostgreSQL starts PostgreSQL, and returns the superuser's login to the database postgres.
 func startPostgreSQL(t *testing.T, name string) *Server {
 	certificates := cluster.Certificates(t)
 	certificate, key := filepath.Join(certificates, "node.crt"), filepath.Join(certificates, "node.key")

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/cairndb/cairn/test/harness/postgres"
 )
 
 var enabled = flag.Bool("conformance", false, "install the clients and run them")
@@ -74,7 +76,7 @@ func Run(t *testing.T, suite Suite, run func(t *testing.T, s *Server) Outcomes) 
 		if len(expected) == 0 {
 			t.Fatalf("no test passes on PostgreSQL; see %s", cachePath(t, "logs", suite.Name+".postgresql.log"))
 		}
-		writeJSON(t, cachePath(t, "baseline", suite.Name+".json"), baseline{suite, expected})
+		writeJSON(t, suite.baselinePath(t), baseline{suite, expected})
 	}
 	suite.record(t, expected, on("Cairn", startCairn))
 }
@@ -85,10 +87,15 @@ type baseline struct {
 	Passed []string
 }
 
+// baselinePath returns the file of the suite's baseline. Each version of PostgreSQL has its own.
+func (suite Suite) baselinePath(t *testing.T) string {
+	return cachePath(t, "baseline", suite.Name+"."+postgres.Major+".json")
+}
+
 // cachedBaseline returns the tests that passed on PostgreSQL, or nil if the suite has not run there in this form.
 func (suite Suite) cachedBaseline(t *testing.T) []string {
 	var cached baseline
-	content, err := os.ReadFile(cachePath(t, "baseline", suite.Name+".json"))
+	content, err := os.ReadFile(suite.baselinePath(t))
 	if err != nil || json.Unmarshal(content, &cached) != nil || cached.Suite != suite {
 		return nil
 	}
@@ -105,7 +112,7 @@ func (suite Suite) record(t *testing.T, expected []string, outcomes Outcomes) {
 	known, err := parseFailures(string(text))
 	check(t, err)
 
-	r := result{Suite: suite, Total: len(expected), Failures: map[string][]string{}}
+	r := result{Suite: suite, PostgreSQL: postgres.Major, Total: len(expected), Failures: map[string][]string{}}
 	var details strings.Builder
 	matched := map[string]bool{}
 	for _, name := range expected {
