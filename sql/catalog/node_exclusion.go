@@ -10,8 +10,8 @@ import (
 
 // A snapshot of transaction IDs cannot ask a dead node which transactions it is running, and a node that seems dead may
 // only be cut off. Such a node is excluded: once its catalog lease has expired, a record beside the lease declares all
-// of its transactions and unused numbers void. The node removes the record when it next acquires a lease. It then aborts
-// its older transactions (checkTerm) and discards its numbers (TransactionIDs.Rejoin).
+// of its transactions and unused numbers void. The node removes the record when it next acquires a lease. It then
+// aborts its older transactions (checkTerm) and discards its numbers (TransactionIDs.Rejoin).
 
 // exclusionKey returns the key of that record. Its value reads as an expired lease.
 func exclusionKey(node kvpb.NodeID) []byte { return append(leaseKey(node), 'x') }
@@ -21,7 +21,8 @@ func exclusionKey(node kvpb.NodeID) []byte { return append(leaseKey(node), 'x') 
 func (m *Manager) ExcludedSince(ctx context.Context, node kvpb.NodeID) (since hlc.Timestamp, ok bool, err error) {
 	err = m.config.DB.Run(ctx, txn.Options{Name: "node exclusion", ReadOnly: true},
 		func(ctx context.Context, t *txn.Txn) error {
-			responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: exclusionKey(node)}}})
+			get := kvpb.Request{Kind: kvpb.Get, Key: exclusionKey(node)}
+			responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{get}})
 			if err == nil {
 				since, ok = responses[0].Timestamp, responses[0].Value != nil
 			}

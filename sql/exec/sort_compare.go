@@ -130,9 +130,13 @@ func (s *rowStore) sorted(keys []sortKey, order []int32, limit int64) []int32 {
 			entries[i].prefix ^= math.MaxUint64
 		}
 	}
+	cache := s.newKeyCache(keys)
 	compare := func(a, b sortEntry) int {
 		if a.prefix != b.prefix {
 			return cmp.Compare(a.prefix, b.prefix)
+		}
+		if cache != nil {
+			return cmp.Or(cache.compare(a.row, b.row), cmp.Compare(a.row, b.row))
 		}
 		return cmp.Or(s.compare(keys, int(a.row), int(b.row)), cmp.Compare(a.row, b.row))
 	}
@@ -144,6 +148,61 @@ func (s *rowStore) sorted(keys []sortKey, order []int32, limit int64) []int32 {
 		order[i] = e.row
 	}
 	return order[:len(entries)]
+}
+
+// keyCache keeps the collation keys of recently compared strings, which cost far more to compute than to compare. It
+// can be much smaller than the input, because quicksort finishes one part of the rows before it begins the next.
+type keyCache struct {
+	store   *rowStore
+	keys    []sortKey
+	entries []cachedKey
+}
+
+type cachedKey struct {
+	row, column int32
+	key         string
+}
+
+// These limits keep a keyCache within a few megabytes.
+const maxCachedKeys, maxCachedStringBytes = 1 << 14, 256
+
+// newKeyCache returns nil if no sort column has collation keys.
+func (s *rowStore) newKeyCache(keys []sortKey) *keyCache {
+	if !slices.ContainsFunc(keys, func(k sortKey) bool { return s.columns[k.position].t.SortKey != nil }) {
+		return nil
+	}
+	return &keyCache{store: s, keys: keys}
+}
+
+// compare is like rowStore.compare.
+func (c *keyCache) compare(i, j int32) (order int) {
+	for n := 0; n < len(c.keys) && order == 0; n++ {
+		column := &c.store.columns[c.keys[n].position]
+		switch {
+		case column.kind != stringKind || column.t.SortKey == nil || column.null(int(i)) || column.null(int(j)) ||
+			max(len(column.strings[i]), len(column.strings[j])) > maxCachedStringBytes:
+			order = c.store.compare(c.keys[n:n+1], int(i), int(j))
+		case column.strings[i] == column.strings[j]:
+		case c.keys[n].descending:
+			order = strings.Compare(c.key(n, j), c.key(n, i))
+		default:
+			order = strings.Compare(c.key(n, i), c.key(n, j))
+		}
+	}
+	return order
+}
+
+// key returns the collation key of a row for the sort column c.keys[n].
+func (c *keyCache) key(n int, row int32) string {
+	if c.entries == nil {
+		c.entries = make([]cachedKey, min(c.store.length*len(c.keys), maxCachedKeys))
+	}
+	e := &c.entries[(n*c.store.length+int(row))%len(c.entries)]
+	if e.key == "" || e.row != row || e.column != int32(n) {
+		column := &c.store.columns[c.keys[n].position]
+		*e = cachedKey{row, int32(n), column.t.SortKey(column.strings[row])}
+	}
+	return e.key
 }
 
 // dropBeyond removes most of the entries that are not among the n smallest. It compares each entry with the nth

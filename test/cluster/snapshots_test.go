@@ -86,7 +86,8 @@ func TestSnapshotWithoutANode(t *testing.T) {
 	}
 	var missed int
 	err = reader.QueryRow(ctx,
-		"SELECT count(*) FROM outbox WHERE pg_visible_in_snapshot(writer, $1::text::pg_snapshot)", snapshot).Scan(&missed)
+		"SELECT count(*) FROM outbox WHERE pg_visible_in_snapshot(writer, $1::text::pg_snapshot)", snapshot).
+		Scan(&missed)
 	if err != nil || missed > 0 {
 		t.Errorf("%d later rows count as visible in %s: %v", missed, snapshot, err)
 	}

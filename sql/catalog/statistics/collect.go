@@ -271,6 +271,7 @@ func (c *Collector) Finish(rows, share float64) *Table {
 type sampledValue struct {
 	value types.Datum
 	row   int
+	key   string // the beginning of the collation key, if the type has one
 }
 
 // run is a sequence of count equal values in the sorted sample, starting at first.
@@ -294,7 +295,7 @@ func (c *Collector) column(i int, rows, share float64) *Column {
 	for n := range c.sample {
 		c.step()
 		if v := c.sample[n].values[i]; !v.Null {
-			values = append(values, sampledValue{v, len(values)})
+			values = append(values, sampledValue{v, len(values), keyPrefix(o.Type, v)})
 		}
 	}
 	if len(values) == 0 {
@@ -306,7 +307,7 @@ func (c *Collector) column(i int, rows, share float64) *Column {
 	var runs []run
 	for n := range values {
 		c.step()
-		if n == 0 || types.Compare(o.Type, values[n-1].value, values[n].value) != 0 {
+		if n == 0 || order(values[n-1], values[n]) != 0 {
 			runs = append(runs, run{first: n})
 		}
 		runs[len(runs)-1].count++
@@ -397,11 +398,25 @@ func (c *Collector) dependency(columns []int, dependent int) float64 {
 	return float64(determined) / float64(len(c.sample))
 }
 
+func keyPrefix(t *types.T, v types.Datum) string {
+	const bytes = 48
+	if t.SortKey == nil || !t.Collation.IsLinguistic() {
+		return ""
+	}
+	key := t.SortKey(v.S)
+	return strings.Clone(key[:min(len(key), bytes)])
+}
+
 func orderOf(t *types.T) func(a, b sampledValue) int {
 	if t.Family == types.IntFamily && !t.IsUnsigned() {
 		return func(a, b sampledValue) int { return cmp.Compare(a.value.I, b.value.I) }
 	}
-	return func(a, b sampledValue) int { return types.Compare(t, a.value, b.value) }
+	return func(a, b sampledValue) int {
+		if a.key != b.key {
+			return strings.Compare(a.key, b.key)
+		}
+		return types.Compare(t, a.value, b.value)
+	}
 }
 
 // correlation returns the correlation between the sort order of the values and the order of their rows.

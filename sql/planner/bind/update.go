@@ -2,6 +2,7 @@ package bind
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -246,6 +247,10 @@ func (b *binder) assignments(
 				target.Name)
 		}
 		c, err := b.assignable(t, target)
+		missing, _ := errors.AsType[*pgerror.Error](err)
+		if missing != nil && len(target.Steps) > 0 && s.tableNamed(target.Name) != nil {
+			return missing.WithHint("SET target columns cannot be qualified with the relation name.")
+		}
 		if err != nil {
 			return err
 		}

@@ -113,7 +113,9 @@ func AppendKey(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, er
 		case oidJSON:
 			return nil, CanBeKey(t)
 		case oidJSONB:
-			return complementIf(descending, b, func(b []byte) ([]byte, error) { return appendJSONKey(b, t.Collation, d.S) })
+			return complementIf(descending, b, func(b []byte) ([]byte, error) {
+				return appendJSONKey(b, t.Collation, d.S)
+			})
 		case types.TidOID:
 			return appendTIDKey(b, d, descending), nil
 		case oidBPChar:

@@ -26,7 +26,9 @@ func (r *Rules) appendKey(key []byte, w *worker, s string) []byte {
 }
 
 func (r *Rules) appendWeighed(key []byte, w *worker, s string) []byte {
-	r.weigh(w, s)
+	if !r.weighByTable(w, s) {
+		r.weigh(w, s)
+	}
 	for _, weight := range w.levels[0] {
 		key = r.appendPrimary(key, weight)
 	}

@@ -2,7 +2,7 @@
 //
 // The weights of the Unicode Collation Algorithm (UTS #10) come from golang.org/x/text/collate. This package adds what
 // that library lacks: the C library's treatment of punctuation, capitals first, the reordering of scripts, compact
-// keys, and a fast path for ASCII.
+// keys, and fast paths for ASCII and for the European alphabets.
 //
 //	string ─→ weights of each level (weights.go) ─→ key (encode.go)
 //
@@ -55,6 +55,7 @@ type Rules struct {
 	options            Options
 	numeric, backwards bool
 	workers            sync.Pool // of *worker
+	alphabets          func() *alphabets
 
 	// prepare computes the remaining fields at the first use, because most rules are never used.
 	prepare sync.Once
@@ -71,9 +72,11 @@ type Rules struct {
 
 // New returns the rules for some options.
 func New(o Options) *Rules {
-	return &Rules{
+	r := &Rules{
 		options: o, numeric: o.Language.TypeForKey("kn") == "true", backwards: o.Language.TypeForKey("kb") == "true",
 	}
+	r.alphabets = sync.OnceValue(r.newAlphabets)
+	return r
 }
 
 // Key returns the sort key of s. That of deterministic rules ends with s; see Value.

@@ -62,6 +62,26 @@ func TestKeysHaveTheOrderOfTheWeights(t *testing.T) {
 	})
 }
 
+func TestAlphabets(t *testing.T) {
+	letters := []rune("acdhlnsyzDLZ '·žŽåäéßıİŀǆʼαάσςиЙйеёкъьӏ\u0301\u0306")
+	eachRules(t, func(t *testing.T, r *Rules) {
+		random, w := rand.New(rand.NewPCG(1, 1)), r.worker()
+		check := func(s string) {
+			if r.weighByTable(w, s) && !slices.EqualFunc(w.levels[:], r.Weights(s), slices.Equal) {
+				t.Fatalf("the tables give %q other weights than the library", s)
+			}
+		}
+		eachTriple(check)
+		for range 10000 {
+			text := []rune{random.Int32N(endOfAlphabets)}
+			for range 5 {
+				text = slices.Insert(text, random.IntN(len(text)+1), letters[random.IntN(len(letters))])
+			}
+			check(string(text))
+		}
+	})
+}
+
 func TestASCIIShortcuts(t *testing.T) {
 	eachRules(t, func(t *testing.T, r *Rules) {
 		w := r.worker()

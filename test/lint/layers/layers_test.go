@@ -168,7 +168,9 @@ var allowed = map[string][]string{
 	},
 	"sql/table/largeobject": {"sql/catalog", "txn"},
 	"sql/table/partition":   {"sql/catalog", "sql/pgerror", "sql/table/rowenc", "sql/types/..."},
-	"sql/table/rowenc":      {"sql/catalog", "sql/pgerror", "sql/types", "sql/types/sortkey", "sql/types/vector", "txn"},
+	"sql/table/rowenc": {
+		"sql/catalog", "sql/pgerror", "sql/types", "sql/types/sortkey", "sql/types/vector", "txn",
+	},
 	"sql/types/...": {
 		"sql/pgerror", "sql/types", "sql/types/charset", "sql/types/extension/...", "sql/types/geometry",
 		"sql/types/pghash", "sql/types/regex", "sql/types/sortkey", "sql/types/textsearch", "sql/types/xml",
