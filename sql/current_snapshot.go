@@ -85,15 +85,13 @@ func (s *Server) runningTransactions(ctx context.Context, floor *peer.Floor) ([]
 // runningOn is runningTransactions for one node. If that does not answer, it waits until the node can be excluded.
 func (s *Server) runningOn(ctx context.Context, node kvpb.NodeID, floor *peer.Floor) ([]uint64, error) {
 	const pause = 250 * time.Millisecond
-	unknown := pgerror.Newf(pgerror.SerializationFailure,
-		"could not find out which transactions were running on node %d when the snapshot was taken", node)
 	for {
 		since, excluded, err := s.config.Catalog.ExcludedSince(ctx, node)
 		switch {
 		case err != nil || excluded && !floor.At.Less(since):
 			return nil, err
-		case excluded:
-			return nil, unknown
+		case excluded: // The session can retry this error by itself.
+			return nil, &kvpb.TransactionRetryError{Reason: kvpb.RetryDeadline, At: since}
 		}
 		asking, cancel := context.WithTimeout(ctx, peer.Timeout)
 		a, err := s.peers.Ask(asking, node, &peer.Request{Floor: floor})
@@ -102,7 +100,8 @@ func (s *Server) runningOn(ctx context.Context, node kvpb.NodeID, floor *peer.Fl
 		case err == nil && a.Found:
 			return a.Running, nil
 		case err == nil:
-			return nil, unknown
+			return nil, pgerror.Newf(pgerror.SerializationFailure,
+				"node %d no longer knows which transactions were running when the snapshot was taken", node)
 		}
 		if err := s.config.Catalog.Exclude(ctx, node); err != nil {
 			return nil, err

@@ -222,7 +222,11 @@ func (c *routineCache) compilePLpgSQL(
 		return nil, err
 	}
 	defer s.account.Release(&bytes)
-	signature.Collation = cmp.Or(signature.Collation, s.tx.catalog.CurrentDatabase().Collation())
+	standard := s.tx.catalog.CurrentDatabase().Collation()
+	signature.Collation = cmp.Or(signature.Collation, standard)
+	for i, p := range signature.Parameters {
+		signature.Parameters[i].Type = p.Type.OrCollation(standard)
+	}
 	r, err := plpgsql.Compile(ctx, routineHost{s}, signature, text, validate)
 	if err != nil {
 		return nil, err

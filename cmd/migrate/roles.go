@@ -123,13 +123,15 @@ func (m *migration) copyDatabasePrivileges(ctx context.Context) error {
 	}
 	statements, err := collect(ctx, m.source, pgx.RowTo[string], `
 		SELECT statement FROM pg_database, LATERAL (
-			SELECT 1, format('ALTER DATABASE %I OWNER TO %s', $1::text, datdba::regrole)
-			UNION ALL SELECT 2, format('REVOKE ALL ON DATABASE %I FROM PUBLIC, %s', $1, datdba::regrole)
+			SELECT -1, format('ALTER DATABASE %I OWNER TO %s; ALTER DATABASE %1$I CONNECTION LIMIT %3$s', $1::text,
+				datdba::regrole, datconnlimit)
+			UNION ALL SELECT 0, format('REVOKE ALL ON DATABASE %I FROM PUBLIC, %s', $1, datdba::regrole)
 			WHERE datacl IS NOT NULL
-			UNION ALL SELECT 3, format('GRANT %s ON DATABASE %I TO %s %s', privilege_type, $1,
+			UNION ALL SELECT ordinality, format('SET ROLE %s; GRANT %s ON DATABASE %I TO %s %s; RESET ROLE',
+				grantor::regrole, privilege_type, $1,
 				CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END,
 				CASE WHEN is_grantable THEN 'WITH GRANT OPTION' END)
-			FROM aclexplode(datacl)) steps (step, statement)
+			FROM aclexplode(datacl) WITH ORDINALITY) steps (step, statement)
 		WHERE datname = current_database() ORDER BY step`, name)
 	if err == nil {
 		_, err = m.target.Exec(ctx, strings.Join(statements, ";"))

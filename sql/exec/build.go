@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/limit"
@@ -93,6 +94,9 @@ func (b *builder) build(n plan.Node) (Operator, schema, error) {
 	b.demand, b.goal, b.canRetryRowByRow = demand, goal, bounded
 	if err != nil {
 		return nil, nil, err
+	}
+	if invariants.Enabled {
+		b.checkCollations(n, s)
 	}
 	if b.stats == nil {
 		b.stats = map[plan.Node]*measured{}
@@ -311,5 +315,15 @@ func (m *measured) collectDetails() {
 	}
 	if m.gather != nil {
 		m.Extra = append(m.Extra, m.gather.lines...)
+	}
+}
+
+// checkCollations asserts that an operator's columns sort as the planner assumes, on which a merge join relies.
+func (b *builder) checkCollations(n plan.Node, s schema) {
+	for _, c := range s {
+		planned := b.typeOf(c.id)
+		if planned != nil && c.t != nil && planned.OID == c.t.OID && !planned.CollatesLike(c.t) {
+			invariants.Violated("%T yields column %d of type %s in another order than planned", n, c.id, c.t)
+		}
 	}
 }

@@ -156,3 +156,12 @@ SELECT name FROM pg_settings WHERE name IN ('DateStyle', 'application_name') ORD
 --> name
 --> application_name
 --> DateStyle
+
+SELECT jsonb_agg(bytes) FROM words WHERE w IN ('a', 'B') GROUP BY bytes ORDER BY 1;
+--> jsonb_agg
+--> ["a"]
+--> ["B"]
+SELECT JSON_ARRAYAGG(w RETURNING text) FROM words WHERE w IN ('a', 'B') GROUP BY w ORDER BY 1;
+--> json_arrayagg
+--> ["a"]
+--> ["B"]

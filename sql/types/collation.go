@@ -92,7 +92,7 @@ var Insensitive = CollationDefinition{
 	Nondeterministic: true,
 }.mustBuild()
 
-// Binary stands for MySQL's collations that compare bytes. It overrides only a database's default collation.
+// Binary stands for MySQL's collations that compare bytes. As there, it prevails over other implicit collations.
 var Binary = builtInCollation(firstCollationOID-2, "utf8mb4_bin", BuiltinProvider, "C.UTF-8")
 
 func builtInCollation(oid OID, name string, provider byte, locale string) *Collation {
@@ -322,12 +322,11 @@ func (r Resolution) commonCollation(ts []*T) (*T, error) {
 			return nil, pgerror.Newf(pgerror.CollationMismatch,
 				"collation mismatch between explicit collations \"%s\" and \"%s\"", common.Collation, t.Collation)
 		case !t.hasCollation() || common.ExplicitCollation:
-		case !t.ExplicitCollation && (t.Collation.IsDefault() || t.Collation == Binary):
-			if standard != Binary {
-				standard = t.Collation
-			}
-		case t.ExplicitCollation || common.Collation == nil || t.Collation.conflicting != nil:
+		case !t.ExplicitCollation && t.Collation.IsDefault():
+			standard = t.Collation
+		case t.ExplicitCollation || common.Collation == nil || t.Collation.conflicting != nil || t.Collation == Binary:
 			common = t
+		case common.Collation == Binary:
 		case t.Collation != common.Collation && common.Collation.conflicting == nil:
 			common = Text.WithCollation(&Collation{conflicting: []*Collation{common.Collation, t.Collation}}, false)
 		}
@@ -376,12 +375,12 @@ func (b *Bound) collate(r Resolution, actual []*T) error {
 			b.Args[i] = t.OrCollation(r.Collation)
 		}
 	}
-	b.Return = b.Return.resultCollatedAs(common)
+	b.Return = b.Return.resultCollatedAs(common).OrCollation(r.Collation)
 	return b.refuseNondeterministic(common.Collation)
 }
 
 func (b *Bound) involvesStrings() bool {
-	return b.Return.IsCollatable() || slices.ContainsFunc(b.Args, (*T).IsCollatable) ||
+	return b.Return.IsCollatable() || b.Return.holdsJSONB() || slices.ContainsFunc(b.Args, (*T).IsCollatable) ||
 		slices.ContainsFunc(b.Args, (*T).holdsJSONB)
 }
 

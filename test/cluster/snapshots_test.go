@@ -71,11 +71,7 @@ func TestSnapshotWithoutANode(t *testing.T) {
 	}
 	c.Nodes[2].Signal(t, syscall.SIGSTOP)
 	var snapshot string
-	take := func() error { return reader.QueryRow(ctx, "SELECT pg_current_snapshot()::text").Scan(&snapshot) }
-	err := take()
-	if err != nil { // The first attempt began before the node was excluded.
-		err = take()
-	}
+	err := reader.QueryRow(ctx, "SELECT pg_current_snapshot()::text").Scan(&snapshot)
 	c.Nodes[2].Signal(t, syscall.SIGCONT)
 	if err != nil {
 		t.Fatal(err)

@@ -49,6 +49,9 @@ func emitEdges[D catalog.Descriptor](d *dependencies, all ...D) {
 			switch {
 			case e.Object.Catalog == catalog.PgOpclass: // ofExtensions lists all operator classes.
 			case e.Type == catalog.LinkDependency && len(d.Find(catalog.WithOID(e.Object.ID))) == 0: // It was dropped.
+			case e.Type == catalog.NormalDependency && e.Object.Catalog == catalog.PgRewrite &&
+				e.On == catalog.RelationAddress(e.Object.ID) && d.Resolver.Version() != types.Postgres15:
+				// Since version 16, the query of a view does not refer to the view.
 			default:
 				d.add(e.Object, e.On, e.Type)
 			}

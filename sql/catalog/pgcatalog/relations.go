@@ -290,6 +290,7 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 	case ofIndex:
 	case c.Generated != "":
 		generated = "s"
+	case c.SharedSequence != 0 && s.Resolver.Version().Major() < 17:
 	case c.Identity == catalog.IdentityAlways:
 		identity = "a"
 	case c.Identity == catalog.IdentityByDefault:

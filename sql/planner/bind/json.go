@@ -69,7 +69,7 @@ func (b *binder) resolveJSON(
 	arguments, bound, err := b.resolveCall(name,
 		&parser.Call{Position: e.Position, Names: []string{name}, BuiltIn: true}, values, at)
 	if err == nil && result != nil {
-		bound.SetReturn(result)
+		bound.SetReturn(result.OrCollation(b.Collation))
 	}
 	return arguments, bound, err
 }

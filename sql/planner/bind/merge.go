@@ -537,7 +537,9 @@ func (m *mergeBinder) insert(
 		if err != nil {
 			return nil, nil, err
 		}
-		x.values = append(x.values, p.Named(m.over(fresh, v), x.columns[i].Name))
+		// The value gets a column of its own, because a partition's trigger changes it, and RETURNING reads the source.
+		item := plan.Item{ID: b.NewColumn(x.columns[i].Name, v.Type()), Value: m.over(fresh, v)}
+		p.Items, x.values = append(p.Items, item), append(x.values, item.ID)
 	}
 	x.node, x.s = p.Finish(), &scope{}
 	q, err := x.finish()

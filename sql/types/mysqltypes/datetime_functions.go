@@ -335,6 +335,9 @@ func unitsBetween(c *call) types.Datum {
 func extract(c *call) types.Datum {
 	in := c.units(0)
 	var m time.Time
+	if c.class(1).IsTemporal() && c.isZeroDate(1) {
+		return types.Int(0)
+	}
 	var clock time.Duration
 	days := 0
 	if in[0].months == 0 && in[0].micros < day.Microseconds() ||

@@ -199,7 +199,7 @@ func (n hostile) lockoutDoesNotWait(t *testing.T) {
 	}
 
 	// A superuser does not wait for a role with CREATEROLE.
-	n.administer(t, "ALTER ROLE attacker CREATEROLE")
+	n.administer(t, "ALTER ROLE attacker CREATEROLE; GRANT puppet TO attacker WITH ADMIN OPTION")
 	conn := n.attacker(t)
 	ends(t, conn, "", "BEGIN; ALTER ROLE puppet PASSWORD 'x'")
 	n.administer(t, "ALTER ROLE puppet NOLOGIN; ALTER ROLE attacker NOCREATEROLE")

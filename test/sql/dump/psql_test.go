@@ -51,7 +51,7 @@ const catalogCommands = `\d+
 \drds
 \dRp+
 \dRs+
-\dTS+ pg_catalog.int*
+\dTS+ pg_catalog.int[248]*
 \du+
 \dvS pg_roles
 \dx
@@ -61,9 +61,10 @@ const catalogCommands = `\d+
 \l
 `
 
-// ignored matches sizes, the OID in the constraint of a hash partition, and two expressions that Cairn prints in an
-// equivalent form.
-var ignored = regexp.MustCompile(`\b\d+ (bytes|kB|MB)|'\d+'::oid|Partition constraint: .*COLLATE.*|.* IS DOCUMENT`)
+// ignored matches sizes, the OID in the constraint of a hash partition, two expressions that Cairn prints in an
+// equivalent form, and the versions of two extensions, which differ among the oracles.
+var ignored = regexp.MustCompile(
+	`\b\d+ (bytes|kB|MB)|'\d+'::oid|Partition constraint: .*COLLATE.*|.* IS DOCUMENT|(earthdistance|ltree)\|1\.\d`)
 
 // checkPsql compares the output of psql's catalog commands for a database that both servers have.
 func checkPsql(t *testing.T, postgres, cairn string) {

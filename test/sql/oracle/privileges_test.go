@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -41,8 +40,12 @@ const revokeEverything = `
 var (
 	postgres15 = postgres.Major == "15"
 	// reworded matches the statements whose refusals have had other messages since then. Only SQLSTATEs are compared.
-	reworded = regexp.MustCompile(`^(REFRESH|REINDEX|ANALYZE|CLUSTER|CHECKPOINT|GRANT m_)|OWNE[DR]|ROLE|AUTHORIZATION`)
+	reworded = regexp.MustCompile(`^(REFRESH|REINDEX|ANALYZE|CHECKPOINT|GRANT \w+ TO)|OWNE[DR]|ROLE|AUTHORIZATION`)
 	wording  = regexp.MustCompile(`(42501|01000) .*`)
+	// changed matches a grant and a statement whose outcome is different since then. The scripts access_control and
+	// membership_options have such cases from version 17.
+	changed = regexp.MustCompile(
+		`ACCESS SHARE|PRIVILEGES FOR ROLE|CREATEROLE.*\n((ALTER|DROP) ROLE|GRANT m_)|ALL .*\n(REFRESH|REINDEX|ANALYZE)`)
 )
 
 // TestPrivilegeMatrix runs every statement of statements.txt under every set of privileges of grants.txt, on PostgreSQL
@@ -52,9 +55,6 @@ func TestPrivilegeMatrix(t *testing.T) {
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	postgres, cairn := openMatrix(t, oracle.StartPostgres(t)), openMatrix(t, node.OracleURL())
 	statements := linesOf(t, "testdata/privileges/statements.txt")
-	if postgres15 { // Since 16, any privilege that allows a stronger lock allows this one too.
-		statements = slices.DeleteFunc(statements, func(s string) bool { return strings.Contains(s, "ACCESS SHARE") })
-	}
 	reported := map[string]bool{}
 	for i, grant := range linesOf(t, "testdata/privileges/grants.txt") {
 		for r, route := range grantRoutes {
@@ -65,6 +65,9 @@ func TestPrivilegeMatrix(t *testing.T) {
 			postgres.administer(t, setup)
 			cairn.administer(t, setup)
 			for _, statement := range statements {
+				if postgres15 && changed.MatchString(grant+"\n"+statement) {
+					continue
+				}
 				want, got := postgres.try(t, statement), cairn.try(t, statement)
 				if postgres15 && reworded.MatchString(statement) {
 					want, got = wording.ReplaceAllString(want, "$1"), wording.ReplaceAllString(got, "$1")

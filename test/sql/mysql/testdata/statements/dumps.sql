@@ -14,3 +14,6 @@ SELECT GROUP_CONCAT(DISTINCT body ORDER BY id) FROM posts
 CREATE SQL SECURITY INVOKER VIEW later AS SELECT p.id, q.body, COUNT(*) AS n FROM posts p JOIN posts q ON q.id = p.id GROUP BY p.id ORDER BY q.day
 SELECT * FROM later ORDER BY id
 SELECT id FROM posts WHERE «at > 0 ¦ at = 0 ¦ day <> 0 ¦ YEAR(at) < 2000 ¦ DATE(at) = '0000-00-00' ¦ HOUR(at) = 0 ¦ at + 0 = 0» ORDER BY id
+CREATE TABLE cased (s VARCHAR(9) COLLATE utf8mb4_bin, i VARCHAR(9))
+INSERT INTO cased VALUES ('a', 'A'), ('B', 'B')
+SELECT s FROM cased WHERE «s = i ¦ i = s ¦ s = 'b' ¦ COALESCE(i, s) = 'a' ¦ s LIKE 'b%'» ORDER BY s
