@@ -73,6 +73,9 @@ func (b *binder) catalogTarget(t *catalog.Table, use *relationUse, tag plan.Tag)
 	if v == nil {
 		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system catalog", t.Name)
 	}
+	for i, c := range v.Columns {
+		v.Columns[i].Type = c.Type.OrCollation(b.collationIn(t))
+	}
 	return &writeTarget{table: v.AsTable(), use: use}, nil
 }
 
