@@ -58,6 +58,11 @@ func (auth *authorizer) requireTypeUsage(ctx context.Context, t *types.T) error 
 	for t.Elem != nil {
 		t = t.Elem
 	}
+	if t.Family == types.MultirangeFamily && t.Domain == 0 { // It needs the privilege on its range type too.
+		if err := auth.requireTypeUsage(ctx, t.Subtype); err != nil {
+			return err
+		}
+	}
 	id := catalog.ID(t.OID)
 	if t.Domain != 0 {
 		id = catalog.ID(t.Domain)

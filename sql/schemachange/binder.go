@@ -22,6 +22,8 @@ type binder struct {
 	// substitution and trigger are those of the Config.
 	substitution *bind.Substitution
 	trigger      *types.TriggerEvent
+	// author has the rights of the user, once a statement has begun.
+	author *catalog.Rights
 }
 
 // planContext returns the context for binding parts of the statement.
@@ -32,6 +34,7 @@ func (bn *binder) planContext(ctx context.Context) *bind.Context {
 		ParseExpression: ParseExpression,
 		BodyGrammar:     BodyGrammar,
 		Definition:      true,
+		Author:          bn.author,
 	}
 }
 

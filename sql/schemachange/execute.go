@@ -28,6 +28,7 @@ func Execute(ctx context.Context, env *Env, statement parser.Node) (tag string, 
 	if env.auth.rights, err = env.catalog.Rights(ctx, env.auth.user); err != nil {
 		return "", err
 	}
+	env.binder.author = env.auth.rights
 	if err := env.requireUsage(ctx, statement); err != nil {
 		return "", err
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // reassignOwned runs REASSIGN OWNED.
@@ -110,13 +111,40 @@ func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 		if !slices.ContainsFunc(owners, mentioned) {
 			continue
 		}
+		t, isTable := d.(*catalog.Table)
+		owns := env.auth.rights.Owns(d)
+		if isTable && !owns {
+			env.warnOfPolicies(t, owners)
+		}
 		if err := env.objects.amend(ctx, d, func(n catalog.Descriptor) error {
+			if isTable && owns { // Otherwise a role could free itself from a restrictive policy.
+				removeFromPolicies(n.(*catalog.Table), owners)
+			}
 			return revokeAll(n, owners, current)
 		}); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func removeFromPolicies(t *catalog.Table, roles []string) {
+	for i := range t.Policies {
+		p := &t.Policies[i]
+		p.Roles = slices.DeleteFunc(p.Roles, func(role string) bool { return slices.Contains(roles, role) })
+	}
+	t.Policies = slices.DeleteFunc(t.Policies, func(p catalog.Policy) bool { return len(p.Roles) == 0 })
+}
+
+func (env *Env) warnOfPolicies(t *catalog.Table, roles []string) {
+	for _, p := range t.Policies {
+		for _, role := range roles {
+			if slices.Contains(p.Roles, role) {
+				env.report.warning(pgerror.Warning, "role %q could not be removed from policy %q for table %q", role,
+					p.Name, t.Name)
+			}
+		}
+	}
 }
 
 // revokeAll revokes all privileges that the roles have in a descriptor, and drops their parts of a relation.
@@ -139,13 +167,6 @@ func revokeAll(d catalog.Descriptor, roles []string, currentDatabase catalog.ID)
 				return err
 			}
 		}
-	}
-	if t, ok := d.(*catalog.Table); ok {
-		for i := range t.Policies {
-			p := &t.Policies[i]
-			p.Roles = slices.DeleteFunc(p.Roles, func(role string) bool { return slices.Contains(roles, role) })
-		}
-		t.Policies = slices.DeleteFunc(t.Policies, func(p catalog.Policy) bool { return len(p.Roles) == 0 })
 	}
 	if isDatabase && database.ID == currentDatabase {
 		database.DefaultPrivileges = slices.DeleteFunc(database.DefaultPrivileges,

@@ -31,6 +31,8 @@ func (env *Env) createSubscription(ctx context.Context, s *parser.CreateSubscrip
 	switch {
 	case err != nil:
 		return err
+	case !env.auth.rights.Superuser() && env.auth.rights.Has("pg_create_subscription"):
+		return pgerror.Unsupported("a subscription whose owner is not a superuser")
 	case !env.auth.rights.Superuser():
 		return notPermitted("must be superuser to create subscriptions")
 	case env.catalog.CurrentDatabase().SubscriptionNamed(s.Name) != nil:

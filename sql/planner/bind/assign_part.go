@@ -161,7 +161,7 @@ func (b *binder) withJSONPart(
 	eval := func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.AssignJSON(ctx, a[0], array, a[2:], a[1])
 	}
-	return b.assignmentCall(arguments, types.JSONB, eval, at), nil
+	return b.assignmentCall(arguments, types.JSONB.OrCollation(b.Collation), eval, at), nil
 }
 
 // assignmentCall returns a call of an internal function that replaces a part of a value.

@@ -82,6 +82,8 @@ type Context struct {
 	Substitution *Substitution
 	// Definition is true if the query defines a view or a new table, so that no client sees its result.
 	Definition bool
+	// Author, if it is not nil, needs USAGE on the types that stored SQL names.
+	Author *catalog.Rights
 	// RulePath selects an action of a rule, which is bound in place of the statement. See Rewriting.
 	RulePath []RuleStep
 

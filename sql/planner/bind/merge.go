@@ -473,7 +473,7 @@ func (m *mergeBinder) clause(
 		if c.Kind == parser.MergeDelete {
 			command = catalog.DeleteCommand
 		}
-		checks, err := b.checkTargetRows(m.use, command, old, "target row", nil)
+		checks, err := b.checkTargetRows(m.use, command, old, "target row")
 		if err != nil {
 			return nil, nil, err
 		}

@@ -114,21 +114,15 @@ func (b *binder) checkNewRows(
 }
 
 // checkTargetRows returns calls that raise error 42501 if an existing row fails the USING conditions of the policies
-// for command. MERGE and ON CONFLICT report such a row instead of skipping it. subject names the row in the error. The
-// parameter unless is an optional condition that exempts a row from the check.
+// for command. MERGE and ON CONFLICT report such a row instead of skipping it. subject names the row in the error.
 func (b *binder) checkTargetRows(
-	u *relationUse, command catalog.PolicyCommand, row []plan.TableColumn, subject string, unless plan.Scalar,
+	u *relationUse, command catalog.PolicyCommand, row []plan.TableColumn, subject string,
 ) ([]plan.Scalar, error) {
 	s := u.baseTableUse().security
 	if s == nil {
 		return nil, nil
 	}
 	conditions, err := b.policyConditions(s, u.commandsOf(command), false, row)
-	for i := range conditions {
-		if unless != nil {
-			conditions[i].condition = &plan.Or{Arguments: []plan.Scalar{conditions[i].condition, unless}}
-		}
-	}
 	return s.enforce(conditions, subject+" violates row-level security policy%s (USING expression) for table %q"), err
 }
 
@@ -270,13 +264,8 @@ func (x *insertBinder) secure(insert *plan.Insert) error {
 	if err != nil || c == nil || !c.Update {
 		return err
 	}
-	// PostgreSQL evaluates the WHERE clause of DO UPDATE before the policies, so an existing row that it rejects causes
-	// no error even if the user may not see that row. Cairn does the same only if the condition is leakproof.
-	var skipped plan.Scalar
-	if c.Where != nil && plan.IsLeakproof(c.Where) {
-		skipped = &plan.IsTruth{Argument: c.Where, Value: plan.True, Negated: true}
-	}
-	if checks, err = b.checkTargetRows(u, catalog.UpdateCommand, c.Existing, "new row", skipped); err != nil {
+	// The policies come before the WHERE clause of DO UPDATE, whose outcome would reveal the values of a hidden row.
+	if checks, err = b.checkTargetRows(u, catalog.UpdateCommand, c.Existing, "new row"); err != nil {
 		return err
 	}
 	for i, check := range checks {

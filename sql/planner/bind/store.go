@@ -37,6 +37,9 @@ func (s *store) finish(text string, bind func(*Context, catalog.StoredSQL) error
 		return "", s.err
 	}
 	sql := catalog.StoredSQL(text)
+	if err := s.requireTypeUsage(sql); err != nil {
+		return "", err
+	}
 	var casts []catalog.Address
 	c := *s.c
 	c.Text, c.Rights, c.casts = "", nil, &casts
@@ -53,6 +56,26 @@ func (s *store) finish(text string, bind func(*Context, catalog.StoredSQL) error
 		sql += catalog.Reference{Address: a, Form: catalog.ImpliedReference}.SQL()
 	}
 	return sql, nil
+}
+
+func (s *store) requireTypeUsage(sql catalog.StoredSQL) error {
+	if s.c.Author == nil || s.c.Author.Superuser() {
+		return nil
+	}
+	for _, used := range slices.Concat(sql.Uses(), s.implied) {
+		if used.Catalog != catalog.PgType {
+			continue
+		}
+		d, err := s.c.Resolver.RelationByID(s.c.Ctx, used.ID)
+		t, isType := d.(*catalog.Type)
+		if isType {
+			err = s.c.Author.Require(t, catalog.MayUse)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // StoreExpression returns the stored form of a result of TableExpression for the same table and type. The error is
