@@ -415,9 +415,11 @@ func TestStartup(t *testing.T) {
 		"no user":            {startupBytes(3<<16, "database", "x"), "FATAL 28000"},
 		"unknown role":       {startupBytes(3<<16, "user", "nobody"), "FATAL 28000"},
 		"role without login": {startupBytes(3<<16, "user", "group"), "FATAL 28000"},
-		"unknown database":   {startupBytes(3<<16, "user", "app", "database", "missing"), "FATAL 3D000"},
-		"replication":        {startupBytes(3<<16, "user", "app", "replication", "true"), "FATAL 0A000"},
-		"no terminator":      {[]byte{0, 0, 0, 12, 0, 3, 0, 0, 'u', 's', 'e', 'r'}, "FATAL 08P01"},
+		"unknown database": {
+			startupBytes(3<<16, "user", "app", "database", "missing"), "AuthenticationOk; FATAL 3D000",
+		},
+		"replication":   {startupBytes(3<<16, "user", "app", "replication", "true"), "FATAL 0A000"},
+		"no terminator": {[]byte{0, 0, 0, 12, 0, 3, 0, 0, 'u', 's', 'e', 'r'}, "FATAL 08P01"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newPeer(t)

@@ -58,7 +58,7 @@ func (auth *authorizer) requireTypeUsage(ctx context.Context, t *types.T) error 
 	for t.Elem != nil {
 		t = t.Elem
 	}
-	if t.Family == types.MultirangeFamily && t.Domain == 0 { // It needs the privilege on its range type too.
+	if t.Family == types.MultirangeFamily && t.Subtype != nil && t.Domain == 0 { // Its range type counts too.
 		if err := auth.requireTypeUsage(ctx, t.Subtype); err != nil {
 			return err
 		}

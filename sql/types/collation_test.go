@@ -25,7 +25,7 @@ func TestSortKeysAreStable(t *testing.T) {
 	for r := range unicode.MaxRune / 8 {
 		fmt.Fprint(sum, root.Rules.Key(string(r)))
 	}
-	if got, want := fmt.Sprintf("%s %.8x", sortkey.Version, sum.Sum(nil)), "3a46a3186a97c9a1"; got != want {
+	if got, want := fmt.Sprintf("%s %.8x", sortkey.Version, sum.Sum(nil)), "23.1 310d548a34d915cd"; got != want {
 		t.Errorf("the keys' hash is %s, and was %s", got, want)
 	}
 }

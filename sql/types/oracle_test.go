@@ -13,7 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// testdata/expected.tsv holds the results of PostgreSQL 15. testdata/generate.py regenerates it.
+// testdata/expected.tsv holds the results of PostgreSQL 17. testdata/generate.py regenerates it.
 
 func unescapeCopy(s string) string {
 	return strings.NewReplacer(`\\`, `\`, `\n`, "\n", `\t`, "\t", `\r`, "\r").Replace(s)

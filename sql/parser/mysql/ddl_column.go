@@ -294,7 +294,8 @@ func (l *lowering) defaultValue(c *parser.ColumnDefinition, storage *types.T, wr
 	case value.Null:
 		return null
 	}
-	plain := &types.Context{ZeroDates: l.mode&mysqltypes.ZeroDates != 0}
+	// The zero date is a valid default in every mode, because a SET sql_mode in the same query string has not run yet.
+	plain := &types.Context{ZeroDates: true}
 	// Validate a TIMESTAMP default as a plain local time, because no time zone is known here. It is interpreted later,
 	// in the time zone of the session that runs the DDL.
 	if storage.OID == types.TimestampTZOID {

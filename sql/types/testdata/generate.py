@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Evaluates the test expressions in PostgreSQL 15 (PGHOST, PGUSER; psql on the path) and writes expected.tsv.
+"""Evaluates the test expressions in PostgreSQL 17 (PGHOST, PGUSER; psql on the path) and writes expected.tsv.
 Each line has the kind of test, its arguments, and either the result type and value or the SQLSTATE and message.
 Date and time settings are PostgreSQL's defaults, with TimeZone America/New_York."""
 import itertools, os, subprocess, sys
@@ -179,10 +179,9 @@ out = subprocess.run(["psql", "-X", "-q", "-v", "ON_ERROR_STOP=1", "-d", "templa
     capture_output=True, text=True)
 if out.returncode:
     sys.exit(out.stderr)
-# Cairn follows later releases in these cases, which the scripts of sql/types/functions test.
-changed = {("in", "int4", "0x10", ""), ("in", "int8", "1_000", ""), ("in", "interval", "infinity", ""),
-    ("cast", "jsonb", "null", "bool"), ("cast", "jsonb", "null", "int4"),
-    ("op", "- timestamp timestamp", "infinity", "2020-01-31")}
+# Cairn has the casts of version 18, and 15's details for malformed arrays. Scripts in sql/types/functions test both.
+changed = {("cast", "jsonb", "null", "bool"), ("cast", "jsonb", "null", "int4"), ("in", "int4[]", "{1,{2}}", ""),
+    ("in", "text[]", '{"a"b}', ""), ("in", "text[]", '{a"b}', "")}
 for value, integer in enumerate(["int2", "int4", "int8"], 1):
     changed |= {("cast", integer, str(value), "bytea"), ("cast", "bytea", "\\x31", integer)}
 with open(os.path.join(here, "expected.tsv"), "w") as f:

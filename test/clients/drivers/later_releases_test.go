@@ -43,7 +43,7 @@ func TestSQLJSON(t *testing.T) {
 		SELECT JSON_VALUE('{}', '$.a' ERROR ON EMPTY) -> 22035
 		SELECT JSON_VALUE('{}', '$a') -> 42704
 		SELECT JSON_QUERY('null', '$' RETURNING text), JSON_QUERY('"a"', '$' RETURNING text OMIT QUOTES) -> (null,a)
-		SELECT JSON_EXISTS('1', '$d' PASSING current_date AS d) -> (true)
+		SELECT JSON_EXISTS('1', '$d' PASSING current_date AS d) -> (t)
 		CREATE TABLE docs (id int PRIMARY KEY, doc jsonb CHECK (doc IS JSON OBJECT)) -> CREATE TABLE
 		CREATE UNIQUE INDEX ON docs (JSON_VALUE(doc, '$.n' RETURNING int)) -> CREATE INDEX
 		CREATE INDEX ON docs (JSON_VALUE(doc, '$.n' RETURNING timestamptz)) -> 42P17

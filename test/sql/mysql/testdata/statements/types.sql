@@ -30,7 +30,7 @@ SET time_zone = «'+02:00' ¦ '-05:30'»
 SELECT id, dt, ts, UNIX_TIMESTAMP(ts), HOUR(ts), ts = '2020-06-01 06:30:00', FROM_UNIXTIME(0), @@time_zone FROM d
 SET time_zone = 'nowhere'
 SET time_zone = '+00:00'
-CREATE TABLE bad (x «VARCHAR(70000) ¦ CHAR(300) ¦ DECIMAL(70,2) ¦ DECIMAL(5,6) ¦ DATETIME(7) ¦ ENUM('a', 'a') ¦ INT DEFAULT 'x' ¦ TINYINT DEFAULT 300 ¦ INT NOT NULL DEFAULT NULL ¦ DATE DEFAULT '0000-00-00' ¦ INT, x INT ¦ BIT(65)»)
+CREATE TABLE bad (x «VARCHAR(70000) ¦ CHAR(300) ¦ DECIMAL(70,2) ¦ DECIMAL(5,6) ¦ DATETIME(7) ¦ ENUM('a', 'a') ¦ INT DEFAULT 'x' ¦ TINYINT DEFAULT 300 ¦ INT NOT NULL DEFAULT NULL ¦ DATE DEFAULT '2020-00-01' ¦ INT, x INT ¦ BIT(65)»)
 CREATE TABLE cs (a VARCHAR(5) COLLATE utf8mb4_bin, b VARCHAR(5), UNIQUE (a), UNIQUE (b))
 INSERT INTO cs VALUES «('a', 'a') ¦ ('A', 'b') ¦ ('b', 'A') ¦ ('c', 'á') ¦ ('a', 'c') ¦ ('B', 'a ')»
 SELECT a, b, a = 'A', b = 'A', a = b, a LIKE 'a' FROM cs ORDER BY a
