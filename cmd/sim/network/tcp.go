@@ -1,6 +1,9 @@
 package network
 
-import "net"
+import (
+	"net"
+	"syscall"
+)
 
 // loopback is the host name at which Host.Listen opens a real TCP port.
 const loopback = "127.0.0.1"
@@ -25,15 +28,17 @@ func (h *Host) listenTCPLocked(at string) (net.Listener, error) {
 // Accept implements net.Listener.
 func (l tcpListener) Accept() (net.Conn, error) {
 	accepted, err := l.AcceptTCP()
-	if err != nil {
-		return nil, err
-	}
 	h := l.host
 	h.network.mu.Lock()
 	defer h.network.mu.Unlock()
 	if h.dead {
-		reset(accepted)
+		if err == nil {
+			reset(accepted)
+		}
 		return nil, net.ErrClosed
+	}
+	if err != nil {
+		return nil, err
 	}
 	h.tcpConns[accepted] = struct{}{}
 	return tcpConn{accepted, h}, nil
@@ -56,7 +61,7 @@ func (c tcpConn) Close() error {
 // crashTCPLocked closes the real listeners of a process and resets their connections.
 func (h *Host) crashTCPLocked() {
 	for _, l := range h.tcpListeners {
-		l.Close()
+		stopListening(l.(*net.TCPListener))
 	}
 	for c := range h.tcpConns {
 		reset(c)
@@ -66,4 +71,15 @@ func (h *Host) crashTCPLocked() {
 func reset(c *net.TCPConn) {
 	_ = c.SetLinger(0) // This fails only if the connection is closed already.
 	c.Close()
+}
+
+// stopListening closes a listener, and makes its port refuse connections at once. Closing alone is not enough, because
+// a child process that another goroutine is starting shares the socket until it has executed its program.
+func stopListening(l *net.TCPListener) {
+	raw, err := l.SyscallConn()
+	if err == nil {
+		// These calls fail only if the listener is closed already, or if the system cannot shut listeners down.
+		_ = raw.Control(func(socket uintptr) { _ = syscall.Shutdown(int(socket), syscall.SHUT_RDWR) })
+	}
+	l.Close()
 }
