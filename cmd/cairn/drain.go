@@ -63,7 +63,7 @@ Without an ID, the node at --host is drained.
 				last = *status
 				if !status.Done {
 					deadline = time.Now().Add(timeout)
-				} else if status.Lagging == 0 || time.Now().After(deadline) {
+				} else if status.Lagging+status.Leases == 0 || time.Now().After(deadline) {
 					return reportDrained(out, status)
 				}
 				select {

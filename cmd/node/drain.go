@@ -72,7 +72,8 @@ func (n *Node) handleDrain(ctx context.Context, r *drainRequest) (*DrainStatus, 
 	select {
 	case <-n.drained:
 		status.Done = true
-		// A lease can arrive late, from a node that had not yet heard of the drain. The status reports any that stay.
+		// A lease can arrive at any moment from a node that had not yet heard of the drain, even while the reports are
+		// collected. The caller therefore polls until the status shows none.
 		bounded, cancel := context.WithTimeout(ctx, leaseDrainTime)
 		defer cancel()
 		if n.kv.LeasesToMove() > 0 {
