@@ -196,11 +196,11 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 		Jobs: s.server.config.Jobs, Types: &s.types, Text: text, AutoCommit: s.tx.autoCommits(),
 		User: s.CurrentUser(), SessionUser: s.SessionUser(), Notice: s.notice, Restricted: s.frame.restrictedTo != "",
 		Substitution: s.frame.substitution, Trigger: s.calls.triggerOfStatement(),
-		SkipForeignKeyChecks: s.dialect.skipsForeignKeyChecks(), Following: following,
+		SkipForeignKeyChecks: s.dialect.skipsForeignKeyChecks(), Following: following, Extension: s.frame.extension,
 		Session: schemachange.Session{
 			Internal: s.fillNewTable, InternalAs: s.internalQueryAs, ChangeSettings: s.settings.changeDefaults,
 			FireTruncateTriggers: s.fireTruncateTriggers, FillIncrementalView: s.views.fill,
-			CallEventTrigger: s.callEventTrigger, Replica: s.settings.current.Replica,
+			CallEventTrigger: s.callEventTrigger, Replica: s.settings.current.Replica, RunScript: s.runExtensionScript,
 			BeginTemporary: s.temporary.begin, VacateDatabase: s.vacateDatabase, ActAs: s.restrictTo,
 			ForbidBlock: s.tx.forbidBlock, Subscriptions: feature.ServiceOf[subscription.Service](s.server.features),
 			RequireRanges: func(action string) error {

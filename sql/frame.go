@@ -31,6 +31,8 @@ type statementFrame struct {
 	// must not start another. scanned is the table whose rows it is reading, or nil.
 	changingSchema bool
 	scanned        *catalog.Table
+	// extension is the extension whose script is running, or 0.
+	extension catalog.ID
 	// substitution holds the variables of a routine while one of its statements is being bound, and is nil otherwise.
 	substitution *bind.Substitution
 	// timeoutStart is when the statement_timeout of the extended protocol began, or zero. See Session.continueTimeout.

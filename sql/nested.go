@@ -30,6 +30,8 @@ type nestedStatement struct {
 	// sqlRoutine is set for a statement of a routine in the language SQL. Such a statement has other error messages,
 	// and no CONTEXT line of its own.
 	sqlRoutine *catalog.Function
+	// inScript is set for a statement of an extension's script, which is dynamic but not run by EXECUTE.
+	inScript bool
 	// stored is set for a statement of a SQL-standard body.
 	stored catalog.StoredSQL
 	plan   *nestedPlan
@@ -89,7 +91,7 @@ func (n *nestedStatement) end(err error) error {
 		s.calls.endActivity()
 		return nil
 	}
-	if located := insideText(err, n.source.Text, n.source.Offset); located != err {
+	if located := insideText(err, n.source.Text, n.source.Offset); located != err && !n.inScript {
 		s.calls.endActivity()
 		return s.calls.trace(located)
 	}
@@ -251,7 +253,7 @@ func (n *nestedStatement) checkAllowed() error {
 				message = ""
 			}
 		case *parser.CreateTable:
-			if ast.SelectInto && n.source.Kind == plpgsql.Dynamic {
+			if ast.SelectInto && n.source.Kind == plpgsql.Dynamic && !n.inScript {
 				return pgerror.New(pgerror.FeatureNotSupported, "EXECUTE of SELECT ... INTO is not implemented").
 					WithHint("You might want to use EXECUTE ... INTO or EXECUTE CREATE TABLE ... AS instead.")
 			}

@@ -34,6 +34,9 @@ func (m *migration) complete(ctx context.Context) error {
 	}
 	differences, err := m.compare(ctx, tables)
 	if err == nil && differences == nil {
+		err = m.copyMemberTables(ctx, false)
+	}
+	if err == nil && differences == nil {
 		err = m.refreshViews(ctx)
 	}
 	if err == nil && differences == nil {
@@ -64,6 +67,9 @@ func (m *migration) complete(ctx context.Context) error {
 		}
 	}
 	if err := m.copyIsolationLevel(ctx); err != nil {
+		return err
+	}
+	if err := m.copyMemberTables(ctx, true); err != nil {
 		return err
 	}
 	return m.warnOfOmissions(ctx)
@@ -149,7 +155,8 @@ func (m *migration) compare(ctx context.Context, tables []table) (differences []
 
 // copySequences gives Cairn's sequences the positions that they have on PostgreSQL, which replication does not send.
 func (m *migration) copySequences(ctx context.Context) error {
-	names, err := collect(ctx, m.source, pgx.RowTo[string], "SELECT "+relationName+userRelations+" AND c.relkind = 'S'")
+	names, err := collect(ctx, m.source, pgx.RowTo[string], "SELECT "+relationName+userRelations+
+		" AND c.relkind = 'S' UNION SELECT "+relationName+memberRelations+" AND c.relkind = 'S'")
 	if err != nil {
 		return err
 	}

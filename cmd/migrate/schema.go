@@ -184,9 +184,16 @@ func (m *migration) begin(ctx context.Context) (err error) {
 	}
 	for i, statement := range s.main {
 		m.ShowProgress("Copying the schema", fmt.Sprintf("%d statements", i), float64(i)/float64(len(s.main)))
-		if _, err := m.target.Exec(ctx, statement); err != nil {
+		statement, err := m.pinVersion(ctx, statement)
+		if err == nil {
+			_, err = m.target.Exec(ctx, statement)
+		}
+		if err != nil {
 			return schemaError(statement, err)
 		}
+	}
+	if err := m.checkMembers(ctx); err != nil {
+		return err
 	}
 	slot := subscriptionName + "_" + strings.ToLower(rand.Text()[:12])
 	// The password may come from this machine's environment or password file, which the nodes do not have.
@@ -256,6 +263,9 @@ func (m *migration) checkTablesEmpty(ctx context.Context) error {
 func (m *migration) addConstraints(ctx context.Context) error {
 	s, err := m.dumpSchema(ctx)
 	if err != nil {
+		return err
+	}
+	if err := m.copyMemberTables(ctx, false); err != nil { // A foreign key may refer to them.
 		return err
 	}
 	for i, statement := range s.constraints {

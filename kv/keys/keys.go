@@ -69,6 +69,8 @@ var (
 	NamespacePrefix  = []byte("\x03name/")
 	// SchemaLogPrefix holds sql/catalog's log of the descriptors that have changed recently.
 	SchemaLogPrefix = []byte("\x03desc-log/")
+	// ExtensionPrefix holds sql/catalog's packages of extensions.
+	ExtensionPrefix = []byte("\x03extension/")
 	// LeasePrefix holds sql/catalog's descriptor leases.
 	LeasePrefix = []byte("\x03lease/")
 	// SettingPrefix holds cluster settings by name. JobPrefix holds the records of sql/jobs.

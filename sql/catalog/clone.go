@@ -41,6 +41,7 @@ func Clone[D Descriptor](d D) D {
 		c = n.Interface().(Descriptor)
 	}
 	h := c.Head()
+	h.Initial = slices.Clone(h.Initial)
 	for _, acl := range ACLsOf(c) {
 		*acl = slices.Clone(*acl)
 	}

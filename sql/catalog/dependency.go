@@ -335,6 +335,11 @@ func (e *edges) ofParts(d Descriptor) {
 	for _, list := range partListsOf(d) {
 		list.addEdges(e, d)
 	}
+	for p := range Parts(d) {
+		if p.MemberOf != nil {
+			e.add(p.Address, Address{Catalog: PgExtension, ID: *p.MemberOf}, ExtensionDependency)
+		}
+	}
 }
 
 func (e *edges) ofPublishedTable(t *Table) {

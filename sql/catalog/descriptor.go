@@ -62,6 +62,8 @@ type Header struct {
 	// Grants is the object's ACL if Granted is set. Otherwise the default privileges apply; see GrantsOf.
 	Grants  ACL  `json:"grants,omitempty"`
 	Granted bool `json:"granted,omitempty"`
+	// Initial has the rows of pg_init_privs.
+	Initial []InitialGrants `json:"initialGrants,omitempty"`
 	// Fence identifies the schema change that has locked the relation, and is nil if there is none. See
 	// Transaction.LockForSchemaChange.
 	Fence *Fence `json:"fence,omitempty"`

@@ -18,10 +18,13 @@ type EventTrigger struct {
 	Tags    []string `json:"tags,omitempty"`
 	Firing  Firing   `json:"firing,omitempty"`
 	Comment string   `json:"comment,omitempty"`
+	// MemberOf is as in Header.
+	MemberOf ID `json:"memberOf,omitempty"`
 }
 
 func (g *EventTrigger) part() Part {
-	return newPart("event trigger", PgEventTrigger, g.OID, &g.Name, &g.Comment).withOwner(&g.Owner)
+	return newPart("event trigger", PgEventTrigger, g.OID, &g.Name, &g.Comment).withOwner(&g.Owner).
+		withExtension(&g.MemberOf)
 }
 
 func (g *EventTrigger) addEdges(e *edges, _ Descriptor) {

@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/types/textsearch"
 )
 
-// Most members of an extension are built in (see types.Extension) and have no descriptors. The functions in this file
+// Most members of a built-in extension (see types.Extension) have no descriptors. The functions in this file
 // decide whether a name can mean such a member. The remaining members are ordinary descriptors whose Header.MemberOf is
 // the extension.
 //
@@ -27,14 +27,59 @@ type Extension struct {
 	// Linked has the routines, materialized views, indexes and triggers that are dropped with the extension because of
 	// ALTER … DEPENDS ON EXTENSION. They may have been dropped since.
 	Linked []Address `json:"linked,omitempty"`
-	// Requires is the extension on which this one depends, or 0.
-	Requires ID `json:"requires,omitempty"`
+	// Requires has the extensions on which this one depends, and NoRelocate the names of those that must not move.
+	Requires    []ID     `json:"requires,omitempty"`
+	NoRelocate  []string `json:"noRelocate,omitempty"`
+	Relocatable bool     `json:"relocatable,omitempty"`
+	// Configuration has the members whose rows pg_dump includes. They may have been dropped since.
+	Configuration []ConfigurationTable `json:"configuration,omitempty"`
+}
+
+// ConfigurationTable holds the arguments of pg_extension_config_dump: a table or sequence, and a WHERE clause or "".
+type ConfigurationTable struct {
+	Relation  ID     `json:"relation"`
+	Condition string `json:"condition,omitempty"`
+}
+
+// ConfigurationIndex returns the index of a relation in Configuration, or -1.
+func (e *Extension) ConfigurationIndex(relation ID) int {
+	return slices.IndexFunc(e.Configuration, func(c ConfigurationTable) bool { return c.Relation == relation })
+}
+
+// InitialGrants is the ACL that an extension has given an object or, unless Column is 0, one of its columns. pg_dump
+// includes only the differences from it.
+type InitialGrants struct {
+	Column ColumnID `json:"column,omitempty"`
+	Grants ACL      `json:"grants"`
+}
+
+// RecordInitialGrants makes those ACLs of a clone initial that differ from its earlier version, which may be nil.
+func RecordInitialGrants(d, old Descriptor) {
+	h := d.Head()
+	record := func(column ColumnID, acl ACL) {
+		h.Initial = slices.DeleteFunc(h.Initial, func(g InitialGrants) bool { return g.Column == column })
+		h.Initial = append(h.Initial, InitialGrants{column, slices.Clone(acl)})
+	}
+	if h.Granted && (old == nil || !old.Head().Granted || !slices.Equal(old.Head().Grants, h.Grants)) {
+		record(0, h.Grants)
+	}
+	for _, c := range RelationColumns(d) {
+		was := cmp.Or(ColumnOf(old, c.ID), &Column{})
+		if !c.Dropped && !slices.Equal(was.Grants, c.Grants) {
+			record(c.ID, c.Grants)
+		}
+	}
 }
 
 // Kind returns ExtensionKind.
 func (*Extension) Kind() Kind { return ExtensionKind }
 
-func (e *Extension) uses() []Address { return []Address{{Catalog: PgExtension, ID: e.Requires}} }
+func (e *Extension) uses() (required []Address) {
+	for _, id := range e.Requires {
+		required = append(required, Address{Catalog: PgExtension, ID: id})
+	}
+	return required
+}
 
 // MemberAsAltered returns a built-in function with the volatility that it has in the current database.
 func MemberAsAltered(ctx context.Context, r Resolver, o *types.Overload) (*types.Overload, error) {
@@ -79,16 +124,29 @@ func ExtensionNamed(ctx context.Context, r Resolver, name string) (*Extension, e
 }
 
 // InstalledExtensions returns the descriptors of the current database's extensions, ordered by ID.
-func InstalledExtensions(ctx context.Context, r Resolver) (installed []*Extension, _ error) {
-	for _, e := range types.Extensions {
-		if f, err := ExtensionNamed(ctx, r, e.Name); err != nil {
+func InstalledExtensions(ctx context.Context, r Resolver) ([]*Extension, error) {
+	plpgsql, err := ExtensionNamed(ctx, r, types.PLpgSQL.Name)
+	if plpgsql == nil {
+		return nil, err
+	}
+	stored, err := Find[*Extension](ctx, r, ExtensionsOf(plpgsql.Database))
+	return append([]*Extension{plpgsql}, stored...), err
+}
+
+// DatabasesByExtension returns the databases that have each extension in the newest schema.
+func (x *Transaction) DatabasesByExtension(ctx context.Context) (map[string][]*Database, error) {
+	databases, err := Find[*Database](ctx, x.Newest(), Databases())
+	users := map[string][]*Database{types.PLpgSQL.Name: databases}
+	for _, d := range databases {
+		extensions, err := Find[*Extension](ctx, x.Newest(), ExtensionsOf(d.ID))
+		if err != nil {
 			return nil, err
-		} else if f != nil {
-			installed = append(installed, f)
+		}
+		for _, f := range extensions {
+			users[f.Name] = append(users[f.Name], d)
 		}
 	}
-	slices.SortFunc(installed, func(a, b *Extension) int { return cmp.Compare(a.ID, b.ID) })
-	return installed, nil
+	return users, err
 }
 
 // ExtensionPosition reports whether a name that is qualified with schema can mean a member of an extension. If schema

@@ -12,7 +12,11 @@ import (
 
 // Annotations points to the fields of an object that statements treat alike for all kinds. Owner is nil if the object
 // belongs to the owner of its descriptor, and Comment if it cannot have one.
-type Annotations struct{ Owner, Comment *string }
+type Annotations struct {
+	Owner, Comment *string
+	// MemberOf is as in Header. It is nil if the object cannot be a member of an extension.
+	MemberOf *ID
+}
 
 // Part has what all kinds of parts have in common. It points into the descriptor, which may be changed through it if
 // it is a clone.
@@ -33,6 +37,11 @@ func newPart(noun string, in Catalog, oid ID, name, comment *string) Part {
 
 func (p Part) withOwner(owner *string) Part {
 	p.Owner = owner
+	return p
+}
+
+func (p Part) withExtension(memberOf *ID) Part {
+	p.MemberOf = memberOf
 	return p
 }
 
@@ -163,7 +172,7 @@ func AnnotationsOf(d Descriptor, a Address) (found Annotations) {
 			found.Comment = &c.Comment
 		}
 	case a == AddressOf(d):
-		found.Comment = &d.Head().Comment
+		found.Comment, found.MemberOf = &d.Head().Comment, &d.Head().MemberOf
 	default:
 		VisitNamedParts(d, func(p Part) {
 			if p.Address == a {

@@ -232,10 +232,14 @@ func RelationColumns(d Descriptor) []Column {
 	return nil
 }
 
-// ACLsOf returns the ACLs that a descriptor stores: its own, those of its columns, and a database's default privileges.
+// ACLsOf returns the ACLs that a descriptor stores: its own, the initial ones, those of its columns, and a database's
+// default privileges.
 // They may be changed if the descriptor is a clone.
 func ACLsOf(d Descriptor) []*ACL {
 	all := []*ACL{&d.Head().Grants}
+	for i := range d.Head().Initial {
+		all = append(all, &d.Head().Initial[i].Grants)
+	}
 	columns := RelationColumns(d)
 	for i := range columns {
 		if !columns[i].Dropped && columns[i].Grants != nil {

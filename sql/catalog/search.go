@@ -38,6 +38,7 @@ const (
 	databaseClass
 	roleClass
 	danglingClass
+	extensionClass
 	guardedClass // tables that are Guarded, in all databases
 	typedClass   // descriptors with user-defined types, in all databases
 )
@@ -71,6 +72,11 @@ func Databases() Search { return ofClass(databaseClass) }
 
 // Definitions selects all descriptors that are a Definition.
 func Definitions() Search { return ofClass(definitionClass) }
+
+// ExtensionsOf selects the extensions of a database, except for plpgsql.
+func ExtensionsOf(database ID) Search {
+	return Search{database: database, by: byClass, id: extensionClass}
+}
 
 // Roles selects all stored roles.
 func Roles() Search { return ofClass(roleClass) }
@@ -220,6 +226,9 @@ func indexEntriesOf(d Descriptor) []indexEntry {
 	}
 	if isDangling(d) {
 		add(database, Dangling())
+	}
+	if d.Kind() == ExtensionKind {
+		add(database, ofClass(extensionClass))
 	}
 	if h.Guarded {
 		add(0, ofClass(guardedClass))

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog/extension"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -86,6 +87,8 @@ type SessionState interface {
 	// EachLargeObject and EachLargeObjectPage visit the large objects of the current database, and their stored pages.
 	EachLargeObject(context.Context, func(*LargeObject) error) error
 	EachLargeObjectPage(context.Context, func(oid ID, page int64, data []byte) error) error
+	// EachPackage is Transaction.EachPackage.
+	EachPackage(context.Context, func(*extension.Package)) error
 	// Locks returns the rows of pg_locks from all reachable nodes.
 	Locks(context.Context) []Lock
 	// Cursors and PreparedStatements return the rows of pg_cursors and pg_prepared_statements.

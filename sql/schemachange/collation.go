@@ -47,7 +47,7 @@ func (env *Env) createCollation(ctx context.Context, h catalog.DefinitionHeader,
 			return pgerror.New(pgerror.DuplicateObject, message)
 		}
 		env.report.notice(pgerror.DuplicateObject, "%s, skipping", message)
-		return nil
+		return env.checkSkipped(ctx, old)
 	}
 	if f.ID, err = env.catalog.NewID(ctx); err != nil {
 		return err

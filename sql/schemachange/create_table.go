@@ -41,8 +41,7 @@ func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string,
 		return "", err
 	}
 	if exists && s.IfNotExists {
-		env.report.notice(pgerror.DuplicateTable, "relation %q already exists, skipping", s.Name.Name)
-		return tag, nil
+		return tag, env.skipRelation(ctx, schema, s.Name.Name)
 	}
 	if exists {
 		return "", pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.Name.Name)

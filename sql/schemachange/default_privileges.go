@@ -19,6 +19,10 @@ func (env *Env) create(ctx context.Context, d catalog.Descriptor) error {
 		}
 		schema = r.SchemaOf()
 	}
+	if schema == catalog.PgCatalogSchemaID && d.Kind().Catalog() == catalog.PgClass {
+		// Only a script gets here, and only built-in relations can be found in that schema.
+		return errRelationInCatalog(d)
+	}
 	h, database := d.Head(), env.catalog.CurrentDatabase()
 	h.MemberOf = env.extension
 	acl := catalog.GrantsOf(d)

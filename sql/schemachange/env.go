@@ -37,6 +37,8 @@ type Config struct {
 	AutoCommit bool
 	// Following yields the statements that come after this one in its query string. It may be nil.
 	Following iter.Seq[parser.Node]
+	// Extension is the extension whose script is running, or 0. New objects become its members.
+	Extension catalog.ID
 	// User is the current user, whose privileges apply and who owns new objects. SessionUser is the session user.
 	User, SessionUser string
 	// Notice sends a message of the given severity, such as NOTICE or WARNING, to the client. It may be nil.
@@ -67,6 +69,8 @@ type Session struct {
 	// CallEventTrigger calls the function of an event trigger. Replica is set if session_replication_role is replica.
 	CallEventTrigger func(ctx context.Context, function catalog.ID, e *types.DDLEvent) error
 	Replica          bool
+	// RunScript runs the script of an extension in the transaction.
+	RunScript func(context.Context, Script) error
 	// CountChanges adds to the row modification counts of the transaction.
 	CountChanges func(*catalog.RowChanges)
 	// ActAs makes a role the current user for the functions that expressions call, until restore is called.
@@ -121,7 +125,7 @@ type Env struct {
 	eventTag string
 	// reindexed has the rows of pg_event_trigger_ddl_commands for a REINDEX, which changes no definition.
 	reindexed [][]types.Datum
-	// extension is the extension whose script is running, or 0. It becomes the MemberOf of the new objects.
+	// extension is Config.Extension.
 	extension catalog.ID
 	// progress belongs to the running index build, or is nil.
 	progress *catalog.ProgressMeter
@@ -149,6 +153,7 @@ func NewEnv(c Config) *Env {
 		dialect: dialectState{skipForeignKeyChecks: c.SkipForeignKeyChecks},
 
 		following: c.Following,
+		extension: c.Extension,
 	}
 }
 

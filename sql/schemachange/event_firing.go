@@ -27,10 +27,20 @@ func ExecuteWithEvents(ctx context.Context, env *Env, statement parser.Node) (st
 	if err != nil {
 		return "", err
 	}
-	c := compareObjects(env.catalog.ChangesSince(before))
+	changes := env.catalog.ChangesSince(before)
+	switch statement.(type) {
+	case *parser.CreateExtension, *parser.UpdateExtension: // The statements of the scripts have fired their own events.
+		changes.IDs = slices.DeleteFunc(changes.IDs, func(id catalog.ID) bool {
+			return changes.After(id) == nil || changes.After(id).Kind() != catalog.ExtensionKind
+		})
+	}
+	c := compareObjects(changes)
 	commands, dropped := c.commands(statement, env.eventTag), c.dropped(statement)
 	if env.eventTag == "REINDEX" {
 		commands, dropped = env.reindexed, nil
+	}
+	for _, row := range commands {
+		row[inExtensionColumn] = types.Bool(env.extension != 0)
 	}
 	if len(dropped) > 0 {
 		err = env.fireEvent(ctx, &types.DDLEvent{Name: catalog.SQLDrop, Commands: commands, Dropped: dropped})

@@ -89,6 +89,8 @@ func subjectsOf(statement parser.Node) (subjects []subject) {
 	case interface{ Object() parser.ObjectName }:
 		n := s.Object()
 		return one(n.Name, partKinds[n.Kind], n.Part)
+	case *parser.UpdateExtension:
+		return one(parser.TableName{Name: s.Name}, "", "")
 	case *parser.CreateIndex, *parser.CreateStatistics:
 		return nil // They name a table, but can only create an object.
 	}
@@ -175,6 +177,9 @@ func (c *objectChanges) find(subjects []subject) *pgcatalog.Object {
 	}
 	return nil
 }
+
+// inExtensionColumn is the position of in_extension in a row of pg_event_trigger_ddl_commands.
+const inExtensionColumn = 7
 
 func commandRow(o *pgcatalog.Object, tag string) []types.Datum {
 	schema := o.Schema

@@ -24,7 +24,7 @@ func (env *Env) createEventTrigger(ctx context.Context, s *parser.CreateEventTri
 	if !slices.Contains(eventNames, s.Event) && s.Event != catalog.Login {
 		return pgerror.Newf(pgerror.Syntax, "unrecognized event name %q", s.Event)
 	}
-	g := catalog.EventTrigger{Name: s.Name, Event: s.Event, Owner: env.auth.user}
+	g := catalog.EventTrigger{Name: s.Name, Event: s.Event, Owner: env.auth.user, MemberOf: env.extension}
 	if g.Tags, err = filterTags(s); err != nil {
 		return err
 	}

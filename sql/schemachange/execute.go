@@ -182,7 +182,7 @@ func handlerOf(statement parser.Node) *handler {
 	case *parser.AlterDefaultPrivileges:
 		return withTag("ALTER DEFAULT PRIVILEGES", (*Env).alterDefaultPrivileges, s)
 	case *parser.Grant:
-		return withOwnTag((*Env).grant, s)
+		return withOwnTag((*Env).grantInitially, s)
 	case *parser.GrantRole:
 		return withOwnTag((*Env).grantRole, s)
 	case *parser.SplitAt:

@@ -5,7 +5,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/extension"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -13,6 +15,9 @@ import (
 
 // createExtension runs CREATE EXTENSION.
 func (env *Env) createExtension(ctx context.Context, s *parser.CreateExtension) error {
+	if err := extension.CheckName(s.Name); err != nil {
+		return err
+	}
 	if old, err := env.installedExtension(ctx, s.Name); err != nil {
 		return err
 	} else if old != nil && s.IfNotExists {
@@ -21,31 +26,24 @@ func (env *Env) createExtension(ctx context.Context, s *parser.CreateExtension) 
 	} else if old != nil {
 		return pgerror.Newf(pgerror.DuplicateObject, "extension %q already exists", s.Name)
 	}
+	if env.extension != 0 {
+		return pgerror.New(pgerror.FeatureNotSupported, "nested CREATE EXTENSION is not supported")
+	}
 	options, err := env.extensionOptions(s.Options)
 	if err != nil {
 		return err
 	}
-	e := types.ExtensionNamed(s.Name)
-	if e == nil {
-		return pgerror.Newf(pgerror.FeatureNotSupported, "extension %q is not available", s.Name).
-			WithHint("The view pg_available_extensions lists the extensions that are built into Cairn.")
-	}
-	wanted := cmp.Or(options["new_version"], e.DefaultVersion())
-	if !slices.Contains(e.Versions, wanted) {
-		return pgerror.Newf(pgerror.InvalidParameterValue,
-			"extension %q has no installation script nor update path for version %q", s.Name, wanted)
-	}
-	var schema *catalog.Schema
-	if name, ok := options["schema"]; ok {
-		schema, err = env.objects.schemaNamed(ctx, name)
-	} else {
-		schema, err = env.catalog.CreationSchema(ctx)
-	}
-	if err != nil {
-		return err
-	}
 	_, cascade := options["cascade"]
-	return env.installExtension(ctx, e, wanted, schema, cascade)
+	return env.installExtension(ctx, s.Name, options, installation{schema: options["schema"], cascade: cascade})
+}
+
+// installation is what CREATE EXTENSION passes on to the required extensions. It is zero for ALTER EXTENSION.
+type installation struct {
+	// schema is the option SCHEMA, or "".
+	schema  string
+	cascade bool
+	// pending has the extensions that are being created, each of which requires the next.
+	pending []string
 }
 
 func (env *Env) extensionOptions(list []parser.Option) (map[string]string, error) {
@@ -59,54 +57,128 @@ func (env *Env) extensionOptions(list []parser.Option) (map[string]string, error
 	return options, nil
 }
 
-func (env *Env) installExtension(
-	ctx context.Context, e *types.Extension, version string, schema *catalog.Schema, cascade bool,
-) error {
-	if e.Requires != "" {
-		if err := env.requireExtension(ctx, types.ExtensionNamed(e.Requires), schema, cascade); err != nil {
-			return err
-		}
+// lockPackage returns the package of an extension, and the version that the options of a statement ask for.
+func (env *Env) lockPackage(
+	ctx context.Context, name string, options map[string]string,
+) (_ *extension.Package, version string, _ error) {
+	p, err := env.catalog.Package(ctx, name, kvpb.LockShare)
+	if err != nil || p == nil {
+		return nil, "", cmp.Or(err, catalog.UnavailableExtension(name))
 	}
-	database := env.catalog.CurrentDatabase()
-	denied := notPermitted("permission denied to create extension %q", e.Name)
-	switch {
-	case env.auth.rights.Superuser():
-	case e.Untrusted:
-		return denied.WithHint("Must be superuser to create this extension.")
-	case !env.auth.rights.May(database, catalog.MayCreate):
-		return denied.WithHint("Must have CREATE privilege on current database to create this extension.")
+	version, given := options["new_version"]
+	if !given {
+		version = p.Control.DefaultVersion
 	}
-	if err := env.checkExtensionSchema(ctx, e, schema, false); err != nil {
-		return err
+	if !given && version == "" {
+		return nil, "", pgerror.New(pgerror.InvalidParameterValue, "version to install must be specified")
 	}
-	f := &catalog.Extension{DefinitionHeader: env.newDefinition(e.Name, schema.ID), Release: version}
-	f.Comment = e.Comment
-	if e.Requires != "" {
-		required, err := env.installedExtension(ctx, e.Requires)
-		if err != nil {
-			return err
-		}
-		f.Requires = required.ID
-	}
-	if err := env.catalog.Create(ctx, f); err != nil {
-		return err
-	}
-	return env.createMembers(ctx, f, schema)
+	return p, version, extension.CheckVersion(version)
 }
 
-// requireExtension makes sure that an extension on which another one depends is installed.
-func (env *Env) requireExtension(ctx context.Context, e *types.Extension, schema *catalog.Schema, cascade bool) error {
-	switch f, err := env.installedExtension(ctx, e.Name); {
-	case err != nil:
+func (env *Env) installExtension(ctx context.Context, name string, options map[string]string, in installation) error {
+	p, version, err := env.lockPackage(ctx, name, options)
+	if err != nil {
 		return err
-	case f != nil:
-		return nil
-	case !cascade:
-		return pgerror.Newf(pgerror.UndefinedObject, "required extension %q is not installed", e.Name).
-			WithHint("Use CREATE EXTENSION ... CASCADE to install required extensions too.")
 	}
-	env.report.notice(pgerror.SuccessfulCompletion, "installing required extension %q", e.Name)
-	return env.installExtension(ctx, e, e.DefaultVersion(), schema, cascade)
+	path, err := p.InstallPath(version)
+	if err != nil {
+		return err
+	}
+	control := p.ControlOf(path[0].To)
+	schema, err := env.extensionSchema(ctx, name, control.Schema, in)
+	if err != nil {
+		return err
+	}
+	if err := env.checkExtensionSchema(ctx, name, schema, false); err != nil {
+		return err
+	}
+	f := &catalog.Extension{DefinitionHeader: env.newDefinition(name, schema.ID)}
+	f.Comment, in.pending = control.Comment, append(slices.Clip(in.pending), name)
+	return env.followPath(ctx, f, p, path, in)
+}
+
+// extensionSchema returns the schema of a new extension. fixed is the one that its control file demands, or "". That
+// one is created if necessary, but does not become a member.
+func (env *Env) extensionSchema(ctx context.Context, name, fixed string, in installation) (*catalog.Schema, error) {
+	if in.schema != "" {
+		schema, err := env.objects.schemaNamed(ctx, in.schema)
+		if err != nil || fixed == "" {
+			return schema, err
+		}
+		if fixed != in.schema && !in.cascade {
+			return nil, pgerror.Newf(pgerror.FeatureNotSupported, "extension %q must be installed in schema %q",
+				name, fixed)
+		}
+	}
+	if fixed == "" {
+		return env.catalog.CreationSchema(ctx)
+	}
+	if schema, err := env.catalog.SchemaNamed(ctx, fixed); err != nil || schema != nil {
+		return schema, err
+	}
+	if err := env.createSchema(ctx, &parser.CreateSchema{Name: fixed}); err != nil {
+		return nil, err
+	}
+	return env.objects.schemaNamed(ctx, fixed)
+}
+
+// followPath runs scripts of an extension. Before each one, it stores the descriptor of the version to which it leads.
+func (env *Env) followPath(
+	ctx context.Context, f *catalog.Extension, p *extension.Package, path []extension.Script, in installation,
+) (err error) {
+	for _, s := range path {
+		control, store := p.ControlOf(s.To), env.catalog.Write
+		f = catalog.Clone(f)
+		f.Release, f.Relocatable, f.NoRelocate, f.Requires = s.To, control.Relocatable, control.NoRelocate, nil
+		for _, name := range control.Requires {
+			required, err := env.requireExtension(ctx, name, in)
+			if err != nil {
+				return err
+			}
+			f.Requires = append(f.Requires, required.ID)
+		}
+		if s.From == "" {
+			store = env.catalog.Create
+		}
+		if err := store(ctx, f); err != nil {
+			return err
+		}
+		if err := env.runScript(ctx, f, p, s); err != nil {
+			return err
+		}
+		if f, err = env.extensionByID(ctx, f.ID); err != nil { // The script may have changed it.
+			return err
+		}
+	}
+	return nil
+}
+
+func (env *Env) extensionByID(ctx context.Context, id catalog.ID) (*catalog.Extension, error) {
+	if id == catalog.PLpgSQLExtensionID {
+		return catalog.ExtensionNamed(ctx, env.catalog, types.PLpgSQL.Name)
+	}
+	return catalog.DefinitionByOID[*catalog.Extension](ctx, env.catalog, types.OID(id))
+}
+
+// requireExtension returns an extension on which another one depends, which it creates if CASCADE allows that.
+func (env *Env) requireExtension(ctx context.Context, name string, in installation) (*catalog.Extension, error) {
+	missing := pgerror.Newf(pgerror.UndefinedObject, "required extension %q is not installed", name)
+	switch f, err := env.installedExtension(ctx, name); {
+	case err != nil || f != nil:
+		return f, err
+	case len(in.pending) == 0:
+		return nil, missing
+	case !in.cascade:
+		return nil, missing.WithHint("Use CREATE EXTENSION ... CASCADE to install required extensions too.")
+	case slices.Contains(in.pending, name):
+		return nil, pgerror.Newf(pgerror.InvalidRecursion, "cyclic dependency detected between extensions %q and %q",
+			name, in.pending[len(in.pending)-1])
+	}
+	env.report.notice(pgerror.SuccessfulCompletion, "installing required extension %q", name)
+	if err := env.installExtension(ctx, name, nil, in); err != nil {
+		return nil, err
+	}
+	return env.installedExtension(ctx, name)
 }
 
 // installedExtension returns the descriptor of an extension, or nil if the newest schema has none.
@@ -134,6 +206,9 @@ func (env *Env) findExtension(ctx context.Context, n parser.ObjectName) (object,
 
 // updateExtension runs ALTER EXTENSION … UPDATE.
 func (env *Env) updateExtension(ctx context.Context, s *parser.UpdateExtension) error {
+	if env.extension != 0 {
+		return pgerror.New(pgerror.FeatureNotSupported, "nested ALTER EXTENSION is not supported")
+	}
 	f, err := owned[*catalog.Extension](ctx, env, simpleName(parser.ObjectExtension, s.Name))
 	if err != nil {
 		return err
@@ -142,19 +217,23 @@ func (env *Env) updateExtension(ctx context.Context, s *parser.UpdateExtension) 
 	if err != nil {
 		return err
 	}
-	e := types.ExtensionNamed(s.Name)
-	from, to := f.Release, cmp.Or(options["new_version"], e.DefaultVersion())
-	if from == to {
+	p, to, err := env.lockPackage(ctx, s.Name, options)
+	if err != nil {
+		return err
+	}
+	if f.Release == to {
 		env.report.notice(pgerror.SuccessfulCompletion, "version %q of extension %q is already installed", to, s.Name)
 		return nil
 	}
-	if slices.Index(e.Versions, to) < slices.Index(e.Versions, from) {
-		return pgerror.Newf(pgerror.InvalidParameterValue,
-			"extension %q has no update path from version %q to version %q", s.Name, from, to)
+	path, err := p.UpdatePath(f.Release, to)
+	if err != nil {
+		return err
 	}
-	f = catalog.Clone(f)
-	f.Release = to
-	return env.catalog.Write(ctx, f)
+	return env.followPath(ctx, f, p, path, installation{})
+}
+
+func notRelocatable(f *catalog.Extension) *pgerror.Error {
+	return pgerror.Newf(pgerror.FeatureNotSupported, "extension %q does not support SET SCHEMA", f.Name)
 }
 
 // moveExtension runs ALTER EXTENSION … SET SCHEMA.
@@ -163,10 +242,24 @@ func (env *Env) moveExtension(ctx context.Context, o object, schema *catalog.Sch
 	switch {
 	case schema.ID == f.Schema:
 		return nil
-	case f.ID == catalog.PLpgSQLExtensionID:
-		return pgerror.Newf(pgerror.FeatureNotSupported, "extension %q does not support SET SCHEMA", f.Name)
+	case schema.MemberOf == f.ID:
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+			"cannot move extension %q into schema %q because the extension contains the schema", f.Name, schema.Name)
+	case !f.Relocatable:
+		return notRelocatable(f)
 	}
-	if err := env.checkExtensionSchema(ctx, types.ExtensionNamed(f.Name), schema, true); err != nil {
+	users, err := env.objects.usersOf(ctx, f)
+	if err != nil {
+		return err
+	}
+	for _, other := range catalog.Only[*catalog.Extension](users) {
+		if slices.Contains(other.NoRelocate, f.Name) {
+			return pgerror.Newf(pgerror.FeatureNotSupported,
+				"cannot SET SCHEMA of extension %q because other extensions prevent it", f.Name).
+				WithDetail("Extension %q requests no relocation of extension %q.", other.Name, f.Name)
+		}
+	}
+	if err := env.checkExtensionSchema(ctx, f.Name, schema, true); err != nil {
 		return err
 	}
 	if err := env.catalog.Rename(ctx, catalog.Clone(f), f.Name, schema.ID); err != nil {

@@ -3,90 +3,60 @@ package schemachange
 import (
 	"cmp"
 	"context"
-	"embed"
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// extensionScripts define the members of extensions that are not built in, such as domains.
-//
-//go:embed extensions/*.sql
-var extensionScripts embed.FS
-
-// createMembers runs the script of a new extension, if it has one.
-func (env *Env) createMembers(ctx context.Context, f *catalog.Extension, schema *catalog.Schema) error {
-	script, err := extensionScripts.ReadFile("extensions/" + f.Name + ".sql")
-	if err != nil {
-		return nil
-	}
-	statements, err := postgres.Parse(string(script))
-	if err != nil {
-		return err
-	}
-	names := env.catalog.Names()
-	inner := names
-	inner.SearchPath = []string{schema.Name}
-	if required := types.ExtensionNamed(f.Name).Requires; required != "" {
-		inner.SearchPath = append(inner.SearchPath,
-			catalog.ExtensionSchemaName(ctx, env.catalog, types.ExtensionNamed(required)))
-	}
-	// As in PostgreSQL, the members belong to a superuser, so that the creator of a trusted extension cannot change
-	// what other users call.
-	asSuperuser := *env
-	asSuperuser.binder.text, asSuperuser.extension = string(script), f.ID
-	asSuperuser.session.SkipFunctionBodies = true // The session would check them under its own search path.
-	if !env.auth.rights.Superuser() {
-		roles, err := env.catalog.Roles(ctx)
-		if err != nil {
-			return err
-		}
-		asSuperuser.auth.user = roles[slices.IndexFunc(roles, func(r *catalog.Role) bool { return r.Superuser })].Name
-		inner.User = asSuperuser.auth.user
-	}
-	env.catalog.SetNames(inner)
-	defer env.catalog.SetNames(names)
-	for _, s := range statements {
-		if _, err := Execute(ctx, &asSuperuser, s.AST); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// objectsOfDatabase returns the newest descriptors of the objects in the schemas of the current database.
-func (ds *descriptors) objectsOfDatabase(ctx context.Context) ([]catalog.Relation, error) {
-	return catalog.Find[catalog.Relation](ctx, ds.catalog.Newest(),
-		catalog.ContentsOf(ds.catalog.CurrentDatabase().ID)...)
-}
-
-// moveMembers moves the members of an extension that have descriptors to another schema.
+// moveMembers moves the members of an extension that have descriptors from its schema to another one.
 func (env *Env) moveMembers(ctx context.Context, f *catalog.Extension, schema *catalog.Schema) error {
-	objects, err := env.objects.objectsOfDatabase(ctx)
-	for i := 0; i < len(objects) && err == nil; i++ {
-		if objects[i].Head().MemberOf != f.ID {
-			continue
+	members, err := catalog.Find[catalog.Relation](ctx, env.catalog.Newest(), catalog.Mentioning(f.ID))
+	members = slices.DeleteFunc(members, func(m catalog.Relation) bool {
+		return m.Head().MemberOf != f.ID || m.Kind() == catalog.CastKind // A cast has no schema.
+	})
+	for _, m := range members {
+		if m.SchemaOf() != f.Schema {
+			return notRelocatable(f).WithDetail("%s is not in the extension's schema %q",
+				env.objects.describeAddress(ctx, m, catalog.AddressOf(m)), env.objects.schemaName(f.Schema))
 		}
-		var member catalog.Relation // Moving a type may have changed the later members.
-		if member, err = env.catalog.RelationByID(ctx, objects[i].Head().ID); err != nil {
-			break
-		}
-		switch m := member.(type) {
-		case *catalog.Type:
-			err = env.moveType(ctx, m, m.Name, schema)
-		case *catalog.Cast: // It has no schema.
-		case catalog.Definition:
-			err = env.moveDefinition(ctx, m, m.Head().Name, schema.ID)
-		default:
-			err = env.moveRelation(ctx, m, schema)
-		}
+	}
+	for i := 0; i < len(members) && err == nil; i++ {
+		err = env.moveMember(ctx, members[i].Head().ID, schema)
 	}
 	return err
+}
+
+// moveMember takes an ID, because moving a type or a table may have changed the later members.
+func (env *Env) moveMember(ctx context.Context, id catalog.ID, schema *catalog.Schema) error {
+	member, err := env.catalog.RelationByID(ctx, id)
+	if member == nil {
+		return cmp.Or(err, env.catalog.StaleDescriptorError(id))
+	}
+	if err := env.auth.requireOwner(member); err != nil { // Those of a trusted extension belong to a superuser.
+		return err
+	}
+	switch m := member.(type) {
+	case *catalog.Type:
+		return env.storeTypeAs(ctx, m, m.Name, schema)
+	case catalog.Definition:
+		return env.moveDefinition(ctx, m, m.Head().Name, schema.ID)
+	case *catalog.Sequence:
+		if m.OwnerTable != 0 { // It moves with its table.
+			return nil
+		}
+	}
+	if schema.Virtual {
+		return errRelationInCatalog(member)
+	}
+	return env.moveRelation(ctx, member, schema)
+}
+
+func errRelationInCatalog(d catalog.Descriptor) error {
+	return pgerror.Unsupported("an extension with " + catalog.KindName(d) + "s in the schema pg_catalog").
+		WithHint("Use another schema, such as public.")
 }
 
 // memberLike returns the built-in member of any extension that has the name and the parameters of d, or 0.
@@ -136,17 +106,13 @@ func (env *Env) requireNoMemberLike(ctx context.Context, d catalog.Relation) err
 }
 
 // checkExtensionSchema returns an error if the members of an extension cannot be created in a schema or moved there.
-func (env *Env) checkExtensionSchema(
-	ctx context.Context, e *types.Extension, schema *catalog.Schema, moving bool,
-) error {
+func (env *Env) checkExtensionSchema(ctx context.Context, name string, schema *catalog.Schema, moving bool) error {
 	if schema.IsTemporary() || schema.Virtual && schema.ID != catalog.PgCatalogSchemaID {
 		return pgerror.Unsupported("an extension in the schema " + schema.Name)
 	}
-	// Only built-in relations can be found in pg_catalog.
-	if script, _ := extensionScripts.ReadFile("extensions/" + e.Name + ".sql"); schema.Virtual &&
-		strings.Contains(string(script), "CREATE VIEW") {
-		return pgerror.Unsupported("an extension with views in the schema " + schema.Name).
-			WithHint("Use another schema, such as public.")
+	e := types.ExtensionNamed(name)
+	if e == nil {
+		return nil
 	}
 	objects, err := catalog.ObjectsIn(ctx, env.catalog.Newest(), schema)
 	for _, d := range objects {
@@ -188,7 +154,7 @@ func (env *Env) warnOfMembersIn(ctx context.Context, s *parser.Grant, schema str
 	}
 	installed, err := catalog.InstalledExtensions(ctx, env.catalog)
 	for _, f := range installed {
-		if env.objects.schemaName(f.Schema) == schema {
+		if env.objects.schemaName(f.Schema) == schema && types.ExtensionNamed(f.Name) != nil {
 			env.warnOfFixedPrivileges(s, types.ExtensionNamed(f.Name))
 		}
 	}

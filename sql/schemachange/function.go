@@ -269,6 +269,9 @@ func (env *Env) replaceFunction(ctx context.Context, old, f *catalog.Function) e
 		return e.WithHint("Use DROP %s %s first.", strings.ToUpper(old.Form.String()),
 			catalog.ShownSignature(ctx, env.catalog, old))
 	}
+	if err := env.checkReplaced(ctx, old); err != nil {
+		return err
+	}
 	f.Header = catalog.Clone(old).Header
 	return env.catalog.Write(ctx, f)
 }

@@ -24,9 +24,10 @@ func (env *Env) createGraph(ctx context.Context, s *parser.CreateGraph) error {
 		if err != nil {
 			return err
 		}
-		if exists, err := env.objects.relationExists(ctx, schema, s.Name.Name); err != nil || exists {
-			env.report.notice(pgerror.DuplicateTable, "relation %q already exists, skipping", s.Name.Name)
+		if exists, err := env.objects.relationExists(ctx, schema, s.Name.Name); err != nil {
 			return err
+		} else if exists {
+			return env.skipRelation(ctx, schema, s.Name.Name)
 		}
 	}
 	if s.Replace {

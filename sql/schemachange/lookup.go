@@ -187,8 +187,8 @@ func (env *Env) creationSchema(ctx context.Context, name parser.TableName) (*cat
 	if err != nil {
 		return nil, env.report.at(err, name.Position)
 	}
-	if env.extension != 0 {
-		return s, nil // The schema of an extension has been checked, and may be pg_catalog.
+	if env.extension != 0 && s.ID == catalog.PgCatalogSchemaID && env.auth.rights.Superuser() {
+		return s, nil
 	}
 	if s.IsTemporary() && env.auth.restricted {
 		return env.temporarySchema(ctx)

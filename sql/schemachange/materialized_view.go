@@ -26,8 +26,7 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 		return "", err
 	}
 	if exists && s.IfNotExists {
-		env.report.notice(pgerror.DuplicateTable, "relation %q already exists, skipping", s.Name.Name)
-		return "CREATE MATERIALIZED VIEW", nil
+		return "CREATE MATERIALIZED VIEW", env.skipRelation(ctx, schema, s.Name.Name)
 	}
 	if exists {
 		return "", pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.Name.Name)

@@ -52,7 +52,7 @@ func (env *Env) createOperator(ctx context.Context, h catalog.DefinitionHeader, 
 	case old.Function != 0:
 		return pgerror.Newf(pgerror.DuplicateFunction, "operator %s already exists", f.Name)
 	default:
-		f.Header, err = catalog.Clone(old).Header, env.auth.requireOwner(old)
+		f.Header, err = catalog.Clone(old).Header, cmp.Or(env.auth.requireOwner(old), env.checkReplaced(ctx, old))
 	}
 	if err != nil {
 		return err

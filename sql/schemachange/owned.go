@@ -194,6 +194,10 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 		} else if h.Grants.Mentions(role) {
 			lines = append(lines, "privileges for "+env.objects.describe(ctx, d))
 		}
+		if h.Owner != role &&
+			slices.ContainsFunc(h.Initial, func(g catalog.InitialGrants) bool { return g.Grants.Mentions(role) }) {
+			lines = append(lines, "initial privileges for "+env.objects.describe(ctx, d))
+		}
 		if member, ok := d.(*catalog.Role); ok {
 			lines = append(lines, membershipsGrantedBy(member, role)...)
 		}

@@ -178,6 +178,9 @@ func (r *removal) ownerOf(o *foundObject) (owner catalog.Address) {
 		case e.Type == catalog.OriginalDependency:
 			o.original = e.On
 		case e.On.Whole() == o.Address || whole != nil && whole.visiting || r.keepsRoots && r.isRoot[o.Address]:
+		case e.Type == catalog.ExtensionDependency && e.On.ID == r.env.extension: // Its script may drop members.
+		case e.Type == catalog.ExtensionDependency && r.env.catalog.IsTemporary(r.graph.Holder(o.Address)):
+			// The end of a session must not drop the extension whose script has left a temporary object behind.
 		case e.Type == catalog.ExtensionDependency, e.Type == catalog.InternalDependency && owner.ID == 0:
 			owner = e.On
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // apply drops the objects that have been found, and schedules the deletion of their data.
@@ -133,6 +134,10 @@ func (r *removal) detach(ctx context.Context, d catalog.Descriptor) (err error) 
 			}
 		})
 	case *catalog.Extension:
+		if id == env.extension {
+			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+				"cannot drop extension %q because it is being modified", d.Name)
+		}
 		return env.dropMemberComments(ctx, d.Name)
 	case *catalog.Table:
 		for i := 0; err == nil && i < len(d.Parents); i++ {

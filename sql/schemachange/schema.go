@@ -34,7 +34,7 @@ func (env *Env) createSchema(ctx context.Context, s *parser.CreateSchema) error 
 	if old != nil {
 		if s.IfNotExists {
 			env.report.notice(pgerror.DuplicateSchema, "schema %q already exists, skipping", s.Name)
-			return nil
+			return env.checkSkipped(ctx, old)
 		}
 		return pgerror.Newf(pgerror.DuplicateSchema, "schema %q already exists", s.Name)
 	}

@@ -24,8 +24,7 @@ func (env *Env) createSequence(ctx context.Context, s *parser.CreateSequence) er
 	}
 	if exists {
 		if s.IfNotExists {
-			env.report.notice(pgerror.DuplicateTable, "relation %q already exists, skipping", s.Name.Name)
-			return nil
+			return env.skipRelation(ctx, schema, s.Name.Name)
 		}
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.Name.Name)
 	}

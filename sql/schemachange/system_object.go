@@ -124,7 +124,7 @@ func (env *Env) storeBuiltInComment(ctx context.Context, system string, oid type
 // dropMemberComments removes the comments on the built-in members of an extension.
 func (env *Env) dropMemberComments(ctx context.Context, extension string) error {
 	e := types.ExtensionNamed(extension)
-	isMember := func(c catalog.BuiltInComment) bool { return types.OID(c.Object).Extension() == e }
+	isMember := func(c catalog.BuiltInComment) bool { return e != nil && types.OID(c.Object).Extension() == e }
 	if !slices.ContainsFunc(env.catalog.CurrentDatabase().Comments, isMember) {
 		return nil
 	}

@@ -97,6 +97,11 @@ func (env *Env) moveType(ctx context.Context, t *catalog.Type, name string, sche
 	if t.Form == catalog.MultirangeForm || t.Form == catalog.RangeForm && schema != nil {
 		return pgerror.Unsupported("renaming a multirange type, or moving a range or multirange type to another schema")
 	}
+	return env.storeTypeAs(ctx, t, name, schema)
+}
+
+// storeTypeAs is moveType for a caller that keeps a range type and its multirange type together.
+func (env *Env) storeTypeAs(ctx context.Context, t *catalog.Type, name string, schema *catalog.Schema) error {
 	n := catalog.Clone(t)
 	n.Name = name
 	if schema != nil {

@@ -45,7 +45,7 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	if !ok {
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a view", s.Name.Name)
 	}
-	if err := env.auth.requireOwner(previous); err != nil {
+	if err := cmp.Or(env.auth.requireOwner(previous), env.checkReplaced(ctx, previous)); err != nil {
 		return err
 	}
 	if previous.Graph && !v.Graph {

@@ -21,6 +21,10 @@ type Extension struct {
 	Requires string
 	// Untrusted is set if only a superuser may create the extension.
 	Untrusted bool
+	// Schema is the only schema in which the extension can be created, or "". Immovable is set if it must stay in the
+	// one in which it was created. In both cases its script can use @extschema@.
+	Schema    string
+	Immovable bool
 	// members lists the first and last OIDs of the ranges that the members have.
 	members [][2]OID
 }
@@ -36,7 +40,9 @@ func memberBlock(n OID) [][2]OID {
 }
 
 // PLpgSQL is the extension that every database has. Its only member is the language.
-var PLpgSQL = &Extension{Name: "plpgsql", Versions: []string{"1.0"}, Comment: "PL/pgSQL procedural language"}
+var PLpgSQL = &Extension{
+	Name: "plpgsql", Versions: []string{"1.0"}, Schema: "pg_catalog", Comment: "PL/pgSQL procedural language",
+}
 
 // Extensions lists the available extensions.
 var Extensions = []*Extension{
@@ -72,6 +78,8 @@ var Extensions = []*Extension{
 		Comment: "support for indexing common datatypes in GIN", members: memberBlock(9)},
 	{Name: "btree_gist", Versions: strings.Fields("1.2 1.3 1.4 1.5 1.6 1.7"),
 		Comment: "support for indexing common datatypes in GiST", members: memberBlock(10)},
+	{Name: "pg_cron", Versions: []string{"1.6"}, Schema: "pg_catalog", Untrusted: true,
+		Comment: "Job scheduler for PostgreSQL"},
 	{Name: "bloom", Versions: []string{"1.0"}, Untrusted: true,
 		Comment: "bloom access method - signature file based index"},
 	{Name: "lo", Versions: []string{"1.1"}, Comment: "Large Object maintenance"},

@@ -55,6 +55,13 @@ func emitEdges[D catalog.Descriptor](d *dependencies, all ...D) {
 			default:
 				d.add(e.Object, e.On, e.Type)
 			}
+			// Since version 17, the row type and the array type of a member are listed as members too.
+			if holder.Head().MemberOf != 0 && e.Type == catalog.InternalDependency &&
+				e.Object.Catalog == catalog.PgType && e.Object.ID != holder.Head().ID &&
+				d.Resolver.Version().Major() >= 17 {
+				d.add(e.Object, catalog.Address{Catalog: catalog.PgExtension, ID: holder.Head().MemberOf},
+					catalog.ExtensionDependency)
+			}
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/extension"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/table/access"
 	"github.com/cairndb/cairn/sql/types"
@@ -12,7 +13,10 @@ import (
 
 // extensionTables describe the installed and the available extensions.
 var extensionTables = map[string]systemtable.Definition{
-	"pg_extension": {Columns: "oid extname extowner extnamespace extrelocatable extversion", Rows: extensionRows},
+	"pg_extension": {
+		Columns: "oid extname extowner extnamespace extrelocatable extversion extconfig extcondition",
+		Rows:    extensionRows,
+	},
 	"pg_available_extensions": {
 		Columns: "name default_version installed_version comment", Rows: availableExtensionRows,
 	},
@@ -22,7 +26,7 @@ var extensionTables = map[string]systemtable.Definition{
 	},
 }
 
-// installedExtensions maps the extensions of the current database to their descriptors.
+// installedExtensions maps the built-in extensions of the current database to their descriptors.
 type installedExtensions map[*types.Extension]*catalog.Extension
 
 func extensionsOf(s *systemtable.Scan) (installedExtensions, error) {
@@ -31,6 +35,7 @@ func extensionsOf(s *systemtable.Scan) (installedExtensions, error) {
 	for _, f := range all {
 		installed[types.ExtensionNamed(f.Name)] = f
 	}
+	delete(installed, nil)
 	return installed, err
 }
 
@@ -51,41 +56,81 @@ func extensionRows(s *systemtable.Scan) error {
 	}
 	owners, err := roleIDs(s)
 	for _, f := range all {
+		var tables, conditions []types.Datum
+		for _, c := range f.Configuration {
+			if s.Descriptor(c.Relation) != nil {
+				tables = append(tables, systemtable.ID(c.Relation))
+				conditions = append(conditions, types.String(c.Condition))
+			}
+		}
 		s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(owners[f.Owner]), systemtable.ID(f.Schema),
-			types.Bool(f.ID != catalog.PLpgSQLExtensionID), types.String(f.Release))
+			types.Bool(f.Relocatable), types.String(f.Release), arrayOrNull(types.OIDType, tables),
+			arrayOrNull(types.Text, conditions))
 	}
 	return err
+}
+
+func arrayOrNull(of *types.T, elements []types.Datum) types.Datum {
+	if len(elements) == 0 {
+		return types.DNull
+	}
+	return types.ArrayOf(types.NewArray(of, elements))
+}
+
+// eachPackage visits the available extensions, each with its version in the current database or "".
+func eachPackage(s *systemtable.Scan, visit func(p *extension.Package, installed string)) error {
+	all, err := catalog.InstalledExtensions(s.Ctx, s.Resolver)
+	if err != nil || s.Session == nil {
+		return err
+	}
+	versions := map[string]string{}
+	for _, f := range all {
+		versions[f.Name] = f.Release
+	}
+	return s.Session.EachPackage(s.Ctx, func(p *extension.Package) { visit(p, versions[p.Name]) })
 }
 
 func availableExtensionRows(s *systemtable.Scan) error {
-	installed, err := extensionsOf(s)
-	for _, e := range types.Extensions {
-		version := types.DNull
-		if f := installed[e]; f != nil {
-			version = types.String(f.Release)
-		}
-		s.Emit(types.String(e.Name), types.String(e.DefaultVersion()), version, types.String(e.Comment))
-	}
-	return err
+	return eachPackage(s, func(p *extension.Package, installed string) {
+		s.Emit(types.String(p.Name), systemtable.TextOrNull(p.Control.DefaultVersion),
+			systemtable.TextOrNull(installed), systemtable.TextOrNull(p.Control.Comment))
+	})
 }
 
 func extensionVersionRows(s *systemtable.Scan) error {
-	installed, err := extensionsOf(s)
-	for _, e := range types.Extensions {
-		schema, requires := types.DNull, types.DNull
-		if e == types.PLpgSQL {
-			schema = types.String(catalog.PgCatalogSchemaName)
+	return eachPackage(s, func(p *extension.Package, installed string) {
+		paths := p.PathsFrom("")
+		for _, version := range p.Versions() {
+			if paths[version] == nil {
+				continue
+			}
+			// An update changes neither the schema nor the comment.
+			c, first := p.ControlOf(version), p.ControlOf(paths[version][0].To)
+			var requires []types.Datum
+			for _, name := range c.Requires {
+				requires = append(requires, types.String(name))
+			}
+			s.Emit(types.String(p.Name), types.String(version), types.Bool(version == installed),
+				types.Bool(c.Superuser), types.Bool(c.Trusted), types.Bool(c.Relocatable),
+				systemtable.TextOrNull(first.Schema), arrayOrNull(types.Name, requires),
+				systemtable.TextOrNull(first.Comment))
 		}
-		if e.Requires != "" {
-			requires = types.ArrayOf(types.NewArray(types.Name, []types.Datum{types.String(e.Requires)}))
-		}
-		for _, version := range e.Versions {
-			s.Emit(types.String(e.Name), types.String(version),
-				types.Bool(installed[e] != nil && installed[e].Release == version), types.Bool(true),
-				types.Bool(!e.Untrusted), types.Bool(e != types.PLpgSQL), schema, requires, types.String(e.Comment))
+	})
+}
+
+// extensionPrivilegeRows emits the rows of pg_init_privs that the scripts of extensions have caused.
+func extensionPrivilegeRows(s *systemtable.Scan) error {
+	for _, d := range s.Find(catalog.ContentsOf(s.Resolver.CurrentDatabase().ID)...) {
+		for _, initial := range d.Head().Initial {
+			a := catalog.AddressOf(d)
+			a.Column = initial.Column
+			if len(initial.Grants) > 0 && (a.Column == 0 || catalog.ColumnOf(d, a.Column) != nil) {
+				object := (&dependencies{s}).shown(a)
+				s.Emit(object[1], object[0], object[2], char('e'), aclArray(s, initial.Grants))
+			}
 		}
 	}
-	return err
+	return s.Err()
 }
 
 // castExtension returns the extension to which a built-in cast belongs, or nil.
@@ -106,13 +151,17 @@ func memberAddress(o *types.Overload) catalog.Address {
 
 // ofExtensions adds the dependencies of the installed extensions and of their built-in members.
 func (d *dependencies) ofExtensions() error {
-	installed, err := extensionsOf(d.Scan)
-	for _, e := range types.Extensions {
-		// A search for a linked object does not find the extension that holds the edge.
-		if f := installed[e]; f != nil {
-			emitEdges(d, f)
+	all, err := catalog.InstalledExtensions(d.Ctx, d.Resolver)
+	if err != nil {
+		return err
+	}
+	emitEdges(d, all...) // A search for a linked object does not find the extension that holds the edge.
+	for _, f := range all {
+		if slices.Contains(f.Requires, catalog.PLpgSQLExtensionID) { // The graph omits what cannot be dropped.
+			d.add(catalog.AddressOf(f), catalog.AddressOf(all[0]), catalog.NormalDependency)
 		}
 	}
+	installed, err := extensionsOf(d.Scan)
 	member := func(object catalog.Address, e *types.Extension) {
 		if f := installed[e]; f != nil {
 			d.add(object, catalog.AddressOf(f), catalog.ExtensionDependency)

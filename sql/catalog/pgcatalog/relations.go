@@ -546,7 +546,7 @@ func initialPrivilegeRows(s *systemtable.Scan) error {
 			row(catalog.PgClass, r)
 		}
 	}
-	return nil
+	return extensionPrivilegeRows(s)
 }
 
 func tablesRows(s *systemtable.Scan) error {

@@ -157,6 +157,9 @@ func (s *Service) writeBackup(
 	if err := h.narrow(plan.Selection); err != nil {
 		return err
 	}
+	if err := h.addPackages(ctx, plan.Selection, m.Start, m.End); err != nil {
+		return err
+	}
 	if err := h.addSequences(ctx, m.Start); err != nil {
 		return err
 	}

@@ -225,7 +225,7 @@ func protectedSpans(im catalog.Image, s selection) []kvpb.Span {
 		}
 	}
 	slices.SortFunc(omitted, bytes.Compare)
-	spans, from := []kvpb.Span{catalog.DescriptorSpan()}, keys.TableMin
+	spans, from := []kvpb.Span{catalog.DescriptorSpan(), catalog.PackageSpan()}, keys.TableMin
 	for i := 0; i < len(omitted) && len(spans) < maxProtectedSpans; i++ {
 		if bytes.Compare(from, omitted[i]) < 0 {
 			spans = append(spans, kvpb.Span{Key: from, EndKey: omitted[i]})

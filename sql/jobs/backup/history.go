@@ -15,8 +15,8 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// history holds the versions of descriptors and sequence counters in memory, in the order of an archive.File. The
-// caller must release it.
+// history holds the versions of descriptors, packages and sequence counters in memory, in the order of an
+// archive.File. The caller must release it.
 type history struct {
 	memory   budget.Pool
 	service  *Service

@@ -23,6 +23,9 @@ func (plan *restorePlan) publish(ctx context.Context, x *catalog.Transaction, en
 	if err := plan.changeExisting(ctx, x, present); err != nil {
 		return err
 	}
+	if err := plan.installPackages(ctx, x); err != nil {
+		return err
+	}
 	created, err := x.CreateAll(ctx, plan.Created)
 	if err != nil {
 		return err

@@ -32,6 +32,8 @@ type restorePlan struct {
 	OIDs      catalog.OIDMap  `json:"oids"`
 	Roles     catalog.OIDMap  `json:"roles"`
 	Sequences []kvpb.KeyValue `json:"sequences"`
+	// Packages has the pairs of catalog.PackageSpan for each extension.
+	Packages map[string][]kvpb.KeyValue `json:"packages,omitempty"`
 
 	Indexes []indexMove   `json:"indexes"` // sorted by From
 	Parts   []kvpb.Span   `json:"parts"`
@@ -81,6 +83,7 @@ func (s *Service) planRestore(ctx context.Context, r *RestoreRequest, set *backu
 		if err := p.chooseObjects(ctx); err != nil {
 			return err
 		}
+		p.choosePackages()
 		return p.complete(ctx)
 	})
 	return plan, err

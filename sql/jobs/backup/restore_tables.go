@@ -41,7 +41,8 @@ func (p *restorePlanner) addTables(ctx context.Context, from *catalog.Database) 
 		}
 		for _, d := range found {
 			if !p.restores(d.Head().ID) {
-				p.create(d)
+				h := p.create(d).Head()
+				h.MemberOf, h.Initial = 0, nil // A table that is restored by itself leaves its extension.
 			}
 		}
 	}
@@ -183,6 +184,12 @@ func (p *restorePlanner) reuseOrCreate(d catalog.Descriptor) error {
 	}
 	if existing := p.target.Namesake(mapped); existing != nil {
 		return p.reuse(d, existing)
+	}
+	if d.Kind().Catalog() == catalog.PgClass && p.restores(d.Head().MemberOf) {
+		return pgerror.Newf(pgerror.UndefinedObject,
+			"the restored tables depend on %s, which has relations of its own and does not exist in database %q",
+			catalog.Describe(p.source.Get(d.Head().MemberOf)), p.request.IntoDatabase).
+			WithHint("Run CREATE EXTENSION there first.")
 	}
 	if d.Kind() == catalog.TableKind || d.Kind() == catalog.ViewKind {
 		return pgerror.Newf(pgerror.UndefinedTable,
