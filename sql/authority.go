@@ -22,6 +22,8 @@ type authority struct {
 	// SECURITY DEFINER routine.
 	acting  string
 	definer bool
+	// invoker is the role that has called the innermost SECURITY DEFINER routine, or "".
+	invoker string
 	// restrictedTo is the role of the innermost security-restricted operation, or "". isolated is set if that
 	// operation must not see the session's temporary schema. See Session.restrictTo.
 	restrictedTo string

@@ -27,7 +27,7 @@ func (s *Server) startFeatures() {
 		ID: c.Node, ClusterID: c.ClusterID, DB: c.DB, Catalog: c.Catalog, Jobs: c.Jobs, Logger: c.Logger,
 		Admission: c.Admission, Peers: &s.peers, Topology: c.Topology, RangeSpans: s.rangeSpans,
 		SplitKeys: c.SplitKeys,
-		Dial:      c.DialSink, InSession: s.runForJob, Connect: s.openJobConnection,
+		Dial:      c.DialSink, InSession: s.runForJob, Connect: s.openJobConnection, RunCommand: s.runCommand,
 		Changes: &rowfeed.Source{
 			DB: c.DB, Catalog: c.Catalog, Memory: s.memory, ParseExpression: schemachange.ParseExpression,
 		},
@@ -52,6 +52,8 @@ type featureState struct {
 	feature.States
 	// atEnd is called when the transaction ends.
 	atEnd []func()
+	// command is the command of a job that the session is running, or nil.
+	command *feature.Command
 }
 
 func (f *featureState) endTransaction() {
@@ -70,6 +72,8 @@ func (s *sessionFunctions) Transaction() *catalog.Transaction { return s.tx.cata
 func (s *sessionFunctions) OnTransactionEnd(fn func()) {
 	s.features.atEnd = append(s.features.atEnd, fn)
 }
+
+func (s *sessionFunctions) Invoker() string { return s.frame.invoker }
 
 func (s *sessionFunctions) HasChangedSchema() bool { return s.tx.ranDDL }
 

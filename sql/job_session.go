@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/session/copyio"
+	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -47,13 +48,15 @@ func (s *Server) connectJob(
 		return nil, nil, err
 	}
 	session.activity.setApplicationName(session.settings.current.ApplicationName)
-	stop := context.AfterFunc(ctx, func() {
-		session.Terminate(pgerror.New(pgerror.AdminShutdown, "terminating the session of a job"))
-	})
+	stop := context.AfterFunc(ctx, session.terminateForJob)
 	return session, func() {
 		stop()
 		session.Close()
 	}, nil
+}
+
+func (s *Session) terminateForJob() {
+	s.Terminate(pgerror.New(pgerror.AdminShutdown, "terminating the session of a job"))
 }
 
 // runForJob calls fn as the only statement of a transaction in a new session, and commits. It may retry fn.
@@ -164,6 +167,15 @@ func (s jobSession) OpenQuery(ctx context.Context, text string) (*exec.Query, []
 	}
 	q, err := s.copier.openQuery(ctx, c.plan)
 	return q, c.plan.Columns, err
+}
+
+func (s jobSession) Query(ctx context.Context, text string) ([][]types.Datum, error) {
+	statements, err := routineHost{s.Session}.Parse(ctx, text)
+	if err != nil {
+		return nil, err
+	}
+	rows, _, err := s.internalQuery(ctx, statements[0].AST)
+	return rows, err
 }
 
 // silentClient is the client of a session that runs only statements without rows. It discards their output.

@@ -234,7 +234,7 @@ func (st *sessionSettings) changeDefaults(
 // … SET. That needs the same privilege as SET, except that, as in PostgreSQL, only a superuser may store a default for
 // a custom setting such as myapp.option.
 func (st *sessionSettings) authorizeDefault(ctx context.Context, g *settings.Parameter) error {
-	if _, err := settings.Find(g.Name); err != nil {
+	if _, err := settings.Find(g.Name); err != nil || g.Stored {
 		g = &settings.Parameter{Name: g.Name, Context: "superuser"}
 	}
 	return st.authorize(ctx, st.session.tx.catalog, g)

@@ -212,6 +212,7 @@ func (c *callStack) enterRoutineContext(ctx context.Context, f *catalog.Function
 		return nil, err
 	}
 	if f.SecurityDefiner {
+		s.frame.invoker = s.CurrentUser()
 		s.frame.acting, s.frame.definer, s.frame.borrowed = f.Owner, true, borrowed
 	}
 	leave = func() {

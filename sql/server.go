@@ -272,7 +272,7 @@ func (s *Server) register(session *Session) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
-		return pgerror.New(pgerror.CannotConnectNow, "the database system is shutting down")
+		return errShuttingDown()
 	}
 	for {
 		// A process ID consists of 11 bits of the node ID and a 20-bit counter. It is unique in the cluster as long as
@@ -309,4 +309,8 @@ func (s *Server) allSessions() []*Session {
 		list = append(list, session)
 	}
 	return list
+}
+
+func errShuttingDown() error {
+	return pgerror.New(pgerror.CannotConnectNow, "the database system is shutting down")
 }

@@ -238,6 +238,9 @@ func (s *Session) commitBy(ctx context.Context, end func(context.Context) error)
 		if err := s.tx.catalog.BeforeCommit(ctx); err != nil {
 			return err
 		}
+		if err := s.announceCommit(ctx); err != nil {
+			return err
+		}
 		if err := ctx.Err(); err != nil {
 			return err
 		}

@@ -6,16 +6,18 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog/placement"
 	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/jobs/cron"
 	"github.com/cairndb/cairn/sql/jobs/ttl"
 )
 
 // schemaInterval is how often a node checks whether the schema has changed.
 const schemaInterval = 5 * time.Second
 
-// followSchema supplies the range server with the placement policies, and the job that deletes expired rows with its
-// tables, until ctx ends. The last known ones stay in force while the schema is unavailable.
+// followSchema supplies the range server with the placement policies, and the jobs of row TTL and pg_cron with their
+// objects, until ctx ends. The last known ones stay in force while the schema is unavailable.
 func (n *Node) followSchema(ctx context.Context) {
 	var known uint64
+	scheduler := feature.ServiceOf[cron.Service](n.sql.Features())
 	for pause := time.Duration(0); sleep(ctx, pause) == nil; pause = n.clock.InStep(schemaInterval) {
 		attempt, cancel := context.WithTimeout(ctx, schemaInterval)
 		descriptors, epoch, err := n.catalog.DescriptorsIfChanged(attempt, known)
@@ -24,10 +26,14 @@ func (n *Node) followSchema(ctx context.Context) {
 		} else if epoch != known {
 			n.kv.SetPolicies(placement.Policies(descriptors))
 			n.rowTTL().SetSchema(descriptors)
+			scheduler.SetSchema(descriptors)
 			known = epoch
 		}
 		if err := n.rowTTL().Schedule(attempt); err != nil {
 			n.config.Logger.Debug("failed to schedule the deletion of expired rows", "error", err)
+		}
+		if err := scheduler.Schedule(attempt); err != nil {
+			n.config.Logger.Debug("failed to start the scheduler of pg_cron", "error", err)
 		}
 		cancel()
 	}

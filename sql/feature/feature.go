@@ -55,6 +55,9 @@ type Node struct {
 	InSession func(context.Context, Login, func(context.Context, JobSession) error) error
 	// Connect opens a session for many transactions, which the end of the context terminates.
 	Connect func(context.Context, Login) (Connection, error)
+	// RunCommand runs a command until the context ends. It returns the tag of the last statement or, for a query, a
+	// text such as "2 rows". The error is 57P03 if the node is shutting down.
+	RunCommand func(context.Context, Command) (string, error)
 
 	services []any
 }

@@ -43,7 +43,9 @@ func (f Function) Register() {
 		OID: f.OID, Name: f.Name, Volatility: 'v', OrderedSetArgs: -1, CalledOnNull: true, Return: f.Result,
 		Defaults: f.Defaults, RetrySafe: f.RetrySafe,
 	}
-	o.ArgNames, o.Args = ParseDeclarations(f.Parameters)
+	if f.Parameters != "" {
+		o.ArgNames, o.Args = ParseDeclarations(f.Parameters)
+	}
 	if o.Defaults == nil {
 		o.Defaults = slices.Repeat([]types.Datum{types.DNull}, len(o.Args)-f.Required)
 	}

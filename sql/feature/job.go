@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/session/copyio"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
 )
 
 // Login describes the session of a job.
@@ -38,12 +39,25 @@ type JobSession interface {
 	CopyEnv() copyio.Env
 	// ChangeSchema runs a schema change.
 	ChangeSchema(context.Context, SchemaChange) error
+	// Query runs one query or DML statement of the job itself, whose result must be small.
+	Query(ctx context.Context, text string) ([][]types.Datum, error)
 	// OpenQuery opens a query, which the caller must close.
 	OpenQuery(ctx context.Context, text string) (*exec.Query, []plan.ResultColumn, error)
 	// CopyFrom runs COPY with the rows of a source, and returns their number.
 	CopyFrom(context.Context, *parser.Copy, copyio.OpenSource) (int64, error)
 	// Load adds the rows of a source to the bulk load of another session as the table's owner, and counts them.
 	Load(ctx context.Context, target schemachange.LoadTarget, columns []string, open copyio.OpenSource) (int64, error)
+}
+
+// Command is a query string that a role has left for later. Unlike a JobSession, its session is like that of a client:
+// the role must be allowed to log in, and has its default settings and its limits.
+type Command struct {
+	User, Database, Application, SQL string
+	// Connected receives the process ID of the session before the command begins.
+	Connected func(pid int32)
+	// BeforeCommit is the last step of each transaction that has written, and can keep it from committing. last is set
+	// if it is certain that nothing of the command follows.
+	BeforeCommit func(ctx context.Context, t *txn.Txn, last bool) error
 }
 
 // SchemaChange changes the schema. It returns the numbers of rows that it has added, so that their tables are analyzed.

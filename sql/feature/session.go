@@ -23,6 +23,8 @@ type Session interface {
 	States() *States
 	ProcessID() int32
 	CurrentUser() string
+	// Invoker returns the role that has called the innermost SECURITY DEFINER routine, or "".
+	Invoker() string
 	CurrentDatabase() string
 	// Rights returns the rights of the current user.
 	Rights(context.Context) (*catalog.Rights, error)

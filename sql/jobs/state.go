@@ -17,8 +17,11 @@ import (
 //	/system/job-state/<job>/<name>/<number of the chunk>
 const chunkBytes = 1 << 20
 
+// StatePrefix returns the prefix of a job's checkpoints. A job that is not an operation manages these keys itself.
+func StatePrefix(job int64) []byte { return keyIn(keys.JobStatePrefix, job) }
+
 func chunkKey(job int64, name string, number int) []byte {
-	prefix := keys.EncodeStringAscending(keyIn(keys.JobStatePrefix, job), name)
+	prefix := keys.EncodeStringAscending(StatePrefix(job), name)
 	return binary.BigEndian.AppendUint32(prefix, uint32(number))
 }
 

@@ -2,6 +2,7 @@ package extension
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -42,7 +43,6 @@ func (p *Package) Expand(s Script, text, owner string, schemas []string) (string
 	if c.ModulePathname != "" {
 		pairs = append(pairs, "MODULE_PATHNAME", c.ModulePathname)
 	}
-	// All are replaced in one pass, so that a name which looks like a placeholder is not replaced in turn.
 	return strings.NewReplacer(pairs...).Replace(kept.String()), nil
 }
 
@@ -52,12 +52,15 @@ func checkSubstitute(name, meaning string) error {
 		return pgerror.Newf(pgerror.InvalidTextRepresentation,
 			`invalid character in extension %s: must not contain any of "%s"`, meaning, quotes)
 	}
-	for _, delimiter := range []string{"\n", "\r", "--", "/*", "*/"} {
-		if strings.Contains(name, delimiter) {
-			return pgerror.Newf(pgerror.InvalidTextRepresentation,
-				`invalid string in extension %s: must not contain newline, carriage return, "--", "/*", or "*/"`,
-				meaning)
-		}
+	var forbidden string
+	switch holds := func(part string) bool { return strings.Contains(name, part) }; {
+	case slices.ContainsFunc([]string{"\n", "\r", "--", "/*", "*/"}, holds):
+		forbidden = `newline, carriage return, "--", "/*", or "*/"`
+	case slices.ContainsFunc([]string{"@extowner@", "@extschema", "MODULE_PATHNAME"}, holds):
+		forbidden = `"@extowner@", "@extschema", or "MODULE_PATHNAME"`
+	default:
+		return nil
 	}
-	return nil
+	return pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid string in extension %s: must not contain %s",
+		meaning, forbidden)
 }

@@ -8,6 +8,7 @@ import (
 	_ "github.com/cairndb/cairn/sql/feature/subscriptions"
 	_ "github.com/cairndb/cairn/sql/jobs/backup"
 	_ "github.com/cairndb/cairn/sql/jobs/consistency"
+	_ "github.com/cairndb/cairn/sql/jobs/cron"
 	_ "github.com/cairndb/cairn/sql/jobs/transfer"
 	_ "github.com/cairndb/cairn/sql/jobs/ttl"
 	_ "github.com/cairndb/cairn/sql/jobs/vacuum"

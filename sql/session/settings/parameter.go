@@ -33,6 +33,8 @@ type Parameter struct {
 	reported bool
 	// Hidden parameters are omitted from SHOW ALL and pg_settings.
 	Hidden bool
+	// Stored is set if a superuser can store a default although no session can change the value.
+	Stored bool
 	// only lists the accepted values, if other valid values would require behavior that Cairn lacks.
 	only []string
 	// read converts a value to its canonical form. If it is nil, Kind determines the conversion.
@@ -93,6 +95,8 @@ var onlyValues = map[string][]string{
 	"icu_validation_level":                {"disabled"},
 	"debug_logical_replication_streaming": {"buffered"},
 
+	"cron.enable_superuser_jobs":        {"on"},
+	"cron.log_statement":                {"off"},
 	"pg_stat_statements.track":          {"none", "top"},
 	"pg_stat_statements.track_planning": {"off"},
 }
@@ -171,6 +175,7 @@ func init() {
 		})
 	}
 	sorted = slices.Concat(sorted, monitoringParameters(), debuggingParameters(), []*Parameter{versionParameter()})
+	sorted = append(sorted, cronParameters()...)
 	slices.SortFunc(sorted, func(a, b *Parameter) int {
 		return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name))
 	})
@@ -243,7 +248,11 @@ func (p *Parameter) Settable() error {
 		return pgerror.Newf(pgerror.CantChangeRuntimeParam,
 			"parameter \"%s\" cannot be changed without restarting the server", p.Name)
 	case "sighup":
-		return pgerror.Newf(pgerror.CantChangeRuntimeParam, "parameter \"%s\" cannot be changed now", p.Name)
+		e := pgerror.Newf(pgerror.CantChangeRuntimeParam, "parameter \"%s\" cannot be changed now", p.Name)
+		if p.Stored {
+			return e.WithHint("Use ALTER DATABASE ... SET.")
+		}
+		return e
 	case "backend", "superuser-backend":
 		return pgerror.Newf(pgerror.CantChangeRuntimeParam,
 			"parameter \"%s\" cannot be set after connection start", p.Name)

@@ -225,10 +225,10 @@ func installHooks() {
 			max(0, slices.Index([]string{"postgres", "postgres_verbose", "sql_standard", "iso_8601"}, value)))
 	})
 	read("TimeZone", func(text string) (string, error) {
-		name, _, err := loadZone(text)
+		name, _, err := LoadZone(text)
 		return name, err
 	})
-	apply("TimeZone", func(v *Values, value string) { _, v.Location, _ = loadZone(value) })
+	apply("TimeZone", func(v *Values, value string) { _, v.Location, _ = LoadZone(value) })
 	read("application_name", func(text string) (string, error) {
 		// As in PostgreSQL, each byte that is not printable ASCII is escaped.
 		var b []byte

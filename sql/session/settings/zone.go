@@ -11,9 +11,9 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// loadZone resolves an argument of SET TIME ZONE: a name that types.LoadLocation accepts, a number of hours east of
+// LoadZone resolves an argument of SET TIME ZONE: a name that types.LoadLocation accepts, a number of hours east of
 // Greenwich, or LOCAL. It also returns the name that SHOW prints.
-func loadZone(text string) (string, *time.Location, error) {
+func LoadZone(text string) (string, *time.Location, error) {
 	t := strings.TrimSpace(text)
 	if t == "" || strings.EqualFold(t, "local") || strings.EqualFold(t, "default") {
 		return "UTC", time.UTC, nil

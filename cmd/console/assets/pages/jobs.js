@@ -1,7 +1,7 @@
 import {h} from '../dom.js';
 import * as format from '../format.js';
-import {panel} from '../state.js';
-import {actionButton, badge, card, loaded, meter, table} from '../widgets.js';
+import {panel, state} from '../state.js';
+import {actionButton, badge, card, loaded, meter, sql, table} from '../widgets.js';
 
 const when = (time) => h('span', {title: time}, format.relative(time));
 const controllable = ['backup', 'restore', 'import', 'export'];
@@ -36,12 +36,39 @@ const scheduleColumns = [
   ['Next run', (s) => when(s.next_run), 'number'],
 ];
 
+const cronName = (j) => [h('b', j.jobname ?? `Job ${j.jobid}`), h('div.muted', `${j.username} in ${j.database}`)];
+
+const cronJobColumns = [
+  ['Job', cronName],
+  ['Command', (j) => sql(j.command), 'wide'],
+  ['Schedule', (j) => h('code', j.schedule), 'number'],
+  ['Status', (j) => badge(j.active ? 'active' : 'paused')],
+  ['Next run', (j) => when(j.next_run), 'number'],
+];
+
+const cronRunColumns = [
+  ['Job', cronName],
+  ['Command and result',
+    (r) => [sql(r.command), h(r.status === 'failed' ? 'div.error' : 'div.muted', r.return_message)], 'wide'],
+  ['Status', (r) => badge(r.status)],
+  ['Started', (r) => when(r.start_time), 'number'],
+  ['Took', (r) => format.milliseconds(r.end_time && new Date(r.end_time) - new Date(r.start_time)), 'number'],
+];
+
+// The cards of pg_cron appear only in a cluster that uses it.
+const cronCard = (title, source, columns) =>
+  state.data[source]?.length > 0 && card(title, null, loaded(source, (rows) => table(columns, rows)));
+
 export default {
   title: 'Jobs and backups',
-  sources: {jobs: panel('jobs'), schedules: panel('schedules')},
+  sources: {
+    jobs: panel('jobs'), schedules: panel('schedules'), cronJobs: panel('cron-jobs'), cronRuns: panel('cron-runs'),
+  },
   render: () => [
     card('Backup schedules', null, loaded('schedules', (schedules) =>
       table(scheduleColumns, schedules, {whenEmpty: 'No backups are scheduled. See "cairn backup --help".'}))),
     card('Jobs', null, loaded('jobs', (jobs) => table(jobColumns, jobs, {whenEmpty: 'There are no recent jobs.'}))),
+    cronCard('Scheduled commands (pg_cron)', 'cronJobs', cronJobColumns),
+    cronCard('Recent runs', 'cronRuns', cronRunColumns),
   ],
 };
