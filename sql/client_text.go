@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/settings"
@@ -79,4 +80,12 @@ func (st *sessionSettings) printedSQL(text string, found bool, err error) (strin
 		text = postgres.DoubleBackslashes(text)
 	}
 	return text, found, err
+}
+
+// noteLongNames sends a notice for each identifier of a statement that has been truncated.
+func (s *Session) noteLongNames(statement *parser.Statement) {
+	for _, name := range statement.LongNames {
+		s.notice("NOTICE", pgerror.Newf(pgerror.NameTooLong, `identifier "%s" will be truncated to "%s"`, name,
+			types.TruncateName(name)))
+	}
 }

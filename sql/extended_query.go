@@ -88,6 +88,7 @@ func (s *Session) parseStatement(name, text string, parameters []types.OID, d sy
 		}
 		if len(list) == 1 {
 			p.statement = list[0]
+			s.noteLongNames(&p.statement)
 		}
 		if err := s.tx.checkFailed(p.statement.AST); err != nil && p.statement.AST != nil {
 			return err

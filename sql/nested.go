@@ -78,6 +78,9 @@ func (n *nestedStatement) begin(ctx context.Context) (err error) {
 		n.part, value.Targets = q.Targets[0].Expression, q.Targets[1:]
 		statements = []parser.Statement{{AST: &value, Text: statements[0].Text}}
 	}
+	for i := range statements {
+		n.session.noteLongNames(&statements[i])
+	}
 	n.statements = statements
 	return nil
 }

@@ -67,6 +67,9 @@ func (s *Session) runInDialect(ctx context.Context, text string) (end int, _ err
 	if err != nil {
 		return 0, err
 	}
+	for _, p := range list {
+		s.noteLongNames(&p.statement)
+	}
 	if len(list) == 0 {
 		if err := s.endImplicit(ctx); err != nil {
 			return 0, err

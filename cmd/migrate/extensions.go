@@ -93,6 +93,9 @@ func (m *migration) copyMemberTables(ctx context.Context, ofCron bool) error {
 				return fmt.Errorf("copying table %s of extension %s: %w", t.Name, t.Extension, err)
 			}
 		}
+		if ofCron {
+			return m.adoptCronJobs(ctx)
+		}
 		return nil
 	})
 }
@@ -112,11 +115,16 @@ func (m *migration) copyMemberTable(ctx context.Context, t memberTable) error {
 	})
 	_, err := m.target.PgConn().CopyFrom(ctx, reader, "COPY "+t.Name+" ("+t.Columns+") FROM STDIN")
 	_, _ = io.Copy(io.Discard, reader) // An unfinished COPY would cost the source its connection.
-	if err := cmp.Or(source.Wait(), err); err != nil || t.Extension != "pg_cron" || t.Name != "cron.job" {
-		return err
-	}
-	_, err = m.target.Exec(ctx, "UPDATE cron.job SET database = current_database() WHERE database = $1",
+	return cmp.Or(source.Wait(), err)
+}
+
+// adoptCronJobs adapts the copied tables of pg_cron, whose history has grown since the sequences were copied.
+func (m *migration) adoptCronJobs(ctx context.Context) error {
+	_, err := m.target.Exec(ctx, "UPDATE cron.job SET database = current_database() WHERE database = $1",
 		cmp.Or(m.source.Config().Database, m.source.Config().User))
+	if err == nil {
+		_, err = m.target.Exec(ctx, "SELECT setval('cron.runid_seq', max(runid)) FROM cron.job_run_details")
+	}
 	m.say("The jobs of pg_cron now run on Cairn too. Deactivate them on PostgreSQL.")
 	return err
 }

@@ -1,6 +1,10 @@
 package catalog
 
-import "context"
+import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/types"
+)
 
 // UseHistoricalSchema makes a historical (AS OF SYSTEM TIME) transaction see the schema at its read timestamp, but with
 // the present routines, operators and casts, because a role could otherwise run one that has since been repaired. It
@@ -53,8 +57,12 @@ func isCode(d Descriptor) bool {
 }
 
 // WasDropped reports whether x is historical, and d is a routine, an operator or a cast that no longer exists. Such an
-// object is not found by its name, and must not be run. That does not apply to the parts of a type or an extension,
-// which the old rows may need.
+// object is not found by its name, and must not be run. That does not apply to the parts of a type or a built-in
+// extension, which the old rows may need.
 func (x *Transaction) WasDropped(d Descriptor) bool {
-	return x.historical && isCode(d) && PartOf(d) == 0 && d.Head().MemberOf == 0 && !x.present.byID.has(d.Head().ID)
+	if !x.historical || !isCode(d) || PartOf(d) != 0 || x.present.byID.has(d.Head().ID) {
+		return false
+	}
+	extension, isMember := x.peek(d.Head().MemberOf).(*Extension)
+	return !isMember || types.ExtensionNamed(extension.Name) == nil
 }

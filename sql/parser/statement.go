@@ -19,6 +19,8 @@ type Statement struct {
 	AsOf Expression
 	// Notices describe clauses that were accepted but have no effect. The client receives them on every execution.
 	Notices []string
+	// LongNames has the identifiers that PostgreSQL's grammar has truncated.
+	LongNames []string
 	// Diagnostic is set for a statement such as SHOW WARNINGS, which must not clear the previous statement's warnings.
 	Diagnostic bool
 }

@@ -165,36 +165,25 @@ func typmodText(oid OID, typmod int32) string {
 	return ""
 }
 
+// intervalFields has the words that follow "interval" for each restricted field mask.
+var intervalFields = map[int32]string{
+	intervalYear:                 " year",
+	intervalMonth:                " month",
+	intervalDay:                  " day",
+	intervalHour:                 " hour",
+	intervalMinute:               " minute",
+	intervalSecond:               " second",
+	intervalYear | intervalMonth: " year to month",
+	intervalDay | intervalHour:   " day to hour",
+	intervalDay | intervalHour | intervalMinute:                  " day to minute",
+	intervalDay | intervalHour | intervalMinute | intervalSecond: " day to second",
+	intervalHour | intervalMinute:                                " hour to minute",
+	intervalHour | intervalMinute | intervalSecond:               " hour to second",
+	intervalMinute | intervalSecond:                              " minute to second",
+}
+
 func intervalFieldsText(typmod int32) string {
-	text := ""
-	switch typmod >> 16 & intervalFullRange {
-	case intervalYear:
-		text = " year"
-	case intervalMonth:
-		text = " month"
-	case intervalDay:
-		text = " day"
-	case intervalHour:
-		text = " hour"
-	case intervalMinute:
-		text = " minute"
-	case intervalSecond:
-		text = " second"
-	case intervalYear | intervalMonth:
-		text = " year to month"
-	case intervalDay | intervalHour:
-		text = " day to hour"
-	case intervalDay | intervalHour | intervalMinute:
-		text = " day to minute"
-	case intervalDay | intervalHour | intervalMinute | intervalSecond:
-		text = " day to second"
-	case intervalHour | intervalMinute:
-		text = " hour to minute"
-	case intervalHour | intervalMinute | intervalSecond:
-		text = " hour to second"
-	case intervalMinute | intervalSecond:
-		text = " minute to second"
-	}
+	text := intervalFields[typmod>>16&intervalFullRange]
 	if precision := typmod & 0xffff; precision != intervalFullPrecision {
 		text += "(" + strconv.Itoa(int(precision)) + ")"
 	}
@@ -307,6 +296,11 @@ func ParseTypeName(text string) (*T, error) {
 	}
 	if len(names) == 1 && !quoted {
 		words := strings.Join(strings.Fields(names[0]), " ")
+		for mask, fields := range intervalFields {
+			if words == "interval"+fields && (modifiers == nil || mask&intervalSecond != 0) {
+				return FromName([]string{"interval"}, append([]int32{mask}, modifiers...), depth)
+			}
+		}
 		if internal, ok := sqlTypeNames[words]; ok {
 			if (internal == "bpchar" || internal == "bit") && modifiers == nil {
 				modifiers = []int32{1}

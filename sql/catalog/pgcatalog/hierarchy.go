@@ -79,7 +79,7 @@ func boundOf(s *systemtable.Scan, t *catalog.Table) string {
 	if t == nil || !t.IsPartition() || !s.Uses("relpartbound") || parentOf(s, t) == nil {
 		return ""
 	}
-	return partition.BoundText(nil, parentOf(s, t), t.Bound)
+	return partition.BoundTree(parentOf(s, t), t)
 }
 
 // parentConstraint returns the OID of the constraint to which that of an index of t is attached, or 0.

@@ -67,6 +67,8 @@ WITH objects (class, id, subid, owner, acl) AS (
     SELECT class, id, subid, owner, 'o' FROM objects
     UNION SELECT class, id, subid, role, 'a' FROM objects, aclexplode(acl), unnest(ARRAY[grantor, grantee]) role
         WHERE role IS DISTINCT FROM owner
+    UNION SELECT classoid::regclass, objoid, objsubid, role, 'i'
+        FROM pg_init_privs, aclexplode(initprivs), unnest(ARRAY[grantor, grantee]) role
     UNION SELECT 'pg_policy'::regclass, oid, 0, unnest(polroles), 'r' FROM pg_policy
 )
 SELECT CASE WHEN class = 'pg_database'::regclass THEN 0::oid ELSE d.oid END, class, id, subid, 'pg_authid'::regclass,

@@ -185,10 +185,10 @@ func (p *restorePlanner) reuseOrCreate(d catalog.Descriptor) error {
 	if existing := p.target.Namesake(mapped); existing != nil {
 		return p.reuse(d, existing)
 	}
-	if d.Kind().Catalog() == catalog.PgClass && p.restores(d.Head().MemberOf) {
+	if d.Kind().Catalog() == catalog.PgClass && d.Head().MemberOf != 0 {
 		return pgerror.Newf(pgerror.UndefinedObject,
-			"the restored tables depend on %s, which has relations of its own and does not exist in database %q",
-			catalog.Describe(p.source.Get(d.Head().MemberOf)), p.request.IntoDatabase).
+			"the restored tables depend on %s of %s, which does not exist in database %q",
+			catalog.Describe(d), catalog.Describe(p.source.Get(d.Head().MemberOf)), p.request.IntoDatabase).
 			WithHint("Run CREATE EXTENSION there first.")
 	}
 	if d.Kind() == catalog.TableKind || d.Kind() == catalog.ViewKind {

@@ -131,6 +131,7 @@ func convert(c converter, raw *pg.RawStmt) (s parser.Statement, err error) {
 	trimmed := strings.TrimLeft(own, " \t\r\n\f\v")
 	s.Offset = begin + len(own) - len(trimmed)
 	s.Text = strings.TrimRight(trimmed, " \t\r\n\f\v")
+	s.LongNames = longNames(s.Text)
 	c.statementText = s.Text
 	if s.AST = c.statement(raw.Stmt); c.isOnGraph(begin, end) {
 		c.applyToGraphs(s.AST)

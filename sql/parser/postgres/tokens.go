@@ -87,3 +87,25 @@ func (t Token) StringValue() (string, error) {
 	}
 	return statements[0].AST.(*parser.Select).Targets[0].Expression.(*parser.Constant).Text, nil
 }
+
+// longNames returns the identifiers of a valid statement that are too long, except for those with Unicode escapes.
+func longNames(text string) (names []string) {
+	const maxNameBytes = 63
+	for s := (scanner{text: text}); s.next() != tokenEnd; {
+		name := text[s.at:s.pos]
+		switch {
+		case len(name) <= maxNameBytes:
+			continue
+		case name[0] == '"':
+			name = strings.ReplaceAll(name[1:len(name)-1], `""`, `"`)
+		case name[0] >= 'A' && isNameByte(name[1]): // Otherwise it is a number or a string.
+			name = strings.Map(lowerASCII, name)
+		default:
+			continue
+		}
+		if len(name) > maxNameBytes {
+			names = append(names, name)
+		}
+	}
+	return names
+}

@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/table/partition"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -25,8 +26,8 @@ func (in *Inspector) Expression(
 		}
 		table, _ = r.(*catalog.Table)
 	}
-	if table != nil && table.IsPartition() && (nodeTree == "DEFAULT" || strings.HasPrefix(nodeTree, "FOR VALUES ")) {
-		return in.partitionBound(ctx, table)
+	if id, ok := partition.OfBoundTree(nodeTree); ok {
+		return in.partitionBound(ctx, id)
 	}
 	var texts []string
 	for _, stored := range catalog.FromNodeTree(nodeTree) {

@@ -48,8 +48,13 @@ func (in *Inspector) partitionConstraint(ctx context.Context, oid types.OID) (st
 }
 
 // partitionBound prints the bounds of a partition with the session's settings, such as its time zone.
-func (in *Inspector) partitionBound(ctx context.Context, t *catalog.Table) (string, bool, error) {
+func (in *Inspector) partitionBound(ctx context.Context, id catalog.ID) (string, bool, error) {
 	x := in.session.Catalog()
+	r, err := x.Unlocked().RelationByID(ctx, id)
+	t, ok := r.(*catalog.Table)
+	if !ok || !t.IsPartition() {
+		return "", false, err
+	}
 	parent, err := x.Unlocked().TableByID(ctx, t.Parents[0])
 	if err != nil {
 		return "", false, err

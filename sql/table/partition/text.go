@@ -58,6 +58,20 @@ func BoundText(tc *types.Context, t *catalog.Table, b *catalog.PartitionBound) s
 	return "DEFAULT"
 }
 
+const boundTreePrefix = "{PARTITIONBOUNDSPEC :partition %d "
+
+// BoundTree returns pg_class.relpartbound of the partition p of t. It names the partition, because the second argument
+// of pg_get_expr may be any relation.
+func BoundTree(t, p *catalog.Table) string {
+	return fmt.Sprintf(boundTreePrefix+"%s}", p.ID, BoundText(nil, t, p.Bound))
+}
+
+// OfBoundTree returns the partition of a result of BoundTree, and false for any other pg_node_tree.
+func OfBoundTree(tree string) (id catalog.ID, ok bool) {
+	_, err := fmt.Sscanf(tree, boundTreePrefix, &id)
+	return id, err == nil
+}
+
 // Constraint returns the condition that the rows of the partition t satisfy, including the conditions of its ancestors.
 // It has the form that PostgreSQL derives, and is empty if any row is allowed. store returns the stored form of a
 // value.

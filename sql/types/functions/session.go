@@ -3,6 +3,7 @@ package functions
 import (
 	"math"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -209,6 +210,13 @@ func defineConnection(d definitions) {
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			pids, err := s.BlockingPIDs(ctx.Ctx, int32(a[0].I))
 			return pidArray(pids), err
+		})
+	d.session("pg_isolation_test_session_is_blocked(int4,_int4)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			pids, err := s.BlockingPIDs(ctx.Ctx, int32(a[0].I))
+			blocks := func(pid types.Datum) bool { return !pid.Null && slices.Contains(pids, int32(pid.I)) }
+			return types.Bool(slices.ContainsFunc(a[1].Array().Elems, blocks) ||
+				len(s.SafeSnapshotBlockers(ctx.Ctx, int32(a[0].I))) > 0), err
 		})
 	d.session("pg_safe_snapshot_blocking_pids(int4)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {

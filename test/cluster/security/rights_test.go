@@ -115,6 +115,7 @@ var jobProbes = map[string]string{
 	"subscription":      "index, trigger, deferred trigger, deferred exclusion",
 	"import":            "default, check, index, trigger, deferred trigger, deferred exclusion",
 	"restore":           "renumbered index",
+	"cron":              "procedure",
 
 	"export": "", "backup": "", "backup schedule": "", "changefeed": "", "analyze": "", "store row counts": "",
 	"row ttl": "", "clear": "", "undo index": "", "retire index": "", "drop temporary schema": "",
@@ -127,11 +128,12 @@ var commandProbes = map[string][]string{
 	"restore": {"DIR/backup --database=shop --into-database=restored"},
 	"changefeed": {"create DIR/feed --table=plain --initial-scan", "list",
 		"tail --table=plain --initial-scan --limit=1"},
-	"check":  {"", "plain"},
-	"export": {"DIR/exported --table=plain"},
-	"import": {"DIR/rows.csv --table=plain --columns=id"},
-	"job":    {"list"},
-	"sql":    {`-c \d -c \dt -c \dv -c \di -c \l -c \dn -c \du`, `--command=\d_plain`},
+	"check":     {"", "plain"},
+	"export":    {"DIR/exported --table=plain"},
+	"import":    {"DIR/rows.csv --table=plain --columns=id"},
+	"job":       {"list"},
+	"extension": {"install ../extension/testdata/units", "list", "remove units"},
+	"sql":       {`-c \d -c \dt -c \dv -c \di -c \l -c \dn -c \du`, `--command=\d_plain`},
 
 	// These open no SQL connection to an existing cluster.
 	"cert": nil, "completion": nil, "debug": nil, "demo": nil, "help": nil, "init": nil, "node": nil, "recover": nil,
@@ -375,7 +377,8 @@ func (r *rightsRun) startJobs(t *testing.T) {
 		`INSERT INTO tagged SELECT g, -g FROM generate_series(10, 1200) g;
 		UPDATE tagged SET tag = tag - 1 WHERE id >= 10; UPDATE tagged SET tag = tag - 1 WHERE id >= 10`)
 	r.run(t, r.connect(t, admin, "background"),
-		"CREATE SUBSCRIPTION s CONNECTION '"+r.url(admin, "postgres")+"' PUBLICATION p")
+		"CREATE SUBSCRIPTION s CONNECTION '"+r.url(admin, "postgres")+"' PUBLICATION p", "CREATE EXTENSION pg_cron",
+		`SELECT cron.schedule_in_database('probe', '1 second', 'CALL called()', 'background', 'keeper')`)
 }
 
 func (r *rightsRun) awaitJobs(t *testing.T) {
@@ -387,7 +390,9 @@ func (r *rightsRun) awaitJobs(t *testing.T) {
 	await("SELECT id FROM plain ORDER BY id", "1;3")
 	await("SELECT rows_deleted > 0 FROM cairn.ttl_tables", "t")
 	await("SELECT autovacuum_count > 0, autoanalyze_count > 0 FROM pg_stat_user_tables WHERE relname = 'tagged'", "t,t")
-	for _, kind := range []string{"row ttl", "index maintenance", "subscription"} {
+	await("SELECT count(*) > 0 FROM cron.job_run_details WHERE status = 'succeeded'", "t")
+	r.run(t, c, "SELECT cron.unschedule(1)")
+	for _, kind := range []string{"cron", "row ttl", "index maintenance", "subscription"} {
 		start := r.read["background"]
 		r.check(t, "background", "", keeper, probe{"the job " + kind, jobProbes[kind]})
 		r.read["background"] = start
@@ -447,7 +452,7 @@ func (r *rightsRun) useConsole(t *testing.T) {
 		}
 	}
 	request("POST", "login", `{"user": "admin", "database": "shop"}`)
-	for _, panel := range strings.Fields(
+	for _, panel := range strings.Fields("cron-jobs cron-runs " +
 		"nodes ranges statements sessions contention jobs schedules changefeeds slots subscriptions conflicts") {
 		request("GET", "panels/"+panel, "")
 	}

@@ -219,3 +219,21 @@ func TestMigrateLocaleAndRoles(t *testing.T) {
 		AND NOT has_table_privilege('bob', 'words', 'SELECT') AND NOT has_database_privilege('bob', 'words', 'CONNECT')
 		AND has_schema_privilege('ann', 'public', 'CREATE')`, "t")
 }
+
+// TestMigrateExtensionTables uses a table that has been added to an extension, because the test cannot install a package
+// on PostgreSQL.
+func TestMigrateExtensionTables(t *testing.T) {
+	source, target := connect(t, startPostgres(t).URL), connect(t, cluster.StartSingle(t, t.TempDir()).URL())
+	const schema = `CREATE EXTENSION lo; CREATE TABLE plain (k int PRIMARY KEY);
+		CREATE TABLE options (id serial, twice int GENERATED ALWAYS AS (2 * id) STORED);
+		ALTER EXTENSION lo ADD TABLE options; ALTER EXTENSION lo ADD SEQUENCE options_id_seq;
+		INSERT INTO options DEFAULT VALUES`
+	source.query(schema)
+	m := migration{t, source.url, target.url}
+	m.expect(false, "ALTER EXTENSION lo DROP TABLE public.options;")
+	target.query(schema)
+	m.expect(true, "Ready to cut over", "--skip-schema")
+	source.query("INSERT INTO options DEFAULT VALUES")
+	m.expect(true, "The migration is complete", "--cutover")
+	target.expect("TABLE options ORDER BY 1; SELECT nextval('options_id_seq')", "1|2;2|4;3")
+}

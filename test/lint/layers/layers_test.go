@@ -35,6 +35,7 @@ var allowed = map[string][]string{
 		"sql/catalog/...", "sql/parser/...", "sql/pgerror", "sql/table/access", "sql/table/partition",
 		"sql/table/rowenc", "sql/types/...", "txn",
 	},
+	"sql/catalog/extension":  {"sql/pgerror", "sql/types", "sql/types/charset"},
 	"sql/catalog/placement":  {"kv/allocator", "sql/catalog", "sql/pgerror"},
 	"sql/catalog/statistics": {"sql/types"},
 	"sql/exec": {
@@ -52,6 +53,7 @@ var allowed = map[string][]string{
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/jobs/transfer", "sql/table/rowenc",
 		"sql/types", "txn",
 	},
+	"sql/feature/extensions": {"sql/catalog/...", "sql/feature", "sql/parser/postgres", "sql/pgerror", "sql/types"},
 	"sql/feature/freespace": {
 		"sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/pgerror", "sql/schemachange", "sql/types",
 	},
@@ -72,6 +74,10 @@ var allowed = map[string][]string{
 	"sql/jobs/consistency": {
 		"sql/catalog", "sql/exec", "sql/feature", "sql/pgerror", "sql/planner/bind", "sql/planner/plan",
 		"sql/table/access", "sql/table/rowenc", "sql/types", "txn",
+	},
+	"sql/jobs/cron": {
+		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/pgerror", "sql/planner/bind",
+		"sql/session/settings", "sql/types", "txn",
 	},
 	"sql/jobs/objectstore": {"sql/pgerror"},
 	"sql/jobs/parquetio":   {"sql/catalog", "sql/pgerror", "sql/types", "sql/types/vector"},
