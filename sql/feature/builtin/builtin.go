@@ -3,10 +3,12 @@ package builtin
 
 import (
 	_ "github.com/cairndb/cairn/sql/feature/cairnviews"
+	_ "github.com/cairndb/cairn/sql/feature/extensions"
 	_ "github.com/cairndb/cairn/sql/feature/freespace"
 	_ "github.com/cairndb/cairn/sql/feature/subscriptions"
 	_ "github.com/cairndb/cairn/sql/jobs/backup"
 	_ "github.com/cairndb/cairn/sql/jobs/consistency"
+	_ "github.com/cairndb/cairn/sql/jobs/cron"
 	_ "github.com/cairndb/cairn/sql/jobs/transfer"
 	_ "github.com/cairndb/cairn/sql/jobs/ttl"
 	_ "github.com/cairndb/cairn/sql/jobs/vacuum"
