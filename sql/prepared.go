@@ -302,13 +302,9 @@ func (ps *preparedStatements) runPrepare(ctx context.Context, p *prepared, n *pa
 
 // resolveType resolves a type name with its modifiers.
 func (s *Session) resolveType(ctx context.Context, n *parser.TypeName) (*types.T, error) {
-	var modifiers []int32
-	for _, m := range n.Modifiers {
-		k, ok := m.(*parser.Constant)
-		if !ok || k.Kind != parser.IntegerConstant {
-			return nil, pgerror.New(pgerror.Syntax, "type modifiers must be simple constants or identifiers")
-		}
-		modifiers = append(modifiers, k.Int)
+	modifiers, err := n.ModifierWords()
+	if err != nil {
+		return nil, err
 	}
 	if err := s.openSchema(ctx); err != nil {
 		return nil, err

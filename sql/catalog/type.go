@@ -175,7 +175,7 @@ func DefaultOf(ctx context.Context, r Resolver, c *Column) (StoredSQL, error) {
 
 // TypeNamed resolves a type name like types.FromName, but also finds user-defined types, row types and the types of
 // extensions.
-func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int32, arrayDepth int) (*types.T, error) {
+func TypeNamed(ctx context.Context, r Resolver, names, modifiers []string, arrayDepth int) (*types.T, error) {
 	t, err := types.FromName(names, modifiers, arrayDepth)
 	if pgerror.Code(err) != pgerror.UndefinedObject || len(names) > 2 {
 		return t, err

@@ -14,10 +14,10 @@ import (
 
 // searchCondition is a compiled plan.Search.
 type searchCondition struct {
-	node  *plan.Search
-	index *access.Index
-	value scalar
-	parts []*searchCondition
+	node          *plan.Search
+	index         *access.Index
+	value, radius scalar
+	parts         []*searchCondition
 }
 
 func (b *builder) searchCondition(t *catalog.Table, n *plan.Search) (c *searchCondition, err error) {
@@ -28,6 +28,9 @@ func (b *builder) searchCondition(t *catalog.Table, n *plan.Search) (c *searchCo
 	if n.Parts == nil {
 		c.index = access.NewIndex(t, n.Index)
 		c.value, err = b.scalar(n.Value, nil)
+	}
+	if n.Radius != nil && err == nil {
+		c.radius, err = b.scalar(n.Radius, nil)
 	}
 	for i := 0; i < len(n.Parts) && err == nil; i++ {
 		c.parts[i], err = b.searchCondition(t, n.Parts[i])
@@ -58,6 +61,10 @@ func (c *searchCondition) partQueries(ctx *types.Context) (parts []access.Query,
 		return parts, err
 	}
 	v, err := evalOne(c.value)
+	if err == nil && n.Radius != nil && !v.Null {
+		q, err := c.radiusQuery(ctx, v)
+		return []access.Query{q}, err
+	}
 	values, t := []types.Datum{v}, n.Value.Type()
 	if err == nil && n.Any && !v.Null {
 		values, t = v.Array().Elems, t.Elem
@@ -69,6 +76,14 @@ func (c *searchCondition) partQueries(ctx *types.Context) (parts []access.Query,
 		}
 	}
 	return parts, err
+}
+
+func (c *searchCondition) radiusQuery(ctx *types.Context, center types.Datum) (access.Query, error) {
+	radius, err := evalOne(c.radius)
+	if err != nil || radius.Null {
+		return access.Query{}, err
+	}
+	return c.index.Within(ctx, c.node.Position, c.node.Value.Type(), center, radius.Float())
 }
 
 // A spanSource chooses the parts of the primary index that a scan reads, a few at a time.

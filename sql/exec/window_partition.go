@@ -121,7 +121,12 @@ type windowView struct {
 	covered   [3]interval
 	result    types.Datum
 	arguments []types.Datum // see read
+	// functionState belongs to a window function.
+	functionState any
 }
+
+// State implements types.WindowPartition.
+func (v *windowView) State() *any { return &v.functionState }
 
 // Argument returns an argument's value at a row.
 func (v *windowView) Argument(n, row int) types.Datum { return v.value(v.item.arguments[n], row) }

@@ -1,5 +1,11 @@
 package parser
 
+import (
+	"strconv"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
 // Position is a node's byte offset in the query string, counted from 0, or NoPosition. Errors report positions in
 // characters, counted from 1; see Character.
 type Position int32
@@ -26,6 +32,26 @@ type TypeName struct {
 	Percent    bool // %TYPE
 	// HasMode is set for a type in the signature of a routine if any of its parameters is marked, such as with IN.
 	HasMode bool
+}
+
+// ModifierWords returns the modifiers as the texts that the type interprets. It fails with 42601 if one is neither a
+// constant nor a name.
+func (t *TypeName) ModifierWords() (words []string, _ error) {
+	for _, m := range t.Modifiers {
+		k, _ := m.(*Constant)
+		name, _ := m.(*ColumnReference)
+		switch {
+		case k != nil && k.Kind == IntegerConstant:
+			words = append(words, strconv.Itoa(int(k.Int)))
+		case k != nil && (k.Kind == NumberConstant || k.Kind == StringConstant):
+			words = append(words, k.Text)
+		case name != nil && len(name.Names) == 1 && !name.Star:
+			words = append(words, name.Names[0])
+		default:
+			return nil, pgerror.New(pgerror.Syntax, "type modifiers must be simple constants or identifiers")
+		}
+	}
+	return words, nil
 }
 
 // Constant is a literal.

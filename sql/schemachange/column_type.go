@@ -18,16 +18,7 @@ func (env *Env) columnType(ctx context.Context, t *parser.TypeName, column strin
 		return nil, env.report.at(
 			pgerror.Newf(pgerror.InvalidTableDefinition, "column %q cannot be declared SETOF", column), t.Position)
 	}
-	modifiers := make([]int32, 0, len(t.Modifiers))
-	for _, m := range t.Modifiers {
-		k, ok := m.(*parser.Constant)
-		if !ok || k.Kind != parser.IntegerConstant {
-			return nil, env.report.at(
-				pgerror.New(pgerror.Syntax, "type modifiers must be simple constants or identifiers"), t.Position)
-		}
-		modifiers = append(modifiers, k.Int)
-	}
-	r, err := catalog.TypeNamed(ctx, env.catalog, t.Names, modifiers, t.ArrayDepth)
+	r, err := env.typeNamed(ctx, t)
 	if err != nil {
 		return nil, env.report.at(err, t.Position)
 	}
@@ -89,11 +80,11 @@ func requireStorable(column string, t *types.T) error {
 	return nil
 }
 
-func integersOf(list []parser.Expression) (modifiers []int32) {
-	for _, m := range list {
-		if k, ok := m.(*parser.Constant); ok {
-			modifiers = append(modifiers, k.Int)
-		}
+// typeNamed resolves the name of a type with its modifiers.
+func (env *Env) typeNamed(ctx context.Context, n *parser.TypeName) (*types.T, error) {
+	modifiers, err := n.ModifierWords()
+	if err != nil {
+		return nil, err
 	}
-	return modifiers
+	return catalog.TypeNamed(ctx, env.catalog, n.Names, modifiers, n.ArrayDepth)
 }

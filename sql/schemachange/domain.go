@@ -18,9 +18,7 @@ func (env *Env) createDomain(ctx context.Context, s *parser.CreateDomain) error 
 	if err != nil {
 		return err
 	}
-	if t.Base, err = catalog.TypeNamed(
-		ctx, env.catalog, s.Type.Names, integersOf(s.Type.Modifiers), s.Type.ArrayDepth,
-	); err != nil {
+	if t.Base, err = env.typeNamed(ctx, s.Type); err != nil {
 		return env.report.at(err, s.Type.Position)
 	}
 	if t.Base.IsPseudo() {

@@ -85,7 +85,7 @@ func (env *Env) functionType(ctx context.Context, n *parser.TypeName) (*types.T,
 	if n.Percent {
 		return env.typeOfColumn(ctx, n)
 	}
-	t, err := catalog.TypeNamed(ctx, env.catalog, n.Names, integersOf(n.Modifiers), n.ArrayDepth)
+	t, err := env.typeNamed(ctx, n)
 	if err != nil {
 		return nil, err
 	}

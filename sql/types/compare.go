@@ -255,7 +255,7 @@ func (t *T) HasOrder() bool { return t.hasOperators(true) }
 func (t *T) hasOperators(ordered bool) bool {
 	switch t.OID {
 	case JSONOID, JSONPathOID, XMLOID, RefcursorOID, PgSnapshotOID, TxidSnapshotOID, LqueryOID, LtxtqueryOID,
-		QueryIntOID:
+		QueryIntOID, Box2DOID, Box3DOID, SpheroidOID:
 		return false
 	case XidOID, CidOID, ACLItemOID:
 		return !ordered

@@ -46,7 +46,7 @@ var PLpgSQL = &Extension{
 
 // Extensions lists the available extensions.
 var Extensions = []*Extension{
-	PLpgSQL,
+	PLpgSQL, PostGIS,
 	{Name: "citext", Versions: strings.Fields("1.4 1.5 1.6"),
 		Comment: "data type for case-insensitive character strings",
 		members: [][2]OID{{9010, 9011}, {9014, 9027}, {9200, 9234}, {9280, 9299}, {9500, 9525}, {13901, 13902}}},
@@ -97,7 +97,7 @@ func ExtensionNamed(name string) *Extension {
 
 // Extension returns the extension of which a built-in type, function or operator is a member, or nil.
 func (oid OID) Extension() *Extension {
-	const firstMember, firstUserOID = 9010, 16384
+	const firstMember, firstUserOID = 7000, 16384
 	if oid < firstMember || oid >= firstUserOID {
 		return nil
 	}
@@ -123,7 +123,19 @@ var (
 	memberTypes     = make(map[string]*T)
 	memberFunctions = make(map[string][]*Overload)
 	memberOperators = make(map[string][]*Overload)
+	lackingMembers  = make(map[string]*Extension)
 )
+
+// RegisterLacking names functions that an extension has in PostgreSQL but not in Cairn, so that calls of them are
+// refused with 0A000. It must only be called from init functions.
+func RegisterLacking(e *Extension, names []string) {
+	for _, name := range names {
+		lackingMembers[name] = e
+	}
+}
+
+// LackingIn returns the extension for which RegisterLacking has named a function, or nil.
+func LackingIn(name string) *Extension { return lackingMembers[name] }
 
 // MemberType is like ByName for the types of extensions.
 func MemberType(name string) (*T, bool) {
@@ -170,8 +182,9 @@ func (o *Overload) belongsToOperand(left, right *T) bool {
 // RegisterCast adds a cast that calls a registered function. It must only be called from init functions.
 func RegisterCast(function OID, context CastContext) {
 	o := functionsByOID[function]
-	procedures[o.Name] = implementation{eval: o.Eval, bind: o.Bind}
-	casts[typePair{o.Args[0].OID, o.Return.OID}] = castEntry{context, 'f', o.Name, function, o.Volatility}
+	name := o.Name + "(" + o.Args[0].Name + ")"
+	procedures[name] = implementation{eval: o.Eval, bind: o.Bind}
+	casts[typePair{o.Args[0].OID, o.Return.OID}] = castEntry{context, 'f', name, function, o.Volatility}
 }
 
 // memberInputOutput returns the I/O functions of a type of an extension.

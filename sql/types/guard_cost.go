@@ -66,6 +66,8 @@ var (
 	xmlTree  = cost{perByte: 5, items: xmlNodes, perItem: 384}
 	// lexemes is the cost of text search values, which are decoded into one structure per word.
 	lexemes = cost{perByte: 32}
+	// shapes is the cost of the values of postgis, and topology that of the graph of their edges.
+	shapes, topology = cost{perByte: 24}, cost{perByte: 96}
 )
 
 // JSONTreeBytes estimates the memory that ParseJSON takes for a text.
@@ -77,7 +79,7 @@ var typeCosts = map[OID]cost{
 	JSONPathOID: {perByte: 32}, NumericOID: {perByte: 8}, ByteaOID: {perByte: 5}, PathOID: {perByte: 8},
 	PolygonOID: {perByte: 8}, PgSnapshotOID: {perByte: 16}, TxidSnapshotOID: {perByte: 16},
 	HstoreOID: {perByte: 32}, LtreeOID: {perByte: 16}, LqueryOID: {perByte: 64}, LtxtqueryOID: {perByte: 64},
-	QueryIntOID: {perByte: 64},
+	QueryIntOID: {perByte: 64}, GeometryOID: shapes, GeographyOID: shapes,
 }
 
 // functionCosts overrides typeCosts for all arguments of a function. An operator or cast is listed under the name of
@@ -94,6 +96,10 @@ var functionCosts = byName(map[string]cost{
 	jsonb_object_field jsonb_array_element jsonb_extract_path jsonb_typeof json_typeof jsonb_array_length
 	json_array_length mysql_length mysql_octet_length mysql_char_length mysql_like mysql_repeat mysql_concat
 	fetchval exist defined nlevel ltree_isparent ltree_risparent`: {},
+	`st_srid st_geometrytype geometrytype geometry_overlaps geometry_contains geometry_within`: {},
+	`st_*`: shapes,
+	`st_union st_memunion st_unaryunion st_intersection st_difference st_symdifference st_buffer st_makevalid st_node
+	st_split st_polygonize st_buildarea st_reduceprecision st_dumppoints st_geomfromgeojson`: topology,
 	// These copy an argument once.
 	`md5 sha224 sha256 sha384 sha512 varchar bpchar text array_prepend array_to_string
 	jsonb_object_field_text jsonb_array_element_text jsonb_extract_path_text`: {perByte: 1},
@@ -159,6 +165,8 @@ func inputCost(t *T) cost {
 		return xmlTree
 	case TSVectorOID, TSQueryOID, LqueryOID, LtxtqueryOID, QueryIntOID:
 		return cost{perByte: 64}
+	case GeometryOID, GeographyOID:
+		return cost{perByte: 8, items: countOf(","), perItem: 256}
 	case HstoreOID:
 		return cost{perByte: 6, items: countOf(">"), perItem: 128}
 	case Int2VectorOID, OIDVectorOID:
@@ -168,7 +176,7 @@ func inputCost(t *T) cost {
 	}
 	switch t.Family {
 	case ArrayFamily:
-		return cost{perByte: 2, items: countOf(",;"), perItem: DatumBytes}
+		return cost{perByte: 2, items: countOf(",;:"), perItem: DatumBytes}
 	case MultirangeFamily:
 		return cost{perByte: 3, items: countOf(","), perItem: 128}
 	}
@@ -182,6 +190,8 @@ func receiveCost(t *T) cost {
 	switch t.OID {
 	case JSONBOID, XMLOID, TSVectorOID, TSQueryOID, LqueryOID, LtxtqueryOID:
 		c = inputCost(t)
+	case GeometryOID, GeographyOID:
+		c = shapes
 	case BitOID, VarbitOID, HstoreOID:
 		c.perByte *= 8
 	}

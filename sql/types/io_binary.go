@@ -47,7 +47,7 @@ func AppendBinary(b []byte, t *T, d Datum) ([]byte, error) {
 		return appendBitsBinary(b, d.S), nil
 	case InetOID, CidrOID:
 		return appendNetworkBinary(b, t, d), nil
-	case ACLItemOID, QueryIntOID:
+	case ACLItemOID, QueryIntOID, Box2DOID, Box3DOID, SpheroidOID:
 		return nil, noBinary(t, "output")
 	}
 	switch t.Family {
@@ -338,7 +338,9 @@ func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
 		return TSQueryOf(q), nil
 	case HstoreOID, CubeOID, LtreeOID, LqueryOID, LtxtqueryOID:
 		return receiveMemberType(t, string(b))
-	case ACLItemOID, QueryIntOID:
+	case GeometryOID, GeographyOID:
+		return receiveSpatial(ctx, t, b)
+	case ACLItemOID, QueryIntOID, Box2DOID, Box3DOID, SpheroidOID:
 		return DNull, noBinary(t, "input")
 	}
 	switch t.Family {

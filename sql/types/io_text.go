@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/extension/hstore"
+	"github.com/cairndb/cairn/sql/types/extension/spatial"
 	"github.com/cairndb/cairn/sql/types/textsearch"
 	"github.com/cairndb/cairn/sql/types/xml"
 )
@@ -115,6 +116,8 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 		return ParseTSQuery(ctx, nil, textsearch.OperatorSyntax, text)
 	case PointOID, LsegOID, PathOID, BoxOID, PolygonOID, LineOID, CircleOID:
 		return parseShape(t, text)
+	case GeometryOID, GeographyOID, Box2DOID, Box3DOID, SpheroidOID:
+		return parseSpatial(ctx, t, text)
 	case VoidOID:
 		return Datum{}, nil
 	case RegclassOID, RegtypeOID, RegprocOID, RegprocedureOID, RegoperOID, RegoperatorOID, RegroleOID, RegnamespaceOID,
@@ -204,6 +207,10 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 		return hstore.Decode(d.S).AppendText(b)
 	case CubeOID:
 		return appendCube(b, ctx, d)
+	case GeometryOID, GeographyOID:
+		return spatial.AppendHex(b, d.S)
+	case Box2DOID, Box3DOID:
+		return spatial.AppendBox(b, d.S)
 	case TSVectorOID:
 		return append(b, d.TSVector().String()...)
 	case TSQueryOID:
@@ -235,6 +242,7 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 func (t *T) keepsText() bool {
 	switch t.OID {
 	case ByteaOID, XMLOID, UUIDOID, CharTypeOID, InetOID, CidrOID, MacaddrOID, Macaddr8OID, TSVectorOID, TSQueryOID,
+		GeometryOID, GeographyOID, Box2DOID, Box3DOID,
 		VectorOID, PgSnapshotOID, TxidSnapshotOID, PointOID, LsegOID, PathOID, BoxOID, PolygonOID, LineOID, CircleOID,
 		TidOID, HstoreOID, CubeOID:
 		return false

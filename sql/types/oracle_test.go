@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"os"
 	"strconv"
 	"strings"
@@ -35,7 +36,7 @@ func oracleType(name string) (*T, error) {
 		"year": intervalYear, "hour": intervalHour,
 	}
 	if rest, ok := strings.CutPrefix(name, "interval "); ok {
-		return FromName([]string{"interval"}, []int32{fields[rest]}, 0)
+		return FromName([]string{"interval"}, []string{fmt.Sprint(fields[rest])}, 0)
 	}
 	if name == "unknown" {
 		return Unknown, nil

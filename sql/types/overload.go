@@ -69,6 +69,8 @@ type WindowPartition interface {
 	// returns the size of the frame.
 	FrameRow(row, n int) (int, bool)
 	FrameRows(row int) int
+	// State returns a variable that the function may use from one row of the partition to the next. It begins as nil.
+	State() *any
 }
 
 // WindowFunc computes a window function at a row of the partition.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/extension/spatial"
 )
 
 // The bits of an interval's field mask, as the grammar produces them from PostgreSQL's datetime field numbers.
@@ -22,7 +23,7 @@ const (
 // FromName resolves a built-in type from its qualified name, modifiers and number of [] suffixes. It returns 42704 if
 // there is no such type, 0A000 for a PostgreSQL type that Cairn lacks, and 22023 for invalid modifiers. It does not
 // know the serial pseudo-types, and finds the type of an extension only with the qualifier StoredMemberTypes.
-func FromName(names []string, modifiers []int32, arrayDepth int) (*T, error) {
+func FromName(names []string, modifiers []string, arrayDepth int) (*T, error) {
 	full := strings.Join(names, ".")
 	name := names[len(names)-1]
 	t, ok := typesByName[name]
@@ -59,12 +60,27 @@ func FromName(names []string, modifiers []int32, arrayDepth int) (*T, error) {
 }
 
 // typmodIn is the type's typmodin function.
-func typmodIn(t *T, m []int32) (int32, error) {
-	bad := func(format string, args ...any) (int32, error) {
-		return 0, pgerror.Newf(pgerror.InvalidParameterValue, format, args...)
-	}
+func typmodIn(t *T, words []string) (int32, error) {
 	if t.Family == ArrayFamily && t.Elem != nil {
 		t = t.Elem
+	}
+	if t.IsSpatial() {
+		return spatialTypmod(t, words)
+	}
+	numbers := make([]int32, len(words))
+	for i, word := range words {
+		n, err := parseInteger(Int4, word)
+		if err != nil {
+			return 0, err
+		}
+		numbers[i] = int32(n.I)
+	}
+	return typmodOfNumbers(t, numbers)
+}
+
+func typmodOfNumbers(t *T, m []int32) (int32, error) {
+	bad := func(format string, args ...any) (int32, error) {
+		return 0, pgerror.Newf(pgerror.InvalidParameterValue, format, args...)
 	}
 	switch t.OID {
 	case VarcharOID, BPCharOID:
@@ -161,6 +177,8 @@ func typmodText(oid OID, typmod int32) string {
 		return "(" + strconv.Itoa(int(typmod)) + ")"
 	case IntervalOID:
 		return intervalFieldsText(typmod)
+	case GeometryOID, GeographyOID:
+		return spatial.ModifierOf(typmod).String()
 	}
 	return ""
 }
@@ -206,6 +224,8 @@ func typmodCoercion(t *T, explicit bool) func(*Context, Datum) (Datum, error) {
 		return vectorCoercion(t.Typmod)
 	case NumericOID:
 		return numericCoercion(t.Typmod)
+	case GeometryOID, GeographyOID:
+		return spatialCoercion(t.Typmod)
 	case TimeOID:
 		return func(_ *Context, d Datum) (Datum, error) { return Int(roundMicros(d.I, t.Typmod)), nil }
 	case TimeTZOID:
@@ -275,18 +295,17 @@ func ParseTypeName(text string) (*T, error) {
 		s = trimSpace(s[:open])
 		depth++
 	}
-	var modifiers []int32
+	var modifiers []string
 	if open := strings.IndexByte(s, '('); open >= 0 {
 		end := strings.IndexByte(s, ')')
 		if end < open {
 			return nil, syntaxInType(text)
 		}
 		for part := range strings.SplitSeq(s[open+1:end], ",") {
-			n, err := strconv.ParseInt(trimSpace(part), 10, 32)
-			if err != nil {
+			if trimSpace(part) == "" {
 				return nil, syntaxInType(text)
 			}
-			modifiers = append(modifiers, int32(n))
+			modifiers = append(modifiers, trimSpace(part))
 		}
 		s = trimSpace(s[:open] + s[end+1:])
 	}
@@ -298,18 +317,18 @@ func ParseTypeName(text string) (*T, error) {
 		words := strings.Join(strings.Fields(names[0]), " ")
 		for mask, fields := range intervalFields {
 			if words == "interval"+fields && (modifiers == nil || mask&intervalSecond != 0) {
-				return FromName([]string{"interval"}, append([]int32{mask}, modifiers...), depth)
+				return FromName([]string{"interval"}, append([]string{strconv.Itoa(int(mask))}, modifiers...), depth)
 			}
 		}
 		if internal, ok := sqlTypeNames[words]; ok {
 			if (internal == "bpchar" || internal == "bit") && modifiers == nil {
-				modifiers = []int32{1}
+				modifiers = []string{"1"}
 			}
 			return FromName([]string{internal}, modifiers, depth)
 		}
 	}
 	if t, ok := typesByName[names[len(names)-1]]; ok && t.OID == IntervalOID && len(modifiers) == 1 {
-		modifiers = []int32{intervalFullRange, modifiers[0]}
+		modifiers = []string{strconv.Itoa(intervalFullRange), modifiers[0]}
 	}
 	return FromName(names, modifiers, depth)
 }

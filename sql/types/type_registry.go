@@ -136,6 +136,9 @@ func (t *T) Delimiter() byte {
 	if t.OID == BoxOID || t.Family == ArrayFamily && t.Elem != nil && t.Elem.OID == BoxOID {
 		return ';'
 	}
+	if t.IsSpatial() || t.Elem != nil && t.Elem.IsSpatial() {
+		return ':'
+	}
 	return ','
 }
 

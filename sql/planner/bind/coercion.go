@@ -517,13 +517,9 @@ func (b *binder) typeName(t *parser.TypeName) (*types.T, error) {
 	if r := b.reference(t.Names[0]); r != nil {
 		return b.referencedType(r)
 	}
-	modifiers := make([]int32, 0, len(t.Modifiers))
-	for _, m := range t.Modifiers {
-		k, ok := m.(*parser.Constant)
-		if !ok || k.Kind != parser.IntegerConstant {
-			return nil, b.fail(t.Position, pgerror.Syntax, "type modifiers must be simple constants or identifiers")
-		}
-		modifiers = append(modifiers, k.Int)
+	modifiers, err := t.ModifierWords()
+	if err != nil {
+		return nil, b.positioned(err, t.Position)
 	}
 	if len(t.Names) == 2 && b.text != "" { // The names in stored SQL were checked when it was stored.
 		if err := b.requireSchema(t.Names[0], t.Position); err != nil {
@@ -539,11 +535,11 @@ func (b *binder) typeName(t *parser.TypeName) (*types.T, error) {
 		case "character_data":
 			names = []string{catalog.PgCatalogSchemaName, "varchar"}
 		case "time_stamp":
-			names, modifiers = []string{catalog.PgCatalogSchemaName, "timestamptz"}, []int32{2}
+			names, modifiers = []string{catalog.PgCatalogSchemaName, "timestamptz"}, []string{"2"}
 		case "cardinal_number":
 			names = []string{catalog.PgCatalogSchemaName, "int4"}
 		case "yes_or_no":
-			names, modifiers = []string{catalog.PgCatalogSchemaName, "varchar"}, []int32{3}
+			names, modifiers = []string{catalog.PgCatalogSchemaName, "varchar"}, []string{"3"}
 		}
 	}
 	r, err := catalog.TypeNamed(b.ctx, b.c.Resolver, names, modifiers, t.ArrayDepth)

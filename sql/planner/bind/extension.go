@@ -40,6 +40,20 @@ func (b *binder) membersNamedBy(e *parser.Call) ([]*types.Overload, error) {
 	return catalog.VisibleMembers(b.ctx, b.c.Resolver, schema, members)
 }
 
+// refuseLackingMember fails with 0A000 if a call names a function of an installed extension that Cairn lacks.
+func (b *binder) refuseLackingMember(e *parser.Call) error {
+	name := e.Names[len(e.Names)-1]
+	extension := types.LackingIn(name)
+	if extension == nil || b.c.Resolver == nil {
+		return nil
+	}
+	installed, err := catalog.ExtensionNamed(b.ctx, b.c.Resolver, extension.Name)
+	if installed == nil {
+		return err
+	}
+	return b.unsupported(e.Position, "the function "+name+" of "+extension.Name)
+}
+
 // memberTypeCalled returns the type of an extension if the call e stands for a cast to it, as ltree('a.b') does.
 func (b *binder) memberTypeCalled(e *parser.Call, values []plan.Scalar) *types.T {
 	member, ok := types.MemberType(e.Names[len(e.Names)-1])

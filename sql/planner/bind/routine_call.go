@@ -81,6 +81,9 @@ func (b *binder) overloadsOf(
 		return nil, err
 	}
 	members, err := b.memberFunctions(e)
+	if err == nil && len(defined) == 0 {
+		err = b.refuseLackingMember(e)
+	}
 	if err != nil || len(defined)+len(members) == 0 {
 		return builtInFunctions(e), err
 	}

@@ -327,6 +327,9 @@ func (e *explainer) searchNode(scan *plan.Scan, s *plan.Search) *explained {
 		x.kind, x.index = "Bitmap Index Scan", s.Index.Name
 		x.title = "Bitmap Index Scan on " + types.QuoteIdentifier(x.index)
 		x.add("Index Cond", e.indexCondition(scan, s.IndexCondition, s.Any))
+		if s.Radius != nil {
+			x.add("Index Radius", e.scalar(s.Radius))
+		}
 	case s.Any:
 		x.setKind("BitmapOr")
 	default:

@@ -79,6 +79,37 @@ func (o *optimizer) matchOperator(k *indexedKey, s plan.Scalar, own plan.ColumnS
 	return plan.IndexCondition{}, false
 }
 
+// impliedSearch returns the search for a call of a function such as ST_Intersects on the key and values that are
+// constant during the scan. For any other condition, the search has no Value.
+func (o *optimizer) impliedSearch(k *indexedKey, c plan.Scalar, own plan.ColumnSet) *plan.Search {
+	s := &plan.Search{}
+	call, ok := c.(*plan.Call)
+	if !ok || access.ImpliedOperator(call.Function) == "" {
+		return s
+	}
+	if len(call.Arguments) > 2 {
+		s.Radius = call.Arguments[2]
+	}
+	for i, key := range call.Arguments[:2] {
+		value := call.Arguments[1-i]
+		if k.is(key) && o.usableValue(value, own) && (s.Radius == nil || o.usableValue(s.Radius, own)) {
+			s.IndexCondition = k.condition(access.ImpliedOperator(call.Function), value)
+		}
+	}
+	return s
+}
+
+// overlapSelectivity is the assumed selectivity of a condition for which isSpatialOverlap is true. Shapes on a map are
+// small, so few pairs of them meet.
+const overlapSelectivity = 0.0001
+
+// isSpatialOverlap reports whether a condition requires two geometries or geographies to meet, or to be near.
+func isSpatialOverlap(c plan.Scalar) bool {
+	call, ok := c.(*plan.Call)
+	return ok && (access.ImpliedOperator(call.Function) != "" ||
+		call.Function.OID.Extension() == types.PostGIS && slices.Contains([]string{"&&", "~", "@", "~="}, call.Function.Name))
+}
+
 func isBuiltinOperator(f *types.Bound) bool {
 	return f.IsOperator() && !f.UserDefined && catalog.ID(f.OID) < catalog.FirstUserID
 }
@@ -156,8 +187,10 @@ func (o *optimizer) unionSearch(scan *plan.Scan, or *plan.Or, known []plan.Scala
 // operatorSearch returns the search for "key operator value" or "key operator ANY (array)", or nil.
 func (o *optimizer) operatorSearch(scan *plan.Scan, k *indexedKey, c plan.Scalar) *estimatedSearch {
 	own := plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)
-	s, operand := &plan.Search{}, (*types.T)(nil)
-	if condition, ok := o.matchOperator(k, c, own); ok {
+	s, operand := o.impliedSearch(k, c, own), (*types.T)(nil)
+	if s.Value != nil {
+		operand = s.Value.Type()
+	} else if condition, ok := o.matchOperator(k, c, own); ok {
 		s.IndexCondition, operand = condition, condition.Value.Type()
 	} else if x, ok := c.(*plan.AnyAll); ok && !x.All && isBuiltinOperator(x.Operator) && k.is(x.Left) &&
 		o.usableValue(x.Array, own) {
@@ -173,7 +206,9 @@ func (o *optimizer) operatorSearch(scan *plan.Scan, k *indexedKey, c plan.Scalar
 		}
 	}
 	selectivity, sampled := o.sampledSelectivity(c)
-	if !sampled {
+	if isSpatialOverlap(c) && !sampled {
+		selectivity = overlapSelectivity
+	} else if !sampled {
 		selectivity = searchSelectivity
 	}
 	return &estimatedSearch{Search: s, selectivity: selectivity, conditions: 1}

@@ -563,6 +563,9 @@ func (o *optimizer) conditionSelectivity(c plan.Scalar) float64 {
 
 // callSelectivity guesses the selectivity of a call from the name of its operator.
 func (o *optimizer) callSelectivity(x *plan.Call) float64 {
+	if isSpatialOverlap(x) {
+		return overlapSelectivity
+	}
 	if len(x.Arguments) != 2 {
 		return defaultSelectivity
 	}

@@ -22,12 +22,14 @@ type Search struct {
 	// All of the Parts must hold, or one of them if Any is set.
 	Parts []*Search
 	Any   bool
+	// Radius is nil, or says that the column need only come within this distance of Value.
+	Radius Scalar
 }
 
 func (m *mapper) search(s *Search) *Search {
 	return mapPointer(m, s, func(s Search) Search {
 		if s.Parts == nil {
-			s.Value = m.scalar(s.Value)
+			s.Value, s.Radius = m.scalar(s.Value), m.scalar(s.Radius)
 		}
 		s.Parts = mapEach(m, s.Parts, m.search)
 		return s

@@ -270,9 +270,9 @@ func (c *Catalog) createTable(text string, x *parser.CreateTable) error {
 		t.ForeignKeys, to.ReferencedBy = append(t.ForeignKeys, key), append(to.ReferencedBy, key)
 	}
 	for i, d := range x.Columns {
-		var modifiers []int32
-		for _, m := range d.Type.Modifiers {
-			modifiers = append(modifiers, m.(*parser.Constant).Int)
+		modifiers, err := d.Type.ModifierWords()
+		if err != nil {
+			return err
 		}
 		typ, err := types.FromName(d.Type.Names, modifiers, d.Type.ArrayDepth)
 		if err != nil {

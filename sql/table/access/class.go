@@ -29,13 +29,18 @@ type Class struct {
 //go:embed classes.tsv
 var classData string
 
+// spatialClassData has the classes of postgis, in the same form.
+//
+//go:embed classes_postgis.tsv
+var spatialClassData string
+
 // Classes returns all operator classes. The caller must not modify them.
 var Classes = sync.OnceValue(func() (classes []*Class) {
 	oid := func(text string) types.OID {
 		n, _ := strconv.Atoi(text) // The file is generated, and a test checks it.
 		return types.OID(n)
 	}
-	for line := range strings.Lines(classData) {
+	for line := range strings.Lines(classData + spatialClassData) {
 		f := strings.Fields(line)
 		classes = append(classes, &Class{
 			OID: oid(f[0]), Method: MethodNamed(f[1]), Name: f[2], Family: oid(f[3]), Input: f[4], Default: f[5] == "t",
@@ -176,6 +181,10 @@ func (c *Class) codecFor(t *types.T) codec {
 		return treeCodec{array: c.Input == "_ltree"}
 	case "cube":
 		return cubeCodec{}
+	case "geometry":
+		return geometryCodec{hasOnlyPoints(t)}
+	case "geography":
+		return geographyCodec{hasOnlyPoints(t)}
 	case "inet":
 		return networkCodec{}
 	}

@@ -128,9 +128,13 @@ func (shapeCodec) supports(operator string, operand *types.T) bool {
 }
 
 func (c shapeCodec) query(_ *types.Context, operator string, operand *types.T, v types.Datum) (Query, error) {
-	b := geometry.BoundingBox(operand.Name, v.S)
+	return relatedBoxes(operator, geometry.BoundingBox(operand.Name, v.S), c.t.Name == "point"), nil
+}
+
+// relatedBoxes returns the query for the boxes that can have an operator's relation to b.
+func relatedBoxes(operator string, b geometry.Box, onlyPoints bool) Query {
 	if _, ok := gridBoxOf(b); !ok {
-		return everything, nil
+		return everything
 	}
 	// Each operator implies that the column overlaps the operand's box, or a half-plane beside it.
 	infinity := math.Inf(1)
@@ -148,7 +152,7 @@ func (c shapeCodec) query(_ *types.Context, operator string, operand *types.T, v
 	default:
 		window = b
 	}
-	return overlappingBoxes(window, 0, c.t.Name == "point"), nil
+	return overlappingBoxes(window, 0, onlyPoints)
 }
 
 func (shapeCodec) measures(operator string, operand *types.T) bool {

@@ -223,9 +223,9 @@ func (e *evaluator) constant(x *parser.Constant) (types.Datum, *types.T, error) 
 }
 
 func (e *evaluator) cast(x *parser.Cast) (types.Datum, *types.T, error) {
-	var modifiers []int32
-	for _, m := range x.Type.Modifiers {
-		modifiers = append(modifiers, m.(*parser.Constant).Int)
+	modifiers, err := x.Type.ModifierWords()
+	if err != nil {
+		return types.DNull, nil, err
 	}
 	to, err := types.FromName(x.Type.Names, modifiers, x.Type.ArrayDepth)
 	if err != nil {

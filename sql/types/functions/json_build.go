@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/extension/hstore"
+	"github.com/cairndb/cairn/sql/types/extension/spatial"
 )
 
 // appendJSON appends a value of any type as to_json does. If lines is set, it puts line breaks between the elements of
@@ -36,6 +37,8 @@ func appendJSON(b []byte, ctx *types.Context, t *types.T, v types.Datum, lines b
 		return append(b, text...)
 	case types.HstoreOID: // As in PostgreSQL, the type's cast to json applies.
 		return append(b, hstoreJSON(hstore.Decode(v.S), false)...)
+	case types.GeometryOID:
+		return append(b, spatial.AsJSON(spatial.Decode(v.S))...)
 	case types.JSONOID, types.JSONBOID:
 		return append(b, v.S...)
 	case types.DateOID, types.TimestampOID, types.TimestampTZOID:

@@ -179,6 +179,8 @@ func (p partition) Peers(row int) (start, end int) {
 	return start, end
 }
 
+func (p partition) State() *any { return new(any) }
+
 func (p partition) PeerGroup(row int) int {
 	group := 0
 	for i := 1; i <= row; i++ {

@@ -123,6 +123,30 @@ func decode[S shape](s string) S {
 	return value
 }
 
+// Vertices returns the points of a value of the SQL type point, path or polygon.
+func Vertices(kind, s string) []Point {
+	switch kind {
+	case "point":
+		return []Point{decode[Point](s)}
+	case "path":
+		return decode[Path](s).Points
+	}
+	return decode[Polygon](s)
+}
+
+// FromVertices returns a point, an open path, a polygon, or the box with a lower and an upper corner.
+func FromVertices(kind string, points []Point) string {
+	switch kind {
+	case "point":
+		return encode(points[0])
+	case "path":
+		return encode(Path{Points: points})
+	case "box":
+		return encode(Box{Low: points[0], High: points[1]})
+	}
+	return encode(Polygon(points))
+}
+
 // Check validates the binary form of the SQL type named kind, and returns it in normalized form.
 func Check(kind, s string) (string, error) {
 	bad := func(message string) (string, error) {

@@ -25,7 +25,7 @@ type Seed uint64
 func Check(t *types.T) (unhashable *types.T, err error) {
 	switch {
 	case t.OID == types.JSONBOID, t.OID == types.HstoreOID, t.OID == types.ACLItemOID,
-		t.Family == types.MultirangeFamily:
+		t.Family == types.MultirangeFamily, t.IsSpatial():
 		return nil, pgerror.Unsupported("hashing a value of type " + t.SQLName)
 	case t.Family == types.RangeFamily:
 		return Check(t.Subtype)

@@ -1,0 +1,143 @@
+package access
+
+import (
+	"math"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/extension/spatial"
+	"github.com/cairndb/cairn/sql/types/extension/spatial/sphere"
+	"github.com/cairndb/cairn/sql/types/geometry"
+)
+
+// impliedOperators has the operator that holds for the first two arguments of a function of postgis if that returns
+// true. For ST_DWithin, it holds once one of them is widened by the third argument.
+var impliedOperators = map[string]string{
+	"st_intersects": "&&", "st_contains": "&&", "st_containsproperly": "&&", "st_within": "&&", "st_covers": "&&",
+	"st_coveredby": "&&", "st_touches": "&&", "st_crosses": "&&", "st_overlaps": "&&", "st_dwithin": "&&",
+	"st_equals": "~=", "st_orderingequals": "~=",
+}
+
+// ImpliedOperator returns the commutative operator by which an index can search for a call of a function, or "". If the
+// call has a third argument, that is the radius for Index.Within.
+func ImpliedOperator(f *types.Bound) string {
+	if f.OID.Extension() != types.PostGIS || len(f.Args) < 2 || !f.Args[0].IsSpatial() {
+		return ""
+	}
+	return impliedOperators[f.Name]
+}
+
+// geometryCodec serves the type geometry with the terms of shapeCodec. An empty geometry has none.
+type geometryCodec struct{ onlyPoints bool }
+
+func hasOnlyPoints(t *types.T) bool { return spatial.ModifierOf(t.Typmod).Kind == spatial.Point }
+
+func flatBox(b spatial.Box, offset float64) geometry.Box {
+	return geometry.Box{
+		Low:  geometry.Point{X: b.Min.X + offset, Y: b.Min.Y + offset},
+		High: geometry.Point{X: b.Max.X + offset, Y: b.Max.Y + offset},
+	}
+}
+
+// singlePrecisionError is more than the relative amount by which spatial.Box.Rounded can bring two boxes closer.
+const singlePrecisionError = 3e-7
+
+func (geometryCodec) addTerms(_ *types.Context, terms *termList, v types.Datum) error {
+	b := spatial.BoundsOf(v.S)
+	if !b.IsEmpty() {
+		terms.add(boxTerm(flatBox(b, 0)))
+	}
+	return nil
+}
+
+func (geometryCodec) supports(operator string, operand *types.T) bool {
+	return operand.OID == types.GeometryOID &&
+		strings.Contains(" && &&& ~ @ ~= << &< >> &> <<| &<| |>> |&> ", " "+operator+" ")
+}
+
+// window returns the box of a geometry, widened by a radius and by the rounding of the operators.
+func (geometryCodec) window(b spatial.Box, radius float64) geometry.Box {
+	margin := func(low, high float64) float64 { return radius + (max(-low, high)+radius)*singlePrecisionError }
+	return flatBox(b.Expand(spatial.Vertex{X: margin(b.Min.X, b.Max.X), Y: margin(b.Min.Y, b.Max.Y)}), 0)
+}
+
+func (c geometryCodec) query(_ *types.Context, operator string, _ *types.T, v types.Datum) (Query, error) {
+	b := spatial.BoundsOf(v.S)
+	switch {
+	case b.IsEmpty() && operator == "&&":
+		return nothing, nil
+	case b.IsEmpty():
+		return everything, nil
+	}
+	return relatedBoxes(operator, c.window(b, 0), c.onlyPoints), nil
+}
+
+func (geometryCodec) measures(operator string, operand *types.T) bool {
+	return operand.OID == types.GeometryOID && (operator == "<->" || operator == "<#>")
+}
+
+func (c geometryCodec) within(_ *types.Context, _ *types.T, v types.Datum, radius float64) (Query, error) {
+	b := spatial.BoundsOf(v.S)
+	if b.IsEmpty() || radius < 0 {
+		return everything, nil // The filter decides, or reports the error.
+	}
+	return overlappingBoxes(c.window(b, radius), 0, c.onlyPoints), nil
+}
+
+func (geometryCodec) widen(_ *types.T, v types.Datum, radius float64) float64 {
+	return widenAround(flatBox(spatial.BoundsOf(v.S), 0), radius)
+}
+
+// geographyCodec serves the type geography with the terms of shapeCodec for its sphere.Windows. A value that crosses
+// the antimeridian has two.
+type geographyCodec struct{ onlyPoints bool }
+
+// degreeOffset moves longitudes and latitudes between two powers of two, where the grid is uniform. Its cells then
+// measure less than two meters.
+const degreeOffset = 768
+
+func (geographyCodec) addTerms(_ *types.Context, terms *termList, v types.Datum) error {
+	b := sphere.BoundsOf(v.S)
+	if !b.IsEmpty() {
+		for _, w := range sphere.Windows(b, sphere.Exact) {
+			terms.add(boxTerm(flatBox(w, degreeOffset)))
+		}
+	}
+	return nil
+}
+
+func (geographyCodec) supports(operator string, operand *types.T) bool {
+	return operand.OID == types.GeographyOID && operator == "&&"
+}
+
+func (c geographyCodec) query(_ *types.Context, _ string, _ *types.T, v types.Datum) (Query, error) {
+	const e = singlePrecisionError
+	return c.around(sphere.BoundsOf(v.S).Expand(spatial.Vertex{X: e, Y: e, Z: e}), 0), nil
+}
+
+func (c geographyCodec) around(b spatial.Box, radius float64) Query {
+	if b.IsEmpty() || math.IsNaN(radius) {
+		return nothing
+	}
+	var parts []Query
+	for _, w := range sphere.Windows(b, max(radius, 0)) {
+		parts = append(parts, overlappingBoxes(flatBox(w, degreeOffset), 0, c.onlyPoints))
+	}
+	return Unite(parts...)
+}
+
+func (geographyCodec) measures(operator string, operand *types.T) bool {
+	return operand.OID == types.GeographyOID && operator == "<->"
+}
+
+func (c geographyCodec) within(_ *types.Context, _ *types.T, v types.Datum, radius float64) (Query, error) {
+	return c.around(sphere.BoundsOf(v.S), radius), nil
+}
+
+func (geographyCodec) widen(_ *types.T, _ types.Datum, radius float64) float64 {
+	const firstRadius, antipode = 100, 2.1e7 // meters
+	if radius > antipode {
+		return math.Inf(1)
+	}
+	return grow(radius, firstRadius)
+}

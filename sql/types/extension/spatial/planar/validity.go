@@ -1,0 +1,187 @@
+package planar
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/peterstace/simplefeatures/geom"
+
+	"github.com/cairndb/cairn/sql/types/extension/spatial"
+	"github.com/cairndb/cairn/sql/types/limit"
+)
+
+// Defect says why a geometry is not valid, in the words of JTS.
+type Defect struct {
+	Reason   string
+	Location Vertex
+}
+
+func (d *Defect) Error() string { return d.Reason }
+
+// reasons translates parts of the library's messages.
+var reasons = [][2]string{
+	{"nested rings", "Holes are nested"}, {"outside of exterior", "Hole lies outside shell"},
+	{"disconnected", "Interior is disconnected"}, {"rings intersect", "Interior is disconnected"},
+	{"not simple", "Ring Self-intersection"}, {"multipolygon", "Nested shells"},
+}
+
+// Validate returns a reason why g is not valid by the rules of OGC, or nil.
+func Validate(l limit.Limiter, g Geometry) (defect *Defect, err error) {
+	if g.Kind == spatial.Collection {
+		for i := 0; i < len(g.Parts) && defect == nil && err == nil; i++ {
+			defect, err = Validate(l, g.Parts[i])
+		}
+		return defect, err
+	}
+	defect = pathDefect(g)
+	if defect != nil || g.Dimension() < 2 || g.IsEmpty() {
+		return defect, nil
+	}
+	var problem error
+	_, err = withLibrary(func(in []geom.Geometry) (bool, error) {
+		problem = in[0].Validate()
+		return true, nil
+	}, g)
+	if err != nil || problem == nil {
+		return nil, err
+	}
+	return explain(l, g, problem.Error())
+}
+
+func pathDefect(g Geometry) *Defect {
+	for path := range g.Paths() {
+		bad := slices.IndexFunc(path, func(v Vertex) bool { return !v.IsFinite() })
+		switch {
+		case bad >= 0:
+			return &Defect{"Invalid Coordinate", path[bad]}
+		case g.Dimension() == 2 && !path[0].At(path[len(path)-1]):
+			return &Defect{"Ring is not closed", path[0]}
+		case len(slices.CompactFunc(slices.Clone(path), Vertex.At)) < 2*g.Dimension():
+			return &Defect{"Too few points in geometry component", path[0]}
+		}
+	}
+	return nil
+}
+
+// explain finds the place of a defect, which the library often does not report.
+func explain(l limit.Limiter, g Geometry, message string) (*Defect, error) {
+	const crossing = "Self-intersection"
+	index := indexEdges(linework(g))
+	defect := &Defect{crossing, index.edges[0].a}
+	err := index.eachContact(l, func(e, f edge) error {
+		if e.crosses(f) {
+			return &Defect{crossing, e.crossing(f)}
+		}
+		touch := farApart()
+		touch.consider(e, f)
+		defect.Location = touch.From
+		if e.side(f.a) == 0 && e.side(f.b) == 0 {
+			return defect
+		}
+		return nil
+	})
+	if errors.As(err, &defect) {
+		return defect, nil
+	}
+	edges, starts := map[edge]bool{}, map[Vertex]bool{}
+	for _, e := range index.edges {
+		if edges[e] || edges[e.reverse()] {
+			return &Defect{crossing, e.a}, err
+		}
+		if starts[e.a] {
+			defect.Location = e.a
+		}
+		edges[e], starts[e.a] = true, true
+	}
+	for _, r := range reasons {
+		if strings.Contains(message, r[0]) {
+			defect.Reason = r[1]
+		}
+	}
+	_, place, _ := strings.Cut(message, "at or near ")
+	if !strings.HasPrefix(defect.Reason, "Ring") {
+		_, _ = fmt.Sscanf(place, "{%g %g}", &defect.Location.X, &defect.Location.Y) // The place is optional.
+	}
+	return defect, err
+}
+
+// MakeValid returns a valid geometry that has all the vertices of g, except those that are not finite. The area follows
+// the even-odd rule, and the parts that collapse become lines or points.
+func MakeValid(l limit.Limiter, g Geometry) (_ Geometry, err error) {
+	if g.Kind == spatial.Collection {
+		g = g.MapParts(func(p Geometry) Geometry {
+			p, failed := MakeValid(l, p)
+			err = cmp.Or(err, failed)
+			return p
+		})
+		return g, err
+	}
+	defect, err := Validate(l, g)
+	if defect == nil {
+		return g, err
+	}
+	isArea, points := g.Dimension() == 2, g.New(spatial.MultiPoint)
+	lines := linework(g.MapPaths(func(path []Vertex) []Vertex {
+		path = slices.DeleteFunc(path, func(v Vertex) bool { return !v.IsFinite() })
+		if len(path) > 0 && pathLength(path) == 0 {
+			points.Parts = append(points.Parts, g.NewPoint(path[0]))
+		} else if len(path) > 0 && isArea {
+			path = append(path, path[0])
+		}
+		return path
+	}))
+	area := g.New(spatial.Polygon)
+	if isArea {
+		area, lines, err = fill(l, lines)
+		g.Layout &= spatial.XYZ
+	}
+	parts := slices.DeleteFunc([]Geometry{area, Homogenize(lines), Homogenize(points)}, Geometry.IsEmpty)
+	switch {
+	case len(parts) == 0:
+		return g.New(g.Kind), err
+	case g.Kind.IsCollection() && !parts[0].Kind.IsCollection():
+		return g.NewCollection(parts...), err
+	}
+	return g.NewSimplest(parts...), err
+}
+
+// fill returns the area within rings that may cross, and the parts of them that do not bound it.
+func fill(l limit.Limiter, rings Geometry) (area, rest Geometry, err error) {
+	rest, err = UnaryUnion(l, rings)
+	if err == nil {
+		area, err = alternateFaces(l, rest, true)
+	}
+	if err == nil {
+		rest, err = Difference.Of(l, rest, linework(area))
+	}
+	return area, rest, err
+}
+
+// ReducePrecision is like SnapToGrid, but its polygons are valid. Parts that collapse are dropped.
+func ReducePrecision(l limit.Limiter, g Geometry, snap func(Geometry) Geometry) (Geometry, error) {
+	// A repair adds vertices where edges cross. Moving those to the grid seldom makes other edges cross.
+	const mostRepairs = 32
+	for range mostRepairs {
+		g = snap(g)
+		defect, err := Validate(l, g)
+		if defect == nil {
+			return g, err
+		}
+		pieces := g.New(spatial.Collection)
+		for _, element := range g.Elements(spatial.AnyKind) {
+			valid, failed := MakeValid(l, element)
+			pieces.Parts, err = append(pieces.Parts, valid.Elements(element.Kind)...), cmp.Or(err, failed)
+		}
+		if err != nil || pieces.IsEmpty() {
+			return g.New(g.Kind), err
+		}
+		g, err = UnaryUnion(l, pieces)
+		if err != nil {
+			return g, err
+		}
+	}
+	return g, spatial.Invalid("the geometry has no valid form on this grid").WithHint("Simplify it first.")
+}

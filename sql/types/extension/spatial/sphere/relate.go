@@ -1,0 +1,167 @@
+package sphere
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/golang/geo/s1"
+	"github.com/golang/geo/s2"
+
+	"github.com/cairndb/cairn/sql/types/extension/spatial"
+	"github.com/cairndb/cairn/sql/types/limit"
+)
+
+func (e arc) closest(p s2.Point) s2.Point {
+	if e.a == e.b {
+		return e.a
+	}
+	return s2.Project(p, e.a, e.b)
+}
+
+// capTree bounds runs of consecutive arcs by spherical caps. Unlike S2's index, it is cheap enough to build for one use,
+// and a search of it can be interrupted.
+type capTree struct {
+	arcs   []arc
+	center s2.Point
+	radius s1.Angle
+	halves []*capTree // nil for a single arc
+}
+
+func capTreeOf(arcs []arc) *capTree {
+	if len(arcs) == 1 {
+		e := arcs[0]
+		return &capTree{arcs: arcs, center: e.a, radius: e.a.Distance(e.b)}
+	}
+	first, second := capTreeOf(arcs[:len(arcs)/2]), capTreeOf(arcs[len(arcs)/2:])
+	t := &capTree{arcs: arcs, center: second.arcs[0].a, halves: []*capTree{first, second}}
+	for _, half := range t.halves {
+		t.radius = max(t.radius, t.center.Distance(half.center)+half.radius)
+	}
+	return t
+}
+
+func (s *Shape) caps() *capTree {
+	if s.tree == nil {
+		s.tree = capTreeOf(s.arcs)
+	}
+	return s.tree
+}
+
+// gap returns a lower bound on the angle between the arcs of two trees.
+func (t *capTree) gap(u *capTree) s1.Angle { return t.center.Distance(u.center) - t.radius - u.radius }
+
+// pairSearch visits the nearest points of the pairs of arcs that are within reach of each other.
+type pairSearch struct {
+	limit.Limiter
+	reach s1.Angle
+	visit func(from, to s2.Point)
+}
+
+func (s *pairSearch) run(t, u *capTree) {
+	if t.halves == nil && u.halves == nil {
+		s.compare(t.arcs[0], u.arcs[0])
+		return
+	}
+	pairs := [2][2]*capTree{{t, u}, {t, u}}
+	if u.halves == nil || t.halves != nil && t.radius > u.radius {
+		pairs[0][0], pairs[1][0] = t.halves[0], t.halves[1]
+	} else {
+		pairs[0][1], pairs[1][1] = u.halves[0], u.halves[1]
+	}
+	gaps, nearer := [2]s1.Angle{pairs[0][0].gap(pairs[0][1]), pairs[1][0].gap(pairs[1][1])}, 0
+	if gaps[1] < gaps[0] {
+		nearer = 1
+	}
+	for _, i := range [...]int{nearer, 1 - nearer} {
+		if gaps[i] <= s.reach && s.reach > 0 && s.Interrupted() == nil {
+			s.run(pairs[i][0], pairs[i][1])
+		}
+	}
+}
+
+func (s *pairSearch) compare(e, f arc) {
+	if e.a != e.b && f.a != f.b && s2.CrossingSign(e.a, e.b, f.a, f.b) == s2.Cross {
+		at := s2.Intersection(e.a, e.b, f.a, f.b)
+		s.visit(at, at)
+	}
+	for _, p := range [...]arc{{e.a, f.closest(e.a)}, {e.b, f.closest(e.b)}, {e.closest(f.a), f.a}, {e.closest(f.b), f.b}} {
+		if p.a.Distance(p.b) < s.reach {
+			s.visit(p.a, p.b)
+		}
+	}
+}
+
+// Nearest returns the nearest points of two shapes that are not empty. They are equal if the shapes intersect.
+func Nearest(l limit.Limiter, a, b *Shape) (from, to spatial.Vertex, _ error) {
+	for _, pair := range [...][2]*Shape{{a, b}, {b, a}} {
+		for _, p := range pair[0].starts {
+			if l.Interrupted() == nil && pair[1].encloses(p) {
+				return vertexOf(p), vertexOf(p), nil
+			}
+		}
+	}
+	var best arc
+	s := pairSearch{Limiter: l, reach: s1.InfAngle()}
+	s.visit = func(from, to s2.Point) {
+		best, s.reach = arc{from, to}, from.Distance(to)
+		if s.reach < touching {
+			best.b, s.reach = from, 0
+		}
+	}
+	s.run(a.caps(), b.caps())
+	return vertexOf(best.a), vertexOf(best.b), l.Interrupted()
+}
+
+// contacts returns the points at which an arc meets the arcs of the shape.
+func (s *Shape) contacts(l limit.Limiter, e arc) (points []s2.Point) {
+	search := pairSearch{l, touching, func(at, _ s2.Point) { points = append(points, at) }}
+	search.run(capTreeOf([]arc{e}), s.caps())
+	return points
+}
+
+// anyPiece cuts the arcs of b where they meet those of a. It reports whether a piece that does not run along them lies
+// inside a, if inside is set, or else outside a.
+func anyPiece(l limit.Limiter, a, b *Shape, inside bool) bool {
+	return slices.ContainsFunc(b.arcs, func(e arc) bool {
+		cuts := []s2.Point{e.a, e.b}
+		if e.a != e.b {
+			cuts = append(cuts, a.contacts(l, e)...)
+		}
+		slices.SortFunc(cuts, func(p, q s2.Point) int { return cmp.Compare(e.a.Distance(p), e.a.Distance(q)) })
+		for i, p := range cuts[1:] {
+			if p != cuts[i] {
+				p = s2.Interpolate(0.5, cuts[i], p)
+			}
+			if l.Interrupted() != nil || a.encloses(p) == inside && len(a.contacts(l, arc{p, p})) == 0 {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+// Covers reports whether no point of b lies outside a. It is false if either is empty.
+func Covers(l limit.Limiter, a, b *Shape) (bool, error) {
+	covers := !a.IsEmpty() && !b.IsEmpty() && !anyPiece(l, a, b, false)
+	if covers && len(b.polygons) > 0 { // A polygon of b may still surround or fill a hole of a.
+		covers = !anyPiece(l, b, a, true) && !slices.ContainsFunc(b.polygons, func(rings []ring) bool {
+			p, ok := rings[0].innerPoint()
+			return ok && !a.encloses(p)
+		})
+	}
+	return covers, l.Interrupted()
+}
+
+// innerPoint returns a point just inside the first edge, or false if the ring has no area there.
+func (r ring) innerPoint() (s2.Point, bool) {
+	if len(r.points) > 3 {
+		middle, normal := s2.Interpolate(0.5, r.points[0], r.points[1]), r.points[0].PointCross(r.points[1]).Normalize()
+		for _, offset := range [...]s1.Angle{10 * touching, -10 * touching} {
+			p := s2.Point{Vector: middle.Add(normal.Mul(offset.Radians())).Normalize()}
+			if r.encloses(p) {
+				return p, true
+			}
+		}
+	}
+	return s2.Point{}, false
+}

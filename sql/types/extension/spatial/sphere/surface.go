@@ -1,0 +1,90 @@
+package sphere
+
+import (
+	"math"
+
+	"github.com/golang/geo/s2"
+	"github.com/tidwall/geodesic"
+
+	"github.com/cairndb/cairn/sql/types/extension/spatial"
+)
+
+// Surface measures on an ellipsoid or a sphere. Lengths are in meters, and azimuths in radians clockwise from north. It
+// is immutable.
+type Surface struct{ ellipsoid *geodesic.Ellipsoid }
+
+// SurfaceOf returns the surface of a spheroid or, if round is set, that of the sphere with its mean radius.
+func SurfaceOf(s spatial.Spheroid, round bool) Surface {
+	if round {
+		return Surface{geodesic.NewEllipsoid((2*s.Radius+(s.Radius-s.Radius*s.Flattening()))/3, 0)}
+	}
+	return Surface{geodesic.NewEllipsoid(s.Radius, s.Flattening())}
+}
+
+func (s Surface) onSphere(a, b spatial.Vertex) float64 {
+	return s.ellipsoid.Radius() * pointOf(a).Distance(pointOf(b)).Radians()
+}
+
+// Between returns the length of the shortest way between two points.
+func (s Surface) Between(a, b spatial.Vertex) (length float64) {
+	if s.ellipsoid.Flattening() == 0 {
+		return s.onSphere(a, b)
+	}
+	s.ellipsoid.Inverse(a.Y, a.X, b.Y, b.X, &length, nil, nil)
+	return length
+}
+
+// Within reports whether Between(a, b) is at most a distance. It seldom needs the geodesic, because the radii of
+// curvature differ from the equatorial radius by at most twice the flattening.
+func (s Surface) Within(a, b spatial.Vertex, distance float64) bool {
+	rough := s.onSphere(a, b)
+	if math.Abs(rough-distance) > 3*s.ellipsoid.Flattening()*rough+1e-6 {
+		return rough < distance
+	}
+	return s.Between(a, b) <= distance
+}
+
+// Azimuth returns the direction in which the shortest way from a to b begins, from 0 to 2π.
+func (s Surface) Azimuth(a, b spatial.Vertex) (azimuth float64) {
+	s.ellipsoid.Inverse(a.Y, a.X, b.Y, b.X, nil, &azimuth, nil)
+	if azimuth < 0 {
+		azimuth += 360
+	}
+	return azimuth * radiansPerDegree
+}
+
+// Travel returns the end of a geodesic.
+func (s Surface) Travel(from spatial.Vertex, distance, azimuth float64) spatial.Vertex {
+	s.ellipsoid.Direct(from.Y, from.X, azimuth/radiansPerDegree, distance, &from.Y, &from.X, nil)
+	return from
+}
+
+// RingArea returns the area of a ring in square meters, which is negative if the ring is clockwise.
+func (s Surface) RingArea(ring []spatial.Vertex) (area float64) {
+	polygon := s.ellipsoid.PolygonInit(false)
+	for _, v := range ring {
+		polygon.AddPoint(v.Y, v.X)
+	}
+	polygon.Compute(false, true, &area, nil)
+	return area
+}
+
+// Toward returns the position at a fraction of the edge from a to b.
+func Toward(a, b spatial.Vertex, fraction float64) spatial.Vertex {
+	v, linear := vertexOf(s2.Interpolate(fraction, pointOf(a), pointOf(b))), a.Toward(b, fraction)
+	v.Z, v.M = linear.Z, linear.M
+	return v
+}
+
+// Closest returns the position on the edge from a to b that is nearest to v.
+func Closest(a, b, v spatial.Vertex) spatial.Vertex {
+	e := arc{pointOf(a), pointOf(b)}
+	switch p := e.closest(pointOf(v)); p {
+	case e.a:
+		return a
+	case e.b:
+		return b
+	default:
+		return vertexOf(p)
+	}
+}

@@ -1,0 +1,200 @@
+package postgis
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/extension/spatial"
+	"github.com/cairndb/cairn/sql/types/extension/spatial/planar"
+)
+
+// combiner declares a function of many geometries, both as an aggregate and for an array. Its result is NULL if there
+// are none. further has the parameters after the geometry.
+func (r *registry) combiner(names, further, result string, combine func(c call, all []shape) (datum, error)) {
+	eval := func(c call, datums []datum) (datum, error) {
+		all, err := shapesOf(datums)
+		if err != nil || len(all) == 0 {
+			return fail(err)
+		}
+		return combine(c, all)
+	}
+	r.function(names+"(_geometry"+further+") "+result, func(c call) (datum, error) {
+		return eval(c, c.args[0].Array().Elems)
+	})
+	ofArray := r.next - 1
+	r.declare(names+"(geometry"+further+") "+result, func(o *types.Overload) {
+		o.Kind = types.AggregateFunction
+		o.Accumulate = func([]*types.T, *types.T) func() types.Accumulator {
+			final, err := types.Rebind(ofArray, false, types.MemberByOID(ofArray).Args, nil)
+			if err != nil {
+				panic(err) // A function accepts its own argument types.
+			}
+			return func() types.Accumulator { return &gatherer{final: final.Eval} }
+		}
+	})
+}
+
+// gatherer collects geometries for a function of an array. That function is bound, so its guard reserves memory and
+// lets a canceled statement end.
+type gatherer struct {
+	final           types.EvalFunc
+	shapes, further []datum
+	bytes           int64
+}
+
+func (g *gatherer) Add(_ *types.Context, args []datum) error {
+	if g.shapes == nil {
+		g.further = slices.Clone(args[1:])
+	}
+	g.shapes = append(g.shapes, types.String(strings.Clone(args[0].S)))
+	g.bytes += int64(len(args[0].S)) + 2*types.DatumBytes
+	return nil
+}
+
+func (g *gatherer) Result(ctx *types.Context) (datum, error) {
+	return g.final(ctx, append([]datum{types.ArrayOf(types.NewArray(types.Geometry, g.shapes))}, g.further...))
+}
+
+func (g *gatherer) MemoryBytes() int64 { return g.bytes }
+
+// extentBuilder is the state of ST_Extent and ST_3DExtent.
+type extentBuilder struct {
+	result *types.T
+	box    spatial.Box
+	srid   int32
+}
+
+func (e *extentBuilder) Add(_ *types.Context, args []datum) error {
+	g := spatial.Decode(args[0].S)
+	for path := range g.Paths() {
+		e.box.Add(path...)
+	}
+	e.srid = g.SRID
+	return nil
+}
+
+func (e *extentBuilder) Result(*types.Context) (datum, error) {
+	if e.box.IsEmpty() {
+		return null()
+	}
+	return boxOf(e.result, e.box, e.srid), nil
+}
+
+func (e *extentBuilder) MemoryBytes() int64 { return 80 }
+
+// together returns a collection with all coordinates that one of the geometries has.
+func together(all []shape) shape {
+	collection := all[0].New(spatial.Collection, all...)
+	for _, g := range all {
+		collection.Layout |= g.Layout
+	}
+	return collection
+}
+
+func defineAggregates(r *registry) {
+	r.combiner("st_collect", "", "geometry", collect)
+	r.combiner("st_makeline", "", "geometry", makeLine)
+	r.combiner("st_union,st_memunion", "", "geometry", func(c call, all []shape) (datum, error) {
+		if together(all).IsEmpty() {
+			return c.result(slices.MaxFunc(all, func(a, b shape) int { return cmp.Compare(a.Kind, b.Kind) }))
+		}
+		return c.built(planar.UnaryUnion(c.ctx, together(slices.DeleteFunc(all, shape.IsEmpty))))
+	})
+	r.combiner("st_polygonize", "", "geometry", func(c call, all []shape) (datum, error) {
+		lines := together(all)
+		faces, err := planar.Polygonize(c.ctx, lines)
+		return c.built(lines.New(spatial.Collection, faces...), err)
+	})
+	r.combiner("st_clusterintersecting", "", "_geometry", clusterArray)
+	r.combiner("st_clusterwithin", ", float8", "_geometry", clusterArray)
+	for _, signature := range []string{"st_extent(geometry) box2d", "st_3dextent(geometry) box3d"} {
+		r.declare(signature, func(o *types.Overload) {
+			o.Kind = types.AggregateFunction
+			o.Accumulate = func([]*types.T, *types.T) func() types.Accumulator {
+				return func() types.Accumulator { return &extentBuilder{result: o.Return, box: spatial.EmptyBox()} }
+			}
+		})
+	}
+	parameters := []string{"anyelement", "text", "int4", "text", "text"}
+	for n := range parameters {
+		r.declare("st_asmvt("+strings.Join(parameters[:n+1], ", ")+") bytea", func(o *types.Overload) {
+			o.Kind, o.CalledOnNull = types.AggregateFunction, true
+			o.Accumulate = func(args []*types.T, _ *types.T) func() types.Accumulator {
+				return func() types.Accumulator { return &tileBuilder{rowType: args[0]} }
+			}
+		})
+	}
+	for _, signature := range []string{
+		"st_clusterintersectingwin(geometry)", "st_clusterwithinwin(geometry, distance float8)",
+		"st_clusterdbscan(geometry, eps float8, minpoints int4)",
+	} {
+		r.declare(signature+" int4", func(o *types.Overload) {
+			o.Kind, o.CalledOnNull, o.Window = types.WindowFunction, true, clusterWindow
+		})
+	}
+}
+
+// clusters numbers the clusters for a call whose optional arguments are a distance and a least number of neighbors.
+func clusters(c call, all []shape) ([]int, error) {
+	if !(c.float(1) >= 0) || c.int(2) < 0 || slices.ContainsFunc(c.args[1:], func(d datum) bool { return d.Null }) {
+		return nil, spatial.Invalid("the parameters of a clustering must be neither negative nor null")
+	}
+	return planar.Clusters(c.ctx, all, c.float(1), c.int(2))
+}
+
+func clusterArray(c call, all []shape) (datum, error) {
+	numbers, err := clusters(c, all)
+	if err != nil {
+		return fail(err)
+	}
+	groups := make([][]shape, slices.Max(numbers)+1)
+	for i, n := range numbers {
+		if n < 0 {
+			groups = append(groups, all[i:i+1])
+		} else {
+			groups[n] = append(groups[n], all[i])
+		}
+	}
+	collections := make([]datum, len(groups))
+	for i := 0; i < len(groups) && err == nil; i++ {
+		collections[i], err = c.result(together(groups[i]))
+	}
+	return types.ArrayOf(types.NewArray(types.Geometry, collections)), err
+}
+
+func clusterWindow(args []*types.T, _ *types.T) types.WindowFunc {
+	return func(ctx *types.Context, p types.WindowPartition, row int) (_ datum, err error) {
+		state := p.State()
+		if *state == nil {
+			*state, err = clusterPartition(call{ctx: ctx, args: make([]datum, len(args))}, p)
+		}
+		numbers := (*state).([]int)
+		if err != nil || numbers[row] < 0 {
+			return fail(err)
+		}
+		return integer(numbers[row])
+	}
+}
+
+func clusterPartition(c call, p types.WindowPartition) ([]int, error) {
+	for i := range c.args {
+		c.args[i] = p.Argument(i, 0)
+	}
+	var all []shape
+	var bytes int64
+	for row := range p.Rows() {
+		const perRow, perByte = 640, 8
+		d, g := p.Argument(0, row), shape{}
+		bytes += perRow + perByte*int64(len(d.S))
+		if err := c.ctx.Reserve(bytes); err != nil {
+			return nil, err
+		}
+		if !d.Null {
+			g = spatial.Decode(d.S)
+		}
+		all = append(all, g)
+	}
+	return clusters(c, all)
+}
