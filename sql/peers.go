@@ -29,6 +29,9 @@ func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 	if r.Locks > 0 && s.config.Locks != nil {
 		a.Locks = s.config.Locks(min(r.Locks, peer.MaxLocks))
 	}
+	if r.LocksIn != nil && s.config.LocksIn != nil {
+		a.Granted = s.config.LocksIn(*r.LocksIn)
+	}
 	if r.Schema {
 		select {
 		case <-s.config.Catalog.PollNow():

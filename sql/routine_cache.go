@@ -188,7 +188,10 @@ func (r *cachedRoutine) body(
 func (c *routineCache) compileBody(
 	ctx context.Context, f *catalog.Function, call *types.RoutineCall,
 ) (*compiledBody, error) {
-	if f.ManagesLargeObjects() {
+	if f.IsLinkedTrigger() && f.Body == "moddatetime" {
+		return &compiledBody{routineBody: modificationStamper{c.session}}, nil
+	}
+	if f.IsLinkedTrigger() {
 		return &compiledBody{routineBody: largeObjectManager{c.session}}, nil
 	}
 	if f.Language == catalog.LanguageSQL {

@@ -62,6 +62,8 @@ type Config struct {
 	FollowerReadAge func() time.Duration
 	// Locks returns up to limit locked keys of this node's ranges. It may be nil.
 	Locks func(limit int) []peer.LockedKey
+	// LocksIn answers peer.Request.LocksIn. It may be nil.
+	LocksIn func(kvpb.Span) *peer.GrantedLocks
 	// RangeSpans divides a key span by the nodes that hold its leases. If it is nil, this node serves all keys.
 	RangeSpans func(context.Context, kvpb.Span) []exec.RangeSpan
 	// SplitKeys returns split keys for a parallel scan of a key span. It is passed to the executor and may be nil.

@@ -190,6 +190,7 @@ func (s *sessionFunctions) PreparedTransactions(ctx context.Context) ([]catalog.
 	var list []catalog.PreparedTransaction
 	for _, e := range entries {
 		if e.state == txn.Prepared {
+			e.Transaction = e.Txn.ID.String()
 			list = append(list, e.PreparedTransaction)
 		}
 	}

@@ -448,6 +448,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		DB: n.db, Catalog: n.catalog, Jobs: n.jobs, Clock: n.clock, Node: n.identity.Node,
 		ClusterID: n.identity.ClusterID, Version: Version, Logger: n.config.Logger, Peers: peers{n},
 		FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, RangeSpans: n.rangeSpans, Topology: topology{n},
+		LocksIn:   n.grantedLocks,
 		SplitKeys: n.engines.State.SplitKeys, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(), Disk: n.sqlDisk,
 		Audit: n.audit, TLS: n.secure(), AuthenticationRules: n.authenticationRules,
 		Admission: n.admission, Trace: n.tracer.Statements(), ScanCache: n.scanCache,

@@ -126,3 +126,18 @@ func (n *Node) lockedKeys(limit int) []peer.LockedKey {
 	}
 	return all
 }
+
+// grantedLocks returns the first locks that this node knows in a span, for pgrowlocks.
+func (n *Node) grantedLocks(span kvpb.Span) *peer.GrantedLocks {
+	locks, end, err := n.kv.GrantedLocks(span, peer.MaxLocks)
+	if err != nil {
+		return &peer.GrantedLocks{Error: err.Error()}
+	}
+	page := &peer.GrantedLocks{End: end}
+	for _, l := range locks {
+		page.Locks = append(page.Locks, peer.GrantedLock{
+			Key: l.Key, Transaction: l.Txn.String(), Strength: l.Strength, Changes: l.Changes,
+		})
+	}
+	return page
+}

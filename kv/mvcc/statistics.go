@@ -122,3 +122,18 @@ func measure(
 	}
 	return s, nil, iter.Error()
 }
+
+// EachIntent calls visit for the intents in a span, in the order of their keys, until it returns false. Its arguments
+// are valid only during the call. EachIntent changes the bounds of iter, which is an iterator of the state engine.
+func EachIntent(iter *pebble.Iterator, span kvpb.Span, visit func(key []byte, intent *Intent) bool) error {
+	start, end := keys.LockSpan(span.Key, span.EndKey)
+	iter.SetBounds(engine.AppendKey(nil, start), engine.AppendKey(nil, end))
+	for iter.First(); iter.Valid(); iter.Next() {
+		var intent Intent
+		key, err := currentIntent(iter, &intent)
+		if err != nil || !visit(key, &intent) {
+			return err
+		}
+	}
+	return iter.Error()
+}

@@ -291,10 +291,11 @@ func UndefinedFunction(signature string) *pgerror.Error {
 	return pgerror.Newf(pgerror.UndefinedFunction, "function %s does not exist", signature)
 }
 
-// ManagesLargeObjects reports whether f is a name for the trigger function lo_manage of the extension lo.
-func (f *Function) ManagesLargeObjects() bool {
-	return f.Language.IsLinked() && strings.TrimPrefix(f.Library, "$libdir/") == "lo" && f.Body == "lo_manage" &&
-		f.Return.OID == types.TriggerOID && len(f.Parameters) == 0 && !f.ReturnsSet
+// IsLinkedTrigger reports whether f is a name for one of the trigger functions lo_manage and moddatetime.
+func (f *Function) IsLinkedTrigger() bool {
+	library := strings.TrimPrefix(f.Library, "$libdir/")
+	known := library == "lo" && f.Body == "lo_manage" || library == "moddatetime" && f.Body == library
+	return known && f.Language.IsLinked() && f.Return.OID == types.TriggerOID && len(f.Parameters) == 0 && !f.ReturnsSet
 }
 
 // BackslashEscapes reports whether a backslash is an escape in the ordinary strings of Body. Only the routine's own SET

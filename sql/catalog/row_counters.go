@@ -25,6 +25,8 @@ type RowCounters struct {
 	Modified int64 `json:"modified,omitempty"`
 	// Unindexed is the sum of RowChanges.Unindexed since the last VACUUM.
 	Unindexed int64 `json:"unindexed,omitempty"`
+	// Unchecked is the number of rows that have changed since the table's vector indexes were last checked.
+	Unchecked int64 `json:"unchecked,omitempty"`
 	// Rows and Bytes are the size of the table at the last analysis or VACUUM.
 	Rows  float64 `json:"rows,omitempty"`
 	Bytes float64 `json:"bytes,omitempty"`
@@ -187,6 +189,7 @@ func (m *Manager) CountChanges(
 				counters.Deleted+c.Deleted
 			counters.Live, counters.Modified = max(0, counters.Live+c.Inserted-c.Deleted), counters.Modified+c.Rows()
 			counters.Unindexed += c.Unindexed
+			counters.Unchecked += c.Rows()
 			if counters.left() < 0 && counters.Job == 0 {
 				if counters.Job, err = ask(ctx, t, c.Table); err != nil {
 					return err
@@ -235,6 +238,13 @@ func (m *Manager) RecordSize(ctx context.Context, id ID) error {
 		return changeCounters(ctx, x, id, func(t *RowCounters) {
 			t.Rows, t.Bytes = float64(t.Live), t.Bytes*float64(t.Live)/max(t.Rows, 1)
 		})
+	})
+}
+
+// RecordVectorCheck records that the vector indexes of a table suit it after a part of RowCounters.Unchecked.
+func (m *Manager) RecordVectorCheck(ctx context.Context, id ID, checked int64) error {
+	return m.config.DB.Run(ctx, txn.Options{Name: "record vector check"}, func(ctx context.Context, x *txn.Txn) error {
+		return changeCounters(ctx, x, id, func(t *RowCounters) { t.Unchecked = max(0, t.Unchecked-checked) })
 	})
 }
 

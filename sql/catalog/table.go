@@ -195,10 +195,8 @@ type Index struct {
 	Exclusion []types.OID `json:"exclusion,omitempty"`
 	// Shards is the number of parts into which a hash of the first key column divides a B-tree, or 0 for none.
 	Shards int `json:"shards,omitempty"`
-	// Centroids is set for a vector index, unless the table had too few vectors when the index was built. TrainedRows
-	// is the number of rows that it had then.
-	Centroids   *Centroids `json:"centroids,omitempty"`
-	TrainedRows int64      `json:"trainedRows,omitempty"`
+	// Centroids is set for a vector index, unless the table had too few vectors when the index was built.
+	Centroids *Centroids `json:"centroids,omitempty"`
 }
 
 // Centroids are the centers of the partitions of a vector index. They are immutable.
@@ -206,6 +204,13 @@ type Centroids struct {
 	Mean []float32 `json:"mean"`
 	// Offsets holds the difference between each centroid and Mean, in the compact form that sql/table/access defines.
 	Offsets []byte `json:"offsets"`
+	// SquaredRadii has, for each centroid, the largest squared distance of the vectors that its partition takes.
+	SquaredRadii []float64 `json:"squaredRadii"`
+	// Dimensions is that of the indexed values, and Vectors is their number when the centroids were chosen. Share is
+	// the fraction of them that a search then had to read at least.
+	Dimensions int     `json:"dimensions"`
+	Vectors    int     `json:"vectors"`
+	Share      float64 `json:"share"`
 }
 
 // BTree is the name of the default access method.

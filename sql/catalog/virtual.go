@@ -142,6 +142,9 @@ type PreparedStatement struct {
 
 // PreparedTransaction describes a transaction of PREPARE TRANSACTION. It is stored as JSON under its name.
 type PreparedTransaction struct {
+	// Transaction is the ID under which it holds its locks.
+	Transaction string `json:"-"`
+
 	Name     string `json:"-"`
 	XID      uint64 `json:"xid"`
 	Prepared int64  `json:"prepared"` // a timestamptz

@@ -73,6 +73,13 @@ func (b *builder) append(n *plan.Append) (Operator, schema, error) {
 	}
 	// Compiling the conditions records the outer columns and the effects that the members' plans will have.
 	_, err := b.conditions(n.Filter, s)
+	if n.Nearest != nil {
+		for _, e := range []plan.Scalar{n.Nearest.Distance, n.Nearest.Count, n.Nearest.Offset} {
+			if err == nil && e != nil {
+				_, err = b.scalar(e, s)
+			}
+		}
+	}
 	for _, e := range n.PruningValues() {
 		if err == nil {
 			a.values[e], err = b.scalar(e, nil)

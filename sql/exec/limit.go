@@ -23,6 +23,9 @@ type rowLimit struct {
 }
 
 func (b *builder) limit(n *plan.Limit) (Operator, schema, error) {
+	if n.Milliseconds != nil {
+		return b.timeLimit(n)
+	}
 	l, goal := &rowLimit{demand: b.demand}, b.goal
 	if n.Count != nil {
 		goal = rowGoal{l, n.Input.Estimated().Rows}

@@ -1,7 +1,6 @@
 package exec
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"math"
@@ -79,10 +78,11 @@ func (x *nearestSearch) begin() (pageSource, error) {
 	x.reader, x.distances, x.returned, x.done = newPostingReader(&x.scan.fetcher), nil, map[string]struct{}{}, false
 	if access.MethodOf(x.node.Index).IsVector() {
 		v := &vectorSearch{nearestSearch: x}
-		if v.partitions, v.probes, err = x.index.Partitions(x.scan.rt.env.Types, x.target); len(v.partitions) == 0 {
+		v.partitions, err = x.index.SearchVectors(x.scan.rt.env.Types, x.target, x.wanted)
+		if v.partitions == nil {
 			return nil, err
 		}
-		x.candidates, x.complete = v.next, func() bool { return len(x.distances) >= x.wanted }
+		x.candidates, x.complete = v.next, func() bool { return v.finished }
 	} else {
 		r := &radiusSearch{nearestSearch: x}
 		x.candidates, x.complete = r.next, func() bool { return x.farthestWanted() < r.radius }
@@ -187,70 +187,4 @@ func (s *radiusSearch) next(ctx context.Context) ([]string, bool, error) {
 		err = p.advance(ctx, "", lastPageRows)
 	}
 	return list.rows, !list.abandoned, err
-}
-
-// vectorSearch finds the nearest rows approximately. It ranks the entries of the nearest partitions of a vector index
-// by their quantized vectors, and returns the best ones.
-type vectorSearch struct {
-	*nearestSearch
-	partitions []access.Partition // those that have not been read, the nearest first
-	probes     int
-	// pool has the ranked rows that have not been returned.
-	pool []rankedRow
-}
-
-type rankedRow struct {
-	row      string
-	distance float32
-}
-
-// poolFactor is the least number of entries that a vector search ranks for each row that it returns. If a filter
-// rejects most rows, the search thus reads more partitions instead of returning the far ends of the first ones.
-const poolFactor = 8
-
-func (s *vectorSearch) next(ctx context.Context) ([]string, bool, error) {
-	// The first batch has spare rows, because quantization disturbs the ranking. Each further one doubles the total.
-	n := max(2*s.wanted, s.wanted+16, len(s.returned))
-	for len(s.partitions) > 0 && len(s.pool) < poolFactor*(len(s.returned)+n) {
-		probed := s.partitions[:min(s.probes, len(s.partitions))]
-		s.partitions = s.partitions[len(probed):]
-		before := len(s.pool)
-		if err := s.rank(ctx, probed); err != nil {
-			return nil, false, err
-		}
-		if !s.reader.account.tryGrow(int64(len(s.pool)-before) * 2 * postingOverhead) {
-			return nil, false, nil
-		}
-	}
-	if len(s.pool) == 0 {
-		return nil, false, nil
-	}
-	return s.takeBest(min(n, len(s.pool))), true, nil
-}
-
-// rank adds the entries of some partitions to the pool.
-func (s *vectorSearch) rank(ctx context.Context, partitions []access.Partition) (err error) {
-	for i := range partitions {
-		p := &partitions[i]
-		for spans := []postingSpan{postingSpanOf(&p.Span)}; len(spans) > 0 && err == nil; {
-			spans, err = s.reader.read(ctx, spans, lastPageRows, func(_ int, row, value []byte) error {
-				distance, err := p.Distance(value)
-				s.pool = append(s.pool, rankedRow{s.reader.strings.Make(row), distance})
-				return err
-			})
-		}
-	}
-	return err
-}
-
-// takeBest removes the n nearest rows from the pool, and returns them in key order.
-func (s *vectorSearch) takeBest(n int) []string {
-	slices.SortFunc(s.pool, func(a, b rankedRow) int { return cmp.Compare(a.distance, b.distance) })
-	rows := make([]string, n)
-	for i := range rows {
-		rows[i] = s.pool[i].row
-	}
-	s.pool = s.pool[n:]
-	slices.Sort(rows)
-	return rows
 }

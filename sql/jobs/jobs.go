@@ -192,7 +192,7 @@ func NewRegistry(c Config) *Registry {
 }
 
 // IndexMaintenance is the kind of job that vacuums a table whose GIN indexes may have many stale rows, and rebuilds its
-// vector indexes once it has outgrown their centroids. The ID of the job is that of the table.
+// vector indexes once their centroids no longer suit it. The ID of the job is that of the table.
 const IndexMaintenance = "index maintenance"
 
 // Register adds a kind of job.

@@ -173,6 +173,9 @@ func (c *tableChange) defineIndex(
 	if ix.Parameters, err = setParameters(nil, s.Options, indexParameters[m.Name]); err != nil {
 		return ix, nil, err
 	}
+	if err := m.CheckParameters(ix.Parameters); err != nil {
+		return ix, nil, err
+	}
 	if s.Where != nil {
 		column, err := c.predicate(ctx, s.Where)
 		if err != nil {

@@ -48,7 +48,7 @@ func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t 
 			if ix, err = env.newIndex(ctx, n, s); err != nil {
 				return err
 			}
-			ix.State, ix.Centroids, ix.TrainedRows = catalog.DeleteOnly, prepared.Centroids, prepared.TrainedRows
+			ix.State, ix.Centroids = catalog.DeleteOnly, prepared.Centroids
 			if job, err = env.cleanup.jobs.CreateHeld(ctx, x.Txn(), undoJob, undoOf(n, ix.ID)); err != nil {
 				return err
 			}

@@ -125,11 +125,8 @@ func (env *Env) checkIndexedType(
 	switch {
 	case t.Family == types.ArrayFamily || t.Family == types.TupleFamily:
 		return rowenc.CanBeKey(t)
-	case m.IsVector() && t.Typmod < 0:
-		return pgerror.New(pgerror.InvalidParameterValue, "column does not have dimensions")
-	case m.IsVector() && t.Typmod > access.MaxIndexedDimensions:
-		return pgerror.Newf(pgerror.ProgramLimitExceeded, "column cannot have more than %d dimensions for %s index",
-			access.MaxIndexedDimensions, m.Name)
+	case m.IsVector():
+		return m.CheckVectorColumn(t)
 	}
 	return nil
 }
@@ -168,8 +165,8 @@ func (a *alteration) retypeIndexes(ctx context.Context, id catalog.ColumnID, to 
 					return err
 				}
 			}
-			if ix.Centroids != nil && len(ix.Centroids.Mean) != int(to.Typmod) {
-				ix.Centroids, ix.TrainedRows = nil, 0
+			if ix.Centroids != nil && ix.Centroids.Dimensions != int(to.Typmod) {
+				ix.Centroids = nil
 			}
 			if ix.Exclusion == nil {
 				continue
@@ -221,17 +218,27 @@ func (env *Env) train(ctx context.Context, t *catalog.Table, ix *catalog.Index, 
 	if !access.MethodOf(ix).IsVector() {
 		return nil
 	}
+	trainer, err := env.sampleVectors(ctx, t, ix, separate)
+	if err == nil {
+		ix.Centroids, err = trainer.Centroids(env.types)
+	}
+	return err
+}
+
+// sampleVectors passes all rows of t to a new Trainer for the vector index ix. separate is as for train.
+func (env *Env) sampleVectors(
+	ctx context.Context, t *catalog.Table, ix *catalog.Index, separate bool,
+) (*access.Trainer, error) {
 	trainer, err := access.NewTrainer(access.NewIndex(t, ix))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	derived, err := env.indexEvaluator(ctx, t)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer env.session.ActAs(t.Owner)()
-	ix.TrainedRows = 0
-	err = env.eachRow(ctx, t, separate, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
+	return trainer, env.eachRow(ctx, t, separate, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
 		for _, row := range rows {
 			if err := derived.Row(row); err != nil {
 				return err
@@ -240,11 +247,6 @@ func (env *Env) train(ctx context.Context, t *catalog.Table, ix *catalog.Index, 
 				return err
 			}
 		}
-		ix.TrainedRows += int64(len(rows))
 		return nil
 	})
-	if err == nil {
-		ix.Centroids, err = trainer.Centroids(env.types)
-	}
-	return err
 }

@@ -34,11 +34,19 @@ func (env *Env) reindex(ctx context.Context, s *parser.Reindex) error {
 	return env.rebuildTargets(ctx, s, targets)
 }
 
-// RebuildIndex is REINDEX INDEX CONCURRENTLY for the index of a table that has an OID, without a check of privileges.
-func (env *Env) RebuildIndex(ctx context.Context, t *catalog.Table, index catalog.ID) error {
+// RetrainIndex rebuilds a vector index online if its centroids no longer suit the table. It checks no privileges.
+func (env *Env) RetrainIndex(ctx context.Context, t *catalog.Table, ix *catalog.Index) error {
 	env.auth.rights = catalog.SuperuserRights()
+	trainer, err := env.sampleVectors(ctx, t, ix, true)
+	if err != nil {
+		return err
+	}
+	stale, err := trainer.IsStale(env.types)
+	if err != nil || !stale {
+		return err
+	}
 	return env.catalog.RunChange(ctx, func() error {
-		return env.rebuildTargets(ctx, &parser.Reindex{Concurrently: true}, []reindexTarget{{t, []catalog.ID{index}}})
+		return env.rebuildTargets(ctx, &parser.Reindex{Concurrently: true}, []reindexTarget{{t, []catalog.ID{ix.OID}}})
 	})
 }
 
@@ -308,7 +316,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 			}
 			added = withoutIdentity(*ix)
 			added.ID, added.State = t.NextIndex, catalog.DeleteOnly
-			added.Centroids, added.TrainedRows = trained.Centroids, trained.TrainedRows
+			added.Centroids = trained.Centroids
 			t.NextIndex++
 			if added.Name, err = env.newNamer(t.Schema).relation(ctx, ix.Name, "", "ccnew", false); err != nil {
 				return err
@@ -343,7 +351,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 		old = *ix
 		*built = withoutIdentity(old)
 		built.OID, built.Name, built.State = added.OID, added.Name, catalog.WriteOnly
-		ix.ID, ix.Centroids, ix.TrainedRows = added.ID, added.Centroids, added.TrainedRows
+		ix.ID, ix.Centroids = added.ID, added.Centroids
 		if built.Job, err = env.cleanup.holdRetirement(ctx, x, undoOf(t, old.ID)); err != nil {
 			return err
 		}

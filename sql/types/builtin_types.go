@@ -71,7 +71,6 @@ const (
 	TSVectorOID              OID = 3614
 	TSQueryOID               OID = 3615
 	CitextOID                OID = 13901
-	VectorOID                OID = 13903
 	RecordOID                OID = 2249
 	CstringOID               OID = 2275
 	AnyOID                   OID = 2276
@@ -163,7 +162,6 @@ var (
 	})
 	TSQuery               = keyedType(TSQueryOID, func(s string) string { return textsearch.DecodeQuery(s).SortKey() })
 	Citext                = keyedType(CitextOID, lowerCase)
-	VectorType            = keyedType(VectorOID, vectorSortKey)
 	Record                = builtin(RecordOID, TupleFamily)
 	Cstring               = builtin(CstringOID, BytesFamily)
 	Any                   = builtin(AnyOID, BytesFamily)
@@ -185,6 +183,8 @@ var (
 
 	// The result types of the handlers that pg_am and pg_language name. No value has one of these types.
 	_ = []*T{builtin(269, BytesFamily), builtin(325, BytesFamily), builtin(2280, BytesFamily)}
+	// SamplingHandler is the result type of the functions that stand for the methods of TABLESAMPLE.
+	SamplingHandler = builtin(3310, BytesFamily)
 
 	AnyCompatibleMultirange = builtin(AnyCompatibleMultirangeOID, MultirangeFamily)
 )

@@ -47,8 +47,19 @@ var Extensions = []*Extension{
 	{Name: "pg_trgm", Versions: strings.Fields("1.3 1.4 1.5 1.6"),
 		Comment: "text similarity measurement and index searching based on trigrams",
 		members: [][2]OID{{9235, 9279}, {9526, 9599}}},
-	{Name: "vector", Versions: []string{"0.8.0"}, Comment: "vector data type",
-		members: [][2]OID{{9012, 9013}, {9300, 9499}, {9600, 9699}, {13903, 13904}}},
+	{Name: "vector", Versions: strings.Fields("0.8.0 0.8.1"),
+		Comment: "vector data type and ivfflat and hnsw access methods",
+		members: [][2]OID{{8600, 8603}, {9300, 9499}, {9600, 9699}, {13903, 13904}}},
+	{Name: "isn", Versions: strings.Fields("1.1 1.2"),
+		Comment: "data types for international product numbering standards", members: [][2]OID{{8000, 8499}}},
+	{Name: "tsm_system_rows", Versions: []string{"1.0"},
+		Comment: "TABLESAMPLE method which accepts number of rows as a limit", members: [][2]OID{{8610, 8610}}},
+	{Name: "tsm_system_time", Versions: []string{"1.0"},
+		Comment: "TABLESAMPLE method which accepts time in milliseconds as a limit", members: [][2]OID{{8611, 8611}}},
+	{Name: "moddatetime", Versions: []string{"1.0"}, Untrusted: true,
+		Comment: "functions for tracking last modification time"},
+	{Name: "pgrowlocks", Versions: []string{"1.2"}, Untrusted: true, Comment: "show row-level locking information"},
+	{Name: "pgstattuple", Versions: strings.Fields("1.4 1.5"), Untrusted: true, Comment: "show tuple-level statistics"},
 	{Name: "uuid-ossp", Versions: []string{"1.1"}, Comment: "generate universally unique identifiers (UUIDs)",
 		members: [][2]OID{{9028, 9037}}},
 	{Name: "pgcrypto", Versions: []string{"1.3"}, Comment: "cryptographic functions", members: memberBlock(0)},
@@ -89,7 +100,7 @@ func ExtensionNamed(name string) *Extension {
 
 // Extension returns the extension of which a built-in type, function or operator is a member, or nil.
 func (oid OID) Extension() *Extension {
-	const firstMember, firstUserOID = 9010, 16384
+	const firstMember, firstUserOID = 7000, 16384
 	if oid < firstMember || oid >= firstUserOID {
 		return nil
 	}
@@ -179,6 +190,8 @@ func memberInputOutput(t *T) (io InputOutput) {
 			io.Output = o.OID
 		case o.Args[0].OID == t.OID && strings.HasSuffix(o.Name, "send"):
 			io.Send = o.OID
+		case o.Name == t.Name+"_typmod_in":
+			io.ModifierInput = o.OID
 		}
 	}
 	return io

@@ -104,7 +104,6 @@ func init() {
 	defineGeometry()
 	defineCitext()
 	defineTrigrams()
-	defineVectors()
 	defineXML()
 	defineSupportFunctions()
 	registerInputOutput()

@@ -163,7 +163,7 @@ func inputCost(t *T) cost {
 		return cost{perByte: 6, items: countOf(">"), perItem: 128}
 	case Int2VectorOID, OIDVectorOID:
 		return cost{perByte: DatumBytes}
-	case PathOID, PolygonOID, PgSnapshotOID, TxidSnapshotOID, VectorOID, CubeOID:
+	case PathOID, PolygonOID, PgSnapshotOID, TxidSnapshotOID, VectorOID, HalfvecOID, SparsevecOID, CubeOID:
 		return cost{perByte: 3, items: countOf(","), perItem: 64}
 	}
 	switch t.Family {

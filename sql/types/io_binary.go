@@ -52,6 +52,9 @@ func AppendBinary(b []byte, t *T, d Datum) ([]byte, error) {
 	}
 	switch t.Family {
 	case IntFamily:
+		if t.IsProductNumber() {
+			return nil, noBinary(t, "output")
+		}
 		if t.IsEnum() {
 			return appendEnum(b, t, d.I), nil
 		}
@@ -322,8 +325,9 @@ func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
 		return String(shape), err
 	case PgSnapshotOID, TxidSnapshotOID:
 		return parseSnapshotBinary(b)
-	case VectorOID:
-		return parseVectorBinary(b)
+	case VectorOID, HalfvecOID, SparsevecOID:
+		s, err := t.VectorKind().Receive(string(b))
+		return String(s), err
 	case TSVectorOID:
 		v, err := textsearch.ReadVector(string(b))
 		if err != nil {
@@ -343,6 +347,9 @@ func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
 	}
 	switch t.Family {
 	case IntFamily:
+		if t.IsProductNumber() {
+			return DNull, noBinary(t, "input")
+		}
 		if t.IsEnum() {
 			return parseEnum(t, string(b))
 		}

@@ -141,5 +141,8 @@ func textVolatility(t *T) (input, output byte) {
 	if t.IsEnum() {
 		return 's', 's'
 	}
+	if t.IsProductNumber() { // The input depends on WeakProductNumbers.
+		return 's', 'i'
+	}
 	return 'i', 'i'
 }

@@ -101,8 +101,9 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 		return parseMoney(text)
 	case PgSnapshotOID, TxidSnapshotOID:
 		return parseSnapshot(text)
-	case VectorOID:
-		return parseVectorValue(text)
+	case VectorOID, HalfvecOID, SparsevecOID:
+		s, err := t.VectorKind().Parse(text)
+		return String(s), err
 	case HstoreOID, LtreeOID, LqueryOID, LtxtqueryOID, QueryIntOID, CubeOID:
 		return parseMemberType(t, text)
 	case TSVectorOID:
@@ -124,6 +125,8 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 	switch {
 	case t.IsEnum():
 		return parseEnum(t, text)
+	case t.IsProductNumber():
+		return parseProductNumber(ctx, t, text)
 	case t.IsPseudo():
 		if t.Family == TupleFamily {
 			return DNull, pgerror.New(pgerror.FeatureNotSupported,
@@ -198,8 +201,8 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 		return appendShape(b, ctx, t, d.S)
 	case PgSnapshotOID, TxidSnapshotOID:
 		return appendSnapshot(b, d.Snapshot())
-	case VectorOID:
-		return appendVectorValue(b, d.S)
+	case VectorOID, HalfvecOID, SparsevecOID:
+		return t.VectorKind().AppendText(b, d.S, appendVectorElement)
 	case HstoreOID:
 		return hstore.Decode(d.S).AppendText(b)
 	case CubeOID:
@@ -216,6 +219,9 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 	}
 	switch t.Family {
 	case IntFamily:
+		if t.IsProductNumber() {
+			return appendProductNumber(b, t, d)
+		}
 		return appendEnum(b, t, d.I)
 	case ArrayFamily:
 		return appendArray(b, ctx, d.Array())
@@ -236,7 +242,7 @@ func (t *T) keepsText() bool {
 	switch t.OID {
 	case ByteaOID, XMLOID, UUIDOID, CharTypeOID, InetOID, CidrOID, MacaddrOID, Macaddr8OID, TSVectorOID, TSQueryOID,
 		VectorOID, PgSnapshotOID, TxidSnapshotOID, PointOID, LsegOID, PathOID, BoxOID, PolygonOID, LineOID, CircleOID,
-		TidOID, HstoreOID, CubeOID:
+		TidOID, HstoreOID, CubeOID, HalfvecOID, SparsevecOID:
 		return false
 	}
 	return t.Family == BytesFamily || t.Family == UnknownFamily

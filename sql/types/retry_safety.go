@@ -18,6 +18,7 @@ var retrySafe = nameSet(
 	pg_total_relation_size pg_is_in_recovery pg_is_wal_replay_paused pg_last_wal_receive_lsn pg_last_wal_replay_lsn
 	pg_last_xact_replay_timestamp pg_current_wal_lsn pg_current_wal_insert_lsn pg_current_wal_flush_lsn
 	suppress_redundant_updates_trigger tsvector_update_trigger tsvector_update_trigger_column
+	system_rows system_time
 	row_security_check store pg_collation_actual_version pg_database_collation_actual_version
 	pg_ls_archive_statusdir pg_ls_tmpdir pg_ls_waldir pg_restore_attribute_stats`,
 	// These run other functions or queries, which are judged by themselves.
@@ -26,7 +27,7 @@ var retrySafe = nameSet(
 	`lo_creat lo_create lo_from_bytea lo_get lo_put lo_unlink pg_restore_relation_stats`,
 	// These change a part of the session that a retry rewinds.
 	`nextval auto_increment mysql_last_insert_id random normal_rand setseed set_config set_limit pg_notify
-	random_normal array_sample array_shuffle
+	random_normal array_sample array_shuffle isn_weak
 	lo_open lo_close lo_lseek lo_lseek64 lo_tell lo_tell64 lo_truncate lo_truncate64 loread lowrite
 	pg_advisory_lock pg_advisory_lock_shared pg_advisory_xact_lock pg_advisory_xact_lock_shared pg_try_advisory_lock
 	pg_try_advisory_lock_shared pg_try_advisory_xact_lock pg_try_advisory_xact_lock_shared`,

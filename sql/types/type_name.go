@@ -91,14 +91,14 @@ func typmodIn(t *T, m []int32) (int32, error) {
 			return bad("length for type %s cannot exceed %d", t.Name, maxBits)
 		}
 		return m[0], nil
-	case VectorOID:
+	case VectorOID, HalfvecOID, SparsevecOID:
 		switch {
 		case len(m) != 1:
 			return bad("invalid type modifier")
 		case m[0] < 1:
-			return bad("dimensions for type vector must be at least 1")
-		case m[0] > maxDimensions:
-			return bad("dimensions for type vector cannot exceed %d", maxDimensions)
+			return bad("dimensions for type %s must be at least 1", t.Name)
+		case int(m[0]) > t.VectorKind().MaxDimensions():
+			return bad("dimensions for type %s cannot exceed %d", t.Name, t.VectorKind().MaxDimensions())
 		}
 		return m[0], nil
 	case NumericOID:
@@ -157,7 +157,7 @@ func typmodText(oid OID, typmod int32) string {
 	case NumericOID:
 		precision, scale := numericModifiers(typmod)
 		return "(" + strconv.FormatInt(precision, 10) + "," + strconv.FormatInt(scale, 10) + ")"
-	case TimeOID, TimeTZOID, TimestampOID, TimestampTZOID, BitOID, VarbitOID, VectorOID:
+	case TimeOID, TimeTZOID, TimestampOID, TimestampTZOID, BitOID, VarbitOID, VectorOID, HalfvecOID, SparsevecOID:
 		return "(" + strconv.Itoa(int(typmod)) + ")"
 	case IntervalOID:
 		return intervalFieldsText(typmod)
@@ -213,8 +213,8 @@ func typmodCoercion(t *T, explicit bool) func(*Context, Datum) (Datum, error) {
 		return bitCoercion(int(t.Typmod), explicit)
 	case VarbitOID:
 		return varbitCoercion(int(t.Typmod), explicit)
-	case VectorOID:
-		return vectorCoercion(t.Typmod)
+	case VectorOID, HalfvecOID, SparsevecOID:
+		return vectorCoercion(t)
 	case NumericOID:
 		return numericCoercion(t.Typmod)
 	case TimeOID:

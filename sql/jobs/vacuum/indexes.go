@@ -18,10 +18,10 @@ func usesSegments(t *catalog.Table) bool {
 	return slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return access.UsesSegments(&ix) })
 }
 
-// dueMaintenance returns a table, the OIDs of its indexes that need training, and whether it needs a vacuum.
+// dueMaintenance returns a table, its indexes that may need training, and whether it needs a vacuum.
 func (v *Service) dueMaintenance(
 	ctx context.Context, id catalog.ID,
-) (t *catalog.Table, untrained []catalog.ID, vacuum bool, _ error) {
+) (t *catalog.Table, untrained []*catalog.Index, vacuum bool, _ error) {
 	t = v.node.Catalog.Table(id)
 	isVector := func(ix catalog.Index) bool { return access.MethodOf(&ix).IsVector() }
 	if t == nil || !t.AnalyzesAutomatically() || !usesSegments(t) && !slices.ContainsFunc(t.Indexes, isVector) {
@@ -32,8 +32,8 @@ func (v *Service) dueMaintenance(
 		return nil, nil, false, err
 	}
 	for _, ix := range t.PublicIndexes() {
-		if access.NeedsTraining(ix, counters.Live) {
-			untrained = append(untrained, ix.OID)
+		if access.MayBeStale(ix, &counters) {
+			untrained = append(untrained, ix)
 		}
 	}
 	return t, untrained, usesSegments(t) && counters.IsDueForVacuum(), nil
@@ -60,11 +60,33 @@ func (v *Service) maintainIndexes(ctx context.Context, job *jobs.Job) error {
 	if login.Database == "" {
 		return err
 	}
-	for _, index := range untrained {
+	for untrained != nil && err == nil { // Changes during a rebuild cannot schedule another job.
+		err = v.retrain(ctx, login, t, untrained)
+		if err == nil && !vacuum {
+			t, untrained, vacuum, err = v.dueMaintenance(ctx, t.ID)
+		} else {
+			untrained = nil
+		}
+	}
+	if err != nil || !vacuum {
+		return err
+	}
+	return v.node.InSession(ctx, login, func(ctx context.Context, s feature.JobSession) error {
+		return v.vacuumTable(ctx, s, &parser.Vacuum{SkipLocked: true}, &analyze.Request{Table: t}, true)
+	})
+}
+
+// retrain rebuilds those of some vector indexes of a table that no longer suit its rows.
+func (v *Service) retrain(ctx context.Context, login feature.Login, t *catalog.Table, indexes []*catalog.Index) error {
+	before, err := v.node.Catalog.ReadRowCounters(ctx, t.ID)
+	if err != nil {
+		return err
+	}
+	for _, index := range indexes {
 		rebuild := func(
 			ctx context.Context, _ *catalog.Transaction, e *schemachange.Env,
 		) ([]catalog.RowChanges, error) {
-			return nil, e.RebuildIndex(ctx, t, index)
+			return nil, e.RetrainIndex(ctx, t, index)
 		}
 		err := v.node.InSession(ctx, login, func(ctx context.Context, s feature.JobSession) error {
 			return s.ChangeSchema(ctx, rebuild)
@@ -73,12 +95,7 @@ func (v *Service) maintainIndexes(ctx context.Context, job *jobs.Job) error {
 			return err
 		}
 	}
-	if !vacuum {
-		return nil
-	}
-	return v.node.InSession(ctx, login, func(ctx context.Context, s feature.JobSession) error {
-		return v.vacuumTable(ctx, s, &parser.Vacuum{SkipLocked: true}, &analyze.Request{Table: t}, true)
-	})
+	return v.node.Catalog.RecordVectorCheck(ctx, t.ID, before.Unchecked)
 }
 
 // loginFor returns the login of a job on a table. It has no database if the table is temporary or has been dropped.

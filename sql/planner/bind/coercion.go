@@ -329,6 +329,9 @@ func (b *binder) noteLiteral(t *types.T, text string) (varies bool) {
 	if part := cmp.Or(t.Elem, t.Subtype); part != nil {
 		return b.noteLiteral(part, text)
 	}
+	if t.IsProductNumber() {
+		b.dependOnSetting(types.WeakProductNumbers)
+	}
 	for _, f := range t.Fields {
 		varies = b.noteLiteral(f.Type, text) || varies
 	}

@@ -64,7 +64,11 @@ func (p *queryPrinter) sample(s *parser.TableSample) {
 	if s == nil {
 		return
 	}
-	p.text(" TABLESAMPLE " + s.Method[len(s.Method)-1] + " (")
+	method, handler := s.Method[len(s.Method)-1], samplingHandler(s)
+	if handler != nil {
+		method = p.functionName(&types.Bound{Overload: handler})
+	}
+	p.text(" TABLESAMPLE " + method + " (")
 	p.expression(p.trace.scalars[s.Arguments[0]], false)
 	if s.Seed != nil {
 		p.text(") REPEATABLE (")

@@ -14,24 +14,24 @@ import (
 // choose individual rows, either at random or, with REPEATABLE, by a hash of the seed and the primary key.
 func (b *binder) sample(s *scope, e *parser.TableReference, node plan.Node, r *relation) (plan.Node, error) {
 	method := strings.TrimPrefix(strings.Join(e.Sample.Method, "."), "pg_catalog.")
+	limited := b.isLimitedSample(e.Sample)
 	switch {
 	case r.table == nil:
 		return nil, b.fail(e.Position, pgerror.FeatureNotSupported,
 			"TABLESAMPLE clause can only be applied to tables and materialized views")
-	case method != "bernoulli" && method != "system":
+	case method != "bernoulli" && method != "system" && !limited:
 		return nil, b.fail(e.Sample.Position, pgerror.UndefinedObject, "tablesample method %s does not exist", method)
 	case len(e.Sample.Arguments) != 1:
 		return nil, b.fail(e.Sample.Position, pgerror.InvalidTablesampleArgument,
 			"tablesample method %s requires 1 argument, not %d", method, len(e.Sample.Arguments))
+	case limited:
+		return b.limitedSample(s, e.Sample, node)
 	}
 	percent, err := b.sampleArgument(s, e.Sample.Arguments[0], types.Float4, "TABLESAMPLE")
 	if err != nil {
 		return nil, err
 	}
-	random := plan.InternalCall("random", 'v', types.Float8, nil,
-		func(*types.Context, []types.Datum) (types.Datum, error) {
-			return types.Float(rand.Float64()), nil
-		})
+	random := randomFraction()
 	if e.Sample.Seed != nil {
 		seed, err := b.sampleArgument(s, e.Sample.Seed, types.Float8, "REPEATABLE")
 		if err != nil {
@@ -72,6 +72,12 @@ func percentToFraction(_ *types.Context, percent []types.Datum) (types.Datum, er
 		return types.Float(p / 100), nil
 	}
 	return types.DNull, pgerror.New(pgerror.InvalidTablesampleArgument, "sample percentage must be between 0 and 100")
+}
+
+// randomFraction returns a random number in [0, 1).
+func randomFraction() *plan.Call {
+	return plan.InternalCall("random", 'v', types.Float8, nil,
+		func(*types.Context, []types.Datum) (types.Datum, error) { return types.Float(rand.Float64()), nil })
 }
 
 // repeatableRandom returns a pseudorandom number in [0, 1) that depends only on a seed and the key columns.

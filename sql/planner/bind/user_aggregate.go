@@ -44,7 +44,7 @@ func (b *binder) supportFunction(oid types.OID, args []*types.T, role string) (*
 // linkInternal makes a call of a function in the language "internal" or "c" run the built-in function that it stands
 // for.
 func linkInternal(f *catalog.Function, bound *types.Bound) error {
-	if !f.Language.IsLinked() || f.ManagesLargeObjects() {
+	if !f.Language.IsLinked() || f.IsLinkedTrigger() {
 		return nil
 	}
 	builtIn, err := types.InternalFunction(f.Library, f.Body, bound.Args, bound.Return, f.ReturnsSet)

@@ -296,17 +296,21 @@ func (o *optimizer) nearestBelow(n plan.Node, id plan.ColumnID, limit *plan.Limi
 	if v, renamed := distance.(*plan.Variable); renamed {
 		return withInput(n, o.nearestBelow(project.Input, v.ID, limit))
 	}
-	scan, ok := project.Input.(*plan.Scan)
-	if !ok || !hasInvertedIndex(scan.Table) || scan.Index != &scan.Table.Primary || scan.Spans != nil ||
+	return withInput(n, o.nearestRows(project.Input, distance, limit))
+}
+
+// nearestScan is nearestRows for a scan of one table.
+func (o *optimizer) nearestScan(scan *plan.Scan, distance plan.Scalar, limit *plan.Limit) plan.Node {
+	if !hasInvertedIndex(scan.Table) || scan.Index != &scan.Table.Primary || scan.Spans != nil ||
 		plan.IsVolatile(limit.Count) || limit.Offset != nil && plan.IsVolatile(limit.Offset) {
-		return n
+		return scan
 	}
 	// The search reads about as many rows as it takes to find enough that pass the filter.
 	tableRows := o.tableRows(scan.Table)
 	wanted := math.Min(limitOf(limit), scan.Rows)
 	cost := o.penalty(plan.IndexScans) + 10*startCost + 2*wanted*tableRows/math.Max(scan.Rows, 1)*lookupCost
 	if cost >= scan.Cost {
-		return n
+		return scan
 	}
 	own := plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)
 	for _, k := range o.invertedKeys(scan, scan.Filter) {
@@ -315,8 +319,8 @@ func (o *optimizer) nearestBelow(n plan.Node, id plan.ColumnID, limit *plan.Limi
 			s := *scan
 			s.Search, s.Reverse = nil, false
 			s.Nearest = &plan.Nearest{IndexCondition: c, Distance: distance, Count: limit.Count, Offset: limit.Offset}
-			return withInput(n, costed(&s, wanted, cost/2, cost))
+			return costed(&s, wanted, cost/2, cost)
 		}
 	}
-	return n
+	return scan
 }

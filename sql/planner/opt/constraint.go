@@ -202,7 +202,7 @@ func (o *optimizer) convertToKeyType(value plan.Scalar, t *types.T) (plan.Scalar
 	switch {
 	case from.OID == t.OID:
 		return value, true
-	case plan.IsText(from) && plan.IsText(t):
+	case plan.IsText(from) && plan.IsText(t), from.IsProductNumber() && t.IsProductNumber():
 		return o.relabel(value, plain), true
 	case t.OID == types.OIDTypeOID && from.Family == types.IntFamily && isRegType(from), isRegType(t) &&
 		from.OID == types.OIDTypeOID:

@@ -258,6 +258,9 @@ func (o *optimizer) planMember(n *plan.Append, t *catalog.Table) plan.Node {
 		node = project
 	}
 	best := o.best(o.groupOf(o.push(node, n.Filter)), required{order: n.Order, fraction: n.Fraction})
+	if n.Nearest != nil {
+		return o.nearestRows(best, n.Nearest.Distance, &plan.Limit{Count: n.Nearest.Count, Offset: n.Nearest.Offset})
+	}
 	if n.Limit > 0 {
 		return limitScan(best, n.Limit)
 	}

@@ -35,6 +35,8 @@ type Append struct {
 	// Fraction is the part of the rows that the consumer is expected to read. Limit is as in Scan.
 	Fraction float64
 	Limit    int64
+	// Nearest, if set, lets each member omit all but its nearest rows.
+	Nearest *NearestRows
 	// Members are planned in advance only for EXPLAIN. They are those that remain after pruning by constants, and have
 	// the IDs in MemberIDs.
 	Members   []Node
@@ -59,9 +61,15 @@ func (n *Append) mapped(m *mapper) Node {
 	c := *n
 	// The members are finished plans that evaluate the same conditions, so only the conditions are visited.
 	c.Filter = m.list(n.Filter)
+	c.Nearest = mapPointer(m, n.Nearest, func(r NearestRows) NearestRows {
+		return NearestRows{m.scalar(r.Distance), m.scalar(r.Count), m.scalar(r.Offset)}
+	})
 	c.Pruning, c.Members, c.MemberIDs = nil, nil, nil
 	return ifChanged(m, n, &c)
 }
+
+// NearestRows has the fields of a Nearest that do not depend on an index.
+type NearestRows struct{ Distance, Count, Offset Scalar }
 
 // KeySet is a set of partition keys.
 type KeySet struct {

@@ -48,6 +48,8 @@ type Limit struct {
 	Count, Offset Scalar
 	WithTies      bool
 	Keys          []OrderKey
+	// Milliseconds, a volatile float8, ends the rows after that time. If it is set, there is no Count or Offset.
+	Milliseconds Scalar
 	// Barrier marks a security barrier, which has neither Count nor Offset.
 	Barrier bool
 	// InFrom is true for the barrier of a view that the statement reads, as opposed to one that it changes.
@@ -75,6 +77,7 @@ func (n *Limit) mapped(m *mapper) Node {
 	c.Input = m.input(n.Input)
 	c.Count = m.scalar(n.Count)
 	c.Offset = m.scalar(n.Offset)
+	c.Milliseconds = m.scalar(n.Milliseconds)
 	return ifChanged(m, n, &c)
 }
 

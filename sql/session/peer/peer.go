@@ -33,6 +33,8 @@ type Request struct {
 	Transaction string `json:"transaction,omitempty"`
 	// Locks asks for up to this many locked keys of the node's ranges.
 	Locks int `json:"locks,omitempty"`
+	// LocksIn asks for the first of the granted locks in a span.
+	LocksIn *kvpb.Span `json:"locksIn,omitempty"`
 	// Schema asks the node to refresh its catalog cache now, because a schema change is waiting for it.
 	Schema bool `json:"schema,omitempty"`
 	// Jobs asks the node to look for jobs now, so that it learns of a new one that it may have to take over.
@@ -79,6 +81,7 @@ type Answer struct {
 
 	Sessions   []catalog.Activity               `json:"sessions,omitempty"`
 	Locks      []LockedKey                      `json:"locks,omitempty"`
+	Granted    *GrantedLocks                    `json:"granted,omitempty"`
 	Snapshot   *ExportedSnapshot                `json:"snapshot,omitempty"`
 	Progress   *notify.Progress                 `json:"progress,omitempty"`
 	QueueUsage float64                          `json:"queueUsage,omitempty"`
@@ -202,4 +205,20 @@ func (c *Cluster) AskOthers(ctx context.Context, r *Request) (answers []*Answer,
 	asked.Wait()
 	slices.Sort(silent)
 	return answers, silent
+}
+
+// GrantedLocks lists all locks that a node knows from the start of a span up to End, unless Error is set. It can have
+// duplicates, and the locks of transactions that have ended.
+type GrantedLocks struct {
+	Locks []GrantedLock `json:"locks,omitempty"`
+	End   []byte        `json:"end,omitempty"`
+	Error string        `json:"error,omitempty"`
+}
+
+// GrantedLock is the lock of one transaction on one key. Changes is set if the transaction changes the key.
+type GrantedLock struct {
+	Key         []byte            `json:"key"`
+	Transaction string            `json:"transaction"`
+	Strength    kvpb.LockStrength `json:"strength"`
+	Changes     bool              `json:"changes,omitempty"`
 }

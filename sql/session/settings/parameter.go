@@ -161,6 +161,7 @@ func init() {
 		p.Category, p.Context, p.Hidden = "Resource Usage", "superuser", true
 		sorted = append(sorted, p)
 	}
+	sorted = append(sorted, extensionParameters()...)
 	for _, threshold := range [][3]string{
 		{"similarity", "0.3", "%"}, {"word_similarity", "0.6", "<%"}, {"strict_word_similarity", "0.5", "<<%"},
 	} {

@@ -13,6 +13,7 @@ import (
 var readWhenUsed = []string{
 	AllowPrepare, AllowRanges, "check_function_bodies", "default_statistics_target", "default_text_search_config",
 	"createrole_self_grant", "escape_string_warning", "event_triggers", "pg_trgm.*",
+	"hnsw.ef_search", "ivfflat.probes", "isn.weak",
 	"plpgsql.*", "role", "row_security", "seed", "session_authorization", "transaction_*", "xmlbinary", "xmloption",
 }
 

@@ -8,6 +8,13 @@ SELECT c.oid, amname, opcname, opcfamily, typname, opcdefault, opckeytype, '-',
     (SELECT opfname FROM pg_opfamily WHERE oid = opcfamily)
 FROM pg_opclass c JOIN pg_am a ON a.oid = opcmethod JOIN pg_type t ON t.oid = opcintype
 WHERE c.oid < 16384 ORDER BY c.oid;
+-- The classes of isn, and those of pgvector for other types than vector, are numbered from 8801.
+SELECT 8800 + row_number() OVER w, amname, opcname, 8800 + row_number() OVER w, typname, opcdefault, 0, extname, opcname
+FROM pg_opclass c JOIN pg_am a ON a.oid = opcmethod JOIN pg_type t ON t.oid = opcintype
+    JOIN pg_depend d ON d.classid = 'pg_opclass'::regclass AND d.objid = c.oid AND d.deptype = 'e'
+    JOIN pg_extension e ON e.oid = d.refobjid
+WHERE extname IN ('isn', 'vector') AND typname <> 'vector'
+WINDOW w AS (ORDER BY extname, amname, opcname) ORDER BY 1;
 SELECT 11000 + row_number() OVER w, method, name, 11000 + row_number() OVER w, input, is_default, stored, extension,
     name
 FROM (

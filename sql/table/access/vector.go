@@ -1,62 +1,31 @@
 package access
 
 import (
-	"cmp"
 	"encoding/binary"
 	"math"
-	"slices"
-	"strconv"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/extension/pgvector"
 )
 
 // A vector index divides the vectors into partitions around centroids, which k-means has chosen from a sample of the
-// table (vector_training.go). The term of a vector is the number of its nearest centroid. The value of its entry is its
-// difference from that centroid, quantized to one byte per dimension, so a search ranks the vectors of a partition by
-// reading one span. An index that has no centroids yet has no entries.
+// table (vector_training.go). The term of a vector is the number of its nearest centroid, unless it is an outlier. An
+// index that has no centroids yet has no entries. The value of an entry lets a search rank it without reading its row:
+//
+//	vector, halfvec   the error of quantization as a float32, and the quantized difference from the centroid
+//	sparsevec, bit    the whole value
 //
 // All nodes must compute the same entry for a row. The code that does so therefore converts each product explicitly,
 // which keeps the compiler from fusing it with an addition on some processors.
 
-// MaxIndexedDimensions is the largest dimension of an indexed vector, as in pgvector.
-const MaxIndexedDimensions = 2000
+// outliers is the number of the partition for the vectors that lie beyond the radius of their nearest centroid. The
+// centroids say little about where such a vector's neighbors are, so every search reads it. Its centroid is the mean.
+const outliers = -1
 
-// metric is the distance that an operator class orders by.
-type metric struct {
-	operator string
-	// normalized is set if only the direction of a vector matters. It is then scaled to length 1, after which the
-	// Euclidean distance gives the same order.
-	normalized bool
-}
-
-var metrics = map[string]metric{
-	"vector_l2_ops": {operator: "<->"}, "vector_cosine_ops": {operator: "<=>", normalized: true},
-	"vector_ip_ops": {operator: "<#>"}, "vector_l1_ops": {operator: "<+>"},
-}
-
-func metricOf(c *Class) metric { return metrics[c.Name] }
-
-// point returns the coordinates under which a vector is indexed. It returns nil for a vector that has no direction.
-func (m metric) point(v types.Datum) []float32 {
-	p := v.Vector()
-	if !m.normalized {
-		return p
-	}
-	sum := 0.0
-	for _, c := range p {
-		sum += float64(float64(c) * float64(c))
-	}
-	if sum == 0 {
-		return nil
-	}
-	length := math.Sqrt(sum)
-	for i := range p {
-		p[i] = float32(float64(p[i]) / length)
-	}
-	return p
-}
+// rounding is an allowance for the relative error of a sum in single precision.
+const rounding = 4e-6
 
 // quantized is a vector in compact form: a scale as a float32, followed by one signed byte per dimension.
 type quantized []byte
@@ -89,6 +58,13 @@ func (q quantized) scale() float32 { return math.Float32frombits(binary.BigEndia
 
 func (q quantized) digits() []byte { return q[4:] }
 
+func (q quantized) subtractFrom(p []float32) {
+	scale := q.scale()
+	for d, digit := range q.digits() {
+		p[d] -= float32(scale * signed[digit])
+	}
+}
+
 // vectorIndex assigns vectors to the partitions of one index.
 type vectorIndex struct {
 	metric
@@ -113,10 +89,12 @@ func (x *vectorIndex) offset(i int) quantized {
 
 // residual returns the difference between p and centroid i.
 func (x *vectorIndex) residual(p []float32, i int) []float32 {
-	offset, r := x.offset(i), make([]float32, len(p))
-	scale := offset.scale()
-	for d, digit := range offset.digits() {
-		r[d] = float32(p[d]-x.centroids.Mean[d]) - float32(scale*float32(int8(digit)))
+	r := make([]float32, len(p))
+	for d := range r {
+		r[d] = p[d] - x.centroids.Mean[d]
+	}
+	if i != outliers {
+		x.offset(i).subtractFrom(r)
 	}
 	return r
 }
@@ -161,117 +139,76 @@ func (x *vectorIndex) squaredDistances(p []float32, visit func(i int, distance f
 	x.products(centered, func(i int, product float64) { visit(i, square+x.squares[i]-float64(2*product)) })
 }
 
-func (x *vectorIndex) nearestCentroid(p []float32) (nearest int) {
-	least := math.Inf(1)
+// nearestCentroid also returns the squared distance.
+func (x *vectorIndex) nearestCentroid(p []float32) (nearest int, least float64) {
+	least = math.Inf(1)
 	x.squaredDistances(p, func(i int, distance float64) {
 		if distance < least {
 			nearest, least = i, distance
 		}
 	})
-	return nearest
+	return nearest, least
+}
+
+func (x *vectorIndex) partitionOf(p []float32) int {
+	i, distance := x.nearestCentroid(p)
+	if distance > x.centroids.SquaredRadii[i] {
+		return outliers
+	}
+	return i
 }
 
 func partitionTerm(i int) string { return string([]byte{byte(i>>8) + 1, byte(i)}) }
 
+// indexedPoint is like point, but returns nil for any value that has no entry.
+func (x *vectorIndex) indexedPoint(v types.Datum) []float32 {
+	if v.Null || x.centroids == nil || x.dimensionsOf(v) != x.centroids.Dimensions {
+		return nil
+	}
+	return x.point(v)
+}
+
 // vectorEntry visits the entry of the row x.row in a vector index, if it has one.
 func (x *Index) vectorEntry(row []types.Datum, visit func(key, value []byte) error) error {
 	v := x.valueOf(0, row)
-	if v.Null || x.vector.centroids == nil {
+	if !v.Null && x.vector.isSparse() && pgvector.Sparse.Elements(v.S) > maxIndexedElements {
+		return pgerror.Newf(pgerror.ProgramLimitExceeded,
+			"sparsevec cannot have more than %d non-zero elements for hnsw index", maxIndexedElements)
+	}
+	p := x.vector.indexedPoint(v)
+	if p == nil {
 		return nil
 	}
-	p := x.vector.point(v)
-	if len(p) != x.vector.dimensions() {
-		return nil
+	partition := x.vector.partitionOf(p)
+	switch {
+	case x.vector.isBinary():
+		x.value = pgvector.AppendBits(x.value[:0], v.S)
+	case x.vector.isSparse():
+		x.value = append(x.value[:0], v.S...)
+	default:
+		x.value = x.vector.denseValue(x.value, p, partition)
 	}
-	partition := x.vector.nearestCentroid(p)
 	x.key = x.appendList(x.key[:0], 0)
-	x.value = appendQuantized(x.value[:0], x.vector.residual(p, partition))
 	return visit(x.entryKey(len(x.key), []byte(partitionTerm(partition))), x.value)
 }
 
-// Partition is a partition of a vector index, as seen from the vector that is searched for.
-type Partition struct {
-	// Span holds the partition's entries.
-	Span
-	index    *vectorIndex
-	number   int
-	distance float64
-	target   []float32
-	residual []float32 // the difference between target and the centroid, once Distance has been called
+// denseValue returns the value of the entry for p in a partition. It overwrites buffer.
+func (x *vectorIndex) denseValue(buffer []byte, p []float32, partition int) []byte {
+	r := x.residual(p, partition)
+	value := appendQuantized(append(buffer[:0], 0, 0, 0, 0), r)
+	quantized(value[4:]).subtractFrom(r)
+	deviation := x.length(r) + float64(rounding*(x.length(p)+x.length(x.centroids.Mean)))
+	binary.BigEndian.PutUint32(value, math.Float32bits(float32(deviation)))
+	return value
 }
 
-// Partitions returns the partitions of a vector index, with the most promising for a search for v first, and the number
-// of them that the search should read at least. It returns none if the index cannot help.
-func (x *Index) Partitions(ctx *types.Context, v types.Datum) (partitions []Partition, probes int, err error) {
-	if x.err != nil || v.Null || x.vector.centroids == nil {
-		return nil, 0, x.err
+// length returns the norm that bounds how much a change by p can alter a distance.
+func (x *vectorIndex) length(p []float32) (sum float64) {
+	if x.measure != pgvector.Taxicab {
+		return pgvector.Dense(p).Norm()
 	}
-	p := x.vector.point(v)
-	if len(p) != x.vector.dimensions() {
-		return nil, 0, nil
+	for _, c := range p {
+		sum += math.Abs(float64(c))
 	}
-	list := string(x.appendList(nil, 0))
-	partitions = make([]Partition, x.vector.partitions())
-	rank := func(i int, distance float64) {
-		partitions[i] = Partition{
-			Span: Span{start: partitionTerm(i), list: list}, index: x.vector, number: i, distance: distance, target: p,
-		}
-	}
-	if x.vector.operator == "<#>" {
-		x.vector.products(p, func(i int, product float64) { rank(i, -product) })
-	} else {
-		x.vector.squaredDistances(p, rank)
-	}
-	slices.SortFunc(partitions, func(a, b Partition) int { return cmp.Compare(a.distance, b.distance) })
-	return partitions, x.vector.probes(ctx, partitions), nil
-}
-
-// probes returns the number of partitions that a search reads at first. As in SPANN (Chen et al., 2021), that includes
-// the partitions that are almost as near as the nearest one, because a cluster of vectors may have been split among
-// them. pgvector's settings can raise the number.
-func (x *vectorIndex) probes(ctx *types.Context, sorted []Partition) int {
-	const almost = 1.3 // a ratio of squared distances
-	least := int(math.Sqrt(float64(len(sorted)))/2) + 1
-	n := least
-	for n < min(4*least, len(sorted)) && (x.operator == "<#>" || sorted[n].distance <= almost*sorted[0].distance) {
-		n++
-	}
-	setting := func(name string) int {
-		text, _ := ctx.Setting(name)
-		value, _ := strconv.ParseInt(text, 10, 32) // A setting that is absent or malformed has no effect.
-		return int(value)
-	}
-	const defaultSearchList = 40
-	return min(max(n, n*setting("hnsw.ef_search")/defaultSearchList, setting("ivfflat.probes")), len(sorted))
-}
-
-// Distance estimates how far the vector in the value of one of the partition's entries is from the vector that is
-// searched for. The result is only good for comparing with others of the same search.
-func (p *Partition) Distance(value []byte) (float32, error) {
-	if len(value) != 4+len(p.target) {
-		return 0, pgerror.New(pgerror.DataCorrupted, "an entry of a vector index has the wrong size")
-	}
-	scale, digits := quantized(value).scale(), quantized(value).digits()
-	if p.residual == nil {
-		p.residual = p.index.residual(p.target, p.number)
-	}
-	var sum float32
-	switch residual := p.residual[:len(digits)]; p.index.operator {
-	case "<#>":
-		for d, digit := range digits {
-			sum += p.target[d] * float32(int8(digit))
-		}
-		return float32(p.distance) - scale*sum, nil
-	case "<+>":
-		for d, digit := range digits {
-			difference := residual[d] - scale*float32(int8(digit))
-			sum += max(difference, -difference)
-		}
-	default:
-		for d, digit := range digits {
-			difference := residual[d] - scale*float32(int8(digit))
-			sum += difference * difference
-		}
-	}
-	return sum, nil
+	return sum
 }

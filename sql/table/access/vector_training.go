@@ -22,10 +22,10 @@ const (
 	kMeansRounds      = 5
 )
 
-// NeedsTraining reports whether ix is a vector index that should be rebuilt because its table has grown to the given
-// number of rows.
-func NeedsTraining(ix *catalog.Index, rows int64) bool {
-	return MethodOf(ix).IsVector() && rows >= max(minTrainingRows, retrainingGrowth*ix.TrainedRows)
+// MayBeStale reports whether ix is a vector index whose table has changed enough since it was last checked with
+// Trainer.IsStale.
+func MayBeStale(ix *catalog.Index, counters *catalog.RowCounters) bool {
+	return MethodOf(ix).IsVector() && counters.Live >= minTrainingRows && counters.Unchecked > counters.Live/10
 }
 
 // Trainer chooses the centroids of a vector index from a uniform sample of the table's rows.
@@ -34,6 +34,8 @@ type Trainer struct {
 	random  *rand.Rand
 	sample  [][]float32
 	vectors int // the number of vectors that were offered for the sample
+	// dimensions is that of the values, which can exceed that of their points.
+	dimensions int
 }
 
 // NewTrainer returns a Trainer for a vector index. Its results depend only on the rows and their order.
@@ -49,10 +51,12 @@ func (t *Trainer) Add(ctx *types.Context, row []types.Datum) error {
 		return nil
 	}
 	p := t.index.vector.point(v)
-	if p == nil || len(t.sample) > 0 && len(p) != len(t.sample[0]) {
+	const longest = 1e17 // Beyond it, distances could overflow.
+	if p == nil || largestMagnitude(p) > longest || len(t.sample) > 0 && len(p) != len(t.sample[0]) {
 		return nil
 	}
 	t.vectors++
+	t.dimensions = t.index.vector.dimensionsOf(v)
 	if bytes := len(t.sample) * (4*len(p) + 24); bytes < maxSampleBytes {
 		t.sample = append(t.sample, p)
 		return ctx.Reserve(int64(bytes))
@@ -63,18 +67,14 @@ func (t *Trainer) Add(ctx *types.Context, row []types.Datum) error {
 	return nil
 }
 
-// Centroids runs k-means on the sample. It returns nil if there are too few vectors, or if they are so long that their
-// distances overflow.
+// Centroids runs k-means on the sample. It returns nil if there are too few vectors.
 func (t *Trainer) Centroids(ctx *types.Context) (*catalog.Centroids, error) {
 	if t.vectors < minTrainingRows {
 		return nil, nil
 	}
 	k := min(int(math.Sqrt(float64(t.vectors))), maxCentroidBytes/(4+len(t.sample[0])))
-	t.random.Shuffle(len(t.sample), func(i, j int) { t.sample[i], t.sample[j] = t.sample[j], t.sample[i] })
+	t.shuffle()
 	sample := t.sample[:min(len(t.sample), k*samplePerCentroid)]
-	if slices.ContainsFunc(sample, func(p []float32) bool { return largestMagnitude(p) > 1e17 }) {
-		return nil, nil
-	}
 	centers, err := t.seeds(ctx, sample, k)
 	if err != nil {
 		return nil, err
@@ -87,7 +87,7 @@ func (t *Trainer) Centroids(ctx *types.Context) (*catalog.Centroids, error) {
 			if err := ctx.Interrupted(); err != nil {
 				return nil, err
 			}
-			i := x.nearestCentroid(p)
+			i, _ := x.nearestCentroid(p)
 			members[i] = append(members[i], p)
 		}
 		centers = centers[:0]
@@ -97,7 +97,73 @@ func (t *Trainer) Centroids(ctx *types.Context) (*catalog.Centroids, error) {
 			}
 		}
 	}
-	return encodeCentroids(mean, centers), nil
+	c := encodeCentroids(mean, centers)
+	c.Dimensions, c.Vectors = t.dimensions, t.vectors
+	c.SquaredRadii, err = squaredRadii(ctx, c, t.sample[:min(len(t.sample), 2*len(sample))])
+	if err == nil {
+		c.Share, err = t.searchedShare(ctx, c)
+	}
+	return c, err
+}
+
+func (t *Trainer) shuffle() {
+	t.random.Shuffle(len(t.sample), func(i, j int) { t.sample[i], t.sample[j] = t.sample[j], t.sample[i] })
+}
+
+// squaredRadii returns, for each centroid, a squared distance that its members in a sample stay well within. It is at
+// least the median of all, because a few members would underestimate it.
+func squaredRadii(ctx *types.Context, c *catalog.Centroids, sample [][]float32) ([]float64, error) {
+	const margin = 1.2
+	x := &vectorIndex{centroids: c}
+	radii := make([]float64, x.partitions())
+	for _, p := range sample {
+		if err := ctx.Interrupted(); err != nil {
+			return nil, err
+		}
+		i, distance := x.nearestCentroid(p)
+		radii[i] = max(radii[i], margin*distance)
+	}
+	median := slices.Sorted(slices.Values(radii))[len(radii)/2]
+	for i := range radii {
+		radii[i] = max(radii[i], median)
+	}
+	return radii, nil
+}
+
+// searchedShare estimates the fraction of the vectors that are outliers or in the same partition as a random one, which
+// is the least that a search reads. It uses the end of the shuffled sample, which has had the least part in training.
+func (t *Trainer) searchedShare(ctx *types.Context, c *catalog.Centroids) (share float64, _ error) {
+	x, sample := &vectorIndex{centroids: c}, t.sample[max(0, len(t.sample)-2*minTrainingRows):]
+	sizes, n := make([]float64, x.partitions()), float64(len(sample))
+	for _, p := range sample {
+		if err := ctx.Interrupted(); err != nil {
+			return 0, err
+		}
+		switch i := x.partitionOf(p); i {
+		case outliers:
+			share += 1 / n
+		default:
+			share += 2 * sizes[i] / (n * n)
+			sizes[i]++
+		}
+	}
+	return share, nil
+}
+
+// IsStale reports whether the index should be rebuilt, because its centroids are too few for the rows that have been
+// added, or divide them much worse than the rows from which they were chosen.
+func (t *Trainer) IsStale(ctx *types.Context) (bool, error) {
+	const worse, noise = 2, 0.01
+	c := t.index.Index.Centroids
+	switch {
+	case t.vectors < minTrainingRows:
+		return false, nil
+	case c == nil || t.vectors >= retrainingGrowth*c.Vectors || t.dimensions != c.Dimensions:
+		return true, nil
+	}
+	t.shuffle()
+	share, err := t.searchedShare(ctx, c)
+	return share > worse*c.Share+noise, err
 }
 
 // seeds chooses up to k initial centroids by k-means++ (Arthur and Vassilvitskii, 2007): each is a vector of the

@@ -10,8 +10,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// extensions.sql generates the declarations of the members of most extensions. The functions of citext, pg_trgm,
-// vector and uuid-ossp are declared with those of pg_catalog.
+// extensions.sql generates the declarations of the members of most extensions. The functions of citext, pg_trgm
+// and uuid-ossp are declared with those of pg_catalog.
 
 //go:embed extension_functions.tsv
 var memberFunctionData string
@@ -19,26 +19,26 @@ var memberFunctionData string
 //go:embed extension_operators.tsv
 var memberOperatorData string
 
+//go:embed extension_casts.tsv
+var memberCastData string
+
 // defineMembers returns the implementations of the functions in extension_functions.tsv.
 func defineMembers() definitions {
 	d := definitions{}
 	for _, group := range []func(definitions){
 		defineCrypto, defineHstore, defineLtree, defineIntarray, defineCube, defineDistances, definePGP,
-		defineFuzzyMatching, defineTableFunctions, defineUnaccent,
+		defineFuzzyMatching, defineTableFunctions, defineUnaccent, defineVectors, defineProductNumbers,
 	} {
 		group(d)
 	}
 	for _, f := range parseDeclarations(memberFunctionData) {
 		if slices.Contains(f.args, "cstring") || slices.Contains(f.args, "internal") || f.ret == "cstring" ||
-			strings.HasSuffix(f.name, "send") {
+			strings.HasSuffix(f.name, "send") || strings.HasSuffix(f.name, "typmod_in") {
 			d.bind(f.signature(), types.InputOutputFunction(f.name))
 		}
 	}
 	return d
 }
-
-// memberCasts are the signatures of the functions that are also explicit casts.
-var memberCasts = []string{"hstore(_text)", "hstore_to_json(hstore)", "hstore_to_jsonb(hstore)"}
 
 // registerMembers registers the functions, casts and operators of extensions.
 func registerMembers() {
@@ -46,14 +46,19 @@ func registerMembers() {
 	for _, f := range parseDeclarations(memberFunctionData) {
 		if o := implementations[f.signature()]; o != nil {
 			f.complete(o)
-			if types.Register(*o); slices.Contains(memberCasts, f.signature()) {
-				types.RegisterCast(o.OID, types.ExplicitCast)
-			}
+			types.Register(*o)
 		}
 	}
 	oid := func(text string) types.OID {
 		n, _ := strconv.ParseUint(text, 10, 32)
 		return types.OID(n)
+	}
+	contexts := map[string]types.CastContext{
+		"i": types.ImplicitCast, "a": types.AssignmentCast, "e": types.ExplicitCast,
+	}
+	for line := range strings.Lines(memberCastData) {
+		c := strings.Fields(line)
+		types.RegisterCast(oid(c[0]), contexts[c[1]])
 	}
 	for line := range strings.Lines(memberOperatorData) {
 		c := strings.Fields(line)

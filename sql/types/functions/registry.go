@@ -71,7 +71,7 @@ func define() definitions {
 		defineJSONBuilding, defineJSON, defineJSONRecords, defineArrays, defineSets, defineSequences, defineSession,
 		defineCatalog, definePrivileges, defineEnums, defineAggregates, defineStatistics, defineOrderedSets,
 		defineHypotheticalSets, defineWindows, defineBitStrings, defineNetworks, defineMoney, defineRanges,
-		defineJSONPaths, defineTextSearch, defineGeometry, defineVectors, defineCitext, defineUUIDs, defineXML,
+		defineJSONPaths, defineTextSearch, defineGeometry, defineCitext, defineUUIDs, defineXML,
 		defineHashes, defineTypeLimits, defineLargeObjects, defineLargeObjectValues, defineMonitoring,
 		defineConstants, defineArrayOrder, defineInputValidity,
 	} {

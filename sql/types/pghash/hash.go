@@ -30,7 +30,8 @@ func Check(t *types.T) (unhashable *types.T, err error) {
 	case t.Family == types.RangeFamily:
 		return Check(t.Subtype)
 	case !t.HasEquality() && t.Elem == nil && t.Fields == nil, t.Category == 'V',
-		slices.Contains([]string{"money", "tsvector", "tsquery", "ltree", "cube", "vector"}, t.Name) && t.Schema == "":
+		slices.Contains([]string{"money", "tsvector", "tsquery", "ltree", "cube"}, t.Name) && t.Schema == "",
+		t.OID == types.VectorOID, t.OID == types.HalfvecOID, t.OID == types.SparsevecOID:
 		return t, nil
 	case t.Family == types.ArrayFamily:
 		return Check(t.Elem)

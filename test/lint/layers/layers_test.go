@@ -55,6 +55,9 @@ var allowed = map[string][]string{
 	"sql/feature/freespace": {
 		"sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/pgerror", "sql/schemachange", "sql/types",
 	},
+	"sql/feature/inspect": {
+		"sql/catalog", "sql/feature", "sql/pgerror", "sql/session/peer", "sql/table/rowenc", "sql/types", "txn",
+	},
 	"sql/feature/subscriptions": {
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/parser", "sql/session/copyio", "sql/session/peer",
 		"sql/stream/subscription", "sql/types", "txn",

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"sync/atomic"
 
 	"github.com/jackc/pgx/v5"
@@ -27,13 +28,15 @@ func (*Indexes) Name() string { return "index methods and exclusion constraints"
 // SplitKeys implements Workload.
 func (*Indexes) SplitKeys() [][]byte { return nil }
 
-// indexedSearches pairs each index with a condition that can use it. In both, n is a number below searchedValues.
+// indexedSearches pairs each index with a condition or a distance that can use it. In both, n is a number below
+// searchedValues.
 var indexedSearches = [][2]string{
 	{"gin (doc)", "doc @> jsonb_build_object('n', %d)"},
 	{"gin (tags) WHERE n > 0", "tags && ARRAY[%d] AND n > 0"},
 	{"gin (label gin_trgm_ops)", "label LIKE '%%item%d%%'"},
 	{"gin (to_tsvector('simple', label))", "to_tsvector('simple', label) @@ to_tsquery('simple', 'item%d:*')"},
 	{"gist (spot)", "spot <@ box(point(%d, 0), point(%[1]d + 2, 9))"},
+	{"hnsw (embedding halfvec_l2_ops)", "embedding <-> '[%d,3]'"},
 	{"spgist (during)", "during @> %d"},
 	{"hash (label)", "label = 'item%d'"},
 	{"brin (n)", "n BETWEEN %d AND %[1]d + 1"},
@@ -47,11 +50,14 @@ const searchedValues = 30
 func (*Indexes) Setup(ctx context.Context, e *Env) error {
 	statements := []string{
 		"CREATE EXTENSION IF NOT EXISTS pg_trgm", "CREATE EXTENSION IF NOT EXISTS btree_gist",
+		"CREATE EXTENSION IF NOT EXISTS vector",
 		`CREATE TABLE searched (id int PRIMARY KEY WITH (shards = 2), room int, n int,
 			doc jsonb GENERATED ALWAYS AS (('{"n":' || n::text || '}')::jsonb) STORED,
 			tags int[] GENERATED ALWAYS AS (ARRAY[n, n / 2]) STORED,
 			label text GENERATED ALWAYS AS ('item' || n::text) STORED,
 			spot point GENERATED ALWAYS AS (CASE WHEN n >= 0 THEN point(n, n % 7) END) STORED,
+			embedding halfvec(2) GENERATED ALWAYS AS
+				(CASE WHEN id > -1100 THEN ARRAY[coalesce(n, -id % 20), id % 47] END) STORED,
 			during int4range GENERATED ALWAYS AS (CASE WHEN n >= 0 THEN int4range(n, n + 3) END) STORED,
 			EXCLUDE USING gist (room WITH =, during WITH &&))`,
 		fmt.Sprintf(`INSERT INTO searched (id, n) SELECT -g, CASE WHEN g < 100 THEN g %% %d END
@@ -91,6 +97,10 @@ func (w *Indexes) Operate(ctx context.Context, e *Env, id int, random *rand.Rand
 		run("", createSearchIndex(i))
 	case id == 0 && kind == 1:
 		run("", fmt.Sprintf("REINDEX INDEX CONCURRENTLY searched_%d", i))
+	case kind < 3 && strings.HasPrefix(indexedSearches[i][0], "hnsw"):
+		w.expectNone(ctx, e, c, fmt.Sprintf(`SELECT (ARRAY(SELECT id FROM searched ORDER BY %s, id LIMIT 9) <>
+			ARRAY(SELECT id FROM searched ORDER BY (%[1]s) + 0, id LIMIT 9))::int`,
+			fmt.Sprintf(indexedSearches[i][1], n)))
 	case kind < 3:
 		// The second condition is equivalent to the first, but no index can serve it.
 		w.expectNone(ctx, e, c, fmt.Sprintf(`SELECT (ARRAY(SELECT id FROM searched WHERE %s ORDER BY id + 0) <>
@@ -116,7 +126,7 @@ func (w *Indexes) Operate(ctx context.Context, e *Env, id int, random *rand.Rand
 // expectNone runs a query that counts violations, with a preference for indexes.
 func (w *Indexes) expectNone(ctx context.Context, e *Env, c *client, query string) {
 	var count int
-	outcome, _ := w.sessions.run(ctx, e, c, "BEGIN; SET LOCAL enable_seqscan = off",
+	outcome, _ := w.sessions.run(ctx, e, c, "BEGIN; SET LOCAL enable_seqscan = off; SET LOCAL hnsw.ef_search = 1000",
 		func(ctx context.Context, conn *pgx.Conn) error {
 			return conn.QueryRow(ctx, query, pgx.QueryExecModeExec).Scan(&count)
 		})

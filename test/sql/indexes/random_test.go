@@ -23,7 +23,7 @@ var (
 
 // generators defines the functions that produce random values. They favor values that are equal, empty or extreme.
 const generators = `
-CREATE EXTENSION bloom;
+CREATE EXTENSION bloom; CREATE EXTENSION isn;
 CREATE EXTENSION btree_gin; CREATE EXTENSION btree_gist; CREATE EXTENSION pg_trgm; CREATE EXTENSION hstore;
 CREATE EXTENSION ltree; CREATE EXTENSION cube; CREATE EXTENSION vector; CREATE EXTENSION citext;
 CREATE SCHEMA ints; CREATE EXTENSION intarray SCHEMA ints;
@@ -172,6 +172,10 @@ var scenarios = []scenario{
 	{column: "text", index: "hash (v)", value: "repeat(word(), 1 + 40000 * (n(50) = 0)::int)",
 		conditions: with(each("=", "{}"), "v IN ({}, {})")},
 	{column: "numeric", index: "hash (v)", value: "round(n(30)::numeric, n(3))", conditions: each("=", "{}")},
+	{column: "isbn", index: "btree (v)", value: "(100000000 + n(90) || pick('?', '0!'))::isbn",
+		conditions: with(each(comparisons, "{}"), "v = {}::ean13", "v < {}::isbn13")},
+	{column: "sparsevec", index: "btree (v)", value: "ARRAY[n(3) - 1, n(3) - 1, n(3) - 1]",
+		conditions: each(comparisons, "{ARRAY[n(3) - 1, n(3) - 1]::sparsevec}")},
 	{column: "citext", index: "hash (v)", value: "word()", conditions: each("=", "{}")},
 	{column: "text", index: "bloom (k, v)", value: "word()", conditions: with(each("=", "{}"), "k = 3 AND v = {}")},
 	{column: "text", index: "spgist (v)", value: "repeat('p', 300 * n(2)) || words(2, '')",

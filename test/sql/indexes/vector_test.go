@@ -2,11 +2,12 @@ package indexes
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/test/harness/sqltest"
@@ -63,19 +64,7 @@ func TestVectorIndexIsTrainedAfterALoad(t *testing.T) {
 	c := connect(t, n)
 	run(t, c, "%s; CREATE INDEX ON items USING hnsw (v vector_l2_ops)", vectors)
 	run(t, c, "%s", addVectors)
-	var id catalog.ID
-	if _, err := fmt.Sscan(sqltest.Rows(t, c, "SELECT 'items'::regclass::oid"), &id); err != nil {
-		t.Fatal(err)
-	}
-	trained := func() bool {
-		indexes := n.Catalog.Table(id).Indexes
-		return len(indexes) == 1 && indexes[0].Centroids != nil
-	}
-	for deadline := time.Now().Add(time.Minute); !trained(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("the index was not rebuilt")
-		}
-	}
+	awaitCentroids(t, n, c, func(*catalog.Centroids) bool { return true })
 	sqltest.Script(t, c, `
 		SELECT count(*) FROM cairn.check() -> (0)
 		SELECT id FROM items ORDER BY v <-> (SELECT v FROM items WHERE id = 77) LIMIT 1 -> (77)
@@ -85,50 +74,29 @@ func TestVectorIndexIsTrainedAfterALoad(t *testing.T) {
 		CREATE INDEX ON items USING ivfflat (v) WITH (lists = 0) -> 22023`)
 }
 
-// BenchmarkVectorSearch reports the recall of a search for the 10 nearest of 100,000 vectors with 128 dimensions, and
-// how much faster it is than a full scan. The vectors form clusters whose spread is a third of that of their centers.
-func BenchmarkVectorSearch(b *testing.B) {
-	for _, clusters := range []int{20, 1000} {
-		b.Run(fmt.Sprint(clusters, " clusters"), func(b *testing.B) {
-			random := rand.New(rand.NewPCG(1, 2))
-			vector := func() string {
-				center, coordinates := rand.New(rand.NewPCG(uint64(random.IntN(clusters)), 0)), make([]string, 128)
-				for d := range coordinates {
-					coordinates[d] = fmt.Sprintf("%.4f", 3*center.NormFloat64()+random.NormFloat64())
-				}
-				return "[" + strings.Join(coordinates, ",") + "]"
-			}
-			c := connect(b, start(b))
-			run(b, c, "CREATE EXTENSION vector; CREATE TABLE items (id int PRIMARY KEY, v vector(128))")
-			var rows strings.Builder
-			for i := range 100_000 {
-				fmt.Fprintf(&rows, "%d\t%s\n", i, vector())
-			}
-			_, err := c.PgConn().CopyFrom(b.Context(), strings.NewReader(rows.String()), "COPY items FROM STDIN")
-			if err != nil {
-				b.Fatal(err)
-			}
-			began := time.Now()
-			run(b, c, "CREATE INDEX ON items USING hnsw (v vector_l2_ops)")
-			built := time.Since(began)
-			run(b, c, "ANALYZE items")
-			var took [2]time.Duration
-			found := 0
-			for b.Loop() {
-				query := "SELECT id FROM items ORDER BY v <-> '" + vector() + "' LIMIT 10"
-				var ids [2][]string
-				for i, setting := range []string{"on", "off"} {
-					run(b, c, "SET enable_indexscan = %s", setting)
-					began := time.Now()
-					ids[i] = strings.Split(sqltest.Rows(b, c, query), ";")
-					took[i] += time.Since(began)
-				}
-				found += len(slices.DeleteFunc(ids[0], func(id string) bool { return !slices.Contains(ids[1], id) }))
-			}
-			b.ReportMetric(float64(took[0].Nanoseconds())/float64(b.N), "ns/op")
-			b.ReportMetric(float64(found)/float64(10*b.N), "recall")
-			b.ReportMetric(took[1].Seconds()/took[0].Seconds(), "speedup")
-			b.ReportMetric(built.Seconds(), "s/build")
-		})
+// awaitCentroids waits until the only index of the table items has centroids that satisfy a condition.
+func awaitCentroids(t *testing.T, n *sqltest.Node, c *pgx.Conn, wanted func(*catalog.Centroids) bool) {
+	t.Helper()
+	id := sqltest.TableOf(t, n, c, "items").ID
+	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+		indexes := n.Catalog.Table(id).Indexes
+		if len(indexes) == 1 && indexes[0].Centroids != nil && wanted(indexes[0].Centroids) {
+			return
+		}
 	}
+	t.Fatal("the index was not rebuilt")
+}
+
+// TestVectorIndexIsTrainedAfterUpdates fills and then replaces the vectors of a table that does not grow.
+func TestVectorIndexIsTrainedAfterUpdates(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	c := connect(t, n)
+	run(t, c, "%s; INSERT INTO items SELECT generate_series(1, 1200)", vectors)
+	run(t, c, "CREATE INDEX ON items USING hnsw (v vector_l2_ops)")
+	run(t, c, "UPDATE items SET v = near(id)")
+	awaitCentroids(t, n, c, func(*catalog.Centroids) bool { return true })
+	run(t, c, "UPDATE items SET v = v + array_fill(100, '{16}')::vector")
+	awaitCentroids(t, n, c, func(c *catalog.Centroids) bool { return c.Mean[0] > 90 })
+	sqltest.Script(t, c, "SELECT count(*) FROM cairn.check() -> (0)")
 }

@@ -38,3 +38,13 @@ ALTER INDEX places_by_depth DEPENDS ON EXTENSION ltree;
 
 CREATE TABLE scans (image lo);
 CREATE TRIGGER manage BEFORE UPDATE OR DELETE ON scans FOR EACH ROW EXECUTE FUNCTION lo_manage(image);
+
+CREATE EXTENSION isn;
+CREATE EXTENSION moddatetime;
+CREATE EXTENSION tsm_system_rows;
+CREATE EXTENSION pgrowlocks;
+CREATE EXTENSION pgstattuple;
+CREATE TABLE books (number isbn PRIMARY KEY CHECK (number <> '316148410X'), changed timestamp);
+INSERT INTO books VALUES ('039304002X'), ('0393040021!');
+CREATE TRIGGER stamp BEFORE UPDATE ON books FOR EACH ROW EXECUTE FUNCTION moddatetime(changed);
+CREATE VIEW some_books AS SELECT count(*) FROM books TABLESAMPLE system_rows (1);
