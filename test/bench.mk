@@ -73,9 +73,11 @@ bench.round-trips: ## simulate network delays and write docs/benchmarks/round-tr
 bench.overload: build ## measure goodput at up to ten times a node's capacity and write docs/benchmarks/overload.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -overload
 
-bench.indexes: deps build ## compare GIN and GiST indexes with PostgreSQL 15, and measure the recall of vector indexes
+bench.indexes: deps build ## compare GIN and GiST indexes with PostgreSQL 15
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -indexes
-	$(GO) test -run NONE -bench VectorSearch -benchtime 100x ./test/sql/indexes
+
+bench.vectors: build ## compare vector search with pgvector at equal recall (CAIRN_POSTGRES_17 must have pgvector 0.8)
+	CAIRN_BINARY=bin/cairn CAIRN_ORACLE=17 $(GO) run ./test/bench -vectors 50000
 
 bench.views: build ## compare reading an incremental view of a million rows with a point read, and measure its writes
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run NONE -bench 'Read|Insert' -timeout 0 ./test/sql/views

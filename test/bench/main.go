@@ -75,6 +75,7 @@ func main() {
 	schemas := flag.Bool("catalog", false,
 		"measure schema changes and catalog queries instead, into docs/benchmarks/catalog.md")
 	indexed := flag.Bool("indexes", false, "measure GIN and GiST indexes instead, into docs/benchmarks/indexes.md")
+	embedded := flag.Int("vectors", 0, "search this many vectors instead, into docs/benchmarks/vectors.md")
 	shaped := flag.Bool("shapes", false, "measure typical statements instead, into docs/benchmarks/shapes.md")
 	overload := flag.Bool("overload", false, "measure admission control instead, into docs/benchmarks/overload.md")
 	backup := flag.Int("backup", 0, "measure backups of this many MiB instead, into docs/benchmarks/backup.md")
@@ -128,6 +129,9 @@ func main() {
 	}
 	if *shaped {
 		m.ofQueries(shapes(*limit), shapesIntroduction, "docs/benchmarks/shapes.md")
+	}
+	if *embedded > 0 {
+		m.ofQueries(vectors(*embedded, *limit, m.log), vectorsIntroduction, "docs/benchmarks/vectors.md")
 	}
 	if *schemas {
 		m.ofQueries(family{}, catalogIntroduction, "docs/benchmarks/catalog.md")

@@ -171,7 +171,7 @@ func queriesChart(r *Results) string {
 	}
 	fmt.Fprintf(&b,
 		"<text x=\"%d\" y=\"16\" fill=\"#3b7ea1\">Cairn</text><text x=\"%d\" y=\"16\" fill=\"#555\">time relative to "+
-			"PostgreSQL 15</text>\n</svg>\n",
+			"PostgreSQL</text>\n</svg>\n",
 		left, left+130)
 	return b.String()
 }
