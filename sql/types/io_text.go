@@ -102,8 +102,9 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 		return parseMoney(text)
 	case PgSnapshotOID, TxidSnapshotOID:
 		return parseSnapshot(text)
-	case VectorOID:
-		return parseVectorValue(text)
+	case VectorOID, HalfvecOID, SparsevecOID:
+		s, err := t.VectorKind().Parse(text)
+		return String(s), err
 	case HstoreOID, LtreeOID, LqueryOID, LtxtqueryOID, QueryIntOID, CubeOID:
 		return parseMemberType(t, text)
 	case TSVectorOID:
@@ -127,6 +128,8 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 	switch {
 	case t.IsEnum():
 		return parseEnum(t, text)
+	case t.IsProductNumber():
+		return parseProductNumber(ctx, t, text)
 	case t.IsPseudo():
 		if t.Family == TupleFamily {
 			return DNull, pgerror.New(pgerror.FeatureNotSupported,
@@ -201,8 +204,8 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 		return appendShape(b, ctx, t, d.S)
 	case PgSnapshotOID, TxidSnapshotOID:
 		return appendSnapshot(b, d.Snapshot())
-	case VectorOID:
-		return appendVectorValue(b, d.S)
+	case VectorOID, HalfvecOID, SparsevecOID:
+		return t.VectorKind().AppendText(b, d.S, appendVectorElement)
 	case HstoreOID:
 		return hstore.Decode(d.S).AppendText(b)
 	case CubeOID:
@@ -223,6 +226,9 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 	}
 	switch t.Family {
 	case IntFamily:
+		if t.IsProductNumber() {
+			return appendProductNumber(b, t, d)
+		}
 		return appendEnum(b, t, d.I)
 	case ArrayFamily:
 		return appendArray(b, ctx, d.Array())
@@ -244,7 +250,7 @@ func (t *T) keepsText() bool {
 	case ByteaOID, XMLOID, UUIDOID, CharTypeOID, InetOID, CidrOID, MacaddrOID, Macaddr8OID, TSVectorOID, TSQueryOID,
 		GeometryOID, GeographyOID, Box2DOID, Box3DOID,
 		VectorOID, PgSnapshotOID, TxidSnapshotOID, PointOID, LsegOID, PathOID, BoxOID, PolygonOID, LineOID, CircleOID,
-		TidOID, HstoreOID, CubeOID:
+		TidOID, HstoreOID, CubeOID, HalfvecOID, SparsevecOID:
 		return false
 	}
 	return t.Family == BytesFamily || t.Family == UnknownFamily

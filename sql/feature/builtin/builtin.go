@@ -5,6 +5,7 @@ import (
 	_ "github.com/cairndb/cairn/sql/feature/cairnviews"
 	_ "github.com/cairndb/cairn/sql/feature/extensions"
 	_ "github.com/cairndb/cairn/sql/feature/freespace"
+	_ "github.com/cairndb/cairn/sql/feature/inspect"
 	_ "github.com/cairndb/cairn/sql/feature/subscriptions"
 	_ "github.com/cairndb/cairn/sql/jobs/backup"
 	_ "github.com/cairndb/cairn/sql/jobs/consistency"
