@@ -2,7 +2,7 @@
 // placeholders in their scripts. The rules are those of "Packaging Related Objects into an Extension" in the PostgreSQL
 // manual.
 //
-//	ReadDirectory → Files → Parse → Package, which sql/catalog stores → Expand, for each script that sql/schemachange runs
+//	ReadDirectory → Files → Parse → Package, which sql/catalog stores → Expand, for each script that runs
 package extension
 
 import (

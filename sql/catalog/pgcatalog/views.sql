@@ -49,7 +49,8 @@ WITH objects (class, id, subid, owner, acl) AS (
     SELECT 'pg_database'::regclass, oid, 0, datdba, datacl FROM pg_database
     UNION ALL SELECT 'pg_namespace'::regclass, oid, 0, nspowner, nspacl FROM pg_namespace
     UNION ALL SELECT 'pg_class'::regclass, oid, 0, relowner, relacl FROM pg_class WHERE relkind NOT IN ('i', 'I', 'c')
-    UNION ALL SELECT 'pg_class'::regclass, attrelid, attnum, NULL, attacl FROM pg_attribute WHERE attacl IS NOT NULL
+    UNION ALL SELECT 'pg_class'::regclass, attrelid, attnum, relowner, attacl
+        FROM pg_attribute JOIN pg_class ON oid = attrelid WHERE attacl IS NOT NULL
     UNION ALL SELECT 'pg_type'::regclass, t.oid, 0, typowner, typacl
         FROM pg_type t LEFT JOIN pg_class c ON c.oid = typrelid
         WHERE (typcategory <> 'A' OR typtype = 'd') AND coalesce(relkind, 'c') = 'c'
@@ -64,7 +65,7 @@ WITH objects (class, id, subid, owner, acl) AS (
     UNION ALL SELECT 'pg_default_acl'::regclass, oid, 0, defaclrole, defaclacl FROM pg_default_acl
     UNION ALL SELECT 'pg_largeobject'::regclass, oid, 0, lomowner, lomacl FROM pg_largeobject_metadata
 ), dependencies (class, id, subid, role, kind) AS (
-    SELECT class, id, subid, owner, 'o' FROM objects
+    SELECT class, id, subid, owner, 'o' FROM objects WHERE subid = 0
     UNION SELECT class, id, subid, role, 'a' FROM objects, aclexplode(acl), unnest(ARRAY[grantor, grantee]) role
         WHERE role IS DISTINCT FROM owner
     UNION SELECT classoid::regclass, objoid, objsubid, role, 'i'

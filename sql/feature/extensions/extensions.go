@@ -83,7 +83,8 @@ func checkSyntax(
 	place := fmt.Sprintf("file %q", p.FileName(script))
 	if e.Position > 0 {
 		characters := []rune(text)
-		place += fmt.Sprint(", line ", 1+strings.Count(string(characters[:min(int(e.Position)-1, len(characters))]), "\n"))
+		before := string(characters[:min(int(e.Position)-1, len(characters))])
+		place += fmt.Sprint(", line ", 1+strings.Count(before, "\n"))
 	}
 	return pgerror.Newf(e.Code, "%s: %s", place, e.Message)
 }

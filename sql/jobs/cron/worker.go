@@ -230,7 +230,8 @@ func describe(err error) string {
 		e = &pgerror.Error{Message: err.Error()}
 	}
 	var text strings.Builder
-	for _, line := range [][2]string{{"ERROR", e.Message}, {"DETAIL", e.Detail}, {"HINT", e.Hint}, {"CONTEXT", e.Where}} {
+	lines := [][2]string{{"ERROR", e.Message}, {"DETAIL", e.Detail}, {"HINT", e.Hint}, {"CONTEXT", e.Where}}
+	for _, line := range lines {
 		if line[1] != "" {
 			fmt.Fprintf(&text, "%s:  %s\n", line[0], line[1])
 		}
@@ -248,6 +249,7 @@ func (l *ledger) endRun(ctx context.Context, status, message string) error {
 
 // record applies assignments to the run's row of the history, if it has one.
 func (l *ledger) record(ctx context.Context, assignments string) error {
-	_, err := l.Query(ctx, fmt.Sprint("UPDATE cron.job_run_details SET ", assignments, " WHERE runid = ", l.position.Run))
+	_, err := l.Query(ctx,
+		fmt.Sprint("UPDATE cron.job_run_details SET ", assignments, " WHERE runid = ", l.position.Run))
 	return err
 }

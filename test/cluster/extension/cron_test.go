@@ -68,7 +68,8 @@ func TestCronRunsJobsAsTheirOwners(t *testing.T) {
 		SET ROLE gone -> SET
 		SELECT count(*) FROM cairn.cron_runs -> (0)
 		RESET ROLE -> RESET`)
-	run(t, c, "SELECT cron.schedule('noon', '0 12 * * *', ''); ALTER DATABASE postgres SET cron.timezone = 'Asia/Tokyo'")
+	run(t, c, "SELECT cron.schedule('noon', '0 12 * * *', '')")
+	run(t, c, "ALTER DATABASE postgres SET cron.timezone = 'Asia/Tokyo'")
 	await(t, c, "SELECT next_run::time = '03:00' FROM cairn.cron_jobs WHERE jobname = 'noon'")
 	run(t, c, "UPDATE cron.home SET database = 'original'") // This is the state of a copy.
 	await(t, c, "SELECT count(next_run) = 0 FROM cairn.cron_jobs")

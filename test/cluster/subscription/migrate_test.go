@@ -220,8 +220,8 @@ func TestMigrateLocaleAndRoles(t *testing.T) {
 		AND has_schema_privilege('ann', 'public', 'CREATE')`, "t")
 }
 
-// TestMigrateExtensionTables uses a table that has been added to an extension, because the test cannot install a package
-// on PostgreSQL.
+// TestMigrateExtensionTables uses a table that has been added to an extension, because the test cannot install a
+// package on PostgreSQL.
 func TestMigrateExtensionTables(t *testing.T) {
 	source, target := connect(t, startPostgres(t).URL), connect(t, cluster.StartSingle(t, t.TempDir()).URL())
 	const schema = `CREATE EXTENSION lo; CREATE TABLE plain (k int PRIMARY KEY);
