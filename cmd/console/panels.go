@@ -63,7 +63,7 @@ var panels = map[string]string{
 		ORDER BY username IS NULL AND status = 'pending', finished IS NOT NULL, created DESC LIMIT 100`,
 	"schedules": `SELECT * FROM pg_cairn.backup_schedules ORDER BY name LIMIT 100`,
 	"cron-jobs": `SELECT * FROM pg_cairn.cron_jobs ORDER BY scheduled_in, jobid LIMIT 100`,
-	"cron-runs": `SELECT * FROM pg_cairn.cron_runs ORDER BY end_time IS NOT NULL, start_time DESC LIMIT 50`,
+	"cron-runs": `SELECT * FROM pg_cairn.cron_runs ORDER BY end_time IS NOT NULL, start_time DESC LIMIT 20`,
 
 	"changefeeds": `
 		SELECT job_id::text AS id, description, extract(epoch FROM lag) AS lag_seconds, nodes, problem,

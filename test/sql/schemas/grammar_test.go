@@ -121,7 +121,6 @@ var changes = []string{
 	"ALTER {object} OWNER TO {keeper|keeper|postgres}", "ALTER {object} OWNER TO keeper",
 	"COMMENT ON {object} IS {label}",
 	"{drop}", "{drop}", "{drop}", "{drop} CASCADE", "{drop} CASCADE", "{drop} CASCADE",
-	"ALTER EXTENSION {citext|hstore} {ADD|ADD|DROP} TABLE {:table}",
 	"DROP TYPE {:type} CASCADE",
 	"DROP TABLE {:table}, {:table} {|CASCADE}",
 	"{DROP OWNED BY keeper|DROP OWNED BY keeper CASCADE|REASSIGN OWNED BY keeper TO postgres}",

@@ -67,8 +67,8 @@ export default {
   render: () => [
     card('Backup schedules', null, loaded('schedules', (schedules) =>
       table(scheduleColumns, schedules, {whenEmpty: 'No backups are scheduled. See "cairn backup --help".'}))),
-    card('Jobs', null, loaded('jobs', (jobs) => table(jobColumns, jobs, {whenEmpty: 'There are no recent jobs.'}))),
     cronCard('Scheduled commands (pg_cron)', 'cronJobs', cronJobColumns),
     cronCard('Recent runs', 'cronRuns', cronRunColumns),
+    card('Jobs', null, loaded('jobs', (jobs) => table(jobColumns, jobs, {whenEmpty: 'There are no recent jobs.'}))),
   ],
 };
