@@ -76,6 +76,9 @@ bench.overload: build ## measure goodput at up to ten times a node's capacity an
 bench.indexes: deps build ## compare GIN and GiST indexes with PostgreSQL 15
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -indexes
 
+bench.maps: build ## compare spatial queries on a million shapes with PostGIS (CAIRN_POSTGRES_17 must have PostGIS 3)
+	CAIRN_BINARY=bin/cairn CAIRN_ORACLE=17 $(GO) run ./test/bench -maps 1000000
+
 bench.vectors: build ## compare vector search with pgvector at equal recall (CAIRN_POSTGRES_17 must have pgvector 0.8)
 	CAIRN_BINARY=bin/cairn CAIRN_ORACLE=17 $(GO) run ./test/bench -vectors 50000
 

@@ -76,6 +76,7 @@ func main() {
 		"measure schema changes and catalog queries instead, into docs/benchmarks/catalog.md")
 	indexed := flag.Bool("indexes", false, "measure GIN and GiST indexes instead, into docs/benchmarks/indexes.md")
 	embedded := flag.Int("vectors", 0, "search this many vectors instead, into docs/benchmarks/vectors.md")
+	mapped := flag.Int("maps", 0, "search this many shapes instead, into docs/benchmarks/maps.md")
 	shaped := flag.Bool("shapes", false, "measure typical statements instead, into docs/benchmarks/shapes.md")
 	overload := flag.Bool("overload", false, "measure admission control instead, into docs/benchmarks/overload.md")
 	backup := flag.Int("backup", 0, "measure backups of this many MiB instead, into docs/benchmarks/backup.md")
@@ -129,6 +130,9 @@ func main() {
 	}
 	if *shaped {
 		m.ofQueries(shapes(*limit), shapesIntroduction, "docs/benchmarks/shapes.md")
+	}
+	if *mapped > 0 {
+		m.ofQueries(spatialQueries(*mapped, *limit), mapsIntroduction, "docs/benchmarks/maps.md")
 	}
 	if *embedded > 0 {
 		m.ofQueries(vectors(*embedded, *limit, m.log), vectorsIntroduction, "docs/benchmarks/vectors.md")

@@ -59,6 +59,13 @@ BEGIN
     RETURN typmod;
 END $$;
 
+CREATE FUNCTION _postgis_check_srid(integer) RETURNS void LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF $1 > 0 AND NOT EXISTS (SELECT FROM @extschema@.spatial_ref_sys WHERE srid = $1) THEN
+        RAISE invalid_parameter_value USING MESSAGE = format('SRID %s is not in spatial_ref_sys', $1);
+    END IF;
+END $$;
+
 CREATE FUNCTION find_srid(varchar, varchar, varchar) RETURNS integer LANGUAGE sql STABLE STRICT
     RETURN postgis_typmod_srid(_postgis_typmod(_postgis_table($1, $2), $3));
 
@@ -74,6 +81,7 @@ BEGIN
     ELSIF suffix IS NULL THEN
         RAISE invalid_parameter_value USING MESSAGE = format('%s cannot have %s dimensions', new_type, new_dim);
     END IF;
+    PERFORM @extschema@._postgis_check_srid(new_srid);
     EXECUTE format('ALTER TABLE %s ADD %I %s(%L, %s)', target, column_name, '@extschema@.geometry', new_type || suffix,
         new_srid);
     RETURN format('%s.%s SRID:%s TYPE:%s DIMS:%s ', target, column_name, greatest(new_srid, 0), new_type, new_dim);
@@ -100,6 +108,7 @@ CREATE FUNCTION updategeometrysrid(varchar, varchar, varchar, integer) RETURNS t
 DECLARE
     target text := @extschema@._postgis_table($1, $2);
 BEGIN
+    PERFORM @extschema@._postgis_check_srid($4);
     EXECUTE format('ALTER TABLE %s ALTER %I TYPE %s.geometry(%s, %s) USING %3$s.st_setsrid(%2$I, %5$s)', target, $3,
         '@extschema@', @extschema@.postgis_typmod_type(@extschema@._postgis_typmod(target, $3)), $4);
     RETURN format('%s.%s SRID changed to %s', target, $3, greatest($4, 0));

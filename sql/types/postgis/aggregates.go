@@ -10,21 +10,28 @@ import (
 	"github.com/cairndb/cairn/sql/types/extension/spatial/planar"
 )
 
-// combiner declares a function of many geometries, both as an aggregate and for an array. Its result is NULL if there
-// are none. further has the parameters after the geometry.
-func (r *registry) combiner(names, further, result string, combine func(c call, all []shape) (datum, error)) {
-	eval := func(c call, datums []datum) (datum, error) {
-		all, err := shapesOf(datums)
+// combination is a function of one or more geometries.
+type combination func(c call, all []shape) (datum, error)
+
+// combiner declares a combination, both for an array and as an aggregate. Its result is NULL if there are no
+// geometries. further has the parameters after them.
+func (r *registry) combiner(names, further, result string, combine combination) {
+	r.aggregate(names+"(geometry"+further+") "+result, r.ofArray(names, further, result, combine))
+}
+
+func (r *registry) ofArray(names, further, result string, combine combination) types.OID {
+	r.function(names+"(_geometry"+further+") "+result, func(c call) (datum, error) {
+		all, err := shapesOf(c.args[0].Array().Elems)
 		if err != nil || len(all) == 0 {
 			return fail(err)
 		}
 		return combine(c, all)
-	}
-	r.function(names+"(_geometry"+further+") "+result, func(c call) (datum, error) {
-		return eval(c, c.args[0].Array().Elems)
 	})
-	ofArray := r.next - 1
-	r.declare(names+"(geometry"+further+") "+result, func(o *types.Overload) {
+	return r.next - 1
+}
+
+func (r *registry) aggregate(signature string, ofArray types.OID) {
+	r.declare(signature, func(o *types.Overload) {
 		o.Kind = types.AggregateFunction
 		o.Accumulate = func([]*types.T, *types.T) func() types.Accumulator {
 			final, err := types.Rebind(ofArray, false, types.MemberByOID(ofArray).Args, nil)
@@ -96,12 +103,14 @@ func together(all []shape) shape {
 func defineAggregates(r *registry) {
 	r.combiner("st_collect", "", "geometry", collect)
 	r.combiner("st_makeline", "", "geometry", makeLine)
-	r.combiner("st_union,st_memunion", "", "geometry", func(c call, all []shape) (datum, error) {
-		if together(all).IsEmpty() {
-			return c.result(slices.MaxFunc(all, func(a, b shape) int { return cmp.Compare(a.Kind, b.Kind) }))
+	union := func(c call, all []shape) (datum, error) {
+		if err := checkNoGrid(c.float(1)); err != nil || together(all).IsEmpty() {
+			return c.built(slices.MaxFunc(all, func(a, b shape) int { return cmp.Compare(a.Kind, b.Kind) }), err)
 		}
 		return c.built(planar.UnaryUnion(c.ctx, together(slices.DeleteFunc(all, shape.IsEmpty))))
-	})
+	}
+	r.combiner("st_union,st_memunion", "", "geometry", union)
+	r.aggregate("st_union(geometry, gridsize float8) geometry", r.ofArray("_st_union", ", float8", "geometry", union))
 	r.combiner("st_polygonize", "", "geometry", func(c call, all []shape) (datum, error) {
 		lines := together(all)
 		faces, err := planar.Polygonize(c.ctx, lines)
@@ -141,7 +150,14 @@ func clusters(c call, all []shape) ([]int, error) {
 	if !(c.float(1) >= 0) || c.int(2) < 0 || slices.ContainsFunc(c.args[1:], func(d datum) bool { return d.Null }) {
 		return nil, spatial.Invalid("the parameters of a clustering must be neither negative nor null")
 	}
-	return planar.Clusters(c.ctx, all, c.float(1), c.int(2))
+	numbers, err := planar.Clusters(c.ctx, all, c.float(1), c.int(2))
+	next := slices.Max(numbers) + 1
+	for i, g := range all { // Only DBSCAN has noise. Elsewhere, an empty geometry is a cluster of its own.
+		if numbers[i] < 0 && g.Kind != spatial.AnyKind && !c.has(2) {
+			numbers[i], next = next, next+1
+		}
+	}
+	return numbers, err
 }
 
 func clusterArray(c call, all []shape) (datum, error) {
@@ -151,11 +167,7 @@ func clusterArray(c call, all []shape) (datum, error) {
 	}
 	groups := make([][]shape, slices.Max(numbers)+1)
 	for i, n := range numbers {
-		if n < 0 {
-			groups = append(groups, all[i:i+1])
-		} else {
-			groups[n] = append(groups[n], all[i])
-		}
+		groups[n] = append(groups[n], all[i])
 	}
 	collections := make([]datum, len(groups))
 	for i := 0; i < len(groups) && err == nil; i++ {

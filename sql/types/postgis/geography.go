@@ -112,7 +112,7 @@ func defineGeography(r *registry) {
 }
 
 func spaceOn(s sphere.Surface) planar.Space {
-	return planar.Space{Metric: s.Between, Toward: sphere.Toward, Closest: sphere.Closest}
+	return planar.Space{Metric: s.Between, Toward: s.Toward, Closest: sphere.Closest}
 }
 
 func defineGeographyConstructors(r *registry) {
@@ -120,6 +120,8 @@ func defineGeographyConstructors(r *registry) {
 		v, err := c.point(0)
 		return c.built(c.shape(0).NewPoint(c.surface().Travel(v, c.float(1), c.float(2))), err)
 	})
+	r.function("st_project(geog_from geography, geog_to geography, distance float8) geography",
+		func(c call) (datum, error) { return extend(c, spaceOn(c.surface())) })
 	r.function("st_centroid(geography"+useSpheroid+") geography", func(c call) (datum, error) {
 		g := c.shape(0).Flat()
 		if g.IsEmpty() {

@@ -165,6 +165,18 @@ func defineAngles(r *registry) {
 		v.X, v.Y = v.X+c.float(1)*math.Sin(c.float(2)), v.Y+c.float(1)*math.Cos(c.float(2))
 		return c.built(c.shape(0).NewPoint(v), err)
 	})
+	r.function("st_project"+twoGeometries+", distance float8) geometry", func(c call) (datum, error) {
+		return extend(c, planar.Plane())
+	})
+}
+
+// extend returns the point at a distance beyond the second argument, as seen from the first.
+func extend(c call, s planar.Space) (datum, error) {
+	v, err := c.points(2)
+	if v == nil || v[0].At(v[1]) {
+		return fail(err)
+	}
+	return c.result(c.shape(1).NewPoint(s.Toward(v[0], v[1], 1+c.float(2)/s.Metric(v[0], v[1]))))
 }
 
 // defineLinearReferencing declares the functions for positions along a line of the type t. They have any further
@@ -200,6 +212,9 @@ func defineLinearReferencing(r *registry, t, further string, spaceOf func(call) 
 
 func interpolate(c call, g shape, s planar.Space, repeat bool) (datum, error) {
 	if err := c.require(spatial.LineString); err != nil || g.IsEmpty() {
+		if c.Return == types.Geography {
+			return fail(err)
+		}
 		return c.built(g.New(spatial.Point), err)
 	}
 	route, count := s.Route(g.Vertices), 1.0

@@ -143,16 +143,38 @@ func defineOperators(r *registry) {
 		operator{"&<", "overleft", "", "", boxes(false, func(a, b box) bool { return a.Max.X <= b.Max.X })},
 		operator{"&>", "overright", "", "", boxes(false, func(a, b box) bool { return a.Min.X >= b.Min.X })},
 		operator{"&<|", "overbelow", "", "", boxes(false, func(a, b box) bool { return a.Max.Y <= b.Max.Y })},
-		operator{"|&>", "overabove", "", "", boxes(false, func(a, b box) bool { return a.Min.Y >= b.Min.Y })},
-		operator{"&&&", "overlaps_nd", "&&&", "", func(c call) (datum, error) {
-			a, b := c.shape(0), c.shape(1)
-			return truth(overlapIn(a.Layout&b.Layout, a.Bounds(), b.Bounds()))
-		}})
+		operator{"|&>", "overabove", "", "", boxes(false, func(a, b box) bool { return a.Min.Y >= b.Min.Y })})
 	r.operators(types.Geometry, "float8", operator{"<->", "distance_centroid", "<->", "", planarDistance()},
 		operator{"<#>", "distance_box", "<#>", "", func(c call) (datum, error) {
 			a, b := spatial.BoundsOf(c.text(0)).Rounded(), spatial.BoundsOf(c.text(1)).Rounded()
 			return number(min(a.Distance(b), math.MaxFloat32))
 		}})
+}
+
+// defineHigherDimensions declares the operators that also compare Z and M. Even the refused ones must exist, or the
+// implicit cast to text could give their names another meaning.
+func defineHigherDimensions(r *registry) {
+	type box = spatial.Box
+	boxes := func(holds func(l spatial.Layout, a, b box) bool) func(call) (datum, error) {
+		return func(c call) (datum, error) {
+			a, b := c.shape(0), c.shape(1)
+			return truth(holds(a.Layout&b.Layout, a.Bounds(), b.Bounds()))
+		}
+	}
+	contains := func(l spatial.Layout, a, b box) bool {
+		return a.Rounded().Contains(b.Rounded()) && overlapIn(l, a, spatial.BoxAround(b.Min)) &&
+			overlapIn(l, a, spatial.BoxAround(b.Max))
+	}
+	within := func(l spatial.Layout, a, b box) bool { return contains(l, b, a) }
+	same := func(l spatial.Layout, a, b box) bool { return contains(l, a, b) && contains(l, b, a) }
+	refused := func(name, function string) operator {
+		return operator{name, function, "", "", func(call) (datum, error) { return refuse("the operator " + name) }}
+	}
+	r.operators(types.Geometry, "bool", operator{"&&&", "overlaps_nd", "&&&", "", boxes(overlapIn)},
+		operator{"~~", "contains_nd", "@@", "", boxes(contains)}, operator{"@@", "within_nd", "~~", "", boxes(within)},
+		operator{"~~=", "same_nd", "~~=", "", boxes(same)}, refused("&/&", "overlaps_3d"), refused("@>>", "contains_3d"),
+		refused("<<@", "contained_3d"), refused("~==", "same_3d"))
+	r.operators(types.Geometry, "float8", refused("<<->>", "distance_centroid_nd"), refused("|=|", "distance_cpa"))
 }
 
 // overlapIn reports whether two boxes, once rounded, overlap in all coordinates of a layout.

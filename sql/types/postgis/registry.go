@@ -25,7 +25,7 @@ func init() {
 	for i, define := range []func(*registry){
 		defineCasts, defineOperators, defineBoxes, defineTextInput, defineOtherInput, defineOutput, defineConstructors,
 		defineAccessors, defineEditors, defineRelations, defineMeasures, defineProcessing, defineGeography,
-		defineAggregates, defineSystems,
+		defineAggregates, defineSystems, defineHigherDimensions,
 	} {
 		first := types.OID(firstOID + i*groupSize)
 		define(&registry{next: first, end: first + groupSize})

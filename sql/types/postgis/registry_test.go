@@ -126,7 +126,7 @@ func checkCall(statement context.Context, o *types.Overload, args []datum) (err 
 		return nil
 	}
 	if err == nil && !result.Null && o.Return.IsSpatial() {
-		restored, err := types.Parse(ctx, o.Return, o.Return.Text(ctx, result))
+		restored, err := types.Parse(nil, o.Return, o.Return.Text(nil, result))
 		if err != nil || restored.S != result.S {
 			return fmt.Errorf("the result %x is restored as %x, %v", result.S, restored.S, err)
 		}

@@ -18,6 +18,7 @@ func TestQueries(tt *testing.T) {
 		"documents": {"Volume 569", "Bitmap Index Scan on books_by_content", "author 1000"},
 		"feed":      {"11 user2 Hello"},
 		"locks":     {"t"},
+		"places":    {"4 200", `"kind": "bakery"`, "Bitmap Index Scan on places_by_location"},
 		"shop":      {"tent 251"},
 		"shortener": {"https://example.org/articles/", "(code)=(K)"},
 		"social":    {"user"},

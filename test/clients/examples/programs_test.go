@@ -335,3 +335,20 @@ func TestWordCount(tt *testing.T) {
 	t.same("jobs", t.query(`SELECT kind, status FROM cairn.jobs WHERE kind IN ('import', 'export')`),
 		[]string{"export succeeded", "import succeeded"})
 }
+
+func TestPlaces(tt *testing.T) {
+	t := newTrial(tt)
+	t.load("places")
+	out := t.run("places", after(30, "moved"))
+	moves, searches := out.of("moved"), out.of("nearest")
+	if len(moves) != 60 || len(searches) != 60 {
+		t.Fatalf("%d moves and %d searches", len(moves), len(searches))
+	}
+	for i, move := range moves {
+		if !strings.HasPrefix(searches[i], "[{ID:"+strings.Fields(move)[0]+" Meters:0}") {
+			t.Errorf("after the move of %s, the nearest are %s", move, searches[i])
+		}
+	}
+	t.equal("problems", t.query(`SELECT * FROM cairn.check('places.places')`), nil)
+	t.checkPlan("ORDER BY location", "places_by_location")
+}

@@ -36,6 +36,8 @@ var indexedSearches = [][2]string{
 	{"gin (label gin_trgm_ops)", "label LIKE '%%item%d%%'"},
 	{"gin (to_tsvector('simple', label))", "to_tsvector('simple', label) @@ to_tsquery('simple', 'item%d:*')"},
 	{"gist (spot)", "spot <@ box(point(%d, 0), point(%[1]d + 2, 9))"},
+	{"gist (ST_Expand(spot::geometry, 1))", "ST_Intersects(ST_Expand(spot::geometry, 1), ST_Point(%d, 3))"},
+	{"gist (place)", "ST_DWithin(place, ST_Point(%d, 3), 300000)"},
 	{"hnsw (embedding halfvec_l2_ops)", "embedding <-> '[%d,3]'"},
 	{"spgist (during)", "during @> %d"},
 	{"hash (label)", "label = 'item%d'"},
@@ -50,12 +52,13 @@ const searchedValues = 30
 func (*Indexes) Setup(ctx context.Context, e *Env) error {
 	statements := []string{
 		"CREATE EXTENSION IF NOT EXISTS pg_trgm", "CREATE EXTENSION IF NOT EXISTS btree_gist",
-		"CREATE EXTENSION IF NOT EXISTS vector",
+		"CREATE EXTENSION IF NOT EXISTS vector", "CREATE EXTENSION IF NOT EXISTS postgis",
 		`CREATE TABLE searched (id int PRIMARY KEY WITH (shards = 2), room int, n int,
 			doc jsonb GENERATED ALWAYS AS (('{"n":' || n::text || '}')::jsonb) STORED,
 			tags int[] GENERATED ALWAYS AS (ARRAY[n, n / 2]) STORED,
 			label text GENERATED ALWAYS AS ('item' || n::text) STORED,
 			spot point GENERATED ALWAYS AS (CASE WHEN n >= 0 THEN point(n, n % 7) END) STORED,
+			place geography(Point) GENERATED ALWAYS AS (ST_Point(n, n % 7)) STORED,
 			embedding halfvec(2) GENERATED ALWAYS AS
 				(CASE WHEN id > -1100 THEN ARRAY[coalesce(n, -id % 20), id % 47] END) STORED,
 			during int4range GENERATED ALWAYS AS (CASE WHEN n >= 0 THEN int4range(n, n + 3) END) STORED,

@@ -23,7 +23,7 @@ var (
 
 // generators defines the functions that produce random values. They favor values that are equal, empty or extreme.
 const generators = `
-CREATE EXTENSION bloom; CREATE EXTENSION isn;
+CREATE EXTENSION bloom; CREATE EXTENSION isn; CREATE EXTENSION postgis;
 CREATE EXTENSION btree_gin; CREATE EXTENSION btree_gist; CREATE EXTENSION pg_trgm; CREATE EXTENSION hstore;
 CREATE EXTENSION ltree; CREATE EXTENSION cube; CREATE EXTENSION vector; CREATE EXTENSION citext;
 CREATE SCHEMA ints; CREATE EXTENSION intarray SCHEMA ints;
@@ -39,6 +39,14 @@ CREATE FUNCTION number() RETURNS float8 RETURN CASE n(12)
         ELSE n(40) - 20 END;
 CREATE FUNCTION extreme() RETURNS float8
     RETURN CASE n(40) WHEN 0 THEN pick('Infinity', '-Infinity', 'NaN', '-0')::float8 ELSE number() END;
+CREATE FUNCTION spot() RETURNS geometry RETURN ST_Point(number(), number());
+CREATE FUNCTION place() RETURNS geometry RETURN ST_Point(
+    pick('0', '180', '-180', '179', '-90', '45')::float8 * (1 - n(3) * 10 ^ -n(9)),
+    pick('0', '90', '-90', '89', '1', '50')::float8 * (1 - n(3) * 10 ^ -n(9)));
+CREATE FUNCTION figure(a geometry, b geometry, c geometry) RETURNS geometry RETURN CASE n(9)
+    WHEN 0 THEN 'POLYGON EMPTY' WHEN 1 THEN ST_Collect(a, b) WHEN 2 THEN ST_MakeLine(a, b)
+    WHEN 3 THEN ST_ConvexHull(ST_Collect(ARRAY[a, b, c])) WHEN 4 THEN ST_Envelope(ST_Collect(a, ST_Scale(a, .99, .99)))
+    ELSE a END;
 CREATE FUNCTION ints() RETURNS int[] RETURN ARRAY(SELECT nullif(n(25), 0) FROM generate_series(1, n(5)));
 CREATE FUNCTION scalar() RETURNS text RETURN pick('1', '1.0', '2', '0', 'null', 'true', '"a"', '"b"', '"1"', '""',
     '"\n"');
@@ -88,6 +96,8 @@ const (
 	areaTests     = positionTests + " && @> <@ ~= &< &> &<| |&>"
 	randomPoint   = "point(number(), number())"
 	randomBox     = "box(" + randomPoint + ", " + randomPoint + ")"
+	someGeometry  = "{figure(spot(), spot(), spot())}::geometry"
+	someGeography = "{figure(place(), place(), place())}::geography"
 	randomNetwork = `pick(format('10.%s.%s.%s/%s', n(2), 128 * n(2), n(4), 6 + n(27)), format('::%s/%s', n(9),
 		120 + n(9)),
 		'255.255.255.255/' || n(33))::inet`
@@ -115,6 +125,11 @@ var (
 	}
 	hstoreConditions = with(each("@>", "{}"), "v ? {word()}", "v ?| ARRAY[{word()}, {word()}]",
 		"v ?& ARRAY[{word()}, {word()}]")
+	geometryConditions = with(each(positionTests+" && &&& ~ @ ~= &< &> &<| |&>", someGeometry),
+		"ST_Intersects(v, "+someGeometry+")", "ST_Contains("+someGeometry+", v)", "ST_Touches(v, "+someGeometry+")",
+		"ST_Equals(v, {})", "ST_DWithin("+someGeometry+", v, {abs(number())}::float8)")
+	geographyConditions = with(each("&&", someGeography), "ST_Intersects(v, "+someGeography+")",
+		"ST_Covers("+someGeography+", v)", "ST_DWithin(v, "+someGeography+", {3 * 10 ^ n(8)}::float8)")
 	scalarConditions = with(each(comparisons, "{}"), "v IN ({}, {})", "v = ANY (ARRAY[{}, {}])", "v BETWEEN {} AND {}")
 )
 
@@ -165,6 +180,14 @@ var scenarios = []scenario{
 		conditions: each(areaTests, "{}"), orders: each("<->", "{"+randomPoint+"}::point")},
 	{column: "polygon", index: "gist (v)", value: "polygon(3 + n(3), circle(" + randomPoint + ", 1 + n(9)))",
 		conditions: each(areaTests, "{}"), orders: each("<->", "{"+randomPoint+"}::point")},
+	{column: "geometry", index: "gist (v)", value: "figure(spot(), spot(), spot())", conditions: geometryConditions,
+		orders: each("<-> <#>", someGeometry)},
+	{column: "geometry(Point)", index: "gist (k, v)", value: "spot()", conditions: geometryConditions,
+		orders: each("<->", someGeometry)},
+	{column: "geography", index: "gist (v)", value: "figure(place(), place(), place())::geography",
+		conditions: geographyConditions, orders: each("<->", someGeography)},
+	{column: "geography(Point)", index: "gist (v)", value: "place()::geography", conditions: geographyConditions,
+		orders: each("<->", someGeography)},
 	{column: "cube", index: "gist (v)", conditions: each("&& @> <@ =", "{}"), orders: each("<-> <#> <=>", "{}"),
 		value: "cube_enlarge(cube(ARRAY(SELECT number() FROM generate_series(g * 0, n(3)))), n(9), 0)"},
 	{column: "inet", index: "gist (v inet_ops)", value: randomNetwork,

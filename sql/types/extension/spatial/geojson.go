@@ -163,6 +163,9 @@ func (r *geoJSONReader) coordinates(kind Kind, value any) Geometry {
 			g.Parts = append(g.Parts, r.coordinates(kind.Single(), items[i]))
 		}
 	}
+	if g.IsEmpty() {
+		g.Parts = nil
+	}
 	return g
 }
 

@@ -4,6 +4,7 @@ package format
 import (
 	"cmp"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -175,11 +176,11 @@ func AppendSVG(b []byte, g spatial.Geometry, relative bool, digits int) []byte {
 	case g.Kind == spatial.LineString:
 		return appendSVGPath(b, g.Vertices, relative, digits)
 	}
-	for i, p := range g.Parts {
+	for i, p := range slices.DeleteFunc(slices.Clone(g.Parts), spatial.Geometry.IsEmpty) {
 		if i > 0 {
 			b = append(b, cmp.Or(map[spatial.Kind]byte{spatial.MultiPoint: ',', spatial.Collection: ';'}[g.Kind], ' '))
 		}
-		if g.Kind == spatial.Polygon && !p.IsEmpty() {
+		if g.Kind == spatial.Polygon {
 			b = appendCommand(appendSVGPath(b, p.Vertices[:len(p.Vertices)-1], relative, digits), " Z", relative)
 		} else {
 			b = AppendSVG(b, p, relative, digits)

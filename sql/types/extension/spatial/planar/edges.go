@@ -2,6 +2,7 @@ package planar
 
 import (
 	"cmp"
+	"errors"
 	"math"
 	"math/big"
 
@@ -151,11 +152,14 @@ func treeOf[T any](items []T, box func(T) rtree.Box) *rtree.RTree {
 	return rtree.BulkLoad(boxes)
 }
 
+// errFound ends a range search. The library's rtree.Stop only ends the visit of one leaf.
+var errFound = errors.New("found")
+
 // search visits the items whose boxes overlap a window, until visit returns false.
 func search(tree *rtree.RTree, window rtree.Box, visit func(item int) bool) {
 	_ = tree.RangeSearch(window, func(item int) error { // It returns only the errors of this function.
 		if !visit(item) {
-			return rtree.Stop
+			return errFound
 		}
 		return nil
 	})
@@ -181,13 +185,13 @@ func (x *edgeIndex) nearest(e edge, best Pair) Pair {
 	return best
 }
 
-// eachContact visits the pairs of edges of which one splits the other.
-func (x *edgeIndex) eachContact(l limit.Limiter, visit func(e, f edge) error) (err error) {
+// eachContact calls visit for each pair of edges of which one splits the other.
+func (x *edgeIndex) eachContact(l limit.Limiter, visit func() error) (err error) {
 	for i := 0; i < len(x.edges) && err == nil; i++ {
 		e := x.edges[i]
 		err = cmp.Or(l.Interrupted(), x.tree.RangeSearch(e.box(), func(j int) error {
 			if j > i && (e.splits(x.edges[j]) || x.edges[j].splits(e)) {
-				return visit(e, x.edges[j])
+				return visit()
 			}
 			return nil
 		}))

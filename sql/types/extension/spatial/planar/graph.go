@@ -173,14 +173,15 @@ func Polygonize(l limit.Limiter, g Geometry) (faces []Geometry, _ error) {
 	var areas []float64
 	for _, ring := range networkOf(linework(g).Parts).rings() {
 		line, area := g.NewLine(ring...), ClockwiseArea(ring)
-		simple, err := IsSimple(line)
+		face := g.New(spatial.Polygon, line)
+		defect, err := Validate(l, face)
 		switch {
-		case err != nil || l.Interrupted() != nil:
-			return nil, cmp.Or(err, l.Interrupted())
-		case simple && area < 0:
+		case err != nil:
+			return nil, err
+		case defect != nil:
+		case isCounterclockwise(ring):
 			holes = append(holes, line)
-		case simple:
-			face := g.New(spatial.Polygon, line)
+		default:
 			faces, shells, areas = append(faces, face), append(shells, NewOperand(face)), append(areas, area)
 		}
 	}
@@ -250,11 +251,16 @@ func BuildArea(l limit.Limiter, g Geometry) (Geometry, error) { return alternate
 
 // Split returns a collection of the pieces into which a blade cuts the lines and polygons of g.
 func Split(l limit.Limiter, g, blade Geometry) (Geometry, error) {
+	if err := cmp.Or(CheckCoordinates(g), CheckCoordinates(blade)); err != nil {
+		return g, err
+	}
 	result := g.New(spatial.Collection)
 	for _, element := range g.Elements(spatial.AnyKind) {
 		var pieces Geometry
 		var err error
 		switch {
+		case element.Kind == spatial.LineString && pathLength(element.Vertices) == 0:
+			pieces = element
 		case element.Kind == spatial.LineString && blade.Kind.Single() == spatial.Point:
 			pieces = splitAtPoints(element, indexEdges(blade))
 		case element.Kind == spatial.LineString && blade.Kind != spatial.Collection:

@@ -1,6 +1,6 @@
 // Package planar computes with geometries in the plane.
 //
-// Relations, overlays, buffers, hulls and validation come from the library simplefeatures, which has a port of JTS. The
+// Relations, overlays, buffers and hulls come from the library simplefeatures, which has a port of JTS. The
 // functions here prepare its inputs, bound its memory, and add the operations that it lacks. Results have the SRID of
 // the first argument. Errors have SQLSTATE 22023, or come from the limit.Limiter.
 package planar
@@ -94,7 +94,7 @@ func reserveNodes(l limit.Limiter, inputs ...Geometry) error {
 		return err
 	}
 	var bytes int64
-	return indexEdges(all).eachContact(l, func(_, _ edge) error {
+	return indexEdges(all).eachContact(l, func() error {
 		bytes += nodeBytes
 		return l.Reserve(bytes)
 	})

@@ -3,11 +3,7 @@ package planar
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
-
-	"github.com/peterstace/simplefeatures/geom"
 
 	"github.com/cairndb/cairn/sql/types/extension/spatial"
 	"github.com/cairndb/cairn/sql/types/limit"
@@ -21,13 +17,6 @@ type Defect struct {
 
 func (d *Defect) Error() string { return d.Reason }
 
-// reasons translates parts of the library's messages.
-var reasons = [][2]string{
-	{"nested rings", "Holes are nested"}, {"outside of exterior", "Hole lies outside shell"},
-	{"disconnected", "Interior is disconnected"}, {"rings intersect", "Interior is disconnected"},
-	{"not simple", "Ring Self-intersection"}, {"multipolygon", "Nested shells"},
-}
-
 // Validate returns a reason why g is not valid by the rules of OGC, or nil.
 func Validate(l limit.Limiter, g Geometry) (defect *Defect, err error) {
 	if g.Kind == spatial.Collection {
@@ -40,15 +29,11 @@ func Validate(l limit.Limiter, g Geometry) (defect *Defect, err error) {
 	if defect != nil || g.Dimension() < 2 || g.IsEmpty() {
 		return defect, nil
 	}
-	var problem error
-	_, err = withLibrary(func(in []geom.Geometry) (bool, error) {
-		problem = in[0].Validate()
-		return true, nil
-	}, g)
-	if err != nil || problem == nil {
-		return nil, err
+	err = checkRings(l, g)
+	if errors.As(err, &defect) {
+		return defect, nil
 	}
-	return explain(l, g, problem.Error())
+	return nil, err
 }
 
 func pathDefect(g Geometry) *Defect {
@@ -64,48 +49,6 @@ func pathDefect(g Geometry) *Defect {
 		}
 	}
 	return nil
-}
-
-// explain finds the place of a defect, which the library often does not report.
-func explain(l limit.Limiter, g Geometry, message string) (*Defect, error) {
-	const crossing = "Self-intersection"
-	index := indexEdges(linework(g))
-	defect := &Defect{crossing, index.edges[0].a}
-	err := index.eachContact(l, func(e, f edge) error {
-		if e.crosses(f) {
-			return &Defect{crossing, e.crossing(f)}
-		}
-		touch := farApart()
-		touch.consider(e, f)
-		defect.Location = touch.From
-		if e.side(f.a) == 0 && e.side(f.b) == 0 {
-			return defect
-		}
-		return nil
-	})
-	if errors.As(err, &defect) {
-		return defect, nil
-	}
-	edges, starts := map[edge]bool{}, map[Vertex]bool{}
-	for _, e := range index.edges {
-		if edges[e] || edges[e.reverse()] {
-			return &Defect{crossing, e.a}, err
-		}
-		if starts[e.a] {
-			defect.Location = e.a
-		}
-		edges[e], starts[e.a] = true, true
-	}
-	for _, r := range reasons {
-		if strings.Contains(message, r[0]) {
-			defect.Reason = r[1]
-		}
-	}
-	_, place, _ := strings.Cut(message, "at or near ")
-	if !strings.HasPrefix(defect.Reason, "Ring") {
-		_, _ = fmt.Sscanf(place, "{%g %g}", &defect.Location.X, &defect.Location.Y) // The place is optional.
-	}
-	return defect, err
 }
 
 // MakeValid returns a valid geometry that has all the vertices of g, except those that are not finite. The area follows

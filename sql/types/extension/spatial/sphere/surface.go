@@ -3,7 +3,6 @@ package sphere
 import (
 	"math"
 
-	"github.com/golang/geo/s2"
 	"github.com/tidwall/geodesic"
 
 	"github.com/cairndb/cairn/sql/types/extension/spatial"
@@ -69,9 +68,9 @@ func (s Surface) RingArea(ring []spatial.Vertex) (area float64) {
 	return area
 }
 
-// Toward returns the position at a fraction of the edge from a to b.
-func Toward(a, b spatial.Vertex, fraction float64) spatial.Vertex {
-	v, linear := vertexOf(s2.Interpolate(fraction, pointOf(a), pointOf(b))), a.Toward(b, fraction)
+// Toward returns the position at a fraction of the shortest way from a to b.
+func (s Surface) Toward(a, b spatial.Vertex, fraction float64) spatial.Vertex {
+	v, linear := s.Travel(a, fraction*s.Between(a, b), s.Azimuth(a, b)), a.Toward(b, fraction)
 	v.Z, v.M = linear.Z, linear.M
 	return v
 }

@@ -8,7 +8,7 @@ from django.test.runner import DiscoverRunner
 
 # libpq's environment variables supply the address and the credentials.
 DATABASES = {
-    alias: {"ENGINE": "django.db.backends.postgresql", "NAME": "django_" + alias} for alias in ("default", "other")
+    alias: {"ENGINE": os.environ["ENGINE"], "NAME": "django_" + alias} for alias in ("default", "other")
 }
 DEFAULT_AUTO_FIELD = "django.db.models.AutoField"
 PASSWORD_HASHERS = ["django.contrib.auth.hashers.MD5PasswordHasher"]
