@@ -212,6 +212,7 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 			CountChanges:       s.tx.countChanges,
 			Scanning:           s.frame.beginScan,
 			CheckFunctionBody:  s.routines.checkFunctionBody,
+			HandlesErrors:      len(s.calls.subtransactions) > 0,
 			SkipFunctionBodies: s.settings.current.Get(settings.Builtin("check_function_bodies")) == "off",
 		},
 	})

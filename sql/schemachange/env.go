@@ -100,6 +100,8 @@ type Session struct {
 	CheckFunctionBody func(ctx context.Context, f *catalog.Function) error
 	// SkipFunctionBodies is set if check_function_bodies is off.
 	SkipFunctionBodies bool
+	// HandlesErrors is set inside a block of PL/pgSQL that has exception handlers.
+	HandlesErrors bool
 }
 
 // Env runs one statement. Its methods implement the statements by coordinating parts that each own one kind of state.

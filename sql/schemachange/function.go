@@ -308,6 +308,11 @@ func (env *Env) checkBody(ctx context.Context, f *catalog.Function) error {
 	if f.ManagesLargeObjects() {
 		return nil
 	}
+	lacksLibrary := f.Library != "" && types.ExtensionNamed(strings.TrimPrefix(f.Library, "$libdir/")) == nil
+	if lacksLibrary && env.extension != 0 && env.session.HandlesErrors {
+		// A script tests for an optional library by catching PostgreSQL's error, as an update of pgTAP does.
+		return pgerror.Newf(pgerror.UndefinedFile, "could not access file %q: Cairn cannot load libraries", f.Library)
+	}
 	if f.Language.IsLinked() {
 		o, err := f.Overload()
 		if err == nil {

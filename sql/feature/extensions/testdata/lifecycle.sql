@@ -114,3 +114,15 @@ SELECT cairn.install_extension('[]');
 --> ERROR 22023: files must be an object that maps the names of files to their texts
 SELECT pg_extension_config_dump('moved.parts', '');
 --> ERROR 0A000: pg_extension_config_dump() can only be called from an SQL script executed by CREATE EXTENSION
+SELECT cairn.install_extension(json_build_object('native.control', '',
+  'native--1.sql', $$CREATE FUNCTION f() RETURNS int LANGUAGE c AS 'native'$$,
+  'native--2.sql', $$DO 'BEGIN CREATE FUNCTION f() RETURNS int LANGUAGE c AS ''native'';
+    EXCEPTION WHEN undefined_file THEN END'$$));
+--> install_extension
+--> native
+CREATE EXTENSION native VERSION '1';
+--> ERROR 0A000: CREATE FUNCTION … LANGUAGE c is not supported by Cairn yet
+--> HINT: A C function can only be another name for a function of a built-in extension.
+--> CONTEXT: extension script file "native--1.sql", near line 1
+CREATE EXTENSION native VERSION '2';
+--> CREATE EXTENSION
