@@ -1,10 +1,12 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"math"
 	"slices"
+	"sort"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -21,6 +23,7 @@ type nearestSearch struct {
 	node                           *plan.Nearest
 	index                          *access.Index
 	value, distance, count, offset scalar
+	radius                         scalar // may be nil
 
 	// The following fields describe one execution.
 	reader *postingReader
@@ -53,6 +56,12 @@ func (b *builder) nearestSearch(op *scan, s schema) (_ *nearestSearch, err error
 	if x.distance, err = b.scalar(n.Distance, s); err != nil {
 		return nil, err
 	}
+	if n.Radius != nil {
+		x.radius, err = b.scalar(n.Radius, nil)
+		if err != nil {
+			return nil, err
+		}
+	}
 	if x.count, err = b.scalar(n.Count, nil); err == nil && n.Offset != nil {
 		x.offset, err = b.scalar(n.Offset, nil)
 	}
@@ -84,10 +93,21 @@ func (x *nearestSearch) begin() (pageSource, error) {
 		}
 		x.candidates, x.complete = v.next, func() bool { return v.finished }
 	} else {
-		r := &radiusSearch{nearestSearch: x}
-		x.candidates, x.complete = r.next, func() bool { return x.farthestWanted() < r.radius }
+		r := &radiusSearch{nearestSearch: x, rank: x.index.Ranker(x.node.Position, x.target), reach: x.reach()}
+		x.candidates, x.complete = r.next, func() bool { return min(x.farthestWanted(), r.reach) < r.cleared() }
 	}
 	return &selectedRows{spans: x, fetcher: &x.scan.fetcher, reader: x.reader}, nil
+}
+
+// reach returns a distance beyond which no row passes the scan's filter.
+func (x *nearestSearch) reach() float64 {
+	if x.radius != nil {
+		radius, err := evalOne(x.radius)
+		if err == nil && !radius.Null && radius.Float() >= 0 { // Otherwise the filter decides, or reports the error.
+			return 1.01*radius.Float() + 1e-6 // The filter may measure on a spheroid, and the order on a sphere.
+		}
+	}
+	return math.Inf(1)
 }
 
 // found records the distances of rows that have passed the scan's filter.
@@ -163,23 +183,52 @@ func spansExcept(prefix []byte, rows []string) (spans []keySpan) {
 	return append(spans, keySpan{start, keys.PrefixEnd(prefix)})
 }
 
-// radiusSearch finds the nearest rows exactly, by searching within a growing radius.
+// radiusSearch finds the nearest rows exactly, by searching within a growing radius. If the entries bound the distances
+// of their rows, it fetches the most promising rows first, and most others not at all.
 type radiusSearch struct {
 	*nearestSearch
-	radius float64 // All rows within it have been returned.
+	rank func(key []byte) float64 // may be nil
+	// All rows within the radius searched have been returned, or are in pool, which is sorted.
+	searched, reach float64
+	pool            []rankedRow
 }
 
-func (s *radiusSearch) next(ctx context.Context) ([]string, bool, error) {
-	position, operand := s.node.Position, s.node.Value.Type()
+// cleared returns the distance below which all rows have been returned.
+func (s *radiusSearch) cleared() float64 {
+	if len(s.pool) > 0 {
+		return min(s.searched, s.pool[0].distance)
+	}
+	return s.searched
+}
+
+func (s *radiusSearch) next(ctx context.Context) (rows []string, ok bool, err error) {
+	farthest := s.farthestWanted()
+	n := sort.Search(len(s.pool), func(i int) bool { return s.pool[i].distance > min(farthest, s.reach) })
+	if n > 0 && (n+len(s.distances) >= s.wanted || s.searched > s.reach) {
+		n = min(n, max(s.wanted+2, len(s.returned)))
+		for _, r := range s.pool[:n] {
+			rows = append(rows, r.row)
+		}
+		s.pool = s.pool[n:]
+		slices.Sort(rows)
+		return slices.Compact(rows), true, nil
+	}
 	// Once there are enough rows, one more search up to the farthest of them finds any that are nearer or as near.
-	if farthest := s.farthestWanted(); !math.IsInf(farthest, 1) {
-		s.radius = math.Nextafter(farthest, math.Inf(1))
-	} else if s.radius = s.index.Widen(position, operand, s.target, s.radius); math.IsInf(s.radius, 1) {
+	position, operand := s.node.Position, s.node.Value.Type()
+	if math.IsInf(farthest, 1) {
+		farthest = s.index.Widen(position, operand, s.target, s.searched)
+	}
+	s.searched = math.Nextafter(min(farthest, s.reach), math.Inf(1))
+	if math.IsInf(s.searched, 1) {
 		return nil, false, nil
 	}
-	q, err := s.index.Within(s.scan.rt.env.Types, position, operand, s.target, s.radius)
+	q, err := s.index.Within(s.scan.rt.env.Types, position, operand, s.target, s.searched)
 	if err != nil || q.Kind == access.Everything {
 		return nil, false, err
+	}
+	if s.rank != nil {
+		ok, err = s.fillPool(ctx, postingSpansOf(q.Spans))
+		return nil, ok, err
 	}
 	p := s.reader.postingsOf(q)
 	list := p.buffer()
@@ -187,4 +236,22 @@ func (s *radiusSearch) next(ctx context.Context) ([]string, bool, error) {
 		err = p.advance(ctx, "", lastPageRows)
 	}
 	return list.rows, !list.abandoned, err
+}
+
+// fillPool replaces the pool with the rows of some spans. It reports false if they do not fit in memory.
+func (s *radiusSearch) fillPool(ctx context.Context, spans []postingSpan) (fits bool, err error) {
+	s.pool, fits = s.pool[:0], true
+	for batch := 4 * firstPostings; len(spans) > 0 && fits && err == nil; batch = min(4*batch, lastPageRows) {
+		bytes := 0
+		spans, err = s.reader.read(ctx, spans, batch, func(_ int, row, _ []byte) error {
+			if _, seen := s.returned[string(row)]; !seen {
+				s.pool = append(s.pool, rankedRow{s.reader.strings.Make(row), s.rank(s.reader.key)})
+				bytes += len(row) + 2*postingOverhead
+			}
+			return nil
+		})
+		fits = s.reader.account.tryGrow(int64(bytes))
+	}
+	slices.SortFunc(s.pool, func(a, b rankedRow) int { return cmp.Compare(a.distance, b.distance) })
+	return fits, err
 }

@@ -68,6 +68,8 @@ type postingReader struct {
 	batch   txn.Batch
 	buffer  kvpb.Buffer
 	strings vector.StringArena
+	// key is that of the entry that read is visiting.
+	key []byte
 }
 
 func newPostingReader(f *fetcher) *postingReader {
@@ -116,6 +118,7 @@ func (r *postingReader) read(
 		for _, entry := range responses[i].Rows {
 			row, err := sent[i].Row(entry.Key)
 			if row != nil {
+				r.key = entry.Key
 				err = visit(i, row, entry.Value)
 			}
 			if err != nil {
@@ -123,7 +126,22 @@ func (r *postingReader) read(
 			}
 		}
 	}
-	return unreadSpans(spans, responses), nil
+	unread := unreadSpans(spans, responses)
+	if len(unread) > 0 { // The limit may have been reached within the first of them.
+		parts := unread[0].Parts()
+		if parts != nil {
+			unread = append(postingSpansOf(parts), unread[1:]...)
+		}
+	}
+	return unread, nil
+}
+
+func postingSpansOf(spans []access.Span) []postingSpan {
+	all := make([]postingSpan, len(spans))
+	for i := range spans {
+		all[i] = postingSpanOf(&spans[i])
+	}
+	return all
 }
 
 // unreadSpans returns what remains of spans after the responses to scans of the first ones. It reuses the slice.
@@ -149,11 +167,7 @@ func (r *postingReader) postingsOf(q access.Query) postings {
 	}
 	isRange := func(s access.Span) bool { return !s.IsTerm() }
 	if len(q.Spans) > maxStreamedTerms || q.Least > 1 || slices.ContainsFunc(q.Spans, isRange) {
-		set := &postingSet{reader: r, least: max(q.Least, 1), spans: make([]postingSpan, len(q.Spans))}
-		for i := range q.Spans {
-			set.spans[i] = postingSpanOf(&q.Spans[i])
-		}
-		return set
+		return &postingSet{reader: r, least: max(q.Least, 1), spans: postingSpansOf(q.Spans)}
 	}
 	for i := range q.Spans {
 		if span := postingSpanOf(&q.Spans[i]); span.UsesSegments() {

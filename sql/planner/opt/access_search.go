@@ -344,16 +344,21 @@ func (o *optimizer) nearestScan(scan *plan.Scan, distance plan.Scalar, limit *pl
 	tableRows := o.tableRows(scan.Table)
 	wanted := math.Min(limitOf(limit), scan.Rows)
 	cost := o.penalty(plan.IndexScans) + 10*startCost + 2*wanted*tableRows/math.Max(scan.Rows, 1)*lookupCost
-	if cost >= scan.Cost {
-		return scan
-	}
 	own := plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)
 	for _, k := range o.invertedKeys(scan, scan.Filter) {
 		c, ok := o.matchOperator(&k, distance, own)
-		if ok && k.class.SupportsNearest(k.value.Type(), c.Operator, c.Value.Type()) {
-			s := *scan
-			s.Search, s.Reverse = nil, false
-			s.Nearest = &plan.Nearest{IndexCondition: c, Distance: distance, Count: limit.Count, Offset: limit.Offset}
+		if !ok || !k.class.SupportsNearest(k.value.Type(), c.Operator, c.Value.Type()) {
+			continue
+		}
+		s, around := *scan, scan.Search
+		s.Search, s.Reverse = nil, false
+		s.Nearest = &plan.Nearest{IndexCondition: c, Distance: distance, Count: limit.Count, Offset: limit.Offset}
+		if around != nil && around.Radius != nil && around.Index == c.Index && around.Position == c.Position &&
+			plan.EqualScalars(around.Value, c.Value) { // It then reads no row that the other search would not.
+			s.Nearest.Radius = around.Radius
+			return costed(&s, wanted, scan.Startup, min(cost, scan.Cost))
+		}
+		if cost < scan.Cost {
 			return costed(&s, wanted, cost/2, cost)
 		}
 	}

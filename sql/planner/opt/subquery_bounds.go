@@ -28,6 +28,18 @@ func (o *optimizer) hoistBounds(c plan.Scalar, input plan.Node, items []plan.Ite
 		return hoisted, items
 	}
 	call, ok := c.(*plan.Call)
+	if ok && isSpatialOverlap(call) && slices.ContainsFunc(plan.ColumnsOf(call).IDs(), o.hasInvertedIndex) {
+		// A shape is often looked up by a name that is not unique. As with an index scan in PostgreSQL, several rows are
+		// then an error even if the table is empty.
+		hoisted := *call
+		hoisted.Arguments = slices.Clone(call.Arguments)
+		for i, value := range call.Arguments {
+			if plan.HasSubquery(value) && plan.IsConstant(value) {
+				hoisted.Arguments[i], items = o.hoistSubqueries(value, items, false)
+			}
+		}
+		return &hoisted, items
+	}
 	if !ok || len(call.Arguments) != 2 || !call.Function.IsOperator() ||
 		!slices.Contains([]string{"=", "<", "<=", ">", ">="}, call.Function.Name) {
 		return c, items
@@ -40,25 +52,37 @@ func (o *optimizer) hoistBounds(c plan.Scalar, input plan.Node, items []plan.Ite
 		}
 		hoisted := *call
 		hoisted.Arguments = slices.Clone(call.Arguments)
-		hoisted.Arguments[i] = plan.MapScalar(value, func(s plan.Scalar) plan.Scalar {
-			switch x := s.(type) {
-			case *plan.Case:
-				return s // The subquery may not be reached.
-			case *plan.Subquery:
-				// A subquery with several rows is an error only if the table has a row to compare with.
-				if x.Kind != plan.One || len(x.Outer) > 0 || !o.IsUnique(o.normalizedQuery(x), plan.ColumnSet{}) ||
-					!o.Apply(plan.HoistBounds) {
-					return s
-				}
-				item := plan.Item{ID: o.NewColumn("bound", x.T), Value: x}
-				items = append(items, item)
-				return o.Variable(item.ID)
-			}
-			return nil
-		})
+		// A subquery with several rows is an error only if the table has a row to compare with.
+		hoisted.Arguments[i], items = o.hoistSubqueries(value, items, true)
 		return &hoisted, items
 	}
 	return c, items
+}
+
+// hoistSubqueries replaces the scalar subqueries of a value by columns, or only those that have at most one row.
+func (o *optimizer) hoistSubqueries(value plan.Scalar, items []plan.Item, onlyUnique bool) (plan.Scalar, []plan.Item) {
+	value = plan.MapScalar(value, func(s plan.Scalar) plan.Scalar {
+		switch x := s.(type) {
+		case *plan.Case:
+			return s // The subquery may not be reached.
+		case *plan.Subquery:
+			if x.Kind != plan.One || len(x.Outer) > 0 ||
+				onlyUnique && !o.IsUnique(o.normalizedQuery(x), plan.ColumnSet{}) || !o.Apply(plan.HoistBounds) {
+				return s
+			}
+			item := plan.Item{ID: o.NewColumn("bound", x.T), Value: x}
+			items = append(items, item)
+			return o.Variable(item.ID)
+		}
+		return nil
+	})
+	return value, items
+}
+
+// hasInvertedIndex reports whether a column comes from a table that has an inverted index.
+func (o *optimizer) hasInvertedIndex(id plan.ColumnID) bool {
+	t := o.logical.Tables[o.Metadata[id-1].Table]
+	return t != nil && hasInvertedIndex(t)
 }
 
 // isIndexed reports whether a column comes from a table and is a key column of one of its indexes.

@@ -44,6 +44,8 @@ type Nearest struct {
 	Distance Scalar
 	// The number of rows that are needed is the sum of Count and Offset, which are those of a Limit.
 	Count, Offset Scalar
+	// Radius is nil, or that of a Search around the same Value that the Filter implies.
+	Radius Scalar
 }
 
 func (m *mapper) nearest(n Nearest) Nearest {
@@ -51,5 +53,6 @@ func (m *mapper) nearest(n Nearest) Nearest {
 	n.Distance = m.scalar(n.Distance)
 	n.Count = m.scalar(n.Count)
 	n.Offset = m.scalar(n.Offset)
+	n.Radius = m.scalar(n.Radius)
 	return n
 }

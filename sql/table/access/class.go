@@ -139,7 +139,7 @@ func ClassOf(t *catalog.Table, ix *catalog.Index, position int) *Class {
 	return MethodOf(ix).DefaultClass(t.Columns[key.Column-1].Type)
 }
 
-// A codec computes the terms for the values of one type. It has no mutable state.
+// A codec computes the terms for the values of one type. It has no mutable state, unless it is a learner.
 type codec interface {
 	// addTerms adds the terms of a value that is not NULL. It may add one more than once.
 	addTerms(ctx *types.Context, terms *termList, v types.Datum) error
@@ -174,17 +174,17 @@ func (c *Class) codecFor(t *types.T) codec {
 	case "anymultirange":
 		return rangeCodec{t.Subtype.Subtype}
 	case "point", "box", "polygon", "circle":
-		return shapeCodec{t}
+		return shapeCodec{&boxSearch{onlyPoints: t.Name == "point"}, t}
 	case "hstore":
 		return hstoreCodec{}
 	case "ltree", "_ltree":
 		return treeCodec{array: c.Input == "_ltree"}
 	case "cube":
-		return cubeCodec{}
+		return cubeCodec{&boxSearch{}}
 	case "geometry":
-		return geometryCodec{hasOnlyPoints(t)}
+		return geometryCodec{spatialSearch(t)}
 	case "geography":
-		return geographyCodec{hasOnlyPoints(t)}
+		return geographyCodec{spatialSearch(t)}
 	case "inet":
 		return networkCodec{}
 	}

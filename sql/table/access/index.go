@@ -197,8 +197,16 @@ func (x *Index) Query(
 	if x.err != nil || v.Null {
 		return nothing, x.err
 	}
-	q, err := x.codecs[position].query(ctx, operator, operand, v)
+	q, err := x.searching(position).query(ctx, operator, operand, v)
 	return q.inList(string(x.appendList(nil, position)), UsesSegments(x.Index)), err
+}
+
+// searching returns the codec of a key column for a new query.
+func (x *Index) searching(position int) codec {
+	if l, ok := x.codecs[position].(learner); ok {
+		l.countQuery()
+	}
+	return x.codecs[position]
 }
 
 // Within returns a query that selects at least the rows in which the key column at a position is no farther from v
@@ -209,7 +217,7 @@ func (x *Index) Within(
 	if x.err != nil {
 		return nothing, x.err
 	}
-	q, err := x.codecs[position].(measurer).within(ctx, operand, v, radius)
+	q, err := x.searching(position).(measurer).within(ctx, operand, v, radius)
 	return q.inList(string(x.appendList(nil, position)), UsesSegments(x.Index)), err
 }
 

@@ -53,6 +53,9 @@ type Span struct {
 	// keep, if set, rejects those terms of the range that cannot match. It is given the two numbers of a term that
 	// levelTerm has made.
 	keep func(low, high uint64) bool
+	// seen, if set, gets a bit for the level of each term that Row meets. parts implements Parts. See boxSearch.
+	seen  *uint32
+	parts func() []Span
 	// onlyTerm says that a row has at most one term in the column, so that intersecting the rows of two spans is the
 	// same as intersecting the spans.
 	onlyTerm bool
@@ -115,6 +118,9 @@ func (s *Span) Row(key []byte) ([]byte, error) {
 	}
 	var buffer [levelTermBytes]byte
 	row, term, err := keys.AppendDecodedBytes(buffer[:0], key[len(s.list):])
+	if s.seen != nil && len(term) > 0 {
+		*s.seen |= 1 << (term[0] - 1)
+	}
 	if len(term) != levelTermBytes || !s.keep(binary.BigEndian.Uint64(term[1:]), binary.BigEndian.Uint64(term[9:])) {
 		return nil, err
 	}

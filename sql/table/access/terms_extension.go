@@ -169,7 +169,7 @@ func booleanQuery[T interface{ String() string }](n *boolquery.Node[T], operand 
 }
 
 // cubeCodec serves cube. It indexes the first two dimensions as shapeCodec does.
-type cubeCodec struct{}
+type cubeCodec struct{ *boxSearch }
 
 func boxOfCube(c cube.Cube) geometry.Box {
 	if c.Dimensions() == 0 || slices.ContainsFunc(slices.Concat(c.First, c.Second), math.IsNaN) {
@@ -187,17 +187,17 @@ func (cubeCodec) supports(operator string, _ *types.T) bool {
 	return slices.Contains([]string{"&&", "@>", "<@", "="}, operator)
 }
 
-func (cubeCodec) query(_ *types.Context, operator string, _ *types.T, v types.Datum) (Query, error) {
-	c := cube.Decode(v.S)
-	window := boxOfCube(c)
+func (c cubeCodec) query(_ *types.Context, operator string, _ *types.T, v types.Datum) (Query, error) {
+	operand := cube.Decode(v.S)
+	window := boxOfCube(operand)
 	// Containment ignores the dimensions that only the containing cube has.
-	if operator == "@>" && c.Dimensions() == 1 {
+	if operator == "@>" && operand.Dimensions() == 1 {
 		window.Low.Y, window.High.Y = math.Inf(-1), math.Inf(1)
 	}
-	q := overlappingBoxes(window, 0, false)
+	q := c.overlapping(window, 0)
 	if operator == "<@" && (window.Low.Y > 0 || window.High.Y < 0) {
 		window.Low.Y, window.High.Y = 0, 0
-		q = Unite(q, overlappingBoxes(window, 0, false))
+		q = Unite(q, c.overlapping(window, 0))
 	}
 	return q, nil
 }
@@ -206,8 +206,8 @@ func (cubeCodec) measures(operator string, _ *types.T) bool {
 	return operator == "<->" || operator == "<#>" || operator == "<=>"
 }
 
-func (cubeCodec) within(_ *types.Context, _ *types.T, v types.Datum, radius float64) (Query, error) {
-	return overlappingBoxes(boxOfCube(cube.Decode(v.S)), radius, false), nil
+func (c cubeCodec) within(_ *types.Context, _ *types.T, v types.Datum, radius float64) (Query, error) {
+	return c.overlapping(boxOfCube(cube.Decode(v.S)), radius), nil
 }
 
 func (cubeCodec) widen(_ *types.T, v types.Datum, radius float64) float64 {

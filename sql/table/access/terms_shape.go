@@ -15,8 +15,11 @@ import (
 //	level, lower left corner in Z-order, upper right corner
 //
 // where the level is the number of base-4 digits in the longer side. The corners that lie in one cell of a quadtree are
-// adjacent in Z-order, so a search covers its window with a few cells per level and reads one span for each.
-type shapeCodec struct{ t *types.T }
+// adjacent in Z-order, so a search covers its window with a few spans for each level.
+type shapeCodec struct {
+	*boxSearch
+	t *types.T
+}
 
 const (
 	shapeLevelBits = 2
@@ -24,6 +27,9 @@ const (
 	undefinedShapeTerm = "\xff"
 	// shapeTolerance is more than the amount by which the geometric operators let equal coordinates differ.
 	shapeTolerance = 1e-5
+	// uniformGrid is the magnitude up to which the grid is uniform, as suits longitudes and latitudes. Its cells are
+	// then smaller than shapeTolerance.
+	uniformGrid = 256
 )
 
 // gridBox is a box in grid coordinates, with the x axis first.
@@ -32,7 +38,7 @@ type gridBox struct{ low, high [2]uint32 }
 // gridCoordinate is floatCoordinate with 6 bits for the exponent and 25 for the fraction.
 func gridCoordinate(f float64) uint32 {
 	const limit = 1 << 63
-	return uint32((floatCoordinate(max(-limit, min(f, limit))) - 1<<63 + 1<<58) >> 27)
+	return uint32((floatCoordinate(max(-limit, min(f/uniformGrid, limit))) - 1<<63 + 1<<58) >> 27)
 }
 
 // gridBoxOf returns the grid coordinates of a box. It returns false if one of them is NaN.
@@ -70,44 +76,6 @@ func boxTerm(box geometry.Box) string {
 	return levelTerm(level, interleave(b.low[0], b.low[1]), uint64(b.high[0])<<32|uint64(b.high[1]))
 }
 
-// overlappingBoxes returns the query for the boxes that overlap a window, or come within a margin of it. If onlyPoints
-// is set, all indexed boxes are points.
-func overlappingBoxes(window geometry.Box, margin float64, onlyPoints bool) Query {
-	margin += shapeTolerance + margin*1e-9
-	window.Low.X, window.Low.Y = window.Low.X-margin, window.Low.Y-margin
-	window.High.X, window.High.Y = window.High.X+margin, window.High.Y+margin
-	w, ok := gridBoxOf(window)
-	if !ok {
-		return everything
-	}
-	for axis := range 2 { // One more grid unit covers the rounding errors of large coordinates.
-		w.low[axis], w.high[axis] = w.low[axis]-1, w.high[axis]+1
-	}
-	// finer is the logarithm of the number of cells along the window's longer side. Smaller cells fit the window more
-	// closely, but there are more of them.
-	levels, finer := 32/shapeLevelBits+1, 0
-	if onlyPoints {
-		levels, finer = 1, 2
-	}
-	var spans []Span
-	for level := range levels {
-		corners := w
-		for axis := range 2 {
-			corners.low[axis] -= min(corners.low[axis], uint32(1<<(level*shapeLevelBits)-1))
-		}
-		shift := max(bits.Len32(corners.longerSide())-finer, 0)
-		for x := corners.low[0] >> shift; x <= corners.high[0]>>shift; x++ {
-			for y := corners.low[1] >> shift; y <= corners.high[1]>>shift; y++ {
-				first := interleave(x<<shift, y<<shift)
-				s := rangeSpan(levelTerm(level, first), prefixEnd(levelTerm(level, first|(1<<(2*shift)-1))))
-				s.keep = w.overlapsTerm
-				spans = append(spans, s)
-			}
-		}
-	}
-	return anyOf(append(spans, termSpan(undefinedShapeTerm))...)
-}
-
 func (b gridBox) overlapsTerm(low, high uint64) bool {
 	return uint32(high>>32) >= b.low[0] && uint32(high) >= b.low[1] &&
 		low>>1&0x5555555555555555 <= spreadBits(b.high[0]) && low&0x5555555555555555 <= spreadBits(b.high[1])
@@ -128,15 +96,15 @@ func (shapeCodec) supports(operator string, operand *types.T) bool {
 }
 
 func (c shapeCodec) query(_ *types.Context, operator string, operand *types.T, v types.Datum) (Query, error) {
-	return relatedBoxes(operator, geometry.BoundingBox(operand.Name, v.S), c.t.Name == "point"), nil
+	return c.overlapping(windowFor(operator, geometry.BoundingBox(operand.Name, v.S)), 0), nil
 }
 
-// relatedBoxes returns the query for the boxes that can have an operator's relation to b.
-func relatedBoxes(operator string, b geometry.Box, onlyPoints bool) Query {
+// windowFor returns the window that a box overlaps if it has an operator's relation to b. That is b itself, or a
+// half-plane beside it.
+func windowFor(operator string, b geometry.Box) geometry.Box {
 	if _, ok := gridBoxOf(b); !ok {
-		return everything
+		return b
 	}
-	// Each operator implies that the column overlaps the operand's box, or a half-plane beside it.
 	infinity := math.Inf(1)
 	window := geometry.Box{Low: geometry.Point{X: -infinity, Y: -infinity},
 		High: geometry.Point{X: infinity, Y: infinity}}
@@ -152,7 +120,7 @@ func relatedBoxes(operator string, b geometry.Box, onlyPoints bool) Query {
 	default:
 		window = b
 	}
-	return overlappingBoxes(window, 0, onlyPoints)
+	return window
 }
 
 func (shapeCodec) measures(operator string, operand *types.T) bool {
@@ -160,7 +128,7 @@ func (shapeCodec) measures(operator string, operand *types.T) bool {
 }
 
 func (c shapeCodec) within(_ *types.Context, operand *types.T, v types.Datum, radius float64) (Query, error) {
-	return overlappingBoxes(geometry.BoundingBox(operand.Name, v.S), radius, c.t.Name == "point"), nil
+	return c.overlapping(geometry.BoundingBox(operand.Name, v.S), radius), nil
 }
 
 func (shapeCodec) widen(operand *types.T, v types.Datum, radius float64) float64 {

@@ -28,14 +28,16 @@ func ImpliedOperator(f *types.Bound) string {
 }
 
 // geometryCodec serves the type geometry with the terms of shapeCodec. An empty geometry has none.
-type geometryCodec struct{ onlyPoints bool }
+type geometryCodec struct{ *boxSearch }
 
-func hasOnlyPoints(t *types.T) bool { return spatial.ModifierOf(t.Typmod).Kind == spatial.Point }
+func spatialSearch(t *types.T) *boxSearch {
+	return &boxSearch{onlyPoints: spatial.ModifierOf(t.Typmod).Kind == spatial.Point}
+}
 
-func flatBox(b spatial.Box, offset float64) geometry.Box {
+func flatBox(b spatial.Box) geometry.Box {
 	return geometry.Box{
-		Low:  geometry.Point{X: b.Min.X + offset, Y: b.Min.Y + offset},
-		High: geometry.Point{X: b.Max.X + offset, Y: b.Max.Y + offset},
+		Low:  geometry.Point{X: b.Min.X, Y: b.Min.Y},
+		High: geometry.Point{X: b.Max.X, Y: b.Max.Y},
 	}
 }
 
@@ -45,7 +47,7 @@ const singlePrecisionError = 3e-7
 func (geometryCodec) addTerms(_ *types.Context, terms *termList, v types.Datum) error {
 	b := spatial.BoundsOf(v.S)
 	if !b.IsEmpty() {
-		terms.add(boxTerm(flatBox(b, 0)))
+		terms.add(boxTerm(flatBox(b)))
 	}
 	return nil
 }
@@ -56,9 +58,9 @@ func (geometryCodec) supports(operator string, operand *types.T) bool {
 }
 
 // window returns the box of a geometry, widened by a radius and by the rounding of the operators.
-func (geometryCodec) window(b spatial.Box, radius float64) geometry.Box {
+func (geometryCodec) window(b spatial.Box, radius float64) spatial.Box {
 	margin := func(low, high float64) float64 { return radius + (max(-low, high)+radius)*singlePrecisionError }
-	return flatBox(b.Expand(spatial.Vertex{X: margin(b.Min.X, b.Max.X), Y: margin(b.Min.Y, b.Max.Y)}), 0)
+	return b.Expand(spatial.Vertex{X: margin(b.Min.X, b.Max.X), Y: margin(b.Min.Y, b.Max.Y)})
 }
 
 func (c geometryCodec) query(_ *types.Context, operator string, _ *types.T, v types.Datum) (Query, error) {
@@ -69,7 +71,7 @@ func (c geometryCodec) query(_ *types.Context, operator string, _ *types.T, v ty
 	case b.IsEmpty():
 		return everything, nil
 	}
-	return relatedBoxes(operator, c.window(b, 0), c.onlyPoints), nil
+	return c.overlapping(windowFor(operator, flatBox(c.window(b, 0))), 0), nil
 }
 
 func (geometryCodec) measures(operator string, operand *types.T) bool {
@@ -81,26 +83,26 @@ func (c geometryCodec) within(_ *types.Context, _ *types.T, v types.Datum, radiu
 	if b.IsEmpty() || radius < 0 {
 		return everything, nil // The filter decides, or reports the error.
 	}
-	return overlappingBoxes(c.window(b, radius), 0, c.onlyPoints), nil
+	return c.overlapping(flatBox(c.window(b, radius)), 0), nil
+}
+
+func (c geometryCodec) leastDistance(from types.Datum) func(spatial.Box) float64 {
+	return c.window(spatial.BoundsOf(from.S), 0).Distance
 }
 
 func (geometryCodec) widen(_ *types.T, v types.Datum, radius float64) float64 {
-	return widenAround(flatBox(spatial.BoundsOf(v.S), 0), radius)
+	return widenAround(flatBox(spatial.BoundsOf(v.S)), radius)
 }
 
 // geographyCodec serves the type geography with the terms of shapeCodec for its sphere.Windows. A value that crosses
 // the antimeridian has two.
-type geographyCodec struct{ onlyPoints bool }
-
-// degreeOffset moves longitudes and latitudes between two powers of two, where the grid is uniform. Its cells then
-// measure less than two meters.
-const degreeOffset = 768
+type geographyCodec struct{ *boxSearch }
 
 func (geographyCodec) addTerms(_ *types.Context, terms *termList, v types.Datum) error {
 	b := sphere.BoundsOf(v.S)
 	if !b.IsEmpty() {
 		for _, w := range sphere.Windows(b, sphere.Exact) {
-			terms.add(boxTerm(flatBox(w, degreeOffset)))
+			terms.add(boxTerm(flatBox(w)))
 		}
 	}
 	return nil
@@ -121,7 +123,7 @@ func (c geographyCodec) around(b spatial.Box, radius float64) Query {
 	}
 	var parts []Query
 	for _, w := range sphere.Windows(b, max(radius, 0)) {
-		parts = append(parts, overlappingBoxes(flatBox(w, degreeOffset), 0, c.onlyPoints))
+		parts = append(parts, c.overlapping(flatBox(w), 0))
 	}
 	return Unite(parts...)
 }
@@ -132,6 +134,17 @@ func (geographyCodec) measures(operator string, operand *types.T) bool {
 
 func (c geographyCodec) within(_ *types.Context, _ *types.T, v types.Datum, radius float64) (Query, error) {
 	return c.around(sphere.BoundsOf(v.S), radius), nil
+}
+
+func (geographyCodec) leastDistance(from types.Datum) func(spatial.Box) float64 {
+	windows := sphere.Windows(sphere.BoundsOf(from.S), 0)
+	return func(b spatial.Box) float64 {
+		least := math.Inf(1)
+		for _, w := range windows {
+			least = min(least, sphere.LeastDistance(w, b))
+		}
+		return least
+	}
 }
 
 func (geographyCodec) widen(_ *types.T, _ types.Datum, radius float64) float64 {

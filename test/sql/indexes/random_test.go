@@ -339,3 +339,26 @@ func (x *comparison) compareQuery(template, query string) {
 	x.used[template] = x.used[template] ||
 		strings.Contains(sqltest.Rows(x.t, x.c, "EXPLAIN "+strings.TrimSuffix(indexed, " ORDER BY id")), "the_index")
 }
+
+// TestRepeatedSpatialSearches compares joins, whose searches learn which sizes of shapes the index has. The first ones
+// see none of the small shapes, so that they learn something wrong.
+func TestRepeatedSpatialSearches(t *testing.T) {
+	c := connect(t, start(t))
+	run(t, c, `%s SELECT setseed(%f); SET enable_seqscan = off;
+		CREATE TABLE plain AS SELECT id, g, g::geography AS y FROM (SELECT id,
+			ST_Expand(ST_Point(random(), random()), 10 ^ -(2 + 2 * n(3))) AS g FROM generate_series(1, 2000) id) s;
+		CREATE TABLE indexed AS TABLE plain; CREATE INDEX the_index ON indexed USING gist (g, y);
+		CREATE TABLE probes AS SELECT p, ST_Point(random() + 99 * (p < 11)::int, random()) AS at
+			FROM generate_series(1, 20) p`, generators, rand.New(rand.NewPCG(*seed, 0)).Float64())
+	x := &comparison{t: t, c: c, used: map[string]bool{}}
+	for _, search := range []string{
+		"WHERE ST_DWithin(g, at, 0.05) ORDER BY id", "WHERE ST_DWithin(y, at, 3000) ORDER BY y <-> at, id LIMIT 5",
+		"WHERE ST_DWithin(g, at, 0.05) AND id % 3 = 0 ORDER BY g <-> at, id LIMIT 5", "ORDER BY g <-> at, id LIMIT 5",
+		"WHERE ST_Intersects(g, (SELECT ST_Expand(at, 0.1) FROM probes WHERE p = 15)) ORDER BY id",
+	} {
+		x.compareQuery(search, "SELECT ARRAY(SELECT id FROM @ "+search+") FROM probes ORDER BY p")
+		if !x.used[search] {
+			t.Errorf("the plan for %s does not use the index", search)
+		}
+	}
+}

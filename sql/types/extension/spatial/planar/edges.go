@@ -84,7 +84,8 @@ func (e edge) closest(v Vertex) Vertex {
 	if !(fraction > 0) {
 		return e.a
 	}
-	p := e.a.Toward(e.b, min(fraction, 1))
+	p, b := e.a.Toward(e.b, min(fraction, 1)), e.box()
+	p.X, p.Y = max(b.MinX, min(p.X, b.MaxX)), max(b.MinY, min(p.Y, b.MaxY)) // Indexes rely on this despite rounding.
 	if fraction < 1 && e.has(v) {
 		p.X, p.Y = v.X, v.Y
 	}

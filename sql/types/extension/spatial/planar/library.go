@@ -118,6 +118,9 @@ func (o Overlay) Of(l limit.Limiter, a, b Geometry) (Geometry, error) {
 		return b, nil
 	case a.IsEmpty() || b.IsEmpty():
 		return a, nil
+	case o == Union && max(a.Kind, b.Kind) == spatial.Collection:
+		g, err := UnaryUnion(l, a.Flat().NewCollection(a, b))
+		return withElevations(g, a, b), err
 	}
 	if err := reserveNodes(l, a, b); err != nil {
 		return a, err
@@ -134,8 +137,29 @@ func UnaryUnion(l limit.Limiter, g Geometry) (Geometry, error) {
 	if err := reserveNodes(l, g); err != nil || g.IsEmpty() {
 		return g, err
 	}
-	union, err := construct(func(in []geom.Geometry) (geom.Geometry, error) { return geom.UnaryUnion(in[0]) }, g)
+	of := func(kind spatial.Kind) Geometry { return g.New(kind.Multi(), g.Elements(kind)...) }
+	union, err := construct(uniteKinds, of(spatial.Point), of(spatial.LineString), of(spatial.Polygon))
+	union = union.NewSimplest(union.Elements(spatial.AnyKind)...)
 	return withElevations(union, g), err
+}
+
+// uniteKinds returns the union of points, lines and polygons. The library's unary union recovers from rounding errors
+// only within one kind.
+func uniteKinds(in []geom.Geometry) (union geom.Geometry, err error) {
+	for i := 0; i < len(in) && err == nil; i++ {
+		in[i], err = geom.UnaryUnion(in[i])
+	}
+	points := in[0]
+	for _, g := range slices.DeleteFunc(in[1:], geom.Geometry.IsEmpty) {
+		if err == nil && !points.IsEmpty() {
+			points, err = geom.Difference(points, g)
+		}
+		if err == nil && !union.IsEmpty() {
+			g, err = geom.Union(union, g)
+		}
+		union = g
+	}
+	return geom.NewGeometryCollection([]geom.Geometry{points, union}).AsGeometry(), err
 }
 
 // withElevations gives a result of the library, which has only X and Y, the elevations of the inputs that have them. A

@@ -1,6 +1,7 @@
 package planar
 
 import (
+	"fmt"
 	"math"
 	"math/rand/v2"
 	"testing"
@@ -14,7 +15,7 @@ import (
 
 func must[T any](value T, err error) T {
 	if err != nil {
-		panic(err)
+		panic(fmt.Sprintf("%#v", err))
 	}
 	return value
 }
@@ -86,7 +87,10 @@ func TestResultsAreValid(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range rounds() {
 		g := spatialtest.OnGrid(r)
-		valid := must(MakeValid(limit.None, g))
+		valid, err := MakeValid(limit.None, g)
+		if err != nil {
+			t.Fatalf("%s: %#v", wkt(g), err)
+		}
 		for name, result := range map[string]Geometry{
 			"repaired":   valid,
 			"simplified": must(SimplifyPreservingTopology(limit.None, valid, 3)),

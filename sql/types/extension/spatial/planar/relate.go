@@ -33,7 +33,7 @@ func NewOperand(g Geometry) *Operand {
 func (o *Operand) isWorthIndexing(passes int) bool {
 	const passesPerIndex = 32
 	o.uses += passes
-	return o.size > 4*fewVertices && o.uses > passesPerIndex
+	return o.size > 8*fewVertices && o.uses > passesPerIndex
 }
 
 type location int
@@ -51,12 +51,8 @@ type ray struct {
 }
 
 func (r *ray) count(a, b *Vertex) {
-	v := &r.from
-	if a.Y < v.Y && b.Y < v.Y || a.Y > v.Y && b.Y > v.Y || r.location == boundary {
-		return
-	}
-	e := edge{*a, *b}
-	if e.has(*v) {
+	v, e := &r.from, edge{*a, *b}
+	if r.location == boundary || e.has(*v) {
 		r.location = boundary
 	} else if (a.Y > v.Y) != (b.Y > v.Y) && (e.side(*v) > 0) == (b.Y > a.Y) {
 		r.location = interior - r.location
@@ -72,7 +68,10 @@ func locate(g Geometry, v Vertex) location {
 			continue
 		}
 		for i := 1; i < len(p.Vertices); i++ {
-			r.count(&p.Vertices[i-1], &p.Vertices[i])
+			a, b := &p.Vertices[i-1], &p.Vertices[i]
+			if (a.Y >= v.Y || b.Y >= v.Y) && (a.Y <= v.Y || b.Y <= v.Y) {
+				r.count(a, b)
+			}
 		}
 	}
 	return r.location

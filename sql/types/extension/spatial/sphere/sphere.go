@@ -21,6 +21,8 @@ const (
 	radiansPerDegree = math.Pi / 180
 	// touching is the angle within which points count as equal, which is less than a micrometer on the Earth.
 	touching s1.Angle = 5e-14
+	// No geodesic of the Earth's ellipsoids is more curved than a circle of this radius.
+	leastRadius = 6.3e6
 )
 
 func pointOf(v spatial.Vertex) s2.Point {
@@ -153,8 +155,6 @@ func Center(b spatial.Box) spatial.Vertex {
 // meters of a geocentric box, on any Surface of the Earth. If two geocentric boxes overlap, then so do their windows,
 // because a window covers the longitudes and heights of the whole solid box.
 func Windows(b spatial.Box, distance float64) []spatial.Box {
-	// No geodesic of the Earth's ellipsoids is more curved than a circle of this radius.
-	const leastRadius = 6.3e6
 	const roundingError = 1e-7 // that of the arc sine near a pole
 	margin := max(distance, 0)/leastRadius + roundingError
 	south, north := math.Asin(max(b.Min.Z, -1)), math.Asin(min(b.Max.Z, 1))
@@ -180,6 +180,15 @@ func Windows(b spatial.Box, distance float64) []spatial.Box {
 		return []spatial.Box{window(-math.Pi, span.Hi), window(span.Lo, math.Pi)}
 	}
 	return []spatial.Box{window(span.Lo, span.Hi)}
+}
+
+// LeastDistance returns a lower bound on the meters between two windows, by the haversine formula.
+func LeastDistance(a, b spatial.Box) float64 {
+	aroundTheBack := 360 - max(a.Max.X, b.Max.X) + min(a.Min.X, b.Min.X)
+	lon := max(min(max(a.Min.X-b.Max.X, b.Min.X-a.Max.X), aroundTheBack), 0) * radiansPerDegree
+	lat := max(a.Min.Y-b.Max.Y, b.Min.Y-a.Max.Y, 0) * radiansPerDegree
+	polar := min(max(a.Max.Y, b.Max.Y, -a.Min.Y, -b.Min.Y), 90) * radiansPerDegree
+	return 2 * leastRadius * math.Asin(min(math.Hypot(math.Sin(lat/2), math.Cos(polar)*math.Sin(lon/2)), 1))
 }
 
 // Exact is the distance for which Windows adds no margin for rounding errors, so that a point remains one.
