@@ -26,7 +26,8 @@ func somewhere(random *rand.Rand) (x, y float64) {
 		center = random
 	}
 	radius := 0.15 / math.Cbrt(rank)
-	return -5 + 30*center.Float64() + 1.5*radius*random.NormFloat64(), 40 + 15*center.Float64() + radius*random.NormFloat64()
+	return -5 + 30*center.Float64() + 1.5*radius*random.NormFloat64(),
+		40 + 15*center.Float64() + radius*random.NormFloat64()
 }
 
 // outline returns an irregular polygon with about a radius in degrees.

@@ -107,7 +107,8 @@ const overlapSelectivity = 0.0001
 func isSpatialOverlap(c plan.Scalar) bool {
 	call, ok := c.(*plan.Call)
 	return ok && (access.ImpliedOperator(call.Function) != "" ||
-		call.Function.OID.Extension() == types.PostGIS && slices.Contains([]string{"&&", "~", "@", "~="}, call.Function.Name))
+		call.Function.OID.Extension() == types.PostGIS &&
+			slices.Contains([]string{"&&", "~", "@", "~="}, call.Function.Name))
 }
 
 func isBuiltinOperator(f *types.Bound) bool {

@@ -106,7 +106,9 @@ func defineParts(r *registry) {
 		return c.result(g.NewPoint(g.Vertices[i]))
 	}
 	holes := func(g shape) []shape { return g.Parts[min(1, len(g.Parts)):] }
-	r.function("st_geometryn(geometry, int4) geometry", func(c call) (datum, error) { return nth(c, members(c.shape(0))) })
+	r.function("st_geometryn(geometry, int4) geometry", func(c call) (datum, error) {
+		return nth(c, members(c.shape(0)))
+	})
 	r.accessor("st_interiorringn(geometry, int4) geometry", spatial.Polygon, func(c call, g shape) (datum, error) {
 		return nth(c, holes(g))
 	})

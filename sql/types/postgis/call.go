@@ -1,7 +1,6 @@
 package postgis
 
 import (
-	"strings"
 	"sync"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -149,7 +148,7 @@ type recent[V any] struct {
 }
 
 type preparedPair[V any] struct {
-	datums [2]string
+	datums [2][]byte
 	values [2]V
 }
 
@@ -160,8 +159,8 @@ func (r *recent[V]) with(c call, f func(a, b V) (datum, error)) (datum, error) {
 		p = &preparedPair[V]{}
 	}
 	for i, known := range p.datums {
-		if known != c.text(i) {
-			p.datums[i], p.values[i] = strings.Clone(c.text(i)), r.prepare(c.shape(i))
+		if string(known) != c.text(i) {
+			p.datums[i], p.values[i] = append(known[:0], c.text(i)...), r.prepare(c.shape(i))
 		}
 	}
 	result, err := f(p.values[0], p.values[1])

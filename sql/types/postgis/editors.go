@@ -64,10 +64,11 @@ func defineEditors(r *registry) {
 	r.editor("st_snaptogrid"+withNumbers(4), func(c call, g shape) shape {
 		return planar.SnapToGrid(g, c.vertexFrom(1), c.vertexFrom(3))
 	})
-	r.function("st_snaptogrid(geometry, geometry, float8, float8, float8, float8) geometry", func(c call) (datum, error) {
-		origin, err := c.point(1)
-		return c.built(planar.SnapToGrid(c.shape(0), origin, c.vertexFrom(2)), err)
-	}, anySRID)
+	r.function("st_snaptogrid(geometry, geometry, float8, float8, float8, float8) geometry",
+		func(c call) (datum, error) {
+			origin, err := c.point(1)
+			return c.built(planar.SnapToGrid(c.shape(0), origin, c.vertexFrom(2)), err)
+		}, anySRID)
 	defineVertexEditors(r)
 	defineAffine(r)
 }

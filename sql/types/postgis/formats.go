@@ -319,7 +319,8 @@ func asGML(c call) (datum, error) {
 		w.Prefix = c.text(3)
 	}
 	w.Digits, w.CRS, w.ID = c.intOr(1, spatial.DefaultDigits), crsName(g.SRID, options&longCRS != 0), c.text(4)
-	w.OmitDimension, w.PlainLines, w.Envelope = options&omitDimension != 0, options&plainLines != 0, options&onlyBox != 0
+	w.OmitDimension, w.PlainLines, w.Envelope = options&omitDimension != 0, options&plainLines != 0,
+		options&onlyBox != 0
 	if w.Version == 3 && (options&latitudeFirst != 0 || isGeography && options&longCRS != 0) {
 		g = g.Map(flip)
 	}

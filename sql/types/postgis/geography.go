@@ -152,8 +152,8 @@ func defineGeographyConstructors(r *registry) {
 	})
 }
 
-// onLocalMap applies an operation of the plane to a geography. As the PostGIS manual describes, the map is a UTM zone if
-// the geography fits in one. Otherwise it is an azimuthal projection around the geography's center.
+// onLocalMap applies an operation of the plane to a geography. As the PostGIS manual describes, the map is a UTM zone
+// if the geography fits in one. Otherwise it is an azimuthal projection around the geography's center.
 func onLocalMap(g shape, operation func(shape) (shape, error)) (shape, error) {
 	if g.IsEmpty() {
 		return operation(g)

@@ -59,7 +59,9 @@ func sloped(flat planar.Metric) planar.Metric {
 
 func defineMeasures(r *registry) {
 	length := func(names string, metric planar.Metric, kind spatial.Kind) {
-		r.function(names+"(geometry) float8", func(c call) (datum, error) { return number(metric.Length(c.shape(0), kind)) })
+		r.function(names+"(geometry) float8", func(c call) (datum, error) {
+			return number(metric.Length(c.shape(0), kind))
+		})
 	}
 	length("st_length,st_length2d", planar.Between, spatial.LineString)
 	length("st_perimeter,st_perimeter2d", planar.Between, spatial.Polygon)
@@ -69,10 +71,12 @@ func defineMeasures(r *registry) {
 		return number(planar.Area(c.shape(0), planar.ClockwiseArea))
 	})
 	r.function("st_distance"+twoGeometries+") float8", planarDistance())
-	r.function("st_closestpoint,st_shortestline"+twoGeometries+") geometry", ofPair(func(c call, a, b shape) (datum, error) {
-		pair, err := planar.Nearest(c.ctx, planar.NewOperand(a), planar.NewOperand(b), 0)
-		return c.built(connection(c, a, pair.From, pair.To), cmp.Or(err, planar.CheckCoordinates(a.NewCollection(a, b))))
-	}))
+	r.function("st_closestpoint,st_shortestline"+twoGeometries+") geometry",
+		ofPair(func(c call, a, b shape) (datum, error) {
+			pair, err := planar.Nearest(c.ctx, planar.NewOperand(a), planar.NewOperand(b), 0)
+			return c.built(connection(c, a, pair.From, pair.To),
+				cmp.Or(err, planar.CheckCoordinates(a.NewCollection(a, b))))
+		}))
 	r.function("st_maxdistance"+twoGeometries+") float8", ofPair(func(c call, a, b shape) (datum, error) {
 		pair, err := planar.Farthest(c.ctx, a, b)
 		return types.Float(pair.Distance), err
@@ -195,9 +199,10 @@ func defineLinearReferencing(r *registry, t, further string, spaceOf func(call) 
 	declare("st_lineinterpolatepoint(T, float8+) T", func(c call, g shape, s planar.Space) (datum, error) {
 		return interpolate(c, g, s, false)
 	})
-	declare("st_lineinterpolatepoints(T, float8+, repeat bool=true) T", func(c call, g shape, s planar.Space) (datum, error) {
-		return interpolate(c, g, s, c.flag(len(c.args)-1))
-	})
+	declare("st_lineinterpolatepoints(T, float8+, repeat bool=true) T",
+		func(c call, g shape, s planar.Space) (datum, error) {
+			return interpolate(c, g, s, c.flag(len(c.args)-1))
+		})
 	declare("st_linelocatepoint(T, T+) float8", func(c call, g shape, s planar.Space) (datum, error) {
 		v, ok := spatial.PointOf(c.text(1))
 		if err := c.require(spatial.LineString, spatial.Point); err != nil || !ok || g.IsEmpty() {

@@ -36,7 +36,9 @@ func defineCasts(r *registry) {
 	same := func(c call) (datum, error) { return c.args[0], nil }
 	r.cast("bytea(geo) bytea", types.ImplicitCast, same)
 	r.cast("geometry(geography) geometry", types.ExplicitCast, same)
-	r.cast("geography(geometry) geography", types.ImplicitCast, func(c call) (datum, error) { return c.result(c.shape(0)) })
+	r.cast("geography(geometry) geography", types.ImplicitCast, func(c call) (datum, error) {
+		return c.result(c.shape(0))
+	})
 	r.cast("geometry(bytea) geometry", types.ImplicitCast, fromWKB(spatial.AnyKind))
 	r.cast("geography(bytea) geography", types.ImplicitCast, fromWKB(spatial.AnyKind))
 	r.cast("geometry(text) geometry", types.ImplicitCast, fromAnyText)
@@ -172,7 +174,8 @@ func defineHigherDimensions(r *registry) {
 	}
 	r.operators(types.Geometry, "bool", operator{"&&&", "overlaps_nd", "&&&", "", boxes(overlapIn)},
 		operator{"~~", "contains_nd", "@@", "", boxes(contains)}, operator{"@@", "within_nd", "~~", "", boxes(within)},
-		operator{"~~=", "same_nd", "~~=", "", boxes(same)}, refused("&/&", "overlaps_3d"), refused("@>>", "contains_3d"),
+		operator{"~~=", "same_nd", "~~=", "", boxes(same)}, refused("&/&", "overlaps_3d"),
+		refused("@>>", "contains_3d"),
 		refused("<<@", "contained_3d"), refused("~==", "same_3d"))
 	r.operators(types.Geometry, "float8", refused("<<->>", "distance_centroid_nd"), refused("|=|", "distance_cpa"))
 }

@@ -23,7 +23,9 @@ import (
 var rewrite = flag.Bool("rewrite", false, "rewrite testdata/oids.txt")
 
 func declared(all []*types.Overload) []*types.Overload {
-	return slices.DeleteFunc(slices.Clone(all), func(o *types.Overload) bool { return o.OID.Extension() != types.PostGIS })
+	return slices.DeleteFunc(slices.Clone(all), func(o *types.Overload) bool {
+		return o.OID.Extension() != types.PostGIS
+	})
 }
 
 func TestOIDs(t *testing.T) {

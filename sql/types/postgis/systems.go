@@ -53,7 +53,9 @@ func transformAsDefined(c call, g shape) (shape, error) {
 }
 
 func defineSystems(r *registry) {
-	r.process("st_transform(geometry, int4)", func(c call, g shape) (shape, error) { return transform(g, int32(c.int(1))) })
+	r.process("st_transform(geometry, int4)", func(c call, g shape) (shape, error) {
+		return transform(g, int32(c.int(1)))
+	})
 	for _, systems := range []string{"to_proj text", "from_proj text, to_proj text", "from_proj text, to_srid int4"} {
 		r.process("st_transform(geom geometry, "+systems+")", transformAsDefined)
 	}
@@ -80,6 +82,7 @@ func defineSystems(r *registry) {
 	version := types.PostGIS.DefaultVersion()
 	constant("postgis_lib_version,postgis_scripts_installed,postgis_scripts_released", types.String(version))
 	constant("postgis_version", types.String(version[:3]+" USE_GEOS=1 USE_PROJ=1 USE_STATS=1"))
-	constant("postgis_full_version", types.String(`POSTGIS="`+version+`" [EXTENSION] (Cairn's implementation of a subset)`))
+	constant("postgis_full_version",
+		types.String(`POSTGIS="`+version+`" [EXTENSION] (Cairn's implementation of a subset)`))
 	constant("postgis_geos_version,postgis_proj_version", types.DNull) // Cairn has neither library.
 }

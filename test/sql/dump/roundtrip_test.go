@@ -74,6 +74,11 @@ func TestColocatedTables(t *testing.T) {
 	copyInEachWay(t, "colocation.sql", "82000", "SELECT sum(length(note)) FROM orders; SELECT * FROM cairn.check()")
 }
 
+func TestMapsAndVectors(t *testing.T) {
+	copyInEachWay(t, "maps_and_vectors.sql", "BOX(0.6 8.6,20.4 9.4)", `TABLE whole; SELECT id FROM pieces;
+		SELECT count(*) FROM gis.spatial_ref_sys; TABLE embeddings ORDER BY id; SELECT * FROM cairn.check()`)
+}
+
 // copyInEachWay copies the database of a script that only Cairn can run. The queries must give the same output in all
 // copies, which must contain the expected text.
 func copyInEachWay(t *testing.T, file, expected, queries string) {

@@ -152,7 +152,8 @@ func (w *gmlWriter) geometry(g spatial.Geometry, attributes string) {
 	case g.Kind == spatial.Polygon:
 		content = func() {
 			for i, ring := range g.Parts {
-				w.within([...]string{"exterior", "interior"}[min(i, 1)]+"/LinearRing", "", list("posList", ring.Vertices))
+				w.within([...]string{"exterior", "interior"}[min(i, 1)]+"/LinearRing", "",
+					list("posList", ring.Vertices))
 			}
 		}
 	case !w.PlainLines:

@@ -28,7 +28,8 @@ func Between(a, b Vertex) float64 {
 }
 
 // side returns 1 if v is to the left of the edge, -1 if it is to the right, and 0 if it is on its line. The result is
-// exact for finite coordinates. The error bound is from Shewchuk, "Adaptive Precision Floating-Point Arithmetic" (1997).
+// exact for finite coordinates. The error bound is from Shewchuk, "Adaptive Precision Floating-Point Arithmetic"
+// (1997).
 func (e edge) side(v Vertex) int {
 	left, right := (e.a.X-v.X)*(e.b.Y-v.Y), (e.a.Y-v.Y)*(e.b.X-v.X)
 	if math.Abs(left-right) >= 4e-16*(math.Abs(left)+math.Abs(right)) ||
@@ -84,9 +85,12 @@ func (e edge) closest(v Vertex) Vertex {
 	if !(fraction > 0) {
 		return e.a
 	}
-	p, b := e.a.Toward(e.b, min(fraction, 1)), e.box()
+	if fraction >= 1 {
+		return e.b
+	}
+	p, b := e.a.Toward(e.b, fraction), e.box()
 	p.X, p.Y = max(b.MinX, min(p.X, b.MaxX)), max(b.MinY, min(p.Y, b.MaxY)) // Indexes rely on this despite rounding.
-	if fraction < 1 && e.has(v) {
+	if e.has(v) {
 		p.X, p.Y = v.X, v.Y
 	}
 	return p

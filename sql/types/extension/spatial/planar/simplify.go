@@ -141,7 +141,9 @@ func RemoveRepeated(g Geometry, distance float64) Geometry {
 
 // douglasPeucker keeps the vertices of a path that lie farther than the tolerance from the simplified path, and at
 // least needed of them. mayJoin, if it is not nil, can forbid an edge between two positions.
-func douglasPeucker(l limit.Limiter, path []Vertex, tolerance float64, needed int, mayJoin func(i, j int) bool) []Vertex {
+func douglasPeucker(
+	l limit.Limiter, path []Vertex, tolerance float64, needed int, mayJoin func(i, j int) bool,
+) []Vertex {
 	kept, first, ends := []Vertex{path[0]}, 0, []int{len(path) - 1}
 	for len(ends) > 0 && l.Interrupted() == nil {
 		last := ends[len(ends)-1]

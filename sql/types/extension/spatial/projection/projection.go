@@ -172,7 +172,9 @@ func equalAreaConic(e eccentricity, origin, first, second float64) projection {
 
 func equalAreaAzimuthal(e eccentricity, origin float64) projection {
 	polar := e.zoneArea(1)
-	authalic := func(lat float64) (sin, cos float64) { return math.Sincos(math.Asin(e.zoneArea(math.Sin(lat)) / polar)) }
+	authalic := func(lat float64) (sin, cos float64) {
+		return math.Sincos(math.Asin(e.zoneArea(math.Sin(lat)) / polar))
+	}
 	sin0, cos0 := authalic(origin)
 	radius, stretch := math.Sqrt(polar/2), 1.0
 	if cos0 > 1e-9 {

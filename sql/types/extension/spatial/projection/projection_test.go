@@ -15,7 +15,8 @@ func TestEachSystemReturnsToItsStart(t *testing.T) {
 		if err != nil || e.SRID == 0 || len(e.WKT()) > 2048 {
 			t.Fatalf("%d, %s: %v", e.SRID, e.WKT(), err)
 		}
-		start := spatial.Vertex{X: math.Remainder(s.meridian+2.1, 360), Y: 0.9*parametersOf(e.Proj()).number("lat_0", 0) + 1}
+		start := spatial.Vertex{X: math.Remainder(s.meridian+2.1, 360),
+			Y: 0.9*parametersOf(e.Proj()).number("lat_0", 0) + 1}
 		there, _ := Transform(spatial.Geometry{}.NewPoint(start), globe, s)
 		back, err := Transform(there, s, globe)
 		tolerance := 1e-10

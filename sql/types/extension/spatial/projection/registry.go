@@ -102,7 +102,8 @@ var (
 		{"lat_1", "standard_parallel_1"}, {"lat_2", "standard_parallel_2"}, {"lat_0", "latitude_of_origin"},
 		{"lon_0", "central_meridian"}, {"k", "scale_factor"}, {"x_0", "false_easting"}, {"y_0", "false_northing"},
 	}
-	unitNames = map[string][2]string{"m": {"metre", "9001"}, "ft": {"foot", "9002"}, "us-ft": {"US survey foot", "9003"}}
+	unitNames = map[string][2]string{"m": {"metre", "9001"}, "ft": {"foot", "9002"},
+		"us-ft": {"US survey foot", "9003"}}
 )
 
 // WKT returns the definition as well-known text.
@@ -115,7 +116,8 @@ func (e *Entry) WKT() string {
 	if g[8] != "" {
 		datum += ",TOWGS84[" + g[8] + "]"
 	}
-	name := strings.NewReplacer("World Geodetic System", "WGS", " ensemble", "", " ", "_", "(", "", ")", "").Replace(g[3])
+	name := strings.NewReplacer("World Geodetic System", "WGS", " ensemble", "", " ", "_", "(", "", ")",
+		"").Replace(g[3])
 	base := node("GEOGCS", g[1], g[0], node("DATUM", name, g[2], datum), node("PRIMEM", "Greenwich", "8901", "0"),
 		node("UNIT", "degree", "9122", "0.0174532925199433"))
 	if e.projected == nil {

@@ -232,7 +232,8 @@ func (s *System) normal(lat float64) (length, e2 float64) {
 
 func (s *System) geocentric(lon, lat float64) [3]float64 {
 	n, e2 := s.normal(lat)
-	return [3]float64{n * math.Cos(lat) * math.Cos(lon), n * math.Cos(lat) * math.Sin(lon), n * (1 - e2) * math.Sin(lat)}
+	return [3]float64{n * math.Cos(lat) * math.Cos(lon), n * math.Cos(lat) * math.Sin(lon),
+		n * (1 - e2) * math.Sin(lat)}
 }
 
 func (s *System) fromGeocentric(p [3]float64) (lon, lat float64) {

@@ -18,8 +18,8 @@ func (e arc) closest(p s2.Point) s2.Point {
 	return s2.Project(p, e.a, e.b)
 }
 
-// capTree bounds runs of consecutive arcs by spherical caps. Unlike S2's index, it is cheap enough to build for one use,
-// and a search of it can be interrupted.
+// capTree bounds runs of consecutive arcs by spherical caps. Unlike S2's index, it is cheap enough to build for one
+// use, and a search of it can be interrupted.
 type capTree struct {
 	arcs   []arc
 	center s2.Point
@@ -84,7 +84,8 @@ func (s *pairSearch) compare(e, f arc) {
 		at := s2.Intersection(e.a, e.b, f.a, f.b)
 		s.visit(at, at)
 	}
-	for _, p := range [...]arc{{e.a, f.closest(e.a)}, {e.b, f.closest(e.b)}, {e.closest(f.a), f.a}, {e.closest(f.b), f.b}} {
+	for _, p := range [...]arc{{e.a, f.closest(e.a)}, {e.b, f.closest(e.b)}, {e.closest(f.a), f.a},
+		{e.closest(f.b), f.b}} {
 		if p.a.Distance(p.b) < s.reach {
 			s.visit(p.a, p.b)
 		}

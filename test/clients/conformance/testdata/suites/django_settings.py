@@ -4,6 +4,7 @@ import os
 import unittest
 from xml.etree import ElementTree
 
+from django.db import connections
 from django.test.runner import DiscoverRunner
 
 # libpq's environment variables supply the address and the credentials.
@@ -29,6 +30,12 @@ class Result(unittest.TextTestResult):
 
 
 class Runner(DiscoverRunner):
+    def __init__(self, **options):
+        super().__init__(**options)
+        # Otherwise GeoDjango's tests would create postgis_raster before any of them has run.
+        for connection in connections.all():
+            connection.features.supports_raster = False
+
     def get_resultclass(self):
         return Result
 
