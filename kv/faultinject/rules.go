@@ -216,6 +216,9 @@ const (
 	// LongScansPassTheBarrier requires a scan that has postponed the clock barrier to pass it before it sends several
 	// requests. If it is broken, the scan can fail at an uncertain value.
 	LongScansPassTheBarrier
+	// CronCommitsAreFenced requires each commit of a pg_cron command to check and write the fence of its run. If it is
+	// broken, a run whose node has died or stalled takes effect again.
+	CronCommitsAreFenced
 
 	// The following rules belong to large ranges. Their violation changes no client's history, so the simulated
 	// clusters of kv/server must detect it.
@@ -318,6 +321,7 @@ var names = [count]string{
 	CommandsDeclareCommits:       "a command names its commits",
 	ShortScansAreComplete:        "a short scan returns all its rows",
 	LongScansPassTheBarrier:      "a long scan passes the clock barrier",
+	CronCommitsAreFenced:         "a cron job commits through its fence",
 	SnapshotsArePieces:           "a large range is copied in pieces",
 	LargeRangesKeepTheLog:        "a large range keeps its log for absent followers",
 	CandidatesSupplyVoters:       "a candidate supplies a missing replica",

@@ -196,6 +196,7 @@ var brokenRules = []brokenRule{
 	{faultinject.CommandsDeclareCommits, once(nemesis.StalledDisk, 1)},
 	{faultinject.ShortScansAreComplete, moment(busy(3, scans))},
 	{faultinject.LongScansPassTheBarrier, leisurely(scans)},
+	{faultinject.CronCommitsAreFenced, cronJobs(nemesis.Kill, nemesis.Stop)},
 }
 
 // lostCommits returns a scenario that kills nodes while commits are in flight.

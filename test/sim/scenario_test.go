@@ -162,6 +162,7 @@ var scenarios = []Scenario{
 		Name: "change streams, everything", Nodes: 3, Workloads: changeStreams, Clients: 6, For: 50 * time.Second,
 		Think: 100 * time.Millisecond, Plan: everything,
 	},
+	cronJobs(everything.Faults...),
 	light("light, three nodes", 3, keyValue, everything.Faults),
 	light("light, five nodes", 5, keyValue, everything.Faults),
 	sickNodes("sick nodes", 3, sicknesses...),
@@ -201,6 +202,17 @@ func colocated(name string, nodes int, workloads func() []workload.Workload) Sce
 	return Scenario{
 		Name: "colocated " + name, Nodes: nodes, Workloads: workloads, Clients: 8, For: 40 * time.Second,
 		Think: 150 * time.Millisecond, Plan: plan, Colocated: true,
+	}
+}
+
+// cronJobs returns a scenario in which two scheduled minutes of pg_cron pass under faults.
+func cronJobs(faults ...nemesis.Fault) Scenario {
+	return Scenario{
+		Name: "cron jobs", Nodes: 3, Clients: 3, For: 125 * time.Second, Think: 2 * time.Second,
+		Workloads: func() []workload.Workload { return []workload.Workload{&workload.Cron{}} },
+		Plan: nemesis.Plan{
+			Faults: faults, Pause: 6 * time.Second, Last: 15 * time.Second, Operate: 3 * time.Second,
+		},
 	}
 }
 

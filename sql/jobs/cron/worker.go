@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -108,6 +109,9 @@ func (w worker) execute(ctx context.Context, t task) (string, error) {
 		})
 	}
 	t.BeforeCommit = func(ctx context.Context, own *txn.Txn, last bool) error {
+		if faultinject.Broken(faultinject.CronCommitsAreFenced) {
+			return nil
+		}
 		f, err := lock[fence](ctx, own, w.key(fenceKind))
 		if err != nil || f.Attempt != t.attempt {
 			return cmp.Or[error](err, pgerror.New(pgerror.QueryCanceled, "the run has been canceled or taken over"))
