@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plpgsql"
@@ -32,13 +33,16 @@ func (s *Session) beginRoutineStatement(ctx context.Context) (mayCommit bool, _ 
 
 // runDo runs DO.
 func (s *Session) runDo(ctx context.Context, n *parser.Do, p *prepared) error {
-	switch n.Language {
-	case "plpgsql":
-	case "sql", "internal", "c":
+	rights, err := s.Rights(ctx)
+	if err != nil {
+		return err
+	}
+	if err := s.tx.catalog.RequireSystemObject(ctx, rights, catalog.LanguageKind, n.Language); err != nil {
+		return err
+	}
+	if n.Language != "plpgsql" {
 		return pgerror.Newf(pgerror.FeatureNotSupported, "language \"%s\" does not support inline code execution",
 			n.Language)
-	default:
-		return pgerror.Newf(pgerror.UndefinedObject, "language \"%s\" does not exist", n.Language)
 	}
 	mayCommit, err := s.beginRoutineStatement(ctx)
 	if err != nil {

@@ -12,11 +12,12 @@ func Clone[D Descriptor](d D) D {
 	switch d := Descriptor(d).(type) {
 	case *Database:
 		n := *d
-		n.DefaultPrivileges = slices.Clone(d.DefaultPrivileges)
+		n.DefaultPrivileges, n.Languages = slices.Clone(d.DefaultPrivileges), slices.Clone(d.Languages)
 		c = &n
 	case *Role:
 		n := *d
 		n.MemberOf, n.Settings = slices.Clone(d.MemberOf), maps.Clone(d.Settings)
+		n.Tablespaces = slices.Clone(d.Tablespaces)
 		c = &n
 	case *View:
 		n := *d

@@ -133,6 +133,7 @@ type Database struct {
 	DefaultPrivileges []DefaultPrivileges `json:"defaultPrivileges,omitempty"`
 	EventTriggers     []EventTrigger      `json:"eventTriggers,omitempty"`
 	Publications      []Publication       `json:"publications,omitempty"`
+	Languages         []SystemGrants      `json:"languages,omitempty"`
 	// Comments is replaced, never changed in place.
 	Comments []BuiltInComment `json:"comments,omitempty"`
 	// LargeObjectComments is set once any large object has had a comment. Until then pg_description need not read them.

@@ -41,6 +41,8 @@ const (
 	ExtensionKind
 	ConfigurationKind
 	DictionaryKind
+	LanguageKind
+	TablespaceKind
 )
 
 // kinds has the properties of each Kind.
@@ -67,6 +69,8 @@ var kinds = [...]struct {
 	ExtensionKind:     {"extension", PgExtension, definitionClass, empty[Extension]},
 	ConfigurationKind: {"text search configuration", PgTSConfig, definitionClass, empty[TextSearchConfiguration]},
 	DictionaryKind:    {"text search dictionary", PgTSDict, definitionClass, empty[TextSearchDictionary]},
+	LanguageKind:      {name: "language", catalog: PgLanguage}, // See SystemObject.
+	TablespaceKind:    {name: "tablespace", catalog: PgTablespace},
 }
 
 func empty[T any]() Descriptor { return any(new(T)).(Descriptor) }
@@ -131,6 +135,7 @@ const (
 	PgRewrite              Catalog = 2618
 	PgStatisticExt         Catalog = 3381
 	PgSubscription         Catalog = 6100
+	PgTablespace           Catalog = 1213
 	PgTrigger              Catalog = 2620
 	PgTSConfig             Catalog = 3602
 	PgTSDict               Catalog = 3600

@@ -92,6 +92,11 @@ func AllPrivileges(d Descriptor) Privileges {
 		return MayUse
 	case *Function:
 		return MayExecute
+	case *SystemObject:
+		if d.Kind() == LanguageKind {
+			return MayUse
+		}
+		return MayCreate
 	case *LargeObject:
 		return MaySelect | MayUpdate
 	}
@@ -125,6 +130,8 @@ func GrantsOf(d Descriptor) ACL {
 		public = MayCreateTemporary | MayConnect
 	case *Type, *Function:
 		public = AllPrivileges(d)
+	case *SystemObject:
+		public = AllPrivileges(d) & MayUse
 	case *Table:
 		if d.IsVirtual() && !slices.Contains(restrictedCatalogs, d.Name) {
 			public = MaySelect
@@ -142,7 +149,7 @@ func GrantsOf(d Descriptor) ACL {
 	}
 	all := Grant{Grantor: h.Owner, Privileges: public}
 	switch d.(type) {
-	case *Database, *Type, *Function: // in PostgreSQL's order
+	case *Database, *Type, *Function, *SystemObject: // in PostgreSQL's order
 		return ACL{all, grants[0]}
 	}
 	return append(grants, all)
@@ -232,9 +239,8 @@ func RelationColumns(d Descriptor) []Column {
 	return nil
 }
 
-// ACLsOf returns the ACLs that a descriptor stores: its own, the initial ones, those of its columns, and a database's
-// default privileges.
-// They may be changed if the descriptor is a clone.
+// ACLsOf returns the ACLs that a descriptor stores: its own, the initial ones, those of its columns, those of system
+// objects, and a database's default privileges. They may be changed if the descriptor is a clone.
 func ACLsOf(d Descriptor) []*ACL {
 	all := []*ACL{&d.Head().Grants}
 	for i := range d.Head().Initial {
@@ -245,6 +251,10 @@ func ACLsOf(d Descriptor) []*ACL {
 		if !columns[i].Dropped && columns[i].Grants != nil {
 			all = append(all, &columns[i].Grants)
 		}
+	}
+	system := *SystemGrantsOf(d)
+	for i := range system {
+		all = append(all, &system[i].Grants)
 	}
 	if database, ok := d.(*Database); ok {
 		for i := range database.DefaultPrivileges {
@@ -259,7 +269,7 @@ func ChangeOwner(d Descriptor, owner string) {
 	h := d.Head()
 	acls := ACLsOf(d)
 	if d.Kind() == DatabaseKind {
-		acls = acls[:1] // Default privileges are not about the database itself.
+		acls = acls[:1] // The others are not about the database itself.
 	}
 	for _, acl := range acls {
 		var merged ACL

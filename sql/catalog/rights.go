@@ -120,7 +120,7 @@ func (r *Rights) current(d Descriptor) Descriptor {
 	if r.past != nil && d.Kind() == LargeObjectKind {
 		return nil // Its present privileges are not in the schema.
 	}
-	if r.past == nil || virtualByID[d.Head().ID] != nil {
+	if _, ok := d.(*SystemObject); ok || r.past == nil || virtualByID[d.Head().ID] != nil {
 		return d
 	}
 	now := r.present.byID.get(d.Head().ID)

@@ -31,6 +31,8 @@ type Role struct {
 	Settings map[ID]Settings `json:"settings,omitempty"`
 	// CommonSettings are the defaults of ALTER ROLE ALL SET. Only the bootstrap superuser has them.
 	CommonSettings Settings `json:"commonSettings,omitempty"`
+	// Tablespaces are likewise stored only in the bootstrap superuser.
+	Tablespaces []SystemGrants `json:"tablespaces,omitempty"`
 }
 
 // RoleGrant is a membership in a role, as in pg_auth_members.

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -47,7 +48,7 @@ func (env *Env) alterDatabase(ctx context.Context, s *parser.AlterDatabase) erro
 		}
 	}
 	for i, o := range s.Options {
-		if err := env.setDatabaseOption(n, o, s.Options[:i]); err != nil {
+		if err := env.setDatabaseOption(ctx, n, o, s.Options[:i]); err != nil {
 			return err
 		}
 	}
@@ -58,7 +59,9 @@ func (env *Env) alterDatabase(ctx context.Context, s *parser.AlterDatabase) erro
 }
 
 // setDatabaseOption applies an option that CREATE DATABASE and ALTER DATABASE share. earlier are the options before it.
-func (env *Env) setDatabaseOption(d *catalog.Database, o parser.Option, earlier []parser.Option) error {
+func (env *Env) setDatabaseOption(
+	ctx context.Context, d *catalog.Database, o parser.Option, earlier []parser.Option,
+) error {
 	if err := env.refuseRepeated(o, earlier); err != nil {
 		return err
 	}
@@ -73,7 +76,12 @@ func (env *Env) setDatabaseOption(d *catalog.Database, o parser.Option, earlier 
 		}
 		return err
 	case "tablespace":
-		return checkTablespace(o.Value)
+		if !o.HasValue { // DEFAULT
+			return nil
+		}
+		// Relations need no such privilege, because they are in the default tablespace of their database.
+		return cmp.Or(env.catalog.RequireSystemObject(ctx, env.auth.rights, catalog.TablespaceKind, o.Value),
+			checkTablespace(o.Value))
 	case "is_template", "allow_connections":
 		on, err := o.Boolean()
 		if err != nil {
@@ -203,7 +211,7 @@ func (env *Env) setCreationOption(
 	case "icu_rules", "collation_version", "oid", "location":
 		unsupported = "CREATE DATABASE … " + strings.ToUpper(o.Name)
 	default:
-		err = env.setDatabaseOption(d, o, nil)
+		err = env.setDatabaseOption(ctx, d, o, nil)
 	}
 	if unsupported != "" {
 		return env.report.at(pgerror.Unsupported(unsupported), o.Position)

@@ -202,6 +202,12 @@ func (ds *descriptors) amend(ctx context.Context, r catalog.Descriptor, change f
 		}
 		return ds.catalog.WriteLargeObject(ctx, o)
 	}
+	if o, ok := r.(*catalog.SystemObject); ok { // The same holds for it.
+		if err := change(o); err != nil {
+			return err
+		}
+		return ds.catalog.WriteSystemGrants(ctx, o)
+	}
 	t, ok := r.(*catalog.Table)
 	if !ok {
 		n := catalog.Clone(r)

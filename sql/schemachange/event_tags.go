@@ -76,7 +76,7 @@ func eventTag(statement parser.Node) string {
 		}
 	}
 	if !firesEvents(tag) || kind == parser.ObjectDatabase || kind == parser.ObjectRole ||
-		kind == parser.ObjectEventTrigger {
+		kind == parser.ObjectEventTrigger || kind == parser.ObjectTablespace {
 		return ""
 	}
 	return tag

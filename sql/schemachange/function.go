@@ -68,7 +68,7 @@ func (env *Env) defineFunction(ctx context.Context, s *parser.CreateFunction) (*
 	if err := env.applyOptions(ctx, f, s.RoutineOptions); err != nil {
 		return nil, err
 	}
-	if err := env.setLanguage(f, s); err != nil {
+	if err := env.setLanguage(ctx, f, s); err != nil {
 		return nil, err
 	}
 	for _, p := range s.Parameters {
@@ -170,22 +170,24 @@ func optionNamed(options []parser.Option, name string) *parser.Option {
 	return nil
 }
 
-func (env *Env) setLanguage(f *catalog.Function, s *parser.CreateFunction) error {
-	o := optionNamed(s.Options, "language")
-	switch {
-	case o == nil && s.Standard == nil:
+func (env *Env) setLanguage(ctx context.Context, f *catalog.Function, s *parser.CreateFunction) error {
+	name, o := "sql", optionNamed(s.Options, "language")
+	if o != nil {
+		name = o.Value
+	} else if s.Standard == nil {
 		return invalidDefinition("no language specified")
-	case o == nil || o.Value == "sql":
+	}
+	if err := env.catalog.RequireSystemObject(ctx, env.auth.rights, catalog.LanguageKind, name); err != nil {
+		return err
+	}
+	switch {
+	case name == "sql":
 		f.Language = catalog.LanguageSQL
-	case o.Value == "plpgsql":
+	case name == "plpgsql":
 		f.Language = catalog.LanguagePLpgSQL
-	case o.Value != "internal" && o.Value != "c":
-		return pgerror.Newf(pgerror.UndefinedObject, "language %q does not exist", o.Value)
-	case !env.auth.rights.Superuser():
-		return notPermitted("permission denied for language %s", o.Value)
 	case s.Procedure:
-		return pgerror.Unsupported(createFunctionTag(s) + " … LANGUAGE " + o.Value)
-	case o.Value == "c":
+		return pgerror.Unsupported(createFunctionTag(s) + " … LANGUAGE " + name)
+	case name == "c":
 		f.Language = catalog.LanguageC
 	default:
 		f.Language = catalog.LanguageInternal

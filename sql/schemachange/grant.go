@@ -66,6 +66,14 @@ func (env *Env) grantedObjects(
 		}
 		return env.allInSchema(ctx, n.Name.Name, s.Kind)
 	}
+	if kind, ok := unqualifiedKinds[s.Kind]; ok {
+		d, err := env.catalog.UnqualifiedObject(ctx, kind, n.Name.Name)
+		if l, ok := d.(*catalog.SystemObject); ok && kind == catalog.LanguageKind && !l.Trusted {
+			return nil, wrongObject("language %q is not trusted", l.Name).WithDetail("GRANT and REVOKE are not " +
+				"allowed on untrusted languages, because only superusers can use untrusted languages.")
+		}
+		return []catalog.Descriptor{d}, err
+	}
 	o, err := env.lookUp(ctx, n)
 	switch extension := types.OID(o.ID).Extension(); {
 	case err != nil:
@@ -219,8 +227,8 @@ func (env *Env) addColumnPrivilege(
 func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descriptor, grantees []string) error {
 	h := d.Head()
 	schema, isSchema := d.(*catalog.Schema)
-	stored := isSchema && !schema.Virtual || d.Kind() == catalog.DatabaseKind || d.Kind() == catalog.LargeObjectKind
-	if h.ID < catalog.FirstUserID && !stored {
+	_, inSchema := d.(catalog.Relation)
+	if isSchema && schema.Virtual || inSchema && h.ID < catalog.FirstUserID {
 		return pgerror.Unsupported("changing the privileges of system catalogs")
 	}
 	whole, columns, err := env.wantedPrivileges(s, d)

@@ -135,7 +135,7 @@ func init() {
 			(*Env).dropSubscriptions),
 	}
 	for kind := parser.ObjectAccessMethod; kind <= parser.ObjectTransform; kind++ {
-		objectKinds[kind] = objectKind{find: (*Env).findSystemObject}
+		objectKinds[kind] = objectKind{find: (*Env).findSystemObject, hasPrivileges: unqualifiedKinds[kind] != 0}
 	}
 }
 

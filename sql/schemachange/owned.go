@@ -72,7 +72,7 @@ func relationPartsOwnedBy(d catalog.Descriptor, roles ...string) (owned []catalo
 }
 
 // dropOwned runs DROP OWNED. It drops the roles' objects in the current database, and revokes their privileges on the
-// other objects there and on all databases.
+// other objects there and on all databases and tablespaces.
 func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 	owners, err := env.auth.ownersToActFor(ctx, s.Roles, "drop")
 	if err != nil {
@@ -105,6 +105,13 @@ func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 	if objects, err = env.objects.reachableObjects(ctx); err != nil {
 		return err
 	}
+	roles, err := env.catalog.Newest().Find(ctx, catalog.Roles())
+	if err != nil {
+		return err
+	}
+	objects = append(objects, slices.DeleteFunc(roles, func(d catalog.Descriptor) bool {
+		return len(*catalog.SystemGrantsOf(d)) == 0
+	})...)
 	current := env.catalog.CurrentDatabase().ID
 	for _, d := range objects {
 		mentioned := func(role string) bool { return catalog.NamesRole(d, role) }
@@ -148,7 +155,7 @@ func (env *Env) warnOfPolicies(t *catalog.Table, roles []string) {
 }
 
 // revokeAll revokes all privileges that the roles have in a descriptor, and drops their parts of a relation.
-// Default privileges are changed only in the current database.
+// Default privileges and those on languages are changed only in the current database.
 func revokeAll(d catalog.Descriptor, roles []string, currentDatabase catalog.ID) (err error) {
 	for _, p := range relationPartsOwnedBy(d, roles...) {
 		catalog.RemovePart(d, p.Address)
@@ -159,11 +166,15 @@ func revokeAll(d catalog.Descriptor, roles []string, currentDatabase catalog.ID)
 		acls = acls[:1]
 	}
 	for _, acl := range acls {
+		owner := d.Head().Owner
+		if isDatabase && acl != acls[0] { // It is about another object.
+			owner = ""
+		}
 		for _, g := range *acl {
-			if !slices.Contains(roles, g.Grantee) || acl == acls[0] && g.Grantee == d.Head().Owner {
+			if !slices.Contains(roles, g.Grantee) || acl == acls[0] && g.Grantee == owner {
 				continue
 			}
-			if *acl, err = acl.Revoke(g, d.Head().Owner, true); err != nil {
+			if *acl, err = acl.Revoke(g, owner, true); err != nil {
 				return err
 			}
 		}
@@ -197,6 +208,11 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 		if h.Owner != role &&
 			slices.ContainsFunc(h.Initial, func(g catalog.InitialGrants) bool { return g.Grants.Mentions(role) }) {
 			lines = append(lines, "initial privileges for "+env.objects.describe(ctx, d))
+		}
+		for _, g := range *catalog.SystemGrantsOf(d) {
+			if g.Grants.Mentions(role) {
+				lines = append(lines, "privileges for "+g.Kind.String()+" "+g.Name)
+			}
 		}
 		if member, ok := d.(*catalog.Role); ok {
 			lines = append(lines, membershipsGrantedBy(member, role)...)

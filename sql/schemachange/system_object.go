@@ -44,6 +44,11 @@ var systemKinds = map[parser.ObjectKind]systemKind{
 	parser.ObjectTextSearchTemplate: {"pg_ts_template", "tmpl", true},
 }
 
+// unqualifiedKinds has the kinds that catalog.Transaction.UnqualifiedObject finds.
+var unqualifiedKinds = map[parser.ObjectKind]catalog.Kind{
+	parser.ObjectLanguage: catalog.LanguageKind, parser.ObjectTablespace: catalog.TablespaceKind,
+}
+
 // findSystemObject finds a built-in object in the system catalog of its kind.
 func (env *Env) findSystemObject(ctx context.Context, n parser.ObjectName) (object, error) {
 	kind, ok := systemKinds[n.Kind]

@@ -246,6 +246,9 @@ type PrivilegeCheck struct {
 	// "pg_proc", "pg_type" or "pg_language". For "pg_authid", the privileges MEMBER and USAGE check role membership.
 	Catalog string
 	Object  OID
+	// Name, unless nil, takes the place of Object for a kind that has no schema and no reg* type, such as a language.
+	// An unknown name causes 42704.
+	Name *string
 	// Column is a column number, 0 for the whole object, or AnyColumn for has_any_column_privilege. ColumnName can name
 	// the column instead, in which case an unknown column causes 42703.
 	Column     int32

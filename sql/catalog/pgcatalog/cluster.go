@@ -39,7 +39,7 @@ var clusterTables = map[string]systemtable.Definition{
 	"pg_group":         {Columns: "groname grosysid grolist", Rows: groupRows},
 	"pg_auth_members":  {Columns: "oid roleid member grantor admin_option inherit_option set_option", Rows: memberRows},
 	"pg_shdescription": {Columns: "objoid classoid description", Rows: sharedDescriptionRows},
-	"pg_tablespace":    {Columns: "oid spcname spcowner", Rows: tablespaceRows},
+	"pg_tablespace":    {Columns: "oid spcname spcowner spcacl", Rows: tablespaceRows},
 	"pg_settings": {
 		Columns: `name setting unit category short_desc context vartype source boot_val reset_val pending_restart
 			min_val max_val enumvals`,
@@ -85,7 +85,8 @@ func databaseRows(s *systemtable.Scan) error {
 		s.Emit(systemtable.ID(d.ID), types.String(d.Name), systemtable.ID(owners[d.Owner]), types.Int(utf8),
 			char(d.Locale.Provider),
 			types.Bool(d.IsTemplate), types.Bool(!d.RefusesConnections), types.Int(limit),
-			types.Int(defaultTablespace), types.String(d.Locale.Collate), types.String(d.Locale.CType), grantsOf(s, d),
+			systemtable.ID(catalog.DefaultTablespaceID), types.String(d.Locale.Collate), types.String(d.Locale.CType),
+			grantsOf(s, d),
 			frozen, types.Int(1), systemtable.TextOrNull(d.Locale.Name), systemtable.TextOrNull(d.Locale.Name),
 			systemtable.TextOrNull(d.Collation().Version()), types.Bool(d.HasLoginTriggers()))
 	}
@@ -224,9 +225,11 @@ func sharedDescriptionRows(s *systemtable.Scan) error {
 }
 
 func tablespaceRows(s *systemtable.Scan) error {
-	s.Emit(types.Int(defaultTablespace), types.String("pg_default"), systemtable.ID(catalog.BootstrapSuperuserID))
-	s.Emit(types.Int(globalTablespace), types.String("pg_global"), systemtable.ID(catalog.BootstrapSuperuserID))
-	return nil
+	all, err := catalog.SystemObjects(s.Ctx, s.Resolver, catalog.TablespaceKind)
+	for _, t := range all {
+		s.Emit(systemtable.ID(t.ID), types.String(t.Name), systemtable.ID(catalog.BootstrapSuperuserID), grantsOf(s, t))
+	}
+	return err
 }
 
 func settingRows(s *systemtable.Scan) error {

@@ -167,7 +167,7 @@ func (d *dependencies) ofExtensions() error {
 			d.add(object, catalog.AddressOf(f), catalog.ExtensionDependency)
 		}
 	}
-	member(catalog.Address{Catalog: catalog.PgLanguage, ID: plpgsqlLanguage}, types.PLpgSQL)
+	member(catalog.Address{Catalog: catalog.PgLanguage, ID: catalog.PLpgSQLLanguageID}, types.PLpgSQL)
 	for _, name := range []string{"plpgsql_call_handler", "plpgsql_inline_handler", "plpgsql_validator"} {
 		member(catalog.Address{Catalog: catalog.PgProc, ID: catalog.ID(functionNamed(name).I)}, types.PLpgSQL)
 	}

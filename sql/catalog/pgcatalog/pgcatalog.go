@@ -67,12 +67,8 @@ func register() map[string]*catalog.Table {
 	return systemtable.Register(catalog.PgCatalogSchemaName, columns, gaps, definitions)
 }
 
-// The OIDs of the access methods and tablespaces.
-const (
-	heapMethod        = 2
-	defaultTablespace = 1663
-	globalTablespace  = 1664
-)
+// heapMethod is the OID of the access method of tables.
+const heapMethod = 2
 
 // roleIDs returns the OIDs of roles by name.
 func roleIDs(s *systemtable.Scan) (map[string]catalog.ID, error) {

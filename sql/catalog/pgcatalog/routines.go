@@ -10,41 +10,23 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// The OIDs of the languages. They are those of built-in objects, which pg_dump leaves out.
-const (
-	internalLanguage catalog.ID = 12
-	cLanguage        catalog.ID = 13
-	sqlLanguage      catalog.ID = 14
-	plpgsqlLanguage             = catalog.PLpgSQLLanguageID
-)
-
 var languageOIDs = map[catalog.Language]catalog.ID{
-	catalog.LanguageSQL: sqlLanguage, catalog.LanguagePLpgSQL: plpgsqlLanguage,
-	catalog.LanguageInternal: internalLanguage, catalog.LanguageC: cLanguage,
-}
-
-// LanguageName returns the name of the language with an OID, or "".
-func LanguageName(oid catalog.ID) string {
-	for language, id := range languageOIDs {
-		if id == oid {
-			return language.String()
-		}
-	}
-	return ""
+	catalog.LanguageSQL: catalog.SQLLanguageID, catalog.LanguagePLpgSQL: catalog.PLpgSQLLanguageID,
+	catalog.LanguageInternal: catalog.InternalLanguageID, catalog.LanguageC: catalog.CLanguageID,
 }
 
 func languageRows(s *systemtable.Scan) error {
-	for _, id := range []catalog.ID{internalLanguage, cLanguage, sqlLanguage, plpgsqlLanguage} {
-		name := LanguageName(id)
-		validator := "fmgr_" + name + "_validator"
-		if id == plpgsqlLanguage {
+	all, err := catalog.SystemObjects(s.Ctx, s.Resolver, catalog.LanguageKind)
+	for _, l := range all {
+		validator := "fmgr_" + l.Name + "_validator"
+		if l.ID == catalog.PLpgSQLLanguageID {
 			validator = "plpgsql_validator"
 		}
-		s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(catalog.BootstrapSuperuserID),
-			types.Bool(id == plpgsqlLanguage), types.Bool(id == sqlLanguage || id == plpgsqlLanguage),
-			functionNamed(name+"_call_handler"), functionNamed(name+"_inline_handler"), functionNamed(validator))
+		s.Emit(systemtable.ID(l.ID), types.String(l.Name), systemtable.ID(catalog.BootstrapSuperuserID),
+			types.Bool(l.ID == catalog.PLpgSQLLanguageID), types.Bool(l.Trusted), functionNamed(l.Name+"_call_handler"),
+			functionNamed(l.Name+"_inline_handler"), functionNamed(validator), grantsOf(s, l))
 	}
-	return nil
+	return err
 }
 
 // functionNamed returns the OID of the only built-in function with a name, or 0 if there is none.

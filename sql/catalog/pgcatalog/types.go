@@ -37,7 +37,7 @@ var typeTables = map[string]systemtable.Definition{
 	"pg_conversion": {
 		Columns: "oid conname connamespace conowner conforencoding contoencoding condefault", Rows: conversionRows,
 	},
-	"pg_language": {Columns: "oid lanname lanowner lanispl lanpltrusted lanplcallfoid laninline lanvalidator",
+	"pg_language": {Columns: "oid lanname lanowner lanispl lanpltrusted lanplcallfoid laninline lanvalidator lanacl",
 		Rows: languageRows},
 }
 

@@ -47,6 +47,8 @@ FROM unnest('{BINDIR, DOCDIR, HTMLDIR, INCLUDEDIR, PKGINCLUDEDIR, INCLUDEDIR-SER
 CREATE VIEW pg_shdepend AS
 WITH objects (class, id, subid, owner, acl) AS (
     SELECT 'pg_database'::regclass, oid, 0, datdba, datacl FROM pg_database
+    UNION ALL SELECT 'pg_tablespace'::regclass, oid, 0, spcowner, spcacl FROM pg_tablespace
+    UNION ALL SELECT 'pg_language'::regclass, oid, 0, lanowner, lanacl FROM pg_language
     UNION ALL SELECT 'pg_namespace'::regclass, oid, 0, nspowner, nspacl FROM pg_namespace
     UNION ALL SELECT 'pg_class'::regclass, oid, 0, relowner, relacl FROM pg_class WHERE relkind NOT IN ('i', 'I', 'c')
     UNION ALL SELECT 'pg_class'::regclass, attrelid, attnum, relowner, attacl
@@ -72,8 +74,8 @@ WITH objects (class, id, subid, owner, acl) AS (
         FROM pg_init_privs, aclexplode(initprivs), unnest(ARRAY[grantor, grantee]) role
     UNION SELECT 'pg_policy'::regclass, oid, 0, unnest(polroles), 'r' FROM pg_policy
 )
-SELECT CASE WHEN class = 'pg_database'::regclass THEN 0::oid ELSE d.oid END, class, id, subid, 'pg_authid'::regclass,
-    role, kind
+SELECT CASE WHEN class IN ('pg_database'::regclass, 'pg_tablespace'::regclass) THEN 0::oid ELSE d.oid END,
+    class, id, subid, 'pg_authid'::regclass, role, kind
 FROM dependencies, pg_database d WHERE d.datname = current_database() AND role >= 16384;
 
 CREATE VIEW pg_timezone_abbrevs AS SELECT * FROM pg_catalog.pg_timezone_abbrevs();

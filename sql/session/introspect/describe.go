@@ -160,10 +160,12 @@ func (in *Inspector) describeBuiltIn(ctx context.Context, system string, object 
 			return "", err
 		}
 		return catalog.Describe(o), nil
-	case "pg_language":
-		if name := pgcatalog.LanguageName(catalog.ID(object)); name != "" {
-			return "language " + name, nil
+	case "pg_language", "pg_tablespace":
+		o, err := in.unqualifiedObject(ctx, system, object, nil)
+		if o == nil {
+			return "", err
 		}
+		return catalog.Describe(o), nil
 	case "pg_cast":
 		if c, ok := pgcatalog.BuiltInCast(catalog.ID(object)); ok {
 			from, _ := in.regText(ctx, types.Regtype, c.From)

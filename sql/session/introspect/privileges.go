@@ -44,6 +44,10 @@ func (in *Inspector) HasPrivilege(ctx context.Context, check types.PrivilegeChec
 		} else if _, exists, err := in.ObjectVisible(ctx, "pg_type", check.Object); !exists {
 			return false, false, err
 		}
+	case "pg_language", "pg_tablespace":
+		if object, err = in.unqualifiedObject(ctx, check.Catalog, check.Object, check.Name); object == nil {
+			return false, false, err
+		}
 	case "pg_namespace":
 		d, err := x.SchemaByID(ctx, catalog.ID(check.Object))
 		if err != nil || d == nil {
@@ -79,6 +83,40 @@ func (in *Inspector) HasPrivilege(ctx context.Context, check types.PrivilegeChec
 		has, err = in.hasFixedPrivilege(ctx, check)
 		return has, true, err
 	}
+	return in.hasGrantedPrivilege(ctx, object, check)
+}
+
+// unqualifiedKinds has the kinds that unqualifiedObject finds, by the name of their catalog.
+var unqualifiedKinds = map[string]catalog.Kind{
+	"pg_language": catalog.LanguageKind, "pg_tablespace": catalog.TablespaceKind,
+}
+
+// unqualifiedObject finds an object by its name or, if that is nil, by its OID. The result is error 42704 for an
+// unknown name, and nil for an unknown OID.
+func (in *Inspector) unqualifiedObject(
+	ctx context.Context, system string, oid types.OID, name *string,
+) (catalog.Descriptor, error) {
+	kind := unqualifiedKinds[system]
+	now, err := in.session.Catalog().PresentSchema(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if name != nil {
+		return now.UnqualifiedObject(ctx, kind, *name)
+	}
+	all, err := catalog.SystemObjects(ctx, now, kind)
+	for _, o := range all {
+		if o.ID == catalog.ID(oid) {
+			return o, err
+		}
+	}
+	return nil, err
+}
+
+// hasGrantedPrivilege is HasPrivilege for an object with an ACL.
+func (in *Inspector) hasGrantedPrivilege(
+	ctx context.Context, object catalog.Descriptor, check types.PrivilegeCheck,
+) (has, exists bool, _ error) {
 	role := ""
 	if check.Role != 0 {
 		d, err := in.sharedObject(ctx, check.Role)
@@ -89,7 +127,7 @@ func (in *Inspector) HasPrivilege(ctx context.Context, check types.PrivilegeChec
 			role = d.Head().Name
 		}
 	}
-	rights, err := x.Rights(ctx, role)
+	rights, err := in.session.Catalog().Rights(ctx, role)
 	if err != nil {
 		return false, false, err
 	}
@@ -106,10 +144,9 @@ func (in *Inspector) HasPrivilege(ctx context.Context, check types.PrivilegeChec
 }
 
 // hasFixedPrivilege answers a check for an object whose privileges cannot be changed. Every role may use the built-in
-// functions, types and languages. Only superusers have privileges on tablespaces and parameters, or grant options.
+// functions and types. Only superusers have privileges on parameters, or grant options.
 func (in *Inspector) hasFixedPrivilege(ctx context.Context, check types.PrivilegeCheck) (bool, error) {
-	if check.Catalog != "pg_tablespace" && check.Catalog != "pg_parameter_acl" &&
-		slices.Contains(check.WithGrant, false) {
+	if check.Catalog != "pg_parameter_acl" && slices.Contains(check.WithGrant, false) {
 		return true, nil
 	}
 	d, err := in.sharedObject(ctx, check.Role)

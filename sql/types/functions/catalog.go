@@ -500,6 +500,25 @@ func sizeBytes(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 	return types.Int(n), nil
 }
 
+// requireGlobalTablespace returns error 42501 unless the user may see the size of pg_global.
+func requireGlobalTablespace(ctx *types.Context, s types.SessionFunctions) error {
+	const readAllStats = 3375
+	user, err := roleNamed(ctx, s, s.CurrentUser())
+	if err != nil {
+		return err
+	}
+	for _, check := range []types.PrivilegeCheck{
+		{Role: user, Catalog: "pg_tablespace", Object: globalTablespace, Privileges: []string{"CREATE"}},
+		{Role: user, Catalog: "pg_authid", Object: readAllStats, Privileges: []string{"USAGE"}},
+	} {
+		has, _, err := s.HasPrivilege(ctx.Ctx, check)
+		if has || err != nil {
+			return err
+		}
+	}
+	return pgerror.New(pgerror.InsufficientPrivilege, "permission denied for tablespace pg_global")
+}
+
 // defineTablespaceSize implements pg_tablespace_size for the two tablespaces that every cluster has.
 func defineTablespaceSize(d definitions) {
 	size := func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
@@ -508,7 +527,7 @@ func defineTablespaceSize(d definitions) {
 			bytes, err := s.ClusterSize(ctx.Ctx)
 			return types.Int(bytes), err
 		case a[0].S == "pg_global", a[0].I == globalTablespace:
-			return types.Int(0), nil
+			return types.Int(0), requireGlobalTablespace(ctx, s)
 		}
 		return types.DNull, nil
 	}

@@ -29,12 +29,6 @@ var privilegeFamilies = []privilegeFamily{
 	{"has_tablespace_privilege", "pg_tablespace", nil, "CREATE"},
 }
 
-// fixedObjects holds the OIDs of the languages and tablespaces, which users cannot create, by catalog and name.
-var fixedObjects = map[string]map[string]types.OID{
-	"pg_language":   {"internal": 12, "c": 13, "sql": 14, "plpgsql": 13563},
-	"pg_tablespace": {"pg_default": 1663, "pg_global": 1664},
-}
-
 func definePrivileges(d definitions) {
 	for _, family := range privilegeFamilies {
 		for _, object := range []string{"text", "oid"} {
@@ -138,7 +132,9 @@ func (f privilegeFamily) check(role, object string) sessionFunc {
 		if f.function == "has_any_column_privilege" {
 			check.Column = types.AnyColumn
 		}
-		if check.Object, err = f.object(ctx, s, object, rest[0]); err != nil {
+		if object == "text" && f.reg == nil && f.catalog != "pg_database" {
+			check.Name = &rest[0].S
+		} else if check.Object, err = f.object(ctx, s, object, rest[0]); err != nil {
 			return types.DNull, err
 		}
 		if err := parsePrivileges(&check, rest[1].S, f.privileges); err != nil {
@@ -161,12 +157,6 @@ func (f privilegeFamily) object(
 ) (types.OID, error) {
 	if kind == "oid" {
 		return types.OID(v.I), nil
-	}
-	if names, ok := fixedObjects[f.catalog]; ok {
-		if names[v.S] == 0 {
-			return 0, pgerror.Newf(pgerror.UndefinedObject, "%s \"%s\" does not exist", f.catalog[len("pg_"):], v.S)
-		}
-		return names[v.S], nil
 	}
 	if f.reg == nil {
 		oid, found, err := s.DatabaseByName(ctx.Ctx, v.S)
