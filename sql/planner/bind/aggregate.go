@@ -248,6 +248,7 @@ func (b *binder) aggregateArguments(s *scope, name string, e *parser.Call, agg *
 		return err
 	}
 	if agg.distinct {
+		b.implyGrouping(values, order)
 		for i, v := range values {
 			if err := b.comparable(v.Type(), at[i]); err != nil {
 				return err

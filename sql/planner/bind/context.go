@@ -87,7 +87,7 @@ type Context struct {
 	// RulePath selects an action of a rule, which is bound in place of the statement. See Rewriting.
 	RulePath []RuleStep
 
-	// stored is the stored SQL from which the statement was parsed, if any. casts is set by store.finish.
-	stored catalog.StoredSQL
-	casts  *[]catalog.Address
+	// stored is the stored SQL from which the statement was parsed, if any. implied is set by store.finish.
+	stored  catalog.StoredSQL
+	implied *[]catalog.Address
 }

@@ -370,6 +370,7 @@ func (b *binder) recursiveUnion(
 		}
 	}
 	for i := 0; i < len(ts) && !union.All; i++ {
+		b.implyOrdering(ts[i], false)
 		if err := b.comparable(ts[i], left.columns[i].position); err != nil {
 			return nil, err
 		}

@@ -83,7 +83,7 @@ func (b *binder) domainPart(from, t *types.T) (plan.Scalar, error) {
 func (b *binder) addConstraints(d *plan.DomainValue) error {
 	stored := *b.c
 	stored.Text, stored.ParameterTypes, stored.AutoParameters, stored.Rights = "", nil, nil, nil
-	stored.casts = nil
+	stored.implied = nil
 	for id := d.T.Domain; id != 0; {
 		r, err := b.c.Resolver.RelationByID(b.ctx, catalog.ID(id))
 		if err != nil {

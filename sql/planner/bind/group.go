@@ -108,6 +108,7 @@ func (q *selectBinder) groupItems(e parser.Expression) ([]int, error) {
 		return nil, err
 	}
 	t := q.targets[i]
+	q.implyGrouping(i)
 	if err := q.b.comparable(t.value.Type(), leftmost(e)); err != nil {
 		return nil, err
 	}

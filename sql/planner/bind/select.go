@@ -389,6 +389,7 @@ func (b *binder) sortable(t *types.T, o parser.OrderItem) error {
 		return b.fail(at, pgerror.UndefinedFunction, "could not identify an ordering operator for type %s", t.String()).
 			WithHint("Use an explicit ordering operator or modify the query.")
 	}
+	b.implyOrdering(t, o.Descending)
 	return nil
 }
 
@@ -405,6 +406,7 @@ func (q *selectBinder) bindDistinct() error {
 			if err := q.textTarget(i); err != nil {
 				return err
 			}
+			q.implyGrouping(i)
 			if err := q.b.comparable(q.targets[i].value.Type(), q.targets[i].position); err != nil {
 				return err
 			}
@@ -420,6 +422,7 @@ func (q *selectBinder) bindDistinct() error {
 		}
 		if !slices.Contains(q.on, i) {
 			q.on = append(q.on, i)
+			q.implyGrouping(i)
 		}
 	}
 	// The DISTINCT ON expressions must be the leading ORDER BY keys, in any order.

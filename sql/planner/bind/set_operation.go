@@ -156,6 +156,7 @@ func (b *binder) combine(e *parser.SetOperation, left, right *query) (*query, er
 			if sameType(b.TypeOf(l.id), t) {
 				at = l.position
 			}
+			b.implyOrdering(t, false)
 			if err := b.comparable(t, at); err != nil {
 				return nil, err
 			}

@@ -31,7 +31,7 @@ func (s *store) imply(a catalog.Address) {
 }
 
 // finish returns the stored SQL for a printed text. It first calls bind, which must bind that SQL in the given context,
-// so that nothing is accepted that cannot be read back. That also reveals the user-defined casts that the text implies.
+// so that nothing is accepted that cannot be read back. That also reveals the casts and operators that it implies.
 func (s *store) finish(text string, bind func(*Context, catalog.StoredSQL) error) (catalog.StoredSQL, error) {
 	if s.err != nil {
 		return "", s.err
@@ -40,22 +40,59 @@ func (s *store) finish(text string, bind func(*Context, catalog.StoredSQL) error
 	if err := s.requireTypeUsage(sql); err != nil {
 		return "", err
 	}
-	var casts []catalog.Address
+	var implied []catalog.Address
 	c := *s.c
-	c.Text, c.Rights, c.casts = "", nil, &casts
+	c.Text, c.Rights, c.implied = "", nil, &implied
 	if err := bind(&c, sql); strings.HasPrefix(pgerror.Code(err), "42") {
 		return "", pgerror.Unsupported("this form of SQL in a stored definition").
 			WithDetail("Its stored form could not be read back: %v.", err)
 	} else if err != nil {
 		return "", err
 	}
-	for _, cast := range casts {
-		s.imply(cast)
+	for _, a := range implied {
+		s.imply(a)
 	}
 	for _, a := range s.implied {
 		sql += catalog.Reference{Address: a, Form: catalog.ImpliedReference}.SQL()
 	}
 	return sql, nil
+}
+
+// implyOrdering makes new stored SQL depend on the equality and the ordering operator by which it sorts values of a
+// type. As in PostgreSQL, grouping counts as an ascending sort unless ORDER BY has the same key. Only the operators of
+// extensions can be dropped.
+func (b *binder) implyOrdering(t *types.T, descending bool) {
+	if b.stored == nil || b.stored.implied == nil || !t.OID.IsOfExtension() {
+		return
+	}
+	names := []string{"=", "<", "#<#"} // The last is that of hstore.
+	if descending {
+		names = []string{"=", ">", "#>#"}
+	}
+	for _, name := range names {
+		for _, o := range types.MemberOperators(name) {
+			if len(o.Args) == 2 && o.Args[0].OID == t.OID && o.Args[1].OID == t.OID {
+				operator := catalog.Address{Catalog: catalog.PgOperator, ID: catalog.ID(o.OID)}
+				*b.stored.implied = append(*b.stored.implied, operator)
+			}
+		}
+	}
+}
+
+// implyGrouping calls implyOrdering for those of the values that are not among the sort keys.
+func (b *binder) implyGrouping(values []plan.Scalar, order []sortKey) {
+	for _, v := range values {
+		if !slices.ContainsFunc(order, func(k sortKey) bool { return plan.EqualScalars(v, k.value) }) {
+			b.implyOrdering(v.Type(), false)
+		}
+	}
+}
+
+// implyGrouping calls implyOrdering for a target unless it is a key of ORDER BY.
+func (q *selectBinder) implyGrouping(target int) {
+	if !slices.ContainsFunc(q.order, func(k orderKey) bool { return k.target == target }) {
+		q.b.implyOrdering(q.targets[target].value.Type(), false)
+	}
 }
 
 func (s *store) requireTypeUsage(sql catalog.StoredSQL) error {

@@ -36,8 +36,8 @@ type storedSQL struct {
 	// A marker consists of prefix and an index in references.
 	prefix     string
 	references []catalog.Reference
-	// casts is set while new SQL is checked, and receives the user-defined casts that it needs.
-	casts *[]catalog.Address
+	// implied is set while new SQL is checked, and receives the casts and operators that it needs without naming them.
+	implied *[]catalog.Address
 }
 
 func expand(sql catalog.StoredSQL) (*storedSQL, error) {
@@ -88,7 +88,7 @@ func (b *binder) expand(sql catalog.StoredSQL) *storedSQL {
 	s, err := expand(sql)
 	b.Check(err)
 	if b.stored == nil {
-		s.casts = b.c.casts
+		s.implied = b.c.implied
 	}
 	return s
 }

@@ -26,7 +26,7 @@ func (b *binder) definedCasts() []*catalog.Cast {
 	return slices.DeleteFunc(all, func(f *catalog.Cast) bool {
 		from, to := f.Source, f.Target
 		return cmp.Or(from.Domain, from.ElementDomain, to.Domain, to.ElementDomain) != 0 ||
-			b.stored != nil && b.stored.casts == nil && !slices.ContainsFunc(b.stored.references,
+			b.stored != nil && b.stored.implied == nil && !slices.ContainsFunc(b.stored.references,
 				func(r catalog.Reference) bool { return r.ID == f.ID })
 	})
 }
@@ -70,8 +70,8 @@ func (b *binder) userCast(
 	f *catalog.Cast, s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
 ) (result plan.Scalar, err error) {
 	b.dependOnDescriptor(f)
-	if b.stored != nil && b.stored.casts != nil {
-		*b.stored.casts = append(*b.stored.casts, catalog.Address{Catalog: catalog.PgCast, ID: f.ID})
+	if b.stored != nil && b.stored.implied != nil {
+		*b.stored.implied = append(*b.stored.implied, catalog.Address{Catalog: catalog.PgCast, ID: f.ID})
 	}
 	switch base := to.AsDomain(nil).WithTypmod(-1); {
 	case f.Function == 0:

@@ -201,6 +201,7 @@ func (b *binder) windowDefinition(s *scope, d *parser.Window, w *windowCall, see
 		}
 		w.order = append(w.order, sortKey{value: v, descending: o.Descending, nullsFirst: o.NullsFirst})
 	}
+	b.implyGrouping(w.partition, w.order)
 	w.frame = plan.Frame{End: plan.FrameBound{Kind: plan.CurrentRow}}
 	if d.Frame == nil {
 		return nil

@@ -132,14 +132,14 @@ func (s *session) attempt(sql string) oracle.Outcome {
 }
 
 // facts is a query for the objects of a database and their dependencies. It omits what belongs to the implementation:
-// the members of extensions, array types, TOAST tables, the triggers of foreign keys, and dependencies on built-in
-// dictionaries, on operator classes and families, and of a function on itself.
+// the original members of extensions, array types, TOAST tables, the triggers of foreign keys, and dependencies on
+// built-in dictionaries, on operator classes and families, and of a function on itself.
 const facts = `SELECT DISTINCT fact FROM (
   SELECT concat_ws(' ', pg_describe_object(classid, objid, objsubid), '-' || deptype::text || '->',
     pg_describe_object(refclassid, refobjid, refobjsubid))
   FROM pg_depend WHERE objid >= 16384 AND classid NOT IN (2602, 2603) AND (refclassid <> 3600 OR refobjid >= 16384)
     AND refclassid NOT IN (2616, 2753)
-    AND objid <> ALL (ARRAY(SELECT objid FROM pg_depend WHERE deptype = 'e'))
+    AND objid <> ALL (ARRAY(SELECT objid FROM pg_depend WHERE deptype = 'e' AND NOT ` + isAdded + `))
     AND (classid, refclassid, deptype) <> (1247, 1247, 'i') AND (classid <> 1255 OR objid <> refobjid)
   UNION ALL SELECT concat_ws(' ', 'column', attname, 'of', attrelid::regclass, format_type(atttypid, atttypmod),
     nullif(attcollation, 0)::regcollation, attgenerated, attnotnull, attinhcount)
@@ -149,6 +149,8 @@ const facts = `SELECT DISTINCT fact FROM (
   UNION ALL SELECT pg_describe_object(classoid, objoid, objsubid) || ' is called ' || description FROM pg_description
   WHERE objoid >= 16384 AND length(description) < 7
   UNION ALL SELECT 'schema ' || nspname FROM pg_namespace WHERE nspname !~ '^(pg_|information_schema|cairn)'
+  UNION ALL SELECT 'language grants ' || unnest(coalesce(lanacl, acldefault('l', lanowner)))::text FROM pg_language
+  WHERE lanispl
   UNION ALL SELECT 'publication ' || pubname FROM pg_publication OFFSET 0
 ) f (fact) WHERE fact !~ 'hostile|pg_toast|RI_Constraint'`
 

@@ -15,6 +15,8 @@ type world struct {
 	Objects  []object
 	Types    []dataType
 	Routines []routine
+	// Members have been added to an extension. They are also among the Objects.
+	Members []object
 }
 
 // object has a result of pg_identify_object.
@@ -44,13 +46,21 @@ type routine struct {
 	Defaults              int
 }
 
+// isAdded selects the rows of pg_depend that ALTER EXTENSION … ADD has made. A comment marks the new members, because
+// nothing else tells them from the original ones on both servers.
+const isAdded = `(deptype = 'e' AND objid = ANY (ARRAY(
+  SELECT objoid FROM pg_description WHERE objoid >= 16384 AND length(description) < 7)))`
+
 // readWorld returns a world as JSON. It needs PostgreSQL and an empty search path.
-const readWorld = `WITH own AS (
+const readWorld = `WITH added AS (
+  SELECT classid, objid FROM pg_depend WHERE ` + isAdded + `
+), own AS (
   SELECT classid, objid FROM pg_depend WHERE objid >= 16384
   UNION SELECT tableoid, oid FROM pg_namespace WHERE oid >= 16384 OR nspname = 'public'
   UNION SELECT tableoid, oid FROM pg_publication
   EXCEPT SELECT classid, objid FROM pg_depend
-  WHERE objid >= 16384 AND (deptype = 'e' OR deptype = 'i' AND classid <> 'pg_class'::regclass)
+  WHERE objid >= 16384 AND (deptype = 'e' AND (classid, objid) NOT IN (TABLE added)
+    OR deptype = 'i' AND classid <> 'pg_class'::regclass)
 ), objects AS (
   SELECT classid, objid, type AS kind, identity FROM own, pg_identify_object(classid, objid, 0)
   WHERE identity !~ 'hostile|pg_toast' AND type !~ 'default|publication |composite'
@@ -79,6 +89,7 @@ const readWorld = `WITH own AS (
   ) r (kind, id, name) JOIN pg_proc ON oid = id
 )
 SELECT json_build_object('objects', ARRAY(SELECT o FROM objects o ORDER BY kind, identity),
+  'members', ARRAY(SELECT o FROM objects o WHERE (classid, objid) IN (TABLE added) ORDER BY kind, identity),
   'types', ARRAY(SELECT t FROM types t ORDER BY name::text),
   'routines', ARRAY(SELECT r FROM routines r ORDER BY r::text))`
 
@@ -184,6 +195,12 @@ func (g *generator) nameFor(p string) (text string, known bool) {
 		return g.relation.Parent, true
 	case "trigger", "event_trigger":
 		return pickIf(g, g.Routines, func(r routine) bool { return r.Result == p }).Name, true
+	case "member":
+		o := pick(g, g.Members)
+		return o.Kind + " " + o.Identity, true
+	case "addition":
+		o := g.anyObject("object")
+		return o + "; COMMENT ON " + o + " IS 'added'", true
 	case "object", "rename", "drop":
 		return g.anyObject(p), true
 	}

@@ -17,6 +17,7 @@ var (
 //	{x|y}               one of the alternatives, which contain no placeholders
 //	{name}, {new}       a name from the pool, alone or with a schema; likewise {col}, {label}, {op}, {namespace}
 //	{:kind}             an object of a kind, as pg_identify_object calls it
+//	{member}            the kind and the name of an object that {addition} has added to an extension
 //	{T}, {U}            two types, which are the same throughout the template
 //	{t}, {u}, {bool}, … an expression of such a type, over the columns in scope; {closed} is {t} without columns
 //	{table}, {view}, …  a relation, whose columns come into scope; {R} repeats it
@@ -79,6 +80,7 @@ var creations = []string{
 	"CREATE TEXT SEARCH DICTIONARY {new} (TEMPLATE = simple{|, STOPWORDS = english})",
 	"CREATE TEXT SEARCH CONFIGURATION {new} (COPY = pg_catalog.english)",
 	"CREATE EXTENSION {citext|hstore} SCHEMA {:schema}",
+	"CREATE EXTENSION IF NOT EXISTS {citext|hstore}",
 	"CREATE FUNCTION {new}() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE NOTICE ''fired''; RETURN NEW; END'",
 	"CREATE TRIGGER {name} {BEFORE|AFTER} INSERT OR UPDATE OF {hidden}{C} ON {R} FOR EACH ROW WHEN ({NEW}{bool}) " +
 		"EXECUTE FUNCTION {trigger}()",
@@ -120,6 +122,9 @@ var changes = []string{
 	"ALTER {object} SET SCHEMA {:schema}", "ALTER {object} SET SCHEMA {:schema}",
 	"ALTER {object} OWNER TO {keeper|keeper|postgres}", "ALTER {object} OWNER TO keeper",
 	"COMMENT ON {object} IS {label}",
+	"ALTER EXTENSION {:extension} ADD {addition}", "ALTER EXTENSION {:extension} ADD {addition}",
+	"ALTER EXTENSION {:extension} DROP {member}",
+	"{GRANT USAGE ON LANGUAGE plpgsql TO|REVOKE USAGE ON LANGUAGE plpgsql FROM} {keeper|PUBLIC}",
 	"{drop}", "{drop}", "{drop}", "{drop} CASCADE", "{drop} CASCADE", "{drop} CASCADE",
 	"DROP TYPE {:type} CASCADE",
 	"DROP TABLE {:table}, {:table} {|CASCADE}",
