@@ -344,7 +344,7 @@ func (cp *copier) query(ctx context.Context, n *parser.Copy, format *copyio.Form
 		return nil, nil, err
 	}
 	table, ok := relation.(*catalog.Table)
-	if !ok || table.Query != "" || table.IsPartitioned() {
+	if !ok || table.Query != "" || table.IsPartitioned() || table.Foreign != nil {
 		what := catalog.KindName(relation)
 		if ok && table.IsPartitioned() {
 			what = "partitioned table"

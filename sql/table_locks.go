@@ -269,6 +269,10 @@ func (s *Session) lockedBy(
 		if r.IsVirtual() {
 			return nil, nil // Statements cannot modify virtual tables.
 		}
+		if r.Foreign != nil {
+			return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot lock relation %q", r.Name).
+				WithDetail("This operation is not supported for foreign tables.")
+		}
 		if name.Only {
 			return []*catalog.Table{r}, nil
 		}

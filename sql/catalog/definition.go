@@ -192,7 +192,7 @@ func (t *Type) rangeType(d *types.T) *types.T {
 func (x *Transaction) Definitions(ctx context.Context, kind Kind, name Name) ([]Definition, error) {
 	named := Only[Definition](slices.DeleteFunc(x.namesakes(name.Object),
 		func(d Descriptor) bool { return d.Kind() != kind }))
-	if len(named) == 0 || kind == CastKind || kind == ExtensionKind {
+	if len(named) == 0 || kind.IsSchemaless() {
 		return named, nil
 	}
 	schemas, err := x.schemasFor(ctx, name)
@@ -313,8 +313,8 @@ func DescribeDefinition(ctx context.Context, r Resolver, d Definition) string {
 	switch d := d.(type) {
 	case *Cast:
 		return "cast from " + d.ShownTypeName(ctx, r, d.Source) + " to " + d.ShownTypeName(ctx, r, d.Target)
-	case *Extension:
-		return "extension " + d.Name
+	case *Extension, *Wrapper, *Server:
+		return d.Kind().String() + " " + d.Head().Name
 	case *Function, *Operator:
 		return d.Kind().String() + " " + ShownSignature(ctx, r, d)
 	}

@@ -110,6 +110,9 @@ func DependenciesOf(d Descriptor, get Getter) []Dependency {
 		e.ofParts(d)
 		e.ofPublishedTable(d)
 		e.ofHierarchy(d)
+		if d.Foreign != nil {
+			e.add(self, Address{Catalog: PgForeignServer, ID: d.Foreign.Server}, NormalDependency)
+		}
 	case *Type:
 		e.ofType(d)
 		e.ofParts(d)

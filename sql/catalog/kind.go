@@ -43,6 +43,8 @@ const (
 	DictionaryKind
 	LanguageKind
 	TablespaceKind
+	WrapperKind
+	ServerKind
 )
 
 // kinds has the properties of each Kind.
@@ -71,6 +73,8 @@ var kinds = [...]struct {
 	DictionaryKind:    {"text search dictionary", PgTSDict, definitionClass, empty[TextSearchDictionary]},
 	LanguageKind:      {name: "language", catalog: PgLanguage}, // See SystemObject.
 	TablespaceKind:    {name: "tablespace", catalog: PgTablespace},
+	WrapperKind:       {"foreign-data wrapper", PgForeignDataWrapper, definitionClass, empty[Wrapper]},
+	ServerKind:        {"server", PgForeignServer, definitionClass, empty[Server]},
 }
 
 func empty[T any]() Descriptor { return any(new(T)).(Descriptor) }
@@ -89,12 +93,21 @@ func (k Kind) String() string { return kinds[k].name }
 // Catalog returns the system catalog that lists the objects of the kind.
 func (k Kind) Catalog() Catalog { return kinds[k].catalog }
 
+// IsSchemaless reports whether the kind is that of a Definition whose name is unique in its database. Such a definition
+// is stored in the schema pg_catalog, except for an extension, which has the schema of its members.
+func (k Kind) IsSchemaless() bool {
+	return k == CastKind || k == ExtensionKind || k == WrapperKind || k == ServerKind
+}
+
 // KindName is like Kind.String, but also tells apart the objects that share a kind of descriptor.
 func KindName(d Descriptor) string {
 	switch d := d.(type) {
 	case *Table:
 		if d.Query != "" {
 			return "materialized view"
+		}
+		if d.Foreign != nil {
+			return "foreign table"
 		}
 	case *View:
 		if d.Graph {
@@ -121,6 +134,8 @@ const (
 	PgDatabase             Catalog = 1262
 	PgEventTrigger         Catalog = 3466
 	PgExtension            Catalog = 3079
+	PgForeignDataWrapper   Catalog = 2328
+	PgForeignServer        Catalog = 1417
 	PgLanguage             Catalog = 2612
 	PgLargeObject          Catalog = 2613
 	PgNamespace            Catalog = 2615

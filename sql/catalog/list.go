@@ -21,7 +21,7 @@ func (x *Transaction) Types(ctx context.Context) ([]*Type, error) {
 func (x *Transaction) StoredTables(ctx context.Context) (tables []*Table, err error) {
 	relations, err := x.Relations(ctx)
 	for _, r := range relations {
-		if t, ok := r.(*Table); ok && !t.IsVirtual() {
+		if t, ok := r.(*Table); ok && !t.IsVirtual() && t.Foreign == nil {
 			if s, ok := x.peek(t.Schema).(*Schema); ok && (!s.IsTemporary() || s.Name == x.names.Temporary) {
 				tables = append(tables, t)
 			}

@@ -88,7 +88,7 @@ func AllPrivileges(d Descriptor) Privileges {
 		return MayUse | MayCreate
 	case *Database:
 		return MayCreate | MayCreateTemporary | MayConnect
-	case *Type:
+	case *Type, *Wrapper, *Server:
 		return MayUse
 	case *Function:
 		return MayExecute

@@ -84,7 +84,7 @@ func GetterOf(ctx context.Context, f Finder, failed *error) Getter {
 
 // IsPermanentTable reports whether t is a user's table that is neither temporary nor a materialized view.
 func IsPermanentTable(t *Table, get Getter) bool {
-	if t.ID < FirstUserID || t.IsVirtual() || t.View != nil || t.Query != "" {
+	if t.ID < FirstUserID || t.IsVirtual() || t.View != nil || t.Query != "" || t.Foreign != nil {
 		return false
 	}
 	schema, ok := get(t.Schema).(*Schema)

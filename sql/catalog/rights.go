@@ -317,5 +317,8 @@ func Describe(d Descriptor) string {
 	if t, ok := d.(*Type); ok {
 		return "type " + t.SQLName()
 	}
+	if d.Kind() == ServerKind {
+		return "foreign server " + d.Head().Name
+	}
 	return KindName(d) + " " + d.Head().Name
 }

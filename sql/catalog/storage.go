@@ -73,9 +73,10 @@ func namesOf(d Descriptor) []nameKey {
 		return []nameKey{{d.Database, schemaNames, name}}
 	case *Type:
 		return []nameKey{{d.Schema, typeNames, name}}
-	case *Cast, *Extension:
-		return []nameKey{{DatabaseOf(d), definitionNames, signatureOf(d.(Definition))}}
 	case Definition:
+		if d.Kind().IsSchemaless() {
+			return []nameKey{{DatabaseOf(d), definitionNames, signatureOf(d)}}
+		}
 		return []nameKey{{d.SchemaOf(), definitionNames, signatureOf(d)}}
 	case *Table:
 		names := make([]nameKey, 1, 2+len(d.Indexes))

@@ -88,11 +88,18 @@ func systemObjectsIn(database *Database, superuser Descriptor, kind Kind) (all [
 	return all
 }
 
-// UnqualifiedObject returns the present version of a language or a tablespace. The error is 42704 if there is none.
+// UnqualifiedObject returns the present version of a language, a tablespace, a wrapper or a server. The error is 42704
+// if there is none.
 func (x *Transaction) UnqualifiedObject(ctx context.Context, kind Kind, name string) (Descriptor, error) {
 	now, err := x.PresentSchema(ctx)
 	if err != nil {
 		return nil, err
+	}
+	if kind.IsSchemaless() {
+		d, err := DefinitionTaking(ctx, now, kind, Name{Object: name})
+		if d != nil || err != nil {
+			return d, err
+		}
 	}
 	for _, o := range systemObjectsIn(now.CurrentDatabase(), now.peek(BootstrapSuperuserID), kind) {
 		if o.Name == name {

@@ -334,6 +334,8 @@ type Table struct {
 	// Unpopulated is set if the view cannot be read until it is refreshed (WITH NO DATA).
 	Query       StoredSQL `json:"query,omitempty"`
 	Unpopulated bool      `json:"unpopulated,omitempty"`
+	// Foreign is set for a foreign table.
+	Foreign *Foreign `json:"foreign,omitempty"`
 	// Incremental is set for an incremental materialized view, and MaintainedViews for the tables that such views read.
 	Incremental     *Incremental    `json:"incremental,omitempty"`
 	MaintainedViews MaintainedViews `json:"maintainedViews,omitempty"`

@@ -25,6 +25,7 @@ type CreateTable struct {
 	AsColumns  []string
 	WithNoData bool
 	OfType     *TypeName
+	Foreign    *ForeignClause // set for CREATE FOREIGN TABLE
 }
 
 // LikeTable is the LIKE clause of CREATE TABLE. Options is PostgreSQL's bit mask of INCLUDING options.
@@ -450,6 +451,7 @@ const (
 	ResetColumnOptions
 	SetTablespace      // Name is the tablespace
 	SetReplicaIdentity // Value is pg_class.relreplident, and Name the index, if any
+	SetForeignOptions
 	SetLogged
 	SetUnlogged
 	ClusterOn    // CLUSTER ON Name, or SET WITHOUT CLUSTER if Name is empty
@@ -495,6 +497,8 @@ type AlterCommand struct {
 	// NarrowIndexes makes DropColumn remove the column from multi-column indexes instead of dropping them. Dependent
 	// views are treated as with Drop.KeepDependentViews.
 	NarrowIndexes bool
+	// Foreign is the list of SetForeignOptions.
+	Foreign []ForeignOption
 	// UserTriggers is set for ENABLE TRIGGER USER and DISABLE TRIGGER USER.
 	UserTriggers bool
 	// Other is the partition or the parent. Bound is set for AttachPartition of a table, and Concurrently for

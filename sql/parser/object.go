@@ -11,6 +11,7 @@ const (
 	ObjectIndex
 	ObjectView
 	ObjectMaterializedView
+	ObjectForeignTable
 	ObjectSequence
 	ObjectGraph
 	ObjectColumn
@@ -40,18 +41,17 @@ const (
 	ObjectEventTrigger
 	ObjectPublication
 	ObjectSubscription
+	ObjectForeignDataWrapper
+	ObjectServer
 
 	// Users cannot create objects of the remaining kinds.
 
 	ObjectAccessMethod
 	ObjectConversion
-	ObjectForeignDataWrapper
-	ObjectForeignTable
 	ObjectLanguage
 	ObjectOperatorClass
 	ObjectOperatorFamily
 	ObjectParameter
-	ObjectServer
 	ObjectTablespace
 	ObjectTextSearchParser
 	ObjectTextSearchTemplate

@@ -32,6 +32,10 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 			"cannot specify USING when altering type of generated column").
 			WithDetail("Column %q is a generated column.", column.Name)
 	}
+	if a.table.Foreign != nil { // It has no values to convert.
+		column.Dialect = nil
+		return a.retype(ctx, column, to, nil, c.Type)
+	}
 	from := column.Type
 	var value plan.Scalar
 	using := c.Using

@@ -123,6 +123,11 @@ func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 			return cannotPerform(&commands[i], t)
 		}
 	}
+	for i := 0; t.Foreign != nil && i < len(commands); i++ {
+		if err := checkForeignCommand(t, &commands[i]); err != nil {
+			return err
+		}
+	}
 	if err := env.refuseDetaching(ctx, t); err != nil {
 		return err
 	}
@@ -325,6 +330,11 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 		return env.alterHint(a.table, c)
 	case parser.SetTablespace:
 		return checkTablespace(c.Name)
+	case parser.SetForeignOptions:
+		if a.table.Foreign == nil {
+			return cannotPerform(c, a.table)
+		}
+		return a.setForeignOptions(c.Foreign)
 	case parser.SetReplicaIdentity:
 		return a.setReplicaIdentity(c)
 	case parser.SetLogged, parser.SetUnlogged:

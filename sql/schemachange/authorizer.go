@@ -80,6 +80,9 @@ func (auth *authorizer) requireTypeUsage(ctx context.Context, t *types.T) error 
 // checkNewOwner returns error 42501 if changing an object's owner would bypass the privilege to create such an object.
 // For example, a table's new owner needs CREATE on the table's schema. A superuser is exempt.
 func (auth *authorizer) checkNewOwner(ctx context.Context, d catalog.Descriptor, owner string) error {
+	if wrapper, ok := d.(*catalog.Wrapper); ok {
+		return auth.checkWrapperOwner(ctx, wrapper, owner)
+	}
 	if auth.rights.Superuser() || owner == d.Head().Owner {
 		return nil
 	}
@@ -90,6 +93,8 @@ func (auth *authorizer) checkNewOwner(ctx context.Context, d catalog.Descriptor,
 		}
 	case *catalog.Schema:
 		return auth.rights.Require(auth.catalog.CurrentDatabase(), catalog.MayCreate)
+	case *catalog.Server:
+		return auth.checkServerOwner(ctx, d, owner)
 	case catalog.Relation:
 		schema, err := auth.catalog.SchemaByID(ctx, d.SchemaOf())
 		if err != nil || schema == nil {

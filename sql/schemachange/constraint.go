@@ -15,6 +15,9 @@ import (
 
 // addConstraint queues a table constraint. finish or addPendingConstraints creates it.
 func (c *tableChange) addConstraint(k *parser.Constraint) error {
+	if err := c.refuseLocalConstraint(k); err != nil {
+		return err
+	}
 	env := c.env
 	switch k.Kind {
 	case parser.PrimaryKey, parser.Unique:
@@ -261,7 +264,7 @@ func (c *tableChange) referencedTable(ctx context.Context, k *parser.Constraint)
 		return nil, catalog.UndefinedTable(nameOf(name))
 	}
 	t, ok := r.(*catalog.Table)
-	if !ok || t.Query != "" {
+	if !ok || kindOf(t) != parser.ObjectTable {
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "referenced relation %q is not a table", r.Head().Name)
 	}
 	if t.IsVirtual() {

@@ -123,14 +123,9 @@ func (env *Env) findIndexedTable(ctx context.Context, name parser.TableName) (*c
 		return nil, err
 	}
 	t, ok := r.(*catalog.Table)
-	if !ok {
-		e := pgerror.Newf(pgerror.WrongObjectType, "cannot create index on relation %q", r.Head().Name)
-		if _, view := r.(*catalog.View); view {
-			e = e.WithDetail("This operation is not supported for views.")
-		} else {
-			e = e.WithDetail("This operation is not supported for sequences.")
-		}
-		return nil, e
+	if !ok || t.Foreign != nil {
+		return nil, wrongObject("cannot create index on relation %q", r.Head().Name).
+			WithDetail("This operation is not supported for %ss.", noun(kindOf(r)))
 	}
 	return t, env.auth.requireCreateInSchemaOf(ctx, t)
 }

@@ -18,6 +18,16 @@ import (
 // maxColumns is how many columns a table may have, as in PostgreSQL.
 const maxColumns = 1600
 
+func createTableTag(s *parser.CreateTable) string {
+	switch {
+	case s.As != nil:
+		return "CREATE TABLE AS"
+	case s.Foreign != nil:
+		return "CREATE FOREIGN TABLE"
+	}
+	return "CREATE TABLE"
+}
+
 func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string, error) {
 	if err := checkTablespace(s.Tablespace); err != nil {
 		return "", err
@@ -32,10 +42,7 @@ func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string,
 	if s.OnCommit != "" && !schema.IsTemporary() {
 		return "", pgerror.New(pgerror.InvalidTableDefinition, "ON COMMIT can only be used on temporary tables")
 	}
-	tag := "CREATE TABLE"
-	if s.As != nil {
-		tag = "CREATE TABLE AS"
-	}
+	tag := createTableTag(s)
 	exists, err := env.objects.relationExists(ctx, schema, s.Name.Name)
 	if err != nil {
 		return "", err
@@ -53,7 +60,7 @@ func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string,
 	if err != nil {
 		return "", err
 	}
-	if err := cmp.Or(c.setStorage(s), c.startFrom(ctx, s)); err != nil {
+	if err := cmp.Or(c.setServer(ctx, s), c.setStorage(s), c.startFrom(ctx, s)); err != nil {
 		return "", err
 	}
 	likes := s.Like

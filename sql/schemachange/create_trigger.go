@@ -56,6 +56,8 @@ func checkTriggerRelation(r catalog.Relation, g *catalog.Trigger) error {
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is a %s", name, catalog.KindName(r)).WithDetail("%s", detail)
 	}
 	switch kind := kindOf(r); {
+	case kind == parser.ObjectForeignTable:
+		return pgerror.Unsupported("a trigger on a foreign table")
 	case catalog.IsGraph(r):
 		return refuse("Property graphs cannot have triggers.")
 	case kind != parser.ObjectTable && kind != parser.ObjectView:

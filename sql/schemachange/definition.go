@@ -32,7 +32,7 @@ func (env *Env) newDefinition(name string, schema catalog.ID) catalog.Definition
 	}
 }
 
-// createDefinition stores a new descriptor. Only routines have privileges.
+// createDefinition stores a new descriptor. Only routines have default privileges.
 func (env *Env) createDefinition(ctx context.Context, d catalog.Definition) error {
 	d.Head().ResolveTypesIn(env.catalog.TypeSet())
 	if d.Kind() == catalog.FunctionKind && catalog.PartOf(d) == 0 {

@@ -69,10 +69,8 @@ func eventTag(statement parser.Node) string {
 			tag = "CREATE MATERIALIZED VIEW"
 		}
 	case *parser.CreateTable:
-		if tag = "CREATE TABLE"; s.SelectInto {
+		if tag = createTableTag(s); s.SelectInto {
 			tag = "SELECT INTO"
-		} else if s.As != nil {
-			tag = "CREATE TABLE AS"
 		}
 	}
 	if !firesEvents(tag) || kind == parser.ObjectDatabase || kind == parser.ObjectRole ||

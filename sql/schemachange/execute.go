@@ -111,6 +111,15 @@ func handlerOf(statement parser.Node) *handler {
 		return withTag("ALTER "+s.Kind.String(), (*Env).alterFunction, s)
 	case *parser.Define:
 		return withTag("CREATE "+s.Kind.String(), (*Env).define, s)
+	case *parser.DefineWrapper:
+		if s.Alter {
+			return withTag("ALTER FOREIGN DATA WRAPPER", (*Env).alterWrapper, s)
+		}
+		return withTag("CREATE FOREIGN DATA WRAPPER", (*Env).createWrapper, s)
+	case *parser.CreateServer:
+		return withTag("CREATE SERVER", (*Env).createServer, s)
+	case *parser.AlterServer:
+		return withTag("ALTER SERVER", (*Env).alterServer, s)
 	case *parser.CreateCast:
 		return withTag("CREATE CAST", (*Env).createCast, s)
 	case *parser.AlterDictionary:
@@ -195,10 +204,7 @@ func handlerOf(statement parser.Node) *handler {
 func readOnlyName(statement parser.Node) string {
 	switch s := statement.(type) {
 	case *parser.CreateTable:
-		if s.As != nil {
-			return "CREATE TABLE AS"
-		}
-		return "CREATE TABLE"
+		return createTableTag(s)
 	case *parser.CreateView:
 		return "CREATE VIEW"
 	case *parser.Grant:

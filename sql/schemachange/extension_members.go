@@ -15,7 +15,7 @@ import (
 func (env *Env) moveMembers(ctx context.Context, f *catalog.Extension, schema *catalog.Schema) error {
 	members, err := catalog.Find[catalog.Relation](ctx, env.catalog.Newest(), catalog.Mentioning(f.ID))
 	members = slices.DeleteFunc(members, func(m catalog.Relation) bool {
-		return m.Head().MemberOf != f.ID || m.Kind() == catalog.CastKind // A cast has no schema.
+		return m.Head().MemberOf != f.ID || m.Kind().IsSchemaless()
 	})
 	for _, m := range members {
 		if m.SchemaOf() != f.Schema {

@@ -59,7 +59,7 @@ func (env *Env) incrementalTables(ctx context.Context, sql catalog.StoredSQL) (i
 				WithDetail("Its definition can be replaced, which would change the result for existing rows.").
 				WithHint("Store the value in a generated column of the table.")
 		}
-		if t, ok := r.(*catalog.Table); !ok || t.Query != "" {
+		if t, ok := r.(*catalog.Table); !ok || kindOf(t) != parser.ObjectTable {
 			return nil, bind.NotIncremental(env.objects.describe(ctx, r)).WithDetail(onlyTables)
 		}
 		ids = append(ids, reference.ID)

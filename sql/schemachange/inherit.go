@@ -75,6 +75,9 @@ func (c *tableChange) lockParent(
 	if err != nil {
 		return nil, err
 	}
+	if catalog.IsForeign(r) {
+		return nil, errForeignHierarchy()
+	}
 	if kindOf(r) != parser.ObjectTable {
 		if !c.isNew {
 			return nil, cannotPerform(&parser.AlterCommand{Kind: parser.AddParent}, r)

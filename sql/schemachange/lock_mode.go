@@ -163,7 +163,7 @@ func (env *Env) ownTable(ctx context.Context, name catalog.Name) *catalog.Table 
 // isRelationKind reports whether the name of an object of this kind is that of a table or an index.
 func isRelationKind(k parser.ObjectKind) bool {
 	return k == parser.ObjectTable || k == parser.ObjectIndex || k == parser.ObjectMaterializedView ||
-		k.IsPartOfRelation()
+		k == parser.ObjectForeignTable || k.IsPartOfRelation()
 }
 
 // referencedTables returns the tables that new foreign keys reference.

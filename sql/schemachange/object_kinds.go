@@ -58,6 +58,14 @@ func databasePart(in catalog.Catalog, setOwner setOwnerFunc, drop dropFunc) obje
 	}
 }
 
+// foreignObject returns the kind of wrappers and servers.
+func foreignObject() objectKind {
+	return objectKind{
+		find: (*Env).findForeignObject, requireOwner: (*Env).requireOwnerOfForeignObject, hasPrivileges: true,
+		rename: (*Env).renameForeignObject, setOwner: (*Env).setOwner, drop: (*Env).dropWithDependents,
+	}
+}
+
 // objectKinds is set by init, because its functions refer to it.
 var objectKinds map[parser.ObjectKind]objectKind
 
@@ -83,6 +91,7 @@ func init() {
 		parser.ObjectTable:            relation,
 		parser.ObjectView:             relation,
 		parser.ObjectMaterializedView: relation,
+		parser.ObjectForeignTable:     relation,
 		parser.ObjectSequence:         relation,
 		parser.ObjectGraph:            graph,
 		parser.ObjectIndex:            {find: relation.find, rename: relation.rename, drop: (*Env).dropIndexes},
@@ -133,6 +142,7 @@ func init() {
 			(*Env).dropPublications),
 		parser.ObjectSubscription: databasePart(catalog.PgSubscription, (*Env).setSuperuserOwner,
 			(*Env).dropSubscriptions),
+		parser.ObjectForeignDataWrapper: foreignObject(), parser.ObjectServer: foreignObject(),
 	}
 	for kind := parser.ObjectAccessMethod; kind <= parser.ObjectTransform; kind++ {
 		objectKinds[kind] = objectKind{find: (*Env).findSystemObject, hasPrivileges: unqualifiedKinds[kind] != 0}
@@ -165,6 +175,9 @@ func kindOf(r catalog.Relation) parser.ObjectKind {
 	case *catalog.Table:
 		if r.Query != "" {
 			return parser.ObjectMaterializedView
+		}
+		if r.Foreign != nil {
+			return parser.ObjectForeignTable
 		}
 	case *catalog.View:
 		return parser.ObjectView

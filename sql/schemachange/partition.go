@@ -285,6 +285,9 @@ func (env *Env) alterPartitions(ctx context.Context, t *catalog.Table, c *parser
 	if err != nil {
 		return err
 	}
+	if catalog.IsForeign(r) {
+		return errForeignHierarchy()
+	}
 	if kindOf(r) != parser.ObjectTable {
 		return cannotPerform(c, r)
 	}

@@ -17,7 +17,7 @@ func (env *Env) lockPolicyTable(ctx context.Context, name parser.TableName) (*ca
 	if err != nil {
 		return nil, err
 	}
-	if t.Query != "" {
+	if kindOf(t) != parser.ObjectTable {
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not a table", t.Name)
 	}
 	return env.objects.lockTable(ctx, t)

@@ -174,6 +174,8 @@ func (env *Env) whyUnpublishable(r catalog.Relation) string {
 		switch {
 		case r.IsVirtual():
 			return "system tables"
+		case r.Foreign != nil:
+			return "foreign tables"
 		case r.Query != "":
 			return "materialized views"
 		case env.catalog.IsTemporary(r):

@@ -192,7 +192,7 @@ func (env *Env) indexesOfTable(ctx context.Context, s *parser.Reindex) ([]reinde
 		return nil, err
 	}
 	t, ok := r.(*catalog.Table)
-	if !ok {
+	if !ok || t.Foreign != nil {
 		if owner, _, err := env.catalog.Index(ctx, nameOf(s.Name)); err != nil {
 			return nil, err
 		} else if r == nil && owner == nil {

@@ -36,7 +36,7 @@ func (env *Env) lockForRules(ctx context.Context, name parser.TableName) (catalo
 	if kindOf(r) == parser.ObjectMaterializedView {
 		return nil, pgerror.New(pgerror.FeatureNotSupported, "rules on materialized views are not supported")
 	}
-	if kindOf(r) == parser.ObjectSequence || catalog.IsGraph(r) {
+	if kindOf(r) == parser.ObjectSequence || catalog.IsGraph(r) || catalog.IsForeign(r) {
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "relation %q cannot have rules", r.Head().Name).
 			WithDetail("This operation is not supported for %ss.", catalog.KindName(r))
 	}

@@ -17,7 +17,7 @@ import (
 
 // This file implements the statements about objects without descriptors: those that are built in, and those of the
 // kinds that users cannot create. They can get a comment. Other statements succeed only if they change nothing, as
-// DROP SERVER IF EXISTS does.
+// DROP CONVERSION IF EXISTS does.
 
 // systemKind describes the system catalog that lists the objects of a kind.
 type systemKind struct {
@@ -31,12 +31,9 @@ var systemKinds = map[parser.ObjectKind]systemKind{
 	parser.ObjectAccessMethod:       {"pg_am", "am", false},
 	parser.ObjectCollation:          {"pg_collation", "coll", true},
 	parser.ObjectConversion:         {"pg_conversion", "con", true},
-	parser.ObjectForeignDataWrapper: {"pg_foreign_data_wrapper", "fdw", false},
-	parser.ObjectForeignTable:       {"pg_class", "rel", true},
 	parser.ObjectLanguage:           {"pg_language", "lan", false},
 	parser.ObjectOperatorClass:      {"pg_opclass", "opc", true},
 	parser.ObjectOperatorFamily:     {"pg_opfamily", "opf", true},
-	parser.ObjectServer:             {"pg_foreign_server", "srv", false},
 	parser.ObjectTablespace:         {"pg_tablespace", "spc", false},
 	parser.ObjectConfiguration:      {"pg_ts_config", "cfg", true},
 	parser.ObjectDictionary:         {"pg_ts_dict", "dict", true},
@@ -47,6 +44,7 @@ var systemKinds = map[parser.ObjectKind]systemKind{
 // unqualifiedKinds has the kinds that catalog.Transaction.UnqualifiedObject finds.
 var unqualifiedKinds = map[parser.ObjectKind]catalog.Kind{
 	parser.ObjectLanguage: catalog.LanguageKind, parser.ObjectTablespace: catalog.TablespaceKind,
+	parser.ObjectForeignDataWrapper: catalog.WrapperKind, parser.ObjectServer: catalog.ServerKind,
 }
 
 // findSystemObject finds a built-in object in the system catalog of its kind.
@@ -56,12 +54,6 @@ func (env *Env) findSystemObject(ctx context.Context, n parser.ObjectName) (obje
 		return object{}, pgerror.Unsupported("a statement about a " + noun(n.Kind))
 	}
 	missing := pgerror.Newf(pgerror.UndefinedObject, "%s %q does not exist", noun(n.Kind), display(n.Name))
-	if n.Kind == parser.ObjectForeignTable {
-		if r, err := env.catalog.Unlocked().Relation(ctx, nameOf(n.Name)); r != nil || err != nil {
-			return object{}, cmp.Or[error](err, wrongObject("%q is not a foreign table", n.Name.Name))
-		}
-		return object{}, missing
-	}
 	query := fmt.Sprintf("SELECT tableoid, oid FROM pg_catalog.%s WHERE %sname OPERATOR(pg_catalog.=) %s", kind.catalog,
 		kind.prefix, bind.QuoteString(n.Name.Name))
 	if kind.inSchema && n.Name.Schema != "" {

@@ -19,6 +19,9 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 		if err != nil {
 			return err
 		}
+		if err := catalog.RequireRows(ctx, env.catalog, t); err != nil {
+			return err
+		}
 		if t.Query != "" {
 			return pgerror.Newf(pgerror.WrongObjectType, "%q is not a table", t.Name)
 		}

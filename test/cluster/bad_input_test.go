@@ -32,7 +32,7 @@ func TestBadStatements(t *testing.T) {
 		"division by zero": {"SELECT 1/0", "22012", "division by zero"},
 		"overflow":         {"SELECT 2147483647 + 1", "22003", "integer out of range"},
 		"unsupported feature": {
-			"CREATE FOREIGN DATA WRAPPER w", "0A000", "CREATE FOREIGN DATA WRAPPER is not supported",
+			"CREATE USER MAPPING FOR PUBLIC SERVER s", "0A000", "CREATE USER MAPPING is not supported",
 		},
 		"operator chain": {"SELECT 1" + strings.Repeat("+1", 200_000), "54001", "statement is too complex"},
 		"nested parentheses": {

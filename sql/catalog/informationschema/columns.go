@@ -20,7 +20,7 @@ func columnsRows(s *systemtable.Scan) error {
 		case *catalog.Table:
 			for i, c := range t.Attributes() {
 				if t.Query == "" && !c.Dropped && c.State == catalog.Public && r.hasColumn(t, c.ID) {
-					if err := r.column(t, i+1, c, !t.IsVirtual()); err != nil {
+					if err := r.column(t, i+1, c, !t.IsVirtual() && t.Foreign == nil); err != nil {
 						return err
 					}
 				}

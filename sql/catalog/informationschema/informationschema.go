@@ -202,10 +202,12 @@ func tablesRows(s *systemtable.Scan) error {
 				kind = "LOCAL TEMPORARY"
 			} else if t.IsSystemView() {
 				kind = "VIEW"
+			} else if t.Foreign != nil {
+				kind = "FOREIGN"
 			}
 			typeCatalog, typeSchema, typeName := r.typeNames(r.userType(types.OID(t.OfType)))
 			s.Emit(r.database, r.SchemaName(t.Schema), types.String(t.Name), types.String(kind),
-				yesOrNo(!t.IsVirtual()), yesOrNo(t.OfType != 0), typeCatalog, typeSchema, typeName)
+				yesOrNo(!t.IsVirtual() && t.Foreign == nil), yesOrNo(t.OfType != 0), typeCatalog, typeSchema, typeName)
 		case *catalog.View:
 			if t.Graph {
 				continue

@@ -172,7 +172,7 @@ WHERE EXISTS (SELECT FROM information_schema.enabled_roles WHERE role_name IN (p
 
 CREATE VIEW usage_privileges AS
 SELECT pg_get_userbyid(a.grantor), CASE a.grantee WHEN 0 THEN 'PUBLIC' ELSE pg_get_userbyid(a.grantee) END,
-    current_database(), n.nspname, o.name, o.kind, 'USAGE',
+    current_database(), coalesce(n.nspname, ''), o.name, o.kind, 'USAGE',
     CASE WHEN a.is_grantable OR a.grantee = o.owner THEN 'YES' ELSE 'NO' END
 FROM (
     SELECT typnamespace, typname, 'DOMAIN', typowner, coalesce(typacl, acldefault('T', typowner))
@@ -180,7 +180,12 @@ FROM (
     UNION ALL
     SELECT relnamespace, relname, 'SEQUENCE', relowner, coalesce(relacl, acldefault('s', relowner))
     FROM pg_class WHERE relkind = 'S'
-) o (schema, name, kind, owner, acl) JOIN pg_namespace n ON n.oid = o.schema, aclexplode(o.acl) a
+    UNION ALL
+    SELECT 0, fdwname, 'FOREIGN DATA WRAPPER', fdwowner, coalesce(fdwacl, acldefault('F', fdwowner))
+    FROM pg_foreign_data_wrapper
+    UNION ALL
+    SELECT 0, srvname, 'FOREIGN SERVER', srvowner, coalesce(srvacl, acldefault('S', srvowner)) FROM pg_foreign_server
+) o (schema, name, kind, owner, acl) LEFT JOIN pg_namespace n ON n.oid = o.schema, aclexplode(o.acl) a
 WHERE a.privilege_type = 'USAGE'
     AND CASE a.grantee WHEN 0 THEN true ELSE pg_has_role(a.grantee, 'USAGE') OR pg_has_role(a.grantor, 'USAGE') END
 UNION ALL
@@ -203,7 +208,7 @@ FROM pg_rewrite r
     JOIN pg_class v ON v.oid = r.ev_class AND v.relkind = 'v'
     JOIN pg_namespace vn ON vn.oid = v.relnamespace
     JOIN pg_depend d ON d.objid = r.oid AND d.classid = 'pg_rewrite'::regclass AND d.refclassid = 'pg_class'::regclass
-    JOIN pg_class t ON t.oid = d.refobjid AND t.oid <> v.oid AND t.relkind IN ('r', 'p', 'v')
+    JOIN pg_class t ON t.oid = d.refobjid AND t.oid <> v.oid AND t.relkind IN ('r', 'p', 'v', 'f')
     JOIN pg_namespace tn ON tn.oid = t.relnamespace
 WHERE pg_has_role(t.relowner, 'USAGE');
 
@@ -213,7 +218,7 @@ FROM pg_rewrite r
     JOIN pg_class v ON v.oid = r.ev_class AND v.relkind = 'v'
     JOIN pg_namespace vn ON vn.oid = v.relnamespace
     JOIN pg_depend d ON d.objid = r.oid AND d.classid = 'pg_rewrite'::regclass AND d.refclassid = 'pg_class'::regclass
-    JOIN pg_class t ON t.oid = d.refobjid AND t.oid <> v.oid AND t.relkind IN ('r', 'p', 'v')
+    JOIN pg_class t ON t.oid = d.refobjid AND t.oid <> v.oid AND t.relkind IN ('r', 'p', 'v', 'f')
     JOIN pg_namespace tn ON tn.oid = t.relnamespace
     JOIN pg_attribute a ON (a.attrelid, a.attnum) = (t.oid, d.refobjsubid)
 WHERE pg_has_role(t.relowner, 'USAGE');
@@ -258,3 +263,50 @@ FROM (VALUES (0, 'DRIVER CONNECTIONS', NULL), (1, 'CONCURRENT ACTIVITIES', 0), (
     (25000, 'CURRENT DEFAULT TRANSFORM GROUP LENGTH', NULL), (25001, 'CURRENT TRANSFORM GROUP LENGTH', NULL),
     (25002, 'CURRENT PATH LENGTH', 0), (25003, 'CURRENT ROLE LENGTH', NULL), (25004, 'SESSION USER LENGTH', 63),
     (25005, 'SYSTEM USER LENGTH', 63)) size (id, name, value);
+
+CREATE VIEW _pg_foreign_data_wrappers AS
+SELECT oid, fdwowner, fdwoptions, current_database(), fdwname, pg_get_userbyid(fdwowner), 'c'
+FROM pg_foreign_data_wrapper WHERE has_foreign_data_wrapper_privilege(oid, 'USAGE, USAGE WITH GRANT OPTION');
+
+CREATE VIEW foreign_data_wrappers (foreign_data_wrapper_catalog, foreign_data_wrapper_name, authorization_identifier,
+    foreign_data_wrapper_language) AS
+SELECT current_database(), foreign_data_wrapper_name, authorization_identifier, foreign_data_wrapper_language
+FROM information_schema._pg_foreign_data_wrappers;
+
+CREATE VIEW foreign_data_wrapper_options AS
+SELECT current_database(), foreign_data_wrapper_name, option_name, option_value
+FROM information_schema._pg_foreign_data_wrappers, pg_options_to_table(fdwoptions);
+
+CREATE VIEW _pg_foreign_servers AS
+SELECT s.oid, srvoptions, current_database(), srvname, current_database(), fdwname, srvtype, srvversion,
+    pg_get_userbyid(srvowner)
+FROM pg_foreign_server s JOIN pg_foreign_data_wrapper w ON w.oid = srvfdw
+WHERE has_server_privilege(s.oid, 'USAGE, USAGE WITH GRANT OPTION');
+
+CREATE VIEW foreign_servers AS
+SELECT current_database(), foreign_server_name, current_database(), foreign_data_wrapper_name, foreign_server_type,
+    foreign_server_version, authorization_identifier
+FROM information_schema._pg_foreign_servers;
+
+CREATE VIEW foreign_server_options AS
+SELECT current_database(), foreign_server_name, option_name, option_value
+FROM information_schema._pg_foreign_servers, pg_options_to_table(srvoptions);
+
+CREATE VIEW _pg_foreign_tables AS
+SELECT current_database(), nspname, relname, ftoptions, current_database(), srvname, pg_get_userbyid(relowner)
+FROM pg_foreign_table JOIN pg_class c ON c.oid = ftrelid JOIN pg_namespace n ON n.oid = relnamespace
+    JOIN pg_foreign_server s ON s.oid = ftserver
+WHERE EXISTS (SELECT FROM information_schema.tables WHERE table_schema = nspname AND table_name = relname);
+
+CREATE VIEW foreign_tables AS
+SELECT current_database(), foreign_table_schema, foreign_table_name, current_database(), foreign_server_name
+FROM information_schema._pg_foreign_tables;
+
+CREATE VIEW foreign_table_options AS
+SELECT current_database(), foreign_table_schema, foreign_table_name, option_name, option_value
+FROM information_schema._pg_foreign_tables, pg_options_to_table(ftoptions);
+
+CREATE VIEW _pg_foreign_table_columns (nspname, relname, attname) AS
+SELECT table_schema, table_name, column_name
+FROM information_schema._pg_foreign_tables
+    JOIN information_schema.columns ON table_schema = foreign_table_schema AND table_name = foreign_table_name;

@@ -90,7 +90,7 @@ func parsedOrNull(t *types.T, text string) (types.Datum, error) {
 }
 
 func transactionStatRows(s *systemtable.Scan) error {
-	tables, err := s.Tables()
+	tables, err := localTables(s)
 	if err != nil || s.Session == nil {
 		return err
 	}

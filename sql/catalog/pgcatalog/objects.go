@@ -206,7 +206,7 @@ func (l *objectList) userType(t *catalog.Type) {
 }
 
 func (l *objectList) definition(d catalog.Definition) {
-	if d.Kind() == catalog.ExtensionKind {
+	if d.Kind().IsSchemaless() {
 		l.schema = ""
 	}
 	f := d.Head()

@@ -57,7 +57,7 @@ func register() map[string]*catalog.Table {
 	for _, group := range []map[string]systemtable.Definition{
 		relationTables, typeTables, operatorClassTables, clusterTables, statisticsTables, subscriptionTables,
 		textSearchTables, securityTables, triggerTables, ruleTables, eventTriggerTables, extensionTables,
-		publicationTables, progressTables, extendedStatisticsTables,
+		publicationTables, progressTables, extendedStatisticsTables, foreignDataTables,
 		hierarchyTables, largeObjectTables, monitoringTables, systemtable.Views(views),
 	} {
 		for name, d := range group {

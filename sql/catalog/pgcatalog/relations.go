@@ -109,7 +109,7 @@ func (c *class) emit(s *systemtable.Scan, owners map[string]catalog.ID) bool {
 		persistence = 'u'
 	}
 	file := cmp.Or(c.file, c.id)
-	if c.kind == 'v' || c.kind == 'p' || c.kind == 'I' {
+	if c.kind == 'v' || c.kind == 'p' || c.kind == 'I' || c.kind == 'f' {
 		file = 0
 	}
 	identity := cmp.Or(c.identity, 'd')
@@ -156,6 +156,9 @@ func appendClasses(s *systemtable.Scan, rows []class, r catalog.Relation, counte
 		c.table, c.ofType, c.isParent, c.isPartition = r, r.OfType, len(r.Children) > 0, r.IsPartition()
 		if r.IsPartitioned() {
 			c.kind, c.method, c.pages = 'p', 0, -min(c.pages, 1)
+		}
+		if r.Foreign != nil {
+			c.kind, c.method = 'f', 0
 		}
 		if r.IsSystemView() {
 			c.kind, c.method = 'v', 0
@@ -555,7 +558,7 @@ func tablesRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, r := range all {
-		if t, ok := r.(*catalog.Table); ok && t.Query == "" && !t.IsSystemView() {
+		if t, ok := r.(*catalog.Table); ok && t.Query == "" && t.Foreign == nil && !t.IsSystemView() {
 			s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(t.Owner),
 				types.Bool(len(t.AllIndexes()) > 0), types.Bool(len(t.Rules) > 0),
 				types.Bool(hasTriggers(t)), types.Bool(t.RowSecurity))

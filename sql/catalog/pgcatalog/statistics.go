@@ -156,7 +156,7 @@ func timeOf(nanoseconds int64) types.Datum {
 }
 
 func tableStatRows(s *systemtable.Scan) error {
-	all, err := s.Tables()
+	all, err := localTables(s)
 	if err != nil {
 		return err
 	}

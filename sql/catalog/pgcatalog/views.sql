@@ -49,6 +49,8 @@ WITH objects (class, id, subid, owner, acl) AS (
     SELECT 'pg_database'::regclass, oid, 0, datdba, datacl FROM pg_database
     UNION ALL SELECT 'pg_tablespace'::regclass, oid, 0, spcowner, spcacl FROM pg_tablespace
     UNION ALL SELECT 'pg_language'::regclass, oid, 0, lanowner, lanacl FROM pg_language
+    UNION ALL SELECT 'pg_foreign_data_wrapper'::regclass, oid, 0, fdwowner, fdwacl FROM pg_foreign_data_wrapper
+    UNION ALL SELECT 'pg_foreign_server'::regclass, oid, 0, srvowner, srvacl FROM pg_foreign_server
     UNION ALL SELECT 'pg_namespace'::regclass, oid, 0, nspowner, nspacl FROM pg_namespace
     UNION ALL SELECT 'pg_class'::regclass, oid, 0, relowner, relacl FROM pg_class WHERE relkind NOT IN ('i', 'I', 'c')
     UNION ALL SELECT 'pg_class'::regclass, attrelid, attnum, relowner, attacl

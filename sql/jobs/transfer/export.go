@@ -160,6 +160,9 @@ func (s *Service) planExport(
 				if err != nil {
 					return err
 				}
+				if err := catalog.RequireRows(ctx, session.Transaction(), t); err != nil {
+					return err
+				}
 				if t.Unpopulated {
 					return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 						"materialized view %q has not been populated", t.Name)

@@ -133,7 +133,10 @@ func vacuumTargets(
 		if ok && t.IsVirtual() {
 			continue // It is computed when it is read.
 		}
-		if !ok {
+		if err := catalog.RequireRows(ctx, s.Transaction(), r); err != nil && maintenanceVerb(n) == "analyze" {
+			return nil, err
+		}
+		if !ok || t.Foreign != nil {
 			s.Notice("WARNING", pgerror.Warning, fmt.Sprintf(
 				"skipping \"%s\" --- cannot %s non-tables or special system tables",
 				r.Head().Name, maintenanceVerb(n)))
@@ -183,7 +186,7 @@ func vacuumTargets(
 	}
 	for _, r := range relations {
 		t, ok := r.(*catalog.Table)
-		if !ok || t.IsVirtual() {
+		if !ok || t.IsVirtual() || t.Foreign != nil {
 			continue
 		}
 		owns, err := mayMaintain(ctx, s, t, n)

@@ -179,7 +179,7 @@ func (c *converter) ddl(n *pg.Node) parser.Node {
 		out.Options, out.Cascade = c.options(s.Opt), s.Behavior == pg.DropBehavior_DROP_CASCADE
 		return out
 	default:
-		return c.definition(n)
+		return c.foreignData(n)
 	}
 }
 

@@ -10,9 +10,6 @@ import (
 
 func (c *converter) alterTable(s *pg.AlterTableStmt) parser.Node {
 	out := &parser.AlterTable{Kind: c.objectKind(s.Objtype), Table: c.tableName(s.Relation), IfExists: s.MissingOk}
-	if out.Kind == parser.ObjectForeignTable {
-		c.unsupported("ALTER FOREIGN TABLE", -1)
-	}
 	for _, n := range s.Cmds {
 		out.Commands = append(out.Commands, c.alterCommand(n.GetAlterTableCmd()))
 	}
@@ -145,6 +142,9 @@ func (c *converter) storageCommand(a *pg.AlterTableCmd, out *parser.AlterCommand
 		out.Kind, out.What, out.Value = parser.SetColumnStorage, "ALTER COLUMN ... SET STORAGE", c.scalarText(a.Def)
 	case pg.AlterTableType_AT_SetCompression:
 		out.Kind, out.What, out.Value = parser.SetCompression, "ALTER COLUMN ... SET COMPRESSION", c.scalarText(a.Def)
+	case pg.AlterTableType_AT_GenericOptions:
+		out.Kind, out.What = parser.SetForeignOptions, "OPTIONS"
+		out.Foreign = foreignOptions(a.Def.GetList().GetItems())
 	case pg.AlterTableType_AT_SetTableSpace:
 		out.Kind, out.What = parser.SetTablespace, "SET TABLESPACE"
 	case pg.AlterTableType_AT_ReplicaIdentity:
@@ -173,9 +173,6 @@ func (c *converter) rename(s *pg.RenameStmt) parser.Node {
 		out.Altered = parser.ObjectTable
 	case parser.ObjectDomainConstraint:
 		out.Altered = parser.ObjectDomain
-	}
-	if out.Altered == parser.ObjectForeignTable {
-		c.unsupported("ALTER FOREIGN TABLE", -1)
 	}
 	return out
 }

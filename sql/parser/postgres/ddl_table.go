@@ -12,7 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-func (c *converter) createTable(s *pg.CreateStmt) parser.Node {
+func (c *converter) createTable(s *pg.CreateStmt) *parser.CreateTable {
 	out := &parser.CreateTable{
 		Name: c.tableName(s.Relation), IfNotExists: s.IfNotExists, Temporary: s.Relation.GetRelpersistence() == "t",
 		Unlogged: s.Relation.GetRelpersistence() == "u", Inherits: c.tableNames(s.InhRelations),

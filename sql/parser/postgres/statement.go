@@ -117,10 +117,10 @@ func statementName(n *pg.Node) string {
 	known := map[string]string{
 		"CreateAm":      "CREATE ACCESS METHOD",
 		"AlterOpFamily": "ALTER OPERATOR FAMILY", "CreateOpFamily": "CREATE OPERATOR FAMILY",
-		"AlterStats": "ALTER STATISTICS", "AlterFdw": "ALTER FOREIGN DATA WRAPPER",
+		"AlterStats":             "ALTER STATISTICS",
 		"AlterTableSpaceOptions": "ALTER TABLESPACE … SET",
 		"CreatePlang":            "CREATE LANGUAGE", "CreateOpClass": "CREATE OPERATOR CLASS",
-		"CreateFdw": "CREATE FOREIGN DATA WRAPPER", "CreateStats": "CREATE STATISTICS",
+		"CreateStats":      "CREATE STATISTICS",
 		"CreateTableSpace": "CREATE TABLESPACE", "Rename": "RENAME", "ImportForeignSchema": "IMPORT FOREIGN SCHEMA",
 		"SecLabel": "SECURITY LABEL",
 	}

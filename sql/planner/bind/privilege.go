@@ -32,6 +32,11 @@ type relationUse struct {
 
 // use records a reference to a relation.
 func (b *binder) use(r catalog.Relation, need catalog.Privileges) (*relationUse, error) {
+	if !b.asWritten && !b.c.DescribeOnly && b.c.LockPrivileges == 0 {
+		if err := catalog.RequireRows(b.ctx, b.c.Resolver, r); err != nil {
+			return nil, err
+		}
+	}
 	u := &relationUse{relation: r, role: b.role, need: need}
 	b.uses = append(b.uses, u)
 	if err := b.checkLentUse(u); err != nil {

@@ -117,7 +117,7 @@ func (in *Inspector) AllowedChanges(ctx context.Context, relation types.OID, col
 	r, err := in.session.Catalog().Unlocked().RelationByID(ctx, catalog.ID(relation))
 	switch r := r.(type) {
 	case *catalog.Table:
-		if r.Query == "" && !r.IsVirtual() {
+		if r.Query == "" && !r.IsVirtual() && r.Foreign == nil {
 			return types.AllowsUpdate | types.AllowsInsert | types.AllowsDelete, err
 		}
 	case *catalog.View:

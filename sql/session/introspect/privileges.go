@@ -44,7 +44,7 @@ func (in *Inspector) HasPrivilege(ctx context.Context, check types.PrivilegeChec
 		} else if _, exists, err := in.ObjectVisible(ctx, "pg_type", check.Object); !exists {
 			return false, false, err
 		}
-	case "pg_language", "pg_tablespace":
+	case "pg_language", "pg_tablespace", "pg_foreign_data_wrapper", "pg_foreign_server":
 		if object, err = in.unqualifiedObject(ctx, check.Catalog, check.Object, check.Name); object == nil {
 			return false, false, err
 		}
@@ -89,6 +89,7 @@ func (in *Inspector) HasPrivilege(ctx context.Context, check types.PrivilegeChec
 // unqualifiedKinds has the kinds that unqualifiedObject finds, by the name of their catalog.
 var unqualifiedKinds = map[string]catalog.Kind{
 	"pg_language": catalog.LanguageKind, "pg_tablespace": catalog.TablespaceKind,
+	"pg_foreign_data_wrapper": catalog.WrapperKind, "pg_foreign_server": catalog.ServerKind,
 }
 
 // unqualifiedObject finds an object by its name or, if that is nil, by its OID. The result is error 42704 for an
@@ -103,6 +104,13 @@ func (in *Inspector) unqualifiedObject(
 	}
 	if name != nil {
 		return now.UnqualifiedObject(ctx, kind, *name)
+	}
+	if kind.IsSchemaless() {
+		d, err := in.userDefinition(ctx, oid)
+		if d == nil || d.Kind() != kind {
+			return nil, err
+		}
+		return d, err
 	}
 	all, err := catalog.SystemObjects(ctx, now, kind)
 	for _, o := range all {

@@ -255,7 +255,7 @@ func TargetTable(
 		return nil, catalog.UndefinedTable(local)
 	}
 	t, ok := r.(*catalog.Table)
-	if !ok || t.Query != "" || t.IsVirtual() {
+	if !ok || t.Query != "" || t.Foreign != nil || t.IsVirtual() {
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot use relation \"%s.%s\" as logical replication target",
 			name.Schema, name.Table).WithDetail("This operation is not supported for %ss.", catalog.KindName(r))
 	}

@@ -27,6 +27,8 @@ var privilegeFamilies = []privilegeFamily{
 	{"has_database_privilege", "pg_database", nil, "CREATE TEMPORARY TEMP CONNECT"},
 	{"has_language_privilege", "pg_language", nil, "USAGE"},
 	{"has_tablespace_privilege", "pg_tablespace", nil, "CREATE"},
+	{"has_foreign_data_wrapper_privilege", "pg_foreign_data_wrapper", nil, "USAGE"},
+	{"has_server_privilege", "pg_foreign_server", nil, "USAGE"},
 }
 
 func definePrivileges(d definitions) {

@@ -22,6 +22,11 @@ type world struct {
 // object has a result of pg_identify_object.
 type object struct{ Kind, Identity string }
 
+// keywords returns the kind as statements spell it.
+func (o object) keywords() string {
+	return strings.ToUpper(strings.NewReplacer(" object", "", "-", " ").Replace(o.Kind))
+}
+
 // dataType is a type, or a relation with its row type.
 type dataType struct {
 	// Kind is a placeholder such as "enum" or "table". Base is the type of the elements, bounds or domain values.
@@ -58,6 +63,7 @@ const readWorld = `WITH added AS (
   SELECT classid, objid FROM pg_depend WHERE objid >= 16384
   UNION SELECT tableoid, oid FROM pg_namespace WHERE oid >= 16384 OR nspname = 'public'
   UNION SELECT tableoid, oid FROM pg_publication
+  UNION SELECT tableoid, oid FROM pg_foreign_data_wrapper
   EXCEPT SELECT classid, objid FROM pg_depend
   WHERE objid >= 16384 AND (deptype = 'e' AND (classid, objid) NOT IN (TABLE added)
     OR deptype = 'i' AND classid <> 'pg_class'::regclass)
@@ -68,7 +74,8 @@ const readWorld = `WITH added AS (
   SELECT t.oid::int, t.oid::regtype AS name, quote_ident(typname) AS bare,
     CASE WHEN typcategory = 'A' AND typtype = 'b' THEN 'array' ELSE
       '{"e": "enum", "d": "domain", "r": "range", "m": "multirange", "b": "extension", "cc": "composite",
-        "cr": "table", "cp": "partitioned", "cv": "view", "cm": "materialized"}'::json ->> concat(typtype, relkind)
+        "cr": "table", "cf": "table", "cp": "partitioned", "cv": "view", "cm": "materialized"}'::json
+        ->> concat(typtype, relkind)
     END AS kind,
     coalesce(rngsubtype, nullif(typbasetype, 0), typelem)::regtype AS base,
     (SELECT min(inhparent)::regclass FROM pg_inherits WHERE inhrelid = typrelid) AS parent,
@@ -197,7 +204,7 @@ func (g *generator) nameFor(p string) (text string, known bool) {
 		return pickIf(g, g.Routines, func(r routine) bool { return r.Result == p }).Name, true
 	case "member":
 		o := pick(g, g.Members)
-		return o.Kind + " " + o.Identity, true
+		return o.keywords() + " " + o.Identity, true
 	case "addition":
 		o := g.anyObject("object")
 		return o + "; COMMENT ON " + o + " IS 'added'", true
@@ -340,7 +347,7 @@ func (g *generator) objectOf(kind string) string {
 // anyObject returns the kind and the name of an object, or the statement that renames or drops it.
 func (g *generator) anyObject(action string) string {
 	o := pick(g, g.Objects)
-	kind, name := strings.ToUpper(strings.TrimSuffix(o.Kind, " object")), pick(g, names)
+	kind, name := o.keywords(), pick(g, names)
 	if owner, isConstraint := strings.CutSuffix(kind, " CONSTRAINT"); isConstraint {
 		constraint, of, _ := strings.Cut(o.Identity, " on ")
 		return map[string]string{

@@ -59,6 +59,9 @@ var creations = []string{
 	"CREATE VIEW {new} {|WITH (security_barrier)} AS SELECT * FROM {table} WHERE {queries}{bool} {|WITH CHECK OPTION}",
 	"CREATE MATERIALIZED VIEW {new} AS {query}",
 	"CREATE SEQUENCE {new}",
+	"CREATE FOREIGN DATA WRAPPER {name}; CREATE SERVER {name} FOREIGN DATA WRAPPER hostile",
+	"CREATE SERVER {name} FOREIGN DATA WRAPPER {:foreign-data wrapper} OPTIONS ({col} {label})",
+	"CREATE FOREIGN TABLE {new} ({field}, {field} DEFAULT {closed}, CHECK ({check})) SERVER {:server}",
 	"CREATE TYPE {new} AS ENUM ('a', 'b', {'status'|'it''s'})",
 	"CREATE TYPE {new} AS ({key}, {field})",
 	"CREATE TYPE {new} AS ({field}, {field}, {field})",
@@ -217,6 +220,7 @@ var expressions = [...]map[string][]string{
 
 // hostile creates the objects that hide built-in ones and those of a round if their schema leads the search path.
 const hostile = `CREATE SCHEMA hostile; GRANT USAGE ON SCHEMA hostile TO PUBLIC;
+CREATE FOREIGN DATA WRAPPER hostile;
 CREATE FUNCTION hostile.yes(int, int) RETURNS bool IMMUTABLE RETURN true;
 CREATE FUNCTION hostile.yes(text, text) RETURNS bool IMMUTABLE RETURN true;
 CREATE FUNCTION hostile.yes(anyenum, anyenum) RETURNS bool IMMUTABLE LANGUAGE sql AS 'SELECT true';
