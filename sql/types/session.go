@@ -189,6 +189,9 @@ type ObjectFunctions interface {
 	// DescribeObject implements pg_describe_object. class is the OID of the system catalog that lists the object. It
 	// returns false if there is no such object.
 	DescribeObject(ctx context.Context, class, object OID, column int32) (string, bool, error)
+	// IdentifyObject is like DescribeObject for pg_identify_object. It returns the type, schema, name and identity,
+	// each of which is empty for NULL.
+	IdentifyObject(ctx context.Context, class, object OID, column int32) ([4]string, error)
 	// TextSearchConfiguration and TextSearchDictionary return a user-defined object, or 42704. Unlike the other
 	// methods, they may be called concurrently with each other.
 	TextSearchConfiguration(ctx context.Context, configuration OID) (*textsearch.Configuration, error)

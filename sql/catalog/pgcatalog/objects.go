@@ -41,13 +41,13 @@ type Address struct {
 // to the whole cluster. d may be nil. byID finds the schemas.
 func ObjectsOf(d catalog.Descriptor, byID func(catalog.ID) catalog.Descriptor) []Object {
 	l := &objectList{}
+	l.add(d, byID)
+	return l.objects
+}
+
+func (l *objectList) add(d catalog.Descriptor, byID func(catalog.ID) catalog.Descriptor) {
 	if r, ok := d.(catalog.Relation); ok {
-		l.owner, l.name = r.Head().ID, r.Head().Name
-		if schema, ok := byID(r.SchemaOf()).(*catalog.Schema); ok && schema.IsTemporary() {
-			l.schema = catalog.TemporarySchemaAlias
-		} else if ok {
-			l.schema = schema.Name
-		}
+		l.owner, l.name, l.schema = r.Head().ID, r.Head().Name, schemaName(byID(r.SchemaOf()))
 	}
 	switch d := d.(type) {
 	case *catalog.Database:
@@ -63,12 +63,26 @@ func ObjectsOf(d catalog.Descriptor, byID func(catalog.ID) catalog.Descriptor) [
 	case *catalog.Table:
 		l.relation(d, d)
 		l.constraints(d)
+		for _, s := range d.Statistics { // They have schemas of their own.
+			own := objectList{owner: l.owner, schema: schemaName(byID(s.Schema))}
+			l.objects = append(l.objects, *own.named(catalog.PgStatisticExt, s.OID, "statistics object", s.Name))
+		}
 	case *catalog.Type:
 		l.userType(d)
 	case catalog.Definition:
 		l.definition(d)
 	}
-	return l.objects
+}
+
+// schemaName returns the name of a schema, which may be nil, as an identity has it.
+func schemaName(d catalog.Descriptor) string {
+	switch schema, ok := d.(*catalog.Schema); {
+	case !ok:
+		return ""
+	case schema.IsTemporary():
+		return catalog.TemporarySchemaAlias
+	}
+	return d.Head().Name
 }
 
 // objectList collects the objects of one descriptor, which has the ID owner and a qualified name.
@@ -76,6 +90,8 @@ type objectList struct {
 	objects      []Object
 	owner        catalog.ID
 	schema, name string
+	// builtInSchema, unless nil, is BuiltInSchema for the current database.
+	builtInSchema func(types.OID) string
 }
 
 func (l *objectList) qualified(name string) string {
@@ -153,7 +169,7 @@ func (l *objectList) relation(r catalog.Relation, t *catalog.Table) {
 func (l *objectList) parts(d catalog.Descriptor) {
 	for p := range catalog.Parts(d) {
 		switch {
-		case p.Catalog == catalog.PgConstraint: // See constraints.
+		case p.Catalog == catalog.PgConstraint, p.Catalog == catalog.PgStatisticExt: // See add.
 		case p.Catalog == catalog.PgEventTrigger: // Events do not report them.
 		case p.Owner != nil:
 			l.named(p.Catalog, p.ID, p.Noun, *p.Name)
@@ -212,7 +228,7 @@ func (l *objectList) definition(d catalog.Definition) {
 	f := d.Head()
 	o := l.named(d.Kind().Catalog(), f.ID, catalog.KindName(d), f.Name)
 	for _, t := range d.InputTypes() {
-		o.Arguments = append(o.Arguments, qualifiedType(f, t))
+		o.Arguments = append(o.Arguments, l.qualifiedType(f, t))
 	}
 	arguments := strings.Join(o.Arguments, ",")
 	switch d.Kind() {
@@ -233,8 +249,12 @@ func (l *objectList) definition(d catalog.Definition) {
 }
 
 // qualifiedType returns the name of a type in the signature of f, as an identity has it.
-func qualifiedType(f *catalog.Header, stored catalog.StoredType) string {
-	if t, err := f.LoadType(stored); err == nil && t.UserSchema() != "" {
+func (l *objectList) qualifiedType(f *catalog.Header, stored catalog.StoredType) string {
+	t, err := f.LoadType(stored)
+	if err == nil && t.DeclaredOID().IsOfExtension() && l.builtInSchema != nil {
+		return types.QuoteIdentifier(l.builtInSchema(t.OID)) + "." + t.WithTypmod(-1).Declared()
+	}
+	if err == nil && t.UserSchema() != "" {
 		return catalog.QualifiedTypeName(t.WithTypmod(-1))
 	}
 	name := f.TypeName(stored)

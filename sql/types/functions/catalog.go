@@ -195,6 +195,7 @@ func defineDefinitions(d definitions) {
 			}
 			return textOrNull(s.DescribeObject(ctx.Ctx, types.OID(a[0].I), types.OID(a[1].I), int32(a[2].I)))
 		})
+	d.session("pg_identify_object(oid,oid,int4)", identifyObject)
 	d.session("pg_get_userbyid(oid)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			name, found, err := s.RoleName(ctx.Ctx, types.OID(a[0].I))
@@ -555,4 +556,17 @@ func defineUpdatability(d definitions) {
 			allowed, err := s.AllowedChanges(ctx.Ctx, types.OID(a[0].I), int(a[1].I), a[2].Bool())
 			return types.Bool(a[1].I > 0 && allowed&required == required), err
 		})
+}
+
+func identifyObject(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+	fields, err := s.IdentifyObject(ctx.Ctx, types.OID(a[0].I), types.OID(a[1].I), int32(a[2].I))
+	row := &types.Tuple{}
+	for _, field := range fields {
+		value := types.String(field)
+		if field == "" {
+			value = types.DNull
+		}
+		row.Types, row.Elems = append(row.Types, types.Text), append(row.Elems, value)
+	}
+	return types.TupleOf(row), err
 }

@@ -136,7 +136,7 @@ func (s *session) attempt(sql string) oracle.Outcome {
 // built-in dictionaries, on operator classes and families, and of a function on itself.
 const facts = `SELECT DISTINCT fact FROM (
   SELECT concat_ws(' ', pg_describe_object(classid, objid, objsubid), '-' || deptype::text || '->',
-    pg_describe_object(refclassid, refobjid, refobjsubid))
+    pg_describe_object(refclassid, refobjid, refobjsubid), pg_identify_object(classid, objid, objsubid))
   FROM pg_depend WHERE objid >= 16384 AND classid NOT IN (2602, 2603) AND (refclassid <> 3600 OR refobjid >= 16384)
     AND refclassid NOT IN (2616, 2753)
     AND objid <> ALL (ARRAY(SELECT objid FROM pg_depend WHERE deptype = 'e' AND NOT ` + isAdded + `))
