@@ -215,6 +215,9 @@ func (env *Env) renameSchema(ctx context.Context, o object, s *parser.Rename) er
 	if err := env.auth.rights.Require(env.catalog.CurrentDatabase(), catalog.MayCreate); err != nil {
 		return err
 	}
+	if s.NewName == schema.Name {
+		return pgerror.Newf(pgerror.DuplicateSchema, "schema %q already exists", s.NewName)
+	}
 	if reservedSchema(s.NewName) {
 		return pgerror.Newf(pgerror.ReservedName, "unacceptable schema name %q", s.NewName).
 			WithDetail("The prefix \"pg_\" is reserved for system schemas.")

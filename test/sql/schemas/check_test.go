@@ -133,14 +133,14 @@ func (s *session) attempt(sql string) oracle.Outcome {
 
 // facts is a query for the objects of a database and their dependencies. It omits what belongs to the implementation:
 // the original members of extensions, array types, TOAST tables, the triggers of foreign keys, and dependencies on
-// built-in dictionaries, on operator classes and families, and of a function on itself.
+// built-in dictionaries, on operator classes and families, and of a function or a domain on itself.
 const facts = `SELECT DISTINCT fact FROM (
   SELECT concat_ws(' ', pg_describe_object(classid, objid, objsubid), '-' || deptype::text || '->',
     pg_describe_object(refclassid, refobjid, refobjsubid), pg_identify_object(classid, objid, objsubid))
   FROM pg_depend WHERE objid >= 16384 AND classid NOT IN (2602, 2603) AND (refclassid <> 3600 OR refobjid >= 16384)
     AND refclassid NOT IN (2616, 2753)
     AND objid <> ALL (ARRAY(SELECT objid FROM pg_depend WHERE deptype = 'e' AND NOT ` + isAdded + `))
-    AND (classid, refclassid, deptype) <> (1247, 1247, 'i') AND (classid <> 1255 OR objid <> refobjid)
+    AND (classid, refclassid, deptype) <> (1247, 1247, 'i') AND (classid NOT IN (1247, 1255) OR objid <> refobjid)
   UNION ALL SELECT concat_ws(' ', 'column', attname, 'of', attrelid::regclass, format_type(atttypid, atttypmod),
     nullif(attcollation, 0)::regcollation, attgenerated, attnotnull, attinhcount)
   FROM pg_attribute WHERE attnum > 0 AND NOT attisdropped
