@@ -140,6 +140,8 @@ const facts = `SELECT DISTINCT fact FROM (
   FROM pg_depend WHERE objid >= 16384 AND classid NOT IN (2602, 2603) AND (refclassid <> 3600 OR refobjid >= 16384)
     AND refclassid NOT IN (2616, 2753)
     AND objid <> ALL (ARRAY(SELECT objid FROM pg_depend WHERE deptype = 'e' AND NOT ` + isAdded + `))
+    -- In Cairn, as since version 17, a multirange type joins an extension with its range type.
+    AND objid <> ALL (ARRAY(SELECT rngmultitypid FROM pg_range JOIN pg_depend ON objid = rngtypid AND deptype = 'e'))
     AND (classid, refclassid, deptype) <> (1247, 1247, 'i') AND (classid NOT IN (1247, 1255) OR objid <> refobjid)
   UNION ALL SELECT concat_ws(' ', 'column', attname, 'of', attrelid::regclass, format_type(atttypid, atttypmod),
     nullif(attcollation, 0)::regcollation, attgenerated, attnotnull, attinhcount)
