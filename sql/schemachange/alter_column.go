@@ -300,6 +300,7 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 		if err != nil {
 			return err
 		}
+		a.addsDefault = true
 		if d.Null {
 			a.requireNotNull(column)
 			return nil

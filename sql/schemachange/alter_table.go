@@ -26,6 +26,8 @@ type alteration struct {
 	// rewrite, with their expressions.
 	rewrite bool
 	set     []columnValue
+	// addsDefault is set if a new column has a default that needs no rewrite, even if its value is NULL.
+	addsDefault bool
 	// built lists the new indexes. The next three fields list the constraints to validate against existing rows.
 	built             []catalog.IndexID
 	notNullToValidate []catalog.ColumnID

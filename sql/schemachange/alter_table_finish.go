@@ -24,7 +24,7 @@ func (a *alteration) finishAlteration(ctx context.Context) error {
 			return err
 		}
 	}
-	change := fieldChange{old: a.old, changed: a.table}
+	change := fieldChange{old: a.old, changed: a.table, fillsNew: a.addsDefault}
 	for _, c := range a.table.VisibleColumns() {
 		added := a.old.Column(c.ID) == nil
 		change.fillsNew = change.fillsNew || added &&

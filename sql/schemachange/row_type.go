@@ -103,7 +103,7 @@ func selfContained(t *catalog.Type) error {
 type fieldChange struct {
 	// old is the descriptor before the change, and changed is the clone that is about to be stored.
 	old, changed catalog.Relation
-	// fillsNew is set if existing rows get a value other than NULL for a new column.
+	// fillsNew is set if existing rows get a default or a computed value for a new column.
 	fillsNew bool
 }
 
