@@ -26,6 +26,8 @@ type alteration struct {
 	// rewrite, with their expressions.
 	rewrite bool
 	set     []columnValue
+	// addsDefault is set if a new column has a default that needs no rewrite, even if its value is NULL.
+	addsDefault bool
 	// built lists the new indexes. The next three fields list the constraints to validate against existing rows.
 	built             []catalog.IndexID
 	notNullToValidate []catalog.ColumnID
@@ -121,6 +123,11 @@ func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 			return actionNames[c.Kind] != ""
 		}); i >= 0 {
 			return cannotPerform(&commands[i], t)
+		}
+	}
+	for i := 0; t.Foreign != nil && i < len(commands); i++ {
+		if err := checkForeignCommand(t, &commands[i]); err != nil {
+			return err
 		}
 	}
 	if err := env.refuseDetaching(ctx, t); err != nil {
@@ -325,6 +332,11 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 		return env.alterHint(a.table, c)
 	case parser.SetTablespace:
 		return checkTablespace(c.Name)
+	case parser.SetForeignOptions:
+		if a.table.Foreign == nil {
+			return cannotPerform(c, a.table)
+		}
+		return a.setForeignOptions(c.Foreign)
 	case parser.SetReplicaIdentity:
 		return a.setReplicaIdentity(c)
 	case parser.SetLogged, parser.SetUnlogged:

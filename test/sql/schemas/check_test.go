@@ -132,15 +132,17 @@ func (s *session) attempt(sql string) oracle.Outcome {
 }
 
 // facts is a query for the objects of a database and their dependencies. It omits what belongs to the implementation:
-// the members of extensions, array types, TOAST tables, the triggers of foreign keys, and dependencies on built-in
-// dictionaries, on operator classes and families, and of a function on itself.
+// the original members of extensions, array types, TOAST tables, the triggers of foreign keys, and dependencies on
+// built-in dictionaries, on operator classes and families, and of a function or a domain on itself.
 const facts = `SELECT DISTINCT fact FROM (
   SELECT concat_ws(' ', pg_describe_object(classid, objid, objsubid), '-' || deptype::text || '->',
-    pg_describe_object(refclassid, refobjid, refobjsubid))
+    pg_describe_object(refclassid, refobjid, refobjsubid), pg_identify_object(classid, objid, objsubid))
   FROM pg_depend WHERE objid >= 16384 AND classid NOT IN (2602, 2603) AND (refclassid <> 3600 OR refobjid >= 16384)
     AND refclassid NOT IN (2616, 2753)
-    AND objid <> ALL (ARRAY(SELECT objid FROM pg_depend WHERE deptype = 'e'))
-    AND (classid, refclassid, deptype) <> (1247, 1247, 'i') AND (classid <> 1255 OR objid <> refobjid)
+    AND objid <> ALL (ARRAY(SELECT objid FROM pg_depend WHERE deptype = 'e' AND NOT ` + isAdded + `))
+    -- In Cairn, as since version 17, a multirange type joins an extension with its range type.
+    AND objid <> ALL (ARRAY(SELECT rngmultitypid FROM pg_range JOIN pg_depend ON objid = rngtypid AND deptype = 'e'))
+    AND (classid, refclassid, deptype) <> (1247, 1247, 'i') AND (classid NOT IN (1247, 1255) OR objid <> refobjid)
   UNION ALL SELECT concat_ws(' ', 'column', attname, 'of', attrelid::regclass, format_type(atttypid, atttypmod),
     nullif(attcollation, 0)::regcollation, attgenerated, attnotnull, attinhcount)
   FROM pg_attribute WHERE attnum > 0 AND NOT attisdropped
@@ -149,6 +151,8 @@ const facts = `SELECT DISTINCT fact FROM (
   UNION ALL SELECT pg_describe_object(classoid, objoid, objsubid) || ' is called ' || description FROM pg_description
   WHERE objoid >= 16384 AND length(description) < 7
   UNION ALL SELECT 'schema ' || nspname FROM pg_namespace WHERE nspname !~ '^(pg_|information_schema|cairn)'
+  UNION ALL SELECT 'language grants ' || unnest(coalesce(lanacl, acldefault('l', lanowner)))::text FROM pg_language
+  WHERE lanispl
   UNION ALL SELECT 'publication ' || pubname FROM pg_publication OFFSET 0
 ) f (fact) WHERE fact !~ 'hostile|pg_toast|RI_Constraint'`
 

@@ -15,10 +15,17 @@ type world struct {
 	Objects  []object
 	Types    []dataType
 	Routines []routine
+	// Members have been added to an extension. They are also among the Objects.
+	Members []object
 }
 
 // object has a result of pg_identify_object.
 type object struct{ Kind, Identity string }
+
+// keywords returns the kind as statements spell it.
+func (o object) keywords() string {
+	return strings.ToUpper(strings.NewReplacer(" object", "", "-", " ").Replace(o.Kind))
+}
 
 // dataType is a type, or a relation with its row type.
 type dataType struct {
@@ -44,13 +51,22 @@ type routine struct {
 	Defaults              int
 }
 
+// isAdded selects the rows of pg_depend that ALTER EXTENSION … ADD has made. A comment marks the new members, because
+// nothing else tells them from the original ones on both servers.
+const isAdded = `(deptype = 'e' AND objid = ANY (ARRAY(
+  SELECT objoid FROM pg_description WHERE objoid >= 16384 AND length(description) < 7)))`
+
 // readWorld returns a world as JSON. It needs PostgreSQL and an empty search path.
-const readWorld = `WITH own AS (
+const readWorld = `WITH added AS (
+  SELECT classid, objid FROM pg_depend WHERE ` + isAdded + `
+), own AS (
   SELECT classid, objid FROM pg_depend WHERE objid >= 16384
   UNION SELECT tableoid, oid FROM pg_namespace WHERE oid >= 16384 OR nspname = 'public'
   UNION SELECT tableoid, oid FROM pg_publication
+  UNION SELECT tableoid, oid FROM pg_foreign_data_wrapper
   EXCEPT SELECT classid, objid FROM pg_depend
-  WHERE objid >= 16384 AND (deptype = 'e' OR deptype = 'i' AND classid <> 'pg_class'::regclass)
+  WHERE objid >= 16384 AND (deptype = 'e' AND (classid, objid) NOT IN (TABLE added)
+    OR deptype = 'i' AND classid <> 'pg_class'::regclass)
 ), objects AS (
   SELECT classid, objid, type AS kind, identity FROM own, pg_identify_object(classid, objid, 0)
   WHERE identity !~ 'hostile|pg_toast' AND type !~ 'default|publication |composite'
@@ -58,7 +74,8 @@ const readWorld = `WITH own AS (
   SELECT t.oid::int, t.oid::regtype AS name, quote_ident(typname) AS bare,
     CASE WHEN typcategory = 'A' AND typtype = 'b' THEN 'array' ELSE
       '{"e": "enum", "d": "domain", "r": "range", "m": "multirange", "b": "extension", "cc": "composite",
-        "cr": "table", "cp": "partitioned", "cv": "view", "cm": "materialized"}'::json ->> concat(typtype, relkind)
+        "cr": "table", "cf": "table", "cp": "partitioned", "cv": "view", "cm": "materialized"}'::json
+        ->> concat(typtype, relkind)
     END AS kind,
     coalesce(rngsubtype, nullif(typbasetype, 0), typelem)::regtype AS base,
     (SELECT min(inhparent)::regclass FROM pg_inherits WHERE inhrelid = typrelid) AS parent,
@@ -79,6 +96,7 @@ const readWorld = `WITH own AS (
   ) r (kind, id, name) JOIN pg_proc ON oid = id
 )
 SELECT json_build_object('objects', ARRAY(SELECT o FROM objects o ORDER BY kind, identity),
+  'members', ARRAY(SELECT o FROM objects o WHERE (classid, objid) IN (TABLE added) ORDER BY kind, identity),
   'types', ARRAY(SELECT t FROM types t ORDER BY name::text),
   'routines', ARRAY(SELECT r FROM routines r ORDER BY r::text))`
 
@@ -184,6 +202,12 @@ func (g *generator) nameFor(p string) (text string, known bool) {
 		return g.relation.Parent, true
 	case "trigger", "event_trigger":
 		return pickIf(g, g.Routines, func(r routine) bool { return r.Result == p }).Name, true
+	case "member":
+		o := pick(g, g.Members)
+		return o.keywords() + " " + o.Identity, true
+	case "addition":
+		o := g.anyObject("object")
+		return o + "; COMMENT ON " + o + " IS 'added'", true
 	case "object", "rename", "drop":
 		return g.anyObject(p), true
 	}
@@ -323,7 +347,7 @@ func (g *generator) objectOf(kind string) string {
 // anyObject returns the kind and the name of an object, or the statement that renames or drops it.
 func (g *generator) anyObject(action string) string {
 	o := pick(g, g.Objects)
-	kind, name := strings.ToUpper(strings.TrimSuffix(o.Kind, " object")), pick(g, names)
+	kind, name := o.keywords(), pick(g, names)
 	if owner, isConstraint := strings.CutSuffix(kind, " CONSTRAINT"); isConstraint {
 		constraint, of, _ := strings.Cut(o.Identity, " on ")
 		return map[string]string{

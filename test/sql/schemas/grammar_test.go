@@ -17,6 +17,7 @@ var (
 //	{x|y}               one of the alternatives, which contain no placeholders
 //	{name}, {new}       a name from the pool, alone or with a schema; likewise {col}, {label}, {op}, {namespace}
 //	{:kind}             an object of a kind, as pg_identify_object calls it
+//	{member}            the kind and the name of an object that {addition} has added to an extension
 //	{T}, {U}            two types, which are the same throughout the template
 //	{t}, {u}, {bool}, … an expression of such a type, over the columns in scope; {closed} is {t} without columns
 //	{table}, {view}, …  a relation, whose columns come into scope; {R} repeats it
@@ -58,6 +59,9 @@ var creations = []string{
 	"CREATE VIEW {new} {|WITH (security_barrier)} AS SELECT * FROM {table} WHERE {queries}{bool} {|WITH CHECK OPTION}",
 	"CREATE MATERIALIZED VIEW {new} AS {query}",
 	"CREATE SEQUENCE {new}",
+	"CREATE FOREIGN DATA WRAPPER {name}; CREATE SERVER {name} FOREIGN DATA WRAPPER hostile",
+	"CREATE SERVER {name} FOREIGN DATA WRAPPER {:foreign-data wrapper} OPTIONS ({col} {label})",
+	"CREATE FOREIGN TABLE {new} ({field}, {field} DEFAULT {closed}, CHECK ({check})) SERVER {:server}",
 	"CREATE TYPE {new} AS ENUM ('a', 'b', {'status'|'it''s'})",
 	"CREATE TYPE {new} AS ({key}, {field})",
 	"CREATE TYPE {new} AS ({field}, {field}, {field})",
@@ -79,6 +83,7 @@ var creations = []string{
 	"CREATE TEXT SEARCH DICTIONARY {new} (TEMPLATE = simple{|, STOPWORDS = english})",
 	"CREATE TEXT SEARCH CONFIGURATION {new} (COPY = pg_catalog.english)",
 	"CREATE EXTENSION {citext|hstore} SCHEMA {:schema}",
+	"CREATE EXTENSION IF NOT EXISTS {citext|hstore}",
 	"CREATE FUNCTION {new}() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE NOTICE ''fired''; RETURN NEW; END'",
 	"CREATE TRIGGER {name} {BEFORE|AFTER} INSERT OR UPDATE OF {hidden}{C} ON {R} FOR EACH ROW WHEN ({NEW}{bool}) " +
 		"EXECUTE FUNCTION {trigger}()",
@@ -120,6 +125,9 @@ var changes = []string{
 	"ALTER {object} SET SCHEMA {:schema}", "ALTER {object} SET SCHEMA {:schema}",
 	"ALTER {object} OWNER TO {keeper|keeper|postgres}", "ALTER {object} OWNER TO keeper",
 	"COMMENT ON {object} IS {label}",
+	"ALTER EXTENSION {:extension} ADD {addition}", "ALTER EXTENSION {:extension} ADD {addition}",
+	"ALTER EXTENSION {:extension} DROP {member}",
+	"{GRANT USAGE ON LANGUAGE plpgsql TO|REVOKE USAGE ON LANGUAGE plpgsql FROM} {keeper|PUBLIC}",
 	"{drop}", "{drop}", "{drop}", "{drop} CASCADE", "{drop} CASCADE", "{drop} CASCADE",
 	"DROP TYPE {:type} CASCADE",
 	"DROP TABLE {:table}, {:table} {|CASCADE}",
@@ -212,6 +220,7 @@ var expressions = [...]map[string][]string{
 
 // hostile creates the objects that hide built-in ones and those of a round if their schema leads the search path.
 const hostile = `CREATE SCHEMA hostile; GRANT USAGE ON SCHEMA hostile TO PUBLIC;
+CREATE FOREIGN DATA WRAPPER hostile;
 CREATE FUNCTION hostile.yes(int, int) RETURNS bool IMMUTABLE RETURN true;
 CREATE FUNCTION hostile.yes(text, text) RETURNS bool IMMUTABLE RETURN true;
 CREATE FUNCTION hostile.yes(anyenum, anyenum) RETURNS bool IMMUTABLE LANGUAGE sql AS 'SELECT true';
