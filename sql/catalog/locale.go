@@ -67,11 +67,7 @@ func (x *Transaction) checkCollations(d Descriptor) error {
 	if len(columns) == 0 {
 		return nil
 	}
-	schema, ok := x.peek(parentOf(d)).(*Schema)
-	if !ok {
-		return nil
-	}
-	database, ok := x.peek(schema.Database).(*Database)
+	database, ok := x.peek(DatabaseOf(d)).(*Database)
 	for _, c := range columns {
 		if ok && !c.Dropped && c.Type.CollationOID() == types.DefaultCollationOID &&
 			c.Type.Collation != database.Collation() {

@@ -335,7 +335,8 @@ func (x *Transaction) Type(ctx context.Context, name Name) (*Type, error) {
 func (x *Transaction) cachedType(ctx context.Context, name Name) (*Type, error) {
 	schemas, err := x.schemasFor(ctx, name)
 	for _, s := range schemas {
-		if t, ok := x.peek(x.named(nameKey{s.ID, typeNames, name.Object})).(*Type); ok {
+		key := nameKey{scopeOf(s.ID, x.databaseID()), typeNames, name.Object}
+		if t, ok := x.peek(x.named(key)).(*Type); ok {
 			return withCurrentTypes(x, t), nil
 		}
 		// The name can also be that of one of the relation's indexes.

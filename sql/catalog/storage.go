@@ -61,6 +61,15 @@ func (k nameKey) key() []byte {
 	return append(append(b, byte(k.space)), k.name...)
 }
 
+// scopeOf returns the parent of the stored names in a schema of a database. pg_catalog has the same ID in all
+// databases, so the names that extensions add to it belong to the database instead.
+func scopeOf(schema, database ID) ID {
+	if schema == PgCatalogSchemaID {
+		return database
+	}
+	return schema
+}
+
 // namesOf returns the names that a descriptor owns, such as those of a table's indexes. Its own name is first.
 func namesOf(d Descriptor) []nameKey {
 	name := d.Head().Name
@@ -72,11 +81,11 @@ func namesOf(d Descriptor) []nameKey {
 	case *Schema:
 		return []nameKey{{d.Database, schemaNames, name}}
 	case *Type:
-		return []nameKey{{d.Schema, typeNames, name}}
+		return []nameKey{{scopeOf(d.Schema, d.Database), typeNames, name}}
 	case *Cast, *Extension:
 		return []nameKey{{DatabaseOf(d), definitionNames, signatureOf(d.(Definition))}}
 	case Definition:
-		return []nameKey{{d.SchemaOf(), definitionNames, signatureOf(d)}}
+		return []nameKey{{scopeOf(d.SchemaOf(), DatabaseOf(d)), definitionNames, signatureOf(d)}}
 	case *Table:
 		names := make([]nameKey, 1, 2+len(d.Indexes))
 		names[0] = nameKey{d.Schema, relationNames, name}
@@ -89,7 +98,8 @@ func namesOf(d Descriptor) []nameKey {
 			}
 		}
 		for i := range d.Statistics {
-			names = append(names, nameKey{d.Statistics[i].Schema, statisticsNames, d.Statistics[i].Name})
+			scope := scopeOf(d.Statistics[i].Schema, d.Database)
+			names = append(names, nameKey{scope, statisticsNames, d.Statistics[i].Name})
 		}
 		return names
 	case Relation:

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/postgres"
 	"github.com/cairndb/cairn/test/harness/sqltest"
@@ -64,4 +66,37 @@ func TestPackageSurvivesBackupAndDump(t *testing.T) {
 	}
 	expect(t, false, `file "b--1.sql", line 2: syntax error`, cairn, "extension", "install", dir, to)
 	sqltest.Script(t, c, "SELECT count(*) FROM cairn.extensions WHERE NOT built_in -> (0)")
+}
+
+func connectTo(t *testing.T, n *cluster.Node, database string) *pgx.Conn {
+	t.Helper()
+	c, err := pgx.Connect(t.Context(), n.URL()+"&dbname="+database)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = c.Close(t.Context()) })
+	return c
+}
+
+func TestMembersInCatalogBelongToOneDatabase(t *testing.T) {
+	t.Parallel()
+	cairn, n, backup := cluster.Binary(t), cluster.StartSingle(t, t.TempDir()), filepath.Join(t.TempDir(), "backup")
+	const install = `CREATE EXTENSION lo SCHEMA pg_catalog; CREATE EXTENSION unaccent SCHEMA pg_catalog;
+		CREATE TABLE t (a lo)`
+	c := n.Connect(t)
+	run(t, c, install)
+	run(t, c, "CREATE DATABASE copied TEMPLATE postgres")
+	run(t, c, "CREATE DATABASE other")
+	other := connectTo(t, n, "other")
+	sqltest.Script(t, other, "CREATE TABLE t (a lo) -> 42704\nSELECT 'unaccent'::regdictionary -> 42704")
+	run(t, other, install)
+	run(t, c, "DROP EXTENSION lo, unaccent CASCADE")
+	expect(t, true, "", cairn, "backup", backup, "--url="+n.URL())
+	expect(t, true, "", cairn, "restore", backup, "--database=other", "--into-database=restored", "--url="+n.URL())
+	for _, database := range []string{"copied", "other", "restored"} {
+		sqltest.Script(t, connectTo(t, n, database), `
+			INSERT INTO t VALUES (1::lo) RETURNING a, ts_lexize('unaccent', 'É') -> (1,{E})
+			DROP EXTENSION lo -> 2BP01
+			DROP EXTENSION lo CASCADE -> DROP EXTENSION`)
+	}
 }
