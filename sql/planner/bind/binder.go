@@ -63,7 +63,8 @@ type binder struct {
 	// currentCTE is the CTE that is being bound, or nil.
 	currentCTE *boundCTE
 	// body is the SQL routine whose body is being bound, or nil.
-	body *routineBody
+	body     *routineBody
+	inlining inlining
 	// laterCTEs are the CTEs that are not yet in scope, for the hint about forward references.
 	laterCTEs []*parser.CTE
 	// views are the views that are being expanded.

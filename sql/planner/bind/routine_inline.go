@@ -16,11 +16,21 @@ import (
 //	SELECT twice(a) FROM t    with twice(x) AS 'SELECT x * 2'    →  SELECT a * 2 FROM t
 //	… FROM t, children(t.a)   →  … FROM t, LATERAL (the function's query)
 //
-// Whether a body qualifies is known only after it has been bound. If it does not, or if binding it fails, the call
-// stays a call, and reports the error when it runs.
+// Whether a body qualifies is often known only after it has been bound. If it does not, or if binding it fails, the
+// call stays a call, and reports the error when it runs.
 
 // maxInlineDepth limits the nesting of inlined functions. Deeper calls remain calls.
 const maxInlineDepth = 16
+
+// maxInlineWork limits the work for one call together with the calls in its body, whose number can be exponential in
+// their depth. Further calls remain calls. Each body counts with the bytes of its text plus inlineOverhead.
+const maxInlineWork, inlineOverhead = 16 << 10, 128
+
+// inlining describes the outermost call that is being inlined.
+type inlining struct {
+	active bool
+	work   int // see maxInlineWork
+}
 
 // queryClauses are the clauses in which a call may become a subquery. Other expressions, such as constraints and the
 // arguments of CALL, are not planned as part of a query.
@@ -42,6 +52,11 @@ func (b *binder) inlinable(bound *types.Bound) (*catalog.Function, parser.Query,
 	if b.c.DescribeOnly && !bodyRulesOf(f).storesResult {
 		return nil, nil, nil // The declared result type describes the call.
 	}
+	if !b.inlining.active {
+		b.inlining.work = 0
+	} else if b.inlining.work > maxInlineWork {
+		return nil, nil, nil
+	}
 	for depth, outer := 0, b.body; outer != nil; depth, outer = depth+1, outer.caller {
 		if outer.function.ID == f.ID || depth >= maxInlineDepth {
 			return nil, nil, nil
@@ -54,6 +69,7 @@ func (b *binder) inlinable(bound *types.Bound) (*catalog.Function, parser.Query,
 		return nil, nil, b.ctx.Err()
 	}
 	b.Charge(int64(len(statements[0].Text)))
+	b.inlining.work += len(statements[0].Text) + inlineOverhead
 	if b.c.Distrusts != nil && b.c.Distrusts(f.Owner) {
 		return nil, nil, nil
 	}
@@ -72,6 +88,8 @@ func (b *binder) tryInlining(
 ) (_ *query, spread bool, _ error) {
 	uses, writes, changed, locked, routines := b.uses, b.writes, b.changed, b.locked, b.routines
 	caller, nesting, laterCTEs, groupingSetQueries := b.body, b.nesting, b.laterCTEs, b.groupingSetQueries
+	defer func(active bool) { b.inlining.active = active }(b.inlining.active)
+	b.inlining.active = true
 	var stored *storedSQL
 	if f.Standard != nil {
 		stored = b.expand(f.Standard.Statements[0])
@@ -140,10 +158,13 @@ func (b *binder) inlineScalar(in clause, bound *types.Bound, arguments []plan.Sc
 	if f == nil || slices.ContainsFunc(arguments, plan.IsVolatile) && bodyRulesOf(f).ownSnapshot {
 		return nil, err
 	}
-	shared, values := sharedOperands{b: b}, slices.Clone(arguments)
-	replaceEach(values, shared.value)
 	// A VOLATILE function reads a new snapshot for each call, which a subquery cannot do.
 	mayRead := f.Volatility != 'v' && slices.Contains(queryClauses, in) || !bodyRulesOf(f).ownSnapshot
+	if !mayRead && selectsFromRelation(e) {
+		return nil, nil
+	}
+	shared, values := sharedOperands{b: b}, slices.Clone(arguments)
+	replaceEach(values, shared.value)
 	var value plan.Scalar
 	simple := false
 	q, spread, err := b.tryInlining(f, e, bound, values, func(q *query) bool {
@@ -178,6 +199,16 @@ func (b *binder) inlineScalar(in clause, bound *types.Bound, arguments []plan.Sc
 		}
 	}
 	return shared.finish(b.fold(value), nil)
+}
+
+// selectsFromRelation reports whether the syntax of a query already shows that it is more than an expression.
+func selectsFromRelation(q parser.Query) bool {
+	s, ok := q.(*parser.Select)
+	if !ok || len(s.From) == 0 {
+		return false
+	}
+	_, named := s.From[0].(*parser.TableReference)
+	return named
 }
 
 // firstRow returns a subquery that computes the result of a function from the first row of its query.
