@@ -139,6 +139,9 @@ func (s *Session) checkWritersUnaffected(ctx context.Context, n parser.Node) err
 		if err != nil {
 			return err
 		}
+		if used.View != nil && r != nil { // A view has no storage that could change.
+			continue
+		}
 		sameIndex := func(a, b catalog.Index) bool { return a.ID == b.ID }
 		if t, ok := r.(*catalog.Table); !ok || t.Primary.ID != used.Primary.ID ||
 			!slices.EqualFunc(t.Indexes, used.Indexes, sameIndex) ||
