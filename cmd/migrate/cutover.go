@@ -66,6 +66,9 @@ func (m *migration) complete(ctx context.Context) error {
 			return fmt.Errorf("completing the schema: %w\n%s", err, statement)
 		}
 	}
+	if err := pgx.BeginFunc(ctx, m.target, func(pgx.Tx) error { return m.copyMemberParts(ctx, true) }); err != nil {
+		return err
+	}
 	if err := m.copyIsolationLevel(ctx); err != nil {
 		return err
 	}
@@ -181,7 +184,8 @@ func (m *migration) copySequences(ctx context.Context) error {
 // view fails, and is put off, until the views that it reads have been refreshed.
 func (m *migration) refreshViews(ctx context.Context) error {
 	names, err := collect(ctx, m.source, pgx.RowTo[string],
-		"SELECT "+relationName+userRelations+" AND c.relkind = 'm' AND c.relispopulated ORDER BY c.oid")
+		"SELECT "+relationName+` FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+		WHERE c.relkind = 'm' AND c.relispopulated ORDER BY c.oid`)
 	for i := 0; i < len(names) && err == nil; i++ {
 		_, err = m.target.Exec(ctx, "REFRESH MATERIALIZED VIEW "+names[i]+" WITH NO DATA")
 	}

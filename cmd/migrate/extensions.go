@@ -58,8 +58,9 @@ const memberRelations = `
 func (m *migration) checkMembers(ctx context.Context) error {
 	var names, statements []string
 	err := m.source.QueryRow(ctx, `SELECT array_agg(`+relationName+`), array_agg(format(
-		'ALTER EXTENSION %I DROP %s %s;', extname, CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, `+
-		relationName+"))"+memberRelations+" AND relkind IN ('r', 'p', 'S')").Scan(&names, &statements)
+		'ALTER EXTENSION %I DROP %s %s;', extname,
+		CASE relkind WHEN 'S' THEN 'SEQUENCE' WHEN 'm' THEN 'MATERIALIZED VIEW' ELSE 'TABLE' END, `+
+		relationName+"))"+memberRelations+" AND relkind IN ('r', 'p', 'S', 'm')").Scan(&names, &statements)
 	if err != nil {
 		return err
 	}

@@ -195,6 +195,9 @@ func (m *migration) begin(ctx context.Context) (err error) {
 	if err := m.checkMembers(ctx); err != nil {
 		return err
 	}
+	if err := m.copyMemberParts(ctx, false); err != nil {
+		return err
+	}
 	slot := subscriptionName + "_" + strings.ToLower(rand.Text()[:12])
 	// The password may come from this machine's environment or password file, which the nodes do not have.
 	connection := withPassword(m.From, m.source.Config().Password)

@@ -227,13 +227,28 @@ func TestMigrateExtensionTables(t *testing.T) {
 	const schema = `CREATE EXTENSION lo; CREATE TABLE plain (k int PRIMARY KEY);
 		CREATE TABLE options (id serial, twice int GENERATED ALWAYS AS (2 * id) STORED);
 		ALTER EXTENSION lo ADD TABLE options; ALTER EXTENSION lo ADD SEQUENCE options_id_seq;
+		CREATE MATERIALIZED VIEW total AS SELECT count(*) FROM options; ALTER EXTENSION lo ADD MATERIALIZED VIEW total;
+		CREATE POLICY changed ON options USING (true); CREATE POLICY dropped ON options USING (true);
 		INSERT INTO options DEFAULT VALUES`
 	source.query(schema)
 	m := migration{t, source.url, target.url}
 	m.expect(false, "ALTER EXTENSION lo DROP TABLE public.options;")
 	target.query(schema)
+	source.query(`ALTER TABLE options ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY, ADD UNIQUE (id);
+		ALTER POLICY changed ON options USING (id > 1); DROP POLICY dropped ON options;
+		INSERT INTO plain VALUES (1), (2); ALTER TABLE options ADD FOREIGN KEY (id) REFERENCES plain;
+		CREATE TRIGGER g BEFORE UPDATE ON options FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger();
+		ALTER TABLE options DISABLE TRIGGER g; CREATE RULE kept AS ON DELETE TO options DO INSTEAD NOTHING`)
 	m.expect(true, "Ready to cut over", "--skip-schema")
-	source.query("INSERT INTO options DEFAULT VALUES")
+	target.expect("SELECT relrowsecurity FROM pg_class WHERE relname = 'options'", "t")
+	source.query("INSERT INTO options DEFAULT VALUES; CREATE INDEX ON options (twice)")
 	m.expect(true, "The migration is complete", "--cutover")
 	target.expect("TABLE options ORDER BY 1; SELECT nextval('options_id_seq')", "1|2;2|4;3")
+	target.expect("TABLE total", "2")
+	const parts = `SELECT policyname, roles, qual FROM pg_policies;
+		SELECT relname FROM pg_class WHERE relforcerowsecurity; SELECT tgenabled FROM pg_trigger WHERE tgname = 'g';
+		SELECT indexname FROM pg_indexes WHERE tablename = 'options' ORDER BY 1;
+		SELECT rulename FROM pg_rules WHERE tablename = 'options';
+		SELECT conname FROM pg_constraint WHERE conrelid = 'options'::regclass ORDER BY 1`
+	target.expect(parts, source.query(parts))
 }
