@@ -93,7 +93,7 @@ func (s *Service) run(ctx context.Context, _ *jobs.Job) error {
 		previous = names
 		schedulers.retain(func(name string) bool { return slices.Contains(names, name) })
 		for _, name := range names {
-			schedulers.start(ctx, name, len(names), func(ctx context.Context) error { return s.serve(ctx, name) })
+			schedulers.start(ctx, name, func(ctx context.Context) error { return s.serve(ctx, name) })
 		}
 	}
 	return ctx.Err()
@@ -115,9 +115,9 @@ func (s *Service) serve(ctx context.Context, database string) error {
 		}
 		logged = ""
 		workers.retain(func(w worker) bool { return w.table == a.table && (w.retiring || a.schedules[w.job] != "") })
-		for _, job := range a.pending {
+		for _, job := range a.admit(workers.keys()) {
 			w := worker{service: s, database: database, table: a.table, job: job, retiring: a.schedules[job] == ""}
-			workers.start(ctx, w, a.maxRunning, w.attend)
+			workers.start(ctx, w, w.attend)
 		}
 	}
 	return ctx.Err()
@@ -130,19 +130,46 @@ type agenda struct {
 	// schedules has those of the active jobs, and pending the jobs that need a worker, the most urgent first.
 	schedules map[int64]string
 	pending   []int64
+	// owners has those of the active jobs. All other jobs count as those of one more role.
+	owners map[int64]owner
+}
+
+// owner is the role as which a job runs.
+type owner struct {
+	name      string
+	superuser bool
+}
+
+// admit returns the pending jobs that get a worker now. A role other than a superuser gets one only while it has fewer
+// than remain free, so its jobs leave about half of them to the other roles, however long they run or wait for locks.
+func (a *agenda) admit(running []worker) (admitted []int64) {
+	free, held, attended := a.maxRunning-len(running), map[owner]int{}, map[int64]bool{}
+	for _, w := range running {
+		held[a.owners[w.job]]++
+		attended[w.job] = w.table == a.table && w.retiring == (a.schedules[w.job] == "")
+	}
+	for _, job := range a.pending {
+		role := a.owners[job]
+		if !attended[job] && free > 0 && (role.superuser || held[role] < free) {
+			admitted, free = append(admitted, job), free-1
+			held[role]++
+		}
+	}
+	return admitted
 }
 
 func (a *agenda) read(ctx context.Context, s session) error {
-	*a = agenda{table: s.table, schedules: map[int64]string{}}
+	*a = agenda{table: s.table, schedules: map[int64]string{}, owners: map[int64]owner{}}
 	a.maxRunning, _ = strconv.Atoi(s.setting(ctx, "max_running_jobs"))
-	rows, err := s.Query(ctx, "SELECT jobid, schedule"+activeJobs)
+	rows, err := s.Query(ctx, `SELECT jobid, schedule, username,
+		username IN (SELECT rolname::text FROM pg_catalog.pg_roles WHERE rolsuper)`+activeJobs)
 	if err != nil {
 		return err
 	}
 	positions, err := readPositions(ctx, s.Transaction().Txn(), s.table)
 	for _, row := range rows {
 		job := row[0].I
-		a.schedules[job] = row[1].S
+		a.schedules[job], a.owners[job] = row[1].S, owner{row[2].S, row[3].Bool()}
 		if _, ok := positions[job]; !ok {
 			positions[job] = position{}
 		}
@@ -205,11 +232,11 @@ type group[Key comparable] struct {
 	running map[Key]context.CancelFunc // guarded by mu
 }
 
-// start calls work in a goroutine, unless the key has one or the group has reached a size. An error is logged.
-func (g *group[Key]) start(ctx context.Context, key Key, most int, work func(context.Context) error) {
+// start calls work in a goroutine, unless the key has one. An error is logged.
+func (g *group[Key]) start(ctx context.Context, key Key, work func(context.Context) error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.running[key] != nil || len(g.running) >= most {
+	if g.running[key] != nil {
 		return
 	}
 	if g.running == nil {
@@ -226,6 +253,13 @@ func (g *group[Key]) start(ctx context.Context, key Key, most int, work func(con
 		defer g.mu.Unlock()
 		delete(g.running, key)
 	})
+}
+
+// keys returns the keys that have a goroutine.
+func (g *group[Key]) keys() []Key {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.Collect(maps.Keys(g.running))
 }
 
 // retain cancels the goroutines that are no longer wanted, without waiting for them.
