@@ -58,6 +58,29 @@ END $$;
 CREATE FUNCTION cron._is_superuser(username text) RETURNS bool LANGUAGE sql STABLE
     AS 'SELECT EXISTS (SELECT FROM pg_roles WHERE rolname = username AND rolsuper)';
 
+-- A dump omits cron.home, which PostgreSQL could not restore, so its jobs arrive with the name of the original database.
+CREATE FUNCTION cron._deactivate_copies() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF TG_RELID <> 'cron.job'::regclass THEN
+        RETURN NULL;
+    END IF;
+    UPDATE cron.job SET active = false WHERE active AND jobid IN (
+        SELECT l.jobid FROM loaded l JOIN cairn.cron_jobs o ON o.scheduled_in <> current_database()
+        WHERE l.database <> current_database() AND (l.database = o.scheduled_in OR l.database = o.database
+            AND (left(l.jobname, 1000) = o.jobname OR left(l.command, 1000) = o.command)));
+    IF FOUND THEN
+        RAISE WARNING 'loaded jobs have been deactivated, because they may repeat those of another database'
+            USING HINT = 'Check cron.job.database, and then set cron.job.active.';
+    END IF;
+    RETURN NULL;
+END $$;
+
+-- The condition excludes the rows of cron._store.
+CREATE TRIGGER deactivate_copies AFTER INSERT ON cron.job REFERENCING NEW TABLE AS loaded FOR EACH STATEMENT
+    WHEN (CASE WHEN cron._is_superuser(current_user) THEN cairn.cron_caller() = '' ELSE true END)
+    EXECUTE FUNCTION cron._deactivate_copies();
+
 CREATE FUNCTION cron._store(named bool, job_name text, schedule text, command text, database text, username text,
     active bool) RETURNS int8 LANGUAGE plpgsql AS $$
 DECLARE

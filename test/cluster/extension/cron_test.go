@@ -1,6 +1,7 @@
 package extension
 
 import (
+	"path/filepath"
 	"slices"
 	"syscall"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/postgres"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
@@ -73,6 +75,21 @@ func TestCronRunsJobsAsTheirOwners(t *testing.T) {
 	await(t, c, "SELECT next_run::time = '03:00' FROM cairn.cron_jobs WHERE jobname = 'noon'")
 	run(t, c, "UPDATE cron.home SET database = 'original'") // This is the state of a copy.
 	await(t, c, "SELECT count(next_run) = 0 FROM cairn.cron_jobs")
+}
+
+func TestDumpDoesNotRepeatJobs(t *testing.T) {
+	t.Parallel()
+	n, dump := cluster.StartSingle(t, t.TempDir()), filepath.Join(t.TempDir(), "dump")
+	c := n.Connect(t)
+	run(t, c, "CREATE DATABASE staging")
+	run(t, c, `CREATE EXTENSION pg_cron; SELECT cron.schedule('@yearly', 'SELECT');
+		SELECT cron.schedule_in_database('third', '@yearly', 'SELECT', 'template1')`)
+	expect(t, true, "", postgres.Program("pg_dump"), "--file="+dump, n.OracleURL())
+	expect(t, true, "have been deactivated", postgres.Program("psql"), "-X", "--set=ON_ERROR_STOP=on", "--file="+dump,
+		n.URL()+"&dbname=staging")
+	sqltest.Script(t, connectTo(t, n, "staging"), `
+		SELECT cron.schedule_in_database('intended', '@yearly', 'SELECT', 'postgres') -> (3)
+		SELECT active FROM cron.job ORDER BY jobid -> (f;f;t)`)
 }
 
 // TestCronSurvivesNodes stops the scheduler's node while two commands wait, one of which has already committed. A
