@@ -96,13 +96,25 @@ func (r *removal) run(ctx context.Context) error {
 	return r.apply(ctx)
 }
 
-// check collects the objects, and returns error 2BP01 if they cannot be dropped.
+// check collects the objects, and returns error 2BP01 if they cannot be dropped, or 55006 if they include the object
+// that the statement alters.
 func (r *removal) check(ctx context.Context) error {
 	if err := r.collect(ctx); err != nil {
 		return err
 	}
 	if explicit := r.explicit(); len(explicit) > 0 && !r.cascade {
 		return r.restricted(ctx, explicit)
+	}
+	// A part can take its whole with it, for example through a view that belongs to the same extension.
+	for _, a := range r.roots {
+		if r.altered == nil && !(r.keepsRoots && a.IsColumn()) {
+			continue
+		}
+		whole := catalog.AddressOf(r.graph.Holder(a))
+		if r.found[whole] != nil && !r.isRoot[whole] {
+			return pgerror.Newf(pgerror.ObjectInUse, "cannot drop %s because that would also drop %s",
+				r.describe(ctx, a), r.describe(ctx, whole))
+		}
 	}
 	return nil
 }
