@@ -11,10 +11,11 @@ import (
 )
 
 // hedge executes plan.Hedge. It holds back the rows of its first input until that has ended or has yielded a full
-// batch.
+// batch, or the required number of rows if there is one.
 type hedge struct {
-	node   *plan.Hedge
-	inputs [2]Operator
+	node     *plan.Hedge
+	inputs   [2]Operator
+	required scalar // may be nil
 	// positions has the positions of the output's columns in each input.
 	positions [2][]int
 	current   int // the input that is open
@@ -47,7 +48,11 @@ func (b *builder) hedge(n *plan.Hedge) (Operator, schema, error) {
 			return nil, nil, err
 		}
 	}
-	return h, out, nil
+	var err error
+	if n.Required != nil {
+		h.required, err = b.scalar(n.Required, nil)
+	}
+	return h, out, err
 }
 
 // spend is called for each request of the first input, with the number of pairs that it has read. h may be nil.
@@ -82,15 +87,13 @@ func (h *hedge) read(ctx context.Context) (*vector.Batch, error) {
 // decide reads the first input until it is clear which one to use.
 func (h *hedge) decide(ctx context.Context) error {
 	h.decided = true
+	if h.required != nil {
+		return h.decideByCount(ctx)
+	}
 	for room := true; room && !h.ended; {
 		b, err := h.read(ctx)
 		if errors.Is(err, errOverBudget) {
-			h.held.reset()
-			if err := h.inputs[0].Close(); err != nil {
-				return err
-			}
-			h.current = 1
-			return h.inputs[1].Open(ctx)
+			return h.fallBack(ctx)
 		}
 		if err != nil {
 			return err
@@ -102,6 +105,34 @@ func (h *hedge) decide(ctx context.Context) error {
 	}
 	h.budget.Store(math.MaxInt64)
 	return nil
+}
+
+// decideByCount keeps the first input if it yields the required rows, and those fit in memory.
+func (h *hedge) decideByCount(ctx context.Context) error {
+	required, err := evalOne(h.required)
+	fits := !required.Null
+	for fits && !h.ended && err == nil {
+		var b *vector.Batch
+		b, err = h.read(ctx)
+		if b != nil {
+			h.held.appendBatch(b)
+			fits, err = h.held.fits()
+		}
+	}
+	if err != nil || fits && int64(h.held.length) >= required.I {
+		return err
+	}
+	return h.fallBack(ctx)
+}
+
+// fallBack discards the rows of the first input, and opens the second.
+func (h *hedge) fallBack(ctx context.Context) error {
+	h.held.reset()
+	if err := h.inputs[0].Close(); err != nil {
+		return err
+	}
+	h.current, h.ended = 1, false
+	return h.inputs[1].Open(ctx)
 }
 
 func (h *hedge) Next(ctx context.Context) (*vector.Batch, error) {

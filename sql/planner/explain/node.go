@@ -115,7 +115,7 @@ func (e *explainer) describe(x *explained, n plan.Node) {
 		}
 	case *plan.Hedge:
 		x.setKind("Hedge")
-		if e.o.Costs {
+		if e.o.Costs && v.Required == nil {
 			x.add("Fallback After Cost", fmt.Sprintf("%.0f", v.Budget))
 		}
 	case *plan.Fetch:

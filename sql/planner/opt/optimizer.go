@@ -105,6 +105,8 @@ type optimizer struct {
 	parameterSensitive bool
 	// replanning is the current nesting depth of addParameterizedJoin, which maxReplanning limits.
 	replanning int
+	// joiningNearest is set while joinNearestFirst plans a join again, which it must not do recursively.
+	joiningNearest bool
 	// derivedSelectivity maps an OR over several tables to the selectivity of the single-table conditions that were
 	// derived from it, so that it is not counted twice. See deriveFromOr.
 	derivedSelectivity map[*plan.Or]float64

@@ -437,7 +437,7 @@ func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {
 		if known && n > 0 {
 			in = limitScan(in, n)
 		}
-		if x.Count != nil && !x.WithTies {
+		if x.Count != nil && (!x.WithTies || x.Approximate) {
 			in = o.useNearestSearch(in, x)
 		}
 		c := *x
@@ -449,7 +449,7 @@ func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {
 	if need.fraction == 1 {
 		return limitOver(in)
 	}
-	return o.hedged(g, limitOver(in), limitOver)
+	return o.joinNearestFirst(g, o.hedged(g, limitOver(in), limitOver), limitOver)
 }
 
 // limitScan pushes a limit into the scan or sort below n, if no node in between can discard rows.

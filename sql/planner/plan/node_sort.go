@@ -58,6 +58,8 @@ type Limit struct {
 	// conditions itself, because none is volatile or has a subquery. The optimizer may remove such a barrier if no
 	// expression could leak the table's columns.
 	InScan bool
+	// Approximate lets a nearest-neighbor search supply the rows in spite of WithTies.
+	Approximate bool
 }
 
 // Output returns the input's columns.
@@ -88,6 +90,8 @@ type Hedge struct {
 	Input, Fallback Node
 	Budget          float64
 	Columns         []ColumnID // those that both plans yield
+	// Required, an int8, is nil or the number of rows that Input must yield. With fewer, Fallback runs instead.
+	Required Scalar
 }
 
 // Output returns Columns.
@@ -105,5 +109,6 @@ func (*Hedge) Properties() Properties { return Pure }
 func (n *Hedge) mapped(m *mapper) Node {
 	c := *n
 	c.Input, c.Fallback = m.input(n.Input), m.input(n.Fallback)
+	c.Required = m.scalar(n.Required)
 	return ifChanged(m, n, &c)
 }
