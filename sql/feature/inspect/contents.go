@@ -68,10 +68,15 @@ func storedRelation(
 
 // relationContents counts the visible rows of a table or entries of an index, and the bytes of their keys and values.
 // Large values are left out, as TOAST is in PostgreSQL. With a method, it returns 42809 for all but such an index.
+// Otherwise the number of entries is NULL for a system catalog, which stores none.
 func relationContents(ctx context.Context, s feature.Session, a *feature.Arguments) (feature.RowList, error) {
 	method, wrongKind := a.Get("method"), pgerror.WrongObjectType
 	if method.Null {
 		wrongKind = pgerror.FeatureNotSupported
+		r, err := s.Transaction().Unlocked().RelationByID(ctx, catalog.ID(a.Get("relation").I))
+		if t, ok := r.(*catalog.Table); err != nil || ok && t.IsVirtual() && !t.IsSystemView() {
+			return feature.RowList{{types.DNull, types.Int(0)}}, err
+		}
 	}
 	t, ix, err := storedRelation(ctx, s.Transaction(), catalog.ID(a.Get("relation").I), wrongKind)
 	switch {

@@ -3,14 +3,27 @@
 -- SECURITY DEFINER lets a superuser grant the functions to other roles, as in PostgreSQL. Those that take a name are
 -- not, because they must resolve it as the caller.
 
+-- The rows of a system catalog are computed, so they are counted by a query and take no space.
+CREATE FUNCTION _pgstattuple_contents(relation regclass, OUT entries int8, OUT bytes int8)
+LANGUAGE plpgsql STRICT SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    SELECT c.entries, c.bytes INTO entries, bytes FROM cairn.relation_contents(relation) c;
+    IF entries IS NULL THEN
+        BEGIN
+            EXECUTE format('SELECT count(*) FROM %s', relation) INTO entries;
+        EXCEPTION WHEN feature_not_supported THEN -- The number is unknown for a catalog that cannot be read.
+        END;
+    END IF;
+END $$;
+
 CREATE FUNCTION pgstattuple(reloid regclass, OUT table_len int8, OUT tuple_count int8, OUT tuple_len int8,
     OUT tuple_percent float8, OUT dead_tuple_count int8, OUT dead_tuple_len int8, OUT dead_tuple_percent float8,
     OUT free_space int8, OUT free_percent float8)
-LANGUAGE sql STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE sql STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp BEGIN ATOMIC
     SELECT pg_relation_size($1), entries, bytes, NULL::float8, NULL::int8, NULL::int8, NULL::float8, NULL::int8,
         NULL::float8
-    FROM cairn.relation_contents($1)
-$$;
+    FROM _pgstattuple_contents($1);
+END;
 
 CREATE FUNCTION pgstattuple(relname text, OUT table_len int8, OUT tuple_count int8, OUT tuple_len int8,
     OUT tuple_percent float8, OUT dead_tuple_count int8, OUT dead_tuple_len int8, OUT dead_tuple_percent float8,
@@ -20,11 +33,11 @@ LANGUAGE sql STRICT BEGIN ATOMIC SELECT * FROM pgstattuple(relname::regclass); E
 CREATE FUNCTION pgstattuple_approx(reloid regclass, OUT table_len int8, OUT scanned_percent float8,
     OUT approx_tuple_count int8, OUT approx_tuple_len int8, OUT approx_tuple_percent float8, OUT dead_tuple_count int8,
     OUT dead_tuple_len int8, OUT dead_tuple_percent float8, OUT approx_free_space int8, OUT approx_free_percent float8)
-LANGUAGE sql STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE sql STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp BEGIN ATOMIC
     SELECT pg_relation_size($1), 100::float8, entries, bytes, NULL::float8, NULL::int8, NULL::int8, NULL::float8,
         NULL::int8, NULL::float8
-    FROM cairn.relation_contents($1)
-$$;
+    FROM _pgstattuple_contents($1);
+END;
 
 CREATE FUNCTION pgstatindex(relname regclass, OUT version int4, OUT tree_level int4, OUT index_size int8,
     OUT root_block_no int8, OUT internal_pages int8, OUT leaf_pages int8, OUT empty_pages int8, OUT deleted_pages int8,

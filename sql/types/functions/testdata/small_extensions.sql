@@ -108,6 +108,12 @@ SELECT tuple_count, tuple_len BETWEEN 40 AND table_len, table_len = 8192 * pg_re
 SELECT approx_tuple_count, live_items FROM pgstattuple_approx('t'), pgstathashindex('hashed');
 --> approx_tuple_count | live_items
 --> 40 | 40
+SELECT count(*) = count((pgstattuple(oid)).tuple_len) AS all_counted FROM pg_class WHERE relkind = 'r';
+--> all_counted
+--> t
+SELECT tuple_count = (SELECT count(*) FROM pg_am) AS counted FROM pgstattuple('pg_am');
+--> counted
+--> t
 SELECT pgstatindex('hashed');
 --> ERROR 42809: relation "hashed" is not a btree index
 CREATE ROLE inspector;
