@@ -11,7 +11,8 @@ import (
 
 // table is a table of the source that stores rows itself.
 type table struct {
-	// Name is qualified and quoted. Columns is the quoted list of all columns.
+	// Name is qualified and quoted. Columns is the quoted list of the columns to compare. It omits generated
+	// floating-point numbers and shapes, which Cairn computes again, possibly with other last digits.
 	Name, Columns string
 	// Rows is an estimate.
 	Rows                  int64
@@ -31,7 +32,8 @@ func (m *migration) tables(ctx context.Context) ([]table, error) {
 	return collect(ctx, m.source, pgx.RowToStructByPos[table], `
 		SELECT `+relationName+`,
 			(SELECT coalesce(string_agg(quote_ident(attname), ', ' ORDER BY attnum), '') FROM pg_attribute
-				WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped),
+				WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND (attgenerated = '' OR atttypid NOT IN
+					(SELECT oid FROM pg_type WHERE typname IN ('float4', 'float8', 'geometry', 'geography')))),
 			greatest(c.reltuples, pg_stat_get_live_tuples(c.oid), 0)::int8, c.relpersistence = 'u',
 			c.relreplident = 'f' OR EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisvalid AND indimmediate
 				AND CASE c.relreplident WHEN 'd' THEN indisprimary WHEN 'i' THEN indisreplident END)

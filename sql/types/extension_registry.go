@@ -193,9 +193,16 @@ func (o *Overload) belongsToOperand(left, right *T) bool {
 // RegisterCast adds a cast that calls a registered function. It must only be called from init functions.
 func RegisterCast(function OID, context CastContext) {
 	o := functionsByOID[function]
-	name := o.Name + "(" + o.Args[0].Name + ")"
+	name := o.castProcedure()
 	procedures[name] = implementation{eval: o.Eval, bind: o.Bind}
 	casts[typePair{o.Args[0].OID, o.Return.OID}] = castEntry{context, 'f', name, function, o.Volatility}
+}
+
+func (o *Overload) castProcedure() string { return o.Name + "(" + o.Args[0].Name + ")" }
+
+// IsCallOf reports whether the cast does nothing but call a function that was passed to RegisterCast.
+func (c *BoundCast) IsCallOf(o *Overload) bool {
+	return o.OID.IsOfExtension() && len(o.Args) == 1 && c.To.Typmod < 0 && c.Procedure == o.castProcedure()
 }
 
 // memberInputOutput returns the I/O functions of a type of an extension.

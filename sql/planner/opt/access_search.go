@@ -55,11 +55,19 @@ func (k *indexedKey) condition(operator string, value plan.Scalar) plan.IndexCon
 
 // is reports whether s is the key, possibly cast to a type with the same representation.
 func (k *indexedKey) is(s plan.Scalar) bool {
-	if plan.EqualScalars(s, k.value) {
+	if plan.EqualScalars(s, k.value) || isCastAsCall(s, k.value) || isCastAsCall(k.value, s) {
 		return true
 	}
 	cast, ok := s.(*plan.Cast)
 	return ok && cast.Cast.Relabel && cast.Type().Collation == cast.Input.Type().Collation && k.is(cast.Input)
+}
+
+// isCastAsCall reports whether two expressions differ only as g::geography and geography(g) do.
+func isCastAsCall(a, b plan.Scalar) bool {
+	cast, isCast := a.(*plan.Cast)
+	call, isCall := b.(*plan.Call)
+	return isCast && isCall && cast.Cast.IsCallOf(call.Function.Overload) &&
+		plan.EqualScalars(cast.Input, call.Arguments[0])
 }
 
 // matchOperator returns the condition for a call of a built-in operator on the key and a value that is constant during

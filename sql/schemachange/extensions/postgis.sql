@@ -91,6 +91,10 @@ CREATE FUNCTION addgeometrycolumn(table_name varchar, column_name varchar, new_s
     new_dim integer, use_typmod boolean DEFAULT true) RETURNS text LANGUAGE sql STRICT
     RETURN addgeometrycolumn(''::varchar, $1, $2, $3, $4, $5, $6);
 
+CREATE FUNCTION addgeometrycolumn(catalog_name varchar, schema_name varchar, table_name varchar, column_name varchar,
+    new_srid_in integer, new_type varchar, new_dim integer, use_typmod boolean DEFAULT true) RETURNS text
+LANGUAGE sql STRICT RETURN addgeometrycolumn($2, $3, $4, $5, $6, $7, $8);
+
 CREATE FUNCTION dropgeometrycolumn(schema_name varchar, table_name varchar, column_name varchar) RETURNS text
 LANGUAGE plpgsql STRICT AS $$
 DECLARE

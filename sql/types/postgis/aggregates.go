@@ -32,7 +32,7 @@ func (r *registry) ofArray(names, further, result string, combine combination) t
 
 func (r *registry) aggregate(signature string, ofArray types.OID) {
 	r.declare(signature, func(o *types.Overload) {
-		o.Kind = types.AggregateFunction
+		o.Kind, o.CalledOnNull = types.AggregateFunction, true
 		o.Accumulate = func([]*types.T, *types.T) func() types.Accumulator {
 			final, err := types.Rebind(ofArray, false, types.MemberByOID(ofArray).Args, nil)
 			if err != nil {
@@ -52,6 +52,9 @@ type gatherer struct {
 }
 
 func (g *gatherer) Add(_ *types.Context, args []datum) error {
+	if args[0].Null {
+		return nil
+	}
 	if g.shapes == nil {
 		g.further = slices.Clone(args[1:])
 	}

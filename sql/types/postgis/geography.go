@@ -65,8 +65,9 @@ const (
 )
 
 func defineGeography(r *registry) {
+	boxes := &recent[spatial.Box]{prepare: func(g shape) spatial.Box { return sphere.BoundsOf(g.Encode()) }}
 	r.operators(types.Geography, "bool", operator{"&&", "overlaps", "&&", "", func(c call) (datum, error) {
-		return truth(overlapIn(spatial.XYZ, sphere.BoundsOf(c.text(0)), sphere.BoundsOf(c.text(1))))
+		return boxes.with(c, func(a, b spatial.Box) (datum, error) { return truth(overlapIn(spatial.XYZ, a, b)) })
 	}})
 	r.operators(types.Geography, "float8", operator{"<->", "distance_knn", "<->", "",
 		ofNearest(types.DNull, func(c call, a, b vertex) (datum, error) { return number(c.sphere().Between(a, b)) })})

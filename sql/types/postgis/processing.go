@@ -114,7 +114,7 @@ func defineCutting(r *registry) {
 			return g, spatial.Invalid("Noding geometries of dimension != 1 is unsupported")
 		}
 		g, err := planar.UnaryUnion(c.ctx, g)
-		return g.NewCollection(g.Elements(spatial.LineString)...), err
+		return g.NewSimplest(g.Elements(spatial.LineString)...), err
 	})
 	r.process("st_linemerge(geometry, bool=false)", func(c call, g shape) (shape, error) {
 		return planar.MergeLines(g, c.flag(1))

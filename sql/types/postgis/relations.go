@@ -88,13 +88,15 @@ func matches(matrix, pattern string) (datum, error) {
 }
 
 func defineValidity(r *registry) {
-	r.function("st_issimple(geometry) bool", func(c call) (datum, error) { return tested(planar.IsSimple(c.shape(0))) })
+	r.function("st_issimple(geometry) bool", func(c call) (datum, error) {
+		return tested(planar.IsSimple(c.ctx, c.shape(0)))
+	})
 	r.function("st_isring(geometry) bool", func(c call) (datum, error) {
 		g := c.shape(0)
 		if g.IsEmpty() {
 			return truth(false)
 		}
-		simple, err := planar.IsSimple(g)
+		simple, err := planar.IsSimple(c.ctx, g)
 		return tested(simple && g.IsClosed(), cmp.Or(c.require(spatial.LineString), err))
 	})
 	declare := func(name, result string, report func(c call, d *planar.Defect) datum) {

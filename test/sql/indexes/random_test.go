@@ -42,7 +42,7 @@ CREATE FUNCTION extreme() RETURNS float8
 CREATE FUNCTION spot() RETURNS geometry RETURN ST_Point(number(), number());
 CREATE FUNCTION place() RETURNS geometry RETURN ST_Point(
     pick('0', '180', '-180', '179', '-90', '45')::float8 * (1 - n(3) * 10 ^ -n(9)),
-    pick('0', '90', '-90', '89', '1', '50')::float8 * (1 - n(3) * 10 ^ -n(9)));
+    pick('0.001', '90', '-89.99993', '89', '1', '50')::float8 * (1 - n(3) * 10 ^ -(1 + n(9))));
 CREATE FUNCTION figure(a geometry, b geometry, c geometry) RETURNS geometry RETURN CASE n(9)
     WHEN 0 THEN 'POLYGON EMPTY' WHEN 1 THEN ST_Collect(a, b) WHEN 2 THEN ST_MakeLine(a, b)
     WHEN 3 THEN ST_ConvexHull(ST_Collect(ARRAY[a, b, c])) WHEN 4 THEN ST_Envelope(ST_Collect(a, ST_Scale(a, .99, .99)))

@@ -70,7 +70,8 @@ FROM shapes ORDER BY id;
 --> 31.8140 | 37.2279 | 104478336 | 0 | POLYGON((3.24 5.05,-3.49 9.37,0.29 15.26,7.02 10.94,3.24 5.05))
 --> 0.0000 | 0.0000 | 0 | 0 | POLYGON EMPTY
 SELECT ST_Extent(g), ST_Area(ST_Union(ST_Force2D(g))), ST_NPoints(ST_Collect(ST_Force2D(g))) FROM shapes;
---> ERROR XX000: lwcollection_construct: mixed dimension geometries: 0/2
+--> st_extent | st_area | st_npoints
+--> BOX(-1 0,13 10) | 48.5 | 28
 SELECT id, ST_ClusterDBSCAN(g, 0.1, 2) OVER (PARTITION BY id > 3 ORDER BY id) FROM shapes ORDER BY id;
 --> id | st_clusterdbscan
 --> 1 | NULL
@@ -162,3 +163,16 @@ SELECT pg_get_viewdef('zones');
 -->  SELECT (st_buffer(peak, (10)::double precision))::geometry(Polygon,4326) AS zone
 -->    FROM sites
 -->   WHERE (area && '010100000000000000000000000000000000000000'::geometry);
+-- An edge of the hole snaps onto the shell.
+SELECT ST_Area(ST_ReducePrecision('POLYGON((0 0,12 0,12 9,0 9,0 0),(2 0.2,8 0.2,5 4,2 0.2))', 1));
+--> st_area
+--> 96
+SELECT ST_AsText(ST_SnapToGrid(ST_Point(0.31, 52.79), 0.1));
+--> st_astext
+--> POINT(0.3 52.8)
+SELECT ST_Covers(g::geography, ST_MakeEnvelope(x, 2, x + 3, 5.5)::geography),
+    ST_Covers(ST_Collect(g, 'POINT(5 3)')::geography, ST_MakeEnvelope(4, 2, 7, 5)::geography)
+FROM shapes, (VALUES (4), (6)) v (x) WHERE id = 4;
+--> st_covers | st_covers
+--> t | t
+--> f | t

@@ -35,8 +35,11 @@ ANALYZE stops;
 --> ANALYZE
 EXPLAIN (COSTS OFF) SELECT id FROM stops WHERE ST_DWithin(g::geography, 'POINT(1 1)', 1000);
 --> QUERY PLAN
---> Seq Scan on stops
+--> Bitmap Heap Scan on stops
 -->   Filter: (st_dwithin((g)::geography, '0101000020E6100000000000000000F03F000000000000F03F'::geography, '1000'::double precision, true))
+-->   ->  Bitmap Index Scan on round
+-->         Index Cond: (geography(g) && '0101000020E6100000000000000000F03F000000000000F03F'::geography)
+-->         Index Radius: '1000'::double precision
 --> EXPLAIN
 EXPLAIN (COSTS OFF) SELECT a.id, b.id FROM stops a JOIN stops b ON ST_DWithin(a.g, b.g, 1);
 --> QUERY PLAN
@@ -58,3 +61,14 @@ EXPLAIN (COSTS OFF) SELECT a.id, n.id FROM stops a, LATERAL (SELECT id FROM stop
 -->               ->  Index Scan using flat on stops b
 -->                     Order By: (g <-> a.g)
 --> EXPLAIN
+SELECT ST_MakeEnvelope(-180, -90, 180, 90)::geography;
+--> ERROR 22023: Antipodal (180 degrees long) edge detected!
+-- A frame covers itself, but neither its hole nor an area around that.
+SELECT ST_Covers(f, f), ST_Covers(f, 'POLYGON((2 2,3 2,3 3,2 2))'), ST_Covers(f, ST_MakeEnvelope(1, 1, 4, 4))
+FROM ST_GeogFromText('POLYGON((0 0,5 0,5 5,0 5,0 0),(2 2,3 2,3 3,2 2))') f;
+--> st_covers | st_covers | st_covers
+--> t | f | f
+-- This is an eighth of the sphere.
+SELECT (4 * pi() * 6371008.7714 ^ 2 / ST_Area('POLYGON((0 0,90 0,0 90,0 0))'::geography, false))::numeric(9, 6);
+--> numeric
+--> 8.000000

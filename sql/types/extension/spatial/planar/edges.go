@@ -5,9 +5,11 @@ import (
 	"errors"
 	"math"
 	"math/big"
+	"slices"
 
 	"github.com/peterstace/simplefeatures/rtree"
 
+	"github.com/cairndb/cairn/sql/types/extension/spatial"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
@@ -144,10 +146,9 @@ type edgeIndex struct {
 	tree  *rtree.RTree
 }
 
-func indexEdges(g Geometry) *edgeIndex {
-	edges := edgesOf(g)
-	return &edgeIndex{edges, treeOf(edges, edge.box)}
-}
+func indexEdges(g Geometry) *edgeIndex { return indexOf(edgesOf(g)) }
+
+func indexOf(edges []edge) *edgeIndex { return &edgeIndex{edges, treeOf(edges, edge.box)} }
 
 func treeOf[T any](items []T, box func(T) rtree.Box) *rtree.RTree {
 	boxes := make([]rtree.BulkItem, len(items))
@@ -190,16 +191,44 @@ func (x *edgeIndex) nearest(e edge, best Pair) Pair {
 	return best
 }
 
-// eachContact calls visit for each pair of edges of which one splits the other.
-func (x *edgeIndex) eachContact(l limit.Limiter, visit func() error) (err error) {
+// eachPair calls visit with the positions of each two edges whose boxes overlap.
+func (x *edgeIndex) eachPair(l limit.Limiter, visit func(i, j int) error) (err error) {
 	for i := 0; i < len(x.edges) && err == nil; i++ {
-		e := x.edges[i]
-		err = cmp.Or(l.Interrupted(), x.tree.RangeSearch(e.box(), func(j int) error {
-			if j > i && (e.splits(x.edges[j]) || x.edges[j].splits(e)) {
-				return visit()
+		err = cmp.Or(l.Interrupted(), x.tree.RangeSearch(x.edges[i].box(), func(j int) error {
+			if j > i {
+				return visit(i, j)
 			}
 			return nil
 		}))
 	}
 	return err
+}
+
+// common returns the ends of two edges that lie on both. There are several only if the edges overlap.
+func (e edge) common(f edge) []Vertex {
+	ends := slices.DeleteFunc([]Vertex{e.a, e.b, f.a, f.b}, func(v Vertex) bool { return !e.has(v) || !f.has(v) })
+	return slices.CompactFunc(ends, Vertex.At)
+}
+
+// edgesIn returns the edges of g whose boxes overlap a window.
+func edgesIn(g Geometry, w spatial.Box) (edges []edge) {
+	for path := range g.Paths() {
+		for i := range max(len(path)-1, 1) {
+			a, b := &path[i], &path[min(i+1, len(path)-1)]
+			if sidesBeyond(&w, a)&sidesBeyond(&w, b) == 0 {
+				edges = append(edges, edge{*a, *b})
+			}
+		}
+	}
+	return edges
+}
+
+// sidesBeyond has a bit for each side of a box beyond which v lies.
+func sidesBeyond(b *spatial.Box, v *Vertex) (sides int) {
+	for i, beyond := range [...]bool{v.X < b.Min.X, v.X > b.Max.X, v.Y < b.Min.Y, v.Y > b.Max.Y} {
+		if beyond {
+			sides |= 1 << i
+		}
+	}
+	return sides
 }

@@ -315,6 +315,43 @@ func splitPolygon(l limit.Limiter, polygon, blade Geometry) (Geometry, error) {
 	if err != nil {
 		return polygon, err
 	}
+	return facesIn(l, polygon, lines)
+}
+
+// validArea returns the area that lies in a shell of g but in none of its holes, however the rings cross or coincide.
+func validArea(l limit.Limiter, g Geometry) (Geometry, error) {
+	defect, err := Validate(l, g)
+	if defect == nil {
+		return g, err
+	}
+	g = g.MapPaths(func(ring []Vertex) []Vertex { return append(ring, ring[0]) })
+	lines, err := UnaryUnion(l, linework(g))
+	if err == nil {
+		g, err = facesIn(l, g, lines)
+	}
+	if err != nil || g.IsEmpty() {
+		return g.New(spatial.Polygon), err
+	}
+	return UnaryUnion(l, g)
+}
+
+// withValidAreas applies validArea to the polygons of g.
+func withValidAreas(l limit.Limiter, g Geometry) (_ Geometry, err error) {
+	switch g.Kind.Single() {
+	case spatial.Polygon:
+		return validArea(l, g)
+	case spatial.Collection:
+		g = g.MapParts(func(p Geometry) Geometry {
+			p, failed := withValidAreas(l, p)
+			err = cmp.Or(err, failed)
+			return p
+		})
+	}
+	return g, err
+}
+
+// facesIn returns those faces of some lines that lie in an area. The lines must include its rings.
+func facesIn(l limit.Limiter, polygon, lines Geometry) (Geometry, error) {
 	faces, err := Polygonize(l, lines)
 	whole := NewOperand(polygon)
 	faces = slices.DeleteFunc(faces, func(face Geometry) bool {
@@ -333,7 +370,17 @@ func Clip(l limit.Limiter, g Geometry, b spatial.Box) (Geometry, error) {
 	case !b.Overlaps(bounds):
 		return g.New(g.Kind), nil
 	}
-	g, err := MakeValid(l, g)
+	// An edge can skip a vertex that lies beyond the same side of the box as both of its neighbors.
+	g, err := withValidAreas(l, thin(g, func(path []Vertex, _ int, _ bool) []Vertex {
+		kept := []Vertex{path[0]}
+		for i := 1; i < len(path); i++ {
+			if i == len(path)-1 ||
+				sidesBeyond(&b, &kept[len(kept)-1])&sidesBeyond(&b, &path[i])&sidesBeyond(&b, &path[i+1]) == 0 {
+				kept = append(kept, path[i])
+			}
+		}
+		return kept
+	}))
 	if err != nil {
 		return g, err
 	}
@@ -373,6 +420,9 @@ func Subdivide(l limit.Limiter, g Geometry, most int) (pieces []Geometry, _ erro
 // halve cuts a list of points or a line in the middle. It cuts a polygon across its longer side, through the vertex
 // that is nearest to the middle, so that the cuts end with trapezoids at the latest.
 func halve(l limit.Limiter, g Geometry) (halves []Geometry, err error) {
+	if g.Kind != spatial.Polygon {
+		return bisect(g), nil
+	}
 	b := g.Bounds()
 	wide := b.Max.X-b.Min.X >= b.Max.Y-b.Min.Y
 	along := func(v *Vertex) *float64 {
@@ -380,16 +430,6 @@ func halve(l limit.Limiter, g Geometry) (halves []Geometry, err error) {
 			return &v.X
 		}
 		return &v.Y
-	}
-	switch middle := g.NumVertices() / 2; g.Kind {
-	case spatial.LineString:
-		return []Geometry{g.NewLine(g.Vertices[:middle+1]...), g.NewLine(g.Vertices[middle:]...)}, nil
-	case spatial.MultiPoint:
-		points := g.Elements(spatial.Point)
-		slices.SortFunc(points, func(p, q Geometry) int {
-			return cmp.Compare(*along(&p.Vertices[0]), *along(&q.Vertices[0]))
-		})
-		return []Geometry{g.New(g.Kind, points[:middle]...), g.New(g.Kind, points[middle:]...)}, nil
 	}
 	for range 2 {
 		low, high, cut := *along(&b.Min), *along(&b.Max), math.Inf(1)

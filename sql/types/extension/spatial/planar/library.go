@@ -6,10 +6,8 @@
 package planar
 
 import (
-	"math"
+	"cmp"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/peterstace/simplefeatures/geom"
 
@@ -83,21 +81,48 @@ func construct(f func(in []geom.Geometry) (geom.Geometry, error), inputs ...Geom
 	return g, err
 }
 
-// reserveNodes reserves the memory that the library needs to split the edges of the inputs where they meet. That can be
-// quadratic in their size, and the library can be neither limited nor interrupted.
-func reserveNodes(l limit.Limiter, inputs ...Geometry) error {
-	all := Geometry{Kind: spatial.Collection, Parts: inputs}
-	if all.NumVertices() <= fewVertices {
+// reserveNodes reserves the memory that the library needs to split edges where they meet. That can be quadratic in
+// their number, and the library can be neither limited nor interrupted.
+func reserveNodes(l limit.Limiter, edges []edge) error {
+	if len(edges) <= fewVertices {
 		return nil
 	}
-	if err := CheckCoordinates(all); err != nil {
-		return err
-	}
 	var bytes int64
-	return indexEdges(all).eachContact(l, func() error {
-		bytes += nodeBytes
+	return indexOf(edges).eachPair(l, func(i, j int) error {
+		switch e, f := edges[i], edges[j]; {
+		case e.a.At(e.b):
+			return nil
+		case e.a.At(f.a) && e.b.At(f.b) || e.a.At(f.b) && e.b.At(f.a):
+			bytes += nodeBytes / 4
+		case e.splits(f) || f.splits(e):
+			bytes += nodeBytes
+		default:
+			return nil
+		}
 		return l.Reserve(bytes)
 	})
+}
+
+// reserveOverlay is reserveNodes for two geometries. If local is set, only the area where both lie matters.
+func reserveOverlay(l limit.Limiter, a, b Geometry, local bool) error {
+	if err := cmp.Or(l.Interrupted(), CheckCoordinates(a), CheckCoordinates(b)); err != nil {
+		return err
+	}
+	if local && a.Kind.Single() == spatial.Polygon && b.Kind.Single() == spatial.Polygon {
+		return reserveNodes(l, append(edgesIn(a, b.Bounds()), edgesIn(b, a.Bounds())...))
+	}
+	return reserveNodes(l, append(edgesOf(a), edgesOf(b)...))
+}
+
+// near returns a collection without the members whose boxes miss that of another geometry.
+func near(g, other Geometry) Geometry {
+	if g.Kind.IsCollection() {
+		window := other.Bounds()
+		g.Parts = slices.DeleteFunc(slices.Clone(g.Parts), func(p Geometry) bool {
+			return !p.Bounds().Overlaps(window)
+		})
+	}
+	return g
 }
 
 // Overlay is a Boolean operation on the point sets of two geometries.
@@ -121,8 +146,10 @@ func (o Overlay) Of(l limit.Limiter, a, b Geometry) (Geometry, error) {
 	case o == Union && max(a.Kind, b.Kind) == spatial.Collection:
 		g, err := UnaryUnion(l, a.Flat().NewCollection(a, b))
 		return withElevations(g, a, b), err
+	case o == Intersection && max(a.Kind, b.Kind) != spatial.Collection && a.IsFinite() && b.IsFinite():
+		a, b = near(a, b), near(b, a)
 	}
-	if err := reserveNodes(l, a, b); err != nil {
+	if err := reserveOverlay(l, a, b, o == Intersection); err != nil {
 		return a, err
 	}
 	compute := [...]func(a, b geom.Geometry) (geom.Geometry, error){
@@ -134,19 +161,88 @@ func (o Overlay) Of(l limit.Limiter, a, b Geometry) (Geometry, error) {
 
 // UnaryUnion returns the union of the parts of g. Lines are split where they meet.
 func UnaryUnion(l limit.Limiter, g Geometry) (Geometry, error) {
-	if err := reserveNodes(l, g); err != nil || g.IsEmpty() {
+	if err := CheckCoordinates(g); err != nil || g.IsEmpty() {
 		return g, err
 	}
-	of := func(kind spatial.Kind) Geometry { return g.New(kind.Multi(), g.Elements(kind)...) }
-	union, err := construct(uniteKinds, of(spatial.Point), of(spatial.LineString), of(spatial.Polygon))
+	of := func(kind spatial.Kind) Geometry { return g.Flat().New(kind.Multi(), g.Elements(kind)...) }
+	points, lines := of(spatial.Point), of(spatial.LineString)
+	union, err := cascade(l, of(spatial.Polygon), func(few Geometry) (Geometry, error) {
+		if err := reserveNodes(l, edgesOf(few)); err != nil {
+			return few, err
+		}
+		return construct(func(in []geom.Geometry) (geom.Geometry, error) { return geom.UnaryUnion(in[0]) }, few)
+	})
+	if err == nil && len(points.Parts)+len(lines.Parts) > 0 {
+		if err := reserveOverlay(l, lines, union, false); err != nil {
+			return g, err
+		}
+		union, err = construct(uniteKinds, points, lines, union)
+	}
 	union = union.NewSimplest(union.Elements(spatial.AnyKind)...)
 	return withElevations(union, g), err
+}
+
+// cascade returns the union of the areas that a function makes of a few neighboring members of a collection at a time.
+// Inner edges vanish early, so most of their crossings are never computed, and each call of the library stays short.
+func cascade(l limit.Limiter, g Geometry, areaOf func(Geometry) (Geometry, error)) (Geometry, error) {
+	const fewMembers = 8
+	if len(g.Parts) <= fewMembers {
+		return areaOf(g)
+	}
+	return uniteHalves(l, g, func(half Geometry) (Geometry, error) { return cascade(l, half, areaOf) })
+}
+
+// uniteHalves returns the union of the areas that a function makes of two halves of a line or a collection.
+func uniteHalves(l limit.Limiter, g Geometry, areaOf func(Geometry) (Geometry, error)) (_ Geometry, err error) {
+	areas := bisect(g)
+	for i, half := range areas {
+		areas[i], err = areaOf(half)
+		if err != nil {
+			return g, err
+		}
+	}
+	// Only the polygons along the cut can meet.
+	var apart []Geometry
+	for i, area := range areas {
+		var along []Geometry
+		window := areas[1-i].Bounds()
+		for _, polygon := range area.Elements(spatial.Polygon) {
+			if polygon.Bounds().Overlaps(window) {
+				along = append(along, polygon)
+			} else {
+				apart = append(apart, polygon)
+			}
+		}
+		areas[i] = g.Flat().New(spatial.MultiPolygon, along...)
+	}
+	union, err := Union.Of(l, areas[0], areas[1])
+	return g.Flat().NewSimplest(append(union.Elements(spatial.Polygon), apart...)...), cmp.Or(err, l.Interrupted())
+}
+
+// bisect cuts a line at its middle vertex, or sorts the members of a collection to two sides.
+func bisect(g Geometry) []Geometry {
+	if g.Kind == spatial.LineString {
+		middle := len(g.Vertices) / 2
+		return []Geometry{g.NewLine(g.Vertices[:middle+1]...), g.NewLine(g.Vertices[middle:]...)}
+	}
+	members, b, compare := g.Elements(spatial.AnyKind), g.Bounds(), compareXY
+	if b.Max.X-b.Min.X < b.Max.Y-b.Min.Y {
+		compare = compareYX
+	}
+	start := func(member Geometry) Vertex {
+		if member.Kind == spatial.Polygon {
+			member = member.Parts[0]
+		}
+		return member.Vertices[0]
+	}
+	slices.SortFunc(members, func(p, q Geometry) int { return compare(start(p), start(q)) })
+	return []Geometry{g.New(g.Kind, members[:len(members)/2]...), g.New(g.Kind, members[len(members)/2:]...)}
 }
 
 // uniteKinds returns the union of points, lines and polygons. The library's unary union recovers from rounding errors
 // only within one kind.
 func uniteKinds(in []geom.Geometry) (union geom.Geometry, err error) {
-	for i := 0; i < len(in) && err == nil; i++ {
+	for i := 0; i < 2 && err == nil; i++ { // The polygons are united already.
 		in[i], err = geom.UnaryUnion(in[i])
 	}
 	points := in[0]
@@ -188,68 +284,6 @@ func withElevations(g Geometry, inputs ...Geometry) Geometry {
 	})
 }
 
-// Buffer returns the area within a distance of g. The style is a list such as "quad_segs=4 endcap=flat join=mitre".
-func Buffer(l limit.Limiter, g Geometry, distance float64, style string) (Geometry, error) {
-	s, err := parseBufferStyle(style)
-	switch {
-	case err != nil || g.IsEmpty():
-		return g.Flat().New(spatial.Polygon), err
-	case !(math.Abs(distance) < largestCoordinate):
-		return g, spatial.Invalid("distance must be a finite value")
-	}
-	const perArcVertex = 512
-	if err := l.Reserve(int64(g.NumVertices()+4) * int64(s.segments) * perArcVertex); err != nil {
-		return g, err
-	}
-	if err := reserveNodes(l, g); err != nil {
-		return g, err
-	}
-	return construct(func(in []geom.Geometry) (geom.Geometry, error) {
-		return geom.Buffer(in[0], distance*s.sign, s.options...)
-	}, g)
-}
-
-type bufferStyle struct {
-	options  []geom.BufferOption
-	segments int
-	sign     float64
-}
-
-func parseBufferStyle(style string) (bufferStyle, error) {
-	const mostSegments = 1 << 24
-	s, mitreLimit, mitred := bufferStyle{segments: 8, sign: 1}, 5.0, false
-	for word := range strings.FieldsSeq(strings.ReplaceAll(style, "miter", "mitre")) {
-		name, value, _ := strings.Cut(word, "=")
-		number, err := strconv.ParseFloat(value, 64)
-		switch {
-		case name == "quad_segs" && err == nil && number < mostSegments:
-			s.segments = int(max(number, 1))
-		case name == "mitre_limit" && err == nil && math.Abs(number) < largestCoordinate:
-			mitreLimit = number
-		case word == "endcap=flat" || word == "endcap=butt":
-			s.options = append(s.options, geom.BufferEndCapFlat())
-		case word == "endcap=square":
-			s.options = append(s.options, geom.BufferEndCapSquare())
-		case word == "join=bevel":
-			s.options = append(s.options, geom.BufferJoinStyleBevel())
-		case word == "join=mitre":
-			mitred = true
-		case word == "side=left":
-			s.options = append(s.options, geom.BufferSingleSided())
-		case word == "side=right":
-			s.options, s.sign = append(s.options, geom.BufferSingleSided()), -1
-		case word != "endcap=round" && word != "join=round" && word != "side=both":
-			return s, spatial.Invalid("Invalid buffer parameter: %s", word).
-				WithHint("The parameters are endcap, join, mitre_limit, quad_segs and side.")
-		}
-	}
-	if mitred {
-		s.options = append(s.options, geom.BufferJoinStyleMitre(mitreLimit))
-	}
-	s.options = slices.Insert(s.options, 0, geom.BufferQuadSegments(s.segments))
-	return s, nil
-}
-
 // ConvexHull returns the smallest convex geometry that contains g. A polygon is clockwise from its lowest vertex.
 func ConvexHull(g Geometry) (Geometry, error) {
 	if g.IsEmpty() {
@@ -285,21 +319,4 @@ func PointOnSurface(g Geometry) (Geometry, error) {
 		p = g.Flat().NewPoint(g.AllVertices()[0])
 	}
 	return p, err
-}
-
-// IsSimple reports whether g neither crosses nor touches itself, except at the ends of lines.
-func IsSimple(g Geometry) (simple bool, err error) {
-	if g.Kind != spatial.Collection && g.Kind.Single() != spatial.Polygon {
-		return withLibrary(func(in []geom.Geometry) (bool, error) {
-			simple, _ := in[0].IsSimple()
-			return simple, nil
-		}, g)
-	}
-	for _, p := range g.Parts {
-		simple, err = IsSimple(p)
-		if !simple {
-			return false, err
-		}
-	}
-	return true, nil
 }

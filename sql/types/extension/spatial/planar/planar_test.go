@@ -1,6 +1,7 @@
 package planar
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -54,7 +55,7 @@ func TestRelationsAgreeWithLibrary(t *testing.T) {
 			return d, nil
 		}, a, b))
 		for _, operand := range []func(Geometry) *Operand{NewOperand, indexed} {
-			for relation := range Intersects + 1 {
+			for relation := range Touches + 1 {
 				got := must(relation.Holds(limit.None, operand(a), operand(b)))
 				if got != must(relation.byLibrary(limit.None, a, b)) {
 					t.Fatalf("relation %d of %s and %s: got %t", relation, wkt(a), wkt(b), got)
@@ -77,6 +78,15 @@ func TestValidityAgreesWithLibrary(t *testing.T) {
 			g = g.New(spatial.Polygon, linesOf(g)...)
 		}
 		want := must(withLibrary(func(in []geom.Geometry) (bool, error) { return in[0].Validate() == nil, nil }, g))
+		if want && g.Kind.Single() == spatial.LineString {
+			simple := must(withLibrary(func(in []geom.Geometry) (bool, error) {
+				simple, _ := in[0].IsSimple()
+				return simple, nil
+			}, g))
+			if must(IsSimple(limit.None, g)) != simple {
+				t.Errorf("%s: simple should be %t", wkt(g), simple)
+			}
+		}
 		if isValid(g) != want {
 			t.Errorf("%s: got %v", wkt(g), must(Validate(limit.None, g)))
 		}
@@ -107,9 +117,44 @@ func TestResultsAreValid(t *testing.T) {
 				t.Fatalf("%s is repaired to %s, which lacks %v", wkt(g), wkt(valid), v)
 			}
 		}
+		if valid.Kind.Single() == spatial.Polygon {
+			box := spatial.Box{Min: Vertex{X: -1.5, Y: -1}, Max: Vertex{X: 1, Y: 0.5}}
+			got, want := must(Clip(limit.None, valid, box)),
+				must(Intersection.Of(limit.None, valid, g.NewRectangle(box)))
+			if math.Abs(Area(got, ClockwiseArea)-Area(want, ClockwiseArea)) > 1e-9 {
+				t.Fatalf("%s is clipped to %s", wkt(valid), wkt(got))
+			}
+		}
 		pieces := g.NewCollection(must(Subdivide(limit.None, valid, 5))...)
 		if math.Abs(Area(pieces, ClockwiseArea)-Area(valid, ClockwiseArea)) > 1e-9 {
 			t.Fatalf("%s is divided into %s", wkt(valid), wkt(pieces))
+		}
+	}
+}
+
+// smallBudget fails the reservations that quadratic work would need.
+type smallBudget struct{ limit.Limiter }
+
+func (smallBudget) Reserve(bytes int64) error {
+	if bytes > 32<<20 {
+		return errors.New("out of memory")
+	}
+	return nil
+}
+
+func TestCrowdedShapesNeedLittleMemory(t *testing.T) {
+	r, l := rand.New(rand.NewPCG(1, 4)), smallBudget{limit.None}
+	points := Geometry{Kind: spatial.MultiPoint}
+	for range 300 {
+		points.Parts = append(points.Parts, points.NewPoint(Vertex{X: r.Float64(), Y: r.Float64()}))
+	}
+	widen := func(g Geometry) Geometry { return must(Buffer(l, g, 10, "")) }
+	want := Area(widen(must(ConvexHull(points))), ClockwiseArea)
+	for i, g := range []Geometry{
+		widen(points), widen(points.NewLine(points.AllVertices()...)), must(UnaryUnion(l, points.MapParts(widen))),
+	} {
+		if !isValid(g) || math.Abs(Area(g, ClockwiseArea)/want-1) > 0.01 {
+			t.Errorf("result %d has the area %g instead of %g", i, Area(g, ClockwiseArea), want)
 		}
 	}
 }

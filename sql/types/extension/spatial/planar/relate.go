@@ -19,8 +19,8 @@ type Operand struct {
 	size   int
 	uses   int
 	edges  *edgeIndex
-	// polygons has the polygons of the geometry once they are indexed, and polygonTree their boxes.
-	polygons    []*edgeIndex
+	// polygons has the rings of each polygon once they are indexed, and polygonTree their boxes.
+	polygons    [][]*edgeIndex
 	polygonTree *rtree.RTree
 }
 
@@ -44,7 +44,7 @@ const (
 	interior
 )
 
-// ray locates a point in a polygon by counting the edges to its right.
+// ray locates a point in a ring by counting the edges to its right.
 type ray struct {
 	from Vertex
 	location
@@ -59,22 +59,35 @@ func (r *ray) count(a, b *Vertex) {
 	}
 }
 
+// inPolygon combines the locations of a point in the shell and in the holes.
+func inPolygon(rings int, inRing func(int) location) (found location) {
+	if rings > 0 {
+		found = inRing(0)
+	}
+	for i := 1; i < rings && found == interior; i++ {
+		found = interior - inRing(i)
+	}
+	return found
+}
+
 // locate says where v lies relative to the polygons in g.
-func locate(g Geometry, v Vertex) location {
-	r := ray{from: v}
-	for _, p := range g.Parts {
-		if g.Kind != spatial.Polygon {
-			r.location = max(r.location, locate(p, v))
-			continue
+func locate(g Geometry, v Vertex) (found location) {
+	if g.Kind != spatial.Polygon {
+		for _, p := range g.Parts {
+			found = max(found, locate(p, v))
 		}
-		for i := 1; i < len(p.Vertices); i++ {
-			a, b := &p.Vertices[i-1], &p.Vertices[i]
-			if (a.Y >= v.Y || b.Y >= v.Y) && (a.Y <= v.Y || b.Y <= v.Y) {
+		return found
+	}
+	return inPolygon(len(g.Parts), func(ring int) location {
+		r, path, y := ray{from: v}, g.Parts[ring].Vertices, v.Y
+		for i := 1; i < len(path); i++ {
+			a, b := &path[i-1], &path[i]
+			if (a.Y >= y || b.Y >= y) && (a.Y <= y || b.Y <= y) {
 				r.count(a, b)
 			}
 		}
-	}
-	return r.location
+		return r.location
+	})
 }
 
 func (o *Operand) locate(v Vertex) (found location) {
@@ -88,16 +101,23 @@ func (o *Operand) locate(v Vertex) (found location) {
 		polygons := o.Elements(spatial.Polygon)
 		o.polygonTree = treeOf(polygons, boxOf)
 		for _, p := range polygons {
-			o.polygons = append(o.polygons, indexEdges(p))
+			var rings []*edgeIndex
+			for _, ring := range p.Parts {
+				rings = append(rings, indexEdges(ring))
+			}
+			o.polygons = append(o.polygons, rings)
 		}
 	}
 	search(o.polygonTree, edge{v, v}.box(), func(polygon int) bool {
-		r, x := ray{from: v}, o.polygons[polygon]
-		search(x.tree, edge{v, Vertex{X: math.Inf(1), Y: v.Y}}.box(), func(i int) bool {
-			r.count(&x.edges[i].a, &x.edges[i].b)
-			return true
-		})
-		found = max(found, r.location)
+		rings := o.polygons[polygon]
+		found = max(found, inPolygon(len(rings), func(ring int) location {
+			r, x := ray{from: v}, rings[ring]
+			search(x.tree, edge{v, Vertex{X: math.Inf(1), Y: v.Y}}.box(), func(i int) bool {
+				r.count(&x.edges[i].a, &x.edges[i].b)
+				return true
+			})
+			return r.location
+		}))
 		return found != interior
 	})
 	return found
@@ -161,23 +181,25 @@ func nearestEdges(l limit.Limiter, a, b *Operand, enough float64) (Pair, error) 
 	return best, nil
 }
 
-// edgesMeet reports exactly whether an edge or point of a has a point in common with one of b.
-func edgesMeet(l limit.Limiter, a, b *Operand) (met bool, err error) {
+func (e edge) meets(f edge) bool {
+	return e.has(f.a) || e.has(f.b) || f.has(e.a) || f.has(e.b) || e.crosses(f)
+}
+
+// anyEdges reports whether an edge or point of a and one of b pass a symmetric test that implies that they meet.
+func anyEdges(l limit.Limiter, a, b *Operand, test func(e, f edge) bool) (met bool, err error) {
 	if a.size > b.size {
 		a, b = b, a
 	}
 	index := b.index(a.size)
 	var others []edge
 	if index == nil {
-		others = slices.DeleteFunc(edgesOf(b.Geometry), func(f edge) bool {
-			return !spatial.BoxAround(f.a, f.b).Overlaps(a.bounds)
-		})
+		others = edgesIn(b.Geometry, a.bounds)
 		if len(others) == 0 {
 			return false, nil
 		}
 	}
 	for _, e := range edgesOf(a.Geometry) {
-		meets := func(f edge) bool { return e.has(f.a) || e.has(f.b) || f.has(e.a) || f.has(e.b) || e.crosses(f) }
+		meets := func(f edge) bool { return test(e, f) }
 		met = slices.ContainsFunc(others, meets)
 		if index != nil {
 			search(index.tree, e.box(), func(i int) bool {
@@ -231,13 +253,20 @@ func (r Relation) Holds(l limit.Limiter, a, b *Operand) (bool, error) {
 		if _, inside := enclosed(b, a); inside {
 			return true, nil
 		}
-		return edgesMeet(l, a, b)
+		return anyEdges(l, a, b, edge.meets)
 	}
-	if isArea && r <= Covers {
-		met, err := edgesMeet(l, a, b)
+	if isArea && r <= Covers || r == Touches {
+		met, err := anyEdges(l, a, b, edge.meets)
 		if !met {
-			return surrounds(a, b), err
+			return r != Touches && surrounds(a, b), err
 		}
+		if isArea && b.Kind.Single() == spatial.Polygon { // Areas overlap where their edges cross.
+			crossed, err := anyEdges(l, a, b, edge.crosses)
+			if crossed || err != nil {
+				return false, err
+			}
+		}
+		return r.byLibrary(l, near(a.Geometry, b.Geometry), b.Geometry)
 	}
 	return r.byLibrary(l, a.Geometry, b.Geometry)
 }
@@ -284,7 +313,7 @@ func (r Relation) byLibrary(l limit.Limiter, a, b Geometry) (bool, error) {
 
 // Relate returns the intersection matrix of two geometries, such as "0FFFFF212".
 func Relate(l limit.Limiter, a, b Geometry) (string, error) {
-	if err := reserveNodes(l, a, b); err != nil {
+	if err := reserveOverlay(l, a, b, true); err != nil {
 		return "", err
 	}
 	return withLibrary(func(in []geom.Geometry) (string, error) { return geom.Relate(in[0], in[1]) }, a, b)

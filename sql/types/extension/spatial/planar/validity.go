@@ -113,18 +113,52 @@ func ReducePrecision(l limit.Limiter, g Geometry, snap func(Geometry) Geometry) 
 		if defect == nil {
 			return g, err
 		}
-		pieces := g.New(spatial.Collection)
-		for _, element := range g.Elements(spatial.AnyKind) {
-			valid, failed := MakeValid(l, element)
-			pieces.Parts, err = append(pieces.Parts, valid.Elements(element.Kind)...), cmp.Or(err, failed)
-		}
-		if err != nil || pieces.IsEmpty() {
-			return g.New(g.Kind), err
-		}
-		g, err = UnaryUnion(l, pieces)
+		g, err = withValidAreas(l, g)
 		if err != nil {
 			return g, err
 		}
 	}
 	return g, spatial.Invalid("the geometry has no valid form on this grid").WithHint("Simplify it first.")
+}
+
+// IsSimple reports whether g neither crosses nor touches itself, except at the ends of open lines.
+func IsSimple(l limit.Limiter, g Geometry) (simple bool, err error) {
+	if err := CheckCoordinates(g); err != nil {
+		return false, err
+	}
+	switch g.Kind.Single() {
+	case spatial.Point:
+		return RemoveRepeated(g, 0).NumVertices() == g.NumVertices(), nil
+	case spatial.LineString:
+		return areSimple(l, linework(g))
+	}
+	for _, p := range g.Parts {
+		simple, err = IsSimple(l, p)
+		if !simple {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+func areSimple(l limit.Limiter, lines Geometry) (bool, error) {
+	var owners []*Geometry // of each edge
+	for i, line := range lines.Parts {
+		owners = append(owners, slices.Repeat([]*Geometry{&lines.Parts[i]}, len(line.Vertices)-1)...)
+	}
+	endsAt := func(line *Geometry, v Vertex) bool { return line.Vertices[0].At(v) != line.Last().At(v) }
+	x := indexEdges(lines)
+	err := x.eachPair(l, func(i, j int) error {
+		switch a, b, common := owners[i], owners[j], x.edges[i].common(x.edges[j]); {
+		case len(common) > 1 || x.edges[i].crosses(x.edges[j]):
+		case len(common) == 0, a == b && (j == i+1 || a.IsClosed() && j == i+len(a.Vertices)-2),
+			a != b && endsAt(a, common[0]) && endsAt(b, common[0]):
+			return nil
+		}
+		return errFound
+	})
+	if errors.Is(err, errFound) {
+		return false, nil
+	}
+	return err == nil, err
 }

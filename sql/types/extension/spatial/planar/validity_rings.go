@@ -89,9 +89,7 @@ func (c *ringCheck) checkPair(first, second ringEdge) error {
 	if e.crosses(f) {
 		return &Defect{crossing, e.crossing(f)}
 	}
-	common := slices.Compact(slices.DeleteFunc([]Vertex{e.a, e.b, f.a, f.b}, func(v Vertex) bool {
-		return !e.has(v) || !f.has(v)
-	}))
+	common := e.common(f)
 	switch {
 	case len(common) > 1:
 		return &Defect{crossing, common[0]}

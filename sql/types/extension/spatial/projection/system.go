@@ -266,7 +266,7 @@ func AsGeography(g spatial.Geometry) (_ spatial.Geometry, wrapped bool, err erro
 	}
 	world := spatial.Box{}.Expand(spatial.Vertex{X: 180, Y: 90})
 	if g.IsEmpty() || world.Contains(g.Bounds()) {
-		return g, false, nil
+		return g, false, checkEdges(g)
 	}
 	if !g.IsFinite() {
 		return g, false, spatial.Invalid("the coordinates of a geography must be finite")
@@ -283,7 +283,22 @@ func AsGeography(g spatial.Geometry) (_ spatial.Geometry, wrapped bool, err erro
 		v.X, v.Y = max(-180, min(v.X, 180)), max(-90, min(v.Y, 90))
 		return v
 	})
-	return g, wrapped, nil
+	return g, wrapped, checkEdges(g)
+}
+
+// checkEdges refuses an edge between opposite points, whose course is undefined. As in PostGIS, a single one is
+// allowed, because it has a length.
+func checkEdges(g spatial.Geometry) error {
+	for path := range g.Paths() {
+		for i, b := range path[1:] {
+			a := path[i]
+			if len(path) > 2 && a.Y == -b.Y && (math.Abs(a.Y) == 90 || math.Abs(a.X-b.X) == 180) {
+				return spatial.Invalid("Antipodal (180 degrees long) edge detected!").
+					WithHint("Add a vertex between its ends, or compare geometries instead of geographies.")
+			}
+		}
+	}
+	return nil
 }
 
 // CheckGeographic returns an error unless a geography can have the SRID.

@@ -8,7 +8,7 @@ create temporary table datums as
 select column1 as code, column2 as shift from (values (4326, ''), (4269, ''), (4152, ''), (4759, ''), (6318, ''),
     (4617, ''), (4258, ''), (4171, ''), (4619, ''), (4283, ''), (7844, ''), (4167, ''), (4674, ''), (4612, ''),
     (6668, ''), (4490, ''), (4737, ''), (4757, ''), (3824, ''), (6706, ''), (9702, ''), (4052, ''),
-    (4277, '446.448,-125.157,542.06,0.15,0.247,0.842,-20.489'));
+    (4173, ''), (4686, ''), (4979, ''), (4277, '446.448,-125.157,542.06,0.15,0.247,0.842,-20.489'));
 
 -- The code and name of the system, of its datum and of its ellipsoid; the radius; the inverse flattening; the shift.
 .output geographic.tsv

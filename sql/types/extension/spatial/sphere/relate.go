@@ -120,20 +120,21 @@ func (s *Shape) contacts(l limit.Limiter, e arc) (points []s2.Point) {
 	return points
 }
 
-// anyPiece cuts the arcs of b where they meet those of a. It reports whether a piece that does not run along them lies
-// inside a, if inside is set, or else outside a.
-func anyPiece(l limit.Limiter, a, b *Shape, inside bool) bool {
-	return slices.ContainsFunc(b.arcs, func(e arc) bool {
+// anyPiece cuts arcs where they meet those of some shapes, and reports whether the middle of a piece passes a test.
+func anyPiece(l limit.Limiter, arcs []arc, test func(e arc, middle s2.Point) bool, cutters ...*Shape) bool {
+	return slices.ContainsFunc(arcs, func(e arc) bool {
 		cuts := []s2.Point{e.a, e.b}
-		if e.a != e.b {
-			cuts = append(cuts, a.contacts(l, e)...)
+		for i := 0; i < len(cutters) && e.a != e.b; i++ {
+			cuts = append(cuts, cutters[i].contacts(l, e)...)
 		}
 		slices.SortFunc(cuts, func(p, q s2.Point) int { return cmp.Compare(e.a.Distance(p), e.a.Distance(q)) })
 		for i, p := range cuts[1:] {
-			if p != cuts[i] {
+			if p.Distance(cuts[i]) > 100*touching {
 				p = s2.Interpolate(0.5, cuts[i], p)
+			} else if len(cuts) > 2 {
+				continue
 			}
-			if l.Interrupted() != nil || a.encloses(p) == inside && len(a.contacts(l, arc{p, p})) == 0 {
+			if l.Interrupted() != nil || test(e, p) {
 				return true
 			}
 		}
@@ -143,26 +144,22 @@ func anyPiece(l limit.Limiter, a, b *Shape, inside bool) bool {
 
 // Covers reports whether no point of b lies outside a. It is false if either is empty.
 func Covers(l limit.Limiter, a, b *Shape) (bool, error) {
-	covers := !a.IsEmpty() && !b.IsEmpty() && !anyPiece(l, a, b, false)
-	if covers && len(b.polygons) > 0 { // A polygon of b may still surround or fill a hole of a.
-		covers = !anyPiece(l, b, a, true) && !slices.ContainsFunc(b.polygons, func(rings []ring) bool {
-			p, ok := rings[0].innerPoint()
-			return ok && !a.encloses(p)
+	outside := func(_ arc, p s2.Point) bool { return !a.encloses(p) && len(a.contacts(l, arc{p, p})) == 0 }
+	if a.IsEmpty() || b.IsEmpty() || anyPiece(l, b.arcs, outside, a) {
+		return false, l.Interrupted()
+	}
+	if len(b.polygons) == 0 {
+		return true, l.Interrupted()
+	}
+	// An area of b that is still not covered, such as a hole of a, borders on an arc of a.
+	inner := slices.DeleteFunc(slices.Clone(a.arcs), func(e arc) bool {
+		return l.Interrupted() != nil || e.a == e.b || !b.encloses(e.a) && len(b.contacts(l, e)) == 0
+	})
+	bordersGap := func(e arc, p s2.Point) bool {
+		step := e.a.PointCross(e.b).Normalize().Mul(10 * touching.Radians())
+		return slices.ContainsFunc([]s2.Point{{Vector: p.Add(step)}, {Vector: p.Sub(step)}}, func(q s2.Point) bool {
+			return b.encloses(q) && !a.encloses(q)
 		})
 	}
-	return covers, l.Interrupted()
-}
-
-// innerPoint returns a point just inside the first edge, or false if the ring has no area there.
-func (r ring) innerPoint() (s2.Point, bool) {
-	if len(r.points) > 3 {
-		middle, normal := s2.Interpolate(0.5, r.points[0], r.points[1]), r.points[0].PointCross(r.points[1]).Normalize()
-		for _, offset := range [...]s1.Angle{10 * touching, -10 * touching} {
-			p := s2.Point{Vector: middle.Add(normal.Mul(offset.Radians())).Normalize()}
-			if r.encloses(p) {
-				return p, true
-			}
-		}
-	}
-	return s2.Point{}, false
+	return !anyPiece(l, inner, bordersGap, a, b), l.Interrupted()
 }

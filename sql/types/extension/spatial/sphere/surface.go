@@ -3,6 +3,7 @@ package sphere
 import (
 	"math"
 
+	"github.com/golang/geo/s2"
 	"github.com/tidwall/geodesic"
 
 	"github.com/cairndb/cairn/sql/types/extension/spatial"
@@ -60,6 +61,16 @@ func (s Surface) Travel(from spatial.Vertex, distance, azimuth float64) spatial.
 
 // RingArea returns the area of a ring in square meters, which is negative if the ring is clockwise.
 func (s Surface) RingArea(ring []spatial.Vertex) (area float64) {
+	if s.ellipsoid.Flattening() == 0 { // The library would divide by the eccentricity.
+		var points []s2.Point
+		for _, v := range ring {
+			points = append(points, pointOf(v))
+		}
+		for i := 2; i < len(points); i++ {
+			area += s2.SignedArea(points[0], points[i-1], points[i])
+		}
+		return math.Remainder(area, 4*math.Pi) * s.ellipsoid.Radius() * s.ellipsoid.Radius()
+	}
 	polygon := s.ellipsoid.PolygonInit(false)
 	for _, v := range ring {
 		polygon.AddPoint(v.Y, v.X)
