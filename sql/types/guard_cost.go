@@ -98,7 +98,7 @@ var functionCosts = byName(map[string]cost{
 	fetchval exist defined nlevel ltree_isparent ltree_risparent`: {},
 	`st_srid st_geometrytype geometrytype geometry_overlaps geometry_contains geometry_within`: {},
 	`st_*`: shapes,
-	`st_union st_memunion st_unaryunion st_intersection st_difference st_symdifference st_buffer st_makevalid st_node
+	`st_intersection st_difference st_symdifference st_buffer st_makevalid st_node
 	st_split st_polygonize st_buildarea st_reduceprecision st_dumppoints st_geomfromgeojson`: topology,
 	// These copy an argument once.
 	`md5 sha224 sha256 sha384 sha512 varchar bpchar text array_prepend array_to_string

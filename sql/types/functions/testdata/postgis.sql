@@ -176,3 +176,4 @@ FROM shapes, (VALUES (4), (6)) v (x) WHERE id = 4;
 --> st_covers | st_covers
 --> t | t
 --> f | t
+SELECT ST_Length(ST_ClipByBox2D('LINESTRING(1 1,7 1,1 1,1 9)', 'BOX(0 0,4 4)')), ST_AsText(ST_Buffer(ST_Point(1, 1), -1));

@@ -18,44 +18,66 @@ import (
 func Buffer(l limit.Limiter, g Geometry, distance float64, style string) (Geometry, error) {
 	s, err := parseBufferStyle(style)
 	switch {
-	case err != nil || g.IsEmpty():
+	case err != nil || g.IsEmpty() || distance < 0 && g.Dimension() < 2 && !strings.Contains(style, "side="):
 		return g.Flat().New(spatial.Polygon), err
 	case !(math.Abs(distance) < largestCoordinate):
 		return g, spatial.Invalid("distance must be a finite value")
 	}
-	const perArcVertex = 512
-	if err := l.Reserve(int64(g.NumVertices()+4) * int64(s.segments) * perArcVertex); err != nil {
-		return g, err
-	}
 	if err := cmp.Or(CheckCoordinates(g), g.CheckPaths()); err != nil {
 		return g, err
 	}
-	return s.buffer(l, g.Flat(), distance)
+	if errors.Is(s.reserve(shortCall{l}, g, distance), errFound) {
+		// Dense vertices cause most crossings. Dropping these changes the result less than the chords of its arcs do.
+		g, err = Simplify(l, g, distance/8/math.Pow(float64(max(s.segments, 8)), 2), true)
+	}
+	if err == nil {
+		g, err = s.buffer(l, g.Flat(), distance)
+	}
+	if g.IsEmpty() {
+		g = g.New(spatial.Polygon)
+	}
+	return g, err
 }
 
-// fewNodes is a Limiter that stops reserveNodes once a call of the library would take long.
-type fewNodes struct{ limit.Limiter }
+// shortCall is a Limiter that fails with errFound for the memory of a call of the library that would take long.
+type shortCall struct{ limit.Limiter }
 
-func (fewNodes) Reserve(bytes int64) error {
-	if bytes > 4096*nodeBytes {
+func (shortCall) Reserve(bytes int64) error {
+	if bytes > 24<<20 {
 		return errFound
 	}
 	return nil
 }
 
-// buffer divides g until the outline that the library begins with seldom crosses itself, as far as the style allows.
+// reserve reserves the memory for one call of the library. It counts the edges of the outline whose boxes overlap,
+// because the arcs for which some of them stand may cross although they do not.
+func (s bufferStyle) reserve(l limit.Limiter, g Geometry, distance float64) error {
+	const perArcVertex, perPair = 512, nodeBytes / 8
+	outline, quarters := rawOutline(g, math.Abs(distance))
+	bytes := int64(quarters) * int64(s.segments) * perArcVertex
+	if err := l.Reserve(bytes); err != nil || len(outline) <= fewVertices {
+		return err
+	}
+	return indexOf(outline).eachPair(l, func(i, j int) error {
+		if j > i+2 {
+			bytes += perPair
+		}
+		return l.Reserve(bytes)
+	})
+}
+
+// buffer divides g until each call of the library is short, as far as the style allows.
 func (s bufferStyle) buffer(l limit.Limiter, g Geometry, distance float64) (Geometry, error) {
-	outline := rawOutline(l, g, math.Abs(distance))
-	err := reserveNodes(fewNodes{l}, outline)
+	err := s.reserve(shortCall{l}, g, distance)
 	if errors.Is(err, errFound) {
 		g = g.NewSimplest(g.Elements(spatial.AnyKind)...)
 		switch isRound := len(s.options) == 1; {
-		case distance > 0 && (g.Kind.IsCollection() || isRound && g.Kind == spatial.LineString):
+		case distance > 0 && (g.Kind.IsCollection() || isRound && len(g.Vertices) > 2):
 			return uniteHalves(l, g, func(half Geometry) (Geometry, error) { return s.buffer(l, half, distance) })
 		case distance != 0 && isRound && g.Kind.Single() == spatial.Polygon:
 			return s.bufferRings(l, g, distance)
 		}
-		err = reserveNodes(l, outline)
+		err = s.reserve(l, g, distance)
 	}
 	if err := cmp.Or(err, l.Interrupted()); err != nil {
 		return g, err
@@ -79,29 +101,35 @@ func (s bufferStyle) bufferRings(l limit.Limiter, area Geometry, distance float6
 	return Union.Of(l, area, rim)
 }
 
-// rawOutline approximates the curves at a distance around each path, before their loops are removed. Like the library,
-// it ignores details below a hundredth of the distance.
-func rawOutline(l limit.Limiter, g Geometry, distance float64) (edges []edge) {
+// rawOutline approximates the curves at a distance around each path, before their loops are removed. It also returns
+// about how many quarter circles their arcs add up to.
+func rawOutline(g Geometry, distance float64) (edges []edge, quarters float64) {
 	if distance == 0 {
-		return edgesOf(g)
+		return edgesOf(g), 0
 	}
 	for path := range g.Paths() {
-		line := g.NewLine(douglasPeucker(l, path, distance/100, 0, nil)...)
+		line := g.NewLine(slices.CompactFunc(slices.Clone(path), Vertex.At)...)
 		var ring []Vertex
-		for side, half := range []Geometry{line, line.Reverse()} {
-			var dx, dy float64
-			for _, e := range edgesOf(half) {
-				dx, dy = distance*float64(1-2*side), 0
-				if !e.a.At(e.b) {
-					dx, dy = (e.b.X-e.a.X)/Between(e.a, e.b)*distance, (e.b.Y-e.a.Y)/Between(e.a, e.b)*distance
-				}
-				ring = append(ring, Vertex{X: e.a.X - dy, Y: e.a.Y + dx}, Vertex{X: e.b.X - dy, Y: e.b.Y + dx})
-			}
-			ring = append(ring, Vertex{X: half.Last().X + dx, Y: half.Last().Y + dy})
+		var before Vertex // the direction of the previous edge
+		add := func(v Vertex, dx, dy float64) {
+			ring = append(ring, Vertex{X: v.X + dx*distance, Y: v.Y + dy*distance})
 		}
+		for i, e := range append(edgesOf(line), edgesOf(line.Reverse())...) {
+			d := Vertex{X: float64(1 - 2*i)} // A point has one edge in each direction.
+			if !e.a.At(e.b) {
+				d = Vertex{X: (e.b.X - e.a.X) / Between(e.a, e.b), Y: (e.b.Y - e.a.Y) / Between(e.a, e.b)}
+			}
+			if d.X*before.X+d.Y*before.Y < 0 {
+				add(e.a, before.X, before.Y)
+			}
+			add(e.a, -d.Y, d.X)
+			add(e.b, -d.Y, d.X)
+			before, quarters = d, quarters+Between(before, d)
+		}
+		add(path[0], before.X, before.Y)
 		edges = append(edges, edgesOf(g.NewLine(append(ring, ring[0])...))...)
 	}
-	return edges
+	return edges, quarters
 }
 
 type bufferStyle struct {

@@ -369,6 +369,16 @@ func Clip(l limit.Limiter, g Geometry, b spatial.Box) (Geometry, error) {
 		return g, nil
 	case !b.Overlaps(bounds):
 		return g.New(g.Kind), nil
+	case g.Kind.Single() == spatial.LineString:
+		return clipLines(g, b), CheckCoordinates(g)
+	case g.Kind == spatial.Collection:
+		var err error
+		g = g.MapParts(func(p Geometry) Geometry {
+			p, failed := Clip(l, p, b)
+			err = cmp.Or(err, failed)
+			return p
+		})
+		return g.NewSimplest(g.Elements(spatial.AnyKind)...), err
 	}
 	// An edge can skip a vertex that lies beyond the same side of the box as both of its neighbors.
 	g, err := withValidAreas(l, thin(g, func(path []Vertex, _ int, _ bool) []Vertex {
@@ -385,6 +395,39 @@ func Clip(l limit.Limiter, g Geometry, b spatial.Box) (Geometry, error) {
 		return g, err
 	}
 	return Intersection.Of(l, g, g.Flat().NewRectangle(b))
+}
+
+// clipLines clips each edge by itself (Liang and Barsky, 1984). An overlay would merge the edges that coincide.
+func clipLines(g Geometry, b spatial.Box) Geometry {
+	var pieces []Geometry
+	for path := range linework(g).Paths() {
+		continues := false
+		for _, e := range edgesOf(g.NewLine(path...)) {
+			from, to := 0.0, 1.0
+			for _, axis := range [...][4]float64{{e.a.X, e.b.X, b.Min.X, b.Max.X}, {e.a.Y, e.b.Y, b.Min.Y, b.Max.Y}} {
+				start, step := axis[0], axis[1]-axis[0]
+				if step != 0 {
+					low, high := (axis[2]-start)/step, (axis[3]-start)/step
+					from, to = max(from, min(low, high)), min(to, max(low, high))
+				}
+			}
+			at := func(fraction float64) Vertex {
+				v := e.a.Toward(e.b, fraction)
+				v.X, v.Y = max(b.Min.X, min(v.X, b.Max.X)), max(b.Min.Y, min(v.Y, b.Max.Y))
+				return v
+			}
+			inside := from < to && sidesBeyond(&b, &e.a)&sidesBeyond(&b, &e.b) == 0
+			if inside && !continues {
+				pieces = append(pieces, g.NewLine(at(from)))
+			}
+			if inside {
+				last := &pieces[len(pieces)-1]
+				last.Vertices = append(last.Vertices, at(to))
+			}
+			continues = inside && to == 1
+		}
+	}
+	return g.NewSimplest(pieces...)
 }
 
 // Subdivide cuts g into pieces of at most the given number of vertices, which must be 5 or more.

@@ -87,7 +87,10 @@ func reserveNodes(l limit.Limiter, edges []edge) error {
 	if len(edges) <= fewVertices {
 		return nil
 	}
-	var bytes int64
+	bytes := int64(len(edges)) * nodeBytes / 8
+	if err := l.Reserve(bytes); err != nil {
+		return err
+	}
 	return indexOf(edges).eachPair(l, func(i, j int) error {
 		switch e, f := edges[i], edges[j]; {
 		case e.a.At(e.b):

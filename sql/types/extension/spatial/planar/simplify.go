@@ -89,7 +89,7 @@ func thin(g Geometry, f func(path []Vertex, needed int, hole bool) []Vertex) Geo
 func SnapToGrid(g Geometry, origin, size Vertex) Geometry {
 	snap := func(f, origin, size float64) float64 {
 		if size > 1e-15 && size < 1 && 1/size == math.Round(1/size) { // Division gives 0.3, and not 3 × 0.1.
-			return math.RoundToEven((f-origin)/size)/(1/size) + origin
+			return math.RoundToEven((f-origin)*(1/size))/(1/size) + origin
 		} else if size > 0 {
 			return math.RoundToEven((f-origin)/size)*size + origin
 		}
