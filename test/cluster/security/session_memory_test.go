@@ -39,9 +39,9 @@ func TestStatementLimits(t *testing.T) {
 		{"MySQL IN list", 100_000, pgerror.OutOfMemory},
 		{"function body", 100_000, pgerror.OutOfMemory},
 		{"chains in parentheses", 7, pgerror.StatementTooComplex},
-		{"deep functions", 10, pgerror.OutOfMemory},
+		{"deep functions", 10, ""}, // Inlining has a budget, beyond which functions are called.
 		{"doubling views", 40, pgerror.OutOfMemory},
-		{"doubling functions", 40, pgerror.OutOfMemory},
+		{"doubling functions", 9, ""},
 		{"joined CTEs", 40, pgerror.OutOfMemory},
 		{"doubling stars", 40, pgerror.TooManyColumns},
 		{"grouping sets", 16, pgerror.OutOfMemory},

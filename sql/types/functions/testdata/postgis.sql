@@ -177,3 +177,5 @@ FROM shapes, (VALUES (4), (6)) v (x) WHERE id = 4;
 --> t | t
 --> f | t
 SELECT ST_Length(ST_ClipByBox2D('LINESTRING(1 1,7 1,1 1,1 9)', 'BOX(0 0,4 4)')), ST_AsText(ST_Buffer(ST_Point(1, 1), -1));
+--> st_length | st_astext
+--> 9 | POLYGON EMPTY
