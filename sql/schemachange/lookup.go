@@ -276,16 +276,6 @@ func visit(v reflect.Value, f func(any)) {
 	}
 }
 
-// ownedIndex finds an index and its table, and checks that the user owns them.
-func (env *Env) ownedIndex(ctx context.Context, name parser.TableName) (*catalog.Table, *catalog.Index, error) {
-	o, err := env.findOwned(ctx, parser.ObjectName{Kind: parser.ObjectIndex, Name: name})
-	if err != nil {
-		return nil, nil, err
-	}
-	t := o.holder.(*catalog.Table)
-	return t, t.IndexWithOID(o.ID), nil
-}
-
 // findMaintained finds a relation, and checks that the user has the privilege MAINTAIN on it if it is a table.
 func (env *Env) findMaintained(ctx context.Context, name parser.TableName) (catalog.Relation, error) {
 	r, err := env.existingRelation(ctx, name)

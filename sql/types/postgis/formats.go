@@ -190,7 +190,7 @@ func defineOutput(r *registry) {
 		if err != nil || g.IsEmpty() {
 			return fail(err)
 		}
-		if err := reserveMarkup(c, g, c.text(2)); err != nil {
+		if err := reserveMarkup(c, c.text(2)); err != nil {
 			return fail(err)
 		}
 		return text(format.KML(g, c.text(2), c.int(1)))
@@ -213,9 +213,10 @@ func defineOutput(r *registry) {
 	})
 }
 
-// reserveMarkup reserves the memory for the prefix of each XML tag. An element has at least four bytes of WKB.
-func reserveMarkup(c call, g shape, prefix string) error {
-	return c.ctx.Reserve(4 * int64(len(g.Encode())) * int64(len(prefix)))
+// reserveMarkup reserves the memory for the prefix of each XML tag. An element of the first argument
+// has at least four bytes of WKB.
+func reserveMarkup(c call, prefix string) error {
+	return c.ctx.Reserve(4 * int64(len(c.text(0))) * int64(len(prefix)))
 }
 
 func asBinary(c call) (datum, error) {
@@ -311,10 +312,13 @@ func asGML(c call) (datum, error) {
 	if w.Version != 2 && w.Version != 3 {
 		return invalid("Only GML 2 and GML 3 are supported")
 	}
-	if !c.has(0) || c.shape(0).IsEmpty() {
+	if !c.has(0) {
 		return null()
 	}
 	g, options := c.shape(0), c.int(2)
+	if g.IsEmpty() {
+		return null()
+	}
 	if c.has(3) {
 		w.Prefix = c.text(3)
 	}
@@ -324,7 +328,7 @@ func asGML(c call) (datum, error) {
 	if w.Version == 3 && (options&latitudeFirst != 0 || isGeography && options&longCRS != 0) {
 		g = g.Map(flip)
 	}
-	if err := reserveMarkup(c, g, w.Prefix); err != nil {
+	if err := reserveMarkup(c, w.Prefix); err != nil {
 		return fail(err)
 	}
 	return text(w.Format(g))

@@ -53,30 +53,27 @@ func defineRelations(r *registry) {
 		return tested(!d.Null && d.Float() <= c.float(2), err)
 	})
 	r.forText(2, "st_intersects,st_covers,st_coveredby(text, text) bool", "st_dwithin(text, text, float8) bool")
-	r.function("st_relate"+twoGeometries+") text", func(c call) (datum, error) {
-		matrix, err := planar.Relate(c.ctx, c.shape(0), c.shape(1))
-		return types.String(matrix), err
-	})
-	r.function("st_relate"+twoGeometries+", text) bool", func(c call) (datum, error) {
-		matrix, err := planar.Relate(c.ctx, c.shape(0), c.shape(1))
-		if err != nil {
-			return fail(err)
-		}
-		return matches(matrix, c.text(2))
-	})
-	r.function("st_relate"+twoGeometries+", int4) text", func(c call) (datum, error) {
-		if c.int(2) != 1 {
-			return refuse("ST_Relate with a boundary node rule other than 1")
-		}
-		matrix, err := planar.Relate(c.ctx, c.shape(0), c.shape(1))
-		return types.String(matrix), err
-	})
+	for _, rest := range []string{") text", ", text) bool", ", int4) text"} {
+		r.function("st_relate"+twoGeometries+rest, relate)
+	}
 	r.function("st_relatematch(text, text) bool", func(c call) (datum, error) { return matches(c.text(0), c.text(1)) })
 	r.function("st_pointinsidecircle(geometry, float8, float8, float8) bool", func(c call) (datum, error) {
 		v, err := c.point(0)
 		return tested(planar.Between(v, c.vertexFrom(1)) < c.float(3), err)
 	})
 	defineValidity(r)
+}
+
+// relate returns the intersection matrix, or tests it if the third argument is a pattern.
+func relate(c call) (datum, error) {
+	if c.Return == types.Text && c.intOr(2, 1) != 1 {
+		return refuse("ST_Relate with a boundary node rule other than 1")
+	}
+	matrix, err := planar.Relate(c.ctx, c.shape(0), c.shape(1))
+	if err != nil || c.Return == types.Text {
+		return types.String(matrix), err
+	}
+	return matches(matrix, c.text(2))
 }
 
 func matches(matrix, pattern string) (datum, error) {

@@ -11,13 +11,9 @@ import (
 
 // Orient returns g with the shells of its polygons in one direction and their holes in the other.
 func Orient(g Geometry, clockwise bool) Geometry {
-	return g.MapParts(orientParts(g.Kind, clockwise))
-}
-
-func orientParts(kind spatial.Kind, clockwise bool) func(Geometry) Geometry {
 	wanted := clockwise
-	return func(p Geometry) Geometry {
-		if kind != spatial.Polygon {
+	return g.MapParts(func(p Geometry) Geometry {
+		if g.Kind != spatial.Polygon {
 			return Orient(p, clockwise)
 		}
 		area := ClockwiseArea(p.Vertices)
@@ -26,7 +22,7 @@ func orientParts(kind spatial.Kind, clockwise bool) func(Geometry) Geometry {
 		}
 		wanted = !clockwise
 		return p
-	}
+	})
 }
 
 // startAtLeast returns a ring so that it begins at its least vertex.

@@ -1,7 +1,6 @@
 package planar
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 
@@ -55,12 +54,7 @@ func pathDefect(g Geometry) *Defect {
 // the even-odd rule, and the parts that collapse become lines or points.
 func MakeValid(l limit.Limiter, g Geometry) (_ Geometry, err error) {
 	if g.Kind == spatial.Collection {
-		g = g.MapParts(func(p Geometry) Geometry {
-			p, failed := MakeValid(l, p)
-			err = cmp.Or(err, failed)
-			return p
-		})
-		return g, err
+		return mapMembers(g, func(p Geometry) (Geometry, error) { return MakeValid(l, p) })
 	}
 	defect, err := Validate(l, g)
 	if defect == nil {
