@@ -81,7 +81,7 @@ func (s *Session) evalAsOf(ctx context.Context, e parser.Expression) (at hlc.Tim
 	if value.Null {
 		return at, pgerror.New(pgerror.NullValueNotAllowed, "AS OF SYSTEM TIME must not be NULL")
 	}
-	if at, err = timestampOf(&s.types, kind, value); err != nil {
+	if at, err = asof.Of(&s.types, kind, value); err != nil {
 		return at, err
 	}
 	now := s.server.config.Clock.Now()
@@ -124,46 +124,4 @@ func (s *Session) evalOperand(ctx context.Context, e parser.Expression) (types.D
 		s.portals.closeIf(func(p *portal) bool { return !p.held && p.cursor != nil && p.query != nil })
 	}
 	return value, scalar.Type(), err
-}
-
-// timestampOf converts the value of an AS OF SYSTEM TIME operand to a clock timestamp.
-func timestampOf(ctx *types.Context, t *types.T, d types.Datum) (hlc.Timestamp, error) {
-	wrong := func() error {
-		return pgerror.Newf(pgerror.DatatypeMismatch,
-			"AS OF SYSTEM TIME takes a timestamp, an interval or a number of nanoseconds, not %s", t)
-	}
-	cast := func(to *types.T) (types.Datum, error) {
-		if t.OID == to.OID {
-			return d, nil
-		}
-		c, ok := types.FindCast(t, to, types.ExplicitCast)
-		if !ok {
-			return d, wrong()
-		}
-		return c.Eval(ctx, d)
-	}
-	switch t.OID {
-	case types.Unknown.OID, types.Text.OID, types.Varchar.OID:
-		return asof.Parse(ctx, d.S)
-	case types.Int2.OID, types.Int4.OID, types.Int8.OID, types.Numeric.OID:
-		text, err := cast(types.Text)
-		if err != nil {
-			return hlc.Timestamp{}, err
-		}
-		at, ok := asof.ParseDecimal(text.S)
-		if !ok {
-			return at, pgerror.Newf(pgerror.InvalidParameterValue, "invalid AS OF SYSTEM TIME: %s", text.S)
-		}
-		return at, nil
-	case types.Interval.OID:
-		return asof.Ago(ctx, d)
-	case types.Date.OID, types.Timestamp.OID, types.TimestampTZ.OID:
-		instant, err := cast(types.TimestampTZ)
-		if err != nil {
-			return hlc.Timestamp{}, err
-		}
-		return asof.At(instant.I)
-	default:
-		return hlc.Timestamp{}, wrong()
-	}
 }

@@ -140,3 +140,22 @@ func (s maintenance) VacuumIndexes(ctx context.Context, t *catalog.Table) error 
 	defer s.frame.setChangingSchema(true)()
 	return s.schemaEnv("", nil).VacuumIndexes(txn.OnBehalfOf(ctx, s.tx.kv), t)
 }
+
+func (s maintenance) Flashback(
+	ctx context.Context, r *schemachange.FlashbackRequest,
+) (_ *schemachange.FlashbackReport, err error) {
+	if s.frame.changingSchema || s.frame.restrictedTo != "" || !s.tx.asOf.IsEmpty() {
+		return nil, pgerror.Unsupported("a flashback within a schema change, maintenance or a historical transaction")
+	}
+	if err := s.calls.useTransaction(ctx); err != nil {
+		return nil, err
+	}
+	used, _ := s.tablesInUse()
+	if r.InUse, err = s.tx.withMembers(ctx, used); err != nil {
+		return nil, err
+	}
+	s.sequences.ReturnSpare(ctx)
+	s.tx.ranDDL = s.tx.ranDDL || !r.Preview
+	defer s.frame.setChangingSchema(true)()
+	return s.schemaEnv("", nil).Flashback(txn.OnBehalfOf(ctx, s.tx.kv), r)
+}

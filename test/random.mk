@@ -59,6 +59,9 @@ random.fuzz: ## run each fuzz target (DURATION=1m); failing inputs are saved in 
 random.indexes: ## compare random conditions with and without each kind of index (SEED=n)
 	$(GO) test -count=1 -timeout 0 ./test/sql/indexes -rounds 30 -seed $(or $(SEED),$(shell date +%s))
 
+random.flashback: ## compare flashbacks with the recorded states of a randomly changed database (SEED=n)
+	$(GO) test -count=1 -timeout 0 -tags invariants -run TestRandom ./sql/feature/flashback -rounds 200 -seed $(or $(SEED),$(shell date +%s))
+
 random.views: ## compare random incremental views with their queries under random statements (SEED=n)
 	$(GO) test -count=1 -timeout 0 -run 'TestRandom$$' ./test/sql/views -rounds 1000 -seed $(or $(SEED),$(shell date +%s))
 

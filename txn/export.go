@@ -2,7 +2,9 @@ package txn
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"iter"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
@@ -51,4 +53,38 @@ func (db *DB) Export(ctx context.Context, e *Export, size int64, buffer *kvpb.Bu
 		}
 	}
 	return rows, nil
+}
+
+// exportPageBytes is the size of the pages that Pairs reads.
+const exportPageBytes = 1 << 20
+
+// Pairs yields all pairs of an export. It ends after an error, which is as for Export.
+func (db *DB) Pairs(ctx context.Context, e Export) iter.Seq2[kvpb.KeyValue, error] {
+	return func(yield func(kvpb.KeyValue, error) bool) {
+		for !e.Done() {
+			page, err := db.Export(ctx, &e, exportPageBytes, nil)
+			if err = cmp.Or(err, ctx.Err()); err != nil {
+				yield(kvpb.KeyValue{}, err)
+				return
+			}
+			for _, pair := range page {
+				if !yield(pair, nil) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// Changes is like Pairs for the history in (since, until], but yields only the newest version of each key.
+func (db *DB) Changes(ctx context.Context, span kvpb.Span, since, until hlc.Timestamp) iter.Seq2[kvpb.KeyValue, error] {
+	return func(yield func(kvpb.KeyValue, error) bool) {
+		var last []byte
+		for version, err := range db.Pairs(ctx, Export{Span: span, Since: since, Until: until}) {
+			if (err != nil || !bytes.Equal(version.Key, last)) && !yield(version, err) {
+				return
+			}
+			last = version.Key
+		}
+	}
 }

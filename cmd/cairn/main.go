@@ -35,7 +35,8 @@ To run a cluster, see "cairn start --help".`,
 	root.AddCommand(startCommand(), startSingleNodeCommand(), initCommand(), demoCommand(), nodeCommand(),
 		certCommand(), settingCommand(), checkCommand(), workloadCommand(), recoverCommand(), upgradeCommand(),
 		versionCommand())
-	root.AddCommand(backupCommand(), restoreCommand(), importCommand(), exportCommand(), jobCommand())
+	root.AddCommand(backupCommand(), restoreCommand(), flashbackCommand(), importCommand(), exportCommand(),
+		jobCommand())
 	root.AddCommand(changefeedCommand(), extensionCommand())
 	root.AddCommand(sqlCommand(), debugCommand(), migrateCommand(), simCommand())
 	if err := root.Execute(); err != nil {

@@ -28,6 +28,7 @@ func (c *Console) handleAPI(mux *http.ServeMux) {
 	mux.Handle("GET /api/session", c.authenticated((*session).describe))
 	mux.Handle("GET /api/panels/{name}", c.authenticated((*session).readPanel))
 	mux.Handle("POST /api/actions/{name}", c.authenticated((*session).act))
+	mux.Handle("POST /api/operations/{name}", c.authenticated((*session).operate))
 	mux.Handle("GET /api/charts", c.authenticated(c.readCharts))
 	mux.Handle("POST /api/sql", c.authenticated((*session).execute))
 	mux.Handle("POST /api/sql/cancel", c.authenticated((*session).cancel))

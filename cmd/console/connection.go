@@ -18,6 +18,8 @@ type connection struct {
 	conn   *pgconn.PgConn
 	turn   chan struct{} // holds a value while a request uses conn
 	closed atomic.Bool
+	// notice is the last notice of the server. It is guarded by turn.
+	notice string
 }
 
 func connect(
@@ -32,13 +34,16 @@ func connect(
 	config.User, config.Password, config.Database = who.User, who.Password, who.Database
 	config.RuntimeParams = settings
 	config.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) { return server.Relay(ctx, origin) }
+	c := &connection{turn: make(chan struct{}, 1)}
+	config.OnNotice = func(_ *pgconn.PgConn, n *pgconn.Notice) { c.notice = n.Message }
 	conn, err := pgconn.ConnectConfig(ctx, config)
 	config.Password = "" // The connection keeps the configuration.
 	if err != nil {
 		return nil, err
 	}
 	conn.Frontend().SetMaxBodyLen(maxMessageBytes)
-	return &connection{conn: conn, turn: make(chan struct{}, 1)}, nil
+	c.conn = conn
+	return c, nil
 }
 
 // use calls fn once no other request uses the connection, unless ctx ends first.

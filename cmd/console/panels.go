@@ -75,6 +75,12 @@ var panels = map[string]string{
 		FROM pg_cairn.replication_slots ORDER BY name`,
 	"subscriptions": `SELECT * FROM pg_cairn.subscriptions ORDER BY status <> 'failing', database, name LIMIT 100`,
 	"conflicts":     `SELECT * FROM pg_cairn.subscription_conflicts ORDER BY detected DESC, number DESC LIMIT 20`,
+
+	"restorable": `SELECT * FROM pg_cairn.restorable WHERE coalesce(database = current_database(), true)
+		ORDER BY location NULLS FIRST, oldest`,
+	"dropped": `SELECT *, concat_ws('.', quote_ident(schema), quote_ident(name)) AS identity
+		FROM pg_cairn.dropped ORDER BY dropped DESC LIMIT 50`,
+	"branches": `SELECT * FROM pg_cairn.branches ORDER BY created DESC LIMIT 100`,
 }
 
 // actions holds the statements behind the console's buttons. $1 is the ID of a job or a session.
@@ -108,20 +114,25 @@ func (s *session) act(r *http.Request) (any, error) {
 
 // query returns the rows of one of the console's own statements as an array of objects.
 func (s *session) query(ctx context.Context, query, argument string) (rows json.RawMessage, err error) {
+	err = s.panels.use(ctx, func(conn *pgconn.PgConn) (err error) {
+		// The end of ctx would close the connection, so rely on statement_timeout.
+		rows, err = queryJSON(context.WithoutCancel(ctx), conn, query, argument)
+		return err
+	})
+	return rows, err
+}
+
+func queryJSON(ctx context.Context, conn *pgconn.PgConn, query, argument string) (json.RawMessage, error) {
 	var arguments [][]byte
 	if strings.Contains(query, "$1") {
 		arguments = [][]byte{[]byte(argument)}
 	}
 	query = "SELECT coalesce(json_agg(console_panel), '[]') FROM (" + query + ") console_panel"
-	err = s.panels.use(ctx, func(conn *pgconn.PgConn) error {
-		// The end of ctx would close the connection, so rely on statement_timeout.
-		result := conn.ExecParams(context.WithoutCancel(ctx), query, arguments, nil, nil, nil).Read()
-		if result.Err == nil {
-			rows = result.Rows[0][0]
-		}
-		return result.Err
-	})
-	return rows, err
+	result := conn.ExecParams(ctx, query, arguments, nil, nil, nil).Read()
+	if result.Err != nil {
+		return nil, result.Err
+	}
+	return result.Rows[0][0], nil
 }
 
 // readCharts needs the same privileges as cairn.nodes.

@@ -165,6 +165,8 @@ const (
 	ChangeLogsEndWithLease
 	// FeedsReportReplacedRows requires a change stream to report the rows of a bulk load or a table rewrite.
 	FeedsReportReplacedRows
+	// FlashbacksCheckForeignKeys requires a flashback to fail if it would leave a row without its referenced row.
+	FlashbacksCheckForeignKeys
 	// ViewJoinsAreValidated requires the reads that maintain an incremental view at REPEATABLE READ to hold until the
 	// commit. If it is broken, they are validated only at Serializable.
 	ViewJoinsAreValidated
@@ -253,6 +255,7 @@ var names = [count]string{
 	IntentsHoldBackResolved:      "intents hold back the resolved timestamp",
 	ChangeLogsEndWithLease:       "a log of changes ends with its lease",
 	FeedsReportReplacedRows:      "feeds report bulk loads",
+	FlashbacksCheckForeignKeys:   "flashbacks check foreign keys",
 	WritesAboveReads:             "writes go above reads",
 	ReadsCheckUncertainty:        "reads check their uncertainty interval",
 	SyncBeforeAcknowledging:      "synced before acknowledged",

@@ -98,6 +98,7 @@ func Load(ctx context.Context, sender kv.Sender, at hlc.Timestamp, byDefault tim
 		ttl := time.Duration(min(seconds, uint64(MaxTTL/time.Second))) * time.Second
 		p.Tables = append(p.Tables, TableTTL{kvpb.Bounds{Start: prefix, End: keys.PrefixEnd(prefix)}, ttl})
 	}
+	p.addSchema()
 	for _, row := range response.Responses[1].Rows {
 		var protection Protection
 		if err := json.Unmarshal(row.Value, &protection); err != nil {
@@ -106,6 +107,16 @@ func Load(ctx context.Context, sender kv.Sender, at hlc.Timestamp, byDefault tim
 		p.Protections = append(p.Protections, protection)
 	}
 	return p, nil
+}
+
+// addSchema gives the descriptors the longest TTL of any table, because old rows cannot be read without them. The busy
+// system keys that follow get an entry too, so that they are split off once they have garbage.
+func (p *Policy) addSchema() {
+	longest, end := p.TTL(kvpb.Bounds{Start: keys.Min, End: keys.Max}), keys.PrefixEnd(keys.DescriptorPrefix)
+	if longest > p.Default {
+		p.Tables = append(p.Tables, TableTTL{kvpb.Bounds{Start: keys.DescriptorPrefix, End: end}, longest},
+			TableTTL{kvpb.Bounds{Start: end, End: FirstUserKey}, p.Default})
+	}
 }
 
 // TTL returns the GC TTL of a range's bounds, which is the longest TTL of the tables in them.

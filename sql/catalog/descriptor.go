@@ -233,6 +233,9 @@ type Sequence struct {
 	// which is undone if its transaction rolls back.
 	Base    int64  `json:"base"`
 	Counter uint32 `json:"counter"`
+	// Generation counts the flashbacks that have brought the sequence back. It is part of the counter's key, so that
+	// the cleanup after an earlier DROP does not delete that.
+	Generation uint32 `json:"generation,omitempty"`
 	// OwnerTable and OwnerColumn record OWNED BY. The sequence is dropped together with that column.
 	OwnerTable  ID       `json:"ownerTable,omitempty"`
 	OwnerColumn ColumnID `json:"ownerColumn,omitempty"`

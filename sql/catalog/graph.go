@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"slices"
@@ -295,9 +294,7 @@ func haveSameDefinition(old, d Descriptor) bool {
 	}
 	old, d = Clone(old), Clone(d)
 	*old.Head() = *d.Head()
-	before, beforeErr := encode(old)
-	after, afterErr := encode(d)
-	return cmp.Or(beforeErr, afterErr) == nil && bytes.Equal(before, after)
+	return Equal(old, d)
 }
 
 // addedEdges returns the dependencies that the version d of a descriptor has in addition to those of old. Both may be

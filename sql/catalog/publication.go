@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"slices"
+
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // Publication is a set of tables whose changes logical replication sends; see CREATE PUBLICATION in the PostgreSQL
@@ -213,4 +215,41 @@ type ReplicationSender struct {
 	ReplyTime  int64    `json:"replyTime"`
 	Lags       [3]int64 `json:"lags"`
 	CatchingUp bool     `json:"catchingUp,omitempty"`
+}
+
+// CheckReplicaIdentity returns an error if a publication sends the updates or deletions of a table, but a subscriber
+// could not find the rows. The error is 55000 without a replica identity, and 42P10 if a column list omits a part of
+// it.
+//
+// Unlike in PostgreSQL, a row filter may use any column, because the stream always has the whole old row.
+func CheckReplicaIdentity(ctx context.Context, r Resolver, t *Table, event TriggerEvents) (err error) {
+	database := r.CurrentDatabase()
+	if database == nil || len(database.Publications) == 0 || t.IsPartitioned() {
+		return nil
+	}
+	verb, action, gerund := "update", "updates", "updating"
+	if event == OnDelete {
+		verb, action, gerund = "delete from", "deletes", "deleting from"
+	}
+	get, identity := GetterOf(ctx, r, &err), t.ReplicaColumns()
+	for i := range database.Publications {
+		p := &database.Publications[i]
+		if event == OnDelete && !p.Delete || event != OnDelete && !p.Update {
+			continue
+		}
+		switch how, ok := p.Publishes(t, get); {
+		case !ok:
+		case identity == nil:
+			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+				"cannot %s table %q because it does not have a replica identity and publishes %s",
+				verb, t.Name, action).
+				WithHint("To enable %s the table, set REPLICA IDENTITY using ALTER TABLE.", gerund)
+		case how.Columns != nil && slices.ContainsFunc(how.As.ColumnsLike(t, identity), func(id ColumnID) bool {
+			return !slices.Contains(how.Columns, id)
+		}):
+			return pgerror.Newf(pgerror.InvalidColumnReference, "cannot %s table %q", verb, t.Name).
+				WithDetail("Column list used by the publication does not cover the replica identity.")
+		}
+	}
+	return err
 }

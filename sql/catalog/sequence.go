@@ -19,7 +19,10 @@ import (
 )
 
 // Key returns the key of the sequence's counter.
-func (q *Sequence) Key() []byte { return keys.Index(uint32(q.ID), q.Counter) }
+func (q *Sequence) Key() []byte { return binary.BigEndian.AppendUint32(q.Prefix(), q.Counter) }
+
+// Prefix returns the prefix of the keys of all counters that the sequence has had in its Generation.
+func (q *Sequence) Prefix() []byte { return keys.Index(uint32(q.ID), q.Generation) }
 
 // markKey returns the key of the mark from which PostgreSQL's is_called flag is derived. The mark holds the one counter
 // value at which is_called is false, so that the first nextval turns the flag true without writing the mark. An absent

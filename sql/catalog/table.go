@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -355,6 +356,10 @@ type Table struct {
 	TruncatedWith byte  `json:"truncatedWith,omitempty"`
 	// RewrittenTo is the ID of the last primary index that a transaction built without changing any row itself.
 	RewrittenTo IndexID `json:"rewrittenTo,omitempty"`
+	// Flashbacks counts the flashbacks. RestoredFrom is the earliest time from which one has brought the table back
+	// after it was dropped, and is empty if none has.
+	Flashbacks   int64         `json:"flashbacks,omitempty"`
+	RestoredFrom hlc.Timestamp `json:"restoredFrom,omitzero"`
 
 	// Reindexing is set while REINDEX CONCURRENTLY waits for the users of a table that has no secondary index.
 	Reindexing bool `json:"reindexing,omitempty"`

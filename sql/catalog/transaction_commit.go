@@ -310,7 +310,8 @@ func (x *Transaction) MarkRewrites(ctx context.Context, changes []RowChanges) er
 		old, _ := x.base().byID.get(id).(*Table)
 		// A table with a TTL may have lost expired rows, which are not counted.
 		if t != nil && old != nil && t.Primary.ID != old.Primary.ID && t.Primary.ID != t.RewrittenTo &&
-			t.Truncations == old.Truncations && old.Expiry() == nil && !x.changesRows(t, changes) {
+			t.Truncations == old.Truncations && t.Flashbacks == old.Flashbacks &&
+			old.Expiry() == nil && !x.changesRows(t, changes) {
 			rewritten = append(rewritten, Clone(t))
 		}
 	}

@@ -36,7 +36,7 @@ func (x *Transaction) Write(ctx context.Context, d Descriptor) error {
 	if err != nil {
 		return err
 	}
-	h.Version = x.stored[h.ID] + 1
+	h.Version = x.nextVersion(old)
 	return x.store(ctx, d, old, nil)
 }
 
@@ -48,8 +48,17 @@ func (x *Transaction) WriteKeepingFence(ctx context.Context, d Descriptor) error
 	if err != nil {
 		return err
 	}
-	h.Version = x.stored[h.ID] + 1
+	h.Version = x.nextVersion(old)
 	return x.store(ctx, d, old, x.foreignFence(old))
+}
+
+// nextVersion returns the version with which x commits a descriptor that it has acquired. One that a flashback has
+// brought back is new to x, but continues its earlier versions.
+func (x *Transaction) nextVersion(d Descriptor) Version {
+	if x.Created(d.Head().ID) {
+		return d.Head().Version
+	}
+	return x.stored[d.Head().ID] + 1
 }
 
 // foreignFence returns d's fence if it belongs to another transaction, and nil otherwise.
@@ -228,7 +237,8 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 		}
 	}
 	for _, n := range before {
-		if !slices.Contains(after, n) {
+		owner := x.changes.names.get(n) // ReplaceAll may have given the name to another descriptor.
+		if !slices.Contains(after, n) && (owner == 0 || owner == h.ID) {
 			freed = append(freed, n)
 		}
 	}

@@ -36,6 +36,9 @@ type Type struct {
 
 	// Labels are the labels of an enum, in sort order.
 	Labels []types.EnumLabel `json:"labels,omitempty"`
+	// RetiredLabels are those that a flashback has removed. Old versions of rows still have their ranks. The slice is
+	// replaced, never changed in place.
+	RetiredLabels []types.EnumLabel `json:"retiredLabels,omitempty"`
 
 	// Base is the underlying type of a domain, which may itself be a domain. See also Range.
 	Base       *types.T   `json:"-"`

@@ -457,8 +457,10 @@ const lateLabelTimeout = 10 * time.Second
 func (m *Manager) lateLabel(enum ID, rank int64) (string, bool) {
 	find := func() (string, bool) {
 		if t, ok := m.current.Load().byID.get(enum).(*Type); ok {
-			if i := slices.IndexFunc(t.Labels, func(l types.EnumLabel) bool { return l.Rank == rank }); i >= 0 {
-				return t.Labels[i].Name, true
+			for _, l := range slices.Concat(t.Labels, t.RetiredLabels) {
+				if l.Rank == rank {
+					return l.Name, true
+				}
 			}
 		}
 		return "", false

@@ -6,6 +6,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
@@ -84,6 +85,8 @@ type Maintenance interface {
 	BeginProgress(catalog.Progress) (end func())
 	// VacuumIndexes removes the stale rows from a table's GIN indexes.
 	VacuumIndexes(context.Context, *catalog.Table) error
+	// Flashback calls schemachange.Env.Flashback from inside a query.
+	Flashback(context.Context, *schemachange.FlashbackRequest) (*schemachange.FlashbackReport, error)
 }
 
 // Host is a Session with the methods that only this package calls, around each call of a Function.

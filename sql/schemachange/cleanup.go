@@ -33,10 +33,11 @@ func (cl *cleanup) clearLater(ctx context.Context, p clearPayload) error {
 	return nil
 }
 
-// retain keeps a dropped table under its database's GC TTL until the job for p has finished.
-func (cl *cleanup) retain(ctx context.Context, p *clearPayload, table, database catalog.ID) error {
-	p.Retained = append(p.Retained, table)
-	return cl.catalog.RetainDropped(ctx, table, database)
+// retain keeps the data of a dropped descriptor under its database's GC TTL until the job for p has finished.
+func (cl *cleanup) retain(ctx context.Context, p *clearPayload, d catalog.Descriptor) error {
+	dropped, err := cl.catalog.RetainDropped(ctx, d)
+	p.Retained = append(p.Retained, dropped)
+	return err
 }
 
 // holdClear creates, in a separate transaction, a job that deletes the data in p's spans. The job is held (see

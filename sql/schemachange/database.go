@@ -274,7 +274,7 @@ func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error 
 	}
 	data, largeObjects := clearPayload{Database: d.ID}, catalog.LargeObjectTable(d.ID)
 	data.addRelation(largeObjects)
-	if err := env.cleanup.retain(ctx, &data, largeObjects.ID, d.ID); err != nil {
+	if err := env.cleanup.retain(ctx, &data, d); err != nil {
 		return err
 	}
 	if err := env.dropDescriptors(ctx, contents, data); err != nil {

@@ -36,6 +36,7 @@
 //	backfill.go, rewrite.go, validate.go  index backfills, table rewrites and constraint validation
 //	bulk_load.go                          SSTable ingestion for COPY
 //	database_template.go                  copying the rows of a template database
+//	flashback*.go                         returning tables or a database to an earlier time
 //	object.go, object_kinds.go            COMMENT, DROP, RENAME, SET SCHEMA and OWNER TO for all kinds of objects
 //	definition.go, database_parts.go      what the kinds of definitions, and of parts of a database, have in common
 //	removal*.go, describe.go              DROP and its CASCADE, over the dependency graph

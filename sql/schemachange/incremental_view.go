@@ -259,11 +259,14 @@ func (env *Env) truncateViews(ctx context.Context, t *catalog.Table) error {
 
 // rebuildViews computes the views of a rewritten table again, because they identify its rows by their primary keys.
 func (env *Env) rebuildViews(ctx context.Context, t *catalog.Table) error {
-	return env.eachMaintainedView(ctx, t, func(view *catalog.Table) error {
-		may, err := env.catalog.MayReadBaseTables(ctx, view.Owner, view)
-		if err != nil {
-			return err
-		}
-		return env.rebuildIncremental(ctx, view, may)
-	})
+	return env.eachMaintainedView(ctx, t, func(view *catalog.Table) error { return env.rebuildView(ctx, view) })
+}
+
+// rebuildView computes a populated view again, or empties it if its owner may no longer read its tables.
+func (env *Env) rebuildView(ctx context.Context, view *catalog.Table) error {
+	may, err := env.catalog.MayReadBaseTables(ctx, view.Owner, view)
+	if err != nil {
+		return err
+	}
+	return env.rebuildIncremental(ctx, view, may)
 }

@@ -29,7 +29,7 @@ type clearPayload struct {
 	// NeverVisible is set if no committed descriptor has made the data readable, so historical reads do not need it.
 	NeverVisible bool `json:"neverVisible,omitempty"`
 	// Retained lists the dropped tables whose GC TTLs the job deletes at its end.
-	Retained []catalog.ID `json:"retained,omitempty"`
+	Retained []catalog.Dropped `json:"retained,omitempty"`
 	// Database is set if the tables are all those of a dropped database.
 	Database catalog.ID `json:"database,omitempty"`
 }
@@ -55,12 +55,20 @@ func (p *clearPayload) addLargeValues(table catalog.ID, index catalog.IndexID) {
 	p.addPrefixes(keys.LargeValues(uint32(table), uint32(index)))
 }
 
-// addRelation adds all keys of a table or a sequence.
+// addRelation adds the keys of a table or a sequence, but not those that it can get if a flashback brings it back.
 func (p *clearPayload) addRelation(d catalog.Descriptor) {
-	p.addPrefixes(keys.Table(uint32(d.Head().ID)))
-	if t, ok := d.(*catalog.Table); ok {
-		p.addPrefixes(t.ColocatedPrefixes()...)
+	t, isTable := d.(*catalog.Table)
+	if !isTable {
+		p.addPrefixes(d.(*catalog.Sequence).Prefix())
+		return
 	}
+	p.Spans = append(p.Spans, clearSpan{keys.Table(uint32(t.ID)), keys.Index(uint32(t.ID), uint32(t.NextIndex))})
+	for _, ix := range append([]catalog.Index{t.Primary}, t.Indexes...) {
+		if ix.ID >= t.NextIndex || t.IsColocated(&ix) {
+			p.addPrefixes(t.IndexPrefix(&ix))
+		}
+	}
+	p.addLargeValues(t.ID, t.Primary.ID)
 }
 
 // undoPayload identifies an index that is being built or removed online.

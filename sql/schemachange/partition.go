@@ -240,6 +240,18 @@ func (env *Env) checkPartitionRows(ctx context.Context, id catalog.ID, format st
 	if err := env.deleteExpired(ctx, t); err != nil {
 		return err
 	}
+	check, err := env.boundsChecker(ctx, t, format)
+	if err != nil {
+		return err
+	}
+	return env.eachRow(ctx, t, env.tx.canUseSeparateTxns(t), nil,
+		func(rows [][]types.Datum, _ *txn.Txn) error { return check(rows) })
+}
+
+// boundsChecker returns a function that returns error 23514 unless some rows belong in the partition t.
+func (env *Env) boundsChecker(
+	ctx context.Context, t *catalog.Table, format string,
+) (func(rows [][]types.Datum) error, error) {
 	execution := env.execution()
 	execution.BindExpression = func(
 		ctx context.Context, t *catalog.Table, text catalog.StoredSQL, want *types.T,
@@ -248,10 +260,7 @@ func (env *Env) checkPartitionRows(ctx context.Context, id catalog.ID, format st
 		return b.scalar, err
 	}
 	constraint, err := exec.NewPartitionConstraint(ctx, execution, env.catalog.Unlocked(), t)
-	if err != nil {
-		return err
-	}
-	return env.eachRow(ctx, t, env.tx.canUseSeparateTxns(t), nil, func(rows [][]types.Datum, _ *txn.Txn) error {
+	return func(rows [][]types.Datum) error {
 		for _, row := range rows {
 			if holds, err := constraint.Holds(ctx, execution, row); err != nil {
 				return err
@@ -262,7 +271,7 @@ func (env *Env) checkPartitionRows(ctx context.Context, id catalog.ID, format st
 			}
 		}
 		return nil
-	})
+	}, err
 }
 
 // alterPartitions implements ATTACH PARTITION and DETACH PARTITION, which are alone in their statements.

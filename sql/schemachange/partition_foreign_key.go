@@ -294,14 +294,18 @@ func (env *Env) checkKeyUnused(ctx context.Context, parent, t *catalog.Table, f 
 		}
 		key := f
 		key.Columns = referencing.ColumnsLike(root, key.Columns)
-		if err := env.findByMatch(ctx, referencing, false, tables[1], &key, true, func(row []types.Datum) error {
+		match, err := env.newKeyMatcher(referencing, tables[1], &key, true, func(row []types.Datum) error {
 			e := pgerror.Newf(pgerror.ForeignKeyViolation, "removing partition %q violates foreign key constraint %q",
 				t.Name, f.Name).
 				WithDetail("Key %s is still referenced from table %q.",
 					env.keyText(referencing, key.Columns, row, false), root.Name)
 			e.Schema, e.Table, e.Constraint = env.objects.schemaName(root.Schema), root.Name, f.Name
 			return e
-		}); err != nil {
+		})
+		if err == nil {
+			err = env.matchRows(ctx, referencing, false, &key, match)
+		}
+		if err != nil {
 			return err
 		}
 	}

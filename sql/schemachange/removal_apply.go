@@ -57,20 +57,18 @@ func (r *removal) apply(ctx context.Context) error {
 // clear.
 func (env *Env) dropDescriptors(ctx context.Context, all []catalog.Descriptor, clear clearPayload) error {
 	for _, d := range all {
-		if d.Kind() == catalog.TableKind || d.Kind() == catalog.SequenceKind {
-			clear.addRelation(d)
-		}
-		if t, ok := d.(*catalog.Table); ok {
-			if err := env.cleanup.retain(ctx, &clear, t.ID, t.Database); err != nil {
-				return err
-			}
-		}
 		if d.Kind() != catalog.SchemaKind { // It may have been locked or changed since it was found.
 			now, err := env.catalog.RelationByID(ctx, d.Head().ID)
 			if err != nil || now == nil {
 				return cmp.Or(err, env.catalog.StaleDescriptorError(d.Head().ID))
 			}
 			d = now
+		}
+		if d.Kind() == catalog.TableKind || d.Kind() == catalog.SequenceKind {
+			clear.addRelation(d)
+			if err := env.cleanup.retain(ctx, &clear, d); err != nil {
+				return err
+			}
 		}
 		if err := env.catalog.Drop(ctx, d); err != nil {
 			return err

@@ -99,6 +99,12 @@ func (s *rowScanner) chunk(ctx context.Context, t *txn.Txn) (rows [][]types.Datu
 		return nil, nil, err
 	}
 	s.decoder.Chunks = rowenc.ChunksThrough(ctx, t.Send)
+	rows, err = s.decodeAll(fetched)
+	return rows, next, err
+}
+
+// decodeAll decodes some rows. The results are valid until the next call.
+func (s *rowScanner) decodeAll(fetched []kvpb.KeyValue) (rows [][]types.Datum, _ error) {
 	width := len(s.table.Columns)
 	s.values = slices.Grow(s.values[:0], len(fetched)*width)
 	all := s.values[:len(fetched)*width]
@@ -108,11 +114,11 @@ func (s *rowScanner) chunk(ctx context.Context, t *txn.Txn) (rows [][]types.Datu
 	for i := range fetched {
 		row := all[i*width : (i+1)*width : (i+1)*width]
 		if err := s.decodeFirst(fetched[i:], row); err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		rows = append(rows, row)
 	}
-	return rows, next, nil
+	return rows, nil
 }
 
 func (s *rowScanner) advance(next []byte) { s.next = next }

@@ -19,7 +19,7 @@ import (
 // stale row in a hundred is left for the next call.
 //
 // A row may be removed from a segment if it lacked the term at any time after the segment was written, because a writer
-// that gives it the term again also writes a new entry.
+// that gives it the term again also writes a new entry. A flashback does not, so it ends the pruning.
 func (env *Env) VacuumIndexes(ctx context.Context, t *catalog.Table) error {
 	for _, ix := range t.PublicIndexes() {
 		if !access.UsesSegments(ix) {
@@ -162,9 +162,14 @@ func (v *indexVacuum) prune(ctx context.Context, rowsReadSince hlc.Timestamp) er
 		if len(old) == 0 {
 			return nil
 		}
-		return v.env.tx.db.Run(ctx, txn.Options{Name: "vacuum"}, func(ctx context.Context, t *txn.Txn) error {
-			return replaceSegments(ctx, t, old, pruned)
-		})
+		return v.env.tx.manager.Run(ctx, "vacuum", catalog.Names{},
+			func(ctx context.Context, x *catalog.Transaction) error {
+				now, err := x.ReadTableUnlocked(ctx, v.table.ID)
+				if err != nil || now == nil || now.Fence != nil || now.Flashbacks != v.table.Flashbacks {
+					return err
+				}
+				return replaceSegments(ctx, x.Txn(), old, pruned)
+			})
 	})
 }
 

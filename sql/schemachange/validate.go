@@ -85,6 +85,29 @@ func (env *Env) checkForeignKey(
 			return err
 		}
 	}
+	check, err := env.keyChecker(t, referenced, f)
+	if err != nil {
+		return err
+	}
+	return env.matchRows(ctx, t, separate, f, check)
+}
+
+// batchSender is txn.Txn.Send.
+type batchSender func(context.Context, *txn.Batch) ([]kvpb.Response, error)
+
+// keyMatcher looks up the rows that some rows reference, and returns an error for the first one that is wrong.
+type keyMatcher func(ctx context.Context, rows [][]types.Datum, send batchSender) error
+
+// matchRows passes all rows of t to the matcher of one of its foreign keys.
+func (env *Env) matchRows(
+	ctx context.Context, t *catalog.Table, separate bool, f *catalog.ForeignKey, match keyMatcher,
+) error {
+	return env.eachRow(ctx, t, separate, f.Columns,
+		func(rows [][]types.Datum, x *txn.Txn) error { return match(ctx, rows, x.Send) })
+}
+
+// keyChecker returns a matcher whose error is 23503 for a row that lacks its referenced row.
+func (env *Env) keyChecker(t, referenced *catalog.Table, f *catalog.ForeignKey) (keyMatcher, error) {
 	violated := func(row []types.Datum) error {
 		key := "Key"
 		if env.auth.rights.MaySee(t, f.Columns...) {
@@ -96,24 +119,24 @@ func (env *Env) checkForeignKey(
 		e.Schema, e.Table, e.Constraint = env.objects.schemaName(t.Schema), t.Name, f.Name
 		return e
 	}
-	return env.findByMatch(ctx, t, separate, referenced, f, false, violated)
+	return env.newKeyMatcher(t, referenced, f, false, violated)
 }
 
-// findByMatch finds the first row of t that has a referenced row, if matched is set, or else the first that lacks one.
-// It returns the error that violated returns for that row. It does not lock the partitions of the referenced table.
-func (env *Env) findByMatch(
-	ctx context.Context, t *catalog.Table, separate bool, referenced *catalog.Table, f *catalog.ForeignKey,
-	matched bool, violated func(row []types.Datum) error,
-) error {
+// newKeyMatcher returns a matcher that finds the first row of t that has a referenced row, if matched is set, or else
+// the first that lacks one. It returns the error that violated returns for that row. It does not lock the partitions of
+// the referenced table.
+func (env *Env) newKeyMatcher(
+	t, referenced *catalog.Table, f *catalog.ForeignKey, matched bool, violated func(row []types.Datum) error,
+) (keyMatcher, error) {
 	root, err := exec.NewKeyMapper(env.types, t, referenced, f)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	prefix, found := 0, foundKeys{}
 	if !referenced.IsPartitioned() {
 		prefix = len(referenced.IndexPrefix(referenced.Index(f.ReferencedIndex)))
 	}
-	return env.eachRow(ctx, t, separate, f.Columns, func(rows [][]types.Datum, x *txn.Txn) error {
+	return func(ctx context.Context, rows [][]types.Datum, send batchSender) error {
 		batch := &txn.Batch{TargetBytes: chunkBytes, Coarse: true, Latest: env.catalog.ScansNewestRows(t.ID)}
 		var asking [][]types.Datum
 		values := make([]types.Datum, len(f.Columns))
@@ -155,7 +178,7 @@ func (env *Env) findByMatch(
 		if len(asking) == 0 {
 			return nil
 		}
-		responses, err := x.Send(ctx, batch)
+		responses, err := send(ctx, batch)
 		if err != nil {
 			return err
 		}
@@ -166,7 +189,7 @@ func (env *Env) findByMatch(
 			found.add(batch.Requests[i].Key[prefix:])
 		}
 		return nil
-	})
+	}, nil
 }
 
 // foundKeys caches short keys that are known to exist in a locked table, because most keys are referenced many times.

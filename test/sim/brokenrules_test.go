@@ -52,6 +52,7 @@ func constraints() workload.Workload  { return &workload.Constraints{} }
 func prepared() workload.Workload     { return &workload.TwoPhase{} }
 func queue() workload.Workload        { return &workload.Queue{} }
 func scans() workload.Workload        { return &workload.Scans{} }
+func flashbacks() workload.Workload   { return &workload.Flashbacks{} }
 func views() workload.Workload        { return &workload.Views{} }
 func schema() workload.Workload       { return &workload.Schema{} }
 
@@ -178,6 +179,7 @@ var brokenRules = []brokenRule{
 	{faultinject.IntentsHoldBackResolved, hard(changes, nemesis.Split, nemesis.Transfer, nemesis.Kill, nemesis.Stop)},
 	{faultinject.ChangeLogsEndWithLease, hard(changes, nemesis.Transfer, nemesis.Split, nemesis.Merge)},
 	{faultinject.FeedsReportReplacedRows, hard(changes)},
+	{faultinject.FlashbacksCheckForeignKeys, hard(flashbacks)},
 	{faultinject.ViewJoinsAreValidated, moment(busy(1, views))},
 	{faultinject.ViewJoinsAreLocked, moment(busy(1, views))},
 	{faultinject.PartialRowsAreLocked, moment(busy(1, views))},

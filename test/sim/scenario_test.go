@@ -135,6 +135,10 @@ var scenarios = []Scenario{
 		Think: 60 * time.Millisecond, Plan: everything,
 	},
 	{
+		Name: "flashbacks, everything", Nodes: 3, Workloads: undoing, Clients: 5, For: 20 * time.Second,
+		Think: 80 * time.Millisecond, Plan: everything,
+	},
+	{
 		Name: "index methods, everything", Nodes: 3, Workloads: indexMethods, Clients: 6, For: 15 * time.Second,
 		Think: 60 * time.Millisecond, Plan: everything,
 	},
@@ -273,6 +277,8 @@ func rangeScans() []workload.Workload { return []workload.Workload{&workload.Sca
 func triggers() []workload.Workload { return []workload.Workload{&workload.Triggers{}} }
 
 func ledgers() []workload.Workload { return []workload.Workload{&workload.Ledger{}} }
+
+func undoing() []workload.Workload { return []workload.Workload{&workload.Flashbacks{}} }
 
 func busyViews() []workload.Workload { return []workload.Workload{&workload.Views{}} }
 

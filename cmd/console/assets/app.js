@@ -11,10 +11,11 @@ import sessions from './pages/sessions.js';
 import shell from './pages/shell.js';
 import statements from './pages/statements.js';
 import streams from './pages/streams.js';
+import undo from './pages/undo.js';
 import {poll, request, state, switchLogin} from './state.js';
 import {problem} from './widgets.js';
 
-const pages = new Map(Object.entries({overview, charts, ranges, statements, sessions, jobs, streams, shell}));
+const pages = new Map(Object.entries({overview, charts, ranges, statements, sessions, jobs, undo, streams, shell}));
 const currentPage = () => pages.get(location.hash.slice(1)) ?? overview;
 const logOut = () => request('api/logout', {}).finally(() => switchLogin(null));
 

@@ -4,6 +4,7 @@ package builtin
 import (
 	_ "github.com/cairndb/cairn/sql/feature/cairnviews"
 	_ "github.com/cairndb/cairn/sql/feature/extensions"
+	_ "github.com/cairndb/cairn/sql/feature/flashback"
 	_ "github.com/cairndb/cairn/sql/feature/freespace"
 	_ "github.com/cairndb/cairn/sql/feature/inspect"
 	_ "github.com/cairndb/cairn/sql/feature/subscriptions"

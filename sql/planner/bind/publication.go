@@ -5,46 +5,15 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// checkReplicaIdentity returns an error if a publication sends the updates or deletions of a table, but a subscriber
-// could not find the rows. The error is 55000 without a replica identity, and 42P10 if a column list omits a part of
-// it.
-//
-// Unlike in PostgreSQL, a row filter may use any column, because the stream always has the whole old row.
-func (b *binder) checkReplicaIdentity(t *catalog.Table, event catalog.TriggerEvents) (err error) {
-	database := b.c.Resolver.CurrentDatabase()
-	if database == nil || len(database.Publications) == 0 || t.IsPartitioned() || b.c.Definition {
+func (b *binder) checkReplicaIdentity(t *catalog.Table, event catalog.TriggerEvents) error {
+	if b.c.Definition {
 		return nil
 	}
-	verb, action, gerund := "update", "updates", "updating"
-	if event == catalog.OnDelete {
-		verb, action, gerund = "delete from", "deletes", "deleting from"
-	}
-	get, identity := catalog.GetterOf(b.c.Ctx, b.c.Resolver, &err), t.ReplicaColumns()
-	for i := range database.Publications {
-		p := &database.Publications[i]
-		if event == catalog.OnDelete && !p.Delete || event != catalog.OnDelete && !p.Update {
-			continue
-		}
-		switch how, ok := p.Publishes(t, get); {
-		case !ok:
-		case identity == nil:
-			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
-				"cannot %s table %q because it does not have a replica identity and publishes %s",
-				verb, t.Name, action).
-				WithHint("To enable %s the table, set REPLICA IDENTITY using ALTER TABLE.", gerund)
-		case how.Columns != nil && slices.ContainsFunc(how.As.ColumnsLike(t, identity), func(id catalog.ColumnID) bool {
-			return !slices.Contains(how.Columns, id)
-		}):
-			return pgerror.Newf(pgerror.InvalidColumnReference, "cannot %s table %q", verb, t.Name).
-				WithDetail("Column list used by the publication does not cover the replica identity.")
-		}
-	}
-	return err
+	return catalog.CheckReplicaIdentity(b.c.Ctx, b.c.Resolver, t, event)
 }
 
 // FilterError says why an expression cannot be a row filter.

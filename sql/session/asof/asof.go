@@ -2,6 +2,7 @@
 package asof
 
 import (
+	"fmt"
 	"math"
 	"strconv"
 	"strings"
@@ -11,6 +12,9 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
+
+// Layout formats a time.Time in UTC so that Parse reads it.
+const Layout = "2006-01-02 15:04:05.999999-07"
 
 // Parse converts a string that contains a number, a timestamp or an interval.
 func Parse(ctx *types.Context, text string) (hlc.Timestamp, error) {
@@ -74,3 +78,48 @@ func ParseDecimal(text string) (at hlc.Timestamp, ok bool) {
 	at.WallTime = wall
 	return at, true
 }
+
+// Of converts the value of an AS OF SYSTEM TIME operand to a clock timestamp.
+func Of(ctx *types.Context, t *types.T, d types.Datum) (hlc.Timestamp, error) {
+	wrong := func() error {
+		return pgerror.Newf(pgerror.DatatypeMismatch,
+			"AS OF SYSTEM TIME takes a timestamp, an interval or a number of nanoseconds, not %s", t)
+	}
+	cast := func(to *types.T) (types.Datum, error) {
+		if t.OID == to.OID {
+			return d, nil
+		}
+		c, ok := types.FindCast(t, to, types.ExplicitCast)
+		if !ok {
+			return d, wrong()
+		}
+		return c.Eval(ctx, d)
+	}
+	switch t.OID {
+	case types.Unknown.OID, types.Text.OID, types.Varchar.OID:
+		return Parse(ctx, d.S)
+	case types.Int2.OID, types.Int4.OID, types.Int8.OID, types.Numeric.OID:
+		text, err := cast(types.Text)
+		if err != nil {
+			return hlc.Timestamp{}, err
+		}
+		at, ok := ParseDecimal(text.S)
+		if !ok {
+			return at, pgerror.Newf(pgerror.InvalidParameterValue, "invalid AS OF SYSTEM TIME: %s", text.S)
+		}
+		return at, nil
+	case types.Interval.OID:
+		return Ago(ctx, d)
+	case types.Date.OID, types.Timestamp.OID, types.TimestampTZ.OID:
+		instant, err := cast(types.TimestampTZ)
+		if err != nil {
+			return hlc.Timestamp{}, err
+		}
+		return At(instant.I)
+	default:
+		return hlc.Timestamp{}, wrong()
+	}
+}
+
+// Decimal is the inverse of ParseDecimal.
+func Decimal(at hlc.Timestamp) string { return fmt.Sprintf("%d.%010d", at.WallTime, at.Logical) }

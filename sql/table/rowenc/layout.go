@@ -1,6 +1,7 @@
 package rowenc
 
 import (
+	"bytes"
 	"encoding/binary"
 	"slices"
 
@@ -305,4 +306,22 @@ func (l *Layout) Entry(row []types.Datum) (key, value []byte, err error) {
 	}
 	value, err = l.AppendValue(nil, row)
 	return key, value, err
+}
+
+// afterWriter returns the columns of a value of a primary index that follow xmin.
+func afterWriter(value []byte) []byte {
+	columns := value[min(1, len(value)):]
+	if len(columns) == 0 || columns[0] != writerColumn*wireKinds+byte(wireVarint) {
+		return columns
+	}
+	_, n := binary.Varint(columns[1:])
+	return columns[1+max(n, 0):]
+}
+
+// SameColumns reports whether two values of a primary index differ at most in xmin.
+func SameColumns(a, b []byte) bool { return bytes.Equal(afterWriter(a), afterWriter(b)) }
+
+// WithWriter returns a copy of a value of a primary index with another xmin.
+func WithWriter(value []byte, writer uint32) []byte {
+	return append(appendWriter(slices.Clone(value[:min(1, len(value))]), writer), afterWriter(value)...)
 }

@@ -123,6 +123,27 @@ const steps = {
     await tab.capture('jobs');
   },
 
+  async undo(tab) {
+    await tab.run('CREATE TABLE notes AS SELECT generate_series(1, 1234) AS id', 'SELECT 1234');
+    await tab.run('DROP TABLE notes', 'DROP TABLE');
+    await tab.visit('Undo');
+    await tab.click('Bring back…', tab.find('tr', 'public.notes'));
+    await tab.see('tr', /restore.*1,234/);
+    await tab.see('.window.backup');
+    await tab.capture('undo');
+    await tab.click('Flash back');
+    await tab.see('.notice.good', 'to undo this');
+    await tab.click('Make a branch');
+    await tab.find('.window.history').click();
+    await tab.page.getByLabel('Name of the branch').fill('rehearsal');
+    await tab.click('Preview');
+    await tab.see('.badge', 'omit');
+    await tab.capture('branch');
+    await tab.click('Create branch');
+    await tab.see('tr', /^rehearsal/);
+    await tab.run('SELECT count(*) FROM notes', '1234');
+  },
+
   async streams(tab) {
     await tab.run(`CREATE SUBSCRIPTION orders CONNECTION 'host=127.0.0.1 port=1' PUBLICATION p WITH (connect = false);
       ALTER SUBSCRIPTION orders ENABLE`, 'ALTER SUBSCRIPTION');

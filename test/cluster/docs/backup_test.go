@@ -36,3 +36,7 @@ func TestBackupGuide(t *testing.T) {
 	runGuide(t, "back-up.md", "CAIRN_URL="+cluster.StartSingle(t, t.TempDir()).URL(),
 		"NEW_CLUSTER_URL="+cluster.StartSingle(t, t.TempDir()).URL())
 }
+
+func TestUndoGuide(t *testing.T) {
+	runGuide(t, "undo-a-mistake.md", "CAIRN_URL="+cluster.StartSingle(t, t.TempDir()).URL())
+}

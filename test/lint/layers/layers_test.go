@@ -54,6 +54,10 @@ var allowed = map[string][]string{
 		"sql/types", "txn",
 	},
 	"sql/feature/extensions": {"sql/catalog/...", "sql/feature", "sql/parser/postgres", "sql/pgerror", "sql/types"},
+	"sql/feature/flashback": {
+		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/schemachange", "sql/session/asof",
+		"sql/types", "sql/types/functions",
+	},
 	"sql/feature/freespace": {
 		"sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/pgerror", "sql/schemachange", "sql/types",
 	},

@@ -149,15 +149,17 @@ func followedWrite(random *rand.Rand) string {
 	}[random.IntN(6)]
 }
 
-// alter runs a schema change or a bulk load in a transaction that may also write.
+// alter runs a schema change, a flashback or a bulk load in a transaction that may also write.
 func (w *Changes) alter(ctx context.Context, e *Env, c *client) {
+	flashback := fmt.Sprintf("SELECT * FROM cairn.flashback('-%d s', '{followed,followed_log}')", 1+c.random.IntN(12))
 	statement := []string{
 		"TRUNCATE followed", "TRUNCATE followed_log", "COPY", "CREATE INDEX ON followed_log (id)",
 		"ALTER TABLE followed ADD COLUMN extra int DEFAULT 7", "ALTER TABLE followed DROP COLUMN extra",
 		"ALTER TABLE followed ALTER v TYPE int8 USING v + 1", "ALTER TABLE followed ALTER v TYPE int4 USING v - 1",
 		"ALTER TABLE followed ALTER id TYPE int8", "ALTER TABLE followed ALTER id TYPE int4",
 		"ALTER TABLE followed SET (colocate_by = id)", "ALTER TABLE followed RESET (colocate_by)",
-	}[c.random.IntN(12)]
+		flashback, flashback, flashback,
+	}[c.random.IntN(15)]
 	w.sessions.run(ctx, e, c, []string{"", "BEGIN"}[c.random.IntN(2)],
 		func(ctx context.Context, conn *pgx.Conn) (err error) {
 			if statement == "COPY" {

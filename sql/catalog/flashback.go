@@ -1,0 +1,238 @@
+package catalog
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/txn"
+)
+
+// This file has the operations with which a flashback puts earlier versions of descriptors back. See
+// docs/design/flashback.md.
+
+// Replacing returns the image with copies of some descriptors, of which a nil one is dropped.
+func (im Image) Replacing(changes map[ID]Descriptor) (Image, error) {
+	changes = maps.Clone(changes)
+	for id, d := range changes {
+		if d != nil {
+			changes[id] = Clone(d)
+		}
+	}
+	s, err := im.s.with(changes, im.s.epoch+1, hlc.Timestamp{}, nil)
+	return Image{s}, err
+}
+
+// Seeing returns a resolver that sees a database of an image with the user and the search path of x. It takes no locks,
+// and can change nothing.
+func (x *Transaction) Seeing(im Image, database *Database) *Transaction {
+	names := x.names
+	names.Database = database.Name
+	return &Transaction{manager: x.manager, txn: x.txn, names: names, private: im.s}
+}
+
+// RetainImage is Retain for the descriptors that an image does not share with the node's cache.
+func (x *Transaction) RetainImage(im Image) error {
+	if im.s.epoch == x.manager.Epoch() {
+		return nil
+	}
+	return x.Retain(im.s.addedBytes)
+}
+
+// Equal reports whether two descriptors, which may be nil, have the same stored form.
+func Equal(a, b Descriptor) bool {
+	if a == nil || b == nil {
+		return a == b
+	}
+	first, firstErr := encode(Clone(a))
+	second, secondErr := encode(Clone(b))
+	return cmp.Or(firstErr, secondErr) == nil && bytes.Equal(first, second)
+}
+
+// Overtake moves x, at any isolation level, past all transactions that have committed on any node, and returns its new
+// read timestamp. x writes above that timestamp, so other transactions can read there without meeting its intents.
+func (x *Transaction) Overtake(ctx context.Context) (hlc.Timestamp, error) {
+	if err := cmp.Or(x.manager.config.DB.PassBarrier(ctx), x.txn.RefreshToPresent(ctx)); err != nil {
+		return hlc.Timestamp{}, err
+	}
+	x.lockedAfterSnapshot = nil
+	at := x.txn.ReadTimestamp()
+	x.txn.CommitAfter(at.Next())
+	return at, x.manager.refresh(ctx)
+}
+
+// LockDropped keeps other transactions from bringing back some dropped descriptors. The error is retryable if one of
+// them exists.
+func (x *Transaction) LockDropped(ctx context.Context, ids []ID) error {
+	if len(ids) == 0 {
+		return nil
+	}
+	found, err := x.readAllLocked(ctx, ids)
+	for _, d := range found {
+		if d != nil {
+			return x.StaleDescriptorError(d.Head().ID)
+		}
+	}
+	return err
+}
+
+// LastVersion returns the newest version of a descriptor that was stored in (since, until], or nil if there is none.
+// Its types are not resolved.
+func (m *Manager) LastVersion(ctx context.Context, id ID, since, until hlc.Timestamp) (Descriptor, error) {
+	key := descriptorKey(id)
+	history := txn.Export{Span: kvpb.Span{Key: key, EndKey: keys.Next(key)}, Since: since, Until: until}
+	for version, err := range m.config.DB.Pairs(ctx, history) {
+		if err != nil {
+			return nil, err
+		}
+		if version.Value != nil {
+			return decode(version)
+		}
+	}
+	return nil, nil
+}
+
+// RelyOn makes the commit fail if a concurrent transaction has added a dependent to one of some descriptors since an
+// image. The descriptors that x stores for the rest of the statement are checked against that image too.
+func (x *Transaction) RelyOn(im Image, ids []ID) {
+	r := reliance{schema: im.s}
+	for _, id := range ids {
+		switch d := im.Get(id).(type) {
+		case *Type:
+			r.used = append(r.used, d.ID, d.ArrayID)
+		case Relation:
+			r.examined, r.used = append(r.examined, AddressOf(d)), append(r.used, RowTypeID(id), RowArrayID(id))
+		}
+	}
+	x.changeBegan, x.changes.reliances = im.s, append(x.changes.reliances, r)
+}
+
+// ReplaceAll stores clones of descriptors, which may refer to each other and exchange names in any order. Each must
+// have the Version of the one that it replaces or, if that has been dropped, its last Version. Tables must be locked.
+func (x *Transaction) ReplaceAll(ctx context.Context, present Image, all []Descriptor) error {
+	replaced, freed := make([]Descriptor, len(all)), []nameKey(nil)
+	for i, d := range all {
+		var err error
+		id := d.Head().ID
+		if present.Get(id) == nil {
+			err = cmp.Or(x.LockDropped(ctx, []ID{id}), x.touch(id, 0), x.retainAgain(ctx, d))
+		} else if replaced[i], err = x.acquire(ctx, d); err == nil {
+			kept := namesOf(d)
+			freed = append(freed,
+				slices.DeleteFunc(namesOf(replaced[i]), func(n nameKey) bool { return slices.Contains(kept, n) })...)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for _, n := range freed {
+		x.changes.names.set(n, 0)
+	}
+	for _, d := range all {
+		d.Head().Version++
+		x.adopt(Clone(d))
+	}
+	for i, d := range all {
+		if err := x.store(ctx, d, replaced[i], nil); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// ContinueFrom gives a sequence, which has an earlier definition, a position from which it repeats no value that it had
+// given out before or has given out since. present is its present version, or nil. It reports whether it has had to
+// move the sequence.
+func (m *Manager) ContinueFrom(
+	ctx context.Context, q, past, present *Sequence, since, until hlc.Timestamp,
+) (moved bool, _ error) {
+	furthest, steady, err := m.furthestValue(ctx, past, since, until)
+	if err != nil {
+		return false, err
+	}
+	if present != nil {
+		q.Base, q.Counter, q.Generation = present.Base, present.Counter, present.Generation
+		at, err := NewSequenceState(m.config.DB).position(ctx, present)
+		if err != nil {
+			return false, err
+		}
+		value := present.Base + at.counter
+		isAhead := q.Cycle || steady && bytes.Equal(past.Key(), present.Key()) || !q.isBeyond(furthest, value)
+		if isAhead && q.Increment == present.Increment && q.Min == present.Min && q.Max == present.Max {
+			return false, nil
+		}
+		if q.isBeyond(value, furthest) && !outOfBounds(q, value) {
+			furthest = value
+		}
+	}
+	q.RestartAt(furthest + q.Increment)
+	return true, nil
+}
+
+// isBeyond reports whether the sequence gives out the value a after b.
+func (q *Sequence) isBeyond(a, b int64) bool { return a != b && a > b == (q.Increment > 0) }
+
+// furthestValue returns a bound of the values that the counter of q has given out up to a time in [since, until]. The
+// stored counter runs ahead, so the bound is not exact. steady is set unless the counter has been set back.
+func (m *Manager) furthestValue(
+	ctx context.Context, q *Sequence, since, until hlc.Timestamp,
+) (furthest int64, steady bool, _ error) {
+	span := kvpb.Span{Key: q.Key(), EndKey: keys.Next(q.Key())}
+	var newer int64
+	furthest, steady, first := q.Base, true, true
+	for _, e := range []txn.Export{{Span: span, Since: since, Until: until}, {Span: span, Until: since}} {
+		for version, err := range m.config.DB.Pairs(ctx, e) {
+			if err != nil {
+				return 0, false, err
+			}
+			value := q.Base + decodeCounter(version.Value)
+			if first || q.isBeyond(value, furthest) {
+				furthest = value
+			}
+			steady, newer, first = steady && (first || !q.isBeyond(value, newer)), value, false
+		}
+	}
+	return furthest, steady, nil
+}
+
+// FollowRoles replaces the names of roles in a clone of a descriptor of the image past by those that the same roles
+// have in present. It removes the privileges and policies of dropped roles. If the descriptor or one of its parts
+// belongs to a dropped role, that name stays, and is returned.
+func FollowRoles(d Descriptor, past, present Image) (droppedOwners []string) {
+	now := func(name string) Descriptor { return present.Get(past.s.names.get(nameKey{0, roleNames, name})) }
+	isDropped := func(name string) bool {
+		return name != "" && predefinedRoles[name] == nil && now(name) == nil && !slices.Contains(droppedOwners, name)
+	}
+	if isDropped(d.Head().Owner) {
+		droppedOwners = append(droppedOwners, d.Head().Owner)
+	}
+	for p := range Parts(d) {
+		if p.Owner != nil && isDropped(*p.Owner) {
+			droppedOwners = append(droppedOwners, *p.Owner)
+		}
+	}
+	for _, acl := range ACLsOf(d) {
+		*acl = slices.DeleteFunc(*acl, func(g Grant) bool { return isDropped(g.Grantee) || isDropped(g.Grantor) })
+	}
+	switch d := d.(type) {
+	case *Database:
+		d.DefaultPrivileges = slices.DeleteFunc(d.DefaultPrivileges,
+			func(p DefaultPrivileges) bool { return isDropped(p.Role) })
+	case *Table:
+		for i := range d.Policies {
+			d.Policies[i].Roles = slices.DeleteFunc(d.Policies[i].Roles, isDropped)
+		}
+		d.Policies = slices.DeleteFunc(d.Policies, func(p Policy) bool { return len(p.Roles) == 0 })
+	}
+	for _, name := range roleReferences(d) {
+		if *name != "" && now(*name) != nil {
+			*name = now(*name).Head().Name
+		}
+	}
+	return droppedOwners
+}
