@@ -2,7 +2,6 @@ package sql
 
 import (
 	"context"
-	"errors"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/exec"
@@ -26,12 +25,12 @@ func (s *Session) setAsOf(ctx context.Context, e parser.Expression) error {
 		return pgerror.New(pgerror.ActiveSQLTransaction, "AS OF SYSTEM TIME must be set before any query").
 			WithHint("Begin the transaction with BEGIN AS OF SYSTEM TIME …")
 	}
-	s.tx.asOf, s.tx.readOnly = at, true
+	s.tx.asOf, s.tx.asOfOperand, s.tx.readOnly = at, e, true
 	return nil
 }
 
-// statementAsOf applies the AS OF SYSTEM TIME clause of a query, if it has one. Such a query must be a transaction of
-// its own, unless its transaction already reads at the same timestamp.
+// statementAsOf applies the AS OF SYSTEM TIME clause of a query, if it has one. A query that is a transaction of
+// its own makes that historical. In any other, the binder applies the time to the query's tables.
 func (s *Session) statementAsOf(ctx context.Context, p *prepared) error {
 	e := p.statement.AsOf
 	if e == nil {
@@ -44,6 +43,9 @@ func (s *Session) statementAsOf(ctx context.Context, p *prepared) error {
 		s.beginImplicit()
 		s.rollbackKV() // Planning may have begun a KV transaction at the current time.
 		return s.setAsOf(ctx, e)
+	}
+	if !p.statement.AsOfWithoutTables {
+		return nil
 	}
 	at, err := s.evalAsOf(ctx, e)
 	if err != nil {
@@ -60,7 +62,7 @@ func (s *Session) statementAsOf(ctx context.Context, p *prepared) error {
 // endAsOf commits the implicit transaction of a query with AS OF SYSTEM TIME, so that later statements of the pipeline
 // or query string read current data.
 func (s *Session) endAsOf(ctx context.Context, p *prepared) error {
-	if p.statement.AsOf == nil || s.tx.state != implicit {
+	if p.statement.AsOf == nil || s.tx.asOf.IsEmpty() || s.tx.state != implicit {
 		return nil
 	}
 	return s.commit(ctx)
@@ -71,22 +73,27 @@ func (s *Session) endAsOf(ctx context.Context, p *prepared) error {
 func (s *Session) evalAsOf(ctx context.Context, e parser.Expression) (at hlc.Timestamp, err error) {
 	value, kind, err := s.evalOperand(ctx, e)
 	if err != nil {
-		if pe, ok := errors.AsType[*pgerror.Error](err); ok {
-			copied := *pe
-			copied.Position = 0 // The position refers to a different string than the client's.
-			return at, &copied
-		}
 		return at, err
 	}
+	return s.pastTimestamp(ctx, kind, value)
+}
+
+// pastTimestamp converts the value of an operand, and checks that it is not in the future.
+func (s *Session) pastTimestamp(ctx context.Context, kind *types.T, value types.Datum) (at hlc.Timestamp, err error) {
 	if value.Null {
 		return at, pgerror.New(pgerror.NullValueNotAllowed, "AS OF SYSTEM TIME must not be NULL")
 	}
 	if at, err = timestampOf(&s.types, kind, value); err != nil {
 		return at, err
 	}
-	now := s.server.config.Clock.Now()
+	clock := s.server.config.Clock
+	if clock.Now().Less(at) { // It may be a commit time from a node whose clock is ahead.
+		if err := s.server.config.DB.PassBarrier(ctx); err != nil {
+			return at, err
+		}
+	}
 	switch {
-	case now.Less(at):
+	case clock.Now().Less(at):
 		return at, pgerror.New(pgerror.InvalidParameterValue, "AS OF SYSTEM TIME is in the future")
 	case at.WallTime <= 0:
 		return at, pgerror.New(pgerror.InvalidParameterValue, "AS OF SYSTEM TIME must be after 1970-01-01 00:00:00+00")

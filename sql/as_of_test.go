@@ -151,13 +151,11 @@ func TestAsOfSystemTimeRefusals(t *testing.T) {
 		{"SELECT * FROM past AS OF SYSTEM TIME id", "", ""},
 		{"SELECT * FROM past AS OF SYSTEM TIME", "42601", "needs a timestamp"},
 		{"SELECT * FROM past AS OF SYSTEM TIME '-1s' AS OF SYSTEM TIME '-1s'", "42601", ""},
-		{"SELECT * FROM (SELECT * FROM past AS OF SYSTEM TIME '-1s') x", "0A000", "AS OF SYSTEM TIME in a subquery"},
-		{"CREATE VIEW v AS SELECT * FROM past AS OF SYSTEM TIME '-1s'", "0A000", "AS OF SYSTEM TIME in CREATE"},
-		{"INSERT INTO past SELECT * FROM past AS OF SYSTEM TIME '-1s'", "0A000", "AS OF SYSTEM TIME in INSERT"},
+		{"CREATE VIEW v AS SELECT * FROM past AS OF SYSTEM TIME '-1s'", "0A000", "in a stored definition"},
 		{"WITH x AS (SELECT 1) INSERT INTO past SELECT * FROM x AS OF SYSTEM TIME '-1s'", "0A000", "AS OF SYSTEM TIME"},
 		{"SET SESSION CHARACTERISTICS AS TRANSACTION AS OF SYSTEM TIME '-1s'", "0A000", "AS OF SYSTEM TIME"},
 		{"BEGIN AS OF SYSTEM TIME '-1s', READ WRITE", "42601", "READ WRITE"},
-		{"BEGIN; SELECT 1; SELECT * FROM past AS OF SYSTEM TIME '-1s'", "25001", "cannot differ"},
+		{"BEGIN; SELECT 1; SELECT 2 AS OF SYSTEM TIME '-1s'", "25001", "cannot differ"},
 		{"BEGIN; SELECT count(*) FROM past; SET TRANSACTION AS OF SYSTEM TIME '-1s'", "25001", "before any query"},
 		{"SELECT * FROM past AS OF SYSTEM TIME '-1ms' FOR UPDATE", "25006", "SELECT FOR UPDATE"},
 		{"SELECT nextval('s') AS OF SYSTEM TIME '-99999999 years'", "", ""},
@@ -171,7 +169,7 @@ func TestAsOfSystemTimeRefusals(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	_, err := conn.Exec(ctx, "SELECT * FROM past AS OF SYSTEM TIME $1", "-1s")
+	_, err := conn.Exec(ctx, "BEGIN AS OF SYSTEM TIME $1", "-1s")
 	refused(t, "a parameter", err, "0A000", "a parameter in AS OF SYSTEM TIME")
 	// The clause is not recognized within string literals and comments.
 	var text string

@@ -203,6 +203,7 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 		Session: schemachange.Session{
 			Internal: s.fillNewTable, InternalAs: s.internalQueryAs, ChangeSettings: s.settings.changeDefaults,
 			FireTruncateTriggers: s.fireTruncateTriggers, FillIncrementalView: s.views.fill,
+			AllowHistory:     s.allowHistory,
 			CallEventTrigger: s.callEventTrigger, Replica: s.settings.current.Replica, RunScript: s.runExtensionScript,
 			BeginTemporary: s.temporary.begin, VacateDatabase: s.vacateDatabase, ActAs: s.restrictTo,
 			ForbidBlock: s.tx.forbidBlock, Subscriptions: feature.ServiceOf[subscription.Service](s.server.features),

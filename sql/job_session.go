@@ -158,8 +158,15 @@ func (s jobSession) OpenQuery(ctx context.Context, text string) (*exec.Query, []
 	if err != nil {
 		return nil, nil, err
 	}
-	if len(statements) != 1 || !bind.IsPlanned(statements[0].AST) || statements[0].AsOf != nil {
-		return nil, nil, pgerror.Unsupported("exporting anything but one query without AS OF SYSTEM TIME")
+	if len(statements) != 1 || !bind.IsPlanned(statements[0].AST) {
+		return nil, nil, pgerror.Unsupported("exporting anything but one query")
+	}
+	if statements[0].AsOfWithoutTables {
+		return nil, nil, pgerror.Unsupported("AS OF SYSTEM TIME without a table in an export")
+	}
+	if !s.tx.asOf.IsEmpty() { // A relative time must mean the same in each attempt of the job.
+		s.types.StatementTime = types.TimestampOf(s.tx.asOf.Time())
+		s.types.TransactionTime = s.types.StatementTime
 	}
 	c, err := s.planner.build(ctx, statements[0].AST, text, nil, nil)
 	if err != nil {

@@ -67,8 +67,8 @@ func (n *nestedStatement) begin(ctx context.Context) (err error) {
 		return err
 	case n.source.Kind != plpgsql.Dynamic && len(statements) != 1:
 		return pgerror.New(pgerror.Syntax, "cannot insert multiple commands into a prepared statement")
-	case slices.ContainsFunc(statements, func(s parser.Statement) bool { return s.AsOf != nil }):
-		return pgerror.Unsupported("AS OF SYSTEM TIME in a routine")
+	case slices.ContainsFunc(statements, func(s parser.Statement) bool { return s.AsOfWithoutTables }):
+		return pgerror.Unsupported("AS OF SYSTEM TIME without a table in a routine")
 	case n.source.Kind == plpgsql.PartAssignment:
 		q, ok := statements[0].AST.(*parser.Select)
 		if !ok || len(q.Targets) < 2 {

@@ -47,7 +47,8 @@ const maxIdleExecutions = 8
 
 // isValid reports whether a plan, which may be nil, can run with the current schema, settings and variables.
 func (p *nestedPlan) isValid(s *Session, v bind.Variables, want *types.T) bool {
-	if p == nil || p.Inline || (p.Result == nil) != (want == nil) || want != nil && !sameVariableType(p.Result, want) {
+	if p == nil || p.Inline || p.cached.plan.ReadsHistory || (p.Result == nil) != (want == nil) ||
+		want != nil && !sameVariableType(p.Result, want) {
 		return false
 	}
 	if s.routines.refreshEnvironment(); p.generation != s.routines.generation && !p.suits(s) {
@@ -119,7 +120,7 @@ func (p *nestedPlan) finish(s *Session, c *cachedPlan) {
 	if columns := c.resultColumns(); columns != nil {
 		p.rowType = rowTypeOf(columns)
 	}
-	if !p.Inline {
+	if !p.Inline && !c.plan.ReadsHistory {
 		s.routines.grow(c.plan.Bytes)
 	}
 }
@@ -218,7 +219,7 @@ func (p *nestedPlan) putExecution(e *execution) {
 func (n *nestedStatement) customPlan(
 	ctx context.Context, statement parser.Node, p *nestedPlan, v bind.Variables, e *execution,
 ) (*exec.Prepared, error) {
-	if !p.cached.wantsCustomPlan() || len(p.References) == 0 {
+	if !p.cached.wantsCustomPlan() || len(p.References) == 0 || p.cached.plan.ReadsHistory {
 		return e.executable, nil
 	}
 	sub := p.Substitution

@@ -175,7 +175,7 @@ func (sp *sessionPlanner) bindContext(
 		CurrentKey: s.portals.currentKey, Variable: s.dialect.variable, List: s.dialect.list,
 		Substitution: s.frame.substitution, Trigger: s.calls.triggerOfStatement(), Unlocked: s.tx.catalog.Unlocked(),
 		DisabledRewrites: s.settings.current.DisabledRewrites, Distrusts: s.distrusts, Rechecks: s.tx.rechecks(),
-		TriggerFields: plpgsql.TriggerFields,
+		TriggerFields: plpgsql.TriggerFields, History: &statementHistory{session: s},
 	}
 }
 
@@ -234,7 +234,7 @@ func (sp *sessionPlanner) buildParameterized(
 		planning := sp.bindContext(ctx, r, text, parameters)
 		planning.AutoParameters, planning.Values, planning.Cursor = open, values, cursor
 		planning.PlanMembers, planning.Literals = planMembers, literals
-		planning.GuardsHistory = func() { guarded = true }
+		planning.GuardsHistory = func() { guarded = !s.tx.asOf.IsEmpty() }
 		footprint = s.tx.catalog.Record(func() {
 			if statement, ok := n.(*parser.CallProcedure); ok {
 				call, built, err = planner.BuildCall(planning, statement.Call)
@@ -424,12 +424,16 @@ const genericPlanThreshold = 5
 // generic plan is good enough.
 func (sp *sessionPlanner) customPlan(ctx context.Context, p *portal) (*exec.Prepared, error) {
 	c := p.prepared.cached
-	if !c.wantsCustomPlan() {
+	if !c.wantsCustomPlan() && !c.plan.AwaitsValues {
 		return nil, nil
 	}
 	custom, err := sp.planStatement(ctx, p.prepared, p.parameters)
-	if err != nil || !sp.differsFromGeneric(ctx, c, custom) {
+	if err != nil || !c.plan.ReadsHistory && !sp.differsFromGeneric(ctx, c, custom) {
 		return nil, err
+	}
+	if c.plan.ReadsHistory && !sameColumns(c.resultColumns(), custom.resultColumns()) {
+		return nil, pgerror.New(pgerror.FeatureNotSupported, "the query had other result columns at that time").
+			WithHint("Name the columns, or write the time as a constant.")
 	}
 	return exec.Prepare(custom.plan)
 }

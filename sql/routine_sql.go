@@ -48,8 +48,8 @@ func (c *routineCache) compileSQL(
 		b.result = types.Record // Each call has its own column definition list.
 	}
 	for i, statement := range statements {
-		if statement.AsOf != nil {
-			return nil, pgerror.Unsupported("AS OF SYSTEM TIME in a routine")
+		if statement.AsOfWithoutTables {
+			return nil, pgerror.Unsupported("AS OF SYSTEM TIME without a table in a routine")
 		}
 		n := &nestedStatement{
 			session: s, source: plpgsql.Source{Text: f.Body, SQL: f.Body}, statements: statements[i : i+1],

@@ -41,7 +41,9 @@ type transactionModes struct {
 	// possible.
 	namedLevel bool
 	asOf       hlc.Timestamp // the timestamp of AS OF SYSTEM TIME, if any
-	imported   hlc.Timestamp // the snapshot of SET TRANSACTION SNAPSHOT, if any
+	// asOfOperand is the expression from which asOf was computed, if any.
+	asOfOperand parser.Expression
+	imported    hlc.Timestamp // the snapshot of SET TRANSACTION SNAPSHOT, if any
 }
 
 // transaction is the state of a session's SQL transaction. kv and catalog are nil until a statement needs them.

@@ -33,6 +33,9 @@ random.queries: deps build ## compare random statements with PostgreSQL, in ever
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/queries -locale $(or $(LOCALE),en-US) \
 	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
 
+random.history: ## compare tables at earlier times, and their changes, with copies (SEEDS=300)
+	$(GO) test -count=1 -timeout 0 ./sql -run TestRandomHistory -history-seeds $(or $(SEEDS),300)
+
 random.schemas: deps build ## compare random DDL, its dependencies and its dumps with PostgreSQL (DURATION=20m, SEED=...)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/schemas -steps 300 \
 	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))

@@ -58,7 +58,7 @@ func (x *Transaction) refreshAfterMiss(ctx context.Context) (again bool, err err
 // get returns the descriptor with the given ID as x sees it, or nil. It locks a table in AccessShare mode.
 func (x *Transaction) get(ctx context.Context, id ID) (Descriptor, error) {
 	d, err := x.getVersion(ctx, id)
-	return withCurrentTypes(x, d), err
+	return x.hosted.adopt(withCurrentTypes(x, d)), err
 }
 
 // getVersion returns the descriptor with the given ID as x sees it, or nil, and locks a table in AccessShare mode.

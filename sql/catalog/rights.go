@@ -24,6 +24,8 @@ type Rights struct {
 	// present is the current schema, from which the privileges are taken. past is the older schema that a historical
 	// (AS OF SYSTEM TIME) transaction reads, and is nil in other transactions.
 	present, past *snapshot
+	// changed has, for the rights of a Past, the uncommitted changes that apply on top of present.
+	changed descriptorMap
 }
 
 // Rights returns the rights of a role. The empty name means PUBLIC.
@@ -36,12 +38,15 @@ func (x *Transaction) Rights(ctx context.Context, role string) (*Rights, error) 
 	if x.historical {
 		past = x.private
 	}
-	unchanged := x.changes.descriptors.len() == 0
+	unchanged := now.changes.descriptors.len() == 0
 	if last := x.rights; unchanged && last != nil && last.name == role && last.present == now.base() &&
 		last.past == past && last.temporary == x.names.Temporary {
 		return last, nil
 	}
 	r := &Rights{name: role, temporary: x.names.Temporary, present: now.base(), past: past}
+	if x.hosted != nil && !unchanged {
+		r.changed = now.Savepoint().descriptors
+	}
 	if role != "" {
 		if r.roles, err = memberships(ctx, now, role, isInherited); err != nil {
 			return nil, err
@@ -72,6 +77,9 @@ func SuperuserRights() *Rights {
 func (x *Transaction) PresentSchema(ctx context.Context) (*Transaction, error) {
 	if !x.historical {
 		return x, nil
+	}
+	if x.hosted != nil {
+		return x.hosted.host.PresentSchema(ctx)
 	}
 	if _, err := x.manager.ensure(ctx); err != nil {
 		return nil, err
@@ -123,7 +131,10 @@ func (r *Rights) current(d Descriptor) Descriptor {
 	if _, ok := d.(*SystemObject); ok || r.past == nil || virtualByID[d.Head().ID] != nil {
 		return d
 	}
-	now := r.present.byID.get(d.Head().ID)
+	now, own := r.changed.lookUp(d.Head().ID)
+	if !own {
+		now = r.present.byID.get(d.Head().ID)
+	}
 	if now == nil || !privilegesStillApply(d, now) {
 		return nil
 	}

@@ -371,6 +371,8 @@ type Table struct {
 	Hierarchy *Hierarchy `json:"-"`
 	// View is set in the result of View.AsTable.
 	View *View `json:"-"`
+	// Past is set if the table is read at another time than the rest of its statement.
+	Past *Past `json:"-"`
 
 	// Virtual generates the rows of a virtual table. It is nil for a stored table.
 	Virtual *VirtualTable `json:"-"`

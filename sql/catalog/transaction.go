@@ -47,6 +47,8 @@ type Transaction struct {
 	historical bool
 	// past and present are the schemas from which the private one of a historical transaction is made.
 	past, present *snapshot
+	// hosted is set if x is part of a Past.
+	hosted *Past
 	// rights is the last result of Rights.
 	rights *Rights
 	// listed is the schema at timestamp listedAt. Lists use it if the cache is newer than the transaction's snapshot.

@@ -96,11 +96,11 @@ func (a *appendScan) Open(ctx context.Context) (err error) {
 	if err := a.Close(); err != nil {
 		return err
 	}
-	resolver := a.builder.rt.env.Resolver
+	resolver := a.node.Table.MemberResolver(a.builder.rt.env.Resolver)
 	if !a.node.Table.IsPartitioned() {
 		a.waiting, err = catalog.Family(ctx, resolver, a.node.Table.Named())
 		a.waiting = slices.DeleteFunc(a.waiting, func(t *catalog.Table) bool {
-			return t.Schema != a.node.Table.Schema && catalog.IsOthersTemporary(ctx, a.builder.rt.env.Resolver, t)
+			return t.Schema != a.node.Table.Schema && catalog.IsOthersTemporary(ctx, resolver, t)
 		})
 		return err
 	}

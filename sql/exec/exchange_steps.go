@@ -206,7 +206,7 @@ func (b *stepBuilder) encodeOperator(s *step, p *fragmentBuilder, used *plan.Col
 	o := &s.operator
 	switch n := s.local.node.(type) {
 	case *plan.Scan:
-		if n.Limit > 0 || n.Lock != (plan.Locking{}) || n.Search != nil || n.Nearest != nil {
+		if n.Limit > 0 || n.Lock != (plan.Locking{}) || n.Search != nil || n.Nearest != nil || n.Table.Past != nil {
 			return false
 		}
 		o.Kind, o.Index = scanOperator, p.indexRead(n.Table, n.Index, n.Columns)
@@ -314,7 +314,8 @@ func canBroadcast(join *stageOperator) bool { return join.Join != plan.Right && 
 
 func (b *stepBuilder) placeIndex(s *step, t *catalog.Table, ix *catalog.Index) bool {
 	prefix := t.IndexPrefix(ix)
-	return b.place(s, []keySpan{{prefix, keys.PrefixEnd(prefix)}})
+	// A stage reads at the timestamp of the statement's transaction.
+	return t.Past == nil && b.place(s, []keySpan{{prefix, keys.PrefixEnd(prefix)}})
 }
 
 // place assigns spans to their leaseholders, and to the gateway where those are unknown. It returns false if other

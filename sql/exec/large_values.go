@@ -19,6 +19,7 @@ import (
 type rowDecoder struct {
 	*rowenc.Decoder
 	rt     *runtime
+	past   *catalog.Past // that of the table, or nil
 	memory account
 	// listedIn is the last execution whose end releases the values.
 	listedIn uint64
@@ -29,7 +30,7 @@ func (rt *runtime) newDecoder(l *rowenc.Layout, wanted []catalog.ColumnID) (*row
 	if err != nil {
 		return nil, err
 	}
-	d := &rowDecoder{Decoder: decoder, rt: rt, memory: account{rt: rt}}
+	d := &rowDecoder{Decoder: decoder, rt: rt, past: l.Table.Past, memory: account{rt: rt}}
 	d.Chunks = d
 	return d, nil
 }
@@ -62,6 +63,9 @@ func (d *rowDecoder) Room() int {
 
 // Read implements rowenc.ChunkReader.
 func (d *rowDecoder) Read(b *txn.Batch) ([]kvpb.Response, error) {
+	if d.past != nil {
+		return d.past.Txn().Send(d.rt.ctx, b)
+	}
 	return d.rt.env.Txn.Send(d.rt.ctx, b)
 }
 

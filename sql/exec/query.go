@@ -76,6 +76,9 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 	if env.Types == nil {
 		return nil, internalf("an execution without a types.Context")
 	}
+	if p.plan.AwaitsValues {
+		return nil, internalf("an execution of a plan whose times are not known")
+	}
 	if p.query.opened {
 		another, err := Prepare(p.plan)
 		if err != nil {

@@ -11,7 +11,7 @@ import (
 // A runtime is the frame of one running statement or cursor. It has its own read view, memory account and queue of
 // constraint checks, so several can be open in one transaction without affecting each other.
 
-// send sends a batch under the execution's read view. Every request of a plan goes through it.
+// send sends a batch under the execution's read view. Every request for present rows goes through it.
 func (rt *runtime) send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
 	if b.View, b.Changes = &rt.view, rt.writes; b.Wait == kvpb.WaitSkip {
 		b.Candidates = &rt.candidates
@@ -30,6 +30,14 @@ func (rt *runtime) send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, err
 		return responses, err
 	}
 	return responses, rt.dropModified(ctx, b.Requests, responses)
+}
+
+// send sends a batch of the fetcher's reads. Those of a table at an earlier time bypass the statement's transaction.
+func (f *fetcher) send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
+	if f.table.Past != nil {
+		return f.table.Past.Txn().Send(ctx, b)
+	}
+	return f.rt.send(ctx, b)
 }
 
 // mayMeetModified reports whether the execution can read a row that the transaction has modified since the read view. A

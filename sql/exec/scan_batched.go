@@ -192,7 +192,7 @@ func (r *batchedReads) read(ctx context.Context, spans []keySpan, limit int64) (
 			q.Kind, q.EndKey, q.Delta = kvpb.Scan, s.end, limit
 		}
 	}
-	responses, err := f.rt.send(f.measured(ctx), b)
+	responses, err := f.send(f.measured(ctx), b)
 	if err != nil {
 		return nil, nil, lockError(err, f.table)
 	}

@@ -246,7 +246,7 @@ func (rt *runtime) localRanges(ctx context.Context, span kvpb.Span) (local []kvp
 // sendCopy sends a Scan with a kvpb.Copy. If the leaseholder has ignored that, the fetcher stops using the cache.
 func (f *fetcher) sendCopy(ctx context.Context, c *kvpb.Copy, maxKeys int64) (*kvpb.Response, error) {
 	f.turn ^= 1
-	responses, err := f.rt.send(f.measured(ctx), &txn.Batch{
+	responses, err := f.send(f.measured(ctx), &txn.Batch{
 		Requests: []kvpb.Request{
 			{Kind: kvpb.Scan, Key: c.Span.Key, EndKey: c.Span.EndKey, Copy: c, Buffer: &f.buffers[f.turn]},
 		},

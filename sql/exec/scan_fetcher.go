@@ -31,7 +31,7 @@ const (
 // fetcher reads key spans in order, one page at a time. Its account is charged for the last page.
 type fetcher struct {
 	rt      *runtime
-	table   *catalog.Table // for error messages
+	table   *catalog.Table
 	reverse bool
 	// latest makes the fetcher read the latest committed data instead of the snapshot.
 	latest bool
@@ -163,7 +163,7 @@ func (f *fetcher) fetch(ctx context.Context) error {
 // request is fetch without the prefetched, batched and cached responses.
 func (f *fetcher) request(ctx context.Context) error {
 	f.prepare()
-	responses, err := f.rt.send(f.measured(ctx), &f.batch)
+	responses, err := f.send(f.measured(ctx), &f.batch)
 	if err != nil {
 		return lockError(err, f.table)
 	}
@@ -188,7 +188,7 @@ func (f *fetcher) readAhead(ctx context.Context) {
 	go func() {
 		defer close(a.done)
 		a.err = pgerror.Guard(func() (err error) {
-			a.responses, err = f.rt.send(ctx, &f.batch)
+			a.responses, err = f.send(ctx, &f.batch)
 			return err
 		})
 	}()

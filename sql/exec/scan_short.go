@@ -33,7 +33,7 @@ func soleScan(p *plan.Plan) *plan.Scan {
 		switch x := n.(type) {
 		case *plan.Scan:
 			plain := x.Search == nil && x.Nearest == nil && x.Index.Shards == 0 && x.Lock == plan.Locking{}
-			if !plain || len(x.Spans) > 1 || plan.AnyNodeScalar(p.Root, plan.HasSubquery) {
+			if !plain || x.Table.Past != nil || len(x.Spans) > 1 || plan.AnyNodeScalar(p.Root, plan.HasSubquery) {
 				return nil
 			}
 			return x

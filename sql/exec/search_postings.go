@@ -107,7 +107,7 @@ func (r *postingReader) read(
 	if len(sent) == 1 {
 		r.batch.Requests[0].Buffer = &r.buffer
 	}
-	responses, err := f.rt.send(f.measured(ctx), &r.batch)
+	responses, err := f.send(f.measured(ctx), &r.batch)
 	if err != nil {
 		return nil, lockError(err, f.table)
 	}

@@ -170,6 +170,20 @@ type TableReference struct {
 	// IsTarget is set if the query stands for a part of a statement that modifies the relation, or for the condition of
 	// one of its policies or triggers.
 	IsTarget bool
+	// AsOf is the time at which the relation is read, or nil.
+	AsOf *SystemTime
+	// Copied is set for the table of COPY TO, which omits generated columns and the rows of inheritance children.
+	Copied bool
+}
+
+// SystemTime is a clause FOR SYSTEM_TIME AS OF or AS OF SYSTEM TIME. The references to which it applies share it.
+type SystemTime struct {
+	Position Position
+	Operand  Expression
+	// The clause applies to the references from Begin to before End that have no other. OfQuery is set if it may be
+	// meant for a whole query.
+	Begin, End Position
+	OfQuery    bool
 }
 
 // TableSample is TABLESAMPLE Method (Arguments) [REPEATABLE (Seed)].

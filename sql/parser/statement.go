@@ -15,8 +15,10 @@ type Statement struct {
 	Offset int
 	// Parameters is the highest $n.
 	Parameters int
-	// AsOf is the operand of a query's AS OF SYSTEM TIME clause, which is a Cairn extension.
-	AsOf Expression
+	// AsOf is the operand of a query's AS OF SYSTEM TIME clause, which is a Cairn extension. The query's table
+	// references have it too, for use in a transaction of another time. AsOfWithoutTables is set if there are none.
+	AsOf              Expression
+	AsOfWithoutTables bool
 	// Notices describe clauses that were accepted but have no effect. The client receives them on every execution.
 	Notices []string
 	// LongNames has the identifiers that PostgreSQL's grammar has truncated.

@@ -25,7 +25,8 @@ type rewriter struct {
 func buildRewritten(c *bind.Context, statement parser.Node, described *plan.Plan) (*plan.Plan, error) {
 	r := &rewriter{c: *c, statement: statement, whole: &plan.Plan{
 		Root: &plan.Values{}, Tag: described.Tag, Strict: described.Strict, Epoch: c.Resolver.Epoch(),
-		Rewritten: &plan.Rewritten{Counted: -1, Returning: -1},
+		Rewritten:    &plan.Rewritten{Counted: -1, Returning: -1},
+		ReadsHistory: described.ReadsHistory, AwaitsValues: described.AwaitsValues,
 	}}
 	if len(c.AutoParameters) > 0 {
 		// The steps would not agree on the parameters, because each uses different parts of the statement.

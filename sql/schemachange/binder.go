@@ -140,9 +140,14 @@ func (bn *binder) operatorOn(ctx context.Context, name []string, t *types.T) (*t
 }
 
 // describeQuery returns the columns of a query. It evaluates nothing and does not require the query's materialized
-// views to be populated, because the query may never run.
-func (bn *binder) describeQuery(ctx context.Context, query parser.Query) (*plan.Plan, error) {
+// views to be populated, because the query may never run. adjust, if not nil, completes the context.
+func (bn *binder) describeQuery(
+	ctx context.Context, query parser.Query, adjust func(*bind.Context),
+) (*plan.Plan, error) {
 	c := bn.planContext(ctx)
+	if adjust != nil {
+		adjust(c)
+	}
 	c.DescribeOnly, c.Substitution, c.Trigger = true, bn.substitution, bn.trigger
 	return planner.Build(c, query)
 }

@@ -443,7 +443,7 @@ func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema
 	if !ok {
 		return "", pgerror.New(pgerror.WrongObjectType, "prepared statement is not a SELECT")
 	}
-	plan, err := env.binder.describeQuery(ctx, query)
+	plan, err := env.binder.describeQuery(ctx, query, env.session.AllowHistory)
 	if err != nil {
 		return "", err
 	}

@@ -55,6 +55,8 @@ type Session struct {
 	// Internal runs a *parser.Select, Insert, Update or Delete in the same transaction, where it sees the transaction's
 	// changes so far. It returns the result rows or the number of affected rows.
 	Internal func(ctx context.Context, statement parser.Node) (rows [][]types.Datum, affected int64, err error)
+	// AllowHistory lets a query that is not stored read tables at earlier times.
+	AllowHistory func(*bind.Context)
 	// InternalAs is like Internal, but runs the statement with the privileges of a role.
 	InternalAs func(ctx context.Context, role string, statement parser.Node) (affected int64, err error)
 	// FillIncrementalView stores the result of an empty incremental view's query. Its tables must be locked.

@@ -97,7 +97,7 @@ func (env *Env) replaceViewRule(ctx context.Context, r catalog.Relation, s *pars
 	case !isView:
 		return pgerror.Unsupported("converting a table to a view").WithHint("Use CREATE VIEW.")
 	}
-	described, err := env.binder.describeQuery(ctx, query)
+	described, err := env.binder.describeQuery(ctx, query, nil)
 	switch {
 	case err != nil:
 		return err

@@ -116,7 +116,7 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 		}
 		s = &parser.CreateView{Query: g, Columns: s.Columns, Options: s.Options}
 	}
-	plan, err := env.binder.describeQuery(ctx, s.Query)
+	plan, err := env.binder.describeQuery(ctx, s.Query, nil)
 	if err != nil {
 		return nil, err
 	}

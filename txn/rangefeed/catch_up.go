@@ -94,6 +94,14 @@ func (w *window) halve(next hlc.Timestamp) (freed int64) {
 	return freed
 }
 
+// Scan visits the changes of a span in (since, until] in no particular order. It reads each once and holds only a page.
+// until must not be in the future. The errors are those of Run.
+func Scan(
+	ctx context.Context, db *txn.DB, span kvpb.Span, since, until hlc.Timestamp, visit func(*kvpb.Change) error,
+) error {
+	return scan(ctx, &Config{DB: db, Spans: []kvpb.Span{span}}, since, &until, visit)
+}
+
 // scan visits the changes of c.Spans in (since, *until] in no particular order, but by key if that is one timestamp.
 // visit may lower *until, and may then still see later changes.
 func scan(

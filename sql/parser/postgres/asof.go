@@ -1,6 +1,8 @@
 package postgres
 
 import (
+	"cmp"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,12 +19,12 @@ import (
 //	BEGIN AS OF SYSTEM TIME '-10s', ISOLATION LEVEL …
 //	      └ READ ONLY and spaces ┘
 //
-// The clause may follow FROM or end a query, outside of parentheses, or be one of the modes of a transaction.
+// The same goes for FOR SYSTEM_TIME AS OF of SQL:2011. asof_tables.go gives the clauses to their tables.
 
-// mentionsAsOf is a quick test for query strings that may contain AS OF SYSTEM TIME.
-var mentionsAsOf = regexp.MustCompile(`(?i)\bOF\s+SYSTEM\s+TIME\b`)
+// mentionsAsOf is a quick test for query strings that may contain one of the clauses.
+var mentionsAsOf = regexp.MustCompile(`(?i)\b(OF\s+SYSTEM\s+TIME|SYSTEM_TIME)\b`)
 
-const asOfName = "AS OF SYSTEM TIME"
+const asOfName, forSystemTimeName = "AS OF SYSTEM TIME", "FOR SYSTEM_TIME AS OF"
 
 // lexeme is a token with its offsets.
 type lexeme struct {
@@ -60,168 +62,250 @@ func lexemes(text string) []lexeme {
 	}
 }
 
-// afterAsOf lists the keywords that can follow AS OF SYSTEM TIME's timestamp expression, and so mark its end.
-var afterAsOf = []string{
-	"WHERE", "GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT", "OFFSET", "FETCH", "FOR", "UNION", "INTERSECT", "EXCEPT",
-	"READ", "ISOLATION", "NOT", "DEFERRABLE",
+// afterFrom lists the tokens that can follow a list of tables, a query or a transaction mode.
+var afterFrom = []string{
+	"", ";", ",", ")", "WHERE", "GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT", "OFFSET", "FETCH", "FOR", "UNION",
+	"INTERSECT", "EXCEPT", "RETURNING", "WITH", "READ", "ISOLATION", "NOT", "DEFERRABLE",
 }
 
-// asOfClause is one occurrence of AS OF SYSTEM TIME in a query string.
+// intervalFields can follow the text or the type of an interval.
+var intervalFields = []string{"YEAR", "MONTH", "DAY", "HOUR", "MINUTE", "SECOND"}
+
+// asOfClause is one occurrence of either clause in a query string.
 type asOfClause struct {
-	begin, end int // including the operand
-	operand    parser.Expression
-	modes      bool // the clause is in BEGIN, START TRANSACTION or SET TRANSACTION, rather than in a query
+	*parser.SystemTime
+	name        string
+	first, next int // the indexes of its first token, and of the one after its operand
+	parameters  int // the highest $n in the operand
+	// modes is set in BEGIN, START TRANSACTION and SET TRANSACTION, and nested within parentheses. mayEndQuery is set
+	// for AS OF SYSTEM TIME if no alias or join follows.
+	modes, nested, mayEndQuery bool
+	enclosing
 }
 
-// parseAsOf parses a query string that contains AS OF SYSTEM TIME. It returns false if there is no such clause.
+// extent is a part of the query string. selects is set if it is a query.
+type extent struct {
+	begin, end parser.Position
+	selects    bool
+}
+
+// enclosing has the innermost query or other parenthesized text around a token, and its arm of a set operation.
+type enclosing struct{ query, arm *extent }
+
+// asOfScanner finds the clauses among the tokens of a query string.
+type asOfScanner struct {
+	text string
+	all  []lexeme
+}
+
+// spelling returns the text of a token, in upper case if it is a word. It is empty at the end.
+func (s *asOfScanner) spelling(i int) string {
+	if i >= len(s.all) {
+		return ""
+	}
+	return cmp.Or(s.all[i].word, s.text[s.all[i].begin:s.all[i].end])
+}
+
+// is reports whether a sequence of tokens begins at an index.
+func (s *asOfScanner) is(i int, sequence ...string) bool {
+	for k, want := range sequence {
+		if s.spelling(i+k) != want {
+			return false
+		}
+	}
+	return true
+}
+
+// at returns the position of a token for an error.
+func (s *asOfScanner) at(i int) int32 {
+	return parser.Character(s.text, parser.Position(s.all[i].begin))
+}
+
+// afterGroup returns the index after the token that closes a parenthesis, a bracket or CASE.
+func (s *asOfScanner) afterGroup(i int) int {
+	for depth := 0; s.all[i].kind != tokenEnd; i++ {
+		switch s.all[i].kind {
+		case tokenOpen:
+			depth++
+		case tokenClose:
+			depth--
+		}
+		if depth == 0 {
+			return i + 1
+		}
+	}
+	return i
+}
+
+// parseAsOf parses a query string that contains one of the clauses. It returns false if there is none.
 func parseAsOf(text string) ([]parser.Statement, bool, error) {
 	if !mentionsAsOf.MatchString(text) || len(text) > MaxStatementBytes {
 		return nil, false, nil
 	}
-	clauses, err := findAsOf(text, lexemes(text))
+	s := &asOfScanner{text, lexemes(text)}
+	clauses, err := s.find()
 	if err != nil || len(clauses) == 0 {
 		return nil, false, err
 	}
 	rest := []byte(text)
 	for _, c := range clauses {
-		for i := c.begin; i < c.end; i++ {
+		for i := int(c.Position); i < s.all[c.next-1].end; i++ {
 			rest[i] = ' '
 		}
 		if c.modes {
-			copy(rest[c.begin:], "READ ONLY")
+			copy(rest[c.Position:], "READ ONLY")
 		}
 	}
-	statements, err := Parse(string(rest))
+	statements, err := parseWith(converter{text: string(rest), written: text})
+	for i := 0; err == nil && i < len(statements); i++ {
+		statement, n := &statements[i], 0
+		for n < len(clauses) && int(clauses[n].Position) < statement.Offset+len(statement.Text) {
+			n++
+		}
+		if n > 0 {
+			err = s.attach(statement, clauses[:n])
+		}
+		clauses = clauses[n:]
+	}
 	if err != nil {
 		return nil, false, err
-	}
-	for _, c := range clauses {
-		i := len(statements) - 1
-		for i > 0 && statements[i].Offset > c.begin {
-			i--
-		}
-		if i < 0 {
-			return nil, false, pgerror.New(pgerror.Syntax, asOfName+" without a statement")
-		}
-		if err := attachAsOf(&statements[i], c, parser.Character(text, parser.Position(c.begin))); err != nil {
-			return nil, false, err
-		}
 	}
 	return statements, true, nil
 }
 
-// findAsOf finds the clauses and parses their operands.
-func findAsOf(text string, all []lexeme) (clauses []asOfClause, err error) {
-	first := 0 // the first token of the current statement
-	isWord := func(i int, word string) bool { return i < len(all) && all[i].word == word }
-	for i := 0; i < len(all); i++ {
-		l := &all[i]
-		if l.kind == tokenSeparator && l.level == 0 && text[l.begin] == ';' {
-			first = i + 1
-			continue
-		}
-		if !isWord(i, "AS") || !isWord(i+1, "OF") || !isWord(i+2, "SYSTEM") || !isWord(i+3, "TIME") {
-			continue
-		}
-		at := parser.Character(text, parser.Position(l.begin))
-		if l.level > 0 {
-			return nil, pgerror.Unsupported(asOfName + " in a subquery").
-				WithHint("The clause applies to the whole query. Write it at the end of the query.").
-				WithPosition(at)
-		}
-		c := asOfClause{begin: l.begin}
-		switch verb := all[first].word; verb {
-		case "SELECT", "WITH", "TABLE", "EXPLAIN", "VALUES":
-		case "BEGIN", "START":
-			c.modes = true
-		case "SET":
-			if c.modes = isWord(first+1, "TRANSACTION"); !c.modes {
-				return nil, pgerror.Unsupported(asOfName + " for a session").WithPosition(at)
+// find finds the clauses and parses their operands.
+func (s *asOfScanner) find() (clauses []*asOfClause, _ error) {
+	open := func(at parser.Position) enclosing {
+		end := parser.Position(len(s.text))
+		return enclosing{&extent{begin: at, end: end}, &extent{begin: at, end: end}}
+	}
+	stack, verb := []enclosing{open(0)}, 0 // verb is the first token of the current statement.
+	for i := 0; i < len(s.all); i++ {
+		top, at, word := &stack[len(stack)-1], parser.Position(s.all[i].begin), s.spelling(i)
+		switch {
+		case word == "(":
+			stack = append(stack, open(at))
+		case word == ")" && len(stack) > 1:
+			top.query.end, top.arm.end, stack = at, at, stack[:len(stack)-1]
+		case i > 0 && (s.is(i-1, ".") || s.is(i-1, "AS") && word != "SELECT" && word != "TABLE") && word != ";":
+			// A keyword is a name here.
+		case word == ";", word == "RETURNING", s.is(i, "INSERT", "INTO"), s.is(i, "ON", "CONFLICT"):
+			top.query.end, top.arm.end = at, at
+			*top = open(at)
+			if word == ";" {
+				verb = i + 1
 			}
-		default:
-			if all[first].kind != tokenOpen {
-				return nil, pgerror.Unsupported(asOfName + " in " + verb).WithPosition(at)
+		case word == "SELECT", word == "TABLE":
+			top.query.selects = true
+		case word == "UNION", word == "INTERSECT", word == "EXCEPT":
+			top.arm.end = at
+			top.arm = open(at).arm
+		case s.is(i, "AS", "OF", "SYSTEM", "TIME"), s.is(i, "FOR", "SYSTEM_TIME"):
+			c, err := s.clauseAt(i, verb)
+			if err != nil {
+				return nil, err
 			}
+			c.enclosing, c.nested = *top, len(stack) > 1
+			clauses, i = append(clauses, c), c.next-1
 		}
-		end := i + 4
-		for end < len(all) && all[end].kind != tokenEnd && all[end].level >= l.level {
-			if e := &all[end]; e.level == l.level && (e.kind == tokenSeparator || slices.Contains(afterAsOf, e.word)) {
-				break
-			}
-			end++
-		}
-		if end == i+4 {
-			return nil, pgerror.New(pgerror.Syntax, asOfName+" needs a timestamp").WithPosition(at)
-		}
-		c.end = all[end-1].end
-		if c.operand, err = parseOperand(text[all[i+4].begin:c.end], at); err != nil {
-			return nil, err
-		}
-		clauses = append(clauses, c)
-		i = end - 1
 	}
 	return clauses, nil
 }
 
-// parseOperand parses the expression after AS OF SYSTEM TIME.
-func parseOperand(text string, at int32) (parser.Expression, error) {
-	list, err := parseGrammar("SELECT " + text)
-	if err != nil {
-		return nil, withoutPosition(err)
+// clauseAt parses the clause that begins at a token. verb is the first token of its statement.
+func (s *asOfScanner) clauseAt(first, verb int) (*asOfClause, error) {
+	const keywords = 4
+	c := &asOfClause{name: asOfName, first: first}
+	c.SystemTime = &parser.SystemTime{Position: parser.Position(s.all[first].begin)}
+	switch {
+	case first == verb:
+		return nil, pgerror.New(pgerror.Syntax, asOfName+" without a statement")
+	case s.is(first, "FOR", "SYSTEM_TIME", "AS", "OF"):
+		c.name = forSystemTimeName
+	case s.is(first, "FOR"):
+		return nil, pgerror.Unsupported("FOR SYSTEM_TIME without AS OF").
+			WithHint("cairn.changes lists the versions of rows between two times.").WithPosition(s.at(first))
+	case s.is(verb, "BEGIN"), s.is(verb, "START"), s.is(verb, "SET", "TRANSACTION"):
+		c.modes = true
+	case s.is(verb, "SET"):
+		return nil, pgerror.Unsupported(asOfName + " for a session").WithPosition(s.at(first))
 	}
-	if len(list) == 1 && list[0].Parameters == 0 {
-		if q, ok := list[0].AST.(*parser.Select); ok && len(q.Targets) == 1 && q.Targets[0].Expression != nil &&
-			q.Targets[0].Alias == "" && len(q.From) == 0 {
-			return q.Targets[0].Expression, nil
-		}
+	c.next = s.afterOperand(first + keywords)
+	if c.next == first+keywords {
+		return nil, pgerror.New(pgerror.Syntax, c.name+" needs a timestamp").WithPosition(s.at(first))
 	}
-	if len(list) == 1 && list[0].Parameters > 0 {
-		return nil, pgerror.Unsupported("a parameter in " + asOfName).WithPosition(at)
-	}
-	return nil, pgerror.Newf(pgerror.Syntax, "%s takes one expression", asOfName).WithPosition(at)
+	c.mayEndQuery = c.name == asOfName && (slices.Contains(afterFrom, s.spelling(c.next)) || s.is(c.next, "ON", "CONFLICT"))
+	return c, s.parseOperand(c, s.all[first+keywords].begin, s.all[c.next-1].end)
 }
 
-// attachAsOf stores the clause in its statement.
-func attachAsOf(s *parser.Statement, c asOfClause, at int32) error {
-	twice := pgerror.New(pgerror.Syntax, asOfName+" is given twice").WithPosition(at)
+// afterOperand returns the index of the token after an operand, which ends at the first name that follows a complete
+// expression and cannot continue it.
+func (s *asOfScanner) afterOperand(i int) int {
+	isField := func(i int) bool { return slices.Contains(intervalFields, s.spelling(i)) }
+	for complete, afterName, interval := false, false, false; ; {
+		word, next := s.spelling(i), i+1
+		isName := strings.HasSuffix(word, `"`) || s.all[i].word != "" && word[0] != '$' && !strings.Contains(word, "'")
+		switch {
+		case s.is(i+1, "TIME", "ZONE") && (word == "AT" || word == "WITH" || word == "WITHOUT"):
+			next, complete = i+3, word != "AT"
+		case s.is(i, "AT", "LOCAL"), s.is(i, "DOUBLE", "PRECISION"), interval && word == "TO" && isField(i+1):
+			next, complete = i+2, true
+		case interval && complete && isField(i):
+		case slices.Contains(afterFrom, word), complete && (isName || word == "(" && !afterName):
+			return i
+		case s.all[i].kind == tokenOpen:
+			next, complete = s.afterGroup(i), true
+		default:
+			complete = isName || s.all[i].kind == tokenOther && word != ":"
+		}
+		i, afterName, interval = next, isName, interval || word == "INTERVAL"
+	}
+}
+
+// parseOperand parses the text between two offsets as the operand of c.
+func (s *asOfScanner) parseOperand(c *asOfClause, begin, end int) error {
+	const prefix = "SELECT "
+	list, err := parseGrammar(prefix + s.text[begin:end])
+	if err != nil {
+		return withoutPosition(err)
+	}
+	q, ok := list[0].AST.(*parser.Select)
+	if !ok || len(q.Targets) != 1 || q.Targets[0].Alias != "" || len(q.From) > 0 {
+		return pgerror.Newf(pgerror.Syntax, "%s takes one expression", c.name).WithPosition(s.at(c.first))
+	}
+	c.Operand, c.parameters = q.Targets[0].Expression, list[0].Parameters
+	walk(reflect.ValueOf(c.Operand), func(v reflect.Value) {
+		if v.Type() == reflect.TypeFor[parser.Position]() && v.CanSet() && v.Int() > 0 {
+			v.SetInt(v.Int() + int64(begin-len(prefix)))
+		}
+	})
+	return nil
+}
+
+// attach stores the clauses of a statement in it.
+func (s *asOfScanner) attach(statement *parser.Statement, clauses []*asOfClause) error {
 	var modes *parser.TransactionModes
-	switch n := s.AST.(type) {
+	switch n := statement.AST.(type) {
 	case *parser.Transaction:
 		modes = &n.Modes
 	case *parser.Set:
 		modes = n.Modes
-	case *parser.Explain:
-		if !isQuery(n.Statement) {
-			return pgerror.Unsupported(asOfName + " in a statement other than a query").WithPosition(at)
-		}
-	default:
-		if !isQuery(s.AST) {
-			return pgerror.Unsupported(asOfName + " in a statement other than a query").WithPosition(at)
-		}
 	}
-	if modes == nil {
-		if s.AsOf != nil {
-			return twice
-		}
-		s.AsOf = c.operand
-		return nil
+	c := clauses[0]
+	switch {
+	case modes == nil || !c.modes:
+		return s.attachToTables(statement, clauses)
+	case len(clauses) > 1:
+		return s.givenTwice(clauses[1])
+	case c.parameters > 0:
+		return pgerror.Unsupported("a parameter in " + asOfName + " of a transaction").WithPosition(s.at(c.first))
+	case modes.ReadOnly != nil && !*modes.ReadOnly:
+		return pgerror.New(pgerror.Syntax, asOfName+" and READ WRITE exclude each other").WithPosition(s.at(c.first))
 	}
-	if modes.AsOf != nil {
-		return twice
-	}
-	if modes.ReadOnly != nil && !*modes.ReadOnly {
-		return pgerror.New(pgerror.Syntax, asOfName+" and READ WRITE exclude each other").WithPosition(at)
-	}
-	modes.AsOf = c.operand
+	modes.AsOf = c.Operand
 	return nil
 }
 
-// isQuery reports whether a statement has the form of a read-only query.
-func isQuery(n parser.Node) bool {
-	switch n.(type) {
-	case *parser.Select, *parser.SetOperation, *parser.Values:
-		return true
-	default:
-		return false
-	}
+func (s *asOfScanner) givenTwice(c *asOfClause) error {
+	return pgerror.New(pgerror.Syntax, c.name+" is given twice").WithPosition(s.at(c.first))
 }

@@ -9,6 +9,7 @@
 package postgres
 
 import (
+	"cmp"
 	"errors"
 	"strings"
 
@@ -122,7 +123,7 @@ func parseTree(text string) (*pg.ParseResult, error) {
 }
 
 func convert(c converter, raw *pg.RawStmt) (s parser.Statement, err error) {
-	text := c.text
+	text := cmp.Or(c.written, c.text)
 	begin, end := int(raw.StmtLocation), len(text)
 	if raw.StmtLen > 0 {
 		end = begin + int(raw.StmtLen)
@@ -216,6 +217,7 @@ type converter struct {
 	// notNulls has the offsets of the constraints that parseNotNulls has presented to the grammar as UNIQUE.
 	notNulls      []int
 	text          string
+	written       string       // the query string, if text lacks its AS OF clauses
 	statementText string       // the part of text that is being converted
 	stored        bool         // see ParseStored
 	graphs        *graphParser // nil unless text contains SQL/PGQ

@@ -51,6 +51,7 @@ type binder struct {
 	changed, locked []*catalog.Table
 	routines        routineCalls
 	rules           ruleState
+	history         historyState
 	// asWritten disables constant folding and other simplifications, so that the result can be deparsed.
 	asWritten bool
 	// castsThroughText is set while the value of a PL/pgSQL assignment is converted. See castThroughText.

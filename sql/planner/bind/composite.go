@@ -116,7 +116,7 @@ func (b *binder) row(s *scope, e *parser.Row) (plan.Scalar, error) {
 }
 
 func (b *binder) indirection(s *scope, e *parser.Indirection) (plan.Scalar, error) {
-	x, err := b.rowOperand(s, e.Argument)
+	x, err := b.fieldOperand(s, e)
 	if err != nil {
 		return nil, err
 	}

@@ -30,8 +30,8 @@ type Context struct {
 	// AutoParameters maps the literals to be replaced by parameters to their plan.AutoParameter.Number. If it is set,
 	// the statement must have no parameters of its own. See ParameterizableConstants.
 	AutoParameters map[*parser.Constant]int
-	// Values are parameter values for the optimizer, which receives them as opt.Options.Values. The binder does not use
-	// them.
+	// Values are parameter values for the optimizer, which receives them as opt.Options.Values. The binder uses them
+	// only for the times at which tables are read.
 	Values []types.Datum
 	// Literals is plan.Plan.Literals of an earlier plan of a prepared statement, or nil. These literals are not read
 	// again, so that their values do not follow a change of DateStyle or TimeZone.
@@ -51,6 +51,8 @@ type Context struct {
 	// Distrusts, if set, reports whether the code of an owner must not run as the current user. Its routines are then
 	// not inlined, and the expressions of its domains and parameters are refused (42501).
 	Distrusts func(owner string) bool
+	// History is nil where earlier times cannot be read, as in stored definitions. It requires Unlocked.
+	History History
 	// GuardsHistory, if set, is called if a policy or a view decides which old rows a historical read may see.
 	GuardsHistory func()
 	// LockPrivileges, if set, are required on every relation in place of those that the query needs. Any one of them is

@@ -33,7 +33,8 @@ func (q *selectBinder) sources() (scans []*plan.Scan) {
 		twice := slices.ContainsFunc(q.s.relations, func(other *relation) bool {
 			return other != r && other.table == r.table
 		})
-		if r.scan != nil && !twice && (len(q.s.relations) == 1 || len(locksOf(q.s.locks, r.name)) > 0) {
+		if r.scan != nil && r.pastRow == nil && !twice &&
+			(len(q.s.relations) == 1 || len(locksOf(q.s.locks, r.name)) > 0) {
 			scans = append(scans, r.scan)
 		}
 	}

@@ -62,7 +62,12 @@ func (b *binder) tableExpression(s *scope, e parser.TableExpression) (plan.Node,
 	case *parser.SubqueryReference:
 		node, relations, err = b.subqueryReference(s, x)
 	case *parser.FunctionReference:
-		node, relations, err = b.functionReference(s, x)
+		call := changesCall(x)
+		if call != nil {
+			node, relations, err = b.changesReference(s, x, call)
+		} else {
+			node, relations, err = b.functionReference(s, x)
+		}
 	case *parser.XMLTable:
 		node, relations, err = b.xmlTable(s, x)
 	case *parser.GraphTable:
@@ -86,6 +91,14 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 	if e.Alias != nil {
 		name = e.Alias.Name
 	}
+	if e.AsOf != nil {
+		return b.timedReference(s, e, name)
+	}
+	return b.namedReference(s, e, name)
+}
+
+// namedReference binds a table reference without regard to its time. name is its name in the query.
+func (b *binder) namedReference(s *scope, e *parser.TableReference, name string) (plan.Node, []*relation, error) {
 	if b.incremental != nil {
 		return b.incrementalSource(s, e, name)
 	}
@@ -104,6 +117,20 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 	if err != nil {
 		return nil, nil, err
 	}
+	return b.relationReference(s, e, found, name)
+}
+
+// relationReference binds a reference to a table, view or sequence that has been resolved.
+func (b *binder) relationReference(
+	s *scope, e *parser.TableReference, found catalog.Relation, name string,
+) (plan.Node, []*relation, error) {
+	if b.history.past != nil && (found.Head().ID < catalog.FirstUserID || found.Kind() == catalog.SequenceKind) {
+		return nil, nil, b.noHistory(e)
+	}
+	if b.history.past != nil && len(locksOf(s.locks, name)) > 0 {
+		return nil, nil, b.fail(e.Position, pgerror.FeatureNotSupported, "cannot lock the past rows of %q", name).
+			WithHint("Name the other tables in FOR UPDATE OF.")
+	}
 	need, command := catalog.MaySelect, catalog.SelectCommand
 	if len(locksOf(s.locks, name)) > 0 {
 		need, command = need|catalog.MayUpdate, catalog.UpdateCommand
@@ -121,34 +148,7 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 	}
 	switch d := found.(type) {
 	case *catalog.Table:
-		if d.Query != "" && len(locksOf(s.locks, name)) > 0 {
-			return nil, nil, pgerror.Newf(pgerror.WrongObjectType, "cannot lock rows in materialized view %q", d.Name)
-		}
-		if d.Unpopulated && !b.asWritten && !b.c.DescribeOnly {
-			return nil, nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
-				"materialized view %q has not been populated", d.Name).
-				WithHint("Use the REFRESH MATERIALIZED VIEW command.")
-		}
-		var node plan.Node
-		var r *relation
-		if d.Incremental == nil || b.asWritten || b.c.DescribeOnly {
-			node, r = b.tableRelation(s, withDescendants(d, e.Only || b.asWritten, plan.TagSelect), name, s.writable)
-		} else if node, r, err = b.incrementalRows(s, d, name); err != nil {
-			return nil, nil, err
-		}
-		use.attach(r)
-		if use.security != nil {
-			node = use.visibleRows(r.scan)
-			if err := b.filterRows(use, command); err != nil {
-				return nil, nil, err
-			}
-		}
-		b.omitOtherVersions(r, found)
-		b.trace.recordColumns(e, r)
-		if e.Alias == nil {
-			r.schema = b.schemaName(d, e.Schema)
-		}
-		return node, []*relation{r}, b.nameItemColumns(r, e)
+		return b.tableRows(s, e, d, name, use, command)
 	case *catalog.View:
 		first := len(b.uses)
 		q, err := b.view(d, locksOf(s.locks, name))
@@ -180,6 +180,47 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 		return q.node, []*relation{r}, b.aliasColumns(r, e.Alias)
 	}
 	return nil, nil, b.fail(e.Position, pgerror.WrongObjectType, "cannot open relation %q", e.Name)
+}
+
+// tableRows returns the rows of a table that its policies for a command let a reference see.
+func (b *binder) tableRows(
+	s *scope, e *parser.TableReference, d *catalog.Table, name string, use *relationUse, command catalog.PolicyCommand,
+) (plan.Node, []*relation, error) {
+	if d.Query != "" && len(locksOf(s.locks, name)) > 0 {
+		return nil, nil, pgerror.Newf(pgerror.WrongObjectType, "cannot lock rows in materialized view %q", d.Name)
+	}
+	if d.Unpopulated && !b.asWritten && !b.c.DescribeOnly {
+		return nil, nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+			"materialized view %q has not been populated", d.Name).
+			WithHint("Use the REFRESH MATERIALIZED VIEW command.")
+	}
+	var node plan.Node
+	var r *relation
+	var err error
+	if d.Incremental == nil || b.asWritten || b.c.DescribeOnly {
+		only := e.Only || b.asWritten || e.Copied && !d.IsPartitioned()
+		node, r = b.tableRelation(s, withDescendants(d, only, plan.TagSelect), name, s.writable)
+	} else if node, r, err = b.incrementalRows(s, d, name); err != nil {
+		return nil, nil, err
+	}
+	use.attach(r)
+	if e.Copied {
+		r.columns = slices.DeleteFunc(r.columns, func(c relationColumn) bool {
+			return c.hidden || d.Column(c.id).Generated != ""
+		})
+	}
+	if use.security != nil {
+		node = use.visibleRows(r.scan)
+		if err := b.filterRows(use, command); err != nil {
+			return nil, nil, err
+		}
+	}
+	b.omitOtherVersions(r, d)
+	b.trace.recordColumns(e, r)
+	if e.Alias == nil {
+		r.schema = b.schemaName(d, e.Schema)
+	}
+	return node, []*relation{r}, b.nameItemColumns(r, e)
 }
 
 // resolve looks up a relation by name. Its errors have a position.
@@ -261,13 +302,15 @@ func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored b
 	if b.tables == nil {
 		b.tables = map[catalog.ID]*catalog.Table{}
 	}
-	b.tables[t.ID] = t
+	if known, ok := b.tables[t.ID]; !ok || known.Past == nil { // The estimates for an earlier time are more cautious.
+		b.tables[t.ID] = t
+	}
 	if t.IsVirtual() {
 		return &plan.VirtualScan{Table: t, Columns: columns, Collation: collation}, r
 	}
 	r.scan = &plan.Scan{Table: t, Index: &t.Primary, Columns: columns}
 	if expiry := t.Expiry(); expiry != nil && t.Hierarchy == nil { // Each member of a hierarchy applies its own TTL.
-		unexpired, err := plan.Unexpired(expiry, b.Variable(plan.FindColumn(columns, expiry.Column)))
+		unexpired, err := plan.Unexpired(t, b.Variable(plan.FindColumn(columns, expiry.Column)))
 		b.Check(err)
 		r.scan.Filter = []plan.Scalar{unexpired}
 	}

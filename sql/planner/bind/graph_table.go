@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -104,6 +105,11 @@ func (b *binder) graphTable(s *scope, e *parser.GraphTable) (plan.Node, []*relat
 
 // propertyGraph resolves the name of a graph and returns its definition.
 func (b *binder) propertyGraph(name *parser.TableReference) (*storedSQL, error) {
+	if name.AsOf != nil {
+		if past, err := b.pastOf(name.AsOf); err != nil || past != nil {
+			return nil, cmp.Or(err, b.noHistory(name))
+		}
+	}
 	found, err := b.resolve(name.TableName)
 	if err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"context"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -18,7 +19,9 @@ type relationUse struct {
 	// role is the role whose privileges apply: "" for the current user, or the owner of the view that contains the
 	// reference.
 	role string
-	need catalog.Privileges
+	// rights takes the place of Context.Rights for a relation that is read at an earlier time, and is nil otherwise.
+	rights func(ctx context.Context, role string) (*catalog.Rights, error)
+	need   catalog.Privileges
 	// The columns that are read, that INSERT supplies, and that UPDATE assigns.
 	selected, inserted, updated []catalog.ColumnID
 
@@ -38,6 +41,9 @@ func (b *binder) use(r catalog.Relation, need catalog.Privileges) (*relationUse,
 		}
 	}
 	u := &relationUse{relation: r, role: b.role, need: need}
+	if b.history.past != nil {
+		u.rights = b.c.Rights
+	}
 	b.uses = append(b.uses, u)
 	if err := b.checkLentUse(u); err != nil {
 		return nil, err
@@ -129,8 +135,12 @@ func (b *binder) checkPrivileges() error {
 		if u.relation.Head().ID == b.c.Authorized {
 			continue
 		}
+		rightsOf := b.c.Rights
+		if u.rights != nil {
+			rightsOf = u.rights
+		}
 		if u.role != "" {
-			user, err := b.c.Rights(b.ctx, "")
+			user, err := rightsOf(b.ctx, "")
 			if err == nil {
 				err = user.RequireUnchanged(u.relation)
 			}
@@ -138,7 +148,7 @@ func (b *binder) checkPrivileges() error {
 				return err
 			}
 		}
-		rights, err := b.c.Rights(b.ctx, u.role)
+		rights, err := rightsOf(b.ctx, u.role)
 		if err != nil {
 			return err
 		}
@@ -212,7 +222,7 @@ func (b *binder) checkChildKeys(u *relationUse, rights *catalog.Rights) error {
 	if !ok || !t.IsParent() || t.IsPartitioned() || !slices.Contains(u.selected, catalog.TIDColumn) {
 		return nil
 	}
-	family, err := catalog.Family(b.ctx, b.c.Resolver, t)
+	family, err := catalog.Family(b.ctx, t.MemberResolver(b.c.Resolver), t)
 	for i := 1; i < len(family) && err == nil; i++ {
 		child := family[i]
 		own := slices.DeleteFunc(child.Primary.KeyColumnIDs(), func(id catalog.ColumnID) bool {

@@ -41,7 +41,11 @@ var queryClauses = []clause{
 
 // inlinable returns the descriptor and the query of a function that is a candidate for inlining, or nil.
 func (b *binder) inlinable(bound *types.Bound) (*catalog.Function, parser.Query, error) {
-	if b.asWritten || b.keepsForm || b.trace != nil || bound.Return.OID == types.VoidOID ||
+	if bound.Volatility != 'i' && b.stored == nil {
+		b.history.routine = bound.RoutineName
+	}
+	// A function reads present rows, so it must not become part of a view of an earlier time.
+	if b.asWritten || b.keepsForm || b.trace != nil || b.history.past != nil || bound.Return.OID == types.VoidOID ||
 		bound.Return.OID == types.RecordOID && len(bound.Return.Fields) == 0 {
 		return nil, nil, nil
 	}

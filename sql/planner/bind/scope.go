@@ -118,6 +118,8 @@ type relation struct {
 	// view is set for a view, and returned to the type of the rows of a function or of EXCLUDED.
 	view     *catalog.View
 	returned *types.T
+	// pastRow is the type of the whole row of a relation that is read at an earlier time.
+	pastRow *types.T
 	// use records the privileges that this reference to a table or view requires. It is nil for other relations.
 	use *relationUse
 	// recursive is true for the self-reference of a recursive CTE.
@@ -409,6 +411,8 @@ func (b *binder) wholeRow(r *relation, star bool) plan.Scalar {
 func (b *binder) namedRowType(r *relation) *types.T {
 	var stored catalog.Relation
 	switch {
+	case r.pastRow != nil:
+		return r.pastRow
 	case r.view != nil:
 		stored = r.view
 	case r.table != nil:

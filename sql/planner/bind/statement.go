@@ -49,6 +49,9 @@ func (b Binder) HasEquality(t *types.T) bool { return b.b.comparable(t, 0) == ni
 func (b Binder) IndexExpression(
 	t *catalog.Table, column *catalog.Column, scanned []plan.TableColumn,
 ) (plan.Scalar, error) {
+	if b.b.isOutdated(t, column.Computed) {
+		return nil, pgerror.New(pgerror.ObjectNotInPrerequisiteState, "the expression has changed its meaning")
+	}
 	// The statement does not call the expression's functions, so it needs no privileges on them.
 	c, routines := b.b.c, b.b.routines
 	unchecked := *c
@@ -141,7 +144,10 @@ func (b *binder) logicalPlan(p *plan.Plan, root plan.Node) (plan.Logical, error)
 			return plan.Logical{}, err
 		}
 	}
-	p.Parameters = b.parameters
+	if err := b.checkHistory(); err != nil {
+		return plan.Logical{}, err
+	}
+	p.Parameters, p.ReadsHistory, p.AwaitsValues = b.parameters, b.history.used, b.history.awaitsValues
 	return plan.Logical{
 		Plan: p, Root: root, Builder: &b.Builder, Types: b.types, Tables: b.tables, FoldErrors: b.foldErrors,
 		TargetPositions: b.targetPositions, HasBarriersInScans: b.hasBarriersInScans,

@@ -68,6 +68,9 @@ func (e *explainer) alias(t *catalog.Table, columns []plan.TableColumn) string {
 // table returns the name and any alias of a table, for the title of a scan.
 func (e *explainer) table(t *catalog.Table, columns []plan.TableColumn) string {
 	name := types.QuoteIdentifier(t.Name)
+	if t.Past != nil {
+		name += " FOR SYSTEM_TIME AS OF '" + t.Past.At.Time().Format(plan.TimeLayout) + "'"
+	}
 	if alias := e.alias(t, columns); alias != t.Name {
 		name += " " + types.QuoteIdentifier(alias)
 	}

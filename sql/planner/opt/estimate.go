@@ -35,7 +35,7 @@ const (
 func (o *optimizer) readStatistics() error {
 	o.statistics = make(map[catalog.ID]*statistics.Table, len(o.logical.Tables))
 	for id, t := range o.logical.Tables {
-		s, err := o.options.Resolver.Statistics(o.Context(), t)
+		s, err := o.statisticsOf(t)
 		if err != nil {
 			return err
 		}
@@ -45,6 +45,19 @@ func (o *optimizer) readStatistics() error {
 	}
 	return nil
 }
+
+// statisticsOf returns the statistics of a table, or nil. A table that is small now may have been large at an earlier
+// time, which is often the reason for reading it, so later statistics must not make a full scan look cheap.
+func (o *optimizer) statisticsOf(t *catalog.Table) (*statistics.Table, error) {
+	s, err := o.options.Resolver.Statistics(o.Context(), t)
+	if err != nil || t.Past == nil || s != nil && (s.Rows >= pastRows || s.At != 0 && s.At <= t.Past.At.WallTime) {
+		return s, err
+	}
+	return &statistics.Table{Rows: pastRows}, nil
+}
+
+// pastRows is the assumed size of a table at a time for which there are no statistics.
+const pastRows = 100_000
 
 func (o *optimizer) tableRows(t *catalog.Table) float64 {
 	if t.Hierarchy != nil {
@@ -59,7 +72,7 @@ func (o *optimizer) tableRows(t *catalog.Table) float64 {
 // columnStatistics returns the statistics of the table column behind a plan column, or nil if there are none.
 func (o *optimizer) columnStatistics(id plan.ColumnID) *statistics.Column {
 	m := &o.Metadata[id-1]
-	if m.Table == 0 {
+	if m.Table == 0 || m.Source != nil && m.Source.Past != nil && m.Type.HasNamedRows() { // The fields may differ.
 		return nil
 	}
 	c := o.statistics[m.Table].Column(uint32(m.Attribute))

@@ -95,10 +95,14 @@ func (o *optimizer) candidateMembers(n *plan.Append) ([]catalog.ID, float64) {
 }
 
 // sample returns evenly spaced tables from a list. They are not locked, because the statement may never read them.
-func (o *optimizer) sample(ids []catalog.ID) (tables []*catalog.Table) {
+func (o *optimizer) sample(parent *catalog.Table, ids []catalog.ID) (tables []*catalog.Table) {
+	resolver := o.options.Unlocked
+	if parent.Past != nil {
+		resolver = parent.Past
+	}
 	n := min(len(ids), sampledMembers)
 	for i := range n {
-		r, err := o.options.Unlocked.RelationByID(o.Context(), ids[(2*i+1)*len(ids)/(2*n)])
+		r, err := resolver.RelationByID(o.Context(), ids[(2*i+1)*len(ids)/(2*n)])
 		o.Check(err)
 		if t, ok := r.(*catalog.Table); ok {
 			tables = append(tables, t)
@@ -110,7 +114,7 @@ func (o *optimizer) sample(ids []catalog.ID) (tables []*catalog.Table) {
 // extrapolate estimates the sum of a measure over the members that an Append reads.
 func (o *optimizer) extrapolate(n *plan.Append, measure func(*catalog.Table) float64) float64 {
 	ids, count := o.candidateMembers(n)
-	sample, sum := o.sample(ids), 0.0
+	sample, sum := o.sample(n.Table, ids), 0.0
 	for _, t := range sample {
 		sum += measure(t)
 	}
@@ -144,7 +148,7 @@ func (o *optimizer) enterMember(t *catalog.Table) *catalog.Table {
 		t = t.AsHierarchy()
 	}
 	if o.logical.Tables[t.ID] == nil {
-		s, err := o.options.Resolver.Statistics(o.Context(), t)
+		s, err := o.statisticsOf(t)
 		o.Check(err)
 		o.logical.Tables[t.ID], o.statistics[t.ID] = t, s
 	}
@@ -218,12 +222,12 @@ func (o *optimizer) planMembers(n *plan.Append) {
 	if n.Table.IsPartitioned() {
 		ids, _ := o.candidateMembers(n)
 		for _, id := range ids {
-			t, err := o.options.Resolver.TableByID(o.Context(), id)
+			t, err := n.Table.MemberResolver(o.options.Resolver).TableByID(o.Context(), id)
 			o.Check(err)
 			tables = append(tables, t)
 		}
 	} else {
-		tables, err = catalog.Family(o.Context(), o.options.Resolver, n.Table.Named())
+		tables, err = catalog.Family(o.Context(), n.Table.MemberResolver(o.options.Resolver), n.Table.Named())
 		o.Check(err)
 	}
 	for _, t := range tables {
@@ -279,7 +283,7 @@ func (o *optimizer) hideExpired(scan *plan.Scan) (added bool) {
 		id = o.NewColumn(column.Name, column.Type)
 		scan.Columns = append(scan.Columns, plan.TableColumn{ID: id, Column: column.ID})
 	}
-	unexpired, err := plan.Unexpired(expiry, o.Variable(id))
+	unexpired, err := plan.Unexpired(scan.Table, o.Variable(id))
 	o.Check(err)
 	scan.Filter = []plan.Scalar{unexpired}
 	return added

@@ -11,7 +11,8 @@ const ttlCutoff = "ttl_cutoff"
 //
 // The condition is (column <= ttl_cutoff(ttl)) IS NOT TRUE. That form passes NULLs, and does not tempt the optimizer to
 // read all live rows through an index on the column.
-func Unexpired(e *catalog.Expiry, column Scalar) (Scalar, error) {
+func Unexpired(t *catalog.Table, column Scalar) (Scalar, error) {
+	e := t.Expiry()
 	atMost, err := types.ResolveOperator("<=", types.TimestampTZ, types.TimestampTZ)
 	if err != nil {
 		return nil, err
@@ -20,6 +21,9 @@ func Unexpired(e *catalog.Expiry, column Scalar) (Scalar, error) {
 	ttl := &Constant{Value: types.IntervalOf(types.IntervalValue{Micros: e.TTL.Microseconds()}), T: types.Interval}
 	cutoff := InternalCall(ttlCutoff, 's', types.TimestampTZ, []Scalar{ttl},
 		func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+			if t.Past != nil {
+				return types.Int(e.Cutoff(types.TimestampOf(t.Past.At.Time()))), nil
+			}
 			return types.Int(e.Cutoff(ctx.ExpiryTime)), nil
 		})
 	expired := &Call{Function: atMost, Arguments: []Scalar{column, cutoff}, Operator: "<="}

@@ -47,6 +47,9 @@ type Plan struct {
 	ParameterSensitive bool
 	// Specialized is true for a custom plan that is correct only for the parameter values for which it was made.
 	Specialized bool
+	// ReadsHistory is true if times were evaluated while the plan was built, so that it serves only one execution.
+	// AwaitsValues is true if they depend on parameters without values. The plan then only describes the statement.
+	ReadsHistory, AwaitsValues bool
 	// Rewrites are those that were applied while the plan was built.
 	Rewrites Rewrites
 	// Epoch is the catalog's epoch at the time of planning, or 0 if the plan must not be cached.
@@ -131,3 +134,6 @@ type ColumnMetadata struct {
 func (m *ColumnMetadata) SetSource(t *catalog.Table, column catalog.ColumnID) {
 	m.Table, m.Attribute, m.Source = t.ID, column, t
 }
+
+// TimeLayout is the format in which plans and errors show an earlier time in UTC.
+const TimeLayout = "2006-01-02 15:04:05.999999-07"

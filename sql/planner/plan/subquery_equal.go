@@ -83,7 +83,7 @@ func (r renaming) samePointer(a, b reflect.Value) bool {
 			}
 		case *catalog.Table: // Each reference to a hierarchy has a descriptor of its own.
 			y := b.Interface().(*catalog.Table)
-			return x.ID == y.ID && (x.Hierarchy == nil) == (y.Hierarchy == nil)
+			return x.ID == y.ID && x.Past == y.Past && (x.Hierarchy == nil) == (y.Hierarchy == nil)
 		case *catalog.Index:
 			return x.ID == b.Interface().(*catalog.Index).ID
 		case *types.T:

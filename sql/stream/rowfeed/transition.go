@@ -139,7 +139,7 @@ func (p *step) rowsMatch(ctx context.Context, s *Schema) (bool, error) {
 	var sums [2]uint64
 	seed, c := maphash.MakeSeed(), &types.Context{}
 	var text []byte
-	for i, r := range p.readers(s) {
+	for i, r := range p.readers(s.source, s.At) {
 		for {
 			if err := r.next(ctx); err != nil {
 				return false, err
@@ -177,9 +177,26 @@ func (x *Transition) Changes(ctx context.Context, visit func(*Change) error) err
 // compare visits the differences between the old and the new primary index of a table. If their keys do not match, all
 // old rows are deleted first.
 func (x *Transition) compare(ctx context.Context, p *step, visit func(*Change) error) error {
-	readers := p.readers(x.To)
+	return p.merge(ctx, x.To.source, x.To.At, func(before, after []types.Datum) error {
+		c := Change{At: x.To.At, Origin: x.Origin, After: after}
+		if before != nil {
+			c.Before = p.to.before
+			if p.convert(before, c.Before, after) {
+				return nil
+			}
+		}
+		return p.to.filter(&c, visit)
+	})
+}
+
+// merge visits the rows of the old index just before a timestamp and of the new one at it, paired by their keys if
+// those match. The missing row of a pair is nil.
+func (p *step) merge(
+	ctx context.Context, source *Source, at hlc.Timestamp, visit func(before, after []types.Datum) error,
+) error {
+	readers := p.readers(source, at)
 	from, to := readers[0], readers[1]
-	merges := p.from != nil && p.keysMatch()
+	merges := p.from != nil && p.to != nil && p.keysMatch()
 	err := errors.Join(from.next(ctx), to.next(ctx))
 	for err == nil && (from.key != nil || to.key != nil) {
 		order := -1
@@ -188,17 +205,14 @@ func (x *Transition) compare(ctx context.Context, p *step, visit func(*Change) e
 		} else if merges && to.key != nil {
 			order = bytes.Compare(from.key, to.key)
 		}
-		c, same := Change{At: x.To.At, Origin: x.Origin}, false
+		var before, after []types.Datum
 		if order >= 0 {
-			c.After = to.row
+			after = to.row
 		}
 		if order <= 0 {
-			c.Before = p.to.before
-			same = p.convert(from.row, c.Before, c.After)
+			before = from.row
 		}
-		if !same {
-			err = p.to.filter(&c, visit)
-		}
+		err = visit(before, after)
 		if err == nil && order <= 0 {
 			err = from.next(ctx)
 		}
@@ -241,13 +255,16 @@ type indexReader struct {
 	row []types.Datum
 }
 
-// readers returns readers of the table just before and at the timestamp of s.
-func (p *step) readers(s *Schema) [2]*indexReader {
-	from := &indexReader{source: s.source, table: p.from}
+// readers returns readers of the table just before and at a timestamp.
+func (p *step) readers(source *Source, at hlc.Timestamp) [2]*indexReader {
+	from, to := &indexReader{source: source, table: p.from}, &indexReader{source: source, table: p.to}
 	if p.from != nil {
-		from.export = txn.Export{Span: p.from.span, Until: s.At.Prev()}
+		from.export = txn.Export{Span: p.from.span, Until: at.Prev()}
 	}
-	return [2]*indexReader{from, {source: s.source, table: p.to, export: txn.Export{Span: p.to.span, Until: s.At}}}
+	if p.to != nil {
+		to.export = txn.Export{Span: p.to.span, Until: at}
+	}
+	return [2]*indexReader{from, to}
 }
 
 func (r *indexReader) next(ctx context.Context) (err error) {
