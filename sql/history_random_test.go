@@ -139,7 +139,7 @@ func (g *historyGenerator) compareQueries() {
 func (g *historyGenerator) compareChanges() {
 	j := g.IntN(len(g.times))
 	i := g.IntN(j + 1)
-	changes := fmt.Sprintf("cairn.changes('t', %s%s) WHERE commit_time > %s AND commit_time <= %s",
+	changes := fmt.Sprintf("cairn.row_changes('t', %s%s) WHERE commit_time > %s AND commit_time <= %s",
 		g.pick(g.times[i], g.times[0]), g.pick("", ", "+g.times[j]), g.times[i], g.times[j])
 	const columns = "id, v, m, p, tags, body"
 	const side = "SELECT " + columns + " FROM copy_%d UNION ALL " +

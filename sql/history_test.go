@@ -93,7 +93,7 @@ func TestHistorySpellings(t *testing.T) {
 		SELECT * FROM t PAST generate_series(1, 2) -> 0A000
 		SELECT * FROM t, t PAST t.id o -> 42P01
 		CREATE VIEW w AS TABLE t PAST @a -> 0A000
-		CREATE MATERIALIZED VIEW w AS SELECT operation FROM cairn.changes('t', @a) -> 0A000
+		CREATE MATERIALIZED VIEW w AS SELECT operation FROM cairn.row_changes('t', @a) -> 0A000
 		CREATE POLICY p ON c USING (id IN (SELECT id FROM t PAST @a)) -> 0A000
 		CREATE RULE r AS ON DELETE TO c DO INSERT INTO d TABLE t PAST @a -> 0A000
 		CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT v FROM t PAST @a; END -> 0A000
@@ -127,7 +127,7 @@ func TestHistoryTimesAreNotCached(t *testing.T) {
 		PREPARE recent AS SELECT sum(v) FROM t PAST '-1 microsecond'
 		PREPARE everything AS TABLE t PAST $1
 		CREATE FUNCTION in_sql(at timestamptz) RETURNS int STABLE LANGUAGE sql AS 'SELECT sum(v) FROM t PAST at'
-		CREATE FUNCTION listed(at text) RETURNS int LANGUAGE sql AS $$SELECT count(*) FROM cairn.changes('t', at)$$
+		CREATE FUNCTION listed(at text) RETURNS int LANGUAGE sql AS $$SELECT count(*) FROM cairn.row_changes('t', at)$$
 		CREATE FUNCTION in_pl(at text) RETURNS int LANGUAGE plpgsql AS $$DECLARE n int; r record; BEGIN \
 			SELECT sum(v) INTO n FROM t AS OF SYSTEM TIME at; \
 			FOR r IN SELECT * FROM t PAST at LOOP n := n + r.v; END LOOP; \
@@ -152,7 +152,7 @@ func TestHistoryTimesAreNotCached(t *testing.T) {
 		at, want := strings.Trim(l.expand([]string{"@a", "@b"}[i%2]), "'"), []int{60, 34}[i%2]
 		for _, query := range []string{
 			"SELECT sum(v) FROM t PAST $1", "SELECT sum(v) FROM t AS OF SYSTEM TIME $1::timestamptz",
-			"SELECT 60 + coalesce(sum((new).v) - sum((old).v), 0) FROM cairn.changes('t', @a, $1)",
+			"SELECT 60 + coalesce(sum((new).v) - sum((old).v), 0) FROM cairn.row_changes('t', @a, $1)",
 		} {
 			var got int
 			if err := l.c.QueryRow(t.Context(), l.expand(query), at).Scan(&got); err != nil || got != want {
@@ -186,9 +186,9 @@ func TestHistoryDefinitions(t *testing.T) {
 		CREATE OR REPLACE FUNCTION f(int) RETURNS int IMMUTABLE RETURN -$1
 		SELECT *, pg_typeof(g) FROM t PAST @a WHERE f(id) = -1 -> (1,{blue},x,{"(b,)"},-1,text)
 		SELECT to_json(u) FROM u PAST @a -> ({"id":1,"m":["blue"],"g":"x","p":[{"b":"b","c":null}],"d":-1})
-		SELECT (old).* FROM cairn.changes('u', @a) -> (1,{blue},{"(b,)"},-1)
+		SELECT (old).* FROM cairn.row_changes('u', @a) -> (1,{blue},{"(b,)"},-1)
 		SELECT * FROM v PAST @a, mv PAST @a, iv PAST @a WHERE m = 'blue' -> (1,blue,-1,1,1,1)
-		SELECT operation FROM cairn.changes('mv', @a) -> (DELETE)
+		SELECT operation FROM cairn.row_changes('mv', @a) -> (DELETE)
 		INSERT INTO u SELECT id, m, p, d FROM u PAST @a -> 23514
 		CREATE TABLE t AS TABLE t PAST @a; TABLE t -> (1,{blue},x,{"(b,)"},-1)
 		DELETE FROM big WHERE id > 3; CREATE INDEX ON big (v); ANALYZE big
@@ -208,7 +208,7 @@ func TestHistoryIsOutsideTheTransaction(t *testing.T) {
 		l.run(`BEGIN ISOLATION LEVEL ` + level + `
 			ALTER TABLE c ADD x int; INSERT INTO c SELECT i, repeat('x', 1500) FROM generate_series(1, 4000) i
 			SELECT count(*) FROM c PAST clock_timestamp() -> (0)
-			SELECT count(*) FROM cairn.changes('c', now()) -> (0)
+			SELECT count(*) FROM cairn.row_changes('c', now()) -> (0)
 			DECLARE k CURSOR WITH HOLD FOR SELECT v FROM t PAST @a ORDER BY id
 			FETCH k -> (10)`)
 		sqltest.Script(t, other, "UPDATE t SET v = v + 1 -> UPDATE 3")
@@ -216,7 +216,7 @@ func TestHistoryIsOutsideTheTransaction(t *testing.T) {
 			FETCH k -> (20)
 			CLOSE k; TRUNCATE c; ALTER TABLE c DROP x`)
 	}
-	l.run(`BEGIN; DECLARE k CURSOR FOR SELECT operation FROM cairn.changes('c', @a)
+	l.run(`BEGIN; DECLARE k CURSOR FOR SELECT operation FROM cairn.row_changes('c', @a)
 		FETCH k -> (INSERT)
 		MOVE 3000 k -> MOVE 3000
 		DECLARE j CURSOR FOR TABLE t PAST @b; MOVE j
@@ -224,28 +224,28 @@ func TestHistoryIsOutsideTheTransaction(t *testing.T) {
 		ROLLBACK`)
 }
 
-// TestHistoryChanges checks the arguments and columns of cairn.changes.
+// TestHistoryChanges checks the arguments and columns of cairn.row_changes.
 func TestHistoryChanges(t *testing.T) {
 	l := newTimeline(t)
 	l.run(twoMoments + `
-		SELECT operation, old, new FROM cairn.changes('t', @a) ORDER BY 1 \
+		SELECT operation, old, new FROM cairn.row_changes('t', @a) ORDER BY 1 \
 			 -> (DELETE,(1,10),NULL;INSERT,NULL,(4,4);UPDATE,(2,20),(2,0))
-		SELECT count(*) FROM cairn.changes('t'::regclass, until => @a, since => '-30m') -> (3)
-		CREATE TABLE log AS SELECT * FROM cairn.changes('public.t', @a) -> SELECT 3
-		INSERT INTO t SELECT (c.old).* FROM cairn.changes('t', @a) c WHERE operation = 'DELETE' -> INSERT 0 1
-		SELECT * FROM cairn.changes('t', @b, @a) -> 22023
-		SELECT * FROM cairn.changes('t', NULL) -> 22004
-		SELECT * FROM cairn.changes('t') -> 42883
-		SELECT * FROM cairn.changes('none', @a) -> 42P01
-		SELECT * FROM cairn.changes('pg_class', @a) -> 0A000`)
+		SELECT count(*) FROM cairn.row_changes('t'::regclass, until => @a, since => '-30m') -> (3)
+		CREATE TABLE log AS SELECT * FROM cairn.row_changes('public.t', @a) -> SELECT 3
+		INSERT INTO t SELECT (c.old).* FROM cairn.row_changes('t', @a) c WHERE operation = 'DELETE' -> INSERT 0 1
+		SELECT * FROM cairn.row_changes('t', @b, @a) -> 22023
+		SELECT * FROM cairn.row_changes('t', NULL) -> 22004
+		SELECT * FROM cairn.row_changes('t') -> 42883
+		SELECT * FROM cairn.row_changes('none', @a) -> 42P01
+		SELECT * FROM cairn.row_changes('pg_class', @a) -> 0A000`)
 	for column, want := range map[string]string{"commit_time": "34", "as_of_after": "34", "as_of_before": "60"} {
 		l.run("SELECT sum(v) FROM t PAST '" + l.rows("SELECT DISTINCT "+column+" FROM log") + "' -> (" + want + ")")
 	}
 	l.run(`DROP TABLE log; ALTER TABLE t ALTER v TYPE date USING date '2000-01-01' + v
-		SELECT * FROM cairn.changes('t', @a) -> 42804
+		SELECT * FROM cairn.row_changes('t', @a) -> 42804
 		mark @c
 		DROP TABLE t
-		SELECT operation, count(*), min((old).v) FROM cairn.changes('t', @c) GROUP BY 1 -> (DELETE,4,2000-01-01)`)
+		SELECT operation, count(*), min((old).v) FROM cairn.row_changes('t', @c) GROUP BY 1 -> (DELETE,4,2000-01-01)`)
 }
 
 // TestHistoryRights checks that the present privileges and policies govern old rows and changes.
@@ -260,22 +260,22 @@ func TestHistoryRights(t *testing.T) {
 		SELECT t FROM t PAST @a -> 42501
 		CREATE TABLE c AS TABLE t PAST @a -> 42501
 		CREATE TABLE c AS SELECT id FROM t PAST secret() WITH NO DATA -> 42501
-		SELECT old FROM cairn.changes('t', @a) -> 42501
-		SELECT (old).v FROM cairn.changes('t', @a) -> 42501
-		SELECT (old).* FROM cairn.changes('t', @a) -> 42501
-		SELECT c FROM cairn.changes('t', @a) c -> 42501
-		SELECT * FROM cairn.changes('t', @a) -> 42501
-		SELECT 1 FROM cairn.changes('t', @a) a JOIN cairn.changes('t', @a) b USING (old) -> 42501
-		SELECT (old).id, (c.new).id FROM cairn.changes('t', @a) c WHERE operation = 'UPDATE' -> (2,2)
+		SELECT old FROM cairn.row_changes('t', @a) -> 42501
+		SELECT (old).v FROM cairn.row_changes('t', @a) -> 42501
+		SELECT (old).* FROM cairn.row_changes('t', @a) -> 42501
+		SELECT c FROM cairn.row_changes('t', @a) c -> 42501
+		SELECT * FROM cairn.row_changes('t', @a) -> 42501
+		SELECT 1 FROM cairn.row_changes('t', @a) a JOIN cairn.row_changes('t', @a) b USING (old) -> 42501
+		SELECT (old).id, (c.new).id FROM cairn.row_changes('t', @a) c WHERE operation = 'UPDATE' -> (2,2)
 		TABLE gone PAST @a -> 42501
-		SELECT count(*) FROM cairn.changes('gone', @a) -> 42501
+		SELECT count(*) FROM cairn.row_changes('gone', @a) -> 42501
 		RESET ROLE; BEGIN; GRANT SELECT ON t TO guest; ALTER TABLE t ENABLE ROW LEVEL SECURITY
 		CREATE POLICY p ON t USING (v > 10); SET ROLE guest
 		SELECT sum(v) FROM t PAST @a WHERE 1 / (v - 10) < 5 -> (50)
 		COMMIT
-		SELECT operation, old, new FROM cairn.changes('t', @a) WHERE 1 / ((old).v - 10) < 5 -> (DELETE,(2,20),NULL)
-		SELECT count(*) FROM cairn.changes('t', @a) -> (1)
+		SELECT operation, old, new FROM cairn.row_changes('t', @a) WHERE 1 / ((old).v - 10) < 5 -> (DELETE,(2,20),NULL)
+		SELECT count(*) FROM cairn.row_changes('t', @a) -> (1)
 		RESET ROLE; ALTER TABLE t ADD hidden bool; ALTER POLICY p ON t USING (hidden IS NULL); SET ROLE guest
-		SELECT count(*) FROM cairn.changes('t', @a) -> 42501
+		SELECT count(*) FROM cairn.row_changes('t', @a) -> 42501
 		TABLE t PAST @a -> 42703`)
 }

@@ -224,7 +224,7 @@ func (s *asOfScanner) clauseAt(first, verb int) (*asOfClause, error) {
 		c.name = forSystemTimeName
 	case s.is(first, "FOR"):
 		return nil, pgerror.Unsupported("FOR SYSTEM_TIME without AS OF").
-			WithHint("cairn.changes lists the versions of rows between two times.").WithPosition(s.at(first))
+			WithHint("cairn.row_changes lists the versions of rows between two times.").WithPosition(s.at(first))
 	case s.is(verb, "BEGIN"), s.is(verb, "START"), s.is(verb, "SET", "TRANSACTION"):
 		c.modes = true
 	case s.is(verb, "SET"):
@@ -234,7 +234,8 @@ func (s *asOfScanner) clauseAt(first, verb int) (*asOfClause, error) {
 	if c.next == first+keywords {
 		return nil, pgerror.New(pgerror.Syntax, c.name+" needs a timestamp").WithPosition(s.at(first))
 	}
-	c.mayEndQuery = c.name == asOfName && (slices.Contains(afterFrom, s.spelling(c.next)) || s.is(c.next, "ON", "CONFLICT"))
+	c.mayEndQuery = c.name == asOfName &&
+		(slices.Contains(afterFrom, s.spelling(c.next)) || s.is(c.next, "ON", "CONFLICT"))
 	return c, s.parseOperand(c, s.all[first+keywords].begin, s.all[c.next-1].end)
 }
 

@@ -12,17 +12,17 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// This file binds cairn.changes(relation, since, until). It is not an ordinary function, because the type of its result
-// depends on the values of its arguments. The policies of the table apply to each of the two rows of a change:
+// This file binds cairn.row_changes(relation, since, until). It is not an ordinary function, because the values of its
+// arguments determine the type of its result. The policies of the table apply to each of the two rows of a change:
 //
 //	Project (operation, old, new) ← barrier ← Filter (a row is visible) ← Project (policies) ← FunctionScan
 
-const changesName = "cairn.changes"
+const changesName = "cairn.row_changes"
 
-// changesCall returns the call if an item of FROM is one of cairn.changes, and otherwise nil.
+// changesCall returns the call if an item of FROM is one of cairn.row_changes, and otherwise nil.
 func changesCall(e *parser.FunctionReference) *parser.Call {
 	call, ok := e.Functions[0].Call.(*parser.Call)
-	if ok && slices.Equal(call.Names, []string{types.CairnSchema, "changes"}) {
+	if ok && slices.Equal(call.Names, []string{types.CairnSchema, "row_changes"}) {
 		return call
 	}
 	return nil
@@ -58,7 +58,8 @@ func (b *binder) changeListOf(arguments [3]parser.Expression) (l *changeList, er
 		return nil, err
 	}
 	present, err := l.history.Present(b.ctx)
-	if l.until = present; err == nil && arguments[2] != nil {
+	l.until = present
+	if err == nil && arguments[2] != nil {
 		l.until, err = b.planningTime(arguments[2], changesName)
 	}
 	if err != nil {
@@ -119,7 +120,7 @@ func (b *binder) changedRelation(argument parser.Expression, at hlc.Timestamp) (
 	return b.resolveAt(past, parser.TableName{Position: position, Database: names[0], Schema: names[1], Name: names[2]})
 }
 
-// changesReference binds an item of FROM that calls cairn.changes.
+// changesReference binds an item of FROM that calls cairn.row_changes.
 func (b *binder) changesReference(
 	s *scope, e *parser.FunctionReference, call *parser.Call,
 ) (plan.Node, []*relation, error) {
@@ -155,7 +156,7 @@ func (b *binder) changesReference(
 	add("as_of_before", b.Variable(set.Columns[1]))
 	add("as_of_after", b.Variable(set.Columns[2]))
 	q.node = p.Finish()
-	r := b.queryRelation(s, cmp.Or(e.Alias, &parser.Alias{Name: "changes"}).Name, q)
+	r := b.queryRelation(s, cmp.Or(e.Alias, &parser.Alias{Name: "row_changes"}).Name, q)
 	r.query = false // A locking clause treats it as a function.
 	for i := range l.rows {
 		c := &r.columns[2+i]
@@ -165,8 +166,8 @@ func (b *binder) changesReference(
 	return q.node, []*relation{r}, b.aliasColumns(r, e.Alias)
 }
 
-// fieldOperand binds the argument of e. For (old).x or (new).x of cairn.changes, it requires the privilege on column x
-// instead of that on the whole row.
+// fieldOperand binds the argument of e. For (old).x or (new).x of cairn.row_changes, it requires the privilege on
+// column x instead of that on the whole row.
 func (b *binder) fieldOperand(s *scope, e *parser.Indirection) (plan.Scalar, error) {
 	var before []int
 	for _, l := range b.history.lists {
@@ -214,7 +215,7 @@ func (b *binder) changeColumns(l *changeList) (set plan.SetItem, sides [2]change
 	}
 	result := types.RecordOf(fields)
 	set.Function = &types.Bound{
-		Overload: &types.Overload{Name: "changes", Return: result, Volatility: 's'}, Return: result, Rows: l.open,
+		Overload: &types.Overload{Name: "row_changes", Return: result, Volatility: 's'}, Return: result, Rows: l.open,
 	}
 	return set, sides
 }

@@ -28,7 +28,7 @@ type RowVersion struct {
 	Values []types.Datum
 }
 
-// changeList is a call of cairn.changes whose arguments have been evaluated.
+// changeList is a call of cairn.row_changes whose arguments have been evaluated.
 type changeList struct {
 	history      History
 	since, until hlc.Timestamp
@@ -52,6 +52,9 @@ type changeReader struct {
 	cancel func()
 	err    error // the result of History.Changes
 	row    []types.Datum
+	// times are the columns for the last commit timestamp, which is at.
+	times [3]types.Datum
+	at    hlc.Timestamp
 	// versions describes the tables of the last old and the last new row.
 	versions [2]tableVersion
 }
@@ -91,15 +94,18 @@ func (r *changeReader) Next() ([]types.Datum, bool, error) {
 	if !ok {
 		return nil, false, cmp.Or(r.types.Ctx.Err(), r.err)
 	}
-	// The time is rounded up to a microsecond, so that a read at that time sees the change.
-	r.row = append(r.row[:0], types.Int(types.TimestampOf(change.At.Prev().Time())+1))
-	for _, at := range []hlc.Timestamp{change.At.Prev(), change.At} {
-		exact, err := types.Parse(r.types, types.Numeric, fmt.Sprintf("%d.%010d", at.WallTime, at.Logical))
-		if err != nil {
-			return nil, false, err
+	if change.At != r.at {
+		// The time is rounded up to a microsecond, so that a read at that time sees the change.
+		r.at, r.times[0] = change.At, types.Int(types.TimestampOf(change.At.Prev().Time())+1)
+		for i, at := range []hlc.Timestamp{change.At.Prev(), change.At} {
+			exact, err := types.Parse(r.types, types.Numeric, fmt.Sprintf("%d.%010d", at.WallTime, at.Logical))
+			if err != nil {
+				return nil, false, err
+			}
+			r.times[1+i] = exact
 		}
-		r.row = append(r.row, exact)
 	}
+	r.row = append(r.row[:0], r.times[:]...)
 	err := cmp.Or(r.appendSide(change.Old, &r.versions[0]), r.appendSide(change.New, &r.versions[1]))
 	return r.row, err == nil, err
 }
