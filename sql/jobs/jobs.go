@@ -155,6 +155,7 @@ type Registry struct {
 	chores     []string
 	kinds      map[string]Kind
 	endless    map[string]bool // the kinds of RegisterEndless
+	urgent     map[string]bool // the kinds of RegisterUrgent
 	operations map[string]Operation
 	peers      Peers
 	lastHelped int64 // the job of the last task that this node has run
@@ -183,7 +184,7 @@ func NewRegistry(c Config) *Registry {
 	}
 	r := &Registry{config: c, kinds: map[string]Kind{}, wake: make(chan struct{}, 1), held: map[int64]*Job{}}
 	r.operations, r.endless, r.running = map[string]Operation{}, map[string]bool{}, map[string]int{}
-	r.survived = map[int64]bool{}
+	r.survived, r.urgent = map[int64]bool{}, map[string]bool{}
 	var random [8]byte
 	binary.BigEndian.PutUint64(random[:], rand.Uint64())
 	r.claimant = hex.EncodeToString(random[:])
@@ -406,8 +407,17 @@ func (r *Registry) loop() {
 	defer scan.Stop()
 	beat := time.NewTicker(r.config.ClaimDuration / 3)
 	defer beat.Stop()
+	var urgent []record // as of the last scan
 	for {
+		var watch <-chan time.Time
+		if len(urgent) > 0 {
+			watch = time.After(urgentInterval)
+		}
 		select {
+		case <-watch:
+			if r.config.Unfit() || !slices.ContainsFunc(urgent, r.isDeserted) {
+				continue
+			}
 		case <-r.ctx.Done():
 			return
 		case <-beat.C:
@@ -421,6 +431,7 @@ func (r *Registry) loop() {
 		r.mu.Unlock()
 		found, err := r.scan(r.ctx, keys.JobPrefix)
 		if err == nil {
+			urgent = slices.DeleteFunc(slices.Clone(found), func(j record) bool { return !r.isUrgent(j.Kind) })
 			err = r.acquitSurvived(found, survived)
 		}
 		if err == nil {
@@ -515,14 +526,14 @@ func (r *Registry) startUnclaimed(found []record) error {
 		_, own := r.held[j.ID]
 		wanted := !own && r.kinds[j.Kind] != nil && (r.endless[j.Kind] || r.running[j.group()] < maxRunning)
 		r.mu.Unlock()
-		if !wanted || !j.isReady(r.now()) || r.config.Unfit() {
+		if !wanted || !r.mayClaim(&j) || r.config.Unfit() {
 			continue
 		}
 		began, claimed := time.Now(), false
 		err := r.config.DB.Run(r.ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
 			claimed = false
 			stored, err := get(ctx, t, key(j.ID), kvpb.LockUpdate)
-			if err != nil || stored == nil || !stored.isReady(r.now()) {
+			if err != nil || stored == nil || !r.mayClaim(stored) {
 				return err
 			}
 			claimed = stored.claim(r, r.now())

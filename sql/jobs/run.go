@@ -125,6 +125,9 @@ func (r *Registry) start(claimed record, at time.Time) {
 		}
 	})
 	r.done.Go(func() {
+		if r.isUrgent(job.kind) {
+			job.announce(ctx)
+		}
 		if claimed.Operation != nil {
 			job.runOperation(ctx, claimed.Operation)
 		} else {

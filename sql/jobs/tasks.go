@@ -47,6 +47,10 @@ func (r *Registry) SetPeers(p Peers) {
 
 // RunTask runs a task on this node.
 func (r *Registry) RunTask(ctx context.Context, t *Task) *TaskResult {
+	if t.Kind == "" { // See Job.announce.
+		r.Wake()
+		return &TaskResult{}
+	}
 	r.mu.Lock()
 	if r.lastHelped != t.Job {
 		r.lastHelped = t.Job
