@@ -54,6 +54,9 @@ bench.expressions: deps build ## compare expression speed and write docs/benchma
 bench.routines: deps build ## compare PL/pgSQL and triggers with PostgreSQL 15 and write docs/benchmarks/routines.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -routines
 
+bench.archive: deps build ## measure the cost of continuous archiving and write docs/benchmarks/archive.md (PHASE=10)
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -archive $(or $(PHASE),10)
+
 bench.backup: deps build ## compare backup and restore with pg_dump and write docs/benchmarks/backup.md (MIB=2048)
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -backup $(or $(MIB),2048)
 

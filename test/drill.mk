@@ -44,7 +44,7 @@ drill.monitoring: deps build ## check the metrics, the alert rules and the dashb
 drill.sqllogictest: deps build ## run SQLite's sqllogictest corpus on Cairn and PostgreSQL 15, then in the MySQL dialect
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestCorpus -v ./test/sql/sqllogictest -whole
 
-drill.backup: build ## restore 20 random times of a cluster whose nodes are killed, and test SeaweedFS (needs micromamba)
+drill.backup: build ## archive a cluster whose nodes are killed, restore 40 random times, and test SeaweedFS (needs micromamba)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -v ./test/cluster/backup -long
 
 # The page shows failed drills too, so it is written in either case.

@@ -105,7 +105,7 @@ func (c *adminClient) printBackups(ctx context.Context, call sqlCall) (problems 
 	rows, err := c.printTable(ctx, `SELECT id, kind, status, start_time AS "restores from", end_time AS "to",
 		pg_size_pretty(bytes) AS size, target || CASE WHEN encrypted THEN ', encrypted' ELSE '' END AS contents, problem
 		FROM `+text, parameters...)
-	return slices.ContainsFunc(rows, func(row []string) bool { return row[2] != "complete" }), err
+	return slices.ContainsFunc(rows, func(row []string) bool { return row[2] != "complete" && row[2] != "gap" }), err
 }
 
 func backupListCommand() *cobra.Command {
@@ -157,11 +157,12 @@ func scheduleCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "schedule", Short: "Take backups regularly, and delete old ones"}
 	list := &cobra.Command{Use: "list", Short: "List the schedules and their last outcomes", Args: cobra.NoArgs}
 	drop := &cobra.Command{Use: "drop NAME", Short: "Remove a schedule, but not its backups", Args: cobra.ExactArgs(1)}
-	cmd.AddCommand(scheduleCreateCommand(),
+	cmd.AddCommand(scheduleCreateCommand(), scheduleResumeCommand(),
 		withAdminClient(list, func(ctx context.Context, c *adminClient, _ []string) error {
 			_, err := c.printTable(ctx, `SELECT name, target, destination, recurrence, retention,
-				date_trunc('second', next_run) AS "next run", date_trunc('second', last_success) AS "last success",
-				last_error AS "last error" FROM pg_cairn.backup_schedules`)
+				CASE WHEN paused THEN 'paused' ELSE date_trunc('second', next_run)::text END AS "next run",
+				date_trunc('second', last_success) AS "last success", archive_lag AS "archive lag",
+				coalesce(archive_error, last_error) AS "last error" FROM pg_cairn.backup_schedules`)
 			return err
 		}),
 		withAdminClient(drop, func(ctx context.Context, c *adminClient, arguments []string) error {
@@ -175,10 +176,11 @@ func scheduleCreateCommand() *cobra.Command {
 		Use:   "create NAME LOCATION",
 		Short: "Create a schedule, whose first backup starts immediately",
 		Long: `Make the cluster take a backup now and then regularly. It keeps the changes between
-two backups, so any point in time up to the newest backup can be restored.
+two backups, so any point in time up to the newest backup can be restored. With
+--continuous, it also archives all changes within seconds.
 
 ` + locationHelp,
-		Example: `  cairn backup schedule create hourly s3://backups/cluster --retention='30 days'
+		Example: `  cairn backup schedule create hourly s3://backups/cluster --continuous --retention='30 days'
   cairn backup schedule create shop /var/backups/shop --database=shop --recurrence='*/5 * * * *' --full-every=12h`,
 		Args: cobra.ExactArgs(2),
 	}
@@ -188,9 +190,13 @@ two backups, so any point in time up to the newest backup can be restored.
 	full := cmd.Flags().String("full-every", "",
 		"`interval` between full backups (default 7 days, at most the retention)")
 	retention := cmd.Flags().String("retention", "", "`interval` for which backups are kept (default forever)")
+	continuous := cmd.Flags().Bool("continuous", false, "also archive the changes between backups, within seconds")
+	keep := cmd.Flags().String("keep-history", "",
+		"`interval` after a missed backup for which the cluster keeps the changes (default 48h)")
 	return withAdminClient(cmd, func(ctx context.Context, c *adminClient, arguments []string) error {
 		call, err := flags.call("create_backup_schedule", arguments[1], map[string]any{
 			"name": arguments[0], "recurrence": *recurrence, "full_every": *full, "retention": *retention,
+			"continuous": *continuous, "keep_history": *keep,
 		})
 		if err != nil {
 			return err
@@ -199,6 +205,28 @@ two backups, so any point in time up to the newest backup can be restored.
 			fmt.Fprintln(c.out, `created the schedule; "cairn job list" shows its first backup`)
 		}
 		return err
+	})
+}
+
+func scheduleResumeCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "resume NAME LOCATION",
+		Short: "Resume a schedule that was restored with its cluster",
+		Long: `Resume a restored schedule, beginning with a full backup. Backups contain no
+credentials or passphrases, so give them again. A continuous schedule needs a new
+location, because the old one belongs to the original cluster.
+
+` + locationHelp,
+		Args: cobra.ExactArgs(2),
+	}
+	var flags backupFlags
+	flags.addPassphrase(cmd)
+	return withAdminClient(cmd, func(ctx context.Context, c *adminClient, arguments []string) error {
+		call, err := flags.call("resume_backup_schedule", arguments[1], map[string]any{"name": arguments[0]})
+		if err != nil {
+			return err
+		}
+		return c.call(ctx, call, nil)
 	})
 }
 
@@ -221,7 +249,7 @@ The objects appear together at the end. If the restore fails, none of them does.
 	}
 	var flags backupFlags
 	flags.add(cmd, "restore")
-	asOf := cmd.Flags().String("as-of", "", "`timestamp` to restore (default: the end of the newest backup)")
+	asOf := cmd.Flags().String("as-of", "", "`timestamp` to restore (default: the newest that the location covers)")
 	database := cmd.Flags().String("into-database", "", "`name` of the restored database, or of that for the tables")
 	table := cmd.Flags().String("into-table", "", "`[schema.]name` of the restored table")
 	skip := cmd.Flags().Bool("skip-foreign-keys", false, "leave out foreign keys to tables that are not restored")

@@ -20,7 +20,7 @@ A changefeed is a job, so "cairn job" pauses, resumes and cancels it.
 To see what the messages look like, try "cairn changefeed tail".`,
 	}
 	list := &cobra.Command{Use: "list", Short: "List the changefeeds with their lag", Args: cobra.NoArgs}
-	cmd.AddCommand(createChangefeedCommand(), tailCommand(),
+	cmd.AddCommand(createChangefeedCommand(), restartChangefeedCommand(), tailCommand(),
 		withAdminClient(list, func(ctx context.Context, c *adminClient, _ []string) error {
 			_, err := c.printTable(ctx, `SELECT job_id AS id, status, date_trunc('second', lag) AS lag, description,
 				problem FROM pg_cairn.changefeeds ORDER BY job_id`)
@@ -147,4 +147,21 @@ func printLine(ctx context.Context, out io.Writer, line string) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+}
+
+func restartChangefeedCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "restart ID SINK",
+		Short: "Replace a changefeed by one that first sends all rows, as is needed after a restore",
+		Args:  cobra.ExactArgs(2),
+	}
+	return withAdminClient(cmd, func(ctx context.Context, c *adminClient, arguments []string) error {
+		var id int64
+		named := map[string]any{"job": arguments[0], "sink": absoluteLocation(arguments[1])}
+		err := c.call(ctx, sqlCall{"restart_changefeed", named}, &id)
+		if err == nil {
+			fmt.Fprintln(c.out, id)
+		}
+		return err
+	})
 }

@@ -59,9 +59,10 @@ var panels = map[string]string{
 		ORDER BY wait_time DESC LIMIT 10`,
 	"jobs": `
 		SELECT id::text, kind, description, status, fraction, bytes, node, username, created, finished, error
-		FROM pg_cairn.jobs WHERE kind <> 'backup schedule'
+		FROM pg_cairn.jobs WHERE kind NOT IN ('backup schedule', 'backup archive')
 		ORDER BY username IS NULL AND status = 'pending', finished IS NOT NULL, created DESC LIMIT 100`,
-	"schedules": `SELECT * FROM pg_cairn.backup_schedules ORDER BY name LIMIT 100`,
+	"schedules": `SELECT *, archive_lag > '1 minute' AS is_behind FROM pg_cairn.backup_schedules
+		ORDER BY name LIMIT 100`,
 	"cron-jobs": `SELECT * FROM pg_cairn.cron_jobs ORDER BY scheduled_in, jobid LIMIT 100`,
 	"cron-runs": `SELECT * FROM pg_cairn.cron_runs ORDER BY end_time IS NOT NULL, start_time DESC LIMIT 20`,
 

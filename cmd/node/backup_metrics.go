@@ -16,6 +16,9 @@ func (n *Node) watchBackupSchedules() {
 	total := n.gauge("cairn_backup_schedules", "Backup schedules of the cluster. All nodes report the same ones.")
 	failing := n.gauge("cairn_backup_schedules_failing", "Backup schedules whose last run failed or was canceled.")
 	overdue := n.gauge("cairn_backup_schedules_overdue", "Backup schedules whose next run is due but has not started.")
+	lag := n.gauge("cairn_backup_archive_lag_seconds",
+		"Age of the newest restorable time of the continuous archive that is furthest behind.")
+	gaps := n.gauge("cairn_backup_archive_gaps", "Continuous archives with a gap that is open or ended within a day.")
 	n.run(func() {
 		var schedules []backup.Schedule
 		for pause(n.running, n.clock.InStep(scheduleCheckInterval)) {
@@ -23,18 +26,28 @@ func (n *Node) watchBackupSchedules() {
 			if current, err := n.readBackupSchedules(); err == nil {
 				schedules = current
 			}
-			var failed, late float64
+			var failed, late, behind, interrupted float64
+			now := time.Unix(0, n.clock.PhysicalNow())
 			for _, s := range schedules {
 				if s.LastError != "" {
 					failed++
 				}
-				if s.NextRun.UnixNano() < n.clock.PhysicalNow() {
+				if d, ok := s.ArchiveLag(now); ok {
+					behind = max(behind, d.Seconds())
+				}
+				gap := s.Archive.Gap
+				if !gap.From.IsEmpty() && (gap.To.IsEmpty() || now.Sub(gap.To.Time()) < 24*time.Hour) {
+					interrupted++
+				}
+				if s.NextRun.Before(now) { // That includes a paused schedule.
 					late++
 				}
 			}
 			total.Set(float64(len(schedules)))
 			failing.Set(failed)
 			overdue.Set(late)
+			lag.Set(behind)
+			gaps.Set(interrupted)
 		}
 	})
 }

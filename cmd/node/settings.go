@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"time"
 
 	"github.com/cairndb/cairn/kv/allocator"
@@ -61,6 +62,21 @@ func (n *Node) handleSettings(ctx context.Context, r *settingsRequest) (*setting
 		all = append(all, Setting{name, s.Settings.Get(name, &defaults)})
 	}
 	return &settingsResponse{all}, nil
+}
+
+// RestoreSettings implements feature.Topology. It leaves out hold_version, which belongs to an upgrade of the original.
+func (t topology) RestoreSettings(ctx context.Context, settings []byte) error {
+	_, err := t.node.changeState(ctx, func(s *cluster.State) (*cluster.State, error) {
+		own, err := json.Marshal(s.Settings) // This omits the settings that have not been set.
+		next := s.Next()
+		err = cmp.Or(err, json.Unmarshal(settings, &next.Settings), json.Unmarshal(own, &next.Settings))
+		next.Settings.HoldVersion = s.Settings.HoldVersion
+		if next.Settings == s.Settings {
+			return s, err
+		}
+		return next, err
+	})
+	return err
 }
 
 // closedLag returns how far closed timestamps trail the clock. It costs one atomic load.

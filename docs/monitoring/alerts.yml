@@ -166,7 +166,22 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A scheduled backup is overdue."
-          description: "It waits for the previous one. Look for a paused, retrying or slow backup in cairn.jobs."
+          description: "Look for a paused, retrying or slow backup in cairn.jobs, or a restored schedule that is paused."
+
+      - alert: CairnArchiveBehind
+        expr: max by (job) (cairn_backup_archive_lag_seconds) > 60
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "A continuous archive is more than a minute behind, so the loss of the cluster would lose that much."
+          description: "See archive_error in cairn.backup_schedules. This is normal during a schedule's first backup."
+
+      - alert: CairnArchiveGap
+        expr: max by (job) (cairn_backup_archive_gaps) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Changes were garbage-collected before they were archived, so some times cannot be restored."
+          description: "See gap_start and gap_end in cairn.backup_schedules. A full backup starts by itself."
 
       - alert: CairnSubscriptionFailing
         expr: max by (job) (cairn_subscriptions_failing) > 0

@@ -81,6 +81,8 @@ var (
 	JobHistoryPrefix = []byte("\x03job-history/")
 	// SchedulePrefix holds the schedules of sql/jobs/backup by name.
 	SchedulePrefix = []byte("\x03schedule/")
+	// CoveragePrefix holds, by location, the times that backups cover (sql/catalog.BackupCoverage).
+	CoveragePrefix = []byte("\x03backup-coverage/")
 	// SlotPrefix holds the replication slots of sql/stream/replication by name.
 	SlotPrefix = []byte("\x03slot/")
 	// SubscriptionPrefix holds the positions, tables and conflicts of sql/stream/subscription.

@@ -99,3 +99,6 @@ func MapLargeObjectRoles(value []byte, role func(ID) ID) ([]byte, error) {
 	visitOIDsIn(reflect.ValueOf(&stored), role)
 	return json.Marshal(stored)
 }
+
+// RenumberFields maps the OIDs in the fields of the struct that p points to, including those in stored SQL.
+func (m OIDMap) RenumberFields(p any) { visitOIDsIn(reflect.ValueOf(p), m.Map) }

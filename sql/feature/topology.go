@@ -15,6 +15,9 @@ type Topology interface {
 	Ranges(context.Context) ([]RangeStatus, error)
 	// FreeSpace makes a node take a step of cairn.free_space.
 	FreeSpace(context.Context, kvpb.NodeID, *SpaceRequest) (*SpaceReport, error)
+	// RestoreSettings adopts those of a backup's cluster settings that have not been set in this cluster. They are a
+	// kv/cluster.Settings as JSON.
+	RestoreSettings(ctx context.Context, settings []byte) error
 }
 
 // NodeStatus is a row of cairn.nodes. See docs/reference/system-views.md for the fields.

@@ -3,6 +3,7 @@ package jobs
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"slices"
 	"time"
 
@@ -124,16 +125,37 @@ func (r *Registry) Control(ctx context.Context, id int64, wanted Status) error {
 		if err != nil || j.Operation.Outcome == wanted {
 			return err
 		}
-		o := j.Operation
-		if o.Outcome != "" {
-			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "job %d has already ended as %s", id, o.Outcome)
-		}
-		if o.Paused = wanted == Paused; wanted == Canceled {
-			o.Outcome, o.Failure = Canceled, failureOf(pgerror.Newf(pgerror.QueryCanceled, "job %d was canceled", id))
-		}
-		if j.Claimant == "" {
-			j.Expiration = 0 // End the pause between two attempts.
-		}
-		return put(ctx, t, j)
+		return j.control(ctx, t, wanted)
 	})
+}
+
+func (j *record) control(ctx context.Context, t *txn.Txn, wanted Status) error {
+	o := j.Operation
+	if o.Outcome != "" {
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "job %d has already ended as %s", j.ID, o.Outcome)
+	}
+	if o.Paused = wanted == Paused; wanted == Canceled {
+		o.Outcome, o.Failure = Canceled, failureOf(pgerror.Newf(pgerror.QueryCanceled, "job %d was canceled", j.ID))
+	}
+	if j.Claimant == "" {
+		j.Expiration = 0 // End the pause between two attempts.
+	}
+	return put(ctx, t, j)
+}
+
+// Cancel cancels an operation in t, and returns it with its payload. The errors are those of Describe, and 55000 if the
+// job already has an outcome.
+func Cancel(ctx context.Context, t *txn.Txn, id int64) (Info, json.RawMessage, error) {
+	j, err := find(ctx, t, id, kvpb.LockUpdate)
+	if err != nil {
+		return Info{}, nil, err
+	}
+	return j.info(0), j.Payload, j.control(ctx, t, Canceled)
+}
+
+// Decode returns the job and the payload in a value under keys.JobPrefix.
+func Decode(value []byte) (Info, json.RawMessage, error) {
+	var j record
+	err := json.Unmarshal(value, &j)
+	return j.info(0), j.Payload, err
 }

@@ -112,6 +112,14 @@ func (r *Registry) Submit(ctx context.Context, t *txn.Txn, kind, description, us
 	return r.create(ctx, t, j, payload, false)
 }
 
+// SubmitPaused is Submit for an operation that begins as paused.
+func (r *Registry) SubmitPaused(
+	ctx context.Context, t *txn.Txn, kind, description, user string, payload any,
+) (int64, error) {
+	j := record{Kind: kind, Operation: &operationRecord{Description: description, User: user, Paused: true}}
+	return r.create(ctx, t, j, payload, false)
+}
+
 // Expect sets the amount of work of an operation, in any unit. Like Advance, it is safe for concurrent use.
 func (j *Job) Expect(work int64) { j.total.Store(work) }
 

@@ -226,14 +226,7 @@ func (env *Env) resolveForeignKey(ctx context.Context, t *catalog.Table, k catal
 		ReferencedColumns: k.ReferencedColumns, ObeysForeignKeyChecks: true,
 		References: &parser.TableName{Position: parser.NoPosition, Schema: k.Schema, Name: k.Table},
 	}
-	for written, action := range actions {
-		if action == k.OnDelete {
-			key.OnDelete = written
-		}
-		if action == k.OnUpdate {
-			key.OnUpdate = written
-		}
-	}
+	setActions(key, k.OnDelete, k.OnUpdate)
 	if _, err := c.makeForeignKey(ctx, key); err != nil {
 		return err
 	}

@@ -80,6 +80,8 @@ func main() {
 	shaped := flag.Bool("shapes", false, "measure typical statements instead, into docs/benchmarks/shapes.md")
 	overload := flag.Bool("overload", false, "measure admission control instead, into docs/benchmarks/overload.md")
 	backup := flag.Int("backup", 0, "measure backups of this many MiB instead, into docs/benchmarks/backup.md")
+	archive := flag.Int("archive", 0,
+		"measure archiving in phases of this many seconds, into docs/benchmarks/archive.md")
 	scaleOut := flag.Bool("scale-out", false, "measure 3, 5 and 9 nodes instead, into docs/benchmarks/scale-out.md")
 	peers := flag.Bool("peers", false, "compare with Galera and Patroni instead, into docs/benchmarks/peers.md")
 	distributed := flag.Float64("distributed-queries", 0,
@@ -91,6 +93,8 @@ func main() {
 		run = m.overload
 	case *backup > 0:
 		run = func() error { return m.backup(*backup) }
+	case *archive > 0:
+		run = func() error { return m.archive(*archive) }
 	case *peers:
 		run = m.peers
 	case *scaleOut:

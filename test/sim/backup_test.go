@@ -20,7 +20,7 @@ import (
 type backupRun struct {
 	t        *testing.T
 	conn     *pgx.Conn
-	db       *txn.DB
+	machine  *cluster.Machine
 	location string // as a SQL literal
 }
 
@@ -33,7 +33,7 @@ func simulateBackups(t *testing.T, test func(*testing.T, backupRun)) {
 			t.Fatal(err)
 		}
 		defer conn.Close(t.Context())
-		r := backupRun{t, conn, c.Machines()[0].Node().DB(), location}
+		r := backupRun{t, conn, c.Machines()[0], location}
 		r.rows("CREATE TABLE t (k int PRIMARY KEY, v int); INSERT INTO t SELECT generate_series(1, 3000), 0")
 		test(t, r)
 	})
@@ -51,7 +51,8 @@ func TestFailedRestoreLeavesNoData(t *testing.T) {
 	simulateBackups(t, func(t *testing.T, r backupRun) {
 		count := func(prefix []byte) int {
 			span := kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)}
-			rows, err := r.db.Export(t.Context(), &txn.Export{Span: span, Until: r.db.Clock().Now()}, 1<<30, nil)
+			db := r.machine.Node().DB()
+			rows, err := db.Export(t.Context(), &txn.Export{Span: span, Until: db.Clock().Now()}, 1<<30, nil)
 			if err != nil {
 				t.Fatal(err)
 			}

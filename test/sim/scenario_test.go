@@ -163,6 +163,10 @@ var scenarios = []Scenario{
 		Think: 100 * time.Millisecond, Plan: everything,
 	},
 	cronJobs(everything.Faults...),
+	{
+		Name: "archive, everything", Nodes: 3, Clients: 3, For: 40 * time.Second, Think: 300 * time.Millisecond,
+		Workloads: func() []workload.Workload { return []workload.Workload{&workload.Archive{}} }, Plan: everything,
+	},
 	light("light, three nodes", 3, keyValue, everything.Faults),
 	light("light, five nodes", 5, keyValue, everything.Faults),
 	sickNodes("sick nodes", 3, sicknesses...),

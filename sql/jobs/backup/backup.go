@@ -38,12 +38,16 @@ type Request struct {
 	Schedule string `json:"schedule,omitempty"`
 	// Retention is how far back the schedule's backups must reach. With 0, none is ever deleted.
 	Retention time.Duration `json:"retention,omitempty"`
+	// Continuous is set if the schedule archives the changes between its backups.
+	Continuous bool `json:"continuous,omitempty"`
+	// Salt is that of the schedule's last backup. The archive uses it, so it is kept even in an emptied location.
+	Salt []byte `json:"salt,omitempty"`
 }
 
 // Backup creates the job for a backup in x, and returns its ID. It fails if the location cannot be read, if it holds
 // backups with another scope (55000) or passphrase (28P01), or if a first backup names objects that do not exist.
 func (s *Service) Backup(ctx context.Context, x *catalog.Transaction, user string, r *Request) (int64, error) {
-	location, err := r.check(ctx, x)
+	location, err := s.check(ctx, x, r)
 	if err != nil {
 		return 0, err
 	}
@@ -55,7 +59,7 @@ func (s *Service) submitBackup(ctx context.Context, t *txn.Txn, user, location s
 }
 
 // check finds the usual mistakes before there is a job. It returns the location without credentials.
-func (r *Request) check(ctx context.Context, x *catalog.Transaction) (location string, _ error) {
+func (s *Service) check(ctx context.Context, x *catalog.Transaction, r *Request) (location string, _ error) {
 	if r.Mode != Auto && r.Mode != Full && r.Mode != Incremental {
 		return "", pgerror.Newf(pgerror.InvalidParameterValue, "invalid backup mode %q", r.Mode).
 			WithHint("The modes are auto, full and incremental.")
@@ -65,7 +69,7 @@ func (r *Request) check(ctx context.Context, x *catalog.Transaction) (location s
 		return "", err
 	}
 	defer a.Store.Close()
-	if _, chain, err := r.lastChain(ctx, a); err != nil || chain != nil {
+	if _, chain, err := s.lastChain(ctx, r, a); err != nil || chain != nil {
 		return a.Store.String(), err
 	}
 	present, err := x.Image(ctx)
@@ -115,8 +119,18 @@ func (s *Service) runBackup(ctx context.Context, job *jobs.Job) error {
 			return err
 		}
 	}
+	listing, err := a.List(ctx)
+	if err != nil {
+		return err
+	}
 	result := fmt.Sprintf("%s backup %s of %s as of %s", m.Kind(), m.ID, m.Scope, archive.FormatTime(m.End))
 	return s.node.DB.Run(ctx, txn.Options{Name: backupJob}, func(ctx context.Context, t *txn.Txn) error {
+		if err := noteScheduled(ctx, t, job.ID, m, listing); err != nil {
+			return err
+		}
+		if err := s.recordCoverage(ctx, t, a.Store.String(), &r, listing); err != nil {
+			return err
+		}
 		return job.Succeed(ctx, t, strings.Join(append([]string{result}, plan.Notes...), "\n"))
 	})
 }
@@ -124,6 +138,11 @@ func (s *Service) runBackup(ctx context.Context, job *jobs.Job) error {
 // commit stores a backup's manifest. A backup that continues no other may have a rival with another scope or
 // passphrase, so it examines the location again, under a lock.
 func (s *Service) commit(ctx context.Context, r *Request, a archive.Archive, m *archive.Manifest) error {
+	if m.Continuous {
+		if err := a.EnsureHead(ctx, m); err != nil {
+			return err
+		}
+	}
 	if m.Start != m.End {
 		return a.Commit(ctx, m)
 	}
@@ -131,7 +150,7 @@ func (s *Service) commit(ctx context.Context, r *Request, a archive.Archive, m *
 		if _, err := lockSchedule(ctx, t, "\x00"+a.Store.String()); err != nil { // No schedule has such a name.
 			return err
 		}
-		if _, _, err := r.lastChain(ctx, a); err != nil {
+		if _, _, err := s.lastChain(ctx, r, a); err != nil {
 			return err
 		}
 		return a.Commit(ctx, m)
@@ -149,27 +168,39 @@ func (s *Service) writeBackup(
 	if contents.Files, err = exportParts(ctx, job, plan, access{r.Location, a.Key}); err != nil {
 		return err
 	}
-	h := &history{service: s, memory: jobs.Memory(ctx)}
+	h := s.newHistory(ctx)
 	defer h.release()
 	if err := h.read(ctx, catalog.DescriptorSpan(), m.Start, m.End, nil); err != nil {
 		return err
 	}
-	if err := h.narrow(plan.Selection); err != nil {
+	if err := h.narrow(plan.Selection, nil); err != nil {
 		return err
 	}
 	if err := h.addPackages(ctx, plan.Selection, m.Start, m.End); err != nil {
 		return err
 	}
-	if err := h.addSequences(ctx, m.Start); err != nil {
+	if err := h.addDefinitions(ctx, m.Scope, m.Start, m.End); err != nil {
 		return err
 	}
-	if contents.Catalog, err = h.write(ctx, a, m.ID); err != nil {
+	if contents.Counters, err = h.addSequences(ctx, m.Start); err != nil {
 		return err
 	}
-	if contents.TransactionID, err = s.node.Catalog.RaiseTransactionIDs(ctx, 0); err != nil {
+	return s.writeContents(ctx, a, m, h, contents)
+}
+
+// writeContents stores the catalog and the contents of a backup or a segment, after its data files.
+func (s *Service) writeContents(
+	ctx context.Context, a archive.Archive, m *archive.Manifest, h *history, c *archive.Contents,
+) (err error) {
+	if len(h.versions) > 0 {
+		if c.Catalog, err = h.write(ctx, a, m.ID); err != nil {
+			return err
+		}
+	}
+	if c.TransactionID, err = s.node.Catalog.RaiseTransactionIDs(ctx, 0); err != nil {
 		return err
 	}
-	return a.WriteContents(ctx, m, contents)
+	return a.WriteContents(ctx, m, c)
 }
 
 // endBackup removes the files that no manifest refers to, and releases the job's protected timestamp. A failure of the

@@ -2,6 +2,7 @@ package backup
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -34,13 +35,15 @@ type backupPlan struct {
 const maxChain = 200
 
 // lastChain returns the chain of the newest usable backup, or nil if there is none, and the archive with its key.
-func (r *Request) lastChain(ctx context.Context, a archive.Archive) (archive.Archive, []*archive.Manifest, error) {
+func (s *Service) lastChain(
+	ctx context.Context, r *Request, a archive.Archive,
+) (archive.Archive, []*archive.Manifest, error) {
 	listing, err := a.List(ctx)
-	if err != nil {
+	if err := cmp.Or(err, listing.RequireOwn(s.node.ClusterID, r.Continuous)); err != nil {
 		return a, nil, err
 	}
 	for _, e := range slices.Backward(listing) {
-		if e.Manifest == nil || e.Problem != nil {
+		if !e.IsUsableBackup() {
 			continue
 		}
 		if e.Manifest.Scope.String() != r.Scope.String() {
@@ -54,7 +57,7 @@ func (r *Request) lastChain(ctx context.Context, a archive.Archive) (archive.Arc
 }
 
 func (s *Service) planBackup(ctx context.Context, job *jobs.Job, r *Request, a archive.Archive) (*backupPlan, error) {
-	a, chain, err := r.lastChain(ctx, a)
+	a, chain, err := s.lastChain(ctx, r, a)
 	if err != nil {
 		return nil, err
 	}
@@ -64,7 +67,7 @@ func (s *Service) planBackup(ctx context.Context, job *jobs.Job, r *Request, a a
 	}
 	m := archive.Manifest{
 		ID: archive.NewID(end, job.ID), Start: end, End: end, Scope: r.Scope, Schedule: r.Schedule,
-		Cluster: s.node.ClusterID, Version: s.node.DB.Version(),
+		Cluster: s.node.ClusterID, Version: s.node.DB.Version(), Continuous: r.Continuous,
 	}
 	var notes []string
 	switch {
@@ -79,7 +82,7 @@ func (s *Service) planBackup(ctx context.Context, job *jobs.Job, r *Request, a a
 		return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "%s has no backup to continue", a.Store).
 			WithHint("Take a full backup first.")
 	case r.Passphrase != "":
-		m.Salt = []byte(rand.Text())
+		m.Salt = []byte(cmp.Or(string(r.Salt), rand.Text()))
 		if a.Key, err = archive.DeriveKey(r.Passphrase, m.Salt); err != nil {
 			return nil, err
 		}
@@ -133,7 +136,7 @@ func (s *Service) planContinuation(
 func (s *Service) planData(
 	ctx context.Context, job *jobs.Job, plan *backupPlan, previous []archive.Index, position int,
 ) error {
-	m, h := &plan.Manifest, &history{service: s, memory: jobs.Memory(ctx)}
+	m, h := &plan.Manifest, s.newHistory(ctx)
 	defer h.release()
 	if err := h.read(ctx, catalog.DescriptorSpan(), m.Start, m.End, nil); err != nil {
 		return err
@@ -155,13 +158,13 @@ func (s *Service) planData(
 	if _, err := selectScope(m.Scope, last); err != nil {
 		plan.Notes = append(plan.Notes, fmt.Sprintf("At that time, %v. Earlier times can be restored.", err))
 	}
-	plan.Protected = protectedSpans(last, plan.Selection)
+	plan.Protected = protectedSpans(last, m.Scope, plan.Selection)
 	sender, expires := s.node.DB.NonTransactional(), s.now().Add(jobProtection)
-	needed := protectedSpans(first, plan.Selection)
+	needed := protectedSpans(first, m.Scope, plan.Selection)
 	if err := retention.Protect(ctx, sender, needed, m.Start, protectorOf(job), expires); err != nil {
 		return explainCollected(err)
 	}
-	if err := h.narrow(plan.Selection); err != nil {
+	if err := h.narrow(plan.Selection, nil); err != nil {
 		return err
 	}
 	if plan.Indexes, err = h.lifetimes(plan.Selection, m.Start, m.End); err != nil {
@@ -214,7 +217,7 @@ const maxProtectedSpans = 1000
 
 // protectedSpans returns the keys that a backup may read if it starts at a schema. A table that is created later can
 // have any unused ID, so these are all keys except for those of the tables and databases that are not selected.
-func protectedSpans(im catalog.Image, s selection) []kvpb.Span {
+func protectedSpans(im catalog.Image, scope archive.Scope, s selection) []kvpb.Span {
 	var omitted [][]byte
 	for _, d := range im.All() {
 		switch id := uint32(d.Head().ID); {
@@ -226,6 +229,9 @@ func protectedSpans(im catalog.Image, s selection) []kvpb.Span {
 	}
 	slices.SortFunc(omitted, bytes.Compare)
 	spans, from := []kvpb.Span{catalog.DescriptorSpan(), catalog.PackageSpan()}, keys.TableMin
+	for _, d := range definitionSpans(scope) {
+		spans = append(spans, d.Span)
+	}
 	for i := 0; i < len(omitted) && len(spans) < maxProtectedSpans; i++ {
 		if bytes.Compare(from, omitted[i]) < 0 {
 			spans = append(spans, kvpb.Span{Key: from, EndKey: omitted[i]})

@@ -3,6 +3,7 @@ package backup
 import (
 	"bytes"
 	"context"
+	"runtime"
 	"slices"
 	"sort"
 	"strconv"
@@ -143,7 +144,7 @@ func exportParts(ctx context.Context, job *jobs.Job, plan *backupPlan, to access
 				return nil
 			}
 			var rest exportPart
-			if err := w.Call(ctx, &exportTask{to, plan.Manifest.ID, part.Reads}, &rest); err != nil {
+			if err := w.Call(ctx, &exportTask{To: to, Backup: plan.Manifest.ID, Reads: part.Reads}, &rest); err != nil {
 				return err
 			}
 			part.Reads, part.Files = rest.Reads, append(part.Files, rest.Files...)
@@ -160,6 +161,9 @@ type exportTask struct {
 	To     access       `json:"to"`
 	Backup string       `json:"backup"`
 	Reads  []txn.Export `json:"reads"`
+	// Follows is set if Backup is a segment of an archive, and is the backup before it. Such a task does not yield to
+	// statements, because the archive would then fall behind whenever the cluster is busy.
+	Follows string `json:"follows,omitempty"`
 }
 
 // export runs an exportTask. It returns the file, unless the reads were empty, and the reads that did not fit in it.
@@ -169,7 +173,16 @@ func (s *Service) export(ctx context.Context, t *exportTask) (*exportPart, error
 		return nil, err
 	}
 	defer a.Store.Close()
-	if err := a.CheckBegun(ctx, t.Backup); err != nil {
+	pace := func(ctx context.Context) error {
+		runtime.Gosched()
+		return ctx.Err()
+	}
+	if t.Follows == "" {
+		pace, err = s.node.Admission.Pace, a.CheckBegun(ctx, t.Backup)
+	} else {
+		err = a.CheckCommitted(ctx, t.Follows)
+	}
+	if err != nil {
 		return nil, err
 	}
 	w, rest := a.NewWriter(t.Backup), &exportPart{Reads: t.Reads}
@@ -177,6 +190,9 @@ func (s *Service) export(ctx context.Context, t *exportTask) (*exportPart, error
 	var charged int64
 	defer func() { jobs.Memory(ctx).Shrink(charged) }()
 	for len(rest.Reads) > 0 && w.Bytes() < fileBytes {
+		if err := pace(ctx); err != nil {
+			return nil, err
+		}
 		if err := s.exportPage(ctx, &rest.Reads[0], &buffer, w); err != nil {
 			return nil, err
 		}
@@ -197,9 +213,6 @@ func (s *Service) export(ctx context.Context, t *exportTask) (*exportPart, error
 }
 
 func (s *Service) exportPage(ctx context.Context, read *txn.Export, buffer *kvpb.Buffer, w *archive.Writer) error {
-	if err := s.node.Admission.Pace(ctx); err != nil {
-		return err
-	}
 	rows, err := s.node.DB.Export(ctx, read, pageBytes, buffer)
 	if err != nil {
 		return explainCollected(err)

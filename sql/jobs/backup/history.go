@@ -11,12 +11,13 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/jobs/backup/archive"
 	"github.com/cairndb/cairn/txn"
 )
 
-// history holds the versions of descriptors, packages and sequence counters in memory, in the order of an
-// archive.File. The caller must release it.
+// history holds the versions of descriptors, packages, definitions and sequence counters in memory, in the order of
+// an archive.File. The caller must release it.
 type history struct {
 	memory   budget.Pool
 	service  *Service
@@ -24,14 +25,28 @@ type history struct {
 	charged  int64
 }
 
+func (s *Service) newHistory(ctx context.Context) *history {
+	return &history{service: s, memory: jobs.Memory(ctx)}
+}
+
+// charge accounts for a number of bytes, which may be negative.
+func (h *history) charge(size int64) error {
+	if size < 0 {
+		h.memory.Shrink(-size)
+	} else if err := h.memory.Grow(size); err != nil {
+		return err
+	}
+	h.charged += size
+	return nil
+}
+
 func (h *history) add(v kvpb.KeyValue) error {
 	const overhead = 64
-	size := int64(len(v.Key) + len(v.Value) + overhead)
-	if err := h.memory.Grow(size); err != nil {
+	if err := h.charge(int64(len(v.Key) + len(v.Value) + overhead)); err != nil {
 		return err
 	}
 	v.Key, v.Value = bytes.Clone(v.Key), bytes.Clone(v.Value)
-	h.versions, h.charged = append(h.versions, v), h.charged+size
+	h.versions = append(h.versions, v)
 	return nil
 }
 
@@ -45,26 +60,38 @@ func (h *history) read(
 	first := len(h.versions)
 	for _, e := range []txn.Export{{Span: span, Since: start, Until: end}, {Span: span, Until: start}} {
 		var last kvpb.KeyValue
-		for !e.Done() {
-			rows, err := h.service.node.DB.Export(ctx, &e, pageBytes, nil)
-			if err != nil {
-				return explainCollected(err)
+		if err := h.service.each(ctx, e, func(v kvpb.KeyValue) error {
+			if redundant != nil && bytes.Equal(v.Key, last.Key) && redundant(v, last) {
+				return nil
 			}
-			for _, v := range rows {
-				if redundant != nil && bytes.Equal(v.Key, last.Key) && redundant(v, last) {
-					continue
-				}
-				if err := h.add(v); err != nil {
-					return err
-				}
-				last = v
-			}
+			last = v
+			return h.add(v)
+		}); err != nil {
+			return err
 		}
 	}
-	slices.SortFunc(h.versions[first:], func(a, b kvpb.KeyValue) int {
+	sortVersions(h.versions[first:])
+	return nil
+}
+
+// each calls visit for all pairs of an export.
+func (s *Service) each(ctx context.Context, e txn.Export, visit func(kvpb.KeyValue) error) error {
+	for !e.Done() {
+		rows, err := s.node.DB.Export(ctx, &e, pageBytes, nil)
+		for i := 0; err == nil && i < len(rows); i++ {
+			err = visit(rows[i])
+		}
+		if err != nil {
+			return explainCollected(err)
+		}
+	}
+	return nil
+}
+
+func sortVersions(versions []kvpb.KeyValue) {
+	slices.SortFunc(versions, func(a, b kvpb.KeyValue) int {
 		return cmp.Or(bytes.Compare(a.Key, b.Key), b.Timestamp.Compare(a.Timestamp))
 	})
-	return nil
 }
 
 // in returns the versions in a span.
@@ -115,20 +142,45 @@ func (h *history) eachDescriptor(visit func(d catalog.Descriptor, v *kvpb.KeyVal
 	return nil
 }
 
-// narrow removes the descriptors that are temporary or not selected. Unless the whole cluster is selected, it also
-// removes the passwords of roles.
-func (h *history) narrow(s selection) error {
-	temporary, kept := map[catalog.ID]bool{}, map[string]bool{}
-	if err := h.eachDescriptor(func(d catalog.Descriptor, _ *kvpb.KeyValue, _ hlc.Timestamp) error {
+// descriptors returns all versions of all descriptors.
+func (h *history) descriptors() (all []catalog.Descriptor, _ error) {
+	err := h.eachDescriptor(func(d catalog.Descriptor, _ *kvpb.KeyValue, _ hlc.Timestamp) error {
+		all = append(all, d)
+		return nil
+	})
+	return all, err
+}
+
+// temporarySchemas is a set of IDs.
+type temporarySchemas map[catalog.ID]bool
+
+func (s temporarySchemas) add(all ...catalog.Descriptor) {
+	for _, d := range all {
 		if schema, ok := d.(*catalog.Schema); ok && schema.IsTemporary() {
-			temporary[schema.ID] = true
+			s[schema.ID] = true
 		}
+	}
+}
+
+// has reports whether d is one of the schemas, or a relation in one.
+func (s temporarySchemas) has(d catalog.Descriptor) bool {
+	r, ok := d.(catalog.Relation)
+	return ok && s[r.SchemaOf()] || s[d.Head().ID]
+}
+
+// narrow removes the descriptors that are temporary or not selected. Unless the whole cluster is selected, it also
+// removes the passwords of roles. others must include the schemas that the history lacks.
+func (h *history) narrow(s selection, others []catalog.Descriptor) error {
+	temporary, kept := temporarySchemas{}, map[string]bool{}
+	temporary.add(others...)
+	if err := h.eachDescriptor(func(d catalog.Descriptor, _ *kvpb.KeyValue, _ hlc.Timestamp) error {
+		temporary.add(d)
 		return nil
 	}); err != nil {
 		return err
 	}
 	err := h.eachDescriptor(func(d catalog.Descriptor, v *kvpb.KeyValue, _ hlc.Timestamp) (err error) {
-		if r, ok := d.(catalog.Relation); ok && temporary[r.SchemaOf()] || temporary[d.Head().ID] {
+		if temporary.has(d) {
 			return nil
 		}
 		kept[string(v.Key)] = s.hasDefinition(d)

@@ -54,7 +54,7 @@ func (plan *restorePlan) publish(ctx context.Context, x *catalog.Transaction, en
 		}
 	}
 	if len(plan.OIDs) == 0 {
-		return nil
+		return plan.addKeys(ctx, env)
 	}
 	byDatabase := map[catalog.ID][]*catalog.Table{}
 	for _, t := range catalog.Only[*catalog.Table](created) {
@@ -65,7 +65,7 @@ func (plan *restorePlan) publish(ctx context.Context, x *catalog.Transaction, en
 			return err
 		}
 	}
-	return nil
+	return plan.addKeys(ctx, env)
 }
 
 // changeExisting applies Replaced, Reused and Dropped.

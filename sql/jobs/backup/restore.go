@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/jobs/backup/archive"
+	"github.com/cairndb/cairn/sql/jobs/objectstore"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/txn"
@@ -24,21 +25,22 @@ type RestoreRequest struct {
 	Source
 	// Scope names the objects as they were called at the restored time. Its fields default to those of the backup.
 	Scope archive.Scope `json:"scope"`
-	// At is the time to restore. The default is the end of the newest backup.
+	// At is the time to restore. The default is the end of the newest backup or archive.
 	At hlc.Timestamp `json:"at"`
 	// IntoDatabase is the database that is created, or that receives the tables. The default is Scope.Database.
 	IntoDatabase string `json:"intoDatabase,omitempty"`
 	// IntoTable is a new SQL name for the only table of the scope.
 	IntoTable string `json:"intoTable,omitempty"`
-	// SkipForeignKeys leaves out the foreign keys to tables that are not restored. They are an error otherwise.
+	// SkipForeignKeys leaves out the foreign keys to tables that are not restored. They otherwise refer to the
+	// existing tables.
 	SkipForeignKeys bool `json:"skipForeignKeys,omitempty"`
 }
 
-// restorePayload is a request with its defaults filled in, and the IDs of the backups to read.
+// restorePayload is a request with its defaults filled in, and the ID of the cluster whose backups it reads.
 type restorePayload struct {
 	RestoreRequest
-	Chain []string `json:"chain"`
-	Notes []string `json:"notes,omitempty"`
+	Cluster string   `json:"cluster"`
+	Notes   []string `json:"notes,omitempty"`
 }
 
 // Restore creates the job for a restore in t, and returns its ID. Its errors are those of archive.Listing.Covering,
@@ -57,15 +59,12 @@ func (s *Service) Restore(ctx context.Context, t *txn.Txn, user string, r *Resto
 	if err != nil {
 		return 0, err
 	}
-	p := &restorePayload{RestoreRequest: *r}
+	p := &restorePayload{RestoreRequest: *r, Cluster: m.Cluster}
 	_, err = a.Unlock(m, r.Passphrase)
 	if err := cmp.Or(m.CheckVersion(s.node.DB.Version()), err, p.complete(m)); err != nil {
 		return 0, err
 	}
-	for _, member := range listing.Chain(m) {
-		p.Chain = append(p.Chain, member.ID)
-	}
-	if last := listing[len(listing)-1].ID; r.At.IsEmpty() && last != m.ID {
+	if last := listing[len(listing)-1].ID; r.At.IsEmpty() && last != m.ID && !m.Continuous {
 		p.Notes = append(p.Notes, fmt.Sprintf("The newer backup %s is incomplete and was not used.", last))
 	}
 	return s.node.Jobs.Submit(ctx, t, restoreJob, fmt.Sprintf("restore %s from %s", p.target(), a.Store), user, p)
@@ -104,34 +103,6 @@ func (r *RestoreRequest) target() string {
 	return text
 }
 
-// backupSet is the chain of backups that a restore reads.
-type backupSet struct {
-	archive.Archive
-	last   *archive.Contents
-	layers []archive.Layer
-}
-
-func (p *restorePayload) openChain(ctx context.Context, a archive.Archive) (_ *backupSet, err error) {
-	chain := make([]*archive.Manifest, len(p.Chain))
-	for i, id := range p.Chain {
-		if chain[i], err = a.ReadManifest(ctx, id); err != nil {
-			return nil, err
-		}
-	}
-	set := &backupSet{}
-	if set.Archive, err = a.Unlock(chain[0], p.Passphrase); err != nil {
-		return nil, err
-	}
-	contents, err := set.ReadChain(ctx, chain)
-	for position, c := range contents {
-		set.last = c
-		for _, f := range c.Files {
-			set.layers = append(set.layers, archive.Layer{File: f, Position: position})
-		}
-	}
-	return set, err
-}
-
 func (s *Service) runRestore(ctx context.Context, job *jobs.Job) error {
 	var p restorePayload
 	a, err := openJob(job, &p)
@@ -139,8 +110,22 @@ func (s *Service) runRestore(ctx context.Context, job *jobs.Job) error {
 		return err
 	}
 	defer a.Store.Close()
-	set, err := p.openChain(ctx, a)
-	if err != nil {
+	for {
+		set, err := p.findSet(ctx, a)
+		if err != nil {
+			return err
+		}
+		err = s.restoreFrom(ctx, job, &p, set)
+		lacksFile := objectstore.IsMissing(err) || err != nil && pgerror.Code(err) == pgerror.DataCorrupted
+		if !lacksFile || !p.isReplaced(ctx, set) {
+			return err
+		}
+	}
+}
+
+// restoreFrom continues a restore from its checkpoints.
+func (s *Service) restoreFrom(ctx context.Context, job *jobs.Job, p *restorePayload, set *backupSet) error {
+	if err := s.openSet(ctx, set, &p.RestoreRequest); err != nil {
 		return err
 	}
 	plan, err := jobs.Once(ctx, job, planCheckpoint, func() (*restorePlan, error) {
@@ -149,7 +134,14 @@ func (s *Service) runRestore(ctx context.Context, job *jobs.Job) error {
 	if err != nil {
 		return err
 	}
-	if _, err := s.node.Catalog.RaiseTransactionIDs(ctx, set.last.TransactionID); err != nil {
+	for i := range plan.Indexes {
+		ix, found := set.indexes[string(plan.Indexes[i].From)]
+		if !found {
+			return pgerror.New(pgerror.DataCorrupted, "the backups were replaced during the restore")
+		}
+		plan.Indexes[i].Base = ix.Base
+	}
+	if _, err := s.node.Catalog.RaiseTransactionIDs(ctx, set.transactionID); err != nil {
 		return err
 	}
 	if err := s.changeSplits(ctx, kvpb.AdminSplit, plan.splitKeys()); err != nil {
@@ -159,13 +151,17 @@ func (s *Service) runRestore(ctx context.Context, job *jobs.Job) error {
 	if err != nil {
 		return err
 	}
-	result := strings.Join(slices.Concat([]string{"restored " + p.target()}, p.Notes, plan.Notes), "\n")
 	return s.changeSchema(ctx,
 		func(ctx context.Context, x *catalog.Transaction, env *schemachange.Env) ([]catalog.RowChanges, error) {
 			if err := plan.publish(ctx, x, env); err != nil {
 				return nil, err
 			}
-			return rows, job.Succeed(ctx, x.Txn(), result)
+			paused, err := s.restorePaused(ctx, x.Txn(), plan)
+			if err != nil {
+				return nil, err
+			}
+			result := slices.Concat([]string{"restored " + p.target()}, p.Notes, plan.Notes, paused)
+			return rows, job.Succeed(ctx, x.Txn(), strings.Join(result, "\n"))
 		})
 }
 
@@ -179,7 +175,7 @@ func (s *Service) changeSplits(ctx context.Context, kind kvpb.Kind, at [][]byte)
 	return nil
 }
 
-// endRestore lets the restore's ranges be merged, and discards the data that it has not published.
+// endRestore lets the restore's ranges be merged, applies its settings, and discards unpublished data.
 func (s *Service) endRestore(ctx context.Context, job *jobs.Job, failure error) error {
 	var plan restorePlan
 	if _, err := job.Load(ctx, planCheckpoint, &plan); err != nil {
@@ -187,6 +183,11 @@ func (s *Service) endRestore(ctx context.Context, job *jobs.Job, failure error) 
 	}
 	if err := s.changeSplits(ctx, kvpb.AdminUnsplit, plan.splitKeys()); err != nil {
 		return err
+	}
+	if failure == nil {
+		if err := s.restoreSettings(ctx, &plan); err != nil {
+			return err
+		}
 	}
 	var unused [][]byte
 	for _, ix := range plan.Indexes {

@@ -34,6 +34,9 @@ type restorePlan struct {
 	Sequences []kvpb.KeyValue `json:"sequences"`
 	// Packages has the pairs of catalog.PackageSpan for each extension.
 	Packages map[string][]kvpb.KeyValue `json:"packages,omitempty"`
+	// Definitions has the pairs of definitionSpans.
+	Definitions []kvpb.KeyValue `json:"definitions,omitempty"`
+	Keys        []outwardKey    `json:"keys,omitempty"`
 
 	Indexes []indexMove   `json:"indexes"` // sorted by From
 	Parts   []kvpb.Span   `json:"parts"`
@@ -53,6 +56,8 @@ type restorePlanner struct {
 	// source is the schema in the backup, and target that of this cluster as x sees it.
 	source, target catalog.Image
 	x              *catalog.Transaction
+	// current selects the objects of source that the segments of an archive have kept up to date.
+	current selection
 	// objects are clones of the descriptors to restore, with the OIDs of the backup. Those that plan.OIDs already maps
 	// replace an existing one.
 	objects []catalog.Descriptor
@@ -60,9 +65,9 @@ type restorePlanner struct {
 }
 
 func (s *Service) planRestore(ctx context.Context, r *RestoreRequest, set *backupSet) (*restorePlan, error) {
-	h := &history{service: s, memory: jobs.Memory(ctx)}
+	h := s.newHistory(ctx)
 	defer h.release()
-	if err := set.Each(ctx, set.last.Catalog, h.add); err != nil {
+	if err := set.readCatalog(ctx, h); err != nil {
 		return nil, err
 	}
 	source, err := h.image(r.At)
@@ -77,6 +82,9 @@ func (s *Service) planRestore(ctx context.Context, r *RestoreRequest, set *backu
 			RoleSettings: map[catalog.ID]map[catalog.ID]catalog.Settings{}, WriteAt: s.node.DB.Clock().Now(),
 		}
 		p := &restorePlanner{service: s, request: r, set: set, history: h, source: source, x: x, plan: plan}
+		if len(set.segments) > 0 {
+			p.current = selectNamed(set.chain[0].Scope, source.All())
+		}
 		if p.target, err = x.Image(ctx); err != nil {
 			return err
 		}
@@ -84,6 +92,7 @@ func (s *Service) planRestore(ctx context.Context, r *RestoreRequest, set *backu
 			return err
 		}
 		p.choosePackages()
+		p.chooseDefinitions()
 		return p.complete(ctx)
 	})
 	return plan, err
@@ -364,12 +373,11 @@ func (p *restorePlanner) moveData(ctx context.Context, from, to catalog.Descript
 	}
 	targets := prefixesOf(storage)
 	for i, prefix := range prefixesOf(storageOf(from)) {
-		ix := findIndex(p.set.last.Indexes, prefix)
-		if ix == nil || at.Less(ix.From) || ix.To.Less(at) {
+		if _, ok := p.set.indexes[string(prefix)]; !ok || !p.current.hasData(from) {
 			return pgerror.Newf(pgerror.UndefinedObject, "the backup does not have the data of %s as of %s",
 				catalog.Describe(p.source.Get(from.Head().ID)), archive.FormatTime(at))
 		}
-		move := indexMove{From: prefix, To: targets[i], Base: ix.Base}
+		move := indexMove{From: prefix, To: targets[i]}
 		if i == 0 && to.Kind() == catalog.TableKind {
 			move.Table = storage.ID
 		}

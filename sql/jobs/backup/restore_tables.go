@@ -97,12 +97,11 @@ func (p *restorePlanner) isolate(t *catalog.Table) error {
 		if !leaves(key) || key.Parent != 0 {
 			continue
 		}
-		if !p.request.SkipForeignKeys {
-			return pgerror.Newf(pgerror.InvalidForeignKey, "foreign key %q of %s refers to %s, which is not restored",
-				key.Name, catalog.Describe(t), catalog.Describe(p.source.Get(key.ReferencedTable))).
-				WithHint("Restore both tables, or omit the key with --skip-foreign-keys (skip_foreign_keys in SQL).")
+		if p.request.SkipForeignKeys {
+			p.note("Foreign key %q of %s was left out.", key.Name, catalog.Describe(t))
+		} else if err := p.reconnect(t, key); err != nil {
+			return err
 		}
-		p.note("Foreign key %q of %s was left out.", key.Name, catalog.Describe(t))
 	}
 	if len(t.Publications) > 0 {
 		t.Publications = nil
@@ -212,15 +211,23 @@ func (p *restorePlanner) reuseOrCreate(d catalog.Descriptor) error {
 
 const restoreWholeHint = "Restore the whole database under another name, and copy the rows from there."
 
-// reuse makes the restored objects refer to an existing object in place of d.
-func (p *restorePlanner) reuse(d, existing catalog.Descriptor) error {
-	// Another role could have created the object in order to subvert, for example, the table's row-level security.
+// requireTrusted checks the owner of an object that is to take the place of d. Another role could have created it in
+// order to subvert, for example, the table's row-level security.
+func (p *restorePlanner) requireTrusted(d, existing catalog.Descriptor) error {
 	owner := existing.Head().Owner
 	role, _ := p.target.Namesake(&catalog.Role{Header: catalog.Header{Name: owner}}).(*catalog.Role)
 	if owner != d.Head().Owner && (role == nil || !role.Superuser) {
 		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 			"the restored tables depend on %s, which is owned by %q instead of %q", catalog.Describe(d), owner,
 			d.Head().Owner).WithHint("If you trust its definition, give it to its former owner or to a superuser.")
+	}
+	return nil
+}
+
+// reuse makes the restored objects refer to an existing object in place of d.
+func (p *restorePlanner) reuse(d, existing catalog.Descriptor) error {
+	if err := p.requireTrusted(d, existing); err != nil {
+		return err
 	}
 	oids := p.plan.OIDs
 	oids[d.Head().ID] = existing.Head().ID

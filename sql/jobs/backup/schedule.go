@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -26,20 +27,57 @@ type Schedule struct {
 	// Recurrence is a cron expression in UTC, or a descriptor such as @hourly or @every 15m.
 	Recurrence string `json:"recurrence"`
 	User       string `json:"user"`
+	// Slack is how long after its next run the schedule keeps history, in case its backups fail for a while.
+	Slack time.Duration `json:"slack"`
 
 	// The Service sets the remaining fields. Destination is the location without credentials.
 	Destination string    `json:"destination"`
+	Encrypted   bool      `json:"encrypted,omitempty"`
+	Started     time.Time `json:"started,omitzero"`
 	NextRun     time.Time `json:"nextRun"`
 	LastSuccess time.Time `json:"lastSuccess,omitzero"`
 	LastError   string    `json:"lastError,omitempty"` // empty if the last backup has succeeded
 	// Timer is the ID of the job that starts the backups, and Running that of the unfinished backup or 0.
-	Timer   int64 `json:"timer"`
-	Running int64 `json:"running,omitempty"`
+	Timer   int64        `json:"timer"`
+	Running int64        `json:"running,omitempty"`
+	Last    LastBackup   `json:"last,omitzero"`
+	Archive ArchiveState `json:"archive,omitzero"`
+}
+
+// LastBackup is the newest backup of a schedule, with the gapless interval that the location covers up to its end.
+type LastBackup struct {
+	ID string `json:"id"`
+	archive.Interval
+}
+
+// IsPaused reports whether the schedule has been restored and not yet resumed.
+func (c *Schedule) IsPaused() bool { return c.Timer == 0 }
+
+// ArchivedUntil returns the newest time that a continuous schedule can restore, or the zero time if there is none.
+func (c *Schedule) ArchivedUntil() time.Time {
+	if !c.Request.Continuous {
+		return time.Time{}
+	}
+	return timeOf(c.Archive.Until.Max(c.Last.To))
+}
+
+// ArchiveLag returns the age of ArchivedUntil, or that of the schedule before its first backup. ok is false unless the
+// schedule is continuous and running.
+func (c *Schedule) ArchiveLag(now time.Time) (_ time.Duration, ok bool) {
+	return max(0, now.Sub(cmp.Or(c.ArchivedUntil(), c.Started))), c.Archive.Job != 0
+}
+
+// timeOf returns the zero time for an empty timestamp.
+func timeOf(t hlc.Timestamp) time.Time {
+	if t.IsEmpty() {
+		return time.Time{}
+	}
+	return t.Time()
 }
 
 const (
-	// scheduleSlack is how long after the next run a schedule keeps history, in case its backups fail for a while.
-	scheduleSlack = 48 * time.Hour
+	// defaultSlack is the default of Schedule.Slack.
+	defaultSlack = 48 * time.Hour
 	// overdueInterval is how often a schedule whose backup is due checks whether the previous one has ended.
 	overdueInterval = 2 * time.Second
 )
@@ -87,17 +125,13 @@ func (c *Schedule) store(ctx context.Context, t *txn.Txn) error {
 
 // CreateSchedule stores a schedule, whose first backup starts when x commits. The errors are those of Backup, 22023 for
 // an invalid recurrence, and 42710 if the name is taken.
-func (s *Service) CreateSchedule(ctx context.Context, x *catalog.Transaction, c *Schedule) (err error) {
+func (s *Service) CreateSchedule(ctx context.Context, x *catalog.Transaction, c *Schedule) error {
 	name := c.Request.Schedule
 	if name == "" || len(name) > catalog.MaxNameLengthBytes {
 		return pgerror.Newf(pgerror.InvalidName, "the name of a schedule must have 1 to %d bytes",
 			catalog.MaxNameLengthBytes)
 	}
-	c.NextRun = s.now()
-	if _, err := c.next(c.NextRun); err != nil {
-		return err
-	}
-	if c.Destination, err = c.Request.check(ctx, x); err != nil {
+	if _, err := c.next(s.now()); err != nil {
 		return err
 	}
 	if old, err := lockSchedule(ctx, x.Txn(), name); err != nil {
@@ -105,10 +139,62 @@ func (s *Service) CreateSchedule(ctx context.Context, x *catalog.Transaction, c 
 	} else if old != nil {
 		return pgerror.Newf(pgerror.DuplicateObject, "backup schedule %q already exists", name)
 	}
-	if c.Timer, err = s.node.Jobs.Create(ctx, x.Txn(), scheduleJob, name); err != nil {
+	return s.activate(ctx, x, c)
+}
+
+// ResumeSchedule starts a restored schedule with a location, as CreateSchedule does. The further errors are 42704 if
+// there is no such schedule, 55000 if it is not paused, and 22023 if its backups would lose their encryption.
+func (s *Service) ResumeSchedule(ctx context.Context, x *catalog.Transaction, name string, to Source) error {
+	c, err := lockSchedule(ctx, x.Txn(), name)
+	switch {
+	case err != nil || c == nil:
+		return cmp.Or(err, errNoSchedule(name))
+	case !c.IsPaused():
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "backup schedule %q is not paused", name)
+	case c.Encrypted && to.Passphrase == "":
+		return pgerror.Newf(pgerror.InvalidParameterValue, "backup schedule %q needs a passphrase", name)
+	}
+	c.Request.Source = to
+	return s.activate(ctx, x, c)
+}
+
+func errNoSchedule(name string) error {
+	return pgerror.Newf(pgerror.UndefinedObject, "backup schedule %q does not exist", name)
+}
+
+// activate checks the location of a schedule, creates its jobs and stores it.
+func (s *Service) activate(ctx context.Context, x *catalog.Transaction, c *Schedule) (err error) {
+	r := &c.Request
+	c.Started, c.NextRun, c.Encrypted = s.now(), s.now(), r.Passphrase != ""
+	if c.Destination, err = s.check(ctx, x, r); err != nil {
 		return err
 	}
+	if err := c.requireSoleWriter(ctx, x.Txn()); err != nil {
+		return err
+	}
+	if c.Timer, err = s.node.Jobs.Create(ctx, x.Txn(), scheduleJob, r.Schedule); err != nil {
+		return err
+	}
+	if r.Continuous {
+		if c.Archive.Job, err = s.node.Jobs.Create(ctx, x.Txn(), archiveJob, r.Schedule); err != nil {
+			return err
+		}
+	}
 	return c.store(ctx, x.Txn())
+}
+
+// requireSoleWriter returns error 55000 if a continuous schedule would share its location with another schedule, whose
+// backups would keep replacing its segments.
+func (c *Schedule) requireSoleWriter(ctx context.Context, t *txn.Txn) error {
+	all, err := Schedules(ctx, t)
+	for _, other := range all {
+		continuous := c.Request.Continuous || other.Request.Continuous
+		if continuous && !other.IsPaused() && other.Destination == c.Destination {
+			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "backup schedule %q already writes to %s",
+				other.Request.Schedule, c.Destination).WithHint("Give a continuous schedule a location of its own.")
+		}
+	}
+	return err
 }
 
 // DropSchedule removes a schedule, but neither its backups nor its running job. The error is 42704 if there is none.
@@ -118,12 +204,17 @@ func (s *Service) DropSchedule(ctx context.Context, t *txn.Txn, name string) err
 		return err
 	}
 	if c == nil {
-		return pgerror.Newf(pgerror.UndefinedObject, "backup schedule %q does not exist", name)
+		return errNoSchedule(name)
 	}
 	if _, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{
 		{Kind: kvpb.Delete, Key: scheduleKey(name)}, retention.ReleaseRequest(scheduleProtector(name)),
-	}}); err != nil {
+	}}); err != nil || c.IsPaused() {
 		return err
+	}
+	if c.Request.Continuous { // Its job ends by itself.
+		if err := catalog.ChangeBackupCoverage(ctx, t, c.Destination, endContinuous); err != nil {
+			return err
+		}
 	}
 	return jobs.Delete(ctx, t, c.Timer)
 }
@@ -158,11 +249,7 @@ func (s *Service) runSchedule(ctx context.Context, job *jobs.Job) error {
 		if c, err = lockSchedule(ctx, t, name); err != nil || c == nil || c.Running != 0 || now.Before(c.NextRun) {
 			return err
 		}
-		if c.NextRun, err = c.next(now); err != nil {
-			return err
-		}
-		c.Request.KeepHistory = c.NextRun.Sub(now) + scheduleSlack
-		if c.Running, err = s.submitBackup(ctx, t, c.User, c.Destination, &c.Request); err != nil {
+		if err := s.startScheduled(ctx, t, c); err != nil {
 			return err
 		}
 		return c.store(ctx, t)
@@ -176,11 +263,40 @@ func (s *Service) runSchedule(ctx context.Context, job *jobs.Job) error {
 	return jobs.Later(overdueInterval)
 }
 
+// startScheduled creates the job for a schedule's next backup in t. The caller must store the schedule.
+func (s *Service) startScheduled(ctx context.Context, t *txn.Txn, c *Schedule) (err error) {
+	now := s.now()
+	if c.NextRun, err = c.next(now); err != nil {
+		return err
+	}
+	c.Request.KeepHistory = c.NextRun.Sub(now) + c.Slack
+	c.Running, err = s.submitBackup(ctx, t, c.User, c.Destination, &c.Request)
+	return err
+}
+
+// noteScheduled makes m the last backup of the schedule that has started a job, if any. l is a listing that includes m.
+func noteScheduled(ctx context.Context, t *txn.Txn, job int64, m *archive.Manifest, l archive.Listing) error {
+	if m.Schedule == "" {
+		return nil
+	}
+	c, err := lockSchedule(ctx, t, m.Schedule)
+	if err != nil || c == nil || c.Running != job {
+		return err
+	}
+	c.Last, c.Request.Salt = LastBackup{m.ID, archive.Interval{From: m.Start, To: m.End}}, m.Salt
+	for _, i := range l.Of(m.Cluster).Intervals() {
+		if m.Start.LessEq(i.To) {
+			c.Last.From = c.Last.From.Min(i.From)
+		}
+	}
+	return c.store(ctx, t)
+}
+
 // endScheduled deletes the backups that have expired, and records the outcome of a job in its schedule.
 func (s *Service) endScheduled(ctx context.Context, r *Request, job int64, a archive.Archive, failure error) error {
 	succeeded := failure == nil
-	if succeeded && r.Retention > 0 {
-		failure = deleteExpired(ctx, a, r.Schedule, s.node.DB.Clock().Now().Add(-r.Retention))
+	if succeeded {
+		failure = s.prune(ctx, r, a)
 	}
 	return s.node.DB.Run(ctx, txn.Options{Name: scheduleJob}, func(ctx context.Context, t *txn.Txn) error {
 		c, err := lockSchedule(ctx, t, r.Schedule)
@@ -202,15 +318,27 @@ func (s *Service) endScheduled(ctx context.Context, r *Request, job int64, a arc
 	})
 }
 
-func deleteExpired(ctx context.Context, a archive.Archive, schedule string, cutoff hlc.Timestamp) error {
+// prune deletes the backups of a schedule that have expired, and the segments that no remaining backup needs.
+func (s *Service) prune(ctx context.Context, r *Request, a archive.Archive) error {
 	listing, err := a.List(ctx)
 	if err != nil {
 		return err
 	}
-	for _, id := range listing.Expired(schedule, cutoff) {
-		if err := a.Delete(ctx, id); err != nil {
-			return err
-		}
+	var expired []string
+	if r.Retention > 0 {
+		expired = listing.Expired(r.Schedule, s.node.DB.Clock().Now().Add(-r.Retention))
 	}
-	return nil
+	listing = slices.DeleteFunc(listing, func(e archive.Entry) bool {
+		return slices.Contains(expired, e.ID) || e.Manifest != nil && slices.Contains(expired, e.Manifest.Parent)
+	})
+	err = s.node.DB.Run(ctx, txn.Options{Name: scheduleJob}, func(ctx context.Context, t *txn.Txn) error {
+		return s.recordCoverage(ctx, t, a.Store.String(), r, listing)
+	})
+	for i := 0; err == nil && i < len(expired); i++ {
+		err = a.Delete(ctx, expired[i])
+	}
+	if err != nil {
+		return err
+	}
+	return a.DeleteSegments(ctx, s.node.ClusterID, listing.Superseded(s.node.ClusterID))
 }

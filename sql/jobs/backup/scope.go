@@ -2,10 +2,9 @@ package backup
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/hlc"
-	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs/backup/archive"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -100,23 +99,36 @@ func selectScope(scope archive.Scope, images ...catalog.Image) (s selection, err
 	return s, nil
 }
 
-// addTransient adds the objects that were in a scope only between the start and the end of a backup, such as a
+// selectNamed selects the objects that are in a scope according to some versions of descriptors. That includes a
 // partition that was created and dropped, or a table that had one of the names for a while.
-func (s selection) addTransient(scope archive.Scope, h *history) error {
-	if s.Databases == nil {
-		return nil
+func selectNamed(scope archive.Scope, all []catalog.Descriptor) (s selection) {
+	if scope.Database == "" {
+		return s
+	}
+	s.Databases = map[catalog.ID]bool{}
+	if len(scope.Tables) > 0 {
+		s.Tables = map[catalog.ID]bool{}
 	}
 	wanted := map[catalog.ID]map[string]bool{} // the names of the tables in each schema
 	for before := -1; before != len(s.Databases)+len(s.Tables)+len(wanted); {
 		before = len(s.Databases) + len(s.Tables) + len(wanted)
-		if err := h.eachDescriptor(func(d catalog.Descriptor, _ *kvpb.KeyValue, _ hlc.Timestamp) error {
+		for _, d := range all {
 			s.addIfNamed(scope, d, wanted)
-			return nil
-		}); err != nil {
-			return err
 		}
 	}
-	return nil
+	return s
+}
+
+// addTransient adds the objects that were in a scope only between the start and the end of a backup.
+func (s selection) addTransient(scope archive.Scope, h *history) error {
+	if s.Databases == nil {
+		return nil
+	}
+	all, err := h.descriptors()
+	named := selectNamed(scope, all)
+	maps.Copy(s.Databases, named.Databases)
+	maps.Copy(s.Tables, named.Tables)
+	return err
 }
 
 func (s selection) addIfNamed(scope archive.Scope, d catalog.Descriptor, wanted map[catalog.ID]map[string]bool) {

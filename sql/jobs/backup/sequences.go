@@ -2,6 +2,7 @@ package backup
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -23,38 +24,78 @@ const (
 	sequenceResolution = time.Second
 )
 
-// addSequences adds the counters of the history's sequences from the timestamp start until now.
-func (h *history) addSequences(ctx context.Context, start hlc.Timestamp) error {
+// sequences returns the newest versions of the history's sequences by the keys of their counters.
+func (h *history) sequences() (map[string]*catalog.Sequence, error) {
 	byKey := map[string]*catalog.Sequence{}
-	if err := h.eachDescriptor(func(d catalog.Descriptor, _ *kvpb.KeyValue, _ hlc.Timestamp) error {
+	return byKey, h.eachDescriptor(func(d catalog.Descriptor, _ *kvpb.KeyValue, _ hlc.Timestamp) error {
 		if q, ok := d.(*catalog.Sequence); ok && byKey[string(q.Key())] == nil {
 			byKey[string(q.Key())] = q
 		}
 		return nil
-	}); err != nil {
+	})
+}
+
+// addCounter adds the counter of a sequence from the timestamp start until now.
+func (h *history) addCounter(ctx context.Context, q *catalog.Sequence, start hlc.Timestamp) error {
+	key := q.Key()
+	soonPassed := func(v, newer kvpb.KeyValue) bool {
+		return bytes.Equal(v.Key, key) && newer.Timestamp.Less(v.Timestamp.Add(sequenceResolution)) &&
+			isFurther(q, newer.Value, v.Value)
+	}
+	return h.read(ctx, spanOf(key), start, h.service.node.DB.Clock().Now(), soonPassed)
+}
+
+// addSequences adds the counters of the history's sequences from the timestamp start until now. It returns
+// archive.Contents.Counters, with which the restored sequence of an idle database has no gap.
+func (h *history) addSequences(ctx context.Context, start hlc.Timestamp) (counters []kvpb.KeyValue, _ error) {
+	db := h.service.node.DB
+	byKey, err := h.sequences()
+	if err := cmp.Or(err, db.PassBarrier(ctx)); err != nil {
+		return nil, err
+	}
+	for _, key := range slices.Sorted(maps.Keys(byKey)) {
+		q, before := byKey[key], db.Clock().Now()
+		exact, err := h.service.node.Catalog.ExactCounter(ctx, q)
+		if err == nil {
+			err = h.addCounter(ctx, q, start)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if all := h.counterVersions(q); len(all) > 0 && all[0].Value != nil && all[0].Timestamp.Less(before) {
+			counters = append(counters, kvpb.KeyValue{Key: q.Key(), Value: exact})
+		}
+	}
+	return counters, nil
+}
+
+// addChangedSequences is addSequences for a segment. It also adds those of some other sequences, by their keys, whose
+// counters have changed. Each has a probe of its own, because reading the rows between them would push transactions.
+func (h *history) addChangedSequences(
+	ctx context.Context, others map[string]*catalog.Sequence, start hlc.Timestamp,
+) error {
+	db := h.service.node.DB
+	byKey, err := h.sequences()
+	if err != nil || len(byKey)+len(others) == 0 {
 		return err
 	}
-	db := h.service.node.DB
 	if err := db.PassBarrier(ctx); err != nil {
 		return err
 	}
+	var probes []probe
+	for _, key := range slices.Sorted(maps.Keys(others)) {
+		probes = append(probes, probe{prefixes: [][]byte{[]byte(key)}, span: spanOf([]byte(key))})
+	}
+	changes, err := h.service.runProbes(ctx, probes, start, db.Clock().Now())
+	if err != nil {
+		return err
+	}
+	for _, c := range changes {
+		byKey[string(c.prefix)] = cmp.Or(byKey[string(c.prefix)], others[string(c.prefix)])
+	}
 	for _, key := range slices.Sorted(maps.Keys(byKey)) {
-		q := byKey[key]
-		// The stored counter runs ahead. With the exact one, the restored sequence of an idle database has no gap.
-		before := db.Clock().Now()
-		exact, err := h.service.node.Catalog.ExactCounter(ctx, q)
-		if err != nil {
+		if err := h.addCounter(ctx, byKey[key], start); err != nil {
 			return err
-		}
-		soonPassed := func(v, newer kvpb.KeyValue) bool {
-			return string(v.Key) == key && newer.Timestamp.Less(v.Timestamp.Add(sequenceResolution)) &&
-				isFurther(q, newer.Value, v.Value)
-		}
-		if err := h.read(ctx, spanOf(q.Key()), start, db.Clock().Now(), soonPassed); err != nil {
-			return err
-		}
-		if all := h.counterVersions(q); len(all) > 0 && all[0].Value != nil && all[0].Timestamp.Less(before) {
-			all[0].Value = exact
 		}
 	}
 	return nil

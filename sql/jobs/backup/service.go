@@ -2,6 +2,7 @@
 // and package archive defines the files.
 //
 //	backup:   plan (backup_plan.go) ─→ export ranges on all nodes (export.go) ─→ catalog and manifest (backup.go)
+//	archive:  every two seconds (archiver.go) ─→ find the changed indexes (changes.go) ─→ write a segment (segment.go)
 //	restore:  plan (restore_plan.go, restore_tables.go) ─→ ingest on all nodes (ingest.go) ─→ publish (publish.go)
 //
 // Each job stores its plan before it writes anything else, so that any node can resume it or clean up after it.
@@ -37,6 +38,7 @@ const (
 	backupJob   = "backup"
 	restoreJob  = "restore"
 	scheduleJob = "backup schedule"
+	archiveJob  = "backup archive"
 )
 
 // planCheckpoint is the name under which a job stores its plan.
@@ -50,6 +52,7 @@ func newService(n *feature.Node) *Service {
 	n.Jobs.RegisterOperation(restoreJob,
 		jobs.Operation{Run: s.runRestore, Task: jobs.TaskFunc(s.ingest), Cleanup: s.endRestore})
 	n.Jobs.Register(scheduleJob, s.runSchedule)
+	n.Jobs.RegisterUrgent(archiveJob, s.runArchive, jobs.TaskFunc(s.export))
 	return s
 }
 

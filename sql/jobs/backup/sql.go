@@ -43,9 +43,10 @@ func init() {
 		},
 		{
 			OID: 9124, Name: "create_backup_schedule", Required: 3, Writes: true, Result: types.Void,
-			Parameters: "name text, recurrence text, " + scope + ", full_every interval, retention interval",
-			Call:       createBackupSchedule,
-			RetrySafe:  true,
+			Parameters: "name text, recurrence text, " + scope +
+				", full_every interval, retention interval, continuous bool, keep_history interval",
+			Call:      createBackupSchedule,
+			RetrySafe: true,
 		},
 		{
 			OID: 9125, Name: "drop_backup_schedule", Parameters: "name text", Required: 1, Writes: true,
@@ -55,12 +56,19 @@ func init() {
 			},
 			RetrySafe: true,
 		},
+		{
+			OID: 9132, Name: "resume_backup_schedule", Parameters: "name text, location text, passphrase text",
+			Required: 2, Writes: true, Result: types.Void, Call: resumeBackupSchedule,
+			RetrySafe: true,
+		},
 	} {
 		f.Register()
 	}
 	feature.View{Name: "backup_schedules", Rows: scheduleRows, Columns: `name text, destination text,
 		target text, recurrence text, full_every interval, retention interval, encrypted bool, next_run timestamptz,
-		last_success timestamptz, last_error text, running_job int8`}.Register()
+		last_success timestamptz, last_error text, running_job int8, paused bool, keep_history interval,
+		continuous bool, archived_until timestamptz, archive_lag interval, archive_error text, gap_start timestamptz,
+		gap_end timestamptz`}.Register()
 }
 
 func serviceOf(s feature.Session) *Service { return feature.ServiceOf[Service](s.Node()) }
@@ -115,12 +123,21 @@ func createBackupSchedule(ctx context.Context, s feature.Session, a *feature.Arg
 	c := &Schedule{Request: backupRequest(s, a), Recurrence: a.Text("recurrence"), User: s.CurrentUser()}
 	r := &c.Request
 	r.Schedule, r.Retention = a.Text("name"), a.Duration("retention")
+	r.Continuous, c.Slack = a.Flag("continuous", false), cmp.Or(a.Duration("keep_history"), defaultSlack)
 	// Only whole chains expire, so a short retention needs short chains.
 	r.FullEvery = cmp.Or(a.Duration("full_every"), min(r.Retention, defaultFullEvery), defaultFullEvery)
 	if a.Err != nil {
 		return types.DNull, a.Err
 	}
 	return types.Datum{}, serviceOf(s).CreateSchedule(ctx, s.Transaction(), c)
+}
+
+func resumeBackupSchedule(ctx context.Context, s feature.Session, a *feature.Arguments) (types.Datum, error) {
+	name, to := a.Text("name"), sourceArgument(a)
+	if a.Err != nil {
+		return types.DNull, a.Err
+	}
+	return types.Datum{}, serviceOf(s).ResumeSchedule(ctx, s.Transaction(), name, to)
 }
 
 func scheduleRows(ctx context.Context, s feature.Session, emit feature.Emit) error {
@@ -134,10 +151,16 @@ func scheduleRows(ctx context.Context, s feature.Session, emit feature.Emit) err
 	all, err := Schedules(ctx, s.Transaction().Txn())
 	for i := 0; err == nil && i < len(all); i++ {
 		c, r, text := &all[i], &all[i].Request, systemtable.TextOrNull
+		lag := types.DNull
+		if d, ok := c.ArchiveLag(s.Node().Now()); ok {
+			lag = systemtable.Lag(d)
+		}
 		err = emit(text(r.Schedule), text(c.Destination), text(r.Scope.String()), text(c.Recurrence),
-			interval(r.FullEvery), interval(r.Retention), types.Bool(r.Passphrase != ""),
+			interval(r.FullEvery), interval(r.Retention), types.Bool(c.Encrypted),
 			systemtable.TimeOrNull(c.NextRun), systemtable.TimeOrNull(c.LastSuccess), text(c.LastError),
-			systemtable.IDOrNull(c.Running))
+			systemtable.IDOrNull(c.Running), types.Bool(c.IsPaused()), interval(c.Slack), types.Bool(r.Continuous),
+			systemtable.TimeOrNull(c.ArchivedUntil()), lag, text(c.Archive.Problem),
+			systemtable.TimeOrNull(timeOf(c.Archive.Gap.From)), systemtable.TimeOrNull(timeOf(c.Archive.Gap.To)))
 	}
 	return err
 }
@@ -170,13 +193,26 @@ func describeBackups(
 	if err == nil {
 		err = examine(at, listing)
 	}
+	previous := &archive.Manifest{}
 	for _, e := range listing {
 		null, text := types.DNull, types.String
 		row := []types.Datum{text(e.ID), null, text(e.Status()), null, null, null, null, null}
 		if m := e.Manifest; m != nil {
+			if previous.Continuous && previous.End.Less(m.Start) {
+				rows = append(rows, []types.Datum{
+					text(previous.ID + "+gap"), text("gap"), text("gap"), text(m.Scope.String()),
+					systemtable.TimeOrNull(previous.End.Time()), systemtable.TimeOrNull(m.Start.Time()), null, null,
+					text("this time was not archived and cannot be restored"),
+				})
+			}
+			previous = m
+			size := types.Int(m.Bytes)
+			if m.Bytes == 0 { // The size of an archive is in the manifests of its segments.
+				size = null
+			}
 			row = []types.Datum{
 				text(e.ID), text(m.Kind()), text(e.Status()), text(m.Scope.String()),
-				systemtable.TimeOrNull(m.Start.Time()), systemtable.TimeOrNull(m.End.Time()), types.Int(m.Bytes),
+				systemtable.TimeOrNull(m.Start.Time()), systemtable.TimeOrNull(m.End.Time()), size,
 				types.Bool(m.Salt != nil),
 			}
 		}

@@ -57,6 +57,9 @@ func (s *Service) run(ctx context.Context, job *jobs.Job) error {
 	if err := json.Unmarshal(job.Payload, c.request); err != nil {
 		return err
 	}
+	if c.request.Sink == "" {
+		return s.pauseAgain(ctx, job)
+	}
 	for pause := minInterval; ; pause = min(2*pause, maxPause) {
 		began := time.Now()
 		err := c.attempt(ctx)

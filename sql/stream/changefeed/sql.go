@@ -34,6 +34,10 @@ func init() {
 		OID: 9141, Name: "changes", Parameters: options, Result: types.JSON, Stream: tailChanges,
 		RetrySafe: true,
 	}.Register()
+	feature.Function{
+		OID: 9142, Name: "restart_changefeed", Parameters: "job int8, sink text", Required: 2, Writes: true,
+		Result: types.Int8, Call: restartChangefeed, RetrySafe: true,
+	}.Register()
 	feature.View{Name: "changefeeds", Rows: changefeedRows, Columns: `job_id int8, description text,
 		status text, resolved timestamptz, lag interval, resolved_timestamp text, history_expires timestamptz,
 		nodes int4[], bytes int8, problem text`}.Register()

@@ -179,7 +179,6 @@ func TestTables(t *testing.T) {
 	s.job("restore('@', tables => '{events}')", "42P07")
 	s.job("restore('@', tables => '{events_1}', into_table => 'e')", "not attached")
 	s.script("INSERT INTO e VALUES (2) -> INSERT 0 1\nALTER TABLE e DROP k -> ALTER TABLE")
-	s.job("restore('@', tables => '{orders}', into_table => 'copy')", "42830")
 	s.rows("ALTER TYPE mood ADD VALUE 'glad'")
 	const orders = "restore('@', tables => '{orders}', skip_foreign_keys => true"
 	s.rows("CREATE ROLE intruder; ALTER FUNCTION stamp OWNER TO intruder")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -91,69 +92,166 @@ func (s session) fingerprint() string {
 	return all
 }
 
-// TestBank takes backups of three nodes during transfers, schema changes and bulk loads, and restores random times into
-// a single node. With -long, it also kills a node during every second backup.
-func TestBank(t *testing.T) {
-	t.Parallel()
-	backups, restores := 2, 3
-	if *long {
-		backups, restores = 8, 20
-	}
+// bank is a cluster of three nodes under transfers, schema changes and bulk loads.
+type bank struct {
+	session
+	nodes   []*cluster.Node
+	clients []*client
+	ctx     context.Context
+	stop    func()
+}
+
+func startBank(t *testing.T) *bank {
 	c := cluster.StartCluster(t, 3)
 	c.WaitReplicated(t)
-	s := newSession(t, c.Nodes[0])
-	s.rows(bankSchema)
-	s.rows("ALTER TABLE accounts SET (colocate_by = id)")
-	s.rows("ALTER TABLE accounts SPLIT AT VALUES (1000), (2000), (3000), (4000)")
-	s.job("backup('@', 'postgres')", "full")
-	urls := []string{c.Nodes[0].URL(), c.Nodes[1].URL(), c.Nodes[2].URL()}
-	clients := []*client{
+	b := &bank{session: newSession(t, c.Nodes[0]), nodes: c.Nodes, clients: []*client{
 		{action: transfer, pause: 5 * time.Millisecond}, {action: transfer, pause: 5 * time.Millisecond},
 		{action: changeSchema, pause: 300 * time.Millisecond}, {action: bulkLoad, pause: time.Second},
-	}
-	ctx, stop := context.WithTimeout(t.Context(), 15*time.Minute)
-	defer stop()
+	}}
+	b.rows(bankSchema)
+	b.rows("ALTER TABLE accounts SET (colocate_by = id)")
+	b.rows("ALTER TABLE accounts SPLIT AT VALUES (1000), (2000), (3000), (4000)")
+	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
 	var running sync.WaitGroup
-	for _, c := range clients {
+	urls := []string{c.Nodes[0].URL(), c.Nodes[1].URL(), c.Nodes[2].URL()}
+	for _, c := range b.clients {
 		running.Go(func() { c.run(ctx, urls) })
 	}
-	for i := range backups {
-		for _, c := range clients { // Each backup has some work of each client.
-			for before := c.successes.Load(); c.successes.Load() == before; time.Sleep(10 * time.Millisecond) {
-				must(t, ctx.Err())
-			}
+	b.ctx, b.stop = ctx, func() {
+		cancel()
+		running.Wait()
+	}
+	t.Cleanup(b.stop)
+	return b
+}
+
+// awaitWork waits until each client has succeeded once more.
+func (b *bank) awaitWork() {
+	for _, c := range b.clients {
+		for before := c.successes.Load(); c.successes.Load() == before; time.Sleep(10 * time.Millisecond) {
+			must(b.t, b.ctx.Err())
 		}
-		mode := map[bool]string{false: "incremental", true: "full"}[i == 5]
-		id := s.rows("SELECT cairn.backup('@', 'postgres', mode => '" + mode + "')")
-		if victim := c.Nodes[i%3]; *long && i%2 == 1 {
-			s.await("status <> 'pending' FROM cairn.jobs WHERE id = " + id)
-			victim.Kill(t)
+	}
+}
+
+// kill kills the node that runs a job, and moves the session to another one. The default is the first node.
+func (b *bank) kill(job string) *cluster.Node {
+	address := b.rows("SELECT sql_address FROM cairn.nodes n JOIN cairn.jobs j ON n.id = j.node WHERE " + job)
+	i := slices.IndexFunc(b.nodes, func(n *cluster.Node) bool { return strings.Contains(n.URL(), address) })
+	b.nodes[i].Kill(b.t)
+	b.node = b.nodes[(i+1)%len(b.nodes)]
+	for {
+		must(b.t, b.ctx.Err())
+		if conn, err := pgx.Connect(b.ctx, b.node.URL()); err == nil {
+			b.conn = conn
+			break
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
+	return b.nodes[i]
+}
+
+// sample adds the fingerprints of random times that some kinds of backups cover.
+func (b *bank) sample(states map[string]string, count int, kinds string) {
+	for range count {
+		at := b.rows(`SELECT min(start_time) + random() * (max(end_time) - min(start_time))
+			FROM cairn.list_backups('@') WHERE kind IN (` + kinds + ")")
+		b.rows("BEGIN AS OF SYSTEM TIME '" + at + "'")
+		states[at] = b.fingerprint()
+		b.rows("COMMIT")
+	}
+}
+
+// watchAge samples the age of the archive from another cluster. The result ends that, and returns the maximum.
+func (s session) watchAge() func() time.Duration {
+	var oldest time.Duration
+	var watching sync.WaitGroup
+	ctx, cancel := context.WithCancel(s.t.Context())
+	query := s.expand("SELECT now() - max(end_time) FROM cairn.list_backups('@') WHERE status = 'complete'")
+	watching.Go(func() {
+		for ; ctx.Err() == nil; time.Sleep(200 * time.Millisecond) {
+			var age time.Duration
+			if err := s.conn.QueryRow(ctx, query).Scan(&age); err != nil && ctx.Err() == nil {
+				s.t.Error(err)
+			}
+			oldest = max(oldest, age)
+		}
+	})
+	return func() time.Duration {
+		cancel()
+		watching.Wait()
+		return oldest
+	}
+}
+
+const bankChecks = `SELECT * FROM cairn.check() -> ()
+	SELECT sum(balance) FROM accounts -> (500000)
+	SELECT nextval('transfers_id_seq') > coalesce(max(id), 0) FROM transfers -> (t)`
+
+// TestBank backs up and archives a bank to S3, destroys its nodes under load, and restores the newest time and random
+// ones into a single node. With -long, it also kills the coordinators of backups and of the archive, and requires that
+// the archive is never more than 10 s old, for which it needs a machine that is not busy with other tests.
+func TestBank(t *testing.T) {
+	backups, kills, restores := 1, 0, 1
+	if *long {
+		backups, kills, restores = 4, 6, 20
+	} else {
+		t.Parallel()
+	}
+	target, b := startNode(t), startBank(t)
+	b.location, _ = startFakeS3(t)
+	target.location = b.location
+	b.rows("SELECT cairn.create_backup_schedule('s', '@every 1h', '@', continuous => true)")
+	b.await("last_success IS NOT NULL FROM cairn.backup_schedules")
+	oldest := target.in("postgres").watchAge()
+	for i := range backups {
+		b.awaitWork()
+		mode := map[bool]string{false: "incremental", true: "full"}[i == 2]
+		id := b.rows("SELECT cairn.backup('@', mode => '" + mode + "')")
+		if i%2 == 1 {
+			b.await("status <> 'pending' FROM cairn.jobs WHERE id = " + id)
+			victim := b.kill("j.id = " + id)
 			victim.Start(t)
 			victim.WaitReady(t)
-			s = s.in("postgres")
 		}
-		t.Log(s.rows("SELECT cairn.await_job(" + id + ")"))
+		t.Log(b.rows("SELECT cairn.await_job(" + id + ")"))
 	}
-	stop()
-	running.Wait()
-	t.Logf("%d transfers, %d schema changes, %d loads and truncations", clients[0].successes.Load()+
-		clients[1].successes.Load(), clients[2].successes.Load(), clients[3].successes.Load())
-
-	target := startNode(t)
-	target.location = s.location
-	for range restores {
-		at := s.rows(
-			"SELECT min(start_time) + random() * (max(end_time) - min(start_time)) FROM cairn.list_backups('@')")
-		target.job("restore('@', into_database => 'copy', as_of => '"+at+"')", "restored")
+	for range kills {
+		victim := b.kill("kind = 'backup archive'")
+		b.awaitArchive()
+		victim.Start(t)
+		victim.WaitReady(t)
+		b.awaitWork()
+	}
+	b.awaitWork()
+	b.awaitArchive()
+	states := map[string]string{}
+	b.sample(states, restores, "'full', 'incremental'")
+	b.sample(states, restores, "'archive'")
+	worst, destroyed := oldest(), time.Now()
+	for _, n := range b.nodes {
+		n.Kill(t)
+	}
+	b.stop()
+	result, err := target.try("restore('@')")
+	must(t, err)
+	reached, err := time.Parse("restored the cluster as of 2006-01-02 15:04:05.999999-07",
+		strings.Split(result, "\n")[0])
+	must(t, err)
+	t.Logf("%d transfers, %d schema changes, %d loads and truncations", b.clients[0].successes.Load()+
+		b.clients[1].successes.Load(), b.clients[2].successes.Load(), b.clients[3].successes.Load())
+	t.Logf("the restore is %s old, and the archive was at most %s old", destroyed.Sub(reached), worst)
+	if *long && max(worst, destroyed.Sub(reached)) > 10*time.Second {
+		t.Error("the archive was more than 10 s old")
+	}
+	target.script(bankChecks)
+	for at, want := range states {
+		target.job("restore('@', 'postgres', into_database => 'copy', as_of => '"+at+"')", "restored")
 		restored := target.in("copy")
-		s.rows("BEGIN AS OF SYSTEM TIME '" + at + "'")
-		if got, want := restored.fingerprint(), s.fingerprint(); got != want {
+		if got := restored.fingerprint(); got != want {
 			t.Errorf("as of %s, the restore has\n%s\ninstead of\n%s", at, got, want)
 		}
-		s.rows("COMMIT")
-		restored.script(`SELECT * FROM cairn.check() -> ()
-			SELECT sum(balance) FROM accounts -> (500000)
-			SELECT nextval('transfers_id_seq') > coalesce(max(id), 0) FROM transfers -> (t)`)
+		restored.script(bankChecks)
 		target.rows("DROP DATABASE copy WITH (FORCE)")
 	}
 }

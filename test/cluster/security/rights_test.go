@@ -119,12 +119,13 @@ var jobProbes = map[string]string{
 
 	"export": "", "backup": "", "backup schedule": "", "changefeed": "", "analyze": "", "store row counts": "",
 	"row ttl": "", "clear": "", "undo index": "", "retire index": "", "drop temporary schema": "",
+	"backup archive": "",
 }
 
 // commandProbes has the arguments with which the admin runs each command. DIR stands for a directory.
 var commandProbes = map[string][]string{
 	"backup": {"DIR/backup --database=shop", "list DIR/backup", "verify DIR/backup",
-		"schedule create hourly DIR/scheduled --database=shop", "schedule list", "schedule drop hourly"},
+		"schedule create hourly DIR/scheduled --database=shop --continuous", "schedule list", "schedule drop hourly"},
 	"restore": {"DIR/backup --database=shop --into-database=restored"},
 	"changefeed": {"create DIR/feed --table=plain --initial-scan", "list",
 		"tail --table=plain --initial-scan --limit=1"},

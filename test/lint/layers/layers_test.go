@@ -71,7 +71,7 @@ var allowed = map[string][]string{
 	"sql/jobs/backup": {
 		"kv/retention", "sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs",
 		"sql/jobs/backup/archive", "sql/jobs/objectstore", "sql/pgerror", "sql/schemachange", "sql/session/asof",
-		"sql/types", "txn",
+		"sql/stream/changefeed", "sql/types", "txn",
 	},
 	"sql/jobs/backup/archive": {"sql/jobs/objectstore", "sql/pgerror"},
 	"sql/jobs/consistency": {

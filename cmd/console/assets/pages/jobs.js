@@ -29,10 +29,11 @@ const jobColumns = [
 const scheduleColumns = [
   ['Name', (s) => h('b', s.name)],
   ['Backs up', (s) => s.target],
-  ['Destination', (s) => [s.destination, h('div.error', s.last_error)], 'wide'],
+  ['Destination', (s) => [s.destination, h('div.error', s.archive_error ?? s.last_error)], 'wide'],
   ['Recurrence', (s) => h('code', s.recurrence)],
-  ['Last run', (s) => badge(s.last_error ? 'failed' : s.last_success && 'succeeded')],
+  ['Last run', (s) => badge(s.paused ? 'paused' : s.last_error ? 'failed' : s.last_success && 'succeeded')],
   ['Last success', (s) => when(s.last_success), 'number'],
+  ['Archived until', (s) => when(s.archived_until), 'number'],
   ['Next run', (s) => when(s.next_run), 'number'],
 ];
 

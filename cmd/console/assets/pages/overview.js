@@ -16,6 +16,8 @@ function verdict(nodes, totals) {
   if (underreplicated) return ['warning', 'Degraded', `${format.count(underreplicated, 'range')} underreplicated`];
   const down = nodes.filter((node) => !isUp(node)).length;
   if (down) return ['warning', 'Serving', `${format.count(down, 'node')} down`];
+  const behind = state.data.schedules?.find((schedule) => schedule.is_behind);
+  if (behind) return ['warning', 'Serving', `the archive of backup schedule ${behind.name} is behind`];
   return ['good', 'Healthy', 'all ranges have their replicas'];
 }
 
@@ -82,5 +84,6 @@ function render() {
 }
 
 export default {
-  title: 'Overview', sources: {nodes: panel('nodes'), ranges: panel('ranges'), samples: loadSamples}, controls, render,
+  title: 'Overview', controls, render,
+  sources: {nodes: panel('nodes'), ranges: panel('ranges'), schedules: panel('schedules'), samples: loadSamples},
 };

@@ -5,6 +5,7 @@
 //	manifests/<id>.json    the Manifest, in plain text; it is written last and deleted first
 //	data/<id>/started      written first, so that each node can check that it sees the same storage
 //	data/<id>/<name>.data  data files, and one file with the Contents
+//	archive/<cluster>/     the same two directories for each Segment of a continuous archive
 //
 // A data file is a sequence of blocks of MVCC versions, followed by a block that indexes them. Each block is compressed
 // with zstd, and encrypted with AES-256-GCM if the backup has a passphrase. Every reference to a block has its SHA-256,
@@ -31,7 +32,15 @@ type Archive struct {
 	Key Key
 }
 
-func directoryOf(id string) string { return "data/" + id }
+// pathOf returns the place of a backup or a segment in one of the two directories.
+func pathOf(directory, id string) string {
+	if cluster, name, ok := strings.Cut(id, "/"); ok {
+		return "archive/" + cluster + "/" + directory + "/" + name
+	}
+	return directory + "/" + id
+}
+
+func directoryOf(id string) string { return pathOf("data", id) }
 
 // newFileName returns a name that no other attempt of the same task uses.
 func newFileName(id string) string {
@@ -48,6 +57,11 @@ func (a Archive) Begin(ctx context.Context, id string) error {
 // CheckBegun returns error 55000 unless this node sees the mark of Begin.
 func (a Archive) CheckBegun(ctx context.Context, id string) error {
 	return objectstore.CheckShared(ctx, a.Store, markerOf(id))
+}
+
+// CheckCommitted returns error 55000 unless this node sees the manifest of a backup.
+func (a Archive) CheckCommitted(ctx context.Context, id string) error {
+	return objectstore.CheckShared(ctx, a.Store, manifestOf(id))
 }
 
 // Delete removes a backup, which may be incomplete.
@@ -71,7 +85,7 @@ func (a Archive) deleteFiles(ctx context.Context, id string, keep map[string]boo
 
 // Tidy removes the files that a complete backup does not need: the mark of Begin, and those of repeated tasks.
 func (a Archive) Tidy(ctx context.Context, m *Manifest) error {
-	contents, err := a.readContents(ctx, m)
+	contents, err := a.ReadContents(ctx, m)
 	if err != nil {
 		return err
 	}

@@ -111,13 +111,13 @@ func TestForgedAndNewerManifestsAreRefused(t *testing.T) {
 		t.Errorf("a newer version: %v", err)
 	}
 	m = listing[0].Manifest
-	_, err = a.readContents(ctx, m)
+	_, err = a.ReadContents(ctx, m)
 	check(t, err)
 	if _, err := (Archive{Store: a.Store}).NewReader(ctx, catalog, nil); err == nil {
 		t.Error("an encrypted file was read without the key")
 	}
 	m.stored.Manifest = append(m.stored.Manifest, ' ')
-	if _, err := a.readContents(ctx, m); pgerror.Code(err) != pgerror.InvalidPassword {
+	if _, err := a.ReadContents(ctx, m); pgerror.Code(err) != pgerror.InvalidPassword {
 		t.Errorf("a forged manifest: %v", err)
 	}
 }

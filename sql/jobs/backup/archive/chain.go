@@ -31,13 +31,26 @@ func isID(name string) bool {
 // FormatTime prints a timestamp as PostgreSQL does.
 func FormatTime(t hlc.Timestamp) string { return t.Time().Format("2006-01-02 15:04:05.999999-07") }
 
-// Entry is a backup that List has found.
+// Entry is a backup that List has found, or the part of a continuous archive that follows one.
 type Entry struct {
 	ID string
 	// Manifest is nil if the backup is incomplete, or if Problem says why the manifest cannot be read.
 	Manifest *Manifest
 	// Problem is set if the backup is known to be unusable.
 	Problem error
+	// Segments cover the time of an archive's entry.
+	Segments []Segment
+}
+
+// IsUsableBackup reports whether e is a complete backup without a known problem, and not a part of an archive.
+func (e Entry) IsUsableBackup() bool {
+	return e.Manifest != nil && e.Problem == nil && !e.Manifest.summarizes
+}
+
+// Interval is the time [From, To].
+type Interval struct {
+	From hlc.Timestamp `json:"from"`
+	To   hlc.Timestamp `json:"to"`
 }
 
 // Status returns "complete", "incomplete", "damaged" or "incompatible".
@@ -56,8 +69,12 @@ func (e Entry) Status() string {
 // Listing has the backups at a location, oldest first.
 type Listing []Entry
 
-// List reads all manifests. It needs no key.
+// List reads the manifests of all backups, and the names of all segments. It needs no key.
 func (a Archive) List(ctx context.Context) (all Listing, _ error) {
+	segments, err := a.listSegments(ctx)
+	if err != nil {
+		return nil, err
+	}
 	var ids []string
 	for _, directory := range []string{"manifests", "data"} {
 		found, err := a.Store.List(ctx, directory)
@@ -83,12 +100,44 @@ func (a Archive) List(ctx context.Context) (all Listing, _ error) {
 		}
 		all = append(all, Entry{ID: id, Manifest: m, Problem: err})
 	}
-	return all, nil
+	return a.addArchives(ctx, all, segments)
+}
+
+// Of returns the entries that may belong to a cluster.
+func (l Listing) Of(cluster string) Listing {
+	return slices.DeleteFunc(slices.Clone(l), func(e Entry) bool {
+		return e.Manifest != nil && e.Manifest.Cluster != cluster
+	})
+}
+
+// Intervals returns the gapless times that can be restored, in order.
+func (l Listing) Intervals() (all []Interval) {
+	for _, e := range l {
+		if e.Manifest == nil || e.Problem != nil {
+			continue
+		}
+		next := Interval{e.Manifest.Start, e.Manifest.End}
+		for ; len(all) > 0 && next.From.LessEq(all[len(all)-1].To); all = all[:len(all)-1] {
+			next = Interval{next.From.Min(all[len(all)-1].From), next.To.Max(all[len(all)-1].To)}
+		}
+		all = append(all, next)
+	}
+	return all
+}
+
+// Sources returns the backups and then the segments that restore a timestamp, for which Covering has returned m.
+func (l Listing) Sources(m *Manifest, at hlc.Timestamp) ([]*Manifest, []Segment) {
+	if !m.summarizes {
+		return l.Chain(m), nil
+	}
+	segments, _ := Cover(l.find(m.ID).Segments, m.Start, at)
+	return l.Chain(l.find(m.Parent).Manifest), segments
 }
 
 // isProblem reports whether an error is a property of a backup, rather than a failure to access it.
 func isProblem(err error) bool {
-	return pgerror.Code(err) == pgerror.DataCorrupted || pgerror.Code(err) == pgerror.FeatureNotSupported
+	return err != nil &&
+		slices.Contains([]string{pgerror.DataCorrupted, pgerror.FeatureNotSupported}, pgerror.Code(err))
 }
 
 func (l Listing) find(id string) Entry {
@@ -153,8 +202,6 @@ func (l Listing) Covering(at hlc.Timestamp) (*Manifest, error) {
 		return l.Newest().Manifest, l.Newest().Problem
 	}
 	var problem error
-	var covered []string
-	var start, end hlc.Timestamp
 	for _, e := range l {
 		m := e.Manifest
 		covers := m != nil && m.Start.LessEq(at) && at.LessEq(m.End)
@@ -163,15 +210,14 @@ func (l Listing) Covering(at hlc.Timestamp) (*Manifest, error) {
 			problem = e.Problem
 		case covers:
 			return m, nil
-		case m != nil && e.Problem == nil:
-			if covered == nil || end.Less(m.Start) {
-				start, covered = m.Start, append(covered, "")
-			}
-			end, covered[len(covered)-1] = m.End, FormatTime(start)+" to "+FormatTime(m.End)
 		}
 	}
 	if problem != nil {
 		return nil, problem
+	}
+	var covered []string
+	for _, i := range l.Intervals() {
+		covered = append(covered, FormatTime(i.From)+" to "+FormatTime(i.To))
 	}
 	return nil, pgerror.Newf(pgerror.InvalidParameterValue, "no backup covers the time %s", FormatTime(at)).
 		WithDetail("The backups cover %s.", strings.Join(covered, ", and "))
@@ -189,7 +235,7 @@ func (l Listing) Expired(schedule string, cutoff hlc.Timestamp) (ids []string) {
 		}
 	}
 	for _, e := range slices.Backward(l) {
-		if root, usable := rootOf[e.ID]; usable && !keep[root] && l.Newest().Problem == nil {
+		if e.IsUsableBackup() && !keep[rootOf[e.ID]] && l.Newest().Problem == nil {
 			ids = append(ids, e.ID)
 		}
 	}
@@ -224,6 +270,9 @@ func (a Archive) Verify(ctx context.Context, l Listing, passphrase string, progr
 				return progress(done, all)
 			})
 		}
+		if err == nil {
+			err = a.verifySegments(ctx, e.Segments)
+		}
 		if l[i].Problem = err; err != nil && !isProblem(err) {
 			return err
 		}
@@ -232,7 +281,7 @@ func (a Archive) Verify(ctx context.Context, l Listing, passphrase string, progr
 }
 
 func (a Archive) verifyFiles(ctx context.Context, m *Manifest, progress func(bytes int64) error) error {
-	contents, err := a.readContents(ctx, m)
+	contents, err := a.ReadContents(ctx, m)
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -34,7 +35,7 @@ func (s Scope) String() string {
 	return "table " + strings.Join(slices.Sorted(slices.Values(s.Tables)), ", ") + " of database " + s.Database
 }
 
-// Manifest describes a complete backup.
+// Manifest describes a complete backup or Segment.
 type Manifest struct {
 	ID string `json:"id"`
 	// Parent is the ID of the backup that an incremental one continues. It is empty for a full backup.
@@ -48,16 +49,23 @@ type Manifest struct {
 	Version version.Version `json:"version"`
 	// Schedule is the name of the schedule that made the backup, if any.
 	Schedule string `json:"schedule,omitempty"`
+	// Continuous is set if that schedule also archives the changes after the backup.
+	Continuous bool `json:"continuous,omitempty"`
 	// Salt is set if the backup is encrypted. It is the same throughout a chain.
 	Salt     []byte  `json:"salt,omitempty"`
-	Bytes    int64   `json:"bytes"` // the size of the files
-	Contents Trailer `json:"contents"`
+	Bytes    int64   `json:"bytes"`             // the size of the files
+	Contents Trailer `json:"contents,omitzero"` // empty for a segment without changes
 
 	stored envelope
+	// summarizes is set if List has made up the manifest for the segments that follow the backup Parent.
+	summarizes bool
 }
 
-// Kind returns "full" or "incremental".
+// Kind returns "full", "incremental" or "archive".
 func (m *Manifest) Kind() string {
+	if m.summarizes {
+		return "archive"
+	}
 	if m.Parent == "" {
 		return "full"
 	}
@@ -66,8 +74,13 @@ func (m *Manifest) Kind() string {
 
 // Contents lists the data of a backup.
 type Contents struct {
-	// Catalog has all descriptors and sequence counters for [Start, End], even in an incremental backup.
-	Catalog File    `json:"catalog"`
+	// Catalog has all descriptors and sequence counters for [Start, End], even in an incremental backup. A segment has
+	// only those that change, and no file if none does, unless WholeCatalog is set.
+	Catalog      File `json:"catalog,omitzero"`
+	WholeCatalog bool `json:"wholeCatalog,omitempty"`
+	// Counters has exact values for the newest versions of a backup's sequence counters, which run ahead.
+	Counters []kvpb.KeyValue `json:"counters,omitempty"`
+	// Indexes lists all indexes of a backup. A segment lists only those of which it has a snapshot.
 	Indexes []Index `json:"indexes"`
 	Files   []File  `json:"files"`
 	// TransactionID is above all transaction IDs in the rows.
@@ -97,7 +110,7 @@ const (
 	maxManifestBytes = 1 << 20
 )
 
-func manifestOf(id string) string { return "manifests/" + id + ".json" }
+func manifestOf(id string) string { return pathOf("manifests", id) + ".json" }
 
 func (e *envelope) checksum() string {
 	return fmt.Sprintf("%x", sha256.Sum256(slices.Concat([]byte(e.Signature), e.Manifest)))
@@ -129,7 +142,7 @@ func (a Archive) Commit(ctx context.Context, m *Manifest) (err error) {
 	}
 	e.SHA256 = e.checksum()
 	m.stored = e
-	if _, err = a.readContents(ctx, m); err == nil && m.Parent != "" {
+	if _, err = a.ReadContents(ctx, m); err == nil && m.Parent != "" {
 		_, err = a.ReadManifest(ctx, m.Parent)
 	}
 	if err != nil {
@@ -142,7 +155,12 @@ func (a Archive) Commit(ctx context.Context, m *Manifest) (err error) {
 	return a.Store.Put(ctx, manifestOf(m.ID), data)
 }
 
-func (c *Contents) allFiles() []File { return append([]File{c.Catalog}, c.Files...) }
+func (c *Contents) allFiles() []File {
+	if c.Catalog.Name == "" {
+		return c.Files
+	}
+	return append([]File{c.Catalog}, c.Files...)
+}
 
 // ReadManifest returns the manifest of a backup. It needs no key. The error is 58P01 if there is none.
 func (a Archive) ReadManifest(ctx context.Context, id string) (*Manifest, error) {
@@ -208,7 +226,7 @@ func (a Archive) authenticate(m *Manifest) error {
 // ReadChain returns the contents of some backups, and checks that their files are present.
 func (a Archive) ReadChain(ctx context.Context, chain []*Manifest) (all []*Contents, _ error) {
 	for _, m := range chain {
-		c, err := a.readContents(ctx, m)
+		c, err := a.ReadContents(ctx, m)
 		if err != nil {
 			return nil, err
 		}
@@ -217,11 +235,15 @@ func (a Archive) ReadChain(ctx context.Context, chain []*Manifest) (all []*Conte
 	return all, nil
 }
 
-func (a Archive) readContents(ctx context.Context, m *Manifest) (*Contents, error) {
+// ReadContents returns the contents of a backup or a segment, and checks that its files are present.
+func (a Archive) ReadContents(ctx context.Context, m *Manifest) (*Contents, error) {
 	if err := a.authenticate(m); err != nil {
 		return nil, err
 	}
 	c := &Contents{}
+	if m.Contents.Name == "" {
+		return c, nil
+	}
 	if err := a.readTrailer(ctx, m.Contents, c); err != nil {
 		return nil, err
 	}

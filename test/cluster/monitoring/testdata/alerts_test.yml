@@ -20,6 +20,8 @@ tests:
       - {series: 'cairn_subscription_lag_seconds{job="cairn"}', values: '5+0x60'}
       - {series: 'cairn_backup_schedules_failing{job="cairn"}', values: '0+0x60'}
       - {series: 'cairn_backup_schedules_overdue{job="cairn"}', values: '0+0x60'}
+      - {series: 'cairn_backup_archive_lag_seconds{job="cairn"}', values: '5+0x60'}
+      - {series: 'cairn_backup_archive_gaps{job="cairn"}', values: '0+0x60'}
       - {series: 'cairn_ranges_unserved{job="cairn"}', values: '0+0x60'}
       - {series: 'cairn_replicas_divergent_total{job="cairn"}', values: '1+0x60'}
       - {series: 'cairn_store_available_bytes{job="cairn"}', values: '20+0x60'}
@@ -57,6 +59,8 @@ tests:
       - {series: 'cairn_subscription_lag_seconds{job="cairn"}', values: '5000+0x60'}
       - {series: 'cairn_backup_schedules_failing{job="cairn"}', values: '1+0x60'}
       - {series: 'cairn_backup_schedules_overdue{job="cairn"}', values: '1+0x60'}
+      - {series: 'cairn_backup_archive_lag_seconds{job="cairn"}', values: '500+0x60'}
+      - {series: 'cairn_backup_archive_gaps{job="cairn"}', values: '1+0x60'}
       - {series: 'cairn_ranges_unserved{job="cairn"}', values: '0+0x60'}
       - {series: 'cairn_replicas_divergent_total{job="cairn"}', values: '0+1x60'}
       - {series: 'cairn_store_available_bytes{job="cairn"}', values: '10+0x60'}
@@ -74,4 +78,4 @@ tests:
     promql_expr_test:
       - expr: count(ALERTS{alertstate="firing"})
         eval_time: 30m
-        exp_samples: [{labels: '{}', value: 23}]
+        exp_samples: [{labels: '{}', value: 25}]
