@@ -49,10 +49,14 @@ func (s *scan) history(hasVersion, hasLock bool) error {
 		return nil
 	}
 	v := s.r.versions
-	for valid := true; valid && engine.SamePrefix(v.Key(), s.r.key); {
+	for valid, first := true, true; valid && engine.SamePrefix(v.Key(), s.r.key); first = false {
 		_, at, err := engine.DecodeKey(v.Key())
 		if err != nil || at.LessEq(s.o.Since) {
 			return err
+		}
+		if s.o.Timestamp.Less(at) && first { // Most keys have one newer version, and a step costs far less than a seek.
+			valid = v.Next()
+			continue
 		}
 		if s.o.Timestamp.Less(at) {
 			s.r.scratch = engine.AppendVersion(s.r.scratch[:0], s.r.key, s.o.Timestamp)
