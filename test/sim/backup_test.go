@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"context"
+	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -9,8 +11,10 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/cmd/sim/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/test/sim/workload"
 	"github.com/cairndb/cairn/txn"
@@ -103,5 +107,24 @@ func TestScheduleKeepsHistory(t *testing.T) {
 		}
 		rows(r.start("restore(" + location + ", tables => '{t}', into_table => 'old', as_of => '" + at + "')"))
 		expect(t, "the restored rows", rows("SELECT v, count(*) FROM old GROUP BY v"), "1,3000")
+	})
+}
+
+// TestCoverageIsBounded records more locations and intervals than the cluster remembers.
+func TestCoverageIsBounded(t *testing.T) {
+	simulateBackups(t, func(t *testing.T, r backupRun) {
+		node := r.machine.Node()
+		for i := range int64(400) {
+			at := hlc.Timestamp{WallTime: i}
+			c := catalog.BackupCoverage{Location: fmt.Sprintf("%03d", min(i, 300)), From: at, To: at}
+			add := func(all []catalog.BackupCoverage) []catalog.BackupCoverage { return append(all, c) }
+			r.must(node.DB().Run(t.Context(), txn.Options{}, func(ctx context.Context, t *txn.Txn) error {
+				return catalog.ChangeBackupCoverage(ctx, t, c.Location, add)
+			}))
+		}
+		all, err := node.Catalog().BackupCoverage(t.Context())
+		r.must(err)
+		expect(t, "the number of intervals, the first and the last",
+			fmt.Sprint(len(all), all[0].To.WallTime, all[len(all)-1].To.WallTime), fmt.Sprint(255+64, 45, 399))
 	})
 }

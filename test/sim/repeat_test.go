@@ -37,6 +37,9 @@ func TestSeedRepeatsTheRun(t *testing.T) {
 	}
 	for _, s := range scenarios {
 		t.Run(s.Name, func(t *testing.T) {
+			if s.RealFiles {
+				t.Skip("the timing of real files differs between runs")
+			}
 			Seeds(t, 1, func(t *testing.T, seed uint64) {
 				if runAlone(t, s, seed, "GOGC=100") != runAlone(t, s, seed, "GOGC=300") {
 					t.Error("the histories differ")

@@ -57,6 +57,8 @@ type Scenario struct {
 	TinyLimits, TinyLogs bool
 	// Colocated is passed on in workload.Env.
 	Colocated bool
+	// RealFiles is set if the nodes use files outside the simulation, so that a seed does not repeat a run exactly.
+	RealFiles bool
 	// Prepared, if set, is called when the clients are about to begin.
 	Prepared func()
 }

@@ -166,6 +166,7 @@ var scenarios = []Scenario{
 	{
 		Name: "archive, everything", Nodes: 3, Clients: 3, For: 40 * time.Second, Think: 300 * time.Millisecond,
 		Workloads: func() []workload.Workload { return []workload.Workload{&workload.Archive{}} }, Plan: everything,
+		RealFiles: true,
 	},
 	light("light, three nodes", 3, keyValue, everything.Faults),
 	light("light, five nodes", 5, keyValue, everything.Faults),

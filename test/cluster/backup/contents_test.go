@@ -1,6 +1,8 @@
 package backup
 
 import (
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -76,6 +78,31 @@ func TestClusterContents(t *testing.T) {
 	if !strings.Contains(string(sent), "2") || strings.Contains(string(sent), "1") {
 		t.Errorf("the restarted feed has sent %q", sent)
 	}
+}
+
+// TestRestoreOutlivesItsSegments lets a backup replace the segments that a restore has chosen.
+func TestRestoreOutlivesItsSegments(t *testing.T) {
+	t.Parallel()
+	s := startNode(t)
+	s.location, _ = startFakeS3(t)
+	const schedule = "SELECT cairn.create_backup_schedule('s', '@every 1h', '@', 'postgres', continuous => true)"
+	s.rows(schedule)
+	s.await("last_success IS NOT NULL FROM cairn.backup_schedules")
+	s.rows("CREATE TABLE t AS SELECT 1 AS k")
+	s.awaitArchive()
+	s.rows("SELECT cairn.drop_backup_schedule('s'); UPDATE t SET k = 2")
+	location, err := url.Parse(s.location)
+	must(t, err)
+	storage, err := url.Parse(location.Query().Get("endpoint"))
+	must(t, err)
+	gated, g := serveGated(t, httputil.NewSingleHostReverseProxy(storage))
+	var id string
+	g.during(func() { id = s.rows("SELECT cairn.restore('" + gated + "', into_database => 'copy')") }, func() {
+		s.rows(schedule)
+		s.await("last_success IS NOT NULL FROM cairn.backup_schedules")
+	})
+	s.rows("SELECT cairn.await_job(" + id + ")")
+	s.in("copy").script("TABLE t -> (1)")
 }
 
 func TestForeignKeysToExistingTables(t *testing.T) {

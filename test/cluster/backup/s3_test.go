@@ -52,9 +52,14 @@ func (g *gate) during(start, act func()) {
 
 // startFakeS3 starts an S3 server in this process, and returns a location in it.
 func startFakeS3(t *testing.T) (string, *gate) {
-	backend, g := s3mem.New(), &gate{}
+	backend := s3mem.New()
 	must(t, backend.CreateBucket("bucket"))
-	s3 := gofakes3.New(backend).Server()
+	return serveGated(t, gofakes3.New(backend).Server())
+}
+
+// serveGated puts a gate in front of an S3 server.
+func serveGated(t *testing.T, s3 http.Handler) (string, *gate) {
+	g := &gate{}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		g.mu.Lock()
 		arrived, opened := g.arrived, g.opened
