@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"context"
+	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -9,8 +11,10 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/cmd/sim/cluster"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/test/sim/workload"
 	"github.com/cairndb/cairn/txn"
@@ -20,7 +24,7 @@ import (
 type backupRun struct {
 	t        *testing.T
 	conn     *pgx.Conn
-	db       *txn.DB
+	machine  *cluster.Machine
 	location string // as a SQL literal
 }
 
@@ -33,7 +37,7 @@ func simulateBackups(t *testing.T, test func(*testing.T, backupRun)) {
 			t.Fatal(err)
 		}
 		defer conn.Close(t.Context())
-		r := backupRun{t, conn, c.Machines()[0].Node().DB(), location}
+		r := backupRun{t, conn, c.Machines()[0], location}
 		r.rows("CREATE TABLE t (k int PRIMARY KEY, v int); INSERT INTO t SELECT generate_series(1, 3000), 0")
 		test(t, r)
 	})
@@ -51,7 +55,8 @@ func TestFailedRestoreLeavesNoData(t *testing.T) {
 	simulateBackups(t, func(t *testing.T, r backupRun) {
 		count := func(prefix []byte) int {
 			span := kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)}
-			rows, err := r.db.Export(t.Context(), &txn.Export{Span: span, Until: r.db.Clock().Now()}, 1<<30, nil)
+			db := r.machine.Node().DB()
+			rows, err := db.Export(t.Context(), &txn.Export{Span: span, Until: db.Clock().Now()}, 1<<30, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -102,5 +107,24 @@ func TestScheduleKeepsHistory(t *testing.T) {
 		}
 		rows(r.start("restore(" + location + ", tables => '{t}', into_table => 'old', as_of => '" + at + "')"))
 		expect(t, "the restored rows", rows("SELECT v, count(*) FROM old GROUP BY v"), "1,3000")
+	})
+}
+
+// TestCoverageIsBounded records more locations and intervals than the cluster remembers.
+func TestCoverageIsBounded(t *testing.T) {
+	simulateBackups(t, func(t *testing.T, r backupRun) {
+		node := r.machine.Node()
+		for i := range int64(400) {
+			at := hlc.Timestamp{WallTime: i}
+			c := catalog.BackupCoverage{Location: fmt.Sprintf("%03d", min(i, 300)), From: at, To: at}
+			add := func(all []catalog.BackupCoverage) []catalog.BackupCoverage { return append(all, c) }
+			r.must(node.DB().Run(t.Context(), txn.Options{}, func(ctx context.Context, t *txn.Txn) error {
+				return catalog.ChangeBackupCoverage(ctx, t, c.Location, add)
+			}))
+		}
+		all, err := node.Catalog().BackupCoverage(t.Context())
+		r.must(err)
+		expect(t, "the number of intervals, the first and the last",
+			fmt.Sprint(len(all), all[0].To.WallTime, all[len(all)-1].To.WallTime), fmt.Sprint(255+64, 45, 399))
 	})
 }
