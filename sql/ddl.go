@@ -210,6 +210,8 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 				return s.requireAllowed(s.types.Ctx, settings.AllowRanges, action)
 			},
 			Pace:               s.server.config.Admission.Pace,
+			HasClients:         s.server.config.Admission.HasClients,
+			ReleaseSlot:        s.releaseSlot,
 			BeginProgress:      s.activity.beginProgress,
 			HasPendingEvents:   func(table catalog.ID) bool { return s.tx.deferred.HasPending(table) },
 			CountChanges:       s.tx.countChanges,

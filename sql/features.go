@@ -140,3 +140,16 @@ func (s maintenance) VacuumIndexes(ctx context.Context, t *catalog.Table) error 
 	defer s.frame.setChangingSchema(true)()
 	return s.schemaEnv("", nil).VacuumIndexes(txn.OnBehalfOf(ctx, s.tx.kv), t)
 }
+
+func (s maintenance) ChangeSchemaAlone(ctx context.Context, name string, change feature.SchemaChange) error {
+	if err := s.tx.forbidBlock(name); err != nil {
+		return err
+	}
+	if s.frame.changingSchema || s.frame.restrictedTo != "" {
+		return pgerror.Newf(pgerror.ActiveSQLTransaction, "%s cannot be called by a schema change or a job", name)
+	}
+	if err := s.calls.useTransaction(ctx); err != nil {
+		return err
+	}
+	return s.tx.catalog.RunChange(ctx, func() error { return jobSession(s).ChangeSchema(ctx, change) })
+}

@@ -76,6 +76,9 @@ bench.overload: build ## measure goodput at up to ten times a node's capacity an
 bench.indexes: deps build ## compare GIN and GiST indexes with PostgreSQL 15
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -indexes
 
+bench.branches: build ## compare a branch of 2 GiB with CREATE DATABASE ... TEMPLATE (needs CAIRN_POSTGRES_17 and 12 GB of disk)
+	CAIRN_BINARY=bin/cairn CAIRN_ORACLE=17 $(GO) run ./test/bench -branches 2048 -repetitions 1
+
 bench.maps: build ## compare spatial queries on a million shapes with PostGIS (CAIRN_POSTGRES_17 must have PostGIS 3)
 	CAIRN_BINARY=bin/cairn CAIRN_ORACLE=17 $(GO) run ./test/bench -maps 1000000
 

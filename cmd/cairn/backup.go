@@ -51,16 +51,22 @@ func (f *backupFlags) add(cmd *cobra.Command, verb string) {
 // call adds the flags and the location to the arguments of a function.
 func (f *backupFlags) call(function, location string, arguments map[string]any) (sqlCall, error) {
 	arguments["location"], arguments["database"], arguments["tables"] = absoluteLocation(location), f.database, f.tables
-	if f.passphraseFile != "" {
-		text, err := os.ReadFile(f.passphraseFile)
-		if err != nil {
-			return sqlCall{}, err
-		}
-		if arguments["passphrase"] = strings.TrimRight(string(text), "\r\n"); arguments["passphrase"] == "" {
-			return sqlCall{}, fmt.Errorf("the passphrase in %s is empty", f.passphraseFile)
-		}
+	passphrase, err := readPassphrase(f.passphraseFile)
+	arguments["passphrase"] = passphrase
+	return sqlCall{function, arguments}, err
+}
+
+// readPassphrase returns the passphrase in a file, or "" if no file is named.
+func readPassphrase(file string) (string, error) {
+	if file == "" {
+		return "", nil
 	}
-	return sqlCall{function, arguments}, nil
+	text, err := os.ReadFile(file)
+	passphrase := strings.TrimRight(string(text), "\r\n")
+	if err == nil && passphrase == "" {
+		err = fmt.Errorf("the passphrase in %s is empty", file)
+	}
+	return passphrase, err
 }
 
 func backupCommand() *cobra.Command {

@@ -36,7 +36,7 @@ To run a cluster, see "cairn start --help".`,
 		certCommand(), settingCommand(), checkCommand(), workloadCommand(), recoverCommand(), upgradeCommand(),
 		versionCommand())
 	root.AddCommand(backupCommand(), restoreCommand(), importCommand(), exportCommand(), jobCommand())
-	root.AddCommand(changefeedCommand(), extensionCommand())
+	root.AddCommand(changefeedCommand(), extensionCommand(), branchCommand())
 	root.AddCommand(sqlCommand(), debugCommand(), migrateCommand(), simCommand())
 	if err := root.Execute(); err != nil {
 		fmt.Fprintln(os.Stderr, "cairn: "+err.Error())

@@ -2,15 +2,19 @@ package main
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"math/rand/v2"
 	"os"
+	"os/signal"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,6 +22,7 @@ import (
 
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim"
+	"github.com/cairndb/cairn/cmd/sim/origin"
 	"github.com/cairndb/cairn/cmd/sim/script"
 )
 
@@ -52,6 +57,11 @@ A transaction that fails with 40001 or 40P01 is retried. If a fault breaks the
 connection or makes the outcome unknown (40003), the client abandons that run of
 the script. Any other error ends the simulation, unless --allow-error names it.
 
+To rehearse on real data, start with --from-backup, or with --from-url and the
+URL of a branch. The data becomes the database postgres, and each node keeps it
+in memory. A --migration runs once among the scripts and the faults. If a fault
+interrupts it, it runs again from its start.
+
 The groups of faults are:
   crash      one node or all nodes lose power, and with it their unsynced writes
   partition  a node is cut off, in one or both directions, or from clients too
@@ -72,6 +82,8 @@ committed writes. Otherwise it is 1.`
 // simFlags holds the flags of "cairn sim" that need converting, and the options that the others set.
 type simFlags struct {
 	sim.Options
+	from                                        origin.Source
+	migration, passphraseFile                   string
 	setup, scripts, invariants, defines, faults []string
 	history                                     string
 	quiet                                       bool
@@ -93,6 +105,14 @@ func simCommand() *cobra.Command {
 	flags.StringArrayVar(&f.setup, "setup", nil, "`file` that runs once at the start (repeatable)")
 	flags.StringArrayVarP(&f.scripts, "script", "f", nil, "`file[@weight]` that the clients run (repeatable)")
 	flags.StringArrayVar(&f.invariants, "invariant", nil, "`file` of queries that must return no rows (repeatable)")
+	flags.StringVar(&f.migration, "migration", "", "`file` that runs once under faults, after a quarter of the duration")
+	flags.StringVar(&f.from.Backup, "from-backup", "", "start with the data of the backup at this `location`")
+	flags.StringVar(&f.from.Database, "database", "", "with --from-backup: `name` of the database in a cluster's backup")
+	flags.StringVar(&f.from.AsOf, "as-of", "", "with --from-backup: `timestamp` to restore (default: the latest)")
+	flags.StringVar(&f.passphraseFile, "passphrase-file", "", "with --from-backup: `file` with the passphrase")
+	flags.StringVar(&f.from.URL, "from-url", "", "start with the data of the branch or database at this `URL`")
+	flags.StringVar(&f.from.Staging, "staging", "",
+		"with --from-url: `location` that a remote cluster shares with this command")
 	flags.StringArrayVarP(&f.defines, "define", "D", nil, "`name=value` of a variable for all files (repeatable)")
 	flags.StringVar(&f.Isolation, "isolation", "serializable",
 		"default `level`: serializable, repeatable-read or read-committed")
@@ -109,7 +129,7 @@ func simCommand() *cobra.Command {
 		"shortest pause between two checks, for invariants that read much data")
 	flags.StringVar(&f.history, "history", "", "`file` to write every statement and fault to")
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "show no progress")
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
 		repeat := slices.Clone(os.Args)
 		if !flags.Changed("seed") {
 			f.Seed = rand.Uint64N(1e9)
@@ -121,7 +141,19 @@ func simCommand() *cobra.Command {
 		if err := f.readFiles(); err != nil {
 			return err
 		}
-		if err := f.simulate(cmd.OutOrStdout()); err != nil {
+		ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
+		defer stop()
+		context.AfterFunc(ctx, stop) // A second signal does not wait for the temporary files to be deleted.
+		if f.from != (origin.Source{}) {
+			if f.Data, err = origin.Open(ctx, f.from); err != nil {
+				return err
+			}
+			defer func() { err = errors.Join(err, f.Data.Close()) }()
+			if err := f.Data.Download(ctx); err != nil {
+				return err
+			}
+		}
+		if err := f.simulate(ctx, cmd.OutOrStdout()); err != nil {
 			return &node.HintError{Err: err, Hint: fmt.Sprintf("To repeat seed %d: %s", f.Seed, shellCommand(repeat))}
 		}
 		return nil
@@ -168,6 +200,16 @@ func (f *simFlags) validate() (err error) {
 }
 
 func (f *simFlags) readFiles() (err error) {
+	if f.from.Passphrase, err = readPassphrase(f.passphraseFile); err != nil {
+		return err
+	}
+	if f.migration != "" {
+		scripts, err := readScripts(f.migration)
+		if err != nil {
+			return err
+		}
+		f.Migration = scripts[0]
+	}
 	if f.Setup, err = readScripts(f.setup...); err != nil {
 		return err
 	}
@@ -205,7 +247,7 @@ func readScripts(names ...string) (scripts []*script.Script, _ error) {
 }
 
 // simulate runs the simulation and prints its results.
-func (f *simFlags) simulate(out io.Writer) error {
+func (f *simFlags) simulate(ctx context.Context, out io.Writer) error {
 	finishHistory := func() error { return nil }
 	if f.history != "" {
 		if f.isInput(f.history) {
@@ -221,7 +263,10 @@ func (f *simFlags) simulate(out io.Writer) error {
 	fmt.Fprintf(out, "Seed %d, nodes: %d, clients: %d, isolation: %s, faults: %v\n",
 		f.Seed, f.Nodes, f.Clients, f.Isolation, f.Faults)
 	var s sim.Statistics
-	err := f.await(sim.InVirtualTime(func() error { return sim.Run(f.Options, &s) }), &s)
+	err := f.await(ctx, sim.InVirtualTime(func() error { return sim.Run(f.Options, &s) }), &s)
+	if ctx.Err() != nil {
+		return errors.New("interrupted") // The simulation may still be writing the history.
+	}
 	if s.Checks.Load() > 0 {
 		fmt.Fprintln(out, f.describeProgress(&s))
 		fmt.Fprintf(out, "Runs of scripts: %d completed, %d interrupted by a fault, %d out of tries, %d with an "+
@@ -239,6 +284,9 @@ func (f *simFlags) simulate(out io.Writer) error {
 // isInput reports whether a path names one of the files that the simulation has read.
 func (f *simFlags) isInput(path string) bool {
 	inputs := slices.Concat(f.Setup, f.Invariants)
+	if f.Migration != nil {
+		inputs = append(inputs, f.Migration)
+	}
 	for _, s := range f.Scripts {
 		inputs = append(inputs, s.Script)
 	}
@@ -250,10 +298,10 @@ func (f *simFlags) isInput(path string) bool {
 }
 
 // await waits for the result of the simulation, and shows its progress on standard error.
-func (f *simFlags) await(result <-chan error, s *sim.Statistics) error {
+func (f *simFlags) await(ctx context.Context, result <-chan error, s *sim.Statistics) error {
 	interval, format := 5*time.Second, "%s\n"
 	if f.quiet {
-		return <-result
+		interval = math.MaxInt64
 	} else if term.IsTerminal(int(os.Stderr.Fd())) {
 		const clearLine = "\r\x1b[K"
 		interval, format = 200*time.Millisecond, clearLine+"%s"
@@ -263,6 +311,8 @@ func (f *simFlags) await(result <-chan error, s *sim.Statistics) error {
 		select {
 		case err := <-result:
 			return err
+		case <-ctx.Done():
+			return ctx.Err()
 		case <-time.After(interval):
 			fmt.Fprintf(os.Stderr, format, f.describeProgress(s))
 		}
@@ -280,10 +330,14 @@ func (f *simFlags) describeProgress(s *sim.Statistics) string {
 
 var plainWord = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
 
-// shellCommand returns a command line that a POSIX shell splits into the given words.
+// urlSecret matches the password or key in a URL.
+var urlSecret = regexp.MustCompile(`(://[^/:@]*:)[^/]*(@)|((?:password|secret_access_key|session_token)=)[^& ]*`)
+
+// shellCommand returns a command line that a POSIX shell splits into the given words, without their secrets.
 func shellCommand(words []string) string {
 	quoted := make([]string, len(words))
 	for i, word := range words {
+		word = urlSecret.ReplaceAllString(word, "${1}${3}REDACTED${2}")
 		if quoted[i] = word; !plainWord.MatchString(word) {
 			quoted[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 		}

@@ -19,6 +19,7 @@ type client struct {
 	*simulation
 	id      int
 	session session
+	timeout time.Duration // of a statement
 	// variables last from one completed run to the next, as in pgbench.
 	variables script.Variables
 	// stuck describes the statement that has timed out in the last run of a script, and is nil if none has.
@@ -26,7 +27,7 @@ type client struct {
 }
 
 func (s *simulation) newClient(id int) *client {
-	return &client{simulation: s, id: id, variables: s.variables(id)}
+	return &client{simulation: s, id: id, timeout: statementTimeout, variables: s.variables(id)}
 }
 
 func (c *client) connect() bool {
@@ -70,6 +71,21 @@ func (c *client) run() {
 		if err := c.runScript(c.choose(random), random); err != nil {
 			c.fail(err)
 			return
+		}
+	}
+}
+
+// migrate runs the migration, which is the last script. As an operator would, it starts again after an interruption.
+func (c *client) migrate() {
+	defer c.session.close()
+	c.timeout = setupTimeout
+	last, random := len(c.Scripts)-1, rand.New(rand.NewPCG(c.Seed, uint64(c.id)<<40))
+	for pause := c.Duration / 4; c.completed[last].Load() == 0 && c.sleep(pause); pause = reconnectPause {
+		if !c.connect() {
+			continue
+		}
+		if err := c.runScript(last, random); err != nil {
+			c.fail(err)
 		}
 	}
 }
@@ -159,7 +175,7 @@ func (c *client) runScript(chosen int, random *rand.Rand) error {
 // execute runs a statement, records it, and wakes the checker if it may have committed.
 func (c *client) execute(statement string, record *run) (result, error) {
 	inBlock, sent := c.session.inTransaction(), c.timeline.now()
-	r, err := c.session.execute(statement, statementTimeout)
+	r, err := c.session.execute(statement, c.timeout)
 	word, _, _ := strings.Cut(strings.ToUpper(statement[:min(len(statement), 10)]), " ")
 	commits := word == "COMMIT" || word == "END" || !inBlock && word != "BEGIN" && word != "START" && word != "ROLLBACK"
 	commits = commits && (err == nil || isFault(err) || word == "CALL" || word == "DO")

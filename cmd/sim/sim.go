@@ -12,6 +12,7 @@
 //	network   the in-memory network
 //	crashfs   the in-memory disk
 //	damage    the corruption of stored files
+//	origin    the initial data from a backup or a running cluster
 //	script    the language of pgbench
 package sim
 
@@ -22,6 +23,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -29,11 +31,16 @@ import (
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/cmd/sim/nemesis"
+	"github.com/cairndb/cairn/cmd/sim/origin"
 	"github.com/cairndb/cairn/cmd/sim/script"
 )
 
 // Options define a simulation. All durations are in virtual time.
 type Options struct {
+	// Data, unless it is nil, is restored before the setup. It must have been downloaded.
+	Data *origin.Data
+	// Migration, unless it is nil, begins after a quarter of Duration. It is repeated until it has run to its end once.
+	Migration *script.Script
 	// Setup runs once, in order, before the faults begin.
 	Setup []*script.Script
 	// Scripts are the clients' work. There must be at least one.
@@ -105,6 +112,12 @@ type simulation struct {
 // including a final one, every script ran to its end at least once and none is stuck, and some transaction committed
 // writes.
 func Run(o Options, statistics *Statistics) error {
+	if o.Data != nil {
+		time.Sleep(time.Until(o.Data.Opened)) // Virtual time begins in the year 2000, before the data was written.
+	}
+	if o.Migration != nil {
+		o.Scripts = append(slices.Clip(o.Scripts), WeightedScript{Script: o.Migration}) // No client chooses it.
+	}
 	s := &simulation{
 		Options: o, statistics: statistics, committed: make(chan struct{}, 1),
 		completed: make([]atomic.Int64, len(o.Scripts)), timedOut: make([]atomic.Bool, len(o.Scripts)),
@@ -187,7 +200,20 @@ const (
 // setupTimeout limits one statement of the setup.
 const setupTimeout = 10 * time.Minute
 
+func (s *simulation) restore() error {
+	config, err := s.cluster.Machines()[0].ClientConfig()
+	if err != nil {
+		return err
+	}
+	return s.Data.Restore(s.running, config)
+}
+
 func (s *simulation) setUp() error {
+	if s.Data != nil {
+		if err := s.restore(); err != nil {
+			return err
+		}
+	}
 	session := &session{}
 	if err := session.connect(s.cluster.Machines()[0], nil); err != nil {
 		return fmt.Errorf("connecting for the setup: %w", err)
@@ -230,6 +256,9 @@ func (s *simulation) runClients(checker *checker, plan nemesis.Plan) {
 		work.Go(s.newClient(id).run)
 	}
 	work.Go(checker.run)
+	if s.Migration != nil {
+		work.Go(s.newClient(s.Clients).migrate)
+	}
 	const tick = 100 * time.Millisecond
 	for elapsed := time.Duration(0); elapsed < s.Duration && s.sleep(min(tick, s.Duration-elapsed)); {
 		elapsed = s.timeline.now()
@@ -245,7 +274,7 @@ func (s *simulation) runClients(checker *checker, plan nemesis.Plan) {
 func (s *simulation) verdict(checker *checker) error {
 	err := s.err()
 	for i := range s.Scripts {
-		if err == nil && s.timedOut[i].Load() {
+		if err == nil && s.timedOut[i].Load() && s.Scripts[i].Script != s.Migration {
 			err = s.newClient(0).requireProgress(i)
 		}
 	}

@@ -219,6 +219,9 @@ const (
 	// CronCommitsAreFenced requires each commit of a pg_cron command to check and write the fence of its run. If it is
 	// broken, a run whose node has died or stalled takes effect again.
 	CronCommitsAreFenced
+	// CopiesReadOneSnapshot requires the copy of a database to read all rows at one timestamp. If it is broken, a
+	// branch has rows that were written after its time.
+	CopiesReadOneSnapshot
 
 	// The following rules belong to large ranges. Their violation changes no client's history, so the simulated
 	// clusters of kv/server must detect it.
@@ -322,6 +325,7 @@ var names = [count]string{
 	ShortScansAreComplete:        "a short scan returns all its rows",
 	LongScansPassTheBarrier:      "a long scan passes the clock barrier",
 	CronCommitsAreFenced:         "a cron job commits through its fence",
+	CopiesReadOneSnapshot:        "the copy of a database reads one snapshot",
 	SnapshotsArePieces:           "a large range is copied in pieces",
 	LargeRangesKeepTheLog:        "a large range keeps its log for absent followers",
 	CandidatesSupplyVoters:       "a candidate supplies a missing replica",

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"bytes"
+	"sync"
 
 	"github.com/cockroachdb/pebble/v2/objstorage"
 	"github.com/cockroachdb/pebble/v2/sstable"
@@ -17,7 +18,10 @@ type MemorySSTable struct {
 	content tableContent
 }
 
-type tableContent struct{ bytes.Buffer }
+type tableContent struct{ *bytes.Buffer }
+
+// tableBuffers saves growing a buffer for each SSTable, whose compressed size is not known in advance.
+var tableBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
 var _ objstorage.Writable = (*tableContent)(nil)
 
@@ -31,7 +35,7 @@ func (c *tableContent) Abort()        { c.Reset() }
 
 // NewMemorySSTable returns an empty SSTable builder.
 func (e *Engines) NewMemorySSTable() *MemorySSTable {
-	t := &MemorySSTable{}
+	t := &MemorySSTable{content: tableContent{tableBuffers.Get().(*bytes.Buffer)}}
 	t.Writer = sstable.NewWriter(&t.content, e.tables)
 	return t
 }
@@ -41,7 +45,11 @@ func (t *MemorySSTable) Finish() ([]byte, error) {
 	if err := t.Close(); err != nil {
 		return nil, err
 	}
-	return t.content.Bytes(), nil
+	content := bytes.Clone(t.content.Bytes())
+	t.content.Reset()
+	tableBuffers.Put(t.content.Buffer)
+	t.content.Buffer = nil
+	return content, nil
 }
 
 // readerOptions returns the options for reading the state engine's SSTables directly.

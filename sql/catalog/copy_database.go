@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -28,50 +29,147 @@ func (m OIDMap) Map(oid ID) ID {
 	return oid
 }
 
-// TableCopy pairs a table of a template with its copy, whose rows the caller of CopyDatabase must copy.
+// Original is a database at one timestamp, as the source of a copy.
+type Original struct {
+	Database *Database
+	At       hlc.Timestamp
+	// Objects has the database followed by its schemas and their objects, without the temporary ones.
+	Objects []Descriptor
+	// past is the schema at At, and present that at the start of the statement. They may be the same.
+	past, present Image
+}
+
+// presentImage returns the schema at a timestamp that follows all acknowledged commits of all nodes. That is a whole
+// microsecond, so that a timestamptz can name it.
+func (m *Manager) presentImage(ctx context.Context) (Image, hlc.Timestamp, error) {
+	var at hlc.Timestamp
+	err := m.config.DB.Run(ctx, txn.Options{Name: "find original", ReadOnly: true},
+		func(ctx context.Context, t *txn.Txn) error {
+			err := t.RemoveUncertainty(ctx)
+			at.WallTime = t.ReadTimestamp().WallTime/1000*1000 + 1000
+			return err
+		})
+	if err != nil {
+		return Image{}, at, err
+	}
+	m.config.DB.Clock().Update(at)
+	im, err := m.ImageAt(ctx, at)
+	return im, at, err
+}
+
+// Template returns the present state of a template. The error is 3D000 if it has been dropped.
+func (x *Transaction) Template(ctx context.Context, template *Database) (*Original, error) {
+	im, at, err := x.manager.presentImage(ctx)
+	if err != nil {
+		return nil, err
+	}
+	d, exists := im.Get(template.ID).(*Database)
+	if !exists {
+		return nil, UndefinedTemplate(template.Name)
+	}
+	return &Original{Database: d, At: at, Objects: im.Contents(d), past: im, present: im}, nil
+}
+
+// isTemporary reports whether d is a temporary schema or lies in one.
+func (s *snapshot) isTemporary(d Descriptor) bool {
+	schema, ok := d.(*Schema)
+	if !ok {
+		schema, ok = s.byID.get(parentOf(d)).(*Schema)
+	}
+	return ok && schema.IsTemporary()
+}
+
+// withoutTemporary returns an object without its temporary children. The error is 0A000 if it needs a temporary object.
+func (o *Original) withoutTemporary(d Descriptor) (Descriptor, error) {
+	isTemporary := func(id ID) bool { return o.past.Get(id) != nil && o.past.s.isTemporary(o.past.Get(id)) }
+	if t, ok := d.(*Table); ok && slices.ContainsFunc(t.Children, isTemporary) {
+		t = Clone(t)
+		t.Children = slices.DeleteFunc(slices.Clone(t.Children), isTemporary)
+		d = t
+	}
+	if slices.ContainsFunc(o.past.Dependencies(d), o.past.s.isTemporary) {
+		return nil, pgerror.Unsupported("copying " + Describe(d) + ", which depends on a temporary object,")
+	}
+	return d, nil
+}
+
+// TableCopy pairs a table with its copy.
 type TableCopy struct{ From, To *Table }
 
-// CopyDatabase creates a database with copies of all objects in a template, except for temporary ones, as the
-// transaction reader sees them. It copies the positions of sequences and the statistics, but no rows. own provides the
-// name, owner, locale and options of the new database. The error is 3D000 if the template does not exist for reader.
-func (x *Transaction) CopyDatabase(
-	ctx context.Context, reader *txn.Txn, template, own *Database,
-) ([]TableCopy, OIDMap, error) {
-	s, err := x.manager.readSnapshot(ctx, reader)
-	if err != nil {
-		return nil, nil, err
-	}
-	if !s.byID.has(template.ID) {
-		return nil, nil, UndefinedTemplate(template.Name)
-	}
-	originals := s.permanentContents(template.ID)
-	oids := OIDMap{}
-	copies, err := Image{s}.RenumberedCopies(originals, oids, func(ID) (ID, error) { return x.NewID(ctx) })
-	if err != nil {
-		return nil, nil, err
-	}
-	d := copies[0].(*Database)
-	own.ID = d.ID
-	d.Header, d.DatabaseOptions, d.Locale = own.Header, own.DatabaseOptions, own.Locale
-	if err := x.Create(ctx, d); err != nil {
-		return nil, nil, err
-	}
-	batch := &txn.Batch{}
-	var tables []TableCopy
-	for i, c := range copies {
-		switch c := c.(type) {
-		case *Table:
-			tables = append(tables, TableCopy{originals[i].(*Table), c})
-		case *Sequence:
-			if err := x.copyPosition(ctx, batch, originals[i].(*Sequence), c); err != nil {
-				return nil, nil, err
-			}
+// DatabaseCopy is a copy of a database that is not stored yet. Its user copies the rows of Tables, and then calls
+// CreateCopy.
+type DatabaseCopy struct {
+	Original *Original
+	Database *Database
+	// Tables ends with the LargeObjectTable. CreateCopy resolves the types of the copies.
+	Tables []TableCopy
+	OIDs   OIDMap
+
+	objects    []Descriptor // in the order of Original.Objects
+	statistics txn.Batch
+}
+
+// PlanCopy gives new OIDs to the objects of a database, and reads their statistics. own provides the name, owner,
+// privileges, locale and options of the new database.
+func (x *Transaction) PlanCopy(ctx context.Context, o *Original, own *Database) (_ *DatabaseCopy, err error) {
+	originals := slices.Clone(o.Objects)
+	for i, d := range originals {
+		if originals[i], err = o.withoutTemporary(d); err != nil {
+			return nil, err
 		}
 	}
-	if err := copyStatistics(ctx, reader, batch, tables); err != nil {
-		return nil, nil, err
+	c := &DatabaseCopy{Original: o, OIDs: OIDMap{}}
+	c.objects, err = o.past.RenumberedCopies(originals, c.OIDs, func(ID) (ID, error) { return x.NewID(ctx) })
+	if err != nil {
+		return nil, err
 	}
-	return tables, oids, x.createAll(ctx, batch, copies[1:])
+	for i, d := range c.objects {
+		if own.Branch != nil {
+			o.adaptToBranch(d)
+		}
+		if t, ok := d.(*Table); ok && (own.Branch == nil || !o.IsCronHome(originals[i])) {
+			c.Tables = append(c.Tables, TableCopy{originals[i].(*Table), t})
+		}
+	}
+	d := c.objects[0].(*Database)
+	own.ID, c.Database = d.ID, d
+	d.Header, d.DatabaseOptions, d.Locale = own.Header, own.DatabaseOptions, own.Locale
+	err = x.ReadOriginal(ctx, o, func(past *Transaction) error {
+		return copyStatistics(ctx, past.txn, &c.statistics, c.Tables)
+	})
+	c.Tables = append(c.Tables, TableCopy{LargeObjectTable(o.Database.ID), LargeObjectTable(d.ID)})
+	return c, err
+}
+
+// ReadOriginal calls fn once, with a read-only transaction that sees the schema and the rows of o.
+func (x *Transaction) ReadOriginal(ctx context.Context, o *Original, fn func(past *Transaction) error) error {
+	reader := x.manager.config.DB.Begin(txn.Options{Name: "read original", ReadOnly: true, AsOf: o.At})
+	defer func() { _ = reader.Rollback(context.WithoutCancel(ctx)) }() // It has written nothing.
+	return fn(&Transaction{manager: x.manager, txn: reader, names: Names{Database: o.Database.Name}, private: o.past.s})
+}
+
+// CreateCopy stores the descriptors of a copy, its statistics and the positions of its sequences. All rows must have
+// been read, because until then a transaction could draw a value and still commit before the copy's timestamp.
+func (x *Transaction) CreateCopy(ctx context.Context, c *DatabaseCopy) error {
+	batch := &txn.Batch{Requests: c.statistics.Requests}
+	for i, d := range c.objects {
+		to, ok := d.(*Sequence)
+		if !ok {
+			continue
+		}
+		at, err := NewSequenceState(x.manager.config.DB).positionAt(ctx, c.Original.Objects[i].(*Sequence), c.Original.At)
+		if err != nil {
+			return err
+		}
+		to.Base += at.counter
+		if at.called {
+			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: to.markKey(), Value: alwaysCalled})
+		}
+	}
+	if err := x.Create(ctx, c.Database); err != nil {
+		return err
+	}
+	return x.createAll(ctx, batch, c.objects[1:])
 }
 
 // UndefinedTemplate returns error 3D000 for a template that does not exist.
@@ -84,11 +182,7 @@ func (s *snapshot) permanentContents(database ID) []Descriptor {
 	all := []Descriptor{s.byID.get(database)}
 	for _, search := range ContentsOf(database) {
 		for d := range s.byID.search(search) {
-			schema, ok := d.(*Schema)
-			if !ok {
-				schema, ok = s.byID.get(parentOf(d)).(*Schema)
-			}
-			if !ok || !schema.IsTemporary() {
+			if !s.isTemporary(d) {
 				all = append(all, d)
 			}
 		}
@@ -158,16 +252,6 @@ func (m OIDMap) Renumbered(d Descriptor) (Descriptor, error) {
 // renumber replaces the OIDs in a descriptor, including those in its stored SQL.
 func (m OIDMap) renumber(d Descriptor) {
 	visitOIDsIn(reflect.ValueOf(d), m.Map)
-}
-
-// copyPosition makes the new sequence to continue where from stands. It may add a write to batch.
-func (x *Transaction) copyPosition(ctx context.Context, batch *txn.Batch, from, to *Sequence) error {
-	db := x.manager.config.DB
-	at, err := NewSequenceState(db).position(ctx, from)
-	if to.Base += at.counter; at.called {
-		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: to.markKey(), Value: alwaysCalled})
-	}
-	return err
 }
 
 // copyStatistics adds writes of the tables' statistics and row counters to batch. It leaves out the statistics of a

@@ -167,6 +167,8 @@ type DatabaseOptions struct {
 	RefusesConnections bool `json:"refusesConnections,omitempty"`
 	// Subscriptions are not copied, because only one subscriber can use a replication slot.
 	Subscriptions []Subscription `json:"subscriptions,omitempty"`
+	// Branch is set if the database was created as a branch. It is never changed in place.
+	Branch *Branch `json:"branch,omitempty"`
 }
 
 // Schema is a namespace of relations within a database.

@@ -84,6 +84,9 @@ type Maintenance interface {
 	BeginProgress(catalog.Progress) (end func())
 	// VacuumIndexes removes the stale rows from a table's GIN indexes.
 	VacuumIndexes(context.Context, *catalog.Table) error
+	// ChangeSchemaAlone runs a schema change for the function with a name. The error is 25001 unless its statement is
+	// alone in its transaction.
+	ChangeSchemaAlone(ctx context.Context, name string, change SchemaChange) error
 }
 
 // Host is a Session with the methods that only this package calls, around each call of a Function.

@@ -173,15 +173,11 @@ func (env *Env) createDatabase(ctx context.Context, s *parser.CreateDatabase) er
 	if err != nil {
 		return err
 	}
-	old, err := env.catalog.DatabaseNamed(ctx, s.Name)
-	if err != nil {
+	if err := requireNoDatabase(ctx, env.catalog, s.Name); err != nil {
 		return err
 	}
-	if old != nil {
-		return pgerror.Newf(pgerror.DuplicateDatabase, "database %q already exists", s.Name)
-	}
 	d.PLpgSQLComment = template.PLpgSQLComment
-	return env.copyDatabase(ctx, template, d)
+	return env.copyTemplate(ctx, template, d)
 }
 
 // setCreationOption checks and applies an option of CREATE DATABASE. earlier are the options before it.

@@ -64,6 +64,11 @@ type Session struct {
 	RequireRanges func(action string) error
 	// Pace pauses an online index build while the node is busy with other statements.
 	Pace func(context.Context) error
+	// HasClients reports whether the node is serving a steady stream of statements. Like Pace, it is safe for
+	// concurrent use.
+	HasClients func() bool
+	// ReleaseSlot turns the statement into background work for admission control.
+	ReleaseSlot func()
 	// FireTruncateTriggers calls the BEFORE or the AFTER triggers of a table for TRUNCATE.
 	FireTruncateTriggers func(context.Context, *catalog.Table, catalog.TriggerTiming) error
 	// CallEventTrigger calls the function of an event trigger. Replica is set if session_replication_role is replica.

@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/retention"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/txn"
@@ -32,6 +33,8 @@ type clearPayload struct {
 	Retained []catalog.ID `json:"retained,omitempty"`
 	// Database is set if the tables are all those of a dropped database.
 	Database catalog.ID `json:"database,omitempty"`
+	// Protection is the owner of a protected timestamp that the job releases, or "".
+	Protection string `json:"protection,omitempty"`
 }
 
 type clearSpan struct {
@@ -145,6 +148,11 @@ const (
 // until historical reads can no longer reach it, and is then purged, because a tombstone for each row would cost more
 // than loading the rows did.
 func clearSpans(ctx context.Context, db *txn.DB, j *jobs.Job, p clearPayload) error {
+	if p.Protection != "" {
+		if err := retention.Release(ctx, db.NonTransactional(), p.Protection); err != nil {
+			return err
+		}
+	}
 	var progress clearProgress
 	if !p.NeverVisible {
 		progress.Since = db.Clock().Now()

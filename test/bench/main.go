@@ -77,6 +77,7 @@ func main() {
 	indexed := flag.Bool("indexes", false, "measure GIN and GiST indexes instead, into docs/benchmarks/indexes.md")
 	embedded := flag.Int("vectors", 0, "search this many vectors instead, into docs/benchmarks/vectors.md")
 	mapped := flag.Int("maps", 0, "search this many shapes instead, into docs/benchmarks/maps.md")
+	branched := flag.Int("branches", 0, "copy databases of this many MiB instead, into docs/benchmarks/branches.md")
 	shaped := flag.Bool("shapes", false, "measure typical statements instead, into docs/benchmarks/shapes.md")
 	overload := flag.Bool("overload", false, "measure admission control instead, into docs/benchmarks/overload.md")
 	backup := flag.Int("backup", 0, "measure backups of this many MiB instead, into docs/benchmarks/backup.md")
@@ -136,6 +137,10 @@ func main() {
 	}
 	if *embedded > 0 {
 		m.ofQueries(vectors(*embedded, *limit, m.log), vectorsIntroduction, "docs/benchmarks/vectors.md")
+	}
+	if *branched > 0 {
+		m.ofQueries(family{}, branchesIntroduction, "docs/benchmarks/branches.md")
+		m.families = branchFamilies(*branched)
 	}
 	if *schemas {
 		m.ofQueries(family{}, catalogIntroduction, "docs/benchmarks/catalog.md")

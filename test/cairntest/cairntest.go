@@ -30,9 +30,11 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim/cluster"
+	"github.com/cairndb/cairn/cmd/sim/origin"
 )
 
 // Options configure a cluster. The zero value is one node in memory.
@@ -46,7 +48,16 @@ type Options struct {
 	Dir string
 	// Logger receives the nodes' logs. If it is nil, they are discarded.
 	Logger *slog.Logger
+	// From fills the database postgres of a new cluster from a backup, or from a branch or another database of a
+	// running cluster. It is an error if Dir holds an earlier cluster.
+	From Source
 }
+
+// Source names the initial data of a cluster, in one of two ways:
+//
+//	Source{Backup: "s3://backups/shop", AsOf: "2027-03-01 09:59:00+01", Passphrase: secret}
+//	Source{URL: "postgresql://postgres@localhost:26257/rehearsal"}
+type Source = origin.Source
 
 const maxNodes = 9
 
@@ -121,6 +132,9 @@ func (c *Cluster) start(o Options) error {
 	if stores != 0 && stores != o.Nodes {
 		return fmt.Errorf("%s holds the stores of %d nodes, but Options.Nodes is %d", o.Dir, stores, o.Nodes)
 	}
+	if stores != 0 && o.From != (Source{}) {
+		return fmt.Errorf("%s holds an earlier cluster, so Options.From cannot apply", o.Dir)
+	}
 	for i := range o.Nodes {
 		n := &Node{cluster: c, index: i, fs: vfs.NewMem(), dir: storeName(i)}
 		if o.Dir != "" {
@@ -138,7 +152,24 @@ func (c *Cluster) start(o Options) error {
 	if err := c.machines.Boot(); err != nil {
 		return err
 	}
+	if o.From != (Source{}) {
+		if err := c.fill(context.Background(), o.From); err != nil {
+			return err
+		}
+	}
 	return c.machines.Wait("all replicas have caught up", c.machines.IsCaughtUp)
+}
+
+func (c *Cluster) fill(ctx context.Context, from Source) error {
+	config, err := pgx.ParseConfig(c.URL())
+	if err != nil {
+		return err
+	}
+	data, err := origin.Open(ctx, from)
+	if err != nil {
+		return err
+	}
+	return errors.Join(data.Restore(ctx, config), data.Close())
 }
 
 func storeName(node int) string { return fmt.Sprint("node", node) }

@@ -197,6 +197,7 @@ var brokenRules = []brokenRule{
 	{faultinject.ShortScansAreComplete, moment(busy(3, scans))},
 	{faultinject.LongScansPassTheBarrier, leisurely(scans)},
 	{faultinject.CronCommitsAreFenced, cronJobs(nemesis.Kill, nemesis.Stop)},
+	{faultinject.CopiesReadOneSnapshot, branches(nemesis.Kill)},
 }
 
 // lostCommits returns a scenario that kills nodes while commits are in flight.

@@ -163,6 +163,7 @@ var scenarios = []Scenario{
 		Think: 100 * time.Millisecond, Plan: everything,
 	},
 	cronJobs(everything.Faults...),
+	branches(everything.Faults...),
 	light("light, three nodes", 3, keyValue, everything.Faults),
 	light("light, five nodes", 5, keyValue, everything.Faults),
 	sickNodes("sick nodes", 3, sicknesses...),
@@ -214,6 +215,13 @@ func cronJobs(faults ...nemesis.Fault) Scenario {
 			Faults: faults, Pause: 6 * time.Second, Last: 15 * time.Second, Operate: 3 * time.Second,
 		},
 	}
+}
+
+// branches returns a scenario in which databases are branched, written and dropped under faults.
+func branches(faults ...nemesis.Fault) Scenario {
+	s := light("branches", 3, func() []workload.Workload { return []workload.Workload{&workload.Branches{}} }, faults)
+	s.Clients, s.For, s.Burst = 4, 30*time.Second, 25*time.Millisecond
+	return s
 }
 
 // tiny makes the transactions of a scenario store their locks.

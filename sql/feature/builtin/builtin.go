@@ -2,6 +2,7 @@
 package builtin
 
 import (
+	_ "github.com/cairndb/cairn/sql/feature/branches"
 	_ "github.com/cairndb/cairn/sql/feature/cairnviews"
 	_ "github.com/cairndb/cairn/sql/feature/extensions"
 	_ "github.com/cairndb/cairn/sql/feature/freespace"

@@ -103,7 +103,7 @@ BEGIN
         IF EXISTS (SELECT FROM cron.job) THEN
             RAISE object_not_in_prerequisite_state USING
                 MESSAGE = 'the jobs of this database do not run, because it has been copied or renamed',
-                HINT = 'Check cron.job.database, and then run UPDATE cron.home SET database = current_database().';
+                HINT = 'Check cron.job.database, and then make current_database() the only row of cron.home.';
         END IF;
         DELETE FROM cron.home;
         INSERT INTO cron.home VALUES (current_database());

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/cairndb/cairn/test/cluster"
 )
 
 func TestSimulationGuide(t *testing.T) { runGuide(t, "simulate-faults.md") }
@@ -67,4 +69,8 @@ func TestLibraryGuide(t *testing.T) {
 	if want := strings.Count(source, "\nfunc Test"); want == 0 || strings.Count(out, "--- PASS") != want {
 		t.Errorf("the guide has %d tests, but the output is:\n%s", want, out)
 	}
+}
+
+func TestRehearsalGuide(t *testing.T) {
+	runGuide(t, "rehearse-a-migration.md", "CAIRN_URL="+cluster.StartSingle(t, t.TempDir()).URL())
 }

@@ -132,6 +132,7 @@ var commandProbes = map[string][]string{
 	"export":    {"DIR/exported --table=plain"},
 	"import":    {"DIR/rows.csv --table=plain --columns=id"},
 	"job":       {"list"},
+	"branch":    {"create branched --parent=shop --dry-run", "create branched --parent=shop", "list", "drop branched"},
 	"extension": {"install ../extension/testdata/units", "list", "remove units"},
 	"sql":       {`-c \d -c \dt -c \dv -c \di -c \l -c \dn -c \du`, `--command=\d_plain`},
 

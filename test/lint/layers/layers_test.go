@@ -48,6 +48,10 @@ var allowed = map[string][]string{
 		"sql/schemachange", "sql/session/admission", "sql/session/copyio", "sql/session/peer", "sql/stream/rowfeed",
 		"sql/types", "txn",
 	},
+	"sql/feature/branches": {
+		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/schemachange", "sql/session/asof",
+		"sql/types",
+	},
 	"sql/feature/builtin": {"sql/feature/...", "sql/jobs/...", "sql/session/monitor", "sql/stream/..."},
 	"sql/feature/cairnviews": {
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/jobs/transfer", "sql/table/rowenc",
@@ -124,7 +128,7 @@ var allowed = map[string][]string{
 	},
 	"sql/plpgsql": {"sql/parser/...", "sql/pgerror", "sql/planner/bind", "sql/types"},
 	"sql/schemachange": {
-		"sql/catalog/...", "sql/exec", "sql/jobs", "sql/parser/...", "sql/pgerror", "sql/planner",
+		"kv/retention", "sql/catalog/...", "sql/exec", "sql/jobs", "sql/parser/...", "sql/pgerror", "sql/planner",
 		"sql/planner/bind", "sql/planner/plan", "sql/stream/subscription", "sql/table/access",
 		"sql/table/incremental", "sql/table/partition", "sql/table/rowenc", "sql/types/...", "txn",
 	},
