@@ -102,8 +102,9 @@ func (c pastCheck) obstacle(d Descriptor) string {
 	builtIn := extension != nil && types.ExtensionNamed(extension.Name) != nil
 	switch {
 	case c.owns(d) && !needsSuperuser(d):
+	case PartOf(d) != 0 && isCode(d) && !lendsRights(d): // Its type decides.
 	case builtIn && !c.HasChanged(d): // These keep no permissions in rows.
-	case builtIn && c.owns(extension) && c.present.Get(extension.ID) == nil && isCode(d) && !lendsRights(d):
+	case builtIn && c.owns(extension) && c.present.Get(extension.ID) == nil && d.Kind() != TableKind && !lendsRights(d):
 		// The creator could install the extension again.
 	case c.HasChanged(d):
 		return "is under the control of another role, and has been changed or dropped since"
@@ -123,8 +124,7 @@ func equalLists[T any](a, b []T) bool {
 // needsSuperuser reports whether d is a routine that its owner could not have defined.
 func needsSuperuser(d Descriptor) bool {
 	f, ok := d.(*Function)
-	return ok && f.PartOf == 0 && f.Aggregate == nil &&
-		(f.Leakproof || f.Language != LanguageSQL && f.Language != LanguagePLpgSQL)
+	return ok && f.Aggregate == nil && (f.Leakproof || f.Language != LanguageSQL && f.Language != LanguagePLpgSQL)
 }
 
 // lendsRights reports whether using an object can do something with the privileges of its owner, depending on rows.

@@ -151,19 +151,20 @@ func (x *Transaction) ReadOriginal(ctx context.Context, o *Original, fn func(pas
 // CreateCopy stores the descriptors of a copy, its statistics and the positions of its sequences. All rows must have
 // been read, because until then a transaction could draw a value and still commit before the copy's timestamp.
 func (x *Transaction) CreateCopy(ctx context.Context, c *DatabaseCopy) error {
-	batch := &txn.Batch{Requests: c.statistics.Requests}
+	batch, sequences := &c.statistics, NewSequenceState(x.manager.config.DB)
 	for i, d := range c.objects {
 		to, ok := d.(*Sequence)
 		if !ok {
 			continue
 		}
-		at, err := NewSequenceState(x.manager.config.DB).positionAt(ctx, c.Original.Objects[i].(*Sequence), c.Original.At)
+		at, err := sequences.positionAt(ctx, c.Original.Objects[i].(*Sequence), c.Original.At)
 		if err != nil {
 			return err
 		}
 		to.Base += at.counter
 		if at.called {
-			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: to.markKey(), Value: alwaysCalled})
+			batch.Requests = append(batch.Requests,
+				kvpb.Request{Kind: kvpb.Put, Key: to.markKey(), Value: alwaysCalled})
 		}
 	}
 	if err := x.Create(ctx, c.Database); err != nil {

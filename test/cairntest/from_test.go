@@ -43,7 +43,8 @@ func TestStartFromRealData(t *testing.T) {
 
 	execute(t, conn, "SELECT * FROM cairn.free_space(keep_history => '1 microsecond')")
 	for _, function := range []string{"create_branch", "preview_branch"} {
-		if _, err := conn.Exec(t.Context(), "SELECT cairn."+function+"('c', 'postgres', $1)", at); sqlState(err) != "72000" {
+		_, err := conn.Exec(t.Context(), "SELECT cairn."+function+"('c', 'postgres', $1)", at)
+		if sqlState(err) != "72000" {
 			t.Errorf("%s without the history gives %v", function, err)
 		}
 	}

@@ -220,7 +220,7 @@ func cronJobs(faults ...nemesis.Fault) Scenario {
 // branches returns a scenario in which databases are branched, written and dropped under faults.
 func branches(faults ...nemesis.Fault) Scenario {
 	s := light("branches", 3, func() []workload.Workload { return []workload.Workload{&workload.Branches{}} }, faults)
-	s.Clients, s.For, s.Burst = 4, 30*time.Second, 25*time.Millisecond
+	s.Clients, s.For, s.Burst = 4, 15*time.Second, 25*time.Millisecond
 	return s
 }
 

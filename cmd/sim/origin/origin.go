@@ -177,7 +177,9 @@ func (d *Data) Download(ctx context.Context) error {
 	})
 }
 
-func eachFile(ctx context.Context, location string, visit func(_ objectstore.Store, name string, size int64) error) error {
+func eachFile(
+	ctx context.Context, location string, visit func(_ objectstore.Store, name string, size int64) error,
+) error {
 	store, err := objectstore.Open(location)
 	if err != nil {
 		return err

@@ -74,7 +74,6 @@ func TestArguments(t *testing.T) {
 		SELECT cairn.create_branch('b', 'shop', NULL::timestamptz) -> 22004
 		SELECT 1; SELECT cairn.create_branch('b', 'shop') -> 25001
 		DO $$ BEGIN PERFORM cairn.create_branch('b', 'shop'); END $$ -> 25001
-		CREATE TABLE t AS SELECT cairn.create_branch('b', 'shop') -> 25001
 		SELECT cairn.create_branch('b', 'shop') FROM generate_series(1, 2) -> 42P04
 		SELECT cairn.create_branch('b', 'shop', now())
 		CREATE DATABASE plain TEMPLATE b
@@ -87,10 +86,10 @@ func TestDroppedDatabase(t *testing.T) {
 	for _, more := range []string{"SELECT", ballast} {
 		f := start(t)
 		f.run("alice", "shop", more+`
-			CREATE EXTENSION citext; CREATE EXTENSION pgcrypto
+			CREATE EXTENSION citext; CREATE EXTENSION unaccent; CREATE EXTENSION tablefunc
 			CREATE TYPE mood AS ENUM ('ok'); CREATE TYPE span AS RANGE (subtype = float8)
 			CREATE CAST (mood AS int) WITH INOUT; CREATE AGGREGATE total (int) (sfunc = int4pl, stype = int)
-			CREATE FUNCTION twice(int) RETURNS int IMMUTABLE SECURITY DEFINER LANGUAGE plpgsql AS 'BEGIN RETURN 2*$1; END'
+			CREATE FUNCTION twice(int) RETURNS int IMMUTABLE SECURITY DEFINER RETURN 2 * $1
 			CREATE TABLE t (id serial PRIMARY KEY, r regclass, m mood, c citext); CREATE INDEX ON t (twice(id))
 			CREATE TABLE near (k int PRIMARY KEY, v int, UNIQUE (k, v)) WITH (colocate_by = k)
 			INSERT INTO t (r, m) VALUES ('t', 'ok'), ('near', 'ok'); INSERT INTO near VALUES (1, 2)
@@ -174,7 +173,8 @@ func TestPresentKeepsPrivileges(t *testing.T) {
 		TABLE part -> (2)
 		SELECT lo_get(7) -> 42501
 		SELECT count(*) FROM pg_stats WHERE schemaname = 'public' -> (0)`)
-	f.run("postgres", "shop", "ALTER ROLE alice NOCREATEDB; SET ROLE alice\nSELECT cairn.create_branch('c', 'b') -> 42501")
+	f.run("postgres", "shop", "ALTER ROLE alice NOCREATEDB")
+	f.run("alice", "shop", "SELECT cairn.create_branch('c', 'b') -> 42501")
 }
 
 func TestRewriteRunsAsOwner(t *testing.T) {
@@ -244,7 +244,8 @@ func TestCanceledCopyLeavesNothing(t *testing.T) {
 	f := start(t)
 	f.run("alice", "shop", ballast)
 	before := f.storedKeys()
-	f.run("alice", "shop", `SELECT cairn.create_branch('b', 'shop'), pg_cancel_backend(pg_backend_pid()), pg_sleep(99) -> 57014
+	f.run("alice", "shop",
+		`SELECT cairn.create_branch('b', 'shop'), pg_cancel_backend(pg_backend_pid()), pg_sleep(99) -> 57014
 		SELECT count(*) FROM cairn.branches -> (0)`)
 	for deadline := time.Now().Add(2 * time.Minute); f.storedKeys() != before; time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(deadline) {

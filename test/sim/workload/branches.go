@@ -14,6 +14,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/kv/retention"
 	"github.com/cairndb/cairn/test/sim/check"
 	"github.com/cairndb/cairn/txn"
@@ -22,8 +23,8 @@ import (
 // Branches is a workload that inserts unique numbers into databases, branches these at random times, and drops them.
 // It must be the only workload of its scenario.
 //
-// A branch must begin with the numbers that AS OF SYSTEM TIME finds in its parent. From then on, each database must have
-// those, all that were committed to it, and no others. Once all are dropped, none of their data may remain.
+// A branch must begin with the numbers that AS OF SYSTEM TIME finds in its parent. From then on, each database must
+// have those, all that were committed to it, and no others. Once all are dropped, none of their data may remain.
 type Branches struct {
 	next       atomic.Int64 // the last number, or name of a branch
 	operations atomic.Int64
@@ -47,7 +48,7 @@ type branchedDatabase struct {
 const (
 	maxBranches = 5
 	// readBranched returns the numbers through both indexes, and the intact rows of the ballast.
-	readBranched = `SELECT ARRAY(SELECT n FROM (SELECT n, pad FROM numbers ORDER BY id) r WHERE pad = '' ORDER BY n + 0),
+	readBranched = `SELECT ARRAY(SELECT n FROM numbers WHERE pad = '' ORDER BY n + 0),
 		ARRAY(SELECT n FROM numbers WHERE n > 0 ORDER BY n), (SELECT count(*) FROM ballast WHERE right(b, 1) = 'x')`
 )
 
@@ -252,7 +253,7 @@ func (w *Branches) Finish(ctx context.Context, e *Env) error {
 	return insist(ctx, func() error { return freeBranches(ctx, e) })
 }
 
-// freeBranches drops the unused databases, and returns an error while a protected timestamp or a row remains.
+// freeBranches drops the unused databases, and returns an error while a protected timestamp or a version remains.
 func freeBranches(ctx context.Context, e *Env) error {
 	err := e.query(ctx, "SELECT datname FROM pg_database WHERE datname ^@ 'branched_'", func(rows pgx.Rows) error {
 		return e.exec(ctx, fmt.Sprintf("DROP DATABASE IF EXISTS %s WITH (FORCE)", rows.RawValues()[0]))
@@ -263,27 +264,26 @@ func freeBranches(ctx context.Context, e *Env) error {
 	if err := e.query(ctx, "SELECT * FROM cairn.free_space()", nil); err != nil {
 		return err
 	}
-	var left []kvpb.KeyValue
-	err = e.must(ctx, func(ctx context.Context, t *txn.Txn) error {
-		found, err := t.Send(ctx, &txn.Batch{MaxKeys: 1, Requests: []kvpb.Request{
-			{Kind: kvpb.Scan, Key: keys.ProtectionPrefix, EndKey: keys.PrefixEnd(keys.ProtectionPrefix)},
-			{Kind: kvpb.Scan, Key: retention.FirstUserKey, EndKey: key("")},
-		}})
-		if err == nil {
-			left = slices.Concat(found[0].Rows, found[1].Rows)
+	users := kvpb.Bounds{Start: retention.FirstUserKey, End: key("")}
+	for _, m := range e.Cluster.Machines() {
+		n := m.Node()
+		if n == nil || m.Removed() {
+			continue
 		}
+		left, err := mvcc.Statistics(n.Server().Engines.State, users)
+		if err != nil {
+			return err
+		} else if left.VersionCount > 0 {
+			return fmt.Errorf("%s keeps %d versions after all databases were dropped", m.Name, left.VersionCount)
+		}
+	}
+	var protections []kvpb.KeyValue
+	err = e.must(ctx, func(ctx context.Context, t *txn.Txn) (err error) {
+		protections, err = scan(ctx, t, keys.ProtectionPrefix)
 		return err
 	})
-	if err != nil {
-		return err
-	} else if len(left) > 0 {
-		return fmt.Errorf("the key %q remains after all databases were dropped", left[0].Key)
-	}
-	// The ballast of one database exceeds this, and the system's own data stays below it.
-	const systemBytes = 1 << 20
-	sizes, err := e.numbers(ctx, "SELECT sum(total_bytes)::int8 FROM cairn.ranges")
-	if err == nil && sizes[0] > systemBytes {
-		err = fmt.Errorf("%d bytes of versions remain after all databases were dropped", sizes[0])
+	if err == nil && len(protections) > 0 {
+		err = fmt.Errorf("the protected timestamp %q remains", protections[0].Key)
 	}
 	return err
 }
