@@ -37,7 +37,7 @@ To run a cluster, see "cairn start --help".`,
 		versionCommand())
 	root.AddCommand(backupCommand(), restoreCommand(), flashbackCommand(), importCommand(), exportCommand(),
 		jobCommand())
-	root.AddCommand(changefeedCommand(), extensionCommand())
+	root.AddCommand(changefeedCommand(), extensionCommand(), branchCommand())
 	root.AddCommand(sqlCommand(), debugCommand(), migrateCommand(), simCommand())
 	if err := root.Execute(); err != nil {
 		fmt.Fprintln(os.Stderr, "cairn: "+err.Error())

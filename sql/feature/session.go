@@ -87,6 +87,9 @@ type Maintenance interface {
 	VacuumIndexes(context.Context, *catalog.Table) error
 	// Flashback calls schemachange.Env.Flashback from inside a query.
 	Flashback(context.Context, *schemachange.FlashbackRequest) (*schemachange.FlashbackReport, error)
+	// ChangeSchemaAlone runs a schema change for the function with a name. The error is 25001 unless its statement is
+	// alone in its transaction.
+	ChangeSchemaAlone(ctx context.Context, name string, change SchemaChange) error
 }
 
 // Host is a Session with the methods that only this package calls, around each call of a Function.
