@@ -37,7 +37,7 @@ func clientError(err error) *pgerror.Error {
 		const layout = "2006-01-02 15:04:05.999999-07"
 		return pgerror.New(pgerror.SnapshotTooOld, "snapshot too old").
 			WithDetail("The snapshot is from %s, but row versions from before %s have been garbage-collected.",
-				e.Timestamp.Time().Format(layout), e.Threshold.Time().Format(layout))
+				e.Timestamp.Time().Format(layout), e.Threshold.Time().Format(layout)).WithCause(err)
 	}
 	if e, ok := errors.AsType[*kvpb.RequestError](err); ok {
 		if e.Clock {

@@ -226,6 +226,12 @@ func (s *Session) catchPanic(fn func() error) (err error) {
 // statementError converts a statement's error to the one that the client sees.
 func (s *Session) statementError(ctx context.Context, err error) *pgerror.Error {
 	e := causeOfFailure(ctx, err)
+	if e.Code == pgerror.SnapshotTooOld {
+		names := catalog.Names{Database: s.request.Database, User: s.CurrentUser()}
+		explained, hinted := clientError(s.server.config.Catalog.ExplainLostHistory(ctx, e, names)), *e
+		hinted.Detail, hinted.Hint = explained.Detail, explained.Hint
+		return &hinted
+	}
 	if e != context.Cause(ctx) {
 		s.functions.DescribeBlockers(ctx, err, e)
 	}

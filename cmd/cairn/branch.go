@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/sql/session/asof"
 )
 
 func branchCommand() *cobra.Command {
@@ -74,7 +75,7 @@ interrupted, nothing is left of the branch.`,
 			name, *parent, *asOf).Scan(&at)
 		if err == nil {
 			fmt.Fprintf(c.out, "created branch %s of %s as of %s\n", name, *parent,
-				at.UTC().Format("2006-01-02 15:04:05.999999-07"))
+				at.UTC().Format(asof.Layout))
 		}
 		return err
 	})

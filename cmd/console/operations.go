@@ -10,7 +10,8 @@ import (
 )
 
 const (
-	flashbackArguments = `($1::json ->> 'asOf', nullif(ARRAY(SELECT json_array_elements_text($1::json -> 'tables')), '{}'),
+	flashbackArguments = `($1::json ->> 'asOf',
+		nullif(ARRAY(SELECT json_array_elements_text($1::json -> 'tables')), '{}'),
 		$1::json ->> 'database', ($1::json ->> 'cascade')::bool)`
 	branchArguments = `($1::json ->> 'name', current_database(), $1::json ->> 'asOf')`
 )

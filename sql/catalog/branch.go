@@ -30,7 +30,7 @@ type BranchRequest struct {
 
 // PlanBranch returns the arguments of PlanCopy for a branch. It changes nothing. The error is 3D000 if the parent did
 // not exist, 22023 for a time in the future, 42501 if the creator lacks a privilege, and a
-// *kvpb.BatchTimestampBeforeGCError if the schema's history is gone.
+// *kvpb.BatchTimestampBeforeGCError if the history is gone.
 func (x *Transaction) PlanBranch(ctx context.Context, r BranchRequest) (*Original, *Database, error) {
 	present, now, err := x.manager.presentImage(ctx)
 	if err != nil {
@@ -61,7 +61,7 @@ func (x *Transaction) PlanBranch(ctx context.Context, r BranchRequest) (*Origina
 	}
 	d.Branch = &Branch{Parent: r.Parent, At: o.At, Created: now.Time()}
 	d.Settings = o.settingsFor(rights)
-	return o, d, nil
+	return o, d, x.manager.probeHistory(ctx, append(slices.Clip(o.Objects), LargeObjectTable(o.Database.ID)), o.At)
 }
 
 func (o *Original) findParent(name string) (*Database, error) {
@@ -138,32 +138,4 @@ func (o *Original) PresentRoleID(role ID) ID {
 		return DatabaseOwnerRoleID
 	}
 	return role
-}
-
-// adaptToBranch changes a deep copy of one of the Objects for use in a branch.
-func (o *Original) adaptToBranch(d Descriptor) {
-	dropped := func(role string) bool {
-		_, exists := o.presentRole(role)
-		return !exists
-	}
-	lapsed := func(role string) bool { return role != d.Head().Owner && dropped(role) }
-	for _, acl := range ACLsOf(d) {
-		*acl = slices.DeleteFunc(*acl, func(g Grant) bool { return lapsed(g.Grantee) || lapsed(g.Grantor) })
-	}
-	switch d := d.(type) {
-	case *Database:
-		d.DefaultPrivileges = slices.DeleteFunc(d.DefaultPrivileges,
-			func(p DefaultPrivileges) bool { return dropped(p.Role) })
-	case *Table:
-		for i := range d.Policies {
-			d.Policies[i].Roles = slices.DeleteFunc(d.Policies[i].Roles, dropped)
-		}
-		d.Policies = slices.DeleteFunc(d.Policies, func(p Policy) bool { return len(p.Roles) == 0 })
-		if d.Expiry() != nil {
-			d.Parameters = Settings(d.Parameters).With(TTLJobEnabledParameter, "false")
-		}
-	}
-	for _, name := range roleReferences(d) {
-		*name, _ = o.presentRole(*name)
-	}
 }

@@ -124,8 +124,9 @@ func (x *Transaction) PlanCopy(ctx context.Context, o *Original, own *Database) 
 		return nil, err
 	}
 	for i, d := range c.objects {
-		if own.Branch != nil {
-			o.adaptToBranch(d)
+		FollowRoles(d, o.past, o.present, DatabaseOwnerRoleName) // See presentRole.
+		if t, ok := d.(*Table); ok && own.Branch != nil && t.Expiry() != nil {
+			t.Parameters = Settings(t.Parameters).With(TTLJobEnabledParameter, "false")
 		}
 		if t, ok := d.(*Table); ok && (own.Branch == nil || !o.IsCronHome(originals[i])) {
 			c.Tables = append(c.Tables, TableCopy{originals[i].(*Table), t})
@@ -208,6 +209,7 @@ func (im Image) RenumberedCopies(
 		if t, ok := d.(*Table); ok { // No job would finish or remove the copy of an index that is not public.
 			t.RemoveIndexes(func(ix *Index) bool { return ix.State != Public })
 			t.Reindexing = false
+			t.RestoredFrom = hlc.Timestamp{}
 		}
 		copies, used[h.ID] = append(copies, d), true
 		visitOIDsIn(reflect.ValueOf(d), func(oid ID) ID {

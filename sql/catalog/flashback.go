@@ -10,6 +10,8 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -202,8 +204,8 @@ func (m *Manager) furthestValue(
 
 // FollowRoles replaces the names of roles in a clone of a descriptor of the image past by those that the same roles
 // have in present. It removes the privileges and policies of dropped roles. If the descriptor or one of its parts
-// belongs to a dropped role, that name stays, and is returned.
-func FollowRoles(d Descriptor, past, present Image) (droppedOwners []string) {
+// belongs to a dropped role, that name is returned, and is replaced by heir unless that is empty.
+func FollowRoles(d Descriptor, past, present Image, heir string) (droppedOwners []string) {
 	now := func(name string) Descriptor { return present.Get(past.s.names.get(nameKey{0, roleNames, name})) }
 	isDropped := func(name string) bool {
 		return name != "" && predefinedRoles[name] == nil && now(name) == nil && !slices.Contains(droppedOwners, name)
@@ -232,7 +234,91 @@ func FollowRoles(d Descriptor, past, present Image) (droppedOwners []string) {
 	for _, name := range roleReferences(d) {
 		if *name != "" && now(*name) != nil {
 			*name = now(*name).Head().Name
+		} else if slices.Contains(droppedOwners, *name) {
+			*name = cmp.Or(heir, *name)
 		}
 	}
 	return droppedOwners
+}
+
+// PlanReturn is like PlanBranch for a dropped database, which gets back the owner, the privileges and the settings that
+// it had last. The error is 55000 if the database exists.
+func (x *Transaction) PlanReturn(ctx context.Context, name, user string, at hlc.Timestamp) (*Original, *Database,
+	error) {
+	o, _, err := x.PlanBranch(ctx, BranchRequest{Name: name, Parent: name, Creator: user, At: at})
+	if err != nil {
+		return nil, nil, err
+	}
+	if now, exists := o.present.Get(o.Database.ID).(*Database); exists {
+		return nil, nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+			"cannot flash back database %q from another one", now.Name).WithHint("Connect to it first.")
+	}
+	last, err := x.manager.LastVersion(ctx, o.Database.ID, at, x.manager.config.DB.Clock().Now())
+	then := o.past
+	if last != nil {
+		then, err = x.manager.ImageAt(ctx, last.Head().ModificationTime)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	rights, err := x.Rights(ctx, user)
+	if err != nil {
+		return nil, nil, err
+	}
+	d := Clone(then.Get(o.Database.ID)).(*Database)
+	d.Name, d.Subscriptions, d.Publications, d.EventTriggers = name, nil, nil, nil // PlanCopy takes the parts from o.
+	if FollowRoles(d, then, o.present, "") != nil {
+		err = RequireNamesake(d, d.Owner, o.present, rights)
+	} else if !rights.Owns(d) {
+		err = pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of database %s", name)
+	}
+	return o, d, err
+}
+
+// RequireNamesake returns error 42704 unless a superuser gives the object of a dropped role to a new one with its name.
+func RequireNamesake(d Descriptor, owner string, present Image, rights *Rights) error {
+	if rights.Superuser() && present.named(nameKey{0, roleNames, owner}) != nil {
+		return nil
+	}
+	return pgerror.Newf(pgerror.UndefinedObject, "role %q, which owned %s, has been dropped", owner, Describe(d)).
+		WithHint("Create a role with that name, and run the flashback as a superuser.")
+}
+
+// RolesWithSettings returns clones of the present roles that had settings in o, with these settings for a copy of it.
+func (o *Original) RolesWithSettings(copyID ID) (roles []*Role) {
+	for d := range o.past.s.byID.search(Roles()) {
+		settings := d.(*Role).Settings[o.Database.ID]
+		if now, ok := o.present.Get(d.Head().ID).(*Role); ok && settings != nil {
+			role := Clone(now)
+			role.Settings = map[ID]Settings{copyID: settings}
+			maps.Copy(role.Settings, now.Settings)
+			roles = append(roles, role)
+		}
+	}
+	return roles
+}
+
+// LosesLabels reports whether a value of one version of a type can contain an enum label that another version lacks.
+// Either may be nil.
+func LosesLabels(from, to *types.T) bool {
+	if from == nil || to == nil || from == to {
+		return false
+	}
+	for i := 0; from.Enum != nil && to.Enum != nil && i < len(from.Enum.Labels); i++ {
+		if !HasRank(to.Enum.Labels, from.Enum.Labels[i].Rank) {
+			return true
+		}
+	}
+	for _, f := range from.Fields {
+		if slices.ContainsFunc(to.Fields,
+			func(g types.Field) bool { return g.ID == f.ID && LosesLabels(f.Type, g.Type) }) {
+			return true
+		}
+	}
+	return LosesLabels(from.Elem, to.Elem) || LosesLabels(from.Subtype, to.Subtype)
+}
+
+// HasRank reports whether one of some labels has a rank.
+func HasRank(labels []types.EnumLabel, rank int64) bool {
+	return slices.ContainsFunc(labels, func(l types.EnumLabel) bool { return l.Rank == rank })
 }

@@ -86,7 +86,7 @@ func (p *Past) typeHasChanged(t *types.T) bool {
 
 // PresentType returns the type that the statement sees for old values of t, and whether those must be converted. It is
 // t itself if that has not changed. A changed domain gives way to its base type, because the values may violate its
-// constraints. A dropped type becomes text.
+// constraints. A dropped type becomes text, as does one from which a flashback has removed a label.
 func (p *Past) PresentType(t *types.T) (present *types.T, converts bool) {
 	if !IsUserDefined(t) || !p.typeHasChanged(t) {
 		return t, false
@@ -95,7 +95,7 @@ func (p *Past) PresentType(t *types.T) (present *types.T, converts bool) {
 	stored.Domain, stored.ElementDomain = 0, 0
 	present, err := p.host.TypeSet().Load(stored)
 	switch {
-	case err == nil:
+	case err == nil && !LosesLabels(t, present):
 		return present, present.HasNamedRows()
 	case t.Elem != nil:
 		return types.ArrayTypeOf(types.Text), true

@@ -1,14 +1,17 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -113,3 +116,51 @@ func (m *Manager) EachDropped(ctx context.Context, visit func(last Descriptor, a
 	})
 	return err
 }
+
+// ExplainLostHistory is Manager.ExplainLostHistory for the user of x.
+func (x *Transaction) ExplainLostHistory(ctx context.Context, err error, database string) error {
+	return x.manager.ExplainLostHistory(ctx, err, Names{Database: database, User: x.names.User})
+}
+
+// ExplainLostHistory returns err, unless it is the failure of a read in a database whose history is gone. It then
+// returns error 72000 with the oldest possible time and the backups that cover the wanted one, as far as it can find
+// them out. Their locations are shown only to a user who may monitor the cluster.
+func (m *Manager) ExplainLostHistory(ctx context.Context, err error, names Names) error {
+	lost, ok := errors.AsType[*kvpb.BatchTimestampBeforeGCError](err)
+	if !ok {
+		return err
+	}
+	x := &Transaction{manager: m, names: names, private: m.current.Load()}
+	rights, rightsErr := x.Rights(ctx, names.User)
+	backups, backupsErr := m.BackupCoverage(ctx)
+	oldest, oldestErr := m.OldestTime(ctx, x.databaseID())
+	if cmp.Or(rightsErr, backupsErr, oldestErr) != nil {
+		return err
+	}
+	format := func(at hlc.Timestamp) string { return at.Time().UTC().Format(timeLayout) }
+	e := pgerror.New(pgerror.SnapshotTooOld, "snapshot too old").
+		WithDetail("The row versions of %s have been garbage-collected. The oldest possible time in database %q is %s.",
+			format(lost.Timestamp), names.Database, format(oldest.Max(lost.Threshold.Add(time.Microsecond))))
+	var covering []string
+	for _, b := range backups {
+		if cmp.Or(b.Database, names.Database) != names.Database || lost.Timestamp.Less(b.From) ||
+			b.To.Less(lost.Timestamp) {
+			continue
+		}
+		if b.Tables != nil {
+			b.Location += " (only " + strings.Join(b.Tables, ", ") + ")"
+		}
+		covering = append(covering, b.Location)
+	}
+	switch {
+	case covering == nil:
+		return e.WithHint(
+			"No backup covers exactly that time. The view cairn.restorable lists those that can be restored.")
+	case !rights.Has(ReadAllStats):
+		return e.WithHint("A backup covers that time. A superuser can restore it.")
+	}
+	return e.WithHint("Use \"cairn restore --as-of='%s'\" with the backup at %s.", format(lost.Timestamp),
+		strings.Join(covering, " or "))
+}
+
+const timeLayout = "2006-01-02 15:04:05.999999-07"

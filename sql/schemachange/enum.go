@@ -89,10 +89,10 @@ func (env *Env) alterEnum(ctx context.Context, s *parser.AlterEnum) error {
 		}
 	}
 	rank, ok := rankBetween(n.Labels, place)
-	for hasRank(n.RetiredLabels, rank) {
+	for catalog.HasRank(n.RetiredLabels, rank) {
 		rank++
 	}
-	if !ok || hasRank(n.Labels, rank) {
+	if !ok || catalog.HasRank(n.Labels, rank) {
 		return pgerror.Newf(pgerror.ProgramLimitExceeded,
 			"too many labels were added at this position of enum %s", t.SQLName())
 	}
@@ -118,8 +118,4 @@ func rankBetween(labels []types.EnumLabel, place int) (int64, bool) {
 	}
 	low, high := labels[place-1].Rank, labels[place].Rank
 	return low + (high-low)/2, high-low > 1
-}
-
-func hasRank(labels []types.EnumLabel, rank int64) bool {
-	return slices.ContainsFunc(labels, func(l types.EnumLabel) bool { return l.Rank == rank })
 }

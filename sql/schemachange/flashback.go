@@ -82,7 +82,8 @@ func (env *Env) versionOf(ctx context.Context, im catalog.Image, at hlc.Timestam
 	}
 	if v.database == nil {
 		return v, pgerror.Newf(pgerror.InvalidCatalogName, "database %q did not exist at that time",
-			env.catalog.Names().Database)
+			env.catalog.Names().Database).
+			WithHint("To bring back a dropped database of the same name, rename this one first.")
 	}
 	v.Image, v.at, v.resolver = im, at, env.catalog.Seeing(im, v.database)
 	v.graph = v.resolver.Graph(ctx, nil)

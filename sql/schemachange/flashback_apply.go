@@ -150,27 +150,36 @@ func (f *flashback) restoreRows(ctx context.Context, t *catalog.Table, w *pairCh
 // copyPrefix copies the past pairs of one prefix to an unused one. It writes the first chunk in the transaction, and
 // loads the rest in bulk.
 func (f *flashback) copyPrefix(ctx context.Context, from, to []byte, w *pairChunks) error {
-	loader, size := f.env.tx.db.NewLoader(nil), 0
-	defer loader.Close()
+	var loader *txn.Loader
 	var key []byte
+	size := 0
 	for pair, err := range f.env.tx.db.Pairs(ctx, txn.Export{Span: prefixSpan(from), Until: f.At}) {
 		if err != nil {
 			return err
 		}
-		key = append(append(key[:0], to...), pair.Key[len(from):]...)
-		if size > chunkBytes {
-			err = loader.Add(ctx, key, pair.Value)
-		} else if size, err = size+len(key)+len(pair.Value), w.add(key, pair.Value); err == nil && size > chunkBytes {
+		if size > chunkBytes && loader == nil {
 			loaded := clearPayload{NeverVisible: true}
 			loaded.addPrefixes(to)
-			var keep func()
-			if keep, err = f.env.cleanup.clearUnlessKept(ctx, loaded); err == nil {
-				keep()
+			keep, err := f.env.cleanup.clearUnlessKept(ctx, loaded)
+			if err != nil {
+				return err
 			}
+			keep()
+			loader = f.env.tx.db.NewLoader(nil)
+			defer loader.Close()
+		}
+		key, size = append(append(key[:0], to...), pair.Key[len(from):]...), size+len(pair.Key)+len(pair.Value)
+		if loader == nil {
+			err = w.add(key, pair.Value)
+		} else {
+			err = loader.Add(ctx, key, pair.Value)
 		}
 		if err != nil {
 			return err
 		}
+	}
+	if loader == nil {
+		return nil
 	}
 	return loader.Finish(ctx)
 }

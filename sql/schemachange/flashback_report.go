@@ -26,7 +26,8 @@ type FlashbackChange struct {
 	Rows *catalog.RowChanges
 }
 
-func (r *FlashbackReport) add(action, kind, object string) {
+// Add appends a change without rows.
+func (r *FlashbackReport) Add(action, kind, object string) {
 	r.Changes = append(r.Changes, FlashbackChange{Action: action, Kind: kind, Object: object})
 }
 
@@ -51,14 +52,14 @@ func (f *flashback) report(ctx context.Context) *FlashbackReport {
 	}
 	for _, view := range f.staleViews() {
 		if f.present.Get(view) != nil {
-			r.add("refresh", "materialized view", f.target.objectsOf(view)[0].Identity)
+			r.Add("refresh", "materialized view", f.target.objectsOf(view)[0].Identity)
 		}
 	}
 	if f.isWhole() && f.rows[f.largeObjects().ID].Rows() > 0 {
-		r.add("update", "large objects", quote(f.present.database.Name))
+		r.Add("update", "large objects", quote(f.present.database.Name))
 	}
 	for _, a := range f.skipped {
-		r.add("skip", "dependent", f.past.describe(ctx, a))
+		r.Add("skip", "dependent", f.past.describe(ctx, a))
 	}
 	return r
 }
@@ -95,20 +96,20 @@ func (f *flashback) reportDescriptor(r *FlashbackReport, id catalog.ID) {
 	for _, o := range after {
 		switch old := existed[o.Address]; {
 		case old == nil:
-			r.add("restore", o.Type, o.Identity)
+			r.Add("restore", o.Type, o.Identity)
 		case o.Address == own.Address && old.Identity != o.Identity,
 			old.Own != o.Own && o.Class != catalog.PgType && o.Class != catalog.PgAttrdef:
-			r.add("rename", o.Type, old.Identity+" to "+o.Identity)
+			r.Add("rename", o.Type, old.Identity+" to "+o.Identity)
 		}
 	}
 	for _, o := range before {
 		if exists[o.Address] == nil {
-			r.add("drop", o.Type, o.Identity)
+			r.Add("drop", o.Type, o.Identity)
 		}
 	}
 	withPresentAccess := catalog.Clone(d)
 	copyAccess(withPresentAccess, now)
 	if !catalog.Equal(definitionOf(withPresentAccess), definitionOf(d)) {
-		r.add("restore", "privileges", own.Identity)
+		r.Add("restore", "privileges", own.Identity)
 	}
 }

@@ -20,7 +20,7 @@ func (f *flashback) owns(id catalog.ID) bool {
 		return rights.Owns(f.present.Get(id))
 	}
 	d := catalog.Clone(f.past.Get(id))
-	return catalog.FollowRoles(d, f.past.Image, f.present.Image) == nil && rights.Owns(d)
+	return catalog.FollowRoles(d, f.past.Image, f.present.Image, "") == nil && rights.Owns(d)
 }
 
 // authorize returns error 42501 unless the user may make the changes of the schema. In a whole database, the tables of

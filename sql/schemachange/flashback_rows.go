@@ -22,8 +22,8 @@ func storedIndexes(t *catalog.Table) []*catalog.Index {
 func (f *flashback) isComputed(t *catalog.Table) bool { return t.Incremental != nil && !f.isWhole() }
 
 // copiedIndexes returns the indexes of a table of the target that are copied under new IDs, because the present table
-// lacks them. That applies to all if a column comes back, because change streams and old snapshots assume that a row of
-// an index keeps its values until it is written.
+// lacks them. That applies to all if a column comes back or changes its type, because change streams and old snapshots
+// assume that a row of an index keeps its values until it is written.
 func (f *flashback) copiedIndexes(t *catalog.Table) []*catalog.Index {
 	now := f.present.table(t.ID)
 	switch {
@@ -34,7 +34,8 @@ func (f *flashback) copiedIndexes(t *catalog.Table) []*catalog.Index {
 	}
 	for _, c := range t.StoredColumns() {
 		other := now.Column(c.ID)
-		if other == nil || other.StoredType != c.StoredType || !bytes.Equal(other.Missing, c.Missing) {
+		if other == nil || other.StoredType != c.StoredType || !bytes.Equal(other.Missing, c.Missing) ||
+			f.isWhole() && catalog.LosesLabels(other.Type, c.Type) {
 			return storedIndexes(t)
 		}
 	}

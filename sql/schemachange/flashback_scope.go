@@ -211,26 +211,17 @@ func (v *schemaVersion) satisfies(d catalog.Descriptor, e catalog.Dependency, so
 	case e.On.Catalog == catalog.PgType:
 		was, _ := source.resolver.TypeSet().ByOID(types.OID(e.On.ID))
 		now, _ := v.resolver.TypeSet().ByOID(types.OID(e.On.ID))
-		return keepsValues(was, now, d.Kind() == catalog.TableKind && e.Object.Catalog == catalog.PgClass)
+		isStored := d.Kind() == catalog.TableKind && e.Object.Catalog == catalog.PgClass
+		return !catalog.LosesLabels(was, now) && (!isStored || keepsFields(was, now))
 	}
 	return true
 }
 
-// keepsValues reports whether all values of one version of a type are valid in another. If they are stored, the fields
-// of composite types must also be the same. The constraints of domains are checked with the rows.
-func keepsValues(from, to *types.T, stored bool) bool {
-	if from == nil || to == nil {
-		return true
-	}
-	for i := 0; from.Enum != nil && to.Enum != nil && i < len(from.Enum.Labels); i++ {
-		if !hasRank(to.Enum.Labels, from.Enum.Labels[i].Rank) {
-			return false
-		}
-	}
-	keepsField := func(a, b types.Field) bool { return keepsValues(a.Type, b.Type, stored) }
-	return keepsValues(from.Elem, to.Elem, stored) && keepsValues(from.Subtype, to.Subtype, stored) &&
-		(!stored || compareFields(from, to) == fieldDifference{} &&
-			slices.EqualFunc(from.Fields, to.Fields, keepsField))
+// keepsFields reports whether two versions of a type, which may be nil, store the same fields at every depth.
+func keepsFields(from, to *types.T) bool {
+	keepsField := func(a, b types.Field) bool { return keepsFields(a.Type, b.Type) }
+	return from == nil || to == nil || keepsFields(from.Elem, to.Elem) && keepsFields(from.Subtype, to.Subtype) &&
+		compareFields(from, to) == fieldDifference{} && slices.EqualFunc(from.Fields, to.Fields, keepsField)
 }
 
 func (v *schemaVersion) describe(ctx context.Context, a catalog.Address) string {

@@ -89,7 +89,7 @@ func (f *flashback) pastVersion(id catalog.ID) (catalog.Descriptor, error) {
 	if database, ok := d.(*catalog.Database); ok { // These fields are replaced below, so their roles do not matter.
 		database.Owner, database.Publications, database.Subscriptions = "", nil, nil
 	}
-	droppedOwners := catalog.FollowRoles(d, f.past.Image, f.present.Image)
+	droppedOwners := catalog.FollowRoles(d, f.past.Image, f.present.Image, "")
 	if t, ok := d.(*catalog.Table); ok { // No job would finish or remove these indexes.
 		t.RemoveIndexes(func(ix *catalog.Index) bool { return ix.State != catalog.Public })
 		t.Reindexing = false
@@ -99,10 +99,9 @@ func (f *flashback) pastVersion(id catalog.ID) (catalog.Descriptor, error) {
 		f.keepPresent(d, catalog.Clone(now))
 	}
 	for _, owner := range droppedOwners {
-		namesake := f.present.Namesake(&catalog.Role{Header: catalog.Header{Name: owner}})
-		if catalog.NamesRole(d, owner) && !f.keepsAccess(id) && (namesake == nil || !f.env.auth.rights.Superuser()) {
-			return nil, pgerror.Newf(pgerror.UndefinedObject, "role %q, which owned %s, has been dropped", owner,
-				catalog.Describe(d)).WithHint("Create a role with that name, and run the flashback as a superuser.")
+		if err := catalog.RequireNamesake(d, owner, f.present.Image, f.env.auth.rights); err != nil &&
+			!f.keepsAccess(id) {
+			return nil, err
 		}
 	}
 	return d, nil
@@ -457,7 +456,7 @@ func (f *flashback) continueSequence(ctx context.Context, q *catalog.Sequence) (
 func continueType(t, last *catalog.Type) {
 	t.Columns = withDropped(t.Columns, last.Columns)
 	t.RetiredLabels = slices.DeleteFunc(slices.Concat(last.RetiredLabels, last.Labels),
-		func(l types.EnumLabel) bool { return hasRank(t.Labels, l.Rank) })
+		func(l types.EnumLabel) bool { return catalog.HasRank(t.Labels, l.Rank) })
 }
 
 // withDropped appends the columns that only a later version has, as dropped ones.

@@ -72,7 +72,8 @@ func (form signature) plan(
 	if a.Err != nil {
 		return nil, nil, a.Err
 	}
-	return s.Transaction().PlanBranch(ctx, r)
+	parent, branch, err := s.Transaction().PlanBranch(ctx, r)
+	return parent, branch, s.Transaction().ExplainLostHistory(ctx, err, r.Parent)
 }
 
 // create creates a branch, and returns the time whose state it has.
@@ -94,7 +95,7 @@ func (form signature) create(ctx context.Context, s feature.Session, a *feature.
 			at = systemtable.TimeOrNull(parent.At.Time())
 			return nil, env.CopyDatabase(ctx, parent, branch, progress)
 		})
-	return at, err
+	return at, s.Transaction().ExplainLostHistory(ctx, err, a.Text("parent"))
 }
 
 // preview lists the data that a branch would copy, and the ways in which it would differ from its parent.

@@ -76,7 +76,12 @@ func (c call) run(ctx context.Context, s feature.Session, a *feature.Arguments) 
 	}
 	m, end := s.BeginMaintenance()
 	defer end()
-	report, err := m.Flashback(ctx, r)
+	var report *schemachange.FlashbackReport
+	if r.Tables == nil && a.Text("database") != s.CurrentDatabase() {
+		report, err = bringBack(ctx, m, a.Text("database"), r)
+	} else {
+		report, err = m.Flashback(ctx, r)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -98,6 +103,9 @@ func (c call) run(ctx context.Context, s feature.Session, a *feature.Arguments) 
 }
 
 func undoStatement(r *schemachange.FlashbackReport, database string) string {
+	if r.Undo.IsEmpty() {
+		return "DROP DATABASE " + types.QuoteIdentifier(database) + ";"
+	}
 	scope := "database => " + functions.QuoteLiteral(database)
 	if database == "" {
 		var names []string

@@ -71,5 +71,25 @@ func restorableRows(ctx context.Context, s feature.Session, emit feature.Emit) e
 		systemtable.TimeOrNull(oldest.Time()), systemtable.TimeOrNull(s.Node().Now())); err != nil {
 		return err
 	}
-	return nil // BACKUPS
+	rights, err := s.Rights(ctx)
+	if err != nil || !rights.Has(catalog.ReadAllStats) {
+		return err
+	}
+	backups, err := s.Node().Catalog.BackupCoverage(ctx)
+	for i := 0; err == nil && i < len(backups); i++ {
+		b, source, tables := &backups[i], "backup", types.DNull
+		if b.Continuous {
+			source = "archive"
+		}
+		if b.Tables != nil {
+			var names []types.Datum
+			for _, name := range b.Tables {
+				names = append(names, types.String(name))
+			}
+			tables = types.ArrayOf(types.NewArray(types.Text, names))
+		}
+		err = emit(systemtable.TextOrNull(b.Database), types.String(source), types.String(b.Location), tables,
+			systemtable.TimeOrNull(b.From.Time()), systemtable.TimeOrNull(b.To.Time()))
+	}
+	return err
 }

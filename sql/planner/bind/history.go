@@ -266,7 +266,7 @@ func convertVersion(ctx *types.Context, from, to *types.T, d types.Datum) (_ typ
 			array.Elems[i], err = convertVersion(ctx, from.Elem, to.Elem, array.Elems[i])
 		}
 		return types.ArrayOf(array), err
-	case from.OID != to.OID || from.Typmod != to.Typmod:
+	case from.OID != to.OID || from.Typmod != to.Typmod || to.Enum != nil && !catalog.HasRank(to.Enum.Labels, d.I):
 		return types.Parse(ctx, to, from.Text(ctx, d))
 	case to.IsNamedRow():
 		old, fields := from.Conform(d.Tuple()), slices.Repeat([]types.Datum{types.DNull}, len(to.Fields))

@@ -215,7 +215,7 @@ func ErrCollected() *pgerror.Error {
 
 func explain(err error) error {
 	if _, collected := errors.AsType[*kvpb.BatchTimestampBeforeGCError](err); collected {
-		return ErrCollected()
+		return ErrCollected().WithCause(err)
 	}
 	return err
 }

@@ -30,6 +30,7 @@ var archivedChanges = append(slices.Repeat([]string{
 }, 12),
 	"CREATE INDEX IF NOT EXISTS archived_v ON archived (v)", "DROP INDEX IF EXISTS archived_v",
 	"ALTER TABLE archived ALTER v TYPE int USING v + 1",
+	"SELECT * FROM cairn.flashback('-3 s', '{archived}')",
 )
 
 // Name implements Workload.
