@@ -134,7 +134,7 @@ func (c *rowCopier) copySmall(ctx context.Context) (done bool, _ error) {
 				kvpb.Request{Kind: kvpb.Scan, Key: ix.span.Key, EndKey: ix.span.EndKey})
 		}
 		responses, err := reader.Send(ctx, reads)
-		if err != nil {
+		if err != nil || slices.ContainsFunc(responses, func(r kvpb.Response) bool { return r.Resume != nil }) {
 			return false, err
 		}
 		for i, r := range responses {
@@ -146,7 +146,7 @@ func (c *rowCopier) copySmall(ctx context.Context) (done bool, _ error) {
 				writes.Requests = append(writes.Requests, kvpb.Request{Kind: kvpb.Put, Key: key, Value: value})
 				left -= int64(len(key) + len(value))
 			}
-			if r.Resume != nil || left <= 0 {
+			if left <= 0 {
 				return false, nil
 			}
 		}
