@@ -16,9 +16,12 @@ import (
 // authorizeBranch returns the present rights of a branch's creator in the parent, or error 42501.
 func (x *Transaction) authorizeBranch(ctx context.Context, o *Original, r BranchRequest) (*Rights, error) {
 	view := &Transaction{manager: x.manager, private: o.present.s}
-	owner, _ := o.presentRole(o.Database.Owner)
+	var owner string
+	var err error
 	if now, ok := o.present.Get(o.Database.ID).(*Database); ok {
 		view.names.Database, owner = now.Name, now.Owner
+	} else if owner, _, err = x.manager.LastOwner(ctx, o.Database.ID, o.At, o.past, o.present); err != nil {
+		return nil, err
 	}
 	rights, err := view.Rights(ctx, r.Creator)
 	switch {

@@ -99,6 +99,41 @@ func (m *Manager) LastVersion(ctx context.Context, id ID, since, until hlc.Times
 	return nil, nil
 }
 
+// LastOwner returns the present name of the role that owned a descriptor of past when it was dropped. That is "" if the
+// role has been dropped too. It also returns an image with the descriptor's last version.
+func (m *Manager) LastOwner(ctx context.Context, id ID, since hlc.Timestamp, past, present Image) (string, Image,
+	error) {
+	last, err := m.LastVersion(ctx, id, since, m.config.DB.Clock().Now())
+	if last != nil {
+		past, err = m.ImageAt(ctx, last.Head().ModificationTime)
+	}
+	if err != nil {
+		return "", past, err
+	}
+	name, exists := (&Original{past: past, present: present}).presentRole(past.Get(id).Head().Owner)
+	if !exists {
+		name = ""
+	}
+	return name, past, nil
+}
+
+// RedefinesCode reports whether something in a database that an index expression could use has another definition in
+// later. The routines that the body of another one calls are not recorded, so any of them counts.
+func (im Image) RedefinesCode(database ID, later Getter) bool {
+	search := Definitions()
+	search.database = database
+	for d := range im.s.byID.search(search) {
+		if f, ok := d.(*Function); ok && f.Return.OID == types.TriggerOID {
+			continue
+		}
+		now := later(d.Head().ID)
+		if now == nil || now.Head().Name != d.Head().Name || !haveSameDefinition(d, now) {
+			return true
+		}
+	}
+	return false
+}
+
 // RelyOn makes the commit fail if a concurrent transaction has added a dependent to one of some descriptors since an
 // image. The descriptors that x stores for the rest of the statement are checked against that image too.
 func (x *Transaction) RelyOn(im Image, ids []ID) {
@@ -148,16 +183,24 @@ func (x *Transaction) ReplaceAll(ctx context.Context, present Image, all []Descr
 }
 
 // ContinueFrom gives a sequence, which has an earlier definition, a position from which it repeats no value that it had
-// given out before or has given out since. present is its present version, or nil. It reports whether it has had to
-// move the sequence.
+// given out before or has given out since. present is its present version or, if that is nil, last is the one that
+// was dropped. It reports whether it has had to move the sequence.
 func (m *Manager) ContinueFrom(
-	ctx context.Context, q, past, present *Sequence, since, until hlc.Timestamp,
+	ctx context.Context, q, past, last, present *Sequence, since, until hlc.Timestamp,
 ) (moved bool, _ error) {
 	furthest, steady, err := m.furthestValue(ctx, past, since, until)
 	if err != nil {
 		return false, err
 	}
-	if present != nil {
+	if present == nil {
+		value, _, err := m.furthestValue(ctx, last, since, until)
+		if err != nil {
+			return false, err
+		}
+		if q.isBeyond(value, furthest) && q.hasValueAfter(value) {
+			furthest = value
+		}
+	} else {
 		q.Base, q.Counter, q.Generation = present.Base, present.Counter, present.Generation
 		at, err := NewSequenceState(m.config.DB).position(ctx, present)
 		if err != nil {
@@ -193,7 +236,9 @@ func (m *Manager) furthestValue(
 				return 0, false, err
 			}
 			value := q.Base + decodeCounter(version.Value)
-			if first || q.isBeyond(value, furthest) {
+			// A later jump to the end that has been taken back must not exhaust the sequence again.
+			wasCorrected := !e.Since.IsEmpty() && !q.hasValueAfter(value) && newer != q.Base
+			if first || q.isBeyond(value, furthest) && !wasCorrected {
 				furthest = value
 			}
 			steady, newer, first = steady && (first || !q.isBeyond(value, newer)), value, false
@@ -253,11 +298,7 @@ func (x *Transaction) PlanReturn(ctx context.Context, name, user string, at hlc.
 		return nil, nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 			"cannot flash back database %q from another one", now.Name).WithHint("Connect to it first.")
 	}
-	last, err := x.manager.LastVersion(ctx, o.Database.ID, at, x.manager.config.DB.Clock().Now())
-	then := o.past
-	if last != nil {
-		then, err = x.manager.ImageAt(ctx, last.Head().ModificationTime)
-	}
+	_, then, err := x.manager.LastOwner(ctx, o.Database.ID, at, o.past, o.present)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -269,8 +310,6 @@ func (x *Transaction) PlanReturn(ctx context.Context, name, user string, at hlc.
 	d.Name, d.Subscriptions, d.Publications, d.EventTriggers = name, nil, nil, nil // PlanCopy takes the parts from o.
 	if FollowRoles(d, then, o.present, "") != nil {
 		err = RequireNamesake(d, d.Owner, o.present, rights)
-	} else if !rights.Owns(d) {
-		err = pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of database %s", name)
 	}
 	return o, d, err
 }

@@ -66,3 +66,24 @@ func (x *Transaction) WasDropped(d Descriptor) bool {
 	extension, isMember := x.peek(d.Head().MemberOf).(*Extension)
 	return !isMember || types.ExtensionNamed(extension.Name) == nil
 }
+
+// laterOwners returns the last owners of the relations that a role owned at the time of x, and that have since been
+// changed and dropped.
+func (x *Transaction) laterOwners(ctx context.Context, r *Rights) (map[ID]string, error) {
+	if r.past.epoch >= r.present.epoch {
+		return nil, nil
+	}
+	owners := map[ID]string{}
+	for id, d := range r.past.byID.all() {
+		if _, ok := d.(Relation); !ok || r.present.byID.has(id) || !r.Owns(d) {
+			continue
+		}
+		last, err := x.manager.LastVersion(ctx, id, x.txn.ReadTimestamp(), x.manager.config.DB.Clock().Now())
+		if err != nil {
+			return nil, err
+		} else if last != nil && last.Head().Owner != d.Head().Owner {
+			owners[id] = last.Head().Owner
+		}
+	}
+	return owners, nil
+}

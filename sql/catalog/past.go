@@ -111,3 +111,8 @@ func (t *Table) MemberResolver(present Resolver) Resolver {
 	}
 	return present
 }
+
+// HasRedefinedCode is Image.RedefinesCode for the statement.
+func (p *Past) HasRedefinedCode() bool {
+	return Image{p.past}.RedefinesCode(p.host.databaseID(), p.host.peek)
+}

@@ -26,6 +26,8 @@ type Rights struct {
 	present, past *snapshot
 	// changed has, for the rights of a Past, the uncommitted changes that apply on top of present.
 	changed descriptorMap
+	// laterOwners is the result of Transaction.laterOwners, unless the role is a superuser.
+	laterOwners map[ID]string
 }
 
 // Rights returns the rights of a role. The empty name means PUBLIC.
@@ -49,6 +51,11 @@ func (x *Transaction) Rights(ctx context.Context, role string) (*Rights, error) 
 	}
 	if role != "" {
 		if r.roles, err = memberships(ctx, now, role, isInherited); err != nil {
+			return nil, err
+		}
+	}
+	if past != nil && !r.Superuser() {
+		if r.laterOwners, err = x.laterOwners(ctx, r); err != nil {
 			return nil, err
 		}
 	}
@@ -152,13 +159,23 @@ func privilegesStillApply(old, now Descriptor) bool {
 			now.SecurityInvoker() == old.SecurityInvoker() && now.SecurityBarrier() == old.SecurityBarrier()
 	case *Table:
 		old := old.(*Table)
-		// Policies refer to columns by name, so they do not fit the old version if a name now belongs to another
-		// column.
-		return now.Schema == old.Schema && !(now.RowSecurity && slices.ContainsFunc(old.Columns, func(c Column) bool {
-			return !c.Dropped && slices.ContainsFunc(now.Columns, func(n Column) bool {
-				return !n.Dropped && n.Name == c.Name && n.ID != c.ID
-			})
-		}))
+		return now.Schema == old.Schema && (!now.RowSecurity || now == old || policiesFit(now, old))
+	}
+	return true
+}
+
+// policiesFit reports whether the policies of a table mean the same for the rows of an older version.
+func policiesFit(now, old *Table) bool {
+	for _, c := range now.VisibleColumns() {
+		was, namesake := old.Column(c.ID), old.ColumnNamed(c.Name)
+		reads := func(r Reference) bool {
+			return r.Address == ColumnAddress(now.ID, c.ID) || r.Form == RowReference || r.Form == StarReference
+		}
+		uses := func(p Policy) bool { return slices.ContainsFunc(p.Using.References(), reads) }
+		if namesake != nil && namesake != was ||
+			(was == nil || was.StoredType != c.StoredType) && slices.ContainsFunc(now.Policies, uses) {
+			return false
+		}
 	}
 	return true
 }
@@ -180,6 +197,14 @@ func (r *Rights) Owns(d Descriptor) bool {
 	}
 	if now := r.current(d); now != nil {
 		return now.Head().Owner != "" && r.inherits(now.Head().Owner)
+	}
+	for _, now := range []Descriptor{r.present.byID.get(d.Head().ID), r.changed.get(d.Head().ID)} {
+		if now != nil && now.Kind() == d.Kind() && !r.inherits(now.Head().Owner) {
+			return false // A change of the object must not give it back to a former owner.
+		}
+	}
+	if later, ok := r.laterOwners[d.Head().ID]; ok && !r.inherits(later) {
+		return false
 	}
 	// The owner's name may have been given to another role since.
 	owner := r.past.names.get(nameKey{0, roleNames, d.Head().Owner})

@@ -57,6 +57,11 @@ func (f *flashback) apply(ctx context.Context) error {
 	if err := f.completeKeys(ctx); err != nil {
 		return err
 	}
+	for t, ix := range f.staleIndexes {
+		if _, err := env.rebuildLocked(ctx, t.ID, ix.OID); err != nil {
+			return err
+		}
+	}
 	return f.refreshViews(ctx, views)
 }
 
@@ -248,6 +253,21 @@ func (f *flashback) completeKeys(ctx context.Context) (err error) {
 		}
 	}
 	return err
+}
+
+// staleIndexes yields the indexes that get entries from the past, which the present functions might compute
+// differently.
+func (f *flashback) staleIndexes(yield func(*catalog.Table, *catalog.Index) bool) {
+	if !f.past.RedefinesCode(f.past.database.ID, f.target.Get) {
+		return
+	}
+	for _, t := range catalog.Only[*catalog.Table](f.target.contents) {
+		for _, ix := range t.PublicIndexes() {
+			if ix.Recorded && f.changesData(t.ID) && !f.isComputed(t) && !t.IsPartitioned() && !yield(t, ix) {
+				return
+			}
+		}
+	}
 }
 
 // staleViews returns the populated incremental views that must be computed again. In a whole database there are none,

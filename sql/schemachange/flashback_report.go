@@ -55,6 +55,9 @@ func (f *flashback) report(ctx context.Context) *FlashbackReport {
 			r.Add("refresh", "materialized view", f.target.objectsOf(view)[0].Identity)
 		}
 	}
+	for t, ix := range f.staleIndexes {
+		r.Add("refresh", "index", quote(f.target.Get(t.Schema).Head().Name)+"."+quote(ix.Name))
+	}
 	if f.isWhole() && f.rows[f.largeObjects().ID].Rows() > 0 {
 		r.Add("update", "large objects", quote(f.present.database.Name))
 	}
@@ -71,7 +74,8 @@ func (f *flashback) reportDescriptor(r *FlashbackReport, id catalog.ID) {
 	if t != nil && t.Incremental == nil && !t.IsPartitioned() {
 		c.Rows = f.rows[id]
 	}
-	if t != nil && t.Incremental == nil && f.scope[id] && !f.isWhole() {
+	_, isView := cmp.Or(d, now).(*catalog.View)
+	if (t != nil && t.Incremental == nil || isView && now != nil) && f.scope[id] && !f.isWhole() {
 		r.UndoTables = append(r.UndoTables, slices.Concat(before, after)[0].Identity)
 	}
 	switch {

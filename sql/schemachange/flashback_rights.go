@@ -46,6 +46,9 @@ func (f *flashback) authorize(ctx context.Context) error {
 				return err
 			}
 		}
+		if err := f.authorizeReturn(ctx, id); err != nil {
+			return err
+		}
 		if redefined {
 			if err := f.authorizeDefinition(ctx, f.present.Get(id), f.changes[id]); err != nil {
 				return err
@@ -53,6 +56,18 @@ func (f *flashback) authorize(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// authorizeReturn keeps a dropped object, and with it its later history, from returning to a former owner.
+func (f *flashback) authorizeReturn(ctx context.Context, id catalog.ID) error {
+	if f.present.Get(id) != nil {
+		return nil
+	}
+	owner, _, err := f.env.tx.manager.LastOwner(ctx, id, f.At, f.past.Image, f.present.Image)
+	if err == nil && (owner == "" || !f.env.auth.rights.Has(owner)) {
+		return needsSuperuser(f.changes[id], "It belonged to another role when it was dropped.")
+	}
+	return err
 }
 
 // require checks a privilege on the present version of an object or, if it has been dropped, on the restored one.

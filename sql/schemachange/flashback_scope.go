@@ -35,9 +35,9 @@ func (f *flashback) selectRoots(ctx context.Context) error {
 		}
 	}
 	for _, name := range f.Tables {
-		t, err := f.findTable(ctx, name)
+		r, err := f.findRelation(ctx, name)
 		if err == nil {
-			err = f.include(ctx, t.ID)
+			err = f.include(ctx, r.Head().ID)
 		}
 		if err != nil {
 			return err
@@ -46,8 +46,8 @@ func (f *flashback) selectRoots(ctx context.Context) error {
 	return nil
 }
 
-// findTable returns the table that had a name at the time or, if there was none, the one that has it now.
-func (f *flashback) findTable(ctx context.Context, name catalog.Name) (*catalog.Table, error) {
+// findRelation returns the table or view that had a name at the time or, if there was none, the one that has it now.
+func (f *flashback) findRelation(ctx context.Context, name catalog.Name) (catalog.Relation, error) {
 	r, err := f.past.resolver.Relation(ctx, name)
 	if r == nil {
 		r, err = f.present.resolver.Relation(ctx, name)
@@ -55,6 +55,9 @@ func (f *flashback) findTable(ctx context.Context, name catalog.Name) (*catalog.
 	if err != nil || r == nil {
 		return nil, cmp.Or[error](err, catalog.UndefinedTable(name).
 			WithHint("The view cairn.dropped lists the dropped tables and the times at which they existed."))
+	}
+	if r.Kind() == catalog.ViewKind && f.past.Get(r.Head().ID) != nil {
+		return r, nil
 	}
 	t, ok := r.(*catalog.Table)
 	if !ok || t.IsVirtual() || t.Incremental != nil {
@@ -164,7 +167,8 @@ func (f *flashback) repairDependencies(ctx context.Context) (grew bool, _ error)
 				grew, err = true, f.include(ctx, needed.Head().ID)
 			case f.Cascade && !scope[id] && key != nil:
 				grew, f.lostKeys[key.OID] = true, true
-			case f.Cascade && !scope[id] && isRelation && (asView(relation) != nil || d.Kind() == catalog.FunctionKind):
+			case f.Cascade && !scope[id] && isRelation && asView(relation) != nil,
+				f.Cascade && d.Kind() == catalog.FunctionKind && f.past.Get(id) == nil:
 				grew, err = true, f.include(ctx, id)
 			case obstacle == nil:
 				obstacle = f.unsatisfied(ctx, e, source)
@@ -183,7 +187,8 @@ func (f *flashback) repairDependencies(ctx context.Context) (grew bool, _ error)
 // keepsPart reports whether a part of a descriptor in the scope is taken from the present.
 func (f *flashback) keepsPart(holder catalog.ID, part catalog.Address) bool {
 	return f.present.Get(holder) != nil &&
-		(part.Catalog == catalog.PgPublicationRel || part.Catalog == catalog.PgPolicy && !f.isWhole())
+		(part.Catalog == catalog.PgPublicationRel || part.Catalog == catalog.PgPolicy && !f.isWhole() &&
+			f.present.graph.Exists(part))
 }
 
 // keyAt returns the foreign key of d that has an address, or nil.
@@ -208,7 +213,7 @@ func (v *schemaVersion) satisfies(d catalog.Descriptor, e catalog.Dependency, so
 	case e.On.IsColumn():
 		was := catalog.ColumnOf(source.graph.Holder(e.On), e.On.Column)
 		return was == nil || was.StoredType == catalog.ColumnOf(v.graph.Holder(e.On), e.On.Column).StoredType
-	case e.On.Catalog == catalog.PgType:
+	case e.On.Catalog == catalog.PgType && e.Type != catalog.InternalDependency:
 		was, _ := source.resolver.TypeSet().ByOID(types.OID(e.On.ID))
 		now, _ := v.resolver.TypeSet().ByOID(types.OID(e.On.ID))
 		isStored := d.Kind() == catalog.TableKind && e.Object.Catalog == catalog.PgClass
@@ -237,7 +242,7 @@ func (f *flashback) unsatisfied(ctx context.Context, e catalog.Dependency, sourc
 	}
 	return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot flash back %s because %s depends on it", on,
 		object).
-		WithHint("Drop that object first. With cascade, the flashback includes views, routines and foreign keys.")
+		WithHint("Drop that object first. With cascade, the flashback includes views, keys and new routines.")
 }
 
 // regainDependents brings back what DROP … CASCADE has taken along with an object of the scope: views, routines, and
@@ -253,7 +258,6 @@ func (f *flashback) regainDependents(ctx context.Context) (grew bool, _ error) {
 		for _, a := range lost {
 			now, key := f.target.table(id), keyAt(d, a)
 			switch possible := !unfit[a] && f.owns(id); {
-			case key != nil && key.ToPartition: // completeKeys derives it again.
 			case possible && key != nil && now.ConstraintNamed(key.Name) == 0 && !f.lostKeys[key.OID] &&
 				(key.Parent == 0 || slices.Equal(now.Parents, f.past.table(id).Parents)):
 				grew, f.regainedKeys[id] = true, append(f.regainedKeys[id], *key)
@@ -271,7 +275,7 @@ func (f *flashback) regainDependents(ctx context.Context) (grew bool, _ error) {
 }
 
 // lostDependents returns the dropped objects of a past descriptor that depend on something which the flashback brings
-// back to a relation. unfit has those that also depend on something which the target lacks.
+// back. unfit has those that also depend on something which the target lacks.
 func (f *flashback) lostDependents(d catalog.Descriptor) (lost []catalog.Address, unfit map[catalog.Address]bool) {
 	isDropped := f.present.Get(d.Head().ID) == nil
 	if r, ok := d.(catalog.Relation); isDropped && (!ok || asView(r) == nil && d.Kind() != catalog.FunctionKind) {
@@ -283,16 +287,29 @@ func (f *flashback) lostDependents(d catalog.Descriptor) (lost []catalog.Address
 		if isDropped {
 			a = catalog.AddressOf(d)
 		}
+		// A key goes with any of its copies for referenced partitions, which completeKeys derives again.
+		for key := keyAt(d, a); key != nil && key.ToPartition; key = keyAt(d, a) {
+			a.ID = key.Parent
+		}
 		switch {
-		case holder == nil || isDropped && holder.Head().ID == d.Head().ID || f.target.graph.Exists(a):
+		case holder == nil || isDropped && holder.Head().ID == d.Head().ID || f.target.has(a):
 		case !f.target.satisfies(d, e, &f.past):
-			unfit[a] = true
-		case f.scope[holder.Head().ID] && catalog.HasRowType(holder) && !slices.Contains(lost, a) &&
+			unfit[a] = unfit[a] || isDropped || a == e.Object
+		case f.scope[holder.Head().ID] && holder.Kind() != catalog.SchemaKind && !slices.Contains(lost, a) &&
 			!f.present.satisfies(d, e, &f.past):
 			lost = append(lost, a)
 		}
 	}
 	return lost, unfit
+}
+
+// has is Graph.Exists, but also knows whether a column has a default.
+func (v *schemaVersion) has(a catalog.Address) bool {
+	if a.Catalog != catalog.PgAttrdef {
+		return v.graph.Exists(a)
+	}
+	c := catalog.ColumnOf(v.Get(a.ID), a.Column)
+	return c != nil && c.Default+c.Generated != ""
 }
 
 // checkNames returns 42P07 or its equivalent if an object of the target needs a name that another one has by now.

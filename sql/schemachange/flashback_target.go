@@ -110,7 +110,7 @@ func (f *flashback) pastVersion(id catalog.ID) (catalog.Descriptor, error) {
 // keepsAccess reports whether a descriptor keeps its present owner, privileges and policies.
 func (f *flashback) keepsAccess(id catalog.ID) bool {
 	now := f.present.Get(id)
-	return !f.isWhole() && now != nil && (now.Kind() == catalog.TableKind || now.Kind() == catalog.SequenceKind)
+	return !f.isWhole() && now != nil && now.Kind().Catalog() == catalog.PgClass
 }
 
 // keepPresent copies the fields that do not return from a clone of the present version of d.
@@ -121,6 +121,7 @@ func (f *flashback) keepPresent(d, now catalog.Descriptor) {
 		*catalog.MembershipsOf(d) = *catalog.MembershipsOf(now)
 	}
 	if f.keepsAccess(h.ID) {
+		f.regainPolicies(d, now)
 		copyAccess(d, now)
 		h.MemberOf, h.Initial = now.Head().MemberOf, now.Head().Initial
 	}
@@ -134,22 +135,59 @@ func (f *flashback) keepPresent(d, now catalog.Descriptor) {
 		if f.keepsName[d.ID] && d.Schema == now.Schema {
 			d.Name = now.Name
 		}
-		if d.ReplicaIdentity != 'i' && now.ReplicaIdentity != 'i' { // An index could be missing on the other side.
-			d.ReplicaIdentity = now.ReplicaIdentity
+		keepReplicaIdentity(d, now)
+	}
+}
+
+// keepReplicaIdentity gives t the replica identity of its present version, unless it lacks the index for that.
+func keepReplicaIdentity(t, now *catalog.Table) {
+	var chosen *catalog.Index
+	for _, ix := range now.Keys() {
+		if ix.ReplicaIdentity {
+			chosen = t.IndexWithOID(ix.OID)
+		}
+	}
+	isNullable := func(id catalog.ColumnID) bool { return !t.Column(id).NotNull }
+	if now.ReplicaIdentity == 'i' && (chosen == nil || slices.ContainsFunc(chosen.KeyColumnIDs(), isNullable)) {
+		return
+	}
+	t.ReplicaIdentity = now.ReplicaIdentity
+	for _, ix := range t.Keys() {
+		ix.ReplicaIdentity = ix == chosen
+	}
+}
+
+// regainPolicies adds to now, a clone, those policies of its past version that were dropped with a column or a table of
+// the scope. With Cascade, it also removes those that need one which goes.
+func (f *flashback) regainPolicies(past, now catalog.Descriptor) {
+	t, isTable := now.(*catalog.Table)
+	if !isTable {
+		return
+	}
+	lacks := func(v *schemaVersion, p catalog.Policy) bool {
+		return slices.ContainsFunc((p.Using + p.Check).Uses(), func(a catalog.Address) bool {
+			return a.Catalog == catalog.PgClass && f.scope[a.ID] && !v.graph.Exists(a)
+		})
+	}
+	t.Policies = slices.DeleteFunc(t.Policies, func(p catalog.Policy) bool { return f.Cascade && lacks(&f.past, p) })
+	for _, p := range past.(*catalog.Table).Policies {
+		if lacks(&f.present, p) && t.PolicyNamed(p.Name) == nil && catalog.NameOfPart(t, p.OID) == "" {
+			t.Policies = append(t.Policies, p)
 		}
 	}
 }
 
 // copyAccess gives a clone the owner, the privileges and the policies of another version.
 func copyAccess(d, from catalog.Descriptor) {
-	h := d.Head()
+	h, hasSameOwner := d.Head(), d.Head().Owner == from.Head().Owner
 	h.Owner, h.Grants, h.Granted = from.Head().Owner, from.Head().Grants, from.Head().Granted
 	columns := catalog.RelationColumns(d)
 	for i := range columns {
-		columns[i].Grants = nil
 		other := catalog.ColumnOf(from, columns[i].ID)
 		if other != nil {
 			columns[i].Grants = other.Grants
+		} else if !hasSameOwner { // The former owner has granted them.
+			columns[i].Grants = nil
 		}
 	}
 	if t, ok := d.(*catalog.Table); ok {
@@ -318,7 +356,7 @@ func (f *flashback) checkLinks() error {
 				needed = []catalog.ID{d.OwnerTable, now.OwnerTable}
 			}
 		case *catalog.Table:
-			if err := cmp.Or(d.CheckExpiry(), checkStillMaintainable(d)); err != nil {
+			if err := cmp.Or(d.CheckExpiry(), f.checkPublishedColumns(d), checkStillMaintainable(d)); err != nil {
 				return err
 			}
 			for _, parent := range d.Parents {
@@ -335,6 +373,18 @@ func (f *flashback) checkLinks() error {
 					WithDetail("The definitions of both have changed since that time.").
 					WithHint("Include that table in the flashback.")
 			}
+		}
+	}
+	return nil
+}
+
+// checkPublishedColumns returns error 2BP01 if a table loses a column that a publication lists.
+func (f *flashback) checkPublishedColumns(t *catalog.Table) error {
+	for _, m := range t.Publications {
+		name := catalog.NameOfPart(f.present.database, m.Publication)
+		if name != "" && slices.ContainsFunc(m.Columns, func(id catalog.ColumnID) bool { return t.Column(id) == nil }) {
+			return pgerror.Newf(pgerror.DependentObjectsStillExist,
+				"cannot flash back table %s because publication %s lists a newer column", quote(t.Name), quote(name))
 		}
 	}
 	return nil
@@ -388,7 +438,7 @@ func (f *flashback) redefines(id catalog.ID) bool {
 
 func keepCounters(t, last *catalog.Table) {
 	t.NextColumn, t.NextIndex, t.RewrittenTo = last.NextColumn, last.NextIndex, last.RewrittenTo
-	t.Truncations, t.TruncatedWith = last.Truncations, last.TruncatedWith
+	t.Truncations, t.TruncatedWith = last.Truncations, 0
 	t.Flashbacks, t.RestoredFrom = last.Flashbacks, last.RestoredFrom
 }
 
@@ -414,7 +464,7 @@ func (f *flashback) continueCounters(ctx context.Context) (err error) {
 			continueType(d, last.(*catalog.Type))
 		case *catalog.Sequence:
 			d.Generation = last.(*catalog.Sequence).Generation + 1
-			err = f.continueSequence(ctx, d)
+			err = f.continueSequence(ctx, d, last.(*catalog.Sequence))
 		}
 		if err != nil {
 			return err
@@ -437,7 +487,7 @@ func (f *flashback) continueTable(ctx context.Context, t, last *catalog.Table) e
 			if q, ok := f.present.Get(a.ID).(*catalog.Sequence); ok && f.changes[a.ID] == nil && !f.scope[a.ID] {
 				q = catalog.Clone(q)
 				f.changes[q.ID] = q
-				if err := f.continueSequence(ctx, q); err != nil {
+				if err := f.continueSequence(ctx, q, nil); err != nil {
 					return err
 				}
 			}
@@ -446,10 +496,10 @@ func (f *flashback) continueTable(ctx context.Context, t, last *catalog.Table) e
 	return nil
 }
 
-func (f *flashback) continueSequence(ctx context.Context, q *catalog.Sequence) (err error) {
+func (f *flashback) continueSequence(ctx context.Context, q, last *catalog.Sequence) (err error) {
 	now, _ := f.present.Get(q.ID).(*catalog.Sequence)
 	f.advanced[q.ID], err = f.env.tx.manager.ContinueFrom(
-		ctx, q, f.past.Get(q.ID).(*catalog.Sequence), now, f.At, f.present.at)
+		ctx, q, f.past.Get(q.ID).(*catalog.Sequence), last, now, f.At, f.present.at)
 	return err
 }
 

@@ -128,3 +128,22 @@ func TestCoverageIsBounded(t *testing.T) {
 			fmt.Sprint(len(all), all[0].To.WallTime, all[len(all)-1].To.WallTime), fmt.Sprint(255+64, 45, 399))
 	})
 }
+
+// TestLongHistory brings back a table long after the default GC TTL, and lets the cleanup of its DROP finish.
+func TestLongHistory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates several hours")
+	}
+	simulateBackups(t, func(t *testing.T, r backupRun) {
+		r.rows("ALTER DATABASE postgres SET gc_ttl = '3h'")
+		r.rows("ALTER TABLE t ADD n serial")
+		r.rows("ALTER TABLE t SPLIT AT VALUES (0)")
+		r.rows("DROP TABLE t")
+		time.Sleep(150 * time.Minute)
+		r.rows("SELECT FROM cairn.dropped, cairn.flashback(as_of, ARRAY[name])")
+		r.rows("SELECT nextval('t_n_seq')")
+		time.Sleep(45 * time.Minute)
+		expect(t, "the cleanup jobs", r.rows("SELECT count(*) FROM cairn.jobs WHERE kind = 'clear'"), "0")
+		expect(t, "the table", r.rows("SELECT count(*), nextval('t_n_seq') FROM t"), "3000,3002")
+	})
+}

@@ -267,7 +267,7 @@ func convertVersion(ctx *types.Context, from, to *types.T, d types.Datum) (_ typ
 		}
 		return types.ArrayOf(array), err
 	case from.OID != to.OID || from.Typmod != to.Typmod || to.Enum != nil && !catalog.HasRank(to.Enum.Labels, d.I):
-		return types.Parse(ctx, to, from.Text(ctx, d))
+		return convertExactly(ctx, from, to, d)
 	case to.IsNamedRow():
 		old, fields := from.Conform(d.Tuple()), slices.Repeat([]types.Datum{types.DNull}, len(to.Fields))
 		for i := 0; i < len(fields) && err == nil; i++ {
@@ -285,6 +285,23 @@ func convertVersion(ctx *types.Context, from, to *types.T, d types.Datum) (_ typ
 // entries of the index may then differ from the expression's values.
 func (b *binder) isOutdated(t *catalog.Table, expression catalog.StoredSQL) bool {
 	return t.Past != nil && slices.ContainsFunc(b.expand(expression).references, func(r catalog.Reference) bool {
-		return r.ID != t.ID && (t.Past.HasChanged(r.ID) || t.Past.HasChanged(r.Element))
+		return r.ID != t.ID && (t.Past.HasChanged(r.ID) || t.Past.HasChanged(r.Element)) ||
+			r.Catalog != catalog.PgClass && r.ID >= catalog.FirstUserID && t.Past.HasRedefinedCode()
 	})
+}
+
+// convertExactly converts a value through its text. The error is 42804 if that would round or cut it.
+func convertExactly(ctx *types.Context, from, to *types.T, d types.Datum) (types.Datum, error) {
+	text := from.Text(ctx, d)
+	converted, err := types.Parse(ctx, to, text)
+	if err != nil || to.Text(ctx, converted) == text {
+		return converted, err
+	}
+	// A text that the old type cannot read has only gained something, as 1.00 has for an integer.
+	back, err := types.Parse(ctx, from, to.Text(ctx, converted))
+	isSameNumber := err == nil && from.Family == types.DecimalFamily && types.Compare(from, back, d) == 0
+	if err == nil && !isSameNumber && from.Text(ctx, back) != text {
+		return d, pgerror.Newf(pgerror.DatatypeMismatch, "an old value of type %s does not fit type %s", from, to)
+	}
+	return converted, nil
 }

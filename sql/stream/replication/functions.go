@@ -52,8 +52,8 @@ func init() {
 			usesSlots: true, columns: "slot_name name, end_lsn pg_lsn", call: advanceSlot,
 		},
 		{
-			oid: 6119, name: "pg_get_publication_tables", parameters: "pubname text", stable: true, set: true,
-			columns: "relid oid, attrs int2vector, qual pg_node_tree", call: publicationTables,
+			oid: 6119, name: "pg_get_publication_tables", parameters: "pubname text[]", stable: true, set: true,
+			columns: "pubid oid, relid oid, attrs int2vector, qual pg_node_tree", call: publicationTables,
 		},
 		{
 			oid: 6120, name: "pg_get_replica_identity_index", parameters: "relation regclass", stable: true,
@@ -252,19 +252,33 @@ func pluginOptions(a []types.Datum) (options []Option, _ error) {
 	return options, nil
 }
 
+// publicationTables lists the tables of some publications. It omits a partition if one of them sends its changes as
+// those of an ancestor, because a subscriber would copy its rows twice.
 func publicationTables(ctx context.Context, s feature.Session, a []types.Datum) (rows feature.RowList, err error) {
-	p := s.Transaction().CurrentDatabase().PublicationNamed(a[0].S)
-	if p == nil {
-		return nil, pgerror.Newf(pgerror.UndefinedObject, "publication %q does not exist", a[0].S)
-	}
 	relations, err := s.Transaction().Relations(ctx)
-	for _, how := range p.Tables(relations, catalog.GetterOf(ctx, s.Transaction(), &err)) {
-		columns := types.DNull
-		if how.Columns != nil {
-			columns = systemtable.Integers(types.Int2Vector, how.As.AttributeNumbers(how.Columns))
+	get, listed := catalog.GetterOf(ctx, s.Transaction(), &err), map[catalog.ID]bool{}
+	for _, name := range a[0].Array().Elems {
+		p := s.Transaction().CurrentDatabase().PublicationNamed(name.S)
+		if p == nil {
+			return nil, pgerror.Newf(pgerror.UndefinedObject, "publication %q does not exist", name.S)
 		}
-		rows = append(rows, []types.Datum{systemtable.ID(how.As.ID), columns, how.Filter.NodeTree()})
+		for _, how := range p.Tables(relations, get) {
+			columns := types.DNull
+			if how.Columns != nil {
+				columns = systemtable.Integers(types.Int2Vector, how.As.AttributeNumbers(how.Columns))
+			}
+			listed[how.As.ID] = true
+			rows = append(rows,
+				[]types.Datum{systemtable.ID(p.OID), systemtable.ID(how.As.ID), columns, how.Filter.NodeTree()})
+		}
 	}
+	rows = slices.DeleteFunc(rows, func(row []types.Datum) bool {
+		t, _ := get(catalog.ID(row[1].I)).(*catalog.Table)
+		for t != nil && t.IsPartition() && !listed[t.Parents[0]] {
+			t, _ = get(t.Parents[0]).(*catalog.Table)
+		}
+		return t != nil && t.IsPartition()
+	})
 	return rows, err
 }
 

@@ -228,6 +228,7 @@ func fingerprint(im catalog.Image, selections []Selection) string {
 		for _, t := range slices.Compact([]*catalog.Table{s.Source, s.As}) {
 			fmt.Fprintf(&b, "%d %q %q %d %d %v %v\n", t.ID, im.Get(t.Schema).Head().Name, t.Name, t.Primary.ID,
 				t.ReplicaIdentity, t.ReplicaColumns(), t.Expiry())
+			fmt.Fprintf(&b, "%q\n", t.Owner) // List shows the rows of a dropped table only to their owner.
 			for _, c := range t.VisibleColumns() {
 				fmt.Fprintf(&b, "%d %q %s %x %t\n", c.ID, c.Name, c.Type.Declared(), c.Missing, c.Generated != "")
 			}

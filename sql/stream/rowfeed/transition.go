@@ -38,6 +38,8 @@ type step struct {
 	written bool
 	// renamed is set if a type that the table may use has renamed a label or an attribute.
 	renamed bool
+	// restored is set if a flashback has brought the table back. A subscriber may still have its rows.
+	restored bool
 }
 
 // Next returns the transition at the timestamp that Follow has returned. The errors are those of Load.
@@ -73,7 +75,7 @@ func (s *Schema) Next(ctx context.Context, changed hlc.Timestamp) (*Transition, 
 		switch {
 		case s.scope.Mirror || p.written:
 		case from == nil:
-			p.written = !created[t.Source.ID]
+			p.written, p.restored = !created[t.Source.ID], created[t.Source.ID] && !t.Source.RestoredFrom.IsEmpty()
 		case t.Source.RewrittenTo == t.Source.Primary.ID:
 			kept[t.As.ID] = true
 			continue
@@ -93,7 +95,7 @@ func (s *Schema) Next(ctx context.Context, changed hlc.Timestamp) (*Transition, 
 			if !slices.ContainsFunc(x.Truncated, func(t *Table) bool { return t.As.ID == p.to.As.ID }) {
 				x.Truncated = append(x.Truncated, p.to)
 			}
-			p.from = nil
+			p.from, p.restored = nil, false
 		} else if p.from != nil && p.isTruncation() && !p.to.Truncates {
 			p.from = nil
 		}
@@ -120,7 +122,7 @@ func (p *step) isTruncation() bool { return p.from.Source.Truncations != p.to.So
 
 // empties reports whether the step is best reported as a truncation followed by insertions.
 func (p *step) empties() bool {
-	return p.from != nil && !p.written && p.to.Truncates && (p.isTruncation() || !p.keysMatch())
+	return p.to.Truncates && (p.restored || p.from != nil && !p.written && (p.isTruncation() || !p.keysMatch()))
 }
 
 // keysMatch reports whether a row has the same key, apart from the prefix, in both primary indexes.
@@ -178,6 +180,11 @@ func (x *Transition) Changes(ctx context.Context, visit func(*Change) error) err
 // old rows are deleted first.
 func (x *Transition) compare(ctx context.Context, p *step, visit func(*Change) error) error {
 	return p.merge(ctx, x.To.source, x.To.At, func(before, after []types.Datum) error {
+		if p.restored && p.to.As.ReplicaColumns() != nil { // It cannot be truncated, for example as a part of its root.
+			if err := p.to.filter(&Change{At: x.To.At, Origin: x.Origin, Before: after}, visit); err != nil {
+				return err
+			}
+		}
 		c := Change{At: x.To.At, Origin: x.Origin, After: after}
 		if before != nil {
 			c.Before = p.to.before

@@ -134,6 +134,7 @@ var commandProbes = map[string][]string{
 	"import":    {"DIR/rows.csv --table=plain --columns=id"},
 	"job":       {"list"},
 	"branch":    {"create branched --parent=shop --dry-run", "create branched --parent=shop", "list", "drop branched"},
+	"flashback": {"--table=plain --as-of=-1ms --yes"},
 	"extension": {"install ../extension/testdata/units", "list", "remove units"},
 	"sql":       {`-c \d -c \dt -c \dv -c \di -c \l -c \dn -c \du`, `--command=\d_plain`},
 
@@ -175,6 +176,7 @@ func TestRights(t *testing.T) {
 		r.try(t, c, p.statement)
 		r.check(t, "shop", admin, keeper, p)
 	}
+	r.flashBack(t, c)
 	r.runCommands(t)
 	r.useConsole(t)
 	r.awaitJobs(t)
@@ -403,6 +405,17 @@ func (r *rightsRun) awaitJobs(t *testing.T) {
 	r.run(t, r.marker, "INSERT INTO plain VALUES (4)", "DELETE FROM plain WHERE id = 3", "TRUNCATE plain")
 	await("SELECT id FROM plain", "")
 	r.check(t, "background", "", keeper, probe{"the changes of a subscription", jobProbes["subscription"]})
+}
+
+// flashBack brings rows back after a function has changed, so that the table's indexes must be computed again.
+func (r *rightsRun) flashBack(t *testing.T, c *pgx.Conn) {
+	const define = "CREATE OR REPLACE FUNCTION public.changed() RETURNS int LANGUAGE sql IMMUTABLE RETURN "
+	r.run(t, c, define+"1")
+	before := sqltest.Rows(t, c, "SELECT pg_catalog.now()")
+	r.run(t, c, define+"2", "DELETE FROM plain", "DELETE FROM base")
+	r.reports(t, "shop")
+	r.try(t, c, "SELECT * FROM cairn.flashback('"+before+"', '{plain, base}')")
+	r.check(t, "shop", admin, keeper, probe{"cairn.flashback", "index, predicate, incremental view"})
 }
 
 func (r *rightsRun) runCommands(t *testing.T) {

@@ -149,7 +149,7 @@ SELECT has_table_privilege('agent', 'orders', 'SELECT'), (SELECT count FROM tota
 --> t | 3
 SELECT * FROM cairn.flashback(at('dropped'), '{orders}');
 --> ERROR 2BP01: cannot flash back column id of table orders because constraint parcels_orders_fkey on table parcels depends on it
---> HINT: Drop that object first. With cascade, the flashback includes views, routines and foreign keys.
+--> HINT: Drop that object first. With cascade, the flashback includes views, keys and new routines.
 SELECT * FROM cairn.flashback(at('dropped'), '{orders}', cascade => true);
 --> action | kind | object | inserted | updated | deleted
 --> drop | table | public.orders | 0 | 0 | 3
@@ -191,7 +191,7 @@ TRUNCATE purchases, parcels RESTART IDENTITY;
 --> TRUNCATE TABLE
 SELECT * FROM cairn.flashback(at('start'), '{purchases}');
 --> ERROR 2BP01: cannot flash back column note of table purchases because policy noted on table purchases depends on it
---> HINT: Drop that object first. With cascade, the flashback includes views, routines and foreign keys.
+--> HINT: Drop that object first. With cascade, the flashback includes views, keys and new routines.
 ALTER POLICY noted ON purchases USING (id = 1);
 --> ALTER POLICY
 SELECT * FROM cairn.flashback(at('start'), '{purchases}');
@@ -306,6 +306,97 @@ SELECT count(*), sum(g) FROM wide;
 --> count | sum
 --> 2500 | 3126250
 
+-- An index follows a function that has changed, and a policy and a grant return with their column.
+CREATE FUNCTION fold(text) RETURNS text IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN lower($1); END';
+--> CREATE FUNCTION
+CREATE TABLE words (word text, tenant int);
+--> CREATE TABLE
+CREATE UNIQUE INDEX ON words (fold(word));
+--> CREATE INDEX
+CREATE POLICY own ON words AS RESTRICTIVE USING (tenant = 1);
+--> CREATE POLICY
+GRANT SELECT (tenant) ON words TO agent;
+--> GRANT
+INSERT INTO words VALUES ('Ab');
+--> INSERT 0 1
+CALL mark('words');
+--> CALL
+CREATE OR REPLACE FUNCTION fold(text) RETURNS text IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN upper($1); END';
+--> CREATE FUNCTION
+ALTER TABLE words DROP tenant CASCADE, ADD extra int;
+--> ALTER TABLE
+CREATE PUBLICATION extras FOR TABLE words (extra);
+--> CREATE PUBLICATION
+SELECT relid::regclass, attrs FROM pg_get_publication_tables(VARIADIC ARRAY['extras']);
+--> relid | attrs
+--> words | 3
+SELECT * FROM cairn.flashback(at('words'), '{words}');
+--> ERROR 2BP01: cannot flash back table words because publication extras lists a newer column
+DROP PUBLICATION extras;
+--> DROP PUBLICATION
+SELECT * FROM cairn.flashback(at('words'), '{words}');
+--> action | kind | object | inserted | updated | deleted
+--> alter | table | public.words | 0 | 0 | 0
+--> restore | table column | public.words.tenant | NULL | NULL | NULL
+--> restore | policy | own on public.words | NULL | NULL | NULL
+--> drop | table column | public.words.extra | NULL | NULL | NULL
+--> restore | privileges | public.words | NULL | NULL | NULL
+--> refresh | index | public.words_fold_idx | NULL | NULL | NULL
+INSERT INTO words VALUES ('aB');
+--> ERROR 23505: duplicate key value violates unique constraint "words_fold_idx"
+--> DETAIL: Key (fold(word))=(AB) already exists.
+SELECT has_column_privilege('agent', 'words', 'tenant', 'SELECT');
+--> has_column_privilege
+--> t
+
+-- A foreign key returns with the partition that has taken it along.
+ALTER TABLE log ADD PRIMARY KEY (day);
+--> ALTER TABLE
+CREATE TABLE remarks (day int REFERENCES log);
+--> CREATE TABLE
+CALL mark('remarks');
+--> CALL
+DROP TABLE log1 CASCADE;
+--> DROP TABLE
+SELECT * FROM cairn.flashback(at('remarks'), '{log1}');
+--> action | kind | object | inserted | updated | deleted
+--> alter | table | public.log | NULL | NULL | NULL
+--> restore | table | public.log1 | 1 | 0 | 0
+--> alter | table | public.remarks | NULL | NULL | NULL
+--> restore | table constraint | remarks_day_fkey on public.remarks | NULL | NULL | NULL
+INSERT INTO remarks VALUES (9);
+--> ERROR 23503: insert or update on table "remarks" violates foreign key constraint "remarks_day_fkey"
+--> DETAIL: Key (day)=(9) is not present in table "log".
+
+-- A former owner gets neither a table nor its later rows.
+CREATE SCHEMA lent AUTHORIZATION agent CREATE TABLE diary (entry text);
+--> CREATE SCHEMA
+CALL mark('diary');
+--> CALL
+ALTER TABLE lent.diary OWNER TO postgres;
+--> ALTER TABLE
+INSERT INTO lent.diary VALUES ('secret');
+--> INSERT 0 1
+ALTER TABLE lent.diary SET SCHEMA public;
+--> ALTER TABLE
+SET ROLE agent;
+--> SET
+SELECT new FROM cairn.row_changes('lent.diary', at('diary'));
+--> ERROR 42501: permission denied for table diary
+RESET ROLE;
+--> RESET
+DROP TABLE diary;
+--> DROP TABLE
+SET ROLE agent;
+--> SET
+SELECT new FROM cairn.row_changes('lent.diary', at('diary'));
+--> ERROR 42501: permission denied for table diary
+SELECT * FROM cairn.flashback(at('diary'), '{lent.diary}');
+--> ERROR 42501: must be superuser to flash back table diary
+--> DETAIL: It belonged to another role when it was dropped.
+RESET ROLE;
+--> RESET
+
 -- Refusals
 SELECT * FROM cairn.flashback(at('start'));
 --> ERROR 22023: exactly one of tables and database must be given
@@ -400,3 +491,31 @@ SELECT source, oldest < at('start') FROM cairn.restorable;
 --> history | t
 SELECT * FROM cairn.check();
 --> relation | object | kind | key | detail
+
+-- Dropping a table does not give its history back to a former owner.
+CREATE TABLE own.taken AS SELECT 1 AS secret;
+--> SELECT 1
+CREATE TABLE own.kept AS SELECT 2 AS secret;
+--> SELECT 1
+ALTER TABLE own.taken OWNER TO agent;
+--> ALTER TABLE
+ALTER TABLE own.kept OWNER TO agent;
+--> ALTER TABLE
+CALL mark('taken');
+--> CALL
+ALTER TABLE own.taken OWNER TO postgres;
+--> ALTER TABLE
+DROP TABLE own.taken, own.kept;
+--> DROP TABLE
+SET ROLE agent;
+--> SET
+SELECT * FROM own.taken FOR SYSTEM_TIME AS OF at('taken');
+--> ERROR 42501: permission denied for table taken
+SELECT * FROM own.kept FOR SYSTEM_TIME AS OF at('taken');
+--> secret
+--> 2
+SELECT * FROM cairn.flashback(at('taken'), '{own.taken}');
+--> ERROR 42501: must be superuser to flash back table taken
+--> DETAIL: It belonged to another role when it was dropped.
+RESET ROLE;
+--> RESET
