@@ -45,6 +45,15 @@ func (x *Transaction) authorizeBranch(ctx context.Context, o *Original, r Branch
 		if reason != "" {
 			return nil, refuse(d, reason)
 		}
+		if o.present.Get(d.Head().ID) != nil || !check.hadOwner(d) {
+			continue
+		}
+		last, _, err := x.manager.LastOwner(ctx, d.Head().ID, o.At, o.past, o.present)
+		if err != nil {
+			return nil, err
+		} else if !check.controls(last) {
+			return nil, refuse(d, "belonged to another role when it was dropped")
+		}
 	}
 	return rights, x.ReadOriginal(ctx, o, func(past *Transaction) error {
 		return past.EachLargeObject(ctx, o.Database.ID, false, func(object *LargeObject) error {

@@ -86,17 +86,43 @@ func (x *Transaction) LockDropped(ctx context.Context, ids []ID) error {
 // LastVersion returns the newest version of a descriptor that was stored in (since, until], or nil if there is none.
 // Its types are not resolved.
 func (m *Manager) LastVersion(ctx context.Context, id ID, since, until hlc.Timestamp) (Descriptor, error) {
+	d, _, err := m.LastVersionWith(ctx, id, since, until, func(Descriptor) bool { return true })
+	return d, err
+}
+
+// LastVersionWith is LastVersion for the versions that satisfy a condition. It also returns the timestamp at which that
+// version, or else the one at since, was replaced or dropped.
+func (m *Manager) LastVersionWith(
+	ctx context.Context, id ID, since, until hlc.Timestamp, satisfies func(Descriptor) bool,
+) (_ Descriptor, ended hlc.Timestamp, _ error) {
 	key := descriptorKey(id)
 	history := txn.Export{Span: kvpb.Span{Key: key, EndKey: keys.Next(key)}, Since: since, Until: until}
 	for version, err := range m.config.DB.Pairs(ctx, history) {
 		if err != nil {
-			return nil, err
+			return nil, ended, err
 		}
 		if version.Value != nil {
-			return decode(version)
+			d, err := decode(version)
+			if err != nil || satisfies(d) {
+				return d, ended, err
+			}
 		}
+		ended = version.Timestamp
 	}
-	return nil, nil
+	return nil, ended, nil
+}
+
+// DroppedAt returns when a descriptor that did not exist at a timestamp had been dropped. The error is 72000 if the
+// history no longer tells.
+func (m *Manager) DroppedAt(ctx context.Context, id ID, before hlc.Timestamp) (at hlc.Timestamp, err error) {
+	_, err = fromOldest(func(since hlc.Timestamp) (err error) {
+		_, at, err = m.LastVersionWith(ctx, id, since, before, func(Descriptor) bool { return true })
+		return err
+	})
+	if err == nil && at.IsEmpty() {
+		err = pgerror.Newf(pgerror.SnapshotTooOld, "the history of the dropped relation %d is gone", id)
+	}
+	return at, err
 }
 
 // LastOwner returns the present name of the role that owned a descriptor of past when it was dropped. That is "" if the

@@ -67,23 +67,21 @@ func (x *Transaction) WasDropped(d Descriptor) bool {
 	return !isMember || types.ExtensionNamed(extension.Name) == nil
 }
 
-// laterOwners returns the last owners of the relations that a role owned at the time of x, and that have since been
-// changed and dropped.
-func (x *Transaction) laterOwners(ctx context.Context, r *Rights) (map[ID]string, error) {
+// disowned returns the relations that a role owned at the time of x, but no longer when they were dropped.
+func (x *Transaction) disowned(ctx context.Context, r *Rights) (map[ID]bool, error) {
 	if r.past.epoch >= r.present.epoch {
 		return nil, nil
 	}
-	owners := map[ID]string{}
+	lost := map[ID]bool{}
 	for id, d := range r.past.byID.all() {
 		if _, ok := d.(Relation); !ok || r.present.byID.has(id) || !r.Owns(d) {
 			continue
 		}
-		last, err := x.manager.LastVersion(ctx, id, x.txn.ReadTimestamp(), x.manager.config.DB.Clock().Now())
+		last, _, err := x.manager.LastOwner(ctx, id, x.txn.ReadTimestamp(), Image{r.past}, Image{r.present})
 		if err != nil {
 			return nil, err
-		} else if last != nil && last.Head().Owner != d.Head().Owner {
-			owners[id] = last.Head().Owner
 		}
+		lost[id] = last == "" || !r.inherits(last)
 	}
-	return owners, nil
+	return lost, nil
 }

@@ -26,8 +26,8 @@ type Rights struct {
 	present, past *snapshot
 	// changed has, for the rights of a Past, the uncommitted changes that apply on top of present.
 	changed descriptorMap
-	// laterOwners is the result of Transaction.laterOwners, unless the role is a superuser.
-	laterOwners map[ID]string
+	// disowned is the result of Transaction.disowned, unless the role is a superuser.
+	disowned map[ID]bool
 }
 
 // Rights returns the rights of a role. The empty name means PUBLIC.
@@ -55,7 +55,7 @@ func (x *Transaction) Rights(ctx context.Context, role string) (*Rights, error) 
 		}
 	}
 	if past != nil && !r.Superuser() {
-		if r.laterOwners, err = x.laterOwners(ctx, r); err != nil {
+		if r.disowned, err = x.disowned(ctx, r); err != nil {
 			return nil, err
 		}
 	}
@@ -203,7 +203,7 @@ func (r *Rights) Owns(d Descriptor) bool {
 			return false // A change of the object must not give it back to a former owner.
 		}
 	}
-	if later, ok := r.laterOwners[d.Head().ID]; ok && !r.inherits(later) {
+	if r.disowned[d.Head().ID] {
 		return false
 	}
 	// The owner's name may have been given to another role since.

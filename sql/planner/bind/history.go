@@ -297,6 +297,17 @@ func convertExactly(ctx *types.Context, from, to *types.T, d types.Datum) (types
 	if err != nil || to.Text(ctx, converted) == text {
 		return converted, err
 	}
+	if from.Family != to.Family && from.Family == types.Text.Family || from.OID == types.JSON.OID {
+		// The text is only another spelling, unless the modifier of the new type has changed its value.
+		if to.Typmod < 0 {
+			return converted, nil
+		}
+		from = to.WithTypmod(-1)
+		if d, err = types.Parse(ctx, from, text); err != nil {
+			return d, err
+		}
+		text = from.Text(ctx, d)
+	}
 	// A text that the old type cannot read has only gained something, as 1.00 has for an integer.
 	back, err := types.Parse(ctx, from, to.Text(ctx, converted))
 	isSameNumber := err == nil && from.Family == types.DecimalFamily && types.Compare(from, back, d) == 0

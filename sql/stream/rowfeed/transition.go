@@ -122,7 +122,11 @@ func (p *step) isTruncation() bool { return p.from.Source.Truncations != p.to.So
 
 // empties reports whether the step is best reported as a truncation followed by insertions.
 func (p *step) empties() bool {
-	return p.to.Truncates && (p.restored || p.from != nil && !p.written && (p.isTruncation() || !p.keysMatch()))
+	if p.restored { // A subscriber refuses to truncate a table that another one references.
+		return p.to.Truncates && (len(p.to.Source.ReferencedBy)+len(p.to.As.ReferencedBy) == 0 ||
+			p.to.As.ReplicaColumns() == nil)
+	}
+	return p.to.Truncates && p.from != nil && !p.written && (p.isTruncation() || !p.keysMatch())
 }
 
 // keysMatch reports whether a row has the same key, apart from the prefix, in both primary indexes.
@@ -179,12 +183,12 @@ func (x *Transition) Changes(ctx context.Context, visit func(*Change) error) err
 // compare visits the differences between the old and the new primary index of a table. If their keys do not match, all
 // old rows are deleted first.
 func (x *Transition) compare(ctx context.Context, p *step, visit func(*Change) error) error {
-	return p.merge(ctx, x.To.source, x.To.At, func(before, after []types.Datum) error {
-		if p.restored && p.to.As.ReplicaColumns() != nil { // It cannot be truncated, for example as a part of its root.
-			if err := p.to.filter(&Change{At: x.To.At, Origin: x.Origin, Before: after}, visit); err != nil {
-				return err
-			}
+	if p.restored && p.to.As.ReplicaColumns() != nil {
+		if err := x.deleteDropped(ctx, p.to, visit); err != nil {
+			return err
 		}
+	}
+	return p.merge(ctx, x.To.source, x.To.At, func(before, after []types.Datum) error {
 		c := Change{At: x.To.At, Origin: x.Origin, After: after}
 		if before != nil {
 			c.Before = p.to.before
@@ -193,6 +197,27 @@ func (x *Transition) compare(ctx context.Context, p *step, visit func(*Change) e
 			}
 		}
 		return p.to.filter(&c, visit)
+	})
+}
+
+// deleteDropped visits a deletion of each row that a table had when it was dropped.
+func (x *Transition) deleteDropped(ctx context.Context, t *Table, visit func(*Change) error) error {
+	source := x.To.source
+	dropped, err := source.Catalog.DroppedAt(ctx, t.Source.ID, x.To.At.Prev())
+	if err != nil {
+		return explain(err)
+	}
+	then := *x.To
+	if then.image, err = source.Catalog.ImageAt(ctx, dropped.Prev()); err != nil {
+		return explain(err)
+	}
+	last, p := then.image.Get(t.Source.ID).(*catalog.Table), step{to: t}
+	if p.from, err = then.newTable(ctx, Selection{Source: last, As: last}); err != nil {
+		return err
+	}
+	return (&step{from: p.from}).merge(ctx, source, dropped, func(before, _ []types.Datum) error {
+		p.convert(before, t.before, nil)
+		return t.filter(&Change{At: x.To.At, Origin: x.Origin, Before: t.before}, visit)
 	})
 }
 
