@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/invariants"
@@ -364,7 +365,7 @@ func (r *Router) sendTo(
 			to = *local
 		}
 	} else if remote, ok := r.config.Remote(d.Node); ok {
-		to = remote
+		to, b.Role = remote, int64(budget.RoleOf(ctx))
 	}
 	if to == nil {
 		return nil, false, errUnknownNode

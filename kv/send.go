@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -613,6 +614,7 @@ func (r *Router) sendParts(
 	}
 	var running sync.WaitGroup
 	slots := make(chan struct{}, maxParallel)
+	isCharged := budget.RoleOf(ctx) != 0
 	// Local parts that are short and do not wait are not worth a goroutine.
 	own := []int{0}
 	few := len(b.Requests) < fewLookups && b.TargetBytes > 0 || b.Requests[0].Kind == kvpb.AnnounceCommit
@@ -624,6 +626,9 @@ func (r *Router) sendParts(
 		slots <- struct{}{}
 		running.Go(func() {
 			defer func() { <-slots }()
+			if isCharged {
+				defer budget.Join(ctx)()
+			}
 			sendOne(i)
 		})
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/audit"
 )
 
 // Config configures a Server. The server calls the functions for each connection, so their results may change.
@@ -29,7 +30,7 @@ type Config struct {
 	SaltKey string
 	Logger  *slog.Logger
 	// Audit receives a record of each login attempt. It may be nil.
-	Audit *slog.Logger
+	Audit *audit.Log
 	// MaxConnections limits the sessions. If it is 0, the limit is DefaultMaxConnections.
 	MaxConnections int
 }

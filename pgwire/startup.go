@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/audit"
 	"github.com/cairndb/cairn/sql/stream/replication"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -39,8 +40,7 @@ func (c *connection) start() bool {
 		return false
 	}
 	if err == nil {
-		err = c.open(request)
-		c.auditLogin(request, err)
+		err = c.auditLogin(request, c.open(request))
 	}
 	if err != nil {
 		if e, ok := errors.AsType[*pgerror.Error](err); ok {
@@ -58,6 +58,7 @@ func (c *connection) start() bool {
 type startupRequest struct {
 	user, database string
 	settings       []sql.StartupSetting
+	superuser      bool // is set by authentication
 	replication    bool
 	method         hba.Method // how the client was asked to authenticate, once that is known
 }
@@ -217,6 +218,7 @@ func (c *connection) open(r *startupRequest) error {
 	if err != nil {
 		return err
 	}
+	r.superuser = role.Superuser
 	if err := c.server.admit(c, role.Superuser); err != nil {
 		return err
 	}
@@ -234,21 +236,27 @@ func (c *connection) open(r *startupRequest) error {
 	return nil
 }
 
-// auditLogin records the outcome of a login attempt. It leaves out the error's message, which may quote a setting.
-func (c *connection) auditLogin(r *startupRequest, err error) {
-	audit := c.server.config.Audit
-	if audit == nil {
-		return
+// auditLogin records the outcome of a login attempt. It leaves out the error's message, which may quote a setting. It
+// returns err, or else error 58030 if the login of an ordinary role cannot be recorded.
+func (c *connection) auditLogin(r *startupRequest, err error) error {
+	if c.server.config.Audit == nil {
+		return err
 	}
 	attributes := []any{"client", c.conn.RemoteAddr().String(), "user", fmt.Sprintf("%.63s", r.user),
 		"database", fmt.Sprintf("%.63s", r.database), "method", string(r.method)}
 	if e, ok := errors.AsType[*pgerror.Error](err); ok {
-		audit.Info("login", append(attributes, "outcome", "failed with "+string(e.Code))...)
+		attributes = append(attributes, "outcome", "failed with "+e.Code)
 	} else if err != nil {
-		audit.Info("login", append(attributes, "outcome", "abandoned")...)
+		attributes = append(attributes, "outcome", "abandoned")
 	} else {
-		audit.Info("login", append(attributes, "outcome", "accepted", "pid", c.session.ProcessID())...)
+		attributes = append(attributes, "outcome", "accepted", "pid", c.session.ProcessID(),
+			"identity", c.systemUser(r.method, r.user))
 	}
+	lost := c.server.config.Audit.Record(audit.Login, attributes...)
+	if err != nil || r.superuser {
+		return err
+	}
+	return lost
 }
 
 func addressOf(a net.Addr) netip.AddrPort {

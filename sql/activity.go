@@ -9,12 +9,14 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/monitor"
 	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/session/querystats"
+	"github.com/cairndb/cairn/sql/session/rolebudget"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -34,6 +36,9 @@ type activity struct {
 	waits querystats.Waits
 	// awaitsAdmission is set while the running statement is in the queue of admission control.
 	awaitsAdmission atomic.Bool
+	// awaitsTicket is set while it waits because its role is running too many. meter charges its processor time.
+	awaitsTicket atomic.Bool
+	meter        rolebudget.Meter
 	// serializableWriter and awaitedWriters are as in catalog.Activity. The latter is nil unless the session waits.
 	serializableWriter atomic.Bool
 	awaitedWriters     atomic.Pointer[[]int32]
@@ -72,7 +77,8 @@ func (a *activity) init(now int64) {
 }
 
 func (a *activity) renewContext() {
-	a.ctx, a.cancel = context.WithCancelCause(kvpb.WithContentionObserver(context.Background(), a.waits.Add))
+	observed := kvpb.WithContentionObserver(context.Background(), a.waits.Add)
+	a.ctx, a.cancel = context.WithCancelCause(budget.WithMeter(observed, &a.meter))
 }
 
 // beginStatement marks the session as active and returns the statement's context, which is canceled after timeout
@@ -81,6 +87,7 @@ func (a *activity) beginStatement(text string, now int64, timeout time.Duration)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.running = true
+	a.meter.Begin()
 	a.state, a.query, a.queryStart, a.stateChange = "active", shownText(text), now, now
 	if a.xactStart == monitor.NoTime {
 		a.xactStart = now
@@ -95,6 +102,7 @@ func (a *activity) beginCommit(timeout time.Duration) context.Context {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.running = true
+	a.meter.Begin()
 	a.setTimeoutLocked(timeout)
 	return a.ctx
 }
@@ -106,6 +114,7 @@ func (a *activity) endStatement(state transactionState, at int64) context.Contex
 	defer a.mu.Unlock()
 	a.setTimeoutLocked(0)
 	a.running = false
+	a.meter.End()
 	a.stateChange = at
 	switch state {
 	case inBlock:
@@ -283,6 +292,10 @@ func (a *activity) row(pid int32, r *ConnectRequest) catalog.Activity {
 		row.WaitEventType, row.WaitEvent = "Client", "ClientRead"
 	} else if a.awaitsAdmission.Load() {
 		row.WaitEventType, row.WaitEvent = "IPC", "Admission"
+	} else if a.awaitsTicket.Load() {
+		row.WaitEventType, row.WaitEvent = "IPC", "StatementBudget"
+	} else if a.meter.Paused() {
+		row.WaitEventType, row.WaitEvent = "Timeout", "CPUBudget"
 	} else if awaited := a.awaitedWriters.Load(); awaited != nil {
 		row.WaitEventType, row.WaitEvent, row.AwaitedWriters = "IPC", "SafeSnapshot", *awaited
 	}

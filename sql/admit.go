@@ -3,6 +3,8 @@ package sql
 import (
 	"context"
 
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/session/admission"
 )
@@ -10,12 +12,13 @@ import (
 // admit waits until admission control lets a statement run. The session keeps the slot until the end of the protocol
 // message. Only the first statement of a transaction can wait, because delaying a later one would prolong its locks.
 func (s *Session) admit(ctx context.Context, p *prepared) (err error) {
+	if err := s.awaitBudget(ctx, p); err != nil {
+		return err
+	}
 	if s.frame.slot != (admission.Slot{}) || !s.settings.current.AdmissionControl || !p.needsAdmission() {
 		return nil
 	}
-	urgent := s.tx.statements > 0 || s.tx.ranDDL || len(s.advisory.held) > 0 ||
-		s.tx.kv != nil && s.tx.kv.MayBlockOthers()
-	s.frame.slot, err = s.server.config.Admission.Admit(ctx, urgent, &s.activity.awaitsAdmission)
+	s.frame.slot, err = s.server.config.Admission.Admit(ctx, s.mayHoldLocks(), &s.activity.awaitsAdmission)
 	return err
 }
 
@@ -32,5 +35,54 @@ func (s *Session) releaseSlot() {
 	if s.frame.slot != (admission.Slot{}) {
 		s.server.config.Admission.Release(s.frame.slot)
 		s.frame.slot = admission.Slot{}
+	}
+}
+
+func (s *Session) mayHoldLocks() bool {
+	return s.tx.statements > 0 || s.tx.ranDDL || len(s.advisory.held) > 0 || s.tx.kv != nil && s.tx.kv.MayBlockOthers()
+}
+
+// useBudgetOf charges the session to the role that has logged in, so that SET ROLE cannot escape from a budget.
+func (s *Session) useBudgetOf(role *catalog.Role) {
+	s.budget, s.frame.ticket.PID = s.server.budgets.Role(role.ID), s.pid
+	s.memory.MoveTo(s.budget.Memory)
+	s.activity.meter.Assign(s.budget, s.releaseSlot)
+}
+
+// disk returns the storage for the session's temporary files.
+func (s *Session) disk() *exec.Disk {
+	if s.budget == nil {
+		return s.server.config.Disk
+	}
+	return s.budget.Disk
+}
+
+// awaitBudget waits until the session's role may run another statement and is within its share of the processors.
+// Statements that end a transaction or only manage the session never wait.
+func (s *Session) awaitBudget(ctx context.Context, p *prepared) error {
+	switch p.statement.AST.(type) {
+	case *parser.Transaction, *parser.Set, *parser.Show, *parser.Deallocate, *parser.Discard, *parser.CloseCursor:
+		return nil
+	}
+	if s.budget == nil || s.frame.hasTicket {
+		return nil
+	}
+	s.frame.hasTicket = true
+	if !s.budget.Enter(&s.frame.ticket, s.mayHoldLocks() || s.tx.kv != nil) {
+		s.activity.awaitsTicket.Store(true)
+		err := s.budget.Await(ctx, &s.frame.ticket, s.functions.BlockedSessions)
+		s.activity.awaitsTicket.Store(false)
+		if err != nil {
+			return err
+		}
+	}
+	s.activity.meter.Await(ctx)
+	return ctx.Err()
+}
+
+func (s *Session) releaseTicket() {
+	if s.frame.hasTicket {
+		s.budget.Leave(&s.frame.ticket)
+		s.frame.hasTicket = false
 	}
 }

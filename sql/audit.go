@@ -1,51 +1,137 @@
 package sql
 
-// auditLog records each schema change, GRANT and REVOKE after it has run, whether it succeeded or not. A later
-// record with the same process ID says how its transaction ended. Package pgwire adds the logins.
+import (
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/audit"
+)
+
+// auditLog writes the audit records of a session. An action is recorded before it is taken, so that neither an error
+// nor a crash can hide it. Later records with the same process ID say that it has failed, or how its transaction has
+// ended. Package pgwire adds the logins.
 type auditLog struct {
 	session *Session
-	// statements counts those of the transaction that succeeded and have not been undone.
-	statements int
+	// changes counts the recorded changes of the transaction that have not been undone.
+	changes int
+	// accessed holds the accesses that have been recorded for the client's statement, and text is that statement in the
+	// form for those records, or "".
+	accessed map[tableAccess]bool
+	text     string
 }
 
-// recordDDL records a statement that runDDL has run.
-func (a *auditLog) recordDDL(p *prepared, err error) {
-	if a.session.server.config.Audit != nil {
-		a.record("definition", p.syntax.redact(p.statement.Text), err)
-	}
+type tableAccess struct {
+	table catalog.ID
+	kind  catalog.Access
+	role  string
 }
 
-// record logs a statement, which must not contain secrets, and its outcome.
-func (a *auditLog) record(kind, statement string, err error) {
+// beginStatement makes the next access to each table get a new record.
+func (a *auditLog) beginStatement() { a.accessed, a.text = nil, "" }
+
+// record writes a record with the identity of the session. It returns error 58030 if that fails, unless a superuser has
+// logged in, who may have to free disk space. The record is then in the node's log.
+func (a *auditLog) record(kind audit.Kind, attributes ...any) error {
 	s := a.session
-	if s.server.config.Audit == nil {
-		return
+	identity := []any{"pid", s.pid, "user", s.request.User, "role", s.CurrentUser(), "database", s.request.Database}
+	if s.request.forJob {
+		identity = append(identity, "job", true)
 	}
-	outcome := "executed"
+	err := s.server.config.Audit.Record(kind, append(identity, attributes...)...)
+	if err != nil && s.loggedInAsSuperuser() {
+		return nil
+	}
+	return err
+}
+
+// loggedInAsSuperuser reports whether the role that has logged in is now a superuser, whatever role it has assumed.
+func (s *Session) loggedInAsSuperuser() bool {
+	role := s.server.config.Catalog.Role(s.identities.ids[s.request.User])
+	return role != nil && role.Superuser && !s.request.forJob
+}
+
+// recordAction records an action and takes it. Its description must hold no secrets.
+func (a *auditLog) recordAction(kind audit.Kind, describe func() string, action func() error) error {
+	if !a.session.server.config.Audit.Wants(kind) {
+		return action()
+	}
+	statement := describe()
+	if err := a.record(kind, "statement", statement, "outcome", "started"); err != nil {
+		return err
+	}
+	err := action()
+	if err == nil {
+		a.changes++
+		return nil
+	}
+	// Only the SQLSTATE is recorded, because the message may quote a value.
+	outcome := "failed with " + causeOfFailure(a.session.types.Ctx, err).Code
+	_ = a.record(kind, "statement", abbreviate(statement, maxRecordedText), "outcome", outcome)
+	return err
+}
+
+// statement returns the client's statement without its constants.
+func (a *auditLog) statement() string {
+	s := a.session
+	if a.text == "" {
+		text, syntax := s.frame.query, s.dialect.syntax()
+		if s.observer.subject != nil {
+			text, syntax = s.observer.subject.statement.Text, s.observer.subject.syntax
+		}
+		a.text = syntax.redactWith(postgres.Redactor{Text: text, MaxBytes: maxRecordedText, HidesNumbers: true})
+	}
+	return a.text
+}
+
+// recordDenial records a statement that has failed for lack of a privilege.
+func (a *auditLog) recordDenial(e *pgerror.Error) {
+	if e.Code == pgerror.InsufficientPrivilege && a.session.server.config.Audit.Wants(audit.Denial) {
+		_ = a.record(audit.Denial, "statement", a.statement()) // The statement has failed already.
+	}
+}
+
+// AuditAccess implements catalog.SessionState.
+func (s *Session) AuditAccess(t *catalog.Table, kind catalog.Access) error {
+	return s.audit.recordAccess(t, kind, t.Past != nil || !s.tx.asOf.IsEmpty())
+}
+
+// recordAccess records an access if the table is audited in the given version or in its newest one. The level at which
+// a table was dropped is not known, so all reads of such a table's history are recorded.
+func (a *auditLog) recordAccess(t *catalog.Table, kind catalog.Access, historical bool) error {
+	s := a.session
+	schema := s.server.config.Catalog
+	present := schema.Table(t.ID)
+	if !max(t.AuditLevel(), present.AuditLevel()).Includes(kind) && (present != nil || !historical) {
+		return nil
+	}
+	key := tableAccess{t.ID, kind, s.CurrentUser()}
+	if a.accessed[key] {
+		return nil
+	}
+	err := a.record(audit.Access, "access", kind, "schema", schema.NameOf(t.Schema), "table", t.Name, "oid", t.ID,
+		"statement", a.statement())
 	if err != nil {
-		// Only the SQLSTATE is logged, because the message may quote a value.
-		outcome = "failed with " + string(clientError(err).Code)
-	} else {
-		a.statements++
+		return err
 	}
-	s.server.config.Audit.Info(kind, "pid", s.pid, "user", s.request.User, "role", s.CurrentUser(),
-		"database", s.request.Database, "statement", statement, "outcome", outcome)
+	if a.accessed == nil {
+		a.accessed = map[tableAccess]bool{}
+	}
+	a.accessed[key] = true
+	if kind == catalog.WriteAccess {
+		a.changes++
+	}
+	return nil
 }
 
-// undo records a rollback to a savepoint. kept is the number of audited statements that remain in effect.
-func (a *auditLog) undo(kept int) {
-	s := a.session
-	s.server.config.Audit.Info("transaction", "pid", s.pid, "user", s.request.User,
-		"outcome", "rolled back to a savepoint", "statements", a.statements-kept)
-	a.statements = kept
-}
+// undo records a rollback to a savepoint. kept is the number of changes that remain in effect.
+func (a *auditLog) undo(kept int) { a.conclude("rolled back to a savepoint", kept) }
 
-// endTransaction records how the transaction ended, if it has audited statements.
-func (a *auditLog) endTransaction(outcome string) {
-	s := a.session
-	if a.statements > 0 {
-		s.server.config.Audit.Info("transaction", "pid", s.pid, "user", s.request.User,
-			"outcome", outcome, "statements", a.statements)
-		a.statements = 0
+// endTransaction records how the transaction has ended, if it has recorded changes.
+func (a *auditLog) endTransaction(outcome string) { a.conclude(outcome, 0) }
+
+func (a *auditLog) conclude(outcome string, kept int) {
+	if a.changes > kept {
+		_ = a.record(audit.Transaction, "outcome", outcome, "changes", a.changes-kept) // It is too late to refuse.
+		a.changes, a.accessed = kept, nil
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -301,7 +302,7 @@ func (p *portal) fetch(
 		step, n = -1, -n
 	}
 	for count < n {
-		if err := ctx.Err(); err != nil {
+		if err := budget.Check(ctx); err != nil {
 			return count, err
 		}
 		next := c.position + step

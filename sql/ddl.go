@@ -213,6 +213,7 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 			Pace:               s.server.config.Admission.Pace,
 			HasClients:         s.server.config.Admission.HasClients,
 			ReleaseSlot:        s.releaseSlot,
+			AuditAccess:        s.audit.recordAccess,
 			BeginProgress:      s.activity.beginProgress,
 			HasPendingEvents:   func(table catalog.ID) bool { return s.tx.deferred.HasPending(table) },
 			CountChanges:       s.tx.countChanges,

@@ -255,7 +255,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 		e.StableSnapshot = s.tx.kv.ReadTimestamp()
 	}
 	e.Types, e.Session, e.InBlock = &s.types, &s.functions, s.tx.state == inBlock
-	e.Memory, e.Disk, e.DiskLimit = s.memory, config.Disk, current.TempFileLimit
+	e.Memory, e.Disk, e.DiskLimit = s.memory, s.disk(), current.TempFileLimit
 	e.RangeSpans, e.SplitKeys, e.ScanCache = config.RangeSpans, config.SplitKeys, config.ScanCache
 	if e.Exchange, e.ForceParallel = s.server.exchange, current.ForceParallel; !current.Distribute {
 		e.Exchange = nil

@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/session/audit"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
@@ -102,8 +103,8 @@ func (s *sessionFunctions) BeginOperation(name string, writes bool) error {
 	return nil
 }
 
-func (s *sessionFunctions) AuditOperation(name string, err error) {
-	s.audit.record("operation", name, err)
+func (s *sessionFunctions) AuditOperation(name string, operation func() error) error {
+	return s.audit.recordAction(audit.Operation, func() string { return name }, operation)
 }
 
 func (s *sessionFunctions) ExecEnv() *exec.Env {

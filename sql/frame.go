@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/session/admission"
+	"github.com/cairndb/cairn/sql/session/rolebudget"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
@@ -41,6 +42,9 @@ type statementFrame struct {
 	outputBegin int64
 	// slot is the permission of admission control, or zero.
 	slot admission.Slot
+	// ticket counts the statement among those of its role while hasTicket is set.
+	ticket    rolebudget.Ticket
+	hasTicket bool
 	// rows is reused as the argument of Client.Rows.
 	rows Rows
 }

@@ -98,5 +98,6 @@ func (h *statementHistory) Changes(
 		return err
 	}
 	defer source.Memory.Shrink(changeListBytes)
-	return source.List(ctx, t, since, until, visit)
+	audit := func(t *catalog.Table) error { return h.session.audit.recordAccess(t, catalog.ReadAccess, true) }
+	return source.List(ctx, t, since, until, audit, visit)
 }

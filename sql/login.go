@@ -36,6 +36,7 @@ func (s *Session) login() (database *catalog.Database, err error) {
 		s.settings.restore(settingsSnapshot{current: s.server.defaults, nonLocal: s.server.defaults})
 		if !s.request.forJob {
 			s.settings.become(settings.Builtin("session_authorization"), role, false)
+			s.useBudgetOf(role)
 		}
 		defaults, err := defaultSettings(ctx, x, role, database)
 		if err != nil {

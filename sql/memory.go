@@ -36,7 +36,7 @@ func (s *Session) Memory() *limit.Account { return &s.account }
 
 // newRowList returns a list for rows of the given types, which spills to disk when the session's memory is exhausted.
 func (s *Session) newRowList(columns []*types.T) *exec.RowList {
-	env := &exec.Env{Memory: s.memory, Disk: s.server.config.Disk, DiskLimit: s.settings.current.TempFileLimit}
+	env := &exec.Env{Memory: s.memory, Disk: s.disk(), DiskLimit: s.settings.current.TempFileLimit}
 	return exec.NewRowList(env, columns)
 }
 

@@ -100,12 +100,14 @@ func dialectSwitch(text string) int {
 	return 0
 }
 
-// redact returns a statement in a form that is safe to log.
+// redact returns the beginning of a statement in a form that is safe to log.
 func (d syntax) redact(text string) string {
-	if d.mysql {
-		return postgres.BeforeQuotes(text)
-	}
-	return postgres.Redact(text)
+	return d.redactWith(postgres.Redactor{Text: text, MaxBytes: maxRecordedText})
+}
+
+func (d syntax) redactWith(r postgres.Redactor) string {
+	d.normalize(&postgres.Normalizer{Text: r.Text, Divert: r.Add})
+	return r.String()
 }
 
 // normalize passes the tokens of a statement to n.

@@ -6,6 +6,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/session/monitor"
 	"github.com/cairndb/cairn/sql/session/querystats"
@@ -41,6 +42,7 @@ type observation struct {
 func (o *observer) begin(p *prepared, portal *portal) {
 	o.observation = observation{statement: p, subject: o.subjectOf(p)}
 	o.tracked = o.tracks(o.subject)
+	o.session.audit.beginStatement()
 	switch {
 	case portal != nil && portal.unrecorded != nil:
 		o.execution, portal.unrecorded = *portal.unrecorded, nil
@@ -102,6 +104,9 @@ func (o *observer) end(rows int64, err error) {
 	o.execution.Rows += rows
 	if err != nil {
 		o.execution.Outcome, o.suspended = querystats.Failed, nil
+		if pgerror.Code(err) == pgerror.InsufficientPrivilege {
+			o.session.audit.statement() // Its denial is recorded when only the whole query string is still known.
+		}
 	}
 	if observe := o.session.server.config.ObserveStatement; observe != nil {
 		observe(elapsed.Seconds())

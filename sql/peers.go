@@ -56,6 +56,9 @@ func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 	if r.Floor != nil && s.xids.Rejoin(ctx, s.config.Catalog.RejoinedIn()) == nil {
 		a.Running, a.Found = s.xids.RaiseFloor(r.Floor.ID, r.Floor.At)
 	}
+	if r.Budgets {
+		a.Budgets = s.budgets.Usage()
+	}
 	if r.Scans {
 		a.Scans = s.scans.All()
 	}

@@ -164,7 +164,7 @@ func (transactionPart) mark(s *Session, m *sessionMark) {
 	t := &m.transaction
 	if !m.isWhole() {
 		s.ensureTxn()
-		t.kv, t.locks, t.audited = s.tx.kv.Savepoint(), s.tx.kv.MarkLocks(), s.audit.statements
+		t.kv, t.locks, t.audited = s.tx.kv.Savepoint(), s.tx.kv.MarkLocks(), s.audit.changes
 		t.catalog, t.tableLocks = s.tx.catalog.Savepoint(), s.tx.catalog.MarkLocks()
 	}
 	t.state, t.modes = s.tx.state, s.tx.transactionModes
@@ -183,7 +183,7 @@ func (transactionPart) rewind(ctx context.Context, s *Session, m *sessionMark, w
 	if err := s.tx.kv.RollbackTo(ctx, t.kv); err != nil {
 		return err
 	}
-	if s.audit.statements > t.audited {
+	if s.audit.changes > t.audited {
 		s.audit.undo(t.audited)
 	}
 	s.tx.kv.ReleaseLocks(ctx, t.locks)

@@ -31,7 +31,8 @@ var rewoundFields = map[sessionPart]string{
 // otherFields lists the fields that no part restores, by the reason why that is right.
 var otherFields = map[string]string{
 	"does not change": `server client request pid secret counters memory schemaLimits functions callbacks tx.account
-		types.Now types.session types.Abandoned types.Budget types.Warn types.Irreversible planner copier`,
+		types.Now types.session types.Abandoned types.Budget
+		budget types.Meter types.Warn types.Irreversible planner copier`,
 	"is a cache or a measurement": "identities observer activity account caches routines tx.snapshot",
 	"belongs to a running statement or call": `frame callers calls views tx.inRoutine tx.multiStatement tx.moreFollows
 		types.Ctx types.background types.Reservation types.TriggerDepth types.DDLEvent types.Collation types.Call`,

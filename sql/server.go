@@ -23,9 +23,11 @@ import (
 	"github.com/cairndb/cairn/sql/jobs/vacuum"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/admission"
+	"github.com/cairndb/cairn/sql/session/audit"
 	"github.com/cairndb/cairn/sql/session/monitor"
 	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/session/querystats"
+	"github.com/cairndb/cairn/sql/session/rolebudget"
 	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/stream/notify"
 	"github.com/cairndb/cairn/sql/types"
@@ -48,8 +50,8 @@ type Config struct {
 	DialSink func(ctx context.Context, network, address string) (net.Conn, error)
 	Version  string // Cairn's own version
 	Logger   *slog.Logger
-	// Audit receives a record of each schema change, GRANT and REVOKE. It may be nil.
-	Audit *slog.Logger
+	// Audit is the audit log. If it is nil, only the accesses to audited tables are recorded, in Logger.
+	Audit *audit.Log
 	// TLS is set if clients can encrypt their connections. It is the value of the setting "ssl".
 	TLS bool
 	// AuthenticationRules returns the rules that are in effect, for pg_hba_file_rules. It may be nil.
@@ -96,6 +98,7 @@ type Server struct {
 	config      Config
 	memory      *limit.Memory
 	cacheMemory *limit.Memory // the part of memory for Session.caches
+	budgets     *rolebudget.Registry
 	plans       cache[planKey, *cachedPlan]
 	parsed      statementCache
 	defaults    *settings.Values // the default settings
@@ -127,8 +130,15 @@ func NewServer(c Config) (*Server, error) {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
+	if c.Audit == nil {
+		c.Audit = audit.ToLogger(c.Logger, false)
+	}
 	s := &Server{config: c, memory: limit.NewMemory(c.MaxSQLMemory, nil), sessions: make(map[int32]*Session)}
 	s.cacheMemory = limit.NewMemory(c.MaxSQLMemory/cacheShare, s.memory)
+	s.budgets = rolebudget.NewRegistry(rolebudget.Config{
+		Node: c.Node, Memory: s.memory, Disk: c.Disk, Settings: c.Catalog.RoleSettings,
+	})
+	c.Catalog.OnChange(s.budgets.Refresh)
 	c.Catalog.LimitStatistics(c.MaxSQLMemory / statisticsShare)
 	s.defaults = settings.Defaults().With(settings.Builtin("ssl"), settings.OnOff(c.TLS))
 	s.peers = peer.Cluster{Node: c.Node, Local: s.Answer, Transport: c.Peers, Logger: c.Logger}
@@ -139,6 +149,7 @@ func NewServer(c Config) (*Server, error) {
 		s.exchange = exec.NewExchange(exec.ExchangeConfig{
 			Node: c.Node, Peers: c.Peers, DB: c.DB, Memory: s.memory, Disk: c.Disk, RangeSpans: s.rangeSpans,
 			SplitKeys: c.SplitKeys, ScanCache: c.ScanCache, Scans: &s.scans, Logger: c.Logger, Admit: c.AdmitStage,
+			Budgets: s.budgets,
 		})
 	}
 	s.queue = notify.NewQueue(queue)
@@ -167,6 +178,9 @@ func (s *Server) Sessions() int {
 
 // MemoryBytes returns the memory that is charged to queries and sessions.
 func (s *Server) MemoryBytes() int64 { return s.memory.Used() }
+
+// Budgets returns the budgets of roles on this node.
+func (s *Server) Budgets() *rolebudget.Registry { return s.budgets }
 
 // Exchange returns the service that runs the stages of distributed queries. It is nil without Config.Peers.
 func (s *Server) Exchange() *exec.Exchange { return s.exchange }

@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/introspect"
 	"github.com/cairndb/cairn/sql/session/monitor"
+	"github.com/cairndb/cairn/sql/session/rolebudget"
 	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/limit"
@@ -55,6 +56,8 @@ type Session struct {
 	// account. See memory.go.
 	memory  *limit.Memory
 	account limit.Account
+	// budget is shared by the sessions of the role that has logged in. It is nil for a job.
+	budget *rolebudget.Role
 	// caches covers the plans, operators and routines that the session can drop at any time.
 	caches       limit.Account
 	schemaLimits catalog.Limits
@@ -107,6 +110,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	}
 	s.types.SetSession(&s.functions)
 	s.types.Now, s.types.Ctx, s.types.Budget = server.now, s.activity.ctx, s.memory
+	s.types.Meter = &s.activity.meter
 	s.types.Abandoned, s.types.Irreversible = &types.AbandonedCalls{}, &s.tx.irreversible
 	return s
 }
@@ -187,6 +191,7 @@ func (s *Session) beginRequest(text string) context.Context {
 	s.server.statements.Add(1)
 	now := s.server.now()
 	s.frame.query = text
+	s.audit.beginStatement()
 	s.types.StatementTime = now
 	if s.tx.state == idle {
 		s.types.TransactionTime = now
@@ -199,6 +204,7 @@ func (s *Session) beginRequest(text string) context.Context {
 // endRequest ends the work that beginRequest began.
 func (s *Session) endRequest() {
 	s.releaseSlot()
+	s.releaseTicket()
 	s.observer.recordUnattributed()
 	s.frame.finish(&s.account)
 	s.prepared.trimIdle(&s.caches)
@@ -267,6 +273,7 @@ func (s *Session) Fail() {
 
 // failStatement ends a statement with an error, and returns the error in the form that the client sees.
 func (s *Session) failStatement(e *pgerror.Error) error {
+	s.audit.recordDenial(e)
 	if e.Code == pgerror.DeadlockDetected {
 		s.counters.Deadlocks.Add(1)
 	}

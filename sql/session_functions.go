@@ -218,8 +218,8 @@ func (s *Session) domainCheck(ctx context.Context, t *types.T) (_ copyio.Check, 
 
 // TemporaryBytes implements types.SessionFunctions.
 func (s *sessionFunctions) TemporaryBytes() int64 {
-	if s.server.config.Disk == nil {
+	if s.disk() == nil {
 		return 0
 	}
-	return s.server.config.Disk.Used()
+	return s.disk().Used()
 }

@@ -11,8 +11,10 @@ import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/jobs/vacuum"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/session/audit"
 	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
@@ -31,8 +33,13 @@ func (s *Session) runUtility(
 		}
 		return tag, err
 	}
-	name, err := s.runDDL(ctx, p)
-	s.audit.recordDDL(p, err)
+	// The text is not cut, because padding could then hide the rest.
+	describe := func() string { return p.syntax.redactWith(postgres.Redactor{Text: p.statement.Text}) }
+	var name string
+	err = s.audit.recordAction(audit.Definition, describe, func() (err error) {
+		name, err = s.runDDL(ctx, p)
+		return err
+	})
 	if count, ok := strings.CutPrefix(name, "SELECT "); ok && err == nil { // CREATE TABLE AS reports its rows.
 		rows, err := strconv.ParseInt(count, 10, 64)
 		return CommandTag{Name: "SELECT", Rows: rows, Counted: true}, err

@@ -73,6 +73,9 @@ bench.distributed-queries: build ## run TPC-H's joins on three nodes and write d
 bench.round-trips: ## simulate network delays and write docs/benchmarks/round-trips.md
 	CAIRN_SIM_PAGE=$(CURDIR)/docs/benchmarks/round-trips.md $(GO) test -count=1 -run TestRoundTrips ./test/sim
 
+bench.budgets: build ## measure point reads beside a role with 32 heavy queries and write docs/benchmarks/budgets.md
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -budgets
+
 bench.overload: build ## measure goodput at up to ten times a node's capacity and write docs/benchmarks/overload.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -overload
 

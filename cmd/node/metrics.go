@@ -82,6 +82,8 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 	n.registerScrubMetrics(gauge, counter)
 	n.registerSQLMetrics(r)
 	n.registerAdmissionMetrics(gauge, counter)
+	counter("cairn_audit_failures_total", "Records that could not be written to the audit log.",
+		func() float64 { return float64(n.audit.Failures()) })
 	r.MustRegister(queueCollector{n}, pebbleCollector{n})
 	gauge("cairn_store_available_bytes", "Free bytes of the store's disk.", func() float64 {
 		return float64(n.statistics().AvailableBytes)

@@ -47,6 +47,7 @@ import (
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/session/admission"
+	"github.com/cairndb/cairn/sql/session/audit"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -59,9 +60,8 @@ type Node struct {
 	timings    *timings
 	started    time.Time
 
-	security  atomic.Pointer[security]
-	audit     *slog.Logger // nil if there is no audit log
-	auditFile *auditFile   // nil without --audit-log
+	security atomic.Pointer[security]
+	audit    *audit.Log
 
 	sqlListener, rpcListener, httpListener net.Listener
 
@@ -460,6 +460,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	}); err != nil {
 		return err
 	}
+	n.incoming.ChargeRoles(n.sql.Budgets().Serve)
 	n.run(func() { n.followSchema(running) })
 	config := pgwire.Config{SQL: n.sql, Logger: n.config.Logger, Audit: n.audit, SaltKey: n.identity.ClusterID,
 		Rules: func() hba.Rules { return n.security.Load().rules }}
@@ -589,7 +590,7 @@ func (n *Node) close() (err error) {
 		<-stored
 		n.tasks.Wait()
 		n.tracer.Close()
-		n.auditFile.close()
+		n.audit.Close()
 		if n.engines != nil {
 			err = n.engines.Close()
 		}

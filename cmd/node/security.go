@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"net"
 	"net/http"
 	"net/url"
@@ -19,6 +18,7 @@ import (
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/session/audit"
 )
 
 // security is the content of the files that decide who may connect. It is immutable; a reload replaces it.
@@ -70,7 +70,7 @@ func (n *Node) reloadOnRequest(ctx context.Context) {
 			return
 		case <-n.config.Reload:
 		}
-		if err := errors.Join(n.auditFile.reopen(), n.loadSecurity()); err != nil {
+		if err := errors.Join(n.audit.Reopen(), n.loadSecurity()); err != nil {
 			n.config.Logger.Error("reloading failed; the previous configuration remains in use", "error", err)
 		} else {
 			n.config.Logger.Info("reloaded the certificates and the authentication rules")
@@ -78,16 +78,14 @@ func (n *Node) reloadOnRequest(ctx context.Context) {
 	}
 }
 
-// openAudit sets n.audit: to the file of --audit-log if there is one, and otherwise to a secure node's own log.
-func (n *Node) openAudit() error {
-	switch {
-	case n.config.AuditLog != "":
-		n.auditFile = &auditFile{path: n.config.AuditLog, logger: n.config.Logger}
-		n.audit = slog.New(slog.NewJSONHandler(n.auditFile, nil))
-	case n.secure():
-		n.audit = n.config.Logger.With("audit", true)
+// openAudit sets n.audit: to the file of --audit-log if there is one, and otherwise to the node's own log.
+func (n *Node) openAudit() (err error) {
+	if n.config.AuditLog == "" {
+		n.audit = audit.ToLogger(n.config.Logger, n.secure())
+		return nil
 	}
-	return n.auditFile.reopen()
+	n.audit, err = audit.ToFile(n.config.AuditLog, n.config.Logger)
+	return err
 }
 
 // secured adds TLS to a listener if the node is secure.
@@ -98,7 +96,8 @@ func (n *Node) secured(l net.Listener, port string, config func(*certs.Set) *tls
 	return certs.Listen(l, func() *tls.Config { return config(n.certs()) }, func(peer net.Addr, err error) {
 		// A load balancer's TCP probe disconnects without a handshake, which is not worth a record.
 		if _, broken := errors.AsType[*net.OpError](err); !broken && !errors.Is(err, io.EOF) {
-			n.audit.Info("handshake", "port", port, "client", peer.String(), "outcome", "refused", "error", err)
+			_ = n.audit.Record(audit.Handshake, "port", port, "client", peer.String(),
+				"outcome", "refused", "error", err)
 		}
 	})
 }

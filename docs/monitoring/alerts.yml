@@ -168,6 +168,13 @@ groups:
           summary: "A scheduled backup is overdue."
           description: "Look for a paused, retrying or slow backup in cairn.jobs, or a restored schedule that is paused."
 
+      - alert: CairnAuditLogFails
+        expr: increase(cairn_audit_failures_total[5m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its audit log, and refuses the actions that it must record."
+          description: "The node's log has the reason. Repair the file of --audit-log, and send SIGHUP to reopen it."
+
       - alert: CairnArchiveBehind
         expr: max by (job) (cairn_backup_archive_lag_seconds) > 60
         for: 2m

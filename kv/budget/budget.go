@@ -1,5 +1,5 @@
-// Package budget has the interface through which every layer charges the memory of a statement or a job. Package
-// sql/types/limit implements it, and explains which type to use when.
+// Package budget has the interfaces through which every layer charges the memory and the processor time of a statement
+// or a job. Package sql/types/limit implements the first, and explains which type to use when.
 package budget
 
 // Pool is a limited amount of memory. It is safe for concurrent use.

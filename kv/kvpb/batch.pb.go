@@ -298,6 +298,8 @@ type Header struct {
 	// Opens marks the first batch of a transaction if it has a single request. The transaction holds no locks yet, so
 	// the batch may wait for admission.
 	Opens bool
+	// Role is the SQL role to whose budget another node than the gateway charges the batch, or 0.
+	Role int64
 }
 
 // Request is one operation of a batch. Key is always set, and EndKey is set for kinds that operate on a span. The
@@ -644,6 +646,7 @@ func (m *Header) Append(b []byte) []byte {
 	b = wire.AppendBool(b, 32, m.InOrder)
 	b = wire.AppendBool(b, 33, m.Unchanged)
 	b = wire.AppendBool(b, 34, m.Opens)
+	b = wire.AppendInt(b, 35, m.Role)
 	return b
 }
 
@@ -705,6 +708,8 @@ func (m *Header) Unmarshal(b []byte) error {
 			m.Unchanged = d.Bool()
 		case 34:
 			m.Opens = d.Bool()
+		case 35:
+			m.Role = d.Int()
 		}
 	}
 	return d.Err()

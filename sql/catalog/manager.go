@@ -70,6 +70,7 @@ type Manager struct {
 	pollNow chan struct{}                          // capacity 1; makes poll check for changes now
 	resume  chan struct{}                          // capacity 1; wakes poll after an idle period
 	notify  atomic.Pointer[func() <-chan struct{}] // see OnWaiting; may be nil
+	changed atomic.Pointer[func()]                 // see OnChange
 
 	refreshing chan struct{} // a mutex that can be acquired with a context
 
@@ -261,11 +262,19 @@ func (m *Manager) wakeDrainsLocked() {
 // publish makes s the cached schema, unless the cache already has the same or a newer epoch.
 func (m *Manager) publish(s *snapshot) {
 	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.current.Load().epoch < s.epoch {
+	isNewer := m.current.Load().epoch < s.epoch
+	if isNewer {
 		m.current.Store(s)
 	}
+	m.mu.Unlock()
+	changed := m.changed.Load()
+	if isNewer && changed != nil {
+		(*changed)()
+	}
 }
+
+// OnChange sets the function that is called after the cached schema has changed. It must not block.
+func (m *Manager) OnChange(changed func()) { m.changed.Store(&changed) }
 
 // committed applies the changes of a local transaction to the cache. If other transactions have changed the schema in
 // between, it refreshes the cache instead.

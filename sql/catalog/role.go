@@ -268,3 +268,25 @@ func BootstrapSuperuser(ctx context.Context, x *Transaction) (*Role, error) {
 	}
 	return nil, cmp.Or[error](err, pgerror.New(pgerror.DataCorrupted, "the bootstrap superuser is missing"))
 }
+
+// BudgetPrefix begins the names of the settings that make up the budget of a role.
+const BudgetPrefix = "budget_"
+
+// Role returns a role from the node's cache, or nil.
+func (m *Manager) Role(id ID) *Role {
+	r, _ := m.current.Load().byID.get(id).(*Role)
+	return r
+}
+
+// RoleSettings returns the settings from which a role takes its budget, and whether the node's cache has the role.
+// Those of ALTER ROLE ALL do not apply to superusers, who must be able to correct them.
+func (m *Manager) RoleSettings(id ID) (Settings, bool) {
+	r, first := m.Role(id), m.Role(BootstrapSuperuserID)
+	switch {
+	case r == nil:
+		return nil, false
+	case r.Superuser || first == nil:
+		return r.Settings[0], true
+	}
+	return slices.Concat(first.CommonSettings, r.Settings[0]), true
+}

@@ -68,6 +68,9 @@ type VirtualEnv struct {
 type SessionState interface {
 	// Rights returns the rights of the current user.
 	Rights(context.Context) (*Rights, error)
+	// AuditAccess must be called before the rows of a table are used. It records that if the table is audited, and
+	// fails with 58030 if the audit log does.
+	AuditAccess(*Table, Access) error
 	// Notice sends a message to the client.
 	Notice(severity, code, message string)
 	// Settings returns the rows of pg_settings.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
@@ -241,7 +242,7 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 		if b == nil {
 			a.done = true
 			for _, g := range a.sets {
-				if err := ctx.Err(); err != nil {
+				if err := budget.Check(ctx); err != nil {
 					return nil, err
 				}
 				if err := g.finish(); err != nil {
@@ -252,7 +253,7 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 		}
 		allFit := true
 		for _, g := range a.sets {
-			if err := ctx.Err(); err != nil { // CUBE has up to 4,096 sets.
+			if err := budget.Check(ctx); err != nil { // CUBE has up to 4,096 sets.
 				return nil, err
 			}
 			fits, err := a.add(g, b)
@@ -302,7 +303,7 @@ func (a *aggregate) addPartition(ctx context.Context, g *grouping) (bool, error)
 		return false, err
 	}
 	for {
-		if err := ctx.Err(); err != nil {
+		if err := budget.Check(ctx); err != nil {
 			return false, err
 		}
 		b, err := g.spill.read(0)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -241,7 +242,7 @@ func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
 	if m.split = nil; m.failure != nil {
 		return nil, m.failure
 	}
-	if err := ctx.Err(); err != nil {
+	if err := budget.Check(ctx); err != nil {
 		return nil, err
 	}
 	b, err := m.next(ctx)
@@ -260,7 +261,7 @@ func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
 }
 
 func (m *measured) nextPart(ctx context.Context) (*vector.Batch, error) {
-	if err := ctx.Err(); err != nil {
+	if err := budget.Check(ctx); err != nil {
 		return nil, err
 	}
 	return m.split.nextPart(m.rt.env.Types)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -89,7 +90,7 @@ func (r *recursiveUnion) Next(ctx context.Context) (*vector.Batch, error) {
 
 // read returns the next rows of the current iteration, or nil at its end.
 func (r *recursiveUnion) read(ctx context.Context) (*vector.Batch, error) {
-	if err := ctx.Err(); err != nil {
+	if err := budget.Check(ctx); err != nil {
 		return nil, err
 	}
 	if !r.ended {

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
@@ -211,7 +212,7 @@ func (p *paced) Next(ctx context.Context) (*vector.Batch, error) {
 			return nil, err
 		}
 		p.batch, p.end, p.singly = b, 0, false
-	} else if err := ctx.Err(); err != nil {
+	} else if err := budget.Check(ctx); err != nil {
 		return nil, err
 	}
 	n := 1

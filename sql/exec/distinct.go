@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
@@ -63,7 +64,7 @@ func (u *uniqueRows) next(
 	ctx context.Context, input func(context.Context) (*vector.Batch, error),
 ) (*vector.Batch, error) {
 	for {
-		if err := ctx.Err(); err != nil {
+		if err := budget.Check(ctx); err != nil {
 			return nil, err
 		}
 		var b *vector.Batch

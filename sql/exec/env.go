@@ -41,7 +41,7 @@ type Env struct {
 	Types *types.Context
 	// Resolver looks up the tables at the other end of foreign keys, and supplies the contents of virtual tables.
 	Resolver catalog.Resolver
-	Session  catalog.SessionState // for virtual tables; may be nil
+	Session  catalog.SessionState // for virtual tables and the audit log; may be nil
 	// Isolation is the transaction's isolation level. Below Serializable, constraint checks read the latest committed
 	// data, and rows are locked before they are written.
 	Isolation kvpb.Isolation
@@ -228,6 +228,12 @@ type runtime struct {
 	viewChanges viewChanges
 }
 
+// isThrottled reports whether the execution's processor time is limited.
+func (rt *runtime) isThrottled() bool {
+	c := rt.env.Types
+	return c != nil && c.Meter != nil && c.Meter.Throttled()
+}
+
 // newRun returns an empty run in the execution's temporary file.
 func (rt *runtime) newRun() *run {
 	if rt.temporary == nil {
@@ -292,4 +298,13 @@ func (e *Env) countScans(oid catalog.ID, n int) {
 	if e.Scans != nil {
 		e.Scans.Add(oid, n, e.Types.StatementTime)
 	}
+}
+
+// audit is catalog.SessionState.AuditAccess. Only the statement's goroutine may call it. Other nodes have no session,
+// so the gateway calls it for them.
+func (e *Env) audit(t *catalog.Table, access catalog.Access) error {
+	if e.Session == nil {
+		return nil
+	}
+	return e.Session.AuditAccess(t, access)
 }

@@ -65,6 +65,14 @@ type ExchangeConfig struct {
 	Scans      *catalog.ScanCounts
 	// Admit waits until a stage of another gateway may run. It may be nil.
 	Admit func(context.Context) (release func(), _ error)
+	// Budgets is needed for the stages of roles that have one.
+	Budgets RoleBudgets
+}
+
+// RoleBudgets is the part of rolebudget.Registry that an Exchange uses.
+type RoleBudgets interface {
+	Serve(ctx context.Context, role uint32, waits bool) (_ context.Context, done func())
+	Resources(role uint32) (*limit.Memory, *Disk)
 }
 
 // Exchange runs the stages of distributed queries on one node, and keeps their rows in between. It is safe for
@@ -147,8 +155,12 @@ func (x *Exchange) use(m *message) (f *flow, done func()) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if f = x.flows[id]; f == nil {
-		memory := limit.NewMemory(x.config.Memory.Limit()/2, x.config.Memory)
-		f = &flow{env: Env{Memory: memory, Disk: x.config.Disk, DiskLimit: m.DiskLimit}, inboxes: map[int]*inbox{}}
+		memory, disk := x.config.Memory, x.config.Disk
+		if m.Role != 0 {
+			memory, disk = x.config.Budgets.Resources(m.Role)
+		}
+		memory = limit.NewMemory(x.config.Memory.Limit()/2, memory)
+		f = &flow{env: Env{Memory: memory, Disk: disk, DiskLimit: m.DiskLimit}, inboxes: map[int]*inbox{}}
 		f.ctx, f.cancel = context.WithCancel(context.Background())
 		f.expiry = time.AfterFunc(flowTimeout, func() { x.discard(id) })
 		x.flows[id] = f
@@ -220,6 +232,7 @@ type message struct {
 	Version   int           `json:"version"` // fragmentVersion
 	Flow      flowID        `json:"flow"`
 	DiskLimit int64         `json:"diskLimit,omitempty"`
+	Role      uint32        `json:"role,omitempty"` // see budget.Meter
 	Run       *stageRequest `json:"run,omitempty"`
 	Deliver   *delivery     `json:"deliver,omitempty"`
 	Discard   bool          `json:"discard,omitempty"`

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types/vector"
@@ -130,6 +131,7 @@ func (g *gather) decide(ctx context.Context, local Operator) error {
 			measured: map[int][]measurement{},
 			header:   message{Flow: flowID{exchange.config.Node, rand.Uint64()}, DiskLimit: g.rt.env.DiskLimit},
 		}
+		s.header.Role = budget.RoleOf(ctx)
 		failure := g.run(ctx, s, root)
 		if failure == nil {
 			exchange.completed.Add(1)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -244,8 +245,15 @@ func (x *Exchange) runStage(ctx context.Context, m *message) (*stageResult, []by
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(f.ctx, cancel)()
+	throttled := false
+	if m.Role != 0 {
+		var served func()
+		ctx, served = x.config.Budgets.Serve(ctx, m.Role, true)
+		defer served()
+		throttled = budget.MeterOf(ctx).Throttled() // Its pauses must not occupy a slot.
+	}
 	// The gateway has admitted its own statement, and a transaction with locks must not be delayed.
-	if x.config.Admit != nil && m.Flow.Gateway != x.config.Node && m.Run.View.Untouched {
+	if x.config.Admit != nil && m.Flow.Gateway != x.config.Node && m.Run.View.Untouched && !throttled {
 		release, err := x.config.Admit(ctx)
 		if err != nil {
 			return &stageResult{Error: err.Error()}, nil
@@ -326,7 +334,8 @@ func (e *stageExecution) run(ctx context.Context) (chunks []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	env.Txn, env.Types = sharedReads{reader: reader}, &types.Context{Ctx: ctx, Budget: env.Memory}
+	env.Txn = sharedReads{reader: reader}
+	env.Types = &types.Context{Ctx: ctx, Budget: env.Memory, Meter: budget.MeterOf(ctx)}
 	env.RangeSpans, env.SplitKeys, env.Scans = config.RangeSpans, config.SplitKeys, config.Scans
 	env.ScanCache, env.Statistics = config.ScanCache, e.request.Statistics
 	q, err := p.Start(ctx, &env)

@@ -202,6 +202,11 @@ func align(input *step, groupBy []plan.ColumnID) bool {
 	return true
 }
 
+// mayRead audits the reads of other nodes. If that fails, the gateway meets the error when it reads the table itself.
+func (s *step) mayRead(t *catalog.Table) bool {
+	return s.local.rt.env.audit(t, catalog.ReadAccess) == nil
+}
+
 func (b *stepBuilder) encodeOperator(s *step, p *fragmentBuilder, used *plan.ColumnSet) bool {
 	o := &s.operator
 	switch n := s.local.node.(type) {
@@ -212,11 +217,11 @@ func (b *stepBuilder) encodeOperator(s *step, p *fragmentBuilder, used *plan.Col
 		o.Kind, o.Index = scanOperator, p.indexRead(n.Table, n.Index, n.Columns)
 		o.Conditions = p.expressions(n.Filter)
 		spans, err := s.local.op.(*scan).appendSpans(nil)
-		return err == nil && !p.unsupported && b.place(s, spans)
+		return err == nil && !p.unsupported && s.mayRead(n.Table) && b.place(s, spans)
 	case *plan.LookupJoin:
 		o.Kind, o.Join, o.Index = lookupOperator, n.Kind, p.indexRead(n.Table, n.Index, n.Columns)
 		o.Key, o.Conditions = p.expressions(n.Equal), p.expressions(n.On)
-		return b.placeIndex(s, n.Table, n.Index)
+		return s.mayRead(n.Table) && b.placeIndex(s, n.Table, n.Index)
 	case *plan.IndexJoin:
 		o.Kind, o.Index = indexJoinOperator, p.indexRead(n.Table, &n.Table.Primary, n.Columns)
 		o.EqualLeft, o.Columns, o.Conditions = n.PrimaryKey, n.Keep, p.expressions(n.Filter)

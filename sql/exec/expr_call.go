@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
@@ -208,7 +209,7 @@ func (c *binaryCall) evalRowByRow(left, right *vector.Vector, r rows) error {
 	for n := range r.n {
 		i := r.at(n)
 		one.selection[0] = int32(i)
-		if err := cmp.Or(c.rt.ctx.Err(), c.kernel(&c.out, left, right, one)); err != nil {
+		if err := cmp.Or(budget.Check(c.rt.ctx), c.kernel(&c.out, left, right, one)); err != nil {
 			return err
 		}
 		bytes += c.out.Datum(i).Size()

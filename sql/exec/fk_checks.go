@@ -307,6 +307,9 @@ func ignoreKey(int, []byte) error { return nil }
 func (k *keyChecks) get(
 	ctx context.Context, t *catalog.Table, keys [][]byte, lock kvpb.LockStrength, each foundKey,
 ) error {
+	if err := k.rt.env.audit(t, catalog.ReadAccess); err != nil {
+		return err
+	}
 	batch := txn.Batch{LockTimeout: k.rt.env.LockTimeout, Latest: true, AllWrites: true}
 	// As in PostgreSQL, a check does not wait for a referenced row that is still being inserted.
 	batch.VisibleOnly = lock == kvpb.LockKeyShare && k.rt.env.Isolation.IsWeak()

@@ -124,6 +124,9 @@ func (r *referencing) findEqual(
 	if r.order == nil {
 		return r.findInAll(ctx, wanted, r.encode, r.encode, lock, each)
 	}
+	if err := r.rt.env.audit(r.table, catalog.ReadAccess); err != nil {
+		return err
+	}
 	r.rt.env.countScans(r.layout.Index.OID, len(wanted))
 	isPrimary := r.layout.Index.ID == r.table.Primary.ID
 	locks := isPrimary && !r.rechecks(lock)
@@ -274,6 +277,9 @@ func (r *referencing) findInAll(ctx context.Context, wanted [][]types.Datum,
 		positions[string(key)] = n
 	}
 	locker := newRowLocker(r.rt, r.table, plan.Locking{Strength: lock})
+	if err := r.rt.env.audit(r.table, catalog.ReadAccess); err != nil {
+		return err
+	}
 	r.rt.env.countScans(r.table.ID, 1)
 	prefix := locker.primary.Prefix()
 	f := fetcher{rt: r.rt, table: r.table, account: account{rt: r.rt}, latest: !r.rechecks(lock)}

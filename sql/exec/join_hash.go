@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -96,7 +97,7 @@ func (j *hashJoin) nextRight(ctx context.Context) (*vector.Batch, error) {
 		j.blocks.ahead = nil
 		return b, nil
 	}
-	if err := ctx.Err(); err != nil {
+	if err := budget.Check(ctx); err != nil {
 		return nil, err
 	}
 	if j.spill.reading() {
@@ -216,7 +217,7 @@ func (j *hashJoin) Next(ctx context.Context) (*vector.Batch, error) {
 				}
 				j.startBatch(b)
 			}
-			if err := ctx.Err(); err != nil {
+			if err := budget.Check(ctx); err != nil {
 				return nil, err
 			}
 			done := j.addCandidates()

@@ -173,6 +173,9 @@ func (l *lookupReader) take(ctx context.Context) (b *vector.Batch, keyBytes int,
 		}
 		return nil, 0, err
 	}
+	if err := l.rt.env.audit(l.fetcher.table, catalog.ReadAccess); err != nil {
+		return nil, 0, err
+	}
 	l.taken += b.Length
 	if l.counted {
 		l.rt.env.countScans(l.layout.Index.OID, b.Length)

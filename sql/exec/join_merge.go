@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -152,7 +153,7 @@ func (j *mergeJoin) Next(ctx context.Context) (*vector.Batch, error) {
 			}
 			j.input, j.row = b, 0
 		}
-		if err := ctx.Err(); err != nil {
+		if err := budget.Check(ctx); err != nil {
 			return nil, err
 		}
 		done, err := j.add(ctx)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/table/rowenc"
@@ -123,6 +124,7 @@ func runFragment(ctx context.Context, raw []byte, found []kvpb.KeyValue) ([]byte
 	}
 	memory := limit.NewMemory(fragmentMemory, nil)
 	env := &Env{Txn: &foundRows{rows: found}, Types: &types.Context{Ctx: ctx, Budget: memory}, Memory: memory}
+	env.Types.Meter = budget.MeterOf(ctx)
 	q, err := Build(ctx, env, plan)
 	if err != nil {
 		return nil, err

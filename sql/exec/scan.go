@@ -154,6 +154,9 @@ func prepareVectors(vectors []*vector.Vector, n int) {
 }
 
 func (s *scan) Open(ctx context.Context) error {
+	if err := s.rt.env.audit(s.node.Table, catalog.ReadAccess); err != nil {
+		return err
+	}
 	s.endAhead()
 	s.page, s.cached, s.remoteRows.chunks, s.failure = nil, segmentRange{}, nil, nil
 	s.left = -1

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -23,6 +24,8 @@ const (
 	maxScans      = 256
 	maxDoublings  = 3
 	maxKeptPage   = 256
+	// throttledPageRows applies to a role with a share of the processors, because a request cannot pause.
+	throttledPageRows = 1024
 	// manyLookups is the number of lookups above which conflict detection treats them as one scan. See
 	// txn.Batch.Coarse.
 	manyLookups = 4096
@@ -114,7 +117,7 @@ func (f *fetcher) start(spans []keySpan, origins []int32, first int64) {
 func (f *fetcher) next(ctx context.Context) ([]kvpb.KeyValue, error) {
 	f.clearPage()
 	for len(f.spans) > 0 && len(f.page) == 0 && f.fragmentResult == nil && f.cache.rows.Segment == nil {
-		if err := ctx.Err(); err != nil {
+		if err := budget.Check(ctx); err != nil {
 			return nil, err
 		}
 		if err := f.fetch(ctx); err != nil {
@@ -175,7 +178,7 @@ func (f *fetcher) request(ctx context.Context) error {
 // that stopAhead is called before the query returns rows.
 func (f *fetcher) readAhead(ctx context.Context) {
 	if f.ahead != nil || f.call != f.rt.calls || f.rt.writes || f.most < lastPageRows ||
-		f.lock.Strength != kvpb.LockNone || len(f.spans) == 0 || f.mayBeCached() {
+		f.lock.Strength != kvpb.LockNone || len(f.spans) == 0 || f.mayBeCached() || f.rt.isThrottled() {
 		return
 	}
 	if f.account.resize(2*f.account.used) != nil {
@@ -255,7 +258,10 @@ func (f *fetcher) prepare() {
 		strength, f.batch.VisibleOnly = kvpb.LockNone, false
 	}
 	f.batch.Follows = f.revisions != nil && strength != kvpb.LockNone
-	wanted := f.pace.rows()
+	wanted, throttled := f.pace.rows(), f.rt.isThrottled()
+	if throttled {
+		wanted = min(wanted, throttledPageRows)
+	}
 	if points {
 		limit = min(limit, wanted)
 	}
@@ -282,7 +288,7 @@ func (f *fetcher) prepare() {
 	} else {
 		// Once pages have grown to their full size, a request with a fragment is limited only by bytes and not by rows.
 		// Its result is small, and fewer requests mean that the fragment is sent less often.
-		if f.fragment == nil || f.most < lastPageRows {
+		if f.fragment == nil || f.most < lastPageRows || throttled {
 			f.batch.MaxKeys = min(f.most, int64(wanted))
 		}
 		f.most = min(4*f.most, lastPageRows)
@@ -424,7 +430,7 @@ func (rt *runtime) getEach(ctx context.Context, b *txn.Batch, visit func(int, *k
 	defer func() { b.Requests = requests }()
 	b.GetBytes = pageBytes
 	for done := 0; done < len(requests); {
-		if err := ctx.Err(); err != nil {
+		if err := budget.Check(ctx); err != nil {
 			return err
 		}
 		b.Requests = requests[done:]

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 )
@@ -140,7 +141,8 @@ func (s *scan) beginAhead(ctx context.Context) bool {
 // fill fills batches from a reader until the reader is exhausted or ctx is canceled. After a cancellation, the reader
 // can resume where it stopped.
 func (a *scanAhead) fill(ctx context.Context, reader *scan) {
-	for {
+	defer budget.Join(ctx)()
+	for budget.Check(ctx) == nil {
 		select {
 		case <-ctx.Done():
 			return

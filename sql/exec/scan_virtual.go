@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -212,7 +213,7 @@ func (v *virtualScan) emit() bool {
 
 func (v *virtualScan) Next(ctx context.Context) (*vector.Batch, error) {
 	for v.emit() {
-		if err := ctx.Err(); err != nil {
+		if err := budget.Check(ctx); err != nil {
 			return nil, err
 		}
 		if len(v.filter) == 0 {

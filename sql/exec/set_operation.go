@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -142,7 +143,7 @@ func (o *setOperation) pick(ctx context.Context, from Operator, columns []int) (
 
 // side returns the next rows of an input, or of the partition that is being read.
 func (o *setOperation) side(ctx context.Context, side int) (*vector.Batch, error) {
-	if err := ctx.Err(); err != nil {
+	if err := budget.Check(ctx); err != nil {
 		return nil, err
 	}
 	switch {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
@@ -185,7 +186,7 @@ func (p *projectSet) Next(ctx context.Context) (*vector.Batch, error) {
 			if n > 0 {
 				break // return these rows first, because the input may reuse their memory
 			}
-			if err := ctx.Err(); err != nil {
+			if err := budget.Check(ctx); err != nil {
 				return nil, err
 			}
 			b, err := p.Operator.Next(ctx)
@@ -231,7 +232,7 @@ func (p *projectSet) Next(ctx context.Context) (*vector.Batch, error) {
 func nextOfAll(ctx context.Context, calls []*setCall, columns []*vector.Vector, to int) (bool, error) {
 	// A row can take a millisecond, as in a series of long numerics, so a whole batch is too long to wait for.
 	const rowsPerCheck = 16
-	if to%rowsPerCheck == 0 && ctx.Err() != nil {
+	if to%rowsPerCheck == 0 && budget.Check(ctx) != nil {
 		return false, ctx.Err()
 	}
 	any := false
@@ -286,7 +287,7 @@ func (f *functionScan) Next(ctx context.Context) (*vector.Batch, error) {
 	if f.done {
 		return nil, nil
 	}
-	if err := ctx.Err(); err != nil {
+	if err := budget.Check(ctx); err != nil {
 		return nil, err
 	}
 	if !f.begun { // The arguments are not evaluated unless a row is needed.

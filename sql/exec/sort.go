@@ -5,6 +5,7 @@ import (
 	"math"
 	"strconv"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -100,7 +101,7 @@ func (s *sorter) Next(ctx context.Context) (*vector.Batch, error) {
 func (s *sorter) fill(ctx context.Context) error {
 	for ended := false; !ended; {
 		if s.batch == nil {
-			if err := ctx.Err(); err != nil {
+			if err := budget.Check(ctx); err != nil {
 				return err
 			}
 			b, err := s.input.Next(ctx)

@@ -16,13 +16,14 @@ import (
 // Disk is the temporary storage to which a node's queries spill rows that do not fit in memory. It is safe for
 // concurrent use.
 type Disk struct {
-	fs    vfs.FS
-	dir   string
-	limit int64
-	used  atomic.Int64
+	fs  vfs.FS
+	dir string
+	// whole is the node's Disk if this is the part of a role, and otherwise nil.
+	whole       *Disk
+	limit, used atomic.Int64
 	// most is the limit derived from the last call of SetAvailable, or 0 if there was none.
 	most   atomic.Int64
-	serial atomic.Uint64
+	serial *atomic.Uint64
 }
 
 // NewDisk returns a Disk that holds at most limit bytes, or any amount if limit is 0. It must have the directory to
@@ -34,8 +35,21 @@ func NewDisk(fs vfs.FS, dir string, limit int64) (*Disk, error) {
 	if err := fs.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("creating the temporary file directory: %w", err)
 	}
-	return &Disk{fs: fs, dir: dir, limit: limit}, nil
+	d := &Disk{fs: fs, dir: dir, serial: new(atomic.Uint64)}
+	d.SetLimit(limit)
+	return d, nil
 }
+
+// ForRole returns the part of d for the queries of a role, or nil if d is nil. It has no limit of its own yet.
+func (d *Disk) ForRole() *Disk {
+	if d == nil {
+		return nil
+	}
+	return &Disk{fs: d.fs, dir: d.dir, whole: d, serial: d.serial}
+}
+
+// SetLimit changes the limit in bytes for later writes. 0 means no limit.
+func (d *Disk) SetLimit(limit int64) { d.limit.Store(limit) }
 
 // Used returns the total size of the temporary files, in bytes.
 func (d *Disk) Used() int64 { return d.used.Load() }
@@ -44,20 +58,34 @@ func (d *Disk) Used() int64 { return d.used.Load() }
 func (d *Disk) SetAvailable(bytes int64) { d.most.Store(max(d.used.Load()+bytes, 1)) }
 
 // grow reserves n bytes.
-func (d *Disk) grow(n int64) error {
-	used := d.used.Add(n)
-	most := d.most.Load()
+func (d *Disk) grow(n int64) (err error) {
+	used, limit, most := d.used.Add(n), d.limit.Load(), d.most.Load()
+	exceeds := limit > 0 && used > limit
 	switch {
-	case d.limit > 0 && used > d.limit:
-		d.used.Add(-n)
-		return pgerror.Newf(pgerror.ConfigurationLimitExceeded,
-			"temporary files of all queries exceed --max-sql-disk (%dkB)", d.limit>>10).
+	case exceeds && d.whole != nil:
+		err = pgerror.Newf(pgerror.ConfigurationLimitExceeded,
+			"temporary files of the role exceed its budget_temp_disk (%dkB)", limit>>10).
+			WithHint("Raise that or budget_memory with ALTER ROLE, or run fewer large queries at a time.")
+	case exceeds:
+		err = pgerror.Newf(pgerror.ConfigurationLimitExceeded,
+			"temporary files of all queries exceed --max-sql-disk (%dkB)", limit>>10).
 			WithHint("Raise --max-sql-disk or --max-sql-memory, or run fewer large queries at a time.")
 	case most > 0 && used > most:
-		d.used.Add(-n)
-		return diskFull()
+		err = diskFull()
+	case d.whole != nil:
+		err = d.whole.grow(n)
 	}
-	return nil
+	if err != nil {
+		d.used.Add(-n)
+	}
+	return err
+}
+
+// shrink releases n bytes.
+func (d *Disk) shrink(n int64) {
+	for ; d != nil; d = d.whole {
+		d.used.Add(-n)
+	}
 }
 
 func diskFull() *pgerror.Error {
@@ -112,7 +140,7 @@ func (f *tempFile) allocate(class int) (int64, error) {
 			}
 		}
 		if err != nil {
-			f.disk.used.Add(-size)
+			f.disk.shrink(size)
 			return 0, diskError(err)
 		}
 		f.file = file
@@ -126,7 +154,7 @@ func (f *tempFile) close() {
 	if f.file != nil {
 		_ = f.file.Close() // the contents are no longer needed
 	}
-	f.disk.used.Add(-f.end)
+	f.disk.shrink(f.end)
 	f.file, f.end, f.free, f.raw, f.tuples, f.numbers = nil, 0, [extentClasses][]int64{}, nil, nil, nil
 }
 

@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -75,7 +76,7 @@ func (j *hashJoin) keepLeft(ctx context.Context) error {
 	rows := newSpool(j.rt, ts)
 	defer rows.reset()
 	for {
-		if err := ctx.Err(); err != nil {
+		if err := budget.Check(ctx); err != nil {
 			return err
 		}
 		b, err := j.leftInput(ctx)

@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -87,7 +88,7 @@ func (s *seenRows) endRound(ctx context.Context) (*vector.Batch, error) {
 		return nil, nil
 	}
 	for {
-		if err := ctx.Err(); err != nil {
+		if err := budget.Check(ctx); err != nil {
 			return nil, err
 		}
 		if s.reader == nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -165,7 +166,7 @@ func (s *rowSorter) mergeInto(ctx context.Context, m *merger, r *run) error {
 	defer s.store.reset()
 	left := s.limit
 	for {
-		if err := ctx.Err(); err != nil {
+		if err := budget.Check(ctx); err != nil {
 			return err
 		}
 		if err := m.next(s.out); err != nil || s.out.Length == 0 {
@@ -198,7 +199,7 @@ func (s *rowSorter) next(ctx context.Context) (*vector.Batch, error) {
 		s.emitted += s.store.emitOrdered(s.out, s.order, s.emitted)
 		return s.out, nil
 	}
-	if err := ctx.Err(); err != nil {
+	if err := budget.Check(ctx); err != nil {
 		return nil, err
 	}
 	if err := s.merge.next(s.out); err != nil || s.out.Length == 0 {

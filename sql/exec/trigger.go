@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -243,7 +244,7 @@ func (s *triggerSet) tuple(fields []types.Datum) types.Datum {
 func (s *triggerSet) call(
 	ctx context.Context, t *trigger, old, row []types.Datum, origin rowOrigin, changes *tableChanges,
 ) (types.Datum, error) {
-	if err := ctx.Err(); err != nil {
+	if err := budget.Check(ctx); err != nil {
 		return types.DNull, err
 	}
 	if err := s.describe(ctx); err != nil {

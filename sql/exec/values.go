@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
@@ -59,7 +60,7 @@ func (v *values) Next(ctx context.Context) (*vector.Batch, error) {
 	if v.next == len(v.rows) {
 		return nil, nil
 	}
-	if err := ctx.Err(); err != nil {
+	if err := budget.Check(ctx); err != nil {
 		return nil, err
 	}
 	n := min(len(v.rows)-v.next, v.pace.rows(), vector.Size)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
@@ -261,7 +262,7 @@ func (w *window) computePartition(ctx context.Context, first, n int) error {
 		w.results.rows.appendDatums(row)
 		if i&(vector.Size-1) == vector.Size-1 || uncharged > vector.MaxBytes {
 			uncharged = 0
-			if err := ctx.Err(); err != nil {
+			if err := budget.Check(ctx); err != nil {
 				return err
 			}
 			if err := w.results.chargeOrSpill(); err != nil {

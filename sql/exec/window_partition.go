@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
@@ -202,7 +203,7 @@ func (v *windowView) aggregate(i int) (types.Datum, error) {
 	if v.err != nil || v.state != nil && v.covered == v.runs {
 		return v.result, v.err
 	}
-	if err := v.window.rt.ctx.Err(); err != nil {
+	if err := budget.Check(v.window.rt.ctx); err != nil {
 		return types.Datum{}, err
 	}
 	empty := func(r interval) bool { return r.start == r.end }

@@ -102,6 +102,9 @@ func (b *builder) insert(n *plan.Insert) (Operator, schema, error) {
 }
 
 func (i *insert) Open(ctx context.Context) error {
+	if err := i.writer.audit(); err != nil {
+		return err
+	}
 	i.writer.reset()
 	return i.Operator.Open(ctx)
 }
@@ -209,6 +212,9 @@ func (b *builder) update(n *plan.Update) (Operator, schema, error) {
 }
 
 func (u *update) Open(ctx context.Context) error {
+	if err := u.writer.audit(); err != nil {
+		return err
+	}
 	u.writer.reset()
 	return u.Operator.Open(ctx)
 }
@@ -301,6 +307,9 @@ func (b *builder) delete(n *plan.Delete) (Operator, schema, error) {
 }
 
 func (d *remove) Open(ctx context.Context) error {
+	if err := d.writer.audit(); err != nil {
+		return err
+	}
 	d.writer.reset()
 	return d.Operator.Open(ctx)
 }

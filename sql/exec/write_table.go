@@ -2,6 +2,7 @@ package exec
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -187,6 +188,9 @@ func (w *tableWriter) reset() {
 		w.rt.atEnd = append(w.rt.atEnd, w.closeLoaders)
 	}
 }
+
+// audit records the write. A statement's own node calls it early, because it can see rows without changing them.
+func (w *tableWriter) audit() error { return w.rt.env.audit(w.table, catalog.WriteAccess) }
 
 // discard drops the pending writes.
 func (w *tableWriter) discard() {
@@ -632,7 +636,7 @@ func (w *tableWriter) sendBatch(ctx context.Context) error {
 	if len(w.batch.Requests) == 0 {
 		return nil
 	}
-	if err := w.account.resize(int64(w.bytes)); err != nil {
+	if err := cmp.Or(w.audit(), w.account.resize(int64(w.bytes))); err != nil {
 		return err
 	}
 	if w.expired != nil && len(w.checks) > 0 {

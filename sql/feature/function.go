@@ -20,7 +20,8 @@ type Function struct {
 	Required   int
 	// Defaults replaces those NULLs, unless it is nil.
 	Defaults []types.Datum
-	// Public lets every role call the function, which must check privileges itself. Otherwise only superusers may.
+	// Public lets every role call the function, which must check privileges itself. Otherwise only superusers may,
+	// and their calls are audited.
 	Public bool
 	// RetrySafe is set if the function has no effect outside the transaction. Otherwise a call keeps the server from
 	// retrying its statement.
@@ -83,23 +84,32 @@ func call[Result any](
 	if !ok {
 		return result, pgerror.Unsupported(name + " outside a session")
 	}
-	if f.Writes {
-		defer func() { s.AuditOperation(name, err) }()
+	run := func() (err error) {
+		if err = f.begin(c.Ctx, s, name, a); err == nil {
+			result, err = body(c.Ctx, s, a)
+		}
+		return err
 	}
-	rights, err := s.Rights(c.Ctx)
+	if f.Writes || !f.Public {
+		err = s.AuditOperation(name, run)
+	} else {
+		err = run()
+	}
+	return result, err
+}
+
+func (f *Function) begin(ctx context.Context, s Host, name string, a *Arguments) error {
+	rights, err := s.Rights(ctx)
 	if err != nil {
-		return result, err
+		return err
 	}
 	if !f.Public && !rights.Superuser() {
-		return result, pgerror.Newf(pgerror.InsufficientPrivilege, "must be superuser to call %s", name)
+		return pgerror.Newf(pgerror.InsufficientPrivilege, "must be superuser to call %s", name)
 	}
 	if i := slices.IndexFunc(a.values[:f.Required], func(d types.Datum) bool { return d.Null }); i >= 0 {
-		return result, pgerror.Newf(pgerror.NullValueNotAllowed, "%s must not be null", a.names[i])
+		return pgerror.Newf(pgerror.NullValueNotAllowed, "%s must not be null", a.names[i])
 	}
-	if err := s.BeginOperation(name, f.Writes); err != nil {
-		return result, err
-	}
-	return body(c.Ctx, s, a)
+	return s.BeginOperation(name, f.Writes)
 }
 
 // Arguments converts the arguments of a Function. NULL becomes the zero value.

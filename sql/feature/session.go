@@ -27,6 +27,8 @@ type Session interface {
 	// Invoker returns the role that has called the innermost SECURITY DEFINER routine, or "".
 	Invoker() string
 	CurrentDatabase() string
+	// AuditAccess is as in catalog.SessionState.
+	AuditAccess(*catalog.Table, catalog.Access) error
 	// Rights returns the rights of the current user.
 	Rights(context.Context) (*catalog.Rights, error)
 	// Setting returns the value of a run-time parameter, and whether it exists.
@@ -98,6 +100,6 @@ type Host interface {
 	// BeginOperation prepares for a function that may act outside the transaction. The error is 25006 if it writes and
 	// the transaction is read-only.
 	BeginOperation(name string, writes bool) error
-	// AuditOperation logs the outcome of a function.
-	AuditOperation(name string, err error)
+	// AuditOperation records an operation in the audit log and runs it. It fails with 58030 if the log does.
+	AuditOperation(name string, operation func() error) error
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -55,7 +56,7 @@ func (l *loop) iterate(f *frame) (more bool, next flow, err error) {
 	if next == returned || next != proceed && f.target != &l.construct {
 		return false, next, nil
 	}
-	err = f.ctx.Err()
+	err = budget.Check(f.ctx)
 	return next != exited && err == nil, proceed, err
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/types"
@@ -211,7 +212,7 @@ func (f *frame) call() (types.Datum, error) {
 	f.setSpecial()
 	f.setFound(false)
 	f.at = &functionEntry
-	if err := f.ctx.Err(); err != nil {
+	if err := budget.Check(f.ctx); err != nil {
 		return types.DNull, err
 	}
 	f.at = &r.body.location

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -263,6 +264,7 @@ func (b *indexBuild) readAhead(ctx context.Context, s *rowScanner) *pages {
 	}
 	go func() {
 		defer close(p.read)
+		defer budget.Join(ctx)()
 		for !s.done() {
 			var next page
 			select {

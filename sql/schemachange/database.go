@@ -43,7 +43,7 @@ func (env *Env) alterDatabase(ctx context.Context, s *parser.AlterDatabase) erro
 	}
 	n := catalog.Clone(d)
 	if s.Set != nil {
-		if n.Settings, err = env.session.ChangeSettings(ctx, d.Settings, s.Set); err != nil {
+		if n.Settings, err = env.changeLocalSettings(ctx, d.Settings, s.Set); err != nil {
 			return err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -85,6 +86,11 @@ func newRowCopier(env *Env, plan *catalog.DatabaseCopy, progress CopyProgress) *
 
 // run copies all rows. Afterwards the statement's transaction sees them.
 func (c *rowCopier) run(ctx context.Context) error {
+	for _, t := range c.plan.Tables[:len(c.plan.Tables)-1] {
+		if err := c.env.session.AuditAccess(t.From, catalog.ReadAccess, true); err != nil {
+			return err
+		}
+	}
 	if done, err := c.copySmall(ctx); done || err != nil {
 		return err
 	}
@@ -258,7 +264,10 @@ func (c *rowCopier) load(ctx context.Context, tasks []copyTask) error {
 			break
 		}
 		defer c.env.types.Budget.Shrink(copyWorkerBytes)
-		workers.Go(func() error { return pgerror.Guard(func() error { return c.work(running, waiting, finished) }) })
+		workers.Go(func() error {
+			defer budget.Join(ctx)()
+			return pgerror.Guard(func() error { return c.work(running, waiting, finished) })
+		})
 	}
 	for range tasks {
 		select {

@@ -69,6 +69,8 @@ type Session struct {
 	// HasClients reports whether the node is serving a steady stream of statements. Like Pace, it is safe for
 	// concurrent use.
 	HasClients func() bool
+	// AuditAccess is as in catalog.SessionState. historical is set if the table may have been dropped.
+	AuditAccess func(_ *catalog.Table, _ catalog.Access, historical bool) error
 	// ReleaseSlot turns the statement into background work for admission control.
 	ReleaseSlot func()
 	// FireTruncateTriggers calls the BEFORE or the AFTER triggers of a table for TRUNCATE.

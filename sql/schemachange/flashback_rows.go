@@ -7,6 +7,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/table/rowenc"
@@ -60,9 +61,9 @@ func (f *flashback) eachDifference(ctx context.Context, past, present []byte, vi
 		}
 		return f.env.tx.db.Pairs(ctx, txn.Export{Span: prefixSpan(prefix), Until: v.at})
 	}
-	nextPast, stopPast := iter.Pull2(read(past, &f.past))
+	nextPast, stopPast := budget.Pull(ctx, read(past, &f.past))
 	defer stopPast()
-	nextPresent, stopPresent := iter.Pull2(read(present, &f.present))
+	nextPresent, stopPresent := budget.Pull(ctx, read(present, &f.present))
 	defer stopPresent()
 	then, pastErr, hasPast := nextPast()
 	now, presentErr, hasPresent := nextPresent()

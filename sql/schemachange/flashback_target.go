@@ -19,7 +19,7 @@ import (
 func (f *flashback) deriveTarget(ctx context.Context) (err error) {
 	f.changes = map[catalog.ID]catalog.Descriptor{}
 	for _, id := range slices.Sorted(maps.Keys(f.scope)) {
-		if f.changes[id], err = f.pastVersion(id); err != nil {
+		if f.changes[id], err = f.pastVersion(ctx, id); err != nil {
 			return err
 		}
 	}
@@ -81,7 +81,7 @@ func (f *flashback) edit(id catalog.ID) *catalog.Table {
 
 // pastVersion returns a clone of a descriptor as it was, except for the fields that do not return. It returns nil if
 // the descriptor did not exist.
-func (f *flashback) pastVersion(id catalog.ID) (catalog.Descriptor, error) {
+func (f *flashback) pastVersion(ctx context.Context, id catalog.ID) (catalog.Descriptor, error) {
 	if f.past.Get(id) == nil {
 		return nil, nil
 	}
@@ -96,7 +96,11 @@ func (f *flashback) pastVersion(id catalog.ID) (catalog.Descriptor, error) {
 	}
 	d.Head().Fence, d.Head().Guarded = nil, false
 	if now != nil {
-		f.keepPresent(d, catalog.Clone(now))
+		now = catalog.Clone(now)
+		if err := f.keepAccess(ctx, d, now); err != nil {
+			return nil, err
+		}
+		f.keepPresent(d, now)
 	}
 	for _, owner := range droppedOwners {
 		if err := catalog.RequireNamesake(d, owner, f.present.Image, f.env.auth.rights); err != nil &&
@@ -119,11 +123,6 @@ func (f *flashback) keepPresent(d, now catalog.Descriptor) {
 	h.Guarded, h.Fence = now.Head().Guarded, now.Head().Fence
 	if catalog.MembershipsOf(d) != nil {
 		*catalog.MembershipsOf(d) = *catalog.MembershipsOf(now)
-	}
-	if f.keepsAccess(h.ID) {
-		f.regainPolicies(d, now)
-		copyAccess(d, now)
-		h.MemberOf, h.Initial = now.Head().MemberOf, now.Head().Initial
 	}
 	switch d := d.(type) {
 	case *catalog.Database:
@@ -154,26 +153,6 @@ func keepReplicaIdentity(t, now *catalog.Table) {
 	t.ReplicaIdentity = now.ReplicaIdentity
 	for _, ix := range t.Keys() {
 		ix.ReplicaIdentity = ix == chosen
-	}
-}
-
-// regainPolicies adds to now, a clone, those policies of its past version that were dropped with a column or a table of
-// the scope. With Cascade, it also removes those that need one which goes.
-func (f *flashback) regainPolicies(past, now catalog.Descriptor) {
-	t, isTable := now.(*catalog.Table)
-	if !isTable {
-		return
-	}
-	lacks := func(v *schemaVersion, p catalog.Policy) bool {
-		return slices.ContainsFunc((p.Using + p.Check).Uses(), func(a catalog.Address) bool {
-			return a.Catalog == catalog.PgClass && f.scope[a.ID] && !v.graph.Exists(a)
-		})
-	}
-	t.Policies = slices.DeleteFunc(t.Policies, func(p catalog.Policy) bool { return f.Cascade && lacks(&f.past, p) })
-	for _, p := range past.(*catalog.Table).Policies {
-		if lacks(&f.present, p) && t.PolicyNamed(p.Name) == nil && catalog.NameOfPart(t, p.OID) == "" {
-			t.Policies = append(t.Policies, p)
-		}
 	}
 }
 
@@ -478,6 +457,7 @@ func (f *flashback) continueCounters(ctx context.Context) (err error) {
 
 func (f *flashback) continueTable(ctx context.Context, t, last *catalog.Table) error {
 	keepCounters(t, last)
+	f.restoreAuditLevel(t, last)
 	t.Columns, t.Flashbacks = withDropped(t.Columns, last.Columns), t.Flashbacks+1
 	if f.present.Get(t.ID) == nil {
 		t.RestoredFrom = cmp.Or(t.RestoredFrom, f.At).Min(f.At)

@@ -134,7 +134,7 @@ func (env *Env) applyOptions(ctx context.Context, f *catalog.Function, s parser.
 		}
 	}
 	for _, set := range s.Settings {
-		if f.Settings, err = env.session.ChangeSettings(ctx, f.Settings, set); err != nil {
+		if f.Settings, err = env.changeLocalSettings(ctx, f.Settings, set); err != nil {
 			return err
 		}
 	}

@@ -329,7 +329,7 @@ func (env *Env) attachPartition(ctx context.Context, parent, child *catalog.Tabl
 				WithDetail("The new partition may contain only the columns present in parent.")
 		}
 	}
-	if err := requireParentsParameters(parent, child); err != nil {
+	if err := cmp.Or(env.inheritAudit(ctx, parent, child), requireParentsParameters(parent, child)); err != nil {
 		return err
 	}
 	if g := transitionRowTrigger(child); g != nil {

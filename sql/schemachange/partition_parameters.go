@@ -10,7 +10,7 @@ import (
 )
 
 // inheritedParameters are the storage parameters that a partitioned table passes on to its partitions.
-var inheritedParameters = append([]string{catalog.ColocateParameter}, ttlParameters...)
+var inheritedParameters = append([]string{catalog.AuditParameter, catalog.ColocateParameter}, ttlParameters...)
 
 // inheritedOptions returns the inheritedParameters that a subcommand sets or resets.
 func inheritedOptions(c *parser.AlterCommand) []parser.Option {
@@ -40,6 +40,8 @@ func (a *alteration) passOnParameters(c *parser.AlterCommand) error {
 		return nil
 	case a.only && changesExpiry(c):
 		return onlyPartitioned("change the TTL")
+	case a.only && slices.ContainsFunc(options, isAuditOption):
+		return onlyPartitioned("change the auditing")
 	case a.only && changesTenant(c):
 		return onlyPartitioned("change the colocation")
 	}
@@ -51,5 +53,6 @@ func (a *alteration) passOnParameters(c *parser.AlterCommand) error {
 
 // requireParentsParameters returns error 42P16 if a partition departs from the inheritedParameters of its parent.
 func requireParentsParameters(parent, partition *catalog.Table) error {
-	return cmp.Or(requireParentsExpiry(parent, partition), requireParentsTenant(parent, partition))
+	return cmp.Or(requireParentsExpiry(parent, partition), requireParentsTenant(parent, partition),
+		requireParentsAudit(parent, partition))
 }

@@ -142,6 +142,22 @@ func (env *Env) alterCommonSettings(ctx context.Context, s *parser.Set) error {
 	return env.catalog.Write(ctx, r)
 }
 
+func setsBudget(s *parser.Set) bool {
+	return !s.ToDefault && strings.HasPrefix(strings.ToLower(s.Name), catalog.BudgetPrefix) &&
+		!strings.Contains(s.Name, ".")
+}
+
+// changeLocalSettings is Session.ChangeSettings for the settings that apply within a database or a routine.
+func (env *Env) changeLocalSettings(
+	ctx context.Context, old catalog.Settings, s *parser.Set,
+) (catalog.Settings, error) {
+	if setsBudget(s) {
+		return nil, pgerror.Unsupported("a budget for a database or a routine").
+			WithHint("Use ALTER ROLE ... SET without IN DATABASE.")
+	}
+	return env.session.ChangeSettings(ctx, old, s)
+}
+
 // alterRoleSettings runs ALTER ROLE … SET and RESET.
 func (env *Env) alterRoleSettings(ctx context.Context, s *parser.AlterRole) error {
 	if s.Name == "" && s.Database == "" {
@@ -165,7 +181,15 @@ func (env *Env) alterRoleSettings(ctx context.Context, s *parser.AlterRole) erro
 		}
 		database = d.ID
 	}
-	settings, err := env.session.ChangeSettings(ctx, r.Settings[database], s.Set)
+	change := env.changeLocalSettings
+	if database == 0 {
+		change = env.session.ChangeSettings
+	}
+	if setsBudget(s.Set) && !r.Login {
+		env.warn(pgerror.Newf(pgerror.Warning, "role %q cannot log in, and its budget does not apply to its members",
+			r.Name))
+	}
+	settings, err := change(ctx, r.Settings[database], s.Set)
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -40,6 +41,9 @@ type rowScanner struct {
 // newRowScanner returns a scanner that decodes the columns for which wanted returns true, or all columns if wanted is
 // nil.
 func (env *Env) newRowScanner(t *catalog.Table, wanted func(catalog.ColumnID) bool) (*rowScanner, error) {
+	if err := env.audit(t, catalog.ReadAccess); err != nil {
+		return nil, err
+	}
 	s := &rowScanner{table: t, limit: chunkRows, latest: env.catalog.ScansNewestRows(t.ID)}
 	for _, c := range t.StoredColumns() {
 		if wanted == nil || wanted(c.ID) {
@@ -61,6 +65,9 @@ func (env *Env) newRowScanner(t *catalog.Table, wanted func(catalog.ColumnID) bo
 func (s *rowScanner) fetch(
 	ctx context.Context, t *txn.Txn, buffer *kvpb.Buffer,
 ) (rows []kvpb.KeyValue, next []byte, err error) {
+	if err := budget.Check(ctx); err != nil {
+		return nil, nil, err
+	}
 	responses, err := t.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: s.next, EndKey: s.end, Buffer: buffer}},
 		MaxKeys:  s.limit, TargetBytes: chunkBytes, Latest: s.latest,

@@ -18,8 +18,8 @@ import (
 )
 
 // Storage parameters are validated and recorded, so that a schema reads back as it was written. All but
-// autovacuum_enabled, shards, colocate_by and those of row TTL and of package placement tune parts of PostgreSQL that
-// Cairn does not have; docs/reference/sql.md lists them.
+// audit, autovacuum_enabled, shards, colocate_by and those of row TTL and of package placement tune parts of PostgreSQL
+// that Cairn does not have; docs/reference/sql.md lists them.
 
 // storageParameter is the type and range of a storage parameter.
 type storageParameter struct {
@@ -63,6 +63,7 @@ var (
 		placement.ReplicationFactor:       {kind: "string"},
 		placement.Constraints:             {kind: "string"},
 		placement.LeasePreferences:        {kind: "string"},
+		catalog.AuditParameter:            {kind: "string"},
 		catalog.ColocateParameter:         {kind: "string"},
 		catalog.TTLParameter:              {kind: "interval"},
 		catalog.TTLColumnParameter:        {kind: "string"},
@@ -150,6 +151,8 @@ func (p storageParameter) check(name, text string) error {
 	switch {
 	case placement.IsParameter(name):
 		return placement.Check(name, text)
+	case name == catalog.AuditParameter:
+		return checkAuditLevel(text)
 	case p.kind == "string":
 		return nil
 	case p.kind == "interval":
@@ -178,6 +181,9 @@ func (p storageParameter) check(name, text string) error {
 // setTableParameters returns a table's recorded parameters after WITH or SET. Those of the TOAST table are not
 // recorded.
 func (env *Env) setTableParameters(recorded []string, options []parser.Option) ([]string, error) {
+	if err := env.checkAuditOptions(options); err != nil {
+		return nil, err
+	}
 	var own []parser.Option
 	for _, o := range options {
 		switch {
@@ -246,7 +252,7 @@ func (env *Env) alterStorage(t *catalog.Table, c *parser.AlterCommand) (err erro
 	case parser.SetStorageOptions:
 		t.Parameters, err = env.setTableParameters(t.Parameters, c.Options)
 	case parser.ResetStorageOptions:
-		t.Parameters = resetTableParameters(t.Parameters, c.Options)
+		t.Parameters, err = resetTableParameters(t.Parameters, c.Options), env.checkAuditOptions(c.Options)
 	case parser.ClusterOn:
 		err = markClustered(t, c.Name)
 	}

@@ -57,6 +57,8 @@ type Context struct {
 	Abandoned *AbandonedCalls
 	// Budget limits the memory of large values. Nil means no limit. See Reserve.
 	Budget budget.Pool
+	// Meter is that of Ctx, or nil. It is here because tight loops cannot afford to look it up.
+	Meter budget.Meter
 	// Reservation holds the memory that the running call reserves. It may be nil.
 	Reservation *limit.Reservation
 	// TriggerDepth is the number of trigger functions that are running, for pg_trigger_depth().
@@ -121,6 +123,9 @@ type ExtraFloatDigits int8
 func (c *Context) Interrupted() error {
 	if c == nil || c.Ctx == nil {
 		return nil
+	}
+	if c.Meter != nil {
+		c.Meter.Pause(c.Ctx)
 	}
 	return c.Ctx.Err()
 }

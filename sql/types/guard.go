@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
@@ -194,6 +195,7 @@ func runAbandonable[R any](ctx *Context, args []Datum, f func(*Context, []Datum)
 	call := newBackgroundCall(ctx)
 	go func() {
 		defer close(call.done)
+		defer budget.Join(statement)()
 		defer ctx.Reservation.Release()
 		defer func() {
 			if r := recover(); r != nil {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -62,7 +63,7 @@ func Like(ctx context.Context, s, pattern string, bytewise bool) (bool, error) {
 			return false, nil
 		}
 		if len(restString) > longText {
-			if err := ctx.Err(); err != nil {
+			if err := budget.Check(ctx); err != nil {
 				return false, err
 			}
 		}

@@ -80,6 +80,7 @@ func main() {
 	branched := flag.Int("branches", 0, "copy databases of this many MiB instead, into docs/benchmarks/branches.md")
 	shaped := flag.Bool("shapes", false, "measure typical statements instead, into docs/benchmarks/shapes.md")
 	overload := flag.Bool("overload", false, "measure admission control instead, into docs/benchmarks/overload.md")
+	budgets := flag.Bool("budgets", false, "measure the budgets of roles instead, into docs/benchmarks/budgets.md")
 	backup := flag.Int("backup", 0, "measure backups of this many MiB instead, into docs/benchmarks/backup.md")
 	archive := flag.Int("archive", 0,
 		"measure archiving in phases of this many seconds, into docs/benchmarks/archive.md")
@@ -92,6 +93,8 @@ func main() {
 	switch {
 	case *overload:
 		run = m.overload
+	case *budgets:
+		run = m.budgets
 	case *backup > 0:
 		run = func() error { return m.backup(*backup) }
 	case *archive > 0:

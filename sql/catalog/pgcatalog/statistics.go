@@ -39,8 +39,15 @@ func eachColumn(
 	s *systemtable.Scan, tables []*catalog.Table,
 	f func(*catalog.Table, *catalog.Column, *statistics.Table, *statistics.Column) bool,
 ) error {
+	rights, err := s.Rights()
+	if err != nil {
+		return err
+	}
 	for _, t := range tables {
 		known, err := s.Resolver.Statistics(s.Ctx, t)
+		if err == nil && s.Session != nil && rights.MaySee(t) {
+			err = s.Session.AuditAccess(t, catalog.StatisticsAccess)
+		}
 		if err != nil {
 			return err
 		}

@@ -56,6 +56,9 @@ func listRowLocks(ctx context.Context, s feature.Session, a *feature.Arguments) 
 	if denied != nil && !rights.Has("pg_stat_scan_tables") {
 		return nil, denied
 	}
+	if err := s.AuditAccess(t, catalog.ReadAccess); err != nil {
+		return nil, err
+	}
 	prefix := t.IndexPrefix(&t.Primary)
 	l := &rowLocks{session: s, rest: kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)}}
 	schema, err := s.Transaction().SchemaByID(ctx, t.Schema)

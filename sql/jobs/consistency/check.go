@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -161,7 +162,7 @@ func (c *tableCheck) scan(ctx context.Context, l *rowenc.Layout, visit func([]kv
 func (c *tableCheck) scanPrefix(ctx context.Context, prefix []byte, visit func([]kvpb.KeyValue) error) error {
 	end := keys.PrefixEnd(prefix)
 	for start := prefix; ; {
-		if err := ctx.Err(); err != nil {
+		if err := budget.Check(ctx); err != nil {
 			return err
 		}
 		responses, err := c.Env.Txn.Send(ctx, &txn.Batch{

@@ -84,6 +84,9 @@ func checkTables(ctx context.Context, caller feature.Session, a *feature.Argumen
 // checkAsOwner checks a table with the privileges of its owner instead of the current user's, because the check
 // evaluates the expressions in the table's constraints, which the owner wrote.
 func checkAsOwner(ctx context.Context, s feature.Maintenance, checker *Checker, t *catalog.Table) error {
+	if err := s.AuditAccess(t, catalog.ReadAccess); err != nil {
+		return err
+	}
 	defer s.RestrictTo(t.Owner)()
 	return checker.Table(ctx, t)
 }

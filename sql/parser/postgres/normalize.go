@@ -21,6 +21,8 @@ type Normalizer struct {
 	KeepConstants bool
 	// MaxBytes is the length after which Normalized may omit the rest. If it is 0, only the ID is computed.
 	MaxBytes int
+	// Divert, if set, receives the tokens instead.
+	Divert func(kind TokenKind, begin, end int)
 
 	hash   uint64
 	out    []byte
@@ -80,6 +82,10 @@ func (s *scanner) finishNumber() {
 
 // Add processes the token Text[begin:end]. The kind Integer stands for any number.
 func (n *Normalizer) Add(kind TokenKind, begin, end int) {
+	if n.Divert != nil {
+		n.Divert(kind, begin, end)
+		return
+	}
 	token, next := n.Text[begin:end], endsOperand
 	switch {
 	case kind == Parameter:

@@ -1,67 +1,75 @@
 package postgres
 
 import (
+	"bytes"
 	"strings"
-
-	pg "github.com/pganalyze/pg_query_go/v6"
 )
 
-// maxRedactedBytes limits how much of a statement Redact and BeforeQuotes return.
-const maxRedactedBytes = 8 << 10
+// Redactor removes the parts of a statement that can hold secrets: strings and comments, and the value of a role's or
+// a database's default setting, which needs no quotes. The text need not be valid SQL. Set the exported fields, pass
+// the tokens to Add through Normalizer.Divert, and call String.
+type Redactor struct {
+	Text string
+	// MaxBytes is the length at which the result is cut, or 0.
+	MaxBytes     int
+	HidesNumbers bool
 
-// Redact returns a statement without the parts that can hold secrets: string literals and comments, and the value of a
-// role's or a database's default setting, which needs no quotes. The text need not be valid SQL.
-func Redact(text string) string {
-	if len(text) > maxRedactedBytes {
-		return BeforeQuotes(text)
-	}
-	scanned, err := pg.Scan(text)
-	if err != nil {
-		return BeforeQuotes(text)
-	}
-	var b strings.Builder
-	var previous pg.Token
-	var end int32
-	var altersDefaults, inSetting bool
-	for _, t := range scanned.Tokens {
-		if t.Token == pg.Token_SQL_COMMENT || t.Token == pg.Token_C_COMMENT {
-			continue
-		}
-		if t.Start > end && b.Len() > 0 {
-			b.WriteByte(' ')
-		}
-		switch t.Token {
-		case pg.Token_SCONST, pg.Token_USCONST, pg.Token_BCONST, pg.Token_XCONST:
-			b.WriteString("'?'")
-		case pg.Token_UIDENT:
-			b.WriteString(`"?"`) // The scanner does not report where this token ends.
-		default:
-			b.WriteString(text[t.Start:t.End])
-		}
-		switch t.Token {
-		case pg.Token_ROLE, pg.Token_USER, pg.Token_DATABASE:
-			altersDefaults = altersDefaults || previous == pg.Token_ALTER
-		case pg.Token_SET:
-			inSetting = altersDefaults
-		case pg.Token_TO, pg.Token_ASCII_61:
-			if inSetting {
-				return b.String() + " ?"
-			}
-		}
-		previous, end = t.Token, t.End
-	}
-	return b.String()
+	out []byte
+	end int // of the previous token
+	// matched counts the parts of "ALTER ROLE … SET … TO" that the statement has had, or is -1 for another statement.
+	matched int
 }
 
-// BeforeQuotes returns the beginning of a statement, up to the first character that could begin a string, a comment or
-// a value in any dialect.
-func BeforeQuotes(text string) string {
-	end := min(len(text), maxRedactedBytes)
-	if i := strings.IndexAny(text[:end], `'"$#/-=`); i >= 0 {
-		end = i
+// inValue is Redactor.matched within the value of a setting.
+const inValue = 4
+
+// Add processes the token Text[begin:end].
+func (r *Redactor) Add(kind TokenKind, begin, end int) {
+	token := r.Text[begin:end]
+	if token == "" || r.MaxBytes > 0 && len(r.out) > r.MaxBytes || r.matched == inValue && token != ";" {
+		return
 	}
-	if end == len(text) {
-		return text
+	if kind == String && bytes.HasSuffix(r.out, []byte("'?'")) { // It continues the string of the previous line.
+		r.end = end
+		return
 	}
-	return strings.ToValidUTF8(text[:end], "") + "…"
+	if begin > r.end && len(r.out) > 0 {
+		r.out = append(r.out, ' ')
+	}
+	r.end = end
+	switch {
+	case kind == String || isUnterminated(token):
+		token = "'?'"
+	case kind == Integer && r.HidesNumbers:
+		token = "?"
+	}
+	r.out = append(r.out, token...)
+	switch {
+	case token == ";":
+		r.matched = 0
+	case r.matched == 0 && isOneOf(token, "alter"), r.matched == 1 && isOneOf(token, "role", "user", "database"),
+		r.matched == 2 && isOneOf(token, "set"):
+		r.matched++
+	case r.matched == 1: // Only the first ALTER counts, because ALTER TABLE may alter a column that is named role.
+		r.matched = -1
+	case r.matched == 3 && (token == "=" || isOneOf(token, "to")):
+		r.matched, r.out = inValue, append(r.out, " ?"...)
+	}
+}
+
+// isUnterminated reports whether a token that is not a complete string begins like one, or like a quoted name that
+// does not end.
+func isUnterminated(token string) bool {
+	at := strings.IndexAny(token, "'\"`")
+	if token[0] == '$' {
+		return strings.Contains(token[1:], "$")
+	}
+	return at >= 0 && (token[at] == '\'' || token[at] != token[len(token)-1])
+}
+
+func (r *Redactor) String() string {
+	if r.MaxBytes > 0 && len(r.out) > r.MaxBytes {
+		return strings.ToValidUTF8(string(r.out[:r.MaxBytes]), "") + "…"
+	}
+	return string(r.out)
 }

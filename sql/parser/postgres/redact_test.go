@@ -16,10 +16,19 @@ func TestRedact(t *testing.T) {
 		"ALTER USER a IN DATABASE d SET app.key TO secret":         "ALTER USER a IN DATABASE d SET app.key TO ?",
 		"ALTER DATABASE d SET app.pin=1234":                        "ALTER DATABASE d SET app.pin= ?",
 		"ALTER TABLE t SET (fillfactor = 50)":                      "ALTER TABLE t SET (fillfactor = 50)",
-		"ALTER ROLE a PASSWORD 'secret":                            "ALTER ROLE a PASSWORD …",
-		"ALTER ROLE a PASSWORD '" + strings.Repeat("s", 1e4) + "'": "ALTER ROLE a PASSWORD …",
+		"ALTER ROLE a PASSWORD 'secret":                            "ALTER ROLE a PASSWORD '?'",
+		"ALTER ROLE a PASSWORD '" + strings.Repeat("s", 1e4) + "'": "ALTER ROLE a PASSWORD '?'",
+
+		"/*" + strings.Repeat("s", 1e4) + "*/ GRANT a TO b":  "GRANT a TO b",
+		"ALTER TABLE t ALTER role SET DEFAULT 1 = 1, DROP a": "ALTER TABLE t ALTER role SET DEFAULT 1 = 1, DROP a",
+		`ALTER ROLE a SET b.c = d; GRANT "it's" TO U&"b"`:    `ALTER ROLE a SET b.c = ? ; GRANT "it's" TO U&"b"`,
+		`SELECT $1, $x$secret"`:                              "SELECT $1, '?'",
+		`SELECT E'a'` + "\n" + `'b\'secret'`:                 "SELECT '?'",
 	} {
-		if got := Redact(text); got != want {
+		r := Redactor{Text: text, MaxBytes: 100}
+		(&Normalizer{Text: text, Divert: r.Add}).Scan()
+		got := r.String()
+		if got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"iter"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -47,10 +47,9 @@ type changeList struct {
 type changeReader struct {
 	*changeList
 	types  *types.Context
-	next   func() (*RowChange, bool)
+	next   func() (*RowChange, error, bool)
 	stop   func()
 	cancel func()
-	err    error // the result of History.Changes
 	row    []types.Datum
 	// times are the columns for the last commit timestamp, which is at.
 	times [3]types.Datum
@@ -68,15 +67,20 @@ type tableVersion struct {
 // open is a types.RowsFunc.
 func (l *changeList) open(c *types.Context, _ []types.Datum) (types.RowSource, error) {
 	// A cursor outlives the statement that opens it, so each call of Next passes on the cancellation of its own.
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(budget.WithMeter(context.Background(), c.Meter))
 	r := &changeReader{changeList: l, types: c, cancel: cancel}
-	r.next, r.stop = iter.Pull(func(yield func(*RowChange) bool) {
-		r.err = l.history.Changes(ctx, l.table, l.since, l.until, func(change *RowChange) error {
-			if !yield(change) {
+	r.next, r.stop = budget.Pull(ctx, func(yield func(*RowChange, error) bool) {
+		more := true
+		err := l.history.Changes(ctx, l.table, l.since, l.until, func(change *RowChange) error {
+			more = yield(change, nil)
+			if !more {
 				return context.Canceled
 			}
 			return nil
 		})
+		if more && err != nil {
+			yield(nil, err)
+		}
 	})
 	return r, nil
 }
@@ -90,9 +94,9 @@ func (r *changeReader) Close() {
 // Next implements types.RowSource. A row has the columns of binder.changeColumns.
 func (r *changeReader) Next() ([]types.Datum, bool, error) {
 	defer context.AfterFunc(r.types.Ctx, r.cancel)()
-	change, ok := r.next()
-	if !ok {
-		return nil, false, cmp.Or(r.types.Ctx.Err(), r.err)
+	change, err, ok := r.next()
+	if !ok || err != nil {
+		return nil, false, cmp.Or(r.types.Ctx.Err(), err)
 	}
 	if change.At != r.at {
 		// The time is rounded up to a microsecond, so that a read at that time sees the change.
@@ -106,7 +110,7 @@ func (r *changeReader) Next() ([]types.Datum, bool, error) {
 		}
 	}
 	r.row = append(r.row[:0], r.times[:]...)
-	err := cmp.Or(r.appendSide(change.Old, &r.versions[0]), r.appendSide(change.New, &r.versions[1]))
+	err = cmp.Or(r.appendSide(change.Old, &r.versions[0]), r.appendSide(change.New, &r.versions[1]))
 	return r.row, err == nil, err
 }
 

@@ -88,7 +88,7 @@ func (l *Limits) Charged() int64 { return l.memory.Used() }
 
 // Poll ends planning if the statement has been canceled, or if its stack is too deep or does not fit into the budget.
 func (l *Limits) Poll() {
-	l.Check(l.ctx.Err())
+	l.Check(budget.Check(l.ctx))
 	if used := limit.StackUsed(); used > l.deepest {
 		if used > limit.MaxStackBytes || l.stack.Grow(used-l.deepest) != nil {
 			l.Check(limit.TooDeep())

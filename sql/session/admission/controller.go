@@ -18,6 +18,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/cairndb/cairn/kv/budget"
 )
 
 const (
@@ -199,7 +201,7 @@ func (c *Controller) Pace(ctx context.Context) error {
 		}
 		now = time.Since(c.start)
 	}
-	return ctx.Err()
+	return budget.Check(ctx)
 }
 
 func sleep(ctx context.Context, d time.Duration) error {

@@ -3,9 +3,12 @@ package admission
 import (
 	"bytes"
 	"context"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/kv"
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -23,6 +26,21 @@ type Remote struct {
 	next kv.Sender
 	// The queues are separate, because a scan can cost as much as a thousand lookups, and a stage can wait for both.
 	lookups, scans, stages *Controller
+	serve                  atomic.Pointer[ServeFunc]
+}
+
+// ServeFunc is rolebudget.Registry.Serve.
+type ServeFunc func(ctx context.Context, role uint32, waits bool) (_ context.Context, done func())
+
+// ChargeRoles makes r charge later batches to the budgets of their roles.
+func (r *Remote) ChargeRoles(serve ServeFunc) { r.serve.Store(&serve) }
+
+// readsTables reports whether a batch only reads the rows of tables.
+func readsTables(b *kvpb.BatchRequest) bool {
+	return !slices.ContainsFunc(b.Requests, func(q kvpb.Request) bool {
+		isRead := q.Kind == kvpb.Get || q.Kind == kvpb.Scan || q.Kind == kvpb.ReverseScan
+		return !isRead || !bytes.HasPrefix(q.Key, keys.TableMin) || keys.IsNotification(q.Key)
+	})
 }
 
 // NewRemote returns a Remote that passes batches on to next.
@@ -55,7 +73,15 @@ func (r *Remote) controllerOf(b *kvpb.BatchRequest) *Controller {
 
 // Send implements kv.Sender.
 func (r *Remote) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
-	c := r.controllerOf(b)
+	c, serve := r.controllerOf(b), r.serve.Load()
+	if b.Role != 0 && serve != nil {
+		var done func()
+		ctx, done = (*serve)(ctx, uint32(b.Role), readsTables(b))
+		defer done()
+		if budget.MeterOf(ctx).Throttled() {
+			c = nil // Its pauses must not occupy a slot.
+		}
+	}
 	if c == nil {
 		return r.next.Send(ctx, b)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/session/querystats"
+	"github.com/cairndb/cairn/sql/session/rolebudget"
 	"github.com/cairndb/cairn/sql/stream/notify"
 )
 
@@ -45,6 +46,8 @@ type Request struct {
 	Progress *notify.Progress `json:"progress,omitempty"`
 	// QueueUsage asks for the fraction of its queue that the node's slowest listener has filled.
 	QueueUsage bool `json:"queueUsage,omitempty"`
+	// Budgets asks for the resources that each role uses.
+	Budgets bool `json:"budgets,omitempty"`
 	// Scans asks for the node's catalog.ScanCounts.
 	Scans bool `json:"scans,omitempty"`
 	// Floor asks the node to call catalog.TransactionIDs.RaiseFloor, whose results are Running and Found.
@@ -86,6 +89,7 @@ type Answer struct {
 	Progress   *notify.Progress                 `json:"progress,omitempty"`
 	QueueUsage float64                          `json:"queueUsage,omitempty"`
 	Scans      map[catalog.ID]catalog.ScanCount `json:"scans,omitempty"`
+	Budgets    []rolebudget.Usage               `json:"budgets,omitempty"`
 	Running    []uint64                         `json:"running,omitempty"`
 
 	Statements     []querystats.Statement `json:"statements,omitempty"`

@@ -166,6 +166,7 @@ func init() {
 		sorted = append(sorted, p)
 	}
 	sorted = append(sorted, extensionParameters()...)
+	sorted = append(sorted, budgetParameters()...)
 	for _, threshold := range [][3]string{
 		{"similarity", "0.3", "%"}, {"word_similarity", "0.6", "<%"}, {"strict_word_similarity", "0.5", "<<%"},
 	} {
@@ -250,6 +251,9 @@ func (p *Parameter) Settable() error {
 			"parameter \"%s\" cannot be changed without restarting the server", p.Name)
 	case "sighup":
 		e := pgerror.Newf(pgerror.CantChangeRuntimeParam, "parameter \"%s\" cannot be changed now", p.Name)
+		if strings.HasPrefix(p.Name, catalog.BudgetPrefix) {
+			return e.WithHint("A superuser can use ALTER ROLE ... SET.")
+		}
 		if p.Stored {
 			return e.WithHint("Use ALTER DATABASE ... SET.")
 		}

@@ -125,17 +125,22 @@ func (f function) overload() types.Overload {
 	return o
 }
 
-func (f *function) run(c *types.Context, values []types.Datum) (_ feature.RowList, err error) {
-	s, ok := c.Session().(feature.Session)
+func (f *function) run(c *types.Context, values []types.Datum) (rows feature.RowList, err error) {
+	s, ok := c.Session().(feature.Host)
 	if !ok || s.Transaction() == nil {
 		return nil, pgerror.Unsupported(f.name + "() outside a session")
 	}
-	if f.usesSlots {
-		if _, err := checkReplication(c.Ctx, s, s.Transaction()); err != nil {
-			return nil, err
-		}
+	if !f.usesSlots {
+		return f.call(c.Ctx, s, values)
 	}
-	return f.call(c.Ctx, s, values)
+	err = s.AuditOperation(f.name+"()", func() error {
+		_, err := checkReplication(c.Ctx, s, s.Transaction())
+		if err == nil {
+			rows, err = f.call(c.Ctx, s, values)
+		}
+		return err
+	})
+	return rows, err
 }
 
 func lsnDatum(l LSN) types.Datum { return types.Int(int64(l)) }

@@ -45,6 +45,13 @@ func RunCommand(ctx context.Context, s Sender, text string) (tag string, _ error
 	if err := s.BeginCommand(); err != nil {
 		return "", err
 	}
+	if c.Name == IdentifySystem {
+		return c.Name, runCommand(ctx, s, c)
+	}
+	return c.Name, s.AuditOperation(c.Name, func() error { return runCommand(ctx, s, c) })
+}
+
+func runCommand(ctx context.Context, s Sender, c *Command) (err error) {
 	// The command has a transaction of its own, because the session's may have yet to take the slot's snapshot.
 	var database *catalog.Database
 	names := catalog.Names{Database: s.CurrentDatabase(), User: s.CurrentUser()}
@@ -64,10 +71,7 @@ func RunCommand(ctx context.Context, s Sender, text string) (tag string, _ error
 	default:
 		err = startReplication(ctx, s, c, database)
 	}
-	if c.Name != IdentifySystem {
-		s.AuditOperation(c.Name, err)
-	}
-	return c.Name, err
+	return err
 }
 
 func identifySystem(ctx context.Context, s Sender) error {

@@ -17,10 +17,13 @@ import (
 // reports each row that enters or leaves the table, also through TRUNCATE, DROP or DETACH, and leaves each row in the
 // definition of its time. It holds only a page of changes. The error is a *kvpb.BatchTimestampBeforeGCError or has
 // SQLSTATE 72000 if the history is not retained.
+//
+// It calls open before it reads a version of the table or of a descendant.
 func (s *Source) List(
-	ctx context.Context, table *catalog.Table, since, until hlc.Timestamp, visit func(*bind.RowChange) error,
+	ctx context.Context, table *catalog.Table, since, until hlc.Timestamp,
+	open func(*catalog.Table) error, visit func(*bind.RowChange) error,
 ) error {
-	l := &lister{source: s, visit: visit, scope: Scope{
+	l := &lister{source: s, open: open, visit: visit, scope: Scope{
 		Database: table.Database, Render: types.AppendText,
 		Select: func(im catalog.Image, _ []*catalog.Table) ([]Selection, error) { return familyIn(im, table.ID), nil },
 	}}
@@ -54,6 +57,7 @@ func familyIn(im catalog.Image, id catalog.ID) (selections []Selection) {
 type lister struct {
 	source *Source
 	scope  Scope
+	open   func(*catalog.Table) error
 	visit  func(*bind.RowChange) error
 }
 
@@ -63,6 +67,9 @@ func (l *lister) load(ctx context.Context, at hlc.Timestamp) (*Schema, error) {
 	if pgerror.Code(err) == pgerror.InvalidCatalogName {
 		s = &Schema{At: at, source: l.source, scope: l.scope}
 		s.image, err = l.source.Catalog.ImageAt(ctx, at)
+	}
+	for i := 0; err == nil && i < len(s.Tables); i++ {
+		err = l.open(s.Tables[i].Source)
 	}
 	return s, err
 }

@@ -3,7 +3,7 @@
 //
 // All charges end up in one tree of Memory budgets, whose root has the size --max-sql-memory:
 //
-//	Memory of the node ← Memory of a session or a job ← Account, Reservation
+//	Memory of the node ← Memory of a role ← Memory of a session or a job ← Account, Reservation
 //
 // Choose by how long the memory lives:
 //

@@ -19,6 +19,12 @@ const MaxStackBytes = 30 << 20
 // The runtime keeps that position fixed, because runtime/cgo depends on it.
 func stack() (goroutine uintptr, used int64)
 
+// Goroutine returns a number that only the calling goroutine has until it ends. It is never 0.
+func Goroutine() uintptr {
+	goroutine, _ := stack()
+	return goroutine
+}
+
 // StackUsed returns the bytes of the calling goroutine's stack that are in use.
 func StackUsed() int64 {
 	_, used := stack()

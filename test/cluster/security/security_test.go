@@ -238,19 +238,21 @@ func (c *secureCluster) auditLog(t *testing.T) {
 		got = append(got, strings.Join(strings.Fields(r.Msg+" "+r.User+" "+r.Statement+" "+r.Outcome), " "))
 		// Cairn may retry a statement whose transaction has done nothing else.
 		if r.Outcome == "failed with 40001" {
-			got = got[:len(got)-1]
+			got = got[:len(got)-2]
 		}
 	}
 	want := []string{
 		"login app failed with 28P01",
 		"login app accepted",
+		"definition app ALTER ROLE postgres PASSWORD '?' started",
 		"definition app ALTER ROLE postgres PASSWORD '?' failed with 42501",
+		"denial app ALTER ROLE postgres PASSWORD '?'",
 		"login postgres accepted",
-		"definition postgres CREATE TABLE t (a text DEFAULT '?') executed",
-		"definition postgres GRANT SELECT ON t TO app executed",
+		"definition postgres CREATE TABLE t (a text DEFAULT '?') started",
+		"definition postgres GRANT SELECT ON t TO app started",
 		"transaction postgres rolled back to a savepoint",
 		"transaction postgres committed",
-		"definition postgres DROP TABLE t executed",
+		"definition postgres DROP TABLE t started",
 		"transaction postgres rolled back",
 	}
 	if !slices.Equal(got, want) {

@@ -136,8 +136,10 @@ var allowed = map[string][]string{
 		"sql/planner/bind", "sql/planner/plan", "sql/stream/subscription", "sql/table/access",
 		"sql/table/incremental", "sql/table/partition", "sql/table/rowenc", "sql/types/...", "txn",
 	},
-	"sql/session/admission": {"kv"},
-	"sql/session/asof":      {"sql/pgerror", "sql/types"},
+	"sql/session/admission":  {"kv"},
+	"sql/session/asof":       {"sql/pgerror", "sql/types"},
+	"sql/session/audit":      {"sql/pgerror"},
+	"sql/session/rolebudget": {"sql/catalog", "sql/exec", "sql/session/settings"},
 	"sql/session/copyio": {
 		"sql/catalog", "sql/parser", "sql/pgerror", "sql/session/settings", "sql/types", "sql/types/charset",
 		"sql/types/vector",
@@ -147,10 +149,12 @@ var allowed = map[string][]string{
 		"sql/table/partition", "sql/types", "sql/types/textsearch",
 	},
 	"sql/session/monitor": {
+		"sql/session/rolebudget",
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/session/peer",
 		"sql/session/querystats", "sql/table/rowenc", "sql/types",
 	},
 	"sql/session/peer": {
+		"sql/session/rolebudget",
 		"sql/catalog", "sql/exec", "sql/session/querystats", "sql/stream/notify",
 	},
 	"sql/session/querystats": {},

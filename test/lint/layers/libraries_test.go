@@ -1,6 +1,9 @@
 package layers
 
 import (
+	"bytes"
+	"io/fs"
+	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -21,6 +24,26 @@ func TestLibrariesLeaveTheProcessAlone(t *testing.T) {
 		}
 		if name == "net/http/pprof" || strings.HasPrefix(name, module) && cgoFiles != "0" {
 			t.Errorf("a public package depends on %s", name)
+		}
+	}
+}
+
+// TestStatementsUseNoCoroutines checks the rule that budget.Pull explains.
+func TestStatementsUseNoCoroutines(t *testing.T) {
+	root := os.DirFS("../../..")
+	for _, layer := range []string{"pgwire", "sql", "txn", "kv"} {
+		err := fs.WalkDir(root, layer, func(path string, _ fs.DirEntry, err error) error {
+			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
+				return err
+			}
+			text, err := fs.ReadFile(root, path)
+			if bytes.Contains(text, []byte("iter.Pull(")) || bytes.Contains(text, []byte("iter.Pull2(")) {
+				t.Errorf("%s must use budget.Pull instead of iter.Pull", path)
+			}
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
 		}
 	}
 }

@@ -519,3 +519,59 @@ SELECT * FROM cairn.flashback(at('taken'), '{own.taken}');
 --> DETAIL: It belonged to another role when it was dropped.
 RESET ROLE;
 --> RESET
+
+-- Old definitions and present privileges together reveal nothing.
+CREATE TABLE own.notes (author text, body text);
+--> CREATE TABLE
+INSERT INTO own.notes VALUES ('agent', 'mine'), ('other', 'secret');
+--> INSERT 0 2
+CREATE VIEW own.shown AS TABLE own.notes;
+--> CREATE VIEW
+GRANT SELECT (author, body) ON own.notes TO agent;
+--> GRANT
+ALTER TABLE own.notes ENABLE ROW LEVEL SECURITY;
+--> ALTER TABLE
+CREATE POLICY everything ON own.notes USING (true);
+--> CREATE POLICY
+CREATE POLICY withdrawn ON own.notes USING (body <> '');
+--> CREATE POLICY
+CREATE POLICY cascaded ON own.notes USING (body = '');
+--> CREATE POLICY
+CREATE POLICY authors ON own.notes AS RESTRICTIVE USING (author = current_user);
+--> CREATE POLICY
+CALL mark('notes');
+--> CALL
+ALTER TABLE own.notes ADD public bool;
+--> ALTER TABLE
+CREATE OR REPLACE VIEW own.shown AS SELECT author, body FROM own.notes WHERE public;
+--> CREATE VIEW
+GRANT SELECT ON own.shown TO agent;
+--> GRANT
+SELECT * FROM cairn.flashback(at('notes'), '{own.notes}', cascade => true);
+--> ERROR 55000: cannot flash back view shown because its old definition could reveal rows
+--> DETAIL: It has another owner, further privileges or other security options since that time.
+--> HINT: Undo those changes first, or drop the view.
+ALTER POLICY authors ON own.notes USING (author = current_user AND public);
+--> ALTER POLICY
+REVOKE SELECT (body) ON own.notes FROM agent;
+--> REVOKE
+DROP POLICY withdrawn ON own.notes;
+--> DROP POLICY
+ALTER TABLE own.notes DROP body CASCADE;
+--> ALTER TABLE
+SELECT * FROM cairn.flashback(at('notes'), '{own.notes}', cascade => true);
+--> action | kind | object | inserted | updated | deleted
+--> alter | table | own.notes | 0 | 0 | 0
+--> restore | table column | own.notes.body | NULL | NULL | NULL
+--> restore | policy | cascaded on own.notes | NULL | NULL | NULL
+--> drop | table column | own.notes.public | NULL | NULL | NULL
+--> restore | privileges | own.notes | NULL | NULL | NULL
+--> restore | view | own.shown | NULL | NULL | NULL
+SELECT policyname, qual FROM pg_policies WHERE tablename = 'notes' ORDER BY 1;
+--> policyname | qual
+--> authors | (author = CURRENT_USER)
+--> cascaded | (body = ''::text)
+--> everything | true
+SELECT has_column_privilege('agent', 'own.notes', 'body', 'SELECT'), has_table_privilege('agent', 'own.shown', 'SELECT');
+--> has_column_privilege | has_table_privilege
+--> f | f

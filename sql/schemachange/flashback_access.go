@@ -1,0 +1,141 @@
+package schemachange
+
+import (
+	"cmp"
+	"context"
+	"reflect"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// keepAccess gives d, the past version of a relation, the owner, privileges and policies of now, a clone of the present
+// one, if it keeps those. The result must not let a role see what neither version has shown to it.
+func (f *flashback) keepAccess(ctx context.Context, d, now catalog.Descriptor) (err error) {
+	h := d.Head()
+	if !f.keepsAccess(h.ID) {
+		return nil
+	}
+	switch d := d.(type) {
+	case *catalog.View:
+		err = checkViewAccess(d, now.(*catalog.View))
+	case *catalog.Table:
+		now := now.(*catalog.Table)
+		err = cmp.Or(f.regainPolicies(ctx, d, now), f.omitRevoked(ctx, d, now))
+	}
+	copyAccess(d, now)
+	h.MemberOf, h.Initial = now.Head().MemberOf, now.Head().Initial
+	return err
+}
+
+// checkViewAccess returns error 55000 if the old definition of a view would run for other roles or with other rights.
+func checkViewAccess(old, now *catalog.View) error {
+	covers := func(before, after catalog.ACL) bool {
+		return !slices.ContainsFunc(after,
+			func(g catalog.Grant) bool { return g.Privileges&^grantedIn(before, g) != 0 })
+	}
+	fits := old.Owner == now.Owner && covers(catalog.GrantsOf(old), catalog.GrantsOf(now))
+	for _, c := range catalog.RelationColumns(now) {
+		was := catalog.ColumnOf(old, c.ID)
+		fits = fits && (was == nil || covers(slices.Concat(catalog.GrantsOf(old), was.Grants), c.Grants))
+	}
+	isSame := old.Query == now.Query && reflect.DeepEqual(old.Rules, now.Rules)
+	if (fits || isSame) && old.SecurityInvoker() == now.SecurityInvoker() &&
+		old.SecurityBarrier() == now.SecurityBarrier() {
+		return nil
+	}
+	return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+		"cannot flash back view %s because its old definition could reveal rows", quote(now.Name)).
+		WithDetail("It has another owner, further privileges or other security options since that time.").
+		WithHint("Undo those changes first, or drop the view.")
+}
+
+// grantedIn returns the privileges that an ACL gives to the grantee of g.
+func grantedIn(acl catalog.ACL, g catalog.Grant) (all catalog.Privileges) {
+	for _, other := range acl {
+		if other.Grantee == g.Grantee {
+			all |= other.Privileges
+		}
+	}
+	return all
+}
+
+// lastWith returns the last version of a table that had a part which it now lacks, and the time at which it lost that.
+// The version has the present names of roles.
+func (f *flashback) lastWith(
+	ctx context.Context, id catalog.ID, has func(*catalog.Table) bool,
+) (*catalog.Table, hlc.Timestamp, error) {
+	m := f.env.tx.manager
+	_, ended, err := m.LastVersionWith(ctx, id, f.At, f.present.at,
+		func(d catalog.Descriptor) bool { return has(d.(*catalog.Table)) })
+	if err != nil {
+		return nil, ended, err
+	}
+	then, err := m.ImageAt(ctx, ended.Prev())
+	if err != nil {
+		return nil, ended, err
+	}
+	last := catalog.Clone(then.Get(id))
+	catalog.FollowRoles(last, then, f.present.Image, "")
+	return last.(*catalog.Table), ended, nil
+}
+
+// omitRevoked removes the privileges on the returning columns of t that were revoked before those were dropped.
+func (f *flashback) omitRevoked(ctx context.Context, t, now *catalog.Table) error {
+	for _, c := range t.VisibleColumns() {
+		has := func(version *catalog.Table) bool { return catalog.ColumnOf(version, c.ID) != nil }
+		if len(c.Grants) == 0 || has(now) {
+			continue
+		}
+		last, _, err := f.lastWith(ctx, t.ID, has)
+		if err != nil {
+			return err
+		}
+		c.Grants = slices.DeleteFunc(slices.Clone(c.Grants),
+			func(g catalog.Grant) bool { return !slices.Contains(last.Column(c.ID).Grants, g) })
+	}
+	return nil
+}
+
+// regainPolicies adds to now those policies of the past that were dropped with a column or a table of the scope. With
+// Cascade, a policy that needs one which goes gets its old expressions, or goes too if it is new.
+func (f *flashback) regainPolicies(ctx context.Context, past, now *catalog.Table) error {
+	lacks := func(v *schemaVersion, p catalog.Policy) bool {
+		return slices.ContainsFunc((p.Using + p.Check).Uses(), func(a catalog.Address) bool {
+			return a.Catalog == catalog.PgClass && f.scope[a.ID] && !v.graph.Exists(a)
+		})
+	}
+	for _, p := range past.Policies {
+		find := func(t *catalog.Table) *catalog.Policy { return t.PolicyNamed(catalog.NameOfPart(t, p.OID)) }
+		present := find(now)
+		if present != nil && f.Cascade && lacks(&f.past, *present) {
+			present.Using, present.Check = p.Using, p.Check
+			continue
+		}
+		if !lacks(&f.present, p) || present == nil && now.PolicyNamed(p.Name) != nil {
+			continue
+		}
+		last, ended, err := f.lastWith(ctx, now.ID, func(t *catalog.Table) bool {
+			was := find(t)
+			return was != nil && (present == nil || was.Using != present.Using || was.Check != present.Check)
+		})
+		if err != nil {
+			return err
+		}
+		then, err := f.env.versionAt(ctx, ended)
+		if err != nil {
+			return err
+		}
+		wentAlong := lacks(&then, p) && reflect.DeepEqual(find(last), &p)
+		if present != nil && wentAlong {
+			present.Using, present.Check = p.Using, p.Check
+		} else if present == nil && (wentAlong || p.Restrictive) {
+			now.Policies = append(now.Policies, p)
+		}
+	}
+	now.Policies = slices.DeleteFunc(now.Policies,
+		func(p catalog.Policy) bool { return f.Cascade && lacks(&f.past, p) })
+	return nil
+}

@@ -1,0 +1,152 @@
+package rolebudget
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/session/settings"
+	"github.com/cairndb/cairn/sql/types/limit"
+)
+
+// blockedInterval is how often the first waiting statement of a role finds out which running ones wait for locks.
+const blockedInterval = 250 * time.Millisecond
+
+// Role is what the sessions and requests of a role share on one node. It is safe for concurrent use.
+type Role struct {
+	// Memory is the parent of the sessions' budgets, and Disk holds their temporary files.
+	Memory *limit.Memory
+	Disk   *exec.Disk
+
+	registry *Registry
+	id       catalog.ID
+	// limited is set if there is any budget, and throttled if there is one of processor time.
+	limited, throttled atomic.Bool
+
+	mu               sync.Mutex // guards the fields below
+	budget           settings.Budget
+	gate             gate
+	bucket           bucket
+	timer            *time.Timer // opens the bucket for its waiters
+	computed, paused time.Duration
+}
+
+func (r *Role) setBudget(b settings.Budget) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if b.ProcessorPercent != r.budget.ProcessorPercent {
+		r.bucket.setRate(float64(r.registry.processors)*float64(b.ProcessorPercent)/100, r.registry.now())
+		r.scheduleLocked()
+	}
+	r.budget, r.gate.limit = b, int(b.Statements)
+	r.gate.admit()
+	r.limited.Store(b != settings.Budget{})
+	r.throttled.Store(b.ProcessorPercent > 0)
+	r.Memory.SetLimit(b.MemoryBytes)
+	if r.Disk != nil {
+		r.Disk.SetLimit(b.DiskBytes)
+	}
+}
+
+func (r *Role) usage() Usage {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	u := Usage{
+		Node: r.registry.config.Node, Role: r.id, Budget: r.budget, Running: int64(len(r.gate.running)),
+		Queued: int64(len(r.gate.waiting)), MemoryBytes: r.Memory.Used(), Computed: r.computed, Paused: r.paused,
+	}
+	if r.Disk != nil {
+		u.DiskBytes = r.Disk.Used()
+	}
+	return u
+}
+
+// Enter reports whether a statement may run. Otherwise it has been queued, and the caller must call Await. A statement
+// is urgent if its session may hold locks. In any case the caller must eventually call Leave.
+func (r *Role) Enter(t *Ticket, urgent bool) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.gate.enter(t, urgent)
+}
+
+// Await waits until a queued statement may run. blocked returns the sessions that wait for locks. The only error is
+// that of ctx.
+func (r *Role) Await(ctx context.Context, t *Ticket, blocked func(context.Context) []int32) error {
+	for {
+		select {
+		case <-t.admitted:
+			return nil
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(blockedInterval):
+		}
+		r.mu.Lock()
+		first := len(r.gate.waiting) > 0 && r.gate.waiting[0] == t
+		r.mu.Unlock()
+		if first && t.urgent {
+			pids := blocked(ctx)
+			r.mu.Lock()
+			r.gate.admitBeside(pids)
+			r.mu.Unlock()
+		}
+	}
+}
+
+// Leave ends the statement of a ticket.
+func (r *Role) Leave(t *Ticket) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.gate.leave(t)
+}
+
+// settle is bucket.settle.
+func (r *Role) settle(used, advance time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.computed += used
+	r.bucket.settle(r.registry.now(), used, advance)
+	r.scheduleLocked()
+}
+
+// awaitTurn waits until the role is within its share or ctx ends, and returns the advance that it has paid. It calls
+// pausing before and after a wait.
+func (r *Role) awaitTurn(ctx context.Context, pausing func(bool)) (advance time.Duration) {
+	began := r.registry.now()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.bucket.tick(began)
+	if r.bucket.isOpen() {
+		return r.bucket.take()
+	}
+	t := r.bucket.enqueue()
+	r.scheduleLocked()
+	r.mu.Unlock()
+	pausing(true)
+	select {
+	case <-t.granted:
+	case <-ctx.Done():
+	}
+	pausing(false)
+	r.mu.Lock()
+	r.bucket.abandon(t)
+	r.paused += r.registry.now() - began
+	return t.advance
+}
+
+func (r *Role) scheduleLocked() {
+	switch {
+	case r.bucket.waiters.Len() == 0:
+	case r.timer != nil:
+		r.timer.Reset(r.bucket.untilOpen())
+	default:
+		r.timer = time.AfterFunc(r.bucket.untilOpen(), func() {
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			r.bucket.tick(r.registry.now())
+			r.scheduleLocked()
+		})
+	}
+}

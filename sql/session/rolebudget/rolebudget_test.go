@@ -1,0 +1,86 @@
+package rolebudget
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cairndb/cairn/kv/budget"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/types/limit"
+)
+
+// TestShare lets 32 goroutines compute in virtual time, which stands in for the clocks of their threads.
+func TestShare(t *testing.T) {
+	for _, c := range []struct{ processors, percent, mostAtOnce int }{{2, 5, 1}, {2, 25, 1}, {16, 50, 16}} {
+		synctest.Test(t, func(t *testing.T) {
+			stored := catalog.Settings{fmt.Sprint("budget_cpu_percent=", c.percent)}
+			g := NewRegistry(Config{
+				Memory:   limit.NewMemory(0, nil),
+				Settings: func(catalog.ID) (catalog.Settings, bool) { return stored, true },
+			})
+			g.processors, g.threadTime = c.processors, g.now
+			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+			defer cancel()
+			var workers sync.WaitGroup
+			var running, crowded atomic.Int32
+			turns := make([]int, 32)
+			for i := range turns {
+				workers.Go(func() {
+					ctx, done := g.Serve(ctx, 1, true)
+					defer done()
+					for ; budget.Check(ctx) == nil; turns[i]++ {
+						if int(running.Add(1)) > c.mostAtOnce && g.now() > time.Second {
+							crowded.Add(1)
+						}
+						time.Sleep(time.Duration(500+10*i) * time.Microsecond)
+						running.Add(-1)
+					}
+				})
+			}
+			workers.Wait()
+			share := 100 * g.Usage()[0].Computed.Seconds() / 2 / float64(c.processors)
+			if math.Abs(share/float64(c.percent)-1) > 0.03 || crowded.Load() > 0 ||
+				4*slices.Min(turns) < 3*slices.Max(turns) || g.threads.Load() != 0 {
+				t.Errorf("%+v: used %.1f%%, crowded %d times, turns %v", c, share, crowded.Load(), turns)
+			}
+		})
+	}
+}
+
+func TestGate(t *testing.T) {
+	g, tickets := gate{limit: 2}, make([]Ticket, 6)
+	expect := func(want ...int32) {
+		t.Helper()
+		var got []int32
+		for _, running := range g.running {
+			got = append(got, running.PID)
+		}
+		slices.Sort(got)
+		if !slices.Equal(got, want) {
+			t.Fatalf("%v run instead of %v", got, want)
+		}
+	}
+	for i := range tickets {
+		tickets[i].PID = int32(i)
+		g.enter(&tickets[i], i >= 4)
+	}
+	g.admitBeside(nil)
+	expect(0, 1)
+	g.admitBeside([]int32{0})
+	expect(0, 1, 4)
+	g.admitBeside([]int32{0, 1, 4})
+	expect(0, 1, 4, 5) // Only the urgent ones may hold locks.
+	for _, i := range []int{2, 0, 5} {
+		g.leave(&tickets[i])
+	}
+	expect(1, 4)
+	g.leave(&tickets[1])
+	expect(3, 4)
+}

@@ -1,0 +1,120 @@
+package security
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/sqltest"
+)
+
+// TestAudit lets the owner of audited tables try to use them without a record.
+func TestAudit(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "audit.log")
+	node := cluster.StartCluster(t, 3, "--audit-log="+path, "--log-level=error").Nodes[0]
+	r := &rightsRun{node: node}
+	root := node.Connect(t)
+	r.run(t, root, "CREATE ROLE keeper LOGIN CREATEDB", "CREATE DATABASE shop OWNER keeper")
+	root, c := r.connect(t, "postgres", "shop"), r.connect(t, keeper, "shop")
+	r.run(t, c, `CREATE TABLE teams (id int PRIMARY KEY); INSERT INTO teams VALUES (1), (2);
+		CREATE TABLE pay (id int PRIMARY KEY, team int REFERENCES teams ON DELETE CASCADE, tags text[]);
+		CREATE INDEX ON pay USING gin (tags); INSERT INTO pay VALUES (1, 1, '{a}'), (2, 2, '{b}'); ANALYZE pay;
+		CREATE TABLE claims (id int REFERENCES pay); CREATE VIEW shown AS TABLE pay;
+		CREATE TABLE parts (id int) PARTITION BY LIST (id); CREATE TABLE one PARTITION OF parts FOR VALUES IN (1);
+		PREPARE early AS TABLE pay; EXECUTE early`)
+	before := sqltest.Rows(t, c, "SELECT now()")
+	r.run(t, root, "ALTER TABLE pay SET (audit = 'all'); ALTER TABLE parts SET (audit = 'writes')")
+	sqltest.Script(t, c, `ALTER TABLE pay RESET (audit) -> 42501
+		ALTER TABLE one SET (audit = 'none') -> 42501`)
+	sqltest.Script(t, root, `ALTER TABLE one RESET (audit) -> 42P16
+		ALTER TABLE pay SET (audit = 'some') -> 22023`)
+
+	for line := range strings.Lines(strings.ReplaceAll(auditProbes, "BEFORE", "'"+before+"'")) {
+		statement, want, _ := strings.Cut(strings.TrimSpace(line), " -> ")
+		start := len(read(t, path))
+		r.try(t, c, statement)
+		got := accessesIn(t, read(t, path)[start:])
+		if got != want {
+			t.Errorf("%s: recorded %s instead of %s", statement, got, want)
+		}
+	}
+	r.run(t, c, "/*"+strings.Repeat("secret", 3000)+"*/ GRANT SELECT ON "+
+		strings.Repeat("teams, ", 2000)+"one TO PUBLIC",
+		"DO $$ BEGIN EXECUTE 'GRA' || 'NT DELETE ON teams TO PUBLIC'; END $$", "SET standard_conforming_strings = off",
+		`COMMENT ON TABLE teams IS 'a\' secret'`, "SET dialect = mysql",
+		`/* secret */ ALTER TABLE teams ADD a varchar(9) DEFAULT "secret", ADD last int`)
+	log := read(t, path)
+	for _, want := range []string{"one TO PUBLIC", "GRANT DELETE", "ADD last int", `"msg":"denial"`} {
+		if !strings.Contains(log, want) {
+			t.Errorf("the log lacks %s", want)
+		}
+	}
+	if strings.Contains(log, "secret") || strings.Contains(log, "4111111111111111") {
+		t.Error("the log has a secret")
+	}
+
+	r.run(t, c, "SET dialect = postgres")
+	must(t, errors.Join(os.Remove(path), os.Symlink("/dev/full", path)))
+	node.Signal(t, syscall.SIGHUP)
+	eventually(t, "the log to fail", func() bool { return sqltest.Run(t, c, "DELETE FROM one") == "58030" })
+	sqltest.Script(t, c, `DROP TABLE claims -> 58030
+		TABLE claims -> (1)`)
+	_, err := pgx.Connect(t.Context(), r.url(keeper, "shop"))
+	expect(t, "a login", fmt.Sprint(err), "58030")
+	r.run(t, r.connect(t, "postgres", "shop"), "DROP TABLE claims")
+}
+
+const auditProbes = `TABLE teams -> nothing
+	EXECUTE early -> read pay
+	SELECT * FROM shown WHERE id <> 4111111111111111 AND tags @> '{secret}' -> read pay
+	SELECT count(*) FROM pay -> read pay
+	SET LOCAL enable_hashjoin = off; SELECT tags FROM (VALUES (1), (2)) v (id) JOIN pay USING (id) -> read pay
+	SET LOCAL debug_parallel_query = on; SELECT count(tags) FROM teams t JOIN pay ON t.id = team + 0 -> read pay
+	COPY pay TO STDOUT -> read pay
+	DECLARE c CURSOR WITH HOLD FOR TABLE pay -> read pay
+	DO $$ BEGIN PERFORM 1 / (id - id) FROM pay; EXCEPTION WHEN OTHERS THEN END $$ -> read pay
+	SELECT table_to_xml('pay', true, true, '') -> read pay
+	SELECT * FROM pg_stats -> statistics pay
+	SELECT * FROM cairn.check('pay') -> read pay
+	CREATE INDEX ON pay ((id + 1)) -> read pay
+	TABLE pay FOR SYSTEM_TIME AS OF BEFORE -> read pay
+	SELECT * FROM pay AS OF SYSTEM TIME BEFORE -> read pay
+	SELECT cairn.create_branch('copy', 'shop', BEFORE) -> read pay
+	INSERT INTO claims VALUES (1) -> read pay
+	INSERT INTO pay VALUES (1) ON CONFLICT (id) DO UPDATE SET team = 1 WHERE false -> write pay
+	MERGE INTO pay USING claims c ON c.id = pay.id WHEN MATCHED THEN UPDATE SET tags = NULL -> read pay, write pay
+	SELECT * FROM cairn.flashback(BEFORE, '{pay}') -> read pay, write pay
+	DELETE FROM teams WHERE id = 2 -> read pay, write pay
+	CREATE TABLE above (); ALTER TABLE pay INHERIT above -> nothing
+	SELECT * FROM cairn.row_changes('above', BEFORE) -> read pay
+	DROP TABLE pay CASCADE -> nothing
+	TABLE pay FOR SYSTEM_TIME AS OF BEFORE -> read pay
+	TABLE parts -> nothing
+	INSERT INTO parts VALUES (1) -> write one
+	CREATE TABLE two (id int); ALTER TABLE parts ATTACH PARTITION two DEFAULT; INSERT INTO two VALUES (2) -> write two
+	ALTER TABLE parts DETACH PARTITION one; TRUNCATE one -> write one`
+
+// accessesIn lists the distinct accesses of the keeper in a part of an audit log.
+func accessesIn(t *testing.T, log string) string {
+	found := map[string]bool{}
+	for line := range strings.Lines(log) {
+		var r struct{ Msg, User, Access, Table string }
+		must(t, json.Unmarshal([]byte(line), &r))
+		if r.Msg == "access" && r.User == keeper {
+			found[r.Access+" "+r.Table] = true
+		}
+	}
+	return cmp.Or(strings.Join(slices.Sorted(maps.Keys(found)), ", "), "nothing")
+}
