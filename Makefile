@@ -57,6 +57,7 @@ deps: ## install the Debian packages that the tests need
 	@missing=""; \
 	[ -x /usr/lib/postgresql/15/bin/postgres ] && command -v pgbench >/dev/null || missing="$$missing postgresql-15"; \
 	command -v kcat >/dev/null || missing="$$missing kcat"; \
+	[ -x /usr/sbin/slapd ] || missing="$$missing slapd"; \
 	command -v psql >/dev/null || missing="$$missing postgresql-client-15"; \
 	/usr/bin/python3 -c 'import psycopg2' 2>/dev/null || missing="$$missing python3-psycopg2"; \
 	[ -x /usr/sbin/mariadbd ] && command -v mysqldump >/dev/null || missing="$$missing mariadb-server mariadb-client"; \
@@ -66,6 +67,7 @@ deps: ## install the Debian packages that the tests need
 	  sudo=""; [ "$$(id -u)" = 0 ] || sudo=sudo; \
 	  $$sudo mkdir -p /etc/postgresql-common/createcluster.d && \
 	  echo 'create_main_cluster = false' | $$sudo tee /etc/postgresql-common/createcluster.d/cairn-tests.conf >/dev/null; \
+	  [ -x /usr/sbin/slapd ] || echo 'slapd slapd/no_configuration boolean true' | $$sudo debconf-set-selections; \
 	  $$sudo apt-get update -q && $$sudo env DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends $$missing; \
 	fi
 

@@ -1,6 +1,7 @@
 package pgwire
 
 import (
+	"crypto/x509"
 	"net"
 	"time"
 
@@ -12,7 +13,7 @@ import (
 )
 
 // authenticate verifies the client's identity as the first matching rule demands, and returns its role. It sets
-// r.method to the method that it tried.
+// r.method to the method that it tried, and r.systemUser.
 func (c *connection) authenticate(r *startupRequest) (*catalog.Role, error) {
 	role, groups, err := c.server.engine.Role(c.login.ctx, r.user)
 	if err != nil {
@@ -23,25 +24,8 @@ func (c *connection) authenticate(r *startupRequest) (*catalog.Role, error) {
 	if rule == nil || rule.Method == hba.Reject {
 		return nil, c.refusal(client, rule)
 	}
-	r.method = rule.Method
-	name, certified := certifiedName(c.conn)
-	if rule.Method == hba.CertificateOrPassword {
-		r.method = hba.Password
-		if certified && name == r.user {
-			r.method = hba.Certificate
-		}
-	}
-	switch {
-	case rule.ClientCert != "" && !certified:
-		return nil, pgerror.New(pgerror.InvalidAuthorization, "connection requires a valid client certificate")
-	case rule.ClientCert == hba.VerifyFull && name != r.user:
-		return nil, pgerror.Newf(pgerror.InvalidAuthorization,
-			"certificate authentication failed for user \"%s\"", r.user).
-			WithDetail("The certificate belongs to \"%s\".", name)
-	case r.method == hba.Password:
-		if err := c.checkPassword(client, role); err != nil {
-			return nil, err
-		}
+	if err := c.applyRule(r, rule, client, role); err != nil {
+		return nil, err
 	}
 	switch {
 	case role == nil:
@@ -50,6 +34,42 @@ func (c *connection) authenticate(r *startupRequest) (*catalog.Role, error) {
 		return nil, pgerror.Newf(pgerror.InvalidAuthorization, "role \"%s\" is not permitted to log in", r.user)
 	}
 	return role, nil
+}
+
+// applyRule obtains the proofs that a rule demands. role is nil if it does not exist.
+func (c *connection) applyRule(r *startupRequest, rule *hba.Rule, client hba.Client, role *catalog.Role) error {
+	r.method = rule.Method
+	certificate := certificateOf(c.conn)
+	certified := certificate != nil && rule.PermitsCertificate(certificate, client)
+	if rule.Method == hba.CertificateOrPassword {
+		r.method = hba.Password
+		if certified {
+			r.method = hba.Certificate
+		}
+	}
+	switch {
+	case c.isRevoked():
+		return certificateRevoked()
+	case rule.ClientCert != "" && certificate == nil:
+		return pgerror.New(pgerror.InvalidAuthorization, "connection requires a valid client certificate")
+	case rule.ClientCert == hba.VerifyFull && !certified:
+		return pgerror.Newf(pgerror.InvalidAuthorization, "certificate authentication failed for user \"%s\"", r.user).
+			WithDetail("The certificate belongs to %q.", certificate.Subject.CommonName)
+	case r.ldapUser != "" && r.method != hba.LDAP:
+		return pgerror.Newf(pgerror.InvalidAuthorization, "%s requires the method ldap", LDAPUserParameter)
+	case len(r.ldapUser) > maxLDAPUserLen:
+		return pgerror.Newf(pgerror.InvalidAuthorization, "%s exceeds %d bytes", LDAPUserParameter, maxLDAPUserLen)
+	case rule.IsExternal():
+		return c.checkExternal(r, rule, client)
+	case r.method == hba.Certificate:
+		r.systemUser = string(r.method) + ":" + hba.Subject(certificate)
+	case r.method == hba.Password:
+		if err := c.checkPassword(client, role); err != nil {
+			return err
+		}
+		r.systemUser = string(r.method) + ":" + r.user
+	}
+	return nil
 }
 
 // refusal is the error for a client that matches no rule (rule is nil) or one that rejects it.
@@ -69,23 +89,13 @@ func (c *connection) refusal(client hba.Client, rule *hba.Rule) error {
 	return e
 }
 
-// systemUser returns the value of SYSTEM_USER for a client that has been authenticated with a method.
-func (c *connection) systemUser(method hba.Method, user string) string {
-	switch method {
-	case hba.Password:
-		return string(method) + ":" + user
-	case hba.Certificate:
-		return string(method) + ":" + tlsStateOf(c.conn).VerifiedChains[0][0].Subject.String()
+// certificateOf returns the client's verified certificate, or nil.
+func certificateOf(conn net.Conn) *x509.Certificate {
+	state := tlsStateOf(conn)
+	if state == nil || len(state.VerifiedChains) == 0 {
+		return nil
 	}
-	return ""
-}
-
-// certifiedName returns the common name of the client's verified certificate, or false if there is none.
-func certifiedName(conn net.Conn) (string, bool) {
-	if state := tlsStateOf(conn); state != nil && len(state.VerifiedChains) > 0 {
-		return state.VerifiedChains[0][0].Subject.CommonName, true
-	}
-	return "", false
+	return state.VerifiedChains[0][0]
 }
 
 func clientOf(conn net.Conn, user, database string, groups []string) hba.Client {
@@ -106,9 +116,7 @@ func (c *connection) checkPassword(client hba.Client, role *catalog.Role) error 
 	}
 	delay, allowed := c.server.throttle.attempt(client, proof != "", time.Since(c.server.started))
 	if !allowed {
-		return pgerror.Newf(pgerror.InvalidAuthorization,
-			"too many failed login attempts for user \"%s\"", client.User).
-			WithHint("Find the client on this host that uses a wrong password, and try again in a few seconds.")
+		return tooManyFailures(client)
 	}
 	if err := c.login.pause(delay); err != nil {
 		return err
@@ -118,4 +126,9 @@ func (c *connection) checkPassword(client hba.Client, role *catalog.Role) error 
 	}
 	c.writer.send(&pgproto3.AuthenticationSASLFinal{Data: []byte(proof)})
 	return nil
+}
+
+func tooManyFailures(client hba.Client) error {
+	return pgerror.Newf(pgerror.InvalidAuthorization, "too many failed login attempts for user \"%s\"", client.User).
+		WithHint("Find the client on this host that uses a wrong password, and try again in a few seconds.")
 }

@@ -25,6 +25,8 @@
 //   - server.go accepts connections, and drains and closes them.
 //   - startup.go reads the startup packet, and tls.go negotiates TLS. admission.go limits logins and sessions.
 //   - authenticate.go applies the rules of package hba. scram.go checks passwords, and throttle.go slows down guessing.
+//   - external.go has package identity check LDAP passwords and tokens. oauth.go receives tokens through SASL, and
+//     sign_on.go obtains them for a browser.
 //   - connection.go is the message loop. client.go and copy.go implement sql.Client.
 //   - function_call.go answers the FunctionCall message.
 //   - notifications.go sends the notifications of LISTEN between transactions.

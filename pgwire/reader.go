@@ -201,18 +201,19 @@ func (r *reader) startup() ([]byte, error) {
 // maxPasswordLen limits the body of a message in the password exchange, as PostgreSQL does.
 const maxPasswordLen = 1024
 
-// password returns the body of the next message, which must belong to the password exchange.
-func (r *reader) password() ([]byte, error) {
+// maxTokenLen replaces maxPasswordLen for a message that can hold a token.
+const maxTokenLen = 48 << 10
+
+// password returns the body of the next message, which must belong to the password exchange and have at most limit
+// bytes.
+func (r *reader) password(limit int) ([]byte, error) {
 	if err := r.fill(5); err != nil {
 		return nil, err
 	}
 	if kind := r.buffer[r.begin]; kind != 'p' {
 		return nil, protocolViolation("expected SASL response, got message type %d", kind)
 	}
-	if binary.BigEndian.Uint32(r.buffer[r.begin+1:]) > 4+maxPasswordLen {
-		return nil, protocolViolation("invalid message length")
-	}
-	_, body, err := r.next()
+	_, body, err := r.nextSmall(limit)
 	return body, err
 }
 

@@ -6,7 +6,9 @@ import (
 	"errors"
 	"net"
 	"os"
+	"sync/atomic"
 	"syscall"
+	"time"
 
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -17,6 +19,8 @@ import (
 type Origin struct {
 	Remote, Local net.Addr
 	TLS           *tls.ConnectionState // nil without encryption
+	// TokenExpiry, unless it is nil, receives the expiry of the token with which the client logs in.
+	TokenExpiry *atomic.Pointer[time.Time]
 }
 
 // relayedConn is the server's end of a connection from Relay.
@@ -52,14 +56,14 @@ func (s *Server) Relay(ctx context.Context, origin Origin) (net.Conn, error) {
 	return client, nil
 }
 
-// LoginTerms holds everything that decides whether a client is authenticated, except the password that it supplies. A
-// client that was authenticated would be authenticated again for as long as its terms compare equal.
+// LoginTerms holds everything that decides whether a client is authenticated, except the secret that it supplies and
+// the verdict of a directory or a provider. Those apart, a client that was authenticated would be authenticated again
+// for as long as its terms compare equal.
 type LoginTerms struct {
-	role                      catalog.ID
-	mayLogIn                  bool
-	verifier                  string
-	method                    hba.Method
-	clientCert, certifiedName string
+	role          catalog.ID
+	mayLogIn      bool
+	verifier      string
+	rule, subject string
 }
 
 // LoginTerms returns the current terms for a client. It fails if the catalog cannot be read.
@@ -71,9 +75,13 @@ func (s *Server) LoginTerms(ctx context.Context, origin Origin, user, database s
 	}
 	conn := relayedConn{origin: origin}
 	terms.role, terms.mayLogIn, terms.verifier = role.ID, role.Login, role.Password
-	terms.certifiedName, _ = certifiedName(conn)
-	if rule := s.config.Rules().Match(clientOf(conn, user, database, groups)); rule != nil {
-		terms.method, terms.clientCert = rule.Method, string(rule.ClientCert)
+	certificate, client := certificateOf(conn), clientOf(conn, user, database, groups)
+	if certificate != nil {
+		terms.subject = hba.Subject(certificate)
+	}
+	rule := s.config.Rules().Match(client)
+	if rule != nil {
+		terms.rule = rule.Terms(client)
 	}
 	return terms, nil
 }

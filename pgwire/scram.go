@@ -41,7 +41,7 @@ func (c *connection) exchangeProofs(user, verifier string) (string, error) {
 		return "", pgerror.Unsupported("a SCRAM authorization identity")
 	}
 	c.writer.send(&pgproto3.AuthenticationSASLContinue{Data: []byte(challenge)})
-	body, err := c.passwordMessage()
+	body, err := c.passwordMessage(maxPasswordLen)
 	if err != nil {
 		return "", err
 	}
@@ -71,19 +71,10 @@ func (c *connection) chooseMechanism(credentials scram.StoredCredentials) (*scra
 			offered, binding = []string{scramPlusMechanism, scramMechanism}, b
 		}
 	}
-	c.writer.send(&pgproto3.AuthenticationSASL{AuthMechanisms: offered})
-	body, err := c.passwordMessage()
-	if err != nil {
-		return nil, "", err
-	}
-	f := fields{body: body}
-	mechanism := string(f.text())
-	first := string(f.bytes(int(f.int32())))
+	mechanism, first, err := c.beginSASL(offered, maxPasswordLen)
 	switch {
-	case !f.whole():
-		return nil, "", protocolViolation("malformed SASL initial response")
-	case !slices.Contains(offered, mechanism):
-		return nil, "", protocolViolation("client selected an invalid SASL authentication mechanism")
+	case err != nil:
+		return nil, "", err
 	case strings.HasPrefix(first, "p=") != (mechanism == scramPlusMechanism):
 		return nil, "", malformedScram("the channel binding flag does not match the mechanism")
 	}
@@ -92,6 +83,25 @@ func (c *connection) chooseMechanism(credentials scram.StoredCredentials) (*scra
 		return nil, "", err
 	}
 	return server.NewConversationWithChannelBinding(binding), first, nil
+}
+
+// beginSASL offers mechanisms, and returns the client's choice and its first message, of at most limit bytes together.
+func (c *connection) beginSASL(offered []string, limit int) (mechanism, first string, _ error) {
+	c.writer.send(&pgproto3.AuthenticationSASL{AuthMechanisms: offered})
+	body, err := c.passwordMessage(limit)
+	if err != nil {
+		return "", "", err
+	}
+	f := fields{body: body}
+	mechanism = string(f.text())
+	first = string(f.bytes(int(f.int32())))
+	switch {
+	case !f.whole():
+		return "", "", protocolViolation("malformed SASL initial response")
+	case !slices.Contains(offered, mechanism):
+		return "", "", protocolViolation("client selected an invalid SASL authentication mechanism")
+	}
+	return mechanism, first, nil
 }
 
 // mockCredentials returns credentials for a role that has no password or does not exist. Like a real salt, their salt
@@ -108,10 +118,10 @@ func malformedScram(detail string) error {
 	return pgerror.New(pgerror.ProtocolViolation, "malformed SCRAM message").WithDetail("%s", detail)
 }
 
-// passwordMessage sends the pending output and reads the client's answer.
-func (c *connection) passwordMessage() ([]byte, error) {
+// passwordMessage sends the pending output and reads the client's answer of at most limit bytes.
+func (c *connection) passwordMessage(limit int) ([]byte, error) {
 	if err := c.writer.flush(); err != nil {
 		return nil, err
 	}
-	return c.reader.password()
+	return c.reader.password(limit)
 }

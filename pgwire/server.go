@@ -3,6 +3,7 @@ package pgwire
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"hash/maphash"
 	"log/slog"
@@ -23,6 +24,8 @@ type Config struct {
 	// TLS returns the configuration for encryption, which has exactly one certificate. If TLS is nil, encryption is not
 	// offered. A verified client certificate proves the role of its common name.
 	TLS func() *tls.Config
+	// CheckRevocation fails if a client's verified chains contain a revoked certificate. It may be nil.
+	CheckRevocation func(chains [][]*x509.Certificate) error
 	// Rules returns the rules that decide how clients authenticate.
 	Rules func() hba.Rules
 	// SaltKey is a value that all nodes share and that clients do not know before they log in.

@@ -60,6 +60,8 @@ type startupRequest struct {
 	settings       []sql.StartupSetting
 	replication    bool
 	method         hba.Method // how the client was asked to authenticate, once that is known
+	ldapUser       string     // the value of LDAPUserParameter
+	systemUser     string     // "method:identity", once the client has proved an identity
 }
 
 // negotiate handles encryption requests and then reads the StartupMessage. It returns nil if the connection carried a
@@ -147,6 +149,12 @@ func (c *connection) startupMessage(minor uint32, body []byte) (*startupRequest,
 	if r.database == "" {
 		r.database = r.user
 	}
+	r.settings = slices.DeleteFunc(r.settings, func(s sql.StartupSetting) bool {
+		if s.Name == LDAPUserParameter {
+			r.ldapUser = s.Value
+		}
+		return s.Name == LDAPUserParameter
+	})
 	return r, nil
 }
 
@@ -223,12 +231,15 @@ func (c *connection) open(r *startupRequest) error {
 	c.writer.send(&pgproto3.AuthenticationOk{}) // libpq accepts no notice of a login trigger before it.
 	s, err := c.server.engine.Connect(sql.ConnectRequest{User: r.user, Database: r.database, Settings: r.settings,
 		ClientAddress: addressOf(c.conn.RemoteAddr()), ServerAddress: addressOf(c.conn.LocalAddr()),
-		TLS: describeTLS(c.conn), Replication: r.replication, SystemUser: c.systemUser(r.method, r.user)}, c)
+		TLS: describeTLS(c.conn), Replication: r.replication, SystemUser: r.systemUser}, c)
 	if err != nil {
 		return err
 	}
 	c.session, c.writer.encoding = s, s.Encoding
 	c.shared.Store(&s)
+	if c.isRevoked() { // TerminateRevoked could not see the session until now.
+		return certificateRevoked()
+	}
 	s.Changed(c.writer.parameterStatus)
 	c.writer.send(&pgproto3.BackendKeyData{ProcessID: uint32(s.ProcessID()), SecretKey: uint32(s.Secret())})
 	return nil

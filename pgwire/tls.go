@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 const (
@@ -117,4 +118,28 @@ func slashedName(name pkix.Name) (text string) {
 		text += "/" + pkix.RDNSequence{{attribute}}.String()
 	}
 	return text
+}
+
+// isRevoked reports whether the client's certificate has been revoked since its handshake.
+func (c *connection) isRevoked() bool {
+	state, check := tlsStateOf(c.conn), c.server.config.CheckRevocation
+	return state != nil && check != nil && check(state.VerifiedChains) != nil
+}
+
+func certificateRevoked() *pgerror.Error {
+	return pgerror.New(pgerror.InvalidAuthorization,
+		"terminating connection because the client certificate has been revoked")
+}
+
+// TerminateRevoked ends the sessions that fail Config.CheckRevocation with error 28000, without waiting for them. That
+// includes the sessions from Relay. A login in progress makes the check itself.
+func (s *Server) TerminateRevoked() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for c := range s.connections {
+		session := c.shared.Load()
+		if session != nil && c.isRevoked() {
+			(*session).Terminate(certificateRevoked())
+		}
+	}
 }

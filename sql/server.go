@@ -54,6 +54,8 @@ type Config struct {
 	TLS bool
 	// AuthenticationRules returns the rules that are in effect, for pg_hba_file_rules. It may be nil.
 	AuthenticationRules func() []catalog.AuthenticationRule
+	// IdentityMappings returns the user name maps that are in effect, for pg_ident_file_mappings. It may be nil.
+	IdentityMappings func() []catalog.IdentityMapping
 	// Peers reaches the other nodes. It is nil if there are none.
 	Peers peer.Transport
 	// Topology describes the nodes and the ranges. If it is nil, cairn.nodes and cairn.ranges are empty.

@@ -39,6 +39,14 @@ func (s *sessionFunctions) Settings() []catalog.Setting {
 	return list
 }
 
+// IdentityMappings implements catalog.SessionState.
+func (s *sessionFunctions) IdentityMappings() []catalog.IdentityMapping {
+	if s.server.config.IdentityMappings == nil {
+		return nil
+	}
+	return s.server.config.IdentityMappings()
+}
+
 // AuthenticationRules implements catalog.SessionState.
 func (s *sessionFunctions) AuthenticationRules() []catalog.AuthenticationRule {
 	if rules := s.server.config.AuthenticationRules; rules != nil {

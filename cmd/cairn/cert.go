@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math/big"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -22,8 +23,8 @@ const (
 func certCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cert",
-		Short: "Create and list the certificates of a secure cluster",
-		Long: `Create and list the certificates of a secure cluster. For one machine:
+		Short: "Create, list and revoke the certificates of a secure cluster",
+		Long: `Create, list and revoke the certificates of a secure cluster. For one machine:
 
   cairn cert ca
   cairn cert node localhost 127.0.0.1
@@ -40,7 +41,7 @@ copy that to the machine:
 To renew a certificate, repeat its command with --overwrite. A running node
 loads new files when it receives SIGHUP.`,
 	}
-	cmd.AddCommand(certAuthorityCommand(), certListCommand(),
+	cmd.AddCommand(certAuthorityCommand(), certListCommand(), certRevokeCommand(),
 		certIssueCommand("node HOST...", "Create a node's certificate for its host names and IP addresses",
 			cobra.MinimumNArgs(1), (*certs.Authority).CreateNode),
 		certIssueCommand("client ROLE",
@@ -126,12 +127,12 @@ func certListCommand() *cobra.Command {
 				return err
 			}
 			w := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 8, 2, ' ', 0)
-			fmt.Fprintln(w, "FILE\tCOMMON NAME\tHOSTS\tEXPIRES")
+			fmt.Fprintln(w, "FILE\tCOMMON NAME\tHOSTS\tEXPIRES\tSERIAL")
 			var problems []error
 			for _, f := range files {
 				if c := f.Certificate; c != nil {
-					fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", f.Name, c.Subject.CommonName, strings.Join(certs.Hosts(c), ", "),
-						c.NotAfter.Format(time.DateOnly))
+					fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", f.Name, c.Subject.CommonName,
+						strings.Join(certs.Hosts(c), ", "), c.NotAfter.Format(time.DateOnly), c.SerialNumber)
 				}
 				if f.Problem != nil {
 					problems = append(problems, fmt.Errorf("%s cannot be used: %w", f.Name, f.Problem))
@@ -141,5 +142,49 @@ func certListCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&dir, "certs-dir", defaultCertsDir, "`directory` of the certificates")
+	return cmd
+}
+
+func certRevokeCommand() *cobra.Command {
+	var dir string
+	var numbers []string
+	cmd := &cobra.Command{
+		Use:   "revoke [FILE.crt...]",
+		Short: "Add certificates to the CA's revocation list",
+		RunE: func(cmd *cobra.Command, files []string) error {
+			if len(files)+len(numbers) == 0 {
+				return errors.New("name the file of a certificate, or give its number with --serial")
+			}
+			authority, err := certs.LoadAuthority(dir)
+			if err != nil {
+				return &node.HintError{Err: err, Hint: "name the CA's directory with --ca-dir"}
+			}
+			var serials []*big.Int
+			for _, number := range numbers {
+				serial, ok := new(big.Int).SetString(number, 10)
+				if !ok || serial.Sign() <= 0 {
+					return fmt.Errorf("--serial=%s is not a positive decimal number", number)
+				}
+				serials = append(serials, serial)
+			}
+			for _, file := range files {
+				serial, err := authority.SerialOf(file)
+				if err != nil {
+					return err
+				}
+				serials = append(serials, serial)
+			}
+			if err := authority.Revoke(serials...); err != nil {
+				return err
+			}
+			fmt.Fprintf(cmd.OutOrStdout(),
+				"Wrote %s. It takes effect when you copy it to each node's --certs-dir and send SIGHUP.\n",
+				certs.ListPath(dir))
+			return nil
+		},
+	}
+	cmd.Flags().StringVar(&dir, "ca-dir", defaultCADir, "`directory` with ca.crt, ca.key and ca.crl")
+	cmd.Flags().StringSliceVar(&numbers, "serial", nil,
+		"decimal serial `number` of a certificate, as in cairn cert list and pg_stat_ssl")
 	return cmd
 }

@@ -94,6 +94,8 @@ func commonFlags(cmd *cobra.Command, c *node.Config) {
 	f.StringVar(&c.StoreKeys.File, "store-key", "",
 		"`file` with the key that encrypts the store, as 64 hexadecimal digits (default: no encryption)")
 	f.StringVar(&c.StoreKeys.OldFile, "old-store-key", "", "`file` with the key that --store-key replaces")
+	f.StringVar(&c.IdentFile, "ident-file", "",
+		"`file` that maps identities to roles for --hba-file, in the format of pg_ident.conf")
 	f.StringVar(&c.HBAFile, "hba-file", "",
 		"`file` of authentication rules in the format of pg_hba.conf (default: TLS with a certificate or a password)")
 	f.StringVar(&c.AuditLog, "audit-log", "",

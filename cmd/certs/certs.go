@@ -5,6 +5,7 @@
 //	ca.crt                            the certificate authorities (CAs) that are trusted
 //	node.crt, node.key                a node's identity towards clients and other nodes
 //	client.ROLE.crt, client.ROLE.key  a client's identity; the common name is the role
+//	*.crl                             certificate revocation lists, if any; DER format is accepted too
 //
 // All nodes of a cluster have the same common name, which is how they recognize each other. The CA's private key is
 // kept in a separate directory, because no node needs it.
@@ -39,6 +40,8 @@ const Administrator = catalog.DefaultSuperuserName
 type Set struct {
 	authorities *x509.CertPool
 	own         tls.Certificate
+	revoked     map[certificateID]bool
+	outdated    []string // see OutdatedLists
 }
 
 // LoadNode reads a node's certificates from dir. It fails unless other nodes would accept them.
@@ -69,6 +72,9 @@ func load(dir, name string, usages ...x509.ExtKeyUsage) (*Set, error) {
 		return nil, err
 	}
 	s := &Set{authorities: authorities, own: own}
+	if err := s.loadRevocations(dir); err != nil {
+		return nil, err
+	}
 	options := x509.VerifyOptions{Roots: authorities, Intermediates: x509.NewCertPool()}
 	for _, der := range own.Certificate[1:] {
 		intermediate, err := x509.ParseCertificate(der)
@@ -80,7 +86,11 @@ func load(dir, name string, usages ...x509.ExtKeyUsage) (*Set, error) {
 	// Verify accepts a certificate that has any of the listed usages, and each is required.
 	for _, usage := range usages {
 		options.KeyUsages = []x509.ExtKeyUsage{usage}
-		if _, err := own.Leaf.Verify(options); err != nil {
+		chains, err := own.Leaf.Verify(options)
+		if err == nil {
+			err = s.CheckRevocation(chains)
+		}
+		if err != nil {
 			return nil, fmt.Errorf("%s: %w", certPath(dir, name), err)
 		}
 	}
@@ -163,16 +173,16 @@ func (s *Set) ForClients() *tls.Config {
 		Certificates: []tls.Certificate{s.own},
 		ClientAuth:   tls.VerifyClientCertIfGiven,
 		ClientCAs:    s.authorities,
-		// A resumed session would skip the certificates, which may have been replaced.
+		// A resumed session would skip the certificates, which may have been replaced or revoked.
 		SessionTicketsDisabled: true,
-		VerifyConnection:       checkPeer,
+		VerifyConnection:       s.checkPeer,
 	}
 }
 
 var commonNameOID = asn1.ObjectIdentifier{2, 5, 4, 3}
 
 // checkPeer makes the checks of a peer's certificate, if it has shown one, that crypto/x509 leaves out.
-func checkPeer(state tls.ConnectionState) error {
+func (s *Set) checkPeer(state tls.ConnectionState) error {
 	peer := verifiedPeer(state)
 	if peer == nil {
 		return nil
@@ -186,7 +196,7 @@ func checkPeer(state tls.ConnectionState) error {
 	if peer.KeyUsage != 0 && peer.KeyUsage&x509.KeyUsageDigitalSignature == 0 {
 		return fmt.Errorf("the key usage of the certificate of %q lacks digitalSignature", peer.Subject.CommonName)
 	}
-	return nil
+	return s.CheckRevocation(state.VerifiedChains)
 }
 
 // ForRPC returns the configuration of a node's RPC port, which admits only nodes and the administrator.
@@ -198,7 +208,7 @@ func (s *Set) ForRPC() *tls.Config {
 			return fmt.Errorf("the certificate of %q is neither a node's nor the administrator's",
 				verifiedPeer(state).Subject.CommonName)
 		}
-		return checkPeer(state)
+		return s.checkPeer(state)
 	}
 	return config
 }
@@ -206,10 +216,11 @@ func (s *Set) ForRPC() *tls.Config {
 // ForCommand returns the configuration with which a command connects to the RPC port of host.
 func (s *Set) ForCommand(host string) *tls.Config {
 	return &tls.Config{
-		MinVersion:   tls.VersionTLS13,
-		Certificates: []tls.Certificate{s.own},
-		RootCAs:      s.authorities,
-		ServerName:   host,
+		MinVersion:       tls.VersionTLS13,
+		Certificates:     []tls.Certificate{s.own},
+		RootCAs:          s.authorities,
+		ServerName:       host,
+		VerifyConnection: s.checkPeer,
 	}
 }
 
@@ -221,7 +232,7 @@ func (s *Set) ForPeer(host string) *tls.Config {
 			return fmt.Errorf("%s has a certificate for %q, but the nodes' common name is %q",
 				host, verifiedPeer(state).Subject.CommonName, s.own.Leaf.Subject.CommonName)
 		}
-		return checkPeer(state)
+		return s.checkPeer(state)
 	}
 	return config
 }

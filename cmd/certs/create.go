@@ -35,13 +35,17 @@ type Request struct {
 // CreateAuthority writes ca.crt and ca.key.
 func CreateAuthority(r Request) error {
 	return create(r, authorityFile, nil, &x509.Certificate{
-		Subject: pkix.Name{CommonName: "Cairn CA " + rand.Text()[:8]}, KeyUsage: x509.KeyUsageCertSign,
-		IsCA: true, MaxPathLenZero: true,
+		Subject:  pkix.Name{CommonName: "Cairn CA " + rand.Text()[:8]},
+		KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageCRLSign,
+		IsCA:     true, MaxPathLenZero: true,
 	})
 }
 
 // Authority signs certificates.
-type Authority struct{ pair tls.Certificate }
+type Authority struct {
+	pair tls.Certificate
+	dir  string
+}
 
 // LoadAuthority reads the files of CreateAuthority.
 func LoadAuthority(dir string) (*Authority, error) {
@@ -49,7 +53,7 @@ func LoadAuthority(dir string) (*Authority, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Authority{pair}, nil
+	return &Authority{pair, dir}, nil
 }
 
 // CreateNode writes node.crt and node.key for the given DNS names and IP addresses, and ca.crt if it is missing.
@@ -96,6 +100,9 @@ func (a *Authority) issue(r Request, name string, template *x509.Certificate) er
 	options := x509.VerifyOptions{Roots: trusted, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}}
 	if _, err := a.pair.Leaf.Verify(options); err != nil {
 		return fmt.Errorf("%s does not trust this CA: %w", certPath(r.Dir, authorityFile), err)
+	}
+	if err := a.copyList(r.Dir); err != nil {
+		return err
 	}
 	return create(r, name, &a.pair, template)
 }

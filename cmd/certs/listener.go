@@ -20,8 +20,11 @@ const (
 
 // Listen returns a listener whose Accept returns a *tls.Conn that has completed its handshake. It calls config for each
 // connection, and refused, from any goroutine, for each handshake that fails. Closing it closes inner.
-func Listen(inner net.Listener, config func() *tls.Config, refused func(peer net.Addr, err error)) net.Listener {
-	l := &listener{Listener: inner, config: config, refused: refused, results: make(chan accepted)}
+// The accepted connections are added to c.
+func (c *Connections) Listen(
+	inner net.Listener, config func() *tls.Config, refused func(peer net.Addr, err error),
+) net.Listener {
+	l := &listener{Listener: inner, open: c, config: config, refused: refused, results: make(chan accepted)}
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	l.running.Go(l.run)
 	return l
@@ -29,6 +32,7 @@ func Listen(inner net.Listener, config func() *tls.Config, refused func(peer net
 
 type listener struct {
 	net.Listener
+	open    *Connections
 	config  func() *tls.Config
 	refused func(net.Addr, error)
 	results chan accepted
@@ -74,6 +78,9 @@ func (l *listener) handshake(conn net.Conn, entry *list.Element) {
 	defer cancel()
 	secure := tls.Server(conn, l.config())
 	err := secure.HandshakeContext(ctx)
+	if err == nil {
+		err = l.open.Add(secure)
+	}
 	l.mu.Lock()
 	l.pending.Remove(entry) // does nothing if run has removed it
 	l.mu.Unlock()

@@ -23,6 +23,7 @@ const (
 )
 
 func (c *Console) handleAPI(mux *http.ServeMux) {
+	c.handleLoginSteps(mux)
 	mux.Handle("POST /api/login", endpoint(c.logIn))
 	mux.Handle("POST /api/logout", endpoint(c.logOut))
 	mux.Handle("GET /api/session", c.authenticated((*session).describe))

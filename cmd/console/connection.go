@@ -2,7 +2,9 @@ package console
 
 import (
 	"context"
+	"errors"
 	"net"
+	"net/http"
 	"sync/atomic"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -33,11 +35,23 @@ func connect(
 	}
 	config.User, config.Password, config.Database = who.User, who.Password, who.Database
 	config.RuntimeParams = settings
+	if who.LDAPUser != "" {
+		config.RuntimeParams[pgwire.LDAPUserParameter] = who.LDAPUser
+	}
+	askedForToken := false
+	config.OAuthTokenProvider = func(context.Context) (string, error) {
+		askedForToken = true
+		return config.Password, nil
+	}
 	config.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) { return server.Relay(ctx, origin) }
 	c := &connection{turn: make(chan struct{}, 1)}
 	config.OnNotice = func(_ *pgconn.PgConn, n *pgconn.Notice) { c.notice = n.Message }
 	conn, err := pgconn.ConnectConfig(ctx, config)
 	config.Password = "" // The connection keeps the configuration.
+	if _, ok := errors.AsType[*pgconn.PgError](err); err != nil && !ok && askedForToken && ctx.Err() == nil {
+		// pgconn gives up on a refused token before the server has sent its error.
+		return nil, refuse(http.StatusUnauthorized, "OAuth bearer authentication failed")
+	}
 	if err != nil {
 		return nil, err
 	}

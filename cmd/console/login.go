@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/pgwire"
+	"github.com/cairndb/cairn/pgwire/identity"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -19,23 +20,45 @@ const requestTimeout = 15 * time.Second
 
 var errLoggedOut = refuse(http.StatusUnauthorized, "the session has ended; log in again")
 
-type credentials struct{ User, Password, Database string }
+type credentials struct {
+	User, Database string
+	Password       string             // or a token
+	LDAPUser       string             // the name in the directory, if that is not User
+	SignOn         *identity.Callback // replaces Password at the end of a single sign-on
+}
+
+func readCredentials(r *http.Request) (who credentials, _ error) {
+	if err := readJSON(r, maxAnonymousBytes, &who); err != nil {
+		return who, err
+	}
+	who.Database = cmp.Or(who.Database, catalog.DefaultDatabaseName)
+	// A zero byte would begin another startup parameter.
+	if strings.ContainsRune(who.User+who.Database+who.LDAPUser, 0) {
+		return who, refuse(http.StatusBadRequest, "a name cannot contain a zero byte")
+	}
+	return who, nil
+}
+
+func (c *Console) readyServer() (*pgwire.Server, error) {
+	server := c.config.SQL()
+	if server == nil {
+		return nil, refuse(http.StatusServiceUnavailable, "the node is not ready: "+c.config.Health().Reason)
+	}
+	return server, nil
+}
 
 // logIn opens a session and returns its token. The token is not a cookie, because browsers send cookies to every port
 // of a host and attach them to requests that other pages make. The password is not kept.
 func (c *Console) logIn(r *http.Request) (any, error) {
-	var who credentials
-	if err := readJSON(r, maxAnonymousBytes, &who); err != nil {
+	who, err := readCredentials(r)
+	if err != nil {
 		return nil, err
 	}
-	who.Database = cmp.Or(who.Database, catalog.DefaultDatabaseName)
-	if strings.ContainsRune(who.User+who.Database, 0) { // A zero byte would begin another startup parameter.
-		return nil, refuse(http.StatusBadRequest, "a name cannot contain a zero byte")
+	server, err := c.readyServer()
+	if err != nil {
+		return nil, err
 	}
-	server, origin := c.config.SQL(), originOf(r)
-	if server == nil {
-		return nil, refuse(http.StatusServiceUnavailable, "the node is not ready: "+c.config.Health().Reason)
-	}
+	origin := originOf(r)
 	ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
 	defer cancel()
 	// Read the terms first, so that a change during the login ends the session.
@@ -43,7 +66,13 @@ func (c *Console) logIn(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	if who.SignOn != nil {
+		if who.Password, err = server.FinishSignOn(ctx, origin, who.User, who.Database, *who.SignOn); err != nil {
+			return nil, signOnFailure(err)
+		}
+	}
 	s := &session{user: types.TruncateName(who.User), database: who.Database, terms: terms}
+	origin.TokenExpiry = &s.tokenExpiry
 	if s.panels, err = connect(ctx, server, origin, who, panelSettings()); err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/pgwire"
@@ -23,11 +24,21 @@ const (
 type session struct {
 	user, database string
 	terms          pgwire.LoginTerms
+	tokenExpiry    atomic.Pointer[time.Time] // nil unless the login used the token of an identity provider
 	// The shell has its own connection, so that its transactions, settings and waits do not affect the other pages.
 	panels, shell *connection
 
 	began, used time.Time   // guarded by sessions.mu
 	expiry      *time.Timer // guarded by sessions.mu
+}
+
+// timeLeft returns how long the session lasts without a further request. The caller holds sessions.mu.
+func (s *session) timeLeft() time.Duration {
+	left, expiry := min(sessionIdleTime, sessionLifetime-time.Since(s.began)), s.tokenExpiry.Load()
+	if expiry != nil {
+		left = min(left, time.Until(*expiry))
+	}
+	return left
 }
 
 func (s *session) describe(*http.Request) (any, error) {
@@ -60,7 +71,8 @@ func (all *sessions) add(s *session) string {
 		s.shell.close()
 		return token
 	}
-	s.began, s.used, s.expiry = time.Now(), time.Now(), time.AfterFunc(sessionIdleTime, func() { all.end(hash) })
+	s.began, s.used = time.Now(), time.Now()
+	s.expiry = time.AfterFunc(s.timeLeft(), func() { all.end(hash) })
 	all.byToken[hash] = s
 	count, oldest := 0, hash
 	for h, other := range all.byToken {
@@ -81,10 +93,12 @@ func (all *sessions) use(hash tokenHash) *session {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	s := all.byToken[hash]
-	if s != nil {
-		s.used = time.Now()
-		s.expiry.Reset(min(sessionIdleTime, sessionLifetime-time.Since(s.began)))
+	if s == nil || s.timeLeft() <= 0 {
+		all.endLocked(hash)
+		return nil
 	}
+	s.used = time.Now()
+	s.expiry.Reset(s.timeLeft())
 	return s
 }
 

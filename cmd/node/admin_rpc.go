@@ -94,7 +94,7 @@ func call[Request, Result any](ctx context.Context, c Connection, name string, r
 		if err != nil {
 			return nil, hint(err, "--certs-dir needs the administrator's certificate: cairn cert client postgres")
 		}
-		dial = dialTLS(set.ForCommand)
+		dial = dialTLS(new(certs.Connections), set.ForCommand)
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()

@@ -46,6 +46,7 @@ type Config struct {
 	Insecure       bool
 	InsecureRemote bool
 	CertsDir       string
+	IdentFile      string // the maps that the rules of HBAFile name; may be empty
 	HBAFile        string // authentication rules; empty for the defaults of package hba
 	AuditLog       string // the file for audit records; if empty, a secure node writes them to Logger
 	Locality       string // tiers, see allocator.ParseLocality

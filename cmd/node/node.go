@@ -14,6 +14,7 @@ package node
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -60,8 +61,9 @@ type Node struct {
 	started    time.Time
 
 	security  atomic.Pointer[security]
-	audit     *slog.Logger // nil if there is no audit log
-	auditFile *auditFile   // nil without --audit-log
+	tlsConns  certs.Connections // those of RPC and HTTP
+	audit     *slog.Logger      // nil if there is no audit log
+	auditFile *auditFile        // nil without --audit-log
 
 	sqlListener, rpcListener, httpListener net.Listener
 
@@ -454,6 +456,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		Admission: n.admission, Trace: n.tracer.Statements(), ScanCache: n.scanCache,
 		ObserveStatement: n.sqlMetrics.statements.Observe, ObserveTransaction: n.sqlMetrics.transactions.Observe,
 		TakeCommitFault: n.config.TakeCommitFault, AdmitStage: n.incoming.AdmitStage,
+		IdentityMappings: n.identityMappings,
 		DialSink: func(ctx context.Context, _, address string) (net.Conn, error) {
 			return orTCP(n.config.Dial)(ctx, address)
 		},
@@ -465,8 +468,10 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		Rules: func() hba.Rules { return n.security.Load().rules }}
 	if n.secure() {
 		config.TLS = func() *tls.Config { return n.certs().ForClients() }
+		config.CheckRevocation = func(chains [][]*x509.Certificate) error { return n.certs().CheckRevocation(chains) }
 	}
 	n.pgwire = pgwire.NewServer(config)
+	n.tlsConns.OnEnforce(n.pgwire.TerminateRevoked)
 	n.run(func() {
 		if err := n.pgwire.Serve(running, n.sqlListener); err != nil {
 			n.fail(fmt.Errorf("serving --listen: %w", err))

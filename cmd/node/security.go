@@ -23,14 +23,16 @@ import (
 
 // security is the content of the files that decide who may connect. It is immutable; a reload replaces it.
 type security struct {
-	certs *certs.Set // nil with --insecure
-	rules hba.Rules
+	certs    *certs.Set // nil with --insecure
+	rules    hba.Rules
+	mappings []hba.Mapping
 }
 
 // expiryWarning is how long before its certificate expires a node warns whenever it loads it.
 const expiryWarning = 30 * 24 * time.Hour
 
 // loadSecurity reads the certificates and the authentication rules. If either is invalid, nothing changes.
+// Otherwise it ends the connections of peers whose certificates are revoked.
 func (n *Node) loadSecurity() error {
 	s := &security{rules: hba.Insecure}
 	if n.secure() {
@@ -42,18 +44,34 @@ func (n *Node) loadSecurity() error {
 			n.config.Logger.Warn("the node's certificate expires soon", "expiry", expiry,
 				"hint", "renew it with cairn cert node --overwrite, then send SIGHUP")
 		}
+		for _, path := range set.OutdatedLists() {
+			n.config.Logger.Warn("a certificate revocation list is past its next update", "file", path,
+				"hint", "get the current list from the CA, then send SIGHUP")
+		}
 		s.certs, s.rules = set, hba.Secure
+	}
+	if n.config.IdentFile != "" {
+		text, err := os.ReadFile(n.config.IdentFile)
+		if err == nil {
+			s.mappings, err = hba.ParseMappings(string(text))
+		}
+		if err != nil {
+			return fmt.Errorf("--ident-file=%s: %w", n.config.IdentFile, err)
+		}
 	}
 	if n.config.HBAFile != "" {
 		text, err := os.ReadFile(n.config.HBAFile)
 		if err == nil {
-			s.rules, err = hba.Parse(string(text))
+			s.rules, err = hba.Parse(string(text), s.mappings...)
 		}
 		if err != nil {
 			return fmt.Errorf("--hba-file=%s: %w", n.config.HBAFile, err)
 		}
 	}
 	n.security.Store(s)
+	if n.secure() {
+		n.tlsConns.Enforce(s.certs)
+	}
 	return nil
 }
 
@@ -62,7 +80,7 @@ func (n *Node) secure() bool { return n.config.CertsDir != "" }
 // certs returns the current certificates of a secure node.
 func (n *Node) certs() *certs.Set { return n.security.Load().certs }
 
-// reloadOnRequest serves Config.Reload until ctx ends. Open connections are not affected.
+// reloadOnRequest serves Config.Reload until ctx ends.
 func (n *Node) reloadOnRequest(ctx context.Context) {
 	for {
 		select {
@@ -95,7 +113,7 @@ func (n *Node) secured(l net.Listener, port string, config func(*certs.Set) *tls
 	if !n.secure() {
 		return l
 	}
-	return certs.Listen(l, func() *tls.Config { return config(n.certs()) }, func(peer net.Addr, err error) {
+	return n.tlsConns.Listen(l, func() *tls.Config { return config(n.certs()) }, func(peer net.Addr, err error) {
 		// A load balancer's TCP probe disconnects without a handshake, which is not worth a record.
 		if _, broken := errors.AsType[*net.OpError](err); !broken && !errors.Is(err, io.EOF) {
 			n.audit.Info("handshake", "port", port, "client", peer.String(), "outcome", "refused", "error", err)
@@ -127,7 +145,7 @@ func (n *Node) isAdministrator(r *http.Request) bool {
 // dialFunc returns how the node connects to other nodes.
 func (n *Node) dialFunc() rpc.DialFunc {
 	if n.secure() {
-		return dialTLS(func(host string) *tls.Config { return n.certs().ForPeer(host) })
+		return dialTLS(&n.tlsConns, func(host string) *tls.Config { return n.certs().ForPeer(host) })
 	}
 	return orTCP(n.config.Dial)
 }
@@ -139,7 +157,7 @@ func orTCP(dial rpc.DialFunc) rpc.DialFunc {
 	return dial
 }
 
-func dialTLS(config func(host string) *tls.Config) rpc.DialFunc {
+func dialTLS(open *certs.Connections, config func(host string) *tls.Config) rpc.DialFunc {
 	return func(ctx context.Context, address string) (net.Conn, error) {
 		conn, err := dialTCP(ctx, address)
 		if err != nil {
@@ -147,7 +165,11 @@ func dialTLS(config func(host string) *tls.Config) rpc.DialFunc {
 		}
 		host, _, _ := net.SplitHostPort(address) // Dialing has checked the address.
 		secure := tls.Client(conn, config(host))
-		if err := secure.HandshakeContext(ctx); err != nil {
+		err = secure.HandshakeContext(ctx)
+		if err == nil {
+			err = open.Add(secure)
+		}
+		if err != nil {
 			_ = conn.Close()
 			return nil, err
 		}
@@ -189,6 +211,14 @@ func (n *Node) certifiedAddress(address string) string {
 func (n *Node) authenticationRules() (all []catalog.AuthenticationRule) {
 	for _, r := range n.security.Load().rules {
 		all = append(all, catalog.AuthenticationRule(r.Describe()))
+	}
+	return all
+}
+
+// identityMappings returns the user name maps that are in effect.
+func (n *Node) identityMappings() (all []catalog.IdentityMapping) {
+	for _, m := range n.security.Load().mappings {
+		all = append(all, catalog.IdentityMapping(m.Describe()))
 	}
 	return all
 }

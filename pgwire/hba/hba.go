@@ -1,6 +1,6 @@
 // Package hba reads and evaluates host-based authentication rules, which decide how a client must prove its identity.
 // The format is that of PostgreSQL 15's pg_hba.conf (manual, section 21.1). docs/reference/security.md lists the
-// differences.
+// differences. The package also maps the identities of certificates, directories and tokens to roles.
 package hba
 
 import (
@@ -10,6 +10,8 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+
+	"github.com/cairndb/cairn/pgwire/identity"
 )
 
 // Method is a way to authenticate a client.
@@ -23,6 +25,12 @@ const (
 	Certificate Method = "cert"
 	// CertificateOrPassword accepts the role's certificate, and otherwise asks for its password. PostgreSQL lacks it.
 	CertificateOrPassword Method = "cert-or-password"
+	// LDAP has a directory check the password.
+	LDAP Method = "ldap"
+	// OAuth receives a token through SASL, as PostgreSQL 18 does.
+	OAuth Method = "oauth"
+	// OIDC receives a token in place of a password, which any client can send. PostgreSQL lacks it.
+	OIDC Method = "oidc"
 )
 
 // CertificateCheck is the value of the option clientcert: what a client must show in addition to the method.
@@ -38,11 +46,18 @@ const (
 type Rule struct {
 	Method     Method
 	ClientCert CertificateCheck
+	Directory  *identity.Directory // for LDAP
+	Provider   *identity.Provider  // for OAuth and OIDC
+	Cleartext  bool                // whether a client may send its password or token without TLS
 
 	line             int // the number of its last line
 	kind             string
 	databases, users []word
 	network          netip.Prefix // invalid for "all"
+	options          []string     // as written, but without secrets
+	wholeSubject     bool         // clientname=DN
+	mapped           bool         // whether the rule names a map
+	mappings         []Mapping    // the lines of that map
 }
 
 // Rules are the lines of a file, in order. They are immutable.
@@ -85,9 +100,7 @@ func (r *Rule) Describe() Description {
 	} else if r.kind != "local" {
 		d.Address = "all"
 	}
-	if r.ClientCert != "" {
-		d.Options = []string{"clientcert=" + string(r.ClientCert)}
-	}
+	d.Options = r.options
 	return d
 }
 
@@ -143,32 +156,45 @@ type word struct {
 
 func (w word) is(keyword string) bool { return !w.quoted && w.text == keyword }
 
-// Parse reads the text of a file. An error names the line. Whatever is not supported is an error, and so is a file
-// without rules, which would lock everybody out.
-func Parse(text string) (Rules, error) {
+// Parse reads the text of a file, whose rules can use the given mappings, and the files of CAs that it names. An error
+// names the line. Whatever is not supported is an error, and so is a file without rules, which would lock everybody
+// out.
+func Parse(text string, mappings ...Mapping) (Rules, error) {
 	var rules Rules
-	continued := ""
-	for i, line := range strings.Split(text+"\n", "\n") {
-		line, continues := strings.CutSuffix(continued+strings.TrimSuffix(line, "\r"), `\`)
-		if continued = ""; continues {
-			continued = line
-			continue
-		}
-		fields, err := split(line)
-		if err == nil && len(fields) > 0 {
-			var r Rule
-			r, err = parseRule(fields)
-			r.line = i + 1
-			rules = append(rules, r)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", i+1, err)
-		}
+	err := eachLine(text, func(line int, fields [][]word) error {
+		r, err := parseRule(fields, mappings)
+		r.line = line
+		rules = append(rules, r)
+		return err
+	})
+	if err != nil {
+		return nil, err
 	}
 	if len(rules) == 0 {
 		return nil, errors.New("the file contains no rules")
 	}
 	return rules, nil
+}
+
+// eachLine joins continued lines and calls visit for each line that has fields. It adds the line's number to an error.
+func eachLine(text string, visit func(line int, fields [][]word) error) error {
+	continued := ""
+	for i, line := range strings.Split(text+"\n", "\n") {
+		line, continues := strings.CutSuffix(continued+strings.TrimSuffix(line, "\r"), `\`)
+		continued = ""
+		if continues {
+			continued = line
+			continue
+		}
+		fields, err := split(line)
+		if err == nil && len(fields) > 0 {
+			err = visit(i+1, fields)
+		}
+		if err != nil {
+			return fmt.Errorf("line %d: %w", i+1, err)
+		}
+	}
+	return nil
 }
 
 // split cuts a line into fields, each of which is a comma-separated list.
@@ -196,8 +222,8 @@ func split(line string) (fields [][]word, err error) {
 			return nil, errors.New("a double quote is not closed")
 		case w.text == "":
 			return nil, errors.New("a name is empty")
-		case !w.quoted && (w.text[0] == '@' || w.text[0] == '/'):
-			return nil, fmt.Errorf("included files and regular expressions are not supported: %s", w.text)
+		case !w.quoted && w.text[0] == '@':
+			return nil, errors.New("included files are not supported")
 		case listed:
 			fields[len(fields)-1] = append(fields[len(fields)-1], w)
 		default:
@@ -207,16 +233,21 @@ func split(line string) (fields [][]word, err error) {
 	}
 }
 
-func parseRule(fields [][]word) (Rule, error) {
+func parseRule(fields [][]word, mappings []Mapping) (Rule, error) {
 	incomplete := errors.New("a rule has the form TYPE DATABASE USER ADDRESS METHOD")
 	if len(fields) < 4 {
 		return Rule{}, incomplete
 	}
 	r := Rule{kind: fields[0][0].text, databases: fields[1], users: fields[2]}
+	for _, w := range slices.Concat(r.databases, r.users) {
+		if !w.quoted && w.text[0] == '/' {
+			return r, fmt.Errorf("regular expressions are not supported: %s", w.text)
+		}
+	}
 	var rest []string
 	for _, f := range slices.Concat(fields[:1], fields[3:]) {
 		if len(f) > 1 {
-			return r, errors.New("only the database and the user can be lists")
+			return r, errors.New("only the database and the user can be lists; put a value with commas in quotes")
 		}
 		rest = append(rest, f[0].text)
 	}
@@ -224,7 +255,8 @@ func parseRule(fields [][]word) (Rule, error) {
 		return r, nil
 	}
 	if r.kind != "host" && r.kind != "hostssl" && r.kind != "hostnossl" {
-		return r, fmt.Errorf("the connection type %q is not supported; use host, hostssl or hostnossl", r.kind)
+		return r, fmt.Errorf("the connection type %q is not supported; use host, hostssl or hostnossl",
+			withoutValue(r.kind))
 	}
 	if address := fields[3][0]; address.quoted && address.text == "all" {
 		return r, errors.New(`the address "all" in quotes is a host name, which is not supported; remove the quotes`)
@@ -236,7 +268,7 @@ func parseRule(fields [][]word) (Rule, error) {
 	if len(rest) == 0 {
 		return r, incomplete
 	}
-	return r, r.parseMethod(rest[0], rest[1:])
+	return r, r.parseMethod(rest[0], rest[1:], mappings)
 }
 
 // parseAddress reads "all", an address in CIDR notation, or an address and a mask. It returns the fields that follow.
@@ -255,32 +287,6 @@ func (r *Rule) parseAddress(fields []string) ([]string, error) {
 			return fields[2:], nil
 		}
 	}
-	return nil, fmt.Errorf("the address %q is not supported; use all or a network such as 10.0.0.0/8", fields[0])
-}
-
-func (r *Rule) parseMethod(name string, options []string) error {
-	switch r.Method = Method(name); r.Method {
-	case Trust, Reject, Password, Certificate, CertificateOrPassword:
-	case "md5":
-		// Treat md5 as SCRAM. PostgreSQL does the same if the password is stored as a SCRAM verifier, which it always
-		// is in Cairn.
-		r.Method = Password
-	default:
-		return fmt.Errorf("the method %q is not supported; use scram-sha-256, cert, cert-or-password, trust or reject",
-			name)
-	}
-	for _, option := range options {
-		value, ok := strings.CutPrefix(option, "clientcert=")
-		if r.ClientCert = CertificateCheck(value); !ok || r.ClientCert != VerifyCA && r.ClientCert != VerifyFull {
-			return fmt.Errorf("the option %q is not supported; use clientcert=verify-ca or clientcert=verify-full",
-				option)
-		}
-	}
-	if r.Method == Certificate {
-		r.ClientCert = VerifyFull
-	}
-	if r.ClientCert != "" && r.kind != "hostssl" {
-		return errors.New("only a hostssl rule can require a certificate")
-	}
-	return nil
+	return nil, fmt.Errorf("the address %q is not supported; use all or a network such as 10.0.0.0/8",
+		withoutValue(fields[0]))
 }

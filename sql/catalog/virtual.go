@@ -96,6 +96,8 @@ type SessionState interface {
 	PreparedStatements() []PreparedStatement
 	// AuthenticationRules returns the rows of pg_hba_file_rules for this node.
 	AuthenticationRules() []AuthenticationRule
+	// IdentityMappings returns the rows of pg_ident_file_mappings for this node.
+	IdentityMappings() []IdentityMapping
 	// PreparedTransactions returns the rows of pg_prepared_xacts.
 	PreparedTransactions(context.Context) ([]PreparedTransaction, error)
 	// ReplicationSlots lists the slots of the cluster.
@@ -160,6 +162,12 @@ type AuthenticationRule struct {
 	Line                           int
 	Type, Address, Netmask, Method string
 	Databases, Users, Options      []string
+}
+
+// IdentityMapping is a row of pg_ident_file_mappings.
+type IdentityMapping struct {
+	Line                int
+	Map, Identity, Role string
 }
 
 // Setting is a row of pg_settings.

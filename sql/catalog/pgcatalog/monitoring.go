@@ -19,6 +19,10 @@ var monitoringTables = map[string]systemtable.Definition{
 		Columns: "line_number type database user_name address netmask auth_method options rule_number",
 		Rows:    authenticationRows,
 	},
+	"pg_ident_file_mappings": {
+		Columns: "map_number line_number map_name sys_name pg_username",
+		Rows:    identityMappingRows,
+	},
 	"pg_stat_ssl": {Columns: "pid ssl version cipher bits client_dn client_serial issuer_dn", Rows: sslRows},
 	"pg_stat_xact_user_tables": {
 		Columns: "relid schemaname relname n_tup_ins n_tup_upd n_tup_del", Lookups: "relid relname",
@@ -104,6 +108,17 @@ func transactionStatRows(s *systemtable.Scan) error {
 			s.Emit(systemtable.ID(t.ID), s.SchemaName(t.Schema), types.String(t.Name), types.Int(c.Inserted),
 				types.Int(c.Updated), types.Int(c.Deleted))
 		}
+	}
+	return nil
+}
+
+func identityMappingRows(s *systemtable.Scan) error {
+	if s.Session == nil {
+		return nil
+	}
+	for i, m := range s.Session.IdentityMappings() {
+		s.Emit(types.Int(int64(i+1)), types.Int(int64(m.Line)), types.String(m.Map), types.String(m.Identity),
+			types.String(m.Role))
 	}
 	return nil
 }

@@ -27,8 +27,9 @@ var allowed = map[string][]string{
 		"cmd/...", "docs/examples", "kv/...", "pgwire/...", "raftstore/...", "sql/...", "txn",
 	},
 	"docs/examples/...": {"pgwire/retry"},
-	"pgwire":            {"pgwire/hba", "sql/..."},
-	"pgwire/hba":        {},
+	"pgwire":            {"pgwire/hba", "pgwire/identity", "sql/..."},
+	"pgwire/hba":        {"pgwire/identity"},
+	"pgwire/identity":   {},
 	"pgwire/retry":      {},
 	"sql":               {"sql/...", "txn"},
 	"sql/catalog/...": {
