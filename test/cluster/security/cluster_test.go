@@ -35,6 +35,7 @@ const defaultRules = "hostssl all all all cert-or-password\n"
 func startFromGuide(t *testing.T) *secureCluster {
 	c := &secureCluster{dir: t.TempDir()}
 	c.write(t, "hba.conf", defaultRules)
+	c.write(t, "ident.conf", "")
 	_, section, _ := strings.Cut(read(t, "../../../docs/how-to/secure-a-cluster.md"), "\n## On one machine\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	free := map[string]string{}
@@ -51,7 +52,7 @@ func startFromGuide(t *testing.T) *secureCluster {
 		arguments := strings.Fields(line[1])
 		switch {
 		case arguments[0] == "start" && len(c.nodes) == 0:
-			c.start(t, append(arguments, "--audit-log=audit.log", "--hba-file=hba.conf"))
+			c.start(t, append(arguments, "--audit-log=audit.log", "--hba-file=hba.conf", "--ident-file=ident.conf"))
 		case arguments[0] == "start":
 			c.start(t, arguments)
 		default:

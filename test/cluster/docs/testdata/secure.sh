@@ -5,6 +5,9 @@ serves_certificate() {
 }
 guide secure-a-cluster.md "Renew a certificate"
 eventually serves_certificate
+guide secure-a-cluster.md "Revoke a certificate"
+refuses_app() { ! curl -sS --cacert certs/ca.crt --cert certs/client.app.crt --key certs/client.app.key "${health[n1]}"; }
+eventually refuses_app
 guide secure-a-cluster.md "Replace the CA"
 eventually serves_certificate
 stop TERM n2
