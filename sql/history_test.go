@@ -277,5 +277,5 @@ func TestHistoryRights(t *testing.T) {
 		SELECT count(*) FROM cairn.row_changes('t', @a) -> (1)
 		RESET ROLE; ALTER TABLE t ADD hidden bool; ALTER POLICY p ON t USING (hidden IS NULL); SET ROLE guest
 		SELECT count(*) FROM cairn.row_changes('t', @a) -> 42501
-		TABLE t PAST @a -> 42703`)
+		TABLE t PAST @a -> 42501`)
 }
