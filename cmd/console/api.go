@@ -31,6 +31,7 @@ func (c *Console) handleAPI(mux *http.ServeMux) {
 	mux.Handle("POST /api/operations/{name}", c.authenticated((*session).operate))
 	mux.Handle("GET /api/charts", c.authenticated(c.readCharts))
 	mux.Handle("POST /api/sql", c.authenticated((*session).execute))
+	mux.Handle("GET /api/sql/completions", c.authenticated((*session).complete))
 	mux.Handle("POST /api/sql/cancel", c.authenticated((*session).cancel))
 	if c.config.Demo != nil {
 		// These need no session, because a demo trusts everyone, and nobody can log in while it has no quorum.

@@ -20,11 +20,13 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/cairndb/cairn/cmd/console/timeseries"
 	"github.com/cairndb/cairn/pgwire"
 )
 
@@ -59,8 +61,10 @@ type Config struct {
 	Host string
 	// SQL returns nil until the node serves clients.
 	SQL func() *pgwire.Server
-	// Samples returns History.Since of each reachable node, by node ID. It is called only once SQL returns a server.
-	Samples func(ctx context.Context, since int64) map[int][]Sample
+	// Samples answers a query for all nodes. It is called only once SQL returns a server.
+	Samples func(context.Context, timeseries.Query) timeseries.ByNode
+	// ChartInterval is the time between two samples.
+	ChartInterval time.Duration
 	// Demo is nil unless the node belongs to a demo.
 	Demo Demo
 }

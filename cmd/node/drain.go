@@ -116,6 +116,7 @@ func (n *Node) beginDrain(timeout time.Duration) {
 	n.kv.BeginDrain()
 	n.beat() // Tell the other nodes to stop sending leases and replicas.
 	n.config.Logger.Info("draining", "timeout", timeout)
+	n.events.Record(nodeEvent(n.identity.Node, "draining", "is draining"))
 	n.run(func() {
 		defer close(n.drained)
 		ctx, cancel := context.WithTimeout(n.running, timeout+leaseDrainTime)

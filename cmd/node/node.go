@@ -30,6 +30,7 @@ import (
 	"github.com/cairndb/cairn/cmd/tracing"
 	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/eventlog"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
@@ -79,6 +80,7 @@ type Node struct {
 	kv        *server.Server
 	scrubber  *raftstore.Scrubber
 	router    *kv.Router
+	events    *eventlog.Log
 	db        *txn.DB
 	catalog   *catalog.Manager
 	jobs      *jobs.Registry
@@ -245,7 +247,11 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.startKV(running); err != nil {
 		return err
 	}
-	return n.startSQL(ctx, running)
+	if err := n.startSQL(ctx, running); err != nil {
+		return err
+	}
+	n.startEvents(running)
+	return nil
 }
 
 // run starts a background task that Stop waits for.
@@ -310,6 +316,7 @@ func (n *Node) startKV(running context.Context) error {
 		Node: n.identity.Node, Remote: n.senderOf, FirstRange: n.directory.FirstRange, Clock: n.clock,
 		Logger: n.config.Logger, ClosedLag: n.closedLag, Distance: n.distance,
 	})
+	n.events = eventlog.New(n.router, n.identity.Node, n.clock.PhysicalNow)
 	var transport raftstore.Transport = n.transport
 	if n.config.Transport != nil {
 		transport = n.config.Transport(transport)
@@ -351,6 +358,9 @@ func (n *Node) startKV(running context.Context) error {
 	n.run(func() { n.exchange(running) })
 	n.run(func() { n.watchDisk(running) })
 	n.run(func() { n.watchSpeed(running) })
+	if n.config.ChartInterval > 0 {
+		n.run(func() { n.recordCharts(running) })
+	}
 	return nil
 }
 
@@ -414,12 +424,13 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	}
 	n.db = txn.NewDB(transactions)
 	n.catalog = catalog.NewManager(catalog.Config{
-		DB: n.db, Node: n.identity.Node, Logger: n.config.Logger,
+		DB: n.db, Node: n.identity.Node, Logger: n.config.Logger, OnChange: n.recordSchemaChange,
 		Stalled: func() bool { return n.condition() == kvpb.DiskStalled },
 	})
 	n.admission = admission.NewController()
 	n.jobs = jobs.NewRegistry(jobs.Config{
 		DB: n.db, Node: n.identity.Node, Logger: n.config.Logger, Unfit: func() bool { return n.handicap() != "" },
+		OnFailure: n.recordJobFailure,
 	})
 	schemachange.RegisterJobs(n.jobs, n.db, n.catalog)
 	n.jobs.SetPeers(peers{n})

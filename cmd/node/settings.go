@@ -51,17 +51,21 @@ func (n *Node) handleSettings(ctx context.Context, r *settingsRequest) (*setting
 	}
 	if r.Name != "" {
 		n.config.Logger.Info("changed a cluster setting", "name", r.Name, "value", r.Value)
+		n.flushEvents(ctx)
 	}
-	defaults := cluster.Settings{
+	var all []Setting
+	for _, name := range cluster.SettingNames {
+		all = append(all, Setting{name, s.Settings.Get(name, defaultSettings())})
+	}
+	return &settingsResponse{all}, nil
+}
+
+func defaultSettings() *cluster.Settings {
+	return &cluster.Settings{
 		ReplicationFactor: allocator.DefaultReplicationFactor, TimeUntilDead: allocator.DefaultTimeUntilDead,
 		FollowerReadLag: closedts.DefaultLag, SnapshotRate: raftstore.DefaultSnapshotBytesPerSecond,
 		ScrubInterval: raftstore.DefaultScrubInterval, ScrubRate: raftstore.DefaultScrubBytesPerSecond,
 	}
-	var all []Setting
-	for _, name := range cluster.SettingNames {
-		all = append(all, Setting{name, s.Settings.Get(name, &defaults)})
-	}
-	return &settingsResponse{all}, nil
 }
 
 // RestoreSettings implements feature.Topology. It leaves out hold_version, which belongs to an upgrade of the original.

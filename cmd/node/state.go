@@ -29,10 +29,16 @@ import (
 func (n *Node) changeState(
 	ctx context.Context, change func(*cluster.State) (*cluster.State, error),
 ) (*cluster.State, error) {
+	var replaced *cluster.State // by the last write whose result is unknown
+	var written []byte
 	for {
 		s, encoded, err := cluster.ReadState(ctx, n.router)
 		if err != nil {
 			return nil, err
+		}
+		if replaced != nil && bytes.Equal(encoded, written) {
+			stateEvents(replaced, s, n.events.Record)
+			replaced = nil
 		}
 		next, err := change(s)
 		if err != nil {
@@ -47,6 +53,9 @@ func (n *Node) changeState(
 				{Kind: kvpb.ConditionalPut, Key: keys.ClusterState, Value: value, Expected: bytes.Clone(encoded)}}})
 			_, changed := errors.AsType[*kvpb.ConditionFailedError](err)
 			_, unknown := errors.AsType[*kvpb.AmbiguousResultError](err)
+			if unknown {
+				replaced, written = s, value
+			}
 			if changed || unknown {
 				if err := sleep(ctx, changePause); err != nil {
 					return nil, err
@@ -56,6 +65,7 @@ func (n *Node) changeState(
 			if err != nil {
 				return nil, err
 			}
+			stateEvents(s, next, n.events.Record)
 		}
 		n.directory.LearnState(next)
 		return next, n.adopt()

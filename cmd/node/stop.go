@@ -25,8 +25,10 @@ const (
 // and transfers the leases. If ctx ends, it stops immediately. No acknowledged write is lost in either case.
 func (n *Node) Stop(ctx context.Context) error {
 	n.draining.Store(true)
+	n.events.Record(nodeEvent(n.identity.Node, "stopping", "is shutting down"))
 	n.beat()
 	n.drainClients(ctx, n.config.DrainTimeout)
+	n.flushEvents(ctx)
 	leases, cancel := context.WithTimeout(ctx, leaseDrainTime)
 	defer cancel()
 	if err := n.kv.Drain(leases); err != nil {

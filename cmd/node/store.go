@@ -107,6 +107,7 @@ func dataEntries() []string { return append(engine.Entries(), recoveryFile) }
 // may have. It does the same for the store's directory, unless that also contains other files.
 func makePrivate(dir string) error {
 	own := append(dataEntries(), identityFile, identityCopy, salvageDir, "ballast", "incoming", "temporary")
+	own = append(own, chartsFile, chartsFile+".new")
 	own = append(own, encryption.KeyringFiles()...)
 	entries, err := os.ReadDir(dir)
 	if err != nil {

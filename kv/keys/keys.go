@@ -64,6 +64,8 @@ var (
 	ClusterID = []byte("\x03cluster-id")
 	// ClusterState holds the cluster's version, members and settings (kv/cluster.State).
 	ClusterState = []byte("\x03cluster-state")
+	// EventPrefix holds the events of kv/eventlog.
+	EventPrefix = []byte("\x03event/")
 	// DescriptorPrefix and NamespacePrefix hold sql/catalog's rows.
 	DescriptorPrefix = []byte("\x03desc/")
 	NamespacePrefix  = []byte("\x03name/")

@@ -27,6 +27,9 @@ type Config struct {
 	// Stalled, if not nil, reports whether the node's disk is stalled, so that its transactions may hang for any time.
 	// The node then gives up its lease rather than make a schema change wait for them.
 	Stalled func() bool
+	// OnChange, if not nil, is called after a role has committed changes of the schema through this node, with a phrase
+	// for each, such as "created table shop.public.t". It must not block.
+	OnChange func(user string, changes []string)
 	// LeaseDuration is how long a node may use its cached schema without renewing its lease. A dead node delays schema
 	// changes by up to this long. The default is 4 s, of which 3 s are always left to bridge a failover.
 	LeaseDuration time.Duration

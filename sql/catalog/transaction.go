@@ -63,6 +63,8 @@ type Transaction struct {
 	changes Savepoint // the transaction's schema changes so far
 	// changeBegan is the committed schema at the start of the running call of RunChange, and nil outside of one.
 	changeBegan *snapshot
+	// replaced is the committed schema that the changes replace. It is set together with epoch.
+	replaced *snapshot
 	// stored holds the version that each changed descriptor had before the transaction, or 0 if it is new.
 	stored map[ID]Version
 	fenced map[ID]Version // the fenced tables, and the versions that carry the fence

@@ -123,7 +123,7 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
-	x.epoch = epoch + 1
+	x.epoch, x.replaced = epoch+1, latest
 	return nil
 }
 
@@ -166,6 +166,7 @@ func (x *Transaction) Committed(ctx context.Context) {
 		ctx = context.WithoutCancel(ctx)
 		m.committed(ctx, x.changes.descriptors, x.epoch, x.txn.CommitTimestamp())
 		m.countFences(-len(x.fenced))
+		x.reportChanges()
 	}
 	m.end(x)
 	x.uncharge()

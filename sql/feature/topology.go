@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/cairndb/cairn/kv/eventlog"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -13,6 +14,8 @@ type Topology interface {
 	Nodes() []NodeStatus
 	// Ranges returns ranges that cover the key space, in key order. It fails only if the context ends.
 	Ranges(context.Context) ([]RangeStatus, error)
+	// Events returns the cluster's recent events, the oldest first.
+	Events(context.Context) ([]eventlog.Event, error)
 	// FreeSpace makes a node take a step of cairn.free_space.
 	FreeSpace(context.Context, kvpb.NodeID, *SpaceRequest) (*SpaceReport, error)
 	// RestoreSettings adopts those of a backup's cluster settings that have not been set in this cluster. They are a

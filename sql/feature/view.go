@@ -26,6 +26,12 @@ type View struct {
 // has been canceled.
 type Emit func(values ...types.Datum) error
 
+// views is written only during package initialization.
+var views []View
+
+// Views returns the registered views. The caller must not modify the result.
+func Views() []View { return views }
+
 // Register adds the view to every database. It may be called only during package initialization.
 func (v View) Register() {
 	t := &catalog.Table{Header: catalog.Header{ID: catalog.CairnViewID(v.Name), Name: v.Name}}
@@ -36,6 +42,7 @@ func (v View) Register() {
 	}
 	t.Virtual = &catalog.VirtualTable{IsView: true, Rows: v.scan}
 	catalog.RegisterVirtual(catalog.CairnSchemaName, t)
+	views = append(views, v)
 }
 
 // ParseDeclarations parses a constant list of names and types, such as "id int8, tags text[]".

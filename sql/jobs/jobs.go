@@ -45,6 +45,9 @@ type Config struct {
 	// Unfit, if not nil, reports whether this node should leave jobs to the others. It then claims none, and lets the
 	// claims of its running jobs expire.
 	Unfit func() bool
+	// OnFailure, if not nil, is called when a job has failed for good, and when the first of a series of attempts has.
+	// The message has the SQLSTATE but not the text of the error, which may quote a row. It must not block.
+	OnFailure func(user, message string, final bool)
 	// ClaimDuration is how long a claim on a job lasts unless it is extended. The default is 15 s.
 	ClaimDuration time.Duration
 	// ScanInterval is how often a node looks for unclaimed jobs. The default is 30 s.

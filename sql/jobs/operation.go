@@ -168,9 +168,10 @@ func (j *Job) runOperation(ctx context.Context, claimed *operationRecord) {
 		return
 	}
 	var o *operationRecord
+	var failures int
 	err := r.update(r.ctx, j.ID, func(stored *record) {
 		stored.endAttempt(failure, r.now())
-		o = stored.Operation
+		o, failures = stored.Operation, stored.Failures
 	})
 	if err == nil && o.Outcome != "" {
 		err = j.call(ctx, func(ctx context.Context, _ *Job) error {
@@ -187,10 +188,14 @@ func (j *Job) runOperation(ctx context.Context, claimed *operationRecord) {
 		j.end(err)
 	case o.Outcome == Failed:
 		logger.Error("job failed", "description", o.Description, "error", o.Failure.Message)
+		j.reportFailure(o, o.Failure, true)
 	case o.Outcome != "":
 		logger.Info("job "+string(o.Outcome), "description", o.Description)
 	case !errors.Is(failure, errInterrupted):
 		logger.Warn("job failed and will be retried", "error", failure)
+		if failure != nil && failures == 1 {
+			j.reportFailure(o, failureOf(failure), false)
+		}
 	}
 }
 

@@ -175,6 +175,7 @@ func (j *Job) end(failure error) {
 	case !finished && !postponed && !interrupted:
 		logger.Warn("job failed and will be retried", "error", failure)
 	}
+	firstFailure := false
 	err := r.config.DB.Run(r.ctx, txn.Options{Name: "finish job"}, func(ctx context.Context, t *txn.Txn) error {
 		stored, err := r.claimed(ctx, t, j.ID)
 		if err != nil || stored == nil {
@@ -188,6 +189,7 @@ func (j *Job) end(failure error) {
 			stored.Error, stored.Failures, pause = "", 0, max(time.Second, time.Duration(later))
 		case !interrupted:
 			stored.Failures++
+			firstFailure = stored.Failures == 1
 			stored.Error, pause = failure.Error(), Backoff(stored.Failures)
 		}
 		stored.Abandoned = 0
@@ -196,6 +198,22 @@ func (j *Job) end(failure error) {
 	})
 	if err != nil {
 		logger.Warn("failed to record the end of a job; it will run again", "error", err)
+	} else if firstFailure || finished && failure != nil {
+		j.reportFailure(&operationRecord{}, failureOf(failure), finished)
+	}
+}
+
+// reportFailure calls Config.OnFailure.
+func (j *Job) reportFailure(o *operationRecord, f *Failure, final bool) {
+	message := fmt.Sprintf("job %d (%s) failed with SQLSTATE %s", j.ID, j.kind, f.Code)
+	if !final {
+		message += " and will be retried"
+	}
+	if o.Description != "" {
+		message += ": " + o.Description
+	}
+	if j.registry.config.OnFailure != nil {
+		j.registry.config.OnFailure(o.User, message, final)
 	}
 }
 

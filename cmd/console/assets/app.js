@@ -1,22 +1,28 @@
 // The console's entry point. Each page is {title, sources, render}. Its sources are polled while it is shown, and the
-// whole document is rendered again from the state after every change.
+// whole document is rendered again from the state after every change. A page with a parent is about one object, which
+// its address names, and is not in the menu.
 
 import {h, patch} from './dom.js';
 import charts from './pages/charts.js';
+import {database, databases, tablePage} from './pages/databases.js';
+import events from './pages/events.js';
 import jobs from './pages/jobs.js';
 import {loginForm} from './pages/login.js';
+import node from './pages/node.js';
 import overview from './pages/overview.js';
 import ranges from './pages/ranges.js';
 import sessions from './pages/sessions.js';
 import shell from './pages/shell.js';
+import statement from './pages/statement.js';
 import statements from './pages/statements.js';
 import streams from './pages/streams.js';
 import undo from './pages/undo.js';
-import {poll, request, state, switchLogin} from './state.js';
-import {problem} from './widgets.js';
+import {poll, request, route, state, switchLogin} from './state.js';
+import {link, problem} from './widgets.js';
 
-const pages = new Map(Object.entries({overview, charts, ranges, statements, sessions, jobs, undo, streams, shell}));
-const currentPage = () => pages.get(location.hash.slice(1)) ?? overview;
+const pages = new Map(Object.entries({overview, charts, events, databases, ranges, statements, sessions, jobs, undo,
+  streams, shell, node, database, table: tablePage, statement}));
+const currentPage = () => pages.get(route()[0]) ?? overview;
 const logOut = () => request('api/logout', {}).finally(() => switchLogin(null));
 
 function healthProblem() {
@@ -35,12 +41,13 @@ function layout(page) {
   return h('div.layout',
     h('aside',
       h('div.brand', h('img', {src: 'logo.svg', alt: ''}), 'Cairn'),
-      h('nav', [...pages].map(([name, other]) =>
-        h('a', {href: `#${name}`, 'aria-current': other === page && 'page'}, other.title))),
+      h('nav', [...pages].filter(([, other]) => !other.parent).map(([name, other]) =>
+        h('a', {href: `#${name}`, 'aria-current': (other === page || name === page.parent) && 'page'}, other.title))),
       h('footer', h('div', h('b', state.login.user), h('div', `database ${state.login.database}`)),
         h('button', {onclick: logOut}, 'Log out'))),
-    h('main', {'data-key': page.title},
-      h('header', h('h1', page.title), page.controls?.()),
+    h('main', {'data-key': location.hash},
+      h('header', h('h1', page.parent && link([page.parent], pages.get(page.parent).title), page.trail?.(), page.title),
+        page.controls?.()),
       h('div.problems', [healthProblem(), loadProblem(page), state.actionError].map(problem)),
       page.render()));
 }
@@ -56,7 +63,7 @@ function load() {
   polls.forEach((stop) => stop());
   const sources = {health: () => request('health'), ...(state.login && currentPage().sources)};
   if (state.login?.demo) sources.demo = () => request('api/demo');
-  polls = Object.entries(sources).map(([name, source]) => poll(name, source));
+  polls = Object.entries(sources).map(([name, source]) => poll(name, source, {interval: source.interval?.()}));
   draw();
 }
 
@@ -64,6 +71,12 @@ addEventListener('cairn-redraw', draw);
 addEventListener('cairn-reload', load);
 addEventListener('hashchange', () => {
   state.actionError = null;
+  // The sources of such a page still describe the previous object.
+  for (const name of Object.keys(currentPage().parent ? currentPage().sources : {})) {
+    delete state.data[name];
+    delete state.errors[name];
+  }
+  scrollTo(0, 0);
   load();
   document.querySelector('textarea')?.focus();
 });

@@ -1,50 +1,12 @@
-// Line charts with one line for each node. history.go defines the values.
+// Line charts.
 
 import {h} from './dom.js';
 import * as format from './format.js';
-import {redraw, request, state} from './state.js';
-import {card, dot, nodeColor} from './widgets.js';
+import {redraw} from './state.js';
+import {card, swatch} from './widgets.js';
 
-export const charts = {
-  statements: ['Statements per second', format.number],
-  latency: ['Statement latency, p99', format.seconds],
-  connections: ['SQL connections', format.number],
-  commit: ['Commit latency, p99', format.seconds],
-  restarts: ['Transaction restarts per second', format.number],
-  raft: ['Replication latency, p99', format.seconds],
-  leases: ['Leases', format.number],
-  replicas: ['Replicas', format.number],
-  underreplicated: ['Underreplicated ranges', format.number],
-  cpu: ['Processor use, in cores', format.number],
-  memory: ['Memory', format.bytes],
-  disk: ['Store size', format.bytes],
-  sync: ['Log sync latency, p99', format.seconds],
-  network: ['Network round trip, p99', format.seconds],
-  clock: ['Clock offset, p99', format.seconds],
-};
-
-const minute = 60_000;
-const maxGap = 7500; // A line is interrupted between samples that are further apart, in milliseconds.
+const day = 86_400_000;
 let pointer = null; // the pointer's position in all charts, from 0 to 1
-
-const newest = (samples) => Math.max(0, ...Object.values(samples).map((list) => list.at(-1)?.time ?? 0));
-
-// Returns the samples by node. It keeps those of nodes that no longer answer.
-export async function loadSamples() {
-  const all = {...state.data.samples};
-  const last = newest(all);
-  for (const [node, fresh] of Object.entries(await request(`api/charts?since=${last - minute / 2}`))) {
-    if (!fresh?.length) continue;
-    all[node] = [...(all[node] ?? []).filter((s) => s.time < fresh[0].time && s.time > last - 60 * minute), ...fresh];
-  }
-  return all;
-}
-
-const valueAt = (list, name, time) => list.findLast((s) => s.time <= time && s.time > time - maxGap)?.values[name];
-
-// Returns the current value of each node that has one.
-export const currentValues = (samples, name) =>
-  Object.values(samples).map((list) => valueAt(list, name, newest(samples))).filter((value) => value != null);
 
 function axisMaximum(highest, unit) {
   if (unit === format.seconds && highest < 0.001) return 0.001;
@@ -54,32 +16,45 @@ function axisMaximum(highest, unit) {
   return magnitude * [2, 4, 6, 8, 10, 20].find((step) => step * magnitude > highest);
 }
 
-function track(event) {
+function positionOf(event) {
   const box = event.currentTarget.getBoundingClientRect();
-  pointer = event.type === 'pointerleave' ? null : (event.clientX - box.left) / box.width;
+  return (event.clientX - box.left) / box.width;
+}
+
+function track(event) {
+  pointer = event.type === 'pointerleave' ? null : positionOf(event);
   redraw();
 }
 
-// Draws the last minutes of a chart, or less if the nodes have not run for that long.
-export function chart(samples, name, minutes) {
-  const [title, unit] = charts[name];
-  const end = newest(samples) || Date.now();
-  const oldest = Math.min(end - minute, ...Object.values(samples).map((list) => list[0].time));
-  const start = Math.max(end - minutes * minute, oldest);
-  const lines = Object.entries(samples).map(([node, list]) =>
-    [node, list.filter((s) => s.time >= start && name in s.values)]);
-  const top = axisMaximum(Math.max(0, ...lines.map(([, list]) => Math.max(...list.map((s) => s.values[name])))), unit);
-  const path = (list) => list.map((s, i) => `${s.time - list[i - 1]?.time < maxGap ? 'L' : 'M'}` +
-    `${(100 * (s.time - start) / (end - start)).toFixed(2)} ${(100 - 100 * s.values[name] / top).toFixed(2)}h0`);
-  const shown = start + (pointer ?? 1) * (end - start);
-  return card(title, h('span.muted', pointer != null && format.clock(shown)),
+export const valueAt = (points, time, step) => points.findLast(([t]) => t <= time && t > time - step)?.[1];
+
+// Each line is {label, color, points}, and each point is [time, value]. Times are in milliseconds. A step without a
+// point interrupts its line. zoom, if given, receives the time of a click.
+export function chart(title, unit, {start, end, step}, lines, zoom) {
+  const top = axisMaximum(Math.max(0, ...lines.map(({points}) => Math.max(...points.map(([, value]) => value)))), unit);
+  const place = ([time, value]) =>
+    `${(100 * (time - start) / (end - start)).toFixed(2)} ${(100 - 100 * value / top).toFixed(2)}`;
+  const timeAt = (position) => start + position * (end - start);
+  const shown = timeAt(pointer ?? 1);
+  const label = Date.now() - start >= day ? format.dayAndTime : format.clock;
+
+  function draw({color, points}) {
+    const continues = (i) => points[i]?.[0] - points[i - 1]?.[0] <= step;
+    const single = points.filter((_, i) => !continues(i) && !continues(i + 1));
+    const style = `stroke: ${color}`;
+    return [h('path.line', {style, d: points.map((p, i) => `${continues(i) ? 'L' : 'M'}${place(p)}`).join('')}),
+      h('path.points', {style, d: single.map((p) => `M${place(p)}h0`).join('')})];
+  }
+
+  return card(title, h('span.muted', pointer != null && label(shown - shown % step)),
     h('div.chart',
-      h('div.y-axis', [unit(top), unit(top / 2), '0'].map((label) => h('span', label))),
+      h('div.y-axis', [unit(top), unit(top / 2), '0'].map((text) => h('span', text))),
       h('svg', {viewBox: '0 0 100 100', preserveAspectRatio: 'none', role: 'img', 'aria-label': title,
+        class: zoom && 'zoomable', onclick: (event) => zoom?.(timeAt(positionOf(event))),
         onpointermove: track, onpointerleave: track},
       h('path.rule', {d: `M0 0h100M0 50h100M0 100h100${pointer == null ? '' : `M${100 * pointer} 0v100`}`}),
-      lines.map(([node, list]) => h('path.line', {d: path(list).join(''), style: `stroke: ${nodeColor(node)}`}))),
-      h('div.x-axis', [start, (start + end) / 2, end].map((time) => h('span', format.clock(time))))),
-    h('div.legend', lines.map(([node, list]) =>
-      h('span', dot(node), `n${node}`, h('b', unit(valueAt(list, name, shown)))))));
+      lines.map(draw)),
+      h('div.x-axis', [0, 0.5, 1].map((position) => h('span', label(timeAt(position)))))),
+    h('div.legend', lines.map((line) =>
+      h('span', swatch(line.color), line.label, h('b', unit(valueAt(line.points, shown, step)))))));
 }

@@ -1,7 +1,8 @@
 // Builds and updates the document. Strings only ever become text nodes or attribute values, never markup.
 
 const svgTags = new Set(['svg', 'path']);
-const events = ['onclick', 'oninput', 'onsubmit', 'onkeydown', 'onpointermove', 'onpointerleave'];
+const events = ['onclick', 'oninput', 'onsubmit', 'onkeydown', 'onpointermove', 'onpointerleave', 'onmousedown',
+  'onblur'];
 
 function setAttribute(element, name, value) {
   if (name === 'style') element.style.cssText = value; // The content policy forbids setting the attribute itself.

@@ -17,6 +17,13 @@ export const bytes = scaled(['B', 'KiB', 'MiB', 'GiB', 'TiB'].map((name, i) => [
 export const seconds = scaled([[1e-6, 'µs'], [1e-3, 'ms'], [1, 's'], [60, 'min'], [3600, 'h']]);
 export const milliseconds = orDash((ms) => (ms ? seconds(ms / 1000) : '0'));
 export const clock = (time) => new Date(time).toLocaleTimeString([], {hourCycle: 'h23'});
+const toMinutes = {month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', hourCycle: 'h23'};
+const dateFormat = (options) => {
+  const formatter = new Intl.DateTimeFormat([], options);
+  return orDash((time) => formatter.format(new Date(time)));
+};
+export const dayAndTime = dateFormat(toMinutes);
+export const moment = dateFormat({...toMinutes, second: '2-digit'});
 
 export const distance = orDash((time) => {
   const elapsed = Math.abs(Date.now() - new Date(time)) / 1000;

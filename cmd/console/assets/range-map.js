@@ -3,7 +3,7 @@
 import {h} from './dom.js';
 import * as format from './format.js';
 import {state} from './state.js';
-import {dot, empty} from './widgets.js';
+import {empty, nodeLink} from './widgets.js';
 
 export const loadOf = (range) => range.reads_per_second + range.writes_per_second;
 export const nameOf = (range) => (range.id ? `r${range.id}` : '?');
@@ -49,7 +49,7 @@ export function rangeMap(ranges) {
   return [
     h('div.scroll', h('div.map', {style: `--ranges: ${ranges.length}`},
       labeled && [h('span'), ordered.map((range) => h('span.label', nameOf(range)))],
-      (state.data.nodes ?? []).map((node) => [h('span.owner', dot(node.id), `Node ${node.id}`),
+      (state.data.nodes ?? []).map((node) => [h('span.owner', nodeLink(node.id)),
         ordered.map((range) => cell(range, roleOf(node, range)))]))),
     ranges[0].total > ranges.length && h('p.muted',
       `Showing ${ranges.length} of ${format.number(ranges[0].total)} ranges: the unhealthy and the busiest ones.`),

@@ -32,8 +32,21 @@ export async function request(path, body) {
   throw {...result, status: response.status};
 }
 
-export const panel = (name, argument = () => '') =>
-  () => request(`api/panels/${name}?argument=${encodeURIComponent(argument())}`);
+// Returns the source for a query of panels.go. values returns its argument, or an array of several.
+export const panel = (name, values = () => []) =>
+  () => request(`api/panels/${name}?${new URLSearchParams([values()].flat().map((value) => ['argument', value]))}`);
+
+// Makes a source refresh less often than usual.
+export const every = (seconds, source) => Object.assign(source, {interval: () => 1000 * seconds});
+
+// Returns the name of the page in the address, followed by its parameters.
+export function route() {
+  try {
+    return location.hash.slice(1).split('/').map(decodeURIComponent);
+  } catch {
+    return [];
+  }
+}
 
 export async function act(path, body) {
   state.actionError = await request(path, body).then(() => null, (error) => error);
@@ -54,7 +67,8 @@ export function poll(name, load, {interval = 2000, whileHidden = false} = {}) {
       state.errors[name] = error;
       redraw();
     }
-    timer = setTimeout(refresh, Math.max(interval, Math.min(2 * (performance.now() - began), 6000)));
+    const isWaiting = document.hidden && !whileHidden;
+    timer = setTimeout(refresh, Math.max(isWaiting ? 1000 : interval, Math.min(2 * (performance.now() - began), 6000)));
   }
   refresh();
   return () => {

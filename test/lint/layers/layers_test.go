@@ -44,6 +44,7 @@ var allowed = map[string][]string{
 	},
 	"sql/exec/scancache": {"sql/catalog", "sql/table/rowenc", "sql/types", "sql/types/vector"},
 	"sql/feature": {
+		"kv/eventlog",
 		"sql/catalog", "sql/exec", "sql/jobs", "sql/parser", "sql/pgerror", "sql/planner/bind", "sql/planner/plan",
 		"sql/schemachange", "sql/session/admission", "sql/session/copyio", "sql/session/peer", "sql/stream/rowfeed",
 		"sql/types", "txn",
@@ -55,7 +56,7 @@ var allowed = map[string][]string{
 	"sql/feature/builtin": {"sql/feature/...", "sql/jobs/...", "sql/session/monitor", "sql/stream/..."},
 	"sql/feature/cairnviews": {
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/jobs/transfer", "sql/table/rowenc",
-		"sql/types", "txn",
+		"sql/pgerror", "sql/session/peer", "sql/types", "txn",
 	},
 	"sql/feature/extensions": {"sql/catalog/...", "sql/feature", "sql/parser/postgres", "sql/pgerror", "sql/types"},
 	"sql/feature/flashback": {
@@ -213,6 +214,7 @@ var allowed = map[string][]string{
 	"kv/budget":            {},
 	"kv/cluster":           {"kv", "raftstore"},
 	"kv/concurrency":       {},
+	"kv/eventlog":          {"kv"},
 	"kv/faultinject":       {},
 	"kv/hlc":               {},
 	"kv/invariants":        {},

@@ -1,17 +1,18 @@
-import {chart, charts, loadSamples} from '../chart.js';
 import {h} from '../dom.js';
+import {clusterLines, nodeLines, periodCharts, periodControls, periodSamples} from '../metrics.js';
 import {redraw} from '../state.js';
 import {choice, loaded} from '../widgets.js';
 
-let minutes = 10;
+let scope = 'nodes';
+
+function setScope(value) {
+  scope = value;
+  redraw();
+}
 
 export default {
   title: 'Charts',
-  sources: {samples: loadSamples},
-  controls: () => choice({2: '2 minutes', 10: '10 minutes', 60: '1 hour'}, minutes, (value) => {
-    minutes = Number(value);
-    redraw();
-  }),
-  render: () => loaded('samples', (samples) =>
-    h('div.charts', Object.keys(charts).map((name) => chart(samples, name, minutes)))),
+  sources: {periodSamples},
+  controls: () => h('div.controls', choice({nodes: 'By node', cluster: 'Cluster'}, scope, setScope), periodControls()),
+  render: () => loaded('periodSamples', (data) => periodCharts(data, scope === 'nodes' ? nodeLines : clusterLines)),
 };

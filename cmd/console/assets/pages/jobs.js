@@ -1,10 +1,10 @@
 import {h} from '../dom.js';
 import * as format from '../format.js';
-import {panel, state} from '../state.js';
-import {actionButton, badge, card, loaded, meter, sql, table} from '../widgets.js';
+import {panel, reload} from '../state.js';
+import {actionButton, badge, card, choice, loaded, meter, optionalCard, sql, table} from '../widgets.js';
 
 const when = (time) => h('span', {title: time}, format.relative(time));
-const controllable = ['backup', 'restore', 'import', 'export'];
+const controllable = ['backup', 'restore', 'import', 'export', 'changefeed'];
 
 function buttons(job) {
   if (!controllable.includes(job.kind) || !['pending', 'running', 'paused'].includes(job.status)) return null;
@@ -56,20 +56,26 @@ const cronRunColumns = [
   ['Took', (r) => format.milliseconds(r.end_time && new Date(r.end_time) - new Date(r.start_time)), 'number'],
 ];
 
-// The cards of pg_cron appear only in a cluster that uses it.
-const cronCard = (title, source, columns) =>
-  state.data[source]?.length > 0 && card(title, null, loaded(source, (rows) => table(columns, rows)));
+const statuses = {'': 'All', running: 'Running', paused: 'Paused', failed: 'Failed', succeeded: 'Succeeded'};
+let status = '';
+
+function setStatus(value) {
+  status = value;
+  reload();
+}
 
 export default {
   title: 'Jobs and backups',
   sources: {
-    jobs: panel('jobs'), schedules: panel('schedules'), cronJobs: panel('cron-jobs'), cronRuns: panel('cron-runs'),
+    jobs: panel('jobs', () => status), schedules: panel('schedules'),
+    cronJobs: panel('cron-jobs'), cronRuns: panel('cron-runs'),
   },
   render: () => [
     card('Backup schedules', null, loaded('schedules', (schedules) =>
       table(scheduleColumns, schedules, {whenEmpty: 'No backups are scheduled. See "cairn backup --help".'}))),
-    cronCard('Scheduled commands (pg_cron)', 'cronJobs', cronJobColumns),
-    cronCard('Recent runs', 'cronRuns', cronRunColumns),
-    card('Jobs', null, loaded('jobs', (jobs) => table(jobColumns, jobs, {whenEmpty: 'There are no recent jobs.'}))),
+    optionalCard('Scheduled commands (pg_cron)', 'cronJobs', cronJobColumns),
+    optionalCard('Recent runs', 'cronRuns', cronRunColumns),
+    card('Jobs', choice(statuses, status, setStatus),
+      loaded('jobs', (jobs) => table(jobColumns, jobs, {whenEmpty: 'There are no such jobs.'}))),
   ],
 };

@@ -1,9 +1,9 @@
-import {chart, currentValues, loadSamples} from '../chart.js';
 import {h} from '../dom.js';
 import * as format from '../format.js';
+import {currentValue, loadSamples, metricChart} from '../metrics.js';
 import {isUp, mapLegend, rangeMap, statusOf} from '../range-map.js';
 import {act, panel, state} from '../state.js';
-import {badge, card, dot, loaded, problem, table} from '../widgets.js';
+import {badge, card, loaded, nodeLink, problem, table, tile} from '../widgets.js';
 
 // Returns the tone, the headline and the explanation of the cluster's health.
 function verdict(nodes, totals) {
@@ -21,20 +21,16 @@ function verdict(nodes, totals) {
   return ['good', 'Healthy', 'all ranges have their replicas'];
 }
 
-const tile = (label, tone, value, note) => h('div.card.tile', {class: tone}, h('h2', label), h('b', value), note);
-
 function tiles() {
   const {nodes, ranges} = state.data;
-  const samples = (!state.errors.samples && state.data.samples) || {};
-  const combined = (name, combine = (a, b) => a + b) =>
-    currentValues(samples, name).reduce((a, b) => combine(a ?? 0, b), null);
+  const combined = (name) => currentValue(state.errors.samples ? null : state.data.samples, name);
   return h('div.tiles',
     tile('Cluster', ...verdict(nodes, ranges?.[0])),
     tile('Nodes', '', nodes ? `${nodes.filter(isUp).length} of ${nodes.length}` : '–', 'are live'),
     tile('Ranges', '', format.number(ranges?.[0].total), `${format.bytes(ranges?.[0].total_live_bytes)} of live data`),
     tile('Statements per second', '', format.number(combined('statements')),
       format.count(combined('connections'), 'connection')),
-    tile('Latency, p99', '', format.seconds(combined('latency', Math.max)), 'on the slowest node'));
+    tile('Latency, p99', '', format.seconds(combined('latency')), 'on the slowest node'));
 }
 
 function demoButton(id) {
@@ -47,7 +43,7 @@ function demoButton(id) {
 }
 
 const nodeColumns = [
-  ['Node', (n) => [dot(n.id), h('b', `Node ${n.id}`)]],
+  ['Node', (n) => h('b', nodeLink(n.id))],
   ['Status', (n) => [badge(statusOf(n)), ' ', isUp(n) && badge(n.problem, 'warning')]],
   ['SQL address', (n) => [n.sql_address, h('div.muted', n.locality)]],
   ['Version', (n) => n.version],
@@ -77,7 +73,7 @@ function render() {
     h('div.problems', state.data.demo?.failure && problem({message: state.data.demo.failure})),
     tiles(),
     loaded('samples', (samples) =>
-      h('div.charts', ['statements', 'latency', 'leases'].map((name) => chart(samples, name, 5)))),
+      h('div.charts', ['statements', 'latency', 'leases'].map((name) => metricChart(samples, name)))),
     card('Ranges and leases', mapLegend(), loaded('ranges', rangeMap)),
     card('Nodes', null, loaded('nodes', (nodes) => table(nodeColumns, nodes))),
   ];
@@ -85,5 +81,8 @@ function render() {
 
 export default {
   title: 'Overview', controls, render,
-  sources: {nodes: panel('nodes'), ranges: panel('ranges'), schedules: panel('schedules'), samples: loadSamples},
+  sources: {
+    nodes: panel('nodes'), ranges: panel('ranges'), schedules: panel('schedules'),
+    samples: () => loadSamples({minutes: state.login.demo ? 2 : 10}),
+  },
 };

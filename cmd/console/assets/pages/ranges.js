@@ -2,24 +2,22 @@ import {h} from '../dom.js';
 import * as format from '../format.js';
 import {contentsOf, loadOf, mapLegend, nameOf, rangeMap} from '../range-map.js';
 import {panel, reload} from '../state.js';
-import {badge, card, dot, loaded, meter, table} from '../widgets.js';
+import {badge, card, loaded, meter, nodeLink, search, table} from '../widgets.js';
 
 let filter = '';
-let typing;
 
-function setFilter(event) {
-  filter = event.target.value;
-  clearTimeout(typing);
-  typing = setTimeout(reload, 250);
+function setFilter(text) {
+  filter = text;
+  reload();
 }
 
-function hotRanges(ranges) {
+export function hotRanges(ranges) {
   const highest = Math.max(1, ...ranges.map(loadOf));
   return table([
     ['Range', (r) => h('b', nameOf(r))],
     ['Contents', (r) => [contentsOf(r), h('div.muted', `from ${r.start_key}`)], 'wide'],
     ['Status', (r) => badge(r.status)],
-    ['Leaseholder', (r) => (r.leaseholder ? [dot(r.leaseholder), `Node ${r.leaseholder}`] : '–')],
+    ['Leaseholder', (r) => (r.leaseholder ? nodeLink(r.leaseholder) : '–')],
     ['Replicas on', (r) => r.replicas.join(', ')],
     ['Size', (r) => format.bytes(r.live_bytes), 'number'],
     ['Writes/s', (r) => format.number(r.writes_per_second), 'number'],
@@ -30,8 +28,7 @@ function hotRanges(ranges) {
 export default {
   title: 'Ranges',
   sources: {nodes: panel('nodes'), matchingRanges: panel('ranges', () => filter)},
-  controls: () => h('input',
-    {type: 'search', placeholder: 'Filter by table', 'aria-label': 'Table', value: filter, oninput: setFilter}),
+  controls: () => search('Filter by table', filter, setFilter),
   render: () => loaded('matchingRanges', (ranges) => h('div.stack',
     card('Ranges and leases', mapLegend(), rangeMap(ranges)), card('Hot ranges', null, hotRanges(ranges)))),
 };

@@ -1,7 +1,7 @@
 import {h} from '../dom.js';
 import * as format from '../format.js';
 import {panel} from '../state.js';
-import {actionButton, badge, card, loaded, sql, table} from '../widgets.js';
+import {actionButton, badge, card, loaded, nodeLink, optionalCard, sql, table} from '../widgets.js';
 
 // Orders sessions so that each waiter follows a session that blocks it, and sets their depth in that tree.
 function blockingTree(sessions) {
@@ -40,12 +40,27 @@ const waitColumns = [
   ['Blocking statement', (w) => sql(w.blocking_query ?? '–'), 'half'],
 ];
 
+const ofLimit = (unit, used, limit) => [unit(used), limit != null && h('span.muted', ` of ${unit(limit)}`)];
+
+const budgetColumns = [
+  ['Role', (b) => h('b', b.username)],
+  ['Node', (b) => nodeLink(b.node)],
+  ['Processor share', (b) => (b.cpu_percent == null ? '–' : `${b.cpu_percent}%`), 'number'],
+  ['Computed', (b) => format.milliseconds(b.cpu_time), 'number'],
+  ['Throttled', (b) => format.milliseconds(b.cpu_wait_time), 'number'],
+  ['Running', (b) => ofLimit(format.number, b.running, b.max_statements), 'number'],
+  ['Queued', (b) => (b.queued ? badge(format.number(b.queued), 'warning') : '0'), 'number'],
+  ['Memory', (b) => ofLimit(format.bytes, b.memory, b.max_memory), 'number'],
+  ['Temporary disk', (b) => ofLimit(format.bytes, b.temp_disk, b.max_temp_disk), 'number'],
+];
+
 export default {
   title: 'Sessions and locks',
-  sources: {sessions: panel('sessions'), contention: panel('contention')},
+  sources: {sessions: panel('sessions'), contention: panel('contention'), budgets: panel('budgets')},
   render: () => [
     card('Who blocks whom', null, loaded('sessions', (sessions) =>
       table(columns, blockingTree(sessions), {whenEmpty: 'No session that you can see is waiting for a lock.'}))),
+    optionalCard('Budgets of roles', 'budgets', budgetColumns),
     card('Sessions', h('span.muted', 'up to 200, the oldest transactions first'),
       loaded('sessions', (sessions) => table(columns, sessions))),
     card('Longest recent lock waits', null, loaded('contention', (waits) =>

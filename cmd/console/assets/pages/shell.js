@@ -1,3 +1,4 @@
+import {closeMenu, completionMenu, handleKey, selectedOption, suggest} from '../completion.js';
 import {h} from '../dom.js';
 import * as format from '../format.js';
 import {act, redraw, request} from '../state.js';
@@ -27,8 +28,16 @@ async function run() {
 function onkeydown(event) {
   if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
     event.preventDefault();
+    closeMenu();
     run();
+  } else if (handleKey(event)) {
+    event.preventDefault();
   }
+}
+
+function oninput({target}) {
+  text = target.value;
+  suggest(target);
 }
 
 function recall(sql) {
@@ -51,12 +60,16 @@ export default {
   title: 'SQL shell',
   render: () => [
     h('section.card.stack',
-      h('textarea', {'aria-label': 'SQL', placeholder: 'SELECT * FROM cairn.nodes;', rows: 7, spellcheck: 'false',
-        onkeydown, oninput: (event) => (text = event.target.value)}, text),
+      h('div.editor',
+        h('textarea', {'aria-label': 'SQL', placeholder: 'SELECT * FROM cairn.nodes;', rows: 7, spellcheck: 'false',
+          wrap: 'off', 'aria-autocomplete': 'list', 'aria-activedescendant': selectedOption(), onkeydown, oninput,
+          onmousedown: closeMenu, onblur: () => queueMicrotask(closeMenu)}, text),
+        completionMenu()),
       h('div.controls',
         h('button.primary', {disabled: running, onclick: run}, 'Run'),
         h('button', {disabled: !running, onclick: () => act('api/sql/cancel', {})}, 'Cancel'),
-        h('span.muted', 'Ctrl+Enter runs the selection or everything. Several statements form one transaction.'),
+        h('span.muted', 'Ctrl+Enter runs the selection or everything. Several statements form one transaction. ',
+          'Ctrl+Space suggests names, and Tab accepts one.'),
         badge({T: 'in transaction', E: 'failed transaction'}[output?.transaction]))),
     output && outputCard(),
     history.length > 0 && card('History', null,

@@ -1,24 +1,13 @@
-package console
+package timeseries
 
 import (
 	"context"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 )
-
-// historyLength is how far back the charts reach.
-const historyLength = time.Hour
-
-// Sample holds one node's point of each chart.
-type Sample struct {
-	Time int64 `json:"time"` // in milliseconds since the Unix epoch
-	// Values is keyed by chart. It has no percentile for an interval without observations.
-	Values map[string]float32 `json:"values"`
-}
 
 // These tables map each chart to the metric that it shows as it is, as a rate per second, or as a 99th percentile.
 var (
@@ -38,37 +27,19 @@ var (
 	}
 )
 
-// History keeps a node's recent samples in memory. The zero value is empty. It is safe for concurrent use.
-type History struct {
-	mu      sync.Mutex
-	samples []Sample // guarded by mu; the oldest first
+// keepsPeaks reports whether a chart shows the highest value of each step, and not the mean.
+func keepsPeaks(chart string) bool {
+	return percentileCharts[chart] != "" || chart == "underreplicated"
 }
 
-// Record takes a sample at each interval until ctx ends.
-func (h *History) Record(ctx context.Context, metrics prometheus.Gatherer, interval time.Duration) {
-	ticker := time.NewTicker(interval)
-	defer ticker.Stop()
+// Record measures a node until ctx ends. It does so at the multiples of interval, so that all nodes' samples line up.
+func (s *Store) Record(ctx context.Context, node int, metrics prometheus.Gatherer, interval time.Duration) {
 	before, then := readMetrics(metrics), time.Now()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-		}
+	for sleep(ctx, time.Until(time.Now().Round(interval).Add(interval))) {
 		after, now := readMetrics(metrics), time.Now()
-		h.mu.Lock()
-		h.samples = append(h.samples, Sample{now.UnixMilli(), chartValues(before, after, now.Sub(then))})
-		h.samples = h.samples[max(0, len(h.samples)-int(historyLength/interval)):]
-		h.mu.Unlock()
+		s.Add(node, Sample{now.Round(interval).UnixMilli(), 1, chartValues(before, after, now.Sub(then))})
 		before, then = after, now
 	}
-}
-
-// Since returns the samples after a time in milliseconds since the Unix epoch. The caller must not modify their values.
-func (h *History) Since(since int64) []Sample {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(h.samples), func(s Sample) bool { return s.Time <= since })
 }
 
 // reading is the sum of a metric over all of its labels.
