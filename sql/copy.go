@@ -272,7 +272,7 @@ func (cp *copier) copyTo(ctx context.Context, n *parser.Copy, format *copyio.For
 	if err != nil {
 		return 0, err
 	}
-	c, err := s.planner.build(ctx, query, p.text, nil, nil)
+	c, err := s.planner.build(ctx, query, p, nil, nil)
 	if err != nil {
 		return 0, err
 	}
@@ -295,6 +295,7 @@ func (cp *copier) copyTo(ctx context.Context, n *parser.Copy, format *copyio.For
 	}
 	meter, end := s.activity.beginProgress(progress)
 	defer end()
+	s.reportHints(&c.plan.Hinting)
 	q, err := cp.openQuery(ctx, c.plan)
 	if err != nil {
 		return 0, err

@@ -79,7 +79,7 @@ func (ps *portalSet) runDeclare(
 	if err := s.beginStatement(ctx); err != nil {
 		return err
 	}
-	c, err := s.planner.build(ctx, n, p.text, p.declared, parameters)
+	c, err := s.planner.build(ctx, n, p, p.declared, parameters)
 	if err != nil {
 		return err
 	}

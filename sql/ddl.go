@@ -79,12 +79,16 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 	}
 	s.dialect.setStrict(true)
 	text := p.text
+	defer func(outer *prepared) { s.frame.filling = outer }(s.frame.filling)
+	s.frame.filling = nil
 	if t, ok := n.(*parser.CreateTable); ok {
+		s.frame.filling = &prepared{statement: p.statement, syntax: p.syntax}
 		if execute, ok := t.As.(*parser.Execute); ok {
 			source, arguments, err := s.prepared.bindExecute(ctx, execute)
 			if err != nil {
 				return "", err
 			}
+			s.frame.filling.statement = source.statement
 			resolved, outer := *t, s.frame.substitution
 			resolved.As, n, text = source.statement.AST, &resolved, ""
 			s.frame.substitution = &bind.Substitution{Variables: arguments, Inline: true}

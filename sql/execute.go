@@ -89,7 +89,7 @@ func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 		(!p.limited || p.columns == nil) {
 		p.env.MayDeferChecks, s.frame.outputBegin = s.callbacks.mayDeferChecks, s.client.Mark()
 	}
-	s.printPlan(p.executable.Plan())
+	s.reportPlan(p.executable.Plan())
 	query, err := p.executable.Start(ctx, &p.env)
 	if err != nil {
 		return err
@@ -98,8 +98,9 @@ func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 	return nil
 }
 
-// printPlan implements the setting debug_print_plan.
-func (s *Session) printPlan(p *plan.Plan) {
+// reportPlan reports on the hints of a plan that is about to run, and implements the setting debug_print_plan.
+func (s *Session) reportPlan(p *plan.Plan) {
+	s.reportHints(&p.Hinting)
 	if s.settings.current.PrintPlan {
 		s.notice("LOG", pgerror.New(pgerror.SuccessfulCompletion, "plan:").WithDetail("%s", p.Dump()))
 	}
@@ -284,7 +285,7 @@ func (sp *sessionPlanner) boundExpression(
 // internalQueryAs is internalQuery with the privileges of another role.
 func (s *Session) internalQueryAs(ctx context.Context, role string, n parser.Node) (affected int64, err error) {
 	defer s.restrictTo(role)()
-	_, affected, err = s.internalQuery(ctx, n)
+	_, affected, err = s.internalQuery(ctx, n, &prepared{})
 	return affected, err
 }
 
@@ -292,18 +293,22 @@ func (s *Session) internalQueryAs(ctx context.Context, role string, n parser.Nod
 // the schema.
 func (s *Session) fillNewTable(ctx context.Context, n parser.Node) ([][]types.Datum, int64, error) {
 	defer s.frame.setChangingSchema(false)()
-	return s.internalQuery(ctx, n)
+	return s.internalQuery(ctx, n, cmp.Or(s.frame.filling, &prepared{}))
 }
 
 // internalQuery runs a statement in the session's transaction on behalf of a schema change, and returns its rows.
-func (s *Session) internalQuery(ctx context.Context, n parser.Node) (rows [][]types.Datum, affected int64, err error) {
+// source supplies its hints.
+func (s *Session) internalQuery(
+	ctx context.Context, n parser.Node, source *prepared,
+) (rows [][]types.Datum, affected int64, err error) {
 	if !bind.IsPlanned(n) {
 		return nil, 0, pgerror.New(pgerror.Internal, "an internal statement that is not a query")
 	}
-	c, err := s.planner.build(ctx, n, "", nil, nil)
+	c, err := s.planner.build(ctx, n, source, nil, nil)
 	if err != nil {
 		return nil, 0, err
 	}
+	s.reportHints(&c.plan.Hinting)
 	return s.collect(ctx, c.plan, nil)
 }
 

@@ -68,6 +68,8 @@ func explainOptions(list []parser.Option, text string) (o explain.Options, err e
 			o.Buffers = on
 		case "recommend":
 			o.Recommend = on
+		case "hints":
+			o.Hints = on
 		case "distsql":
 			o.DistSQL = on
 		case "generic_plan":
@@ -132,13 +134,13 @@ func (s *Session) runExplain(
 		return err
 	}
 	statement := n.Statement
-	declared := p.declared
+	declared, source := p.declared, p
 	if e, ok := statement.(*parser.Execute); ok {
 		q, arguments, err := s.prepared.bindExecute(ctx, e)
 		if err != nil {
 			return err
 		}
-		statement, declared, parameters = q.statement.AST, q.parameters, arguments.Values
+		source, statement, declared, parameters = q, q.statement.AST, q.parameters, arguments.Values
 		s.frame.substitution = nil // The variables of a routine are not visible to a prepared statement.
 	}
 	if c, ok := statement.(*parser.DeclareCursor); ok {
@@ -158,10 +160,10 @@ func (s *Session) runExplain(
 	explained := &parser.Explain{Statement: statement}
 	if options.Generic {
 		parameters, s.frame.substitution = nil, nil
-		c, err = s.planner.buildParameterized(ctx, explained, p.text, declared, nil, nil, nil)
+		c, err = s.planner.buildParameterized(ctx, explained, source, declared, nil, nil, nil)
 	} else {
 		options.Remains = s.remainingMembers(ctx, parameters)
-		c, err = s.planner.build(ctx, explained, p.text, declared, parameters)
+		c, err = s.planner.build(ctx, explained, source, declared, parameters)
 	}
 	if err != nil {
 		return err
@@ -171,7 +173,8 @@ func (s *Session) runExplain(
 		return err
 	}
 	planning := s.planner.bindContext(ctx, s.tx.catalog, p.text, declared)
-	planning.Values = parameters
+	planning.Values, planning.Hints = parameters, c.plan.Hints
+	s.reportHints(&c.plan.Hinting)
 	var notice func(*pgerror.Error)
 	if !s.tx.inRoutine && s.wantsNotice("NOTICE") {
 		notice = func(e *pgerror.Error) { s.notice("NOTICE", e) }

@@ -7,6 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/feature/plans"
 	"github.com/cairndb/cairn/sql/jobs/vacuum"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
@@ -34,6 +35,7 @@ func (s *Server) startFeatures() {
 	}
 	s.features.Start()
 	s.changes = feature.ServiceOf[vacuum.Service](s.features)
+	s.planHistory = feature.ServiceOf[plans.Service](s.features)
 }
 
 // Features returns the node as features see it, which has their services.
@@ -158,6 +160,17 @@ func (s maintenance) Flashback(
 	s.tx.ranDDL = s.tx.ranDDL || !r.Preview
 	defer s.frame.setChangingSchema(true)()
 	return s.schemaEnv("", nil).Flashback(txn.OnBehalfOf(ctx, s.tx.kv), r)
+}
+
+func (s maintenance) WriteDescriptor(ctx context.Context, d catalog.Descriptor) error {
+	if s.frame.changingSchema || s.frame.restrictedTo != "" {
+		return pgerror.Unsupported("calling this function within a schema change or maintenance")
+	}
+	if err := s.calls.useTransaction(ctx); err != nil {
+		return err
+	}
+	s.tx.ranDDL = true
+	return s.tx.catalog.RunChange(ctx, func() error { return s.tx.catalog.Write(ctx, d) })
 }
 
 func (s maintenance) ChangeSchemaAlone(ctx context.Context, name string, change feature.SchemaChange) error {

@@ -35,6 +35,8 @@ type statementFrame struct {
 	extension catalog.ID
 	// substitution holds the variables of a routine while one of its statements is being bound, and is nil otherwise.
 	substitution *bind.Substitution
+	// filling is the statement whose hints apply to the query of the running CREATE TABLE AS, or nil.
+	filling *prepared
 	// timeoutStart is when the statement_timeout of the extended protocol began, or zero. See Session.continueTimeout.
 	timeoutStart time.Time
 	// outputBegin is the Client.Mark position at which the running INSERT began. See Session.mayDeferChecks.

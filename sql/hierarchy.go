@@ -18,7 +18,19 @@ type memberPlanner struct{ s *Session }
 func (m memberPlanner) Scan(
 	ctx context.Context, outer *plan.Plan, n *plan.Append, member *catalog.Table,
 ) (*plan.Plan, error) {
-	return planner.BuildMemberScan(m.s.planner.bindContext(ctx, m.s.tx.catalog, "", nil), outer, n, member)
+	p, err := planner.BuildMemberScan(m.s.planner.bindContext(ctx, m.s.tx.catalog, "", nil), outer, n, member)
+	if err != nil || p.Hints == nil {
+		return p, err
+	}
+	// The outer plan was checked against a sample of the members only.
+	own := plan.Hinting{Hints: p.Hints}
+	for i, r := range p.HintResults {
+		if r.Problem != "" && !r.Absent && outer.HintResults[i].Problem == "" {
+			own.HintResults = append(own.HintResults, r)
+		}
+	}
+	m.s.reportHints(&own)
+	return p, nil
 }
 
 func (m memberPlanner) Write(

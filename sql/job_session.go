@@ -168,7 +168,7 @@ func (s jobSession) OpenQuery(ctx context.Context, text string) (*exec.Query, []
 		s.types.StatementTime = types.TimestampOf(s.tx.asOf.Time())
 		s.types.TransactionTime = s.types.StatementTime
 	}
-	c, err := s.planner.build(ctx, statements[0].AST, text, nil, nil)
+	c, err := s.planner.build(ctx, statements[0].AST, &prepared{text: text}, nil, nil)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -181,7 +181,7 @@ func (s jobSession) Query(ctx context.Context, text string) ([][]types.Datum, er
 	if err != nil {
 		return nil, err
 	}
-	rows, _, err := s.internalQuery(ctx, statements[0].AST)
+	rows, _, err := s.internalQuery(ctx, statements[0].AST, &prepared{})
 	return rows, err
 }
 

@@ -118,7 +118,7 @@ func (m *mysqlSession) runSetVariables(
 		}
 		query.Targets = append(query.Targets, parser.Target{Position: parser.NoPosition, Expression: a.Value})
 	}
-	c, err := m.session.planner.build(ctx, query, p.text, p.parameters, parameters)
+	c, err := m.session.planner.build(ctx, query, p, p.parameters, parameters)
 	if err != nil {
 		return err
 	}

@@ -338,7 +338,7 @@ func (n *nestedStatement) runPlanned(
 	}
 	s.fillEnv(&e.env)
 	e.env.View = view
-	s.printPlan(executable.Plan())
+	s.reportPlan(executable.Plan())
 	q, err := executable.Start(ctx, &e.env)
 	if err != nil {
 		return result, err

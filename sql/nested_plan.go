@@ -184,7 +184,9 @@ func (n *nestedStatement) build(
 	s := n.session
 	s.frame.substitution = sub
 	defer func() { s.frame.substitution = nil }()
-	return s.planner.buildParameterized(ctx, statement, n.source.SQL, nil, nil, values, nil)
+	own := max(0, slices.IndexFunc(n.statements, func(s parser.Statement) bool { return s.AST == statement }))
+	source := &prepared{text: n.source.SQL, statement: n.statements[own]}
+	return s.planner.buildParameterized(ctx, statement, source, nil, nil, values, nil)
 }
 
 // takeExecution returns operators for the plan, with the current values of the variables as their parameters.

@@ -6,6 +6,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/session/monitor"
 	"github.com/cairndb/cairn/sql/session/querystats"
@@ -102,6 +103,7 @@ func (o *observer) end(rows int64, err error) {
 	o.execution.Rows += rows
 	if err != nil {
 		o.execution.Outcome, o.suspended = querystats.Failed, nil
+		o.execution.Canceled = clientError(err).Code == pgerror.QueryCanceled
 	}
 	if observe := o.session.server.config.ObserveStatement; observe != nil {
 		observe(elapsed.Seconds())
@@ -116,15 +118,14 @@ func (o *observer) end(rows int64, err error) {
 func (o *observer) recordExecution() {
 	store := o.session.server.statistics
 	x := &o.execution
-	if o.plan != nil {
-		x.Schema = o.plan.Epoch
-	}
+	o.notePlan()
 	if o.tracked {
 		if o.suspended != nil {
 			// The call is counted when the portal ends, but its text and its plan are at hand only now.
 			o.suspended.unrecorded = new(*x)
 			x.Outcome, x.Retries, x.Contention = querystats.Auxiliary, 0, 0
 		}
+		o.recordHistory()
 		known, wantsPlan := store.Record(x)
 		if !known {
 			store.Add(x.Key, o.subject.normalizedText())

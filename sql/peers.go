@@ -92,6 +92,11 @@ func (s *Server) answerMonitoring(ctx context.Context, r *peer.Request, a *peer.
 	if r.StatementsInfo {
 		a.StatementsInfo = new(s.statistics.Info())
 	}
+	if r.StorePlans {
+		storing, cancel := context.WithTimeout(ctx, peer.Timeout)
+		a.PlansStored = s.planHistory.Flush(storing) == nil
+		cancel()
+	}
 	if r.Contention {
 		a.Contention = s.contention.Recent(ctx)
 	}

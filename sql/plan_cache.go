@@ -67,6 +67,8 @@ type planNames struct {
 	version                               types.PostgresVersion
 	// forJob keeps apart the plans to which Session.distrusts applies.
 	forJob bool
+	// hints is pg_hint_plan.enable_hint.
+	hints bool
 }
 
 // recorder is a resolver that records the tables that a plan depends on.
@@ -180,13 +182,14 @@ func (sp *sessionPlanner) bindContext(
 }
 
 // build plans a statement, or the one within DECLARE CURSOR or EXPLAIN, for one execution with the given parameter
-// values. It returns error 42P02 if the statement refers to a parameter that has no value.
+// values. It returns error 42P02 if the statement refers to a parameter that has no value. source is as in
+// buildParameterized.
 func (sp *sessionPlanner) build(
-	ctx context.Context, n parser.Node, text string, declared []*types.T, values []types.Datum,
+	ctx context.Context, n parser.Node, source *prepared, declared []*types.T, values []types.Datum,
 ) (*cachedPlan, error) {
-	c, err := sp.buildParameterized(ctx, n, text, declared, nil, values, nil)
+	c, err := sp.buildParameterized(ctx, n, source, declared, nil, values, nil)
 	if err == nil && len(c.plan.Parameters) > len(values) {
-		return nil, sp.refuseParameters(ctx, n, text)
+		return nil, sp.refuseParameters(ctx, n, source.text)
 	}
 	return c, err
 }
@@ -209,9 +212,10 @@ func (sp *sessionPlanner) refuseParameters(ctx context.Context, n parser.Node, t
 
 // buildParameterized plans a statement and takes the table locks that it needs. The parameter open lists the
 // literals to be auto-parameterized, and may be nil. values holds the parameter values for a custom plan, and is nil
-// for a generic plan. literals is as in bind.Context.
+// for a generic plan. literals is as in bind.Context. source is the statement that contains n, and supplies the text
+// and the hints. It is empty for an internal statement.
 func (sp *sessionPlanner) buildParameterized(
-	ctx context.Context, n parser.Node, text string, parameters []*types.T, open map[*parser.Constant]int,
+	ctx context.Context, n parser.Node, source *prepared, parameters []*types.T, open map[*parser.Constant]int,
 	values []types.Datum, literals map[plan.Literal]types.Datum,
 ) (*cachedPlan, error) {
 	s := sp.session
@@ -229,9 +233,12 @@ func (sp *sessionPlanner) buildParameterized(
 	analyzed := s.server.config.Catalog.StatisticsEpoch()
 	var call *bind.ProcedureCall
 	var footprint *catalog.Footprint
+	var pin catalog.Pin
 	guarded := false
 	built, r, uses, err := s.tx.planAndLock(ctx, func(r catalog.Resolver) (built *plan.Plan, err error) {
-		planning := sp.bindContext(ctx, r, text, parameters)
+		planning := sp.bindContext(ctx, r, source.text, parameters)
+		pin = sp.pinOf(source)
+		planning.Hints = sp.hintsFor(source, pin)
 		planning.AutoParameters, planning.Values, planning.Cursor = open, values, cursor
 		planning.PlanMembers, planning.Literals = planMembers, literals
 		planning.GuardsHistory = func() { guarded = !s.tx.asOf.IsEmpty() }
@@ -259,7 +266,7 @@ func (sp *sessionPlanner) buildParameterized(
 	c.needsLiterals = built.DependsOnLiterals ||
 		len(open) > 0 && built.Tag != plan.TagInsert &&
 			slices.ContainsFunc(r.tables, func(t *catalog.Table) bool { return len(t.ComputedColumns()) > 0 })
-	if r.uncommitted {
+	if r.uncommitted || pin != sp.pinOf(source) { // The epoch may be later than the pin.
 		copied := *built
 		copied.Epoch = 0
 		c.plan = &copied
@@ -295,7 +302,7 @@ func (st *sessionSettings) planNames() planNames {
 		database: s.request.Database, user: s.CurrentUser(),
 		searchPath: st.current.Get(settings.Builtin("search_path")), temporary: s.visibleTemporary(),
 		disabled: st.current.Disabled, disabledRewrites: st.current.DisabledRewrites,
-		forJob: s.request.forJob && !s.frame.definer, version: st.current.Version,
+		forJob: s.request.forJob && !s.frame.definer, version: st.current.Version, hints: st.current.EnableHints,
 	}
 }
 
@@ -413,7 +420,7 @@ func (sp *sessionPlanner) planStatement(ctx context.Context, p *prepared, values
 	case p.described:
 		types = p.parameters
 	}
-	return sp.buildParameterized(ctx, p.statement.AST, p.text, types, open, values, p.firstLiterals)
+	return sp.buildParameterized(ctx, p.statement.AST, p, types, open, values, p.firstLiterals)
 }
 
 // genericPlanThreshold is the number of consecutive custom plans that must equal the generic plan before custom

@@ -192,6 +192,9 @@ func (ps *portalSet) reset(p *portal) {
 func (ps *portalSet) close(p *portal) {
 	if p.unrecorded != nil {
 		ps.session.server.statistics.Record(p.unrecorded)
+		if p.unrecorded.InHistory {
+			ps.session.server.planHistory.Record(p.unrecorded)
+		}
 		p.unrecorded = nil
 	}
 	_ = ps.stop(p)

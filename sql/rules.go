@@ -57,7 +57,7 @@ func (s *Session) runReferentialAction(ctx context.Context, a *exec.ReferentialA
 		return err
 	}
 	defer s.calls.ascend(outer)
-	c, err := s.planner.build(ctx, statements[0].AST, "", declared, values)
+	c, err := s.planner.build(ctx, statements[0].AST, &prepared{}, declared, values)
 	if err != nil {
 		return err
 	}

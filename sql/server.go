@@ -19,6 +19,7 @@ import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/exec/scancache"
 	"github.com/cairndb/cairn/sql/feature"
+	"github.com/cairndb/cairn/sql/feature/plans"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/jobs/vacuum"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -108,6 +109,7 @@ type Server struct {
 	scans       catalog.ScanCounts
 	queue       *notify.Queue
 	statistics  *querystats.Store
+	planHistory *plans.Service
 	contention  *querystats.ContentionLog
 	ended       querystats.History
 	databases   monitor.Databases

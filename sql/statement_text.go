@@ -50,6 +50,12 @@ func (p *prepared) keepsConstants() bool {
 
 // normalize scans the statement. maxBytes is as in postgres.Normalizer.
 func (p *prepared) normalize(maxBytes int) postgres.Normalizer {
+	n := p.normalizer(maxBytes)
+	p.syntax.normalize(&n)
+	return n
+}
+
+func (p *prepared) normalizer(maxBytes int) postgres.Normalizer {
 	n := postgres.Normalizer{
 		Text: strings.Trim(p.statement.Text, "; \t\r\n"), Parameters: p.statement.Parameters, MaxBytes: maxBytes,
 		KeepConstants: p.keepsConstants(),
@@ -60,13 +66,21 @@ func (p *prepared) normalize(maxBytes int) postgres.Normalizer {
 	if n.KeepConstants && mayHoldSecret(n.Text) {
 		n.Text = p.syntax.redact(n.Text)
 	}
-	p.syntax.normalize(&n)
 	return n
 }
 
 // normalizedText returns the statement as pg_stat_statements shows it.
 func (p *prepared) normalizedText() string {
 	n := p.normalize(maxRecordedText + 1)
+	return abbreviate(n.Normalized(), maxRecordedText)
+}
+
+// durableText is like normalizedText for a statement that does not keep its constants, but also omits its comments, in
+// which applications put all kinds of data.
+func (p *prepared) durableText() string {
+	n := p.normalizer(maxRecordedText + 1)
+	n.OmitComments = true
+	p.syntax.normalize(&n)
 	return abbreviate(n.Normalized(), maxRecordedText)
 }
 

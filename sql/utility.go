@@ -24,6 +24,7 @@ func named(name string, err error) (CommandTag, error) { return CommandTag{Name:
 func (s *Session) runUtility(
 	ctx context.Context, p *prepared, parameters []types.Datum, out *output,
 ) (CommandTag, error) {
+	s.reportMisplacedHints(p)
 	tag, err := s.runSessionStatement(ctx, p, parameters, out)
 	if err != errSchemaChange {
 		if !isRetrySafe(p.statement.AST) {

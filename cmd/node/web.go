@@ -33,6 +33,7 @@ func (n *Node) serveHTTP() {
 	n.watchBackupSchedules()
 	n.watchChangeStreams()
 	n.watchSubscriptions()
+	n.registerPlanMetrics()
 	config := console.Config{
 		Registry: n.web.registry, Health: n.Health, IsAdministrator: n.isAdministrator, SQL: n.wireServer,
 		Samples: n.clusterSamples,

@@ -136,6 +136,8 @@ type Database struct {
 	Languages         []SystemGrants      `json:"languages,omitempty"`
 	// Comments is replaced, never changed in place.
 	Comments []BuiltInComment `json:"comments,omitempty"`
+	// Pins is replaced, never changed in place.
+	Pins []Pin `json:"pins,omitempty"`
 	// LargeObjectComments is set once any large object has had a comment. Until then pg_description need not read them.
 	LargeObjectComments bool `json:"largeObjectComments,omitempty"`
 }

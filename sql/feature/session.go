@@ -87,6 +87,8 @@ type Maintenance interface {
 	VacuumIndexes(context.Context, *catalog.Table) error
 	// Flashback calls schemachange.Env.Flashback from inside a query.
 	Flashback(context.Context, *schemachange.FlashbackRequest) (*schemachange.FlashbackReport, error)
+	// WriteDescriptor calls catalog.Transaction.Write from inside a query.
+	WriteDescriptor(context.Context, catalog.Descriptor) error
 	// ChangeSchemaAlone runs a schema change for the function with a name. The error is 25001 unless its statement is
 	// alone in its transaction.
 	ChangeSchemaAlone(ctx context.Context, name string, change SchemaChange) error

@@ -108,7 +108,7 @@ func optionsOf(c *bind.Context) opt.Options {
 	return opt.Options{
 		Resolver: c.Resolver, Unlocked: cmp.Or[catalog.IDResolver](c.Unlocked, c.Resolver),
 		PlanMembers: c.PlanMembers, Disabled: c.Disabled,
-		Values: c.Values,
+		Values: c.Values, Hints: c.Hints,
 	}
 }
 
@@ -116,7 +116,9 @@ func optionsOf(c *bind.Context) opt.Options {
 func BuildMemberScan(c *bind.Context, outer *plan.Plan, n *plan.Append, member *catalog.Table) (*plan.Plan, error) {
 	return bind.With(c, func(b bind.Binder) (*plan.Plan, error) {
 		logical := b.Extend(outer)
-		opt.OptimizeMember(logical, b, optionsOf(c), n, member)
+		options := optionsOf(c)
+		options.Hints = outer.Hints
+		opt.OptimizeMember(logical, b, options, n, member)
 		b.Finish(logical.Plan)
 		return logical.Plan, nil
 	})

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"math"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/parser"
@@ -116,5 +117,21 @@ func (r *rewriter) add(p *plan.Plan, path []bind.RuleStep, found bind.Rewriting)
 	if !found.Notifies {
 		r.queries++
 	}
+	r.addHinting(p)
 	p.Tag, steps.Steps = found.Tag, append(steps.Steps, p)
+}
+
+// addHinting merges the results of a step's hints into those of the whole plan. A hint needs to apply to only one step.
+// The whole plan has no outline, because the steps can use the same name for different relations.
+func (r *rewriter) addHinting(p *plan.Plan) {
+	w := r.whole
+	w.PlanID = (w.PlanID*31+p.PlanID)&math.MaxInt64 | 1
+	if w.Hints == nil {
+		w.Hints, w.HintResults = p.Hints, slices.Clone(p.HintResults)
+	}
+	for i, result := range p.HintResults {
+		if !result.Absent && (w.HintResults[i].Absent || result.Problem != "") {
+			w.HintResults[i] = result
+		}
+	}
 }

@@ -91,6 +91,8 @@ var Extensions = []*Extension{
 		Comment: "support for indexing common datatypes in GiST", members: memberBlock(10)},
 	{Name: "pg_cron", Versions: []string{"1.6"}, Schema: "pg_catalog", Untrusted: true,
 		Comment: "Job scheduler for PostgreSQL"},
+	{Name: "pg_hint_plan", Versions: strings.Fields("1.5 1.5.1 1.5.2 1.6.0 1.6.1 1.7.0 1.7.1"), Schema: "hint_plan",
+		Untrusted: true, Comment: "optimizer hints in comments"},
 	{Name: "bloom", Versions: []string{"1.0"}, Untrusted: true,
 		Comment: "bloom access method - signature file based index"},
 	{Name: "lo", Versions: []string{"1.1"}, Comment: "Large Object maintenance"},

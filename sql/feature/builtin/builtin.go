@@ -8,6 +8,7 @@ import (
 	_ "github.com/cairndb/cairn/sql/feature/flashback"
 	_ "github.com/cairndb/cairn/sql/feature/freespace"
 	_ "github.com/cairndb/cairn/sql/feature/inspect"
+	_ "github.com/cairndb/cairn/sql/feature/plans"
 	_ "github.com/cairndb/cairn/sql/feature/subscriptions"
 	_ "github.com/cairndb/cairn/sql/jobs/backup"
 	_ "github.com/cairndb/cairn/sql/jobs/consistency"

@@ -21,10 +21,13 @@ type Normalizer struct {
 	KeepConstants bool
 	// MaxBytes is the length after which Normalized may omit the rest. If it is 0, only the ID is computed.
 	MaxBytes int
+	// OmitComments makes Normalized leave out the comments.
+	OmitComments bool
 
 	hash   uint64
 	out    []byte
 	copied int // the bytes of Text that out covers
+	end    int // of the previous token
 
 	previous     role
 	previousWord string
@@ -81,6 +84,8 @@ func (s *scanner) finishNumber() {
 // Add processes the token Text[begin:end]. The kind Integer stands for any number.
 func (n *Normalizer) Add(kind TokenKind, begin, end int) {
 	token, next := n.Text[begin:end], endsOperand
+	n.skipComments(begin)
+	n.end = end
 	switch {
 	case kind == Parameter:
 		n.mix("?", 0)
@@ -181,8 +186,20 @@ func (n *Normalizer) replace(begin, end int) {
 	n.copied = end
 }
 
+// skipComments implements OmitComments for the text between the previous token and the offset next.
+func (n *Normalizer) skipComments(next int) {
+	if !n.OmitComments || next <= n.end || strings.TrimSpace(n.Text[n.end:next]) == "" {
+		return
+	}
+	n.copyTo(n.end)
+	if n.end > 0 && next < len(n.Text) && len(n.out) < n.MaxBytes {
+		n.out = append(n.out, ' ')
+	}
+	n.copied = next
+}
+
 func (n *Normalizer) copyTo(end int) {
-	if room := n.MaxBytes - len(n.out); room > 0 {
+	if room := n.MaxBytes - len(n.out); room > 0 && end > n.copied {
 		n.out = append(n.out, n.Text[n.copied:min(end, n.copied+room)]...)
 	}
 	n.copied = end
@@ -193,6 +210,7 @@ func (n *Normalizer) ID() int64 { return int64(cmp.Or(n.hash, 1)) }
 
 // Normalized returns Text with parameters in the place of its constants. If it is cut, it may end within a character.
 func (n *Normalizer) Normalized() string {
+	n.skipComments(len(n.Text))
 	n.copyTo(len(n.Text))
 	return string(n.out)
 }

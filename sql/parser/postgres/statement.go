@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"cmp"
+	"path"
 	"strconv"
 	"strings"
 
@@ -77,6 +78,10 @@ func (c *converter) statement(n *pg.Node) parser.Node {
 		return c.vacuum(v.VacuumStmt)
 	case *pg.Node_CheckPointStmt:
 		return &parser.Maintenance{Tag: "CHECKPOINT"}
+	case *pg.Node_LoadStmt:
+		if path.Base(strings.TrimSuffix(v.LoadStmt.Filename, ".so")) == "pg_hint_plan" { // It is built in.
+			return &parser.Maintenance{Tag: "LOAD"}
+		}
 	case *pg.Node_ReindexStmt:
 		return c.reindex(v.ReindexStmt)
 	case *pg.Node_ClusterStmt:

@@ -5,6 +5,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/planner/hint"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -61,6 +62,8 @@ type Context struct {
 	// Disabled are the plan methods, such as sequential scans, that the optimizer should avoid. It receives them as
 	// opt.Options.Disabled. The binder adds sequential scans for a FORCE INDEX hint.
 	Disabled plan.Methods
+	// Hints are passed on to the optimizer. They may be nil.
+	Hints *hint.Set
 	// DisabledRewrites are the rewrites that the binder and the optimizer must not apply.
 	DisabledRewrites plan.Rewrites
 	// Rechecks asks for a plan for READ COMMITTED. See plan.LockRows.

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -52,6 +53,7 @@ func (b *binder) tableExpression(s *scope, e parser.TableExpression) (plan.Node,
 	var node plan.Node
 	var relations []*relation
 	var err error
+	first := b.NextRelation()
 	switch x := e.(type) {
 	case *parser.TableReference:
 		if node, relations, err = b.tableReference(s, x); err == nil && x.Sample != nil {
@@ -80,6 +82,9 @@ func (b *binder) tableExpression(s *scope, e parser.TableExpression) (plan.Node,
 		return b.join(s, x)
 	default:
 		err = pgerror.Unsupported("this kind of item in FROM")
+	}
+	if err == nil && len(relations) > 0 {
+		b.NameRelation(node, cmp.Or(relations[0].name, "unnamed_subquery"), first)
 	}
 	s.mentioned = append(s.mentioned, relations...)
 	b.trace.recordOutputs(e, relations)
@@ -309,6 +314,7 @@ func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored b
 		return &plan.VirtualScan{Table: t, Columns: columns, Collation: collation}, r
 	}
 	r.scan = &plan.Scan{Table: t, Index: &t.Primary, Columns: columns}
+	b.NameRelation(r.scan, name, b.NextRelation())
 	if expiry := t.Expiry(); expiry != nil && t.Hierarchy == nil { // Each member of a hierarchy applies its own TTL.
 		unexpired, err := plan.Unexpired(t, b.Variable(plan.FindColumn(columns, expiry.Column)))
 		b.Check(err)

@@ -23,6 +23,7 @@ func withDescendants(t *catalog.Table, only bool, tag plan.Tag) *catalog.Table {
 // Extend prepares for planning a member of a hierarchy within a finished plan, whose columns keep their IDs.
 func (b Binder) Extend(outer *plan.Plan) plan.Logical {
 	b.b.Metadata, b.b.text = slices.Clone(outer.Metadata), ""
+	b.b.Relations = slices.Clip(outer.Relations)
 	return plan.Logical{
 		Plan: &plan.Plan{Tag: outer.Tag}, Builder: &b.b.Builder, Types: b.b.types,
 		Tables: map[catalog.ID]*catalog.Table{},

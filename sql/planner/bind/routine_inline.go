@@ -2,6 +2,7 @@ package bind
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -75,6 +76,9 @@ func (b *binder) inlinable(bound *types.Bound) (*catalog.Function, parser.Query,
 	b.Charge(int64(len(statements[0].Text)))
 	b.inlining.work += len(statements[0].Text) + inlineOverhead
 	if b.c.Distrusts != nil && b.c.Distrusts(f.Owner) {
+		return nil, nil, nil
+	}
+	if strings.Contains(statements[0].Text, "/*+") && !bodyRulesOf(f).storesResult { // Its hints need their own plan.
 		return nil, nil, nil
 	}
 	// The result of a MySQL function is described by its body, so it is always inlined.

@@ -16,11 +16,13 @@ func (b *binder) subquery(s *scope, e *parser.Subquery) (plan.Scalar, error) {
 	b.subqueryAt = e.Position
 	b.nesting.subqueries++
 	defer func() { b.nesting.subqueries-- }()
+	first := b.NextRelation()
 	// The subquery gets its own scope, so it may contain aggregates even inside an aggregate's argument.
 	q, err := b.query(s.nested(), e.Query, queryOptions{})
 	if err != nil {
 		return nil, err
 	}
+	b.NameRelation(q.node, "ANY_subquery", first)
 	out := &plan.Subquery{Query: q.node, T: types.Boolean}
 	for _, c := range q.columns {
 		out.Columns = append(out.Columns, c.id)

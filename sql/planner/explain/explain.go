@@ -16,6 +16,8 @@ type Options struct {
 	Format                                            Format
 	// Generic asks for a plan that does not depend on the values of parameters.
 	Generic bool
+	// Hints asks for the plan's outline and identifier.
+	Hints bool
 	// PlanBytes, the estimated size of the plan, is printed if Memory is set.
 	Memory    bool
 	PlanBytes int64
@@ -158,6 +160,9 @@ func (e *explainer) print() []string {
 	}
 	var lines []string
 	e.text(root, 0, &lines)
+	for _, p := range e.hintProperties() {
+		lines = append(lines, p[0]+": "+p[1])
+	}
 	lines = append(lines, e.triggerLines()...)
 	if o.Recommend {
 		lines = append(lines, e.recommendationLines()...)

@@ -261,6 +261,9 @@ func (e *explainer) combinedNode(x *explained, v *plan.IndexJoin, scans []*plan.
 		one.kind, one.title = "Bitmap Index Scan", "Bitmap Index Scan on "+types.QuoteIdentifier(s.Index.Name)
 		both.children = append(both.children, one)
 	}
+	if len(scans) == 1 {
+		both = both.children[0]
+	}
 	x.children = append(x.children, both)
 }
 

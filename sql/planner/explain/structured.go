@@ -42,6 +42,9 @@ func (o *object) time(name string, d time.Duration) {
 // document returns the top-level object for a plan.
 func (e *explainer) document(root *explained) object {
 	top := object{{name: "Plan", inner: []object{e.object(root)}}}
+	for _, p := range e.hintProperties() {
+		top.text(p[0], p[1])
+	}
 	if len(e.o.Triggers) > 0 {
 		top = append(top, e.triggerList())
 	}

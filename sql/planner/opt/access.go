@@ -271,10 +271,11 @@ func (o *optimizer) addScans(c *candidates, g *group, scan *plan.Scan) {
 		p := o.pathFor(scan, ix, scan.Filter, constraints)
 		if p.empty {
 			c.plan = costed(emptyNode(scan), 0, 0, 0)
+			*plan.OriginOf(c.plan) = scan.Origin
 			return
 		}
 		c.add(o.scanBy(g, scan, p, false, &c.required))
-		if p.unique && len(p.spans) == 1 && ix == &scan.Table.Primary {
+		if p.unique && len(p.spans) == 1 && ix == &scan.Table.Primary && c.violations == 0 {
 			return // No plan is cheaper than reading one row by its primary key.
 		}
 		if len(c.order) > 0 && o.ordered(o.indexOrder(scan, ix, true), pathConstants(scan, p), c.order[:1], scan) {
@@ -284,6 +285,7 @@ func (o *optimizer) addScans(c *candidates, g *group, scan *plan.Scan) {
 	o.addSearch(c, g, scan)
 	o.addArrayLookups(c, g, scan)
 	o.addMultiIndexScans(c, g, scan, constraints)
+	o.addHintedScans(c, g, scan, constraints)
 }
 
 // pathConstants returns the columns that have the same value in all spans of a path.
@@ -328,7 +330,9 @@ const fewRows = 1000
 
 // scanBy builds the scan for a path. It adds an IndexJoin if the index does not cover the query.
 func (o *optimizer) scanBy(g *group, scan *plan.Scan, p *path, reverse bool, r *required) plan.Node {
-	s := &plan.Scan{Table: scan.Table, Index: p.index, Spans: p.spans, Reverse: reverse}
+	s := &plan.Scan{Origin: scan.Origin, Table: scan.Table, Index: p.index, Spans: p.spans, Reverse: reverse}
+	s.ForOrder = len(r.order) > 0 && len(p.index.Columns) > 0 && (isExpression(scan.Table, p.index.Columns[0]) ||
+		plan.FindColumn(scan.Columns, p.index.Columns[0].Column) == r.order[0].ID)
 	var predicate plan.Scalar
 	if p.index.Predicate != 0 {
 		predicate = o.indexExpression(scan, p.index.Predicate)
@@ -406,7 +410,7 @@ func splitFetched(conditions []plan.Scalar, missing plan.ColumnSet) (entry, row 
 
 // fetchRows completes the scan s of a non-covering index, and puts an IndexJoin above it.
 func (o *optimizer) fetchRows(scan, s *plan.Scan, filter []plan.Scalar, fetched, spanCost, rows float64) plan.Node {
-	join := &plan.IndexJoin{Table: scan.Table}
+	join := &plan.IndexJoin{Origin: scan.Origin, Table: scan.Table}
 	for _, c := range scan.Columns {
 		if plan.IndexContains(scan.Table, s.Index, c.Column) {
 			s.Columns = append(s.Columns, c)

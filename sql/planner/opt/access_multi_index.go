@@ -85,7 +85,7 @@ func (o *optimizer) addFetch(
 	e := keys.Estimated()
 	penalty := o.penalty(plan.CombinedScans)
 	n := &plan.IndexJoin{
-		Input: keys, Table: scan.Table, PrimaryKey: ids, Columns: scan.Columns, Filter: filter,
+		Origin: scan.Origin, Input: keys, Table: scan.Table, PrimaryKey: ids, Columns: scan.Columns, Filter: filter,
 	}
 	c.add(costed(n, o.rowsOf(g), penalty+e.Startup+startCost, penalty+e.Cost+startCost+e.Rows*lookupCost))
 }

@@ -279,7 +279,7 @@ func (o *optimizer) addSearch(c *candidates, g *group, scan *plan.Scan) {
 	}
 	s := &plan.Scan{
 		Table: scan.Table, Index: &scan.Table.Primary, Columns: scan.Columns, Filter: cheapestFirst(scan.Filter),
-		Search: search.Search,
+		Search: search.Search, Origin: scan.Origin,
 	}
 	startup := o.searchPenalty() + startCost*float64(1+search.conditions)
 	c.add(costed(s, o.rowsOf(g), startup, startup+o.tableRows(scan.Table)*search.selectivity*lookupCost))
@@ -362,12 +362,15 @@ func (o *optimizer) nearestScan(scan *plan.Scan, distance plan.Scalar, limit *pl
 		s, around := *scan, scan.Search
 		s.Search, s.Reverse = nil, false
 		s.Nearest = &plan.Nearest{IndexCondition: c, Distance: distance, Count: limit.Count, Offset: limit.Offset}
+		if o.violations(&s) > o.violations(scan) {
+			continue
+		}
 		if around != nil && around.Radius != nil && around.Index == c.Index && around.Position == c.Position &&
 			plan.EqualScalars(around.Value, c.Value) { // It then reads no row that the other search would not.
 			s.Nearest.Radius = around.Radius
 			return costed(&s, wanted, scan.Startup, min(cost, scan.Cost))
 		}
-		if cost < scan.Cost {
+		if cost < scan.Cost || o.violations(&s) < o.violations(scan) {
 			return costed(&s, wanted, cost/2, cost)
 		}
 	}

@@ -20,6 +20,10 @@ const (
 
 // hedged returns limit, the plan of the group g, with a fallback if it needs one. limitOver plans g for another input.
 func (o *optimizer) hedged(g *group, limit *plan.Limit, limitOver func(plan.Node) *plan.Limit) plan.Node {
+	hinted := o.hintedHedge(g, limit, limitOver)
+	if hinted != nil {
+		return hinted
+	}
 	bet, forced := limit.Input.Estimated(), o.options.Disabled&plan.UnhedgedLimits != 0
 	if !forced && (bet.Cost-bet.Startup < minHedgedCost || entriesRead(limit.Input) < 2*bet.Rows) ||
 		!isRepeatable(limit) {
@@ -27,7 +31,7 @@ func (o *optimizer) hedged(g *group, limit *plan.Limit, limitOver func(plan.Node
 	}
 	safe := o.best(g.inputs[0], allRowsAnyOrder)
 	cost := safe.Estimated().Cost
-	if !forced && hedgeGain*cost > bet.Cost || !o.Apply(plan.HedgeLimit) {
+	if !forced && hedgeGain*cost > bet.Cost || o.violations(safe) > o.violations(limit) || !o.Apply(plan.HedgeLimit) {
 		return limit
 	}
 	if !forced && cost <= 2*limit.Cost { // The bet would gain too little.

@@ -1,6 +1,7 @@
 package opt
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -20,12 +21,14 @@ const sampledMembers = 4
 func OptimizeMember(logical plan.Logical, binder Binder, options Options, n *plan.Append, member *catalog.Table) {
 	o := &optimizer{Builder: logical.Builder, logical: logical, binder: binder, options: options}
 	o.statistics = map[catalog.ID]*statistics.Table{}
+	o.bindHints()
 	logical.Plan.Root = o.planMember(n, member)
+	o.describePlan(logical.Plan)
 }
 
 // appendOf returns an Append for a scan of a hierarchy, with the conditions for pruning.
 func (o *optimizer) appendOf(scan *plan.Scan) *plan.Append {
-	n := &plan.Append{Table: scan.Table, Columns: scan.Columns, Filter: scan.Filter, Fraction: 1}
+	n := &plan.Append{Origin: scan.Origin, Table: scan.Table, Columns: scan.Columns, Filter: scan.Filter, Fraction: 1}
 	if !n.Table.IsPartitioned() || len(n.Filter) == 0 || !o.Apply(plan.PrunePartitions) {
 		return n
 	}
@@ -192,13 +195,18 @@ func followsBounds(scan *plan.Scan, order []plan.OrderKey) bool {
 func (o *optimizer) costAppend(n *plan.Append, rows float64) bool {
 	sorted, startup := 0, 0.0
 	sampled := 0
+	n.Accesses = nil
 	total := o.extrapolate(n, func(t *catalog.Table) float64 {
 		member := o.planMember(n, t)
+		n.Accesses = append(n.Accesses, o.accessesIn(member)...)
 		if _, ok := member.(*plan.Sort); ok {
 			sorted++
 		}
 		sampled, startup = sampled+1, startup+member.Estimated().Startup
 		return member.Estimated().Cost
+	})
+	slices.SortStableFunc(n.Accesses, func(a, b plan.Access) int {
+		return cmp.Compare(o.tableRows(b.Table), o.tableRows(a.Table))
 	})
 	if n.Merge && 2*sorted > sampled {
 		return false
@@ -237,7 +245,7 @@ func (o *optimizer) planMembers(n *plan.Append) {
 
 // planMember returns the cheapest plan that reads the rows of one member of n.
 func (o *optimizer) planMember(n *plan.Append, t *catalog.Table) plan.Node {
-	scan := &plan.Scan{Table: o.enterMember(t)}
+	scan := &plan.Scan{Origin: n.Origin, Table: o.enterMember(t)}
 	scan.Index = &scan.Table.Primary
 	project := &plan.Project{Input: scan}
 	var hidden []plan.TableColumn

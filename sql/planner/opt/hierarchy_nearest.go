@@ -35,7 +35,7 @@ func (o *optimizer) nearestAppend(n *plan.Append, distance plan.Scalar, limit *p
 	c.Members, c.MemberIDs = nil, nil
 	_, members := o.candidateMembers(n)
 	o.costAppend(&c, math.Min(n.Rows, members*limitOf(limit)))
-	if c.Cost >= n.Cost {
+	if !o.prefers(&c, n) {
 		return n
 	}
 	return &c

@@ -24,6 +24,8 @@ type joinGraph struct {
 	relations []*group
 	outputs   []plan.ColumnSet
 	edges     []joinEdge
+	// leaves has the relations that hints can name within each of relations. It is nil without hints.
+	leaves []leafSet
 }
 
 // joinEdge is a join, or a condition of an inner join.
@@ -113,6 +115,9 @@ func (g *joinGraph) addRelation(o *optimizer, n plan.Node) relationSet {
 	in := o.groupOf(n)
 	g.relations = append(g.relations, in)
 	g.outputs = append(g.outputs, plan.ColumnSetOf(n.Output()...))
+	if o.hints != nil {
+		g.leaves = append(g.leaves, o.shapeOf(n).leaves)
+	}
 	return 1 << (len(g.relations) - 1)
 }
 

@@ -45,7 +45,7 @@ func (o *optimizer) lookupBy(
 	conditions := append(slices.Clone(on), scan.Filter...)
 	columns, seen := o.matchIndexExpressions(scan, ix, conditions)
 	own := plan.ColumnSetOf(plan.TableColumnIDs(columns)...)
-	j := &plan.LookupJoin{Kind: kind, Input: left, Table: scan.Table, Index: ix}
+	j := &plan.LookupJoin{Origin: scan.Origin, Kind: kind, Input: left, Table: scan.Table, Index: ix}
 	used := make([]bool, len(conditions))
 	joined := false
 	for _, key := range ix.Columns {
@@ -109,7 +109,7 @@ func (o *optimizer) finishLookup(j *plan.LookupJoin, scan *plan.Scan, rest []pla
 	if j.Kind != plan.Inner {
 		return nil
 	}
-	fetch := &plan.IndexJoin{Table: scan.Table}
+	fetch := &plan.IndexJoin{Origin: scan.Origin, Table: scan.Table}
 	for _, c := range scan.Columns {
 		if plan.IndexContains(scan.Table, j.Index, c.Column) {
 			j.Columns = append(j.Columns, c)

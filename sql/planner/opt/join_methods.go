@@ -178,7 +178,7 @@ func (o *optimizer) mergeOrders(c *candidates, p *joinPair, left, right []plan.O
 	for _, keys := range o.naturalOrders(p.right) {
 		add(keys, right)
 	}
-	if o.options.Disabled&(plan.HashJoins|plan.NestedLoops) != 0 {
+	if c.forced || o.options.Disabled&(plan.HashJoins|plan.NestedLoops) != 0 {
 		add(nil, left)
 	}
 	return orders
@@ -187,7 +187,7 @@ func (o *optimizer) mergeOrders(c *candidates, p *joinPair, left, right []plan.O
 // addNestedLoop adds a join that buffers the right input and compares all pairs of rows. It adds none if a hash join is
 // possible, because that is safer when the row counts are underestimated.
 func (o *optimizer) addNestedLoop(c *candidates, g *group, p *joinPair) {
-	if len(p.equalLeft) > 0 && o.options.Disabled&plan.HashJoins == 0 && !p.nullAware {
+	if len(p.equalLeft) > 0 && o.options.Disabled&plan.HashJoins == 0 && !p.nullAware && !c.forced {
 		return
 	}
 	left, right := o.best(p.left, required{fraction: c.fraction}), o.best(p.right, allRowsAnyOrder)
@@ -195,7 +195,8 @@ func (o *optimizer) addNestedLoop(c *candidates, g *group, p *joinPair) {
 	if len(p.on) == 0 {
 		right = o.bestOfMatches(p.right, kind)
 	}
-	if l, r := left.Estimated(), right.Estimated(); kind == plan.Inner && l.Rows < r.Rows && c.fraction == 1 {
+	if l, r := left.Estimated(), right.Estimated(); kind == plan.Inner && l.Rows < r.Rows && c.fraction == 1 &&
+		!c.forced {
 		left, right = right, left
 	}
 	l, r := left.Estimated(), right.Estimated()

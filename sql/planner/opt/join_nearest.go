@@ -45,7 +45,7 @@ func (o *optimizer) joinNearestFirst(g *group, whole plan.Node, limitOver func(p
 		return plan.MapNode(n, replace, keepScalar)
 	}
 	bet := limitOver(o.best(o.groupOf(replace(limit.Input)), allRowsAnyOrder))
-	if bet.Cost >= whole.Estimated().Cost || !o.Apply(plan.HedgeLimit) {
+	if !o.prefers(bet, whole) || !o.Apply(plan.HedgeLimit) {
 		return whole
 	}
 	h := &plan.Hedge{Input: bet, Fallback: whole, Budget: math.Inf(1), Required: limit.Count, Columns: g.Output()}

@@ -32,11 +32,14 @@ func (o *optimizer) joinedGroup(n plan.Node) *group {
 	if len(g.relations) == 1 {
 		return g.relations[0]
 	}
-	var top *group
+	top := g.searchLeading(o, all)
+	if top != nil {
+		return top
+	}
 	if len(g.relations) <= maxExhaustive {
-		top = g.searchAll(o, all)
+		top = g.searchAll(o, g.components())
 	} else {
-		known := g.searchGreedily(o)
+		known := g.searchGreedily(o, g.components())
 		g.addOrders(o, known, g.searchBeam(o))
 		top = known[all]
 	}
@@ -86,6 +89,7 @@ func (g *joinGraph) join(o *optimizer, to, left, right *group, a, b relationSet,
 	p.on, p.rest = cheapestFirst(p.on), cheapestFirst(p.rest)
 	if to == nil {
 		to = &group{rows: o.joinRows(p.kind, o.counted(left), o.counted(right), p.on), output: left.columns().Clone()}
+		to.rows = g.correctRows(o, a|b, to.rows)
 		if p.kind != plan.Semi && p.kind != plan.Anti {
 			to.output.Union(right.columns())
 		}
@@ -123,25 +127,32 @@ func isImplied(edges []*joinEdge, k int) bool {
 	return false
 }
 
-// searchAll creates a group for every connected subset of the relations by dynamic programming, subsets before their
-// supersets.
-func (g *joinGraph) searchAll(o *optimizer, all relationSet) *group {
-	groups := make([]*group, all+1)
-	for i, r := range g.relations {
-		groups[1<<i] = r
+// searchAll creates a group for every connected subset of the parts by dynamic programming, subsets before their
+// supersets. It returns the group of all parts, or nil.
+func (g *joinGraph) searchAll(o *optimizer, parts []component) *group {
+	subsets := make([]component, 1<<len(parts))
+	for i, p := range parts {
+		subsets[1<<i] = p
 	}
-	for set := relationSet(3); set <= all; set++ {
-		if set&(set-1) == 0 {
-			continue
-		}
-		lowest := set & -set
+	for set := 3; set < len(subsets); set++ {
+		lowest, whole := set&-set, &subsets[set]
 		for a := (set - 1) & set; a > 0; a = (a - 1) & set {
-			if b := set &^ a; a&lowest != 0 && groups[a] != nil && groups[b] != nil {
-				groups[set] = g.pair(o, groups[set], groups[a], groups[b], a, b)
+			l, r := subsets[a], subsets[set&^a]
+			if a&lowest != 0 && l.group != nil && r.group != nil {
+				*whole = component{l.set | r.set, g.pair(o, whole.group, l.group, r.group, l.set, r.set)}
 			}
 		}
 	}
-	return groups[all]
+	return subsets[len(subsets)-1].group
+}
+
+// components returns a component for each relation.
+func (g *joinGraph) components() []component {
+	parts := make([]component, len(g.relations))
+	for i, r := range g.relations {
+		parts[i] = component{1 << i, r}
+	}
+	return parts
 }
 
 // component is a set of relations that has been joined.
@@ -152,13 +163,15 @@ type component struct {
 
 // searchGreedily repeatedly joins the two components that add the least cost and rows, until one remains or no two
 // can be joined. It returns all groups that it has considered.
-func (g *joinGraph) searchGreedily(o *optimizer) map[relationSet]*group {
-	var parts []component
+func (g *joinGraph) searchGreedily(o *optimizer, parts []component) map[relationSet]*group {
 	joined := map[relationSet]*group{}
-	for i, r := range g.relations {
-		parts, joined[1<<i] = append(parts, component{1 << i, r}), r
+	for _, p := range parts {
+		joined[p.set] = p.group
 	}
-	costOf := func(g *group) float64 { return o.best(g, allRowsAnyOrder).Estimated().Cost }
+	costOf := func(g *group) float64 {
+		best := o.best(g, allRowsAnyOrder)
+		return best.Estimated().Cost + disabledCost*float64(o.violations(best))
+	}
 	price := map[relationSet]float64{}
 	for len(parts) > 1 {
 		first, second, least := -1, -1, math.Inf(1)

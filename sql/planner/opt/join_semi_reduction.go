@@ -21,7 +21,7 @@ func (o *optimizer) addSemiJoinReduction(c *candidates, g *group, p *joinPair, l
 		l.Rows <= maxParameterizedRows {
 		return
 	}
-	outer := &plan.CTE{Name: "outer_rows", Columns: plan.UniqueIDs(left.Output())}
+	outer := &plan.CTE{Name: "outer_rows", Columns: plan.UniqueIDs(left.Output()), OuterRows: true}
 	tables := []plan.WithQuery{o.plannedCTE(outer, left)}
 	keys, copies := &plan.CTEScan{CTE: outer}, map[plan.ColumnID]plan.Scalar{}
 	for _, id := range outer.Columns {

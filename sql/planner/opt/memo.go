@@ -59,8 +59,10 @@ func (o *optimizer) groupOf(n plan.Node) *group {
 	o.Poll()
 	switch x := n.(type) {
 	case *plan.JoinGroup:
+		o.locateJoinHints(n)
 		return o.joinedGroup(n)
 	case *plan.Join:
+		o.locateJoinHints(n)
 		if !x.Lateral {
 			return o.joinedGroup(n)
 		}
@@ -114,6 +116,7 @@ func (o *optimizer) best(g *group, r required) plan.Node {
 	c := candidates{o: o, required: r}
 	if g.node == nil {
 		o.addJoins(&c, g)
+		c.lastResort(func(c *candidates) { o.addHintedJoins(c, g) })
 	} else {
 		o.addImplementations(&c, g)
 	}
@@ -130,6 +133,9 @@ type candidates struct {
 	required
 	plan plan.Node
 	cost float64
+	// violations is the result of optimizer.violations for plan. forced is set within lastResort.
+	violations int
+	forced     bool
 }
 
 // costOf returns the cost of reading the required fraction of a plan's rows.
@@ -140,7 +146,7 @@ func (r *required) costOf(startup, total float64) float64 {
 // cannotWin reports whether a plan with the given costs is no cheaper than the best candidate so far, so that it need
 // not be built.
 func (c *candidates) cannotWin(startup, total float64) bool {
-	return c.plan != nil && c.costOf(startup, total) >= c.cost
+	return c.plan != nil && c.violations == 0 && c.costOf(startup, total) >= c.cost
 }
 
 // add considers a candidate plan, with a sort on top if it lacks the required order, and keeps it if it is the cheapest
@@ -151,8 +157,9 @@ func (c *candidates) add(n plan.Node) {
 		n = c.o.sorted(n, c.order, c.fraction)
 	}
 	e := n.Estimated()
-	if cost := c.costOf(e.Startup, e.Cost); c.plan == nil || cost < c.cost {
-		c.plan, c.cost = n, cost
+	cost, violations := c.costOf(e.Startup, e.Cost), c.o.violations(n)
+	if c.plan == nil || violations < c.violations || violations == c.violations && cost < c.cost {
+		c.plan, c.cost, c.violations = n, cost, violations
 	}
 }
 

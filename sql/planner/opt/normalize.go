@@ -84,6 +84,7 @@ func (o *optimizer) inlineCTEs(root plan.Node, queries map[*plan.CTE]plan.Node) 
 		if !ok || queries[scan.CTE] == nil {
 			return plan.MapNode(n, node, scalar)
 		}
+		o.noteInlined(scan, queries[scan.CTE])
 		p := &plan.Project{Input: queries[scan.CTE]}
 		for i, id := range scan.Columns {
 			p.Items = append(p.Items, plan.Item{ID: id, Value: o.Variable(scan.CTE.Columns[i])})

@@ -5,6 +5,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/statistics"
+	"github.com/cairndb/cairn/sql/planner/hint"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -31,6 +32,8 @@ type Options struct {
 	PlanMembers bool
 	// Disabled are the methods to avoid wherever there is an alternative.
 	Disabled plan.Methods
+	// Hints take precedence over costs and over Disabled. They may be nil.
+	Hints *hint.Set
 	// Values are the expected values of the parameters, if they are known. The plan is correct for all other values
 	// too, unless plan.Plan.Specialized is set.
 	Values []types.Datum
@@ -54,6 +57,7 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	for _, column := range logical.Plan.Columns {
 		wanted.Add(column.ID)
 	}
+	o.bindHints()
 	o.verify("bind", logical.Root)
 	root := o.normalize(logical.Root)
 	o.verify("normalize", root)
@@ -66,6 +70,7 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	}
 	logical.Plan.Root = o.best(o.groupOf(root), allRowsAnyOrder)
 	o.verify("search", logical.Plan.Root)
+	o.describePlan(logical.Plan)
 	logical.Plan.Root = o.postponeFetches(logical.Plan.Root)
 	o.verify("postpone", logical.Plan.Root)
 	logical.Plan.ParameterSensitive = o.parameterSensitive
@@ -119,4 +124,7 @@ type optimizer struct {
 	expressionOrders map[*plan.Project][]plan.OrderKey
 	// sampled caches the results of sampledSelectivity.
 	sampled map[plan.Scalar]float64
+	// hints is nil if the statement has none. shapes caches the results of shapeOf.
+	hints  *hinting
+	shapes map[plan.Node]*shape
 }

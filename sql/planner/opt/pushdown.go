@@ -322,7 +322,7 @@ func (o *optimizer) pushInner(x *plan.Join, conditions []plan.Scalar) plan.Node 
 	for i, in := range inputs {
 		g.Members = append(g.Members, o.push(in, pushed[i]))
 	}
-	return plan.WithFilter(boundedGroup(g), above)
+	return plan.WithFilter(o.boundedGroup(g), above)
 }
 
 // pushGroup pushes additional conditions into the members of an existing JoinGroup.
@@ -390,9 +390,9 @@ func (o *optimizer) flattenInner(x *plan.Join, conditions []plan.Scalar) ([]plan
 }
 
 // boundedGroup splits a group with more than maxGroup members into nested groups.
-func boundedGroup(g *plan.JoinGroup) *plan.JoinGroup {
+func (o *optimizer) boundedGroup(g *plan.JoinGroup) *plan.JoinGroup {
 	if len(g.Members) > maxGroup {
-		g = connectedGroup(g)
+		g = o.leadingFirst(connectedGroup(g))
 	}
 	for len(g.Members) > maxGroup {
 		inner := &plan.JoinGroup{Members: g.Members[:maxGroup]}

@@ -213,7 +213,7 @@ func (o *optimizer) pullUpSetOperation(x *plan.SetOperation) (plan.Node, []plan.
 	}
 	s := &plan.SetOperation{
 		Operator: x.Operator, All: x.All, Left: left.Input, Right: right.Input, Columns: slices.Clone(x.Columns),
-		LeftColumns: slices.Clone(x.LeftColumns), RightColumns: slices.Clone(x.RightColumns),
+		LeftColumns: slices.Clone(x.LeftColumns), RightColumns: slices.Clone(x.RightColumns), Origin: x.Origin,
 	}
 	var on []plan.Scalar
 	for i, c := range leftOn {

@@ -13,6 +13,8 @@ type Builder struct {
 	Collation *types.Collation
 	// Metadata describes the columns allocated so far, indexed by ColumnID - 1.
 	Metadata []ColumnMetadata
+	// Relations are those bound so far, indexed by RelationID - 1.
+	Relations []Relation
 	// DisabledRewrites must not be applied. AppliedRewrites have been, if only to an alternative that was not chosen.
 	DisabledRewrites, AppliedRewrites Rewrites
 }

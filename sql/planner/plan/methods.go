@@ -19,3 +19,17 @@ const (
 	FullScans                            // no setting: scans of a whole primary or secondary index
 	UnhedgedLimits                       // debug_parallel_query = on: a LIMIT that could have a Hedge, but has none
 )
+
+// MethodSettings maps the enable_* parameters to the planner methods that they control.
+var MethodSettings = map[string]Methods{
+	"enable_seqscan":          SequentialScans,
+	"enable_indexscan":        IndexScans,
+	"enable_indexonlyscan":    IndexOnlyScans,
+	"enable_bitmapscan":       CombinedScans,
+	"enable_hashjoin":         HashJoins,
+	"enable_mergejoin":        MergeJoins,
+	"enable_nestloop":         NestedLoops,
+	"enable_sort":             Sorts,
+	"enable_incremental_sort": IncrementalSorts,
+	"enable_hashagg":          HashAggregates,
+}

@@ -15,6 +15,8 @@ type CTE struct {
 	// The binder sets Inline if the optimizer may substitute the query for the only CTEScan, and Unused if it should
 	// drop the CTE.
 	Inline, Unused bool
+	// OuterRows is set if the CTE is the left input of a join that ReduceBySemiJoin has rewritten.
+	OuterRows bool
 }
 
 // WithQuery is a CTE together with its query, which yields CTE.Columns.
@@ -72,6 +74,7 @@ func (n *With) mapped(m *mapper) Node {
 // CTEScan reads a CTE under its own column IDs.
 type CTEScan struct {
 	Estimate
+	Origin
 	CTE     *CTE
 	Columns []ColumnID // one for each of CTE.Columns
 }
@@ -170,6 +173,7 @@ type WorkTable struct {
 // WorkScan reads a WorkTable.
 type WorkScan struct {
 	Estimate
+	Origin
 	Work    *WorkTable
 	Columns []ColumnID
 }

@@ -22,6 +22,7 @@ import (
 // Append reads the members of a hierarchy.
 type Append struct {
 	Estimate
+	Origin
 	// Table, Columns and Filter are those of the Scan.
 	Table   *catalog.Table
 	Columns []TableColumn
@@ -41,6 +42,8 @@ type Append struct {
 	// the IDs in MemberIDs.
 	Members   []Node
 	MemberIDs []catalog.ID
+	// Accesses describes the plans of a sample of the members, beginning with the largest.
+	Accesses []Access
 }
 
 // Output implements Node.

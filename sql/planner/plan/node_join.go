@@ -137,6 +137,7 @@ func (n *JoinGroup) mapped(m *mapper) Node {
 // preserves the order of Input.
 type IndexJoin struct {
 	Estimate
+	Origin
 	Input Node
 	Table *catalog.Table
 	// PrimaryKey are the columns of Input that hold the primary key, in key order.
@@ -176,6 +177,7 @@ func (n *IndexJoin) mapped(m *mapper) Node {
 // because the optimizer relies on that to omit sorts.
 type LookupJoin struct {
 	Estimate
+	Origin
 	Kind  JoinKind // Inner, Left, Semi or Anti
 	Input Node
 	Table *catalog.Table

@@ -130,6 +130,7 @@ func SetColumns(sets []SetItem) []ColumnID {
 // ORDINALITY, or 0.
 type FunctionScan struct {
 	Estimate
+	Origin
 	Sets       []SetItem
 	Ordinality ColumnID
 }

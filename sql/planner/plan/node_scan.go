@@ -15,6 +15,7 @@ type TableColumn struct {
 // Scan reads an index of a base table in key order.
 type Scan struct {
 	Estimate
+	Origin
 	Table *catalog.Table
 	// Index contains all Columns. See rowenc.Layout.Contains.
 	Index   *catalog.Index
@@ -27,6 +28,8 @@ type Scan struct {
 	// Filter holds further conditions over Columns, to be evaluated on each row.
 	Filter  []Scalar
 	Reverse bool
+	// ForOrder is set if the consumer needs an order that begins like that of Index.
+	ForOrder bool
 	// Limit stops the scan after this many rows have passed Filter. 0 means no limit.
 	Limit int64
 	// LimitHint is the number of rows that the consumer is expected to read, or 0 for all. It sizes the first fetch.
@@ -116,6 +119,7 @@ func (m *mapper) bound(b Bound) Bound {
 // VirtualScan reads a virtual table.
 type VirtualScan struct {
 	Estimate
+	Origin
 	Table   *catalog.Table
 	Columns []TableColumn
 	// Constraints restrict the lookup columns of the table, so that it need not generate all of its rows.
@@ -162,6 +166,7 @@ func (m *mapper) constraint(c VirtualConstraint) VirtualConstraint {
 // Values yields rows of expressions. It may have no columns, as EmptyRow does.
 type Values struct {
 	Estimate
+	Origin
 	Columns []ColumnID
 	Rows    [][]Scalar
 }

@@ -14,6 +14,7 @@ const (
 // all three have the same type.
 type SetOperation struct {
 	Estimate
+	Origin
 	Operator                  SetOperator
 	All                       bool
 	Left, Right               Node

@@ -10,6 +10,7 @@ type Plan struct {
 	// Bytes is the estimated memory size of the plan.
 	Bytes int64
 	Root  Node
+	Hinting
 	// Rewritten is set if rules have turned the statement into others. Root then has no rows, and only describes the
 	// result.
 	Rewritten *Rewritten

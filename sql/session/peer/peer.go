@@ -54,6 +54,8 @@ type Request struct {
 	StatementsInfo bool `json:"statementsInfo,omitempty"`
 	// ResetStatements asks the node to discard the statistics that match a key. See querystats.Store.Reset.
 	ResetStatements *querystats.Key `json:"resetStatements,omitempty"`
+	// StorePlans asks the node to store its buffer of the plan history. The answer has PlansStored if it could.
+	StorePlans bool `json:"storePlans,omitempty"`
 	// Contention asks for the recent lock waits of the node's sessions.
 	Contention bool `json:"contention,omitempty"`
 	// Blockers asks for the sessions and statements of open or recently ended transactions.
@@ -92,6 +94,7 @@ type Answer struct {
 	StatementsInfo *querystats.Info       `json:"statementsInfo,omitempty"`
 	Contention     []querystats.LockWait  `json:"contention,omitempty"`
 	Blockers       []querystats.Party     `json:"blockers,omitempty"`
+	PlansStored    bool                   `json:"plansStored,omitempty"`
 	// Found is set if the target of a signal exists, and Refused if the sender may not signal it.
 	Found   bool `json:"found,omitempty"`
 	Refused bool `json:"refused,omitempty"`

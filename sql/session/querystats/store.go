@@ -43,6 +43,13 @@ type Execution struct {
 	Rows, Retries        int64
 	// Schema identifies the version of the schema for which the statement was planned.
 	Schema uint64
+
+	// The other fields are for the plan history, to which the execution belongs if InHistory is set. Canceled is set if
+	// it failed with 57014, and UsesTables if it read or wrote a stored table.
+	InHistory, Canceled, UsesTables bool
+	// Plan is the ID of the plan and Pin the time of its pin, or 0. PinProblem says why the pin was not followed.
+	Plan, Pin  int64
+	PinProblem string
 }
 
 // Totals are the accumulated executions of a statement. Times are in milliseconds.

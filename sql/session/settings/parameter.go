@@ -97,6 +97,7 @@ var onlyValues = map[string][]string{
 
 	"cron.enable_superuser_jobs":        {"on"},
 	"cron.log_statement":                {"off"},
+	"pg_hint_plan.enable_hint_table":    {"off"},
 	"pg_stat_statements.track":          {"none", "top"},
 	"pg_stat_statements.track_planning": {"off"},
 }
@@ -175,6 +176,7 @@ func init() {
 			minimum: "0", maximum: "1",
 		})
 	}
+	sorted = append(sorted, hintingParameters()...)
 	sorted = slices.Concat(sorted, monitoringParameters(), debuggingParameters(), []*Parameter{versionParameter()})
 	sorted = append(sorted, cronParameters()...)
 	slices.SortFunc(sorted, func(a, b *Parameter) int {

@@ -58,21 +58,8 @@ type Values struct {
 	// MaxReservationTime is max_reservation_time.
 	MaxReservationTime time.Duration
 	Monitoring
+	Hinting
 	Debugging
-}
-
-// methodSettings maps the enable_* parameters to the planner methods that they control.
-var methodSettings = map[string]plan.Methods{
-	"enable_seqscan":          plan.SequentialScans,
-	"enable_indexscan":        plan.IndexScans,
-	"enable_indexonlyscan":    plan.IndexOnlyScans,
-	"enable_bitmapscan":       plan.CombinedScans,
-	"enable_hashjoin":         plan.HashJoins,
-	"enable_mergejoin":        plan.MergeJoins,
-	"enable_nestloop":         plan.NestedLoops,
-	"enable_sort":             plan.Sorts,
-	"enable_incremental_sort": plan.IncrementalSorts,
-	"enable_hashagg":          plan.HashAggregates,
 }
 
 // MessageLevels lists the levels of client_min_messages in ascending order.
@@ -173,7 +160,7 @@ func installHooks() {
 	apply("default_transaction_isolation", func(v *Values, value string) { v.Isolation = value })
 	apply("default_transaction_read_only", func(v *Values, value string) { v.ReadOnly = value == "on" })
 	apply("default_transaction_deferrable", func(v *Values, value string) { v.Deferrable = value == "on" })
-	for name, method := range methodSettings {
+	for name, method := range plan.MethodSettings {
 		apply(name, func(v *Values, value string) {
 			if v.Disabled |= method; value == "on" {
 				v.Disabled &^= method

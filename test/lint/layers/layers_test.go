@@ -68,6 +68,10 @@ var allowed = map[string][]string{
 	"sql/feature/inspect": {
 		"sql/catalog", "sql/feature", "sql/pgerror", "sql/session/peer", "sql/table/rowenc", "sql/types", "txn",
 	},
+	"sql/feature/plans": {
+		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/parser/postgres", "sql/pgerror",
+		"sql/planner/hint", "sql/session/peer", "sql/session/querystats", "sql/types", "txn",
+	},
 	"sql/feature/subscriptions": {
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/parser", "sql/session/copyio", "sql/session/peer",
 		"sql/stream/subscription", "sql/types", "txn",
@@ -116,14 +120,18 @@ var allowed = map[string][]string{
 		"sql/planner/plan", "sql/table/access", "sql/types",
 	},
 	"sql/planner/bind": {
+		"sql/planner/hint",
 		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner/plan", "sql/table/incremental", "sql/table/rowenc",
 		"sql/types/...",
 	},
 	"sql/planner/explain": {"sql/catalog", "sql/planner/bind", "sql/planner/plan", "sql/types"},
+	"sql/planner/hint":    {},
 	"sql/planner/opt": {
+		"sql/planner/hint",
 		"sql/catalog", "sql/catalog/statistics", "sql/pgerror", "sql/planner/plan", "sql/table/access", "sql/types/...",
 	},
 	"sql/planner/plan": {
+		"sql/planner/hint",
 		"sql/catalog", "sql/parser", "sql/pgerror", "sql/table/partition", "sql/table/rowenc", "sql/types",
 	},
 	"sql/planner/plannertest": {

@@ -24,6 +24,8 @@ type checker struct {
 	executions int
 	// nonEmpty counts the statements for which PostgreSQL has returned rows.
 	nonEmpty int
+	// outlines counts the plans whose outline has been checked.
+	outlines int
 	skipped  map[string]int
 	// reported has the errors that have been reported, without their details.
 	reported map[string]bool
@@ -114,6 +116,9 @@ func (c *checker) run(s *session, st statement, w way, columnTypes []string) res
 		st.lock = ""
 	}
 	st.sql += st.lock
+	if w.hints != "" {
+		st.sql = "/*+ " + w.hints + " */ " + st.sql
+	}
 	r := w.form.run(s, execution{st, columnTypes, w.choice})
 	if st.writes {
 		r.tables = c.contents(s)
@@ -238,7 +243,12 @@ func (c *checker) check(st statement, random *rand.Rand) (report string, usable 
 	if len(want.rows) > 0 {
 		c.nonEmpty++
 	}
-	for _, w := range waysFor(random, st) {
+	ways := waysFor(random, st)
+	outline, report := c.checkOutline(st, random)
+	if report != "" {
+		return report, true
+	}
+	for _, w := range append(ways, hintedWays(random, outline)...) {
 		if len(columnTypes) == 0 && (w.form == inPLpgSQL || w.form == inSQLFunction) {
 			continue // The statement has failed or is a MERGE, so there are no columns for a function to return.
 		}

@@ -65,6 +65,10 @@ func TestQueries(t *testing.T) {
 	}
 	t.Logf("%d rounds: %d of %d statements were checked in %d executions, and %d of them return rows", rounds, checked,
 		generated, c.executions, c.nonEmpty)
+	t.Logf("%d plans were brought back by their outlines", c.outlines)
+	if c.outlines < checked/2 {
+		t.Error("too few plans have an outline")
+	}
 	for _, reason := range slices.Sorted(maps.Keys(c.skipped)) {
 		t.Logf("%6d skipped: %s", c.skipped[reason], reason)
 	}

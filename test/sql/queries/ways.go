@@ -16,6 +16,8 @@ type way struct {
 	isolation string
 	// settings are the assignments that SET makes on Cairn.
 	settings []string
+	// hints are put in a comment before the statement.
+	hints string
 	// locks adds the statement's locking clause, and cluster chooses three nodes instead of one.
 	locks, cluster bool
 	// choice varies the details of the form.

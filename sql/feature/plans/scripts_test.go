@@ -1,0 +1,27 @@
+package plans_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/cairndb/cairn/sql/feature/plans"
+	"github.com/cairndb/cairn/test/harness/sqlscript"
+	"github.com/cairndb/cairn/test/harness/sqltest"
+)
+
+func TestScripts(t *testing.T) { sqlscript.Run(t) }
+
+func TestLimits(t *testing.T) {
+	n := sqlscript.StartNode(t)
+	c := n.Connect(t, "")
+	sqltest.Script(t, c, `
+		create role quiet; set role quiet; select 0 as oldest; reset role -> RESET
+		select 1 as a; select 2 as b; select 3 as c; set pg_stat_statements.track = none -> SET
+		select count(*) from cairn.plan_history -> (4)`)
+	plans.Prune(t, n.DB, time.Now().Add(-time.Hour), 2, 3)
+	sqltest.Script(t, c, `
+		select query from cairn.plan_history order by 1 -> (select $1 as c;select $1 as oldest)
+		select count(*) from cairn.statement_history -> (3)`)
+	plans.Prune(t, n.DB, time.Now().Add(time.Hour), 2, 3)
+	sqltest.Script(t, c, "select from cairn.plan_history union all select from cairn.statement_history -> SELECT 0")
+}

@@ -1,0 +1,62 @@
+package postgres
+
+import (
+	"iter"
+	"strings"
+)
+
+// comments yields the byte offsets at which the comments of a text begin and end.
+func comments(text string) iter.Seq2[int, int] {
+	return func(yield func(begin, end int) bool) {
+		for s := (scanner{text: text}); s.pos < len(text); {
+			begin, rest := s.pos, text[s.pos:]
+			switch {
+			case strings.HasPrefix(rest, "/*"):
+				s.comment()
+			case strings.HasPrefix(rest, "--"):
+				for s.pos < len(text) && text[s.pos] != '\n' && text[s.pos] != '\r' {
+					s.pos++
+				}
+			case rest[0] <= ' ':
+				s.pos++
+				continue
+			default:
+				s.next()
+				continue
+			}
+			if !yield(begin, min(s.pos, len(text))) {
+				return
+			}
+		}
+	}
+}
+
+// HintComments returns the contents of the comments of the form /*+ … */ in a statement.
+func HintComments(text string) (contents []string) {
+	if !strings.Contains(text, "/*+") {
+		return nil
+	}
+	for begin, end := range comments(text) {
+		if rest, ok := strings.CutPrefix(text[begin:end], "/*+"); ok {
+			contents = append(contents, strings.TrimSuffix(rest, "*/"))
+		}
+	}
+	return contents
+}
+
+// Explained returns the text of the statement within a valid EXPLAIN.
+func Explained(text string, hasOptions bool) string {
+	s := scanner{text: text}
+	s.next()
+	t := s.next()
+	if hasOptions && t == tokenOpen {
+		for t != tokenClose && t != tokenEnd {
+			t = s.next()
+		}
+		return text[s.pos:]
+	}
+	for t != tokenEnd && isOneOf(text[s.at:s.pos], "analyze", "analyse", "verbose") {
+		t = s.next()
+	}
+	return text[s.at:]
+}
