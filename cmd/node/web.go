@@ -27,6 +27,7 @@ func (n *Node) serveHTTP() {
 	n.watchBackupSchedules()
 	n.watchChangeStreams()
 	n.watchSubscriptions()
+	n.registerPlanMetrics()
 	config := console.Config{
 		Registry: n.web.registry, Health: n.Health, IsAdministrator: n.isAdministrator, SQL: n.wireServer,
 		Samples: n.clusterSamples, ChartInterval: n.config.ChartInterval,
