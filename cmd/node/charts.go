@@ -45,6 +45,15 @@ func (n *Node) handleCharts(_ context.Context, q *timeseries.Query) (*timeseries
 	return new(n.web.charts.Read(*q)), nil
 }
 
+// recentSamples returns this node's measurements of about the last hour. It may be called at any time.
+func (n *Node) recentSamples() []timeseries.Sample {
+	if !isClosed(n.hasIdentity) {
+		return nil
+	}
+	id := int(n.identity.Node)
+	return n.web.charts.Read(timeseries.Query{Nodes: []int{id}, End: time.Now().UnixMilli(), Step: 1})[id]
+}
+
 // clusterSamples implements console.Config.Samples. It asks each node for its own samples, and then all of them for
 // their copies of the other members'.
 func (n *Node) clusterSamples(ctx context.Context, q timeseries.Query) timeseries.ByNode {

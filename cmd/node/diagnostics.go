@@ -108,7 +108,7 @@ func (n *Node) diagnoseSessions(ctx context.Context) (any, error) {
 	return answer.Sessions, nil
 }
 
-func (n *Node) diagnoseCharts(context.Context) (any, error) { return n.web.history.Since(0), nil }
+func (n *Node) diagnoseCharts(context.Context) (any, error) { return n.recentSamples(), nil }
 
 func (n *Node) diagnoseRanges(ctx context.Context) (any, error) {
 	if !isClosed(n.hasIdentity) {

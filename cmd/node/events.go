@@ -125,6 +125,8 @@ type watchedPeer struct {
 	// because they may have died without doing so.
 	event       eventlog.Event
 	reportUntil time.Time
+	// reported is set if this node has reported the outage. It then reports the end as well.
+	reported bool
 }
 
 // livenessGrace gives gossip the time to reach a node that has just joined, started or been resumed.
@@ -136,10 +138,7 @@ func (w *livenessWatch) observe(
 	ids := slices.DeleteFunc(slices.Sorted(maps.Keys(s.Members)),
 		func(id kvpb.NodeID) bool { return id == w.self || s.Membership(id) == cluster.Decommissioned })
 	untilDead := cmp.Or(s.Settings.TimeUntilDead, allocator.DefaultTimeUntilDead)
-	// A node that returns in this round has not witnessed the return of the others.
-	witnesses := slices.DeleteFunc(slices.Clone(ids), func(id kvpb.NodeID) bool {
-		return id > w.self || !live(id) || w.peers[id] != nil && w.peers[id].kind != "reachable"
-	})
+	isFirst := !slices.ContainsFunc(ids, func(id kvpb.NodeID) bool { return id < w.self && live(id) })
 	for _, id := range ids {
 		p := cmp.Or(w.peers[id], &watchedPeer{kind: "reachable"})
 		w.peers[id] = p
@@ -157,9 +156,9 @@ func (w *livenessWatch) observe(
 		if kind != p.kind {
 			p.kind, p.event, p.reportUntil = kind, nodeEvent(id, kind, predicate), now.Add(2*cluster.DeadAfter)
 		}
-		if len(witnesses) == 0 && now.Before(p.reportUntil) {
+		if (isFirst || p.reported) && now.Before(p.reportUntil) {
 			report(p.event)
-			p.reportUntil = time.Time{}
+			p.reportUntil, p.reported = time.Time{}, kind != "reachable"
 		}
 	}
 }

@@ -75,7 +75,9 @@ func TestPanelsUseThePrivilegesOfTheRole(t *testing.T) {
 	for path, part := range map[string]string{
 		"panels/nodes": "live", "panels/ranges": "/min", "panels/ranges?argument='": "[]", "panels/contention": "[",
 		"panels/statements?argument=calls": "CREATE SCHEMA", "panels/jobs": "[", "panels/schedules": "[]",
-		"charts": `"1":`, "panels/subscriptions": "[]", "panels/conflicts": "[]",
+		"charts": `"samples":`, "panels/subscriptions": "[]", "panels/conflicts": "[]", "panels/budgets": "[]",
+		"panels/node?argument=1": "live", "panels/node-ranges?argument=1": "/min", "panels/regressions": "[",
+		"panels/databases": "postgres", "panels/database-sizes": "postgres",
 	} {
 		ada.expect("/api/"+path, nil, 200, part)
 	}

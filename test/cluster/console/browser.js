@@ -35,7 +35,7 @@ class Tab {
   click = (name, within = this.page) => within.getByRole('button', {name, exact: true}).first().click();
   find = (selector, hasText) => this.page.locator(selector, {hasText}).first();
   see = (selector, text) => this.find(selector, text).waitFor();
-  visit = (name) => this.page.getByRole('link', {name}).click();
+  visit = (name) => this.page.getByRole('link', {name}).first().click();
 
   async capture(name) {
     await this.find('.empty', 'Loading').waitFor({state: 'detached'});
@@ -76,6 +76,7 @@ const steps = {
   },
 
   async locks(tab, other) {
+    await tab.run('ALTER ROLE guest SET budget_statements = 4', 'ALTER ROLE');
     await other.logIn('postgres');
     await other.run(`BEGIN; SELECT * FROM "${markup}" FOR UPDATE`, 'SELECT 1');
     await tab.run(`DELETE FROM "${markup}"`);
@@ -94,16 +95,76 @@ const steps = {
     await other.logIn('guest');
     await other.see('[role=alert]', 'pg_monitor');
     await other.capture('denied');
+    await other.visit('Sessions');
+    await other.see('tr', /^guest.*of 4/);
+    await other.capture('budgets');
     await other.click('Log out');
     await other.see('.login');
     await other.page.close();
   },
 
+  async databases(tab) {
+    await tab.run('CREATE DATABASE "shop/#1"', 'CREATE DATABASE');
+    await tab.run(`CREATE TABLE orders (id int PRIMARY KEY, customer int NOT NULL, "Placed At" timestamptz, note text);
+      INSERT INTO orders SELECT i, i % 9000, now(), md5(i::text) FROM generate_series(1, 60000) i;
+      CREATE INDEX by_customer ON orders (customer); CREATE INDEX ON orders (lower(note))`, 'CREATE INDEX');
+    await tab.run('ANALYZE orders; SELECT id FROM orders WHERE customer = 0', 'SELECT 6');
+    await tab.visit('Databases');
+    await tab.see('tr', /^postgres.*MiB/);
+    await tab.capture('databases');
+    await tab.visit('shop/#1');
+    await tab.see('.empty', 'no such tables');
+    await tab.page.goBack();
+    await tab.visit('postgres');
+    await tab.see('td', markup);
+    await tab.capture('database');
+    await tab.page.getByLabel('Search tables').fill('ORD');
+    await tab.find('td', markup).waitFor({state: 'detached'});
+    await tab.visit('public.orders');
+    await tab.see('tr', /unused.*lower\(note\)/);
+    await tab.see('h2', 'Busiest ranges');
+    await tab.capture('table');
+  },
+
+  async completion(tab) {
+    await tab.visit('SQL shell');
+    const editor = tab.page.getByLabel('SQL');
+    for (const [before, typed, after, completed] of [
+      ['', 'sel', '', 'SELECT'], ['SELECT * FROM ', 'ord', '', 'orders'], ['TABLE ', 'acco', '', 'sample.accounts'],
+      ['SELECT o.', 'pl', ' FROM sample.accounts a, orders AS o', '"Placed At"'], ['TABLE cairn.', 'ev', '', 'events'],
+      [`SELECT ';', $$;$$, `, 'occ', ' /* ; */ FROM cairn.events', 'occurred'], ['TABLE ', '"<', '', `"${markup}"`],
+      ['SELECT *\nFROM orders WHERE ', 'cu', '', 'customer'],
+    ]) {
+      await editor.fill(before + after);
+      await editor.evaluate((element, caret) => element.setSelectionRange(caret, caret), before.length);
+      await tab.page.keyboard.insertText(typed);
+      await tab.see('[role=option]');
+      await tab.capture('completion');
+      await editor.press('Tab');
+      assert.equal(await editor.inputValue(), before + completed + after);
+    }
+  },
+
   async statements(tab) {
+    const lookups = 'SELECT max(note) FROM orders WHERE customer = 7;'.repeat(30);
+    await tab.run(`${lookups} SELECT 'fast'`, 'fast');
+    await tab.run(`SET LOCAL enable_indexscan = off; SET LOCAL enable_bitmapscan = off;
+      ${lookups} SELECT 'slow'`, 'slow');
     await tab.visit('Statements');
-    await tab.click('Plan', tab.find('tr', 'sum(balance)'));
-    await tab.see('.plan', 'accounts');
+    await tab.see('tr', /max\(note\).*regressed/);
+    await tab.page.getByLabel('Search statements').fill('accounts');
+    await tab.find('td', 'CREATE USER').waitFor({state: 'detached'});
     await tab.capture('statements');
+    await tab.click('1 day');
+    await tab.see('th', 'Plans');
+    await tab.visit('max(note)');
+    await tab.see('.plan', 'by_customer');
+    await tab.click('Pin', tab.find('tr', 'Plan 1'));
+    await tab.see('tr', /Plan 1.*pinned/);
+    await tab.see('h2', 'Pinned plan');
+    await tab.capture('statement');
+    await tab.click('Unpin');
+    await tab.find('.badge', 'pinned').waitFor({state: 'detached'});
   },
 
   async jobs(tab) {
@@ -154,13 +215,16 @@ const steps = {
     await tab.see('td', 'pgoutput');
     await tab.see('.badge', 'failing');
     await tab.capture('streams');
+    await tab.visit('Jobs');
+    await tab.click('Cancel', tab.find('tr', /^changefeed/));
+    await tab.see('tr', /^changefeed.*canceled/);
   },
 
   async ranges(tab) {
     await tab.visit('Ranges');
     await tab.see('td', markup);
     await tab.capture('ranges');
-    await tab.page.getByLabel('Table').fill('absent');
+    await tab.page.getByLabel('Filter by table').fill('absent');
     await tab.see('.empty', 'No range');
   },
 
@@ -175,6 +239,11 @@ const steps = {
       document.querySelectorAll('.map .lease').length === document.querySelectorAll('.map .label').length);
     await tab.see('.legend', 'n3–');
     await tab.capture('degraded');
+    await tab.visit('Node 3');
+    await tab.see('td', 'is unreachable');
+    await tab.page.locator('path.line[d*=L]').first().waitFor({state: 'attached'}); // from the other nodes' copies
+    await tab.capture('node');
+    await tab.visit('Overview');
   },
 
   async lossOfQuorum(tab) {
@@ -187,6 +256,31 @@ const steps = {
     await tab.click('Start node 3');
     await tab.see('.tile', 'Healthy');
     await tab.capture('healed');
+  },
+
+  async events(tab) {
+    await tab.visit('Events');
+    await tab.see('td', 'node 3 is reachable');
+    await tab.see('td', markup);
+    await tab.capture('events');
+    await tab.click('Nodes');
+    await tab.page.getByLabel('Search events').fill('joined');
+    await tab.see('h2', /^3 events/);
+  },
+
+  async charts(tab) {
+    await tab.visit('Charts');
+    await tab.page.getByLabel('Replicas').locator('path.line').nth(2).waitFor({state: 'attached'});
+    await tab.page.waitForFunction(() => /L.*M/.test( // The restarted node has its old samples, and a gap.
+      document.querySelectorAll('[aria-label=Replicas] .line')[2].getAttribute('d')));
+    await tab.click('Cluster');
+    await tab.click('1 week');
+    await tab.see('p', 'covers 30 min');
+    await tab.see('.legend', 'All nodes');
+    await tab.page.getByLabel('Memory').click();
+    await tab.see('[aria-pressed=true]', '3 days');
+    for (const button of ['Now', '10 min', 'By node']) await tab.click(button);
+    await tab.see('p', 'covers 2 s');
   },
 
   async appearance(tab) {

@@ -79,8 +79,14 @@ func (c *client) await(path, part string) {
 
 func (c *client) logIn(user, password string) *client {
 	c.t.Helper()
+	return c.logInTo("", user, password)
+}
+
+func (c *client) logInTo(database, user, password string) *client {
+	c.t.Helper()
 	var session struct{ Token string }
-	text := c.expect("/api/login", object{"user": user, "password": password}, http.StatusOK, "token")
+	text := c.expect("/api/login", object{"user": user, "password": password, "database": database},
+		http.StatusOK, "token")
 	check(c.t, json.Unmarshal([]byte(text), &session))
 	c.header.Set("Authorization", "Bearer "+session.Token)
 	return c

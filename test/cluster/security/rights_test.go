@@ -467,7 +467,8 @@ func (r *rightsRun) useConsole(t *testing.T) {
 		}
 	}
 	request("POST", "login", `{"user": "admin", "database": "shop"}`)
-	for _, panel := range strings.Fields("cron-jobs cron-runs " +
+	for _, panel := range strings.Fields("cron-jobs cron-runs events databases database-sizes regressions pins " +
+		"tables?argument=shop " +
 		"nodes ranges statements sessions contention jobs schedules changefeeds slots subscriptions conflicts") {
 		request("GET", "panels/"+panel, "")
 	}
