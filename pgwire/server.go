@@ -3,6 +3,7 @@ package pgwire
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"hash/maphash"
 	"log/slog"
@@ -15,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/audit"
 )
 
 // Config configures a Server. The server calls the functions for each connection, so their results may change.
@@ -23,13 +25,15 @@ type Config struct {
 	// TLS returns the configuration for encryption, which has exactly one certificate. If TLS is nil, encryption is not
 	// offered. A verified client certificate proves the role of its common name.
 	TLS func() *tls.Config
+	// CheckRevocation fails if a client's verified chains contain a revoked certificate. It may be nil.
+	CheckRevocation func(chains [][]*x509.Certificate) error
 	// Rules returns the rules that decide how clients authenticate.
 	Rules func() hba.Rules
 	// SaltKey is a value that all nodes share and that clients do not know before they log in.
 	SaltKey string
 	Logger  *slog.Logger
 	// Audit receives a record of each login attempt. It may be nil.
-	Audit *slog.Logger
+	Audit *audit.Log
 	// MaxConnections limits the sessions. If it is 0, the limit is DefaultMaxConnections.
 	MaxConnections int
 }

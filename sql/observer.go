@@ -42,6 +42,7 @@ type observation struct {
 func (o *observer) begin(p *prepared, portal *portal) {
 	o.observation = observation{statement: p, subject: o.subjectOf(p)}
 	o.tracked = o.tracks(o.subject)
+	o.session.audit.beginStatement()
 	switch {
 	case portal != nil && portal.unrecorded != nil:
 		o.execution, portal.unrecorded = *portal.unrecorded, nil
@@ -104,6 +105,9 @@ func (o *observer) end(rows int64, err error) {
 	if err != nil {
 		o.execution.Outcome, o.suspended = querystats.Failed, nil
 		o.execution.Canceled = clientError(err).Code == pgerror.QueryCanceled
+		if pgerror.Code(err) == pgerror.InsufficientPrivilege {
+			o.session.audit.statement() // Its denial is recorded when only the whole query string is still known.
+		}
 	}
 	if observe := o.session.server.config.ObserveStatement; observe != nil {
 		observe(elapsed.Seconds())

@@ -14,6 +14,7 @@ package node
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -48,6 +49,7 @@ import (
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/session/admission"
+	"github.com/cairndb/cairn/sql/session/audit"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -60,9 +62,9 @@ type Node struct {
 	timings    *timings
 	started    time.Time
 
-	security  atomic.Pointer[security]
-	audit     *slog.Logger // nil if there is no audit log
-	auditFile *auditFile   // nil without --audit-log
+	security atomic.Pointer[security]
+	tlsConns certs.Connections // those of RPC and HTTP
+	audit    *audit.Log
 
 	sqlListener, rpcListener, httpListener net.Listener
 
@@ -465,19 +467,23 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		Admission: n.admission, Trace: n.tracer.Statements(), ScanCache: n.scanCache,
 		ObserveStatement: n.sqlMetrics.statements.Observe, ObserveTransaction: n.sqlMetrics.transactions.Observe,
 		TakeCommitFault: n.config.TakeCommitFault, AdmitStage: n.incoming.AdmitStage,
+		IdentityMappings: n.identityMappings,
 		DialSink: func(ctx context.Context, _, address string) (net.Conn, error) {
 			return orTCP(n.config.Dial)(ctx, address)
 		},
 	}); err != nil {
 		return err
 	}
+	n.incoming.ChargeRoles(n.sql.Budgets().Serve)
 	n.run(func() { n.followSchema(running) })
 	config := pgwire.Config{SQL: n.sql, Logger: n.config.Logger, Audit: n.audit, SaltKey: n.identity.ClusterID,
 		Rules: func() hba.Rules { return n.security.Load().rules }}
 	if n.secure() {
 		config.TLS = func() *tls.Config { return n.certs().ForClients() }
+		config.CheckRevocation = func(chains [][]*x509.Certificate) error { return n.certs().CheckRevocation(chains) }
 	}
 	n.pgwire = pgwire.NewServer(config)
+	n.tlsConns.OnEnforce(n.pgwire.TerminateRevoked)
 	n.run(func() {
 		if err := n.pgwire.Serve(running, n.sqlListener); err != nil {
 			n.fail(fmt.Errorf("serving --listen: %w", err))
@@ -600,7 +606,7 @@ func (n *Node) close() (err error) {
 		<-stored
 		n.tasks.Wait()
 		n.tracer.Close()
-		n.auditFile.close()
+		n.audit.Close()
 		if n.engines != nil {
 			err = n.engines.Close()
 		}
