@@ -183,6 +183,20 @@ groups:
           summary: "Changes were garbage-collected before they were archived, so some times cannot be restored."
           description: "See gap_start and gap_end in cairn.backup_schedules. A full backup starts by itself."
 
+      - alert: CairnPlanRegressed
+        expr: sum by (job) (increase(cairn_sql_plan_regressions_total[30m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A statement has become slower since its plan changed."
+          description: "See regressed in cairn.plan_history. cairn.pin_plan() brings the old plan back."
+
+      - alert: CairnPinNotFollowed
+        expr: sum by (job) (increase(cairn_sql_plan_pins_unfollowed_total[30m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A statement cannot run with the plan that is pinned to it."
+          description: "See problem in cairn.pinned_plans."
+
       - alert: CairnSubscriptionFailing
         expr: max by (job) (cairn_subscriptions_failing) > 0
         for: 5m

@@ -129,6 +129,7 @@ func (f *flashback) keepPresent(d, now catalog.Descriptor) {
 	case *catalog.Database:
 		now := now.(*catalog.Database)
 		d.Header, d.DatabaseOptions, d.Publications = now.Header, now.DatabaseOptions, now.Publications
+		d.Pins = now.Pins
 		d.LargeObjectComments = d.LargeObjectComments || now.LargeObjectComments
 	case *catalog.Table:
 		now := now.(*catalog.Table)

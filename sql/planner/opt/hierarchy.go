@@ -19,7 +19,7 @@ const sampledMembers = 4
 // OptimizeMember sets the Root of logical.Plan to the plan that reads one member of an Append. It panics as Optimize
 // does.
 func OptimizeMember(logical plan.Logical, binder Binder, options Options, n *plan.Append, member *catalog.Table) {
-	o := &optimizer{Builder: logical.Builder, logical: logical, binder: binder, options: options}
+	o := &optimizer{Builder: logical.Builder, logical: logical, binder: binder, options: options, plansMember: true}
 	o.statistics = map[catalog.ID]*statistics.Table{}
 	o.bindHints()
 	logical.Plan.Root = o.planMember(n, member)

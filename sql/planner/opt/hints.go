@@ -200,7 +200,7 @@ func (o *optimizer) prefers(a, b plan.Node) bool {
 // accessViolation returns the weight with which an access violates a scan hint, which may be nil.
 func (o *optimizer) accessViolation(h *boundHint, a plan.Access) int {
 	switch {
-	case h == nil:
+	case h == nil, o.lacksIndexes(h, a): // A hint that names indexes applies to the members that have them.
 		return 0
 	case h.Negated:
 		if a.Method == h.Method && (a.Method != hint.SeqScan || a.Also == 0) ||
@@ -218,6 +218,11 @@ func (o *optimizer) accessViolation(h *boundHint, a plan.Access) int {
 		return slightViolation
 	}
 	return violation
+}
+
+// lacksIndexes reports whether the table of an access has none of the indexes that a hint allows.
+func (o *optimizer) lacksIndexes(h *boundHint, a plan.Access) bool {
+	return !slices.ContainsFunc(allIndexes(a.Table), func(ix *catalog.Index) bool { return o.allowsIndex(h, a, ix) })
 }
 
 func (o *optimizer) allowsIndex(h *boundHint, a plan.Access, ix *catalog.Index) bool {
@@ -291,12 +296,13 @@ func (o *optimizer) checkScanHint(h *boundHint, d *description) (problem string,
 	if !slices.ContainsFunc(h.named[0], func(id plan.RelationID) bool { return o.Relations[id-1].Table != nil }) {
 		return fmt.Sprintf("%q is not a stored table", h.Relations[0]), false
 	}
-	unknown, read, hierarchy := slices.Clone(h.Indexes), false, false
+	unknown, read, indexed, hierarchy := slices.Clone(h.Indexes), false, false, false
 	for _, a := range d.accesses {
 		if !slices.Contains(h.named[0], a.Relation) {
 			continue
 		}
 		read, hierarchy = true, hierarchy || o.Relations[a.Relation-1].Table.Hierarchy != nil
+		indexed = indexed || !o.lacksIndexes(h, a)
 		for _, ix := range allIndexes(a.Table) {
 			unknown = slices.DeleteFunc(unknown, func(name string) bool { return name == ix.Name })
 		}
@@ -309,6 +315,8 @@ func (o *optimizer) checkScanHint(h *boundHint, d *description) (problem string,
 		return "the plan does not read the table", true
 	case len(unknown) > 0 && !hierarchy: // In a hierarchy, the index can be that of a member which is not read.
 		return fmt.Sprintf("the table has no index %q", unknown[0]), false
+	case !indexed && !o.plansMember:
+		return "the table has no such index", false
 	}
 	return problem, false
 }

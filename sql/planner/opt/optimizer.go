@@ -127,4 +127,6 @@ type optimizer struct {
 	// hints is nil if the statement has none. shapes caches the results of shapeOf.
 	hints  *hinting
 	shapes map[plan.Node]*shape
+	// plansMember is set by OptimizeMember.
+	plansMember bool
 }

@@ -89,12 +89,13 @@ func outlineJoins(joins []*shape, names []string) (list []string) {
 }
 
 // commonAccess returns the method and the quoted indexes of a hint for all accesses to one relation, or 0 if there is
-// no such hint. Of partitions that have the same indexes, the largest decides.
+// no such hint. In a hierarchy the largest member decides, unless it may only lack the indexes of the others.
 func (o *optimizer) commonAccess(accesses []plan.Access) (method hint.Method, indexes []string) {
 	first := accesses[0]
-	if o.Relations[first.Relation-1].Table.IsPartitioned() && !slices.ContainsFunc(accesses, func(a plan.Access) bool {
-		return a.Method != hint.SeqScan && (first.Method != a.Method || o.parentIndex(a, a.Indexes[0]) == nil)
-	}) {
+	root := o.Relations[first.Relation-1].Table
+	usesOwnIndex := func(a plan.Access) bool { return a.Method != hint.SeqScan && o.parentIndex(a, a.Indexes[0]) == nil }
+	if root.Hierarchy != nil &&
+		(first.Method != hint.SeqScan || root.IsPartitioned() && !slices.ContainsFunc(accesses, usesOwnIndex)) {
 		accesses = slices.DeleteFunc(accesses, func(a plan.Access) bool { return a.Method != first.Method })
 	}
 	common := first.Method | first.Also

@@ -26,7 +26,9 @@ type checker struct {
 	nonEmpty int
 	// outlines counts the plans whose outline has been checked.
 	outlines int
-	skipped  map[string]int
+	// hintsOnly omits the ways of execution without hints.
+	hintsOnly bool
+	skipped   map[string]int
 	// reported has the errors that have been reported, without their details.
 	reported map[string]bool
 }
@@ -243,7 +245,10 @@ func (c *checker) check(st statement, random *rand.Rand) (report string, usable 
 	if len(want.rows) > 0 {
 		c.nonEmpty++
 	}
-	ways := waysFor(random, st)
+	var ways []way
+	if !c.hintsOnly {
+		ways = waysFor(random, st)
+	}
 	outline, report := c.checkOutline(st, random)
 	if report != "" {
 		return report, true

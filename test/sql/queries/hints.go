@@ -41,7 +41,9 @@ func (c *checker) checkOutline(st statement, random *rand.Rand) (outline, report
 	}
 	c.outlines++
 	again, second := c.outline(st, outline, random)
-	if again != "" && (again != outline || strings.Contains(second, "Hints Not Followed")) {
+	// One hint covers all members of a hierarchy, so it can leave those with other indexes some freedom.
+	differs := again != outline && !strings.Contains(first, "Append")
+	if again != "" && (differs || strings.Contains(second, "Hints Not Followed")) {
 		report = "an outline does not bring back its plan:\n" + first + "\n" + second
 	}
 	return outline, report

@@ -24,6 +24,7 @@ var (
 	duration = flag.Duration("duration", 0,
 		"for how long to run; by default, until every kind of plan has been generated")
 	locale    = flag.String("locale", "en-US", "the ICU locale of the databases, or C")
+	hintsOnly = flag.Bool("hints-only", false, "check only outlines and executions with hints")
 	findings  = flag.Int("findings", 1, "after how many findings to stop")
 	shrinkFor = flag.Duration("shrink-for", 2*time.Minute, "the time for shrinking each finding")
 )
@@ -75,6 +76,9 @@ func TestQueries(t *testing.T) {
 	if checked < generated*3/4 || c.nonEmpty < checked/3 {
 		t.Error("the generator writes too many statements that cannot be checked or return no rows")
 	}
+	if *hintsOnly {
+		return
+	}
 	if len(missing) > 0 {
 		t.Errorf("these kinds of plan nodes and expressions were never generated: %v",
 			slices.Sorted(maps.Keys(missing)))
@@ -111,7 +115,7 @@ func newChecker(t *testing.T) (*checker, *cluster.Node) {
 		single:    &session{ctx: t.Context(), name: "one node", url: single.URL(), isCairn: true},
 		cluster:   &session{ctx: t.Context(), name: "a cluster of three", url: nodes.Nodes[1].URL(), isCairn: true},
 		shrinkFor: *shrinkFor, typeNames: map[uint32]string{}, skipped: map[string]int{},
-		reported: map[string]bool{},
+		reported: map[string]bool{}, hintsOnly: *hintsOnly,
 	}
 	nodes.WaitReplicated(t)
 	for _, s := range []*session{c.postgres, c.single, c.cluster} {

@@ -152,22 +152,38 @@ CREATE INDEX p_x ON p (x);
 --> CREATE INDEX
 INSERT INTO p VALUES (1, 2), (1, 1), (2, 4), (2, 3);
 --> INSERT 0 4
-/*+ IndexScan(p p_x) */ EXPLAIN (COSTS OFF, HINTS) SELECT * FROM p WHERE x > 0;
+EXPLAIN /*+ IndexScan(p p_x) */ (COSTS OFF, HINTS) SELECT * FROM p WHERE x > 0;
 --> QUERY PLAN
 --> Append
--->   ->  Seq Scan on p1 p
--->         Filter: (x > 0)
--->   ->  Seq Scan on p21 p
--->         Filter: (x > 0)
---> Plan Hints: SeqScan(p)
---> Plan Identifier: 5343791901380270279
+-->   ->  Index Scan using p1_x_idx on p1 p
+-->         Index Cond: (x > 0)
+-->   ->  Index Scan using p21_x_idx on p21 p
+-->         Index Cond: (x > 0)
+--> Hints Followed: IndexScan(p p_x)
+--> Plan Hints: IndexScan(p p_x)
+--> Plan Identifier: 7491081384038454175
 --> EXPLAIN
-/*+ IndexScan(p p_x) */ SELECT * FROM p WHERE x > 0;
+SELECT /*+ IndexScan(p p_x) */ * FROM p WHERE x > 0;
 --> k | x | y
---> 1 | 2 | NULL
 --> 1 | 1 | NULL
---> 2 | 4 | NULL
+--> 1 | 2 | NULL
 --> 2 | 3 | NULL
+--> 2 | 4 | NULL
+SELECT /*+ IndexScan(p gone) */ count(*) FROM p;
+--> WARNING: hint IndexScan(p gone) was not followed: the table has no such index
+--> count
+--> 4
+CREATE INDEX p1_y ON p1 (y);
+--> CREATE INDEX
+EXPLAIN (COSTS OFF) SELECT /*+ IndexScan(p p1_y) */ * FROM p WHERE y > 0;
+--> QUERY PLAN
+--> Append
+-->   ->  Index Scan using p1_y on p1 p
+-->         Index Cond: (y > 0)
+-->   ->  Seq Scan on p21 p
+-->         Filter: (y > 0)
+--> Hints Followed: IndexScan(p p1_y)
+--> EXPLAIN
 
 -- The order of the rows shows the plan: 99 comes first in the table, and 100 in the index.
 SELECT /*+ IndexScan(a a_x) */ id FROM a WHERE id IN (99, 100) LIMIT 1;
@@ -185,7 +201,8 @@ EXECUTE q(100);
 --> WARNING: hint SeqScan(nothing) was not followed: the statement has no relation "nothing"
 --> id
 --> 100
-/*+ SeqScan(a) */ EXECUTE q(100);
+EXECUTE /*+ SeqScan(a) */ q(100);
+--> WARNING: hint SeqScan(a) was not followed: this kind of statement takes no hints
 --> WARNING: hint SeqScan(nothing) was not followed: the statement has no relation "nothing"
 --> id
 --> 100

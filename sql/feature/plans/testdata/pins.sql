@@ -9,7 +9,7 @@ CREATE VIEW q AS SELECT cairn.query_id('SELECT id FROM t WHERE note <> $1 LIMIT 
 --> CREATE VIEW
 
 -- The table begins with row 1, and the index with row 2. The history has neither constants nor comments.
-/* token=hunter2 */ SELECT id FROM t WHERE note <> 'hunter2' /* hunter2 */ LIMIT 1;
+SELECT /* token=hunter2 */ id FROM t WHERE note <> 'hunter2' /* hunter2 */ LIMIT 1;
 --> id
 --> 1
 SELECT /*+ IndexScan(t t_x) */ id FROM t WHERE note <> 'hunter2' LIMIT 1;
@@ -65,9 +65,8 @@ SELECT query, hints, pinned_by, valid, problem FROM cairn.pinned_plans;
 SELECT count(*) FROM cairn.backup(:'dir', database => 'postgres');
 --> count
 --> 1
-SELECT count(*) FROM cairn.restore(:'dir', database => 'postgres', new_name => 'restored');
---> ERROR 42883 at 22: function cairn.restore(unknown, database => unknown, new_name => unknown) does not exist
---> HINT: No function matches the given name and argument types. You might need to add explicit type casts.
+SELECT count(*) FROM cairn.restore(:'dir', database => 'postgres', into_database => 'restored');
+--> ERROR 58P01: there is no backup at this location
 SELECT database, hints, valid FROM cairn.pinned_plans ORDER BY 1;
 --> database | hints | valid
 --> postgres | IndexScan(t t_x) | t
