@@ -53,7 +53,9 @@ func (n *Node) recordSchemaChange(user string, changes []string) {
 }
 
 func (n *Node) recordJobFailure(user, message string, final bool) {
-	e := eventlog.Event{Category: eventlog.Job, Kind: "job failing", Node: n.identity.Node, User: user, Message: message}
+	e := eventlog.Event{
+		Category: eventlog.Job, Kind: "job failing", Node: n.identity.Node, User: user, Message: message,
+	}
 	if final {
 		e.Kind = "job failed"
 	}

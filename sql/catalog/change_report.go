@@ -1,6 +1,8 @@
 package catalog
 
 import (
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -68,7 +70,7 @@ func (x *Transaction) displayName(d Descriptor) string {
 	return name
 }
 
-// differences describes how the names in two versions of a descriptor differ. Either may be nil.
+// differences describes the main differences between two versions of a descriptor. Either may be nil.
 func differences(before, after Descriptor) (all []string) {
 	if before == nil || after == nil {
 		return nil
@@ -76,6 +78,12 @@ func differences(before, after Descriptor) (all []string) {
 	if before.Head().Name != after.Head().Name {
 		all = append(all, "renamed from "+before.Head().Name)
 	}
+	if before.Head().Owner != after.Head().Owner {
+		all = append(all, "new owner "+after.Head().Owner)
+	} else if !slices.Equal(before.Head().Grants, after.Head().Grants) {
+		all = append(all, "privileges")
+	}
+	all = append(all, changedSettings(before, after)...)
 	old, current := namedParts(before), namedParts(after)
 	for key, part := range current {
 		if was, ok := old[key]; !ok {
@@ -90,26 +98,53 @@ func differences(before, after Descriptor) (all []string) {
 		}
 	}
 	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// namedParts describes the parts of an object. The keys identify them across renames and rewrites of a table.
+func namedParts(d Descriptor) map[string]string {
+	parts := map[string]string{}
+	add := func(kind string, id any, name string) { parts[fmt.Sprint(kind, " ", id)] = kind + " " + name }
+	switch d := d.(type) {
+	case *Table:
+		for _, c := range d.VisibleColumns() {
+			add("column", d.AttributeNumber(c.ID), c.Name)
+		}
+		for _, ix := range d.PublicIndexes() {
+			add("index", ix.OID, ix.Name)
+		}
+	case *Database:
+		for _, p := range d.Pins {
+			add("pin", [2]int64{p.QueryID, p.At}, fmt.Sprint("of query ", p.QueryID))
+		}
+		for _, p := range d.Publications {
+			add("publication", p.Name, p.Name)
+		}
+		for _, s := range d.Subscriptions {
+			add("subscription", s.Name, s.Name)
+		}
+	}
+	return parts
+}
+
+// changedSettings names the stored settings that differ. It omits their values, which may be secrets.
+func changedSettings(before, after Descriptor) (all []string) {
+	old, current := storedSettings(before), storedSettings(after)
+	for _, setting := range slices.Concat(old, current) {
+		if !slices.Contains(old, setting) || !slices.Contains(current, setting) {
+			name, _, _ := strings.Cut(setting, "=")
+			all = append(all, "setting "+name)
+		}
+	}
 	return all
 }
 
-// partKey identifies a column by its attribute number, or an index by its OID. Both survive a rewrite of the table.
-type partKey struct {
-	attribute int
-	index     ID
-}
-
-func namedParts(d Descriptor) map[partKey]string {
-	t, ok := d.(*Table)
-	if !ok {
-		return nil
+func storedSettings(d Descriptor) Settings {
+	switch d := d.(type) {
+	case *Database:
+		return d.Settings
+	case *Role:
+		return slices.Concat(append(slices.Collect(maps.Values(d.Settings)), d.CommonSettings)...)
 	}
-	parts := map[partKey]string{}
-	for _, c := range t.VisibleColumns() {
-		parts[partKey{attribute: int(t.AttributeNumber(c.ID))}] = "column " + c.Name
-	}
-	for _, ix := range t.PublicIndexes() {
-		parts[partKey{index: ix.OID}] = "index " + ix.Name
-	}
-	return parts
+	return nil
 }

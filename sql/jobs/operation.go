@@ -188,13 +188,13 @@ func (j *Job) runOperation(ctx context.Context, claimed *operationRecord) {
 		j.end(err)
 	case o.Outcome == Failed:
 		logger.Error("job failed", "description", o.Description, "error", o.Failure.Message)
-		j.reportFailure(o, o.Failure, true)
+		j.reportFailure(o, o.Failure.Err(), true)
 	case o.Outcome != "":
 		logger.Info("job "+string(o.Outcome), "description", o.Description)
 	case !errors.Is(failure, errInterrupted):
 		logger.Warn("job failed and will be retried", "error", failure)
 		if failure != nil && failures == 1 {
-			j.reportFailure(o, failureOf(failure), false)
+			j.reportFailure(o, failure, false)
 		}
 	}
 }

@@ -199,21 +199,29 @@ func (j *Job) end(failure error) {
 	if err != nil {
 		logger.Warn("failed to record the end of a job; it will run again", "error", err)
 	} else if firstFailure || finished && failure != nil {
-		j.reportFailure(&operationRecord{}, failureOf(failure), finished)
+		j.reportFailure(&operationRecord{}, failure, finished)
 	}
 }
 
-// reportFailure calls Config.OnFailure.
-func (j *Job) reportFailure(o *operationRecord, f *Failure, final bool) {
-	message := fmt.Sprintf("job %d (%s) failed with SQLSTATE %s", j.ID, j.kind, f.Code)
+func (j *Job) reportFailure(o *operationRecord, err error, final bool) {
+	subject := fmt.Sprintf("%s job %d", j.kind, j.ID)
+	if o.Description != "" {
+		subject += " (" + o.Description + ")"
+	}
+	j.registry.reportFailure(o.User, subject, err, final)
+}
+
+// ReportRetry records an event for the first of a series of failures that a job retries by itself. subject names the
+// work, as in "subscription orders". It does not block.
+func (r *Registry) ReportRetry(subject string, err error) { r.reportFailure("", subject, err, false) }
+
+func (r *Registry) reportFailure(user, subject string, err error, final bool) {
+	message := subject + " failed with SQLSTATE " + failureOf(err).Code
 	if !final {
 		message += " and will be retried"
 	}
-	if o.Description != "" {
-		message += ": " + o.Description
-	}
-	if j.registry.config.OnFailure != nil {
-		j.registry.config.OnFailure(o.User, message, final)
+	if r.config.OnFailure != nil {
+		r.config.OnFailure(user, message, final)
 	}
 }
 

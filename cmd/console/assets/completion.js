@@ -57,24 +57,27 @@ function contextAt(text, caret) {
 }
 
 let menu = null; // {editor, context, options, selected, isChosen}; isChosen is set once an arrow key has been used
-let timer;
+let timer; // set from a change of the text until the suggestions for it have arrived
 let generation = 0; // Each change of the text or the caret makes the pending request obsolete.
 
 export function closeMenu() {
   clearTimeout(timer);
+  timer = null;
   generation++;
   if (!menu) return;
   menu = null;
   redraw();
 }
 
-async function openMenu(editor, context) {
+async function openMenu(editor, context, {acceptSingle = false} = {}) {
   const asked = generation;
   const {prefix, qualifier, tables, wanted} = context;
   const parameters = new URLSearchParams({prefix, qualifier, tables, wanted});
   const options = await request(`api/sql/completions?${parameters}`).catch(() => []);
-  if (asked !== generation || options.length === 0) return;
-  menu = {editor, context, options, selected: 0};
+  if (asked !== generation) return;
+  timer = null;
+  menu = options.length > 0 && {editor, context, options, selected: 0};
+  if (acceptSingle && options.length === 1) accept(options[0]);
   redraw();
 }
 
@@ -96,7 +99,7 @@ function accept({text, schema}) {
   closeMenu();
 }
 
-// Returns whether completion has used the key. Without a menu, Tab moves the focus as usual.
+// Returns whether completion has used the key. Unless a name is being typed, Tab moves the focus as usual.
 export function handleKey({key, ctrlKey, shiftKey, target: editor}) {
   const move = {ArrowDown: 1, ArrowUp: -1}[key];
   if (key === ' ' && ctrlKey) {
@@ -109,6 +112,9 @@ export function handleKey({key, ctrlKey, shiftKey, target: editor}) {
     document.querySelector('[aria-selected=true]').scrollIntoView({block: 'nearest'});
   } else if (menu && (key === 'Tab' && !shiftKey || key === 'Enter' && menu.isChosen)) {
     accept(menu.options[menu.selected]);
+  } else if (timer && key === 'Tab' && !shiftKey && typedName(editor)) {
+    closeMenu();
+    openMenu(editor, typedName(editor), {acceptSingle: true});
   } else {
     closeMenu();
     return false;

@@ -51,7 +51,8 @@ export function periodControls() {
   return h('div.controls',
     choice(lengths, minutes, (value) => show(value, end)),
     h('div.choice',
-      h('button', {disabled: moved(-1) <= Date.now() - retention, onclick: () => show(minutes, moved(-0.5))}, 'Earlier'),
+      h('button', {disabled: moved(-1) <= Date.now() - retention, onclick: () => show(minutes, moved(-0.5))},
+        'Earlier'),
       h('button', {disabled: !end, onclick: () => show(minutes, moved(0.5))}, 'Later'),
       h('button', {disabled: !end, onclick: () => show(minutes, 0)}, 'Now')));
 }

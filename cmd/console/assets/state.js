@@ -67,8 +67,9 @@ export function poll(name, load, {interval = 2000, whileHidden = false} = {}) {
       state.errors[name] = error;
       redraw();
     }
-    const isWaiting = document.hidden && !whileHidden;
-    timer = setTimeout(refresh, Math.max(isWaiting ? 1000 : interval, Math.min(2 * (performance.now() - began), 6000)));
+    // Even a rare source is refreshed soon after its tab is shown again, or after the node has answered again.
+    const soon = !whileHidden && (document.hidden || state.errors[name] && !state.errors[name].code);
+    timer = setTimeout(refresh, Math.max(soon ? 2000 : interval, Math.min(2 * (performance.now() - began), 6000)));
   }
   refresh();
   return () => {

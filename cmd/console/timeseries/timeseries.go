@@ -134,7 +134,8 @@ func Window(end time.Time, length, interval time.Duration) Query {
 			least = max(least, tiers[i+1].step)
 		}
 	}
-	for _, q.Step = range []int64{interval.Milliseconds(), 10 * second, minute, 5 * minute, 10 * minute, hour / 2, hour} {
+	steps := []int64{interval.Milliseconds(), 10 * second, minute, 5 * minute, 10 * minute, hour / 2, hour}
+	for _, q.Step = range steps {
 		if q.Step >= least {
 			break
 		}

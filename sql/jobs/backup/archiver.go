@@ -169,6 +169,7 @@ func (r *archiver) noteProblem(ctx context.Context, failure error) {
 	before := r.schedule.Archive
 	if before.Problem == "" {
 		r.node.Logger.Warn("failed to archive changes; retrying", "schedule", r.name, "error", failure)
+		r.node.Jobs.ReportRetry("the archive of backup schedule "+r.name, failure)
 	}
 	r.closeWriter()
 	_ = r.update(ctx, func(_ context.Context, _ *txn.Txn, c *Schedule) error {

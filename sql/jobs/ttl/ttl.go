@@ -208,6 +208,9 @@ func (s *Service) round(
 		} else if err != nil {
 			s.errors.Add(1)
 			s.node.Logger.Warn("failed to delete expired rows", "database", t.database, "table", t.Name, "error", err)
+			if status.Failures == 0 {
+				s.node.Jobs.ReportRetry("the deletion of expired rows from "+t.Name, err)
+			}
 			status.Error, status.Failed, status.Failures = err.Error(), s.now(), status.Failures+1
 		}
 		statuses[t.ID], busy, unsaved = status, true, true

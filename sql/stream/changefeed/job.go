@@ -164,6 +164,9 @@ func (c *coordinator) noteSinkProblem(err error) {
 func (c *coordinator) noteProblem(err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.problem == "" && err != nil {
+		c.node.Jobs.ReportRetry(fmt.Sprintf("%s job %d", Kind, c.job.ID), err)
+	}
 	if c.problem = ""; err != nil {
 		c.problem = err.Error()
 	}

@@ -238,6 +238,9 @@ func (w *worker) recordFailure(err error, copying bool) (pause time.Duration) {
 	}
 	w.Errors.Add(1)
 	w.update(func(s *Status) {
+		if s.Error == "" {
+			w.config.Jobs.ReportRetry("subscription "+w.definition.Name, err)
+		}
 		if s.Error = abbreviate(text); copying {
 			s.SyncErrors++
 		} else {

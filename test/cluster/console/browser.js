@@ -143,6 +143,9 @@ const steps = {
       await editor.press('Tab');
       assert.equal(await editor.inputValue(), before + completed + after);
     }
+    await editor.fill('TABLE pg_stat_activ');
+    await editor.press('Tab'); // before the menu has appeared
+    await tab.page.waitForFunction(() => document.activeElement.value === 'TABLE pg_stat_activity');
   },
 
   async statements(tab) {
@@ -261,11 +264,13 @@ const steps = {
   async events(tab) {
     await tab.visit('Events');
     await tab.see('td', 'node 3 is reachable');
+    await tab.see('td', 'subscription orders failed');
+    await tab.see('td', /changefeed job \d+ failed/);
     await tab.see('td', markup);
     await tab.capture('events');
     await tab.click('Nodes');
     await tab.page.getByLabel('Search events').fill('joined');
-    await tab.see('h2', /^3 events/);
+    await tab.see('h2', /^2 events/);
   },
 
   async charts(tab) {

@@ -46,7 +46,7 @@ func TestChartsAndEventsOutliveTheirNodes(t *testing.T) {
 	c = newClient(t, all.Nodes[2]).logIn("postgres", "")
 	c.await("/api/charts?minutes=10", first)
 	c.await(panel("events", "node", "", "1"), "node 1 is unreachable")
-	c.await(panel("events", "", "joined"), `"total":3`)
+	c.await(panel("events", "", "joined"), `"total":2`)
 	c.await(panel("events", "", "started"), `"total":6`)
 }
 
@@ -62,6 +62,7 @@ func awaitCopy(t *testing.T, n *cluster.Node, text string) {
 }
 
 func TestEventsOfSchemaChangesAndJobs(t *testing.T) {
+	directory := t.TempDir()
 	n := startInsecure(t)
 	c := newClient(t, n).logIn("postgres", "")
 	const table = "table postgres.public.t"
@@ -70,17 +71,22 @@ func TestEventsOfSchemaChangesAndJobs(t *testing.T) {
 		{"BEGIN; DROP TABLE t; ROLLBACK", "created " + table},
 		{"CREATE TEMPORARY TABLE scratch (); INSERT INTO t VALUES (1)", "created " + table},
 		{"CREATE INDEX CONCURRENTLY i ON t (v)", "changed " + table + " (added index i)"},
-		{"ALTER TABLE t ADD w int, DROP v", "changed " + table + " (added column w, dropped column v, dropped index i)"},
+		{"ALTER TABLE t ADD w int, DROP v",
+			"changed " + table + " (added column w, dropped column v, dropped index i)"},
 		{"ALTER TABLE t ALTER w TYPE text", "changed " + table},
 		{"CREATE USER ada PASSWORD 'secret'", "created role ada"},
+		{"ALTER ROLE ada SET app.key = 'secret'", "changed role ada (setting app.key)"},
+		{"GRANT SELECT ON t TO ada", "changed " + table + " (privileges)"},
 		{"CREATE DATABASE shop", "created database shop"},
 		{"DROP DATABASE shop", "dropped database shop"},
 	} {
 		c.sql(step[0], `"results"`)
 		c.await(panel("events", "schema", "", "", "1"), `"username":"postgres","message":"`+step[1]+`"`)
 	}
-	c.sql("SELECT cairn.restore('"+t.TempDir()+"')", "SELECT 1")
-	c.await(panel("events", "job"), `"kind":"job failed"`)
+	check(t, os.WriteFile(filepath.Join(directory, "rows.csv"), []byte("k,w\nsecret,\n"), 0o600))
+	c.sql("SELECT cairn.import('"+directory+"', 't')", "SELECT 1")
+	c.await(panel("events", "job", "job failed"), "SQLSTATE 22P02")
+	c.expect(panel("events", "", "secret"), nil, 200, "[]")
 	newClient(t, n).logIn("ada", "").expect(panel("events"), nil, 403, "42501")
 }
 
@@ -96,7 +102,10 @@ func TestBrowsingAnotherDatabaseNeedsPrivileges(t *testing.T) {
 	for _, step := range []struct {
 		sql     string
 		allowed bool
-	}{{"SELECT", false}, {"GRANT pg_monitor TO ada", true}, {"REVOKE CONNECT ON DATABASE postgres FROM public", false}} {
+	}{
+		{"SELECT", false}, {"GRANT pg_monitor TO ada", true},
+		{"REVOKE CONNECT ON DATABASE postgres FROM public", false},
+	} {
 		admin.sql(step.sql, `"results"`)
 		for name, part := range map[string]string{
 			"tables": `"table_bytes":8192,"index_bytes":8192`, "indexes": "expression, k DESC", "columns": "integer",

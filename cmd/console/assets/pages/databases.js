@@ -32,7 +32,8 @@ const databaseList = (rows) => table([
 export const databases = {
   title: 'Databases',
   sources: {databases: every(10, panel('databases')), databaseSizes: every(120, panel('database-sizes'))},
-  render: () => card('All databases', h('span.muted', 'choose one to see its tables'), loaded('databases', databaseList)),
+  render: () => card('All databases', h('span.muted', 'choose one to see its tables'),
+    loaded('databases', databaseList)),
 };
 
 const tableList = (rows) => [table([

@@ -17,7 +17,7 @@ const tiles = (n) => h('div.tiles',
     isUp(n) ? n.problem ?? `up for ${format.distance(n.started)}` : `last heard ${format.relative(n.last_heartbeat)}`),
   tile('Replicas', '', format.number(n.replicas), format.count(n.leases, 'lease')),
   tile('Requests per second', '', format.number(n.reads_per_second + n.writes_per_second),
-    `of which ${format.number(n.writes_per_second)} write`),
+    `including ${format.count(n.writes_per_second, 'write')}`),
   tile('Store', '', format.bytes(n.used_bytes),
     n.capacity_bytes > 0 && `${format.bytes(n.available_bytes)} of ${format.bytes(n.capacity_bytes)} free`));
 

@@ -15,7 +15,7 @@ export function hotRanges(ranges) {
   const highest = Math.max(1, ...ranges.map(loadOf));
   return table([
     ['Range', (r) => h('b', nameOf(r))],
-    ['Contents', (r) => [contentsOf(r), h('div.muted', `from ${r.start_key}`)], 'wide'],
+    ['Contents', (r) => [contentsOf(r), h('div.muted.key', `from ${r.start_key}`)], 'wide'],
     ['Status', (r) => badge(r.status)],
     ['Leaseholder', (r) => (r.leaseholder ? nodeLink(r.leaseholder) : '–')],
     ['Replicas on', (r) => r.replicas.join(', ')],

@@ -48,7 +48,7 @@ function planList(plans) {
     ['Calls', (p) => format.number(p.calls), 'number'],
     ['Mean', (p) => format.milliseconds(p.mean_exec_time), 'number'],
     ['', (p) => !p.pinned && p.hints && actionButton('Pin', 'pin-plan', queryid,
-      `Use this plan for every role in the database ${database}?`, {database, plan: p.planid})],
+      `Use ${styleOf(p.planid).label} for every role in the database ${database}?`, {database, plan: p.planid})],
   ], latestFirst, {
     whenEmpty: 'No plan has been recorded for this statement.',
     details: (p) => [h('pre.plan', p.plan), p.hints && h('pre.muted', `Hints: ${p.hints}`)],
@@ -62,8 +62,8 @@ function details(plans) {
   return h('div.stack',
     card(`${role} in ${database}`, h('span.muted', `query ID ${queryid}`), h('pre', text)),
     loaded('periods', history),
-    optionalCard('Pinned plan', 'pin', pinColumns.slice(1)),
-    card('Plans', null, planList(plans)));
+    card('Plans', null, planList(plans)),
+    optionalCard('Pinned plan', 'pin', pinColumns.slice(1)));
 }
 
 export default {

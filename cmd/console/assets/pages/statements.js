@@ -45,9 +45,9 @@ const regressionColumns = [statementColumn, ['', () => badge('regressed')], mean
 export const pinColumns = [
   ['Statement', (p) => [sql(p.query ?? p.queryid), h('div.muted', `in ${p.database}`)], 'half'],
   ['Hints', (p) => [sql(p.hints), h('div.error', p.problem)], 'half'],
-  ['Pinned', (p) => [format.relative(p.pinned_at), h('div.muted', `by ${p.pinned_by}`)]],
+  ['Pinned', (p) => [format.relative(p.pinned_at), h('div.muted', `by ${p.pinned_by}`)], 'number'],
   ['', (p) => actionButton('Unpin', 'unpin-plan', p.queryid, 'Let the optimizer choose the plan again?',
-    {database: p.database})],
+    {database: p.database}), 'number'],
 ];
 
 const statements = () =>
