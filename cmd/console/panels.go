@@ -109,7 +109,9 @@ var panels = map[string]string{
 		SELECT planid::text, period_start, calls, total_exec_time, rows, errors FROM pg_cairn.statement_history
 		WHERE ` + chosenStatement + ` ORDER BY period_start`,
 
-	"budgets": `SELECT * FROM pg_cairn.role_budgets ORDER BY queued DESC, username, node LIMIT 200`,
+	"budgets": `SELECT * FROM pg_cairn.role_budgets
+		WHERE coalesce(cpu_percent, max_statements, max_memory, max_temp_disk) IS NOT NULL
+		ORDER BY queued DESC, username, node LIMIT 200`,
 	// Each call of pg_blocking_pids asks all nodes, so only the longest waits are explained.
 	"sessions": `
 		WITH activity AS MATERIALIZED (SELECT * FROM pg_stat_activity WHERE pid <> pg_backend_pid()),

@@ -16,6 +16,23 @@ function axisMaximum(highest, unit) {
   return magnitude * [2, 4, 6, 8, 10, 20].find((step) => step * magnitude > highest);
 }
 
+// Returns the labels of the y axis, and the height of a value from 0 to 1. A spike of latency would flatten all other
+// values, so it makes the scale logarithmic.
+function scaleOf(lines, unit) {
+  const values = lines.flatMap(({points}) => points.map(([, value]) => value)).sort((a, b) => a - b);
+  const [median, highest] = [values[values.length >> 1], values.at(-1) ?? 0];
+  if (unit === format.seconds && median > 0 && highest > 30 * median) {
+    const top = 10 ** Math.ceil(Math.log10(highest));
+    const decades = 2 * Math.ceil(Math.log10(2 * top / median) / 2);
+    return {
+      labels: [0, decades / 2, decades].map((down) => unit(top / 10 ** down)), note: 'log scale',
+      heightOf: (value) => Math.max(0, 1 + Math.log10(value / top) / decades),
+    };
+  }
+  const top = axisMaximum(highest, unit);
+  return {labels: [unit(top), unit(top / 2), '0'], heightOf: (value) => value / top};
+}
+
 function positionOf(event) {
   const box = event.currentTarget.getBoundingClientRect();
   return (event.clientX - box.left) / box.width;
@@ -31,9 +48,9 @@ export const valueAt = (points, time, step) => points.findLast(([t]) => t <= tim
 // Each line is {label, color, points}, and each point is [time, value]. Times are in milliseconds. A step without a
 // point interrupts its line. zoom, if given, receives the time of a click.
 export function chart(title, unit, {start, end, step}, lines, zoom) {
-  const top = axisMaximum(Math.max(0, ...lines.map(({points}) => Math.max(...points.map(([, value]) => value)))), unit);
+  const {labels, heightOf, note} = scaleOf(lines, unit);
   const place = ([time, value]) =>
-    `${(100 * (time - start) / (end - start)).toFixed(2)} ${(100 - 100 * value / top).toFixed(2)}`;
+    `${(100 * (time - start) / (end - start)).toFixed(2)} ${(100 - 100 * heightOf(value)).toFixed(2)}`;
   const timeAt = (position) => start + position * (end - start);
   const shown = timeAt(pointer ?? 1);
   const label = Date.now() - start >= day ? format.dayAndTime : format.clock;
@@ -46,9 +63,9 @@ export function chart(title, unit, {start, end, step}, lines, zoom) {
       h('path.points', {style, d: single.map((p) => `M${place(p)}h0`).join('')})];
   }
 
-  return card(title, h('span.muted', pointer != null && label(shown - shown % step)),
+  return card(title, h('span.muted', pointer == null ? note : label(shown - shown % step)),
     h('div.chart',
-      h('div.y-axis', [unit(top), unit(top / 2), '0'].map((text) => h('span', text))),
+      h('div.y-axis', labels.map((text) => h('span', text))),
       h('svg', {viewBox: '0 0 100 100', preserveAspectRatio: 'none', role: 'img', 'aria-label': title,
         class: zoom && 'zoomable', onclick: (event) => zoom?.(timeAt(positionOf(event))),
         onpointermove: track, onpointerleave: track},

@@ -9,7 +9,7 @@ import {card, empty, facts, link, loaded, tile, toneOf} from '../widgets.js';
 import {eventTable} from './events.js';
 import {hotRanges} from './ranges.js';
 
-const id = () => route()[1];
+const id = () => route()[1] ?? '0';
 const ownLine = (samples, name) => nodeLines({[id()]: samples[id()] ?? []}, name);
 
 const tiles = (n) => h('div.tiles',
