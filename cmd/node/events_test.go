@@ -20,7 +20,7 @@ func TestEventsOfLiveness(t *testing.T) {
 		"13 3 13 3 13":         "",
 		"1 1 1 1 13":           "",
 		"3 3 3 3 3 3 3 3 13":   "1 unreachable, 1 dead, 1 reachable",
-		"1 1 1 1 - - - 13":     "3 unreachable, 1 unreachable, 1 reachable, 3 reachable",
+		"1 1 1 1 - - - 13":     "3 unreachable, 1 unreachable, 3 dead, 1 reachable, 3 reachable",
 		"- - - 1 1 13 13 13 1": "1 unreachable, 3 unreachable, 1 reachable, 3 reachable",
 	} {
 		var got []string
