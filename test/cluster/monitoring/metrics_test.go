@@ -70,7 +70,7 @@ func TestMetrics(t *testing.T) {
 	})
 	t.Run("names", func(t *testing.T) {
 		for _, file := range []string{
-			"docs/monitoring/alerts.yml", "docs/monitoring/dashboard.json", "cmd/console/history.go",
+			"docs/monitoring/alerts.yml", "docs/monitoring/dashboard.json", "cmd/console/timeseries/sample.go",
 		} {
 			for _, name := range regexp.MustCompile(`\b(cairn|process)_\w+`).FindAllString(readFile(t, file), -1) {
 				if !regexp.MustCompile(`\b` + name + `\b`).MatchString(exported) {
