@@ -104,6 +104,7 @@ func (o *observer) end(rows int64, err error) {
 	o.execution.Rows += rows
 	if err != nil {
 		o.execution.Outcome, o.suspended = querystats.Failed, nil
+		o.execution.Canceled = clientError(err).Code == pgerror.QueryCanceled
 		if pgerror.Code(err) == pgerror.InsufficientPrivilege {
 			o.session.audit.statement() // Its denial is recorded when only the whole query string is still known.
 		}
@@ -121,15 +122,14 @@ func (o *observer) end(rows int64, err error) {
 func (o *observer) recordExecution() {
 	store := o.session.server.statistics
 	x := &o.execution
-	if o.plan != nil {
-		x.Schema = o.plan.Epoch
-	}
+	o.notePlan()
 	if o.tracked {
 		if o.suspended != nil {
 			// The call is counted when the portal ends, but its text and its plan are at hand only now.
 			o.suspended.unrecorded = new(*x)
 			x.Outcome, x.Retries, x.Contention = querystats.Auxiliary, 0, 0
 		}
+		o.recordHistory()
 		known, wantsPlan := store.Record(x)
 		if !known {
 			store.Add(x.Key, o.subject.normalizedText())

@@ -64,6 +64,8 @@ var (
 	ClusterID = []byte("\x03cluster-id")
 	// ClusterState holds the cluster's version, members and settings (kv/cluster.State).
 	ClusterState = []byte("\x03cluster-state")
+	// EventPrefix holds the events of kv/eventlog.
+	EventPrefix = []byte("\x03event/")
 	// DescriptorPrefix and NamespacePrefix hold sql/catalog's rows.
 	DescriptorPrefix = []byte("\x03desc/")
 	NamespacePrefix  = []byte("\x03name/")
@@ -93,6 +95,8 @@ var (
 	ProtectionPrefix = []byte("\x03protect/")
 	// StatisticsPrefix holds the table statistics of sql/catalog.
 	StatisticsPrefix = []byte("\x03statistics/")
+	// PlanHistoryPrefix holds the history of statements and their plans (sql/feature/plans).
+	PlanHistoryPrefix = []byte("\x03plan-history/")
 	// AdvisoryPrefix is the prefix of advisory locks. Its keys have intents but never values. See Advisory.
 	AdvisoryPrefix = []byte("\x03advisory/")
 	// PreparedPrefix + the name of PREPARE TRANSACTION → the transaction and its owner (package sql).

@@ -175,6 +175,7 @@ func (j *Job) end(failure error) {
 	case !finished && !postponed && !interrupted:
 		logger.Warn("job failed and will be retried", "error", failure)
 	}
+	firstFailure := false
 	err := r.config.DB.Run(r.ctx, txn.Options{Name: "finish job"}, func(ctx context.Context, t *txn.Txn) error {
 		stored, err := r.claimed(ctx, t, j.ID)
 		if err != nil || stored == nil {
@@ -188,6 +189,7 @@ func (j *Job) end(failure error) {
 			stored.Error, stored.Failures, pause = "", 0, max(time.Second, time.Duration(later))
 		case !interrupted:
 			stored.Failures++
+			firstFailure = stored.Failures == 1
 			stored.Error, pause = failure.Error(), Backoff(stored.Failures)
 		}
 		stored.Abandoned = 0
@@ -196,6 +198,30 @@ func (j *Job) end(failure error) {
 	})
 	if err != nil {
 		logger.Warn("failed to record the end of a job; it will run again", "error", err)
+	} else if firstFailure || finished && failure != nil {
+		j.reportFailure(&operationRecord{}, failure, finished)
+	}
+}
+
+func (j *Job) reportFailure(o *operationRecord, err error, final bool) {
+	subject := fmt.Sprintf("%s job %d", j.kind, j.ID)
+	if o.Description != "" {
+		subject += " (" + o.Description + ")"
+	}
+	j.registry.reportFailure(o.User, subject, err, final)
+}
+
+// ReportRetry records an event for the first of a series of failures that a job retries by itself. subject names the
+// work, as in "subscription orders". It does not block.
+func (r *Registry) ReportRetry(subject string, err error) { r.reportFailure("", subject, err, false) }
+
+func (r *Registry) reportFailure(user, subject string, err error, final bool) {
+	message := subject + " failed with SQLSTATE " + failureOf(err).Code
+	if !final {
+		message += " and will be retried"
+	}
+	if r.config.OnFailure != nil {
+		r.config.OnFailure(user, message, final)
 	}
 }
 

@@ -45,6 +45,7 @@ var allowed = map[string][]string{
 	},
 	"sql/exec/scancache": {"sql/catalog", "sql/table/rowenc", "sql/types", "sql/types/vector"},
 	"sql/feature": {
+		"kv/eventlog",
 		"sql/catalog", "sql/exec", "sql/jobs", "sql/parser", "sql/pgerror", "sql/planner/bind", "sql/planner/plan",
 		"sql/schemachange", "sql/session/admission", "sql/session/copyio", "sql/session/peer", "sql/stream/rowfeed",
 		"sql/types", "txn",
@@ -56,7 +57,7 @@ var allowed = map[string][]string{
 	"sql/feature/builtin": {"sql/feature/...", "sql/jobs/...", "sql/session/monitor", "sql/stream/..."},
 	"sql/feature/cairnviews": {
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/jobs/transfer", "sql/table/rowenc",
-		"sql/types", "txn",
+		"sql/pgerror", "sql/session/peer", "sql/types", "txn",
 	},
 	"sql/feature/extensions": {"sql/catalog/...", "sql/feature", "sql/parser/postgres", "sql/pgerror", "sql/types"},
 	"sql/feature/flashback": {
@@ -68,6 +69,10 @@ var allowed = map[string][]string{
 	},
 	"sql/feature/inspect": {
 		"sql/catalog", "sql/feature", "sql/pgerror", "sql/session/peer", "sql/table/rowenc", "sql/types", "txn",
+	},
+	"sql/feature/plans": {
+		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/parser/postgres", "sql/pgerror",
+		"sql/planner/hint", "sql/session/peer", "sql/session/querystats", "sql/types", "txn",
 	},
 	"sql/feature/subscriptions": {
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/parser", "sql/session/copyio", "sql/session/peer",
@@ -117,14 +122,18 @@ var allowed = map[string][]string{
 		"sql/planner/plan", "sql/table/access", "sql/types",
 	},
 	"sql/planner/bind": {
+		"sql/planner/hint",
 		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner/plan", "sql/table/incremental", "sql/table/rowenc",
 		"sql/types/...",
 	},
 	"sql/planner/explain": {"sql/catalog", "sql/planner/bind", "sql/planner/plan", "sql/types"},
+	"sql/planner/hint":    {},
 	"sql/planner/opt": {
+		"sql/planner/hint",
 		"sql/catalog", "sql/catalog/statistics", "sql/pgerror", "sql/planner/plan", "sql/table/access", "sql/types/...",
 	},
 	"sql/planner/plan": {
+		"sql/planner/hint",
 		"sql/catalog", "sql/parser", "sql/pgerror", "sql/table/partition", "sql/table/rowenc", "sql/types",
 	},
 	"sql/planner/plannertest": {
@@ -218,6 +227,7 @@ var allowed = map[string][]string{
 	"kv/budget":            {},
 	"kv/cluster":           {"kv", "raftstore"},
 	"kv/concurrency":       {},
+	"kv/eventlog":          {"kv"},
 	"kv/faultinject":       {},
 	"kv/hlc":               {},
 	"kv/invariants":        {},
