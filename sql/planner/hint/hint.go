@@ -35,7 +35,7 @@ const (
 // Method is a set of ways to read a table or to join.
 type Method uint8
 
-// The methods.
+// The methods. ReducedJoin is Cairn's own, and stands for plan.ReduceBySemiJoin.
 const (
 	SeqScan Method = 1 << iota
 	IndexScan
@@ -44,11 +44,12 @@ const (
 	NestLoop
 	HashJoin
 	MergeJoin
+	ReducedJoin
 )
 
 var methodNames = map[Method]string{
 	SeqScan: "SeqScan", IndexScan: "IndexScan", IndexOnlyScan: "IndexOnlyScan", BitmapScan: "BitmapScan",
-	NestLoop: "NestLoop", HashJoin: "HashJoin", MergeJoin: "MergeJoin",
+	NestLoop: "NestLoop", HashJoin: "HashJoin", MergeJoin: "MergeJoin", ReducedJoin: "ReducedJoin",
 }
 
 // String returns the keyword of a single method.

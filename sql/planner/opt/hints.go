@@ -16,8 +16,9 @@ import (
 // cannot be outweighed.
 
 // The weights of violations. A sequential scan that a LIMIT above may still turn into the requested nearest-neighbor
-// search is a slightViolation.
-const slightViolation, violation = 1, 2
+// search is a slightViolation. So is reading all of the one requested index, which is not reported, but makes a join
+// look up its rows there if it can.
+const slightViolation, violation = 1, 1000
 
 // hinting holds the hints of a statement, with their names resolved.
 type hinting struct {
@@ -176,7 +177,11 @@ func (o *optimizer) violations(n plan.Node) int {
 	o.Charge(plan.NodeBytes / 4) // The cache keeps rejected candidates alive.
 	s := o.stepOf(n)
 	for _, a := range s.accesses {
-		total = max(total, o.accessViolation(o.hints.scans[a.Relation], a))
+		h := o.hints.scans[a.Relation]
+		total = max(total, o.accessViolation(h, a))
+		if h != nil && a.Whole && slices.Equal(h.Indexes, []string{a.Indexes[0].Name}) {
+			total = max(total, slightViolation)
+		}
 	}
 	if s.join != nil {
 		for _, h := range o.hints.list {
@@ -236,7 +241,8 @@ func (h *boundHint) forbids(s *shape) bool {
 		case !sameLeaves(j.all, s.leaves):
 			return !h.Negated && j.splitBy(s.leaves) && !j.splitBy(s.outer.leaves) && !j.splitBy(s.inner.leaves)
 		case h.Kind == hint.Join:
-			return (s.method == h.Method) == h.Negated
+			return (s.method == h.Method) == h.Negated ||
+				s.method == hint.ReducedJoin && h.Method == hint.HashJoin // It includes one.
 		}
 		return !sameLeaves(j.outer, s.outer.leaves) && (h.Directed || !sameLeaves(j.inner, s.outer.leaves))
 	})

@@ -85,6 +85,12 @@ func (o *optimizer) addHintedJoins(c *candidates, g *group) {
 	}
 }
 
+// wantsReduction reports whether a hint asks for addSemiJoinReduction.
+func (o *optimizer) wantsReduction() bool {
+	return o.hints != nil &&
+		slices.ContainsFunc(o.hints.list, func(h *boundHint) bool { return h.Method == hint.ReducedJoin })
+}
+
 // leavesOf returns the relations that hints can name within a set.
 func (g *joinGraph) leavesOf(set relationSet) (leaves leafSet) {
 	for i := range g.leaves {

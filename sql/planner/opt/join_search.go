@@ -170,7 +170,7 @@ func (g *joinGraph) searchGreedily(o *optimizer, parts []component) map[relation
 	}
 	costOf := func(g *group) float64 {
 		best := o.best(g, allRowsAnyOrder)
-		return best.Estimated().Cost + disabledCost*float64(o.violations(best))
+		return best.Estimated().Cost + disabledCost*float64(o.violations(best))/violation
 	}
 	price := map[relationSet]float64{}
 	for len(parts) > 1 {

@@ -93,9 +93,9 @@ func outlineJoins(joins []*shape, names []string) (list []string) {
 func (o *optimizer) commonAccess(accesses []plan.Access) (method hint.Method, indexes []string) {
 	first := accesses[0]
 	root := o.Relations[first.Relation-1].Table
-	usesOwnIndex := func(a plan.Access) bool { return a.Method != hint.SeqScan && o.parentIndex(a, a.Indexes[0]) == nil }
+	usesOwn := func(a plan.Access) bool { return a.Method != hint.SeqScan && o.parentIndex(a, a.Indexes[0]) == nil }
 	if root.Hierarchy != nil &&
-		(first.Method != hint.SeqScan || root.IsPartitioned() && !slices.ContainsFunc(accesses, usesOwnIndex)) {
+		(first.Method != hint.SeqScan || root.IsPartitioned() && !slices.ContainsFunc(accesses, usesOwn)) {
 		accesses = slices.DeleteFunc(accesses, func(a plan.Access) bool { return a.Method != first.Method })
 	}
 	common := first.Method | first.Also

@@ -74,7 +74,7 @@ func (o *optimizer) newShape(n plan.Node) *shape {
 		return o.shapeOf(x.Input)
 	case *plan.With:
 		if len(x.CTEs) == 1 && x.CTEs[0].OuterRows {
-			return joinedShape(n, o.shapeOf(x.CTEs[0].Query), o.shapeOf(x.Input), hint.HashJoin)
+			return joinedShape(n, o.shapeOf(x.CTEs[0].Query), o.shapeOf(x.Input), hint.ReducedJoin)
 		}
 		return o.shapeOf(x.Input)
 	}
@@ -178,6 +178,8 @@ func scanAccess(n *plan.Scan) plan.Access {
 		if !n.ForOrder {
 			a.Also = 0
 		}
+	default:
+		a.Whole = n.Spans == nil && n.Index != &n.Table.Primary
 	}
 	return a
 }

@@ -74,8 +74,9 @@ type Access struct {
 	// Method is the one that EXPLAIN shows. A hint that asks for one of Also is satisfied too.
 	Method, Also hint.Method
 	Indexes      []*catalog.Index
-	// Aimless is set if all rows are fetched through an index whose order is not needed.
-	Aimless bool
+	// Whole is set if all of a secondary index is read. Aimless is set if all rows are fetched through one whose order
+	// is not needed.
+	Whole, Aimless bool
 }
 
 // Hinting is the part of a Plan that concerns hints.

@@ -7,8 +7,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// sameSubquery reports whether two subqueries are equal except for positions and for the IDs of the columns that they
-// produce. The binder needs this to match a subquery in the select list with one in GROUP BY.
+// sameSubquery reports whether two subqueries are equal except for positions, origins and the IDs of the columns that
+// they produce. The binder needs this to match a subquery in the select list with one in GROUP BY.
 func sameSubquery(a, b *Subquery) bool {
 	r := renaming{forward: map[ColumnID]ColumnID{}, backward: map[ColumnID]ColumnID{}}
 	for _, s := range []*Subquery{a, b} {
@@ -55,7 +55,8 @@ func (r renaming) same(a, b reflect.Value) bool {
 		return true
 	case reflect.Struct:
 		for i := range a.NumField() {
-			if a.Type().Field(i).Name != "Position" && !r.same(a.Field(i), b.Field(i)) {
+			name := a.Type().Field(i).Name
+			if name != "Position" && name != "Origin" && !r.same(a.Field(i), b.Field(i)) {
 				return false
 			}
 		}

@@ -80,7 +80,7 @@ func randomHints(random *rand.Rand, outline string) string {
 		case h.Kind == hint.Join && choice == 1:
 			add("Rows", append(names, pick("#1 *1000 +50"))...)
 		case h.Kind == hint.Join:
-			add(pick("NestLoop HashJoin MergeJoin NoNestLoop NoHashJoin"), names...)
+			add(pick("NestLoop HashJoin MergeJoin ReducedJoin NoNestLoop NoHashJoin"), names...)
 		case h.Kind == hint.Leading && choice < 3:
 			add("Leading", names[random.IntN(len(names)-1):]...)
 		case h.Kind == hint.Leading:

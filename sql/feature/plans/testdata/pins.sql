@@ -62,16 +62,25 @@ SELECT query, hints, pinned_by, valid, problem FROM cairn.pinned_plans;
 --> SELECT id FROM t WHERE note <> $1 LIMIT $2 | IndexScan(t t_x) | postgres | t | NULL
 
 -- It survives a backup.
-SELECT count(*) FROM cairn.backup(:'dir', database => 'postgres');
+SELECT set_config('my.job', cairn.backup(:'dir', database => 'postgres')::text, false) <> '';
+--> ?column?
+--> t
+SELECT count(*) FROM cairn.await_job(current_setting('my.job')::int8);
 --> count
 --> 1
-SELECT count(*) FROM cairn.restore(:'dir', database => 'postgres', into_database => 'restored');
---> ERROR 58P01: there is no backup at this location
+SELECT set_config('my.job', cairn.restore(:'dir', database => 'postgres', into_database => 'restored')::text, false) <> '';
+--> ?column?
+--> t
+SELECT count(*) FROM cairn.await_job(current_setting('my.job')::int8);
+--> count
+--> 1
 SELECT database, hints, valid FROM cairn.pinned_plans ORDER BY 1;
 --> database | hints | valid
 --> postgres | IndexScan(t t_x) | t
+--> restored | IndexScan(t t_x) | t
 SELECT cairn.unpin_plan(id, 'restored') FROM q;
---> ERROR 3D000: database "restored" does not exist
+--> unpin_plan
+--> t
 
 -- It is reported while it cannot be followed.
 DROP INDEX t_x;

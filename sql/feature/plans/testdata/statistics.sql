@@ -22,6 +22,9 @@ CREATE FUNCTION explained(hints text, query text, OUT document jsonb) LANGUAGE p
 BEGIN
     EXECUTE format('EXPLAIN (HINTS, COSTS OFF, FORMAT JSON) /*+ %s */ %s', hints, query) INTO document;
     document := (document->0) - 'Hints Followed';
+    IF document#>>'{Plan,Node Type}' = 'Hedge' THEN -- Its fallback follows the statistics.
+        document := document #- '{Plan,Plans,1}';
+    END IF;
 END $$;
 --> CREATE FUNCTION
 CREATE TABLE queries AS SELECT *, NULL::jsonb AS large, NULL::jsonb AS tiny FROM unnest(ARRAY[
@@ -63,12 +66,12 @@ SELECT n, explained(large->>'Plan Hints', query) = large AS returns, large->>'Pl
 --> 1 | t | BitmapScan(a a_x_idx a_y_idx)
 --> 2 | t | BitmapScan(a a_pkey a_x_idx a_y_idx)
 --> 3 | t | IndexScan(a a_x_idx a_y_idx)
---> 4 | f | Fallback(a) SeqScan(a)
+--> 4 | t | Fallback(a) SeqScan(a)
 --> 5 | t | IndexScan(a a_x_idx) IndexScan(b b_a_idx) Leading((a b)) NestLoop(a b)
 --> 6 | t | IndexScan(a a_x_idx) IndexScan(b b_a_idx) Leading((a b)) NestLoop(a b)
 --> 7 | t | IndexScan(a a_pkey) IndexScan(b b_a_idx) Leading((b a)) NestLoop(a b)
 --> 8 | t | Leading((a b)) MergeJoin(a b) SeqScan(a) SeqScan(b)
---> 9 | f | HashJoin(a b) IndexScan(a a_x_idx) IndexScan(b b_a_idx) Leading((a b))
+--> 9 | t | IndexScan(a a_x_idx) IndexScan(b b_a_idx) Leading((a b)) ReducedJoin(a b)
 --> 10 | t | IndexScan(a a_pkey) IndexScan(b b_a_idx) Leading((a b)) NestLoop(a b)
 --> 11 | t | IndexScan(a a_pkey) IndexScan(b b_a_idx) Leading((a b)) NestLoop(a b)
 --> 12 | t | IndexScan(a a_pkey) IndexScan(b b_a_idx) Leading((b a)) NestLoop(a b)
