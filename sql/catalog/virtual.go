@@ -68,6 +68,9 @@ type VirtualEnv struct {
 type SessionState interface {
 	// Rights returns the rights of the current user.
 	Rights(context.Context) (*Rights, error)
+	// AuditAccess must be called before the rows of a table are used. It records that if the table is audited, and
+	// fails with 58030 if the audit log does.
+	AuditAccess(*Table, Access) error
 	// Notice sends a message to the client.
 	Notice(severity, code, message string)
 	// Settings returns the rows of pg_settings.
@@ -96,6 +99,8 @@ type SessionState interface {
 	PreparedStatements() []PreparedStatement
 	// AuthenticationRules returns the rows of pg_hba_file_rules for this node.
 	AuthenticationRules() []AuthenticationRule
+	// IdentityMappings returns the rows of pg_ident_file_mappings for this node.
+	IdentityMappings() []IdentityMapping
 	// PreparedTransactions returns the rows of pg_prepared_xacts.
 	PreparedTransactions(context.Context) ([]PreparedTransaction, error)
 	// ReplicationSlots lists the slots of the cluster.
@@ -160,6 +165,12 @@ type AuthenticationRule struct {
 	Line                           int
 	Type, Address, Netmask, Method string
 	Databases, Users, Options      []string
+}
+
+// IdentityMapping is a row of pg_ident_file_mappings.
+type IdentityMapping struct {
+	Line                int
+	Map, Identity, Role string
 }
 
 // Setting is a row of pg_settings.

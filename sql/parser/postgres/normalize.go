@@ -23,6 +23,8 @@ type Normalizer struct {
 	MaxBytes int
 	// OmitComments makes Normalized leave out the comments.
 	OmitComments bool
+	// Divert, if set, receives the tokens instead.
+	Divert func(kind TokenKind, begin, end int)
 
 	hash   uint64
 	out    []byte
@@ -83,6 +85,10 @@ func (s *scanner) finishNumber() {
 
 // Add processes the token Text[begin:end]. The kind Integer stands for any number.
 func (n *Normalizer) Add(kind TokenKind, begin, end int) {
+	if n.Divert != nil {
+		n.Divert(kind, begin, end)
+		return
+	}
 	token, next := n.Text[begin:end], endsOperand
 	n.skipComments(begin)
 	n.end = end

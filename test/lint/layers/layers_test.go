@@ -27,8 +27,9 @@ var allowed = map[string][]string{
 		"cmd/...", "docs/examples", "kv/...", "pgwire/...", "raftstore/...", "sql/...", "txn",
 	},
 	"docs/examples/...": {"pgwire/retry"},
-	"pgwire":            {"pgwire/hba", "sql/..."},
-	"pgwire/hba":        {},
+	"pgwire":            {"pgwire/hba", "pgwire/identity", "sql/..."},
+	"pgwire/hba":        {"pgwire/identity"},
+	"pgwire/identity":   {},
 	"pgwire/retry":      {},
 	"sql":               {"sql/...", "txn"},
 	"sql/catalog/...": {
@@ -144,8 +145,10 @@ var allowed = map[string][]string{
 		"sql/planner/bind", "sql/planner/plan", "sql/stream/subscription", "sql/table/access",
 		"sql/table/incremental", "sql/table/partition", "sql/table/rowenc", "sql/types/...", "txn",
 	},
-	"sql/session/admission": {"kv"},
-	"sql/session/asof":      {"sql/pgerror", "sql/types"},
+	"sql/session/admission":  {"kv"},
+	"sql/session/asof":       {"sql/pgerror", "sql/types"},
+	"sql/session/audit":      {"sql/pgerror"},
+	"sql/session/rolebudget": {"sql/catalog", "sql/exec", "sql/session/settings"},
 	"sql/session/copyio": {
 		"sql/catalog", "sql/parser", "sql/pgerror", "sql/session/settings", "sql/types", "sql/types/charset",
 		"sql/types/vector",
@@ -155,10 +158,12 @@ var allowed = map[string][]string{
 		"sql/table/partition", "sql/types", "sql/types/textsearch",
 	},
 	"sql/session/monitor": {
+		"sql/session/rolebudget",
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/session/peer",
 		"sql/session/querystats", "sql/table/rowenc", "sql/types",
 	},
 	"sql/session/peer": {
+		"sql/session/rolebudget",
 		"sql/catalog", "sql/exec", "sql/session/querystats", "sql/stream/notify",
 	},
 	"sql/session/querystats": {},
