@@ -29,7 +29,9 @@ func (o *optimizer) addHintedScans(c *candidates, g *group, scan *plan.Scan, con
 	}
 	h, allowed := o.hints.scans[scan.Relation], *scan
 	whole := &path{index: &scan.Table.Primary, used: make([]bool, len(scan.Filter))}
-	c.add(o.scanBy(g, scan, whole, false, &c.required))
+	if c.violations > 0 { // An ordered scan of everything would also satisfy IndexScan, but must not replace spans.
+		c.add(o.scanBy(g, scan, whole, false, &c.required))
+	}
 	for _, ix := range allIndexes(scan.Table)[1:] {
 		if !o.allowsIndex(h, plan.Access{Origin: scan.Origin, Table: scan.Table}, ix) {
 			allowed.IgnoredIndexes = append(slices.Clip(allowed.IgnoredIndexes), ix.ID)
