@@ -25,7 +25,7 @@ func (b Binder) Extend(outer *plan.Plan) plan.Logical {
 	b.b.Metadata, b.b.text = slices.Clone(outer.Metadata), ""
 	b.b.Relations = slices.Clip(outer.Relations)
 	return plan.Logical{
-		Plan: &plan.Plan{Tag: outer.Tag}, Builder: &b.b.Builder, Types: b.b.types,
+		Plan: &plan.Plan{Tag: outer.Tag, Hinting: outer.Hinting}, Builder: &b.b.Builder, Types: b.b.types,
 		Tables: map[catalog.ID]*catalog.Table{},
 	}
 }

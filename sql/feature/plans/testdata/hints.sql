@@ -275,6 +275,26 @@ SELECT /*+ Leading((b a)) NestLoop(a b) IndexScan(a a_x) */ a.id FROM a, b WHERE
 RESET ROLE;
 --> RESET
 
+-- The plan that writes one partition can contain the scan of another hierarchy.
+CREATE TABLE guarded (k int) PARTITION BY LIST (k);
+--> CREATE TABLE
+CREATE TABLE guarded1 PARTITION OF guarded DEFAULT;
+--> CREATE TABLE
+ALTER TABLE guarded ENABLE ROW LEVEL SECURITY;
+--> ALTER TABLE
+CREATE POLICY known ON guarded USING (EXISTS (SELECT FROM p));
+--> CREATE POLICY
+GRANT ALL ON guarded, p TO guest;
+--> GRANT
+SET ROLE guest;
+--> SET
+INSERT INTO guarded VALUES (1);
+--> INSERT 0 1
+UPDATE /*+ SeqScan(p) */ guarded SET k = 2;
+--> UPDATE 1
+RESET ROLE;
+--> RESET
+
 LOAD 'pg_hint_plan';
 --> LOAD
 LOAD 'auto_explain';
