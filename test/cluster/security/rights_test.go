@@ -119,7 +119,7 @@ var jobProbes = map[string]string{
 
 	"export": "", "backup": "", "backup schedule": "", "changefeed": "", "analyze": "", "store row counts": "",
 	"row ttl": "", "clear": "", "undo index": "", "retire index": "", "drop temporary schema": "",
-	"backup archive": "",
+	"backup archive": "", "store the plan history": "",
 }
 
 // commandProbes has the arguments with which the admin runs each command. DIR stands for a directory.
