@@ -25,7 +25,7 @@ func (sp *sessionPlanner) hintsFor(p *prepared, pin catalog.Pin) *hint.Set {
 	return hint.Parse(postgres.HintComments(p.statement.Text)...)
 }
 
-// pinOf returns the pin of a statement. The result is zero if there is none.
+// pinOf returns the pin of a statement, or else that of the query within it. The result is zero if there is none.
 func (sp *sessionPlanner) pinOf(p *prepared) catalog.Pin {
 	database := sp.session.tx.catalog.CurrentDatabase()
 	if p.statement.Text == "" || database == nil || len(database.Pins) == 0 {
@@ -36,7 +36,11 @@ func (sp *sessionPlanner) pinOf(p *prepared) catalog.Pin {
 		p = &prepared{statement: parser.Statement{AST: n.Statement, Text: text}, syntax: p.syntax}
 	}
 	n := p.normalize(0)
-	return *cmp.Or(database.Pin(n.ID()), &catalog.Pin{})
+	pin := database.Pin(n.ID())
+	if pin == nil && !p.syntax.mysql {
+		pin = database.Pin(postgres.QueryID(postgres.Enclosed(p.statement.Text)))
+	}
+	return *cmp.Or(pin, &catalog.Pin{})
 }
 
 // reportHints tells the client about the hints that a plan does not follow, and on request about the others.

@@ -14,7 +14,7 @@ import (
 // whose owner could otherwise make an administrator call the owner's functions.
 func panelSettings() map[string]string {
 	return map[string]string{
-		"application_name": "cairn console", "client_encoding": "UTF8", "dialect": "postgres",
+		"application_name": "cairn console", "client_encoding": "UTF8", "dialect": "postgres", "role": "none",
 		"search_path": "pg_catalog", "statement_timeout": requestTimeout.String(), "idle_session_timeout": "0",
 	}
 }

@@ -20,36 +20,90 @@ func (f *flashback) keepAccess(ctx context.Context, d, now catalog.Descriptor) (
 	}
 	switch d := d.(type) {
 	case *catalog.View:
-		err = checkViewAccess(d, now.(*catalog.View))
+		err = f.checkViewAccess(d, now.(*catalog.View))
 	case *catalog.Table:
 		now := now.(*catalog.Table)
-		err = cmp.Or(f.regainPolicies(ctx, d, now), f.omitRevoked(ctx, d, now))
+		err = cmp.Or(f.regainPolicies(ctx, d, now), f.checkPolicies(d, now), f.omitRevoked(ctx, d, now))
 	}
 	copyAccess(d, now)
 	h.MemberOf, h.Initial = now.Head().MemberOf, now.Head().Initial
 	return err
 }
 
-// checkViewAccess returns error 55000 if the old definition of a view would run for other roles or with other rights.
-func checkViewAccess(old, now *catalog.View) error {
+// hasNoNewUsers reports whether a relation has the owner of an old version, and no further privileges.
+func hasNoNewUsers(old, now catalog.Descriptor) bool {
 	covers := func(before, after catalog.ACL) bool {
 		return !slices.ContainsFunc(after,
 			func(g catalog.Grant) bool { return g.Privileges&^grantedIn(before, g) != 0 })
 	}
-	fits := old.Owner == now.Owner && covers(catalog.GrantsOf(old), catalog.GrantsOf(now))
+	fits := old.Head().Owner == now.Head().Owner && covers(catalog.GrantsOf(old), catalog.GrantsOf(now))
 	for _, c := range catalog.RelationColumns(now) {
-		was := catalog.ColumnOf(old, c.ID)
-		fits = fits && (was == nil || covers(slices.Concat(catalog.GrantsOf(old), was.Grants), c.Grants))
+		was := cmp.Or(catalog.ColumnOf(old, c.ID), &catalog.Column{})
+		fits = fits && covers(slices.Concat(catalog.GrantsOf(old), was.Grants), c.Grants)
 	}
+	return fits
+}
+
+// isNoMoreExposed is hasNoNewUsers for a relation and for all the views through which it can be read.
+func (f *flashback) isNoMoreExposed(old, now catalog.Descriptor) bool {
+	views, reached := catalog.Only[*catalog.View](f.present.contents), []catalog.ID{now.Head().ID}
+	for i := 0; i < len(reached); i++ {
+		reads := func(a catalog.Address) bool { return a.ID == reached[i] }
+		for _, v := range views {
+			if slices.Contains(reached, v.ID) || !slices.ContainsFunc(v.Query.Uses(), reads) {
+				continue
+			}
+			before := &catalog.View{} // For a new view, each grant counts.
+			was, existed := f.past.Get(v.ID).(*catalog.View)
+			if existed && slices.ContainsFunc(was.Query.Uses(), reads) {
+				before = catalog.Clone(was)
+				catalog.FollowRoles(before, f.past.Image, f.present.Image, "")
+			} else if f.scope[v.ID] {
+				continue // It goes, or will no longer read the relation.
+			} else {
+				before.Header = catalog.Header{ID: v.ID, Owner: v.Owner}
+			}
+			if !hasNoNewUsers(before, v) {
+				return false
+			}
+			reached = append(reached, v.ID)
+		}
+	}
+	return hasNoNewUsers(old, now)
+}
+
+// checkViewAccess returns error 55000 if the old definition of a view would run for other roles or with other rights.
+func (f *flashback) checkViewAccess(old, now *catalog.View) error {
 	isSame := old.Query == now.Query && reflect.DeepEqual(old.Rules, now.Rules)
-	if (fits || isSame) && old.SecurityInvoker() == now.SecurityInvoker() &&
+	if (isSame || f.isNoMoreExposed(old, now)) && old.SecurityInvoker() == now.SecurityInvoker() &&
 		old.SecurityBarrier() == now.SecurityBarrier() {
 		return nil
 	}
+	return errReveals(now)
+}
+
+// checkPolicies returns error 55000 unless a table's policies are as strict as the present ones, or let no role see
+// more than it could in the past.
+func (f *flashback) checkPolicies(past, result *catalog.Table) error {
+	isAsStrict := func(other *catalog.Table) bool {
+		hasOwn := func(t, than *catalog.Table, restrictive bool) bool {
+			return slices.ContainsFunc(t.Policies, func(p catalog.Policy) bool {
+				return p.Restrictive == restrictive && !reflect.DeepEqual(than.PolicyNamed(p.Name), &p)
+			})
+		}
+		return !other.RowSecurity || !hasOwn(result, other, false) && !hasOwn(other, result, true)
+	}
+	if isAsStrict(catalog.Clone(f.present.table(result.ID))) || isAsStrict(past) && f.isNoMoreExposed(past, result) {
+		return nil
+	}
+	return errReveals(result)
+}
+
+func errReveals(d catalog.Descriptor) error {
 	return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
-		"cannot flash back view %s because its old definition could reveal rows", quote(now.Name)).
-		WithDetail("It has another owner, further privileges or other security options since that time.").
-		WithHint("Undo those changes first, or drop the view.")
+		"cannot flash back %s because its old definition could reveal rows", catalog.Describe(d)).
+		WithDetail("Its owner, privileges, policies or security options, or those of a view above it, have changed.").
+		WithHint("Undo those changes first, or copy the old rows with FOR SYSTEM_TIME AS OF.")
 }
 
 // grantedIn returns the privileges that an ACL gives to the grantee of g.
@@ -114,7 +168,11 @@ func (f *flashback) regainPolicies(ctx context.Context, past, now *catalog.Table
 			present.Using, present.Check = p.Using, p.Check
 			continue
 		}
-		if !lacks(&f.present, p) || present == nil && now.PolicyNamed(p.Name) != nil {
+		isTaken := present == nil && now.PolicyNamed(p.Name) != nil
+		if isTaken && p.Restrictive && lacks(&f.present, p) {
+			return errReveals(now)
+		}
+		if isTaken || !lacks(&f.present, p) {
 			continue
 		}
 		last, ended, err := f.lastWith(ctx, now.ID, func(t *catalog.Table) bool {

@@ -31,9 +31,8 @@ func init() {
 		OID: 9173, Name: "query_id", Parameters: "query text", Required: 1, Public: true, RetrySafe: true,
 		Result: types.Int8,
 		Call: func(_ context.Context, _ feature.Session, a *feature.Arguments) (types.Datum, error) {
-			n := postgres.Normalizer{Text: strings.Trim(a.Text("query"), "; \t\r\n")}
-			n.Scan()
-			return types.Int(n.ID()), a.Err
+			id := postgres.QueryID(a.Text("query"))
+			return types.Int(id), a.Err
 		},
 	}.Register()
 }

@@ -220,3 +220,37 @@ func (n *Normalizer) Normalized() string {
 	n.copyTo(len(n.Text))
 	return string(n.out)
 }
+
+// QueryID returns the Normalizer.ID of a query or DML statement.
+func QueryID(text string) int64 {
+	n := Normalizer{Text: text}
+	tokens := Normalizer{Text: text, Divert: func(kind TokenKind, begin, end int) {
+		if text[begin:end] != ";" {
+			n.Add(kind, begin, end)
+		}
+	}}
+	tokens.Scan()
+	return n.ID()
+}
+
+// Enclosed returns the query within PREPARE, DECLARE, COPY or CREATE TABLE AS, and "" for other statements.
+func Enclosed(text string) string {
+	s := scanner{text: text}
+	if s.next() == tokenEnd || !isOneOf(text[s.at:s.pos], "prepare", "declare", "copy", "create") {
+		return ""
+	}
+	isCopy := isOneOf(text[s.at:s.pos], "copy")
+	for depth, opened := 0, 0; s.next() != tokenEnd; {
+		switch token := text[s.at:s.pos]; {
+		case token == "(":
+			depth, opened = depth+1, cmp.Or(opened, s.pos)
+		case token == ")" && isCopy && depth == 1:
+			return text[opened:s.at]
+		case token == ")":
+			depth--
+		case depth == 0 && isOneOf(token, "as", "for"):
+			return text[s.pos:]
+		}
+	}
+	return ""
+}

@@ -85,7 +85,7 @@ func (e *explainer) describe(x *explained, n plan.Node) {
 	case *plan.FunctionScan:
 		x.setKind("Function Scan")
 		if len(v.Sets) == 1 && v.Sets[0].Function != nil {
-			x.title += " on " + cmp.Or(v.Sets[0].Function.RoutineName, v.Sets[0].Function.Name)
+			x.title += " on " + types.QuoteIdentifier(cmp.Or(v.Sets[0].Function.RoutineName, v.Sets[0].Function.Name))
 		}
 	case *plan.Filter:
 		x.setKind("Result")

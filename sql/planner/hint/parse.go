@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"regexp"
-	"regexp/syntax"
 	"slices"
 	"strconv"
 	"strings"
@@ -249,18 +248,14 @@ func (p *parser) method(h *Hint, keyword string, words []string) error {
 }
 
 func (p *parser) compile(pattern string) (*regexp.Regexp, error) {
-	tooLarge := errors.New("the regular expressions are too many or too large")
 	p.patterns++
 	if p.patterns > maxPatterns || len(pattern) > maxPatternSize {
-		return nil, tooLarge
+		return nil, errors.New("the regular expressions are too many or too large")
 	}
-	tree, err := syntax.Parse(pattern, syntax.Perl)
-	if err != nil {
-		return nil, err
-	}
-	program, err := syntax.Compile(tree.Simplify())
-	if err != nil || len(program.Inst) > maxPatternSize {
-		return nil, tooLarge
+	// Without these, the cost of compiling is proportional to the length.
+	if strings.Contains(pattern, "(?") || strings.Contains(pattern, "{") ||
+		strings.Contains(strings.ToLower(pattern), `\p`) {
+		return nil, errors.New("a regular expression cannot have flags, counted repetitions or Unicode classes")
 	}
 	return regexp.Compile(pattern)
 }

@@ -11,6 +11,7 @@ func TestInvalid(t *testing.T) {
 		"SeqScan", "SeqScan()", "SeqScan(a b)", `SeqScan("a)`, `SeqScan("")`, "SeqScan((a))", ")", "(a)(b)",
 		"HashJoin(a)", "HashJoin(a a)", "Leading(a)", "Leading(())", "Leading((a b c))", "Leading((a b) c)",
 		"Rows(a b 10)", "Rows(a b #NaN)", "Rows(#1)", "Set(a)", "NoIndexScanRegexp(a)", "IndexScanRegexp(a [)",
+		`IndexScanRegexp(a "(?i)x")`,
 		"IndexScanRegexp(a x{999})", "Leading" + strings.Repeat("(", 9999), strings.Repeat("SeqScan(a)", MaxBytes),
 	} {
 		list := Parse(text).List

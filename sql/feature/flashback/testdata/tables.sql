@@ -549,8 +549,8 @@ GRANT SELECT ON own.shown TO agent;
 --> GRANT
 SELECT * FROM cairn.flashback(at('notes'), '{own.notes}', cascade => true);
 --> ERROR 55000: cannot flash back view shown because its old definition could reveal rows
---> DETAIL: It has another owner, further privileges or other security options since that time.
---> HINT: Undo those changes first, or drop the view.
+--> DETAIL: Its owner, privileges, policies or security options, or those of a view above it, have changed.
+--> HINT: Undo those changes first, or copy the old rows with FOR SYSTEM_TIME AS OF.
 ALTER POLICY authors ON own.notes USING (author = current_user AND public);
 --> ALTER POLICY
 REVOKE SELECT (body) ON own.notes FROM agent;
@@ -575,3 +575,37 @@ SELECT policyname, qual FROM pg_policies WHERE tablename = 'notes' ORDER BY 1;
 SELECT has_column_privilege('agent', 'own.notes', 'body', 'SELECT'), has_table_privilege('agent', 'own.shown', 'SELECT');
 --> has_column_privilege | has_table_privilege
 --> f | f
+
+CALL mark('policies');
+--> CALL
+ALTER TABLE own.notes ADD public bool;
+--> ALTER TABLE
+CREATE POLICY published ON own.notes AS RESTRICTIVE USING (public);
+--> CREATE POLICY
+GRANT SELECT ON own.notes TO agent;
+--> GRANT
+SELECT * FROM cairn.flashback(at('policies'), '{own.notes}', cascade => true);
+--> ERROR 55000: cannot flash back table notes because its old definition could reveal rows
+--> DETAIL: Its owner, privileges, policies or security options, or those of a view above it, have changed.
+--> HINT: Undo those changes first, or copy the old rows with FOR SYSTEM_TIME AS OF.
+REVOKE SELECT ON own.notes FROM agent;
+--> REVOKE
+CREATE OR REPLACE VIEW own.shown AS SELECT author, body FROM own.notes WHERE public;
+--> CREATE VIEW
+CREATE VIEW own.above AS TABLE own.shown;
+--> CREATE VIEW
+GRANT SELECT ON own.above TO agent;
+--> GRANT
+SELECT * FROM cairn.flashback(at('policies'), '{own.notes}', cascade => true);
+--> ERROR 55000: cannot flash back table notes because its old definition could reveal rows
+--> DETAIL: Its owner, privileges, policies or security options, or those of a view above it, have changed.
+--> HINT: Undo those changes first, or copy the old rows with FOR SYSTEM_TIME AS OF.
+REVOKE SELECT ON own.above FROM agent;
+--> REVOKE
+SELECT * FROM cairn.flashback(at('policies'), '{own.notes}', cascade => true);
+--> action | kind | object | inserted | updated | deleted
+--> alter | table | own.notes | 0 | 0 | 0
+--> drop | table column | own.notes.public | NULL | NULL | NULL
+--> drop | policy | published on own.notes | NULL | NULL | NULL
+--> restore | privileges | own.notes | NULL | NULL | NULL
+--> alter | view | own.shown | NULL | NULL | NULL

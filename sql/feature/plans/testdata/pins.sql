@@ -170,3 +170,26 @@ SELECT cairn.unpin_plan(queryid) FROM cairn.pinned_plans;
 SELECT cairn.unpin_plan(1), f(9);
 --> unpin_plan | f
 --> f | 1
+
+-- A pin reaches a query within another statement, as the warnings show.
+RESET ROLE;
+--> RESET
+CREATE TABLE enclosed (id int);
+--> CREATE TABLE
+SELECT cairn.pin_plan(cairn.query_id('SELECT id FROM enclosed WHERE (id = 1); -- '), hints => 'SeqScan(other)');
+--> pin_plan
+--> SeqScan(other)
+PREPARE enclosing (int) AS SELECT id FROM enclosed WHERE (id = $1);
+--> PREPARE
+EXECUTE enclosing (2);
+--> WARNING: pinned hint SeqScan(other) was not followed: the statement has no relation "other"
+--> id
+DECLARE enclosing CURSOR WITH HOLD FOR SELECT id FROM enclosed WHERE (id = 3);
+--> WARNING: pinned hint SeqScan(other) was not followed: the statement has no relation "other"
+--> DECLARE CURSOR
+COPY (SELECT id FROM enclosed WHERE (id = 4)) TO STDOUT;
+--> WARNING: pinned hint SeqScan(other) was not followed: the statement has no relation "other"
+--> COPY 0
+CREATE TABLE enclosing AS SELECT id FROM enclosed WHERE (id = 5);
+--> WARNING: pinned hint SeqScan(other) was not followed: the statement has no relation "other"
+--> SELECT 0
