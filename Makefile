@@ -1,8 +1,13 @@
 # Cairn's commands. `make run` starts a one-node cluster; `make test` runs what CI runs.
 
 GO       ?= go
-VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
-LDFLAGS  := -X github.com/cairndb/cairn/cmd/node.Version=$(VERSION)
+VERSION  := $(shell sed -n 's/^const Version = "\(.*\)"/\1/p' cmd/node/config.go)
+COMMIT   := $(shell [ -e .git ] && git describe --always --dirty --abbrev=8 --exclude='*')
+GOARCH   ?= $(shell $(GO) env GOARCH)
+# On arm64, Go would round x*y+z once instead of twice. Results and index entries would then differ from those of amd64.
+ifeq ($(GOARCH),arm64)
+export GOCOMPILEDEBUG := fmahash=qn
+endif
 # The packages that `make test NAME=race` runs with the race detector. They share memory between goroutines and do not import the
 # two SQL grammars, which take minutes to build with the detector. `make long-test` adds the packages that do.
 RACE     := ./raftstore ./raftstore/closedts ./raftstore/engine ./kv/server ./kv ./kv/cluster ./kv/concurrency ./kv/rpc \
@@ -19,15 +24,19 @@ RACE_LONG := $(RACE_LONG)|TestTotalsAreThoseOfAFullCount|TestMergeSurvivesCrashe
 RACE_LONG := $(RACE_LONG)|TestMergeOfAnAbsentStore|TestSlowSnapshotIsSentOnce|TestLaggingReplicaTakesASnapshot
 RACE_LONG := $(RACE_LONG)|TestQuiescedRangesKeep|TestPowerFailureWhileRanges|TestThreeStoresReplicateSplitAndSpread
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
+GOVULNCHECK := golang.org/x/vuln/cmd/govulncheck@v1.11.0
+# Releases are built with exactly this version of Go, which the go command downloads if necessary.
+RELEASE_GO  := go1.26.12
+TRIMPATH    := -trimpath
 
-.PHONY: help build run demo test long-test lint bench random drill coverage generate package deps clean
+.PHONY: help build run demo test long-test lint bench random drill coverage generate package release deps clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 build: ## build bin/cairn with profile-guided optimization
 	@mkdir -p bin
-	$(TOOL) build -ldflags '$(LDFLAGS)' -o bin/cairn ./cmd/cairn
+	$(TOOL) build $(TRIMPATH) -buildvcs=false -ldflags '-X main.commit=$(COMMIT)' -o bin/cairn ./cmd/cairn
 
 run: build ## build, then run a one-node cluster with its data in ./cairn-data
 	@exec ./bin/cairn start-single-node --insecure --store=./cairn-data
@@ -75,7 +84,7 @@ deps: ## install the Debian packages that the tests need
 # optimization of PostgreSQL's grammar, which is C, would add minutes to a first build. The tag leaves out a C library
 # for a kind of compression that Cairn's stores do not use.
 QUICK_BUILDS := run demo drill.conformance drill.console drill.monitoring generate.metrics
-QUICK_BUILDS += drill.package drill.manifest drill.guide drill.rolling
+QUICK_BUILDS += drill.package drill.manifest drill.guide drill.rolling drill.arm64
 QUICK_FLAGS  := $(shell $(GO) env GOFLAGS) -pgo=off -gcflags=all=-dwarf=false -tags=pebblegozstd
 $(QUICK_BUILDS): export GOFLAGS := $(QUICK_FLAGS)
 $(QUICK_BUILDS): export CGO_CFLAGS := -O1
@@ -83,11 +92,16 @@ $(QUICK_BUILDS): export CGO_CFLAGS := -O1
 # The tests, the simulation and the generators are quick builds that also have the assertions of kv/invariants and of
 # Pebble. All parts of `make test` must be among them, or it would compile most packages twice.
 CHECKED_BUILDS := test.ci long-test test.unit test.race test.simulation test.nodes lint test.vet
-CHECKED_BUILDS += test.dumps test.broken-rules drill.backup drill.damage
+CHECKED_BUILDS += test.dumps test.broken-rules drill.backup drill.damage generate.release-data
 $(CHECKED_BUILDS): export GOFLAGS := $(QUICK_FLAGS),invariants
 $(CHECKED_BUILDS): export CGO_CFLAGS := -O1
 random.%: export GOFLAGS := $(QUICK_FLAGS),invariants
 random.%: export CGO_CFLAGS := -O1
+
+# The flag is part of the key of the build cache, so a binary that is built with it shares nothing with the tests.
+$(QUICK_BUILDS) $(CHECKED_BUILDS): TRIMPATH :=
+random.%: TRIMPATH :=
+drill.%: TRIMPATH :=
 
 # The compiler and the linters are faster if they collect garbage less often. Nodes tune their own collector unless GOGC
 # is set, so tests of real nodes run without it.
@@ -137,7 +151,30 @@ test.simulation: ## simulate whole clusters with faults in virtual time
 	$(TEST) $(SHORT) -count=1 ./test/sim/...
 
 package: ## build the Debian package bin/cairn.deb (BINARY=...)
-	cmd/deploy/debian/build.sh $(DEPLOYED) $(VERSION) bin/cairn.deb
+	cmd/deploy/debian/build.sh $(DEPLOYED) $(VERSION) $(GOARCH) bin/cairn.deb
+
+# A release depends only on the source and the C compiler, so it names no commit and ignores the caller's flags.
+# QUICK=1 leaves out the slow optimizations, for rehearsals.
+RELEASED    := bin/release/cairn-$(VERSION)-linux-
+GCC_amd64   := x86_64-linux-gnu-gcc
+GCC_arm64   := aarch64-linux-gnu-gcc
+RELEASE_ENV := GOTOOLCHAIN=$(RELEASE_GO) GOARCH=$(GOARCH) GOAMD64=v1 GOARM64=v8.0 CGO_ENABLED=1 CC=$(GCC_$(GOARCH)) \
+  GOFLAGS='-trimpath -buildvcs=false $(if $(QUICK),$(QUICK_FLAGS))' CGO_CFLAGS='$(if $(QUICK),-O1,-O2 -g)'
+release: ## build a reproducible binary and package in bin/release (GOARCH=arm64 needs crossbuild-essential-arm64)
+	$(RELEASE_ENV) $(TOOL) build -o $(RELEASED)$(GOARCH) ./cmd/cairn
+	cmd/deploy/debian/build.sh $(RELEASED)$(GOARCH) $(VERSION) $(GOARCH) $(RELEASED)$(GOARCH).deb
+	cp docs/third-party-notices.txt bin/release
+	cd bin/release && sha256sum cairn-$(VERSION)-* >SHA256SUMS
+
+test.vulnerabilities: ## look for known vulnerabilities in the code of a release (DB=URL of another database)
+	GOBIN=$(CURDIR)/bin $(GO) install $(GOVULNCHECK)
+	GOTOOLCHAIN=$(RELEASE_GO) bin/govulncheck $(if $(DB),-db $(DB)) ./cmd/cairn
+
+generate.notices: ## regenerate docs/third-party-notices.txt
+	$(GO) run ./cmd/deploy/notices
+
+generate.release-data: build ## record the stores, the backup and the formats of this version in test/release/testdata
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/release -record
 
 generate.metrics: build ## regenerate docs/reference/metrics.md from a running node
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/cluster/monitoring -run TestMetrics/reference -update

@@ -5,13 +5,35 @@ drill.damage: build ## corrupt every kind of store file, in simulation and with 
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -run Damaged ./test/cluster -all-damage
 
 # These targets build bin/cairn unless BINARY names an existing binary. FROM names an older binary to upgrade from.
-package drill.package drill.manifest drill.guide drill.rolling: $(if $(BINARY),,build)
-drill.package drill.manifest drill.guide: ALSO := curl
+package drill.package drill.manifest drill.guide drill.rolling drill.arm64: $(if $(BINARY),,build)
+drill.manifest drill.guide: ALSO := curl
 DEPLOYED := $(abspath $(or $(BINARY),bin/cairn))
 DRILL    := CAIRN_BINARY=$(DEPLOYED) FROM=$(abspath $(FROM)) $(NODE_TEST) -count=1 -v ./test/cluster/docs -run Drills -drills
 
-drill.package: deps package ## install the package on this machine, use it and purge it (needs root and systemd-analyze)
+drill.package: ALSO := debootstrap systemd-nspawn:systemd-container
+drill.package: deps package bin/_debian ## install, run and purge the package in a container with systemd (needs root)
 	$(DRILL) package
+
+bin/_debian: | deps
+	debootstrap --variant=minbase --include=systemd,dbus,adduser,curl $$(. /etc/os-release; echo $$VERSION_CODENAME) $@.new
+	mv $@.new $@
+
+drill.reproducible: release ## build the release again from an archive of HEAD, with an empty cache (GOARCH=..., QUICK=1)
+	set -e; other=$$(mktemp -d); trap 'rm -rf $$other' EXIT; git archive --prefix=source/ HEAD | tar -x -C $$other; \
+	GOCACHE=$$other/cache $(MAKE) -C $$other/source release; \
+	cat $$other/source/bin/release/SHA256SUMS; cd bin/release; sha256sum --check $$other/source/bin/release/SHA256SUMS
+
+QEMU := qemu-aarch64 -L /usr/aarch64-linux-gnu
+drill.install: ## serve HEAD as a module, and check the result of `go install` (GOARCH=..., QUICK=1)
+	$(RELEASE_ENV) test/release/install.sh $(VERSION) $(if $(filter $(GOARCH),$(shell $(GO) env GOHOSTARCH)),,$(QEMU))
+
+drill.arm64: ALSO := qemu-aarch64:qemu-user $(GCC_arm64):crossbuild-essential-arm64
+drill.arm64: deps ## cross-compile the release, test it under emulation, and compare it with amd64 (QUICK=1)
+	$(MAKE) --no-print-directory release GOARCH=arm64
+	printf '#!/bin/sh\nexec $(QEMU) $(CURDIR)/$(RELEASED)arm64 "$$@"\n' >bin/cairn-emulated
+	chmod +x bin/cairn-emulated
+	CAIRN_BINARY=$(CURDIR)/bin/cairn-emulated $(NODE_TEST) -count=1 -v ./test/release -run TestReleasedData
+	EMULATED=$(CURDIR)/bin/cairn-emulated $(DRILL) arm64
 
 drill.manifest: deps ## apply the Kubernetes manifests to a temporary API server (needs micromamba)
 	$(DRILL) kubernetes
@@ -20,7 +42,7 @@ drill.guide: deps ## run the guides to running, securing, encrypting, upgrading 
 	$(DRILL) run,secure,encrypt,upgrade,recover,outage,full-disk
 
 drill.rolling: deps ## restart or upgrade each node in turn under pgbench (ROUNDS=20, FROM=...)
-	CAIRN_BINARY=$(DEPLOYED) $(NODE_TEST) -count=1 -v ./test/cluster -run RollingRestart \
+	CAIRN_BINARY=$(DEPLOYED) $(NODE_TEST) -count=1 -v ./test/cluster -run Rolling \
 	  -rolling-rounds=$(or $(ROUNDS),20) -rolling-from=$(abspath $(FROM))
 
 drill.statement-limits: build ## check memory and time limits with pathological statements

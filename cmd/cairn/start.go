@@ -154,6 +154,8 @@ func run(ctx context.Context, config node.Config) error {
 		return err
 	}
 	config.Logger, config.ChartInterval = logger, node.DefaultChartInterval
+	config.Binary = supportedVersions()
+	warnOfFusedArithmetic(logger)
 	config.Fatal = func(err error) {
 		logger.Error("fatal error; exiting", "error", restartIfAsked(err, logger))
 		os.Exit(1)

@@ -22,8 +22,9 @@ import (
 	"github.com/cairndb/cairn/sql"
 )
 
-// Version is Cairn's release version. The Makefile sets it with a linker flag.
-var Version = "unknown"
+// Version is Cairn's release version. It is part of the source, so that it does not depend on how the binary is built.
+// Between releases, it names the next one and ends in "-dev". The Makefile reads it from this line.
+const Version = "0.1.0"
 
 // Config is the configuration of a node. Most fields correspond to flags of "cairn start". DefaultConfig returns the
 // defaults.
