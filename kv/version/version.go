@@ -14,11 +14,11 @@
 // A format is any kind of message, command, field or stored data that another binary would reject or misinterpret. A
 // change that other binaries safely ignore, such as a new optional field, needs nothing from this package.
 //
-// Until release 0.1, increment First. Stores, clusters and backups in the previous format are then refused.
+// Add a constant for the next version, make it This.Own, and send or write the new format only if Cluster.Version has
+// reached it. Always accept the new format when reading, because a node may learn of an upgrade later than its peers.
 //
-// After that release, add a constant for the next version, make it This.Own, and send or write the new format only if
-// Cluster.Version has reached it. Always accept the new format when reading, because a node may learn of an upgrade
-// later than its peers. The code for an old format can be deleted when This.Oldest is raised past it.
+// The code for an old format can be deleted when This.Oldest is raised past it, unless stores or backups can still
+// contain that format. The tests in test/release compare each build with the formats and the data of the releases.
 //
 // Every layer may import this package. It is safe for concurrent use.
 package version

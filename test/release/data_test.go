@@ -1,0 +1,173 @@
+package release
+
+import (
+	"archive/zip"
+	"bytes"
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/test/cluster"
+)
+
+var record = flag.Bool("record", false, "write the test data of this version")
+
+const root = "../.."
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func read(t *testing.T, path string) string {
+	t.Helper()
+	content, err := os.ReadFile(path)
+	check(t, err)
+	return string(content)
+}
+
+func write(t *testing.T, path, content string) {
+	t.Helper()
+	check(t, os.MkdirAll(filepath.Dir(path), 0o755))
+	check(t, os.WriteFile(path, []byte(content), 0o600))
+}
+
+func run(t *testing.T, program string, arguments ...string) string {
+	t.Helper()
+	command := exec.CommandContext(t.Context(), program, arguments...)
+	var diagnostics bytes.Buffer
+	command.Stderr = &diagnostics
+	out, err := command.Output()
+	if err != nil {
+		t.Fatalf("%s %s: %v\n%s%s", program, arguments, err, out, &diagnostics)
+	}
+	return string(out)
+}
+
+func psql(t *testing.T, n *cluster.Node, arguments ...string) string {
+	t.Helper()
+	return run(t, "psql", append([]string{"-XAqt", "--set=ON_ERROR_STOP=on", "--dbname=" + n.URL()}, arguments...)...)
+}
+
+// releases returns the versions that have a date in the changelog, newest first.
+func releases(t *testing.T) (all []string) {
+	heading := regexp.MustCompile(`(?m)^## (\S+) \([\d-]+\)$`)
+	for _, m := range heading.FindAllStringSubmatch(read(t, root+"/docs/changelog.md"), -1) {
+		all = append(all, m[1])
+	}
+	if len(all) == 0 {
+		t.Fatal("the changelog has no release")
+	}
+	return all
+}
+
+func ownVersion(t *testing.T) string { return strings.Fields(run(t, cluster.Binary(t), "version"))[1] }
+
+// recordedFile returns the path at which -record writes a file. Only the release itself may write its data.
+func recordedFile(t *testing.T, name string) string {
+	own := ownVersion(t)
+	if own != releases(t)[0] {
+		t.Fatalf("version %s is not the latest release in the changelog", own)
+	}
+	return filepath.Join("testdata", own, name)
+}
+
+func TestChangelogHasThisVersion(t *testing.T) {
+	own := ownVersion(t)
+	if !strings.HasSuffix(own, "-dev") && own != releases(t)[0] {
+		t.Errorf("the binary has version %s, but the changelog's latest release is %s", own, releases(t)[0])
+	}
+}
+
+func start(t *testing.T, store string, flags ...string) *cluster.Node {
+	return cluster.StartSingle(t, store, append(flags, "--ballast=4KiB")...)
+}
+
+// recordData writes data.zip. The store is restarted once and then killed, so that it has SSTables, logs that must be
+// replayed, and the intents of a prepared transaction.
+func recordData(t *testing.T) {
+	target, dir := recordedFile(t, "data.zip"), t.TempDir()
+	write(t, dir+"/key", strings.Repeat("01", 32))
+	write(t, dir+"/queries.sql", read(t, "testdata/queries.sql"))
+	n := start(t, dir+"/store")
+	backUp := func(mode string) {
+		run(t, cluster.Binary(t), "backup", dir+"/backup", mode, "--passphrase-file="+dir+"/key", "--url="+n.URL())
+	}
+	psql(t, n, "--file=testdata/schema.sql")
+	backUp("--full")
+	n.Signal(t, syscall.SIGTERM)
+	<-n.Exited()
+	n.Start(t)
+	n.WaitReady(t)
+	psql(t, n, "--file=testdata/changes.sql")
+	backUp("--incremental")
+	write(t, dir+"/results.txt", psql(t, n, "--file="+dir+"/queries.sql"))
+	psql(t, n, "-c", "CREATE TABLE kept (n int)", "-c", "BEGIN; INSERT INTO kept VALUES (7); PREPARE TRANSACTION 'p'")
+	n.Kill(t)
+
+	n = start(t, dir+"/encrypted", "--store-key="+dir+"/key")
+	psql(t, n, "-c", "CREATE TABLE kept AS SELECT 7 AS n")
+	n.Kill(t)
+
+	var packed bytes.Buffer
+	w := zip.NewWriter(&packed)
+	check(t, w.AddFS(os.DirFS(dir)))
+	check(t, w.Close())
+	write(t, target, packed.String())
+}
+
+// TestReleasedData restores the backup of every release, and opens the stores of those that can be upgraded.
+func TestReleasedData(t *testing.T) {
+	if *record {
+		recordFormats(t)
+		recordData(t)
+	}
+	for _, release := range releases(t) {
+		dir := t.TempDir()
+		packed, err := zip.OpenReader(filepath.Join("testdata", release, "data.zip"))
+		check(t, err)
+		check(t, os.CopyFS(dir, packed))
+		check(t, packed.Close())
+		check(t, os.Chmod(dir+"/key", 0o600))
+		t.Run(release+"/backup", func(t *testing.T) {
+			n := start(t, t.TempDir())
+			run(t, cluster.Binary(t), "restore", dir+"/backup", "--passphrase-file="+dir+"/key", "--url="+n.URL())
+			verify(t, n, dir)
+		})
+		released, _ := releasedFormats(t, release)
+		if released < version.This.Oldest {
+			continue
+		}
+		t.Run(release+"/store", func(t *testing.T) {
+			n := start(t, dir+"/store")
+			compare(t, psql(t, n, "-c", "COMMIT PREPARED 'p'", "-c", "TABLE kept"), "7\n")
+			verify(t, n, dir)
+		})
+		t.Run(release+"/encrypted", func(t *testing.T) {
+			compare(t, psql(t, start(t, dir+"/encrypted", "--store-key="+dir+"/key"), "-c", "TABLE kept"), "7\n")
+		})
+	}
+}
+
+// verify repeats the release's queries. `cairn check` then encodes every index entry anew and compares it with the
+// stored one, which reveals a change of a key's encoding, a collation, a hash function or a stemmer.
+func verify(t *testing.T, n *cluster.Node, dir string) {
+	compare(t, psql(t, n, "--file="+dir+"/queries.sql"), read(t, dir+"/results.txt"))
+	run(t, cluster.Binary(t), "check", "--quiet", "--url="+n.URL()+"&dbname=shop")
+}
+
+func compare(t *testing.T, got, want string) {
+	t.Helper()
+	if got != want {
+		t.Errorf("the results differ in their order, or in these lines:\n%s",
+			strings.Join(differences(strings.Split(want, "\n"), strings.Split(got, "\n")), "\n"))
+	}
+}
