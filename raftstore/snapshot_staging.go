@@ -81,6 +81,10 @@ func (s *Store) newIncomingState(h *SnapshotHeader) *incomingState {
 
 // advance checks that key is in order and within the range, and reports whether it starts a new span.
 func (i *incomingState) advance(key []byte) (changes bool, err error) {
+	// The checksum has not been verified yet, and the comparer panics on a malformed key.
+	if _, _, err := engine.DecodeKey(key); err != nil {
+		return false, fmt.Errorf("a snapshot of range %d is corrupt: %w", i.descriptor.Range, err)
+	}
 	part := max(i.part, 0)
 	for part < len(i.spans) && bytes.Compare(i.spans[part].to, key) <= 0 {
 		part++

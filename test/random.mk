@@ -55,9 +55,13 @@ random.functions: build ## call functions with huge arguments under load (DURATI
 random.each-function: ## make the same calls one at a time and list the expensive ones (SEED=..., ONLY=regexp)
 	$(GO) test -count=1 -timeout 0 -run TestEachCall -v ./test/sql/builtins -each -seed $(or $(SEED),$$(date +%s)) -only '$(ONLY)'
 
-random.fuzz: ## run each fuzz target (DURATION=1m); failing inputs are saved in testdata
-	@git grep -o '^func Fuzz[A-Za-z]*' -- '*_test.go' | while read -r file target; do \
-	  $(GO) test -run '^$$' -fuzz "^$$target\$$" -fuzztime $(or $(DURATION),1m) ./$$(dirname $$file) || exit 1; done
+# Only the target's own package guides the fuzzer. With the flag -fuzz, go would compile all its dependencies again.
+random.fuzz: ## run each fuzz target (DURATION=1m, ONLY=regexp); failing inputs are saved in testdata
+	@git grep -o '^func Fuzz[A-Za-z0-9]*' -- '*_test.go' | grep -E '$(ONLY)' | { status=0; while read -r file target; do \
+	  package=$$(dirname $$file); echo "$$package $$target"; \
+	  $(TEST) -timeout 0 -count=1 -gcflags='-dwarf=false -d=libfuzzer' -run '^$$' ./$$package -args \
+	    -test.fuzz "^$$target\$$" -test.fuzztime $(or $(DURATION),1m) -test.fuzzminimizetime 100x \
+	    -test.fuzzcachedir $(CURDIR)/bin/_fuzz/$$package || status=1; done; exit $$status; }
 
 random.indexes: ## compare random conditions with and without each kind of index (SEED=n)
 	$(GO) test -count=1 -timeout 0 ./test/sql/indexes -rounds 30 -seed $(or $(SEED),$(shell date +%s))

@@ -121,6 +121,12 @@ func FuzzDecodeNeverPanics(f *testing.F) {
 		DecodeBytesDescending(b)
 		DecodeFloatAscending(b)
 		DecodeFloatDescending(b)
+		DecodeVarintDescending(b)
+		DecodeIndex(b)
+		DecodeAdvisory(b)
+		DecodeReplica(b)
+		DecodeRangeLocal(b)
+		DecodeLock(b)
 		if rest, err := SkipBytes(b); err == nil {
 			for _, decode := range []func([]byte) ([]byte, []byte, error){DecodeBytesAscending, DecodeBytesDescending} {
 				if after, _, err := decode(b); err == nil && len(after) != len(rest) {

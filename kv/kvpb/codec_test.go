@@ -164,6 +164,10 @@ func FuzzUnmarshalNeverPanics(f *testing.F) {
 		new(BatchRequest).Unmarshal(b)
 		new(BatchResponse).Unmarshal(b)
 		new(Error).Unmarshal(b)
+		new(Provisional).Unmarshal(b)
+		new(HeldLock).Unmarshal(b)
+		NextPair(b)
+		FilterTrail(b, func(int32) bool { return true })
 	})
 }
 

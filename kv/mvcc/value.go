@@ -90,7 +90,7 @@ func decodeValue(b []byte) (value []byte, local hlc.Timestamp, err error) {
 	if b[0] == plainValue {
 		return b[1:len(b):len(b)], local, nil
 	}
-	if _, rest := splitTrail(b); len(rest) < len(b) {
+	if _, rest := splitTrail(b); len(rest) < len(b) && (len(rest) == 0 || rest[0] != trailPrefix) {
 		return decodeValue(rest)
 	}
 	header := localHeader
@@ -109,8 +109,9 @@ func decodeValue(b []byte) (value []byte, local hlc.Timestamp, err error) {
 // DecodeVersion decodes a value that a history scan with ReadOptions.Origins has returned. value is nil for a
 // tombstone, and otherwise aliases b. origin is empty unless the version was replicated from another database.
 func DecodeVersion(b []byte) (value []byte, origin hlc.Timestamp, err error) {
+	value, _, err = decodeValue(b)
 	_, b = splitTrail(b)
-	if value, _, err = decodeValue(b); err == nil && len(b) > 0 && b[0] >= originValue {
+	if err == nil && len(b) > 0 && b[0] >= originValue {
 		origin = decodeTimestamp(b[localHeader:])
 	}
 	return value, origin, err

@@ -184,11 +184,19 @@ func (b *resultReader) next(out *vector.Batch) error {
 	if length < chunkHeader || int(length) > len(b.chunks) || n > vector.Size {
 		return damagedResult()
 	}
-	if b.file.readChunk(b.chunks[chunkHeader:length], b.page, int(n), binary.LittleEndian.Uint32(b.chunks[8:])) != nil {
+	// For speed, readChunk trusts a chunk whose checksum is right, and leaves its lengths to Go's bounds checks.
+	err := pgerror.Guard(func() error {
+		checksum := binary.LittleEndian.Uint32(b.chunks[8:])
+		err := b.file.readChunk(b.chunks[chunkHeader:length:length], b.page, int(n), checksum)
+		if err == nil {
+			b.page.emit(out, 0)
+		}
+		return err
+	})
+	if err != nil {
 		return damagedResult()
 	}
 	b.chunks = b.chunks[length:]
-	b.page.emit(out, 0)
 	return nil
 }
 

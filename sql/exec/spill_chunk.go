@@ -433,6 +433,9 @@ func (f *tempFile) readRef(b []byte, t *types.T) (d types.Datum, rest []byte, er
 	switch {
 	case t.Family == types.TupleFamily:
 		n := count()
+		if n > len(b) {
+			return d, nil, damagedChunk()
+		}
 		tuple := &types.Tuple{Type: f.tuples[count()], Types: make([]*types.T, n), Elems: make([]types.Datum, n)}
 		for i := range n {
 			tuple.Types[i] = f.tuples[count()]
@@ -446,10 +449,17 @@ func (f *tempFile) readRef(b []byte, t *types.T) (d types.Datum, rest []byte, er
 		for range count() {
 			length, n := binary.Varint(b)
 			bound, m := binary.Varint(b[n:])
+			if n <= 0 || m <= 0 {
+				return d, nil, damagedChunk()
+			}
 			b = b[n+m:]
 			array.Dims, array.Bounds = append(array.Dims, int32(length)), append(array.Bounds, int32(bound))
 		}
-		array.Elems = make([]types.Datum, count())
+		n := count()
+		if n > len(b) {
+			return d, nil, damagedChunk()
+		}
+		array.Elems = make([]types.Datum, n)
 		for i := range array.Elems {
 			if array.Elems[i], err = element(t.Elem); err != nil {
 				return d, nil, err

@@ -2,6 +2,7 @@ package parquetio
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/parquet-go/parquet-go"
+	"github.com/parquet-go/parquet-go/encoding/thrift"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -25,6 +27,9 @@ const readBytes = 256 << 10
 // Open reads the metadata of a file.
 func Open(in io.ReaderAt, size int64) (f File, err error) {
 	defer explainMalformed(&err)
+	if err := checkFooter(in, size); err != nil {
+		return f, err
+	}
 	f.file, err = parquet.OpenFile(in, size,
 		parquet.ReadBufferSize(readBytes), parquet.SkipPageIndex(true), parquet.SkipBloomFilters(true))
 	return f, err
@@ -197,4 +202,28 @@ func (c *columnReader) datum(ctx *types.Context, values []parquet.Value) (types.
 		return types.DNull, err
 	}
 	return types.Parse(ctx, c.column.Type, text)
+}
+
+// checkFooter verifies that the lists in a file's metadata have the elements that they announce, by skipping over them.
+// The library allocates a list before it reads it, so a file of 20 bytes could otherwise exhaust the node's memory.
+func checkFooter(in io.ReaderAt, size int64) error {
+	var tail struct {
+		Length uint32
+		Magic  [4]byte
+	}
+	end := size - int64(binary.Size(tail))
+	if end < 0 {
+		return io.ErrUnexpectedEOF
+	}
+	if err := binary.Read(io.NewSectionReader(in, end, size), binary.LittleEndian, &tail); err != nil {
+		return err
+	}
+	if string(tail.Magic[:]) != "PAR1" || int64(tail.Length) > end {
+		return errors.New("it does not end with an unencrypted footer")
+	}
+	footer := make([]byte, tail.Length)
+	if _, err := in.ReadAt(footer, end-int64(tail.Length)); err != nil {
+		return err
+	}
+	return thrift.NewDecoder(new(thrift.CompactProtocol).NewReaderFromBytes(footer)).Decode(&struct{}{})
 }

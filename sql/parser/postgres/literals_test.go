@@ -123,7 +123,11 @@ func FuzzLiterals(f *testing.F) {
 		var changed strings.Builder
 		end := 0
 		for _, k := range l.List {
-			changed.WriteString(text[end:k.Begin] + others[k.Kind])
+			other := others[k.Kind]
+			if text[k.Begin] == '.' {
+				other = ".75" // A digit would become part of the preceding word in "select.5".
+			}
+			changed.WriteString(text[end:k.Begin] + other)
 			end = k.End
 		}
 		changed.WriteString(text[end:])

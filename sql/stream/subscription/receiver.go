@@ -2,6 +2,7 @@ package subscription
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -157,6 +158,9 @@ func decode(data []byte) (m message, position LSN, sent time.Time, err error) {
 		return m, keepalive.ServerWALEnd, keepalive.ServerTime, err
 	case pglogrepl.XLogDataByteID:
 		x, err := pglogrepl.ParseXLogData(data[1:])
+		if err == nil && overstatesLength(x.WALData) {
+			err = errOverstatedLength
+		}
 		if err != nil {
 			return m, 0, sent, err
 		}
@@ -167,4 +171,31 @@ func decode(data []byte) (m message, position LSN, sent time.Time, err error) {
 		return m, x.WALStart, x.ServerTime, err
 	}
 	return m, 0, sent, fmt.Errorf("unknown message type %q", data[0])
+}
+
+var errOverstatedLength = errors.New("the message is shorter than a length in it")
+
+// overstatesLength reports whether a message of pgoutput announces more bytes than it has. pglogrepl would allocate
+// them, up to 16 GiB, before it notices. Like pglogrepl, it panics if the message is truncated elsewhere.
+func overstatesLength(b []byte) bool {
+	switch pglogrepl.MessageType(b[0]) {
+	case pglogrepl.MessageTypeTruncate:
+		return int(binary.BigEndian.Uint32(b[1:])) > len(b)/4
+	case pglogrepl.MessageTypeInsert, pglogrepl.MessageTypeUpdate, pglogrepl.MessageTypeDelete:
+		// The relation's OID is followed by tuples, each of which begins with its kind and its number of columns.
+		for at := 5; at < len(b); {
+			columns := binary.BigEndian.Uint16(b[at+1:])
+			at += 3
+			for range columns {
+				if b[at] == pglogrepl.TupleDataTypeText || b[at] == pglogrepl.TupleDataTypeBinary {
+					at += 4 + int(binary.BigEndian.Uint32(b[at+1:]))
+				}
+				at++
+				if at > len(b) {
+					return true
+				}
+			}
+		}
+	}
+	return false
 }

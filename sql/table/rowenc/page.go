@@ -296,7 +296,9 @@ func keyColumnTo(v *vector.Vector, row int, key []byte, column func(int) *keyCol
 	}
 	c := column(position)
 	_, d, err := DecodeKey(key, c.typ, c.descending)
-	v.Set(row, d)
+	if err == nil {
+		v.Set(row, d)
+	}
 	return err
 }
 

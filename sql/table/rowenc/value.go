@@ -253,7 +253,7 @@ func decodeDecimal(d *apd.Decimal, b []byte) error {
 		return damaged("unknown class of numeric")
 	}
 	exponent, n := binary.Varint(b[1:])
-	if n <= 0 || exponent != int64(int32(exponent)) {
+	if n <= 0 || exponent < -maxStoredExponent || exponent > maxStoredExponent {
 		return damaged("invalid exponent of a numeric")
 	}
 	d.Exponent = int32(exponent)
@@ -295,7 +295,7 @@ func decodeArray(b []byte, t *types.T) (types.Datum, error) {
 		a.Dims, a.Bounds = append(a.Dims, int32(length)), append(a.Bounds, int32(bound))
 	}
 	count, n := binary.Uvarint(b)
-	if n <= 0 || count > uint64(len(b)) {
+	if n <= 0 || count > uint64(len(b)) || !fillsDimensions(count, a.Dims) {
 		return bad()
 	}
 	b = b[n:]
@@ -384,3 +384,18 @@ func nextColumn(b []byte) (delta uint32, kind wireKind, raw, rest []byte, err er
 	}
 	return delta, kind, b[:length], b[length:], nil
 }
+
+// fillsDimensions reports whether an array with these lengths has count elements.
+func fillsDimensions(count uint64, lengths []int32) bool {
+	product := uint64(min(len(lengths), 1))
+	for _, length := range lengths {
+		if length < 0 || product > math.MaxInt32 {
+			return false
+		}
+		product *= uint64(length)
+	}
+	return product == count
+}
+
+// maxStoredExponent is far beyond the range of numeric. It keeps a damaged value from being printed as gigabytes.
+const maxStoredExponent = 1 << 20

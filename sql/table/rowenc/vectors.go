@@ -142,6 +142,9 @@ func (d *Decoder) columnTo(v *vector.Vector, row int, raw []byte) error {
 		}
 		v.Ints[row] = i
 	case types.FloatFamily:
+		if len(raw) < 8 {
+			return damaged("truncated float")
+		}
 		v.Floats[row] = math.Float64frombits(binary.LittleEndian.Uint64(raw))
 	case types.BytesFamily, types.UnknownFamily, types.VoidFamily:
 		if v.Type.OID == types.TidOID {

@@ -422,7 +422,7 @@ func (p *parser) parenthesis() (*node, *pgerror.Error) {
 		}
 	}
 	if strings.HasPrefix(rest, "(?:") || p.lookaroundDepth > 0 && !strings.HasPrefix(rest, "(?") {
-		if p.at++; rest[1:2] == "?" {
+		if p.at++; strings.HasPrefix(rest, "(?:") {
 			p.at += 2
 		}
 		return p.enclosed()
