@@ -94,7 +94,8 @@ func (n notices) addLicenses(p linkedPackage) error {
 				continue
 			}
 			found = true
-			if err := n.addFiles(p, filepath.Join(dir, e.Name()), func(_, text string) string { return text }); err != nil {
+			err := n.addFiles(p, filepath.Join(dir, e.Name()), func(_, text string) string { return text })
+			if err != nil {
 				return err
 			}
 		}
