@@ -2,6 +2,8 @@ package sql
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
@@ -57,8 +59,8 @@ func (s *Session) disk() *exec.Disk {
 	return s.budget.Disk
 }
 
-// awaitBudget waits until the session's role may run another statement and is within its share of the processors.
-// Statements that end a transaction or only manage the session never wait.
+// awaitBudget waits until the session's role may run another statement. Those that only manage the transaction or
+// the session do not count.
 func (s *Session) awaitBudget(ctx context.Context, p *prepared) error {
 	switch p.statement.AST.(type) {
 	case *parser.Transaction, *parser.Set, *parser.Show, *parser.Deallocate, *parser.Discard, *parser.CloseCursor:
@@ -76,7 +78,6 @@ func (s *Session) awaitBudget(ctx context.Context, p *prepared) error {
 			return err
 		}
 	}
-	s.activity.meter.Await(ctx)
 	return ctx.Err()
 }
 
@@ -84,5 +85,17 @@ func (s *Session) releaseTicket() {
 	if s.frame.hasTicket {
 		s.budget.Leave(&s.frame.ticket)
 		s.frame.hasTicket = false
+	}
+}
+
+// awaitShare waits until the session's role is within its share of the processors. That precedes parsing, or invalid
+// statements would never pay their debt. A request that only ends a transaction does not wait, because it frees locks.
+func (s *Session) awaitShare(ctx context.Context, text string) {
+	if !s.activity.meter.Throttled() {
+		return
+	}
+	word := strings.ToLower(strings.Trim(abbreviate(text, 32), "; \t\r\n"))
+	if s.tx.state == idle || !slices.Contains([]string{"commit", "end", "rollback", "abort"}, word) {
+		s.activity.meter.Await(ctx)
 	}
 }

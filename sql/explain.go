@@ -169,6 +169,11 @@ func (s *Session) runExplain(
 		return err
 	}
 	options.Planning, options.PlanBytes = time.Since(began), c.plan.Bytes
+	for _, t := range c.tables { // The estimates reveal common values.
+		if err := s.AuditAccess(t, catalog.StatisticsAccess); err != nil {
+			return err
+		}
+	}
 	if err := s.frame.checkNotScanned(c.uses); err != nil {
 		return err
 	}

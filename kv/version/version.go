@@ -33,7 +33,7 @@ type Version uint32
 
 // First is the version of the first release. Lower numbers belong to development builds, from which there is no
 // upgrade.
-const First Version = 24
+const First Version = 25
 
 // Binary is the range of cluster versions that a binary supports.
 type Binary struct {

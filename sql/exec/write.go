@@ -102,7 +102,11 @@ func (b *builder) insert(n *plan.Insert) (Operator, schema, error) {
 }
 
 func (i *insert) Open(ctx context.Context) error {
-	if err := i.writer.audit(); err != nil {
+	err := i.writer.audit()
+	if err == nil && i.writer.modifies { // ON CONFLICT DO UPDATE sees the stored rows.
+		err = i.rt.env.audit(i.table, catalog.ReadAccess)
+	}
+	if err != nil {
 		return err
 	}
 	i.writer.reset()

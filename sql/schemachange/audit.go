@@ -47,7 +47,7 @@ func requireParentsAudit(parent, partition *catalog.Table) error {
 		parent.Name)
 }
 
-// inheritAudit raises the audit level of a table that is being attached, and of its partitions, to that of its parent.
+// inheritAudit raises the audit level of a table that gets a parent, and of its descendants, to that of the parent.
 func (env *Env) inheritAudit(ctx context.Context, parent, child *catalog.Table) error {
 	level := parent.AuditLevel()
 	if child.AuditLevel() >= level {
@@ -84,8 +84,9 @@ func (f *flashback) auditTables() error {
 // restoreAuditLevel gives a table of a flashback the level of its last version, or that of an ancestor if it is higher.
 func (f *flashback) restoreAuditLevel(t, last *catalog.Table) {
 	level := last.AuditLevel()
-	for member := t; member != nil && member.IsPartition(); member, _ = f.get(member.Parents[0]).(*catalog.Table) {
-		level = max(level, f.present.table(member.Parents[0]).AuditLevel())
+	for pending := slices.Clone(t.Parents); len(pending) > 0; pending = pending[1:] {
+		level = max(level, f.present.table(pending[0]).AuditLevel())
+		pending = append(pending, cmp.Or(f.past.table(pending[0]), &catalog.Table{}).Parents...)
 	}
 	t.SetAuditLevel(level)
 }

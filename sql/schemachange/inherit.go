@@ -124,6 +124,7 @@ func removeChild(parent *catalog.Table, id catalog.ID) {
 // inheritFrom makes a new table a child of parent, and gives it the columns and check constraints of that table.
 func (c *tableChange) inheritFrom(parent *catalog.Table) error {
 	link(parent, c.table)
+	c.table.SetAuditLevel(max(c.table.AuditLevel(), parent.AuditLevel()))
 	if err := checkStillMaintainable(parent); err != nil {
 		return err
 	}
@@ -358,7 +359,7 @@ func (a *alteration) addParent(ctx context.Context, name parser.TableName) error
 			g.Name, t.Name).WithDetail(
 			"ROW triggers with transition tables are not supported in inheritance hierarchies.")
 	}
-	return adopt(parent, t)
+	return cmp.Or(a.env.inheritAudit(ctx, parent, t), adopt(parent, t))
 }
 
 // refuseCycle returns an error if parent is child or one of its descendants.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // inheritedParameters are the storage parameters that a partitioned table passes on to its partitions.
@@ -35,13 +36,16 @@ func inheritParameters(parent, partition *catalog.Table) {
 // passOnParameters queues the step that applies the inheritedOptions of a subcommand to the partitions.
 func (a *alteration) passOnParameters(c *parser.AlterCommand) error {
 	options := inheritedOptions(c)
+	if !a.table.IsPartitioned() { // Other children inherit only the audit level.
+		options = slices.DeleteFunc(options, func(o parser.Option) bool { return !isAuditOption(o) })
+	}
 	switch {
-	case len(options) == 0 || !a.table.IsPartitioned() || len(a.table.Children) == 0:
+	case len(options) == 0 || len(a.table.Children) == 0:
 		return nil
 	case a.only && changesExpiry(c):
 		return onlyPartitioned("change the TTL")
 	case a.only && slices.ContainsFunc(options, isAuditOption):
-		return onlyPartitioned("change the auditing")
+		return pgerror.New(pgerror.InvalidTableDefinition, "the auditing of child tables must be changed too")
 	case a.only && changesTenant(c):
 		return onlyPartitioned("change the colocation")
 	}

@@ -47,6 +47,9 @@ func (env *Env) assignNewIndexIDs(ctx context.Context, t *catalog.Table, r *rese
 func (env *Env) rewrite(
 	ctx context.Context, old, t *catalog.Table, r *reservation, transform func(row []types.Datum) error,
 ) error {
+	if err := env.audit(old, catalog.WriteAccess); err != nil {
+		return err
+	}
 	b := indexBuild{
 		env: env, source: old, target: t, indexes: []*catalog.Index{&t.Primary}, separateTxns: r != nil,
 		ingest: r != nil && env.tx.canLoad(),

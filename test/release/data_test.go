@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/test/cluster"
@@ -136,6 +137,9 @@ func TestReleasedData(t *testing.T) {
 		check(t, err)
 		check(t, os.CopyFS(dir, packed))
 		check(t, packed.Close())
+		if time.Now().Before(packed.File[0].Modified) {
+			t.Skipf("the clock of this machine is behind the data of release %s", release)
+		}
 		check(t, os.Chmod(dir+"/key", 0o600))
 		t.Run(release+"/backup", func(t *testing.T) {
 			n := start(t, t.TempDir())

@@ -33,9 +33,10 @@ func TestAudit(t *testing.T) {
 		CREATE INDEX ON pay USING gin (tags); INSERT INTO pay VALUES (1, 1, '{a}'), (2, 2, '{b}'); ANALYZE pay;
 		CREATE TABLE claims (id int REFERENCES pay); CREATE VIEW shown AS TABLE pay;
 		CREATE TABLE parts (id int) PARTITION BY LIST (id); CREATE TABLE one PARTITION OF parts FOR VALUES IN (1);
-		PREPARE early AS TABLE pay; EXECUTE early`)
+		CREATE TABLE parent (); CREATE TABLE child () INHERITS (parent); PREPARE early AS TABLE pay; EXECUTE early`)
 	before := sqltest.Rows(t, c, "SELECT now()")
-	r.run(t, root, "ALTER TABLE pay SET (audit = 'all'); ALTER TABLE parts SET (audit = 'writes')")
+	r.run(t, root, "ALTER TABLE pay SET (audit = 'all'); ALTER TABLE parts SET (audit = 'writes')",
+		"ALTER TABLE parent SET (audit = 'writes')")
 	sqltest.Script(t, c, `ALTER TABLE pay RESET (audit) -> 42501
 		ALTER TABLE one SET (audit = 'none') -> 42501`)
 	sqltest.Script(t, root, `ALTER TABLE one RESET (audit) -> 42P16
@@ -93,7 +94,8 @@ const auditProbes = `TABLE teams -> nothing
 	SELECT * FROM pay AS OF SYSTEM TIME BEFORE -> read pay
 	SELECT cairn.create_branch('copy', 'shop', BEFORE) -> read pay
 	INSERT INTO claims VALUES (1) -> read pay
-	INSERT INTO pay VALUES (1) ON CONFLICT (id) DO UPDATE SET team = 1 WHERE false -> write pay
+	INSERT INTO pay VALUES (1) ON CONFLICT (id) DO UPDATE SET team = 1 WHERE false -> read pay, write pay
+	EXPLAIN TABLE shown -> statistics pay
 	MERGE INTO pay USING claims c ON c.id = pay.id WHEN MATCHED THEN UPDATE SET tags = NULL -> read pay, write pay
 	SELECT * FROM cairn.flashback(BEFORE, '{pay}') -> read pay, write pay
 	DELETE FROM teams WHERE id = 2 -> read pay, write pay
@@ -104,7 +106,11 @@ const auditProbes = `TABLE teams -> nothing
 	TABLE parts -> nothing
 	INSERT INTO parts VALUES (1) -> write one
 	CREATE TABLE two (id int); ALTER TABLE parts ATTACH PARTITION two DEFAULT; INSERT INTO two VALUES (2) -> write two
-	ALTER TABLE parts DETACH PARTITION one; TRUNCATE one -> write one`
+	ALTER TABLE parts DETACH PARTITION one; TRUNCATE one -> write one
+	ALTER TABLE one ALTER id TYPE int8 USING 7 -> write one
+	CREATE TABLE heir () INHERITS (one); INSERT INTO heir VALUES (1) -> write heir
+	CREATE TABLE ward (LIKE one); ALTER TABLE ward INHERIT one; INSERT INTO ward VALUES (1) -> write ward
+	INSERT INTO child DEFAULT VALUES -> write child`
 
 // accessesIn lists the distinct accesses of the keeper in a part of an audit log.
 func accessesIn(t *testing.T, log string) string {

@@ -37,3 +37,5 @@ TABLE revenue ORDER BY customer;
 SET LOCAL ROLE clerk;
 SELECT name FROM customers;
 ROLLBACK;
+
+SELECT queryid = cairn.query_id('TABLE bookings'), hints FROM cairn.pinned_plans;

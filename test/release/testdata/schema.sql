@@ -89,3 +89,5 @@ INSERT INTO expiring VALUES ('2000-01-01 UTC'), ('2200-01-01 UTC');
 CREATE TABLE dropped AS SELECT 1 AS n;
 SELECT lo_from_bytea(4242, 'a large object'), cron.schedule('yearly', '0 0 1 1 *', 'SELECT 1');
 ANALYZE ordered, orders;
+
+SELECT cairn.pin_plan(cairn.query_id('TABLE bookings'), hints => 'SeqScan(bookings)');
