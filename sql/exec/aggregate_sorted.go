@@ -136,6 +136,7 @@ func (a *sortedAggregator) finish() error {
 	a.general.grow(a.length)
 	store := a.sorter.store
 	for row := range store.length {
+		a.general.rt.pace(row)
 		a.general.datums = a.general.datums[:0]
 		for c := 1; c <= a.width; c++ {
 			a.general.datums = append(a.general.datums, store.columns[c].datum(row))

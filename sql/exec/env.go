@@ -234,6 +234,14 @@ func (rt *runtime) isThrottled() bool {
 	return c != nil && c.Meter != nil && c.Meter.Throttled()
 }
 
+// pace lets a throttled execution pause now and then within a loop that cannot fail. step counts its iterations.
+func (rt *runtime) pace(step int) {
+	const stepsPerPause = 256
+	if step%stepsPerPause == stepsPerPause-1 && rt.env != nil {
+		_ = rt.env.Types.Interrupted() // The operator notices a cancellation after the loop.
+	}
+}
+
 // newRun returns an empty run in the execution's temporary file.
 func (rt *runtime) newRun() *run {
 	if rt.temporary == nil {

@@ -311,6 +311,7 @@ func (h *hashTable) growBuckets() {
 		if h.next[row] < 0 {
 			continue
 		}
+		h.store.account.rt.pace(row)
 		h.next[row] = 0
 		h.link(int32(row), h.hashes[row])
 	}

@@ -119,6 +119,7 @@ func (s *rowStore) sorted(keys []sortKey, order []int32, limit int64) []int32 {
 	}
 	entries, abbreviate := make([]sortEntry, s.length), first.hasPrefixes()
 	for i := range entries {
+		s.account.rt.pace(i)
 		entries[i] = sortEntry{row: int32(i)}
 		flip := !keys[0].nullsFirst
 		if !first.null(i) {
@@ -130,8 +131,10 @@ func (s *rowStore) sorted(keys []sortKey, order []int32, limit int64) []int32 {
 			entries[i].prefix ^= math.MaxUint64
 		}
 	}
-	cache := s.newKeyCache(keys)
+	cache, steps := s.newKeyCache(keys), 0
 	compare := func(a, b sortEntry) int {
+		steps++
+		s.account.rt.pace(steps)
 		if a.prefix != b.prefix {
 			return cmp.Compare(a.prefix, b.prefix)
 		}

@@ -37,15 +37,10 @@ func (b *bucket) setRate(rate float64, now time.Duration) {
 	b.grant()
 }
 
-// tick sets the time.
-func (b *bucket) tick(now time.Duration) { b.credit(now, 0) }
+// observe records the processor time of a turn.
+func (b *bucket) observe(used time.Duration) { b.typical += (min(used, maxAdvance) - b.typical) / 8 }
 
-// settle pays for the time that a goroutine has used since it paid an advance.
-func (b *bucket) settle(now, used, advance time.Duration) {
-	b.typical += (min(used, maxAdvance) - b.typical) / 8
-	b.credit(now, advance-used)
-}
-
+// credit sets the time, and adds an amount, which may be negative.
 func (b *bucket) credit(now, amount time.Duration) {
 	earned := time.Duration(b.rate * float64(max(now-b.now, 0)))
 	b.now, b.balance = max(now, b.now), min(b.balance+earned+amount, time.Duration(b.rate*float64(burst)))

@@ -7,18 +7,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
-const (
-	// quantum is the time after which a goroutine pays for its work, and lets the role's others have their turn.
-	quantum = 250 * time.Microsecond
-	// maxThreads limits the goroutines that are bound to threads, because a blocked one keeps its thread. The others
-	// are charged for elapsed time, but for at most maxAdvance between two payments.
-	maxThreads = 2048
-)
+// quantum is the time after which a goroutine pays for its work, and lets the role's others have their turn.
+const quantum = 100 * time.Microsecond
 
 // Meter implements budget.Meter. Go does not count the processor time of a goroutine, so Meter binds each one to its
 // thread while the role is throttled, and reads the thread's clock. The zero value charges nothing.
@@ -34,41 +27,47 @@ type Meter struct {
 	paused  atomic.Int32
 }
 
-// worker is the work of one goroutine since its last payment. Only that goroutine uses it.
+// worker is the work of one goroutine since its last turn. Only that goroutine changes it, except for charged.
 type worker struct {
-	running, bound bool
+	running bool
+	// thread is the thread to which the goroutine is bound, or 0.
+	thread int
 	// began and clock are the time and the thread's processor time at the start.
 	began, clock, advance time.Duration
+	// charged is the part of the work that has been paid for already. It is guarded by Role.mu.
+	charged time.Duration
 }
 
-func threadTime() time.Duration {
-	var t unix.Timespec
-	_ = unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &t) // It fails only for an unknown clock.
-	return time.Duration(t.Nano())
-}
-
-func (w *worker) start(g *Registry, advance time.Duration) {
-	*w = worker{running: true, bound: g.threads.Load() < maxThreads, began: g.now(), advance: advance}
-	if w.bound {
+func (w *worker) start(r *Role, advance time.Duration) {
+	g := r.registry
+	*w = worker{running: true, began: g.now(), advance: advance}
+	if g.threads.Load() < maxThreads {
 		g.threads.Add(1)
 		runtime.LockOSThread()
-		w.clock = g.threadTime()
+		w.thread = currentThread()
+		w.clock = g.threadTime(w.thread)
 	}
+	r.watch(w)
+}
+
+// used returns the processor time of a running worker.
+func (w *worker) used(g *Registry) time.Duration {
+	if w.thread == 0 {
+		return min(g.now()-w.began, maxAdvance)
+	}
+	return g.threadTime(w.thread) - w.clock
 }
 
 func (w *worker) stop(r *Role) {
 	if !w.running {
 		return
 	}
-	g := r.registry
-	used := min(g.now()-w.began, maxAdvance)
-	if w.bound {
-		used = g.threadTime() - w.clock
-		runtime.UnlockOSThread()
-		g.threads.Add(-1)
-	}
+	r.settle(w)
 	w.running = false
-	r.settle(used, w.advance)
+	if w.thread != 0 {
+		runtime.UnlockOSThread()
+		r.registry.threads.Add(-1)
+	}
 }
 
 // Assign sets the role, once. The owner will call pausing, unless that is nil, before each of its waits.
@@ -99,7 +98,7 @@ func (m *Meter) Paused() bool { return m.paused.Load() > 0 }
 func (m *Meter) Begin() {
 	m.owner.Store(limit.Goroutine())
 	if m.Throttled() && !m.own.running {
-		m.own.start(m.role.Load().registry, 0)
+		m.own.start(m.role.Load(), 0)
 	}
 }
 
@@ -125,7 +124,7 @@ func (m *Meter) Join() (leave func()) {
 	w, goroutine := &worker{}, limit.Goroutine()
 	m.helpers.Store(goroutine, w)
 	if m.Throttled() {
-		w.start(r.registry, 0)
+		w.start(r, 0)
 	}
 	return func() {
 		m.helpers.Delete(goroutine)
@@ -152,11 +151,12 @@ func (m *Meter) Pause(ctx context.Context) {
 }
 
 func (m *Meter) yield(ctx context.Context, w *worker) {
-	r := m.role.Load()
+	r, waited := m.role.Load(), false
 	w.stop(r)
-	w.start(r.registry, r.awaitTurn(ctx, func(begins bool) {
+	w.start(r, r.awaitTurn(ctx, func(begins bool) {
 		if !begins {
 			m.paused.Add(-1)
+			waited = true
 			return
 		}
 		m.paused.Add(1)
@@ -164,4 +164,7 @@ func (m *Meter) yield(ctx context.Context, w *worker) {
 			m.pausing()
 		}
 	}))
+	if waited {
+		yieldThread()
+	}
 }

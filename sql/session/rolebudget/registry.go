@@ -38,8 +38,8 @@ type Registry struct {
 	config     Config
 	start      time.Time
 	processors int
-	// threadTime returns the processor time of the calling thread.
-	threadTime func() time.Duration
+	// threadTime returns the processor time of a thread.
+	threadTime func(thread int) time.Duration
 	// threads counts the goroutines that a Meter has bound to their threads.
 	threads atomic.Int32
 
@@ -64,6 +64,7 @@ func (g *Registry) Role(id catalog.ID) *Role {
 	r := g.roles[id]
 	if r == nil {
 		r = &Role{registry: g, id: id, Memory: g.config.Memory.ForRole(), Disk: g.config.Disk.ForRole()}
+		r.workers = map[*worker]bool{}
 		stored, _ := g.config.Settings(id)
 		r.setBudget(settings.BudgetIn(stored))
 		g.roles[id] = r

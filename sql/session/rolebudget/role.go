@@ -15,6 +15,9 @@ import (
 // blockedInterval is how often the first waiting statement of a role finds out which running ones wait for locks.
 const blockedInterval = 250 * time.Millisecond
 
+// sampleSpacing bounds the average rate at which the clocks of a role's other threads are read.
+const sampleSpacing = 20 * time.Microsecond
+
 // Role is what the sessions and requests of a role share on one node. It is safe for concurrent use.
 type Role struct {
 	// Memory is the parent of the sessions' budgets, and Disk holds their temporary files.
@@ -32,6 +35,9 @@ type Role struct {
 	bucket           bucket
 	timer            *time.Timer // opens the bucket for its waiters
 	computed, paused time.Duration
+	// workers are running or blocked. Their clocks were last read at the time sampled.
+	workers map[*worker]bool
+	sampled time.Duration
 }
 
 func (r *Role) setBudget(b settings.Budget) {
@@ -102,12 +108,37 @@ func (r *Role) Leave(t *Ticket) {
 	r.gate.leave(t)
 }
 
-// settle is bucket.settle.
-func (r *Role) settle(used, advance time.Duration) {
+func (r *Role) watch(w *worker) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.workers[w] = true
+}
+
+// settle pays for the rest of a worker's turn.
+func (r *Role) settle(w *worker) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.workers, w)
+	used := w.used(r.registry)
 	r.computed += used
-	r.bucket.settle(r.registry.now(), used, advance)
+	r.bucket.observe(used)
+	r.creditLocked(w.advance + w.charged - used)
+}
+
+// creditLocked is bucket.credit. It also charges the workers that are overdue, because one that computes for long
+// without pausing would otherwise be joined by more and more others.
+func (r *Role) creditLocked(amount time.Duration) {
+	now := r.registry.now()
+	if now-r.sampled >= quantum+time.Duration(len(r.workers))*sampleSpacing {
+		r.sampled = now
+		for w := range r.workers {
+			if now-w.began >= quantum {
+				used := w.used(r.registry)
+				amount, w.charged = amount-(used-w.charged), used
+			}
+		}
+	}
+	r.bucket.credit(now, amount)
 	r.scheduleLocked()
 }
 
@@ -117,7 +148,7 @@ func (r *Role) awaitTurn(ctx context.Context, pausing func(bool)) (advance time.
 	began := r.registry.now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.bucket.tick(began)
+	r.creditLocked(0)
 	if r.bucket.isOpen() {
 		return r.bucket.take()
 	}
@@ -145,8 +176,7 @@ func (r *Role) scheduleLocked() {
 		r.timer = time.AfterFunc(r.bucket.untilOpen(), func() {
 			r.mu.Lock()
 			defer r.mu.Unlock()
-			r.bucket.tick(r.registry.now())
-			r.scheduleLocked()
+			r.creditLocked(0)
 		})
 	}
 }

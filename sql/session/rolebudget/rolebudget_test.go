@@ -25,7 +25,7 @@ func TestShare(t *testing.T) {
 				Memory:   limit.NewMemory(0, nil),
 				Settings: func(catalog.ID) (catalog.Settings, bool) { return stored, true },
 			})
-			g.processors, g.threadTime = c.processors, g.now
+			g.processors, g.threadTime = c.processors, func(int) time.Duration { return g.now() }
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 			defer cancel()
 			var workers sync.WaitGroup
