@@ -27,7 +27,7 @@ STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 GOVULNCHECK := golang.org/x/vuln/cmd/govulncheck@v1.11.0
 # Releases are built with exactly this version of Go, which the go command downloads if necessary.
 RELEASE_GO  := go1.26.12
-TRIMPATH    := -trimpath
+TRIMPATH    ?= -trimpath
 
 .PHONY: help build run demo test long-test lint bench random drill coverage generate package release deps clean
 
@@ -99,9 +99,9 @@ random.%: export GOFLAGS := $(QUICK_FLAGS),invariants
 random.%: export CGO_CFLAGS := -O1
 
 # The flag is part of the key of the build cache, so a binary that is built with it shares nothing with the tests.
-$(QUICK_BUILDS) $(CHECKED_BUILDS): TRIMPATH :=
-random.%: TRIMPATH :=
-drill.%: TRIMPATH :=
+$(QUICK_BUILDS) $(CHECKED_BUILDS): export TRIMPATH :=
+random.%: export TRIMPATH :=
+drill.%: export TRIMPATH :=
 
 # The compiler and the linters are faster if they collect garbage less often. Nodes tune their own collector unless GOGC
 # is set, so tests of real nodes run without it.

@@ -66,6 +66,12 @@ func (s *Session) awaitBudget(ctx context.Context, p *prepared) error {
 	case *parser.Transaction, *parser.Set, *parser.Show, *parser.Deallocate, *parser.Discard, *parser.CloseCursor:
 		return nil
 	}
+	return s.takeTicket(ctx)
+}
+
+// takeTicket counts the rest of the protocol message among the statements of the session's role. A commit calls it too
+// if it has deferred checks to run or cursors to read, which can take as long as any query.
+func (s *Session) takeTicket(ctx context.Context) error {
 	if s.budget == nil || s.frame.hasTicket {
 		return nil
 	}

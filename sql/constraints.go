@@ -16,6 +16,9 @@ func (s *Session) checkDeferred(ctx context.Context, atEnd bool) error {
 	if s.tx.deferred.IsEmpty() {
 		return nil
 	}
+	if err := s.takeTicket(ctx); err != nil {
+		return err
+	}
 	var env exec.Env
 	s.fillEnv(&env)
 	err := s.tx.deferred.Check(ctx, &env, atEnd)

@@ -185,10 +185,14 @@ func (ps *portalSet) makeCursor(ctx context.Context, p *portal) error {
 }
 
 // materializeHoldable reads all remaining rows of the WITH HOLD cursors, because their transaction is about to commit.
-func (ps *portalSet) materializeHoldable(ctx context.Context) error {
+// It calls admit before it reads one.
+func (ps *portalSet) materializeHoldable(ctx context.Context, admit func(context.Context) error) error {
 	for _, p := range ps.byName {
 		if !p.holdable() || p.held {
 			continue
+		}
+		if err := admit(ctx); err != nil {
+			return err
 		}
 		for !p.cursor.ended {
 			if _, err := p.readRow(ctx); err != nil {

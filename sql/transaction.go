@@ -212,7 +212,7 @@ func (s *Session) commit(ctx context.Context) error {
 
 // commitBy is commit with a function that ends the KV transaction, which either commits or prepares it.
 func (s *Session) commitBy(ctx context.Context, end func(context.Context) error) error {
-	if err := s.portals.materializeHoldable(ctx); err != nil {
+	if err := s.portals.materializeHoldable(ctx, s.takeTicket); err != nil {
 		return err
 	}
 	ended := func(p *portal) bool { return !p.held && !p.holdable() }

@@ -52,7 +52,8 @@ func TestTokens(t *testing.T) {
 		{"aud", []string{"other", "cairn"}, accepted}, {"aud", "cairn2", "audience"}, {"aud", nil, "audience"},
 		{"iss", server.URL + "/", "different provider"}, {"iss", nil, "different provider"},
 		{"exp", time.Now().Unix() - 1, "expired"}, {"exp", nil, "expired"},
-		{"nbf", time.Now().Unix() + 280, "not valid yet"},
+		{"nbf", time.Now().Unix() + 280, "not valid yet"}, {"nbf", "1", "not a number"},
+		{"AUD", "cairn", "ambiguous"}, {"Exp", 1, "ambiguous"},
 		{"email_verified", false, "unverified"}, {"email_verified", nil, "unverified"},
 		{"email", "", "missing"}, {"email", []string{"a", "b"}, "not one name"},
 		{"events", idp.Claims{}, "logout"}, {"cnf", idp.Claims{}, "bound to a key"},
@@ -90,6 +91,14 @@ func TestTokens(t *testing.T) {
 	server.Close()
 	p.discovered.Load().expiry = time.Now()
 	check(server.Token(nil), ErrUnavailable.Error())
+}
+
+func TestDotsInNamesOfClaims(t *testing.T) {
+	values := map[string][]string{}
+	flattenMembers(values, "", map[string]any{"a": map[string]any{"b": "inner"}, "a.b": "outer"})
+	if fmt.Sprint(values) != `map[a.b:[inner] a\.b:[outer]]` {
+		t.Errorf("got %v", values)
+	}
 }
 
 func TestSignOn(t *testing.T) {

@@ -146,13 +146,30 @@ func (p *Provider) discover(ctx context.Context) (*discovery, error) {
 	}
 }
 
-// verify checks a token's algorithm, signature, issuer, expiry and audience.
-func (d *discovery) verify(ctx context.Context, text, audience string) (*oidc.IDToken, error) {
+// checkedClaims are the claims that the library interprets. It matches their names regardless of case.
+var checkedClaims = []string{"iss", "aud", "exp", "nbf", "nonce"}
+
+// verify checks a token's algorithm, signature, issuer, expiry and audience, and returns its claims.
+func (d *discovery) verify(ctx context.Context, text, audience string) (*oidc.IDToken, map[string]any, error) {
 	token, err := d.verifier.Verify(ctx, text)
-	if err == nil && !slices.Contains(token.Audience, audience) {
-		return nil, fmt.Errorf("the token's audience is %q, not %q", token.Audience, audience)
+	if err != nil {
+		return nil, nil, err
 	}
-	return token, err
+	var claims map[string]any
+	if err := token.Claims(&claims); err != nil {
+		return nil, nil, err
+	}
+	for name := range claims {
+		for _, checked := range checkedClaims {
+			if name != checked && strings.EqualFold(name, checked) {
+				return nil, nil, fmt.Errorf("the token's claim %q is ambiguous", name)
+			}
+		}
+	}
+	if !slices.Contains(token.Audience, audience) {
+		return nil, nil, fmt.Errorf("the token's audience is %q, not %q", token.Audience, audience)
+	}
+	return token, claims, nil
 }
 
 // Verify checks an ID token or an access token.
@@ -164,12 +181,8 @@ func (p *Provider) Verify(ctx context.Context, text string) (Identity, error) {
 	if err != nil {
 		return Identity{}, err
 	}
-	token, err := d.verify(ctx, text, p.audience)
+	token, claims, err := d.verify(ctx, text, p.audience)
 	if err != nil {
-		return Identity{}, err
-	}
-	var claims map[string]any
-	if err := token.Claims(&claims); err != nil {
 		return Identity{}, err
 	}
 	return p.identify(claims, token.Expiry)
@@ -178,16 +191,16 @@ func (p *Provider) Verify(ctx context.Context, text string) (Identity, error) {
 // identify interprets the claims of an authentic token.
 func (p *Provider) identify(claims map[string]any, expiry time.Time) (Identity, error) {
 	values := map[string][]string{}
-	for name, value := range claims {
-		flatten(values, name, value)
-	}
+	flattenMembers(values, "", claims)
 	if !slices.Equal(values["email_verified"], []string{"true"}) {
 		delete(values, "email") // Many providers let users enter any address.
 	}
 	granted := strings.Fields(strings.Join(slices.Concat(values["scope"], values["scp"]), " "))
 	missing, names := without(p.requiredScopes, granted), values[p.nameClaim]
-	notBefore, _ := claims["nbf"].(float64)
+	notBefore, numeric := claims["nbf"].(float64)
 	switch {
+	case claims["nbf"] != nil && !numeric:
+		return Identity{}, errors.New("the token's claim nbf is not a number")
 	case notBefore > float64(time.Now().Add(maxClockSkew).Unix()):
 		return Identity{}, errors.New("the token is not valid yet")
 	case claims["events"] != nil:
@@ -214,8 +227,15 @@ func flatten(values map[string][]string, name string, value any) {
 			flatten(values, name, element)
 		}
 	case map[string]any:
-		for member, element := range value {
-			flatten(values, name+"."+member, element)
-		}
+		flattenMembers(values, name+".", value)
 	}
 }
+
+// flattenMembers escapes the dots in the names of members, so that a claim "a.b" cannot pose as a part of the claim a.
+func flattenMembers(values map[string][]string, prefix string, object map[string]any) {
+	for member, value := range object {
+		flatten(values, prefix+dotEscaper.Replace(member), value)
+	}
+}
+
+var dotEscaper = strings.NewReplacer(`\`, `\\`, `.`, `\.`)

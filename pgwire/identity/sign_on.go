@@ -81,12 +81,14 @@ func (p *Provider) FinishSignOn(ctx context.Context, c Callback) (string, error)
 		return "", unavailable(err)
 	}
 	text, _ := tokens.Extra("id_token").(string)
-	token, err := d.verify(ctx, text, p.clientID)
+	token, claims, err := d.verify(ctx, text, p.clientID)
 	switch {
 	case err != nil:
 		return "", err
 	case token.Nonce != p.derive("nonce", c.Secret):
 		return "", errors.New("the token's nonce belongs to another sign-on")
+	case claims["azp"] != nil && claims["azp"] != p.clientID:
+		return "", errors.New("the token was issued to another client")
 	case p.audience != p.clientID || len(p.requiredScopes) > 0:
 		return tokens.AccessToken, nil
 	}

@@ -14,6 +14,9 @@ import (
 func fillOIDs(t *testing.T, v reflect.Value, path string, oid ID) {
 	switch v.Kind() {
 	case reflect.Struct:
+		if v.Type() == reflect.TypeFor[Pin]() { // Its IDs are hashes of names, which a copy has too.
+			return
+		}
 		for i := range v.NumField() {
 			if f := v.Type().Field(i); f.IsExported() && f.Tag.Get("json") != "-" {
 				fillOIDs(t, v.Field(i), path+"."+f.Name, oid)

@@ -35,16 +35,16 @@ func (g Grammar) TreeBytes(text string) int64 {
 	return int64(g.Nodes(text))*treeBytesPerNode + int64(len(text))*treeBytesPerByte
 }
 
-// ParseWithin parses a query string, and charges the parser's working memory to budget, which may be nil. It fails with
+// ParseWithin parses a query string, and charges the parser's working memory to pool, which may be nil. It fails with
 // 53200 if the budget is too small.
 //
 // If ctx ends first, ParseWithin returns ctx's error immediately. The parser cannot be interrupted, so it finishes in
 // the background. Its memory stays charged until then, so the budget also limits how many such parsers can run.
-func (g Grammar) ParseWithin(ctx context.Context, budget budget.Pool, text string) ([]Statement, error) {
+func (g Grammar) ParseWithin(ctx context.Context, pool budget.Pool, text string) ([]Statement, error) {
 	if len(text) <= SmallText {
 		return g.Parse(text)
 	}
-	memory := limit.Account{Budget: budget}
+	memory := limit.Account{Budget: pool}
 	if err := memory.Grow(int64(len(text)) * parsingBytesPerByte); err != nil {
 		return nil, err
 	}
@@ -52,6 +52,7 @@ func (g Grammar) ParseWithin(ctx context.Context, budget budget.Pool, text strin
 	done := make(chan error, 1)
 	go func() {
 		err := pgerror.Guard(func() (err error) {
+			defer budget.Join(ctx)()
 			if err = cmp.Or(memory.Grow(int64(g.Nodes(text))*parsingBytesPerNode), ctx.Err()); err == nil {
 				statements, err = g.Parse(text)
 			}

@@ -14,7 +14,7 @@ import (
 
 // TestScripts prints the syntax tree of each statement in testdata, omitting zero values and positions.
 func TestScripts(t *testing.T) {
-	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+	datadriven.Walk(t, "testdata/scripts", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			statements, err := Parse(d.Input)
 			if err != nil {

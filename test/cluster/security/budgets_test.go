@@ -73,6 +73,15 @@ func (r *budgetRun) statements(t *testing.T) {
 	sqltest.Script(t, r.root, "SELECT sum(queued) FROM cairn.role_budgets -> (1)")
 	r.run(t, holder, "COMMIT")
 	expect(t, "the waiting statements", updated()+selected(), "<nil><nil>")
+
+	r.run(t, holder, "BEGIN; DECLARE held CURSOR WITH HOLD FOR TABLE items")
+	r.run(t, queued, "CREATE TEMP TABLE nodes (id int PRIMARY KEY, parent int REFERENCES nodes INITIALLY DEFERRED)")
+	r.run(t, queued, "BEGIN; INSERT INTO nodes VALUES (1, 2); INSERT INTO nodes VALUES (2, 1)")
+	slept := r.start(t, blocked, "SELECT pg_sleep(3600)", "PgSleep")
+	held, checked := r.start(t, holder, "COMMIT", "StatementBudget"), r.start(t, queued, "COMMIT", "StatementBudget")
+	r.run(t, r.root, fmt.Sprintf("SELECT pg_cancel_backend(%d)", blocked.PgConn().PID()))
+	expect(t, "the sleep", slept(), "57014")
+	expect(t, "the waiting commits", held()+checked(), "<nil><nil>")
 	r.run(t, r.root, "ALTER ROLE visitor RESET ALL")
 }
 
