@@ -46,9 +46,7 @@ func (r *Rules) weighByTable(w *worker, s string) bool {
 	w.reset()
 	for _, c := range s {
 		for i, level := range &a.weights[c] {
-			for _, weight := range level {
-				w.levels[i] = append(w.levels[i], weight)
-			}
+			w.levels[i] = append(w.levels[i], level...)
 		}
 	}
 	return true

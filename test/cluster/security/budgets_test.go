@@ -77,7 +77,10 @@ func (r *budgetRun) statements(t *testing.T) {
 	r.run(t, holder, "BEGIN; DECLARE held CURSOR WITH HOLD FOR TABLE items")
 	r.run(t, queued, "CREATE TEMP TABLE nodes (id int PRIMARY KEY, parent int REFERENCES nodes INITIALLY DEFERRED)")
 	r.run(t, queued, "BEGIN; INSERT INTO nodes VALUES (1, 2); INSERT INTO nodes VALUES (2, 1)")
-	slept := r.start(t, blocked, "SELECT pg_sleep(3600)", "PgSleep")
+	slept := r.start(t, blocked, "SELECT pg_sleep(3600)", "NULL")
+	eventually(t, "the sleep to begin", func() bool {
+		return sqltest.Rows(t, r.root, "SELECT sum(running) FROM cairn.role_budgets WHERE username = 'visitor'") == "1"
+	})
 	held, checked := r.start(t, holder, "COMMIT", "StatementBudget"), r.start(t, queued, "COMMIT", "StatementBudget")
 	r.run(t, r.root, fmt.Sprintf("SELECT pg_cancel_backend(%d)", blocked.PgConn().PID()))
 	expect(t, "the sleep", slept(), "57014")
