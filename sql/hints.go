@@ -94,16 +94,18 @@ func (s *Session) reportMisplacedHints(p *prepared) {
 }
 
 // recordHistory adds the observed statement to the durable history, unless its text has constants that count.
-func (o *observer) recordHistory() {
+// It returns the text of the plan if it had to print that.
+func (o *observer) recordHistory() (planText string) {
 	x, history := &o.execution, o.session.server.planHistory
 	if !x.InHistory || history.Record(x) {
-		return
+		return ""
 	}
 	d := plans.Description{Query: o.subject.durableText()}
 	if o.plan != nil {
 		d.Plan, d.Hints = o.planText(o.plan), o.plan.Outline
 	}
 	history.Describe(x, d)
+	return d.Plan
 }
 
 // notePlan completes the observed execution with what the history needs to know of its plan.

@@ -129,14 +129,17 @@ func (o *observer) recordExecution() {
 			o.suspended.unrecorded = new(*x)
 			x.Outcome, x.Retries, x.Contention = querystats.Auxiliary, 0, 0
 		}
-		o.recordHistory()
+		planText := o.recordHistory()
 		known, wantsPlan := store.Record(x)
 		if !known {
 			store.Add(x.Key, o.subject.normalizedText())
 			_, wantsPlan = store.Record(x)
 		}
 		if wantsPlan && o.plan != nil {
-			store.SetPlan(x.Key, o.planText(o.plan))
+			if planText == "" {
+				planText = o.planText(o.plan)
+			}
+			store.SetPlan(x.Key, planText)
 		}
 	}
 	o.observation = observation{}

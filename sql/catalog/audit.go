@@ -39,10 +39,13 @@ func (l AuditLevel) Includes(a Access) bool {
 
 // AuditLevel returns the table's level. t may be nil.
 func (t *Table) AuditLevel() AuditLevel {
-	if t == nil || len(t.Parameters) == 0 {
+	if t == nil {
 		return AuditNone
 	}
-	name, _ := t.Parameter(AuditParameter)
+	name, ok := t.Parameter(AuditParameter)
+	if !ok {
+		return AuditNone
+	}
 	return AuditLevel(max(slices.Index(AuditLevels, strings.ToLower(name)), 0))
 }
 

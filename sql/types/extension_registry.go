@@ -3,6 +3,7 @@ package types
 import (
 	"slices"
 	"strings"
+	"sync"
 )
 
 // The types, functions, operators and casts of the supported extensions are built in. They are called the extension's
@@ -175,7 +176,23 @@ func MemberByOID(oid OID) *Overload {
 
 // MemberOperatorsFor returns the operators of extensions that have a name and could take the operands. left is nil for
 // a prefix operator. The result is empty for most expressions, whose binding then needs no look at the catalog.
-func (r Resolution) MemberOperatorsFor(name string, left, right *T) (found []*Overload) {
+// The caller must not modify it.
+func (r Resolution) MemberOperatorsFor(name string, left, right *T) []*Overload {
+	if len(r.Casts) > 0 || len(memberOperators[name]) == 0 || left == nil || !left.isPlain() || !right.isPlain() {
+		return r.findMemberOperators(name, left, right)
+	}
+	key := operatorKey{name: name, left: left.OID, right: right.OID}
+	found, ok := memberOperatorCache.Load(key)
+	if !ok {
+		found = r.findMemberOperators(name, left, right)
+		memberOperatorCache.Store(key, found)
+	}
+	return found.([]*Overload)
+}
+
+var memberOperatorCache sync.Map // operatorKey of built-in types → []*Overload
+
+func (r Resolution) findMemberOperators(name string, left, right *T) (found []*Overload) {
 	for _, o := range memberOperators[name] {
 		if (left == nil) == (len(o.Args) == 1) && r.coerces(right, o.Args[len(o.Args)-1]) &&
 			(left == nil || r.coerces(left, o.Args[0])) {

@@ -36,6 +36,7 @@ type limitExceeded struct{ err error }
 // used by one goroutine, between Begin and End, and must not be copied after Begin.
 type Limits struct {
 	ctx    context.Context
+	meter  budget.Meter // the meter of ctx, or nil
 	memory limit.Account
 	// stack is charged for the deepest point of the recursion so far, which lies at deepest bytes.
 	stack   limit.Account
@@ -44,9 +45,10 @@ type Limits struct {
 	outermost *Limits
 }
 
-// Begin starts to enforce the limits. budget may be nil for unlimited memory. The caller must defer End.
-func (l *Limits) Begin(ctx context.Context, budget budget.Pool) {
-	l.ctx, l.memory = ctx, limit.Account{Budget: budget, Allowance: planningAllowance}
+// Begin starts to enforce the limits. pool may be nil for unlimited memory. The caller must defer End.
+func (l *Limits) Begin(ctx context.Context, pool budget.Pool) {
+	l.meter = budget.MeterOf(ctx)
+	l.ctx, l.memory = ctx, limit.Account{Budget: pool, Allowance: planningAllowance}
 	l.stack, l.deepest = l.memory, limit.StackUsed()
 }
 
@@ -88,7 +90,10 @@ func (l *Limits) Charged() int64 { return l.memory.Used() }
 
 // Poll ends planning if the statement has been canceled, or if its stack is too deep or does not fit into the budget.
 func (l *Limits) Poll() {
-	l.Check(budget.Check(l.ctx))
+	if l.meter != nil {
+		l.meter.Pause(l.ctx)
+	}
+	l.Check(l.ctx.Err())
 	if used := limit.StackUsed(); used > l.deepest {
 		if used > limit.MaxStackBytes || l.stack.Grow(used-l.deepest) != nil {
 			l.Check(limit.TooDeep())
