@@ -52,11 +52,15 @@ func (env *Env) createStatistics(ctx context.Context, s *parser.CreateStatistics
 		return err
 	}
 	qualified := parser.TableName{Schema: schema.Name, Name: name.Name}
-	if found, _, err := env.objects.statisticsNamed(ctx, qualified); err != nil || found != nil && s.IfNotExists {
-		if err == nil {
-			env.report.notice(pgerror.DuplicateObject, "statistics object %q already exists, skipping", s.Name.Name)
-		}
+	found, _, err := env.objects.statisticsNamed(ctx, qualified)
+	switch {
+	case err != nil:
 		return err
+	case found != nil && s.IfNotExists:
+		env.report.notice(pgerror.DuplicateObject, "statistics object %q already exists, skipping", name.Name)
+		return nil
+	case found != nil:
+		return pgerror.Newf(pgerror.DuplicateObject, "statistics object %q already exists", name.Name)
 	}
 	o := catalog.StatisticsObject{Name: name.Name, Owner: env.auth.user, Schema: schema.ID}
 	if err := env.defineStatistics(ctx, t, &o, s); err != nil {

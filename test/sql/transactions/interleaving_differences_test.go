@@ -42,6 +42,8 @@ func knownDifference(x *interleaving, taken []step, waiting []oracle.Event, want
 		if updateLocks > 0 && want.Err == nil && got.Err == nil && usesKeyShare(taken, want) {
 			return "FOR KEY SHARE returns the version of its snapshot"
 		}
+	case len(want.Blockers) > 0 && len(got.Blockers) == 0 && updateLocks > 0 && is(`FOR KEY SHARE.* (SKIP|NOWAIT)`):
+		return "SKIP LOCKED and NOWAIT never wait for a row"
 	case blocked && is(`^LOCK.*NOWAIT`) && len(waiting) > 0 && got.Err == nil:
 		return "NOWAIT passes the waiters"
 	case blocked && ownLocks+otherLocks > 1 && (waits(`^LOCK`) || is(`^LOCK`) && isBlocked(got)):
