@@ -353,12 +353,12 @@ func keysOnColumns(t *catalog.Table, columns ...catalog.ColumnID) []catalog.Fore
 
 // validateRetypedKeys checks the foreign keys from and to a partitioned table and its partitions, after the types of
 // columns have changed in all of them.
-func (a *alteration) validateRetypedKeys(ctx context.Context) error {
+func (a *alteration) validateRetypedKeys(ctx context.Context, stored *catalog.Table) error {
 	if len(a.retypedColumns) == 0 || a.table.IsPartition() {
 		return nil
 	}
 	env, done := a.env, map[catalog.ID]bool{}
-	family, err := catalog.Family(ctx, env.catalog, a.table)
+	family, err := catalog.Family(ctx, env.catalog, stored)
 	if err != nil {
 		return err
 	}

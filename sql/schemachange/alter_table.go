@@ -483,6 +483,9 @@ func (env *Env) alterIndex(ctx context.Context, s *parser.AlterTable) error {
 		case parser.ChangeOwner:
 			if owner, err := env.auth.ownerOf(ctx, c.Owner); err != nil {
 				return err
+			} else if owner != t.Owner && t.IsPartitioned() {
+				return pgerror.Newf(pgerror.WrongObjectType, "cannot change owner of index %q", ix.Name).
+					WithHint("Change the ownership of the index's table instead.")
 			} else if owner != t.Owner {
 				env.report.warning(pgerror.WrongObjectType, "cannot change owner of index %q", ix.Name)
 			}

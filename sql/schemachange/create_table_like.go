@@ -241,12 +241,10 @@ func (c *tableChange) makeCopies(ctx context.Context) error {
 			Constraint: from.Constraint, ConstraintComment: from.ConstraintComment, Deferrable: from.Deferrable,
 			InitiallyDeferred: from.InitiallyDeferred,
 		}
-		names := slices.Clone(o.columns)
+		var names []string
 		for i, name := range o.columns {
 			column := o.index.Columns[i]
-			if column.Name != "" {
-				names[i] = column.Name
-			}
+			names = append(names, unusedName(names, cmp.Or(column.Name, name)))
 			id, err := c.copiedColumn(ctx, o.table, column.Column, name)
 			if err != nil {
 				return err
@@ -267,9 +265,10 @@ func (c *tableChange) makeCopies(ctx context.Context) error {
 		if ix.Constraint {
 			suffix = "excl"
 		}
-		if ix.Name, err = c.names.relation(
-			ctx, c.table.Name, columnPart(append(names, o.including...)), suffix, ix.Constraint,
-		); err != nil {
+		for _, name := range o.including {
+			names = append(names, unusedName(names, name))
+		}
+		if ix.Name, err = c.names.relation(ctx, c.table.Name, columnPart(names), suffix, ix.Constraint); err != nil {
 			return err
 		}
 		if err := c.assignIDs(ctx, &ix); err != nil {

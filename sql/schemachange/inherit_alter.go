@@ -351,7 +351,7 @@ func (a *alteration) alterChildren(ctx context.Context, commands []parser.AlterC
 	if err := env.passOnIdentities(ctx, a.old, stored); err != nil {
 		return err
 	}
-	return a.validateRetypedKeys(ctx)
+	return a.validateRetypedKeys(ctx, stored)
 }
 
 // alterChild alters t and its descendants on behalf of a parent.

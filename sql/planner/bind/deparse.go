@@ -2,6 +2,7 @@ package bind
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -692,7 +693,8 @@ func (d *deparser) inList(x *plan.InList) {
 	d.open()
 	d.operand(d.argument(left, x.Equal, 0), x, true, true)
 	if x.Negated {
-		d.text(" " + d.operatorName("<>", x.Equal) + " ALL (")
+		unequal, _ := types.ResolveOperator("<>", x.Equal.Args[0], x.Equal.Args[1]) // A few built-in types have only =.
+		d.text(" " + d.operatorName("<>", cmp.Or(unequal, x.Equal)) + " ALL (")
 	} else {
 		d.text(" " + d.operatorName("=", x.Equal) + " ANY (")
 	}

@@ -228,7 +228,7 @@ func (d *deparser) operatorName(name string, f *types.Bound) string {
 	case f.Routine != nil, f.OID.IsOfExtension() && name == f.Name:
 		return d.userObjectName(f.OID, name)
 	}
-	if f.OID.IsOfExtension() && d.session != nil { // NOT IN is bound with the operator = and printed with <>.
+	if f.OID.IsOfExtension() && d.session != nil { // The name differs from that of f, but has the same schema.
 		if qualifier := catalog.ExtensionQualifier(d.session.Ctx, d.session.Resolver, f.OID); qualifier != "" {
 			return "OPERATOR(" + qualifier + name + ")"
 		}

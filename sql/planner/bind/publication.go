@@ -40,7 +40,9 @@ func RowFilter(c *Context, t *catalog.Table, e parser.Expression) (plan.Scalar, 
 		err = &FilterError{"References to the whole row are not allowed."}
 	case plan.Volatility(s) != 'i' || callsOthers:
 		err = &FilterError{"User-defined or built-in mutable functions are not allowed."}
-	case plan.AnyScalar(s, func(x plan.Scalar) bool { return catalog.ID(x.Type().OID) >= catalog.FirstUserID }):
+	case plan.AnyScalar(s, func(x plan.Scalar) bool {
+		return catalog.ID(x.Type().OID) >= catalog.FirstUserID || x.Type().OID.IsOfExtension()
+	}):
 		err = &FilterError{"User-defined types are not allowed."}
 	}
 	return s, stored, err

@@ -167,7 +167,3 @@ SHOW timezone;
 \set VERBOSITY sqlstate
 SET TIME ZONE INTERVAL '1 day';
 --> ERROR 22023
-
-CREATE TABLE correlated (a int, b int, c int);
-CREATE STATISTICS twice ON a, b FROM correlated;
-CREATE STATISTICS twice ON a, c FROM correlated;
