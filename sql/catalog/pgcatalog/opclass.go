@@ -86,14 +86,14 @@ func operatorClassCatalogRows(s *systemtable.Scan) error {
 	return nil
 }
 
-// familyRows emits the built-in operator families, and one for each class of an extension.
+// familyRows emits the built-in operator families, and those of extensions, which have the OID of their first class.
 func familyRows(s *systemtable.Scan) error {
 	for _, row := range operatorClassRows()["pg_opfamily"] {
 		s.Emit(row...)
 	}
 	for _, c := range access.Classes() {
-		if schema, exists := schemaOfMembers(s, c.Extension); exists && c.Extension != "" {
-			s.Emit(systemtable.OID(c.Family), systemtable.OID(c.Method.OID), types.String(c.Name),
+		if schema, exists := schemaOfMembers(s, c.Extension); exists && c.Extension != "" && c.Family == c.OID {
+			s.Emit(systemtable.OID(c.Family), systemtable.OID(c.Method.OID), types.String(c.FamilyName),
 				systemtable.ID(schema), systemtable.ID(catalog.BootstrapSuperuserID))
 		}
 	}

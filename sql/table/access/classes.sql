@@ -3,13 +3,15 @@
 --
 -- The columns are the OID, the method, the name, the family's OID, the input type, whether the class is the default,
 -- the stored type's OID, the extension, and the family's name. PostgreSQL gives the classes of extensions no fixed OIDs,
--- so they are numbered from 11001, and each is its own family.
+-- so they are numbered from 11001, and a family has the number of its first class.
 SELECT c.oid, amname, opcname, opcfamily, typname, opcdefault, opckeytype, '-',
     (SELECT opfname FROM pg_opfamily WHERE oid = opcfamily)
 FROM pg_opclass c JOIN pg_am a ON a.oid = opcmethod JOIN pg_type t ON t.oid = opcintype
 WHERE c.oid < 16384 ORDER BY c.oid;
 -- The classes of isn, and those of pgvector for other types than vector, are numbered from 8801.
-SELECT 8800 + row_number() OVER w, amname, opcname, 8800 + row_number() OVER w, typname, opcdefault, 0, extname, opcname
+SELECT 8800 + row_number() OVER w, amname, opcname,
+    8801 + row_number() OVER w - row_number() OVER (PARTITION BY opcfamily ORDER BY opcname),
+    typname, opcdefault, 0, extname, (SELECT opfname FROM pg_opfamily WHERE oid = opcfamily)
 FROM pg_opclass c JOIN pg_am a ON a.oid = opcmethod JOIN pg_type t ON t.oid = opcintype
     JOIN pg_depend d ON d.classid = 'pg_opclass'::regclass AND d.objid = c.oid AND d.deptype = 'e'
     JOIN pg_extension e ON e.oid = d.refobjid

@@ -162,6 +162,9 @@ func (c *arithmetic) onSegmentToLine(s Segment, l Line) nearest {
 
 func (c *arithmetic) onSegmentToPoint(s Segment, p Point) nearest {
 	q := c.onSegmentToLine(s, c.line(p, c.normalSlope(s[0], s[1]))).point
+	// For a very long segment, rounding can put q beyond an end. An index relies on the distance being no less than
+	// that of the bounding box, so this departs from PostgreSQL.
+	q = Point{X: confine(q.X, s[0].X, s[1].X), Y: confine(q.Y, s[0].Y, s[1].Y)}
 	return nearest{q, c.distance(q, p)}
 }
 
@@ -476,4 +479,13 @@ func (c *arithmetic) circleAround(p Polygon) Circle {
 	}
 	circle.Radius = c.over(circle.Radius, n)
 	return circle
+}
+
+// confine returns the nearer of two bounds if x is clearly not between them, and otherwise x.
+func confine(x, a, b float64) float64 {
+	confined := min(max(x, min(a, b)), max(a, b))
+	if math.IsNaN(confined) || same(x, confined) {
+		return x
+	}
+	return confined
 }

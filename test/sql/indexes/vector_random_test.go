@@ -48,8 +48,7 @@ func TestRandomNearestRows(t *testing.T) {
 	t.Parallel()
 	count, all := *rounds, vectorScenarios()
 	measured := slices.DeleteFunc(slices.Clone(scenarios), func(s scenario) bool {
-		// For a box that is 10^20 long, rounding makes the operator return less than the true distance.
-		return s.column == "box" || s.orders == nil || !strings.Contains(s.index, "gist")
+		return s.orders == nil || !strings.Contains(s.index, "gist")
 	})
 	if testing.Short() {
 		count, all, measured = 1, all[:3], measured[len(measured)-1:]

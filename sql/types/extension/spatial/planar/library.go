@@ -288,22 +288,6 @@ func withElevations(g Geometry, inputs ...Geometry) Geometry {
 	})
 }
 
-// ConvexHull returns the smallest convex geometry that contains g. A polygon is clockwise from its lowest vertex.
-func ConvexHull(g Geometry) (Geometry, error) {
-	if g.IsEmpty() {
-		return g, nil
-	}
-	all := g.AllVertices()
-	hull, err := construct(func(in []geom.Geometry) (geom.Geometry, error) { return in[0].ConvexHull(), nil },
-		g.NewLine(append(all, all[0])...))
-	if hull.Kind == spatial.Polygon {
-		hull = Orient(hull, true).MapPaths(func(ring []Vertex) []Vertex { return startAtLeast(ring, compareYX) })
-	} else if hull.Kind == spatial.LineString && hull.Last().At(all[0]) {
-		hull = hull.Reverse()
-	}
-	return withElevations(hull, g), err
-}
-
 // OrientedEnvelope returns the rectangle of the least area that contains g.
 func OrientedEnvelope(g Geometry) (Geometry, error) {
 	if g.IsEmpty() {
