@@ -347,12 +347,13 @@ func (t *Txn) renewLocked() {
 	now := t.db.config.Clock.Now()
 	c := t.txn
 	observed := c.ObservedTimestamps
-	if t.sent {
+	shared := t.sent || c.Key != nil // A transaction that has only locked names is sent with its heartbeats.
+	if shared {
 		c = t.changeLocked()
 	}
 	c.ReadTimestamp = c.ReadTimestamp.Max(now)
 	c.WriteTimestamp = c.WriteTimestamp.Max(c.ReadTimestamp)
-	if !t.sent && len(observed) == 1 {
+	if !shared && len(observed) == 1 {
 		observed[0].Timestamp = now
 		c.UncertaintyLimit = c.ReadTimestamp.Add(t.db.config.Clock.MaxOffset())
 	} else {
