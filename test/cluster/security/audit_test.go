@@ -69,7 +69,7 @@ func TestAudit(t *testing.T) {
 	r.run(t, c, "SET dialect = postgres")
 	must(t, errors.Join(os.Remove(path), os.Symlink("/dev/full", path)))
 	node.Signal(t, syscall.SIGHUP)
-	eventually(t, "the log to fail", func() bool { return sqltest.Run(t, c, "DELETE FROM one") == "58030" })
+	eventually(t, "the log to fail", func() bool { return sqltest.Run(t, c, "INSERT INTO one VALUES (1)") == "58030" })
 	sqltest.Script(t, c, `DROP TABLE claims -> 58030
 		TABLE claims -> (1)`)
 	_, err := pgx.Connect(t.Context(), r.url(keeper, "shop"))
