@@ -187,10 +187,11 @@ func (t *Txn) sendHeartbeat(ctx context.Context) {
 // beat sends a heartbeat, which creates or updates the transaction's record, and returns the record.
 func (t *Txn) beat(ctx context.Context) (*kvpb.Transaction, error) {
 	t.mu.Lock()
-	present := t.txn
+	present := *t.txn
 	t.mu.Unlock()
+	present.LastHeartbeat = t.db.config.Clock.Now()
 	response, err := t.db.config.Sender.Send(ctx, &kvpb.BatchRequest{
-		Header:   kvpb.Header{Txn: present, Gateway: t.db.config.Node},
+		Header:   kvpb.Header{Txn: &present, Gateway: t.db.config.Node},
 		Requests: []kvpb.Request{{Kind: kvpb.HeartbeatTxn, Key: present.Key}},
 	})
 	if err != nil {

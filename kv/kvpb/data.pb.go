@@ -143,10 +143,11 @@ type Transaction struct {
 	// UncertaintyLimit] may have been committed before the transaction began.
 	UncertaintyLimit   hlc.Timestamp
 	ObservedTimestamps []ObservedTimestamp // sorted by Node
-	LastHeartbeat      hlc.Timestamp
-	LockSpans          []Span
-	InFlightWrites     []SequencedWrite
-	IgnoredSeqNums     []SequenceRange // sorted and disjoint
+	// LastHeartbeat is when the coordinator sent its latest heartbeat or, in a final record, when the transaction ended.
+	LastHeartbeat  hlc.Timestamp
+	LockSpans      []Span
+	InFlightWrites []SequencedWrite
+	IgnoredSeqNums []SequenceRange // sorted and disjoint
 	// Companions are other transactions that hold locks for the same session, such as advisory locks. Deadlock
 	// detection treats a wait for one of them as a wait for this transaction. They are not stored in the record.
 	Companions []TxnMeta

@@ -211,7 +211,8 @@ func (x *execution) endTxn(r *kvpb.Request, a *kvpb.Response) error {
 	return nil
 }
 
-// heartbeat creates the transaction's record or updates its heartbeat.
+// heartbeat creates the transaction's record or updates its heartbeat. A heartbeat counts from when it was sent: one
+// that a partition has delayed must not prolong the locks of a transaction that its coordinator has given up since.
 func (x *execution) heartbeat(a *kvpb.Response) error {
 	record, err := x.server.loadRecord(&x.txn.TxnMeta)
 	if err != nil {
@@ -242,7 +243,7 @@ func (x *execution) heartbeat(a *kvpb.Response) error {
 		record.Epoch, record.ReadTimestamp = x.txn.Epoch, x.txn.ReadTimestamp
 		record.WriteTimestamp = record.WriteTimestamp.Max(x.txn.WriteTimestamp)
 	}
-	record.LastHeartbeat, record.Priority = record.LastHeartbeat.Max(x.began), x.txn.Priority
+	record.LastHeartbeat, record.Priority = record.LastHeartbeat.Max(x.txn.LastHeartbeat), x.txn.Priority
 	return x.putRecord(record)
 }
 

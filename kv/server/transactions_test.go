@@ -159,6 +159,29 @@ func TestAbandonedTransactionGivesWay(t *testing.T) {
 	})
 }
 
+func TestDelayedRequestsDoNotReviveATransaction(t *testing.T) {
+	const key = "\x04a"
+	staging := &kvpb.EndTxnArgs{
+		Commit: true, LockSpans: []kvpb.Span{{Key: []byte(key)}},
+		InFlightWrites: []kvpb.SequencedWrite{{Key: []byte("\x04b"), Sequence: 9}},
+	}
+	for name, delayed := range map[string]kvpb.Request{
+		"heartbeat":       {Kind: kvpb.HeartbeatTxn, Key: []byte(key)},
+		"parallel commit": {Kind: kvpb.EndTxn, Key: []byte(key), EndTxn: staging},
+	} {
+		withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
+			x := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, newTxn(n, 1, key), key, "x"))
+			x.LastHeartbeat = n.clock.Now()
+			time.Sleep(recordExpiry + time.Second)
+			c.sendAs(ctx, x, delayed)
+			begin := time.Now()
+			if err := c.put(ctx, key, "y"); err != nil || time.Since(begin) > time.Second {
+				c.t.Errorf("after a delayed %s, the next writer waited %s: %v", name, time.Since(begin), err)
+			}
+		})
+	}
+}
+
 // TestDeadCoordinatorsAreAbortedQuickly covers transactions whose gateway has restarted or is unreachable.
 func TestDeadCoordinatorsAreAbortedQuickly(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
@@ -193,6 +216,7 @@ func TestHeartbeatsKeepATransaction(t *testing.T) {
 		done := make(chan error)
 		go func() { done <- c.put(ctx, "\x04a", "y") }()
 		for range 20 {
+			x.LastHeartbeat = n.clock.Now()
 			r := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{
 				Header: kvpb.Header{Txn: x}, Requests: []kvpb.Request{{Kind: kvpb.HeartbeatTxn, Key: x.Key}},
 			}))

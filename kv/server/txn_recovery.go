@@ -48,11 +48,14 @@ const maxRecoveries = 32
 // queriesAtOnce is the number of in-flight writes that one batch queries.
 const queriesAtOnce = 128
 
-// stage writes the STAGING record of a parallel commit.
+// stage writes the STAGING record of a parallel commit. That is no heartbeat, because the request may be old.
 func (x *execution) stage(end *kvpb.EndTxnArgs, a *kvpb.Response) error {
 	t := x.ownTxn()
 	t.Status = kvpb.Staging
-	t.LastHeartbeat = x.began
+	t.LastHeartbeat = t.Heard()
+	if x.record != nil {
+		t.LastHeartbeat = t.LastHeartbeat.Max(x.record.LastHeartbeat)
+	}
 	record := t.Clone()
 	record.LockSpans, record.InFlightWrites, record.ObservedTimestamps = end.LockSpans, end.InFlightWrites, nil
 	a.Txn = t

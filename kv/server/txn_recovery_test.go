@@ -172,6 +172,7 @@ func (s *recoveryScript) runTxn(ctx context.Context, command, name string, words
 		x.WriteTimestamp = x.ReadTimestamp
 		return "ok"
 	case "heartbeat":
+		x.LastHeartbeat = s.n.clock.Now()
 		return s.send(ctx, x, kvpb.Request{Kind: kvpb.HeartbeatTxn, Key: x.Key})
 	case "push":
 		p := &kvpb.PushArgs{
