@@ -73,8 +73,7 @@ func (env *Env) rangeSubtype(ctx context.Context, options defineOptions) (*types
 	if t.IsPseudo() {
 		return nil, pgerror.Newf(pgerror.DatatypeMismatch, "range subtype cannot be %s", t.SQLName)
 	}
-	_, err = types.ResolveOperator("<", t, t) // hstore has an order, but calls the operator #<#.
-	if err != nil && !(t.OID.IsOfExtension() && t.HasOrder()) || t.IsGeometric() {
+	if !t.HasOrder() {
 		return nil, pgerror.Newf(pgerror.UndefinedObject,
 			`data type %s has no default operator class for access method "btree"`, t.SQLName).WithHint(
 			"You must specify an operator class for the range type or define a default operator class for the subtype.")

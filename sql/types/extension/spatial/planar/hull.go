@@ -1,6 +1,7 @@
 package planar
 
 import (
+	"math"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/types/extension/spatial"
@@ -45,4 +46,50 @@ func clockwiseChain(vertices []Vertex) (chain []Vertex) {
 		chain = append(chain[:n], v)
 	}
 	return chain
+}
+
+// OrientedEnvelope returns the rectangle of the least area that contains g, or its hull if that has no area.
+//
+// One side of the rectangle lies on an edge of the hull. As in Toussaint's rotating calipers (1983), the vertices that
+// touch the other three sides only move forward from one edge to the next.
+func OrientedEnvelope(g Geometry) (Geometry, error) {
+	if g.IsEmpty() {
+		return g.New(spatial.Polygon), nil
+	}
+	hull, err := ConvexHull(g.Flat())
+	if err != nil || hull.Kind != spatial.Polygon {
+		return hull, err
+	}
+	ring := hull.AllVertices()
+	n := len(ring) - 1
+	// progress returns how far vertex j lies beyond vertex i, in multiples of the vector (x, y).
+	progress := func(i, j int, x, y float64) float64 {
+		return ((ring[j%n].X-ring[i%n].X)*x + (ring[j%n].Y-ring[i%n].Y)*y) / (x*x + y*y)
+	}
+	farthest := func(j, limit int, x, y float64) int {
+		for j < limit && progress(j, j+1, x, y) >= 0 {
+			j++
+		}
+		return j
+	}
+	var corners []Vertex
+	var least float64
+	var ahead, opposite, behind int
+	for i, origin := range ring[:n] {
+		x, y := ring[i+1].X-origin.X, ring[i+1].Y-origin.Y
+		scale := max(math.Abs(x), math.Abs(y))
+		x, y = x/scale, y/scale
+		ahead = farthest(max(ahead, i+1), i+n, x, y)
+		behind = farthest(max(behind, ahead), i+n, -x, -y)
+		opposite = farthest(max(opposite, ahead), behind, y, -x)
+		front, back, height := progress(i, ahead, x, y), progress(i, behind, x, y), progress(i, opposite, y, -x)
+		area := (front - back) * height * (x*x + y*y)
+		if i == 0 || area < least {
+			at := func(along, across float64) Vertex {
+				return Vertex{X: origin.X + along*x + across*y, Y: origin.Y + along*y - across*x}
+			}
+			least, corners = area, []Vertex{at(back, 0), at(front, 0), at(front, height), at(back, height), at(back, 0)}
+		}
+	}
+	return hull.New(spatial.Polygon, hull.NewLine(corners...)), nil
 }

@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/peterstace/simplefeatures/geom"
 )
 
 func TestHullOfNearlyCollinearVertices(t *testing.T) {
@@ -26,6 +28,37 @@ func TestHullOfNearlyCollinearVertices(t *testing.T) {
 				t.Fatalf("the hull %v does not contain %v", ring, vertices)
 			}
 		}
-		_, _ = OrientedEnvelope(line) // It may fail, but must return.
+		envelope, err := OrientedEnvelope(line)
+		margin := slices.MaxFunc(vertices, compareXY).X * 1e-9
+		if err != nil || !envelope.Bounds().Expand(Vertex{X: margin, Y: margin}).Contains(line.Bounds()) {
+			t.Fatalf("the envelope of %v is %v, %v", vertices, envelope.AllVertices(), err)
+		}
+	}
+}
+
+// The library is the oracle, because it is reliable for small integers.
+func TestOrientedEnvelopeIsTheSmallest(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	for range 2000 {
+		vertices := make([]Vertex, 6+random.IntN(20))
+		for i := range vertices {
+			vertices[i] = Vertex{X: float64(random.IntN(12)), Y: float64(random.IntN(12))}
+		}
+		line := Geometry{}.NewLine(vertices...)
+		envelope, err := OrientedEnvelope(line)
+		if err != nil {
+			t.Fatal(err)
+		}
+		deviation, err := withLibrary(func(in []geom.Geometry) (float64, error) {
+			sum := math.Abs(in[1].Area() - geom.RotatedMinimumAreaBoundingRectangle(in[0]).Area())
+			for _, v := range vertices {
+				outside, _ := geom.Distance(geom.NewPointXY(v.X, v.Y).AsGeometry(), in[1])
+				sum += outside
+			}
+			return sum, nil
+		}, line, envelope)
+		if err != nil || deviation > 1e-9 {
+			t.Fatalf("the envelope of %v is %v, %v", vertices, envelope.AllVertices(), err)
+		}
 	}
 }

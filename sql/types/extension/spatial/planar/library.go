@@ -7,7 +7,6 @@ package planar
 
 import (
 	"cmp"
-	"errors"
 	"slices"
 
 	"github.com/peterstace/simplefeatures/geom"
@@ -286,34 +285,6 @@ func withElevations(g Geometry, inputs ...Geometry) Geometry {
 		v.Z = sum / float64(len(sources))
 		return v
 	})
-}
-
-// OrientedEnvelope returns the rectangle of the least area that contains g.
-func OrientedEnvelope(g Geometry) (Geometry, error) {
-	if g.IsEmpty() {
-		return g.New(spatial.Polygon), nil
-	}
-	return construct(func(in []geom.Geometry) (geom.Geometry, error) {
-		// The library's calipers turn forever if rounding leaves the hull without an extent along an edge or across it.
-		hull := spatial.Decode(string(in[0].ConvexHull().AsBinary()))
-		var ring []geom.XY
-		for _, v := range hull.AllVertices() {
-			ring = append(ring, geom.XY{X: v.X, Y: v.Y})
-		}
-		for i := 0; hull.Kind == spatial.Polygon && i+1 < len(ring); i++ {
-			along := ring[i+1].Sub(ring[i])
-			across := geom.XY{X: -along.Y, Y: along.X}
-			if along.Dot(along) == 0 {
-				return geom.Geometry{}, errors.New("two vertices are too close to each other")
-			}
-			if !slices.ContainsFunc(ring, func(p geom.XY) bool { return p.Sub(ring[i]).Dot(across) != 0 }) {
-				order := func(p, q geom.XY) int { return cmp.Compare(p.Sub(q).Dot(along), 0) }
-				first, last := slices.MinFunc(ring, order), slices.MaxFunc(ring, order)
-				return geom.NewLineStringXY(first.X, first.Y, last.X, last.Y).AsGeometry(), nil
-			}
-		}
-		return geom.RotatedMinimumAreaBoundingRectangle(in[0]).ForceCW(), nil
-	}, g)
 }
 
 // PointOnSurface returns a point that intersects g.
