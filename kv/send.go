@@ -162,11 +162,12 @@ func (r *Router) sendSplit(ctx context.Context, b *kvpb.BatchRequest, pauses *ba
 	}
 	// The ranges answer in parallel, so they share the limit.
 	stamped.GetBytes = min(b.GetBytes, max(b.GetBytes/int64(len(parts)), minGetBytes))
-	send := r.sendParts
+	var response *kvpb.BatchResponse
 	if limited {
-		send = r.sendLookups
+		response, err = r.sendLookups(ctx, b, parts, pauses)
+	} else {
+		response, err = r.sendParts(ctx, b, parts, pauses)
 	}
-	response, err := send(ctx, b, parts, pauses)
 	if err != nil && b.InOrder && isConflict(err) {
 		return nil, &OutOfOrderError{err}
 	}

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+	"slices"
 	"strconv"
 
 	"github.com/jackc/pgproto3/v2"
@@ -273,15 +274,15 @@ func (w *writer) parameters(list []*types.T) {
 }
 
 func (w *writer) columns(columns []plan.ResultColumn, formats []int16) {
-	w.description = w.description[:0]
+	w.description = slices.Grow(w.description[:0], len(columns))[:len(columns)]
 	r := sql.Rows{Formats: formats}
 	for i := range columns {
 		c := &columns[i]
-		w.description = append(w.description, pgproto3.FieldDescription{
-			Name: []byte(w.text(c.Name)), TableOID: uint32(c.Table), TableAttributeNumber: uint16(c.Attribute),
-			DataTypeOID: uint32(c.Type.OID), DataTypeSize: c.Type.Size, TypeModifier: c.Type.Typmod,
-			Format: r.Format(i),
-		})
+		w.description[i] = pgproto3.FieldDescription{
+			Name:     append(w.description[i].Name[:0], w.text(c.Name)...),
+			TableOID: uint32(c.Table), TableAttributeNumber: uint16(c.Attribute), DataTypeOID: uint32(c.Type.OID),
+			DataTypeSize: c.Type.Size, TypeModifier: c.Type.Typmod, Format: r.Format(i),
+		}
 	}
 	w.send(&pgproto3.RowDescription{Fields: w.description})
 }

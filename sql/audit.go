@@ -100,8 +100,7 @@ func (s *Session) AuditAccess(t *catalog.Table, kind catalog.Access) error {
 func (a *auditLog) recordAccess(t *catalog.Table, kind catalog.Access, historical bool) error {
 	s := a.session
 	schema := s.server.config.Catalog
-	present := schema.Table(t.ID)
-	if !max(t.AuditLevel(), present.AuditLevel()).Includes(kind) && (present != nil || !historical) {
+	if !max(t.AuditLevel(), schema.AuditLevel(t.ID)).Includes(kind) && (!historical || schema.Table(t.ID) != nil) {
 		return nil
 	}
 	key := tableAccess{t.ID, kind, s.CurrentUser()}

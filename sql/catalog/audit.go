@@ -69,3 +69,11 @@ func (m *Manager) NameOf(id ID) string {
 	}
 	return d.Head().Name
 }
+
+// AuditLevel returns the level of the newest version of a table, or AuditNone if there is no such table.
+func (m *Manager) AuditLevel(table ID) AuditLevel {
+	if m.current.Load().audited == 0 {
+		return AuditNone
+	}
+	return m.Table(table).AuditLevel()
+}

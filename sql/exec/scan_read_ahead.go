@@ -123,13 +123,13 @@ func (s *scan) beginAhead(ctx context.Context) bool {
 			a.free <- batch
 		}
 	}
-	ctx, a.cancel = context.WithCancel(ctx)
+	reading, cancel := context.WithCancel(ctx) // Assigning to ctx would allocate it in every call.
 	done := make(chan struct{})
-	a.done = done
+	a.done, a.cancel = done, cancel
 	var ended atomic.Int32
 	for _, reader := range readers {
 		go func() {
-			a.fill(ctx, reader)
+			a.fill(reading, reader)
 			if int(ended.Add(1)) == len(readers) {
 				close(done)
 			}
