@@ -126,11 +126,42 @@ func (a *auditLog) recordAccess(t *catalog.Table, kind catalog.Access, historica
 func (a *auditLog) undo(kept int) { a.conclude("rolled back to a savepoint", kept) }
 
 // endTransaction records how the transaction has ended, if it has recorded changes.
-func (a *auditLog) endTransaction(outcome string) { a.conclude(outcome, 0) }
+func (a *auditLog) endTransaction(outcome string, attributes ...any) {
+	a.conclude(outcome, 0, attributes...)
+}
 
-func (a *auditLog) conclude(outcome string, kept int) {
+func (a *auditLog) conclude(outcome string, kept int, attributes ...any) {
 	if a.changes > kept {
-		_ = a.record(audit.Transaction, "outcome", outcome, "changes", a.changes-kept) // It is too late to refuse.
+		all := append([]any{"outcome", outcome, "changes", a.changes - kept}, attributes...)
+		_ = a.record(audit.Transaction, all...) // It is too late to refuse.
 		a.changes, a.accessed = kept, nil
 	}
+}
+
+// recordDecision calls finish, which commits or rolls back a prepared transaction, and records that if the transaction
+// has recorded changes. The records name it by its ID, because its name is a constant.
+func (a *auditLog) recordDecision(
+	e *preparedEntry, command string, commit bool, finish func() (bool, error),
+) (finished bool, err error) {
+	if e.Audited == 0 {
+		return finish()
+	}
+	record := func(outcome string) error {
+		return a.record(audit.Transaction, "statement", command, "outcome", outcome, "changes", e.Audited, "xid", e.XID)
+	}
+	if err := record("started"); err != nil {
+		return false, err
+	}
+	finished, err = finish()
+	outcome := "rolled back"
+	switch {
+	case err != nil:
+		outcome = "unknown"
+	case !finished:
+		outcome = "failed with " + pgerror.UndefinedObject
+	case commit:
+		outcome = "committed"
+	}
+	_ = record(outcome) // It is too late to refuse.
+	return finished, err
 }

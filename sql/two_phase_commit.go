@@ -32,6 +32,8 @@ const (
 type preparedEntry struct {
 	catalog.PreparedTransaction
 	Txn kvpb.TxnMeta `json:"txn"`
+	// Audited counts the transaction's changes that are in the audit log.
+	Audited int `json:"audited,omitempty"`
 
 	stored []byte
 	state  txn.PreparedState
@@ -108,14 +110,16 @@ func (s *Session) prepareKV(ctx context.Context, name string) error {
 	}
 	entry := &preparedEntry{Txn: s.tx.kv.Anchor(preparedKey(name)), PreparedTransaction: catalog.PreparedTransaction{
 		Name: name, XID: xid, Prepared: s.types.StatementTime, Owner: owner, Database: database,
-	}}
+	}, Audited: s.audit.changes}
 	if err := s.server.storePrepared(ctx, entry); err != nil {
 		return err
 	}
 	switch err = s.tx.catalog.Prepare(ctx); {
 	case err == nil:
-		s.audit.endTransaction("prepared")
-	case !isAmbiguous(err):
+		s.audit.endTransaction("prepared", "xid", xid)
+	case isAmbiguous(err):
+		s.audit.endTransaction("unknown", "xid", xid)
+	default:
 		s.server.forgetPrepared(ctx, entry)
 	}
 	return err
@@ -169,7 +173,9 @@ func (s *Session) finishPrepared(ctx context.Context, command, name string, comm
 		return pgerror.New(pgerror.FeatureNotSupported, "prepared transaction belongs to another database").
 			WithHint("Connect to the database where the transaction was prepared to finish it.")
 	}
-	finished, err := s.server.config.DB.FinishPrepared(ctx, entry.Txn, commit)
+	finished, err := s.audit.recordDecision(entry, command, commit, func() (bool, error) {
+		return s.server.config.DB.FinishPrepared(ctx, entry.Txn, commit)
+	})
 	if err != nil {
 		return err
 	}

@@ -77,6 +77,25 @@ func TestAudit(t *testing.T) {
 	r.run(t, r.connect(t, "postgres", "shop"), "DROP TABLE claims")
 }
 
+func TestAuditOfPreparedTransactions(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "audit.log")
+	r := &rightsRun{node: cluster.StartCluster(t, 1, "--audit-log="+path).Nodes[0]}
+	first, second := r.node.Connect(t), r.node.Connect(t)
+	r.run(t, first, "CREATE TABLE pay (id int) WITH (audit = 'writes')")
+	for command, outcome := range map[string]string{"COMMIT": "committed", "ROLLBACK": "rolled back"} {
+		r.run(t, first, "BEGIN", "INSERT INTO pay VALUES (1)", "PREPARE TRANSACTION 'secret'")
+		xid := sqltest.Rows(t, second, "SELECT transaction FROM pg_prepared_xacts")
+		r.run(t, second, command+" PREPARED 'secret'")
+		for _, step := range []string{"prepared", "started", outcome} {
+			expect(t, "the log", read(t, path), fmt.Sprintf(`"outcome":%q,"changes":1,"xid":%s`, step, xid))
+		}
+	}
+	if strings.Contains(read(t, path), "secret") {
+		t.Error("the log has a secret")
+	}
+}
+
 const auditProbes = `TABLE teams -> nothing
 	EXECUTE early -> read pay
 	SELECT * FROM shown WHERE id <> 4111111111111111 AND tags @> '{secret}' -> read pay
