@@ -2,12 +2,11 @@ package sql
 
 import (
 	"context"
-	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/session/admission"
 )
 
@@ -95,13 +94,9 @@ func (s *Session) releaseTicket() {
 }
 
 // awaitShare waits until the session's role is within its share of the processors. That precedes parsing, or invalid
-// statements would never pay their debt. A request that only ends a transaction does not wait, because it frees locks.
+// statements would never pay their debt. A request that ends a transaction does not wait, because it frees locks.
 func (s *Session) awaitShare(ctx context.Context, text string) {
-	if !s.activity.meter.Throttled() {
-		return
-	}
-	word := strings.ToLower(strings.Trim(abbreviate(text, 32), "; \t\r\n"))
-	if s.tx.state == idle || !slices.Contains([]string{"commit", "end", "rollback", "abort"}, word) {
-		s.activity.meter.Await(ctx)
+	if s.activity.meter.Throttled() {
+		s.activity.meter.Await(ctx, postgres.BeginsWith(text, "commit", "end", "rollback", "abort"))
 	}
 }

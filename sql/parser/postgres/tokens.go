@@ -88,6 +88,12 @@ func (t Token) StringValue() (string, error) {
 	return statements[0].AST.(*parser.Select).Targets[0].Expression.(*parser.Constant).Text, nil
 }
 
+// BeginsWith reports whether the first token of a text, which need not be valid, is one of some lower-case keywords.
+func BeginsWith(text string, keywords ...string) bool {
+	s := scanner{text: text}
+	return s.next() != tokenEnd && isOneOf(text[s.at:s.pos], keywords...)
+}
+
 // longNames returns the identifiers of a valid statement that are too long, except for those with Unicode escapes.
 func longNames(text string) (names []string) {
 	const maxNameBytes = 63

@@ -10,6 +10,7 @@ type Ticket struct {
 	// These are guarded by Role.mu. position is 1 plus the index in gate.running, or 0.
 	position int
 	urgent   bool
+	blocked  bool
 	admitted chan struct{}
 }
 
@@ -17,15 +18,20 @@ type Ticket struct {
 type gate struct {
 	limit   int // 0 means no limit
 	running []*Ticket
+	// blocked counts the running statements that are known to wait for locks.
+	blocked int
 	// waiting has the urgent tickets first, and is otherwise in the order of arrival.
 	waiting []*Ticket
 }
 
-func (g *gate) hasRoom() bool { return g.limit == 0 || len(g.running) < g.limit }
+// hasRoom lets urgent statements take the places of the blocked ones, whose locks they may be holding.
+func (g *gate) hasRoom(urgent bool) bool {
+	return g.limit == 0 || len(g.running) < g.limit || urgent && len(g.running)-g.blocked < g.limit
+}
 
 // enter reports whether a statement may run now. Otherwise t.admitted will be closed when it may.
 func (g *gate) enter(t *Ticket, urgent bool) bool {
-	if g.hasRoom() {
+	if g.hasRoom(urgent) {
 		g.run(t)
 		return true
 	}
@@ -53,32 +59,30 @@ func (g *gate) leave(t *Ticket) {
 	last := g.running[end]
 	g.running[t.position-1], last.position = last, t.position
 	g.running = slices.Delete(g.running, end, end+1)
-	t.position = 0
+	if t.blocked {
+		g.blocked--
+	}
+	t.position, t.blocked = 0, false
 	g.admit()
 }
 
-// admitBeside lets urgent statements take the places of the sessions that wait for locks, which they may be holding.
-func (g *gate) admitBeside(blocked []int32) {
-	room := g.limit
+// setBlocked replaces the set of the sessions that wait for locks. One leaves it when its statement ends.
+func (g *gate) setBlocked(pids []int32) {
+	g.blocked = 0
 	for _, t := range g.running {
-		if !slices.Contains(blocked, t.PID) {
-			room--
+		t.blocked = slices.Contains(pids, t.PID)
+		if t.blocked {
+			g.blocked++
 		}
 	}
-	for ; room > 0 && len(g.waiting) > 0 && g.waiting[0].urgent; room-- {
-		g.admitFirst()
-	}
+	g.admit()
 }
 
 func (g *gate) admit() {
-	for g.hasRoom() && len(g.waiting) > 0 {
-		g.admitFirst()
+	for len(g.waiting) > 0 && g.hasRoom(g.waiting[0].urgent) {
+		t := g.waiting[0]
+		g.waiting = slices.Delete(g.waiting, 0, 1)
+		g.run(t)
+		close(t.admitted)
 	}
-}
-
-func (g *gate) admitFirst() {
-	t := g.waiting[0]
-	g.waiting = slices.Delete(g.waiting, 0, 1)
-	g.run(t)
-	close(t.admitted)
 }

@@ -25,6 +25,8 @@ type Meter struct {
 	own     worker
 	helpers sync.Map // of *worker, by goroutine
 	paused  atomic.Int32
+	// excused counts the urgent requests since the last one that Await has made wait.
+	excused int
 }
 
 // worker is the work of one goroutine since its last turn. Only that goroutine changes it, except for charged.
@@ -108,9 +110,17 @@ func (m *Meter) End() {
 	m.owner.Store(0)
 }
 
-// Await is Pause for the start of a statement, which waits although the owner has not used its quantum.
-func (m *Meter) Await(ctx context.Context) {
-	if m.Throttled() {
+// maxExcused covers the protocol messages of a few statements. A client cannot evade its share by repeating them.
+const maxExcused = 16
+
+// Await is Pause for the start of a request, which waits although the owner has not used its quantum. An urgent request
+// does not wait, unless it follows many others.
+func (m *Meter) Await(ctx context.Context, urgent bool) {
+	switch {
+	case urgent && m.excused < maxExcused:
+		m.excused++
+	case m.Throttled():
+		m.excused = 0
 		m.yield(ctx, &m.own)
 	}
 }

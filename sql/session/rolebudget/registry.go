@@ -64,7 +64,7 @@ func (g *Registry) Role(id catalog.ID) *Role {
 	r := g.roles[id]
 	if r == nil {
 		r = &Role{registry: g, id: id, Memory: g.config.Memory.ForRole(), Disk: g.config.Disk.ForRole()}
-		r.workers = map[*worker]bool{}
+		r.workers, r.pollInterval = map[*worker]bool{}, minPollInterval
 		stored, _ := g.config.Settings(id)
 		r.setBudget(settings.BudgetIn(stored))
 		g.roles[id] = r
@@ -94,7 +94,7 @@ func (g *Registry) Serve(ctx context.Context, role uint32, waits bool) (_ contex
 	m.Assign(g.Role(catalog.ID(role)), nil)
 	m.Begin()
 	if waits {
-		m.Await(ctx)
+		m.Await(ctx, false)
 	}
 	return budget.WithMeter(ctx, m), m.End
 }

@@ -12,8 +12,9 @@ import (
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
-// blockedInterval is how often the first waiting statement of a role finds out which running ones wait for locks.
-const blockedInterval = 250 * time.Millisecond
+// While urgent statements are queued, they poll for the running ones that wait for locks. These bound the interval,
+// which doubles after each poll that lets none of them run. An answer is valid for maxPollInterval.
+const minPollInterval, maxPollInterval = time.Millisecond, 250 * time.Millisecond
 
 // sampleSpacing bounds the average rate at which the clocks of a role's other threads are read.
 const sampleSpacing = 20 * time.Microsecond
@@ -38,6 +39,9 @@ type Role struct {
 	// workers are running or blocked. Their clocks were last read at the time sampled.
 	workers map[*worker]bool
 	sampled time.Duration
+	// polled is when the last poll for blocked statements ended.
+	polled, pollInterval time.Duration
+	polling              bool
 }
 
 func (r *Role) setBudget(b settings.Budget) {
@@ -75,29 +79,57 @@ func (r *Role) usage() Usage {
 func (r *Role) Enter(t *Ticket, urgent bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.expireBlockedLocked()
 	return r.gate.enter(t, urgent)
 }
 
 // Await waits until a queued statement may run. blocked returns the sessions that wait for locks. The only error is
 // that of ctx.
 func (r *Role) Await(ctx context.Context, t *Ticket, blocked func(context.Context) []int32) error {
+	var due <-chan time.Time
+	if t.urgent {
+		due = time.After(minPollInterval)
+	}
 	for {
 		select {
 		case <-t.admitted:
 			return nil
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(blockedInterval):
+		case <-due:
+			due = time.After(r.pollBlocked(ctx, blocked))
 		}
-		r.mu.Lock()
-		first := len(r.gate.waiting) > 0 && r.gate.waiting[0] == t
+	}
+}
+
+// pollBlocked tells the gate which statements are blocked, if that is due, and returns the present interval.
+func (r *Role) pollBlocked(ctx context.Context, blocked func(context.Context) []int32) time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	began := r.registry.now()
+	if r.polling || began-r.polled < r.pollInterval {
+		return r.pollInterval
+	}
+	r.polling = true
+	defer func() { r.polling = false }()
+	pids := func() []int32 {
 		r.mu.Unlock()
-		if first && t.urgent {
-			pids := blocked(ctx)
-			r.mu.Lock()
-			r.gate.admitBeside(pids)
-			r.mu.Unlock()
-		}
+		defer r.mu.Lock()
+		return blocked(ctx)
+	}()
+	r.polled = r.registry.now()
+	queued := len(r.gate.waiting)
+	r.gate.setBlocked(pids)
+	if len(r.gate.waiting) < queued {
+		r.pollInterval = r.polled - began // A poll asks all nodes, so it must not run all the time.
+	}
+	r.pollInterval = min(max(2*r.pollInterval, minPollInterval), maxPollInterval)
+	return r.pollInterval
+}
+
+func (r *Role) expireBlockedLocked() {
+	if r.gate.blocked > 0 && r.registry.now()-r.polled > maxPollInterval {
+		r.gate.setBlocked(nil)
 	}
 }
 
@@ -105,6 +137,7 @@ func (r *Role) Await(ctx context.Context, t *Ticket, blocked func(context.Contex
 func (r *Role) Leave(t *Ticket) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.expireBlockedLocked()
 	r.gate.leave(t)
 }
 

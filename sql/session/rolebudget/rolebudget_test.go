@@ -13,6 +13,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
@@ -71,11 +72,11 @@ func TestGate(t *testing.T) {
 		tickets[i].PID = int32(i)
 		g.enter(&tickets[i], i >= 4)
 	}
-	g.admitBeside(nil)
+	g.setBlocked(nil)
 	expect(0, 1)
-	g.admitBeside([]int32{0})
+	g.setBlocked([]int32{0})
 	expect(0, 1, 4)
-	g.admitBeside([]int32{0, 1, 4})
+	g.setBlocked([]int32{0, 1, 4})
 	expect(0, 1, 4, 5) // Only the urgent ones may hold locks.
 	for _, i := range []int{2, 0, 5} {
 		g.leave(&tickets[i])
@@ -83,4 +84,61 @@ func TestGate(t *testing.T) {
 	expect(1, 4)
 	g.leave(&tickets[1])
 	expect(3, 4)
+}
+
+// TestLockHoldersPassBlockedStatements runs a long transaction whose role's only place is taken by a blocked statement.
+func TestLockHoldersPassBlockedStatements(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := roleWith(settings.Budget{Statements: 1})
+		waiter, holder := &Ticket{PID: 1}, &Ticket{PID: 2}
+		r.Enter(waiter, true)
+		began := time.Now()
+		for range 100 {
+			if !r.Enter(holder, true) {
+				err := r.Await(t.Context(), holder, func(context.Context) []int32 { return []int32{1} })
+				if err != nil {
+					t.Fatal(err)
+				}
+			}
+			r.Leave(holder)
+		}
+		if time.Since(began) != minPollInterval {
+			t.Errorf("the transaction has waited for %s", time.Since(began))
+		}
+		time.Sleep(2 * maxPollInterval)
+		if r.Enter(holder, true) {
+			t.Fatal("a statement still counts as blocked, although it may be running again")
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), 10*maxPollInterval)
+		defer cancel()
+		polls := 0
+		err := r.Await(ctx, holder, func(context.Context) []int32 { polls++; return nil })
+		if err == nil || polls > 20 {
+			t.Errorf("behind a running statement, the wait ended with %v after %d polls", err, polls)
+		}
+	})
+}
+
+func TestUrgentRequestsPayEventually(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := roleWith(settings.Budget{ProcessorPercent: 1})
+		r.bucket.credit(0, -time.Second)
+		var m Meter
+		m.Assign(r, nil)
+		defer m.End()
+		began, requests := time.Now(), 0
+		for ; time.Since(began) == 0 && requests < 100; requests++ {
+			m.Await(t.Context(), true)
+		}
+		if requests != maxExcused+1 {
+			t.Errorf("request %d was the first to wait", requests)
+		}
+	})
+}
+
+func roleWith(b settings.Budget) *Role {
+	none := func(catalog.ID) (s catalog.Settings, _ bool) { return s, true }
+	r := NewRegistry(Config{Memory: limit.NewMemory(1<<20, nil), Settings: none}).Role(1)
+	r.setBudget(b)
+	return r
 }
