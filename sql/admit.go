@@ -96,7 +96,9 @@ func (s *Session) releaseTicket() {
 // awaitShare waits until the session's role is within its share of the processors. That precedes parsing, or invalid
 // statements would never pay their debt. A request that ends a transaction does not wait, because it frees locks.
 func (s *Session) awaitShare(ctx context.Context, text string) {
+	const cheapToParse = 1 << 10
 	if s.activity.meter.Throttled() {
-		s.activity.meter.Await(ctx, postgres.BeginsWith(text, "commit", "end", "rollback", "abort"))
+		ends := len(text) <= cheapToParse && postgres.BeginsWith(text, "commit", "end", "rollback", "abort")
+		s.activity.meter.Await(ctx, ends)
 	}
 }

@@ -143,7 +143,8 @@ type Transaction struct {
 	// UncertaintyLimit] may have been committed before the transaction began.
 	UncertaintyLimit   hlc.Timestamp
 	ObservedTimestamps []ObservedTimestamp // sorted by Node
-	// LastHeartbeat is when the coordinator sent its latest heartbeat or, in a final record, when the transaction ended.
+	// LastHeartbeat is when the coordinator was last known to be alive, or when the transaction ended. In a HeartbeatTxn
+	// request, it is when that was sent.
 	LastHeartbeat  hlc.Timestamp
 	LockSpans      []Span
 	InFlightWrites []SequencedWrite

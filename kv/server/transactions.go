@@ -29,6 +29,10 @@ const (
 	silentExpiry   = kvpb.MinExpiry
 )
 
+// heartbeatTransit is how long after it was sent a heartbeat still shows that its coordinator is alive. One that a
+// partition has delayed must not prolong the locks of a transaction that has been given up since.
+const heartbeatTransit = 2 * time.Second
+
 func recordKey(t *kvpb.TxnMeta) []byte {
 	return engine.AppendKey(nil, keys.TxnRecord(t.Key, t.ID))
 }
@@ -211,8 +215,7 @@ func (x *execution) endTxn(r *kvpb.Request, a *kvpb.Response) error {
 	return nil
 }
 
-// heartbeat creates the transaction's record or updates its heartbeat. A heartbeat counts from when it was sent: one
-// that a partition has delayed must not prolong the locks of a transaction that its coordinator has given up since.
+// heartbeat creates the transaction's record or updates its heartbeat.
 func (x *execution) heartbeat(a *kvpb.Response) error {
 	record, err := x.server.loadRecord(&x.txn.TxnMeta)
 	if err != nil {
@@ -230,7 +233,7 @@ func (x *execution) heartbeat(a *kvpb.Response) error {
 			a.Txn = record
 			return nil
 		}
-		record.Status = kvpb.Pending
+		record.Status, record.LastHeartbeat = kvpb.Pending, hlc.Timestamp{}
 		record.WriteTimestamp = record.WriteTimestamp.Max(least)
 	}
 	a.Txn = record
@@ -243,7 +246,8 @@ func (x *execution) heartbeat(a *kvpb.Response) error {
 		record.Epoch, record.ReadTimestamp = x.txn.Epoch, x.txn.ReadTimestamp
 		record.WriteTimestamp = record.WriteTimestamp.Max(x.txn.WriteTimestamp)
 	}
-	record.LastHeartbeat, record.Priority = record.LastHeartbeat.Max(x.txn.LastHeartbeat), x.txn.Priority
+	alive := x.began.Min(x.txn.LastHeartbeat.Add(heartbeatTransit))
+	record.LastHeartbeat, record.Priority = record.LastHeartbeat.Max(alive), x.txn.Priority
 	return x.putRecord(record)
 }
 

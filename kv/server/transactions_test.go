@@ -172,7 +172,7 @@ func TestDelayedRequestsDoNotReviveATransaction(t *testing.T) {
 		withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 			x := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, newTxn(n, 1, key), key, "x"))
 			x.LastHeartbeat = n.clock.Now()
-			time.Sleep(recordExpiry + time.Second)
+			time.Sleep(heartbeatTransit + recordExpiry + time.Second)
 			c.sendAs(ctx, x, delayed)
 			begin := time.Now()
 			if err := c.put(ctx, key, "y"); err != nil || time.Since(begin) > time.Second {
