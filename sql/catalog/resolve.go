@@ -355,8 +355,8 @@ func (x *Transaction) requireOwnDatabase(name Name) error {
 	return nil
 }
 
-// lookUp returns the first descriptor that owns a name and satisfies accept. It searches the name's schema, or the
-// search path if the name is unqualified.
+// lookUp returns the first descriptor that owns a name, if that satisfies accept. It searches the name's schema, or the
+// search path if the name is unqualified. An index thus hides a table of a later schema, and conversely.
 func (x *Transaction) lookUp(
 	ctx context.Context, space nameSpace, name Name, get getter, accept func(d Descriptor, object string) bool,
 ) (Descriptor, *Schema, error) {
@@ -382,9 +382,13 @@ search:
 			if x.named(key) != id {
 				continue search // the schema change that get waited for has dropped or renamed the relation
 			}
-			if d != nil && accept(d, name.Object) {
+			if d == nil {
+				continue
+			}
+			if accept(d, name.Object) {
 				return d, s, nil
 			}
+			break
 		}
 		again, err := x.refreshAfterMiss(ctx)
 		if err != nil || !again {

@@ -270,7 +270,7 @@ func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
 			return append(b, QuoteIdentifier(name)...)
 		}
 	case RegconfigOID, RegdictionaryOID:
-		if name, ok := textSearchNames(t)[d.I]; ok {
+		if name, ok := textSearchNames()[t.OID][d.I]; ok {
 			return append(b, name...)
 		}
 	case RegoperOID, RegoperatorOID:

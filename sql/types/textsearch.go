@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"strings"
+	"sync"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/textsearch"
@@ -110,20 +111,18 @@ func VectorOfTexts(ctx *Context, configuration Datum, texts []string) (Datum, er
 	return DocumentVector(ctx, &document)
 }
 
-// textSearchNames returns the names of the built-in configurations or dictionaries, keyed by OID.
-func textSearchNames(t *T) map[int64]string {
-	names := make(map[int64]string)
-	if t.OID == RegconfigOID {
-		for _, c := range textsearch.Configurations {
-			names[int64(c.OID)] = c.Name
-		}
-		return names
+// textSearchNames has the names of the built-in configurations and dictionaries, by RegconfigOID or RegdictionaryOID
+// and then by their own OID.
+var textSearchNames = sync.OnceValue(func() map[OID]map[int64]string {
+	names := map[OID]map[int64]string{RegconfigOID: {}, RegdictionaryOID: {}}
+	for _, c := range textsearch.Configurations {
+		names[RegconfigOID][int64(c.OID)] = c.Name
 	}
 	for _, d := range textsearch.Dictionaries {
-		names[int64(d.OID)] = d.Name
+		names[RegdictionaryOID][int64(d.OID)] = d.Name
 	}
 	return names
-}
+})
 
 // BuiltInTextSearchObject returns the OID of a built-in configuration or dictionary. t is Regconfig or Regdictionary,
 // and schema may be empty. The error is 0A000 if only PostgreSQL has the object, and otherwise 42704.
@@ -133,7 +132,7 @@ func BuiltInTextSearchObject(t *T, schema, name string) (OID, error) {
 		kind = "text search configuration "
 	}
 	if schema == "" || schema == "pg_catalog" {
-		for oid, n := range textSearchNames(t) {
+		for oid, n := range textSearchNames()[t.OID] {
 			if n == name {
 				return OID(oid), nil
 			}

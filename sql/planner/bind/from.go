@@ -249,6 +249,10 @@ func (b *binder) resolve(n parser.TableName) (catalog.Relation, error) {
 		return nil, b.positioned(err, n.Position)
 	}
 	if found == nil {
+		if _, index, err := b.c.Resolver.Index(b.ctx, name); err == nil && index != nil {
+			return nil, b.fail(n.Position, pgerror.WrongObjectType, "cannot open relation %q", n.Name).
+				WithDetail("This operation is not supported for indexes.")
+		}
 		err := b.positioned(catalog.UndefinedTable(name), n.Position)
 		if e, ok := errors.AsType[*pgerror.Error](err); ok && n.Schema == "" &&
 			slices.ContainsFunc(b.laterCTEs, func(t *parser.CTE) bool { return t.Name == n.Name }) {

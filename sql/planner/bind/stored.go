@@ -390,9 +390,15 @@ func (b *binder) calledFunction(e *parser.Call) types.OID {
 func (b *binder) storedCast(s *scope, e *parser.Cast, r *catalog.Reference, t *types.T) (x plan.Scalar, err error) {
 	if r.Value != nil {
 		k := &plan.Constant{T: t.AsDomain(nil)}
-		if k.Value, err = decodeConstant(k.T, r.Value); err != nil || t.Domain == 0 {
-			b.Charge(k.Value.Size())
-			return k, err
+		if k.Value, err = decodeConstant(k.T, r.Value); err != nil {
+			return nil, err
+		}
+		b.Charge(k.Value.Size())
+		switch {
+		case !b.asWritten: // A literal's domains, also those of its parts, are checked when it is evaluated.
+			return b.checked(k, t.OrCollation(b.Collation))
+		case t.Domain == 0:
+			return k, nil
 		}
 		return b.explicitCast(k, t, parser.NoPosition)
 	}

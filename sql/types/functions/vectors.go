@@ -267,7 +267,7 @@ func (m *vectorMean) addStates(function string, states []types.Datum) error {
 	for _, state := range states {
 		a := state.Array()
 		if len(a.Dims) != 1 || slices.ContainsFunc(a.Elems, func(e types.Datum) bool { return e.Null }) {
-			return pgerror.Newf(pgerror.Internal, "%s: expected state array", function)
+			return pgerror.Newf(pgerror.InvalidParameterValue, "%s: expected state array", function)
 		}
 		if len(a.Elems) == 1 && a.Elems[0].Float() == 0 {
 			continue

@@ -133,7 +133,8 @@ func (s *session) attempt(sql string) oracle.Outcome {
 
 // facts is a query for the objects of a database and their dependencies. It omits what belongs to the implementation:
 // the original members of extensions, array types, TOAST tables, the triggers of foreign keys, and dependencies on
-// built-in dictionaries, on operator classes and families, and of a function or a domain on itself.
+// built-in dictionaries, on operator classes and families, and of a function or a domain on itself or on the output
+// functions of its base type.
 const facts = `SELECT DISTINCT fact FROM (
   SELECT concat_ws(' ', pg_describe_object(classid, objid, objsubid), '-' || deptype::text || '->',
     pg_describe_object(refclassid, refobjid, refobjsubid), pg_identify_object(classid, objid, objsubid))
@@ -142,6 +143,7 @@ const facts = `SELECT DISTINCT fact FROM (
     AND objid <> ALL (ARRAY(SELECT objid FROM pg_depend WHERE deptype = 'e' AND NOT ` + isAdded + `))
     -- In Cairn, as since version 17, a multirange type joins an extension with its range type.
     AND objid <> ALL (ARRAY(SELECT rngmultitypid FROM pg_range JOIN pg_depend ON objid = rngtypid AND deptype = 'e'))
+    AND NOT EXISTS (SELECT FROM pg_type t WHERE t.oid = objid AND refobjid IN (typoutput, typsend))
     AND (classid, refclassid, deptype) <> (1247, 1247, 'i') AND (classid NOT IN (1247, 1255) OR objid <> refobjid)
   UNION ALL SELECT concat_ws(' ', 'column', attname, 'of', attrelid::regclass, format_type(atttypid, atttypmod),
     nullif(attcollation, 0)::regcollation, attgenerated, attnotnull, attinhcount)
