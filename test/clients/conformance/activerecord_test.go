@@ -29,6 +29,11 @@ func TestActiveRecordSuite(t *testing.T) {
 		Description: "the PostgreSQL adapter's tests and 12 more files", ReadCommitted: true,
 	}, func(t *testing.T, s *Server) Outcomes {
 		s.Exec(t, "CREATE DATABASE activerecord_unittest", "CREATE DATABASE activerecord_unittest2")
+		if s.Cluster != nil { // Where this extension is available, a test expects that another one has created it.
+			database := *s
+			database.Database = "activerecord_unittest"
+			database.Exec(t, "CREATE EXTENSION pg_hint_plan")
+		}
 		report := filepath.Join(t.TempDir(), "report.xml")
 		s.Run(t, Command{
 			// The seed fixes the order of the tests, some of which leave changes behind.
