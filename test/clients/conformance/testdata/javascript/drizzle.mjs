@@ -9,6 +9,7 @@ const configure = (schema, out) => writeFileSync("drizzle.config.json",
 const { authors, books } = schema;
 const db = drizzle({ connection: poolOptions, schema });
 db.$client.on("error", (error) => console.error(error.message));
+db.$client.on("connect", (client) => client.on("error", () => {})); // The pool listens only to idle clients.
 await db.execute(sql`SELECT 1`);
 ok("connect");
 

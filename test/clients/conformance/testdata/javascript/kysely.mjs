@@ -29,6 +29,7 @@ const migrations = {
   },
 };
 const pool = new pg.Pool(poolOptions).on("error", (error) => console.error(error.message));
+pool.on("connect", (client) => client.on("error", () => {})); // The pool listens only to idle clients.
 const db = new Kysely({ dialect: new PostgresDialect({ pool }) });
 const migrator = new Migrator({ db, provider: { getMigrations: async () => migrations } });
 await sql`SELECT 1`.execute(db);

@@ -5,6 +5,7 @@ import { equal, ok, poolOptions, read, rejects, survive } from "./steps.mjs";
 const pool = new pg.Pool({ ...poolOptions, enableChannelBinding: true });
 // Without a listener, the loss of an idle connection ends the process.
 pool.on("error", (error) => console.error(error.message));
+pool.on("connect", (client) => client.on("error", () => {})); // The pool listens only to idle clients.
 await pool.query("SELECT 1");
 ok("connect");
 
