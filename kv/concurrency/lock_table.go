@@ -161,14 +161,11 @@ func (l *lock) blocks(g *Guard, strength kvpb.LockStrength) (blocker, bool) {
 			return blocker{h.txn, true, h.durable}, true
 		}
 	}
-	if len(l.queue) > 0 && l.isHeldRow() {
-		return blocker{}, false
-	}
 	for _, w := range l.queue {
 		if w.guard.arrival >= g.arrival || l.passes(mine, strength, w) {
 			break
 		}
-		if lockConflicts[strength][w.strength] && (own.IsZero() || w.guard.txnID() != own) {
+		if lockConflicts[strength][w.strength] && (own.IsZero() || w.guard.txnID() != own) && !l.awaitsRowHolder(w) {
 			return blocker{w.guard.txnMeta(), false, false}, true
 		}
 	}
@@ -187,10 +184,19 @@ func isTable(key []byte) bool {
 	return ok && index == 0
 }
 
-// isHeldRow reports whether the lock is on a row and has holders. As in PostgreSQL, a request that is compatible with
-// all of them then joins them without queueing. For example, a foreign key check does not wait behind a DELETE that
-// waits for another foreign key check. Locks on tables and advisory locks are strictly first come, first served.
-func (l *lock) isHeldRow() bool { return len(l.holders) > 0 && isRow(l.key) }
+// awaitsRowHolder reports whether the lock is on a row and one of its holders blocks w. As in PostgreSQL, a request
+// that is compatible with all holders passes such a waiter. For example, a foreign key check does not wait behind a
+// DELETE that waits for another foreign key check. Locks on tables and advisory locks are strictly first come, first
+// served.
+func (l *lock) awaitsRowHolder(w *waiter) bool {
+	for i := range l.holders {
+		h := &l.holders[i]
+		if h.txn.ID != w.guard.txnID() && h.conflicts(w.guard, w.strength) {
+			return isRow(l.key)
+		}
+	}
+	return false
+}
 
 func isRow(key []byte) bool {
 	_, index, _, ok := keys.DecodeIndex(key)
@@ -199,7 +205,8 @@ func isRow(key []byte) bool {
 
 // isOnlyLocked reports whether the lock is on a row and has holders, none of which is changing it.
 func (l *lock) isOnlyLocked() bool {
-	return l.isHeldRow() && !slices.ContainsFunc(l.holders, func(h holder) bool { return h.isChanging() })
+	return len(l.holders) > 0 && isRow(l.key) &&
+		!slices.ContainsFunc(l.holders, func(h holder) bool { return h.isChanging() })
 }
 
 // concerns reports whether the holder's intent could be visible to the non-locking read g.

@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -468,5 +469,19 @@ func TestFirstConflictPassesEndedTransactions(t *testing.T) {
 			t.Errorf("the first conflict is at %q, want %q", got, want)
 		}
 		m.Finish(g)
+	}
+}
+
+func TestOnlyBlockedWaitersArePassed(t *testing.T) {
+	guard := func(n byte) *Guard {
+		txn := &kvpb.Transaction{TxnMeta: kvpb.TxnMeta{ID: kvpb.TxnID{n}}}
+		return &Guard{arrival: uint64(n), request: Request{Txn: txn}}
+	}
+	for held, want := range map[kvpb.LockStrength]bool{kvpb.LockShare: false, kvpb.LockKeyShare: true} {
+		l := lock{key: append(keys.Index(100, 1), 'a'), holders: []holder{{txn: guard(1).txnMeta(), strength: held}}}
+		l.position(guard(2), kvpb.LockNoKeyUpdate)
+		if _, queues := l.blocks(guard(3), kvpb.LockShare); queues != want {
+			t.Errorf("with a holder of strength %v, FOR SHARE queues behind an update: %t", held, queues)
+		}
 	}
 }
