@@ -170,13 +170,12 @@ func (w *Writer) finishRun(run *garbageRun, g *Garbage) error {
 	if w.Batch == nil {
 		return nil
 	}
-	w.Stats.VersionCount -= run.garbage
-	w.Stats.KeyBytes -= run.keyBytes
-	w.Stats.ValueBytes -= run.valueBytes
+	removed := kvpb.RangeStatistics{VersionCount: run.garbage, KeyBytes: run.keyBytes, ValueBytes: run.valueBytes}
 	if run.garbage == run.versions {
-		w.Stats.KeyCount--
-		w.Stats.KeyBytes -= int64(len(run.key))
+		removed.KeyCount++
+		removed.KeyBytes += int64(len(run.key))
 	}
+	w.count(run.key, &removed, -1)
 	if run.from != nil {
 		// Appending a zero byte gives the next possible key.
 		end := engine.AppendKey(nil, append(bytes.Clone(run.key), 0))

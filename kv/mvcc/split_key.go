@@ -16,24 +16,23 @@ const splitStepBytes = 64 << 20
 
 // SplitKey returns an address that divides some bounds after about half of totalBytes, and is not before notBefore. It
 // returns nil if there is none. The address divides a tenant of colocated indexes only if the bounds have no other
-// data. left holds the statistics of the left part, without its intents.
+// data.
 func SplitKey(
 	ctx context.Context, from engine.Reader, b kvpb.Bounds, notBefore []byte, totalBytes int64,
-) (key []byte, left kvpb.RangeStatistics, err error) {
+) (key []byte, err error) {
 	key = b.Start
 	missing, end := max(totalBytes/2, 1), keys.Earlier(b.End, keys.ColocatedMin)
 	for missing > 0 && key != nil && err == nil && bytes.Compare(key, end) < 0 {
 		var step kvpb.RangeStatistics
 		step, key, err = measure(from, key, end, notBefore, min(missing, splitStepBytes))
-		left.Add(&step, 1)
 		missing, err = missing-step.KeyBytes-step.ValueBytes, cmp.Or(err, ctx.Err())
 	}
 	if err != nil || key != nil && missing <= 0 || bytes.Equal(end, b.End) {
-		return key, left, err
+		return key, err
 	}
 	key, err = addressAfter(ctx, from, kvpb.Bounds{Start: keys.Later(b.Start, end), End: b.End}, missing)
 	if key == nil || err != nil {
-		return nil, left, err
+		return nil, err
 	}
 	tenant := keys.TenantOf(key)
 	for _, key := range [][]byte{tenant, keys.Address(keys.PrefixEnd(tenant)), key} {
@@ -41,15 +40,13 @@ func SplitKey(
 		first, firstErr := addressAfter(ctx, from, before, 0)
 		second, secondErr := addressAfter(ctx, from, after, 0)
 		if err := cmp.Or(firstErr, secondErr); err != nil {
-			return nil, left, err
+			return nil, err
 		}
 		if first != nil && second != nil {
-			left, err = Statistics(from, before)
-			left.LockCount = 0
-			return key, left, err
+			return key, nil
 		}
 	}
-	return nil, left, nil
+	return nil, nil
 }
 
 // addressAfter returns an address with data that follows about skipBytes of the data in some bounds, or nil. It reads

@@ -23,6 +23,9 @@ type Writer struct {
 	Batch *pebble.Batch
 	// Stats is the batch's change to the range's statistics.
 	Stats kvpb.RangeStatistics
+	// LeftStats is the part of Stats for the versions before the address SplitKey, which may be nil.
+	LeftStats kvpb.RangeStatistics
+	SplitKey  []byte
 
 	// Txn is nil for non-transactional writes, which create versions at Timestamp.
 	Txn *kvpb.Transaction
@@ -335,9 +338,7 @@ func (w *Writer) putVersion(key []byte, v *settled, p previous, replaces bool) e
 		w.Versions = append(w.Versions, Version{key, v.at})
 	}
 	if replaces {
-		w.Stats.ValueBytes -= int64(p.size)
-		w.Stats.VersionCount--
-		w.Stats.KeyBytes -= versionOverhead
+		w.count(key, &kvpb.RangeStatistics{VersionCount: 1, KeyBytes: versionOverhead, ValueBytes: int64(p.size)}, -1)
 	}
 	if w.Batch.Indexed() {
 		if w.again == nil {
@@ -352,14 +353,11 @@ func (w *Writer) putVersion(key []byte, v *settled, p previous, replaces bool) e
 // countVersion adds a new version of key to the statistics. size is the size of its encoded value, value is nil for a
 // tombstone, and p is the previous newest version.
 func (w *Writer) countVersion(key, value []byte, size int, p previous) {
-	s := &w.Stats
+	s := kvpb.RangeStatistics{VersionCount: 1, KeyBytes: versionOverhead, ValueBytes: int64(size)}
 	if !p.exists {
 		s.KeyCount++
 		s.KeyBytes += int64(len(key))
 	}
-	s.VersionCount++
-	s.KeyBytes += versionOverhead
-	s.ValueBytes += int64(size)
 	if p.live {
 		s.LiveCount--
 		s.LiveBytes -= int64(len(key) + versionOverhead + p.size)
@@ -367,5 +365,14 @@ func (w *Writer) countVersion(key, value []byte, size int, p previous) {
 	if value != nil {
 		s.LiveCount++
 		s.LiveBytes += int64(len(key) + versionOverhead + size)
+	}
+	w.count(key, &s, 1)
+}
+
+// count adds a change of the versions of key to the statistics, or subtracts it if sign is -1.
+func (w *Writer) count(key []byte, change *kvpb.RangeStatistics, sign int64) {
+	w.Stats.Add(change, sign)
+	if w.SplitKey != nil && keys.CompareAddresses(key, w.SplitKey) < 0 {
+		w.LeftStats.Add(change, sign)
 	}
 }

@@ -11,11 +11,9 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/cairndb/cairn/kv/concurrency"
-	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
 )
@@ -170,72 +168,26 @@ func (s *Server) adminSplit(ctx context.Context, r *replica, key []byte) error {
 // boundary says why a range is split. See the fields Sticky and ForLoad of kvpb.RangeDescriptor.
 type boundary struct{ sticky, forLoad bool }
 
-// splitAt allocates a range ID, computes the left-hand statistics and splits the range at key.
+// splitAt splits the range at key.
 func (s *Server) splitAt(ctx context.Context, r *replica, key []byte, kind boundary) error {
 	id, err := s.allocateRangeID(ctx)
 	if err != nil {
 		return err
 	}
-	// Measure the left side before taking the latches, so that requests do not wait for the scan. Writes in the
-	// meantime may be attributed to the wrong side.
-	left, err := s.leftStatistics(r.raft, key)
-	if err != nil {
-		return err
-	}
-	return s.split(ctx, r, id, key, left, kind)
-}
-
-// leftStatistics returns the statistics of a range's data before key. Of a large range, it reads the smaller side.
-func (s *Server) leftStatistics(raft *raftstore.Replica, key []byte) (left kvpb.RangeStatistics, _ error) {
-	d, total := raft.Descriptor(), raft.Statistics()
-	leftBounds, rightBounds := kvpb.Bounds{Start: d.Start, End: key}, kvpb.Bounds{Start: key, End: d.End}
-	if s.isLarge(raft) {
-		before, beforeErr := s.Engines.State.DiskUsage(leftBounds)
-		after, afterErr := s.Engines.State.DiskUsage(rightBounds)
-		if beforeErr == nil && afterErr == nil && after < before {
-			right, err := mvcc.Statistics(s.Engines.State, rightBounds)
-			return remainder(total, right), err
-		}
-	}
-	return mvcc.Statistics(s.Engines.State, leftBounds)
-}
-
-// remainder returns the statistics of a range without a part of it, except for the number of intents.
-func remainder(total, part kvpb.RangeStatistics) kvpb.RangeStatistics {
-	return kvpb.RangeStatistics{
-		LiveBytes: max(total.LiveBytes-part.LiveBytes, 0), LiveCount: max(total.LiveCount-part.LiveCount, 0),
-		KeyBytes: max(total.KeyBytes-part.KeyBytes, 0), ValueBytes: max(total.ValueBytes-part.ValueBytes, 0),
-		KeyCount: max(total.KeyCount-part.KeyCount, 0), VersionCount: max(total.VersionCount-part.VersionCount, 0),
-	}
-}
-
-// split splits the range at key. id is the new right-hand range's ID, and left holds the statistics of the data before
-// key.
-func (s *Server) split(
-	ctx context.Context, r *replica, id kvpb.RangeID, key []byte, left kvpb.RangeStatistics, kind boundary,
-) error {
 	var update splitMetaUpdate
 	var done *raftstore.SplitTrigger
-	err := r.commit(ctx, wholeRangeLatch(), func(batch *pebble.Batch, c *raftstore.Command) error {
+	err = s.commitSplit(ctx, r, key, func(batch *pebble.Batch, c *raftstore.Command, right kvpb.RangeStatistics) error {
 		s.releaseMetaUpdate(&update) // Undo an earlier attempt that was rejected.
-		done = nil
 		d := r.raft.Descriptor()
-		if bytes.Equal(key, d.Start) {
-			return nil
-		}
-		right, err := s.rightStatistics(d, key, r.raft.Statistics(), left)
-		if err != nil {
-			return err
-		}
 		if c.Split, err = r.raft.NewSplit(key, id, right, s.rightLeaseholder(r, id)); err != nil {
-			return &kvpb.UnavailableError{Cause: err.Error()}
+			return unavailable(err)
 		}
 		c.Split.Right.Sticky, c.Split.Right.ForLoad = kind.sticky, kind.forLoad
 		done = c.Split
 		s.claimMetaUpdate(&update, d, c.Split)
 		return s.copyRangeState(batch, d.Start, key)
 	})
-	if err == nil && done != nil {
+	if err == nil {
 		s.noteRightLease(done)
 		s.Logger.Info("split a range", "range", r.raft.Range(), "new", id, "at", fmt.Sprintf("%x", key))
 	}
@@ -285,20 +237,6 @@ func (s *Server) publishSplit(ctx context.Context, n *splitMetaUpdate) error {
 		},
 	}})
 	return err
-}
-
-// rightStatistics returns the statistics of the right-hand range. It counts intents exactly, because reads skip the
-// intent lookup if the count is zero.
-func (s *Server) rightStatistics(
-	d *kvpb.RangeDescriptor, key []byte, total, left kvpb.RangeStatistics,
-) (kvpb.RangeStatistics, error) {
-	locks, err := mvcc.CountLocks(s.Engines.State, kvpb.Bounds{Start: key, End: d.End})
-	if faultinject.Broken(faultinject.SplitKeepsIntents) {
-		locks = 0
-	}
-	right := remainder(total, left)
-	right.LockCount = locks
-	return right, err
 }
 
 // copyRangeState copies the abort span and the GC threshold, which are stored under the range's start key, to the

@@ -134,11 +134,8 @@ func (c *testCluster) checkReplicas(ctx context.Context) {
 			if err != nil {
 				c.t.Fatal(err)
 			}
-			// Writes during a split may be attributed to the wrong side, but intents never are.
 			kept := raft.Statistics()
-			near := func(a, b int64) bool { return max(a, b)-min(a, b) <= 10 }
-			if kept.LockCount != actual.LockCount || !near(kept.LiveCount, actual.LiveCount) ||
-				!near(kept.VersionCount, actual.VersionCount) {
+			if kept != actual {
 				c.t.Errorf("range %d on store %d: statistics %+v, content %+v", d.Range, n.id, kept, actual)
 			}
 		}

@@ -84,8 +84,8 @@ func (s *Server) repair(ctx context.Context, raft *raftstore.Replica, v *raftsto
 	return s.correctStatistics(ctx, raft, v)
 }
 
-// correctStatistics corrects range statistics that have drifted from the data, because of writes during a split or
-// because of a bug. Both figures were taken at the same log index, so their difference is still valid.
+// correctStatistics corrects range statistics that have drifted from the data because of a bug. Both figures were taken
+// at the same log index, so their difference is still valid.
 func (s *Server) correctStatistics(ctx context.Context, raft *raftstore.Replica, v *raftstore.CheckResult) error {
 	if v.Measured == (kvpb.RangeStatistics{}) {
 		return nil

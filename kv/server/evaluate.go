@@ -705,11 +705,15 @@ const maxEvaluations = 100
 
 // evaluateWrites evaluates the batch, repeatedly if necessary, until all writes succeed at one timestamp.
 func (x *execution) evaluateWrites(c *raftstore.Command) error {
+	split := x.replica.pendingSplit.Load()
 	for range maxEvaluations {
 		if err := x.closeWriter(nil); err != nil {
 			return err
 		}
 		err := x.openWriter()
+		if split != nil {
+			x.writer.SplitKey = split.leftBounds.End
+		}
 		if err == nil {
 			err = x.evaluateOnce()
 		}
@@ -721,6 +725,9 @@ func (x *execution) evaluateWrites(c *raftstore.Command) error {
 				x.effects.resolved = append(x.effects.resolved, resolution{s.Args, kvpb.Span{Key: s.Key}})
 			}
 			*c = raftstore.Command{Batch: nonEmpty(x.writer.Batch), SSTable: x.sstable, Stats: x.writer.Stats}
+			if split != nil {
+				x.effects.split = &splitChange{split, c.Stats, x.writer.LeftStats}
+			}
 			x.declareCommits(c)
 			x.noteReads()
 			return nil
@@ -1029,6 +1036,7 @@ func (x *execution) applied() {
 	}
 	x.takeLocks()
 	e := &x.effects
+	e.split.apply()
 	if len(e.persisted) > 0 {
 		r.noteStored(e.persisted)
 		r.locks.LocksPersisted(e.persisted)

@@ -77,15 +77,16 @@ func (s *Server) collectRange(
 			c.Protected[p.Owner] = p.Timestamp
 		}
 	}
-	// The statistics cannot rule out garbage, because a split may attribute concurrent writes to the wrong side.
-	policy = policy.WithCutoff(cutoff)
-	if err := s.splitOffExpired(ctx, r, policy.HeldBack(r.bounds(), began), policy, began); err != nil {
-		return err
-	}
-	r.gc.due.Store(0)
-	r.gc.swept.Store(nil)
-	if err := s.collectVersions(ctx, r, policy, began, 0); err != nil {
-		return err
+	if hasGarbage(raft) {
+		policy = policy.WithCutoff(cutoff)
+		if err := s.splitOffExpired(ctx, r, policy.HeldBack(r.bounds(), began), policy, began); err != nil {
+			return err
+		}
+		r.gc.due.Store(0)
+		r.gc.swept.Store(nil)
+		if err := s.collectVersions(ctx, r, policy, began, 0); err != nil {
+			return err
+		}
 	}
 	c.Applied[raft.Range()] = raft.AppliedIndex()
 	return nil

@@ -10,9 +10,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/kv/retention"
-	"github.com/cairndb/cairn/raftstore"
 )
 
 // TestPurgeObeysTheTablesTTL drops a table that shares its range with one that has a longer TTL.
@@ -75,26 +73,5 @@ func TestFreeingSpaceKeepsProtectedAndSystemHistory(t *testing.T) {
 		if c.get(ctx, row) != "new" || must[string](c.t)(n.getAt(ctx, system, before)) != "old" {
 			c.t.Error("the row or the system's history is lost")
 		}
-	})
-}
-
-func TestFreeingSpaceDistrustsStatistics(t *testing.T) {
-	withRoutedStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
-		row := keys.Index(100, 1)
-		err := c.put(ctx, string(row), "old")
-		must[Collection](c.t)(n.server.CollectBefore(ctx, n.clock.Now())) // This splits off the system's data.
-		err = errors.Join(err, c.put(ctx, string(row), "new"))
-		raft, _ := n.server.store.ReplicaFor(row)
-		drift := raftstore.CheckResult{Statistics: raft.Statistics(), Measured: raft.Statistics()}
-		drift.Measured.VersionCount = drift.Measured.LiveCount
-		if err = errors.Join(err, n.server.correctStatistics(ctx, raft, &drift)); err != nil {
-			c.t.Fatal(err)
-		}
-		c.await("the statistics show no garbage", time.Minute, func() bool { return !hasGarbage(raft) })
-		must[Collection](c.t)(n.server.CollectBefore(ctx, n.clock.Now()))
-		c.await("the old version is gone", time.Minute, func() bool {
-			table := kvpb.Bounds{Start: row, End: keys.Table(101)}
-			return must[kvpb.RangeStatistics](c.t)(mvcc.Statistics(n.engines.State, table)).VersionCount == 1
-		})
 	})
 }

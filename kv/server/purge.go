@@ -59,6 +59,11 @@ func (s *Server) purge(ctx context.Context, r *replica, b *kvpb.BatchRequest, a 
 			}
 		}
 	}
+	// A purge does not report to a pending split, which would have to begin again.
+	if err := r.excludeSplits(ctx); err != nil {
+		return err
+	}
+	defer r.allowSplits()
 	writers := []concurrency.Latch{
 		{Span: kvpb.Span{Key: q.Key, EndKey: q.Value}, Write: true, Timestamp: hlc.MaxTimestamp},
 	}

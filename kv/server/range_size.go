@@ -120,11 +120,7 @@ func (s *Server) splitBySize(ctx context.Context, r *replica) error {
 		if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {
 			return err
 		}
-		id, err := s.allocateRangeID(ctx)
-		if err != nil {
-			return err
-		}
-		key, left, err := mvcc.SplitKey(ctx, s.Engines.State, d.Bounds(), keys.SystemMin, min(size, limit*3/2))
+		key, err := mvcc.SplitKey(ctx, s.Engines.State, d.Bounds(), keys.SystemMin, min(size, limit*3/2))
 		if err != nil {
 			return err
 		}
@@ -133,7 +129,7 @@ func (s *Server) splitBySize(ctx context.Context, r *replica) error {
 			r.splitAfter.Store(s.Clock.PhysicalNow() + int64(splitPause))
 			break
 		}
-		if err := s.split(ctx, r, id, key, left, boundary{}); err != nil {
+		if err := s.splitAt(ctx, r, key, boundary{}); err != nil {
 			return err
 		}
 		if err := s.publish(ctx, r.raft); err != nil {

@@ -51,6 +51,9 @@ type replica struct {
 	dead       atomic.Pointer[mvcc.DeadSpans]
 	lastWrites lastWrites
 	changes    changeLog // serves rangefeeds, which recover from its loss
+	// pendingSplit is nil unless a split holds splitting.
+	pendingSplit atomic.Pointer[pendingSplit]
+	splitting    chan struct{}
 
 	mu      sync.Mutex
 	aborted map[kvpb.TxnID]struct{} // guarded by mu; a cache of the abort span
@@ -78,7 +81,7 @@ type replica struct {
 var noTime hlc.Timestamp
 
 func newReplica(s *Server, raft *raftstore.Replica, known *evictedBounds) *replica {
-	r := &replica{server: s, raft: raft, protectedAt: known.protected}
+	r := &replica{server: s, raft: raft, protectedAt: known.protected, splitting: make(chan struct{}, 1)}
 	r.reads.points = s.points
 	r.locks.Init(concurrency.Config{
 		Pusher: pusher{s}, Clock: s.Clock, Logger: s.Logger, Finished: s.finished, Bytes: &s.lockBytes,

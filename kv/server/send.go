@@ -213,6 +213,7 @@ type effects struct {
 	aborted  []abortChange
 	// persisted holds the locks that PersistLocks has stored.
 	persisted []kvpb.HeldLock
+	split     *splitChange // nil unless a split is pending
 }
 
 type resolution struct {

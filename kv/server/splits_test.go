@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/mvcc"
 )
 
 // TestWritersBesideManySplits checks that a write takes only a few round trips while the surrounding ranges are being
@@ -63,6 +64,7 @@ func TestWritersBesideManySplits(t *testing.T) {
 		if longest := time.Duration(longest.Load()); longest > 50*time.Millisecond {
 			t.Errorf("a write took %s", longest)
 		}
+		c.checkReplicas(ctx)
 		stop()
 		c.stopAll()
 	})
@@ -158,5 +160,31 @@ func TestSplitsSpreadLeases(t *testing.T) {
 			t.Errorf("the lease of a locked key went from store %d to store %d", before, now)
 		}
 		must[*kvpb.BatchResponse](t)(c.Send(ctx, commitBatch(holder, last, "3")))
+	})
+}
+
+func TestSplitCountsConcurrentWrites(t *testing.T) {
+	withRoutedStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
+		write := func(requests ...kvpb.Request) {
+			must[*kvpb.BatchResponse](c.t)(n.router.Send(ctx, &kvpb.BatchRequest{Requests: requests}))
+		}
+		write(put("\x04a", "old"), put("\x04z", "old"))
+		key := []byte("\x04m")
+		raft, _ := n.server.store.ReplicaFor(key)
+		r := n.server.acquire(raft)
+		defer r.release()
+		p := must[*pendingSplit](c.t)(n.server.prepareSplit(ctx, r, key))
+		write(put("\x04a", "newer"), put("\x04b", "x"), put("\x04m", "first"), put("\x04b", "again"))
+		write(kvpb.Request{Kind: kvpb.Delete, Key: []byte("\x04a")}, put("\x04z", "newer"))
+		want := must[kvpb.RangeStatistics](c.t)(mvcc.Statistics(n.engines.State, p.rightBounds))
+		if got, err := n.server.rightStatistics(r, p, p.leaseSequence); err != nil || got != want {
+			c.t.Errorf("the right side is counted as %+v, %v; want %+v", got, err, want)
+		}
+
+		r.pendingSplit.Store(nil)
+		write(put("\x04c", "unreported"))
+		if _, err := n.server.rightStatistics(r, p, p.leaseSequence); err != errSplitOutdated {
+			c.t.Errorf("after a write that the split has missed: %v", err)
+		}
 	})
 }
