@@ -15,7 +15,7 @@ type Context struct {
 	Ctx      context.Context
 	Resolver catalog.Resolver
 	// Unlocked and PlanMembers are passed to the optimizer, as in opt.Options. Unlocked may be nil.
-	Unlocked    catalog.IDResolver
+	Unlocked    UnlockedResolver
 	PlanMembers bool
 	// Types is the context for evaluating constants and parsing literals. nil means the default settings.
 	Types *types.Context
@@ -95,4 +95,18 @@ type Context struct {
 	// stored is the stored SQL from which the statement was parsed, if any. implied is set by store.finish.
 	stored  catalog.StoredSQL
 	implied *[]catalog.Address
+}
+
+// UnlockedResolver is the part of catalog.Unlocked that planning uses.
+type UnlockedResolver interface {
+	catalog.IDResolver
+	Index(ctx context.Context, name catalog.Name) (*catalog.Table, *catalog.Index, error)
+}
+
+// unlocked returns the resolver for lookups that need no lock.
+func (c *Context) unlocked() UnlockedResolver {
+	if c.Unlocked != nil {
+		return c.Unlocked
+	}
+	return c.Resolver
 }

@@ -1,7 +1,6 @@
 package bind
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -19,7 +18,7 @@ func (b *binder) supertypes(t *types.T) (oids []types.OID) {
 		return nil
 	}
 	// A failed lookup only hides the cast, so that the statement fails anyway.
-	resolver := cmp.Or[catalog.IDResolver](b.c.Unlocked, b.c.Resolver)
+	resolver := b.c.unlocked()
 	table, err := resolver.TableByID(b.ctx, catalog.RelationOfRowType(t.OID))
 	if err != nil {
 		return nil
