@@ -72,8 +72,5 @@ func (m *Manager) NameOf(id ID) string {
 
 // AuditLevel returns the level of the newest version of a table, or AuditNone if there is no such table.
 func (m *Manager) AuditLevel(table ID) AuditLevel {
-	if m.current.Load().audited == 0 {
-		return AuditNone
-	}
 	return m.Table(table).AuditLevel()
 }

@@ -155,9 +155,6 @@ func (x *Transaction) apportion(ctx context.Context, d, old Descriptor) error {
 
 // count adds d to the totals of a snapshot under construction, or subtracts it if sign is -1. d may be nil.
 func (s *snapshot) count(d Descriptor, sign int64) {
-	if t, ok := d.(*Table); ok && t.AuditLevel() != AuditNone {
-		s.audited += sign
-	}
 	for role, bytes := range payments(d) {
 		if total := s.owned.get(role) + sign*bytes; total != 0 {
 			s.owned.set(role, total)

@@ -31,8 +31,6 @@ type snapshot struct {
 	// not share with the one from which it was derived.
 	owned      cowMap[nameKey, int64]
 	addedBytes int64
-	// audited is the number of audited tables.
-	audited int64
 }
 
 // readSnapshot returns the schema at the read timestamp of t. The reads are not added to t's read set, so a later
@@ -147,7 +145,7 @@ func (s *snapshot) finder() finder {
 func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestamp, log [][]ID) (*snapshot, error) {
 	n := &snapshot{
 		epoch: epoch, asOf: at, byID: s.byID.fork(), names: s.names.fork(), generalEpoch: s.generalEpoch,
-		types: s.types.with(maps.All(changes), s.finder().with(changes)), owned: s.owned.fork(), audited: s.audited,
+		types: s.types.with(maps.All(changes), s.finder().with(changes)), owned: s.owned.fork(),
 	}
 	if log != nil {
 		n.log = s.log.fork()
