@@ -64,7 +64,7 @@ func (g *Registry) Role(id catalog.ID) *Role {
 	r := g.roles[id]
 	if r == nil {
 		r = &Role{registry: g, id: id, Memory: g.config.Memory.ForRole(), Disk: g.config.Disk.ForRole()}
-		r.workers, r.pollInterval = map[*worker]bool{}, minPollInterval
+		r.workers, r.pollInterval, r.poller = map[*worker]bool{}, minPollInterval, make(chan struct{}, 1)
 		stored, _ := g.config.Settings(id)
 		r.setBudget(settings.BudgetIn(stored))
 		g.roles[id] = r

@@ -12,8 +12,8 @@ import (
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
-// While urgent statements are queued, they poll for the running ones that wait for locks. These bound the interval,
-// which doubles after each poll that lets none of them run. An answer is valid for maxPollInterval.
+// While urgent statements are queued, one of them polls for the running ones that wait for locks. These bound the
+// interval, which doubles after each poll that lets none of them run. An answer is valid for maxPollInterval.
 const minPollInterval, maxPollInterval = time.Millisecond, 250 * time.Millisecond
 
 // sampleSpacing bounds the average rate at which the clocks of a role's other threads are read.
@@ -29,6 +29,8 @@ type Role struct {
 	id       catalog.ID
 	// limited is set if there is any budget, and throttled if there is one of processor time.
 	limited, throttled atomic.Bool
+	// poller is held by the one queued statement that polls for blocked statements.
+	poller chan struct{}
 
 	mu               sync.Mutex // guards the fields below
 	budget           settings.Budget
@@ -41,7 +43,6 @@ type Role struct {
 	sampled time.Duration
 	// polled is when the last poll for blocked statements ended.
 	polled, pollInterval time.Duration
-	polling              bool
 }
 
 func (r *Role) setBudget(b settings.Budget) {
@@ -87,8 +88,9 @@ func (r *Role) Enter(t *Ticket, urgent bool) bool {
 // that of ctx.
 func (r *Role) Await(ctx context.Context, t *Ticket, blocked func(context.Context) []int32) error {
 	var due <-chan time.Time
+	var poller chan struct{}
 	if t.urgent {
-		due = time.After(minPollInterval)
+		poller = r.poller
 	}
 	for {
 		select {
@@ -96,6 +98,9 @@ func (r *Role) Await(ctx context.Context, t *Ticket, blocked func(context.Contex
 			return nil
 		case <-ctx.Done():
 			return ctx.Err()
+		case poller <- struct{}{}:
+			defer func() { <-r.poller }()
+			poller, due = nil, time.After(minPollInterval)
 		case <-due:
 			due = time.After(r.pollBlocked(ctx, blocked))
 		}
@@ -107,11 +112,9 @@ func (r *Role) pollBlocked(ctx context.Context, blocked func(context.Context) []
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	began := r.registry.now()
-	if r.polling || began-r.polled < r.pollInterval {
+	if began-r.polled < r.pollInterval {
 		return r.pollInterval
 	}
-	r.polling = true
-	defer func() { r.polling = false }()
 	pids := func() []int32 {
 		r.mu.Unlock()
 		defer r.mu.Lock()
