@@ -51,13 +51,20 @@ func knownDifference(x *interleaving, taken []step, waiting []oracle.Event, want
 	case ownLocks+otherLocks > 0 && (is(usesForeignKey) || waits(usesForeignKey) || is(`^LOCK`) && !blocked &&
 		slices.ContainsFunc(taken, func(s step) bool { return matches(usesForeignKey, s.statement) })):
 		return "the tables of foreign keys are locked early"
-	case want.SQLState() == "40P01" && got.Err == nil && waits(`^(UPDATE|DELETE|MERGE)`) &&
-		matches(`(?s)UPDATE total.*TRIGGER \w+ BEFORE`, strings.Join(x.schema, "\n")):
-		return "rows are locked before their triggers fire"
+	case want.SQLState() == "40P01" && got.Err == nil && waits(`^(UPDATE|DELETE|MERGE)`) && x.locksInBeforeTrigger():
+		return rowsBeforeTriggers
 	case blocked && childWrites > 1 && parentLocks > 0 && is(`^COMMIT|`+writesChild):
 		return "an unchanged foreign key is not checked"
 	}
 	return ""
+}
+
+const rowsBeforeTriggers = "rows are locked before their triggers fire"
+
+var lockingBeforeTrigger = regexp.MustCompile(`UPDATE total.*\nCREATE TRIGGER \w+ BEFORE`)
+
+func (x *interleaving) locksInBeforeTrigger() bool {
+	return lockingBeforeTrigger.MatchString(strings.Join(x.schema, "\n"))
 }
 
 func isBlocked(e oracle.Event) bool {
