@@ -17,6 +17,7 @@ import (
 
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/retention"
 )
 
 // recoverTimeout limits the wait for the surviving nodes to serve again.
@@ -149,7 +150,7 @@ restart, and all other nodes will be decommissioned permanently.
 
 // describeKey names the part of the key space in which a range begins or ends.
 func describeKey(key []byte) string {
-	if id, ok := keys.TableOf(key); ok {
+	if id, ok := keys.TableOf(key); ok && bytes.Compare(key, retention.FirstUserKey) > 0 {
 		return fmt.Sprintf("table with OID %d", id)
 	}
 	if bytes.Compare(key, keys.TableMax) < 0 {

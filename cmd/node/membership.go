@@ -179,7 +179,7 @@ func (n *Node) becomeMember(ctx context.Context) (*identity, error) {
 		command += " --certs-dir=" + n.config.CertsDir
 	}
 	n.config.Logger.Info("waiting for a cluster", "join", n.config.Join,
-		"hint", "to initialize a new cluster, run: "+command)
+		"hint", "only if the cluster is new, run: "+command)
 	warnAt := time.Now().Add(joinWarnDelay)
 	for {
 		attempt, cancel := context.WithCancel(ctx)
