@@ -94,11 +94,13 @@ func (s *Session) releaseTicket() {
 }
 
 // awaitShare waits until the session's role is within its share of the processors. That precedes parsing, or invalid
-// statements would never pay their debt. A request that ends a transaction does not wait, because it frees locks.
-func (s *Session) awaitShare(ctx context.Context, text string) {
+// statements would never pay their debt. A request that ends a transaction does not wait, because it frees locks. The
+// only error is that of ctx.
+func (s *Session) awaitShare(ctx context.Context, text string) error {
 	const cheapToParse = 1 << 10
-	if s.activity.meter.Throttled() {
-		ends := len(text) <= cheapToParse && postgres.BeginsWith(text, "commit", "end", "rollback", "abort")
-		s.activity.meter.Await(ctx, ends)
+	if !s.activity.meter.Throttled() {
+		return nil
 	}
+	ends := len(text) <= cheapToParse && postgres.BeginsWith(text, "commit", "end", "rollback", "abort")
+	return s.activity.meter.Await(ctx, ends)
 }

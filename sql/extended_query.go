@@ -17,7 +17,10 @@ import (
 func (s *Session) runExtended(text string, step func(ctx context.Context) error) error {
 	ctx := s.beginRequest(text)
 	defer s.endRequest()
-	err := s.catchPanic(func() error { return step(ctx) })
+	err := s.awaitShare(ctx, text)
+	if err == nil {
+		err = s.catchPanic(func() error { return step(ctx) })
+	}
 	if err == nil {
 		return nil
 	}

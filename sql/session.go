@@ -198,7 +198,6 @@ func (s *Session) beginRequest(text string) context.Context {
 		s.initTransaction()
 	}
 	s.types.Ctx = s.activity.beginStatement(text, now, s.frame.remainingTimeout(s.settings.current.StatementTimeout))
-	s.awaitShare(s.types.Ctx, text)
 	return s.types.Ctx
 }
 

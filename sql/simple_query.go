@@ -23,6 +23,9 @@ func (s *Session) Query(text string) error {
 	s.prepared.remove("")
 	s.tx.replay.deliver()
 	err = s.catchPanic(func() error {
+		if err := s.awaitShare(ctx, text); err != nil {
+			return err
+		}
 		if s.request.Replication {
 			if ran, err := (replicationConnection{&s.functions}).run(ctx, text); ran {
 				return err

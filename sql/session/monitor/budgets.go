@@ -56,7 +56,7 @@ func budgetRows(ctx context.Context, s feature.Session, emit feature.Emit) error
 
 // BlockedSessions returns the process IDs of the sessions that wait for other transactions.
 func (m Monitor) BlockedSessions(ctx context.Context) (pids []int32) {
-	p := m.lockSnapshot(ctx)
+	p := newLockSnapshot(m.askForLocks(ctx))
 	for i := range p.sessions {
 		s := &p.sessions[i]
 		if s.State == "active" && (s.WaitEventType == "Lock" || len(s.AwaitedWriters) > 0) {

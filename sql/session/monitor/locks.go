@@ -25,8 +25,16 @@ type lockSnapshot struct {
 // lockSnapshot collects the sessions and locks of all nodes, and sets the wait event of each blocked session.
 // It warns the client of the nodes that are missing.
 func (m Monitor) lockSnapshot(ctx context.Context) *lockSnapshot {
-	a := m.Session.Node().Peers.AskAll(ctx, &peer.Request{Sessions: true, Locks: peer.MaxLocks})
+	a := m.askForLocks(ctx)
 	warnOfSilentNodes(m.Session, "sessions and locks", a.Silent)
+	return newLockSnapshot(a)
+}
+
+func (m Monitor) askForLocks(ctx context.Context) *peer.Answer {
+	return m.Session.Node().Peers.AskAll(ctx, &peer.Request{Sessions: true, Locks: peer.MaxLocks})
+}
+
+func newLockSnapshot(a *peer.Answer) *lockSnapshot {
 	p := &lockSnapshot{sessions: a.Sessions, locks: a.Locks, open: make(map[string]int, len(a.Sessions))}
 	for i := range p.sessions {
 		t := &p.sessions[i]

@@ -25,7 +25,7 @@ type Meter struct {
 	own     worker
 	helpers sync.Map // of *worker, by goroutine
 	paused  atomic.Int32
-	// excused counts the urgent requests since the last one that Await has made wait.
+	// excused counts the urgent requests since the last one that has waited for its turn.
 	excused int
 }
 
@@ -114,15 +114,20 @@ func (m *Meter) End() {
 const maxExcused = 16
 
 // Await is Pause for the start of a request, which waits although the owner has not used its quantum. An urgent request
-// does not wait, unless it follows many others.
-func (m *Meter) Await(ctx context.Context, urgent bool) {
+// does not wait, unless it follows many others. If ctx ends first, Await returns its error, and the request must not
+// do its work.
+func (m *Meter) Await(ctx context.Context, urgent bool) error {
 	switch {
 	case urgent && m.excused < maxExcused:
 		m.excused++
 	case m.Throttled():
-		m.excused = 0
 		m.yield(ctx, &m.own)
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		m.excused = 0
 	}
+	return nil
 }
 
 // Join implements budget.Meter.

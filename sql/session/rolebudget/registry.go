@@ -94,7 +94,7 @@ func (g *Registry) Serve(ctx context.Context, role uint32, waits bool) (_ contex
 	m.Assign(g.Role(catalog.ID(role)), nil)
 	m.Begin()
 	if waits {
-		m.Await(ctx, false)
+		_ = m.Await(ctx, false) // The caller notices that ctx has ended.
 	}
 	return budget.WithMeter(ctx, m), m.End
 }

@@ -136,6 +136,23 @@ func TestUrgentRequestsPayEventually(t *testing.T) {
 	})
 }
 
+func TestInterruptedWaitsEarnNoTurn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := roleWith(settings.Budget{ProcessorPercent: 1})
+		r.bucket.credit(0, -time.Hour)
+		var m Meter
+		m.Assign(r, nil)
+		defer m.End()
+		for i := range 3 * maxExcused {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+			if err := m.Await(ctx, true); (err == nil) != (i < maxExcused) {
+				t.Errorf("request %d: %v", i, err)
+			}
+			cancel()
+		}
+	})
+}
+
 func roleWith(b settings.Budget) *Role {
 	none := func(catalog.ID) (s catalog.Settings, _ bool) { return s, true }
 	r := NewRegistry(Config{Memory: limit.NewMemory(1<<20, nil), Settings: none}).Role(1)
