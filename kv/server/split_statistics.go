@@ -138,6 +138,7 @@ func (s *Server) rightStatistics(r *replica, p *pendingSplit, lease int64) (righ
 		return right, errSplitOutdated
 	}
 	right.Add(&left, -1)
+	// Writes do not report the side of their intents, and reads skip the intent lookup if the count is zero.
 	right.LockCount, err = mvcc.CountLocks(s.Engines.State, p.rightBounds)
 	if faultinject.Broken(faultinject.SplitKeepsIntents) {
 		right.LockCount = 0
