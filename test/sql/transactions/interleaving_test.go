@@ -227,7 +227,6 @@ func (r *interleavings) compareSteps(
 			return "a retry has hidden a deadlock"
 		}
 		r.cut[rowsBeforeTriggers]++
-		return ""
 	}
 	if want.String() != got.String() {
 		f.transcript += fmt.Sprintf("-- final rows\n%s-- PostgreSQL\n%s", got, want)

@@ -157,8 +157,10 @@ func (r *run) compare(sql string) (oracle.Outcome, string) {
 	if want.SQLState != "" {
 		r.totals.failed++
 	}
-	if a, b := r.servers[0].TxStatus(), r.servers[1].TxStatus(); isAboutRows(want) && isAboutRows(got) && a == b {
-		// A statement with several offending rows or constraints may report any of them.
+	// A statement with several offending rows or constraints may report any of them. PREPARE TRANSACTION looks for
+	// cursors before it checks the deferred constraints, and PostgreSQL does so afterwards.
+	hasOtherFault := isAboutRows(got) || strings.HasSuffix(got.Message, "has created a cursor WITH HOLD")
+	if isAboutRows(want) && hasOtherFault && r.servers[0].TxStatus() == r.servers[1].TxStatus() {
 		return want, ""
 	}
 	if want.SQLState == got.SQLState {
