@@ -106,8 +106,9 @@ drill.%: export TRIMPATH :=
 # The compiler and the linters are faster if they collect garbage less often. Nodes tune their own collector unless GOGC
 # is set, so tests of real nodes run without it.
 TOOL      := GOGC=300 $(GO)
-TEST      := $(TOOL) test -vet=off -timeout 20m
-NODE_TEST := $(TEST) -exec 'env -u GOGC'
+TIMEOUT   := 20m
+TEST       = $(TOOL) test -vet=off -timeout $(TIMEOUT)
+NODE_TEST  = $(TEST) -exec 'env -u GOGC'
 NODE_TESTS = $(shell $(GO) list ./test/... | grep -v /test/sim)
 # Short tests use fewer seeds and less data. `make long-test` runs them in full.
 SHORT     := -short
@@ -128,6 +129,7 @@ test.background:
 long-test: RACE += $(RACE_SQL)
 long-test: RACE_LONG :=
 long-test: SHORT :=
+long-test: TIMEOUT := 90m
 long-test: ALSO := spin
 long-test: deps lint test.unit test.simulation test.nodes test.race test.broken-rules test.models test.dumps ## run the checks that are too slow for CI: staticcheck, races, all seeds
 
