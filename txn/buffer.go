@@ -54,9 +54,9 @@ func (k *bufferedKey) readBy(q *kvpb.Request, sequence int32) (kvpb.Provisional,
 // A small buffer has all keys in a B-tree. A large one finds them through a hash table, and adds new keys to the tree
 // only when a scan needs them. A bulk write thus sorts its keys once, when it is flushed or committed.
 type writeBuffer struct {
-	tree   *btree.BTreeG[*bufferedKey] // nil until the first write
-	byKey  map[string]*bufferedKey     // nil while the buffer is small
-	recent []*bufferedKey              // the keys that are not in tree, including some that have been rolled back
+	tree   any                     // see treeOf; nil until the first write
+	byKey  map[string]*bufferedKey // nil while the buffer is small
+	recent []*bufferedKey          // the keys that are not in tree, including some that have been rolled back
 	// lowest and highest are bounds for the keys in recent.
 	lowest, highest []byte
 	// undo lists the writes in the order of their sequence numbers, including some that have been replaced since.
@@ -67,6 +67,10 @@ type writeBuffer struct {
 	hint      btree.PathHint // speeds up searches, because a batch's keys are adjacent and ordered
 	probe     *bufferedKey   // the search key of get, which would otherwise allocate one
 }
+
+// treeOf returns the B-tree of a buffer that has had a write. No field or method may name its type, because Go would
+// then compile the whole generic B-tree again in each package that uses a transaction.
+func treeOf(b *writeBuffer) *btree.BTreeG[*bufferedKey] { return b.tree.(*btree.BTreeG[*bufferedKey]) }
 
 type loggedWrite struct {
 	key      *bufferedKey
@@ -88,7 +92,7 @@ func (b *writeBuffer) get(key []byte) *bufferedKey {
 		return b.byKey[string(key)]
 	}
 	b.probe.key = key
-	k, _ := b.tree.GetHint(b.probe, &b.hint)
+	k, _ := treeOf(b).GetHint(b.probe, &b.hint)
 	return k
 }
 
@@ -130,12 +134,12 @@ func (b *writeBuffer) insert(k *bufferedKey) {
 		b.probe, b.undo = new(bufferedKey), make([]loggedWrite, 0, 8)
 	}
 	if b.byKey == nil && b.count <= maxTreeKeys {
-		b.tree.SetHint(k, &b.hint)
+		treeOf(b).SetHint(k, &b.hint)
 		return
 	}
 	if b.byKey == nil {
 		b.byKey = make(map[string]*bufferedKey, 4*maxTreeKeys)
-		b.tree.Scan(func(k *bufferedKey) bool { b.byKey[k.name()] = k; return true })
+		treeOf(b).Scan(func(k *bufferedKey) bool { b.byKey[k.name()] = k; return true })
 	}
 	if len(b.recent) == 0 || bytes.Compare(k.key, b.lowest) < 0 {
 		b.lowest = k.key
@@ -172,7 +176,7 @@ func (b *writeBuffer) rollback(sequence int32) {
 		}
 		b.count, b.sizeBytes = b.count-1, b.sizeBytes-len(k.key)-bufferedOverhead
 		delete(b.byKey, k.name())
-		b.tree.Delete(k)
+		treeOf(b).Delete(k)
 	}
 	for n := len(b.recent) - 1; n >= 0 && len(b.recent[n].versions) == 0; n-- {
 		b.recent[n], b.recent = nil, b.recent[:n]
@@ -196,7 +200,7 @@ func (b *writeBuffer) sorted() sortedKeys {
 	}
 	all, recent := make(sortedKeys, 0, b.count), b.sortRecent()
 	b.recent = recent
-	b.tree.Scan(func(k *bufferedKey) bool {
+	treeOf(b).Scan(func(k *bufferedKey) bool {
 		for len(recent) > 0 && bytes.Compare(recent[0].key, k.key) < 0 {
 			all, recent = append(all, recent[0]), recent[1:]
 		}
@@ -219,16 +223,16 @@ func (b *writeBuffer) scan(span kvpb.Span, reverse bool, visit func(*bufferedKey
 	}
 	if len(b.recent) > 0 && b.mayHaveRecent(span) {
 		for _, k := range b.sortRecent() {
-			b.tree.SetHint(k, &b.hint)
+			treeOf(b).SetHint(k, &b.hint)
 		}
 	}
 	if !reverse {
-		b.tree.Ascend(&bufferedKey{key: span.Key}, func(k *bufferedKey) bool {
+		treeOf(b).Ascend(&bufferedKey{key: span.Key}, func(k *bufferedKey) bool {
 			return bytes.Compare(k.key, span.EndKey) < 0 && visit(k)
 		})
 		return
 	}
-	b.tree.Descend(&bufferedKey{key: span.EndKey}, func(k *bufferedKey) bool {
+	treeOf(b).Descend(&bufferedKey{key: span.EndKey}, func(k *bufferedKey) bool {
 		if bytes.Equal(k.key, span.EndKey) {
 			return true
 		}

@@ -10,10 +10,15 @@ import (
 
 // cowMap is an ordered copy-on-write map. Its versions share their unchanged nodes, so that a new version of the schema
 // costs time and memory in proportion to the change. The zero value is empty. Concurrent reads are safe.
-type cowMap[K cowKey[K], V any] struct{ tree *btree.BTreeG[cowItem] }
+type cowMap[K cowKey[K], V any] struct{ tree cowTree }
 
-// cowItem is deliberately not generic. Go compiles each instantiation of the B-tree again in every package that imports
-// this one, and one for each kind of map took a third of the time of a whole build.
+// cowTree is the part of a cowMap that does not depend on its types. Go compiles a generic type again in each package
+// that can reach it through fields, signatures or inlined code. That took a quarter of the time for Cairn's packages,
+// so the type of the B-tree appears only in the bodies of functions that are not inlined.
+type cowTree struct{ items any } // nil, or see itemsOf
+
+func itemsOf(t cowTree) *btree.BTreeG[cowItem] { return t.items.(*btree.BTreeG[cowItem]) }
+
 type cowItem struct {
 	key   flatKey
 	value any
@@ -53,28 +58,63 @@ func (nameKey) unflatten(k flatKey) nameKey {
 // cowDegree is small, because a change copies each node on the path to its key.
 const cowDegree = 8
 
-// fork returns a copy of m in constant time. Only the copy may be modified afterwards.
-func (m cowMap[K, V]) fork() cowMap[K, V] {
-	if m.tree == nil {
-		return m
+//go:noinline
+func (t cowTree) fork() cowTree {
+	if t.items == nil {
+		return t
 	}
-	header := *m.tree // Copy writes to its receiver, which other goroutines may be reading.
-	return cowMap[K, V]{header.Copy()}
+	header := *itemsOf(t) // Copy writes to its receiver, which other goroutines may be reading.
+	return cowTree{header.Copy()}
 }
 
-func (m cowMap[K, V]) len() int {
-	if m.tree == nil {
+//go:noinline
+func (t cowTree) len() int {
+	if t.items == nil {
 		return 0
 	}
-	return m.tree.Len()
+	return itemsOf(t).Len()
 }
 
-func (m cowMap[K, V]) lookUp(key K) (value V, found bool) {
-	if m.tree == nil {
-		return value, false
+//go:noinline
+func (t cowTree) lookUp(key flatKey) (value any, found bool) {
+	if t.items == nil {
+		return nil, false
 	}
-	item, found := m.tree.Get(cowItem{key: key.flatten()})
-	value, _ = item.value.(V)
+	item, found := itemsOf(t).Get(cowItem{key: key})
+	return item.value, found
+}
+
+//go:noinline
+func (t *cowTree) set(key flatKey, value any) {
+	if t.items == nil {
+		less := func(a, b cowItem) bool { return a.key.compare(b.key) < 0 }
+		t.items = btree.NewBTreeGOptions(less, btree.Options{Degree: cowDegree, NoLocks: true})
+	}
+	itemsOf(*t).Set(cowItem{key, value})
+}
+
+//go:noinline
+func (t cowTree) delete(key flatKey) {
+	if t.items != nil {
+		itemsOf(t).Delete(cowItem{key: key})
+	}
+}
+
+//go:noinline
+func (t cowTree) ascend(first flatKey, yield func(cowItem) bool) {
+	if t.items != nil {
+		itemsOf(t).Ascend(cowItem{key: first}, yield)
+	}
+}
+
+// fork returns a copy of m in constant time. Only the copy may be modified afterwards.
+func (m cowMap[K, V]) fork() cowMap[K, V] { return cowMap[K, V]{m.tree.fork()} }
+
+func (m cowMap[K, V]) len() int { return m.tree.len() }
+
+func (m cowMap[K, V]) lookUp(key K) (V, bool) {
+	stored, found := m.tree.lookUp(key.flatten())
+	value, _ := stored.(V)
 	return value, found
 }
 
@@ -85,33 +125,21 @@ func (m cowMap[K, V]) get(key K) V {
 }
 
 func (m cowMap[K, V]) has(key K) bool {
-	_, found := m.lookUp(key)
+	_, found := m.tree.lookUp(key.flatten())
 	return found
 }
 
-func (m *cowMap[K, V]) set(key K, value V) {
-	if m.tree == nil {
-		less := func(a, b cowItem) bool { return a.key.compare(b.key) < 0 }
-		m.tree = btree.NewBTreeGOptions(less, btree.Options{Degree: cowDegree, NoLocks: true})
-	}
-	m.tree.Set(cowItem{key.flatten(), value})
-}
+func (m *cowMap[K, V]) set(key K, value V) { m.tree.set(key.flatten(), value) }
 
-func (m *cowMap[K, V]) delete(key K) {
-	if m.tree != nil {
-		m.tree.Delete(cowItem{key: key.flatten()})
-	}
-}
+func (m *cowMap[K, V]) delete(key K) { m.tree.delete(key.flatten()) }
 
 // from yields the entries in order, starting with the first whose key is not below first.
 func (m cowMap[K, V]) from(first K) iter.Seq2[K, V] {
 	return func(yield func(K, V) bool) {
-		if m.tree != nil {
-			m.tree.Ascend(cowItem{key: first.flatten()}, func(item cowItem) bool {
-				value, _ := item.value.(V) // A nil interface has no type.
-				return yield(first.unflatten(item.key), value)
-			})
-		}
+		m.tree.ascend(first.flatten(), func(item cowItem) bool {
+			value, _ := item.value.(V) // A nil interface has no type.
+			return yield(first.unflatten(item.key), value)
+		})
 	}
 }
 
