@@ -1,6 +1,6 @@
 package concurrency
 
-// This file asserts the rules of the package comment. It is used only under the build tag "invariants".
+// This file asserts the rules of the package comment. It is used only if assertions are enabled.
 
 import (
 	"bytes"

@@ -231,7 +231,7 @@ type Manager struct {
 	latches  latches   // guarded by mu
 	table    lockTable // guarded by mu
 	pushes   pushQueue // guarded by mu
-	granted  []grant   // guarded by mu; used only under the build tag "invariants"
+	granted  []grant   // guarded by mu; used only if assertions are enabled
 }
 
 // Init initializes a zero Manager. The Manager must not be copied afterwards.

@@ -48,7 +48,7 @@ var probeNames = [probeCount]string{
 	CandidateSentSnapshot:     "a candidate supplied a missing replica",
 }
 
-// reached is shared by all nodes of a process, so it is written only under the build tag "invariants".
+// reached is shared by all nodes of a process, so it is written only if assertions are enabled.
 var reached [probeCount]atomic.Int64
 
 // Reach counts that a probe was reached. It is safe for concurrent use, and does nothing in a normal build.

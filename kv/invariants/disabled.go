@@ -1,6 +1,6 @@
-//go:build !invariants
+//go:build !assertions && !invariants
 
 package invariants
 
-// Enabled is true if the program was built with the tag "invariants".
+// Enabled reports whether assertions are checked. This build has none.
 const Enabled = false

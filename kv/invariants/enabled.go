@@ -2,5 +2,5 @@
 
 package invariants
 
-// Enabled is true if the program was built with the tag "invariants".
+// Enabled reports whether assertions are checked. This build always checks them.
 const Enabled = true

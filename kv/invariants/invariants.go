@@ -1,11 +1,13 @@
 // Package invariants switches on assertions that are too expensive for production.
 //
-// The build tag "invariants" makes Enabled true, and also switches on Pebble's own assertions. Without the tag, Enabled
-// is the constant false, so the compiler removes the checks:
+// In a release, Enabled is the constant false, so the compiler removes the checks:
 //
 //	if invariants.Enabled && commit.Less(read) {
 //		invariants.Violated("transaction %s commits at %s, below its read timestamp %s", id, commit, read)
 //	}
+//
+// With the build tag "assertions", the variable CAIRN_ASSERTIONS=on enables them, so that `make run` and the tests can
+// share one build. The tag "invariants" always enables them, and Pebble's own assertions too.
 //
 // Any package may import this one.
 package invariants

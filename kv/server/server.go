@@ -120,7 +120,7 @@ type Server struct {
 	points    *pointReads  // shared by the timestamp caches of all replicas
 	lockBytes atomic.Int64 // the memory of all lock tables
 	touched   touchedTransactions
-	// recentReads is used only under the build tag "invariants".
+	// recentReads is used only if assertions are enabled.
 	recentReads recentReads
 
 	mu sync.RWMutex

@@ -6,7 +6,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
-// The checks in this file run only under the build tag "invariants".
+// The checks in this file run only if assertions are enabled.
 
 // verify checks the statement's whole tree after a pass.
 func (o *optimizer) verify(pass string, root plan.Node) {
