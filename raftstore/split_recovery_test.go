@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/crashfs"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // lastOf returns a replica's last log index and its current term.
@@ -101,7 +102,7 @@ func splitAt(t *testing.T, machines []*machine, id, right kvpb.RangeID, key stri
 // ranges are split, written and merged. All acknowledged writes must survive.
 func TestPowerFailureWhileRangesSplitAndMerge(t *testing.T) {
 	step := int64(29)
-	if testing.Short() {
+	if !tier.IsLong() {
 		step = 101
 	}
 	for at := int64(1); ; at += step {

@@ -20,6 +20,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // network connects the stores of a test. It delivers each message after a seeded random delay, or drops it.
@@ -513,7 +514,7 @@ func TestProposalsOfACutOffLeaderEnd(t *testing.T) {
 
 // unlessShort returns the size of a test in make long-test, or its size with -short.
 func unlessShort[T any](long, short T) T {
-	if testing.Short() {
+	if !tier.IsLong() {
 		return short
 	}
 	return long

@@ -10,13 +10,15 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestTPCHOnThreeNodes checks at scale 0.1 (0.02 with -short) that the results equal PostgreSQL's, and that the nodes
 // send each other far fewer bytes than they read.
 func TestTPCHOnThreeNodes(t *testing.T) {
 	scale := 0.1
-	if testing.Short() {
+	if !tier.IsLong() {
 		scale = 0.02
 	}
 	orderKeys := int(scale * 6_000_000)

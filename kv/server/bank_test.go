@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/crashfs"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -134,7 +135,7 @@ func (b *bank) audit(ctx context.Context, n *testNode, ago time.Duration) {
 
 func TestBank(t *testing.T) {
 	seeds := uint64(2)
-	if testing.Short() {
+	if !tier.IsLong() {
 		seeds = 1
 	}
 	for seed := range seeds {
@@ -219,7 +220,7 @@ func runBank(t *testing.T, seed uint64) {
 	}
 	t.Logf("%d transfers, %d audits, %d reads by followers, %d splits, %d merges", b.transfers.Load(), b.audits.Load(),
 		b.followed.Load(), shape.splits, shape.merges)
-	if !testing.Short() && (shape.splits < 20 || shape.merges < 10) {
+	if tier.IsLong() && (shape.splits < 20 || shape.merges < 10) {
 		t.Error("the ranges did not change enough")
 	}
 	if b.transfers.Load() < 200 || b.audits.Load() < 20 || b.followed.Load() < 20 {
@@ -234,7 +235,7 @@ func runBank(t *testing.T, seed uint64) {
 // faults returns the number of faults to inject. A short test gets one, because the race detector makes it twenty times
 // slower.
 func faults() int {
-	if testing.Short() {
+	if !tier.IsLong() {
 		return 1
 	}
 	return 6

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // This file simulates stores that share one range. Raft is reduced to what leases depend on: terms, votes, appends and
@@ -601,7 +602,7 @@ func simulate(seed uint64) *simulation {
 
 func TestLeasesNeverOverlap(t *testing.T) {
 	seeds := uint64(100)
-	if testing.Short() {
+	if !tier.IsLong() {
 		seeds = 10
 	}
 	leases := 0

@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types/limit"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 var (
@@ -31,7 +32,7 @@ type queryGenerator struct {
 }
 
 func newQueryGenerator(t *testing.T) *queryGenerator {
-	if testing.Short() {
+	if !tier.IsLong() {
 		*randomQueries = min(*randomQueries, 4)
 	}
 	d := &queryGenerator{rand.New(rand.NewPCG(*randomSeed, 0)), newSession(), t}

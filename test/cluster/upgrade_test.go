@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/invariants"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestRollingUpgrade upgrades three nodes under load, takes one back and forth, and finalizes the upgrade. No
@@ -48,7 +49,7 @@ func TestRollingUpgrade(t *testing.T) {
 	restart(first, true)
 	restart(c.Nodes[2], true)
 	first.waitFor(t, "a report that the upgrade is held", says(first, "held by hold_version"))
-	if !testing.Short() {
+	if tier.IsLong() {
 		restart(second, false)
 		restart(second, true)
 	}

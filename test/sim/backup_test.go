@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/sim/workload"
 	"github.com/cairndb/cairn/txn"
 )
@@ -131,9 +132,7 @@ func TestCoverageIsBounded(t *testing.T) {
 
 // TestLongHistory brings back a table long after the default GC TTL, and lets the cleanup of its DROP finish.
 func TestLongHistory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates several hours")
-	}
+	tier.Long(t) // It simulates several hours.
 	simulateBackups(t, func(t *testing.T, r backupRun) {
 		r.rows("ALTER DATABASE postgres SET gc_ttl = '3h'")
 		r.rows("ALTER TABLE t ADD n serial")

@@ -24,6 +24,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -213,7 +214,7 @@ func TestDamagedSingleNode(t *testing.T) {
 
 func TestDamagedNodeOfThree(t *testing.T) {
 	cases := damage.All()
-	if testing.Short() {
+	if !tier.IsLong() {
 		cases = []damage.Case{{Action: damage.Delete, Pattern: "log"}, {Action: damage.Flip, Pattern: "state/*.sst"},
 			{Action: damage.Truncate, Pattern: "state/MANIFEST-*"}, {Action: damage.Flip, Pattern: "identity.json"}}
 	}
@@ -238,7 +239,7 @@ func TestDamagedStoresUnderLoad(t *testing.T) {
 		Plan: nemesis.Plan{Pause: 2 * time.Second, Last: 4 * time.Second, Operate: 2 * time.Second,
 			Faults: []nemesis.Fault{nemesis.DamagedStore, nemesis.DamagedStore, nemesis.Kill, nemesis.Partition,
 				nemesis.Split, nemesis.Transfer, nemesis.Merge}}}
-	if testing.Short() {
+	if !tier.IsLong() {
 		s.For = 20 * time.Second
 	}
 	Seeds(t, 1, func(t *testing.T, seed uint64) { Run(t, s, seed) })

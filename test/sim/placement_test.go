@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/network"
 	"github.com/cairndb/cairn/kv/server"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/sim/workload"
 )
 
@@ -145,7 +146,7 @@ func TestPlacementOfPartitionsAndCopies(t *testing.T) {
 		s.await("postgres.public.b", "regions = 'ap eu eu us us' AND placement_violation LIKE '%constraints'")
 		s.rows("ALTER TABLE b RESET (replication_factor)")
 		s.await("postgres.public.b", "regions LIKE 'eu __ us' AND placement_violation IS NULL")
-		if testing.Short() {
+		if !tier.IsLong() {
 			return
 		}
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/cairndb/cairn/cmd/sim/nemesis"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/sim/workload"
 )
 
@@ -387,10 +388,10 @@ func TestReplayRepeatsTheFaults(t *testing.T) {
 func TestScenarios(t *testing.T) {
 	for _, s := range scenarios {
 		t.Run(s.Name, func(t *testing.T) {
-			if testing.Short() && s.Nodes > 4 {
+			if !tier.IsLong() && s.Nodes > 4 {
 				t.Skip("scenarios with five nodes are left to make long-test")
 			}
-			if testing.Short() && s.Burst == 0 {
+			if !tier.IsLong() && s.Burst == 0 {
 				// The light scenarios inject more faults in less time.
 				s.For, s.Think = min(s.For, 20*time.Second), 4*s.Think
 			}

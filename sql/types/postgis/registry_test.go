@@ -18,6 +18,7 @@ import (
 	"github.com/cairndb/cairn/sql/types/extension/spatial"
 	"github.com/cairndb/cairn/sql/types/extension/spatial/spatialtest"
 	"github.com/cairndb/cairn/sql/types/limit"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite testdata/oids.txt")
@@ -83,7 +84,7 @@ func oddArgument(r *rand.Rand, t *types.T) (datum, bool) {
 // an error with a SQLSTATE.
 func TestOddArguments(t *testing.T) {
 	rounds := 5000
-	if testing.Short() {
+	if !tier.IsLong() {
 		rounds = 100
 	}
 	for _, o := range declared(types.AllFunctions()) {

@@ -10,12 +10,14 @@ import (
 
 	"golang.org/x/text/collate"
 	"golang.org/x/text/language"
+
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // eachRules runs a test for ICU's and the C library's variant of each language, or of those with most contractions.
 func eachRules(t *testing.T, test func(*testing.T, *Rules)) {
 	tags := collate.Supported()
-	if testing.Short() {
+	if !tier.IsLong() {
 		tags = nil
 		for name := range strings.FieldsSeq("und hu da ru") {
 			tags = append(tags, language.MustParse(name))

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func panel(name string, arguments ...string) string {
@@ -18,9 +19,7 @@ func panel(name string, arguments ...string) string {
 }
 
 func TestChartsAndEventsOutliveTheirNodes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for samples and for the detection of a death")
-	}
+	tier.Long(t) // It waits for samples and for the detection of a death.
 	t.Parallel()
 	all := cluster.StartCluster(t, 3)
 	all.WaitReplicated(t)

@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/postgres"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // await waits until a query returns true. It tolerates errors, because nodes are failing.
@@ -84,7 +85,7 @@ func TestDumpDoesNotRepeatJobs(t *testing.T) {
 	run(t, c, "CREATE DATABASE staging")
 	run(t, c, `CREATE EXTENSION pg_cron; SELECT cron.schedule('@yearly', 'SELECT');
 		SELECT cron.schedule_in_database('third', '@yearly', 'SELECT', 'template1')`)
-	expect(t, true, "", postgres.Program("pg_dump"), "--file="+dump, n.OracleURL())
+	expect(t, true, "", postgres.Program("pg_dump"), "--file="+dump, n.URL())
 	expect(t, true, "have been deactivated", postgres.Program("psql"), "-X", "--set=ON_ERROR_STOP=on", "--file="+dump,
 		n.URL()+"&dbname=staging")
 	sqltest.Script(t, connectTo(t, n, "staging"), `
@@ -95,9 +96,7 @@ func TestDumpDoesNotRepeatJobs(t *testing.T) {
 // TestCronSurvivesNodes stops the scheduler's node while two commands wait, one of which has already committed. A
 // suspended node resumes its commands after another one has taken them over.
 func TestCronSurvivesNodes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it waits for claims to expire and for whole minutes")
-	}
+	tier.Long(t) // It waits for claims to expire and for whole minutes.
 	t.Parallel()
 	for _, signal := range []syscall.Signal{syscall.SIGKILL, syscall.SIGSTOP, syscall.SIGTERM} {
 		t.Run(signal.String(), func(t *testing.T) {

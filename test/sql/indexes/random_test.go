@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/pgwire"
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 var (
@@ -239,7 +240,7 @@ func run(t testing.TB, c *pgx.Conn, format string, args ...any) {
 // which one has an index. Between rounds it changes the rows, partly in transactions that roll back.
 func TestRandomConditions(t *testing.T) {
 	count := *rounds
-	if testing.Short() {
+	if !tier.IsLong() {
 		count = 1
 	}
 	c := connect(t, start(t))

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // vectorScenarios covers each operator class of vector indexes, and the expressions that quantize vectors.
@@ -50,7 +51,7 @@ func TestRandomNearestRows(t *testing.T) {
 	measured := slices.DeleteFunc(slices.Clone(scenarios), func(s scenario) bool {
 		return s.orders == nil || !strings.Contains(s.index, "gist")
 	})
-	if testing.Short() {
+	if !tier.IsLong() {
 		count, all, measured = 1, all[:3], measured[len(measured)-1:]
 	}
 	c := connect(t, start(t))
@@ -104,7 +105,7 @@ const clustered = "5 * sin(d * d * (i % 20 + 1)) + random()"
 func TestRecallAfterDrift(t *testing.T) {
 	t.Parallel()
 	rows, cases, metrics := 6000, drifts, vectorMetrics
-	if testing.Short() {
+	if !tier.IsLong() {
 		rows, cases, metrics = 1200, cases[:2], metrics[:2]
 	}
 	c := connect(t, start(t))

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 var (
@@ -60,7 +62,7 @@ func mutated(random *rand.Rand, statement, other string) string {
 // TestMutations runs the statements of the test files and random mutations of them. No statement may cause an internal
 // error.
 func TestMutations(t *testing.T) {
-	if testing.Short() {
+	if !tier.IsLong() {
 		*mutations = 1
 	}
 	names, err := filepath.Glob(*files)

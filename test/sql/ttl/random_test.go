@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 var seeds = flag.Int("seeds", 6, "the number of random schemas that TestRandomStatements tries")
@@ -157,7 +158,7 @@ func (c *comparison) transaction() {
 }
 
 func TestRandomStatements(t *testing.T) {
-	if testing.Short() {
+	if !tier.IsLong() {
 		*seeds = min(*seeds, 2)
 	}
 	n := startNode(t)

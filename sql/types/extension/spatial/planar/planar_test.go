@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/types/extension/spatial"
 	"github.com/cairndb/cairn/sql/types/extension/spatial/spatialtest"
 	"github.com/cairndb/cairn/sql/types/limit"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func must[T any](value T, err error) T {
@@ -35,7 +36,7 @@ func randomValid(r *rand.Rand) Geometry {
 }
 
 func rounds() int {
-	if testing.Short() {
+	if !tier.IsLong() {
 		return 1000
 	}
 	return 30000
