@@ -61,24 +61,12 @@ test bench random drill coverage generate:
 	  awk -F ':.*## ' 'sub(/^$@\./, "") && NF == 2 {printf "  make $@ NAME=%-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST); \
 	  [ -z '$(filter-out list,$(NAME))' ]; fi
 
-# ALSO lists further programs, each with its package after a colon if that has another name.
-deps: ## install the Debian packages that the tests need
-	@missing=""; \
-	[ -x /usr/lib/postgresql/15/bin/postgres ] && command -v pgbench >/dev/null || missing="$$missing postgresql-15"; \
-	command -v kcat >/dev/null || missing="$$missing kcat"; \
-	[ -x /usr/sbin/slapd ] || missing="$$missing slapd"; \
-	command -v psql >/dev/null || missing="$$missing postgresql-client-15"; \
-	/usr/bin/python3 -c 'import psycopg2' 2>/dev/null || missing="$$missing python3-psycopg2"; \
-	[ -x /usr/sbin/mariadbd ] && command -v mysqldump >/dev/null || missing="$$missing mariadb-server mariadb-client"; \
-	for also in curl $(ALSO); do command -v $${also%:*} >/dev/null || missing="$$missing $${also#*:}"; done; \
-	if [ -n "$$missing" ]; then \
-	  echo "This needs Debian's$$missing; installing."; \
-	  sudo=""; [ "$$(id -u)" = 0 ] || sudo=sudo; \
-	  $$sudo mkdir -p /etc/postgresql-common/createcluster.d && \
-	  echo 'create_main_cluster = false' | $$sudo tee /etc/postgresql-common/createcluster.d/cairn-tests.conf >/dev/null; \
-	  [ -x /usr/sbin/slapd ] || echo 'slapd slapd/no_configuration boolean true' | $$sudo debconf-set-selections; \
-	  $$sudo apt-get update -q && $$sudo env DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends $$missing; \
-	fi
+# ALSO lists further programs, in the forms that the script describes.
+PROGRAMS := $(if $(filter 0,$(shell id -u)),/var/cache,$(HOME)/.cache)/cairn-tests
+export PATH := $(or $(CAIRN_POSTGRES_17),$(PROGRAMS)/postgresql-17):$(PATH)
+deps: ## install the programs that the integration tests need
+	@test/harness/install.sh $(PROGRAMS) postgresql-17 en_US mariadbd:mariadb-server mysqldump:mariadb-client slapd kcat \
+	  curl psycopg2 $(ALSO)
 
 # These targets compile quickly and share one build cache. Profile-guided optimization, debug information and the full
 # optimization of PostgreSQL's grammar, which is C, would add minutes to a first build. The tag leaves out a C library

@@ -83,13 +83,13 @@ bench.indexes: deps build ## compare GIN and GiST indexes with PostgreSQL 15
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -indexes
 
 bench.branches: build ## compare a branch of 2 GiB with CREATE DATABASE ... TEMPLATE (needs CAIRN_POSTGRES_17 and 12 GB of disk)
-	CAIRN_BINARY=bin/cairn CAIRN_ORACLE=17 $(GO) run ./test/bench -branches 2048 -repetitions 1
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -branches 2048 -repetitions 1
 
 bench.maps: build ## compare spatial queries on a million shapes with PostGIS (CAIRN_POSTGRES_17 must have PostGIS 3)
-	CAIRN_BINARY=bin/cairn CAIRN_ORACLE=17 $(GO) run ./test/bench -maps 1000000
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -maps 1000000
 
 bench.vectors: build ## compare vector search with pgvector at equal recall (CAIRN_POSTGRES_17 must have pgvector 0.8)
-	CAIRN_BINARY=bin/cairn CAIRN_ORACLE=17 $(GO) run ./test/bench -vectors 50000
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -vectors 50000
 
 bench.views: build ## compare reading an incremental view of a million rows with a point read, and measure its writes
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run NONE -bench 'Read|Insert' -timeout 0 ./test/sql/views

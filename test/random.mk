@@ -1,8 +1,5 @@
 # The random generators. `make random NAME=x` runs the rule random.x.
 
-# Long runs find the differences between PostgreSQL 15 and the version that Cairn reports, so they need the latter.
-random.schemas random.types: export CAIRN_ORACLE ?= 17
-
 # The overlay patches Go's runtime so that a seed repeats a run exactly. Its first use recompiles every package.
 REPEATABLE := $(GO) test -overlay bin/_overlay/overlay.json -exec 'env GOMAXPROCS=1' -vet=off -count=1 -timeout 0 -v ./test/sim
 random.overlay:

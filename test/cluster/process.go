@@ -21,8 +21,6 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-
-	"github.com/cairndb/cairn/test/harness/postgres"
 )
 
 // startTimeout limits the start of a node. It allows for a machine that is busy with other tests.
@@ -331,10 +329,6 @@ func (c *Cluster) WaitReplicated(t Owner) {
 func (n *Node) URL() string {
 	return "postgresql://postgres@" + n.SQL + "/postgres?" + n.tlsParameters()
 }
-
-// OracleURL is like URL for a session that reports the version of the PostgreSQL that tests compare with. The pg_dump
-// of that version needs it too.
-func (n *Node) OracleURL() string { return postgres.Reporting(postgres.Major, n.URL()) }
 
 // Connect returns a connection that is closed when the test ends.
 func (n *Node) Connect(t Owner) *pgx.Conn {

@@ -54,7 +54,7 @@ func TestPackageSurvivesBackupAndDump(t *testing.T) {
 	expect(t, true, "Units of length", cairn, "extension", "list", to)
 	sqltest.Script(t, c, "ALTER EXTENSION units UPDATE -> ALTER EXTENSION"+intact)
 
-	expect(t, true, "", postgres.Program("pg_dump"), "--file="+dump, source.OracleURL())
+	expect(t, true, "", postgres.Program("pg_dump"), "--file="+dump, source.URL())
 	expect(t, true, "", postgres.Program("psql"), "-X", "--set=ON_ERROR_STOP=on", "--file="+dump, target.URL())
 	sqltest.Script(t, c, intact)
 	expect(t, true, "removed", cairn, "extension", "remove", "units", to)

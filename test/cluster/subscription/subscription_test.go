@@ -319,7 +319,7 @@ func copies(t *testing.T, p pair) {
 	admin := connect(t, p.node.URL())
 	restored := admin.create(t, "dumped")
 	script := fmt.Sprintf("%s '%s' | %s -Xq -v ON_ERROR_STOP=1 '%s'", postgres.Program("pg_dump"),
-		postgres.Reporting(postgres.Major, p.target.url), postgres.Program("psql"), restored.url)
+		p.target.url, postgres.Program("psql"), restored.url)
 	out, err := exec.CommandContext(t.Context(), "bash", "-o", "pipefail", "-c", script).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)

@@ -1,11 +1,10 @@
 // Package postgres starts private PostgreSQL servers, each with its data in a temporary directory. Tests use them as
-// the reference for results, and benchmarks as the baseline for speed. The binaries come from Debian's package.
+// the reference for results, and benchmarks as the baseline for speed. `make deps` installs the programs.
 package postgres
 
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -20,22 +19,25 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Major is the version that tests compare with. It is Debian's, unless the variable CAIRN_ORACLE names another.
-var Major = cmp.Or(os.Getenv("CAIRN_ORACLE"), "15")
+// Major is the version that tests compare with. It is the one that Cairn reports by default.
+const Major = "17"
 
 // binaries is the directory of PostgreSQL's programs, with a trailing slash.
 var binaries = binariesOf(Major)
 
 // Reporting adds to the URL of a Cairn node, which must have a query, the option to report a version of PostgreSQL.
 func Reporting(version, url string) string {
-	const newest = "17"
-	return url + "&options=--postgres_version%3D" + min(version, newest)
+	return url + "&options=--postgres_version%3D" + min(version, Major)
 }
 
-// binariesOf returns the directory of the programs of a major version. For a version that Debian does not have, it
-// can be given by a variable such as CAIRN_POSTGRES_17.
+// binariesOf returns the directory of the programs of a major version. That is where `make deps` puts them, unless a
+// variable such as CAIRN_POSTGRES_17 names another.
 func binariesOf(version string) string {
-	return cmp.Or(os.Getenv("CAIRN_POSTGRES_"+version), "/usr/lib/postgresql/"+version+"/bin") + "/"
+	cache := filepath.Join(os.Getenv("HOME"), ".cache")
+	if os.Getuid() == 0 {
+		cache = "/var/cache" // The user that runs the server cannot read root's home.
+	}
+	return cmp.Or(os.Getenv("CAIRN_POSTGRES_"+version), filepath.Join(cache, "cairn-tests", "postgresql-"+version)) + "/"
 }
 
 // Program returns the path of one of PostgreSQL's programs, such as pg_dump.
@@ -44,18 +46,21 @@ func Program(name string) string { return binaries + name }
 // startTimeout limits the wait for a server to start and for a standby to begin streaming.
 const startTimeout = time.Minute
 
-// Version returns the installed version, such as "15.18".
+// Version returns the installed version, such as "17.10".
 func Version() (string, error) {
 	out, err := exec.Command(binaries+"postgres", "--version").Output()
 	if err != nil {
-		return "", errMissing
+		return "", missing(Major)
 	}
 	_, version, _ := strings.Cut(string(out), "(PostgreSQL) ")
 	version, _, _ = strings.Cut(strings.TrimSpace(version), " ")
 	return version, nil
 }
 
-var errMissing = errors.New("PostgreSQL 15 is missing; `make deps` installs it (Debian: postgresql-15)")
+func missing(version string) error {
+	return fmt.Errorf("PostgreSQL %s is not in %s; `make deps ALSO=postgresql-%[1]s` installs it",
+		version, binariesOf(version))
+}
 
 // Server is a running PostgreSQL server. Its methods are not safe for concurrent use.
 type Server struct {
@@ -74,11 +79,10 @@ func Start(settings ...string) (*Server, error) { return StartVersion(Major, set
 
 // StartVersion is Start for a major version. See binariesOf.
 func StartVersion(version string, settings ...string) (*Server, error) {
-	s, err := newServer(settings)
+	s, err := newServer(version, settings)
 	if err != nil {
 		return nil, err
 	}
-	s.binaries = binariesOf(version)
 	if err = s.initialize("--auth=trust"); err == nil {
 		err = s.Resume()
 	}
@@ -98,7 +102,7 @@ func (s *Server) initialize(flags ...string) error {
 // Standby starts a streaming standby of s with the given name and waits until it is streaming.
 func (s *Server) Standby(name string) (*Server, error) {
 	source := fmt.Sprintf("host=127.0.0.1 port=%d user=postgres application_name=%s", s.port, name)
-	standby, err := newServer([]string{"primary_conninfo=" + source})
+	standby, err := newServer(Major, []string{"primary_conninfo=" + source})
 	if err != nil {
 		return nil, err
 	}
@@ -117,10 +121,11 @@ func (s *Server) Standby(name string) (*Server, error) {
 	return standby, nil
 }
 
-// newServer creates a directory that is owned by the postgres user.
-func newServer(settings []string) (*Server, error) {
+// newServer creates a directory that is owned by the user that runs the server.
+func newServer(version string, settings []string) (*Server, error) {
+	binaries := binariesOf(version)
 	if _, err := os.Stat(binaries + "postgres"); err != nil {
-		return nil, errMissing
+		return nil, missing(version)
 	}
 	dir, err := os.MkdirTemp("", "cairn-postgres-*")
 	if err != nil {
@@ -150,7 +155,7 @@ func Credential() (*syscall.Credential, error) {
 	if os.Getuid() != 0 {
 		return nil, nil
 	}
-	u, err := user.Lookup("postgres")
+	u, err := user.Lookup("nobody")
 	if err != nil {
 		return nil, err
 	}

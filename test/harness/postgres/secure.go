@@ -9,7 +9,7 @@ import (
 // StartSecure is Start for a server that requires TLS and SCRAM. The certificate and its key are PEM files. The
 // password is that of the superuser, and must not need escaping in a URL.
 func StartSecure(certificate, key, password string, settings ...string) (*Server, error) {
-	s, err := newServer(append([]string{
+	s, err := newServer(Major, append([]string{
 		"ssl=on", "ssl_cert_file=../server.crt", "ssl_key_file=../server.key", "hba_file=hba.conf",
 	}, settings...))
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 var allCopies = flag.Bool("all-copies", false, "copy each schema in every way, instead of in every second one")
@@ -20,11 +21,11 @@ func TestRoundTrip(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no schemas: %v", err)
 	}
-	postgres, cairn := startPostgres(t), cluster.StartSingle(t, t.TempDir()).OracleURL()
+	postgres, cairn := startPostgres(t), cluster.StartSingle(t, t.TempDir()).URL()
 	for i, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".sql")
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && (i%3 != 0 || name == "index_methods" || name == "hints") {
+			if !tier.IsLong() && (i%3 != 0 || name == "index_methods" || name == "hints") {
 				t.Skip("two schemas in three, and the slowest ones, are left to make long-test")
 			}
 			script, err := os.ReadFile(file)
@@ -46,7 +47,7 @@ func TestRoundTrip(t *testing.T) {
 // TestIncrementalViews is apart from TestRoundTrip, because PostgreSQL does not know their storage parameter.
 func TestIncrementalViews(t *testing.T) {
 	t.Parallel()
-	cairn := cluster.StartSingle(t, t.TempDir()).OracleURL()
+	cairn := cluster.StartSingle(t, t.TempDir()).URL()
 	original, restored := createDatabase(t, cairn, "original"), createDatabase(t, cairn, "restored")
 	psql(t, original, `CREATE TABLE t (k int PRIMARY KEY, g text, v numeric);
 		INSERT INTO t VALUES (1, 'a', 1.5), (2, 'a', 2), (3, NULL, 4);
@@ -87,7 +88,7 @@ func copyInEachWay(t *testing.T, file, expected, queries string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cairn, backups := cluster.StartSingle(t, t.TempDir()).OracleURL(), t.TempDir()
+	cairn, backups := cluster.StartSingle(t, t.TempDir()).URL(), t.TempDir()
 	original := createDatabase(t, cairn, "original")
 	psql(t, original, string(script))
 	psql(t, cairn, "CREATE DATABASE cloned TEMPLATE original; CREATE DATABASE cleaned TEMPLATE original;\n"+
@@ -169,13 +170,13 @@ func checkCluster(t *testing.T, postgres, cairn string) {
 	script := dumpAll(cairn)
 	requireSameDump(t, "Cairn's dump differs from PostgreSQL's", dumpAll(postgres), script)
 
-	backups, empty := t.TempDir(), cluster.StartSingle(t, t.TempDir()).OracleURL()
+	backups, empty := t.TempDir(), cluster.StartSingle(t, t.TempDir()).URL()
 	psql(t, cairn, job("backup('%s')", backups))
 	psql(t, empty, job("restore('%s')", backups))
 	requireSameDump(t, "a backup of the cluster was restored differently", script, dumpAll(empty))
 
 	script = strings.Replace(script, "CREATE ROLE postgres;\n", "", 1) // It fails in every new cluster.
-	postgres, cairn = startPostgres(t), cluster.StartSingle(t, t.TempDir()).OracleURL()
+	postgres, cairn = startPostgres(t), cluster.StartSingle(t, t.TempDir()).URL()
 	psql(t, postgres, script)
 	psql(t, cairn, script)
 	requireSameDump(t, "the cluster was restored differently", dumpAll(postgres), dumpAll(cairn))

@@ -89,7 +89,7 @@ func testExportedSnapshot(t *testing.T, nodes []*cluster.Node) {
 	requireFailure(t, writer, "25001", "BEGIN; SAVEPOINT s; SELECT pg_export_snapshot()")
 	requireFailure(t, writer, "22023", strings.Replace(begin, "-1'", "-2'", 1))
 	requireFailure(t, writer, "22023", strings.Replace(begin, id, "7FF00001-00000000-1", 1))
-	other, err := pgx.Connect(t.Context(), createDatabase(t, nodes[2].OracleURL(), "other"))
+	other, err := pgx.Connect(t.Context(), createDatabase(t, nodes[2].URL(), "other"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -138,14 +138,14 @@ func transferUntilDone(ctx context.Context, t *testing.T, database string, commi
 }
 
 func testDumpsUnderLoad(t *testing.T, nodes []*cluster.Node) {
-	psql(t, createDatabase(t, nodes[0].OracleURL(), "bank"), bankSchema)
+	psql(t, createDatabase(t, nodes[0].URL(), "bank"), bankSchema)
 	ctx, stop := context.WithCancel(t.Context())
 	var writers sync.WaitGroup
 	var committed atomic.Int64
 	defer writers.Wait()
 	defer stop()
 	for _, node := range nodes {
-		bank := inDatabase(t, node.OracleURL(), "bank")
+		bank := inDatabase(t, node.URL(), "bank")
 		writers.Go(func() { transferUntilDone(ctx, t, bank, &committed) })
 	}
 	options := [][]string{
@@ -161,11 +161,11 @@ func testDumpsUnderLoad(t *testing.T, nodes []*cluster.Node) {
 		}
 		acknowledged[i] = committed.Load()
 		file := filepath.Join(dir, fmt.Sprint(i))
-		run(t, "", "pg_dump", append(o, "--no-sync", "--file", file, inDatabase(t, nodes[i].OracleURL(), "bank"))...)
+		run(t, "", "pg_dump", append(o, "--no-sync", "--file", file, inDatabase(t, nodes[i].URL(), "bank"))...)
 	}
 	stop()
 	for i, o := range options {
-		restored := createDatabase(t, nodes[(i+1)%len(nodes)].OracleURL(), fmt.Sprint("restored_", i))
+		restored := createDatabase(t, nodes[(i+1)%len(nodes)].URL(), fmt.Sprint("restored_", i))
 		if file := filepath.Join(dir, fmt.Sprint(i)); o[0] == "--format=plain" {
 			psql(t, restored, `\i `+file)
 		} else {

@@ -56,7 +56,7 @@ func TestCompatibility(t *testing.T) {
 	ctx := context.Background()
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	var servers [2]*pgconn.PgConn
-	for i, url := range []string{oracle.StartPostgres(t), node.OracleURL()} {
+	for i, url := range []string{oracle.StartPostgres(t), node.URL()} {
 		conn, err := pgconn.Connect(ctx, inDatabase(t, url, "compatibility"))
 		if err != nil {
 			t.Fatal(err)

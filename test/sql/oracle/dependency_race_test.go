@@ -147,7 +147,7 @@ func startWaiting(t *testing.T, conn, watcher *pgx.Conn, statement string) <-cha
 func startNodeAlone(t *testing.T) func() *pgx.Conn {
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	return func() *pgx.Conn {
-		conn, err := pgx.Connect(t.Context(), node.OracleURL())
+		conn, err := pgx.Connect(t.Context(), node.URL())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -43,7 +43,7 @@ func TestIsolation(t *testing.T) {
 			t.Parallel()
 			script := parseInterleaving(t, path)
 			database := fmt.Sprintf("isolation_%d", i)
-			servers := [2]string{inDatabase(t, postgres, database), inDatabase(t, node.OracleURL(), database)}
+			servers := [2]string{inDatabase(t, postgres, database), inDatabase(t, node.URL(), database)}
 			got := script.run(t, servers)
 			out := strings.TrimSuffix(path, ".txt") + ".out"
 			if *rewrite {

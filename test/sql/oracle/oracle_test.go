@@ -36,7 +36,7 @@ func TestScripts(t *testing.T) {
 		t.Run(strings.TrimSuffix(filepath.Base(script), ".sql"), func(t *testing.T) {
 			database := fmt.Sprintf("script_%d", i)
 			want := sqlscript.Psql(t, inDatabase(t, postgres, database), script)
-			got := sqlscript.Psql(t, inDatabase(t, node.OracleURL(), database), script)
+			got := sqlscript.Psql(t, inDatabase(t, node.URL(), database), script)
 			if want != got {
 				t.Errorf("psql prints (- PostgreSQL, + Cairn):\n%s", sqlscript.Diff(t, want, got))
 			}

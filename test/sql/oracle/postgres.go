@@ -1,4 +1,4 @@
-// Package oracle tests Cairn against PostgreSQL 15 by running the same statements on both servers and comparing the
+// Package oracle tests Cairn against PostgreSQL 17 by running the same statements on both servers and comparing the
 // results.
 package oracle
 
@@ -19,7 +19,7 @@ var start = sync.OnceValue(func() (err error) {
 	return err
 })
 
-// StartPostgres returns the URL of a PostgreSQL 15 server that all tests in this process share. TestMain must call Stop
+// StartPostgres returns the URL of a PostgreSQL 17 server that all tests in this process share. TestMain must call Stop
 // before it exits.
 func StartPostgres(t testing.TB) string {
 	t.Helper()

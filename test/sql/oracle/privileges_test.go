@@ -53,7 +53,7 @@ var (
 // a cached plan that outlived a REVOKE would show.
 func TestPrivilegeMatrix(t *testing.T) {
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
-	postgres, cairn := openMatrix(t, oracle.StartPostgres(t)), openMatrix(t, node.OracleURL())
+	postgres, cairn := openMatrix(t, oracle.StartPostgres(t)), openMatrix(t, node.URL())
 	statements := linesOf(t, "testdata/privileges/statements.txt")
 	reported := map[string]bool{}
 	for i, grant := range linesOf(t, "testdata/privileges/grants.txt") {

@@ -33,7 +33,7 @@ func TestStatements(t *testing.T) {
 		servers[0] = oracle.StartPostgres(t)
 	}
 	if servers[1] == "" {
-		servers[1] = cluster.StartSingle(t, filepath.Join(t.TempDir(), "store")).OracleURL()
+		servers[1] = cluster.StartSingle(t, filepath.Join(t.TempDir(), "store")).URL()
 	}
 	for n, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {

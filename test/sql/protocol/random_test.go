@@ -26,14 +26,14 @@ func TestMain(m *testing.M) {
 }
 
 func TestOneNode(t *testing.T) {
-	compareSessions(t, 150, cluster.StartSingle(t, filepath.Join(t.TempDir(), "store")).OracleURL())
+	compareSessions(t, 150, cluster.StartSingle(t, filepath.Join(t.TempDir(), "store")).URL())
 }
 
 // TestThreeNodes connects to each node in turn, so that most signals come through another node than the session's.
 func TestThreeNodes(t *testing.T) {
 	var urls []string
 	for _, node := range cluster.StartCluster(t, 3).Nodes {
-		urls = append(urls, node.OracleURL())
+		urls = append(urls, node.URL())
 	}
 	compareSessions(t, 24, urls...)
 }

@@ -41,7 +41,7 @@ func TestMain(m *testing.M) {
 // TestSchemas compares random DDL with PostgreSQL.
 func TestSchemas(t *testing.T) {
 	c := &checker{counts: map[string]int{}, reported: map[string]bool{}}
-	for i, server := range []string{oracle.StartPostgres(t), cluster.StartSingle(t, t.TempDir()).OracleURL()} {
+	for i, server := range []string{oracle.StartPostgres(t), cluster.StartSingle(t, t.TempDir()).URL()} {
 		c.servers[i] = connect(t, server, "postgres")
 		c.servers[i].must("CREATE ROLE keeper SUPERUSER; CREATE ROLE reader IN ROLE pg_read_all_data")
 	}

@@ -40,7 +40,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestOneNode(t *testing.T) {
-	nodes := []string{cluster.StartSingle(t, filepath.Join(t.TempDir(), "store")).OracleURL()}
+	nodes := []string{cluster.StartSingle(t, filepath.Join(t.TempDir(), "store")).URL()}
 	t.Run("scripts", func(t *testing.T) { compareScripts(t, nodes, seedFrom(0), 18) })
 	t.Run("interleavings", func(t *testing.T) { compareInterleavings(t, nodes, seedFrom(0), 16) })
 }
@@ -49,7 +49,7 @@ func TestOneNode(t *testing.T) {
 func TestThreeNodes(t *testing.T) {
 	var nodes []string
 	for _, node := range cluster.StartCluster(t, 3).Nodes {
-		nodes = append(nodes, node.OracleURL())
+		nodes = append(nodes, node.URL())
 	}
 	t.Run("scripts", func(t *testing.T) { compareScripts(t, nodes, seedFrom(1000), 3) })
 	t.Run("interleavings", func(t *testing.T) { compareInterleavings(t, nodes, seedFrom(1000), 4) })

@@ -80,7 +80,7 @@ func TestCopies(t *testing.T) {
 	t.Parallel()
 	node := cluster.StartSingle(t, t.TempDir())
 	in := func(database string) string {
-		return strings.Replace(node.OracleURL(), "/postgres?", "/"+database+"?", 1)
+		return strings.Replace(node.URL(), "/postgres?", "/"+database+"?", 1)
 	}
 	connect := func(database string) *pgx.Conn {
 		c, err := pgx.Connect(t.Context(), in(database))
