@@ -1,3 +1,5 @@
+//go:build integration
+
 package schemas
 
 // The pools of names. They include keywords and the names of built-in types, functions and catalogs.

@@ -1,3 +1,5 @@
+//go:build integration
+
 package transactions_test
 
 import (

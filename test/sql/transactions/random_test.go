@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package transactions_test runs random transaction scripts on Cairn and on PostgreSQL 15 and compares every result.
 //
 // A script creates a small schema with foreign keys, deferrable constraints and several kinds of index. It then mixes
