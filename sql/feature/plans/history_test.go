@@ -6,15 +6,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/session/querystats"
-	"github.com/cairndb/cairn/txn"
 )
-
-// Prune lets the tests that need a server choose the limits.
-func Prune(t *testing.T, db *txn.DB, since time.Time, plans, periods int) {
-	if err := prune(t.Context(), db, limits{since, plans, periods}); err != nil {
-		t.Fatal(err)
-	}
-}
 
 func TestRegressions(t *testing.T) {
 	const fast, slow = time.Millisecond, time.Second

@@ -42,7 +42,7 @@ type Service struct {
 	node  *feature.Node
 	chore *jobs.Chore
 
-	// flushing is a lock that observes a context. It guards pruned, the time of the last call of prune, and added, the
+	// flushing is a lock that observes a context. It guards pruned, the time of the last call of Prune, and added, the
 	// number of records that have been created since.
 	flushing chan struct{}
 	pruned   time.Time
@@ -170,7 +170,7 @@ func (s *Service) Flush(ctx context.Context) error {
 	if s.added < pruneAfterRecords && time.Since(s.pruned) < pruneInterval {
 		return nil
 	}
-	if err := prune(ctx, s.node.DB, limits{time.Now().Add(-retention), maxPlans, maxPeriods}); err != nil {
+	if err := Prune(ctx, s.node.DB, Limits{time.Now().Add(-retention), maxPlans, maxPeriods}); err != nil {
 		s.putBack(nil)
 		return err
 	}

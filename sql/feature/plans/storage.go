@@ -227,13 +227,14 @@ func (c *changes) merge(s *statement, list []*activity) []regression {
 	return found
 }
 
-// limits says which records to keep: those since a time, and of those the latest plans and periods.
-type limits struct {
-	since          time.Time
-	plans, periods int
+// Limits says which records to keep: those since a time, and of those the latest plans and periods.
+type Limits struct {
+	Since          time.Time
+	Plans, Periods int
 }
 
-func prune(ctx context.Context, db *txn.DB, l limits) error {
+// Prune deletes the history that exceeds the limits, in several transactions.
+func Prune(ctx context.Context, db *txn.DB, l Limits) error {
 	if err := prunePlans(ctx, db, l); err != nil {
 		return err
 	}
@@ -244,8 +245,8 @@ func prune(ctx context.Context, db *txn.DB, l limits) error {
 			if err != nil {
 				return err
 			}
-			l.periods--
-			if l.periods < 0 || key.period < l.since.Unix() {
+			l.Periods--
+			if l.Periods < 0 || key.period < l.Since.Unix() {
 				c.delete(row.Key)
 			}
 		}
@@ -258,7 +259,7 @@ func prune(ctx context.Context, db *txn.DB, l limits) error {
 
 // prunePlans first removes plans of the role and database that have the most, so that a flood of distinct statements
 // does not erase the history of other applications.
-func prunePlans(ctx context.Context, db *txn.DB, l limits) error {
+func prunePlans(ctx context.Context, db *txn.DB, l Limits) error {
 	type use struct {
 		key  querystats.Key
 		last int64
@@ -284,7 +285,7 @@ func prunePlans(ctx context.Context, db *txn.DB, l limits) error {
 	slices.SortStableFunc(uses, func(a, b use) int { return a.rank - b.rank })
 	since := map[querystats.Key]int64{}
 	for i, u := range uses {
-		if i >= l.plans || u.last < l.since.UnixMicro() {
+		if i >= l.Plans || u.last < l.Since.UnixMicro() {
 			since[u.key] = max(since[u.key], u.last+1)
 		}
 	}

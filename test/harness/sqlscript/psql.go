@@ -2,13 +2,14 @@ package sqlscript
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
 
-	"os/exec"
+	"github.com/pmezard/go-difflib/difflib"
 )
 
 // runPsqlFile runs a script that uses psql's commands, and compares its output with the file NAME.out.
@@ -52,14 +53,9 @@ var moment = regexp.MustCompile(time.Now().UTC().Format("2006-01-02") + ` \d\d:\
 // Diff returns a unified diff of two outputs.
 func Diff(t *testing.T, want, got string) string {
 	t.Helper()
-	dir := t.TempDir()
-	for name, text := range map[string]string{"want": want, "got": got} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	cmd := exec.Command("diff", "-U2", "want", "got")
-	cmd.Dir = dir
-	out, _ := cmd.CombinedOutput() // diff exits with status 1 if the files differ
-	return string(out)
+	diff, err := difflib.GetUnifiedDiffString(difflib.UnifiedDiff{
+		A: difflib.SplitLines(want), B: difflib.SplitLines(got), Context: 2,
+	})
+	must(t, err)
+	return diff
 }

@@ -1,6 +1,4 @@
-// Package sqlscript runs SQL scripts with stored output on a node in this process. A package runs its own scripts with
-//
-//	func TestScripts(t *testing.T) { sqlscript.Run(t) }
+// Package sqlscript runs SQL scripts with stored output on a node in this process. test/sql/scripts finds them.
 //
 // The output of each statement follows it in comments, so a script is also valid input for psql:
 //
@@ -37,22 +35,12 @@ import (
 
 var record = flag.Bool("record", false, "store the expected output in the SQL scripts; this needs PostgreSQL")
 
-// Run runs each file testdata/*.sql and testdata/*.psql as a subtest, on a new node.
-func Run(t *testing.T) {
-	paths, err := filepath.Glob("testdata/*.*sql")
-	if err != nil || len(paths) == 0 {
-		t.Fatalf("no scripts: %v", err)
+// Run runs a script on a new node.
+func Run(t *testing.T, path string) {
+	if filepath.Ext(path) == ".psql" {
+		runPsqlFile(t, path)
+		return
 	}
-	for _, path := range paths {
-		run, extension := runFile, filepath.Ext(path)
-		if extension == ".psql" {
-			run = runPsqlFile
-		}
-		t.Run(strings.TrimSuffix(filepath.Base(path), extension), func(t *testing.T) { run(t, path) })
-	}
-}
-
-func runFile(t *testing.T, path string) {
 	content, err := os.ReadFile(path)
 	must(t, err)
 	script := string(content)

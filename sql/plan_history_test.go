@@ -1,4 +1,4 @@
-package plans_test
+package sql_test
 
 import (
 	"testing"
@@ -9,19 +9,22 @@ import (
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
-func TestScripts(t *testing.T) { sqlscript.Run(t) }
-
-func TestLimits(t *testing.T) {
+func TestPlanHistoryLimits(t *testing.T) {
 	n := sqlscript.StartNode(t)
 	c := n.Connect(t, "")
+	prune := func(since time.Time) {
+		if err := plans.Prune(t.Context(), n.DB, plans.Limits{Since: since, Plans: 2, Periods: 3}); err != nil {
+			t.Fatal(err)
+		}
+	}
 	sqltest.Script(t, c, `
 		create role quiet; set role quiet; select 0 as oldest; reset role -> RESET
 		select 1 as a; select 2 as b; select 3 as c; set pg_stat_statements.track = none -> SET
 		select count(*) from cairn.plan_history -> (4)`)
-	plans.Prune(t, n.DB, time.Now().Add(-time.Hour), 2, 3)
+	prune(time.Now().Add(-time.Hour))
 	sqltest.Script(t, c, `
 		select query from cairn.plan_history order by 1 -> (select $1 as c;select $1 as oldest)
 		select count(*) from cairn.statement_history -> (3)`)
-	plans.Prune(t, n.DB, time.Now().Add(time.Hour), 2, 3)
+	prune(time.Now().Add(time.Hour))
 	sqltest.Script(t, c, "select from cairn.plan_history union all select from cairn.statement_history -> SELECT 0")
 }

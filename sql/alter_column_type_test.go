@@ -1,4 +1,4 @@
-package schemachange_test
+package sql_test
 
 import (
 	"testing"

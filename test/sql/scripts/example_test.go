@@ -1,15 +1,13 @@
-package feature_test
+package scripts
 
 import (
 	"context"
 	"encoding/json"
 	"sync/atomic"
-	"testing"
 
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -66,5 +64,3 @@ func greetingRows(_ context.Context, s feature.Session, emit feature.Emit) error
 	}
 	return nil
 }
-
-func TestScripts(t *testing.T) { sqlscript.Run(t) }
