@@ -18,13 +18,11 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
-	"time"
 
 	"github.com/jackc/pgx/v5"
-)
 
-// startTimeout limits the start of a node. It allows for a machine that is busy with other tests.
-const startTimeout = 60 * time.Second
+	"github.com/cairndb/cairn/test/harness/wait"
+)
 
 // Owner is a test or benchmark program that owns processes and stops them when it ends. Its methods are those of
 // testing.TB. Fatal and Fatalf must not return.
@@ -115,20 +113,29 @@ const firstPort, endPort = 12000, 32000
 
 func init() { lastPort.Store(firstPort + rand.Int64N(endPort-firstPort)) }
 
-// FreeAddress returns a loopback address whose port is currently free. It does not return the same address twice.
+// FreeAddress returns a loopback address whose TCP port is free. Until the test ends it holds the UDP port with the
+// same number, so that no other test process chooses the address before a node listens there, or while it is down.
 func FreeAddress(t Owner) string {
 	t.Helper()
 	for range endPort - firstPort {
-		port := firstPort + lastPort.Add(1)%(endPort-firstPort)
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+		address := fmt.Sprintf("127.0.0.1:%d", firstPort+lastPort.Add(1)%(endPort-firstPort))
+		reservation, err := net.ListenPacket("udp", address)
 		if err != nil {
 			continue
 		}
-		defer l.Close()
-		return l.Addr().String()
+		if canListen(address) {
+			t.Cleanup(func() { reservation.Close() })
+			return address
+		}
+		reservation.Close()
 	}
 	t.Fatal("no port is free")
 	return ""
+}
+
+func canListen(address string) bool {
+	l, err := net.Listen("tcp", address)
+	return err == nil && l.Close() == nil
 }
 
 func newNode(t Owner, store string) *Node {
@@ -226,18 +233,28 @@ func (n *Node) WaitReady(t Owner) {
 	})
 }
 
+// waitFor waits for a condition, and fails the test with the node's log if the node exits first.
 func (n *Node) waitFor(t Owner, what string, reached func() bool) {
 	t.Helper()
-	deadline := time.Now().Add(startTimeout)
-	for !reached() {
-		select {
-		case <-n.exited:
+	inTime := wait.Poll(func() bool {
+		exited := n.hasExited()
+		done := reached()
+		if exited && !done {
 			t.Fatalf("the node exited before %s:\n%s", what, n.Log())
-		case <-time.After(20 * time.Millisecond):
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out before %s:\n%s", what, n.Log())
-		}
+		return done
+	})
+	if !inTime {
+		t.Fatalf("timed out before %s:\n%s", what, n.Log())
+	}
+}
+
+func (n *Node) hasExited() bool {
+	select {
+	case <-n.exited:
+		return true
+	default:
+		return false
 	}
 }
 
@@ -333,18 +350,13 @@ func (n *Node) URL() string {
 // Connect returns a connection that is closed when the test ends.
 func (n *Node) Connect(t Owner) *pgx.Conn {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
-	defer cancel()
-	conn, err := pgx.Connect(ctx, n.URL())
+	conn, err := pgx.Connect(wait.Context(t), n.URL())
 	if err != nil {
 		t.Fatalf("%v\n%s", err, n.Log())
 	}
 	t.Cleanup(func() { conn.Close(context.Background()) })
 	return conn
 }
-
-// exitTimeout limits the time that a node has to write its coverage counters.
-const exitTimeout = 10 * time.Second
 
 // end ends the process, if it is still running. A killed process writes no coverage counters, so while coverage is
 // measured, the node first receives the two signals that make it exit immediately.
@@ -353,10 +365,7 @@ func (n *Node) end() {
 		for _, s := range []os.Signal{syscall.SIGCONT, syscall.SIGTERM, syscall.SIGINT} {
 			_ = n.command.Process.Signal(s) // The process may have ended.
 		}
-		select {
-		case <-n.exited:
-		case <-time.After(exitTimeout):
-		}
+		wait.Poll(n.hasExited)
 	}
 	_ = n.command.Process.Kill()
 	<-n.exited
