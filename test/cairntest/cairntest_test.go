@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"os/exec"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -18,6 +17,8 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/cairndb/cairn/test/cairntest"
+	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -54,19 +55,10 @@ func sqlState(err error) string {
 	return fmt.Sprint(err)
 }
 
-func eventually(t *testing.T, what string, condition func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(2 * time.Minute); !condition(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting until %s", what)
-		}
-	}
-}
-
 // runEventually repeats an idempotent statement on new connections until it succeeds.
 func runEventually(t *testing.T, url, text string) {
 	t.Helper()
-	eventually(t, text+" succeeds", func() bool {
+	wait.Until(t, text+" succeeds", func() bool {
 		conn, err := pgx.Connect(t.Context(), url)
 		if err != nil {
 			return false
@@ -79,7 +71,7 @@ func runEventually(t *testing.T, url, text string) {
 
 func TestAnyNodeMayBeKilledAtOnce(t *testing.T) {
 	t.Parallel()
-	for victim := range 3 {
+	for victim := range tier.Pick(1, 3, 3) {
 		t.Run(fmt.Sprint(victim), func(t *testing.T) {
 			t.Parallel()
 			c := cairntest.Start(t, cairntest.Options{Nodes: 3})
@@ -93,10 +85,6 @@ func TestAnyNodeMayBeKilledAtOnce(t *testing.T) {
 				t.Errorf("connecting to a killed node: %v", err)
 			}
 			runEventually(t, c.URL(), "CREATE TABLE IF NOT EXISTS t AS SELECT 7")
-			out, err := exec.CommandContext(t.Context(), "psql", "-XAt", "--command=TABLE t", c.URL()).CombinedOutput()
-			if err != nil || string(out) != "7\n" {
-				t.Errorf("psql: %v: %s", err, out)
-			}
 			n.Restart()
 			if got := number(t, connect(t, n.URL()), "TABLE t"); got != 7 {
 				t.Errorf("the restarted node read %d", got)
@@ -141,6 +129,7 @@ func TestDataSurvivesKillingAllNodes(t *testing.T) {
 }
 
 func TestNoAcknowledgedWriteIsLostWhileNodesRestart(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel()
 	c := cairntest.Start(t, cairntest.Options{Nodes: 3})
 	execute(t, connect(t, c.URL()), "CREATE TABLE t (n serial PRIMARY KEY)")
@@ -151,12 +140,12 @@ func TestNoAcknowledgedWriteIsLostWhileNodesRestart(t *testing.T) {
 	defer stop()
 	for i := range 3 {
 		writers.Go(func() {
-			for ; ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
+			for ; ctx.Err() == nil; wait.Pause() {
 				conn, err := pgx.Connect(ctx, c.Node(i).URL())
 				if err != nil {
 					continue
 				}
-				for ; err == nil; time.Sleep(5 * time.Millisecond) {
+				for ; err == nil; wait.Pause() {
 					if _, err = conn.Exec(ctx, "INSERT INTO t DEFAULT VALUES"); err == nil {
 						acknowledged.Add(1)
 					}
@@ -167,7 +156,7 @@ func TestNoAcknowledgedWriteIsLostWhileNodesRestart(t *testing.T) {
 	}
 	for i := range 3 {
 		before := acknowledged.Load()
-		eventually(t, "the writers make progress", func() bool { return acknowledged.Load() > before+20 })
+		wait.Until(t, "the writers make progress", func() bool { return acknowledged.Load() > before+20 })
 		c.Node(i).Restart()
 	}
 	stop()
@@ -178,14 +167,14 @@ func TestNoAcknowledgedWriteIsLostWhileNodesRestart(t *testing.T) {
 }
 
 func TestOnlyTheMajorityWritesDuringAPartition(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel()
 	c := cairntest.Start(t, cairntest.Options{Nodes: 3})
 	minority := connect(t, c.Node(0).URL())
 	execute(t, minority, "CREATE TABLE t (n int PRIMARY KEY)")
 	c.Partition(0)
 	runEventually(t, c.Node(1).URL(), "INSERT INTO t VALUES (1) ON CONFLICT DO NOTHING")
-	execute(t, minority, "SET statement_timeout = '200ms'")
-	if _, err := minority.Exec(t.Context(), "INSERT INTO t VALUES (2)"); err == nil {
+	if _, err := minority.Exec(t.Context(), "SET statement_timeout = 200; INSERT INTO t VALUES (2)"); err == nil {
 		t.Error("a node wrote without a quorum")
 	}
 	c.Heal()
@@ -193,6 +182,7 @@ func TestOnlyTheMajorityWritesDuringAPartition(t *testing.T) {
 }
 
 func TestClockSkew(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel()
 	c := cairntest.Start(t, cairntest.Options{Nodes: 3})
 	n := c.Node(2)
@@ -205,7 +195,7 @@ func TestClockSkew(t *testing.T) {
 		t.Errorf("now() is %v ahead, error %v", now.Sub(before), err)
 	}
 	n.SkewClock(-2 * time.Second)
-	eventually(t, "the node stops itself", func() bool { return !n.Running() })
+	wait.Until(t, "the node stops itself", func() bool { return !n.Running() })
 	if !c.Node(0).Running() || !c.Node(1).Running() {
 		t.Fatal("a node whose clock is correct has stopped too")
 	}
@@ -273,6 +263,7 @@ func TestFailNextCommit(t *testing.T) {
 }
 
 func TestBackgroundWorkTakesNoFault(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel()
 	source, c := cairntest.Start(t, cairntest.Options{}), cairntest.Start(t, cairntest.Options{})
 	publisher, conn := connect(t, source.URL()), connect(t, c.URL())
@@ -281,7 +272,7 @@ func TestBackgroundWorkTakesNoFault(t *testing.T) {
 	execute(t, conn, "CREATE SUBSCRIPTION s CONNECTION '"+source.URL()+"' PUBLICATION p")
 	c.FailNextCommit(cairntest.SerializationFailure)
 	execute(t, publisher, "INSERT INTO t VALUES (1)")
-	eventually(t, "the row is replicated", func() bool { return number(t, conn, "SELECT count(*) FROM t") == 1 })
+	wait.Until(t, "the row is replicated", func() bool { return number(t, conn, "SELECT count(*) FROM t") == 1 })
 	if _, err := conn.Exec(t.Context(), "INSERT INTO t VALUES (2)"); sqlState(err) != "40001" {
 		t.Errorf("the client got %v", err)
 	}

@@ -6,9 +6,11 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/test/cairntest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func TestStartFromRealData(t *testing.T) {
+	tier.Integration(t)
 	production, backups, staging := cairntest.Start(t, cairntest.Options{}), t.TempDir(), t.TempDir()
 	conn := connect(t, production.URL())
 	backUp := func() {

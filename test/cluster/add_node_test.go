@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -20,6 +22,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/raftstore"
+	"github.com/cairndb/cairn/test/harness/usage"
 )
 
 // BenchmarkFourthNode loads CAIRN_BENCH_MIB of data (default 1024) into three nodes and adds a fourth while six clients
@@ -268,4 +271,14 @@ func (u *updates) between(from, to time.Time) latencies {
 func (u *updates) end() {
 	close(u.stop)
 	u.done.Wait()
+}
+
+// cpuTime returns the processor time that the process has used.
+func (n *Node) cpuTime(t Owner) time.Duration {
+	t.Helper()
+	used, err := usage.OwnCPU(n.PID())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return used
 }

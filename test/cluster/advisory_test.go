@@ -1,16 +1,20 @@
+//go:build integration
+
 package cluster
 
 import (
 	"context"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestAdvisoryLocksSurvive checks that an advisory lock survives the death of its leaseholder, and is released soon
 // after the death of its session's node.
 func TestAdvisoryLocksSurvive(t *testing.T) {
+	t.Parallel()
 	c := StartCluster(t, 3)
 	c.WaitReplicated(t)
 	ctx := context.Background()
@@ -29,18 +33,15 @@ func TestAdvisoryLocksSurvive(t *testing.T) {
 		if exclusive, shared, both, err := tries(other); exclusive || shared || !both {
 			t.Fatalf("after the node's death: %t, %t, %t, %v", exclusive, shared, both, err)
 		}
-		time.Sleep(100 * time.Millisecond)
 	}
 	c.Nodes[0].Start(t)
 	c.Nodes[0].WaitReady(t)
-	c.Nodes[1].Kill(t)
-	for began := time.Now(); ; time.Sleep(50 * time.Millisecond) {
-		if exclusive, shared, _, _ := tries(other); exclusive && shared {
-			t.Logf("free %s after the holder's death", time.Since(began).Round(time.Millisecond))
-			break
-		}
-		if time.Since(began) > startTimeout {
-			t.Fatal("the locks of a dead node stay")
-		}
+	if exclusive, shared, both, err := tries(other); exclusive || shared || !both {
+		t.Fatalf("after the node's return: %t, %t, %t, %v", exclusive, shared, both, err)
 	}
+	c.Nodes[1].Kill(t)
+	wait.Until(t, "the release of the dead node's locks", func() bool {
+		exclusive, shared, _, _ := tries(other)
+		return exclusive && shared
+	})
 }

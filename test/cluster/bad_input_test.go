@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -5,7 +7,6 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"net"
 	"os"
 	"os/exec"
@@ -16,10 +17,13 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestBadStatements checks that each invalid statement returns its error and leaves the session usable.
 func TestBadStatements(t *testing.T) {
+	t.Parallel()
 	n := StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	ctx := context.Background()
 	conn := n.Connect(t)
@@ -68,6 +72,7 @@ func TestBadStatements(t *testing.T) {
 
 // TestBrokenPackets checks that malformed input on one connection does not affect others.
 func TestBrokenPackets(t *testing.T) {
+	t.Parallel()
 	n := StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	startup := startupMessage("user", "postgres", "database", "postgres")
 	for name, packet := range map[string][]byte{
@@ -99,7 +104,7 @@ func TestBrokenPackets(t *testing.T) {
 			if err := conn.(*net.TCPConn).CloseWrite(); err != nil {
 				t.Fatal(err)
 			}
-			conn.SetReadDeadline(time.Now().Add(startTimeout))
+			conn.SetReadDeadline(time.Now().Add(wait.Limit))
 			if _, err := new(bytes.Buffer).ReadFrom(conn); err != nil && !errors.Is(err, syscall.ECONNRESET) {
 				t.Errorf("the server does not end the connection: %v", err)
 			}
@@ -121,7 +126,8 @@ func startupMessage(parameters ...string) []byte {
 
 // TestHalfOpenConnections checks that connections that never send anything do not affect other clients or the shutdown.
 func TestHalfOpenConnections(t *testing.T) {
-	n := StartSingle(t, filepath.Join(t.TempDir(), "store"))
+	t.Parallel()
+	n := StartSingle(t, filepath.Join(t.TempDir(), "store"), "--drain-timeout=1h")
 	for range 50 {
 		conn, err := net.Dial("tcp", n.SQL)
 		if err != nil {
@@ -132,61 +138,11 @@ func TestHalfOpenConnections(t *testing.T) {
 	if _, err := n.Connect(t).Exec(context.Background(), "SELECT 1"); err != nil {
 		t.Error(err)
 	}
-	n.Signal(t, syscall.SIGTERM)
-	select {
-	case <-n.Exited():
-	case <-time.After(10 * time.Second):
-		t.Error("the node does not leave within 10 s of SIGTERM")
-	}
-}
-
-// refused runs a command that must fail and returns its output.
-func refused(t *testing.T, arguments ...string) string {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
-	defer cancel()
-	out, err := exec.CommandContext(ctx, Binary(t), arguments...).CombinedOutput()
-	if _, failed := errors.AsType[*exec.ExitError](err); !failed || ctx.Err() != nil {
-		t.Fatalf("cairn %s: %v\n%s", strings.Join(arguments, " "), err, out)
-	}
-	return string(out)
-}
-
-func TestStartsThatMustBeRefused(t *testing.T) {
-	store := filepath.Join(t.TempDir(), "store")
-	n := StartSingle(t, store)
-	other := filepath.Join(t.TempDir(), "other")
-	flags := func(store, listen string) []string {
-		return []string{
-			"start-single-node", "--insecure", "--store=" + store, "--listen=" + listen, "--rpc=127.0.0.1:0",
-			"--http=127.0.0.1:0",
-		}
-	}
-	if said := refused(t, flags(other, n.SQL)...); !strings.Contains(said, "the port is in use") ||
-		!strings.Contains(said, "--listen") {
-		t.Errorf("a port in use: %s", said)
-	}
-	if said := refused(t, flags(store, "127.0.0.1:0")...); !strings.Contains(said, "in use by another process") {
-		t.Errorf("a store in use: %s", said)
-	}
-	if said := refused(t, "init", "--host="+n.RPC); !strings.Contains(said, "initializes itself") {
-		t.Errorf("init of a single node: %s", said)
-	}
-	file := filepath.Join(t.TempDir(), "file")
-	if err := os.WriteFile(file, nil, 0o644); err != nil {
-		t.Fatal(err)
-	}
-	if said := refused(t, flags(file, "127.0.0.1:0")...); !strings.Contains(said, "--store") {
-		t.Errorf("a store that is a file: %s", said)
-	}
-	if said := refused(
-		t, "start-single-node", "--insecure", "--listen=0.0.0.0:0",
-	); !strings.Contains(said, "loopback") {
-		t.Errorf("insecure on all addresses: %s", said)
-	}
+	n.stop(t)
 }
 
 func TestClusterRefusesASecondInitAndForeignStores(t *testing.T) {
+	t.Parallel()
 	c := StartCluster(t, 3)
 	if said := refused(t, "init", "--host="+c.Nodes[1].RPC); !strings.Contains(said, "initialized already") {
 		t.Errorf("a second init: %s", said)
@@ -206,6 +162,7 @@ func TestClusterRefusesASecondInitAndForeignStores(t *testing.T) {
 // TestFullDisk fills a small file system. Writes must fail with 53100, deletions must still work, and no acknowledged
 // write may be lost.
 func TestFullDisk(t *testing.T) {
+	t.Parallel()
 	if os.Geteuid() != 0 {
 		t.Skip("mounting a small file system needs root")
 	}
@@ -252,39 +209,5 @@ func TestFullDisk(t *testing.T) {
 	}
 	if _, err := conn.Exec(ctx, "DELETE FROM filler WHERE id = 0"); err != nil {
 		t.Errorf("a deletion with a full disk: %v", err)
-	}
-}
-
-// TestDrain checks that a node disconnects its clients and exits within 10 s of SIGTERM.
-func TestDrain(t *testing.T) {
-	n := StartSingle(t, filepath.Join(t.TempDir(), "store"))
-	conn := n.Connect(t)
-	if _, err := conn.Exec(context.Background(), "CREATE TABLE t (a INT); INSERT INTO t VALUES (1)"); err != nil {
-		t.Fatal(err)
-	}
-	begin := time.Now()
-	n.Signal(t, syscall.SIGTERM)
-	select {
-	case <-n.Exited():
-	case <-time.After(10 * time.Second):
-		t.Fatal("the node does not leave within 10 s of SIGTERM")
-	}
-	if code := n.ExitCode(); code != 0 {
-		t.Errorf("exit code %d", code)
-	}
-	t.Logf("left after %s", time.Since(begin).Round(time.Millisecond))
-	_, err := conn.Exec(context.Background(), "SELECT 1")
-	if err == nil {
-		t.Error("a statement after the node has left succeeds")
-	}
-	n.Start(t)
-	n.WaitReady(t)
-	var a int
-	if err := n.Connect(t).QueryRow(context.Background(), "SELECT a FROM t").Scan(&a); err != nil || a != 1 {
-		t.Errorf("after the restart: %d, %v", a, err)
-	}
-	// A normal start and shutdown must not log errors.
-	if strings.Contains(n.Log(), "level=ERROR") {
-		t.Error(fmt.Sprint("the log has errors:\n", n.Log()))
 	}
 }

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -11,10 +13,11 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/test/sim/check"
 )
 
-// transactionTimeout limits a client's transaction.
+// transactionTimeout is the time after which a client gives up on a node that a fault has hit.
 const transactionTimeout = 10 * time.Second
 
 // client runs transactions on one connection at a time, usually to the same node.
@@ -27,6 +30,8 @@ type client struct {
 }
 
 // session returns the client's connection, and opens one if necessary.
+//
+// It uses real time to give up on a node, which the histories record as an abort.
 func (c *client) session(ctx context.Context) (*pgx.Conn, error) {
 	if c.conn != nil && !c.conn.IsClosed() {
 		return c.conn, nil
@@ -64,12 +69,14 @@ func (c *client) drop() {
 }
 
 // transact runs fn between begin and COMMIT. If begin is empty, fn must run one autocommit statement.
+//
+// It uses real time to give up on a node, which the histories record as an abort or an unknown outcome.
 func (c *client) transact(begin string, fn func(context.Context, *pgx.Conn) error) check.Outcome {
 	ctx, cancel := context.WithTimeout(context.Background(), transactionTimeout)
 	defer cancel()
 	conn, err := c.session(ctx)
 	if err != nil {
-		time.Sleep(100 * time.Millisecond)
+		wait.Pause()
 		return check.Aborted
 	}
 	started := c.run.now()
@@ -129,6 +136,7 @@ type run struct {
 	wrong     []string       // guarded by mu; unexpected errors
 }
 
+// now returns the age of the run. It uses real time to order the operations of a history.
 func (r *run) now() time.Duration { return time.Since(r.began) }
 
 func (r *run) succeeded(s success) {
@@ -158,21 +166,28 @@ func (r *run) note(c *client, err error) {
 }
 
 // eventually runs fn on a connection to some node until it succeeds.
-func (r *run) eventually(fn func(context.Context, *pgx.Conn) error) error {
-	deadline := time.Now().Add(startTimeout)
-	for i := 0; ; i++ {
-		ctx, cancel := context.WithTimeout(context.Background(), 3*transactionTimeout)
-		conn, err := pgx.Connect(ctx, r.cluster.Nodes[i%len(r.cluster.Nodes)].URL())
+func (r *run) eventually(fn func(context.Context, *pgx.Conn) error) (err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
+	defer cancel()
+	attempts := 0
+	wait.Poll(func() bool {
+		var conn *pgx.Conn
+		conn, err = pgx.Connect(ctx, r.cluster.Nodes[attempts%len(r.cluster.Nodes)].URL())
+		attempts++
 		if err == nil {
 			err = fn(ctx, conn)
 			_ = conn.Close(ctx)
 		}
-		cancel()
-		if err == nil || time.Now().After(deadline) {
-			return err
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
+		return err == nil
+	})
+	return err
+}
+
+// commits returns the number of committed transactions.
+func (r *run) commits() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.successes)
 }
 
 // exec runs idempotent statements, with retries.

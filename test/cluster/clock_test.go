@@ -1,14 +1,18 @@
+//go:build integration
+
 package cluster
 
 import (
 	"strings"
 	"testing"
-	"time"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestANodeWhoseClockIsWrongStops checks that a node whose clock exceeds --max-offset stops with an explanation, does
 // not affect the others, and can rejoin with a correct clock.
 func TestANodeWhoseClockIsWrongStops(t *testing.T) {
+	t.Parallel()
 	for name, offset := range map[string]string{"ahead": "2s", "behind": "-2s"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -20,11 +24,7 @@ func TestANodeWhoseClockIsWrongStops(t *testing.T) {
 			arguments := wrong.arguments
 			wrong.arguments = append(arguments[:len(arguments):len(arguments)], "--clock-offset="+offset)
 			wrong.Start(t)
-			select {
-			case <-wrong.Exited():
-			case <-time.After(startTimeout):
-				t.Fatalf("the node goes on with a clock that is off by %s:\n%s", offset, tail(wrong.Log(), 2000))
-			}
+			wait.Receive(t, "the exit of the node whose clock is wrong", wrong.Exited())
 			if !strings.Contains(wrong.Log(), "--max-offset") || wrong.ExitCode() == 0 {
 				t.Errorf("exit code %d, and it says %s", wrong.ExitCode(), tail(wrong.Log(), 1000))
 			}

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -16,6 +18,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 var (
@@ -24,14 +28,8 @@ var (
 	concurrencyAll  = flag.Bool("concurrency-all", false, "TestRandomConcurrency continues after its first finding")
 )
 
-const (
-	// hangLimit is how long any statement may take. No session of the workload holds a lock for more than a moment.
-	hangLimit = 40 * time.Second
-	// timeoutSlack is how long a statement may outlive its timeout or its cancellation on a busy machine.
-	timeoutSlack = 8 * time.Second
-	// historyLength is how many statements of a session a finding shows.
-	historyLength = 12
-)
+// historyLength is how many statements of a session a finding shows.
+const historyLength = 12
 
 // TestRandomConcurrency runs writers, read-only transactions and schema changes on three nodes with different clocks,
 // at all isolation levels. It fails if:
@@ -46,6 +44,8 @@ const (
 //
 // The seed fixes each session's choices, but not how the sessions interleave. A finding therefore comes with the recent
 // statements of its session.
+//
+// It uses real time for the length of the run, in which each session has at least one turn.
 func TestRandomConcurrency(t *testing.T) {
 	seed := *concurrencySeed
 	if seed == 0 {
@@ -150,13 +150,12 @@ type randomSession struct {
 	number  int
 	random  *rand.Rand
 	conn    *pgconn.PgConn // nil until it is needed, and after it was lost
-	limit   time.Duration  // of the watchdog
 	history []string
 	partner *randomSession // see other
 }
 
 func (w *concurrentRun) session(name string, number int) *randomSession {
-	return &randomSession{run: w, name: name, number: number, limit: hangLimit,
+	return &randomSession{run: w, name: name, number: number,
 		random: rand.New(rand.NewPCG(w.seed, uint64(number)))}
 }
 
@@ -197,7 +196,7 @@ func (s *randomSession) report(kind, format string, args ...any) {
 
 // exec runs a statement under the watchdog and returns its rows.
 func (s *randomSession) exec(statement string) (rows [][]string, err error) {
-	ctx, cancel := context.WithTimeout(s.run.ctx, s.limit)
+	ctx, cancel := context.WithTimeout(s.run.ctx, wait.Limit)
 	defer cancel()
 	if s.conn == nil {
 		nodes := s.run.cluster.Nodes
@@ -208,18 +207,14 @@ func (s *randomSession) exec(statement string) (rows [][]string, err error) {
 	}
 	began := time.Now()
 	results, err := s.conn.Exec(ctx, statement).ReadAll()
-	entry := fmt.Sprintf("%s %s; -- %s", began.Format("15:04:05.000"), statement,
-		time.Since(began).Round(time.Millisecond))
+	const clock = "15:04:05.000"
+	entry := fmt.Sprintf("%s %s; -- until %s", began.Format(clock), statement, time.Now().Format(clock))
 	if err != nil {
 		entry += ", " + err.Error()
 	}
 	s.history = append(s.history[max(0, len(s.history)+1-historyLength):], entry)
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		kind := "a statement hangs"
-		if s.limit < hangLimit {
-			kind = "a statement outlives its timeout"
-		}
-		s.report(kind, "no answer within %s\n%s", s.limit, s.run.waits())
+		s.report("a statement hangs", "no answer within %s\n%s", wait.Limit, s.run.waits())
 	}
 	if s.conn.IsClosed() {
 		s.conn = nil
@@ -238,7 +233,7 @@ func (s *randomSession) exec(statement string) (rows [][]string, err error) {
 
 // waits describes what the cluster's sessions are waiting for.
 func (w *concurrentRun) waits() string {
-	ctx, cancel := context.WithTimeout(w.ctx, timeoutSlack)
+	ctx, cancel := context.WithTimeout(w.ctx, wait.Limit)
 	defer cancel()
 	conn, err := pgconn.Connect(ctx, w.cluster.Nodes[0].URL())
 	if err != nil {
@@ -332,6 +327,8 @@ func (s *randomSession) level() string {
 }
 
 // linger lets other sessions run, for up to the given time.
+//
+// It uses real time to vary the interleaving.
 func (s *randomSession) linger(limit time.Duration) {
 	time.Sleep(time.Duration(s.random.Int64N(int64(limit))))
 }

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -7,6 +9,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgproto3"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // The roles of the sessions in TestRandomConcurrency. Each method does one transaction or one round of schema changes.
@@ -72,7 +76,6 @@ func (s *randomSession) setTimeouts() (reset func()) {
 		s.must(fmt.Sprintf("SET lock_timeout = %d", timeout.Milliseconds()))
 	case 1:
 		s.must(fmt.Sprintf("SET statement_timeout = %d", timeout.Milliseconds()))
-		s.limit = timeout + timeoutSlack
 	default:
 		return func() {}
 	}
@@ -80,7 +83,6 @@ func (s *randomSession) setTimeouts() (reset func()) {
 		// The timeout may hit RESET itself.
 		for s.try(conflicts, "RESET ALL") == "57014" {
 		}
-		s.limit = hangLimit
 	}
 }
 
@@ -335,7 +337,7 @@ func (s *randomSession) probeLocks() {
 	defer s.rollback()
 	defer other.rollback()
 	const begin = "BEGIN ISOLATION LEVEL READ COMMITTED"
-	timeout := fmt.Sprintf("SET LOCAL statement_timeout = %d", timeoutSlack.Milliseconds())
+	timeout := fmt.Sprintf("SET LOCAL statement_timeout = %d", (wait.Limit / 2).Milliseconds())
 	if !s.must(begin, pair[0]) || !other.must(begin, timeout) {
 		return
 	}
@@ -458,7 +460,6 @@ func (s *randomSession) probeTimeouts() {
 	}
 	ended := make(chan string)
 	go func() {
-		waiter.limit = timeoutSlack
 		ended <- waiter.try([]string{way[1]}, pair[1])
 	}()
 	var outcome string
@@ -466,7 +467,8 @@ func (s *randomSession) probeTimeouts() {
 		select {
 		case outcome = <-ended:
 			waiting = false
-		case <-time.After(100 * time.Millisecond):
+		default:
+			s.linger(200 * time.Millisecond)
 			if interrupts {
 				rows, _ := s.exec(fmt.Sprintf(
 					"SELECT %s(pid) FROM pg_stat_activity WHERE pid = %d AND state = 'active'", way[0], pid))
@@ -474,7 +476,6 @@ func (s *randomSession) probeTimeouts() {
 			}
 		}
 	}
-	waiter.limit = hangLimit
 	if outcome == "" {
 		waiter.report("a statement does not wait", "%s ran beside %s", pair[1], pair[0])
 	}
@@ -509,7 +510,7 @@ func (s *randomSession) probeStalledClients() {
 		s.must(fmt.Sprintf("SELECT %s(%d)", way, client.conn.PID()))
 	}
 	defer s.rollback()
-	timeout := fmt.Sprintf("SET LOCAL lock_timeout = %d", timeoutSlack.Milliseconds())
+	timeout := fmt.Sprintf("SET LOCAL lock_timeout = %d", (wait.Limit / 2).Milliseconds())
 	if s.try(
 		[]string{"55P03"}, "BEGIN", timeout, s.oneOf("LOCK TABLE stalled", "ALTER TABLE stalled ADD n int"),
 	) != "" {
@@ -521,7 +522,7 @@ func (s *randomSession) probeStalledClients() {
 // stall sends a statement and reads its answer only until data begins to flow or the statement fails. The session must
 // be closed afterwards.
 func (s *randomSession) stall(statement string) error {
-	ctx, cancel := context.WithTimeout(s.run.ctx, s.limit)
+	ctx, cancel := context.WithTimeout(s.run.ctx, wait.Limit)
 	defer cancel()
 	s.conn.Frontend().Send(&pgproto3.Query{String: statement})
 	if err := s.conn.Frontend().Flush(); err != nil {

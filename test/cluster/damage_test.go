@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -19,6 +21,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/cmd/sim/damage"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 var allDamage = flag.Bool("all-damage", false, "damage every kind of file in a store in every way")
@@ -85,19 +88,15 @@ func (n *Node) healthStatus() int {
 // awaitOutcome waits until a single node serves or has refused to start, and reports whether it serves.
 func awaitOutcome(t *testing.T, n *Node, logBefore string) bool {
 	t.Helper()
-	for deadline := time.Now().Add(startTimeout); time.Now().Before(deadline); {
-		select {
-		case <-n.Exited():
-			checkRefusal(t, n, logBefore)
-			return false
-		case <-time.After(20 * time.Millisecond):
-		}
-		if n.healthStatus() == http.StatusOK {
-			return true
-		}
+	serves := false
+	wait.Until(t, "the node serves or exits", func() bool {
+		serves = n.healthStatus() == http.StatusOK
+		return serves || n.hasExited()
+	})
+	if !serves {
+		checkRefusal(t, n, logBefore)
 	}
-	t.Fatal("the node neither serves nor refuses to")
-	return false
+	return serves
 }
 
 func checkRefusal(t *testing.T, n *Node, logBefore string) {
@@ -207,6 +206,7 @@ func checkPrivate(t *testing.T, store string) {
 }
 
 func TestDamagedNodeOfThree(t *testing.T) {
+	t.Parallel()
 	if !*allDamage {
 		t.Skip("make drill NAME=damage")
 	}

@@ -1,13 +1,15 @@
+//go:build integration
+
 package cluster
 
 import (
-	"context"
 	"fmt"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // lockStep is a statement of a deadlock test.
@@ -23,6 +25,7 @@ type lockStep struct {
 // TestDeadlocks checks cycles of waits whose outcome is that of PostgreSQL, but whose timing is not, so that they
 // cannot be among the interleavings of test/sql/oracle.
 func TestDeadlocks(t *testing.T) {
+	t.Parallel()
 	node := StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	tests := map[string][]lockStep{
 		"a schema change lets a queued reader pass": {
@@ -80,8 +83,7 @@ func TestDeadlocks(t *testing.T) {
 }
 
 func runLockSteps(t *testing.T, node *Node, schema string, steps []lockStep) {
-	ctx, cancel := context.WithTimeout(t.Context(), hangLimit)
-	defer cancel()
+	ctx := wait.Context(t)
 	connect := func(setup string) *pgconn.PgConn {
 		conn, err := pgconn.Connect(ctx, node.URL()+"&search_path="+schema)
 		if err == nil {
@@ -119,18 +121,16 @@ func runLockSteps(t *testing.T, node *Node, schema string, steps []lockStep) {
 			}
 			close(done)
 		}()
-		for step.waits {
+		if !step.waits {
+			finish(step.session)
+			continue
+		}
+		wait.Until(t, step.statement+" waits", func() bool {
 			results, err := control.Exec(ctx, blocked).ReadAll()
 			if err != nil {
 				t.Fatalf("%s does not wait: %v", step.statement, err)
 			}
-			if len(results[0].Rows) > 0 {
-				break
-			}
-			time.Sleep(10 * time.Millisecond)
-		}
-		if !step.waits {
-			finish(step.session)
-		}
+			return len(results[0].Rows) > 0
+		})
 	}
 }

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -6,16 +8,15 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // cairn runs a cairn command against a node and returns its output and exit code.
 func (n *Node) cairn(t testing.TB, arguments ...string) (string, int) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 2*startTimeout)
-	defer cancel()
+	ctx := wait.Context(t)
 	command := exec.CommandContext(ctx, Binary(t), append(arguments, "--host="+n.RPC)...)
 	out, err := command.CombinedOutput()
 	if ctx.Err() != nil {
@@ -116,26 +117,18 @@ func TestDecommission(t *testing.T) {
 
 	// A node that decommissions itself reports success and then stops.
 	leaver.expect(t, true, []string{"node 4: decommissioned"}, "node", "decommission", "4")
-	select {
-	case <-leaver.Exited():
-		if code := leaver.ExitCode(); code != 0 || !strings.Contains(leaver.Log(), "this node was decommissioned") {
-			t.Errorf("the decommissioned node left with code %d:\n%s", code, tail(leaver.Log(), 2000))
-		}
-	case <-time.After(startTimeout):
-		t.Error("the decommissioned node does not stop")
+	wait.Receive(t, "the node's exit", leaver.Exited())
+	if code := leaver.ExitCode(); code != 0 || !strings.Contains(leaver.Log(), "this node was decommissioned") {
+		t.Errorf("the decommissioned node left with code %d:\n%s", code, tail(leaver.Log(), 2000))
 	}
 	first.expect(t, true, []string{"node 4: decommissioned"}, "node", "decommission", "4")
 	first.expect(t, false, []string{"node 4 was decommissioned", "empty --store"}, "node", "recommission", "4")
 	first.expect(t, true, []string{"decommissioned"}, "node", "status")
 	leaver.Start(t)
-	select {
-	case <-leaver.Exited():
-		if code := leaver.ExitCode(); code == 0 ||
-			!strings.Contains(leaver.Log(), "this node (4) was decommissioned and cannot rejoin") {
-			t.Errorf("the decommissioned node, started again, left with code %d:\n%s", code, tail(leaver.Log(), 2000))
-		}
-	case <-time.After(startTimeout):
-		t.Error("a decommissioned node is taken back")
+	wait.Receive(t, "the node's exit", leaver.Exited())
+	if code := leaver.ExitCode(); code == 0 ||
+		!strings.Contains(leaver.Log(), "this node (4) was decommissioned and cannot rejoin") {
+		t.Errorf("the decommissioned node, started again, left with code %d:\n%s", code, tail(leaver.Log(), 2000))
 	}
 
 	// Decommissioning a dead node re-replicates its ranges without waiting for time_until_dead.

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -5,7 +7,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 )
@@ -27,7 +28,7 @@ func awaitShutdownError(t *testing.T, conn *pgx.Conn) {
 
 func TestDrainClosesConnectionsBetweenTransactions(t *testing.T) {
 	t.Parallel()
-	n := StartSingle(t, t.TempDir())
+	n := StartSingle(t, t.TempDir(), "--drain-timeout=1h")
 	idle, busy := n.Connect(t), n.Connect(t)
 	runOn(t, busy, "BEGIN; CREATE TABLE t (a int)")
 	n.Signal(t, syscall.SIGTERM)
@@ -40,7 +41,7 @@ func TestDrainClosesConnectionsBetweenTransactions(t *testing.T) {
 
 func TestDrainingNodeServesOnlyCancelRequests(t *testing.T) {
 	t.Parallel()
-	n := StartSingle(t, t.TempDir())
+	n := StartSingle(t, t.TempDir(), "--drain-timeout=1h")
 	idle, holder, waiter := n.Connect(t), n.Connect(t), n.Connect(t)
 	runOn(t, holder, "BEGIN; SELECT pg_advisory_xact_lock(1)")
 	runOn(t, waiter, "BEGIN")
@@ -103,16 +104,5 @@ func TestDrainTransfersLeasesThatArriveLate(t *testing.T) {
 	n.expect(t, true, []string{"drained; it can be stopped"}, "node", "drain", "--timeout=6s")
 	if leases, ok := n.Metric("cairn_leases"); !ok || leases > 0 {
 		t.Errorf("a drained node has %v leases", leases)
-	}
-}
-
-// stop stops a node with SIGTERM.
-func (n *Node) stop(t testing.TB) {
-	t.Helper()
-	n.Signal(t, syscall.SIGTERM)
-	select {
-	case <-n.Exited():
-	case <-time.After(startTimeout):
-		t.Fatalf("the node does not stop:\n%s", n.Log())
 	}
 }

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -16,6 +18,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/test/sim/check"
 )
 
@@ -37,17 +41,13 @@ type processFailover struct {
 }
 
 // TestHistories runs clients against three processes under faults and checks their histories with the simulation's
-// checkers. CAIRN_CLUSTER_SECONDS sets the duration, and CAIRN_CLUSTER_SEED the faults.
+// checkers. CAIRN_CLUSTER_SECONDS sets the duration, and CAIRN_SEED the faults.
 func TestHistories(t *testing.T) {
 	duration := 25 * time.Second
 	if seconds, err := strconv.Atoi(os.Getenv("CAIRN_CLUSTER_SECONDS")); err == nil {
 		duration = time.Duration(seconds) * time.Second
 	}
-	seed := rand.Uint64N(1 << 32)
-	if given, err := strconv.ParseUint(os.Getenv("CAIRN_CLUSTER_SEED"), 10, 64); err == nil {
-		seed = given
-	}
-	t.Logf("seed %d", seed)
+	seed := tier.Seed(t)
 	r, n := startRun(t, seed)
 	workloads := []workload{
 		&lists{level: check.Serializable}, &lists{level: check.Snapshot}, &lists{level: check.ReadCommitted},
@@ -92,7 +92,8 @@ func TestHistories(t *testing.T) {
 	for _, node := range r.cluster.Nodes {
 		node.WaitReady(t)
 	}
-	time.Sleep(3 * time.Second)
+	healed := r.commits()
+	wait.Until(t, "commits after the last fault", func() bool { return r.commits() > healed+500 })
 	close(stop)
 	clients.Wait()
 
@@ -161,7 +162,7 @@ func (r *run) checkWorkloads(t *testing.T, workloads []workload, operations map[
 // expectProgress checks that each node accepts writes after all faults have been healed.
 func (r *run) expectProgress(t *testing.T) {
 	for i, node := range r.cluster.Nodes {
-		ctx, cancel := context.WithTimeout(context.Background(), transactionTimeout)
+		ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 		conn, err := pgx.Connect(ctx, node.URL())
 		if err == nil {
 			for _, table := range []string{

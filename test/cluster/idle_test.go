@@ -1,41 +1,40 @@
+//go:build integration
+
 package cluster
 
 import (
-	"strings"
+	"errors"
 	"testing"
-	"time"
 
-	"github.com/cairndb/cairn/test/harness/usage"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
-// cpuTime returns the processor time that the process has used.
-func (n *Node) cpuTime(t Owner) time.Duration {
-	t.Helper()
-	used, err := usage.OwnCPU(n.PID())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return used
-}
-
-// TestIdleClusterIsQuiet checks that nodes without clients use almost no processor time and log nothing.
+// TestIdleClusterIsQuiet checks that nodes without clients come to rest: for many heartbeats they log and write
+// nothing, and send few requests. The benchmarks measure the processor time that they use.
 func TestIdleClusterIsQuiet(t *testing.T) {
 	t.Parallel()
 	c := startNumbered(t)
-	const settled, watched, bound = 4 * time.Second, 6 * time.Second, 0.05
-	time.Sleep(settled) // Let the ranges quiesce.
-	var before []time.Duration
-	var logs []string
-	for _, n := range c.Nodes {
-		before, logs = append(before, n.cpuTime(t)), append(logs, n.Log())
-	}
-	time.Sleep(watched)
-	for i, n := range c.Nodes {
-		if share := (n.cpuTime(t) - before[i]).Seconds() / watched.Seconds(); share > bound {
-			t.Errorf("node %d uses %.1f%% of a core", i+1, 100*share)
+	count := func(events string) (total float64) {
+		for _, n := range c.Nodes {
+			value, ok := n.Metric("cairn_" + events + "_duration_seconds_count")
+			if !ok {
+				t.Fatalf("the node at %s does not count %s", n.SQL, events)
+			}
+			total += value
 		}
-		if said := strings.TrimPrefix(n.Log(), logs[i]); said != "" {
-			t.Errorf("node %d says at rest:\n%s", i+1, said)
-		}
+		return total
 	}
+	logs := func() string { return c.Nodes[0].Log() + c.Nodes[1].Log() + c.Nodes[2].Log() }
+	const heartbeats = 36
+	wait.For(t, func() error {
+		end, logged := count("rpc_heartbeat")+heartbeats, logs()
+		proposals, batches := count("raft_proposal"), count("rpc_batch")
+		wait.Until(t, "more heartbeats", func() bool { return count("rpc_heartbeat") >= end })
+		proposals, batches = count("raft_proposal")-proposals, count("rpc_batch")-batches
+		t.Logf("%v proposals and %v batches during %d heartbeats", proposals, batches, heartbeats)
+		if logs() != logged || proposals > 0 || batches > heartbeats {
+			return errors.New("the nodes keep logging, writing or sending requests")
+		}
+		return nil
+	})
 }

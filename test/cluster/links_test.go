@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 // links controls the network between nodes.

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -75,6 +77,8 @@ func (n *nemesis) skew(node *Node) {
 }
 
 // injectUntil injects faults until the given time. It cycles through all kinds in random order.
+//
+// It uses real time for the length of the run.
 func (n *nemesis) injectUntil(t *testing.T, end time.Time) {
 	var order []int
 	for time.Until(end) > 0 {
@@ -89,6 +93,7 @@ func (n *nemesis) injectUntil(t *testing.T, end time.Time) {
 	}
 }
 
+// pause lets the clients run. It uses real time to vary how long a fault lasts.
 func (n *nemesis) pause(least, most time.Duration) {
 	time.Sleep(least + time.Duration(n.random.Int64N(int64(most-least))))
 }
@@ -136,13 +141,7 @@ func (n *nemesis) inject(t *testing.T, fault string) {
 		n.last()
 		victim.Signal(t, syscall.SIGCONT)
 	case drainOne:
-		victim.Signal(t, syscall.SIGTERM)
-		select {
-		case <-victim.Exited():
-		case <-time.After(startTimeout):
-			t.Errorf("node %d does not leave after SIGTERM", i+1)
-			victim.Kill(t)
-		}
+		victim.stop(t)
 		n.skew(victim)
 		victim.Start(t)
 	case partition, oneWayIn, oneWayOut, bridgeCut:
@@ -223,6 +222,8 @@ func (n *nemesis) revive(t *testing.T) {
 
 // operate performs a random administrative operation: a lease transfer of the system range, a split and merge, a schema
 // change or a large write.
+//
+// It uses real time to give up on an operation, which may fail.
 func (n *nemesis) operate(t *testing.T) {
 	var statement string
 	number := n.random.IntN(40)

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -13,6 +15,7 @@ import (
 // TestWritersUseCurrentBounds adds and detaches partitions while writers on all nodes insert the very keys that are
 // affected. No row may be lost, end up outside the bounds of its partition, or reach a table that has been detached.
 func TestWritersUseCurrentBounds(t *testing.T) {
+	t.Parallel()
 	c := StartCluster(t, 3)
 	c.WaitReplicated(t)
 	ctx, admin := t.Context(), c.Nodes[0].Connect(t)

@@ -1,39 +1,29 @@
+//go:build integration
+
 package cluster
 
 import (
 	"context"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/cairndb/cairn/test/harness/postgres"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
-// pgbenchSeconds returns the duration of each pgbench run, which CAIRN_PGBENCH_SECONDS can raise.
-func pgbenchSeconds(t *testing.T) int {
-	t.Helper()
-	text := os.Getenv("CAIRN_PGBENCH_SECONDS")
-	if text == "" {
-		return 1
-	}
-	seconds, err := strconv.Atoi(text)
-	if err != nil || seconds < 1 {
-		t.Fatalf("CAIRN_PGBENCH_SECONDS=%s: a number of seconds is meant", text)
-	}
-	return seconds
-}
-
 func TestPgbenchOnOneNode(t *testing.T) {
-	runPgbench(t, 4, []*Node{StartSingle(t, filepath.Join(t.TempDir(), "store"))})
+	runPgbench(t, tier.Pick(2, 2, 4), []*Node{StartSingle(t, filepath.Join(t.TempDir(), "store"))})
 }
 
 func TestPgbenchOnThreeNodes(t *testing.T) {
 	c := StartCluster(t, 3)
 	c.WaitReplicated(t)
-	runPgbench(t, 2, c.Nodes)
+	runPgbench(t, tier.Pick(1, 1, 2), c.Nodes)
 }
 
 // runPgbench loads pgbench's tables and runs its three scripts with its three protocols, with 8 clients and on each
@@ -47,15 +37,10 @@ func runPgbench(t *testing.T, scale int, nodes []*Node) {
 		for _, protocol := range []string{"simple", "extended", "prepared"} {
 			node := nodes[turn%len(nodes)]
 			turn++
-			out := pgbench(t, node, "-n", "-b", script, "-M", protocol, "-c", "8", "-j", "2", "-T",
-				strconv.Itoa(pgbenchSeconds(t)), "--max-tries=100")
+			out := pgbench(t, node, "-n", "-b", script, "-M", protocol, "-c", "8", "-j", "2", "-t",
+				tier.Pick("25", "25", "500"), "--max-tries=100")
 			if m := failed.FindStringSubmatch(out); m == nil || m[1] != "0" {
 				t.Errorf("%s, %s: transactions failed:\n%s", script, protocol, out)
-			}
-			for _, line := range strings.Split(out, "\n") {
-				if strings.HasPrefix(line, "tps") {
-					t.Logf("%s, %s: %s", script, protocol, line)
-				}
 			}
 		}
 	}
@@ -80,7 +65,7 @@ func checkBalancesAgree(t *testing.T, n *Node) {
 
 func pgbench(t *testing.T, n *Node, arguments ...string) string {
 	t.Helper()
-	out, err := exec.Command("pgbench", append(arguments, n.URL())...).CombinedOutput()
+	out, err := exec.Command(postgres.Program("pgbench"), append(arguments, n.URL())...).CombinedOutput()
 	if err != nil {
 		t.Fatalf("pgbench %s: %v\n%s", strings.Join(arguments, " "), err, out)
 	}
@@ -92,6 +77,7 @@ func pgbench(t *testing.T, n *Node, arguments ...string) string {
 
 // TestBalancesAgree runs only TPC-B, after which all four sums must be equal.
 func TestBalancesAgree(t *testing.T) {
+	t.Parallel()
 	n := StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	pgbench(t, n, "-i", "-q", "-s", "1")
 	pgbench(t, n, "-n", "-c", "8", "-j", "2", "-t", "200", "--max-tries=100")

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -12,6 +14,7 @@ import (
 // TestPinnedPlans follows a regression from its detection to a pin, which must reach the prepared statement of another
 // node and survive the death of all nodes.
 func TestPinnedPlans(t *testing.T) {
+	t.Parallel()
 	c := StartCluster(t, 3)
 	operator, application := c.Nodes[0].Connect(t), c.Nodes[1].Connect(t)
 	// The statement sleeps for the first row of its plan, which takes no time in the index on delay.

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -7,7 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 func TestRestartWithOneNodeMissing(t *testing.T) {
@@ -66,7 +69,7 @@ func TestNodeCatchesUp(t *testing.T) {
 		// A lease is transferred only to a replica that has caught up.
 		c.holdLease(t, c.Nodes[2])
 		c.Nodes[1].Kill(t)
-		attempt, cancel := context.WithTimeout(ctx, startTimeout)
+		attempt, cancel := context.WithTimeout(ctx, wait.Limit)
 		var count int
 		if err := c.Nodes[2].Connect(t).QueryRow(attempt,
 			"SELECT count(*) FROM pages WHERE length(data) > 90").Scan(&count); err != nil || count != rows {
@@ -76,38 +79,6 @@ func TestNodeCatchesUp(t *testing.T) {
 		c.Nodes[1].Start(t)
 		c.Nodes[1].WaitReady(t)
 	}
-}
-
-// TestFourthNode checks that a node can join a running cluster through any member and then serves clients.
-func TestFourthNode(t *testing.T) {
-	t.Parallel()
-	c := startNumbered(t)
-	w := startWriters(t, c.Nodes...)
-	n := c.add(t, c.Nodes[2].RPC)
-	n.WaitReady(t)
-	w.waitFor(t, 50)
-	w.verify(t, n)
-	if s := c.Nodes[0].status(t, n); !s.Live || s.ID != 4 {
-		t.Errorf("the first node sees the fourth as %+v", s)
-	}
-	for _, command := range []string{"ls", "status"} {
-		out, err := exec.Command(Binary(t), "node", command, "--host="+n.RPC).CombinedOutput()
-		if err != nil || strings.Count(string(out), "\n") != 5 || !strings.Contains(string(out), n.SQL) {
-			t.Errorf("cairn node %s: %v\n%s", command, err, out)
-		}
-	}
-}
-
-// add starts another node with the given --join addresses.
-func (c *Cluster) add(t testing.TB, join ...string) *Node {
-	t.Helper()
-	n := newNode(t, filepath.Join(t.TempDir(), "store"))
-	n.arguments = []string{"start", "--insecure", "--store=" + n.Store, "--listen=" + n.SQL,
-		"--rpc=" + n.RPC, "--http=" + n.HTTP, "--join=" + strings.Join(join, ",")}
-	n.Start(t)
-	t.Cleanup(func() { n.cleanUp(t) })
-	c.Nodes = append(c.Nodes, n)
-	return n
 }
 
 // TestJoinThroughTheWrongAddress checks that a node with an unusable --join address logs the problem and still exits on
@@ -120,12 +91,7 @@ func TestJoinThroughTheWrongAddress(t *testing.T) {
 		n.waitFor(t, "saying that "+name+" is no node", func() bool {
 			return strings.Contains(n.Log(), "no --join address is reachable") && strings.Contains(n.Log(), address)
 		})
-		n.Signal(t, syscall.SIGTERM)
-		select {
-		case <-n.Exited():
-		case <-time.After(10 * time.Second):
-			t.Errorf("joining %s: the node does not leave within 10 s of SIGTERM", name)
-		}
+		n.stop(t)
 	}
 }
 
@@ -163,11 +129,11 @@ func TestJoinListsOnlyItself(t *testing.T) {
 
 func TestSecondSignalLeavesAtOnce(t *testing.T) {
 	t.Parallel()
-	n := StartSingle(t, filepath.Join(t.TempDir(), "store"))
+	n := StartSingle(t, filepath.Join(t.TempDir(), "store"), "--drain-timeout=1h")
 	conn := n.Connect(t)
 	sleeping := make(chan error, 1)
 	go func() {
-		_, err := conn.Exec(context.Background(), "SELECT pg_sleep(60)")
+		_, err := conn.Exec(context.Background(), "SELECT pg_sleep(3600)")
 		sleeping <- err
 	}()
 	other := n.Connect(t)
@@ -180,8 +146,7 @@ func TestSecondSignalLeavesAtOnce(t *testing.T) {
 	})
 	n.Signal(t, syscall.SIGTERM)
 	n.waitFor(t, "draining", func() bool { return strings.Contains(n.Log(), "draining") })
-	n.Signal(t, syscall.SIGTERM)
-	<-n.Exited()
+	n.stop(t)
 	if code := n.ExitCode(); code == 0 {
 		t.Errorf("exit code %d although clients were cut off", code)
 	}

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -7,6 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/cairndb/cairn/test/harness/postgres"
 )
 
 var (
@@ -77,8 +81,8 @@ type pgbenchLoad struct {
 func startPgbench(t *testing.T, n *Node) *pgbenchLoad {
 	t.Helper()
 	l := &pgbenchLoad{node: n}
-	l.command = exec.CommandContext(t.Context(), "pgbench", "-n", "-c4", "-T300", "-P1", "--verbose-errors",
-		"-btpcb-like", "-bsimple-update", "-bselect-only", "-f-", n.URL())
+	l.command = exec.CommandContext(t.Context(), postgres.Program("pgbench"), "-n", "-c4", "-T3600", "-P1",
+		"--verbose-errors", "-btpcb-like", "-bsimple-update", "-bselect-only", "-f-", n.URL())
 	l.command.Stdin = strings.NewReader(privateRows)
 	l.command.Env = append(l.command.Environ(), `PGOPTIONS=-c default_transaction_isolation=read\ committed`)
 	l.command.Stdout, l.command.Stderr = &l.output, &l.output

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -56,7 +58,7 @@ func splitUnderWrites(b *testing.B, splits int) {
 	w := &pieceWriters{rows: rows, stop: make(chan struct{})}
 	for i := range splitWriters {
 		conn := c.Nodes[i%len(c.Nodes)].Connect(b)
-		w.done.Go(func() { w.run(conn, i) })
+		w.done.Go(func() { w.update(conn, i) })
 	}
 	time.Sleep(2 * time.Second)
 	before := w.cut()
@@ -138,7 +140,7 @@ type pieceWriters struct {
 	written int
 }
 
-func (w *pieceWriters) run(conn *pgx.Conn, client int) {
+func (w *pieceWriters) update(conn *pgx.Conn, client int) {
 	ctx := context.Background()
 	own := func() int { return rand.IntN(w.rows/splitWriters)*splitWriters + client + 1 }
 	for {

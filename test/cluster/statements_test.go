@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -8,6 +10,7 @@ import (
 )
 
 func TestStatementMonitoring(t *testing.T) {
+	t.Parallel()
 	c := StartCluster(t, 3)
 	sqltest.Script(t, c.Nodes[0].Connect(t), `
 		create extension pg_stat_statements -> CREATE EXTENSION

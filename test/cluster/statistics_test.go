@@ -1,9 +1,12 @@
+//go:build integration
+
 package cluster
 
 import "testing"
 
 // TestScansAreCountedOnAllNodes checks that the statistics views add up the scans that each node has started.
 func TestScansAreCountedOnAllNodes(t *testing.T) {
+	t.Parallel()
 	c := StartCluster(t, 3)
 	c.WaitReplicated(t)
 	first := c.Nodes[0].Connect(t)

@@ -9,7 +9,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -19,6 +18,8 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
+	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // writers insert numbered rows through some nodes and record which were acknowledged. Numbers are never reused, not
@@ -28,14 +29,13 @@ type writers struct {
 	mu           sync.Mutex
 	acknowledged []int64
 	unknown      map[int64]bool
-	since        time.Time       // see expectRecovery
-	again        []time.Duration // time from since until each writer's first success
+	latest       []int64 // the number of each writer's last acknowledged row
 	stop         chan struct{}
 	done         sync.WaitGroup
 }
 
 func startWriters(t *testing.T, nodes ...*Node) *writers {
-	w := &writers{unknown: map[int64]bool{}, again: make([]time.Duration, len(nodes)), stop: make(chan struct{})}
+	w := &writers{unknown: map[int64]bool{}, latest: make([]int64, len(nodes)), stop: make(chan struct{})}
 	for i, n := range nodes {
 		w.done.Add(1)
 		go func() { defer w.done.Done(); w.run(i, n.URL()) }()
@@ -58,27 +58,21 @@ func (w *writers) run(index int, url string) {
 		default:
 		}
 		if conn == nil || conn.IsClosed() {
-			attempt, cancel := context.WithTimeout(ctx, 2*time.Second)
-			c, err := pgx.Connect(attempt, url)
-			cancel()
+			c, err := pgx.Connect(ctx, url)
 			if err != nil {
-				time.Sleep(10 * time.Millisecond) // Leave the processors to the nodes.
+				wait.Pause()
 				continue
 			}
 			conn = c
 		}
 		id := w.next.Add(1)
-		// A client that waits longer than this reconnects, as a pool would.
-		attempt, cancel := context.WithTimeout(ctx, 5*time.Second)
+		attempt, cancel := context.WithTimeout(ctx, wait.Limit)
 		_, err := conn.Exec(attempt, "INSERT INTO numbered (id, writer) VALUES ($1, $2)", id, index)
 		cancel()
 		w.mu.Lock()
 		if err == nil {
 			w.acknowledged = append(w.acknowledged, id)
-			// Ignore writes that were already in flight, which are acknowledged immediately.
-			if took := time.Since(w.since); w.again[index] == 0 && took > 100*time.Millisecond {
-				w.again[index] = took
-			}
+			w.latest[index] = id
 		} else if pgErr, ok := errors.AsType[*pgconn.PgError](err); !ok || pgErr.Code != "40001" {
 			w.unknown[id] = true
 		}
@@ -92,18 +86,11 @@ func (w *writers) count() int {
 	return len(w.acknowledged)
 }
 
-// waitFor waits until that many more rows are acknowledged, and returns how
-// long it took.
-func (w *writers) waitFor(t *testing.T, more int) time.Duration {
+// waitFor waits until that many more rows are acknowledged.
+func (w *writers) waitFor(t *testing.T, more int) {
 	t.Helper()
-	begin, target := time.Now(), w.count()+more
-	for w.count() < target {
-		if time.Since(begin) > startTimeout {
-			t.Fatalf("only %d of %d more rows within %s", w.count()-target+more, more, startTimeout)
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
-	return time.Since(begin)
+	target := w.count() + more
+	wait.Until(t, "more acknowledged rows", func() bool { return w.count() >= target })
 }
 
 // verify stops the writers and checks each row.
@@ -153,41 +140,23 @@ func (c *Cluster) createNumbered(t *testing.T) {
 	c.WaitReplicated(t)
 }
 
-// recoveryBound is how long clients of the other nodes may wait when a node
-// is lost.
-const recoveryBound = 6 * time.Second
-
-// expectRecovery waits until each writer has written again. It fails the test if one takes longer than recoveryBound.
+// expectRecovery waits until each writer has completed a write that began after an event. The simulation checks how
+// long that may take.
 func (w *writers) expectRecovery(t *testing.T, event string) {
 	t.Helper()
-	w.mu.Lock()
-	w.since = time.Now()
-	clear(w.again)
-	w.mu.Unlock()
-	var took []time.Duration
-	for {
+	begun := w.next.Load()
+	wait.Until(t, "a row from each writer after the "+event, func() bool {
 		w.mu.Lock()
-		took = slices.Clone(w.again)
-		w.mu.Unlock()
-		if !slices.Contains(took, 0) || time.Since(w.since) > startTimeout {
-			break
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
-	for i, d := range took {
-		if d == 0 || d > recoveryBound {
-			t.Errorf("writer %d wrote again %s after the %s (0: never)", i, d, event)
-		}
-	}
-	t.Logf("the writers wrote again %v after the %s", took, event)
+		defer w.mu.Unlock()
+		return slices.Min(w.latest) > begun
+	})
 }
 
 // holdLease transfers the lease of the first range to a node. That range holds the range directory, the system keys and
 // all small tables, so losing this node is the worst case.
 func (c *Cluster) holdLease(t *testing.T, holder *Node) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
-	defer cancel()
+	ctx := wait.Context(t)
 	for index, n := range c.Nodes {
 		if n != holder {
 			continue
@@ -231,11 +200,13 @@ func (c *Cluster) transferLease(ctx context.Context, to int) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
+		wait.Pause()
 	}
 }
 
 func TestAcknowledgedRowsSurviveTheLossOfANode(t *testing.T) {
-	for lost := range 3 {
+	t.Parallel()
+	for lost := range tier.Pick(1, 3, 3) {
 		t.Run(fmt.Sprintf("node %d", lost+1), func(t *testing.T) {
 			t.Parallel()
 			c := startNumbered(t)
@@ -253,6 +224,7 @@ func TestAcknowledgedRowsSurviveTheLossOfANode(t *testing.T) {
 }
 
 func TestAcknowledgedRowsSurviveTheLossOfAllNodes(t *testing.T) {
+	t.Parallel()
 	c := startNumbered(t)
 	w := startWriters(t, c.Nodes[0], c.Nodes[1])
 	for range 2 {

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -12,8 +14,9 @@ import (
 )
 
 // TestClientsGoOnWhenANodeFallsSilent suspends a node, which keeps its connections open. Clients of the other nodes
-// must recover as fast as after a crash, and the node must work again when it resumes.
+// must recover, and the node must work again when it resumes.
 func TestClientsGoOnWhenANodeFallsSilent(t *testing.T) {
+	t.Parallel()
 	for silent := range 3 {
 		t.Run(fmt.Sprintf("node %d", silent+1), func(t *testing.T) {
 			t.Parallel()

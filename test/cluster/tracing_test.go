@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -64,6 +66,7 @@ func (c *collector) hasRemoteCommit() bool {
 }
 
 func TestTraceAcrossNodes(t *testing.T) {
+	t.Parallel()
 	spans := &collector{t: t, spans: map[string]collectedSpan{}}
 	server := httptest.NewServer(spans)
 	defer server.Close()

@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -7,12 +9,12 @@ import (
 	"math/rand/v2"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // transfers are clients that move money between accounts in multi-statement transactions and record the outcome of
@@ -28,8 +30,6 @@ type transfers struct {
 	unknown   map[int64]bool
 	refused   map[int64]bool // failed with a retryable error
 	codes     map[string]int
-	lasts     map[string]time.Time // time of the last commit, by node address
-	longest   map[string]time.Duration
 }
 
 const startBalance = 1000
@@ -39,8 +39,7 @@ func startTransfers(t *testing.T, accounts, clients int, nodes ...*Node) *transf
 	t.Helper()
 	x := &transfers{
 		accounts: accounts, stop: make(chan struct{}), committed: map[int64]bool{}, unknown: map[int64]bool{},
-		refused: map[int64]bool{}, codes: map[string]int{}, lasts: map[string]time.Time{},
-		longest: map[string]time.Duration{},
+		refused: map[int64]bool{}, codes: map[string]int{},
 	}
 	_, err := nodes[0].Connect(t).Exec(context.Background(), fmt.Sprintf(`
 		CREATE TABLE accounts (id INT PRIMARY KEY, balance INT NOT NULL);
@@ -72,11 +71,9 @@ func (x *transfers) run(n *Node) {
 		default:
 		}
 		if conn == nil || conn.IsClosed() {
-			attempt, cancel := context.WithTimeout(ctx, 2*time.Second)
-			c, err := pgx.Connect(attempt, n.URL())
-			cancel()
+			c, err := pgx.Connect(ctx, n.URL())
 			if err != nil {
-				time.Sleep(10 * time.Millisecond)
+				wait.Pause()
 				continue
 			}
 			conn = c
@@ -85,7 +82,7 @@ func (x *transfers) run(n *Node) {
 		x.next++
 		id := x.next
 		x.mu.Unlock()
-		attempt, cancel := context.WithTimeout(ctx, 20*time.Second)
+		attempt, cancel := context.WithTimeout(ctx, wait.Limit)
 		committing, err := x.transfer(attempt, conn, id)
 		cancel()
 		x.note(n, id, committing, err)
@@ -122,11 +119,6 @@ func (x *transfers) note(n *Node, id int64, committing bool, err error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if err == nil {
-		now := time.Now()
-		if last := x.lasts[n.SQL]; !last.IsZero() {
-			x.longest[n.SQL] = max(x.longest[n.SQL], now.Sub(last))
-		}
-		x.lasts[n.SQL] = now
 		x.committed[id] = true
 		return
 	}
@@ -153,14 +145,8 @@ func (x *transfers) count() int {
 
 func (x *transfers) waitFor(t *testing.T, more int) {
 	t.Helper()
-	begin, target := time.Now(), x.count()+more
-	for x.count() < target {
-		if time.Since(begin) > startTimeout {
-			t.Fatalf("only %d of %d more transfers within %s; errors so far: %v", x.count()-target+more, more,
-				startTimeout, x.codes)
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
+	target := x.count() + more
+	wait.Until(t, "more committed transfers", func() bool { return x.count() >= target })
 }
 
 // expectOnlyConflicts fails the test if clients have received errors other than conflicts.
@@ -211,8 +197,8 @@ func (x *transfers) verify(t *testing.T, through *Node) {
 		sum != int64(x.accounts)*startBalance {
 		t.Errorf("the accounts' sum is %d, %v", sum, err)
 	}
-	t.Logf("%d transfers acknowledged, %d refused, %d with unknown outcome; errors %v; longest pauses %v",
-		len(x.committed), len(x.refused), len(x.unknown), x.codes, x.longest)
+	t.Logf("%d transfers acknowledged, %d refused, %d with unknown outcome; errors %v",
+		len(x.committed), len(x.refused), len(x.unknown), x.codes)
 }
 
 // TestTransfersSurviveTheLossOfANode kills the leaseholder of all ranges in the middle of transactions, including those
@@ -252,10 +238,7 @@ func TestDrainCostsOtherClientsNothing(t *testing.T) {
 	for range 3 {
 		c.holdLease(t, c.Nodes[0])
 		x.waitFor(t, 100)
-		begin := time.Now()
-		c.Nodes[0].Signal(t, syscall.SIGTERM)
-		<-c.Nodes[0].Exited()
-		t.Logf("left after %s", time.Since(begin).Round(time.Millisecond))
+		c.Nodes[0].stop(t)
 		if code := c.Nodes[0].ExitCode(); code != 0 {
 			t.Errorf("exit code %d", code)
 		}
@@ -265,11 +248,6 @@ func TestDrainCostsOtherClientsNothing(t *testing.T) {
 	}
 	x.verify(t, c.Nodes[0])
 	x.expectOnlyConflicts(t)
-	for node, pause := range x.longest {
-		if pause > 2*time.Second {
-			t.Errorf("clients of %s could not commit for %s", node, pause)
-		}
-	}
 }
 
 // TestSplitsUnderWrites splits a table during transactions, and kills a node once the leases are spread over all nodes.

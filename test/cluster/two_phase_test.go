@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -11,6 +13,7 @@ import (
 // TestPreparedTransactionsSurvive checks that prepared transactions keep their writes and all kinds of locks when every
 // node is killed, and that they can be finished without the node that prepared them.
 func TestPreparedTransactionsSurvive(t *testing.T) {
+	t.Parallel()
 	c := StartCluster(t, 3)
 	c.WaitReplicated(t)
 	expect := func(conn *pgx.Conn, code, statements string) {
@@ -49,7 +52,8 @@ func TestPreparedTransactionsSurvive(t *testing.T) {
 	if prepared, sum := count("SELECT count(*) FROM pg_prepared_xacts"), count(written); prepared != 2 || sum != 0 {
 		t.Fatalf("%d transactions are prepared, and their writes add up to %d", prepared, sum)
 	}
-	expect(second, "", "UPDATE parents SET n = n WHERE id = 1; SET lock_timeout = '100ms'")
+	expect(second, "", "UPDATE parents SET n = n WHERE id = 1")
+	expect(second, "", "SET lock_timeout = '100ms'")
 	for _, blocked := range []string{
 		"DELETE FROM parents WHERE id = 1", "UPDATE parents SET n = 2 WHERE id = 2", "DELETE FROM parents WHERE id = 3",
 		"DROP TABLE consulted", "CREATE INDEX CONCURRENTLY ON children (parent)",
@@ -57,7 +61,7 @@ func TestPreparedTransactionsSurvive(t *testing.T) {
 		expect(second, "55P03", blocked)
 	}
 	// The serializable transaction has read the table that this overwrites, so it can no longer move past a reader.
-	expect(second, "", "INSERT INTO consulted VALUES (1)")
+	expect(second, "", "SET LOCAL lock_timeout = 0; INSERT INTO consulted VALUES (1)")
 	expect(second, "55P03", "TABLE parents")
 	expect(second, "", "RESET lock_timeout")
 	expect(second, "", "COMMIT PREPARED 'kept'")

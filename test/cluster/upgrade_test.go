@@ -1,13 +1,15 @@
+//go:build integration
+
 package cluster
 
 import (
 	"cmp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestRollingUpgrade upgrades three nodes under load, takes one back and forth, and finalizes the upgrade. No
@@ -61,13 +63,9 @@ func TestRollingUpgrade(t *testing.T) {
 	second.stop(t)
 	old(second)
 	second.Start(t)
-	select {
-	case <-second.Exited():
-		if second.ExitCode() == 0 || !strings.Contains(second.Log(), "this binary is too old") {
-			t.Errorf("the old binary exited with code %d and without the reason", second.ExitCode())
-		}
-	case <-time.After(startTimeout):
-		t.Error("the old binary serves an upgraded store")
+	wait.Receive(t, "the node's exit", second.Exited())
+	if second.ExitCode() == 0 || !strings.Contains(second.Log(), "this binary is too old") {
+		t.Errorf("the old binary exited with code %d and without the reason", second.ExitCode())
 	}
 	w.waitFor(t, 30)
 }

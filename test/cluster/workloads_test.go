@@ -1,3 +1,5 @@
+//go:build integration
+
 package cluster
 
 import (
@@ -45,6 +47,8 @@ func (h *history[T]) len() int {
 }
 
 // linger pauses briefly, so that other clients run between the steps of a transaction.
+//
+// It uses real time to vary the interleaving.
 func (c *client) linger() { time.Sleep(time.Duration(c.random.Int64N(int64(4 * time.Millisecond)))) }
 
 // lists is a workload of transactions that read and append to lists at one isolation level.

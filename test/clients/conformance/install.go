@@ -141,7 +141,7 @@ func GoModule(t *testing.T, module string) string {
 func Conda(t *testing.T, packages ...string) string {
 	t.Helper()
 	if _, err := exec.LookPath("micromamba"); err != nil {
-		t.Skipf("installing %s needs micromamba", packages)
+		t.Fatalf("installing %s needs micromamba", packages)
 	}
 	return filepath.Join(Cached(t, "conda", packages, func(dir string) {
 		Tool(t, dir, append([]string{

@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package drivers runs the same program through several client drivers.
 package drivers
 

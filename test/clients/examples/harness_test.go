@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package examples tests the applications in docs/examples. It builds each program and runs it against three nodes,
 // fails some of its commits, and kills a node to which it is connected. A program prints each operation after the
 // server has acknowledged it, and the test compares those lines with the database.

@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package queues runs real job queues on three nodes, and kills one node while they work. It needs Node.js and npm, so
 // it runs only with "make drill NAME=queues".
 package queues

@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package backup tests backups and restores with real nodes. test/sql/dump also restores a backup of every kind of
 // object.
 package backup

@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package console tests the web console's HTTP API and "cairn sql" on real nodes. browser.js tests the console's pages;
 // see "make drill NAME=console".
 package console

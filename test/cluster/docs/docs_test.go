@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package docs checks README.md and the pages in docs. The code blocks of a page that are marked "sql" must run, in
 // order, in a new database. Each statement in a block marked "sql refused" must fail with 0A000. Links and the names of
 // source files must refer to files that exist.

@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package extension tests installed extensions and pg_cron on real processes.
 package extension
 

@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package monitoring checks the metrics of real nodes against docs/monitoring and the metrics reference, and tests
 // "cairn debug zip".
 package monitoring

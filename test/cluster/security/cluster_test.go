@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package security sets up a secure cluster as the documentation describes, and attacks it from outside.
 package security
 

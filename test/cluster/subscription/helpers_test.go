@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package subscription tests subscriptions and "cairn migrate" with real Cairn and PostgreSQL processes.
 package subscription
 

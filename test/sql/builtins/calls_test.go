@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package builtins calls every built-in function, operator, aggregate and cast with huge and pathological arguments.
 // The list of calls comes from the registry behind pg_proc, pg_operator and pg_cast, which includes the functions of
 // MySQL's dialect, so a new function is covered without a change here.
