@@ -578,31 +578,33 @@ func TestFollowerReadRouting(t *testing.T) {
 // TestMetaIsReadInThePastFirst checks that a range lookup does not wait for other ranges' changes, and still finds a
 // descriptor that has just been published.
 func TestMetaIsReadInThePastFirst(t *testing.T) {
-	c := newFakeCluster("\x04m")
-	var looks []time.Duration // the age of each meta read
-	fresh := map[string]string{}
-	c.fail = func(_ kvpb.NodeID, b *kvpb.BatchRequest) error {
-		if b.Requests[0].Kind != kvpb.Scan {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster("\x04m")
+		var looks []time.Duration // the age of each meta read
+		fresh := map[string]string{}
+		c.fail = func(_ kvpb.NodeID, b *kvpb.BatchRequest) error {
+			if b.Requests[0].Kind != kvpb.Scan {
+				return nil
+			}
+			if b.Timestamp.IsEmpty() {
+				looks = append(looks, 0)
+				c.values, fresh = fresh, nil
+			} else {
+				looks = append(looks, time.Since(b.Timestamp.Time()))
+				c.values, fresh = fresh, c.values
+			}
 			return nil
 		}
-		if b.Timestamp.IsEmpty() {
-			looks = append(looks, 0)
-			c.values, fresh = fresh, nil
-		} else {
-			looks = append(looks, time.Since(b.Timestamp.Time()))
-			c.values, fresh = fresh, c.values
+		_, err := c.router(1).Send(context.Background(), &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04z")}},
+		})
+		if err != nil {
+			t.Fatal(err)
 		}
-		return nil
-	}
-	_, err := c.router(1).Send(context.Background(), &kvpb.BatchRequest{
-		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04z")}},
+		if len(looks) != 2 || looks[0] < metaLag || looks[1] != 0 {
+			t.Errorf("the directory was read as of %v ago", looks)
+		}
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(looks) != 2 || looks[0] < metaLag || looks[1] != 0 {
-		t.Errorf("the directory was read as of %v ago", looks)
-	}
 }
 
 // TestLookUpsVisitEachRangeOnce also checks that lookups return all rows in request order, whatever their limit.

@@ -10,6 +10,7 @@ import (
 	"os"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -364,84 +365,86 @@ func detail[T error](t testing.TB, err error) T {
 }
 
 func TestOneStoreServes(t *testing.T) {
-	c := newTestCluster(t, nil)
-	n := c.start(1, nil)
-	defer c.stopAll()
-	ctx := testContext(t)
-	if err := n.server.Bootstrap(ctx); err != nil {
-		t.Fatal(err)
-	}
-	if err := c.put(ctx, "\x04a", "1"); err != nil {
-		t.Fatal(err)
-	}
-	if got := c.get(ctx, "\x04a"); got != "1" {
-		t.Fatalf("read %q", got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, nil)
+		n := c.start(1, nil)
+		defer c.stopAll()
+		ctx := testContext(t)
+		if err := n.server.Bootstrap(ctx); err != nil {
+			t.Fatal(err)
+		}
+		if err := c.put(ctx, "\x04a", "1"); err != nil {
+			t.Fatal(err)
+		}
+		if got := c.get(ctx, "\x04a"); got != "1" {
+			t.Fatalf("read %q", got)
+		}
 
-	// A one-phase commit leaves neither a record nor an intent.
-	x := newTxn(n, 1, "\x04b")
-	response, err := c.Send(ctx, commitBatch(x, "\x04b", "2", "\x04c", "3"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if response.Txn.Status != kvpb.Committed || len(response.Txn.LockSpans) > 0 {
-		t.Fatalf("the transaction stands at %+v", response.Txn)
-	}
-	if got := c.get(ctx, "\x04c"); got != "3" {
-		t.Fatalf("read %q", got)
-	}
-	raft, _ := n.server.store.Replica(1)
-	if stats := raft.Statistics(); stats.LockCount != 0 || stats.LiveCount < 3 {
-		t.Fatalf("statistics %+v", stats)
-	}
+		// A one-phase commit leaves neither a record nor an intent.
+		x := newTxn(n, 1, "\x04b")
+		response, err := c.Send(ctx, commitBatch(x, "\x04b", "2", "\x04c", "3"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if response.Txn.Status != kvpb.Committed || len(response.Txn.LockSpans) > 0 {
+			t.Fatalf("the transaction stands at %+v", response.Txn)
+		}
+		if got := c.get(ctx, "\x04c"); got != "3" {
+			t.Fatalf("read %q", got)
+		}
+		raft, _ := n.server.store.Replica(1)
+		if stats := raft.Statistics(); stats.LockCount != 0 || stats.LiveCount < 3 {
+			t.Fatalf("statistics %+v", stats)
+		}
 
-	// A replayed commit is not applied again.
-	if err := c.put(ctx, "\x04b", "later"); err != nil {
-		t.Fatal(err)
-	}
-	_, err = c.Send(ctx, commitBatch(x, "\x04b", "2", "\x04c", "3"))
-	detail[*kvpb.TransactionStatusError](t, err)
-	if got := c.get(ctx, "\x04b"); got != "later" {
-		t.Fatalf("a repeated commit was carried out twice: %q", got)
-	}
+		// A replayed commit is not applied again.
+		if err := c.put(ctx, "\x04b", "later"); err != nil {
+			t.Fatal(err)
+		}
+		_, err = c.Send(ctx, commitBatch(x, "\x04b", "2", "\x04c", "3"))
+		detail[*kvpb.TransactionStatusError](t, err)
+		if got := c.get(ctx, "\x04b"); got != "later" {
+			t.Fatalf("a repeated commit was carried out twice: %q", got)
+		}
 
-	// Intents are visible only to their own transaction until it commits.
-	y := newTxn(n, 2, "\x04d")
-	response, err = c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: y}, Requests: []kvpb.Request{
-		{Kind: kvpb.Put, Key: []byte("\x04d"), Value: []byte("4"), Sequence: 1},
-		{Kind: kvpb.Delete, Key: []byte("\x04a"), Sequence: 2},
-		{Kind: kvpb.Scan, Key: []byte("\x04"), EndKey: []byte("\x05"), Sequence: 2}}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if rows := response.Responses[2].Rows; len(rows) != 3 {
-		t.Fatalf("%d rows", len(rows))
-	}
-	if raft.Statistics().LockCount != 2 {
-		t.Fatalf("%d locks", raft.Statistics().LockCount)
-	}
-	response, err = c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: response.Txn}, Requests: []kvpb.Request{
-		{Kind: kvpb.EndTxn, Key: y.Key, EndTxn: &kvpb.EndTxnArgs{Commit: true,
-			LockSpans: []kvpb.Span{{Key: []byte("\x04d")}, {Key: []byte("\x04a")}}}}}})
-	if err != nil {
-		// The write was pushed above the earlier reads, so the coordinator must refresh.
-		retry := detail[*kvpb.TransactionRetryError](t, err)
-		y = y.Clone()
-		y.ReadTimestamp, y.WriteTimestamp = retry.At, retry.At
+		// Intents are visible only to their own transaction until it commits.
+		y := newTxn(n, 2, "\x04d")
 		response, err = c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: y}, Requests: []kvpb.Request{
+			{Kind: kvpb.Put, Key: []byte("\x04d"), Value: []byte("4"), Sequence: 1},
+			{Kind: kvpb.Delete, Key: []byte("\x04a"), Sequence: 2},
+			{Kind: kvpb.Scan, Key: []byte("\x04"), EndKey: []byte("\x05"), Sequence: 2}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if rows := response.Responses[2].Rows; len(rows) != 3 {
+			t.Fatalf("%d rows", len(rows))
+		}
+		if raft.Statistics().LockCount != 2 {
+			t.Fatalf("%d locks", raft.Statistics().LockCount)
+		}
+		response, err = c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: response.Txn}, Requests: []kvpb.Request{
 			{Kind: kvpb.EndTxn, Key: y.Key, EndTxn: &kvpb.EndTxnArgs{Commit: true,
 				LockSpans: []kvpb.Span{{Key: []byte("\x04d")}, {Key: []byte("\x04a")}}}}}})
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := c.get(ctx, "\x04d") + c.get(ctx, "\x04a"); got != "4" {
-		t.Fatalf("read %q", got)
-	}
-	if raft.Statistics().LockCount != 0 {
-		t.Fatalf("%d locks", raft.Statistics().LockCount)
-	}
-	if fmt.Sprint(response.Txn.LockSpans) != "[]" {
-		t.Fatalf("%+v", response.Txn.LockSpans)
-	}
+		if err != nil {
+			// The write was pushed above the earlier reads, so the coordinator must refresh.
+			retry := detail[*kvpb.TransactionRetryError](t, err)
+			y = y.Clone()
+			y.ReadTimestamp, y.WriteTimestamp = retry.At, retry.At
+			response, err = c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: y}, Requests: []kvpb.Request{
+				{Kind: kvpb.EndTxn, Key: y.Key, EndTxn: &kvpb.EndTxnArgs{Commit: true,
+					LockSpans: []kvpb.Span{{Key: []byte("\x04d")}, {Key: []byte("\x04a")}}}}}})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := c.get(ctx, "\x04d") + c.get(ctx, "\x04a"); got != "4" {
+			t.Fatalf("read %q", got)
+		}
+		if raft.Statistics().LockCount != 0 {
+			t.Fatalf("%d locks", raft.Statistics().LockCount)
+		}
+		if fmt.Sprint(response.Txn.LockSpans) != "[]" {
+			t.Fatalf("%+v", response.Txn.LockSpans)
+		}
+	})
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/test/harness/onestore"
+	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -68,8 +69,7 @@ func TestSchemaChangesDoNotStarveLeaseRenewal(t *testing.T) {
 	defer sender.call.Store(nil)
 	overtake(t.Context())
 
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
-	defer cancel()
+	ctx := wait.Context(t)
 	if err := changer.WaitForVersion(ctx, catalog.FirstUserID, 1); err != nil {
 		t.Fatalf("the other node has not renewed its lease after %d schema changes: %v", tables.Load(), err)
 	}

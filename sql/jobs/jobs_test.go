@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cairndb/cairn/kv"
@@ -85,98 +86,106 @@ func (p *processes) create(db *txn.DB, create func(context.Context, *txn.Txn) er
 }
 
 func TestAJobRunsOnceItsTransactionHasCommitted(t *testing.T) {
-	p := newProcesses(t)
-	r, db := p.start(1)
-	x := db.Begin(txn.Options{})
-	if _, err := r.Create(t.Context(), x, "work", "rolled back"); err != nil {
-		t.Fatal(err)
-	}
-	if err := x.Rollback(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	var id int64
-	p.create(db, func(ctx context.Context, x *txn.Txn) (err error) {
-		id, err = r.Create(ctx, x, "work", "committed")
-		return err
+	synctest.Test(t, func(t *testing.T) {
+		p := newProcesses(t)
+		r, db := p.start(1)
+		x := db.Begin(txn.Options{})
+		if _, err := r.Create(t.Context(), x, "work", "rolled back"); err != nil {
+			t.Fatal(err)
+		}
+		if err := x.Rollback(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		var id int64
+		p.create(db, func(ctx context.Context, x *txn.Txn) (err error) {
+			id, err = r.Create(ctx, x, "work", "committed")
+			return err
+		})
+		r.Wake()
+		if got := <-p.runs; got.id != id {
+			t.Errorf("job %d was run, want %d", got.id, id)
+		}
 	})
-	r.Wake()
-	if got := <-p.runs; got.id != id {
-		t.Errorf("job %d was run, want %d", got.id, id)
-	}
 }
 
 func TestAFailedJobIsRunAgainFromItsProgress(t *testing.T) {
-	p := newProcesses(t)
-	p.result = func(ctx context.Context, r run, j *jobs.Job) error {
-		if r.progress != "" {
-			return nil
+	synctest.Test(t, func(t *testing.T) {
+		p := newProcesses(t)
+		p.result = func(ctx context.Context, r run, j *jobs.Job) error {
+			if r.progress != "" {
+				return nil
+			}
+			if err := j.Save(ctx, "half"); err != nil {
+				return err
+			}
+			return errors.New("not today")
 		}
-		if err := j.Save(ctx, "half"); err != nil {
+		r, db := p.start(1)
+		p.create(db, func(ctx context.Context, x *txn.Txn) error {
+			_, err := r.Create(ctx, x, "work", nil)
 			return err
+		})
+		r.Wake()
+		if first, second := <-p.runs, <-p.runs; first.progress != "" || second.progress != `"half"` {
+			t.Errorf("runs began with %q and %q", first.progress, second.progress)
 		}
-		return errors.New("not today")
-	}
-	r, db := p.start(1)
-	p.create(db, func(ctx context.Context, x *txn.Txn) error {
-		_, err := r.Create(ctx, x, "work", nil)
-		return err
 	})
-	r.Wake()
-	if first, second := <-p.runs, <-p.runs; first.progress != "" || second.progress != `"half"` {
-		t.Errorf("runs began with %q and %q", first.progress, second.progress)
-	}
 }
 
 func TestAHeldJobRunsWhenItIsReleasedOrItsProcessDies(t *testing.T) {
-	p := newProcesses(t)
-	first, db := p.start(1)
-	hold := func() (id int64) {
-		p.create(db, func(ctx context.Context, x *txn.Txn) (err error) {
-			id, err = first.CreateHeld(ctx, x, "work", json.RawMessage("1"))
-			return err
-		})
-		return id
-	}
-	released, kept := hold(), hold()
-	p.start(2)
-	// Wait longer than ClaimDuration, to check that the claims are extended.
-	select {
-	case r := <-p.runs:
-		t.Fatalf("process %d ran job %d, which is held", r.process, r.id)
-	case <-time.After(time.Second):
-	}
-	first.Release(t.Context(), released)
-	if got := <-p.runs; got.id != released {
-		t.Errorf("job %d was run, want %d", got.id, released)
-	}
-	first.Close()
-	got := <-p.runs
-	if got.id == released { // it runs again if its process died before deleting it
-		got = <-p.runs
-	}
-	if got.id != kept || got.process != 2 {
-		t.Errorf("process %d ran job %d, want 2 and %d", got.process, got.id, kept)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		p := newProcesses(t)
+		first, db := p.start(1)
+		hold := func() (id int64) {
+			p.create(db, func(ctx context.Context, x *txn.Txn) (err error) {
+				id, err = first.CreateHeld(ctx, x, "work", json.RawMessage("1"))
+				return err
+			})
+			return id
+		}
+		released, kept := hold(), hold()
+		p.start(2)
+		// Wait longer than ClaimDuration, to check that the claims are extended.
+		select {
+		case r := <-p.runs:
+			t.Fatalf("process %d ran job %d, which is held", r.process, r.id)
+		case <-time.After(time.Second):
+		}
+		first.Release(t.Context(), released)
+		if got := <-p.runs; got.id != released {
+			t.Errorf("job %d was run, want %d", got.id, released)
+		}
+		first.Close()
+		got := <-p.runs
+		if got.id == released { // it runs again if its process died before deleting it
+			got = <-p.runs
+		}
+		if got.id != kept || got.process != 2 {
+			t.Errorf("process %d ran job %d, want 2 and %d", got.process, got.id, kept)
+		}
+	})
 }
 
 func TestAFinishedHeldJobNeverRuns(t *testing.T) {
-	p := newProcesses(t)
-	r, db := p.start(1)
-	var id, next int64
-	p.create(db, func(ctx context.Context, x *txn.Txn) (err error) {
-		id, err = r.CreateHeld(ctx, x, "work", nil)
-		return err
+	synctest.Test(t, func(t *testing.T) {
+		p := newProcesses(t)
+		r, db := p.start(1)
+		var id, next int64
+		p.create(db, func(ctx context.Context, x *txn.Txn) (err error) {
+			id, err = r.CreateHeld(ctx, x, "work", nil)
+			return err
+		})
+		p.create(db, func(ctx context.Context, x *txn.Txn) error { return r.Finish(ctx, x, id) })
+		r.Release(t.Context(), id)
+		p.create(db, func(ctx context.Context, x *txn.Txn) (err error) {
+			next, err = r.Create(ctx, x, "work", nil)
+			return err
+		})
+		r.Wake()
+		if got := <-p.runs; got.id != next {
+			t.Errorf("job %d was run, want %d", got.id, next)
+		}
 	})
-	p.create(db, func(ctx context.Context, x *txn.Txn) error { return r.Finish(ctx, x, id) })
-	r.Release(t.Context(), id)
-	p.create(db, func(ctx context.Context, x *txn.Txn) (err error) {
-		next, err = r.Create(ctx, x, "work", nil)
-		return err
-	})
-	r.Wake()
-	if got := <-p.runs; got.id != next {
-		t.Errorf("job %d was run, want %d", got.id, next)
-	}
 }
 
 // submit creates a job and returns its ID.
@@ -204,90 +213,100 @@ func (p *processes) awaitError(r *jobs.Registry, text string) {
 }
 
 func TestAPanicFailsTheJobAndReleasesItsMemory(t *testing.T) {
-	p := newProcesses(t)
-	p.result = func(ctx context.Context, _ run, _ *jobs.Job) error {
-		panic(fmt.Sprint("charged: ", jobs.Memory(ctx).Grow(100)))
-	}
-	r, db := p.start(1)
-	memory := limit.NewMemory(0, nil)
-	r.SetAccounts(func() *limit.Memory { return memory })
-	p.submit(r, db)
-	p.awaitError(r, "charged: <nil>")
-	r.Close()
-	if memory.Used() != 0 {
-		t.Errorf("%d bytes are still charged", memory.Used())
-	}
+	synctest.Test(t, func(t *testing.T) {
+		p := newProcesses(t)
+		p.result = func(ctx context.Context, _ run, _ *jobs.Job) error {
+			panic(fmt.Sprint("charged: ", jobs.Memory(ctx).Grow(100)))
+		}
+		r, db := p.start(1)
+		memory := limit.NewMemory(0, nil)
+		r.SetAccounts(func() *limit.Memory { return memory })
+		p.submit(r, db)
+		p.awaitError(r, "charged: <nil>")
+		r.Close()
+		if memory.Used() != 0 {
+			t.Errorf("%d bytes are still charged", memory.Used())
+		}
+	})
 }
 
 func TestAJobStopsWhenItsClaimIsLost(t *testing.T) {
-	p, stopped := newProcesses(t), make(chan struct{}, 100)
-	p.result = func(ctx context.Context, _ run, _ *jobs.Job) error {
-		<-ctx.Done()
-		stopped <- struct{}{}
-		return ctx.Err()
-	}
-	r, db := p.start(1)
-	id := p.submit(r, db)
-	<-p.runs
-	p.create(db, func(ctx context.Context, x *txn.Txn) error { return jobs.Delete(ctx, x, id) })
-	<-stopped
+	synctest.Test(t, func(t *testing.T) {
+		p, stopped := newProcesses(t), make(chan struct{}, 100)
+		p.result = func(ctx context.Context, _ run, _ *jobs.Job) error {
+			<-ctx.Done()
+			stopped <- struct{}{}
+			return ctx.Err()
+		}
+		r, db := p.start(1)
+		id := p.submit(r, db)
+		<-p.runs
+		p.create(db, func(ctx context.Context, x *txn.Txn) error { return jobs.Delete(ctx, x, id) })
+		<-stopped
 
-	p.submit(r, db)
-	<-p.runs
-	p.dead[1].Store(true)
-	<-stopped
+		p.submit(r, db)
+		<-p.runs
+		p.dead[1].Store(true)
+		<-stopped
+	})
 }
 
 func TestAJobLeavesAnUnfitNode(t *testing.T) {
-	p := newProcesses(t)
-	p.result = func(context.Context, run, *jobs.Job) error {
-		<-t.Context().Done() // A write to a stalled disk ignores its context too.
-		return nil
-	}
-	r, db := p.start(1)
-	running := p.submit(r, db)
-	<-p.runs
-	p.unfit[1].Store(true)
-	want := map[int64]bool{running: true, p.submit(r, db): true}
-	p.start(2)
-	for len(want) > 0 {
-		got := <-p.runs
-		if got.process != 2 {
-			t.Fatalf("the unfit node has begun job %d", got.id)
+	synctest.Test(t, func(t *testing.T) {
+		p := newProcesses(t)
+		p.result = func(context.Context, run, *jobs.Job) error {
+			<-t.Context().Done() // A write to a stalled disk ignores its context too.
+			return nil
 		}
-		delete(want, got.id)
-	}
+		r, db := p.start(1)
+		running := p.submit(r, db)
+		<-p.runs
+		p.unfit[1].Store(true)
+		want := map[int64]bool{running: true, p.submit(r, db): true}
+		p.start(2)
+		for len(want) > 0 {
+			got := <-p.runs
+			if got.process != 2 {
+				t.Fatalf("the unfit node has begun job %d", got.id)
+			}
+			delete(want, got.id)
+		}
+	})
 }
 
 func TestAJobWithoutProgressEndsAtItsDeadline(t *testing.T) {
-	p := newProcesses(t)
-	p.deadline = 10 * time.Millisecond
-	p.result = func(ctx context.Context, _ run, _ *jobs.Job) error {
-		<-ctx.Done()
-		return ctx.Err()
-	}
-	r, db := p.start(1)
-	p.submit(r, db)
-	p.awaitError(r, "no progress")
+	synctest.Test(t, func(t *testing.T) {
+		p := newProcesses(t)
+		p.deadline = 10 * time.Millisecond
+		p.result = func(ctx context.Context, _ run, _ *jobs.Job) error {
+			<-ctx.Done()
+			return ctx.Err()
+		}
+		r, db := p.start(1)
+		p.submit(r, db)
+		p.awaitError(r, "no progress")
+	})
 }
 
 func TestAJobWhoseNodesKeepDyingIsPostponed(t *testing.T) {
-	p := newProcesses(t)
-	// All but the last process lose the store as soon as they run the job, and so never end their attempts.
-	p.result = func(ctx context.Context, r run, _ *jobs.Job) error {
-		p.dead[r.process].Store(r.process < 4)
-		<-ctx.Done()
-		return ctx.Err()
-	}
-	r, db := p.start(1)
-	p.submit(r, db)
-	for process := kvpb.NodeID(2); process <= 4; process++ {
-		<-p.runs
-		r, _ = p.start(process)
-	}
-	p.awaitError(r, "the last 3 attempts")
+	synctest.Test(t, func(t *testing.T) {
+		p := newProcesses(t)
+		// All but the last process lose the store as soon as they run the job, and so never end their attempts.
+		p.result = func(ctx context.Context, r run, _ *jobs.Job) error {
+			p.dead[r.process].Store(r.process < 4)
+			<-ctx.Done()
+			return ctx.Err()
+		}
+		r, db := p.start(1)
+		p.submit(r, db)
+		for process := kvpb.NodeID(2); process <= 4; process++ {
+			<-p.runs
+			r, _ = p.start(process)
+		}
+		p.awaitError(r, "the last 3 attempts")
 
-	// A process that was only cut off shows that the job is not the cause.
-	p.dead[1].Store(false)
-	p.awaitError(r, "")
+		// A process that was only cut off shows that the job is not the cause.
+		p.dead[1].Store(false)
+		p.awaitError(r, "")
+	})
 }
