@@ -16,6 +16,7 @@ import (
 
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 func TestThrottle(t *testing.T) {
@@ -80,11 +81,11 @@ func TestSilentSocketsDoNotBlockLogins(t *testing.T) {
 		}
 	}
 	for range excess {
-		select {
-		case <-dropped:
-		case <-time.After(startupTimeout / 2):
-			t.Fatal("the excess sockets were not dropped")
-		}
+		wait.Receive(t, "the end of an excess socket", dropped)
+	}
+	// Had the logins waited for startupTimeout instead, it would have ended the other sockets too.
+	if len(dropped) > maxLogins/2 {
+		t.Errorf("%d more sockets were dropped than the excess", len(dropped))
 	}
 }
 

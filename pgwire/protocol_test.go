@@ -27,6 +27,7 @@ import (
 	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/types/vector"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // fakeEngine accepts the user "app". Its sessions understand commands such as "rows 3", "error", "in" and "out" instead
@@ -292,7 +293,7 @@ func newPeer(t *testing.T) *peer {
 	p.rules.Store(&hba.Insecure)
 	p.pgwire = newServer(Config{Rules: func() hba.Rules { return *p.rules.Load() }, Logger: sqltest.Logger()}, p.engine)
 	p.pgwire.startConnection(p.server)
-	_ = client.SetDeadline(time.Now().Add(20 * time.Second))
+	_ = client.SetDeadline(time.Now().Add(wait.Limit))
 	t.Cleanup(func() {
 		_ = client.Close()
 		p.pgwire.Close()

@@ -5,12 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"testing"
-	"time"
+	"testing/synctest"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 func TestCancel(t *testing.T) {
@@ -25,21 +26,19 @@ func TestCancel(t *testing.T) {
 		_, err := c.Exec(context.Background(), "select k from t where k = 1 for update")
 		failed <- err
 	}()
-	// As in PostgreSQL, a cancel request that arrives before the statement is lost, so the test repeats it.
-	for {
-		if err := c.PgConn().CancelRequest(t.Context()); err != nil {
-			t.Fatal(err)
-		}
-		select {
-		case err := <-failed:
-			if e, ok := errors.AsType[*pgconn.PgError](err); !ok || e.Code != "57014" {
-				t.Fatal(err)
-			}
-			sqltest.Script(t, c, "select 1 -> (1)")
-			return
-		case <-time.After(10 * time.Millisecond):
-		}
+	// As in PostgreSQL, a cancel request that arrives before the statement is lost.
+	watcher := s.Connect(t, "")
+	wait.Until(t, "the statement runs", func() bool {
+		return sqltest.Rows(t, watcher, "select count(*) from pg_stat_activity where state = 'active'") == "2"
+	})
+	if err := c.PgConn().CancelRequest(t.Context()); err != nil {
+		t.Fatal(err)
 	}
+	err := wait.Receive(t, "the end of the statement", failed)
+	if e, ok := errors.AsType[*pgconn.PgError](err); !ok || e.Code != "57014" {
+		t.Fatal(err)
+	}
+	sqltest.Script(t, c, "select 1 -> (1)")
 }
 
 func TestTerminateBackend(t *testing.T) {
@@ -54,20 +53,22 @@ func TestTerminateBackend(t *testing.T) {
 }
 
 func TestDropDatabaseForce(t *testing.T) {
-	s := sqlscript.StartNode(t)
-	c := s.Connect(t, "")
-	sqltest.Run(t, c, "create database used")
-	user := s.Connect(t, "&dbname=used")
-	sqltest.Script(t, c, `
+	synctest.Test(t, func(t *testing.T) {
+		s := startVirtualNode(t)
+		c := s.Connect(t, "")
+		sqltest.Run(t, c, "create database used")
+		user := s.Connect(t, "&dbname=used")
+		sqltest.Script(t, c, `
 		set statement_timeout = '100ms' -> SET
 		drop database used -> 57014
 		reset statement_timeout -> RESET
 		drop database used with (force) -> DROP DATABASE`)
-	if _, err := user.Exec(t.Context(), "select 1"); err == nil {
-		t.Error("a session of the dropped database is still usable")
-	}
-	other := s.Connect(t, "").PgConn().PID()
-	sqltest.Script(t, c, fmt.Sprintf(`
+		if _, err := user.Exec(t.Context(), "select 1"); err == nil {
+			t.Error("a session of the dropped database is still usable")
+		}
+		other := s.Connect(t, "").PgConn().PID()
+		sqltest.Script(t, c, fmt.Sprintf(`
 		select pg_terminate_backend(%d, 60000) -> (t)
 		select count(*) from pg_stat_activity -> (1)`, other))
+	})
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // refused checks that err has the given SQLSTATE and that its message contains says.
@@ -37,15 +38,14 @@ func TestAsOfSystemTime(t *testing.T) {
 	}
 	now := func() (text, nanoseconds string) {
 		t.Helper()
-		// Let the clock advance, so that earlier writes have a lower timestamp.
-		time.Sleep(2 * time.Millisecond)
+		awaitNextMicrosecond(t)
 		if err := conn.QueryRow(
 			ctx,
 			"SELECT clock_timestamp()::text, (extract(epoch from clock_timestamp()) * 1000000000)::numeric(30,0)::text",
 		).Scan(&text, &nanoseconds); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(2 * time.Millisecond)
+		awaitNextMicrosecond(t)
 		return text, nanoseconds
 	}
 	empty, _ := now()
@@ -246,4 +246,10 @@ func TestWritesFollowTheirSchema(t *testing.T) {
 				COMMIT -> COMMIT`)
 		})
 	}
+}
+
+// awaitNextMicrosecond separates earlier from later writes at the precision of a timestamptz.
+func awaitNextMicrosecond(t *testing.T) {
+	now := time.Now().UnixMicro()
+	wait.Until(t, "the clock advances", func() bool { return time.Now().UnixMicro() > now+1 })
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -18,6 +17,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -96,13 +96,7 @@ func TestLoads(t *testing.T) {
 		})
 	}
 	// The data of the loads that were rolled back is eventually deleted.
-	deadline := time.Now().Add(30 * time.Second)
-	for rowsUnder(t, s, id) != 2 {
-		if time.Now().After(deadline) {
-			t.Fatalf("%d pairs are left", rowsUnder(t, s, id))
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
+	wait.Until(t, "only the old row is stored", func() bool { return rowsUnder(t, s, id) == 2 })
 
 	// Other sessions see no rows before the commit, and all rows after it.
 	sqltest.Run(t, c, "begin; create table u(k int primary key, v text)")

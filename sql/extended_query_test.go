@@ -3,6 +3,7 @@ package sql_test
 import (
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -37,16 +38,19 @@ func TestParameterDescription(t *testing.T) {
 
 // TestTimeoutBetweenMessages checks that statement_timeout runs from Parse to Execute, even while the client is idle.
 func TestTimeoutBetweenMessages(t *testing.T) {
-	c := sqlscript.StartNode(t).Connect(t, "")
-	sqltest.Script(t, c, "SET statement_timeout = '20ms' -> SET")
-	code := exchange(t, c, &pgproto3.Parse{Query: "SHOW TimeZone"}, &pgproto3.Flush{})
-	if code == "" {
-		time.Sleep(20 * time.Millisecond) // The timeout began before the response, so it has now expired.
+	synctest.Test(t, func(t *testing.T) {
+		c := startVirtualNode(t).Connect(t, "")
+		sqltest.Script(t, c, "SET statement_timeout = '20ms' -> SET")
+		code := exchange(t, c, &pgproto3.Parse{Query: "SHOW TimeZone"}, &pgproto3.Flush{})
+		if code != "" {
+			t.Fatalf("Parse has failed with %s", code)
+		}
+		time.Sleep(21 * time.Millisecond)
 		code = exchange(t, c, &pgproto3.Bind{}, &pgproto3.Flush{})
-	}
-	if code != "57014" {
-		t.Errorf("got SQLSTATE %q, want 57014", code)
-	}
+		if code != "57014" {
+			t.Errorf("got SQLSTATE %q, want 57014", code)
+		}
+	})
 }
 
 // TestCopyReportsNullEarly checks that COPY fails on a NULL in a NOT NULL column while the client still has data.

@@ -2,16 +2,17 @@ package sql_test
 
 import (
 	"context"
-	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestStatementRetryAtCommit checks that an autocommit statement whose reads are stale at commit time is retried
@@ -267,7 +268,7 @@ func TestRetryRewindsSession(t *testing.T) {
 			outcome := make(chan string, 1)
 			go func() { outcome <- sqltest.Run(t, c, before+update) }()
 			for len(outcome) == 0 && sqltest.Rows(t, watcher, "SELECT is_called FROM arrived") == "f" {
-				runtime.Gosched()
+				wait.Pause()
 			}
 			sqltest.Run(t, other, "SELECT nextval('s'); UPDATE t SET n = 100, changed = clock_timestamp(); COMMIT")
 			if got := <-outcome; got != want {
@@ -282,89 +283,95 @@ func TestRetryRewindsSession(t *testing.T) {
 // TestLongStatementBesideWriter checks that a statement whose reads are always overwritten succeeds in its third
 // attempt, and that a writer who uses the tables in the opposite order does not fail because of that.
 func TestLongStatementBesideWriter(t *testing.T) {
-	n := sqlscript.StartNode(t)
-	c, writer := n.Connect(t, ""), n.Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE source (id int PRIMARY KEY, n int); INSERT INTO source VALUES (0, 0);
+	synctest.Test(t, func(t *testing.T) {
+		n := startVirtualNode(t)
+		c, writer := n.Connect(t, ""), n.Connect(t, "")
+		sqltest.Run(t, c, `CREATE TABLE source (id int PRIMARY KEY, n int); INSERT INTO source VALUES (0, 0);
 		CREATE TABLE target (n int); CREATE SEQUENCE attempts; SET default_transaction_isolation = serializable;
 		CREATE ROLE reader; GRANT SELECT ON source TO reader; GRANT ALL ON target, attempts TO reader; SET ROLE reader`)
-	sqltest.Run(t, writer, "SET default_transaction_isolation = 'read committed'")
-	var stop atomic.Bool
-	var done sync.WaitGroup
-	done.Go(func() {
-		// Reading the target keeps the statement from committing in the past.
-		const write = `INSERT INTO target VALUES (-1); SELECT count(*), pg_sleep(0.005) FROM target;
+		sqltest.Run(t, writer, "SET default_transaction_isolation = 'read committed'")
+		var stop atomic.Bool
+		var done sync.WaitGroup
+		done.Go(func() {
+			// Reading the target keeps the statement from committing in the past.
+			const write = `INSERT INTO target VALUES (-1); SELECT count(*), pg_sleep(0.005) FROM target;
 			UPDATE source SET n = n + 1`
-		for !stop.Load() {
-			if got := sqltest.Run(t, writer, write); got != "UPDATE 1" {
-				t.Errorf("the writer got %s", got)
+			for !stop.Load() {
+				if got := sqltest.Run(t, writer, write); got != "UPDATE 1" {
+					t.Errorf("the writer got %s", got)
+				}
 			}
-		}
-	})
-	// Only a statement that takes some time reserves its tables.
-	got := sqltest.Run(t, c, `DO $$BEGIN
+		})
+		// Only a statement that takes some time reserves its tables.
+		got := sqltest.Run(t, c, `DO $$BEGIN
 		PERFORM nextval('attempts');
 		INSERT INTO target SELECT n FROM source;
 		PERFORM pg_sleep(0.15);
 	END$$`)
-	stop.Store(true)
-	done.Wait()
-	attempts := sqltest.Rows(t, c, "SELECT last_value <= 3 FROM attempts")
-	if got != "DO" || attempts != "t" {
-		t.Errorf("got %s; at most three attempts: %s", got, attempts)
-	}
+		stop.Store(true)
+		done.Wait()
+		attempts := sqltest.Rows(t, c, "SELECT last_value <= 3 FROM attempts")
+		if got != "DO" || attempts != "t" {
+			t.Errorf("got %s; at most three attempts: %s", got, attempts)
+		}
+	})
 }
 
 // TestLongStatementInABlock checks that the conflict is found, and avoided, before the client has seen the row count.
 func TestLongStatementInABlock(t *testing.T) {
-	n := sqlscript.StartNode(t)
-	c, writer := n.Connect(t, ""), n.Connect(t, "")
-	sqltest.Run(t, c, "CREATE TABLE source AS SELECT 0 AS n")
-	var stop atomic.Bool
-	var done sync.WaitGroup
-	done.Go(func() {
-		for !stop.Load() {
-			sqltest.Run(t, writer, "INSERT INTO source SELECT 1 FROM pg_sleep(0.005)")
+	synctest.Test(t, func(t *testing.T) {
+		n := startVirtualNode(t)
+		c, writer := n.Connect(t, ""), n.Connect(t, "")
+		sqltest.Run(t, c, "CREATE TABLE source AS SELECT 0 AS n")
+		var stop atomic.Bool
+		var done sync.WaitGroup
+		done.Go(func() {
+			for !stop.Load() {
+				sqltest.Run(t, writer, "INSERT INTO source SELECT 1 FROM pg_sleep(0.005)")
+			}
+		})
+		got := sqltest.Run(t, c, `BEGIN;
+			CREATE TABLE target AS SELECT n FROM source WHERE n > 0 OR pg_sleep(0.25) IS NULL; COMMIT`)
+		stop.Store(true)
+		done.Wait()
+		if got != "COMMIT" {
+			t.Errorf("got %s", got)
 		}
 	})
-	got := sqltest.Run(t, c, `BEGIN; CREATE TABLE target AS SELECT n FROM source WHERE n > 0 OR pg_sleep(0.25) IS NULL;
-		COMMIT`)
-	stop.Store(true)
-	done.Wait()
-	if got != "COMMIT" {
-		t.Errorf("got %s", got)
-	}
 }
 
 // TestReservationLapses checks that a role that may only read a table cannot keep its writers waiting.
 func TestReservationLapses(t *testing.T) {
-	n := sqlscript.StartNode(t)
-	c, writer := n.Connect(t, ""), n.Connect(t, "")
-	sqltest.Run(t, c, `CREATE TABLE source AS SELECT 0 AS n; CREATE TABLE target (n int); CREATE SEQUENCE attempts;
+	synctest.Test(t, func(t *testing.T) {
+		n := startVirtualNode(t)
+		c, writer := n.Connect(t, ""), n.Connect(t, "")
+		sqltest.Run(t, c, `CREATE TABLE source AS SELECT 0 AS n; CREATE TABLE target (n int); CREATE SEQUENCE attempts;
 		CREATE ROLE reader; GRANT SELECT ON source TO reader; GRANT ALL ON target, attempts TO reader;
 		SET max_reservation_time = '300ms'; SET ROLE reader`)
-	sqltest.Script(t, c, "SET max_reservation_time = '1h' -> 42501")
-	outcome := make(chan string, 1)
-	go func() {
-		// Each attempt waits until the writer has invalidated it. The third has the reservation.
-		outcome <- sqltest.Run(t, c, `DO $$DECLARE attempt int; BEGIN
+		sqltest.Script(t, c, "SET max_reservation_time = '1h' -> 42501")
+		outcome := make(chan string, 1)
+		go func() {
+			// Each attempt waits until the writer has invalidated it. The third has the reservation.
+			outcome <- sqltest.Run(t, c, `DO $$DECLARE attempt int; BEGIN
 			INSERT INTO target SELECT n FROM source;
 			attempt = nextval('attempts');
 			PERFORM pg_sleep(0.2) WHERE attempt = 1;
 			WHILE attempt <= 5 AND attempt = (SELECT last_value FROM attempts) LOOP PERFORM pg_sleep(0.001); END LOOP;
 		END$$`)
-	}()
-	for range 3 {
-		const waiting = "SELECT is_called AND last_value % 2 = 1 FROM attempts"
-		for len(outcome) == 0 && sqltest.Rows(t, writer, waiting) == "f" {
-			runtime.Gosched()
-		}
-		sqltest.Script(t, writer, `SET lock_timeout = '5s'; UPDATE source SET n = n + 1 -> UPDATE 1
+		}()
+		for range 3 {
+			const waiting = "SELECT is_called AND last_value % 2 = 1 FROM attempts"
+			for len(outcome) == 0 && sqltest.Rows(t, writer, waiting) == "f" {
+				wait.Pause()
+			}
+			sqltest.Script(t, writer, `SET lock_timeout = '5s'; UPDATE source SET n = n + 1 -> UPDATE 1
 			SELECT count(*), nextval('attempts') FROM target -> SELECT 1`)
-	}
-	if got := <-outcome; got != "DO" {
-		t.Errorf("got %s", got)
-	}
-	sqltest.Script(t, writer, "TABLE target -> (3)")
+		}
+		if got := <-outcome; got != "DO" {
+			t.Errorf("got %s", got)
+		}
+		sqltest.Script(t, writer, "TABLE target -> (3)")
+	})
 }
 
 // TestSequenceOrder checks that a serializable transaction cannot commit after it has seen the row of one that drew a

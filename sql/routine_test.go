@@ -4,23 +4,23 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime"
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestRunawayRoutines checks that no routine can run on after its timeout or overflow the stack, even if it has a
 // handler for every error.
 func TestRunawayRoutines(t *testing.T) {
-	c := sqlscript.StartNode(t).Connect(t, "")
+	n := sqlscript.StartNode(t)
+	c := n.Connect(t, "")
 	deep := strings.Repeat("BEGIN ", 400) + "PERFORM blocks();" + strings.Repeat(" END;", 400)
 	const twice = "BEGIN RETURN twice(); EXCEPTION WHEN OTHERS THEN RETURN twice(); END"
 	sqltest.Script(t, c, `
@@ -36,15 +36,17 @@ func TestRunawayRoutines(t *testing.T) {
 		INSERT INTO t VALUES (1) -> 54001
 		DO 'BEGIN PERFORM self(1); EXCEPTION WHEN statement_too_complex THEN NULL; END' -> DO
 		DO '`+strings.Repeat("BEGIN ", 100000)+`' -> 54001
-		CREATE FUNCTION twice() RETURNS int LANGUAGE plpgsql AS '`+twice+`' -> CREATE FUNCTION
-		SET statement_timeout = '50ms' -> SET
-		SELECT twice() -> 57014
-		DO 'BEGIN LOOP END LOOP; END' -> 57014
-		DO 'BEGIN FOR i IN 1..2e9 LOOP CONTINUE; END LOOP; END' -> 57014
-		DO 'BEGIN LOOP BEGIN PERFORM pg_sleep(1); EXCEPTION WHEN query_canceled THEN END; END LOOP; END' -> 57014
-		DO 'BEGIN LOOP COMMIT; END LOOP; END' -> 57014
-		RESET statement_timeout -> RESET
-		SELECT count(*) FROM t -> (0)`)
+		CREATE FUNCTION twice() RETURNS int LANGUAGE plpgsql AS '`+twice+`' -> CREATE FUNCTION`)
+	for _, endless := range []string{
+		"SELECT twice()",
+		"DO 'BEGIN LOOP END LOOP; END'",
+		"DO 'BEGIN FOR i IN 1..2e9 LOOP CONTINUE; END LOOP; END'",
+		"DO 'BEGIN LOOP BEGIN PERFORM pg_sleep(1); EXCEPTION WHEN query_canceled THEN END; END LOOP; END'",
+		"DO 'BEGIN LOOP COMMIT; END LOOP; END'",
+	} {
+		sqltest.Script(t, n.Connect(t, "&statement_timeout=50"), endless+" -> 57014")
+	}
+	sqltest.Script(t, c, "SELECT count(*) FROM t -> (0)")
 }
 
 // connectWithNotices returns a connection that appends the messages of its notices to *notices.
@@ -68,7 +70,7 @@ func interfere(t *testing.T, n *sqltest.Node, c *pgx.Conn, statement string) (ou
 	var done sync.WaitGroup
 	done.Go(func() { outcome = sqltest.Run(t, c, statement) })
 	for sqltest.Rows(t, other, "SELECT is_called::text FROM arrived") == "false" {
-		runtime.Gosched()
+		wait.Pause()
 	}
 	sqltest.Script(t, other, `
 		UPDATE t SET n = n + 100 -> UPDATE 1
@@ -95,8 +97,8 @@ func TestRoutineRetries(t *testing.T) {
 		{"after a commit", "serializable", "COMMIT;", "40001 [saw 0] 100 1"},
 		{"read committed after a commit", "read committed", "COMMIT;", "DO [saw 0] 101 1"},
 	} {
-		t.Run(test.name, func(t *testing.T) {
-			n := sqlscript.StartNode(t)
+		runInVirtualTime(t, test.name, func(t *testing.T) {
+			n := startVirtualNode(t)
 			var notices []string
 			c := connectWithNotices(t, n, &notices)
 			sqltest.Script(t, c, `
@@ -104,12 +106,8 @@ func TestRoutineRetries(t *testing.T) {
 				CREATE SEQUENCE arrived -> CREATE SEQUENCE
 				CREATE TABLE calls () -> CREATE TABLE
 				SET default_transaction_isolation = '`+test.isolation+`' -> SET`)
-			began := time.Now()
 			outcome := interfere(t, n, c,
 				"DO $$DECLARE seen int; BEGIN INSERT INTO calls DEFAULT VALUES; "+test.before+conflict+"END$$")
-			if time.Since(began) >= 500*time.Millisecond && outcome == "40001" && test.before == "" {
-				t.Skip("the first attempt was so slow that its notice has been sent, which rules out a retry")
-			}
 			got := fmt.Sprint(outcome, " ", notices, " ", sqltest.Rows(t, c, "SELECT n FROM t"), " ",
 				sqltest.Rows(t, c, "SELECT count(*) FROM calls"))
 			if got != test.want {
@@ -248,7 +246,7 @@ func TestTemporaryRowTypeInIndexedTable(t *testing.T) {
 		t.Fatal(err)
 	}
 	for sqltest.Rows(t, other, "SELECT count(*) FROM pg_class WHERE relname = 'scratch'") != "0" {
-		runtime.Gosched()
+		wait.Pause()
 	}
 	sqltest.Script(t, other, "SELECT count(*) FROM t WHERE n + 1 = 2 AND x::text = '(1)' -> (1)")
 }

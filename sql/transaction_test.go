@@ -149,12 +149,8 @@ func TestConflicts(t *testing.T) {
 		sqltest.Script(t, a, "begin -> BEGIN\nselect v from t where k = 1 for update -> SELECT 1")
 		sqltest.Script(t, b, `
 			select v from t where k = 1 for update nowait -> 55P03
-			set lock_timeout = 50 -> SET
-			update t set v = 1 where k = 1 -> 55P03
-			set lock_timeout = 0 -> SET
-			set statement_timeout = 50 -> SET
-			update t set v = 1 where k = 1 -> 57014
-			reset statement_timeout -> RESET`)
+			set local lock_timeout = 50; update t set v = 1 where k = 1 -> 55P03
+			set local statement_timeout = 50; update t set v = 1 where k = 1 -> 57014`)
 		sqltest.Script(t, a, "rollback -> ROLLBACK")
 	})
 }

@@ -2,9 +2,10 @@ package node
 
 import (
 	"testing"
-	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 func TestDemoStopsAndRestartsItsFirstNode(t *testing.T) {
@@ -19,11 +20,7 @@ func TestDemoStopsAndRestartsItsFirstNode(t *testing.T) {
 		if err := d.SetNodeRunning(1, want == demoRunning); err != nil {
 			t.Fatal(err)
 		}
-		for deadline := time.Now().Add(time.Minute); d.Status().Nodes[1] != want; time.Sleep(10 * time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Fatalf("the node is not %s: %+v", want, d.Status())
-			}
-		}
+		wait.Until(t, "the node is "+want, func() bool { return d.Status().Nodes[1] == want })
 	}
 	if got := query(t, d.Nodes[0], "TABLE kept"); got != 7 {
 		t.Errorf("read %d after the restart", got)

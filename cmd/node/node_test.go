@@ -4,16 +4,17 @@ import (
 	"context"
 	"log/slog"
 	"testing"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/jackc/pgx/v5"
 	"go.uber.org/goleak"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 func execute(t *testing.T, n *Node, sql string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 	defer cancel()
 	conn, err := pgx.Connect(ctx, n.URL()+"?sslmode=disable")
 	if err != nil {
@@ -27,7 +28,7 @@ func execute(t *testing.T, n *Node, sql string) {
 
 func query(t *testing.T, n *Node, sql string) (value int64) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 	defer cancel()
 	conn, err := pgx.Connect(ctx, n.URL()+"?sslmode=disable")
 	if err != nil {

@@ -11,6 +11,8 @@ import (
 	"time"
 )
 
+// TestSocketIsAConnection checks the contract of net.Conn. It uses real time for the deadline of a read that would
+// otherwise never end.
 func TestSocketIsAConnection(t *testing.T) {
 	l, err := listenTCP("127.0.0.1:0")
 	if err != nil {

@@ -6,22 +6,13 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
-	"time"
 
 	"go.uber.org/goleak"
 
 	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
-
-// within waits for a condition.
-func within(t *testing.T, limit time.Duration, what string, reached func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(limit); !reached(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("no %s within %s", what, limit)
-		}
-	}
-}
 
 // TestVersionsAreRefusedAtJoin checks that a joining node whose binary is too new or too old gets an error with a hint.
 func TestVersionsAreRefusedAtJoin(t *testing.T) {
@@ -41,7 +32,7 @@ func TestVersionsAreRefusedAtJoin(t *testing.T) {
 	} {
 		config := demoConfig(slog.New(slog.DiscardHandler))
 		config.Join, config.Binary = []string{d.Nodes[0].rpcAddress}, c.binary
-		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+		ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 		n, err := Start(ctx, config)
 		cancel()
 		hinted, ok := errors.AsType[*HintError](err)
@@ -61,7 +52,7 @@ func TestVersionsAreRefusedAtJoin(t *testing.T) {
 // hold_version is off, and that the store then rejects the old binary.
 func TestUpgradeWaitsForAll(t *testing.T) {
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 	defer cancel()
 	now := version.This
 	next := version.Binary{Own: now.Own + 1, Oldest: now.Own}
@@ -82,11 +73,10 @@ func TestUpgradeWaitsForAll(t *testing.T) {
 		}
 		return n
 	}
+	// Fixed addresses let the nodes find each other after a restart.
+	configs[0].RPCAddress, configs[1].RPCAddress = cluster.FreeAddress(t), cluster.FreeAddress(t)
 	running = append(running, start(0, now))
-	// Keep the addresses, so that the nodes find each other after a restart.
-	configs[0].RPCAddress = running[0].rpcAddress
 	running = append(running, start(1, now))
-	configs[1].RPCAddress = running[1].rpcAddress
 	status := func(i int) *UpgradeStatus {
 		t.Helper()
 		s, err := Connection{Host: running[i].rpcAddress, Insecure: true}.Upgrade(ctx)
@@ -111,7 +101,7 @@ func TestUpgradeWaitsForAll(t *testing.T) {
 		t.Fatal(err)
 	}
 	restart(0)
-	within(t, 30*time.Second, "end of all obstacles", func() bool { return status(0).Obstacle == "" })
+	wait.Until(t, "end of all obstacles", func() bool { return status(0).Obstacle == "" })
 	if s := status(0); s.Version != now.Own || !s.Held {
 		t.Errorf("held: %+v", s)
 	}
@@ -120,7 +110,7 @@ func TestUpgradeWaitsForAll(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i, n := range running {
-		within(t, 30*time.Second, "end of the upgrade", func() bool { return n.version.Version() == next.Own })
+		wait.Until(t, "end of the upgrade", func() bool { return n.version.Version() == next.Own })
 		if s := status(i); s.Version != next.Own {
 			t.Errorf("node %d: %+v", i+1, s)
 		}

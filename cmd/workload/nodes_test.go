@@ -6,12 +6,12 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestTPCHOnThreeNodes checks at scale 0.1 (0.02 with -short) that the results equal PostgreSQL's, and that the nodes
@@ -74,16 +74,14 @@ func checkMoved(t *testing.T, pool *pgxpool.Pool, scale float64) {
 		"Join Keys":          "SELECT s_name, l_comment" + joined + "WHERE s_nationkey = 1 LIMIT 1e9",
 	} {
 		// Rows are read across the network until the leases have settled and the gateway has learned where they are.
-		for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+		wait.For(t, func() error {
 			plan, read, moved := explain(query)
 			if moved <= read/50 && strings.Contains(plan, there) && strings.Contains(plan, "Ranges: ") {
-				break
+				return nil
 			}
-			if time.Now().After(deadline) {
-				t.Fatalf("%s\nreads %d bytes and moves %d; the plan should show %q:\n%s", query, read,
-					moved, there, plan)
-			}
-		}
+			return fmt.Errorf("%s\nreads %d bytes and moves %d; the plan should show %q:\n%s",
+				query, read, moved, there, plan)
+		})
 	}
 }
 

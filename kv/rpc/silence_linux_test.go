@@ -5,9 +5,10 @@ import (
 	"errors"
 	"net"
 	"testing"
-	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // dropAllPackets makes the kernel ignore what arrives for a connection, as a firewall would.
@@ -43,7 +44,7 @@ func TestCallOnSilentConnectionFails(t *testing.T) {
 		return conn, dropAllPackets(accepted)
 	})
 	defer d.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute) // TCP's own timeout is 15 minutes.
+	ctx, cancel := context.WithTimeout(t.Context(), wait.Limit) // TCP's own timeout is 15 minutes.
 	defer cancel()
 	_, err = Call[struct{}, struct{}](ctx, d, listener.Addr().String(), "any", nil)
 	if err == nil || ctx.Err() != nil || errors.As(err, new(*ConnectError)) {

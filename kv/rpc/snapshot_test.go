@@ -8,10 +8,10 @@ import (
 	"net"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // snapshotHandler is a RaftHandler that passes the content of each snapshot to a function.
@@ -43,7 +43,7 @@ func TestRejectedSnapshotDoesNotBlockSender(t *testing.T) {
 			}
 			server := NewServer(func(net.Conn) Identity { return Node })
 			server.HandleKV(echo{}, handler)
-			ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+			ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 			served := make(chan error)
 			go func() { served <- server.Serve(ctx, listener) }()
 			dialer := NewDialer(func(ctx context.Context, address string) (net.Conn, error) {

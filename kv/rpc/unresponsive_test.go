@@ -6,9 +6,9 @@ import (
 	"net"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // hanging reports the arrival of each batch, and never responds.
@@ -84,7 +84,7 @@ func TestNodeThatAcceptsNothingIsDisconnected(t *testing.T) {
 				}
 				return new(net.Dialer).DialContext(ctx, "tcp", backlog.Addr().String())
 			}
-			for ; len(inFlight) == 0; time.Sleep(10 * time.Millisecond) {
+			for ; len(inFlight) == 0; wait.Pause() {
 				wantSent(t, send(), false)
 			}
 			wantSent(t, inFlight, true)

@@ -15,6 +15,7 @@ import (
 	"github.com/go-ldap/ldap/v3"
 
 	"github.com/cairndb/cairn/test/harness/idp"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 const accepted = "<nil>"
@@ -77,13 +78,11 @@ func TestTokens(t *testing.T) {
 	check(server.Token(nil), accepted)
 	server.RotateKey()
 	old := server.Token(nil)
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); {
-		// A call can still share the previous request for keys, which the library retires in the background.
-		if _, err := p.Verify(t.Context(), old); err == nil {
-			break
-		}
-	}
-	check(old, accepted)
+	// A call can still share the previous request for keys, which the library retires in the background.
+	wait.For(t, func() error {
+		_, err := p.Verify(t.Context(), old)
+		return err
+	})
 	server.RotateKey()
 	p.discovered.Load().expiry = time.Now()
 	check(old, "signature")

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -19,6 +18,7 @@ import (
 
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/pgwire/retry"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestAgainstCairn lets many clients read and increment one counter, so that most of their transactions conflict.
@@ -29,8 +29,7 @@ func TestAgainstCairn(t *testing.T) {
 	}
 	defer d.Stop(context.Background())
 	url := d.Nodes[0].URL() + "?sslmode=disable"
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
+	ctx := wait.Context(t)
 	pool, err := pgxpool.New(ctx, url)
 	if err != nil {
 		t.Fatal(err)

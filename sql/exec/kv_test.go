@@ -20,6 +20,7 @@ import (
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -88,7 +89,7 @@ func runOnStore(t *testing.T, start func(*session) *txn.DB) {
 			if d.Cmd != "run" {
 				return s.command(t, d)
 			}
-			ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+			ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 			defer cancel()
 			x := db.Begin(txn.Options{Name: "test"})
 			x.Step()

@@ -19,13 +19,12 @@ type event struct {
 
 // outcome is a row of the document's table.
 type outcome struct {
-	event          string
-	before, after  Imbalance
-	danger, end    Danger
-	figures        Figures
-	settled        time.Duration
-	repaired       time.Duration // time until no range was under-replicated
-	computeSeconds float64
+	event         string
+	before, after Imbalance
+	danger, end   Danger
+	figures       Figures
+	settled       time.Duration
+	repaired      time.Duration // time until no range was under-replicated
 }
 
 // story returns the sequence of events for a cluster of the given size.
@@ -73,7 +72,6 @@ func tell(t testing.TB, nodes, ranges int) ([]outcome, *chart) {
 	c := &chart{}
 	var all []outcome
 	for _, e := range story(t, nodes, ranges) {
-		began := time.Now()
 		e.cause(s)
 		o := outcome{event: e.name, before: s.Imbalance(), danger: s.Danger(), figures: s.Figures()}
 		c.mark(s.Now(), e.name)
@@ -98,7 +96,6 @@ func tell(t testing.TB, nodes, ranges int) ([]outcome, *chart) {
 			Moves: f.Moves - o.figures.Moves, Leases: f.Leases - o.figures.Leases,
 			BytesMoved: f.BytesMoved - o.figures.BytesMoved,
 		}
-		o.computeSeconds = time.Since(began).Seconds()
 		all = append(all, o)
 		if o.end.NoQuorum > 0 && o.danger.NoQuorum == 0 {
 			t.Errorf("%s: %d ranges have lost their quorum", e.name, o.end.NoQuorum)
@@ -107,9 +104,9 @@ func tell(t testing.TB, nodes, ranges int) ([]outcome, *chart) {
 			t.Errorf("%s: settled with %+v", e.name, o.end)
 		}
 		t.Logf(
-			"%-40s settled %-10s repaired %-8s moves %d leases %d GiB %d  before %.2f after %.2f  %+v → %+v (%.1f s)",
+			"%-40s settled %-10s repaired %-8s moves %d leases %d GiB %d  before %.2f after %.2f  %+v → %+v",
 			e.name, o.settled, o.repaired, o.figures.Moves, o.figures.Leases, o.figures.BytesMoved>>30, o.before,
-			o.after, o.danger, o.end, o.computeSeconds)
+			o.after, o.danger, o.end)
 	}
 	return all, c
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/pgwire"
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // fixture is a node with the database shop, which belongs to the role alice.
@@ -247,11 +247,7 @@ func TestCanceledCopyLeavesNothing(t *testing.T) {
 	f.run("alice", "shop",
 		`SELECT cairn.create_branch('b', 'shop'), pg_cancel_backend(pg_backend_pid()), pg_sleep(99) -> 57014
 		SELECT count(*) FROM cairn.branches -> (0)`)
-	for deadline := time.Now().Add(2 * time.Minute); f.storedKeys() != before; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%d keys instead of %d", f.storedKeys(), before)
-		}
-	}
+	wait.Until(t, "the copied keys are deleted", func() bool { return f.storedKeys() == before })
 	f.run("alice", "shop", "SELECT cairn.create_branch('b', 'shop')")
 	if f.storedKeys() != 2*before {
 		t.Errorf("%d keys after copying %d", f.storedKeys(), before)

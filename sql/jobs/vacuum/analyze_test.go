@@ -19,6 +19,7 @@ import (
 	"github.com/cairndb/cairn/sql/jobs/analyze"
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -119,31 +120,12 @@ func TestAutoAnalyze(t *testing.T) {
 			t.Fatalf("%s: %v", text, err)
 		}
 	}
-	deadline := time.Now().Add(time.Minute)
-	for {
-		var times, live int
-		var common string
-		err := c.QueryRow(t.Context(),
-			"SELECT autoanalyze_count, n_live_tup FROM pg_stat_user_tables WHERE relname = 'facts'").Scan(&times, &live)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if times > 0 {
-			if live != 5000 {
-				t.Errorf("%d rows are known", live)
-			}
-			if err := c.QueryRow(t.Context(),
-				"SELECT most_common_vals::text FROM pg_stats WHERE tablename = 'facts' AND attname = 'kind'").Scan(
-				&common); err != nil || common != "{100}" {
-				t.Errorf("common values %s, %v", common, err)
-			}
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Fatal("the table was not analyzed automatically")
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
+	wait.Until(t, "the table is analyzed", func() bool {
+		return sqltest.Rows(t, c, "SELECT autoanalyze_count FROM pg_stat_user_tables WHERE relname = 'facts'") != "0"
+	})
+	sqltest.Script(t, c, `
+		SELECT n_live_tup FROM pg_stat_user_tables WHERE relname = 'facts' -> (5000)
+		SELECT most_common_vals::text FROM pg_stats WHERE tablename = 'facts' AND attname = 'kind' -> ({100})`)
 	rare, frequent := sqltest.Explain(t, c, "EXECUTE q (3)"), sqltest.Explain(t, c, "EXECUTE q (100)")
 	if !strings.Contains(rare, "facts_kind") || !strings.Contains(frequent, "Seq Scan") {
 		t.Errorf("rare values are found by\n%s\nfrequent ones by\n%s", rare, frequent)
@@ -163,11 +145,9 @@ func TestAnalyzeLargeTable(t *testing.T) {
 	if _, err := c.CopyFrom(t.Context(), pgx.Identifier{"large"}, []string{"id", "part", "name"}, rows); err != nil {
 		t.Fatal(err)
 	}
-	began := time.Now()
 	if _, err := c.Exec(t.Context(), "ANALYZE large"); err != nil {
 		t.Fatal(err)
 	}
-	t.Logf("analyzed in %s", time.Since(began))
 	near := func(what, query string, want, factor float64) {
 		t.Helper()
 		var got float64

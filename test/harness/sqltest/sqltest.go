@@ -42,6 +42,7 @@ type Node struct {
 	ScanCache *scancache.Cache
 	// Address is the address of the SQL listener, once Listen has been called.
 	Address string
+	dial    pgconn.DialFunc // nil for TCP
 }
 
 // Logger returns a logger that writes to standard error if CAIRN_TEST_LOG is set, and discards its input otherwise.
@@ -111,6 +112,10 @@ func (n *Node) Listen(t testing.TB, server WireServer) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	n.serve(t, server, listener)
+}
+
+func (n *Node) serve(t testing.TB, server WireServer, listener net.Listener) {
 	n.Address = listener.Addr().String()
 	served := make(chan error, 1)
 	go func() { served <- server.Serve(context.Background(), listener) }()
@@ -126,7 +131,14 @@ func (n *Node) Listen(t testing.TB, server WireServer) {
 // URL, for example "&dbname=other".
 func (n *Node) Connect(t testing.TB, options string) *pgx.Conn {
 	t.Helper()
-	c, err := pgx.Connect(t.Context(), "postgres://postgres@"+n.Address+"/postgres?sslmode=disable"+options)
+	config, err := pgx.ParseConfig("postgres://postgres@" + n.Address + "/postgres?sslmode=disable" + options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if n.dial != nil {
+		config.DialFunc = n.dial
+	}
+	c, err := pgx.ConnectConfig(t.Context(), config)
 	if err != nil {
 		t.Fatal(err)
 	}
