@@ -126,6 +126,8 @@ func recordData(t *testing.T) {
 }
 
 // TestReleasedData restores the backup of every release, and opens the stores of those that can be upgraded.
+//
+// It uses real time to notice a machine whose clock is behind the data.
 func TestReleasedData(t *testing.T) {
 	if *record {
 		recordFormats(t)

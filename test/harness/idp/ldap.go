@@ -9,7 +9,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
-	"time"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // slapdConfig takes the server's directory and that of its certificate. Like Active Directory, the server accepts a
@@ -52,13 +53,10 @@ func StartLDAP(t *testing.T, plain, secure, certificates, entries string) {
 		_ = server.Process.Kill()
 		_ = server.Wait()
 	})
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
-		if conn, err := net.Dial("tcp", secure); err == nil {
-			must(t, conn.Close())
-			return
-		}
-	}
-	t.Fatal("slapd does not listen")
+	wait.Until(t, "slapd listens", func() bool {
+		conn, err := net.Dial("tcp", secure)
+		return err == nil && conn.Close() == nil
+	})
 }
 
 func must(t testing.TB, err error) {

@@ -13,9 +13,10 @@ import (
 	"path/filepath"
 	"strconv"
 	"syscall"
-	"time"
 
 	_ "github.com/go-sql-driver/mysql" // the driver
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 const (
@@ -24,7 +25,6 @@ const (
 	collation = "utf8mb4_uca1400_nopad_ai_ci"
 	mode      = "ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE," +
 		"ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION"
-	startTimeout = time.Minute
 )
 
 // Server is a running server.
@@ -67,10 +67,14 @@ func Start(ctx context.Context) (_ *Server, err error) {
 	if err := s.process.Start(); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(s.dir))
 	}
-	for began := time.Now(); time.Since(began) < startTimeout && ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
-		if conn, err := net.Dial("tcp", "127.0.0.1:"+s.port); err == nil {
-			return s, conn.Close()
-		}
+	listens := false
+	wait.Poll(func() bool {
+		conn, err := net.Dial("tcp", "127.0.0.1:"+s.port)
+		listens = err == nil && conn.Close() == nil
+		return listens || ctx.Err() != nil
+	})
+	if listens {
+		return s, nil
 	}
 	text, _ := os.ReadFile(log)
 	s.Stop()

@@ -14,9 +14,10 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
-	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // Major is the version that tests compare with. It is the one that Cairn reports by default.
@@ -42,9 +43,6 @@ func binariesOf(version string) string {
 
 // Program returns the path of one of PostgreSQL's programs, such as pg_dump.
 func Program(name string) string { return binaries + name }
-
-// startTimeout limits the wait for a server to start and for a standby to begin streaming.
-const startTimeout = time.Minute
 
 // Version returns the installed version, such as "17.10".
 func Version() (string, error) {
@@ -249,13 +247,14 @@ func (s *Server) awaitStandby(name string) error {
 }
 
 func (s *Server) wait(what string, reached func(context.Context) bool) error {
-	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 	defer cancel()
 	for !reached(ctx) {
 		select {
 		case <-s.exited:
 		case <-ctx.Done():
-		case <-time.After(5 * time.Millisecond):
+		default:
+			wait.Pause()
 			continue
 		}
 		text, _ := os.ReadFile(filepath.Join(s.dir, "log"))

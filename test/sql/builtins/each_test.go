@@ -128,6 +128,7 @@ func (m *meter) escalate(c call) string {
 	return ""
 }
 
+// value returns an argument, or nil. It uses real time to leave out those that take long to parse.
 func (m *meter) value(t *types.T, s sample, size int) *types.Datum {
 	key := valueKey{t.OID, s, size}
 	value, known := m.values[key]
@@ -153,6 +154,8 @@ func newContext(ctx context.Context, b *budget) *types.Context {
 }
 
 // measure runs a call once. Its memory is the peak of the live heap if live is set, and else all that it allocates.
+//
+// It uses real time because TestEachCall is a measurement, which no tier runs.
 func (m *meter) measure(c call, size int, live bool) cost {
 	result := cost{call: c}
 	defer time.AfterFunc(30*time.Second, func() { panic(fmt.Sprintf("%s: does not end at %d bytes", c, size)) }).Stop()

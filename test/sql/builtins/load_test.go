@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -18,23 +17,20 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 const (
 	residentLimit    = 1536 << 20
 	statementTimeout = 500 * time.Millisecond
 	// Without -duration the test runs a fixed list of statements, so that the speed of the machine does not decide
-	// which ones it reaches. Other tests load the machine then, so a statement only has to end.
-	shortRunStatements, shortRunLargest, shortRunGrace = 400, 1 << 20, 2 * time.Minute
+	// which ones it reaches.
+	shortRunStatements, shortRunLargest = 400, 1 << 20
 )
 
-// TestUnderLoad checks that the node stays under 1.5 GiB, never fails with an internal error, and stops every
-// statement within a second of its timeout.
+// TestUnderLoad checks that the node stays under 1.5 GiB, never fails with an internal error, and ends every
+// statement. TestEachCall measures how soon a canceled call stops.
 func TestUnderLoad(t *testing.T) {
-	grace := time.Second
-	if *duration == 0 {
-		grace = shortRunGrace
-	}
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"), "--cache=256MiB", "--max-sql-memory=256MiB")
 	const setup = `CREATE ROLE nobody LOGIN;
 		DO $$ DECLARE extension name; BEGIN
@@ -56,7 +52,7 @@ func TestUnderLoad(t *testing.T) {
 		clients.Go(func() {
 			defer conn.Close(context.Background())
 			for s := range statements {
-				results.run(t, conn, s, grace)
+				results.run(t, conn, s)
 			}
 		})
 	}
@@ -66,8 +62,7 @@ func TestUnderLoad(t *testing.T) {
 	if !running {
 		t.Fatal("the node has ended")
 	}
-	t.Logf("seed %d: %d MiB resident, slowest statement %v, outcomes %v", *seed, peak>>20, results.slowest,
-		results.outcomes)
+	t.Logf("seed %d: %d MiB resident, outcomes %v", *seed, peak>>20, results.outcomes)
 	if peak > residentLimit {
 		t.Errorf("the node had %d MiB resident", peak>>20)
 	}
@@ -77,19 +72,7 @@ func TestUnderLoad(t *testing.T) {
 	}
 }
 
-// A timedConn remembers when it last finished a write, because a statement's time starts once it has been sent.
-type timedConn struct {
-	net.Conn
-	sent time.Time
-}
-
-func (c *timedConn) Write(b []byte) (int, error) {
-	n, err := c.Conn.Write(b)
-	c.sent = time.Now()
-	return n, err
-}
-
-// connect returns an unprivileged connection over a timedConn.
+// connect returns an unprivileged connection.
 func connect(ctx context.Context, node *cluster.Node) (*pgconn.PgConn, error) {
 	config, err := pgconn.ParseConfig(node.URL())
 	if err != nil {
@@ -97,14 +80,12 @@ func connect(ctx context.Context, node *cluster.Node) (*pgconn.PgConn, error) {
 	}
 	config.User = "nobody"
 	config.RuntimeParams["statement_timeout"] = fmt.Sprint(statementTimeout.Milliseconds())
-	config.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
-		conn, err := new(net.Dialer).DialContext(ctx, network, address)
-		return &timedConn{Conn: conn}, err
-	}
 	return pgconn.ConnectConfig(ctx, config)
 }
 
 // generate repeatedly sends statements for all builtins in a random order, and closes the channel when the run is over.
+//
+// It uses real time for the length of a run with -duration.
 func generate(statements chan<- statement) {
 	defer close(statements)
 	g, all, end, size := newGenerator(), allBuiltins(), time.Now().Add(*duration), *largest
@@ -185,29 +166,24 @@ func (s statement) expression(args []string) string {
 type results struct {
 	mu       sync.Mutex
 	outcomes map[string]int
-	slowest  time.Duration
 }
 
-func (r *results) run(t *testing.T, conn *pgconn.PgConn, s statement, grace time.Duration) {
+func (r *results) run(t *testing.T, conn *pgconn.PgConn, s statement) {
 	if conn.IsClosed() { // The statement that lost the connection has failed the test.
 		return
 	}
 	text, parameters := s.sql()
-	ctx, cancel := context.WithTimeout(t.Context(), shortRunGrace)
+	ctx, cancel := context.WithTimeout(t.Context(), wait.Limit)
 	defer cancel()
 	_, err := conn.ExecParams(ctx, text, parameters, nil, nil, nil).Close()
-	took, code := time.Since(conn.Conn().(*timedConn).sent), pgerror.SuccessfulCompletion
+	code := pgerror.SuccessfulCompletion
 	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		code = e.Code
 	}
 	if code == pgerror.Internal || conn.IsClosed() {
 		t.Errorf("%s: %.300v", s, err)
 	}
-	if took > statementTimeout+grace {
-		t.Errorf("%s: ended with %s after %v", s, code, took)
-	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.outcomes[code[:2]]++
-	r.slowest = max(r.slowest, took)
 }

@@ -10,12 +10,12 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 func TestThreeNodes(t *testing.T) {
@@ -156,9 +156,8 @@ func testDumpsUnderLoad(t *testing.T, nodes []*cluster.Node) {
 	dir := t.TempDir()
 	acknowledged := make([]int64, len(options))
 	for i, o := range options {
-		for before := committed.Load(); committed.Load() < before+5 && !t.Failed(); {
-			time.Sleep(time.Millisecond)
-		}
+		before := committed.Load()
+		wait.Until(t, "more transfers", func() bool { return committed.Load() >= before+5 || t.Failed() })
 		acknowledged[i] = committed.Load()
 		file := filepath.Join(dir, fmt.Sprint(i))
 		run(t, "", "pg_dump", append(o, "--no-sync", "--file", file, inDatabase(t, nodes[i].URL(), "bank"))...)

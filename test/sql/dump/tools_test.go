@@ -1,7 +1,6 @@
 package dump
 
 import (
-	"context"
 	"net/url"
 	"os"
 	"os/exec"
@@ -9,19 +8,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/cairndb/cairn/test/harness/postgres"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
-
-// toolTimeout bounds one run of a client program, so that a hang names the program.
-const toolTimeout = 3 * time.Minute
 
 // run runs a client program with some input and returns its output. Warnings count as failures.
 func run(t *testing.T, input, program string, arguments ...string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), toolTimeout)
-	defer cancel()
+	ctx := wait.Context(t)
 	var stdout, stderr strings.Builder
 	cmd := exec.CommandContext(ctx, postgres.Program(program), arguments...)
 	cmd.Env = append(os.Environ(), "PGTZ=UTC", "PGCLIENTENCODING=UTF8")

@@ -44,14 +44,13 @@ func TestExclusionWaits(t *testing.T) {
 		run(t, first, bookings)
 		run(t, first, "BEGIN ISOLATION LEVEL %s; %s", level, book(1, 10, 20))
 		sqltest.Script(t, second, `
-			SET lock_timeout = 20 -> SET
 			BEGIN ISOLATION LEVEL `+level+` -> BEGIN
 			SELECT count(*) FROM bookings -> (0)
 			`+book(1, 20, 30)+` -> INSERT 0 1
 			`+book(1, 5, 10)+` -> INSERT 0 1
 			`+book(2, 10, 20)+` -> INSERT 0 1
 			SAVEPOINT s -> SAVEPOINT
-			`+book(1, 12, 13)+` -> 55P03
+			SET LOCAL lock_timeout = 20; `+book(1, 12, 13)+` -> 55P03
 			ROLLBACK TO s -> ROLLBACK`)
 		run(t, first, "COMMIT")
 		skipped := "40001" // Above READ COMMITTED, the conflicting row is not in the snapshot.
@@ -107,7 +106,6 @@ func TestDeferrableKeyAtMixedLevels(t *testing.T) {
 	n := start(t)
 	first, second := connect(t, n), connect(t, n)
 	run(t, first, "CREATE TABLE seats (seat int PRIMARY KEY DEFERRABLE)")
-	run(t, second, "SET lock_timeout = 20")
 	for i, earlier := range isolationLevels {
 		for j, later := range isolationLevels {
 			insert := fmt.Sprintf("INSERT INTO seats VALUES (%d%d)", i, j)
@@ -116,7 +114,7 @@ func TestDeferrableKeyAtMixedLevels(t *testing.T) {
 				BEGIN ISOLATION LEVEL `+later+` -> BEGIN
 				SELECT 1 -> (1)
 				SAVEPOINT s -> SAVEPOINT
-				`+insert+` -> 55P03
+				SET LOCAL lock_timeout = 20; `+insert+` -> 55P03
 				ROLLBACK TO s -> ROLLBACK`)
 			run(t, first, "COMMIT")
 			if got := outcome(second, insert+"; COMMIT"); got != "23505" && got != "40001" {

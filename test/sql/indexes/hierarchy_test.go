@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // In both schemas, top is the root of the tables low, mid and leaf. The table loose can join them, and keys can refer
@@ -91,7 +92,7 @@ func expand(random *rand.Rand, template string) string {
 // fourth history has tables that are large enough for schema changes to use separate transactions.
 func TestRandomHierarchies(t *testing.T) {
 	c := connect(t, start(t))
-	run(t, c, "SET statement_timeout = '60s'; SET search_path = family")
+	run(t, c, "SET statement_timeout = %d; SET search_path = family", wait.Limit.Milliseconds())
 	succeeded := 0
 	for history := range 12 * *rounds {
 		random := rand.New(rand.NewPCG(*seed, uint64(history)))

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/table/access"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -142,9 +142,9 @@ func TestAutomaticVacuum(t *testing.T) {
 	s := newSegmentTable(t, "int", "n", "")
 	s.insert(1, 3000)
 	run(t, s.c, "DELETE FROM t WHERE n > 100")
-	for sqltest.Rows(t, s.c, "SELECT autovacuum_count FROM pg_stat_user_tables") == "0" {
-		time.Sleep(20 * time.Millisecond)
-	}
+	wait.Until(t, "the automatic VACUUM", func() bool {
+		return sqltest.Rows(t, s.c, "SELECT autovacuum_count FROM pg_stat_user_tables") != "0"
+	})
 	if _, standFor := s.entries(); standFor > 1000 {
 		t.Errorf("%d entries are left for 100 rows", standFor)
 	}

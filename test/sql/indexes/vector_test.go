@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // vectors creates a table for vectors, and a function that returns a random one from one of 20 clusters.
@@ -78,13 +78,10 @@ func TestVectorIndexIsTrainedAfterALoad(t *testing.T) {
 func awaitCentroids(t *testing.T, n *sqltest.Node, c *pgx.Conn, wanted func(*catalog.Centroids) bool) {
 	t.Helper()
 	id := sqltest.TableOf(t, n, c, "items").ID
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+	wait.Until(t, "the index is rebuilt", func() bool {
 		indexes := n.Catalog.Table(id).Indexes
-		if len(indexes) == 1 && indexes[0].Centroids != nil && wanted(indexes[0].Centroids) {
-			return
-		}
-	}
-	t.Fatal("the index was not rebuilt")
+		return len(indexes) == 1 && indexes[0].Centroids != nil && wanted(indexes[0].Centroids)
+	})
 }
 
 // TestVectorIndexIsTrainedAfterUpdates fills and then replaces the vectors of a table that does not grow.

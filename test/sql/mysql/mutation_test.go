@@ -77,8 +77,9 @@ func TestMutations(t *testing.T) {
 	mustRun(t, connect(t, url), "CREATE TABLE IF NOT EXISTS foreign_values AS SELECT "+strings.Join(columns, ", "))
 	for i, file := range names {
 		session := func() *pgconn.PgConn {
-			conn := connect(t, url, "dialect=mysql", "statement_timeout=500")
+			conn := connect(t, url, "dialect=mysql")
 			mustRun(t, conn, fmt.Sprintf("CREATE DATABASE IF NOT EXISTS mutated_%d_%d; USE mutated_%[1]d_%d", *seed, i))
+			mustRun(t, conn, "SET statement_timeout = 500")
 			return conn
 		}
 		conn := session()

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // must runs statements, in which it expands the abbreviations, and fails the test if one fails.
@@ -21,20 +21,10 @@ func must(t *testing.T, c *pgx.Conn, statements string) {
 	}
 }
 
-// await waits until a condition holds.
-func await(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(3 * time.Minute); !holds(); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("timed out waiting until", what)
-		}
-	}
-}
-
 // awaitRows waits until a query has a result.
 func awaitRows(t *testing.T, c *pgx.Conn, query, want string) {
 	t.Helper()
-	await(t, query+" returns "+want, func() bool { return sqltest.Rows(t, c, query) == want })
+	wait.Until(t, query+" returns "+want, func() bool { return sqltest.Rows(t, c, query) == want })
 }
 
 // TestTimeOfExpiry lets a row expire by the clock, while transactions that have begun earlier are open.

@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 var levels = []string{"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"}
@@ -41,7 +42,7 @@ func TestHotGroup(t *testing.T) {
 	create(t, c, "extremes", "SELECT g, min(v), max(v) FROM t GROUP BY g")
 	writers := make([]*pgx.Conn, 12)
 	for i := range writers {
-		writers[i] = n.Connect(t, "&lock_timeout=10s")
+		writers[i] = n.Connect(t, fmt.Sprint("&lock_timeout=", wait.Limit.Milliseconds()))
 	}
 	for round := range 5 {
 		for i, w := range writers {
@@ -118,7 +119,7 @@ func TestWritersOfDistantRows(t *testing.T) {
 	create(t, c, "taxes", "SELECT o.id, amount * tax FROM cities, orders o, users u WHERE u.id = buyer AND city = name")
 	writers := make([]*pgx.Conn, 3)
 	for i := range writers {
-		writers[i] = n.Connect(t, "&lock_timeout=30s")
+		writers[i] = n.Connect(t, fmt.Sprint("&lock_timeout=", wait.Limit.Milliseconds()))
 		run(t, writers[i], "SET default_transaction_isolation = 'read committed'")
 	}
 	run(t, writers[0], "BEGIN; INSERT INTO cities VALUES ('Oslo', 2)")
@@ -155,7 +156,7 @@ func TestWritersOfOtherJoinedRows(t *testing.T) {
 	run(t, c, "ANALYZE")
 	writers := make([]*pgx.Conn, 2*len(levels))
 	for i := range writers {
-		writers[i] = n.Connect(t, "&lock_timeout=10s")
+		writers[i] = n.Connect(t, fmt.Sprint("&lock_timeout=", wait.Limit.Milliseconds()))
 		run(t, writers[i], `BEGIN ISOLATION LEVEL %s; INSERT INTO users VALUES (%d, 'Oslo');
 			INSERT INTO orders VALUES (%[2]d, %[2]d, 1)`, levels[i%len(levels)], 10+i)
 	}

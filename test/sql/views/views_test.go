@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/pgwire"
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 func start(t testing.TB) *sqltest.Node {
@@ -338,7 +339,7 @@ func TestAlterDomainOfGroups(t *testing.T) {
 // TestAnalyzeAfterTruncate must not wait for the transaction's own locks on the row counters of the emptied relations.
 func TestAnalyzeAfterTruncate(t *testing.T) {
 	_, c := shop(t)
-	run(t, c, "SET statement_timeout = '1 min'; INSERT INTO orders VALUES (5, 1, 1)")
+	run(t, c, "SET statement_timeout = %d; INSERT INTO orders VALUES (5, 1, 1)", wait.Limit.Milliseconds())
 	run(t, c, "BEGIN; TRUNCATE orders; ANALYZE users; COMMIT")
 }
 
