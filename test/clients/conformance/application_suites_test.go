@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
+
+	"github.com/cairndb/cairn/test/harness/postgres"
 )
 
 func TestMiniflux(t *testing.T) {
@@ -47,6 +49,7 @@ var tapResult = regexp.MustCompile(`(?m)^(not )?ok (\d+).*`)
 func TestLedgerSMB(t *testing.T) {
 	Require(t)
 	source, version := DebianSource(t, "ledgersmb")
+	// pgTAP is plain SQL, so Debian's package serves any version of PostgreSQL.
 	pgTAP := "/usr/share/postgresql/15/extension/pgtap--" + Debian(t, "postgresql-15-pgtap") + ".sql"
 	Run(t, Suite{
 		Name: "ledgersmb", Kind: ApplicationTests, Client: "LedgerSMB", Language: "PL/pgSQL", Version: version,
@@ -54,7 +57,8 @@ func TestLedgerSMB(t *testing.T) {
 		ReadCommitted: true,
 	}, func(t *testing.T, s *Server) Outcomes {
 		psql := func(file string) string {
-			output, _ := s.Run(t, Command{Dir: source, Arguments: []string{"psql", "-XAtq", "-f", file}})
+			arguments := []string{postgres.Program("psql"), "-XAtq", "-f", file}
+			output, _ := s.Run(t, Command{Dir: source, Arguments: arguments})
 			return output
 		}
 		// As in the application's installer, some statements of the migrations are expected to fail.

@@ -16,6 +16,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // Python is Debian's interpreter, which finds the modules of Debian's packages. Another one may come first in PATH.
@@ -34,6 +36,8 @@ type Command struct {
 // Run runs a command with the server's environment, and copies its output to the server's log. It returns the standard
 // output and standard error together, and whether the exit status was zero. It fails the test if the command cannot
 // start or hangs. Several commands may run at once.
+//
+// It uses real time to detect a hang of a whole suite, which takes longer than wait.Limit.
 func (s *Server) Run(t *testing.T, c Command) (output string, succeeded bool) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), cmp.Or(c.Timeout, 30*time.Minute))
@@ -61,19 +65,18 @@ func (s *Server) startDaemon(t *testing.T, port int, c Command) {
 	exited := make(chan struct{})
 	go func() { command.Wait(); close(exited) }()
 	t.Cleanup(func() { <-exited })
-	for timeout := time.After(5 * time.Minute); ; {
-		if conn, err := net.Dial("tcp", net.JoinHostPort(Host, strconv.Itoa(port))); err == nil {
-			conn.Close()
-			return
-		}
+	wait.For(t, func() error {
 		select {
-		case <-time.After(20 * time.Millisecond):
-			continue
 		case <-exited:
-		case <-timeout:
+			t.Fatalf("%q has exited; see %s", c.Arguments, s.log)
+		default:
 		}
-		t.Fatalf("%q does not listen; see %s", c.Arguments, s.log)
-	}
+		conn, err := net.Dial("tcp", net.JoinHostPort(Host, strconv.Itoa(port)))
+		if err != nil {
+			return fmt.Errorf("%q does not listen; see %s", c.Arguments, s.log)
+		}
+		return conn.Close()
+	})
 }
 
 // prepare returns a command that is killed together with its children when ctx ends.

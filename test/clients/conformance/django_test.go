@@ -28,7 +28,7 @@ func TestDjangoSuite(t *testing.T) {
 // TestGeoDjangoSuite leaves out the tests of rasters, and those that do not use the database.
 func TestGeoDjangoSuite(t *testing.T) {
 	Require(t)
-	Debian(t, "postgresql-15-postgis-3")
+	Debian(t, "gdal-bin") // GeoDjango loads GDAL and GEOS.
 	var modules []string
 	for name := range strings.FieldsSeq(`distapp geo3d geoadmin geoapp geogapp gis_migrations.test_operations inspectapp
 		layermap relatedapp test_spatialrefsys tests`) {

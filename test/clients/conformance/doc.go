@@ -26,8 +26,7 @@
 // and SCRAM. Only the tests that pass on PostgreSQL count. One of those fails on Cairn if it has any other outcome
 // there, or none. A command that exceeds its time limit fails the whole suite, so a hang is never an outcome.
 //
-// PostgreSQL is Debian's version 15, unless CAIRN_ORACLE=17 is set and CAIRN_POSTGRES_17 names the directory of that
-// version's programs. The result records which one it was. Cairn reports its default version in both cases.
+// PostgreSQL is the version that Cairn reports by default. Each result records the version that it was compared with.
 //
 // A suite that no package registry provides is run in the same way from a checkout outside the repository, by a test
 // that is not committed. It sets [Suite.External], and only its failures and its result are committed.

@@ -138,6 +138,8 @@ func startProgram(t *testing.T, s *Server, sc scenario) *program {
 }
 
 // readUntil records the program's steps until it prints the request, if there is one, or ends.
+//
+// It uses real time to detect a hang of a phase, which may take longer than wait.Limit.
 func (p *program) readUntil(request string) {
 	defer time.AfterFunc(phaseTimeout, func() {
 		fmt.Fprintln(p.log, "The program hangs.")

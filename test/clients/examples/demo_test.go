@@ -10,6 +10,7 @@ import (
 
 	"github.com/cairndb/cairn/docs/examples"
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestQueries runs the queries that cairn demo suggests, and checks the results and plans that they promise.
@@ -31,7 +32,7 @@ func TestQueries(tt *testing.T) {
 	for _, name := range examples.Names() {
 		all = append(all, t.load(name))
 	}
-	t.await("a follower read sees the shop", func() bool {
+	wait.Until(t, "a follower read sees the shop", func() bool {
 		rows, _ := t.tryQuery(`SELECT FROM shop.order_items AS OF SYSTEM TIME follower_read_timestamp() LIMIT 1`)
 		return len(rows) > 0
 	})
@@ -59,7 +60,7 @@ func TestQueries(tt *testing.T) {
 
 	// The nodes exchange counts of the 20 different words, and not the 12,000 lines.
 	exchanged := regexp.MustCompile(`Distributed: nodes=[23] .*\n.*Exchanged: rows=\d\d `)
-	t.await("the word count is distributed", func() bool {
+	wait.Until(t, "the word count is distributed", func() bool {
 		return exchanged.MatchString(strings.Join(t.query(`EXPLAIN ANALYZE TABLE wordcount.counts`), "\n"))
 	})
 }

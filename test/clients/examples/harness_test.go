@@ -18,7 +18,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"golang.org/x/sys/unix"
@@ -26,9 +25,6 @@ import (
 	"github.com/cairndb/cairn/docs/examples"
 	"github.com/cairndb/cairn/test/cairntest"
 )
-
-// patience bounds a whole test.
-const patience = 5 * time.Minute
 
 // trial is one cluster, whose node 0 is going to be killed.
 type trial struct {
@@ -40,8 +36,7 @@ type trial struct {
 
 func newTrial(t *testing.T) *trial {
 	t.Parallel()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	t.Cleanup(cancel)
+	ctx := t.Context()
 	c := cairntest.Start(t, cairntest.Options{Nodes: 3})
 	db, err := pgx.Connect(ctx, c.Node(2).URL())
 	if err != nil {
@@ -178,18 +173,6 @@ func (t *trial) tryQuery(sql string) (lines []string, err error) {
 		}
 	}
 	return lines, err
-}
-
-// await waits for a condition.
-func (t *trial) await(what string, reached func() bool) {
-	t.Helper()
-	for !reached() {
-		select {
-		case <-time.After(200 * time.Millisecond):
-		case <-t.ctx.Done():
-			t.Fatalf("timed out waiting until %s", what)
-		}
-	}
 }
 
 // same checks that two lists have the same lines equally often, in any order.

@@ -20,6 +20,8 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 	"golang.org/x/sync/errgroup"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // Exactly the acknowledged orders exist, and each has moved its goods and its money once.
@@ -187,7 +189,7 @@ func TestShortener(tt *testing.T) {
 
 	brief, err := shorten("https://example.org/brief", "1s")
 	t.must(err)
-	t.await("the link has expired", func() bool { return resolve(brief) == "404 " })
+	wait.Until(t, "the link has expired", func() bool { return resolve(brief) == "404 " })
 	if again, err := shorten("https://example.org/brief", "1h"); err != nil || again == brief {
 		t.Errorf("the expired link %s was followed by %s, %v", brief, again, err)
 	}

@@ -13,13 +13,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // session is a connection, with a location that its statements name as @.
@@ -86,11 +86,8 @@ func (s session) job(call, want string) {
 // await polls a condition.
 func (s session) await(condition string) {
 	s.t.Helper()
-	for deadline := time.Now().Add(3 * time.Minute); s.rows("SELECT "+condition) != "t"; {
-		if time.Now().After(deadline) {
-			s.t.Fatalf("timed out waiting for %s; jobs: %s", condition, s.rows("TABLE cairn.jobs"))
-		}
-		time.Sleep(20 * time.Millisecond)
+	if !wait.Poll(func() bool { return s.rows("SELECT "+condition) == "t" }) {
+		s.t.Fatalf("timed out waiting for %s; jobs: %s", condition, s.rows("TABLE cairn.jobs"))
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 const bankSchema = `CREATE TABLE accounts (id int PRIMARY KEY, balance bigint);
@@ -69,6 +70,7 @@ type client struct {
 	successes atomic.Int64
 }
 
+// run repeats the action until ctx ends. It uses real time to limit the rate of the load.
 func (c *client) run(ctx context.Context, urls []string) {
 	for ; ctx.Err() == nil; time.Sleep(c.pause) {
 		conn, err := pgx.Connect(ctx, urls[rand.IntN(len(urls))])
@@ -113,7 +115,7 @@ func startBank(t *testing.T) *bank {
 	b.rows(bankSchema)
 	b.rows("ALTER TABLE accounts SET (colocate_by = id)")
 	b.rows("ALTER TABLE accounts SPLIT AT VALUES (1000), (2000), (3000), (4000)")
-	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
+	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	urls := []string{c.Nodes[0].URL(), c.Nodes[1].URL(), c.Nodes[2].URL()}
 	for _, c := range b.clients {
@@ -130,9 +132,8 @@ func startBank(t *testing.T) *bank {
 // awaitWork waits until each client has succeeded once more.
 func (b *bank) awaitWork() {
 	for _, c := range b.clients {
-		for before := c.successes.Load(); c.successes.Load() == before; time.Sleep(10 * time.Millisecond) {
-			must(b.t, b.ctx.Err())
-		}
+		before := c.successes.Load()
+		wait.Until(b.t, "a success of each client", func() bool { return c.successes.Load() > before })
 	}
 }
 
@@ -142,14 +143,10 @@ func (b *bank) kill(job string) *cluster.Node {
 	i := slices.IndexFunc(b.nodes, func(n *cluster.Node) bool { return strings.Contains(n.URL(), address) })
 	b.nodes[i].Kill(b.t)
 	b.node = b.nodes[(i+1)%len(b.nodes)]
-	for {
-		must(b.t, b.ctx.Err())
-		if conn, err := pgx.Connect(b.ctx, b.node.URL()); err == nil {
-			b.conn = conn
-			break
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
+	wait.For(b.t, func() (err error) {
+		b.conn, err = pgx.Connect(b.ctx, b.node.URL())
+		return err
+	})
 	return b.nodes[i]
 }
 
@@ -165,6 +162,8 @@ func (b *bank) sample(states map[string]string, count int, kinds string) {
 }
 
 // watchAge samples the age of the archive from another cluster. The result ends that, and returns the maximum.
+//
+// It uses real time between the samples, which are only logged.
 func (s session) watchAge() func() time.Duration {
 	var oldest time.Duration
 	var watching sync.WaitGroup
@@ -191,8 +190,8 @@ const bankChecks = `SELECT * FROM cairn.check() -> ()
 	SELECT nextval('transfers_id_seq') > coalesce(max(id), 0) FROM transfers -> (t)`
 
 // TestBank backs up and archives a bank to S3, destroys its nodes under load, and restores the newest time and random
-// ones into a single node. With -long, it also kills the coordinators of backups and of the archive, and requires that
-// the archive is never more than 10 s old, for which it needs a machine that is not busy with other tests.
+// ones into a single node. With -long, it also kills the coordinators of backups and of the archive. It logs the age
+// of the archive, whose limit the simulation checks.
 func TestBank(t *testing.T) {
 	backups, kills, restores := 1, 0, 1
 	if *long {
@@ -243,9 +242,6 @@ func TestBank(t *testing.T) {
 	t.Logf("%d transfers, %d schema changes, %d loads and truncations", b.clients[0].successes.Load()+
 		b.clients[1].successes.Load(), b.clients[2].successes.Load(), b.clients[3].successes.Load())
 	t.Logf("the restore is %s old, and the archive was at most %s old", destroyed.Sub(reached), worst)
-	if *long && max(worst, destroyed.Sub(reached)) > 10*time.Second {
-		t.Error("the archive was more than 10 s old")
-	}
 	target.script(bankChecks)
 	for at, want := range states {
 		target.job("restore('@', 'postgres', into_database => 'copy', as_of => '"+at+"')", "restored")

@@ -14,7 +14,6 @@ import (
 	"sync"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/johannesboyne/gofakes3"
 	"github.com/johannesboyne/gofakes3/backend/s3mem"
@@ -23,6 +22,7 @@ import (
 
 	"github.com/cairndb/cairn/test/clients/conformance"
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 var long = flag.Bool("long", false, "run the long tests, and test S3 against SeaweedFS")
@@ -101,13 +101,8 @@ func startSeaweedFS(t *testing.T) string {
 	t.Cleanup(func() { _ = server.Wait() })
 	client, err := minio.New(address, &minio.Options{Creds: credentials.NewStaticV4("id", secretKey, "")})
 	must(t, err)
-	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(100 * time.Millisecond) {
-		if err := client.MakeBucket(t.Context(), "bucket", minio.MakeBucketOptions{}); err == nil {
-			return bucketURL("http://" + address)
-		} else if time.Now().After(deadline) {
-			t.Fatal(err)
-		}
-	}
+	wait.For(t, func() error { return client.MakeBucket(t.Context(), "bucket", minio.MakeBucketOptions{}) })
+	return bucketURL("http://" + address)
 }
 
 func TestEncryptedBackupInS3(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"bytes"
 	"crypto/tls"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 type object = map[string]any
@@ -70,13 +72,12 @@ func (c *client) expect(path string, body object, status int, part string) strin
 // await repeats a GET request until the response contains part.
 func (c *client) await(path, part string) {
 	c.t.Helper()
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
-		if _, text := c.send(path, nil); strings.Contains(text, part) {
-			return
-		} else if time.Now().After(deadline) {
-			c.t.Fatalf("%s: got %s, want %s", path, text, part)
+	wait.For(c.t, func() error {
+		if _, text := c.send(path, nil); !strings.Contains(text, part) {
+			return fmt.Errorf("%s: got %s, want %s", path, text, part)
 		}
-	}
+		return nil
+	})
 }
 
 func (c *client) logIn(user, password string) *client {

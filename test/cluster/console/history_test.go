@@ -10,10 +10,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 func panel(name string, arguments ...string) string {
@@ -53,13 +53,10 @@ func TestChartsAndEventsOutliveTheirNodes(t *testing.T) {
 
 // awaitCopy waits until a node's file of samples contains a text.
 func awaitCopy(t *testing.T, n *cluster.Node, text string) {
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(50 * time.Millisecond) {
+	wait.Until(t, "the node stores "+text, func() bool {
 		content, _ := os.ReadFile(filepath.Join(n.Store, "charts")) // It may not exist yet.
-		if strings.Contains(string(content), text) {
-			return
-		}
-	}
-	t.Fatalf("the node has not stored %s", text)
+		return strings.Contains(string(content), text)
+	})
 }
 
 func TestEventsOfSchemaChangesAndJobs(t *testing.T) {

@@ -77,6 +77,7 @@ func pages(t *testing.T) []string {
 }
 
 func TestDocumentedStatements(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	admin := node.Connect(t)

@@ -47,6 +47,8 @@ func expandDrill(t *testing.T, name string) string {
 
 // TestDrills runs the guides that start their own nodes. A drill is a script that creates the situation that a section
 // describes, runs the section's commands and checks their effect.
+//
+// It uses real time to detect a hang of a whole drill, which may take longer than wait.Limit.
 func TestDrills(t *testing.T) {
 	if *drills == "" {
 		t.Skip("run by make drill NAME=guide, package-test and manifest-test")
@@ -65,7 +67,7 @@ func TestDrills(t *testing.T) {
 			defer cancel()
 			command := exec.CommandContext(ctx, "bash", "-eux", "-o", "pipefail", "-c", script)
 			command.Dir = t.TempDir()
-			command.Env = append(command.Environ(), "CAIRN="+cluster.Binary(t), "REPOSITORY="+repository)
+			command.Env = append(command.Environ(), "CAIRN="+cluster.Binary(t), "REPOSITORY="+repository, pathWith())
 			command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGTERM}
 			command.Cancel = func() error { return syscall.Kill(-command.Process.Pid, syscall.SIGTERM) }
 			if out, err := command.CombinedOutput(); err != nil {

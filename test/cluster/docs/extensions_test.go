@@ -9,6 +9,7 @@ import (
 )
 
 func TestExtensionGuides(t *testing.T) {
+	t.Parallel()
 	url := "CAIRN_URL=" + cluster.StartSingle(t, t.TempDir()).URL()
 	runGuide(t, "install-an-extension.md", url)
 	runGuide(t, "schedule-jobs.md", url)

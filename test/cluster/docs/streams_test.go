@@ -10,10 +10,12 @@ import (
 )
 
 func TestChangefeedGuide(t *testing.T) {
+	t.Parallel()
 	runGuide(t, "stream-changes.md", "CAIRN_URL="+cluster.StartSingle(t, t.TempDir()).URL())
 }
 
 func TestPublisherGuide(t *testing.T) {
+	t.Parallel()
 	subscriber, err := postgres.Start("fsync=off", "wal_retrieve_retry_interval=200")
 	if err != nil {
 		t.Fatal(err)

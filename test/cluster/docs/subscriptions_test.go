@@ -13,6 +13,7 @@ import (
 )
 
 func TestSubscriptionGuides(t *testing.T) {
+	t.Parallel()
 	server, err := postgres.Start("wal_level=logical", "fsync=off")
 	if err != nil {
 		t.Fatal(err)

@@ -3,14 +3,12 @@
 package docs
 
 import (
-	"context"
 	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/cairndb/cairn/test/cluster"
 )
@@ -19,15 +17,14 @@ func TestSimulationGuide(t *testing.T) { runGuide(t, "simulate-faults.md") }
 
 // TestLibraryGuide runs the Go code of the guide as the test of another module that imports Cairn.
 func TestLibraryGuide(t *testing.T) {
+	t.Parallel()
 	repository, err := filepath.Abs(root)
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
-	defer cancel()
 	goCommand := func(dir string, arguments ...string) []byte {
 		t.Helper()
-		command := exec.CommandContext(ctx, "go", arguments...)
+		command := exec.CommandContext(t.Context(), "go", arguments...)
 		command.Dir, command.Env = dir, append(os.Environ(), "GOWORK=off")
 		out, err := command.CombinedOutput()
 		if err != nil {
@@ -74,5 +71,6 @@ func TestLibraryGuide(t *testing.T) {
 }
 
 func TestRehearsalGuide(t *testing.T) {
+	t.Parallel()
 	runGuide(t, "rehearse-a-migration.md", "CAIRN_URL="+cluster.StartSingle(t, t.TempDir()).URL())
 }

@@ -9,5 +9,6 @@ import (
 )
 
 func TestExpiryGuide(t *testing.T) {
+	t.Parallel()
 	runGuide(t, "expire-rows.md", "CAIRN_URL="+cluster.StartSingle(t, t.TempDir()).URL())
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -15,20 +14,19 @@ import (
 	"github.com/cairndb/cairn/test/harness/postgres"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // await waits until a query returns true. It tolerates errors, because nodes are failing.
 func await(t *testing.T, c *pgx.Conn, query string) {
 	t.Helper()
-	for deadline := time.Now().Add(3 * time.Minute); ; time.Sleep(100 * time.Millisecond) {
-		var holds bool
-		err := c.QueryRow(t.Context(), query).Scan(&holds)
-		if holds {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%s: timed out (%v)\n%s", query, err, sqltest.Rows(t, c, "TABLE cron.job_run_details"))
-		}
+	var err error
+	held := wait.Poll(func() (holds bool) {
+		err = c.QueryRow(t.Context(), query).Scan(&holds)
+		return holds
+	})
+	if !held {
+		t.Fatalf("%s: timed out (%v)\n%s", query, err, sqltest.Rows(t, c, "TABLE cron.job_run_details"))
 	}
 }
 

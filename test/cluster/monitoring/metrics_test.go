@@ -17,12 +17,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 var (
@@ -82,17 +82,14 @@ func TestMetrics(t *testing.T) {
 		}
 	})
 	t.Run("observations", func(t *testing.T) {
-		deadline := time.Now().Add(time.Minute)
 		for _, name := range []string{
 			"txn_commit_duration", "raft_proposal_duration", "raft_log_sync_duration", "rpc_batch_duration",
 			"rpc_heartbeat_duration", "clock_offset", "pebble_flush_duration",
 		} {
 			counted := regexp.MustCompile("cairn_" + name + `_seconds_count({outcome="ok"})? [1-9]`)
-			for !counted.MatchString(scrape(t, c.Nodes[0]) + scrape(t, c.Nodes[1])) {
-				if time.Sleep(50 * time.Millisecond); time.Now().After(deadline) {
-					t.Fatalf("%s has no observations", name)
-				}
-			}
+			wait.Until(t, "an observation of "+name, func() bool {
+				return counted.MatchString(scrape(t, c.Nodes[0]) + scrape(t, c.Nodes[1]))
+			})
 		}
 	})
 	t.Run("promtool", func(t *testing.T) {

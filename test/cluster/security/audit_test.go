@@ -19,6 +19,7 @@ import (
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestAudit lets the owner of audited tables try to use them without a record.
@@ -71,7 +72,7 @@ func TestAudit(t *testing.T) {
 	r.run(t, c, "SET dialect = postgres")
 	must(t, errors.Join(os.Remove(path), os.Symlink("/dev/full", path)))
 	node.Signal(t, syscall.SIGHUP)
-	eventually(t, "the log to fail", func() bool { return sqltest.Run(t, c, "INSERT INTO one VALUES (1)") == "58030" })
+	wait.Until(t, "the log to fail", func() bool { return sqltest.Run(t, c, "INSERT INTO one VALUES (1)") == "58030" })
 	sqltest.Script(t, c, `DROP TABLE claims -> 58030
 		TABLE claims -> (1)`)
 	_, err := pgx.Connect(t.Context(), r.url(keeper, "shop"))

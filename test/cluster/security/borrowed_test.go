@@ -13,6 +13,7 @@ import (
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestBorrowedRights tries to get or keep the rights of another role through jobs, old rows and incremental views.
@@ -32,7 +33,7 @@ func jobEnds(t *testing.T, c *pgx.Conn, call, want string) {
 	t.Helper()
 	id := sqltest.Rows(t, c, "SELECT "+call)
 	var got string
-	eventually(t, call, func() bool {
+	wait.Until(t, call, func() bool {
 		got = sqltest.Rows(t, c, "SELECT j::text FROM cairn.jobs j WHERE id = "+id)
 		return strings.Contains(got, "succeeded") || strings.Contains(got, "failed")
 	})
@@ -146,7 +147,7 @@ func (n target) writersStopViews(t *testing.T) {
 	sqltest.Script(t, guest, `SET ROLE guest; CREATE MATERIALIZED VIEW m WITH (incremental) AS TABLE source -> SELECT 1
 		CREATE INDEX spy ON m ((1 / (id - 2))) -> CREATE INDEX
 		BEGIN; TABLE m -> (1)`)
-	sqltest.Script(t, admin, "SET lock_timeout = '30s'; REVOKE viewers FROM guest -> REVOKE ROLE")
+	sqltest.Script(t, admin, "REVOKE viewers FROM guest -> REVOKE ROLE")
 	sqltest.Script(t, guest, `COMMIT -> COMMIT
 		TABLE m -> 42501`)
 	sqltest.Script(t, admin, `BEGIN; INSERT INTO source VALUES (2); ROLLBACK -> ROLLBACK

@@ -10,6 +10,7 @@ import (
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // budgetRun has a superuser on the first node of a cluster, and connects the visitor to the second.
@@ -37,10 +38,10 @@ func (r *budgetRun) visit(t *testing.T) *pgx.Conn {
 }
 
 // start runs a statement until it has a wait event, and returns the function that waits for its error.
-func (r *budgetRun) start(t *testing.T, c *pgx.Conn, statement, event string) (wait func() string) {
+func (r *budgetRun) start(t *testing.T, c *pgx.Conn, statement, event string) (outcome func() string) {
 	query := fmt.Sprint("SELECT wait_event FROM pg_stat_activity WHERE pid = ", c.PgConn().PID())
 	result := c.PgConn().Exec(t.Context(), statement)
-	eventually(t, statement+" to wait for "+event, func() bool { return sqltest.Rows(t, r.root, query) == event })
+	wait.Until(t, statement+" to wait for "+event, func() bool { return sqltest.Rows(t, r.root, query) == event })
 	return func() string { return fmt.Sprint(result.Close()) }
 }
 
@@ -80,7 +81,7 @@ func (r *budgetRun) statements(t *testing.T) {
 	r.run(t, queued, "CREATE TEMP TABLE nodes (id int PRIMARY KEY, parent int REFERENCES nodes INITIALLY DEFERRED)")
 	r.run(t, queued, "BEGIN; INSERT INTO nodes VALUES (1, 2); INSERT INTO nodes VALUES (2, 1)")
 	slept := r.start(t, blocked, "SELECT pg_sleep(3600)", "NULL")
-	eventually(t, "the sleep to begin", func() bool {
+	wait.Until(t, "the sleep to begin", func() bool {
 		return sqltest.Rows(t, r.root, "SELECT sum(running) FROM cairn.role_budgets WHERE username = 'visitor'") == "1"
 	})
 	held, checked := r.start(t, holder, "COMMIT", "StatementBudget"), r.start(t, queued, "COMMIT", "StatementBudget")
@@ -95,7 +96,7 @@ func (r *budgetRun) processor(t *testing.T) {
 	cancel := fmt.Sprintf("SELECT pg_cancel_backend(%d)", c.PgConn().PID())
 	looped := r.start(t, c, "DO $$ BEGIN LOOP END LOOP; END $$", "NULL")
 	r.run(t, r.root, "ALTER ROLE visitor SET budget_cpu_percent = 5")
-	eventually(t, "the running statement to pause", func() bool {
+	wait.Until(t, "the running statement to pause", func() bool {
 		return sqltest.Rows(t, r.root, "SELECT sum(cpu_wait_time) > 0 FROM cairn.role_budgets") == "t"
 	})
 	r.run(t, r.root, cancel)

@@ -4,7 +4,6 @@
 package security
 
 import (
-	"context"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,9 +11,10 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/postgres"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // secureCluster is three processes whose files are in dir.
@@ -95,13 +95,12 @@ func (c *secureCluster) start(t *testing.T, arguments []string) {
 // await returns the last match of a pattern once the process's output has count of them.
 func (p *process) await(t *testing.T, pattern string, count int) string {
 	t.Helper()
-	for deadline := time.Now().Add(2 * time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
-		if found := regexp.MustCompile(pattern).FindAllString(read(t, p.log), -1); len(found) >= count {
-			return found[len(found)-1]
-		}
-	}
-	t.Fatalf("the node did not print %s", pattern)
-	return ""
+	var found []string
+	wait.Until(t, "the node prints "+pattern, func() bool {
+		found = regexp.MustCompile(pattern).FindAllString(read(t, p.log), -1)
+		return len(found) >= count
+	})
+	return found[len(found)-1]
 }
 
 // reload sends SIGHUP and reports whether the node accepted its files.
@@ -114,8 +113,7 @@ func (p *process) reload(t *testing.T) bool {
 
 // run runs a program in the cluster's directory, and returns its output.
 func (c *secureCluster) run(t *testing.T, program string, arguments ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
+	ctx := wait.Context(t)
 	command := exec.CommandContext(ctx, program, arguments...)
 	command.Dir, command.Env = c.dir, append(os.Environ(), "LC_ALL=C.UTF-8")
 	output, err := command.CombinedOutput()
@@ -143,7 +141,7 @@ func (c *secureCluster) psql(t *testing.T, node int, parameters string, statemen
 	for _, s := range statements {
 		arguments = append(arguments, "-c", s)
 	}
-	output, _ := c.run(t, "psql", arguments...) // The output describes any failure.
+	output, _ := c.run(t, postgres.Program("psql"), arguments...) // The output describes any failure.
 	return output
 }
 

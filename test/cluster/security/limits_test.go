@@ -3,26 +3,24 @@
 package security
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // sqlState runs statements and returns the SQLSTATE of their error, or "" if they succeed.
 func sqlState(t *testing.T, conn *pgx.Conn, statements string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
+	ctx := wait.Context(t)
 	_, err := conn.PgConn().Exec(ctx, statements).ReadAll()
 	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return e.Code

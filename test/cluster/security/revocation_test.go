@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // revoke runs "cairn cert revoke" and makes the first node load the list.
@@ -37,7 +38,7 @@ func (c *company) revokedClient(t *testing.T) {
 	var serial string
 	const showSerial = "SELECT client_serial::text FROM pg_stat_ssl WHERE pid = pg_backend_pid()"
 	must(t, session.QueryRow(t.Context(), showSerial).Scan(&serial))
-	running := session.PgConn().Exec(t.Context(), "SELECT pg_sleep(100)")
+	running := session.PgConn().Exec(t.Context(), "SELECT pg_sleep(3600)")
 	_, text := c.post(t, "certs/client.ann", "login", nil, object{"user": "ann"})
 	expect(t, "the console", text, "200 OK")
 
@@ -59,11 +60,11 @@ func (c *company) revokedClient(t *testing.T) {
 	if _, err := web.Head(profiles); err == nil {
 		t.Error("the HTTP port still answers")
 	}
-	must(t, call.SetDeadline(time.Now().Add(time.Minute)))
+	must(t, call.SetDeadline(time.Now().Add(wait.Limit)))
 	if _, err := io.ReadAll(call); errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Error("the RPC connection is still open")
 	}
-	eventually(t, "the console's sessions to end", func() (gone bool) {
+	wait.Until(t, "the console's sessions to end", func() (gone bool) {
 		const none = "SELECT count(*) = 0 FROM pg_stat_ssl WHERE client_serial::text = $1"
 		must(t, bystander.QueryRow(t.Context(), none, serial).Scan(&gone))
 		return gone
@@ -79,7 +80,7 @@ func (c *company) revokedNode(t *testing.T) {
 	web := &http.Client{Transport: &http.Transport{TLSClientConfig: c.clientTLS(t, ""), DisableKeepAlives: true}}
 	awaitUnreachable := func(counts ...int) {
 		for i, p := range c.nodes {
-			eventually(t, fmt.Sprintf("node %d to miss %d nodes", i, counts[i]), func() bool {
+			wait.Until(t, fmt.Sprintf("node %d to miss %d nodes", i, counts[i]), func() bool {
 				response, err := web.Get("https://" + p.http + "/health")
 				must(t, err)
 				defer response.Body.Close()

@@ -17,13 +17,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestRights has three roles. The keeper owns the databases and all that testdata/planted.sql creates, the visitor has
@@ -276,8 +276,7 @@ func (r *rightsRun) run(t *testing.T, c *pgx.Conn, texts ...string) {
 // try is run for one query string, after whose failure the test goes on.
 func (r *rightsRun) try(t *testing.T, c *pgx.Conn, text string) bool {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
+	ctx := wait.Context(t)
 	_, err := c.PgConn().Exec(ctx, text).ReadAll()
 	if err != nil {
 		t.Errorf("%.200s: %v", text, err)
@@ -296,7 +295,7 @@ func (r *rightsRun) reports(t *testing.T, database string) map[call]bool {
 	mark := fmt.Sprintf("mark %d of the log", r.marks)
 	r.run(t, r.marker, "DO $$ BEGIN RAISE LOG '"+mark+"'; END $$")
 	var unread string
-	eventually(t, mark, func() (found bool) {
+	wait.Until(t, mark, func() (found bool) {
 		unread, _, found = strings.Cut(r.node.Log()[r.read[database]:], mark)
 		return found
 	})
@@ -308,17 +307,6 @@ func (r *rightsRun) reports(t *testing.T, database string) map[call]bool {
 		}
 	}
 	return calls
-}
-
-func eventually(t *testing.T, what string, done func() bool) {
-	t.Helper()
-	deadline := time.Now().Add(time.Minute)
-	for pause := time.Millisecond; !done(); pause = min(2*pause, 200*time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting for %s", what)
-		}
-		time.Sleep(pause)
-	}
 }
 
 func placesIn(list string) []string {
@@ -391,7 +379,7 @@ func (r *rightsRun) awaitJobs(t *testing.T) {
 	c := r.connect(t, admin, "background")
 	r.run(t, c, "SET search_path = public")
 	await := func(query, want string) {
-		eventually(t, query+" to return "+want, func() bool { return sqltest.Rows(t, c, query) == want })
+		wait.Until(t, query+" to return "+want, func() bool { return sqltest.Rows(t, c, query) == want })
 	}
 	await("SELECT id FROM plain ORDER BY id", "1;3")
 	await("SELECT rows_deleted > 0 FROM cairn.ttl_tables", "t")
@@ -431,8 +419,7 @@ func (r *rightsRun) runCommands(t *testing.T) {
 	}
 	requireKnown(t, "command", names, commandProbes)
 
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
+	ctx := wait.Context(t)
 	for _, name := range slices.Sorted(maps.Keys(commandProbes)) {
 		for _, text := range commandProbes[name] {
 			arguments := []string{name}

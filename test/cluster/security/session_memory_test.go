@@ -4,17 +4,16 @@ package security
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 func codeOf(t *testing.T, err error) string {
@@ -153,8 +152,7 @@ func (n target) largeRowsAreReadInPages(t *testing.T) {
 		"SELECT 1 / (sum(length(v)) = 4990000)::int FROM " + descending + ", LATERAL (SELECT v FROM big WHERE k = g) x",
 		"INSERT INTO big SELECT g FROM " + descending + " ON CONFLICT DO NOTHING",
 	} {
-		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-		defer cancel()
+		ctx := wait.Context(t)
 		if got, err := run(ctx, conn, "SET enable_seqscan = off; "+text); got != "" || err != nil {
 			t.Fatalf("%s: %s %v", text, got, err)
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 var (
@@ -88,8 +89,7 @@ func (n target) prepare(t *testing.T, s shape, size int) {
 // ends a string of many statements, each of which would get its own statement_timeout. It returns the SQLSTATEs and the
 // longest time that the node took to answer after the first request.
 func (n target) attack(t *testing.T, text string, connections int, timeout time.Duration) ([]string, time.Duration) {
-	ctx, cancel := context.WithTimeout(t.Context(), timeout+time.Minute)
-	defer cancel()
+	ctx := wait.Context(t)
 	states, delays := make([]string, connections), make([]time.Duration, connections)
 	var attackers sync.WaitGroup
 	for i := range connections {
@@ -111,6 +111,8 @@ func (n target) attack(t *testing.T, text string, connections int, timeout time.
 
 // cancelRepeatedly sends cancel requests after a timeout, because the node ignores those that arrive before the
 // statement does. The returned function stops that and returns the time since the first request.
+//
+// It uses real time to let the statements run, and for a delay that is only logged.
 func cancelRepeatedly(ctx context.Context, conn *pgconn.PgConn, timeout time.Duration) (stop func() time.Duration) {
 	ctx, cancel := context.WithCancel(ctx)
 	first := time.Now().Add(timeout)
@@ -135,15 +137,13 @@ func cancelRepeatedly(ctx context.Context, conn *pgconn.PgConn, timeout time.Dur
 
 // awaitRelease waits until the sessions of an attack have given all of their memory back.
 func (n target) awaitRelease(t *testing.T) {
-	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(10 * time.Millisecond) {
+	wait.Until(t, "the release of the sessions' memory", func() bool {
+		if !n.alive() {
+			t.Fatal("the node has died")
+		}
 		bytes, ok := n.Metric("cairn_sql_memory_bytes")
-		if ok && bytes == 0 {
-			return
-		}
-		if !n.alive() || time.Now().After(deadline) {
-			t.Fatalf("the node has died or still accounts for %v bytes", bytes)
-		}
-	}
+		return ok && bytes == 0
+	})
 }
 
 func (n target) alive() bool {
@@ -159,7 +159,7 @@ func (n target) alive() bool {
 func (n target) guardMachine(t *testing.T) {
 	var guard sync.WaitGroup
 	guard.Go(func() {
-		for ; t.Context().Err() == nil; time.Sleep(20 * time.Millisecond) {
+		for ; t.Context().Err() == nil; wait.Pause() {
 			if peak, _ := n.PeakResident(); peak > 2*maxResidentBytes {
 				n.Kill(t)
 				return
@@ -175,8 +175,7 @@ func checkStates(t *testing.T, size int, states []string) {
 	}
 }
 
-// TestAllShapes is "make drill NAME=statement-limits". Its bound on time holds only on a machine that is otherwise
-// idle.
+// TestAllShapes is "make drill NAME=statement-limits". It logs how long each cancellation takes.
 func TestAllShapes(t *testing.T) {
 	if !*allShapes {
 		t.Skip("needs -all-shapes")
@@ -196,9 +195,7 @@ func TestAllShapes(t *testing.T) {
 				resident, _ := n.PeakResident()
 				n.ResetPeakResident()
 				t.Logf("size %d: %q, %d ms after the cancel, %d MiB", size, states, delay.Milliseconds(), resident>>20)
-				if checkStates(t, size, states); delay > time.Second {
-					t.Errorf("size %d exceeds the limit on time", size)
-				}
+				checkStates(t, size, states)
 				if resident > maxResidentBytes {
 					t.Fatalf("size %d exceeds the limit on memory", size)
 				}

@@ -5,9 +5,9 @@ package session
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // advisoryLocksHoldOnAllNodes checks PostgreSQL's rules for advisory locks across nodes: acquisitions are counted, last
@@ -74,15 +74,13 @@ func advisoryDeadlocksAreFound(t *testing.T, d *node.Demo) {
 		young.run("BEGIN; UPDATE parent SET balance = 1 WHERE id = 2")
 		oldDone := old.begin("UPDATE parent SET balance = 2 WHERE id = 2")
 		awaitBlocked(t, o, old)
-		closed := time.Now()
-		err := wait(t, "the young one", young.begin("SELECT "+function+"(5)"))
-		t.Logf("%s: found after %v", function, time.Since(closed).Round(time.Millisecond))
+		err := wait.Receive(t, "the young one", young.begin("SELECT "+function+"(5)"))
 		if code(err) != "40P01" ||
 			!strings.Contains(detail(err), " waits for ExclusiveLock on advisory lock [5,0,5,1]; blocked by process ") {
 			t.Errorf("the young one: %v\n%s", err, detail(err))
 		}
 		young.run("ROLLBACK")
-		if err := wait(t, "the old one", oldDone); err != nil {
+		if err := wait.Receive(t, "the old one", oldDone); err != nil {
 			t.Error(err)
 		}
 		old.run("ROLLBACK; SELECT pg_advisory_unlock_all()")

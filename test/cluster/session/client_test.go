@@ -8,12 +8,12 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // client is one of the sessions of a test.
@@ -25,7 +25,7 @@ type client struct {
 
 func connect(t *testing.T, n *node.Node, name string) *client {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 	defer cancel()
 	conn, err := pgx.Connect(ctx, n.URL()+"?sslmode=disable&application_name="+name)
 	if err != nil {
@@ -37,7 +37,7 @@ func connect(t *testing.T, n *node.Node, name string) *client {
 
 // try runs statements and returns their error.
 func (c *client) try(sql string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 	defer cancel()
 	_, err := c.conn.PgConn().Exec(ctx, sql).ReadAll()
 	return err
@@ -60,7 +60,7 @@ func (c *client) begin(sql string) <-chan error {
 // text returns the rows of a query, one per line, with "|" between the columns.
 func (c *client) text(sql string) string {
 	c.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 	defer cancel()
 	results, err := c.conn.PgConn().Exec(ctx, sql).ReadAll()
 	if err != nil {
@@ -80,25 +80,9 @@ func (c *client) text(sql string) string {
 // awaitBlocked returns when the observer sees that the blocked session is waiting for a lock.
 func awaitBlocked(t *testing.T, observer *client, blocked *client) {
 	t.Helper()
-	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(5 * time.Millisecond) {
-		if observer.text(fmt.Sprintf("SELECT cardinality(pg_blocking_pids(%d))", blocked.pid)) != "0" {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("process %d does not wait", blocked.pid)
-		}
-	}
-}
-
-func wait(t *testing.T, what string, done <-chan error) error {
-	t.Helper()
-	select {
-	case err := <-done:
-		return err
-	case <-time.After(20 * time.Second):
-		t.Fatalf("%s does not end", what)
-		return nil
-	}
+	wait.Until(t, fmt.Sprintf("process %d is blocked", blocked.pid), func() bool {
+		return observer.text(fmt.Sprintf("SELECT cardinality(pg_blocking_pids(%d))", blocked.pid)) != "0"
+	})
 }
 
 func code(err error) string {
@@ -118,7 +102,7 @@ func detail(err error) string {
 // execute runs statements in a new session.
 func execute(t *testing.T, n *node.Node, sql string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 	defer cancel()
 	conn, err := pgx.Connect(ctx, n.URL()+"?sslmode=disable")
 	if err != nil {
@@ -133,7 +117,7 @@ func execute(t *testing.T, n *node.Node, sql string) {
 // query returns the single integer that a query yields in a new session.
 func query(t *testing.T, n *node.Node, sql string) (value int64) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 	defer cancel()
 	conn, err := pgx.Connect(ctx, n.URL()+"?sslmode=disable")
 	if err != nil {

@@ -12,11 +12,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"go.uber.org/goleak"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestContention runs subtests in which sessions on three nodes wait for each other's locks. The subtests share one
@@ -179,19 +179,19 @@ third|tuple|parent|ExclusiveLock|f|t`; got != want {
 	if got := o.text(fmt.Sprintf("SELECT pg_cancel_backend(%d)", b.pid)); got != "t" {
 		t.Errorf("pg_cancel_backend: %s", got)
 	}
-	if err := wait(t, "the second", second); code(err) != "57014" {
+	if err := wait.Receive(t, "the second", second); code(err) != "57014" {
 		t.Errorf("cancelled: %v", err)
 	}
 	if err := c.conn.PgConn().CancelRequest(context.Background()); err != nil {
 		t.Error(err)
 	}
-	if err := wait(t, "the third", third); code(err) != "57014" {
+	if err := wait.Receive(t, "the third", third); code(err) != "57014" {
 		t.Errorf("cancelled: %v", err)
 	}
 	if got := o.text(fmt.Sprintf("SELECT pg_terminate_backend(%d)", a.pid)); got != "t" {
 		t.Errorf("pg_terminate_backend: %s", got)
 	}
-	b.run("SET lock_timeout = '10s'; UPDATE parent SET balance = 8 WHERE id = 4") // a's lock has been released
+	b.run("UPDATE parent SET balance = 8 WHERE id = 4") // a's lock has been released
 }
 
 // deadlocks lists the statements of two sessions that deadlock when they are run alternately.
@@ -211,7 +211,7 @@ var deadlocks = map[string][2][]string{
 }
 
 // deadlocksAreFound creates deadlocks across ranges and nodes. It checks which transaction is aborted and the detail of
-// its error, and logs how long detection takes.
+// its error.
 func deadlocksAreFound(t *testing.T, d *node.Demo) {
 	connect(t, d.Nodes[0], "setup").run("ALTER TABLE parent SPLIT AT VALUES (11), (202)")
 	account := regexp.MustCompile(`^Process (\d+) waits for ShareLock on transaction \d+; blocked by process (\d+)\.
@@ -235,14 +235,12 @@ It waits for table "parent", index "parent_(pkey|code_key)", \((id|code)\)=\(\d+
 					oldDone = old.begin(statements[0][1])
 					awaitBlocked(t, o, old)
 				}
-				closed := time.Now()
 				if youngFirst {
 					oldDone = old.begin(statements[0][1])
 				} else {
 					youngDone = young.begin(statements[1][1])
 				}
-				err := wait(t, "the young one", youngDone)
-				t.Logf("found after %v", time.Since(closed).Round(time.Millisecond))
+				err := wait.Receive(t, "the young one", youngDone)
 				if code(err) != "40P01" {
 					t.Fatalf("the younger one: %v", err)
 				}
@@ -252,7 +250,7 @@ It waits for table "parent", index "parent_(pkey|code_key)", \((id|code)\)=\(\d+
 					t.Errorf("DETAIL: %s", detail(err))
 				}
 				young.run("ROLLBACK")
-				if err := wait(t, "the old one", oldDone); err != nil {
+				if err := wait.Receive(t, "the old one", oldDone); err != nil {
 					t.Errorf("the older one: %v", err)
 				}
 				old.run("ROLLBACK")
@@ -276,18 +274,16 @@ func deadlockOfThree(t *testing.T, d *node.Demo) {
 		}
 		done[i] = clients[i].begin(fmt.Sprintf("UPDATE parent SET balance = 2 WHERE id = %d", 20+(i+1)%3))
 	}
-	closed := time.Now()
-	err := wait(t, "the youngest", done[2])
-	t.Logf("found after %v", time.Since(closed).Round(time.Millisecond))
+	err := wait.Receive(t, "the youngest", done[2])
 	if code(err) != "40P01" || strings.Count(detail(err), "waits for ShareLock") != 3 {
 		t.Errorf("the youngest: %v\n%s", err, detail(err))
 	}
 	clients[2].run("ROLLBACK")
-	if err := wait(t, "the middle one", done[1]); err != nil {
+	if err := wait.Receive(t, "the middle one", done[1]); err != nil {
 		t.Error(err)
 	}
 	clients[1].run("COMMIT")
-	if err := wait(t, "the oldest", done[0]); err != nil {
+	if err := wait.Receive(t, "the oldest", done[0]); err != nil {
 		t.Error(err)
 	}
 	clients[0].run("COMMIT")
@@ -298,12 +294,10 @@ func timeoutsWhileWaiting(t *testing.T, d *node.Demo) {
 	a, b := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b")
 	// An insertion waits only for a row that is being changed.
 	a.run("BEGIN; SELECT 1 FROM parent WHERE id = 5 FOR UPDATE; UPDATE parent SET balance = balance WHERE id = 5")
-	b.run("SET statement_timeout = '80ms'")
-	if err := b.try("UPDATE parent SET balance = 1 WHERE id = 5"); code(err) != "57014" ||
+	if err := b.try("SET statement_timeout = 80; UPDATE parent SET balance = 1 WHERE id = 5"); code(err) != "57014" ||
 		!strings.Contains(err.Error(), "statement timeout") {
 		t.Errorf("statement_timeout: %v", err)
 	}
-	b.run("SET statement_timeout = 0")
 	b.run("SET lock_timeout = '80ms'")
 	if err := b.try("INSERT INTO parent VALUES (5, 500)"); code(err) != "55P03" {
 		t.Errorf("lock_timeout of an insert: %v", err)
@@ -468,7 +462,7 @@ func limitedReadsWaitForWhatTheyReturn(t *testing.T, d *node.Demo) {
 		done := c.begin(first("ASC"))
 		awaitBlocked(t, o, c)
 		b.run("ROLLBACK")
-		if err := wait(t, "who waited for the first row only", done); err != nil {
+		if err := wait.Receive(t, "who waited for the first row only", done); err != nil {
 			t.Errorf("%s: %v", level, err)
 		}
 		a.run("ROLLBACK")
@@ -520,9 +514,9 @@ func indexBuildsDontDeadlock(t *testing.T, d *node.Demo) {
 	b.run("BEGIN; UPDATE built SET a = 0 WHERE id = 1")
 	building := a.begin("CREATE INDEX CONCURRENTLY built_a ON built (a)")
 	c := connect(t, d.Nodes[2], "c")
-	for c.text("SELECT count(*) FROM pg_locks WHERE pid = "+fmt.Sprint(a.pid)+" AND NOT granted") == "0" {
-		time.Sleep(5 * time.Millisecond)
-	}
+	wait.Until(t, "the index build is blocked", func() bool {
+		return c.text("SELECT count(*) FROM pg_locks WHERE pid = "+fmt.Sprint(a.pid)+" AND NOT granted") != "0"
+	})
 	changed := b.try("ALTER TABLE built ADD COLUMN c INT; COMMIT")
 	if err := <-building; err != nil {
 		t.Errorf("the index: %v", err)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // largeObjectsAreReadConsistently checks that a descriptor for reading keeps its snapshot at READ COMMITTED.
@@ -34,7 +35,7 @@ func largeObjectsKeepTheirOwners(t *testing.T, d *node.Demo) {
 		dropped := dropper.begin("DROP ROLE object_owner")
 		awaitBlocked(t, connect(t, d.Nodes[0], "observer"), dropper)
 		creator.run("COMMIT")
-		if err := wait(t, "DROP ROLE", dropped); code(err) != "2BP01" {
+		if err := wait.Receive(t, "DROP ROLE", dropped); code(err) != "2BP01" {
 			t.Fatalf("%s: DROP ROLE returned %v", level, err)
 		}
 		dropper.run("DROP OWNED BY object_owner; DROP ROLE object_owner")

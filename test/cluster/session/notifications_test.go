@@ -5,15 +5,15 @@ package session
 import (
 	"context"
 	"testing"
-	"time"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // expectNotifications waits for notifications, each written as "channel:payload", from the given sender.
 func (c *client) expectNotifications(sender *client, want ...string) {
 	c.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 	defer cancel()
 	for _, one := range want {
 		n, err := c.conn.WaitForNotification(ctx)
@@ -68,7 +68,7 @@ func retriesNotifyOnce(t *testing.T, d *node.Demo) {
 			WHERE (SELECT pg_notify('attempts', n::text)::text FROM attempts) = ''`)
 		awaitBlocked(t, listener, sender)
 		holder.run("UPDATE attempts SET n = n + 1; COMMIT")
-		if err := wait(t, "the update", done); err != nil {
+		if err := wait.Receive(t, "the update", done); err != nil {
 			t.Fatal(err)
 		}
 		listener.expectNotifications(sender, "attempts:1")

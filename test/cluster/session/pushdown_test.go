@@ -9,11 +9,11 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // bytesMoved returns the EXPLAIN ANALYZE output of a query, the bytes that its scans sent between nodes, and the bytes
@@ -57,7 +57,7 @@ func TestPushdownToLeaseholders(t *testing.T) {
 	execute(t, d.Nodes[0],
 		`INSERT INTO readings SELECT i, i % 7, i / 100.0, nullif(i % 1000, 0), repeat('x', 100)
 			FROM generate_series(1, 30000) i`)
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 	defer cancel()
 	asked := 0 // queries that involved other nodes: all, or two thirds if one node has all leases
 	for _, n := range d.Nodes {

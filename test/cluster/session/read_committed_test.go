@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // readCommittedWaitsInsteadOfFailing checks that a later statement of a block waits for a conflicting transaction, and
@@ -34,7 +35,7 @@ func readCommittedWaitsInsteadOfFailing(t *testing.T, d *node.Demo) {
 		second := b.begin(c.second)
 		awaitBlocked(t, o, b)
 		a.run("COMMIT")
-		if err := wait(t, c.second, second); (err != nil || c.want != "") && code(err) != c.want {
+		if err := wait.Receive(t, c.second, second); (err != nil || c.want != "") && code(err) != c.want {
 			t.Errorf("%s after %s returned %v, want SQLSTATE %q", c.second, c.first, err, c.want)
 		}
 		b.run("COMMIT")

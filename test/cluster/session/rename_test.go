@@ -7,18 +7,17 @@ import (
 	"fmt"
 	"log/slog"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestRenameDuringALockWait swaps the names of two columns while the reader of a view, a graph or a function waits for
 // their table. The reader must not resolve the old text of the definition against the new names.
 func TestRenameDuringALockWait(t *testing.T) {
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
+	ctx := wait.Context(t)
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -51,9 +50,7 @@ func TestRenameDuringALockWait(t *testing.T) {
 		var value string
 		done := make(chan error, 1)
 		go func() { done <- reader.QueryRow(ctx, statement).Scan(&value) }()
-		for len(done) == 0 && query(t, n, blockers) == 0 {
-			time.Sleep(time.Millisecond)
-		}
+		wait.Until(t, "the reader is blocked", func() bool { return len(done) > 0 || query(t, n, blockers) > 0 })
 		_, err = writer.Exec(ctx, "COMMIT")
 		must(err)
 		if err := <-done; err != nil || value != "public" {

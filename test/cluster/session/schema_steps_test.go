@@ -14,7 +14,7 @@ func schemaChangesFollowEachOther(t *testing.T, d *node.Demo) {
 	c := connect(t, d.Nodes[1], "migration")
 	c.run(
 		"CREATE TABLE moved (id INT PRIMARY KEY, n INT); INSERT INTO moved VALUES (1, 2); CREATE VIEW first_view AS " +
-			"SELECT id FROM moved; SET statement_timeout = '10s'",
+			"SELECT id FROM moved",
 	)
 	beside := []string{
 		"COMMENT ON TABLE moved IS 'a'", "CREATE VIEW of_moved AS SELECT n FROM moved", "DROP VIEW first_view",

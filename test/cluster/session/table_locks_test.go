@@ -8,9 +8,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 var tableModes = []string{
@@ -37,7 +37,7 @@ func tableLocksConflictAsInPostgreSQL(t *testing.T, d *node.Demo) {
 			}
 			b.run("ROLLBACK")
 			if wanted < len(statements) {
-				err := b.try("SET lock_timeout = '20ms'; " + statements[wanted])
+				err := b.try(timeoutIf(mark == 'x') + statements[wanted])
 				if got := code(err) == "55P03"; got != (mark == 'x') {
 					t.Errorf("%s held, %s: %v", tableModes[held], statements[wanted], err)
 				}
@@ -49,7 +49,7 @@ func tableLocksConflictAsInPostgreSQL(t *testing.T, d *node.Demo) {
 	for i, statement := range statements {
 		b.run("BEGIN; " + statement)
 		for mode, mark := range []string{".......x", "......xx", "....xxxx"}[i] {
-			err := a.try("BEGIN; SET LOCAL lock_timeout = '50ms'; LOCK TABLE locked IN " + tableModes[mode] + " MODE")
+			err := a.try("BEGIN; " + timeoutIf(mark == 'x') + "LOCK TABLE locked IN " + tableModes[mode] + " MODE")
 			if got := code(err) == "55P03"; got != (mark == 'x') {
 				t.Errorf("%s, then %s: %v", statement, tableModes[mode], err)
 			}
@@ -58,7 +58,7 @@ func tableLocksConflictAsInPostgreSQL(t *testing.T, d *node.Demo) {
 		b.run("ROLLBACK")
 	}
 	a.run("BEGIN; SAVEPOINT s; LOCK TABLE locked; ROLLBACK TO s")
-	b.run("SET lock_timeout = 0; UPDATE locked SET v = 2")
+	b.run("UPDATE locked SET v = 2")
 	a.run("ROLLBACK")
 }
 
@@ -76,7 +76,7 @@ func tableLockDeadlockAbortsOne(t *testing.T, d *node.Demo) {
 	if err := b.try("LOCK TABLE first"); code(err) != "40P01" {
 		t.Errorf("the younger one: %v", err)
 	}
-	if err := wait(t, "the older one", older); err != nil {
+	if err := wait.Receive(t, "the older one", older); err != nil {
 		t.Errorf("the older one: %v", err)
 	}
 	a.run("ROLLBACK")
@@ -139,15 +139,13 @@ func deadlocksThroughTablesAreFound(t *testing.T, d *node.Demo) {
 				awaitBlocked(t, o, old)
 				youngDone = young.begin("UPDATE parent SET balance = 2 WHERE id = 15")
 			}
-			closed := time.Now()
-			err := wait(t, "the young one", youngDone)
-			t.Logf("%s: found after %v", statement, time.Since(closed).Round(time.Millisecond))
+			err := wait.Receive(t, "the young one", youngDone)
 			if code(err) != "40P01" || !account.MatchString(detail(err)) ||
 				!strings.Contains(detail(err), `It waits for table "changed".`) {
 				t.Errorf("%s: %v\n%s", statement, err, detail(err))
 			}
 			young.run("ROLLBACK")
-			if err := wait(t, "the old one", oldDone); err != nil {
+			if err := wait.Receive(t, "the old one", oldDone); err != nil {
 				t.Errorf("%s: %v", statement, err)
 			}
 			old.run("ROLLBACK")
@@ -218,4 +216,13 @@ func tableLocksExcludeWriters(t *testing.T, d *node.Demo) {
 		close(stop)
 		done.Wait()
 	}
+}
+
+// timeoutIf returns the prefix that ends the wait of a statement which must be blocked. Any other statement may take
+// its time, because the holder keeps its lock until that statement has ended.
+func timeoutIf(blocked bool) string {
+	if blocked {
+		return "SET LOCAL lock_timeout = '20ms'; "
+	}
+	return ""
 }

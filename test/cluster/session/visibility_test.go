@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // newObjectsAreKnownOnAllNodes checks that a new table hides an older one of the same name as soon as it is committed.
@@ -39,7 +40,7 @@ func lockingCursorsFollowUpdates(t *testing.T, d *node.Demo) {
 		moved := reader.begin("MOVE ALL c")
 		awaitBlocked(t, o, reader)
 		writer.run("COMMIT")
-		if err := wait(t, "the cursor", moved); err != nil {
+		if err := wait.Receive(t, "the cursor", moved); err != nil {
 			t.Errorf("node %d: %v", i+1, err)
 		}
 		reader.run("ROLLBACK")

@@ -21,6 +21,7 @@ import (
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/postgres"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // benchTime is the length of each run of pgbench.
@@ -99,7 +100,7 @@ func (s *streamBench) measure(name string) float64 {
 	before, _ := strconv.Atoi(s.db.run(count))
 	tps := s.pgbench()
 	after, _ := strconv.Atoi(s.db.run(count))
-	eventually(s, func() error {
+	wait.For(s, func() error {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if len(s.delays) < after-before {

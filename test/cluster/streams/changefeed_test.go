@@ -3,7 +3,6 @@
 package streams
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -22,6 +21,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/test/sim/check"
 )
 
@@ -172,8 +172,7 @@ func TestFormats(t *testing.T) {
 		db.run("CREATE DATABASE wide")
 		url := strings.Replace(node.URL(), "/postgres?", "/wide?", 1)
 		connect(t, url).run("CREATE TABLE t AS SELECT repeat('x', 1 << 20) FROM generate_series(1, 16)")
-		ctx, cancel := context.WithTimeout(t.Context(), patience)
-		defer cancel()
+		ctx := wait.Context(t)
 		tail := exec.CommandContext(ctx, cluster.Binary(t), "changefeed", "tail", "--url", url, "--initial-scan")
 		out, err := tail.StdoutPipe()
 		if err == nil {
@@ -195,7 +194,7 @@ func TestFormats(t *testing.T) {
 {"id":1} NULL
 `
 		varying := regexp.MustCompile(`"source":{"connector":"cairn".*"table":"t".*?},|,"ts_ms":\d+|(?m:^{"id":2}.*\n)`)
-		eventually(t, func() error {
+		wait.For(t, func() error {
 			if got := varying.ReplaceAllString(readTopic(t, broker, "public.t", "%k %s"), ""); got != want {
 				return fmt.Errorf("got %s, want %s", got, want)
 			}
@@ -208,7 +207,7 @@ func TestFormats(t *testing.T) {
 			ID int32  `parquet:"id,optional"`
 			N  int32  `parquet:"n,optional"`
 		}
-		eventually(t, func() error {
+		wait.For(t, func() error {
 			var got []row
 			for _, file := range readFiles(t, files, ".parquet") {
 				rows, err := parquet.Read[row](strings.NewReader(file), int64(len(file)))

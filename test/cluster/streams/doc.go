@@ -1,3 +1,3 @@
-// Package streams tests changefeeds and outbound logical replication with real processes: Cairn, PostgreSQL 15 as a
+// Package streams tests changefeeds and outbound logical replication with real processes: Cairn, PostgreSQL as a
 // subscriber, pg_recvlogical, and a Kafka broker whose topics kcat reads. "make bench NAME=streams" runs its benchmark.
 package streams

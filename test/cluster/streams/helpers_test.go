@@ -5,7 +5,6 @@ package streams
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,18 +12,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/postgres"
+	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/test/sim/check"
 )
-
-// patience bounds each wait for a condition. It exceeds the time that another node needs to take over a job.
-const patience = 3 * time.Minute
 
 // database is a connection to either system. Its methods end the test if they fail.
 type database struct {
@@ -84,7 +80,7 @@ func (d database) refuses(query, code string) {
 // await waits until a query returns the wanted rows.
 func (d database) await(query, want string) {
 	d.t.Helper()
-	eventually(d.t, func() error {
+	wait.For(d.t, func() error {
 		rows, err := d.try(query)
 		if got := strings.Join(rows, ";"); err == nil && got != want {
 			return fmt.Errorf("%s:\n got %.500s\nwant %.500s", query, got, want)
@@ -105,17 +101,6 @@ func (d database) awaitEqual(other database, tables ...string) {
 // now returns a timestamp of a changefeed that follows all earlier commits.
 func (d database) now() string {
 	return d.run("SELECT (extract(epoch FROM clock_timestamp()) * 1e9)::int8 + 1000") + ".0000000000"
-}
-
-func eventually(t testing.TB, check func() error) {
-	t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
-		if err := check(); err == nil {
-			return
-		} else if time.Now().After(deadline) {
-			t.Fatal(err)
-		}
-	}
 }
 
 func startPostgres(t *testing.T) database {
@@ -139,8 +124,7 @@ func connectionString(nodes ...*cluster.Node) string {
 }
 
 func command(t testing.TB, program string, arguments ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
+	ctx := wait.Context(t)
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, program, arguments...)
 	cmd.Stderr = &stderr
@@ -177,7 +161,7 @@ func (d database) awaitReplay(table string, read func() []check.FeedMessage) {
 	d.t.Helper()
 	var messages []check.FeedMessage
 	end, n := d.now(), 0
-	eventually(d.t, func() error {
+	wait.For(d.t, func() error {
 		messages = read()
 		if slices.ContainsFunc(messages,
 			func(m check.FeedMessage) bool { return m.Op == "resolved" && m.Timestamp > end }) {

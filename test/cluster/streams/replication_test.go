@@ -20,6 +20,7 @@ import (
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/postgres"
+	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/test/sim/check"
 )
 
@@ -279,7 +280,7 @@ func TestNodeDies(t *testing.T) {
 	defer stop()
 	load.Go(func() {
 		for ctx.Err() == nil { // pgbench gives up when the outcome of a commit is unknown.
-			_ = exec.CommandContext(ctx, postgres.Program("pgbench"), "-n", "-c4", "-R100", "-T600", "--max-tries=9",
+			_ = exec.CommandContext(ctx, postgres.Program("pgbench"), "-n", "-c4", "-R100", "-T3600", "--max-tries=9",
 				"-f", script, gateway.URL()).Run()
 		}
 	})
@@ -288,7 +289,7 @@ func TestNodeDies(t *testing.T) {
 	// follow waits for more transactions, and checks that the subscriber never has a part of one.
 	follow := func() {
 		more := from.run("SELECT count(*) + 100 FROM history")
-		eventually(t, func() error {
+		wait.For(t, func() error {
 			to.expect("SELECT (SELECT sum(balance) FROM accounts) = (SELECT coalesce(sum(delta), 0) FROM history)", "t")
 			if to.run("SELECT count(*) >= %s FROM history", more) == "f" {
 				return errors.New("the subscriber is not receiving transactions")

@@ -4,7 +4,6 @@ package streams
 
 import (
 	"bytes"
-	"context"
 	"crypto/tls"
 	"encoding/pem"
 	"net/http"
@@ -13,7 +12,6 @@ import (
 	"path"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/johannesboyne/gofakes3"
 	"github.com/johannesboyne/gofakes3/backend/s3mem"
@@ -22,6 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/test/sim/check"
 )
 
@@ -63,8 +62,7 @@ func TestSecureSinks(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer client.Close()
-		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-		defer cancel()
+		ctx := wait.Context(t)
 		lines := ""
 		for _, record := range client.PollFetches(ctx).Records() {
 			lines += string(record.Value) + "\n"

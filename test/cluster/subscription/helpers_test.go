@@ -8,15 +8,12 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/harness/postgres"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
-
-// patience bounds each wait for a condition. It exceeds the time that another node needs to take over a job.
-const patience = 3 * time.Minute
 
 func startPostgres(t *testing.T) *postgres.Server {
 	t.Helper()
@@ -101,7 +98,7 @@ func (d *database) refuses(sql, code string) {
 // await waits until a query returns the wanted rows.
 func (d *database) await(sql, want string) {
 	d.t.Helper()
-	eventually(d.t, func() error {
+	wait.For(d.t, func() error {
 		got, err := d.try(sql)
 		if err != nil || got == want {
 			return err
@@ -121,15 +118,4 @@ func (d *database) awaitEqual(other *database, tables ...string) {
 
 func contents(table string) string {
 	return `SELECT count(*), md5(string_agg(r::text, ';' ORDER BY r::text COLLATE "C")) FROM ` + table + " r"
-}
-
-func eventually(t *testing.T, check func() error) {
-	t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
-		if err := check(); err == nil {
-			return
-		} else if time.Now().After(deadline) {
-			t.Fatal(err)
-		}
-	}
 }

@@ -3,7 +3,6 @@
 package subscription
 
 import (
-	"context"
 	"os/exec"
 	"slices"
 	"strings"
@@ -20,8 +19,7 @@ type migration struct {
 }
 
 func (m migration) command(flags ...string) *exec.Cmd {
-	ctx, cancel := context.WithTimeout(m.t.Context(), 3*patience)
-	m.t.Cleanup(cancel)
+	ctx := m.t.Context()
 	common := []string{"migrate", "--from=" + m.from, "--to=" + m.to, "--pg-dump=" + postgres.Program("pg_dump")}
 	return exec.CommandContext(ctx, cluster.Binary(m.t), append(common, flags...)...)
 }
@@ -41,6 +39,7 @@ const leftovers = "SELECT slot_name FROM pg_replication_slots UNION ALL SELECT p
 // TestMigrateUnderLoad moves pgbench's tables to three nodes while pgbench is running. It kills the node that does the
 // work, to which the command is also connected.
 func TestMigrateUnderLoad(t *testing.T) {
+	t.Parallel()
 	source := connect(t, startPostgres(t).URL)
 	pgbench := func(flags ...string) *exec.Cmd {
 		return exec.CommandContext(t.Context(), postgres.Program("pgbench"), append(flags, source.url)...)
@@ -99,6 +98,7 @@ func TestMigrateUnderLoad(t *testing.T) {
 }
 
 func TestMigrate(t *testing.T) {
+	t.Parallel()
 	source, admin := connect(t, startPostgres(t).URL), connect(t, cluster.StartSingle(t, t.TempDir()).URL())
 	source.query(`CREATE ROLE app; CREATE SCHEMA "My shop" AUTHORIZATION app;
 		CREATE TABLE "My shop".items (id serial PRIMARY KEY, price numeric, added timestamptz DEFAULT now(), f float8);
@@ -186,6 +186,7 @@ func TestMigrate(t *testing.T) {
 
 // TestMigrateStopsAtPermanentError lets a constraint on Cairn reject first a copied row and then a replicated one.
 func TestMigrateStopsAtPermanentError(t *testing.T) {
+	t.Parallel()
 	source, target := connect(t, startPostgres(t).URL), connect(t, cluster.StartSingle(t, t.TempDir()).URL())
 	source.query("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)")
 	target.query("CREATE TABLE t (id int PRIMARY KEY, CONSTRAINT one CHECK (id <> 1), CONSTRAINT two CHECK (id <> 2))")
@@ -202,6 +203,7 @@ func TestMigrateStopsAtPermanentError(t *testing.T) {
 
 // TestMigrateLocaleAndRoles checks that the command creates what the target lacks, and that rows keep their order.
 func TestMigrateLocaleAndRoles(t *testing.T) {
+	t.Parallel()
 	server, admin := connect(t, startPostgres(t).URL), connect(t, cluster.StartSingle(t, t.TempDir()).URL())
 	server.query("CREATE DATABASE words TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-US'")
 	source := connect(t, server.url+"&dbname=words")
@@ -225,6 +227,7 @@ func TestMigrateLocaleAndRoles(t *testing.T) {
 // TestMigrateExtensionTables uses a table that has been added to an extension, because the test cannot install a
 // package on PostgreSQL.
 func TestMigrateExtensionTables(t *testing.T) {
+	t.Parallel()
 	source, target := connect(t, startPostgres(t).URL), connect(t, cluster.StartSingle(t, t.TempDir()).URL())
 	const schema = `CREATE EXTENSION lo; CREATE TABLE plain (k int PRIMARY KEY);
 		CREATE TABLE options (id serial, twice int GENERATED ALWAYS AS (2 * id) STORED);

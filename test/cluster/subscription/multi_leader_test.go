@@ -74,6 +74,7 @@ func (l *link) setCut(cut bool) {
 }
 
 func TestTwoLeadersConverge(t *testing.T) {
+	t.Parallel()
 	nodes := []*cluster.Node{cluster.StartSingle(t, t.TempDir()), cluster.StartSingle(t, t.TempDir())}
 	links := []*link{startLink(t, nodes[0]), startLink(t, nodes[1])}
 	a, b := connect(t, nodes[0].URL()), connect(t, nodes[1].URL())

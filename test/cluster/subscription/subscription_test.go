@@ -12,6 +12,7 @@ import (
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/postgres"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // pair is a database on PostgreSQL, and one with the same name on Cairn.
@@ -45,6 +46,7 @@ func (p pair) await(columns, want string) {
 }
 
 func TestSubscriptions(t *testing.T) {
+	t.Parallel()
 	source, node := connect(t, startPostgres(t).URL), cluster.StartSingle(t, t.TempDir())
 	target := connect(t, node.URL())
 	t.Run("cases", func(t *testing.T) {
@@ -69,7 +71,7 @@ func TestSubscriptions(t *testing.T) {
 		"cairn_subscriptions", "cairn_subscription_transactions_total", "cairn_subscription_conflicts_total",
 		"cairn_subscription_errors_total",
 	} {
-		eventually(t, func() error {
+		wait.For(t, func() error {
 			if value, _ := node.Metric(metric); value == 0 {
 				return fmt.Errorf("%s is 0", metric)
 			}
