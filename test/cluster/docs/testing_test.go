@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func TestSimulationGuide(t *testing.T) { runGuide(t, "simulate-faults.md") }
@@ -22,10 +23,11 @@ func TestLibraryGuide(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	workspace := "off"
 	goCommand := func(dir string, arguments ...string) []byte {
 		t.Helper()
 		command := exec.CommandContext(t.Context(), "go", arguments...)
-		command.Dir, command.Env = dir, append(os.Environ(), "GOWORK=off")
+		command.Dir, command.Env = dir, append(os.Environ(), "GOWORK="+workspace)
 		out, err := command.CombinedOutput()
 		if err != nil {
 			t.Fatalf("go %s: %v\n%s", strings.Join(arguments, " "), err, out)
@@ -64,6 +66,12 @@ func TestLibraryGuide(t *testing.T) {
 	const module = "github.com/cairndb/cairn"
 	goCommand(dir, "mod", "edit", "-module", "example.com/shop", "-require", module+"@v0.0.0",
 		"-replace", module+"="+repository)
+	if !tier.IsLong() {
+		// With -trimpath, a dependency's version is part of its paths, so all of Cairn would be compiled again. A
+		// module of the workspace has no version.
+		workspace = filepath.Join(dir, "go.work")
+		goCommand(dir, "work", "init", ".", repository)
+	}
 	out := string(goCommand(dir, "test", "-mod=readonly", "-vet=off", "-count=1", "-v"))
 	if want := strings.Count(source, "\nfunc Test"); want == 0 || strings.Count(out, "--- PASS") != want {
 		t.Errorf("the guide has %d tests, but the output is:\n%s", want, out)
