@@ -15,12 +15,12 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/cmd/sim/damage"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
@@ -77,7 +77,7 @@ func restartCleanly(t *testing.T, n *Node) {
 }
 
 func (n *Node) healthStatus() int {
-	response, err := (&http.Client{Timeout: 2 * time.Second}).Get("http://" + n.HTTP + "/health?ready=1")
+	response, err := (&http.Client{Timeout: wait.Limit}).Get("http://" + n.HTTP + "/health?ready=1")
 	if err != nil {
 		return 0
 	}
@@ -109,7 +109,7 @@ func checkRefusal(t *testing.T, n *Node, logBefore string) {
 
 func applyDamage(t *testing.T, n *Node, c damage.Case) {
 	t.Helper()
-	seed := rand.Uint64()
+	seed := tier.Seed(t)
 	t.Logf("%s with seed %d", c, seed)
 	if err := c.Apply(vfs.Default, n.Store, rand.New(rand.NewPCG(seed, 0))); err != nil {
 		t.Fatal(err)

@@ -80,7 +80,7 @@ func TestBalancesAgree(t *testing.T) {
 	t.Parallel()
 	n := StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	pgbench(t, n, "-i", "-q", "-s", "1")
-	pgbench(t, n, "-n", "-c", "8", "-j", "2", "-t", "200", "--max-tries=100")
+	pgbench(t, n, "-n", "-c", "8", "-j", "2", "-t", tier.Pick("50", "50", "200"), "--max-tries=100")
 	var agree bool
 	row := n.Connect(t).QueryRow(context.Background(), `SELECT count(DISTINCT s) = 1 FROM (
 		SELECT sum(abalance) AS s FROM pgbench_accounts UNION ALL SELECT sum(bbalance) FROM pgbench_branches

@@ -10,6 +10,7 @@ import (
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/postgres"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // migration runs "cairn migrate" between two databases.
@@ -47,14 +48,15 @@ func TestMigrateUnderLoad(t *testing.T) {
 	if out, err := pgbench("--initialize", "--quiet", "--foreign-keys").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
+	c := cluster.StartCluster(t, 3)
+	c.WaitReplicated(t)
 	var loadOutput, output strings.Builder
-	load := pgbench("--no-vacuum", "--client=2", "--rate=50", "--time=1800")
+	// The load is finite, so that a machine which applies changes more slowly than they arrive catches up too.
+	load := pgbench("--no-vacuum", "--client=2", "--rate=20", "--transactions="+tier.Pick("600", "600", "6000"))
 	load.Stdout, load.Stderr = &loadOutput, &loadOutput
 	if err := load.Start(); err != nil {
 		t.Fatal(err)
 	}
-	c := cluster.StartCluster(t, 3)
-	c.WaitReplicated(t)
 	hosts := c.Nodes[0].SQL + "," + c.Nodes[1].SQL + "," + c.Nodes[2].SQL
 	m := migration{t, source.url, strings.Replace(c.Nodes[0].URL(), c.Nodes[0].SQL, hosts, 1)}
 
@@ -120,8 +122,10 @@ func TestMigrate(t *testing.T) {
 			AS 'BEGIN INSERT INTO public.audit DEFAULT VALUES; RETURN NULL; END';
 		CREATE TRIGGER log AFTER INSERT ON notes FOR EACH ROW EXECUTE FUNCTION log();
 		ALTER TABLE notes ENABLE ALWAYS TRIGGER log;
-		CREATE FUNCTION audited() RETURNS int8 LANGUAGE sql AS 'SELECT count(*) FROM audit';
+		CREATE FUNCTION audited() RETURNS int8 LANGUAGE sql AS 'SELECT 0';
 		CREATE MATERIALIZED VIEW audits AS SELECT audited();
+		-- Before version 17, the function of a materialized view could depend on the search path.
+		CREATE OR REPLACE FUNCTION audited() RETURNS int8 LANGUAGE sql AS 'SELECT count(*) FROM audit';
 		ALTER TABLE legacy OWNER TO app; ALTER TABLE legacy ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
 		ALTER DATABASE postgres SET default_transaction_isolation = 'REPEATABLE READ';
 		ALTER DATABASE postgres SET timezone = 'Asia/Tokyo'`)

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // link forwards connections to a node. While it is cut, it closes them.
@@ -130,8 +131,7 @@ func TestTwoLeadersConverge(t *testing.T) {
 		t.Error("the conflicts were not logged")
 	}
 
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := tier.Seed(t)
 	random := rand.New(rand.NewPCG(seed, 0))
 	statements := []string{
 		"INSERT INTO t VALUES ($k, '$v') ON CONFLICT (k) DO UPDATE SET v = excluded.v", "DELETE FROM t WHERE k = $k",

@@ -12,6 +12,7 @@ import (
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/postgres"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
@@ -347,8 +348,7 @@ func copies(t *testing.T, p pair) {
 // randomChanges interrupts a subscription in various ways during its initial copy and a random workload. The table log
 // has no key, so a change that is applied twice leaves a trace.
 func randomChanges(t *testing.T, p pair) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := tier.Seed(t)
 	random := rand.New(rand.NewPCG(seed, 0))
 	p.both(`CREATE TABLE keyed (k int PRIMARY KEY, v int); CREATE INDEX ON keyed (v);
 		CREATE TABLE log (k int, v int); ALTER TABLE log REPLICA IDENTITY FULL`)
