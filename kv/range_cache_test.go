@@ -7,12 +7,13 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestRangeCacheFindsWhatItHas compares lookups with a linear search during splits, merges and evictions. Half of the
 // keys differ only after their first 16 bytes.
 func TestRangeCacheFindsWhatItHas(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 2))
 	key := func(n int) []byte {
 		if n < 1000 {
 			return fmt.Appendf(nil, "a%04d", n)

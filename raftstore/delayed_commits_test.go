@@ -14,6 +14,7 @@ import (
 
 	"github.com/cairndb/cairn/cmd/sim/crashfs"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestFollowersHearOfCommitsWithTheNextEntry checks that a commit needs no message of its own while more entries
@@ -42,7 +43,7 @@ func TestFollowersHearOfCommitsWithTheNextEntry(t *testing.T) {
 // TestRemovedReplicaLearnsOfItsRemoval gives the leader a slow disk, so that the removal is committed well before the
 // leader applies it.
 func TestRemovedReplicaLearnsOfItsRemoval(t *testing.T) {
-	for seed := range uint64(4) {
+	for _, seed := range tier.Seeds(t, 4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { removeUnderSlowLeader(t, seed) })
 		})

@@ -17,13 +17,14 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestFastPathLosesNothing writes, splits, merges, replicates and unreplicates the ranges of one store, with flushes,
 // journal checkpoints and power failures in between. Each write increments its key and its range's statistics, so a
 // lost or duplicated write shows in one of them.
 func TestFastPathLosesNothing(t *testing.T) {
-	for seed := range unlessShort[uint64](6, 1) {
+	for _, seed := range tier.Seeds(t, unlessShort[uint64](6, 1)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				net := newNetwork(seed)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // propose proposes a command under the range's current lease and waits for it.
@@ -213,7 +214,7 @@ func TestThawedRangeGoesOnAndTheMergeIsVoid(t *testing.T) {
 // TestMergeSurvivesCrashes crashes stores at random points of a merge, with or without a flush, and then completes the
 // merge.
 func TestMergeSurvivesCrashes(t *testing.T) {
-	for seed := range unlessShort[uint64](24, 8) {
+	for _, seed := range tier.Seeds(t, unlessShort[uint64](24, 8)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { crashMerge(t, seed) })
 		})

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func isActive(m *machine, id kvpb.RangeID) bool {
@@ -96,7 +97,7 @@ func TestQuiescenceWithLargeLogs(t *testing.T) {
 
 // TestQuiescedLeaderIsReplaced partitions or kills the store of a quiesced leader.
 func TestQuiescedLeaderIsReplaced(t *testing.T) {
-	for seed := range uint64(10) {
+	for _, seed := range tier.Seeds(t, 10) {
 		synctest.Test(t, func(t *testing.T) {
 			net := newNetwork(seed)
 			machines := newMachines(t, net, 3)

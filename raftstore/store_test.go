@@ -314,7 +314,7 @@ func TestLeaseIsNotReusedAfterRestart(t *testing.T) {
 // TestFaults writes through the current leaseholder during crashes, partitions and message loss. In the end, all
 // replicas must have every acknowledged write.
 func TestFaults(t *testing.T) {
-	for seed := range uint64(8) {
+	for _, seed := range tier.Seeds(t, 8) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { runFaults(t, seed) })
 		})

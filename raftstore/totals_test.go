@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // countAll computes the store's totals from all replicas.
@@ -54,7 +55,7 @@ func checkGroups(t *testing.T, s *Store) {
 // TestTotalsAreThoseOfAFullCount checks the incremental totals during writes, splits, merges, rebalancing, lease
 // transfers and crashes.
 func TestTotalsAreThoseOfAFullCount(t *testing.T) {
-	for seed := range uint64(3) {
+	for _, seed := range tier.Seeds(t, 3) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { runTotals(t, seed) })
 		})

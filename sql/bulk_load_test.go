@@ -17,6 +17,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/txn"
 )
@@ -304,7 +305,7 @@ func TestIndexBuildWithConcurrentWriters(t *testing.T) {
 	var writers sync.WaitGroup
 	for seed := range uint64(3) {
 		w := s.Connect(t, "")
-		random := rand.New(rand.NewPCG(1, seed))
+		random := rand.New(rand.NewPCG(tier.Seed(t), seed))
 		writers.Go(func() {
 			for {
 				select {

@@ -1,24 +1,22 @@
 package sql_test
 
 import (
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"strings"
 	"testing"
 
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
-
-var historySeeds = flag.Int("history-seeds", 3, "the number of runs of TestRandomHistory")
 
 // TestRandomHistory changes the rows and the definition of a table at random, and copies it after each transaction.
 // Queries of the table at earlier times must equal those of the copies, and its changes must lead from copy to copy.
 func TestRandomHistory(t *testing.T) {
-	for seed := range *historySeeds {
+	for _, seed := range tier.Seeds(t, tier.Pick[uint64](3, 3, 300)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			g := &historyGenerator{timeline: newTimeline(t), Rand: rand.New(rand.NewPCG(uint64(seed), 50))}
-			g.create(seed % 3)
+			g := &historyGenerator{timeline: newTimeline(t), Rand: rand.New(rand.NewPCG(seed, 50))}
+			g.create(int(seed % 3))
 			for range 25 {
 				g.change()
 				g.run("SET debug_parallel_query = " + g.pick("on", "off"))

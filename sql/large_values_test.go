@@ -9,6 +9,7 @@ import (
 
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestUnreadLargeValuesCostNothing counts the memory that statements allocate for a row with a value of 8 MB.
@@ -53,7 +54,7 @@ func TestRandomLargeValues(t *testing.T) {
 	}
 	both("CREATE TABLE @ (k int PRIMARY KEY, n int, a text, b text); CREATE INDEX ON @ (n)")
 	sqltest.Rows(t, c, "ALTER TABLE inside ALTER a SET STORAGE PLAIN, ALTER b SET STORAGE PLAIN")
-	random := rand.New(rand.NewPCG(1, 1))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 1))
 	pick := func(choices ...string) string { return choices[random.IntN(len(choices))] }
 	for step := range 400 {
 		value := fmt.Sprintf("repeat('%d', %s)", step%10, pick("NULL", "1", "600", "1500", "3000", "262144", "600000"))

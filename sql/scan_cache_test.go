@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestScanCache checks that queries return the same rows from the scan cache as from storage, and that they see exactly
@@ -109,7 +110,7 @@ func TestScanCacheFollowsChanges(t *testing.T) {
 	const query = `SELECT count(*), sum(k::bigint * v), sum(length(s)),
 		(SELECT sum(k::bigint * v) FROM t WHERE k BETWEEN 3000 AND 15000),
 		(SELECT sum(v) FROM generate_series(1, 16000, 7) i JOIN t ON k = i) FROM t`
-	random, oldSums := rand.New(rand.NewPCG(1, 1)), ""
+	random, oldSums := rand.New(rand.NewPCG(tier.Seed(t), 1)), ""
 	for step := range 60 {
 		from, count := random.IntN(16000), []int{1, 20, 500, 7000}[random.IntN(4)]
 		sqltest.Rows(t, writer, fmt.Sprintf([]string{

@@ -33,8 +33,8 @@ random.queries: deps build ## compare random statements with PostgreSQL, in ever
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/queries -locale $(or $(LOCALE),en-US) \
 	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
 
-random.history: ## compare tables at earlier times, and their changes, with copies (SEEDS=300)
-	$(GO) test -count=1 -timeout 0 ./sql -run TestRandomHistory -history-seeds $(or $(SEEDS),300)
+random.history: ## compare tables at earlier times, and their changes, with copies (SEED=...)
+	$(GO) test -count=1 -timeout 0 ./sql -run TestRandomHistory
 
 random.schemas: deps build ## compare random DDL, its dependencies and its dumps with PostgreSQL (DURATION=20m, SEED=...)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/schemas -steps 300 \
@@ -46,14 +46,14 @@ random.types: deps build ## send each type through each operator, and compare wi
 
 random.concurrency: build ## run DML and DDL concurrently on three nodes (DURATION=20m, SEED=...)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomConcurrency -v ./test/cluster \
-	  -concurrency $(or $(DURATION),20m) -concurrency-seed $(or $(SEED),0)
+	  -concurrency $(or $(DURATION),20m)
 
 random.functions: build ## call functions with huge arguments under load (DURATION=20m, SEED=..., ONLY=regexp)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestUnderLoad -v ./test/sql/builtins \
-	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s)) -only '$(ONLY)'
+	  -duration $(or $(DURATION),20m) -only '$(ONLY)'
 
 random.each-function: ## make the same calls one at a time and list the expensive ones (SEED=..., ONLY=regexp)
-	$(GO) test -count=1 -timeout 0 -run TestEachCall -v ./test/sql/builtins -each -seed $(or $(SEED),$$(date +%s)) -only '$(ONLY)'
+	$(GO) test -count=1 -timeout 0 -run TestEachCall -v ./test/sql/builtins -each -only '$(ONLY)'
 
 # Only the target's own package guides the fuzzer. With the flag -fuzz, go would compile all its dependencies again.
 random.fuzz: ## run each fuzz target (DURATION=1m, ONLY=regexp); failing inputs are saved in testdata
@@ -64,13 +64,13 @@ random.fuzz: ## run each fuzz target (DURATION=1m, ONLY=regexp); failing inputs 
 	    -test.fuzzcachedir $(CURDIR)/bin/_fuzz/$$package || status=1; done; exit $$status; }
 
 random.indexes: ## compare random conditions with and without each kind of index (SEED=n)
-	$(GO) test -count=1 -timeout 0 ./test/sql/indexes -rounds 30 -seed $(or $(SEED),$(shell date +%s))
+	$(GO) test -count=1 -timeout 0 ./test/sql/indexes -rounds 30
 
 random.flashback: ## compare flashbacks with the recorded states of a randomly changed database (SEED=n)
-	$(GO) test -count=1 -timeout 0 -tags invariants -run TestRandom ./sql/feature/flashback -rounds 200 -seed $(or $(SEED),$(shell date +%s))
+	$(GO) test -count=1 -timeout 0 -tags invariants -run TestRandom ./sql/feature/flashback -rounds 200
 
 random.views: ## compare random incremental views with their queries under random statements (SEED=n)
-	$(GO) test -count=1 -timeout 0 -run 'TestRandom$$' ./test/sql/views -rounds 1000 -seed $(or $(SEED),$(shell date +%s))
+	$(GO) test -count=1 -timeout 0 -run 'TestRandom$$' ./test/sql/views -rounds 1000
 
 random.graphs: ## compare random graph patterns with joins and recursive CTEs on random graphs (SEED=n)
-	$(GO) test -count=1 -timeout 0 -run TestRandomGraphs ./test/sql/views -rounds 200 -seed $(or $(SEED),$(shell date +%s))
+	$(GO) test -count=1 -timeout 0 -run TestRandomGraphs ./test/sql/views -rounds 200

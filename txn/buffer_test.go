@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // model represents a write buffer as a list of all writes.
@@ -37,7 +38,7 @@ func pairs(rows []kvpb.KeyValue) string {
 
 // TestBufferAgainstModel makes random writes, rollbacks and merging scans.
 func TestBufferAgainstModel(t *testing.T) {
-	for seed := range uint64(200) {
+	for _, seed := range tier.Seeds(t, 200) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		var b writeBuffer
 		var m model
@@ -138,7 +139,7 @@ func TestBufferKeepsWhatCanStillBeSeen(t *testing.T) {
 
 func TestSpansAreCondensedWithinTheirBound(t *testing.T) {
 	var s spanSet
-	random := rand.New(rand.NewPCG(1, 1))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 1))
 	var added []string
 	for range 20_000 {
 		key := fmt.Sprintf("key/%08d", random.IntN(1_000_000))

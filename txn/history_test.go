@@ -10,6 +10,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/test/harness/onestore"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -24,7 +25,7 @@ func TestExportReturnsEachVersionOnce(t *testing.T) {
 		return response
 	}
 	send(kvpb.Request{Kind: kvpb.AdminSplit, Key: []byte("\x04c"), Admin: &kvpb.AdminArgs{SplitKey: []byte("\x04c")}})
-	random := rand.New(rand.NewPCG(1, 2))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 2))
 	var written []kvpb.KeyValue
 	live := map[byte]bool{}
 	for range 200 {

@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/test/harness/onestore"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -44,7 +45,7 @@ func (s scatteredKeys) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Ba
 
 func TestABatchKeepsExactlyTheLocksThatItReports(t *testing.T) {
 	const keysPerRound = 12
-	ctx, store, random := t.Context(), onestore.Open(t), rand.New(rand.NewPCG(1, 2))
+	ctx, store, random := t.Context(), onestore.Open(t), rand.New(rand.NewPCG(tier.Seed(t), 2))
 	db := txn.NewDB(txn.Config{Sender: scatteredKeys{store.Router, random}, Clock: store.Clock, Node: 1})
 	defer db.Close()
 	for round := range byte(100) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/test/harness/onestore"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -156,6 +157,7 @@ func (m model) send(t *testing.T, x *txn.Txn, random *rand.Rand, commit bool) (_
 // TestRandomTransactionsMatchAModel runs one transaction at a time on three ranges, with savepoints, failed conditions
 // and rollbacks. The smaller write buffers turn some or all writes into intents.
 func TestRandomTransactionsMatchAModel(t *testing.T) {
+	seed := tier.Seed(t)
 	for _, bufferBytes := range []int{1, 600, 1 << 20} {
 		t.Run(fmt.Sprint(bufferBytes), func(t *testing.T) {
 			store := onestore.Open(t)
@@ -163,7 +165,7 @@ func TestRandomTransactionsMatchAModel(t *testing.T) {
 			defer db.Close()
 			split(t, db, modelKey(8))
 			split(t, db, modelKey(16))
-			random := rand.New(rand.NewPCG(1, uint64(bufferBytes)))
+			random := rand.New(rand.NewPCG(seed, uint64(bufferBytes)))
 			committed := model{}
 			for range 200 {
 				committed = randomTransaction(t, db, random, committed)

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestPoliciesConverge starts ranges on random stores in four regions of three zones. Each must come to rest, without a
@@ -30,7 +31,7 @@ func TestPoliciesConverge(t *testing.T) {
 		policy := Policy{ReplicationFactor: c.factor}
 		policy.Constraints, _ = ParseConditions(c.constraints)
 		policy.LeasePreferences, _ = ParseConditions(c.preferences)
-		for seed := range uint64(200) {
+		for _, seed := range tier.Seeds(t, 200) {
 			random := rand.New(rand.NewPCG(seed, 1))
 			var stores []Store
 			for _, i := range random.Perm(12) {

@@ -8,12 +8,13 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestLatchConflicts compares the latch set with a comparison of all pairs, for small requests and for bulk requests
 // whose keys are in order entirely, in part or not at all.
 func TestLatchConflicts(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 2))
 	key := func(n int) []byte { return fmt.Appendf(nil, "%05d", n) }
 	var set latches
 	var held []*Guard

@@ -11,6 +11,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // packingTable is a Manager that packs all locks or none, with what it has reported.
@@ -38,7 +39,7 @@ func (p *packingTable) admits(txn *kvpb.Transaction, awaitsChanges bool, accesse
 
 // TestPackedLocksBehaveLikeEntries applies the same random operations to a table with runs and to one without.
 func TestPackedLocksBehaveLikeEntries(t *testing.T) {
-	for seed := range uint64(300) {
+	for _, seed := range tier.Seeds(t, 300) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		packed, plain := newPackingTable(1), newPackingTable(allLocks)
 		both := []*packingTable{packed, plain}

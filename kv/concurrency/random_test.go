@@ -3,7 +3,6 @@ package concurrency
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"testing"
@@ -12,11 +11,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
-)
-
-var (
-	randomSeed = flag.Uint64("seed", 0, "the only seed that TestRandomRequests tries; 0: several")
-	randomRuns = flag.Int("runs", 40, "how many seeds TestRandomRequests tries")
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestRandomRequests makes random transactions acquire, wait for and release locks. It is driven by one goroutine from
@@ -31,11 +26,7 @@ var (
 //
 // When all transactions have ended, the test checks that no request waits and that the lock table is empty.
 func TestRandomRequests(t *testing.T) {
-	first, runs := uint64(1), *randomRuns
-	if *randomSeed != 0 {
-		first, runs = *randomSeed, 1
-	}
-	for seed := first; seed < first+uint64(runs); seed++ {
+	for _, seed := range tier.Seeds(t, tier.Pick[uint64](40, 40, 1000)) {
 		synctest.Test(t, func(t *testing.T) {
 			m := newLockModel(t, seed)
 			for range 400 {
@@ -46,7 +37,7 @@ func TestRandomRequests(t *testing.T) {
 			m.endAll()
 		})
 		if t.Failed() {
-			t.Fatalf("seed %d: repeat with -run TestRandomRequests -seed %d", seed, seed)
+			t.Fatalf("repeat with CAIRN_SEED=%d", seed)
 		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // The keys have few different bytes, including zero, so that many are equal, prefixes of others, or equal once padded.
@@ -13,7 +15,7 @@ func TestSortByIsAStableSort(t *testing.T) {
 		key    []byte
 		number int
 	}
-	for seed := range uint64(200) {
+	for _, seed := range tier.Seeds(t, 200) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		items := make([]item, random.IntN(1<<(seed%12)))
 		for i := range items {

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // fill sets every field of v to a random non-zero value, so that a round trip detects any field that is not encoded.
@@ -122,7 +123,7 @@ func TestForeignErrorIsSentAsText(t *testing.T) {
 }
 
 func TestEveryFieldRoundTrips(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 2))
+	r := rand.New(rand.NewPCG(tier.Seed(t), 2))
 	for range 50 {
 		messages := []message{
 			new(BatchRequest), new(BatchResponse), new(RangeDescriptor), new(Transaction), new(RangeStatistics),

@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // churn is a state engine with a cache of dead spans, to which every write is reported.
@@ -67,7 +68,7 @@ func (c *churn) open(hasLocks bool) *Reader {
 func TestDeadSpansChangeNoResult(t *testing.T) {
 	const size = 300
 	all := kvpb.Span{Key: churnKey(0), EndKey: churnKey(2 * size)}
-	for seed := range uint64(20) {
+	for _, seed := range tier.Seeds(t, 20) {
 		random, c, hasLocks := rand.New(rand.NewPCG(seed, 1)), &churn{script: newScript(t), now: 100}, seed%2 == 0
 		txn := &kvpb.Transaction{TxnMeta: kvpb.TxnMeta{ID: kvpb.TxnID{'A'}, Key: churnKey(0)}}
 		c.write(0, size, false, nil)

@@ -8,12 +8,13 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestNarrowedReaderReadsTheSame checks that OnlyLocksAt does not change the result of a read, even if it lists keys
 // that have no intent.
 func TestNarrowedReaderReadsTheSame(t *testing.T) {
-	random := rand.New(rand.NewPCG(8, 1))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 1))
 	key := func(i int) []byte { return fmt.Appendf(nil, "\x04k%02d", i) }
 	for range 60 {
 		s := newScript(t)

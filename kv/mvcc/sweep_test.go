@@ -6,11 +6,12 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestSweepFindsWhatSeeksFind looks up keys that are dense, sparse, absent, repeated and out of order.
 func TestSweepFindsWhatSeeksFind(t *testing.T) {
-	s, random := newScript(t), rand.New(rand.NewPCG(1, 1))
+	s, random := newScript(t), rand.New(rand.NewPCG(tier.Seed(t), 1))
 	const stored = 3000
 	for ts := 1; ts <= 8; ts++ {
 		for k := random.IntN(5); k < stored; k += 1 + random.IntN(ts) {

@@ -138,7 +138,7 @@ func TestBank(t *testing.T) {
 	if !tier.IsLong() {
 		seeds = 1
 	}
-	for seed := range seeds {
+	for _, seed := range tier.Seeds(t, seeds) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { runBank(t, seed) })
 		})

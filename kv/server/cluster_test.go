@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // gossip exchanges the nodes' states twice a second until stop is called.
@@ -196,7 +197,7 @@ func TestThreeStoresReplicateSplitAndSpread(t *testing.T) {
 // TestNothingAcknowledgedIsLost inserts rows during crashes, partitions and lease transfers. Some are written as
 // intents on several ranges.
 func TestNothingAcknowledgedIsLost(t *testing.T) {
-	for seed := range uint64(1) {
+	for _, seed := range tier.Seeds(t, 1) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { runLossTest(t, seed) })
 		})

@@ -6,12 +6,13 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestIntentKeysNeverForgetOne compares the set with a model. Whenever the set claims to know a batch's intents, it
 // must list all of them.
 func TestIntentKeysNeverForgetOne(t *testing.T) {
-	random := rand.New(rand.NewPCG(4, 2))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 2))
 	var k intentKeys
 	k.lease, k.complete, k.keys = 1, true, newKeySet()
 	present := map[string]bool{}

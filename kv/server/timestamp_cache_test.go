@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func at(wall int64) hlc.Timestamp { return hlc.Timestamp{WallTime: wall} }
@@ -14,7 +15,7 @@ func at(wall int64) hlc.Timestamp { return hlc.Timestamp{WallTime: wall} }
 // TestTimestampCacheNeverForgetsDownwards compares the cache with a list of all reads. Its answer may be later but
 // never earlier, and must be exact until it evicts an entry.
 func TestTimestampCacheNeverForgetsDownwards(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 2))
 	key := func() []byte { return fmt.Appendf(nil, "k%03d", random.IntN(60)) }
 	for range 50 {
 		cache := timestampCache{points: new(pointReads)}

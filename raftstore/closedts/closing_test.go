@@ -10,6 +10,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func at(wall int64) hlc.Timestamp { return hlc.Timestamp{WallTime: wall} }
@@ -280,7 +281,7 @@ func (r *simulatedRange) missing(receiver *Receiver) (closed, lacking hlc.Timest
 // TestFollowersLackNothingThatIsClosed checks the guarantee for random orders of writes, idle periods and messages.
 func TestFollowersLackNothingThatIsClosed(t *testing.T) {
 	reached := 0
-	for seed := range uint64(500) {
+	for _, seed := range tier.Seeds(t, 500) {
 		w := &world{
 			random: rand.New(rand.NewPCG(seed, 1)), now: 1000, sender: NewSender(1, 1), receiver: NewReceiver(1),
 		}

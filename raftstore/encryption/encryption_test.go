@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func check(err error) {
@@ -64,7 +65,7 @@ func TestRotationSurvivesACrashAtEachStep(t *testing.T) {
 	before := must(Open(disk, "/", old, nil))
 	check(engine.WriteFile(before, "/f", []byte("content")))
 	var crashed []*vfs.MemFS
-	random := rand.New(rand.NewPCG(1, 2))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 2))
 	after := must(Open(errorfs.Wrap(disk, errorfs.InjectorFunc(func(errorfs.Op) error {
 		for _, percent := range []int{0, 100} {
 			crashed = append(crashed, disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: random}))
@@ -111,7 +112,7 @@ func TestScratchFile(t *testing.T) {
 	model := randomBytes(3*scratchStepBytes + 5)
 	must(f.WriteAt(model[777:], 777))
 	must(f.WriteAt(model[:777], 0))
-	random := rand.New(rand.NewPCG(1, 2))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 2))
 	for range 100 {
 		at := random.IntN(len(model))
 		n := copy(model[at:], randomBytes(random.IntN(1<<random.IntN(18))))

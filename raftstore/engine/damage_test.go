@@ -20,6 +20,7 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/crashfs"
 	"github.com/cairndb/cairn/cmd/sim/damage"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func must(t *testing.T, err error) {
@@ -68,6 +69,7 @@ func isDamage(err error) bool {
 // TestDamageIsNeverSilent damages each file of a store in each way. The store either has all of its data, or it is
 // refused, and then again at the next attempt.
 func TestDamageIsNeverSilent(t *testing.T) {
+	seed := tier.Seed(t)
 	synctest.Test(t, func(t *testing.T) {
 		fs := crashfs.New()
 		e, err := openStore(fs, false)
@@ -91,7 +93,7 @@ func TestDamageIsNeverSilent(t *testing.T) {
 				files = append(files, dir+"/"+name)
 			}
 		}
-		random := rand.New(rand.NewPCG(1, 1))
+		random := rand.New(rand.NewPCG(seed, 1))
 		try := func(action damage.Action, file string) {
 			fs := killed(intact)
 			must(t, action.Apply(fs, file, random))
@@ -273,7 +275,7 @@ func TestPowerFailureWhileOpeningIsNotDamage(t *testing.T) {
 
 	var mu sync.Mutex
 	var crashes []*crashfs.FS
-	random := rand.New(rand.NewPCG(1, 1))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 1))
 	e, err = openStore(errorfs.Wrap(fs, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
 			mu.Lock()

@@ -15,6 +15,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 const rowWriters, rowsPerWriter = 2, 40
@@ -100,7 +101,7 @@ func compareRandomRows(e *Engines, random *rand.Rand) error {
 func TestCachedRowsAgreeWithEveryView(t *testing.T) {
 	e := open(t, vfs.NewMem(), "store")
 	defer e.Close()
-	seed := rand.Uint64()
+	seed := tier.Seed(t)
 	var writers, readers sync.WaitGroup
 	var done atomic.Bool
 	for i := range rowWriters {
@@ -158,7 +159,7 @@ func TestRowTableEvictsWithinItsLimit(t *testing.T) {
 		reserved += bytes
 		return func() { reserved -= bytes }
 	})
-	random, want, hits := rand.New(rand.NewPCG(1, 1)), map[int][]byte{}, 0
+	random, want, hits := rand.New(rand.NewPCG(tier.Seed(t), 1)), map[int][]byte{}, 0
 	for i := range 50_000 {
 		n := random.IntN(200)
 		key, hash := fmt.Append(nil, n), uint32(n%150) // Some hashes collide.

@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/cairndb/cairn/cmd/sim/crashfs"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func TestSmallWritesRarelyMakeALogGrow(t *testing.T) {
@@ -33,7 +34,7 @@ func TestSmallWritesRarelyMakeALogGrow(t *testing.T) {
 // TestZeroesHideNothingOfALog reopens the engine after many crashes, with WALs that end in zeroes or torn writes or
 // contain only zeroes.
 func TestZeroesHideNothingOfALog(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 1))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 1))
 	fs := crashfs.New()
 	var synced [][]byte
 	for range 40 {

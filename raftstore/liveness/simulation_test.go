@@ -606,7 +606,7 @@ func TestLeasesNeverOverlap(t *testing.T) {
 		seeds = 10
 	}
 	leases := 0
-	for seed := range seeds {
+	for _, seed := range tier.Seeds(t, seeds) {
 		s := simulate(seed)
 		if s.violated != "" {
 			t.Errorf("seed %d: %s", seed, s.violated)

@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -36,7 +37,7 @@ func requireNames(t *testing.T, x *catalog.Transaction, want map[string]catalog.
 func TestSearchesFollowChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		nodes, ctx := cluster(t, 2), t.Context()
-		random, tables := rand.New(rand.NewPCG(1, 2)), map[string]catalog.ID{}
+		random, tables := rand.New(rand.NewPCG(tier.Seed(t), 2)), map[string]catalog.ID{}
 		for step := range 40 {
 			old, before := nodes[0].begin(), maps.Clone(tables)
 			requireNames(t, old, before)

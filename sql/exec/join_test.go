@@ -8,11 +8,12 @@ import (
 
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestJoins compares every kind and method with a naive join of random rows.
 func TestJoins(t *testing.T) {
-	random := rand.New(rand.NewSource(1))
+	random := rand.New(rand.NewSource(int64(tier.Seed(t))))
 	ts := []*types.T{types.Int4, types.Int4}
 	side := func(n int) [][]types.Datum {
 		var rows [][]types.Datum

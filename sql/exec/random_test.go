@@ -16,10 +16,7 @@ import (
 	"github.com/cairndb/cairn/test/harness/tier"
 )
 
-var (
-	randomSeed    = flag.Uint64("seed", 1, "random seed of the TestRandom tests")
-	randomQueries = flag.Int("queries", 40, "number of queries that each TestRandom test generates")
-)
+var randomQueries = flag.Int("queries", 40, "number of queries that each TestRandom test generates")
 
 // randomRows is the size of the large table. The planner assumes this size for all tables.
 const randomRows = 2500
@@ -35,7 +32,7 @@ func newQueryGenerator(t *testing.T) *queryGenerator {
 	if !tier.IsLong() {
 		*randomQueries = min(*randomQueries, 4)
 	}
-	d := &queryGenerator{rand.New(rand.NewPCG(*randomSeed, 0)), newSession(), t}
+	d := &queryGenerator{rand.New(rand.NewPCG(tier.Seed(t), 0)), newSession(), t}
 	d.catalog.rows = randomRows
 	for i, name := range []string{"large", "medium", "small"} {
 		if err := d.createTable(name + "\nid int4 not null\nk int4\npart int8\namount numeric\ntext text\nday date\n" +
@@ -55,7 +52,7 @@ func (d *queryGenerator) rowsOf(query string) []string {
 	d.t.Helper()
 	out := d.run(d.t, query)
 	if strings.HasPrefix(out, "ERROR") {
-		d.t.Fatalf("seed %d: %s\n%s", *randomSeed, query, out)
+		d.t.Fatalf("%s\n%s", query, out)
 	}
 	return slices.Sorted(strings.Lines(out))
 }
@@ -116,11 +113,11 @@ func TestRandomPartitions(t *testing.T) {
 		parts := slices.Concat(met, d.rowsOf(all+" where not ("+condition+")"),
 			d.rowsOf(all+" where ("+condition+") is null"))
 		if slices.Sort(parts); !slices.Equal(parts, d.rowsOf(all)) {
-			t.Errorf("seed %d: %s\ndiffers from the union of its partitions by %s", *randomSeed, all, condition)
+			t.Errorf("%s\ndiffers from the union of its partitions by %s", all, condition)
 		}
 		truths := d.rowsOf("select " + condition + " from " + from)
 		if counted := strings.Count(strings.Join(truths, ""), "t"); counted != len(met) {
-			t.Errorf("seed %d: %s where %s\nhas %d rows, but the condition holds for %d", *randomSeed, all, condition,
+			t.Errorf("%s where %s\nhas %d rows, but the condition holds for %d", all, condition,
 				len(met), counted)
 		}
 	}
@@ -172,7 +169,7 @@ func TestRandomSubqueries(t *testing.T) {
 		if joined := fmt.Sprintf(query, rows); !slices.Equal(
 			d.rowsOf(joined), d.rowsOf(fmt.Sprintf(query, rows+" and random() >= 0")),
 		) {
-			t.Errorf("seed %d: %s\ndiffers from row-by-row evaluation", *randomSeed, joined)
+			t.Errorf("%s\ndiffers from row-by-row evaluation", joined)
 		}
 	}
 }
@@ -240,7 +237,7 @@ func TestRandomStrategies(t *testing.T) {
 			if got := d.rowsOf(query + " -- " + way.name); i == 0 {
 				want = got
 			} else if !slices.Equal(got, want) {
-				t.Errorf("seed %d, %s: %s\ngot %d rows that differ from the expected %d", *randomSeed, way.name, query,
+				t.Errorf("%s: %s\ngot %d rows that differ from the expected %d", way.name, query,
 					len(got), len(want))
 			}
 			if memory, disk := d.env.Memory.Used(), d.env.Disk.Used(); memory != 0 || disk != 0 {

@@ -19,13 +19,13 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 var (
-	concurrencyFor  = flag.Duration("concurrency", 3*time.Second, "how long TestRandomConcurrency runs")
-	concurrencySeed = flag.Uint64("concurrency-seed", 1, "the seed of TestRandomConcurrency; 0 picks one")
-	concurrencyAll  = flag.Bool("concurrency-all", false, "TestRandomConcurrency continues after its first finding")
+	concurrencyFor = flag.Duration("concurrency", 3*time.Second, "how long TestRandomConcurrency runs")
+	concurrencyAll = flag.Bool("concurrency-all", false, "TestRandomConcurrency continues after its first finding")
 )
 
 // historyLength is how many statements of a session a finding shows.
@@ -47,10 +47,7 @@ const historyLength = 12
 //
 // It uses real time for the length of the run, in which each session has at least one turn.
 func TestRandomConcurrency(t *testing.T) {
-	seed := *concurrencySeed
-	if seed == 0 {
-		seed = rand.Uint64()
-	}
+	seed := tier.Seed(t)
 	t.Logf("to repeat: make random NAME=concurrency SEED=%d DURATION=%s", seed, *concurrencyFor)
 	offsets := []string{"0s", "150ms", "-150ms"}
 	c := startCluster(t, len(offsets), func(*Node) []string {

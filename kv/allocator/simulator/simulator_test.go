@@ -3,12 +3,11 @@ package simulator
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
-	"strconv"
 	"testing"
 	"time"
 
 	"github.com/cairndb/cairn/kv/allocator"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func uniform(low, high int32) func(*rand.Rand) int32 {
@@ -35,17 +34,9 @@ func zoned(t testing.TB, count, regions, zones int, capacity int64) []Node {
 // TestRandomClustersConverge simulates small clusters with random events. Every action must preserve the invariants,
 // and the cluster must settle.
 func TestRandomClustersConverge(t *testing.T) {
-	first, count := uint64(1), 60
-	if text := os.Getenv("CAIRN_SIM_SEED"); text != "" {
-		seed, err := strconv.ParseUint(text, 10, 64)
-		if err != nil {
-			t.Fatal(err)
-		}
-		first, count = seed, 1
-	}
-	for seed := first; seed < first+uint64(count); seed++ {
+	for _, seed := range tier.Seeds(t, 60) {
 		if err := randomCluster(t, seed); err != nil {
-			t.Fatalf("seed %d: %v (rerun with CAIRN_SIM_SEED=%d)", seed, err, seed)
+			t.Fatalf("seed %d: %v", seed, err)
 		}
 	}
 }

@@ -10,11 +10,12 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestSearch compares Search with a binary search, for keys that differ before, within and after their heads.
 func TestSearch(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 2))
 	key := func() []byte {
 		k := []byte("index"[:4+random.IntN(2)])
 		for range random.IntN(12) {

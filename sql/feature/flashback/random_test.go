@@ -14,12 +14,10 @@ import (
 	"github.com/cairndb/cairn/sql/session/asof"
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
-var (
-	seed   = flag.Uint64("seed", 1, "the first seed of TestRandom")
-	rounds = flag.Uint64("rounds", 2, "the number of databases that TestRandom changes")
-)
+var rounds = flag.Uint64("rounds", 2, "the number of databases that TestRandom changes")
 
 const schema = `
 	CREATE TYPE mood AS ENUM ('m0');
@@ -161,9 +159,10 @@ func requireConsistent(t *testing.T, c *pgx.Conn) {
 
 // TestRandom changes a database at random, and compares flashbacks with the states that it has recorded.
 func TestRandom(t *testing.T) {
+	seed := tier.Seed(t)
 	outcomes := map[string]int{}
 	for round := range *rounds {
-		t.Run(fmt.Sprint(*seed+round), func(t *testing.T) { runRandom(t, *seed+round, outcomes) })
+		t.Run(fmt.Sprint(seed+round), func(t *testing.T) { runRandom(t, seed+round, outcomes) })
 	}
 	t.Log(outcomes)
 	if outcomes["SELECT"] < int(*rounds)*5 {

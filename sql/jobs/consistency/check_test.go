@@ -17,6 +17,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -200,7 +201,7 @@ func TestReindexWithConcurrentWriters(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	var writers sync.WaitGroup
 	for seed := range uint64(2) {
-		w, random := s.Connect(t, ""), rand.New(rand.NewPCG(1, seed))
+		w, random := s.Connect(t, ""), rand.New(rand.NewPCG(tier.Seed(t), seed))
 		writers.Go(func() {
 			for ctx.Err() == nil {
 				// Each writer has its own rows, so that none of the statements may fail.

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestAsOfIsNeverIgnored puts a clause at random places of damaged statements. Those that parse must contain it.
@@ -18,7 +19,7 @@ func TestAsOfIsNeverIgnored(t *testing.T) {
 		"BEGIN READ ONLY ; UPDATE t SET a = 1 FROM u AS v RETURNING a ; ; DROP TABLE t",
 	}
 	clauses := []string{"AS OF SYSTEM TIME 'then'", "FOR SYSTEM_TIME AS OF 'then'"}
-	random, accepted := rand.New(rand.NewPCG(1, 2)), 0
+	random, accepted := rand.New(rand.NewPCG(tier.Seed(t), 2)), 0
 	for range 3000 {
 		words := strings.Fields(statements[random.IntN(len(statements))])
 		at := random.IntN(len(words))

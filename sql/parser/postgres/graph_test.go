@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // In these tests, ^ marks the position of the expected error.
@@ -92,7 +93,7 @@ func TestGraphStatementsInOneString(t *testing.T) {
 
 // TestDamagedGraphStatements deletes, repeats and swaps tokens. The parser must not panic, and errors need a position.
 func TestDamagedGraphStatements(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 2))
 	for range 4000 {
 		text := graphStatements[random.IntN(len(graphStatements))]
 		for range 1 + random.IntN(2) {

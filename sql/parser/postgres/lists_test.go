@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 var (
@@ -27,7 +29,7 @@ var (
 
 // TestElisionKeepsTheTree compares the trees and errors of random lists with those that the grammar alone gives.
 func TestElisionKeepsTheTree(t *testing.T) {
-	random, shortened := rand.New(rand.NewPCG(1, 1)), 0
+	random, shortened := rand.New(rand.NewPCG(tier.Seed(t), 1)), 0
 	list := func(n int, element func() string) string {
 		elements := make([]string, n)
 		for i := range elements {

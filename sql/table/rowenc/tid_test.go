@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func TestTIDIdentifiesKey(t *testing.T) {
@@ -25,7 +26,7 @@ func TestTIDIdentifiesKey(t *testing.T) {
 }
 
 func TestKeyOfArbitraryTID(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 2))
 	for range 20_000 {
 		offset := []byte{1}
 		for range random.IntN(12) {

@@ -83,12 +83,13 @@ func oddArgument(r *rand.Rand, t *types.T) (datum, bool) {
 // TestOddArguments checks that no function panics, and that each returns a value that can be dumped and restored, or
 // an error with a SQLSTATE.
 func TestOddArguments(t *testing.T) {
+	seed := tier.Seed(t)
 	rounds := 5000
 	if !tier.IsLong() {
 		rounds = 100
 	}
 	for _, o := range declared(types.AllFunctions()) {
-		r := rand.New(rand.NewPCG(1, uint64(o.OID)))
+		r := rand.New(rand.NewPCG(seed, uint64(o.OID)))
 		for range rounds {
 			var args []datum
 			var texts []string

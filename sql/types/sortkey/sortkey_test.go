@@ -50,8 +50,9 @@ func eachTriple(visit func(string)) {
 }
 
 func TestKeysHaveTheOrderOfTheWeights(t *testing.T) {
+	seed := tier.Seed(t)
 	eachRules(t, func(t *testing.T, r *Rules) {
-		random := rand.New(rand.NewPCG(1, 1))
+		random := rand.New(rand.NewPCG(seed, 1))
 		for i := range 5000 {
 			shared := strings.Repeat("x", i%2*(115+random.IntN(8))) // around the longest run
 			a, b := shared+randomText(random), shared+randomText(random)
@@ -65,9 +66,10 @@ func TestKeysHaveTheOrderOfTheWeights(t *testing.T) {
 }
 
 func TestAlphabets(t *testing.T) {
+	seed := tier.Seed(t)
 	letters := []rune("acdhlnsyzDLZ '·žŽåäéßıİŀǆʼαάσςиЙйеёкъьӏ\u0301\u0306")
 	eachRules(t, func(t *testing.T, r *Rules) {
-		random, w := rand.New(rand.NewPCG(1, 1)), r.worker()
+		random, w := rand.New(rand.NewPCG(seed, 1)), r.worker()
 		check := func(s string) {
 			if r.weighByTable(w, s) && !slices.EqualFunc(w.levels[:], r.Weights(s), slices.Equal) {
 				t.Fatalf("the tables give %q other weights than the library", s)
@@ -96,6 +98,7 @@ func TestASCIIShortcuts(t *testing.T) {
 }
 
 func TestPrefixRange(t *testing.T) {
+	seed := tier.Seed(t)
 	eachRules(t, func(t *testing.T, r *Rules) {
 		bounds, bounded := map[string][2]string{}, 0
 		check := func(prefix, rest string) {
@@ -113,7 +116,7 @@ func TestPrefixRange(t *testing.T) {
 			}
 		}
 		eachTriple(func(s string) { check(s[:1], s[1:]); check(s[:2], s[2:]) })
-		random := rand.New(rand.NewPCG(1, 1))
+		random := rand.New(rand.NewPCG(seed, 1))
 		for range 5000 {
 			check(randomText(random), randomText(random))
 		}

@@ -49,11 +49,14 @@ func Long(t testing.TB) {
 	}
 }
 
+// newSeed is drawn once, so that one value of CAIRN_SEED repeats a test that calls Seed several times.
+var newSeed = 1 + rand.Uint64N(1e9)
+
 // Seed returns the seed for a random test, and logs it. It is CAIRN_SEED if that is set. Otherwise it is a new one in
 // the long tier, and 1 in the others, so that CI fails only because of the change that it tests.
 func Seed(t testing.TB) uint64 {
 	t.Helper()
-	seed := Pick(1, 1, 1+rand.Uint64N(1e9))
+	seed := Pick(1, 1, newSeed)
 	if text := os.Getenv("CAIRN_SEED"); text != "" {
 		var err error
 		if seed, err = strconv.ParseUint(text, 10, 63); err != nil {
@@ -62,4 +65,14 @@ func Seed(t testing.TB) uint64 {
 	}
 	t.Logf("CAIRN_SEED=%d", seed)
 	return seed
+}
+
+// Seeds returns count consecutive seeds that begin with Seed, so that CAIRN_SEED can make any of them the first.
+func Seeds(t testing.TB, count uint64) []uint64 {
+	t.Helper()
+	first, seeds := Seed(t), make([]uint64, count)
+	for i := range count {
+		seeds[i] = first + i
+	}
+	return seeds
 }

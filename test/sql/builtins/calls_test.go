@@ -16,14 +16,15 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"testing"
 
 	"github.com/cairndb/cairn/sql/types"
 	_ "github.com/cairndb/cairn/sql/types/functions"
 	_ "github.com/cairndb/cairn/sql/types/mysqltypes"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 var (
-	seed        = flag.Uint64("seed", 1, "seed of the random choices")
 	duration    = flag.Duration("duration", 0, "how long TestUnderLoad runs, with strict timeouts; 0 is a short run")
 	connections = flag.Int("connections", 32, "number of connections of TestUnderLoad")
 	largest     = flag.Int("largest", 8<<20, "size in bytes of the largest arguments of TestUnderLoad")
@@ -97,8 +98,8 @@ type generator struct {
 	long, short map[types.OID][]sample
 }
 
-func newGenerator() *generator {
-	return &generator{rand.New(rand.NewPCG(*seed, 0)), map[types.OID][]sample{}, map[types.OID][]sample{}}
+func newGenerator(t testing.TB) *generator {
+	return &generator{rand.New(rand.NewPCG(tier.Seed(t), 0)), map[types.OID][]sample{}, map[types.OID][]sample{}}
 }
 
 func pick[T any](g *generator, list ...T) T { return list[g.IntN(len(list))] }

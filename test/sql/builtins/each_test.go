@@ -42,7 +42,7 @@ func TestEachCall(t *testing.T) {
 		t.Skip("run it with make random NAME=each-function")
 	}
 	defer debug.SetMaxStack(debug.SetMaxStack(64 << 20))
-	g, m := newGenerator(), &meter{values: map[valueKey]*types.Datum{}}
+	g, m := newGenerator(t), &meter{values: map[valueKey]*types.Datum{}}
 	for _, b := range allBuiltins() {
 		if b.overload != nil && b.overload.IsOperator() { // Its function is in the list too.
 			continue

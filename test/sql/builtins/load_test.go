@@ -56,13 +56,13 @@ func TestUnderLoad(t *testing.T) {
 			}
 		})
 	}
-	generate(statements)
+	generate(newGenerator(t), statements)
 	clients.Wait()
 	peak, running := node.PeakResident()
 	if !running {
 		t.Fatal("the node has ended")
 	}
-	t.Logf("seed %d: %d MiB resident, outcomes %v", *seed, peak>>20, results.outcomes)
+	t.Logf("%d MiB resident, outcomes %v", peak>>20, results.outcomes)
 	if peak > residentLimit {
 		t.Errorf("the node had %d MiB resident", peak>>20)
 	}
@@ -86,9 +86,9 @@ func connect(ctx context.Context, node *cluster.Node) (*pgconn.PgConn, error) {
 // generate repeatedly sends statements for all builtins in a random order, and closes the channel when the run is over.
 //
 // It uses real time for the length of a run with -duration.
-func generate(statements chan<- statement) {
+func generate(g *generator, statements chan<- statement) {
 	defer close(statements)
-	g, all, end, size := newGenerator(), allBuiltins(), time.Now().Add(*duration), *largest
+	all, end, size := allBuiltins(), time.Now().Add(*duration), *largest
 	if *duration == 0 {
 		size = shortRunLargest
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 var isolationLevels = []string{"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"}
@@ -66,12 +67,13 @@ func TestExclusionWaits(t *testing.T) {
 
 // TestExclusionUnderConcurrency lets writers at all isolation levels compete for the same rooms.
 func TestExclusionUnderConcurrency(t *testing.T) {
+	seed := tier.Seed(t)
 	n := start(t)
 	c := connect(t, n)
 	run(t, c, bookings)
 	var writers sync.WaitGroup
 	for i := range 6 {
-		conn, random := connect(t, n), rand.New(rand.NewPCG(*seed, uint64(i)))
+		conn, random := connect(t, n), rand.New(rand.NewPCG(seed, uint64(i)))
 		writers.Go(func() {
 			for step := range 60 * *rounds {
 				// All writers move through time together, so that most of their attempts collide.

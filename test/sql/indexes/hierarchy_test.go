@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
@@ -91,11 +92,12 @@ func expand(random *rand.Rand, template string) string {
 // refused, but it must not fail internally or wait for itself, and all indexes and constraints must stay valid. Every
 // fourth history has tables that are large enough for schema changes to use separate transactions.
 func TestRandomHierarchies(t *testing.T) {
+	seed := tier.Seed(t)
 	c := connect(t, start(t))
 	run(t, c, "SET statement_timeout = %d; SET search_path = family", wait.Limit.Milliseconds())
 	succeeded := 0
 	for history := range 12 * *rounds {
-		random := rand.New(rand.NewPCG(*seed, uint64(history)))
+		random := rand.New(rand.NewPCG(seed, uint64(history)))
 		tables, rows := partitionedTables, "2"
 		if history%3 == 2 {
 			tables = inheritingTables

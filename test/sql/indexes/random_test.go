@@ -17,10 +17,7 @@ import (
 	"github.com/cairndb/cairn/test/harness/tier"
 )
 
-var (
-	seed   = flag.Uint64("seed", 1, "seed of the random data and conditions")
-	rounds = flag.Int("rounds", 2, "how many times each table is changed and queried")
-)
+var rounds = flag.Int("rounds", 2, "how many times each table is changed and queried")
 
 // generators defines the functions that produce random values. They favor values that are equal, empty or extreme.
 const generators = `
@@ -239,6 +236,7 @@ func run(t testing.TB, c *pgx.Conn, format string, args ...any) {
 // TestRandomConditions compares the results of random conditions and orderings on two tables with the same rows, of
 // which one has an index. Between rounds it changes the rows, partly in transactions that roll back.
 func TestRandomConditions(t *testing.T) {
+	seed := tier.Seed(t)
 	count := *rounds
 	if !tier.IsLong() {
 		count = 1
@@ -247,7 +245,7 @@ func TestRandomConditions(t *testing.T) {
 	run(t, c, "%s", generators)
 	for i, s := range scenarios {
 		t.Run(s.column+" "+s.index, func(t *testing.T) {
-			random := rand.New(rand.NewPCG(*seed, uint64(i)))
+			random := rand.New(rand.NewPCG(seed, uint64(i)))
 			x := &comparison{t: t, c: c, scenario: s, used: map[string]bool{}}
 			run(t, c, "ROLLBACK; SELECT setseed(%f); DROP TABLE IF EXISTS plain, indexed; SET enable_seqscan = off",
 				random.Float64())
@@ -344,13 +342,14 @@ func (x *comparison) compareQuery(template, query string) {
 // TestRepeatedSpatialSearches compares joins, whose searches learn which sizes of shapes the index has. The first ones
 // see none of the small shapes, so that they learn something wrong.
 func TestRepeatedSpatialSearches(t *testing.T) {
+	seed := tier.Seed(t)
 	c := connect(t, start(t))
 	run(t, c, `%s SELECT setseed(%f); SET enable_seqscan = off;
 		CREATE TABLE plain AS SELECT id, g, g::geography AS y FROM (SELECT id,
 			ST_Expand(ST_Point(random(), random()), 10 ^ -(2 + 2 * n(3))) AS g FROM generate_series(1, 2000) id) s;
 		CREATE TABLE indexed AS TABLE plain; CREATE INDEX the_index ON indexed USING gist (g, y);
 		CREATE TABLE probes AS SELECT p, ST_Point(random() + 99 * (p < 11)::int, random()) AS at
-			FROM generate_series(1, 20) p`, generators, rand.New(rand.NewPCG(*seed, 0)).Float64())
+			FROM generate_series(1, 20) p`, generators, rand.New(rand.NewPCG(seed, 0)).Float64())
 	x := &comparison{t: t, c: c, used: map[string]bool{}}
 	for _, search := range []string{
 		"WHERE ST_DWithin(g, at, 0.05) ORDER BY id", "WHERE ST_DWithin(y, at, 3000) ORDER BY y <-> at, id LIMIT 5",

@@ -46,6 +46,7 @@ var vectorMetrics = []struct{ class, operator string }{{"l2", "<->"}, {"ip", "<#
 // TestRandomNearestRows is like TestRandomConditions for searches of a partitioned table by distance. Vector indexes
 // must be exact once their settings make them read all entries.
 func TestRandomNearestRows(t *testing.T) {
+	seed := tier.Seed(t)
 	t.Parallel()
 	count, all := *rounds, vectorScenarios()
 	measured := slices.DeleteFunc(slices.Clone(scenarios), func(s scenario) bool {
@@ -59,7 +60,7 @@ func TestRandomNearestRows(t *testing.T) {
 	for i, s := range append(all, measured...) {
 		t.Run(s.column+" "+s.index, func(t *testing.T) {
 			s.conditions = nil
-			random := rand.New(rand.NewPCG(*seed, uint64(i)))
+			random := rand.New(rand.NewPCG(seed, uint64(i)))
 			x := &comparison{t: t, c: c, scenario: s, used: map[string]bool{}}
 			run(t, c, `ROLLBACK; SELECT setseed(%f); DROP TABLE IF EXISTS plain, indexed;
 				CREATE TABLE plain (id int, k int, v %s);

@@ -17,7 +17,6 @@ import (
 
 var (
 	mutations = flag.Int("mutations", 3, "how many changed statements TestMutations makes of each")
-	seed      = flag.Uint64("seed", 1, "the random seed of TestMutations")
 
 	operand = regexp.MustCompile(`'[^']*'|-?\b\d+(\.\d+)?\b|\bNULL\b|\b[a-z_]+\b`)
 	hostile = []string{
@@ -62,6 +61,7 @@ func mutated(random *rand.Rand, statement, other string) string {
 // TestMutations runs the statements of the test files and random mutations of them. No statement may cause an internal
 // error.
 func TestMutations(t *testing.T) {
+	seed := tier.Seed(t)
 	if !tier.IsLong() {
 		*mutations = 1
 	}
@@ -69,7 +69,7 @@ func TestMutations(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	url, random, ran := startCairn(t), rand.New(rand.NewPCG(*seed, 0)), 0
+	url, random, ran := startCairn(t), rand.New(rand.NewPCG(seed, 0)), 0
 	var columns []string
 	for i, v := range foreignValues {
 		columns = append(columns, fmt.Sprintf("%s AS c%d", v, i))
@@ -78,7 +78,7 @@ func TestMutations(t *testing.T) {
 	for i, file := range names {
 		session := func() *pgconn.PgConn {
 			conn := connect(t, url, "dialect=mysql")
-			mustRun(t, conn, fmt.Sprintf("CREATE DATABASE IF NOT EXISTS mutated_%d_%d; USE mutated_%[1]d_%d", *seed, i))
+			mustRun(t, conn, fmt.Sprintf("CREATE DATABASE IF NOT EXISTS mutated_%d_%d; USE mutated_%[1]d_%d", seed, i))
 			mustRun(t, conn, "SET statement_timeout = 500")
 			return conn
 		}

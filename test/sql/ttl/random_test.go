@@ -2,7 +2,6 @@ package ttl
 
 import (
 	"errors"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"regexp"
@@ -17,8 +16,6 @@ import (
 	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/test/harness/tier"
 )
-
-var seeds = flag.Int("seeds", 6, "the number of random schemas that TestRandomStatements tries")
 
 // In a template, {a|b} is a choice, {k} a key, and {live} a time that has not expired.
 const schemaTemplate = `
@@ -158,14 +155,11 @@ func (c *comparison) transaction() {
 }
 
 func TestRandomStatements(t *testing.T) {
-	if !tier.IsLong() {
-		*seeds = min(*seeds, 2)
-	}
 	n := startNode(t)
-	for seed := range *seeds {
-		t.Run(strconv.Itoa(seed), func(t *testing.T) {
+	for _, seed := range tier.Seeds(t, tier.Pick[uint64](2, 2, 6)) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			c := &comparison{
-				t: t, random: rand.New(rand.NewPCG(uint64(seed), 0)),
+				t: t, random: rand.New(rand.NewPCG(seed, 0)),
 				real: n.Connect(t, "&search_path=with_ttl"), model: n.Connect(t, "&search_path=model"),
 			}
 			must(t, c.real, "DROP SCHEMA IF EXISTS with_ttl, model CASCADE")

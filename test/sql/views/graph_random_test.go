@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // The random graphs have two vertex tables, with a simple and a composite key. Their edge tables reference a key, a key
@@ -140,10 +141,11 @@ func (g patternGenerator) shortest() (query, oracle string) {
 // TestRandomGraphs compares random patterns with equivalent queries. Every third pattern is read through a view, which
 // checks that it survives being printed and parsed.
 func TestRandomGraphs(t *testing.T) {
+	seed := tier.Seed(t)
 	c := start(t).Connect(t, "")
 	matched, bidirectional := 0, 0
 	for round := range uint64(*rounds) {
-		g := patternGenerator{rand.New(rand.NewPCG(*seed, round))}
+		g := patternGenerator{rand.New(rand.NewPCG(seed, round))}
 		run(t, c, "SELECT setseed(%f); %s", g.Float64(), randomGraph)
 		if round%4 > 0 {
 			run(t, c, `CREATE INDEX ON pp (s); CREATE INDEX ON pp (d); CREATE INDEX ON pq (s); CREATE INDEX ON pq (x,
@@ -164,7 +166,7 @@ y);
 				run(t, c, "CREATE VIEW %s AS %s", relation, query)
 			}
 			if !compare(t, c, relation, oracle) {
-				t.Fatalf("seed %d, round %d: %s", *seed, round, query)
+				t.Fatalf("seed %d, round %d: %s", seed, round, query)
 			}
 			if sqltest.Rows(t, c, "SELECT FROM "+relation+" r LIMIT 2") != "" {
 				matched++

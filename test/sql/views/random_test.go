@@ -9,12 +9,10 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
-var (
-	seed   = flag.Uint64("seed", 1, "seed of the first round of random views and statements")
-	rounds = flag.Int("rounds", 4, "number of rounds, each with its own views")
-)
+var rounds = flag.Int("rounds", 4, "number of rounds, each with its own views")
 
 // randomTables have the same columns. They differ in their keys, and changes of a spread to the others.
 const randomTables = `
@@ -142,10 +140,11 @@ func (g generator) statement(inBlock bool) string {
 var expectedErrors = []string{"23502", "23503", "23505", "21000", "27000"}
 
 func TestRandom(t *testing.T) {
+	seed := tier.Seed(t)
 	t.Parallel()
 	c := start(t).Connect(t, "")
 	for round := range uint64(*rounds) {
-		g := generator{rand.New(rand.NewPCG(*seed+round, 0))}
+		g := generator{rand.New(rand.NewPCG(seed+round, 0))}
 		run(t, c, "ROLLBACK; DROP SCHEMA public CASCADE; CREATE SCHEMA public; %s", randomTables)
 		var queries, history []string
 		for step := range 100 {
@@ -167,7 +166,7 @@ func TestRandom(t *testing.T) {
 				compare(t, c, fmt.Sprint("v", i), queries[i])
 			}
 			if t.Failed() {
-				t.Fatalf("with -seed %d after\n%s", *seed+round, strings.Join(history, "\n"))
+				t.Fatalf("with CAIRN_SEED=%d after\n%s", seed+round, strings.Join(history, "\n"))
 			}
 		}
 		sqltest.Script(t, c, "COMMIT -> COMMIT\nSELECT * FROM cairn.check() -> ()")

@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/jobs/objectstore"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func check(t *testing.T, err error) {
@@ -41,7 +42,7 @@ func (c *counter) Grow(n int64) error {
 
 // TestMerge compares merges of overlapping files, which have several blocks, with a model.
 func TestMerge(t *testing.T) {
-	a, random := newArchive(t), rand.New(rand.NewPCG(1, 2))
+	a, random := newArchive(t), rand.New(rand.NewPCG(tier.Seed(t), 2))
 	key := func(i int) []byte { return fmt.Appendf(nil, "key%03d", i) }
 	var layers []Layer
 	byTime := map[int][]kvpb.KeyValue{}

@@ -6,11 +6,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestKindsAgree checks that all kinds order and measure the same vectors alike.
 func TestKindsAgree(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 2))
 	encode := func(k Kind, values []float32) string {
 		s, err := k.Encode(Dense(values))
 		if err != nil {

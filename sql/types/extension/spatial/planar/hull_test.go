@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"github.com/peterstace/simplefeatures/geom"
+
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func TestHullOfNearlyCollinearVertices(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 1))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 1))
 	for range 2000 {
 		vertices := make([]Vertex, 3+random.IntN(4))
 		for i := range vertices {
@@ -38,7 +40,7 @@ func TestHullOfNearlyCollinearVertices(t *testing.T) {
 
 // The library is the oracle, because it is reliable for small integers.
 func TestOrientedEnvelopeIsTheSmallest(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 1))
+	random := rand.New(rand.NewPCG(tier.Seed(t), 1))
 	for range 2000 {
 		vertices := make([]Vertex, 6+random.IntN(20))
 		for i := range vertices {

@@ -43,7 +43,7 @@ func rounds() int {
 }
 
 func TestRelationsAgreeWithLibrary(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 1))
+	r := rand.New(rand.NewPCG(tier.Seed(t), 1))
 	indexed := func(g Geometry) *Operand {
 		o := NewOperand(g)
 		o.size, o.uses = o.size+1000, 1000
@@ -72,7 +72,7 @@ func TestRelationsAgreeWithLibrary(t *testing.T) {
 
 // The library's validation is reliable for small integers.
 func TestValidityAgreesWithLibrary(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 3))
+	r := rand.New(rand.NewPCG(tier.Seed(t), 3))
 	for range 5 * rounds() {
 		g := spatialtest.OnGrid(r)
 		if g.Kind == spatial.MultiPolygon && r.IntN(2) == 0 {
@@ -95,7 +95,7 @@ func TestValidityAgreesWithLibrary(t *testing.T) {
 }
 
 func TestResultsAreValid(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 2))
+	r := rand.New(rand.NewPCG(tier.Seed(t), 2))
 	for range rounds() {
 		g := spatialtest.OnGrid(r)
 		valid, err := MakeValid(limit.None, g)

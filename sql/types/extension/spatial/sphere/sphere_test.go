@@ -8,11 +8,12 @@ import (
 	"github.com/cairndb/cairn/sql/types/extension/spatial"
 	"github.com/cairndb/cairn/sql/types/extension/spatial/spatialtest"
 	"github.com/cairndb/cairn/sql/types/limit"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestWindows checks the promise on which indexes rely, mostly near the poles and the antimeridian.
 func TestWindows(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 1))
+	r := rand.New(rand.NewPCG(tier.Seed(t), 1))
 	earth := SurfaceOf(spatial.Spheroid{Radius: 6378137, InverseFlattening: 298.257223563}, false)
 	for range 3000 {
 		center := spatial.Vertex{X: float64(r.IntN(5)*90 - 180), Y: float64(r.IntN(5)*45 - 90)}
