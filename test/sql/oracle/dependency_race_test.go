@@ -71,7 +71,7 @@ func TestConcurrentDependencies(t *testing.T) {
 			for _, order := range [][2]string{{c.use, c.change}, {c.change, c.use}} {
 				expect(t, first, raceSchema, "")
 				expect(t, first, "BEGIN ISOLATION LEVEL READ COMMITTED; "+order[0], "")
-				expect(t, second, "BEGIN; SET LOCAL lock_timeout = '10s'; "+order[1]+"; COMMIT", "")
+				expect(t, second, "BEGIN; SET LOCAL lock_timeout = '2min'; "+order[1]+"; COMMIT", "")
 				if c.conflict {
 					expect(t, first, "COMMIT", "40001")
 					continue

@@ -17,6 +17,8 @@ import (
 type Sessions struct {
 	// Control is a further connection. The caller may use it between steps.
 	Control *pgconn.PgConn
+	// Patience is how long Step waits for an unexpected wait to end. It delays only the report of a failure.
+	Patience time.Duration
 
 	nodes        []string
 	observations int
@@ -49,6 +51,9 @@ type Event struct {
 	Reply
 }
 
+// Waits reports whether the statement has not ended.
+func (e Event) Waits() bool { return len(e.Blockers) > 0 }
+
 // OpenSessions connects to a database. nodes are the URLs of its nodes, which the sessions use in turn. A statement
 // counts as waiting once pg_blocking_pids has given the same answer for the given number of observations in a row. More
 // than one is needed, because the function does not look at all sessions atomically.
@@ -57,7 +62,10 @@ func OpenSessions(ctx context.Context, nodes []string, observations int) (*Sessi
 	if err != nil {
 		return nil, err
 	}
-	return &Sessions{Control: control, nodes: nodes, observations: observations, finished: make(chan struct{}, 1)}, nil
+	return &Sessions{
+		Control: control, Patience: 30 * time.Second, nodes: nodes, observations: observations,
+		finished: make(chan struct{}, 1),
+	}, nil
 }
 
 // Waits reports whether a session's last statement has not ended yet.
@@ -68,7 +76,10 @@ func (x *Sessions) Waits(name string) bool {
 // Step begins a statement in a session, which it connects if necessary. It returns when every statement has either
 // ended or waits, directly or not, for an idle session, so a deadlock is resolved within the step that causes it. The
 // first event is that of the new statement. The others are those of the statements that were waiting before.
-func (x *Sessions) Step(ctx context.Context, name, statement string) ([]Event, error) {
+//
+// Cairn also shows waits that end by themselves, such as that of a read which pushes a writer, and a slow machine
+// prolongs them. Step therefore goes on observing for as long as expected, unless it is nil, rejects the events.
+func (x *Sessions) Step(ctx context.Context, name, statement string, expected func([]Event) bool) ([]Event, error) {
 	if x.Waits(name) {
 		return nil, fmt.Errorf("session %s is to run %q while it waits", name, statement)
 	}
@@ -96,18 +107,36 @@ func (x *Sessions) Step(ctx context.Context, name, statement string) ([]Event, e
 		default:
 		}
 	}()
-	if err := x.settle(ctx, running); err != nil {
-		return nil, fmt.Errorf("after %s: %s, a statement neither ends nor waits for an idle session: %w",
-			name, statement, err)
+	for deadline := time.Now().Add(x.Patience); ; {
+		if err := x.settle(ctx, running); err != nil {
+			return nil, fmt.Errorf("after %s: %s, a statement neither ends nor waits for an idle session: %w",
+				name, statement, err)
+		}
+		events := eventsOf(running)
+		if expected != nil && slices.ContainsFunc(events, Event.Waits) && !expected(events) &&
+			time.Now().Before(deadline) {
+			continue
+		}
+		for _, s := range running {
+			if len(s.blockers) == 0 {
+				s.reply = nil
+			}
+		}
+		return events, nil
 	}
+}
+
+// eventsOf returns the state of sessions that have settled. It leaves their replies in their channels.
+func eventsOf(running []*session) []Event {
 	events := make([]Event, len(running))
 	for i, s := range running {
 		events[i] = Event{Session: s.name, Statement: s.statement, Resumed: i > 0, Blockers: s.blockers}
 		if len(s.blockers) == 0 {
-			events[i].Reply, s.reply = <-s.reply, nil
+			events[i].Reply = <-s.reply
+			s.reply <- events[i].Reply
 		}
 	}
-	return events, nil
+	return events
 }
 
 // settle waits until each of the sessions has either a reply or blockers that will stay.
@@ -235,7 +264,7 @@ func (r Reply) String() string {
 
 // String returns the event as lines of a transcript. It is empty for a statement that goes on waiting.
 func (e Event) String() string {
-	switch waits := len(e.Blockers) > 0; {
+	switch waits := e.Waits(); {
 	case waits && e.Resumed:
 		return ""
 	case waits:

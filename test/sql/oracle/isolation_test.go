@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -20,7 +21,7 @@ import (
 var rewrite = flag.Bool("rewrite", false, "write what the isolation scripts print as what is expected")
 
 // TestIsolation runs the scripts of testdata/isolation with interleaved sessions
-// on PostgreSQL 15 and on Cairn, at each isolation level. NAME.txt has tests:
+// on PostgreSQL and on Cairn, at each isolation level. NAME.txt has tests:
 //
 //	setup              statements before each of the file's tests, one a line
 //	test NAME          then, line by line:
@@ -46,10 +47,9 @@ func TestIsolation(t *testing.T) {
 			script := parseInterleaving(t, path)
 			database := fmt.Sprintf("isolation_%d", i)
 			servers := [2]string{inDatabase(t, postgres, database), inDatabase(t, node.URL(), database)}
-			got := script.run(t, servers)
 			out := strings.TrimSuffix(path, ".txt") + ".out"
 			if *rewrite {
-				if err := os.WriteFile(out, []byte(got), 0o644); err != nil {
+				if err := os.WriteFile(out, []byte(script.run(t, servers, "")), 0o644); err != nil {
 					t.Fatal(err)
 				}
 				return
@@ -58,6 +58,7 @@ func TestIsolation(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			got := script.run(t, servers, string(want))
 			if got != string(want) {
 				t.Errorf("other outcomes (- expected, + now):\n%s", sqlscript.Diff(t, string(want), got))
 			}
@@ -125,16 +126,17 @@ func parseInterleaving(t *testing.T, path string) *interleaving {
 	return s
 }
 
-// run runs all tests on PostgreSQL and on Cairn and returns the output of each.
-func (s *interleaving) run(t *testing.T, servers [2]string) string {
+// run runs all tests on PostgreSQL and on Cairn and returns the output of each. stored is the expected output.
+func (s *interleaving) run(t *testing.T, servers [2]string, stored string) string {
 	var out strings.Builder
 	for _, test := range s.tests {
 		for _, level := range test.levels {
+			heading := fmt.Sprintf("== %s, %s\n", test.name, level)
 			var printed [2]string
 			for i, server := range servers {
-				printed[i] = test.run(t, server, s.setup, level)
+				printed[i] = test.run(t, server, s.setup, level, storedOutcomes(stored, heading)[i])
 			}
-			fmt.Fprintf(&out, "== %s, %s\n", test.name, level)
+			out.WriteString(heading)
 			if printed[0] == printed[1] {
 				out.WriteString(printed[0])
 				continue
@@ -153,12 +155,27 @@ func (s *interleaving) run(t *testing.T, servers [2]string) string {
 	return out.String()
 }
 
-// observations is how often a step must be seen waiting. It is generous, because no second run confirms the outcome.
+// storedOutcomes returns the transcripts of PostgreSQL and of Cairn below a heading of an output file.
+func storedOutcomes(stored, heading string) [2]string {
+	_, rest, _ := strings.Cut(stored, heading)
+	rest, differ := strings.CutPrefix(rest, "-- PostgreSQL\n")
+	if !differ {
+		return [2]string{rest, rest}
+	}
+	postgres, rest, _ := strings.Cut(rest, "-- Cairn: ")
+	_, cairn, _ := strings.Cut(rest, "\n")
+	return [2]string{postgres, cairn}
+}
+
+// observations is how often a step must be seen waiting. It is generous, because -rewrite has no expected outcome.
 const observations = 8
 
-func (x *interleavedTest) run(t *testing.T, server string, setup []string, level string) string {
+var resumption = regexp.MustCompile(`^\w+: \(goes on\)`)
+
+// run returns the transcript of a test on one server. want begins with the expected one, or is empty.
+func (x *interleavedTest) run(t *testing.T, server string, setup []string, level, want string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 	defer cancel()
 	sessions, err := oracle.OpenSessions(ctx, []string{server}, observations)
 	if err != nil {
@@ -174,14 +191,22 @@ func (x *interleavedTest) run(t *testing.T, server string, setup []string, level
 		if rest, ok := strings.CutPrefix(statement, "BEGIN"); ok && !strings.Contains(rest, "ISOLATION") {
 			statement = "BEGIN ISOLATION LEVEL " + strings.ToUpper(level) + rest
 		}
-		events, err := sessions.Step(ctx, step.session, statement)
+		transcript := func(events []oracle.Event) (text string) {
+			events[0].Statement = step.statement
+			for _, e := range events {
+				text += e.String()
+			}
+			return text
+		}
+		events, err := sessions.Step(ctx, step.session, statement, func(events []oracle.Event) bool {
+			rest, equalSoFar := strings.CutPrefix(want, out.String())
+			rest, equal := strings.CutPrefix(rest, transcript(events))
+			return want == "" || !equalSoFar || (equal && !resumption.MatchString(rest))
+		})
 		if err != nil {
 			t.Fatalf("%s, %s: %v; so far:\n%s", x.name, level, err, out.String())
 		}
-		events[0].Statement = step.statement
-		for _, e := range events {
-			out.WriteString(e.String())
-		}
+		out.WriteString(transcript(events))
 	}
 	sessions.Disconnect(ctx)
 	for _, check := range x.checks {

@@ -9,6 +9,13 @@ import (
 	"github.com/cairndb/cairn/test/harness/postgres"
 )
 
+// Locales are the options of CREATE DATABASE between which the generators alternate.
+var Locales = [...]string{
+	" TEMPLATE template0 LOCALE 'C'",
+	" TEMPLATE template0 LOCALE 'en_US.UTF-8'",
+	" TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-US'",
+}
+
 // running is the server that all tests of this process share.
 var running *postgres.Server
 

@@ -14,14 +14,12 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/sql/exemption"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
-var (
-	randomSeed  = flag.Uint64("seed", 1, "of the random tests")
-	queriesTime = flag.Duration("queries-for", 0,
-		"for how long TestRandomTypes runs; by default it runs a few rounds")
-)
+var queriesTime = flag.Duration("queries-for", 0, "for how long TestRandomTypes runs; by default it runs a few rounds")
 
 // queryEnvironments are the kinds of Cairn cluster on which TestRandomTypes runs, each for an equal share of time.
 var queryEnvironments = []struct {
@@ -68,13 +66,19 @@ const (
 // TestRandomTypes compares random queries that send one type through each operator with PostgreSQL. Each round draws
 // new tables, with or without statistics. A finding is reported with a script that reproduces it.
 func TestRandomTypes(t *testing.T) {
-	t.Logf("seed %d", *randomSeed)
+	seed := tier.Seed(t)
 	for n, environment := range queryEnvironments {
 		t.Run(environment.name, func(t *testing.T) {
 			node := environment.start(t)
-			r := &queryRunner{t: t, generator: &generator{Rand: rand.New(rand.NewPCG(*randomSeed, uint64(n)))}}
+			r := &queryRunner{t: t, generator: &generator{Rand: rand.New(rand.NewPCG(seed, uint64(n)))}}
+			r.tally = exemption.NewTally(t)
+			locale := oracle.Locales[(int(seed)+n)%len(oracle.Locales)]
+			t.Log("CREATE DATABASE …" + locale)
 			for i, server := range []string{onPostgres: oracle.StartPostgres(t), onCairn: node.URL()} {
-				r.servers[i] = inDatabase(t, server, environment.name)
+				r.servers[i] = server
+				r.execute(i, "CREATE DATABASE "+environment.name+locale)
+				r.conns[i].Close(t.Context())
+				r.servers[i] += "&dbname=" + environment.name
 			}
 			defer r.disconnect()
 			if environment.name == distributed {
@@ -90,8 +94,8 @@ func TestRandomTypes(t *testing.T) {
 					r.sweep()
 				}
 			}
-			t.Logf("%d queries, of which PostgreSQL rejected %d", r.queries, r.rejected)
-			if r.rejected > r.queries/5 {
+			t.Logf("%d queries, of which PostgreSQL rejected %d", r.tally.Cases, r.rejected)
+			if r.rejected > r.tally.Cases/5 {
 				t.Error("the generator writes too many invalid queries")
 			}
 		})
@@ -116,8 +120,9 @@ type queryRunner struct {
 	servers [2]string
 	conns   [2]*pgconn.PgConn
 	// script holds the statements that made the current tables.
-	script                      []string
-	queries, rejected, findings int
+	script             []string
+	rejected, findings int
+	tally              *exemption.Tally
 }
 
 const (
@@ -176,8 +181,7 @@ func (r *queryRunner) prepareCairn(statements ...string) bool {
 func (r *queryRunner) report(sql, difference string) {
 	const maxShown = 2000
 	r.findings++
-	r.t.Errorf("seed %d:\n%s;\n%s;\nPostgreSQL against Cairn: %.*s",
-		*randomSeed, strings.Join(r.script, ";\n"), sql, maxShown, difference)
+	r.t.Errorf("%s;\n%s;\nPostgreSQL against Cairn: %.*s", strings.Join(r.script, ";\n"), sql, maxShown, difference)
 }
 
 func (r *queryRunner) round(key oracle.SampleType) {
@@ -218,15 +222,18 @@ func (r *queryRunner) compare(q generatedQuery) {
 		out[server] = r.execute(server, sql)
 		calls[server] = r.execute(server, "SELECT currval('calls')")
 	}
-	if r.queries++; out[onPostgres].SQLState != "" {
+	r.tally.Cases++
+	if out[onPostgres].SQLState != "" {
 		r.rejected++
 	}
-	// PostgreSQL does not check money division for overflow, and reports the processor's exception instead.
-	if out[onPostgres].SQLState == "22P01" {
-		out[onPostgres].SQLState = "22003"
-	}
-	// PostgreSQL cannot run a FULL JOIN on some types.
-	if state := out[onPostgres].SQLState; state == "0A000" || state != "" && state == out[onCairn].SQLState {
+	switch want, got := out[onPostgres], out[onCairn]; {
+	case want.SQLState != "" && want.SQLState == got.SQLState:
+		return
+	case want.SQLState == "22P01" && got.SQLState == "22003":
+		r.tally.Apply(exemption.MoneyOverflow, "")
+		return
+	case strings.HasPrefix(want.Message, "FULL JOIN is only supported") && got.SQLState == "":
+		r.tally.Apply(exemption.FullJoin, "")
 		return
 	}
 	if d := oracle.Difference(out[onPostgres], out[onCairn], q.ordered); d != "" {

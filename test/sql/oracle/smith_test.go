@@ -18,6 +18,7 @@ import (
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/sqlscript"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
@@ -34,7 +35,7 @@ func TestSmith(t *testing.T) {
 	if out := sqlscript.Psql(t, node.URL(), "testdata/smith/schema.sql"); strings.Contains(out, "ERROR") {
 		t.Fatal(out)
 	}
-	smith := exec.CommandContext(t.Context(), "sqlsmith", "--dry-run", fmt.Sprint("--seed=", *randomSeed),
+	smith := exec.CommandContext(t.Context(), "sqlsmith", "--dry-run", fmt.Sprint("--seed=", tier.Seed(t)),
 		"--target="+node.URL())
 	smith.Stderr = os.Stderr
 	pipe, err := smith.StdoutPipe()

@@ -322,9 +322,6 @@ func (c *client) noteMessage(m pgproto3.BackendMessage) {
 			body = refusedCheck
 		}
 	case *pgproto3.NoticeResponse:
-		if m.Code == "01000" {
-			return // PostgreSQL warns of its own resource leak if ROLLBACK TO finds a portal of the failed block.
-		}
 		body = m.Severity + " " + m.Code
 	case *pgproto3.RowDescription:
 		var columns []string

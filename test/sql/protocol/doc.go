@@ -1,4 +1,4 @@
-// Package protocol sends random sequences of protocol messages to PostgreSQL 15 and to Cairn, and compares the answers
+// Package protocol sends random sequences of protocol messages to PostgreSQL and to Cairn, and compares the answers
 // message by message. It has only tests; "make random NAME=protocol" runs them for a given time.
 //
 // A session is a list of steps (generate_test.go). The client sends a step's messages together and then reads the

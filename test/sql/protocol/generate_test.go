@@ -87,8 +87,9 @@ var statementGroups = []struct {
 	}},
 }
 
-// timedOut is a query string whose second statement can end only by the timeout that the first one sets.
-const timedOut = "SET LOCAL statement_timeout = '10ms'; INSERT INTO child SELECT 1 FROM " + blocked
+// timedOut is a query string whose last statement can end only by its timeout, however slow the machine is.
+const timedOut = "INSERT INTO child SELECT 1; SET LOCAL statement_timeout = '10ms'; " +
+	"DO 'BEGIN PERFORM FROM " + blocked + "; END'"
 
 // signal is a way to interrupt a session from outside.
 type signal string

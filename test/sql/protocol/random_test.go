@@ -12,11 +12,12 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/sql/exemption"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
 var (
-	firstSeed   = flag.Uint64("seed", 1, "the seed of the first session; 0 takes one from the clock")
 	duration    = flag.Duration("duration", 0, "how long to run on each cluster, instead of a fixed number of sessions")
 	maxFindings = flag.Int("findings", 3, "stop after this many distinct differences")
 )
@@ -44,31 +45,29 @@ func TestThreeNodes(t *testing.T) {
 func compareSessions(t *testing.T, sessions int, urls ...string) {
 	c := comparison{postgres: newServer(t, oracle.StartPostgres(t)), cairn: newServer(t, urls...)}
 	c.postgres.mayCrash = true
-	seed := *firstSeed
-	if seed == 0 {
-		seed = uint64(time.Now().UnixMicro())
-	}
-	t.Logf("first seed: %d", seed)
+	c.tally = exemption.NewTally(t)
+	seed := tier.Seed(t)
 	findings := map[string]bool{}
 	done, end := 0, time.Now().Add(*duration)
 	for ; (*duration == 0 && done < sessions || time.Now().Before(end)) && len(findings) < *maxFindings; done++ {
 		script := generate(seed + uint64(done))
 		c.node = int((seed + uint64(done)) % uint64(len(urls)))
+		c.tally.Cases++
 		d := c.compare(script)
 		if d == nil || findings[d.summary()] {
 			continue
 		}
 		findings[d.summary()] = true
 		script, d = c.reduce(script, d)
-		t.Errorf("repeat with -run %s -seed %d\n%sPostgreSQL: %s\nCairn:      %s",
+		t.Errorf("repeat with -run %s and CAIRN_SEED=%d\n%sPostgreSQL: %s\nCairn:      %s",
 			t.Name(), seed+uint64(done), script, d.show(d.want), d.show(d.got))
 	}
-	t.Logf("%d sessions", done)
 }
 
 type comparison struct {
 	postgres, cairn *server
 	node            int
+	tally           *exemption.Tally
 }
 
 // difference is two transcripts and the position of the first line in which they differ.
@@ -83,10 +82,17 @@ func (c *comparison) compare(script session) *difference {
 	if c.postgres.crashed() {
 		c.postgres.Logf("PostgreSQL crashed, so this session is not compared: %s", script)
 		c.postgres.connectObserver()
+		c.tally.Apply(exemption.PostgresFault, "a crash")
 		return nil
 	}
 	if slices.Contains(d.want, noAnswer) {
 		c.postgres.Fatalf("the client waits for an answer that PostgreSQL does not send, %s%q", script, d.want)
+	}
+	// PostgreSQL warns of its own resource leak if ROLLBACK TO finds a portal of the failed block.
+	const leak = "NoticeResponse WARNING 01000"
+	if slices.Contains(d.want, leak) && !slices.Contains(d.got, leak) {
+		c.tally.Apply(exemption.PostgresFault, "a leak")
+		d.want = slices.DeleteFunc(d.want, func(line string) bool { return line == leak })
 	}
 	if slices.Equal(d.want, d.got) {
 		return nil
@@ -96,9 +102,11 @@ func (c *comparison) compare(script session) *difference {
 		d.at++
 	}
 	if d.want[d.at] == "ErrorResponse ERROR XX000" && strings.HasPrefix(d.got[d.at], "ErrorResponse ERROR") {
-		return nil // An internal error of PostgreSQL, as for FETCH from a portal without rows, may be any error.
+		c.tally.Apply(exemption.PostgresFault, "an internal error") // An example is FETCH from a portal without rows.
+		return nil
 	}
 	if strings.HasSuffix(d.want[d.at], refusedCheck) {
+		c.tally.Apply(exemption.ReadOnlyCheck, "")
 		return nil
 	}
 	return d
@@ -127,6 +135,7 @@ func (c *comparison) reduce(script session, d *difference) (session, *difference
 	if slices.Contains(d.got, noAnswer) {
 		return script, d // Each attempt would wait for the timeout.
 	}
+	defer c.tally.Pause()()
 	try := func(steps []step) bool {
 		smaller := session{script.isolation, steps}
 		if now := c.compare(smaller); now != nil && now.summary() == d.summary() {

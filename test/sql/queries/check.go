@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/cairndb/cairn/test/sql/exemption"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
@@ -22,43 +23,57 @@ type checker struct {
 	schema        []definition
 	hasLargeTable bool
 	typeNames     map[uint32]string
-	// executions counts the executions on Cairn. skipped counts the statements without a verdict, by the reason.
+	// executions counts the executions on Cairn.
 	executions int
 	// nonEmpty counts the statements for which PostgreSQL has returned rows.
 	nonEmpty int
 	// outlines counts the plans whose outline has been checked.
 	outlines int
-	// hintsOnly omits the ways of execution without hints.
-	hintsOnly bool
-	skipped   map[string]int
+	// hintsOnly omits the ways of execution without hints, and faultsOnly runs only statements with planted faults.
+	hintsOnly, faultsOnly bool
+	faultsPerStatement    int
+	// plantedErrors counts the planted faults by their SQLSTATE.
+	plantedErrors map[string]int
+	// skipsSlow is set in a run with a duration. Any other run does the same work on every machine.
+	skipsSlow bool
+	tally     *exemption.Tally
 	// reported has the errors that have been reported, without their details.
 	reported map[string]bool
 }
 
-// A statement is skipped if it has more than maxRows rows or exceeds postgresTimeout. The settings of a way can force a
-// very poor plan on Cairn, so an execution is also skipped if it exceeds largeTimeout in a round with a large table, or
-// unoptimizedTimeout without some rewrites. Exceeding cairnTimeout in any other execution is a finding.
+// A statement is skipped if it has more than maxRows rows. With checker.skipsSlow, so is one that exceeds
+// postgresTimeout. The settings of a way can force a very poor plan on Cairn, so an execution is then also skipped if
+// it exceeds largeTimeout in a round with a large table, or unoptimizedTimeout without some rewrites. Exceeding
+// hangTimeout is a finding.
 const (
 	maxRows            = 2000
 	postgresTimeout    = "statement_timeout = '250ms'"
 	largeTimeout       = "statement_timeout = '500ms'"
 	unoptimizedTimeout = "statement_timeout = '10s'"
-	cairnTimeout       = "statement_timeout = '60s'"
+	hangTimeout        = "statement_timeout = '3min'"
 	queryCanceled      = "57014"
 )
 
-// setUp creates the objects that all rounds share.
-func (s *session) setUp(locale string) error {
-	s.begin()
-	if locale != "C" {
-		s.exec("CREATE DATABASE collated TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE '" + locale + "'")
-		s.close()
-		s.url += "&dbname=collated"
+// setUp creates a database for each of oracle.Locales, with the objects that all rounds share.
+func (s *session) setUp() error {
+	for i, options := range oracle.Locales {
 		s.begin()
+		s.exec(fmt.Sprint("CREATE DATABASE locale", i, options))
+		s.useLocale(i)
+		s.exec("SET search_path = public; " + oracle.SampleDefinitions + ";\n" + commonDefinitions)
+		if err := s.err(); err != nil {
+			return err
+		}
 	}
-	s.exec("SET search_path = public; " + oracle.SampleDefinitions + ";\n" + commonDefinitions)
 	s.exec("RESET search_path; CREATE ROLE " + role)
 	return s.err()
+}
+
+// useLocale connects to the database for an index of oracle.Locales.
+func (s *session) useLocale(i int) {
+	s.close()
+	s.database = fmt.Sprint("locale", i)
+	s.begin()
 }
 
 func (s *session) err() error {
@@ -99,22 +114,33 @@ func (c *checker) learnValues(t oracle.SampleType) error {
 	return s.err()
 }
 
+// timeout returns the setting that limits an execution.
+func (c *checker) timeout(s *session, w way) string {
+	switch {
+	case !c.skipsSlow:
+	case !s.isCairn:
+		return postgresTimeout
+	case c.hasLargeTable:
+		return largeTimeout
+	case w.disablesRewrites():
+		return unoptimizedTimeout
+	}
+	return hangTimeout
+}
+
 // run executes a statement in one way, and undoes its effects.
 func (c *checker) run(s *session, st statement, w way, columnTypes []string) result {
 	s.begin()
-	settings := []string{"ROLE " + role, postgresTimeout}
+	settings := []string{"ROLE " + role, c.timeout(s, w)}
 	if s.isCairn {
-		settings = append([]string{"ROLE " + role, cairnTimeout}, w.settings...)
-		if c.executions++; c.hasLargeTable {
-			settings[1] = largeTimeout
-		} else if w.disablesRewrites() {
-			settings[1] = unoptimizedTimeout
-		}
+		settings = append(settings, w.settings...)
+		c.executions++
 	}
 	if w.isolation == "" {
 		s.exec("SET " + strings.Join(settings, "; SET "))
 	} else {
-		s.exec("BEGIN ISOLATION LEVEL " + w.isolation + "; SET LOCAL " + strings.Join(settings, "; SET LOCAL "))
+		s.exec("BEGIN ISOLATION LEVEL " + w.isolation + "; " + st.obstacle + "; SET LOCAL " +
+			strings.Join(settings, "; SET LOCAL "))
 	}
 	if !w.locks {
 		st.lock = ""
@@ -124,7 +150,7 @@ func (c *checker) run(s *session, st statement, w way, columnTypes []string) res
 		st.sql = "/*+ " + w.hints + " */ " + st.sql
 	}
 	r := w.form.run(s, execution{st, columnTypes, w.choice})
-	if st.writes {
+	if st.writes && !st.planted {
 		r.tables = c.contents(s)
 	}
 	if s.failure.code != "" {
@@ -158,14 +184,20 @@ func isConstraintError(code string) bool {
 	return strings.HasPrefix(code, "23") || code == "42501" || code == "44000" || code == "21000"
 }
 
-// expected returns PostgreSQL's result and the types of its columns, or the reason why a statement cannot be used.
-func (c *checker) expected(st statement) (want result, columnTypes []string, unusable string) {
+// expected returns PostgreSQL's result or error, and the types of its columns. usable is false if an exemption applies.
+func (c *checker) expected(st statement) (want result, columnTypes []string, usable bool) {
 	want = c.run(c.postgres, st, way{form: asText, isolation: "READ COMMITTED"}, nil)
 	switch {
-	case want.code != "" && !(st.writes && isConstraintError(want.code)):
-		return want, nil, "PostgreSQL: " + want.code + " " + details.ReplaceAllString(want.message, "…")
+	case want.code == queryCanceled && c.skipsSlow:
+		c.tally.Apply(exemption.SlowInPostgres, "")
+	case want.code == "XX000":
+		c.tally.Apply(exemption.PostgresFault, want.message)
+	case strings.HasPrefix(want.message, "FULL JOIN is only supported"):
+		c.tally.Apply(exemption.FullJoin, "")
 	case len(want.rows) > maxRows:
-		return want, nil, "too many rows"
+		c.tally.Apply(exemption.TooManyRows, "")
+	default:
+		usable = true
 	}
 	for _, oid := range want.types {
 		if c.typeNames[oid] == "" {
@@ -174,7 +206,7 @@ func (c *checker) expected(st statement) (want result, columnTypes []string, unu
 		}
 		columnTypes = append(columnTypes, c.typeNames[oid])
 	}
-	return want, columnTypes, ""
+	return want, columnTypes, usable
 }
 
 // details matches the parts of a message that name particular objects.
@@ -183,8 +215,10 @@ var details = regexp.MustCompile(`"[^"]*"|\d+`)
 // difference describes how a result differs from the expected one, or returns "".
 func difference(want, got result, st statement, w way) string {
 	switch {
-	case want.code != "" && isConstraintError(got.code):
+	case want.code == got.code && (want.code != "" || st.planted):
 		return ""
+	case want.code != "" && got.code != "":
+		return fmt.Sprintf("error %s instead of %s: %s, instead of %s", got.code, want.code, got.message, want.message)
 	case got.code != "":
 		return fmt.Sprintf("error %s: %s", got.code, got.message)
 	case want.code != "":
@@ -216,36 +250,55 @@ func (c *checker) serverFor(w way) *session {
 	return c.single
 }
 
-// compare runs a statement on Cairn in one way, and returns the difference from the expected result. It returns none if
-// PostgreSQL does not give that result in this way either.
+// compare runs a statement on Cairn in one way. It returns the difference from the expected result, unless an exemption
+// applies.
 func (c *checker) compare(st statement, w way, want result, columnTypes []string) string {
 	got := c.run(c.serverFor(w), st, w, columnTypes)
-	if got.code == queryCanceled && c.hasLargeTable {
-		c.skipped["an execution over a large table is too slow"]++
-		return ""
-	}
-	if got.code == queryCanceled && w.disablesRewrites() {
-		c.skipped["an execution without some rewrites is too slow"]++
-		return ""
-	}
 	d := difference(want, got, st, w)
-	if d != "" && difference(want, c.run(c.postgres, st, w, columnTypes), st, w) != "" {
-		c.skipped["PostgreSQL has another result "+w.form.name]++
-		return ""
+	switch {
+	case d == "":
+	case got.code == queryCanceled && c.timeout(c.serverFor(w), w) != hangTimeout:
+		c.tally.Apply(exemption.SlowForcedPlan, "")
+	case st.planted:
+		return d
+	case st.writes && isConstraintError(want.code) && isConstraintError(got.code):
+		c.tally.Apply(exemption.SeveralOffendingRows, got.code+" instead of "+want.code)
+	case strings.HasPrefix(want.code, "22") && got.code == "":
+		c.tally.Apply(exemption.EvaluationOrder, want.message)
+	default:
+		inThisWay := c.run(c.postgres, st, w, columnTypes)
+		if difference(want, inThisWay, st, w) == "" {
+			return d
+		}
+		if difference(inThisWay, got, st, w) != "" {
+			c.tally.Apply(exemption.DependsOnWay, w.form.name+" "+inThisWay.message)
+		}
 	}
-	return d
+	return ""
 }
 
-// check runs a statement in every way. It returns a report of the first difference, or "". usable is false if the
-// statement was skipped.
-func (c *checker) check(st statement, random *rand.Rand) (report string, usable bool) {
-	want, columnTypes, unusable := c.expected(st)
-	if unusable != "" {
-		c.skipped[unusable]++
+// check runs a statement in every way, and with planted faults. It returns a report of the first difference, or "".
+// valid is false if the statement was skipped, or if PostgreSQL rejects it for another reason than a constraint.
+func (c *checker) check(st statement, random *rand.Rand) (report string, valid bool) {
+	want, columnTypes, usable := c.expected(st)
+	if !usable {
 		return "", false
+	}
+	if want.code != "" && !isConstraintError(want.code) {
+		w := way{form: asText, isolation: "SERIALIZABLE"}
+		if d := c.compare(st, w, want, nil); d != "" {
+			report = c.reportOnce(finding{c.schema, st, w, d})
+		}
+		return report, false
 	}
 	if len(want.rows) > 0 {
 		c.nonEmpty++
+	}
+	if want.code == "" {
+		report = c.checkPlanted(st, random)
+	}
+	if report != "" || c.faultsOnly {
+		return report, true
 	}
 	var ways []way
 	if !c.hintsOnly {
@@ -257,20 +310,23 @@ func (c *checker) check(st statement, random *rand.Rand) (report string, usable 
 	}
 	for _, w := range append(ways, hintedWays(random, outline)...) {
 		if len(columnTypes) == 0 && (w.form == inPLpgSQL || w.form == inSQLFunction) {
-			continue // The statement has failed or is a MERGE, so there are no columns for a function to return.
+			continue // The statement has failed, so there are no columns for a function to return.
 		}
-		d := c.compare(st, w, want, columnTypes)
-		if d == "" {
-			continue
+		if d := c.compare(st, w, want, columnTypes); d != "" {
+			return c.reportOnce(finding{c.schema, st, w, d}), true
 		}
-		kind := details.ReplaceAllString(d, "")
-		if c.reported[kind] {
-			return "", true
-		}
-		c.reported[kind] = strings.HasPrefix(d, "error")
-		return c.report(finding{c.schema, st, w, d}), true
 	}
 	return "", true
+}
+
+// reportOnce is report, but returns "" for an error that has been reported before.
+func (c *checker) reportOnce(f finding) string {
+	kind := details.ReplaceAllString(f.difference, "")
+	if c.reported[kind] {
+		return ""
+	}
+	c.reported[kind] = strings.Contains(f.kind(), "error")
+	return c.report(f)
 }
 
 // refusal returns the report for a definition that Cairn has just refused, although PostgreSQL accepts it.
@@ -300,6 +356,9 @@ type finding struct {
 // kind returns the part of the difference that shrinking must preserve.
 func (f finding) kind() string {
 	kind, _, _ := strings.Cut(f.difference, ":")
+	if strings.Contains(kind, "error") {
+		return kind
+	}
 	return strings.Join(strings.Fields(kind)[:2], " ")
 }
 
@@ -324,8 +383,8 @@ func (s *shrinker) try(change func(*finding)) bool {
 		}
 		s.schema = f.schema
 	}
-	want, columnTypes, unusable := s.expected(f.statement)
-	if unusable != "" {
+	want, columnTypes, usable := s.expected(f.statement)
+	if !usable {
 		return false
 	}
 	f.difference = s.compare(f.statement, f.way, want, columnTypes)
@@ -378,6 +437,7 @@ func (s *shrinker) shrinkSchema() {
 
 // report shrinks a finding, and returns a script that reproduces it. It leaves the schema in an unknown state.
 func (c *checker) report(f finding) string {
+	defer c.tally.Pause()()
 	s := &shrinker{checker: c, best: f, deadline: time.Now().Add(c.shrinkFor)}
 	s.shrinkWay()
 	s.shrinkStatement()

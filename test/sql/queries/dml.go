@@ -6,17 +6,13 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/cairndb/cairn/test/harness/postgres"
 )
 
 // modification returns a statement that modifies one table.
 func (g *generator) modification() marked {
 	t := choose(g, g.tables...)
 	with, s := g.with(scope{}, 1)
-	// For a MERGE into a partitioned table, PostgreSQL 15 leaves moved rows out of the transition tables of UPDATE, and
-	// can put an inserted row in place of an updated one.
-	if g.percent(15) && !strings.Contains(with, "RECURSIVE") && !(t.hasTransitionTable && t.partitionKey != nil) {
+	if g.percent(15) && !strings.Contains(with, "RECURSIVE") {
 		return with + g.merge(s, t)
 	}
 	target := t.name
@@ -26,9 +22,6 @@ func (g *generator) modification() marked {
 	classes := g.classes(1 + g.IntN(2))
 	change := choose(g, g.insert, g.update, g.update, g.delete)(s, t, target)
 	own := s.with(qualified("x", tableColumns))
-	if postgres.Major >= "18" && g.percent(50) {
-		own = s.with(slices.Concat(qualified("old", tableColumns), qualified("new", tableColumns)))
-	}
 	returning := " RETURNING " + selectList(classes, func(c class) marked { return g.expression(own, c, g.IntN(2)) })
 	if with == "" && g.percent(25) {
 		s.ctes = []relation{{"changed", resultColumns(classes)}}
@@ -127,17 +120,15 @@ func (g *generator) merge(s scope, t *table) marked {
 		}) +
 		g.sometimes(80, func() marked { return " WHEN MATCHED THEN UPDATE SET " + g.assignments(both, t.key) }) +
 		" WHEN NOT MATCHED" + g.sometimes(30, func() marked { return when(source) }) +
-		g.fill(source, 1, " THEN INSERT (id, a, b, t, k) VALUES (y.c1, @N, y.c3, @T, y.c5)") + g.newerMerge(s, both, t)
+		g.fill(source, 1, " THEN INSERT (id, a, b, t, k) VALUES (y.c1, @N, y.c3, @T, y.c5)") +
+		g.mergeEnding(s, both, t)
 }
 
-// newerMerge returns the clauses that MERGE has had since PostgreSQL 17, if the oracle knows them.
-func (g *generator) newerMerge(s, both scope, t *table) marked {
-	if postgres.Major < "17" {
-		return ""
-	}
+// mergeEnding returns the clauses WHEN NOT MATCHED BY SOURCE and RETURNING.
+func (g *generator) mergeEnding(s, both scope, t *table) marked {
 	target := s.with(qualified("x", tableColumns))
 	return g.sometimes(50, func() marked {
 		return g.fill(target, 1, " WHEN NOT MATCHED BY SOURCE AND @B THEN ") +
 			g.pick("DELETE", "UPDATE SET "+g.assignments(target, t.key))
-	}) + g.fill(both, 1, " RETURNING merge_action(), @N, @T")
+	}) + g.fill(both, 1, " RETURNING merge_action() AS c1, @N AS c2, @T AS c3")
 }

@@ -6,12 +6,13 @@
 //	expression.go  expressions, with subqueries at any depth
 //	dml.go         INSERT, UPDATE, DELETE and MERGE with RETURNING
 //	marks.go       the structure of generated text, and its simplifications
+//	faults.go      the faults that are planted in valid statements, one at a time, to compare their SQLSTATEs
 //	ways.go        the ways to execute a statement: prepared, through a cursor, in a function, with spilling, …
 //	session.go     connections and results
 //	check.go       the comparison with PostgreSQL, and the shrinking of a finding to a small script
 //
 // Each round draws a schema and one of oracle.OrderedTypes, whose boundary values fill the column k of every table.
-// Over the rounds, every type thus passes through every operator.
+// Over the rounds, every type thus passes through every operator. The rounds alternate between oracle.Locales.
 //
 // A generated statement has only one correct result. A LIMIT or an order-sensitive window sorts by all columns, an
 // UPDATE never changes a key in a way that depends on the order of its rows, and a query raises no error. SQL still

@@ -44,7 +44,7 @@ END LOOP; END $$`
 func TestEvaluatorsAgree(t *testing.T) {
 	s := &session{ctx: t.Context(), url: cluster.StartSingle(t, filepath.Join(t.TempDir(), "store")).URL()}
 	defer s.close()
-	if err := s.setUp(*locale); err != nil {
+	if err := s.setUp(); err != nil {
 		t.Fatal(err)
 	}
 	tables := map[string]string{} // by the name of the type in the catalog

@@ -4,6 +4,7 @@ package queries
 
 import (
 	"flag"
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -18,17 +19,18 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/sql/exemption"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
 var (
-	seed     = flag.Uint64("seed", 1, "of the first round; each further round has the next seed")
 	duration = flag.Duration("duration", 0,
 		"for how long to run; by default, until every kind of plan has been generated")
-	locale    = flag.String("locale", "en-US", "the ICU locale of the databases, or C")
-	hintsOnly = flag.Bool("hints-only", false, "check only outlines and executions with hints")
-	findings  = flag.Int("findings", 1, "after how many findings to stop")
-	shrinkFor = flag.Duration("shrink-for", 2*time.Minute, "the time for shrinking each finding")
+	hintsOnly  = flag.Bool("hints-only", false, "check only outlines and executions with hints")
+	faultsOnly = flag.Bool("faults-only", false, "check only statements with planted faults, and more of them")
+	findings   = flag.Int("findings", 1, "after how many findings to stop")
+	shrinkFor  = flag.Duration("shrink-for", 2*time.Minute, "the time for shrinking each finding")
 )
 
 const (
@@ -47,6 +49,7 @@ func TestMain(m *testing.M) {
 
 // TestQueries compares random statements with PostgreSQL, in every way of execution.
 func TestQueries(t *testing.T) {
+	seed := tier.Seed(t)
 	c, gateway := newChecker(t)
 	missing, unapplied := planKinds(t), setOf(rewrites)
 	c.single.onPlan = func(dump string) {
@@ -55,27 +58,32 @@ func TestQueries(t *testing.T) {
 			delete(unapplied, word)
 		}
 	}
-	start, rounds, checked, generated, found := time.Now(), 0, 0, 0, 0
-	for ; time.Since(start) < *duration || len(missing) > 0 && rounds < maxBriefRounds; rounds++ {
-		report := c.round(t, *seed+uint64(rounds), &generated, &checked)
+	start, rounds, checked, found := time.Now(), 0, 0, 0
+	for ; time.Since(start) < *duration || rounds < len(oracle.Locales) ||
+		(len(missing) > 0 && rounds < maxBriefRounds); rounds++ {
+		report := c.round(t, seed+uint64(rounds), &checked)
 		if report == "" {
 			continue
 		}
-		t.Errorf("seed %d:\n%s", *seed+uint64(rounds), report)
+		t.Errorf("seed %d:\n%s", seed+uint64(rounds), report)
 		if found++; found == *findings {
 			break
 		}
 	}
 	t.Logf("%d rounds: %d of %d statements were checked in %d executions, and %d of them return rows", rounds, checked,
-		generated, c.executions, c.nonEmpty)
+		c.tally.Cases, c.executions, c.nonEmpty)
+	t.Logf("planted faults by SQLSTATE: %v", c.plantedErrors)
+	if len(c.plantedErrors) < 10 {
+		t.Error("the planted faults cause too few kinds of errors")
+	}
+	if *faultsOnly {
+		return
+	}
 	t.Logf("%d plans were brought back by their outlines", c.outlines)
 	if c.outlines < checked/2 {
 		t.Error("too few plans have an outline")
 	}
-	for _, reason := range slices.Sorted(maps.Keys(c.skipped)) {
-		t.Logf("%6d skipped: %s", c.skipped[reason], reason)
-	}
-	if checked < generated*3/4 || c.nonEmpty < checked/3 {
+	if checked < c.tally.Cases*3/4 || c.nonEmpty < checked/3 {
 		t.Error("the generator writes too many statements that cannot be checked or return no rows")
 	}
 	if *hintsOnly {
@@ -116,13 +124,17 @@ func newChecker(t *testing.T) (*checker, *cluster.Node) {
 		postgres:  &session{ctx: t.Context(), name: "PostgreSQL", url: oracle.StartPostgres(t)},
 		single:    &session{ctx: t.Context(), name: "one node", url: single.URL(), isCairn: true},
 		cluster:   &session{ctx: t.Context(), name: "a cluster of three", url: nodes.Nodes[1].URL(), isCairn: true},
-		shrinkFor: *shrinkFor, typeNames: map[uint32]string{}, skipped: map[string]int{},
+		shrinkFor: *shrinkFor, typeNames: map[uint32]string{}, tally: exemption.NewTally(t), skipsSlow: *duration > 0,
 		reported: map[string]bool{}, hintsOnly: *hintsOnly,
+		faultsOnly: *faultsOnly, faultsPerStatement: 2, plantedErrors: map[string]int{},
+	}
+	if c.faultsOnly {
+		c.faultsPerStatement = 10
 	}
 	nodes.WaitReplicated(t)
 	for _, s := range []*session{c.postgres, c.single, c.cluster} {
 		t.Cleanup(s.close)
-		if err := s.setUp(*locale); err != nil {
+		if err := s.setUp(); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -130,17 +142,24 @@ func newChecker(t *testing.T) (*checker, *cluster.Node) {
 }
 
 // round checks statements over a new schema, and returns the report of the first finding or "".
-func (c *checker) round(t *testing.T, seed uint64, generated, checked *int) string {
+func (c *checker) round(t *testing.T, seed uint64, checked *int) string {
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0))}
 	g.sample = oracle.OrderedTypes[seed%uint64(len(oracle.OrderedTypes))]
+	// The quotient gives a type another locale each time that its turn comes.
+	locale := (int(seed)%len(oracle.OrderedTypes) + int(seed)/len(oracle.OrderedTypes)) % len(oracle.Locales)
+	for _, s := range []*session{c.postgres, c.single, c.cluster} {
+		s.useLocale(locale)
+	}
 	c.schema = g.schema()
 	c.hasLargeTable = g.hasLargeTable
 	if err := c.learnValues(g.sample); err != nil {
 		t.Fatal(err)
 	}
-	if c.postgres.install(c.schema) != nil {
-		c.skipped["PostgreSQL refuses the schema: "+c.postgres.failure.message]++
-		*generated += statementsPerRound
+	if err := c.postgres.install(c.schema); err != nil {
+		c.tally.Cases += statementsPerRound
+		if c.single.install(c.schema) == nil || c.single.failure.code != c.postgres.failure.code {
+			return fmt.Sprintf("%v\n-- Cairn gives %q %s", err, c.single.failure.code, c.single.failure.message)
+		}
 		return ""
 	}
 	for _, s := range []*session{c.single, c.cluster} {
@@ -150,11 +169,12 @@ func (c *checker) round(t *testing.T, seed uint64, generated, checked *int) stri
 	}
 	for i := range uint64(statementsPerRound) {
 		report, usable := c.check(g.statement(), rand.New(rand.NewPCG(seed, i+1)))
-		if *generated++; usable {
+		c.tally.Cases++
+		if usable {
 			*checked++
 		}
 		if report != "" {
-			return report
+			return "-- Database:" + oracle.Locales[locale] + "\n" + report
 		}
 	}
 	return ""

@@ -441,6 +441,10 @@ type statement struct {
 	writes, ordered bool
 	// lock is a locking clause that can be appended to the statement, or "".
 	lock string
+	// planted is set if the statement has been given one fault. Only its SQLSTATE is compared then.
+	planted bool
+	// obstacle is SQL that a superuser runs first in the statement's transaction, or "".
+	obstacle string
 }
 
 func (g *generator) statement() statement {

@@ -32,8 +32,6 @@ type table struct {
 	// key has the columns of the primary key or unique constraint, if there is one.
 	key, partitionKey []string
 	deferrable        bool
-	// hasTransitionTable is set if a trigger reads one.
-	hasTransitionTable bool
 	// view is the name of an updatable view of the table, or "".
 	view string
 }
@@ -240,7 +238,6 @@ func (g *generator) triggers(t *table) (statements []marked) {
 			"AFTER INSERT OR UPDATE OR DELETE ON @ FOR EACH ROW")
 	}
 	if g.percent(25) {
-		t.hasTransitionTable = true
 		create("statement", "INSERT INTO log SELECT count(*), sum(a), max(b), TG_OP FROM changed; RETURN NULL;",
 			"AFTER "+g.pick("INSERT", "UPDATE")+" ON @ REFERENCING NEW TABLE AS changed FOR EACH STATEMENT")
 	}

@@ -3,6 +3,7 @@
 package queries
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,7 +35,9 @@ type session struct {
 	ctx  context.Context
 	name string
 	url  string
-	conn *pgconn.PgConn
+	// database replaces that of the URL unless it is empty.
+	database string
+	conn     *pgconn.PgConn
 	// isCairn is false for PostgreSQL. onPlan receives the output of debug_print_plan.
 	isCairn bool
 	onPlan  func(string)
@@ -53,6 +56,7 @@ func (s *session) begin() {
 	}
 	config, err := pgconn.ParseConfig(s.url)
 	if err == nil {
+		config.Database = cmp.Or(s.database, config.Database)
 		config.RuntimeParams = map[string]string{"search_path": "generated, public", "TimeZone": "UTC", "app.n": "2"}
 		config.OnNotice = func(_ *pgconn.PgConn, n *pgconn.Notice) {
 			if n.Message == "plan:" && s.onPlan != nil {

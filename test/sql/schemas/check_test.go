@@ -22,16 +22,17 @@ import (
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/postgres"
+	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/sql/exemption"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
 var (
-	seed      = flag.Uint64("seed", 1, "of the first round; each further round has the next seed")
-	duration  = flag.Duration("duration", 0, "for how long to run; by default, for one round")
+	duration  = flag.Duration("duration", 0, "for how long to run; by default, for one round in each locale")
 	steps     = flag.Int("steps", 150, "the number of statements in a round")
+	every     = flag.Int("every", 5, "after how many accepted statements to compare the objects and rows")
 	findings  = flag.Int("findings", 1, "after how many findings to stop")
 	shrinkFor = flag.Duration("shrink-for", 2*time.Minute, "the time for shrinking each finding")
-	ignore    = flag.String("ignore", "", "a regular expression for the differences that do not count")
 )
 
 func TestMain(m *testing.M) {
@@ -42,17 +43,18 @@ func TestMain(m *testing.M) {
 
 // TestSchemas compares random DDL with PostgreSQL.
 func TestSchemas(t *testing.T) {
-	c := &checker{counts: map[string]int{}, reported: map[string]bool{}}
+	seed := tier.Seed(t)
+	c := &checker{tally: exemption.NewTally(t), counts: map[string]int{}, reported: map[string]bool{}}
 	for i, server := range []string{oracle.StartPostgres(t), cluster.StartSingle(t, t.TempDir()).URL()} {
 		c.servers[i] = connect(t, server, "postgres")
 		c.servers[i].must("CREATE ROLE keeper SUPERUSER; CREATE ROLE reader IN ROLE pg_read_all_data")
 	}
 	start, rounds, found := time.Now(), uint64(0), 0
-	for ; found < *findings && (rounds == 0 || time.Since(start) < *duration); rounds++ {
-		for _, f := range c.round(*seed+rounds, *findings-found) {
+	for ; found < *findings && (int(rounds) < len(oracle.Locales) || time.Since(start) < *duration); rounds++ {
+		for _, f := range c.round(seed+rounds, *findings-found) {
 			step := f.step
 			f = c.shrink(f)
-			t.Errorf("seed %d, step %d:\n%s;\n-- %s", *seed+rounds, step, strings.Join(f.script, ";\n"),
+			t.Errorf("seed %d, step %d:\n%s;\n-- %s", seed+rounds, step, strings.Join(f.script, ";\n"),
 				strings.Join(f.differences, "\n-- "))
 			found++
 		}
@@ -69,6 +71,7 @@ func TestSchemas(t *testing.T) {
 const (
 	accepted = "statements were accepted"
 	rejected = "statements were rejected by both servers"
+	exempt   = "steps were exempt"
 
 	normalSettings = "RESET ALL; RESET ROLE; SET search_path = public, a"
 	// underHostility begins a step that has the hostile settings, and copies is the step that ends a round.
@@ -133,20 +136,15 @@ func (s *session) attempt(sql string) oracle.Outcome {
 	return o
 }
 
-// facts is a query for the objects of a database and their dependencies. It omits what belongs to the implementation:
-// the original members of extensions, array types, TOAST tables, the triggers of foreign keys, and dependencies on
-// built-in dictionaries, on operator classes and families, and of a function or a domain on itself or on the output
-// functions of its base type.
+// facts is a query for the objects of a database and their dependencies. It omits those that belong to a server's
+// implementation, which package exemption lists.
 const facts = `SELECT DISTINCT fact FROM (
   SELECT concat_ws(' ', pg_describe_object(classid, objid, objsubid), '-' || deptype::text || '->',
     pg_describe_object(refclassid, refobjid, refobjsubid), pg_identify_object(classid, objid, objsubid))
   FROM pg_depend WHERE objid >= 16384 AND classid NOT IN (2602, 2603) AND (refclassid <> 3600 OR refobjid >= 16384)
     AND refclassid NOT IN (2616, 2753)
     AND objid <> ALL (ARRAY(SELECT objid FROM pg_depend WHERE deptype = 'e' AND NOT ` + isAdded + `))
-    -- In Cairn, as since version 17, a multirange type joins an extension with its range type.
-    AND objid <> ALL (ARRAY(SELECT rngmultitypid FROM pg_range JOIN pg_depend ON objid = rngtypid AND deptype = 'e'))
     AND NOT EXISTS (SELECT FROM pg_type t WHERE t.oid = objid AND refobjid IN (typoutput, typsend))
-    AND (classid, refclassid, deptype) <> (1247, 1247, 'i') AND (classid NOT IN (1247, 1255) OR objid <> refobjid)
   UNION ALL SELECT concat_ws(' ', 'column', attname, 'of', attrelid::regclass, format_type(atttypid, atttypmod),
     nullif(attcollation, 0)::regcollation, attgenerated, attnotnull, attinhcount)
   FROM pg_attribute WHERE attnum > 0 AND NOT attisdropped
@@ -194,14 +192,28 @@ func dependsOnPlan(o oracle.Outcome) bool {
 	return slices.Contains([]string{"22", "23", "54"}, (o.SQLState + "00")[:2]) || o.SQLState == "42P22"
 }
 
-// differences describes how the state got differs from the state want.
-func (want state) differences(got state) (all []string) {
+// evaluationDiffers reports whether only the order of evaluation can explain why two outcomes differ.
+func evaluationDiffers(want, got oracle.Outcome) bool {
+	return want.SQLState != got.SQLState && (want.SQLState == "" || dependsOnPlan(want)) &&
+		(got.SQLState == "" || dependsOnPlan(got))
+}
+
+// stateDifferences describes how the state got differs from the state want.
+func (c *checker) stateDifferences(want, got state) (all []string) {
 	for _, query := range slices.Sorted(maps.Keys(want)) {
-		if !dependsOnPlan(want[query]) && !dependsOnPlan(got[query]) {
-			all = append(all, differences(query, want[query], got[query])...)
+		a, b := want[query], got[query]
+		if !evaluationDiffers(a, b) {
+			all = append(all, differences(query, a, b)...)
+		} else if !c.exempted[query] {
+			c.exempted[query] = true
+			c.tally.Apply(exemption.EvaluationOrder, "reading: "+describeErrors(a, b))
 		}
 	}
 	return all
+}
+
+func describeErrors(want, got oracle.Outcome) string {
+	return fmt.Sprintf("[%s %s] instead of [%s %s]", got.SQLState, got.Message, want.SQLState, want.Message)
 }
 
 // differences compares the SQLSTATE and the rows, in any order.
@@ -238,15 +250,21 @@ type finding struct {
 // checker runs scripts on both servers. Its arrays have a session of PostgreSQL and one of Cairn.
 type checker struct {
 	servers, sessions [2]*session
-	counts            map[string]int
+	tally             *exemption.Tally
+	// locale is the element of oracle.Locales that the round uses.
+	locale string
+	counts map[string]int
 	// reported has the kinds of differences that have been found.
 	reported map[string]bool
+	// exempted has the queries of the state that the round has counted, because each step repeats them.
+	exempted map[string]bool
 }
 
 // reset begins with empty databases.
 func (c *checker) reset() {
+	c.exempted = map[string]bool{}
 	for i, server := range c.servers {
-		c.sessions[i] = server.create("generated", "")
+		c.sessions[i] = server.create("generated", c.locale)
 		c.sessions[i].must(hostile + ";" + normalSettings)
 	}
 }
@@ -255,6 +273,7 @@ func (c *checker) reset() {
 func (c *checker) round(seed uint64, limit int) (found []finding) {
 	var script []string
 	next := "" // the template of the statement that follows up on the previous one
+	c.locale = oracle.Locales[int(seed)%len(oracle.Locales)]
 	c.reset()
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), world: c.sessions[0].world()}
 	for step := 0; step <= *steps && len(found) < limit; step++ {
@@ -276,6 +295,7 @@ func (c *checker) round(seed uint64, limit int) (found []finding) {
 		default:
 			sql = g.statement(changes)
 		}
+		c.tally.Cases++
 		outcome, all := c.run(sql)
 		switch next = ""; {
 		case outcome != accepted:
@@ -286,11 +306,11 @@ func (c *checker) round(seed uint64, limit int) (found []finding) {
 		}
 		if c.counts[outcome]++; outcome == accepted {
 			g.world = c.sessions[0].world()
-			all = append(all, c.compare(g.world)...)
 		}
-		all = slices.DeleteFunc(all, func(d string) bool {
-			return c.reported[kindOf(d)] || *ignore != "" && regexp.MustCompile(*ignore).MatchString(d)
-		})
+		if sql == copies || (outcome == accepted && len(script)%*every == 0) {
+			all = append(all, c.compare(c.sessions[0].world())...)
+		}
+		all = slices.DeleteFunc(all, func(d string) bool { return c.reported[kindOf(d)] })
 		for _, d := range all {
 			c.reported[kindOf(d)] = true
 		}
@@ -305,7 +325,7 @@ func (c *checker) round(seed uint64, limit int) (found []finding) {
 }
 
 func (c *checker) compare(w *world) []string {
-	return c.sessions[0].state(w).differences(c.sessions[1].state(w))
+	return c.stateDifferences(c.sessions[0].state(w), c.sessions[1].state(w))
 }
 
 // run runs a step on both servers, or on neither if one refuses it. It returns what has happened, and the differences.
@@ -329,16 +349,11 @@ func (c *checker) run(sql string) (outcome string, _ []string) {
 	pg.must(begin)
 	want := pg.exec(sql)
 	var got oracle.Outcome
-	switch {
-	case want.SQLState == "42601" || dependsOnPlan(want) && !strings.HasPrefix(want.SQLState, "23"),
-		strings.Contains(want.Message, "constant expression as partition key"): // It depends on what is inlined.
-		pg.must(rollback)
-		return "statements were skipped after error " + want.SQLState + " in PostgreSQL", nil
-	case want.SQLState != "":
+	if want.SQLState != "" {
 		cairn.must(begin)
 		got = cairn.exec(sql)
 		cairn.must(rollback)
-	default:
+	} else {
 		got = cairn.attempt(sql)
 	}
 	if want.SQLState == "" && got.SQLState == "" {
@@ -346,26 +361,44 @@ func (c *checker) run(sql string) (outcome string, _ []string) {
 		return accepted, differences("the statement", want, got)
 	}
 	pg.must(rollback)
-	switch {
-	case got.SQLState == want.SQLState:
+	if got.SQLState == want.SQLState {
 		return rejected, nil
-	case want.SQLState == "" && (got.SQLState == "0A000" || got.SQLState == "54001" ||
-		strings.HasSuffix(got.Message, "must be marked IMMUTABLE")): // PostgreSQL looks at an inlined body.
-		return "statements were refused: " + got.Message, nil
-	case want.SQLState != "" && got.SQLState != "" && !strings.HasPrefix(got.SQLState, "XX"):
-		// A statement with several faults may report any of them.
-		return "statements failed with " + got.SQLState + " instead of " + want.SQLState, nil
+	}
+	if e, found := exemptionFor(sql, want, got); found {
+		c.tally.Apply(e, describeErrors(want, got))
+		fmt.Println("DEBUG", describeErrors(want, got), sql)
+		return exempt, nil
 	}
 	return "statements differed", differences("the statement", want, got)
 }
 
+// exemptionFor returns the exemption that allows a statement to have different SQLSTATEs, if there is one.
+func exemptionFor(sql string, want, got oracle.Outcome) (_ exemption.Exemption, found bool) {
+	switch {
+	case strings.HasPrefix(got.SQLState, "XX"):
+	case strings.HasPrefix(want.SQLState, "XX"):
+		return exemption.PostgresFault, true
+	case strings.HasPrefix(want.Message, "FULL JOIN is only supported"):
+		return exemption.FullJoin, true
+	case got.SQLState == "0A000" && want.SQLState == "":
+		return exemption.Refused, true
+	case want.SQLState != "" && got.SQLState != "":
+		return exemption.SeveralFaults, true
+	case want.SQLState == "23P01" && (strings.Contains(sql, "UPDATE ") || strings.Contains(sql, "CALL ")):
+		return exemption.TransientConflict, true
+	case (dependsOnPlan(want) && !strings.HasPrefix(want.SQLState, "23")) || got.SQLState == "54001":
+		return exemption.EvaluationOrder, true
+	}
+	return exemption.Exemption{}, false
+}
+
 // restore loads a dump of the session's database into a new database of a server.
-func (s *session) restore(server *session) (*session, oracle.Outcome) {
+func (s *session) restore(server *session, locale string) (*session, oracle.Outcome) {
 	var errors strings.Builder
 	command := exec.CommandContext(s.t.Context(), postgres.Program("pg_dump"), "--inserts", s.url)
 	command.Stderr = &errors
 	dump, err := command.Output()
-	restored := server.create("copied", "")
+	restored := server.create("copied", locale)
 	if err != nil {
 		return restored, oracle.Outcome{SQLState: "pg_dump", Message: errors.String()}
 	}
@@ -373,6 +406,9 @@ func (s *session) restore(server *session) (*session, oracle.Outcome) {
 }
 
 var psqlCommands = regexp.MustCompile(`(?m)^\\(un)?restrict .*`)
+
+const addedMembers = `SELECT extname, type, identity
+FROM pg_depend JOIN pg_extension ON oid = refobjid, pg_identify_object(classid, objid, 0) WHERE ` + isAdded
 
 // checkCopies is run for a copy of Cairn's database and for its dump.
 func (c *checker) checkCopies() (outcome string, all []string) {
@@ -382,21 +418,27 @@ func (c *checker) checkCopies() (outcome string, all []string) {
 	w := pg.world()
 	original := cairn.state(w)
 	cairn.Close(cairn.t.Context()) // A template must have no sessions.
-	for _, d := range original.differences(c.servers[1].create("copied", " TEMPLATE generated").state(w)) {
+	for _, d := range c.stateDifferences(original, c.servers[1].create("copied", " TEMPLATE generated").state(w)) {
 		all = append(all, "in the copy, "+d)
 	}
 	c.sessions[1] = connect(cairn.t, cairn.url, "generated")
+	// A dump omits the objects that have been added to an extension.
+	for _, row := range pg.must(addedMembers).Rows {
+		sql := fmt.Sprintf("ALTER EXTENSION %s DROP %s %s", row[0], object{Kind: row[1]}.keywords(), row[2])
+		all = append(all, differences(sql, pg.exec(sql), c.sessions[1].exec(sql))...)
+	}
 	// A dump does not preserve everything, and PostgreSQL cannot restore all of its own.
-	reference, failure := pg.restore(c.servers[0])
+	reference, failure := pg.restore(c.servers[0], c.locale)
 	if failure.SQLState != "" {
-		return "dumps were skipped, because PostgreSQL cannot restore its own: " + failure.Message, all
+		c.tally.Apply(exemption.UnrestorableDump, failure.Message)
+		return exempt, all
 	}
 	want := reference.state(w)
 	for i, name := range []string{"PostgreSQL", "Cairn"} {
-		restored, failure := cairn.restore(c.servers[i])
+		restored, failure := cairn.restore(c.servers[i], c.locale)
 		found := []string{failure.Message}
 		if failure.SQLState == "" {
-			found = want.differences(restored.state(w))
+			found = c.stateDifferences(want, restored.state(w))
 		}
 		for _, d := range found {
 			all = append(all, "in the dump as "+name+" restores it, "+d)
@@ -416,6 +458,7 @@ func (c *checker) replay(script []string) (all []string) {
 
 // shrink removes the statements without which a script still ends with the same kind of difference.
 func (c *checker) shrink(f finding) finding {
+	defer c.tally.Pause()()
 	deadline, kind := time.Now().Add(*shrinkFor), kindOf(f.differences[0])
 	for size := (len(f.script) + 1) / 3; size > 0; size /= 2 {
 		for end := len(f.script) - 1; end > 0 && time.Now().Before(deadline); end -= size {

@@ -7,13 +7,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/test/sql/exemption"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
-// knownDifference returns the name of a difference from PostgreSQL that docs/reference/isolation.md describes, if it
-// can explain why a statement had the outcome got instead of want. waiting are the statements that waited before the
-// step.
-func knownDifference(x *interleaving, taken []step, waiting []oracle.Event, want, got oracle.Event) string {
+// knownDifference returns the exemption that can explain why a statement had the outcome got instead of want, if there
+// is one. waiting are the statements that waited before the step.
+func knownDifference(
+	x *interleaving, taken []step, waiting []oracle.Event, want, got oracle.Event,
+) (_ exemption.Exemption, found bool) {
 	matches := func(pattern, s string) bool { return regexp.MustCompile(pattern).MatchString(s) }
 	is := func(pattern string) bool { return matches(pattern, want.Statement) }
 	waits := func(pattern string) bool {
@@ -42,26 +44,22 @@ func knownDifference(x *interleaving, taken []step, waiting []oracle.Event, want
 	switch blocked := isBlocked(want); {
 	case !blocked && !isBlocked(got):
 		if updateLocks > 0 && want.Err == nil && got.Err == nil && usesKeyShare(taken, want) {
-			return "FOR KEY SHARE returns the version of its snapshot"
+			return exemption.KeyShareVersion, true
 		}
-	case len(want.Blockers) > 0 && len(got.Blockers) == 0 && updateLocks > 0 && is(`FOR KEY SHARE.* (SKIP|NOWAIT)`):
-		return "SKIP LOCKED and NOWAIT never wait for a row"
-	case blocked && is(`^LOCK.*NOWAIT`) && len(waiting) > 0 && got.Err == nil:
-		return "NOWAIT passes the waiters"
+	case want.Waits() && !got.Waits() && updateLocks > 0 && is(`FOR KEY SHARE.* (SKIP|NOWAIT)`):
+		return exemption.NeverWaitsForRow, true
 	case blocked && ownLocks+otherLocks > 1 && (waits(`^LOCK`) || is(`^LOCK`) && isBlocked(got)):
-		return "strong table locks queue among themselves first"
+		return exemption.StrongLockQueue, true
 	case ownLocks+otherLocks > 0 && (is(usesForeignKey) || waits(usesForeignKey) || is(`^LOCK`) && !blocked &&
 		slices.ContainsFunc(taken, func(s step) bool { return matches(usesForeignKey, s.statement) })):
-		return "the tables of foreign keys are locked early"
+		return exemption.EarlyTableLocks, true
 	case want.SQLState() == "40P01" && got.Err == nil && waits(`^(UPDATE|DELETE|MERGE)`) && x.locksInBeforeTrigger():
-		return rowsBeforeTriggers
+		return exemption.AvoidedDeadlock, true
 	case blocked && childWrites > 1 && parentLocks > 0 && is(`^COMMIT|`+writesChild):
-		return "an unchanged foreign key is not checked"
+		return exemption.UnchangedForeignKey, true
 	}
-	return ""
+	return exemption.Exemption{}, false
 }
-
-const rowsBeforeTriggers = "rows are locked before their triggers fire"
 
 var lockingBeforeTrigger = regexp.MustCompile(`UPDATE total.*\nCREATE TRIGGER \w+ BEFORE`)
 
@@ -70,7 +68,7 @@ func (x *interleaving) locksInBeforeTrigger() bool {
 }
 
 func isBlocked(e oracle.Event) bool {
-	return len(e.Blockers) > 0 || e.SQLState() == "55P03" || e.SQLState() == "40P01"
+	return e.Waits() || e.SQLState() == "55P03" || e.SQLState() == "40P01"
 }
 
 // usesKeyShare reports whether a statement, or the cursor from which it fetches, has FOR KEY SHARE.

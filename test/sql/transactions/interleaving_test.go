@@ -16,6 +16,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/test/sql/exemption"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
@@ -29,9 +30,10 @@ type interleavings struct {
 	schemas [2][]string
 	// steps counts the steps whose outcome was checked, and waits those of them that have waited.
 	steps, waits int
-	// cut counts the runs that were compared only up to some step, by the reason.
-	cut   map[string]int
-	nodes []*pgconn.PgConn
+	// tally counts the interleavings at READ COMMITTED.
+	tally     *exemption.Tally
+	shrinking bool
+	nodes     []*pgconn.PgConn
 }
 
 // finding is a wrong outcome of an interleaving.
@@ -42,16 +44,17 @@ type finding struct {
 }
 
 const (
-	// A first run is quick to believe that a statement waits. A difference must recur in a more careful one.
-	quickObservations, carefulObservations = 2, 6
+	// observations is how often a statement must be seen waiting.
+	observations = 2
 	// runTimeout ends a run in which a statement neither ends nor waits for a lock.
-	runTimeout = 30 * time.Second
+	runTimeout = 3 * time.Minute
 	stuck      = "a statement is stuck"
+	neverWoken = "a session waits for one that has released its locks"
 )
 
 // compareInterleavings runs count interleavings, or as many as fit in half of the -duration flag.
 func compareInterleavings(t *testing.T, nodes []string, seed uint64, count int) {
-	r := &interleavings{t: t, cut: map[string]int{}}
+	r := &interleavings{t: t, tally: exemption.NewTally(t)}
 	for i, urls := range [][]string{{oracle.StartPostgres(t)}, nodes} {
 		conn := connect(t, urls[0])
 		for _, sql := range []string{"DROP DATABASE IF EXISTS mixed WITH (FORCE)", "CREATE DATABASE mixed"} {
@@ -73,10 +76,10 @@ func compareInterleavings(t *testing.T, nodes []string, seed uint64, count int) 
 	for ; findings < *maxFindings && (*duration == 0 && n < count || time.Now().Before(deadline)); n++ {
 		seed := seed + uint64(n)
 		x := newInterleaving(seed, cmp.Or(*onlyLevel, []string{readCommitted, readCommitted, serializable}[seed%3]))
-		f := r.check(x, quickObservations)
-		if f != nil && f.kind != stuck && x.level == readCommitted {
-			f = r.check(x, carefulObservations)
+		if x.level == readCommitted {
+			r.tally.Cases++
 		}
+		f := r.check(x)
 		if f == nil {
 			continue
 		}
@@ -93,8 +96,7 @@ func compareInterleavings(t *testing.T, nodes []string, seed uint64, count int) 
 		}
 		t.Errorf("seed %d, %s: %s\n%s\n%s", seed, x.level, f.kind, f.transcript, script)
 	}
-	t.Logf("%d interleavings from seed %d: %d steps, of which %d waited; runs cut short: %v",
-		n, seed, r.steps, r.waits, r.cut)
+	t.Logf("%d interleavings from seed %d: %d steps, of which %d waited", n, seed, r.steps, r.waits)
 	if findings == 0 && r.waits == 0 {
 		t.Error("no statement has waited")
 	}
@@ -105,12 +107,15 @@ func (r *interleavings) shrink(x *interleaving, f *finding) *finding {
 	if f.kind == stuck {
 		return f
 	}
+	defer r.tally.Pause()()
+	r.shrinking = true
+	defer func() { r.shrinking = false }()
 	try := func(steps []step) {
 		smaller := &interleaving{level: x.level, schema: x.schema, steps: steps}
 		if len(steps) == len(x.steps) {
 			return
 		}
-		if again := r.check(smaller, quickObservations); again != nil && again.kind == f.kind {
+		if again := r.check(smaller); again != nil && again.kind == f.kind {
 			x.steps, f = steps, again
 		}
 	}
@@ -127,10 +132,13 @@ func (r *interleavings) shrink(x *interleaving, f *finding) *finding {
 }
 
 // open connects to a server, and gives it the schema and the initial rows of x.
-func (r *interleavings) open(ctx context.Context, server int, x *interleaving, observations int) *oracle.Sessions {
+func (r *interleavings) open(ctx context.Context, server int, x *interleaving) *oracle.Sessions {
 	sessions, err := oracle.OpenSessions(ctx, r.servers[server], observations)
 	if err != nil {
 		r.t.Fatal(err)
+	}
+	if r.shrinking { // The test has failed already.
+		sessions.Patience = 100 * time.Millisecond
 	}
 	setup := []string{"SET default_transaction_isolation = 'read committed'"}
 	if !slices.Equal(r.schemas[server], x.schema) {
@@ -143,10 +151,10 @@ func (r *interleavings) open(ctx context.Context, server int, x *interleaving, o
 }
 
 // check runs an interleaving, and returns nil if its outcome is correct.
-func (r *interleavings) check(x *interleaving, observations int) *finding {
+func (r *interleavings) check(x *interleaving) *finding {
 	ctx, cancel := context.WithTimeout(r.t.Context(), runTimeout)
 	defer cancel()
-	postgres, cairn := r.open(ctx, 0, x, observations), r.open(ctx, 1, x, observations)
+	postgres, cairn := r.open(ctx, 0, x), r.open(ctx, 1, x)
 	defer postgres.Close(ctx)
 	defer cairn.Close(ctx)
 	f := &finding{}
@@ -161,23 +169,28 @@ func (r *interleavings) check(x *interleaving, observations int) *finding {
 	return f
 }
 
-// takeStep removes the first step whose session does not wait from steps, takes it on Cairn and records it in f. It
-// returns the kind of a finding if a statement is stuck or fails in a way that none may.
-func (r *interleavings) takeStep(
-	ctx context.Context, cairn *oracle.Sessions, steps *[]step, f *finding,
-) (_ []oracle.Event, kind string) {
+// nextStep moves the first step whose session does not wait from steps to f. It returns false if there is none.
+func nextStep(cairn *oracle.Sessions, steps *[]step, f *finding) (step, bool) {
 	i := slices.IndexFunc(*steps, func(s step) bool { return !cairn.Waits(s.session) })
 	if i < 0 {
-		return nil, "a session waits for one that has released its locks"
+		return step{}, false
 	}
 	s := (*steps)[i]
 	*steps, f.taken = slices.Delete(*steps, i, i+1), append(f.taken, s)
-	events, err := cairn.Step(ctx, s.session, s.statement)
+	return s, true
+}
+
+// takeStep takes a step on Cairn and records its events in f. It returns the kind of a finding if a statement is stuck
+// or fails in a way that none may.
+func (r *interleavings) takeStep(
+	ctx context.Context, cairn *oracle.Sessions, s step, f *finding, expected func([]oracle.Event) bool,
+) (_ []oracle.Event, kind string) {
+	events, err := cairn.Step(ctx, s.session, s.statement, expected)
 	if err != nil {
 		f.transcript += err.Error()
 		return nil, stuck
 	}
-	if r.steps++; len(events[0].Blockers) > 0 {
+	if r.steps++; events[0].Waits() {
 		r.waits++
 	}
 	for _, e := range events {
@@ -199,42 +212,64 @@ func (r *interleavings) compareSteps(
 	var waiting []oracle.Event
 	deadlocks := r.deadlocks(ctx)
 	for steps := x.complete(); len(steps) > 0; {
-		got, kind := r.takeStep(ctx, cairn, &steps, f)
-		if kind != "" {
-			return kind
+		s, ok := nextStep(cairn, &steps, f)
+		if !ok {
+			return neverWoken
 		}
-		want, err := postgres.Step(ctx, got[0].Session, got[0].Statement)
+		want, err := postgres.Step(ctx, s.session, s.statement, nil)
 		if err != nil {
 			r.t.Fatalf("PostgreSQL: %v\n%s", err, x.script(f.taken))
 		}
-		if hasDeadlock(want) && r.deadlocks(ctx) != deadlocks || wokeSeveral(waiting, want) {
-			r.cut["timing"]++
-			return "" // Either server may choose any victim, and sessions that wake together race.
-		}
-		for i := range want {
-			if a, b := summarize(want[i]), summarize(got[i]); essence(want[i], false) != essence(got[i], false) {
-				if name := knownDifference(x, f.taken, waiting, want[i], got[i]); name != "" {
-					r.cut[name]++
-					return ""
-				}
-				f.transcript += fmt.Sprintf("-- PostgreSQL: %s: %s\n%s", want[i].Session, a, want[i].Reply)
-				return fmt.Sprintf("%s where PostgreSQL has %s", b, a)
+		exempt := func(got []oracle.Event) (exemption.Exemption, bool) {
+			switch i := firstDifference(want, got); {
+			case hasDeadlock(want) && r.deadlocks(ctx) != deadlocks:
+				return exemption.DeadlockVictim, true
+			case wokeSeveral(waiting, want):
+				return exemption.WakeTogether, true
+			case i >= 0:
+				return knownDifference(x, f.taken, waiting, want[i], got[i])
 			}
+			return exemption.Exemption{}, false
 		}
-		waiting = slices.DeleteFunc(want, func(e oracle.Event) bool { return len(e.Blockers) == 0 })
+		got, kind := r.takeStep(ctx, cairn, s, f, func(got []oracle.Event) bool {
+			_, found := exempt(got)
+			return found || firstDifference(want, got) < 0
+		})
+		if kind != "" {
+			return kind
+		}
+		if e, found := exempt(got); found {
+			r.tally.Apply(e, "")
+			return ""
+		}
+		if i := firstDifference(want, got); i >= 0 {
+			f.transcript += fmt.Sprintf("-- PostgreSQL: %s: %s\n%s", want[i].Session, summarize(want[i]), want[i].Reply)
+			return fmt.Sprintf("%s where PostgreSQL has %s", summarize(got[i]), summarize(want[i]))
+		}
+		waiting = slices.DeleteFunc(want, func(e oracle.Event) bool { return !e.Waits() })
 	}
 	want, got := oracle.Ask(ctx, postgres.Control, finalRows), oracle.Ask(ctx, cairn.Control, finalRows)
 	if r.deadlocks(ctx) != deadlocks {
 		if !x.locksInBeforeTrigger() {
 			return "a retry has hidden a deadlock"
 		}
-		r.cut[rowsBeforeTriggers]++
+		r.tally.Apply(exemption.RetriedDeadlock, "")
 	}
 	if want.String() != got.String() {
 		f.transcript += fmt.Sprintf("-- final rows\n%s-- PostgreSQL\n%s", got, want)
 		return "other final rows"
 	}
 	return ""
+}
+
+// firstDifference returns the index of the first event that differs, or -1.
+func firstDifference(want, got []oracle.Event) int {
+	for i := range want {
+		if essence(want[i], false) != essence(got[i], false) {
+			return i
+		}
+	}
+	return -1
 }
 
 // deadlocks returns the deadlock counters of Cairn's nodes, which include those that a retry has hidden.
@@ -263,7 +298,7 @@ func wokeSeveral(waiting, after []oracle.Event) bool {
 
 func summarize(e oracle.Event) string {
 	switch {
-	case len(e.Blockers) > 0:
+	case e.Waits():
 		return "a wait"
 	case e.Err != nil:
 		return "error " + e.SQLState()
@@ -274,7 +309,7 @@ func summarize(e oracle.Event) string {
 
 // essence returns the part of an event that must be equal on both servers.
 func essence(e oracle.Event, hideDrawn bool) string {
-	if len(e.Blockers) > 0 || e.Err != nil {
+	if e.Waits() || e.Err != nil {
 		return summarize(e)
 	}
 	var out strings.Builder
@@ -309,7 +344,17 @@ func (r *interleavings) findSerialOrder(
 	var history []*committed
 	open, inBlock := map[string]*committed{}, map[string]bool{}
 	for steps := x.complete(); len(steps) > 0; {
-		events, kind := r.takeStep(ctx, cairn, &steps, f)
+		s, ok := nextStep(cairn, &steps, f)
+		if !ok {
+			return neverWoken
+		}
+		// Any wait is acceptable as long as another session can take a step.
+		events, kind := r.takeStep(ctx, cairn, s, f, func(events []oracle.Event) bool {
+			return slices.ContainsFunc(steps, func(s step) bool {
+				waits := func(e oracle.Event) bool { return e.Session == s.session && e.Waits() }
+				return !slices.ContainsFunc(events, waits)
+			})
+		})
 		if kind != "" {
 			return kind
 		}
@@ -317,7 +362,7 @@ func (r *interleavings) findSerialOrder(
 			if open[e.Session] == nil {
 				open[e.Session] = &committed{began: len(f.taken)}
 			}
-			if len(e.Blockers) > 0 {
+			if e.Waits() {
 				continue
 			}
 			c, succeeded := open[e.Session], e.Err == nil

@@ -1,6 +1,6 @@
 //go:build integration
 
-// Package transactions_test runs random transaction scripts on Cairn and on PostgreSQL 15 and compares every result.
+// Package transactions_test runs random transaction scripts on Cairn and on PostgreSQL and compares every result.
 //
 // A script creates a small schema with foreign keys, deferrable constraints and several kinds of index. It then mixes
 // DML (writable CTEs, upserts, MERGE, cascades), cursors, savepoints, SET CONSTRAINTS, DDL, triggers and PL/pgSQL
@@ -25,11 +25,12 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/sql/exemption"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
 var (
-	firstSeed   = flag.Uint64("seed", 1, "the seed of the first script; 0 takes one from the clock")
 	duration    = flag.Duration("duration", 0, "how long to run in total, instead of a fixed number of scripts")
 	maxFindings = flag.Int("findings", 3, "stop after this many scripts with a difference")
 	directory   = flag.String("reproductions", "", "a directory for the failing scripts, instead of the test's log")
@@ -43,8 +44,8 @@ func TestMain(m *testing.M) {
 
 func TestOneNode(t *testing.T) {
 	nodes := []string{cluster.StartSingle(t, filepath.Join(t.TempDir(), "store")).URL()}
-	t.Run("scripts", func(t *testing.T) { compareScripts(t, nodes, seedFrom(0), 18) })
-	t.Run("interleavings", func(t *testing.T) { compareInterleavings(t, nodes, seedFrom(0), 16) })
+	t.Run("scripts", func(t *testing.T) { compareScripts(t, nodes, tier.Seed(t), 18) })
+	t.Run("interleavings", func(t *testing.T) { compareInterleavings(t, nodes, tier.Seed(t), 16) })
 }
 
 // TestThreeNodes runs each script, and each session of an interleaving, through another node of a cluster.
@@ -53,22 +54,14 @@ func TestThreeNodes(t *testing.T) {
 	for _, node := range cluster.StartCluster(t, 3).Nodes {
 		nodes = append(nodes, node.URL())
 	}
-	t.Run("scripts", func(t *testing.T) { compareScripts(t, nodes, seedFrom(1000), 3) })
-	t.Run("interleavings", func(t *testing.T) { compareInterleavings(t, nodes, seedFrom(1000), 4) })
-}
-
-// seedFrom returns the first seed of a test.
-func seedFrom(offset uint64) uint64 {
-	if *firstSeed == 0 {
-		return uint64(time.Now().UnixNano())
-	}
-	return *firstSeed + offset
+	t.Run("scripts", func(t *testing.T) { compareScripts(t, nodes, tier.Seed(t), 3) })
+	t.Run("interleavings", func(t *testing.T) { compareInterleavings(t, nodes, tier.Seed(t), 4) })
 }
 
 // compareScripts runs count scripts, or as many as fit in half of the -duration flag.
 func compareScripts(t *testing.T, nodes []string, seed uint64, count int) {
 	postgres, deadline := oracle.StartPostgres(t), time.Now().Add(*duration/2)
-	var total totals
+	total := totals{Tally: exemption.NewTally(t)}
 	findings := 0
 	for n := 0; findings < *maxFindings && (*duration == 0 && n < count || time.Now().Before(deadline)); n++ {
 		r := &run{
@@ -85,8 +78,8 @@ func compareScripts(t *testing.T, nodes []string, seed uint64, count int) {
 		total.scripts++
 	}
 	t.Logf("%d scripts from seed %d: %d statements, of which %d failed on both servers",
-		total.scripts, seed, total.statements, total.failed)
-	if findings == 0 && total.failed > total.statements/3 {
+		total.scripts, seed, total.Cases, total.failed)
+	if findings == 0 && total.failed > total.Cases/3 {
 		t.Error("too many statements fail for the scripts to test much")
 	}
 }
@@ -99,7 +92,10 @@ func connect(t *testing.T, url string) *pgconn.PgConn {
 	return conn
 }
 
-type totals struct{ scripts, statements, failed int }
+type totals struct {
+	*exemption.Tally // Its cases are statements.
+	scripts, failed  int
+}
 
 // run is the execution of one script on PostgreSQL and Cairn.
 type run struct {
@@ -155,14 +151,15 @@ func (r *run) execute(server int, sql string) oracle.Outcome {
 func (r *run) compare(sql string) (oracle.Outcome, string) {
 	r.log = append(r.log, sql)
 	want, got := r.execute(0, sql), r.execute(1, sql)
-	r.totals.statements++
+	r.totals.Cases++
 	if want.SQLState != "" {
 		r.totals.failed++
 	}
-	// A statement with several offending rows or constraints may report any of them. PREPARE TRANSACTION looks for
-	// cursors before it checks the deferred constraints, and PostgreSQL does so afterwards.
-	hasOtherFault := isAboutRows(got) || strings.HasSuffix(got.Message, "has created a cursor WITH HOLD")
-	if isAboutRows(want) && hasOtherFault && r.servers[0].TxStatus() == r.servers[1].TxStatus() {
+	if a, b := r.servers[0].TxStatus(), r.servers[1].TxStatus(); a != b {
+		return want, fmt.Sprintf("%s\ntransaction status %c (%s) against %c (%s)", sql, a, want.Message, b, got.Message)
+	}
+	if isAboutRows(want) && isAboutRows(got) && (want.SQLState != got.SQLState || want.Constraint != got.Constraint) {
+		r.totals.Apply(exemption.SeveralOffendingRows, got.SQLState+" instead of "+want.SQLState)
 		return want, ""
 	}
 	if want.SQLState == got.SQLState {
