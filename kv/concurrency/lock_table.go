@@ -3,6 +3,7 @@ package concurrency
 import (
 	"bytes"
 	"cmp"
+	"iter"
 	"slices"
 	"sort"
 	"sync/atomic"
@@ -161,15 +162,26 @@ func (l *lock) blocks(g *Guard, strength kvpb.LockStrength) (blocker, bool) {
 			return blocker{h.txn, true, h.durable}, true
 		}
 	}
-	for _, w := range l.queue {
-		if w.guard.arrival >= g.arrival || l.passes(mine, strength, w) {
-			break
-		}
-		if lockConflicts[strength][w.strength] && (own.IsZero() || w.guard.txnID() != own) && !l.awaitsRowHolder(w) {
-			return blocker{w.guard.txnMeta(), false, false}, true
-		}
+	for w := range l.waitersAhead(g, mine, strength) {
+		return blocker{w.guard.txnMeta(), false, false}, true
 	}
 	return blocker{}, false
+}
+
+// waitersAhead yields the requests in the queue that g must not overtake. mine is the lock that its transaction holds
+// already, or nil.
+func (l *lock) waitersAhead(g *Guard, mine *holder, strength kvpb.LockStrength) iter.Seq[*waiter] {
+	return func(yield func(*waiter) bool) {
+		for _, w := range l.queue {
+			if w.guard.arrival >= g.arrival || l.passes(mine, strength, w) {
+				return
+			}
+			isOwn := !g.txnID().IsZero() && w.guard.txnID() == g.txnID()
+			if lockConflicts[strength][w.strength] && !isOwn && !l.passesAtRow(g, strength, w) && !yield(w) {
+				return
+			}
+		}
+	}
 }
 
 // passes reports whether a request of the holder h, which may be nil, goes ahead of a waiter and of all later ones.
@@ -184,15 +196,18 @@ func isTable(key []byte) bool {
 	return ok && index == 0
 }
 
-// awaitsRowHolder reports whether the lock is on a row and one of its holders blocks w. As in PostgreSQL, a request
-// that is compatible with all holders passes such a waiter. For example, a foreign key check does not wait behind a
-// DELETE that waits for another foreign key check. Locks on tables and advisory locks are strictly first come, first
-// served.
-func (l *lock) awaitsRowHolder(w *waiter) bool {
+// passesAtRow reports whether the lock is on a row and has a holder that blocks w but not g. As in PostgreSQL, g then
+// passes w. For example, a foreign key check does not wait behind a DELETE that waits for another foreign key check.
+// Locks on tables and advisory locks are strictly first come, first served.
+func (l *lock) passesAtRow(g *Guard, strength kvpb.LockStrength, w *waiter) bool {
+	if !isRow(l.key) {
+		return false
+	}
 	for i := range l.holders {
 		h := &l.holders[i]
-		if h.txn.ID != w.guard.txnID() && h.conflicts(w.guard, w.strength) {
-			return isRow(l.key)
+		blocksRequest := h.txn.ID != g.txnID() && h.conflicts(g, strength)
+		if h.txn.ID != w.guard.txnID() && h.conflicts(w.guard, w.strength) && !blocksRequest {
+			return true
 		}
 	}
 	return false
@@ -233,13 +248,8 @@ func (l *lock) allBlocking(g *Guard, strength kvpb.LockStrength) []kvpb.TxnMeta 
 			add(h.txn)
 		}
 	}
-	for _, w := range l.queue {
-		if strength == kvpb.LockNone || w.guard.arrival >= g.arrival || l.passes(mine, strength, w) {
-			break
-		}
-		if lockConflicts[strength][w.strength] {
-			add(w.guard.txnMeta())
-		}
+	for w := range l.waitersAhead(g, mine, strength) {
+		add(w.guard.txnMeta())
 	}
 	return all
 }

@@ -473,15 +473,34 @@ func TestFirstConflictPassesEndedTransactions(t *testing.T) {
 }
 
 func TestOnlyBlockedWaitersArePassed(t *testing.T) {
-	guard := func(n byte) *Guard {
-		txn := &kvpb.Transaction{TxnMeta: kvpb.TxnMeta{ID: kvpb.TxnID{n}}}
-		return &Guard{arrival: uint64(n), request: Request{Txn: txn}}
-	}
 	for held, want := range map[kvpb.LockStrength]bool{kvpb.LockShare: false, kvpb.LockKeyShare: true} {
-		l := lock{key: append(keys.Index(100, 1), 'a'), holders: []holder{{txn: guard(1).txnMeta(), strength: held}}}
-		l.position(guard(2), kvpb.LockNoKeyUpdate)
-		if _, queues := l.blocks(guard(3), kvpb.LockShare); queues != want {
+		l := lock{key: append(keys.Index(100, 1), 'a')}
+		l.holders = []holder{{txn: numberedGuard(1).txnMeta(), strength: held}}
+		l.position(numberedGuard(2), kvpb.LockNoKeyUpdate)
+		if _, queues := l.blocks(numberedGuard(3), kvpb.LockShare); queues != want {
 			t.Errorf("with a holder of strength %v, FOR SHARE queues behind an update: %t", held, queues)
 		}
 	}
+}
+
+func TestAWaiterThatWillBePassedIsNoBlocker(t *testing.T) {
+	l := lock{key: append(keys.Index(100, 1), 'a'), holders: []holder{
+		{txn: numberedGuard(1).txnMeta(), strength: kvpb.LockKeyShare},
+		{txn: numberedGuard(2).txnMeta(), strength: kvpb.LockNoKeyUpdate},
+	}}
+	l.position(numberedGuard(3), kvpb.LockUpdate) // It goes on waiting for 1 when 2 has ended.
+	l.position(numberedGuard(4), kvpb.LockNoKeyUpdate)
+	var got []byte
+	for _, txn := range l.allBlocking(numberedGuard(5), kvpb.LockShare) {
+		got = append(got, txn.ID[0])
+	}
+	if want := []byte{2, 4}; !slices.Equal(got, want) {
+		t.Errorf("the blockers are %v instead of %v", got, want)
+	}
+}
+
+// numberedGuard returns the request that has arrived as number n, which is also the ID of its transaction.
+func numberedGuard(n byte) *Guard {
+	txn := &kvpb.Transaction{TxnMeta: kvpb.TxnMeta{ID: kvpb.TxnID{n}}}
+	return &Guard{arrival: uint64(n), request: Request{Txn: txn}}
 }
