@@ -55,6 +55,9 @@ func (s *Session) runPrepareTransaction(ctx context.Context, name string) (strin
 	}
 	err := s.openSchema(ctx)
 	if err == nil {
+		err = s.checkDeferred(ctx, true) // A deferred trigger can add or remove what checkPreparable refuses.
+	}
+	if err == nil {
 		// A prepared transaction can hold up backups and replication slots for as long as it exists.
 		err = cmp.Or(s.checkPreparable(name), s.requireAllowed(ctx, settings.AllowPrepare, "prepare a transaction"))
 	}
@@ -97,7 +100,7 @@ func (s *Session) checkPreparable(name string) error {
 
 // prepareKV stores the transaction's entry and prepares its KV transaction.
 func (s *Session) prepareKV(ctx context.Context, name string) error {
-	if err := s.checkPreparable(name); err != nil { // Deferred triggers have run since the first check.
+	if err := s.checkPreparable(name); err != nil { // The actions of ON COMMIT have run since the first check.
 		return err
 	}
 	xid, err := s.functions.TransactionID(ctx)
