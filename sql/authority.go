@@ -121,12 +121,9 @@ func (s *Session) restrictTo(role string) (restore func()) {
 	}
 	restoreRole := s.actAs(role)
 	s.frame.restrictedTo, s.frame.definer = role, false
-	if path := settings.Builtin("search_path"); !trusted {
+	if !trusted {
 		s.frame.isolated = true
-		if s.settings.current.Get(path) != safeSearchPath {
-			s.settings.put(path, safeSearchPath, true)
-		}
-		s.settings.applyNames()
+		s.useSafeSearchPath()
 	}
 	return func() {
 		restoreRole()
@@ -134,6 +131,14 @@ func (s *Session) restrictTo(role string) (restore func()) {
 			x.SetNames(names)
 		}
 	}
+}
+
+// useSafeSearchPath sets safeSearchPath until the end of the enclosing restrictTo.
+func (s *Session) useSafeSearchPath() {
+	if path := settings.Builtin("search_path"); s.settings.current.Get(path) != safeSearchPath {
+		s.settings.put(path, safeSearchPath, true)
+	}
+	s.settings.applyNames()
 }
 
 // workFor makes a job act as the owner of its object for the rest of its transaction, including the deferred checks and

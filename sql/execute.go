@@ -282,9 +282,13 @@ func (sp *sessionPlanner) boundExpression(
 	return bind.DomainOf(c, scalar, want)
 }
 
-// internalQueryAs is internalQuery with the privileges of another role.
+// internalQueryAs is internalQuery with the privileges of the owner of a materialized view. Since PostgreSQL 17, the
+// rows of such a view do not depend on the search path of the session that fills it.
 func (s *Session) internalQueryAs(ctx context.Context, role string, n parser.Node) (affected int64, err error) {
 	defer s.restrictTo(role)()
+	if s.tx.catalog.Version().Major() >= 17 {
+		s.useSafeSearchPath()
+	}
 	_, affected, err = s.internalQuery(ctx, n, &prepared{})
 	return affected, err
 }

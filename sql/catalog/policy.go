@@ -26,7 +26,8 @@ func (p *Policy) unshare() { p.Roles = slices.Clone(p.Roles) }
 func (p *Policy) addEdges(e *edges, table Descriptor) {
 	self := p.part().Address
 	e.add(self, AddressOf(table), AutomaticDependency)
-	e.onSQL(self, table.Head().ID, NormalDependency, p.Using, p.Check)
+	e.onSQL(self, table.Head().ID, NormalDependency, p.Using)
+	e.onSQL(self, table.Head().ID, NormalDependency, p.Check)
 }
 
 // PolicyCommand is the kind of statement that a policy applies to, as pg_policy.polcmd has it.

@@ -282,7 +282,7 @@ func (a *alteration) retypeDefault(
 				"generation expression for column %q cannot be cast automatically to type %s", column.Name,
 				column.Type.String())
 		}
-		if plan.Volatility(withoutAssignmentCast(b.scalar)) != 'i' && !b.inlinesImmutably() {
+		if plan.Volatility(withoutAssignmentCast(b.scalar)) != 'i' && b.immutableForm() == nil {
 			return pgerror.New(pgerror.InvalidObjectDefinition, "generation expression is not immutable")
 		}
 		column.Generated = b.text
@@ -290,13 +290,10 @@ func (a *alteration) retypeDefault(
 	if column.Default == "" {
 		return nil
 	}
-	if column.Identity != catalog.NoIdentity || column.OwnedSequence != 0 {
-		if column.Type.Family != types.IntFamily && column.Identity != catalog.NoIdentity {
+	if column.Identity != catalog.NoIdentity {
+		if column.Type.Family != types.IntFamily {
 			return pgerror.New(pgerror.InvalidParameterValue,
 				"identity column type must be smallint, integer, or bigint")
-		}
-		if column.Identity == catalog.NoIdentity {
-			return nil
 		}
 		r, err := a.env.catalog.RelationByID(ctx, column.OwnedSequence)
 		if err != nil {
@@ -312,6 +309,9 @@ func (a *alteration) retypeDefault(
 			return a.env.catalog.Write(ctx, n)
 		}
 		return nil
+	}
+	if column.OwnedSequence != 0 && column.Type.Family == types.IntFamily {
+		return nil // The default of a serial column fits every integer type.
 	}
 	b, err := binder.storeExpression(ctx, a.table, written, column.Type, "DEFAULT expressions")
 	if err != nil {

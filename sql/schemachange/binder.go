@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -51,8 +52,8 @@ func (bn *binder) bindExpression(
 ) (bound, error) {
 	c := bn.planContext(ctx)
 	s, columns, err := bind.TableExpression(c, table, e, want, what)
-	inlined := func() bool { return bind.IsImmutableWhenInlined(c, table, e) }
-	return bound{scalar: s, columns: columns, inlinesImmutably: inlined}, err
+	inlined := func() plan.Scalar { return bind.ImmutableForm(c, table, e) }
+	return bound{scalar: s, columns: columns, immutableForm: inlined}, err
 }
 
 // bindStored is bindExpression for a stored expression.
@@ -185,11 +186,23 @@ type bound struct {
 	scalar  plan.Scalar
 	columns []catalog.ColumnID
 	text    catalog.StoredSQL
-	// inlinesImmutably calls bind.IsImmutableWhenInlined.
-	inlinesImmutably func() bool
+	// immutableForm calls bind.ImmutableForm.
+	immutableForm func() plan.Scalar
 }
 
-func (b bound) isImmutable() bool { return plan.Volatility(b.scalar) == 'i' || b.inlinesImmutably() }
+func (b bound) isImmutable() bool {
+	return plan.Volatility(b.scalar) == 'i' || b.immutableForm() != nil
+}
+
+// foldsToConstant reports whether PostgreSQL simplifies an immutable expression to a constant. It never folds the check
+// of a domain.
+func (b bound) foldsToConstant() bool {
+	s := cmp.Or(b.immutableForm(), b.scalar)
+	return plan.IsConstant(s) && !plan.AnyScalar(s, func(x plan.Scalar) bool {
+		d, ok := x.(*plan.DomainValue)
+		return ok && (d.NotNull || len(d.Checks) > 0)
+	})
+}
 
 // ParseExpression parses an expression.
 func ParseExpression(text string) (parser.Expression, error) {

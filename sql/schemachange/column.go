@@ -263,7 +263,7 @@ func (c *tableChange) bindDefaults(ctx context.Context) error {
 				)
 			}
 		}
-		if plan.Volatility(withoutAssignmentCast(b.scalar)) != 'i' && !b.inlinesImmutably() {
+		if plan.Volatility(withoutAssignmentCast(b.scalar)) != 'i' && b.immutableForm() == nil {
 			return pgerror.New(pgerror.InvalidObjectDefinition, "generation expression is not immutable")
 		}
 		column.Generated = b.text

@@ -260,6 +260,12 @@ func (c *tableChange) indexColumn(ctx context.Context, e *parser.IndexElement) (
 		e.Expression = &parser.ColumnReference{Position: parser.NoPosition, Names: []string{e.Column}}
 	}
 	if len(e.Collation) > 0 {
+		if replaced, ok := e.Expression.(*parser.Collate); ok { // The index must not depend on that collation.
+			if _, err := c.env.collated(ctx, types.Text, replaced.Names); err != nil {
+				return nil, err
+			}
+			e.Expression = replaced.Argument
+		}
 		e.Expression = &parser.Collate{Position: parser.NoPosition, Argument: e.Expression, Names: e.Collation}
 	}
 	return c.indexExpression(ctx, e.Expression)

@@ -115,7 +115,7 @@ func (c *tableChange) partitionColumn(
 			return nil, invalidObject("functions in partition key expression must be marked IMMUTABLE")
 		case plan.UsesWholeRow(b.scalar):
 			return nil, pgerror.Unsupported("a reference to the whole row in a partition key")
-		case len(b.columns) == 0:
+		case b.foldsToConstant():
 			return nil, invalidObject("cannot use constant expression as partition key")
 		}
 		used = b.columns

@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
 // member is a table or a schema with the membership that a statement asks for.
@@ -228,7 +229,11 @@ func (env *Env) rowFilter(ctx context.Context, t *catalog.Table, where parser.Ex
 	if where == nil {
 		return "", nil
 	}
-	_, text, err := bind.RowFilter(env.binder.planContext(ctx), t, where)
+	filter, text, err := bind.RowFilter(env.binder.planContext(ctx), t, where)
+	// RowFilter accepts domains, because the filters that release 0.1.0 has stored can have them.
+	if err == nil && plan.AnyScalar(filter, func(x plan.Scalar) bool { return x.Type().Domain != 0 }) {
+		err = &bind.FilterError{Reason: "User-defined types are not allowed."}
+	}
 	if e, ok := errors.AsType[*bind.FilterError](err); ok {
 		return "", pgerror.New(pgerror.FeatureNotSupported, "invalid publication WHERE expression").
 			WithDetail("%s", e.Reason)

@@ -31,9 +31,11 @@ type typeUse struct {
 	of   *catalog.Type
 }
 
-// usesOf returns the users of t and of all types that contain t at any depth. The transaction fails at its commit if
-// there are more by then.
-func (env *Env) usesOf(ctx context.Context, t *catalog.Type) (uses []typeUse, _ error) {
+// usesOf returns the users of t and of all types that are built on t at any depth. The transaction fails at its commit
+// if there are more by then.
+func (env *Env) usesOf(
+	ctx context.Context, t *catalog.Type, isBuiltOn func(*catalog.Type, catalog.ID) bool,
+) (uses []typeUse, _ error) {
 	seen, graph := map[catalog.ID]bool{t.ID: true}, env.catalog.Graph(ctx, nil)
 	for pending := []*catalog.Type{t}; len(pending) > 0; pending = pending[1:] {
 		t := pending[0]
@@ -43,7 +45,7 @@ func (env *Env) usesOf(ctx context.Context, t *catalog.Type) (uses []typeUse, _ 
 			if err != nil {
 				return nil, err
 			}
-			if outer != nil && !seen[outer.ID] && outer.Contains(t.ID) {
+			if outer != nil && !seen[outer.ID] && isBuiltOn(outer, t.ID) {
 				seen[outer.ID], pending = true, append(pending, outer)
 			}
 		}
@@ -55,7 +57,7 @@ func (env *Env) usesOf(ctx context.Context, t *catalog.Type) (uses []typeUse, _ 
 // a table that has one.
 func (u typeUse) storedColumn() (relation, column string, found bool) {
 	t, ok := u.user.(*catalog.Table)
-	if !ok {
+	if !ok || t.Foreign != nil {
 		return "", "", false
 	}
 	for _, c := range t.StoredColumns() {
@@ -76,7 +78,12 @@ func (u typeUse) storedColumn() (relation, column string, found bool) {
 // requireNoValues returns error 0A000 if a table or index has a column of type t, or of a type that contains t. The
 // message is about the type altered.
 func (env *Env) requireNoValues(ctx context.Context, t, altered *catalog.Type) error {
-	uses, err := env.usesOf(ctx, t)
+	// As in PostgreSQL, a domain also counts if only its default mentions the type.
+	uses, err := env.usesOf(ctx, t, func(outer *catalog.Type, inner catalog.ID) bool {
+		return outer.Contains(inner) || slices.ContainsFunc(outer.Default.References(), func(r catalog.Reference) bool {
+			return r.Address == catalog.TypeAddress(inner) || r.Element == inner
+		})
+	})
 	for _, u := range uses {
 		if relation, column, found := u.storedColumn(); found {
 			return typeInUse(altered, relation, column)
@@ -129,7 +136,7 @@ func (env *Env) changeFields(ctx context.Context, c fieldChange, store func() er
 			return err
 		}
 	}
-	uses, err := env.usesOf(ctx, before)
+	uses, err := env.usesOf(ctx, before, (*catalog.Type).Contains)
 	if err != nil {
 		return err
 	}

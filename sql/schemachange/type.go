@@ -70,12 +70,17 @@ func refuseRowType(d catalog.Descriptor) error {
 }
 
 func (env *Env) renameType(ctx context.Context, o object, s *parser.Rename) error {
-	if t := o.holder.(*catalog.Type); s.NewName == t.Name && t.Form == catalog.CompositeForm {
-		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", t.Name)
-	} else if s.NewName == t.Name && t.Form != catalog.RowForm {
+	t := o.holder.(*catalog.Type)
+	namesake, err := env.catalog.Type(ctx, catalog.Name{Schema: env.objects.schemaName(t.Schema), Object: s.NewName})
+	switch {
+	case err != nil:
+		return err
+	case namesake != nil && namesake.Form == catalog.CompositeForm && t.Form == catalog.CompositeForm:
+		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.NewName)
+	case s.NewName == t.Name && t.Form != catalog.RowForm:
 		return duplicateOf(t)
 	}
-	return env.moveType(ctx, o.holder.(*catalog.Type), s.NewName, nil)
+	return env.moveType(ctx, t, s.NewName, nil)
 }
 
 func (env *Env) setTypeSchema(ctx context.Context, o object, schema *catalog.Schema) error {

@@ -329,6 +329,16 @@ func (b *binder) unresolved(err error, name string, e *parser.Call) error {
 	if code := pgerror.Code(err); code == pgerror.DatatypeMismatch || code == pgerror.UndefinedObject {
 		return err
 	}
+	if inUserSchema(e) && b.stored == nil && !e.LooseCoercion {
+		name := e.Names[len(e.Names)-2]
+		schema, err := b.c.Resolver.SchemaNamed(b.ctx, name)
+		if err != nil {
+			return err
+		}
+		if schema == nil && name != catalog.TemporarySchemaAlias {
+			return b.positioned(catalog.UndefinedSchema(name), e.Position)
+		}
+	}
 	if c, ok := err.(*pgerror.Error); ok && len(e.Names) > 1 {
 		qualified := *c
 		qualified.Message = strings.Replace(c.Message, "function "+name, "function "+strings.Join(e.Names, "."), 1)

@@ -443,9 +443,13 @@ func (b *binder) textIfUnknown(s plan.Scalar, at parser.Position) (plan.Scalar, 
 
 // boolean binds a condition. what names its clause in errors.
 func (b *binder) boolean(s *scope, e parser.Expression, what string) (plan.Scalar, error) {
+	sets := len(s.sets)
 	x, err := b.scalar(s, e)
 	if err != nil {
 		return nil, err
+	}
+	if len(s.sets) > sets {
+		return nil, b.fail(leftmost(e), pgerror.DatatypeMismatch, "argument of %s must not return a set", what)
 	}
 	markNested(e, x)
 	return b.asBoolean(x, what, leftmost(e))

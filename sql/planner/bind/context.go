@@ -95,6 +95,8 @@ type Context struct {
 	// stored is the stored SQL from which the statement was parsed, if any. implied is set by store.finish.
 	stored  catalog.StoredSQL
 	implied *[]catalog.Address
+	// domains are those whose constraints are being bound.
+	domains []types.OID
 }
 
 // UnlockedResolver is the part of catalog.Unlocked that planning uses.

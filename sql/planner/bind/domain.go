@@ -81,7 +81,12 @@ func (b *binder) domainPart(from, t *types.T) (plan.Scalar, error) {
 
 // addConstraints gives d the constraints of its domain, and of the domains on which that is based.
 func (b *binder) addConstraints(d *plan.DomainValue) error {
+	if slices.Contains(b.c.domains, d.T.Domain) {
+		d.Checks = []plan.Check{{Expr: endlessCheck(d.T)}}
+		return nil
+	}
 	stored := *b.c
+	stored.domains = append(slices.Clip(b.c.domains), d.T.Domain)
 	stored.Text, stored.ParameterTypes, stored.AutoParameters, stored.Rights = "", nil, nil, nil
 	stored.implied = nil
 	for id := d.T.Domain; id != 0; {
@@ -117,6 +122,16 @@ func (b *binder) addConstraints(d *plan.DomainValue) error {
 		id = domain.Base.Domain
 	}
 	return nil
+}
+
+// endlessCheck stands for the constraints of a domain within one of those constraints. As in PostgreSQL, only their
+// evaluation fails, so that the definitions which use the domain can still be shown and dumped.
+func endlessCheck(domain *types.T) plan.Scalar {
+	value := []plan.Scalar{&plan.Variable{ID: plan.DomainColumn, T: domain}}
+	return plan.InternalCall("check", 'i', types.Boolean, value,
+		func(*types.Context, []types.Datum) (types.Datum, error) {
+			return types.DNull, pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded")
+		})
 }
 
 // DomainOf adds the domain checks of a type to a result of TableExpression, which leaves out those of its final

@@ -68,15 +68,18 @@ func (b *binder) bindCondition(
 	})
 }
 
-// IsImmutableWhenInlined reports whether an expression of a table is immutable once its SQL functions are replaced by
-// their bodies, whatever volatility they declare.
-func IsImmutableWhenInlined(c *Context, table *catalog.Table, expression parser.Expression) bool {
-	immutable, _ := withBinder(c, func(b *binder) (bool, error) {
+// ImmutableForm returns an expression of a table with its constants folded and its SQL functions replaced by their
+// bodies, whatever volatility they declare. It returns nil unless the result is immutable.
+func ImmutableForm(c *Context, table *catalog.Table, expression parser.Expression) plan.Scalar {
+	s, _ := withBinder(c, func(b *binder) (plan.Scalar, error) {
 		b.DisabledRewrites = 0
 		s, _, err := b.bindTableExpression(table, expression, nil, "index expressions")
-		return err == nil && plan.Volatility(s) == 'i' && len(b.settings) == 0, nil
+		if err != nil || plan.Volatility(s) != 'i' || len(b.settings) > 0 {
+			return nil, err
+		}
+		return s, nil
 	})
-	return immutable
+	return s
 }
 
 func (b *binder) bindTableExpression(

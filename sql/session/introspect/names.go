@@ -202,6 +202,9 @@ func (in *Inspector) ObjectName(ctx context.Context, reg *types.T, object types.
 		if err != nil || !ok {
 			return "", false, err
 		}
+		if t.Domain != 0 && t.Domain != object { // An array of a domain over an array exists only in the catalogs.
+			return catalog.ShownTypeName(ctx, x, t) + "[]", true, nil
+		}
 		return catalog.ShownTypeName(ctx, x, t), true, nil
 	case types.RegprocOID, types.RegprocedureOID, types.RegoperOID, types.RegoperatorOID, types.RegcollationOID,
 		types.RegconfigOID, types.RegdictionaryOID:

@@ -1,0 +1,114 @@
+-- The schema generator has found each of these cases.
+
+-- A materialized view is filled under a fixed search path.
+CREATE TABLE named (a int);
+--> CREATE TABLE
+CREATE MATERIALIZED VIEW shown AS SELECT 'named'::regclass::text AS name;
+--> SELECT 1
+TABLE shown;
+--> name
+--> public.named
+REFRESH MATERIALIZED VIEW shown;
+--> REFRESH MATERIALIZED VIEW
+SELECT name, 'named'::regclass FROM shown;
+--> name | regclass
+--> public.named | named
+
+-- A partition key is constant if it can be simplified to a constant.
+CREATE FUNCTION one(int) RETURNS int IMMUTABLE RETURN 1;
+--> CREATE FUNCTION
+CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+--> CREATE DOMAIN
+CREATE TABLE parted (a int) PARTITION BY LIST (one(a));
+--> ERROR 42P17: cannot use constant expression as partition key
+CREATE TABLE parted (a int) PARTITION BY LIST (coalesce(1, a));
+--> ERROR 42P17: cannot use constant expression as partition key
+CREATE TABLE parted (a int) PARTITION BY LIST ((1::positive));
+--> CREATE TABLE
+CREATE TABLE part PARTITION OF parted FOR VALUES IN (1);
+--> CREATE TABLE
+INSERT INTO parted VALUES (5);
+--> INSERT 0 1
+SELECT tableoid::regclass, a FROM parted WHERE a = 5;
+--> tableoid | a
+--> part | 5
+
+-- A domain whose default mentions a row type uses that type. A foreign table stores no values of its types.
+CREATE DOMAIN mentions AS int DEFAULT ('(1)'::named).a;
+--> CREATE DOMAIN
+CREATE TABLE mentioning (m mentions);
+--> CREATE TABLE
+ALTER TABLE named ADD b int DEFAULT 1;
+--> ERROR 0A000: cannot alter table "named" because column "mentioning.m" uses its row type
+ALTER TABLE named ADD b int;
+--> ALTER TABLE
+CREATE TYPE pair AS (a int, b int);
+--> CREATE TYPE
+CREATE FOREIGN DATA WRAPPER nothing;
+--> CREATE FOREIGN DATA WRAPPER
+CREATE SERVER nowhere FOREIGN DATA WRAPPER nothing;
+--> CREATE SERVER
+CREATE FOREIGN TABLE remote (p pair) SERVER nowhere;
+--> CREATE FOREIGN TABLE
+ALTER TYPE pair ALTER ATTRIBUTE b TYPE text, ADD ATTRIBUTE c int;
+--> ALTER TYPE
+
+-- A composite type is also a relation.
+CREATE TYPE couple AS (a int);
+--> CREATE TYPE
+ALTER TYPE couple RENAME TO pair;
+--> ERROR 42P07: relation "pair" already exists
+
+-- The default of a serial column must fit its new type.
+CREATE TABLE counted (n serial);
+--> CREATE TABLE
+ALTER TABLE counted ALTER n TYPE date USING NULL;
+--> ERROR 42804: default for column "n" cannot be cast automatically to type date
+ALTER TABLE counted ALTER n TYPE text;
+--> ALTER TABLE
+INSERT INTO counted DEFAULT VALUES RETURNING n;
+--> n
+--> 1
+--> INSERT 0 1
+
+-- A row filter cannot use a domain.
+CREATE PUBLICATION filtered FOR TABLE mentioning WHERE (m IS NULL);
+--> ERROR 0A000 at 57: invalid publication WHERE expression
+--> DETAIL: User-defined types are not allowed.
+
+-- An index does not depend on a collation that it replaces.
+CREATE COLLATION replaced FROM "C";
+--> CREATE COLLATION
+CREATE INDEX ON counted ((lower(n) COLLATE replaced) COLLATE "POSIX");
+--> CREATE INDEX
+DROP COLLATION replaced;
+--> DROP COLLATION
+
+-- The two expressions of a policy have their own dependencies.
+CREATE POLICY twofold ON counted USING (('(1,1)'::named).a = 1) WITH CHECK ('named'::regclass IS NOT NULL);
+--> CREATE POLICY
+SELECT refobjsubid FROM pg_depend WHERE classid = 'pg_policy'::regclass AND refobjid = 'named'::regclass ORDER BY 1;
+--> refobjsubid
+--> 0
+--> 1
+
+-- The array type of a domain over an array has a name of its own.
+CREATE DOMAIN list AS int[];
+--> CREATE DOMAIN
+SELECT typarray::regtype FROM pg_type WHERE oid = 'list'::regtype;
+--> typarray
+--> list[]
+
+-- A domain whose constraint uses the domain can still be shown. Only the check of a value fails.
+CREATE DOMAIN endless AS int;
+--> CREATE DOMAIN
+ALTER DOMAIN endless ADD CHECK (VALUE::endless > 0);
+--> ALTER DOMAIN
+CREATE VIEW of_endless AS SELECT 1::endless AS e;
+--> CREATE VIEW
+SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE contypid = 'endless'::regtype;
+--> pg_get_constraintdef
+--> CHECK ((((VALUE)::endless)::integer > 0))
+DO 'BEGIN PERFORM e FROM of_endless; EXCEPTION WHEN statement_too_complex THEN RAISE NOTICE ''too deep''; END';
+--> NOTICE: too deep
+--> DO
