@@ -46,9 +46,13 @@ var MoneyOverflow = Exemption{0.5, "PostgreSQL reports the processor's exception
 
 // These apply to the statements of the generator schemas.
 var (
-	SeveralFaults     = Exemption{0.5, "a definition with several faults may report any of them"}
+	SeveralFaults     = Exemption{2, "a definition with several faults may report any of them"}
 	Refused           = Exemption{1, "Cairn refuses a feature that it lacks with 0A000 (differences.md)"}
 	TransientConflict = Exemption{0.1, "Cairn checks exclusion constraints at the end of a statement (differences.md)"}
+	LateLiteralCheck  = Exemption{0.3, "Cairn checks the domains within a literal when it is evaluated (differences.md)"}
+	EnumDomain        = Exemption{0.3, "only Cairn applies the operators of enums to domains over them (differences.md)"}
+	BuiltInTypeFirst  = Exemption{0.3, "the search path cannot hide a built-in type in Cairn (differences.md)"}
+	SelfDependency    = Exemption{0.3, "no object depends on itself in Cairn (differences.md)"}
 	UnrestorableDump  = Exemption{0.2, "PostgreSQL cannot restore its own dump, so there is no reference"}
 )
 

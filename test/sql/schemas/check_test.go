@@ -161,10 +161,13 @@ const facts = `SELECT DISTINCT fact FROM (
 // state is what a database shows: the outcome of each of some queries.
 type state map[string]oracle.Outcome
 
+// catalogs is the key of the facts in a state.
+const catalogs = "the catalogs"
+
 // state reads the facts, and the rows of the relations of a world.
 func (s *session) state(w *world) state {
 	s.must("SET search_path = ''")
-	all := state{"the catalogs": s.attempt(facts)}
+	all := state{catalogs: s.attempt(facts)}
 	for who, settings := range []string{normalSettings, hostileSettings + "; SET ROLE reader"} {
 		s.must(settings)
 		for _, t := range w.Types {
@@ -201,15 +204,52 @@ func evaluationDiffers(want, got oracle.Outcome) bool {
 // stateDifferences describes how the state got differs from the state want.
 func (c *checker) stateDifferences(want, got state) (all []string) {
 	for _, query := range slices.Sorted(maps.Keys(want)) {
-		a, b := want[query], got[query]
-		if !evaluationDiffers(a, b) {
-			all = append(all, differences(query, a, b)...)
-		} else if !c.exempted[query] {
-			c.exempted[query] = true
-			c.tally.Apply(exemption.EvaluationOrder, "reading: "+describeErrors(a, b))
-		}
+		all = append(all, c.unexplained(query, want[query], got[query])...)
 	}
 	return all
+}
+
+// unexplained returns the differences between the outcomes of a query to which no exemption applies.
+func (c *checker) unexplained(query string, want, got oracle.Outcome) []string {
+	applyOnce := func(e exemption.Exemption, example string) {
+		if !c.exempted[exemptQuery{e, query}] {
+			c.exempted[exemptQuery{e, query}] = true
+			c.tally.Apply(e, example)
+		}
+	}
+	if evaluationDiffers(want, got) {
+		applyOnce(exemption.EvaluationOrder, "reading: "+describeErrors(want, got))
+		return nil
+	}
+	all := differences(query, want, got)
+	if len(all) > 0 && query != catalogs && len(differences(query, withBareText(want), got)) == 0 {
+		applyOnce(exemption.BuiltInTypeFirst, "")
+		return nil
+	}
+	return slices.DeleteFunc(all, func(d string) bool {
+		ends := missingDependency.FindStringSubmatch(d)
+		onItself := ends != nil && strings.HasPrefix(ends[2], ends[1]+" (")
+		if onItself {
+			applyOnce(exemption.SelfDependency, "")
+		}
+		return onItself
+	})
+}
+
+type exemptQuery struct {
+	exemption.Exemption
+	query string
+}
+
+var missingDependency = regexp.MustCompile(`-1 in Cairn: (.*) -n-> (.*)`)
+
+// withBareText removes the schema with which PostgreSQL shows the type text under the hostile search path.
+func withBareText(o oracle.Outcome) oracle.Outcome {
+	o.Rows = slices.Clone(o.Rows)
+	for i, row := range o.Rows {
+		o.Rows[i] = []string{strings.ReplaceAll(strings.Join(row, " | "), "pg_catalog.text", "text")}
+	}
+	return o
 }
 
 func describeErrors(want, got oracle.Outcome) string {
@@ -257,12 +297,12 @@ type checker struct {
 	// reported has the kinds of differences that have been found.
 	reported map[string]bool
 	// exempted has the queries of the state that the round has counted, because each step repeats them.
-	exempted map[string]bool
+	exempted map[exemptQuery]bool
 }
 
 // reset begins with empty databases.
 func (c *checker) reset() {
-	c.exempted = map[string]bool{}
+	c.exempted = map[exemptQuery]bool{}
 	for i, server := range c.servers {
 		c.sessions[i] = server.create("generated", c.locale)
 		c.sessions[i].must(hostile + ";" + normalSettings)
@@ -358,13 +398,13 @@ func (c *checker) run(sql string) (outcome string, _ []string) {
 	}
 	if want.SQLState == "" && got.SQLState == "" {
 		pg.must(commit)
-		return accepted, differences("the statement", want, got)
+		return accepted, c.unexplained("the statement", want, got)
 	}
 	pg.must(rollback)
 	if got.SQLState == want.SQLState {
 		return rejected, nil
 	}
-	if e, found := exemptionFor(sql, want, got); found {
+	if e, found := c.exemptionFor(sql, want, got); found {
 		c.tally.Apply(e, describeErrors(want, got))
 		fmt.Println("DEBUG", describeErrors(want, got), sql)
 		return exempt, nil
@@ -373,7 +413,7 @@ func (c *checker) run(sql string) (outcome string, _ []string) {
 }
 
 // exemptionFor returns the exemption that allows a statement to have different SQLSTATEs, if there is one.
-func exemptionFor(sql string, want, got oracle.Outcome) (_ exemption.Exemption, found bool) {
+func (c *checker) exemptionFor(sql string, want, got oracle.Outcome) (_ exemption.Exemption, found bool) {
 	switch {
 	case strings.HasPrefix(got.SQLState, "XX"):
 	case strings.HasPrefix(want.SQLState, "XX"):
@@ -386,10 +426,26 @@ func exemptionFor(sql string, want, got oracle.Outcome) (_ exemption.Exemption, 
 		return exemption.SeveralFaults, true
 	case want.SQLState == "23P01" && (strings.Contains(sql, "UPDATE ") || strings.Contains(sql, "CALL ")):
 		return exemption.TransientConflict, true
-	case (dependsOnPlan(want) && !strings.HasPrefix(want.SQLState, "23")) || got.SQLState == "54001":
+	case strings.HasPrefix(want.Message, "value for domain") && definitionWithLiteral.MatchString(sql):
+		return exemption.LateLiteralCheck, true
+	case c.lacksEnumOperator(want):
+		return exemption.EnumDomain, true
+	case dependsOnPlan(want) && !strings.HasPrefix(want.SQLState, "23"):
 		return exemption.EvaluationOrder, true
 	}
 	return exemption.Exemption{}, false
+}
+
+// definitionWithLiteral matches DDL that has a literal for a row, an array or a range.
+var definitionWithLiteral = regexp.MustCompile(`^(CREATE|ALTER) .*'[({[]`)
+
+// lacksEnumOperator reports whether PostgreSQL has found no operator for a domain over an enum.
+func (c *checker) lacksEnumOperator(o oracle.Outcome) bool {
+	operands, found := strings.CutPrefix(o.Message, "operator does not exist: ")
+	const domains = "SELECT oid::regtype FROM pg_type WHERE typtype = 'd' AND typcategory = 'E'"
+	return found && slices.ContainsFunc(c.sessions[0].must(domains).Rows, func(row []string) bool {
+		return strings.HasPrefix(operands, row[0]+" ") || strings.HasSuffix(operands, " "+row[0])
+	})
 }
 
 // restore loads a dump of the session's database into a new database of a server.
