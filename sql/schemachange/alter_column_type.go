@@ -310,7 +310,8 @@ func (a *alteration) retypeDefault(
 		}
 		return nil
 	}
-	if column.OwnedSequence != 0 && column.Type.Family == types.IntFamily {
+	integers := []types.OID{types.Int2OID, types.Int4OID, types.Int8OID}
+	if column.OwnedSequence != 0 && slices.Contains(integers, column.Type.DeclaredOID()) {
 		return nil // The default of a serial column fits every integer type.
 	}
 	b, err := binder.storeExpression(ctx, a.table, written, column.Type, "DEFAULT expressions")

@@ -230,9 +230,12 @@ func (env *Env) rowFilter(ctx context.Context, t *catalog.Table, where parser.Ex
 		return "", nil
 	}
 	filter, text, err := bind.RowFilter(env.binder.planContext(ctx), t, where)
-	// RowFilter accepts domains, because the filters that release 0.1.0 has stored can have them.
+	// RowFilter accepts domains and collations, because the filters that release 0.1.0 has stored can have them.
 	if err == nil && plan.AnyScalar(filter, func(x plan.Scalar) bool { return x.Type().Domain != 0 }) {
 		err = &bind.FilterError{Reason: "User-defined types are not allowed."}
+	}
+	if err == nil && plan.AnyScalar(filter, func(x plan.Scalar) bool { return x.Type().Collation.IsUserDefined() }) {
+		err = &bind.FilterError{Reason: "User-defined collations are not allowed."}
 	}
 	if e, ok := errors.AsType[*bind.FilterError](err); ok {
 		return "", pgerror.New(pgerror.FeatureNotSupported, "invalid publication WHERE expression").

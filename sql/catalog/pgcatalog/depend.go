@@ -50,7 +50,8 @@ func emitEdges[D catalog.Descriptor](d *dependencies, all ...D) {
 			case e.Object.Catalog == catalog.PgOpclass: // ofExtensions lists all operator classes.
 			case e.Type == catalog.LinkDependency && len(d.Find(catalog.WithOID(e.Object.ID))) == 0: // It was dropped.
 			case e.Type == catalog.NormalDependency && e.Object.Catalog == catalog.PgRewrite &&
-				e.On == catalog.RelationAddress(e.Object.ID) && d.Resolver.Version() != types.Postgres15:
+				e.On == catalog.RelationAddress(e.Object.ID) && d.Resolver.Version() != types.Postgres15 &&
+				!namesItself(holder):
 				// Since version 16, the query of a view does not refer to the view.
 			default:
 				d.add(e.Object, e.On, e.Type)
@@ -64,6 +65,12 @@ func emitEdges[D catalog.Descriptor](d *dependencies, all ...D) {
 			}
 		}
 	}
+}
+
+// namesItself reports whether d is a view whose query mentions that view.
+func namesItself(d catalog.Descriptor) bool {
+	v, ok := d.(*catalog.View)
+	return ok && slices.Contains(v.Query.Uses(), catalog.RelationAddress(v.ID))
 }
 
 func (d *dependencies) add(object, on catalog.Address, kind catalog.DependencyType) {

@@ -242,6 +242,9 @@ func (d *deparser) joined(list []plan.Scalar, parent plan.Scalar, word string) {
 
 // expression prints s. If implicit is set, it prints implicit casts too.
 func (d *deparser) expression(s plan.Scalar, implicit bool) {
+	if d.store != nil {
+		d.store.implyUnwritten(s)
+	}
 	switch x := s.(type) {
 	case *plan.Constant:
 		d.constant(x, true)

@@ -196,6 +196,9 @@ func (x *insertBinder) valuesSource(v *parser.Values) error {
 		return err
 	}
 	x.s.clause = clauseValues
+	if len(v.Rows) == 1 {
+		x.s.clause = clauseOnlyRow
+	}
 	x.s.mentioned = []*relation{x.hintRelation()}
 	defer func() { x.s.mentioned = nil }()
 	defaults := make([]plan.Scalar, width)
@@ -221,10 +224,6 @@ func (x *insertBinder) valuesSource(v *parser.Values) error {
 		}
 	}
 	x.joinParts(rows)
-	if len(x.s.sets) > 0 && len(rows) > 1 {
-		return b.fail(x.s.sets[0].position, pgerror.FeatureNotSupported,
-			"set-returning functions are not allowed in VALUES")
-	}
 	for _, c := range x.columns {
 		x.values = append(x.values, b.NewColumn(c.Name, c.Type))
 	}

@@ -37,7 +37,7 @@ type inlining struct {
 // arguments of CALL, are not planned as part of a query.
 var queryClauses = []clause{
 	clauseSelect, clauseOrderBy, clauseDistinct, clauseGroupBy, clauseHaving, clauseWhere, clauseJoin, clauseFrom,
-	clauseValues, clauseUpdate,
+	clauseValues, clauseOnlyRow, clauseUpdate,
 }
 
 // inlinable returns the descriptor and the query of a function that is a candidate for inlining, or nil.

@@ -122,13 +122,13 @@ func (b *binder) scalarNode(s *scope, e parser.Expression) (plan.Scalar, error) 
 func (b *binder) coalesce(s *scope, e *parser.Coalesce) (plan.Scalar, error) {
 	sets := len(s.sets)
 	list, at, err := b.scalars(s, e.Arguments)
-	if err == nil {
-		err = b.rejectSetFunctions(s, sets, "COALESCE")
-	}
 	if err != nil {
 		return nil, err
 	}
 	a, err := b.alternatives(e.LooseCoercion, "COALESCE", list, at)
+	if err == nil {
+		err = b.rejectSetFunctions(s, sets, "COALESCE")
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -30,7 +30,8 @@ var (
 	clauseFilter    = clause{"FILTER", false, false, false}
 	clauseLimit     = clause{"LIMIT", false, false, false}
 	clauseOffset    = clause{"OFFSET", false, false, false}
-	clauseValues    = clause{"VALUES", false, false, true}
+	clauseValues    = clause{"VALUES", false, false, false}
+	clauseOnlyRow   = clause{"VALUES", false, false, true} // the only row of an INSERT
 	clauseReturning = clause{"RETURNING", false, false, false}
 	clauseUpdate    = clause{"UPDATE", false, false, false}
 	clausePartition = clause{"window definitions", true, false, false}

@@ -294,10 +294,6 @@ func (b *binder) valueRows(s *scope, e *parser.Values) ([][]plan.Scalar, [][]par
 		if len(rows[i]) != len(rows[0]) {
 			return nil, nil, b.fail(leftmost(r[0]), pgerror.Syntax, "VALUES lists must all be the same length")
 		}
-		if len(s.sets) > 0 {
-			return nil, nil, b.fail(s.sets[0].position, pgerror.FeatureNotSupported,
-				"set-returning functions are not allowed in VALUES")
-		}
 	}
 	return rows, at, nil
 }

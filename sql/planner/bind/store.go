@@ -184,6 +184,25 @@ func typeReference(t *types.T) catalog.Reference {
 
 func (s *store) implyType(t *types.T) { s.imply(typeReference(t).Address) }
 
+// implyUnwritten records the type or the collation that PostgreSQL's node for an expression has, although its text does
+// not name it.
+func (s *store) implyUnwritten(e plan.Scalar) {
+	switch x := e.(type) {
+	case *plan.Constant:
+		if x.T.Domain != 0 {
+			s.implyType(x.T.AsDomain(nil))
+		}
+	case *plan.Field:
+		if c := x.Type().Collation; c.IsUserDefined() {
+			s.imply(catalog.Address{Catalog: catalog.PgCollation, ID: catalog.ID(c.OID)})
+		}
+	case *plan.AnyAll:
+		if t := x.Array.Type().Elem; t != nil && t.Domain != 0 && t.OID.IsOfExtension() {
+			s.implyType(types.ArrayTypeOf(t.AsDomain(nil)))
+		}
+	}
+}
+
 func (s *store) typeName(t *types.T) string {
 	if !isSystemType(t) {
 		return string(typeReference(t).SQL())

@@ -39,7 +39,7 @@ func (b *binder) window(s *scope, name string, e *parser.Call) (plan.Scalar, err
 	case len(e.OrderBy) > 0:
 		return nil, b.fail(e.Position, pgerror.FeatureNotSupported,
 			"aggregate ORDER BY is not implemented for window functions")
-	case s.insideAggregate:
+	case s.insideAggregate && s.clause.windows:
 		return nil, b.fail(e.Position, pgerror.Grouping,
 			"aggregate function calls cannot contain window function calls")
 	case s.insideWindow:

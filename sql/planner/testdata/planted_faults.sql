@@ -12,3 +12,6 @@ SELECT true AND generate_series(1, 2) > 1;
 --> ERROR 42804 at 17: argument of AND must not return a set
 SELECT NOT generate_series(1, 2) > 1;
 --> ERROR 42804 at 12: argument of NOT must not return a set
+VALUES (NOT generate_series(1, 2) > 1);
+SELECT count(*) FILTER (WHERE rank() OVER () > 0);
+SELECT coalesce(generate_series(1, 2), true);

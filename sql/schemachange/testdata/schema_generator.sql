@@ -71,10 +71,21 @@ INSERT INTO counted DEFAULT VALUES RETURNING n;
 --> 1
 --> INSERT 0 1
 
--- A row filter cannot use a domain.
-CREATE PUBLICATION filtered FOR TABLE mentioning WHERE (m IS NULL);
---> ERROR 0A000 at 57: invalid publication WHERE expression
---> DETAIL: User-defined types are not allowed.
+-- A row filter cannot use a domain or a user-defined collation.
+CREATE COLLATION own FROM "C";
+CREATE TABLE words (w text COLLATE own);
+DO 'BEGIN CREATE PUBLICATION p FOR TABLE mentioning WHERE (m IS NULL); EXCEPTION WHEN OTHERS THEN RAISE NOTICE ''%'', SQLSTATE; END';
+DO 'BEGIN CREATE PUBLICATION p FOR TABLE words WHERE (w IS NULL); EXCEPTION WHEN OTHERS THEN RAISE NOTICE ''%'', SQLSTATE; END';
+
+-- Stored SQL depends on some types and collations that it does not name, and a view can depend on itself.
+CREATE EXTENSION hstore;
+CREATE DOMAIN tags AS hstore;
+CREATE TABLE tagged (t tags DEFAULT 'a=>b');
+SELECT refobjid::regtype::text FROM pg_depend JOIN pg_attrdef ON oid = objid WHERE adrelid = 'tagged'::regclass AND deptype = 'n' ORDER BY 1;
+CREATE VIEW unnamed AS SELECT ('(a)'::words).w, t = ANY (ARRAY[t]) AS found FROM tagged;
+CREATE OR REPLACE VIEW unnamed AS SELECT ('(a)'::words).w, t = ANY (ARRAY[t]) AS found FROM tagged, unnamed;
+SELECT d FROM pg_depend JOIN pg_rewrite ON oid = objid, pg_describe_object(refclassid, refobjid, refobjsubid) d
+WHERE ev_class = 'unnamed'::regclass AND deptype = 'n' AND d ~ '^(collation|view|type hstore.)' ORDER BY 1;
 
 -- An index does not depend on a collation that it replaces.
 CREATE COLLATION replaced FROM "C";
