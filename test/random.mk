@@ -20,37 +20,34 @@ random.smith: deps build ## look for internal errors with sqlsmith (DURATION=1h)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestSmith -v ./test/sql/oracle -smith $(or $(DURATION),1h)
 
 random.protocol: deps build ## compare random protocol messages with PostgreSQL (DURATION=20m, SEED=...)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/protocol -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/protocol -duration $(or $(DURATION),20m)
 
 random.transactions: deps build ## compare random transactions with PostgreSQL (DURATION=20m, SEED=...)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/transactions -run /scripts -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/transactions -run /scripts -duration $(or $(DURATION),20m)
 
 random.interleavings: deps build ## compare random concurrent sessions with PostgreSQL (DURATION=20m, SEED=..., LEVEL=...)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/transactions -run /interleavings -level '$(LEVEL)' \
-	  -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/transactions -run /interleavings -level '$(LEVEL)' -duration $(or $(DURATION),20m)
 
-random.queries: deps build ## compare random statements with PostgreSQL, in every way of execution (DURATION=20m, SEED=..., LOCALE=C)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/queries -locale $(or $(LOCALE),en-US) \
-	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
+random.queries: deps build ## compare random statements with PostgreSQL, in every way of execution (DURATION=20m, SEED=...)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/queries -duration $(or $(DURATION),20m)
+
+random.errors: deps build ## plant one fault in each random statement, and compare the SQLSTATE (DURATION=20m, SEED=...)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestQueries -v ./test/sql/queries -faults-only -duration $(or $(DURATION),20m)
 
 random.history: ## compare tables at earlier times, and their changes, with copies (SEED=...)
 	$(GO) test -count=1 -timeout 0 ./sql -run TestRandomHistory
 
 random.schemas: deps build ## compare random DDL, its dependencies and its dumps with PostgreSQL (DURATION=20m, SEED=...)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/schemas -steps 300 \
-	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/schemas -steps 300 -duration $(or $(DURATION),20m)
 
 random.types: deps build ## send each type through each operator, and compare with PostgreSQL (DURATION=20m, SEED=...)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomTypes -v ./test/sql/oracle \
-	  -queries-for $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomTypes -v ./test/sql/oracle -queries-for $(or $(DURATION),20m)
 
 random.concurrency: build ## run DML and DDL concurrently on three nodes (DURATION=20m, SEED=...)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomConcurrency -v ./test/cluster \
-	  -concurrency $(or $(DURATION),20m)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomConcurrency -v ./test/cluster -concurrency $(or $(DURATION),20m)
 
 random.functions: build ## call functions with huge arguments under load (DURATION=20m, SEED=..., ONLY=regexp)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestUnderLoad -v ./test/sql/builtins \
-	  -duration $(or $(DURATION),20m) -only '$(ONLY)'
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestUnderLoad -v ./test/sql/builtins -duration $(or $(DURATION),20m) -only '$(ONLY)'
 
 random.each-function: ## make the same calls one at a time and list the expensive ones (SEED=..., ONLY=regexp)
 	$(GO) test -count=1 -timeout 0 -run TestEachCall -v ./test/sql/builtins -each -only '$(ONLY)'

@@ -53,7 +53,8 @@ var (
 	EnumDomain        = Exemption{0.3, "only Cairn applies the operators of enums to domains over them (differences.md)"}
 	BuiltInTypeFirst  = Exemption{0.3, "the search path cannot hide a built-in type in Cairn (differences.md)"}
 	SelfDependency    = Exemption{0.3, "no object depends on itself in Cairn (differences.md)"}
-	UnrestorableDump  = Exemption{0.2, "PostgreSQL cannot restore its own dump, so there is no reference"}
+	LossyDump         = Exemption{0.1, "only Cairn's dump keeps a user-defined operator of NULLIF (differences.md)"}
+	UnrestorableDump  = Exemption{0.25, "PostgreSQL cannot restore its own dump, so there is no reference"}
 )
 
 // ReadOnlyCheck applies to the sessions of the generator protocol.

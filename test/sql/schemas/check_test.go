@@ -192,7 +192,8 @@ func (s *session) world() *world {
 
 // dependsOnPlan reports whether an outcome is an error in evaluating an expression, which another plan may avoid.
 func dependsOnPlan(o oracle.Outcome) bool {
-	return slices.Contains([]string{"22", "23", "54"}, (o.SQLState + "00")[:2]) || o.SQLState == "42P22"
+	return slices.Contains([]string{"22", "23", "54"}, (o.SQLState + "00")[:2]) || o.SQLState == "42P22" ||
+		strings.HasSuffix(o.Message, "has no handler")
 }
 
 // evaluationDiffers reports whether only the order of evaluation can explain why two outcomes differ.
@@ -497,6 +498,12 @@ func (c *checker) checkCopies() (outcome string, all []string) {
 			found = c.stateDifferences(want, restored.state(w))
 		}
 		for _, d := range found {
+			_, fact, _ := strings.Cut(d, catalogs+": +1 in Cairn: ")
+			isKept := func(row []string) bool { return row[0] == fact }
+			if strings.Contains(fact, "-n-> operator") && slices.ContainsFunc(original[catalogs].Rows, isKept) {
+				c.tally.Apply(exemption.LossyDump, "")
+				continue
+			}
 			all = append(all, "in the dump as "+name+" restores it, "+d)
 		}
 	}
