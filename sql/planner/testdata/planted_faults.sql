@@ -13,5 +13,8 @@ SELECT true AND generate_series(1, 2) > 1;
 SELECT NOT generate_series(1, 2) > 1;
 --> ERROR 42804 at 12: argument of NOT must not return a set
 VALUES (NOT generate_series(1, 2) > 1);
+--> ERROR 0A000 at 13: set-returning functions are not allowed in VALUES
 SELECT count(*) FILTER (WHERE rank() OVER () > 0);
+--> ERROR 42P20 at 31: window functions are not allowed in FILTER
 SELECT coalesce(generate_series(1, 2), true);
+--> ERROR 42804 at 40: COALESCE types integer and boolean cannot be matched

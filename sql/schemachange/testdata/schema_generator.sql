@@ -73,19 +73,37 @@ INSERT INTO counted DEFAULT VALUES RETURNING n;
 
 -- A row filter cannot use a domain or a user-defined collation.
 CREATE COLLATION own FROM "C";
+--> CREATE COLLATION
 CREATE TABLE words (w text COLLATE own);
+--> CREATE TABLE
 DO 'BEGIN CREATE PUBLICATION p FOR TABLE mentioning WHERE (m IS NULL); EXCEPTION WHEN OTHERS THEN RAISE NOTICE ''%'', SQLSTATE; END';
+--> NOTICE: 0A000
+--> DO
 DO 'BEGIN CREATE PUBLICATION p FOR TABLE words WHERE (w IS NULL); EXCEPTION WHEN OTHERS THEN RAISE NOTICE ''%'', SQLSTATE; END';
+--> NOTICE: 0A000
+--> DO
 
 -- Stored SQL depends on some types and collations that it does not name, and a view can depend on itself.
 CREATE EXTENSION hstore;
+--> CREATE EXTENSION
 CREATE DOMAIN tags AS hstore;
+--> CREATE DOMAIN
 CREATE TABLE tagged (t tags DEFAULT 'a=>b');
+--> CREATE TABLE
 SELECT refobjid::regtype::text FROM pg_depend JOIN pg_attrdef ON oid = objid WHERE adrelid = 'tagged'::regclass AND deptype = 'n' ORDER BY 1;
+--> refobjid
+--> hstore
+--> tags
 CREATE VIEW unnamed AS SELECT ('(a)'::words).w, t = ANY (ARRAY[t]) AS found FROM tagged;
+--> CREATE VIEW
 CREATE OR REPLACE VIEW unnamed AS SELECT ('(a)'::words).w, t = ANY (ARRAY[t]) AS found FROM tagged, unnamed;
+--> CREATE VIEW
 SELECT d FROM pg_depend JOIN pg_rewrite ON oid = objid, pg_describe_object(refclassid, refobjid, refobjsubid) d
 WHERE ev_class = 'unnamed'::regclass AND deptype = 'n' AND d ~ '^(collation|view|type hstore.)' ORDER BY 1;
+--> d
+--> collation own
+--> type hstore[]
+--> view unnamed
 
 -- An index does not depend on a collation that it replaces.
 CREATE COLLATION replaced FROM "C";
