@@ -101,8 +101,11 @@ func (env *Env) addDomainConstraint(
 	if check.Name != "" && taken(check.Name) {
 		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for domain %q already exists", check.Name, t.Name)
 	}
-	for pass := 0; check.Name == "" || taken(check.Name); pass++ {
-		check.Name = objectName(t.Name, "", numbered(suffix, pass))
+	for names := env.newNamer(t.Schema); check.Name == "" || taken(check.Name); {
+		check.Name, err = names.constraint(ctx, t.Name, "", suffix)
+		if err != nil {
+			return err
+		}
 	}
 	if check.OID, err = env.catalog.NewID(ctx); err != nil {
 		return err

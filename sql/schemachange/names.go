@@ -74,8 +74,16 @@ func (n *namer) constraintTaken(ctx context.Context, name string) (bool, error) 
 	if n.constraints[name] || n.freed[name] {
 		return n.constraints[name], nil
 	}
-	tables, err := catalog.Find[*catalog.Table](ctx, n.env.catalog.Newest(), catalog.NamedIn(n.schema, name))
-	return slices.ContainsFunc(tables, func(t *catalog.Table) bool { return constraintNames(t)[name] }), err
+	holders, err := n.env.catalog.Newest().Find(ctx, catalog.NamedIn(n.schema, name))
+	return slices.ContainsFunc(holders, func(d catalog.Descriptor) bool {
+		switch d := d.(type) {
+		case *catalog.Table:
+			return constraintNames(d)[name]
+		case *catalog.Type:
+			return slices.ContainsFunc(d.Checks, func(c catalog.Check) bool { return c.Name == name })
+		}
+		return false
+	}), err
 }
 
 // constraintNames returns the names of a table's constraints.

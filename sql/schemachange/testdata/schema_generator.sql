@@ -141,3 +141,20 @@ SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE contypid = 'endless'::
 DO 'BEGIN PERFORM e FROM of_endless; EXCEPTION WHEN statement_too_complex THEN RAISE NOTICE ''too deep''; END';
 --> NOTICE: too deep
 --> DO
+
+-- The name that a constraint gets is unique among those of the tables and domains of its schema.
+CREATE TABLE reused (CHECK (true));
+--> CREATE TABLE
+ALTER TABLE reused RENAME TO was_table;
+--> ALTER TABLE
+CREATE DOMAIN reused AS int CHECK (true);
+--> CREATE DOMAIN
+ALTER DOMAIN reused RENAME TO was_domain;
+--> ALTER DOMAIN
+CREATE TABLE reused (CHECK (true));
+--> CREATE TABLE
+SELECT conname FROM pg_constraint WHERE conname LIKE 'reused%' ORDER BY 1;
+--> conname
+--> reused_check
+--> reused_check1
+--> reused_check2
