@@ -49,8 +49,8 @@ var (
 	SeveralFaults     = Exemption{2, "a definition with several faults may report any of them"}
 	Refused           = Exemption{1, "Cairn refuses a feature that it lacks with 0A000 (differences.md)"}
 	TransientConflict = Exemption{0.1, "Cairn checks exclusion constraints at the end of a statement (differences.md)"}
-	LateLiteralCheck  = Exemption{0.3, "Cairn checks the domains within a literal when it is evaluated (differences.md)"}
-	EnumDomain        = Exemption{0.3, "only Cairn applies the operators of enums to domains over them (differences.md)"}
+	LateLiteralCheck  = Exemption{0.3, "Cairn checks the domains in a literal when it is evaluated (differences.md)"}
+	EnumDomain        = Exemption{0.3, "only Cairn compares the values of a domain over an enum (differences.md)"}
 	BuiltInTypeFirst  = Exemption{0.3, "the search path cannot hide a built-in type in Cairn (differences.md)"}
 	SelfDependency    = Exemption{0.3, "no object depends on itself in Cairn (differences.md)"}
 	LossyDump         = Exemption{0.1, "only Cairn's dump keeps a user-defined operator of NULLIF (differences.md)"}

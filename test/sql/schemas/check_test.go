@@ -407,7 +407,6 @@ func (c *checker) run(sql string) (outcome string, _ []string) {
 	}
 	if e, found := c.exemptionFor(sql, want, got); found {
 		c.tally.Apply(e, describeErrors(want, got))
-		fmt.Println("DEBUG", describeErrors(want, got), sql)
 		return exempt, nil
 	}
 	return "statements differed", differences("the statement", want, got)
