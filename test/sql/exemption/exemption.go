@@ -54,6 +54,7 @@ var (
 	BuiltInTypeFirst  = Exemption{0.3, "the search path cannot hide a built-in type in Cairn (differences.md)"}
 	SelfDependency    = Exemption{0.3, "no object depends on itself in Cairn (differences.md)"}
 	LossyDump         = Exemption{0.1, "only Cairn's dump keeps a user-defined operator of NULLIF (differences.md)"}
+	CopiedIndexName   = Exemption{0.2, "the name for a copy of an index on a renamed column is unspecified"}
 	UnrestorableDump  = Exemption{0.25, "PostgreSQL cannot restore its own dump, so there is no reference"}
 )
 

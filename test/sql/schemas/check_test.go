@@ -388,7 +388,13 @@ func (c *checker) run(sql string) (outcome string, _ []string) {
 		begin, commit, rollback = "SAVEPOINT step", "RELEASE step", "ROLLBACK TO step"
 	}
 	pg.must(begin)
+	before := pg.formerNames(sql)
 	want := pg.exec(sql)
+	if want.SQLState == "" && pg.formerNames(sql) > before {
+		pg.must(rollback)
+		c.tally.Apply(exemption.CopiedIndexName, "")
+		return exempt, nil
+	}
 	var got oracle.Outcome
 	if want.SQLState != "" {
 		cairn.must(begin)
@@ -410,6 +416,19 @@ func (c *checker) run(sql string) (outcome string, _ []string) {
 		return exempt, nil
 	}
 	return "statements differed", differences("the statement", want, got)
+}
+
+var copiesIndexes = regexp.MustCompile(`PARTITION OF|ATTACH PARTITION|INCLUDING`)
+
+// formerNames counts the columns of PostgreSQL's indexes that still have a name from before a RENAME. It returns 0
+// unless a statement can copy indexes.
+func (s *session) formerNames(sql string) int {
+	if !copiesIndexes.MatchString(sql) {
+		return 0
+	}
+	return len(s.must(`SELECT FROM pg_index JOIN pg_attribute i ON i.attrelid = indexrelid
+		JOIN pg_attribute t ON (t.attrelid, t.attnum) = (indrelid, indkey[i.attnum - 1])
+		WHERE indrelid >= 16384 AND NOT starts_with(i.attname, t.attname)`).Rows)
 }
 
 // exemptionFor returns the exemption that allows a statement to have different SQLSTATEs, if there is one.
