@@ -12,8 +12,7 @@ import (
 // can, because each operator adds a level. The guard therefore scans the tokens first, and limits the operators.
 // Parentheses do not count, so an expression has the same height in the fully parenthesized form that pg_dump prints.
 //
-// Measured with pg_query_go v6.2.5: a message takes up to 180 bytes of stack, so maxMessages fit into the 8 MiB that
-// thread_stack.go provides. PostgreSQL 15 accepts about 4,500 operators with its default max_stack_depth.
+// PostgreSQL accepts about 4,500 operators with its default max_stack_depth.
 const (
 	// maxNesting is the size of bison's stack.
 	maxNesting = 10_000
@@ -24,6 +23,14 @@ const (
 	// MaxStatementBytes limits the length of a query string.
 	MaxStatementBytes = 64 << 20
 )
+
+// stackBytes returns an upper bound for the C stack that the grammar needs for a text that the guard admits. A byte of
+// text adds at most two messages to the depth of the tree. With pg_query_go v6.2.5, a message takes up to 200 bytes in
+// an optimized build. TestStackSuffices checks the bound for the compiler at hand.
+func stackBytes(text string) int {
+	const base, perMessage = 64 << 10, 240
+	return base + perMessage*min(2*len(text), maxMessages)
+}
 
 func tooComplex(at int32) error {
 	return pgerror.New(pgerror.StatementTooComplex, "statement is too complex").

@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/postgres/cstack"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -114,7 +115,12 @@ func convertAll(c converter, tree *pg.ParseResult) ([]parser.Statement, error) {
 
 // parseTree is pg.Parse with room for the deepest tree that the guard admits.
 func parseTree(text string) (*pg.ParseResult, error) {
-	encoded, err := pgerrors.ParseToProtobuf(text)
+	var encoded []byte
+	var err error
+	stackErr := cstack.Run(stackBytes(text), func() { encoded, err = pgerrors.ParseToProtobuf(text) })
+	if stackErr != nil {
+		return nil, pgerror.Newf(pgerror.OutOfMemory, "could not allocate a stack for the parser: %v", stackErr)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -143,6 +149,9 @@ func convert(c converter, raw *pg.RawStmt) (s parser.Statement, err error) {
 
 // syntaxError gives PostgreSQL's error its SQLSTATE and position.
 func syntaxError(text string, err error) error {
+	if _, hasCode := errors.AsType[*pgerror.Error](err); hasCode {
+		return err
+	}
 	e, ok := errors.AsType[*pgerrors.Error](err)
 	if !ok {
 		// Decoding the protobuf message failed, because the tree exceeds protobuf's depth limit.

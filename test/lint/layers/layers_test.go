@@ -111,7 +111,7 @@ var allowed = map[string][]string{
 		"sql/catalog", "sql/exec", "sql/feature", "sql/jobs", "sql/jobs/analyze", "sql/parser", "sql/pgerror",
 		"sql/planner/bind", "sql/planner/plan", "sql/schemachange", "sql/table/access", "sql/types", "txn",
 	},
-	"sql/parser/...": {"sql/parser", "sql/parser/postgres", "sql/pgerror", "sql/types/..."},
+	"sql/parser/...": {"sql/parser", "sql/parser/postgres/...", "sql/pgerror", "sql/types/..."},
 	"sql/pgerror":    {},
 	"sql/planner": {
 		"sql/catalog", "sql/parser", "sql/pgerror", "sql/planner/bind", "sql/planner/opt", "sql/planner/plan",

@@ -19,8 +19,8 @@ func TestLibrariesLeaveTheProcessAlone(t *testing.T) {
 	}
 	for line := range strings.Lines(string(out)) {
 		name, cgoFiles, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if name == module+"sql/parser/postgres" {
-			continue // It raises the stack size of threads to the usual 8 MiB, without which the grammar could crash.
+		if name == module+"sql/parser/postgres/cstack" {
+			continue // It has no constructor.
 		}
 		if name == "net/http/pprof" || strings.HasPrefix(name, module) && cgoFiles != "0" {
 			t.Errorf("a public package depends on %s", name)
