@@ -19,6 +19,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/child"
 	"github.com/cairndb/cairn/test/harness/postgres"
 )
 
@@ -84,7 +85,7 @@ func (o *owner) daemon(dir string, as *syscall.Credential, program string, argum
 	defer log.Close()
 	c := exec.Command(program, arguments...)
 	c.Dir, c.Stdout, c.Stderr = dir, log, log
-	c.SysProcAttr = &syscall.SysProcAttr{Credential: as, Pdeathsig: syscall.SIGKILL}
+	c.SysProcAttr = child.EndWithParent(syscall.SIGKILL, syscall.SysProcAttr{Credential: as})
 	o.check(c.Start())
 	o.Cleanup(func() {
 		_ = c.Process.Kill() // It may have ended already.

@@ -21,6 +21,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/cairndb/cairn/test/harness/child"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
@@ -210,7 +211,7 @@ func (n *Node) Start(t Owner) {
 	n.command = exec.Command(line[0], line[1:]...)
 	n.command.Stdout, n.command.Stderr = n.log, n.log
 	// A test that dies must not leave servers behind.
-	n.command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	n.command.SysProcAttr = child.EndWithParent(syscall.SIGKILL, syscall.SysProcAttr{})
 	if err := n.command.Start(); err != nil {
 		t.Fatal(err)
 	}

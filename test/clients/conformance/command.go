@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/cairndb/cairn/test/harness/child"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
@@ -84,7 +85,7 @@ func (s *Server) prepare(ctx context.Context, c Command) *exec.Cmd {
 	command := exec.CommandContext(ctx, c.Arguments[0], c.Arguments[1:]...)
 	command.Dir = c.Dir
 	command.Env = slices.Concat(command.Environ(), []string{"LC_ALL=C.UTF-8", "TZ=UTC"}, s.Environment(), c.Environment)
-	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+	command.SysProcAttr = child.EndWithParent(syscall.SIGKILL, syscall.SysProcAttr{Setpgid: true})
 	command.Cancel = func() error { return syscall.Kill(-command.Process.Pid, syscall.SIGKILL) }
 	command.WaitDelay = 10 * time.Second
 	return command

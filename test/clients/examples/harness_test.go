@@ -24,6 +24,7 @@ import (
 
 	"github.com/cairndb/cairn/docs/examples"
 	"github.com/cairndb/cairn/test/cairntest"
+	"github.com/cairndb/cairn/test/harness/child"
 )
 
 // trial is one cluster, whose node 0 is going to be killed.
@@ -87,7 +88,7 @@ func (t *trial) start(name string, arguments ...string) *program {
 	command := exec.CommandContext(t.ctx, binary,
 		append(arguments, "-url", t.cluster.URL()+"&application_name=example")...)
 	command.Stdout, command.Stderr = to, &log
-	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	command.SysProcAttr = child.EndWithParent(syscall.SIGKILL, syscall.SysProcAttr{})
 	t.must(command.Start())
 	t.Cleanup(func() {
 		_ = command.Process.Kill() // It has usually ended.

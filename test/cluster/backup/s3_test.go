@@ -22,6 +22,7 @@ import (
 
 	"github.com/cairndb/cairn/test/clients/conformance"
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/child"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
@@ -96,7 +97,7 @@ func startSeaweedFS(t *testing.T) string {
 	}
 	weed := filepath.Join(conformance.Conda(t, "seaweedfs"), "bin/weed")
 	server := exec.CommandContext(t.Context(), weed, arguments...)
-	server.Dir, server.SysProcAttr = dir, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	server.Dir, server.SysProcAttr = dir, child.EndWithParent(syscall.SIGKILL, syscall.SysProcAttr{})
 	must(t, server.Start())
 	t.Cleanup(func() { _ = server.Wait() })
 	client, err := minio.New(address, &minio.Options{Creds: credentials.NewStaticV4("id", secretKey, "")})

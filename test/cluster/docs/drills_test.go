@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/child"
 )
 
 var drills = flag.String("drills", "", "the comma-separated `names` of the scripts in testdata that TestDrills runs")
@@ -68,7 +69,7 @@ func TestDrills(t *testing.T) {
 			command := exec.CommandContext(ctx, "bash", "-eux", "-o", "pipefail", "-c", script)
 			command.Dir = t.TempDir()
 			command.Env = append(command.Environ(), "CAIRN="+cluster.Binary(t), "REPOSITORY="+repository, pathWith())
-			command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGTERM}
+			command.SysProcAttr = child.EndWithParent(syscall.SIGTERM, syscall.SysProcAttr{Setpgid: true})
 			command.Cancel = func() error { return syscall.Kill(-command.Process.Pid, syscall.SIGTERM) }
 			if out, err := command.CombinedOutput(); err != nil {
 				t.Errorf("%v\n%s", err, out)

@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/cairndb/cairn/test/harness/child"
 )
 
 var (
@@ -239,7 +241,7 @@ func TestSaturation(t *testing.T) {
 	l := d.startLoad(1_000_000, manyAccounts)
 	for i := range 2 * runtime.NumCPU() {
 		loop := exec.CommandContext(t.Context(), "sh", "-c", "while :; do :; done")
-		loop.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+		loop.SysProcAttr = child.EndWithParent(syscall.SIGKILL, syscall.SysProcAttr{})
 		must(t, loop.Start())
 		t.Cleanup(func() { _ = loop.Wait() }) // It has been killed.
 		m := d.machines[i%len(d.machines)]

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/cairndb/cairn/test/harness/child"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
@@ -47,7 +48,7 @@ func StartLDAP(t *testing.T, plain, secure, certificates, entries string) {
 		t.Fatalf("loading the directory: %v\n%s", err, output)
 	}
 	server := exec.Command(program, "-d", "none", "-f", config, "-h", "ldap://"+plain+" ldaps://"+secure)
-	server.Stderr, server.SysProcAttr = t.Output(), &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	server.Stderr, server.SysProcAttr = t.Output(), child.EndWithParent(syscall.SIGKILL, syscall.SysProcAttr{})
 	must(t, server.Start())
 	t.Cleanup(func() {
 		_ = server.Process.Kill()

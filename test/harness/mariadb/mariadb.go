@@ -16,6 +16,7 @@ import (
 
 	_ "github.com/go-sql-driver/mysql" // the driver
 
+	"github.com/cairndb/cairn/test/harness/child"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
@@ -63,7 +64,7 @@ func Start(ctx context.Context) (_ *Server, err error) {
 			"--log-error="+log, "--skip-grant-tables", "--character-set-server=utf8mb4",
 			"--collation-server="+collation, "--sql-mode="+mode, "--default-time-zone=+00:00",
 			"--lower-case-table-names=1")...)
-	s.process.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	s.process.SysProcAttr = child.EndWithParent(syscall.SIGKILL, syscall.SysProcAttr{})
 	if err := s.process.Start(); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(s.dir))
 	}

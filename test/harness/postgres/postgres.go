@@ -17,6 +17,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/cairndb/cairn/test/harness/child"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
@@ -184,7 +185,7 @@ func (s *Server) command(program string, arguments ...string) (*exec.Cmd, error)
 	c, err := Credential()
 	command := exec.Command(s.binaries+program, arguments...)
 	// Kill the server if the process that started it dies.
-	command.SysProcAttr = &syscall.SysProcAttr{Credential: c, Pdeathsig: syscall.SIGQUIT}
+	command.SysProcAttr = child.EndWithParent(syscall.SIGQUIT, syscall.SysProcAttr{Credential: c})
 	command.Dir = s.dir
 	return command, err
 }
