@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package mysql_test tests the MySQL dialect through the wire protocol and compares the results with MariaDB.
 package mysql_test
 
