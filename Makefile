@@ -1,6 +1,6 @@
-# Cairn's commands. `make run` starts a one-node cluster; `make test` runs what CI runs.
+# Cairn's commands. `make run` starts a one-node cluster; `make test` runs the quick tests.
 
-GO       ?= go
+export GO ?= go
 VERSION  := $(shell sed -n 's/^const Version = "\(.*\)"/\1/p' cmd/node/config.go)
 COMMIT   := $(shell [ -e .git ] && git describe --always --dirty --abbrev=8 --exclude='*')
 GOARCH   ?= $(shell $(GO) env GOARCH)
@@ -8,35 +8,20 @@ GOARCH   ?= $(shell $(GO) env GOARCH)
 ifeq ($(GOARCH),arm64)
 export GOCOMPILEDEBUG := fmahash=qn
 endif
-# The packages that `make test NAME=race` runs with the race detector. They share memory between goroutines and do not import the
-# two SQL grammars, which take minutes to build with the detector. `make long-test` adds the packages that do.
-RACE     := ./raftstore ./raftstore/closedts ./raftstore/engine ./kv/server ./kv ./kv/cluster ./kv/concurrency ./kv/rpc \
-            ./txn ./kv/hlc ./sql/catalog ./sql/jobs
-RACE_SQL := ./pgwire/retry ./pgwire ./sql ./sql/exec ./sql/jobs/consistency ./sql/jobs/vacuum
-# These tests move a lot of data with few goroutines. They take minutes under the detector, and other tests cover the
-# same code.
-RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFindsWhatWasChanged|TestJoins|TestSpill$$
-RACE_SKIP := $(RACE_SKIP)|TestCrashWhileASnapshotComesIn|TestWritersBesideManySplits|TestNobodyWaitsForAFirstSnapshot
-RACE_SKIP := $(RACE_SKIP)|TestRangeCacheFindsWhatItHas|TestBreakersAreBounded|TestLoader|TestDamageIsNeverSilent
-# These tests are slow under the detector, so only `make long-test` runs them with it.
-RACE_LONG := |TestBank|TestNothingAcknowledgedIsLost|TestFastPathLosesNothing|TestBrokenSnapshotsAreRefused
-RACE_LONG := $(RACE_LONG)|TestTotalsAreThoseOfAFullCount|TestMergeSurvivesCrashes|TestFaults|TestInterruptedChange
-RACE_LONG := $(RACE_LONG)|TestMergeOfAnAbsentStore|TestSlowSnapshotIsSentOnce|TestLaggingReplicaTakesASnapshot
-RACE_LONG := $(RACE_LONG)|TestQuiescedRangesKeep|TestPowerFailureWhileRanges|TestThreeStoresReplicateSplitAndSpread
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 GOVULNCHECK := golang.org/x/vuln/cmd/govulncheck@v1.11.0
 # Releases are built with exactly this version of Go, which the go command downloads if necessary.
 RELEASE_GO  := go1.26.12
-TRIMPATH    ?= -trimpath
+PROFILE     := cmd/cairn/profile.pgo
 
-.PHONY: help build run demo test long-test lint bench random drill coverage generate package release deps clean
+.PHONY: help build run demo test integration-test long-test lint bench random drill coverage generate package release deps env clean
 
 help: ## show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-17s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 build: ## build bin/cairn with profile-guided optimization
-	@mkdir -p bin
-	$(TOOL) build $(TRIMPATH) -buildvcs=false -ldflags '-X main.commit=$(COMMIT)' -o bin/cairn ./cmd/cairn
+	@$(LESS_GC) cmd/cairn/build.sh 'about $(if $(QUICK_BUILD),three,ten) minutes' -trimpath -buildvcs=false \
+	  $(if $(QUICK_BUILD),,-pgo=$(PROFILE)) -ldflags '$(if $(QUICK_BUILD),-s) -X main.commit=$(COMMIT)'
 
 run: build ## build, then run a one-node cluster with its data in ./cairn-data
 	@exec ./bin/cairn start-single-node --insecure --store=./cairn-data
@@ -47,14 +32,14 @@ demo: build ## run a temporary three-node cluster in one process and open psql o
 # Each of these targets runs the rule that NAME selects, as `make bench NAME=oltp` runs bench.oltp. Without such a rule,
 # it lists the names. Some systems have a NAME in the environment, which must not count.
 NAME :=
-test: NAME := ci
+test: NAME := quick
 coverage: NAME := all
 generate: NAME := protobuf
-test: ## run what CI runs, or one part of it (NAME=list shows them)
+test: ## run the quick tests, which need no other programs (NAME=list shows further checks)
 bench: ## run a benchmark (NAME=...)
 random: ## run a random generator or the simulation for a long time (NAME=...)
 drill: ## run a long test with real programs, such as drivers or a browser (NAME=...)
-coverage: ## measure the statement coverage of all tests
+coverage: ## measure the statement coverage of each tier of tests
 generate: ## regenerate the code for the .proto files, or another file (NAME=list shows them)
 test bench random drill coverage generate:
 	@if grep -q '^$@\.$(NAME):' $(MAKEFILE_LIST); then $(MAKE) --no-print-directory $@.$(NAME); else \
@@ -68,77 +53,94 @@ deps: ## install the programs that the integration tests need
 	@test/harness/install.sh $(PROGRAMS) postgresql-17 en_US mariadbd:mariadb-server mysqldump:mariadb-client slapd kcat \
 	  curl psycopg2 $(ALSO)
 
-# These targets compile quickly and share one build cache. Profile-guided optimization, debug information and the full
-# optimization of PostgreSQL's grammar, which is C, would add minutes to a first build. The tag leaves out a C library
-# for a kind of compression that Cairn's stores do not use.
-QUICK_BUILDS := run demo drill.conformance drill.console drill.monitoring generate.metrics
-QUICK_BUILDS += drill.package drill.manifest drill.guide drill.rolling drill.arm64
-QUICK_FLAGS  := $(shell $(GO) env GOFLAGS) -pgo=off -gcflags=all=-dwarf=false -tags=pebblegozstd
-$(QUICK_BUILDS): export GOFLAGS := $(QUICK_FLAGS)
-$(QUICK_BUILDS): export CGO_CFLAGS := -O1
+# `make run` and the tests compile quickly and share one build. Profile-guided optimization, debug information and the
+# full optimization of PostgreSQL's grammar, which is C, would add minutes. So would optimizing the large libraries
+# that ordinary statements do not use. The tag pebblegozstd leaves out a C library that Cairn's stores do not need.
+UNOPTIMIZED := pingcap twmb parquet-go andybalholm minio gogo getsentry tinylib
+NOT_INLINED := peterstace
+OWN_FLAGS   ?= $(shell $(GO) env GOFLAGS)
+export OWN_FLAGS := $(OWN_FLAGS)
+QUICK_FLAGS := $(OWN_FLAGS) -trimpath -buildvcs=false -gcflags=all=-dwarf=false \
+  $(foreach p,$(UNOPTIMIZED),"-gcflags=github.com/$(p)/...=-dwarf=false -N -l") \
+  $(foreach p,$(NOT_INLINED),"-gcflags=github.com/$(p)/...=-dwarf=false -l") -tags=pebblegozstd,assertions
 
-# The tests, the simulation and the generators are quick builds that also have the assertions of kv/invariants and of
-# Pebble. All parts of `make test` must be among them, or it would compile most packages twice.
-CHECKED_BUILDS := test.ci long-test test.unit test.race test.simulation test.nodes lint test.vet
-CHECKED_BUILDS += test.dumps test.broken-rules drill.backup drill.damage generate.release-data
-$(CHECKED_BUILDS): export GOFLAGS := $(QUICK_FLAGS),invariants
-$(CHECKED_BUILDS): export CGO_CFLAGS := -O1
-random.%: export GOFLAGS := $(QUICK_FLAGS),invariants
-random.%: export CGO_CFLAGS := -O1
+# $(call quick,TARGETS,FURTHER_TAGS,ASSERTIONS,TIER) makes targets use that build. test/harness/tier explains the tiers.
+# The tag "invariants" adds Pebble's assertions, for which most packages are compiled again.
+define quick
+$(1): export QUICK_BUILD := yes
+$(1): export GOFLAGS := $(QUICK_FLAGS)$(subst +,$(COMMA),$(2))
+$(1): export CGO_CFLAGS := -Og
+$(1): export CAIRN_ASSERTIONS := $(3)
+$(1): export CAIRN_TIER := $(4)
+endef
+COMMA := ,
+QUICK_DRILLS := $(addprefix drill.,conformance console monitoring package manifest guide arm64)
+$(eval $(call quick,run demo,,off,))
+$(eval $(call quick,test.quick test.race test.macos env,,on,))
+$(eval $(call quick,test.integration test.vet lint,+integration,on,integration))
+$(eval $(call quick,generate.%,+integration,on,integration))
+$(eval $(call quick,test.long-race,,on,integration))
+$(eval $(call quick,test.broken-rules,,off,))
+$(eval $(call quick,test.long test.dumps drill.backup drill.damage drill.rolling,+integration+invariants,on,long))
+$(eval $(call quick,random.%,+integration+invariants,on,long))
+$(eval $(call quick,$(QUICK_DRILLS),+integration,off,long))
+bench.%: export GOFLAGS := $(OWN_FLAGS) -tags=integration
+drill.%: export GOFLAGS := $(OWN_FLAGS) -tags=integration
+drill.%: export CAIRN_TIER := long
+ifdef SEED
+export CAIRN_SEED := $(SEED)
+endif
+ifdef CORPUS
+export CAIRN_CORPUS := $(abspath $(CORPUS))
+endif
 
-# The flag is part of the key of the build cache, so a binary that is built with it shares nothing with the tests.
-$(QUICK_BUILDS) $(CHECKED_BUILDS): export TRIMPATH :=
-random.%: export TRIMPATH :=
-drill.%: export TRIMPATH :=
+env: ## print the variables with which your own go commands share that build: eval "$(make env)"
+	@for name in GOFLAGS CGO_CFLAGS CAIRN_ASSERTIONS GOCOMPILEDEBUG; do echo "export $$name='$$(printenv $$name)'"; done
 
 # The compiler and the linters are faster if they collect garbage less often. Nodes tune their own collector unless GOGC
 # is set, so tests of real nodes run without it.
-TOOL      := GOGC=300 $(GO)
-TIMEOUT   := 20m
+LESS_GC   := GOGC=400
+TOOL      := $(LESS_GC) $(GO)
+TIMEOUT   := 30m
 TEST       = $(TOOL) test -vet=off -timeout $(TIMEOUT)
 NODE_TEST  = $(TEST) -exec 'env -u GOGC'
-NODE_TESTS = $(shell $(GO) list ./test/... | grep -v /test/sim)
-# Short tests use fewer seeds and less data. `make long-test` runs them in full.
-SHORT     := -short
+# Many tests wait for clocks and disks, so more packages run at once than there are processors.
+AT_ONCE   := $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
+# $(call run-tests,TITLE,PACKAGES) tests the packages, or only those in the variable PACKAGES.
+run-tests  = CAIRN_BINARY='$(CURDIR)/bin/cairn' $(LESS_GC) test/harness/run.sh '$(1)' '$(or $(PACKAGES),$(2))' \
+  -count=1 -vet=off -timeout $(TIMEOUT) -p $(AT_ONCE) -exec 'env -u GOGC'
 
-# Tests of real nodes mostly wait for clocks and disks, so the others run beside them, and vet at a lower priority. The
-# build comes first, or each part would compile the same packages. The simulation uses only one processor, so it must not
-# be the last.
-test.ci: ## install the test dependencies and run the same checks as CI
-	@$(MAKE) --no-print-directory -j2 deps build
-	@$(MAKE) --no-print-directory -j3 test.nodes test.in-process test.background
+test.quick: build ## the default: unit tests, SQL scripts, short simulations and a few real nodes (PACKAGES=./txn)
+	@$(call run-tests,Quick tests,./...)
 
-test.in-process:
-	@MAKEFLAGS= $(MAKE) --no-print-directory test.simulation test.unit
+integration-test: ## install PostgreSQL 17 and other programs, and run the slower tests and the race detector
+	@$(MAKE) --no-print-directory --keep-going test.integration test.race test.vet
 
-test.background:
-	@MAKEFLAGS= nice $(MAKE) --no-print-directory test.vet
+# These packages have more to run than in the first tier. The slowest ones are in test/, so they start first.
+INTEGRATION = $(shell grep -rlE --include='*.go' '^//go:build.*integration|tier\.(Integration|Pick)' \
+  ./test ./cmd ./pgwire ./sql ./txn ./kv ./raftstore | sed 's|/[^/]*$$||')
+test.integration: deps build ## run the tests that need other programs or more time (PACKAGES=...)
+	@$(call run-tests,Integration tests,./test/sim ./test/cluster $(INTEGRATION))
 
-long-test: RACE += $(RACE_SQL)
-long-test: RACE_LONG :=
-long-test: SHORT :=
-long-test: TIMEOUT := 90m
-long-test: ALSO := spin
-long-test: deps lint test.unit test.simulation test.nodes test.race test.broken-rules test.models test.dumps ## run the checks that are too slow for CI: staticcheck, races, all seeds
+RACE := ./kv/server ./raftstore/... ./kv/... ./txn/...
+test.race: ## run the quick tests of kv, txn and raftstore with the race detector and Pebble's assertions
+	@$(call run-tests,Race detector,$(RACE)) -race
 
-test.unit: ## run the unit tests (all packages outside test/)
-	$(NODE_TEST) $(SHORT) $$($(GO) list ./... | grep -v /test/)
+long-test: ## run all tests at full length with new seeds, staticcheck and the models; this takes hours
+	@$(MAKE) --no-print-directory --keep-going TIMEOUT=3h lint test.long test.long-race test.broken-rules test.models \
+	  test.dumps
 
-# The two SQL grammars are not optimized, which saves much of their build time. They must still be instrumented: the
-# linker may use their copies of generic code such as sync.Map in the whole program, and the detector would then miss
-# its synchronization and report false races.
-test.race: export CGO_CFLAGS := -O0
-test.race: ## run the tests of the concurrent packages with the race detector
-	$(TEST) -race -gcflags='github.com/pingcap/...=-dwarf=false -N -l' -short -skip '$(RACE_SKIP)$(RACE_LONG)' $(RACE)
+test.long: ALSO := postgresql-15
+test.long: deps build ## run all tests at full length, with a new seed (SEED=..., PACKAGES=...)
+	@export CAIRN_SEED=$${CAIRN_SEED:-$$(date +%s)}; echo "SEED=$$CAIRN_SEED repeats this run."; \
+	  $(call run-tests,Long tests,./test/... ./...)
 
-test.nodes: build ## run the tests that start real nodes
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) $(SHORT) -count=1 $(NODE_TESTS)
+RACE_SQL := ./pgwire/... ./sql ./sql/catalog ./sql/exec ./sql/jobs ./sql/jobs/consistency ./sql/jobs/vacuum
+test.long-race: ## also run the slower tests and the concurrent packages of SQL with the race detector
+	@$(call run-tests,Race detector,$(RACE) $(RACE_SQL)) -race
 
 test.dumps: deps build ## copy each test schema by every dump format, a backup and a template; CI does a part of this
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/sql/dump -all-copies
-
-test.simulation: ## simulate whole clusters with faults in virtual time
-	$(TEST) $(SHORT) -count=1 ./test/sim/...
+	@$(call run-tests,Dumps,./test/sql/dump) -all-copies
 
 package: ## build the Debian package bin/cairn.deb (BINARY=...)
 	cmd/deploy/debian/build.sh $(DEPLOYED) $(VERSION) $(GOARCH) bin/cairn.deb
@@ -149,7 +151,7 @@ RELEASED    := bin/release/cairn-$(VERSION)-linux-
 GCC_amd64   := x86_64-linux-gnu-gcc
 GCC_arm64   := aarch64-linux-gnu-gcc
 RELEASE_ENV := GOTOOLCHAIN=$(RELEASE_GO) GOARCH=$(GOARCH) GOAMD64=v1 GOARM64=v8.0 CGO_ENABLED=1 CC=$(GCC_$(GOARCH)) \
-  GOFLAGS='-trimpath -buildvcs=false $(if $(QUICK),$(QUICK_FLAGS))' CGO_CFLAGS='$(if $(QUICK),-O1,-O2 -g)'
+  GOFLAGS='-trimpath -buildvcs=false $(if $(QUICK),$(QUICK_FLAGS),-pgo=$(PROFILE))' CGO_CFLAGS='$(if $(QUICK),-Og,-O2 -g)'
 release: ## build a reproducible binary and package in bin/release (GOARCH=arm64 needs crossbuild-essential-arm64)
 	$(RELEASE_ENV) $(TOOL) build -o $(RELEASED)$(GOARCH) ./cmd/cairn
 	cmd/deploy/debian/build.sh $(RELEASED)$(GOARCH) $(VERSION) $(GOARCH) $(RELEASED)$(GOARCH).deb
@@ -192,7 +194,7 @@ test.vet: ## run gofmt and go vet, and check the style
 # Build the node with -trimpath, so that the profile does not contain the paths of your machine. Give it varied work
 # during the minute that the recording takes. docs/design/performance.md lists the workloads of the current profile.
 generate.profile: ## record a new PGO profile from a node that is under load (HTTP=host:port)
-	$(GO) tool pprof -proto -seconds 60 -output cmd/cairn/default.pgo http://$(HTTP)/debug/pprof/profile
+	$(GO) tool pprof -proto -seconds 60 -output $(PROFILE) http://$(HTTP)/debug/pprof/profile
 
 clean: ## remove bin/ (data directories are kept)
 	rm -rf bin

@@ -25,7 +25,7 @@ drill.reproducible: release ## build the release again from an archive of HEAD, 
 
 QEMU := qemu-aarch64 -L /usr/aarch64-linux-gnu
 drill.install: ## serve HEAD as a module, and check the result of `go install` (GOARCH=..., QUICK=1)
-	$(RELEASE_ENV) test/release/install.sh $(VERSION) $(if $(filter $(GOARCH),$(shell $(GO) env GOHOSTARCH)),,$(QEMU))
+	$(subst -pgo=$(PROFILE),,$(RELEASE_ENV)) test/release/install.sh $(VERSION) $(if $(filter $(GOARCH),$(shell $(GO) env GOHOSTARCH)),,$(QEMU))
 
 drill.arm64: ALSO := qemu-aarch64:qemu-user $(GCC_arm64):crossbuild-essential-arm64
 drill.arm64: deps ## cross-compile the release, test it under emulation, and compare it with amd64 (QUICK=1)
@@ -63,8 +63,9 @@ drill.monitoring: ALSO := prometheus
 drill.monitoring: deps build ## check the metrics, the alert rules and the dashboard with promtool
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/cluster/monitoring -promtool
 
-drill.sqllogictest: deps build ## run SQLite's sqllogictest corpus on Cairn and PostgreSQL 15, then in the MySQL dialect
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestCorpus -v ./test/sql/sqllogictest -whole
+drill.sqllogictest: deps build ## run SQLite's sqllogictest corpus in both dialects (CORPUS=its directory)
+	$(if $(CORPUS),,$(error Set CORPUS to a copy of the directory "test" of SQLite's sqllogictest project))
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestCorpus -v ./test/sql/sqllogictest
 
 drill.backup: build ## archive a cluster whose nodes are killed, restore 40 random times, and test SeaweedFS (needs micromamba)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -v ./test/cluster/backup -long

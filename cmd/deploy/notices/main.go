@@ -60,7 +60,7 @@ func main() {
 func linkedPackages() (map[string]linkedPackage, error) {
 	all := map[string]linkedPackage{}
 	for _, architecture := range []string{"amd64", "arm64"} {
-		list := exec.Command("go", "list", "-deps", "-tags=", "-pgo=off", "-buildvcs=false",
+		list := exec.Command("go", "list", "-deps", "-tags=", "-buildvcs=false",
 			"-json=ImportPath,Dir,CFiles,EmbedFiles,Module", "./cmd/cairn")
 		list.Env, list.Stderr = append(list.Environ(), "GOOS=linux", "GOARCH="+architecture, "CGO_ENABLED=1"), os.Stderr
 		out, err := list.Output()
