@@ -54,10 +54,10 @@ deps: ## install the programs that the integration tests need
 	  curl psycopg2 $(ALSO)
 
 # `make run` and the tests compile quickly and share one build. Profile-guided optimization, debug information and the
-# full optimization of PostgreSQL's grammar, which is C, would add minutes. So would optimizing the large libraries
+# full optimization of PostgreSQL's grammar, which is C, would add minutes. So would optimizing the large packages
 # that ordinary statements do not use. The tag pebblegozstd leaves out a C library that Cairn's stores do not need.
 UNOPTIMIZED := pingcap twmb parquet-go andybalholm minio gogo getsentry tinylib
-NOT_INLINED := peterstace
+NOT_INLINED := peterstace $(addprefix cairndb/cairn/,cmd test sql/schemachange sql/jobs sql/stream sql/feature)
 OWN_FLAGS   ?= $(shell $(GO) env GOFLAGS)
 export OWN_FLAGS := $(OWN_FLAGS)
 QUICK_FLAGS := $(OWN_FLAGS) -trimpath -buildvcs=false -gcflags=all=-dwarf=false \

@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func TestBreaker(t *testing.T) {
@@ -54,6 +55,7 @@ func TestBreaker(t *testing.T) {
 }
 
 func TestBreakersAreBounded(t *testing.T) {
+	tier.Integration(t)
 	var s breakers
 	now := time.Unix(100, 0)
 	for i := range kvpb.RangeID(2 * maxBreakers) {

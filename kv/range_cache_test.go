@@ -13,6 +13,7 @@ import (
 // TestRangeCacheFindsWhatItHas compares lookups with a linear search during splits, merges and evictions. Half of the
 // keys differ only after their first 16 bytes.
 func TestRangeCacheFindsWhatItHas(t *testing.T) {
+	tier.Integration(t)
 	random := rand.New(rand.NewPCG(tier.Seed(t), 2))
 	key := func(n int) []byte {
 		if n < 1000 {

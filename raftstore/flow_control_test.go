@@ -20,6 +20,7 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/crashfs"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // slowLog delays each sync of the log engine in virtual time and counts the syncs.
@@ -101,6 +102,7 @@ func TestAppendsOfManyRangesShareASync(t *testing.T) {
 
 // TestSlowFollowerIsWaitedFor checks that proposals slow down to a follower's pace and that the log is retained for it.
 func TestSlowFollowerIsWaitedFor(t *testing.T) {
+	tier.Integration(t)
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(2)
 		machines := newMachines(t, net, 3)
@@ -160,6 +162,7 @@ func TestSlowFollowerIsWaitedFor(t *testing.T) {
 // TestNobodyWaitsForAFirstSnapshot checks that writes continue while a new replica of a range with a large log receives
 // its initial snapshot.
 func TestNobodyWaitsForAFirstSnapshot(t *testing.T) {
+	tier.Integration(t)
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(4)
 		machines := newMachines(t, net, 2)
@@ -187,6 +190,7 @@ func TestNobodyWaitsForAFirstSnapshot(t *testing.T) {
 // TestStuckFollowerIsGivenUp checks that a reachable follower that makes no progress delays proposals only temporarily,
 // and that the log stays bounded.
 func TestStuckFollowerIsGivenUp(t *testing.T) {
+	tier.Integration(t)
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(3)
 		machines := newMachines(t, net, 3)

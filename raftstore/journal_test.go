@@ -24,6 +24,7 @@ import (
 // journal checkpoints and power failures in between. Each write increments its key and its range's statistics, so a
 // lost or duplicated write shows in one of them.
 func TestFastPathLosesNothing(t *testing.T) {
+	tier.Integration(t)
 	for _, seed := range tier.Seeds(t, unlessShort[uint64](6, 1)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func target(m *machine) kvpb.ReplicaTarget {
@@ -202,6 +203,7 @@ func setCut(net *network, id kvpb.StoreID, cut bool) {
 // TestInterruptedChange crashes the leaseholder, or all stores, at each step of a membership change. The next
 // leaseholder must finish or roll back the change without losing an acknowledged write.
 func TestInterruptedChange(t *testing.T) {
+	tier.Integration(t)
 	const steps = 4 // learner, joint, leave, removal
 	for step := int64(1); step <= steps; step++ {
 		for _, kind := range []string{"back", "gone", "all"} {

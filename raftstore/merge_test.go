@@ -301,6 +301,7 @@ func crashMerge(t *testing.T, seed uint64) {
 // TestMergeOfAnAbsentStore checks that a store that is offline during a merge catches up through the log, or through a
 // snapshot that covers the subsumed range.
 func TestMergeOfAnAbsentStore(t *testing.T) {
+	tier.Integration(t)
 	for _, bySnapshot := range []bool{false, true} {
 		t.Run(fmt.Sprint("by snapshot ", bySnapshot), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -81,6 +81,7 @@ func TestQuiescedRangesKeepTheirLease(t *testing.T) {
 }
 
 func TestQuiescenceWithLargeLogs(t *testing.T) {
+	tier.Integration(t)
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(11)
 		machines := newMachines(t, net, 3)

@@ -23,6 +23,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // write proposes the batch that fn fills.
@@ -200,6 +201,7 @@ func TestSnapshotSendsWholeTables(t *testing.T) {
 // TestSlowSnapshotIsSentOnce delays an initial snapshot beyond missingReplicaDelay while writes truncate the log. Raft
 // must not send a second snapshot.
 func TestSlowSnapshotIsSentOnce(t *testing.T) {
+	tier.Integration(t)
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(5)
 		machines := newMachines(t, net, 2)
@@ -236,6 +238,7 @@ func TestSlowSnapshotIsSentOnce(t *testing.T) {
 // TestLaggingReplicaTakesASnapshotOfANarrowerRange checks that a snapshot removes deleted keys and data beyond the new
 // bounds, and that the right-hand range arrives separately.
 func TestLaggingReplicaTakesASnapshotOfANarrowerRange(t *testing.T) {
+	tier.Integration(t)
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(2)
 		machines := newMachines(t, net, 3)
@@ -316,6 +319,7 @@ func awaitTruncation(t *testing.T, machines []*machine, id kvpb.RangeID, away *m
 // TestCrashWhileASnapshotComesIn crashes a new or a lagging replica at various disk operations while it receives a
 // snapshot.
 func TestCrashWhileASnapshotComesIn(t *testing.T) {
+	tier.Integration(t)
 	for _, lagging := range []bool{false, true} {
 		step := int64(23)
 		if lagging {

@@ -101,6 +101,7 @@ func splitAt(t *testing.T, machines []*machine, id, right kvpb.RangeID, key stri
 // TestPowerFailureWhileRangesSplitAndMerge cuts the power of all stores at once, at every nth disk operation, while
 // ranges are split, written and merged. All acknowledged writes must survive.
 func TestPowerFailureWhileRangesSplitAndMerge(t *testing.T) {
+	tier.Integration(t)
 	step := int64(29)
 	if !tier.IsLong() {
 		step = 101

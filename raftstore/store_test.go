@@ -314,6 +314,7 @@ func TestLeaseIsNotReusedAfterRestart(t *testing.T) {
 // TestFaults writes through the current leaseholder during crashes, partitions and message loss. In the end, all
 // replicas must have every acknowledged write.
 func TestFaults(t *testing.T) {
+	tier.Integration(t)
 	for _, seed := range tier.Seeds(t, 8) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { runFaults(t, seed) })
@@ -512,7 +513,7 @@ func TestProposalsOfACutOffLeaderEnd(t *testing.T) {
 	})
 }
 
-// unlessShort returns the size of a test in make long-test, or its size with -short.
+// unlessShort returns the size of a test in make long-test, or its size in the other tiers.
 func unlessShort[T any](long, short T) T {
 	if !tier.IsLong() {
 		return short

@@ -55,6 +55,7 @@ func checkGroups(t *testing.T, s *Store) {
 // TestTotalsAreThoseOfAFullCount checks the incremental totals during writes, splits, merges, rebalancing, lease
 // transfers and crashes.
 func TestTotalsAreThoseOfAFullCount(t *testing.T) {
+	tier.Integration(t)
 	for _, seed := range tier.Seeds(t, 3) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { runTotals(t, seed) })

@@ -15,6 +15,7 @@ import (
 
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // estimated lists queries over the tables of loadShop whose row counts the planner should estimate well.
@@ -170,6 +171,7 @@ var planLine = regexp.MustCompile(`rows=(\d+) width=\d+\) \(actual.* rows=(\d+) 
 // TestEstimates checks that the planner's row estimates are within a factor of two for half of the queries, and far off
 // for only a few.
 func TestEstimates(t *testing.T) {
+	tier.Integration(t)
 	c := sqlscript.StartNode(t).Connect(t, "")
 	loadShop(t, c)
 	var factors []float64

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // dimension is a way in which a statement or a session can be large. In setup and work, {n} stands for the size, and
@@ -93,6 +94,7 @@ func allocated(f func()) (objects, bytes float64) {
 // It counts allocations instead of time. Background work can only add to them, so it takes the least of several
 // attempts.
 func TestGrowth(t *testing.T) {
+	tier.Integration(t)
 	const attempts, mostGrowth = 10, 22
 	// A statement that works in batches allocates less than one object for each element. Linear work that is counted
 	// only at the larger size, such as background work after its setup, would then exceed mostGrowth by itself.

@@ -13,6 +13,7 @@ import (
 // TestRandomHistory changes the rows and the definition of a table at random, and copies it after each transaction.
 // Queries of the table at earlier times must equal those of the copies, and its changes must lead from copy to copy.
 func TestRandomHistory(t *testing.T) {
+	tier.Integration(t)
 	for _, seed := range tier.Seeds(t, tier.Pick[uint64](3, 3, 300)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			g := &historyGenerator{timeline: newTimeline(t), Rand: rand.New(rand.NewPCG(seed, 50))}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // timeline runs scripts in which a line such as "mark @a" gives the present time a name. "PAST" abbreviates FOR
@@ -201,6 +202,7 @@ func TestHistoryDefinitions(t *testing.T) {
 
 // TestHistoryIsOutsideTheTransaction checks that old rows neither show the writes of a transaction nor cause conflicts.
 func TestHistoryIsOutsideTheTransaction(t *testing.T) {
+	tier.Integration(t)
 	l := newTimeline(t)
 	other := l.node.Connect(t, "")
 	l.run(twoMoments + "CREATE TABLE c (id int, filler text)")

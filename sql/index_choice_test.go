@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestIndexChoice checks plans with expression indexes and partial indexes, which the optimizer's test catalog lacks.
@@ -32,6 +33,7 @@ func TestIndexChoice(t *testing.T) {
 
 // TestEarlyLimitIsHedged puts all matches of a filter at one end of an index. Reading from either end must be cheap.
 func TestEarlyLimitIsHedged(t *testing.T) {
+	tier.Integration(t)
 	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Rows(t, c, `CREATE TABLE event (id int PRIMARY KEY, kind int); CREATE INDEX ON event (kind);
 		INSERT INTO event SELECT i, i / 400 FROM generate_series(0, 39999) i`)

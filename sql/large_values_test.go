@@ -14,6 +14,7 @@ import (
 
 // TestUnreadLargeValuesCostNothing counts the memory that statements allocate for a row with a value of 8 MB.
 func TestUnreadLargeValuesCostNothing(t *testing.T) {
+	tier.Integration(t)
 	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Rows(t, c, `CREATE TABLE t (k int PRIMARY KEY, n int, body text); CREATE INDEX ON t (n);
 		INSERT INTO t VALUES (1, 1, 'short'), (2, 2, repeat('x', 8000000));
@@ -46,6 +47,7 @@ func TestUnreadLargeValuesCostNothing(t *testing.T) {
 // TestRandomLargeValues applies random changes to a table that stores large values out of line and to one that does
 // not. cairn.check verifies that each chunk belongs to exactly one row.
 func TestRandomLargeValues(t *testing.T) {
+	tier.Integration(t)
 	c := sqlscript.StartNode(t).Connect(t, "")
 	both := func(statement string) {
 		for _, table := range []string{"outside", "inside"} {

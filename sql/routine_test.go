@@ -13,12 +13,14 @@ import (
 
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestRunawayRoutines checks that no routine can run on after its timeout or overflow the stack, even if it has a
 // handler for every error.
 func TestRunawayRoutines(t *testing.T) {
+	tier.Integration(t)
 	n := sqlscript.StartNode(t)
 	c := n.Connect(t, "")
 	deep := strings.Repeat("BEGIN ", 400) + "PERFORM blocks();" + strings.Repeat(" END;", 400)

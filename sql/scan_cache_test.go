@@ -100,6 +100,7 @@ func TestScanCache(t *testing.T) {
 // TestScanCacheFollowsChanges changes few or many random rows between scans, so that segments are updated or replaced.
 // An older snapshot keeps reading beside them.
 func TestScanCacheFollowsChanges(t *testing.T) {
+	tier.Integration(t)
 	n := sqlscript.StartNode(t)
 	reader, writer, old := n.Connect(t, ""), n.Connect(t, ""), n.Connect(t, "")
 	sqltest.Rows(t, writer, `CREATE TABLE t (k int PRIMARY KEY, v int, s text);
@@ -141,6 +142,7 @@ func TestScanCacheFollowsChanges(t *testing.T) {
 // TestScansBesideALargeTransaction reads a table while another transaction has intents on all of its rows, and inserts
 // rows among deleted ones.
 func TestScansBesideALargeTransaction(t *testing.T) {
+	tier.Integration(t)
 	n := sqlscript.StartNode(t)
 	reader, writer, other := n.Connect(t, ""), n.Connect(t, ""), n.Connect(t, "")
 	sqltest.Rows(t, writer, `CREATE TABLE t (k int PRIMARY KEY, v int, s text); CREATE TABLE large (s text);

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/harness/sqlscript"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // texts lists statements with placeholders, and lists of literals to substitute for them. The first list of each
@@ -277,6 +278,7 @@ var texts = []struct {
 // each again in a form that bypasses the caches. The rows, column names, types, command tags and errors must be the
 // same.
 func TestAutoParameterization(t *testing.T) {
+	tier.Integration(t)
 	s := sqlscript.StartNode(t)
 	c := s.Connect(t, "")
 	pg := c.PgConn()

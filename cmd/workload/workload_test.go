@@ -1,3 +1,5 @@
+//go:build integration
+
 package workload
 
 import (
@@ -13,12 +15,10 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/test/harness/postgres"
 )
 
-// controls starts other servers and returns their URLs. The integration tests add PostgreSQL.
-var controls = map[string]func(*testing.T) string{}
-
-// onBoth runs a test on the last node of a Cairn cluster, and then on the controls.
+// onBoth runs a test on the last node of a Cairn cluster, and then on PostgreSQL.
 func onBoth(t *testing.T, nodes, clients int, test func(*testing.T, *pgxpool.Pool)) {
 	connect := func(t *testing.T, url string) *pgxpool.Pool {
 		pool, err := Connect(t.Context(), url, clients)
@@ -36,9 +36,14 @@ func onBoth(t *testing.T, nodes, clients int, test func(*testing.T, *pgxpool.Poo
 		t.Cleanup(func() { c.Stop(context.Background()) })
 		test(t, connect(t, c.Nodes[nodes-1].URL()))
 	})
-	for name, start := range controls {
-		t.Run(name, func(t *testing.T) { test(t, connect(t, start(t))) })
-	}
+	t.Run("PostgreSQL", func(t *testing.T) {
+		p, err := postgres.Start("fsync=off")
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(p.Stop)
+		test(t, connect(t, p.URL))
+	})
 }
 
 func TestYCSB(t *testing.T) {

@@ -6,9 +6,12 @@ import (
 	"math"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func TestIntegerEncodingKeepsOrder(t *testing.T) {
+	tier.Integration(t)
 	values := []int64{
 		math.MinInt64, math.MinInt64 + 1, -1 << 32, -257, -256, -255, -2, -1, 0, 1, 100, 108, 109, 110, 255, 256, 257,
 		1 << 32, math.MaxInt64,

@@ -66,6 +66,7 @@ func (c *churn) open(hasLocks bool) *Reader {
 // TestDeadSpansChangeNoResult compares scans with and without the cache. Writes come between the opening of a scan's
 // view and its evaluation, so that it tries to learn spans that are no longer dead.
 func TestDeadSpansChangeNoResult(t *testing.T) {
+	tier.Integration(t)
 	const size = 300
 	all := kvpb.Span{Key: churnKey(0), EndKey: churnKey(2 * size)}
 	for _, seed := range tier.Seeds(t, 20) {

@@ -134,6 +134,7 @@ func (b *bank) audit(ctx context.Context, n *testNode, ago time.Duration) {
 }
 
 func TestBank(t *testing.T) {
+	tier.Integration(t)
 	seeds := uint64(2)
 	if !tier.IsLong() {
 		seeds = 1

@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/retention"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 const testIndexes = 3
@@ -78,6 +79,7 @@ func TestRangesSplitBetweenTenants(t *testing.T) {
 
 // TestSnapshotReplacesOnlyItsTenants has a follower miss the purge of one index and the first rows of another.
 func TestSnapshotReplacesOnlyItsTenants(t *testing.T) {
+	tier.Integration(t)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer cancel()

@@ -18,6 +18,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 const testPieceBytes = 128 << 10
@@ -289,6 +290,7 @@ func TestCollectionSkipsWhatIsUnchanged(t *testing.T) {
 }
 
 func TestSaturatingScansDivideALargeRange(t *testing.T) {
+	tier.Integration(t)
 	var busy atomic.Int64
 	configure := func(c *Config) {
 		smallPieces(c)

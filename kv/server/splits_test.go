@@ -13,12 +13,14 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestWritersBesideManySplits checks that a write takes only a few round trips while the surrounding ranges are being
 // split. It must not wait for an election, a meta update or a retry backoff. A message takes up to 1 ms of virtual
 // time.
 func TestWritersBesideManySplits(t *testing.T) {
+	tier.Integration(t)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Minute)
 		defer cancel()

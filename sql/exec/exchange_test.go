@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/types/limit"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -200,6 +201,7 @@ func TestExchangeOfSets(t *testing.T) {
 
 // TestExchange compares distributed queries with those of a single node, with and without spilling.
 func TestExchange(t *testing.T) {
+	tier.Integration(t)
 	for _, memory := range []int64{0, 2 << 20} {
 		c := newTestCluster(t, memory)
 		for i, query := range slices.Concat(distributedQueries, spillingQueries) {

@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/types/limit"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -63,6 +64,7 @@ func (p remoteTxn) Send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, err
 
 // TestSpillWithPushdown checks that queries can spill while other nodes filter their rows.
 func TestSpillWithPushdown(t *testing.T) {
+	tier.Integration(t)
 	s := newSpilling(t)
 	enough := s.env.Memory
 	for _, query := range spillingQueries {

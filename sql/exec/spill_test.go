@@ -19,6 +19,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/types/vector"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func memoryDisk(t testing.TB) *Disk {
@@ -119,6 +120,7 @@ var spillingQueries = []string{
 // TestSpill checks, for several page sizes, that queries return the same rows with and without spilling, and release
 // all memory and disk space.
 func TestSpill(t *testing.T) {
+	tier.Integration(t)
 	s := newSpilling(t)
 	enough := s.env.Memory
 	for _, query := range spillingQueries {
@@ -163,6 +165,7 @@ func beginning(s string) string { return s[:min(len(s), 600)] }
 // TestManySpill runs as many concurrent large queries as a busy node may have. Each of them alone would fill a fifth of
 // their shared budget.
 func TestManySpill(t *testing.T) {
+	tier.Integration(t)
 	const sessions, total = 64, 16 << 20
 	node := limit.NewMemory(total, nil)
 	disk, err := NewDisk(vfs.Default, t.TempDir(), 0)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/sim/check"
 	"github.com/cairndb/cairn/test/sim/workload"
 )
@@ -90,6 +91,7 @@ const sumOfOld = "SELECT sum(v) FROM old"
 
 // TestArchiveStaysSmall follows an archive through idle time, consolidation, the next backup and retention.
 func TestArchiveStaysSmall(t *testing.T) {
+	tier.Integration(t)
 	simulateBackups(t, func(t *testing.T, r backupRun) {
 		r.archive("4m", ", tables => '{t}', retention => '1min', full_every => '6min'")
 		expect(t, "the files of an idle archive", fmt.Sprint(len(r.files("archive/*/*/*"))), "1")
@@ -130,6 +132,7 @@ func TestArchiveStaysSmall(t *testing.T) {
 
 // TestArchiveOutage makes the storage fail, first briefly and then for longer than history is kept.
 func TestArchiveOutage(t *testing.T) {
+	tier.Integration(t)
 	simulateBackups(t, func(t *testing.T, r backupRun) {
 		r.rows("ALTER DATABASE postgres SET gc_ttl = '1min'")
 		r.rows("ALTER TABLE t SPLIT AT VALUES (0), (5000)")
@@ -247,6 +250,7 @@ func TestArchiveFollowsNames(t *testing.T) {
 
 // TestArchiveSurvivesItsNode kills the node that runs the archive again and again.
 func TestArchiveSurvivesItsNode(t *testing.T) {
+	tier.Integration(t)
 	location := "'" + t.TempDir() + "'"
 	synctest.Test(t, func(t *testing.T) {
 		c, r := cluster.Start(t, cluster.Options{Nodes: 3, Seed: 1}), backupRun{t: t, location: location}

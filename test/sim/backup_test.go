@@ -85,6 +85,7 @@ func TestFailedRestoreLeavesNoData(t *testing.T) {
 // TestScheduleKeepsHistory lets far more than the GC TTL pass between two backups, first with a schedule and then
 // without one.
 func TestScheduleKeepsHistory(t *testing.T) {
+	tier.Integration(t)
 	simulateBackups(t, func(t *testing.T, r backupRun) {
 		rows, location := r.rows, r.location
 		rows("ALTER DATABASE postgres SET gc_ttl = '1min'")

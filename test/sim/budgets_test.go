@@ -17,6 +17,7 @@ import (
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/kv/invariants"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // cost is what one execution takes on all nodes together. The allocations include those of the client, of the
@@ -63,6 +64,7 @@ const allocationSlack, countSlack = 0.1, 0.4
 // TestBudgets fails if a transaction has become dearer. It also fails if one has become cheaper, so that the gain is
 // recorded.
 func TestBudgets(t *testing.T) {
+	tier.Integration(t)
 	for _, nodes := range []int{1, 3} {
 		t.Run(fmt.Sprint(nodes, " nodes"), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { checkBudgets(t, nodes) })

@@ -234,6 +234,7 @@ func TestDamagedNodeOfThree(t *testing.T) {
 
 // TestDamagedStoresUnderLoad checks the clients' histories while one store after another is damaged and rebuilt.
 func TestDamagedStoresUnderLoad(t *testing.T) {
+	tier.Integration(t)
 	s := Scenario{Name: "damaged stores", Nodes: 3, Workloads: keyValue, Clients: 6, For: 90 * time.Second,
 		Think: 100 * time.Millisecond,
 		Plan: nemesis.Plan{Pause: 2 * time.Second, Last: 4 * time.Second, Operate: 2 * time.Second,

@@ -17,6 +17,7 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/damage"
 	"github.com/cairndb/cairn/raftstore/encryption"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 func keyFile(t *testing.T, digit string) string {
@@ -101,6 +102,7 @@ func TestEncryptedNodeIsRebuiltOnlyIfDamaged(t *testing.T) {
 }
 
 func TestEncryptedStoreIsCheckedAndSalvaged(t *testing.T) {
+	tier.Integration(t)
 	simulateEncrypted(t, 1, func(r *damageRun, keys *node.StoreKeys) {
 		m := r.Machines()[0]
 		for range 5 {

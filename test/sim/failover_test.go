@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/sim/check"
 	"github.com/cairndb/cairn/txn"
 )
@@ -56,6 +57,7 @@ func cutClient(c *cluster.Cluster, m *cluster.Machine) {
 // TestFailover measures the virtual time from a fault of a range's leaseholder until a write that began afterwards
 // succeeds on another node.
 func TestFailover(t *testing.T) {
+	tier.Integration(t)
 	for _, f := range failoverFaults {
 		t.Run(f.name, func(t *testing.T) {
 			Seeds(t, 2, func(t *testing.T, seed uint64) {

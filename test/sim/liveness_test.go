@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/sim/check"
 	"github.com/cairndb/cairn/test/sim/workload"
 	"github.com/cairndb/cairn/txn"
@@ -48,6 +49,7 @@ func once(fault nemesis.Fault, seed uint64) Scenario {
 
 // TestHealthyMajorityServes applies the liveness checker to each fault by itself.
 func TestHealthyMajorityServes(t *testing.T) {
+	tier.Integration(t)
 	for _, fault := range sicknesses {
 		t.Run(string(fault), func(t *testing.T) {
 			Seeds(t, 1, func(t *testing.T, seed uint64) { Run(t, once(fault, seed), seed) })

@@ -78,6 +78,7 @@ func (s placementSession) readsLocally() bool {
 }
 
 func TestLossOfThePreferredRegion(t *testing.T) {
+	tier.Integration(t)
 	Seeds(t, 1, func(t *testing.T, seed uint64) {
 		synctest.Test(t, func(t *testing.T) {
 			c := startRegions(t, seed)
@@ -117,6 +118,7 @@ func TestLossOfThePreferredRegion(t *testing.T) {
 }
 
 func TestPlacementOfPartitionsAndCopies(t *testing.T) {
+	tier.Integration(t)
 	location := "'" + t.TempDir() + "'"
 	synctest.Test(t, func(t *testing.T) {
 		c := startRegions(t, 1)
@@ -164,6 +166,7 @@ func TestPlacementOfPartitionsAndCopies(t *testing.T) {
 // TestRebalancingSettles doubles a cluster whose leaseholders all decide at the same time, and checks that they do not
 // keep reversing each other's moves.
 func TestRebalancingSettles(t *testing.T) {
+	tier.Integration(t)
 	Seeds(t, 1, func(t *testing.T, seed uint64) {
 		synctest.Test(t, func(t *testing.T) {
 			c := cluster.Start(t, cluster.Options{Nodes: 3, Seed: seed})

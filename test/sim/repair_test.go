@@ -24,6 +24,7 @@ import (
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/sim/workload"
 	"github.com/cairndb/cairn/txn"
 )
@@ -124,6 +125,7 @@ func TestDamagedMajorityIsRepaired(t *testing.T) {
 
 // TestDamagedReplicasRepairEachOther damages all replicas of a range, two of them in the same rows.
 func TestDamagedReplicasRepairEachOther(t *testing.T) {
+	tier.Integration(t)
 	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
 		r.fillSSTables(r.Machines()...)
 		for i, m := range r.Machines() {
@@ -160,6 +162,7 @@ func TestDamagedReplicaKeepsTheQuorum(t *testing.T) {
 // TestRepairOfColocatedRanges damages a group of colocated indexes, whose ranges share the gaps. Each damaged block
 // is intact on only one node.
 func TestRepairOfColocatedRanges(t *testing.T) {
+	tier.Integration(t)
 	const indexes, tenants = 150, 3
 	keyOf := func(n int) []byte {
 		return keys.EncodeVarintAscending(keys.ColocatedIndex(5, firstDamageTable, uint32(n/tenants)), int64(n%tenants))
@@ -202,6 +205,7 @@ func TestRepairOfColocatedRanges(t *testing.T) {
 
 // TestRepairOfManyVersions damages a row whose versions do not fit into one rewrite.
 func TestRepairOfManyVersions(t *testing.T) {
+	tier.Integration(t)
 	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
 		m := r.Machines()[1]
 		r.awaitReplicated(r.Machines()...)

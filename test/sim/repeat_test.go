@@ -19,7 +19,7 @@ var digestPattern = regexp.MustCompile(`digest of the history: (\w+)`)
 func runAlone(t *testing.T, s Scenario, seed uint64, environment ...string) string {
 	name := regexp.QuoteMeta(strings.ReplaceAll(s.Name, " ", "_"))
 	command := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.run=^TestScenarios$/^"+name+"$")
-	command.Env = append(os.Environ(), fmt.Sprint(SeedVariable, "=", seed))
+	command.Env = append(os.Environ(), fmt.Sprint("CAIRN_SEED=", seed), SeedsVariable+"=1")
 	command.Env = append(command.Env, environment...)
 	out, err := command.CombinedOutput()
 	digest := digestPattern.FindSubmatch(out)

@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/cmd/sim/network"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // roundTripCases are kinds of statements with the most round trips between nodes that each may take: with the leases on
@@ -58,6 +59,7 @@ var roundTripDelays = []time.Duration{time.Millisecond, 30 * time.Millisecond}
 // TestRoundTrips measures statements in virtual time, in which only the network takes any. If CAIRN_SIM_PAGE names a
 // file, it writes the results there (make bench NAME=round-trips).
 func TestRoundTrips(t *testing.T) {
+	tier.Integration(t)
 	// The dimensions are the case, the gateway and the delay.
 	latencies := make([][2][]time.Duration, len(roundTripCases))
 	synctest.Test(t, func(t *testing.T) {

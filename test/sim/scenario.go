@@ -7,7 +7,7 @@
 //	sim       scenarios that combine these, and the tests; with -tags brokenrules,
 //	          also tests that the checkers detect deliberate bugs
 //
-// Each run has its seed in its subtest name. CAIRN_SIM_SEED runs only that seed, CAIRN_SIM_SEEDS sets the number of
+// Each run has its seed in its subtest name. CAIRN_SEED is the first seed, CAIRN_SIM_SEEDS sets the number of
 // seeds, and CAIRN_SIM_HOURS sets how long TestEndless tries random seeds (make random NAME=sim). If
 // CAIRN_SIM_STATISTICS names a file, each run appends its statistics to it as a JSON line.
 //
@@ -33,6 +33,7 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/cmd/sim/nemesis"
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/sim/check"
 	"github.com/cairndb/cairn/test/sim/workload"
 )
@@ -265,19 +266,16 @@ func (p *pacer) think() {
 
 // These environment variables select the runs. See the package comment.
 const (
-	SeedVariable   = "CAIRN_SIM_SEED"
 	SeedsVariable  = "CAIRN_SIM_SEEDS"
 	HoursVariable  = "CAIRN_SIM_HOURS"
 	ReplayVariable = "CAIRN_SIM_REPLAY"
 )
 
-// Seeds calls fn in a subtest for each seed from 1 to count, unless the environment selects other seeds.
+// Seeds calls fn in a subtest for count consecutive seeds, unless the environment selects another number.
 func Seeds(t *testing.T, count int, fn func(t *testing.T, seed uint64)) {
 	t.Helper()
-	from := uint64(1)
-	if seed, err := strconv.ParseUint(os.Getenv(SeedVariable), 10, 64); err == nil {
-		from, count = seed, 1
-	} else if n, err := strconv.Atoi(os.Getenv(SeedsVariable)); err == nil {
+	from := tier.Seed(t)
+	if n, err := strconv.Atoi(os.Getenv(SeedsVariable)); err == nil {
 		count = n
 	}
 	for seed := from; seed < from+uint64(count); seed++ {

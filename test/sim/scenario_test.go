@@ -354,6 +354,7 @@ func TestReplay(t *testing.T) {
 
 // TestReplayRepeatsTheFaults replays a run with another seed. The same machines must fail for the same time.
 func TestReplayRepeatsTheFaults(t *testing.T) {
+	tier.Integration(t)
 	s := light("replayed", 3, thePast, []nemesis.Fault{nemesis.Kill, nemesis.Partition, nemesis.SlowDisk})
 	s.For = 15 * time.Second
 	var notes [2][]string
@@ -385,11 +386,22 @@ func TestReplayRepeatsTheFaults(t *testing.T) {
 	}
 }
 
+// quickScenarios names the scenarios of the first tier.
+var quickScenarios = []string{"one node, crashes", "three nodes, everything", "sql, three nodes, everything"}
+
 func TestScenarios(t *testing.T) {
+	for _, name := range quickScenarios {
+		if !slices.ContainsFunc(scenarios, func(s Scenario) bool { return s.Name == name }) {
+			t.Errorf("there is no scenario %q", name)
+		}
+	}
 	for _, s := range scenarios {
 		t.Run(s.Name, func(t *testing.T) {
-			if !tier.IsLong() && s.Nodes > 4 {
-				t.Skip("scenarios with five nodes are left to make long-test")
+			if !slices.Contains(quickScenarios, s.Name) {
+				tier.Integration(t)
+			}
+			if s.Nodes > 4 {
+				tier.Long(t)
 			}
 			if !tier.IsLong() && s.Burst == 0 {
 				// The light scenarios inject more faults in less time.

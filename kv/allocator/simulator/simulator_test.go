@@ -34,6 +34,7 @@ func zoned(t testing.TB, count, regions, zones int, capacity int64) []Node {
 // TestRandomClustersConverge simulates small clusters with random events. Every action must preserve the invariants,
 // and the cluster must settle.
 func TestRandomClustersConverge(t *testing.T) {
+	tier.Integration(t)
 	for _, seed := range tier.Seeds(t, 60) {
 		if err := randomCluster(t, seed); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)

@@ -98,6 +98,7 @@ func TestASCIIShortcuts(t *testing.T) {
 }
 
 func TestPrefixRange(t *testing.T) {
+	tier.Integration(t)
 	seed := tier.Seed(t)
 	eachRules(t, func(t *testing.T, r *Rules) {
 		bounds, bounded := map[string][2]string{}, 0

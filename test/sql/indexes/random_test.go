@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package indexes tests the index access methods on a whole server. Its oracle is a table without the index.
 package indexes
 

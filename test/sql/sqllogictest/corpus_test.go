@@ -17,6 +17,7 @@ import (
 	"github.com/cairndb/cairn/test/harness/mariadb"
 	"github.com/cairndb/cairn/test/harness/postgres"
 	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/test/sql/sqllogictest"
 )
 
@@ -90,7 +91,7 @@ func compare(t *testing.T, names []string, engine string, runOnOracle func(strin
 	for _, name := range names {
 		misses := map[int]sqllogictest.Failure{}
 		o := sqllogictest.Options{
-			Engine: engine, Timeout: hangLimit, Failed: func(f sqllogictest.Failure) { misses[f.Line] = f },
+			Engine: engine, Timeout: wait.Limit, Failed: func(f sqllogictest.Failure) { misses[f.Line] = f },
 		}
 		result := runFile(t, node.URL(), name, o)
 		total.Add(result)

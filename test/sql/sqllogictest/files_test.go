@@ -3,9 +3,9 @@ package sqllogictest_test
 import (
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/test/sql/sqllogictest"
 )
 
@@ -19,14 +19,12 @@ func runOwnFiles(t *testing.T, url string) {
 	}
 	for _, name := range names {
 		t.Run(filepath.Base(name), func(t *testing.T) {
-			runFile(t, url, name, sqllogictest.Options{Timeout: hangLimit, Failed: func(f sqllogictest.Failure) {
+			runFile(t, url, name, sqllogictest.Options{Timeout: wait.Limit, Failed: func(f sqllogictest.Failure) {
 				t.Errorf("line %d: %s\n%s", f.Line, f.Reason, f.SQL)
 			}})
 		})
 	}
 }
-
-const hangLimit = 5 * time.Minute
 
 func runFile(t *testing.T, url, name string, o sqllogictest.Options) sqllogictest.Result {
 	t.Helper()

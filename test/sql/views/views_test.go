@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package views tests incremental materialized views and property graphs on a whole server. The oracle of a view is its
 // query, and that of a graph pattern is a query with joins or a recursive CTE.
 package views

@@ -95,6 +95,7 @@ func TestValidityAgreesWithLibrary(t *testing.T) {
 }
 
 func TestResultsAreValid(t *testing.T) {
+	tier.Integration(t)
 	r := rand.New(rand.NewPCG(tier.Seed(t), 2))
 	for range rounds() {
 		g := spatialtest.OnGrid(r)
@@ -144,6 +145,7 @@ func (smallBudget) Reserve(bytes int64) error {
 }
 
 func TestCrowdedShapesNeedLittleMemory(t *testing.T) {
+	tier.Integration(t)
 	r, l := rand.New(rand.NewPCG(1, 4)), smallBudget{limit.None}
 	points := Geometry{Kind: spatial.MultiPoint}
 	for range 300 {
