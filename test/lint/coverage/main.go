@@ -3,12 +3,13 @@
 //
 // Usage:
 //
-//	coverage [-page FILE] DIRECTORY
+//	coverage [-page FILE] [-tier TITLE] DIRECTORY
 //
 // It consumes DIRECTORY/counters, the GOCOVERDIR of a run of the current source, and updates these files in DIRECTORY:
 //
 //	totals.json    the blocks of statements of each declaration, and whether any run has reached them
 //	coverage.out   the totals as a profile for "go tool cover"
+//	tiers.md       the overall figure after each run with -tier, as rows of a table
 //	uncovered.txt  the declarations that have uncovered statements, with the lines of those statements
 //
 // The totals identify a declaration by its file and its text, not by its position. An edit therefore discards the
@@ -30,16 +31,17 @@ import (
 func main() {
 	log.SetFlags(0)
 	page := flag.String("page", "", "also write the report to this Markdown `file`")
+	tier := flag.String("tier", "", "record the overall figure so far under this `title`")
 	flag.Parse()
 	if flag.NArg() != 1 {
-		log.Fatal("usage: coverage [-page FILE] DIRECTORY")
+		log.Fatal("usage: coverage [-page FILE] [-tier TITLE] DIRECTORY")
 	}
-	if err := run(flag.Arg(0), *page); err != nil {
+	if err := run(flag.Arg(0), *page, *tier); err != nil {
 		log.Fatal(err)
 	}
 }
 
-func run(dir, page string) error {
+func run(dir, page, tier string) error {
 	source, err := readSource(os.DirFS("."), measured)
 	if err != nil {
 		return err
@@ -65,13 +67,21 @@ func run(dir, page string) error {
 	if saved, err = json.Marshal(source.totals()); err != nil {
 		return err
 	}
+	tiers, err := os.ReadFile(filepath.Join(dir, "tiers.md"))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if tier != "" {
+		tiers = append(tiers, source.sumOf(measured...).row(tier)...)
+	}
 	files := map[string]string{
+		filepath.Join(dir, "tiers.md"):      string(tiers),
 		filepath.Join(dir, "totals.json"):   string(saved),
 		filepath.Join(dir, "coverage.out"):  source.profile(),
 		filepath.Join(dir, "uncovered.txt"): source.uncovered(),
 	}
 	if page != "" {
-		files[page] = source.page()
+		files[page] = source.page(string(tiers))
 	}
 	for name, content := range files {
 		if err := os.WriteFile(name, []byte(content), 0o644); err != nil {

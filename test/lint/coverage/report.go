@@ -80,6 +80,16 @@ func (s source) within(folder string) []*declaration {
 	})
 }
 
+// sumOf counts the handwritten statements of folders and their subfolders.
+func (s source) sumOf(folders ...string) (total sum) {
+	for _, folder := range folders {
+		for _, d := range s.within(folder) {
+			total = total.plus(d)
+		}
+	}
+	return total
+}
+
 // table returns the coverage of each package and of the folders of core as Markdown tables.
 func (s source) table() string {
 	var all, generated sum
@@ -99,27 +109,23 @@ func (s source) table() string {
 	}
 	out.WriteString("\n" + heading("Folder, with its subfolders"))
 	for _, folder := range core {
-		var total sum
-		for _, d := range s.within(folder) {
-			total = total.plus(d)
-		}
-		out.WriteString(total.row("`" + folder + "`"))
+		out.WriteString(s.sumOf(folder).row("`" + folder + "`"))
 	}
 	out.WriteString(all.row("All handwritten code") + generated.row("Generated code (not in the above)"))
 	return out.String()
 }
 
-// page returns the Markdown page for the documentation.
-func (s source) page() string {
+// page returns the Markdown page for the documentation, with the given rows in its table of tiers.
+func (s source) page(tiers string) string {
 	var out strings.Builder
 	out.WriteString(`# Test coverage
 
-This page shows the statements that the unit tests, the simulation, the scripts, the tests of real nodes and the
-generators reach together. ` + "`make coverage`" + ` writes it, and [Contributing](../contributing.md#coverage) explains
+The first table shows the statements that each tier of tests reaches together with those above it. The others break down
+its last row. ` + "`make coverage`" + ` writes it, and [Contributing](../contributing.md#coverage) explains
 how to list every uncovered line. A node that a test kills writes no counters, so the figures are lower bounds.
 
 `)
-	out.WriteString(s.table())
+	out.WriteString(heading("Tests") + tiers + "\n" + s.table())
 	out.WriteString("\n## The largest gaps\n\n| File | Function | Statements | Uncovered |\n|---|---|--:|--:|\n")
 	for _, folder := range core {
 		gaps := s.within(folder)

@@ -58,7 +58,7 @@ type source map[string][]*declaration
 // readSource parses the files below the folders that a measured build compiles.
 func readSource(root fs.FS, folders []string) (source, error) {
 	target := build.Default
-	target.BuildTags = []string{"invariants"}
+	target.BuildTags = []string{"assertions"}
 	target.OpenFile = func(name string) (io.ReadCloser, error) { return root.Open(name) }
 	s := source{}
 	visit := func(name string, entry fs.DirEntry, err error) error {
