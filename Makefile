@@ -80,7 +80,7 @@ $(eval $(call quick,test.quick test.race test.macos env,,on,))
 $(eval $(call quick,test.integration test.vet lint,+integration,on,integration))
 $(eval $(call quick,generate.%,+integration,on,integration))
 $(eval $(call quick,test.long-race,,on,integration))
-$(eval $(call quick,test.broken-rules,,off,))
+$(eval $(call quick,test.broken-rules,,off,integration))
 $(eval $(call quick,test.long test.dumps drill.backup drill.damage drill.rolling,+integration+invariants,on,long))
 $(eval $(call quick,random.%,+integration+invariants,on,long))
 $(eval $(call quick,$(QUICK_DRILLS),+integration,off,long))
@@ -138,6 +138,11 @@ test.long: deps build ## run all tests at full length, with a new seed (SEED=...
 RACE_SQL := ./pgwire/... ./sql ./sql/catalog ./sql/exec ./sql/jobs ./sql/jobs/consistency ./sql/jobs/vacuum
 test.long-race: ## also run the slower tests and the concurrent packages of SQL with the race detector
 	@$(call run-tests,Race detector,$(RACE) $(RACE_SQL)) -race
+
+# Linking would need Apple's frameworks. With -export, the command compiles all Go and C code, including the tests.
+MACOS := GOOS=darwin GOARCH=arm64 CGO_ENABLED=1 CC='zig cc -target aarch64-macos'
+test.macos: ## cross-compile for macOS, without linking (needs zig)
+	$(MACOS) $(TOOL) list -export -test -deps ./... >/dev/null
 
 test.dumps: deps build ## copy each test schema by every dump format, a backup and a template; CI does a part of this
 	@$(call run-tests,Dumps,./test/sql/dump) -all-copies

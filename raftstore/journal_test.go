@@ -25,7 +25,7 @@ import (
 // lost or duplicated write shows in one of them.
 func TestFastPathLosesNothing(t *testing.T) {
 	tier.Integration(t)
-	for _, seed := range tier.Seeds(t, unlessShort[uint64](6, 1)) {
+	for _, seed := range tier.Seeds(t, tier.Pick[uint64](1, 1, 6)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				net := newNetwork(seed)

@@ -214,7 +214,7 @@ func TestThawedRangeGoesOnAndTheMergeIsVoid(t *testing.T) {
 // TestMergeSurvivesCrashes crashes stores at random points of a merge, with or without a flush, and then completes the
 // merge.
 func TestMergeSurvivesCrashes(t *testing.T) {
-	for _, seed := range tier.Seeds(t, unlessShort[uint64](24, 8)) {
+	for _, seed := range tier.Seeds(t, tier.Pick[uint64](8, 8, 24)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { crashMerge(t, seed) })
 		})

@@ -57,7 +57,7 @@ func TestQuiescedRangesKeepTheirLease(t *testing.T) {
 		entries := r.mu.log.last
 		r.mu.Unlock()
 		before := r.Lease(r.store.Clock.Now())
-		time.Sleep(unlessShort(time.Hour, 5*time.Minute))
+		time.Sleep(tier.Pick(5*time.Minute, 5*time.Minute, time.Hour))
 		if l := r.Lease(r.store.Clock.Now()); !l.Mine || l.State != LeaseUsable || l.Sequence != before.Sequence {
 			t.Errorf("much later the lease is %+v", l)
 		}

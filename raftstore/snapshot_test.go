@@ -325,7 +325,7 @@ func TestCrashWhileASnapshotComesIn(t *testing.T) {
 		if lagging {
 			step = 61 // Each run takes longer.
 		}
-		for at := int64(3); at < 340; at += unlessShort(step, 2*step) {
+		for at := int64(3); at < 340; at += tier.Pick(2*step, 2*step, step) {
 			reached := false
 			t.Run(fmt.Sprintf("lagging %t operation %d", lagging, at), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) { reached = crashAtOperation(t, lagging, at) })
@@ -471,7 +471,7 @@ func TestBrokenSnapshotsAreRefused(t *testing.T) {
 			}
 		}
 		random := rand.New(rand.NewPCG(4, 4))
-		for range unlessShort(40, 8) {
+		for range tier.Pick(8, 8, 40) {
 			flipped := bytes.Clone(whole)
 			at := random.IntN(len(flipped))
 			flipped[at] ^= 1 << random.IntN(8)

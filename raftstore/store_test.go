@@ -512,11 +512,3 @@ func TestProposalsOfACutOffLeaderEnd(t *testing.T) {
 		net.wait.Wait()
 	})
 }
-
-// unlessShort returns the size of a test in make long-test, or its size in the other tiers.
-func unlessShort[T any](long, short T) T {
-	if !tier.IsLong() {
-		return short
-	}
-	return long
-}

@@ -1,5 +1,6 @@
 # The benchmarks. `make bench NAME=x` runs the rule bench.x.
 
+bench.reliability bench.round-trips: export CAIRN_TIER := long
 bench.reliability: ## simulate, then write docs/benchmarks/reliability.md and its chart
 	@rm -f bin/simulation.jsonl && mkdir -p bin
 	CAIRN_SIM_STATISTICS=$(CURDIR)/bin/simulation.jsonl CAIRN_SIM_SEEDS=$(or $(SEEDS),5) $(GO) test -count=1 -timeout 0 -tags invariants -run 'TestScenarios|TestFailover' ./test/sim
@@ -30,14 +31,14 @@ bench.check: ## list the microbenchmarks that are slower than the baseline
 # NODES=1,3 CLIENTS=1,8,32 DURATION=3s REPETITIONS=3 WORKLOADS=REGEXP select the measurements.
 # RESUME=1 continues an interrupted run.
 bench.oltp: ALSO := sysbench
-bench.oltp: deps build ## compare OLTP with PostgreSQL 15 and write docs/benchmarks/oltp.md (QUICK=1)
+bench.oltp: deps build ## compare OLTP with PostgreSQL and write docs/benchmarks/oltp.md (QUICK=1)
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench $(if $(QUICK),-quick) $(if $(RESUME),-resume) $(if $(NODES),-nodes=$(NODES)) \
 	  $(if $(CLIENTS),-clients=$(CLIENTS)) $(if $(DURATION),-duration=$(DURATION)) $(if $(REPETITIONS),-repetitions=$(REPETITIONS)) $(if $(WORKLOADS),-workloads='$(WORKLOADS)')
 
 # SCALE=1 QUERIES=1,6 REPETITIONS=3 LIMIT=1m select the measurements. RESUME=1 continues an interrupted run.
 # CONDITIONS=cold restarts the servers before each query, and CONDITIONS=writers changes the tables meanwhile.
 DUCKDB := @duckdb/node-api@1.5.6-r.1
-bench.tpch: deps build ## compare TPC-H with PostgreSQL 15 and write docs/benchmarks/tpch.md (SCALE=1)
+bench.tpch: deps build ## compare TPC-H with PostgreSQL and write docs/benchmarks/tpch.md (SCALE=1)
 	@mkdir -p bin/duckdb && npm install --silent --no-fund --no-audit --prefix bin/duckdb $(DUCKDB) >/dev/null || echo "npm could not install $(DUCKDB); continuing without DuckDB"
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -tpch=$(or $(SCALE),1) -queries=$(or $(QUERIES),all) $(if $(RESUME),-resume) \
 	  $(if $(REPETITIONS),-repetitions=$(REPETITIONS)) $(if $(LIMIT),-limit=$(LIMIT)) -conditions=$(or $(CONDITIONS),warm)
@@ -51,7 +52,7 @@ bench.streams: deps build ## measure the cost and the delay of changefeeds and l
 bench.expressions: deps build ## compare expression speed and write docs/benchmarks/expressions.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -expressions
 
-bench.routines: deps build ## compare PL/pgSQL and triggers with PostgreSQL 15 and write docs/benchmarks/routines.md
+bench.routines: deps build ## compare PL/pgSQL and triggers with PostgreSQL and write docs/benchmarks/routines.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -routines
 
 bench.archive: deps build ## measure the cost of continuous archiving and write docs/benchmarks/archive.md (PHASE=10)
@@ -79,16 +80,16 @@ bench.budgets: build ## measure point reads beside a role with 32 heavy queries 
 bench.overload: build ## measure goodput at up to ten times a node's capacity and write docs/benchmarks/overload.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -overload
 
-bench.indexes: deps build ## compare GIN and GiST indexes with PostgreSQL 15
+bench.indexes: deps build ## compare GIN and GiST indexes with PostgreSQL
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -indexes
 
-bench.branches: build ## compare a branch of 2 GiB with CREATE DATABASE ... TEMPLATE (needs CAIRN_POSTGRES_17 and 12 GB of disk)
+bench.branches: deps build ## compare a branch of 2 GiB with CREATE DATABASE ... TEMPLATE (needs 12 GB of disk)
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -branches 2048 -repetitions 1
 
-bench.maps: build ## compare spatial queries on a million shapes with PostGIS (CAIRN_POSTGRES_17 must have PostGIS 3)
+bench.maps: deps build ## compare spatial queries on a million shapes with PostGIS
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -maps 1000000
 
-bench.vectors: build ## compare vector search with pgvector at equal recall (CAIRN_POSTGRES_17 must have pgvector 0.8)
+bench.vectors: deps build ## compare vector search with pgvector at equal recall
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -vectors 50000
 
 bench.views: build ## compare reading an incremental view of a million rows with a point read, and measure its writes
@@ -97,7 +98,7 @@ bench.views: build ## compare reading an incremental view of a million rows with
 bench.graphs: deps build ## compare graph patterns on a million edges with joins and with PostgreSQL's recursive CTEs
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run NONE -bench Graph -benchtime 20s -timeout 0 ./test/sql/views
 
-bench.catalog: deps build ## compare DDL and catalog queries with PostgreSQL 15 and write docs/benchmarks/catalog.md
+bench.catalog: deps build ## compare DDL and catalog queries with PostgreSQL and write docs/benchmarks/catalog.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/bench -catalog
 
 bench.idle: ## measure the cost of idle ranges on three nodes (CAIRN_IDLE_RANGES=10000)

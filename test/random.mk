@@ -13,7 +13,7 @@ random.sim-replay: random.overlay ## repeat a failed simulation (RECORD=bin/sim-
 	CAIRN_SIM_REPLAY=$(abspath $(RECORD)) $(REPEATABLE) -run 'TestReplay$$'
 
 random.sim-twice: random.overlay ## run each scenario twice and compare the histories (SEED=..., ONLY=regexp)
-	CAIRN_SIM_SEED=$(SEED) $(REPEATABLE) -run 'TestSeedRepeatsTheRun/$(ONLY)' -twice
+	$(REPEATABLE) -run 'TestSeedRepeatsTheRun/$(ONLY)' -twice
 
 random.smith: ALSO := sqlsmith
 random.smith: deps build ## look for internal errors with sqlsmith (DURATION=1h)
@@ -35,7 +35,7 @@ random.errors: deps build ## plant one fault in each random statement, and compa
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestQueries -v ./test/sql/queries -faults-only -duration $(or $(DURATION),20m)
 
 random.history: ## compare tables at earlier times, and their changes, with copies (SEED=...)
-	$(GO) test -count=1 -timeout 0 ./sql -run TestRandomHistory
+	$(GO) test -count=1 -timeout 0 -v ./sql -run TestRandomHistory
 
 random.schemas: deps build ## compare random DDL, its dependencies and its dumps with PostgreSQL (DURATION=20m, SEED=...)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/sql/schemas -steps 300 -duration $(or $(DURATION),20m)
@@ -61,13 +61,13 @@ random.fuzz: ## run each fuzz target (DURATION=1m, ONLY=regexp); failing inputs 
 	    -test.fuzzcachedir $(CURDIR)/bin/_fuzz/$$package || status=1; done; exit $$status; }
 
 random.indexes: ## compare random conditions with and without each kind of index (SEED=n)
-	$(GO) test -count=1 -timeout 0 ./test/sql/indexes -rounds 30
+	$(GO) test -count=1 -timeout 0 -v ./test/sql/indexes -rounds 30
 
 random.flashback: ## compare flashbacks with the recorded states of a randomly changed database (SEED=n)
-	$(GO) test -count=1 -timeout 0 -tags invariants -run TestRandom ./sql/feature/flashback -rounds 200
+	$(GO) test -count=1 -timeout 0 -v -run TestRandom ./sql/feature/flashback -rounds 200
 
 random.views: ## compare random incremental views with their queries under random statements (SEED=n)
-	$(GO) test -count=1 -timeout 0 -run 'TestRandom$$' ./test/sql/views -rounds 1000
+	$(GO) test -count=1 -timeout 0 -v -run 'TestRandom$$' ./test/sql/views -rounds 1000
 
 random.graphs: ## compare random graph patterns with joins and recursive CTEs on random graphs (SEED=n)
-	$(GO) test -count=1 -timeout 0 -run TestRandomGraphs ./test/sql/views -rounds 200
+	$(GO) test -count=1 -timeout 0 -v -run TestRandomGraphs ./test/sql/views -rounds 200

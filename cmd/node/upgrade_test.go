@@ -11,6 +11,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
@@ -51,6 +52,7 @@ func TestVersionsAreRefusedAtJoin(t *testing.T) {
 // TestUpgradeWaitsForAll checks that the cluster version is raised only when the last node runs the new binary and
 // hold_version is off, and that the store then rejects the old binary.
 func TestUpgradeWaitsForAll(t *testing.T) {
+	tier.Integration(t)
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
 	ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 	defer cancel()

@@ -69,7 +69,7 @@ func TestBrokenRulesOfLargeRanges(t *testing.T) {
 
 // runWithBrokenRule returns the output of the tests that match a pattern.
 func runWithBrokenRule(rule faultinject.Rule, tests string) string {
-	child := exec.Command(os.Args[0], "-test.short", "-test.run="+tests)
+	child := exec.Command(os.Args[0], "-test.run="+tests)
 	child.Env = append(os.Environ(), fmt.Sprintf("%s=%d", breakVariable, rule))
 	out, _ := child.CombinedOutput()
 	return string(out)

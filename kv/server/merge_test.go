@@ -17,6 +17,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // reshaper splits and merges the ranges of a bank at random.
@@ -266,6 +267,7 @@ func TestCommitThatWaitsForAMerge(t *testing.T) {
 
 // TestSmallColdRangesAreMerged also checks that sticky boundaries are kept.
 func TestSmallColdRangesAreMerged(t *testing.T) {
+	tier.Integration(t)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
 		defer cancel()

@@ -79,6 +79,7 @@ func (c *testCluster) expectOnlyPieces(pieceBytes int64) {
 }
 
 func TestFourthNodeGetsPiecesOfALargeRange(t *testing.T) {
+	tier.Integration(t)
 	withLargeRange(t, smallPieces, func(t *testing.T, ctx context.Context, c *testCluster) {
 		total := c.running()[0].dataBytes()
 		fourth := c.start(4, nil)
@@ -106,6 +107,7 @@ func TestLargeRangeIsReplicatedInPiecesAndMerged(t *testing.T) {
 // TestShortOutageCausesNoSnapshot writes more than a small range keeps in its log, and moves the lease, while a
 // follower is down.
 func TestShortOutageCausesNoSnapshot(t *testing.T) {
+	tier.Integration(t)
 	withLargeRange(t, smallPieces, func(t *testing.T, ctx context.Context, c *testCluster) {
 		absent := c.follower()
 		disk := c.stop(absent, false)
@@ -127,6 +129,7 @@ func TestShortOutageCausesNoSnapshot(t *testing.T) {
 
 // TestSplitDuringOutageKeepsTheLog leaves the log of a large range with a small one.
 func TestSplitDuringOutageKeepsTheLog(t *testing.T) {
+	tier.Integration(t)
 	withLargeRange(t, smallPieces, func(t *testing.T, ctx context.Context, c *testCluster) {
 		absent, at := c.follower(), []byte("\x04k")
 		disk := c.stop(absent, false)
@@ -195,6 +198,7 @@ func withOutrunFollower(t *testing.T, test func(*testing.T, context.Context, *te
 }
 
 func TestInterruptedCatchUpResumes(t *testing.T) {
+	tier.Integration(t)
 	withOutrunFollower(t, func(t *testing.T, ctx context.Context, c *testCluster, absent *testNode, total int64) {
 		absent = c.start(absent.id, c.stop(absent, true))
 		kept := absent.dataBytes()
@@ -226,6 +230,7 @@ func (c *testCluster) spreadOverSSTables(ctx context.Context, count int) {
 }
 
 func TestConsistencyCheckCoversAllParts(t *testing.T) {
+	tier.Integration(t)
 	configure := func(c *Config) { c.PieceBytes, c.CheckInterval = testPieceBytes, -1 }
 	withLargeRange(t, configure, func(t *testing.T, ctx context.Context, c *testCluster) {
 		c.spreadOverSSTables(ctx, 6)

@@ -63,6 +63,7 @@ func TestTimestampCacheNeverForgetsDownwards(t *testing.T) {
 const tooManyPoints = 10 * pointWays * pointSets
 
 func TestEvictedPointReadsAreRoundedUp(t *testing.T) {
+	tier.Integration(t)
 	points := new(pointReads)
 	busy, quiet := timestampCache{points: points}, timestampCache{points: points}
 	quiet.add(kvpb.Span{Key: []byte("quiet")}, at(1), kvpb.TxnID{})

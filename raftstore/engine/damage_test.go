@@ -69,6 +69,7 @@ func isDamage(err error) bool {
 // TestDamageIsNeverSilent damages each file of a store in each way. The store either has all of its data, or it is
 // refused, and then again at the next attempt.
 func TestDamageIsNeverSilent(t *testing.T) {
+	tier.Integration(t)
 	seed := tier.Seed(t)
 	synctest.Test(t, func(t *testing.T) {
 		fs := crashfs.New()

@@ -7,11 +7,13 @@ import (
 	"unicode"
 
 	"github.com/cairndb/cairn/sql/types/sortkey"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // TestSortKeysAreStable guards stored data: indexes contain these keys, and descriptors these names. If a new version
 // of the library changes them, sortkey.Version must change too.
 func TestSortKeysAreStable(t *testing.T) {
+	tier.Integration(t)
 	sum := sha256.New()
 	for _, c := range Collations() {
 		if fmt.Fprint(sum, c.Name); c.IsLinguistic() {

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
@@ -90,6 +91,7 @@ func TestDrain(t *testing.T) {
 
 // TestFourthNode checks that a node can join a running cluster through any member and then serves clients.
 func TestFourthNode(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel()
 	c := startNumbered(t)
 	w := startWriters(t, c.Nodes...)

@@ -192,6 +192,7 @@ func (r *damageRun) awaitHealth(m *cluster.Machine, wantStatus int, wantText str
 func copyOf(fs *crashfs.FS) *crashfs.FS { return fs.CrashClone(vfs.CrashCloneCfg{}) }
 
 func TestDamagedSingleNode(t *testing.T) {
+	tier.Integration(t)
 	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
 		m := r.Machines()[0]
 		r.fillAndKill(m)
@@ -213,6 +214,7 @@ func TestDamagedSingleNode(t *testing.T) {
 }
 
 func TestDamagedNodeOfThree(t *testing.T) {
+	tier.Integration(t)
 	cases := damage.All()
 	if !tier.IsLong() {
 		cases = []damage.Case{{Action: damage.Delete, Pattern: "log"}, {Action: damage.Flip, Pattern: "state/*.sst"},
@@ -293,6 +295,7 @@ func (r *damageRun) readCorruptBlock(m *cluster.Machine) {
 }
 
 func TestCorruptBlockAtRunTime(t *testing.T) {
+	tier.Integration(t)
 	t.Run("single node", func(t *testing.T) {
 		simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
 			r.readCorruptBlock(r.Machines()[0])

@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
 // planRecovery waits until the recovery plan lists the expected number of lost nodes.
@@ -93,6 +94,7 @@ func TestRecoveryIsRefusedIfALostNodeReturns(t *testing.T) {
 
 // TestRecoveryFromTwoOfFive loses all replicas of one range, and the quorum of another.
 func TestRecoveryFromTwoOfFive(t *testing.T) {
+	tier.Integration(t)
 	simulateDamage(t, 5, func(t *testing.T, r *damageRun) {
 		machines := r.Machines()
 		r.write(20, 100)
@@ -130,6 +132,7 @@ func TestRecoveryFromTwoOfFive(t *testing.T) {
 // TestSalvageOfASingleNode checks that each damaged store either cannot be salvaged, or serves afterwards with at least
 // the rows that were written before the reported time.
 func TestSalvageOfASingleNode(t *testing.T) {
+	tier.Integration(t)
 	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
 		m := r.Machines()[0]
 		var written []time.Time

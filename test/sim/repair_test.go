@@ -86,6 +86,7 @@ func (r *damageRun) checkRepaired(m *cluster.Machine) {
 
 // TestDamagedMajorityIsRepaired damages the same rows on two nodes. While the third is down, they must not serve them.
 func TestDamagedMajorityIsRepaired(t *testing.T) {
+	tier.Integration(t)
 	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
 		intact, damaged := r.Machines()[0], r.Machines()[1:]
 		r.fillSSTables(damaged...)
@@ -327,6 +328,7 @@ func TestSalvageNamesTheLostRows(t *testing.T) {
 
 // TestSalvageAfterABulkLoad damages an SSTable that the Raft log shares with the state engine.
 func TestSalvageAfterABulkLoad(t *testing.T) {
+	tier.Integration(t)
 	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
 		m := r.Machines()[0]
 		conn := r.connect(m)

@@ -55,7 +55,7 @@
 //		tests.test_connection.test_standby
 //
 // Run writes results/NAME.json, which is committed, and regenerates docs/clients.md from all result files. TestReport,
-// which is part of "make test", checks that the page matches them. After a merge, its flag -rewrite regenerates the
+// which is part of CI, checks that the page matches them. After a merge, its flag -rewrite regenerates the
 // page.
 //
 // Everything else is kept in bin/conformance, and can be deleted at any time:

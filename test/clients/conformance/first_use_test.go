@@ -18,7 +18,7 @@ import (
 // testdata/down.sql.
 func TestFirstUse(t *testing.T) { runScenarios(t, firstUses()) }
 
-// TestSample runs one of the programs in "make test", whose dependencies include its client.
+// TestSample runs one of the programs in CI, whose dependencies include its client.
 func TestSample(t *testing.T) {
 	sample := slices.DeleteFunc(firstUses(), func(sc scenario) bool { return sc.Client != "psycopg2" })
 	if step, detail := sample[0].firstFailure(play(t, startCairn(t, t.Name()), sample)[0]); step != "" {
