@@ -65,6 +65,8 @@ var ReadOnlyCheck = Exemption{1, "Cairn checks deferred foreign keys in a read-o
 var (
 	DeadlockVictim      = Exemption{15, "either server may choose any victim of a deadlock"}
 	WakeTogether        = Exemption{30, "sessions that wake together race"}
+	RaceToNewKey        = Exemption{1, "on both servers, the waiters for a row race to it if it gets a new primary key"}
+	LockedBatch         = Exemption{1, "a statement whose trigger waits has already locked its later rows"}
 	KeyShareVersion     = Exemption{1, "FOR KEY SHARE returns the version of its snapshot"}
 	NeverWaitsForRow    = Exemption{1, "SKIP LOCKED and NOWAIT never wait for a row"}
 	StrongLockQueue     = Exemption{1, "strong table locks queue among themselves first"}

@@ -42,6 +42,8 @@ func knownDifference(
 	_, parentLocks := count(`parent.*(FOR UPDATE|SET id|SET code|DELETE|MODE)|DELETE FROM parent`)
 	_, updateLocks := count(`FOR UPDATE|SET id|SET code`)
 	switch blocked := isBlocked(want); {
+	case want.Resumed && len(waiting) > 1 && commitsNewKey(taken, want.Statement):
+		return exemption.RaceToNewKey, true
 	case !blocked && !isBlocked(got):
 		if updateLocks > 0 && want.Err == nil && got.Err == nil && usesKeyShare(taken, want) {
 			return exemption.KeyShareVersion, true
@@ -55,10 +57,26 @@ func knownDifference(
 		return exemption.EarlyTableLocks, true
 	case want.SQLState() == "40P01" && got.Err == nil && waits(`^(UPDATE|DELETE|MERGE)`) && x.locksInBeforeTrigger():
 		return exemption.AvoidedDeadlock, true
+	case !blocked && x.locksInBeforeTrigger() && slices.ContainsFunc(waiting, func(e oracle.Event) bool {
+		return matches(`^(UPDATE|DELETE|MERGE)`, e.Statement) &&
+			(!got.Waits() || slices.Contains(got.Blockers, e.Session))
+	}):
+		return exemption.LockedBatch, true
 	case blocked && childWrites > 1 && parentLocks > 0 && is(`^COMMIT|`+writesChild):
 		return exemption.UnchangedForeignKey, true
 	}
 	return exemption.Exemption{}, false
+}
+
+var keyChange = regexp.MustCompile(`(?:UPDATE|INTO) (\w+) .*SET id`)
+
+// commitsNewKey reports whether the last step commits a change of a primary key in a table that a statement uses.
+func commitsNewKey(taken []step, statement string) bool {
+	last := taken[len(taken)-1]
+	return last.statement == "COMMIT" && slices.ContainsFunc(taken, func(s step) bool {
+		table := keyChange.FindStringSubmatch(s.statement)
+		return s.session == last.session && table != nil && strings.Contains(statement, table[1])
+	})
 }
 
 var lockingBeforeTrigger = regexp.MustCompile(`UPDATE total.*\nCREATE TRIGGER \w+ BEFORE`)
