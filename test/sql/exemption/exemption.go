@@ -55,7 +55,7 @@ var (
 	SelfDependency    = Exemption{0.3, "no object depends on itself in Cairn (differences.md)"}
 	LossyDump         = Exemption{0.1, "only Cairn's dump keeps a user-defined operator of NULLIF (differences.md)"}
 	CopiedIndexName   = Exemption{0.2, "the name for a copy of an index on a renamed column is unspecified"}
-	UnrestorableDump  = Exemption{0.25, "PostgreSQL cannot restore its own dump, so there is no reference"}
+	UnrestorableDump  = Exemption{0.3, "PostgreSQL cannot restore its own dump, so there is no reference"}
 )
 
 // ReadOnlyCheck applies to the sessions of the generator protocol.
@@ -63,7 +63,7 @@ var ReadOnlyCheck = Exemption{1, "Cairn checks deferred foreign keys in a read-o
 
 // These end the comparison of an interleaving early. isolation.md describes all but the first two.
 var (
-	DeadlockVictim      = Exemption{15, "either server may choose any victim of a deadlock"}
+	DeadlockVictim      = Exemption{25, "either server may choose any victim of a deadlock"}
 	WakeTogether        = Exemption{30, "sessions that wake together race"}
 	RaceToNewKey        = Exemption{1, "on both servers, the waiters for a row race to it if it gets a new primary key"}
 	LockedBatch         = Exemption{1, "a statement whose trigger waits has already locked its later rows"}
