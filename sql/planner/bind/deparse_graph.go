@@ -99,6 +99,7 @@ func (p *queryPrinter) namedValues(columns []queryColumn) {
 }
 
 func (p *queryPrinter) graphTable(e *parser.GraphTable) {
+	defer p.trace.omitQualifiers(false)() // A property always needs its variable.
 	traced, inScope := p.trace.matches[e], p.inScope
 	names := map[string]string{}
 	for _, r := range traced.variables {
