@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"encoding/binary"
 	"hash/crc32"
 	"math"
@@ -374,8 +375,10 @@ func (f *tempFile) appendRef(b []byte, t *types.T, d types.Datum) []byte {
 			b = binary.AppendUvarint(b, uint64(f.numberOf(tuple.Types[i])))
 			b = f.appendElement(b, tuple.Types[i], e)
 		}
-	case t.Family == types.ArrayFamily && t.Elem != nil && t.Elem.Family == types.TupleFamily:
+	case carriesElementTypes(t):
 		array := d.Array()
+		elem := cmp.Or(t.Elem, array.Elem)
+		b = binary.AppendUvarint(b, uint64(f.numberOf(elem)))
 		b = binary.AppendUvarint(b, uint64(len(array.Dims)))
 		for i := range array.Dims {
 			b = binary.AppendVarint(b, int64(array.Dims[i]))
@@ -383,13 +386,19 @@ func (f *tempFile) appendRef(b []byte, t *types.T, d types.Datum) []byte {
 		}
 		b = binary.AppendUvarint(b, uint64(len(array.Elems)))
 		for _, e := range array.Elems {
-			b = f.appendElement(b, t.Elem, e)
+			b = f.appendElement(b, elem, e)
 		}
 	default:
 		b = rowenc.AppendValue(b, t, d)
 	}
 	binary.LittleEndian.PutUint32(b[start:], uint32(len(b)-start-4))
 	return b
+}
+
+// carriesElementTypes reports whether t is an array type whose values say more about their elements than t does. These
+// are anyarray and the arrays of rows.
+func carriesElementTypes(t *types.T) bool {
+	return t.Family == types.ArrayFamily && (t.Elem == nil || t.Elem.Family == types.TupleFamily)
 }
 
 // appendElement appends a value that may be NULL.
@@ -444,8 +453,8 @@ func (f *tempFile) readRef(b []byte, t *types.T) (d types.Datum, rest []byte, er
 			}
 		}
 		return types.Datum{Ref: tuple}, rest, nil
-	case t.Family == types.ArrayFamily && t.Elem != nil && t.Elem.Family == types.TupleFamily:
-		array := &types.Array{Elem: t.Elem}
+	case carriesElementTypes(t):
+		array := &types.Array{Elem: f.tuples[count()]}
 		for range count() {
 			length, n := binary.Varint(b)
 			bound, m := binary.Varint(b[n:])
@@ -461,7 +470,7 @@ func (f *tempFile) readRef(b []byte, t *types.T) (d types.Datum, rest []byte, er
 		}
 		array.Elems = make([]types.Datum, n)
 		for i := range array.Elems {
-			if array.Elems[i], err = element(t.Elem); err != nil {
+			if array.Elems[i], err = element(array.Elem); err != nil {
 				return d, nil, err
 			}
 		}

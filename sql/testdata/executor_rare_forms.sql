@@ -200,3 +200,16 @@ CREATE OR REPLACE TRIGGER words BEFORE INSERT ON documents FOR EACH ROW EXECUTE 
 --> CREATE TRIGGER
 INSERT INTO documents VALUES ('a');
 --> ERROR 42703: tsvector column "other" does not exist
+
+-- Values of the type anyarray can spill.
+CREATE TABLE extended ();
+--> CREATE TABLE
+ALTER TABLE extended ADD a int DEFAULT 1, ADD b text DEFAULT 'x', ADD c int DEFAULT 3;
+--> ALTER TABLE
+DO $$ BEGIN SET debug_force_spill = on; SET debug_batch_rows = 1; EXCEPTION WHEN undefined_object THEN END $$;
+--> DO
+SELECT attmissingval FROM pg_attribute WHERE attrelid = 'extended'::regclass AND attnum > 0 ORDER BY -attnum;
+--> attmissingval
+--> {3}
+--> {x}
+--> {1}
