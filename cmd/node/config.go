@@ -87,6 +87,8 @@ type Config struct {
 	TinyLimits bool
 	// TinyLogs is passed on in raftstore.Config.
 	TinyLogs bool
+	// FixedLeases is as in server.Config.
+	FixedLeases bool
 	// TakeCommitFault is as in sql.Config.
 	TakeCommitFault func(sql.CommitFault) bool
 }

@@ -338,6 +338,7 @@ func (n *Node) startKV(running context.Context) error {
 		ProcessorTime:  processorTime,
 		PieceBytes:     pieceBytes,
 		TinyLogs:       n.config.TinyLogs,
+		FixedLeases:    n.config.FixedLeases,
 		LockBytes:      lockBytes,
 		LastKnownRange: n.recovery.lastRange(),
 	})

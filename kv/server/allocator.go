@@ -438,7 +438,7 @@ const splitLeaseIdle = 3 * time.Second
 func (s *Server) rightLeaseholder(r *replica, right kvpb.RangeID) kvpb.StoreID {
 	now := s.Clock.Now()
 	if now.Add(-splitLeaseIdle).Less(r.raft.Lease(now).Start) || r.load.unwritten(now.Time()) < splitLeaseIdle ||
-		!r.locks.Empty() || r.dividing.Load() {
+		!r.locks.Empty() || r.dividing.Load() || s.FixedLeases {
 		return 0
 	}
 	d := r.raft.Descriptor()

@@ -218,7 +218,9 @@ func (s *Server) startQueues() {
 	start(checkWorkers, s.queues.check.work)
 	start(1, s.scanReplicas)
 	start(1, s.trackLoad)
-	start(1, s.runLeases)
+	if !s.FixedLeases {
+		start(1, s.runLeases)
+	}
 }
 
 // scanReplicas is the replica scanner. It considers all ranges in turn, and noticed ones immediately.

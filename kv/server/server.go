@@ -62,6 +62,8 @@ type Config struct {
 	MaxRangeBytes, PieceBytes int64
 	// TinyLogs is passed on in raftstore.Config.
 	TinyLogs bool
+	// FixedLeases turns off the rebalancing of leases, for tests that need them to stay where they are.
+	FixedLeases bool
 	// LockBytes is the memory for the locks of all ranges. Beyond it, transactions move their locks to storage. The
 	// default is DefaultLockBytes.
 	LockBytes int64
