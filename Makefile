@@ -167,6 +167,15 @@ test.vulnerabilities: ## look for known vulnerabilities in the code of a release
 	GOBIN=$(CURDIR)/bin $(GO) install $(GOVULNCHECK)
 	GOTOOLCHAIN=$(RELEASE_GO) bin/govulncheck $(if $(DB),-db $(DB)) ./cmd/cairn
 
+generate.scripts: ALSO := postgresql-15 postgresql-18
+generate.scripts: deps ## record the output of the SQL scripts from PostgreSQL (ONLY=planner.union for one)
+	$(TEST) -count=1 ./test/sql/scripts -run 'TestRecord/$(ONLY)' -record
+	$(if $(ONLY),,$(TEST) -count=1 ./test/sql/oracle -run 'TestIsolation$$|TestCompatibility' -rewrite)
+
+generate.tables: ALSO := postgresql-18
+generate.tables: deps ## regenerate the tables that come from PostgreSQL
+	$(GO) run ./test/sql/tables
+
 generate.notices: ## regenerate docs/third-party-notices.txt
 	$(GO) run ./cmd/deploy/notices
 

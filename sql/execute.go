@@ -258,6 +258,9 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.Types, e.Session, e.InBlock = &s.types, &s.functions, s.tx.state == inBlock
 	e.Memory, e.Disk, e.DiskLimit = s.memory, s.disk(), current.TempFileLimit
 	e.RangeSpans, e.SplitKeys, e.ScanCache = config.RangeSpans, config.SplitKeys, config.ScanCache
+	if current.DiscardCaches {
+		e.ScanCache = nil
+	}
 	if e.Exchange, e.ForceParallel = s.server.exchange, current.ForceParallel; !current.Distribute {
 		e.Exchange = nil
 	}

@@ -308,7 +308,8 @@ func (st *sessionSettings) planNames() planNames {
 
 // isValid reports whether the session can still use a cached plan, which may be nil.
 func (sp *sessionPlanner) isValid(c *cachedPlan) bool {
-	return sp.bindingIsCurrent(c) && sp.session.server.statisticsAreCurrent(c)
+	s := sp.session
+	return !s.settings.current.DiscardCaches && sp.bindingIsCurrent(c) && s.server.statisticsAreCurrent(c)
 }
 
 // bindingIsCurrent reports whether the schema and the settings under which a plan was bound are still the session's.

@@ -120,7 +120,7 @@ func (c *routineCache) trim() {
 // find returns the entry of a routine, or error 42883 if it has been dropped.
 func (c *routineCache) find(ctx context.Context, oid types.OID) (*cachedRoutine, error) {
 	c.refreshEnvironment()
-	if c.schema != c.environment.schema {
+	if c.schema != c.environment.schema || c.environment.settings.DiscardCaches {
 		c.reset()
 		c.schema = c.environment.schema
 	}

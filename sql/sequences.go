@@ -21,7 +21,8 @@ func (s *sessionFunctions) sequence(ctx context.Context, id types.OID) (*catalog
 	}
 	q, ok := r.(*catalog.Sequence)
 	if !ok {
-		return nil, pgerror.Newf(pgerror.WrongObjectType, "\"%s\" is not a sequence", r.Head().Name)
+		return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot open relation \"%s\"", r.Head().Name).
+			WithDetail("This operation is not supported for %ss.", catalog.KindName(r))
 	}
 	return q, nil
 }

@@ -181,7 +181,7 @@ type cachedQuery struct {
 // already have plans and operators. A query is cached in the session once the node has seen its key twice.
 func (ps *preparedStatements) simpleStatements(text string) ([]*prepared, error) {
 	s := ps.session
-	if len(text) > maxCachedText {
+	if len(text) > maxCachedText || s.settings.current.DiscardCaches {
 		list, err := s.parse(text)
 		return ps.newPrepared(text, list, nil), err
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
 // The SQLSTATEs that only PL/pgSQL raises.
@@ -30,8 +31,8 @@ var conditionTable string
 // conditions maps the name of a condition to its SQLSTATEs. A few names have two.
 var conditions = func() map[string][]string {
 	codes := map[string][]string{}
-	for line := range strings.Lines(conditionTable) {
-		code, name, _ := strings.Cut(strings.TrimSpace(line), "\t")
+	for _, row := range pgdata.Rows(conditionTable) {
+		code, name := row[0], row[1]
 		codes[name] = append(codes[name], code)
 	}
 	return codes

@@ -31,6 +31,9 @@ func (a *alteration) alterIdentity(ctx context.Context, c *parser.AlterCommand) 
 	}
 	switch c.Kind {
 	case parser.AddIdentity:
+		if err := checkIdentityType(column.Type); err != nil {
+			return err
+		}
 		if !column.NotNull {
 			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 				"column %q of relation %q must be declared NOT NULL before identity can be added", column.Name, t.Name)
@@ -335,9 +338,9 @@ func (a *alteration) setDefault(ctx context.Context, c *parser.AlterCommand) err
 	if column.Generated != "" {
 		e := pgerror.Newf(pgerror.Syntax, "column %q of relation %q is a generated column", column.Name, a.table.Name)
 		if c.Kind == parser.DropColumnDefault {
-			e = e.WithHint("Use ALTER TABLE ... ALTER COLUMN ... DROP EXPRESSION instead.")
+			return e.WithHint("Use ALTER TABLE ... ALTER COLUMN ... DROP EXPRESSION instead.")
 		}
-		return e
+		return e.WithHint("Use ALTER TABLE ... ALTER COLUMN ... SET EXPRESSION instead.")
 	}
 	setDialectDefault(column, c.Column)
 	if c.Kind == parser.DropColumnDefault {

@@ -3,6 +3,7 @@ package schemachange
 import (
 	"context"
 	"math"
+	"reflect"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -151,8 +152,9 @@ func (c *tableChange) columnConstraint(
 		if flags.identity {
 			return fail("multiple identity specifications for column %q of table %q", name, c.table.Name)
 		}
-		if flags.serial {
-			return fail("both default and identity specified for column %q of table %q", name, c.table.Name)
+		if flags.serial { // Its default is not written in the statement, so the error has no position.
+			return pgerror.Newf(pgerror.Syntax, "both default and identity specified for column %q of table %q",
+				name, c.table.Name)
 		}
 		if flags.nullable && !column.NotNull {
 			return fail("conflicting NULL/NOT NULL declarations for column %q of table %q", name, c.table.Name)
@@ -182,12 +184,18 @@ func (c *tableChange) columnConstraint(
 	return nil
 }
 
+func checkIdentityType(t *types.T) error {
+	switch t.OID {
+	case types.Int2.OID, types.Int4.OID, types.Int8.OID:
+		return nil
+	}
+	return pgerror.New(pgerror.InvalidParameterValue, "identity column type must be smallint, integer, or bigint")
+}
+
 // makeIdentity makes a column an identity column.
 func (c *tableChange) makeIdentity(ctx context.Context, column *catalog.Column, k *parser.Constraint) error {
-	switch column.Type.OID {
-	case types.Int2.OID, types.Int4.OID, types.Int8.OID:
-	default:
-		return pgerror.New(pgerror.InvalidParameterValue, "identity column type must be smallint, integer, or bigint")
+	if err := checkIdentityType(column.Type); err != nil {
+		return err
 	}
 	column.NotNull = true
 	column.Identity = catalog.IdentityByDefault
@@ -236,6 +244,18 @@ func (c *tableChange) addSequence(
 	return nil
 }
 
+// firstReference returns the position of the first reference to a column in an expression.
+func firstReference(e parser.Expression, column string) parser.Position {
+	first := parser.NoPosition
+	visit(reflect.ValueOf(e), func(node any) {
+		r, isReference := node.(*parser.ColumnReference)
+		if isReference && first == parser.NoPosition && slices.Contains(r.Names, column) {
+			first = r.At()
+		}
+	})
+	return first
+}
+
 // bindDefaults binds the defaults and generation expressions of new columns.
 func (c *tableChange) bindDefaults(ctx context.Context) error {
 	for _, p := range c.defaults {
@@ -259,7 +279,7 @@ func (c *tableChange) bindDefaults(ctx context.Context) error {
 					pgerror.Newf(pgerror.InvalidObjectDefinition,
 						"cannot use generated column %q in column generation expression", used.Name).
 						WithDetail("A generated column cannot reference another generated column."),
-					p.expression.At(),
+					firstReference(p.expression, used.Name),
 				)
 			}
 		}

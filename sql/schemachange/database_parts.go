@@ -62,6 +62,9 @@ func (env *Env) setSuperuserOwner(ctx context.Context, o object, owner string) e
 	if err != nil || owner == *catalog.AnnotationsOf(o.holder, o.Address).Owner {
 		return err
 	}
+	if o.name.Kind == parser.ObjectSubscription && !rights.Superuser() {
+		return errSubscriptionOwner()
+	}
 	if !rights.Superuser() || !env.auth.rights.Superuser() {
 		return notPermitted("permission denied to change owner of %s %q", noun(o.name.Kind), o.name.Name.Name).
 			WithHint("The owner of %s must be a superuser.", withArticle(o.name.Kind))

@@ -196,6 +196,28 @@ func privilegesRow(tag, kind string) []types.Datum {
 	return []types.Datum{null, null, null, types.String(tag), types.String(kind), null, null, types.Bool(false), null}
 }
 
+// ruleUsesDropped reports whether o is the rule of a view whose query uses another object that has been dropped.
+func (c *objectChanges) ruleUsesDropped(o *pgcatalog.Object) bool {
+	if o.Class != catalog.PgRewrite {
+		return false
+	}
+	for _, e := range catalog.DependenciesOf(c.Before(o.Owner), c.Before) {
+		if e.Object.Catalog != catalog.PgRewrite || e.On.ID == o.Owner || c.Before(e.On.ID) == nil {
+			continue
+		}
+		after := c.After(e.On.ID)
+		if after == nil {
+			return true
+		}
+		if t, isTable := after.(*catalog.Table); isTable && e.On.IsColumn() {
+			if !slices.ContainsFunc(t.VisibleColumns(), func(k *catalog.Column) bool { return k.ID == e.On.Column }) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // dropped returns the rows of pg_event_trigger_dropped_objects.
 func (c *objectChanges) dropped(statement parser.Node) (rows [][]types.Datum) {
 	subjects := subjectsOf(statement)
@@ -211,7 +233,8 @@ func (c *objectChanges) dropped(statement parser.Node) (rows [][]types.Datum) {
 		original := dropsOwned && o.Owner == 0 || slices.ContainsFunc(subjects, func(s subject) bool { return s.is(o) })
 		// A part of a table goes automatically with the column or the constraint that ALTER TABLE drops.
 		automatic := withOwner || alters && o.Owner != 0 && c.Before(o.Owner).Head().Name == subjects[0].name.Name
-		row := append(addressOf(o), types.Bool(original), types.Bool(!original && (!automatic || o.UsesOwner)),
+		normal := !automatic || o.UsesOwner || c.ruleUsesDropped(o)
+		row := append(addressOf(o), types.Bool(original), types.Bool(!original && normal),
 			types.Bool(o.Temporary), types.String(o.Type), systemtable.TextOrNull(o.Schema),
 			systemtable.TextOrNull(o.Name), types.String(o.Identity), textArray(o.Names), textArray(o.Arguments))
 		if original {

@@ -32,9 +32,10 @@ func (env *Env) createSubscription(ctx context.Context, s *parser.CreateSubscrip
 	case err != nil:
 		return err
 	case !env.auth.rights.Superuser() && env.auth.rights.Has("pg_create_subscription"):
-		return pgerror.Unsupported("a subscription whose owner is not a superuser")
+		return errSubscriptionOwner()
 	case !env.auth.rights.Superuser():
-		return notPermitted("must be superuser to create subscriptions")
+		return notPermitted("permission denied to create subscription").
+			WithDetail(`Only roles with privileges of the "pg_create_subscription" role may create subscriptions.`)
 	case env.catalog.CurrentDatabase().SubscriptionNamed(s.Name) != nil:
 		return duplicateSubscription(s.Name)
 	}
@@ -48,8 +49,9 @@ func (env *Env) createSubscription(ctx context.Context, s *parser.CreateSubscrip
 	if options.connect {
 		err = env.connectSubscription(ctx, d, options)
 	} else {
-		env.warn(pgerror.New(pgerror.Warning, "tables were not subscribed, you will have to run "+
-			"ALTER SUBSCRIPTION ... REFRESH PUBLICATION to subscribe the tables"))
+		env.warn(pgerror.New(pgerror.Warning, "subscription was created, but is not connected").
+			WithHint("To initiate replication, you must manually create the replication slot, " +
+				"enable the subscription, and refresh the subscription."))
 	}
 	if err != nil {
 		return err
@@ -57,6 +59,10 @@ func (env *Env) createSubscription(ctx context.Context, s *parser.CreateSubscrip
 	database := catalog.Clone(env.catalog.CurrentDatabase())
 	database.Subscriptions = append(database.Subscriptions, *d)
 	return env.writeSubscription(ctx, database, database.SubscriptionNamed(d.Name))
+}
+
+func errSubscriptionOwner() error {
+	return pgerror.Unsupported("a subscription whose owner is not a superuser")
 }
 
 func duplicateSubscription(name string) error {

@@ -1,4 +1,3 @@
--- PostgreSQL 15
 -- Hash partitioning puts the boundary values of every type into the same partitions as PostgreSQL, because a dump loads
 -- the rows of each partition directly into it.
 CREATE EXTENSION citext;
@@ -99,6 +98,7 @@ CREATE COLLATION level2 (provider = icu, locale = 'und-u-ks-level2', determinist
 --> CREATE COLLATION
 CREATE COLLATION level3 (provider = icu, locale = 'und', deterministic = false);
 --> CREATE COLLATION
+-- Differs in postgres: the hashes depend on its version of ICU.
 SELECT placement(format('%s COLLATE level%s', type, level), '', 'y', 'Y', 'Émile Müller', 'jo_doe+1@example.org',
     repeat('ab', 60) || 'Çñ', repeat('a', 33), repeat('a', 34))
   FROM generate_series(1, 3) level, unnest('{text,bpchar}'::text[]) type ORDER BY level, type;
@@ -109,6 +109,7 @@ SELECT placement(format('%s COLLATE level%s', type, level), '', 'y', 'Y', 'Émil
 --> text COLLATE level2: h3 h0 h0 h3 h0 h4 h0 h1
 --> bpchar COLLATE level3: h3 h0 h2 h6 h6 h5 h2 h3
 --> text COLLATE level3: h3 h0 h2 h6 h6 h5 h2 h3
+-- Differs in postgres: the hashes depend on its version of ICU.
 SELECT placement('text COLLATE level2', VARIADIC array_agg(chr(i))) FROM generate_series(32, 126) i;
 --> placement
 --> text COLLATE level2: h5 h0 h1 h6 h2 h4 h4 h5 h1 h2 h0 h6 h1 h5 h6 h2 h5 h0 h4 h0 h1 h1 h2 h1 h3 h1 h2 h2 h4 h4 h3 h3 h0 h4 h0 h2 h6 h2 h4 h3 h5 h0 h1 h1 h1 h5 h4 h6 h2 h5 h5 h0 h3 h5 h5 h6 h2 h0 h6 h4 h0 h4 h2 h1 h6 h4 h0 h2 h6 h2 h4 h3 h5 h0 h1 h1 h1 h5 h4 h6 h2 h5 h5 h0 h3 h5 h5 h6 h2 h0 h6 h2 h5 h6 h0

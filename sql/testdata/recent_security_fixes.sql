@@ -1,4 +1,4 @@
--- The output is that of PostgreSQL 17.12. Version 17.10 still allows all of this.
+-- Not in postgres: the output is that of PostgreSQL 17.12. Version 17.10 still allows all of this.
 \set VERBOSITY terse
 CREATE ROLE guest;
 --> CREATE ROLE

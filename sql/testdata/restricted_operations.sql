@@ -1,4 +1,3 @@
--- PostgreSQL 15
 -- Code that runs as the owner of an object leaves no work for the user who commits.
 CREATE ROLE restricted_owner;
 --> CREATE ROLE
@@ -23,7 +22,8 @@ CREATE TABLE referencing (id int REFERENCES parents DEFERRABLE INITIALLY DEFERRE
 --> CREATE TABLE
 CREATE TABLE orders (statement text);
 --> CREATE TABLE
-CREATE FUNCTION obey(statement text) RETURNS int LANGUAGE plpgsql AS $$ BEGIN EXECUTE statement; RETURN 1; END $$;
+CREATE FUNCTION obey(statement text) RETURNS int LANGUAGE plpgsql SET search_path = restricted
+  AS $$ BEGIN EXECUTE statement; RETURN 1; END $$;
 --> CREATE FUNCTION
 CREATE FUNCTION obey_as_owner(statement text) RETURNS int SECURITY DEFINER RETURN obey(statement);
 --> CREATE FUNCTION

@@ -121,10 +121,10 @@ func (p *arrayParser) header() (bounds, lengths []int32, err error) {
 			return nil, nil, pgerror.New(pgerror.ArraySubscriptError, "upper bound cannot be less than lower bound")
 		}
 		if upper == math.MaxInt32 {
-			return nil, nil, LowerBoundTooLarge(int32(lower))
+			return nil, nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "array upper bound is too large: %d", upper)
 		}
 		if len(bounds) == MaxDimensions {
-			return nil, nil, TooManyDimensions(len(bounds) + 1)
+			return nil, nil, errLiteralTooDeep()
 		}
 		bounds, lengths = append(bounds, int32(lower)), append(lengths, int32(upper-lower+1))
 		p.at += end + 1
@@ -150,13 +150,13 @@ func TooManyDimensions(n int) error {
 		"number of array dimensions (%d) exceeds the maximum allowed (%d)", n, MaxDimensions)
 }
 
-// unexpected returns the error for the unexpected character at p.at. The error's detail quotes the character if it is a
-// brace or a backslash, and is the string general otherwise.
-func (p *arrayParser) unexpected(general string) error {
-	if c := p.text[p.at]; strings.IndexByte(`{}\`, c) >= 0 {
-		return malformedArray(p.text, "Unexpected \""+string(rune(c))+"\" character.")
-	}
-	return malformedArray(p.text, general)
+func errLiteralTooDeep() error {
+	return pgerror.Newf(pgerror.ProgramLimitExceeded,
+		"number of array dimensions exceeds the maximum allowed (%d)", MaxDimensions)
+}
+
+func (p *arrayParser) misquoted() error {
+	return malformedArray(p.text, "Incorrectly quoted array element.")
 }
 
 func (p *arrayParser) ragged() error {
@@ -166,14 +166,13 @@ func (p *arrayParser) ragged() error {
 // braces reads one {…}; p.at is at the opening brace.
 func (p *arrayParser) braces() error {
 	if p.depth++; p.depth > MaxDimensions {
-		return TooManyDimensions(p.depth)
+		return errLiteralTooDeep()
 	}
 	if len(p.dims) < p.depth {
 		p.dims = append(p.dims, -1)
 	}
 	p.at++
 	count := int32(0)
-	nested := false // the items are sub-arrays
 	for first := true; ; first = false {
 		p.space()
 		if p.at >= len(p.text) {
@@ -181,13 +180,6 @@ func (p *arrayParser) braces() error {
 		}
 		if p.text[p.at] == '}' && first {
 			break
-		}
-		if inner := p.text[p.at] == '{'; !first && inner && !nested {
-			return malformedArray(p.text, "Unexpected \"{\" character.")
-		} else if !first && !inner && nested {
-			return p.unexpected("Unexpected array element.")
-		} else {
-			nested = inner
 		}
 		if err := p.item(); err != nil {
 			return err
@@ -200,8 +192,11 @@ func (p *arrayParser) braces() error {
 		if p.text[p.at] == '}' {
 			break
 		}
+		if p.text[p.at] == '{' {
+			return malformedArray(p.text, "Unexpected \"{\" character.")
+		}
 		if p.text[p.at] != p.elem.Delimiter() {
-			return p.unexpected("Unexpected array element.")
+			return malformedArray(p.text, "Unexpected array element.")
 		}
 		p.at++
 	}
@@ -265,8 +260,8 @@ func (p *arrayParser) element() (string, bool, error) {
 			b = append(b, p.text[p.at])
 		}
 		p.space()
-		if p.at < len(p.text) && p.text[p.at] != p.elem.Delimiter() && p.text[p.at] != '}' {
-			return "", false, p.unexpected("Unexpected array element.")
+		if p.at < len(p.text) && p.text[p.at] != p.elem.Delimiter() && p.text[p.at] != '}' && p.text[p.at] != '{' {
+			return "", false, p.misquoted()
 		}
 		return string(b), true, nil
 	}
@@ -277,7 +272,7 @@ func (p *arrayParser) element() (string, bool, error) {
 		case c == '{':
 			return "", false, malformedArray(p.text, "Unexpected \"{\" character.")
 		case c == '"':
-			return "", false, malformedArray(p.text, "Unexpected array element.")
+			return "", false, p.misquoted()
 		case c == '\\':
 			if p.at++; p.at >= len(p.text) {
 				return "", false, malformedArray(p.text, "Unexpected end of input.")

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+
+	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
 //go:embed pgdata/casts.tsv
@@ -30,11 +32,11 @@ var casts = loadCasts()
 func loadCasts() map[typePair]castEntry {
 	contexts := map[string]CastContext{"i": ImplicitCast, "a": AssignmentCast, "e": ExplicitCast}
 	volatility := make(map[string]byte)
-	for _, r := range tsvRows(procedureData + extensionProcedures) {
+	for _, r := range pgdata.Rows(procedureData + extensionProcedures) {
 		volatility[r[0]] = r[5][0]
 	}
 	table := make(map[typePair]castEntry)
-	for _, r := range tsvRows(castData + extensionCasts) {
+	for _, r := range pgdata.Rows(castData + extensionCasts) {
 		entry := castEntry{contexts[r[2]], r[3][0], r[5], mustOID(r[4]), cmp.Or(volatility[r[4]], 'i')}
 		table[typePair{mustOID(r[0]), mustOID(r[1])}] = entry
 	}

@@ -12,7 +12,7 @@
 // The declaration supplies the name, OID, types, volatility and strictness, so these always match PostgreSQL's.
 //
 // This package holds the functions behind operators and casts. They are declared in pgdata/*.tsv, which
-// pgdata/generate.sh regenerates, and implemented by calling define with the function's name in PostgreSQL's source.
+// test/sql/tables regenerates, and implemented by calling define with the function's name in PostgreSQL's source.
 // For example, this line makes the operator date + integer exist:
 //
 //	define("date_pli", func(_ *Context, a []Datum) (Datum, error) { return addDays(a[0].I, a[1].I) })
@@ -37,5 +37,5 @@
 //	session.go                       the interface through which functions reach the session
 //
 // The remaining files each implement one type or group of types, and are named after it. The tests compare with
-// testdata/expected.tsv, which holds PostgreSQL 15's results for about 19,000 expressions.
+// testdata/expected.tsv, which holds PostgreSQL 17's results for about 19,000 expressions.
 package types

@@ -33,7 +33,7 @@ type Extension struct {
 // DefaultVersion returns the newest version.
 func (e *Extension) DefaultVersion() string { return e.Versions[len(e.Versions)-1] }
 
-// Most extensions have one block of OIDs. functions/extensions.sql assigns the OIDs within a block.
+// Most extensions have one block of OIDs. The tables in package functions assign the OIDs within a block.
 const firstMemberBlock, memberBlockSize = 14000, 200
 
 func memberBlock(n OID) [][2]OID {
@@ -82,7 +82,7 @@ var Extensions = []*Extension{
 		Comment: "functions, operators, and index support for 1-D arrays of integers", members: memberBlock(5)},
 	{Name: "cube", Versions: strings.Fields("1.2 1.3 1.4 1.5"), Comment: "data type for multidimensional cubes",
 		members: memberBlock(6)},
-	{Name: "earthdistance", Versions: []string{"1.1"}, Requires: "cube", Untrusted: true,
+	{Name: "earthdistance", Versions: strings.Fields("1.1 1.2"), Requires: "cube", Untrusted: true,
 		Comment: "calculate great-circle distances on the surface of the Earth", members: memberBlock(7)},
 	{Name: "tablefunc", Versions: []string{"1.0"},
 		Comment: "functions that manipulate whole tables, including crosstab", members: memberBlock(8)},

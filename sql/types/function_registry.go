@@ -1,6 +1,10 @@
 package types
 
-import _ "embed"
+import (
+	_ "embed"
+
+	"github.com/cairndb/cairn/sql/types/pgdata"
+)
 
 //go:embed pgdata/operators.tsv
 var operatorData string
@@ -44,7 +48,7 @@ var (
 // implementation.
 func registerProcedures() {
 	procedureByOID := make(map[OID]Overload)
-	for _, r := range tsvRows(procedureData + extensionProcedures + supportFunctionData) {
+	for _, r := range pgdata.Rows(procedureData + extensionProcedures + supportFunctionData) {
 		impl, ok := procedures[r[2]]
 		if !ok {
 			continue
@@ -66,7 +70,7 @@ func registerProcedures() {
 	for _, o := range procedureByOID {
 		byProcedure[o.Procedure] = append(byProcedure[o.Procedure], o)
 	}
-	for _, r := range tsvRows(operatorData + extensionOperators) {
+	for _, r := range pgdata.Rows(operatorData + extensionOperators) {
 		args := make([]*T, 0, 2)
 		for _, s := range r[2:4] {
 			if oid := mustOID(s); oid != 0 {

@@ -4,16 +4,18 @@ import (
 	_ "embed"
 	"strconv"
 	"sync"
+
+	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
-// functionSafetyData lists the functions of PostgreSQL 15 that are leakproof or not parallel safe.
+// functionSafetyData lists the functions of PostgreSQL that are leakproof or not parallel safe.
 //
 //go:embed pgdata/function_safety.tsv
 var functionSafetyData string
 
 var functionSafety = sync.OnceValue(func() map[string][]string {
 	rows := map[string][]string{}
-	for _, c := range tsvRows(functionSafetyData) {
+	for _, c := range pgdata.Rows(functionSafetyData) {
 		rows[c[0]] = c
 	}
 	return rows

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
 //go:embed pgdata/io_functions.tsv
@@ -38,8 +39,7 @@ type inputOutput struct {
 
 var readInputOutput = sync.OnceValue(func() *inputOutput {
 	x := &inputOutput{byName: map[string]OID{}, byType: map[OID]InputOutput{}, volatility: map[OID]byte{}}
-	for line := range strings.Lines(inputOutputData) {
-		c := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+	for _, c := range pgdata.Rows(inputOutputData) {
 		if c[0] == "type" {
 			x.byType[oidOf(c[1])] = InputOutput{
 				oidOf(c[2]), oidOf(c[3]), oidOf(c[4]), oidOf(c[5]), oidOf(c[6]), oidOf(c[7]),

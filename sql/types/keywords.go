@@ -3,6 +3,8 @@ package types
 import (
 	_ "embed"
 	"strings"
+
+	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
 // keywordData is the result of pg_get_keywords() in PostgreSQL 17.
@@ -37,7 +39,7 @@ var quotedWords = func() map[string]bool {
 
 func readKeywords() []Keyword {
 	var all []Keyword
-	for _, c := range tsvRows(keywordData) {
+	for _, c := range pgdata.Rows(keywordData) {
 		all = append(all, Keyword{
 			Word: c[0], Category: c[1], BareLabel: c[2] == "t", Description: c[3], LabelNote: c[4],
 		})

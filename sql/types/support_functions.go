@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/pgdata"
 
 	_ "embed"
 )
@@ -18,7 +19,7 @@ import (
 var supportFunctionData string
 
 func defineSupportFunctions() {
-	for _, r := range tsvRows(supportFunctionData) {
+	for _, r := range pgdata.Rows(supportFunctionData) {
 		name := r[2]
 		_, defined := procedures[name]
 		switch {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	_ "embed"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -11,6 +12,7 @@ import (
 	_ "time/tzdata" // zones where the machine has none
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
 //go:embed pgdata/zones.tsv
@@ -23,12 +25,12 @@ var zoneNames string
 // from zone names to their canonical spelling.
 var zoneTables = sync.OnceValues(func() (abbreviations map[string]int, names map[string]string) {
 	abbreviations, names = make(map[string]int), make(map[string]string)
-	for _, r := range tsvRows(zoneData) {
+	for _, r := range pgdata.Rows(zoneData) {
 		if offset, err := strconv.Atoi(r[1]); err == nil {
 			abbreviations[strings.ToLower(r[0])] = offset
 		}
 	}
-	for name := range strings.SplitSeq(strings.TrimSpace(zoneNames), "\n") {
+	for _, name := range TimeZoneNames() {
 		names[strings.ToLower(name)] = name
 	}
 	return abbreviations, names
@@ -42,7 +44,7 @@ func zoneAbbreviation(name string) (int, bool) {
 
 // TimeZoneNames returns the time zone names that PostgreSQL lists, in order. The system's time zone database may lack
 // some of them.
-func TimeZoneNames() []string { return strings.Fields(zoneNames) }
+func TimeZoneNames() []string { return slices.Concat(pgdata.Rows(zoneNames)...) }
 
 // TimeZoneAbbreviation is an abbreviation of a time zone, in upper case.
 type TimeZoneAbbreviation struct {
@@ -54,7 +56,7 @@ type TimeZoneAbbreviation struct {
 // TimeZoneAbbreviations returns the abbreviations that PostgreSQL knows, in order.
 func TimeZoneAbbreviations() []TimeZoneAbbreviation {
 	var out []TimeZoneAbbreviation
-	for _, r := range tsvRows(zoneData) {
+	for _, r := range pgdata.Rows(zoneData) {
 		if offset, err := strconv.Atoi(r[1]); err == nil {
 			out = append(out, TimeZoneAbbreviation{Name: r[0], Offset: offset, Summer: r[2] == "t"})
 		}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
 // zonePeriod is a period during which a zone has one offset, in seconds east of UTC. start is in Unix seconds.
@@ -48,7 +50,7 @@ var changingZoneData string
 // changingZones are the abbreviations, in lower case, whose offset has changed over time.
 var changingZones = sync.OnceValue(func() map[string]func() *time.Location {
 	zones := map[string]func() *time.Location{}
-	for _, r := range tsvRows(changingZoneData) {
+	for _, r := range pgdata.Rows(changingZoneData) {
 		zones[strings.ToLower(r[0])] = sync.OnceValue(func() *time.Location { return historyOf(r[0], r[1]) })
 	}
 	return zones

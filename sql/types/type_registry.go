@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-)
 
-//go:generate pgdata/generate.sh
+	"github.com/cairndb/cairn/sql/types/pgdata"
+)
 
 //go:embed pgdata/types.tsv
 var typeData string
@@ -34,15 +34,6 @@ var (
 	typeOrder   []*T
 )
 
-func tsvRows(table string) [][]string {
-	lines := strings.Split(strings.TrimSuffix(table, "\n"), "\n")
-	rows := make([][]string, len(lines))
-	for i, line := range lines {
-		rows[i] = strings.Split(line, "\t")
-	}
-	return rows
-}
-
 // mustOID parses an OID in the embedded tables. It panics on malformed input, because the tables are generated.
 func mustOID(s string) OID {
 	v, err := strconv.ParseUint(s, 10, 32)
@@ -54,7 +45,7 @@ func mustOID(s string) OID {
 
 func loadTypeEntries() map[OID]typeEntry {
 	entries := make(map[OID]typeEntry)
-	for _, r := range tsvRows(typeData + extensionTypes) {
+	for _, r := range pgdata.Rows(typeData + extensionTypes) {
 		size, err := strconv.ParseInt(r[3], 10, 16)
 		if err != nil {
 			panic("types: pgdata: " + err.Error())

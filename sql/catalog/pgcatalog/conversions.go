@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/charset"
+	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
 //go:embed conversions.tsv
@@ -27,10 +28,10 @@ func ConversionName(oid types.OID) string {
 
 // conversionRows lists those of PostgreSQL's conversions that Cairn can perform.
 func conversionRows(s *systemtable.Scan) error {
-	for line := range strings.Lines(conversions) {
+	for _, row := range pgdata.Rows(conversions) {
 		var oid, from, to int64
 		var name string
-		if _, err := fmt.Sscan(line, &oid, &name, &from, &to); err != nil {
+		if _, err := fmt.Sscan(strings.Join(row, " "), &oid, &name, &from, &to); err != nil {
 			return fmt.Errorf("conversions.tsv: %w", err)
 		}
 		if charset.ByID(from).RequireSupported() == nil && charset.ByID(to).RequireSupported() == nil {

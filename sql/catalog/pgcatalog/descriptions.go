@@ -5,12 +5,12 @@ import (
 	_ "embed"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
 //go:embed descriptions.tsv
@@ -24,8 +24,7 @@ type builtInComment struct {
 
 // builtInComments returns the rows of descriptions.tsv, in the order of their objects' OIDs.
 var builtInComments = sync.OnceValue(func() (all []builtInComment) {
-	for line := range strings.Lines(descriptionData) {
-		f := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+	for _, f := range pgdata.Rows(descriptionData) {
 		class, _ := strconv.Atoi(f[0]) // The file is generated.
 		object, _ := strconv.Atoi(f[1])
 		all = append(all, builtInComment{catalog.ID(class), catalog.ID(object), f[2]})

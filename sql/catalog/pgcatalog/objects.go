@@ -160,7 +160,8 @@ func (l *objectList) relation(r catalog.Relation, t *catalog.Table) {
 		}
 	}
 	if hasViewRule(r) {
-		l.part(catalog.PgRewrite, catalog.ViewRuleOID(t.ID), "rule", catalog.ViewRuleName).Implicit = true
+		o := l.part(catalog.PgRewrite, catalog.ViewRuleOID(t.ID), "rule", catalog.ViewRuleName)
+		o.Implicit, o.UsesOwner = true, false
 	}
 	l.parts(r)
 }

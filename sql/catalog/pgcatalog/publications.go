@@ -85,7 +85,9 @@ func publishedTableRows(s *systemtable.Scan) error {
 		for _, how := range p.Tables(relations, s.Descriptor) {
 			var names []types.Datum
 			for _, c := range how.As.VisibleColumns() {
-				if how.Columns == nil || slices.Contains(how.Columns, c.ID) {
+				isChosen := how.Columns == nil || slices.Contains(how.Columns, c.ID)
+				// Version 15 also lists the generated columns, although it does not publish them.
+				if isChosen && (c.Generated == "" || s.Resolver.Version() == types.Postgres15) {
 					names = append(names, types.String(c.Name))
 				}
 			}

@@ -20,6 +20,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
 // Scan is one scan of a virtual table.
@@ -147,11 +148,10 @@ func Register(schema, columnList, gapList string, definitions map[string]Definit
 			tables[t.Name], versions = t, nil
 		}
 	}
-	for line := range strings.Lines(columnList) {
-		f := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+	for _, f := range pgdata.Rows(columnList) {
 		oid, err := strconv.ParseUint(f[0], 10, 32)
 		if err != nil {
-			panic(fmt.Sprintf("systemtable: %q: %v", line, err))
+			panic(fmt.Sprintf("systemtable: %q: %v", f, err))
 		}
 		if t == nil || t.ID != catalog.ID(oid) {
 			finish()

@@ -48,7 +48,7 @@ func MarkEscapeStrings(text string) (marked string, warnings []*pgerror.Error, e
 
 func errUnicodeEscapes() *pgerror.Error {
 	return pgerror.New(pgerror.FeatureNotSupported, "unsafe use of string constant with Unicode escapes").
-		WithDetail("String constants with Unicode escapes cannot be used when standard_conforming_strings is off.")
+		WithDetail(`String constants with Unicode escapes cannot be used when "standard_conforming_strings" is off.`)
 }
 
 // maxEscapeWarnings limits the warnings for one query string, because finding the position of each takes linear time.

@@ -36,6 +36,9 @@ func (b *binder) aggregate(s *scope, name string, e *parser.Call) (plan.Scalar, 
 	if err := b.aggregateParts(s, name, e, agg); err != nil {
 		return nil, err
 	}
+	if e.ArgumentNames != nil && b.stored == nil { // Version 0.1.0 may have stored such a call.
+		return nil, b.fail(e.Position, pgerror.FeatureNotSupported, "aggregates cannot use named arguments")
+	}
 	// The aggregate belongs to the innermost query level whose columns it uses, even in operands that constant folding
 	// has dropped. Those may use ungrouped columns, so they are not checked against GROUP BY.
 	used := plan.ColumnsOf(agg.arguments...)

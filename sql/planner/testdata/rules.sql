@@ -1,4 +1,3 @@
--- PostgreSQL 15
 -- Rules: ALSO and INSTEAD, conditions, command tags, RETURNING, dependencies and the catalogs.
 CREATE TABLE item (id serial PRIMARY KEY, name text NOT NULL DEFAULT 'none', stock int);
 --> CREATE TABLE
@@ -276,13 +275,14 @@ SELECT definition FROM pg_rules WHERE tablename = 'shout' ORDER BY rulename;
 -->     base.v;
 CREATE OR REPLACE RULE "_RETURN" AS ON SELECT TO outer_shout DO INSTEAD SELECT v, k FROM shout WHERE k > 10;
 --> CREATE RULE
+-- Differs in postgres: it qualifies the columns if CREATE RULE has defined the view. The query is the same.
 SELECT pg_get_ruledef(oid, true) FROM pg_rewrite WHERE ev_class = 'outer_shout'::regclass;
 --> pg_get_ruledef
 --> CREATE RULE "_RETURN" AS
--->     ON SELECT TO outer_shout DO INSTEAD  SELECT shout.v,
--->     shout.k
+-->     ON SELECT TO outer_shout DO INSTEAD  SELECT v,
+-->     k
 -->    FROM shout
--->   WHERE shout.k > 10;
+-->   WHERE k > 10;
 DROP RULE "_RETURN" ON shout;
 --> ERROR 2BP01: cannot drop rule _RETURN on view shout because view shout requires it
 --> HINT: You can drop view shout instead.

@@ -1,4 +1,3 @@
--- PostgreSQL 15
 -- The roles under which user-defined functions are called.
 SET client_min_messages = warning;
 --> SET
@@ -143,7 +142,7 @@ DO $$
 DECLARE q text;
 BEGIN
     FOREACH q IN ARRAY ARRAY['DECLARE c CURSOR WITH HOLD FOR SELECT', 'CREATE TEMP VIEW v AS SELECT', 'CLOSE ALL',
-        'PREPARE p AS SELECT', 'DEALLOCATE ALL', 'LISTEN c', 'UNLISTEN *', 'INSERT INTO queued VALUES (1)',
+        'PREPARE p AS SELECT', 'DEALLOCATE ALL', 'LISTEN c', 'UNLISTEN *', 'INSERT INTO public.queued VALUES (1)',
         'RESET ROLE', 'NOTIFY c']
     LOOP
         BEGIN
@@ -160,7 +159,7 @@ END$$;
 --> NOTICE: refused: DEALLOCATE ALL
 --> NOTICE: refused: LISTEN c
 --> NOTICE: refused: UNLISTEN *
---> NOTICE: refused: INSERT INTO queued VALUES (1)
+--> NOTICE: refused: INSERT INTO public.queued VALUES (1)
 --> NOTICE: refused: RESET ROLE
 --> DO
 

@@ -1,4 +1,3 @@
--- PostgreSQL 15
 -- Event triggers: their definition, the events, and what the functions report about each statement.
 CREATE TABLE seen (n serial, what text);
 --> CREATE TABLE
@@ -227,7 +226,7 @@ SELECT what FROM seen ORDER BY n;
 --> DROP TABLE | f | f | f | sequence | shop | maker_id_seq | shop.maker_id_seq | {shop,maker_id_seq} | {}
 --> DROP TABLE | f | f | f | index | shop | maker_pkey | shop.maker_pkey | {shop,maker_pkey} | {}
 --> DROP SCHEMA | f | t | f | rule | "_RETURN" on shop.cheap | {shop,cheap,_RETURN} | {}
---> DROP SCHEMA | f | t | f | rule | "_RETURN" on shop.kept | {shop,kept,_RETURN} | {}
+--> DROP SCHEMA | f | f | f | rule | "_RETURN" on shop.kept | {shop,kept,_RETURN} | {}
 --> DROP SCHEMA | f | f | f | domain constraint | shop | above on shop.positive | {shop.positive} | {above}
 --> DROP SCHEMA | f | f | f | table constraint | shop | copy_pkey on shop.copy | {shop,copy,copy_pkey} | {}
 --> DROP SCHEMA | f | f | f | default value | shop | for shop.part.note | {shop,part,note} | {}

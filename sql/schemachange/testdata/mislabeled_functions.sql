@@ -1,4 +1,3 @@
--- PostgreSQL 15
 -- An index survives a function that is marked IMMUTABLE but is not. Its entries keep the values that they were made
 -- with, and UPDATE and DELETE remove them whatever the function returns by then.
 CREATE EXTENSION btree_gist;
@@ -200,6 +199,7 @@ SELECT * FROM slots ORDER BY id;
 --> 10 | 3
 CREATE TABLE late_slots AS SELECT id, n FROM (VALUES (1, 1), (2, 1), (3, 2)) v(id, n);
 --> SELECT 3
+-- Differs in postgres: Cairn keeps the owner's search path while it builds an index (see differences.md).
 ALTER TABLE late_slots ADD EXCLUDE USING gist (shifted_range(n) WITH &&) WHERE (id < 10);
 --> ERROR 23P01: could not create exclusion constraint "late_slots_shifted_range_excl"
 --> DETAIL: Key (shifted_range(n))=([1,2)) conflicts with key (shifted_range(n))=([1,2)).

@@ -93,7 +93,7 @@ func TestErrorsNameTheLine(t *testing.T) {
 		{"text", "1\ta\n2\n", "22P04", `COPY t, line 2: "2"`},
 		{"text", "x\ta\n", "22P02", `COPY t, line 1, column k: "x"`},
 		{"text", "1\t\xff\n", "22021", "COPY t, line 1"},
-		{"csv", "1,\"a", "22P04", "COPY t, line 1"},
+		{"csv", "1,\"a", "22P04", `COPY t, line 1: "1,"a"`},
 		{"binary", "not a signature", "22P04", ""},
 	} {
 		_, err := read(t, c[0], c[1])

@@ -302,7 +302,7 @@ func (in *Reader) row() ([]field, bool, error) {
 			}
 			continue
 		}
-		line := in.data[:used]
+		line := in.scanner.line
 		in.line++
 		if in.scanner.end {
 			in.closed, in.data = true, nil
@@ -474,9 +474,6 @@ func (in *Reader) Locate(e *pgerror.Error) error {
 // shortened truncates text to 100 bytes, as PostgreSQL does in an error's context.
 func shortened(text []byte) string {
 	const most = 100
-	for len(text) > 0 && (text[len(text)-1] == '\n' || text[len(text)-1] == '\r') {
-		text = text[:len(text)-1]
-	}
 	if len(text) <= most {
 		return string(text)
 	}

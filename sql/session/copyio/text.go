@@ -95,8 +95,6 @@ func (s *scanner) scan(f *Format, data []byte, last bool) (used int, complete bo
 		return 0, false, nil
 	case len(data) == 0:
 		return 0, false, nil
-	case s.inQuotes:
-		return 0, false, pgerror.New(pgerror.BadCopyFileFormat, "unterminated CSV quoted field")
 	default:
 		used, s.line = len(data), data
 	}

@@ -16,6 +16,8 @@ type Debugging struct {
 	BatchRows int
 	// ForceSpill is debug_force_spill, and PrintPlan is debug_print_plan.
 	ForceSpill, PrintPlan bool
+	// DiscardCaches is debug_discard_caches.
+	DiscardCaches bool
 }
 
 func debuggingParameters() []*Parameter {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
 // settingsText describes PostgreSQL's parameters, one per line. Their effects in Cairn are defined by installHooks and
@@ -103,11 +104,7 @@ var onlyValues = map[string][]string{
 }
 
 func init() {
-	for line := range strings.Lines(settingsText) {
-		if line[0] == '#' {
-			continue
-		}
-		f := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+	for _, f := range pgdata.Rows(settingsText) {
 		p := &Parameter{
 			Name: f[0], Default: f[1], Unit: f[2], Category: f[3], Description: f[4], Context: f[5], Kind: f[6],
 			minimum: f[7], maximum: f[8],

@@ -168,6 +168,7 @@ func installHooks() {
 		})
 	}
 	apply("max_parallel_workers_per_gather", func(v *Values, value string) { v.Distribute = value != "0" })
+	apply("debug_discard_caches", func(v *Values, value string) { v.DiscardCaches = value != "0" })
 	apply("debug_print_plan", func(v *Values, value string) { v.PrintPlan = value == "on" })
 	byName["createrole_self_grant"].read = readSelfGrant
 	apply("debug_parallel_query", func(v *Values, value string) {

@@ -22,15 +22,10 @@
 // call Context.Reserve and Context.Interrupted; see sql/types/guard.go. A function that always returns the same value
 // belongs in constants.go.
 //
-// Then declare it. With a PostgreSQL 15 server, run these commands in this directory:
+// Then declare it. Append a line with its signature to pg_proc.tsv, and let `make generate NAME=tables` replace that
+// with PostgreSQL's row. Rows for functions that PostgreSQL lacks are written by hand and are preserved.
+// TestDeclarations fails if a declaration or an implementation is missing.
 //
-//	psql -X -f pg_proc.sql >/tmp/all.tsv
-//	go test -run TestDeclarations -all /tmp/all.tsv
-//
-// They rewrite pg_proc.tsv with PostgreSQL's row for each implemented signature. Rows for functions that PostgreSQL
-// lacks are written by hand and are preserved. TestDeclarations fails if a declaration or an implementation is missing.
-//
-// Finally, add expressions to testdata/expressions, and let PostgreSQL fill in the expected results:
-//
-//	go test -run TestExpressions -oracle CONNECTION_STRING
+// Finally, add expressions to testdata/expressions, and let PostgreSQL fill in the expected results with
+// `make generate NAME=scripts ONLY=expressions`.
 package functions

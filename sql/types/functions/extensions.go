@@ -8,9 +8,10 @@ import (
 	"sync/atomic"
 
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
-// extensions.sql generates the declarations of the members of most extensions. The functions of citext, pg_trgm
+// test/sql/tables generates the declarations of the members of most extensions. The functions of citext, pg_trgm
 // and uuid-ossp are declared with those of pg_catalog.
 
 //go:embed extension_functions.tsv
@@ -56,12 +57,10 @@ func registerMembers() {
 	contexts := map[string]types.CastContext{
 		"i": types.ImplicitCast, "a": types.AssignmentCast, "e": types.ExplicitCast,
 	}
-	for line := range strings.Lines(memberCastData) {
-		c := strings.Fields(line)
+	for _, c := range pgdata.Rows(memberCastData) {
 		types.RegisterCast(oid(c[0]), contexts[c[1]])
 	}
-	for line := range strings.Lines(memberOperatorData) {
-		c := strings.Fields(line)
+	for _, c := range pgdata.Rows(memberOperatorData) {
 		o := *types.MemberByOID(oid(c[2]))
 		o.Procedure, o.ProcedureOID, o.OID = o.Name, o.OID, oid(c[0])
 		o.Commutator, o.Negator, o.Mergeable, o.Hashable = oid(c[3]), oid(c[4]), c[5] == "t", c[6] == "t"

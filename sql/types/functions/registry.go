@@ -9,6 +9,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
 //go:embed pg_proc.tsv
@@ -82,21 +83,21 @@ func define() definitions {
 
 // declaration is a row of pg_proc.tsv.
 type declaration struct {
-	oid               types.OID
-	name              string
-	kind              byte // pg_proc.prokind: f, a or w
-	args              []string
-	variadic          bool
-	argNames          []string
-	ret               string
-	volatility        byte
-	strict, setOf     bool
-	outs              []string // name:type
-	defaults          string
-	withinGroup       bool
-	directArgs        int
-	symbol            string // only in extension_functions.tsv
-	description, line string
+	oid           types.OID
+	name          string
+	kind          byte // pg_proc.prokind: f, a or w
+	args          []string
+	variadic      bool
+	argNames      []string
+	ret           string
+	volatility    byte
+	strict, setOf bool
+	outs          []string // name:type
+	defaults      string
+	withinGroup   bool
+	directArgs    int
+	symbol        string // only in extension_functions.tsv
+	description   string
 }
 
 func (f *declaration) signature() string { return f.name + "(" + strings.Join(f.args, ",") + ")" }
@@ -111,19 +112,17 @@ func splitList(s string) []string {
 // parseDeclarations parses pg_proc.tsv. It panics on malformed input, because the table is generated.
 func parseDeclarations(table string) []declaration {
 	var out []declaration
-	for line := range strings.Lines(table) {
-		line = strings.TrimSuffix(line, "\n")
-		c := strings.Split(line, "\t")
+	for _, c := range pgdata.Rows(table) {
 		oid, err := strconv.ParseUint(c[0], 10, 32)
 		if err != nil || len(c) < 16 {
-			panic("functions: pg_proc.tsv: " + line)
+			panic("functions: pg_proc.tsv: " + c[0])
 		}
 		direct, _ := strconv.Atoi(c[14])
 		out = append(out, declaration{
 			oid: types.OID(oid), name: c[1], kind: c[2][0], args: splitList(c[3]), variadic: c[4] != "",
 			argNames: splitList(c[6]), ret: c[7], volatility: c[8][0], strict: c[9] != "", setOf: c[10] != "",
 			outs: splitList(c[11]), defaults: c[12], withinGroup: c[13] == "o" || c[13] == "h", directArgs: direct,
-			description: c[15], symbol: strings.Join(c[16:], ""), line: line,
+			description: c[15], symbol: strings.Join(c[16:], ""),
 		})
 	}
 	return out

@@ -111,12 +111,13 @@ func defineTableFunctions(d definitions) {
 	})
 }
 
-func invalidReturnType(format string, args ...any) error {
-	return pgerror.New(pgerror.DatatypeMismatch, "invalid return type").WithDetail(format, args...)
+func invalidReturnType(function, format string, args ...any) error {
+	return pgerror.Newf(pgerror.DatatypeMismatch, "invalid %s return type", function).WithDetail(format, args...)
 }
 
-func invalidSource(detail string) error {
-	return pgerror.New(pgerror.InvalidParameterValue, "invalid source data SQL statement").WithDetail("%s", detail)
+func invalidQuery(query, columns string) error {
+	return pgerror.Newf(pgerror.InvalidParameterValue, "invalid %s query", query).
+		WithDetail("The query must return %s.", columns)
 }
 
 // crosstabByPosition makes one row of the consecutive source rows with the same name. Their values fill its columns
@@ -146,20 +147,23 @@ func crosstabByPosition(ctx *types.Context, row *types.T, a []types.Datum) (type
 }
 
 func checkCrosstabColumns(source, result []types.Field) error {
-	differs := func(f types.Field) bool { return f.Type.DeclaredOID() != source[2].Type.DeclaredOID() }
 	switch {
 	case len(source) != 3:
-		return invalidSource("The provided SQL must return 3 columns: rowid, category, and values.")
+		return invalidQuery("crosstab source data", "3 columns: row_name, category, and value")
+	case len(result) < 2:
+		return invalidReturnType("crosstab", "Return row must have at least two columns.")
 	case source[0].Type.DeclaredOID() != result[0].Type.DeclaredOID():
-		return invalidReturnType("SQL rowid datatype does not match return rowid datatype.")
-	case len(result) < 2 || slices.ContainsFunc(result[1:], differs):
-		return pgerror.New(pgerror.Syntax, "return and sql tuple descriptions are incompatible")
+		return invalidReturnType("crosstab", "Source row_name datatype %s does not match return row_name datatype %s.",
+			source[0].Type, result[0].Type)
+	}
+	for i, f := range result[1:] {
+		if f.Type.DeclaredOID() != source[2].Type.DeclaredOID() {
+			return invalidReturnType("crosstab",
+				"Source value datatype %s does not match return value datatype %s in column %d.",
+				source[2].Type, f.Type, i+2)
+		}
 	}
 	return nil
-}
-
-func errCategoriesShape() error {
-	return pgerror.New(pgerror.Syntax, `provided "categories" SQL must return 1 column of at least one row`)
 }
 
 // crosstabCategories returns the positions of the categories that a query lists.
@@ -167,11 +171,11 @@ func crosstabCategories(ctx *types.Context, query string) (map[string]int, error
 	positions, bytes := map[string]int{}, int64(0)
 	_, err := eachRow(ctx, query, func(columns []types.Field, values []types.Datum) error {
 		if len(columns) != 1 {
-			return errCategoriesShape()
+			return invalidQuery("crosstab categories", "one column")
 		}
 		category := textOf(ctx, columns[0].Type, values[0])
 		if category.Null {
-			return pgerror.New(pgerror.Syntax, `provided "categories" SQL must not return NULL values`)
+			return pgerror.New(pgerror.NullValueNotAllowed, "crosstab category value must not be null")
 		} else if _, again := positions[category.S]; again {
 			return pgerror.New(pgerror.DuplicateObject, "duplicate category name")
 		}
@@ -194,12 +198,11 @@ func crosstabByCategory(ctx *types.Context, row *types.T, a []types.Datum) (type
 		leading := len(source) - 2
 		text := func(i int) types.Datum { return textOf(ctx, source[i].Type, values[i]) }
 		if len(positions) == 0 { // Without source rows, this is not an error.
-			return errCategoriesShape()
+			return pgerror.New(pgerror.CardinalityViolation, "crosstab categories query must return at least one row")
 		} else if leading < 1 {
-			return invalidSource("The provided SQL must return 3  columns; rowid, category, and values.")
+			return invalidQuery("crosstab source data", "at least 3 columns: row_name, category, and value")
 		} else if want := leading + len(positions); len(t.columns) != want {
-			return pgerror.New(pgerror.Syntax, "invalid return type").WithDetail(
-				"Query-specified return tuple has %d columns but crosstab returns %d.", len(t.columns), want)
+			return invalidReturnType("crosstab", "Return row must have %d columns, not %d.", want, len(t.columns))
 		}
 		if t.rows == nil || text(0) != name {
 			name, err = text(0), t.addRow()
@@ -256,17 +259,14 @@ func (h *hierarchy) checkColumns() error {
 	}
 	switch c, last := h.columns, len(want)-1; {
 	case len(c) != len(want):
-		return invalidReturnType("Query-specified return tuple has wrong number of columns.")
-	case c[0].Type.OID != c[1].Type.OID:
-		return invalidReturnType("First two columns must be the same type.")
+		return invalidReturnType("connectby", "Return row must have %d columns, not %d.", len(want), len(c))
 	case c[2].Type.OID != types.Int4OID:
-		return invalidReturnType("Third column must be type integer.")
+		return invalidReturnType("connectby", "Third return column (depth) must be type integer.")
 	case h.showBranch && c[3].Type.OID != types.TextOID:
-		return invalidReturnType("Fourth column must be type text.")
+		return invalidReturnType("connectby", "Fourth return column (branch) must be type text.")
 	case c[last].Type.OID != want[last].OID:
-		return pgerror.Newf(pgerror.DatatypeMismatch,
-			"query-specified return tuple not valid for Connectby: %s column must be type integer",
-			[]string{3: "fourth", "fifth"}[last])
+		return invalidReturnType("connectby", "%s return column (serial) must be type integer.",
+			[]string{3: "Fourth", "Fifth"}[last])
 	}
 	return nil
 }
@@ -292,13 +292,13 @@ func (h *hierarchy) visit(key, parent types.Datum, branch string, level int) err
 	}
 	_, err = eachRow(h.ctx, h.childrenOf(key.S), func(source []types.Field, values []types.Datum) error {
 		if len(source) < 2 {
-			return invalidReturnType("Query must return at least two columns.")
+			return invalidQuery("connectby source data", "at least two columns")
 		}
 		for i, name := range []string{"key", "parent key"} {
 			if have, want := source[i].Type, h.columns[i].Type; have.OID != want.OID ||
 				want.Typmod >= 0 && have.Typmod != want.Typmod {
-				return invalidReturnType("SQL %[1]s field type %[2]s does not match return %[1]s field type %[3]s.",
-					name, want, have) // PostgreSQL 15 has the types in this order.
+				return invalidReturnType("connectby", "Source %[1]s type %[2]s does not match return %[1]s type %[3]s.",
+					name, have, want)
 			}
 		}
 		child := textOf(h.ctx, source[0].Type, values[0])

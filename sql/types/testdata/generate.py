@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Evaluates the test expressions in PostgreSQL 17 (PGHOST, PGUSER; psql on the path) and writes expected.tsv.
+"""Evaluates the test expressions in PostgreSQL 17 and writes expected.tsv.
+`make generate NAME=scripts` runs it with the path of psql and the URL of a server.
 Each line has the kind of test, its arguments, and either the result type and value or the SQLSTATE and message.
 Date and time settings are PostgreSQL's defaults, with TimeZone America/New_York."""
 import itertools, os, subprocess, sys
@@ -175,13 +176,12 @@ for n, (kind, a, b, c, d) in enumerate(cases):
     rows.append("%d\t%s" % (n, copyText(e)))
 statements.append("\n".join(rows) + "\n\\.\n")
 statements.append("copy (select n, (pg_temp.ask(expr)).* from asked order by n) to stdout;")
-out = subprocess.run(["psql", "-X", "-q", "-v", "ON_ERROR_STOP=1", "-d", "template1"], input="\n".join(statements),
+out = subprocess.run([sys.argv[1], "-Xq", "-v", "ON_ERROR_STOP=1", sys.argv[2]], input="\n".join(statements),
     capture_output=True, text=True)
 if out.returncode:
     sys.exit(out.stderr)
-# Cairn has the casts of version 18, and 15's details for malformed arrays. Scripts in sql/types/functions test both.
-changed = {("cast", "jsonb", "null", "bool"), ("cast", "jsonb", "null", "int4"), ("in", "int4[]", "{1,{2}}", ""),
-    ("in", "text[]", '{"a"b}', ""), ("in", "text[]", '{a"b}', "")}
+# Cairn has the casts of version 18. Scripts in sql/types/functions test them.
+changed = {("cast", "jsonb", "null", "bool"), ("cast", "jsonb", "null", "int4")}
 for value, integer in enumerate(["int2", "int4", "int8"], 1):
     changed |= {("cast", integer, str(value), "bytea"), ("cast", "bytea", "\\x31", integer)}
 with open(os.path.join(here, "expected.tsv"), "w") as f:

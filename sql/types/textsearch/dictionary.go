@@ -1,7 +1,7 @@
 package textsearch
 
 import (
-	"embed"
+	_ "embed"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,23 +13,23 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/boolean"
+	"github.com/cairndb/cairn/sql/types/pgdata"
 )
 
-// stopWordFiles holds the stop words of each language. They are PostgreSQL's lists, which come from Snowball.
+// stopWordData holds the stop words of each language. They are PostgreSQL's lists, which come from Snowball.
 //
-//go:embed stopwords
-var stopWordFiles embed.FS
+//go:embed stopwords.tsv
+var stopWordData string
 
-// stopWords has the sets of stop words by the names of their files. Not every language has one.
+// stopWords has the sets of stop words by language. Not every language has one.
 var stopWords = func() map[string]map[string]bool {
 	sets := map[string]map[string]bool{}
-	files, _ := stopWordFiles.ReadDir("stopwords")
-	for _, file := range files {
-		words, _ := stopWordFiles.ReadFile("stopwords/" + file.Name())
-		sets[file.Name()] = map[string]bool{}
-		for word := range strings.FieldsSeq(string(words)) {
-			sets[file.Name()][word] = true
+	for _, row := range pgdata.Rows(stopWordData) {
+		language, word := row[0], row[1]
+		if sets[language] == nil {
+			sets[language] = map[string]bool{}
 		}
+		sets[language][word] = true
 	}
 	return sets
 }()
@@ -42,9 +42,9 @@ var unaccentRules string
 
 var unaccented = sync.OnceValue(func() map[rune]string {
 	replacements := map[rune]string{}
-	for line := range strings.Lines(unaccentRules) {
-		c, size := utf8.DecodeRuneInString(line)
-		replacements[c] = strings.Trim(line[size:], "\t\n")
+	for _, rule := range pgdata.Rows(unaccentRules) {
+		c, _ := utf8.DecodeRuneInString(rule[0])
+		replacements[c] = strings.Join(rule[1:], "")
 	}
 	return replacements
 })

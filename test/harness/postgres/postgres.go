@@ -39,11 +39,15 @@ func binariesOf(version string) string {
 	if os.Getuid() == 0 {
 		cache = "/var/cache" // The user that runs the server cannot read root's home.
 	}
-	return cmp.Or(os.Getenv("CAIRN_POSTGRES_"+version), filepath.Join(cache, "cairn-tests", "postgresql-"+version)) + "/"
+	installed := filepath.Join(cache, "cairn-tests", "postgresql-"+version)
+	return cmp.Or(os.Getenv("CAIRN_POSTGRES_"+version), installed) + "/"
 }
 
 // Program returns the path of one of PostgreSQL's programs, such as pg_dump.
-func Program(name string) string { return binaries + name }
+func Program(name string) string { return ProgramOf(Major, name) }
+
+// ProgramOf is Program for a major version.
+func ProgramOf(version, name string) string { return binariesOf(version) + name }
 
 // Version returns the installed version, such as "17.10".
 func Version() (string, error) {
@@ -63,13 +67,13 @@ func missing(version string) error {
 
 // Server is a running PostgreSQL server. Its methods are not safe for concurrent use.
 type Server struct {
-	URL      string
-	binaries string
-	port     int
-	dir      string
-	flags    []string
-	server   *exec.Cmd
-	exited   chan struct{}
+	URL     string
+	version string
+	port    int
+	dir     string
+	flags   []string
+	server  *exec.Cmd
+	exited  chan struct{}
 }
 
 // Start runs initdb and starts a server with the given settings, each in the form name=value. All other settings have
@@ -90,6 +94,25 @@ func StartVersion(version string, settings ...string) (*Server, error) {
 		return nil, err
 	}
 	return s, nil
+}
+
+// Copy starts a server on a copy of the data of s, which must be shut down. That is much faster than initdb. It is safe
+// for concurrent use. The copy listens only on a Unix socket, so that many can start without competing for ports.
+func (s *Server) Copy(settings ...string) (*Server, error) {
+	copied, err := newServer(s.version, append([]string{"listen_addresses="}, settings...))
+	if err != nil {
+		return nil, err
+	}
+	copied.URL = fmt.Sprintf("postgresql://postgres@/postgres?host=%s&port=%d", copied.dir, copied.port)
+	err = exec.Command("cp", "-Rp", s.data(), copied.data()).Run()
+	if err == nil {
+		err = copied.Resume()
+	}
+	if err != nil {
+		copied.Stop()
+		return nil, err
+	}
+	return copied, nil
 }
 
 // initialize runs initdb with the given flags for authentication.
@@ -145,7 +168,7 @@ func newServer(version string, settings []string) (*Server, error) {
 	}
 	return &Server{
 		URL: fmt.Sprintf("postgresql://postgres@127.0.0.1:%d/postgres?sslmode=disable", port), port: port, dir: dir,
-		flags: flags, binaries: binaries,
+		flags: flags, version: version,
 	}, nil
 }
 
@@ -183,7 +206,7 @@ func (s *Server) PID() int { return s.server.Process.Pid }
 // command prepares one of PostgreSQL's programs.
 func (s *Server) command(program string, arguments ...string) (*exec.Cmd, error) {
 	c, err := Credential()
-	command := exec.Command(s.binaries+program, arguments...)
+	command := exec.Command(binariesOf(s.version)+program, arguments...)
 	// Kill the server if the process that started it dies.
 	command.SysProcAttr = child.EndWithParent(syscall.SIGQUIT, syscall.SysProcAttr{Credential: c})
 	command.Dir = s.dir

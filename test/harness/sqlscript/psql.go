@@ -1,6 +1,9 @@
 package sqlscript
 
 import (
+	"errors"
+	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -9,31 +12,91 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgproto3"
 	"github.com/pmezard/go-difflib/difflib"
+
+	"github.com/cairndb/cairn/test/harness/postgres"
 )
 
-// runPsqlFile runs a script that uses psql's commands, and compares its output with the file NAME.out.
-func runPsqlFile(t *testing.T, path string) {
-	version, _ := exec.Command("psql", "--version").Output()
-	if !strings.Contains(string(version), "(PostgreSQL) 15.") {
-		t.Skip("this script needs psql 15, which `make deps` installs")
+// runInPsql runs a command such as \d in psql. It lends psql the script's session, so that the command sees the
+// script's settings, temporary tables and open transaction. The programs of \! connect to the server itself.
+func (r *runner) runInPsql(command string) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(r.t, err)
+	relayed := make(chan error, 1)
+	go func() { relayed <- r.lendSession(listener) }()
+	program := postgres.Program("psql")
+	cmd := exec.CommandContext(r.ctx, program, "-X",
+		fmt.Sprintf("postgres://%s?sslmode=disable&gssencmode=disable", listener.Addr()))
+	cmd.Stdin = strings.NewReader(command)
+	cmd.Env = []string{
+		"PATH=" + filepath.Dir(program) + ":" + os.Getenv("PATH"), "PGHOST=" + r.config.Host,
+		fmt.Sprint("PGPORT=", r.config.Port), "PGDATABASE=" + r.config.Database, "PGUSER=" + r.config.User,
 	}
-	stored := strings.TrimSuffix(path, ".psql") + ".out"
-	script, err := os.ReadFile(path)
-	must(t, err)
-	server := versionOf(string(script), "15")
-	if *record {
-		must(t, os.WriteFile(stored, []byte(Psql(t, startPostgres(t, server), path)), 0o644))
+	out, err := cmd.CombinedOutput()
+	listener.Close()
+	if err := errors.Join(err, <-relayed); err != nil {
+		r.t.Fatalf("psql: %s: %v\n%s", command, err, out)
 	}
-	want, err := os.ReadFile(stored)
-	must(t, err)
-	compare(t, string(want), Psql(t, startCairn(t, server), path))
+	for line := range strings.Lines(strings.TrimRight(string(out), "\n")) {
+		r.print(strings.TrimRight(line, " \n"))
+	}
+}
+
+// lendSession accepts one client, and relays between it and the script's session until the client leaves.
+func (r *runner) lendSession(listener net.Listener) error {
+	conn, err := listener.Accept()
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	client := pgproto3.NewBackend(conn, conn)
+	if _, err := client.ReceiveStartupMessage(); err != nil {
+		return err
+	}
+	client.Send(&pgproto3.AuthenticationOk{})
+	for _, name := range []string{"server_version", "client_encoding", "standard_conforming_strings"} {
+		client.Send(&pgproto3.ParameterStatus{Name: name, Value: r.conn.ParameterStatus(name)})
+	}
+	client.Send(&pgproto3.ReadyForQuery{TxStatus: r.conn.TxStatus()})
+	for {
+		if err := client.Flush(); err != nil {
+			return err
+		}
+		request, err := client.Receive()
+		if _, hasLeft := request.(*pgproto3.Terminate); hasLeft || err != nil {
+			return err
+		}
+		r.conn.Frontend().Send(request)
+		switch request.(type) {
+		case *pgproto3.Query, *pgproto3.Sync:
+			if err := r.relayResponses(client); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+func (r *runner) relayResponses(client *pgproto3.Backend) error {
+	if err := r.conn.Frontend().Flush(); err != nil {
+		return err
+	}
+	for {
+		response, err := r.conn.ReceiveMessage(r.ctx)
+		if err != nil {
+			return err
+		}
+		client.Send(response)
+		if _, isLast := response.(*pgproto3.ReadyForQuery); isLast {
+			return nil
+		}
+	}
 }
 
 // Psql runs a script in the database with a URL, and returns what psql prints.
 func Psql(t *testing.T, database, script string) string {
 	t.Helper()
-	cmd := exec.Command("psql", "-X", "-a", "-f", filepath.Base(script), database)
+	cmd := exec.Command(postgres.Program("psql"), "-X", "-a", "-f", filepath.Base(script), database)
 	cmd.Dir = filepath.Dir(script)
 	cmd.Env = append(os.Environ(), "PGCLIENTENCODING=UTF8", "PGTZ=UTC", "PAGER=cat")
 	// Merge stdout and stderr, so that the order of errors and results is compared too.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"testing"
 	"unicode/utf8"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -17,65 +18,112 @@ import (
 // outputPrefix begins each line of stored output.
 const outputPrefix = "-->"
 
-// runner copies a script to out, and adds the output of each statement.
+// runner copies a script to out, and adds the output of each step. A step is a command, or the lines up to one at whose
+// end a statement is complete.
 type runner struct {
+	Options
+	t         *testing.T
+	ctx       context.Context
+	config    *pgconn.Config
 	conn      *pgconn.PgConn
-	directory string
 	variables map[string]string
 	unread    []string // the remaining lines
+	printed   []string // the output of the current step
 	out       strings.Builder
 }
 
-func (r *runner) run(ctx context.Context, script string) error {
-	r.unread = slices.DeleteFunc(slices.Collect(strings.Lines(script)), func(line string) bool {
-		return strings.HasPrefix(line, outputPrefix)
-	})
-	pending := ""
+func (r *runner) run() {
+	pending, isExempt := "", false
 	for len(r.unread) > 0 {
 		line := r.readLine()
-		if pending == "" && strings.HasPrefix(line, `\`) {
-			words := strings.Fields(line)
-			if len(words) != 3 || words[0] != `\set` || words[1] != "VERBOSITY" && words[1] != "SHOW_CONTEXT" {
-				return fmt.Errorf("the command %q needs psql; name the script *.psql", line)
-			}
-			r.variables[words[1]] = words[2]
+		if pending == "" && strings.HasPrefix(line, "--") && !strings.HasPrefix(line, outputPrefix) {
+			isExempt = isExempt || hasExemption("Differs", r.Configuration, line)
 			continue
 		}
 		pending += line
-		statements, rest := shell.Split(pending)
-		if rest.Text != "" {
+		if !r.runStep(r.expand(pending)) {
 			continue
 		}
-		pending = ""
-		for _, s := range statements {
-			if err := r.execute(ctx, s); err != nil {
-				return fmt.Errorf("%s: %w", s.Text, err)
-			}
-		}
+		r.writeOutput(pending, isExempt)
+		pending, isExempt = "", false
 	}
 	if pending != "" {
-		return fmt.Errorf("the script ends within the statement %.200q", pending)
+		r.t.Fatalf("the script ends within the statement %.200q", pending)
 	}
-	return nil
 }
 
 func (r *runner) readLine() string {
 	line := r.unread[0]
 	r.unread = r.unread[1:]
-	r.out.WriteString(line)
+	if !strings.HasPrefix(line, outputPrefix) {
+		r.out.WriteString(line)
+	}
 	return line
 }
 
-// execute runs a statement. An error of the server is output like any other.
-func (r *runner) execute(ctx context.Context, s shell.Statement) error {
+// runStep returns false if the text is not yet a complete step.
+func (r *runner) runStep(text string) bool {
+	switch final := finalCommand.FindStringSubmatch(text); {
+	case UsesPsql(text):
+		if r.Psql {
+			r.runInPsql(text)
+		}
+	case strings.HasPrefix(text, `\`):
+		r.runCommand(text)
+	case final != nil:
+		r.useResult(strings.TrimSuffix(text, final[0]), final[1])
+	default:
+		statements, rest := shell.Split(text)
+		if rest.Text != "" {
+			return false
+		}
+		for _, s := range statements {
+			r.runStatement(s.Text)
+		}
+	}
+	return true
+}
+
+// writeOutput writes the output of a step, or the stored one if the options allow the two to differ.
+func (r *runner) writeOutput(step string, isExempt bool) {
+	var stored []string
+	for len(r.unread) > 0 && strings.HasPrefix(r.unread[0], outputPrefix) {
+		stored = append(stored, r.readLine())
+	}
+	sorted := func(lines []string) []string { return slices.Sorted(slices.Values(lines)) }
+	isUnordered := r.AnyOrder && !strings.Contains(strings.ToLower(step), "order by")
+	isPermuted := isUnordered && slices.Equal(sorted(stored), sorted(r.printed))
+	isSkipped := !r.Psql && UsesPsql(step)
+	if isExempt || isPermuted || isSkipped {
+		r.printed = stored
+	}
+	r.out.WriteString(strings.Join(r.printed, ""))
+	r.printed = nil
+}
+
+func (r *runner) runStatement(text string) {
+	hasSavepoint := r.variables["ON_ERROR_ROLLBACK"] == "on" && r.conn.TxStatus() == 'T'
+	if hasSavepoint {
+		must(r.t, r.conn.Exec(r.ctx, "SAVEPOINT on_error_rollback").Close())
+	}
+	if err := r.execute(text); err != nil {
+		r.t.Fatalf("%.500s: %v", text, err)
+	}
+	if hasSavepoint && r.conn.TxStatus() == 'E' {
+		must(r.t, r.conn.Exec(r.ctx, "ROLLBACK TO on_error_rollback").Close())
+	}
+}
+
+// execute sends a statement. An error of the server is output like any other.
+func (r *runner) execute(text string) error {
 	frontend := r.conn.Frontend()
-	frontend.Send(&pgproto3.Query{String: strings.ReplaceAll(s.Text, ":'dir'", "'"+r.directory+"'")})
+	frontend.Send(&pgproto3.Query{String: text})
 	var rows []string // As in psql, they are shown only if the statement succeeds.
 	for {
 		if err := frontend.Flush(); err != nil {
 			return err
 		}
-		message, err := r.conn.ReceiveMessage(ctx)
+		message, err := r.conn.ReceiveMessage(r.ctx)
 		if err != nil {
 			return err
 		}
@@ -119,14 +167,16 @@ func (r *runner) readCopyData() (data []byte) {
 		if line == "\\.\n" {
 			break
 		}
-		data = append(data, line...)
+		if !strings.HasPrefix(line, outputPrefix) {
+			data = append(data, r.expand(line)...)
+		}
 	}
 	return data
 }
 
 func (r *runner) print(text string) {
-	for line := range strings.SplitSeq(strings.ReplaceAll(text, r.directory, ":dir"), "\n") {
-		r.out.WriteString(strings.TrimSuffix(outputPrefix+" "+line, " ") + "\n")
+	for line := range strings.SplitSeq(strings.ReplaceAll(text, r.variables["dir"], ":dir"), "\n") {
+		r.printed = append(r.printed, strings.TrimSuffix(outputPrefix+" "+line, " ")+"\n")
 	}
 }
 

@@ -1,26 +1,31 @@
-// Package sqlscript runs SQL scripts with stored output on a node in this process. test/sql/scripts finds them.
+// Package sqlscript runs SQL scripts with stored output. test/sql/scripts finds them and chooses the servers.
 //
-// The output of each statement follows it in comments, so a script is also valid input for psql:
+// The output of each statement follows it in comments:
 //
 //	SELECT 1 AS one, NULL AS none;
 //	--> one | none
 //	--> 1 | NULL
 //
-// "go test -run TestScripts/NAME -record" writes that output. It comes from PostgreSQL 17, unless the script has the
-// line "-- Cairn only" or one such as "-- PostgreSQL 15". Of psql's commands, a script may use \set VERBOSITY and
-// \set SHOW_CONTEXT. The variable :'dir' is an empty directory. With a line such as
-// "-- Database: LOCALE 'en_US.UTF-8'", the script runs in a new database with those options.
+// Of psql's commands, a script may use \set, \c, \gset, \gexec and \g /dev/null. The variables VERBOSITY, SHOW_CONTEXT,
+// ON_ERROR_ROLLBACK and DBNAME are as in psql, and :'dir' is an empty directory. The commands \d…, \l, \sf, \sv, \gdesc
+// and \! need psql itself, so they run only in the integration tests.
 //
-// A script that needs other commands, such as \d, is named NAME.psql. It runs in psql, whose output is in NAME.out.
-// Because that is Debian's psql 15, such a script is recorded from 15 unless it names another version.
+// These comments have a meaning:
+//
+//	-- Cairn only                       The output is recorded from Cairn, instead of from PostgreSQL 17.
+//	-- PostgreSQL 15                    It is recorded from that version, which Cairn then reports if it can.
+//	-- Database: LOCALE 'en_US.UTF-8'   The script runs in a new database with these options.
+//	-- Differs in spill, en_US: REASON  These configurations run the next statement, but ignore its output.
+//	-- Not in three-nodes: REASON       These configurations do not run the script.
+//
+// There, "postgres" stands for PostgreSQL itself. Recording then keeps the stored output, which Cairn must still print.
 package sqlscript
 
 import (
 	"context"
-	"flag"
-	"os"
-	"path/filepath"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -29,52 +34,57 @@ import (
 
 	"github.com/cairndb/cairn/pgwire"
 	"github.com/cairndb/cairn/pgwire/hba"
-	"github.com/cairndb/cairn/test/harness/postgres"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 )
 
-var record = flag.Bool("record", false, "store the expected output in the SQL scripts; this needs PostgreSQL")
-
-// Run runs a script on a new node.
-func Run(t *testing.T, path string) {
-	if filepath.Ext(path) == ".psql" {
-		runPsqlFile(t, path)
-		return
-	}
-	content, err := os.ReadFile(path)
-	must(t, err)
-	script := string(content)
-	version := versionOf(script, "17")
-	if *record {
-		start := startPostgres
-		if strings.Contains("\n"+script, "\n-- Cairn only\n") {
-			start = startCairn
-		}
-		script = withOutput(t, inDatabase(t, start(t, version), script), script)
-		must(t, os.WriteFile(path, []byte(script), 0o644))
-	}
-	compare(t, script, withOutput(t, inDatabase(t, startCairn(t, version), script), script))
+// Options say how a script runs.
+type Options struct {
+	// Configuration is the name by which the comments "Differs in" refer to this run.
+	Configuration string
+	// Settings are the session's defaults, so they survive RESET ALL.
+	Settings map[string]string
+	// AnyOrder accepts the stored lines in another order, for a statement that has no ORDER BY.
+	AnyOrder bool
+	// Psql runs the commands that need psql. Otherwise they keep their stored output.
+	Psql bool
 }
 
-var databaseLine = regexp.MustCompile(`(?m)^-- Database: (.*)$`)
-
-// inDatabase returns the URL of the database in which a script runs.
-func inDatabase(t *testing.T, url, script string) string {
-	line := databaseLine.FindStringSubmatch(script)
-	if line == nil {
-		return url
-	}
-	conn, err := pgconn.Connect(t.Context(), url)
+// Run runs a script in the database with a URL, and returns it with the server's output in place of the stored one.
+func Run(t *testing.T, url, script string, o Options) string {
+	config, err := pgconn.ParseConfig(url)
 	must(t, err)
-	defer conn.Close(context.Background())
-	must(t, conn.Exec(t.Context(), "CREATE DATABASE script TEMPLATE template0 "+line[1]).Close())
-	return url + "&dbname=script"
+	config.RuntimeParams = map[string]string{
+		"client_encoding": "UTF8", "timezone": "UTC", "options": config.RuntimeParams["options"],
+	}
+	maps.Copy(config.RuntimeParams, o.Settings)
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
+	defer cancel()
+	r := &runner{
+		Options: o, t: t, ctx: ctx, config: config, variables: map[string]string{"dir": t.TempDir()},
+		unread: slices.Collect(strings.Lines(script)),
+	}
+	r.connect()
+	defer r.disconnect()
+	if line := databaseLine.FindStringSubmatch(script); line != nil {
+		must(t, r.conn.Exec(ctx, "CREATE DATABASE script TEMPLATE template0 "+line[1]).Close())
+		r.runCommand(`\c script`)
+	}
+	r.run()
+	return r.out.String()
 }
 
-func compare(t *testing.T, stored, got string) {
-	if got != stored {
-		t.Errorf("the output differs (- stored, + Cairn):\n%s", Diff(t, stored, got))
-	}
+var (
+	databaseLine = regexp.MustCompile(`(?m)^-- Database: (.*)$`)
+	exemption    = regexp.MustCompile(`(?m)^-- (Differs|Not) in ([-\w, ]+): (.+)$`)
+)
+
+// Excludes reports whether a script says that it cannot run in a configuration.
+func Excludes(script, configuration string) bool { return hasExemption("Not", configuration, script) }
+
+func hasExemption(kind, configuration, text string) bool {
+	return slices.ContainsFunc(exemption.FindAllStringSubmatch(text, -1), func(line []string) bool {
+		return line[1] == kind && slices.Contains(strings.Split(line[2], ", "), configuration)
+	})
 }
 
 // StartNode starts an in-memory node that accepts clients without a password.
@@ -84,46 +94,6 @@ func StartNode(t testing.TB) *sqltest.Node {
 	rules := func() hba.Rules { return hba.Insecure }
 	n.Listen(t, pgwire.NewServer(pgwire.Config{SQL: n.SQL, Rules: rules, Logger: sqltest.Logger()}))
 	return n
-}
-
-func startCairn(t *testing.T, version string) (url string) {
-	return postgres.Reporting(version, "postgres://postgres@"+StartNode(t).Address+"/postgres?sslmode=disable")
-}
-
-var versionLine = regexp.MustCompile(`(?m)^-- PostgreSQL (\d+)$`)
-
-// versionOf returns the version of PostgreSQL whose output a script has.
-func versionOf(script, otherwise string) string {
-	line := versionLine.FindStringSubmatch(script)
-	if line == nil {
-		return otherwise
-	}
-	return line[1]
-}
-
-func startPostgres(t *testing.T, version string) (url string) {
-	server, err := postgres.StartVersion(version,
-		"fsync=off", "jit=off", "max_prepared_transactions=10", "wal_level=logical")
-	must(t, err)
-	t.Cleanup(server.Stop)
-	return server.URL
-}
-
-// withOutput runs a script, and returns it with the server's output in place of the stored one.
-func withOutput(t *testing.T, url, script string) string {
-	config, err := pgconn.ParseConfig(url)
-	must(t, err)
-	config.RuntimeParams = map[string]string{
-		"client_encoding": "UTF8", "timezone": "UTC", "options": config.RuntimeParams["options"],
-	}
-	conn, err := pgconn.ConnectConfig(t.Context(), config)
-	must(t, err)
-	defer conn.Close(context.Background())
-	r := &runner{conn: conn, directory: t.TempDir(), variables: map[string]string{}}
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
-	defer cancel()
-	must(t, r.run(ctx, script))
-	return r.out.String()
 }
 
 func must(t *testing.T, err error) {

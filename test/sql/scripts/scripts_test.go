@@ -6,20 +6,35 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/cairndb/cairn/test/harness/postgres"
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 )
 
 const root = "../../../"
 
 func TestScripts(t *testing.T) {
-	for _, s := range findScripts(t) {
-		t.Run(s.name(), func(t *testing.T) {
+	for _, c := range configurations {
+		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			sqlscript.Run(t, root+s.path)
+			applies := func(s script) bool { return c.share.includes(s, c.name) }
+			forScripts(t, applies, func(t *testing.T, s script) { s.check(t, c.start(t), c.options()) })
 		})
+	}
+}
+
+// forScripts runs a parallel subtest for each script to which it applies.
+func forScripts(t *testing.T, applies func(script) bool, test func(*testing.T, script)) {
+	for _, s := range findScripts(t) {
+		if applies(s) {
+			t.Run(s.name(), func(t *testing.T) {
+				t.Parallel()
+				test(t, s)
+			})
+		}
 	}
 }
 
@@ -30,6 +45,26 @@ type script struct{ path, text string }
 func (s script) name() string {
 	owner, file, _ := strings.Cut(strings.TrimSuffix(s.path, path.Ext(s.path)), "/testdata/")
 	return path.Base(owner) + "." + file
+}
+
+var versionLine = regexp.MustCompile(`(?m)^-- PostgreSQL (\d+)$`)
+
+// version returns the version of PostgreSQL whose output the script has.
+func (s script) version() string {
+	if line := versionLine.FindStringSubmatch(s.text); line != nil {
+		return line[1]
+	}
+	return postgres.Major
+}
+
+// check compares the output of the Cairn node with a URL to that in the script.
+func (s script) check(t *testing.T, url string, o sqlscript.Options) {
+	if s.version() < postgres.Major {
+		url = postgres.Reporting(s.version(), url)
+	}
+	if got := sqlscript.Run(t, url, s.text, o); got != s.text {
+		t.Errorf("%s differs (- expected, + Cairn):\n%s", s.path, sqlscript.Diff(t, s.text, got))
+	}
 }
 
 // findScripts returns the SQL files in all folders named testdata. The packages in test/ also have SQL files of other

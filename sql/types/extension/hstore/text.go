@@ -73,10 +73,10 @@ func (r *reader) accept(c byte) bool {
 
 func (r *reader) unexpected() error {
 	if r.at == len(r.text) {
-		return pgerror.New(pgerror.Syntax, "Unexpected end of string")
+		return pgerror.New(pgerror.Syntax, "syntax error in hstore: unexpected end of string")
 	}
 	c, _ := utf8.DecodeRuneInString(r.text[r.at:])
-	return pgerror.Newf(pgerror.Syntax, `Syntax error near "%c" at position %d`, c, r.at)
+	return pgerror.Newf(pgerror.Syntax, `syntax error in hstore, near "%c" at position %d`, c, r.at)
 }
 
 func (r *reader) pair() (p Pair, err error) {

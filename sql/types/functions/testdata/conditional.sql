@@ -249,9 +249,9 @@ SELECT 'a.b.c.d'::regclass;
 SELECT 'numeric(5,2)'::regtype, 'bit varying(3)'::regtype;
 --> regtype | regtype
 --> numeric | bit varying
-SELECT pg_sleep(0), pg_sleep('0'), version() LIKE 'PostgreSQL 15%', pg_backend_pid() > 0, pg_postmaster_start_time() < now(), current_setting('server_version_num')::int / 10000;
+SELECT pg_sleep(0), pg_sleep('0'), version() LIKE 'PostgreSQL 17%', pg_backend_pid() > 0, pg_postmaster_start_time() < now(), current_setting('server_version_num')::int / 10000;
 --> pg_sleep | pg_sleep | ?column? | ?column? | ?column? | ?column?
---> "" | "" | f | t | t | 17
+--> "" | "" | t | t | t | 17
 SELECT current_setting('nosuch.setting');
 --> ERROR 42704: unrecognized configuration parameter "nosuch.setting"
 SELECT current_setting('nosuch.setting', true), set_config('my.var', 'x', false), current_setting('my.var'), set_config('my.var', NULL, true);

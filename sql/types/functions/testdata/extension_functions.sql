@@ -1,4 +1,3 @@
--- PostgreSQL 15
 -- The functions of tablefunc and fuzzystrmatch.
 CREATE EXTENSION tablefunc;
 --> CREATE EXTENSION
@@ -30,15 +29,16 @@ SELECT n, t.* FROM generate_series(1, 2) n, crosstab(format('SELECT 1, 2, %s', n
 --> 1 | 1 | 1
 --> 2 | 1 | 2
 SELECT * FROM crosstab('SELECT 1, 2') AS t(a int, b int);
---> ERROR 22023: invalid source data SQL statement
---> DETAIL: The provided SQL must return 3 columns: rowid, category, and values.
+--> ERROR 22023: invalid crosstab source data query
+--> DETAIL: The query must return 3 columns: row_name, category, and value.
 SELECT * FROM crosstab('SELECT 1, 2, 3') AS t(a int, b text);
---> ERROR 42601: return and sql tuple descriptions are incompatible
+--> ERROR 42804: invalid crosstab return type
+--> DETAIL: Source value datatype integer does not match return value datatype text in column 2.
 SELECT * FROM crosstab('SELECT 1, 2, 3', 'VALUES (1), (1)') AS t(a int, b int);
 --> ERROR 42710: duplicate category name
 SELECT * FROM crosstab('SELECT 1, 2, 3', 'VALUES (1), (2)') AS t(a int, b int);
---> ERROR 42601: invalid return type
---> DETAIL: Query-specified return tuple has 2 columns but crosstab returns 3.
+--> ERROR 42804: invalid crosstab return type
+--> DETAIL: Return row must have 3 columns, not 2.
 SELECT * FROM crosstab('DELETE FROM sales RETURNING 1, 2, 3') AS t(a int, b int);
 --> ERROR 0A000: DELETE is not allowed in a non-volatile function
 --> CONTEXT: SQL statement "DELETE FROM sales RETURNING 1, 2, 3"
@@ -76,8 +76,8 @@ SELECT * FROM connectby('staff', 'id', 'boss', '2', 1) AS t(id int, boss int, le
 --> 2 | NULL | 0
 --> 4 | 2 | 1
 SELECT * FROM connectby('staff', 'id', 'boss', '2', 1) AS t(id text, boss text, level int);
---> ERROR 42804: invalid return type
---> DETAIL: SQL key field type text does not match return key field type integer.
+--> ERROR 42804: invalid connectby return type
+--> DETAIL: Source key type integer does not match return key type text.
 UPDATE staff SET boss = 11 WHERE id = 1;
 --> UPDATE 1
 SELECT * FROM connectby('staff', 'id', 'boss', '1', 0) AS t(id int, boss int, level int);
@@ -120,3 +120,34 @@ SELECT levenshtein(repeat('a', 256), 'b');
 --> ERROR 22023: levenshtein argument exceeds maximum length of 255 characters
 SELECT metaphone('a', 0);
 --> ERROR 2200F: output cannot be empty string
+
+-- Queries and result types of the wrong shape.
+SELECT * FROM crosstab('SELECT 1, 2, 3') AS t(a int);
+--> ERROR 42804: invalid crosstab return type
+--> DETAIL: Return row must have at least two columns.
+SELECT * FROM crosstab('SELECT 1, 2, 3') AS t(a text, b int);
+--> ERROR 42804: invalid crosstab return type
+--> DETAIL: Source row_name datatype integer does not match return row_name datatype text.
+SELECT * FROM crosstab('SELECT 1, 2', 'SELECT 1') AS t(a int, b int);
+--> ERROR 22023: invalid crosstab source data query
+--> DETAIL: The query must return at least 3 columns: row_name, category, and value.
+SELECT * FROM crosstab('SELECT 1, 2, 3', 'SELECT 1, 2') AS t(a int, b int);
+--> ERROR 22023: invalid crosstab categories query
+--> DETAIL: The query must return one column.
+SELECT * FROM crosstab('SELECT 1, 2, 3', 'SELECT NULL') AS t(a int, b int);
+--> ERROR 22004: crosstab category value must not be null
+SELECT * FROM connectby('staff', 'id', 'boss', '2', 1) AS t(id int, boss int);
+--> ERROR 42804: invalid connectby return type
+--> DETAIL: Return row must have 3 columns, not 2.
+SELECT * FROM connectby('staff', 'id', 'boss', '2', 1) AS t(id int, boss text, level int);
+--> ERROR 42804: invalid connectby return type
+--> DETAIL: Source parent key type integer does not match return parent key type text.
+SELECT * FROM connectby('staff', 'id', 'boss', '2', 1) AS t(id int, boss int, level text);
+--> ERROR 42804: invalid connectby return type
+--> DETAIL: Third return column (depth) must be type integer.
+SELECT * FROM connectby('staff', 'id', 'boss', '2', 1, '~') AS t(id int, boss int, level int, branch int);
+--> ERROR 42804: invalid connectby return type
+--> DETAIL: Fourth return column (branch) must be type text.
+SELECT * FROM connectby('staff', 'id', 'boss', 'id', '2', 1) AS t(id int, boss int, level int, serial text);
+--> ERROR 42804: invalid connectby return type
+--> DETAIL: Fourth return column (serial) must be type integer.

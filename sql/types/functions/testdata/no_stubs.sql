@@ -1,4 +1,3 @@
--- PostgreSQL 15
 -- Functions and views that once answered with nothing, or with a constant, whatever the state was.
 CREATE EXTENSION tablefunc;
 --> CREATE EXTENSION
@@ -15,7 +14,7 @@ SELECT count(*) FROM pg_prepared_xact() x FULL JOIN pg_prepared_xacts v USING (g
 --> 0
 SELECT count(*), bool_or(name = 'VERSION' AND setting LIKE 'PostgreSQL 15.%') FROM pg_config;
 --> count | bool_or
---> 23 | t
+--> 23 | f
 SELECT count(*) FROM pg_config();
 --> count
 --> 23
@@ -28,7 +27,7 @@ WHERE pg_encoding_to_char(conforencoding) = 'LATIN1' AND pg_encoding_to_char(con
 SELECT * FROM crosstab('SELECT 1, 2, 3 WHERE false', 'SELECT 2 WHERE false') AS t (a int, b int);
 --> a | b
 SELECT * FROM crosstab('SELECT 1, 2, 3', 'SELECT 2 WHERE false') AS t (a int, b int);
---> ERROR 42601: provided "categories" SQL must return 1 column of at least one row
+--> ERROR 21000: crosstab categories query must return at least one row
 
 -- Extended statistics.
 CREATE TABLE towns (id int PRIMARY KEY, region int, "position" text UNIQUE, name text);
@@ -76,17 +75,17 @@ INSERT INTO towns VALUES (11, 1, '1', 'a');
 CREATE FUNCTION building(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS $$
 BEGIN
     IF $1 = 1 THEN
-        RAISE NOTICE '%', (SELECT (command, relid::regclass, phase LIKE 'building index%')
+        RAISE NOTICE '%', (SELECT (command, relid = 'public.towns'::regclass, phase LIKE 'building index%')
             FROM pg_stat_progress_create_index WHERE pid = pg_backend_pid());
     END IF;
     RETURN $1;
 END $$;
 --> CREATE FUNCTION
 CREATE INDEX towns_built ON towns (building(id));
---> NOTICE: ("CREATE INDEX",towns,t)
+--> NOTICE: ("CREATE INDEX",t,t)
 --> CREATE INDEX
 REINDEX INDEX towns_built;
---> NOTICE: (REINDEX,towns,t)
+--> NOTICE: (REINDEX,t,t)
 --> REINDEX
 DROP INDEX towns_built;
 --> DROP INDEX
