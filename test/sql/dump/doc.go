@@ -1,4 +1,4 @@
-// Package dump tests pg_dump, pg_dumpall, pg_restore and psql's catalog commands of PostgreSQL 15 against Cairn.
+// Package dump tests pg_dump, pg_dumpall, pg_restore and psql's catalog commands of PostgreSQL 17 against Cairn.
 //
 // Each file in testdata is a psql script that fills a database. The tests run it on Cairn and on PostgreSQL, require
 // the two dumps to be equal, and restore Cairn's dump into both. A feature that adds a kind of object, or an attribute

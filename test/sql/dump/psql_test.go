@@ -1,3 +1,5 @@
+//go:build integration
+
 package dump
 
 import (
@@ -61,10 +63,10 @@ const catalogCommands = `\d+
 \l
 `
 
-// ignored matches sizes, the OID in the constraint of a hash partition, two expressions that Cairn prints in an
-// equivalent form, and the versions of two extensions, which differ among the oracles.
+// ignored matches sizes, the OID in the constraint of a hash partition, and two expressions that Cairn prints in an
+// equivalent form.
 var ignored = regexp.MustCompile(
-	`\b\d+ (bytes|kB|MB)|'\d+'::oid|Partition constraint: .*COLLATE.*|.* IS DOCUMENT|(earthdistance|ltree)\|1\.\d`)
+	`\b\d+ (bytes|kB|MB)|'\d+'::oid|Partition constraint: .*COLLATE.*|.* IS DOCUMENT`)
 
 // checkPsql compares the output of psql's catalog commands for a database that both servers have.
 func checkPsql(t *testing.T, postgres, cairn string) {

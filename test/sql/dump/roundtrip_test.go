@@ -1,3 +1,5 @@
+//go:build integration
+
 package dump
 
 import (
@@ -65,7 +67,7 @@ func TestIncrementalViews(t *testing.T) {
 	}
 }
 
-// TestPropertyGraphs copies graphs, which PostgreSQL 15 does not have, in each way.
+// TestPropertyGraphs copies graphs, which PostgreSQL 17 does not have, in each way.
 func TestPropertyGraphs(t *testing.T) {
 	copyInEachWay(t, "property_graphs.sql", "{2001,2002,2004}",
 		"TABLE routes ORDER BY 1, 2; TABLE neighbors; SELECT graph::text FROM cairn.property_graphs ORDER BY 1")

@@ -1,13 +1,16 @@
+//go:build integration
+
 package dump
 
 import (
 	"net/url"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/pmezard/go-difflib/difflib"
 
 	"github.com/cairndb/cairn/test/harness/postgres"
 	"github.com/cairndb/cairn/test/harness/wait"
@@ -16,9 +19,14 @@ import (
 // run runs a client program with some input and returns its output. Warnings count as failures.
 func run(t *testing.T, input, program string, arguments ...string) string {
 	t.Helper()
+	return runVersion(t, postgres.Major, input, program, arguments...)
+}
+
+func runVersion(t *testing.T, version, input, program string, arguments ...string) string {
+	t.Helper()
 	ctx := wait.Context(t)
 	var stdout, stderr strings.Builder
-	cmd := exec.CommandContext(ctx, postgres.Program(program), arguments...)
+	cmd := exec.CommandContext(ctx, postgres.ProgramOf(version, program), arguments...)
 	cmd.Env = append(os.Environ(), "PGTZ=UTC", "PGCLIENTENCODING=UTF8")
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(input), &stdout, &stderr
 	if err := cmd.Run(); err != nil || stderr.Len() > 0 {
@@ -90,14 +98,8 @@ func requireSameDump(t *testing.T, what, want, got string) {
 	if want, got = normalize(want), normalize(got); want == got {
 		return
 	}
-	dir := t.TempDir()
-	for name, text := range map[string]string{"want": want, "got": got} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	cmd := exec.Command("diff", "-U2", "want", "got")
-	cmd.Dir = dir
-	out, _ := cmd.CombinedOutput() // Exit status 1 says that the files differ.
-	t.Fatalf("%s:\n%s", what, out)
+	diff, _ := difflib.GetUnifiedDiffString(difflib.UnifiedDiff{ // Writing to a string cannot fail.
+		A: difflib.SplitLines(want), B: difflib.SplitLines(got), Context: 2,
+	})
+	t.Fatalf("%s:\n%s", what, diff)
 }

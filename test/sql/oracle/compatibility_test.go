@@ -38,9 +38,9 @@ that behave differently.
 
 The last two sections cover [later versions](#features-of-postgresql-16-to-18-that-are-missing) and the
 [regression suite](#the-regression-suite-of-postgresql-17). The rest is generated. A test runs a list of statements on
-Cairn and on Debian's PostgreSQL 15, and compares their functions, operators, types and casts. To update it, run:
+Cairn and on PostgreSQL 17, and compares their functions, operators, types and casts. To update it, run:
 
-    go test ./test/sql/oracle -run TestCompatibility -rewrite
+    go test -tags integration ./test/sql/oracle -run TestCompatibility -rewrite
 
 `
 
@@ -207,11 +207,11 @@ FROM pg_proc p WHERE pronamespace = 'pg_catalog'::regnamespace AND NOT 'internal
 	AND NOT EXISTS (SELECT FROM pg_aggregate WHERE p.oid IN (aggtransfn, aggfinalfn, aggcombinefn, aggserialfn,
 	aggdeserialfn, aggmtransfn, aggminvtransfn, aggmfinalfn))
 	AND NOT EXISTS (SELECT FROM pg_amproc WHERE amproc = p.oid)
-ORDER BY proname, 3::text`
+ORDER BY proname, p.oid::regprocedure::text`
 
 // catalogQueries select the other kinds of built-in object. The first column is the OID.
 var catalogQueries = []struct{ title, sql string }{
-	{"operators", `SELECT oid, oid::regoperator FROM pg_operator WHERE oid < 16384 ORDER BY oprname, 2::text`},
+	{"operators", `SELECT oid, oid::regoperator FROM pg_operator WHERE oid < 16384 ORDER BY oprname, 1`},
 	{
 		"types",
 		`SELECT oid, format_type(oid, NULL) FROM pg_type WHERE oid < 16384 AND typrelid = 0 AND typcategory <> 'A'

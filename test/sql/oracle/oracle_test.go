@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// TestScripts runs each script in testdata with psql, in a new database on PostgreSQL 15 and on Cairn. The complete
+// TestScripts runs each script in testdata with psql, in a new database on PostgreSQL 17 and on Cairn. The complete
 // output must be identical, including rows, headings, command tags, errors and the output of \d. These scripts depend
 // on the date or the machine. All others have stored output, and lie beside the code that they test.
 func TestScripts(t *testing.T) {

@@ -8,14 +8,12 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/cluster"
-	"github.com/cairndb/cairn/test/harness/postgres"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
@@ -39,17 +37,6 @@ const revokeEverything = `
 	REVOKE m_owner, pg_read_all_data, pg_write_all_data, pg_monitor, pg_checkpoint FROM m_group;
 	ALTER ROLE m_user NOCREATEROLE NOCREATEDB; ALTER ROLE m_group NOCREATEROLE NOCREATEDB`
 
-var (
-	postgres15 = postgres.Major == "15"
-	// reworded matches the statements whose refusals have had other messages since then. Only SQLSTATEs are compared.
-	reworded = regexp.MustCompile(`^(REFRESH|REINDEX|ANALYZE|CHECKPOINT|GRANT \w+ TO)|OWNE[DR]|ROLE|AUTHORIZATION`)
-	wording  = regexp.MustCompile(`(42501|01000) .*`)
-	// changed matches a grant and a statement whose outcome is different since then. The scripts access_control and
-	// membership_options have such cases from version 17.
-	changed = regexp.MustCompile(
-		`ACCESS SHARE|PRIVILEGES FOR ROLE|CREATEROLE.*\n((ALTER|DROP) ROLE|GRANT m_)|ALL .*\n(REFRESH|REINDEX|ANALYZE)`)
-)
-
 // TestPrivilegeMatrix runs every statement of statements.txt under every set of privileges of grants.txt, on PostgreSQL
 // and on Cairn. Rows, warnings, errors and their details must be the same. The user's session stays open throughout, so
 // a cached plan that outlived a REVOKE would show.
@@ -67,13 +54,7 @@ func TestPrivilegeMatrix(t *testing.T) {
 			postgres.administer(t, setup)
 			cairn.administer(t, setup)
 			for _, statement := range statements {
-				if postgres15 && changed.MatchString(grant+"\n"+statement) {
-					continue
-				}
 				want, got := postgres.try(t, statement), cairn.try(t, statement)
-				if postgres15 && reworded.MatchString(statement) {
-					want, got = wording.ReplaceAllString(want, "$1"), wording.ReplaceAllString(got, "$1")
-				}
 				if want != got && !reported[statement] {
 					reported[statement] = true
 					t.Errorf("%s (%s)\n%s\nPostgreSQL: %s\nCairn:      %s", grant, route.name, statement, want, got)
