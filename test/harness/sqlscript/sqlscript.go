@@ -50,6 +50,8 @@ type Options struct {
 }
 
 // Run runs a script in the database with a URL, and returns it with the server's output in place of the stored one.
+//
+// It uses real time to detect a hang of a whole script, which may take longer than wait.Limit.
 func Run(t *testing.T, url, script string, o Options) string {
 	config, err := pgconn.ParseConfig(url)
 	must(t, err)

@@ -1,4 +1,4 @@
-// Command style checks two rules that gofmt and go vet do not, and exits with status 1 if one is broken. `make lint`
+// Command style checks three rules that gofmt and go vet do not, and exits with status 1 if one is broken. `make lint`
 // runs it.
 //
 // Usage:
@@ -7,7 +7,8 @@
 //
 // No line of a Go or protobuf file may be longer than 120 columns. A tab advances to the next multiple of four columns,
 // and every other character takes one. No package may gain an assignment that is hidden in the header of an if
-// statement. Generated files are skipped.
+// statement. No test may sleep, measure a duration or set a time limit of its own outside virtual time. Generated files
+// are skipped.
 package main
 
 import (
@@ -17,6 +18,7 @@ import (
 	"os"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -42,7 +44,11 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	findings := append(long, hidden...)
+	timed, err := realTime(root)
+	if err != nil {
+		log.Fatal(err)
+	}
+	findings := slices.Concat(long, hidden, timed)
 	if len(findings) > 0 {
 		log.Fatal(strings.Join(findings, "\n"))
 	}

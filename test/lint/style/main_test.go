@@ -42,3 +42,32 @@ func TestHiddenAssignments(t *testing.T) {
 		}
 	}
 }
+
+func TestRealTime(t *testing.T) {
+	const helpers = `package a
+		func nap() { time.Sleep(1) }
+		func inBubble(f func()) { synctest.Test(t, f) }
+		func (*slow) Send() { nap() }`
+	for source, want := range map[string]int{
+		"func TestA() { <-time.After(1); _ = time.Since(x) }":             2,
+		"func TestA() { for time.Now().Before(x) {} }":                    1,
+		"func TestA() { context.WithTimeout(c, time.Second) }":            1,
+		"func TestA() { context.WithTimeout(c, wait.Limit) }":             0,
+		"func TestA() { c.SetDeadline(time.Now().Add(1)) }":               1,
+		"func TestA() { nap() }":                                          1,
+		"func TestA() { inBubble(nap) }":                                  0,
+		"func TestA() { inBubble(nap) }; func TestB() { nap() }":          1,
+		"func TestA() { new(slow).Send() }":                               1,
+		"func TestA() { new(fast).Send() }":                               0,
+		"func TestA() { nap := 1; print(nap) }":                           0,
+		"func BenchmarkA() { nap() }":                                     0,
+		"// It uses real time for a log.\nfunc TestA() { time.Since(x) }": 0,
+	} {
+		got, err := realTime(fstest.MapFS{
+			"a/a_test.go": {Data: []byte("package a\n" + source)}, "a/helpers_test.go": {Data: []byte(helpers)},
+		})
+		if err != nil || len(got) != want {
+			t.Errorf("%s: got %q, %v; want %d findings", source, got, err, want)
+		}
+	}
+}

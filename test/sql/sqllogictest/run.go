@@ -88,6 +88,8 @@ func Run(ctx context.Context, conn Conn, file io.Reader, o Options) (Result, err
 }
 
 // check runs a record and describes how its outcome differs from the expected one. It returns "" if the record passed.
+//
+// It uses real time for the caller's timeout, which is wait.Limit in tests.
 func check(ctx context.Context, conn Conn, rec *record, labels map[string]string, timeout time.Duration) string {
 	if timeout > 0 {
 		var cancel context.CancelFunc
