@@ -16,13 +16,13 @@ ALTER ROLE pg_monitor LOGIN;
 --> DETAIL: Cannot alter reserved roles.
 DROP ROLE pg_monitor;
 --> ERROR 2BP01: cannot drop role pg_monitor because it is required by the database system
-ALTER ROLE ac_app SET statement_timeout = '5s';
+ALTER ROLE ac_app SET statement_timeout = '605s';
 --> ALTER ROLE
 ALTER ROLE ac_app SET search_path = a, "B";
 --> ALTER ROLE
 ALTER ROLE ac_app SET datestyle = 'German';
 --> ALTER ROLE
-ALTER ROLE ac_app SET statement_timeout = 7000;
+ALTER ROLE ac_app SET statement_timeout = 607000;
 --> ALTER ROLE
 ALTER ROLE ac_app SET app.tenant = 'first';
 --> ALTER ROLE
@@ -34,22 +34,22 @@ ALTER ROLE ac_app SET work_mem = 'much';
 --> ERROR 22023: invalid value for parameter "work_mem": "much"
 ALTER ROLE ac_app SET port = 1;
 --> ERROR 55P02: parameter "port" cannot be changed without restarting the server
-ALTER DATABASE :DBNAME SET lock_timeout = '3s';
+ALTER DATABASE :DBNAME SET lock_timeout = '603s';
 --> ALTER DATABASE
-ALTER DATABASE :DBNAME SET statement_timeout = '9s';
+ALTER DATABASE :DBNAME SET statement_timeout = '609s';
 --> ALTER DATABASE
 SELECT rolname, rolinherit, rolreplication, rolbypassrls, rolconnlimit, rolvaliduntil, rolconfig
 FROM pg_roles WHERE rolname ~ '^ac_' ORDER BY 1;
 --> rolname | rolinherit | rolreplication | rolbypassrls | rolconnlimit | rolvaliduntil | rolconfig
 --> ac_admin | t | f | f | 2 | 2090-01-02 03:04:05+00 | NULL
---> ac_app | f | f | f | 0 | infinity | {statement_timeout=7000,"search_path=a, \"B\"",DateStyle=German,app.tenant=first}
+--> ac_app | f | f | f | 0 | infinity | {statement_timeout=607000,"search_path=a, \"B\"",DateStyle=German,app.tenant=first}
 --> ac_reader | t | f | f | -1 | NULL | NULL
 SELECT setrole::regrole, setdatabase <> 0, setconfig FROM pg_db_role_setting
 WHERE setrole = 'ac_app'::regrole OR setdatabase = (SELECT oid FROM pg_database WHERE datname = current_database())
 ORDER BY setrole::regrole::text, 2;
 --> setrole | ?column? | setconfig
---> - | t | {lock_timeout=3s,statement_timeout=9s}
---> ac_app | f | {statement_timeout=7000,"search_path=a, \"B\"",DateStyle=German,app.tenant=first}
+--> - | t | {lock_timeout=603s,statement_timeout=609s}
+--> ac_app | f | {statement_timeout=607000,"search_path=a, \"B\"",DateStyle=German,app.tenant=first}
 --> ac_app | t | {app.tenant=second}
 SELECT oid, rolname FROM pg_roles WHERE rolname ~ '^pg_' ORDER BY 1;
 --> oid | rolname
@@ -85,8 +85,8 @@ WHERE roleid::regrole::text ~ '^ac_' OR member = 'pg_monitor'::regrole ORDER BY 
 ALTER ROLE ac_app CONNECTION LIMIT -1;
 --> ALTER ROLE
 \! psql -XAt -U ac_app -c 'SHOW statement_timeout' -c 'SHOW lock_timeout' -c 'SHOW app.tenant' -c 'SHOW search_path'
---> 7s
---> 3s
+--> 607s
+--> 603s
 --> second
 --> a, "B"
 \! PGOPTIONS='-c lock_timeout=1s' psql -XAt -U ac_app -c 'SET lock_timeout = 2' -c 'RESET ALL' -c 'SHOW lock_timeout'

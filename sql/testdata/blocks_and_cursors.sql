@@ -352,11 +352,11 @@ SHOW timezone;
 --> SHOW
 SET TIME ZONE LOCAL;
 --> SET
-SET statement_timeout = '1s';
+SET statement_timeout = '601s';
 --> SET
 SHOW statement_timeout;
 --> statement_timeout
---> 1s
+--> 601s
 --> SHOW
 SET statement_timeout = -5;
 --> ERROR 22023: -5 ms is outside the valid range for parameter "statement_timeout" (0 ms .. 2147483647 ms)

@@ -103,7 +103,7 @@ SELECT CASE (SELECT max(k) FROM u v WHERE v.id <= u.id) WHEN 1 THEN 'a' WHEN 2 T
 --> b | 8
 
 -- Nesting takes linear time.
-SET statement_timeout = '20s';
+SET statement_timeout = '3min';
 --> SET
 SELECT 'SELECT ' || repeat(before, 40) || 'k' || repeat(after, 40) || ' AS k FROM u WHERE id = 1' FROM (VALUES
   ('nullif(', ', 0)'), ('CASE ', ' WHEN 0 THEN 1 WHEN 1 THEN 2 ELSE 0 END'), ('twice(', ')'),

@@ -38,17 +38,17 @@ show timezone;
 --> TimeZone
 --> +05:30
 --> SHOW
-set statement_timeout = '1500ms';
+set statement_timeout = '601500ms';
 --> SET
 show statement_timeout;
 --> statement_timeout
---> 1500ms
+--> 601500ms
 --> SHOW
-set statement_timeout='5s';
+set statement_timeout='605s';
 --> SET
 show statement_timeout;
 --> statement_timeout
---> 5s
+--> 605s
 --> SHOW
 set statement_timeout = -1;
 --> ERROR 22023: -1 ms is outside the valid range for parameter "statement_timeout" (0 ms .. 2147483647 ms)
@@ -63,11 +63,11 @@ show statement_timeout;
 --> statement_timeout
 --> 2min
 --> SHOW
-set statement_timeout='1.5s';
+set statement_timeout='601.5s';
 --> SET
 show statement_timeout;
 --> statement_timeout
---> 1500ms
+--> 601500ms
 --> SHOW
 set statement_timeout=0;
 --> SET

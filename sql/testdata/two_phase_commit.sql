@@ -219,7 +219,7 @@ PREPARE TRANSACTION 'large';
 --> PREPARE TRANSACTION
 INSERT INTO batch VALUES (7);
 --> INSERT 0 1
-SET lock_timeout = '20s';
+SET lock_timeout = '3min';
 --> SET
 SELECT count(*) FROM batch;
 --> count

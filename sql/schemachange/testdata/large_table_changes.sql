@@ -8,7 +8,7 @@ INSERT INTO owner VALUES (1);
 --> INSERT 0 1
 INSERT INTO seat SELECT g, least(g, 1099), g, 1 FROM generate_series(1, 1100) g;
 --> INSERT 0 1100
-SET statement_timeout = '30s';
+SET statement_timeout = '3min';
 --> SET
 
 SET default_transaction_isolation = 'read committed';

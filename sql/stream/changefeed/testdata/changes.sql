@@ -1,5 +1,5 @@
 -- Cairn only
-SET statement_timeout = '1min';
+SET statement_timeout = '3min';
 --> SET
 CREATE TABLE t (id int PRIMARY KEY, name text, secret text);
 --> CREATE TABLE

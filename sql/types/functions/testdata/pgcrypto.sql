@@ -60,12 +60,14 @@ SELECT crypt('a', '');
 --> ERROR 22023: invalid salt
 SELECT crypt('a', '$2a$04$short');
 --> ERROR 22023: invalid salt
-SET statement_timeout = '20ms';
+BEGIN;
+--> BEGIN
+SET LOCAL statement_timeout = '20ms';
 --> SET
 SELECT crypt('a', '$2a$31$abcdefghijklmnopqrstuv');
 --> ERROR 57014: canceling statement due to statement timeout
-RESET statement_timeout;
---> RESET
+ROLLBACK;
+--> ROLLBACK
 SELECT name, c, decrypt(c, key, name), encrypt_iv('0123456789abcdef', key, 'iv', name)
 FROM unnest(ARRAY['aes', 'AES-ecb', 'aes-cbc/pad:none', '3des']) name,
     unnest(ARRAY['k', 'a key of twenty bytes']::bytea[]) key, encrypt('0123456789abcdef', key, name) c
