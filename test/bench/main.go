@@ -1,4 +1,4 @@
-// Command bench compares Cairn with PostgreSQL 15. It starts its own servers, runs the same workloads on them
+// Command bench compares Cairn with PostgreSQL. It starts its own servers, runs the same workloads on them
 // alternately, and writes the results to docs/benchmarks. The make targets bench-oltp, bench-tpch,
 // bench-expressions and bench-routines run it.
 //

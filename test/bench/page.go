@@ -233,7 +233,7 @@ func chart(r *Results) string {
 		x(1), height-24)
 	fmt.Fprintf(&b,
 		"<text x=\"%d\" y=\"16\" fill=\"%s\">one node</text><text x=\"%d\" y=\"16\" fill=\"%s\">three "+
-			"nodes</text><text x=\"%d\" y=\"16\" fill=\"#555\">throughput relative to PostgreSQL 15</text>\n</svg>\n",
+			"nodes</text><text x=\"%d\" y=\"16\" fill=\"#555\">throughput relative to PostgreSQL</text>\n</svg>\n",
 		left, colours[1], left+75, colours[3], left+175)
 	return b.String()
 }
