@@ -27,10 +27,8 @@ var (
 	hangLimit = regexp.MustCompile(`[( ]wait\.Limit[,)]`)
 
 	// mayUseClock matches the files that the rule does not cover: measurements, the polling helper, the libraries of
-	// the simulation, which run only in virtual time, the programs of clients, and the generators, which run and
-	// shrink for a given time.
-	mayUseClock = regexp.MustCompile(`^test/(bench|cluster/faults|harness/wait|sim/\w+)/|/testdata/` +
-		`|^test/sql/(oracle|protocol|queries|schemas|transactions)/`)
+	// the simulation, which run only in virtual time, and the programs of clients.
+	mayUseClock = regexp.MustCompile(`^test/(bench|cluster/faults|harness/wait|sim/\w+)/|/testdata/`)
 )
 
 // A declaration is a top-level function, method, type, variable or constant of test code.

@@ -6,19 +6,19 @@ import (
 	"context"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestCopyErrorBeforeEnd checks that COPY FROM reports a malformed row without waiting for the end of the data, as
 // PostgreSQL does.
 func TestCopyErrorBeforeEnd(t *testing.T) {
 	url := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store")).URL()
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 	defer cancel()
 	conn, err := pgconn.Connect(ctx, url)
 	if err != nil {

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // Sessions runs the statements of several named sessions on one database, one step at a time. A step that waits for a
@@ -63,7 +65,7 @@ func OpenSessions(ctx context.Context, nodes []string, observations int) (*Sessi
 		return nil, err
 	}
 	return &Sessions{
-		Control: control, Patience: 30 * time.Second, nodes: nodes, observations: observations,
+		Control: control, Patience: wait.Limit / 2, nodes: nodes, observations: observations,
 		finished: make(chan struct{}, 1),
 	}, nil
 }
@@ -79,6 +81,7 @@ func (x *Sessions) Waits(name string) bool {
 //
 // Cairn also shows waits that end by themselves, such as that of a read which pushes a writer, and a slow machine
 // prolongs them. Step therefore goes on observing for as long as expected, unless it is nil, rejects the events.
+// It uses real time to poll, and to give up on a hang.
 func (x *Sessions) Step(ctx context.Context, name, statement string, expected func([]Event) bool) ([]Event, error) {
 	if x.Waits(name) {
 		return nil, fmt.Errorf("session %s is to run %q while it waits", name, statement)
@@ -140,6 +143,7 @@ func eventsOf(running []*session) []Event {
 }
 
 // settle waits until each of the sessions has either a reply or blockers that will stay.
+// It uses real time to poll, and to give up on a hang.
 func (x *Sessions) settle(ctx context.Context, running []*session) error {
 	pause, last := time.Millisecond, ""
 	for seen := 0; seen < x.observations; pause = min(2*pause, 20*time.Millisecond) {

@@ -11,10 +11,10 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/sqlscript"
+	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
@@ -175,7 +175,7 @@ var resumption = regexp.MustCompile(`^\w+: \(goes on\)`)
 // run returns the transcript of a test on one server. want begins with the expected one, or is empty.
 func (x *interleavedTest) run(t *testing.T, server string, setup []string, level, want string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Limit)
 	defer cancel()
 	sessions, err := oracle.OpenSessions(ctx, []string{server}, observations)
 	if err != nil {

@@ -65,6 +65,7 @@ const (
 
 // TestRandomTypes compares random queries that send one type through each operator with PostgreSQL. Each round draws
 // new tables, with or without statistics. A finding is reported with a script that reproduces it.
+// It uses real time to limit the length of a long run.
 func TestRandomTypes(t *testing.T) {
 	seed := tier.Seed(t)
 	for n, environment := range queryEnvironments {

@@ -19,6 +19,7 @@ import (
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/sqlscript"
 	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
 
@@ -27,6 +28,7 @@ var smithTime = flag.Duration("smith", 0, "for how long TestSmith runs")
 // TestSmith runs the statements that sqlsmith generates from Cairn's catalogs. Any error except an internal one is
 // acceptable, and every statement must obey its timeout. The test executes the statements itself, because sqlsmith does
 // not report SQLSTATEs.
+// It uses real time to limit the length of a long run.
 func TestSmith(t *testing.T) {
 	if *smithTime == 0 {
 		t.Skip("make random NAME=smith runs it")
@@ -58,7 +60,7 @@ func TestSmith(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		ctx, cancel := context.WithTimeout(t.Context(), wait.Limit)
 		out, err := oracle.Execute(ctx, conn, "ROLLBACK; SET statement_timeout = '1s'; BEGIN")
 		if err == nil {
 			out, err = oracle.Execute(ctx, conn, sql)

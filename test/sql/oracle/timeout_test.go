@@ -7,11 +7,11 @@ import (
 	"errors"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // TestTimeoutInComputation checks that statement_timeout interrupts computations that would take minutes.
@@ -33,11 +33,13 @@ func TestTimeoutInComputation(t *testing.T) {
 		`SELECT repeat('ab', 5000000) ~ '(.*a){200}c'`,
 		`SELECT regexp_replace(repeat('ab', 5000000), '(.*a){200}c', '')`,
 	} {
-		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
-		_, err := conn.Exec(ctx, "SET statement_timeout = '100ms'; "+query).ReadAll()
-		cancel()
-		if e, ok := errors.AsType[*pgconn.PgError](err); !ok || e.Code != "57014" {
-			t.Fatalf("%s: got %v, want error 57014", query, err)
+		// Without the interruption, ten runs of even the shortest computation would count as a hang.
+		ctx := wait.Context(t)
+		for range 10 {
+			_, err := conn.Exec(ctx, "SET statement_timeout = '100ms'; "+query).ReadAll()
+			if e, ok := errors.AsType[*pgconn.PgError](err); !ok || e.Code != "57014" {
+				t.Fatalf("%s: got %v, want error 57014", query, err)
+			}
 		}
 	}
 }

@@ -14,9 +14,11 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
+
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
-var answerTimeout = flag.Duration("answer-timeout", time.Minute, "how long to wait for a message before giving up")
+var answerTimeout = flag.Duration("answer-timeout", wait.Limit, "how long to wait for a message before giving up")
 
 // pollInterval is how often a client that waits asks the observer whether its session is blocked.
 const pollInterval = 3 * time.Millisecond
@@ -49,14 +51,11 @@ func newServer(t *testing.T, urls ...string) *server {
 
 // connectObserver waits until the server accepts connections, and recreates the tables.
 func (s *server) connectObserver() {
-	deadline := time.Now().Add(*answerTimeout)
-	observer, err := pgconn.Connect(s.Context(), s.urls[0])
-	for ; err != nil; observer, err = pgconn.Connect(s.Context(), s.urls[0]) {
-		if time.Now().After(deadline) {
-			s.Fatal(err)
-		}
-		time.Sleep(pollInterval)
-	}
+	var observer *pgconn.PgConn
+	wait.For(s, func() (err error) {
+		observer, err = pgconn.Connect(s.Context(), s.urls[0])
+		return err
+	})
 	s.Cleanup(func() { _ = observer.Conn().Close() })
 	s.observer = observer
 	s.observe("SET default_transaction_isolation = 'read committed'; SELECT pg_advisory_lock(1)")
@@ -104,10 +103,8 @@ func (s *server) run(script session, node int) []string {
 		c.note("step %d", i+1)
 		c.perform(script.steps[i])
 		// On a cluster an interrupted wait may be shown a moment longer, which must not interrupt the next step.
-		for deadline := time.Now().Add(*answerTimeout); c.mayBlock && !c.ended && c.isBlocked(); {
-			if time.Now().After(deadline) {
-				s.Fatalf("a session still waits after step %d: %s", i+1, script)
-			}
+		if !wait.Poll(func() bool { return !c.mayBlock || c.ended || !c.isBlocked() }) {
+			s.Fatalf("a session still waits after step %d: %s", i+1, script)
 		}
 	}
 	c.send(&pgproto3.Terminate{})
@@ -267,6 +264,7 @@ func (c *client) readToEnd() {
 
 // receive reads and notes a message, or ends the session and returns nil. If the session is blocked meanwhile and has
 // no timeout to end that, receive sends the given signal and clears it.
+// It uses real time to poll, and to give up on a hang.
 func (c *client) receive(whenBlocked *signal, timesOut bool) pgproto3.BackendMessage {
 	for deadline := time.Now().Add(*answerTimeout); ; {
 		polls, wake := c.mayBlock && !timesOut && *whenBlocked != noSignal, deadline

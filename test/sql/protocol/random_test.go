@@ -42,6 +42,7 @@ func TestThreeNodes(t *testing.T) {
 }
 
 // compareSessions runs the given number of sessions, or as many as fit in the -duration flag.
+// It uses real time to limit the length of a long run.
 func compareSessions(t *testing.T, sessions int, urls ...string) {
 	c := comparison{postgres: newServer(t, oracle.StartPostgres(t)), cairn: newServer(t, urls...)}
 	c.postgres.mayCrash = true

@@ -370,6 +370,7 @@ type shrinker struct {
 }
 
 // try adopts the result of change if that still has the same kind of difference, and reports whether it does.
+// It uses real time to limit shrinking, when the test has failed already.
 func (s *shrinker) try(change func(*finding)) bool {
 	f := s.best
 	change(&f)

@@ -48,6 +48,7 @@ func TestMain(m *testing.M) {
 }
 
 // TestQueries compares random statements with PostgreSQL, in every way of execution.
+// It uses real time to limit the length of a long run.
 func TestQueries(t *testing.T) {
 	seed := tier.Seed(t)
 	c, gateway := newChecker(t)

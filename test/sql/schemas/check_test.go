@@ -42,6 +42,7 @@ func TestMain(m *testing.M) {
 }
 
 // TestSchemas compares random DDL with PostgreSQL.
+// It uses real time to limit the length of a long run.
 func TestSchemas(t *testing.T) {
 	seed := tier.Seed(t)
 	c := &checker{tally: exemption.NewTally(t), counts: map[string]int{}, reported: map[string]bool{}}
@@ -538,6 +539,7 @@ func (c *checker) replay(script []string) (all []string) {
 }
 
 // shrink removes the statements without which a script still ends with the same kind of difference.
+// It uses real time to limit shrinking, when the test has failed already.
 func (c *checker) shrink(f finding) finding {
 	defer c.tally.Pause()()
 	deadline, kind := time.Now().Add(*shrinkFor), kindOf(f.differences[0])

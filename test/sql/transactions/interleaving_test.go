@@ -16,6 +16,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/test/harness/wait"
 	"github.com/cairndb/cairn/test/sql/exemption"
 	"github.com/cairndb/cairn/test/sql/oracle"
 )
@@ -46,13 +47,12 @@ type finding struct {
 const (
 	// observations is how often a statement must be seen waiting.
 	observations = 2
-	// runTimeout ends a run in which a statement neither ends nor waits for a lock.
-	runTimeout = 3 * time.Minute
-	stuck      = "a statement is stuck"
-	neverWoken = "a session waits for one that has released its locks"
+	stuck        = "a statement is stuck"
+	neverWoken   = "a session waits for one that has released its locks"
 )
 
 // compareInterleavings runs count interleavings, or as many as fit in half of the -duration flag.
+// It uses real time to limit the length of a long run.
 func compareInterleavings(t *testing.T, nodes []string, seed uint64, count int) {
 	r := &interleavings{t: t, tally: exemption.NewTally(t)}
 	for i, urls := range [][]string{{oracle.StartPostgres(t)}, nodes} {
@@ -152,7 +152,7 @@ func (r *interleavings) open(ctx context.Context, server int, x *interleaving) *
 
 // check runs an interleaving, and returns nil if its outcome is correct.
 func (r *interleavings) check(x *interleaving) *finding {
-	ctx, cancel := context.WithTimeout(r.t.Context(), runTimeout)
+	ctx, cancel := context.WithTimeout(r.t.Context(), wait.Limit)
 	defer cancel()
 	postgres, cairn := r.open(ctx, 0, x), r.open(ctx, 1, x)
 	defer postgres.Close(ctx)

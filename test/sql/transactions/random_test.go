@@ -59,6 +59,7 @@ func TestThreeNodes(t *testing.T) {
 }
 
 // compareScripts runs count scripts, or as many as fit in half of the -duration flag.
+// It uses real time to limit the length of a long run.
 func compareScripts(t *testing.T, nodes []string, seed uint64, count int) {
 	postgres, deadline := oracle.StartPostgres(t), time.Now().Add(*duration/2)
 	total := totals{Tally: exemption.NewTally(t)}
