@@ -97,24 +97,24 @@ endif
 env: ## print the variables with which your own go commands share that build: eval "$(make env)"
 	@for name in GOFLAGS CGO_CFLAGS CAIRN_ASSERTIONS GOCOMPILEDEBUG; do echo "export $$name='$$(printenv $$name)'"; done
 
-# The compiler and the linters are faster if they collect garbage less often. Nodes tune their own collector unless GOGC
-# is set, so tests of real nodes run without it.
+# The compiler, the linters and the tests are faster if they collect garbage less often.
 LESS_GC   := GOGC=400
 TOOL      := $(LESS_GC) $(GO)
 TIMEOUT   := 30m
 TEST       = $(TOOL) test -vet=off -timeout $(TIMEOUT)
-NODE_TEST  = $(TEST) -exec 'env -u GOGC'
 # Many tests wait for clocks and disks, so more packages run at once than there are processors.
 AT_ONCE   := $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
 # $(call run-tests,TITLE,PACKAGES) tests the packages, or only those in the variable PACKAGES.
 run-tests  = CAIRN_BINARY='$(CURDIR)/bin/cairn' $(LESS_GC) test/harness/run.sh '$(1)' '$(or $(PACKAGES),$(2))' \
-  -count=1 -vet=off -timeout $(TIMEOUT) -p $(AT_ONCE) -exec 'env -u GOGC'
+  -count=1 -vet=off -timeout $(TIMEOUT) -p $(AT_ONCE) -parallel 4
 
 test.quick: build ## the default: unit tests, SQL scripts, short simulations and a few real nodes (PACKAGES=./txn)
-	@$(call run-tests,Quick tests,./...)
+	@$(call run-tests,Quick tests,./kv/... ./test/... ./...)
 
+# vet uses the time in which the tests wait.
 integration-test: ## install PostgreSQL 17 and other programs, and run the slower tests and the race detector
-	@$(MAKE) --no-print-directory --keep-going test.integration test.race test.vet
+	@$(MAKE) --no-print-directory -j2 test.integration test.vet
+	@$(MAKE) --no-print-directory test.race
 
 # These packages have more to run than in the first tier. The slowest ones are in test/, so they start first.
 INTEGRATION = $(shell grep -rlE --include='*.go' '^//go:build.*integration|tier\.(Integration|Pick)' \
@@ -122,9 +122,10 @@ INTEGRATION = $(shell grep -rlE --include='*.go' '^//go:build.*integration|tier\
 test.integration: deps build ## run the tests that need other programs or more time (PACKAGES=...)
 	@$(call run-tests,Integration tests,./test/sim ./test/cluster $(INTEGRATION))
 
-RACE := ./kv/server ./raftstore/... ./kv/... ./txn/...
+RACE := ./kv/server ./raftstore/... ./txn/... ./kv/...
+# Checking pointers, which -race implies, is left to the long tests.
 test.race: ## run the quick tests of kv, txn and raftstore with the race detector and Pebble's assertions
-	@$(call run-tests,Race detector,$(RACE)) -race
+	@$(call run-tests,Race detector,$(RACE)) -race -gcflags='all=-dwarf=false -d=checkptr=0'
 
 long-test: ## run all tests at full length with new seeds, staticcheck and the models; this takes hours
 	@$(MAKE) --no-print-directory --keep-going TIMEOUT=3h lint test.long test.long-race test.broken-rules test.models \
@@ -142,7 +143,7 @@ test.long-race: ## also run the slower tests and the concurrent packages of SQL 
 # Linking would need Apple's frameworks. With -export, the command compiles all Go and C code, including the tests.
 MACOS := GOOS=darwin GOARCH=arm64 CGO_ENABLED=1 CC='zig cc -target aarch64-macos'
 test.macos: ## cross-compile for macOS, without linking (needs zig)
-	$(MACOS) $(TOOL) list -export -test -deps ./... >/dev/null
+	$(MACOS) $(TOOL) list -gcflags='all=-dwarf=false -N -l' -export -test -deps ./... >/dev/null
 
 test.dumps: deps build ## copy each test schema by every dump format, a backup and a template; CI does a part of this
 	@$(call run-tests,Dumps,./test/sql/dump) -all-copies
@@ -168,9 +169,9 @@ test.vulnerabilities: ## look for known vulnerabilities in the code of a release
 	GOTOOLCHAIN=$(RELEASE_GO) bin/govulncheck $(if $(DB),-db $(DB)) ./cmd/cairn
 
 generate.scripts: ALSO := postgresql-15 postgresql-18
-generate.scripts: deps ## record the output of the SQL scripts from PostgreSQL (ONLY=planner.union for one)
+generate.scripts: deps build ## record the output of the SQL scripts from PostgreSQL (ONLY=planner.union for one)
 	$(TEST) -count=1 ./test/sql/scripts -run 'TestRecord/$(ONLY)' -record
-	$(if $(ONLY),,$(TEST) -count=1 ./test/sql/oracle -run 'TestIsolation$$|TestCompatibility' -rewrite)
+	$(if $(ONLY),,CAIRN_BINARY=$(CURDIR)/bin/cairn $(TEST) -count=1 ./test/sql/oracle -run 'TestIsolation$$|TestCompatibility' -rewrite)
 
 generate.tables: ALSO := postgresql-18
 generate.tables: deps ## regenerate the tables that come from PostgreSQL
@@ -180,10 +181,10 @@ generate.notices: ## regenerate docs/third-party-notices.txt
 	$(GO) run ./cmd/deploy/notices
 
 generate.release-data: build ## record the stores, the backup and the formats of this version in test/release/testdata
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/release -record
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(TEST) -count=1 ./test/release -record
 
 generate.metrics: build ## regenerate docs/reference/metrics.md from a running node
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/cluster/monitoring -run TestMetrics/reference -update
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(TEST) -count=1 ./test/cluster/monitoring -run TestMetrics/reference -update
 
 # The simulation runs without the assertions here, because they would stop it before its checkers are put to the test.
 test.broken-rules: ## disable safety rules one at a time and check that the simulation and the assertions detect them
@@ -203,7 +204,7 @@ lint: test.vet ## run gofmt, go vet, the checks of style and staticcheck
 test.vet: ## run gofmt and go vet, and check the style
 	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); [ -z "$$unformatted" ] || { echo "not gofmt'ed: $$unformatted"; exit 1; }
 	$(TOOL) run ./test/lint/style .
-	$(TOOL) vet ./...
+	$(LESS_GC) nice $(GO) vet ./...
 
 # Build the node with -trimpath, so that the profile does not contain the paths of your machine. Give it varied work
 # during the minute that the recording takes. docs/design/performance.md lists the workloads of the current profile.

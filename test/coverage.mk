@@ -14,7 +14,7 @@ define add-coverage
 @rm -rf $(COVERAGE)/counters && mkdir -p $(COVERAGE)/counters
 $(TOOL) build $(COVER) -o $(COVERAGE)/cairn ./cmd/cairn
 CAIRN_BINARY=$(COVERAGE)/cairn $(TEST) -timeout 0 -count=1 -p $(AT_ONCE) $(COVER) \
-  -exec 'env -u GOGC GOCOVERDIR=$(COVERAGE)/counters' $(1) -args -test.gocoverdir=$(COVERAGE)/counters; \
+  -exec 'env GOCOVERDIR=$(COVERAGE)/counters' $(1) -args -test.gocoverdir=$(COVERAGE)/counters; \
 status=$$?; $(GO) run ./test/lint/coverage -tier '$(2)' $(COVERAGE) && exit $$status
 endef
 

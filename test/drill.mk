@@ -2,13 +2,13 @@
 
 drill.damage: build ## corrupt every kind of store file, in simulation and with real processes
 	CAIRN_SIM_SEEDS=$(or $(SEEDS),5) $(TEST) -count=1 -run 'Damaged|CorruptBlock|OutdatedCopy|Recovery|Salvage' ./test/sim
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -run Damaged ./test/cluster -all-damage
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(TEST) -count=1 -run Damaged ./test/cluster -all-damage
 
 # These targets build bin/cairn unless BINARY names an existing binary. FROM names an older binary to upgrade from.
 package drill.package drill.manifest drill.guide drill.rolling drill.arm64: $(if $(BINARY),,build)
 drill.manifest drill.guide: ALSO := curl
 DEPLOYED := $(abspath $(or $(BINARY),bin/cairn))
-DRILL    := CAIRN_BINARY=$(DEPLOYED) FROM=$(abspath $(FROM)) $(NODE_TEST) -count=1 -v ./test/cluster/docs -run Drills -drills
+DRILL    := CAIRN_BINARY=$(DEPLOYED) FROM=$(abspath $(FROM)) $(TEST) -count=1 -v ./test/cluster/docs -run Drills -drills
 
 drill.package: ALSO := debootstrap systemd-nspawn:systemd-container
 drill.package: deps package bin/_debian ## install, run and purge the package in a container with systemd (needs root)
@@ -32,7 +32,7 @@ drill.arm64: deps ## cross-compile the release, test it under emulation, and com
 	$(MAKE) --no-print-directory release GOARCH=arm64
 	printf '#!/bin/sh\nexec $(QEMU) $(CURDIR)/$(RELEASED)arm64 "$$@"\n' >bin/cairn-emulated
 	chmod +x bin/cairn-emulated
-	CAIRN_BINARY=$(CURDIR)/bin/cairn-emulated $(NODE_TEST) -count=1 -v ./test/release -run TestReleasedData
+	CAIRN_BINARY=$(CURDIR)/bin/cairn-emulated $(TEST) -count=1 -v ./test/release -run TestReleasedData
 	EMULATED=$(CURDIR)/bin/cairn-emulated $(DRILL) arm64
 
 drill.manifest: deps ## apply the Kubernetes manifests to a temporary API server (needs micromamba)
@@ -42,17 +42,17 @@ drill.guide: deps ## run the guides to running, securing, encrypting, upgrading 
 	$(DRILL) run,secure,encrypt,upgrade,recover,outage,full-disk
 
 drill.rolling: deps ## restart or upgrade each node in turn under pgbench (ROUNDS=20, FROM=...)
-	CAIRN_BINARY=$(DEPLOYED) $(NODE_TEST) -count=1 -v ./test/cluster -run Rolling \
+	CAIRN_BINARY=$(DEPLOYED) $(TEST) -count=1 -v ./test/cluster -run Rolling \
 	  -rolling-rounds=$(or $(ROUNDS),20) -rolling-from=$(abspath $(FROM))
 
 drill.statement-limits: build ## check memory and time limits with pathological statements
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v -run 'AllShapes|LargeStatements' ./test/cluster/security -all-shapes
 
 drill.queues: build ## run real job queues on three nodes while one is killed (JOBS=10000; needs npm)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -v ./test/clients/queues -jobs $(or $(JOBS),10000)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(TEST) -count=1 -v ./test/clients/queues -jobs $(or $(JOBS),10000)
 
 drill.conformance: deps build ## run drivers, frameworks and applications on three nodes and write docs/clients.md (ONLY=regexp)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -timeout 0 -v ./test/clients/conformance -run '$(ONLY)' -conformance
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(TEST) -count=1 -timeout 0 -v ./test/clients/conformance -run '$(ONLY)' -conformance
 
 drill.console: ALSO := chromium-headless-shell npm
 drill.console: deps build ## drive the web console in Chromium and save screenshots in bin/screenshots
@@ -61,18 +61,18 @@ drill.console: deps build ## drive the web console in Chromium and save screensh
 
 drill.monitoring: ALSO := prometheus
 drill.monitoring: deps build ## check the metrics, the alert rules and the dashboard with promtool
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/cluster/monitoring -promtool
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(TEST) -count=1 ./test/cluster/monitoring -promtool
 
 drill.sqllogictest: deps build ## run SQLite's sqllogictest corpus in both dialects (CORPUS=its directory)
 	$(if $(CORPUS),,$(error Set CORPUS to a copy of the directory "test" of SQLite's sqllogictest project))
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestCorpus -v ./test/sql/sqllogictest
 
 drill.backup: build ## archive a cluster whose nodes are killed, restore 40 random times, and test SeaweedFS (needs micromamba)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -v ./test/cluster/backup -long
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(TEST) -count=1 -v ./test/cluster/backup -long
 
 # The page shows failed drills too, so it is written in either case.
 drill.faults drill.soak: $(if $(BINARY),,build)
-FAULTS := CAIRN_BINARY=$(DEPLOYED) $(NODE_TEST) -count=1 -timeout 0 -v ./test/cluster/faults -drill \
+FAULTS := CAIRN_BINARY=$(DEPLOYED) $(TEST) -count=1 -timeout 0 -v ./test/cluster/faults -drill \
   -results $(CURDIR)/docs/benchmarks/data/drills -rate $(or $(RATE),80)
 REPORT := status=$$?; $(GO) run ./test/sim/report && exit $$status
 

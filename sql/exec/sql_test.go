@@ -245,7 +245,7 @@ func (s *session) createTable(description string) error {
 	return nil
 }
 
-// TestScripts runs statements over an in-memory transaction. The expected output is PostgreSQL 15's, with '|' between
+// TestScripts runs statements over an in-memory transaction. The expected output is PostgreSQL's, with '|' between
 // columns and '-' for NULL. Each script runs with several table size estimates, so that the planner chooses different
 // plans, and with very short pages.
 func TestScripts(t *testing.T) {

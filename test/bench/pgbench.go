@@ -59,7 +59,7 @@ func pgbenchJobs() []job {
 
 // beyondCacheFamily reads and changes random rows of a table of 640 MiB, which is five times the cache of each server.
 var beyondCacheFamily = family{
-	name: "five times the cache", nodes: 1, needs: "pgbench", from: "make deps",
+	name: "five times the cache", nodes: 1, needs: "pgbench", from: "PostgreSQL",
 	flags: [2][]string{{"--cache=128MiB"}, {"shared_buffers=128MB"}},
 	load: func(ctx context.Context, s *server) error {
 		return s.execute(ctx, `CREATE TABLE wide AS SELECT i AS id, 0 AS n, md5(i || 'a') || md5(i || 'b') ||

@@ -52,7 +52,7 @@ func scaling(
 	name string, load func(context.Context, *server) error, unit string,
 	figure func(context.Context, *server, script) (float64, error), scripts ...script,
 ) family {
-	f := family{name: name, nodes: 1, alone: true, needs: "pgbench", from: "make deps", load: load}
+	f := family{name: name, nodes: 1, alone: true, needs: "pgbench", from: "PostgreSQL", load: load}
 	for _, script := range scripts {
 		f.workloads = append(f.workloads, job{name: scaled(name, script).Workload, unit: unit, clients: []int{0},
 			run: func(ctx context.Context, s *server, _ int, _ time.Duration) (sample, error) {

@@ -23,7 +23,7 @@ const largeScale, largeWarehouses = 340, 50
 // by hand.
 var spreadFamilies = []family{
 	{
-		name: "4 GB pgbench", nodes: 3, needs: "pgbench", from: "make deps", flags: largeCaches,
+		name: "4 GB pgbench", nodes: 3, needs: "pgbench", from: "PostgreSQL", flags: largeCaches,
 		load:      func(ctx context.Context, s *server) error { return initializePgbench(ctx, s, largeScale) },
 		workloads: clusterJobs(),
 	},
@@ -33,7 +33,7 @@ var spreadFamilies = []family{
 		workloads: []job{longTPCC(largeWarehouses)},
 	},
 	{
-		name: "spread pgbench", nodes: 3, needs: "pgbench", from: "make deps",
+		name: "spread pgbench", nodes: 3, needs: "pgbench", from: "PostgreSQL",
 		load:      func(ctx context.Context, s *server) error { return loadSpreadPgbench(ctx, s, 12) },
 		workloads: clusterJobs(),
 	},
@@ -152,7 +152,7 @@ const usedJobs = 1_000_000
 
 // queueFamily measures job queues. Each transaction adds a job and takes the oldest one that is not locked.
 var queueFamily = family{
-	name: "queue", nodes: 1, needs: "pgbench", from: "make deps", load: loadQueues,
+	name: "queue", nodes: 1, needs: "pgbench", from: "PostgreSQL", load: loadQueues,
 	workloads: []job{
 		queueJob("fresh, one worker", "fresh", "true", 1),
 		queueJob("after a million jobs, one worker", "used", "true", 1),

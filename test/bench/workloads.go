@@ -63,8 +63,8 @@ const (
 
 // families, between spreadFamilies and scalingFamilies, lists all workloads of bench-oltp in order.
 var families = []family{
-	{name: "pgbench", needs: "pgbench", from: "make deps", load: loadPgbench, workloads: pgbenchJobs()},
-	{name: "bulk", nodes: 1, needs: "pgbench", from: "make deps", load: loadPgbench, workloads: []job{
+	{name: "pgbench", needs: "pgbench", from: "PostgreSQL", load: loadPgbench, workloads: pgbenchJobs()},
+	{name: "bulk", nodes: 1, needs: "pgbench", from: "PostgreSQL", load: loadPgbench, workloads: []job{
 		{name: "COPY", unit: rowsPerSecond, clients: []int{1}, run: copyRows("")},
 		{name: "COPY into a primary key", unit: rowsPerSecond, clients: []int{1}, run: copyRows(", PRIMARY KEY (aid)")},
 		{name: "CREATE INDEX", unit: rowsPerSecond, clients: []int{1}, run: createIndex},
@@ -80,7 +80,7 @@ var families = []family{
 		},
 		{name: "TPC-C consistency conditions met", unit: "of 12", clients: []int{0}, run: checkTPCC},
 	}},
-	{name: "an hour", nodes: 1, long: true, alone: true, needs: "pgbench", from: "make deps",
+	{name: "an hour", nodes: 1, long: true, alone: true, needs: "pgbench", from: "PostgreSQL",
 		load:  loadPgbench,
 		flags: [2][]string{{"--cache=256MiB"}}, workloads: []job{
 			{name: "memory after TPC-B", unit: mebibytes, clients: []int{0}, duration: time.Hour, run: memoryAfter},

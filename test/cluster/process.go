@@ -209,6 +209,7 @@ func (n *Node) Start(t Owner) {
 	}
 	line := append(append(append([]string(nil), n.within...), n.binary), n.arguments...)
 	n.command = exec.Command(line[0], line[1:]...)
+	n.command.Env = append(n.command.Environ(), "GOGC=") // A node tunes its collector only if this is not set.
 	n.command.Stdout, n.command.Stderr = n.log, n.log
 	// A test that dies must not leave servers behind.
 	n.command.SysProcAttr = child.EndWithParent(syscall.SIGKILL, syscall.SysProcAttr{})
