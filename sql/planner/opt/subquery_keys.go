@@ -85,6 +85,7 @@ func keySubquery(c plan.Scalar, input plan.Node) *plan.Subquery {
 // readingCTE returns a copy of a subquery that reads its rows from a CTE.
 func (o *optimizer) readingCTE(sub *plan.Subquery, table *plan.CTE) *plan.Subquery {
 	c, scan := *sub, &plan.CTEScan{CTE: table}
+	scan.Relation = o.enclosingRelation(o.shapeOf(sub.Query).leaves) // Hints can thus name the join with the scan.
 	values := map[plan.ColumnID]plan.Scalar{}
 	for _, id := range table.Columns {
 		own := o.NewColumn(o.Metadata[id-1].Name, o.TypeOf(id))
@@ -101,6 +102,20 @@ func (o *optimizer) readingCTE(sub *plan.Subquery, table *plan.CTE) *plan.Subque
 		c.Query = &plan.Limit{Input: scan, Count: &plan.Constant{Value: types.Int(1), T: types.Int8}}
 	}
 	return &c
+}
+
+// enclosingRelation returns the innermost subquery that contains some relations, or 0.
+func (o *optimizer) enclosingRelation(leaves leafSet) plan.RelationID {
+	ids := leaves.IDs()
+	if len(ids) == 0 {
+		return 0
+	}
+	for i := int(ids[len(ids)-1]); i < len(o.Relations); i++ {
+		if o.Relations[i].First <= plan.RelationID(ids[0]) {
+			return plan.RelationID(i + 1)
+		}
+	}
+	return plan.RelationID(ids[0]) // The subquery is its own only relation, as with VALUES.
 }
 
 // joinElements turns column = ANY (array) into a semi join if the column is indexed and the array is an uncorrelated
