@@ -3,9 +3,13 @@
 package transactions_test
 
 import (
+	"context"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/sql/exemption"
 	"github.com/cairndb/cairn/test/sql/oracle"
@@ -42,8 +46,6 @@ func knownDifference(
 	_, parentLocks := count(`parent.*(FOR UPDATE|SET id|SET code|DELETE|MODE)|DELETE FROM parent`)
 	_, updateLocks := count(`FOR UPDATE|SET id|SET code`)
 	switch blocked := isBlocked(want); {
-	case want.Resumed && len(waiting) > 1 && commitsNewKey(taken, want.Statement):
-		return exemption.RaceToNewKey, true
 	case !blocked && !isBlocked(got):
 		if updateLocks > 0 && want.Err == nil && got.Err == nil && usesKeyShare(taken, want) {
 			return exemption.KeyShareVersion, true
@@ -68,15 +70,51 @@ func knownDifference(
 	return exemption.Exemption{}, false
 }
 
-var keyChange = regexp.MustCompile(`(?:UPDATE|INTO) (\w+) .*SET id`)
+// contestedRow is a version of a row in PostgreSQL for which several sessions wait.
+type contestedRow struct{ table, ctid, key string }
 
-// commitsNewKey reports whether the last step commits a change of a primary key in a table that a statement uses.
-func commitsNewKey(taken []step, statement string) bool {
-	last := taken[len(taken)-1]
-	return last.statement == "COMMIT" && slices.ContainsFunc(taken, func(s step) bool {
-		table := keyChange.FindStringSubmatch(s.statement)
-		return s.session == last.session && table != nil && strings.Contains(statement, table[1])
-	})
+// contestedRows finds them by their tuple locks, which the first waiter holds and the others await.
+func contestedRows(ctx context.Context, postgres *pgconn.PgConn) (rows []contestedRow) {
+	const query = "SELECT relation::regclass, (page, tuple) FROM pg_locks WHERE locktype = 'tuple' AND NOT granted"
+	for _, result := range oracle.Ask(ctx, postgres, query).Results {
+		for _, fields := range result.Rows {
+			row := contestedRow{table: string(fields[0]), ctid: string(fields[1])}
+			if row.key = row.newestKey(ctx, postgres); row.key != "" {
+				rows = append(rows, row)
+			}
+		}
+	}
+	return rows
+}
+
+// newestKey returns the primary key of the row's newest committed version, or "" if that cannot be read.
+func (r contestedRow) newestKey(ctx context.Context, postgres *pgconn.PgConn) string {
+	const query = `LOCK %[1]s IN ACCESS SHARE MODE NOWAIT;
+		SELECT id FROM %[1]s WHERE ctid = (SELECT currtid2('%[1]s', '%[2]s'))`
+	reply := oracle.Ask(ctx, postgres, fmt.Sprintf(query, r.table, r.ctid))
+	if reply.Err != nil || len(reply.Results[1].Rows) == 0 {
+		return ""
+	}
+	return string(reply.Results[1].Rows[0][0])
+}
+
+// hasNewKey reports whether a change of the row's primary key has been committed since contestedRows.
+func (r contestedRow) hasNewKey(ctx context.Context, postgres *pgconn.PgConn) bool {
+	key := r.newestKey(ctx, postgres)
+	return key != "" && key != r.key
+}
+
+// overtakes reports whether a waiter has passed one behind which it has stayed in PostgreSQL.
+func overtakes(want, got []oracle.Event) bool {
+	for _, first := range want {
+		for i, second := range want {
+			if first.Resumed && slices.Contains(second.Blockers, first.Session) &&
+				!slices.Contains(got[i].Blockers, first.Session) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 var lockingBeforeTrigger = regexp.MustCompile(`UPDATE total.*\nCREATE TRIGGER \w+ BEFORE`)

@@ -216,16 +216,23 @@ func (r *interleavings) compareSteps(
 		if !ok {
 			return neverWoken
 		}
+		var contested []contestedRow
+		if len(waiting) > 1 {
+			contested = contestedRows(ctx, postgres.Control)
+		}
 		want, err := postgres.Step(ctx, s.session, s.statement, nil)
 		if err != nil {
 			r.t.Fatalf("PostgreSQL: %v\n%s", err, x.script(f.taken))
 		}
+		moved := slices.ContainsFunc(contested, func(c contestedRow) bool { return c.hasNewKey(ctx, postgres.Control) })
 		exempt := func(got []oracle.Event) (exemption.Exemption, bool) {
 			switch i := firstDifference(want, got); {
 			case hasDeadlock(want) && r.deadlocks(ctx) != deadlocks:
 				return exemption.DeadlockVictim, true
 			case wokeSeveral(waiting, want):
 				return exemption.WakeTogether, true
+			case i >= 0 && moved && overtakes(want, got):
+				return exemption.RaceToNewKey, true
 			case i >= 0:
 				return knownDifference(x, f.taken, waiting, want[i], got[i])
 			}
