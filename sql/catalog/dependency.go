@@ -401,7 +401,7 @@ func (e *edges) ofType(t *Type) {
 	switch t.Form {
 	case DomainForm:
 		e.onType(self, t.Base)
-		e.addAll(self, slices.DeleteFunc(t.Default.Uses(), func(a Address) bool { return a == self }), NormalDependency)
+		e.addAll(self, t.Default.Uses(), NormalDependency)
 		for _, c := range t.Checks {
 			e.add(ConstraintAddress(c.OID), self, AutomaticDependency)
 			e.addAll(ConstraintAddress(c.OID), c.Expr.Uses(), NormalDependency)
@@ -448,5 +448,5 @@ func (e *edges) ofDefinition(d Definition) {
 	} else {
 		e.add(self, TypeAddress(PartOf(d)), InternalDependency)
 	}
-	e.addAll(self, slices.DeleteFunc(used, func(a Address) bool { return a == self }), kind)
+	e.addAll(self, used, kind)
 }

@@ -28,6 +28,27 @@ func (x *Transaction) Create(ctx context.Context, d Descriptor) error {
 	return x.store(ctx, d, nil, nil)
 }
 
+// WithDraft calls bind while x can find a table that it has yet to create. It stores nothing.
+func (x *Transaction) WithDraft(t *Table, bind func() error) error {
+	draft, name := Clone(t), nameKey{t.Schema, relationNames, t.Name}
+	draft.Uncommitted = true
+	if err := x.TypeSet().attachInPlace(draft); err != nil {
+		return err
+	}
+	if owner, changed := x.changes.names.lookUp(name); changed {
+		defer x.changes.names.set(name, owner)
+	} else {
+		defer x.changes.names.delete(name)
+	}
+	x.changes.names.set(name, t.ID)
+	x.setDescriptor(t.ID, draft)
+	defer func() {
+		x.setDescriptor(t.ID, nil)
+		x.changes.descriptors.delete(t.ID)
+	}()
+	return bind()
+}
+
 // Write stores a modified clone of a descriptor and sets its next Version. A table that other transactions may be using
 // must be locked first, unless the change is compatible with them, as a step of an online schema change is.
 func (x *Transaction) Write(ctx context.Context, d Descriptor) error {

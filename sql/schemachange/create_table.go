@@ -234,13 +234,8 @@ func (c *tableChange) writeReferenced(ctx context.Context) error {
 // finish creates the parts of a table that need all its columns to be known: defaults, checks, keys and foreign keys,
 // in PostgreSQL's order.
 func (c *tableChange) finish(ctx context.Context) error {
-	if err := c.bindDefaults(ctx); err != nil {
+	if err := c.bindExpressions(ctx); err != nil {
 		return err
-	}
-	for _, p := range c.checks {
-		if err := c.bindCheck(ctx, p); err != nil {
-			return err
-		}
 	}
 	if c.isNew {
 		if err := c.makeKeys(ctx); err != nil {
@@ -259,6 +254,21 @@ func (c *tableChange) finish(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// bindExpressions binds the defaults and checks, which can name their table even if it is new.
+func (c *tableChange) bindExpressions(ctx context.Context) error {
+	bind := func() error {
+		err := c.bindDefaults(ctx)
+		for i := 0; i < len(c.checks) && err == nil; i++ {
+			err = c.bindCheck(ctx, c.checks[i])
+		}
+		return err
+	}
+	if c.isNew {
+		return c.env.catalog.WithDraft(c.table, bind)
+	}
+	return bind()
 }
 
 // addRowID adds a hidden row ID column and makes it the key of the primary index.
