@@ -94,10 +94,13 @@ func (a *alteration) retype(
 	if err != nil {
 		return err
 	}
+	isUnchanged := catalog.StoredTypeOf(column.Type) == catalog.StoredTypeOf(to)
 	column.Type, column.StoredType = to, catalog.StoredTypeOf(to)
 	column.Storage, column.Compression = 0, 0
-	if err := a.retypeDefault(ctx, column, name, written[cmp.Or(column.Generated, column.Default)]); err != nil {
-		return err
+	if !isUnchanged || column.Identity != catalog.NoIdentity { // The sequence of an identity may have another type.
+		if err := a.retypeDefault(ctx, column, name, written[cmp.Or(column.Generated, column.Default)]); err != nil {
+			return err
+		}
 	}
 	for _, o := range t.Statistics {
 		for i, sql := range o.Expressions {

@@ -85,6 +85,9 @@ func (b *binder) coerce(
 		result, err = b.checked(castThroughText(s, to), to)
 		return result, err == nil, err
 	}
+	if context == types.AssignmentCast && to.Domain != from.Domain {
+		b.implyDomain(to)
+	}
 	if !to.HasDomain() || b.asWritten && context != types.ExplicitCast {
 		return result, true, nil
 	}

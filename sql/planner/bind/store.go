@@ -79,6 +79,13 @@ func (b *binder) implyOrdering(t *types.T, descending bool) {
 	}
 }
 
+// implyDomain makes new stored SQL depend on the type to which it assigns a value, if that is a domain.
+func (b *binder) implyDomain(t *types.T) {
+	if b.stored != nil && b.stored.implied != nil && t.Domain != 0 {
+		*b.stored.implied = append(*b.stored.implied, typeReference(t).Address)
+	}
+}
+
 // implyGrouping calls implyOrdering for those of the values that are not among the sort keys.
 func (b *binder) implyGrouping(values []plan.Scalar, order []sortKey) {
 	for _, v := range values {

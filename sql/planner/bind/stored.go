@@ -396,13 +396,16 @@ func (b *binder) storedCast(s *scope, e *parser.Cast, r *catalog.Reference, t *t
 		b.Charge(k.Value.Size())
 		switch {
 		case !b.asWritten: // A literal's domains, also those of its parts, are checked when it is evaluated.
-			return b.checked(k, t.OrCollation(b.Collation))
+			x, err = b.checked(k, t.OrCollation(b.Collation))
+			skipAddedFields(x, []catalog.Constant{*r.Value})
+			return x, err
 		case t.Domain == 0:
 			return k, nil
 		}
 		return b.explicitCast(k, t, parser.NoPosition)
 	}
 	argument := e.Argument
+	var added []int // the positions of the fields that the type has gained
 	if written, ok := argument.(*parser.Row); ok && len(written.Elements) == len(r.Columns) {
 		row := &parser.Row{Position: parser.NoPosition, Explicit: true}
 		for _, f := range t.Fields {
@@ -410,6 +413,8 @@ func (b *binder) storedCast(s *scope, e *parser.Cast, r *catalog.Reference, t *t
 			i := slices.IndexFunc(r.Columns, func(c catalog.NamedColumn) bool { return uint32(c.ID) == f.ID })
 			if i >= 0 {
 				value = written.Elements[i]
+			} else {
+				added = append(added, len(row.Elements))
 			}
 			row.Elements = append(row.Elements, value)
 		}
@@ -418,10 +423,38 @@ func (b *binder) storedCast(s *scope, e *parser.Cast, r *catalog.Reference, t *t
 	if x, err = b.scalar(s, argument); err != nil {
 		return nil, err
 	}
+	if row, ok := x.(*plan.RowOf); ok && !b.asWritten {
+		for _, i := range added { // As in stored rows, they are NULL even if their domains forbid that.
+			row.Fields[i] = &plan.Constant{Value: types.DNull, T: t.Fields[i].Type}
+		}
+	}
 	if r.Form == catalog.AssignmentReference {
 		return b.mustCoerce(x, t, types.AssignmentCast, parser.NoPosition)
 	}
 	return b.explicitCast(x, t, parser.NoPosition)
+}
+
+// skipAddedFields removes from a result of binder.checked the checks of the fields that its types have gained since
+// the values were stored.
+func skipAddedFields(checks plan.Scalar, values []catalog.Constant) {
+	d, ok := checks.(*plan.DomainValue)
+	if !ok {
+		return
+	}
+	parts := map[catalog.ColumnID][]catalog.Constant{} // The elements of arrays have the key 0.
+	for _, v := range values {
+		for _, part := range v.Parts {
+			parts[part.Field] = append(parts[part.Field], part)
+		}
+	}
+	skipAddedFields(d.Elements, parts[0])
+	for i, f := range d.T.Fields {
+		if stored := parts[catalog.ColumnID(f.ID)]; stored == nil {
+			d.Fields[i] = nil
+		} else {
+			skipAddedFields(d.Fields[i], stored)
+		}
+	}
 }
 
 // impliedOperator separates the right operand of a comparison that has no place for the name of its operator from the

@@ -203,5 +203,8 @@ func (b *binder) returningColumns(s *scope, targets []parser.Target) (out []quer
 			out = append(out, c)
 		}
 	}
+	if len(out) == 0 && len(targets) > 0 {
+		return nil, b.fail(targets[0].Expression.At(), pgerror.Syntax, "RETURNING must have at least one column")
+	}
 	return out, nil
 }

@@ -158,3 +158,50 @@ SELECT conname FROM pg_constraint WHERE conname LIKE 'reused%' ORDER BY 1;
 --> reused_check
 --> reused_check1
 --> reused_check2
+
+-- An attribute is NULL in the rows that were written before it was added, whatever its domain allows.
+CREATE DOMAIN required AS int CHECK (VALUE IS NOT NULL);
+--> CREATE DOMAIN
+CREATE TYPE growing AS (a positive);
+--> CREATE TYPE
+CREATE TABLE grown (r growing DEFAULT ROW(1), k growing DEFAULT '(2)', l growing[] DEFAULT '{(3)}');
+--> CREATE TABLE
+ALTER TYPE growing ADD ATTRIBUTE b required;
+--> ALTER TYPE
+INSERT INTO grown DEFAULT VALUES RETURNING *;
+--> r | k | l
+--> (1,) | (2,) | {"(3,)"}
+--> INSERT 0 1
+INSERT INTO grown VALUES (ROW(1, NULL));
+--> ERROR 23514: value for domain required violates check constraint "required_check"
+
+-- A default stays as it is if its column keeps its type.
+CREATE TYPE shrinking AS (a int, c couple);
+--> CREATE TYPE
+CREATE TABLE shrunk (s shrinking DEFAULT ROW(1, '(2)'::couple));
+--> CREATE TABLE
+ALTER TYPE shrinking DROP ATTRIBUTE c;
+--> ALTER TYPE
+ALTER TABLE shrunk ALTER s TYPE shrinking;
+--> ALTER TABLE
+SELECT refobjid::regtype::text FROM pg_depend JOIN pg_attrdef ON oid = objid WHERE adrelid = 'shrunk'::regclass AND deptype = 'n' ORDER BY 1;
+--> refobjid
+--> couple
+--> shrinking
+
+-- RETURNING needs a column.
+CREATE TABLE bare ();
+--> CREATE TABLE
+INSERT INTO bare DEFAULT VALUES RETURNING *;
+--> ERROR 42601 at 43: RETURNING must have at least one column
+DELETE FROM bare RETURNING bare.*;
+--> ERROR 42601 at 28: RETURNING must have at least one column
+
+-- A routine depends on a domain to which it assigns a value of another type.
+CREATE TABLE assigned (p positive, r required);
+--> CREATE TABLE
+CREATE PROCEDURE assigns() BEGIN ATOMIC UPDATE assigned SET p = p + 1, r = r; END;
+--> CREATE PROCEDURE
+SELECT refobjid::regtype FROM pg_depend WHERE objid = 'assigns'::regproc AND refclassid = 'pg_type'::regclass;
+--> refobjid
+--> positive
