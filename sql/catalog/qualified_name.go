@@ -21,6 +21,10 @@ func ShownTypeName(ctx context.Context, r Resolver, t *types.T) string {
 	}
 	schema := t.UserSchema()
 	if schema == "" {
+		if !element.OID.IsOfExtension() && !types.IsTypeKeyword(element.SQLName) &&
+			!MeansBuiltInType(ctx, r, element.Name) {
+			return PgCatalogSchemaName + "." + name
+		}
 		return ExtensionQualifier(ctx, r, element.OID) + name
 	}
 	qualifier := types.QuoteIdentifier(schema) + "."
@@ -70,7 +74,7 @@ func ShownSignature(ctx context.Context, r Resolver, d Definition) string {
 
 // ShownTypeName is like TypeName under the resolver's search path.
 func (h *Header) ShownTypeName(ctx context.Context, r Resolver, s StoredType) string {
-	if t, err := h.LoadType(s); err == nil && (t.UserSchema() != "" || t.OID.IsOfExtension()) {
+	if t, err := h.LoadType(s); err == nil && !types.IsTypeKeyword(h.TypeName(s)) {
 		return ShownTypeName(ctx, r, t)
 	}
 	return h.TypeName(s)
@@ -141,7 +145,7 @@ func isTypeVisible(ctx context.Context, r Resolver, id ID) bool {
 	if err != nil || d == nil {
 		return false
 	}
-	if _, hidden := types.ByName(d.Head().Name); hidden {
+	if IsHiddenByBuiltInType(ctx, r, d.Head().Name) {
 		return false
 	}
 	found, err := r.Type(ctx, Name{Object: d.Head().Name})

@@ -322,7 +322,8 @@ func (x *Transaction) Type(ctx context.Context, name Name) (*Type, error) {
 		if t, err := x.cachedType(ctx, name); t != nil || err != nil {
 			return t, err
 		}
-		if member, err := memberTypeNamed(ctx, x, name, nil); member != nil || err != nil {
+		member, err := memberTypeNamed(ctx, x, name, nil)
+		if _, isBuiltIn := types.ByName(name.Object); (isBuiltIn && name.Schema == "") || member != nil || err != nil {
 			return nil, err // The name is known, so there is no reason to suspect the cache.
 		}
 		if again, err := x.refreshAfterMiss(ctx); err != nil || !again {

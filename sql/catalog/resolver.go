@@ -43,8 +43,8 @@ type Resolver interface {
 	Relation(ctx context.Context, name Name) (Relation, error)
 	// Index finds an index by name, and also returns its table.
 	Index(ctx context.Context, name Name) (*Table, *Index, error)
-	// Type finds a user-defined type or the row type of a relation by name. Built-in types take precedence, so callers
-	// look for those first.
+	// Type finds a user-defined type or the row type of a relation by name. It ignores built-in types, which
+	// TypeNamed considers too.
 	Type(ctx context.Context, name Name) (*Type, error)
 	// Functions finds the user-defined functions with a name, in search path order. A miss does not refresh the cache
 	// if a built-in function has the same name, so a new overload of a built-in function may be found late.

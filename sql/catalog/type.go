@@ -180,7 +180,10 @@ func DefaultOf(ctx context.Context, r Resolver, c *Column) (StoredSQL, error) {
 // extensions.
 func TypeNamed(ctx context.Context, r Resolver, names, modifiers []string, arrayDepth int) (*types.T, error) {
 	t, err := types.FromName(names, modifiers, arrayDepth)
-	if pgerror.Code(err) != pgerror.UndefinedObject || len(names) > 2 {
+	if len(names) > 2 {
+		return t, err
+	}
+	if pgerror.Code(err) != pgerror.UndefinedObject && (len(names) == 2 || MeansBuiltInType(ctx, r, names[0])) {
 		return t, err
 	}
 	name := Name{Object: names[len(names)-1]}
@@ -220,6 +223,27 @@ func TypeNamed(ctx context.Context, r Resolver, names, modifiers []string, array
 		return nil, pgerror.Unsupported("an array of a domain over an array")
 	}
 	return types.ArrayTypeOf(t), nil
+}
+
+// MeansBuiltInType reports whether the name of a built-in type means that type, which it does unless a schema before
+// pg_catalog in the search path has a namesake. r may be nil.
+func MeansBuiltInType(ctx context.Context, r Resolver, name string) bool {
+	if r == nil {
+		return true
+	}
+	path, _ := r.SearchPath(ctx) // Built-in types stay usable while the schema is unavailable.
+	at := slices.IndexFunc(path, func(s *Schema) bool { return s.ID == PgCatalogSchemaID })
+	if at <= 0 {
+		return true
+	}
+	namesake, _ := r.Type(ctx, Name{Object: name})
+	return namesake == nil || !slices.ContainsFunc(path[:at], func(s *Schema) bool { return s.ID == namesake.Schema })
+}
+
+// IsHiddenByBuiltInType reports whether the unqualified name of a user-defined type means a built-in one.
+func IsHiddenByBuiltInType(ctx context.Context, r Resolver, name string) bool {
+	_, isBuiltIn := types.ByName(name)
+	return isBuiltIn && MeansBuiltInType(ctx, r, name)
 }
 
 func (t *Type) hasBase() bool {

@@ -132,7 +132,7 @@ func (a *alteration) setAutoIncrement(ctx context.Context, column *catalog.Colum
 // nextAutoIncrement returns the smallest positive number that is larger than every value in a column.
 func (a *alteration) nextAutoIncrement(ctx context.Context, column *catalog.Column) (int64, error) {
 	query, err := postgres.Parse(
-		"SELECT greatest(max(" + quote(column.Name) + ")::int8, 0) + 1 FROM " + quote(a.schema.Name) + "." +
+		"SELECT greatest(max(" + quote(column.Name) + ")::bigint, 0) + 1 FROM " + quote(a.schema.Name) + "." +
 			quote(a.table.Name),
 	)
 	if err != nil {

@@ -38,6 +38,7 @@ func (env *Env) findType(ctx context.Context, n parser.ObjectName) (object, erro
 	switch {
 	case err != nil:
 		return object{}, err
+	case n.Name.Schema == "" && catalog.IsHiddenByBuiltInType(ctx, env.catalog, n.Name.Name):
 	case t != nil && n.Kind == parser.ObjectDomain && t.Form != catalog.DomainForm:
 		return object{}, wrongObject("%q is not a domain", display(n.Name))
 	case t != nil:

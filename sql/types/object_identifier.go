@@ -52,8 +52,9 @@ func objectNamed(ctx *Context, t *T, text string) (Datum, error) {
 	switch t.OID {
 	case RegtypeOID:
 		named, err := ParseTypeName(text)
-		if pgerror.Code(err) == pgerror.UndefinedObject && ctx.Session() != nil {
-			if oid, ok, failed := ctx.Session().ObjectByName(ctx.Statement(), t, text); ok || failed != nil {
+		if ctx.Session() != nil && !IsTypeKeyword(text) {
+			oid, ok, failed := ctx.Session().ObjectByName(ctx.Statement(), t, text)
+			if ok || (failed != nil && pgerror.Code(err) == pgerror.UndefinedObject) {
 				return Int(int64(oid)), failed
 			}
 		}
@@ -250,6 +251,16 @@ func parseRegoper(ctx *Context, t *T, text string) (Datum, error) {
 	return Int(int64(found[0].OID)), nil
 }
 
+// TypeQualifier returns the schema and the period that the name of a built-in type, or of an extension's, needs under
+// the session's search path. It returns "" if the name alone is enough.
+func TypeQualifier(ctx *Context, t *T) string {
+	if ctx.Session() == nil || IsTypeKeyword(t.SQLName) {
+		return ""
+	}
+	shown, _, _ := ctx.Session().ObjectName(ctx.Statement(), Regtype, t.OID)
+	return shown[:strings.LastIndexByte(shown, '.')+1]
+}
+
 func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
 	if d.I == 0 && t.OID != RegoperOID && t.OID != RegoperatorOID {
 		return append(b, '-')
@@ -258,8 +269,8 @@ func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
 	needsSchema := oid.IsOfExtension() && ctx.Session() != nil
 	switch t.OID {
 	case RegtypeOID:
-		if named, ok := builtins[oid]; ok && !needsSchema {
-			return append(b, named.SQLName...)
+		if named, ok := builtins[oid]; ok {
+			return append(append(b, TypeQualifier(ctx, named)...), named.SQLName...)
 		}
 	case RegprocOID, RegprocedureOID:
 		if o, ok := functionsByOID[oid]; ok && !needsSchema {

@@ -282,6 +282,16 @@ var sqlTypeNames = map[string]string{
 	"timestamp with time zone": "timestamptz", "bit": "bit", "bit varying": "varbit",
 }
 
+// IsTypeKeyword reports whether the grammar takes an unquoted name, which may end with [], for a built-in type. The
+// search path has no effect on such a name.
+func IsTypeKeyword(name string) bool {
+	switch name = strings.ToLower(strings.Trim(name, " []")); name {
+	case "interval", "json", "numeric", "time", "timestamp", "varchar":
+		return true
+	}
+	return sqlTypeNames[name] != ""
+}
+
 // ParseTypeName parses a built-in type name with modifiers and array brackets, such as "numeric(10,2)[]", as the input
 // function of regtype does. It returns 42704 if there is no such type.
 func ParseTypeName(text string) (*T, error) {

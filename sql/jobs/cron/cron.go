@@ -162,7 +162,7 @@ func (a *agenda) read(ctx context.Context, s session) error {
 	*a = agenda{table: s.table, schedules: map[int64]string{}, owners: map[int64]owner{}}
 	a.maxRunning, _ = strconv.Atoi(s.setting(ctx, "max_running_jobs"))
 	rows, err := s.Query(ctx, `SELECT jobid, schedule, username,
-		username IN (SELECT rolname::text FROM pg_catalog.pg_roles WHERE rolsuper)`+activeJobs)
+		username IN (SELECT rolname::pg_catalog.text FROM pg_catalog.pg_roles WHERE rolsuper)`+activeJobs)
 	if err != nil {
 		return err
 	}
@@ -185,7 +185,8 @@ func (a *agenda) read(ctx context.Context, s session) error {
 }
 
 // activeJobs selects the jobs that should run. A copy of a database has none, because its rows name the original.
-const activeJobs = ` FROM cron.job WHERE active AND schedule <> '' AND current_setting('cron.launch_active_jobs')::bool
+const activeJobs = ` FROM cron.job WHERE active AND schedule <> ''
+	AND current_setting('cron.launch_active_jobs')::boolean
 	AND current_database() IN (SELECT database FROM cron.home)`
 
 // session is a transaction in a database that has the extension.

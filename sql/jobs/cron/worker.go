@@ -202,7 +202,7 @@ func (l *ledger) createRun(ctx context.Context) error {
 	_, err = l.Query(ctx, fmt.Sprintf(`
 		INSERT INTO cron.job_run_details (jobid, runid, database, username, command, status, start_time)
 		SELECT jobid, %d, database, username, command, 'starting', clock_timestamp() FROM cron.job
-		WHERE jobid = %d AND current_setting('cron.log_run')::bool`, l.position.Run, l.job))
+		WHERE jobid = %d AND current_setting('cron.log_run')::boolean`, l.position.Run, l.job))
 	return err
 }
 

@@ -537,6 +537,9 @@ func (b *binder) typeName(t *parser.TypeName) (*types.T, error) {
 		}
 	}
 	names := t.Names
+	if _, isBuiltIn := types.ByName(names[0]); isBuiltIn && len(names) == 1 && b.stored != nil {
+		names = []string{catalog.PgCatalogSchemaName, names[0]} // The search path does not apply to stored SQL.
+	}
 	if len(names) == 2 && names[0] == catalog.InformationSchemaName && len(modifiers) == 0 {
 		// The views of information_schema have the base types of its domains, so a cast to a domain yields that too.
 		switch names[1] {

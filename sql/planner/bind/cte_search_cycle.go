@@ -151,7 +151,7 @@ func depthTrack(name string, columns []string) searchCycleColumn {
 		return &parser.Cast{
 			Position: parser.NoPosition,
 			Argument: &parser.Constant{Position: parser.NoPosition, Kind: parser.NumberConstant, Text: text},
-			Type:     &parser.TypeName{Names: []string{"int8"}},
+			Type:     &parser.TypeName{Names: []string{"pg_catalog", "int8"}},
 		}
 	}
 	depth := &parser.Indirection{

@@ -272,8 +272,8 @@ func (in *Inspector) ObjectVisible(
 		return visible, true, err
 	case "pg_type":
 		if object < types.OID(catalog.FirstUserID) {
-			_, ok := types.ByOID(object)
-			return ok, ok, nil
+			t, ok := types.ByOID(object)
+			return ok && catalog.MeansBuiltInType(ctx, in.session.Catalog(), t.Name), ok, nil
 		}
 		return in.typeVisible(ctx, object)
 	case "pg_proc", "pg_operator", "pg_collation", "pg_ts_config", "pg_ts_dict":
@@ -343,7 +343,7 @@ func (in *Inspector) typeVisible(ctx context.Context, oid types.OID) (visible, e
 		if err != nil || !catalog.HasRowType(r) {
 			return false, false, err
 		}
-		_, hidden := types.ByName(r.Head().Name)
+		hidden := catalog.IsHiddenByBuiltInType(ctx, x, r.Head().Name)
 		found, err := x.Type(ctx, catalog.Name{Object: r.Head().Name})
 		return !hidden && found != nil && found.RelationID == id, true, err
 	}
@@ -354,7 +354,8 @@ func (in *Inspector) typeVisible(ctx context.Context, oid types.OID) (visible, e
 	for _, t := range all {
 		if types.OID(t.ID) == oid || types.OID(t.ArrayID) == oid || types.OID(t.RelationID) == oid {
 			found, err := x.Type(ctx, catalog.Name{Object: t.Name})
-			return found != nil && found.ID == t.ID, true, err
+			hidden := types.OID(t.RelationID) != oid && catalog.IsHiddenByBuiltInType(ctx, x, t.Name)
+			return !hidden && found != nil && found.ID == t.ID, true, err
 		}
 	}
 	return false, false, nil

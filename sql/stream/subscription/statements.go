@@ -185,11 +185,11 @@ func (t *target) insert(rows ...tuple) *Statement {
 func (t *target) equals(s *Statement, i int, v *pglogrepl.TupleDataColumn) string {
 	switch c := t.columns[i]; {
 	case isNull(v) && c.Type.Family == types.TupleFamily: // IS NULL is also true for a row of nulls.
-		return t.columnName(i) + "::text IS NULL"
+		return t.columnName(i) + "::pg_catalog.text IS NULL"
 	case isNull(v):
 		return t.columnName(i) + " IS NULL"
 	case rowenc.CanBeKey(c.Type) != nil: // The type has no equality operator.
-		return t.columnName(i) + "::text = " + s.parameter(c, v) + "::text"
+		return t.columnName(i) + "::pg_catalog.text = " + s.parameter(c, v) + "::pg_catalog.text"
 	default:
 		return t.columnName(i) + " " + t.equality[i] + " " + s.parameter(c, v)
 	}
@@ -218,7 +218,8 @@ func (t *target) identicalFirst(s *Statement, old tuple) string {
 	var differences []string
 	for _, i := range t.identity {
 		if c := t.columns[i]; !isNull(old[i]) && rowenc.KeyIsLossy(c.Type) {
-			differences = append(differences, t.columnName(i)+"::text <> "+s.parameter(c, old[i])+"::text")
+			differences = append(differences,
+				t.columnName(i)+"::pg_catalog.text <> "+s.parameter(c, old[i])+"::pg_catalog.text")
 		}
 	}
 	if differences == nil {
