@@ -51,11 +51,9 @@ var (
 	TransientConflict = Exemption{0.1, "Cairn checks exclusion constraints at the end of a statement (differences.md)"}
 	LateLiteralCheck  = Exemption{0.3, "Cairn checks the domains in a literal when it is evaluated (differences.md)"}
 	EnumDomain        = Exemption{0.3, "only Cairn compares the values of a domain over an enum (differences.md)"}
-	BuiltInTypeFirst  = Exemption{0.3, "the search path cannot hide a built-in type in Cairn (differences.md)"}
-	SelfDependency    = Exemption{0.3, "no object depends on itself in Cairn (differences.md)"}
 	LossyDump         = Exemption{0.1, "only Cairn's dump keeps a user-defined operator of NULLIF (differences.md)"}
 	CopiedIndexName   = Exemption{0.2, "the name for a copy of an index on a renamed column is unspecified"}
-	UnrestorableDump  = Exemption{0.3, "PostgreSQL cannot restore its own dump, so there is no reference"}
+	UnrestorableDump  = Exemption{0.3, "PostgreSQL cannot restore some entries of its own dump, which are left out"}
 )
 
 // ReadOnlyCheck applies to the sessions of the generator protocol.

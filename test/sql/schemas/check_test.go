@@ -213,45 +213,14 @@ func (c *checker) stateDifferences(want, got state) (all []string) {
 
 // unexplained returns the differences between the outcomes of a query to which no exemption applies.
 func (c *checker) unexplained(query string, want, got oracle.Outcome) []string {
-	applyOnce := func(e exemption.Exemption, example string) {
-		if !c.exempted[exemptQuery{e, query}] {
-			c.exempted[exemptQuery{e, query}] = true
-			c.tally.Apply(e, example)
-		}
+	if !evaluationDiffers(want, got) {
+		return differences(query, want, got)
 	}
-	if evaluationDiffers(want, got) {
-		applyOnce(exemption.EvaluationOrder, "reading: "+describeErrors(want, got))
-		return nil
+	if !c.exempted[query] {
+		c.exempted[query] = true
+		c.tally.Apply(exemption.EvaluationOrder, "reading: "+describeErrors(want, got))
 	}
-	all := differences(query, want, got)
-	if len(all) > 0 && query != catalogs && len(differences(query, withBareText(want), got)) == 0 {
-		applyOnce(exemption.BuiltInTypeFirst, "")
-		return nil
-	}
-	return slices.DeleteFunc(all, func(d string) bool {
-		ends := missingDependency.FindStringSubmatch(d)
-		onItself := ends != nil && strings.HasPrefix(ends[2], ends[1]+" (")
-		if onItself {
-			applyOnce(exemption.SelfDependency, "")
-		}
-		return onItself
-	})
-}
-
-type exemptQuery struct {
-	exemption.Exemption
-	query string
-}
-
-var missingDependency = regexp.MustCompile(`-1 in Cairn: (.*) -n-> (.*)`)
-
-// withBareText removes the schema with which PostgreSQL shows the type text under the hostile search path.
-func withBareText(o oracle.Outcome) oracle.Outcome {
-	o.Rows = slices.Clone(o.Rows)
-	for i, row := range o.Rows {
-		o.Rows[i] = []string{strings.ReplaceAll(strings.Join(row, " | "), "pg_catalog.text", "text")}
-	}
-	return o
+	return nil
 }
 
 func describeErrors(want, got oracle.Outcome) string {
@@ -299,12 +268,12 @@ type checker struct {
 	// reported has the kinds of differences that have been found.
 	reported map[string]bool
 	// exempted has the queries of the state that the round has counted, because each step repeats them.
-	exempted map[exemptQuery]bool
+	exempted map[string]bool
 }
 
 // reset begins with empty databases.
 func (c *checker) reset() {
-	c.exempted = map[exemptQuery]bool{}
+	c.exempted = map[string]bool{}
 	for i, server := range c.servers {
 		c.sessions[i] = server.create("generated", c.locale)
 		c.sessions[i].must(hostile + ";" + normalSettings)
@@ -468,17 +437,29 @@ func (c *checker) lacksEnumOperator(o oracle.Outcome) bool {
 	})
 }
 
-// restore loads a dump of the session's database into a new database of a server.
-func (s *session) restore(server *session, locale string) (*session, oracle.Outcome) {
+// restore loads the entries of a dump of the session's database into a new database of a server, except those that are
+// keys of omitted. It also returns the error of each entry that has failed.
+func (s *session) restore(server *session, locale string, omitted map[string]string) (*session, map[string]string) {
 	var errors strings.Builder
 	command := exec.CommandContext(s.t.Context(), postgres.Program("pg_dump"), "--inserts", s.url)
 	command.Stderr = &errors
 	dump, err := command.Output()
-	restored := server.create("copied", locale)
 	if err != nil {
-		return restored, oracle.Outcome{SQLState: "pg_dump", Message: errors.String()}
+		return nil, map[string]string{"pg_dump": errors.String()}
 	}
-	return restored, restored.exec(psqlCommands.ReplaceAllString(string(dump), ""))
+	restored, failures, seen := server.create("copied", locale), map[string]string{}, map[string]int{}
+	for entry := range strings.SplitSeq(psqlCommands.ReplaceAllString(string(dump), ""), "\n\n--\n") {
+		heading, _, _ := strings.Cut(entry, "\n")
+		seen[heading]++ // The overloads of an operator have the same heading.
+		key := fmt.Sprintf("%s #%d", heading, seen[heading])
+		if omitted[key] != "" {
+			continue
+		}
+		if o := restored.exec(entry + "\n; SELECT"); o.SQLState != "" {
+			failures[key] = o.Message
+		}
+	}
+	return restored, failures
 }
 
 var psqlCommands = regexp.MustCompile(`(?m)^\\(un)?restrict .*`)
@@ -503,17 +484,23 @@ func (c *checker) checkCopies() (outcome string, all []string) {
 		sql := fmt.Sprintf("ALTER EXTENSION %s DROP %s %s", row[0], object{Kind: row[1]}.keywords(), row[2])
 		all = append(all, differences(sql, pg.exec(sql), c.sessions[1].exec(sql))...)
 	}
-	// A dump does not preserve everything, and PostgreSQL cannot restore all of its own.
-	reference, failure := pg.restore(c.servers[0], c.locale)
-	if failure.SQLState != "" {
-		c.tally.Apply(exemption.UnrestorableDump, failure.Message)
+	// A dump does not preserve everything. The entries that PostgreSQL cannot restore from its own are left out.
+	reference, unrestorable := pg.restore(c.servers[0], c.locale, nil)
+	c.counts["entries of dumps were left out"] += len(unrestorable)
+	if len(unrestorable) > 0 {
+		c.tally.Apply(exemption.UnrestorableDump, "")
+	}
+	if reference == nil {
 		return exempt, all
 	}
 	want := reference.state(w)
 	for i, name := range []string{"PostgreSQL", "Cairn"} {
-		restored, failure := cairn.restore(c.servers[i], c.locale)
-		found := []string{failure.Message}
-		if failure.SQLState == "" {
+		restored, failures := cairn.restore(c.servers[i], c.locale, unrestorable)
+		var found []string
+		for _, entry := range slices.Sorted(maps.Keys(failures)) {
+			found = append(found, failures[entry]+" "+entry)
+		}
+		if found == nil {
 			found = c.stateDifferences(want, restored.state(w))
 		}
 		for _, d := range found {
