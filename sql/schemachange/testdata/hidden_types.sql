@@ -40,3 +40,5 @@ SELECT 25::regtype, 'early.text'::regtype, pg_type_is_visible(25), pg_type_is_vi
 --> regtype | regtype | pg_type_is_visible | pg_type_is_visible
 --> text | early.text | t | f
 DO 'BEGIN ALTER TYPE text ADD VALUE ''c''; EXCEPTION WHEN OTHERS THEN RAISE NOTICE ''refused''; END';
+--> NOTICE: refused
+--> DO
