@@ -79,7 +79,8 @@ func contestedRows(ctx context.Context, postgres *pgconn.PgConn) (rows []contest
 	for _, result := range oracle.Ask(ctx, postgres, query).Results {
 		for _, fields := range result.Rows {
 			row := contestedRow{table: string(fields[0]), ctid: string(fields[1])}
-			if row.key = row.newestKey(ctx, postgres); row.key != "" {
+			row.key = row.newestKey(ctx, postgres)
+			if row.key != "" {
 				rows = append(rows, row)
 			}
 		}
