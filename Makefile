@@ -141,8 +141,10 @@ test.long-race: ## also run the slower tests and the concurrent packages of SQL 
 	@$(call run-tests,Race detector,$(RACE) $(RACE_SQL)) -race
 
 # Linking would need Apple's frameworks. With -export, the command compiles all Go and C code, including the tests.
-MACOS := GOOS=darwin GOARCH=arm64 CGO_ENABLED=1 CC='zig cc -target aarch64-macos'
+# zig lacks one of Apple's headers, from which the Prometheus client needs one function.
+MACOS := CPATH='$(CURDIR)/bin/macos' GOOS=darwin GOARCH=arm64 CGO_ENABLED=1 CC='zig cc -target aarch64-macos'
 test.macos: ## cross-compile for macOS, without linking (needs zig)
+	@mkdir -p bin/macos/mach && echo 'int mach_vm_region(unsigned, ...);' >bin/macos/mach/mach_vm.h
 	$(MACOS) $(TOOL) list -gcflags='all=-dwarf=false -N -l' -export -test -deps ./... >/dev/null
 
 test.dumps: deps build ## copy each test schema by every dump format, a backup and a template; CI does a part of this

@@ -7,8 +7,9 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
 // describe returns a description of the machine's processors, memory and kernel.
@@ -40,11 +41,15 @@ func loadAverage() (load float64) {
 
 // syncTime returns the median time for a durable write of 8 KiB on the disk that holds the servers' data.
 func syncTime() (time.Duration, error) {
-	f, err := os.CreateTemp("", "cairn-sync-*")
+	dir, err := os.MkdirTemp("", "cairn-sync-*")
 	if err != nil {
 		return 0, err
 	}
-	defer os.Remove(f.Name())
+	defer os.RemoveAll(dir)
+	f, err := vfs.Default.Create(dir+"/file", vfs.WriteCategoryUnspecified)
+	if err != nil {
+		return 0, err
+	}
 	defer f.Close()
 	block := make([]byte, 8<<10)
 	took := make([]time.Duration, 300)
@@ -53,7 +58,7 @@ func syncTime() (time.Duration, error) {
 		if _, err := f.WriteAt(block, int64(i%16*len(block))); err != nil {
 			return 0, err
 		}
-		if err := syscall.Fdatasync(int(f.Fd())); err != nil {
+		if err := f.SyncData(); err != nil {
 			return 0, err
 		}
 		took[i] = time.Since(began)
