@@ -118,7 +118,7 @@ integration-test: ## install PostgreSQL 17 and other programs, and run the slowe
 
 # These packages have more to run than in the first tier. The slowest ones are in test/, so they start first.
 INTEGRATION = $(shell grep -rlE --include='*.go' '^//go:build.*integration|tier\.(Integration|Pick)' \
-  ./test ./cmd ./pgwire ./sql ./txn ./kv ./raftstore | sed 's|/[^/]*$$||')
+  ./test ./cmd ./pgwire ./sql ./txn ./kv ./raftstore | sed 's|/[^/]*$$||' | sort -ru)
 test.integration: deps build ## run the tests that need other programs or more time (PACKAGES=...)
 	@$(call run-tests,Integration tests,./test/sim ./test/cluster $(INTEGRATION))
 

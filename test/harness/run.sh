@@ -14,12 +14,26 @@ tab=$(printf '\t')
 
 echo "$title: compiling and testing $total packages."
 began=$(date +%s)
-# shellcheck disable=SC2086
-{ $go test $packages "$@" 2>&1 && echo 'go test succeeded'; } | {
-	count=0 passed=0 failures='' tests='' last=''
+{
+	# go test reports the packages in order, so it is silent during a slow one.
+	while sleep 20 >/dev/null; do echo 'go test is running'; done 2>/dev/null &
+	# shellcheck disable=SC2086
+	$go test $packages "$@" 2>&1 && echo 'go test succeeded'
+	kill $!
+} | {
+	count=0 passed=0 failures='' tests='' succeeded='' earlier=0
 	while IFS= read -r line; do
-		last=$line
 		case $line in
+		'go test is running')
+			awaited=$(echo "$packages" | sed -n "$((count + 1))p")
+			[ "$count" != "$earlier" ] || printf '%5d s  waiting for %s\n' $(($(date +%s) - began)) "${awaited#"$module/"}"
+			earlier=$count
+			continue
+			;;
+		'go test succeeded')
+			succeeded=yes
+			continue
+			;;
 		"ok  $tab$module/"*)
 			verdict=ok passed=$((passed + 1))
 			;;
@@ -33,7 +47,7 @@ began=$(date +%s)
 			printf '%s\n' "$line"
 			continue
 			;;
-		'go test succeeded' | FAIL) continue ;;
+		FAIL) continue ;;
 		*)
 			printf '%s\n' "$line"
 			continue
@@ -43,7 +57,7 @@ began=$(date +%s)
 		printf '%5d s  %3d of %d  %-4s  %s\n' $(($(date +%s) - began)) "$count" "$total" "$verdict" "${line#*"$module/"}"
 	done
 	printf '\n%s: %d of %d packages passed in %d s.\n' "$title" "$passed" "$total" $(($(date +%s) - began))
-	if [ "$last" != 'go test succeeded' ]; then
+	if [ -z "$succeeded" ]; then
 		printf 'FAILED; the details are above.\n%b' "$failures"
 		exit 1
 	fi
