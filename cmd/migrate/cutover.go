@@ -189,7 +189,7 @@ func (m *migration) refreshViews(ctx context.Context) error {
 	for i := 0; i < len(names) && err == nil; i++ {
 		_, err = m.target.Exec(ctx, "REFRESH MATERIALIZED VIEW "+names[i]+" WITH NO DATA")
 	}
-	// The functions that a view calls may rely on the search path of the application.
+	// Before version 17, the functions that a view calls may rely on the search path of the application.
 	var path string
 	if err == nil {
 		err = m.source.QueryRow(ctx,
@@ -198,7 +198,8 @@ func (m *migration) refreshViews(ctx context.Context) error {
 			WHERE datname = current_database() AND setrole = 0`).Scan(&path)
 	}
 	if err == nil {
-		_, err = m.target.Exec(ctx, "SELECT set_config('search_path', $1, false)", path)
+		_, err = m.target.Exec(ctx,
+			"SELECT set_config('search_path', $1, false), set_config('postgres_version', '16', false)", path)
 	}
 	if err != nil {
 		return err
