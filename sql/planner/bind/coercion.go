@@ -451,7 +451,7 @@ func (b *binder) boolean(s *scope, e parser.Expression, what string) (plan.Scala
 	if err != nil {
 		return nil, err
 	}
-	if len(s.sets) > sets {
+	if len(s.sets) > sets && b.stored == nil { // Version 0.1.0 may have stored such a condition.
 		return nil, b.fail(leftmost(e), pgerror.DatatypeMismatch, "argument of %s must not return a set", what)
 	}
 	markNested(e, x)

@@ -17,13 +17,10 @@ var viewFunctions = map[string]string{
 	"pg_show_all_settings": "TABLE pg_catalog.pg_settings", "pg_lock_status": "TABLE pg_catalog.pg_locks",
 	"pg_cursor": "TABLE pg_catalog.pg_cursors", "pg_config": "TABLE pg_catalog.pg_config",
 
-// In these two, the first item of FROM supplies the columns that the views lack if postgres_version is 15.
-"pg_prepared_statement": `SELECT s.* FROM (SELECT NULL::pg_catalog.regtype[] AS result_types) absent, LATERAL (
-		SELECT name, statement, prepare_time, parameter_types, result_types, from_sql, generic_plans, custom_plans
-		FROM pg_catalog.pg_prepared_statements) s`,
-"pg_hba_file_rules": `SELECT r.* FROM (SELECT NULL::int AS rule_number, NULL::pg_catalog.text AS file_name) absent,
-		LATERAL (SELECT rule_number, file_name, line_number, type, database, user_name, address, netmask, auth_method,
-			options, error FROM pg_catalog.pg_hba_file_rules) r`,
+	"pg_prepared_statement": `SELECT name, statement, prepare_time, parameter_types, from_sql, generic_plans,
+		custom_plans FROM pg_catalog.pg_prepared_statements`,
+	"pg_hba_file_rules": `SELECT line_number, type, database, user_name, address, netmask, auth_method, options, error
+		FROM pg_catalog.pg_hba_file_rules`,
 	"pg_available_extensions": "SELECT name, default_version, comment FROM pg_catalog.pg_available_extensions",
 	"pg_available_extension_versions": `SELECT name, version, superuser, trusted, relocatable, schema, requires, comment
 		FROM pg_catalog.pg_available_extension_versions`,

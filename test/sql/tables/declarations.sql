@@ -19,4 +19,7 @@ from pg_proc p join pg_type r on r.oid = prorettype left join pg_aggregate on ag
     lateral (
         select coalesce(string_agg(coalesce(proargnames[n], '') || ':' || typname, ',' order by n), '') as outputs
         from unnest(proallargtypes, proargmodes) with ordinality u (oid, mode, n) join pg_type using (oid)
-        where mode in ('o', 't', 'b'));
+        where mode in ('o', 't', 'b')
+            -- Stored SQL names the columns of a function by position, so none may be inserted after a release.
+            and format('%s.%s', proname, proargnames[n]) not in (
+                'pg_hba_file_rules.rule_number', 'pg_hba_file_rules.file_name', 'pg_prepared_statement.result_types'));
