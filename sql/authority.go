@@ -103,8 +103,9 @@ func (s *Session) actAs(role string) (restore func()) {
 	}
 }
 
-// safeSearchPath is the search path in which no user can create anything.
-const safeSearchPath = catalog.PgCatalogSchemaName
+// safeSearchPath is the search path in which no user can hide a system object. The temporary schema would come first
+// if it were not named.
+const safeSearchPath = catalog.PgCatalogSchemaName + ", " + catalog.TemporarySchemaAlias
 
 // restrictTo is actAs for work such as REFRESH MATERIALIZED VIEW, in which neither role need trust the other.
 //
