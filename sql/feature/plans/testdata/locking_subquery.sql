@@ -2,6 +2,8 @@
 -- An outline names the join with a subquery that locks rows, so that it brings back the plan under other settings.
 CREATE TABLE job (id int PRIMARY KEY);
 --> CREATE TABLE
+SET default_transaction_isolation = serializable;
+--> SET
 SET enable_nestloop = off;
 --> SET
 EXPLAIN (HINTS, COSTS OFF) /*+ IndexScan(x job_pkey) Leading((ANY_subquery x)) NestLoop(x ANY_subquery) */
