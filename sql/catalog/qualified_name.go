@@ -21,7 +21,8 @@ func ShownTypeName(ctx context.Context, r Resolver, t *types.T) string {
 	}
 	schema := t.UserSchema()
 	if schema == "" {
-		if !element.OID.IsOfExtension() && !types.IsTypeKeyword(element.SQLName) &&
+		written, _, _ := strings.Cut(name, "(") // Without a length, character is written as bpchar.
+		if !element.OID.IsOfExtension() && !types.IsTypeKeyword(written) && !strings.HasPrefix(name, "interval ") &&
 			!MeansBuiltInType(ctx, r, element.Name) {
 			return PgCatalogSchemaName + "." + name
 		}

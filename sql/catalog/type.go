@@ -178,12 +178,16 @@ func DefaultOf(ctx context.Context, r Resolver, c *Column) (StoredSQL, error) {
 
 // TypeNamed resolves a type name like types.FromName, but also finds user-defined types, row types and the types of
 // extensions.
+//
+// It returns 0A000 if the search path hides a built-in type. The name never means the other type, because any role
+// could then have the checks of a temporary domain run by privileged code that mentions text or bool.
 func TypeNamed(ctx context.Context, r Resolver, names, modifiers []string, arrayDepth int) (*types.T, error) {
 	t, err := types.FromName(names, modifiers, arrayDepth)
-	if len(names) > 2 {
-		return t, err
+	if err == nil && len(names) == 1 && !MeansBuiltInType(ctx, r, names[0]) {
+		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "hiding the built-in type %q is not supported", names[0]).
+			WithHint("The search path has another type of this name before pg_catalog. Qualify the name.")
 	}
-	if pgerror.Code(err) != pgerror.UndefinedObject && (len(names) == 2 || MeansBuiltInType(ctx, r, names[0])) {
+	if pgerror.Code(err) != pgerror.UndefinedObject || len(names) > 2 {
 		return t, err
 	}
 	name := Name{Object: names[len(names)-1]}

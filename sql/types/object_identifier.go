@@ -54,7 +54,8 @@ func objectNamed(ctx *Context, t *T, text string) (Datum, error) {
 		named, err := ParseTypeName(text)
 		if ctx.Session() != nil && !IsTypeKeyword(text) {
 			oid, ok, failed := ctx.Session().ObjectByName(ctx.Statement(), t, text)
-			if ok || (failed != nil && pgerror.Code(err) == pgerror.UndefinedObject) {
+			isRefused := failed != nil && pgerror.Code(failed) == pgerror.FeatureNotSupported
+			if ok || isRefused || (failed != nil && pgerror.Code(err) == pgerror.UndefinedObject) {
 				return Int(int64(oid)), failed
 			}
 		}

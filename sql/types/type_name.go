@@ -285,7 +285,7 @@ var sqlTypeNames = map[string]string{
 // IsTypeKeyword reports whether the grammar takes an unquoted name, which may end with [], for a built-in type. The
 // search path has no effect on such a name.
 func IsTypeKeyword(name string) bool {
-	switch name = strings.ToLower(strings.Trim(name, " []")); name {
+	switch name = strings.ToLower(strings.Trim(name, " \t\r\n\f\v[]")); name {
 	case "interval", "json", "numeric", "time", "timestamp", "varchar":
 		return true
 	}

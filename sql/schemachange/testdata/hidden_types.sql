@@ -1,4 +1,4 @@
--- A type hides a built-in one if its schema precedes pg_catalog. That affects neither keywords nor stored SQL.
+-- A type before pg_catalog makes its built-in namesake need a schema. That affects neither keywords nor stored SQL.
 CREATE SCHEMA early;
 --> CREATE SCHEMA
 CREATE TYPE early.text AS ENUM ('b', 'a');
@@ -14,26 +14,18 @@ SELECT 'a'::text < 'b'::text AS less;
 --> t
 SET search_path = early, pg_catalog, public;
 --> SET
-SELECT 'a'::text < 'b'::text AS less;
---> less
---> f
 TABLE stored;
 --> less
 --> t
 SELECT pg_get_viewdef('stored'), 'takes'::regproc::oid::regprocedure;
 --> pg_get_viewdef | regprocedure
 -->  SELECT ('a'::pg_catalog.text < 'b'::pg_catalog.text) AS less; | takes(pg_catalog.text,text)
-SELECT 't'::int4, 1::integer, 'integer'::regtype::oid, 'text'::regtype = 'early.text'::regtype;
---> int4 | int4 | oid | ?column?
---> t | 1 | 23 | t
+SELECT 't'::early.int4, 1::integer, 'integer'::regtype::oid, E'char\n'::regtype;
+--> int4 | int4 | oid | regtype
+--> t | 1 | 23 | character
 SELECT 25::regtype, 'early.text'::regtype, format_type(1009, NULL), pg_type_is_visible(25);
 --> regtype | regtype | format_type | pg_type_is_visible
 --> pg_catalog.text | text | pg_catalog.text[] | f
-CREATE TABLE typed (t text);
---> CREATE TABLE
-SELECT udt_schema FROM information_schema.columns WHERE table_name = 'typed';
---> udt_schema
---> early
 SET search_path = early, public;
 --> SET
 SELECT 25::regtype, 'early.text'::regtype, pg_type_is_visible(25), pg_type_is_visible('early.text'::regtype);
@@ -42,3 +34,27 @@ SELECT 25::regtype, 'early.text'::regtype, pg_type_is_visible(25), pg_type_is_vi
 DO 'BEGIN ALTER TYPE text ADD VALUE ''c''; EXCEPTION WHEN OTHERS THEN RAISE NOTICE ''refused''; END';
 --> NOTICE: refused
 --> DO
+-- A new type for a column keeps the types in its default and its check.
+CREATE TABLE codes (a char(3) DEFAULT 'abc' CHECK (a <> 'xyz'));
+--> CREATE TABLE
+CREATE DOMAIN pg_temp.bpchar AS varchar(1);
+--> CREATE DOMAIN
+ALTER TABLE codes ALTER a TYPE char(5);
+--> ALTER TABLE
+INSERT INTO codes DEFAULT VALUES RETURNING a;
+--> a
+--> "abc  "
+--> INSERT 0 1
+INSERT INTO codes VALUES ('xyz');
+--> ERROR 23514: new row for relation "codes" violates check constraint "codes_a_check"
+--> DETAIL: Failing row contains (xyz  ).
+-- Nothing temporary hides a system object from the functions of a materialized view.
+CREATE FUNCTION tables() RETURNS bool LANGUAGE plpgsql AS 'BEGIN RETURN EXISTS (SELECT FROM pg_class); END';
+--> CREATE FUNCTION
+CREATE TEMP TABLE pg_class ();
+--> CREATE TABLE
+CREATE MATERIALIZED VIEW filled AS SELECT tables(), current_setting('search_path');
+--> SELECT 1
+TABLE filled;
+--> tables | current_setting
+--> t | pg_catalog, pg_temp

@@ -212,7 +212,7 @@ var allowed = map[string][]string{
 	"sql/types/extension/spatial/...": {"sql/pgerror", "sql/types/extension/spatial"},
 	"sql/types/geometry":              {"sql/pgerror"},
 	"sql/types/limit":                 {"sql/pgerror"},
-	"sql/types/pgdata": {},
+	"sql/types/pgdata":                {},
 	"sql/types/postgis": {
 		"sql/pgerror", "sql/types", "sql/types/extension/spatial/...", "sql/types/functions", "sql/types/geometry",
 	},
