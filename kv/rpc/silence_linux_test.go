@@ -11,15 +11,15 @@ import (
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
-// dropAllPackets makes the kernel ignore what arrives for a connection, as a firewall would.
+// dropAllPackets makes the kernel ignore what arrives for a connection, as a firewall would. It demands a higher TTL
+// than the packets have, because only root may attach a filter on some kernels.
 func dropAllPackets(conn *net.TCPConn) error {
 	raw, err := conn.SyscallConn()
 	if err != nil {
 		return err
 	}
-	drop := unix.SockFprog{Len: 1, Filter: &unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K}}
 	controlErr := raw.Control(func(fd uintptr) {
-		err = unix.SetsockoptSockFprog(int(fd), unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, &drop)
+		err = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_MINTTL, 255)
 	})
 	return errors.Join(controlErr, err)
 }
