@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"testing"
+	"testing/synctest"
 
 	"github.com/cairndb/cairn/raftstore"
 )
@@ -12,6 +13,7 @@ func TestCommandWithoutLeaseMustBeTheNextEntry(t *testing.T) {
 		c.fill(ctx, "k", 1, 1)
 		raft, _ := n.server.store.Replica(1)
 		for writes := range 2 {
+			synctest.Wait() // No earlier entry may still be on its way.
 			command := &raftstore.Command{Follows: raft.AppliedIndex()}
 			command.LeaseSequence = raft.Lease(n.clock.Now()).Sequence
 			c.fill(ctx, "k", writes, 1)
