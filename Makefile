@@ -20,7 +20,7 @@ help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-17s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 build: ## build bin/cairn with profile-guided optimization
-	@$(LESS_GC) cmd/cairn/build.sh 'about $(if $(QUICK_BUILD),three,ten) minutes' -trimpath -buildvcs=false \
+	@$(LESS_GC) cmd/cairn/build.sh '$(if $(QUICK_BUILD),three to four,about ten) minutes' -trimpath -buildvcs=false \
 	  $(if $(QUICK_BUILD),,-pgo=$(PROFILE)) -ldflags '$(if $(QUICK_BUILD),-s) -X main.commit=$(COMMIT)'
 
 run: build ## build, then run a one-node cluster with its data in ./cairn-data
