@@ -146,8 +146,8 @@ func isTypeVisible(ctx context.Context, r Resolver, id ID) bool {
 	if err != nil || d == nil {
 		return false
 	}
-	if IsHiddenByBuiltInType(ctx, r, d.Head().Name) {
-		return false
+	if _, isBuiltIn := types.ByName(d.Head().Name); isBuiltIn {
+		return false // TypeNamed never takes that name for this type.
 	}
 	found, err := r.Type(ctx, Name{Object: d.Head().Name})
 	member, _ := memberTypeNamed(ctx, r, Name{Object: d.Head().Name}, found)

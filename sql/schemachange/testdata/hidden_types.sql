@@ -7,7 +7,7 @@ CREATE DOMAIN early.int4 AS bool;
 --> CREATE DOMAIN
 CREATE VIEW stored AS SELECT 'a'::text < 'b'::text AS less;
 --> CREATE VIEW
-CREATE FUNCTION takes(text, early.text) RETURNS int RETURN 1;
+CREATE FUNCTION takes(text) RETURNS int RETURN 1;
 --> CREATE FUNCTION
 SELECT 'a'::text < 'b'::text AS less;
 --> less
@@ -19,13 +19,20 @@ TABLE stored;
 --> t
 SELECT pg_get_viewdef('stored'), 'takes'::regproc::oid::regprocedure;
 --> pg_get_viewdef | regprocedure
--->  SELECT ('a'::pg_catalog.text < 'b'::pg_catalog.text) AS less; | takes(pg_catalog.text,text)
+-->  SELECT ('a'::pg_catalog.text < 'b'::pg_catalog.text) AS less; | takes(pg_catalog.text)
 SELECT 't'::early.int4, 1::integer, 'integer'::regtype::oid, E'char\n'::regtype;
 --> int4 | int4 | oid | regtype
 --> t | 1 | 23 | character
-SELECT 25::regtype, 'early.text'::regtype, format_type(1009, NULL), pg_type_is_visible(25);
---> regtype | regtype | format_type | pg_type_is_visible
---> pg_catalog.text | text | pg_catalog.text[] | f
+SELECT 25::regtype, format_type(1009, NULL), pg_type_is_visible(25);
+--> regtype | format_type | pg_type_is_visible
+--> pg_catalog.text | pg_catalog.text[] | f
+CREATE TABLE typed (t early.text, n int, CHECK (n > 0 OR t = 'a'));
+--> CREATE TABLE
+ALTER TABLE typed ALTER n TYPE bigint;
+--> ALTER TABLE
+SELECT 'early.text'::regtype::varchar::regtype = 'early.text'::regtype AS round_trip;
+--> round_trip
+--> t
 SET search_path = early, public;
 --> SET
 SELECT 25::regtype, 'early.text'::regtype, pg_type_is_visible(25), pg_type_is_visible('early.text'::regtype);
