@@ -274,11 +274,10 @@ const (
 // Seeds calls fn in a subtest for count consecutive seeds, unless the environment selects another number.
 func Seeds(t *testing.T, count int, fn func(t *testing.T, seed uint64)) {
 	t.Helper()
-	from := tier.Seed(t)
 	if n, err := strconv.Atoi(os.Getenv(SeedsVariable)); err == nil {
 		count = n
 	}
-	for seed := from; seed < from+uint64(count); seed++ {
+	for _, seed := range tier.Seeds(t, uint64(count)) {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) { fn(t, seed) })
 	}
 }
