@@ -36,7 +36,7 @@ func (b *binder) aggregate(s *scope, name string, e *parser.Call) (plan.Scalar, 
 	if err := b.aggregateParts(s, name, e, agg); err != nil {
 		return nil, err
 	}
-	if e.ArgumentNames != nil && b.stored == nil { // Version 0.1.0 may have stored such a call.
+	if e.ArgumentNames != nil {
 		return nil, b.fail(e.Position, pgerror.FeatureNotSupported, "aggregates cannot use named arguments")
 	}
 	// The aggregate belongs to the innermost query level whose columns it uses, even in operands that constant folding

@@ -4,7 +4,9 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner"
+	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/planner/plannertest"
 )
@@ -33,5 +35,21 @@ func TestDefaultsOfManyRowsAreComputedTogether(t *testing.T) {
 		if _, above := p.Root.(*plan.Insert).Input.(*plan.Project); above != together {
 			t.Errorf("%s: its input is %T", text, p.Root.(*plan.Insert).Input)
 		}
+	}
+}
+
+// TestStoredConditionMayReturnASet keeps a view of release 0.1.0 working, although its query is now rejected.
+func TestStoredConditionMayReturnASet(t *testing.T) {
+	const query = "SELECT NOT unnest(ARRAY[true])"
+	c := plannertest.NewCatalog()
+	if _, err := planner.Build(c.Context(""), bind.StoredNode(query)); err != nil {
+		t.Errorf("the stored query: %v", err)
+	}
+	statements, err := postgres.Parse(query)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := planner.Build(c.Context(query), statements[0].AST); pgerror.Code(err) != pgerror.DatatypeMismatch {
+		t.Errorf("the new query: %v", err)
 	}
 }
