@@ -21,9 +21,7 @@ func ShownTypeName(ctx context.Context, r Resolver, t *types.T) string {
 	}
 	schema := t.UserSchema()
 	if schema == "" {
-		written, _, _ := strings.Cut(name, "(") // Without a length, character is written as bpchar.
-		if !element.OID.IsOfExtension() && !types.IsTypeKeyword(written) && !strings.HasPrefix(name, "interval ") &&
-			!MeansBuiltInType(ctx, r, element.Name) {
+		if !element.OID.IsOfExtension() && !types.IsTypeKeyword(name) && !MeansBuiltInType(ctx, r, element.Name) {
 			return PgCatalogSchemaName + "." + name
 		}
 		return ExtensionQualifier(ctx, r, element.OID) + name

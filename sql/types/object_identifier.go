@@ -252,14 +252,14 @@ func parseRegoper(ctx *Context, t *T, text string) (Datum, error) {
 	return Int(int64(found[0].OID)), nil
 }
 
-// TypeQualifier returns the schema and the period that the name of a built-in type, or of an extension's, needs under
-// the session's search path. It returns "" if the name alone is enough.
-func TypeQualifier(ctx *Context, t *T) string {
-	if ctx.Session() == nil || IsTypeKeyword(t.SQLName) {
-		return ""
+// QualifyType adds the schema to a name of a built-in type, or of an extension's, if the session's search path does
+// not lead to that type.
+func QualifyType(ctx *Context, t *T, name string) string {
+	if ctx.Session() == nil || IsTypeKeyword(name) {
+		return name
 	}
 	shown, _, _ := ctx.Session().ObjectName(ctx.Statement(), Regtype, t.OID)
-	return shown[:strings.LastIndexByte(shown, '.')+1]
+	return shown[:strings.LastIndexByte(shown, '.')+1] + name
 }
 
 func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
@@ -271,7 +271,7 @@ func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
 	switch t.OID {
 	case RegtypeOID:
 		if named, ok := builtins[oid]; ok {
-			return append(append(b, TypeQualifier(ctx, named)...), named.SQLName...)
+			return append(b, QualifyType(ctx, named, named.SQLName)...)
 		}
 	case RegprocOID, RegprocedureOID:
 		if o, ok := functionsByOID[oid]; ok && !needsSchema {

@@ -282,14 +282,15 @@ var sqlTypeNames = map[string]string{
 	"timestamp with time zone": "timestamptz", "bit": "bit", "bit varying": "varbit",
 }
 
-// IsTypeKeyword reports whether the grammar takes an unquoted name, which may end with [], for a built-in type. The
-// search path has no effect on such a name.
+// IsTypeKeyword reports whether the grammar takes an unquoted name, which may have modifiers and brackets, for a
+// built-in type. The search path has no effect on such a name.
 func IsTypeKeyword(name string) bool {
-	switch name = strings.ToLower(strings.Trim(name, " \t\r\n\f\v[]")); name {
+	name, _, _ = strings.Cut(strings.ToLower(name), "(")
+	switch name = strings.Trim(name, " \t\r\n\f\v[]"); name {
 	case "interval", "json", "numeric", "time", "timestamp", "varchar":
 		return true
 	}
-	return sqlTypeNames[name] != ""
+	return sqlTypeNames[name] != "" || strings.HasPrefix(name, "interval ")
 }
 
 // ParseTypeName parses a built-in type name with modifiers and array brackets, such as "numeric(10,2)[]", as the input

@@ -46,6 +46,9 @@ CREATE TABLE codes (a char(3) DEFAULT 'abc' CHECK (a <> 'xyz'));
 --> CREATE TABLE
 CREATE DOMAIN pg_temp.bpchar AS varchar(1);
 --> CREATE DOMAIN
+SELECT format_type(1042, -1), format_type(1042, 7), format_type(1042, NULL);
+--> format_type | format_type | format_type
+--> pg_catalog.bpchar | character(3) | character
 ALTER TABLE codes ALTER a TYPE char(5);
 --> ALTER TABLE
 INSERT INTO codes DEFAULT VALUES RETURNING a;

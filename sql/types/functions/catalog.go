@@ -80,13 +80,13 @@ func defineTypeFunctions(d definitions) {
 		if !a[1].Null {
 			name = t.WithTypmod(int32(max(a[1].I, -1))).Declared()
 		}
-		return types.String(types.TypeQualifier(c, t) + name), nil
+		return types.String(types.QualifyType(c, t, name)), nil
 	})
 	d.scalar("oidvectortypes(oidvector)", func(c *types.Context, a []types.Datum) (types.Datum, error) {
 		var names []string
 		for _, e := range a[0].Array().Elems {
 			if t, ok := types.ByOID(types.OID(e.I)); ok {
-				names = append(names, types.TypeQualifier(c, t)+t.SQLName)
+				names = append(names, types.QualifyType(c, t, t.SQLName))
 				continue
 			}
 			name, err := userTypeName(c, types.OID(e.I))
