@@ -417,6 +417,8 @@ func (c *checker) exemptionFor(sql string, want, got oracle.Outcome) (_ exemptio
 		return exemption.TransientConflict, true
 	case strings.HasPrefix(want.Message, "value for domain") && definitionWithLiteral.MatchString(sql):
 		return exemption.LateLiteralCheck, true
+	case strings.HasPrefix(want.Message, "value for domain") && newGeneratedColumn.MatchString(sql):
+		return exemption.EvaluationOrder, true // The table has no rows, so PostgreSQL has failed to fold a call.
 	case c.lacksEnumOperator(want):
 		return exemption.EnumDomain, true
 	case dependsOnPlan(want) && !strings.HasPrefix(want.SQLState, "23"):
@@ -427,6 +429,8 @@ func (c *checker) exemptionFor(sql string, want, got oracle.Outcome) (_ exemptio
 
 // definitionWithLiteral matches DDL that has a literal for a row, an array or a range.
 var definitionWithLiteral = regexp.MustCompile(`^(CREATE|ALTER) .*'[({[]`)
+
+var newGeneratedColumn = regexp.MustCompile(`^CREATE TABLE .* GENERATED ALWAYS AS \(`)
 
 // lacksEnumOperator reports whether PostgreSQL has found no operator for a domain over an enum.
 func (c *checker) lacksEnumOperator(o oracle.Outcome) bool {
