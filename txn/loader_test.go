@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/test/harness/onestore"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -30,7 +31,7 @@ func TestLoader(t *testing.T) {
 			t.Errorf("%d bytes are free after the load", memory.free)
 		}
 	}()
-	for table, order := range [][]int{nil, rand.Perm(count)} {
+	for table, order := range [][]int{nil, rand.New(rand.NewPCG(tier.Seed(t), 0)).Perm(count)} {
 		l := db.NewLoader(memory)
 		for i := range count {
 			if order != nil {

@@ -16,8 +16,9 @@ func TestIntegerEncodingKeepsOrder(t *testing.T) {
 		math.MinInt64, math.MinInt64 + 1, -1 << 32, -257, -256, -255, -2, -1, 0, 1, 100, 108, 109, 110, 255, 256, 257,
 		1 << 32, math.MaxInt64,
 	}
+	random := rand.New(rand.NewPCG(tier.Seed(t), 0))
 	for range 2000 {
-		values = append(values, int64(rand.Uint64())>>rand.IntN(64))
+		values = append(values, int64(random.Uint64())>>random.IntN(64))
 	}
 	for _, v := range values {
 		for _, w := range values {

@@ -31,10 +31,13 @@ func TestPinnedPlans(t *testing.T) {
 	for range 20 {
 		run(operator, "/*+ IndexScan(t fast) */")
 	}
+	// The delay grows with the time that the fast plan has taken on this machine.
+	const history = "from cairn.plan_history where query like 'select id, pg_sleep%'"
+	sqltest.Script(t, operator,
+		"update t set delay = delay + (select 5 * mean_exec_time / 1000 "+history+") where id = 1 -> UPDATE 1")
 	for range 3 {
 		run(application, "")
 	}
-	const history = "from cairn.plan_history where query like 'select id, pg_sleep%'"
 	sqltest.Script(t, operator, `
 		select hints, calls, regressed `+history+` order by 1 -> (IndexScan(t fast),20,f;SeqScan(t),3,t)
 		select cairn.pin_plan(queryid, planid) `+history+` and not regressed -> (IndexScan(t fast))`)
