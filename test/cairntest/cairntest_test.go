@@ -17,6 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/cairndb/cairn/test/cairntest"
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/harness/wait"
 )

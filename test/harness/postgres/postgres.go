@@ -18,6 +18,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/test/harness/child"
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 

@@ -28,6 +28,7 @@ import (
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/session/admission"
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 	"github.com/cairndb/cairn/test/harness/onestore"
 	"github.com/cairndb/cairn/txn"
 )
