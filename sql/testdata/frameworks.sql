@@ -1,4 +1,3 @@
--- PostgreSQL 15
 -- Behavior that the test suites of object-relational mappers rely on.
 
 -- A default can use the sequence of a serial or identity column of the same statement.

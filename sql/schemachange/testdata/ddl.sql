@@ -1,4 +1,3 @@
--- PostgreSQL 15
 CREATE TABLE t (a int, b text);
 --> CREATE TABLE
 CREATE TABLE t (a int);

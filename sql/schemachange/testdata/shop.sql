@@ -1,4 +1,3 @@
--- PostgreSQL 15
 -- The schema of the first tutorial: create, fill, join, aggregate, violate.
 CREATE TABLE users (id SERIAL PRIMARY KEY, name VARCHAR(100) NOT NULL, email VARCHAR(100) UNIQUE NOT NULL, created_at TIMESTAMP DEFAULT CURRENT_TIMESTAMP);
 --> CREATE TABLE

@@ -13,7 +13,7 @@
 // These comments have a meaning:
 //
 //	-- Cairn only                       The output is recorded from Cairn, instead of from PostgreSQL 17.
-//	-- PostgreSQL 15                    It is recorded from that version, which Cairn then reports if it can.
+//	-- PostgreSQL 18                    It is recorded from that later version.
 //	-- Database: LOCALE 'en_US.UTF-8'   The script runs in a new database with these options.
 //	-- Differs in spill, en_US: REASON  These configurations run the next statement, but ignore its output.
 //	-- Not in three-nodes: REASON       These configurations do not run the script.

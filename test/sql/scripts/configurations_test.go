@@ -50,10 +50,13 @@ func (c configuration) options() sqlscript.Options {
 // runs all.
 type share struct{ first, integration uint32 }
 
-// includes chooses by a hash, so that a new script does not change the choice of the others.
+// includes chooses by a hash, so that a new script does not change the choice of the others. The second tier adds the
+// rest of the planner's scripts, because the configurations matter most to queries.
 func (p share) includes(s script, configuration string) bool {
 	n := crc32.ChecksumIEEE([]byte(s.name()+configuration)) % 100
-	return tier.Pick(n < p.first, n >= 100-p.integration, true) && !sqlscript.Excludes(s.text, configuration)
+	inFirst := n < p.first
+	inSecond := n >= 100-p.integration || (!inFirst && strings.HasPrefix(s.name(), "planner."))
+	return tier.Pick(inFirst, inSecond, true) && !sqlscript.Excludes(s.text, configuration)
 }
 
 func urlOf(address string) string {

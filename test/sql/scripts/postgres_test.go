@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/cairndb/cairn/test/harness/postgres"
@@ -50,7 +51,14 @@ func TestRecord(t *testing.T) {
 		t.Skip("make generate NAME=scripts")
 	}
 	options, start := sqlscript.Options{Configuration: oracle, Psql: true}, postgresServers(t)
+	var selected atomic.Bool
+	t.Cleanup(func() {
+		if !selected.Load() {
+			t.Error("no script has such a name")
+		}
+	})
 	forScripts(t, func(script) bool { return true }, func(t *testing.T, s script) {
+		selected.Store(true)
 		if s.runsOnPostgres() {
 			s.text = sqlscript.Run(t, start(t, s.version()), s.text, options)
 		} else if s.isCairnOnly() {
@@ -60,6 +68,7 @@ func TestRecord(t *testing.T) {
 		s.check(t, startNode(t), sqlscript.Options{Psql: true})
 	})
 	run := func(t *testing.T, program string, arguments ...string) {
+		selected.Store(true)
 		if out, err := exec.CommandContext(t.Context(), program, arguments...).CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v\n%s", program, err, out)
 		}

@@ -59,9 +59,6 @@ func (s script) version() string {
 
 // check compares the output of the Cairn node with a URL to that in the script.
 func (s script) check(t *testing.T, url string, o sqlscript.Options) {
-	if s.version() < postgres.Major {
-		url = postgres.Reporting(s.version(), url)
-	}
 	if got := sqlscript.Run(t, url, s.text, o); got != s.text {
 		t.Errorf("%s differs (- expected, + Cairn):\n%s", s.path, sqlscript.Diff(t, s.text, got))
 	}
