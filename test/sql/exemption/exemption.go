@@ -53,8 +53,10 @@ var (
 	EnumDomain        = Exemption{0.3, "only Cairn compares the values of a domain over an enum (differences.md)"}
 	LossyDump         = Exemption{0.1, "only Cairn's dump keeps a user-defined operator of NULLIF (differences.md)"}
 	CopiedIndexName   = Exemption{0.2, "the name for a copy of an index on a renamed column is unspecified"}
-	UnrestorableDump  = Exemption{0.3, "PostgreSQL cannot restore some entries of its own dump, which are left out"}
 )
+
+// UnrestorableDump applies to the entries of that generator's dumps.
+var UnrestorableDump = Exemption{5, "PostgreSQL cannot restore some entries of its own dump, which are left out"}
 
 // ReadOnlyCheck applies to the sessions of the generator protocol.
 var ReadOnlyCheck = Exemption{1, "Cairn checks deferred foreign keys in a read-only transaction (differences.md)"}

@@ -46,6 +46,7 @@ func TestMain(m *testing.M) {
 func TestSchemas(t *testing.T) {
 	seed := tier.Seed(t)
 	c := &checker{tally: exemption.NewTally(t), counts: map[string]int{}, reported: map[string]bool{}}
+	c.entries = exemption.NewTally(t)
 	for i, server := range []string{oracle.StartPostgres(t), cluster.StartSingle(t, t.TempDir()).URL()} {
 		c.servers[i] = connect(t, server, "postgres")
 		c.servers[i].must("CREATE ROLE keeper SUPERUSER; CREATE ROLE reader IN ROLE pg_read_all_data")
@@ -194,7 +195,8 @@ func (s *session) world() *world {
 // dependsOnPlan reports whether an outcome is an error in evaluating an expression, which another plan may avoid.
 func dependsOnPlan(o oracle.Outcome) bool {
 	return slices.Contains([]string{"22", "23", "54"}, (o.SQLState + "00")[:2]) || o.SQLState == "42P22" ||
-		strings.HasSuffix(o.Message, "has no handler")
+		strings.HasSuffix(o.Message, "has no handler") ||
+		strings.HasPrefix(o.Message, "return type mismatch") // Inlining checks even a function that is never called.
 }
 
 // evaluationDiffers reports whether only the order of evaluation can explain why two outcomes differ.
@@ -261,7 +263,8 @@ type finding struct {
 // checker runs scripts on both servers. Its arrays have a session of PostgreSQL and one of Cairn.
 type checker struct {
 	servers, sessions [2]*session
-	tally             *exemption.Tally
+	// tally counts statements, and entries counts the entries of dumps.
+	tally, entries *exemption.Tally
 	// locale is the element of oracle.Locales that the round uses.
 	locale string
 	counts map[string]int
@@ -381,7 +384,7 @@ func (c *checker) run(sql string) (outcome string, _ []string) {
 	if got.SQLState == want.SQLState {
 		return rejected, nil
 	}
-	if e, found := c.exemptionFor(sql, want, got); found {
+	if e, found := c.exemptionFor(strings.TrimPrefix(sql, underHostility), want, got); found {
 		c.tally.Apply(e, describeErrors(want, got))
 		return exempt, nil
 	}
@@ -421,7 +424,7 @@ func (c *checker) exemptionFor(sql string, want, got oracle.Outcome) (_ exemptio
 		return exemption.EvaluationOrder, true // The table has no rows, so PostgreSQL has failed to fold a call.
 	case c.lacksEnumOperator(want):
 		return exemption.EnumDomain, true
-	case dependsOnPlan(want) && !strings.HasPrefix(want.SQLState, "23"):
+	case dependsOnPlan(want) && !strings.HasPrefix(want.SQLState, "23") && evaluates.MatchString(sql):
 		return exemption.EvaluationOrder, true
 	}
 	return exemption.Exemption{}, false
@@ -429,6 +432,10 @@ func (c *checker) exemptionFor(sql string, want, got oracle.Outcome) (_ exemptio
 
 // definitionWithLiteral matches DDL that has a literal for a row, an array or a range.
 var definitionWithLiteral = regexp.MustCompile(`^(CREATE|ALTER) .*'[({[]`)
+
+// evaluates matches the statements that evaluate or fold their expressions, and do not only store them.
+var evaluates = regexp.MustCompile(`^(INSERT|UPDATE|DELETE|CALL|REFRESH|ALTER (TABLE|DOMAIN))` +
+	`|^CREATE (MATERIALIZED|(UNIQUE )?INDEX|TABLE .*(GENERATED|PARTITION BY|AS SELECT))`)
 
 var newGeneratedColumn = regexp.MustCompile(`^CREATE TABLE .* GENERATED ALWAYS AS \(`)
 
@@ -442,7 +449,7 @@ func (c *checker) lacksEnumOperator(o oracle.Outcome) bool {
 }
 
 // restore loads the entries of a dump of the session's database into a new database of a server, except those that are
-// keys of omitted. It also returns the error of each entry that has failed.
+// keys of omitted. It also returns the error of each entry, which is "" if it has succeeded.
 func (s *session) restore(server *session, locale string, omitted map[string]string) (*session, map[string]string) {
 	var errors strings.Builder
 	command := exec.CommandContext(s.t.Context(), postgres.Program("pg_dump"), "--inserts", s.url)
@@ -459,9 +466,7 @@ func (s *session) restore(server *session, locale string, omitted map[string]str
 		if omitted[key] != "" {
 			continue
 		}
-		if o := restored.exec(entry + "\n; SELECT"); o.SQLState != "" {
-			failures[key] = o.Message
-		}
+		failures[key] = restored.exec(entry + "\n; SELECT").Message
 	}
 	return restored, failures
 }
@@ -490,19 +495,24 @@ func (c *checker) checkCopies() (outcome string, all []string) {
 	}
 	// A dump does not preserve everything. The entries that PostgreSQL cannot restore from its own are left out.
 	reference, unrestorable := pg.restore(c.servers[0], c.locale, nil)
-	c.counts["entries of dumps were left out"] += len(unrestorable)
-	if len(unrestorable) > 0 {
-		c.tally.Apply(exemption.UnrestorableDump, "")
-	}
 	if reference == nil {
+		c.tally.Apply(exemption.PostgresFault, "pg_dump has failed")
 		return exempt, all
+	}
+	for _, message := range unrestorable {
+		c.entries.Cases++
+		if message != "" {
+			c.entries.Apply(exemption.UnrestorableDump, message)
+		}
 	}
 	want := reference.state(w)
 	for i, name := range []string{"PostgreSQL", "Cairn"} {
 		restored, failures := cairn.restore(c.servers[i], c.locale, unrestorable)
 		var found []string
 		for _, entry := range slices.Sorted(maps.Keys(failures)) {
-			found = append(found, failures[entry]+" "+entry)
+			if failures[entry] != "" {
+				found = append(found, failures[entry]+" "+entry)
+			}
 		}
 		if found == nil {
 			found = c.stateDifferences(want, restored.state(w))
@@ -533,6 +543,7 @@ func (c *checker) replay(script []string) (all []string) {
 // It uses real time to limit shrinking, when the test has failed already.
 func (c *checker) shrink(f finding) finding {
 	defer c.tally.Pause()()
+	defer c.entries.Pause()()
 	deadline, kind := time.Now().Add(*shrinkFor), kindOf(f.differences[0])
 	for size := (len(f.script) + 1) / 3; size > 0; size /= 2 {
 		for end := len(f.script) - 1; end > 0 && time.Now().Before(deadline); end -= size {
