@@ -180,7 +180,8 @@ func TestDrainCommand(t *testing.T) {
 	idle := n.Connect(t)
 	c.Nodes[0].expect(t, false, []string{"there is no node 8"}, "node", "drain", "8")
 	c.Nodes[0].expect(t, false, []string{"must be positive"}, "node", "drain", "--timeout=-1s")
-	c.Nodes[0].expect(t, true, []string{"node " + id + ": drained"}, "node", "drain", id, "--timeout=20s")
+	c.Nodes[0].expect(t, true, []string{"node " + id + ": drained"},
+		"node", "drain", id, "--timeout="+wait.Limit.String())
 	if _, err := idle.Exec(context.Background(), "SELECT 1"); err == nil {
 		t.Error("a drained node still answers")
 	}

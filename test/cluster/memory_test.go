@@ -17,7 +17,7 @@ import (
 // BenchmarkLargeTransaction runs transactions of a million rows on a node with a small cache, and reports the peak
 // resident memory of each in MiB:
 //
-//	go test ./test/cluster -run '^$' -bench LargeTransaction -benchtime 1x -timeout 30m
+//	go test -tags integration ./test/cluster -run '^$' -bench LargeTransaction -benchtime 1x -timeout 30m
 func BenchmarkLargeTransaction(b *testing.B) {
 	const rows = 1_000_000
 	for range b.N {

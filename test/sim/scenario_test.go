@@ -320,8 +320,9 @@ func TestEndless(t *testing.T) {
 	if err != nil {
 		t.Skip("make random NAME=sim HOURS=…")
 	}
+	random := rand.New(rand.NewPCG(tier.Seed(t), 0))
 	for end := time.Now().Add(time.Duration(hours * float64(time.Hour))); time.Now().Before(end); {
-		s, seed := scenarios[rand.IntN(len(scenarios))], rand.Uint64N(1<<40)
+		s, seed := scenarios[random.IntN(len(scenarios))], random.Uint64N(1<<40)
 		if !t.Run(fmt.Sprintf("%s/seed=%d", s.Name, seed), func(t *testing.T) { runAlone(t, s, seed) }) {
 			return
 		}

@@ -19,6 +19,7 @@ import (
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
@@ -293,7 +294,7 @@ func TestDamage(t *testing.T) {
 		intact, err := os.ReadFile(file)
 		must(t, err)
 		flipped := []byte(string(intact))
-		flipped[rand.IntN(len(flipped))] ^= 1
+		flipped[rand.New(rand.NewPCG(tier.Seed(t), 0)).IntN(len(flipped))] ^= 1
 		for _, content := range [][]byte{flipped, intact[:len(intact)-1], nil} {
 			if must(t, os.Remove(file)); content != nil {
 				must(t, os.WriteFile(file, content, 0o600))

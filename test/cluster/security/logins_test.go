@@ -22,6 +22,7 @@ import (
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/idp"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 // company is a cluster with a directory and a provider. All of its secrets begin with "hush".
@@ -133,7 +134,7 @@ func (c *company) post(t *testing.T, certificate, path string, token any, body o
 	must(t, err)
 	r.Header = http.Header{"Content-Type": {"application/json"}, "Authorization": {fmt.Sprint("Bearer ", token)}}
 	transport := &http.Transport{TLSClientConfig: c.clientTLS(t, certificate), DisableKeepAlives: true}
-	response, err := (&http.Client{Transport: transport, Timeout: 2 * time.Minute}).Do(r)
+	response, err := (&http.Client{Transport: transport, Timeout: wait.Limit}).Do(r)
 	must(t, err)
 	defer response.Body.Close()
 	must(t, json.NewDecoder(response.Body).Decode(&result))
