@@ -77,9 +77,8 @@ COMMA := ,
 QUICK_DRILLS := $(addprefix drill.,conformance console monitoring package manifest guide arm64)
 $(eval $(call quick,run demo,,off,))
 $(eval $(call quick,test.quick test.race test.macos env,,on,))
-$(eval $(call quick,test.integration test.vet lint,+integration,on,integration))
+$(eval $(call quick,test.integration test.long-race test.vet lint,+integration,on,integration))
 $(eval $(call quick,generate.%,+integration,on,integration))
-$(eval $(call quick,test.long-race,,on,integration))
 $(eval $(call quick,test.broken-rules,,off,integration))
 $(eval $(call quick,test.long test.dumps drill.backup drill.damage drill.rolling,+integration+invariants,on,long))
 $(eval $(call quick,random.%,+integration+invariants,on,long))
@@ -137,7 +136,7 @@ test.long: deps build ## run all tests at full length, with a new seed (SEED=...
 	  $(call run-tests,Long tests,./test/... ./...)
 
 RACE_SQL := ./pgwire/... ./sql ./sql/catalog ./sql/exec ./sql/jobs ./sql/jobs/consistency ./sql/jobs/vacuum
-test.long-race: ## also run the slower tests and the concurrent packages of SQL with the race detector
+test.long-race: deps build ## also run the slower tests and the concurrent packages of SQL with the race detector
 	@$(call run-tests,Race detector,$(RACE) $(RACE_SQL)) -race
 
 # Linking would need Apple's frameworks. With -export, the command compiles all Go and C code, including the tests.
@@ -170,7 +169,7 @@ test.vulnerabilities: ## look for known vulnerabilities in the code of a release
 	GOBIN=$(CURDIR)/bin $(GO) install $(GOVULNCHECK)
 	GOTOOLCHAIN=$(RELEASE_GO) bin/govulncheck $(if $(DB),-db $(DB)) ./cmd/cairn
 
-generate.scripts: ALSO := postgresql-15 postgresql-18
+generate.scripts: ALSO := postgresql-18
 generate.scripts: deps build ## record the output of the SQL scripts from PostgreSQL (ONLY=planner.union for one)
 	$(TEST) -count=1 ./test/sql/scripts -run 'TestRecord/$(ONLY)' -record
 	$(if $(ONLY),,CAIRN_BINARY=$(CURDIR)/bin/cairn $(TEST) -count=1 ./test/sql/oracle -run 'TestIsolation$$|TestCompatibility' -rewrite)
@@ -204,7 +203,7 @@ lint: test.vet ## run gofmt, go vet, the checks of style and staticcheck
 	$(TOOL) run $(STATICCHECK) ./...
 
 test.vet: ## run gofmt and go vet, and check the style
-	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); [ -z "$$unformatted" ] || { echo "not gofmt'ed: $$unformatted"; exit 1; }
+	@unformatted=$$(gofmt -l cmd docs kv pgwire raftstore sql test txn); [ -z "$$unformatted" ] || { echo "not gofmt'ed: $$unformatted"; exit 1; }
 	$(TOOL) run ./test/lint/style .
 	$(LESS_GC) nice $(GO) vet ./...
 

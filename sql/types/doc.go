@@ -8,7 +8,7 @@
 //
 // # Built-in functions
 //
-// Every built-in has a declaration, which is dumped from PostgreSQL 15's system catalogs, and an implementation in Go.
+// Every built-in has a declaration, which is dumped from PostgreSQL 17's system catalogs, and an implementation in Go.
 // The declaration supplies the name, OID, types, volatility and strictness, so these always match PostgreSQL's.
 //
 // This package holds the functions behind operators and casts. They are declared in pgdata/*.tsv, which

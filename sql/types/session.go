@@ -104,7 +104,7 @@ type ConnectionFunctions interface {
 	SearchPath(ctx context.Context, implicit bool) ([]string, error)
 	// BackendPID returns the process ID that the session sent in BackendKeyData.
 	BackendPID() int32
-	// Version implements version(): "PostgreSQL 15.x (Cairn …) on …".
+	// Version implements version(): "PostgreSQL 17.x (Cairn …) on …".
 	Version() string
 	// ServerStartTime and SettingsLoadTime are timestamptz values.
 	ServerStartTime() int64

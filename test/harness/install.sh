@@ -20,7 +20,11 @@ fail() {
 has() { command -v "$1" >/dev/null; }
 
 as_root() {
-	if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
+	if [ "$(id -u)" != 0 ]; then
+		has sudo || fail "This system has no sudo. Have an administrator install what is listed above, and try again."
+		set -- sudo "$@"
+	fi
+	"$@"
 }
 
 # link_postgres MAJOR SOURCE links the server last, because its link marks a complete installation.
@@ -59,6 +63,9 @@ done
 
 [ -z "$packages$from_conda$locale" ] || echo "These tests need programs that are missing. Installing:"
 [ -z "$packages" ] || echo "  with apt, as root:$packages"
+case $packages in
+*postgresql-* | *mariadb-server*) echo "  Debian also starts these servers as services, which the tests do not use." ;;
+esac
 [ -z "$from_conda" ] || echo "  with micromamba, in $directory: PostgreSQL$from_conda"
 [ -z "$locale" ] || echo "  with localedef, as root: the locale en_US.UTF-8"
 

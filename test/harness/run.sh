@@ -7,6 +7,10 @@ go=${GO:-go}
 title=$1
 # shellcheck disable=SC2086
 packages=$($go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $2)
+if [ -z "$packages" ]; then
+	echo "$title: $2 has no tests in this tier. See make test NAME=list." >&2
+	exit 1
+fi
 shift 2
 module=$($go list -m)
 total=$(($(echo "$packages" | wc -l)))

@@ -20,7 +20,7 @@ func TestReport(t *testing.T) {
 	page, err := os.ReadFile(reportPath)
 	check(t, err)
 	if string(page) != report(results) {
-		t.Error("docs/clients.md is out of date; run go test ./test/clients/conformance -run TestReport -rewrite")
+		t.Error("docs/clients.md is out of date; run this test with -rewrite")
 	}
 	for _, r := range results {
 		if unlisted := r.Failures[unknownCause]; len(unlisted) > 0 {

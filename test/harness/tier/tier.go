@@ -1,5 +1,4 @@
-// Package tier tells a test how much time it may take. The variable CAIRN_TIER selects one of three tiers, each of
-// which includes the earlier ones:
+// Package tier tells a test how much time it may take. The variable CAIRN_TIER selects one of three tiers:
 //
 //	(unset)      make test, and plain go test
 //	integration  make integration-test
