@@ -202,10 +202,11 @@ generate.protobuf: ## regenerate the .pb.go files from the .proto files
 lint: test.vet ## run gofmt, go vet, the checks of style and staticcheck
 	$(TOOL) run $(STATICCHECK) ./...
 
+# With -trimpath, the analyzer cgocall looks for files in the clone that has filled Go's cache, which may be gone.
 test.vet: ## run gofmt and go vet, and check the style
 	@unformatted=$$(gofmt -l cmd docs kv pgwire raftstore sql test txn); [ -z "$$unformatted" ] || { echo "not gofmt'ed: $$unformatted"; exit 1; }
 	$(TOOL) run ./test/lint/style .
-	$(LESS_GC) nice $(GO) vet ./...
+	$(LESS_GC) nice $(GO) vet -cgocall=false ./...
 
 # Build the node with -trimpath, so that the profile does not contain the paths of your machine. Give it varied work
 # during the minute that the recording takes. docs/design/performance.md lists the workloads of the current profile.
