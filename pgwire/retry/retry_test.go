@@ -13,6 +13,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 func state(code string) error { return fmt.Errorf("wrapped: %w", &pgconn.PgError{Code: code}) }

@@ -11,6 +11,7 @@ import (
 	"github.com/johannesboyne/gofakes3/backend/s3mem"
 
 	"github.com/cairndb/cairn/sql/jobs/objectstore"
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 func TestContradictorySources(t *testing.T) {
