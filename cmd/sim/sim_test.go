@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/cmd/sim/script"
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 const (

@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/cmd/node"
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 

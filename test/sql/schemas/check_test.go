@@ -435,7 +435,7 @@ var definitionWithLiteral = regexp.MustCompile(`^(CREATE|ALTER) .*'[({[]`)
 
 // evaluates matches the statements that evaluate or fold their expressions, and do not only store them.
 var evaluates = regexp.MustCompile(`^(INSERT|UPDATE|DELETE|CALL|REFRESH|ALTER (TABLE|DOMAIN))` +
-	`|^CREATE (MATERIALIZED|(UNIQUE )?INDEX|TABLE .*(GENERATED|PARTITION BY|AS SELECT))`)
+	`|^CREATE (MATERIALIZED|(UNIQUE )?INDEX|TABLE .*(STORED|PARTITION BY|AS \(*(SELECT|WITH)))`)
 
 var newGeneratedColumn = regexp.MustCompile(`^CREATE TABLE .* GENERATED ALWAYS AS \(`)
 
