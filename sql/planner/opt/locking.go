@@ -10,7 +10,11 @@ import (
 // planLock plans a locking clause. It lets the scan acquire the locks if the scan reads no rows other than those to be
 // locked.
 func (o *optimizer) planLock(c *candidates, g *group, x *plan.LockRows) plan.Node {
-	in := o.best(g.inputs[0], c.required)
+	wanted := c.required
+	if x.Rechecks && len(wanted.order) > 0 { // The rows must be sorted after their rechecks.
+		wanted = allRowsAnyOrder
+	}
+	in := o.best(g.inputs[0], wanted)
 	t := x.Tables[0]
 	// FOR KEY SHARE must compare both versions of a row to tell whether it needs a recheck.
 	if len(x.Tables) > 1 || t.Strength != 0 || x.Rechecks && t.Lock.Strength == kvpb.LockKeyShare ||

@@ -49,8 +49,14 @@ func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
 			return keys, plan.ColumnSet{}
 		}
 		return nil, plan.ColumnSet{}
-	case *plan.LockRows:
-		return o.provided(x.Input)
+	case *plan.LockRows: // A recheck gives a row new values in its old place. It tests the conditions again.
+		keys, constants := o.provided(x.Input)
+		for i, k := range keys {
+			if x.MayChange(k.ID) && !constants.Has(k.ID) {
+				return keys[:i], constants
+			}
+		}
+		return keys, constants
 	case *plan.DistinctRows:
 		if x.Ordered {
 			return o.provided(x.Input)

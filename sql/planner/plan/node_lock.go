@@ -102,6 +102,13 @@ func (m *mapper) recheckStep(s RecheckStep) RecheckStep {
 	return s
 }
 
+// MayChange reports whether a recheck can give a column another value, or NULL if an outer join loses its match.
+func (n *LockRows) MayChange(id ColumnID) bool {
+	nulls := func(s RecheckStep) bool { return slices.Contains(s.Nulls, id) }
+	return n.Recheck != nil &&
+		(slices.Contains(n.RecheckedColumns(), id) || slices.ContainsFunc(n.Recheck.Steps, nulls))
+}
+
 // RecheckedColumns returns the columns to which a recheck assigns values. Input need not yield all of them.
 func (n *LockRows) RecheckedColumns() (ids []ColumnID) {
 	if n.Recheck == nil {
