@@ -113,6 +113,7 @@ func (s *sessionFunctions) acquireAdvisory(ctx context.Context, lock catalog.Adv
 		return false, e
 	}
 	a.kvLocks.Protect(s.tx.kv)
+	s.tx.kv.CommitAfterPresent() // The grant has moved the clock past the commits of the earlier holders.
 	s.sequences.ReturnSpare(ctx)
 	// The previous holder of the advisory lock may have committed after this transaction began. Renew moves the
 	// snapshot to the present if nothing has been read at it yet, so that this transaction sees that holder's writes.

@@ -223,7 +223,7 @@ func (t *lockTable) resolvePacked(a *kvpb.ResolveArgs, span kvpb.Span) {
 	switch {
 	case a.Status == kvpb.Committed || a.Status == kvpb.Aborted:
 		t.eachPacked(a.Txn.ID, span, func(r *lockRun, i int) bool {
-			t.noteEnd(r.key(i), &a.Txn, a.Status)
+			t.noteEnd(r.key(i), r.strength, &a.Txn, a.Status)
 			return false
 		})
 	case a.Released.Start != 0:

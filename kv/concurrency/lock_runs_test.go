@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/test/harness/tier"
 )
@@ -24,7 +23,11 @@ type packingTable struct {
 func newPackingTable(minRunKeys int) *packingTable {
 	p := &packingTable{reads: map[string]bool{}}
 	p.Manager = newManager(Config{Pusher: neverPushes{}, Bytes: &p.bytes,
-		Reads: func(s kvpb.Span, _ hlc.Timestamp, id kvpb.TxnID) { p.reads[fmt.Sprint(s.Key, id)] = true }})
+		Committed: func(s kvpb.Span, l kvpb.LockStrength, by kvpb.TxnMeta) {
+			for ; l > kvpb.LockNone; l-- { // A lock includes the weaker ones, which may have been packed separately.
+				p.reads[fmt.Sprint(s.Key, l, by.ID)] = true
+			}
+		}})
 	p.table.minRunKeys = minRunKeys
 	return p
 }

@@ -271,14 +271,14 @@ type lockTable struct {
 	minRunKeys int                 // the constant, except in tests
 	finished   *Finished
 	bytes      *atomic.Int64 // see Config.Bytes
-	reads      Reads
+	committed  CommittedHolder
 	waiting    map[*Guard]struct{} // requests that are waiting for a lock
 	probe      lock                // reusable search key
 	hint       btree.PathHint      // speeds up locks, because a request's keys are adjacent and sorted
 }
 
 func (t *lockTable) init(c *Config) {
-	t.finished, t.bytes, t.reads, t.waiting = c.Finished, c.Bytes, c.Reads, map[*Guard]struct{}{}
+	t.finished, t.bytes, t.committed, t.waiting = c.Finished, c.Bytes, c.Committed, map[*Guard]struct{}{}
 	t.minRunKeys = minRunKeys
 	t.locks = *btree.NewBTreeGOptions(func(a, b *lock) bool { return bytes.Compare(a.key, b.key) < 0 },
 		btree.Options{NoLocks: true})
@@ -615,15 +615,16 @@ func (t *lockTable) release(l *lock, id kvpb.TxnID) {
 
 // releaseEnded removes the lock of a transaction that has ended.
 func (t *lockTable) releaseEnded(l *lock, txn *kvpb.TxnMeta, status kvpb.TxnStatus) {
-	t.noteEnd(l.key, txn, status)
-	t.release(l, txn.ID)
+	if h := l.holder(txn.ID); h != nil {
+		t.noteEnd(l.key, h.strength, txn, status)
+		t.release(l, txn.ID)
+	}
 }
 
-// noteEnd is called for each lock of a transaction that has ended. A transaction below Serializable does not refresh
-// its reads. Its lock therefore counts as a read at the commit timestamp, so that the next writer commits after it.
-func (t *lockTable) noteEnd(key []byte, txn *kvpb.TxnMeta, status kvpb.TxnStatus) {
-	if t.reads != nil && status == kvpb.Committed && txn.Isolation.IsWeak() {
-		t.reads(kvpb.Span{Key: key}, txn.WriteTimestamp, txn.ID)
+// noteEnd is called for each lock of a transaction that has ended.
+func (t *lockTable) noteEnd(key []byte, strength kvpb.LockStrength, txn *kvpb.TxnMeta, status kvpb.TxnStatus) {
+	if t.committed != nil && status == kvpb.Committed {
+		t.committed(kvpb.Span{Key: key}, strength, *txn)
 	}
 }
 

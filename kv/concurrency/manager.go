@@ -212,12 +212,12 @@ type Config struct {
 	// Finished is the cache that the ranges of a store share. If it is nil, the manager creates its own.
 	Finished *Finished
 	// Bytes counts the memory of the locks. The ranges of a store share it. If it is nil, the manager has its own.
-	Bytes *atomic.Int64
-	Reads Reads // may be nil
+	Bytes     *atomic.Int64
+	Committed CommittedHolder // may be nil
 }
 
-// Reads records a transaction's read in the range's timestamp cache. It must not call the Manager.
-type Reads func(kvpb.Span, hlc.Timestamp, kvpb.TxnID)
+// CommittedHolder is called when the lock of a committed transaction is released. It must not call the Manager.
+type CommittedHolder func(kvpb.Span, kvpb.LockStrength, kvpb.TxnMeta)
 
 // Manager isolates the requests of one range. It is safe for concurrent use after Init. Everything that an uncontended
 // request needs is stored inline, so that it is adjacent in memory to the rest of the range's state.

@@ -516,6 +516,10 @@ func (x *execution) takeLocks() {
 		}
 		return
 	}
+	if len(locked) > 0 {
+		x.writeAt = x.writeAt.Max(x.replica.reads.latestHolder(locked).Next())
+		x.server.Clock.Update(x.writeAt) // Every served timestamp must be below the clock.
+	}
 	keys.SortBy(locked, func(l *lockTaken) []byte { return l.key })
 	for len(locked) > 0 {
 		strength, n := locked[0].strength, 1

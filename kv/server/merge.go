@@ -321,7 +321,7 @@ func (s *Server) Merged(leftRaft, rightRaft *raftstore.Replica, m *raftstore.Mer
 		defer left.release()
 		defer right.release()
 		// Neither range is evaluating requests, because the merge latches the left one and the right one is frozen.
-		left.reads.add(m.Right.Bounds().Extent(), m.FrozenAt, kvpb.TxnID{})
+		left.reads.addHolder(m.Right.Bounds().Extent(), kvpb.LockUpdate, kvpb.TxnMeta{WriteTimestamp: m.FrozenAt})
 		left.inherit(right, m.Since, m.Left.End)
 		left.addSurvivors(right)
 		left.decisions.join(&right.decisions)

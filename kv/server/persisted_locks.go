@@ -180,14 +180,14 @@ func (x *execution) mayMeetStoredLocks() bool {
 }
 
 // isBlockedBy reports whether a stored lock keeps the batch from locking its key at the given strength. Like the lock
-// table, it counts the lock of a committed transaction as a read.
+// table, it records the lock of a committed transaction in the timestamp cache.
 func (x *execution) isBlockedBy(l *kvpb.HeldLock, strength kvpb.LockStrength) bool {
 	if l.Txn.ID == x.id || !concurrency.Conflicts(l.Strength, strength) {
 		return false
 	}
 	ended := x.guard.Ended(l.Txn.ID)
 	if ended != nil && ended.Status == kvpb.Committed {
-		x.replica.reads.add(kvpb.Span{Key: l.Key}, ended.WriteTimestamp, ended.ID)
+		x.replica.reads.addHolder(kvpb.Span{Key: l.Key}, l.Strength, ended.TxnMeta)
 	}
 	return ended == nil
 }
@@ -302,7 +302,7 @@ func (x *execution) deletePersistedLocks(args *kvpb.ResolveArgs, span kvpb.Span)
 		return failed == nil
 	})
 	if last != nil && args.Status == kvpb.Committed { // See isBlockedBy.
-		x.replica.reads.add(kvpb.Span{Key: span.Key, EndKey: keys.Next(last)}, args.Txn.WriteTimestamp, args.Txn.ID)
+		x.replica.reads.addHolder(kvpb.Span{Key: span.Key, EndKey: keys.Next(last)}, kvpb.LockUpdate, args.Txn)
 	}
 	return next, cmp.Or(err, failed)
 }

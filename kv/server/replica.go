@@ -82,10 +82,10 @@ var noTime hlc.Timestamp
 
 func newReplica(s *Server, raft *raftstore.Replica, known *evictedBounds) *replica {
 	r := &replica{server: s, raft: raft, protectedAt: known.protected, splitting: make(chan struct{}, 1)}
-	r.reads.points = s.points
+	r.reads.points, r.reads.holders = s.points, s.holders
 	r.locks.Init(concurrency.Config{
 		Pusher: pusher{s}, Clock: s.Clock, Logger: s.Logger, Finished: s.finished, Bytes: &s.lockBytes,
-		Reads: r.reads.add,
+		Committed: r.reads.addHolder,
 	})
 	r.gcThreshold.Store(&noTime)
 	r.reads.raise(known.read)

@@ -120,6 +120,7 @@ type Server struct {
 	// finished caches the outcomes of transactions, wherever they were anchored, for requests that meet their intents.
 	finished  *concurrency.Finished
 	points    *pointReads  // shared by the timestamp caches of all replicas
+	holders   *pointReads  // likewise
 	lockBytes atomic.Int64 // the memory of all lock tables
 	touched   touchedTransactions
 	// recentReads is used only if assertions are enabled.
@@ -177,7 +178,7 @@ func Open(c Config) (*Server, error) {
 		c.CheckInterval = DefaultCheckInterval
 	}
 	s := &Server{
-		Config: c, finished: concurrency.NewFinished(), points: new(pointReads),
+		Config: c, finished: concurrency.NewFinished(), points: new(pointReads), holders: new(pointReads),
 		replicas: map[kvpb.RangeID]*replica{},
 	}
 	s.rangeIDs.asking = make(chan struct{}, 1)

@@ -15,12 +15,14 @@ import (
 // Point reads go to the store-wide pointReads. Span reads go to the younger of two generations. When that is full, the
 // older one is evicted. Keeping two prevents a large transaction that reads what it writes from pushing itself.
 type timestampCache struct {
-	points *pointReads
+	points, holders *pointReads // lock_history.go describes the latter
 
 	mu       sync.Mutex
 	latest   read               // guarded by mu; the maximum of all reads and the low-water mark
 	lowWater read               // guarded by mu
 	spans    [2]*readGeneration // guarded by mu; the younger first; nil if empty
+	// unknownHolders is at or above the commit timestamps that holders lacks. It is guarded by mu.
+	unknownHolders hlc.Timestamp
 }
 
 // maxSpanBounds limits the size of a generation.
@@ -60,6 +62,7 @@ type readGeneration struct {
 func (c *timestampCache) raise(ts hlc.Timestamp) {
 	c.mu.Lock()
 	c.lowWater, c.latest = c.lowWater.later(read{at: ts}), c.latest.later(read{at: ts})
+	c.unknownHolders = c.unknownHolders.Max(ts)
 	c.mu.Unlock()
 }
 

@@ -56,6 +56,10 @@ func (t *pointReads) place(key []byte) (set *pointSet, tag uint32) {
 // add records a read of a key.
 func (t *pointReads) add(key []byte, r read) {
 	set, tag := t.place(key)
+	set.add(tag, r)
+}
+
+func (set *pointSet) add(tag uint32, r read) {
 	set.mu.Lock()
 	defer set.mu.Unlock()
 	oldest := &set.ways[0]
