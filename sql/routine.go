@@ -101,13 +101,12 @@ func (c *callStack) call(
 	if err != nil {
 		return types.DNull, err
 	}
+	if in.Trigger != nil {
+		r = r.versionFor(in.Trigger)
+	}
 	f := r.descriptor
 	if err := checkInvocation(f, in); err != nil {
 		return types.DNull, err
-	}
-	if t := in.Trigger; t != nil && t.Body != "" && t.Body != f.Body {
-		return types.DNull, pgerror.Newf(pgerror.SerializationFailure,
-			"trigger function %s was replaced during the statement", f.Display())
 	}
 	if s.tx.catalog.WasDropped(f) {
 		return types.DNull, pgerror.Newf(pgerror.UndefinedFunction, "function %s no longer exists", f.Display())

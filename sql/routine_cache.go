@@ -52,6 +52,7 @@ const compilingBytesPerByte, compiledBytesPerByte = 200, 50
 
 // cachedRoutine is a routine with the bodies that have been compiled for it.
 type cachedRoutine struct {
+	replaced    *cachedRoutine // see versionFor; may be nil
 	descriptor  *catalog.Function
 	hasOutputs  bool
 	polymorphic bool
@@ -144,6 +145,19 @@ func (c *routineCache) find(ctx context.Context, oid types.OID) (*cachedRoutine,
 	}
 	c.byOID[oid] = r
 	return r, nil
+}
+
+// versionFor returns the version of a trigger function that an event calls. If the function has been replaced during
+// the statement, that may be the earlier one, because the rows have only the columns that it uses.
+func (r *cachedRoutine) versionFor(event *types.TriggerEvent) *cachedRoutine {
+	planned, _ := event.Planned.(*catalog.Function)
+	if planned == nil || planned.Body == r.descriptor.Body {
+		return r
+	}
+	if r.replaced == nil || r.replaced.descriptor != planned {
+		r.replaced = &cachedRoutine{descriptor: planned}
+	}
+	return r.replaced
 }
 
 // collationOf returns the collation that a call's parameters take from its arguments, or nil for the default.

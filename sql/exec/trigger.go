@@ -37,8 +37,8 @@ type triggerSet struct {
 	// withoutKeys is set for the deletion of a row that moves to another partition, whose foreign keys the caller
 	// handles.
 	withoutKeys bool
-	partition   *partitionCheck       // see requireSamePartition
-	bodies      map[catalog.ID]string // plan.Plan.TriggerBodies
+	partition   *partitionCheck                  // see requireSamePartition
+	functions   map[catalog.ID]*catalog.Function // plan.Plan.TriggerFunctions
 
 	// rowType is the relation's row type, and fieldTypes are the types of its fields. They are looked up for the first
 	// call.
@@ -98,7 +98,7 @@ func (b *builder) triggerSet(t *catalog.Table, event catalog.TriggerEvents, assi
 		s = m.triggerSet(t, event, event, assigned)
 	}
 	if s != nil {
-		b.triggers, s.bodies = true, b.plan.TriggerBodies
+		b.triggers, s.functions = true, b.plan.TriggerFunctions
 	}
 	return s
 }
@@ -254,7 +254,7 @@ func (s *triggerSet) call(
 	t.event = types.TriggerEvent{
 		Name: t.Name, Arguments: t.Arguments, When: t.Timing.String(), Operation: s.event.String(),
 		ForEachRow: t.ForEachRow, Table: types.OID(s.table.ID), TableSchema: s.schemaName, TableName: s.table.Name,
-		RowType: s.rowType, Old: s.tuple(old), New: s.tuple(row), Rows: &t.rows, Body: s.bodies[t.Function],
+		RowType: s.rowType, Old: s.tuple(old), New: s.tuple(row), Rows: &t.rows, Planned: s.functions[t.Function],
 	}
 	if t.OldTable != "" || t.NewTable != "" {
 		t.event.TransitionTables = changes.transitionTables(s, t)

@@ -64,8 +64,8 @@ type TriggerEvent struct {
 	// RowType is the row type of the table. Old and New are rows of that type, or NULL if the event has no such row.
 	RowType  *T
 	Old, New Datum
-	// Body is set if Old and New lack the columns that a function with this source text does not use.
-	Body string
+	// Planned is a *catalog.Function. Unless that is nil, Old and New lack the columns that this version does not use.
+	Planned any
 	// Rows has the system columns of Old and New. It may be nil.
 	Rows TriggerRows
 	// TransitionTables are the relations of the trigger's REFERENCING clause. They are visible to the statements of the

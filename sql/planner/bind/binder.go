@@ -25,9 +25,9 @@ type binder struct {
 	ctx   context.Context
 	types *types.Context
 	// text is the query string that positions refer to. It is empty while SQL from the catalog is being bound.
-	text          string
-	characters    parser.Characters
-	triggerBodies map[catalog.ID]string // see plan.Plan
+	text             string
+	characters       parser.Characters
+	triggerFunctions map[catalog.ID]*catalog.Function // see plan.Plan
 	// aliasedRows maps a whole-row value with the relation's original field names to the same row with the column
 	// aliases as field names. For example, in FROM t AS x(a, b), the row x keeps the column names of t, but (x).a must
 	// resolve.

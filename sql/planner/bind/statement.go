@@ -75,7 +75,7 @@ func (b *binder) finish(p *plan.Plan) {
 	p.ReadOnly, p.Volatile = !b.writes, b.routines.volatile || plan.AnyNodeScalar(p.Root, plan.IsVolatile)
 	p.Changed, p.Locked, p.Rechecks = b.changed, b.locked, b.c.Rechecks
 	p.CallsRoutines, p.CallsVolatileRoutines = b.routines.any, b.routines.volatile
-	p.TriggerBodies = b.triggerBodies
+	p.TriggerFunctions = b.triggerFunctions
 	p.Settings, p.Literals, p.Rewrites = b.settings, b.literals, b.AppliedRewrites
 	if !b.uncacheable {
 		p.Epoch = b.c.Resolver.Epoch()

@@ -44,11 +44,11 @@ func (b Binder) TriggerColumns(t *catalog.Table, event catalog.TriggerEvents) (c
 				columns = append(columns, catalog.ColumnID((int(id)-1)%len(t.Columns)+1))
 			}
 		}
-		if b.b.triggerBodies == nil {
-			b.b.triggerBodies = map[catalog.ID]string{}
+		if b.b.triggerFunctions == nil {
+			b.b.triggerFunctions = map[catalog.ID]*catalog.Function{}
 		}
 		b.b.dependOnDescriptor(f)
-		b.b.triggerBodies[g.Function] = f.Body
+		b.b.triggerFunctions[g.Function] = f
 	}
 	return columns, true
 }

@@ -63,9 +63,9 @@ type Plan struct {
 	// DependsOnLiterals is true if binding would give a different plan for other values of the auto-parameterized
 	// literals, so that this plan must not be reused for them.
 	DependsOnLiterals bool
-	// TriggerBodies has, by function, the source text from which the plan has concluded that a trigger does not need
+	// TriggerFunctions has the versions of functions from which the plan has concluded that a trigger does not need
 	// some columns.
-	TriggerBodies map[catalog.ID]string
+	TriggerFunctions map[catalog.ID]*catalog.Function
 	// Strict is true if a warning about a value must be raised as an error. See types.Context.Warn.
 	Strict bool
 }
