@@ -66,6 +66,9 @@ func (db *DB) PassBarrier(ctx context.Context) error {
 	return nil
 }
 
+// PassBarrier calls DB.PassBarrier. It does not move the snapshot.
+func (t *Txn) PassBarrier(ctx context.Context) error { return t.db.PassBarrier(ctx) }
+
 func (db *DB) joinRound() *barrierRound {
 	b := &db.barrier
 	b.mu.Lock()

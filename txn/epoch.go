@@ -52,6 +52,9 @@ type epoch struct {
 	// existenceReads are keys in reads of which only the existence matters, as for a foreign key. See Prepare.
 	existenceReads [][]byte
 
+	// reused has, by table, the sequence number before the first reused key. See reused_keys.go.
+	reused map[uint32]int32
+
 	held held // the reads that writes validate; see isolation.go and deferred_reads.go
 	// sent is set once a request has been sent since the start or the last restart.
 	sent bool

@@ -380,3 +380,15 @@ func (t *Txn) Renew() {
 		t.renewLocked()
 	}
 }
+
+// readsLatest reports whether a batch reads all committed data instead of a snapshot. See Batch.Latest.
+func (t *Txn) readsLatest(b *Batch, kinds requestKinds) bool {
+	switch level := t.options.Isolation; {
+	case !level.IsWeak():
+		return b.Latest && b.Untracked
+	case b.Latest, kinds.conditions && !kinds.reads:
+		return true
+	default:
+		return level == kvpb.ReadCommitted && kinds.locks && b.View == nil && !b.VisibleOnly && !b.Claim
+	}
+}

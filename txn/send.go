@@ -62,6 +62,8 @@ type Batch struct {
 	// DeferredChecks lists, in ascending order, the indexes of ConditionalPuts that expect no value and need not be
 	// checked yet. If such a key exists, a later Send or Commit fails with a *kvpb.TransactionRetryError.
 	DeferredChecks []int
+	// NoReusedKeys fails the insertion that reused_keys.go describes, instead of the later reads of its table.
+	NoReusedKeys bool
 	// Commit commits the transaction with the batch. That takes one round trip if the batch only writes.
 	Commit bool
 }
@@ -85,6 +87,9 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	}
 	if t.options.ReadOnly && kinds.writes() {
 		return nil, &kvpb.Error{Detail: errReadOnly, Index: -1}
+	}
+	if err := t.checkReads(ctx, b, kinds); err != nil {
+		return nil, err
 	}
 	if kinds.locks || kinds.writes() {
 		t.prepareAnchor(ctx, b.Requests[0].Key)
@@ -433,17 +438,13 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		t.lockBeforeLocked(p.requests)
 	}
 	coarse := b.Coarse && len(p.requests) > 1 && !locking && !kinds.writes() && t.buffer.empty() && t.locks.empty()
-	earlier, mark, irrevocable := t.earlierSnapshotLocked(b), t.lockLog.mark(), !t.lockLog.on
+	earlier, mark, irrevocable := t.earlierSnapshotLocked(b.View), t.lockLog.mark(), !t.lockLog.on
 	t.mu.Unlock()
 	var got []kvpb.Response
 	if len(p.requests) > 0 {
 		request := &kvpb.BatchRequest{Header: b.header(), Requests: p.requests}
 		request.Coarse, request.SkipAbove, request.LockMark = coarse, skipAbove, mark
-		weak := t.options.Isolation.IsWeak()
-		latest := b.Latest && b.Untracked || weak && (b.Latest || kinds.conditions && !kinds.reads)
-		if t.options.Isolation == kvpb.ReadCommitted && kinds.locks && b.View == nil && !b.VisibleOnly && !b.Claim {
-			latest = true
-		}
+		weak, latest := t.options.Isolation.IsWeak(), t.readsLatest(b, kinds)
 		var response *kvpb.BatchResponse
 		var readAt hlc.Timestamp
 		var err error
@@ -499,6 +500,11 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 	}
 	if p.source == nil {
 		return b.inOrder(got), nil
+	}
+	if kinds.conditions && t.options.Isolation == kvpb.Snapshot {
+		if err := t.noteReusedKeys(ctx, b, p.requests, got); err != nil {
+			return nil, err
+		}
 	}
 	t.mu.Lock()
 	responses, err := t.applyLocked(b, &p, got)

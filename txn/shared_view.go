@@ -68,6 +68,11 @@ func (t *Txn) AddReads(ctx context.Context, shared *SharedView, spans []kvpb.Spa
 	if faultinject.Broken(faultinject.SharedReadsAreRecorded) {
 		return nil
 	}
+	for _, span := range spans {
+		if err := t.checkRead(ctx, span.Key, &shared.view); err != nil {
+			return err
+		}
+	}
 	for readAt := shared.readAt; ; {
 		t.mu.Lock()
 		t.newestSeen = t.newestSeen.Max(shared.readAt)

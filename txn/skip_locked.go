@@ -78,7 +78,7 @@ func (t *Txn) beginSkipping(b *Batch) (skipAbove hlc.Timestamp, _ *Candidates) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if !serializable {
-		if t.earlierSnapshotLocked(b) != nil {
+		if t.earlierSnapshotLocked(b.View) != nil {
 			return skipAbove, nil // This is a cursor, whose rows may have changed long ago.
 		}
 		return t.txn.ReadTimestamp, nil

@@ -53,6 +53,8 @@ type Txn struct {
 	// counted is the size of the write buffer when it was last counted. See large_buffer.go.
 	counted atomic.Int64
 	late    atomic.Bool // see CommitLate
+	// readCheck is nil unless SetReadCheck has been called.
+	readCheck atomic.Pointer[ReadCheck]
 
 	mu sync.Mutex
 	// txn is the state that is sent to the ranges. It is immutable, so changeLocked replaces it. It and all following
@@ -259,6 +261,7 @@ func (t *Txn) Restart() {
 	}
 	aborted := t.status == kvpb.Aborted || errors.As(t.failed, new(*kvpb.TransactionAbortedError))
 	t.epoch.reset()
+	t.readCheck.Store(nil)
 	if aborted {
 		// The aborted transaction's locks were released when the error occurred.
 		t.txn = new(kvpb.Transaction)

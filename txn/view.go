@@ -18,7 +18,7 @@ import (
 type View struct {
 	// Sequence is the sequence number of the last own write that is visible.
 	Sequence int32
-	// snapshot is nil except at ReadCommitted, because the other levels have one snapshot for all statements.
+	// snapshot is nil above ReadCommitted, where all statements have one snapshot, except in a result of AtPresent.
 	snapshot *snapshot
 }
 
@@ -54,6 +54,33 @@ func (t *Txn) ViewOfAllWrites() View {
 	return view
 }
 
+// AtPresent returns a view with the same own writes and a new snapshot, for the non-locking reads of a constraint
+// check. A serializable transaction keeps its snapshot, because its commit validates the reads.
+//
+// The snapshot has no uncertainty interval, so reading it never fails. It contains the commits of all earlier holders
+// of the transaction's locks. After PassBarrier, it contains all acknowledged commits.
+func (t *Txn) AtPresent(view View) View {
+	if !t.options.Isolation.IsWeak() {
+		return view
+	}
+	t.CommitAfterPresent()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	at := t.txn.WriteTimestamp
+	view.snapshot, t.sent = &snapshot{timestamp: at, uncertaintyLimit: at}, true
+	return view
+}
+
+// TimestampOf returns the timestamp of a view's snapshot, or of the current one if view is nil. A read may advance it.
+func (t *Txn) TimestampOf(view *View) hlc.Timestamp {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if s := t.earlierSnapshotLocked(view); s != nil {
+		return s.timestamp
+	}
+	return t.txn.ReadTimestamp
+}
+
 // PinSnapshot records that a statement will go on reading after later statements have begun, as a cursor does. From
 // then on the transaction does not replace its snapshot merely because nothing has been read yet (see Renew).
 func (t *Txn) PinSnapshot() {
@@ -75,12 +102,12 @@ func (t *Txn) nextSnapshotLocked() {
 	t.renewLocked()
 }
 
-// earlierSnapshotLocked returns the snapshot that a batch reads at, or nil if that is the current one.
-func (t *Txn) earlierSnapshotLocked(b *Batch) *snapshot {
-	if b.View == nil || b.View.snapshot == t.snapshot {
+// earlierSnapshotLocked returns the snapshot of a view, which may be nil, or nil if that is the current one.
+func (t *Txn) earlierSnapshotLocked(view *View) *snapshot {
+	if view == nil || view.snapshot == t.snapshot {
 		return nil
 	}
-	return b.View.snapshot
+	return view.snapshot
 }
 
 // exchangeAt is exchange for a batch of reads at an earlier statement's snapshot. If the batch meets an uncertain or
