@@ -23,6 +23,8 @@ type Transaction interface {
 	CommitAfterPresent()
 	View() txn.View
 	ViewOfAllWrites() txn.View
+	AtPresent(txn.View) txn.View
+	PassBarrier(ctx context.Context) error
 	Modified(ctx context.Context, since txn.View, keys [][]byte) ([]bool, error)
 	RemoveUncertainty(ctx context.Context) error
 	LockTentatively(ctx context.Context, lock func() (unwanted [][]byte, err error)) error

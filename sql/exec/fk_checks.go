@@ -314,9 +314,9 @@ func (k *keyChecks) get(
 	// As in PostgreSQL, a check does not wait for a referenced row that is still being inserted.
 	batch.VisibleOnly = lock == kvpb.LockKeyShare && k.rt.env.Isolation.IsWeak()
 	if stable := !k.rt.env.StableSnapshot.IsEmpty() && k.rt.env.Isolation.IsWeak(); stable &&
-		lock == kvpb.LockKeyShare && !t.IsPartition() {
+		lock == kvpb.LockKeyShare && !t.IsPartition() && !inIndexAfterSnapshot(t, keys) {
 		// A referenced row must be in the snapshot and must not have been deleted since. PostgreSQL makes an exception
-		// for partitioned tables too.
+		// for partitioned tables too, and the snapshot cannot read a newer index.
 		batch.Latest, batch.VisibleOnly, batch.IgnoreUpdates = false, true, true
 	}
 	for first := 0; first < len(keys); first += maxGets {
@@ -344,6 +344,18 @@ func (k *keyChecks) get(
 		}
 	}
 	return nil
+}
+
+// inIndexAfterSnapshot reports whether one of some keys is in an index of t that the snapshot cannot read.
+func inIndexAfterSnapshot(t *catalog.Table, keys [][]byte) bool {
+	for i := range t.Indexes {
+		ix := &t.Indexes[i]
+		isInside := func(key []byte) bool { return bytes.HasPrefix(key, t.IndexPrefix(ix)) }
+		if ix.AfterSnapshot && slices.ContainsFunc(keys, isInside) {
+			return true
+		}
+	}
+	return false
 }
 
 // lockRemoved locks the keys that were removed from a referenced table, so that no other transaction can add a
@@ -445,27 +457,48 @@ func (k *keyChecks) checkRemoved(ctx context.Context, l *keyList) error {
 
 // checkUnreferenced fails if a row references one of the keys, which are values of the referenced columns.
 func (k *keyChecks) checkUnreferenced(ctx context.Context, m *KeyMapper, keys [][]types.Datum) error {
-	search := func(lock kvpb.LockStrength) (int, error) {
-		return firstFound(func(each foundRow) error {
-			return k.eachReferencing(ctx, m, func(m *KeyMapper) error {
-				r, err := newReferencing(k.rt, m, m.fk.Columns)
-				if err != nil {
-					return err
-				}
-				return r.findReferencing(ctx, keys, lock, each)
-			})
-		})
-	}
-	first, err := search(kvpb.LockNone)
-	if err == nil && first >= 0 && k.rt.env.Isolation == kvpb.ReadCommitted {
-		// Wait for the transactions that are deleting the referencing rows, and then look at the latest data again.
-		k.rt.step()
-		if _, err = search(kvpb.LockKeyShare); err == nil {
-			first, err = search(kvpb.LockNone)
-		}
-	}
+	first, err := k.firstReferenced(ctx, m, keys, kvpb.LockNone)
 	if err != nil || first < 0 {
 		return err
 	}
+	if k.rt.env.Isolation == kvpb.ReadCommitted { // Wait for the transactions that are deleting the referencing rows.
+		k.rt.step()
+		if _, err := k.firstReferenced(ctx, m, keys, kvpb.LockKeyShare); err != nil {
+			return err
+		}
+	}
+	if k.rt.env.Isolation.IsWeak() { // A node with a faster clock may have deleted them too.
+		if err := k.rt.env.Txn.PassBarrier(ctx); err != nil {
+			return err
+		}
+		first, err = k.firstReferenced(ctx, m, keys, kvpb.LockNone)
+		if err != nil || first < 0 {
+			return err
+		}
+	}
 	return stillReferenced(ctx, k.rt, m.referenced, m.referencing, m.fk, keys[first])
+}
+
+// firstReferenced is firstFound for the rows of all partitions that reference some keys.
+func (k *keyChecks) firstReferenced(
+	ctx context.Context, m *KeyMapper, keys [][]types.Datum, lock kvpb.LockStrength,
+) (int, error) {
+	var searches []*referencing
+	err := k.eachReferencing(ctx, m, func(m *KeyMapper) error {
+		r, err := newReferencing(k.rt, m, m.fk.Columns)
+		searches = append(searches, r)
+		return err
+	})
+	if err != nil {
+		return -1, err
+	}
+	return firstFound(func(each foundRow) error {
+		for _, r := range searches {
+			r.present = searches[len(searches)-1].present
+			if err := r.findReferencing(ctx, keys, lock, each); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }

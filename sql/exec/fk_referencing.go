@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
 )
 
 // referencing finds the rows that reference given keys through a foreign key. It uses an index that begins with the
@@ -28,6 +29,9 @@ type referencing struct {
 	ids     []catalog.ColumnID
 	values  []types.Datum
 	stored  []byte // the value of row in the primary index
+	// present is the one view of all reads that take no locks. It must be taken after the referenced keys have been
+	// locked. Rows can still move, so a search that read at several times could miss one.
+	present txn.View
 }
 
 // newReferencing returns a search that decodes the given columns, which must include those of the foreign key.
@@ -39,12 +43,11 @@ func newReferencing(rt *runtime, m *KeyMapper, columns []catalog.ColumnID) (*ref
 	}
 	r.ids = slices.Compact(slices.Sorted(slices.Values(columns)))
 	r.values = make([]types.Datum, len(r.ids))
+	r.present = rt.env.Txn.AtPresent(rt.view)
 	ix, order := &t.Primary, keyOrder(&t.Primary, fk.Columns)
-	for i := 0; order == nil && i < len(t.Indexes); i++ {
-		if t.Indexes[i].State == catalog.Public && t.Indexes[i].Predicate == 0 && t.Indexes[i].IsOrdered() {
-			if order = keyOrder(&t.Indexes[i], fk.Columns); order != nil {
-				ix = &t.Indexes[i]
-			}
+	for _, candidate := range plan.ReadableIndexes(t) {
+		if own := keyOrder(candidate, fk.Columns); order == nil && own != nil {
+			ix, order = candidate, own
 		}
 	}
 	r.layout, r.order = rowenc.NewLayout(t, ix), order
@@ -130,10 +133,12 @@ func (r *referencing) findEqual(
 	r.rt.env.countScans(r.layout.Index.OID, len(wanted))
 	isPrimary := r.layout.Index.ID == r.table.Primary.ID
 	locks := isPrimary && !r.rechecks(lock)
-	// Rows that were committed after the snapshot must be found too, so read the latest data. One exception is a
+	// Rows that were committed after the snapshot must be found too, so read the present. One exception is a
 	// locking read of the primary index, where taking the locks already detects such rows.
 	f := fetcher{rt: r.rt, table: r.table, account: account{rt: r.rt}}
-	f.latest = lock == kvpb.LockNone || !isPrimary && !r.rechecks(lock)
+	if lock == kvpb.LockNone || (!isPrimary && !r.rechecks(lock)) {
+		f.view = &r.present
+	}
 	defer f.close()
 	if locks {
 		f.lock.Strength = lock
@@ -201,7 +206,9 @@ func (r *referencing) readRows(
 	if r.rechecks(locker.lock.Strength) {
 		return r.recheckRows(ctx, locker, primary, origin, each)
 	}
-	locker.batch.Latest = locker.lock.Strength == kvpb.LockNone
+	if locker.lock.Strength == kvpb.LockNone {
+		locker.batch.View = &r.present
+	}
 	values, err := locker.lockRows(ctx, primary)
 	if err != nil {
 		return err
@@ -282,7 +289,10 @@ func (r *referencing) findInAll(ctx context.Context, wanted [][]types.Datum,
 	}
 	r.rt.env.countScans(r.table.ID, 1)
 	prefix := locker.primary.Prefix()
-	f := fetcher{rt: r.rt, table: r.table, account: account{rt: r.rt}, latest: !r.rechecks(lock)}
+	f := fetcher{rt: r.rt, table: r.table, account: account{rt: r.rt}}
+	if !r.rechecks(lock) {
+		f.view = &r.present
+	}
 	defer f.close()
 	f.start([]keySpan{{prefix, keys.PrefixEnd(prefix)}}, nil, 0)
 	for {

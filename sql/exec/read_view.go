@@ -11,9 +11,14 @@ import (
 // A runtime is the frame of one running statement or cursor. It has its own read view, memory account and queue of
 // constraint checks, so several can be open in one transaction without affecting each other.
 
-// send sends a batch under the execution's read view. Every request for present rows goes through it.
+// send sends a batch under the execution's read view, unless it has its own. Every request for present rows goes
+// through it.
 func (rt *runtime) send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
-	if b.View, b.Changes = &rt.view, rt.writes; b.Wait == kvpb.WaitSkip {
+	if b.View == nil {
+		b.View = &rt.view
+		defer func() { b.View = nil }()
+	}
+	if b.Changes = rt.writes; b.Wait == kvpb.WaitSkip {
 		b.Candidates = &rt.candidates
 	}
 	switch rt.env.baseReads {

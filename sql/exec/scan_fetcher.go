@@ -36,9 +36,9 @@ type fetcher struct {
 	rt      *runtime
 	table   *catalog.Table
 	reverse bool
-	// latest makes the fetcher read the latest committed data instead of the snapshot.
-	latest bool
-	lock   plan.Locking
+	// view replaces the read view of the execution, unless it is nil.
+	view *txn.View
+	lock plan.Locking
 	// statementRows is set if the fetcher reads the rows that the statement itself returns or changes, as opposed to
 	// the rows of a constraint check. Below SERIALIZABLE only those rows may be locked, so the fetcher then ignores
 	// keys that are not in the snapshot.
@@ -278,7 +278,7 @@ func (f *fetcher) prepare() {
 	}
 	f.batch.Wait, f.batch.LockTimeout = f.lock.Wait, f.rt.env.LockTimeout
 	f.asked += len(f.batch.Requests)
-	f.batch.Latest, f.batch.Coarse = f.latest, f.asked > manyLookups && !f.rt.writes
+	f.batch.View, f.batch.Coarse = f.view, f.asked > manyLookups && !f.rt.writes
 	f.batch.MaxKeys, f.batch.TargetBytes, f.batch.GetBytes = 0, 0, 0
 	if !points || len(f.batch.Requests) > 1 {
 		f.batch.TargetBytes = max(f.rt.env.Memory.Available(4*pageBytes)/4, minPageBytes)

@@ -4,12 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/table/incremental"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/txn"
 )
 
 // The table writers of a statement record their changes to the base tables of incremental views. The statement applies
@@ -109,30 +107,6 @@ func (w *tableWriter) recordChange(ctx context.Context, old, row []types.Datum) 
 		}
 	}
 	return nil
-}
-
-// hidesSnapshotRow reports whether the pending writes add a primary key that exists in the snapshot of a REPEATABLE
-// READ transaction, in a table with incremental views. If such a write succeeds, another transaction has deleted the
-// row since. The writer would see only its own row in the table, but both in the views, so it must fail.
-func (w *tableWriter) hidesSnapshotRow(ctx context.Context) (bool, error) {
-	if len(w.table.MaintainedViews) == 0 || w.rt.env.Isolation != kvpb.Snapshot || w.hasRowID() {
-		return false, nil
-	}
-	firstWrite := map[string]int{}
-	for i, r := range slices.Backward(w.batch.Requests) {
-		firstWrite[string(r.Key)] = i
-	}
-	reads := txn.Batch{AllWrites: true}
-	for _, c := range w.checks {
-		if key := w.batch.Requests[c.request].Key; c.layout == w.primary && firstWrite[string(key)] == c.request {
-			reads.Requests = append(reads.Requests, kvpb.Request{Kind: kvpb.Get, Key: key})
-		}
-	}
-	if len(reads.Requests) == 0 {
-		return false, nil
-	}
-	responses, err := w.rt.send(ctx, &reads)
-	return slices.ContainsFunc(responses, func(r kvpb.Response) bool { return r.Value != nil }), err
 }
 
 // record notes that a row has been removed (oldVersion) or added (newVersion), and returns the memory that this takes.

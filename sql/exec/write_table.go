@@ -10,7 +10,6 @@ import (
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/table/access"
 	"github.com/cairndb/cairn/sql/table/rowenc"
@@ -41,13 +40,15 @@ type tableWriter struct {
 	batch      txn.Batch
 	bytes      int
 	// checks describes the conditional writes in batch, and values holds their key values for error messages.
-	checks  []uniqueCheck
-	values  []types.Datum
-	account account
-	oldKey  []byte
-	newKey  []byte
-	value   []byte
-	xmin    uint32 // of the row that is being written
+	checks []uniqueCheck
+	values []types.Datum
+	// sharedKeys describes some writes in batch, by their positions.
+	sharedKeys map[int]sharedKey
+	account    account
+	oldKey     []byte
+	newKey     []byte
+	value      []byte
+	xmin       uint32 // of the row that is being written
 	// loaders, if set, bulk-ingest new entries outside the transaction. The first is for the primary index, the next
 	// ones correspond to secondary, and the last is for large values.
 	loaders []*txn.Loader
@@ -197,6 +198,7 @@ func (w *tableWriter) discard() {
 	w.batch.Requests, w.checks, w.values, w.bytes = w.batch.Requests[:0], w.checks[:0], w.values[:0], 0
 	w.changes = catalog.RowChanges{Table: w.table.ID}
 	w.account.used, w.account.held = 0, 0
+	clear(w.sharedKeys)
 	w.packing.discard()
 	w.recorded.prefetched = nil
 }
@@ -573,12 +575,14 @@ func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) erro
 		if err != nil {
 			return err
 		}
-		if !bytes.Equal(before, after) {
-			w.replace(bytes.Clone(w.newKey), after)
+		if bytes.Equal(before, after) {
+			return nil
 		}
-		return nil
+		return w.changeEntry(l, old, bytes.Clone(w.newKey), after)
 	}
-	w.request(kvpb.Delete, bytes.Clone(w.oldKey), nil)
+	if err := w.changeEntry(l, old, bytes.Clone(w.oldKey), nil); err != nil {
+		return err
+	}
 	if !receivesNewEntries(l.Index) {
 		return nil
 	}
@@ -594,7 +598,9 @@ func (w *tableWriter) updatePartialEntry(l *rowenc.Layout, old, row []types.Datu
 		if err != nil {
 			return err
 		}
-		w.request(kvpb.Delete, key, nil)
+		if err := w.changeEntry(l, old, key, nil); err != nil {
+			return err
+		}
 	}
 	if !is || !receivesNewEntries(l.Index) {
 		return nil
@@ -651,13 +657,10 @@ func (w *tableWriter) sendBatch(ctx context.Context) error {
 			w.batch.DeferredChecks = append(w.batch.DeferredChecks, c.request)
 		}
 	}
-	hidden, err := w.hidesSnapshotRow(ctx)
-	if err != nil {
-		return err
-	}
-	err = w.sendChecked(ctx)
-	if err == nil && hidden {
-		err = pgerror.New(pgerror.SerializationFailure, "could not serialize access due to concurrent delete")
+	w.batch.NoReusedKeys = len(w.table.MaintainedViews) > 0 // The views would have both rows too.
+	err := w.keepOthersEntries(ctx)
+	if err == nil {
+		err = w.sendChecked(ctx)
 	}
 	w.rt.env.Callers.noteWrite(w.rt, w.table.ID)
 	clear(w.batch.Requests) // They may refer to large values.

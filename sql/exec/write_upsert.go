@@ -469,7 +469,10 @@ func (u *upsert) owner(arbiter *rowenc.Layout, key []byte) ([]byte, error) {
 // noteWrite applies a write to the cache. A key that is cached as absent has been locked, so its uniqueness need not
 // be checked again.
 func (u *upsert) noteWrite(r *kvpb.Request) {
-	if e, known := u.entries[string(r.Key)]; r.Kind == kvpb.ConditionalPut && known && e.value == nil && !u.isStale() {
+	e, known := u.entries[string(r.Key)]
+	// At REPEATABLE READ, the condition also checks that the snapshot does not have the key.
+	isChecked := known && e.value == nil && !u.isStale() && u.writer.rt.env.Isolation != kvpb.Snapshot
+	if r.Kind == kvpb.ConditionalPut && isChecked {
 		r.Kind = kvpb.Put
 	}
 	entry := conflictEntry{modified: true}
