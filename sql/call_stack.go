@@ -258,6 +258,24 @@ func (c *callStack) nestedView(ctx context.Context) (*txn.View, error) {
 	return nil, nil
 }
 
+// ReadView implements catalog.Reader. Unlike viewOfCaller, it never begins a statement.
+func (c *callStack) ReadView() (view *txn.View, inherited bool) {
+	executions := c.session.callers.Len()
+	inherited = c.depth > 0 && c.top().readOnly
+	for i := c.depth - 1; i >= 0 && c.frames[i].callers == executions; i-- {
+		if !c.frames[i].readOnly {
+			return nil, inherited
+		}
+		if c.frames[i].hasView {
+			return &c.frames[i].view, inherited
+		}
+	}
+	if executions == 0 {
+		return nil, inherited
+	}
+	return new(c.session.callers.View(executions - 1)), inherited
+}
+
 // viewOfCall returns the read view of the read-only call at the given depth.
 func (c *callStack) viewOfCall(i int) *txn.View {
 	f := c.frames[i]

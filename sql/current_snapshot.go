@@ -1,14 +1,15 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/types"
@@ -40,7 +41,9 @@ func (s *sessionFunctions) CurrentSnapshot(ctx context.Context) (*types.Snapshot
 			return nil, err
 		}
 	}
-	at := s.tx.kv.ReadTimestamp()
+	s.tx.kv.PinSnapshot()
+	view, _ := s.calls.ReadView()
+	at := s.tx.kv.TimestampOf(view)
 	if s.tx.snapshot != nil && s.tx.snapshot.at == at {
 		return &s.tx.snapshot.Snapshot, nil
 	}
@@ -65,31 +68,77 @@ func (s *Server) runningTransactions(ctx context.Context, floor *peer.Floor) ([]
 	if err != nil {
 		return nil, err
 	}
-	nodes := []feature.NodeStatus{{ID: s.config.Node}}
-	if s.config.Topology != nil {
-		nodes = s.config.Topology.Nodes()
-	}
-	for _, n := range nodes {
-		if n.Membership == "decommissioned" {
-			continue
-		}
-		own, err := s.runningOn(ctx, n.ID, floor)
+	for _, node := range s.members() {
+		a, err := s.raiseFloor(ctx, node, floor)
 		if err != nil {
 			return nil, err
 		}
-		running = append(running, own...)
+		running = append(running, a.Running...)
 	}
 	return running, nil
 }
 
-// runningOn is runningTransactions for one node. If that does not answer, it waits until the node can be excluded.
-func (s *Server) runningOn(ctx context.Context, node kvpb.NodeID, floor *peer.Floor) ([]uint64, error) {
+// members returns the nodes that have not been decommissioned, whether or not they are alive.
+func (s *Server) members() (ids []kvpb.NodeID) {
+	if s.config.Topology == nil {
+		return []kvpb.NodeID{s.config.Node}
+	}
+	for _, n := range s.config.Topology.Nodes() {
+		if n.Membership != "decommissioned" {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
+// orderTransactionID returns when all nodes give out only higher numbers than id. It asks those of which that is not
+// known yet, so it costs little while one node has all the transactions that show their numbers.
+func (s *Server) orderTransactionID(ctx context.Context, id uint64) error {
+	if _, err := s.xids.SkipTo(ctx, id+1); err != nil {
+		return err
+	}
+	nodes := s.members()
+	errs := make([]error, len(nodes))
+	var requests sync.WaitGroup
+	for i, node := range nodes {
+		if floor, known := s.floors.Load(node); node == s.config.Node || (known && floor.(uint64) > id) {
+			continue
+		}
+		requests.Go(func() {
+			a, err := s.raiseFloor(ctx, node, &peer.Floor{ID: id + 1, At: hlc.MaxTimestamp, Skip: true})
+			if err == nil {
+				s.floors.Store(node, a.Floor)
+			}
+			errs[i] = err
+		})
+	}
+	requests.Wait()
+	return cmp.Or(errs...)
+}
+
+// answerFloor is the other side of raiseFloor.
+func (s *Server) answerFloor(ctx context.Context, floor *peer.Floor, a *peer.Answer) {
+	switch err := s.xids.Rejoin(ctx, s.config.Catalog.RejoinedIn()); {
+	case err != nil:
+	case floor.Skip:
+		a.Floor, err = s.xids.SkipTo(ctx, floor.ID)
+		a.Found = err == nil
+	default:
+		a.Running, a.Found = s.xids.RaiseFloor(floor.ID, floor.At)
+	}
+}
+
+// raiseFloor sends a floor to a node. If that does not answer, it waits until the node can be excluded, and returns an
+// empty answer.
+func (s *Server) raiseFloor(ctx context.Context, node kvpb.NodeID, floor *peer.Floor) (*peer.Answer, error) {
 	const pause = 250 * time.Millisecond
 	for {
 		since, excluded, err := s.config.Catalog.ExcludedSince(ctx, node)
 		switch {
-		case err != nil || excluded && !floor.At.Less(since):
+		case err != nil:
 			return nil, err
+		case excluded && !floor.At.Less(since):
+			return &peer.Answer{}, nil
 		case excluded: // The session can retry this error by itself.
 			return nil, &kvpb.TransactionRetryError{Reason: kvpb.RetryDeadline, At: since}
 		}
@@ -98,8 +147,8 @@ func (s *Server) runningOn(ctx context.Context, node kvpb.NodeID, floor *peer.Fl
 		cancel()
 		switch {
 		case err == nil && a.Found:
-			return a.Running, nil
-		case err == nil:
+			return a, nil
+		case err == nil && !floor.Skip:
 			return nil, pgerror.Newf(pgerror.SerializationFailure,
 				"node %d no longer knows which transactions were running when the snapshot was taken", node)
 		}

@@ -47,13 +47,13 @@ func (m memberPlanner) Write(
 		return nil, nil, err
 	}
 	c := s.planner.newCachedPlan(p)
-	c.tables, c.uses = r.tables, uses
+	c.lockedRelations, c.uses = r.lockedRelations, uses
 	reusable := !r.uncommitted
 	return p, func(ctx context.Context) (bool, error) {
 		if !reusable || !s.planner.bindingIsCurrent(c) {
 			return false, nil
 		}
-		current, err := s.tx.catalog.LockStatementTables(ctx, c.tables, c.uses)
+		current, err := c.lock(ctx, s.tx.catalog)
 		return current, cmp.Or(err, s.frame.checkNotScanned(c.uses))
 	}, s.frame.checkNotScanned(uses)
 }

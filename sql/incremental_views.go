@@ -114,7 +114,7 @@ func (m *viewMaintainer) planned(
 	}
 	if v := m.views[view.ID]; v != nil && (v.transaction == nil || v.transaction == x) &&
 		s.server.statisticsAreCurrent(&v.cachedPlan) {
-		if current, err := x.LockStatementTables(ctx, v.tables, nil); err != nil || current {
+		if current, err := v.lock(ctx, x); err != nil || current {
 			return v, err
 		}
 	}
@@ -132,7 +132,7 @@ func (m *viewMaintainer) planned(
 	if v.IncrementalView, err = planView(c, view, sources...); err != nil {
 		return nil, err
 	}
-	if v.tables = r.tables; r.uncommitted {
+	if v.lockedRelations = r.lockedRelations; r.uncommitted {
 		v.transaction = x
 	}
 	m.views[view.ID] = v

@@ -161,7 +161,7 @@ func (n *nestedStatement) ensurePlan(
 	}
 	// Whether old rows may be read is decided during planning, and depends on the earlier statements.
 	if p := n.plan; p.isValid(s, v, want) && p.simple == nil && !s.tx.guardsHistory && !s.frame.borrowed {
-		if ok, err := s.tx.catalog.LockStatementTables(ctx, p.cached.tables, p.cached.uses); ok || err != nil {
+		if ok, err := p.cached.lock(ctx, s.tx.catalog); ok || err != nil {
 			return p, err
 		}
 	}

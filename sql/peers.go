@@ -53,8 +53,8 @@ func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 		defer cancel()
 		a.QueueUsage = s.queue.Usage(ctx)
 	}
-	if r.Floor != nil && s.xids.Rejoin(ctx, s.config.Catalog.RejoinedIn()) == nil {
-		a.Running, a.Found = s.xids.RaiseFloor(r.Floor.ID, r.Floor.At)
+	if r.Floor != nil {
+		s.answerFloor(ctx, r.Floor, a)
 	}
 	if r.Budgets {
 		a.Budgets = s.budgets.Usage()

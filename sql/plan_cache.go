@@ -34,8 +34,8 @@ type cachedPlan struct {
 	// rechecks is set if the plan was made at READ COMMITTED. The others are exec.ReadsOnce and exec.ScansOnce.
 	rechecks, readsOnce, scansOnce bool
 
-	plan   *plan.Plan
-	tables []*catalog.Table
+	plan *plan.Plan
+	lockedRelations
 	// footprint keeps the plan valid beyond plan.Epoch while only other relations change. It may be nil.
 	footprint *catalog.Footprint
 	// call is set for a CALL statement, whose plan computes the procedure's arguments.
@@ -74,8 +74,8 @@ type planNames struct {
 // recorder is a resolver that records the tables that a plan depends on.
 type recorder struct {
 	catalog.Resolver
-	tables []*catalog.Table
-	// definitions are the views and routines that were resolved. Unlike tables, they are not locked.
+	lockedRelations
+	// definitions are the views and routines that were resolved.
 	definitions []catalog.Descriptor
 	// relations are all tables, views and sequences that were resolved.
 	relations []catalog.Relation
@@ -92,6 +92,9 @@ func (r *recorder) note(d catalog.Relation) {
 	}
 	if t, ok := d.(*catalog.Table); ok && t != nil && !t.IsVirtual() && !slices.Contains(r.tables, t) {
 		r.tables = append(r.tables, t)
+	}
+	if v, ok := d.(*catalog.View); ok && !slices.Contains(r.views, v) {
+		r.views = append(r.views, v)
 	}
 	_, isDefinition := d.(catalog.Definition)
 	if !isDefinition {
@@ -110,18 +113,19 @@ func (r *recorder) Functions(ctx context.Context, name catalog.Name) ([]*catalog
 	return found, err
 }
 
-// buildRecorded builds a plan with a new recorder. It starts again if the SQL of a resolved view or routine has been
-// rewritten meanwhile. That happens if a table or column in it is renamed while the statement waits for the table's
-// lock. The old text may then name something else.
+// buildRecorded builds a plan with a new recorder. It starts again if its names may have got other meanings meanwhile,
+// or if a resolved view or routine has been replaced.
 func (tx *transaction) buildRecorded(
 	ctx context.Context, build func(catalog.Resolver) (*plan.Plan, error),
 ) (*plan.Plan, *recorder, error) {
 	for {
-		r := &recorder{Resolver: tx.catalog}
+		r, mark := &recorder{Resolver: tx.catalog}, tx.catalog.MarkNames()
 		var p *plan.Plan
 		var err error
 		tx.catalog.WhileBinding(func() { p, err = build(r) })
-		if ctx.Err() != nil || !slices.ContainsFunc(r.definitions, tx.catalog.HasNewerVersion) {
+		isOutdated := tx.catalog.NamesMayHaveChanged(mark) ||
+			slices.ContainsFunc(r.definitions, tx.catalog.HasNewerVersion)
+		if ctx.Err() != nil || !isOutdated {
 			return p, r, err
 		}
 	}
@@ -259,7 +263,7 @@ func (sp *sessionPlanner) buildParameterized(
 		return nil, err
 	}
 	c := sp.newCachedPlan(built)
-	c.tables, c.uses, c.call, c.footprint = r.tables, uses, call, footprint
+	c.lockedRelations, c.uses, c.call, c.footprint = r.lockedRelations, uses, call, footprint
 	c.statisticsEpoch.Store(analyzed)
 	// An auto-parameterized plan cannot use a partial index or an expression index whose match depends on a literal, as
 	// with WHERE status = 'open'. Queries on tables with such indexes are therefore planned with their actual literals.
@@ -385,7 +389,7 @@ func (sp *sessionPlanner) ensurePlan(ctx context.Context, p *prepared) error {
 		return err
 	}
 	if sp.isValid(p.cached) && !p.discarded {
-		if ok, err := s.tx.catalog.LockStatementTables(ctx, p.cached.tables, p.cached.uses); ok || err != nil {
+		if ok, err := p.cached.lock(ctx, s.tx.catalog); ok || err != nil {
 			return err
 		}
 	}
@@ -394,7 +398,7 @@ func (sp *sessionPlanner) ensurePlan(ctx context.Context, p *prepared) error {
 		rechecks: s.tx.rechecks(),
 	}
 	if c := s.server.plans.get(key); c != nil && sp.isValid(c) && p.firstLiterals == nil {
-		if ok, err := s.tx.catalog.LockStatementTables(ctx, c.tables, c.uses); err != nil {
+		if ok, err := c.lock(ctx, s.tx.catalog); err != nil {
 			return err
 		} else if ok {
 			return s.prepared.setPlan(p, c)

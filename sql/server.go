@@ -108,6 +108,7 @@ type Server struct {
 	started     int64            // a timestamptz
 	statements  atomic.Int64
 	xids        *catalog.TransactionIDs
+	floors      sync.Map    // from a kvpb.NodeID to a uint64 below which that node gives out no transaction IDs
 	notifying   atomic.Bool // notifying is set while notifyPeers has requests in flight.
 	notifiers   sync.WaitGroup
 	changes     *vacuum.Service

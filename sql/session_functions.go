@@ -148,9 +148,20 @@ func (s *sessionFunctions) RecentTransactionID(ctx context.Context) (_ uint64, e
 	return s.tx.recentXID, err
 }
 
-// TransactionIDIfAssigned implements types.SessionFunctions.
-func (s *sessionFunctions) TransactionIDIfAssigned(context.Context) (uint64, bool, error) {
-	return s.tx.xid, s.tx.xid != 0, nil
+// ShownTransactionID implements types.SessionFunctions.
+func (s *sessionFunctions) ShownTransactionID(ctx context.Context, assign bool) (uint64, error) {
+	if s.tx.xid == 0 && !assign {
+		return 0, nil
+	}
+	id, err := s.TransactionID(ctx)
+	if err != nil || id == s.tx.orderedXID {
+		return id, err
+	}
+	if err := s.server.orderTransactionID(ctx, id); err != nil {
+		return 0, err
+	}
+	s.tx.orderedXID = id
+	return id, nil
 }
 
 // Notice implements types.SessionFunctions.

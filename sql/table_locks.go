@@ -20,6 +20,7 @@ func (tx *transaction) planAndLock(
 	ctx context.Context, build func(catalog.Resolver) (*plan.Plan, error),
 ) (*plan.Plan, *recorder, []catalog.TableUse, error) {
 	for {
+		mark := tx.catalog.MarkNames()
 		p, r, err := tx.buildRecorded(ctx, build)
 		if err != nil {
 			return nil, nil, nil, err
@@ -39,10 +40,25 @@ func (tx *transaction) planAndLock(
 		for _, t := range p.Locked {
 			u.add(t.ID, catalog.RowShare)
 		}
-		if current, err := tx.catalog.LockStatementTables(ctx, r.tables, u.uses); err != nil || current {
+		current, err := tx.catalog.LockStatementTables(ctx, r.tables, u.uses)
+		if err != nil || (current && !tx.catalog.NamesMayHaveChanged(mark)) {
 			return p, r, u.uses, err
 		}
 	}
+}
+
+// lockedRelations are the versions of the relations that a plan has resolved. Each of its executions locks them.
+type lockedRelations struct {
+	tables []*catalog.Table
+	views  []*catalog.View
+}
+
+// lock takes the locks for another execution of a plan. It returns false if the statement must be planned again.
+func (c *cachedPlan) lock(ctx context.Context, x *catalog.Transaction) (bool, error) {
+	if current, err := x.LockStatementViews(ctx, c.views); !current {
+		return false, err
+	}
+	return x.LockStatementTables(ctx, c.tables, c.uses)
 }
 
 // tableUses collects the tables that a plan writes or locks rows in, with PostgreSQL's lock modes. That includes the
@@ -244,6 +260,11 @@ func (s *Session) lockRelation(
 	}
 	if r.Kind() != catalog.SequenceKind {
 		if err := s.require(ctx, r, oneOf); err != nil {
+			return err
+		}
+	}
+	if r.Kind() == catalog.ViewKind && !s.tx.catalog.IsTemporary(r) {
+		if err := s.tx.catalog.LockTable(ctx, catalog.TableUse{ID: r.Head().ID, Mode: mode}); err != nil {
 			return err
 		}
 	}

@@ -88,6 +88,8 @@ type transaction struct {
 	failedAt int64
 	// xid is the number for txid_current and xmin, and recentXID the one for age(xid). Each is 0 until it is needed.
 	xid, recentXID uint64
+	// orderedXID is the last number that ShownTransactionID has returned, in any transaction.
+	orderedXID uint64
 	// firstDraw is the time of the first call of nextval, or zero.
 	firstDraw hlc.Timestamp
 	// slow is set once a statement of the block has taken slowStatement.
@@ -190,6 +192,7 @@ const maxSchemaCommitWait = 2 * time.Second
 func (s *Session) beginCatalog() {
 	s.tx.catalog = s.server.config.Catalog.Begin(s.tx.kv, s.names())
 	s.tx.catalog.SetLimits(s.schemaLimits)
+	s.tx.catalog.SetReader(&s.calls)
 }
 
 // publishLocks makes the transaction's table locks visible in pg_locks. It also associates the transaction with the

@@ -5,10 +5,10 @@ import (
 	"slices"
 )
 
-// amendment is a change to a table's descriptor that has not been stored yet.
+// amendment is a change to the descriptor of a table or a view that has not been stored yet.
 type amendment struct {
 	table  ID
-	change func(*Table) error
+	change func(Descriptor) error
 }
 
 // Amend makes a change to a table that is compatible with the statements running on it and with concurrent changes of
@@ -19,14 +19,19 @@ type amendment struct {
 // called several times, each time on the version that is stored by then, and must not rely on its earlier calls. The
 // error is 42P01 if the table has been dropped.
 func (x *Transaction) Amend(ctx context.Context, id ID, change func(*Table) error) error {
-	if own, ok := x.changes.descriptors.get(id).(*Table); ok && !x.amends(id) {
+	return x.AmendRelation(ctx, id, func(d Descriptor) error { return change(d.(*Table)) })
+}
+
+// AmendRelation is Amend for a table or a view.
+func (x *Transaction) AmendRelation(ctx context.Context, id ID, change func(Descriptor) error) error {
+	if own := x.changes.descriptors.get(id); own != nil && !x.amends(id) {
 		n := Clone(own)
 		if err := change(n); err != nil {
 			return err
 		}
 		return x.WriteKeepingFence(ctx, n)
 	}
-	stored, err := x.readCommittedTable(ctx, id)
+	stored, err := x.readCommitted(ctx, id)
 	if err != nil {
 		return err
 	}
@@ -35,17 +40,17 @@ func (x *Transaction) Amend(ctx context.Context, id ID, change func(*Table) erro
 	if err != nil {
 		return err
 	}
-	n.Uncommitted = true
+	n.Head().Uncommitted = true
 	x.setDescriptor(id, n)
 	x.changes.amendments = amendments
 	return nil
 }
 
 // amended returns a clone of the table stored, after applying the amendments in all that are for this table.
-func amended(stored *Table, all []amendment) (*Table, error) {
+func amended(stored Descriptor, all []amendment) (Descriptor, error) {
 	n := Clone(stored)
 	for _, a := range all {
-		if a.table != n.ID {
+		if a.table != n.Head().ID {
 			continue
 		}
 		if err := a.change(n); err != nil {
@@ -60,21 +65,21 @@ func (x *Transaction) amends(id ID) bool {
 	return slices.ContainsFunc(x.changes.amendments, func(a amendment) bool { return a.table == id })
 }
 
-// readCommittedTable reads the newest committed version of a table's descriptor. It uses a separate transaction,
+// readCommitted reads the newest committed version of a table's descriptor. It uses a separate transaction,
 // because if x read the descriptor itself, that read would conflict with the write that Lock may later make to it from
 // another transaction (see Fence).
-func (x *Transaction) readCommittedTable(ctx context.Context, id ID) (t *Table, err error) {
+func (x *Transaction) readCommitted(ctx context.Context, id ID) (d Descriptor, err error) {
 	if x.txn.Options().ReadOnly {
 		return nil, errReadOnly
 	}
 	err = x.manager.Run(ctx, "read table", x.names, func(ctx context.Context, side *Transaction) error {
-		t, err = side.ReadTableUnlocked(ctx, id)
+		d, err = side.readDescriptor(ctx, id, nil, true)
 		return err
 	})
-	if err == nil && t == nil {
+	if err == nil && d == nil {
 		err = x.droppedTableError(id)
 	}
-	return t, err
+	return d, err
 }
 
 func (x *Transaction) droppedTableError(id ID) error {
@@ -90,22 +95,21 @@ func (x *Transaction) storeAmendments(ctx context.Context, id ID) error {
 	if !x.amends(id) {
 		return nil
 	}
-	d, err := x.readLocked(ctx, id)
+	old, err := x.readLocked(ctx, id)
 	if err != nil {
 		return err
 	}
-	old, ok := d.(*Table)
-	if !ok {
+	if old == nil {
 		return x.droppedTableError(id)
 	}
-	if err := x.touch(id, old.Version); err != nil {
+	if err := x.touch(id, old.Head().Version); err != nil {
 		return err
 	}
 	n, err := amended(old, x.changes.amendments)
 	if err != nil {
 		return err
 	}
-	n.Version = old.Version + 1
+	n.Head().Version = old.Head().Version + 1
 	if err := x.store(ctx, n, old, x.foreignFence(old)); err != nil {
 		return err
 	}

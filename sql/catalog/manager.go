@@ -220,7 +220,7 @@ func (m *Manager) beginPoll() chan struct{} {
 
 // Begin returns the view of the schema for transaction t. The caller must end it with Committed or RolledBack.
 func (m *Manager) Begin(t *txn.Txn, names Names) *Transaction {
-	x := &Transaction{manager: m, txn: t, names: names}
+	x := &Transaction{manager: m, txn: t, names: names, readViews: readViews{began: t.ReadTimestamp()}}
 	m.activeMu.Lock()
 	x.next = m.active
 	if m.active != nil {

@@ -55,7 +55,7 @@ func (x *Transaction) refreshAfterMiss(ctx context.Context) (again bool, err err
 	return true, nil
 }
 
-// get returns the descriptor with the given ID as x sees it, or nil. It locks a table in AccessShare mode.
+// get returns the descriptor with the given ID as x sees it, or nil. It locks a table or view in AccessShare mode.
 func (x *Transaction) get(ctx context.Context, id ID) (Descriptor, error) {
 	d, err := x.getVersion(ctx, id)
 	return x.hosted.adopt(withCurrentTypes(x, d)), err
@@ -65,39 +65,41 @@ func (x *Transaction) get(ctx context.Context, id ID) (Descriptor, error) {
 // Unlike get, it does not bring the descriptor's user-defined types up to date, so it may miss a new enum label, for
 // example.
 func (x *Transaction) getVersion(ctx context.Context, id ID) (Descriptor, error) {
-	if x.private != nil || x.changed(id) || virtualByID[id] != nil {
-		return x.ownAtSnapshot(x.peek(id)), nil
+	if x.private != nil || virtualByID[id] != nil {
+		return x.peek(id), nil
 	}
-	if d := x.manager.current.Load().byID.get(id); d == nil || d.Kind() != TableKind {
+	if x.changed(id) {
+		return x.ownAtView(ctx, x.peek(id))
+	}
+	if d := x.manager.current.Load().byID.get(id); !HasRowType(d) {
 		if err := x.ensureLease(ctx); err != nil {
 			return nil, err
 		}
-		if d = x.manager.current.Load().byID.get(id); d == nil || d.Kind() != TableKind {
+		if d = x.manager.current.Load().byID.get(id); !HasRowType(d) {
 			return x.peek(id), nil
 		}
 	}
 	d, err := x.holdRelation(ctx, TableUse{id, AccessShare})
 	x.footprint.noteDescriptor(id, d)
-	t, ok := d.(*Table)
-	if err != nil || !ok {
-		return nil, err
+	if t, isTable := d.(*Table); isTable {
+		d, err = x.atSnapshot(ctx, t)
 	}
-	if t, err = x.atSnapshot(ctx, t); err != nil {
+	if err != nil || d == nil {
 		return nil, err
 	}
 	if !x.amends(id) {
-		return t, nil
+		return d, nil
 	}
-	own := x.changes.descriptors.get(id)
-	if v := own.Head().Version; v > t.Version || v == t.Version && !t.Uncommitted {
+	own, seen := x.changes.descriptors.get(id), d.Head()
+	if v := own.Head().Version; v > seen.Version || v == seen.Version && !seen.Uncommitted {
 		return own, nil
 	}
-	// Another transaction has changed the table since x amended it, or since x took its snapshot.
-	if t, err = amended(t, x.changes.amendments); err != nil {
+	// Another transaction has changed the relation since x amended it, or since x took its snapshot.
+	if d, err = amended(d, x.changes.amendments); err != nil {
 		return nil, err
 	}
-	t.Uncommitted = true
-	return t, nil
+	d.Head().Uncommitted = true
+	return d, nil
 }
 
 // Unlocked resolves relations without locking them and without waiting for schema changes. It is for functions that
@@ -366,6 +368,7 @@ func (x *Transaction) lookUp(
 	}
 search:
 	for {
+		mark := x.MarkNames()
 		schemas, err := x.schemasFor(ctx, name)
 		if err != nil {
 			return nil, nil, err
@@ -380,7 +383,7 @@ search:
 			if err != nil {
 				return nil, nil, err
 			}
-			if x.named(key) != id {
+			if x.named(key) != id || x.NamesMayHaveChanged(mark) {
 				continue search // the schema change that get waited for has dropped or renamed the relation
 			}
 			if d == nil {

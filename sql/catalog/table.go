@@ -378,6 +378,8 @@ type Table struct {
 	View *View `json:"-"`
 	// Past is set if the table is read at another time than the rest of its statement.
 	Past *Past `json:"-"`
+	// adaptation tells apart the copies that Transaction.adapt makes of one version. It is 0 in the original.
+	adaptation uint64
 
 	// Virtual generates the rows of a virtual table. It is nil for a stored table.
 	Virtual *VirtualTable `json:"-"`

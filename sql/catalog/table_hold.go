@@ -156,6 +156,7 @@ func (x *Transaction) LockStatementTables(ctx context.Context, tables []*Table, 
 		x.binding = false
 		defer func() { x.binding = true }()
 	}
+	mark := x.MarkNames()
 	for _, u := range uses {
 		if err := x.lockForStatement(ctx, u); err != nil {
 			return false, err
@@ -163,11 +164,24 @@ func (x *Transaction) LockStatementTables(ctx context.Context, tables []*Table, 
 	}
 	for _, t := range tables {
 		d, err := x.get(ctx, t.ID)
-		if err != nil || d == nil || d.Head().Version != t.Version || d.Head().Uncommitted != t.Uncommitted {
+		now, ok := d.(*Table)
+		if !ok || now.Version != t.Version || now.Uncommitted != t.Uncommitted || now.adaptation != t.adaptation {
 			return false, err
 		}
 	}
-	return true, nil
+	return !x.NamesMayHaveChanged(mark), nil
+}
+
+// LockStatementViews is LockStatementTables for the views of a statement, which it must lock first.
+func (x *Transaction) LockStatementViews(ctx context.Context, views []*View) (bool, error) {
+	mark := x.MarkNames()
+	for _, v := range views {
+		d, err := x.get(ctx, v.ID)
+		if err != nil || versionOf(d) != v.Version {
+			return false, err
+		}
+	}
+	return !x.NamesMayHaveChanged(mark), nil
 }
 
 // lockForStatement locks a table in one of the weak modes that queries and DML use. A statement that writes or locks
@@ -281,7 +295,7 @@ func (x *Transaction) holdRelation(ctx context.Context, u TableUse) (Descriptor,
 			continue
 		case h.locked < u.Mode && (t.Head().Guarded || fence != nil):
 			leaveQueue()
-			if err := x.lockWeakly(ctx, u, fence != nil); err != nil {
+			if err := x.lockWeakly(ctx, u); err != nil {
 				return nil, err
 			}
 			continue
@@ -357,172 +371,19 @@ func (x *Transaction) register(d Descriptor, mode TableMode) bool {
 // lockWeakly takes the KV locks for a weak lock mode. They are needed only if the table is Guarded or has a Fence,
 // which means that another transaction may want a strong lock (see table_lock.go). If the statement has read nothing
 // yet, its snapshot is then renewed, so that it sees the transactions that committed while it waited.
-func (x *Transaction) lockWeakly(ctx context.Context, u TableUse, fenced bool) error {
-	locks := u.Mode.locks(u.ID, 0)
-	restore := x.forbidWaiting()
-	err := x.lockNames(ctx, u, locks...)
-	restore()
-	waits := isLockNotAvailable(err) && x.wait == kvpb.WaitBlock
-	if waits {
-		err = x.lockNames(ctx, u, locks...)
-	}
-	if err != nil {
+func (x *Transaction) lockWeakly(ctx context.Context, u TableUse) error {
+	if err := x.lockNames(ctx, u, u.Mode.locks(u.ID, 0)...); err != nil {
 		return err
 	}
 	x.mu.Lock()
 	h := x.hold(u.ID)
 	h.locked = max(h.locked, u.Mode)
 	x.mu.Unlock()
-	if fenced || waits {
-		// While x waited, the owner of the shared fence may have upgraded its lock, changed the table and committed, or
-		// the holder of a strong lock may have revoked a privilege. Refresh the cache to see that change.
-		if err := x.manager.refresh(ctx); err != nil {
-			return err
-		}
+	// The previous holder of a strong lock may have changed the schema. Even if x has not had to wait for it, this node
+	// may have yet to learn of that.
+	if err := x.manager.refresh(ctx); err != nil {
+		return err
 	}
 	x.txn.Renew()
 	return nil
-}
-
-// atSnapshot adapts t, the newest version of a table's descriptor, to x's read timestamp, which may be older than t.
-//
-// As in PostgreSQL, a statement sees the newest schema whatever its snapshot is, so that every constraint is enforced.
-// But the rows in an older snapshot are missing from newer indexes, and need not satisfy newer constraints. atSnapshot
-// therefore returns a copy in which those indexes are marked AfterSnapshot and those constraints are marked as not
-// validated, so that the planner relies on neither. If TRUNCATE or a table rewrite has replaced the primary index since
-// the snapshot, it returns the descriptor as of the snapshot instead, which can only be used for reading.
-func (x *Transaction) atSnapshot(ctx context.Context, t *Table) (*Table, error) {
-	if !x.txn.ReadTimestamp().Less(t.ModificationTime) {
-		return t, nil
-	}
-	x.txn.Renew()
-	at := x.txn.ReadTimestamp()
-	if !at.Less(t.ModificationTime) {
-		return t, nil
-	}
-	x.mu.Lock()
-	seen, known := x.adapted[t.ID]
-	x.mu.Unlock()
-	if known && seen.at == at && seen.table.Version == t.Version {
-		return seen.table, nil
-	}
-	old, err := x.readTable(ctx, t.ID, false)
-	if err == nil && old != nil && old.Primary.ID != t.Primary.ID {
-		inserts := x.txn.Options().Isolation == kvpb.ReadCommitted && x.holdsIn(t.ID, RowExclusive)
-		if inserts && old.Truncations != t.Truncations {
-			// The statement has routed a row to a partition that it has not read, or x.adapted would have it.
-			return t, nil
-		}
-		// Read the descriptor again, this time adding it to the read set. That keeps the transaction from refreshing
-		// its timestamp past the rewrite after it has read rows from the old primary index.
-		old, err = x.readTable(ctx, t.ID, true)
-	}
-	if err != nil {
-		return nil, err
-	}
-	n := adaptTable(t, old)
-	if n.Primary.ID != t.Primary.ID {
-		if err := x.useSnapshotRowTypes(ctx, n); err != nil {
-			return nil, err
-		}
-	}
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	if x.adapted == nil {
-		x.adapted = map[ID]adaptedTable{}
-	}
-	x.adapted[t.ID] = adaptedTable{n, at}
-	return n, nil
-}
-
-// adaptTable computes the result of atSnapshot from the newest version of a table and the version in the snapshot. old
-// is nil if the table did not exist then.
-func adaptTable(newest, old *Table) *Table {
-	n := Clone(newest)
-	if old == nil {
-		old = &Table{Primary: n.Primary}
-		if n.Incremental != nil {
-			n.Incremental = &Incremental{Tables: n.Incremental.Tables, State: n.Incremental.State, AfterSnapshot: true}
-		}
-	}
-	if old.Primary.ID != n.Primary.ID {
-		old.Header, old.Schema = n.Header, n.Schema // the name and the privileges are the current ones
-		old.Uncommitted = true
-		return old
-	}
-	n.Uncommitted = true
-	if n.Detaching() != 0 && old.Detaching() != n.Detaching() {
-		n.SetDetaching(0) // The snapshot still sees the partition.
-	}
-	for i := range n.Indexes {
-		was := old.Index(n.Indexes[i].ID)
-		n.Indexes[i].AfterSnapshot = was == nil || was.State != Public
-	}
-	for i := range n.Columns {
-		c := &n.Columns[i]
-		if was := old.Column(c.ID); c.NotNull && was != nil && !was.NeverNull() {
-			c.NotNullAfterSnapshot = true
-		}
-	}
-	for i := range n.ForeignKeys {
-		f := &n.ForeignKeys[i]
-		proven := func(was ForeignKey) bool { return was.OID == f.OID && !was.NotValid }
-		f.NotValid = f.NotValid || !slices.ContainsFunc(old.ForeignKeys, proven)
-	}
-	return n
-}
-
-// ownAtSnapshot is the counterpart of atSnapshot for x's own version of a descriptor, which may be nil. If x has built
-// an index, filled an incremental view or validated NOT NULL from rows that are newer than its snapshot, it returns a
-// copy in which these are marked AfterSnapshot. Storing a descriptor removes the marks.
-func (x *Transaction) ownAtSnapshot(d Descriptor) Descriptor {
-	isNewer := func(id ID) bool { return slices.Contains(x.lockedAfterSnapshot, id) }
-	t, ok := d.(*Table)
-	if !ok || len(x.lockedAfterSnapshot) == 0 {
-		return d
-	}
-	n := cloneIndexed(t).(*Table)
-	n.Uncommitted = t.Uncommitted
-	if v := t.Incremental; v != nil && slices.ContainsFunc(v.Tables, isNewer) {
-		n.Incremental = &Incremental{Tables: v.Tables, State: v.State, AfterSnapshot: true}
-	}
-	old, _ := x.base().byID.get(t.ID).(*Table)
-	if old == nil || old.Primary.ID != t.Primary.ID || !isNewer(t.ID) { // After a rewrite, x sees the newest rows.
-		return n
-	}
-	for i := range n.Indexes {
-		n.Indexes[i].AfterSnapshot = old.Index(n.Indexes[i].ID) == nil
-	}
-	for i := range n.Columns {
-		was := old.Column(n.Columns[i].ID)
-		n.Columns[i].NotNullAfterSnapshot = was != nil && !was.NeverNull()
-	}
-	return n
-}
-
-// removeSnapshotMarks undoes the effect of ownAtSnapshot on a clone.
-func (t *Table) removeSnapshotMarks() {
-	if v := t.Incremental; v != nil {
-		t.Incremental = &Incremental{Tables: v.Tables, State: v.State}
-	}
-	for i := range t.Indexes {
-		t.Indexes[i].AfterSnapshot = false
-	}
-	for i := range t.Columns {
-		t.Columns[i].NotNullAfterSnapshot = false
-	}
-}
-
-// readTable reads a table's descriptor at the transaction's snapshot, and returns nil if there is none. If tracked is
-// set, the read is validated when the transaction refreshes.
-func (x *Transaction) readTable(ctx context.Context, id ID, tracked bool) (*Table, error) {
-	key := descriptorKey(id)
-	responses, err := x.txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key}},
-		Untracked: !tracked})
-	if err != nil || responses[0].Value == nil {
-		return nil, err
-	}
-	d, err := x.decode(id, responses[0].Value, responses[0].Timestamp)
-	t, _ := d.(*Table)
-	return t, err
 }

@@ -195,7 +195,27 @@ func (x *Transaction) lockNames(ctx context.Context, u TableUse, locks ...txn.Na
 	// breaking a deadlock (see kvpb.Header.Yields).
 	part := locks[0].Key[len(locks[0].Key)-1]
 	yields := u.Mode >= Share && part != strongPart
-	return x.txn.LockNames(ctx, locks, txn.NameOptions{Wait: x.wait, Timeout: x.lockTimeout, Yields: yields})
+	err := x.txn.LockNames(ctx, locks, txn.NameOptions{Wait: x.wait, Timeout: x.lockTimeout, Yields: yields})
+	if err == nil {
+		x.grants++
+		x.txn.CommitAfterPresent() // The grant has moved the clock past the commits of the earlier holders.
+	}
+	return err
+}
+
+// NameMark is the moment at which a statement began to resolve its names.
+type NameMark struct {
+	schema *snapshot
+	grants int
+}
+
+// MarkNames returns a mark for NamesMayHaveChanged.
+func (x *Transaction) MarkNames() NameMark { return NameMark{x.base(), x.grants} }
+
+// NamesMayHaveChanged reports whether x has queued for a table lock since a mark, and the schema has changed. The
+// statement must then resolve all its names again, because the previous holder may have given them other meanings.
+func (x *Transaction) NamesMayHaveChanged(since NameMark) bool {
+	return x.grants != since.grants && x.base() != since.schema
 }
 
 // granted records that x holds a table in a strong mode.
@@ -417,7 +437,7 @@ func (m *Manager) guard(ctx context.Context, id ID) error {
 	if err := m.refresh(ctx); err != nil {
 		return err
 	}
-	if t, ok := m.current.Load().byID.get(id).(*Table); !ok || t.Guarded {
+	if d := m.current.Load().byID.get(id); d == nil || d.Head().Guarded {
 		return nil
 	}
 	if err := m.setGuarded(ctx, id, true, nil); err != nil {
@@ -437,17 +457,16 @@ func (m *Manager) setGuarded(
 			}
 		}
 		d, err := side.readLocked(ctx, id)
-		t, ok := d.(*Table)
-		if err != nil || !ok || t.Guarded == guarded {
+		if err != nil || d == nil || d.Head().Guarded == guarded {
 			return err
 		}
-		if err := side.touch(id, t.Version); err != nil {
+		if err := side.touch(id, d.Head().Version); err != nil {
 			return err
 		}
-		n := Clone(t)
-		n.Version++
-		n.Guarded = guarded
-		return side.store(ctx, n, t, t.Fence)
+		n := Clone(d)
+		n.Head().Version++
+		n.Head().Guarded = guarded
+		return side.store(ctx, n, d, d.Head().Fence)
 	})
 }
 
@@ -478,15 +497,15 @@ func (x *Transaction) QueueForChange(ctx context.Context, mode TableMode, relate
 	}
 	var ids []ID
 	for _, name := range names {
-		t, err := x.peekTable(ctx, name)
+		d, err := x.peekRelation(ctx, name)
 		if err != nil {
 			return err
 		}
-		if t == nil || t.IsVirtual() {
+		if !x.isLockable(d) || virtualByID[d.Head().ID] != nil {
 			continue
 		}
-		ids = append(ids, t.ID)
-		if related {
+		ids = append(ids, d.Head().ID)
+		if t, isTable := d.(*Table); isTable && related {
 			for _, f := range t.ForeignKeys {
 				ids = append(ids, f.ReferencedTable)
 			}
@@ -545,17 +564,16 @@ func (x *Transaction) TryBlockSchemaChanges(ctx context.Context, id ID) (bool, e
 	return err == nil, err
 }
 
-// peekTable returns the table that has the given name, or an index of that name, without locking it. It returns nil if
-// there is none.
-func (x *Transaction) peekTable(ctx context.Context, name Name) (*Table, error) {
+// peekRelation returns the relation that has the given name, or an index of that name, without locking it. It returns
+// nil if there is none.
+func (x *Transaction) peekRelation(ctx context.Context, name Name) (Descriptor, error) {
 	schemas, err := x.schemasFor(ctx, name)
 	if err != nil {
 		return nil, err
 	}
 	for _, s := range schemas {
 		if id := x.named(nameKey{s.ID, relationNames, name.Object}); id != 0 {
-			t, _ := x.peek(id).(*Table)
-			return t, nil
+			return x.peek(id), nil
 		}
 	}
 	return nil, nil
@@ -654,8 +672,8 @@ func (m *Manager) unguard(ctx context.Context) {
 		after += m.config.GuardDuration * time.Duration(1+m.config.Node%8)
 	}
 	for d := range m.current.Load().byID.search(ofClass(guardedClass)) {
-		t, ok := d.(*Table)
-		if !ok || !t.Guarded || t.Fence != nil || m.now()-t.ModificationTime.WallTime < int64(after) {
+		t := d.Head()
+		if !t.Guarded || t.Fence != nil || m.now()-t.ModificationTime.WallTime < int64(after) {
 			continue
 		}
 		err := m.setGuarded(ctx, t.ID, false, func(ctx context.Context, side *Transaction) error {

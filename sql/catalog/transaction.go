@@ -33,13 +33,15 @@ type Transaction struct {
 	next, previous *Transaction // guarded by Manager.activeMu
 
 	mu sync.Mutex
-	// holds are the tables that the transaction uses or locks. Guarded by mu, as is adapted.
+	// holds are the tables that the transaction uses or locks. Guarded by mu.
 	holds       []tableHold
 	inlineHolds [4]tableHold // initial backing array of holds
-	adapted     map[ID]adaptedTable
-	wanted      TableUse // the lock requested last; guarded by mu
+	wanted      TableUse     // the lock requested last; guarded by mu
 	wait        kvpb.WaitPolicy
 	lockTimeout time.Duration
+	grants      int // the number of successful calls of lockNames
+
+	readViews
 
 	// private, if set, is the schema that the transaction sees instead of the node's cache. historical is set if that
 	// is the schema of AS OF SYSTEM TIME.
@@ -102,12 +104,6 @@ type Transaction struct {
 	// charged is the amount in limits.Account. copiedBytes is the memory of private or listed.
 	limits               Limits
 	charged, copiedBytes int64
-}
-
-// adaptedTable is a result of atSnapshot, and the read timestamp that it is for.
-type adaptedTable struct {
-	table *Table
-	at    hlc.Timestamp
 }
 
 // Savepoint records a transaction's schema changes up to some point.

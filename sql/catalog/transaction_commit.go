@@ -77,7 +77,7 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 		if d == nil || d.Head().Fence == nil || !x.owns(d.Head().Fence) {
 			return x.StaleDescriptorError(id)
 		}
-		if err := x.Write(ctx, Clone(d)); err != nil {
+		if err := x.WriteKeepingFence(ctx, Clone(d)); err != nil {
 			return err
 		}
 	}

@@ -82,6 +82,23 @@ func (t *TransactionIDs) RaiseFloor(floor uint64, at hlc.Timestamp) (running []u
 	return slices.DeleteFunc(running, func(id uint64) bool { return id >= floor }), !at.Less(t.log.horizon)
 }
 
+// SkipTo gives out no more numbers below least, and returns a floor for all later ones. Unlike RaiseFloor, it gets a
+// new block before it discards the current one, so that only the caller waits for the counter.
+func (t *TransactionIDs) SkipTo(ctx context.Context, least uint64) (floor uint64, _ error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for t.current.next < least {
+		used := t.size - (t.current.end - t.current.next)
+		t.request(min(max(minIDBlock, 2*used), maxIDBlock))
+		if err := t.wait(ctx, emptyWait); err != nil {
+			return 0, err
+		}
+	}
+	t.floor = max(t.floor, t.current.next)
+	t.discardBelowFloor()
+	return t.floor, nil
+}
+
 // discardBelowFloor discards whole blocks, because the floor never lies within one. The caller must hold t.mu.
 func (t *TransactionIDs) discardBelowFloor() {
 	if t.current.next < t.floor {

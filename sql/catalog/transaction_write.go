@@ -51,7 +51,11 @@ func (x *Transaction) WithDraft(t *Table, bind func() error) error {
 
 // Write stores a modified clone of a descriptor and sets its next Version. A table that other transactions may be using
 // must be locked first, unless the change is compatible with them, as a step of an online schema change is.
+// Write locks a view by itself, and so does Drop.
 func (x *Transaction) Write(ctx context.Context, d Descriptor) error {
+	if err := x.lockView(ctx, d); err != nil {
+		return err
+	}
 	h := d.Head()
 	old, err := x.acquire(ctx, d)
 	if err != nil {
@@ -92,6 +96,9 @@ func (x *Transaction) foreignFence(d Descriptor) *Fence {
 
 // Drop removes a descriptor and its name.
 func (x *Transaction) Drop(ctx context.Context, d Descriptor) error {
+	if err := x.lockView(ctx, d); err != nil {
+		return err
+	}
 	old, err := x.acquire(ctx, d)
 	if err != nil {
 		return err
@@ -289,6 +296,7 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 	if _, err := x.txn.Send(ctx, batch); err != nil {
 		return err
 	}
+	x.lastStored = batch.Requests[0].Sequence
 	for _, n := range freed {
 		x.changes.names.set(n, 0)
 	}

@@ -41,7 +41,7 @@ func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t 
 		}
 		release(ctx)
 	})
-	version, err := env.tx.stepOnline(ctx, id,
+	version, err := env.tx.stepOnline(ctx, CreatingIndex, id,
 		func(ctx context.Context, x *catalog.Transaction, n *catalog.Table) error {
 			release(ctx) // releases the job of an earlier attempt
 			var err error
@@ -98,9 +98,10 @@ func (env *Env) backfillOnline(ctx context.Context, id catalog.ID, ix *catalog.I
 	if err := env.catalog.WaitForWriters(ctx, id, version); err != nil {
 		return err
 	}
-	version, err := env.tx.stepOnline(ctx, id, func(_ context.Context, _ *catalog.Transaction, n *catalog.Table) error {
-		return changeJobIndex(n, ix.ID, ix.Job, func(ix *catalog.Index) { ix.State = catalog.WriteOnly })
-	})
+	version, err := env.tx.stepOnline(ctx, CreatingIndex, id,
+		func(_ context.Context, _ *catalog.Transaction, n *catalog.Table) error {
+			return changeJobIndex(n, ix.ID, ix.Job, func(ix *catalog.Index) { ix.State = catalog.WriteOnly })
+		})
 	if err != nil {
 		return err
 	}

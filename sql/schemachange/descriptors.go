@@ -208,15 +208,14 @@ func (ds *descriptors) amend(ctx context.Context, r catalog.Descriptor, change f
 		}
 		return ds.catalog.WriteSystemGrants(ctx, o)
 	}
-	t, ok := r.(*catalog.Table)
-	if !ok {
-		n := catalog.Clone(r)
-		if err := change(n); err != nil {
-			return err
-		}
-		return ds.catalog.Write(ctx, n)
+	if catalog.HasRowType(r) {
+		return ds.catalog.AmendRelation(ctx, r.Head().ID, change)
 	}
-	return ds.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error { return change(n) })
+	n := catalog.Clone(r)
+	if err := change(n); err != nil {
+		return err
+	}
+	return ds.catalog.Write(ctx, n)
 }
 
 // removeForeignKey removes a foreign key from both its tables, which it locks, and its copies for partitions.

@@ -55,9 +55,10 @@ func (env *Env) dropIndexOnline(ctx context.Context, t *catalog.Table, ix *catal
 		return err
 	}
 	setState := func(ctx context.Context, state catalog.State) (catalog.Version, error) {
-		return env.tx.stepOnline(ctx, t.ID, func(_ context.Context, _ *catalog.Transaction, n *catalog.Table) error {
-			return changeJobIndex(n, ix.ID, ix.Job, func(ix *catalog.Index) { ix.State = state })
-		})
+		return env.tx.stepOnline(ctx, DroppingIndex, t.ID,
+			func(_ context.Context, _ *catalog.Transaction, n *catalog.Table) error {
+				return changeJobIndex(n, ix.ID, ix.Job, func(ix *catalog.Index) { ix.State = state })
+			})
 	}
 	if ix.State == catalog.Public {
 		version, err := setState(ctx, catalog.WriteOnly)

@@ -199,7 +199,7 @@ func (f *flashback) lockModes(ctx context.Context) (map[catalog.ID]catalog.Table
 		switch now := f.present.Get(id); {
 		case now == nil || now.Kind() == catalog.SequenceKind:
 			modes[id] = catalog.ShareRowExclusive
-		case now.Kind() != catalog.TableKind:
+		case !catalog.HasRowType(now):
 		case !isTable || f.redefines(id) || len(f.copiedIndexes(t)) > 0:
 			modes[id] = catalog.AccessExclusive
 		case f.scope[id]:

@@ -160,10 +160,10 @@ func (env *Env) ownTable(ctx context.Context, name catalog.Name) *catalog.Table 
 	return nil
 }
 
-// isRelationKind reports whether the name of an object of this kind is that of a table or an index.
+// isRelationKind reports whether the name of an object of this kind is that of a table, a view or an index.
 func isRelationKind(k parser.ObjectKind) bool {
 	return k == parser.ObjectTable || k == parser.ObjectIndex || k == parser.ObjectMaterializedView ||
-		k == parser.ObjectForeignTable || k.IsPartOfRelation()
+		k == parser.ObjectForeignTable || k == parser.ObjectView || k.IsPartOfRelation()
 }
 
 // referencedTables returns the tables that new foreign keys reference.

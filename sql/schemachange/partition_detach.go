@@ -91,7 +91,7 @@ func (env *Env) beginDetach(ctx context.Context, parent, child *catalog.Table) e
 	if err := env.awaitReferencingWriters(ctx, child); err != nil {
 		return err
 	}
-	version, err := env.tx.stepOnline(ctx, parent.ID,
+	version, err := env.tx.stepOnline(ctx, DetachingPartition, parent.ID,
 		func(ctx context.Context, x *catalog.Transaction, n *catalog.Table) error {
 			n.SetDetaching(child.ID)
 			if err := x.WriteKeepingFence(ctx, n); err != nil {

@@ -107,7 +107,7 @@ func (env *Env) awaitTable(ctx context.Context, id catalog.ID) (bool, error) {
 // any other it waits for the table's transactions twice, without blocking new ones.
 func (env *Env) awaitUsers(ctx context.Context, table catalog.ID) error {
 	for _, waits := range []bool{true, true, false} {
-		version, err := env.tx.stepOnline(ctx, table,
+		version, err := env.tx.stepOnline(ctx, AwaitingUsers, table,
 			func(_ context.Context, _ *catalog.Transaction, t *catalog.Table) error {
 				t.Reindexing = waits
 				return nil
@@ -308,7 +308,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 		return "", err
 	}
 	var added catalog.Index
-	version, err := env.tx.stepOnline(ctx, table,
+	version, err := env.tx.stepOnline(ctx, RebuildingIndex, table,
 		func(ctx context.Context, x *catalog.Transaction, t *catalog.Table) error {
 			ix, err := publicIndex(t, oid)
 			if err != nil {
@@ -339,27 +339,28 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 		return "", err
 	}
 	var old catalog.Index
-	_, err = env.tx.stepOnline(ctx, table, func(ctx context.Context, x *catalog.Transaction, t *catalog.Table) error {
-		ix, err := publicIndex(t, oid)
-		if err != nil {
-			return err
-		}
-		built := t.Index(added.ID)
-		if built == nil || built.State != catalog.WriteOnly {
-			return indexGone(ix.Name)
-		}
-		old = *ix
-		*built = withoutIdentity(old)
-		built.OID, built.Name, built.State = added.OID, added.Name, catalog.WriteOnly
-		ix.ID, ix.Centroids = added.ID, added.Centroids
-		if built.Job, err = env.cleanup.holdRetirement(ctx, x, undoOf(t, old.ID)); err != nil {
-			return err
-		}
-		if err := env.cleanup.jobs.Finish(ctx, x.Txn(), added.Job); err != nil {
-			return err
-		}
-		return moveReferencesOnline(ctx, x, t, old.ID, added.ID)
-	})
+	_, err = env.tx.stepOnline(ctx, RebuildingIndex, table,
+		func(ctx context.Context, x *catalog.Transaction, t *catalog.Table) error {
+			ix, err := publicIndex(t, oid)
+			if err != nil {
+				return err
+			}
+			built := t.Index(added.ID)
+			if built == nil || built.State != catalog.WriteOnly {
+				return indexGone(ix.Name)
+			}
+			old = *ix
+			*built = withoutIdentity(old)
+			built.OID, built.Name, built.State = added.OID, added.Name, catalog.WriteOnly
+			ix.ID, ix.Centroids = added.ID, added.Centroids
+			if built.Job, err = env.cleanup.holdRetirement(ctx, x, undoOf(t, old.ID)); err != nil {
+				return err
+			}
+			if err := env.cleanup.jobs.Finish(ctx, x.Txn(), added.Job); err != nil {
+				return err
+			}
+			return moveReferencesOnline(ctx, x, t, old.ID, added.ID)
+		})
 	if err != nil {
 		return "", err
 	}

@@ -74,7 +74,7 @@ func (r *removal) run(ctx context.Context) error {
 		}
 		var tables []catalog.Relation
 		for _, id := range r.affected() {
-			if t, ok := r.graph.Get(id).(*catalog.Table); ok && !locked[id] {
+			if t, ok := r.graph.Get(id).(catalog.Relation); ok && catalog.HasRowType(t) && !locked[id] {
 				locked[id], tables = true, append(tables, t)
 			}
 		}

@@ -44,11 +44,31 @@ func (tx *statementTxn) isSmall(ctx context.Context, t *catalog.Table) (small bo
 	return small, err
 }
 
+// OnlineChange is a kind of schema change whose steps other transactions can see. test/sql/online pauses each kind in
+// each of its phases.
+type OnlineChange int
+
+// The kinds of online changes. OnlineChanges is their number.
+const (
+	CreatingIndex OnlineChange = iota
+	RebuildingIndex
+	AwaitingUsers
+	DroppingIndex
+	DetachingPartition
+	OnlineChanges
+)
+
+// String returns the name of the transactions that make the steps.
+func (c OnlineChange) String() string {
+	return [OnlineChanges]string{"create index", "rebuild index", "await users", "drop index", "detach partition"}[c]
+}
+
 // stepOnline changes a table in a separate transaction and returns the new version.
 func (tx *statementTxn) stepOnline(
-	ctx context.Context, id catalog.ID, change func(context.Context, *catalog.Transaction, *catalog.Table) error,
+	ctx context.Context, kind OnlineChange, id catalog.ID,
+	change func(context.Context, *catalog.Transaction, *catalog.Table) error,
 ) (version catalog.Version, err error) {
-	err = tx.manager.Run(ctx, "index step", tx.catalog.Names(),
+	err = tx.manager.Run(ctx, kind.String(), tx.catalog.Names(),
 		func(ctx context.Context, x *catalog.Transaction) error {
 			t, err := x.Reload(ctx, id)
 			if err != nil {

@@ -31,7 +31,13 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 		return err
 	}
 	v.Schema, v.Database, v.Name, v.Owner = schema.ID, env.catalog.CurrentDatabase().ID, s.Name.Name, env.auth.user
-	old, err := env.catalog.Relation(ctx, catalog.Name{Schema: schema.Name, Object: s.Name.Name})
+	name := catalog.Name{Schema: schema.Name, Object: s.Name.Name}
+	if s.Replace {
+		if err := env.catalog.QueueForChange(ctx, catalog.AccessExclusive, false, name); err != nil {
+			return err
+		}
+	}
+	old, err := env.catalog.Relation(ctx, name)
 	if err != nil {
 		return err
 	}

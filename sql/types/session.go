@@ -118,10 +118,11 @@ type ConnectionFunctions interface {
 	ServerAddress() netip.AddrPort
 	// CurrentQuery returns the query string that the client sent.
 	CurrentQuery() string
-	// TransactionID returns the transaction's number for txid_current, assigning one if necessary.
-	// TransactionIDIfAssigned returns false if none has been assigned.
+	// TransactionID returns the transaction's number for xmin, assigning one if necessary.
 	TransactionID(ctx context.Context) (uint64, error)
-	TransactionIDIfAssigned(ctx context.Context) (uint64, bool, error)
+	// ShownTransactionID returns that number for txid_current, and ensures that all later ones are higher on every
+	// node. Unless assign is set, it returns 0 if the transaction has none.
+	ShownTransactionID(ctx context.Context, assign bool) (uint64, error)
 	// RecentTransactionID returns the number from which age(xid) counts. It does not change during the transaction.
 	RecentTransactionID(ctx context.Context) (uint64, error)
 	// CurrentSnapshot lists the transactions whose outcome the statement may not see. The error is 40001 if a node has

@@ -77,6 +77,8 @@ type Request struct {
 type Floor struct {
 	ID uint64        `json:"id"`
 	At hlc.Timestamp `json:"at"`
+	// Skip asks for catalog.TransactionIDs.SkipTo instead, whose result is Answer.Floor.
+	Skip bool `json:"skip,omitempty"`
 }
 
 // Answer is the response to a Request.
@@ -93,6 +95,7 @@ type Answer struct {
 	Scans      map[catalog.ID]catalog.ScanCount `json:"scans,omitempty"`
 	Budgets    []rolebudget.Usage               `json:"budgets,omitempty"`
 	Running    []uint64                         `json:"running,omitempty"`
+	Floor      uint64                           `json:"floor,omitempty"`
 
 	Statements     []querystats.Statement `json:"statements,omitempty"`
 	StatementsInfo *querystats.Info       `json:"statementsInfo,omitempty"`

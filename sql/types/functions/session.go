@@ -241,12 +241,12 @@ func backendAnswer(s types.SessionFunctions, pid int64, found bool, err error) (
 
 func defineTransactions(d definitions) {
 	current := func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
-		id, err := s.TransactionID(ctx.Ctx)
+		id, err := s.ShownTransactionID(ctx.Ctx, true)
 		return types.Int(int64(id)), err
 	}
 	assigned := func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
-		id, ok, err := s.TransactionIDIfAssigned(ctx.Ctx)
-		if err != nil || !ok {
+		id, err := s.ShownTransactionID(ctx.Ctx, false)
+		if err != nil || id == 0 {
 			return types.DNull, err
 		}
 		return types.Int(int64(id)), nil

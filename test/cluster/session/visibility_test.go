@@ -27,6 +27,23 @@ func newObjectsAreKnownOnAllNodes(t *testing.T, d *node.Demo) {
 	}
 }
 
+// transactionIDsIncreaseAcrossNodes checks consecutive transactions that ask for their IDs before or after they write.
+func transactionIDsIncreaseAcrossNodes(t *testing.T, d *node.Demo) {
+	o := connect(t, d.Nodes[0], "observer")
+	o.run("CREATE TABLE ordered (step int PRIMARY KEY, id xid8 DEFAULT pg_current_xact_id())")
+	for step := range 12 {
+		sql := "INSERT INTO ordered VALUES (%d)"
+		if step%2 == 1 {
+			sql = "INSERT INTO ordered VALUES (%d, NULL); UPDATE ordered SET id = DEFAULT WHERE id IS NULL"
+		}
+		connect(t, d.Nodes[step%len(d.Nodes)], "writer").run(fmt.Sprintf(sql, step))
+	}
+	got := o.text("SELECT string_agg(step::text, ' ' ORDER BY id) FROM ordered WHERE xmin = id::xid")
+	if got != "0 1 2 3 4 5 6 7 8 9 10 11" {
+		t.Errorf("in the order of their IDs, the transactions are %s", got)
+	}
+}
+
 // lockingCursorsFollowUpdates checks that a READ COMMITTED cursor returns the newest version of a row that it waited
 // for. At least one of the nodes is not the leaseholder, so the update is within its clock uncertainty.
 func lockingCursorsFollowUpdates(t *testing.T, d *node.Demo) {
