@@ -57,6 +57,12 @@ func Logger() *slog.Logger {
 // Start starts a node with an empty database. The node stops when the test ends.
 func Start(t testing.TB) *Node {
 	t.Helper()
+	return StartThrough(t, func(router kv.Sender) kv.Sender { return router })
+}
+
+// StartThrough is like Start, but all requests of transactions pass through the result of wrap.
+func StartThrough(t testing.TB, wrap func(kv.Sender) kv.Sender) *Node {
+	t.Helper()
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -66,7 +72,9 @@ func Start(t testing.TB) *Node {
 	logger := Logger()
 	store := onestore.Open(t)
 	noPeers := func() (peers []kv.Sender, complete bool) { return nil, true }
-	db := txn.NewDB(txn.Config{Sender: store.Router, Clock: store.Clock, Node: 1, Logger: logger, ClockPeers: noPeers})
+	db := txn.NewDB(txn.Config{
+		Sender: wrap(store.Router), Clock: store.Clock, Node: 1, Logger: logger, ClockPeers: noPeers,
+	})
 	t.Cleanup(db.Close)
 	schema := catalog.NewManager(catalog.Config{DB: db, Node: 1, Logger: logger})
 	registry := jobs.NewRegistry(jobs.Config{DB: db, Node: 1, Logger: logger})
