@@ -78,19 +78,6 @@ func (s *Server) runningTransactions(ctx context.Context, floor *peer.Floor) ([]
 	return running, nil
 }
 
-// members returns the nodes that have not been decommissioned, whether or not they are alive.
-func (s *Server) members() (ids []kvpb.NodeID) {
-	if s.config.Topology == nil {
-		return []kvpb.NodeID{s.config.Node}
-	}
-	for _, n := range s.config.Topology.Nodes() {
-		if n.Membership != "decommissioned" {
-			ids = append(ids, n.ID)
-		}
-	}
-	return ids
-}
-
 // orderTransactionID returns when all nodes give out only higher numbers than id. It asks those of which that is not
 // known yet, so it costs little while one node has all the transactions that show their numbers.
 func (s *Server) orderTransactionID(ctx context.Context, id uint64) error {
@@ -128,39 +115,17 @@ func (s *Server) answerFloor(ctx context.Context, floor *peer.Floor, a *peer.Ans
 	}
 }
 
-// raiseFloor sends a floor to a node. If that does not answer, it waits until the node can be excluded, and returns an
-// empty answer.
+// raiseFloor sends a floor to a node, unless that is excluded.
 func (s *Server) raiseFloor(ctx context.Context, node kvpb.NodeID, floor *peer.Floor) (*peer.Answer, error) {
-	const pause = 250 * time.Millisecond
-	for {
-		since, excluded, err := s.config.Catalog.ExcludedSince(ctx, node)
-		switch {
-		case err != nil:
-			return nil, err
-		case excluded && !floor.At.Less(since):
-			return &peer.Answer{}, nil
-		case excluded: // The session can retry this error by itself.
-			return nil, &kvpb.TransactionRetryError{Reason: kvpb.RetryDeadline, At: since}
-		}
-		asking, cancel := context.WithTimeout(ctx, peer.Timeout)
-		a, err := s.peers.Ask(asking, node, &peer.Request{Floor: floor})
-		cancel()
-		switch {
-		case err == nil && a.Found:
-			return a, nil
-		case err == nil && !floor.Skip:
-			return nil, pgerror.Newf(pgerror.SerializationFailure,
-				"node %d no longer knows which transactions were running when the snapshot was taken", node)
-		}
-		if err := s.config.Catalog.Exclude(ctx, node); err != nil {
-			return nil, err
-		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		}
+	a, err := s.askOrExclude(ctx, node, &peer.Request{Floor: floor}, floor.At)
+	switch {
+	case err != nil || a.Found:
+		return a, err
+	case floor.Skip: // The session can retry this error by itself.
+		return nil, &kvpb.TransactionRetryError{Reason: kvpb.RetryDeadline}
 	}
+	return nil, pgerror.Newf(pgerror.SerializationFailure,
+		"node %d no longer knows which transactions were running when the snapshot was taken", node)
 }
 
 // preparedAt returns the numbers of the transactions that were prepared at a timestamp.

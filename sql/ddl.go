@@ -73,7 +73,11 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 		return "", err
 	}
 	s.tx.statements++
-	s.tx.ranDDL = true
+	s.tx.ranDDL, p.isDDL = true, true
+	// Any other statement that is alone reads only under its locks, and may have separate transactions write for it.
+	if _, fills := n.(*parser.CreateTable); fills || !s.tx.autoCommits() {
+		s.allowBackdating()
+	}
 	if t, ok := n.(*parser.CreateTable); ok && (t.OnCommit == "delete" || t.OnCommit == "drop") {
 		s.temporary.onCommit = true
 	}

@@ -29,6 +29,7 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 	if p.simple && p.prepared.template == nil && len(plan.Parameters) > 0 {
 		return s.planner.refuseParameters(ctx, p.prepared.statement.AST, p.prepared.text)
 	}
+	s.tx.lockedRows = s.tx.lockedRows || len(plan.Locked) > 0
 	if s.tx.readOnly && !plan.ReadOnly {
 		if err := s.tx.checkPlanWritable(ctx, plan, writingName(p.prepared.statement.AST, plan)); err != nil {
 			return err
@@ -253,7 +254,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	options := s.tx.kv.Options()
 	e.Isolation, e.StableSnapshot, e.LockTimeout = options.Isolation, hlc.Timestamp{}, current.LockTimeout
 	if options.StableSnapshot {
-		e.StableSnapshot = s.tx.kv.ReadTimestamp()
+		e.StableSnapshot = s.tx.kv.TimestampOf(nil)
 	}
 	e.Types, e.Session, e.InBlock = &s.types, &s.functions, s.tx.state == inBlock
 	e.Memory, e.Disk, e.DiskLimit = s.memory, s.disk(), current.TempFileLimit

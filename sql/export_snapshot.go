@@ -31,7 +31,7 @@ func (s *sessionFunctions) ExportSnapshot(ctx context.Context) (string, error) {
 	}
 	s.tx.kv.PinSnapshot()
 	snapshot := peer.ExportedSnapshot{
-		Timestamp:    s.tx.kv.ReadTimestamp(),
+		Timestamp:    s.tx.kv.TimestampOf(nil),
 		Database:     s.request.Database,
 		Serializable: isolationLevel(s.tx.isolation) == kvpb.Serializable,
 		ReadOnly:     s.tx.readOnly,

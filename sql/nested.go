@@ -299,6 +299,7 @@ func (s *Session) checkNestedWrites(ctx context.Context, n parser.Node, c *cache
 		return nil
 	}
 	err := cmp.Or(s.calls.checkVolatile(writingName(n, p)), s.frame.checkNotScanned(c.uses))
+	s.tx.lockedRows = s.tx.lockedRows || len(p.Locked) > 0
 	if err != nil || !s.tx.readOnly {
 		return err
 	}

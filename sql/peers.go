@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -56,6 +57,9 @@ func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 	if r.Floor != nil {
 		s.answerFloor(ctx, r.Floor, a)
 	}
+	if r.Window != nil {
+		a.Found = s.config.DB.CloseWindow(*r.Window)
+	}
 	if r.Budgets {
 		a.Budgets = s.budgets.Usage()
 	}
@@ -67,6 +71,52 @@ func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 		s.signal(r, a)
 	}
 	return a
+}
+
+// members returns the nodes that have not been decommissioned, whether or not they are alive.
+func (s *Server) members() (ids []kvpb.NodeID) {
+	if s.config.Topology == nil {
+		return []kvpb.NodeID{s.config.Node}
+	}
+	for _, n := range s.config.Topology.Nodes() {
+		if n.Membership != "decommissioned" {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
+// askOrExclude sends a request about a node's transactions from a timestamp on. If the node does not answer, it waits
+// until that can be excluded. The answer for a node that was excluded by the timestamp has only Found.
+func (s *Server) askOrExclude(
+	ctx context.Context, node kvpb.NodeID, r *peer.Request, at hlc.Timestamp,
+) (*peer.Answer, error) {
+	const pause = 250 * time.Millisecond
+	for {
+		since, excluded, err := s.config.Catalog.ExcludedSince(ctx, node)
+		switch {
+		case err != nil:
+			return nil, err
+		case excluded && !at.Less(since):
+			return &peer.Answer{Found: true}, nil
+		case excluded: // The session can retry this error by itself.
+			return nil, &kvpb.TransactionRetryError{Reason: kvpb.RetryDeadline, At: since}
+		}
+		asking, cancel := context.WithTimeout(ctx, peer.Timeout)
+		a, err := s.peers.Ask(asking, node, r)
+		cancel()
+		if err == nil {
+			return a, nil
+		}
+		if err := s.config.Catalog.Exclude(ctx, node); err != nil {
+			return nil, err
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
 }
 
 // notifyPeers asks the other nodes, in the background, to refresh their catalog caches. The result is closed when they

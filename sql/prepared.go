@@ -29,6 +29,8 @@ type prepared struct {
 	columns    []plan.ResultColumn // nil if the statement returns no rows
 	// described is set once parameters and columns are known.
 	described bool
+	// isDDL is set once the statement has run as a schema change.
+	isDDL bool
 	// genericRuns and customRuns count the executions with the generic plan and with a custom plan.
 	genericRuns, customRuns int64
 	// firstLiterals is plan.Plan.Literals of the statement's first plan, if the statement has a name.

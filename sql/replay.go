@@ -143,7 +143,7 @@ func (l *replayLog) record(step replayStep) {
 		replayable = n.Snapshot == nil
 	case *parser.Show, *parser.SetConstraints, *parser.CallProcedure, *parser.Do:
 	default:
-		replayable = replayable && step.prepared.planned()
+		replayable = replayable && (step.prepared.planned() || step.prepared.isDDL)
 	}
 	step.end = s.client.Mark()
 	output, buffered := s.client.Output(step.begin, step.end)
@@ -179,7 +179,10 @@ func (l *replayLog) canReplay(ctx context.Context, r *retrier, err error, verifi
 	}
 	// The client may rely on its locks outside the database. An aborted transaction has lost them, and a rewind would
 	// release the advisory ones. Other transactions wait for the locks, so the attempts are few.
-	return l.mayVerifyResults() && !s.tx.ranDDL && !s.attemptTookAdvisoryLock() &&
+	if s.tx.ranDDL && (s.tx.lockedRows || !txn.IsRowConflict(err)) {
+		return false // A restart after DDL releases all locks.
+	}
+	return l.mayVerifyResults() && !s.attemptTookAdvisoryLock() &&
 		r.failures < minRetries && !r.reserved && !errors.As(err, new(*kvpb.TransactionAbortedError))
 }
 

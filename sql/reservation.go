@@ -49,21 +49,26 @@ func (s *Session) validateIfSlow(ctx context.Context) error {
 	}
 	worked := time.Duration(s.server.now()-s.types.StatementTime)*time.Microsecond - s.activity.waits.Total()
 	tx.slow = tx.slow || worked >= slowStatement
-	// A schema change always commits at the present time, and is not replayed.
-	if (worked >= closedAge || tx.ranDDL && worked >= minTimeBeforeReserving) && tx.kv.HasWrites() {
-		return tx.kv.RefreshToPresent(ctx)
+	if worked >= closedAge && tx.kv.HasWrites() {
+		s.allowBackdatingOfReport()
+		return tx.kv.MoveToPresent(ctx)
 	}
 	return nil
+}
+
+// isMigration reports whether the transaction is a block that changes the schema of other sessions.
+func (tx *transaction) isMigration() bool {
+	return tx.state == inBlock && tx.catalog != nil && tx.catalog.ChangesSharedSchema()
 }
 
 // needsReservation reports whether the attempt after the error err should reserve its tables. spent is the time since
 // the first attempt began.
 func (r *retrier) needsReservation(err error, spent time.Duration) bool {
 	tx := &r.s.tx
+	isWorthwhile := spent >= slowAttempt || tx.isMigration() ||
+		(r.failures >= conflictsBeforeReserving && spent >= minTimeBeforeReserving)
 	switch {
-	case r.failures < conflictsBeforeReserving && spent < slowAttempt:
-		return false
-	case spent < minTimeBeforeReserving || len(r.tables) == 0:
+	case !isWorthwhile || len(r.tables) == 0:
 		return false
 	case r.s.attemptTookAdvisoryLock():
 		return false // The wait for an advisory lock is not expendable, so it could fail another transaction.

@@ -86,6 +86,7 @@ func (r *retrier) restart(ctx context.Context, err error, keepsLocks bool) error
 		r.tables = s.tx.catalog.AddReservations(r.tables)
 	}
 	spent := time.Duration(s.server.now()-r.began) * time.Microsecond
+	keepsLocks = keepsLocks && !s.tx.ranDDL // See restartTransaction.
 	reserve := (!keepsLocks || s.tx.slow) && r.needsReservation(err, spent)
 	if r.reserved {
 		s.rollbackKV() // A restart would keep the reservations.

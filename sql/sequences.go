@@ -88,7 +88,7 @@ func (s *Session) keepSequenceOrder(ctx context.Context) error {
 		kv.CommitLate()
 	}
 	// Constraint checks look beyond the snapshot, but do not show the client what they find.
-	if kv.NewestSeen().Min(kv.ReadTimestamp()).LessEq(s.tx.firstDraw) {
+	if kv.NewestSeen().Min(kv.TimestampOf(nil)).LessEq(s.tx.firstDraw) {
 		return nil
 	}
 	overtaken, err := s.sequences.Overtaken(ctx)

@@ -75,6 +75,8 @@ type transaction struct {
 	retried bool
 	// ranDDL is set if the transaction has run a schema change.
 	ranDDL bool
+	// lockedRows is set if it has run a query with a locking clause.
+	lockedRows bool
 	// showedTemporary is set if current_schema has returned the temporary schema before it exists. PostgreSQL creates
 	// the schema at that point, and then refuses to prepare the transaction.
 	showedTemporary bool
@@ -145,7 +147,7 @@ func (tx *transaction) init(v *settings.Values) {
 // beginAttempt clears what the statements of an earlier transaction or attempt have recorded.
 func (tx *transaction) beginAttempt() {
 	tx.statements, tx.changed, tx.xid, tx.recentXID = 0, tx.changed[:0], 0, 0
-	tx.snapshot = nil
+	tx.snapshot, tx.lockedRows = nil, false
 	tx.ranDDL, tx.guardsHistory, tx.showedTemporary, tx.slow, tx.firstDraw = false, false, false, false, hlc.Timestamp{}
 }
 
@@ -227,6 +229,7 @@ func (s *Session) commitBy(ctx context.Context, end func(context.Context) error)
 		if err := s.keepSequenceOrder(ctx); err != nil {
 			return err
 		}
+		s.allowBackdatingOfReport()
 		if err := s.temporary.commit(ctx); err != nil {
 			return err
 		}

@@ -65,6 +65,9 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	if len(requests) == 0 && !t.hasIntents {
 		return responses, t.commitReads(ctx)
 	}
+	for i := 0; t.backdater != nil && i < len(requests); i++ {
+		t.noteWriteLocked(requests[i].Key)
+	}
 	t.state = stateCommitting
 	hadIntents, lastIntentSeq := t.hasIntents, t.lastIntentSeq
 	if len(requests) > 0 {
@@ -268,7 +271,7 @@ func (t *Txn) refreshWrites(ctx context.Context) (err error) {
 	if t.options.Isolation.IsWeak() {
 		err = t.validateHeldReads(ctx, to)
 	} else {
-		err = t.refreshTo(ctx, to)
+		err = t.refreshOrBackdate(ctx, to)
 	}
 	if err != nil {
 		return err
@@ -453,7 +456,7 @@ func (t *Txn) commitFailed(ctx context.Context, f *commitFailure) error {
 		if e, ok := errors.AsType[*kvpb.Error](f.err); ok && e.Txn != nil {
 			readAt = readAt.Max(e.Txn.ReadTimestamp)
 		}
-		if err := t.record(ctx, []kvpb.Span{{Key: condition.Key}}, readAt, nil); err != nil {
+		if err := t.record(ctx, []kvpb.Span{{Key: condition.Key}}, readAt, readKind{}); err != nil {
 			return t.fail(err)
 		}
 	}

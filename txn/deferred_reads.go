@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/faultinject"
-	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -36,7 +35,7 @@ func (t *Txn) deferReadsLocked(requests []kvpb.Request, final bool) {
 		writes := func(q kvpb.Request) bool {
 			return (q.Kind == kvpb.Put || q.Kind == kvpb.Delete) && bytes.Equal(q.Key, read.Key)
 		}
-		return len(read.EndKey) == 0 && bytes.Compare(read.Key, keys.TableMin) >= 0 &&
+		return len(read.EndKey) == 0 && isTableKey(read.Key) &&
 			(t.buffer.get(read.Key) != nil || slices.ContainsFunc(requests, writes)) &&
 			slices.ContainsFunc(t.locks.spans, isKey)
 	}
@@ -68,7 +67,7 @@ func (t *Txn) resumeDeferredReads(ctx context.Context) error {
 	t.held.reads, t.held.sizeBytes = nil, 0
 	t.mu.Unlock()
 	for _, r := range deferred {
-		if err := t.record(ctx, []kvpb.Span{r.span}, r.at, nil); err != nil {
+		if err := t.record(ctx, []kvpb.Span{r.span}, r.at, readKind{}); err != nil {
 			return err
 		}
 	}

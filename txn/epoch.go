@@ -55,6 +55,8 @@ type epoch struct {
 	// reused has, by table, the sequence number before the first reused key. See reused_keys.go.
 	reused map[uint32]int32
 
+	backdating
+
 	held held // the reads that writes validate; see isolation.go and deferred_reads.go
 	// sent is set once a request has been sent since the start or the last restart.
 	sent bool

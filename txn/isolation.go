@@ -172,7 +172,7 @@ func (t *Txn) holdSystemReadsLocked(requests []kvpb.Request, responses []kvpb.Re
 		return
 	}
 	for i := range requests {
-		if q := &requests[i]; q.Lock == kvpb.LockNone && bytes.Compare(q.Key, keys.TableMin) < 0 {
+		if q := &requests[i]; q.Lock == kvpb.LockNone && !isTableKey(q.Key) {
 			t.held.add(heldRead{span: scanned(q, &responses[i]), at: readAt, system: true})
 		}
 	}
@@ -225,16 +225,20 @@ func (t *Txn) validateHeldReads(ctx context.Context, to hlc.Timestamp) error {
 // level and the earlier reads allow it.
 func (t *Txn) move(ctx context.Context, e *kvpb.Error, to hlc.Timestamp) error {
 	old, tooOld := e.Detail.(*kvpb.WriteTooOldError)
+	refresh := t.refreshTo
 	switch {
 	case !t.options.Isolation.IsWeak():
+		if !meetsNewerRow(e) {
+			refresh = t.refreshOrBackdate
+		}
 	case tooOld && t.options.Isolation == kvpb.Snapshot && !t.isSchemaChange(old.Key):
 		return e // A Snapshot transaction cannot move its snapshot.
 	case !tooOld && !errors.As(e.Detail, new(*kvpb.UncertaintyError)):
 		return t.validateHeldReads(ctx, to)
 	}
-	err := t.refreshTo(ctx, to)
+	err := refresh(ctx, to)
 	if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); ok && tooOld &&
-		(bytes.Compare(old.Key, keys.TableMin) >= 0 || !IsRowConflict(err)) {
+		(isTableKey(old.Key) || !IsRowConflict(err)) {
 		// Report the concurrent update of the row, rather than the failed refresh.
 		told := tooOldRetry(old)
 		told.Conflict = retry.Conflict
@@ -243,11 +247,22 @@ func (t *Txn) move(ctx context.Context, e *kvpb.Error, to hlc.Timestamp) error {
 	return err
 }
 
+// meetsNewerRow reports whether a request has failed with e because it must see a newer version of a row.
+func meetsNewerRow(e *kvpb.Error) bool {
+	switch d := e.Detail.(type) {
+	case *kvpb.WriteTooOldError:
+		return isTableKey(d.Key)
+	case *kvpb.UncertaintyError:
+		return isTableKey(d.Key)
+	}
+	return false
+}
+
 // isSchemaChange reports whether a transaction at Snapshot isolation may refresh its snapshot after a write conflict on
 // key, instead of failing. It may if key is a system key or the transaction has written one, that is, if it is a schema
 // change. The steps of a schema change run in separate transactions, whose results it must see.
 func (t *Txn) isSchemaChange(key []byte) bool {
-	if bytes.Compare(key, keys.TableMin) < 0 {
+	if !isTableKey(key) {
 		return true
 	}
 	t.mu.Lock()

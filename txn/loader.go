@@ -216,7 +216,8 @@ func (l *Loader) send(ctx context.Context, pairs []byte) error {
 }
 
 // MoveToPresent moves the transaction's timestamps to the node's current time, for example after a Loader has finished.
-// It fails with a retryable error if earlier reads have changed. Below Serializable it moves only the write timestamp.
+// It fails with a retryable error if earlier reads have changed, unless the transaction can be backdated. Below
+// Serializable it moves only the write timestamp.
 func (t *Txn) MoveToPresent(ctx context.Context) error {
 	t.mu.Lock()
 	err := t.usableLocked()
@@ -228,7 +229,7 @@ func (t *Txn) MoveToPresent(ctx context.Context) error {
 		t.CommitAfterPresent()
 		return nil
 	}
-	return t.RefreshToPresent(ctx)
+	return t.fail(t.refreshOrBackdate(ctx, t.db.config.Clock.Now()))
 }
 
 // CommitAfterPresent makes the transaction commit above the node's current time. It sends no request.
@@ -246,6 +247,9 @@ func (t *Txn) CommitAfter(at hlc.Timestamp) {
 // RefreshToPresent moves the snapshot to the node's current time, at any isolation level. It fails with a retryable
 // error if earlier reads have changed.
 func (t *Txn) RefreshToPresent(ctx context.Context) error {
+	if err := t.backdatingError(); err != nil {
+		return t.fail(err)
+	}
 	if err := t.refreshTo(ctx, t.db.config.Clock.Now()); err != nil {
 		return t.fail(err)
 	}

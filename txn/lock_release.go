@@ -193,7 +193,7 @@ func (t *Txn) sendRelease(ctx context.Context, args *kvpb.ResolveArgs, spans []k
 // use the transaction meanwhile.
 func (t *Txn) WithSnapshotReads(fn func() error) error {
 	t.mu.Lock()
-	before := t.reads
+	before, backdated := t.reads, t.backdated
 	before.spans = slices.Clone(before.spans)
 	t.mu.Unlock()
 	if err := fn(); err != nil || t.options.Isolation != kvpb.Serializable {
@@ -201,8 +201,10 @@ func (t *Txn) WithSnapshotReads(fn func() error) error {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	before.version = t.reads.version + 1
-	t.reads = before
+	if t.backdated == backdated { // Otherwise the reads have been set aside already.
+		before.version = t.reads.version + 1
+		t.reads = before
+	}
 	return nil
 }
 

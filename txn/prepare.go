@@ -52,7 +52,7 @@ func (t *Txn) unprotectedReadsLocked() []kvpb.Span {
 	for _, s := range t.reads.spans {
 		if len(s.EndKey) == 0 && protected[string(s.Key)] > 0 {
 			protected[string(s.Key)]-- // Another read of the same key may have used its value.
-		} else if bytes.Compare(s.Key, keys.TableMin) >= 0 || bytes.Compare(s.EndKey, keys.TableMin) > 0 {
+		} else if isTableKey(s.Key) || bytes.Compare(s.EndKey, keys.TableMin) > 0 {
 			kept = append(kept, s)
 		}
 	}

@@ -58,7 +58,13 @@ func retryTimestamp(e *kvpb.Error) (hlc.Timestamp, bool) {
 func (t *Txn) sendWithRefresh(
 	ctx context.Context, b *kvpb.BatchRequest, refreshes int,
 ) (*kvpb.BatchResponse, hlc.Timestamp, error) {
+	end := b.Requests[len(b.Requests)-1].EndTxn
 	for {
+		if end != nil && end.Commit {
+			if err := t.confirmBackdating(ctx); err != nil {
+				return nil, hlc.Timestamp{}, err
+			}
+		}
 		t.mu.Lock()
 		if invariants.Enabled {
 			t.assertTimestampsLocked()
@@ -72,11 +78,11 @@ func (t *Txn) sendWithRefresh(
 			// the first statement.
 			b.CanForwardReadTimestamp = t.reads.empty() && t.inFlight == 0 &&
 				(t.options.Isolation == kvpb.ReadCommitted || t.begun <= 1)
-			if end := b.Requests[len(b.Requests)-1].EndTxn; end != nil {
+			if end != nil {
 				end.HoldUntil = t.held.until
 			}
 		}
-		if end := b.Requests[len(b.Requests)-1].EndTxn; end != nil && end.Commit && end.Prepare == nil {
+		if end != nil && end.Commit && end.Prepare == nil {
 			end.Deadline = t.commitDeadlineLocked()
 		}
 		// A scan with Follows keeps the locks that it has taken before a wait, so it must then return the same rows.
@@ -138,11 +144,30 @@ func (t *Txn) adoptLocked(now *kvpb.Transaction) {
 	}
 }
 
+// readKind describes the reads that record adds. The zero value is the one that is validated most strictly.
+type readKind struct {
+	// candidates, if set, receives the spans instead of the transaction.
+	candidates *Candidates
+	// isQuery is Batch.isQuery, and isDirect is set for a batch without a View.
+	isQuery, isDirect bool
+}
+
 // record adds spans that were read at readAt to the refresh spans. If another goroutine's refresh has moved the
-// transaction since, it first refreshes the spans up to there. If into is not nil, the spans are added to that.
-func (t *Txn) record(ctx context.Context, spans []kvpb.Span, readAt hlc.Timestamp, into *Candidates) error {
+// transaction since, it first refreshes the spans up to there.
+func (t *Txn) record(ctx context.Context, spans []kvpb.Span, readAt hlc.Timestamp, kind readKind) error {
 	if !t.options.AsOf.IsEmpty() {
 		return nil // A historical transaction never refreshes.
+	}
+	if t.options.Isolation == kvpb.Serializable {
+		if !kind.isQuery {
+			t.noteChecks(spans)
+		}
+		if err := t.noteTableReads(spans, readAt); err != nil {
+			return err
+		}
+		if err := t.requireSnapshot(ctx, spans, readAt, !kind.isDirect); err != nil {
+			return err
+		}
 	}
 	for {
 		t.mu.Lock()
@@ -153,7 +178,7 @@ func (t *Txn) record(ctx context.Context, spans []kvpb.Span, readAt hlc.Timestam
 			present = readAt
 		}
 		if present == readAt {
-			if into == nil || !t.addCandidatesLocked(into, spans) {
+			if kind.candidates == nil || !t.addCandidatesLocked(kind.candidates, spans) {
 				for _, s := range spans {
 					t.reads.add(s)
 				}
@@ -212,6 +237,9 @@ func (t *Txn) refreshSpans(ctx context.Context, spans []kvpb.Span, from, to hlc.
 		return nil
 	}
 	spans = mergeSpans(spans)
+	if err := t.noteTableReads(spans, to); err != nil {
+		return err
+	}
 	t.mu.Lock()
 	c := *t.txn
 	t.mu.Unlock()

@@ -88,6 +88,11 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	if t.options.ReadOnly && kinds.writes() {
 		return nil, &kvpb.Error{Detail: errReadOnly, Index: -1}
 	}
+	if kinds.reads {
+		if err := t.leaveWindows(ctx, b.Requests[0].Key); err != nil {
+			return nil, t.fail(err)
+		}
+	}
 	if err := t.checkReads(ctx, b, kinds); err != nil {
 		return nil, err
 	}
@@ -438,7 +443,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		t.lockBeforeLocked(p.requests)
 	}
 	coarse := b.Coarse && len(p.requests) > 1 && !locking && !kinds.writes() && t.buffer.empty() && t.locks.empty()
-	earlier, mark, irrevocable := t.earlierSnapshotLocked(b.View), t.lockLog.mark(), !t.lockLog.on
+	earlier, mark, irrevocable := t.snapshotForLocked(b, kinds), t.lockLog.mark(), !t.lockLog.on
 	t.mu.Unlock()
 	var got []kvpb.Response
 	if len(p.requests) > 0 {
@@ -479,9 +484,9 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 			} else {
 				spans = readSpans(tracked, got, coarse)
 			}
-			err := t.record(ctx, spans, readAt, candidates)
+			err := t.record(ctx, spans, readAt, readKind{candidates, b.isQuery(kinds), b.View == nil})
 			if err == nil && candidates != nil && locking {
-				err = t.record(ctx, lockedKeys(tracked, got), readAt, nil)
+				err = t.record(ctx, lockedKeys(tracked, got), readAt, readKind{})
 			}
 			if err != nil {
 				return nil, t.fail(err)
@@ -536,7 +541,7 @@ func (t *Txn) noteSeen(requests []kvpb.Request, responses []kvpb.Response, readA
 	var newest hlc.Timestamp
 	for i := range requests {
 		switch q := &requests[i]; {
-		case bytes.Compare(q.Key, keys.TableMin) < 0:
+		case !isTableKey(q.Key):
 		case q.Kind == kvpb.Get:
 			newest = newest.Max(responses[i].Timestamp)
 		default:
@@ -801,6 +806,7 @@ func (t *Txn) deleteRange(ctx context.Context, b *Batch) ([]kvpb.Response, error
 		one := *b
 		one.Requests = []kvpb.Request{left}
 		t.lockBeforeLocked(one.Requests)
+		t.noteWriteLocked(left.Key)
 		t.hasIntents, t.lastIntentSeq = true, t.sequence
 		t.changeLocked().Sequence = t.sequence
 		t.mu.Unlock()
@@ -831,7 +837,7 @@ func (t *Txn) deletePart(ctx context.Context, b *Batch) (*kvpb.Response, error) 
 	if err != nil {
 		return nil, err
 	}
-	if err := t.record(ctx, readSpans(b.Requests, response.Responses, false), readAt, nil); err != nil {
+	if err := t.record(ctx, readSpans(b.Requests, response.Responses, false), readAt, readKind{}); err != nil {
 		return nil, err
 	}
 	return &response.Responses[0], nil

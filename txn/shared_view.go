@@ -21,7 +21,7 @@ import (
 // must not use what a Reader has read until AddReads has succeeded.
 
 // SharedView is a View in a form that can be sent to another node as JSON. It includes the transaction's intents, but
-// not its buffered writes; see Txn.HasBufferedWrites.
+// not its buffered writes; see Txn.CanShare.
 type SharedView struct {
 	Transaction []byte        `json:"transaction"` // an encoded kvpb.Transaction
 	Sequence    int32         `json:"sequence"`
@@ -33,11 +33,12 @@ type SharedView struct {
 	readAt hlc.Timestamp
 }
 
-// HasBufferedWrites reports whether the transaction has writes in a span that only its gateway knows.
-func (t *Txn) HasBufferedWrites(span kvpb.Span) bool {
+// CanShare reports whether other nodes can read a span. They cannot if the transaction has writes there that only its
+// gateway knows, or if it is backdated.
+func (t *Txn) CanShare(span kvpb.Span) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.buffer.touches(span)
+	return !t.buffer.touches(span) && t.backdated == nil
 }
 
 // Share waits until the transaction's flushed writes have reached their ranges, and returns a view for other nodes. It
@@ -79,7 +80,7 @@ func (t *Txn) AddReads(ctx context.Context, shared *SharedView, spans []kvpb.Spa
 		s := shared.view.snapshot
 		if s == t.snapshot {
 			t.mu.Unlock()
-			if err := t.record(ctx, spans, readAt, nil); err != nil {
+			if err := t.record(ctx, spans, readAt, readKind{isQuery: true}); err != nil {
 				return t.fail(err)
 			}
 			return nil

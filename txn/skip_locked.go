@@ -54,7 +54,9 @@ func (t *Txn) addCandidatesLocked(c *Candidates, spans []kvpb.Span) bool {
 }
 
 // hasNoReadsLocked reports whether a refresh would have nothing to check.
-func (t *Txn) hasNoReadsLocked() bool { return t.reads.empty() && len(t.candidates) == 0 }
+func (t *Txn) hasNoReadsLocked() bool {
+	return t.reads.empty() && len(t.candidates) == 0 && t.backdated == nil
+}
 
 // refreshSpansLocked returns the spans that a refresh must check. The result must not be modified.
 func (t *Txn) refreshSpansLocked() []kvpb.Span {

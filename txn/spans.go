@@ -195,14 +195,15 @@ func joinClosest(spans []kvpb.Span, maxBytes int) []kvpb.Span {
 	return joined
 }
 
+func isTableKey(key []byte) bool { return bytes.Compare(key, keys.TableMin) >= 0 }
+
 // mayJoin reports whether two spans may be joined. Spans of system keys may not, because leases and node records lie
 // between them and change constantly. A schema change that also writes many rows could then never refresh. Transactions
 // have few such spans. Nor may spans of different tables, because the writers of the tables in between would conflict.
 func mayJoin(a, b *kvpb.Span) bool {
-	table := func(key []byte) bool { return bytes.Compare(key, keys.TableMin) >= 0 }
 	first, _ := keys.TableOf(a.Key)
 	second, _ := keys.TableOf(b.Key)
-	return table(a.Key) && table(b.Key) && first == second && keys.MayShareSpan(a.Key, b.Key)
+	return isTableKey(a.Key) && isTableKey(b.Key) && first == second && keys.MayShareSpan(a.Key, b.Key)
 }
 
 func (s *spanSet) measure() {

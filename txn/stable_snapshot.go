@@ -1,11 +1,9 @@
 package txn
 
 import (
-	"bytes"
 	"context"
 	"errors"
 
-	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -87,6 +85,6 @@ func isShared(s kvpb.LockStrength) bool { return s == kvpb.LockKeyShare || s == 
 // opposed to one caused by a schema change, a clock, a deadlock or a failure.
 func IsRowConflict(err error) bool {
 	e, ok := errors.AsType[*kvpb.TransactionRetryError](err)
-	return ok && bytes.Compare(e.Key, keys.TableMin) >= 0 &&
+	return ok && isTableKey(e.Key) &&
 		(e.Reason == kvpb.RetryUpdated || e.Reason == kvpb.RetryDeleted || e.Reason == kvpb.RetryRefreshFailed)
 }

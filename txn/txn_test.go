@@ -273,7 +273,7 @@ func TestSharedReadsAreValidated(t *testing.T) {
 		commit(t, db, put("a", "1"))
 		x := db.Begin(txn.Options{})
 		mustSend(t, x, batch(put("own", "1")))
-		if !x.HasBufferedWrites(kvpb.Span{Key: key("o"), EndKey: key("p")}) {
+		if x.CanShare(kvpb.Span{Key: key("o"), EndKey: key("p")}) {
 			t.Error("the buffered write is not reported")
 		}
 		must(t, x.Flush(t.Context()))

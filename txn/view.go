@@ -20,6 +20,7 @@ type View struct {
 	Sequence int32
 	// snapshot is nil above ReadCommitted, where all statements have one snapshot, except in a result of AtPresent.
 	snapshot *snapshot
+	forCheck bool // set by AtPresent
 }
 
 // snapshot is the snapshot of a ReadCommitted statement. While it is the transaction's current snapshot its fields are
@@ -60,6 +61,7 @@ func (t *Txn) ViewOfAllWrites() View {
 // The snapshot has no uncertainty interval, so reading it never fails. It contains the commits of all earlier holders
 // of the transaction's locks. After PassBarrier, it contains all acknowledged commits.
 func (t *Txn) AtPresent(view View) View {
+	view.forCheck = true
 	if !t.options.Isolation.IsWeak() {
 		return view
 	}
@@ -75,7 +77,7 @@ func (t *Txn) AtPresent(view View) View {
 func (t *Txn) TimestampOf(view *View) hlc.Timestamp {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if s := t.earlierSnapshotLocked(view); s != nil {
+	if s := cmp.Or(t.backdated, t.earlierSnapshotLocked(view)); s != nil {
 		return s.timestamp
 	}
 	return t.txn.ReadTimestamp
@@ -124,8 +126,9 @@ func (t *Txn) exchangeAt(
 		b.Txn, b.Gateway = &c, t.db.config.Node
 		response, err := t.sendInOrder(ctx, b)
 		if err == nil {
-			if t.recordAt(s, &c, b, response) {
-				return response, c.ReadTimestamp, nil
+			spans := readSpans(b.Requests, response.Responses, b.Coarse)
+			if t.recordAt(s, &c, spans, response) {
+				return response, c.ReadTimestamp, t.noteTableReads(spans, c.ReadTimestamp)
 			}
 			continue
 		}
@@ -134,7 +137,7 @@ func (t *Txn) exchangeAt(
 			return nil, hlc.Timestamp{}, err
 		}
 		to, movable := retryTimestamp(e)
-		if !movable || refreshes == t.maxRefreshesOf(b) {
+		if !movable || refreshes == t.maxRefreshesOf(b) || t.IsBackdated() {
 			return nil, hlc.Timestamp{}, err
 		}
 		refreshes++
@@ -147,10 +150,10 @@ func (t *Txn) exchangeAt(
 	}
 }
 
-// recordAt adds the spans that batch b has read to the snapshot s. c is the transaction state with which b was sent. It
-// returns false if another goroutine has moved the snapshot in the meantime, in which case the batch must be sent
+// recordAt adds the spans that a batch has read to the snapshot s. c is the transaction state with which it was sent.
+// It returns false if another goroutine has moved the snapshot in the meantime, in which case the batch must be sent
 // again.
-func (t *Txn) recordAt(s *snapshot, c *kvpb.Transaction, b *kvpb.BatchRequest, response *kvpb.BatchResponse) bool {
+func (t *Txn) recordAt(s *snapshot, c *kvpb.Transaction, spans []kvpb.Span, response *kvpb.BatchResponse) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if s.timestamp != c.ReadTimestamp {
@@ -164,7 +167,7 @@ func (t *Txn) recordAt(s *snapshot, c *kvpb.Transaction, b *kvpb.BatchRequest, r
 			t.changeLocked().WriteTimestamp = now.WriteTimestamp
 		}
 	}
-	for _, span := range readSpans(b.Requests, response.Responses, b.Coarse) {
+	for _, span := range spans {
 		s.reads.add(span)
 	}
 	return true

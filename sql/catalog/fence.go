@@ -180,7 +180,7 @@ func (x *Transaction) awaitUsersAndAdopt(ctx context.Context, ids []ID, shared b
 // timestamps later than the fence's, and the schema change must see those rows.
 //
 // A REPEATABLE READ transaction keeps its snapshot, and the schema change reads the newest rows instead (see
-// ScansNewestRows).
+// ScansNewestRows). So does a serializable one that has to be backdated.
 func (x *Transaction) movePastUsers(ctx context.Context, ids []ID) error {
 	waited := x.manager.config.DB.Clock().Now()
 	if x.txn.Renew(); !x.txn.ReadTimestamp().Less(waited) {
@@ -190,12 +190,15 @@ func (x *Transaction) movePastUsers(ctx context.Context, ids []ID) error {
 	case kvpb.ReadCommitted:
 		x.txn.Step()
 		return nil
-	case kvpb.Snapshot:
-		if keeps, err := x.canKeepSnapshot(ctx, ids); err != nil || keeps {
-			x.lockedAfterSnapshot = append(x.lockedAfterSnapshot, ids...)
-			x.txn.CommitAfterPresent()
+	case kvpb.Serializable:
+		if err := x.txn.MoveToPresent(ctx); err != nil || !x.txn.IsBackdated() {
 			return err
 		}
+	}
+	if keeps, err := x.canKeepSnapshot(ctx, ids); err != nil || keeps {
+		x.lockedAfterSnapshot = append(x.lockedAfterSnapshot, ids...)
+		x.txn.CommitAfterPresent()
+		return err
 	}
 	return x.txn.RefreshToPresent(ctx)
 }

@@ -207,7 +207,7 @@ func (x *Transaction) lockForStatement(ctx context.Context, u TableUse) error {
 	moved := seen.Primary.ID != t.Primary.ID
 	if x.txn.Options().Isolation == kvpb.Serializable && (moved || seen.hasIndexAfterSnapshot()) {
 		// The transaction's constraint checks read at its snapshot, where the new indexes are empty.
-		return x.txn.MoveToPresent(ctx)
+		return x.txn.RefreshToPresent(ctx)
 	}
 	if moved {
 		return x.StaleDescriptorError(u.ID)

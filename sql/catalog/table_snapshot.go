@@ -117,12 +117,7 @@ func (x *Transaction) adapt(ctx context.Context, t *Table, view *txn.View, seque
 	if known := x.adapted[t.ID]; known != nil && known.newest == t && known.at == at && known.sequence == sequence {
 		return known, nil
 	}
-	old, err := x.readTable(ctx, t.ID, view, false)
-	if err == nil && old != nil && old.Primary.ID != t.Primary.ID {
-		// Read the descriptor again, this time adding it to the read set. That keeps the transaction from refreshing
-		// its timestamp past the rewrite after it has read rows from the old primary index.
-		old, err = x.readTable(ctx, t.ID, view, true)
-	}
+	old, err := x.versionInView(ctx, t, view)
 	if err != nil {
 		return nil, err
 	}
@@ -139,6 +134,24 @@ func (x *Transaction) adapt(ctx context.Context, t *Table, view *txn.View, seque
 	n.adaptation = x.manager.changeSerial.Add(1)
 	x.adapted[t.ID] = &adaptedTable{n, t, at, sequence, isForbidden}
 	return x.adapted[t.ID], nil
+}
+
+// versionInView returns the version of t that a view sees, or nil if there is none.
+func (x *Transaction) versionInView(ctx context.Context, t *Table, view *txn.View) (*Table, error) {
+	if x.txn.IsBackdated() && !x.changed(t.ID) { // Its reads of the catalog have left the snapshot.
+		old, err := x.manager.tableAsOf(ctx, t.ID, x.txn.TimestampOf(view))
+		if old != nil && old.Primary.ID != t.Primary.ID {
+			return nil, x.StaleDescriptorError(t.ID)
+		}
+		return old, err
+	}
+	old, err := x.readTable(ctx, t.ID, view, false)
+	if err != nil || old == nil || old.Primary.ID == t.Primary.ID {
+		return old, err
+	}
+	// Read the descriptor again, this time adding it to the read set. That keeps the transaction from refreshing its
+	// timestamp past the rewrite after it has read rows from the old primary index.
+	return x.readTable(ctx, t.ID, view, true)
 }
 
 // mayStandIn reports whether the rows and columns of an old version of a table may be read under the owner and the

@@ -328,7 +328,7 @@ func (b *stepBuilder) placeIndex(s *step, t *catalog.Table, ix *catalog.Index) b
 func (b *stepBuilder) place(s *step, spans []keySpan) bool {
 	for _, span := range spans {
 		whole := kvpb.Span{Key: span.start, EndKey: span.end}
-		if b.txn.HasBufferedWrites(whole) {
+		if !b.txn.CanShare(whole) {
 			return false
 		}
 		for _, part := range b.gather.rt.rangeSpans(b.ctx, span) {

@@ -142,7 +142,7 @@ func (d *delta) env(source int, version rowVersion) *Env {
 	env, view := *d.rt.env, d.rt.view
 	view.Sequence, env.View = d.sequences[version], &view
 	env.TransitionTables = []types.TransitionTable{{Name: incremental.ChangedRows, Rows: rows}}
-	if env.Isolation == kvpb.Snapshot && !faultinject.Broken(faultinject.ViewJoinsAreValidated) {
+	if env.Isolation != kvpb.ReadCommitted && !faultinject.Broken(faultinject.ViewJoinsAreValidated) {
 		env.baseReads = validatedReads
 	}
 	return &env

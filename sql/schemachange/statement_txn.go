@@ -36,7 +36,7 @@ func (tx *statementTxn) canLoad() bool {
 
 // isSmall reports whether a table currently has at most smallTable committed rows.
 func (tx *statementTxn) isSmall(ctx context.Context, t *catalog.Table) (small bool, err error) {
-	err = tx.db.Run(ctx, txn.Options{Name: "look at table", ReadOnly: true},
+	err = tx.db.Run(ctx, txn.Options{Name: "look at table", Isolation: kvpb.Snapshot, ReadOnly: true},
 		func(ctx context.Context, x *txn.Txn) error {
 			small, err = hasFewRows(ctx, x, t)
 			return err

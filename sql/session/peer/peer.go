@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/querystats"
 	"github.com/cairndb/cairn/sql/session/rolebudget"
 	"github.com/cairndb/cairn/sql/stream/notify"
+	"github.com/cairndb/cairn/txn"
 )
 
 // Transport sends requests to the SQL layers of the cluster's other nodes. It is safe for concurrent use.
@@ -52,6 +53,8 @@ type Request struct {
 	Scans bool `json:"scans,omitempty"`
 	// Floor asks the node to call catalog.TransactionIDs.RaiseFloor, whose results are Running and Found.
 	Floor *Floor `json:"floor,omitempty"`
+	// Window asks the node to call txn.DB.CloseWindow, whose result is Found.
+	Window *txn.Window `json:"window,omitempty"`
 	// Statements asks for the node's statement statistics, and StatementsInfo only for their summary.
 	Statements     bool `json:"statements,omitempty"`
 	StatementsInfo bool `json:"statementsInfo,omitempty"`

@@ -1,0 +1,51 @@
+package sql
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/session/peer"
+	"github.com/cairndb/cairn/txn"
+)
+
+// allowBackdating lets the transaction commit although the results of its queries have changed (see txn.Backdater).
+// That would be correct for any transaction. It is tried only for those with DDL and those that write only temporary
+// tables, because it asks all nodes, and would seldom succeed for the others.
+func (s *Session) allowBackdating() { s.tx.kv.AllowBackdating(backdater{s.server, s.tx.catalog}) }
+
+// allowBackdatingOfReport calls allowBackdating if the transaction has written only temporary tables.
+func (s *Session) allowBackdatingOfReport() {
+	if s.temporary.schema != "" && !s.tx.catalog.WritesSharedTables() {
+		s.allowBackdating()
+	}
+}
+
+// backdater implements txn.Backdater.
+type backdater struct {
+	server  *Server
+	catalog *catalog.Transaction
+}
+
+func (b backdater) MayReadNewest(key []byte, inView bool) bool {
+	return b.server.config.Catalog.MayReadNewest(key, inView)
+}
+
+func (b backdater) Confirm(ctx context.Context, w txn.Window) (unchanged []kvpb.Span, ok bool, _ error) {
+	if w.Tables, unchanged = b.catalog.SharedWrites(w.Tables); len(w.Tables) == 0 {
+		return unchanged, true, nil
+	}
+	// No gateway learns of the refreshes of a prepared transaction, so there must have been none.
+	if prepared, err := b.server.preparedAt(ctx, w.From); err != nil || len(prepared) > 0 {
+		return nil, false, err
+	}
+	unchanged = append(unchanged, kvpb.Span{Key: keys.PreparedPrefix, EndKey: keys.PrefixEnd(keys.PreparedPrefix)})
+	for _, node := range b.server.members() {
+		a, err := b.server.askOrExclude(ctx, node, &peer.Request{Window: &w}, w.From)
+		if err != nil || !a.Found {
+			return nil, false, err
+		}
+	}
+	return unchanged, true, nil
+}

@@ -1,0 +1,144 @@
+package sql_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/cairndb/cairn/test/harness/sqltest"
+)
+
+// TestMigrationsBesideTraffic runs a block while another session repeats a statement after each of its first lines.
+func TestMigrationsBesideTraffic(t *testing.T) {
+	const inserter = "INSERT INTO item (a) VALUES (0) -> INSERT 0 1"
+	const backfill = "UPDATE item SET b = a -> UPDATE 1500"
+	const copying = "CREATE TABLE copy AS TABLE item -> SELECT 1500"
+	cases := []struct{ name, traffic, first, rest string }{
+		{"backfill", inserter, backfill, `ALTER TABLE item ADD c int -> ALTER TABLE
+			CREATE UNIQUE INDEX ON item (a, id) -> CREATE INDEX
+			UPDATE item SET c = b -> UPDATE 1500
+			SELECT count(*) FROM item WHERE a = 0 -> (0)
+			INSERT INTO log VALUES (1); COMMIT -> COMMIT
+			SELECT count(*) FROM item WHERE a = 0 -> (1)`},
+		{"rewrite", inserter, backfill, `ALTER TABLE item ALTER a TYPE bigint; COMMIT -> COMMIT
+			SELECT count(*) FROM item -> (1501)`},
+		{"newer rows are validated", inserter, backfill, "ALTER TABLE item ALTER b SET NOT NULL -> 23502"},
+		{"newer rows are referencing", inserter, backfill, `INSERT INTO log SELECT generate_series(0, 1500) -> INSERT 0 1501
+			ALTER TABLE item ADD FOREIGN KEY (a) REFERENCES log -> ALTER TABLE
+			DELETE FROM log WHERE id = 0 -> 40001`},
+		{"newer values are not dropped", inserter, backfill, "ALTER TABLE item DROP a; COMMIT -> 40001"},
+		{"newer rows are not dropped", inserter, copying, "DROP TABLE item; COMMIT -> 40001"},
+		{"copy", "UPDATE item SET b = coalesce(b, 0) + 1; " + inserter, `TABLE log -> SELECT 0
+			CREATE TABLE copy (LIKE item) -> CREATE TABLE
+			INSERT INTO copy SELECT * FROM item WHERE a > 0 -> INSERT 0 1500
+			ALTER TABLE copy ADD PRIMARY KEY (id); ANALYZE copy -> ANALYZE`,
+			`SELECT count(*) FROM copy JOIN item USING (id, b) -> (1500)
+			INSERT INTO log VALUES (1); COMMIT -> COMMIT`},
+		{"report", inserter, `CREATE TEMPORARY TABLE r ON COMMIT DROP AS TABLE item -> SELECT 1500
+			CREATE INDEX ON r (a) -> CREATE INDEX
+			INSERT INTO r TABLE item -> INSERT 0 1500`, "COMMIT -> COMMIT"},
+		{"report without DDL", inserter, "INSERT INTO kept SELECT a FROM item -> INSERT 0 1500", "COMMIT -> COMMIT"},
+		{"replay beside readers", "TABLE item; " + inserter, "UPDATE item SET b = a WHERE a > 0 -> UPDATE 1500",
+			"ALTER TABLE item ADD c int -> ALTER TABLE\nCOMMIT -> COMMIT"},
+		{"write skew", "TABLE log; " + inserter, copying, "INSERT INTO log VALUES (1); COMMIT -> 40001"},
+	}
+	for _, c := range cases {
+		t.Run(c.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n := startVirtualNode(t)
+				migration, other := n.Connect(t, ""), n.Connect(t, "")
+				sqltest.Script(t, migration, `CREATE TABLE item (id serial PRIMARY KEY, a int, b int) -> CREATE TABLE
+					CREATE TABLE log (id int PRIMARY KEY); CREATE TEMPORARY TABLE kept (a int) -> CREATE TABLE
+					INSERT INTO item (a, b) SELECT generate_series(1, 1500), 0 -> INSERT 0 1500
+					BEGIN -> BEGIN`)
+				for line := range strings.Lines(c.first) {
+					sqltest.Script(t, migration, line)
+					sqltest.Script(t, other, c.traffic)
+				}
+				time.Sleep(5 * time.Second) // The ranges close the snapshot's timestamp.
+				sqltest.Script(t, migration, c.rest)
+				sqltest.Script(t, migration, "ROLLBACK; SELECT count(*) FROM cairn.check() -> (0)")
+			})
+		})
+	}
+}
+
+// sumStep adds to the sum of a table, or has read it.
+type sumStep struct {
+	table, value int
+	isRead       bool
+}
+
+// hasSerialOrder reports whether some order of the transactions explains their reads.
+func hasSerialOrder(sums [3]int, transactions [][]sumStep) bool {
+	for i, steps := range transactions {
+		after, explained := sums, true
+		for _, s := range steps {
+			if s.isRead {
+				explained = explained && after[s.table] == s.value
+			} else {
+				after[s.table] += s.value
+			}
+		}
+		if explained && hasSerialOrder(after, slices.Delete(slices.Clone(transactions), i, i+1)) {
+			return true
+		}
+	}
+	return len(transactions) == 0
+}
+
+// TestBackdatingIsSerializable interleaves random transactions, some of which have DDL and can thus be backdated.
+func TestBackdatingIsSerializable(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, random := startVirtualNode(t), rand.New(rand.NewPCG(1, 2))
+		sessions := []*pgx.Conn{n.Connect(t, ""), n.Connect(t, ""), n.Connect(t, "")}
+		sqltest.Script(t, sessions[0], "CREATE TABLE t0 (v int); CREATE TABLE t1 (v int); CREATE TABLE t2 (v int) -> CREATE TABLE")
+		for round := range 200 {
+			sqltest.Script(t, sessions[0], "DELETE FROM t0; DELETE FROM t1; DELETE FROM t2; SELECT 1 -> (1)")
+			turns := slices.Repeat([]int{0, 1, 2}, 4)
+			random.Shuffle(len(turns), func(i, j int) { turns[i], turns[j] = turns[j], turns[i] })
+			steps, history := make([][]sumStep, len(sessions)), ""
+			var isFailed [3]bool
+			for i, who := range turns {
+				s := sumStep{table: random.IntN(3), value: 1 << i, isRead: random.IntN(2) == 0}
+				statement := fmt.Sprintf("INSERT INTO t%d VALUES (%d)", s.table, s.value)
+				if s.isRead {
+					statement = fmt.Sprintf("SELECT coalesce(sum(v), 0) FROM t%d", s.table)
+				}
+				isLast := !slices.Contains(turns[i+1:], who)
+				switch {
+				case isLast:
+					statement = "COMMIT"
+				case len(steps[who]) == 0:
+					statement = "BEGIN; " + statement
+				case random.IntN(3) == 0:
+					statement = fmt.Sprintf("DROP TABLE IF EXISTS own%d; CREATE TABLE own%[1]d (); %s", who, statement)
+				}
+				results, err := sessions[who].PgConn().Exec(t.Context(), statement).ReadAll()
+				switch {
+				case err != nil:
+					if !isFailed[who] && !strings.Contains(err.Error(), "40001") {
+						t.Fatal(err)
+					}
+					isFailed[who], steps[who] = true, nil
+				case !isLast:
+					if s.isRead {
+						s.value, _ = strconv.Atoi(string(results[len(results)-1].Rows[0][0]))
+					}
+					steps[who] = append(steps[who], s)
+				}
+				history += fmt.Sprintf("\n%d: %s -> %d %v", who, statement, s.value, err)
+			}
+			if !hasSerialOrder([3]int{}, steps) {
+				t.Fatalf("round %d is not serializable:%s", round, history)
+			}
+		}
+	})
+}
