@@ -195,13 +195,18 @@ func (s *session) world() *world {
 // dependsOnPlan reports whether an outcome is an error in evaluating an expression, which another plan may avoid.
 func dependsOnPlan(o oracle.Outcome) bool {
 	return slices.Contains([]string{"22", "23", "54"}, (o.SQLState + "00")[:2]) || o.SQLState == "42P22" ||
-		strings.HasSuffix(o.Message, "has no handler") ||
-		strings.HasPrefix(o.Message, "return type mismatch") // Inlining checks even a function that is never called.
+		strings.HasSuffix(o.Message, "has no handler")
+}
+
+// dependsOnPostgresPlan is dependsOnPlan for an outcome of PostgreSQL, whose inlining checks even a function that is
+// never called.
+func dependsOnPostgresPlan(o oracle.Outcome) bool {
+	return dependsOnPlan(o) || strings.HasPrefix(o.Message, "return type mismatch")
 }
 
 // evaluationDiffers reports whether only the order of evaluation can explain why two outcomes differ.
 func evaluationDiffers(want, got oracle.Outcome) bool {
-	return want.SQLState != got.SQLState && (want.SQLState == "" || dependsOnPlan(want)) &&
+	return want.SQLState != got.SQLState && (want.SQLState == "" || dependsOnPostgresPlan(want)) &&
 		(got.SQLState == "" || dependsOnPlan(got))
 }
 
@@ -424,7 +429,8 @@ func (c *checker) exemptionFor(sql string, want, got oracle.Outcome) (_ exemptio
 		return exemption.EvaluationOrder, true // The table has no rows, so PostgreSQL has failed to fold a call.
 	case c.lacksEnumOperator(want):
 		return exemption.EnumDomain, true
-	case dependsOnPlan(want) && !strings.HasPrefix(want.SQLState, "23") && evaluates.MatchString(sql):
+	case onlyStores.MatchString(sql):
+	case dependsOnPostgresPlan(want) && !strings.HasPrefix(want.SQLState, "23") && evaluates.MatchString(sql):
 		return exemption.EvaluationOrder, true
 	}
 	return exemption.Exemption{}, false
@@ -433,7 +439,10 @@ func (c *checker) exemptionFor(sql string, want, got oracle.Outcome) (_ exemptio
 // definitionWithLiteral matches DDL that has a literal for a row, an array or a range.
 var definitionWithLiteral = regexp.MustCompile(`^(CREATE|ALTER) .*'[({[]`)
 
-// evaluates matches the statements that evaluate or fold their expressions, and do not only store them.
+// onlyStores matches the forms of ALTER that store an expression without evaluating it.
+var onlyStores = regexp.MustCompile(`^ALTER (TABLE|DOMAIN) .* (SET DEFAULT |NOT VALID$)`)
+
+// evaluates matches the statements that evaluate or fold their expressions, unless onlyStores matches too.
 var evaluates = regexp.MustCompile(`^(INSERT|UPDATE|DELETE|CALL|REFRESH|ALTER (TABLE|DOMAIN))` +
 	`|^CREATE (MATERIALIZED|(UNIQUE )?INDEX|TABLE .*(STORED|PARTITION BY|AS \(*(SELECT|WITH)))`)
 
@@ -448,9 +457,9 @@ func (c *checker) lacksEnumOperator(o oracle.Outcome) bool {
 	})
 }
 
-// restore loads the entries of a dump of the session's database into a new database of a server, except those that are
-// keys of omitted. It also returns the error of each entry, which is "" if it has succeeded.
-func (s *session) restore(server *session, locale string, omitted map[string]string) (*session, map[string]string) {
+// restore loads the entries of a dump of the session's database into a new database of a server, except those that have
+// failed in earlier. It also returns the outcome of each entry: its error, or "" if it has succeeded.
+func (s *session) restore(server *session, locale string, earlier map[string]string) (*session, map[string]string) {
 	var errors strings.Builder
 	command := exec.CommandContext(s.t.Context(), postgres.Program("pg_dump"), "--inserts", s.url)
 	command.Stderr = &errors
@@ -458,17 +467,17 @@ func (s *session) restore(server *session, locale string, omitted map[string]str
 	if err != nil {
 		return nil, map[string]string{"pg_dump": errors.String()}
 	}
-	restored, failures, seen := server.create("copied", locale), map[string]string{}, map[string]int{}
+	restored, outcomes, seen := server.create("copied", locale), map[string]string{}, map[string]int{}
 	for entry := range strings.SplitSeq(psqlCommands.ReplaceAllString(string(dump), ""), "\n\n--\n") {
 		heading, _, _ := strings.Cut(entry, "\n")
 		seen[heading]++ // The overloads of an operator have the same heading.
 		key := fmt.Sprintf("%s #%d", heading, seen[heading])
-		if omitted[key] != "" {
+		if earlier[key] != "" {
 			continue
 		}
-		failures[key] = restored.exec(entry + "\n; SELECT").Message
+		outcomes[key] = restored.exec(entry + "\n; SELECT").Message
 	}
-	return restored, failures
+	return restored, outcomes
 }
 
 var psqlCommands = regexp.MustCompile(`(?m)^\\(un)?restrict .*`)
@@ -494,12 +503,12 @@ func (c *checker) checkCopies() (outcome string, all []string) {
 		all = append(all, differences(sql, pg.exec(sql), c.sessions[1].exec(sql))...)
 	}
 	// A dump does not preserve everything. The entries that PostgreSQL cannot restore from its own are left out.
-	reference, unrestorable := pg.restore(c.servers[0], c.locale, nil)
+	reference, referenceOutcomes := pg.restore(c.servers[0], c.locale, nil)
 	if reference == nil {
 		c.tally.Apply(exemption.PostgresFault, "pg_dump has failed")
 		return exempt, all
 	}
-	for _, message := range unrestorable {
+	for _, message := range referenceOutcomes {
 		c.entries.Cases++
 		if message != "" {
 			c.entries.Apply(exemption.UnrestorableDump, message)
@@ -507,11 +516,11 @@ func (c *checker) checkCopies() (outcome string, all []string) {
 	}
 	want := reference.state(w)
 	for i, name := range []string{"PostgreSQL", "Cairn"} {
-		restored, failures := cairn.restore(c.servers[i], c.locale, unrestorable)
+		restored, outcomes := cairn.restore(c.servers[i], c.locale, referenceOutcomes)
 		var found []string
-		for _, entry := range slices.Sorted(maps.Keys(failures)) {
-			if failures[entry] != "" {
-				found = append(found, failures[entry]+" "+entry)
+		for _, entry := range slices.Sorted(maps.Keys(outcomes)) {
+			if outcomes[entry] != "" {
+				found = append(found, outcomes[entry]+" "+entry)
 			}
 		}
 		if found == nil {
