@@ -103,7 +103,12 @@ func TestDrainTransfersLeasesThatArriveLate(t *testing.T) {
 	runOn(t, stuck, "BEGIN; SELECT FROM t FOR UPDATE")
 	n.waitFor(t, "drain", func() bool { // On a slow machine the command times out, and an operator repeats it.
 		out, code := n.cairn(t, "node", "drain", "--timeout=6s")
-		return code == 0 && strings.Contains(out, "drained; it can be stopped")
+		drained := code == 0 && strings.Contains(out, "drained; it can be stopped")
+		timedOut := code != 0 && strings.Contains(out, "run the command again")
+		if !drained && !timedOut {
+			t.Fatalf("the drain ended with exit code %d:\n%s", code, out)
+		}
+		return drained
 	})
 	if leases, ok := n.Metric("cairn_leases"); !ok || leases > 0 {
 		t.Errorf("a drained node has %v leases", leases)

@@ -289,12 +289,13 @@ func TestDamage(t *testing.T) {
 	if len(manifests) != 2 || len(files) != 6 {
 		t.Fatalf("unexpected files: %v %v", manifests, files)
 	}
+	random := rand.New(rand.NewPCG(tier.Seed(t), 0))
 	restored := 0
 	for _, file := range append(files, manifests...) {
 		intact, err := os.ReadFile(file)
 		must(t, err)
 		flipped := []byte(string(intact))
-		flipped[rand.New(rand.NewPCG(tier.Seed(t), 0)).IntN(len(flipped))] ^= 1
+		flipped[random.IntN(len(flipped))] ^= 1
 		for _, content := range [][]byte{flipped, intact[:len(intact)-1], nil} {
 			if must(t, os.Remove(file)); content != nil {
 				must(t, os.WriteFile(file, content, 0o600))
