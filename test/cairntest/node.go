@@ -28,10 +28,7 @@ func (n *Node) machine() *cluster.Machine { return n.cluster.machines.Machines()
 func (n *Node) configure(c *node.Config, logger *slog.Logger) {
 	c.FS, c.StoreDir, c.SQLAddress = n.fs, n.dir, n.port.address
 	c.Logger, c.Locality = logger.With("cairntest.node", n.index), fmt.Sprint("zone=", n.index+1)
-	c.Cache, c.MaxSQLMemory, c.MaxSQLDisk = node.Bytes(64<<20), node.Bytes(512<<20), node.Bytes(1<<30)
-	c.MaxOffset = node.DefaultConfig().MaxOffset
 	c.Dial, c.TakeCommitFault = n.cluster.dialer(c.Dial), n.cluster.faults.take
-	c.Transport = nil // The simulation's checks of Raft would serialize all messages.
 }
 
 // URL returns a connection string for this node alone. It has parameters already, so append others with "&".

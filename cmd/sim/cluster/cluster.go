@@ -47,8 +47,9 @@ type Options struct {
 	Skewed bool
 	// MayStop allows nodes to stop themselves because of their clock or disk. Otherwise that is reported.
 	MayStop bool
-	// RealTime is for a cluster outside a synctest bubble. Its network has no delays. Configure may give its nodes
-	// file systems of their own, on which a crash loses no writes, like the death of a process.
+	// RealTime is for a cluster outside a synctest bubble. Its network has no delays, and its Raft messages are not
+	// checked. Configure may give its nodes file systems of their own, on which a crash loses no writes, like the death
+	// of a process.
 	RealTime bool
 	// Configure, if set, adjusts the configuration of a node before each start. Machines are numbered from 0.
 	Configure func(machine int, c *node.Config)

@@ -98,6 +98,11 @@ func (m *Machine) config(p *process) node.Config {
 	c.Dial = host.Dial
 	c.ProcessorWait = func() time.Duration { return time.Microsecond + time.Duration(m.processorWait.Load()) }
 	c.Transport = func(t raftstore.Transport) raftstore.Transport { return faultyTransport{t, m.cluster, p} }
+	if m.cluster.options.RealTime {
+		c.Cache, c.MaxSQLMemory, c.MaxSQLDisk = node.Bytes(64<<20), node.Bytes(512<<20), node.Bytes(1<<30)
+		c.MaxOffset = node.DefaultConfig().MaxOffset
+		c.Transport = nil // The simulation's checks of Raft would serialize all messages.
+	}
 	if configure := m.cluster.options.Configure; configure != nil {
 		configure(m.index, &c)
 	}

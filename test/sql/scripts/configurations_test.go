@@ -72,9 +72,7 @@ func startCluster(t *testing.T) string {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 	configure := func(machine int, c *node.Config) {
-		c.FS, c.Transport, c.FixedLeases = vfs.NewMem(), nil, true
-		c.Cache, c.MaxSQLMemory, c.MaxSQLDisk = node.Bytes(64<<20), node.Bytes(512<<20), node.Bytes(1<<30)
-		c.MaxOffset = node.DefaultConfig().MaxOffset
+		c.FS, c.FixedLeases = vfs.NewMem(), true
 		simulated, sqlAddress := c.Listen, c.SQLAddress
 		c.Listen = func(address string) (net.Listener, error) {
 			if machine == gateway && address == sqlAddress {
