@@ -15,23 +15,34 @@ import (
 
 // ShownTypeName returns a type as a cast or a declaration has to write it under the resolver's search path.
 func ShownTypeName(ctx context.Context, r Resolver, t *types.T) string {
-	name, element := t.Declared(), t
-	for element.Domain == 0 && element.Elem != nil {
-		element = element.Elem
-	}
-	schema := t.UserSchema()
+	name, schema := t.Declared(), t.UserSchema()
 	if schema == "" {
-		if !element.OID.IsOfExtension() && !types.IsTypeKeyword(name) && !MeansBuiltInType(ctx, r, element.Name) {
-			return PgCatalogSchemaName + "." + name
-		}
-		return ExtensionQualifier(ctx, r, element.OID) + name
+		return QualifyBuiltInType(ctx, r, t, name)
 	}
 	qualifier := types.QuoteIdentifier(schema) + "."
 	name = strings.TrimPrefix(name, qualifier)
-	if isTypeVisible(ctx, r, ID(element.DeclaredOID())) {
+	if isTypeVisible(ctx, r, ID(namedElement(t).DeclaredOID())) {
 		return name
 	}
 	return qualifier + name
+}
+
+// QualifyBuiltInType adds the schema to a name of a built-in type, or of an extension's, if the resolver's search path
+// does not lead to that type.
+func QualifyBuiltInType(ctx context.Context, r Resolver, t *types.T, name string) string {
+	element := namedElement(t)
+	if !element.OID.IsOfExtension() && !types.IsTypeKeyword(name) && !MeansBuiltInType(ctx, r, element.Name) {
+		return PgCatalogSchemaName + "." + name
+	}
+	return ExtensionQualifier(ctx, r, element.OID) + name
+}
+
+// namedElement returns the type whose name precedes the brackets of an array type, and any other type itself.
+func namedElement(t *types.T) *types.T {
+	for t.Domain == 0 && t.Elem != nil {
+		t = t.Elem
+	}
+	return t
 }
 
 // ShownNameOf returns the name of a definition or of a member of an extension as an expression has to write it under

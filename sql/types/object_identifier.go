@@ -252,14 +252,12 @@ func parseRegoper(ctx *Context, t *T, text string) (Datum, error) {
 	return Int(int64(found[0].OID)), nil
 }
 
-// QualifyType adds the schema to a name of a built-in type, or of an extension's, if the session's search path does
-// not lead to that type.
+// QualifyType calls ObjectFunctions.QualifyType if there is a session.
 func QualifyType(ctx *Context, t *T, name string) string {
-	if ctx.Session() == nil || IsTypeKeyword(name) {
+	if ctx.Session() == nil {
 		return name
 	}
-	shown, _, _ := ctx.Session().ObjectName(ctx.Statement(), Regtype, t.OID)
-	return shown[:strings.LastIndexByte(shown, '.')+1] + name
+	return ctx.Session().QualifyType(ctx.Statement(), t, name)
 }
 
 func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {

@@ -180,6 +180,9 @@ type ObjectFunctions interface {
 	// ObjectName returns an object's name as its reg* type prints it: quoted if necessary, and qualified if it is not
 	// visible in the search path. It returns false if there is no such object.
 	ObjectName(ctx context.Context, reg *T, object OID) (string, bool, error)
+	// QualifyType adds the schema to a name of a built-in type, or of an extension's, if the search path does not lead
+	// to that type.
+	QualifyType(ctx context.Context, t *T, name string) string
 	// ObjectVisible implements pg_table_is_visible and similar functions, which ask whether an object can be named
 	// without its schema. catalog is the system catalog that lists the object, such as "pg_class" or "pg_type". If
 	// exists is false, the function returns NULL.

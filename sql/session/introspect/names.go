@@ -183,6 +183,11 @@ func indexOf(t *catalog.Table, oid catalog.ID) *catalog.Index {
 	return nil
 }
 
+// QualifyType implements types.ObjectFunctions.
+func (in *Inspector) QualifyType(ctx context.Context, t *types.T, name string) string {
+	return catalog.QualifyBuiltInType(ctx, in.session.Catalog(), t, name)
+}
+
 // ObjectName implements the output functions of regclass, regtype, regproc, regprocedure, regnamespace and regrole.
 func (in *Inspector) ObjectName(ctx context.Context, reg *types.T, object types.OID) (string, bool, error) {
 	x := in.session.Catalog()
