@@ -283,6 +283,10 @@ func (c *tableChange) bindDefaults(ctx context.Context) error {
 				)
 			}
 		}
+		evaluate := func(s plan.Scalar) (types.Datum, error) { return c.env.evaluate(ctx, s) }
+		if err := bind.CheckConstants(c.env.binder.planContext(ctx), c.table, p.expression, evaluate); err != nil {
+			return err
+		}
 		if plan.Volatility(withoutAssignmentCast(b.scalar)) != 'i' && b.immutableForm() == nil {
 			return pgerror.New(pgerror.InvalidObjectDefinition, "generation expression is not immutable")
 		}

@@ -205,3 +205,27 @@ CREATE PROCEDURE assigns() BEGIN ATOMIC UPDATE assigned SET p = p + 1, r = r; EN
 SELECT refobjid::regtype FROM pg_depend WHERE objid = 'assigns'::regproc AND refclassid = 'pg_type'::regclass;
 --> refobjid
 --> positive
+
+-- The constant parts of a generation expression are evaluated, except in branches that a constant rules out.
+CREATE FUNCTION checked(i int) RETURNS int IMMUTABLE RETURN i::positive;
+--> CREATE FUNCTION
+CREATE TABLE folded (a int, g int GENERATED ALWAYS AS (a + checked(checked(1) - 1)) STORED);
+--> ERROR 23514: value for domain positive violates check constraint "positive_check"
+--> CONTEXT: SQL function "checked" statement 1
+CREATE TABLE folded (a int, g int GENERATED ALWAYS AS (CASE WHEN a > 0 THEN 1 / 0 END) STORED);
+--> ERROR 22012: division by zero
+CREATE TABLE folded (a int,
+  b int GENERATED ALWAYS AS (CASE checked(1) WHEN 2 THEN checked(0) WHEN 1 THEN a ELSE checked(0) END) STORED,
+  c int GENERATED ALWAYS AS (coalesce(a, checked(1), checked(0))) STORED,
+  d bool GENERATED ALWAYS AS (a > 0 AND 1 IN (2, 3) AND checked(0) > 0) STORED,
+  e bool GENERATED ALWAYS AS (a + NULL IS NULL OR checked(0) > 0) STORED,
+  f int GENERATED ALWAYS AS (checked(0::positive)) STORED,
+  g positive GENERATED ALWAYS AS (0) STORED,
+  h positive[] GENERATED ALWAYS AS (ARRAY[0]::positive[]) STORED,
+  i positive[] GENERATED ALWAYS AS ('{0}'::int[]::positive[]) STORED,
+  j bool GENERATED ALWAYS AS ((a, 1) < (2, 3) AND a = ANY (ARRAY[1, 2]) AND a BETWEEN 1 AND 2) STORED,
+  k varchar(1) GENERATED ALWAYS AS ('ab' COLLATE "C") STORED);
+--> CREATE TABLE
+ALTER TABLE bare ADD g int GENERATED ALWAYS AS (checked(0)) STORED;
+--> ERROR 23514: value for domain positive violates check constraint "positive_check"
+--> CONTEXT: SQL function "checked" statement 1

@@ -425,8 +425,6 @@ func (c *checker) exemptionFor(sql string, want, got oracle.Outcome) (_ exemptio
 		return exemption.TransientConflict, true
 	case strings.HasPrefix(want.Message, "value for domain") && definitionWithLiteral.MatchString(sql):
 		return exemption.LateLiteralCheck, true
-	case strings.HasPrefix(want.Message, "value for domain") && newGeneratedColumn.MatchString(sql):
-		return exemption.EvaluationOrder, true // The table has no rows, so PostgreSQL has failed to fold a call.
 	case c.lacksEnumOperator(want):
 		return exemption.EnumDomain, true
 	case onlyStores.MatchString(sql):
@@ -445,8 +443,6 @@ var onlyStores = regexp.MustCompile(`^ALTER (TABLE|DOMAIN) .* (SET DEFAULT |NOT 
 // evaluates matches the statements that evaluate or fold their expressions, unless onlyStores matches too.
 var evaluates = regexp.MustCompile(`^(INSERT|UPDATE|DELETE|CALL|REFRESH|ALTER (TABLE|DOMAIN))` +
 	`|^CREATE (MATERIALIZED|(UNIQUE )?INDEX|TABLE .*(STORED|PARTITION BY|AS \(*(SELECT|WITH)))`)
-
-var newGeneratedColumn = regexp.MustCompile(`^CREATE TABLE .* GENERATED ALWAYS AS \(`)
 
 // lacksEnumOperator reports whether PostgreSQL has found no operator for a domain over an enum.
 func (c *checker) lacksEnumOperator(o oracle.Outcome) bool {
