@@ -27,14 +27,24 @@ const raceSchema = `DROP SCHEMA IF EXISTS old, new, mine CASCADE; CREATE SCHEMA 
 // isolation script, because PostgreSQL waits in some of these cases and leaves a broken catalog in others.
 func TestConcurrentDependencies(t *testing.T) {
 	connect := startNodeAlone(t)
-	first, second := connect(), connect()
-	expect := func(t *testing.T, conn *pgx.Conn, statement, want string) {
+	first, second, watcher := connect(), connect(), connect()
+	check := func(t *testing.T, statement string, err error, want string) {
 		t.Helper()
-		_, err := conn.Exec(t.Context(), statement)
 		failure, failed := errors.AsType[*pgconn.PgError](err)
 		if failed && failure.Code != want || !failed && (err != nil || want != "") {
 			t.Fatalf("%s returned %v, want SQLSTATE %q", statement, err, want)
 		}
+	}
+	expect := func(t *testing.T, conn *pgx.Conn, statement, want string) {
+		t.Helper()
+		_, err := conn.Exec(t.Context(), statement)
+		check(t, statement, err, want)
+	}
+	// These changes lock a relation, so the second transaction waits and then sees the effect of the first. The values
+	// are its SQLSTATEs after the use and after the change.
+	afterWaiting := map[string][2]string{
+		"DROP VIEW old.base":                {"2BP01", "42P01"},
+		"ALTER VIEW old.base RENAME a TO b": {"", "42703"},
 	}
 	const view, table = "CREATE VIEW mine.x AS SELECT ", "CREATE TABLE mine.x "
 	for _, c := range []struct {
@@ -68,15 +78,26 @@ func TestConcurrentDependencies(t *testing.T) {
 		{"SAVEPOINT s; " + view + "1::old.d; ROLLBACK TO s; " + view + "1", "DROP DOMAIN old.d", false},
 	} {
 		t.Run(c.change, func(t *testing.T) {
-			for _, order := range [][2]string{{c.use, c.change}, {c.change, c.use}} {
+			for i, order := range [][2]string{{c.use, c.change}, {c.change, c.use}} {
 				expect(t, first, raceSchema, "")
 				expect(t, first, "BEGIN ISOLATION LEVEL READ COMMITTED; "+order[0], "")
-				expect(t, second, "BEGIN; SET LOCAL lock_timeout = '2min'; "+order[1]+"; COMMIT", "")
-				if c.conflict {
-					expect(t, first, "COMMIT", "40001")
-					continue
+				statement := "BEGIN; SET LOCAL lock_timeout = '2min'; " + order[1] + "; COMMIT"
+				if codes, waits := afterWaiting[c.change]; waits {
+					done := startWaiting(t, second, watcher, statement)
+					expect(t, first, "COMMIT", "")
+					check(t, statement, <-done, codes[i])
+					expect(t, second, "ROLLBACK", "")
+					if order[0] == c.change {
+						continue
+					}
+				} else {
+					expect(t, second, statement, "")
+					if c.conflict {
+						expect(t, first, "COMMIT", "40001")
+						continue
+					}
+					expect(t, first, "COMMIT", "")
 				}
-				expect(t, first, "COMMIT", "")
 				expect(t, first, "SELECT pg_get_viewdef('mine.x'), * FROM mine.x", "")
 			}
 		})
