@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 func TestLeastRecentlyUsedConnectionIsClosed(t *testing.T) {

@@ -1,6 +1,10 @@
 package migrate
 
-import "testing"
+import (
+	"testing"
+
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
+)
 
 func TestStall(t *testing.T) {
 	const (

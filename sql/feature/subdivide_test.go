@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/exec"
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 func TestSubdivide(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 // The expected names are those that PostgreSQL 15 chooses.

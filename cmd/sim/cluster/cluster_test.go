@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 	"github.com/cairndb/cairn/txn"
 )
 

@@ -5,6 +5,8 @@ import (
 	"math"
 	"strings"
 	"testing"
+
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 // trace runs a script and returns its steps, or its error. Each query returns one row with a = 7 and b = NULL.

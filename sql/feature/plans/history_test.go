@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/session/querystats"
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 func TestRegressions(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/sql/stream/changefeed"
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 func TestDefinitionsHaveNoSecrets(t *testing.T) {

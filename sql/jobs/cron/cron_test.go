@@ -3,6 +3,8 @@ package cron
 import (
 	"slices"
 	"testing"
+
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 func TestRolesLeaveWorkersToOthers(t *testing.T) {

@@ -2,6 +2,8 @@ package replication
 
 import (
 	"testing"
+
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 // FuzzCommand checks that no command of the replication protocol causes a panic.

@@ -3,6 +3,8 @@ package subscription
 import (
 	"strings"
 	"testing"
+
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 // FuzzPublisher checks that no message of a publisher causes a panic or exhausts the memory.

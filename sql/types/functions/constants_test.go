@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 // TestNoStubs looks for implementations that do nothing but return a constant or an empty set. Those belong in

@@ -1,6 +1,6 @@
 // Package cleanenv removes libpq's variables, such as PGTZ and PGOPTIONS, from the environment when it is imported.
 // A user's settings would otherwise change the sessions of tests and the output that is recorded from PostgreSQL.
-// The packages that start servers for tests import it.
+// Each test binary that links pgconn must import it, directly or not. Package test/lint/layers checks that.
 package cleanenv
 
 import (

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	_ "github.com/cairndb/cairn/test/harness/cleanenv"
 )
 
 func r(key int, list ...int64) Operation   { return Operation{Key: key, List: list} }
