@@ -32,7 +32,9 @@ func forScripts(t *testing.T, applies func(script) bool, test func(*testing.T, s
 		if applies(s) {
 			t.Run(s.name(), func(t *testing.T) {
 				t.Parallel()
-				test(t, s)
+				// The cleanup functions of a parallel test stay reachable until its parent ends. Without another level,
+				// they would keep the memory of hundreds of stopped nodes.
+				t.Run("run", func(t *testing.T) { test(t, s) })
 			})
 		}
 	}
