@@ -3,9 +3,12 @@ package schemachange
 import (
 	"context"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/table/rowenc"
+	"github.com/cairndb/cairn/txn"
 )
 
 // createIndexOnline builds an index while other transactions read and write the table.
@@ -125,7 +128,58 @@ func (env *Env) backfillOnline(ctx context.Context, id catalog.ID, ix *catalog.I
 		separateTxns: true,
 		ingest:       !small && !target.Unique && !target.Recorded && env.tx.canLoad(),
 	}
-	return b.run(ctx)
+	if err := b.run(ctx); err != nil || !target.Unique || target.Recorded {
+		return err
+	}
+	env.progress.Update(func(p *catalog.Progress) { p.Phase = "index validation: scanning table" })
+	return b.verifyCount(ctx)
+}
+
+// verifyCount returns XX001 unless a unique index that has been built online has as many entries as it should. Only in
+// such an index can the writer of one row remove the entry of another, and a missing entry would admit duplicates.
+func (b *indexBuild) verifyCount(ctx context.Context) error {
+	env, layout := b.env, rowenc.NewLayout(b.target, b.indexes[0])
+	t := env.tx.db.Begin(txn.Options{Name: "verify index", AsOf: env.tx.db.Clock().Now()})
+	isPartial := layout.Index.Predicate != 0
+	s, err := env.newRowScanner(b.source, func(catalog.ColumnID) bool { return isPartial })
+	if err != nil {
+		return err
+	}
+	defer env.session.ActAs(b.target.Owner)()
+	defer env.session.Scanning(b.source)()
+	wanted, found := 0, 0
+	for !s.done() {
+		rows, next, err := s.chunk(ctx, t)
+		if err != nil {
+			return err
+		}
+		for _, row := range rows {
+			if isPartial {
+				if err := b.convert(row); err != nil {
+					return err
+				}
+			}
+			if layout.HasEntryFor(row) {
+				wanted++
+			}
+		}
+		s.advance(next)
+	}
+	for span := new(entrySpan(layout)); span != nil; {
+		responses, err := t.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, TargetBytes: chunkBytes,
+		})
+		if err != nil {
+			return err
+		}
+		found, span = found+len(responses[0].Rows), responses[0].Resume
+	}
+	if found != wanted {
+		return pgerror.Newf(pgerror.DataCorrupted, "new index %q has %d entries for %d rows",
+			layout.Index.Name, found, wanted).
+			WithHint("The index has not been created. Try again, and report this error.")
+	}
+	return nil
 }
 
 // changeJobIndex changes the index that belongs to a job. It fails if another transaction has dropped the index.

@@ -8,6 +8,7 @@ package online
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -17,6 +18,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -30,10 +32,13 @@ import (
 // schema gives each transaction a parent and a child of its own.
 const schema = `
 CREATE TABLE other (id int PRIMARY KEY);
-CREATE TABLE parent (id int PRIMARY KEY, code int UNIQUE);
-CREATE TABLE child (id int PRIMARY KEY, code int REFERENCES parent (code) DEFERRABLE, tag int, note int) %s;
-INSERT INTO parent SELECT i, i FROM generate_series(1, 500) i;
-INSERT INTO child SELECT i, i, i, 0 FROM generate_series(1, 500) i;
+CREATE TABLE parent (id int PRIMARY KEY, code int UNIQUE, slot int, EXCLUDE (slot WITH =));
+CREATE TABLE child (id int PRIMARY KEY, code int REFERENCES parent (code) ON UPDATE CASCADE DEFERRABLE, tag int,
+  note int CHECK (note >= 0)) %s;
+INSERT INTO parent SELECT i, i, i FROM generate_series(1, 800) i;
+INSERT INTO child SELECT i, i, i, 0 FROM generate_series(1, 800) i;
+CREATE PROCEDURE retag(n int) LANGUAGE plpgsql AS
+  'BEGIN UPDATE child SET tag = -n WHERE code = n; ASSERT FOUND AND children(n) = 0; END';
 CREATE FUNCTION children(n int) RETURNS bigint STABLE LANGUAGE plpgsql SET enable_seqscan = off AS
   'BEGIN RETURN (SELECT count(*) FROM child JOIN parent USING (code) WHERE code = n AND tag = n); END';`
 
@@ -54,6 +59,7 @@ const duplicates = `INSERT INTO child SELECT i, NULL, i, 0 FROM generate_series(
 var changes = map[schemachange.OnlineChange][]change{
 	schemachange.CreatingIndex: {
 		{statement: "CREATE INDEX CONCURRENTLY ON child (code)"},
+		{statement: "CREATE INDEX ON child (code) WHERE tag > 0", setup: duplicates}, // This one is ingested.
 		{
 			statement: "CREATE UNIQUE INDEX CONCURRENTLY ON child (tag) INCLUDE (note)",
 			setup:     "CREATE INDEX ON child (code);" + duplicates,
@@ -100,6 +106,11 @@ var operations = []operation{
 	{second: "MERGE INTO child USING (SELECT) s ON code = # WHEN MATCHED THEN UPDATE SET tag = -#", want: "MERGE 1"},
 	{second: "DELETE FROM child WHERE code = #; DELETE FROM parent WHERE code = #", want: "DELETE 1"},
 	{second: "DELETE FROM parent WHERE id = #", want: "23503"},
+	{second: "INSERT INTO parent VALUES (-#, -#, #)", want: "23P01"},
+	{second: "INSERT INTO child VALUES (#) ON CONFLICT (id) DO UPDATE SET note = -1", want: "23514"},
+	{second: "UPDATE parent SET code = -# WHERE id = #; SELECT count(*) FROM child WHERE code = -#", want: "1"},
+	{second: "COPY child (id, code, tag, note) FROM STDIN (FORMAT csv)\n-#,#,-#,0", want: "COPY 1"},
+	{second: "CALL retag(#)", want: "CALL"},
 	{first: "DECLARE c CURSOR FOR SELECT children(#)", second: "FETCH c", want: "1"},
 	{first: deferring + "DELETE FROM parent WHERE id = #", second: "SELECT", want: "23503", blocks: true},
 	{first: deferring + "INSERT INTO child VALUES (-#, #, -#)", second: "SELECT children(#)", want: "1", blocks: true},
@@ -203,6 +214,10 @@ func start(t *testing.T, c change) *run {
 func send(conn *pgx.Conn, sql string) chan string {
 	outcome := make(chan string, 1)
 	go func() {
+		if strings.HasPrefix(sql, "COPY") {
+			outcome <- copyFrom(conn, sql)
+			return
+		}
 		switch o, err := oracle.Execute(context.Background(), conn.PgConn(), sql); {
 		case err != nil:
 			outcome <- err.Error()
@@ -216,6 +231,18 @@ func send(conn *pgx.Conn, sql string) chan string {
 	}()
 	synctest.Wait()
 	return outcome
+}
+
+// copyFrom runs a COPY statement whose data follow its first line, and returns its outcome.
+func copyFrom(conn *pgx.Conn, sql string) string {
+	statement, data, _ := strings.Cut(sql, "\n")
+	tag, err := conn.PgConn().CopyFrom(context.Background(), strings.NewReader(data), statement)
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
+		return e.Code
+	} else if err != nil {
+		return err.Error()
+	}
+	return tag.String()
 }
 
 // test begins transactions in all phases up to the given one, and finishes them there. It reports whether the change
