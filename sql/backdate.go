@@ -33,7 +33,8 @@ func (b backdater) MayReadNewest(key []byte, inView bool) bool {
 }
 
 func (b backdater) Confirm(ctx context.Context, w txn.Window) (unchanged []kvpb.Span, ok bool, _ error) {
-	if w.Tables, unchanged = b.catalog.SharedWrites(w.Tables); len(w.Tables) == 0 {
+	w.Tables, unchanged = b.catalog.SharedWrites(w.Tables)
+	if len(w.Tables) == 0 {
 		return unchanged, true, nil
 	}
 	// No gateway learns of the refreshes of a prepared transaction, so there must have been none.

@@ -30,7 +30,8 @@ func TestMigrationsBesideTraffic(t *testing.T) {
 		{"rewrite", inserter, backfill, `ALTER TABLE item ALTER a TYPE bigint; COMMIT -> COMMIT
 			SELECT count(*) FROM item -> (1501)`},
 		{"newer rows are validated", inserter, backfill, "ALTER TABLE item ALTER b SET NOT NULL -> 23502"},
-		{"newer rows are referencing", inserter, backfill, `INSERT INTO log SELECT generate_series(0, 1500) -> INSERT 0 1501
+		{"newer rows are referencing", inserter, backfill, `
+			INSERT INTO log SELECT generate_series(0, 1500) -> INSERT 0 1501
 			ALTER TABLE item ADD FOREIGN KEY (a) REFERENCES log -> ALTER TABLE
 			DELETE FROM log WHERE id = 0 -> 40001`},
 		{"newer values are not dropped", inserter, backfill, "ALTER TABLE item DROP a; COMMIT -> 40001"},
@@ -99,7 +100,8 @@ func TestBackdatingIsSerializable(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, random := startVirtualNode(t), rand.New(rand.NewPCG(1, 2))
 		sessions := []*pgx.Conn{n.Connect(t, ""), n.Connect(t, ""), n.Connect(t, "")}
-		sqltest.Script(t, sessions[0], "CREATE TABLE t0 (v int); CREATE TABLE t1 (v int); CREATE TABLE t2 (v int) -> CREATE TABLE")
+		sqltest.Script(t, sessions[0],
+			"CREATE TABLE t0 (v int); CREATE TABLE t1 (v int); CREATE TABLE t2 (v int) -> CREATE TABLE")
 		for round := range 200 {
 			sqltest.Script(t, sessions[0], "DELETE FROM t0; DELETE FROM t1; DELETE FROM t2; SELECT 1 -> (1)")
 			turns := slices.Repeat([]int{0, 1, 2}, 4)

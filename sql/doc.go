@@ -47,8 +47,8 @@
 //
 // The parts of a Session, each of which owns its state and the operations on it:
 //
-//   - transaction.go and savepoint.go: the transaction. retry.go, reservation.go, replay.go, uncertainty.go,
-//     as_of.go, export_snapshot.go and constraints.go add retries, snapshots and deferred constraints.
+//   - transaction.go and savepoint.go: the transaction. retry.go, reservation.go, replay.go, backdate.go,
+//     uncertainty.go, as_of.go, export_snapshot.go and constraints.go add retries, snapshots and deferred constraints.
 //   - frame.go: the running statement.
 //   - prepared.go, portal.go and cursor.go: prepared statements, portals and cursors.
 //   - settings.go: the values of run-time parameters, which package settings defines.

@@ -14,7 +14,8 @@
 // A later read, a newer version or a push can raise the write timestamp, and a value in the uncertainty interval can
 // invalidate the read timestamp. The coordinator then refreshes: if none of its reads has changed up to the later
 // timestamp, it moves the read timestamp there. Otherwise the transaction must be retried (IsRetryable, Restart). A
-// transaction that must not fail removes its uncertainty first (barrier.go).
+// transaction that must not fail removes its uncertainty first (barrier.go). A migration can be backdated
+// (backdate.go).
 //
 // Writes are buffered until the commit. A transaction that writes to one range therefore costs one Raft command and
 // creates neither a record nor intents. A conditional write locks its key immediately, so that its condition still

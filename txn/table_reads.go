@@ -71,7 +71,8 @@ func (s *tableSlot) close(w Window) bool {
 	if w.From.Less(s.second) || (s.reader != w.Txn && w.From.Less(s.latest)) {
 		return false
 	}
-	if s.windows = append(s.windows, Window{From: w.From, To: w.To}); len(s.windows) > maxWindows {
+	s.windows = append(s.windows, Window{From: w.From, To: w.To})
+	if len(s.windows) > maxWindows {
 		a, b := s.windows[0], s.windows[1]
 		s.windows = slices.Replace(s.windows, 0, 2, Window{From: a.From.Min(b.From), To: a.To.Max(b.To)})
 	}

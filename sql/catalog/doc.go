@@ -63,7 +63,7 @@
 //	transaction*.go, amend.go                        a transaction's view, its changes and its commit
 //	resolver.go, resolve.go, list.go                 name resolution and listing
 //	table_lock.go, table_hold.go, fence.go           strong locks, weak locks and fences
-//	table_snapshot.go                                tables as an older snapshot may read them
+//	table_snapshot.go, backdate.go                   tables as an older snapshot may read them
 //	privilege.go, rights.go, password.go             ACLs, privilege checks and SCRAM verifiers
 //	statistics.go, row_counters.go                   planner statistics and the counters for auto-analyze
 //	sequence*.go, rowid.go                           sequences and hidden row IDs

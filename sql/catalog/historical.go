@@ -11,7 +11,7 @@ import (
 // must be called before each statement.
 func (x *Transaction) UseHistoricalSchema(ctx context.Context) (err error) {
 	if x.past == nil {
-		if x.past, err = x.readOwnSnapshot(ctx); err != nil {
+		if x.past, err = x.readOwnSnapshot(ctx, x.txn); err != nil {
 			return err
 		}
 	}

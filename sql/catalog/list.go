@@ -5,6 +5,8 @@ import (
 	"context"
 	"maps"
 	"slices"
+
+	"github.com/cairndb/cairn/txn"
 )
 
 // Relations implements Resolver.
@@ -169,7 +171,7 @@ func (x *Transaction) listerAt(s *snapshot) Lister {
 	}
 }
 
-// schemaAtSnapshot returns the committed schema at the transaction's read timestamp.
+// schemaAtSnapshot returns the committed schema that the reader's view sees.
 func (x *Transaction) schemaAtSnapshot(ctx context.Context) (*snapshot, error) {
 	if x.private != nil {
 		return x.private, nil
@@ -177,16 +179,21 @@ func (x *Transaction) schemaAtSnapshot(ctx context.Context) (*snapshot, error) {
 	if err := x.ensureLease(ctx); err != nil {
 		return nil, err
 	}
-	at := x.txn.ReadTimestamp()
+	view, _ := x.readView()
+	at := x.txn.TimestampOf(view)
 	if current := x.manager.current.Load(); !at.Less(current.asOf) {
 		return current, nil
 	}
 	if x.listed == nil || x.listedAt != at {
-		s, err := x.readOwnSnapshot(ctx)
+		reader := x.txn
+		if at != reader.ReadTimestamp() {
+			reader = x.manager.config.DB.Begin(txn.Options{Name: "read schema", AsOf: at})
+		}
+		s, err := x.readOwnSnapshot(ctx, reader)
 		if err != nil {
 			return nil, err
 		}
-		x.listed, x.listedAt = s, x.txn.ReadTimestamp()
+		x.listed, x.listedAt = s, reader.ReadTimestamp()
 	}
 	return x.listed, nil
 }

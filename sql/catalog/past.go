@@ -29,7 +29,7 @@ func (x *Transaction) PastAt(ctx context.Context, at hlc.Timestamp) (_ *Past, er
 		manager: x.manager, names: x.names, hosted: p,
 		txn: x.manager.config.DB.Begin(txn.Options{Name: "history", AsOf: at}),
 	}
-	if p.past, err = p.readOwnSnapshot(ctx); err != nil {
+	if p.past, err = p.readOwnSnapshot(ctx, p.txn); err != nil {
 		return nil, err
 	}
 	// The database's present name may have belonged to another one.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/limit"
+	"github.com/cairndb/cairn/txn"
 )
 
 // Every node keeps the whole schema in memory. Uncommitted definitions and private copies of the schema are charged to
@@ -76,10 +77,10 @@ func (x *Transaction) uncharge() {
 	}
 }
 
-// readOwnSnapshot returns the schema at the transaction's read timestamp, and charges the descriptors that it does not
+// readOwnSnapshot returns the schema at the reader's timestamp, and charges x for the descriptors that it does not
 // share with the node's cache, in place of those of an earlier call.
-func (x *Transaction) readOwnSnapshot(ctx context.Context) (*snapshot, error) {
-	s, err := x.manager.readSnapshot(ctx, x.txn)
+func (x *Transaction) readOwnSnapshot(ctx context.Context, reader *txn.Txn) (*snapshot, error) {
+	s, err := x.manager.readSnapshot(ctx, reader)
 	if err != nil {
 		return nil, err
 	}
