@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -113,7 +114,9 @@ func (s *sessionFunctions) acquireAdvisory(ctx context.Context, lock catalog.Adv
 		return false, e
 	}
 	a.kvLocks.Protect(s.tx.kv)
-	s.tx.kv.CommitAfterPresent() // The grant has moved the clock past the commits of the earlier holders.
+	if !faultinject.Broken(faultinject.AdvisoryLocksOrderCommits) {
+		s.tx.kv.CommitAfterPresent() // The grant has moved the clock past the commits of the earlier holders.
+	}
 	s.sequences.ReturnSpare(ctx)
 	// The previous holder of the advisory lock may have committed after this transaction began. Renew moves the
 	// snapshot to the present if nothing has been read at it yet, so that this transaction sees that holder's writes.

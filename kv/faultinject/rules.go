@@ -224,6 +224,14 @@ const (
 	// CopiesReadOneSnapshot requires the copy of a database to read all rows at one timestamp. If it is broken, a
 	// branch has rows that were written after its time.
 	CopiesReadOneSnapshot
+	// RowLocksOrderCommits requires the holder of a row lock to commit above the earlier holders. If it is broken, a
+	// snapshot has the writes of a later holder without those of an earlier one.
+	RowLocksOrderCommits
+	// AdvisoryLocksOrderCommits is the same rule for advisory locks.
+	AdvisoryLocksOrderCommits
+	// SnapshotsAvoidNewerIndexes forbids reading an index at a time before it was complete. If it is broken, the check
+	// of a foreign key misses rows.
+	SnapshotsAvoidNewerIndexes
 
 	// The following rules belong to large ranges. Their violation changes no client's history, so the simulated
 	// clusters of kv/server must detect it.
@@ -329,6 +337,9 @@ var names = [count]string{
 	LongScansPassTheBarrier:      "a long scan passes the clock barrier",
 	CronCommitsAreFenced:         "a cron job commits through its fence",
 	CopiesReadOneSnapshot:        "the copy of a database reads one snapshot",
+	RowLocksOrderCommits:         "row locks order commits",
+	AdvisoryLocksOrderCommits:    "advisory locks order commits",
+	SnapshotsAvoidNewerIndexes:   "a snapshot reads no newer index",
 	SnapshotsArePieces:           "a large range is copied in pieces",
 	LargeRangesKeepTheLog:        "a large range keeps its log for absent followers",
 	CandidatesSupplyVoters:       "a candidate supplies a missing replica",

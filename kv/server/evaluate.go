@@ -516,7 +516,7 @@ func (x *execution) takeLocks() {
 		}
 		return
 	}
-	if len(locked) > 0 {
+	if len(locked) > 0 && !faultinject.Broken(faultinject.RowLocksOrderCommits) {
 		x.writeAt = x.writeAt.Max(x.replica.reads.latestHolder(locked).Next())
 		x.server.Clock.Update(x.writeAt) // Every served timestamp must be below the clock.
 	}

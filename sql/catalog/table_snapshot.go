@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -70,7 +71,7 @@ type adaptedTable struct {
 // validated, so that the planner relies on neither. If TRUNCATE or a table rewrite has replaced the primary index since
 // the snapshot, it returns the descriptor as of the snapshot instead, which can only be used for reading.
 func (x *Transaction) atSnapshot(ctx context.Context, t *Table) (*Table, error) {
-	if t.ModificationTime.LessEq(x.began) {
+	if t.ModificationTime.LessEq(x.began) || faultinject.Broken(faultinject.SnapshotsAvoidNewerIndexes) {
 		return t, nil
 	}
 	x.watchIndexes(t)

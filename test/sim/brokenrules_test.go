@@ -54,6 +54,8 @@ func queue() workload.Workload        { return &workload.Queue{} }
 func scans() workload.Workload        { return &workload.Scans{} }
 func flashbacks() workload.Workload   { return &workload.Flashbacks{} }
 func views() workload.Workload        { return &workload.Views{} }
+func lockOrder() workload.Workload    { return &workload.LockOrder{} }
+func foreignKeys() workload.Workload  { return &workload.ForeignKeys{} }
 func schema() workload.Workload       { return &workload.Schema{} }
 
 // busy returns a scenario without hardware faults.
@@ -200,6 +202,9 @@ var brokenRules = []brokenRule{
 	{faultinject.LongScansPassTheBarrier, leisurely(scans)},
 	{faultinject.CronCommitsAreFenced, cronJobs(nemesis.Kill, nemesis.Stop)},
 	{faultinject.CopiesReadOneSnapshot, branches(nemesis.Kill)},
+	{faultinject.RowLocksOrderCommits, busy(1, lockOrder)},
+	{faultinject.AdvisoryLocksOrderCommits, busy(1, lockOrder)},
+	{faultinject.SnapshotsAvoidNewerIndexes, leisurely(foreignKeys)},
 }
 
 // lostCommits returns a scenario that kills nodes while commits are in flight.

@@ -120,6 +120,14 @@ var scenarios = []Scenario{
 		TinyLimits: true,
 	},
 	{
+		Name: "order of locks, everything", Nodes: 3, Workloads: orderedLocks, Clients: 9, For: 40 * time.Second,
+		Think: 20 * time.Millisecond, Plan: everything,
+	},
+	{
+		Name: "foreign keys and index builds, everything", Nodes: 3, Workloads: reindexedKeys, Clients: 6,
+		For: 40 * time.Second, Think: 100 * time.Millisecond, Plan: everything,
+	},
+	{
 		Name: "triggers, everything", Nodes: 3, Workloads: triggers, Clients: 6, For: 25 * time.Second,
 		Think: 40 * time.Millisecond, Plan: everything,
 	},
@@ -269,6 +277,10 @@ func locks() []workload.Workload { return []workload.Workload{&workload.Locks{}}
 func lastingLocks() []workload.Workload {
 	return []workload.Workload{&workload.Locks{NoFailures: true}}
 }
+
+func orderedLocks() []workload.Workload { return []workload.Workload{&workload.LockOrder{}} }
+
+func reindexedKeys() []workload.Workload { return []workload.Workload{&workload.ForeignKeys{}} }
 
 func notifications() []workload.Workload { return []workload.Workload{&workload.Notifications{}} }
 

@@ -87,12 +87,7 @@ func (w *Indexes) Operate(ctx context.Context, e *Env, id int, random *rand.Rand
 	begin := []string{
 		"", "BEGIN", "BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN ISOLATION LEVEL READ COMMITTED",
 	}[random.IntN(4)]
-	run := func(begin, statement string) {
-		w.sessions.run(ctx, e, c, begin, func(ctx context.Context, conn *pgx.Conn) error {
-			_, err := conn.Exec(ctx, statement)
-			return err
-		})
-	}
+	run := func(begin, statement string) { _ = w.sessions.exec(ctx, c, begin, statement) }
 	i, row, room, n := random.IntN(len(indexedSearches)), random.IntN(20), random.IntN(2), random.IntN(searchedValues)
 	switch kind := random.IntN(15); {
 	case id == 0 && kind == 0:

@@ -125,6 +125,22 @@ func (s *sessions) run(
 	return check.Aborted, err
 }
 
+// exec is run for statements whose results do not matter.
+func (s *sessions) exec(ctx context.Context, c *client, begin, statements string) error {
+	_, err := s.run(ctx, c.env, c, begin, func(ctx context.Context, conn *pgx.Conn) error {
+		_, err := conn.Exec(ctx, statements)
+		return err
+	})
+	return err
+}
+
+// beginAnyLevel returns a BEGIN with a random isolation level, or with none, which allows replays.
+func beginAnyLevel(random *rand.Rand) string {
+	const named = "BEGIN ISOLATION LEVEL "
+	all := []string{"BEGIN", named + "SERIALIZABLE", named + "REPEATABLE READ", named + "READ COMMITTED"}
+	return all[random.IntN(len(all))]
+}
+
 // exec runs each statement and retries it until it succeeds. The statements must be idempotent.
 func (e *Env) exec(ctx context.Context, statements ...string) error {
 	for _, statement := range statements {
