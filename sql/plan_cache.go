@@ -182,6 +182,7 @@ func (sp *sessionPlanner) bindContext(
 		Substitution: s.frame.substitution, Trigger: s.calls.triggerOfStatement(), Unlocked: s.tx.catalog.Unlocked(),
 		DisabledRewrites: s.settings.current.DisabledRewrites, Distrusts: s.distrusts, Rechecks: s.tx.rechecks(),
 		TriggerFields: plpgsql.TriggerFields, History: &statementHistory{session: s},
+		LockView: s.tx.viewLocker(ctx, resolver),
 	}
 }
 

@@ -40,7 +40,7 @@ func (tx *transaction) planAndLock(
 		for _, t := range p.Locked {
 			u.add(t.ID, catalog.RowShare)
 		}
-		current, err := tx.catalog.LockStatementTables(ctx, r.tables, u.uses)
+		current, err := r.lockAll(ctx, tx.catalog, u.uses)
 		if err != nil || (current && !tx.catalog.NamesMayHaveChanged(mark)) {
 			return p, r, u.uses, err
 		}
@@ -51,14 +51,34 @@ func (tx *transaction) planAndLock(
 type lockedRelations struct {
 	tables []*catalog.Table
 	views  []*catalog.View
+	// viewUses are the views through which the plan writes or locks rows.
+	viewUses []catalog.TableUse
 }
 
 // lock takes the locks for another execution of a plan. It returns false if the statement must be planned again.
 func (c *cachedPlan) lock(ctx context.Context, x *catalog.Transaction) (bool, error) {
-	if current, err := x.LockStatementViews(ctx, c.views); !current {
+	return c.lockAll(ctx, x, c.uses)
+}
+
+func (r *lockedRelations) lockAll(ctx context.Context, x *catalog.Transaction, uses []catalog.TableUse) (bool, error) {
+	if current, err := x.LockStatementViews(ctx, r.views, r.viewUses); !current {
 		return false, err
 	}
-	return x.LockStatementTables(ctx, c.tables, c.uses)
+	return x.LockStatementTables(ctx, r.tables, uses)
+}
+
+// viewLocker returns bind.Context.LockView for a resolver.
+func (tx *transaction) viewLocker(ctx context.Context, resolver catalog.Resolver) func(catalog.TableUse) error {
+	r, records := resolver.(*recorder)
+	if !records {
+		return nil
+	}
+	return func(u catalog.TableUse) error {
+		r.viewUses = append(r.viewUses, u)
+		// If the view changes during the wait, buildRecorded starts again.
+		_, err := tx.catalog.LockStatementViews(ctx, nil, []catalog.TableUse{u})
+		return err
+	}
 }
 
 // tableUses collects the tables that a plan writes or locks rows in, with PostgreSQL's lock modes. That includes the

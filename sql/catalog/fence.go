@@ -34,8 +34,8 @@ func (x *Transaction) Lock(ctx context.Context, relations ...Relation) error {
 // LockForSchemaChange locks existing tables for a schema change until the transaction ends, in Share mode or a stronger
 // one. It waits for the transactions on all nodes that use the tables in a conflicting mode, and makes later ones wait.
 // Every such mode excludes writers, and only AccessExclusive excludes readers. A sequence can be locked in the modes
-// below AccessExclusive, which block nextval and setval. A view is locked like a table, but statements hold it only in
-// AccessShare mode. Other relations, and those that x has created, are not locked.
+// below AccessExclusive, which block nextval and setval. A view is locked like a table. Other relations, and those
+// that x has created, are not locked.
 //
 // A table is locked in two ways. The first is a set of KV locks on special keys of the table, called its lock names
 // (see table_lock.go). The second is a Fence: a mark in the table's descriptor that tells every node that a schema
@@ -91,18 +91,21 @@ func (x *Transaction) LockForSchemaChange(ctx context.Context, mode TableMode, r
 
 // isLockable reports whether d, which may be nil, is a table, or else a view that other sessions can use.
 func (x *Transaction) isLockable(d Descriptor) bool {
-	return HasRowType(d) && (d.Kind() == TableKind || !x.IsTemporary(d))
+	if _, isView := d.(*View); isView {
+		return !x.IsTemporary(d)
+	}
+	return d != nil && d.Kind() == TableKind
 }
 
 // lockView locks a view that x is about to change or drop, and does nothing for other descriptors. It returns a
 // retryable error if d does not derive from the version that it has locked.
-func (x *Transaction) lockView(ctx context.Context, d Descriptor) error {
+func (x *Transaction) lockView(ctx context.Context, mode TableMode, d Descriptor) error {
 	v, isView := d.(*View)
 	if !isView || !x.isLockable(v) {
 		return nil
 	}
 	wasLocked := x.HasSchemaLock(v.ID)
-	if err := x.Lock(ctx, v); err != nil {
+	if err := x.LockForSchemaChange(ctx, mode, v); err != nil {
 		return err
 	}
 	if !wasLocked && x.fenced[v.ID] != v.Version+1 {

@@ -173,8 +173,13 @@ func (x *Transaction) LockStatementTables(ctx context.Context, tables []*Table, 
 }
 
 // LockStatementViews is LockStatementTables for the views of a statement, which it must lock first.
-func (x *Transaction) LockStatementViews(ctx context.Context, views []*View) (bool, error) {
+func (x *Transaction) LockStatementViews(ctx context.Context, views []*View, uses []TableUse) (bool, error) {
 	mark := x.MarkNames()
+	for _, u := range uses {
+		if err := x.lockForStatement(ctx, u); err != nil {
+			return false, err
+		}
+	}
 	for _, v := range views {
 		d, err := x.get(ctx, v.ID)
 		if err != nil || versionOf(d) != v.Version {

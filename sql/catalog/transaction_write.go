@@ -53,7 +53,12 @@ func (x *Transaction) WithDraft(t *Table, bind func() error) error {
 // must be locked first, unless the change is compatible with them, as a step of an online schema change is.
 // Write locks a view by itself, and so does Drop.
 func (x *Transaction) Write(ctx context.Context, d Descriptor) error {
-	if err := x.lockView(ctx, d); err != nil {
+	return x.WriteInMode(ctx, AccessExclusive, d)
+}
+
+// WriteInMode is like Write, but locks a view in the given mode.
+func (x *Transaction) WriteInMode(ctx context.Context, mode TableMode, d Descriptor) error {
+	if err := x.lockView(ctx, mode, d); err != nil {
 		return err
 	}
 	h := d.Head()
@@ -96,7 +101,7 @@ func (x *Transaction) foreignFence(d Descriptor) *Fence {
 
 // Drop removes a descriptor and its name.
 func (x *Transaction) Drop(ctx context.Context, d Descriptor) error {
-	if err := x.lockView(ctx, d); err != nil {
+	if err := x.lockView(ctx, AccessExclusive, d); err != nil {
 		return err
 	}
 	old, err := x.acquire(ctx, d)

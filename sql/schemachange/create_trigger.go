@@ -43,7 +43,7 @@ func (env *Env) createTrigger(ctx context.Context, s *parser.CreateTrigger) erro
 		}
 	}
 	catalog.TriggersOf(r).Put(g)
-	if err := env.catalog.Write(ctx, r); err != nil {
+	if err := env.catalog.WriteInMode(ctx, catalog.ShareRowExclusive, r); err != nil {
 		return err
 	}
 	return env.triggerPartitions(ctx, t, g, s.Replace)

@@ -59,6 +59,8 @@ type Context struct {
 	// LockPrivileges, if set, are required on every relation in place of those that the query needs. Any one of them is
 	// enough. LOCK TABLE of a view uses it.
 	LockPrivileges catalog.Privileges
+	// LockView, if set, locks a view through which the statement writes or locks rows.
+	LockView func(catalog.TableUse) error
 	// Disabled are the plan methods, such as sequential scans, that the optimizer should avoid. It receives them as
 	// opt.Options.Disabled. The binder adds sequential scans for a FORCE INDEX hint.
 	Disabled plan.Methods

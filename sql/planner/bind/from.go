@@ -419,6 +419,11 @@ func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 	if b.opaqueViews {
 		return b.viewColumns(v), nil
 	}
+	if len(locks) > 0 {
+		if err := b.lockView(v, catalog.RowShare); err != nil {
+			return nil, err
+		}
+	}
 	leave, err := b.enterView(v)
 	if err != nil {
 		return nil, err

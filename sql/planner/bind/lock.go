@@ -265,3 +265,12 @@ func (b *binder) lockUpdated(n *plan.Update) plan.Node {
 		})
 	return b.lockTarget(n.Input, n.Table, n.Old, kvpb.LockNoKeyUpdate, perRow)
 }
+
+// lockView must precede the binding of a view's query, so that a statement does not hold the tables of a view while it
+// waits for that view.
+func (b *binder) lockView(v *catalog.View, mode catalog.TableMode) error {
+	if b.c.LockView == nil {
+		return nil
+	}
+	return b.c.LockView(catalog.TableUse{ID: v.ID, Mode: mode})
+}

@@ -201,6 +201,9 @@ func (v *targetView) bindFrom(
 			}
 		}
 	case *catalog.View:
+		if err := b.lockView(d, catalog.RowExclusive); err != nil {
+			return nil, nil, err
+		}
 		if ends, err := b.endsAtView(s, d, tag); err != nil {
 			return nil, nil, err
 		} else if ends {

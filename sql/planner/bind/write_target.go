@@ -48,6 +48,9 @@ func (b *binder) target(s *scope, n parser.TableName, need catalog.Privileges, t
 		b.changed = append(b.changed, d)
 		return &writeTarget{table: withDescendants(d, n.Only, tag), use: use}, nil
 	case *catalog.View:
+		if err := b.lockView(d, catalog.RowExclusive); err != nil {
+			return nil, err
+		}
 		if ends, err := b.endsAtView(s, d, tag); err != nil {
 			return nil, err
 		} else if ends {
