@@ -381,7 +381,7 @@ func TestSequenceOrder(t *testing.T) {
 	a, b := n.Connect(t, ""), n.Connect(t, "")
 	sqltest.Run(t, a, `CREATE TABLE ledger (id serial PRIMARY KEY); CREATE TABLE total (id int PRIMARY KEY, n int);
 		INSERT INTO total VALUES (0, 0)`)
-	const draw, add = "INSERT INTO ledger DEFAULT VALUES RETURNING id", "UPDATE total SET n = n + 1 WHERE id = 0"
+	const draw, add = "INSERT INTO ledger DEFAULT VALUES RETURNING id", "UPDATE total SET n = n * 2 WHERE id = 0"
 	for other, want := range map[string]string{add: "COMMIT", draw + "; " + add: "40001"} {
 		sqltest.Run(t, a, "BEGIN; "+draw)
 		sqltest.Run(t, b, other)
@@ -392,4 +392,36 @@ func TestSequenceOrder(t *testing.T) {
 	sqltest.Run(t, a, "BEGIN; SELECT nextval('ledger_id_seq')")
 	sqltest.Script(t, b, draw+"; COMMIT -> COMMIT")
 	sqltest.Script(t, a, "SELECT count(*) FROM ledger -> (0)")
+}
+
+// TestInsertThenCount lets another transaction insert a row and count it, between the same two steps of a block. The
+// block commits unless it can have learned of the other one.
+func TestInsertThenCount(t *testing.T) {
+	n := sqlscript.StartNode(t)
+	a, b := n.Connect(t, ""), n.Connect(t, "")
+	sqltest.Run(t, a, `CREATE TABLE post (id int PRIMARY KEY, n int, sum numeric(9, 2), at timestamp(6), body text);
+		CREATE TABLE reply (id serial PRIMARY KEY, post int REFERENCES post); INSERT INTO post VALUES (1, 0, 0);
+		CREATE PROCEDURE bump(p int) LANGUAGE plpgsql AS 'BEGIN UPDATE post SET n = n + 1 WHERE id = p; END'`)
+	const insert, add = "INSERT INTO reply (post) VALUES (1) RETURNING id", "UPDATE post SET n = n + 1 WHERE id = 1"
+	check := func(begin, update string, commits bool) {
+		t.Helper()
+		sqltest.Run(t, a, begin+"; "+insert)
+		sqltest.Script(t, b, insert+"; "+add+" -> UPDATE 1")
+		got := sqltest.Run(t, a, update) + sqltest.Run(t, a, "COMMIT")
+		if strings.HasSuffix(got, "COMMIT") != commits || strings.Contains(got, "40001") == commits {
+			t.Errorf("%s; %s: %s", begin, update, got)
+		}
+	}
+	check("BEGIN", add, true)
+	check("BEGIN", "UPDATE post SET n = COALESCE(n, 0) + 1, sum = sum - 1.5, at = now() WHERE id = 1", true)
+	check("BEGIN", "CALL bump(1); "+insert+"; "+add, true)
+	sqltest.Script(t, a, "SELECT n, (SELECT count(*) FROM reply) FROM post -> (7,7)")
+	check("BEGIN ISOLATION LEVEL SERIALIZABLE", add, false)
+	check("BEGIN", add+" RETURNING n", false)
+	check("BEGIN", add+" AND n > 0", false)
+	check("BEGIN", add+"; SELECT n FROM post WHERE id = 1", false)
+	check("BEGIN", "UPDATE post SET n = n + 1, sum = 5 WHERE id = 1", false)
+	check("BEGIN", "UPDATE post SET sum = n + 1 WHERE id = 1", false)
+	sqltest.Run(t, a, "ALTER TABLE post ADD CHECK (n > 0)")
+	check("BEGIN", add, false)
 }

@@ -76,7 +76,8 @@ func (s *sessionFunctions) next(ctx context.Context, q *catalog.Sequence, call t
 // therefore take the row with the highest ID for the newest. Two of Cairn's liberties would break that order:
 //
 //   - The snapshot can move, for example after a wait for a row. If the transaction has then read rows from after its
-//     first draw, and another session has drawn since, it fails with a retryable error.
+//     first draw, and another session has drawn since, it fails with a retryable error. Merely adding to a counter
+//     does not count as reading it.
 //   - The commit timestamp can precede the draws. A transaction of several statements avoids that if it can.
 func (s *Session) keepSequenceOrder(ctx context.Context) error {
 	s.sequences.ReturnSpare(ctx)
@@ -88,7 +89,7 @@ func (s *Session) keepSequenceOrder(ctx context.Context) error {
 		kv.CommitLate()
 	}
 	// Constraint checks look beyond the snapshot, but do not show the client what they find.
-	if kv.NewestSeen().Min(kv.TimestampOf(nil)).LessEq(s.tx.firstDraw) {
+	if kv.NewestShown().Min(kv.TimestampOf(nil)).LessEq(s.tx.firstDraw) {
 		return nil
 	}
 	overtaken, err := s.sequences.Overtaken(ctx)

@@ -28,7 +28,7 @@ const maxExistenceReads = 4096
 // values.
 func (t *Txn) noteExistenceReads(requests []kvpb.Request, responses []kvpb.Response) {
 	for i := range requests {
-		if q := &requests[i]; q.Kind == kvpb.Get && q.Lock == kvpb.LockKeyShare && q.ReturnKeys && responses[i].Found {
+		if q := &requests[i]; lockedAsExisting(q, &responses[i]) {
 			t.mu.Lock()
 			if len(t.existenceReads) < maxExistenceReads {
 				t.existenceReads = append(t.existenceReads, q.Key)

@@ -40,6 +40,8 @@ type Batch struct {
 	Untracked bool
 	// Validated makes the commit check the batch's reads at every isolation level, as it does at Serializable.
 	Validated bool
+	// Blind marks a batch of locking Gets from which the client learns only which keys exist. See blind_reads.go.
+	Blind bool
 	// Claim marks a batch of locking reads for which any of several keys will do. It locks only keys that are unlocked
 	// and unchanged since the snapshot, and only those count as read. With kvpb.WaitSkip, scans omit the other keys.
 	// With kvpb.WaitError, Gets also lock keys that do not exist, and fail with ErrNotClaimed for the others.
@@ -434,6 +436,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		t.mu.Lock()
 	}
 	kinds := classify(b.Requests)
+	t.shown.noteRequests(b)
 	p := t.planLocked(b, kinds)
 	locking := kinds.locks && !b.Probe || kinds.conditions && len(p.requests) > 0
 	if locking {
@@ -471,10 +474,13 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		}
 		got = response.Responses
 		if !b.Probe || b.AwaitsChanges { // The client learns nothing from a constraint check that succeeds.
-			t.noteSeen(p.requests, got, readAt)
+			t.noteSeen(p.requests, got, readAt, b.Blind)
 		}
 		tracked := p.requests
 		if b.Untracked || irrevocable && !kinds.reads && lockedAllAsAbsent(tracked, got) {
+			tracked = nil
+		}
+		if b.Blind && irrevocable && lockedAllAsExisting(tracked, got) {
 			tracked = nil
 		}
 		if !latest && earlier == nil {
@@ -537,7 +543,7 @@ func lockedAllAsAbsent(requests []kvpb.Request, responses []kvpb.Response) bool 
 }
 
 // noteSeen raises newestSeen for reads at readAt. A scan does not tell which deletions it has seen.
-func (t *Txn) noteSeen(requests []kvpb.Request, responses []kvpb.Response, readAt hlc.Timestamp) {
+func (t *Txn) noteSeen(requests []kvpb.Request, responses []kvpb.Response, readAt hlc.Timestamp, blind bool) {
 	var newest hlc.Timestamp
 	for i := range requests {
 		switch q := &requests[i]; {
@@ -551,6 +557,7 @@ func (t *Txn) noteSeen(requests []kvpb.Request, responses []kvpb.Response, readA
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.newestSeen = t.newestSeen.Max(newest)
+	t.shown.noteResponses(requests, responses, newest, blind)
 }
 
 // failBatch is fail for an error of the batch b. It gives a conflict the reason that PostgreSQL reports.

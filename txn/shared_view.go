@@ -77,6 +77,7 @@ func (t *Txn) AddReads(ctx context.Context, shared *SharedView, spans []kvpb.Spa
 	for readAt := shared.readAt; ; {
 		t.mu.Lock()
 		t.newestSeen = t.newestSeen.Max(shared.readAt)
+		t.shown.newest = t.shown.newest.Max(shared.readAt)
 		s := shared.view.snapshot
 		if s == t.snapshot {
 			t.mu.Unlock()

@@ -66,6 +66,7 @@ type Txn struct {
 
 	// newestSeen is at or above the timestamp of every version of a row that the transaction has read.
 	newestSeen hlc.Timestamp
+	shown      shownVersions
 	// statementBegan is the time of the last BeginStatement of a serializable transaction.
 	statementBegan hlc.Timestamp
 	// session holds the locks of the transaction's client that the commit depends on, or is nil.

@@ -311,6 +311,7 @@ func (k *keyChecks) get(
 		return err
 	}
 	batch := txn.Batch{LockTimeout: k.rt.env.LockTimeout, Latest: true, AllWrites: true}
+	batch.Blind = lock == kvpb.LockKeyShare && k.rt.mayReadBlindly(t)
 	// As in PostgreSQL, a check does not wait for a referenced row that is still being inserted.
 	batch.VisibleOnly = lock == kvpb.LockKeyShare && k.rt.env.Isolation.IsWeak()
 	if stable := !k.rt.env.StableSnapshot.IsEmpty() && k.rt.env.Isolation.IsWeak(); stable &&

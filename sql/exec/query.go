@@ -40,6 +40,9 @@ func Prepare(p *plan.Plan) (*Prepared, error) {
 	if err := b.allKnown(); err != nil {
 		return nil, err
 	}
+	if n := counterScan(p); n != nil {
+		b.stats[n].op.(*scan).fetcher.blind = true
+	}
 	if n := soleScan(p); n != nil {
 		b.stats[n].op.(*scan).short.sole = true
 	}

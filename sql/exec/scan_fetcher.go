@@ -46,6 +46,8 @@ type fetcher struct {
 	// filtered is set if a filter may still reject some of the fetched rows. In that case the fetcher takes no locks
 	// below SERIALIZABLE, and targetLocks later locks the rows that passed.
 	statementRows, filtered bool
+	// blind is set for the result of counterScan.
+	blind bool
 	// revisions, if set, makes a locking read follow changed rows (see kvpb.Header.Follows), and receives them.
 	revisions revisions
 	// pace limits the size of a page in a locking read, so that the fetcher does not lock rows that the query's
@@ -257,6 +259,7 @@ func (f *fetcher) prepare() {
 	if f.batch.VisibleOnly && f.filtered {
 		strength, f.batch.VisibleOnly = kvpb.LockNone, false
 	}
+	f.batch.Blind = f.blind && f.rt.mayReadBlindly(f.table)
 	f.batch.Follows = f.revisions != nil && strength != kvpb.LockNone
 	wanted, throttled := f.pace.rows(), f.rt.isThrottled()
 	if throttled {
