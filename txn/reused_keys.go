@@ -2,6 +2,7 @@ package txn
 
 import (
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -15,8 +16,12 @@ import (
 // have been buffered yet.
 func (t *Txn) noteReusedKeys(ctx context.Context, b *Batch, requests []kvpb.Request, responses []kvpb.Response) error {
 	at := t.ReadTimestamp()
+	deletes := slices.ContainsFunc(b.Requests, func(q kvpb.Request) bool { return q.Kind == kvpb.Delete })
 	for i := range requests {
 		if requests[i].IfAbsent && responses[i].Found {
+			if deletes {
+				continue // The batch may free the key first, as in SET id = id - 1.
+			}
 			return nil // The batch is going to fail with a duplicate key.
 		}
 		key := requests[i].Key

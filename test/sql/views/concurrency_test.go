@@ -177,6 +177,7 @@ func TestKeyDeletedAfterTheSnapshot(t *testing.T) {
 		"INSERT INTO orders VALUES (9, 1, 7)",
 		"INSERT INTO orders VALUES (9, 1, 7) ON CONFLICT (id) DO UPDATE SET amount = 7",
 		"UPDATE orders SET id = 9 WHERE id = 1",
+		"UPDATE orders SET id = (ARRAY[0, 1, 9])[id] WHERE id < 4",
 	} {
 		run(t, c, "INSERT INTO orders VALUES (9, 2, 5)")
 		run(t, old, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1")
@@ -187,6 +188,33 @@ func TestKeyDeletedAfterTheSnapshot(t *testing.T) {
 		UPDATE orders SET id = id - 1 WHERE id IN (2, 3) -> UPDATE 2
 		INSERT INTO orders VALUES (1, 1, 1) -> 23505
 		ROLLBACK -> ROLLBACK`)
+}
+
+// TestViewsInAnOutdatedSnapshot changes rows that join with newer ones. The views must equal their queries even in a
+// transaction that cannot commit.
+func TestViewsInAnOutdatedSnapshot(t *testing.T) {
+	n, c := shop(t)
+	old := n.Connect(t, "")
+	changes := []string{
+		"INSERT INTO orders VALUES (9, 1, 20)", "INSERT INTO orders VALUES (8, 2, 20)",
+		"UPDATE orders SET amount = 30", "UPDATE orders SET buyer = 2", "DELETE FROM orders",
+		"INSERT INTO users VALUES (2, 'Oslo')", "UPDATE users SET city = 'Bern'", "UPDATE users SET id = 2",
+		"DELETE FROM users",
+	}
+	for _, newer := range changes {
+		for _, own := range changes {
+			run(t, c, `DELETE FROM orders; DELETE FROM users;
+				INSERT INTO users VALUES (1, 'Oslo'); INSERT INTO orders VALUES (1, 1, 10), (2, 2, 7)`)
+			run(t, old, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1")
+			run(t, c, "%s", newer)
+			got := sqltest.Run(t, old, own)
+			isEqual := strings.Contains(got, "40001") || strings.Contains(got, "23505") || compareAll(t, old)
+			sqltest.Run(t, old, "COMMIT")
+			if !isEqual || !compareAll(t, c) {
+				t.Fatalf("%s, after %s", own, newer)
+			}
+		}
+	}
 }
 
 // TestOlderSnapshots reads and writes in transactions that began before a view was created, refreshed or truncated.
