@@ -32,9 +32,13 @@ func (b backdater) MayReadNewest(key []byte, inView bool) bool {
 	return b.server.config.Catalog.MayReadNewest(key, inView)
 }
 
-func (b backdater) Confirm(ctx context.Context, w txn.Window) (unchanged []kvpb.Span, ok bool, _ error) {
-	w.Tables, unchanged = b.catalog.SharedWrites(w.Tables)
-	if len(w.Tables) == 0 {
+func (b backdater) Confirm(ctx context.Context, w txn.Window, readNewest []uint32) ([]kvpb.Span, bool, error) {
+	if !b.catalog.MayWriteOutdatedRows() {
+		return nil, false, nil
+	}
+	unchanged := b.catalog.PrecededByWriters(readNewest)
+	w.Spans = b.catalog.SharedWrites(w.Spans)
+	if len(w.Spans) == 0 {
 		return unchanged, true, nil
 	}
 	// No gateway learns of the refreshes of a prepared transaction, so there must have been none.

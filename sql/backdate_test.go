@@ -20,6 +20,7 @@ func TestMigrationsBesideTraffic(t *testing.T) {
 	const inserter = "INSERT INTO item (a) VALUES (0) -> INSERT 0 1"
 	const backfill = "UPDATE item SET b = a -> UPDATE 1500"
 	const copying = "CREATE TABLE copy AS TABLE item -> SELECT 1500"
+	const reading = "SELECT count(*) FROM item -> (1500)"
 	cases := []struct{ name, traffic, first, rest string }{
 		{"backfill", inserter, backfill, `ALTER TABLE item ADD c int -> ALTER TABLE
 			CREATE UNIQUE INDEX ON item (a, id) -> CREATE INDEX
@@ -48,6 +49,19 @@ func TestMigrationsBesideTraffic(t *testing.T) {
 		{"report without DDL", inserter, "INSERT INTO kept SELECT a FROM item -> INSERT 0 1500", "COMMIT -> COMMIT"},
 		{"replay beside readers", "TABLE item; " + inserter, "UPDATE item SET b = a WHERE a > 0 -> UPDATE 1500",
 			"ALTER TABLE item ADD c int -> ALTER TABLE\nCOMMIT -> COMMIT"},
+		{"beside users of other rows", "UPDATE item SET b = 1 WHERE id = 1; SELECT FROM item WHERE id = 2; " + inserter,
+			"UPDATE item SET b = a WHERE id > 2 -> UPDATE 1498", "ALTER TABLE item ADD c int; COMMIT -> COMMIT"},
+		{"updated parents", "UPDATE item SET b = 1; " + inserter, reading, `
+			CREATE TABLE child (id int REFERENCES item); INSERT INTO child SELECT id FROM item -> INSERT 0 1500
+			COMMIT -> COMMIT`},
+		{"locked copy", inserter, "TABLE log -> SELECT 0", `LOCK item; CREATE TABLE copy AS TABLE item -> SELECT 1501
+			DROP TABLE item; COMMIT -> COMMIT`},
+		{"query after a rewrite", inserter, reading,
+			"ALTER TABLE item ALTER a TYPE bigint; TABLE item; COMMIT -> 40001"},
+		{"USING", inserter, backfill, "ALTER TABLE item ALTER a TYPE text USING b; COMMIT -> 40001"},
+		{"DROP is a write", "TABLE log; " + inserter, reading, "DROP TABLE log; COMMIT -> 40001"},
+		{"view swap", inserter, copying, "CREATE OR REPLACE VIEW shown AS TABLE copy; COMMIT -> 40001"},
+		{"domain", inserter, reading, "ALTER DOMAIN d ADD CHECK (value > 0); COMMIT -> 40001"},
 		{"write skew", "TABLE log; " + inserter, copying, "INSERT INTO log VALUES (1); COMMIT -> 40001"},
 	}
 	for _, c := range cases {
@@ -58,6 +72,7 @@ func TestMigrationsBesideTraffic(t *testing.T) {
 				sqltest.Script(t, migration, `CREATE TABLE item (id serial PRIMARY KEY, a int, b int) -> CREATE TABLE
 					CREATE TABLE log (id int PRIMARY KEY); CREATE TEMPORARY TABLE kept (a int) -> CREATE TABLE
 					INSERT INTO item (a, b) SELECT generate_series(1, 1500), 0 -> INSERT 0 1500
+					CREATE VIEW shown AS SELECT 1 AS id; CREATE DOMAIN d int -> CREATE DOMAIN
 					BEGIN -> BEGIN`)
 				for line := range strings.Lines(c.first) {
 					sqltest.Script(t, migration, line)

@@ -3,7 +3,6 @@ package txn
 import (
 	"context"
 	"errors"
-	"maps"
 	"slices"
 
 	"github.com/cairndb/cairn/kv/hlc"
@@ -17,7 +16,7 @@ import (
 //
 //	          snapshot                            commit
 //	refresh:     │── no read key is written ───────→●
-//	backdating:  ●←─────── no written table is read ─│
+//	backdating:  ●←─────── no written key is read ───│
 //
 // From the refresh that fails, the transaction has two read timestamps. Its queries keep the snapshot. Its other reads
 // move on and are refreshed as before, because the catalog and the constraints must be valid at the commit.
@@ -27,10 +26,11 @@ type Backdater interface {
 	// MayReadNewest reports whether a key may show data from after the snapshot, as one in an index that the
 	// transaction has built does. inView is set if the read has a View. It must be safe for concurrent use.
 	MayReadNewest(key []byte, inView bool) bool
-	// Confirm is called before each attempt to commit, with the tables that have been written through the transaction.
-	// It must pass those that others can read to DB.CloseWindow on all nodes, and returns false unless that succeeds.
-	// The commit also fails if another transaction has written to one of the returned spans since the snapshot.
-	Confirm(ctx context.Context, w Window) (unchanged []kvpb.Span, ok bool, err error)
+	// Confirm is called before each attempt to commit, with the spans that have been written through the transaction,
+	// and with the tables in which MayReadNewest has admitted a read with a View. It must pass the writes that others
+	// can read to DB.CloseWindow on all nodes, and returns false unless that succeeds. The commit also fails if another
+	// transaction has written to one of the returned spans since the snapshot.
+	Confirm(ctx context.Context, w Window, readNewest []uint32) (unchanged []kvpb.Span, ok bool, err error)
 }
 
 // backdating is the part of an epoch that this file uses.
@@ -38,8 +38,9 @@ type backdating struct {
 	backdater Backdater // may be nil
 	// checks are those reads of tables for which isQuery is false.
 	checks spanSet
-	// written has the tables with intents and, if there is a backdater, those with writes in the commit.
-	written map[uint32]bool
+	// written covers the intents and, if there is a backdater, the writes of the commit.
+	written    spanSet
+	readNewest []uint32 // see Backdater.Confirm
 	// backdated is the snapshot of the queries, and outdated is the error of its refresh. Both are nil until then.
 	backdated *snapshot
 	outdated  *kvpb.TransactionRetryError
@@ -101,31 +102,24 @@ func (t *Txn) noteChecks(spans []kvpb.Span) {
 	}
 }
 
-// noteWriteLocked adds the table of a key to t.written.
-func (t *Txn) noteWriteLocked(key []byte) {
-	if table, ok := keys.TableOf(key); ok {
-		if t.written == nil {
-			t.written = map[uint32]bool{}
-		}
-		t.written[table] = true
-	}
-}
-
 // requireSnapshot fails if a backdated transaction has read data at readAt that its snapshot does not have.
 func (t *Txn) requireSnapshot(ctx context.Context, spans []kvpb.Span, readAt hlc.Timestamp, inView bool) error {
 	t.mu.Lock()
-	backdater, at := t.backdater, readAt
-	if t.backdated != nil {
-		at = t.backdated.timestamp
-	}
-	t.mu.Unlock()
-	if readAt.LessEq(at) {
+	if t.backdated == nil || readAt.LessEq(t.backdated.timestamp) {
+		t.mu.Unlock()
 		return nil
 	}
+	at := t.backdated.timestamp
 	spans = slices.DeleteFunc(slices.Clone(spans), func(s kvpb.Span) bool {
-		return !isTableKey(s.Key) || backdater.MayReadNewest(s.Key, inView)
+		table, inTable := keys.TableOf(s.Key)
+		isExempt := !inTable || t.backdater.MayReadNewest(s.Key, inView)
+		if inTable && isExempt && inView && !slices.Contains(t.readNewest, table) {
+			t.readNewest = append(t.readNewest, table)
+		}
+		return isExempt
 	})
-	if err := t.noteTableReads(spans, at); err != nil {
+	t.mu.Unlock()
+	if err := t.logReads(spans, at); err != nil {
 		return err
 	}
 	return t.refreshSpans(ctx, spans, at, readAt)
@@ -168,10 +162,10 @@ func (t *Txn) confirmBackdating(ctx context.Context) error {
 		return nil
 	}
 	t.mu.Lock()
-	backdater := t.backdater
-	w := Window{t.txn.ID, slices.Sorted(maps.Keys(t.written)), t.backdated.timestamp, t.txn.ReadTimestamp}
+	backdater, readNewest := t.backdater, t.readNewest
+	w := Window{t.txn.ID, slices.Clone(t.written.spans), t.backdated.timestamp, t.txn.ReadTimestamp}
 	t.mu.Unlock()
-	unchanged, ok, err := backdater.Confirm(ctx, w)
+	unchanged, ok, err := backdater.Confirm(ctx, w, readNewest)
 	if err != nil {
 		return err
 	}

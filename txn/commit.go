@@ -65,8 +65,8 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	if len(requests) == 0 && !t.hasIntents {
 		return responses, t.commitReads(ctx)
 	}
-	for i := 0; t.backdater != nil && i < len(requests); i++ {
-		t.noteWriteLocked(requests[i].Key)
+	if t.backdater != nil {
+		t.written.addWrites(requests[:len(direct)], buffered)
 	}
 	t.state = stateCommitting
 	hadIntents, lastIntentSeq := t.hasIntents, t.lastIntentSeq

@@ -50,7 +50,7 @@ type DB struct {
 	heartbeats heartbeats
 	resolver   resolver
 	barrier    barrier
-	tableReads tableReads
+	readLog    readLog
 	flushes    sync.WaitGroup // the background flushes of all transactions
 	// buffered is the sum of Txn.counted.
 	buffered atomic.Int64
@@ -70,7 +70,7 @@ func NewDB(c Config) *DB {
 		c.SpillLocks = 256
 	}
 	db := &DB{config: c}
-	db.tableReads.since = c.Clock.Now()
+	db.readLog.since = c.Clock.Now()
 	db.heartbeats.start(db)
 	db.resolver.start(db)
 	return db

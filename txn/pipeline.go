@@ -52,7 +52,7 @@ func (t *Txn) startFlush(ctx context.Context) error {
 	f.buffer.eachSpan(func(span kvpb.Span) {
 		t.locks.add(span)
 		t.lockLog.add(span)
-		t.noteWriteLocked(span.Key)
+		t.written.add(span)
 	})
 	checks, mark := t.held.checks(), t.lockLog.writeMark()
 	t.held.forget(&t.buffer)

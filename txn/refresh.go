@@ -162,7 +162,7 @@ func (t *Txn) record(ctx context.Context, spans []kvpb.Span, readAt hlc.Timestam
 		if !kind.isQuery {
 			t.noteChecks(spans)
 		}
-		if err := t.noteTableReads(spans, readAt); err != nil {
+		if err := t.logReads(spans, readAt); err != nil {
 			return err
 		}
 		if err := t.requireSnapshot(ctx, spans, readAt, !kind.isDirect); err != nil {
@@ -237,7 +237,7 @@ func (t *Txn) refreshSpans(ctx context.Context, spans []kvpb.Span, from, to hlc.
 		return nil
 	}
 	spans = mergeSpans(spans)
-	if err := t.noteTableReads(spans, to); err != nil {
+	if err := t.logReads(spans, to); err != nil {
 		return err
 	}
 	t.mu.Lock()

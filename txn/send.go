@@ -91,7 +91,7 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 		return nil, &kvpb.Error{Detail: errReadOnly, Index: -1}
 	}
 	if kinds.reads {
-		if err := t.leaveWindows(ctx, b.Requests[0].Key); err != nil {
+		if err := t.leaveWindows(ctx, b.Requests); err != nil {
 			return nil, t.fail(err)
 		}
 	}
@@ -813,7 +813,7 @@ func (t *Txn) deleteRange(ctx context.Context, b *Batch) ([]kvpb.Response, error
 		one := *b
 		one.Requests = []kvpb.Request{left}
 		t.lockBeforeLocked(one.Requests)
-		t.noteWriteLocked(left.Key)
+		t.written.add(kvpb.Span{Key: left.Key, EndKey: left.EndKey})
 		t.hasIntents, t.lastIntentSeq = true, t.sequence
 		t.changeLocked().Sequence = t.sequence
 		t.mu.Unlock()

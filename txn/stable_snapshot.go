@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -66,7 +67,21 @@ func (t *Txn) approachPresent(ctx context.Context) error {
 		t.changeLocked().WriteTimestamp = t.txn.WriteTimestamp.Max(now)
 		return nil
 	}
-	if err := t.refreshTo(ctx, now); !errors.As(err, new(*kvpb.TransactionRetryError)) {
+	return t.tryRefreshing(ctx, now)
+}
+
+// CatchUp is like Renew, but also moves a serializable transaction whose reads have not changed, unless it has a stable
+// snapshot.
+func (t *Txn) CatchUp(ctx context.Context) error {
+	t.Renew()
+	if t.options.Isolation.IsWeak() || t.options.StableSnapshot {
+		return nil
+	}
+	return t.tryRefreshing(ctx, t.db.config.Clock.Now())
+}
+
+func (t *Txn) tryRefreshing(ctx context.Context, to hlc.Timestamp) error {
+	if err := t.refreshTo(ctx, to); !errors.As(err, new(*kvpb.TransactionRetryError)) {
 		return err
 	}
 	return nil

@@ -3,6 +3,7 @@ package txn
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -220,6 +221,7 @@ func (t *Txn) RollbackTo(_ context.Context, s Savepoint) error {
 	}
 	t.undoLocked(s.sequence)
 	t.held.rollback(s.mark)
+	maps.DeleteFunc(t.reused, func(_ uint32, before int32) bool { return before >= s.sequence })
 	t.readSequence = t.sequence
 	return nil
 }

@@ -128,7 +128,7 @@ func (t *Txn) exchangeAt(
 		if err == nil {
 			spans := readSpans(b.Requests, response.Responses, b.Coarse)
 			if t.recordAt(s, &c, spans, response) {
-				return response, c.ReadTimestamp, t.noteTableReads(spans, c.ReadTimestamp)
+				return response, c.ReadTimestamp, t.logReads(spans, c.ReadTimestamp)
 			}
 			continue
 		}

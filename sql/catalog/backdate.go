@@ -53,29 +53,75 @@ func (x *Transaction) isShared(id ID) bool {
 	return id != keys.NotificationTable && !x.IsTemporary(x.base().byID.get(id))
 }
 
-// SharedWrites returns the tables in which other sessions will find different rows after x's commit. written are the
-// tables that x has written other than by a bulk load or a schema change.
-//
-// retired has the rows of the tables that x drops, empties, renames or takes a column from. A transaction that has
-// written there cannot be ordered after x, because its data would be lost.
-func (x *Transaction) SharedWrites(written []uint32) (tables []uint32, retired []kvpb.Span) {
-	tables = slices.Clone(written)
+// SharedWrites returns the spans in which other sessions will find different rows after x's commit. written are those
+// that x has written other than by a bulk load or a schema change.
+func (x *Transaction) SharedWrites(written []kvpb.Span) []kvpb.Span {
 	for id, d := range x.changes.descriptors.all() {
 		t, _ := d.(*Table)
 		old, _ := x.base().byID.get(id).(*Table)
-		if t != nil && (old == nil || old.Primary.ID != t.Primary.ID) {
-			tables = append(tables, uint32(id))
-		}
-		if old != nil && (t == nil || !keepsRows(old, t)) {
-			prefix := old.IndexPrefix(&old.Primary)
-			retired = append(retired, kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)})
+		if t == nil || old == nil || old.Primary.ID != t.Primary.ID || !keepsRows(old, t) {
+			written = append(append(written, indexSpans(old)...), indexSpans(t)...)
 		}
 	}
-	slices.Sort(tables)
-	return slices.DeleteFunc(slices.Compact(tables), func(id uint32) bool { return !x.isShared(ID(id)) }), retired
+	return slices.DeleteFunc(written, func(s kvpb.Span) bool {
+		id, inTable := keys.TableOf(s.Key)
+		return !inTable || !x.isShared(ID(id))
+	})
 }
 
-// keepsRows reports whether the values in the old version of a table can be found in the same place in t.
+// indexSpans returns the spans of the indexes of t, which may be nil, beginning with the primary index.
+func indexSpans(t *Table) (spans []kvpb.Span) {
+	if t == nil {
+		return nil
+	}
+	for _, ix := range append([]*Index{&t.Primary}, t.PublicIndexes()...) {
+		prefix := t.IndexPrefix(ix)
+		spans = append(spans, kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)})
+	}
+	return spans
+}
+
+// PrecededByWriters returns the rows of the tables whose writers cannot be ordered after x. Either x would lose their
+// data, or its queries have seen that in a rewritten table, which is then among readNewest.
+func (x *Transaction) PrecededByWriters(readNewest []uint32) (spans []kvpb.Span) {
+	for id, d := range x.changes.descriptors.all() {
+		t, _ := d.(*Table)
+		old, _ := x.base().byID.get(id).(*Table)
+		if old == nil {
+			continue
+		}
+		isRead := slices.Contains(readNewest, uint32(id))
+		if t == nil || !keepsRows(old, t) || (isRead && old.Primary.ID != t.Primary.ID) {
+			spans = append(spans, indexSpans(old)[0])
+		}
+	}
+	return spans
+}
+
+// MayWriteOutdatedRows reports whether x may store what it has read at an old snapshot. It may not if it changes a
+// domain, whose constraints it has checked against the newest rows only. Nor may it if it redirects writers to a copy,
+// by creating a table and changing a view or renaming a schema.
+func (x *Transaction) MayWriteOutdatedRows() bool {
+	creates, redirects := false, false
+	for id, d := range x.changes.descriptors.all() {
+		switch old := x.base().byID.get(id).(type) {
+		case nil:
+			creates = creates || (d != nil && d.Kind() == TableKind && x.isShared(id))
+		case *View:
+			redirects = redirects || x.HasSchemaLock(id)
+		case *Schema:
+			redirects = redirects || d == nil || d.Head().Name != old.Name
+		case *Type:
+			if t, exists := d.(*Type); exists && len(t.Checks) > 0 {
+				return false
+			}
+		}
+	}
+	return !creates || !redirects
+}
+
+// keepsRows reports whether the values in the old version of a table can be found in the same place in t, and have
+// missed no new trigger or rule.
 func keepsRows(old, t *Table) bool {
 	for _, was := range old.VisibleColumns() {
 		is := t.Column(was.ID)
@@ -84,6 +130,12 @@ func keepsRows(old, t *Table) bool {
 			return false
 		}
 	}
-	return t.Name == old.Name && t.Schema == old.Schema && slices.Equal(t.Parents, old.Parents) &&
+	for i := range t.Triggers {
+		if old.Triggers.Named(t.Triggers[i].Name) == nil {
+			return false
+		}
+	}
+	return len(t.Rules) <= len(old.Rules) &&
+		t.Name == old.Name && t.Schema == old.Schema && slices.Equal(t.Parents, old.Parents) &&
 		t.Truncations == old.Truncations && t.Flashbacks == old.Flashbacks
 }

@@ -221,6 +221,7 @@ func (x *Transaction) canKeepSnapshot(ctx context.Context, ids []ID) (bool, erro
 		}
 		seen, err := x.atSnapshot(ctx, t)
 		if err != nil || seen.Primary.ID != t.Primary.ID || seen.hasIndexAfterSnapshot() ||
+			(seen.Incremental != nil && seen.Incremental.AfterSnapshot) ||
 			!slices.EqualFunc(seen.Columns, t.Columns, sameNulls) {
 			return false, err
 		}

@@ -358,8 +358,7 @@ func (x *Transaction) LockTable(ctx context.Context, u TableUse) error {
 	if err := x.lockMarked(ctx, u); err != nil {
 		return err
 	}
-	x.txn.Renew()
-	return nil
+	return x.txn.CatchUp(ctx)
 }
 
 // blocks reports whether the strong mode m conflicts with a weak mode, which may be 0.

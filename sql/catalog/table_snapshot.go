@@ -165,15 +165,32 @@ func mayStandIn(old, newest *Table) bool {
 		}
 	}
 	for _, was := range old.VisibleColumns() {
-		if is := newest.Column(was.ID); is != nil && !slices.Equal(was.Grants, is.Grants) {
+		// A role may since have got its rights through a membership or through a parent table.
+		if is := newest.Column(was.ID); is == nil || is.Dropped || !slices.Equal(was.Grants, is.Grants) {
 			return false
 		}
+	}
+	isMaintained := newest.Incremental == nil || !newest.Unpopulated
+	if !fitsFamily(old, newest) || !isMaintained || (old.Unpopulated && !newest.Unpopulated) {
+		return false
 	}
 	hasSameTTL := (old.Expiry() == nil && newest.Expiry() == nil) || slices.Equal(old.Parameters, newest.Parameters)
 	samePolicy := func(a, b Policy) bool { return reflect.DeepEqual(a, b) }
 	return old.Owner == newest.Owner && hasSameTTL &&
 		old.RowSecurity == newest.RowSecurity && old.ForceRowSecurity == newest.ForceRowSecurity &&
 		slices.EqualFunc(old.Policies, newest.Policies, samePolicy)
+}
+
+// fitsFamily reports whether an old version of a table can be read together with the newest versions of its parents and
+// children, whose columns are matched by their names.
+func fitsFamily(old, newest *Table) bool {
+	if !slices.Equal(old.Parents, newest.Parents) || !reflect.DeepEqual(old.Bound, newest.Bound) {
+		return false
+	}
+	isSame := func(a, b *Column) bool { return a.Name == b.Name && reflect.DeepEqual(a.StoredType, b.StoredType) }
+	return len(newest.Parents)+len(newest.Children)+len(old.Children) == 0 ||
+		(slices.Equal(old.Children, newest.Children) &&
+			slices.EqualFunc(old.VisibleColumns(), newest.VisibleColumns(), isSame))
 }
 
 // watchIndexes makes checkRead cover the indexes of a version of a table that has been committed since x began.

@@ -24,6 +24,7 @@ type Transaction interface {
 	View() txn.View
 	ViewOfAllWrites() txn.View
 	AtPresent(txn.View) txn.View
+	IsBackdated() bool
 	PassBarrier(ctx context.Context) error
 	Modified(ctx context.Context, since txn.View, keys [][]byte) ([]bool, error)
 	RemoveUncertainty(ctx context.Context) error

@@ -52,6 +52,7 @@ func (f *fakeTxn) LockTentatively(_ context.Context, lock func() ([][]byte, erro
 func (f *fakeTxn) View() txn.View { return txn.View{Sequence: f.step} }
 
 func (f *fakeTxn) AtPresent(view txn.View) txn.View { return view }
+func (f *fakeTxn) IsBackdated() bool                { return false }
 
 func (f *fakeTxn) Modified(_ context.Context, since txn.View, keys [][]byte) ([]bool, error) {
 	modified := make([]bool, len(keys))

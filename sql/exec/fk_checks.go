@@ -314,8 +314,8 @@ func (k *keyChecks) get(
 	batch.Blind = lock == kvpb.LockKeyShare && k.rt.mayReadBlindly(t)
 	// As in PostgreSQL, a check does not wait for a referenced row that is still being inserted.
 	batch.VisibleOnly = lock == kvpb.LockKeyShare && k.rt.env.Isolation.IsWeak()
-	if stable := !k.rt.env.StableSnapshot.IsEmpty() && k.rt.env.Isolation.IsWeak(); stable &&
-		lock == kvpb.LockKeyShare && !t.IsPartition() && !inIndexAfterSnapshot(t, keys) {
+	isStable := !k.rt.env.StableSnapshot.IsEmpty() && k.rt.env.Isolation.IsWeak() && !t.IsPartition()
+	if lock == kvpb.LockKeyShare && (isStable || k.rt.env.Txn.IsBackdated()) && !inIndexAfterSnapshot(t, keys) {
 		// A referenced row must be in the snapshot and must not have been deleted since. PostgreSQL makes an exception
 		// for partitioned tables too, and the snapshot cannot read a newer index.
 		batch.Latest, batch.VisibleOnly, batch.IgnoreUpdates = false, true, true

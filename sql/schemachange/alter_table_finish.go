@@ -144,12 +144,29 @@ func (a *alteration) rewriteRows(ctx context.Context, separate bool) error {
 	}
 	// A rewritten table shows the newest rows to a REPEATABLE READ transaction. PostgreSQL does not rewrite a table for
 	// a new primary key, so the rows that the transaction has read must not change here.
-	if env.catalog.ScansNewestRows(t.ID) && !slices.Equal(a.old.Primary.KeyColumnIDs(), t.Primary.KeyColumnIDs()) {
+	rekeys := !slices.Equal(a.old.Primary.KeyColumnIDs(), t.Primary.KeyColumnIDs())
+	if (rekeys && env.catalog.ScansNewestRows(t.ID)) || (env.tx.kv.IsBackdated() && a.usesOtherColumns()) {
 		if err := env.tx.kv.RefreshToPresent(ctx); err != nil {
 			return err
 		}
 	}
 	return env.rewrite(ctx, a.old, t, r, transform)
+}
+
+// usesOtherColumns reports whether a USING clause replaces a column by way of another, which the transaction may have
+// filled only in the rows of its snapshot.
+func (a *alteration) usesOtherColumns() bool {
+	for _, s := range a.set {
+		if s.value == nil || s.after {
+			continue
+		}
+		used := plan.ColumnsOf(s.value)
+		isUsed := func(c catalog.Column) bool { return c.ID != s.column && used.Has(plan.ColumnID(c.ID)) }
+		if slices.ContainsFunc(a.old.Columns, isUsed) {
+			return true
+		}
+	}
+	return false
 }
 
 // transform returns a function that converts an old row into a new one, in place.

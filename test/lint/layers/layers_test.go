@@ -165,7 +165,7 @@ var allowed = map[string][]string{
 	},
 	"sql/session/peer": {
 		"sql/session/rolebudget",
-		"sql/catalog", "sql/exec", "sql/session/querystats", "sql/stream/notify",
+		"sql/catalog", "sql/exec", "sql/session/querystats", "sql/stream/notify", "txn",
 	},
 	"sql/session/querystats": {},
 	"sql/session/settings": {
