@@ -33,11 +33,10 @@ func (b backdater) MayReadNewest(key []byte, inView bool) bool {
 }
 
 func (b backdater) Confirm(ctx context.Context, w txn.Window, readNewest []uint32) ([]kvpb.Span, bool, error) {
-	if !b.catalog.MayWriteOutdatedRows() {
+	if !b.catalog.CompleteWindow(&w) {
 		return nil, false, nil
 	}
 	unchanged := b.catalog.PrecededByWriters(readNewest)
-	w.Spans = b.catalog.SharedWrites(w.Spans)
 	if len(w.Spans) == 0 {
 		return unchanged, true, nil
 	}

@@ -36,7 +36,7 @@ func TestMigrationsBesideTraffic(t *testing.T) {
 			ALTER TABLE item ADD FOREIGN KEY (a) REFERENCES log -> ALTER TABLE
 			DELETE FROM log WHERE id = 0 -> 40001`},
 		{"newer values are not dropped", inserter, backfill, "ALTER TABLE item DROP a; COMMIT -> 40001"},
-		{"newer rows are not dropped", inserter, copying, "DROP TABLE item; COMMIT -> 40001"},
+		{"newer rows are not dropped", inserter, copying, "DROP TABLE item CASCADE; COMMIT -> 40001"},
 		{"copy", "UPDATE item SET b = coalesce(b, 0) + 1; " + inserter, `TABLE log -> SELECT 0
 			CREATE TABLE copy (LIKE item) -> CREATE TABLE
 			INSERT INTO copy SELECT * FROM item WHERE a > 0 -> INSERT 0 1500
@@ -55,13 +55,21 @@ func TestMigrationsBesideTraffic(t *testing.T) {
 			CREATE TABLE child (id int REFERENCES item); INSERT INTO child SELECT id FROM item -> INSERT 0 1500
 			COMMIT -> COMMIT`},
 		{"locked copy", inserter, "TABLE log -> SELECT 0", `LOCK item; CREATE TABLE copy AS TABLE item -> SELECT 1501
-			DROP TABLE item; COMMIT -> COMMIT`},
+			DROP TABLE item CASCADE; COMMIT -> COMMIT`},
 		{"query after a rewrite", inserter, reading,
 			"ALTER TABLE item ALTER a TYPE bigint; TABLE item; COMMIT -> 40001"},
 		{"USING", inserter, backfill, "ALTER TABLE item ALTER a TYPE text USING b; COMMIT -> 40001"},
 		{"DROP is a write", "TABLE log; " + inserter, reading, "DROP TABLE log; COMMIT -> 40001"},
 		{"view swap", inserter, copying, "CREATE OR REPLACE VIEW shown AS TABLE copy; COMMIT -> 40001"},
 		{"domain", inserter, reading, "ALTER DOMAIN d ADD CHECK (value > 0); COMMIT -> 40001"},
+		{"same view", inserter, copying, "DROP VIEW shown; CREATE VIEW shown AS TABLE item; END -> COMMIT"},
+		{"schema swap", inserter, copying, "ALTER SCHEMA public RENAME TO retired; COMMIT -> 40001"},
+		{"dropped index", "SELECT FROM log WHERE code = 1; " + inserter, reading,
+			"ALTER TABLE log DROP CONSTRAINT log_code_key; INSERT INTO log VALUES (1, 1); COMMIT -> 40001"},
+		{"new child", "TABLE log; " + inserter, reading,
+			"CREATE TABLE more () INHERITS (log); INSERT INTO more VALUES (1); COMMIT -> 40001"},
+		{"reused key", "DELETE FROM item WHERE id = 1 -> DELETE 1", reading,
+			"ALTER TABLE log ADD c int; INSERT INTO item VALUES (1) -> 40001"},
 		{"write skew", "TABLE log; " + inserter, copying, "INSERT INTO log VALUES (1); COMMIT -> 40001"},
 	}
 	for _, c := range cases {
@@ -70,9 +78,10 @@ func TestMigrationsBesideTraffic(t *testing.T) {
 				n := startVirtualNode(t)
 				migration, other := n.Connect(t, ""), n.Connect(t, "")
 				sqltest.Script(t, migration, `CREATE TABLE item (id serial PRIMARY KEY, a int, b int) -> CREATE TABLE
-					CREATE TABLE log (id int PRIMARY KEY); CREATE TEMPORARY TABLE kept (a int) -> CREATE TABLE
+					CREATE TABLE log (id int PRIMARY KEY, code int UNIQUE) -> CREATE TABLE
+					CREATE TEMPORARY TABLE kept (a int) -> CREATE TABLE
 					INSERT INTO item (a, b) SELECT generate_series(1, 1500), 0 -> INSERT 0 1500
-					CREATE VIEW shown AS SELECT 1 AS id; CREATE DOMAIN d int -> CREATE DOMAIN
+					CREATE VIEW shown AS SELECT id FROM item; CREATE DOMAIN d int -> CREATE DOMAIN
 					BEGIN -> BEGIN`)
 				for line := range strings.Lines(c.first) {
 					sqltest.Script(t, migration, line)

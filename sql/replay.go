@@ -177,11 +177,11 @@ func (l *replayLog) canReplay(ctx context.Context, r *retrier, err error, verifi
 			return false // A function may have opened or moved the cursor.
 		}
 	}
-	// The client may rely on its locks outside the database. An aborted transaction has lost them, and a rewind would
-	// release the advisory ones. Other transactions wait for the locks, so the attempts are few.
 	if s.tx.ranDDL && (s.tx.lockedRows || !txn.IsRowConflict(err)) {
 		return false // A restart after DDL releases all locks.
 	}
+	// The client may rely on its locks outside the database. An aborted transaction has lost them, and a rewind would
+	// release the advisory ones. Other transactions wait for the locks, so the attempts are few.
 	return l.mayVerifyResults() && !s.attemptTookAdvisoryLock() &&
 		r.failures < minRetries && !r.reserved && !errors.As(err, new(*kvpb.TransactionAbortedError))
 }

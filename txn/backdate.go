@@ -163,7 +163,8 @@ func (t *Txn) confirmBackdating(ctx context.Context) error {
 	}
 	t.mu.Lock()
 	backdater, readNewest := t.backdater, t.readNewest
-	w := Window{t.txn.ID, slices.Clone(t.written.spans), t.backdated.timestamp, t.txn.ReadTimestamp}
+	w := Window{Txn: t.txn.ID, From: t.backdated.timestamp, To: t.txn.ReadTimestamp}
+	w.Spans = slices.Clone(t.written.spans)
 	t.mu.Unlock()
 	unchanged, ok, err := backdater.Confirm(ctx, w, readNewest)
 	if err != nil {

@@ -18,9 +18,19 @@ import (
 type Window struct {
 	Txn kvpb.TxnID `json:"txn"`
 	// Spans cover the writes. Each lies within one table.
-	Spans []kvpb.Span   `json:"spans"`
-	From  hlc.Timestamp `json:"from"`
-	To    hlc.Timestamp `json:"to"`
+	Spans []kvpb.Span `json:"spans"`
+	// Indexes has the indexes that some tables have at the commit. A read of any other index of such a table conflicts
+	// too, because Spans lack the entries that a dropped index would have got.
+	Indexes map[uint32][]uint32 `json:"indexes"`
+	From    hlc.Timestamp       `json:"from"`
+	To      hlc.Timestamp       `json:"to"`
+}
+
+// affects reports whether the writes could change the result of a read. Spans must be sorted and disjoint.
+func (w *Window) affects(read kvpb.Span) bool {
+	table, index, _, inIndex := keys.DecodeIndex(read.Key)
+	kept, isListed := w.Indexes[table]
+	return overlapsAny(read, w.Spans...) || (inIndex && isListed && !slices.Contains(kept, index))
 }
 
 // readLog records what the serializable transactions of one gateway have read, and the windows in which they must not
@@ -134,7 +144,7 @@ func (s *readLogShard) close(t *tableReads, w Window) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	conflicts := func(r loggedRead) bool {
-		return r.table == t && r.reader != w.Txn && w.From.Less(r.at) && overlapsAny(r.span, w.Spans...)
+		return r.table == t && r.reader != w.Txn && w.From.Less(r.at) && w.affects(r.span)
 	}
 	if w.From.Less(t.second) || (t.reader != w.Txn && w.From.Less(t.latest)) {
 		return false

@@ -24,7 +24,7 @@ func TestReadLogForgetsNoConflict(t *testing.T) {
 			return x.logReads(row(n), at(when))
 		}
 		closeWindow := func(n, from int) bool {
-			return db.CloseWindow(Window{kvpb.TxnID{1}, row(n), at(from), at(from + 10)})
+			return db.CloseWindow(Window{kvpb.TxnID{1}, row(n), nil, at(from), at(from + 10)})
 		}
 		if read(2, 1, 15) != nil || read(1, 2, 15) != nil || !closeWindow(2, 10) {
 			t.Fatal("a window conflicts with another key or with its own transaction")

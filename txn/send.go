@@ -446,7 +446,9 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		t.lockBeforeLocked(p.requests)
 	}
 	coarse := b.Coarse && len(p.requests) > 1 && !locking && !kinds.writes() && t.buffer.empty() && t.locks.empty()
-	earlier, mark, irrevocable := t.snapshotForLocked(b, kinds), t.lockLog.mark(), !t.lockLog.on
+	earlier, mark := t.snapshotForLocked(b, kinds), t.lockLog.mark()
+	// A lock does not protect its read if a savepoint can release it, nor in the time since a backdated snapshot.
+	locksSuffice := !t.lockLog.on && t.backdated == nil
 	t.mu.Unlock()
 	var got []kvpb.Response
 	if len(p.requests) > 0 {
@@ -477,10 +479,10 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 			t.noteSeen(p.requests, got, readAt, b.Blind)
 		}
 		tracked := p.requests
-		if b.Untracked || irrevocable && !kinds.reads && lockedAllAsAbsent(tracked, got) {
+		if b.Untracked || locksSuffice && !kinds.reads && lockedAllAsAbsent(tracked, got) {
 			tracked = nil
 		}
-		if b.Blind && irrevocable && lockedAllAsExisting(tracked, got) {
+		if b.Blind && locksSuffice && lockedAllAsExisting(tracked, got) {
 			tracked = nil
 		}
 		if !latest && earlier == nil {

@@ -70,11 +70,14 @@ func (t *Txn) approachPresent(ctx context.Context) error {
 	return t.tryRefreshing(ctx, now)
 }
 
-// CatchUp is like Renew, but also moves a serializable transaction whose reads have not changed, unless it has a stable
-// snapshot.
+// CatchUp is like Renew, but also moves a serializable transaction whose reads have not changed, unless its snapshot is
+// stable or pinned.
 func (t *Txn) CatchUp(ctx context.Context) error {
 	t.Renew()
-	if t.options.Isolation.IsWeak() || t.options.StableSnapshot {
+	t.mu.Lock()
+	isFixed := t.pinned || t.options.StableSnapshot
+	t.mu.Unlock()
+	if isFixed || t.options.Isolation.IsWeak() {
 		return nil
 	}
 	return t.tryRefreshing(ctx, t.db.config.Clock.Now())

@@ -2,10 +2,13 @@ package catalog
 
 import (
 	"bytes"
+	"reflect"
 	"slices"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
 )
 
 // MayReadNewest implements a part of txn.Backdater. Storage that the committed schema does not know belongs to the
@@ -53,19 +56,46 @@ func (x *Transaction) isShared(id ID) bool {
 	return id != keys.NotificationTable && !x.IsTemporary(x.base().byID.get(id))
 }
 
-// SharedWrites returns the spans in which other sessions will find different rows after x's commit. written are those
-// that x has written other than by a bulk load or a schema change.
-func (x *Transaction) SharedWrites(written []kvpb.Span) []kvpb.Span {
+// CompleteWindow adds to w the rows that x changes by bulk loads and schema changes, and removes those that no other
+// session can read. It returns false if x must not be backdated.
+func (x *Transaction) CompleteWindow(w *txn.Window) bool {
 	for id, d := range x.changes.descriptors.all() {
 		t, _ := d.(*Table)
 		old, _ := x.base().byID.get(id).(*Table)
-		if t == nil || old == nil || old.Primary.ID != t.Primary.ID || !keepsRows(old, t) {
-			written = append(append(written, indexSpans(old)...), indexSpans(t)...)
+		if t == nil || old == nil || old.Primary.ID != t.Primary.ID || !slices.Equal(old.Parents, t.Parents) {
+			w.Spans = append(append(w.Spans, indexSpans(old)...), indexSpans(t)...)
+		}
+		if domain, isType := d.(*Type); isType && !x.Created(id) && len(domain.Checks) > 0 {
+			return false // It has been checked against the newest rows only, and x may have copied older ones.
 		}
 	}
-	return slices.DeleteFunc(written, func(s kvpb.Span) bool {
+	w.Spans = slices.DeleteFunc(w.Spans, func(s kvpb.Span) bool {
 		id, inTable := keys.TableOf(s.Key)
 		return !inTable || !x.isShared(ID(id))
+	})
+	w.Indexes = map[uint32][]uint32{}
+	for _, span := range w.Spans {
+		id, _ := keys.TableOf(span.Key)
+		t, isTable := x.peek(ID(id)).(*Table)
+		if !isTable || w.Indexes[id] != nil {
+			continue
+		}
+		if x.joinsParent(t) || w.From.Less(x.base().typesModified(t, map[types.OID]bool{})) {
+			return false
+		}
+		w.Indexes[id] = []uint32{uint32(t.Primary.ID)}
+		for _, ix := range t.PublicIndexes() {
+			w.Indexes[id] = append(w.Indexes[id], uint32(ix.ID))
+		}
+	}
+	return true
+}
+
+// joinsParent reports whether x makes t a child of an existing table, whose readers have not read any keys of t.
+func (x *Transaction) joinsParent(t *Table) bool {
+	old, _ := x.base().byID.get(t.ID).(*Table)
+	return slices.ContainsFunc(t.Parents, func(parent ID) bool {
+		return !x.Created(parent) && (old == nil || !slices.Contains(old.Parents, parent))
 	})
 }
 
@@ -84,40 +114,60 @@ func indexSpans(t *Table) (spans []kvpb.Span) {
 // PrecededByWriters returns the rows of the tables whose writers cannot be ordered after x. Either x would lose their
 // data, or its queries have seen that in a rewritten table, which is then among readNewest.
 func (x *Transaction) PrecededByWriters(readNewest []uint32) (spans []kvpb.Span) {
-	for id, d := range x.changes.descriptors.all() {
-		t, _ := d.(*Table)
-		old, _ := x.base().byID.get(id).(*Table)
-		if old == nil {
-			continue
+	base := x.base()
+	var add func(Descriptor)
+	add = func(d Descriptor) {
+		if t, isTable := d.(*Table); isTable {
+			spans = append(spans, indexSpans(t)[0])
+			for _, child := range t.Children {
+				add(base.byID.get(child))
+			}
 		}
-		isRead := slices.Contains(readNewest, uint32(id))
-		if t == nil || !keepsRows(old, t) || (isRead && old.Primary.ID != t.Primary.ID) {
-			spans = append(spans, indexSpans(old)[0])
+	}
+	for id, d := range x.changes.descriptors.all() {
+		switch old := base.byID.get(id).(type) {
+		case *Table:
+			t, _ := d.(*Table)
+			isRead := slices.Contains(readNewest, uint32(id))
+			if t == nil || !keepsRows(old, t) || (isRead && old.Primary.ID != t.Primary.ID) {
+				add(old)
+			}
+		case *View:
+			successor := x.named(nameKey{old.Schema, relationNames, old.Name})
+			kept := appendSources(nil, successor, x.peek)
+			for _, source := range appendSources(nil, id, base.byID.get) {
+				if successor != 0 && !slices.Contains(kept, source) {
+					add(base.byID.get(source))
+				}
+			}
+		case *Schema:
+			for member := range base.byID.search(Search{database: DatabaseOf(old), by: byMention, id: id}) {
+				if parentOf(member) == id && renamesSchema(old, d) {
+					add(member)
+				}
+			}
 		}
 	}
 	return spans
 }
 
-// MayWriteOutdatedRows reports whether x may store what it has read at an old snapshot. It may not if it changes a
-// domain, whose constraints it has checked against the newest rows only. Nor may it if it redirects writers to a copy,
-// by creating a table and changing a view or renaming a schema.
-func (x *Transaction) MayWriteOutdatedRows() bool {
-	creates, redirects := false, false
-	for id, d := range x.changes.descriptors.all() {
-		switch old := x.base().byID.get(id).(type) {
-		case nil:
-			creates = creates || (d != nil && d.Kind() == TableKind && x.isShared(id))
-		case *View:
-			redirects = redirects || x.HasSchemaLock(id)
-		case *Schema:
-			redirects = redirects || d == nil || d.Head().Name != old.Name
-		case *Type:
-			if t, exists := d.(*Type); exists && len(t.Checks) > 0 {
-				return false
-			}
+// appendSources appends a relation and, if it is a view, all that it depends on.
+func appendSources(list []ID, id ID, get Getter) []ID {
+	if slices.Contains(list, id) {
+		return list
+	}
+	list = append(list, id)
+	if v, isView := get(id).(*View); isView {
+		for _, edge := range DependenciesOf(v, get) {
+			list = appendSources(list, edge.On.ID, get)
 		}
 	}
-	return !creates || !redirects
+	return list
+}
+
+// renamesSchema reports whether d is the schema old with another name. Either may be nil.
+func renamesSchema(old, d Descriptor) bool {
+	return old != nil && d != nil && d.Kind() == SchemaKind && d.Head().Name != old.Head().Name
 }
 
 // keepsRows reports whether the values in the old version of a table can be found in the same place in t, and have
@@ -131,7 +181,7 @@ func keepsRows(old, t *Table) bool {
 		}
 	}
 	for i := range t.Triggers {
-		if old.Triggers.Named(t.Triggers[i].Name) == nil {
+		if !reflect.DeepEqual(old.Triggers.Named(t.Triggers[i].Name), &t.Triggers[i]) {
 			return false
 		}
 	}

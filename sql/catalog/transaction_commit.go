@@ -65,6 +65,11 @@ func (x *Transaction) checkTerm() error {
 }
 
 func (x *Transaction) writeEpoch(ctx context.Context) error {
+	for id, d := range x.changes.descriptors.all() {
+		if renamesSchema(x.base().byID.get(id), d) {
+			x.txn.CommitAfterPresent() // No lock orders x after the transactions that have used the old name.
+		}
+	}
 	// Remove the fence from tables that were locked but not changed.
 	for id := range x.fenced {
 		if d, known := x.changes.descriptors.lookUp(id); known && (d == nil || d.Head().Fence == nil) {

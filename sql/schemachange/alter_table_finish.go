@@ -145,7 +145,7 @@ func (a *alteration) rewriteRows(ctx context.Context, separate bool) error {
 	// A rewritten table shows the newest rows to a REPEATABLE READ transaction. PostgreSQL does not rewrite a table for
 	// a new primary key, so the rows that the transaction has read must not change here.
 	rekeys := !slices.Equal(a.old.Primary.KeyColumnIDs(), t.Primary.KeyColumnIDs())
-	if (rekeys && env.catalog.ScansNewestRows(t.ID)) || (env.tx.kv.IsBackdated() && a.usesOtherColumns()) {
+	if (rekeys && env.catalog.ScansNewestRows(t.ID)) || (env.tx.kv.IsBackdated() && a.replacesValues()) {
 		if err := env.tx.kv.RefreshToPresent(ctx); err != nil {
 			return err
 		}
@@ -153,16 +153,16 @@ func (a *alteration) rewriteRows(ctx context.Context, separate bool) error {
 	return env.rewrite(ctx, a.old, t, r, transform)
 }
 
-// usesOtherColumns reports whether a USING clause replaces a column by way of another, which the transaction may have
-// filled only in the rows of its snapshot.
-func (a *alteration) usesOtherColumns() bool {
+// replacesValues reports whether a USING clause does more than convert its own column. The transaction may have
+// prepared for that only in the rows of its snapshot.
+func (a *alteration) replacesValues() bool {
 	for _, s := range a.set {
-		if s.value == nil || s.after {
+		if s.value == nil || s.after || a.old.Column(s.column) == nil {
 			continue
 		}
 		used := plan.ColumnsOf(s.value)
-		isUsed := func(c catalog.Column) bool { return c.ID != s.column && used.Has(plan.ColumnID(c.ID)) }
-		if slices.ContainsFunc(a.old.Columns, isUsed) {
+		differs := func(c catalog.Column) bool { return used.Has(plan.ColumnID(c.ID)) != (c.ID == s.column) }
+		if slices.ContainsFunc(a.old.Columns, differs) {
 			return true
 		}
 	}

@@ -40,7 +40,7 @@ func TestContention(t *testing.T) {
 			tableLockWaiterSeesCommit, tableLocksExcludeWriters, schemaChangesFollowEachOther,
 			deadlocksThroughTablesAreFound, schemaChangesObeyLockTimeout, schemaChangesQueue,
 			indexBuildsDontDeadlock, plansShowWaits, newObjectsAreKnownOnAllNodes, lockingCursorsFollowUpdates,
-			transactionIDsIncreaseAcrossNodes,
+			transactionIDsIncreaseAcrossNodes, migrationsAskAllNodes,
 			refreshesDoNotConflictWithWriters, transactionModesApplyInPipelines, historicalReadsUseCurrentPrivileges,
 			demotedSuperuserLosesPowers, reusedRoleNameGainsNothing, connectionLimitsCountAllNodes,
 			lockErrorsHideKeys, extensionStatementsDoNotEscalate, notificationsFollowTransactions, retriesNotifyOnce,
