@@ -95,6 +95,23 @@ func TestMigrationsBesideTraffic(t *testing.T) {
 	}
 }
 
+// TestReadsAfterBackdating checks that a transaction that has seen a writer also sees the migration before that, even
+// if the migration commits later.
+func TestReadsAfterBackdating(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startVirtualNode(t)
+		migration, early, late := n.Connect(t, ""), n.Connect(t, ""), n.Connect(t, "")
+		sqltest.Script(t, late, "CREATE TABLE item (a int); CREATE TABLE log (a int) -> CREATE TABLE")
+		sqltest.Script(t, early, "BEGIN; TABLE item -> SELECT 0")
+		sqltest.Script(t, migration, "BEGIN; INSERT INTO log SELECT count(*) FROM item -> INSERT 0 1")
+		sqltest.Script(t, late, "INSERT INTO item VALUES (1) -> INSERT 0 1\nBEGIN; TABLE item -> (1)")
+		time.Sleep(5 * time.Second)
+		sqltest.Script(t, migration, "CREATE TABLE other (); COMMIT -> COMMIT")
+		sqltest.Script(t, late, "TABLE log -> (0)")
+		sqltest.Script(t, early, "TABLE log -> SELECT 0")
+	})
+}
+
 // sumStep adds to the sum of a table, or has read it.
 type sumStep struct {
 	table, value int
@@ -130,6 +147,10 @@ func TestBackdatingIsSerializable(t *testing.T) {
 			sqltest.Script(t, sessions[0], "DELETE FROM t0; DELETE FROM t1; DELETE FROM t2; SELECT 1 -> (1)")
 			turns := slices.Repeat([]int{0, 1, 2}, 4)
 			random.Shuffle(len(turns), func(i, j int) { turns[i], turns[j] = turns[j], turns[i] })
+			if round%2 == 0 { // One transaction makes its later steps after the others have ended.
+				first := slices.Index(turns, 2) + 1
+				slices.SortStableFunc(turns[first:], func(a, b int) int { return a/2 - b/2 })
+			}
 			steps, history := make([][]sumStep, len(sessions)), ""
 			var isFailed [3]bool
 			for i, who := range turns {

@@ -47,12 +47,12 @@ func transactionIDsIncreaseAcrossNodes(t *testing.T, d *node.Demo) {
 // migrationsAskAllNodes checks that a copy commits beside a writer, unless that has read what the migration writes.
 func migrationsAskAllNodes(t *testing.T, d *node.Demo) {
 	a, b := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b")
-	a.run("CREATE TABLE busy (id int); CREATE TABLE applied (version int PRIMARY KEY)")
-	a.run("BEGIN; CREATE TABLE busy1 AS TABLE busy; INSERT INTO applied VALUES (1)")
-	b.run("INSERT INTO busy VALUES (1)")
-	a.run("ALTER TABLE busy ADD first int; COMMIT")
-	a.run("BEGIN; CREATE TABLE busy2 AS TABLE busy; INSERT INTO applied VALUES (2)")
-	b.run("INSERT INTO busy SELECT max(version) FROM applied")
+	a.run("CREATE TABLE migrated (id int); CREATE TABLE applied (version int PRIMARY KEY)")
+	a.run("BEGIN; CREATE TABLE migrated1 AS TABLE migrated; INSERT INTO applied VALUES (1)")
+	b.run("INSERT INTO migrated VALUES (1)")
+	a.run("ALTER TABLE migrated ADD first int; COMMIT")
+	a.run("BEGIN; CREATE TABLE migrated2 AS TABLE migrated; INSERT INTO applied VALUES (2)")
+	b.run("INSERT INTO migrated SELECT max(version) FROM applied")
 	_ = a.fails("COMMIT", "40001")
 }
 

@@ -46,15 +46,17 @@ CREATE FUNCTION children(n int) RETURNS bigint STABLE LANGUAGE plpgsql SET enabl
 type change struct {
 	// partitions completes the definition of child, and setup follows the schema.
 	statement, partitions, setup string
-	// repair runs in the chosen phase. The statement fails with 23505 if that is too late.
-	repair string
+	// repair runs in the chosen phase. The statement may fail with 23505 if that is after lastRepair.
+	repair     string
+	lastRepair int
 	// locksBoth is set if the statement locks both tables, so that it can deadlock with a user of both.
 	locksBoth bool
 }
 
-// duplicates puts the second rows with three tags into a later chunk of the backfill than the first.
-const duplicates = `INSERT INTO child SELECT i, NULL, i, 0 FROM generate_series(2001, 3700) i;
-	INSERT INTO child VALUES (5001, NULL, 2001, 0), (5002, NULL, 2002, 0), (5003, NULL, 2003, 0)`
+// duplicates puts the second rows with three tags two chunks of the backfill after the first. One would not do, because
+// the transaction of the next chunk has its snapshot when it is paused.
+const duplicates = `INSERT INTO child SELECT i, NULL, i, 0 FROM generate_series(2001, 5400) i;
+	INSERT INTO child VALUES (8001, NULL, 2001, 0), (8002, NULL, 2002, 0), (8003, NULL, 2003, 0)`
 
 var changes = map[schemachange.OnlineChange][]change{
 	schemachange.CreatingIndex: {
@@ -63,8 +65,9 @@ var changes = map[schemachange.OnlineChange][]change{
 		{
 			statement: "CREATE UNIQUE INDEX CONCURRENTLY ON child (tag) INCLUDE (note)",
 			setup:     "CREATE INDEX ON child (code);" + duplicates,
-			repair: `DELETE FROM child WHERE id = 5001; UPDATE child SET note = 1 WHERE id = 5002;
-				INSERT INTO child VALUES (5002), (5003) ON CONFLICT (id) DO UPDATE SET tag = child.id`,
+			repair: `DELETE FROM child WHERE id = 8001; UPDATE child SET note = 1 WHERE id = 8002;
+				INSERT INTO child VALUES (8002), (8003) ON CONFLICT (id) DO UPDATE SET tag = child.id`,
+			lastRepair: 3, // The first chunk has been indexed.
 		},
 	},
 	schemachange.RebuildingIndex: {
@@ -262,7 +265,8 @@ func (r *run) test(phase int, name string) (ended bool) {
 	}
 	r.finish(func(*transaction) bool { return true })
 	got := r.await(r.outcome)
-	if _, err := strconv.Atoi(got[:1]); err == nil && (got != "23505" || r.repair == "" || phase == 0) {
+	verb, _, _ := strings.Cut(r.statement, " ")
+	if !strings.HasPrefix(got, verb) && (got != "23505" || r.repair == "" || phase <= r.lastRepair) {
 		r.t.Errorf("phase %d: the change fails with %s", phase, got)
 	}
 	if !r.gate.names[name] {

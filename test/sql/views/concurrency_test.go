@@ -238,7 +238,7 @@ func TestOlderSnapshots(t *testing.T) {
 	sqltest.Script(t, c, "SELECT count, max FROM totals AS OF SYSTEM TIME '"+past+"' WHERE city = 'Oslo' -> (2,10)")
 	run(t, old, begin)
 	create(t, c, "later", "SELECT count(*) FROM orders")
-	sqltest.Script(t, old, "CREATE INDEX ON later (count); TABLE later -> (4)\nROLLBACK -> ROLLBACK")
+	sqltest.Script(t, old, "ALTER MATERIALIZED VIEW later RENAME count TO n; TABLE later -> (4)\nROLLBACK -> ROLLBACK")
 	run(t, old, begin)
 	run(t, c, "REFRESH MATERIALIZED VIEW later WITH NO DATA")
 	sqltest.Script(t, old, "INSERT INTO orders VALUES (6, 1, 1) -> INSERT 0 1\nTABLE later -> 40001")
