@@ -33,8 +33,8 @@ func (b backdater) MayReadNewest(key []byte, inView bool) bool {
 }
 
 func (b backdater) Confirm(ctx context.Context, w txn.Window, readNewest []uint32) ([]kvpb.Span, bool, error) {
-	if !b.catalog.CompleteWindow(&w) {
-		return nil, false, nil
+	if ok, err := b.catalog.CompleteWindow(ctx, &w); !ok {
+		return nil, false, err
 	}
 	unchanged := b.catalog.PrecededByWriters(readNewest)
 	if len(w.Spans) == 0 {

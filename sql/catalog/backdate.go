@@ -2,9 +2,11 @@ package catalog
 
 import (
 	"bytes"
+	"context"
 	"reflect"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/types"
@@ -58,45 +60,87 @@ func (x *Transaction) isShared(id ID) bool {
 
 // CompleteWindow adds to w the rows that x changes by bulk loads and schema changes, and removes those that no other
 // session can read. It returns false if x must not be backdated.
-func (x *Transaction) CompleteWindow(w *txn.Window) bool {
+func (x *Transaction) CompleteWindow(ctx context.Context, w *txn.Window) (bool, error) {
 	for id, d := range x.changes.descriptors.all() {
 		t, _ := d.(*Table)
 		old, _ := x.base().byID.get(id).(*Table)
-		if t == nil || old == nil || old.Primary.ID != t.Primary.ID || !slices.Equal(old.Parents, t.Parents) {
+		if x.replacesRows(old, t) {
 			w.Spans = append(append(w.Spans, indexSpans(old)...), indexSpans(t)...)
 		}
-		if domain, isType := d.(*Type); isType && !x.Created(id) && len(domain.Checks) > 0 {
-			return false // It has been checked against the newest rows only, and x may have copied older ones.
+		// The constraints of a domain have been checked against the newest rows only, and x may have copied older ones.
+		domain, isType := d.(*Type)
+		if isType && (x.hasNewerTypes(d, w.From) || (!x.Created(id) && len(domain.Checks) > 0)) {
+			return false, nil
+		}
+	}
+	w.Indexes = map[uint32][]uint32{}
+	for i := 0; i < len(w.Spans); i++ {
+		id, _ := keys.TableOf(w.Spans[i].Key)
+		if _, isListed := w.Indexes[id]; isListed {
+			continue
+		}
+		t, _ := x.peek(ID(id)).(*Table)
+		w.Indexes[id] = nil
+		if t == nil {
+			continue
+		}
+		relatives, err := x.newRelatives(ctx, t, w.From)
+		if err != nil || x.hasNewerTypes(t, w.From) {
+			return false, err
+		}
+		w.Spans = append(w.Spans, relatives...)
+		for _, ix := range append([]*Index{&t.Primary}, t.PublicIndexes()...) {
+			w.Indexes[id] = append(w.Indexes[id], uint32(ix.ID))
 		}
 	}
 	w.Spans = slices.DeleteFunc(w.Spans, func(s kvpb.Span) bool {
 		id, inTable := keys.TableOf(s.Key)
 		return !inTable || !x.isShared(ID(id))
 	})
-	w.Indexes = map[uint32][]uint32{}
-	for _, span := range w.Spans {
-		id, _ := keys.TableOf(span.Key)
-		t, isTable := x.peek(ID(id)).(*Table)
-		if !isTable || w.Indexes[id] != nil {
-			continue
-		}
-		if x.joinsParent(t) || w.From.Less(x.base().typesModified(t, map[types.OID]bool{})) {
-			return false
-		}
-		w.Indexes[id] = []uint32{uint32(t.Primary.ID)}
-		for _, ix := range t.PublicIndexes() {
-			w.Indexes[id] = append(w.Indexes[id], uint32(ix.ID))
-		}
-	}
-	return true
+	return true, nil
 }
 
-// joinsParent reports whether x makes t a child of an existing table, whose readers have not read any keys of t.
-func (x *Transaction) joinsParent(t *Table) bool {
-	old, _ := x.base().byID.get(t.ID).(*Table)
-	return slices.ContainsFunc(t.Parents, func(parent ID) bool {
-		return !x.Created(parent) && (old == nil || !slices.Contains(old.Parents, parent))
-	})
+// replacesRows reports whether a query can have another result with x's version of a table than with the old one, apart
+// from the rows that have been written through the transaction. Either version may be nil.
+func (x *Transaction) replacesRows(old, t *Table) bool {
+	switch {
+	case t == nil:
+		return true
+	case old == nil:
+		return t.Primary.ID > 1 // It has been loaded or rewritten.
+	}
+	named := x.named(nameKey{old.Schema, relationNames, old.Name})
+	return old.Primary.ID != t.Primary.ID || !slices.Equal(old.Parents, t.Parents) || (named != 0 && named != t.ID) ||
+		slices.ContainsFunc(old.VisibleColumns(), t.reusesNameOf)
+}
+
+// reusesNameOf reports whether t has another column with the name of one in an older version.
+func (t *Table) reusesNameOf(was *Column) bool {
+	return slices.ContainsFunc(t.VisibleColumns(), func(c *Column) bool { return c.Name == was.Name && c.ID != was.ID })
+}
+
+func (x *Transaction) hasNewerTypes(d Descriptor, than hlc.Timestamp) bool {
+	return than.Less(x.base().typesModified(d, map[types.OID]bool{}))
+}
+
+// newRelatives returns the spans of the hierarchies that t has joined since a time. Their readers have read no key of
+// t, but would have.
+func (x *Transaction) newRelatives(ctx context.Context, t *Table, since hlc.Timestamp) (spans []kvpb.Span, _ error) {
+	if len(t.Parents) == 0 {
+		return nil, nil
+	}
+	old, err := x.manager.tableAsOf(ctx, t.ID, since)
+	if err != nil || (old != nil && slices.Equal(old.Parents, t.Parents)) {
+		return nil, err
+	}
+	ancestors, err := Ancestors(ctx, x.Unlocked(), t)
+	for _, ancestor := range ancestors {
+		for _, id := range appendSources(nil, ancestor.ID, x.peek) {
+			relative, _ := x.peek(id).(*Table)
+			spans = append(spans, indexSpans(relative)...)
+		}
+	}
+	return spans, err
 }
 
 // indexSpans returns the spans of the indexes of t, which may be nil, beginning with the primary index.
@@ -115,51 +159,53 @@ func indexSpans(t *Table) (spans []kvpb.Span) {
 // data, or its queries have seen that in a rewritten table, which is then among readNewest.
 func (x *Transaction) PrecededByWriters(readNewest []uint32) (spans []kvpb.Span) {
 	base := x.base()
-	var add func(Descriptor)
-	add = func(d Descriptor) {
-		if t, isTable := d.(*Table); isTable {
-			spans = append(spans, indexSpans(t)[0])
-			for _, child := range t.Children {
-				add(base.byID.get(child))
-			}
-		}
-	}
+	var retired []ID
 	for id, d := range x.changes.descriptors.all() {
 		switch old := base.byID.get(id).(type) {
 		case *Table:
 			t, _ := d.(*Table)
 			isRead := slices.Contains(readNewest, uint32(id))
 			if t == nil || !keepsRows(old, t) || (isRead && old.Primary.ID != t.Primary.ID) {
-				add(old)
+				retired = append(retired, appendSources(nil, id, base.byID.get)...)
 			}
 		case *View:
 			successor := x.named(nameKey{old.Schema, relationNames, old.Name})
 			kept := appendSources(nil, successor, x.peek)
 			for _, source := range appendSources(nil, id, base.byID.get) {
 				if successor != 0 && !slices.Contains(kept, source) {
-					add(base.byID.get(source))
+					retired = append(retired, source)
 				}
 			}
 		case *Schema:
 			for member := range base.byID.search(Search{database: DatabaseOf(old), by: byMention, id: id}) {
-				if parentOf(member) == id && renamesSchema(old, d) {
-					add(member)
+				if parentOf(member) == id && (d == nil || renamesSchema(old, d)) {
+					retired = append(retired, appendSources(nil, member.Head().ID, base.byID.get)...)
 				}
 			}
+		}
+	}
+	for _, id := range retired {
+		if t, isTable := base.byID.get(id).(*Table); isTable {
+			spans = append(spans, indexSpans(t)[0])
 		}
 	}
 	return spans
 }
 
-// appendSources appends a relation and, if it is a view, all that it depends on.
+// appendSources appends a relation and the objects from which it takes rows, as a view or as a parent.
 func appendSources(list []ID, id ID, get Getter) []ID {
 	if slices.Contains(list, id) {
 		return list
 	}
 	list = append(list, id)
-	if v, isView := get(id).(*View); isView {
-		for _, edge := range DependenciesOf(v, get) {
+	switch d := get(id).(type) {
+	case *View:
+		for _, edge := range DependenciesOf(d, get) {
 			list = appendSources(list, edge.On.ID, get)
+		}
+	case *Table:
+		for _, child := range d.Children {
+			list = appendSources(list, child, get)
 		}
 	}
 	return list
@@ -174,18 +220,20 @@ func renamesSchema(old, d Descriptor) bool {
 // missed no new trigger or rule.
 func keepsRows(old, t *Table) bool {
 	for _, was := range old.VisibleColumns() {
-		is := t.Column(was.ID)
-		hasItsName := func(c *Column) bool { return c.Name == was.Name && c.ID != was.ID }
-		if is == nil || is.Dropped || slices.ContainsFunc(t.VisibleColumns(), hasItsName) {
+		if is := t.Column(was.ID); is == nil || is.Dropped || t.reusesNameOf(was) {
 			return false
 		}
 	}
-	for i := range t.Triggers {
-		if !reflect.DeepEqual(old.Triggers.Named(t.Triggers[i].Name), &t.Triggers[i]) {
+	for _, is := range t.Triggers {
+		was := old.Triggers.Named(is.Name)
+		if was != nil {
+			is.Comment = was.Comment
+		}
+		if is.Firing != FiresNever && !reflect.DeepEqual(was, &is) {
 			return false
 		}
 	}
-	return len(t.Rules) <= len(old.Rules) &&
+	return slices.EqualFunc(t.Rules, old.Rules, func(a, b Rule) bool { return reflect.DeepEqual(a, b) }) &&
 		t.Name == old.Name && t.Schema == old.Schema && slices.Equal(t.Parents, old.Parents) &&
 		t.Truncations == old.Truncations && t.Flashbacks == old.Flashbacks
 }
