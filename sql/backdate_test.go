@@ -117,6 +117,22 @@ func TestReadsAfterBackdating(t *testing.T) {
 	})
 }
 
+// TestRefreshAtNamedLevel checks that a refresh commits beside a writer, unless that has read the view.
+func TestRefreshAtNamedLevel(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startVirtualNode(t)
+		a, b := n.Connect(t, ""), n.Connect(t, "")
+		sqltest.Script(t, a, `CREATE TABLE item (a int) -> CREATE TABLE
+			CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM item -> SELECT 1
+			CREATE UNIQUE INDEX ON v (count) -> CREATE INDEX`)
+		for source, want := range map[string]string{"SELECT 1": "COMMIT", "TABLE v": "40001"} {
+			sqltest.Run(t, a, "BEGIN ISOLATION LEVEL SERIALIZABLE; REFRESH MATERIALIZED VIEW CONCURRENTLY v")
+			sqltest.Script(t, b, "INSERT INTO item "+source+" -> INSERT 0 1")
+			sqltest.Script(t, a, "COMMIT -> "+want)
+		}
+	})
+}
+
 // sumStep adds to the sum of a table, or has read it.
 type sumStep struct {
 	table, value int

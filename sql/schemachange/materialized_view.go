@@ -163,13 +163,17 @@ func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
 			return err
 		}
 	}
+	populate := func() error {
+		_, err := env.populateView(ctx, n.ID, query, !s.WithNoData)
+		return err
+	}
+	if env.tx.kv.Options().StableSnapshot { // A block that names SERIALIZABLE expects write skew to fail.
+		return populate()
+	}
 	// The view should hold the result of its query at one snapshot, so later writes to its base tables need not count
 	// as conflicts. If they did, a refresh whose commit timestamp is pushed, for example by readers of the view, could
 	// never succeed while the base tables are written steadily.
-	return env.tx.kv.WithSnapshotReads(func() error {
-		_, err := env.populateView(ctx, n.ID, query, !s.WithNoData)
-		return err
-	})
+	return env.tx.kv.WithSnapshotReads(populate)
 }
 
 // asView returns a view or materialized view as a View, for code that needs only its query. It returns nil for other
