@@ -250,6 +250,45 @@ const (
 	// LoggedSplitsAreApplied requires a follower to apply the committed splits in its log before a snapshot replaces
 	// that log. If it is broken, the right-hand range can have a single copy.
 	LoggedSplitsAreApplied
+	// ClockJumpsAreConfirmed lets a node follow a jump of its system clock only if a majority has seen it. If it is
+	// broken, it follows every jump.
+	ClockJumpsAreConfirmed
+	// RemoteClocksAreBounded requires a clock to refuse readings beyond the maximum offset. If it is broken, it adopts
+	// them.
+	RemoteClocksAreBounded
+	// ClocksResumeAtStoredTime lets a node run on the time of its store if the system clock is earlier. If it is
+	// broken, the node uses the system clock.
+	ClocksResumeAtStoredTime
+	// StrangersAreIgnored requires a node to treat a node of another cluster as unreachable. If it is broken, the node
+	// stops.
+	StrangersAreIgnored
+	// InitIsAgreed requires a node to ask its join addresses before it creates a cluster. If it is broken, it does not
+	// ask.
+	InitIsAgreed
+	// PeersAreRemembered requires a restarted node to try the addresses in its store. If it is broken, it tries only
+	// its join addresses.
+	PeersAreRemembered
+	// OldStoresAreFenced keeps an old copy or a clone of a member's store from acting as that member. If it is broken,
+	// the copy is admitted.
+	OldStoresAreFenced
+	// BackupsStayInTimeline lets a backup continue only a chain of its own history. If it is broken, it continues the
+	// newest one.
+	BackupsStayInTimeline
+	// RestoresStayInTimeline requires a restore to use the files of one history. If it is broken, it chooses them by
+	// time.
+	RestoresStayInTimeline
+	// SchedulesFollowRenames requires a backup schedule to follow a renamed database. If it is broken, it looks for the
+	// old name.
+	SchedulesFollowRenames
+	// StreamsStayInTimeline requires a stream to refuse a position from another history. If it is broken, it continues
+	// there.
+	StreamsStayInTimeline
+	// HealthFollowsProgress counts only replicas that have caught up. If it is broken, each replica on a live node
+	// counts.
+	HealthFollowsProgress
+	// UnreadyNodesServe requires a draining node to serve for a while after it has reported that it is unready. If it
+	// is broken, it closes at once.
+	UnreadyNodesServe
 	count
 )
 
@@ -345,6 +384,19 @@ var names = [count]string{
 	CandidatesSupplyVoters:       "a candidate supplies a missing replica",
 	PartsCoverTheRange:           "the parts of a large range cover it",
 	LoggedSplitsAreApplied:       "a snapshot skips no logged split",
+	ClockJumpsAreConfirmed:       "a clock's jump needs a majority",
+	RemoteClocksAreBounded:       "a remote clock is believed within the maximum offset",
+	ClocksResumeAtStoredTime:     "a clock resumes at the stored time",
+	StrangersAreIgnored:          "a stranger is merely unreachable",
+	InitIsAgreed:                 "nodes agree on one cluster",
+	PeersAreRemembered:           "a store remembers its peers",
+	OldStoresAreFenced:           "an old copy of a store is no member",
+	BackupsStayInTimeline:        "a backup continues only its own timeline",
+	RestoresStayInTimeline:       "a restore follows one timeline",
+	SchedulesFollowRenames:       "a schedule follows its database",
+	StreamsStayInTimeline:        "a stream continues only its own timeline",
+	HealthFollowsProgress:        "a range is healthy once its replicas have caught up",
+	UnreadyNodesServe:            "a draining node serves while it is unready",
 }
 
 // String returns a short description of the rule.
