@@ -422,7 +422,13 @@ func (r *Router) sendToRange(
 			if invariants.Enabled && len(response.Responses) != len(b.Requests) {
 				invariants.Violated("%d requests have %d responses", len(b.Requests), len(response.Responses))
 			}
-			r.config.Clock.Update(response.Now)
+			if err := r.config.Clock.Update(response.Now); err != nil {
+				// This node's clock is behind, so a read may have missed acknowledged writes.
+				if b.IsNonLockingRead() {
+					return nil, r.unavailable(err)
+				}
+				return nil, r.ambiguous(err)
+			}
 			r.Learn(response.Ranges...)
 			kvpb.ReportContention(ctx, response.Contention)
 			if response.LockWaitTime > 0 && kvpb.MeterOf(ctx) != nil {
@@ -439,7 +445,7 @@ func (r *Router) sendToRange(
 		}
 		last = err
 		if detail, ok := errors.AsType[*kvpb.Error](err); ok {
-			r.config.Clock.Update(detail.Now)
+			_ = r.config.Clock.Update(detail.Now) // The error is valid whatever the time is.
 			kvpb.ReportContention(ctx, detail.Contention)
 			if err := r.handleReplicaError(ctx, detail, &routed, known, &order, pauses); err != nil {
 				return nil, err

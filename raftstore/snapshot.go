@@ -243,7 +243,7 @@ func (s *Store) HandleSnapshot(ctx context.Context, header SnapshotHeader, conte
 	if err := checkIndexes(header.Indexes); err != nil {
 		return err
 	}
-	if !s.updateClock(header.Clock) {
+	if s.Clock.Update(header.Clock) != nil {
 		return fmt.Errorf("the clock of store %d is too far from that of store %d", header.From.Store, s.Config.Store)
 	}
 	if !s.hasRoomFor(&header) {

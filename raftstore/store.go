@@ -523,7 +523,7 @@ func (s *Store) HandleMessages(messages []Message) {
 	for i := range messages {
 		m := &messages[i]
 		// A message for another store is meant for one that had this address before, for example a damaged one.
-		if m.To.Store != s.Config.Store || !s.updateClock(m.Clock) {
+		if m.To.Store != s.Config.Store || s.Clock.Update(m.Clock) != nil {
 			continue
 		}
 		if m.Support != nil {

@@ -27,6 +27,7 @@ type supporter struct {
 	// restartWaitEnd caches core.RestartWaitEnd.
 	restartWaitEnd hlc.Timestamp
 	wake           chan struct{} // holds at most one token
+	overdue        chan struct{} // holds a token if the clock has passed the horizon
 
 	mu      sync.Mutex
 	horizon liveness.Horizon      // guarded by mu; the last one that was synced
@@ -56,11 +57,10 @@ func openSupport(s *Store) (*supporter, error) {
 		return nil, fmt.Errorf("reading the store liveness state: %w", err)
 	}
 	p := &supporter{store: s, wake: make(chan struct{}, 1), met: map[kvpb.StoreID]bool{s.Config.Store: true, 0: true}}
-	if now := s.Clock.Now(); !state.Own.Met && now.Less(state.Horizon.Now) {
-		// The system clock was set back, and the store has no peer whose clock could correct it.
-		s.Clock.Update(state.Horizon.Until)
+	p.overdue = make(chan struct{}, 1)
+	if err := s.Clock.Update(state.Horizon.Now); err != nil {
+		return nil, fmt.Errorf("resuming at the stored time: %w", err)
 	}
-	s.Clock.Update(state.Horizon.Now)
 	p.core = liveness.New(s.Config.Store, state, s.Clock.MaxOffset())
 	// The store would disown a lease that it received any earlier (see mayHaveUsedBeforeRestart), and lose the locks
 	// and transactions that came with it. No lease is transferred to a store in its restart wait.
@@ -137,6 +137,7 @@ func (p *supporter) keepHorizon() {
 		case <-p.store.stop:
 			return
 		case <-ticker.C:
+		case <-p.overdue:
 		}
 		if p.store.failed.Load() {
 			p.nudge()
@@ -181,6 +182,12 @@ func (p *supporter) step() error {
 	inbox, meet := p.inbox, p.meet
 	p.inbox, p.meet = nil, nil
 	p.core.Extend(p.horizon)
+	if p.horizon.Until.Less(p.store.Clock.Now()) {
+		select {
+		case p.overdue <- struct{}{}:
+		default:
+		}
+	}
 	p.mu.Unlock()
 	p.core.SetCondition(p.store.Condition())
 	clock := p.store.Clock
@@ -286,19 +293,4 @@ func (p *supporter) close() {
 	p.core.Stop(p.store.Clock.Now())
 	// After an error, the next start only has to wait longer.
 	_ = p.handleReady()
-}
-
-// updateClock advances the clock past a message's timestamp and reports whether the message is acceptable. The
-// timestamp may have been advanced by a third node's clock, so it is refused only if it is more than twice the maximum
-// offset ahead.
-func (s *Store) updateClock(remote hlc.Timestamp) bool {
-	if remote.IsEmpty() {
-		return true // The initial snapshot of a learner has no timestamp.
-	}
-	bound := 2 * s.Clock.MaxOffset()
-	if bound > 0 && time.Duration(remote.WallTime-s.Clock.PhysicalNow()) > bound {
-		return false
-	}
-	s.Clock.Update(remote)
-	return true
 }

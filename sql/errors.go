@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
@@ -46,6 +47,8 @@ func clientError(err error) *pgerror.Error {
 		return pgerror.New(pgerror.FeatureNotSupported, e.Message)
 	}
 	switch {
+	case errors.Is(err, hlc.ErrUnconfirmed), errors.As(err, new(*hlc.OffsetError)):
+		return pgerror.New(pgerror.CannotConnectNow, err.Error()).WithHint("Try again, or connect to another node.")
 	case errors.Is(err, context.Canceled):
 		return pgerror.New(pgerror.QueryCanceled, "canceling statement due to user request")
 	case errors.Is(err, context.DeadlineExceeded):

@@ -85,7 +85,7 @@ func (s *Session) importSnapshot(ctx context.Context, id string) error {
 	if refusal != "" {
 		return pgerror.New(pgerror.FeatureNotSupported, refusal)
 	}
-	if err := s.server.config.Clock.UpdateAndCheck(snapshot.Timestamp); err != nil {
+	if err := s.server.config.Clock.Update(snapshot.Timestamp); err != nil {
 		return err
 	}
 	if snapshot.Historical {

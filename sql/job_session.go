@@ -165,7 +165,7 @@ func (s jobSession) OpenQuery(ctx context.Context, text string) (*exec.Query, []
 		return nil, nil, pgerror.Unsupported("AS OF SYSTEM TIME without a table in an export")
 	}
 	if !s.tx.asOf.IsEmpty() { // A relative time must mean the same in each attempt of the job.
-		s.types.StatementTime = types.TimestampOf(s.tx.asOf.Time())
+		s.types.StatementTime = types.TimestampOf(s.types.Clock.TimeOf(s.tx.asOf))
 		s.types.TransactionTime = s.types.StatementTime
 	}
 	c, err := s.planner.build(ctx, statements[0].AST, &prepared{text: text}, nil, nil)

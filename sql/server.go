@@ -171,7 +171,7 @@ func (s *Server) newMemory() *limit.Memory { return limit.NewMemory(s.config.Max
 
 // now returns the current time as a timestamptz.
 func (s *Server) now() int64 {
-	return s.config.Clock.PhysicalNow()/1000 - types.EpochMicros
+	return s.config.Clock.TimeOfDay().UnixMicro() - types.EpochMicros
 }
 
 // Sessions returns the number of open sessions.

@@ -109,7 +109,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 		s.functions.TransactionID, s.mayDeferChecks,
 	}
 	s.types.SetSession(&s.functions)
-	s.types.Now, s.types.Ctx, s.types.Budget = server.now, s.activity.ctx, s.memory
+	s.types.Clock, s.types.Ctx, s.types.Budget = server.config.Clock, s.activity.ctx, s.memory
 	s.types.Meter = &s.activity.meter
 	s.types.Abandoned, s.types.Irreversible = &types.AbandonedCalls{}, &s.tx.irreversible
 	return s
@@ -200,6 +200,22 @@ func (s *Session) beginRequest(text string) context.Context {
 	}
 	s.types.Ctx = s.activity.beginStatement(text, now, s.frame.remainingTimeout(s.settings.current.StatementTimeout))
 	return s.types.Ctx
+}
+
+// awaitClock waits until the node knows the time, and corrects the timestamps of the request if it did not.
+func (s *Session) awaitClock(ctx context.Context) error {
+	clock := s.server.config.Clock
+	if clock.Confirmed() {
+		return nil
+	}
+	if err := clock.AwaitConfirmed(ctx); err != nil {
+		return err
+	}
+	s.types.StatementTime = s.server.now()
+	if s.tx.state == idle {
+		s.types.TransactionTime = s.types.StatementTime
+	}
+	return nil
 }
 
 // endRequest ends the work that beginRequest began.

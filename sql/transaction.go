@@ -177,7 +177,7 @@ func (s *Session) ensureTxn() {
 		o.AsOf = s.waitForSafeSnapshot()
 	}
 	if s.types.ExpiryTime = s.types.TransactionTime; !s.tx.asOf.IsEmpty() {
-		s.types.ExpiryTime = types.TimestampOf(s.tx.asOf.Time())
+		s.types.ExpiryTime = types.TimestampOf(s.types.Clock.TimeOf(s.tx.asOf))
 	}
 	s.tx.kv = s.server.config.DB.Begin(o)
 	s.beginCatalog()

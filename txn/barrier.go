@@ -117,7 +117,7 @@ func (db *DB) readClocks() bool {
 			// An empty batch serves as the request, because a node of any software version answers it with its clock
 			// reading.
 			response, err := peer.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: db.config.Node}})
-			answers <- err == nil && db.config.Clock.UpdateAndCheck(response.Now) == nil
+			answers <- err == nil && db.config.Clock.Update(response.Now) == nil
 		})
 	}
 	for range peers {

@@ -123,6 +123,9 @@ const maxRetryWait = 100 * time.Millisecond
 // After any other error it rolls back and returns the error. If ctx comes from OnBehalfOf, a deadlock is not retried
 // either.
 func (db *DB) Run(ctx context.Context, o Options, fn func(context.Context, *Txn) error) error {
+	if err := db.config.Clock.AwaitConfirmed(ctx); err != nil {
+		return err
+	}
 	t := db.Begin(o)
 	wait := time.Millisecond
 	parent, _ := ctx.Value(parentKey{}).(*Txn)

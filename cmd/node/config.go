@@ -73,8 +73,9 @@ type Config struct {
 	Fatal func(error)
 	// FS is the file system of the store. Nil means the operating system's.
 	FS vfs.FS
-	// Clock is the physical clock. Nil means the system clock.
-	Clock hlc.PhysicalClock
+	// Clock and Monotonic are the machine's system clock and its monotonic clock. Nil means the real one.
+	Clock     hlc.PhysicalClock
+	Monotonic func() int64
 	// Listen and Dial provide the network. Nil means TCP.
 	Listen func(address string) (net.Listener, error)
 	Dial   rpc.DialFunc

@@ -113,5 +113,6 @@ func (n *Node) beat() {
 		}
 		self.Draining, self.Accepted = n.draining.Load(), version.Version(n.accepted.Load())
 		self.Condition, self.Delays, self.BrokenLinks = n.condition(), *n.delays.Load(), brokenLinks
+		self.StartedAt, self.ClockError = n.time.Started(), n.systemClockError()
 	})
 }

@@ -50,6 +50,8 @@ func (n *Node) notReady() string {
 // handicap says why clients and jobs should go to other nodes, or returns "" if they need not.
 func (n *Node) handicap() string {
 	switch condition := n.condition(); {
+	case !n.clock.Confirmed():
+		return "the clock has jumped; waiting for the other nodes to confirm the time"
 	case condition == kvpb.DiskStalled:
 		return "the disk is stalled"
 	case condition == kvpb.DiskFull && n.mostNodesAreBetterThan(kvpb.DiskFull):

@@ -151,7 +151,10 @@ func (n *Node) handleExchange(_ context.Context, r *cluster.ExchangeRequest) (*c
 		return &cluster.ExchangeResponse{ClusterID: n.clusterID(), Refused: refusal}, nil
 	}
 	answer := n.directory.Answer(r)
-	answer.Clock, answer.Stalled = n.clock.PhysicalNow(), n.condition() == kvpb.DiskStalled
+	answer.Time, answer.Stalled = n.time.Read(), n.condition() == kvpb.DiskStalled
+	if answer.Time.Confirmed {
+		answer.Clock = answer.Time.Physical
+	}
 	// A node sends its first heartbeat as soon as its store accepts replicas.
 	if r.From.Heartbeat == 1 && isClosed(n.hasRanges) {
 		n.kv.NoticeNewStore()
@@ -377,7 +380,7 @@ func (n *Node) peers(round int) []string {
 func (n *Node) exchangeWith(ctx context.Context, address string) {
 	ctx, cancel := context.WithTimeout(ctx, silentAfter)
 	defer cancel()
-	asked := n.clock.PhysicalNow()
+	noteClock := n.measureClock(address)
 	r, err := rpc.Call[cluster.ExchangeRequest, cluster.ExchangeResponse](ctx, n.dialer, address, callExchange,
 		n.directory.Request())
 	switch {
@@ -389,12 +392,7 @@ func (n *Node) exchangeWith(ctx context.Context, address string) {
 	case err == nil && r.Refused != nil:
 		n.fail(hint(errors.New(r.Refused.Message), "%s", r.Refused.Hint))
 	case err == nil:
-		n.timings.noteHeartbeat(asked, r.Clock, n.clock.PhysicalNow())
-		n.offsets.note(address, asked, r.Clock, n.clock.PhysicalNow())
-		if err := n.offsets.checkRunning(address, n.countPeers()); err != nil {
-			n.fail(err)
-			return
-		}
+		noteClock(r)
 		n.directory.Learn(r.Nodes, r.FirstRange)
 		n.directory.LearnState(r.State)
 		n.noteAnswer(ctx, address, r)
@@ -404,7 +402,6 @@ func (n *Node) exchangeWith(ctx context.Context, address string) {
 		// ones until it responds again.
 		n.dialer.SetUnresponsive(address, true)
 	}
-	n.offsets.forget(address)
 	n.reroute(address)
 }
 
@@ -439,15 +436,13 @@ func (n *Node) checkCluster(ctx context.Context) error {
 			cancel()
 			return err
 		}
-		asked := n.clock.PhysicalNow()
+		noteClock := n.measureClock(address)
 		r, err := rpc.Call[cluster.ExchangeRequest, cluster.ExchangeResponse](attempt, n.dialer, address, callExchange,
 			&cluster.ExchangeRequest{ClusterID: n.clusterID(), From: n.directory.Self()})
 		cancel()
 		if err != nil {
 			continue // Gossip repeats the check when the node becomes reachable.
 		}
-		// The first peer may be the one whose clock is wrong, so the decision waits until all have been measured.
-		n.offsets.note(address, asked, r.Clock, n.clock.PhysicalNow())
 		if r.ClusterID != n.clusterID() {
 			return n.foreign(address, r.ClusterID)
 		}
@@ -456,8 +451,9 @@ func (n *Node) checkCluster(ctx context.Context) error {
 		}
 		n.directory.Learn(r.Nodes, r.FirstRange)
 		n.directory.LearnState(r.State)
+		noteClock(r)
 	}
-	return n.offsets.checkStarting()
+	return nil
 }
 
 // checkNotCopied returns an error if the peer at address knows another running process with this node's identity. Two

@@ -91,8 +91,10 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 	gauge("cairn_store_capacity_bytes", "Size of the store's disk, or 0 if it is unknown.", func() float64 {
 		return float64(n.statistics().CapacityBytes)
 	})
-	gauge("cairn_clock_max_offset_seconds", "The clock offset at which the node stops (--max-offset).",
+	gauge("cairn_clock_max_offset_seconds", "The offset beyond which a system clock is ignored (--max-offset).",
 		n.config.MaxOffset.Seconds)
+	gauge("cairn_clock_lead_seconds", "How far internal timestamps are ahead because the clocks were set back.",
+		func() float64 { return n.clock.Calendar().Last().Lead.Seconds() })
 	gauge("cairn_ready", "1 while the node serves clients.", func() float64 {
 		if n.notReady() == "" {
 			return 1

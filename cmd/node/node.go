@@ -36,6 +36,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/kv/server"
+	"github.com/cairndb/cairn/kv/timekeeper"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/pgwire"
 	"github.com/cairndb/cairn/pgwire/hba"
@@ -71,12 +72,12 @@ type Node struct {
 	rpcServer *rpc.Server
 	dialer    *rpc.Dialer
 	transport *rpc.Transport
+	time      *timekeeper.Keeper
 	clock     *hlc.Clock
 	engines   *engine.Engines
 	identity  *identity
 	recovery  *Recovery // the plan that the node was started with, or nil; set before hasIdentity is closed
 	directory *cluster.Directory
-	offsets   offsets
 	delays    atomic.Pointer[cluster.Delays] // see slowness.go
 	figures   storeFigures
 	kv        *server.Server
@@ -162,9 +163,9 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	n := &Node{
 		config: c, drained: make(chan struct{}), leave: make(chan struct{}), started: time.Unix(0, c.Clock()),
 		initialize: make(chan chan error), hasIdentity: make(chan struct{}), serving: make(chan struct{}),
-		failed: make(chan error, 1), clock: hlc.NewClock(c.Clock, c.MaxOffset),
-		offsets: offsets{bound: c.MaxOffset, byAddress: map[string]time.Duration{}},
+		failed: make(chan error, 1), time: newTimekeeper(&c),
 	}
+	n.clock = hlc.NewClockFrom(n.time, c.MaxOffset)
 	n.hasRanges = make(chan struct{})
 	n.delays.Store(new(cluster.Delays))
 	n.web.registry = console.NewRegistry()
@@ -230,11 +231,14 @@ func (n *Node) start(ctx context.Context) error {
 	n.directory = cluster.NewDirectory(n.identity.ClusterID, cluster.Node{
 		ID: n.identity.Node, Incarnation: n.started.UnixNano(), RPCAddress: n.rpcAddress, SQLAddress: n.sqlAddress,
 		HTTPAddress: n.httpListener.Addr().String(), Locality: n.config.Locality, Version: Version,
-		Binary: n.config.Binary, StartedAt: n.started,
+		Binary: n.config.Binary,
 		Stores: []cluster.Store{{ID: n.identity.Store}},
 	}, time.Now)
 	close(n.hasIdentity)
 	if err := n.checkCluster(ctx); err != nil {
+		return err
+	}
+	if err := n.resumeClock(); err != nil {
 		return err
 	}
 	if err := n.adopt(); err != nil {
@@ -318,7 +322,7 @@ func (n *Node) startKV(running context.Context) error {
 		Node: n.identity.Node, Remote: n.senderOf, FirstRange: n.directory.FirstRange, Clock: n.clock,
 		Logger: n.config.Logger, ClosedLag: n.closedLag, Distance: n.distance,
 	})
-	n.events = eventlog.New(n.router, n.identity.Node, n.clock.PhysicalNow)
+	n.events = eventlog.New(n.router, n.identity.Node, func() int64 { return n.clock.TimeOfDay().UnixNano() })
 	var transport raftstore.Transport = n.transport
 	if n.config.Transport != nil {
 		transport = n.config.Transport(transport)
@@ -359,6 +363,7 @@ func (n *Node) startKV(running context.Context) error {
 	n.router.SetLocal(n.tracer.Local(n.kv))
 	n.rpcServer.HandleKV(n.tracer.Incoming(n.incoming), n.kv)
 	n.run(func() { n.exchange(running) })
+	n.run(func() { n.keepTime(running) })
 	n.run(func() { n.watchDisk(running) })
 	n.run(func() { n.watchSpeed(running) })
 	if n.config.ChartInterval > 0 {
@@ -508,7 +513,10 @@ func (n *Node) startServices(ctx context.Context) error {
 	logged := false
 	for {
 		attempt, cancel := context.WithTimeout(ctx, 5*time.Second)
-		err := n.finishRecovery(attempt)
+		err := n.clock.AwaitConfirmed(attempt)
+		if err == nil {
+			err = n.finishRecovery(attempt)
+		}
 		if err == nil {
 			err = n.register(attempt)
 		}

@@ -131,6 +131,11 @@ func (s *Salvage) try(id *identity, method salvageMethod) error {
 	if err == nil && len(engines.Gaps()) > 0 {
 		s.Losses, err = acceptGaps(c)
 	}
+	if err == nil && method != keepAll && c.Clock.Now().Less(closed) {
+		// The timestamps are ahead of the system clock, and the record of that was lost with the log.
+		resume := closed.Add(time.Hour).WallTime
+		err = raftstore.WriteCalendar(engines, hlc.Calendar{{From: closed.WallTime, To: resume}})
+	}
 	s.CompleteUntil = closed.Time()
 	return errors.Join(err, engines.Close())
 }

@@ -73,7 +73,8 @@ func newTimings(r *prometheus.Registry) *timings {
 	}
 }
 
-// noteHeartbeat records a gossip exchange. The arguments are those of offsets.note.
+// noteHeartbeat records a gossip exchange. The arguments are the system times of the request, of the peer and of the
+// answer.
 func (t *timings) noteHeartbeat(asked, read, heard int64) {
 	t.heartbeat(time.Duration(max(heard-asked, 0)))
 	if read != 0 {

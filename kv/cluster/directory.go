@@ -23,6 +23,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/timekeeper"
 	"github.com/cairndb/cairn/kv/version"
 )
 
@@ -76,6 +77,8 @@ type Node struct {
 
 	Condition kvpb.Condition `json:"condition,omitempty"`
 	Delays    Delays         `json:"delays,omitzero"`
+	// ClockError is how far the system clock is ahead of the cluster's time, if that exceeds the maximum offset.
+	ClockError time.Duration `json:"clockError,omitempty"`
 	// BrokenLinks lists the nodes that this one reaches only through a third.
 	BrokenLinks []kvpb.NodeID `json:"brokenLinks,omitempty"`
 }
@@ -85,6 +88,10 @@ func (n *Node) Problem() string {
 	switch {
 	case n.Condition != kvpb.Healthy:
 		return n.Condition.String()
+	case n.ClockError > 0:
+		return fmt.Sprintf("system clock is %s ahead", n.ClockError)
+	case n.ClockError < 0:
+		return fmt.Sprintf("system clock is %s behind", -n.ClockError)
 	case len(n.BrokenLinks) > 0:
 		return "no link to node " + strings.ReplaceAll(strings.Trim(fmt.Sprint(n.BrokenLinks), "[]"), " ", ", ")
 	}
@@ -116,7 +123,11 @@ type ExchangeRequest struct {
 // ExchangeResponse has the records that are newer than the request's digest.
 type ExchangeResponse struct {
 	ClusterID string `json:"clusterId"`
-	// Clock is the peer's physical time in nanoseconds when it answered.
+	// From is the peer that answers. It is 0 in release 0.1.
+	From kvpb.NodeID `json:"from,omitempty"`
+	// Time is the state of the peer's clocks when it answered.
+	Time timekeeper.Reading `json:"time,omitzero"`
+	// Clock takes the place of Time in release 0.1. It is the peer's physical time in nanoseconds, or 0.
 	Clock      int64                 `json:"clock,omitempty"`
 	Nodes      []Node                `json:"nodes"`
 	FirstRange *kvpb.RangeDescriptor `json:"firstRange,omitempty"`
@@ -204,6 +215,7 @@ func (d *Directory) Answer(r *ExchangeRequest) *ExchangeResponse {
 	}
 	response := &ExchangeResponse{
 		ClusterID: d.clusterID, Nodes: []Node{d.self}, FirstRange: d.firstRange, StateGeneration: d.state.Generation,
+		From: d.self.ID,
 	}
 	if d.state.Generation > r.StateGeneration {
 		response.State = d.state

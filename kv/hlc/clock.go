@@ -5,9 +5,13 @@
 package hlc
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
+
+	"github.com/cairndb/cairn/kv/faultinject"
 )
 
 // PhysicalClock returns nanoseconds since the Unix epoch. It is injected, so that tests and simulations can control
@@ -17,9 +21,28 @@ type PhysicalClock func() int64
 // SystemClock is the machine's wall clock.
 func SystemClock() int64 { return time.Now().UnixNano() }
 
+// Source provides physical time. A node uses package timekeeper. It must be safe for concurrent use.
+type Source interface {
+	// Now returns the physical time in nanoseconds.
+	Now() int64
+	// Confirmed reports whether the time can be trusted to be within the maximum offset of the other nodes'.
+	Confirmed() bool
+	Calendar() Calendar
+	// Alert reports that another node's time is too far ahead. It must not block.
+	Alert()
+}
+
+// trusted is the Source of a physical clock that is always right.
+type trusted PhysicalClock
+
+func (t trusted) Now() int64       { return t() }
+func (trusted) Confirmed() bool    { return true }
+func (trusted) Calendar() Calendar { return nil }
+func (trusted) Alert()             {}
+
 // Clock is a hybrid logical clock. It is safe for concurrent use.
 type Clock struct {
-	physical  PhysicalClock
+	source    Source
 	maxOffset time.Duration
 
 	mu   sync.Mutex
@@ -29,24 +52,82 @@ type Clock struct {
 // NewClock returns a clock that is based on physical. maxOffset is the largest difference between two nodes' physical
 // clocks at which reads stay linearizable. Zero disables the check of remote timestamps.
 func NewClock(physical PhysicalClock, maxOffset time.Duration) *Clock {
-	return &Clock{physical: physical, maxOffset: maxOffset}
+	return NewClockFrom(trusted(physical), maxOffset)
+}
+
+// NewClockFrom is like NewClock for any Source.
+func NewClockFrom(source Source, maxOffset time.Duration) *Clock {
+	return &Clock{source: source, maxOffset: maxOffset}
 }
 
 // MaxOffset returns the bound on clock differences that NewClock was given.
 func (c *Clock) MaxOffset() time.Duration { return c.maxOffset }
 
-// PhysicalNow returns the physical clock's reading in nanoseconds.
-func (c *Clock) PhysicalNow() int64 { return c.physical() }
+// PhysicalNow returns the physical time in nanoseconds. It can be compared with timestamps and across nodes, and suits
+// leases and other deadlines. Use TimeOfDay for a time that users see or supply.
+func (c *Clock) PhysicalNow() int64 { return c.source.Now() }
+
+// Calendar returns the current relation between timestamps and the time of day. A nil Clock has no corrections.
+func (c *Clock) Calendar() Calendar {
+	if c == nil {
+		return nil
+	}
+	return c.source.Calendar()
+}
+
+// TimeOfDay returns the current time, in UTC, on which the system clocks of most nodes agree. It can run backwards.
+func (c *Clock) TimeOfDay() time.Time { return c.TimeOf(Timestamp{WallTime: c.source.Now()}) }
+
+// TimeOf returns the time of day of a timestamp. See Calendar.Time.
+func (c *Clock) TimeOf(t Timestamp) time.Time { return c.Calendar().Time(t) }
+
+// HasPassed reports whether a deadline for keeping data has passed. See Calendar.HasPassed.
+func (c *Clock) HasPassed(deadline time.Time) bool {
+	now := Timestamp{WallTime: c.source.Now()}
+	return c.Calendar().HasPassed(deadline, now)
+}
+
+// Ago returns the timestamp since which the cluster has been running for d. See Calendar.Before.
+func (c *Clock) Ago(d time.Duration) Timestamp {
+	now := Timestamp{WallTime: c.source.Now()}
+	return c.Calendar().Before(now, d)
+}
+
+// Confirmed reports whether the node knows the time. If not, it must neither use a lease nor take a snapshot.
+func (c *Clock) Confirmed() bool { return c.source.Confirmed() }
+
+// ErrUnconfirmed reports that the node does not know the time.
+var ErrUnconfirmed = errors.New("the node has started or its clock has jumped, and too few other nodes have " +
+	"answered to confirm the time")
+
+// AwaitConfirmed waits until the node knows the time, which normally takes one round trip. It returns ErrUnconfirmed
+// after ten seconds, or the error of ctx.
+func (c *Clock) AwaitConfirmed(ctx context.Context) error {
+	const patience, longestPause = 10 * time.Second, 50 * time.Millisecond
+	for waited := time.Duration(0); !c.source.Confirmed(); {
+		if waited >= patience {
+			return ErrUnconfirmed
+		}
+		pause := min(waited+time.Millisecond, longestPause)
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(pause):
+			waited += pause
+		}
+	}
+	return nil
+}
 
 // InStep returns a delay of about one period that ends at a multiple of the period. Periodic tasks that use it share
 // one wakeup, and wakeups are most of an idle node's processor time.
 func (c *Clock) InStep(period time.Duration) time.Duration {
-	return period + period/2 - (time.Duration(c.physical())+period/2)%period
+	return period + period/2 - (time.Duration(c.source.Now())+period/2)%period
 }
 
 // Now returns a timestamp later than every timestamp that the clock has returned or received.
 func (c *Clock) Now() Timestamp {
-	wall := c.physical()
+	wall := c.source.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if wall > c.last.WallTime {
@@ -57,17 +138,28 @@ func (c *Clock) Now() Timestamp {
 	return c.last
 }
 
-// Update moves the clock past a timestamp received from another node, however
-// far ahead it is. Use UpdateAndCheck for timestamps that come from a clock.
-func (c *Clock) Update(remote Timestamp) {
+// Update moves the clock past a timestamp, unless that is too far ahead of physical time. It then returns an
+// *OffsetError, and the caller must not serve anything at that timestamp.
+//
+// The limit is twice the maximum offset, because a third node's clock may have raised the timestamp.
+func (c *Clock) Update(remote Timestamp) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.last.Less(remote) {
-		c.last = remote
+	if remote.LessEq(c.last) {
+		return nil
 	}
+	if c.maxOffset > 0 && remote.WallTime > c.last.WallTime && !faultinject.Broken(faultinject.RemoteClocksAreBounded) {
+		ahead := time.Duration(remote.WallTime - c.source.Now())
+		if ahead > 2*c.maxOffset {
+			c.source.Alert()
+			return &OffsetError{Remote: remote, Ahead: ahead, Bound: c.maxOffset}
+		}
+	}
+	c.last = remote
+	return nil
 }
 
-// OffsetError reports that a remote clock is further ahead than the maximum offset.
+// OffsetError reports that a timestamp is further ahead than the maximum offset allows.
 type OffsetError struct {
 	Remote Timestamp
 	Ahead  time.Duration
@@ -75,22 +167,6 @@ type OffsetError struct {
 }
 
 func (e *OffsetError) Error() string {
-	return fmt.Sprintf(
-		"remote clock reads %s, %s ahead of this node's; the bound (--max-offset) is %s: check the time "+
-			"synchronization of both machines",
-		e.Remote, e.Ahead, e.Bound,
-	)
-}
-
-// UpdateAndCheck is Update for a remote clock's reading: it refuses, with an
-// *OffsetError and without moving the clock, a reading that is more than the
-// maximum offset ahead of the physical clock.
-func (c *Clock) UpdateAndCheck(remote Timestamp) error {
-	if c.maxOffset > 0 {
-		if ahead := time.Duration(remote.WallTime - c.physical()); ahead > c.maxOffset {
-			return &OffsetError{Remote: remote, Ahead: ahead, Bound: c.maxOffset}
-		}
-	}
-	c.Update(remote)
-	return nil
+	return fmt.Sprintf("timestamp %s is %s ahead of this node's clock, and --max-offset is %s",
+		e.Remote, e.Ahead, e.Bound)
 }

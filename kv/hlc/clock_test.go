@@ -26,17 +26,17 @@ func TestUpdateMovesPastRemote(t *testing.T) {
 	}
 }
 
-func TestUpdateAndCheckRefusesClocksBeyondTheBound(t *testing.T) {
+func TestUpdateRefusesClocksBeyondTheBound(t *testing.T) {
 	c := NewClock(func() int64 { return int64(time.Second) }, 500*time.Millisecond)
-	if err := c.UpdateAndCheck(Timestamp{WallTime: int64(1500 * time.Millisecond)}); err != nil {
+	if err := c.Update(Timestamp{WallTime: int64(2000 * time.Millisecond)}); err != nil {
 		t.Fatal(err)
 	}
-	err := c.UpdateAndCheck(Timestamp{WallTime: int64(1501 * time.Millisecond)})
+	err := c.Update(Timestamp{WallTime: int64(2001 * time.Millisecond)})
 	var offset *OffsetError
-	if !errors.As(err, &offset) || offset.Ahead != 501*time.Millisecond {
+	if !errors.As(err, &offset) || offset.Ahead != 1001*time.Millisecond {
 		t.Fatalf("got %v", err)
 	}
-	if got := c.Now(); got.WallTime != int64(1500*time.Millisecond) {
+	if got := c.Now(); got.WallTime != int64(2000*time.Millisecond) {
 		t.Fatalf("a refused reading moved the clock to %v", got)
 	}
 }

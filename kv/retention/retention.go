@@ -53,6 +53,8 @@ type Policy struct {
 	Default     time.Duration // TTL of tables without their own, and of system data
 	Tables      []TableTTL
 	Protections []Protection
+	// clock has the calendar, which keeps a jump of the time from ending TTLs and protections.
+	clock *hlc.Clock
 	// cutoff is the time before which tables keep no history, whatever their TTLs are. It is normally empty.
 	cutoff hlc.Timestamp
 }
@@ -76,8 +78,9 @@ func (p *Policy) WithCutoff(at hlc.Timestamp) *Policy {
 
 func protectionKey(owner string) []byte { return append(bytes.Clone(keys.ProtectionPrefix), owner...) }
 
-// Load reads the policy as of the timestamp at. The read prevents any later commit at or below that timestamp.
-func Load(ctx context.Context, sender kv.Sender, at hlc.Timestamp, byDefault time.Duration) (*Policy, error) {
+// Load reads the current policy. The read prevents any later commit at or below its ReadAt.
+func Load(ctx context.Context, sender kv.Sender, clock *hlc.Clock, byDefault time.Duration) (*Policy, error) {
+	at := clock.Now()
 	response, err := sender.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Timestamp: at}, Requests: []kvpb.Request{
 		{Kind: kvpb.Scan, Key: keys.RetentionPrefix, EndKey: keys.PrefixEnd(keys.RetentionPrefix)},
 		{Kind: kvpb.Scan, Key: keys.ProtectionPrefix, EndKey: keys.PrefixEnd(keys.ProtectionPrefix)},
@@ -85,7 +88,7 @@ func Load(ctx context.Context, sender kv.Sender, at hlc.Timestamp, byDefault tim
 	if err != nil {
 		return nil, err
 	}
-	p := &Policy{ReadAt: at, Default: byDefault}
+	p := &Policy{ReadAt: at, Default: byDefault, clock: clock}
 	for _, row := range response.Responses[0].Rows {
 		seconds, n := binary.Uvarint(row.Value)
 		prefix := keys.RetainedPrefix(row.Key)
@@ -185,7 +188,7 @@ func (p *Policy) ShortestTTL(b kvpb.Bounds) time.Duration {
 
 // expiry returns the GC threshold that some bounds would have without protections.
 func (p *Policy) expiry(b kvpb.Bounds, now hlc.Timestamp) hlc.Timestamp {
-	threshold := hlc.Timestamp{WallTime: now.WallTime - int64(p.TTL(b))}
+	threshold := p.clock.Calendar().Before(now, p.TTL(b))
 	if bytes.Compare(b.Start, FirstUserKey) >= 0 {
 		threshold = threshold.Max(p.cutoff)
 	}
@@ -208,7 +211,7 @@ func (p *Policy) Threshold(b kvpb.Bounds, now hlc.Timestamp) hlc.Timestamp {
 func (p *Policy) Protecting(b kvpb.Bounds, now hlc.Timestamp) (found []Protection) {
 	overlaps := func(s kvpb.Span) bool { return b.Overlaps(s.Bounds()) }
 	for _, protection := range p.Protections {
-		if now.WallTime < protection.Expires.UnixNano() && slices.ContainsFunc(protection.Spans, overlaps) {
+		if !p.clock.Calendar().HasPassed(protection.Expires, now) && slices.ContainsFunc(protection.Spans, overlaps) {
 			found = append(found, protection)
 		}
 	}

@@ -376,7 +376,7 @@ func (x *execution) read(i int) error {
 		err = x.queryIntent(r, a)
 	case kvpb.QueryReads:
 		x.writeAt = x.writeAt.Max(x.replica.reads.floor(r.Key, x.id))
-		x.server.Clock.Update(x.writeAt) // Every served timestamp must be below the clock.
+		err = x.server.Clock.Update(x.writeAt) // Every served timestamp must be below the clock.
 	case kvpb.PollChanges:
 		err = x.poll(r, a)
 	case kvpb.RenewLocks:
@@ -518,7 +518,8 @@ func (x *execution) takeLocks() {
 	}
 	if len(locked) > 0 && !faultinject.Broken(faultinject.RowLocksOrderCommits) {
 		x.writeAt = x.writeAt.Max(x.replica.reads.latestHolder(locked).Next())
-		x.server.Clock.Update(x.writeAt) // Every served timestamp must be below the clock.
+		// Every served timestamp must be below the clock, which has accepted that of the holder already.
+		_ = x.server.Clock.Update(x.writeAt)
 	}
 	keys.SortBy(locked, func(l *lockTaken) []byte { return l.key })
 	for len(locked) > 0 {
@@ -577,7 +578,9 @@ func (x *execution) beginWrite() closedts.Write {
 
 // underLease binds a command to the lease. It fails if the write timestamp has been pushed beyond the lease's end.
 func (x *execution) underLease(c *raftstore.Command) error {
-	x.server.Clock.Update(x.writeAt) // Every served timestamp must be below the clock.
+	if err := x.server.Clock.Update(x.writeAt); err != nil { // Every served timestamp must be below the clock.
+		return err
+	}
 	c.LeaseSequence = x.lease.Sequence
 	if invariants.Enabled {
 		if closed := x.replica.raft.Closed(); x.checkLease() == nil {

@@ -35,7 +35,9 @@ func (s *Server) CollectBefore(ctx context.Context, cutoff hlc.Timestamp) (c Col
 		return c, errStopping
 	}
 	defer s.serving.RUnlock()
-	s.Clock.Update(cutoff)
+	if err := s.Clock.Update(cutoff); err != nil {
+		return c, err
+	}
 	c = Collection{Applied: map[kvpb.RangeID]uint64{}, Protected: map[string]hlc.Timestamp{}}
 	began := s.Clock.Now()
 	for next := s.store.ReplicasFrom(nil, 1); len(next) > 0 && ctx.Err() == nil; {

@@ -123,6 +123,5 @@ func (x *execution) follow(
 	}
 	a.Revisions = append(a.Revisions, revision)
 	x.writeAt = x.writeAt.Max(revision.Timestamp.Next())
-	x.server.Clock.Update(x.writeAt) // Every served timestamp must be below the clock.
-	return true, nil
+	return true, x.server.Clock.Update(x.writeAt) // Every served timestamp must be below the clock.
 }

@@ -48,7 +48,7 @@ func (s *Server) policyFor(ctx context.Context, r *replica, since hlc.Timestamp)
 	}
 	ctx, cancel := context.WithTimeout(ctx, policyLoad)
 	defer cancel()
-	policy, err := retention.Load(ctx, s.Router, now, s.GCTTL)
+	policy, err := retention.Load(ctx, s.Router, s.Clock, s.GCTTL)
 	if err != nil {
 		return nil, err
 	}

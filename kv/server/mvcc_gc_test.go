@@ -94,7 +94,7 @@ func TestProtectedVersionsStay(t *testing.T) {
 			if err := retention.Release(ctx, n.router, "a test"); err != nil {
 				c.t.Fatal(err)
 			}
-			if p, err := retention.Load(ctx, n.router, n.clock.Now(), time.Hour); err != nil ||
+			if p, err := retention.Load(ctx, n.router, n.clock, time.Hour); err != nil ||
 				len(p.Protections) != 0 {
 				c.t.Errorf("%v, %v", p, err)
 			}

@@ -91,7 +91,9 @@ func (x *execution) movePrepared(record *kvpb.Transaction, to hlc.Timestamp, tim
 			return false, nil
 		}
 	}
-	x.server.Clock.Update(to) // Every served timestamp must be below the clock.
+	if err := x.server.Clock.Update(to); err != nil { // Every served timestamp must be below the clock.
+		return false, err
+	}
 	record.ReadTimestamp, record.WriteTimestamp = record.ReadTimestamp.Max(to), record.WriteTimestamp.Max(to)
 	return true, nil
 }

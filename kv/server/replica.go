@@ -208,7 +208,9 @@ func (r *replica) prepare(l *raftstore.Lease, d *kvpb.RangeDescriptor) error {
 	r.aborted = aborted
 	r.abortedSize.Store(int64(len(aborted)))
 	r.raiseGCThreshold(threshold)
-	r.server.Clock.Update(l.Start)
+	if err := r.server.Clock.Update(l.Start); err != nil {
+		return err
+	}
 	if !faultinject.Broken(faultinject.NewLeaseAboveReads) {
 		r.reads.raise(l.Start)
 	}

@@ -29,6 +29,10 @@ func (s *Server) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 }
 
 func (s *Server) send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
+	// After a suspension, the clock would show leases as valid that have long ended.
+	if err := s.Clock.AwaitConfirmed(ctx); err != nil {
+		return nil, &kvpb.UnavailableError{Cause: err.Error()}
+	}
 	if !s.serving.TryRLock() {
 		return nil, errStopping
 	}
@@ -90,6 +94,9 @@ func (s *Server) wrap(b *kvpb.BatchRequest, err error) *kvpb.Error {
 	switch {
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		// Nothing was proposed, or the error would be an AmbiguousResultError.
+		e.Detail = &kvpb.UnavailableError{Cause: err.Error()}
+	case errors.As(err, new(*hlc.OffsetError)):
+		// The nodes are about to agree on the time again, so the router should retry.
 		e.Detail = &kvpb.UnavailableError{Cause: err.Error()}
 	default:
 		if rejected, ok := errors.AsType[*raftstore.RejectedError](err); ok {
@@ -379,11 +386,13 @@ func (x *execution) begin() error {
 		return err
 	}
 	// Every served timestamp must be below the clock.
-	s.Clock.Update(x.info.latest)
+	if err := s.Clock.Update(x.info.latest); err != nil {
+		return err
+	}
 	x.txn = b.Txn
 	if b.Txn == nil {
 		x.readAt = b.Timestamp
-		if err := s.advanceClock(x.readAt); err != nil {
+		if err := s.Clock.Update(x.readAt); err != nil {
 			return err
 		}
 		x.began = s.Clock.Now()
@@ -395,7 +404,7 @@ func (x *execution) begin() error {
 		x.id = b.Txn.ID
 		x.readAt, x.writeAt = b.Txn.ReadTimestamp, b.Txn.WriteTimestamp.Max(b.Txn.ReadTimestamp)
 		// The next lease must start after every decision about this transaction. See endedTransactions.
-		if err := s.advanceClock(x.writeAt.Max(b.Txn.Anchored)); err != nil {
+		if err := s.Clock.Update(x.writeAt.Max(b.Txn.Anchored)); err != nil {
 			return err
 		}
 		x.began = s.Clock.Now()
@@ -403,20 +412,6 @@ func (x *execution) begin() error {
 	if b.Requests[0].Kind != kvpb.PollChanges { // A feed must neither split a range nor attract its lease.
 		x.replica.noteRequest(b, x.info.writes)
 	}
-	return nil
-}
-
-// advanceClock advances the clock past a batch's timestamp. The timestamp is not a direct clock reading, because a
-// lease start, a read or a push on a third node may have raised it. It is therefore refused only if it is more than
-// twice the maximum offset ahead. The nodes compare their actual clocks separately.
-func (s *Server) advanceClock(ts hlc.Timestamp) error {
-	bound := 2 * s.Clock.MaxOffset()
-	if ahead := time.Duration(ts.WallTime - s.Clock.PhysicalNow()); bound > 0 && ahead > bound {
-		return &kvpb.RequestError{
-			Clock: true, Message: (&hlc.OffsetError{Remote: ts, Ahead: ahead, Bound: s.Clock.MaxOffset()}).Error(),
-		}
-	}
-	s.Clock.Update(ts)
 	return nil
 }
 
@@ -507,7 +502,9 @@ func (x *execution) forward(err error) bool {
 		return false
 	}
 	// Every served timestamp must be below the clock, because a transferred lease starts at the clock's reading.
-	x.server.Clock.Update(to)
+	if x.server.Clock.Update(to) != nil {
+		return false
+	}
 	if x.txn == nil {
 		if !x.batch.Timestamp.IsEmpty() && !x.info.writes {
 			return false

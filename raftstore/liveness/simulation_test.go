@@ -254,7 +254,7 @@ func (n *simulatedStore) refuses(candidate kvpb.StoreID, transfer bool) bool {
 }
 
 func (n *simulatedStore) receive(m wireMessage) {
-	if n.clock.UpdateAndCheck(m.clock) != nil {
+	if n.clock.Update(m.clock) != nil {
 		return
 	}
 	if m.kind == wireSupport {

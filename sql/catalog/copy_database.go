@@ -52,7 +52,9 @@ func (m *Manager) presentImage(ctx context.Context) (Image, hlc.Timestamp, error
 	if err != nil {
 		return Image{}, at, err
 	}
-	m.config.DB.Clock().Update(at)
+	if err := m.config.DB.Clock().Update(at); err != nil {
+		return Image{}, at, err
+	}
 	im, err := m.ImageAt(ctx, at)
 	return im, at, err
 }

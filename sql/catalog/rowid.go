@@ -4,7 +4,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -28,15 +30,16 @@ const rowIDLowBits, rowIDFineBits, rowIDShortNodeBits = 15, 5, 9
 
 func setRowIDNode(n kvpb.NodeID) { rowIDs.node.Store(int64(n) & (1<<(rowIDLowBits-1) - 1)) }
 
-// NextRowID returns a new row ID. It is safe for concurrent use.
-func NextRowID() int64 {
+// NextRowID returns a new row ID. It is based on the node's physical time, which does not go back with the system
+// clock. It is safe for concurrent use.
+func NextRowID(clock *hlc.Clock) int64 {
 	low, step := rowIDs.node.Load(), int64(1)
 	if low >= 1<<rowIDShortNodeBits {
 		step <<= rowIDFineBits
 	}
 	for {
 		last := rowIDs.last.Load()
-		now := max(time.Now().UnixMicro()/10<<rowIDFineBits, last+step)
+		now := max(clock.PhysicalNow()/int64(10*time.Microsecond)<<rowIDFineBits, last+step)
 		if !rowIDs.last.CompareAndSwap(last, now) {
 			continue
 		}
@@ -50,7 +53,12 @@ func NextRowID() int64 {
 func init() {
 	types.Register(types.Overload{
 		OID: 8500, Name: "cairn_row_id", Return: types.Int8, Volatility: 'v',
-		Eval:        func(*types.Context, []types.Datum) (types.Datum, error) { return types.Int(NextRowID()), nil },
+		Eval: func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+			if ctx.Clock == nil {
+				return types.DNull, pgerror.New(pgerror.FeatureNotSupported, "cairn_row_id() cannot be called here")
+			}
+			return types.Int(NextRowID(ctx.Clock)), nil
+		},
 		Procedure:   "cairn_row_id",
 		Description: "a new number for a row without a primary key",
 	})

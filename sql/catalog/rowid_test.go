@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -16,7 +17,7 @@ func TestRowIDs(t *testing.T) {
 		rowIDs.last.Store(start << rowIDFineBits)
 		var last int64
 		for range 320 {
-			id := NextRowID()
+			id := NextRowID(hlc.NewClock(hlc.SystemClock, 0))
 			if id <= last || seen[id] {
 				t.Fatalf("node %d: %x after %x", node, id, last)
 			}

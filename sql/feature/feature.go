@@ -133,8 +133,8 @@ func ServiceOf[Service any](n *Node) *Service {
 	panic(fmt.Sprintf("the service %T is not registered", (*Service)(nil)))
 }
 
-// Now returns the time of the node's clock.
-func (n *Node) Now() time.Time { return time.Unix(0, n.DB.Clock().PhysicalNow()) }
+// Now returns the time of day. See hlc.Clock.TimeOfDay.
+func (n *Node) Now() time.Time { return n.DB.Clock().TimeOfDay() }
 
 // Read calls fn in a new read-only transaction that sees the current schema.
 func (n *Node) Read(ctx context.Context, names catalog.Names, fn func(*catalog.Transaction) error) error {

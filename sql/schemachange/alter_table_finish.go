@@ -221,7 +221,7 @@ func (a *alteration) transform(ctx context.Context) (func(row []types.Datum) err
 			row[id-1] = d
 		}
 		for _, n := range numbers {
-			d, err := n.next()
+			d, err := n.next(a.env.tx.db.Clock())
 			if err != nil {
 				return err
 			}

@@ -3,6 +3,7 @@ package schemachange
 import (
 	"context"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -121,9 +122,9 @@ func (a *alteration) numbers(columns []catalog.ColumnID) (numbers []numbering) {
 
 // next returns the value for the next row. It advances the sequence by changing its Base, which is safe because the
 // sequence has not been stored yet.
-func (n *numbering) next() (types.Datum, error) {
+func (n *numbering) next(clock *hlc.Clock) (types.Datum, error) {
 	if n.sequence == nil {
-		return types.Int(catalog.NextRowID()), nil
+		return types.Int(catalog.NextRowID(clock)), nil
 	}
 	q := n.sequence
 	value := q.Base + q.Increment

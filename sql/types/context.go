@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/budget"
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/charset"
 	"github.com/cairndb/cairn/sql/types/limit"
@@ -22,8 +23,8 @@ type Context struct {
 	// ExpiryTime is the timestamptz at which the transaction judges whether rows have outlived their table's TTL. It is
 	// TransactionTime, unless the transaction reads a historical or an imported snapshot.
 	ExpiryTime int64
-	// Now implements clock_timestamp(). If it is nil, the system clock is used.
-	Now func() int64
+	// Clock is the node's clock. If it is nil, the system clock is used.
+	Clock *hlc.Clock
 	// SettingsVersion changes whenever a setting or the current user does. The results of stable functions are valid
 	// only while it stays the same.
 	SettingsVersion uint64
@@ -186,10 +187,10 @@ func TimeOf(timestamp int64) time.Time {
 
 // ClockTime returns the current time as a timestamptz value.
 func (c *Context) ClockTime() int64 {
-	if c == nil || c.Now == nil {
+	if c == nil || c.Clock == nil {
 		return TimestampOf(time.Now())
 	}
-	return c.Now()
+	return TimestampOf(c.Clock.TimeOfDay())
 }
 
 func floorDivide(a, b int64) (quotient, remainder int64) {

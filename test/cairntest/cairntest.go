@@ -67,7 +67,7 @@ type Cluster struct {
 	nodes    []*Node
 	faults   commitFaults
 
-	// control is held while a node is started or a clock is set, and guards closed.
+	// control is held while a node is started, and guards closed.
 	control sync.Mutex
 	closed  bool
 

@@ -188,22 +188,21 @@ func TestClockSkew(t *testing.T) {
 	c := cairntest.Start(t, cairntest.Options{Nodes: 3})
 	n := c.Node(2)
 	conn := connect(t, n.URL())
-	const offset = 300 * time.Millisecond
-	n.SkewClock(offset)
-	before := time.Now().Truncate(time.Microsecond)
-	var now time.Time
-	if err := conn.QueryRow(t.Context(), "SELECT now()").Scan(&now); err != nil || now.Sub(before) < offset {
-		t.Errorf("now() is %v ahead, error %v", now.Sub(before), err)
+	ahead := func() time.Duration {
+		var now time.Time
+		if err := conn.QueryRow(t.Context(), "SELECT now()").Scan(&now); err != nil {
+			t.Fatal(err)
+		}
+		return time.Until(now)
 	}
-	n.SkewClock(-2 * time.Second)
-	wait.Until(t, "the node stops itself", func() bool { return !n.Running() })
-	if !c.Node(0).Running() || !c.Node(1).Running() {
-		t.Fatal("a node whose clock is correct has stopped too")
+	n.SkewClock(300 * time.Millisecond)
+	wait.Until(t, "now() follows a small skew", func() bool { return ahead() > 200*time.Millisecond })
+	n.SkewClock(2 * time.Hour)
+	if ahead() > time.Hour {
+		t.Error("now() follows one wrong clock of three")
 	}
-	n.SkewClock(0)
-	if n.Restart(); !n.Running() {
-		t.Error("the node is down although its clock is correct")
-	}
+	c.Node(0).SkewClock(2 * time.Hour)
+	wait.Until(t, "now() follows the majority", func() bool { return ahead() > time.Hour })
 }
 
 func TestFailNextCommit(t *testing.T) {

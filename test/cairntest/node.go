@@ -67,20 +67,9 @@ func (n *Node) Restart() {
 // Running reports whether the node accepts clients.
 func (n *Node) Running() bool { return n.machine().Node() != nil }
 
-// SkewClock sets the node's clock to the true time plus offset, which may be negative. That affects now() and every
-// timestamp that the node chooses. As in production, clocks must stay within 500 ms of each other. A node whose clock
-// is further from most others stops itself within a few seconds. To bring it back, correct its clock and restart it.
-//
-// A node never lets its timestamps go backward. If it has run with its clock ahead and the clock is then set back by
-// more than 500 ms, it cannot serve until the clock has caught up, even after a restart. So keep forward skews short.
+// SkewClock sets the node's system clock to the true time plus offset, which may be negative. While the clocks are
+// within 450 ms of each other, now() follows the node's own: at once if it moves forward, and within seconds if it
+// moves back. Beyond that, all nodes follow the majority, as in production. So set all clocks to travel in time.
 func (n *Node) SkewClock(offset time.Duration) {
-	c := n.cluster
-	c.control.Lock()
-	defer c.control.Unlock()
-	for _, other := range c.nodes {
-		if other != n && (other.machine().Clock().Offset()-offset).Abs() >= node.DefaultConfig().MaxOffset {
-			c.machines.AllowStops()
-		}
-	}
 	n.machine().Clock().Jump(offset)
 }

@@ -9,11 +9,10 @@ import (
 	"github.com/cairndb/cairn/test/harness/wait"
 )
 
-// TestANodeWhoseClockIsWrongStops checks that a node whose clock exceeds --max-offset stops with an explanation, does
-// not affect the others, and can rejoin with a correct clock.
-func TestANodeWhoseClockIsWrongStops(t *testing.T) {
+// TestANodeIgnoresItsWrongClock checks that a node whose clock exceeds --max-offset serves and reports that.
+func TestANodeIgnoresItsWrongClock(t *testing.T) {
 	t.Parallel()
-	for name, offset := range map[string]string{"ahead": "2s", "behind": "-2s"} {
+	for name, offset := range map[string]string{"ahead": "24h", "behind": "-2s"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := startNumbered(t)
@@ -24,11 +23,10 @@ func TestANodeWhoseClockIsWrongStops(t *testing.T) {
 			arguments := wrong.arguments
 			wrong.arguments = append(arguments[:len(arguments):len(arguments)], "--clock-offset="+offset)
 			wrong.Start(t)
-			wait.Receive(t, "the exit of the node whose clock is wrong", wrong.Exited())
-			if !strings.Contains(wrong.Log(), "--max-offset") || wrong.ExitCode() == 0 {
-				t.Errorf("exit code %d, and it says %s", wrong.ExitCode(), tail(wrong.Log(), 1000))
-			}
+			wrong.WaitReady(t)
+			wait.Until(t, "the node warns", func() bool { return strings.Contains(wrong.Log(), "--max-offset") })
 			w.waitFor(t, 50)
+			wrong.Kill(t)
 			wrong.arguments = arguments
 			wrong.Start(t)
 			wrong.WaitReady(t)

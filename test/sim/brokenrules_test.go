@@ -139,6 +139,9 @@ var brokenRules = []brokenRule{
 	{faultinject.ReadsCheckUncertainty, leisurely(oneRegister)},
 	// With several nodes, their logs would diverge and a run could take many minutes to end.
 	{faultinject.SyncBeforeAcknowledging, brief(alone(hard(set, nemesis.KillAll)))},
+	{faultinject.ClockJumpsAreConfirmed, wrongClocks("", 3, nemesis.WrongClock)},
+	{faultinject.RemoteClocksAreBounded, wrongClocks("", 1)},
+	{faultinject.ClocksResumeAtStoredTime, wrongClocks("", 1, nemesis.WrongClocks)},
 	{faultinject.LeaseEnds, hard(registers, nemesis.Stop, nemesis.Partition, nemesis.OneWay)},
 	{faultinject.NewLeaseAboveReads, busy(3, lists, nemesis.Transfer, nemesis.Split)},
 	{faultinject.LeaseCheckedTwice, restless(counter)},

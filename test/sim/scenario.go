@@ -51,9 +51,6 @@ type Scenario struct {
 	// nemesis.Plan.Lead, little processor time is spent on operations that no fault strikes.
 	Burst time.Duration
 	Plan  nemesis.Plan
-	// MayStop allows nodes to stop themselves. Unchecked disables the history checks, for scenarios in which clocks
-	// exceed the maximum offset.
-	MayStop, Unchecked bool
 	// TinyLimits and TinyLogs are passed on in node.Config.
 	TinyLimits, TinyLogs bool
 	// Colocated is passed on in workload.Env.
@@ -128,7 +125,7 @@ const finishTimeout = 5 * time.Minute
 
 func run(t *testing.T, s Scenario, seed uint64, record *record) Statistics {
 	began := time.Now()
-	c := cluster.Start(t, cluster.Options{Nodes: s.Nodes, Seed: seed, Skewed: true, MayStop: s.MayStop,
+	c := cluster.Start(t, cluster.Options{Nodes: s.Nodes, Seed: seed, Skewed: true,
 		Configure: func(_ int, c *node.Config) { c.TinyLimits, c.TinyLogs = s.TinyLimits, s.TinyLogs }})
 	e := &workload.Env{Cluster: c, Began: began, Colocated: s.Colocated, Record: func(entry any) {
 		record.add(recordLine{Time: time.Since(began), Operation: fmt.Sprintf("%T%+v", entry, entry)})
@@ -185,14 +182,9 @@ func run(t *testing.T, s Scenario, seed uint64, record *record) Statistics {
 			t.Fatalf("seed %d: %s: the cluster did not recover after all faults were healed: %v", seed, w.Name(), err)
 		}
 	}
-	if !s.MayStop {
-		c.Await("all nodes serve and all replicas have caught up", c.IsCaughtUp)
-	}
+	c.Await("all nodes serve and all replicas have caught up", c.IsCaughtUp)
 	for _, w := range workloads {
 		statistics.Operations[w.Name()] = w.Operations()
-		if s.Unchecked {
-			continue
-		}
 		if a := w.Check(); a != nil {
 			statistics.Anomaly = w.Name() + ": " + a.Name
 			record.add(recordLine{Time: time.Since(began), Anomaly: w.Name() + ": " + a.Error()})

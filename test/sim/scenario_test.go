@@ -78,14 +78,11 @@ var scenarios = []Scenario{
 			Operate: 2 * time.Second,
 		},
 	},
-	{
-		Name: "clocks out of bound", Nodes: 3, Workloads: keyValue, Clients: 6, For: 40 * time.Second,
-		Think: 60 * time.Millisecond, MayStop: true, Unchecked: true,
-		Plan: nemesis.Plan{
-			Faults: []nemesis.Fault{nemesis.ClockOutOfBound, nemesis.Split, nemesis.Transfer}, Pause: 3 * time.Second,
-			Last: 5 * time.Second, Operate: 2 * time.Second,
-		},
-	},
+	wrongClocks("one wrong clock", 3, nemesis.WrongClock, nemesis.Sleep, nemesis.Split, nemesis.Transfer),
+	wrongClocks("wrong clock of a single node", 1, nemesis.WrongClocks, nemesis.KillAll, nemesis.Split),
+	wrongClocks("all clocks wrong", 3, nemesis.WrongClocks, nemesis.Split, nemesis.Transfer),
+	wrongClocks("all clocks wrong, everything", 5,
+		append(slices.Repeat([]nemesis.Fault{nemesis.WrongClocks}, 8), everything.Faults...)...),
 	{
 		Name: "repeatable read", Nodes: 3, Workloads: atLevel(kvpb.Snapshot, "REPEATABLE READ"), Clients: 8,
 		For: 20 * time.Second, Think: 15 * time.Millisecond, Plan: everything,
@@ -222,6 +219,18 @@ func colocated(name string, nodes int, workloads func() []workload.Workload) Sce
 		Name: "colocated " + name, Nodes: nodes, Workloads: workloads, Clients: 8, For: 40 * time.Second,
 		Think: 150 * time.Millisecond, Plan: plan, Colocated: true,
 	}
+}
+
+// wrongClocks returns a scenario that checks histories and the time of day while clocks are wrong by up to years.
+func wrongClocks(name string, nodes int, faults ...nemesis.Fault) Scenario {
+	s := light(name, nodes, func() []workload.Workload {
+		return []workload.Workload{
+			&workload.Clocks{MostAreRight: !slices.Contains(faults, nemesis.WrongClocks)},
+			&workload.Lists{Keys: 8}, &workload.Registers{Keys: 2}, &workload.Bank{Accounts: 8},
+		}
+	}, faults)
+	s.Think, s.Burst, s.Plan.Last = 500*time.Millisecond, time.Millisecond, 8*time.Second
+	return s
 }
 
 // cronJobs returns a scenario in which two scheduled minutes of pg_cron pass under faults.

@@ -1,7 +1,7 @@
 // Package cluster runs whole clusters in one process for simulations. The nodes are real, including their SQL layer,
 // but their clocks, disks and network are simulated and can be made to fail.
 //
-//	Cluster ─┬─ Machine ─┬─ clock   skews, drifts, jumps
+//	Cluster ─┬─ Machine ─┬─ clock   skews, jumps, sleeps
 //	         │           ├─ disk    loses unsynced writes in a crash; slow, stalled, full, fails to sync, flips bits
 //	         │           └─ process cmd/node.Node; killed, stopped, restarted
 //	         └─ network.Network     partitioned, lossy, slow; Raft messages lost, duplicated, reordered
@@ -45,7 +45,7 @@ type Options struct {
 	Seed  uint64
 	// Skewed gives each clock a random offset below MaxOffset.
 	Skewed bool
-	// MayStop allows nodes to stop themselves because of their clock or disk. Otherwise that is reported.
+	// MayStop allows nodes to stop themselves because of their disk. Otherwise that is reported.
 	MayStop bool
 	// RealTime is for a cluster outside a synctest bubble. Its network has no delays, and its Raft messages are not
 	// checked. Configure may give its nodes file systems of their own, on which a crash loses no writes, like the death
@@ -276,7 +276,7 @@ func (c *Cluster) Heal() {
 	c.SetMessageFaults(MessageFaults{})
 	for _, m := range c.Machines() {
 		m.disk.heal()
-		m.clock.settle()
+		m.clock.Settle()
 		if !m.Removed() {
 			m.Start()
 		}

@@ -149,19 +149,3 @@ func TestDisksThatFail(t *testing.T) {
 		c.Close()
 	})
 }
-
-// TestOnlyTheWrongClockStopsItsNode sets a clock wrong while the two other nodes cannot compare theirs with each other.
-// Each of them then sees only the wrong clock.
-func TestOnlyTheWrongClockStopsItsNode(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := Start(t, Options{Nodes: 3, Seed: 1, MayStop: true})
-		m := c.Machines()
-		c.Network.Cut(m[0].Name, m[1].Name)
-		time.Sleep(5 * time.Second)
-		m[2].Clock().Jump(-2 * time.Second)
-		time.Sleep(10 * time.Second)
-		if m[0].Failure() != nil || m[1].Failure() != nil || m[2].Failure() == nil {
-			t.Errorf("the nodes have stopped with %v, %v and %v", m[0].Failure(), m[1].Failure(), m[2].Failure())
-		}
-	})
-}

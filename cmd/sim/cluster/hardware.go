@@ -16,63 +16,6 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/crashfs"
 )
 
-// clock is a machine's physical clock: virtual time plus an offset and a drift. It can jump in both directions.
-type clock struct {
-	mu     sync.Mutex
-	offset time.Duration // guarded by mu; offset at the time since
-	usual  time.Duration // guarded by mu; offset that settle restores
-	drift  float64       // guarded by mu; as a fraction of elapsed virtual time
-	since  time.Time     // guarded by mu
-}
-
-// Clock injects faults into a machine's clock.
-type Clock clock
-
-func (c *clock) now() int64 {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	now := time.Now()
-	return now.UnixNano() + int64(c.offsetLocked(now))
-}
-
-func (c *clock) offsetLocked(now time.Time) time.Duration {
-	if c.drift == 0 {
-		return c.offset
-	}
-	return c.offset + time.Duration(c.drift*float64(now.Sub(c.since)))
-}
-
-// set sets the clock's normal offset.
-func (c *clock) set(offset time.Duration) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.offset, c.usual, c.drift = offset, offset, 0
-}
-
-// settle ends drifts and jumps.
-func (c *clock) settle() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.offset, c.drift = c.usual, 0
-}
-
-// Jump sets the clock's offset from true time.
-func (c *Clock) Jump(to time.Duration) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.offset, c.drift = to, 0
-}
-
-// Offset returns the clock's current offset from true time.
-func (c *Clock) Offset() time.Duration {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return (*clock)(c).offsetLocked(time.Now())
-}
-
-// Settle ends drifts and jumps.
-func (c *Clock) Settle() { (*clock)(c).settle() }
-
 // disk is a machine's in-memory disk. It tracks which writes have been synced.
 type disk struct {
 	used     bool        // a node has run on it

@@ -23,7 +23,7 @@ type Machine struct {
 	cluster       *Cluster
 	Name          string // also its host name on the network
 	index         int
-	clock         *clock
+	clock         *Clock
 	disk          *disk
 	processorWait atomic.Int64 // a time.Duration; see SetProcessorWait
 
@@ -64,7 +64,7 @@ func (c *Cluster) addMachine() *Machine {
 	defer c.mu.Unlock()
 	index := len(c.machines)
 	m := &Machine{cluster: c, Name: fmt.Sprintf("n%d", index+1), index: index, disk: newDisk()}
-	m.clock = &clock{}
+	m.clock = &Clock{booted: time.Now()}
 	if c.options.Skewed {
 		m.clock.set(time.Duration(c.random.Int64N(int64(MaxOffset * 9 / 10))))
 	}
@@ -90,7 +90,7 @@ func (m *Machine) config(p *process) node.Config {
 	c.Insecure, c.InsecureRemote = true, true
 	c.SQLAddress, c.RPCAddress, c.HTTPAddress = m.Name+":26257", m.Name+":26357", m.Name+":8080"
 	c.Cache, c.MaxSQLMemory = node.Bytes(576<<20), node.Bytes(128<<20) // enough for a scan cache
-	c.MaxOffset, c.Clock = MaxOffset, m.clock.now
+	c.MaxOffset, c.Clock, c.Monotonic = MaxOffset, m.clock.now, m.clock.monotonic
 	c.Ballast = node.Bytes(0)
 	// A fatal error crashes the simulated process instead of the test.
 	c.Fatal = func(err error) { p.over(err); p.cancel() }
@@ -318,7 +318,7 @@ func (m *Machine) Disk() *Disk { return (*Disk)(m.disk) }
 func (m *Machine) SetProcessorWait(d time.Duration) { m.processorWait.Store(int64(d)) }
 
 // Clock returns the handle for injecting clock faults.
-func (m *Machine) Clock() *Clock { return (*Clock)(m.clock) }
+func (m *Machine) Clock() *Clock { return m.clock }
 
 // ErrDown means that the node was not serving, so nothing was sent.
 var ErrDown = errors.New("the node is down")

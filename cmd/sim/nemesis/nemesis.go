@@ -28,25 +28,24 @@ const (
 	Kill    Fault = "kill one" // one node crashes and loses unsynced writes
 	KillAll Fault = "kill all" // all nodes crash at once
 	// slows the disks first, so that the crash can fall between two syncs
-	KillSyncing     Fault = "kill all during syncs"
-	KillAgain       Fault = "kill during startup"
-	KillVoter       Fault = "kill after a vote" // a node restarts right after it votes, and the candidate is cut off
-	KillCandidate   Fault = "kill all during an election"
-	Stop            Fault = "suspend one"       // a node is unresponsive but keeps its connections
-	Partition       Fault = "partition"         // one node is cut off from the others
-	OneWay          Fault = "one-way partition" // a node can send but not receive, or the reverse
-	Bridge          Fault = "bridge"            // two nodes cannot reach each other, but a third reaches both
-	SlowLinks       Fault = "slow, lossy links" // segments are delayed, lost and retransmitted
-	BadMessages     Fault = "messages lost, duplicated, reordered"
-	ClockJump       Fault = "clock jump"         // within the maximum offset
-	ClockOutOfBound Fault = "clock out of bound" // only for scenarios in which nodes may stop
-	SlowDisk        Fault = "slow disk"
-	SlowProcessor   Fault = "slow processor"
-	StalledDisk     Fault = "stalled disk"
-	SyncError       Fault = "sync failure"     // the node must stop before it acknowledges
-	NearlyFullDisk  Fault = "disk nearly full" // only the reserve is left
-	FullDisk        Fault = "disk full"
-	FlippedBit      Fault = "flipped bit" // in an SSTable block that the node reads
+	KillSyncing    Fault = "kill all during syncs"
+	KillAgain      Fault = "kill during startup"
+	KillVoter      Fault = "kill after a vote" // a node restarts right after it votes, and the candidate is cut off
+	KillCandidate  Fault = "kill all during an election"
+	Stop           Fault = "suspend one"       // a node is unresponsive but keeps its connections
+	Partition      Fault = "partition"         // one node is cut off from the others
+	OneWay         Fault = "one-way partition" // a node can send but not receive, or the reverse
+	Bridge         Fault = "bridge"            // two nodes cannot reach each other, but a third reaches both
+	SlowLinks      Fault = "slow, lossy links" // segments are delayed, lost and retransmitted
+	BadMessages    Fault = "messages lost, duplicated, reordered"
+	ClockJump      Fault = "clock jump" // within the maximum offset
+	SlowDisk       Fault = "slow disk"
+	SlowProcessor  Fault = "slow processor"
+	StalledDisk    Fault = "stalled disk"
+	SyncError      Fault = "sync failure"     // the node must stop before it acknowledges
+	NearlyFullDisk Fault = "disk nearly full" // only the reserve is left
+	FullDisk       Fault = "disk full"
+	FlippedBit     Fault = "flipped bit" // in an SSTable block that the node reads
 	// DamagedStore is for clusters of three nodes. The next fault waits until the store has been rebuilt.
 	DamagedStore Fault = "damaged store"
 )
@@ -64,6 +63,7 @@ const (
 var Hardware = []Fault{
 	Kill, KillAll, KillSyncing, KillAgain, KillVoter, KillCandidate, Stop, Partition, OneWay, Bridge, SlowLinks,
 	BadMessages, ClockJump, SlowDisk, SlowProcessor, StalledDisk, SyncError, NearlyFullDisk, FullDisk, FlippedBit,
+	WrongClock, Sleep,
 }
 
 // Operator lists the administrative operations that work on any cluster.
@@ -272,12 +272,12 @@ func (n *injection) inject() {
 	case ClockJump:
 		m := n.victim()
 		m.Clock().Jump(time.Duration(n.random.IntN(int(cluster.MaxOffset) * 9 / 10)))
-	case ClockOutOfBound:
-		m := n.victim()
-		m.Clock().Jump(time.Duration(n.random.IntN(int(20*cluster.MaxOffset))) - 10*cluster.MaxOffset)
-		n.last()
-		m.Clock().Settle()
-		m.Start()
+	case WrongClock:
+		n.setClocksWrong(n.victim())
+	case WrongClocks:
+		n.setClocksWrong(c.Machines()...)
+	case Sleep:
+		n.suspend()
 	case SlowDisk:
 		m := n.victim()
 		m.Disk().SetSyncTime(time.Duration(3+n.random.IntN(80)) * time.Millisecond)

@@ -61,7 +61,7 @@ func (form signature) plan(
 	case form.timeType == "text":
 		r.At, err = asof.Parse(s.Evaluation(), at.S)
 	default:
-		r.At, err = asof.At(at.I)
+		r.At, err = asof.At(s.Evaluation(), at.I)
 	}
 	if err != nil {
 		return nil, nil, err

@@ -105,7 +105,7 @@ func startRestore(ctx context.Context, s feature.Session, a *feature.Arguments) 
 		IntoTable: a.Text("into_table"), SkipForeignKeys: a.Get("skip_foreign_keys").Bool(),
 	}
 	if at := a.Get("as_of"); !at.Null {
-		if r.At, err = asof.At(at.I); err != nil || r.At.IsEmpty() {
+		if r.At, err = asof.At(s.Evaluation(), at.I); err != nil || r.At.IsEmpty() {
 			a.Refuse("as_of", "be after 1970")
 		}
 	}

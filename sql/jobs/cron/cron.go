@@ -176,7 +176,7 @@ func (a *agenda) read(ctx context.Context, s session) error {
 	}
 	now, zone := s.Node().Now(), s.setting(ctx, "timezone")
 	maps.DeleteFunc(positions, func(job int64, p position) bool {
-		return p.Run == 0 && p.Schedule == a.schedules[job] && p.Zone == zone && !p.isDue(now)
+		return p.Run == 0 && p.follows(a.schedules[job], now) && p.Zone == zone && !p.isDue(now)
 	})
 	a.pending = slices.SortedFunc(maps.Keys(positions), func(x, y int64) int {
 		return cmp.Or(positions[x].Due.Compare(positions[y].Due), cmp.Compare(x, y))

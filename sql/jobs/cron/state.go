@@ -22,7 +22,7 @@ const positionKind, fenceKind = 'p', 'f'
 
 // position says when a job runs next.
 type position struct {
-	// Schedule is empty if the job is inactive. It has applied Since a time.
+	// Schedule is empty if the job is inactive. Since is when it began to apply, or when the last run began.
 	Schedule string    `json:"schedule,omitempty"`
 	Since    time.Time `json:"since"`
 	// Due is the next scheduled time in Zone, or zero if there is none. Zone is empty until Due has been computed.
@@ -34,9 +34,15 @@ type position struct {
 
 func (p *position) isDue(now time.Time) bool { return !p.Due.IsZero() && !p.Due.After(now) }
 
+// follows reports whether the position is valid for a schedule. It is not if the clocks have been set back, because the
+// job would then wait until they had caught up.
+func (p *position) follows(text string, now time.Time) bool {
+	return p.Schedule == text && p.Since.Before(now.Add(time.Minute))
+}
+
 // setSchedule makes a schedule apply from now on, unless it does already.
 func (p *position) setSchedule(text string, now time.Time) {
-	if p.Schedule != text {
+	if !p.follows(text, now) {
 		*p = position{Schedule: text, Since: now, Run: p.Run}
 	}
 }

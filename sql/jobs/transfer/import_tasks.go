@@ -63,7 +63,9 @@ func (f *fileSource) LoadInTasks(ctx context.Context, target schemachange.LoadTa
 		if err := w.CallOnce(ctx, task, &result); err != nil {
 			return err
 		}
-		f.service.node.DB.Clock().Update(result.Now)
+		if err := f.service.node.DB.Clock().Update(result.Now); err != nil {
+			return err
+		}
 		rows.Add(result.Rows)
 		f.job.Advance(sizeOf(groups[i]), sizeOf(groups[i]))
 		return nil

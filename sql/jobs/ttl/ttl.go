@@ -263,14 +263,23 @@ func (s *Service) takeTurn(ctx context.Context, t table, status *Status) error {
 	return nil
 }
 
+// jumpProbation is how long the cluster must run after a jump of its clocks before rows are deleted because of it.
+const jumpProbation = time.Hour
+
 // find returns the expired rows in the next page of a pass, and the position after it.
 func (s *Service) find(ctx context.Context, t table, status *Status) (rowKeys [][]byte, next []byte, err error) {
 	began := s.now()
-	at := s.node.DB.Clock().Now().Add(-readAge)
+	clock := s.node.DB.Clock()
+	at := clock.Now().Add(-readAge)
+	// A jump of the clocks hides rows at once, but they are deleted only if it lasts.
+	expiry := clock.TimeOf(clock.Ago(jumpProbation)).Add(jumpProbation - readAge)
+	if clock.TimeOf(at).Before(expiry) {
+		expiry = clock.TimeOf(at)
+	}
 	options := txn.Options{Name: "find expired rows", ReadOnly: true, AsOf: at}
 	err = s.node.DB.Run(ctx, options, func(ctx context.Context, x *txn.Txn) (err error) {
 		env := &exec.Env{
-			Txn: x, Types: &types.Context{Ctx: ctx, ExpiryTime: types.TimestampOf(at.Time())}, LockTimeout: lockTimeout,
+			Txn: x, Types: &types.Context{Ctx: ctx, ExpiryTime: types.TimestampOf(expiry)}, LockTimeout: lockTimeout,
 		}
 		rowKeys, next, err = exec.FindExpired(ctx, env, t.Table, status.Resume)
 		return err

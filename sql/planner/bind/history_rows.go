@@ -100,7 +100,7 @@ func (r *changeReader) Next() ([]types.Datum, bool, error) {
 	}
 	if change.At != r.at {
 		// The time is rounded up to a microsecond, so that a read at that time sees the change.
-		r.at, r.times[0] = change.At, types.Int(types.TimestampOf(change.At.Prev().Time())+1)
+		r.at, r.times[0] = change.At, types.Int(types.TimestampOf(r.types.Clock.TimeOf(change.At.Prev()))+1)
 		for i, at := range []hlc.Timestamp{change.At.Prev(), change.At} {
 			exact, err := types.Parse(r.types, types.Numeric, fmt.Sprintf("%d.%010d", at.WallTime, at.Logical))
 			if err != nil {

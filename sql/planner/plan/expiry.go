@@ -22,7 +22,7 @@ func Unexpired(t *catalog.Table, column Scalar) (Scalar, error) {
 	cutoff := InternalCall(ttlCutoff, 's', types.TimestampTZ, []Scalar{ttl},
 		func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 			if t.Past != nil {
-				return types.Int(e.Cutoff(types.TimestampOf(t.Past.At.Time()))), nil
+				return types.Int(e.Cutoff(types.TimestampOf(ctx.Clock.TimeOf(t.Past.At)))), nil
 			}
 			return types.Int(e.Cutoff(ctx.ExpiryTime)), nil
 		})

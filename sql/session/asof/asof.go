@@ -23,7 +23,7 @@ func Parse(ctx *types.Context, text string) (hlc.Timestamp, error) {
 		return at, nil
 	}
 	if instant, err := types.Parse(ctx, types.TimestampTZ, text); err == nil {
-		return At(instant.I)
+		return At(ctx, instant.I)
 	}
 	interval, err := types.Parse(ctx, types.Interval, text)
 	if err != nil {
@@ -43,19 +43,21 @@ func Ago(ctx *types.Context, interval types.Datum) (hlc.Timestamp, error) {
 		return hlc.Timestamp{},
 			pgerror.New(pgerror.InvalidParameterValue, "an interval of AS OF SYSTEM TIME must be negative")
 	}
-	return At(instant)
+	return At(ctx, instant)
 }
 
 // At converts a timestamptz to a clock timestamp. Values that are out of range are clamped.
-func At(micros int64) (hlc.Timestamp, error) {
+func At(ctx *types.Context, micros int64) (hlc.Timestamp, error) {
 	unix := micros + types.EpochMicros
 	switch {
 	case micros > math.MaxInt64-types.EpochMicros || unix > math.MaxInt64/1000:
 		return hlc.Timestamp{WallTime: math.MaxInt64}, nil // far in the future
 	case unix <= 0:
 		return hlc.Timestamp{}, nil // before 1970
+	case ctx.Clock == nil:
+		return hlc.Timestamp{WallTime: unix * 1000}, nil
 	}
-	return hlc.Timestamp{WallTime: unix * 1000}, nil
+	return ctx.Clock.Calendar().Timestamp(unix*1000, ctx.Clock.Now()), nil
 }
 
 // ParseDecimal parses nanoseconds since 1970, optionally followed by a decimal point and ten digits of the logical
@@ -115,7 +117,7 @@ func Of(ctx *types.Context, t *types.T, d types.Datum) (hlc.Timestamp, error) {
 		if err != nil {
 			return hlc.Timestamp{}, err
 		}
-		return At(instant.I)
+		return At(ctx, instant.I)
 	default:
 		return hlc.Timestamp{}, wrong()
 	}

@@ -25,9 +25,3 @@ eventually lists_n3
 check_rows
 kill -CONT "${pid[n3]}"
 healed
-
-stop KILL n3
-fails timeout 60 "$CAIRN" ${arguments[n3]} --clock-offset=2s 2>refusal
-grep -- --max-offset refusal
-start n3
-healed
