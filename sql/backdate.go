@@ -2,6 +2,10 @@ package sql
 
 import (
 	"context"
+	"slices"
+	"sync/atomic"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -45,11 +49,19 @@ func (b backdater) Confirm(ctx context.Context, w txn.Window, readNewest []uint3
 		return nil, false, err
 	}
 	unchanged = append(unchanged, kvpb.Span{Key: keys.PreparedPrefix, EndKey: keys.PrefixEnd(keys.PreparedPrefix)})
+	var asking errgroup.Group
+	var refused atomic.Bool
 	for _, node := range b.server.members() {
-		a, err := b.server.askOrExclude(ctx, node, &peer.Request{Window: &w}, w.From)
-		if err != nil || !a.Found {
-			return nil, false, err
-		}
+		own := w
+		own.Spans = slices.Clone(w.Spans) // The local node sorts them.
+		asking.Go(func() error {
+			a, err := b.server.askOrExclude(ctx, node, &peer.Request{Window: &own}, w.From)
+			if err != nil || !a.Found {
+				refused.Store(true)
+			}
+			return err
+		})
 	}
-	return unchanged, true, nil
+	err := asking.Wait()
+	return unchanged, !refused.Load(), err
 }

@@ -91,24 +91,26 @@ func (t *Txn) snapshotForLocked(b *Batch, kinds requestKinds) *snapshot {
 	return t.backdated
 }
 
-// noteChecks adds spans to t.checks.
-func (t *Txn) noteChecks(spans []kvpb.Span) {
+// noteRead records a serializable read for the backdating of this transaction and of others.
+func (t *Txn) noteRead(ctx context.Context, spans []kvpb.Span, readAt hlc.Timestamp, kind readKind) error {
 	t.mu.Lock()
-	defer t.mu.Unlock()
 	for _, span := range spans {
-		if isTableKey(span.Key) {
+		if !kind.isQuery && isTableKey(span.Key) {
 			t.checks.add(span)
 		}
 	}
+	id, backdated := t.txn.ID, t.backdated
+	t.mu.Unlock()
+	err := t.db.readLog.add(id, spans, readAt)
+	if err != nil || backdated == nil || readAt.LessEq(backdated.timestamp) {
+		return err
+	}
+	return t.requireSnapshot(ctx, spans, readAt, !kind.isDirect)
 }
 
 // requireSnapshot fails if a backdated transaction has read data at readAt that its snapshot does not have.
 func (t *Txn) requireSnapshot(ctx context.Context, spans []kvpb.Span, readAt hlc.Timestamp, inView bool) error {
 	t.mu.Lock()
-	if t.backdated == nil || readAt.LessEq(t.backdated.timestamp) {
-		t.mu.Unlock()
-		return nil
-	}
 	at := t.backdated.timestamp
 	spans = slices.DeleteFunc(slices.Clone(spans), func(s kvpb.Span) bool {
 		table, inTable := keys.TableOf(s.Key)

@@ -38,7 +38,7 @@ func (w *Window) affects(read kvpb.Span) bool {
 // for this, because they mix all isolation levels, and a transaction's own reads hide those of others there.
 type readLog struct {
 	since      hlc.Timestamp // at or above the reads before the node's start
-	hasWindows atomic.Bool
+	windowsEnd atomic.Int64  // a wall time after all windows, or 0
 	shards     [readLogShards]readLogShard
 }
 
@@ -167,7 +167,9 @@ func (db *DB) CloseWindow(w Window) bool {
 	if w.From.Less(db.readLog.since) {
 		return false
 	}
-	db.readLog.hasWindows.Store(true)
+	for end := &db.readLog.windowsEnd; end.Load() <= w.To.WallTime; {
+		end.CompareAndSwap(min(end.Load(), w.To.WallTime), w.To.WallTime+1)
+	}
 	for rest := mergeSpans(w.Spans); len(rest) > 0; {
 		n := 1
 		for n < len(rest) && mayJoin(&rest[0], &rest[n]) {
@@ -185,15 +187,19 @@ func (t *Txn) obeysWindows() bool {
 	return t.options.Isolation == kvpb.Serializable && t.options.AsOf.IsEmpty()
 }
 
-// logReads records that the transaction relies on the state of some spans at a timestamp. It returns a retryable error
-// if that is in a window. Every tracked read and every refresh passes through it.
+// logReads calls readLog.add if the transaction is subject to windows.
 func (t *Txn) logReads(spans []kvpb.Span, at hlc.Timestamp) error {
 	if !t.obeysWindows() {
 		return nil
 	}
-	id := t.ID()
+	return t.db.readLog.add(t.ID(), spans, at)
+}
+
+// add records that a transaction relies on the state of some spans at a timestamp. It returns a retryable error if that
+// is in a window. Every tracked read and every refresh passes through it.
+func (l *readLog) add(id kvpb.TxnID, spans []kvpb.Span, at hlc.Timestamp) error {
 	for _, span := range spans {
-		shard, table := t.db.readLog.place(span.Key)
+		shard, table := l.place(span.Key)
 		if shard == nil {
 			continue
 		}
@@ -214,10 +220,14 @@ func (t *Txn) logReads(spans []kvpb.Span, at hlc.Timestamp) error {
 
 // leaveWindows moves the transaction past the windows that some requests would meet, so that logReads need not fail.
 func (t *Txn) leaveWindows(ctx context.Context, requests []kvpb.Request) error {
-	if !t.db.readLog.hasWindows.Load() || !t.obeysWindows() {
+	end := t.db.readLog.windowsEnd.Load()
+	if end == 0 || !t.obeysWindows() {
 		return nil
 	}
 	at := t.ReadTimestamp()
+	if at.WallTime >= end {
+		return nil
+	}
 	readable := at
 	for i := range requests {
 		q := &requests[i]

@@ -159,13 +159,7 @@ func (t *Txn) record(ctx context.Context, spans []kvpb.Span, readAt hlc.Timestam
 		return nil // A historical transaction never refreshes.
 	}
 	if t.options.Isolation == kvpb.Serializable {
-		if !kind.isQuery {
-			t.noteChecks(spans)
-		}
-		if err := t.logReads(spans, readAt); err != nil {
-			return err
-		}
-		if err := t.requireSnapshot(ctx, spans, readAt, !kind.isDirect); err != nil {
+		if err := t.noteRead(ctx, spans, readAt, kind); err != nil {
 			return err
 		}
 	}

@@ -233,7 +233,5 @@ func keepsRows(old, t *Table) bool {
 			return false
 		}
 	}
-	return slices.EqualFunc(t.Rules, old.Rules, func(a, b Rule) bool { return reflect.DeepEqual(a, b) }) &&
-		t.Name == old.Name && t.Schema == old.Schema && slices.Equal(t.Parents, old.Parents) &&
-		t.Truncations == old.Truncations && t.Flashbacks == old.Flashbacks
+	return slices.Equal(t.Parents, old.Parents) && differsOnlyIn(old, t, keepsRowsFields)
 }

@@ -175,10 +175,7 @@ func mayStandIn(old, newest *Table) bool {
 		return false
 	}
 	hasSameTTL := (old.Expiry() == nil && newest.Expiry() == nil) || slices.Equal(old.Parameters, newest.Parameters)
-	samePolicy := func(a, b Policy) bool { return reflect.DeepEqual(a, b) }
-	return old.Owner == newest.Owner && hasSameTTL &&
-		old.RowSecurity == newest.RowSecurity && old.ForceRowSecurity == newest.ForceRowSecurity &&
-		slices.EqualFunc(old.Policies, newest.Policies, samePolicy)
+	return hasSameTTL && differsOnlyIn(old, newest, standInFields)
 }
 
 // fitsFamily reports whether an old version of a table can be read together with the newest versions of its parents and
