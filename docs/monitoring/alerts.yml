@@ -119,7 +119,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The clock of {{ $labels.instance }} differs from another node's by half of --max-offset."
-          description: "Repair the time synchronization, because a node stops at --max-offset."
+          description: "Repair the time synchronization, because a majority of wrong clocks changes the time."
 
       - alert: CairnCertificateExpiring
         expr: cairn_certificate_expiry_timestamp_seconds - time() < 30 * 86400

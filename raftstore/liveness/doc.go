@@ -69,7 +69,8 @@
 //
 // Hybrid logical clocks never go backwards. If a supporter's clock jumps forward, its promises end early. Its messages
 // then either carry a clock beyond those promises or are refused for exceeding the maximum offset. If the supported
-// store's clock jumps forward, that store considers its own support expired.
+// store's clock jumps forward, that store considers its own support expired. Package kv/timekeeper keeps the jump
+// of one system clock from reaching the hybrid clock.
 //
 // The design follows CockroachDB's store liveness and leader fortification (pkg/kv/kvserver/storeliveness/doc.go,
 // pkg/raft/tracker/fortificationtracker.go). Cairn implements it outside an unmodified Raft library.

@@ -189,11 +189,12 @@ func TestClockSkew(t *testing.T) {
 	n := c.Node(2)
 	conn := connect(t, n.URL())
 	ahead := func() time.Duration {
+		before := time.Now()
 		var now time.Time
 		if err := conn.QueryRow(t.Context(), "SELECT now()").Scan(&now); err != nil {
 			t.Fatal(err)
 		}
-		return time.Until(now)
+		return now.Sub(before)
 	}
 	n.SkewClock(300 * time.Millisecond)
 	wait.Until(t, "now() follows a small skew", func() bool { return ahead() > 200*time.Millisecond })
