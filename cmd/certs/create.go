@@ -10,11 +10,13 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"net"
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -112,6 +114,12 @@ func create(r Request, name string, issuer *tls.Certificate, template *x509.Cert
 	if r.Lifetime <= 0 {
 		return errors.New("the lifetime of a certificate must be positive")
 	}
+	// Two commands at once could otherwise leave the key of one with the certificate of the other.
+	lock, err := lockDirectory(r.Dir)
+	if err != nil {
+		return err
+	}
+	defer lock.Close()
 	for _, path := range []string{certPath(r.Dir, name), keyPath(r.Dir, name)} {
 		if !r.Overwrite && exists(path) {
 			return fmt.Errorf("%s: %w", path, fs.ErrExist)
@@ -141,6 +149,21 @@ func create(r Request, name string, issuer *tls.Certificate, template *x509.Cert
 		return err
 	}
 	return writePEM(certPath(r.Dir, name), "CERTIFICATE", certificate, 0o644)
+}
+
+// lockDirectory creates a directory if necessary, and waits until no other command changes it.
+func lockDirectory(dir string) (io.Closer, error) {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return nil, err
+	}
+	lock, err := os.Open(dir)
+	if err != nil {
+		return nil, err
+	}
+	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
+		return nil, errors.Join(os.NewSyscallError("flock", err), lock.Close())
+	}
+	return lock, nil
 }
 
 // writePEM replaces a file atomically, and creates its directory if necessary.

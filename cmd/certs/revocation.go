@@ -15,7 +15,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
 	"time"
 )
 
@@ -150,14 +149,11 @@ func (a *Authority) SerialOf(path string) (*big.Int, error) {
 // Revoke adds certificates to the CA's list, which is valid for as long as the CA. Several processes may call it at
 // once.
 func (a *Authority) Revoke(serials ...*big.Int) error {
-	lock, err := os.Open(a.dir)
+	lock, err := lockDirectory(a.dir)
 	if err != nil {
 		return err
 	}
 	defer lock.Close()
-	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
-		return os.NewSyscallError("flock", err)
-	}
 	previous, err := a.list()
 	if err != nil {
 		return err
