@@ -140,6 +140,11 @@ func waitEmpty(
 	first, _ := replicasOf(members)
 	last, moved := -1, time.Now()
 	for !allGone(members) {
+		for _, m := range members {
+			if m.Membership == cluster.Active {
+				return fmt.Errorf("another command has recommissioned node %d, so it stays in the cluster", m.ID)
+			}
+		}
 		left, stuck := replicasOf(members)
 		if left != last {
 			rate := ""
