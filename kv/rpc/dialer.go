@@ -26,10 +26,11 @@ const dialTimeout = 3 * time.Second
 
 // Dialer pools connections to other nodes. A connection carries one call at a time, and idle connections are reused.
 type Dialer struct {
-	dial   DialFunc
-	pool   *drpcpool.Pool[route, unaryConn]
-	ctx    context.Context // canceled by Close
-	cancel context.CancelFunc
+	dial    DialFunc
+	greeter Greeter // may be nil
+	pool    *drpcpool.Pool[route, unaryConn]
+	ctx     context.Context // canceled by Close
+	cancel  context.CancelFunc
 
 	mu      sync.Mutex
 	remotes map[string]*remote // guarded by mu, including the values; by address
@@ -238,8 +239,8 @@ func (d *Dialer) connect(ctx context.Context, to route, p purpose) (*drpcconn.Co
 	return drpcconn.NewWithOptions(conn, drpcconn.Options{Manager: managerOptions(calls)}), nil
 }
 
-// open returns a byte stream to a node.
-func (d *Dialer) open(ctx context.Context, to route, p purpose) (net.Conn, error) {
+// openUngreeted returns a byte stream to whatever listens at an address.
+func (d *Dialer) openUngreeted(ctx context.Context, to route, p purpose) (net.Conn, error) {
 	if d.ctx.Err() != nil {
 		return nil, net.ErrClosed
 	}

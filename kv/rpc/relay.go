@@ -10,6 +10,7 @@ import (
 	"io"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/kv/faultinject"
@@ -151,7 +152,7 @@ func (s *Server) HandleTunnels(d *Dialer, isMember func(address string) bool) {
 		if !isMember(address) {
 			return nil, fmt.Errorf("%q is not a member of the cluster", address)
 		}
-		return d.open(ctx, route{address: address}, forBulk)
+		return d.openUngreeted(ctx, route{address: address}, forBulk)
 	}
 }
 
@@ -176,31 +177,47 @@ type acceptedConn struct {
 	net.Conn
 	listener tunnelListener
 	examined bool
+	// admission is set once a member has greeted. It ends the watch over that membership.
+	admission atomic.Pointer[func() bool]
 }
 
 func (c *acceptedConn) Read(p []byte) (int, error) {
 	if c.examined || len(p) == 0 {
 		return c.Conn.Read(p)
 	}
-	c.examined = true
 	n, err := io.ReadFull(c.Conn, p[:1])
 	switch {
 	case err == nil && p[0] == tunnelMark:
-		return 0, c.listener.server.serveTunnel(c.listener.ctx, c.Conn)
+		if err := c.serveTunnelOrGreeting(); err != nil {
+			return 0, err
+		}
+		return c.Read(p)
 	case err == nil && (p[0] == batchMark || p[0] == raftMark):
-		return 0, c.listener.server.serveFrames(c.listener.ctx, c.Conn, p[0])
+		return 0, c.listener.server.serveFrames(c.listener.ctx, c.Conn, c.identity(), p[0])
 	}
+	c.examined = true
 	return n, err
 }
 
-// serveTunnel serves a connection after its tunnelMark. It returns the reason for its end, which is never nil.
-func (s *Server) serveTunnel(ctx context.Context, from net.Conn) error {
-	if s.forward == nil || s.identify(from) < Node {
-		return errors.New("permission denied for a tunnel")
+// serveTunnelOrGreeting serves a connection after its tunnelMark. It returns nil only after the greeting of a member.
+func (c *acceptedConn) serveTunnelOrGreeting() error {
+	if c.identity() < Visitor || c.admission.Load() != nil {
+		return errRefused
 	}
 	var length uint16
-	if err := binary.Read(from, binary.BigEndian, &length); err != nil {
+	if err := binary.Read(c.Conn, binary.BigEndian, &length); err != nil {
 		return err
+	}
+	if length == 0 {
+		return c.answerGreeting()
+	}
+	return c.listener.server.serveTunnel(c.listener.ctx, c.Conn, length)
+}
+
+// serveTunnel serves a tunnel after the length of its address. It returns the reason for its end, which is never nil.
+func (s *Server) serveTunnel(ctx context.Context, from net.Conn, length uint16) error {
+	if s.forward == nil {
+		return errors.New("this node opens no tunnels")
 	}
 	address := make([]byte, length)
 	if _, err := io.ReadFull(from, address); err != nil {

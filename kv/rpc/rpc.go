@@ -4,6 +4,7 @@
 //	Dialer ── pooled connections, each with one call at a time ──→ Server ──→ kv.Sender
 //	Transport (raftstore.Transport) ── streams to each peer ─────→ Server ──→ raftstore.Store
 //
+// Nodes begin each connection by checking that they are members of one cluster (greeting.go).
 // If the link to a node is broken, its connections pass through a third node (relay.go).
 //
 // The caller provides the listener and the dial function, so the package never opens a socket itself and can run on a

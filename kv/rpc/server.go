@@ -29,12 +29,14 @@ type Identity int
 const (
 	Unauthenticated Identity = iota // may make no call
 	Administrator                   // may manage the cluster, but cannot reach ranges or act as a member
+	Visitor                         // is a node, but not known to be a member; see Greeter
 	Node                            // may make every call
 )
 
 // Server serves other nodes and the cairn command. Handlers must be registered before Serve, except with HandleKV.
 type Server struct {
 	identify func(net.Conn) Identity
+	greeter  Greeter                   // may be nil
 	kv       atomic.Pointer[kvHandler] // nil until the node serves ranges
 	forward  DialFunc                  // see HandleTunnels; may be nil
 	json     map[string]jsonHandler
@@ -98,7 +100,7 @@ func (s *Server) HandleRPC(stream drpc.Stream, name string) error {
 		required = handler.required
 	}
 	transport, _ := drpcctx.Transport(stream.Context())
-	if conn, ok := transport.(*acceptedConn); !ok || s.identify(conn.Conn) < required {
+	if conn, ok := transport.(*acceptedConn); !ok || conn.identity() < required {
 		return fmt.Errorf("permission denied for %s", name)
 	}
 	switch r := s.kv.Load(); {
@@ -156,8 +158,8 @@ const (
 )
 
 // serveFrames serves a connection after its mark. It returns the reason for its end, which is never nil.
-func (s *Server) serveFrames(ctx context.Context, conn net.Conn, mark byte) error {
-	if s.identify(conn) < Node {
+func (s *Server) serveFrames(ctx context.Context, conn net.Conn, caller Identity, mark byte) error {
+	if caller < Node {
 		_, _ = conn.Write([]byte{refusal}) // The connection ends in any case.
 		return errRefused
 	}

@@ -179,6 +179,9 @@ func (t *Transport) stream(to kvpb.StoreID, p *peer) error {
 		case <-c.ctx.Done():
 			return c.ctx.Err()
 		case <-p.wake:
+			if current, _ := t.address(to); current != address {
+				return nil // Another member may have taken the address, and would keep the stream open.
+			}
 			last = route.relay != "" && t.dialer.routeTo(address) != route
 		case <-t.closing:
 			last = true
