@@ -17,6 +17,9 @@ func initCommand() *cobra.Command {
 node at --host becomes the cluster's first node, and the nodes that have it in
 their --join list then join automatically.
 
+A majority of that node's --join addresses must agree. If a cluster exists
+already, or another command creates it, this one fails and changes nothing.
+
   cairn init --host=127.0.0.1:26357`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

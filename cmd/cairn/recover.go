@@ -104,7 +104,7 @@ func recoverCluster(cmd *cobra.Command, o *recoverOptions) error {
 		return err
 	}
 	fmt.Fprintln(out, "\nThe cluster serves again. Run \"cairn check\" on each database, and add nodes\n"+
-		"with empty stores to restore replication.")
+		"with new directories as stores. Keep any stores of the lost nodes, which may\nhave the lost writes.")
 	return nil
 }
 
@@ -165,6 +165,10 @@ func salvageStore(cmd *cobra.Command, o *recoverOptions) error {
 	syscall.Umask(storeUmask)
 	out := cmd.OutOrStdout()
 	salvage, err := node.PrepareSalvage(vfs.Default, o.store, o.keys)
+	if errors.Is(err, node.ErrSalvageCompleted) {
+		fmt.Fprintln(out, "Completed an interrupted recovery. Start the node and run \"cairn check\" on each database.")
+		return nil
+	}
 	if err != nil {
 		return err
 	}

@@ -199,7 +199,8 @@ func run(ctx context.Context, config node.Config) error {
 	case <-n.Left():
 		// If the decommission command is connected to this node, let it receive its response.
 		time.Sleep(time.Second)
-		logger.Info("this node was decommissioned; stopping", "hint", "its store can be deleted")
+		logger.Info("this node was decommissioned; stopping",
+			"hint", "keep its store until cairn.ranges shows all ranges as healthy on the other nodes")
 	case err := <-n.Failed():
 		return restartIfAsked(err, logger)
 	}

@@ -16,6 +16,7 @@ import (
 // These are the names of the RPCs that nodes and the cairn command send to a node.
 const (
 	callInit     = "Init"
+	callVote     = "Vote"
 	callJoin     = "Join"
 	callExchange = "Exchange"
 	callNodes    = "Nodes"
@@ -51,6 +52,8 @@ type joinRequest struct {
 	RPCAddress string `json:"rpcAddress"`
 	// Binary describes the new node's binary.
 	Binary version.Binary `json:"binary"`
+	// MaxOffset is 0 if the node has release 0.1.0.
+	MaxOffset time.Duration `json:"maxOffset,omitempty"`
 }
 
 type joinResponse struct {

@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/rpc"
 )
 
 // These are the actions of a membershipRequest.
@@ -60,6 +61,7 @@ func (n *Node) handleMembership(ctx context.Context, r *membershipRequest) (*mem
 				return &membershipResponse{left}, nil
 			}
 		}
+		n.forewarn(ctx, r.Nodes)
 	}
 	_, err = n.changeState(ctx, func(s *cluster.State) (*cluster.State, error) {
 		switch r.Action {
@@ -88,6 +90,19 @@ func (n *Node) handleMembership(ctx context.Context, r *membershipRequest) (*mem
 		return nil, err
 	}
 	return &membershipResponse{all}, nil
+}
+
+// forewarn makes nodes read the cluster state, so that they expect their removal; see noteDecommissioned. One that
+// misses this and all gossip keeps running without serving.
+func (n *Node) forewarn(ctx context.Context, ids []kvpb.NodeID) {
+	for _, id := range ids {
+		if s, _ := n.directory.Status(id); s.Live && id != n.identity.Node {
+			attempt, cancel := context.WithTimeout(ctx, silentAfter)
+			_, _ = rpc.Call[membershipRequest, membershipResponse](attempt, n.dialer, s.RPCAddress, callMembership,
+				&membershipRequest{Action: showMembership})
+			cancel()
+		}
+	}
 }
 
 // metaPage is the number of range descriptors that one scan reads.

@@ -84,12 +84,12 @@ func checkEncryption(disk vfs.FS, dir string, hasKey bool) error {
 	id, _, identityErr := readIdentity(disk, dir) // Opening the store reports the error.
 	if id != nil && id.Encrypted {
 		return hint(fmt.Errorf("store %s is encrypted, but both copies of its keyring are missing", dir),
-			"put the keyring back, or start the node with an empty --store")
+			"put the keyring back; to replace the node instead, "+useNewStore)
 	}
 	_, err := disk.Stat(disk.PathJoin(dir, engine.WatermarksFile))
 	if isNew := id == nil && identityErr == nil && errors.Is(err, fs.ErrNotExist); hasKey && !isNew {
 		return hint(fmt.Errorf("store %s was created without encryption", dir),
-			"omit --store-key, or replace the node with one that has an empty --store")
+			"omit --store-key; to encrypt existing data, see docs/how-to/encrypt-a-store.md")
 	}
 	return nil
 }

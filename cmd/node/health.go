@@ -2,6 +2,7 @@ package node
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/cmd/console"
 	"github.com/cairndb/cairn/kv/cluster"
@@ -34,7 +35,8 @@ func (n *Node) notReady() string {
 	case !isClosed(n.hasIdentity):
 		return "not part of a cluster yet"
 	case !n.ready.Load():
-		return "waiting for enough of the cluster's nodes"
+		return strings.Join(append([]string{"waiting for enough of the cluster's nodes"},
+			n.greeter.currentStrangers()...), "; ")
 	}
 	if problem := n.handicap(); problem != "" {
 		return problem

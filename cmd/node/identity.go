@@ -53,7 +53,7 @@ func (id *identity) claim(e *engine.Engines) error {
 	err := e.Claim(fmt.Sprintf("%s/%d/%d", id.ClusterID, id.Node, id.Store))
 	if errors.Is(err, engine.ErrOtherOwner) {
 		return hint(fmt.Errorf("store %s has the %s of node %d, but %w", e.Dir, identityFile, id.Node, err),
-			"put back the store's own files, or start the node with an empty --store")
+			"put back the store's own files, or "+useNewStore)
 	}
 	return err
 }

@@ -5,10 +5,12 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/cairndb/cairn/cmd/node/roster"
 	"github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -26,9 +28,10 @@ var errNotInitialized = errors.New("this node is not part of a cluster yet")
 func (n *Node) handleCalls() {
 	n.rpcServer.HandleTunnels(n.dialer, n.isMemberAddress)
 	rpc.Handle(n.rpcServer, callInit, rpc.Administrator, n.handleInit)
-	rpc.Handle(n.rpcServer, callJoin, rpc.Node, n.handleJoin)
-	rpc.Handle(n.rpcServer, callExchange, rpc.Node, n.handleExchange)
-	rpc.Handle(n.rpcServer, callRetire, rpc.Node, n.handleRetire)
+	rpc.Handle(n.rpcServer, callVote, rpc.Visitor, n.handleVote)
+	rpc.Handle(n.rpcServer, callJoin, rpc.Visitor, n.handleJoin)
+	rpc.Handle(n.rpcServer, callExchange, rpc.Visitor, n.handleExchange)
+	rpc.Handle(n.rpcServer, callRetire, rpc.Visitor, n.handleRetire)
 	rpc.Handle(n.rpcServer, callRewrite, rpc.Node, n.handleRewrite)
 	rpc.Handle(n.rpcServer, callScrub, rpc.Administrator, n.handleScrub)
 	rpc.Handle(n.rpcServer, callNodes, rpc.Administrator, n.handleNodes)
@@ -49,31 +52,6 @@ func (n *Node) handleCalls() {
 	rpc.Handle(n.rpcServer, callRecovered, rpc.Administrator, n.handleRecovered)
 }
 
-// handleInit serves "cairn init". The node becomes the first node of a new cluster.
-func (n *Node) handleInit(ctx context.Context, _ *initRequest) (*initResponse, error) {
-	if n.config.SingleNode {
-		return nil, errors.New("a single node initializes itself; there is nothing to do")
-	}
-	answer := make(chan error, 1)
-	select {
-	case n.initialize <- answer:
-	case <-n.hasIdentity:
-		return nil, fmt.Errorf("the cluster is initialized already (%s); start further nodes with --join",
-			n.clusterID())
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-	select {
-	case err := <-answer:
-		if err != nil {
-			return nil, err
-		}
-		return &initResponse{ClusterID: n.clusterID()}, nil
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-}
-
 // handleJoin assigns node and store IDs to a new node.
 func (n *Node) handleJoin(ctx context.Context, r *joinRequest) (*joinResponse, error) {
 	select {
@@ -87,6 +65,13 @@ func (n *Node) handleJoin(ctx context.Context, r *joinRequest) (*joinResponse, e
 	}
 	if refusal := mayJoin(r.Binary, s.Version, s.Target); refusal != nil {
 		return &joinResponse{Version: s.Version, Refused: refusal}, nil
+	}
+	if r.MaxOffset != 0 && r.MaxOffset != n.config.MaxOffset {
+		return &joinResponse{Version: s.Version, Refused: &cluster.RefusedError{
+			Message: fmt.Sprintf("this node has --max-offset=%s, and the cluster has %s",
+				r.MaxOffset, n.config.MaxOffset),
+			Hint: "start the node with the cluster's value",
+		}}, nil
 	}
 	node, err := n.increment(ctx, keys.NodeIDAllocator, 1)
 	if err != nil {
@@ -137,18 +122,45 @@ func (n *Node) increment(ctx context.Context, key []byte, delta int64) (int64, e
 	return r.Responses[0].Int, nil
 }
 
-func (n *Node) handleExchange(_ context.Context, r *cluster.ExchangeRequest) (*cluster.ExchangeResponse, error) {
-	select {
-	case <-n.hasIdentity:
-	default:
+// gossipRequest and gossipResponse add the sender's greeting to gossip. It is nil if the sender has release 0.1.0.
+type gossipRequest struct {
+	cluster.ExchangeRequest
+	Greeting *roster.Greeting `json:"greeting,omitempty"`
+}
+
+type gossipResponse struct {
+	cluster.ExchangeResponse
+	Greeting *roster.Greeting `json:"greeting,omitempty"`
+	// Ready is set in the answer to a probe if the node serves clients.
+	Ready bool `json:"ready,omitempty"`
+}
+
+func (n *Node) handleExchange(_ context.Context, r *gossipRequest) (*gossipResponse, error) {
+	if !isClosed(n.hasIdentity) {
 		return nil, errNotInitialized
 	}
-	if r.ClusterID != n.clusterID() {
-		// Ignore the gossip of another cluster. The cluster ID in the response tells the sender about the mismatch.
-		return &cluster.ExchangeResponse{ClusterID: n.clusterID()}, nil
+	response := &gossipResponse{ExchangeResponse: cluster.ExchangeResponse{ClusterID: n.clusterID()}}
+	if r.ClusterID == "" {
+		response.Greeting, response.Ready = n.greeter.greeting(false), n.notReady() == ""
+		return response, nil
 	}
+	err := n.greeter.admitGossip(r.From.RPCAddress, r.ClusterID, r.Greeting)
+	if err == nil && !n.greeter.introduced.Load() {
+		err = errNotInitialized
+	}
+	if err != nil && r.Greeting == nil {
+		return nil, err // The ID of another cluster would stop a node of release 0.1.0.
+	}
+	if err == nil {
+		response.ExchangeResponse = *n.answerGossip(&r.ExchangeRequest)
+	}
+	response.Greeting = n.greeter.greeting(false)
+	return response, nil
+}
+
+func (n *Node) answerGossip(r *cluster.ExchangeRequest) *cluster.ExchangeResponse {
 	if refusal := n.refuse(&r.From); refusal != nil {
-		return &cluster.ExchangeResponse{ClusterID: n.clusterID(), Refused: refusal}, nil
+		return &cluster.ExchangeResponse{ClusterID: n.clusterID(), Refused: refusal}
 	}
 	answer := n.directory.Answer(r)
 	answer.Time, answer.Stalled = n.time.Read(), n.condition() == kvpb.DiskStalled
@@ -159,7 +171,7 @@ func (n *Node) handleExchange(_ context.Context, r *cluster.ExchangeRequest) (*c
 	if r.From.Heartbeat == 1 && isClosed(n.hasRanges) {
 		n.kv.NoticeNewStore()
 	}
-	return answer, nil
+	return answer
 }
 
 func (n *Node) handleNodes(context.Context, *nodesRequest) (*nodesResponse, error) {
@@ -183,44 +195,32 @@ func (n *Node) becomeMember(ctx context.Context) (*identity, error) {
 	}
 	n.config.Logger.Info("waiting for a cluster", "join", n.config.Join,
 		"hint", "only if the cluster is new, run: "+command)
-	warnAt := time.Now().Add(joinWarnDelay)
-	for {
-		attempt, cancel := context.WithCancel(ctx)
-		joined := make(chan joinAttempt, 1)
-		go func() { joined <- n.join(attempt) }()
-		var answer chan error
-		var a joinAttempt
-		select {
-		case a = <-joined:
-		case answer = <-n.initialize:
-			cancel()
-			a = <-joined
-		}
-		cancel()
-		switch {
-		case a.refused != nil:
-			if answer != nil {
-				answer <- a.refused
-			}
+	if err := n.openBallot(); err != nil {
+		return nil, err
+	}
+	for warnAt := time.Now().Add(joinWarnDelay); ; {
+		a := n.join(ctx)
+		if a.refused != nil {
 			return nil, a.refused
-		case a.identity != nil:
-			if answer != nil {
-				answer <- fmt.Errorf("the node has just joined a cluster (%s)", a.identity.ClusterID)
-			}
-			return a.identity, writeIdentity(n.config.FS, n.config.StoreDir, *a.identity)
-		case answer != nil:
-			return n.createClusterFor(answer)
 		}
-		if len(a.unreachable) > 0 && time.Now().After(warnAt) {
+		if a.identity != nil {
+			return a.identity, n.closeBallot(a.identity)
+		}
+		if a.obstacle != nil && time.Now().After(warnAt) {
 			warnAt = time.Now().Add(joinWarnInterval)
-			n.config.Logger.Warn("no --join address is reachable", "errors", a.unreachable,
-				"hint", "--join takes the RPC addresses of nodes (their --rpc), not their SQL addresses")
+			n.config.Logger.Warn("the node cannot join a cluster", "error", a.obstacle,
+				"hint", "--join takes the RPC addresses of one cluster's nodes (their --rpc), not their SQL addresses")
 		}
 		select {
 		case <-ctx.Done():
 			return nil, ctx.Err()
-		case answer := <-n.initialize:
-			return n.createClusterFor(answer)
+		case attempt := <-n.initialize:
+			err := n.campaign(ctx, attempt.votesNeeded)
+			if err == nil {
+				n.initAnswer = attempt.outcome
+				return n.createCluster()
+			}
+			attempt.outcome <- err
 		case <-time.After(retryInterval):
 		}
 	}
@@ -236,37 +236,49 @@ const (
 type joinAttempt struct {
 	identity *identity // nil if the node has not joined
 	refused  error     // set if the cluster rejects this binary
-	// unreachable lists the error for each address. It is empty if any node responded.
-	unreachable []string
+	obstacle error     // set if the operator may have to correct --join
 }
 
-// join asks each --join address in turn for an identity.
+// join asks each node of the cluster at the --join addresses in turn for an identity.
 func (n *Node) join(ctx context.Context) joinAttempt {
-	var a joinAttempt
-	answered := false
-	for _, address := range n.config.Join {
-		if n.isSelf(address) {
-			continue
-		}
+	addresses, obstacle := n.findCluster(ctx)
+	request := &joinRequest{RPCAddress: n.rpcAddress, Binary: n.config.Binary, MaxOffset: n.config.MaxOffset}
+	for _, address := range addresses {
 		attempt, cancel := context.WithTimeout(ctx, 10*time.Second)
-		r, err := rpc.Call[joinRequest, joinResponse](attempt, n.dialer, address, callJoin, &joinRequest{
-			RPCAddress: n.rpcAddress, Binary: n.config.Binary,
-		})
+		r, err := rpc.Call[joinRequest, joinResponse](attempt, n.visitor, address, callJoin, request)
 		cancel()
 		if err == nil {
 			return n.joined(r)
 		}
 		n.config.Logger.Debug("can't join yet", "address", address, "error", err)
-		if _, ok := errors.AsType[*rpc.RemoteError](err); ok {
-			answered = true
-		} else {
-			a.unreachable = append(a.unreachable, address+": "+err.Error())
+	}
+	return joinAttempt{obstacle: obstacle}
+}
+
+// findCluster returns those --join addresses that belong to the same cluster as most others that have one. It returns
+// neither addresses nor an error if the nodes there wait for a cluster too.
+func (n *Node) findCluster(ctx context.Context) ([]string, error) {
+	answers, failures := n.probeAll(ctx, n.config.Join)
+	for _, a := range answers {
+		var addresses []string
+		for _, b := range answers {
+			haveGreeted := a.Greeting != nil && b.Greeting != nil
+			if a.ClusterID == b.ClusterID && (!haveGreeted || roster.AreFellows(a.Greeting, b.Greeting)) {
+				addresses = append(addresses, b.address)
+			}
+		}
+		if 2*len(addresses) > len(answers) {
+			return addresses, nil
 		}
 	}
-	if answered {
-		a.unreachable = nil
+	if len(answers) > 0 {
+		return nil, errors.New("the --join addresses belong to different clusters")
 	}
-	return a
+	isAnswer := func(err error) bool { return errors.As(err, new(*rpc.RemoteError)) }
+	if len(failures) == 0 || slices.ContainsFunc(failures, isAnswer) {
+		return nil, nil
+	}
+	return nil, fmt.Errorf("no --join address is reachable: %w", errors.Join(failures...))
 }
 
 // joined returns the result of a join request that a member has answered.
@@ -283,19 +295,13 @@ func (n *Node) joined(r *joinResponse) joinAttempt {
 	}}
 }
 
-// createClusterFor is like createCluster. Start later sends the outcome to answer, once the cluster is usable.
-func (n *Node) createClusterFor(answer chan error) (*identity, error) {
-	n.initAnswer = answer
-	return n.createCluster()
-}
-
 // createCluster writes the identity of the first node of a new cluster.
 func (n *Node) createCluster() (*identity, error) {
 	own := n.config.Binary.Own
 	id := &identity{
 		ClusterID: uuid.NewString(), Node: 1, Store: 1, Bootstrapping: true, ClusterVersion: own, RefusesBelow: own,
 	}
-	return id, writeIdentity(n.config.FS, n.config.StoreDir, *id)
+	return id, n.closeBallot(id)
 }
 
 // writeFirstKeys writes the initial system keys of a new cluster. It is idempotent.
@@ -350,14 +356,14 @@ func (n *Node) exchange(ctx context.Context) {
 	}
 }
 
-// peers returns the addresses to gossip with in a round. It rotates through the known nodes, and uses the --join
-// addresses if it knows none.
+// peers returns the addresses to gossip with in a round. It rotates through the known nodes, and adds the
+// remembered and --join addresses at which it knows none.
 func (n *Node) peers(round int) []string {
 	self := n.directory.Self()
 	var addresses []string
 	known := map[string]bool{self.RPCAddress: true}
 	for _, s := range n.directory.Nodes() {
-		if !known[s.RPCAddress] {
+		if !known[s.RPCAddress] && s.Membership != cluster.Decommissioned {
 			known[s.RPCAddress] = true
 			addresses = append(addresses, s.RPCAddress)
 		}
@@ -366,10 +372,10 @@ func (n *Node) peers(round int) []string {
 		at := round * exchangePeers % len(addresses)
 		addresses = append(addresses[at:], addresses[:at]...)[:exchangePeers]
 	}
-	// An unknown --join address may belong to a node that has changed its address.
-	if len(addresses) == 0 || round%10 == 0 {
-		for _, a := range n.config.Join {
+	if len(addresses) == 0 || !n.ready.Load() || round%10 == 0 {
+		for _, a := range n.contacts() {
 			if !known[a] && !n.isSelf(a) {
+				known[a] = true
 				addresses = append(addresses, a)
 			}
 		}
@@ -380,29 +386,44 @@ func (n *Node) peers(round int) []string {
 func (n *Node) exchangeWith(ctx context.Context, address string) {
 	ctx, cancel := context.WithTimeout(ctx, silentAfter)
 	defer cancel()
-	noteClock := n.measureClock(address)
-	r, err := rpc.Call[cluster.ExchangeRequest, cluster.ExchangeResponse](ctx, n.dialer, address, callExchange,
-		n.directory.Request())
-	switch {
-	case err == nil && r.ClusterID != n.clusterID():
-		n.fail(n.foreign(address, r.ClusterID))
-	case err == nil && r.Refused != nil && r.Refused.Gone:
-		n.leaveOnce.Do(func() { close(n.leave) })
-		return
-	case err == nil && r.Refused != nil:
-		n.fail(hint(errors.New(r.Refused.Message), "%s", r.Refused.Hint))
-	case err == nil:
-		noteClock(r)
-		n.directory.Learn(r.Nodes, r.FirstRange)
-		n.directory.LearnState(r.State)
+	r, err := n.gossip(ctx, address)
+	if err == nil {
 		n.noteAnswer(ctx, address, r)
 		return
-	case ctx.Err() != nil:
+	}
+	if ctx.Err() != nil {
 		// The peer is unresponsive but has not closed its connections. Fail the RPCs that wait for it, and fail new
 		// ones until it responds again.
 		n.dialer.SetUnresponsive(address, true)
 	}
 	n.reroute(address)
+}
+
+// gossip makes one exchange. It learns from the answer only if that comes from a member which accepts this node.
+func (n *Node) gossip(ctx context.Context, address string) (*cluster.ExchangeResponse, error) {
+	request := &gossipRequest{*n.directory.Request(), n.greeter.greeting(true)}
+	noteClock := n.measureClock(address)
+	r, err := rpc.Call[gossipRequest, gossipResponse](ctx, n.dialer, address, callExchange, request)
+	if err != nil {
+		return nil, err
+	}
+	if err := n.greeter.admitGossip(address, r.ClusterID, r.Greeting); err != nil {
+		return nil, err
+	}
+	if r.Refused != nil {
+		n.abandon(hint(errors.New(r.Refused.Message), "%s", r.Refused.Hint))
+		if r.Refused.Gone {
+			n.noteDecommissioned()
+		}
+		return nil, r.Refused
+	}
+	if len(r.Nodes) == 0 {
+		return nil, errors.New("the node has not admitted this one")
+	}
+	noteClock(&r.ExchangeResponse)
+	n.directory.Learn(r.Nodes, r.FirstRange)
+	n.directory.LearnState(r.State)
+	return &r.ExchangeResponse, nil
 }
 
 // countPeers returns the number of other nodes that are members of the cluster, whether or not they are alive.
@@ -413,66 +434,4 @@ func (n *Node) countPeers() (peers int) {
 		}
 	}
 	return peers
-}
-
-// foreign returns the error for a peer that belongs to a different cluster than this store.
-func (n *Node) foreign(address, clusterID string) error {
-	return hint(
-		fmt.Errorf("the store %s belongs to another cluster (%s) than the node at %s (%s)", n.config.StoreDir,
-			n.clusterID(), address, clusterID),
-		"give --join the addresses of the store's own cluster, or join this cluster with an empty --store",
-	)
-}
-
-// checkCluster verifies that the reachable --join addresses belong to the store's cluster and agree with this node's
-// clock. It runs before the store's replicas are started.
-func (n *Node) checkCluster(ctx context.Context) error {
-	for _, address := range n.config.Join {
-		if n.isSelf(address) {
-			continue
-		}
-		attempt, cancel := context.WithTimeout(ctx, 2*time.Second)
-		if err := n.checkNotCopied(attempt, address); err != nil {
-			cancel()
-			return err
-		}
-		noteClock := n.measureClock(address)
-		r, err := rpc.Call[cluster.ExchangeRequest, cluster.ExchangeResponse](attempt, n.dialer, address, callExchange,
-			&cluster.ExchangeRequest{ClusterID: n.clusterID(), From: n.directory.Self()})
-		cancel()
-		if err != nil {
-			continue // Gossip repeats the check when the node becomes reachable.
-		}
-		if r.ClusterID != n.clusterID() {
-			return n.foreign(address, r.ClusterID)
-		}
-		if r.Refused != nil {
-			return hint(errors.New(r.Refused.Message), "%s", r.Refused.Hint)
-		}
-		n.directory.Learn(r.Nodes, r.FirstRange)
-		n.directory.LearnState(r.State)
-		noteClock(r)
-	}
-	return nil
-}
-
-// checkNotCopied returns an error if the peer at address knows another running process with this node's identity. Two
-// such processes could vote twice in one election. A peer that does not answer proves nothing.
-func (n *Node) checkNotCopied(ctx context.Context, address string) error {
-	known, err := rpc.Call[nodesRequest, nodesResponse](ctx, n.dialer, address, callNodes, &nodesRequest{})
-	if err != nil {
-		return nil
-	}
-	for _, other := range known.Nodes {
-		if other.ID != n.identity.Node || !other.Live || n.isSelf(other.RPCAddress) {
-			continue
-		}
-		// The node may simply have moved to a new address, so the old one must answer.
-		r, err := rpc.Call[reportRequest, reportResponse](ctx, n.dialer, other.RPCAddress, callReport, &reportRequest{})
-		if err == nil && r.ClusterID == n.clusterID() && r.Node == other.ID {
-			return hint(fmt.Errorf("store %s is a copy of the store of node %d, which is running at %s",
-				n.config.StoreDir, other.ID, other.RPCAddress), "to add a node, start it with an empty --store")
-		}
-	}
-	return nil
 }

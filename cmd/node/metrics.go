@@ -53,6 +53,8 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 		func() float64 { return float64(n.statistics().Unavailable) })
 	gauge("cairn_nodes_unreachable", "Members of the cluster whose heartbeats this node does not receive.",
 		func() float64 { return float64(len(n.unreachableNodes())) })
+	gauge("cairn_nodes_ignored", "Nodes that this node has recently met and ignored, because they are no members.",
+		func() float64 { return float64(len(n.greeter.currentStrangers())) })
 	counter("cairn_replicas_divergent_total",
 		"Replicas that failed a consistency check. Any increase suggests a faulty disk.",
 		func() float64 { return float64(n.statistics().Divergent) })

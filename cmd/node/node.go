@@ -70,7 +70,9 @@ type Node struct {
 	sqlListener, rpcListener, httpListener net.Listener
 
 	rpcServer *rpc.Server
-	dialer    *rpc.Dialer
+	dialer    *rpc.Dialer // reaches only members
+	visitor   *rpc.Dialer // reaches any node, but only for the calls of an rpc.Visitor
+	greeter   *greeter
 	transport *rpc.Transport
 	time      *timekeeper.Keeper
 	clock     *hlc.Clock
@@ -97,9 +99,9 @@ type Node struct {
 	sqlMetrics sqlMetrics
 	tracer     *tracing.Tracer // nil without --trace-endpoint
 
-	// initialize passes an init request to the goroutine that waits for a cluster. Each request is the channel for its
-	// response. initAnswer is the channel of the request that was accepted.
-	initialize chan chan error
+	// initAnswer is the outcome of the attempt from initialize that has won the vote.
+	initialize chan initAttempt
+	voter      voter
 	initAnswer chan error
 	// hasIdentity is closed when the node is a member of a cluster, hasRanges when its replicas have been loaded, and
 	// serving when the cluster's ranges can be reached through it.
@@ -127,8 +129,12 @@ type Node struct {
 	running   context.Context // ends when the node stops
 	ballast   *ballast
 
+	// acceptedPlan is the ID of the recovery for which the node is about to restart. It is guarded by accepting.
+	acceptedPlan string
+	accepting    engine.Mutex
+
 	failed chan error
-	// abandon cancels Start with a fatal error.
+	// abandon cancels Start with a fatal error. It has no effect once the node serves.
 	abandon context.CancelCauseFunc
 	// cancel cancels running.
 	cancel    context.CancelFunc
@@ -162,11 +168,12 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	}
 	n := &Node{
 		config: c, drained: make(chan struct{}), leave: make(chan struct{}), started: time.Unix(0, c.Clock()),
-		initialize: make(chan chan error), hasIdentity: make(chan struct{}), serving: make(chan struct{}),
+		initialize: make(chan initAttempt), hasIdentity: make(chan struct{}), serving: make(chan struct{}),
 		failed: make(chan error, 1), time: newTimekeeper(&c),
 	}
 	n.clock = hlc.NewClockFrom(n.time, c.MaxOffset)
 	n.hasRanges = make(chan struct{})
+	n.greeter = newGreeter(n)
 	n.delays.Store(new(cluster.Delays))
 	n.web.registry = console.NewRegistry()
 	n.timings = newTimings(n.web.registry)
@@ -176,6 +183,9 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	if err := n.start(starting); err != nil {
 		if starting.Err() != nil && ctx.Err() == nil {
 			err = context.Cause(starting)
+		}
+		if outdated, ok := errors.AsType[*outdatedError](err); ok {
+			err = n.giveUpOutdated(outdated)
 		}
 		n.close()
 		if n.initAnswer != nil {
@@ -195,6 +205,9 @@ func (n *Node) start(ctx context.Context) error {
 	if err := checkStoreVersion(n.config.FS, n.config.StoreDir, n.config.Binary); err != nil {
 		return err
 	}
+	if err := n.config.checkStoreDirectory(); err != nil {
+		return err
+	}
 	if err := n.loadSecurity(); err != nil {
 		return err
 	}
@@ -208,6 +221,9 @@ func (n *Node) start(ctx context.Context) error {
 	n.serveHTTP()
 	n.dialer = rpc.NewDialer(n.dialFunc())
 	n.rpcServer = rpc.NewServer(n.identify)
+	n.visitor = rpc.NewDialer(n.dialFunc())
+	n.dialer.GreetWith(n.greeter)
+	n.rpcServer.GreetWith(n.greeter)
 	n.handleCalls()
 	n.run(func() { n.serveRPC(running) })
 
@@ -228,6 +244,9 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.applyRecovery(); err != nil {
 		return err
 	}
+	if err := n.openRoster(); err != nil {
+		return err
+	}
 	n.directory = cluster.NewDirectory(n.identity.ClusterID, cluster.Node{
 		ID: n.identity.Node, Incarnation: n.started.UnixNano(), RPCAddress: n.rpcAddress, SQLAddress: n.sqlAddress,
 		HTTPAddress: n.httpListener.Addr().String(), Locality: n.config.Locality, Version: Version,
@@ -235,7 +254,7 @@ func (n *Node) start(ctx context.Context) error {
 		Stores: []cluster.Store{{ID: n.identity.Store}},
 	}, time.Now)
 	close(n.hasIdentity)
-	if err := n.checkCluster(ctx); err != nil {
+	if err := n.introduce(ctx); err != nil {
 		return err
 	}
 	if err := n.resumeClock(); err != nil {
@@ -265,18 +284,6 @@ func (n *Node) run(task func()) {
 	n.tasks.Add(1)
 	go func() { defer n.tasks.Done(); task() }()
 }
-
-// fail reports a fatal error.
-func (n *Node) fail(err error) {
-	n.abandon(err)
-	select {
-	case n.failed <- err:
-	default:
-	}
-}
-
-// Failed returns a channel that receives the node's first fatal error.
-func (n *Node) Failed() <-chan error { return n.failed }
 
 func (n *Node) listen() error {
 	for _, l := range []struct {
@@ -311,7 +318,7 @@ func (n *Node) isSelf(address string) bool {
 func (n *Node) serveRPC(ctx context.Context) {
 	listener := n.secured(n.rpcListener, "rpc", (*certs.Set).ForRPC)
 	if err := n.rpcServer.Serve(ctx, listener); err != nil {
-		n.fail(fmt.Errorf("serving --rpc: %w", err))
+		n.fail(ownListenerFailed, fmt.Errorf("serving --rpc: %w", err))
 	}
 }
 
@@ -364,6 +371,7 @@ func (n *Node) startKV(running context.Context) error {
 	n.rpcServer.HandleKV(n.tracer.Incoming(n.incoming), n.kv)
 	n.run(func() { n.exchange(running) })
 	n.run(func() { n.keepTime(running) })
+	n.run(func() { n.keepRoster(running) })
 	n.run(func() { n.watchDisk(running) })
 	n.run(func() { n.watchSpeed(running) })
 	if n.config.ChartInterval > 0 {
@@ -492,7 +500,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	n.tlsConns.OnEnforce(n.pgwire.TerminateRevoked)
 	n.run(func() {
 		if err := n.pgwire.Serve(running, n.sqlListener); err != nil {
-			n.fail(fmt.Errorf("serving --listen: %w", err))
+			n.fail(ownListenerFailed, fmt.Errorf("serving --listen: %w", err))
 		}
 	})
 	n.ready.Store(true)
@@ -611,6 +619,7 @@ func (n *Node) close() (err error) {
 		}
 		if n.dialer != nil {
 			n.dialer.Close()
+			n.visitor.Close()
 		}
 		<-stored
 		n.tasks.Wait()

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,16 +47,19 @@ func (n *Node) storeFailed(err error) {
 			n.config.Fatal(err)
 		}
 	}
-	n.fail(err)
+	n.fail(ownStoreFailed, err)
 }
 
 // damagedPrefix begins the names of the subdirectories that keep damaged files.
-const damagedPrefix = "damaged-"
+const (
+	damagedPrefix = "damaged-"
+	damagedLayout = damagedPrefix + "20060102T150405.000Z"
+)
 
 const singleNodeOptions = `Acknowledged writes may be missing, so the node does not start. The options are:
   - If the node belongs to a cluster with other nodes, run "cairn start" with --join and their addresses. The node
     then rebuilds itself from them.
-  - Restore the store from a copy, or start with an empty --store and restore a dump.
+  - Keep this store, and restore a copy or a backup into a new directory.
   - Accept the loss and keep the data that is still readable: cairn recover --store=%s
   See docs/how-to/recover.md.`
 
@@ -74,7 +78,7 @@ func (n *Node) replaceDamagedStore(ctx context.Context, damage *engine.DamageErr
 		request = &retireRequest{ClusterID: id.ClusterID, Node: id.Node, Store: id.Store}
 	}
 	for warnAt := time.Now().Add(2 * cluster.DeadAfter); ; {
-		err := n.askToRetire(ctx, peers, request)
+		err := n.askToRetire(ctx, request)
 		if err == nil {
 			break
 		}
@@ -93,7 +97,7 @@ func (n *Node) replaceDamagedStore(ctx context.Context, damage *engine.DamageErr
 		return fmt.Errorf("moving the damaged files of store %s aside: %w", c.StoreDir, err)
 	}
 	c.Logger.Warn("the damaged files were moved aside, and the node joins the cluster with a new ID", "directory", kept,
-		"hint", "delete the directory when cairn_ranges_underreplicated is 0 on all nodes, and check the disk")
+		"hint", "keep the directory until cairn.ranges shows all ranges as healthy, and check the disk")
 	return nil
 }
 
@@ -101,11 +105,15 @@ func (n *Node) replaceDamagedStore(ctx context.Context, damage *engine.DamageErr
 const retireTimeout = 10 * time.Second
 
 // askToRetire returns nil as soon as one of the peers has granted the request.
-func (n *Node) askToRetire(ctx context.Context, peers []string, request *retireRequest) error {
+func (n *Node) askToRetire(ctx context.Context, request *retireRequest) error {
+	peers, err := n.findCluster(ctx)
+	if len(peers) == 0 {
+		return cmp.Or(err, errors.New("no node at the --join addresses belongs to a cluster"))
+	}
 	var errs []error
 	for _, address := range peers {
 		attempt, cancel := context.WithTimeout(ctx, retireTimeout)
-		_, err := rpc.Call[retireRequest, retireResponse](attempt, n.dialer, address, callRetire, request)
+		_, err := rpc.Call[retireRequest, retireResponse](attempt, n.visitor, address, callRetire, request)
 		cancel()
 		if err == nil {
 			return nil
@@ -117,7 +125,7 @@ func (n *Node) askToRetire(ctx context.Context, peers []string, request *retireR
 
 // setAside moves entries of a store into a new subdirectory, durably and in order, and returns that directory.
 func setAside(disk vfs.FS, dir string, names []string) (string, error) {
-	kept := disk.PathJoin(dir, damagedPrefix+time.Now().UTC().Format("20060102T150405.000Z"))
+	kept := disk.PathJoin(dir, time.Now().UTC().Format(damagedLayout))
 	if err := disk.MkdirAll(kept, engine.DirMode); err != nil {
 		return "", err
 	}

@@ -3,17 +3,18 @@ package node
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
-	"reflect"
 	"slices"
 	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/cairndb/cairn/cmd/node/roster"
 	"github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -57,6 +58,16 @@ func (r *Recovery) loses(id kvpb.NodeID) bool {
 	return r != nil && slices.ContainsFunc(r.Lost, func(t kvpb.ReplicaTarget) bool { return t.Node == id })
 }
 
+func (r *Recovery) sides() (sides roster.Recovery) {
+	for _, s := range r.Survivors {
+		sides.Survivors = append(sides.Survivors, s.Node)
+	}
+	for _, t := range r.Lost {
+		sides.Lost = append(sides.Lost, t.Node)
+	}
+	return sides
+}
+
 // lastRange returns the highest range ID that the survivors know, or 0 if the recovery is nil.
 func (r *Recovery) lastRange() kvpb.RangeID {
 	if r == nil {
@@ -96,7 +107,7 @@ func (c Connection) PlanRecovery(ctx context.Context) (*Recovery, error) {
 }
 
 func (c Connection) planRecovery(ctx context.Context, first *reportResponse) (_ *Recovery, err error) {
-	r := &Recovery{ID: uuid.NewString(), ClusterID: first.ClusterID}
+	r := &Recovery{ClusterID: first.ClusterID}
 	var reports []raftstore.StoreReport
 	var silent []kvpb.ReplicaTarget
 	for _, n := range first.Nodes {
@@ -135,14 +146,17 @@ func (c Connection) planRecovery(ctx context.Context, first *reportResponse) (_ 
 	r.Lost = append(r.Lost, silent...)
 	slices.SortFunc(r.Lost, func(a, b kvpb.ReplicaTarget) int { return cmp.Compare(a.Node, b.Node) })
 	r.Lost = slices.Compact(r.Lost)
+	r.ID = r.digest()
 	return r, nil
 }
 
-// sameEffect reports whether two plans make the same changes.
-func (r *Recovery) sameEffect(other *Recovery) bool {
-	sameRange := func(a, b raftstore.RangeRecovery) bool { return reflect.DeepEqual(a.Descriptor, b.Descriptor) }
-	return slices.Equal(r.Survivors, other.Survivors) && slices.Equal(r.Lost, other.Lost) &&
-		slices.Equal(r.Discards, other.Discards) && slices.EqualFunc(r.Ranges, other.Ranges, sameRange)
+// digest is the same for plans that make the same changes, so that commands which run at once carry out one recovery.
+func (r *Recovery) digest() string {
+	effect := fmt.Append(nil, r.ClusterID, r.sides(), r.Discards)
+	for _, x := range r.Ranges {
+		effect = x.Descriptor.Append(effect)
+	}
+	return uuid.NewHash(sha256.New(), uuid.Nil, effect, 8).String()
 }
 
 // Recover carries out a plan and waits until the survivors serve again, or until ctx ends. It changes nothing if the
@@ -152,7 +166,7 @@ func (c Connection) Recover(ctx context.Context, r *Recovery) error {
 	if err != nil {
 		return fmt.Errorf("the plan was not applied: %w", err)
 	}
-	if !r.sameEffect(current) {
+	if r.ID != current.ID {
 		return hint(errors.New("the plan was not applied, because the cluster has changed since it was made"),
 			"run the command again")
 	}
@@ -192,9 +206,18 @@ func (n *Node) handleRecovered(context.Context, *recoveredRequest) (*recoveredRe
 	return &recoveredResponse{ID: n.recovery.ID}, nil
 }
 
+// reportAfterRounds is the number of rounds of gossip after which a node without a quorum reports.
+const reportAfterRounds = 2
+
 var errNoReplicas = errors.New("this node has not loaded its replicas; it is starting, new or damaged")
 
-func (n *Node) handleReport(context.Context, *reportRequest) (*reportResponse, error) {
+func (n *Node) handleReport(ctx context.Context, _ *reportRequest) (*reportResponse, error) {
+	// A survivor that has just been started waits for the lost nodes first, and must then hear of the other survivors.
+	for isClosed(n.hasIdentity) && !n.ready.Load() && n.directory.Self().Heartbeat <= reportAfterRounds {
+		if err := sleep(ctx, witnessPause); err != nil {
+			return nil, err
+		}
+	}
 	if !isClosed(n.hasRanges) {
 		return nil, errNoReplicas
 	}
@@ -212,6 +235,14 @@ func (n *Node) handleRecover(ctx context.Context, r *Recovery) (*recoverResponse
 		slices.ContainsFunc(r.Ranges, func(x raftstore.RangeRecovery) bool { return len(x.Descriptor.Replicas) != 1 }) {
 		return nil, errors.New("the plan is not valid for this node")
 	}
+	n.accepting.Lock()
+	defer n.accepting.Unlock()
+	if (n.recovery != nil && n.recovery.ID == r.ID) || n.acceptedPlan == r.ID {
+		return &recoverResponse{}, nil
+	}
+	if n.acceptedPlan != "" {
+		return nil, errors.New("the node is about to apply another plan")
+	}
 	// The restart must find the descriptors that the node has reported.
 	if err := n.engines.Flush(ctx); err != nil {
 		return nil, err
@@ -219,9 +250,10 @@ func (n *Node) handleRecover(ctx context.Context, r *Recovery) (*recoverResponse
 	if err := n.writeRecovery(r); err != nil {
 		return nil, err
 	}
+	n.acceptedPlan = r.ID
 	n.run(func() {
 		if sleep(n.running, restartDelay) == nil {
-			n.fail(&RestartError{Cause: fmt.Errorf("applying recovery plan %s", r.ID)})
+			n.fail(recoveryConfirmed, &RestartError{Cause: fmt.Errorf("applying recovery plan %s", r.ID)})
 		}
 	})
 	return &recoverResponse{}, nil

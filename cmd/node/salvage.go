@@ -1,9 +1,11 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"slices"
 	"time"
@@ -21,8 +23,15 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 )
 
-// salvageDir is the subdirectory of a store in which a Salvage is prepared.
-const salvageDir = "salvage"
+const (
+	// salvageDir is the subdirectory of a store in which a Salvage is prepared. Renaming it to salvagedDir commits it.
+	salvageDir  = "salvage"
+	salvagedDir = "salvaged"
+	salvageLock = "salvage.lock"
+)
+
+// ErrSalvageCompleted reports that PrepareSalvage has found an interrupted Commit, and has completed it.
+var ErrSalvageCompleted = errors.New("an interrupted recovery has been completed")
 
 // Salvage is a working copy of the readable part of a single node's damaged store. The caller must either commit or
 // abandon it.
@@ -36,8 +45,9 @@ type Salvage struct {
 	// Losses describes the data that damaged SSTables held, whatever its age. It may be missing or outdated.
 	Losses []string
 
-	fs  vfs.FS
-	dir string
+	fs   vfs.FS
+	dir  string
+	lock io.Closer // excludes other salvages
 }
 
 // PrepareSalvage finds out how much of a damaged store is readable, without changing the damaged files.
@@ -55,17 +65,33 @@ func PrepareSalvage(fs vfs.FS, dir string, keys StoreKeys) (*Salvage, error) {
 	if fs, err = keys.unlock(fs, dir); err != nil {
 		return nil, err
 	}
-	s := &Salvage{fs: fs, dir: dir}
+	lock, err := fs.Lock(fs.PathJoin(dir, salvageLock))
+	if err != nil {
+		return nil, hint(fmt.Errorf("locking store %s: %w", dir, err), "wait for any other cairn recover to end")
+	}
+	s := &Salvage{fs: fs, dir: dir, lock: lock}
+	if err := s.prepare(id); err != nil {
+		return nil, errors.Join(err, s.Abandon())
+	}
+	return s, nil
+}
+
+func (s *Salvage) prepare(id *identity) error {
+	fs, dir := s.fs, s.dir
+	if _, err := fs.Stat(fs.PathJoin(dir, salvagedDir)); err == nil {
+		_, err := s.install()
+		return cmp.Or(err, ErrSalvageCompleted)
+	}
 	o := engine.Options{FS: fs, Dir: dir, Logger: slog.New(slog.DiscardHandler)}
 	o.MustExist, o.MustHaveWatermarks, o.VerifyAll = true, true, true
 	engines, err := engine.Open(o)
 	if err == nil {
-		return nil, errors.Join(engines.Close(), hint(fmt.Errorf("store %s is not damaged", dir),
+		return errors.Join(engines.Close(), hint(fmt.Errorf("store %s is not damaged", dir),
 			"start the node; if its cluster has lost its quorum, run: cairn recover --host=RPCADDR"))
 	}
 	damage, damaged := errors.AsType[*engine.DamageError](err)
 	if !damaged {
-		return nil, explainLocked(err)
+		return explainLocked(err)
 	}
 	s.Damage, s.LogIntact = err, damage.LogIntact
 	err = s.try(id, keepAll)
@@ -81,11 +107,9 @@ func PrepareSalvage(fs vfs.FS, dir string, keys StoreKeys) (*Salvage, error) {
 		err = hint(err, "start the node with --join: it rebuilds itself from the other nodes")
 	case err != nil:
 		err = hint(fmt.Errorf("%w; it cannot be salvaged: %w", s.Damage, err),
-			"restore the store from a copy, or start with an empty --store and restore a dump")
-	default:
-		return s, nil
+			"to restore a copy or a backup, "+useNewStore)
 	}
-	return nil, errors.Join(err, s.Abandon())
+	return err
 }
 
 // salvageMethod says what a salvage gives up besides the unreadable data.
@@ -100,7 +124,7 @@ const (
 // try makes the working copy and checks that a node can start with it.
 func (s *Salvage) try(id *identity, method salvageMethod) error {
 	withLog := method != dropLog // dropRanges needs it to know that the store has no peers.
-	if err := s.Abandon(); err != nil {
+	if err := s.fs.RemoveAll(s.fs.PathJoin(s.dir, salvageDir)); err != nil {
 		return err
 	}
 	o := engine.Options{FS: s.fs, Dir: s.fs.PathJoin(s.dir, salvageDir), Logger: slog.New(slog.DiscardHandler),
@@ -195,14 +219,35 @@ func readLatest(state engine.Reader, span kvpb.Span) ([]kvpb.KeyValue, error) {
 
 // Commit replaces the damaged files with the working copy, and returns the directory that keeps the damaged files.
 func (s *Salvage) Commit() (kept string, err error) {
-	if kept, err = setAside(s.fs, s.dir, engine.Entries()); err != nil {
+	err = s.fs.Rename(s.fs.PathJoin(s.dir, salvageDir), s.fs.PathJoin(s.dir, salvagedDir))
+	if err == nil {
+		kept, err = s.install()
+	}
+	return kept, errors.Join(err, s.lock.Close())
+}
+
+// install moves a committed working copy into place. It can be repeated after an interruption.
+func (s *Salvage) install() (kept string, err error) {
+	from := s.fs.PathJoin(s.dir, salvagedDir)
+	left, err := s.fs.List(from)
+	if err != nil {
 		return "", err
 	}
-	if err := moveEntries(s.fs, s.fs.PathJoin(s.dir, salvageDir), s.dir, engine.Entries()); err != nil {
+	// Once the first entry has been moved in, those that the copy no longer has are not damaged ones.
+	replaced := engine.Entries()
+	if !slices.Contains(left, replaced[0]) {
+		replaced = left
+	}
+	if kept, err = setAside(s.fs, s.dir, replaced); err != nil {
 		return "", err
 	}
-	return kept, s.Abandon()
+	if err := moveEntries(s.fs, from, s.dir, engine.Entries()); err != nil {
+		return "", err
+	}
+	return kept, errors.Join(s.fs.RemoveAll(from), engine.SyncDir(s.fs, s.dir))
 }
 
 // Abandon deletes the working copy.
-func (s *Salvage) Abandon() error { return s.fs.RemoveAll(s.fs.PathJoin(s.dir, salvageDir)) }
+func (s *Salvage) Abandon() error {
+	return errors.Join(s.fs.RemoveAll(s.fs.PathJoin(s.dir, salvageDir)), s.lock.Close())
+}

@@ -109,7 +109,7 @@ func (n *Node) adopt() error {
 	}
 	n.followerReadLag.Store(int64(s.Settings.FollowerReadLag))
 	if s.Membership(next.Node) == cluster.Decommissioned {
-		n.leaveOnce.Do(func() { close(n.leave) })
+		n.noteDecommissioned()
 	}
 	return nil
 }
@@ -153,12 +153,9 @@ func (n *Node) decommissionedError() error {
 func decommissioned(id kvpb.NodeID) *cluster.RefusedError {
 	return &cluster.RefusedError{
 		Message: fmt.Sprintf("this node (%d) was decommissioned and cannot rejoin the cluster", id),
-		Hint:    "to reuse the machine, start it with an empty --store so that it joins as a new node", Gone: true,
+		Hint:    "to let the machine join as a new node, " + useNewStore, Gone: true,
 	}
 }
-
-// Left returns a channel that is closed when this node has been decommissioned. The node should then stop.
-func (n *Node) Left() <-chan struct{} { return n.leave }
 
 // refuse returns the reason why a peer cannot be a member of this cluster, or nil if it can.
 func (n *Node) refuse(from *cluster.Node) *cluster.RefusedError {
@@ -191,7 +188,7 @@ func (n *Node) keepState(ctx context.Context) {
 			cancel()
 		}
 		if err := n.adopt(); err != nil {
-			n.fail(err)
+			n.fail(stateNotAdopted, err)
 			return
 		}
 		n.finishUpgrade(ctx)

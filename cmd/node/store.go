@@ -14,7 +14,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/raftstore/encryption"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/sql/exec"
 )
@@ -28,8 +27,19 @@ func (n *Node) openStore(ctx context.Context) error {
 		err = makePrivate(c.StoreDir)
 	}
 	if err != nil {
-		return hint(fmt.Errorf("--store=%s: %w", c.StoreDir, err),
-			"you must own the directory and have write permission")
+		return c.explainInaccessible(err)
+	}
+	// The lock file is the first one that marks the directory as a store.
+	lock, err := engine.LockStore(c.FS, c.StoreDir)
+	if err == nil {
+		err = lock.Close()
+	}
+	if err != nil {
+		return explainLocked(err)
+	}
+	if _, err := c.FS.Stat(c.FS.PathJoin(c.StoreDir, salvagedDir)); err == nil {
+		return hint(fmt.Errorf("the recovery of store %s was interrupted", c.StoreDir),
+			"complete it with: cairn recover --store=%s", c.StoreDir)
 	}
 	n.ballast = newBallast(c.FS, c.StoreDir, c.Ballast, c.Logger)
 	var capacity int64
@@ -101,14 +111,12 @@ func checkUnused(e *engine.Engines) error {
 }
 
 // dataEntries returns the names of the files and directories that hold a store's data, apart from its identity.
-func dataEntries() []string { return append(engine.Entries(), recoveryFile) }
+func dataEntries() []string { return append(engine.Entries(), recoveryFile, voteFile) }
 
 // makePrivate revokes the permissions of the group and of others on the entries of a store, which a copy of a store
 // may have. It does the same for the store's directory, unless that also contains other files.
 func makePrivate(dir string) error {
-	own := append(dataEntries(), identityFile, identityCopy, salvageDir, "ballast", "incoming", "temporary")
-	own = append(own, chartsFile, chartsFile+".new")
-	own = append(own, encryption.KeyringFiles()...)
+	own := storeEntries()
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err

@@ -41,7 +41,7 @@ func (n *Node) serveHTTP() {
 	listener := n.secured(n.httpListener, "http", (*certs.Set).ForClients)
 	n.run(func() {
 		if err := n.web.server.Serve(listener); err != nil && !errors.Is(err, http.ErrServerClosed) {
-			n.fail(fmt.Errorf("serving --http: %w", err))
+			n.fail(ownListenerFailed, fmt.Errorf("serving --http: %w", err))
 		}
 	})
 }

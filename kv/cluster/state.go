@@ -201,7 +201,7 @@ func (s *State) PlanRecommission(ids []kvpb.NodeID, exists func(kvpb.NodeID) boo
 			return nil, refused(fmt.Sprintf("there is no node %d", id), "cairn node ls shows the cluster's nodes")
 		case m.Membership == Decommissioned:
 			return nil, refused(fmt.Sprintf("node %d was decommissioned and cannot rejoin the cluster", id),
-				"to reuse the machine, start it with an empty --store so that it joins as a new node")
+				"to let the machine join as a new node, name a new directory with --store")
 		case m.Membership == Decommissioning:
 			m.Membership = Active
 			next.Members[id], changed = m, true

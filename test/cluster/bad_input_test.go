@@ -148,14 +148,15 @@ func TestClusterRefusesASecondInitAndForeignStores(t *testing.T) {
 		t.Errorf("a second init: %s", said)
 	}
 	// A store of another cluster, started with this cluster's addresses.
-	foreign := newNode(t, filepath.Join(t.TempDir(), "store"))
-	single := StartSingle(t, foreign.Store)
+	single := StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	single.Signal(t, syscall.SIGTERM)
 	<-single.Exited()
-	said := refused(t, "start", "--insecure", "--store="+foreign.Store, "--listen="+foreign.SQL, "--rpc="+foreign.RPC,
-		"--http="+foreign.HTTP, "--join="+c.Nodes[0].RPC)
-	if !strings.Contains(said, "another cluster") {
-		t.Errorf("a store of another cluster: %s", said)
+	single.arguments = append(single.arguments, "--join="+c.Nodes[0].RPC)
+	single.arguments[0] = "start"
+	single.Start(t)
+	for _, n := range []*Node{single, c.Nodes[0]} {
+		n.waitFor(t, "a report of the stranger", func() bool { return strings.Contains(n.Log(), "another cluster") })
+		n.WaitReady(t)
 	}
 }
 

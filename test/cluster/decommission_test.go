@@ -122,7 +122,7 @@ func TestDecommission(t *testing.T) {
 		t.Errorf("the decommissioned node left with code %d:\n%s", code, tail(leaver.Log(), 2000))
 	}
 	first.expect(t, true, []string{"node 4: decommissioned"}, "node", "decommission", "4")
-	first.expect(t, false, []string{"node 4 was decommissioned", "empty --store"}, "node", "recommission", "4")
+	first.expect(t, false, []string{"node 4 was decommissioned", "new directory"}, "node", "recommission", "4")
 	first.expect(t, true, []string{"decommissioned"}, "node", "status")
 	leaver.Start(t)
 	wait.Receive(t, "the node's exit", leaver.Exited())

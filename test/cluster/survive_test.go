@@ -185,6 +185,8 @@ func (c *Cluster) transferLease(ctx context.Context, to int) error {
 	defer dialer.Close()
 	for {
 		for _, n := range c.Nodes {
+			poseAsMember(ctx, dialer, n)
+			poseAsMember(ctx, dialer, holder)
 			_, err := dialer.Sender(n.RPC).Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{
 				{Kind: kvpb.AdminTransferLease, Key: keys.ClusterID, Admin: &kvpb.AdminArgs{Store: store}}}})
 			if err != nil {
@@ -241,4 +243,13 @@ func TestAcknowledgedRowsSurviveTheLossOfAllNodes(t *testing.T) {
 	}
 	w.waitFor(t, 100)
 	w.verify(t, c.Nodes[2])
+}
+
+// poseAsMember makes a node accept batches without a greeting, by gossiping like a member of release 0.1.0. The node
+// learns nothing from that gossip, because it names no valid binary. A failure shows when the batch is refused.
+func poseAsMember(ctx context.Context, d *rpc.Dialer, n *Node) {
+	exchange := rpc.Call[cluster.ExchangeRequest, cluster.ExchangeResponse]
+	if r, err := exchange(ctx, d, n.RPC, "Exchange", &cluster.ExchangeRequest{}); err == nil {
+		_, _ = exchange(ctx, d, n.RPC, "Exchange", &cluster.ExchangeRequest{ClusterID: r.ClusterID})
+	}
 }

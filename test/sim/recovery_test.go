@@ -66,9 +66,10 @@ func TestRecoveryFromOneOfThree(t *testing.T) {
 		r.checkComplete()
 		r.write(4, 100)
 
-		if err := r.start(lost); err == nil || !strings.Contains(err.Error(), "decommissioned") {
-			t.Fatalf("starting a lost node returned %v", err)
-		}
+		// The lost node cannot tell the survivor from a copy that was recovered for a rehearsal, so it only waits.
+		lost.Start()
+		r.awaitHealth(lost, http.StatusServiceUnavailable, "decommissioned")
+		lost.Kill()
 		lost.Disk().Replace(crashfs.New())
 		r.must(r.start(lost))
 		r.checkRebuilt(damaged, oldID)

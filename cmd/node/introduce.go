@@ -1,0 +1,185 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/cairndb/cairn/cmd/node/roster"
+	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/rpc"
+)
+
+// This file has the checks that a node makes before its replicas start, so that an old copy or a clone of a store
+// neither votes nor displaces the original.
+
+// probe asks the node at an address who it is, and tells it nothing. Every release answers gossip that names no cluster
+// with the ID of its own.
+func (n *Node) probe(ctx context.Context, address string) (*gossipResponse, error) {
+	ctx, cancel := context.WithTimeout(ctx, silentAfter)
+	defer cancel()
+	return rpc.Call[gossipRequest, gossipResponse](ctx, n.visitor, address, callExchange, &gossipRequest{})
+}
+
+// sighting is the answer to a probe.
+type sighting struct {
+	address string
+	*gossipResponse
+}
+
+// node returns the ID of the node that has answered, or 0 for release 0.1.0.
+func (s sighting) node() kvpb.NodeID {
+	if s.Greeting == nil {
+		return 0
+	}
+	return s.Greeting.Node
+}
+
+// probeAll probes all addresses but the node's own at once. It returns the answers in the order of their nodes.
+func (n *Node) probeAll(ctx context.Context, addresses []string) (answers []sighting, failures []error) {
+	addresses = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(addresses))), n.isSelf)
+	responses, errs := make([]*gossipResponse, len(addresses)), make([]error, len(addresses))
+	var probes sync.WaitGroup
+	for i, address := range addresses {
+		probes.Go(func() { responses[i], errs[i] = n.probe(ctx, address) })
+	}
+	probes.Wait()
+	for i, address := range addresses {
+		if errs[i] == nil {
+			answers = append(answers, sighting{address, responses[i]})
+		} else {
+			failures = append(failures, fmt.Errorf("%s: %w", address, errs[i]))
+		}
+	}
+	slices.SortStableFunc(answers, func(a, b sighting) int { return cmp.Compare(a.node(), b.node()) })
+	return answers, failures
+}
+
+// contacts returns the addresses at which the node looks for members that gossip has not told it about.
+func (n *Node) contacts() []string { return append(n.greeter.roster.Addresses(), n.config.Join...) }
+
+// introduce lets the reachable members check the store, and then tells them that this process runs it. It tells them in
+// order, so that of two copies that start at once, the loser is refused before any member has admitted it.
+func (n *Node) introduce(ctx context.Context) error {
+	members, err := n.awaitWitnesses(ctx)
+	if err != nil {
+		return err
+	}
+	for _, member := range members {
+		// Gossip repeats a failed exchange. A refusal has canceled ctx.
+		attempt, cancel := context.WithTimeout(ctx, silentAfter)
+		_, _ = n.gossip(attempt, member.address)
+		cancel()
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+	}
+	n.greeter.introduced.Store(true)
+	return nil
+}
+
+const (
+	// witnessPatience is how long a starting node waits for a member that may know a newer copy of its store.
+	witnessPatience = cluster.DeadAfter
+	witnessPause    = 100 * time.Millisecond
+)
+
+// awaitWitnesses returns the reachable members once all have answered, or one that serves, or after witnessPatience. A
+// node with a new address always waits that long, because the original of a fresh clone needs time to get ahead.
+func (n *Node) awaitWitnesses(ctx context.Context) ([]sighting, error) {
+	peers := n.greeter.roster.Peers()
+	for deadline := time.Now().Add(witnessPatience); ; {
+		members, err := n.findMembers(ctx)
+		if err != nil || len(peers) == 0 || time.Now().After(deadline) {
+			return members, err
+		}
+		isMissing := func(id kvpb.NodeID) bool {
+			return !slices.ContainsFunc(members, func(s sighting) bool { return s.node() == id })
+		}
+		isServing := func(s sighting) bool { return s.Ready || s.Greeting == nil }
+		if !n.hasMoved() && (slices.ContainsFunc(members, isServing) || !slices.ContainsFunc(peers, isMissing)) {
+			return members, nil
+		}
+		if err := sleep(ctx, witnessPause); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// hasMoved reports whether the cluster does not know the node by its current address.
+func (n *Node) hasMoved() bool {
+	return n.greeter.roster.Member(n.identity.Node).Address != n.rpcAddress
+}
+
+// findMembers returns the reachable members, or an error if one of them objects to the store.
+func (n *Node) findMembers(ctx context.Context) (members []sighting, _ error) {
+	answers, _ := n.probeAll(ctx, n.contacts())
+	for _, s := range answers {
+		verdict := roster.Admitted
+		if s.Greeting != nil {
+			verdict = n.greeter.roster.Judge(s.Greeting)
+		} else if n.greeter.admitGossip(s.address, s.ClusterID, nil) != nil {
+			continue
+		}
+		if n.hasMoved() && (verdict == roster.Admitted || verdict == roster.Twin) {
+			if err := n.checkNotCopied(ctx, s.address); err != nil {
+				return nil, err
+			}
+		}
+		if verdict == roster.Admitted || verdict == roster.Starting {
+			members = append(members, s)
+		} else {
+			_ = n.greeter.reject(s.Greeting, verdict) // An objection to the store cancels ctx.
+		}
+	}
+	return members, context.Cause(ctx)
+}
+
+// outdatedError ends the start of a node whose store is an old copy.
+type outdatedError struct {
+	witness     kvpb.NodeID
+	lastAddress string // of the newer copy
+}
+
+func (e *outdatedError) Error() string {
+	return fmt.Sprintf("it is a copy, and node %d has seen a newer one at %s", e.witness, e.lastAddress)
+}
+
+// giveUpOutdated returns the error with which an old copy of a store fails to start. A copy that has replaced the newer
+// one has forgotten votes and writes, and is rebuilt like a damaged store. A copy at another address must not be,
+// because the rebuild would decommission the original if that happened to be down.
+func (n *Node) giveUpOutdated(e *outdatedError) error {
+	if e.lastAddress == n.rpcAddress {
+		return &RestartError{Cause: n.engines.MarkDamaged(e)}
+	}
+	return hint(fmt.Errorf("store %s cannot be node %d: %w", n.config.StoreDir, n.identity.Node, e),
+		"use the newer copy; to add a node, "+useNewStore)
+}
+
+// checkNotCopied returns an error if the peer at address knows another running process with this node's identity. Two
+// such processes could vote twice in one election. A peer that does not answer proves nothing.
+func (n *Node) checkNotCopied(ctx context.Context, address string) error {
+	ctx, cancel := context.WithTimeout(ctx, silentAfter)
+	defer cancel()
+	known, err := rpc.Call[nodesRequest, nodesResponse](ctx, n.visitor, address, callNodes, &nodesRequest{})
+	if err != nil {
+		return nil
+	}
+	for _, other := range known.Nodes {
+		if other.ID != n.identity.Node || !other.Live || n.isSelf(other.RPCAddress) {
+			continue
+		}
+		// The node may simply have moved to a new address, so the old one must answer.
+		r, err := rpc.Call[reportRequest, reportResponse](ctx, n.visitor, other.RPCAddress, callReport,
+			&reportRequest{})
+		if err == nil && r.ClusterID == n.clusterID() && r.Node == other.ID {
+			return hint(fmt.Errorf("store %s is a copy of the store of node %d, which is running at %s",
+				n.config.StoreDir, other.ID, other.RPCAddress), "to add a node, "+useNewStore)
+		}
+	}
+	return nil
+}

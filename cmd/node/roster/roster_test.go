@@ -1,0 +1,129 @@
+package roster
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+)
+
+// trio is a cluster whose nodes have all heard from each other.
+type trio struct {
+	a, b, c *Roster
+	tokens  uint32
+}
+
+func newTrio() *trio {
+	x := new(trio)
+	x.a, x.b, x.c = x.start(1, Record{}), x.start(2, Record{}), x.start(3, Record{})
+	gossip(x.a, x.b, x.c)
+	return x
+}
+
+func (x *trio) start(id kvpb.NodeID, stored Record) *Roster {
+	x.tokens++
+	r := New(Process{ClusterID: "c", Node: id, Address: fmt.Sprint(id)}, stored, []string{"seed"}, x.tokens)
+	save(r)
+	return r
+}
+
+// recoverA returns node 1 after a recovery without the other two.
+func (x *trio) recoverA() *Roster {
+	stored := save(x.a)
+	stored.Recovery = Recovery{Survivors: []kvpb.NodeID{1}, Lost: []kvpb.NodeID{2, 3}}
+	return x.start(1, stored)
+}
+
+func save(r *Roster) Record {
+	record, _ := r.Unsaved()
+	r.Saved(record)
+	return record
+}
+
+func gossip(nodes ...*Roster) {
+	for range 2 {
+		for _, from := range nodes {
+			save(from)
+			for _, to := range nodes {
+				to.Admit(from.Greeting())
+			}
+		}
+	}
+}
+
+func TestVerdicts(t *testing.T) {
+	for _, c := range []struct {
+		name string
+		// peer returns the node that meets b.
+		peer             func(x *trio) *Roster
+		ofPeer, ofMember Verdict
+	}{
+		{"many unseen restarts", func(x *trio) *Roster {
+			for range 2 * maxRuns {
+				x.a = x.start(1, save(x.a))
+			}
+			return x.a
+		}, Admitted, Admitted},
+		{"old copy that has run alone for long", func(x *trio) *Roster {
+			old := x.start(1, save(x.a))
+			gossip(x.a, x.b)
+			for range 100 {
+				save(old)
+			}
+			return old
+		}, PeerOutdated, SelfOutdated},
+		{"copy from many restarts ago, known through a third node", func(x *trio) *Roster {
+			old := save(x.a)
+			for range 2 * maxRuns {
+				x.a = x.start(1, save(x.a))
+			}
+			gossip(x.a, x.c)
+			gossip(x.c, x.b)
+			return x.start(1, old)
+		}, PeerOutdated, SelfOutdated},
+		{"copy of the cluster that has decommissioned the member", func(x *trio) *Roster {
+			a, c := x.start(1, save(x.a)), x.start(3, save(x.c))
+			gossip(a, c)
+			a.Remove(2)
+			gossip(x.b, x.c)
+			return a
+		}, OtherHistory, OtherHistory},
+		{"clone", func(x *trio) *Roster { return x.start(2, save(x.b)) }, Twin, Twin},
+		{"recovered copy", (*trio).recoverA, OtherRecovery, OtherRecovery},
+		{"nodes that have joined either side of a recovery", func(x *trio) *Roster {
+			peer := x.start(5, Record{})
+			gossip(x.recoverA(), peer)
+			x.b = x.start(4, Record{})
+			gossip(x.b, x.c)
+			return peer
+		}, OtherRecovery, OtherRecovery},
+		{"decommissioned", func(x *trio) *Roster { x.b.Remove(1); return x.a }, PeerGone, SelfGone},
+		{"other cluster", func(x *trio) *Roster { x.a.own.ClusterID = "d"; return x.a }, OtherCluster, OtherCluster},
+		{"other offset", func(x *trio) *Roster {
+			x.a.own.MaxOffset = time.Hour
+			return x.a
+		}, OtherMaxOffset, OtherMaxOffset},
+	} {
+		x := newTrio()
+		peer := c.peer(x)
+		if got := x.b.Admit(peer.Greeting()); got != c.ofPeer {
+			t.Errorf("%s: the member says %q, want %q", c.name, got, c.ofPeer)
+		}
+		if got := peer.Admit(x.b.Greeting()); got != c.ofMember {
+			t.Errorf("%s: the peer says %q, want %q", c.name, got, c.ofMember)
+		}
+	}
+}
+
+func TestOnlyATransplantedStoreForgetsItsPeers(t *testing.T) {
+	for _, c := range []struct {
+		address, join string
+		want          int
+	}{{"1", "other", 2}, {"new", "seed", 2}, {"new", "2", 2}, {"new", "other", 0}} {
+		r := New(Process{Node: 1, Address: c.address}, save(newTrio().a), []string{c.join}, 9)
+		if got := r.Addresses(); len(got) != c.want {
+			t.Errorf("%+v: the node remembers %q", c, got)
+		}
+	}
+}
