@@ -181,6 +181,8 @@ var scenarios = []Scenario{
 	branches(everything.Faults...),
 	light("light, three nodes", 3, keyValue, everything.Faults),
 	light("light, five nodes", 5, keyValue, everything.Faults),
+	mistaken("mistakes", nemesis.Mistakes...),
+	mistaken("mistakes, everything", slices.Concat(nemesis.Mistakes, everything.Faults)...),
 	sickNodes("sick nodes", 3, sicknesses...),
 	sickNodes("sick nodes of five", 5, sicknesses...),
 	light("light, sql", 3, mixedSQL, everything.Faults),

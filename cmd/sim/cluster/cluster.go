@@ -464,7 +464,7 @@ func (c *Cluster) command(fn func(node.Connection) error) error {
 
 // Connection returns the connection for administrative commands to the machine's node.
 func (m *Machine) Connection() node.Connection {
-	return node.Connection{Host: m.Name + ":26357", Insecure: true, Dial: m.cluster.Network.Host("operator").Dial}
+	return node.Connection{Host: m.RPCAddress(), Insecure: true, Dial: m.cluster.Network.Host("operator").Dial}
 }
 
 // logger returns the nodes' logger, which discards everything unless CAIRN_TEST_LOG is set.

@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/network"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
+	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -26,6 +27,8 @@ type Machine struct {
 	clock         *Clock
 	disk          *disk
 	processorWait atomic.Int64 // a time.Duration; see SetProcessorWait
+	moves         atomic.Int32 // the number of calls of ChangeAddress
+	outsider      bool         // see Cluster.Outsider
 
 	mu      sync.Mutex
 	process *process    // guarded by mu; nil if the node is down
@@ -33,6 +36,7 @@ type Machine struct {
 	removed bool        // guarded by mu; the machine is never restarted
 	id      kvpb.NodeID // guarded by mu
 	failure error       // guarded by mu; why the last process stopped itself
+	join    []string    // guarded by mu; see SetJoin
 }
 
 // process is one run of a node, from its start until it stops or crashes.
@@ -88,7 +92,7 @@ func (m *Machine) config(p *process) node.Config {
 	host := p.host
 	c.StoreDir, c.FS, c.Logger = StoreDir, m.disk.fs(), logger().With("node", m.Name)
 	c.Insecure, c.InsecureRemote = true, true
-	c.SQLAddress, c.RPCAddress, c.HTTPAddress = m.Name+":26257", m.Name+":26357", m.Name+":8080"
+	c.SQLAddress, c.RPCAddress, c.HTTPAddress = m.Name+":26257", m.RPCAddress(), m.Name+":8080"
 	c.Cache, c.MaxSQLMemory = node.Bytes(576<<20), node.Bytes(128<<20) // enough for a scan cache
 	c.MaxOffset, c.Clock, c.Monotonic = MaxOffset, m.clock.now, m.clock.monotonic
 	c.Ballast = node.Bytes(0)
@@ -103,14 +107,21 @@ func (m *Machine) config(p *process) node.Config {
 		c.MaxOffset = node.DefaultConfig().MaxOffset
 		c.Transport = nil // The simulation's checks of Raft would serialize all messages.
 	}
+	if m.outsider {
+		return m.configureOutsider(c)
+	}
 	if configure := m.cluster.options.Configure; configure != nil {
 		configure(m.index, &c)
+	}
+	if len(m.join) > 0 {
+		c.Join = m.join
+		return c
 	}
 	// The first machine creates the cluster and the others join it. After a restart, each lists all others.
 	c.SingleNode = m.index == 0 && !m.disk.used
 	for _, other := range m.cluster.Machines() {
 		if other != m && (other.index < m.index || m.disk.used) {
-			c.Join = append(c.Join, other.Name+":26357")
+			c.Join = append(c.Join, other.RPCAddress())
 		}
 	}
 	if m.index == 0 && len(c.Join) == 0 {
@@ -194,7 +205,8 @@ func (p *process) over(err error) {
 	if killed {
 		return
 	}
-	harmed := m.disk.isHarmed()
+	_, damaged := errors.AsType[*engine.DamageError](err)
+	excused := m.outsider || m.disk.isHarmed() || (damaged && m.disk.replaced.Load())
 	p.host.Crash()
 	m.disk.crash(c)
 	m.mu.Lock()
@@ -206,7 +218,7 @@ func (p *process) over(err error) {
 	stopping := c.stopping
 	c.faults["node stopped itself"]++
 	c.mu.Unlock()
-	if !stopping && !harmed && !c.mayStop.Load() {
+	if !stopping && !excused && !c.mayStop.Load() {
 		c.reportf("%s stopped itself: %w", m.Name, err)
 	}
 }

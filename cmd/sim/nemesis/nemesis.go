@@ -289,6 +289,8 @@ func (n *injection) inject() {
 		n.failDisk(f)
 	case DamagedStore:
 		n.damageStore()
+	default:
+		n.makeMistake(mistakes[f])
 	}
 }
 

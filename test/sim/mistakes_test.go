@@ -1,0 +1,108 @@
+package sim
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/cairndb/cairn/cmd/sim/cluster"
+	"github.com/cairndb/cairn/cmd/sim/nemesis"
+	"github.com/cairndb/cairn/test/harness/tier"
+)
+
+// mistaken returns a scenario with mistakes of an operator, during which the clients keep writing.
+func mistaken(name string, faults ...nemesis.Fault) Scenario {
+	s := light(name, 3, keyValue, slices.DeleteFunc(slices.Clone(faults), func(f nemesis.Fault) bool {
+		return f == nemesis.Move
+	}))
+	s.Think = time.Second
+	return s
+}
+
+func TestEachMistake(t *testing.T) {
+	tier.Integration(t)
+	for _, f := range nemesis.Mistakes {
+		s := mistaken(string(f), f)
+		s.For = 20 * time.Second
+		t.Run(s.Name, func(t *testing.T) { Seeds(t, 1, func(t *testing.T, seed uint64) { Run(t, s, seed) }) })
+	}
+}
+
+// TestUnnoticedOldCopyCostsNoFurtherNode puts back a store while its only witness is down. The old copy and the lagging
+// node cannot know, and go on. The witness must then keep its data, and must not disturb them.
+func TestUnnoticedOldCopyCostsNoFurtherNode(t *testing.T) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
+		witness, lagging, m := r.Machines()[0], r.Machines()[1], r.Machines()[2]
+		r.Await("all replicas have caught up", r.IsCaughtUp)
+		lagging.Kill()
+		old := m.Disk().Copy()
+		r.write(20, 100)
+		time.Sleep(4 * time.Second)
+		witness.Kill()
+		m.Kill()
+		// They run as outsiders, because the cluster's checks would rightly object to their votes.
+		a, b := m.Squatter(), lagging.Squatter()
+		a.Disk().Replace(old)
+		b.Disk().Replace(lagging.Disk().Files())
+		defer a.Kill()
+		defer b.Kill()
+		b.Start()
+		r.must(r.start(a))
+		witness.Start()
+		r.awaitHealth(witness, http.StatusServiceUnavailable, "different copies of a store")
+		a.Stop()
+		r.must(r.start(a))
+		r.must(errors.Join(witness.Failure(), b.Failure()))
+	})
+}
+
+// TestNewNodeJoinsTheMajority has a stranger at the first of the --join addresses.
+func TestNewNodeJoinsTheMajority(t *testing.T) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
+		dead, member := r.Machines()[0], r.Machines()[1]
+		r.Await("all replicas have caught up", r.IsCaughtUp)
+		dead.Kill()
+		stranger := dead.Squatter()
+		defer stranger.Kill()
+		r.must(r.start(stranger))
+		if r.Join().Node().ClusterID() != member.Node().ClusterID() {
+			t.Error("the new node has joined the stranger")
+		}
+		r.Await("the stranger is reported", func(context.Context) bool {
+			_, metrics := r.page(member, "/metrics")
+			return strings.Contains(metrics, "\ncairn_nodes_ignored 1\n")
+		})
+	})
+}
+
+// TestInitNeedsAMajority also checks that a vote outlasts a restart while its candidate may have a cluster.
+func TestInitNeedsAMajority(t *testing.T) {
+	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
+		a, b, c := r.Outsider("a"), r.Outsider("b"), r.Outsider("c")
+		for _, m := range []*cluster.Machine{a, b, c} {
+			m.SetJoin(a.RPCAddress(), b.RPCAddress(), c.RPCAddress())
+			defer m.Kill()
+		}
+		initialize := func(m *cluster.Machine, want string) {
+			t.Helper()
+			m.Start()
+			r.awaitHealth(m, http.StatusServiceUnavailable, "")
+			if _, err := m.Connection().Init(t.Context()); !strings.Contains(fmt.Sprint(err), want) {
+				t.Fatalf("init on %s returned %v, want %s", m.Name, err, want)
+			}
+		}
+		initialize(a, "2 of the 3 nodes")
+		b.SetJoin(b.RPCAddress()) // It votes, but does not join.
+		b.Start()
+		initialize(a, "<nil>")
+		a.Kill()
+		b.Kill()
+		b.Start()
+		initialize(c, "an earlier command may have created one")
+	})
+}
