@@ -39,7 +39,7 @@ drill.manifest: deps ## apply the Kubernetes manifests to a temporary API server
 	$(DRILL) kubernetes
 
 drill.guide: deps ## run the guides to running, securing, encrypting, upgrading and recovering a cluster (FROM=...)
-	$(DRILL) run,secure,encrypt,upgrade,recover,outage,full-disk
+	$(DRILL) run,grow,secure,encrypt,upgrade,recover,outage,full-disk
 
 drill.rolling: deps ## restart or upgrade each node in turn under pgbench (ROUNDS=20, FROM=...)
 	CAIRN_BINARY=$(DEPLOYED) $(TEST) -count=1 -v ./test/cluster -run Rolling \
