@@ -20,8 +20,6 @@ func branchCommand() *cobra.Command {
 time. The parent's clients keep working while it is made, and afterwards the two
 are independent. A branch runs no scheduled jobs, subscriptions or changefeeds,
 and other roles cannot connect to it until you grant them CONNECT.`,
-		Args: cobra.NoArgs, // "cairn branch NAME" must not look like a success.
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	list := &cobra.Command{Use: "list", Short: "List the branches", Args: cobra.NoArgs}
 	cmd.AddCommand(branchCreateCommand(), branchDropCommand(),

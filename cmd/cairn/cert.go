@@ -150,6 +150,7 @@ func certRevokeCommand() *cobra.Command {
 	var numbers []string
 	cmd := &cobra.Command{
 		Use:   "revoke [FILE.crt...]",
+		Args:  cobra.ArbitraryArgs,
 		Short: "Add certificates to the CA's revocation list",
 		RunE: func(cmd *cobra.Command, files []string) error {
 			if len(files)+len(numbers) == 0 {

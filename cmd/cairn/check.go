@@ -18,6 +18,7 @@ import (
 func checkCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check [TABLE...]",
+		Args:  cobra.ArbitraryArgs,
 		Short: "Verify that indexes match their tables and that constraints hold",
 		Long: `Compare every index with its table, in both directions, and verify NOT NULL,
 CHECK, domain, unique and foreign key constraints. Without arguments, all tables

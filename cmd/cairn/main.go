@@ -12,7 +12,7 @@ import (
 	"github.com/cairndb/cairn/cmd/node"
 )
 
-func main() {
+func rootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "cairn",
 		Short: "A distributed SQL database that is compatible with PostgreSQL",
@@ -39,7 +39,14 @@ To run a cluster, see "cairn start --help".`,
 		jobCommand())
 	root.AddCommand(changefeedCommand(), extensionCommand(), branchCommand())
 	root.AddCommand(sqlCommand(), debugCommand(), migrateCommand(), simCommand())
-	if err := root.Execute(); err != nil {
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	rejectUnknownArguments(root)
+	return root
+}
+
+func main() {
+	if err := rootCommand().Execute(); err != nil {
 		fmt.Fprintln(os.Stderr, "cairn: "+err.Error())
 		var hinted *node.HintError
 		if errors.As(err, &hinted) {

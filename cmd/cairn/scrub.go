@@ -19,6 +19,7 @@ func scrubCommand() *cobra.Command {
 	var statusOnly bool
 	cmd := &cobra.Command{
 		Use:   "scrub [ID…] --host=RPCADDR",
+		Args:  cobra.ArbitraryArgs,
 		Short: "Verify the stores of nodes and repair any damage",
 		Long: `Read every block of the SSTables of the named nodes, or of all nodes, and verify
 its checksum. The nodes take turns. A node that finds damage restarts and repairs
