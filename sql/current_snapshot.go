@@ -27,6 +27,9 @@ type currentSnapshot struct {
 
 // endTransactionID releases the transaction's number, if it has one. It counts as running until the delay has passed.
 func (s *Session) endTransactionID(delay time.Duration) {
+	if s.tx.isTracked() {
+		s.server.outcomes.End(s.tx.xid)
+	}
 	if s.tx.xid != 0 {
 		s.server.xids.End(s.tx.xid, s.server.config.Clock.Now().Add(delay))
 		s.tx.xid = 0

@@ -132,7 +132,8 @@ func conflicting(t kvpb.TxnMeta) string {
 // completionUnknown returns the error for a commit whose outcome is unknown.
 func completionUnknown() *pgerror.Error {
 	return pgerror.New(pgerror.StatementCompletionUnknown, "it is not known whether the transaction was committed").
-		WithHint("Check whether its changes are visible before you retry it.")
+		WithHint("Before you retry it, pass its pg_current_xact_id() to pg_xact_status() on any node, " +
+			"or check whether its changes are visible.")
 }
 
 // isAmbiguous reports whether the outcome of a commit is unknown.

@@ -226,20 +226,27 @@ func (n *notifications) commitAndNotify(ctx context.Context) error {
 	s := n.session
 	kv := s.tx.kv
 	commit := func(ctx context.Context, t *txn.Txn) error {
+		if err := s.tx.recordCommit(ctx, t); err != nil {
+			return err
+		}
+		if len(n.pending) == 0 {
+			return t.Commit(ctx)
+		}
 		return s.server.queue.Commit(ctx, t, n.database, n.pending)
 	}
+	addsWrites := len(n.pending) > 0 || s.tx.isTracked()
 	if kv != nil {
-		if len(n.pending) > 0 && kv.HasWrites() {
+		if addsWrites && kv.HasWrites() {
 			return commit(ctx, kv)
 		}
 		if err := kv.Commit(ctx); err != nil {
 			return err
 		}
 	}
-	if len(n.pending) == 0 {
+	if !addsWrites {
 		return nil
 	}
-	// The notifications are the transaction's only effect. They get a KV transaction of their own, so that the
+	// The notifications and the outcome are the only writes. They get a KV transaction of their own, so that the
 	// transaction may be read-only, and cannot fail because what it has read has changed.
 	return s.server.config.DB.Run(ctx, txn.Options{Name: "notify"}, commit)
 }

@@ -57,6 +57,9 @@ func (s *Server) Answer(ctx context.Context, r *peer.Request) *peer.Answer {
 	if r.Floor != nil {
 		s.answerFloor(ctx, r.Floor, a)
 	}
+	if r.IsOpen != 0 {
+		a.Found = s.outcomes.IsOpen(r.IsOpen)
+	}
 	if r.Window != nil {
 		a.Found = s.config.DB.CloseWindow(*r.Window)
 	}

@@ -14,6 +14,7 @@ var rewoundFields = map[sessionPart]string{
 	portalPart{}: "portals",
 	transactionPart{}: `tx.state tx.kv tx.catalog tx.transactionModes tx.savepoints tx.statements tx.ranDDL audit
 		tx.showedTemporary tx.xid tx.recentXID tx.orderedXID tx.changed tx.guardsHistory tx.firstDraw tx.slow
+		tx.trackedXID
 		tx.lockedRows types.StatementTime types.TransactionTime types.ExpiryTime`,
 	advisoryPart{}:     "advisory",
 	constraintPart{}:   "tx.deferred",

@@ -26,6 +26,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/admission"
 	"github.com/cairndb/cairn/sql/session/audit"
 	"github.com/cairndb/cairn/sql/session/monitor"
+	"github.com/cairndb/cairn/sql/session/outcome"
 	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/session/querystats"
 	"github.com/cairndb/cairn/sql/session/rolebudget"
@@ -108,6 +109,7 @@ type Server struct {
 	started     int64            // a timestamptz
 	statements  atomic.Int64
 	xids        *catalog.TransactionIDs
+	outcomes    *outcome.Log
 	floors      sync.Map    // from a kvpb.NodeID to a uint64 below which that node gives out no transaction IDs
 	notifying   atomic.Bool // notifying is set while notifyPeers has requests in flight.
 	notifiers   sync.WaitGroup
@@ -148,6 +150,9 @@ func NewServer(c Config) (*Server, error) {
 	s.defaults = settings.Defaults().With(settings.Builtin("ssl"), settings.OnOff(c.TLS))
 	s.peers = peer.Cluster{Node: c.Node, Local: s.Answer, Transport: c.Peers, Logger: c.Logger}
 	s.started, s.xids = s.now(), catalog.NewTransactionIDs(c.DB.NonTransactional(), c.Clock.Now())
+	s.outcomes = outcome.NewLog(outcome.Config{
+		DB: c.DB, Node: c.Node, Logger: c.Logger, IsOpenOn: s.isOpenOn, IsPrepared: s.isPrepared,
+	})
 	queue := notify.Config{DB: c.DB, Node: c.Node, Logger: c.Logger}
 	if c.Peers != nil {
 		queue.Peers = queuePeers{c.Peers}
@@ -213,6 +218,7 @@ func (s *Server) Close() {
 	s.notifiers.Wait()
 	s.contention.Close()
 	s.queue.Close()
+	s.outcomes.Close()
 	s.xids.Close()
 }
 

@@ -160,6 +160,10 @@ func (s *sessionFunctions) ShownTransactionID(ctx context.Context, assign bool) 
 	if err := s.server.orderTransactionID(ctx, id); err != nil {
 		return 0, err
 	}
+	s.tx.trackedXID = id
+	if err := s.server.outcomes.Begin(ctx, id); err != nil {
+		return 0, err
+	}
 	s.tx.orderedXID = id
 	return id, nil
 }

@@ -92,6 +92,8 @@ type transaction struct {
 	xid, recentXID uint64
 	// orderedXID is the last number that ShownTransactionID has returned, in any transaction.
 	orderedXID uint64
+	// trackedXID is the last number that has been passed to outcome.Log.Begin, in any transaction.
+	trackedXID uint64
 	// firstDraw is the time of the first call of nextval, or zero.
 	firstDraw hlc.Timestamp
 	// slow is set once a statement of the block has taken slowStatement.
@@ -573,6 +575,7 @@ func (s *Session) failTransaction() {
 			// Undo the block now instead of at ROLLBACK. Other sessions then need not wait for its locks, and a short
 			// statement_timeout that it has set does not apply to the ROLLBACK itself.
 			_ = s.rewind(context.Background(), &s.tx.start, failed) // Only a return to a savepoint can fail.
+			s.endTransactionID(0)
 		}
 	}
 }

@@ -107,6 +107,9 @@ func (s *Session) prepareKV(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
+	if err := s.recordPreparedCommit(ctx); err != nil {
+		return err
+	}
 	owner, database, err := s.currentIDs(ctx)
 	if err != nil {
 		return err

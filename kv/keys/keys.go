@@ -101,6 +101,9 @@ var (
 	AdvisoryPrefix = []byte("\x03advisory/")
 	// PreparedPrefix + the name of PREPARE TRANSACTION → the transaction and its owner (package sql).
 	PreparedPrefix = []byte("\x03prepared/")
+	// ShownTransactionPrefix and TransactionOutcomePrefix hold the records of sql/session/outcome by transaction ID.
+	ShownTransactionPrefix   = []byte("\x03xid-shown/")
+	TransactionOutcomePrefix = []byte("\x03xid-outcome/")
 )
 
 // Meta returns the directory key of the range that ends at endKey.

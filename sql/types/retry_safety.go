@@ -13,6 +13,7 @@ var retrySafe = nameSet(
 	pg_sleep pg_sleep_for pg_sleep_until mysql_rand mysql_sleep mysql_sysdate mysql_uuid
 	brin_desummarize_range brin_summarize_new_values brin_summarize_range gin_clean_pending_list
 	pg_blocking_pids pg_safe_snapshot_blocking_pids pg_lock_status pg_prepared_xact pg_notification_queue_usage
+	pg_xact_status txid_status
 	pg_isolation_test_session_is_blocked
 	pg_current_logfile pg_hba_file_rules pg_jit_available pg_stat_clear_snapshot pg_partition_ancestors
 	pg_partition_tree pg_database_size pg_indexes_size pg_relation_size pg_table_size pg_tablespace_size

@@ -123,6 +123,8 @@ type ConnectionFunctions interface {
 	// ShownTransactionID returns that number for txid_current, and ensures that all later ones are higher on every
 	// node. Unless assign is set, it returns 0 if the transaction has none.
 	ShownTransactionID(ctx context.Context, assign bool) (uint64, error)
+	// TransactionStatus returns the result of pg_xact_status. The error is 22023 if no node has reserved the number.
+	TransactionStatus(ctx context.Context, id uint64) (status string, known bool, _ error)
 	// RecentTransactionID returns the number from which age(xid) counts. It does not change during the transaction.
 	RecentTransactionID(ctx context.Context) (uint64, error)
 	// CurrentSnapshot lists the transactions whose outcome the statement may not see. The error is 40001 if a node has

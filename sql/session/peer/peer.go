@@ -53,6 +53,8 @@ type Request struct {
 	Scans bool `json:"scans,omitempty"`
 	// Floor asks the node to call catalog.TransactionIDs.RaiseFloor, whose results are Running and Found.
 	Floor *Floor `json:"floor,omitempty"`
+	// IsOpen asks the node to call outcome.Log.IsOpen for this transaction ID, whose result is Found.
+	IsOpen uint64 `json:"isOpen,omitempty"`
 	// Window asks the node to call txn.DB.CloseWindow, whose result is Found.
 	Window *txn.Window `json:"window,omitempty"`
 	// Statements asks for the node's statement statistics, and StatementsInfo only for their summary.

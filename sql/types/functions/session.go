@@ -255,6 +255,11 @@ func defineTransactions(d definitions) {
 	d.session("pg_current_xact_id()", current)
 	d.session("txid_current_if_assigned()", assigned)
 	d.session("pg_current_xact_id_if_assigned()", assigned)
+	status := func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+		return textOrNull(s.TransactionStatus(ctx.Statement(), uint64(a[0].I)))
+	}
+	d.session("txid_status(int8)", status)
+	d.session("pg_xact_status(xid8)", status)
 	d.session("age(xid)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 		const firstNormalID = 3
 		if a[0].I < firstNormalID {
