@@ -26,16 +26,17 @@ func (m *syncMeter) observe(d time.Duration) {
 	m.sumOfSquares += float64(d) * float64(d)
 }
 
-// take returns the mean duration of the syncs since the last call. Each is weighted by its duration, because a long one
-// delays more commits than a short one. Without any syncs it repeats its last result.
-func (m *syncMeter) take() time.Duration {
+// take returns the mean and the total duration of the syncs since the last call. In the mean, each is weighted by its
+// duration, because a long one delays more commits than a short one. Without any syncs it repeats the last mean.
+func (m *syncMeter) take() (mean, total time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.sum > 0 {
 		m.last = time.Duration(m.sumOfSquares / m.sum)
 	}
+	total = time.Duration(m.sum)
 	m.sum, m.sumOfSquares = 0, 0
-	return m.last
+	return m.last, total
 }
 
 // watchSpeed measures the node's delays and compares them with those of its peers, until ctx ends.
@@ -54,11 +55,13 @@ func (n *Node) watchSpeed(ctx context.Context) {
 		} else if sleep(ctx, n.clock.InStep(time.Second)) == nil && len(peers) > 0 {
 			sample.Processor = n.config.ProcessorWait()
 		}
-		sample.Sync = n.timings.syncs.take()
+		var syncTime time.Duration
+		sample.Sync, syncTime = n.timings.syncs.take()
 		if running, ok := n.engines.OldestOperation(); ok && time.Since(running.Began) >= cluster.MinHang {
 			sample.Sync = max(sample.Sync, time.Since(running.Began))
+			syncTime += time.Since(running.Began)
 		}
-		own, condition := detector.Observe(time.Now(), sample, peers)
+		own, condition := detector.Observe(time.Now(), sample, syncTime, peers)
 		n.delays.Store(&own)
 		n.kv.SetSlow(condition)
 		switch {

@@ -34,8 +34,12 @@ const (
 	hangLag = 2
 	// waitsPerSync is how often a sync may have to wait for a processor while it is being timed.
 	waitsPerSync = 8
+	// A disk is idle in a second in which its syncs take less than busySyncTime in all. Those few syncs delay hardly
+	// any commit, and they are untypical, because they may wake the device or coincide with those of its other users.
+	busySyncTime = 20 * time.Millisecond
 	// A node stays slow for minProbation after its delays have become normal, because they may be normal only for lack
-	// of work. The time doubles up to maxProbation if the node relapses within maxProbation.
+	// of work. The time doubles up to maxProbation if the node relapses within maxProbation, unless the cause
+	// was a disk that is now idle.
 	minProbation = time.Minute
 	maxProbation = 16 * time.Minute
 )
@@ -45,30 +49,42 @@ const (
 // Mitigation Framework for Distributed Storage Services" (2019). It performs no I/O. The zero value is ready for use.
 type SlownessDetector struct {
 	samples   []Delays
+	evidence  []Delays // the samples, without the syncs of the seconds in which the disk was idle
 	condition kvpb.Condition
 	probation time.Duration
 	until     time.Time // the end of the last probation
+	busy      time.Time // when the disk was last not idle
 }
 
-// Observe takes the node's own delays in the last second and the delays that its live peers have reported. It returns
-// the delays for the node to report, and its condition.
-func (d *SlownessDetector) Observe(now time.Time, sample Delays, peers []Delays) (Delays, kvpb.Condition) {
+// Observe takes the node's own delays and the total time of its syncs in the last second, and the delays that its live
+// peers have reported. It returns the delays for the node to report, and its condition.
+func (d *SlownessDetector) Observe(
+	now time.Time, sample Delays, syncTime time.Duration, peers []Delays,
+) (Delays, kvpb.Condition) {
 	d.samples = append(d.samples, sample)
+	if syncTime < busySyncTime {
+		sample.Sync = 0
+	} else {
+		d.busy = now
+	}
+	d.evidence = append(d.evidence, sample)
 	if len(d.samples) < slowWindow {
 		return Delays{}, kvpb.Healthy
 	}
 	own := Delays{
 		Sync:      lastingDelay(d.samples, func(s Delays) time.Duration { return s.Sync }),
 		Processor: lastingDelay(d.samples, func(s Delays) time.Duration { return s.Processor }),
-		Hang:      longestHang(d.samples),
+		Hang:      longestHang(d.evidence),
 	}
 	lasting := own
-	lasting.Hang = min(own.Hang, longestHang(d.samples[:slowWindow-hangLag]))
-	d.samples = slices.Delete(d.samples, 0, 1)
+	lasting.Sync = lastingDelay(d.evidence, func(s Delays) time.Duration { return s.Sync })
+	lasting.Hang = min(own.Hang, longestHang(d.evidence[:slowWindow-hangLag]))
+	d.samples, d.evidence = slices.Delete(d.samples, 0, 1), slices.Delete(d.evidence, 0, 1)
 	peers = slices.DeleteFunc(slices.Clone(peers), func(p Delays) bool { return p == Delays{} })
 	verdict := judge(lasting, peers)
+	rested := d.condition == kvpb.SlowDisk && now.Sub(d.busy) >= minProbation
 	switch {
-	case verdict == kvpb.Healthy && now.Before(d.until):
+	case verdict == kvpb.Healthy && now.Before(d.until) && !rested:
 		return own, d.condition
 	case verdict == kvpb.Healthy:
 	case d.condition != kvpb.Healthy:

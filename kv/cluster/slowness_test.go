@@ -45,7 +45,7 @@ func TestSlownessIsRelativeAndLasting(t *testing.T) {
 		var got kvpb.Condition
 		for range step.seconds {
 			now = now.Add(time.Second)
-			_, got = d.Observe(now, step.own, step.peers)
+			_, got = d.Observe(now, step.own, time.Second, step.peers)
 		}
 		if got != step.want {
 			t.Errorf("%s: %s, want %s", step.what, got, step.want)
@@ -58,12 +58,40 @@ func TestSevereDelayEndsAsFastAsItBegins(t *testing.T) {
 	var d SlownessDetector
 	now, normal := time.Unix(0, 0), Delays{Processor: time.Millisecond}
 	for range slowWindow {
-		d.Observe(now, Delays{Processor: SevereDelay}, []Delays{normal})
+		d.Observe(now, Delays{Processor: SevereDelay}, 0, []Delays{normal})
 	}
 	for i := 1; i <= slowWindow; i++ {
-		own, condition := d.Observe(now, normal, []Delays{normal})
+		own, condition := d.Observe(now, normal, 0, []Delays{normal})
 		if (own.Processor >= SevereDelay) != (i < severeSamples) || condition != kvpb.SlowProcessor {
 			t.Errorf("after %d normal samples, the delay is %s and the condition is %v", i, own.Processor, condition)
+		}
+	}
+}
+
+func TestIdleDiskIsNotSlow(t *testing.T) {
+	const ms = time.Millisecond
+	var d SlownessDetector
+	now, peers := time.Now(), []Delays{{Sync: ms / 2}, {Sync: ms / 2}}
+	for _, step := range []struct {
+		what           string
+		seconds, syncs int
+		sync           time.Duration
+		want           kvpb.Condition
+	}{
+		{"with the syncs of heartbeats only", 60, 1, 8 * ms, kvpb.Healthy},
+		{"with an old measurement", 60, 0, 2000 * ms, kvpb.Healthy},
+		{"under load", 11, 50, 8 * ms, kvpb.SlowDisk},
+		{"idle again", 60, 1, 8 * ms, kvpb.Healthy},
+		{"with rare but very slow syncs", 3, 1, 200 * ms, kvpb.SlowDisk},
+		{"idle after that relapse", 60, 1, ms, kvpb.Healthy},
+	} {
+		var got kvpb.Condition
+		for range step.seconds {
+			now = now.Add(time.Second)
+			_, got = d.Observe(now, Delays{Sync: step.sync}, time.Duration(step.syncs)*step.sync, peers)
+		}
+		if got != step.want {
+			t.Errorf("%s: %s, want %s", step.what, got, step.want)
 		}
 	}
 }
