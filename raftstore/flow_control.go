@@ -203,20 +203,6 @@ func (r *Replica) keepsLogLocked() bool {
 		!faultinject.Broken(faultinject.LargeRangesKeepTheLog)
 }
 
-// Lagging returns the nodes whose replicas could not acknowledge a write soon, because they need a snapshot or much of
-// the log, or have not answered yet. It returns nil unless this replica is the leader.
-func (r *Replica) Lagging() (nodes []kvpb.NodeID) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.eachProgressLocked(func(id kvpb.ReplicaID, p tracker.Progress) {
-		follower, _ := replicaByID(r.Descriptor(), id)
-		if p.Match < max(r.mu.log.truncatedIndex, 1) || r.mu.log.bytesBehind(p.Match) > r.logLimit(maxLogBytes) {
-			nodes = append(nodes, follower.Node)
-		}
-	})
-	return nodes
-}
-
 // replicatedLocked returns the index up to which no follower of a large range needs the log. A follower that has not
 // answered this leader may need all of it, and one that is behind its beginning needs none.
 func (r *Replica) replicatedLocked() uint64 {

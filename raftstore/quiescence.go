@@ -87,6 +87,9 @@ func (r *Replica) tick() (active, electing bool) {
 		return false, false
 	}
 	r.tickRaftLocked()
+	applied := r.view.Load().index
+	r.due.tick(applied)
+	r.noteChanged() // The progress of followers changes only while their leader is active.
 	leads, leaderless := r.leads(), r.election.leaderlessTicks
 	long := r.mu.log.bytes > r.logLimit(truncateBytes) || r.flow.backlogged.Load()
 	watched := long || r.mu.log.bytes > r.logLimit(watchBytes)
@@ -97,6 +100,7 @@ func (r *Replica) tick() (active, electing bool) {
 	idle, ready := r.isIdleLocked(), r.mu.commits.due || r.hasReadyLocked()
 	if !ready && idle && r.markIdleLocked() && !long && r.mayQuiesceLocked() {
 		r.quiescence.active = false
+		r.due = dueIndex{index: applied, next: applied}
 		r.mu.inbox = nil // Free the empty slice, because a store has very many quiesced replicas.
 		r.mu.Unlock()
 		return false, false

@@ -47,6 +47,7 @@ type Replica struct {
 	handoff    raftHandoff          // ready.go
 	election   electionState        // election.go
 	quiescence quiescenceState      // quiescence.go
+	due        dueIndex             // progress.go
 	leasing    leaseholderState     // leaseholder.go
 	closed     rangeClosedTimestamp // closed_timestamp.go
 	flow       flowControl          // flow_control.go

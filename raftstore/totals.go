@@ -18,24 +18,31 @@ type Totals struct {
 	LiveBytes, TotalBytes int64
 }
 
-// ReplicaGroup counts a store's ranges that have the same types of replicas on the same nodes. There are few groups
-// however many ranges there are, so it is cheap to determine which ranges a failed node affects.
+// ReplicaGroup counts a store's ranges that have the same types of replicas on the same nodes, and the same Progress.
+// There are few groups however many ranges there are, so it is cheap to determine which ranges a failed node affects.
 type ReplicaGroup struct {
 	// Example is the descriptor of a range that is or was in the group.
-	Example *kvpb.RangeDescriptor
-	// Ranges is the number of ranges, and Led the number of those that the store leads.
-	Ranges, Led int
+	Example  *kvpb.RangeDescriptor
+	Progress Progress
+	Ranges   int
 }
 
 // groupKey identifies a ReplicaGroup. It has room for a change of all of the at most 7 voters.
-type groupKey [14]struct {
-	node kvpb.NodeID
-	kind kvpb.ReplicaType
+type groupKey struct {
+	leader  kvpb.NodeID
+	damaged bool
+	members [14]struct {
+		node kvpb.NodeID
+		kind kvpb.ReplicaType
+		lags bool
+	}
 }
 
-func groupOf(d *kvpb.RangeDescriptor) (key groupKey) {
-	for i, r := range d.Replicas[:min(len(d.Replicas), len(key))] {
-		key[i].node, key[i].kind = r.Node, r.Type
+func groupOf(d *kvpb.RangeDescriptor, p Progress) groupKey {
+	key := groupKey{leader: p.Leader, damaged: p.Damaged}
+	for i, r := range d.Replicas[:min(len(d.Replicas), len(key.members))] {
+		m := &key.members[i]
+		m.node, m.kind, m.lags = r.Node, r.Type, slices.Contains(p.Lagging, r.Node)
 	}
 	return key
 }
@@ -46,6 +53,7 @@ type totalsTracker struct {
 	counting sync.Mutex                // acquired before all other locks
 	totals   Totals                    // guarded by counting
 	groups   map[groupKey]ReplicaGroup // guarded by counting
+	hadGaps  bool                      // guarded by counting; some replica may be counted as damaged
 
 	mu      sync.Mutex // acquired after all other locks
 	changed []*Replica // guarded by mu; contains a replica at most once (see replicaTotals.recount)
@@ -62,6 +70,7 @@ type replicaTotals struct {
 // contribution is one replica's share of the totals.
 type contribution struct {
 	descriptor   *kvpb.RangeDescriptor // nil if the replica is not in the store
+	progress     Progress
 	leads, holds bool
 	live, total  int64
 }
@@ -71,16 +80,15 @@ func (t *totalsTracker) addLocked(p *contribution, sign int) {
 	if p.descriptor == nil {
 		return
 	}
-	key := groupOf(p.descriptor)
+	key := groupOf(p.descriptor, p.progress)
 	group := t.groups[key]
-	group.Example = p.descriptor
+	group.Example, group.Progress = p.descriptor, p.progress
 	group.Ranges += sign
 	t.totals.Replicas += sign
 	t.totals.LiveBytes += int64(sign) * p.live
 	t.totals.TotalBytes += int64(sign) * p.total
 	if p.leads {
 		t.totals.Leaders += sign
-		group.Led += sign
 	}
 	if p.holds {
 		t.totals.Leases += sign
@@ -117,6 +125,13 @@ func (s *Store) ReplicaGroups() []ReplicaGroup {
 	t := &s.totals
 	t.counting.Lock()
 	defer t.counting.Unlock()
+	hasGaps := len(s.Engines.Gaps()) > 0
+	if hasGaps || t.hadGaps { // Gaps open and close in the engine, which does not know the replicas.
+		for _, r := range s.Replicas() {
+			r.noteChanged()
+		}
+	}
+	t.hadGaps = hasGaps
 	t.recountLocked()
 	return slices.Collect(maps.Values(t.groups))
 }
@@ -133,6 +148,7 @@ func (t *totalsTracker) recountLocked() {
 		t.addLocked(&r.totals.counted, -1)
 		t.addLocked(&now, 1)
 		r.totals.counted = now
+		t.hadGaps = t.hadGaps || now.progress.Damaged
 	}
 }
 
@@ -145,7 +161,7 @@ func (r *Replica) contribution() (p contribution) {
 	p.leads = r.leads()
 	r.mu.Unlock()
 	v := r.view.Load()
-	p.descriptor = r.Descriptor()
+	p.descriptor, p.progress = r.Descriptor(), r.Progress()
 	p.holds = p.leads && r.holds(&v.lease) && v.lease.Sequence > v.revoked
 	p.live, p.total = v.stats.LiveBytes, v.stats.KeyBytes+v.stats.ValueBytes
 	return p

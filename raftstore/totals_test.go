@@ -35,17 +35,12 @@ func countAll(s *Store) (t Totals) {
 // checkGroups compares the store's replica groups with a count of all replicas.
 func checkGroups(t *testing.T, s *Store) {
 	t.Helper()
-	got, want := map[groupKey][2]int{}, map[groupKey][2]int{}
+	got, want := map[groupKey]int{}, map[groupKey]int{}
 	for _, g := range s.ReplicaGroups() {
-		got[groupOf(g.Example)] = [2]int{g.Ranges, g.Led}
+		got[groupOf(g.Example, g.Progress)] = g.Ranges
 	}
 	for _, r := range s.Replicas() {
-		counts := want[groupOf(r.Descriptor())]
-		counts[0]++
-		if _, leads := r.Leader(); leads {
-			counts[1]++
-		}
-		want[groupOf(r.Descriptor())] = counts
+		want[groupOf(r.Descriptor(), r.Progress())]++
 	}
 	if !maps.Equal(got, want) {
 		t.Fatalf("store %d has the groups %v, want %v", s.Config.Store, got, want)

@@ -74,8 +74,8 @@ func printNodes(w *tabwriter.Writer, nodes []cluster.Status, full bool) {
 			state = fmt.Sprintf("unreachable for %s", n.Silent.Round(time.Second))
 		case n.Draining:
 			state = "draining"
-		case n.Problem() != "":
-			state += ", " + n.Problem()
+		case n.ProblemAmong(nodes) != "":
+			state += ", " + n.ProblemAmong(nodes)
 		}
 		if n.Membership == cluster.Decommissioning {
 			state += ", decommissioning"

@@ -47,7 +47,7 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 		return float64(n.statistics().Used)
 	})
 	gauge("cairn_ranges_underreplicated",
-		"Ranges with fewer live replicas than they should have. Each range is counted by one node.",
+		"Ranges with too few live replicas that have caught up. The leader counts a range, or else each replica.",
 		func() float64 { return float64(n.statistics().Underreplicated) })
 	gauge("cairn_ranges_unavailable", "Ranges with a replica on this node that have lost their quorum.",
 		func() float64 { return float64(n.statistics().Unavailable) })

@@ -23,21 +23,22 @@ type topology struct{ node *Node }
 
 // Nodes implements feature.Topology.
 func (t topology) Nodes() (all []feature.NodeStatus) {
-	for _, s := range t.node.directory.Nodes() {
-		all = append(all, nodeStatusOf(s))
+	known := t.node.directory.Nodes()
+	for _, s := range known {
+		all = append(all, nodeStatusOf(s, known))
 	}
 	// Gossip does not know a member that has been down since the other nodes started.
 	for id, m := range t.node.directory.State().Members {
 		if !slices.ContainsFunc(all, func(n feature.NodeStatus) bool { return n.ID == id }) {
 			all = append(all, nodeStatusOf(cluster.Status{
-				Node: cluster.Node{ID: id, RPCAddress: m.RPCAddress}, Membership: m.Membership}))
+				Node: cluster.Node{ID: id, RPCAddress: m.RPCAddress}, Membership: m.Membership}, known))
 		}
 	}
 	slices.SortFunc(all, func(a, b feature.NodeStatus) int { return cmp.Compare(a.ID, b.ID) })
 	return all
 }
 
-func nodeStatusOf(s cluster.Status) feature.NodeStatus {
+func nodeStatusOf(s cluster.Status, all []cluster.Status) feature.NodeStatus {
 	n := feature.NodeStatus{
 		ID: s.ID, Status: "live", Membership: cmp.Or(string(s.Membership), "active"), SQLAddress: s.SQLAddress,
 		RPCAddress: s.RPCAddress, HTTPAddress: s.HTTPAddress, Locality: s.Locality, Version: s.Version,
@@ -58,7 +59,7 @@ func nodeStatusOf(s cluster.Status) feature.NodeStatus {
 		}
 	}
 	if s.Live {
-		n.Problem = s.Problem()
+		n.Problem = s.ProblemAmong(all)
 	}
 	if !s.Live {
 		n.Status = "unreachable"
@@ -147,6 +148,8 @@ type rangeReport struct {
 	server.ReplicaStatus
 	// reporters have the newest descriptor, and lagging combines their ReplicaStatus.Lagging.
 	reporters, lagging []kvpb.NodeID
+	// led is set if one of the reporters is the Raft leader, and degraded if that finds the range underreplicated.
+	led, degraded bool
 }
 
 func (reports rangeReports) add(replicas []server.ReplicaStatus) {
@@ -161,6 +164,9 @@ func (reports rangeReports) add(replicas []server.ReplicaStatus) {
 			best.ReplicaStatus = r
 		}
 		best.reporters, best.lagging = append(best.reporters, r.Node), append(best.lagging, r.Lagging...)
+		if !r.Follows {
+			best.led, best.degraded = true, best.degraded || r.Underreplicated
+		}
 		reports[r.Descriptor.Range] = best
 	}
 }
@@ -191,13 +197,13 @@ func (reports rangeReports) ranges() (all []feature.RangeStatus) {
 	}
 	for _, r := range reports.current() {
 		fillGap(r.Descriptor.Start)
-		all, covered = append(all, rangeStatusOf(r.ReplicaStatus)), r.Descriptor.End
+		all, covered = append(all, rangeStatusOf(r)), r.Descriptor.End
 	}
 	fillGap(keys.Max)
 	return all
 }
 
-func rangeStatusOf(r server.ReplicaStatus) feature.RangeStatus {
+func rangeStatusOf(r rangeReport) feature.RangeStatus {
 	s := feature.RangeStatus{
 		ID: r.Descriptor.Range, Start: r.Descriptor.Start, End: r.Descriptor.End, Status: "healthy",
 		LiveBytes: r.LiveBytes, TotalBytes: r.TotalBytes, Reads: r.Reads, Writes: r.Writes, Violation: r.Violation,
@@ -215,7 +221,7 @@ func rangeStatusOf(r server.ReplicaStatus) feature.RangeStatus {
 	}
 	if r.Unavailable {
 		s.Status = "unavailable"
-	} else if r.Underreplicated {
+	} else if !r.led || r.degraded || len(r.lagging) > 0 {
 		s.Status = "underreplicated"
 	}
 	return s

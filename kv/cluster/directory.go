@@ -81,6 +81,8 @@ type Node struct {
 	ClockError time.Duration `json:"clockError,omitempty"`
 	// BrokenLinks lists the nodes that this one reaches only through a third.
 	BrokenLinks []kvpb.NodeID `json:"brokenLinks,omitempty"`
+	// Lagging lists the nodes that lack data of a range that this one leads.
+	Lagging []kvpb.NodeID `json:"lagging,omitempty"`
 }
 
 // Problem describes what is wrong with a running node, or returns "".
@@ -444,3 +446,13 @@ func (d *Directory) Live(id kvpb.NodeID) bool {
 
 // HasLiveNode reports whether a replica's node is live.
 func (d *Directory) HasLiveNode(r kvpb.ReplicaDescriptor) bool { return d.Live(r.Node) }
+
+// ProblemAmong is like Problem, but it also considers what the live nodes report about this one.
+func (n *Node) ProblemAmong(all []Status) string {
+	awaitsNode := func(s Status) bool { return s.Live && slices.Contains(s.Lagging, n.ID) }
+	problem := n.Problem()
+	if problem == "" && slices.ContainsFunc(all, awaitsNode) {
+		return "catching up"
+	}
+	return problem
+}

@@ -151,7 +151,7 @@ func TestCatchUpOutlivesItsSender(t *testing.T) {
 		var sender *testNode
 		for _, n := range c.running() {
 			raft, ok := n.server.store.ReplicaFor([]byte("\x04z"))
-			if ok && slices.Equal(raft.Lagging(), []kvpb.NodeID{absent.server.Node}) {
+			if ok && slices.Equal(raft.Progress().Lagging, []kvpb.NodeID{absent.server.Node}) {
 				sender = n
 			}
 		}

@@ -533,8 +533,9 @@ type Statistics struct {
 	Leaders, Leases int
 	Unquiesced      int // replicas that are not quiesced
 	Used            int // ranges with recent requests
-	// Underreplicated and Unavailable are the results of Server.Replication.
+	// Underreplicated and Unavailable count ranges, and Lagging lists nodes. See rangeHealth.
 	Underreplicated, Unavailable int
+	Lagging                      []kvpb.NodeID
 	// LiveBytes and TotalBytes are the logical sizes of all replicas without and with old MVCC versions.
 	LiveBytes, TotalBytes int64
 	// Reads and Writes are moving averages of the requests per second.
@@ -568,7 +569,7 @@ func (s *Server) Statistics() Statistics {
 		DiskBytes: int64(s.Engines.State.Metrics().DiskSpaceUsage() + s.Engines.Log.Metrics().DiskSpaceUsage()),
 		Divergent: s.divergent.Load(), FollowerReads: s.followerReads.Load(), Unreplicated: s.hasOnlyVoter(),
 	}
-	t.Underreplicated, t.Unavailable = s.Replication()
+	s.countUnhealthy(&t)
 	served := s.served.Load()
 	t.Reads, t.Writes, t.Scans = served.reads, served.writes, served.scans
 	t.SnapshotsSent, t.SnapshotsReceived = s.store.SnapshotBytes()

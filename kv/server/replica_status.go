@@ -10,10 +10,12 @@ type ReplicaStatus struct {
 	Descriptor kvpb.RangeDescriptor
 	Node       kvpb.NodeID
 	// Serves is set if the replica holds the lease, or leads an idle range and will acquire it for the next request.
-	Serves                       bool `json:",omitempty"`
-	Underreplicated, Unavailable bool `json:",omitempty"`
-	// Lagging is the result of raftstore.Replica.Lagging, and also has Node while the replica waits for its repair.
-	Lagging []kvpb.NodeID `json:",omitempty"`
+	Serves bool `json:",omitempty"`
+	// Follows is set unless the replica is the Raft leader, which alone knows the progress of the others.
+	Follows bool `json:",omitempty"`
+	// Underreplicated, Unavailable and Lagging are as in rangeHealth.
+	Underreplicated, Unavailable bool          `json:",omitempty"`
+	Lagging                      []kvpb.NodeID `json:",omitempty"`
 	// Violation describes how the range departs from its placement policy, if it does.
 	Violation string `json:",omitempty"`
 	// LiveBytes and TotalBytes are the logical sizes without and with old MVCC versions.
@@ -26,19 +28,19 @@ type ReplicaStatus struct {
 func (s *Server) ReplicaStatuses(from []byte, limit int) (all []ReplicaStatus) {
 	now := s.Clock.Now()
 	for _, raft := range s.store.ReplicasFrom(from, limit) {
-		d, stats := raft.Descriptor(), raft.Statistics()
+		d, stats, progress := raft.Descriptor(), raft.Statistics(), raft.Progress()
+		health := s.judge(d, progress)
 		status := ReplicaStatus{
-			Descriptor: *d, Node: s.Node, Unavailable: !d.HasQuorum(s.isLive), Underreplicated: s.lacksVoters(d),
-			LiveBytes: stats.LiveBytes, TotalBytes: stats.KeyBytes + stats.ValueBytes, Lagging: raft.Lagging(),
+			Descriptor: *d, Node: s.Node, Follows: progress.Leader != s.Node,
+			Unavailable: health.unavailable, Underreplicated: health.underreplicated, Lagging: health.lagging,
+			LiveBytes: stats.LiveBytes, TotalBytes: stats.KeyBytes + stats.ValueBytes,
 		}
 		if lease := raft.Lease(now); lease.State == raftstore.LeaseExpired {
 			_, status.Serves = raft.Leader()
 		} else {
 			status.Serves = lease.Mine
 		}
-		if raft.HasGaps() {
-			status.Serves, status.Lagging = false, append(status.Lagging, s.Node)
-		}
+		status.Serves = status.Serves && !progress.Damaged
 		status.Violation = s.violation(raft, status.Serves)
 		if r := s.acquireIfActive(raft); r != nil {
 			rates := r.load.rates()

@@ -4,28 +4,64 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/allocator"
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
+	"github.com/cairndb/cairn/raftstore/liveness"
 )
 
-// Replication counts the store's ranges that are short of live replicas.
-//
-// A range is underreplicated if one of its voters is not live, or if it has fewer voters than the cluster's size
-// allows for. Only one node counts it, so that the counts of all nodes can be added: the leader, or the first live
-// replica if there is no quorum. A range without a quorum is also unavailable, which every replica counts.
-func (s *Server) Replication() (underreplicated, unavailable int) {
-	for _, group := range s.store.ReplicaGroups() {
-		d := group.Example
-		if !d.HasQuorum(s.isLive) {
-			unavailable += group.Ranges
-			if first := slices.IndexFunc(d.Replicas, s.isLive); first >= 0 && d.Replicas[first].Node == s.Node {
-				underreplicated += group.Ranges
-			}
-		} else if s.lacksVoters(d) {
-			underreplicated += group.Led
+// rangeHealth is one replica's verdict on its range.
+type rangeHealth struct {
+	// underreplicated is set if a voter is missing, down, lagging or damaged, or if there is no leader to vouch for
+	// the voters. unavailable is set if too few voters could acknowledge a write.
+	underreplicated, unavailable bool
+	// counts is set if the node's metric of underreplicated ranges covers the range. It normally does so only on the
+	// leader, so that the nodes' values can be added. But a replica always counts a fault that only it may know of.
+	counts bool
+	// lagging lists the nodes whose voters lag or are damaged.
+	lagging []kvpb.NodeID
+}
+
+// judge is the only source of a range's health, for the metrics, cairn.ranges, the nodes' statuses and drains.
+func (s *Server) judge(d *kvpb.RangeDescriptor, p raftstore.Progress) (h rangeHealth) {
+	if faultinject.Broken(faultinject.HealthFollowsProgress) {
+		p.Lagging = nil
+	}
+	isUp := func(m kvpb.ReplicaDescriptor) bool {
+		return s.isLive(m) && s.store.PeerStatus(m.Store).Reachability != liveness.Down
+	}
+	isCurrent := func(m kvpb.ReplicaDescriptor) bool { return isUp(m) && !slices.Contains(p.Lagging, m.Node) }
+	led, votes := false, false
+	for _, m := range d.Replicas {
+		if m.Type == kvpb.Learner {
+			continue
+		}
+		led = led || (m.Node == p.Leader && isUp(m))
+		votes = votes || m.Node == s.Node
+		if slices.Contains(p.Lagging, m.Node) || (p.Damaged && m.Node == s.Node) {
+			h.lagging = append(h.lagging, m.Node)
 		}
 	}
-	return underreplicated, unavailable
+	h.unavailable = !d.HasQuorum(isCurrent)
+	h.underreplicated = h.unavailable || !led || len(h.lagging) > 0 || s.lacksVoters(d, isUp)
+	h.counts = p.Leader == s.Node || (votes && (!led || p.Damaged))
+	return h
+}
+
+// countUnhealthy sets Underreplicated, Unavailable and Lagging.
+func (s *Server) countUnhealthy(t *Statistics) {
+	for _, group := range s.store.ReplicaGroups() {
+		h := s.judge(group.Example, group.Progress)
+		if h.unavailable {
+			t.Unavailable += group.Ranges
+		}
+		if h.underreplicated && h.counts {
+			t.Underreplicated += group.Ranges
+		}
+		t.Lagging = append(t.Lagging, h.lagging...)
+	}
+	slices.Sort(t.Lagging)
+	t.Lagging = slices.Compact(t.Lagging)
 }
 
 func (s *Server) isLive(r kvpb.ReplicaDescriptor) bool {
@@ -33,14 +69,14 @@ func (s *Server) isLive(r kvpb.ReplicaDescriptor) bool {
 }
 
 // lacksVoters reports whether a range has fewer live voters than it should.
-func (s *Server) lacksVoters(d *kvpb.RangeDescriptor) bool {
+func (s *Server) lacksVoters(d *kvpb.RangeDescriptor, isUp func(kvpb.ReplicaDescriptor) bool) bool {
 	voters, liveVoters, wanted := 0, 0, 0
 	for _, r := range d.Replicas {
 		if r.Type != kvpb.Voter {
 			continue
 		}
 		voters++
-		if s.isLive(r) {
+		if isUp(r) {
 			liveVoters++
 		}
 	}
