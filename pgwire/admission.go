@@ -122,6 +122,9 @@ func (s *Server) dropStalledLogin() bool {
 func (s *Server) admit(c *connection, superuser bool) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if err := s.config.Refusal(); err != nil { // The answer may have changed during the authentication.
+		return err
+	}
 	switch free := s.config.MaxConnections - s.sessions; {
 	case free <= 0:
 		return pgerror.New(pgerror.TooManyConnections, "sorry, too many clients already")

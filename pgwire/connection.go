@@ -225,7 +225,7 @@ func (c *connection) readFailed(err error) (ends bool, reason *pgerror.Error) {
 			_, reason = c.session.IdleTimeout()
 			return true, reason
 		}
-		// Drain or a notification has woken the connection. The next read decides whether it may continue.
+		// CloseIdle or a notification has woken the connection. The next read decides whether it may continue.
 		c.hasLimit = true
 		return false, nil
 	case errors.Is(err, io.EOF) && c.session.Status() == 'I':

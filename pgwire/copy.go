@@ -83,7 +83,7 @@ func (c *connection) readDuring(ctx context.Context) (kind byte, body []byte, er
 		if !errors.Is(err, os.ErrDeadlineExceeded) {
 			return 0, nil, c.lostInCopy(err)
 		}
-		// The deadline may be that of an idle timeout or of Drain, neither of which ends a statement.
+		// The deadline may be that of an idle timeout or of CloseIdle, neither of which ends a statement.
 		_ = c.conn.SetReadDeadline(time.Time{})
 	}
 	return 0, nil, ctx.Err()

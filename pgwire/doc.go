@@ -13,7 +13,7 @@
 //
 // # Concurrency
 //
-// Each connection has one goroutine, which reads the client's messages and runs its statements. Server.Drain and
+// Each connection has one goroutine, which reads the client's messages and runs its statements. Server.CloseIdle and
 // Server.Close run on other goroutines, and only set deadlines, terminate sessions and close sockets. A timer
 // sends the notices of a long statement (notices.go).
 //

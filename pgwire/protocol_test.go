@@ -579,9 +579,7 @@ func TestDrain(t *testing.T) {
 	t.Run("idle clients leave at once", func(t *testing.T) {
 		p := newPeer(t)
 		p.start()
-		if err := p.pgwire.Drain(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		p.pgwire.CloseIdle(true)
 		p.expect("FATAL 57P01")
 	})
 	t.Run("transactions may end", func(t *testing.T) {
@@ -589,15 +587,10 @@ func TestDrain(t *testing.T) {
 		p.start()
 		p.send(&pgproto3.Query{String: "begin"})
 		p.expect("BEGIN; ready T")
-		ctx, cancel := context.WithCancel(t.Context())
-		drained := make(chan error, 1)
-		go func() { drained <- p.pgwire.Drain(ctx) }()
+		p.pgwire.CloseIdle(true)
 		p.send(&pgproto3.Query{String: "rows 1"})
 		p.expect("columns 1 format 0; row 1; SELECT 1; ready T")
-		cancel()
-		if err := <-drained; !errors.Is(err, context.Canceled) {
-			t.Fatal(err)
-		}
+		p.pgwire.Terminate()
 		p.expect("FATAL 57P01")
 	})
 }

@@ -107,7 +107,7 @@ func (c *connection) beginSASL(offered []string, limit int) (mechanism, first st
 // mockCredentials returns credentials for a role that has no password or does not exist. Like a real salt, their salt
 // is the same at every attempt and on every node, so that a client cannot tell which roles exist.
 func (s *Server) mockCredentials(user string) scram.StoredCredentials {
-	h := hmac.New(sha256.New, []byte(s.config.SaltKey))
+	h := hmac.New(sha256.New, []byte(s.saltKey))
 	h.Write([]byte(user))
 	factors := scram.KeyFactors{Salt: string(h.Sum(nil)[:catalog.PasswordSaltBytes]), Iters: catalog.PasswordIterations}
 	none := make([]byte, sha256.Size)

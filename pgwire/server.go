@@ -15,23 +15,24 @@ import (
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/audit"
 )
 
 // Config configures a Server. The server calls the functions for each connection, so their results may change.
 type Config struct {
+	// SQL runs the sessions. If it is nil, Refusal must turn all clients away until Attach has been called.
 	SQL *sql.Server
+	// Refusal returns the error for new sessions, or nil if they are admitted. It must not call the server, and may
+	// be nil. Cancel requests are served in either case.
+	Refusal func() error
 	// TLS returns the configuration for encryption, which has exactly one certificate. If TLS is nil, encryption is not
 	// offered. A verified client certificate proves the role of its common name.
 	TLS func() *tls.Config
 	// CheckRevocation fails if a client's verified chains contain a revoked certificate. It may be nil.
 	CheckRevocation func(chains [][]*x509.Certificate) error
 	// Rules returns the rules that decide how clients authenticate.
-	Rules func() hba.Rules
-	// SaltKey is a value that all nodes share and that clients do not know before they log in.
-	SaltKey string
-	Logger  *slog.Logger
+	Rules  func() hba.Rules
+	Logger *slog.Logger
 	// Audit receives a record of each login attempt. It may be nil.
 	Audit *audit.Log
 	// MaxConnections limits the sessions. If it is 0, the limit is DefaultMaxConnections.
@@ -45,7 +46,9 @@ const DefaultMaxConnections = 10000
 type Server struct {
 	config   Config
 	engine   engine
-	draining atomic.Bool
+	saltKey  string
+	attached atomic.Bool // engine and saltKey may be read
+	draining atomic.Bool // see CloseIdle
 	started  time.Time
 	throttle throttle
 
@@ -55,7 +58,6 @@ type Server struct {
 	sessions    int                 // the number of admitted connections
 	listeners   map[net.Listener]struct{}
 	closed      bool
-	ended       chan struct{} // closed and replaced whenever a connection ends
 
 	running sync.WaitGroup
 }
@@ -78,7 +80,20 @@ func (e sqlEngine) Connect(r sql.ConnectRequest, client sql.Client) (session, er
 }
 
 // NewServer returns a server. It accepts no connections until Serve is called.
-func NewServer(c Config) *Server { return newServer(c, sqlEngine{c.SQL}) }
+func NewServer(c Config) *Server {
+	s := newServer(c, nil)
+	if c.SQL != nil {
+		s.Attach(c.SQL, "")
+	}
+	return s
+}
+
+// Attach supplies the SQL layer of a server that was created without one. saltKey is a value that all nodes share and
+// that clients do not know before they log in.
+func (s *Server) Attach(layer *sql.Server, saltKey string) {
+	s.engine, s.saltKey = sqlEngine{layer}, saltKey
+	s.attached.Store(true)
+}
 
 func newServer(c Config, e engine) *Server {
 	if c.MaxConnections == 0 {
@@ -87,16 +102,21 @@ func newServer(c Config, e engine) *Server {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	return &Server{config: c, engine: e, started: time.Now(), throttle: throttle{seed: maphash.MakeSeed()},
+	if c.Refusal == nil {
+		c.Refusal = func() error { return nil }
+	}
+	s := &Server{config: c, engine: e, started: time.Now(), throttle: throttle{seed: maphash.MakeSeed()},
 		connections: make(map[*connection]struct{}), logins: make(map[*login]struct{}),
-		listeners: make(map[net.Listener]struct{}), ended: make(chan struct{})}
+		listeners: make(map[net.Listener]struct{})}
+	s.attached.Store(e != nil)
+	return s
 }
 
-// Serve accepts connections until ctx ends, the listener is closed, Drain returns or Close is called. It retries after
+// Serve accepts connections until ctx ends, the listener is closed or Close is called. It retries after
 // other errors of the listener, and closes the listener before it returns.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	s.mu.Lock()
-	if s.closed || s.draining.Load() {
+	if s.closed {
 		s.mu.Unlock()
 		return l.Close()
 	}
@@ -118,7 +138,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 		case err == nil:
 			s.waitForLoginSlot(ctx)
 			s.startConnection(conn)
-		case ctx.Err() != nil || s.draining.Load() || errors.Is(err, net.ErrClosed):
+		case ctx.Err() != nil || errors.Is(err, net.ErrClosed):
 			return nil
 		default:
 			// The usual cause is a lack of file descriptors, which ends when other clients disconnect.
@@ -157,42 +177,27 @@ func (s *Server) startConnection(conn net.Conn) {
 		if l.budget == unlimited {
 			s.sessions--
 		}
-		close(s.ended)
-		s.ended = make(chan struct{})
 	})
 }
 
-// Drain lets clients finish their transactions, and then closes the listeners. Idle clients are disconnected with error
-// 57P01. As in PostgreSQL's smart shutdown, new sessions are refused with 57P03 meanwhile, but cancel requests are
-// served. Drain returns nil when no client is left. If ctx ends first, it terminates the remaining sessions and returns
-// ctx's error.
-func (s *Server) Drain(ctx context.Context) error {
-	s.draining.Store(true)
-	defer s.closeListeners()
-	var earlier []*connection // Later connections cannot begin a session.
+// Sessions returns the number of clients that have logged in. It does not rise while Config.Refusal returns an error.
+func (s *Server) Sessions() int {
 	s.mu.Lock()
-	for c := range s.connections {
-		_ = c.conn.SetReadDeadline(time.Now()) // Wake the connection if it is waiting for its client.
-		earlier = append(earlier, c)
+	defer s.mu.Unlock()
+	return s.sessions
+}
+
+// CloseIdle sets whether each connection is closed with error 57P01 as soon as it is between transactions.
+func (s *Server) CloseIdle(on bool) {
+	was := s.draining.Swap(on)
+	if was || !on {
+		return
 	}
-	s.mu.Unlock()
-	for {
-		s.mu.Lock()
-		for ; len(earlier) > 0; earlier = earlier[1:] {
-			if _, open := s.connections[earlier[0]]; open {
-				break
-			}
-		}
-		ended := s.ended
-		s.mu.Unlock()
-		if len(earlier) == 0 {
-			return nil
-		}
-		select {
-		case <-ended:
-		case <-ctx.Done():
-			s.terminate(shuttingDown())
-			return ctx.Err()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for c := range s.connections {
+		if c.shared.Load() != nil {
+			_ = c.conn.SetReadDeadline(time.Now()) // Wake the connection if it is waiting for its client.
 		}
 	}
 }
@@ -205,8 +210,8 @@ func (s *Server) closeListeners() {
 	}
 }
 
-// terminate terminates all sessions and cancels all logins, without waiting for them.
-func (s *Server) terminate(reason *pgerror.Error) {
+// Terminate ends all sessions with error 57P01 and cancels all logins, without waiting for them.
+func (s *Server) Terminate() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for l := range s.logins {
@@ -214,7 +219,7 @@ func (s *Server) terminate(reason *pgerror.Error) {
 	}
 	for c := range s.connections {
 		if session := c.shared.Load(); session != nil {
-			(*session).Terminate(reason)
+			(*session).Terminate(shuttingDown())
 		}
 		_ = c.conn.SetReadDeadline(time.Now())
 	}
@@ -230,7 +235,7 @@ func (s *Server) Close() {
 	s.closed = true
 	s.mu.Unlock()
 	s.closeListeners()
-	s.terminate(shuttingDown())
+	s.Terminate()
 	gone := make(chan struct{})
 	go func() {
 		s.running.Wait()

@@ -89,7 +89,7 @@ func (c *connection) negotiate() (*startupRequest, error) {
 				return nil, err
 			}
 		case code == cancelRequest:
-			if f := (fields{body: body[4:]}); len(f.body) == 8 {
+			if f := (fields{body: body[4:]}); len(f.body) == 8 && c.server.attached.Load() {
 				c.server.engine.Cancel(f.int32(), f.int32())
 			}
 			return nil, nil
@@ -219,8 +219,8 @@ func parseOptions(text string) ([]sql.StartupSetting, error) {
 
 // open authenticates the client and begins its session.
 func (c *connection) open(r *startupRequest) error {
-	if c.server.draining.Load() {
-		return pgerror.New(pgerror.CannotConnectNow, "the database system is shutting down")
+	if err := c.server.config.Refusal(); err != nil {
+		return err
 	}
 	role, err := c.authenticate(r)
 	if err != nil {

@@ -155,7 +155,7 @@ func waitEmpty(
 			}
 			printMembers(out, members, rate)
 			last, moved = left, time.Now()
-		} else if time.Since(moved) >= standstill {
+		} else if left > 0 && time.Since(moved) >= standstill {
 			moved = time.Now()
 			fmt.Fprintf(out, "nothing has moved for %s; %d replicas are left", standstill, left)
 			if stuck > 0 {

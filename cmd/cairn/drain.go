@@ -20,10 +20,11 @@ func drainCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "drain [ID] --host=RPCADDR",
 		Short: "Disconnect a node's clients and transfer its leases before a shutdown",
-		Long: `Prepare a node for shutdown. The node refuses new connections, lets open
-transactions finish, and transfers its leases to other nodes. Clients that are
-still connected after --timeout are disconnected. A drained node serves clients
-again after a restart.
+		Long: `Prepare a node for shutdown. The node transfers its leases and reports that it
+is not ready. It waits for load balancers to notice (its --drain-notice) and for
+pools to close their connections (its --drain-pool-wait). Transactions that are
+still open after a further --timeout are rolled back. A drained node serves
+clients again after a restart.
 
 If another node is still catching up after an outage, stopping this one would
 make data unavailable. The command waits for that too, and fails after --timeout.
@@ -75,7 +76,7 @@ Without an ID, the node at --host is drained.
 		},
 	}
 	connectionFlags(cmd, &connection)
-	cmd.Flags().DurationVar(&timeout, "timeout", timeout, "how long to wait for clients and for lagging nodes")
+	cmd.Flags().DurationVar(&timeout, "timeout", timeout, "how long to wait for transactions and for lagging nodes")
 	return cmd
 }
 

@@ -16,8 +16,8 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 )
 
-// stopTimeout is how long a node may take to shut down in addition to --drain-timeout.
-const stopTimeout = 15 * time.Second
+// stopTimeout is how long a node may take to shut down in addition to node.Config.DrainTime.
+const stopTimeout = 20 * time.Second
 
 // storeUmask makes the files of a store private to their owner.
 const storeUmask = 0o077
@@ -45,9 +45,11 @@ Then initialize the cluster and connect:
   cairn init --host=127.0.0.1:26357
   psql postgresql://postgres@127.0.0.1:26258/postgres
 
-SIGTERM (or Ctrl-C) stops the node after its open transactions have finished, for
-which it waits up to --drain-timeout, and after its leases have moved. A second
-signal stops it immediately. No acknowledged write is lost in either case. SIGHUP
+SIGTERM (or Ctrl-C) drains the node and stops it. The node first reports that it
+is not ready (--drain-notice), then waits for its clients to disconnect
+(--drain-pool-wait), and then for open transactions (--drain-timeout). It skips
+the first two steps if no other node could take its clients. A second signal
+stops it immediately. No acknowledged write is lost in either case. SIGHUP
 reloads the certificates and --hba-file, and reopens --audit-log.
 
 For a secure cluster, see "cairn cert --help".`,
@@ -115,8 +117,12 @@ func commonFlags(cmd *cobra.Command, c *node.Config) {
 			"queries that exceed it fail with 53400")
 	f.DurationVar(&c.MaxOffset, "max-offset", c.MaxOffset,
 		"maximum clock offset between nodes; must be the same on all nodes")
+	f.DurationVar(&c.DrainNotice, "drain-notice", c.DrainNotice,
+		"how long a draining node admits clients after its health check has begun to fail")
+	f.DurationVar(&c.DrainPoolWait, "drain-pool-wait", c.DrainPoolWait,
+		"how long a draining node waits for pools to close their connections; should exceed a connection's lifetime")
 	f.DurationVar(&c.DrainTimeout, "drain-timeout", c.DrainTimeout,
-		"how long open transactions may continue after SIGTERM before they are rolled back")
+		"how long open transactions may continue at the end of a drain before they are rolled back")
 	// Tests use this flag to simulate clock skew.
 	f.Var((*clockOffset)(&c.Clock), "clock-offset", "`duration` by which the node's clock differs from the machine's")
 	_ = f.MarkHidden("clock-offset")
@@ -195,7 +201,7 @@ func run(ctx context.Context, config node.Config) error {
 
 	select {
 	case s := <-signals:
-		logger.Info("draining", "signal", s.String())
+		logger.Info("stopping", "signal", s.String(), "hint", "a second signal stops the node immediately")
 	case <-n.Left():
 		// If the decommission command is connected to this node, let it receive its response.
 		time.Sleep(time.Second)
@@ -215,7 +221,7 @@ func run(ctx context.Context, config node.Config) error {
 	case s := <-signals:
 		logger.Warn("received a second signal; exiting immediately", "signal", s.String())
 		os.Exit(1)
-	case <-time.After(config.DrainTimeout + stopTimeout):
+	case <-time.After(config.DrainTime() + stopTimeout):
 		// The store is crash-safe, so exiting now loses nothing.
 		logger.Warn("drain timed out; exiting")
 		os.Exit(1)

@@ -62,8 +62,8 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # This must exceed --drain-timeout by at least 15 seconds.
-      terminationGracePeriodSeconds: 60
+      # This must exceed the sum of --drain-notice, --drain-pool-wait and --drain-timeout by at least 20 seconds.
+      terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -101,7 +101,8 @@ spec:
           # There is no liveness probe, because restarting a busy node moves its load to the others.
           readinessProbe:
             httpGet: {scheme: HTTPS, port: http, path: "/health?ready=1"}
-            periodSeconds: 5
+            # Three failures must take less than --drain-notice.
+            periodSeconds: 2
             timeoutSeconds: 3
           resources:
             requests: {cpu: "2", memory: 8Gi}

@@ -26,6 +26,7 @@ const (
 
 	callStopping   = "Stopping"
 	callDrain      = "Drain"
+	callDismiss    = "Dismiss"
 	callMembership = "Membership"
 	callSettings   = "Settings"
 	callUpgrade    = "Upgrade"

@@ -56,6 +56,8 @@ type Config struct {
 	MaxSQLMemory   Size
 	MaxSQLDisk     Size // limit for spilled temporary files; a percentage refers to the disk
 	MaxOffset      time.Duration
+	DrainNotice    time.Duration // how long a draining node admits clients although it is not ready
+	DrainPoolWait  time.Duration // how long it then waits for the clients to disconnect
 	DrainTimeout   time.Duration // how long Stop lets open transactions run
 	LogFormat      string
 	LogLevel       string
@@ -106,9 +108,12 @@ func DefaultConfig() Config {
 		MaxSQLMemory: Size{percent: 25},
 		MaxSQLDisk:   Size{percent: 25},
 		MaxOffset:    500 * time.Millisecond,
-		DrainTimeout: 30 * time.Second,
 		LogFormat:    "human",
 		LogLevel:     "info",
+
+		DrainNotice:   8 * time.Second,
+		DrainPoolWait: 25 * time.Second,
+		DrainTimeout:  30 * time.Second,
 
 		TraceSampleRate: 0.001,
 	}
@@ -177,8 +182,8 @@ func (c *Config) validate() error {
 	if _, err := allocator.ParseLocality(c.Locality); err != nil {
 		return fmt.Errorf("--locality: %w", err)
 	}
-	if c.DrainTimeout < 0 {
-		return fmt.Errorf("--drain-timeout must not be negative")
+	if min(c.DrainNotice, c.DrainPoolWait, c.DrainTimeout) < 0 {
+		return fmt.Errorf("--drain-notice, --drain-pool-wait and --drain-timeout must not be negative")
 	}
 	if c.MaxOffset <= 0 {
 		return fmt.Errorf("--max-offset must be positive")

@@ -61,6 +61,10 @@ func (n *Node) handleMembership(ctx context.Context, r *membershipRequest) (*mem
 				return &membershipResponse{left}, nil
 			}
 		}
+		// The clients leave first, because the other nodes refuse a decommissioned one.
+		if !n.dismissClientsOf(ctx, r.Nodes) {
+			return &membershipResponse{left}, nil
+		}
 		n.forewarn(ctx, r.Nodes)
 	}
 	_, err = n.changeState(ctx, func(s *cluster.State) (*cluster.State, error) {

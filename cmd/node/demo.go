@@ -62,6 +62,7 @@ func demoConfig(logger *slog.Logger) Config {
 	c.StoreDir, c.FS, c.Logger, c.Insecure = "store", vfs.NewMem(), logger, true
 	c.SQLAddress, c.RPCAddress, c.HTTPAddress = "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0"
 	c.Cache, c.MaxSQLMemory, c.MaxSQLDisk = Bytes(64<<20), Bytes(256<<20), Bytes(256<<20)
+	c.DrainNotice, c.DrainPoolWait = 0, 0 // A demo has no load balancer.
 	c.ChartInterval = 2 * time.Second
 	return c
 }

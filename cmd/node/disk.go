@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
 )
 
@@ -79,6 +80,7 @@ func (n *Node) awaitSpace() bool {
 type storeFigures struct {
 	collecting atomic.Bool
 	latest     atomic.Pointer[cluster.Store]
+	lagging    atomic.Pointer[[]kvpb.NodeID] // is set before latest
 }
 
 // figuresTimeout is how long a heartbeat waits for new metrics before it repeats the previous ones.
@@ -93,6 +95,7 @@ func (n *Node) collectFigures() {
 		defer done()
 		defer n.figures.collecting.Store(false)
 		s := n.kv.Statistics()
+		n.figures.lagging.Store(&s.Lagging)
 		n.figures.latest.Store(&cluster.Store{
 			// Count incoming replicas too, so that the allocators of other nodes do not send too many.
 			ID: n.identity.Store, At: n.clock.PhysicalNow(), Ranges: s.Ranges + s.Arriving, Leases: s.Leases,
@@ -109,9 +112,9 @@ func (n *Node) beat() {
 	store, brokenLinks := n.figures.latest.Load(), n.brokenLinks()
 	n.directory.Beat(func(self *cluster.Node) {
 		if store != nil {
-			self.Stores = []cluster.Store{*store}
+			self.Stores, self.Lagging = []cluster.Store{*store}, *n.figures.lagging.Load()
 		}
-		self.Draining, self.Accepted = n.draining.Load(), version.Version(n.accepted.Load())
+		self.Draining, self.Accepted = n.life.current().isDraining(), version.Version(n.accepted.Load())
 		self.Condition, self.Delays, self.BrokenLinks = n.condition(), *n.delays.Load(), brokenLinks
 		self.StartedAt, self.ClockError = n.time.Started(), n.systemClockError()
 	})

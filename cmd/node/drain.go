@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
 )
@@ -15,7 +16,7 @@ import (
 type drainRequest struct {
 	// Node is the node to drain. Zero means the node that receives the request.
 	Node kvpb.NodeID `json:"node,omitempty"`
-	// Timeout limits how long the node waits for its clients to disconnect.
+	// Timeout limits how long the node waits for open transactions.
 	Timeout time.Duration `json:"timeout"`
 }
 
@@ -82,7 +83,7 @@ func (n *Node) handleDrain(ctx context.Context, r *drainRequest) (*DrainStatus, 
 		status.Lagging, status.Vital = topology{n}.reports(ctx).needing(n.identity.Node, n.directory.Live)
 	default:
 	}
-	status.Connections, status.Leases = n.sql.Sessions(), n.kv.LeasesToMove()
+	status.Connections, status.Leases = n.pgwire.Sessions(), n.kv.LeasesToMove()
 	return status, ctx.Err()
 }
 
@@ -101,31 +102,111 @@ func (reports rangeReports) needing(node kvpb.NodeID, live func(kvpb.NodeID) boo
 		case !hasPeers || !slices.Contains(r.reporters, node):
 		case !r.Descriptor.HasQuorum(remains):
 			vital++
-		case !r.Descriptor.HasQuorum(ready):
+		case !r.led || !r.Descriptor.HasQuorum(ready):
 			lagging++
 		}
 	}
 	return lagging, vital
 }
 
-// beginDrain starts disconnecting clients and transferring leases in the background. Later calls do nothing.
+// beginDrain starts to send the clients and the leases to other nodes, for good. timeout limits open transactions.
 func (n *Node) beginDrain(timeout time.Duration) {
-	if n.draining.Swap(true) {
+	n.kv.BeginDrain()
+	n.dismissClients(drainPlan{transactions: timeout})
+	n.handingOver.Do(func() { n.run(n.handOverLeases) })
+}
+
+// handOverLeases transfers the leases while the clients leave, and for up to leaseDrainTime afterwards.
+func (n *Node) handOverLeases() {
+	defer close(n.drained)
+	ctx, cancel := context.WithCancel(n.running)
+	defer cancel()
+	early := make(chan error, 1)
+	n.run(func() { early <- n.kv.Drain(ctx) })
+	select {
+	case <-n.clientsGone:
+	case <-ctx.Done():
+	}
+	limit := time.AfterFunc(leaseDrainTime, cancel)
+	defer limit.Stop()
+	// The node may have acquired further leases while it waited for its clients.
+	err := errors.Join(<-early, n.kv.Drain(ctx))
+	n.config.Logger.Info("drained", "leases", n.kv.LeasesToMove(), "error", err)
+}
+
+// dismissClients passes a plan to the lifecycle, with the configured waits for load balancers and pools.
+func (n *Node) dismissClients(plan drainPlan) {
+	plan.notice, plan.pools = n.config.DrainNotice, n.config.DrainPoolWait
+	if !n.life.drain(time.Now(), plan) {
 		return
 	}
-	n.kv.BeginDrain()
 	n.beat() // Tell the other nodes to stop sending leases and replicas.
-	n.config.Logger.Info("draining", "timeout", timeout)
+	n.config.Logger.Info("draining", "notice", plan.notice, "poolWait", plan.pools, "timeout", plan.transactions)
 	n.events.Record(nodeEvent(n.identity.Node, "draining", "is draining"))
-	n.run(func() {
-		defer close(n.drained)
-		ctx, cancel := context.WithTimeout(n.running, timeout+leaseDrainTime)
-		defer cancel()
-		leases := make(chan error, 1)
-		n.run(func() { leases <- n.kv.Drain(ctx) })
-		n.drainClients(ctx, timeout)
-		// The node may have acquired further leases while it waited for its clients.
-		err := errors.Join(<-leases, n.kv.Drain(ctx))
-		n.config.Logger.Info("drained", "connections", n.sql.Sessions(), "leases", n.kv.LeasesToMove(), "error", err)
-	})
+	n.run(n.followDrain)
+}
+
+// drainStep is the interval at which a draining node looks at its surroundings.
+const drainStep = 20 * time.Millisecond
+
+// followDrain steps the lifecycle and applies its phases to the open sessions, until the drain ends or is revoked.
+func (n *Node) followDrain() {
+	for previous := givingNotice; ; {
+		s := n.surroundings()
+		current, final := n.life.step(time.Now(), s)
+		n.pgwire.CloseIdle(current >= closingSessions)
+		if current == closedToClients && previous != current && s.sessions > 0 {
+			n.config.Logger.Warn("terminated the sessions whose transactions outlasted the drain")
+			n.pgwire.Terminate()
+		}
+		if current == closedToClients && final {
+			_ = n.sqlListener.Close() // Some load balancers check only whether the port is open.
+			close(n.clientsGone)
+		}
+		if final || sleep(n.running, drainStep) != nil {
+			return
+		}
+		previous = current
+	}
+}
+
+func (n *Node) surroundings() surroundings {
+	takesClients := func(s cluster.Status) bool { return s.ID != n.identity.Node && stays(s) }
+	return surroundings{
+		sessions: n.pgwire.Sessions(), alone: !slices.ContainsFunc(n.directory.Nodes(), takesClients),
+		leaving: n.directory.State().Membership(n.identity.Node) != cluster.Active, left: isClosed(n.leave),
+	}
+}
+
+// stays reports whether a node runs and is not about to stop.
+func stays(s cluster.Status) bool {
+	return s.Live && !s.Draining && s.Membership != cluster.Decommissioned
+}
+
+// handleDismiss sends away the clients of a node that is being decommissioned, and reports whether they are gone.
+func (n *Node) handleDismiss(_ context.Context, id *kvpb.NodeID) (*bool, error) {
+	if !n.ready.Load() || *id != n.identity.Node {
+		return new(true), nil
+	}
+	if n.surroundings().leaving { // Otherwise gossip will tell the node before one of the next calls.
+		n.dismissClients(drainPlan{transactions: n.config.DrainTimeout, revocable: true})
+	}
+	return new(n.life.current() == closedToClients), nil
+}
+
+// dismissClientsOf calls handleDismiss on the live ones of some nodes, and reports whether all their clients are gone.
+// A node that is too old to know the call does not hold up its decommissioning.
+func (n *Node) dismissClientsOf(ctx context.Context, ids []kvpb.NodeID) bool {
+	all := true
+	for _, id := range ids {
+		s, _ := n.directory.Status(id)
+		if !s.Live || s.Membership != cluster.Decommissioning {
+			continue
+		}
+		gone, err := askForStatus(ctx, n, s, callDismiss, n.handleDismiss, &id)
+		if errors.Is(err, context.DeadlineExceeded) || (err == nil && !*gone) {
+			all = false
+		}
+	}
+	return all
 }

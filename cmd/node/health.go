@@ -27,16 +27,11 @@ func (n *Node) Health() console.Health {
 
 // notReady says why clients should not connect to the node, or returns "" if they can.
 func (n *Node) notReady() string {
-	switch {
-	case n.draining.Load():
-		return "draining"
-	case n.rebuilding.Load():
-		return "the store is damaged; waiting for the other nodes in order to rebuild it"
-	case !isClosed(n.hasIdentity):
-		return "not part of a cluster yet"
-	case !n.ready.Load():
-		return strings.Join(append([]string{"waiting for enough of the cluster's nodes"},
-			n.greeter.currentStrangers()...), "; ")
+	switch p := n.life.current(); {
+	case p == awaitingMajority:
+		return strings.Join(append([]string{p.notReady()}, n.greeter.currentStrangers()...), "; ")
+	case p != servingClients:
+		return p.notReady()
 	}
 	if problem := n.handicap(); problem != "" {
 		return problem

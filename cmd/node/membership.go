@@ -37,6 +37,7 @@ func (n *Node) handleCalls() {
 	rpc.Handle(n.rpcServer, callNodes, rpc.Administrator, n.handleNodes)
 	rpc.Handle(n.rpcServer, callStopping, rpc.Node, n.stopping.add)
 	rpc.Handle(n.rpcServer, callDrain, rpc.Administrator, n.handleDrain)
+	rpc.Handle(n.rpcServer, callDismiss, rpc.Administrator, n.handleDismiss)
 	rpc.Handle(n.rpcServer, callMembership, rpc.Administrator, n.handleMembership)
 	rpc.Handle(n.rpcServer, callSettings, rpc.Administrator, n.handleSettings)
 	rpc.Handle(n.rpcServer, callUpgrade, rpc.Administrator, n.handleUpgrade)

@@ -7,8 +7,8 @@
 //	  → catalog.Manager → sql.Server → pgwire.Server → clients
 //
 // It also implements the cluster's administration: joining and gossip (membership.go), the cluster state and upgrades
-// (state.go, upgrade.go), draining and decommissioning (drain.go, decommission.go), and recovery from damaged stores
-// and the loss of quorum (scrub.go, repair.go, rebuild.go, salvage.go, recovery.go).
+// (state.go, upgrade.go), draining and decommissioning (lifecycle.go, drain.go, decommission.go), and recovery from
+// damaged stores and the loss of quorum (scrub.go, repair.go, rebuild.go, salvage.go, recovery.go).
 package node
 
 import (
@@ -108,11 +108,13 @@ type Node struct {
 	hasIdentity chan struct{}
 	hasRanges   chan struct{}
 	serving     chan struct{}
-	ready       atomic.Bool
-	draining    atomic.Bool
+	ready       atomic.Bool // all layers have started
 	stopping    stoppingPeers
-	rebuilding  atomic.Bool   // the store is damaged, and the node waits for its peers
-	drained     chan struct{} // closed when a requested drain has finished
+	life        lifecycle
+	// clientsGone is closed when an irrevocable drain has reached its last phase, and drained when handingOver has also
+	// moved the leases.
+	clientsGone, drained chan struct{}
+	handingOver          sync.Once
 
 	// version is the active cluster version. See state.go.
 	version  *version.Cluster
@@ -172,7 +174,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 		failed: make(chan error, 1), time: newTimekeeper(&c),
 	}
 	n.clock = hlc.NewClockFrom(n.time, c.MaxOffset)
-	n.hasRanges = make(chan struct{})
+	n.hasRanges, n.clientsGone = make(chan struct{}), make(chan struct{})
 	n.greeter = newGreeter(n)
 	n.delays.Store(new(cluster.Delays))
 	n.web.registry = console.NewRegistry()
@@ -218,6 +220,7 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.listen(); err != nil {
 		return err
 	}
+	n.serveSQL(running)
 	n.serveHTTP()
 	n.dialer = rpc.NewDialer(n.dialFunc())
 	n.rpcServer = rpc.NewServer(n.identify)
@@ -232,6 +235,7 @@ func (n *Node) start(ctx context.Context) error {
 		return err
 	}
 	if n.identity == nil {
+		n.life.enter(awaitingCluster)
 		if n.identity, err = n.becomeMember(ctx); err != nil {
 			return err
 		}
@@ -254,6 +258,7 @@ func (n *Node) start(ctx context.Context) error {
 		Stores: []cluster.Store{{ID: n.identity.Store}},
 	}, time.Now)
 	close(n.hasIdentity)
+	n.life.enter(awaitingMajority)
 	if err := n.introduce(ctx); err != nil {
 		return err
 	}
@@ -490,8 +495,19 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	}
 	n.incoming.ChargeRoles(n.sql.Budgets().Serve)
 	n.run(func() { n.followSchema(running) })
-	config := pgwire.Config{SQL: n.sql, Logger: n.config.Logger, Audit: n.audit, SaltKey: n.identity.ClusterID,
-		Rules: func() hba.Rules { return n.security.Load().rules }}
+	n.pgwire.Attach(n.sql, n.identity.ClusterID)
+	n.ready.Store(true)
+	n.life.enter(servingClients)
+	return nil
+}
+
+// serveSQL answers clients from the start, so that they learn at once if the node cannot serve them yet.
+func (n *Node) serveSQL(running context.Context) {
+	config := pgwire.Config{
+		Logger: n.config.Logger, Audit: n.audit,
+		Refusal: func() error { return n.life.current().refusal() },
+		Rules:   func() hba.Rules { return n.security.Load().rules },
+	}
 	if n.secure() {
 		config.TLS = func() *tls.Config { return n.certs().ForClients() }
 		config.CheckRevocation = func(chains [][]*x509.Certificate) error { return n.certs().CheckRevocation(chains) }
@@ -503,8 +519,6 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 			n.fail(ownListenerFailed, fmt.Errorf("serving --listen: %w", err))
 		}
 	})
-	n.ready.Store(true)
-	return nil
 }
 
 // bootstrap creates the first range of a new cluster and its initial keys. It is repeated after a crash.

@@ -71,8 +71,7 @@ func (n *Node) replaceDamagedStore(ctx context.Context, damage *engine.DamageErr
 		return hint(damage, singleNodeOptions, c.StoreDir)
 	}
 	c.Logger.Error("the store is damaged and will be rebuilt from the other nodes", "error", damage)
-	n.rebuilding.Store(true)
-	defer n.rebuilding.Store(false)
+	n.life.enter(rebuildingStore)
 	request := &retireRequest{}
 	if id := n.identity; id != nil {
 		request = &retireRequest{ClusterID: id.ClusterID, Node: id.Node, Store: id.Store}

@@ -96,7 +96,7 @@ func (n *Node) handleStage(ctx context.Context, request []byte) ([]byte, error) 
 
 // handleTask runs a part of another node's job.
 func (n *Node) handleTask(ctx context.Context, t *jobs.Task) (*jobs.TaskResult, error) {
-	if !n.ready.Load() || n.draining.Load() {
+	if n.life.current() != servingClients {
 		return nil, errNoSQL
 	}
 	return n.jobs.RunTask(ctx, t), nil

@@ -13,6 +13,10 @@ const (
 	// leaseDrainTime is added to the time limit of a drain, so that a slow client cannot use up the time for the lease
 	// transfers. A lease that is not transferred loses its locks, which aborts transactions of other nodes.
 	leaseDrainTime = 7 * time.Second
+	// lateLeaseTime limits the transfer of the leases that have arrived since the drain.
+	lateLeaseTime = 2 * time.Second
+	// laggingPause is the interval at which a stopping node asks whether the others have caught up.
+	laggingPause = 250 * time.Millisecond
 	// announceTimeout limits how long a stopping node waits for the other nodes to acknowledge that it stops.
 	announceTimeout = 500 * time.Millisecond
 	// redirectTime is how long the node then keeps redirecting the batches that were already on their way.
@@ -21,15 +25,23 @@ const (
 	avoidTime = 2 * time.Second
 )
 
-// Stop drains the node and stops it. It refuses new connections, gives open transactions Config.DrainTimeout to finish,
-// and transfers the leases. If ctx ends, it stops immediately. No acknowledged write is lost in either case.
+// DrainTime returns the longest time for which Stop waits for clients and for lagging nodes.
+func (c *Config) DrainTime() time.Duration { return c.DrainNotice + c.DrainPoolWait + c.DrainTimeout }
+
+// Stop takes the node through the remaining phases of a drain, transfers the leases, and stops it. If ctx ends, it
+// stops immediately. No acknowledged write is lost in either case.
 func (n *Node) Stop(ctx context.Context) error {
-	n.draining.Store(true)
+	patience, cancel := context.WithTimeout(ctx, n.config.DrainTime())
+	defer cancel()
 	n.events.Record(nodeEvent(n.identity.Node, "stopping", "is shutting down"))
-	n.beat()
-	n.drainClients(ctx, n.config.DrainTimeout)
+	n.beginDrain(n.config.DrainTimeout)
+	select {
+	case <-n.drained:
+	case <-ctx.Done():
+	}
+	n.awaitLaggingPeers(patience)
 	n.flushEvents(ctx)
-	leases, cancel := context.WithTimeout(ctx, leaseDrainTime)
+	leases, cancel := context.WithTimeout(ctx, lateLeaseTime)
 	defer cancel()
 	if err := n.kv.Drain(leases); err != nil {
 		n.config.Logger.Warn("stopping before all leases were transferred", "error", err)
@@ -39,12 +51,21 @@ func (n *Node) Stop(ctx context.Context) error {
 	return n.close()
 }
 
-// drainClients closes each connection when it is between transactions, and all that remain after the timeout.
-func (n *Node) drainClients(ctx context.Context, timeout time.Duration) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	if n.pgwire.Drain(ctx) != nil {
-		n.config.Logger.Warn("terminated the sessions whose transactions outlasted the drain", "timeout", timeout)
+// awaitLaggingPeers waits while some range needs this node only because another one is still catching up.
+func (n *Node) awaitLaggingPeers(ctx context.Context) {
+	remains := func(id kvpb.NodeID) bool {
+		s, _ := n.directory.Status(id)
+		return stays(s)
+	}
+	for last := 0; !n.surroundings().alone && !isClosed(n.leave); {
+		lagging, _ := topology{n}.reports(ctx).needing(n.identity.Node, remains)
+		if lagging == 0 || sleep(ctx, laggingPause) != nil {
+			return
+		}
+		if lagging != last {
+			n.config.Logger.Info("waiting for other nodes to catch up before stopping", "ranges", lagging)
+		}
+		last = lagging
 	}
 }
 

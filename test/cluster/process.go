@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -209,6 +210,10 @@ func (n *Node) Start(t Owner) {
 		n.log = &logBuffer{}
 	}
 	line := append(append(append([]string(nil), n.within...), n.binary), n.arguments...)
+	if n.binary == Binary(t) && n.arguments[0] == "start" {
+		// Few tests have a load balancer, and their own flags override these. Older binaries do not have them.
+		line = slices.Insert(line, len(n.within)+2, "--drain-notice=0", "--drain-pool-wait=0")
+	}
 	n.command = exec.Command(line[0], line[1:]...)
 	n.command.Env = append(n.command.Environ(), "GOGC=") // A node tunes its collector only if this is not set.
 	n.command.Stdout, n.command.Stderr = n.log, n.log
