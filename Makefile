@@ -51,7 +51,7 @@ PROGRAMS := $(if $(filter 0,$(shell id -u)),/var/cache,$(HOME)/.cache)/cairn-tes
 export PATH := $(or $(CAIRN_POSTGRES_17),$(PROGRAMS)/postgresql-17):$(PATH)
 deps: ## install the programs that the integration tests need
 	@test/harness/install.sh $(PROGRAMS) postgresql-17 en_US mariadbd:mariadb-server mysqldump:mariadb-client slapd kcat \
-	  curl psycopg2 $(ALSO)
+	  curl psycopg2 psycopg_pool haproxy npm $(ALSO)
 
 # `make run` and the tests compile quickly and share one build. Profile-guided optimization, debug information and the
 # full optimization of PostgreSQL's grammar, which is C, would add minutes. So would optimizing the large packages

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Installs the programs that tests need, after listing those that are missing. `make deps` calls this script.
 #
-#   install.sh DIRECTORY [postgresql-MAJOR | PROGRAM[:DEBIAN_PACKAGE] | psycopg2 | en_US]...
+#   install.sh DIRECTORY [postgresql-MAJOR | PROGRAM[:DEBIAN_PACKAGE] | psycopg2 | psycopg_pool | en_US]...
 #
 # DIRECTORY/postgresql-MAJOR receives links to the programs of that version, which is where test/harness/postgres looks
 # for them. They come from conda-forge if micromamba is installed, because a Debian release has only one version.
@@ -51,6 +51,9 @@ for wanted in "$@"; do
 		fi
 		;;
 	psycopg2) /usr/bin/python3 -c 'import psycopg2' 2>/dev/null || packages="$packages python3-psycopg2" ;;
+	psycopg_pool)
+		/usr/bin/python3 -c 'import psycopg_pool' 2>/dev/null || packages="$packages python3-psycopg python3-psycopg-pool"
+		;;
 	en_US)
 		if ! locale -a | grep -qiE '^en_US\.utf-?8$'; then
 			locale=en_US
@@ -64,7 +67,9 @@ done
 [ -z "$packages$from_conda$locale" ] || echo "These tests need programs that are missing. Installing:"
 [ -z "$packages" ] || echo "  with apt, as root:$packages"
 case $packages in
-*postgresql-* | *mariadb-server*) echo "  Debian also starts these servers as services, which the tests do not use." ;;
+*postgresql-* | *mariadb-server* | *haproxy*)
+	echo "  Debian also starts these servers as services, which the tests do not use."
+	;;
 esac
 [ -z "$from_conda" ] || echo "  with micromamba, in $directory: PostgreSQL$from_conda"
 [ -z "$locale" ] || echo "  with localedef, as root: the locale en_US.UTF-8"

@@ -199,6 +199,8 @@ var brokenRules = []brokenRule{
 	{faultinject.SlowStoresShedLeases, once(nemesis.SlowDisk, 1)},
 	{faultinject.BrokenLinksAreBypassed, once(nemesis.Bridge, 1)},
 	{faultinject.CutOffNodesAreUnready, once(nemesis.Partition, 1)},
+	{faultinject.UnreadyNodesServe, plannedRestarts("")},
+	{faultinject.HealthFollowsProgress, plannedRestarts("")},
 	{faultinject.FollowersWitnessCommits, lostCommits()},
 	{faultinject.CommandsDeclareCommits, once(nemesis.StalledDisk, 1)},
 	{faultinject.ShortScansAreComplete, moment(busy(3, scans))},

@@ -172,6 +172,13 @@ var scenarios = []Scenario{
 		Name: "change streams, everything", Nodes: 3, Workloads: changeStreams, Clients: 6, For: 50 * time.Second,
 		Think: 100 * time.Millisecond, Plan: everything,
 	},
+	plannedRestarts("planned restarts"),
+	plannedRestarts("planned restarts, everything", everything.Faults...),
+	light("transaction outcomes, light", 3, outcomes, everything.Faults),
+	{
+		Name: "transaction outcomes, everything", Nodes: 3, Workloads: outcomes, Clients: 12, For: 40 * time.Second,
+		Think: 100 * time.Millisecond, Plan: everything,
+	},
 	cronJobs(everything.Faults...),
 	{
 		Name: "archive, everything", Nodes: 3, Clients: 3, For: 40 * time.Second, Think: 300 * time.Millisecond,

@@ -45,6 +45,7 @@ type process struct {
 	host    *network.Host
 	cancel  context.CancelFunc
 	ended   chan struct{} // closed when the node has shut down completely
+	signal  chan struct{} // makes a node that serves drain and stop
 
 	mu   sync.Mutex
 	node *node.Node // guarded by mu; set once the node serves
@@ -105,6 +106,7 @@ func (m *Machine) config(p *process) node.Config {
 	if m.cluster.options.RealTime {
 		c.Cache, c.MaxSQLMemory, c.MaxSQLDisk = node.Bytes(64<<20), node.Bytes(512<<20), node.Bytes(1<<30)
 		c.MaxOffset = node.DefaultConfig().MaxOffset
+		c.DrainNotice, c.DrainPoolWait = 0, 0
 		c.Transport = nil // The simulation's checks of Raft would serialize all messages.
 	}
 	if m.outsider {
@@ -140,6 +142,7 @@ func (m *Machine) Start() {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	p := &process{machine: m, host: m.cluster.Network.Host(m.Name), cancel: cancel, ended: make(chan struct{})}
+	p.signal = make(chan struct{})
 	previous := m.latest
 	m.process, m.latest, m.failure = p, p, nil
 	config := m.config(p)
@@ -176,6 +179,11 @@ func (p *process) run(ctx context.Context, config node.Config) {
 	p.mu.Unlock()
 	select {
 	case <-ctx.Done():
+	case <-p.signal:
+		p.mu.Lock()
+		p.node = nil // Only clients on the network may use a node whose store is about to close.
+		p.mu.Unlock()
+		_ = n.Stop(ctx) // Closing a faulty disk can fail.
 	case err := <-n.Failed():
 		// Treat a fatal error as a crash.
 		p.over(err)
@@ -266,6 +274,30 @@ func (m *Machine) Stop() {
 	p.mu.Unlock()
 	p.cancel()
 	<-p.ended
+}
+
+// Terminate drains and stops the node, as SIGTERM does. It reports false if the node does not serve, or crashes first.
+func (m *Machine) Terminate() bool {
+	m.mu.Lock()
+	p := m.process
+	m.mu.Unlock()
+	if p == nil {
+		return false
+	}
+	select {
+	case p.signal <- struct{}{}:
+	default:
+		return false
+	}
+	<-p.ended
+	p.cancel()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.process != p {
+		return false
+	}
+	m.process = nil
+	return true
 }
 
 // Remove kills the node permanently.

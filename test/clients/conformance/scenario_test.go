@@ -223,6 +223,7 @@ const balancerConfiguration = `listen cairn
   timeout client 1h
   timeout server 1h
   timeout check 10s
+  default-server inter 1s fall 2 rise 2
 `
 
 // startBalancer starts HAProxy in front of the server's nodes, and returns its port.
