@@ -15,6 +15,9 @@ const (
 	leaseDrainTime = 7 * time.Second
 	// lateLeaseTime limits the transfer of the leases that have arrived since the drain.
 	lateLeaseTime = 2 * time.Second
+	// lastCleanupTime limits the cleanup of the SQL layer when all nodes stop, because the quorum may be gone already.
+	// The sockets of the clients are closed sooner, so no client sees the resulting errors.
+	lastCleanupTime = 2 * time.Second
 	// laggingPause is the interval at which a stopping node asks whether the others have caught up.
 	laggingPause = 250 * time.Millisecond
 	// announceTimeout limits how long a stopping node waits for the other nodes to acknowledge that it stops.
@@ -45,6 +48,10 @@ func (n *Node) Stop(ctx context.Context) error {
 	defer cancel()
 	if err := n.kv.Drain(leases); err != nil {
 		n.config.Logger.Warn("stopping before all leases were transferred", "error", err)
+	}
+	if n.countPeers() > 0 && n.surroundings().alone {
+		limit := time.AfterFunc(lastCleanupTime, n.failRequests)
+		defer limit.Stop()
 	}
 	n.closeSQL()
 	n.announceStop(ctx)
