@@ -15,7 +15,7 @@ import (
 // evidence, unless the roster has admitted that node and it repeats what the cluster has committed.
 var waysToStop = map[string]string{
 	"serveRPC":           "the node's own listener",
-	"startSQL":           "the node's own listener",
+	"serveSQL":           "the node's own listener",
 	"serveHTTP":          "the node's own listener",
 	"storeFailed":        "the node's own store",
 	"keepRoster":         "the node's own store",
