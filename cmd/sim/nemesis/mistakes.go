@@ -11,6 +11,7 @@ import (
 
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/cmd/sim/crashfs"
+	"github.com/cairndb/cairn/cmd/sim/network"
 	kvcluster "github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -45,11 +46,31 @@ const copyAge = 4 * time.Second
 
 // makeMistake runs to its end even if the nemesis is stopped, because Cluster.Heal cannot undo a mistake.
 func (n *injection) makeMistake(mistake func(*injection) error) {
-	for _, step := range []func(*injection) error{(*injection).awaitService, mistake, (*injection).awaitService} {
-		if err := step(n); err != nil {
-			n.cluster.Report(fmt.Errorf("%s: %w", n.fault, err))
-			return
-		}
+	err := n.awaitService()
+	if err == nil {
+		n.degrade()
+		err = mistake(n)
+	}
+	if err == nil {
+		err = n.awaitService()
+	}
+	if err != nil {
+		n.cluster.Report(fmt.Errorf("%s: %w", n.fault, err))
+	}
+}
+
+// degrade begins some of the plan's faults that stop no node. They last until the cluster is healed.
+func (n *injection) degrade() {
+	chosen := func(f Fault) bool { return n.sometimes() && slices.Contains(n.plan.Faults, f) }
+	if chosen(BadMessages) {
+		n.cluster.SetMessageFaults(cluster.MessageFaults{Lost: 10, Doubled: 10, Late: 10, LateBy: time.Second / 5})
+	}
+	if chosen(SlowDisk) {
+		n.anyMachine().Disk().SetSyncTime(upTo(n.random, 80*time.Millisecond))
+	}
+	if chosen(SlowLinks) {
+		quality := network.Quality{Latency: time.Millisecond, Jitter: upTo(n.random, 20*time.Millisecond)}
+		n.eachLink(func(from, to string) { n.cluster.Network.SetQuality(from, to, quality) })
 	}
 }
 
