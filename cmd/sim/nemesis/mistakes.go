@@ -82,17 +82,21 @@ func (n *injection) awaitService() error {
 	})
 }
 
-// awaitReady restarts the machines as a supervisor would, until they are ready for clients.
-func (n *injection) awaitReady(machines ...*cluster.Machine) error {
-	return n.cluster.Wait("the nodes are ready", func(context.Context) bool {
+// awaitReady starts the machines and waits until they are ready for clients. None may stop itself.
+func (n *injection) awaitReady(machines ...*cluster.Machine) (failure error) {
+	for _, m := range machines {
+		m.Start()
+	}
+	err := n.cluster.Wait("the nodes are ready", func(context.Context) bool {
 		ready := true
 		for _, m := range machines {
-			m.Start()
 			running := m.Node()
 			ready = ready && running != nil && running.Health().Ready
+			failure = errors.Join(failure, m.Failure())
 		}
-		return ready
+		return ready || failure != nil
 	})
+	return errors.Join(failure, err)
 }
 
 // shuffled returns the three machines in random order.
