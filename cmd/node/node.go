@@ -523,8 +523,10 @@ func (n *Node) serveSQL(running context.Context) {
 
 // bootstrap creates the first range of a new cluster and its initial keys. It is repeated after a crash.
 func (n *Node) bootstrap(ctx context.Context) error {
-	if err := n.kv.Bootstrap(ctx); err != nil {
-		return fmt.Errorf("creating the first range: %w", err)
+	if len(n.kv.Report().Replicas) == 0 {
+		if err := n.kv.Bootstrap(ctx); err != nil {
+			return fmt.Errorf("creating the first range: %w", err)
+		}
 	}
 	return n.writeFirstKeys(ctx)
 }

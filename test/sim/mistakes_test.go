@@ -4,13 +4,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net/http"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+
+	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim/cluster"
+	"github.com/cairndb/cairn/cmd/sim/crashfs"
 	"github.com/cairndb/cairn/cmd/sim/nemesis"
 	"github.com/cairndb/cairn/test/harness/tier"
 )
@@ -104,5 +111,32 @@ func TestInitNeedsAMajority(t *testing.T) {
 		b.Kill()
 		b.Start()
 		initialize(c, "an earlier command may have created one")
+	})
+}
+
+// TestFirstStartCanBeInterrupted starts a node with the files that a power failure or a kill would have left at each
+// sync during the creation of a cluster.
+func TestFirstStartCanBeInterrupted(t *testing.T) {
+	tier.Integration(t)
+	synctest.Test(t, func(t *testing.T) {
+		files, crashed := crashfs.New(), make(chan *crashfs.FS, 1000)
+		watched := errorfs.Wrap(files, errorfs.InjectorFunc(func(op errorfs.Op) error {
+			if op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpFileSyncData {
+				crashed <- copyOf(files)
+				crashed <- files.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(new(rand.PCG))})
+			}
+			return nil
+		}))
+		c := cluster.Start(t, cluster.Options{Nodes: 1, Configure: func(_ int, c *node.Config) { c.FS = watched }})
+		r := &damageRun{Cluster: c, t: t}
+		for i := range len(crashed) {
+			m := c.Outsider("again")
+			m.Disk().Replace(<-crashed)
+			if err := r.start(m); err != nil {
+				t.Errorf("crash %d: %v", i, err)
+			}
+			m.Stop()
+		}
+		c.Machines()[0].Stop()
 	})
 }
