@@ -22,11 +22,21 @@ func (x *Transaction) UseHistoricalSchema(ctx context.Context) (err error) {
 	if present == x.present {
 		return nil
 	}
-	s, err := x.past.withCodeOf(present, x.past.names.get(nameKey{0, databaseNames, x.names.Database}))
+	s, err := x.past.withCodeOf(present, x.pastDatabaseID(present))
 	if err == nil {
 		x.private, x.present, x.historical, x.path = s, present, true, nil
 	}
 	return err
+}
+
+// pastDatabaseID returns the database of a historical transaction. A session has the present name of its database,
+// which may have belonged to another one, whereas a Past has the name at its timestamp.
+func (x *Transaction) pastDatabaseID(present *snapshot) ID {
+	name := nameKey{0, databaseNames, x.names.Database}
+	if id := present.names.get(name); x.hosted == nil && x.past.byID.has(id) {
+		return id
+	}
+	return x.past.names.get(name)
 }
 
 // withCodeOf returns s with the routines, operators and casts that a database has in a later schema, except for those

@@ -162,7 +162,7 @@ func (x *Transaction) SchemaVersion() SchemaVersion {
 
 // CurrentDatabase implements Resolver.
 func (x *Transaction) CurrentDatabase() *Database {
-	d, _ := x.peek(x.named(nameKey{0, databaseNames, x.names.Database})).(*Database)
+	d, _ := x.peek(x.databaseID()).(*Database)
 	return d
 }
 
@@ -183,6 +183,9 @@ func (x *Transaction) peek(id ID) Descriptor {
 }
 
 func (x *Transaction) databaseID() ID {
+	if x.historical {
+		return x.pastDatabaseID(x.present)
+	}
 	return x.named(nameKey{0, databaseNames, x.names.Database})
 }
 
