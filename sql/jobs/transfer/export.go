@@ -153,7 +153,7 @@ func (s *Service) planExport(
 	if err != nil || r.Table == 0 {
 		return plan, err
 	}
-	return plan, s.node.InSession(ctx, r.Login.at(plan.At),
+	return plan, r.Login.run(ctx, s.node, plan.At,
 		func(ctx context.Context, session feature.JobSession) error {
 			for ids, i := []catalog.ID{r.Table}, 0; i < len(ids); i++ {
 				t, err := findTable(ctx, session, ids[i])

@@ -109,7 +109,7 @@ func (s *Service) exportQuery(
 	ctx context.Context, job *jobs.Job, r *Request, at hlc.Timestamp, store objectstore.Store,
 ) (done written, _ error) {
 	prefix := fmt.Sprint(filePrefix(job.ID), s.node.DB.Clock().Now().Time().UnixMilli())
-	err := s.node.InSession(ctx, r.Login.at(at),
+	err := r.Login.run(ctx, s.node, at,
 		func(ctx context.Context, session feature.JobSession) error {
 			session.WorkFor(r.Login.User)
 			q, columns, err := session.OpenQuery(ctx, r.Query)
@@ -158,7 +158,7 @@ func (s *Service) exportFile(ctx context.Context, t *exportTask) (*exportPart, e
 	if err := objectstore.CheckShared(ctx, store, startedMarker(t.Job)); err != nil {
 		return nil, err
 	}
-	return part, s.node.InSession(ctx, r.Login.at(part.Read.Until),
+	return part, r.Login.run(ctx, s.node, part.Read.Until,
 		func(ctx context.Context, session feature.JobSession) error {
 			root, err := findTable(ctx, session, r.Table)
 			if err != nil {

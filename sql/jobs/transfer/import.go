@@ -86,7 +86,7 @@ func (s *Service) runImport(ctx context.Context, job *jobs.Job) error {
 		}
 		statement.Columns = first.Columns()
 	}
-	return s.node.InSession(ctx, r.Login.at(hlc.Timestamp{}),
+	return r.Login.run(ctx, s.node, hlc.Timestamp{},
 		func(ctx context.Context, session feature.JobSession) error {
 			t, err := findTable(ctx, session, r.Table)
 			if err != nil {

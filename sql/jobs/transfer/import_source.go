@@ -143,7 +143,7 @@ func (f *fileSource) decode(file objectstore.Entry) *decoding {
 	}
 	f.running.Go(func() {
 		defer close(d.batches)
-		d.err = node.InSession(f.ctx, f.request.Login.at(hlc.Timestamp{}),
+		d.err = f.request.Login.run(f.ctx, node, hlc.Timestamp{},
 			func(ctx context.Context, s feature.JobSession) error {
 				s.WorkFor(f.table.Owner)
 				in := &fileReader{ctx: ctx, store: f.store, file: file, job: f.job}

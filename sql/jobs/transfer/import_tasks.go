@@ -98,7 +98,7 @@ func (s *Service) loadFiles(ctx context.Context, task *loadTask) (*loadResult, e
 		in.store, _ = location.Parent()
 	}
 	result, login := &loadResult{}, task.Request.Login
-	err = s.node.InSession(ctx, login.at(hlc.Timestamp{}),
+	err = login.run(ctx, s.node, hlc.Timestamp{},
 		func(ctx context.Context, session feature.JobSession) error {
 			open := func(t *catalog.Table, columns []*catalog.Column) (copyio.Source, error) {
 				return s.newFileSource(ctx, &task.Request, in, t, columns), nil

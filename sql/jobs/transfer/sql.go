@@ -51,6 +51,7 @@ func startTransfer(
 		}
 	}
 	r.Login = Login{User: s.CurrentUser(), Database: s.CurrentDatabase(), Settings: map[string]string{}}
+	r.Login.DatabaseID = s.Transaction().CurrentDatabase().ID
 	for _, name := range []string{"timezone", "datestyle", "intervalstyle", "session_replication_role"} {
 		r.Login.Settings[name], _ = s.Setting(ctx, name)
 	}

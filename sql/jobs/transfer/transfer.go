@@ -33,14 +33,34 @@ type Login struct {
 	User     string            `json:"user"`
 	Database string            `json:"database"`
 	Settings map[string]string `json:"settings"`
+	// DatabaseID finds the database after a rename. It is 0 in a job of release 0.1.0.
+	DatabaseID catalog.ID `json:"databaseID,omitempty"`
 }
 
-// at describes a session whose transaction runs once, because the job retries. Unless the timestamp is empty, the
+// run calls fn in a session whose transaction runs once, because the job retries. Unless the timestamp is empty, the
 // transaction is a historical one.
-func (l Login) at(asOf hlc.Timestamp) feature.Login {
-	return feature.Login{
+func (l Login) run(
+	ctx context.Context, n *feature.Node, asOf hlc.Timestamp, fn func(context.Context, feature.JobSession) error,
+) error {
+	login := feature.Login{
 		Database: l.Database, Activity: "import or export", Settings: l.Settings, AsOf: asOf, Once: true,
 	}
+	err := n.Read(ctx, catalog.Names{}, func(x *catalog.Transaction) error {
+		all, err := x.Databases(ctx)
+		if err != nil || l.DatabaseID == 0 {
+			return err
+		}
+		i := slices.IndexFunc(all, func(d *catalog.Database) bool { return d.ID == l.DatabaseID })
+		if i < 0 {
+			return pgerror.Newf(pgerror.InvalidCatalogName, "database %q has been dropped", l.Database)
+		}
+		login.Database = all[i].Name
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return n.InSession(ctx, login, fn)
 }
 
 // The formats of files.
