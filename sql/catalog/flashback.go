@@ -210,7 +210,8 @@ func (x *Transaction) ReplaceAll(ctx context.Context, present Image, all []Descr
 
 // ContinueFrom gives a sequence, which has an earlier definition, a position from which it repeats no value that it had
 // given out before or has given out since. present is its present version or, if that is nil, last is the one that
-// was dropped. It reports whether it has had to move the sequence.
+// was dropped. A setval or a restart that has exhausted the sequence is undone. It reports whether it has had to move
+// the sequence.
 func (m *Manager) ContinueFrom(
 	ctx context.Context, q, past, last, present *Sequence, since, until hlc.Timestamp,
 ) (moved bool, _ error) {
@@ -223,7 +224,7 @@ func (m *Manager) ContinueFrom(
 		if err != nil {
 			return false, err
 		}
-		if q.isBeyond(value, furthest) && q.hasValueAfter(value) {
+		if q.isBeyond(value, furthest) && !q.isExhaustedBy(furthest, value) {
 			furthest = value
 		}
 	} else {
@@ -233,6 +234,10 @@ func (m *Manager) ContinueFrom(
 			return false, err
 		}
 		value := present.Base + at.counter
+		if q.isExhaustedBy(furthest, value) && !(steady && bytes.Equal(past.Key(), present.Key())) {
+			q.RestartAt(furthest + q.Increment)
+			return true, nil
+		}
 		isAhead := q.Cycle || steady && bytes.Equal(past.Key(), present.Key()) || !q.isBeyond(furthest, value)
 		if isAhead && q.Increment == present.Increment && q.Min == present.Min && q.Max == present.Max {
 			return false, nil
@@ -249,26 +254,38 @@ func (m *Manager) ContinueFrom(
 func (q *Sequence) isBeyond(a, b int64) bool { return a != b && a > b == (q.Increment > 0) }
 
 // furthestValue returns a bound of the values that the counter of q has given out up to a time in [since, until]. The
-// stored counter runs ahead, so the bound is not exact. steady is set unless the counter has been set back.
+// stored counter runs ahead, so the bound is not exact. steady is set unless the counter has been set back, or set to
+// its end. The bound leaves out the positions after such a jump.
 func (m *Manager) furthestValue(
 	ctx context.Context, q *Sequence, since, until hlc.Timestamp,
 ) (furthest int64, steady bool, _ error) {
 	span := kvpb.Span{Key: q.Key(), EndKey: keys.Next(q.Key())}
-	var newer int64
-	furthest, steady, first := q.Base, true, true
-	for _, e := range []txn.Export{{Span: span, Since: since, Until: until}, {Span: span, Until: since}} {
-		for version, err := range m.config.DB.Pairs(ctx, e) {
-			if err != nil {
-				return 0, false, err
-			}
-			value := q.Base + decodeCounter(version.Value)
-			// A later jump to the end that has been taken back must not exhaust the sequence again.
-			wasCorrected := !e.Since.IsEmpty() && !q.hasValueAfter(value) && newer != q.Base
-			if first || q.isBeyond(value, furthest) && !wasCorrected {
-				furthest = value
-			}
-			steady, newer, first = steady && (first || !q.isBeyond(value, newer)), value, false
+	set, err := FirstSetval(ctx, m.config.DB, q, since, until)
+	if err != nil {
+		return 0, false, err
+	}
+	initial := q.Base
+	for version, err := range m.config.DB.Pairs(ctx, txn.Export{Span: span, Until: since}) {
+		if err != nil {
+			return 0, false, err
 		}
+		initial += decodeCounter(version.Value)
+	}
+	var newer int64
+	furthest, steady, first := initial, true, true
+	for version, err := range m.config.DB.Pairs(ctx, txn.Export{Span: span, Since: since, Until: until}) {
+		if err != nil {
+			return 0, false, err
+		}
+		value := q.Base + decodeCounter(version.Value)
+		isMistake := set.LessEq(version.Timestamp) && q.isExhaustedBy(initial, value)
+		if q.isBeyond(value, furthest) && !isMistake {
+			furthest = value
+		}
+		if isMistake || q.isBeyond(initial, value) || (!first && q.isBeyond(value, newer)) {
+			steady = false
+		}
+		newer, first = value, false
 	}
 	return furthest, steady, nil
 }
