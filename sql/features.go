@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/session/audit"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
+	"github.com/cairndb/cairn/sql/stream/timeline"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -28,8 +29,8 @@ func (s *Server) startFeatures() {
 	s.features = &feature.Node{
 		ID: c.Node, ClusterID: c.ClusterID, DB: c.DB, Catalog: c.Catalog, Jobs: c.Jobs, Logger: c.Logger,
 		Admission: c.Admission, Peers: &s.peers, Topology: c.Topology, RangeSpans: s.rangeSpans,
-		SplitKeys: c.SplitKeys,
-		Dial:      c.DialSink, InSession: s.runForJob, Connect: s.openJobConnection, RunCommand: s.runCommand,
+		SplitKeys: c.SplitKeys, Timeline: timeline.NewKeeper(c.DB),
+		Dial: c.DialSink, InSession: s.runForJob, Connect: s.openJobConnection, RunCommand: s.runCommand,
 		Changes: &rowfeed.Source{
 			DB: c.DB, Catalog: c.Catalog, Memory: s.memory, ParseExpression: schemachange.ParseExpression,
 		},

@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/google/uuid"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
@@ -48,6 +50,7 @@ type Salvage struct {
 	fs   vfs.FS
 	dir  string
 	lock io.Closer // excludes other salvages
+	node Survivor
 }
 
 // PrepareSalvage finds out how much of a damaged store is readable, without changing the damaged files.
@@ -69,7 +72,7 @@ func PrepareSalvage(fs vfs.FS, dir string, keys StoreKeys) (*Salvage, error) {
 	if err != nil {
 		return nil, hint(fmt.Errorf("locking store %s: %w", dir, err), "wait for any other cairn recover to end")
 	}
-	s := &Salvage{fs: fs, dir: dir, lock: lock}
+	s := &Salvage{fs: fs, dir: dir, lock: lock, node: Survivor{Node: id.Node, Store: id.Store}}
 	if err := s.prepare(id); err != nil {
 		return nil, errors.Join(err, s.Abandon())
 	}
@@ -228,6 +231,14 @@ func (s *Salvage) Commit() (kept string, err error) {
 
 // install moves a committed working copy into place. It can be repeated after an interruption.
 func (s *Salvage) install() (kept string, err error) {
+	// The node finishes this recovery when it starts, so that backups and streams learn that data may have been lost.
+	recovery, err := json.Marshal(Recovery{ID: uuid.NewString(), Survivors: []Survivor{s.node}, Applied: true})
+	if err != nil {
+		return "", err
+	}
+	if err := engine.WriteFile(s.fs, s.fs.PathJoin(s.dir, recoveryFile), recovery); err != nil {
+		return "", err
+	}
 	from := s.fs.PathJoin(s.dir, salvagedDir)
 	left, err := s.fs.List(from)
 	if err != nil {

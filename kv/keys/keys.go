@@ -85,6 +85,9 @@ var (
 	SchedulePrefix = []byte("\x03schedule/")
 	// CoveragePrefix holds, by location, the times that backups cover (sql/catalog.BackupCoverage).
 	CoveragePrefix = []byte("\x03backup-coverage/")
+	// Timeline and PastTimelines hold the cluster's history (sql/stream/timeline).
+	Timeline      = []byte("\x03timeline")
+	PastTimelines = []byte("\x03timeline/past")
 	// SlotPrefix holds the replication slots of sql/stream/replication by name.
 	SlotPrefix = []byte("\x03slot/")
 	// SubscriptionPrefix holds the positions, tables and conflicts of sql/stream/subscription.

@@ -25,6 +25,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/admission"
 	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
+	"github.com/cairndb/cairn/sql/stream/timeline"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -40,6 +41,8 @@ type Node struct {
 	Admission *admission.Controller
 	// Changes reads the changes of rows.
 	Changes *rowfeed.Source
+	// Timeline tells the history of this cluster from those of its copies.
+	Timeline *timeline.Keeper
 	// Peers asks the nodes about their sessions.
 	Peers *peer.Cluster
 	// Topology may be nil.

@@ -45,10 +45,9 @@ var allowed = map[string][]string{
 	},
 	"sql/exec/scancache": {"sql/catalog", "sql/table/rowenc", "sql/types", "sql/types/vector"},
 	"sql/feature": {
-		"kv/eventlog",
-		"sql/catalog", "sql/exec", "sql/jobs", "sql/parser", "sql/pgerror", "sql/planner/bind", "sql/planner/plan",
-		"sql/schemachange", "sql/session/admission", "sql/session/copyio", "sql/session/peer", "sql/stream/rowfeed",
-		"sql/types", "txn",
+		"kv/eventlog", "sql/catalog", "sql/exec", "sql/jobs", "sql/parser", "sql/pgerror", "sql/planner/bind",
+		"sql/planner/plan", "sql/schemachange", "sql/session/admission", "sql/session/copyio", "sql/session/peer",
+		"sql/stream/rowfeed", "sql/stream/timeline", "sql/types", "txn",
 	},
 	"sql/feature/branches": {
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/schemachange", "sql/session/asof",
@@ -85,9 +84,9 @@ var allowed = map[string][]string{
 	"sql/jobs/backup": {
 		"kv/retention", "sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs",
 		"sql/jobs/backup/archive", "sql/jobs/objectstore", "sql/pgerror", "sql/schemachange", "sql/session/asof",
-		"sql/stream/changefeed", "sql/types", "txn",
+		"sql/stream/changefeed", "sql/stream/timeline", "sql/types", "txn",
 	},
-	"sql/jobs/backup/archive": {"sql/jobs/objectstore", "sql/pgerror"},
+	"sql/jobs/backup/archive": {"sql/jobs/objectstore", "sql/pgerror", "sql/stream/timeline"},
 	"sql/jobs/consistency": {
 		"sql/catalog", "sql/exec", "sql/feature", "sql/pgerror", "sql/planner/bind", "sql/planner/plan",
 		"sql/table/access", "sql/table/rowenc", "sql/types", "txn",
@@ -175,22 +174,23 @@ var allowed = map[string][]string{
 	"sql/stream/changefeed": {
 		"kv/retention", "sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs",
 		"sql/jobs/objectstore", "sql/jobs/parquetio", "sql/pgerror", "sql/planner/bind", "sql/schemachange",
-		"sql/session/asof", "sql/stream/rowfeed", "sql/table/rowenc", "sql/types", "sql/types/functions",
-		"sql/types/vector", "txn",
+		"sql/session/asof", "sql/stream/rowfeed", "sql/stream/timeline", "sql/table/rowenc", "sql/types",
+		"sql/types/functions", "sql/types/vector", "txn",
 	},
 	"sql/stream/notify": {"sql/pgerror", "sql/types", "txn"},
 	"sql/stream/replication": {
 		"kv/retention", "sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/jobs", "sql/pgerror",
-		"sql/stream/rowfeed", "sql/table/rowenc", "sql/types", "txn",
+		"sql/stream/rowfeed", "sql/stream/timeline", "sql/table/rowenc", "sql/types", "txn",
 	},
 	"sql/stream/rowfeed": {
 		"kv/retention", "sql/catalog", "sql/exec", "sql/parser", "sql/pgerror", "sql/planner/bind", "sql/planner/plan",
 		"sql/table/rowenc", "sql/types", "txn", "txn/rangefeed",
 	},
 	"sql/stream/subscription": {
-		"sql/catalog", "sql/catalog/systemtable", "sql/jobs", "sql/pgerror", "sql/planner/bind", "sql/table/partition",
-		"sql/table/rowenc", "sql/types", "txn",
+		"sql/catalog", "sql/catalog/systemtable", "sql/jobs", "sql/pgerror", "sql/planner/bind", "sql/stream/timeline",
+		"sql/table/partition", "sql/table/rowenc", "sql/types", "txn",
 	},
+	"sql/stream/timeline": {"txn"},
 	"sql/table/access": {
 		"sql/catalog", "sql/pgerror", "sql/table/rowenc", "sql/types", "sql/types/extension/...", "sql/types/geometry",
 		"sql/types/regex", "sql/types/textsearch",
