@@ -18,7 +18,7 @@ import (
 func init() {
 	feature.RegisterService(func(n *feature.Node) *subscription.Service {
 		return subscription.NewService(subscription.Config{
-			DB: n.DB, Catalog: n.Catalog, Jobs: n.Jobs, Logger: n.Logger, SystemID: n.SystemID(),
+			DB: n.DB, Catalog: n.Catalog, Jobs: n.Jobs, Logger: n.Logger, SystemID: n.SystemID(), Timeline: n.Timeline,
 			Connect: func(ctx context.Context, database string, d *catalog.Subscription) (subscription.Session, error) {
 				return connect(ctx, n, database, d)
 			},

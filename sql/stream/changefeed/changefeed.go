@@ -29,6 +29,7 @@ import (
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
+	"github.com/cairndb/cairn/sql/stream/timeline"
 	"github.com/cairndb/cairn/sql/types/functions"
 	"github.com/cairndb/cairn/txn"
 )
@@ -213,6 +214,8 @@ type Progress struct {
 	Expires time.Time `json:"expires"`
 	// Nodes are those that run its processors.
 	Nodes []kvpb.NodeID `json:"nodes,omitempty"`
+	// Mark is from the start of the last attempt.
+	Mark timeline.Mark `json:"mark,omitzero"`
 }
 
 // Lag returns how far the feed is behind the present.

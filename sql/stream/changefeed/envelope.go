@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
+	"github.com/cairndb/cairn/sql/stream/timeline"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/functions"
@@ -136,7 +137,7 @@ func (e *encoder) appendSource(b []byte, op string, at hlc.Timestamp) []byte {
 func (e *encoder) event(op string, t *rowfeed.Table, at hlc.Timestamp) *message {
 	e.begin(t)
 	switch m := &e.message; {
-	case e.request.Envelope == Native || t == nil:
+	case e.request.Envelope == Native:
 		m.value = append(e.appendHeader(m.value, op, at), '}')
 	case op == "truncate":
 		m.value = e.appendSource(append(m.value, `{"before":null,"after":null`...), "t", at)
@@ -144,6 +145,14 @@ func (e *encoder) event(op string, t *rowfeed.Table, at hlc.Timestamp) *message 
 		return nil
 	}
 	return &e.message
+}
+
+// resolved encodes a resolved timestamp with its cursor.
+func (e *encoder) resolved(at hlc.Timestamp, mark timeline.Mark) *message {
+	e.begin(nil)
+	m := &e.message
+	m.value = fmt.Appendf(e.appendHeader(m.value, "resolved", at), `,"cursor":"%s@%s"}`, FormatTimestamp(at), mark)
+	return m
 }
 
 // schema encodes the definition of a table, or returns nil if the envelope lacks that event.

@@ -127,7 +127,7 @@ func (c *coordinator) attempt(ctx context.Context) error {
 		return err
 	}
 	c.progress = p
-	if err := c.store(ctx, func(*Progress) {}); err != nil {
+	if err := c.markProgress(ctx); err != nil {
 		return err
 	}
 	// A sink may wait for ever, so its problems are stored in the background.
@@ -142,7 +142,8 @@ func (c *coordinator) attempt(ctx context.Context) error {
 		return err
 	}
 	defer out.close()
-	if !p.Scanned {
+	err = out.checkTimeline(ctx)
+	if err == nil && !p.Scanned {
 		err = c.begin(ctx, schema, out)
 	}
 	for err == nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
+	"github.com/cairndb/cairn/sql/stream/timeline"
 )
 
 // sink delivers messages in order. Its methods wait for a destination that is slow or unreachable. After an error, any
@@ -25,6 +26,10 @@ type sink interface {
 	send(context.Context) error
 	// flush waits until the destination has acknowledged all messages. Later ones are about changes above a timestamp.
 	flush(ctx context.Context, above hlc.Timestamp) error
+	// writeMark tells the destination which history the messages are from. readMarks returns the newest marks that any
+	// copy of the cluster has written, or none if the destination cannot be read.
+	writeMark(context.Context, timeline.History) error
+	readMarks(context.Context) ([]timeline.Mark, error)
 	close()
 	// String returns the destination without credentials.
 	String() string
@@ -64,6 +69,9 @@ type output struct {
 	key     []byte
 	// onMessage, unless nil, is called with the size of each message.
 	onMessage func(bytes int64)
+	// mark is the last one that markSink has written. hasUnmarked is set if there have been messages since.
+	mark        timeline.Mark
+	hasUnmarked bool
 }
 
 func (s *Service) newOutput(r *Request, to sink) *output {
@@ -77,12 +85,43 @@ func (o *output) put(ctx context.Context, m *message, tables []*rowfeed.Table) e
 	if m == nil {
 		return nil
 	}
+	if !o.hasUnmarked {
+		if err := o.beginMessages(ctx); err != nil {
+			return err
+		}
+	}
+	return o.deliver(ctx, m, tables)
+}
+
+// deliver counts and emits a message.
+func (o *output) deliver(ctx context.Context, m *message, tables []*rowfeed.Table) error {
 	o.service.Messages.Add(1)
 	o.service.Bytes.Add(int64(len(m.value)))
 	if o.onMessage != nil {
 		o.onMessage(int64(len(m.value)))
 	}
 	return o.emit(ctx, m, tables)
+}
+
+// beginMessages precedes the first message after a flush, which a sink of the network sends at once.
+func (o *output) beginMessages(ctx context.Context) (err error) {
+	if o.mark.IsZero() {
+		err = o.markSink(ctx)
+	} else {
+		err = o.checkTimeline(ctx)
+	}
+	o.hasUnmarked = err == nil
+	return err
+}
+
+// flush is sink.flush with a mark that follows the messages.
+func (o *output) flush(ctx context.Context, above hlc.Timestamp) error {
+	if o.hasUnmarked {
+		if err := o.markSink(ctx); err != nil {
+			return err
+		}
+	}
+	return o.sink.flush(ctx, above)
 }
 
 // rows returns a function that emits the changes of rows.
@@ -142,10 +181,13 @@ func (o *output) resolved(ctx context.Context, s *rowfeed.Schema, at hlc.Timesta
 	if !o.encoder.request.Resolved {
 		return nil
 	}
+	if err := o.markSink(ctx); err != nil {
+		return err
+	}
 	if err := o.flush(ctx, at); err != nil {
 		return err
 	}
-	if err := o.put(ctx, o.encoder.event("resolved", nil, at), s.Tables); err != nil {
+	if err := o.deliver(ctx, o.encoder.resolved(at, o.mark), s.Tables); err != nil {
 		return err
 	}
 	return o.flush(ctx, at)

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/hlc"
@@ -14,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/sql/jobs/parquetio"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
+	"github.com/cairndb/cairn/sql/stream/timeline"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
@@ -22,6 +24,7 @@ import (
 //
 //	<date>/<timestamp>-<writer>-<number>-<table>.ndjson or .parquet
 //	<date>/<timestamp>.resolved
+//	_timeline-<mark>
 //
 // A file's changes are above the timestamp in its name. Reading the files in the order of their names therefore meets
 // the versions of each row in order, and a resolved timestamp after all changes up to it.
@@ -29,7 +32,8 @@ type fileSink struct {
 	request *Request
 	store   objectstore.Store
 	memory  budget.Pool
-	checked bool // the location is known to be the same for all nodes
+	checked bool            // the location is known to be the same for all nodes
+	marks   []timeline.Mark // as of the last call of readMarks
 
 	writer  uint32 // a random number
 	above   hlc.Timestamp
@@ -200,6 +204,39 @@ func (f *fileSink) put(ctx context.Context, name string, content []byte) (err er
 		return fmt.Errorf("could not write to %s: %v", f, err)
 	}
 	return nil
+}
+
+const markPrefix = "_timeline-"
+
+// writeMark adds a file, so that it cannot overwrite the mark of another history, and removes the older ones.
+func (f *fileSink) writeMark(ctx context.Context, h timeline.History) error {
+	if err := f.put(ctx, markPrefix+h.Last().String(), []byte("\n")); err != nil {
+		return err
+	}
+	for _, m := range f.marks {
+		if h.Contains(m) && m != h.Last() {
+			_ = f.store.Delete(ctx, markPrefix+m.String()) // The next call tries again.
+		}
+	}
+	return nil
+}
+
+// readMarks looks twice, because a listing can miss both the old and the new file while a mark is being replaced.
+func (f *fileSink) readMarks(ctx context.Context) ([]timeline.Mark, error) {
+	f.marks = nil
+	for attempt := 0; attempt < 2 && f.marks == nil; attempt++ {
+		entries, err := f.store.List(ctx, "")
+		if err != nil {
+			return nil, fmt.Errorf("could not read %s: %v", f, err)
+		}
+		for _, e := range entries {
+			text, hasPrefix := strings.CutPrefix(e.Name, markPrefix)
+			if m, ok := timeline.ParseMark(text); ok && hasPrefix {
+				f.marks = append(f.marks, m)
+			}
+		}
+	}
+	return f.marks, nil
 }
 
 func (f *fileSink) close() {

@@ -19,12 +19,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
+	"github.com/cairndb/cairn/sql/stream/timeline"
 )
 
 // kafkaSink writes each table to a topic, and chooses a row's partition by its key as Kafka's Java client does. The
@@ -33,8 +35,10 @@ type kafkaSink struct {
 	client       *kgo.Client
 	host, prefix string
 	tombstones   bool
-	report       func(error)
-	failure      atomic.Pointer[error] // the first error of a record
+	// group is the consumer group that holds the marks of the feed. It has no members.
+	group   string
+	report  func(error)
+	failure atomic.Pointer[error] // the first error of a record
 
 	// table and topic cache the last result of topicOf.
 	table *rowfeed.Table
@@ -47,6 +51,7 @@ const maxRecordBytes = 64 << 20
 func newKafkaSink(u *url.URL, r *Request, dial dialFunc, report func(error)) (sink, error) {
 	q := u.Query()
 	k := &kafkaSink{host: u.Host, prefix: q.Get("topic_prefix"), tombstones: r.Envelope == Debezium, report: report}
+	k.group = "cairn-changefeed-" + FormatTimestamp(r.Start)
 	limit, err := strconv.Atoi(cmp.Or(q.Get("max_message_bytes"), "1000000"))
 	if err != nil || limit < 1024 || limit > maxRecordBytes {
 		return nil, pgerror.Newf(pgerror.InvalidParameterValue, "max_message_bytes must be between 1024 and %d",
@@ -66,12 +71,15 @@ func newKafkaSink(u *url.URL, r *Request, dial dialFunc, report func(error)) (si
 	if err != nil {
 		return nil, err
 	}
+	versions := kversion.Stable() // Later versions of these requests identify topics only by their IDs.
+	versions.SetMaxKeyVersion(kmsg.OffsetCommit.Int16(), 9)
+	versions.SetMaxKeyVersion(kmsg.OffsetFetch.Int16(), 9)
 	k.client, err = kgo.NewClient(append(options,
 		kgo.SeedBrokers(append(q["broker"], u.Host)...), kgo.ClientID("cairn"), kgo.WithHooks(k),
 		kgo.AllowAutoTopicCreation(), kgo.RecordPartitioner(kgo.BasicConsistentPartitioner(partitionOf)),
 		kgo.ProducerLinger(0), kgo.ProducerBatchMaxBytes(int32(limit)), kgo.MaxBufferedBytes(limit+4*batchBytes),
 		kgo.MetadataMinAge(250*time.Millisecond), kgo.DisableClientMetrics(),
-		kgo.StopProducerOnDataLossDetected(),
+		kgo.StopProducerOnDataLossDetected(), kgo.MaxVersions(versions),
 	)...)
 	if err != nil {
 		return nil, pgerror.Newf(pgerror.InvalidParameterValue, "the Kafka sink is not valid: %v", err)
@@ -217,6 +225,72 @@ func (k *kafkaSink) flush(ctx context.Context, _ hlc.Timestamp) error {
 	}
 	k.report(nil)
 	return nil
+}
+
+// writeMark commits an offset with the mark as its metadata. That needs a topic, so it does nothing before the first
+// message.
+func (k *kafkaSink) writeMark(ctx context.Context, h timeline.History) error {
+	if k.topic == "" {
+		return nil
+	}
+	if err := k.flush(ctx, hlc.Timestamp{}); err != nil { // The first message may create the topic.
+		return err
+	}
+	partition := kmsg.NewOffsetCommitRequestTopicPartition()
+	partition.Metadata = new(h.Last().String())
+	request := kmsg.NewPtrOffsetCommitRequest()
+	request.Group = k.group
+	request.Topics = []kmsg.OffsetCommitRequestTopic{
+		{Topic: k.topic, Partitions: []kmsg.OffsetCommitRequestTopicPartition{partition}},
+	}
+	return k.useGroup(ctx, func() error {
+		response, err := request.RequestWith(ctx, k.client)
+		if err != nil {
+			return err
+		}
+		for _, topic := range response.Topics {
+			for _, p := range topic.Partitions {
+				err = cmp.Or(err, kerr.ErrorForCode(p.ErrorCode))
+			}
+		}
+		return err
+	})
+}
+
+func (k *kafkaSink) readMarks(ctx context.Context) (marks []timeline.Mark, _ error) {
+	err := k.useGroup(ctx, func() error {
+		request := kmsg.NewPtrOffsetFetchRequest()
+		request.Group = k.group
+		response, err := request.RequestWith(ctx, k.client)
+		if err != nil {
+			return err
+		}
+		for _, topic := range response.Topics {
+			for _, p := range topic.Partitions {
+				if m, ok := timeline.ParseMark(*cmp.Or(p.Metadata, new(""))); ok {
+					marks = append(marks, m)
+				}
+			}
+		}
+		return kerr.ErrorForCode(response.ErrorCode)
+	})
+	return marks, err
+}
+
+// useGroup retries a request about the group. A feed whose user may only produce goes on without marks.
+func (k *kafkaSink) useGroup(ctx context.Context, request func() error) error {
+	return retry(ctx, k.report, func() error {
+		err := request()
+		for _, harmless := range []error{
+			nil, kerr.GroupIDNotFound, kerr.UnknownTopicOrPartition, kerr.GroupAuthorizationFailed,
+			kerr.TopicAuthorizationFailed,
+		} {
+			if errors.Is(err, harmless) {
+				return nil
+			}
+		}
+		return fmt.Errorf("could not use the consumer group %s of %s: %w", k.group, k, err)
+	})
 }
 
 func (k *kafkaSink) close() { k.client.Close() }

@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
+	"github.com/cairndb/cairn/sql/stream/timeline"
 )
 
 // webhookSink posts arrays of messages, one request at a time. It repeats a request until the response has a 2xx
@@ -22,6 +23,8 @@ type webhookSink struct {
 	client *http.Client
 	report func(error)
 	body   []byte
+	// history is the value of the header Cairn-Timeline.
+	history string
 }
 
 const webhookTimeout = 30 * time.Second
@@ -57,6 +60,7 @@ func (w *webhookSink) post(ctx context.Context, body []byte) error {
 		return pgerror.New(pgerror.InvalidParameterValue, "the sink is not a valid URL")
 	}
 	request.Header.Set("Content-Type", "application/json")
+	request.Header.Set("Cairn-Timeline", w.history)
 	response, err := w.client.Do(request)
 	if e, ok := errors.AsType[*url.Error](err); ok {
 		err = e.Err // The URL may contain a token.
@@ -73,6 +77,15 @@ func (w *webhookSink) post(ctx context.Context, body []byte) error {
 }
 
 func (w *webhookSink) flush(ctx context.Context, _ hlc.Timestamp) error { return w.send(ctx) }
+
+// writeMark passes the end of the history on with the next requests. Only their receiver can compare two histories.
+func (w *webhookSink) writeMark(_ context.Context, h timeline.History) error {
+	const sentTimelines = 64
+	w.history = h[max(0, len(h)-sentTimelines):].String()
+	return nil
+}
+
+func (w *webhookSink) readMarks(context.Context) ([]timeline.Mark, error) { return nil, nil }
 
 func (w *webhookSink) close() { w.client.CloseIdleConnections() }
 

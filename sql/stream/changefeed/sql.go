@@ -13,7 +13,6 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/schemachange"
-	"github.com/cairndb/cairn/sql/session/asof"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -63,7 +62,7 @@ func changefeedRequest(
 		return nil, "", cmp.Or(a.Err, err)
 	}
 	if since != "" {
-		at, err := asof.Parse(s.Evaluation(), since)
+		at, err := parseSince(ctx, s, since)
 		if err != nil {
 			return nil, "", err
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
+	"github.com/cairndb/cairn/sql/stream/timeline"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -78,6 +79,11 @@ func (r *resultSink) send(ctx context.Context) error {
 }
 
 func (r *resultSink) flush(ctx context.Context, _ hlc.Timestamp) error { return r.send(ctx) }
+
+// writeMark does nothing, because the client keeps the marks in its cursors.
+func (r *resultSink) writeMark(context.Context, timeline.History) error { return nil }
+
+func (r *resultSink) readMarks(context.Context) ([]timeline.Mark, error) { return nil, nil }
 
 func (r *resultSink) close() {}
 

@@ -231,6 +231,7 @@ func slotChanges(
 		if err != nil && !errors.Is(err, enough) {
 			return err
 		}
+		claim.noteSent(reached)
 		if consumes {
 			claim.Confirm(reached)
 		}

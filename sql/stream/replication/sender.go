@@ -80,19 +80,21 @@ func (s *Stream) Send(
 	})
 	ticker := time.NewTicker(keepaliveInterval)
 	defer ticker.Stop()
-	for err := w.keepalive(false); ; {
+	for err := w.keepalive(ctx, false); ; {
 		claim.SetSender(new(w.status))
-		if err = cmp.Or(err, client.Flush()); err != nil {
+		if err = cmp.Or(err, client.Flush()); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
 			return err
 		}
 		select {
 		case c := <-chunks:
-			err = w.write(c)
+			err = w.write(ctx, c)
 		case update := <-updates:
-			err = w.noteUpdate(update)
+			err = w.noteUpdate(ctx, update)
 		case <-ticker.C:
 			if asks := timeout > 0 && time.Since(w.heardAt) > timeout/2; asks || w.announced != LSN(w.status.Sent) {
-				err = w.keepalive(asks)
+				err = w.keepalive(ctx, asks)
 			}
 		case <-ctx.Done():
 			if cause := context.Cause(ctx); !errors.Is(cause, io.EOF) {
@@ -172,7 +174,12 @@ func receive(
 // futureSlack allows for positions that come from the clocks of other nodes.
 const futureSlack = 2 * time.Second
 
-func (w *sender) write(c chunk) error {
+func (w *sender) write(ctx context.Context, c chunk) error {
+	if len(c.messages) > 0 {
+		if err := w.claim.reserve(ctx, c.position); err != nil {
+			return err
+		}
+	}
 	for b := c.messages; len(b) > 0; {
 		end := 4 + bigEndian.Uint32(b)
 		if err := w.client.CopyOutData(b[4:end]); err != nil {
@@ -183,13 +190,16 @@ func (w *sender) write(c chunk) error {
 	w.status.Sent = max(w.status.Sent, uint64(c.position))
 	w.status.CatchingUp = w.status.CatchingUp && w.clock().Sub(c.position.Timestamp().Time()) > 4*resolvedLag
 	if c.resolved && (len(c.messages) > 0 || time.Since(w.announcedAt) >= keepaliveInterval/4) {
-		return w.keepalive(false)
+		return w.keepalive(ctx, false)
 	}
 	return nil
 }
 
 // keepalive tells the client that everything before the sent position has been sent.
-func (w *sender) keepalive(asksForReply bool) error {
+func (w *sender) keepalive(ctx context.Context, asksForReply bool) error {
+	if err := w.claim.reserve(ctx, LSN(w.status.Sent)); err != nil {
+		return err
+	}
 	w.announced, w.announcedAt = LSN(w.status.Sent), time.Now()
 	b := bigEndian.AppendUint64([]byte{'k'}, w.status.Sent)
 	b = append(bigEndian.AppendUint64(b, uint64(Micros(w.clock()))), 0)
@@ -199,7 +209,7 @@ func (w *sender) keepalive(asksForReply bool) error {
 	return w.client.CopyOutData(b)
 }
 
-func (w *sender) noteUpdate(update []byte) error {
+func (w *sender) noteUpdate(ctx context.Context, update []byte) error {
 	s := &w.status
 	w.heardAt, s.ReplyTime = time.Now(), int64(bigEndian.Uint64(update[25:]))
 	for i, position := range []*uint64{&s.Written, &s.Flushed, &s.Replayed} {
@@ -208,7 +218,7 @@ func (w *sender) noteUpdate(update []byte) error {
 		}
 	}
 	if update[statusUpdateBytes-1] != 0 {
-		return w.keepalive(false)
+		return w.keepalive(ctx, false)
 	}
 	return nil
 }

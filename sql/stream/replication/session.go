@@ -14,6 +14,8 @@ import (
 
 // sessionState is what a session keeps for replication.
 type sessionState struct {
+	// identified is the position that IDENTIFY_SYSTEM has last returned.
+	identified LSN
 	// temporary holds the claims of the session's temporary slots.
 	temporary map[string]*Claim
 	// exporting is set while the snapshot of CREATE_REPLICATION_SLOT is valid, which is until the next command.
@@ -28,7 +30,7 @@ func (st *sessionState) Close() {
 }
 
 // SlotsOf returns the replication slots of a node's cluster.
-func SlotsOf(n *feature.Node) Slots { return Slots{Source: n.Changes} }
+func SlotsOf(n *feature.Node) Slots { return Slots{Source: n.Changes, Timeline: n.Timeline} }
 
 // MayReplicate reports whether a role may use replication slots.
 func MayReplicate(role *catalog.Role) bool {

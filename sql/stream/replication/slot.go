@@ -19,6 +19,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
+	"github.com/cairndb/cairn/sql/stream/timeline"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -46,6 +47,10 @@ type Slot struct {
 	Temporary bool `json:"temporary,omitempty"`
 	// Confirmed is the position up to which the consumer has everything.
 	Confirmed LSN `json:"confirmed"`
+	// Sent is at least the last position that a consumer has received, and Mark is from the last claim. Both are zero
+	// if release 0.1.0 has stored the slot.
+	Sent LSN           `json:"sent,omitempty"`
+	Mark timeline.Mark `json:"mark,omitzero"`
 	// PID and Token identify the claim that lasts until ClaimedUntil, in nanoseconds since 1970.
 	PID          int32                      `json:"pid,omitempty"`
 	Token        uint64                     `json:"token,omitempty"`
@@ -70,7 +75,10 @@ func (s *Slot) protection() *retention.Protection {
 
 // Slots manages the cluster's slots. Like PostgreSQL's, they change outside the caller's transaction. It is safe for
 // concurrent use.
-type Slots struct{ Source *rowfeed.Source }
+type Slots struct {
+	Source   *rowfeed.Source
+	Timeline *timeline.Keeper
+}
 
 func slotKey(name string) []byte { return append(bytes.Clone(keys.SlotPrefix), name...) }
 
@@ -191,7 +199,11 @@ func (s Slots) Create(ctx context.Context, slot Slot) (*Claim, error) {
 	if err := s.Fence(ctx, slot.Database, at); err != nil {
 		return nil, err
 	}
-	slot.Confirmed, slot.Token = After(at), rand.Uint64()
+	history, err := s.Timeline.Mark(ctx)
+	if err != nil {
+		return nil, err
+	}
+	slot.Confirmed, slot.Sent, slot.Mark, slot.Token = After(at), After(at), history.Last(), rand.Uint64()
 	err = s.Source.DB.Run(ctx, txn.Options{Name: "slot"}, func(ctx context.Context, t *txn.Txn) error {
 		all, cleanup, err := s.list(ctx, t)
 		switch {
@@ -245,8 +257,19 @@ func (s Slots) Drop(ctx context.Context, name string) error {
 // Claim takes a slot for a session. The errors are those of Drop, and 55000 if the slot belongs to another database or
 // is lost.
 func (s Slots) Claim(ctx context.Context, name string, database catalog.ID, pid int32) (*Claim, error) {
+	var before Slot // Its mark must be older than the history.
+	if err := s.change(ctx, name, func(_ context.Context, _ *txn.Txn, slot *Slot) error {
+		before = *slot
+		return nil
+	}); err != nil {
+		return nil, err
+	}
+	history, err := s.Timeline.Mark(ctx)
+	if err != nil {
+		return nil, err
+	}
 	var claimed Slot
-	err := s.change(ctx, name, func(ctx context.Context, t *txn.Txn, slot *Slot) error {
+	err = s.change(ctx, name, func(ctx context.Context, t *txn.Txn, slot *Slot) error {
 		switch {
 		case slot.PID != 0:
 			return inUse(slot)
@@ -255,7 +278,12 @@ func (s Slots) Claim(ctx context.Context, name string, database catalog.ID, pid 
 				"replication slot %q was not created in this database", name)
 		case slot.Expires().UnixNano() <= s.now():
 			return lost(name)
+		case slot.Mark != before.Mark:
+			return pgerror.Newf(pgerror.ObjectInUse, "replication slot %q has been taken by another session", name)
+		case !history.Contains(slot.Mark):
+			return errRecovered(name)
 		}
+		slot.Mark = history.Last()
 		slot.PID, slot.Token, slot.ClaimedUntil = pid, rand.Uint64(), s.now()+int64(claimDuration)
 		claimed = *slot
 		return store(ctx, t, slot)

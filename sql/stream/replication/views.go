@@ -34,11 +34,15 @@ func slotRows(ctx context.Context, s feature.Session, emit feature.Emit) error {
 // ShownSlots returns the rows of pg_replication_slots.
 func ShownSlots(ctx context.Context, s feature.Session) (rows []catalog.ReplicationSlot, _ error) {
 	slots, err := SlotsOf(s.Node()).List(ctx)
+	if err != nil || len(slots) == 0 {
+		return nil, err
+	}
+	history, err := s.Node().Timeline.History(ctx)
 	for _, slot := range slots {
 		rows = append(rows, catalog.ReplicationSlot{
 			Name: slot.Name, Plugin: slot.Plugin, Database: slot.Database, Temporary: slot.Temporary, PID: slot.PID,
 			Confirmed: uint64(slot.Confirmed), Sender: slot.Sender,
-			Lost: slot.Expires().UnixNano() <= s.Node().Now().UnixNano(),
+			Lost: slot.Expires().UnixNano() <= s.Node().Now().UnixNano() || !history.Contains(slot.Mark),
 		})
 	}
 	return rows, err

@@ -79,6 +79,7 @@ func identifySystem(ctx context.Context, s Sender) error {
 	if err != nil {
 		return err
 	}
+	feature.StateOf[sessionState](s).identified = After(now)
 	return s.SendRow("systemid text, timeline int4, xlogpos text, dbname text",
 		types.String(s.Node().SystemID()), types.Int(1), types.String(After(now).String()),
 		types.String(s.CurrentDatabase()))
@@ -124,6 +125,11 @@ func startReplication(ctx context.Context, s Sender, c *Command, database *catal
 	}
 	return withSlot(ctx, s, c.Slot, database, func(claim *Claim) error {
 		slot := claim.Slot()
+		if c.Position != feature.StateOf[sessionState](s).identified {
+			if err := SlotsOf(s.Node()).checkStart(slot, c.Position); err != nil {
+				return err
+			}
+		}
 		stream, err := newSessionStream(s,
 			Decoder{Slot: slot, Start: max(c.Position, slot.Confirmed), Options: c.Options}, database)
 		if err != nil {

@@ -52,6 +52,8 @@ type applier struct {
 	overflowed    bool
 	// quiet is set if no transaction has arrived since the last keepalive message.
 	quiet bool
+	// confirmed is when confirmIdle has last stored a position.
+	confirmed time.Time
 }
 
 // batch is the state of one attempt to apply a batch.
@@ -94,21 +96,22 @@ func (w *worker) stream(ctx context.Context, session Session) error {
 
 func (a *applier) streamOnce(ctx context.Context) error {
 	a.relations, a.batch, a.quiet = map[uint32]*relation{}, batch{}, false
-	from, err := a.load(ctx)
-	if err != nil {
-		return err
-	}
-	p, systemID, err := startStreaming(ctx, a.definition, from)
+	p, c, err := a.startStreaming(ctx)
 	if err != nil {
 		return err
 	}
 	defer p.Close()
+	if err := a.loadTables(ctx); err != nil {
+		return err
+	}
+	a.skip, a.conflictCount = c.Skip, c.Conflicts
+	systemID := c.Link.System
 	if a.winsTies = a.config.SystemID > systemID; a.definition.MultiLeader && a.config.SystemID == systemID {
 		return pgerror.Unsupported("a subscription with origin = none to the same cluster")
 	}
 	a.update(func(s *Status) { s.Streaming = true })
 	a.receiver = newReceiver(a.worker, p.conn)
-	a.receiver.applied.Store(uint64(from))
+	a.receiver.applied.Store(uint64(c.position()))
 	receiving, stop := context.WithCancel(ctx)
 	received := make(chan error, 1)
 	go func() { received <- a.config.Jobs.Guard(func() error { return a.receiver.run(receiving) }) }()
@@ -128,15 +131,8 @@ func (a *applier) streamOnce(ctx context.Context) error {
 	return <-received
 }
 
-// load reads the stored state, and returns the position at which to continue.
-func (a *applier) load(ctx context.Context) (from LSN, _ error) {
-	err := a.config.DB.Run(ctx, txn.Options{Name: jobKind}, func(ctx context.Context, t *txn.Txn) error {
-		// The lock waits for an earlier commit whose outcome is unknown.
-		c, err := a.readControl(ctx, t, kvpb.LockUpdate)
-		if err != nil {
-			return err
-		}
-		from, a.skip, a.conflictCount = c.Applied, c.Skip, c.Conflicts
+func (a *applier) loadTables(ctx context.Context) error {
+	return a.config.DB.Run(ctx, txn.Options{Name: jobKind}, func(ctx context.Context, t *txn.Txn) error {
 		a.tables = map[catalog.ID]catalog.SubscribedTable{}
 		tables, err := ReadTables(ctx, t, a.definition.OID)
 		for _, table := range tables {
@@ -144,7 +140,6 @@ func (a *applier) load(ctx context.Context) (from LSN, _ error) {
 		}
 		return err
 	})
-	return from, err
 }
 
 // receive handles the next message, and commits the batch if that is due.
@@ -172,7 +167,9 @@ func (a *applier) receive(ctx context.Context, m message) error {
 	}
 	a.finishBatch()
 	if isKeepalive {
-		a.receiver.applied.Store(max(a.receiver.applied.Load(), uint64(keepalive.ServerWALEnd)))
+		if err := a.confirmIdle(ctx, keepalive.ServerWALEnd); err != nil {
+			return err
+		}
 		if a.quiet {
 			a.progress(func(s *Status) { s.Current, s.Idle, s.Delay = keepalive.ServerTime, true, 0 })
 		}
@@ -319,11 +316,11 @@ func (a *applier) commit() error {
 func (a *applier) finishBatch() {
 	b := &a.batch
 	if b.last != nil {
-		a.receiver.applied.Store(uint64(b.last.TransactionEndLSN))
 		a.Transactions.Add(int64(b.transactions))
 		a.update(func(s *Status) { s.Idle, s.Delay = true, max(a.now().Sub(b.last.CommitTime), 0) })
 	}
 	if !b.began.IsZero() {
+		a.receiver.applied.Store(uint64(b.last.TransactionEndLSN))
 		a.progress(func(*Status) {})
 		a.logConflicts()
 		if a.skip == b.last.CommitLSN {

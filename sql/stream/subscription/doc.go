@@ -18,6 +18,7 @@
 //	worker.go      the job: claims, restarts, backoff and status
 //	copy.go        the initial copy
 //	receiver.go    the replication connection
+//	timeline.go    the checks against copies of either side
 //	apply.go       transactions and batches
 //	statements.go  the SQL statements for changes
 //	conflict.go    conflicts, and their resolution by the last writer

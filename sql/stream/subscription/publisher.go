@@ -225,9 +225,31 @@ func (p *publisher) dropSlot(ctx context.Context, name string) error {
 // releaseTimeout is how long a worker waits for the publisher to notice that its predecessor has disconnected.
 const releaseTimeout = 2 * time.Second
 
-// startStreaming opens a connection that streams the transactions that commit at or after a position. It also returns
-// the publisher's system identifier.
-func startStreaming(ctx context.Context, d *catalog.Subscription, from LSN) (_ *publisher, systemID string, _ error) {
+// startStreaming opens a connection that streams the transactions after the subscription's position. It also returns
+// the control record.
+func (w *worker) startStreaming(ctx context.Context) (*publisher, Control, error) {
+	for deadline := time.Now().Add(releaseTimeout); ; {
+		p, err := connectPublisher(ctx, w.definition)
+		if err != nil {
+			return nil, Control{}, err
+		}
+		c, err := w.link(ctx, p)
+		inUse := false
+		if err == nil {
+			inUse, err = p.start(ctx, w.definition, c.position())
+		}
+		if err == nil {
+			return p, c, nil
+		}
+		p.Close()
+		if !inUse || time.Now().After(deadline) || jobs.Sleep(ctx, 100*time.Millisecond) != nil {
+			return nil, c, err
+		}
+	}
+}
+
+// start starts the stream at a position. inUse is set if the error is due to another consumer of the slot.
+func (p *publisher) start(ctx context.Context, d *catalog.Subscription, from LSN) (inUse bool, _ error) {
 	publications := make([]string, len(d.Publications))
 	for i, name := range d.Publications {
 		publications[i] = quoteName(name)
@@ -243,22 +265,18 @@ func startStreaming(ctx context.Context, d *catalog.Subscription, from LSN) (_ *
 	if d.MultiLeader {
 		options.PluginArgs = append(options.PluginArgs, "origin 'none'")
 	}
-	for deadline := time.Now().Add(releaseTimeout); ; {
-		p, err := connectPublisher(ctx, d)
-		if err != nil {
-			return nil, "", err
-		}
-		system, err := pglogrepl.IdentifySystem(ctx, p.conn)
-		if err == nil {
-			err = pglogrepl.StartReplication(ctx, p.conn, quoteName(d.Slot), from, options)
-		}
-		if err == nil {
-			return p, system.SystemID, nil
-		}
-		p.Close()
-		if remoteCode(err) != pgerror.ObjectInUse || time.Now().After(deadline) ||
-			jobs.Sleep(ctx, 100*time.Millisecond) != nil {
-			return nil, "", publisherError("start WAL streaming", err)
-		}
+	err := pglogrepl.StartReplication(ctx, p.conn, quoteName(d.Slot), from, options)
+	if remoteCode(err) == pgerror.ObjectNotInPrerequisiteState {
+		return false, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "could not start WAL streaming: %v", err).
+			WithHint(resyncHint)
 	}
+	if err != nil {
+		return remoteCode(err) == pgerror.ObjectInUse, publisherError("start WAL streaming", err)
+	}
+	// Only now can no other consumer move the slot. The publisher would silently start from there.
+	confirmed, err := slotPosition(ctx, d)
+	if err == nil && from < confirmed {
+		return true, publisherError("start WAL streaming", errors.New("another consumer has advanced the slot"))
+	}
+	return false, err
 }

@@ -8,22 +8,26 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/jackc/pglogrepl"
+
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/stream/timeline"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
 
 // Config holds the dependencies of a Service.
 type Config struct {
-	DB      *txn.DB
-	Catalog *catalog.Manager
-	Jobs    *jobs.Registry
-	Logger  *slog.Logger
+	DB       *txn.DB
+	Catalog  *catalog.Manager
+	Jobs     *jobs.Registry
+	Logger   *slog.Logger
+	Timeline *timeline.Keeper
 	// SystemID is this cluster's answer to IDENTIFY_SYSTEM. It breaks ties between two leaders.
 	SystemID string
 	// Announce tells the other nodes about a new job, so that they notice soon if its node dies.
@@ -115,7 +119,7 @@ func (s *Service) Update(ctx context.Context, x *catalog.Transaction, d *catalog
 // SetSkip makes the worker skip the next transaction if it commits at lsn. The error is 22023 if that is in the past.
 func SetSkip(ctx context.Context, t *txn.Txn, id catalog.ID, lsn LSN) error {
 	return changeControl(ctx, t, id, func(c *Control) error {
-		if c.Skip = lsn; lsn != 0 && lsn < c.Applied {
+		if c.Skip = lsn; lsn != 0 && lsn < c.Applied && !c.Link.Refused {
 			return pgerror.Newf(pgerror.InvalidParameterValue,
 				"skip WAL location (LSN %s) must be greater than origin LSN %s", lsn, c.Applied)
 		}
@@ -209,7 +213,8 @@ func (s *Service) CreateSlot(ctx context.Context, x *catalog.Transaction, d *cat
 		return err
 	}
 	defer p.Close()
-	if _, err := p.createSlot(ctx, d.Slot, false); err != nil {
+	slot, err := p.createSlot(ctx, d.Slot, false)
+	if err != nil {
 		return err
 	}
 	x.OnRollback(func(ctx context.Context) {
@@ -220,7 +225,11 @@ func (s *Service) CreateSlot(ctx context.Context, x *catalog.Transaction, d *cat
 				"drop it on the publisher", "slot", d.Slot, "error", err)
 		}
 	})
-	return nil
+	return changeControl(ctx, x.Txn(), d.OID, func(c *Control) (err error) {
+		c.Link.Slot = d.Slot
+		c.Link.Reached, err = pglogrepl.ParseLSN(slot.ConsistentPoint)
+		return publisherError("read the position of a new slot", err)
+	})
 }
 
 // dropUnusedSlot drops the slot unless the subscription exists, as it may after a commit with an unknown outcome.

@@ -54,7 +54,8 @@ type Control struct {
 	// SuspendedUntil keeps workers from starting while DROP SUBSCRIPTION drops the slot.
 	SuspendedUntil time.Time `json:"suspendedUntil,omitzero"`
 	// Applied is the end of the last transaction that has changed or skipped something.
-	Applied LSN `json:"applied,omitempty"`
+	Applied LSN  `json:"applied,omitempty"`
+	Link    Link `json:"link,omitzero"`
 	// Skip is the commit LSN of a transaction to skip, or 0.
 	Skip      LSN   `json:"skip,omitempty"`
 	Conflicts int64 `json:"conflicts,omitempty"`
