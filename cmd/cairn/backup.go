@@ -109,8 +109,8 @@ instead. A schedule or --keep-history prevents that.
 func (c *adminClient) printBackups(ctx context.Context, call sqlCall) (problems bool, _ error) {
 	text, parameters := call.text()
 	rows, err := c.printTable(ctx, `SELECT id, kind, status, start_time AS "restores from", end_time AS "to",
-		pg_size_pretty(bytes) AS size, target || CASE WHEN encrypted THEN ', encrypted' ELSE '' END AS contents, problem
-		FROM `+text, parameters...)
+		pg_size_pretty(bytes) AS size, target || CASE WHEN encrypted THEN ', encrypted' ELSE '' END AS contents,
+		timeline, in_history AS "in this history", problem FROM `+text, parameters...)
 	return slices.ContainsFunc(rows, func(row []string) bool { return row[2] != "complete" && row[2] != "gap" }), err
 }
 
@@ -258,10 +258,12 @@ The objects appear together at the end. If the restore fails, none of them does.
 	asOf := cmd.Flags().String("as-of", "", "`timestamp` to restore (default: the newest that the location covers)")
 	database := cmd.Flags().String("into-database", "", "`name` of the restored database, or of that for the tables")
 	table := cmd.Flags().String("into-table", "", "`[schema.]name` of the restored table")
+	timeline := cmd.Flags().String("timeline", "", "`name` of the timeline to restore, if the location has several")
 	skip := cmd.Flags().Bool("skip-foreign-keys", false, "leave out foreign keys to tables that are not restored")
 	return startsJob(cmd, func(arguments []string) (sqlCall, error) {
 		return flags.call("restore", arguments[0], map[string]any{
 			"as_of": *asOf, "into_database": *database, "into_table": *table, "skip_foreign_keys": *skip,
+			"timeline": *timeline,
 		})
 	})
 }

@@ -54,6 +54,20 @@ func (j *Job) Store(ctx context.Context, name string, value any, writes ...kvpb.
 	})
 }
 
+// Reset deletes all checkpoints of an operation, so that it can start again. It fails if the job has been interrupted.
+func (j *Job) Reset(ctx context.Context) error {
+	j.done.Store(0)
+	j.bytes.Store(0)
+	return j.registry.config.DB.Run(ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
+		if err := j.change(ctx, t, func(*record) {}); err != nil {
+			return err
+		}
+		remove := kvpb.Request{Kind: kvpb.DeleteRange, Key: StatePrefix(j.ID), EndKey: StatePrefix(j.ID + 1)}
+		_, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{remove}})
+		return err
+	})
+}
+
 // Load reads a checkpoint into value, and reports whether there is one. It is safe for concurrent use.
 func (j *Job) Load(ctx context.Context, name string, value any) (found bool, _ error) {
 	return j.registry.Load(ctx, j.ID, name, value)

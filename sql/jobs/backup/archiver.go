@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -30,8 +29,10 @@ const (
 	minBacklogPart = time.Minute
 	// fanIn is the number of segments that one of the next level replaces.
 	fanIn = 64
-	// upkeepInterval is how often the archive is checked and consolidated, and may start a backup out of turn.
-	upkeepInterval = 30 * time.Second
+	// upkeepInterval is how often the archive is checked and consolidated.
+	upkeepInterval = 10 * time.Second
+	// requestInterval is how often the archive tries to start a backup out of turn, until one succeeds.
+	requestInterval = 30 * time.Second
 )
 
 // ArchiveState is the progress of a schedule's continuous archive.
@@ -45,6 +46,8 @@ type ArchiveState struct {
 	// Gap is the last time whose changes were garbage-collected before they could be archived. Its To is empty until
 	// a full backup has ended it.
 	Gap archive.Interval `json:"gap,omitzero"`
+	// Dropped is set while an object of the scope does not exist. The others are still archived.
+	Dropped Limit `json:"dropped,omitzero"`
 }
 
 func (p *ArchiveState) isInGap() bool { return !p.Gap.From.IsEmpty() && p.Gap.To.IsEmpty() }
@@ -63,6 +66,8 @@ type archiver struct {
 	writer   *segmentWriter // nil after a failure
 	// requested is when requestBackup last tried to start a backup.
 	requested time.Time
+	base      *archive.Manifest  // as of the last call of readBase
+	inventory *archive.Inventory // as of the last call of examine
 }
 
 // runArchive runs until its schedule is dropped. It retries every error itself, because the runner's pauses would
@@ -126,7 +131,7 @@ func (r *archiver) unlock() (err error) {
 
 // requestBackup starts a backup ahead of the schedule, unless one is running or has ended since the last update.
 func (r *archiver) requestBackup(ctx context.Context) error {
-	if time.Since(r.requested) < upkeepInterval {
+	if time.Since(r.requested) < requestInterval || r.schedule.Running != 0 {
 		return nil
 	}
 	r.requested = time.Now()
@@ -198,63 +203,135 @@ func (r *archiver) advance(ctx context.Context) error {
 	}
 	state, last := r.schedule.Archive, r.schedule.Last
 	stopped := state.Until.IsEmpty() || state.isInGap()
-	switch {
-	case state.Until.Less(last.To) && (stopped || last.From.LessEq(state.Until)):
-		if err := r.to.KeepHead(ctx, r.node.ClusterID); err != nil {
+	overtaken := state.Until.Less(last.To)
+	if stopped && !overtaken {
+		return r.requestBackup(ctx)
+	}
+	if err := r.readBase(ctx); err != nil && needsFullBackup(err) {
+		if _, err := r.examine(ctx); err != nil {
 			return err
 		}
-		if state.isInGap() && last.From.LessEq(state.Until) {
-			state.Gap = archive.Interval{}
-		} else if state.isInGap() {
-			state.Gap.To = last.From
-		}
-		state.Until, state.Quiet = last.To, last.To
-		return r.record(ctx, state, last.To)
-	case stopped:
-		return r.requestBackup(ctx)
+		return errors.Join(err, r.requestBackup(ctx))
+	} else if err != nil {
+		return err
+	}
+	// The scope of a backup holds only from its end on.
+	if overtaken && (stopped || last.From.LessEq(state.Until) || r.schedule.Request.Renamed != nil) {
+		return r.skipToBackup(ctx)
 	}
 	backlog := r.now().Add(-archiveDelay).Sub(state.Until.Time())
 	end := state.Until.Add(min(backlog, max(minBacklogPart, backlog/backlogParts)).Truncate(time.Microsecond))
 	if end.LessEq(state.Until) {
 		return nil
 	}
-	changed, err := r.writeSegment(ctx, state.Until, r.manifest(state.Quiet, end, 0))
-	if err != nil {
+	m := r.manifest(state.Quiet, end, 0)
+	changed, err := r.writeSegment(ctx, state.Until, &m)
+	switch {
+	case errors.Is(err, errRenamed) && overtaken:
+		return r.skipToBackup(ctx)
+	case errors.Is(err, errRenamed):
+		return errors.Join(err, r.requestBackup(ctx))
+	case err != nil:
 		return err
+	case changed:
+		if err := r.commitSegment(ctx, m); err != nil {
+			return err
+		}
+		state.Quiet = end
 	}
 	start := state.Until
 	state.Until = end
-	if changed {
-		state.Quiet = end
+	if r.writer.absence == nil {
+		state.Dropped = Limit{}
+	} else {
+		state.Dropped = Limit{cmp.Or(state.Dropped.Until, start), r.writer.absence.Error()}
 	}
 	return r.record(ctx, state, start)
+}
+
+// readBase reads the manifest of the schedule's last backup. The error is 55000 if segments must not continue it.
+func (r *archiver) readBase(ctx context.Context) error {
+	// An outage of the storage must not keep the archive from noticing that its changes have been garbage-collected.
+	if err := r.to.CheckCommitted(ctx, r.schedule.Last.ID); err != nil && needsFullBackup(err) {
+		return err
+	}
+	if r.base != nil && r.base.ID == r.schedule.Last.ID {
+		return nil
+	}
+	r.closeWriter()
+	base, err := r.to.ReadManifest(ctx, r.schedule.Last.ID)
+	if err != nil {
+		return err
+	}
+	own, err := r.lineage(ctx)
+	if err != nil {
+		return err
+	}
+	if !mayContinue(own, base) {
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+			"the archive waits for a full backup, because backup %s is from before a recovery or an upgrade", base.ID)
+	}
+	r.base, r.requested = base, time.Time{}
+	return nil
+}
+
+// skipToBackup moves the end of the archive to that of the last backup.
+func (r *archiver) skipToBackup(ctx context.Context) error {
+	state, last := r.schedule.Archive, r.schedule.Last
+	leavesGap := state.Until.Less(last.From)
+	if leavesGap && state.Quiet.Less(state.Until) { // The time of the head must stay covered.
+		if err := r.commitSegment(ctx, r.manifest(state.Quiet, state.Until, 0)); err != nil {
+			return err
+		}
+	}
+	if leavesGap && !state.Until.IsEmpty() {
+		state.Gap = archive.Interval{From: state.Until, To: last.From}
+	} else if state.isInGap() {
+		state.Gap = archive.Interval{}
+	}
+	state.Until, state.Quiet = last.To, last.To
+	return r.record(ctx, state, last.To)
+}
+
+// commitSegment marks a segment, whose data must have been read, and stores its manifest. A segment without an ID
+// becomes the head.
+func (r *archiver) commitSegment(ctx context.Context, m archive.Manifest) (err error) {
+	m.History, err = r.node.Timeline.Mark(ctx)
+	if err != nil {
+		return err
+	}
+	m.ID = cmp.Or(m.ID, archive.HeadOf(&m))
+	return r.to.Commit(ctx, &m)
 }
 
 func (r *archiver) manifest(start, end hlc.Timestamp, level int) archive.Manifest {
 	return archive.Manifest{
 		ID: archive.NewSegmentID(r.node.ClusterID, start, end, level), Start: start, End: end, Salt: r.salt,
-		Scope: r.schedule.Request.Scope, Schedule: r.name, Cluster: r.node.ClusterID, Version: r.node.DB.Version(),
+		Scope: r.base.Scope, Schedule: r.name, Cluster: r.node.ClusterID, Version: r.node.DB.Version(),
 	}
 }
 
-// writeSegment writes the changes in (since, m.End] if there are any. There must be none in (m.Start, since].
-func (r *archiver) writeSegment(ctx context.Context, since hlc.Timestamp, m archive.Manifest) (wrote bool, err error) {
+// writeSegment writes the files with the changes in (since, m.End] if there are any. There must be none in (m.Start,
+// since].
+func (r *archiver) writeSegment(ctx context.Context, since hlc.Timestamp, m *archive.Manifest) (_ bool, err error) {
 	if r.writer == nil || r.writer.at != since {
 		r.closeWriter()
-		if r.writer, err = r.newSegmentWriter(ctx, r.job, &r.schedule.Request, since); err != nil {
+		if r.writer, err = r.newSegmentWriter(ctx, r.job, r.schedule.Request.Location, r.base, since); err != nil {
 			return false, err
 		}
 	}
-	return r.writer.write(ctx, r.to, &m, r.schedule.Last.ID)
+	return r.writer.write(ctx, r.to, m)
 }
 
 // record stores that the archive is complete from a timestamp to state.Until, first at the location and then in the
 // cluster.
 func (r *archiver) record(ctx context.Context, state ArchiveState, from hlc.Timestamp) error {
-	if err := r.to.CheckCommitted(ctx, r.schedule.Last.ID); err != nil {
+	if err := r.to.CheckCommitted(ctx, r.base.ID); err != nil {
 		return err
 	}
-	if err := r.to.WriteHead(ctx, r.manifest(state.Quiet, state.Until, 0)); err != nil {
+	head := r.manifest(state.Quiet, state.Until, 0)
+	head.ID = ""
+	if err := r.commitSegment(ctx, head); err != nil {
 		return err
 	}
 	state.Problem = ""
@@ -273,60 +350,4 @@ func (r *archiver) record(ctx context.Context, state ArchiveState, from hlc.Time
 			return all
 		})
 	})
-}
-
-// keepUp calls upkeep at every upkeepInterval.
-func (r *archiver) keepUp(ctx context.Context) error {
-	for jobs.Sleep(ctx, upkeepInterval) == nil {
-		err := r.upkeep(ctx)
-		if err != nil && ctx.Err() == nil {
-			r.node.Logger.Warn("failed to check or consolidate an archive", "schedule", r.name, "error", err)
-		}
-		if err != nil && needsFullBackup(err) {
-			_ = r.requestBackup(ctx) // The next round tries again.
-		}
-	}
-	return ctx.Err()
-}
-
-// upkeep checks that the last backup and the segments after it still exist, and replaces each run of fanIn segments by
-// one. A restore therefore reads a number of segments that is logarithmic in the time since the last backup.
-func (r *archiver) upkeep(ctx context.Context) error {
-	defer r.closeWriter()
-	if err := cmp.Or(r.update(ctx, nil), r.unlock()); err != nil || r.schedule.Last.ID == "" {
-		return err
-	}
-	last, quiet := r.schedule.Last, r.schedule.Archive.Quiet
-	if err := r.to.CheckCommitted(ctx, last.ID); err != nil {
-		return err
-	}
-	all, err := r.to.Segments(ctx, r.node.ClusterID)
-	if err != nil {
-		return err
-	}
-	cover, reached := archive.Cover(all, last.To, quiet)
-	if reached.Less(quiet) {
-		return pgerror.Newf(pgerror.DataCorrupted, "the segment after %s is missing", archive.FormatTime(reached))
-	}
-	for ; len(cover) >= fanIn; cover = cover[1:] {
-		run, level := cover[:fanIn], cover[0].Level
-		if slices.ContainsFunc(run, func(s archive.Segment) bool { return s.Level != level }) {
-			continue
-		}
-		m := r.manifest(run[0].Start.Max(last.To), run[fanIn-1].End, level+1)
-		changed, err := r.writeSegment(ctx, m.Start, m)
-		if err == nil && !changed {
-			err = r.to.Commit(ctx, &m)
-		}
-		if err != nil {
-			return err
-		}
-		if err := r.to.DeleteSegments(ctx, m.Cluster, func(s archive.Segment) bool {
-			return s.Level <= level && m.Start.LessEq(s.Start) && s.End.LessEq(m.End)
-		}); err != nil {
-			return err
-		}
-		cover = cover[fanIn-1:]
-	}
-	return nil
 }

@@ -1,7 +1,9 @@
 package backup
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -42,7 +44,12 @@ type Request struct {
 	Continuous bool `json:"continuous,omitempty"`
 	// Salt is that of the schedule's last backup. The archive uses it, so it is kept even in an emptied location.
 	Salt []byte `json:"salt,omitempty"`
+	// Renamed is the scope of the schedule's last backup, if that differs from Scope.
+	Renamed *archive.Scope `json:"renamed,omitempty"`
 }
+
+// target returns the scope with the last known names of its objects.
+func (r *Request) target() archive.Scope { return *cmp.Or(r.Renamed, &r.Scope) }
 
 // Backup creates the job for a backup in x, and returns its ID. It fails if the location cannot be read, if it holds
 // backups with another scope (55000) or passphrase (28P01), or if a first backup names objects that do not exist.
@@ -55,7 +62,7 @@ func (s *Service) Backup(ctx context.Context, x *catalog.Transaction, user strin
 }
 
 func (s *Service) submitBackup(ctx context.Context, t *txn.Txn, user, location string, r *Request) (int64, error) {
-	return s.node.Jobs.Submit(ctx, t, backupJob, fmt.Sprintf("back up %s to %s", r.Scope, location), user, r)
+	return s.node.Jobs.Submit(ctx, t, backupJob, fmt.Sprintf("back up %s to %s", r.target(), location), user, r)
 }
 
 // check finds the usual mistakes before there is a job. It returns the location without credentials.
@@ -69,12 +76,12 @@ func (s *Service) check(ctx context.Context, x *catalog.Transaction, r *Request)
 		return "", err
 	}
 	defer a.Store.Close()
-	if _, chain, err := s.lastChain(ctx, r, a); err != nil || chain != nil {
+	if _, chain, _, err := s.lastChain(ctx, r, a); err != nil || chain != nil {
 		return a.Store.String(), err
 	}
 	present, err := x.Image(ctx)
 	if err == nil {
-		_, err = selectScope(r.Scope, present)
+		_, err = selectScope(r.target(), present)
 	}
 	return a.Store.String(), err
 }
@@ -91,23 +98,18 @@ func (s *Service) runBackup(ctx context.Context, job *jobs.Job) error {
 		return err
 	}
 	defer a.Store.Close()
-	plan, err := jobs.Once(ctx, job, planCheckpoint, func() (*backupPlan, error) {
-		return s.planBackup(ctx, job, &r, a)
-	})
+	plan, err := s.takeBackup(ctx, job, &r, a)
+	for errors.Is(err, archive.ErrTaken) || errors.Is(err, errForeignPlan) {
+		s.node.Logger.Warn("a backup starts again", "job", job.ID, "reason", err)
+		if err := job.Reset(ctx); err != nil {
+			return err
+		}
+		plan, err = s.takeBackup(ctx, job, &r, a)
+	}
 	if err != nil {
 		return err
 	}
-	// With this checkpoint, a coordinator that has lost its claim can only write the same manifest as its successor.
-	a.Key = plan.Key
-	m, err := jobs.Once(ctx, job, "manifest", func() (*archive.Manifest, error) {
-		return &plan.Manifest, s.writeBackup(ctx, job, &r, plan, a)
-	})
-	if err != nil {
-		return err
-	}
-	if err := s.commit(ctx, &r, a, m); err != nil {
-		return err
-	}
+	m := &plan.Manifest
 	if r.KeepHistory > 0 {
 		owner := "backups to " + a.Store.String()
 		if r.Schedule != "" {
@@ -119,25 +121,79 @@ func (s *Service) runBackup(ctx context.Context, job *jobs.Job) error {
 			return err
 		}
 	}
-	listing, err := a.List(ctx)
+	inventory, own, err := s.survey(ctx, a, nil)
 	if err != nil {
 		return err
+	}
+	listing := inventory.Listing(own)
+	if others := inventory.Alternatives(own); others != "" {
+		plan.Notes = append(plan.Notes,
+			fmt.Sprintf("It is in timeline %s, and the location holds other histories too. %s", m.Timeline(), others))
 	}
 	result := fmt.Sprintf("%s backup %s of %s as of %s", m.Kind(), m.ID, m.Scope, archive.FormatTime(m.End))
 	return s.node.DB.Run(ctx, txn.Options{Name: backupJob}, func(ctx context.Context, t *txn.Txn) error {
 		if err := noteScheduled(ctx, t, job.ID, m, listing); err != nil {
 			return err
 		}
-		if err := s.recordCoverage(ctx, t, a.Store.String(), &r, listing); err != nil {
+		if err := recordCoverage(ctx, t, a.Store.String(), listing); err != nil {
 			return err
 		}
 		return job.Succeed(ctx, t, strings.Join(append([]string{result}, plan.Notes...), "\n"))
 	})
 }
 
+var errForeignPlan = errors.New("the backup was planned before a recovery or an upgrade")
+
+// takeBackup continues a backup from its checkpoints until its manifest is stored.
+func (s *Service) takeBackup(ctx context.Context, job *jobs.Job, r *Request, a archive.Archive) (*backupPlan, error) {
+	plan, err := jobs.Once(ctx, job, planCheckpoint, func() (*backupPlan, error) {
+		return s.planBackup(ctx, job, r, a)
+	})
+	if err != nil {
+		return nil, err
+	}
+	a.Key = plan.Key
+	own, err := s.lineage(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if !mayContinue(own, &plan.Manifest) {
+		s.removeUnused(ctx, a, plan.Manifest.ID)
+		return nil, errForeignPlan
+	}
+	// With this checkpoint, a coordinator that has lost its claim can only write the same manifest as its successor.
+	plan.Manifest, err = jobs.Once(ctx, job, "manifest", func() (_ archive.Manifest, err error) {
+		if err := a.CheckNotTaken(ctx, &plan.Manifest); err != nil {
+			return plan.Manifest, err
+		}
+		if err := s.writeBackup(ctx, job, r, plan, a); err != nil {
+			return plan.Manifest, err
+		}
+		plan.Manifest.History, err = s.node.Timeline.Mark(ctx)
+		return plan.Manifest, err
+	})
+	if err == nil {
+		err = s.commit(ctx, r, a, &plan.Manifest)
+	}
+	// A copy that has finished first deletes the files of this attempt, which can cause any error.
+	if err != nil && errors.Is(a.CheckNotTaken(ctx, &plan.Manifest), archive.ErrTaken) {
+		s.removeUnused(ctx, a, plan.Manifest.ID)
+		return nil, archive.ErrTaken
+	}
+	return plan, err
+}
+
+// mayContinue reports whether a cluster is known to have the data of a backup, so that its changes apply to that.
+func mayContinue(own archive.Lineage, m *archive.Manifest) bool {
+	return m.Timeline() != "" && own.Has(m)
+}
+
 // commit stores a backup's manifest. A backup that continues no other may have a rival with another scope or
 // passphrase, so it examines the location again, under a lock.
 func (s *Service) commit(ctx context.Context, r *Request, a archive.Archive, m *archive.Manifest) error {
+	if err := a.Claim(ctx, m); err != nil {
+		return err
+	}
 	if m.Continuous {
 		if err := a.EnsureHead(ctx, m); err != nil {
 			return err
@@ -150,7 +206,7 @@ func (s *Service) commit(ctx context.Context, r *Request, a archive.Archive, m *
 		if _, err := lockSchedule(ctx, t, "\x00"+a.Store.String()); err != nil { // No schedule has such a name.
 			return err
 		}
-		if _, _, err := s.lastChain(ctx, r, a); err != nil {
+		if _, _, _, err := s.lastChain(ctx, r, a); err != nil {
 			return err
 		}
 		return a.Commit(ctx, m)
@@ -203,8 +259,21 @@ func (s *Service) writeContents(
 	return a.WriteContents(ctx, m, c)
 }
 
-// endBackup removes the files that no manifest refers to, and releases the job's protected timestamp. A failure of the
-// storage is only logged, because the job could otherwise never end.
+// removeUnused removes the files of a backup that no manifest refers to. A failure of the storage is only logged,
+// because the job could otherwise never end.
+func (s *Service) removeUnused(ctx context.Context, a archive.Archive, id string) {
+	m, err := a.ReadManifest(ctx, id)
+	if err == nil {
+		err = a.Tidy(ctx, m)
+	} else if objectstore.IsMissing(err) {
+		err = a.Delete(ctx, id)
+	}
+	if err != nil {
+		s.node.Logger.Warn("failed to remove the unused files of a backup", "backup", id, "error", err)
+	}
+}
+
+// endBackup removes the job's unused files, and releases its protected timestamp.
 func (s *Service) endBackup(ctx context.Context, job *jobs.Job, failure error) error {
 	var r Request
 	a, err := openJob(job, &r)
@@ -217,15 +286,7 @@ func (s *Service) endBackup(ctx context.Context, job *jobs.Job, failure error) e
 		return err
 	} else if planned {
 		a.Key = plan.Key
-		m, err := a.ReadManifest(ctx, plan.Manifest.ID)
-		if err == nil {
-			err = a.Tidy(ctx, m)
-		} else if objectstore.IsMissing(err) {
-			err = a.Delete(ctx, plan.Manifest.ID)
-		}
-		if err != nil {
-			s.node.Logger.Warn("failed to remove the unused files of a backup", "job", job.ID, "error", err)
-		}
+		s.removeUnused(ctx, a, plan.Manifest.ID)
 	}
 	if err := retention.Release(ctx, s.node.DB.NonTransactional(), protectorOf(job)); err != nil || r.Schedule == "" {
 		return err

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -34,30 +35,41 @@ type backupPlan struct {
 // maxChain is the length at which Auto begins a new chain. A restore reads from all backups of a chain at once.
 const maxChain = 200
 
-// lastChain returns the chain of the newest usable backup, or nil if there is none, and the archive with its key.
+// lastChain returns the archive with its key, and the chain of the newest usable backup in this cluster's history. If
+// there is none, it returns that of another history, for which isOwn is false, or else nil.
 func (s *Service) lastChain(
 	ctx context.Context, r *Request, a archive.Archive,
-) (archive.Archive, []*archive.Manifest, error) {
-	listing, err := a.List(ctx)
-	if err := cmp.Or(err, listing.RequireOwn(s.node.ClusterID, r.Continuous)); err != nil {
-		return a, nil, err
+) (_ archive.Archive, chain []*archive.Manifest, isOwn bool, _ error) {
+	inventory, own, err := s.survey(ctx, a, nil)
+	if err != nil {
+		return a, nil, false, err
 	}
-	for _, e := range slices.Backward(listing) {
-		if !e.IsUsableBackup() {
-			continue
-		}
-		if e.Manifest.Scope.String() != r.Scope.String() {
-			return a, nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "%s holds backups of %s",
-				a.Store, e.Manifest.Scope).WithHint("Back up %s to a location of its own.", r.Scope)
-		}
-		a, err = a.Unlock(e.Manifest, r.Passphrase)
-		return a, listing.Chain(e.Manifest), err
+	if err := inventory.RequireOwn(own.Cluster, r.Continuous); err != nil {
+		return a, nil, false, err
 	}
-	return a, nil, nil
+	chain = inventory.Listing(own).NewestChain()
+	isOwn = chain != nil
+	if !isOwn || faultinject.Broken(faultinject.BackupsStayInTimeline) {
+		chain = inventory.All().NewestChain()
+	}
+	if chain == nil {
+		return a, nil, false, nil
+	}
+	last := chain[len(chain)-1]
+	if wanted := r.Scope.String(); wanted != last.Scope.String() && wanted != last.RequestedScope().String() {
+		return a, nil, false, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "%s holds backups of %s",
+			a.Store, last.Scope).WithHint("Back up %s to a location of its own.", r.Scope)
+	}
+	a, err = a.Unlock(last, r.Passphrase)
+	return a, chain, isOwn, err
 }
 
 func (s *Service) planBackup(ctx context.Context, job *jobs.Job, r *Request, a archive.Archive) (*backupPlan, error) {
-	a, chain, err := s.lastChain(ctx, r, a)
+	a, chain, isOwn, err := s.lastChain(ctx, r, a)
+	if err != nil {
+		return nil, err
+	}
+	planned, err := s.node.Timeline.Mark(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -66,21 +78,29 @@ func (s *Service) planBackup(ctx context.Context, job *jobs.Job, r *Request, a a
 		return nil, err
 	}
 	m := archive.Manifest{
-		ID: archive.NewID(end, job.ID), Start: end, End: end, Scope: r.Scope, Schedule: r.Schedule,
+		ID: archive.NewID(end, job.ID), Start: end, End: end, Scope: r.target(), Requested: &r.Scope,
+		Schedule: r.Schedule, History: planned,
 		Cluster: s.node.ClusterID, Version: s.node.DB.Version(), Continuous: r.Continuous,
 	}
 	var notes []string
 	switch {
-	case chain != nil:
-		m.Salt = chain[0].Salt
+	case isOwn:
+		last := chain[len(chain)-1]
+		m.Salt, m.Scope, m.Requested = last.Salt, last.Scope, new(last.RequestedScope())
+		if r.Schedule != "" && r.Scope.String() != m.Requested.String() { // A new schedule has given the new names.
+			m.Requested = &archive.Scope{Database: last.Scope.Database, Tables: last.Scope.Tables}
+		}
 		plan, err := s.planContinuation(ctx, job, r, a, m, chain)
 		if err == nil || r.Mode == Incremental || !needsFullBackup(err) {
 			return plan, err
 		}
 		notes = append(notes, fmt.Sprintf("It does not continue the previous backup, because %v.", err))
 	case r.Mode == Incremental:
-		return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "%s has no backup to continue", a.Store).
-			WithHint("Take a full backup first.")
+		return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+			"%s has no backup of this cluster's history to continue", a.Store).WithHint("Take a full backup first.")
+	case chain != nil:
+		m.Salt = chain[0].Salt
+		notes = append(notes, "It does not continue the previous backup, which is from another cluster or timeline.")
 	case r.Passphrase != "":
 		m.Salt = []byte(cmp.Or(string(r.Salt), rand.Text()))
 		if a.Key, err = archive.DeriveKey(r.Passphrase, m.Salt); err != nil {
@@ -113,12 +133,20 @@ func (s *Service) planContinuation(
 	ctx context.Context, job *jobs.Job, r *Request, a archive.Archive, m archive.Manifest, chain []*archive.Manifest,
 ) (*backupPlan, error) {
 	last := chain[len(chain)-1]
-	if last.Cluster != m.Cluster || m.End.LessEq(last.End) {
-		return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "backup %s is from another cluster", last.ID).
+	if m.End.LessEq(last.End) {
+		return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "backup %s ends in the future", last.ID).
 			WithHint("Take a full backup.")
 	}
 	m.Start = last.End
 	plan := &backupPlan{Manifest: m, Key: a.Key}
+	if last.Timeline() == "" {
+		if r.Mode == Incremental {
+			return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+				"backup %s is from a release without timelines", last.ID).WithHint("Take a full backup.")
+		}
+		plan.Notes = append(plan.Notes, "It is a full backup, because the previous one has no timeline.")
+		return plan, s.planData(ctx, job, plan, nil, 0)
+	}
 	old := r.FullEvery > 0 && chain[0].End.Add(r.FullEvery).LessEq(m.End)
 	if r.Mode == Full || r.Mode == Auto && (old || len(chain) >= maxChain) {
 		return plan, s.planData(ctx, job, plan, nil, 0)
@@ -149,14 +177,8 @@ func (s *Service) planData(
 	if err != nil {
 		return err
 	}
-	if plan.Selection, err = selectScope(m.Scope, last, first); err != nil {
+	if err := plan.selectObjects(h, first, last); err != nil {
 		return err
-	}
-	if err := plan.Selection.addTransient(m.Scope, h); err != nil {
-		return err
-	}
-	if _, err := selectScope(m.Scope, last); err != nil {
-		plan.Notes = append(plan.Notes, fmt.Sprintf("At that time, %v. Earlier times can be restored.", err))
 	}
 	plan.Protected = protectedSpans(last, m.Scope, plan.Selection)
 	sender, expires := s.node.DB.NonTransactional(), s.now().Add(jobProtection)
@@ -179,6 +201,30 @@ func (s *Service) planData(
 	}
 	plan.Parts, err = s.planExports(ctx, plan.Indexes, position)
 	return err
+}
+
+// selectObjects moves the scope of a plan from the schema at its start to that at its end, and selects the objects
+// that were in the scope at any time in between.
+func (plan *backupPlan) selectObjects(h *history, first, last catalog.Image) (err error) {
+	m, initial := &plan.Manifest, plan.Manifest.Scope
+	m.Scope, err = h.followRenames(initial, m.RequestedScope(), first, m.Start)
+	if err != nil {
+		return err
+	}
+	plan.Selection, err = selectScope(m.Scope, last, first)
+	if err != nil { // An object may have been renamed and then dropped.
+		plan.Selection, err = selectScope(initial, last, first)
+	}
+	if err != nil {
+		return err
+	}
+	if _, err := selectScope(m.Scope, last); err != nil {
+		plan.Notes = append(plan.Notes, fmt.Sprintf("At that time, %v. Earlier times can be restored.", err))
+	}
+	for _, name := range m.Scope.Displaced {
+		plan.Notes = append(plan.Notes, fmt.Sprintf("It also has database %s, which had that name before.", name))
+	}
+	return plan.Selection.addTransient(h, initial, m.Scope, m.RequestedScope())
 }
 
 // findIndex returns the element of a sorted list that has a prefix, or nil.

@@ -27,11 +27,15 @@ type backupSet struct {
 // findSet chooses the backups and segments for a restore. The choice can differ between attempts, because an archive
 // replaces its segments, but the data at the restored time cannot.
 func (p *restorePayload) findSet(ctx context.Context, a archive.Archive) (*backupSet, error) {
-	listing, err := a.List(ctx)
+	inventory, err := a.Survey(ctx, nil)
 	if err != nil {
 		return nil, err
 	}
-	listing = listing.Of(p.Cluster)
+	lineage, err := p.lineageIn(inventory)
+	if err != nil {
+		return nil, err
+	}
+	listing := inventory.Listing(lineage)
 	m, err := listing.Covering(p.At)
 	if err != nil {
 		return nil, err
@@ -40,6 +44,25 @@ func (p *restorePayload) findSet(ctx context.Context, a archive.Archive) (*backu
 	set.chain, set.segments = listing.Sources(m, p.At)
 	return set, nil
 }
+
+// lineageIn returns the lineage that the restore has chosen or, if that has grown since, the longer one. Its newer
+// files may have replaced the others, and have the same data at the restored time.
+func (p *restorePayload) lineageIn(inventory *archive.Inventory) (archive.Lineage, error) {
+	chosen := archive.Lineage{Cluster: p.Cluster, History: p.History}
+	_, err := inventory.Listing(chosen).Covering(p.At)
+	if err == nil {
+		return chosen, nil
+	}
+	for _, l := range inventory.Lineages() {
+		if l.Cluster == p.Cluster && l.History.Contains(p.History.Last()) {
+			return l, nil
+		}
+	}
+	return chosen, err
+}
+
+// last returns the newest backup of the set.
+func (set *backupSet) last() *archive.Manifest { return set.chain[len(set.chain)-1] }
 
 // isReplaced reports whether a restore would now read other segments than those of a set.
 func (p *restorePayload) isReplaced(ctx context.Context, set *backupSet) bool {
@@ -91,11 +114,8 @@ func (s *Service) readSegments(ctx context.Context, set *backupSet) ([]*archive.
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(concurrentReads)
 	for i, segment := range set.segments {
-		read := func() error {
-			m, err := set.ReadSegment(ctx, segment)
-			if err != nil {
-				return err
-			}
+		read := func() (err error) {
+			m := segment.Manifest
 			if err := m.CheckVersion(s.node.DB.Version()); err != nil {
 				return err
 			}

@@ -2,7 +2,9 @@ package backup
 
 import (
 	"context"
+	"slices"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs/backup/archive"
 	"github.com/cairndb/cairn/txn"
@@ -12,13 +14,15 @@ import (
 type coverage = []catalog.BackupCoverage
 
 // recordCoverage makes the cluster remember what a listing of a location covers.
-func (s *Service) recordCoverage(
-	ctx context.Context, t *txn.Txn, location string, r *Request, l archive.Listing,
-) error {
+func recordCoverage(ctx context.Context, t *txn.Txn, location string, l archive.Listing) error {
+	var scope archive.Scope
+	if chain := l.NewestChain(); chain != nil {
+		scope = chain[len(chain)-1].Scope
+	}
 	return catalog.ChangeBackupCoverage(ctx, t, location, func(old coverage) (all coverage) {
-		for _, i := range l.Of(s.node.ClusterID).Intervals() {
+		for _, i := range l.Intervals() {
 			all = append(all, catalog.BackupCoverage{
-				Location: location, Database: r.Scope.Database, Tables: r.Scope.Tables, From: i.From, To: i.To,
+				Location: location, Database: scope.Database, Tables: scope.Tables, From: i.From, To: i.To,
 			})
 		}
 		if len(all) == 0 || len(old) == 0 {
@@ -39,4 +43,14 @@ func endContinuous(all coverage) coverage {
 		all[i].Continuous = false
 	}
 	return all
+}
+
+// endingAt returns a function that removes the times after a timestamp.
+func endingAt(end hlc.Timestamp) func(coverage) coverage {
+	return func(all coverage) coverage {
+		for i := range all {
+			all[i].To = all[i].To.Min(end)
+		}
+		return slices.DeleteFunc(endContinuous(all), func(c catalog.BackupCoverage) bool { return c.To.Less(c.From) })
+	}
 }

@@ -3,6 +3,7 @@ package backup
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,6 +18,7 @@ import (
 	"github.com/cairndb/cairn/sql/jobs/objectstore"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/stream/timeline"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -27,6 +29,8 @@ type RestoreRequest struct {
 	Scope archive.Scope `json:"scope"`
 	// At is the time to restore. The default is the end of the newest backup or archive.
 	At hlc.Timestamp `json:"at"`
+	// Timeline chooses among several histories. See archive.Inventory.Choose.
+	Timeline string `json:"timeline,omitempty"`
 	// IntoDatabase is the database that is created, or that receives the tables. The default is Scope.Database.
 	IntoDatabase string `json:"intoDatabase,omitempty"`
 	// IntoTable is a new SQL name for the only table of the scope.
@@ -36,30 +40,42 @@ type RestoreRequest struct {
 	SkipForeignKeys bool `json:"skipForeignKeys,omitempty"`
 }
 
-// restorePayload is a request with its defaults filled in, and the ID of the cluster whose backups it reads.
+// restorePayload is a request with its defaults filled in, and the lineage whose backups it reads.
 type restorePayload struct {
 	RestoreRequest
-	Cluster string   `json:"cluster"`
-	Notes   []string `json:"notes,omitempty"`
+	Cluster string           `json:"cluster"`
+	History timeline.History `json:"history,omitempty"`
+	Notes   []string         `json:"notes,omitempty"`
 }
 
-// Restore creates the job for a restore in t, and returns its ID. Its errors are those of archive.Listing.Covering,
-// 28P01 for a wrong passphrase, and 22023 for options that do not fit the backup. The job reports all others.
+// Restore creates the job for a restore in t, and returns its ID. Its errors are those of archive.Inventory.Choose and
+// archive.Listing.Covering, 28P01 for a wrong passphrase, and 22023 for options that do not fit the backup. The job
+// reports all others.
 func (s *Service) Restore(ctx context.Context, t *txn.Txn, user string, r *RestoreRequest) (int64, error) {
 	a, err := r.Open()
 	if err != nil {
 		return 0, err
 	}
 	defer a.Store.Close()
-	listing, err := a.List(ctx)
+	inventory, own, err := s.survey(ctx, a, nil)
 	if err != nil {
 		return 0, err
 	}
+	lineage, err := inventory.Choose(own, r.Timeline, r.At)
+	if err != nil {
+		return 0, err
+	}
+	listing, others := inventory.Listing(lineage), inventory.Alternatives(lineage)
 	m, err := listing.Covering(r.At)
-	if err != nil {
+	if e, ok := errors.AsType[*pgerror.Error](err); ok && others != "" {
+		return 0, e.WithHint("The location holds other histories too. %s %s", others, archive.ChoiceHint)
+	} else if err != nil {
 		return 0, err
 	}
-	p := &restorePayload{RestoreRequest: *r, Cluster: m.Cluster}
+	p := &restorePayload{RestoreRequest: *r, Cluster: lineage.Cluster, History: lineage.History}
+	if others != "" {
+		p.Notes = append(p.Notes, "The location holds other histories, which were not used. "+others)
+	}
 	_, err = a.Unlock(m, r.Passphrase)
 	if err := cmp.Or(m.CheckVersion(s.node.DB.Version()), err, p.complete(m)); err != nil {
 		return 0, err

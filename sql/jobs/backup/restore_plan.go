@@ -74,6 +74,17 @@ func (s *Service) planRestore(ctx context.Context, r *RestoreRequest, set *backu
 	if err != nil {
 		return nil, err
 	}
+	if _, err := selectScope(r.Scope, source); err != nil && r.At.Less(set.last().End) {
+		// The names of a backup, which are the defaults, are those at its end.
+		atEnd, err := h.image(set.last().End)
+		if err != nil {
+			return nil, err
+		}
+		if r.Scope.Database != "" && r.Scope.Database == set.last().Scope.Database {
+			r = new(*r)
+			r.Scope = translate(r.Scope, source, atEnd)
+		}
+	}
 	var plan *restorePlan
 	manager := s.node.Catalog
 	err = manager.Run(ctx, restoreJob, catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
@@ -83,7 +94,7 @@ func (s *Service) planRestore(ctx context.Context, r *RestoreRequest, set *backu
 		}
 		p := &restorePlanner{service: s, request: r, set: set, history: h, source: source, x: x, plan: plan}
 		if len(set.segments) > 0 {
-			p.current = selectNamed(set.chain[0].Scope, source.All())
+			p.current = selectNamed(set.last().Scope, source.All())
 		}
 		if p.target, err = x.Image(ctx); err != nil {
 			return err
@@ -357,7 +368,11 @@ func (p *restorePlanner) moveData(ctx context.Context, from, to catalog.Descript
 	plan, at, storage := p.plan, p.request.At, storageOf(to)
 	switch from := from.(type) {
 	case *catalog.Sequence:
-		plan.Sequences = append(plan.Sequences, p.history.sequenceState(from, to.(*catalog.Sequence), at)...)
+		draws := p.history.drawsAfter(from, at)
+		if p.set.last().Timeline() == "" { // Release 0.1.0 may have left out the position before a setval.
+			draws.Set = hlc.MaxTimestamp
+		}
+		plan.Sequences = append(plan.Sequences, p.history.sequenceState(draws, to.(*catalog.Sequence))...)
 	case *catalog.Table:
 		if e, ok := errors.AsType[*pgerror.Error](schemachange.CheckRenumberable(from)); ok && len(plan.OIDs) > 0 {
 			return e.WithHint("Restore into a new cluster under the same names, where all objects keep their OIDs.")

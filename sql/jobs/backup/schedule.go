@@ -42,6 +42,14 @@ type Schedule struct {
 	Running int64        `json:"running,omitempty"`
 	Last    LastBackup   `json:"last,omitzero"`
 	Archive ArchiveState `json:"archive,omitzero"`
+	// Damage is set while the location lacks a part of a continuous archive.
+	Damage Limit `json:"damage,omitzero"`
+}
+
+// Limit says why no time after Until can be restored. Until is empty if no time can. The zero value is no limit.
+type Limit struct {
+	Until  hlc.Timestamp `json:"until,omitzero"`
+	Reason string        `json:"reason"`
 }
 
 // LastBackup is the newest backup of a schedule, with the gapless interval that the location covers up to its end.
@@ -58,7 +66,18 @@ func (c *Schedule) ArchivedUntil() time.Time {
 	if !c.Request.Continuous {
 		return time.Time{}
 	}
-	return timeOf(c.Archive.Until.Max(c.Last.To))
+	until := c.Archive.Until.Max(c.Last.To)
+	for _, limit := range []Limit{c.Damage, c.Archive.Dropped} {
+		if limit.Reason != "" {
+			until = until.Min(limit.Until)
+		}
+	}
+	return timeOf(until)
+}
+
+// archiveError returns the reason why ArchivedUntil does not advance, if one is known.
+func (c *Schedule) archiveError() string {
+	return cmp.Or(c.Damage.Reason, c.Archive.Problem, c.Archive.Dropped.Reason)
 }
 
 // ArchiveLag returns the age of ArchivedUntil, or that of the schedule before its first backup. ok is false unless the
@@ -284,7 +303,11 @@ func noteScheduled(ctx context.Context, t *txn.Txn, job int64, m *archive.Manife
 		return err
 	}
 	c.Last, c.Request.Salt = LastBackup{m.ID, archive.Interval{From: m.Start, To: m.End}}, m.Salt
-	for _, i := range l.Of(m.Cluster).Intervals() {
+	c.Damage, c.Request.Scope, c.Request.Renamed = Limit{}, m.RequestedScope(), nil
+	if !m.Scope.Equal(c.Request.Scope) {
+		c.Request.Renamed = &m.Scope
+	}
+	for _, i := range l.Intervals() {
 		if m.Start.LessEq(i.To) {
 			c.Last.From = c.Last.From.Min(i.From)
 		}
@@ -318,21 +341,28 @@ func (s *Service) endScheduled(ctx context.Context, r *Request, job int64, a arc
 	})
 }
 
-// prune deletes the backups of a schedule that have expired, and the segments that no remaining backup needs.
+// prune deletes the backups of a schedule that have expired, and the segments that no remaining backup needs. It keeps
+// everything that another history has.
 func (s *Service) prune(ctx context.Context, r *Request, a archive.Archive) error {
-	listing, err := a.List(ctx)
+	inventory, own, err := s.survey(ctx, a, nil)
 	if err != nil {
 		return err
 	}
+	listing, isExclusive := inventory.Listing(own), inventory.ExclusiveTo(own)
 	var expired []string
 	if r.Retention > 0 {
 		expired = listing.Expired(r.Schedule, s.node.DB.Clock().Now().Add(-r.Retention))
+	}
+	for _, e := range listing {
+		if e.IsUsableBackup() && !isExclusive(e.Manifest) {
+			expired = slices.DeleteFunc(expired, func(id string) bool { return id == e.ID })
+		}
 	}
 	listing = slices.DeleteFunc(listing, func(e archive.Entry) bool {
 		return slices.Contains(expired, e.ID) || e.Manifest != nil && slices.Contains(expired, e.Manifest.Parent)
 	})
 	err = s.node.DB.Run(ctx, txn.Options{Name: scheduleJob}, func(ctx context.Context, t *txn.Txn) error {
-		return s.recordCoverage(ctx, t, a.Store.String(), r, listing)
+		return recordCoverage(ctx, t, a.Store.String(), listing)
 	})
 	for i := 0; err == nil && i < len(expired); i++ {
 		err = a.Delete(ctx, expired[i])
@@ -340,5 +370,5 @@ func (s *Service) prune(ctx context.Context, r *Request, a archive.Archive) erro
 	if err != nil {
 		return err
 	}
-	return a.DeleteSegments(ctx, s.node.ClusterID, listing.Superseded(s.node.ClusterID))
+	return inventory.DeleteSegments(ctx, own, listing.Superseded())
 }

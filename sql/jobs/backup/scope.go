@@ -119,22 +119,24 @@ func selectNamed(scope archive.Scope, all []catalog.Descriptor) (s selection) {
 	return s
 }
 
-// addTransient adds the objects that were in a scope only between the start and the end of a backup.
-func (s selection) addTransient(scope archive.Scope, h *history) error {
+// addTransient adds the objects that were in one of some scopes only between the start and the end of a backup.
+func (s selection) addTransient(h *history, scopes ...archive.Scope) error {
 	if s.Databases == nil {
 		return nil
 	}
 	all, err := h.descriptors()
-	named := selectNamed(scope, all)
-	maps.Copy(s.Databases, named.Databases)
-	maps.Copy(s.Tables, named.Tables)
+	for _, scope := range scopes {
+		named := selectNamed(scope, all)
+		maps.Copy(s.Databases, named.Databases)
+		maps.Copy(s.Tables, named.Tables)
+	}
 	return err
 }
 
 func (s selection) addIfNamed(scope archive.Scope, d catalog.Descriptor, wanted map[catalog.ID]map[string]bool) {
 	switch d := d.(type) {
 	case *catalog.Database:
-		if d.Name == scope.Database {
+		if d.Name == scope.Database || slices.Contains(scope.Displaced, d.Name) {
 			s.Databases[d.ID] = true
 		}
 	case *catalog.Schema:

@@ -3,6 +3,7 @@ package backup
 import (
 	"bytes"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 
@@ -19,8 +20,10 @@ import (
 // only the descriptors that change. After an error, it can only be released.
 type segmentWriter struct {
 	*Service
-	job     *jobs.Job
-	request *Request
+	job      *jobs.Job
+	location string
+	// base is the backup that the segments follow, whose scope they have.
+	base *archive.Manifest
 
 	// The following fields describe the cluster at the timestamp at, where the next segment begins.
 	at    hlc.Timestamp
@@ -29,17 +32,19 @@ type segmentWriter struct {
 	stored    map[string][]byte
 	account   *history
 	selection selection
+	// absence is set if an object of the scope does not exist.
+	absence error
 	// prefixes are those of the selected indexes and sequences, in order. sequences has the latter by their prefixes.
 	prefixes  [][]byte
 	sequences map[string]*catalog.Sequence
 }
 
 func (s *Service) newSegmentWriter(
-	ctx context.Context, job *jobs.Job, r *Request, at hlc.Timestamp,
+	ctx context.Context, job *jobs.Job, location string, base *archive.Manifest, at hlc.Timestamp,
 ) (_ *segmentWriter, err error) {
 	h := s.newHistory(ctx)
 	defer h.release()
-	w := &segmentWriter{Service: s, job: job, request: r, at: at, stored: map[string][]byte{}}
+	w := &segmentWriter{Service: s, job: job, location: location, base: base, at: at, stored: map[string][]byte{}}
 	w.account = s.newHistory(ctx)
 	if err := h.read(ctx, catalog.DescriptorSpan(), at, at, nil); err != nil {
 		return nil, err
@@ -47,7 +52,7 @@ func (s *Service) newSegmentWriter(
 	if w.image, err = h.image(at); err != nil {
 		return nil, err
 	}
-	if err := h.addDefinitions(ctx, r.Scope, at, at); err != nil {
+	if err := h.addDefinitions(ctx, base.Scope, at, at); err != nil {
 		return nil, err
 	}
 	w.selectObjects()
@@ -74,9 +79,10 @@ func (w *segmentWriter) remember(versions []kvpb.KeyValue) error {
 // selectObjects derives the selection, the prefixes and the sequences from the image.
 func (w *segmentWriter) selectObjects() {
 	all := w.image.All()
+	_, w.absence = selectScope(w.base.Scope, w.image)
 	temporary := temporarySchemas{}
 	temporary.add(all...)
-	w.selection, w.prefixes, w.sequences = selectNamed(w.request.Scope, all), nil, map[string]*catalog.Sequence{}
+	w.selection, w.prefixes, w.sequences = selectNamed(w.base.Scope, all), nil, map[string]*catalog.Sequence{}
 	for _, d := range all {
 		q, isSequence := d.(*catalog.Sequence)
 		switch {
@@ -90,10 +96,11 @@ func (w *segmentWriter) selectObjects() {
 	slices.SortFunc(w.prefixes, bytes.Compare)
 }
 
-// write stores the changes in (w.at, m.End] as the segment m, unless there are none. last is the newest backup.
-func (w *segmentWriter) write(
-	ctx context.Context, a archive.Archive, m *archive.Manifest, last string,
-) (changed bool, err error) {
+// errRenamed means that the scope changes within a segment, which only a backup can record.
+var errRenamed = errors.New("the archive waits for a backup, because an object in its scope has been renamed")
+
+// write stores the files of the segment m with the changes in (w.at, m.End], unless there are none.
+func (w *segmentWriter) write(ctx context.Context, a archive.Archive, m *archive.Manifest) (changed bool, err error) {
 	h, contents, sequences := w.newHistory(ctx), &archive.Contents{}, w.sequences
 	defer h.release()
 	changes, err := w.findChanges(ctx, w.prefixes, w.at, m.End)
@@ -112,7 +119,7 @@ func (w *segmentWriter) write(
 		return false, nil
 	}
 	changes = slices.DeleteFunc(changes, func(c change) bool { return sequences[string(c.prefix)] != nil })
-	task := exportTask{To: access{w.request.Location, a.Key}, Backup: m.ID, Follows: last}
+	task := exportTask{To: access{w.location, a.Key}, Backup: m.ID, Follows: w.base.ID}
 	err = w.exportChanges(ctx, task, partsByNode(changes), contents)
 	if err == nil {
 		err = h.addChangedSequences(ctx, sequences, since)
@@ -124,7 +131,7 @@ func (w *segmentWriter) write(
 		_ = a.Delete(ctx, m.ID) // Otherwise the files remain until the next backup.
 		return false, err
 	}
-	return true, a.Commit(ctx, m)
+	return true, nil
 }
 
 // addSchemaChanges adds the changes of descriptors and packages to an empty history, lists the indexes that need a
@@ -138,6 +145,13 @@ func (w *segmentWriter) addSchemaChanges(
 	}
 	if err := w.each(ctx, txn.Export{Span: catalog.DescriptorSpan(), Since: w.at, Until: m.End}, h.add); err != nil {
 		return err
+	}
+	scope, err := h.followRenames(m.Scope, w.base.RequestedScope(), w.image, w.at)
+	if err != nil {
+		return err
+	}
+	if !scope.Equal(m.Scope) {
+		return errRenamed
 	}
 	if len(h.versions)+len(packages) == 0 {
 		return nil
@@ -204,7 +218,7 @@ func (w *segmentWriter) addEarlierVersions(h *history, at hlc.Timestamp, wanted 
 // addDefinitionChanges adds the changes of settings, schedules and feeds in (w.at, end] to a history.
 func (w *segmentWriter) addDefinitionChanges(ctx context.Context, h *history, end hlc.Timestamp) error {
 	first := len(h.versions)
-	for _, d := range definitionSpans(w.request.Scope) {
+	for _, d := range definitionSpans(w.base.Scope) {
 		if err := h.readDefinitions(ctx, d, w.at, end, w.stored); err != nil {
 			return err
 		}

@@ -16,13 +16,11 @@ import (
 
 // Sequences are not transactional. A transaction can call nextval at time 20 and commit its row with timestamp 10, so
 // the counter as of time 15 would give out that row's value again. A backup therefore reads the counters after all
-// rows, and a restore takes the furthest position that a counter has reached by sequenceMargin after the restored time.
-const (
-	// sequenceMargin is far longer than the lag of closed timestamps, which bounds how old a new write can be.
-	sequenceMargin = time.Minute
-	// sequenceResolution thins out the history of busy counters.
-	sequenceResolution = time.Second
-)
+// rows, and a restore takes the furthest position that a counter has reached soon after the restored time; see
+// catalog.LaterDraws.
+
+// sequenceResolution thins out the history of busy counters.
+const sequenceResolution = time.Second
 
 // sequences returns the newest versions of the history's sequences by the keys of their counters.
 func (h *history) sequences() (map[string]*catalog.Sequence, error) {
@@ -37,12 +35,20 @@ func (h *history) sequences() (map[string]*catalog.Sequence, error) {
 
 // addCounter adds the counter of a sequence from the timestamp start until now.
 func (h *history) addCounter(ctx context.Context, q *catalog.Sequence, start hlc.Timestamp) error {
-	key := q.Key()
+	db, key := h.service.node.DB, q.Key()
+	now := db.Clock().Now()
+	set, err := catalog.FirstSetval(ctx, db, q, start, now)
+	if err != nil {
+		return explainCollected(err)
+	}
+	if set.LessEq(now) { // A restore may need the last position before a setval.
+		return h.read(ctx, spanOf(key), start, now, nil)
+	}
 	soonPassed := func(v, newer kvpb.KeyValue) bool {
 		return bytes.Equal(v.Key, key) && newer.Timestamp.Less(v.Timestamp.Add(sequenceResolution)) &&
 			isFurther(q, newer.Value, v.Value)
 	}
-	return h.read(ctx, spanOf(key), start, h.service.node.DB.Clock().Now(), soonPassed)
+	return h.read(ctx, spanOf(key), start, now, soonPassed)
 }
 
 // addSequences adds the counters of the history's sequences from the timestamp start until now. It returns
@@ -110,11 +116,26 @@ func (h *history) counterVersions(q *catalog.Sequence) []kvpb.KeyValue {
 	return h.in(kvpb.Span{Key: q.Key(), EndKey: keys.Next(q.Key())})
 }
 
-// sequenceState returns the pairs that give the sequence to the state that the sequence from had at a timestamp.
-func (h *history) sequenceState(from, to *catalog.Sequence, at hlc.Timestamp) (pairs []kvpb.KeyValue) {
+// drawsAfter describes the history of a sequence after a timestamp.
+func (h *history) drawsAfter(q *catalog.Sequence, at hlc.Timestamp) catalog.LaterDraws {
+	draws := catalog.LaterDraws{Sequence: q, At: at, Set: hlc.MaxTimestamp}
+	for _, v := range slices.Backward(h.in(spanOf(q.Key()))) {
+		isCounter := bytes.Equal(v.Key, q.Key())
+		if isCounter && v.Timestamp.LessEq(at) {
+			draws.Counter = catalog.CounterValue(v.Value)
+		} else if !isCounter && at.Less(v.Timestamp) {
+			draws.Set = draws.Set.Min(v.Timestamp)
+		}
+	}
+	return draws
+}
+
+// sequenceState returns the pairs that give the sequence to the state that another one had at draws.At.
+func (h *history) sequenceState(draws catalog.LaterDraws, to *catalog.Sequence) (pairs []kvpb.KeyValue) {
+	from, at := draws.Sequence, draws.At
 	var furthest []byte
 	for _, v := range h.counterVersions(from) {
-		if v.Timestamp.LessEq(at.Add(sequenceMargin)) && isFurther(from, v.Value, furthest) {
+		if draws.Counts(catalog.CounterValue(v.Value), v.Timestamp) && isFurther(from, v.Value, furthest) {
 			furthest = v.Value
 		}
 		if v.Timestamp.LessEq(at) {

@@ -87,6 +87,23 @@ func openJob(job *jobs.Job, request interface {
 	return request.Open()
 }
 
+// survey returns the result of archive.Archive.Survey, and the lineage of this cluster.
+func (s *Service) survey(
+	ctx context.Context, a archive.Archive, earlier *archive.Inventory,
+) (*archive.Inventory, archive.Lineage, error) {
+	inventory, err := a.Survey(ctx, earlier)
+	if err != nil {
+		return nil, archive.Lineage{}, err
+	}
+	own, err := s.lineage(ctx)
+	return inventory, own, err
+}
+
+func (s *Service) lineage(ctx context.Context) (archive.Lineage, error) {
+	h, err := s.node.Timeline.History(ctx)
+	return archive.Lineage{Cluster: s.node.ClusterID, History: h}, err
+}
+
 func (s *Service) now() time.Time { return time.Unix(0, s.node.DB.Clock().PhysicalNow()).UTC() }
 
 func (s *Service) send(ctx context.Context, r kvpb.Request) (*kvpb.Response, error) {

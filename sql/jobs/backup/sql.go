@@ -19,7 +19,7 @@ func init() {
 	feature.RegisterService(newService)
 	const scope = "location text, database text, tables text[], passphrase text"
 	const listing = `id text, kind text, status text, target text, start_time timestamptz, end_time timestamptz,
-		bytes int8, encrypted bool, problem text`
+		bytes int8, encrypted bool, problem text, timeline text, in_history bool`
 	for _, f := range []feature.Function{
 		{
 			OID: 9120, Name: "backup", Parameters: scope + ", mode text, keep_history interval", Required: 1,
@@ -28,8 +28,9 @@ func init() {
 		},
 		{
 			OID: 9121, Name: "restore", Required: 1, Writes: true, Result: types.Int8, Call: startRestore,
-			Parameters: scope + ", as_of timestamptz, into_database text, into_table text, skip_foreign_keys bool",
-			RetrySafe:  true,
+			Parameters: scope + ", as_of timestamptz, into_database text, into_table text, skip_foreign_keys bool" +
+				", timeline text",
+			RetrySafe: true,
 		},
 		{
 			OID: 9122, Name: "list_backups", Parameters: "location text", Required: 1,
@@ -103,6 +104,7 @@ func startRestore(ctx context.Context, s feature.Session, a *feature.Arguments) 
 	r := &RestoreRequest{
 		Source: sourceArgument(a), Scope: scopeArgument(a), IntoDatabase: a.Text("into_database"),
 		IntoTable: a.Text("into_table"), SkipForeignKeys: a.Get("skip_foreign_keys").Bool(),
+		Timeline: a.Text("timeline"),
 	}
 	if at := a.Get("as_of"); !at.Null {
 		if r.At, err = asof.At(s.Evaluation(), at.I); err != nil || r.At.IsEmpty() {
@@ -155,22 +157,22 @@ func scheduleRows(ctx context.Context, s feature.Session, emit feature.Emit) err
 		if d, ok := c.ArchiveLag(s.Node().Now()); ok {
 			lag = systemtable.Lag(d)
 		}
-		err = emit(text(r.Schedule), text(c.Destination), text(r.Scope.String()), text(c.Recurrence),
+		err = emit(text(r.Schedule), text(c.Destination), text(r.target().String()), text(c.Recurrence),
 			interval(r.FullEvery), interval(r.Retention), types.Bool(c.Encrypted),
 			systemtable.TimeOrNull(c.NextRun), systemtable.TimeOrNull(c.LastSuccess), text(c.LastError),
 			systemtable.IDOrNull(c.Running), types.Bool(c.IsPaused()), interval(c.Slack), types.Bool(r.Continuous),
-			systemtable.TimeOrNull(c.ArchivedUntil()), lag, text(c.Archive.Problem),
+			systemtable.TimeOrNull(c.ArchivedUntil()), lag, text(c.archiveError()),
 			systemtable.TimeOrNull(timeOf(c.Archive.Gap.From)), systemtable.TimeOrNull(timeOf(c.Archive.Gap.To)))
 	}
 	return err
 }
 
 func listBackups(ctx context.Context, s feature.Session, a *feature.Arguments) (feature.RowList, error) {
-	return describeBackups(ctx, a.Get("location").S, func(archive.Archive, archive.Listing) error { return nil })
+	return serviceOf(s).describeBackups(ctx, a, func(archive.Archive, archive.Listing) error { return nil })
 }
 
 func verifyBackups(ctx context.Context, s feature.Session, a *feature.Arguments) (feature.RowList, error) {
-	return describeBackups(ctx, a.Get("location").S, func(at archive.Archive, listing archive.Listing) error {
+	return serviceOf(s).describeBackups(ctx, a, func(at archive.Archive, listing archive.Listing) error {
 		return at.Verify(ctx, listing, a.Get("passphrase").S, func(done, total int64) error {
 			if !a.Get("progress").Bool() {
 				return nil
@@ -181,31 +183,37 @@ func verifyBackups(ctx context.Context, s feature.Session, a *feature.Arguments)
 }
 
 // describeBackups returns a row for each backup at a location, after examine has had the chance to find problems.
-func describeBackups(
-	ctx context.Context, location string, examine func(archive.Archive, archive.Listing) error,
+func (s *Service) describeBackups(
+	ctx context.Context, a *feature.Arguments, examine func(archive.Archive, archive.Listing) error,
 ) (rows feature.RowList, _ error) {
-	at, err := Source{Location: location}.Open()
+	at, err := Source{Location: a.Get("location").S}.Open()
 	if err != nil {
 		return nil, err
 	}
 	defer at.Store.Close()
-	listing, err := at.List(ctx)
-	if err == nil {
-		err = examine(at, listing)
+	inventory, own, err := s.survey(ctx, at, nil)
+	if err != nil {
+		return nil, err
 	}
+	listing := inventory.All()
+	err = examine(at, listing)
 	previous := &archive.Manifest{}
 	for _, e := range listing {
 		null, text := types.DNull, types.String
 		row := []types.Datum{text(e.ID), null, text(e.Status()), null, null, null, null, null}
+		name, inHistory := null, null
 		if m := e.Manifest; m != nil {
+			name, inHistory = systemtable.TextOrNull(m.Timeline()), types.Bool(own.Has(m))
 			if previous.Continuous && previous.End.Less(m.Start) {
 				rows = append(rows, []types.Datum{
 					text(previous.ID + "+gap"), text("gap"), text("gap"), text(m.Scope.String()),
 					systemtable.TimeOrNull(previous.End.Time()), systemtable.TimeOrNull(m.Start.Time()), null, null,
-					text("this time was not archived and cannot be restored"),
+					text("this time was not archived and cannot be restored"), name, inHistory,
 				})
 			}
-			previous = m
+			if previous.End.LessEq(m.End) {
+				previous = m
+			}
 			size := types.Int(m.Bytes)
 			if m.Bytes == 0 { // The size of an archive is in the manifests of its segments.
 				size = null
@@ -220,7 +228,7 @@ func describeBackups(
 		if e.Problem != nil {
 			problem = text(e.Problem.Error())
 		}
-		rows = append(rows, append(row, problem))
+		rows = append(rows, append(row, problem, name, inHistory))
 	}
 	return rows, err
 }

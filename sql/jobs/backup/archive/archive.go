@@ -4,6 +4,7 @@
 //
 //	manifests/<id>.json    the Manifest, in plain text; it is written last and deleted first
 //	data/<id>/started      written first, so that each node can check that it sees the same storage
+//	data/<id>/claim-<mark> written before the manifest, in case two copies of a cluster finish the same job
 //	data/<id>/<name>.data  data files, and one file with the Contents
 //	archive/<cluster>/     the same two directories for each Segment of a continuous archive
 //
@@ -19,6 +20,7 @@ package archive
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/jobs/objectstore"
@@ -62,6 +64,51 @@ func (a Archive) CheckBegun(ctx context.Context, id string) error {
 // CheckCommitted returns error 55000 unless this node sees the manifest of a backup.
 func (a Archive) CheckCommitted(ctx context.Context, id string) error {
 	return objectstore.CheckShared(ctx, a.Store, manifestOf(id))
+}
+
+// ErrTaken means that a copy of the cluster has resumed the job of a backup too, and gets its ID.
+var ErrTaken = errors.New("another copy of this cluster has finished the same backup")
+
+// CheckNotTaken returns ErrTaken if the ID of m belongs to a complete backup with another mark.
+func (a Archive) CheckNotTaken(ctx context.Context, m *Manifest) error {
+	stored, err := a.ReadManifest(ctx, m.ID)
+	if objectstore.IsMissing(err) {
+		return nil
+	}
+	if err == nil && stored.History.Last() != m.History.Last() {
+		return ErrTaken
+	}
+	return err
+}
+
+// Claim must precede the Commit of a backup. Of several calls with the same ID and different marks, at most one
+// succeeds, because each announces itself before it looks for the others. Those return ErrTaken.
+func (a Archive) Claim(ctx context.Context, m *Manifest) error {
+	const prefix = "claim-"
+	own := prefix + m.History.Last().String()
+	if err := a.Store.Put(ctx, directoryOf(m.ID)+"/"+own, []byte("\n")); err != nil {
+		return err
+	}
+	files, err := a.Store.List(ctx, directoryOf(m.ID))
+	if err != nil {
+		return err
+	}
+	for _, f := range files {
+		if strings.HasPrefix(f.Name, prefix) && f.Name != own {
+			return ErrTaken
+		}
+	}
+	return a.CheckNotTaken(ctx, m) // Tidy removes the claim of a complete backup.
+}
+
+// HasFiles reports whether the files of a backup or a segment seem to be present, judging by their total size.
+func (a Archive) HasFiles(ctx context.Context, m *Manifest) (bool, error) {
+	files, err := a.Store.List(ctx, directoryOf(m.ID))
+	var size int64
+	for _, f := range files {
+		size += f.Size
+	}
+	return size >= m.Bytes, err
 }
 
 // Delete removes a backup, which may be incomplete.

@@ -11,7 +11,6 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
-	"github.com/cairndb/cairn/sql/jobs/objectstore"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -31,7 +30,7 @@ func isID(name string) bool {
 // FormatTime prints a timestamp as PostgreSQL does.
 func FormatTime(t hlc.Timestamp) string { return t.Time().Format("2006-01-02 15:04:05.999999-07") }
 
-// Entry is a backup that List has found, or the part of a continuous archive that follows one.
+// Entry is a backup that Survey has found, or the part of a continuous archive that follows one.
 type Entry struct {
 	ID string
 	// Manifest is nil if the backup is incomplete, or if Problem says why the manifest cannot be read.
@@ -66,49 +65,8 @@ func (e Entry) Status() string {
 	return "complete"
 }
 
-// Listing has the backups at a location, oldest first.
+// Listing has the backups of a Lineage, oldest first.
 type Listing []Entry
-
-// List reads the manifests of all backups, and the names of all segments. It needs no key.
-func (a Archive) List(ctx context.Context) (all Listing, _ error) {
-	segments, err := a.listSegments(ctx)
-	if err != nil {
-		return nil, err
-	}
-	var ids []string
-	for _, directory := range []string{"manifests", "data"} {
-		found, err := a.Store.List(ctx, directory)
-		if err != nil {
-			return nil, err
-		}
-		for _, e := range found {
-			if id := strings.TrimSuffix(e.Name, ".json"); isID(id) {
-				ids = append(ids, id)
-			}
-		}
-	}
-	slices.Sort(ids)
-	for _, id := range slices.Compact(ids) {
-		m, err := a.ReadManifest(ctx, id)
-		switch {
-		case objectstore.IsMissing(err):
-			err = nil
-		case err == nil:
-			err = all.check(m)
-		case !isProblem(err):
-			return nil, err
-		}
-		all = append(all, Entry{ID: id, Manifest: m, Problem: err})
-	}
-	return a.addArchives(ctx, all, segments)
-}
-
-// Of returns the entries that may belong to a cluster.
-func (l Listing) Of(cluster string) Listing {
-	return slices.DeleteFunc(slices.Clone(l), func(e Entry) bool {
-		return e.Manifest != nil && e.Manifest.Cluster != cluster
-	})
-}
 
 // Intervals returns the gapless times that can be restored, in order.
 func (l Listing) Intervals() (all []Interval) {
@@ -155,11 +113,26 @@ func (l Listing) check(m *Manifest) error {
 		return err
 	}
 	parent := l.find(m.Parent)
-	if m.Parent == "" || parent.Problem == nil && parent.Manifest != nil && parent.Manifest.End == m.Start {
+	if m.Parent == "" || (parent.IsUsableBackup() && m.continues(parent.Manifest)) {
 		return nil
 	}
 	return pgerror.Newf(pgerror.DataCorrupted, "backup %s depends on backup %s, which is missing or damaged",
 		m.ID, m.Parent)
+}
+
+// continues reports whether m begins where another backup of its history ends.
+func (m *Manifest) continues(parent *Manifest) bool {
+	return parent.End == m.Start && (m.Timeline() == "" || m.lineage().Has(parent))
+}
+
+// NewestChain returns the chain of the newest usable backup, or nil if there is none.
+func (l Listing) NewestChain() []*Manifest {
+	for _, e := range slices.Backward(l) {
+		if e.IsUsableBackup() {
+			return l.Chain(e.Manifest)
+		}
+	}
+	return nil
 }
 
 // Chain returns the ancestors of a backup without a Problem, starting with the full backup and ending with m itself.
@@ -215,12 +188,16 @@ func (l Listing) Covering(at hlc.Timestamp) (*Manifest, error) {
 	if problem != nil {
 		return nil, problem
 	}
+	return nil, pgerror.Newf(pgerror.InvalidParameterValue, "no backup covers the time %s", FormatTime(at)).
+		WithDetail("The backups cover %s.", l.describeIntervals())
+}
+
+func (l Listing) describeIntervals() string {
 	var covered []string
 	for _, i := range l.Intervals() {
 		covered = append(covered, FormatTime(i.From)+" to "+FormatTime(i.To))
 	}
-	return nil, pgerror.Newf(pgerror.InvalidParameterValue, "no backup covers the time %s", FormatTime(at)).
-		WithDetail("The backups cover %s.", strings.Join(covered, ", and "))
+	return strings.Join(covered, ", and ")
 }
 
 // Expired returns the backups that a schedule no longer needs in order to restore any time from cutoff on, newest

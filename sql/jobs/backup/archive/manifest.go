@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
@@ -14,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/stream/timeline"
 )
 
 // Scope says which objects a backup or a restore covers. The zero value is the whole cluster.
@@ -22,9 +24,11 @@ type Scope struct {
 	// Tables are SQL names in Database, which default to the schema public. If there are none, the scope is the whole
 	// database.
 	Tables []string `json:"tables,omitempty"`
+	// Displaced are further databases in the scope, which had the name Database before another one took it.
+	Displaced []string `json:"displaced,omitempty"`
 }
 
-// String describes the scope for users. Two scopes are the same if their descriptions are.
+// String describes the scope for users. Two scopes may share a location if their descriptions are the same.
 func (s Scope) String() string {
 	switch {
 	case s.Database == "":
@@ -35,6 +39,11 @@ func (s Scope) String() string {
 	return "table " + strings.Join(slices.Sorted(slices.Values(s.Tables)), ", ") + " of database " + s.Database
 }
 
+// Equal reports whether two scopes have the same names.
+func (s Scope) Equal(other Scope) bool {
+	return s.String() == other.String() && slices.Equal(s.Displaced, other.Displaced)
+}
+
 // Manifest describes a complete backup or Segment.
 type Manifest struct {
 	ID string `json:"id"`
@@ -43,7 +52,11 @@ type Manifest struct {
 	// The backup and its ancestors can restore the state at any time in [Start, End].
 	Start hlc.Timestamp `json:"start"`
 	End   hlc.Timestamp `json:"end"`
-	Scope Scope         `json:"scope"`
+	// Scope has the names at End. Requested, if set, has those that the user gave, with the tables in the same order.
+	Scope     Scope  `json:"scope"`
+	Requested *Scope `json:"requested,omitempty"`
+	// History ends with a mark that the cluster made after it had read the data. It is empty for release 0.1.0.
+	History timeline.History `json:"history,omitempty"`
 	// Cluster and Version are the ID and the version of the cluster that was backed up.
 	Cluster string          `json:"cluster"`
 	Version version.Version `json:"version"`
@@ -57,9 +70,12 @@ type Manifest struct {
 	Contents Trailer `json:"contents,omitzero"` // empty for a segment without changes
 
 	stored envelope
-	// summarizes is set if List has made up the manifest for the segments that follow the backup Parent.
+	// summarizes is set if a Listing has made up the manifest for the segments that follow the backup Parent.
 	summarizes bool
 }
+
+// RequestedScope returns the scope before any renames.
+func (m *Manifest) RequestedScope() Scope { return *cmp.Or(m.Requested, &m.Scope) }
 
 // Kind returns "full", "incremental" or "archive".
 func (m *Manifest) Kind() string {
