@@ -1,0 +1,39 @@
+//go:build integration
+
+package docs
+
+import (
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/sqltest"
+)
+
+func TestCopyGuide(t *testing.T) {
+	t.Parallel()
+	if err := exec.Command("unshare", "--map-root-user", "--net", "--mount", "true").Run(); err != nil {
+		t.Skip("the guide needs user namespaces: ", err)
+	}
+	three := cluster.StartCluster(t, 3)
+	three.WaitReplicated(t)
+	for _, nodes := range [][]*cluster.Node{three.Nodes, {cluster.StartSingle(t, t.TempDir())}} {
+		shared, conn := t.TempDir(), nodes[0].Connect(t)
+		sqltest.Rows(t, conn, "CREATE SUBSCRIPTION s CONNECTION 'port=1' PUBLICATION p WITH (connect = false)")
+		sqltest.Rows(t, conn, fmt.Sprintf(`SELECT cairn.create_changefeed('%s/feed'),
+			cairn.create_backup_schedule('s', '@every 1s', '%[1]s/backups', continuous => true)`, shared))
+		var stores []string
+		for _, n := range nodes {
+			n.Kill(t)
+			stores = append(stores, n.Store)
+		}
+		before := fmt.Sprint(filepath.Glob(shared + "/*/*/*"))
+		runGuide(t, "rehearse-on-a-copy.md", "SHARED="+shared, "STORES="+strings.Join(stores, " "))
+		if after := fmt.Sprint(filepath.Glob(shared + "/*/*/*")); after != before {
+			t.Errorf("the copy has changed the files of the original from %s to %s", before, after)
+		}
+	}
+}
