@@ -25,6 +25,7 @@ import (
 type backupRun struct {
 	t        *testing.T
 	conn     *pgx.Conn
+	cluster  *cluster.Cluster
 	machine  *cluster.Machine
 	location string // as a SQL literal
 }
@@ -38,7 +39,7 @@ func simulateBackups(t *testing.T, test func(*testing.T, backupRun)) {
 			t.Fatal(err)
 		}
 		defer conn.Close(t.Context())
-		r := backupRun{t, conn, c.Machines()[0], location}
+		r := backupRun{t, conn, c, c.Machines()[0], location}
 		r.rows("CREATE TABLE t (k int PRIMARY KEY, v int); INSERT INTO t SELECT generate_series(1, 3000), 0")
 		test(t, r)
 	})
