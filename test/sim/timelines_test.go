@@ -187,6 +187,10 @@ func TestScheduleFollowsRenames(t *testing.T) {
 				r.rows("CREATE DATABASE a")
 				in("a", create+"; UPDATE s.t SET v = 7")
 				expect(t, "the recreated database", restored("", "s.t"), "7")
+				synctest.Wait()
+				r.must(os.RemoveAll(strings.Trim(r.location, "'")))
+				r.rows("ALTER DATABASE a RENAME TO c")
+				expect(t, "a rename without an earlier backup", restored("", "s.t"), "7")
 			})
 		})
 	}

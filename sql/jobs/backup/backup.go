@@ -46,6 +46,8 @@ type Request struct {
 	Salt []byte `json:"salt,omitempty"`
 	// Renamed is the scope of the schedule's last backup, if that differs from Scope.
 	Renamed *archive.Scope `json:"renamed,omitempty"`
+	// Objects are those of target. They let a backup follow renames without the history since an earlier one.
+	Objects *objects `json:"objects,omitempty"`
 }
 
 // target returns the scope with the last known names of its objects.
@@ -65,7 +67,8 @@ func (s *Service) submitBackup(ctx context.Context, t *txn.Txn, user, location s
 	return s.node.Jobs.Submit(ctx, t, backupJob, fmt.Sprintf("back up %s to %s", r.target(), location), user, r)
 }
 
-// check finds the usual mistakes before there is a job. It returns the location without credentials.
+// check finds the usual mistakes before there is a job, and sets r.Objects. It returns the location without
+// credentials.
 func (s *Service) check(ctx context.Context, x *catalog.Transaction, r *Request) (location string, _ error) {
 	if r.Mode != Auto && r.Mode != Full && r.Mode != Incremental {
 		return "", pgerror.Newf(pgerror.InvalidParameterValue, "invalid backup mode %q", r.Mode).
@@ -76,11 +79,16 @@ func (s *Service) check(ctx context.Context, x *catalog.Transaction, r *Request)
 		return "", err
 	}
 	defer a.Store.Close()
-	if _, chain, _, err := s.lastChain(ctx, r, a); err != nil || chain != nil {
-		return a.Store.String(), err
+	_, chain, _, err := s.lastChain(ctx, r, a)
+	if err != nil {
+		return "", err
 	}
 	present, err := x.Image(ctx)
-	if err == nil {
+	if err != nil {
+		return "", err
+	}
+	r.Objects = identify(r.target(), present)
+	if chain == nil {
 		_, err = selectScope(r.target(), present)
 	}
 	return a.Store.String(), err
@@ -132,7 +140,7 @@ func (s *Service) runBackup(ctx context.Context, job *jobs.Job) error {
 	}
 	result := fmt.Sprintf("%s backup %s of %s as of %s", m.Kind(), m.ID, m.Scope, archive.FormatTime(m.End))
 	return s.node.DB.Run(ctx, txn.Options{Name: backupJob}, func(ctx context.Context, t *txn.Txn) error {
-		if err := noteScheduled(ctx, t, job.ID, m, listing); err != nil {
+		if err := noteScheduled(ctx, t, job.ID, plan, listing); err != nil {
 			return err
 		}
 		if err := recordCoverage(ctx, t, a.Store.String(), listing); err != nil {

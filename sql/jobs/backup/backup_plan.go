@@ -26,7 +26,8 @@ type backupPlan struct {
 	Manifest  archive.Manifest `json:"manifest"`
 	Key       archive.Key      `json:"key,omitempty"`
 	Selection selection        `json:"selection"`
-	Protected []kvpb.Span      `json:"protected"` // for the next backup
+	Objects   *objects         `json:"objects,omitempty"` // those of the scope at the end
+	Protected []kvpb.Span      `json:"protected"`         // for the next backup
 	Indexes   []archive.Index  `json:"indexes"`
 	Parts     []exportPart     `json:"parts"`
 	Notes     []string         `json:"notes,omitempty"` // for the user
@@ -106,6 +107,13 @@ func (s *Service) planBackup(ctx context.Context, job *jobs.Job, r *Request, a a
 		if a.Key, err = archive.DeriveKey(r.Passphrase, m.Salt); err != nil {
 			return nil, err
 		}
+	}
+	if r.Objects != nil && r.Objects.Databases[0] != 0 {
+		present, err := s.node.Catalog.ImageAt(ctx, end)
+		if err != nil {
+			return nil, err
+		}
+		m.Scope, m.Requested = r.Objects.follow(r.target(), r.Scope, present), &r.Scope
 	}
 	plan := &backupPlan{Manifest: m, Key: a.Key, Notes: notes}
 	return plan, s.planData(ctx, job, plan, nil, 0)
@@ -211,6 +219,7 @@ func (plan *backupPlan) selectObjects(h *history, first, last catalog.Image) (er
 	if err != nil {
 		return err
 	}
+	plan.Objects = identify(m.Scope, last)
 	plan.Selection, err = selectScope(m.Scope, last, first)
 	if err != nil { // An object may have been renamed and then dropped.
 		plan.Selection, err = selectScope(initial, last, first)

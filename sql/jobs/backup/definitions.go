@@ -48,7 +48,7 @@ func scheduleDefinition(record []byte) ([]byte, error) {
 	if err := json.Unmarshal(record, &c); err != nil {
 		return nil, err
 	}
-	c.Request.Source, c.Request.Salt, c.Request.KeepHistory = Source{}, nil, 0
+	c.Request.Source, c.Request.Salt, c.Request.KeepHistory, c.Request.Objects = Source{}, nil, 0, nil
 	return json.Marshal(Schedule{
 		Request: c.Request, Recurrence: c.Recurrence, User: c.User, Slack: c.Slack, Destination: c.Destination,
 		Encrypted: c.Encrypted,

@@ -31,71 +31,71 @@ func (h *history) followRenames(
 			commits[v.Timestamp] = append(commits[v.Timestamp], v)
 		}
 	}
-	scope = followCommit(scope, requested, before, before)
+	scope = identify(scope, before).follow(scope, requested, before)
 	for _, at := range slices.SortedFunc(maps.Keys(commits), hlc.Timestamp.Compare) {
 		after, _, err := before.With(commits[at])
 		if err != nil {
 			return scope, err
 		}
-		scope, before = followCommit(scope, requested, before, after), after
+		scope, before = identify(scope, before).follow(scope, requested, after), after
 	}
 	return scope, nil
 }
 
-// followCommit returns a scope as it is after one schema change. An object that is gone keeps its last name.
-func followCommit(scope, requested archive.Scope, before, after catalog.Image) archive.Scope {
-	next := archive.Scope{Database: cmp.Or(databaseNameIn(after, before, scope.Database), scope.Database)}
-	if _, err := after.Database(requested.Database); err == nil {
-		next.Database = requested.Database
+// objects has the IDs of the objects that a scope names, and 0 for those that do not exist.
+type objects struct {
+	// Databases begins with that of Scope.Database, which the displaced ones follow.
+	Databases []catalog.ID `json:"databases"`
+	Tables    []catalog.ID `json:"tables,omitempty"`
+}
+
+func identify(scope archive.Scope, im catalog.Image) *objects {
+	o := &objects{make([]catalog.ID, 1+len(scope.Displaced)), make([]catalog.ID, len(scope.Tables))}
+	for i, name := range append([]string{scope.Database}, scope.Displaced...) {
+		if d, err := im.Database(name); err == nil {
+			o.Databases[i] = d.ID
+		}
 	}
 	for i, name := range scope.Tables {
-		if relationNamed(after, next.Database, requested.Tables[i]) != nil {
-			name = requested.Tables[i]
-		} else {
-			name = cmp.Or(tableNameIn(after, before, scope.Database, name), name)
+		if d := relationNamed(im, scope.Database, name); d != nil {
+			o.Tables[i] = d.Head().ID
 		}
-		next.Tables = append(next.Tables, name)
 	}
-	if len(scope.Tables) > 0 {
-		return next
+	return o
+}
+
+// namesIn returns the names that the objects of a scope have in another schema. Those that it lacks keep theirs.
+func (o *objects) namesIn(scope archive.Scope, im catalog.Image) archive.Scope {
+	renamed := archive.Scope{Database: scope.Database, Tables: slices.Clone(scope.Tables)}
+	if d, ok := im.Get(o.Databases[0]).(*catalog.Database); ok {
+		renamed.Database = d.Name
 	}
-	for _, old := range append([]string{scope.Database}, scope.Displaced...) {
-		if name := databaseNameIn(after, before, old); name != "" && name != next.Database {
-			next.Displaced = append(next.Displaced, name)
+	for i, id := range o.Tables {
+		if t, ok := im.Get(id).(*catalog.Table); ok {
+			schema := im.Get(t.Schema).Head().Name
+			renamed.Tables[i] = types.QuoteIdentifier(schema) + "." + types.QuoteIdentifier(t.Name)
+		}
+	}
+	return renamed
+}
+
+// follow returns the scope of the objects as it is in a later schema.
+func (o *objects) follow(scope, requested archive.Scope, later catalog.Image) archive.Scope {
+	next := o.namesIn(scope, later)
+	if _, err := later.Database(requested.Database); err == nil {
+		next.Database = requested.Database
+	}
+	for i, name := range requested.Tables {
+		if relationNamed(later, next.Database, name) != nil {
+			next.Tables[i] = name
+		}
+	}
+	for _, id := range o.Databases {
+		if d, ok := later.Get(id).(*catalog.Database); ok && d.Name != next.Database && len(next.Tables) == 0 {
+			next.Displaced = append(next.Displaced, d.Name)
 		}
 	}
 	return next
-}
-
-// translate returns the names in the schema to of the objects that a scope names in the schema from.
-func translate(scope archive.Scope, to, from catalog.Image) archive.Scope {
-	translated := archive.Scope{Database: cmp.Or(databaseNameIn(to, from, scope.Database), scope.Database)}
-	for _, name := range scope.Tables {
-		translated.Tables = append(translated.Tables, cmp.Or(tableNameIn(to, from, scope.Database, name), name))
-	}
-	return translated
-}
-
-// databaseNameIn returns the name in the schema to of a database of the schema from, or "" if either lacks it.
-func databaseNameIn(to, from catalog.Image, name string) string {
-	d, err := from.Database(name)
-	if err != nil || to.Get(d.ID) == nil {
-		return ""
-	}
-	return to.Get(d.ID).Head().Name
-}
-
-// tableNameIn is like databaseNameIn for the SQL name of a table.
-func tableNameIn(to, from catalog.Image, database, name string) string {
-	d := relationNamed(from, database, name)
-	if d == nil {
-		return ""
-	}
-	t, ok := to.Get(d.Head().ID).(*catalog.Table)
-	if !ok {
-		return ""
-	}
-	return types.QuoteIdentifier(to.Get(t.Schema).Head().Name) + "." + types.QuoteIdentifier(t.Name)
 }
 
 // relationNamed returns the relation with a SQL name, or nil.

@@ -82,7 +82,7 @@ func (s *Service) planRestore(ctx context.Context, r *RestoreRequest, set *backu
 		}
 		if r.Scope.Database != "" && r.Scope.Database == set.last().Scope.Database {
 			r = new(*r)
-			r.Scope = translate(r.Scope, source, atEnd)
+			r.Scope = identify(r.Scope, atEnd).namesIn(r.Scope, source)
 		}
 	}
 	var plan *restorePlan

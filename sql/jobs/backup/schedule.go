@@ -293,8 +293,10 @@ func (s *Service) startScheduled(ctx context.Context, t *txn.Txn, c *Schedule) (
 	return err
 }
 
-// noteScheduled makes m the last backup of the schedule that has started a job, if any. l is a listing that includes m.
-func noteScheduled(ctx context.Context, t *txn.Txn, job int64, m *archive.Manifest, l archive.Listing) error {
+// noteScheduled makes a planned backup the last one of the schedule that has started a job, if any. l is a listing that
+// includes it.
+func noteScheduled(ctx context.Context, t *txn.Txn, job int64, plan *backupPlan, l archive.Listing) error {
+	m := &plan.Manifest
 	if m.Schedule == "" {
 		return nil
 	}
@@ -304,6 +306,7 @@ func noteScheduled(ctx context.Context, t *txn.Txn, job int64, m *archive.Manife
 	}
 	c.Last, c.Request.Salt = LastBackup{m.ID, archive.Interval{From: m.Start, To: m.End}}, m.Salt
 	c.Damage, c.Request.Scope, c.Request.Renamed = Limit{}, m.RequestedScope(), nil
+	c.Request.Objects = plan.Objects
 	if !m.Scope.Equal(c.Request.Scope) {
 		c.Request.Renamed = &m.Scope
 	}

@@ -194,8 +194,11 @@ func (w *Timelines) finishHistory(ctx context.Context, e *Env) error {
 	if err != nil {
 		return err
 	}
-	if err := awaitArchive(ctx, e); err != nil {
-		return fmt.Errorf("waiting for the archive: %w", err)
+	waiting, cancel := context.WithTimeout(ctx, 2*time.Minute)
+	defer cancel()
+	if awaitArchive(waiting, e) != nil {
+		state, err := queryText(ctx, e, "SELECT s::text FROM cairn.backup_schedules s")
+		return errors.Join(fmt.Errorf("the archive has not caught up: %s", state), err)
 	}
 	own := " FROM cairn.list_backups(" + w.location() + ") WHERE in_history AND status = 'complete' "
 	name, err := queryText(ctx, e, "SELECT timeline"+own+"ORDER BY end_time DESC LIMIT 1")

@@ -89,8 +89,9 @@ func TestBackupsOfDevelopmentBuildsAreRefused(t *testing.T) {
 		check(t, err)
 		check(t, a.WriteContents(ctx, m, &Contents{Catalog: catalog}))
 		check(t, a.Commit(ctx, m))
-		listing, err := a.List(ctx)
+		inventory, err := a.Survey(ctx, nil)
 		check(t, err)
+		listing := inventory.All()
 		_, err = listing.Covering(hlc.Timestamp{})
 		if pgerror.Code(err) != pgerror.FeatureNotSupported || listing[i].Status() != "incompatible" {
 			t.Errorf("backup %d is %s: %v", i, listing[i].Status(), err)
@@ -106,8 +107,9 @@ func TestForgedAndNewerManifestsAreRefused(t *testing.T) {
 	check(t, err)
 	check(t, a.WriteContents(ctx, m, &Contents{Catalog: catalog}))
 	check(t, a.Commit(ctx, m))
-	listing, err := a.List(ctx)
+	inventory, err := a.Survey(ctx, nil)
 	check(t, err)
+	listing := inventory.All()
 	if _, err := listing.Covering(hlc.Timestamp{}); pgerror.Code(err) != pgerror.FeatureNotSupported {
 		t.Errorf("a newer version: %v", err)
 	}
