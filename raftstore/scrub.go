@@ -140,7 +140,7 @@ func (c *Scrubber) Run(ctx context.Context) {
 		record, requested := c.position()
 		interval := c.settings().Interval
 		due := record.FinishedAt.Add(interval)
-		if record.Finished == 0 {
+		if record.Finished == 0 || time.Until(record.FinishedAt) > interval { // The clock may have been set back.
 			due = started.Add(min(interval, firstScrubDelay))
 		}
 		if requested > record.Begun || record.Begun == record.Finished && !time.Now().Before(due) {

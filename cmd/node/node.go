@@ -334,7 +334,7 @@ func (n *Node) startKV(running context.Context) error {
 		Node: n.identity.Node, Remote: n.senderOf, FirstRange: n.directory.FirstRange, Clock: n.clock,
 		Logger: n.config.Logger, ClosedLag: n.closedLag, Distance: n.distance,
 	})
-	n.events = eventlog.New(n.router, n.identity.Node, func() int64 { return n.clock.TimeOfDay().UnixNano() })
+	n.events = eventlog.New(n.router, n.identity.Node, n.clock.PhysicalNow)
 	var transport raftstore.Transport = n.transport
 	if n.config.Transport != nil {
 		transport = n.config.Transport(transport)

@@ -12,9 +12,9 @@ import (
 type observation struct {
 	// The system clock is between earliest and latest. They differ by the round trip of the measurement.
 	earliest, latest int64
-	// physical is a lower bound of the node's physical time, or 0 if it has none.
-	physical  int64
-	confirmed bool
+	// physical is a lower bound of the node's physical time, or 0 if it has none. It can be too low by uncertainty.
+	physical, uncertainty int64
+	confirmed             bool
 }
 
 // election is the input of a decision.
@@ -82,16 +82,18 @@ func (e *election) decide() decision {
 
 // physicalTimes returns the time up to which the cluster is known to have run, and the latest time of any node.
 func (e *election) physicalTimes() (running, newest int64) {
+	var confirmed []int64
 	for _, node := range e.nodes() {
 		newest = max(newest, node.physical)
 		if node.confirmed {
-			running = max(running, node.physical)
+			confirmed = append(confirmed, min(max(e.self.physical, node.physical), node.physical+node.uncertainty))
 		}
 	}
-	if running == 0 {
-		running = newest
+	if len(confirmed) == 0 {
+		return newest, newest
 	}
-	return running, newest
+	slices.Sort(confirmed)
+	return confirmed[len(confirmed)/2], newest // The median disregards a monotonic clock that has jumped or stopped.
 }
 
 func (e *election) nodes() []observation { return append([]observation{e.self}, e.peers...) }

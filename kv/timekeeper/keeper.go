@@ -291,7 +291,7 @@ func (k *Keeper) electionLocked(s *setting, voters Electorate) (election, bool) 
 		age := s.since - m.heard
 		o := observation{earliest: m.System + age, latest: m.System + s.since - m.asked, confirmed: m.Confirmed}
 		if m.Physical != 0 {
-			o.physical = m.Physical + age - age/k.slowdown
+			o.physical, o.uncertainty = m.Physical+age-age/k.slowdown, m.heard-m.asked+age/k.slowdown
 		}
 		e.peers, answered = append(e.peers, o), append(answered, peer)
 	}

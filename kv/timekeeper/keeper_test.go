@@ -133,14 +133,19 @@ func TestLargeStepWaitsForAbsentLeaseholders(t *testing.T) {
 	w.expect(day)
 }
 
-func TestStoreFromTheFutureAgesNothing(t *testing.T) {
-	w := newWorld(t, 3)
-	w.start(w.machines[2], w.now+int64(365*day), nil)
-	w.run(5 * time.Second)
-	w.expect(0)
-	kept := time.Duration(w.now - hlc.NewClockFrom(w.machines[0], maxOffset).Ago(day).WallTime)
-	if kept < day {
-		t.Errorf("a day of history has shrunk to %s", kept)
+func TestNodeInTheFutureAgesNothing(t *testing.T) {
+	for name, fault := range map[string]func(*world, *machine){
+		"stored time": func(w *world, m *machine) { w.start(m, w.now+int64(365*day), nil) },
+		"both clocks": func(_ *world, m *machine) { m.systemError, m.monotonicError = 365*day, 365*day },
+	} {
+		w := newWorld(t, 3)
+		fault(w, w.machines[2])
+		w.run(5 * time.Second)
+		w.expect(0)
+		kept := time.Duration(w.now - hlc.NewClockFrom(w.machines[0], maxOffset).Ago(day).WallTime)
+		if kept < day {
+			t.Errorf("%s: a day of history has shrunk to %s", name, kept)
+		}
 	}
 }
 

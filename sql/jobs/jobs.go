@@ -274,7 +274,7 @@ func (r *Registry) create(ctx context.Context, t *txn.Txn, j record, payload any
 	// An ID combines the time in milliseconds with 20 random bits, so IDs increase over time and are very unlikely to
 	// collide.
 	id := firstID(now) | int64(rand.Uint32N(1<<20))
-	j.ID, j.Payload, j.Created = id, body, time.Unix(0, now).UTC()
+	j.ID, j.Payload, j.Created = id, body, r.config.DB.Clock().TimeOfDay()
 	if hold {
 		j.Claimant, j.Node, j.Expiration = r.claimant, int32(r.config.Node), now+int64(r.config.ClaimDuration)
 	}
@@ -300,7 +300,7 @@ func (r *Registry) Ensure(ctx context.Context, id int64, kind string) error {
 		created = err == nil && j == nil
 		switch {
 		case created:
-			return put(ctx, t, &record{ID: id, Kind: kind, Created: time.Unix(0, r.now()).UTC()})
+			return put(ctx, t, &record{ID: id, Kind: kind, Created: r.config.DB.Clock().TimeOfDay()})
 		case err == nil && j.Running && !j.Again:
 			j.Again = true
 			return put(ctx, t, j)

@@ -245,9 +245,9 @@ func (j *Job) runWatched(ctx context.Context) error {
 
 // moveToHistory replaces an operation's record and checkpoints by an entry in the history, and prunes the history.
 func (r *Registry) moveToHistory(ctx context.Context, id int64) error {
-	now := r.config.DB.Clock().PhysicalNow()
+	clock := r.config.DB.Clock()
 	state := keyIn(keys.JobStatePrefix, id)
-	expired := keyIn(keys.JobHistoryPrefix, firstID(max(0, now-int64(historyRetention))))
+	expired := keyIn(keys.JobHistoryPrefix, firstID(max(0, clock.Ago(historyRetention).WallTime)))
 	for _, span := range []*kvpb.Span{
 		{Key: state, EndKey: keys.PrefixEnd(state)}, {Key: keys.JobHistoryPrefix, EndKey: expired},
 	} {
@@ -267,7 +267,7 @@ func (r *Registry) moveToHistory(ctx context.Context, id int64) error {
 		if err != nil || j == nil {
 			return err
 		}
-		j.Payload, j.Error, j.Operation.Finished = nil, "", time.Unix(0, now).UTC()
+		j.Payload, j.Error, j.Operation.Finished = nil, "", clock.TimeOfDay()
 		value, err := json.Marshal(j)
 		if err != nil {
 			return err

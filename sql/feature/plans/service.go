@@ -170,7 +170,8 @@ func (s *Service) Flush(ctx context.Context) error {
 	if s.added < pruneAfterRecords && time.Since(s.pruned) < pruneInterval {
 		return nil
 	}
-	if err := Prune(ctx, s.node.DB, Limits{time.Now().Add(-retention), maxPlans, maxPeriods}); err != nil {
+	clock := s.node.DB.Clock()
+	if err := Prune(ctx, s.node.DB, Limits{clock.TimeOf(clock.Ago(retention)), maxPlans, maxPeriods}); err != nil {
 		s.putBack(nil)
 		return err
 	}

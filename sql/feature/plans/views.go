@@ -69,7 +69,7 @@ func newReader(ctx context.Context, s feature.Session) (*reader, error) {
 	databases, err := s.Transaction().Databases(ctx)
 	r := &reader{
 		session: s, db: s.Node().DB, rights: rights, roles: map[uint32]string{},
-		databases: map[uint32]*catalog.Database{}, since: time.Now().Add(-retention),
+		databases: map[uint32]*catalog.Database{}, since: s.Node().Now().Add(-retention),
 	}
 	for _, role := range roles {
 		r.roles[uint32(role.ID)] = role.Name
