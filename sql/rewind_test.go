@@ -32,7 +32,7 @@ var rewoundFields = map[sessionPart]string{
 // otherFields lists the fields that no part restores, by the reason why that is right.
 var otherFields = map[string]string{
 	"does not change": `server client request pid secret counters memory schemaLimits functions callbacks tx.account
-		types.Now types.session types.Abandoned types.Budget
+		types.Clock types.session types.Abandoned types.Budget
 		budget types.Meter types.Warn types.Irreversible planner copier`,
 	"is a cache or a measurement": "identities observer activity account caches routines tx.snapshot",
 	"belongs to a running statement or call": `frame callers calls views tx.inRoutine tx.multiStatement tx.moreFollows
