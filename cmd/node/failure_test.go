@@ -75,7 +75,9 @@ func TestWaysToStopAreRegistered(t *testing.T) {
 func TestNoMessageAdvisesDeletingAStore(t *testing.T) {
 	advice := regexp.MustCompile(
 		`(?i)empty --store|can be deleted|(delete|remove|wipe) (the|its|this) (store|directory)`)
-	dirs := []string{".", "../cairn", "../../kv/cluster", "../../raftstore", "../../raftstore/engine"}
+	dirs := []string{
+		".", "../cairn", "../../kv/cluster", "../../kv/version", "../../raftstore", "../../raftstore/engine",
+	}
 	inspectSource(t, dirs, func(_ string, node ast.Node) {
 		if text, ok := node.(*ast.BasicLit); ok && advice.MatchString(text.Value) {
 			t.Errorf("the store may be the last copy, so advise useNewStore instead of %s", text.Value)

@@ -37,7 +37,7 @@ func (n *Node) watchChangeStreams() {
 			var maxFeedLag, maxSlotLag time.Duration
 			var failingFeeds, inactiveSlots float64
 			for _, s := range statuses {
-				if maxFeedLag = max(maxFeedLag, s.Lag(now)); s.Problem != "" {
+				if maxFeedLag = max(maxFeedLag, s.Lag(n.clock)); s.Problem != "" {
 					failingFeeds++
 				}
 			}

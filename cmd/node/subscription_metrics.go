@@ -48,7 +48,7 @@ func (n *Node) watchSubscriptions() {
 				if s.Error != "" {
 					failed++
 				}
-				longest = max(longest, s.Lag(time.Unix(0, n.clock.PhysicalNow())).Seconds())
+				longest = max(longest, s.Lag(n.clock.TimeOfDay()).Seconds())
 			}
 			total.Set(float64(len(states)))
 			failing.Set(failed)
@@ -65,7 +65,7 @@ func (n *Node) readSubscriptions() (all []subscription.State, err error) {
 	defer cancel()
 	options := txn.Options{Name: "subscription metrics", ReadOnly: true}
 	err = n.db.Run(ctx, options, func(ctx context.Context, t *txn.Txn) (err error) {
-		all, err = subscription.ReadEnabled(ctx, t, time.Unix(0, n.clock.PhysicalNow()))
+		all, err = subscription.ReadEnabled(ctx, t, n.clock.TimeOfDay())
 		return err
 	})
 	return all, err

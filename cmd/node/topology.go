@@ -25,12 +25,12 @@ type topology struct{ node *Node }
 func (t topology) Nodes() (all []feature.NodeStatus) {
 	known := t.node.directory.Nodes()
 	for _, s := range known {
-		all = append(all, nodeStatusOf(s, known))
+		all = append(all, nodeStatusOf(t.node.clock.TimeOfDay(), s, known))
 	}
 	// Gossip does not know a member that has been down since the other nodes started.
 	for id, m := range t.node.directory.State().Members {
 		if !slices.ContainsFunc(all, func(n feature.NodeStatus) bool { return n.ID == id }) {
-			all = append(all, nodeStatusOf(cluster.Status{
+			all = append(all, nodeStatusOf(t.node.clock.TimeOfDay(), cluster.Status{
 				Node: cluster.Node{ID: id, RPCAddress: m.RPCAddress}, Membership: m.Membership}, known))
 		}
 	}
@@ -38,14 +38,14 @@ func (t topology) Nodes() (all []feature.NodeStatus) {
 	return all
 }
 
-func nodeStatusOf(s cluster.Status, all []cluster.Status) feature.NodeStatus {
+func nodeStatusOf(now time.Time, s cluster.Status, all []cluster.Status) feature.NodeStatus {
 	n := feature.NodeStatus{
 		ID: s.ID, Status: "live", Membership: cmp.Or(string(s.Membership), "active"), SQLAddress: s.SQLAddress,
 		RPCAddress: s.RPCAddress, HTTPAddress: s.HTTPAddress, Locality: s.Locality, Version: s.Version,
 		Started: s.StartedAt,
 	}
 	if !s.StartedAt.IsZero() {
-		n.LastHeartbeat = time.Now().Add(-s.Silent)
+		n.LastHeartbeat = now.Add(-s.Silent)
 	}
 	for _, store := range s.Stores {
 		n.Replicas += int64(store.Ranges)

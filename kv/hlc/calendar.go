@@ -50,7 +50,7 @@ func (c Calendar) Timestamp(timeOfDay int64, now Timestamp) Timestamp {
 	// A time that the clocks are about to show may come from a node that is slightly ahead.
 	const tolerance = time.Second
 	end := now.Add(tolerance).WallTime
-	nearest, passedAt := max(timeOfDay, end), int64(0)
+	nearest, passedAt := max(timeOfDay, timeOfDay+int64(c.Last().Lead), end), int64(0) // The sum can overflow.
 	for i := len(c); i >= 0; i-- {
 		period := c[:i].Last()
 		switch lead := int64(period.Lead); {

@@ -71,7 +71,7 @@ func (e *RefusedError) Hint() string {
 	switch {
 	case e.Cluster < First:
 		return "run the cluster with the binary that created it and save its data with pg_dump or pg_dumpall; then " +
-			"start this binary with an empty --store and restore the dump; see docs/how-to/upgrade.md"
+			"start this binary with a new --store directory and restore the dump; see docs/how-to/upgrade.md"
 	case e.Binary.Own < e.Cluster:
 		return "start the node with the binary that the other nodes run; an upgrade cannot be rolled back " +
 			"once it is finalized"

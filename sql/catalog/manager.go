@@ -437,6 +437,8 @@ func (m *Manager) resumePoll() {
 
 func (m *Manager) now() int64 { return m.config.DB.Clock().PhysicalNow() }
 
+func (m *Manager) timeOfDay() int64 { return m.config.DB.Clock().TimeOfDay().UnixNano() }
+
 // ensure renews the lease unless at least a quarter of its duration is left, and returns its expiration.
 func (m *Manager) ensure(ctx context.Context) (expiration int64, err error) {
 	if !m.used.Load() {

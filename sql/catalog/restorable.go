@@ -137,7 +137,7 @@ func (m *Manager) ExplainLostHistory(ctx context.Context, err error, names Names
 	if cmp.Or(rightsErr, backupsErr, oldestErr) != nil {
 		return err
 	}
-	format := func(at hlc.Timestamp) string { return at.Time().UTC().Format(timeLayout) }
+	format := func(at hlc.Timestamp) string { return m.config.DB.Clock().TimeOf(at).Format(timeLayout) }
 	e := pgerror.New(pgerror.SnapshotTooOld, "snapshot too old").
 		WithDetail("The row versions of %s have been garbage-collected. The oldest possible time in database %q is %s.",
 			format(lost.Timestamp), names.Database, format(oldest.Max(lost.Threshold.Add(time.Microsecond))))

@@ -253,9 +253,9 @@ func (m *Manager) RecordVacuum(ctx context.Context, id ID, cleaned int64, automa
 	return m.config.DB.Run(ctx, txn.Options{Name: "record vacuum"}, func(ctx context.Context, x *txn.Txn) error {
 		return changeCounters(ctx, x, id, func(t *RowCounters) {
 			if t.Unindexed = max(0, t.Unindexed-cleaned); automatic {
-				t.AutoVacuumed, t.AutoVacuums = m.now(), t.AutoVacuums+1
+				t.AutoVacuumed, t.AutoVacuums = m.timeOfDay(), t.AutoVacuums+1
 			} else {
-				t.Vacuumed, t.Vacuums = m.now(), t.Vacuums+1
+				t.Vacuumed, t.Vacuums = m.timeOfDay(), t.Vacuums+1
 			}
 		})
 	})

@@ -280,7 +280,7 @@ func (x *Transaction) AssumeSize(ctx context.Context, t *Table, rows, bytes floa
 }
 
 func (x *Transaction) storeOwnStatistics(ctx context.Context, id ID, a *Analysis) error {
-	content, err := storeAnalysis(ctx, x.txn, id, a, x.manager.now())
+	content, err := storeAnalysis(ctx, x.txn, id, a, x.manager.timeOfDay())
 	if err != nil {
 		return err
 	}
@@ -305,7 +305,7 @@ func (x *Transaction) storeOwnStatistics(ctx context.Context, id ID, a *Analysis
 // not analyzed are kept.
 func (m *Manager) StoreStatistics(ctx context.Context, id ID, a *Analysis) error {
 	return m.announce(ctx, id, func(ctx context.Context, t *txn.Txn) error {
-		_, err := storeAnalysis(ctx, t, id, a, m.now())
+		_, err := storeAnalysis(ctx, t, id, a, m.timeOfDay())
 		return err
 	})
 }

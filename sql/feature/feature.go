@@ -18,14 +18,17 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/session/admission"
 	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
 	"github.com/cairndb/cairn/sql/stream/timeline"
+	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -138,6 +141,17 @@ func ServiceOf[Service any](n *Node) *Service {
 
 // Now returns the time of day. See hlc.Clock.TimeOfDay.
 func (n *Node) Now() time.Time { return n.DB.Clock().TimeOfDay() }
+
+// PhysicalNow returns the time with which timestamps can be compared. See hlc.Clock.PhysicalNow.
+func (n *Node) PhysicalNow() time.Time { return time.Unix(0, n.DB.Clock().PhysicalNow()).UTC() }
+
+// ShowTime returns the time of day of a physical time as a timestamptz, or NULL for the zero time.
+func (n *Node) ShowTime(physical time.Time) types.Datum {
+	if physical.IsZero() {
+		return types.DNull
+	}
+	return systemtable.TimeOrNull(n.DB.Clock().TimeOf(hlc.Timestamp{WallTime: physical.UnixNano()}))
+}
 
 // Read calls fn in a new read-only transaction that sees the current schema.
 func (n *Node) Read(ctx context.Context, names catalog.Names, fn func(*catalog.Transaction) error) error {

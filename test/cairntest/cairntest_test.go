@@ -206,6 +206,39 @@ func TestClockSkew(t *testing.T) {
 	wait.Until(t, "now() follows the majority", func() bool { return ahead() > time.Hour })
 }
 
+// TestTimesOfDayAfterACorrection checks the features that take a time, while timestamps are a day ahead of it.
+func TestTimesOfDayAfterACorrection(t *testing.T) {
+	tier.Integration(t)
+	t.Parallel()
+	c, backups := cairntest.Start(t, cairntest.Options{}), t.TempDir()
+	conn := connect(t, c.URL())
+	text := func(conn *pgx.Conn, query string) (result string) {
+		t.Helper()
+		if err := conn.QueryRow(t.Context(), "SELECT ("+query+")::text").Scan(&result); err != nil {
+			t.Fatalf("%s: %v", query, err)
+		}
+		return result
+	}
+	job := func(conn *pgx.Conn, call string) { text(conn, "cairn.await_job("+text(conn, call)+")") }
+	backup := "cairn.backup('" + backups + "', database => 'postgres')"
+	execute(t, conn, "CREATE TABLE t AS SELECT 1 AS n")
+	job(conn, backup)
+	c.Node(0).SkewClock(24 * time.Hour)
+	execute(t, conn, "UPDATE t SET n = 2")
+	c.Node(0).SkewClock(0)
+	execute(t, conn, "UPDATE t SET n = 3")
+	then := "'" + text(conn, "now()") + "'"
+	execute(t, conn, "UPDATE t SET n = 4")
+	job(conn, backup)
+
+	other := connect(t, cairntest.Start(t, cairntest.Options{}).URL())
+	job(other, "cairn.restore('"+backups+"', tables => '{t}', as_of => "+then+")")
+	past, restored := text(conn, "SELECT n FROM t FOR SYSTEM_TIME AS OF "+then), text(other, "TABLE t")
+	if past != "3" || restored != "3" || text(other, "now() > "+then) != "true" {
+		t.Errorf("at %s, the history has %s and the backup has %s", then, past, restored)
+	}
+}
+
 func TestFailNextCommit(t *testing.T) {
 	t.Parallel()
 	c := cairntest.Start(t, cairntest.Options{})

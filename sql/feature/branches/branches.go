@@ -61,7 +61,7 @@ func (form signature) plan(
 	case form.timeType == "text":
 		r.At, err = asof.Parse(s.Evaluation(), at.S)
 	default:
-		r.At, err = asof.At(s.Evaluation(), at.I)
+		r.At, err = asof.At(s.Node().DB.Clock(), at.I)
 	}
 	if err != nil {
 		return nil, nil, err
@@ -92,7 +92,7 @@ func (form signature) create(ctx context.Context, s feature.Session, a *feature.
 			if err != nil {
 				return nil, err
 			}
-			at = systemtable.TimeOrNull(parent.At.Time())
+			at = s.Node().ShowTime(parent.At.Time())
 			return nil, env.CopyDatabase(ctx, parent, branch, progress)
 		})
 	return at, s.Transaction().ExplainLostHistory(ctx, err, a.Text("parent"))
@@ -184,8 +184,8 @@ func branchRows(ctx context.Context, s feature.Session, emit feature.Emit) error
 	all, err := catalog.Find[*catalog.Database](ctx, s.Transaction(), catalog.Databases())
 	for _, d := range all {
 		if err == nil && d.Branch != nil {
-			err = emit(types.String(d.Name), types.String(d.Branch.Parent), systemtable.TimeOrNull(d.Branch.At.Time()),
-				systemtable.TimeOrNull(d.Branch.Created), types.String(d.Owner))
+			err = emit(types.String(d.Name), types.String(d.Branch.Parent), s.Node().ShowTime(d.Branch.At.Time()),
+				s.Node().ShowTime(d.Branch.Created), types.String(d.Owner))
 		}
 	}
 	return err

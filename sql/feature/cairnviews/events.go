@@ -19,7 +19,7 @@ func eventRows(ctx context.Context, s feature.Session, emit feature.Emit) error 
 	all, err := s.Node().Topology.Events(ctx)
 	for i := 0; err == nil && i < len(all); i++ {
 		e, text := &all[i], systemtable.TextOrNull
-		err = emit(systemtable.TimeOrNull(e.Time), text(string(e.Category)), text(e.Kind),
+		err = emit(s.Node().ShowTime(e.Time), text(string(e.Category)), text(e.Kind),
 			systemtable.IDOrNull(e.Node), systemtable.IDOrNull(e.Reporter), text(e.User), text(e.Message))
 	}
 	return err

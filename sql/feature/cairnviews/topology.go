@@ -41,7 +41,7 @@ func nodeRows(_ context.Context, s feature.Session, emit feature.Emit) error {
 	for _, n := range s.Node().Topology.Nodes() {
 		if err := emit(systemtable.IDOrNull(n.ID), text(n.Status), text(n.Membership), text(n.SQLAddress),
 			text(n.RPCAddress), text(n.HTTPAddress), text(n.Locality), text(n.Version),
-			systemtable.TimeOrNull(n.Started), systemtable.TimeOrNull(n.LastHeartbeat), types.Int(n.Replicas),
+			s.Node().ShowTime(n.Started), systemtable.TimeOrNull(n.LastHeartbeat), types.Int(n.Replicas),
 			types.Int(n.Leases), types.Int(n.UsedBytes), types.Int(n.AvailableBytes), types.Int(n.CapacityBytes),
 			types.Float(n.Reads), types.Float(n.Writes), types.Bool(n.ID == s.Node().ID),
 			text(n.Problem)); err != nil {

@@ -53,7 +53,7 @@ func droppedRows(ctx context.Context, s feature.Session, emit feature.Emit) erro
 			return nil
 		}
 		return emit(types.String(catalog.KindName(d)), systemtable.TextOrNull(schemaName), types.String(d.Head().Name),
-			types.String(d.Head().Owner), systemtable.TimeOrNull(at.Time()), types.String(asof.Decimal(at.Prev())))
+			types.String(d.Head().Owner), s.Node().ShowTime(at.Time()), types.String(asof.Decimal(at.Prev())))
 	})
 }
 
@@ -68,7 +68,7 @@ func restorableRows(ctx context.Context, s feature.Session, emit feature.Emit) e
 		return err
 	}
 	if err := emit(types.String(current.Name), types.String("history"), types.DNull, types.DNull,
-		systemtable.TimeOrNull(oldest.Time()), systemtable.TimeOrNull(s.Node().Now())); err != nil {
+		s.Node().ShowTime(oldest.Time()), systemtable.TimeOrNull(s.Node().Now())); err != nil {
 		return err
 	}
 	rights, err := s.Rights(ctx)
@@ -89,7 +89,7 @@ func restorableRows(ctx context.Context, s feature.Session, emit feature.Emit) e
 			tables = types.ArrayOf(types.NewArray(types.Text, names))
 		}
 		err = emit(systemtable.TextOrNull(b.Database), types.String(source), types.String(b.Location), tables,
-			systemtable.TimeOrNull(b.From.Time()), systemtable.TimeOrNull(b.To.Time()))
+			s.Node().ShowTime(b.From.Time()), s.Node().ShowTime(b.To.Time()))
 	}
 	return err
 }

@@ -296,8 +296,7 @@ func (r *archiver) skipToBackup(ctx context.Context) error {
 // commitSegment marks a segment, whose data must have been read, and stores its manifest. A segment without an ID
 // becomes the head.
 func (r *archiver) commitSegment(ctx context.Context, m archive.Manifest) (err error) {
-	m.History, err = r.node.Timeline.Mark(ctx)
-	if err != nil {
+	if err := r.mark(ctx, &m); err != nil {
 		return err
 	}
 	m.ID = cmp.Or(m.ID, archive.HeadOf(&m))

@@ -138,7 +138,8 @@ func (s *Service) runBackup(ctx context.Context, job *jobs.Job) error {
 		plan.Notes = append(plan.Notes,
 			fmt.Sprintf("It is in timeline %s, and the location holds other histories too. %s", m.Timeline(), others))
 	}
-	result := fmt.Sprintf("%s backup %s of %s as of %s", m.Kind(), m.ID, m.Scope, archive.FormatTime(m.End))
+	result := fmt.Sprintf("%s backup %s of %s as of %s", m.Kind(), m.ID, m.Scope,
+		archive.FormatTime(m.Calendar, m.End))
 	return s.node.DB.Run(ctx, txn.Options{Name: backupJob}, func(ctx context.Context, t *txn.Txn) error {
 		if err := noteScheduled(ctx, t, job.ID, plan, listing); err != nil {
 			return err
@@ -177,7 +178,7 @@ func (s *Service) takeBackup(ctx context.Context, job *jobs.Job, r *Request, a a
 		if err := s.writeBackup(ctx, job, r, plan, a); err != nil {
 			return plan.Manifest, err
 		}
-		plan.Manifest.History, err = s.node.Timeline.Mark(ctx)
+		err = s.mark(ctx, &plan.Manifest)
 		return plan.Manifest, err
 	})
 	if err == nil {

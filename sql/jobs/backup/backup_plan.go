@@ -131,8 +131,10 @@ func (s *Service) presentTime(ctx context.Context) (hlc.Timestamp, error) {
 	err := s.node.DB.PassBarrier(ctx)
 	clock := s.node.DB.Clock()
 	now := hlc.Timestamp{WallTime: clock.Now().Time().Truncate(time.Microsecond).Add(time.Microsecond).UnixNano()}
-	clock.Update(now)
-	return now, err
+	if err != nil {
+		return now, err
+	}
+	return now, clock.Update(now)
 }
 
 // planContinuation plans a backup that starts where a chain ends. Even a full backup does so if it can, because the

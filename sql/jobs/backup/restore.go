@@ -27,8 +27,10 @@ type RestoreRequest struct {
 	Source
 	// Scope names the objects as they were called at the restored time. Its fields default to those of the backup.
 	Scope archive.Scope `json:"scope"`
-	// At is the time to restore. The default is the end of the newest backup or archive.
-	At hlc.Timestamp `json:"at"`
+	// At is the time of day to restore. The default is the end of the newest backup or archive. Service.Restore sets
+	// Calendar to that of the backups, and converts At to their timestamp.
+	At       hlc.Timestamp `json:"at"`
+	Calendar hlc.Calendar  `json:"calendar,omitempty"`
 	// Timeline chooses among several histories. See archive.Inventory.Choose.
 	Timeline string `json:"timeline,omitempty"`
 	// IntoDatabase is the database that is created, or that receives the tables. The default is Scope.Database.
@@ -66,6 +68,7 @@ func (s *Service) Restore(ctx context.Context, t *txn.Txn, user string, r *Resto
 		return 0, err
 	}
 	listing, others := inventory.Listing(lineage), inventory.Alternatives(lineage)
+	r.At, r.Calendar = listing.Resolve(r.At), listing.Calendar()
 	m, err := listing.Covering(r.At)
 	if e, ok := errors.AsType[*pgerror.Error](err); ok && others != "" {
 		return 0, e.WithHint("The location holds other histories too. %s %s", others, archive.ChoiceHint)
@@ -109,7 +112,7 @@ func (r *RestoreRequest) complete(m *archive.Manifest) error {
 
 // target describes the restored objects for users.
 func (r *RestoreRequest) target() string {
-	text := fmt.Sprintf("%s as of %s", r.Scope, archive.FormatTime(r.At))
+	text := fmt.Sprintf("%s as of %s", r.Scope, archive.FormatTime(r.Calendar, r.At))
 	if r.IntoDatabase != r.Scope.Database {
 		text += " into database " + r.IntoDatabase
 	}

@@ -116,7 +116,8 @@ func (p *restorePlanner) note(format string, arguments ...any) {
 // notInBackup explains an error about a name that the source lacks.
 func (p *restorePlanner) notInBackup(err error) error {
 	if code := pgerror.Code(err); code == pgerror.UndefinedTable || code == pgerror.InvalidCatalogName {
-		return pgerror.Newf(code, "%v in the backup as of %s", err, archive.FormatTime(p.request.At))
+		return pgerror.Newf(code, "%v in the backup as of %s", err,
+			archive.FormatTime(p.request.Calendar, p.request.At))
 	}
 	return err
 }
@@ -390,7 +391,7 @@ func (p *restorePlanner) moveData(ctx context.Context, from, to catalog.Descript
 	for i, prefix := range prefixesOf(storageOf(from)) {
 		if _, ok := p.set.indexes[string(prefix)]; !ok || !p.current.hasData(from) {
 			return pgerror.Newf(pgerror.UndefinedObject, "the backup does not have the data of %s as of %s",
-				catalog.Describe(p.source.Get(from.Head().ID)), archive.FormatTime(at))
+				catalog.Describe(p.source.Get(from.Head().ID)), archive.FormatTime(p.request.Calendar, at))
 		}
 		move := indexMove{From: prefix, To: targets[i]}
 		if i == 0 && to.Kind() == catalog.TableKind {

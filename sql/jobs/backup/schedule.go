@@ -284,10 +284,12 @@ func (s *Service) runSchedule(ctx context.Context, job *jobs.Job) error {
 
 // startScheduled creates the job for a schedule's next backup in t. The caller must store the schedule.
 func (s *Service) startScheduled(ctx context.Context, t *txn.Txn, c *Schedule) (err error) {
-	now := s.now()
-	if c.NextRun, err = c.next(now); err != nil {
+	now, lead := s.now(), s.node.DB.Clock().Calendar().Last().Lead
+	next, err := c.next(now.Add(-lead)) // A recurrence names times of day.
+	if err != nil {
 		return err
 	}
+	c.NextRun = next.Add(lead)
 	c.Request.KeepHistory = c.NextRun.Sub(now) + c.Slack
 	c.Running, err = s.submitBackup(ctx, t, c.User, c.Destination, &c.Request)
 	return err
@@ -354,7 +356,7 @@ func (s *Service) prune(ctx context.Context, r *Request, a archive.Archive) erro
 	listing, isExclusive := inventory.Listing(own), inventory.ExclusiveTo(own)
 	var expired []string
 	if r.Retention > 0 {
-		expired = listing.Expired(r.Schedule, s.node.DB.Clock().Now().Add(-r.Retention))
+		expired = listing.Expired(r.Schedule, s.node.DB.Clock().Ago(r.Retention))
 	}
 	for _, e := range listing {
 		if e.IsUsableBackup() && !isExclusive(e.Manifest) {

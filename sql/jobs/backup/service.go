@@ -15,8 +15,10 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/feature"
@@ -101,10 +103,20 @@ func (s *Service) survey(
 
 func (s *Service) lineage(ctx context.Context) (archive.Lineage, error) {
 	h, err := s.node.Timeline.History(ctx)
-	return archive.Lineage{Cluster: s.node.ClusterID, History: h}, err
+	return archive.Lineage{Cluster: s.node.ClusterID, History: h, Calendar: s.node.DB.Clock().Calendar()}, err
 }
 
-func (s *Service) now() time.Time { return time.Unix(0, s.node.DB.Clock().PhysicalNow()).UTC() }
+func (s *Service) now() time.Time { return s.node.PhysicalNow() }
+
+// mark records the cluster's history and calendar in a manifest, whose data must have been read.
+func (s *Service) mark(ctx context.Context, m *archive.Manifest) (err error) {
+	calendar := s.node.DB.Clock().Calendar()
+	if slices.ContainsFunc(calendar, func(c hlc.Correction) bool { return c.Lead != 0 }) {
+		m.Calendar = calendar
+	}
+	m.History, err = s.node.Timeline.Mark(ctx)
+	return err
+}
 
 func (s *Service) send(ctx context.Context, r kvpb.Request) (*kvpb.Response, error) {
 	response, err := s.node.DB.NonTransactional().Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{r}})
@@ -118,9 +130,8 @@ func spanOf(prefix []byte) kvpb.Span { return kvpb.Span{Key: prefix, EndKey: key
 
 // explainCollected turns the error of a read whose versions have been garbage-collected into 72000.
 func explainCollected(err error) error {
-	if e, ok := errors.AsType[*kvpb.BatchTimestampBeforeGCError](err); ok {
-		return pgerror.Newf(pgerror.SnapshotTooOld, "the changes since %s have been garbage-collected",
-			archive.FormatTime(e.Timestamp)).
+	if errors.As(err, new(*kvpb.BatchTimestampBeforeGCError)) {
+		return pgerror.New(pgerror.SnapshotTooOld, "the changes that the backup needs have been garbage-collected").
 			WithHint("Take a full backup. To keep the changes until the next backup, use a schedule or keep_history.")
 	}
 	return err

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs/backup/archive"
@@ -107,7 +108,7 @@ func startRestore(ctx context.Context, s feature.Session, a *feature.Arguments) 
 		Timeline: a.Text("timeline"),
 	}
 	if at := a.Get("as_of"); !at.Null {
-		if r.At, err = asof.At(s.Evaluation(), at.I); err != nil || r.At.IsEmpty() {
+		if r.At, err = asof.At(nil, at.I); err != nil || r.At.IsEmpty() {
 			a.Refuse("as_of", "be after 1970")
 		}
 	}
@@ -154,15 +155,15 @@ func scheduleRows(ctx context.Context, s feature.Session, emit feature.Emit) err
 	for i := 0; err == nil && i < len(all); i++ {
 		c, r, text := &all[i], &all[i].Request, systemtable.TextOrNull
 		lag := types.DNull
-		if d, ok := c.ArchiveLag(s.Node().Now()); ok {
+		if d, ok := c.ArchiveLag(s.Node().PhysicalNow()); ok {
 			lag = systemtable.Lag(d)
 		}
 		err = emit(text(r.Schedule), text(c.Destination), text(r.target().String()), text(c.Recurrence),
 			interval(r.FullEvery), interval(r.Retention), types.Bool(c.Encrypted),
-			systemtable.TimeOrNull(c.NextRun), systemtable.TimeOrNull(c.LastSuccess), text(c.LastError),
+			s.Node().ShowTime(c.NextRun), s.Node().ShowTime(c.LastSuccess), text(c.LastError),
 			systemtable.IDOrNull(c.Running), types.Bool(c.IsPaused()), interval(c.Slack), types.Bool(r.Continuous),
-			systemtable.TimeOrNull(c.ArchivedUntil()), lag, text(c.archiveError()),
-			systemtable.TimeOrNull(timeOf(c.Archive.Gap.From)), systemtable.TimeOrNull(timeOf(c.Archive.Gap.To)))
+			s.Node().ShowTime(c.ArchivedUntil()), lag, text(c.archiveError()),
+			s.Node().ShowTime(timeOf(c.Archive.Gap.From)), s.Node().ShowTime(timeOf(c.Archive.Gap.To)))
 	}
 	return err
 }
@@ -203,11 +204,12 @@ func (s *Service) describeBackups(
 		row := []types.Datum{text(e.ID), null, text(e.Status()), null, null, null, null, null}
 		name, inHistory := null, null
 		if m := e.Manifest; m != nil {
+			show := func(at hlc.Timestamp) types.Datum { return systemtable.TimeOrNull(m.Calendar.Time(at)) }
 			name, inHistory = systemtable.TextOrNull(m.Timeline()), types.Bool(own.Has(m))
 			if previous.Continuous && previous.End.Less(m.Start) {
 				rows = append(rows, []types.Datum{
 					text(previous.ID + "+gap"), text("gap"), text("gap"), text(m.Scope.String()),
-					systemtable.TimeOrNull(previous.End.Time()), systemtable.TimeOrNull(m.Start.Time()), null, null,
+					show(previous.End), show(m.Start), null, null,
 					text("this time was not archived and cannot be restored"), name, inHistory,
 				})
 			}
@@ -220,7 +222,7 @@ func (s *Service) describeBackups(
 			}
 			row = []types.Datum{
 				text(e.ID), text(m.Kind()), text(e.Status()), text(m.Scope.String()),
-				systemtable.TimeOrNull(m.Start.Time()), systemtable.TimeOrNull(m.End.Time()), size,
+				show(m.Start), show(m.End), size,
 				types.Bool(m.Salt != nil),
 			}
 		}

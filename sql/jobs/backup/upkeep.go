@@ -107,7 +107,8 @@ func (r *archiver) findDamage(ctx context.Context, l archive.Listing, segments [
 		intact = m.End
 	}
 	if reached.Less(quiet) {
-		return Limit{reached, fmt.Sprintf("the segment after %s is missing", archive.FormatTime(reached))}, nil
+		after := archive.FormatTime(l.Calendar(), reached)
+		return Limit{reached, fmt.Sprintf("the segment after %s is missing", after)}, nil
 	}
 	return Limit{}, nil
 }

@@ -88,7 +88,7 @@ func ttlRows(ctx context.Context, s feature.Session, emit feature.Emit) error {
 		}
 		err := emit(types.Int(int64(t.ID)), text(t.Column(expiry.Column).Name),
 			types.IntervalOf(types.IntervalValue{Micros: expiry.TTL.Microseconds()}), text(index), text(state),
-			systemtable.TimeOrNull(status.Started), systemtable.TimeOrNull(status.Finished), types.Int(status.Deleted),
+			s.Node().ShowTime(status.Started), s.Node().ShowTime(status.Finished), types.Int(status.Deleted),
 			text(status.Error))
 		if err != nil {
 			return err

@@ -156,7 +156,7 @@ func (s *Service) Statistics() Statistics {
 	return Statistics{Deleted: s.deleted.Load(), Passes: s.passes.Load(), Errors: s.errors.Load()}
 }
 
-func (s *Service) now() time.Time { return time.Unix(0, s.node.DB.Clock().PhysicalNow()).UTC() }
+func (s *Service) now() time.Time { return s.node.PhysicalNow() }
 
 // run is the job. It gives each table that is due a turn, round after round.
 func (s *Service) run(ctx context.Context, job *jobs.Job) error {

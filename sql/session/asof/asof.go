@@ -23,7 +23,7 @@ func Parse(ctx *types.Context, text string) (hlc.Timestamp, error) {
 		return at, nil
 	}
 	if instant, err := types.Parse(ctx, types.TimestampTZ, text); err == nil {
-		return At(ctx, instant.I)
+		return At(ctx.Clock, instant.I)
 	}
 	interval, err := types.Parse(ctx, types.Interval, text)
 	if err != nil {
@@ -43,21 +43,30 @@ func Ago(ctx *types.Context, interval types.Datum) (hlc.Timestamp, error) {
 		return hlc.Timestamp{},
 			pgerror.New(pgerror.InvalidParameterValue, "an interval of AS OF SYSTEM TIME must be negative")
 	}
-	return At(ctx, instant)
+	// Times of day do not measure an interval in which the clocks were set back.
+	if calendar := ctx.Clock.Calendar(); calendar.Last().Lead != 0 {
+		now, _ := At(ctx.Clock, ctx.StatementTime)
+		at := calendar.Before(now, types.TimeOf(ctx.StatementTime).Sub(types.TimeOf(instant)))
+		if at.Time().Sub(calendar.Time(at)) < calendar.Last().Lead {
+			return at, nil
+		}
+	}
+	return At(ctx.Clock, instant)
 }
 
-// At converts a timestamptz to a clock timestamp. Values that are out of range are clamped.
-func At(ctx *types.Context, micros int64) (hlc.Timestamp, error) {
+// At converts a timestamptz to a timestamp, by the calendar of clock unless that is nil. Values that are out of range
+// are clamped.
+func At(clock *hlc.Clock, micros int64) (hlc.Timestamp, error) {
 	unix := micros + types.EpochMicros
 	switch {
 	case micros > math.MaxInt64-types.EpochMicros || unix > math.MaxInt64/1000:
 		return hlc.Timestamp{WallTime: math.MaxInt64}, nil // far in the future
 	case unix <= 0:
 		return hlc.Timestamp{}, nil // before 1970
-	case ctx.Clock == nil:
+	case clock == nil:
 		return hlc.Timestamp{WallTime: unix * 1000}, nil
 	}
-	return ctx.Clock.Calendar().Timestamp(unix*1000, ctx.Clock.Now()), nil
+	return clock.Calendar().Timestamp(unix*1000, clock.Now()), nil
 }
 
 // ParseDecimal parses nanoseconds since 1970, optionally followed by a decimal point and ten digits of the logical
@@ -117,7 +126,7 @@ func Of(ctx *types.Context, t *types.T, d types.Datum) (hlc.Timestamp, error) {
 		if err != nil {
 			return hlc.Timestamp{}, err
 		}
-		return At(ctx, instant.I)
+		return At(ctx.Clock, instant.I)
 	default:
 		return hlc.Timestamp{}, wrong()
 	}

@@ -219,11 +219,11 @@ type Progress struct {
 }
 
 // Lag returns how far the feed is behind the present.
-func (s *Status) Lag(now time.Time) time.Duration {
+func (s *Status) Lag(clock *hlc.Clock) time.Duration {
 	if s.Resolved.IsEmpty() {
-		return max(0, now.Sub(s.Created))
+		return max(0, clock.TimeOfDay().Sub(s.Created))
 	}
-	return max(0, now.Sub(s.Resolved.Time()))
+	return max(0, time.Duration(clock.PhysicalNow()-s.Resolved.WallTime))
 }
 
 // List returns the cluster's changefeeds that have not ended, oldest first.

@@ -3,7 +3,6 @@ package changefeed
 import (
 	"bytes"
 	"fmt"
-	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
@@ -124,13 +123,13 @@ func (e *encoder) appendHeader(b []byte, op string, at hlc.Timestamp) []byte {
 
 // appendSource ends a message in Debezium's envelope.
 func (e *encoder) appendSource(b []byte, op string, at hlc.Timestamp) []byte {
-	milliseconds := at.Time().UnixMilli()
+	milliseconds := e.types.Clock.TimeOf(at).UnixMilli()
 	b = fmt.Appendf(b, `,"source":{"connector":"cairn","ts_ms":%d,"snapshot":"%t","db":`, milliseconds, op == "r")
 	b = types.AppendJSONString(b, e.database)
 	b = types.AppendJSONString(append(b, `,"schema":`...), e.table.Schema)
 	b = types.AppendJSONString(append(b, `,"table":`...), e.table.As.Name)
 	b = appendTimestamp(append(b, `,"timestamp":"`...), at)
-	return fmt.Appendf(b, `"},"op":"%s","ts_ms":%d}`, op, time.Now().UnixMilli())
+	return fmt.Appendf(b, `"},"op":"%s","ts_ms":%d}`, op, types.TimeOf(e.types.ClockTime()).UnixMilli())
 }
 
 // event encodes "resolved", for which t is nil, "truncate" or "drop". It returns nil if the envelope lacks the event.

@@ -108,7 +108,7 @@ func (c *coordinator) protection(p *Progress) *retention.Protection {
 }
 
 func (c *coordinator) checkRetained(p *Progress) error {
-	if p.Expires.UnixNano() > c.node.DB.Clock().PhysicalNow() {
+	if !c.node.DB.Clock().HasPassed(p.Expires) {
 		return nil
 	}
 	return rowfeed.ErrCollected().

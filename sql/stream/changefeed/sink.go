@@ -75,7 +75,9 @@ type output struct {
 }
 
 func (s *Service) newOutput(r *Request, to sink) *output {
-	return &output{sink: to, service: s, encoder: encoder{request: r}}
+	o := &output{sink: to, service: s, encoder: encoder{request: r}}
+	o.encoder.types.Clock = s.node.DB.Clock()
+	return o
 }
 
 // use must be called with each schema before its events.

@@ -201,18 +201,17 @@ func (r *changeRows) Next() (row []types.Datum, ok bool, _ error) {
 
 func changefeedRows(ctx context.Context, s feature.Session, emit feature.Emit) error {
 	feeds, err := serviceOf(s).List(ctx)
-	now := s.Node().Now()
 	for i := 0; err == nil && i < len(feeds); i++ {
 		f, resolved, exact := &feeds[i], types.DNull, types.DNull
 		if f.Scanned {
-			resolved, exact = systemtable.TimeOrNull(f.Resolved.Time()), types.String(FormatTimestamp(f.Resolved))
+			resolved, exact = s.Node().ShowTime(f.Resolved.Time()), types.String(FormatTimestamp(f.Resolved))
 		}
 		nodes := types.DNull
 		if f.Status == jobs.Running {
 			nodes = systemtable.Integers(types.ArrayTypeOf(types.Int4), f.Nodes)
 		}
 		err = emit(types.Int(f.ID), types.String(f.Description), types.String(string(f.Status)), resolved,
-			systemtable.Lag(f.Lag(now)), exact, systemtable.TimeOrNull(f.Expires), nodes, types.Int(f.Bytes),
+			systemtable.Lag(f.Lag(s.Node().DB.Clock())), exact, s.Node().ShowTime(f.Expires), nodes, types.Int(f.Bytes),
 			systemtable.TextOrNull(f.Problem))
 	}
 	return err

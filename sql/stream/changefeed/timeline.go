@@ -104,5 +104,5 @@ func parseSince(ctx context.Context, s feature.Session, since string) (at hlc.Ti
 		"the timestamp %s may be from another timeline", since).
 		WithDetail("This cluster has no record of running at that time.").
 		WithHint("%s Otherwise pass the cursor of a resolved message, or the time '%s'.", hint,
-			at.Time().UTC().Format("2006-01-02 15:04:05.999999-07"))
+			s.Node().DB.Clock().TimeOf(at).Format("2006-01-02 15:04:05.999999-07"))
 }

@@ -231,7 +231,7 @@ func (s *Stream) prepare(at hlc.Timestamp, t *rowfeed.Table, hasOldRow bool) err
 		if err := s.commit(); err != nil {
 			return err
 		}
-		s.open = &transaction{lsn: lsn, at: at.Time(), next: lsn.firstMessage(s.expected)}
+		s.open = &transaction{lsn: lsn, at: s.source.DB.Clock().TimeOf(at), next: lsn.firstMessage(s.expected)}
 		if err := s.emitAndAdvance(s.plugin.appendBegin(s.buffer[:0], s.open)); err != nil {
 			return err
 		}

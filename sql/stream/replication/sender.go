@@ -125,7 +125,7 @@ func (s *Stream) decodeInto(ctx context.Context, chunks chan<- chunk) (err error
 		const header = 1 + 3*8
 		b := append(bigEndian.AppendUint32(c.messages, uint32(header+len(m.Data))), 'w')
 		b = bigEndian.AppendUint64(bigEndian.AppendUint64(b, uint64(m.LSN)), uint64(m.LSN))
-		b = bigEndian.AppendUint64(b, uint64(Micros(time.Unix(0, s.source.DB.Clock().PhysicalNow()))))
+		b = bigEndian.AppendUint64(b, uint64(Micros(s.source.DB.Clock().TimeOfDay())))
 		if c.messages, c.position = append(b, m.Data...), m.LSN; len(c.messages) < chunkBytes {
 			return nil
 		}
@@ -202,7 +202,7 @@ func (w *sender) keepalive(ctx context.Context, asksForReply bool) error {
 	}
 	w.announced, w.announcedAt = LSN(w.status.Sent), time.Now()
 	b := bigEndian.AppendUint64([]byte{'k'}, w.status.Sent)
-	b = append(bigEndian.AppendUint64(b, uint64(Micros(w.clock()))), 0)
+	b = append(bigEndian.AppendUint64(b, uint64(Micros(w.claim.slots.Source.DB.Clock().TimeOfDay()))), 0)
 	if asksForReply {
 		b[len(b)-1] = 1
 	}

@@ -276,7 +276,7 @@ func (s Slots) Claim(ctx context.Context, name string, database catalog.ID, pid 
 		case slot.Database != database:
 			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 				"replication slot %q was not created in this database", name)
-		case slot.Expires().UnixNano() <= s.now():
+		case s.Source.DB.Clock().HasPassed(slot.Expires()):
 			return lost(name)
 		case slot.Mark != before.Mark:
 			return pgerror.Newf(pgerror.ObjectInUse, "replication slot %q has been taken by another session", name)
@@ -369,7 +369,7 @@ func (c *Claim) write(ctx context.Context, fn func(context.Context, *txn.Txn, *S
 		switch {
 		case stored.Token != slot.Token:
 			return pgerror.Newf(pgerror.ObjectInUse, "replication slot %q has been taken by another session", name)
-		case stored.Expires().UnixNano() <= c.slots.now():
+		case c.slots.Source.DB.Clock().HasPassed(stored.Expires()):
 			return lost(name)
 		}
 		return fn(ctx, t, &slot)

@@ -17,7 +17,7 @@ func init() {
 
 func slotRows(ctx context.Context, s feature.Session, emit feature.Emit) error {
 	slots, err := SlotsOf(s.Node()).List(ctx)
-	now := s.Node().Now()
+	now := s.Node().PhysicalNow()
 	for i := 0; err == nil && i < len(slots); i++ {
 		slot, database := slots[i], types.DNull
 		if d := catalog.GetterOf(ctx, s.Transaction(), &err)(slot.Database); d != nil {
@@ -25,8 +25,8 @@ func slotRows(ctx context.Context, s feature.Session, emit feature.Emit) error {
 		}
 		confirmed := slot.Confirmed.Timestamp().Time()
 		err = cmp.Or(err, emit(types.String(slot.Name), types.String(slot.Plugin), database, types.Bool(slot.PID != 0),
-			systemtable.IDOrNull(int64(catalog.NodeOfProcess(slot.PID))), systemtable.TimeOrNull(confirmed),
-			systemtable.Lag(now.Sub(confirmed)), systemtable.TimeOrNull(slot.Expires())))
+			systemtable.IDOrNull(int64(catalog.NodeOfProcess(slot.PID))), s.Node().ShowTime(confirmed),
+			systemtable.Lag(now.Sub(confirmed)), s.Node().ShowTime(slot.Expires())))
 	}
 	return err
 }
@@ -42,7 +42,7 @@ func ShownSlots(ctx context.Context, s feature.Session) (rows []catalog.Replicat
 		rows = append(rows, catalog.ReplicationSlot{
 			Name: slot.Name, Plugin: slot.Plugin, Database: slot.Database, Temporary: slot.Temporary, PID: slot.PID,
 			Confirmed: uint64(slot.Confirmed), Sender: slot.Sender,
-			Lost: slot.Expires().UnixNano() <= s.Node().Now().UnixNano() || !history.Contains(slot.Mark),
+			Lost: s.Node().DB.Clock().HasPassed(slot.Expires()) || !history.Contains(slot.Mark),
 		})
 	}
 	return rows, err

@@ -229,6 +229,8 @@ func (s *Source) Protect(ctx context.Context, p *retention.Protection) error {
 func (s *Source) Present(ctx context.Context) (hlc.Timestamp, error) {
 	err := s.DB.PassBarrier(ctx)
 	now := hlc.Timestamp{WallTime: s.DB.Clock().Now().WallTime + 1}
-	s.DB.Clock().Update(now)
-	return now, err
+	if err != nil {
+		return now, err
+	}
+	return now, s.DB.Clock().Update(now)
 }

@@ -191,7 +191,8 @@ func (t *Table) render(typ *types.T, d types.Datum) []byte {
 // ReplacesExpired reports whether a change is an update of a row that had expired by its TTL.
 func (c *Change) ReplacesExpired() bool {
 	e := c.Table.expiry
-	return e != nil && c.Op == Update && e.Expired(c.Before[c.Table.Position(e.Column)], types.TimestampOf(c.At.Time()))
+	return e != nil && c.Op == Update &&
+		e.Expired(c.Before[c.Table.Position(e.Column)], types.TimestampOf(c.Table.db.Clock().TimeOf(c.At)))
 }
 
 // classify sets Op according to the rows, and reports whether there is any. There is none if a transaction deletes a

@@ -212,13 +212,16 @@ func (w write) state() string {
 	return "deleted"
 }
 
-func readWrite(ctx context.Context, t *txn.Txn, key []byte, lock kvpb.LockStrength) (w write, _ error) {
+func (a *applier) readWrite(ctx context.Context, t *txn.Txn, key []byte, lock kvpb.LockStrength) (w write, _ error) {
 	responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key, Lock: lock}}})
 	if err != nil {
 		return w, err
 	}
 	w.exists = responses[0].Value != nil
 	w.at, w.replicated, err = t.WrittenAt(ctx, key)
+	if !w.replicated { // The origin of a replicated write is a time of day already.
+		w.at.WallTime = a.config.DB.Clock().TimeOf(w.at).UnixNano()
+	}
 	return w, err
 }
 
@@ -233,7 +236,7 @@ func (a *applier) lastWrite(t *target, row tuple) (w write, _ error) {
 		if w.own = slices.Contains(own, true); w.own || err != nil {
 			return err
 		}
-		if w, err = readWrite(ctx, x.Txn(), key, kvpb.LockUpdate); err == nil {
+		if w, err = a.readWrite(ctx, x.Txn(), key, kvpb.LockUpdate); err == nil {
 			w, err = a.skipUnpublished(ctx, key, w)
 		}
 		return err
@@ -248,7 +251,7 @@ func (a *applier) skipUnpublished(ctx context.Context, key []byte, w write) (wri
 		var before write
 		options := txn.Options{Name: jobKind, AsOf: w.at.Prev()}
 		err := a.config.DB.Run(ctx, options, func(ctx context.Context, t *txn.Txn) (err error) {
-			before, err = readWrite(ctx, t, key, kvpb.LockNone)
+			before, err = a.readWrite(ctx, t, key, kvpb.LockNone)
 			return err
 		})
 		if _, forgotten := errors.AsType[*kvpb.BatchTimestampBeforeGCError](err); forgotten {

@@ -99,7 +99,7 @@ func NewService(c Config) *Service {
 	return s
 }
 
-func (s *Service) now() time.Time { return time.Unix(0, s.config.DB.Clock().PhysicalNow()) }
+func (s *Service) now() time.Time { return s.config.DB.Clock().TimeOfDay() }
 
 // Update records in x that a subscription has a new definition. Once x has committed, the present worker can commit
 // nothing more, and a new one starts if the subscription is enabled.

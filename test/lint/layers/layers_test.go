@@ -45,9 +45,9 @@ var allowed = map[string][]string{
 	},
 	"sql/exec/scancache": {"sql/catalog", "sql/table/rowenc", "sql/types", "sql/types/vector"},
 	"sql/feature": {
-		"kv/eventlog", "sql/catalog", "sql/exec", "sql/jobs", "sql/parser", "sql/pgerror", "sql/planner/bind",
-		"sql/planner/plan", "sql/schemachange", "sql/session/admission", "sql/session/copyio", "sql/session/peer",
-		"sql/stream/rowfeed", "sql/stream/timeline", "sql/types", "txn",
+		"kv/eventlog", "sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/jobs", "sql/parser", "sql/pgerror",
+		"sql/planner/bind", "sql/planner/plan", "sql/schemachange", "sql/session/admission", "sql/session/copyio",
+		"sql/session/peer", "sql/stream/rowfeed", "sql/stream/timeline", "sql/types", "txn",
 	},
 	"sql/feature/branches": {
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/schemachange", "sql/session/asof",

@@ -27,8 +27,10 @@ func isID(name string) bool {
 	return err == nil
 }
 
-// FormatTime prints a timestamp as PostgreSQL does.
-func FormatTime(t hlc.Timestamp) string { return t.Time().Format("2006-01-02 15:04:05.999999-07") }
+// FormatTime prints the time of day of a timestamp as PostgreSQL does.
+func FormatTime(c hlc.Calendar, t hlc.Timestamp) string {
+	return c.Time(t).Format("2006-01-02 15:04:05.999999-07")
+}
 
 // Entry is a backup that Survey has found, or the part of a continuous archive that follows one.
 type Entry struct {
@@ -164,6 +166,25 @@ func (l Listing) requireComplete() error {
 	return nil
 }
 
+// Calendar returns the calendar of the lineage to which the backups belong.
+func (l Listing) Calendar() (c hlc.Calendar) {
+	for _, e := range l {
+		if e.Manifest != nil {
+			c = c.Merge(e.Manifest.Calendar)
+		}
+	}
+	return c
+}
+
+// Resolve converts a time of day, which has the form of a timestamp and may be empty, by the calendar of the backups.
+func (l Listing) Resolve(timeOfDay hlc.Timestamp) hlc.Timestamp {
+	calendar, newest := l.Calendar(), l.Newest().Manifest
+	if timeOfDay.IsEmpty() || len(calendar) == 0 || newest == nil {
+		return timeOfDay
+	}
+	return calendar.Timestamp(timeOfDay.WallTime, newest.End)
+}
+
 // Covering returns the oldest backup that can restore the state at a timestamp. For an empty timestamp it returns the
 // newest backup, and never falls back to an older one if that is damaged. The error is 58P01 if there is no complete
 // backup, and 22023 if none covers the timestamp.
@@ -188,14 +209,16 @@ func (l Listing) Covering(at hlc.Timestamp) (*Manifest, error) {
 	if problem != nil {
 		return nil, problem
 	}
-	return nil, pgerror.Newf(pgerror.InvalidParameterValue, "no backup covers the time %s", FormatTime(at)).
+	wanted := FormatTime(l.Calendar(), at)
+	return nil, pgerror.Newf(pgerror.InvalidParameterValue, "no backup covers the time %s", wanted).
 		WithDetail("The backups cover %s.", l.describeIntervals())
 }
 
 func (l Listing) describeIntervals() string {
 	var covered []string
+	calendar := l.Calendar()
 	for _, i := range l.Intervals() {
-		covered = append(covered, FormatTime(i.From)+" to "+FormatTime(i.To))
+		covered = append(covered, FormatTime(calendar, i.From)+" to "+FormatTime(calendar, i.To))
 	}
 	return strings.Join(covered, ", and ")
 }

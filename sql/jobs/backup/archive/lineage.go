@@ -14,8 +14,9 @@ import (
 
 // Lineage is one history of one cluster. Its backups and segments fit together, and no others fit with them.
 type Lineage struct {
-	Cluster string
-	History timeline.History
+	Cluster  string
+	History  timeline.History
+	Calendar hlc.Calendar
 }
 
 // Name returns the name of the lineage's last timeline, by which users choose it.
@@ -28,7 +29,7 @@ func (l Lineage) contains(other Lineage) bool {
 	return l.Cluster == other.Cluster && l.History.Contains(other.History.Last())
 }
 
-func (m *Manifest) lineage() Lineage { return Lineage{m.Cluster, m.History} }
+func (m *Manifest) lineage() Lineage { return Lineage{m.Cluster, m.History, m.Calendar} }
 
 // Timeline returns the name of the timeline in which m was written, or "" if release 0.1.0 has written it.
 func (m *Manifest) Timeline() string { return m.lineage().Name() }
@@ -91,9 +92,9 @@ func (v *Inventory) All() Listing {
 	})
 }
 
-// Choose returns the lineage from which a cluster restores a timestamp, or the newest state if that is empty. It is
-// the one with a named timeline, or else the cluster's own, or else the only one that covers the timestamp. The error
-// is 22023 for an unknown name, and 55000 if the user must choose.
+// Choose returns the lineage from which a cluster restores a time of day (see Listing.Resolve), or the newest state if
+// that is empty. It is the one with a named timeline, or else the cluster's own, or else the only one that covers the
+// time. The error is 22023 for an unknown name, and 55000 if the user must choose.
 func (v *Inventory) Choose(own Lineage, name string, at hlc.Timestamp) (Lineage, error) {
 	candidates := v.Lineages()
 	if name != "" {
@@ -110,7 +111,7 @@ func (v *Inventory) Choose(own Lineage, name string, at hlc.Timestamp) (Lineage,
 	// A restored cluster may take over the location of its original, so the newest backup decides between clusters.
 	cluster, hasOwn := "", false
 	for _, e := range v.backups {
-		if m := e.Manifest; m != nil && (cluster == "" || at.IsEmpty() || m.Start.LessEq(at)) {
+		if m := e.Manifest; m != nil && (cluster == "" || at.IsEmpty() || !m.Calendar.Time(m.Start).After(at.Time())) {
 			cluster = m.Cluster
 			hasOwn = hasOwn || own.Has(m)
 		}
@@ -121,10 +122,11 @@ func (v *Inventory) Choose(own Lineage, name string, at hlc.Timestamp) (Lineage,
 	return v.chooseAmong(slices.DeleteFunc(candidates, func(l Lineage) bool { return l.Cluster != cluster }), at)
 }
 
-// chooseAmong returns a candidate if all those that cover a timestamp agree on the state at that time.
+// chooseAmong returns a candidate if all those that cover a time of day agree on the state at that time.
 func (v *Inventory) chooseAmong(candidates []Lineage, at hlc.Timestamp) (Lineage, error) {
 	covering := slices.DeleteFunc(slices.Clone(candidates), func(l Lineage) bool {
-		_, err := v.Listing(l).Covering(at)
+		listing := v.Listing(l)
+		_, err := listing.Covering(listing.Resolve(at))
 		return err != nil && !isProblem(err) // Damage must not make a restore turn to another history.
 	})
 	if len(covering) <= 1 {
@@ -132,6 +134,7 @@ func (v *Inventory) chooseAmong(candidates []Lineage, at hlc.Timestamp) (Lineage
 	}
 	for _, l := range covering {
 		listing := v.Listing(l)
+		at := listing.Resolve(at)
 		m, err := listing.Covering(at)
 		if err != nil || at.IsEmpty() {
 			continue

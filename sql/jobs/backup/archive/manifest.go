@@ -57,6 +57,8 @@ type Manifest struct {
 	Requested *Scope `json:"requested,omitempty"`
 	// History ends with a mark that the cluster made after it had read the data. It is empty for release 0.1.0.
 	History timeline.History `json:"history,omitempty"`
+	// Calendar gives the times of day of the timestamps. It is empty unless the clocks were ever set back.
+	Calendar hlc.Calendar `json:"calendar,omitempty"`
 	// Cluster and Version are the ID and the version of the cluster that was backed up.
 	Cluster string          `json:"cluster"`
 	Version version.Version `json:"version"`

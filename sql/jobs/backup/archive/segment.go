@@ -69,6 +69,7 @@ func (a Archive) EnsureHead(ctx context.Context, m *Manifest) error {
 	}
 	return a.Commit(ctx, &Manifest{
 		ID: HeadOf(m), Scope: m.Scope, Cluster: m.Cluster, History: m.History, Version: m.Version, Salt: m.Salt,
+		Calendar: m.Calendar,
 	})
 }
 
@@ -147,8 +148,8 @@ func (v *Inventory) addArchives(l Listing, of Lineage) (all Listing) {
 		hole := e.continuation(of, "missing", lost)
 		needsHead := open.To == hlc.MaxTimestamp && (e.Manifest.Continuous || len(cover) > 0)
 		if lost.From.Less(lost.To) {
-			hole.Problem = v.archive.damaged("archive",
-				fmt.Sprintf("lacks the changes from %s to %s", FormatTime(reached), FormatTime(resumes)))
+			hole.Problem = v.archive.damaged("archive", fmt.Sprintf("lacks the changes from %s to %s",
+				FormatTime(of.Calendar, reached), FormatTime(of.Calendar, resumes)))
 		} else if needsHead && !v.hasHead(of) {
 			hole.Problem = v.archive.damaged("archive", "has no readable head, so its end is unknown")
 		}
@@ -169,7 +170,7 @@ func (v *Inventory) hasHead(of Lineage) bool {
 // continuation returns an entry for a part of the archive that follows a backup. Its ID sorts directly after e's.
 func (e Entry) continuation(of Lineage, suffix string, i Interval) Entry {
 	m := *e.Manifest
-	m.History = of.History
+	m.History, m.Calendar = of.History, of.Calendar
 	m.ID, m.Parent, m.Start, m.End = e.ID+"+"+suffix, e.ID, i.From, i.To
 	m.Bytes, m.Contents, m.Continuous, m.summarizes = 0, Trailer{}, true, true
 	return Entry{ID: m.ID, Manifest: &m}
