@@ -339,6 +339,9 @@ func (r *archiver) record(ctx context.Context, state ArchiveState, from hlc.Time
 			return nil // Another node has got further.
 		}
 		c.Archive = state
+		if r.writer != nil && c.Last.ID == r.base.ID && c.Last.To.Less(r.writer.at) {
+			c.Request.Objects = identify(c.Request.target(), r.writer.image) // They may have been created again.
+		}
 		return catalog.ChangeBackupCoverage(ctx, t, c.Destination, func(all coverage) coverage {
 			for i := range all { // Segments that continue no backup cover nothing.
 				all[i].Continuous = all[i].From.LessEq(from) && from.LessEq(all[i].To)
