@@ -94,7 +94,7 @@ func reportDrained(out io.Writer, status *node.DrainStatus) error {
 			Hint: "run the command again, or stop the node: the leases then move within seconds",
 		}
 	case status.Vital > 0:
-		fmt.Fprintf(out, "node %d: drained, but too few other nodes run: stopping it makes %d ranges unavailable\n",
+		fmt.Fprintf(out, "node %d: drained, but too few other nodes serve: stopping it makes %d ranges unavailable\n",
 			status.Node, status.Vital)
 	default:
 		fmt.Fprintf(out, "node %d: drained; it can be stopped\n", status.Node)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/cairndb/cairn/kv/cluster"
@@ -27,7 +28,7 @@ type DrainStatus struct {
 	Connections int `json:"connections"`
 	Leases      int `json:"leases"`
 	// Lagging and Vital count the replicated ranges that would be unavailable without the node, because other nodes
-	// are still catching up, or because too few others run. They are set together with Done.
+	// are still catching up, or because too few others stay. They are set together with Done.
 	Lagging int `json:"lagging"`
 	Vital   int `json:"vital"`
 	// Done is true if the drain has finished or timed out.
@@ -80,11 +81,25 @@ func (n *Node) handleDrain(ctx context.Context, r *drainRequest) (*DrainStatus, 
 		if n.kv.LeasesToMove() > 0 {
 			n.config.Logger.Info("transferred late leases", "error", n.kv.Drain(bounded))
 		}
-		status.Lagging, status.Vital = topology{n}.reports(ctx).needing(n.identity.Node, n.directory.Live)
+		n.gossipWithAll(ctx) // Of two nodes that are drained at once, at least one must know of the other.
+		status.Lagging, status.Vital = topology{n}.reports(ctx).needing(n.identity.Node, n.peerStays)
 	default:
 	}
 	status.Connections, status.Leases = n.pgwire.Sessions(), n.kv.LeasesToMove()
 	return status, ctx.Err()
+}
+
+// gossipWithAll makes one exchange with each live peer.
+func (n *Node) gossipWithAll(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, silentAfter)
+	defer cancel()
+	var calls sync.WaitGroup
+	for _, s := range n.directory.Nodes() {
+		if s.ID != n.identity.Node && s.Live {
+			calls.Go(func() { _, _ = n.gossip(ctx, s.RPCAddress) }) // A silent peer reports no replicas either.
+		}
+	}
+	calls.Wait()
 }
 
 // needing returns DrainStatus.Lagging and Vital of a node.
@@ -181,6 +196,11 @@ func (n *Node) surroundings() surroundings {
 // stays reports whether a node runs and is not about to stop.
 func stays(s cluster.Status) bool {
 	return s.Live && !s.Draining && s.Membership != cluster.Decommissioned
+}
+
+func (n *Node) peerStays(id kvpb.NodeID) bool {
+	s, _ := n.directory.Status(id)
+	return stays(s)
 }
 
 // handleDismiss sends away the clients of a node that is being decommissioned, and reports whether they are gone.

@@ -60,12 +60,8 @@ func (n *Node) Stop(ctx context.Context) error {
 
 // awaitLaggingPeers waits while some range needs this node only because another one is still catching up.
 func (n *Node) awaitLaggingPeers(ctx context.Context) {
-	remains := func(id kvpb.NodeID) bool {
-		s, _ := n.directory.Status(id)
-		return stays(s)
-	}
 	for last := 0; !n.surroundings().alone && !isClosed(n.leave); {
-		lagging, _ := topology{n}.reports(ctx).needing(n.identity.Node, remains)
+		lagging, _ := topology{n}.reports(ctx).needing(n.identity.Node, n.peerStays)
 		if lagging == 0 || sleep(ctx, laggingPause) != nil {
 			return
 		}

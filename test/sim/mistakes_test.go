@@ -140,3 +140,15 @@ func TestFirstStartCanBeInterrupted(t *testing.T) {
 		c.Machines()[0].Stop()
 	})
 }
+
+func TestSecondOfTwoDrainedNodesIsVital(t *testing.T) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
+		r.awaitReplicated(r.Machines()...)
+		for i, m := range r.Machines()[:2] {
+			r.Await("the drain says whether the node can be stopped", func(ctx context.Context) bool {
+				status, err := m.Connection().Drain(ctx, 0, time.Second)
+				return err == nil && status.Done && (status.Vital > 0) == (i == 1)
+			})
+		}
+	})
+}
