@@ -28,25 +28,33 @@ const voteFile = "vote.json"
 type candidacy struct {
 	Address string `json:"address"`
 	ID      string `json:"id"`
+	Token   string `json:"token"` // see pledge
 }
 
-// voteRequest asks for a vote. It is empty if the sender only wants the response.
+// voteRequest asks for a vote, releases one, or does both. It is empty if the sender only wants the response.
 type voteRequest struct {
 	For candidacy `json:"for"`
 	// Abandoned is a candidacy that has ended without a cluster.
 	Abandoned candidacy `json:"abandoned"`
 }
 
+// pledge is the content of voteFile.
+type pledge struct {
+	Vote candidacy `json:"vote"`
+	// Token identifies the node as a candidate, even at another address. It is empty before the first campaign.
+	Token string `json:"token"`
+}
+
 // ballot is the part of a node in the creation of a cluster, and the response to a voteRequest.
 type ballot struct {
+	pledge
 	// Open is set while the node has an empty store and waits for a cluster.
 	Open bool      `json:"open"`
-	Vote candidacy `json:"vote"`
 	Own  candidacy `json:"own"` // empty unless the node is a candidate
 }
 
 func (b *ballot) grants(r *voteRequest) bool {
-	return b.Open && r.For != candidacy{} && (b.Vote == candidacy{} || b.Vote == r.Abandoned)
+	return b.Open && r.For != b.Vote && (b.Vote == candidacy{} || b.Vote == r.Abandoned)
 }
 
 // voter is a ballot that is safe for concurrent use.
@@ -65,15 +73,15 @@ func (n *Node) votePath() string { return n.config.FS.PathJoin(n.config.StoreDir
 
 // openBallot lets the node vote.
 func (n *Node) openBallot() error {
-	var vote candidacy
+	var stored pledge
 	encoded, err := engine.ReadFile(n.config.FS, n.votePath())
 	if err == nil {
-		err = json.Unmarshal(encoded, &vote)
+		err = json.Unmarshal(encoded, &stored)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s: %w", n.votePath(), err)
 	}
-	n.voter.update(func(b *ballot) { b.Open, b.Vote = true, vote })
+	n.voter.update(func(b *ballot) { b.Open, b.pledge = true, stored })
 	return nil
 }
 
@@ -90,16 +98,22 @@ func (n *Node) handleVote(_ context.Context, r *voteRequest) (*ballot, error) {
 	n.voter.mu.Lock()
 	defer n.voter.mu.Unlock()
 	if n.voter.ballot.grants(r) {
-		encoded, err := json.Marshal(r.For)
-		if err == nil {
-			err = engine.WriteFile(n.config.FS, n.votePath(), encoded)
-		}
-		if err != nil {
+		if err := n.pledgeLocked(pledge{Vote: r.For, Token: n.voter.ballot.Token}); err != nil {
 			return nil, err
 		}
-		n.voter.ballot.Vote = r.For
 	}
 	return new(n.voter.ballot), nil
+}
+
+func (n *Node) pledgeLocked(p pledge) error {
+	encoded, err := json.Marshal(p)
+	if err == nil {
+		err = engine.WriteFile(n.config.FS, n.votePath(), encoded)
+	}
+	if err == nil {
+		n.voter.ballot.pledge = p
+	}
+	return err
 }
 
 const (
@@ -155,13 +169,37 @@ func (n *Node) campaign(ctx context.Context, votesNeeded int) error {
 	if faultinject.Broken(faultinject.InitIsAgreed) {
 		return nil
 	}
-	own := candidacy{Address: n.rpcAddress, ID: uuid.NewString()}
-	n.voter.update(func(b *ballot) { b.Own = own })
-	err := n.collectVotes(ctx, own, votesNeeded)
+	own, err := n.becomeCandidate()
 	if err != nil {
-		n.voter.update(func(b *ballot) { b.Own = candidacy{} })
+		return err
+	}
+	if err = n.collectVotes(ctx, own, votesNeeded); err != nil {
+		n.withdraw(ctx, own)
 	}
 	return err
+}
+
+func (n *Node) becomeCandidate() (candidacy, error) {
+	n.voter.mu.Lock()
+	defer n.voter.mu.Unlock()
+	b := &n.voter.ballot
+	if b.Token == "" {
+		if err := n.pledgeLocked(pledge{Vote: b.Vote, Token: uuid.NewString()}); err != nil {
+			return candidacy{}, err
+		}
+	}
+	b.Own = candidacy{Address: n.rpcAddress, ID: uuid.NewString(), Token: b.Token}
+	return b.Own, nil
+}
+
+// withdraw ends a candidacy and releases its votes. The next candidate releases those that it misses.
+func (n *Node) withdraw(ctx context.Context, own candidacy) {
+	n.voter.update(func(b *ballot) { b.Own = candidacy{} })
+	var calls sync.WaitGroup
+	for _, address := range n.config.Join {
+		calls.Go(func() { _, _ = n.askVoter(ctx, address, &voteRequest{Abandoned: own}) })
+	}
+	calls.Wait()
 }
 
 var errSilentVoter = errors.New("does not answer")
@@ -195,13 +233,23 @@ func (n *Node) obtainVote(ctx context.Context, address string, own candidacy) er
 		case b.Vote == own:
 			return nil
 		}
-		rival, err := n.askVoter(ctx, b.Vote.Address, &voteRequest{})
-		if err != nil || !rival.Open || rival.Own == b.Vote {
+		if !n.isAbandoned(ctx, b.Vote) {
 			return fmt.Errorf("an earlier command may have created one at %s; make sure that that node runs",
 				b.Vote.Address)
 		}
 		request.Abandoned = b.Vote
 	}
+}
+
+// isAbandoned reports whether a candidate, which may have moved, says that it has given up without a cluster.
+func (n *Node) isAbandoned(ctx context.Context, c candidacy) bool {
+	for _, address := range append([]string{c.Address, n.rpcAddress}, n.config.Join...) {
+		b, err := n.askVoter(ctx, address, &voteRequest{})
+		if err == nil && (address == c.Address || b.Token == c.Token) {
+			return b.Open && b.Own != c
+		}
+	}
+	return false
 }
 
 func (n *Node) askVoter(ctx context.Context, address string, r *voteRequest) (*ballot, error) {

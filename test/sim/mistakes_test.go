@@ -103,7 +103,12 @@ func TestInitNeedsAMajority(t *testing.T) {
 				t.Fatalf("init on %s returned %v, want %s", m.Name, err, want)
 			}
 		}
-		initialize(a, "2 of the 3 nodes")
+		initialize(b, "2 of the 3 nodes")
+		b.Kill()
+		b.ChangeAddress() // Its failed campaign must not bind it.
+		for _, m := range []*cluster.Machine{a, c} {
+			m.SetJoin(a.RPCAddress(), b.RPCAddress(), c.RPCAddress())
+		}
 		b.SetJoin(b.RPCAddress()) // It votes, but does not join.
 		b.Start()
 		initialize(a, "<nil>")
