@@ -6,7 +6,7 @@ import "slices"
 // copies that have both been started assign the same value to different runs. A Lineage is immutable.
 type Lineage struct {
 	Tick int64 `json:"tick"`
-	Runs []Run `json:"runs,omitempty"` // the last maxRuns, oldest first
+	Runs []Run `json:"runs,omitempty"` // the latest ones, oldest first
 }
 
 // Run is the time from one start of a node to the next.
@@ -15,11 +15,18 @@ type Run struct {
 	First int64  `json:"first"` // the first tick
 }
 
-// maxRuns bounds a lineage. Ticks that are older than its runs are assumed to be shared with any other lineage.
-const maxRuns = 16
+// These bound the runs that a lineage keeps. Older ticks cannot be compared, and count as shared.
+const (
+	minRuns = 16
+	maxRuns = 1024
+)
 
-func (l Lineage) withRun(token uint32) Lineage {
-	kept := l.Runs[max(0, len(l.Runs)+1-maxRuns):]
+// withRun begins a run. It keeps the runs since the tick settled, because a member may have seen another copy since.
+func (l Lineage) withRun(token uint32, settled int64) Lineage {
+	kept := l.Runs
+	for len(kept) >= maxRuns || (len(kept) >= minRuns && kept[1].First <= settled) {
+		kept = kept[1:]
+	}
 	return Lineage{Tick: l.Tick + 1, Runs: append(slices.Clone(kept), Run{token, l.Tick + 1})}
 }
 

@@ -37,9 +37,11 @@ type Recovery struct {
 // Record is the durable part of a roster.
 type Record struct {
 	Lineage Lineage `json:"lineage"`
+	// Settled is a tick of Lineage that all other members have acknowledged.
+	Settled int64 `json:"settled,omitempty"`
 	// Members has an entry for the node itself too, which says what the others have heard of it.
 	Members map[kvpb.NodeID]Member `json:"members,omitempty"`
-	// Gone lists the decommissioned nodes, which are not in Members.
+	// Gone lists the decommissioned nodes. They stay in Members, because their lineages may prove a fork.
 	Gone     []kvpb.NodeID `json:"gone,omitempty"`
 	Recovery Recovery      `json:"recovery,omitzero"` // the last one
 	Join     []string      `json:"join,omitempty"`    // --join of the last start
@@ -85,6 +87,8 @@ type Roster struct {
 	mu      sync.Mutex
 	own     Greeting // guarded by mu
 	changed bool     // guarded by mu; since the last call of Unsaved
+	// acknowledged has the last tick of this store that each peer has shown in this run. It is guarded by mu.
+	acknowledged map[kvpb.NodeID]int64
 }
 
 // New begins a run with a random token. The caller must store the result of Unsaved before it shows a greeting.
@@ -92,7 +96,7 @@ type Roster struct {
 // A store that has a new address and an entirely new join list forgets the addresses of its peers, so that a copy which
 // is started for a rehearsal stays away from the original cluster.
 func New(p Process, stored Record, join []string, token uint32) *Roster {
-	r := &Roster{own: Greeting{p, stored}, changed: true}
+	r := &Roster{own: Greeting{p, stored}, changed: true, acknowledged: map[kvpb.NodeID]int64{}}
 	known := append(r.Addresses(), stored.Join...)
 	known = append(known, stored.Members[p.Node].Address)
 	isKnown := func(address string) bool { return slices.Contains(known, address) }
@@ -105,7 +109,7 @@ func New(p Process, stored Record, join []string, token uint32) *Roster {
 		r.own.Members[id] = m
 	}
 	r.own.Join = join
-	r.own.Lineage = stored.Lineage.withRun(token)
+	r.own.Lineage = stored.Lineage.withRun(token, stored.Settled)
 	return r
 }
 
@@ -158,12 +162,25 @@ func (r *Roster) Admit(peer *Greeting) Verdict {
 	for id, m := range peer.Members {
 		r.learnLocked(id, m)
 	}
+	for _, id := range peer.Gone {
+		r.removeLocked(id)
+	}
+	r.acknowledged[peer.Node] = peer.Members[r.own.Node].Lineage.Tick
+	r.settleLocked()
 	r.changed = true
 	return Admitted
 }
 
+func (r *Roster) settleLocked() {
+	oldest := r.own.Lineage.Tick
+	for _, id := range r.peersLocked() {
+		oldest = min(oldest, r.acknowledged[id])
+	}
+	r.own.Settled = max(r.own.Settled, oldest)
+}
+
 func (r *Roster) learnLocked(id kvpb.NodeID, m Member) {
-	if m.Lineage.Tick > r.own.Members[id].Lineage.Tick && !r.own.hasRemoved(id) {
+	if m.Lineage.Tick > r.own.Members[id].Lineage.Tick {
 		r.own.Members[id] = m
 	}
 }
@@ -240,13 +257,16 @@ func (r *Roster) NoteAddress(id kvpb.NodeID, address string) {
 func (r *Roster) Remove(id kvpb.NodeID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.removeLocked(id)
+}
+
+func (r *Roster) removeLocked(id kvpb.NodeID) {
 	if !slices.Contains(r.own.Gone, id) {
 		r.own.Gone, r.changed = append(slices.Clone(r.own.Gone), id), true
-		delete(r.own.Members, id)
 	}
 }
 
-// Member returns the last that the node has heard of a store. It is empty for an unknown or decommissioned one.
+// Member returns the last that the node has heard of a store. It is empty for an unknown one.
 func (r *Roster) Member(id kvpb.NodeID) Member {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -257,6 +277,10 @@ func (r *Roster) Member(id kvpb.NodeID) Member {
 func (r *Roster) Peers() []kvpb.NodeID {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	return r.peersLocked()
+}
+
+func (r *Roster) peersLocked() []kvpb.NodeID {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.own.Members)), func(id kvpb.NodeID) bool {
 		return id == r.own.Node || r.own.hasRemoved(id)
 	})

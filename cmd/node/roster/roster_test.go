@@ -35,6 +35,23 @@ func (x *trio) recoverA() *Roster {
 	return x.start(1, stored)
 }
 
+// fork lets node 3 run with an old copy of store 1, while node 2 has seen the newer one.
+func (x *trio) fork() {
+	old := save(x.a)
+	gossip(x.a, x.b)
+	x.a = x.start(1, old)
+	gossip(x.a, x.c)
+}
+
+// restartA restarts node 1 many times in the presence of some peers.
+func (x *trio) restartA(peers ...*Roster) *Roster {
+	for range 4 * minRuns {
+		x.a = x.start(1, save(x.a))
+		gossip(append(peers, x.a)...)
+	}
+	return x.a
+}
+
 func save(r *Roster) Record {
 	record, _ := r.Unsaved()
 	r.Saved(record)
@@ -59,12 +76,24 @@ func TestVerdicts(t *testing.T) {
 		peer             func(x *trio) *Roster
 		ofPeer, ofMember Verdict
 	}{
-		{"many unseen restarts", func(x *trio) *Roster {
-			for range 2 * maxRuns {
-				x.a = x.start(1, save(x.a))
-			}
-			return x.a
-		}, Admitted, Admitted},
+		{"many unseen restarts", func(x *trio) *Roster { return x.restartA() }, Admitted, Admitted},
+		{"old copy after many restarts", func(x *trio) *Roster {
+			old := x.start(1, save(x.a))
+			gossip(x.a, x.b)
+			x.a = old
+			return x.restartA()
+		}, PeerOutdated, SelfOutdated},
+		{"fork after many restarts", func(x *trio) *Roster {
+			x.fork()
+			return x.restartA(x.c)
+		}, OtherHistory, OtherHistory},
+		{"node that has joined after a fork was decommissioned", func(x *trio) *Roster {
+			x.fork()
+			x.c.Remove(1)
+			peer := x.start(4, Record{})
+			gossip(x.c, peer)
+			return peer
+		}, OtherHistory, OtherHistory},
 		{"old copy that has run alone for long", func(x *trio) *Roster {
 			old := x.start(1, save(x.a))
 			gossip(x.a, x.b)
@@ -75,7 +104,7 @@ func TestVerdicts(t *testing.T) {
 		}, PeerOutdated, SelfOutdated},
 		{"copy from many restarts ago, known through a third node", func(x *trio) *Roster {
 			old := save(x.a)
-			for range 2 * maxRuns {
+			for range 2 * minRuns {
 				x.a = x.start(1, save(x.a))
 			}
 			gossip(x.a, x.c)
@@ -125,5 +154,12 @@ func TestOnlyATransplantedStoreForgetsItsPeers(t *testing.T) {
 		if got := r.Addresses(); len(got) != c.want {
 			t.Errorf("%+v: the node remembers %q", c, got)
 		}
+	}
+}
+
+func TestAcknowledgedRunsAreTrimmed(t *testing.T) {
+	x := newTrio()
+	if runs := len(x.restartA(x.b, x.c).own.Lineage.Runs); runs != minRuns {
+		t.Errorf("the lineage has %d runs, want %d", runs, minRuns)
 	}
 }
