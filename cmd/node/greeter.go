@@ -24,6 +24,7 @@ import (
 type greeter struct {
 	node   *Node
 	roster *roster.Roster // set before hasIdentity is closed
+	hosts  roster.Hosts
 	// introduced is set once the node has found no reason to doubt its store. See introduce.
 	introduced atomic.Bool
 	// metNewRun asks keepRoster to save the roster at once. It holds at most one token.
@@ -32,8 +33,6 @@ type greeter struct {
 	mu        sync.Mutex
 	runs      map[kvpb.NodeID]admittedRun // guarded by mu
 	strangers map[string]stranger         // guarded by mu; by address; at most maxStrangers
-	// ungreetedAt is the time of the last gossip with a member of release 0.1.0. It is guarded by mu.
-	ungreetedAt time.Time
 }
 
 // admittedRun is a member's process. ctx ends when another process has taken its place.
@@ -48,11 +47,7 @@ type stranger struct {
 	seen        time.Time
 }
 
-const (
-	maxStrangers = 100
-	// contactMemory is how long a contact with a stranger or with a node of release 0.1.0 counts as current.
-	contactMemory = 30 * time.Second
-)
+const maxStrangers = 100
 
 func newGreeter(n *Node) *greeter {
 	return &greeter{
@@ -166,7 +161,7 @@ func (g *greeter) reportLocked(address, description string) {
 }
 
 func (g *greeter) forgetStrangersLocked() {
-	maps.DeleteFunc(g.strangers, func(_ string, s stranger) bool { return time.Since(s.seen) > contactMemory })
+	maps.DeleteFunc(g.strangers, func(_ string, s stranger) bool { return time.Since(s.seen) > roster.ContactMemory })
 }
 
 // currentStrangers describes the strangers that have been seen recently.
@@ -190,9 +185,6 @@ func (g *greeter) admitGossip(address, clusterID string, peer *roster.Greeting) 
 	if clusterID != g.node.clusterID() {
 		return g.reject(&roster.Greeting{Process: roster.Process{Address: address}}, roster.OtherCluster)
 	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.ungreetedAt = time.Now()
 	return nil
 }
 
@@ -209,11 +201,7 @@ func (g *greeter) CheckUngreeted(ctx context.Context, address string) error {
 }
 
 // AcceptsUngreeted implements rpc.Greeter.
-func (g *greeter) AcceptsUngreeted() bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return time.Since(g.ungreetedAt) < contactMemory
-}
+func (g *greeter) AcceptsUngreeted(host string) bool { return g.hosts.Trusts(time.Now(), host) }
 
 // openRoster loads the roster and durably begins a new run.
 func (n *Node) openRoster() error {

@@ -69,6 +69,12 @@ func (n *Node) introduce(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if slices.ContainsFunc(members, func(s sighting) bool { return s.Greeting == nil }) {
+		// The gossip of a stranger of release 0.1.0 must arrive before its Raft messages can. See roster.Hosts.
+		if err := sleep(ctx, 2*exchangeInterval); err != nil {
+			return err
+		}
+	}
 	for _, member := range members {
 		// Gossip repeats a failed exchange. A refusal has canceled ctx.
 		attempt, cancel := context.WithTimeout(ctx, silentAfter)

@@ -136,7 +136,7 @@ type gossipResponse struct {
 	Ready bool `json:"ready,omitempty"`
 }
 
-func (n *Node) handleExchange(_ context.Context, r *gossipRequest) (*gossipResponse, error) {
+func (n *Node) handleExchange(ctx context.Context, r *gossipRequest) (*gossipResponse, error) {
 	if !isClosed(n.hasIdentity) {
 		return nil, errNotInitialized
 	}
@@ -146,6 +146,9 @@ func (n *Node) handleExchange(_ context.Context, r *gossipRequest) (*gossipRespo
 		return response, nil
 	}
 	err := n.greeter.admitGossip(r.From.RPCAddress, r.ClusterID, r.Greeting)
+	if r.Greeting == nil {
+		n.greeter.hosts.NoteGossip(time.Now(), rpc.CallerHost(ctx), err == nil)
+	}
 	if err == nil && !n.greeter.introduced.Load() {
 		err = errNotInitialized
 	}

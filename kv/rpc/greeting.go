@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"net"
+
+	"storj.io/drpc/drpcctx"
 )
 
 // This file keeps strangers apart. Batches and Raft messages do not name their cluster, so two nodes begin each
@@ -30,8 +32,8 @@ type Greeter interface {
 	Admit(greeting []byte) (membership context.Context, err error)
 	// CheckUngreeted returns an error unless the node at an address is a member that is too old to greet.
 	CheckUngreeted(ctx context.Context, address string) error
-	// AcceptsUngreeted reports whether the cluster has such members.
-	AcceptsUngreeted() bool
+	// AcceptsUngreeted reports whether connections from a host can be attributed to such members. See CallerHost.
+	AcceptsUngreeted(host string) bool
 }
 
 // GreetWith makes the dialer connect only to members. It must be called before any other method.
@@ -111,10 +113,30 @@ func (c *acceptedConn) Close() error {
 // identity returns the permissions of the other side.
 func (c *acceptedConn) identity() Identity {
 	s := c.listener.server
-	if s.greeter == nil || c.admission.Load() != nil || s.greeter.AcceptsUngreeted() {
+	if c.isFromMember() {
 		return s.identify(c.Conn)
 	}
 	return min(s.identify(c.Conn), Visitor)
+}
+
+// isFromMember can change at any time for a connection without a greeting.
+func (c *acceptedConn) isFromMember() bool {
+	greeter := c.listener.server.greeter
+	return greeter == nil || c.admission.Load() != nil || greeter.AcceptsUngreeted(c.host())
+}
+
+func (c *acceptedConn) host() string {
+	host, _, _ := net.SplitHostPort(c.RemoteAddr().String()) // All addresses without a port count as one host.
+	return host
+}
+
+// CallerHost returns the host from which a handler has been called, or "" if the call is local.
+func CallerHost(ctx context.Context) string {
+	transport, _ := drpcctx.Transport(ctx)
+	if conn, ok := transport.(*acceptedConn); ok {
+		return conn.host()
+	}
+	return ""
 }
 
 func writeGreeting(conn net.Conn, g Greeter, dialing bool) error {

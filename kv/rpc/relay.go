@@ -193,7 +193,7 @@ func (c *acceptedConn) Read(p []byte) (int, error) {
 		}
 		return c.Read(p)
 	case err == nil && (p[0] == batchMark || p[0] == raftMark):
-		return 0, c.listener.server.serveFrames(c.listener.ctx, c.Conn, c.identity(), p[0])
+		return 0, c.listener.server.serveFrames(c.listener.ctx, c, p[0])
 	}
 	c.examined = true
 	return n, err

@@ -158,18 +158,21 @@ const (
 )
 
 // serveFrames serves a connection after its mark. It returns the reason for its end, which is never nil.
-func (s *Server) serveFrames(ctx context.Context, conn net.Conn, caller Identity, mark byte) error {
-	if caller < Node {
+func (s *Server) serveFrames(ctx context.Context, conn *acceptedConn, mark byte) error {
+	if conn.identity() < Node {
 		_, _ = conn.Write([]byte{refusal}) // The connection ends in any case.
 		return errRefused
 	}
-	c := newFrameConn(ctx, conn)
+	c := newFrameConn(ctx, conn.Conn)
 	defer c.close()
 	_, err := conn.Write([]byte{mark})
 	for err == nil {
 		var content []byte
 		if content, err = c.read(); err != nil {
 			break
+		}
+		if !conn.isFromMember() {
+			return errRefused
 		}
 		if mark == batchMark {
 			c.leave() // The dialer cancels a batch by closing the connection.

@@ -163,3 +163,18 @@ func TestAcknowledgedRunsAreTrimmed(t *testing.T) {
 		t.Errorf("the lineage has %d runs, want %d", runs, minRuns)
 	}
 }
+
+func TestOnlyHostsWithoutStrangersAreTrusted(t *testing.T) {
+	var h Hosts
+	now := time.Now()
+	h.NoteGossip(now.Add(-ContactMemory), "upgraded", true)
+	h.NoteGossip(now.Add(-ContactMemory), "member", false)
+	h.NoteGossip(now, "member", true)
+	h.NoteGossip(now, "shared", false)
+	h.NoteGossip(now, "shared", true)
+	for _, host := range []string{"member", "shared", "upgraded", "unknown"} {
+		if got := h.Trusts(now, host); got != (host == "member") {
+			t.Errorf("the trust in host %s is %t", host, got)
+		}
+	}
+}
