@@ -21,6 +21,7 @@ const (
 	callExchange = "Exchange"
 	callNodes    = "Nodes"
 	callRetire   = "Retire"
+	callToken    = "Token"
 	callRewrite  = "Rewrite"
 	callScrub    = "Scrub"
 

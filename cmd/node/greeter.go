@@ -33,6 +33,8 @@ type greeter struct {
 	mu        sync.Mutex
 	runs      map[kvpb.NodeID]admittedRun // guarded by mu
 	strangers map[string]stranger         // guarded by mu; by address; at most maxStrangers
+	// objections is guarded by mu. It is nil once the node has gone on without any. See objection.go.
+	objections map[kvpb.NodeID]objection
 }
 
 // admittedRun is a member's process. ctx ends when another process has taken its place.
@@ -53,6 +55,7 @@ func newGreeter(n *Node) *greeter {
 	return &greeter{
 		node: n, metNewRun: make(chan struct{}, 1),
 		runs: map[kvpb.NodeID]admittedRun{}, strangers: map[string]stranger{},
+		objections: map[kvpb.NodeID]objection{},
 	}
 }
 
@@ -127,7 +130,7 @@ func (g *greeter) rejectLocked(peer *roster.Greeting, verdict roster.Verdict) er
 			return err
 		}
 	case roster.SelfOutdated:
-		n.abandon(&outdatedError{witness: peer.Node, lastAddress: peer.Members[n.identity.Node].Address})
+		g.objectLocked(objection{peer, verdict})
 	case roster.OtherCluster:
 		if faultinject.Broken(faultinject.StrangersAreIgnored) {
 			n.fail(brokenRule, err)
@@ -203,7 +206,7 @@ func (g *greeter) CheckUngreeted(ctx context.Context, address string) error {
 // AcceptsUngreeted implements rpc.Greeter.
 func (g *greeter) AcceptsUngreeted(host string) bool { return g.hosts.Trusts(time.Now(), host) }
 
-// openRoster loads the roster and durably begins a new run.
+// openRoster loads the roster and begins a new run, which introduce makes durable.
 func (n *Node) openRoster() error {
 	var stored roster.Record
 	encoded, err := raftstore.ReadRoster(n.engines)
@@ -223,7 +226,7 @@ func (n *Node) openRoster() error {
 		ClusterID: n.identity.ClusterID, Node: n.identity.Node, Address: n.rpcAddress, MaxOffset: n.config.MaxOffset,
 	}
 	n.greeter.roster = roster.New(self, stored, n.config.Join, rand.Uint32())
-	return n.saveRoster()
+	return nil
 }
 
 // saveRoster must not be called concurrently.
@@ -245,7 +248,7 @@ func (n *Node) saveRoster() error {
 
 // keepRoster saves the roster once in each round of gossip, until ctx ends.
 func (n *Node) keepRoster(ctx context.Context) {
-	for {
+	for saved := n.readPeers().Addresses; ; {
 		select {
 		case <-ctx.Done():
 			return
@@ -262,6 +265,11 @@ func (n *Node) keepRoster(ctx context.Context) {
 		if err := n.saveRoster(); err != nil {
 			n.storeFailed(err)
 			return
+		}
+		// The next round repeats a failed write.
+		addresses := n.greeter.roster.Addresses()
+		if !slices.Equal(addresses, saved) && n.writePeers(addresses) == nil {
+			saved = addresses
 		}
 	}
 }

@@ -29,6 +29,9 @@ func (n *Node) Health() console.Health {
 func (n *Node) notReady() string {
 	switch p := n.life.current(); {
 	case p == awaitingMajority:
+		if standing := n.greeter.standingObjections(); len(standing) > 0 {
+			return standing[0].String()
+		}
 		return strings.Join(append([]string{p.notReady()}, n.greeter.currentStrangers()...), "; ")
 	case p != servingClients:
 		return p.notReady()

@@ -65,7 +65,10 @@ func (n *Node) contacts() []string { return append(n.greeter.roster.Addresses(),
 // introduce lets the reachable members check the store, and then tells them that this process runs it. It tells them in
 // order, so that of two copies that start at once, the loser is refused before any member has admitted it.
 func (n *Node) introduce(ctx context.Context) error {
-	members, err := n.awaitWitnesses(ctx)
+	members, err := n.awaitConsent(ctx)
+	if err == nil {
+		err = n.saveRoster()
+	}
 	if err != nil {
 		return err
 	}
@@ -88,19 +91,42 @@ func (n *Node) introduce(ctx context.Context) error {
 	return nil
 }
 
+// awaitConsent returns the reachable members once no objection stands, however long that takes.
+func (n *Node) awaitConsent(ctx context.Context) ([]sighting, error) {
+	for warnAt := time.Now().Add(joinWarnDelay); ; {
+		members, err := n.awaitWitnesses(ctx)
+		if err != nil || n.greeter.closeObjections() {
+			return members, err
+		}
+		obstacle, err := n.answerObjection(ctx, n.greeter.standingObjections()[0])
+		if err != nil {
+			return nil, err
+		}
+		if time.Now().After(warnAt) {
+			warnAt = time.Now().Add(joinWarnInterval)
+			n.config.Logger.Warn("the node keeps its replicas stopped", "reason", obstacle,
+				"hint", "keep all stores; see docs/how-to/recover.md; if the other node was wrong, restart this one")
+		}
+		if err := sleep(ctx, retryInterval); err != nil {
+			return nil, err
+		}
+	}
+}
+
 const (
 	// witnessPatience is how long a starting node waits for a member that may know a newer copy of its store.
 	witnessPatience = cluster.DeadAfter
 	witnessPause    = 100 * time.Millisecond
 )
 
-// awaitWitnesses returns the reachable members once all have answered, or one that serves, or after witnessPatience. A
-// node with a new address always waits that long, because the original of a fresh clone needs time to get ahead.
+// awaitWitnesses returns the reachable members once all have answered, or one that serves or objects, or after
+// witnessPatience. A node with a new address always waits that long, because the original of a fresh clone needs time
+// to get ahead.
 func (n *Node) awaitWitnesses(ctx context.Context) ([]sighting, error) {
 	peers := n.greeter.roster.Peers()
 	for deadline := time.Now().Add(witnessPatience); ; {
 		members, err := n.findMembers(ctx)
-		if err != nil || len(peers) == 0 || time.Now().After(deadline) {
+		if err != nil || len(peers) == 0 || len(n.greeter.standingObjections()) > 0 || time.Now().After(deadline) {
 			return members, err
 		}
 		isMissing := func(id kvpb.NodeID) bool {
@@ -121,8 +147,14 @@ func (n *Node) hasMoved() bool {
 	return n.greeter.roster.Member(n.identity.Node).Address != n.rpcAddress
 }
 
-// findMembers returns the reachable members, or an error if one of them objects to the store.
+// findMembers returns the reachable members and updates the objections. It fails if the store cannot be used.
 func (n *Node) findMembers(ctx context.Context) (members []sighting, _ error) {
+	if n.config.AdvertiseRPC != "" {
+		r, err := n.probe(ctx, n.rpcAddress)
+		if err == nil && r.Greeting != nil && n.greeter.roster.Judge(r.Greeting) == roster.Twin {
+			return nil, n.copiedError(n.rpcAddress)
+		}
+	}
 	answers, _ := n.probeAll(ctx, n.contacts())
 	for _, s := range answers {
 		verdict := roster.Admitted
@@ -137,33 +169,17 @@ func (n *Node) findMembers(ctx context.Context) (members []sighting, _ error) {
 			}
 		}
 		if verdict == roster.Admitted || verdict == roster.Starting {
+			n.greeter.withdrawObjection(s.node())
 			members = append(members, s)
-		} else {
-			_ = n.greeter.reject(s.Greeting, verdict) // An objection to the store cancels ctx.
+			continue
 		}
+		// A survivor is believed only at an address where the node looks for its cluster.
+		if verdict == roster.SelfLost {
+			n.greeter.object(objection{s.Greeting, verdict})
+		}
+		_ = n.greeter.reject(s.Greeting, verdict) // The news of a decommissioning cancels ctx.
 	}
 	return members, context.Cause(ctx)
-}
-
-// outdatedError ends the start of a node whose store is an old copy.
-type outdatedError struct {
-	witness     kvpb.NodeID
-	lastAddress string // of the newer copy
-}
-
-func (e *outdatedError) Error() string {
-	return fmt.Sprintf("it is a copy, and node %d has seen a newer one at %s", e.witness, e.lastAddress)
-}
-
-// giveUpOutdated returns the error with which an old copy of a store fails to start. A copy that has replaced the newer
-// one has forgotten votes and writes, and is rebuilt like a damaged store. A copy at another address must not be,
-// because the rebuild would decommission the original if that happened to be down.
-func (n *Node) giveUpOutdated(e *outdatedError) error {
-	if e.lastAddress == n.rpcAddress {
-		return &RestartError{Cause: n.engines.MarkDamaged(e)}
-	}
-	return hint(fmt.Errorf("store %s cannot be node %d: %w", n.config.StoreDir, n.identity.Node, e),
-		"use the newer copy; to add a node, "+useNewStore)
 }
 
 // checkNotCopied returns an error if the peer at address knows another running process with this node's identity. Two
@@ -183,9 +199,13 @@ func (n *Node) checkNotCopied(ctx context.Context, address string) error {
 		r, err := rpc.Call[reportRequest, reportResponse](ctx, n.visitor, other.RPCAddress, callReport,
 			&reportRequest{})
 		if err == nil && r.ClusterID == n.clusterID() && r.Node == other.ID {
-			return hint(fmt.Errorf("store %s is a copy of the store of node %d, which is running at %s",
-				n.config.StoreDir, other.ID, other.RPCAddress), "to add a node, "+useNewStore)
+			return n.copiedError(other.RPCAddress)
 		}
 	}
 	return nil
+}
+
+func (n *Node) copiedError(original string) error {
+	return hint(fmt.Errorf("store %s is a copy of the store of node %d, which is running at %s",
+		n.config.StoreDir, n.identity.Node, original), "to add a node, "+useNewStore)
 }

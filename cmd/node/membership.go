@@ -32,6 +32,7 @@ func (n *Node) handleCalls() {
 	rpc.Handle(n.rpcServer, callJoin, rpc.Visitor, n.handleJoin)
 	rpc.Handle(n.rpcServer, callExchange, rpc.Visitor, n.handleExchange)
 	rpc.Handle(n.rpcServer, callRetire, rpc.Visitor, n.handleRetire)
+	rpc.Handle(n.rpcServer, callToken, rpc.Visitor, n.handleToken)
 	rpc.Handle(n.rpcServer, callRewrite, rpc.Node, n.handleRewrite)
 	rpc.Handle(n.rpcServer, callScrub, rpc.Administrator, n.handleScrub)
 	rpc.Handle(n.rpcServer, callNodes, rpc.Administrator, n.handleNodes)
@@ -259,10 +260,21 @@ func (n *Node) join(ctx context.Context) joinAttempt {
 	return joinAttempt{obstacle: obstacle}
 }
 
-// findCluster returns those --join addresses that belong to the same cluster as most others that have one. It returns
-// neither addresses nor an error if the nodes there wait for a cluster too.
+// findCluster returns those --join and remembered addresses that belong to the same cluster as most others that have
+// one. It returns neither addresses nor an error if the nodes there wait for a cluster too.
 func (n *Node) findCluster(ctx context.Context) ([]string, error) {
-	answers, failures := n.probeAll(ctx, n.config.Join)
+	last := n.readPeers()
+	all, failures := n.probeAll(ctx, slices.Concat(n.config.Join, last.Addresses))
+	var answers []sighting
+	for _, a := range all {
+		isLost := slices.ContainsFunc(all, func(b sighting) bool { return b.Greeting.HasGivenUp(a.Greeting) })
+		if isLost && !a.Greeting.Starting {
+			return nil, fmt.Errorf("cairn recover has given up the node at %s, but it runs; stop one side", a.address)
+		}
+		if !isLost && (a.ClusterID == last.ClusterID || slices.Contains(n.config.Join, a.address)) {
+			answers = append(answers, a)
+		}
+	}
 	for _, a := range answers {
 		var addresses []string
 		for _, b := range answers {

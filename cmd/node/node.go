@@ -18,6 +18,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math/rand/v2"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -62,6 +63,7 @@ type Node struct {
 	web        web
 	timings    *timings
 	started    time.Time
+	token      uint64 // random; tells this process from any other
 
 	security atomic.Pointer[security]
 	tlsConns certs.Connections // those of RPC and HTTP
@@ -171,7 +173,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	n := &Node{
 		config: c, drained: make(chan struct{}), leave: make(chan struct{}), started: time.Unix(0, c.Clock()),
 		initialize: make(chan initAttempt), hasIdentity: make(chan struct{}), serving: make(chan struct{}),
-		failed: make(chan error, 1), time: newTimekeeper(&c),
+		failed: make(chan error, 1), time: newTimekeeper(&c), token: rand.Uint64(),
 	}
 	n.clock = hlc.NewClockFrom(n.time, c.MaxOffset)
 	n.hasRanges, n.clientsGone = make(chan struct{}), make(chan struct{})
@@ -185,9 +187,6 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	if err := n.start(starting); err != nil {
 		if starting.Err() != nil && ctx.Err() == nil {
 			err = context.Cause(starting)
-		}
-		if outdated, ok := errors.AsType[*outdatedError](err); ok {
-			err = n.giveUpOutdated(outdated)
 		}
 		n.close()
 		if n.initAnswer != nil {

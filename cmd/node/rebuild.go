@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -66,18 +67,14 @@ const singleNodeOptions = `Acknowledged writes may be missing, so the node does 
 // replaceDamagedStore empties the store once the cluster has retired its node, however long that takes.
 func (n *Node) replaceDamagedStore(ctx context.Context, damage *engine.DamageError) error {
 	c := &n.config
-	peers := slices.DeleteFunc(slices.Clone(c.Join), n.isSelf)
+	peers := slices.DeleteFunc(slices.Concat(c.Join, n.readPeers().Addresses), n.isSelf)
 	if c.SingleNode || len(peers) == 0 {
 		return hint(damage, singleNodeOptions, c.StoreDir)
 	}
 	c.Logger.Error("the store is damaged and will be rebuilt from the other nodes", "error", damage)
 	n.life.enter(rebuildingStore)
-	request := &retireRequest{}
-	if id := n.identity; id != nil {
-		request = &retireRequest{ClusterID: id.ClusterID, Node: id.Node, Store: id.Store}
-	}
 	for warnAt := time.Now().Add(2 * cluster.DeadAfter); ; {
-		err := n.askToRetire(ctx, request)
+		err := n.askToRetire(ctx)
 		if err == nil {
 			break
 		}
@@ -103,8 +100,12 @@ func (n *Node) replaceDamagedStore(ctx context.Context, damage *engine.DamageErr
 // retireTimeout bounds one request to retire a node.
 const retireTimeout = 10 * time.Second
 
-// askToRetire returns nil as soon as one of the peers has granted the request.
-func (n *Node) askToRetire(ctx context.Context, request *retireRequest) error {
+// askToRetire returns nil as soon as one of the peers has retired the node.
+func (n *Node) askToRetire(ctx context.Context) error {
+	request := &retireRequest{Address: n.rpcAddress, Token: n.token}
+	if id := n.identity; id != nil {
+		request.ClusterID, request.Node, request.Store = id.ClusterID, id.Node, id.Store
+	}
 	peers, err := n.findCluster(ctx)
 	if len(peers) == 0 {
 		return cmp.Or(err, errors.New("no node at the --join addresses belongs to a cluster"))
@@ -148,12 +149,15 @@ func moveEntries(disk vfs.FS, from, to string, names []string) error {
 	return nil
 }
 
-// retireRequest asks to decommission the sender's former node, whose store is damaged. It is empty if the store has
+// retireRequest asks to decommission the sender's former node, whose store is damaged. It has no IDs if the store has
 // lost its identity. The cluster then replaces the node's replicas after time_until_dead.
 type retireRequest struct {
 	ClusterID string       `json:"clusterId,omitempty"`
 	Node      kvpb.NodeID  `json:"node,omitempty"`
 	Store     kvpb.StoreID `json:"store,omitempty"`
+	// Address is the one that the sender advertises, and Token its Node.token. Release 0.1.0 sends neither.
+	Address string `json:"address,omitempty"`
+	Token   uint64 `json:"token,omitempty"`
 }
 
 type retireResponse struct{}
@@ -170,6 +174,9 @@ func (n *Node) handleRetire(ctx context.Context, r *retireRequest) (*retireRespo
 	case n.directory.Live(r.Node):
 		// Either the node stopped a moment ago, or the sender has a damaged copy of a running node's store.
 		return nil, fmt.Errorf("node %d still appears to be running", r.Node)
+	case r.Address != "" && !n.reaches(ctx, r.Address, r.Token):
+		// The sender may be the clone of a machine that is only restarting.
+		return nil, fmt.Errorf("%s does not lead to the node that advertises it; check --advertise-rpc", r.Address)
 	}
 	err := n.eachRange(ctx, func(d *kvpb.RangeDescriptor) error {
 		if _, affected := d.ReplicaOn(r.Store); (affected || !known) && !d.HasQuorum(n.directory.HasLiveNode) {
@@ -188,4 +195,42 @@ func (n *Node) handleRetire(ctx context.Context, r *retireRequest) (*retireRespo
 	}
 	n.config.Logger.Warn("decommissioned a node whose store is damaged; its replicas will be rebuilt", "node", r.Node)
 	return &retireResponse{}, nil
+}
+
+// reaches reports whether the process with a token answers at an address.
+func (n *Node) reaches(ctx context.Context, address string, token uint64) bool {
+	ctx, cancel := context.WithTimeout(ctx, silentAfter)
+	defer cancel()
+	answer, err := rpc.Call[struct{}, uint64](ctx, n.visitor, address, callToken, &struct{}{})
+	return err == nil && *answer == token
+}
+
+func (n *Node) handleToken(context.Context, *struct{}) (*uint64, error) { return &n.token, nil }
+
+// peersFile repeats the addresses of the roster, which a damaged store cannot read. It stays in place during a rebuild.
+const peersFile = "peers.json"
+
+type lastPeers struct {
+	ClusterID string   `json:"clusterId"`
+	Self      string   `json:"self"`
+	Addresses []string `json:"addresses"`
+}
+
+func (n *Node) peersPath() string { return n.config.FS.PathJoin(n.config.StoreDir, peersFile) }
+
+func (n *Node) writePeers(addresses []string) error {
+	encoded, err := json.Marshal(lastPeers{n.clusterID(), n.rpcAddress, addresses})
+	if err != nil {
+		return err
+	}
+	return engine.WriteFile(n.config.FS, n.peersPath(), encoded)
+}
+
+// readPeers returns nothing if the file is unreadable, or if the store has moved and may therefore be a copy.
+func (n *Node) readPeers() (last lastPeers) {
+	encoded, err := engine.ReadFile(n.config.FS, n.peersPath())
+	if err != nil || json.Unmarshal(encoded, &last) != nil || last.Self != n.rpcAddress {
+		return lastPeers{}
+	}
+	return last
 }

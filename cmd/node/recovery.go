@@ -214,6 +214,9 @@ var errNoReplicas = errors.New("this node has not loaded its replicas; it is sta
 func (n *Node) handleReport(ctx context.Context, _ *reportRequest) (*reportResponse, error) {
 	// A survivor that has just been started waits for the lost nodes first, and must then hear of the other survivors.
 	for isClosed(n.hasIdentity) && !n.ready.Load() && n.directory.Self().Heartbeat <= reportAfterRounds {
+		if standing := n.greeter.standingObjections(); len(standing) > 0 {
+			return nil, fmt.Errorf("%s; run the command on that node", standing[0])
+		}
 		if err := sleep(ctx, witnessPause); err != nil {
 			return nil, err
 		}

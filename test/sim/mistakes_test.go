@@ -157,3 +157,101 @@ func TestSecondOfTwoDrainedNodesIsVital(t *testing.T) {
 		}
 	})
 }
+
+func TestLostMajorityWaitsBesideTheSurvivor(t *testing.T) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
+		lost, survivor := r.Machines()[:2], r.Machines()[2]
+		r.Await("all replicas have caught up", r.IsCaughtUp)
+		for _, m := range lost {
+			m.Kill()
+		}
+		r.recover(r.planRecovery(survivor, 2), survivor)
+		for _, m := range lost {
+			m.Start()
+			r.awaitHealth(m, http.StatusServiceUnavailable, "decommissioned")
+		}
+		survivor.Kill()
+		time.Sleep(15 * time.Second)
+		r.must(r.start(survivor))
+		r.Join()
+		for _, m := range lost {
+			r.awaitHealth(m, http.StatusServiceUnavailable, "decommissioned")
+		}
+	})
+}
+
+// TestOldCopiesOfAMajority follows both ways forward while one node has a newer store than the others.
+func TestOldCopiesOfAMajority(t *testing.T) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
+		all, newest := r.Machines(), r.Machines()[2]
+		r.write(4, 100)
+		r.Await("all replicas have caught up", r.IsCaughtUp)
+		// The copies run as outsiders, because the cluster's checks would rightly object to their votes.
+		var copies []*cluster.Machine
+		for _, m := range all {
+			m.Kill()
+			copied := m.Squatter()
+			defer copied.Kill()
+			copied.Disk().Replace(m.Disk().Copy())
+			copies = append(copies, copied)
+		}
+		for _, m := range copies {
+			m.Start()
+		}
+		startOld := func(old, newer []*cluster.Machine) {
+			time.Sleep(5 * time.Second)
+			for _, m := range newer[:len(old)] {
+				m.Kill()
+			}
+			for _, m := range old {
+				m.Start()
+				r.awaitHealth(m, http.StatusServiceUnavailable, "newer copy")
+			}
+		}
+		startOld(all[:2], copies)
+		copies[2].Kill()
+		r.must(r.start(newest))
+		r.checkComplete()
+
+		for i, m := range copies[:2] {
+			m.SetJoin(newest.RPCAddress())
+			m.Disk().Replace(all[i].Disk().Copy())
+			time.Sleep(4 * time.Second)
+		}
+		startOld(copies[:2], all)
+		r.recover(r.planRecovery(newest, 2), newest)
+		for _, m := range copies[:2] {
+			r.must(r.start(m))
+		}
+		r.checkComplete()
+	})
+}
+
+func TestOnlyTheMachineAtItsAddressRebuildsANode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var advertised string
+		c := cluster.Start(t, cluster.Options{Nodes: 3, MayStop: true, Configure: func(_ int, c *node.Config) {
+			c.AdvertiseRPC = advertised
+		}})
+		r, m := &damageRun{Cluster: c, t: t}, c.Machines()[2]
+		time.Sleep(4 * time.Second)
+		old, original := m.Disk().Copy(), m.Squatter()
+		defer original.Kill()
+		time.Sleep(4 * time.Second)
+		m.Kill()
+		advertised = m.RPCAddress()
+		m.ChangeAddress()
+		m.Disk().Replace(old)
+		m.Start()
+		time.Sleep(15 * time.Second)
+		r.must(m.Failure())
+
+		m.Kill()
+		original.Disk().Replace(m.Disk().Copy())
+		original.SetJoin(advertised) // It must remember its peers.
+		r.must(r.start(original))
+		if original.ID() == m.ID() {
+			t.Error("the old copy has not been rebuilt")
+		}
+	})
+}

@@ -66,7 +66,7 @@ type Greeting struct {
 // Verdict says whether a peer is a member. Its value completes the sentence "The peer is ignored, because".
 type Verdict string
 
-// Only SelfGone and SelfOutdated say that something is wrong with the node itself.
+// Only SelfGone, SelfLost and SelfOutdated say that something is wrong with the node itself.
 const (
 	Admitted       Verdict = ""
 	Starting       Verdict = "it has not joined the cluster yet"
@@ -79,6 +79,7 @@ const (
 	PeerGone       Verdict = "it was decommissioned"
 	PeerOutdated   Verdict = "it has an old copy of a store"
 	SelfGone       Verdict = "it says that this node was decommissioned"
+	SelfLost       Verdict = "cairn recover has decommissioned this node there"
 	SelfOutdated   Verdict = "it has seen a newer copy of this node's store"
 )
 
@@ -91,7 +92,8 @@ type Roster struct {
 	acknowledged map[kvpb.NodeID]int64
 }
 
-// New begins a run with a random token. The caller must store the result of Unsaved before it shows a greeting.
+// New begins a run with a random token. The caller must store the result of Unsaved before it shows a greeting
+// that is not Starting. A start that is refused before then leaves no trace.
 //
 // A store that has a new address and an entirely new join list forgets the addresses of its peers, so that a copy which
 // is started for a rehearsal stays away from the original cluster.
@@ -194,6 +196,8 @@ func judge(own, peer *Greeting) Verdict {
 		return Starting
 	case peer.ClusterID != own.ClusterID:
 		return OtherCluster
+	case peer.Recovery.excludes(own) && !own.Recovery.excludes(peer) && !own.knowsOriginalOf(peer):
+		return SelfLost
 	case own.Recovery.excludes(peer), peer.Recovery.excludes(own):
 		return OtherRecovery
 	case peer.Node == own.Node && peer.Lineage.Current() == own.Lineage.Current():
@@ -206,10 +210,10 @@ func judge(own, peer *Greeting) Verdict {
 		return PeerGone
 	case fenced && peer.Lineage.isSupersededBy(own.Members[peer.Node].Lineage):
 		return PeerOutdated
+	case fenced && (own.Lineage.forks(seen) || own.Lineage.Tick < seen.Tick):
+		return SelfOutdated // This precedes SelfGone, so that an interrupted rebuild continues.
 	case peer.hasRemoved(own.Node):
 		return SelfGone
-	case fenced && (own.Lineage.forks(seen) || own.Lineage.Tick < seen.Tick):
-		return SelfOutdated
 	case peer.MaxOffset != own.MaxOffset:
 		return OtherMaxOffset
 	case peer.Starting:
@@ -220,7 +224,18 @@ func judge(own, peer *Greeting) Verdict {
 
 // AreFellows reports whether two nodes belong to the same copy of a cluster.
 func AreFellows(a, b *Greeting) bool {
-	return !slices.Contains([]Verdict{OtherCluster, OtherRecovery, OtherHistory, Twin}, judge(a, b))
+	return !slices.Contains([]Verdict{OtherCluster, OtherRecovery, SelfLost, OtherHistory, Twin}, judge(a, b))
+}
+
+// HasGivenUp reports whether a recovery has separated another node from this one. Either greeting may be nil.
+func (g *Greeting) HasGivenUp(other *Greeting) bool {
+	return g != nil && other != nil && g.ClusterID == other.ClusterID && g.Recovery.excludes(other)
+}
+
+// knowsOriginalOf reports whether a peer has the copy of a store that has gone on at another address.
+func (r *Record) knowsOriginalOf(peer *Greeting) bool {
+	original := r.Members[peer.Node]
+	return original.Address != peer.Address && peer.Lineage.isSupersededBy(original.Lineage)
 }
 
 func (r *Record) hasRemoved(id kvpb.NodeID) bool {

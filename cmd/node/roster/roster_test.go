@@ -119,14 +119,20 @@ func TestVerdicts(t *testing.T) {
 			return a
 		}, OtherHistory, OtherHistory},
 		{"clone", func(x *trio) *Roster { return x.start(2, save(x.b)) }, Twin, Twin},
-		{"recovered copy", (*trio).recoverA, OtherRecovery, OtherRecovery},
+		{"survivor", (*trio).recoverA, SelfLost, OtherRecovery},
+		{"copy that was recovered for a rehearsal", func(x *trio) *Roster {
+			peer := x.recoverA()
+			peer.own.Address = "elsewhere"
+			gossip(x.a, x.b)
+			return peer
+		}, OtherRecovery, OtherRecovery},
 		{"nodes that have joined either side of a recovery", func(x *trio) *Roster {
 			peer := x.start(5, Record{})
 			gossip(x.recoverA(), peer)
 			x.b = x.start(4, Record{})
 			gossip(x.b, x.c)
 			return peer
-		}, OtherRecovery, OtherRecovery},
+		}, SelfLost, OtherRecovery},
 		{"decommissioned", func(x *trio) *Roster { x.b.Remove(1); return x.a }, PeerGone, SelfGone},
 		{"other cluster", func(x *trio) *Roster { x.a.own.ClusterID = "d"; return x.a }, OtherCluster, OtherCluster},
 		{"other offset", func(x *trio) *Roster {

@@ -76,9 +76,9 @@ func (c Case) Apply(fs vfs.FS, dir string, random *rand.Rand) error {
 		}
 		// The ballast has no content that is ever read, and temporary files are left behind by crashes.
 		// Only an encrypted store has a keyring, whose loss the tests of encryption cover.
-		// The tests of cmd/console/timeseries damage the charts.
+		// The tests of cmd/console/timeseries damage the charts, and those of cmd/node the list of peers.
 		known := slices.Concat(withContent, withoutContent,
-			[]string{"ballast", "charts", "keyring*", "damaged-*", "*.new", "*/*.dbtmp"})
+			[]string{"ballast", "charts", "peers.json", "keyring*", "damaged-*", "*.new", "*/*.dbtmp"})
 		if !slices.ContainsFunc(known, func(pattern string) bool { return matches(pattern, name) }) {
 			return fmt.Errorf("no case damages %s", name)
 		}

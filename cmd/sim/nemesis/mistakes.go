@@ -229,7 +229,8 @@ func (n *injection) reuseAddress() error {
 	dead.Kill()
 	stranger := dead.Squatter()
 	defer stranger.Kill()
-	if n.sometimes() {
+	recovered := n.sometimes()
+	if recovered {
 		files, err := n.recoverCopy(dead)
 		if err != nil {
 			return err
@@ -240,8 +241,10 @@ func (n *injection) reuseAddress() error {
 		return err
 	}
 	n.last()
-	for _, m := range []*cluster.Machine{b, c}[:n.random.IntN(3)] {
-		m.Kill()
+	if !recovered { // A node that starts must take a recovered copy at its original's address for a survivor.
+		for _, m := range []*cluster.Machine{b, c}[:n.random.IntN(3)] {
+			m.Kill()
+		}
 	}
 	return errors.Join(n.awaitReady(b, c), stranger.Failure())
 }

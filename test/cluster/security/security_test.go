@@ -156,7 +156,7 @@ func (c *secureCluster) callsRequireAnIdentity(t *testing.T) {
 		}
 	}
 	administrator := dialer("certs/client.postgres")
-	for _, name := range []string{"Join", "Exchange", "Retire", "Sessions"} {
+	for _, name := range []string{"Join", "Exchange", "Retire", "Token", "Sessions"} {
 		expect(t, name, fmt.Sprint(call(administrator, name)), "permission denied")
 	}
 	_, err := administrator.Sender(address).Send(t.Context(), &kvpb.BatchRequest{})
