@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/cmd/sim/nemesis"
+	"github.com/cairndb/cairn/sql/jobs/backup"
 	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/test/harness/tier"
 	"github.com/cairndb/cairn/test/sim/workload"
@@ -259,5 +260,24 @@ func TestTransfersFollowTheirDatabase(t *testing.T) {
 			r.rows(await)
 		}
 		expect(t, "the rows", r.on(r.cluster, "d2").rows("TABLE u"), "1;1")
+	})
+}
+
+// TestBackupsAreSealed checks the property that keeps release 0.1.0, and only that, from building on a backup.
+func TestBackupsAreSealed(t *testing.T) {
+	simulateBackups(t, func(t *testing.T, r backupRun) {
+		r.backUp()
+		r.backUp()
+		a, err := backup.Source{Location: strings.Trim(r.location, "'")}.Open()
+		r.must(err)
+		defer a.Store.Close()
+		inventory, err := a.Survey(t.Context(), nil)
+		r.must(err)
+		m := inventory.All().Newest().Manifest
+		contents, err := a.ReadContents(t.Context(), m)
+		r.must(err)
+		if ix := contents.Indexes[0]; ix.To == m.End || ix.Base != 0 {
+			t.Errorf("the backup that ends at %v has the index %+v", m.End, ix)
+		}
 	})
 }

@@ -194,7 +194,7 @@ func (s *Service) takeBackup(ctx context.Context, job *jobs.Job, r *Request, a a
 
 // mayContinue reports whether a cluster is known to have the data of a backup, so that its changes apply to that.
 func mayContinue(own archive.Lineage, m *archive.Manifest) bool {
-	return m.Timeline() != "" && own.Has(m)
+	return m.IsMarked() && own.Has(m)
 }
 
 // commit stores a backup's manifest. A backup that continues no other may have a rival with another scope or
@@ -226,7 +226,8 @@ func (s *Service) commit(ctx context.Context, r *Request, a archive.Archive, m *
 func (s *Service) writeBackup(
 	ctx context.Context, job *jobs.Job, r *Request, plan *backupPlan, a archive.Archive,
 ) (err error) {
-	m, contents := &plan.Manifest, &archive.Contents{Indexes: plan.Indexes}
+	m := &plan.Manifest
+	contents := &archive.Contents{Indexes: archive.Seal(plan.Indexes, m.End)}
 	if err := a.Begin(ctx, m.ID); err != nil {
 		return err
 	}

@@ -149,7 +149,7 @@ func (s *Service) planContinuation(
 	}
 	m.Start = last.End
 	plan := &backupPlan{Manifest: m, Key: a.Key}
-	if last.Timeline() == "" {
+	if !last.IsMarked() {
 		if r.Mode == Incremental {
 			return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 				"backup %s is from a release without timelines", last.ID).WithHint("Take a full backup.")
@@ -205,7 +205,7 @@ func (s *Service) planData(
 	for i := range plan.Indexes {
 		ix := &plan.Indexes[i]
 		ix.Base = position
-		if before := findIndex(previous, ix.Prefix); before != nil && before.To == ix.From {
+		if before := findIndex(previous, ix.Prefix); before != nil && before.To.Min(m.Start) == ix.From {
 			ix.Base = before.Base
 		}
 	}

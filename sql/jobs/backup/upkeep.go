@@ -57,7 +57,7 @@ func (r *archiver) examine(ctx context.Context) (own archive.Lineage, err error)
 		return own, err
 	}
 	last, listing := r.schedule.Last, r.inventory.Listing(own)
-	damage, err := r.findDamage(ctx, listing, r.inventory.Segments(own))
+	damage, err := r.findDamage(ctx, listing, own)
 	if err != nil {
 		return own, err
 	}
@@ -80,7 +80,7 @@ func (r *archiver) examine(ctx context.Context) (own archive.Lineage, err error)
 }
 
 // findDamage returns the reason why the last changes that the schedule has archived cannot be restored, if any.
-func (r *archiver) findDamage(ctx context.Context, l archive.Listing, segments []archive.Segment) (Limit, error) {
+func (r *archiver) findDamage(ctx context.Context, l archive.Listing, own archive.Lineage) (Limit, error) {
 	last, quiet := r.schedule.Last, r.schedule.Archive.Quiet
 	chain := l.NewestChain()
 	if chain == nil || chain[len(chain)-1].End.Less(last.To) {
@@ -91,7 +91,11 @@ func (r *archiver) findDamage(ctx context.Context, l archive.Listing, segments [
 		}
 		return damage, nil
 	}
-	cover, reached := archive.Cover(segments, chain[len(chain)-1].End, quiet)
+	base := chain[len(chain)-1]
+	if !base.IsMarked() && base.ID != last.ID {
+		return Limit{base.End, fmt.Sprintf("the archive cannot continue backup %s of release 0.1.0", base.ID)}, nil
+	}
+	cover, reached := archive.Cover(r.inventory.Segments(own, base), base.End, quiet)
 	for _, s := range cover {
 		chain = append(chain, s.Manifest)
 	}
@@ -116,7 +120,7 @@ func (r *archiver) findDamage(ctx context.Context, l archive.Listing, segments [
 // consolidate replaces each run of fanIn segments by one. A restore therefore reads a number of segments that is
 // logarithmic in the time since the last backup.
 func (r *archiver) consolidate(ctx context.Context, own archive.Lineage) error {
-	cover, _ := archive.Cover(r.inventory.Segments(own), r.base.End, r.schedule.Archive.Quiet)
+	cover, _ := archive.Cover(r.inventory.Segments(own, r.base), r.base.End, r.schedule.Archive.Quiet)
 	for ; len(cover) >= fanIn; cover = cover[1:] {
 		run, level := cover[:fanIn], cover[0].Level
 		if slices.ContainsFunc(run, func(s archive.Segment) bool { return s.Level != level }) {

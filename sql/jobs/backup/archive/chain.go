@@ -122,9 +122,10 @@ func (l Listing) check(m *Manifest) error {
 		m.ID, m.Parent)
 }
 
-// continues reports whether m begins where another backup of its history ends.
+// continues reports whether m begins where another backup of its history ends. An unmarked backup takes no data
+// from a marked parent; see Seal.
 func (m *Manifest) continues(parent *Manifest) bool {
-	return parent.End == m.Start && (m.Timeline() == "" || m.lineage().Has(parent))
+	return parent.End == m.Start && (!m.IsMarked() || m.lineage().Has(parent))
 }
 
 // NewestChain returns the chain of the newest usable backup, or nil if there is none.

@@ -173,11 +173,15 @@ func (v *Inventory) DeleteSegments(ctx context.Context, own Lineage, unneeded fu
 			ownEnd = ownEnd.Max(m.End)
 		}
 	}
+	// A marked backup cannot replace unmarked segments, which may be from another history.
+	keepsUnmarked := slices.ContainsFunc(v.backups, func(e Entry) bool {
+		return e.Manifest != nil && !e.Manifest.IsMarked()
+	})
 	var ids []string
 	isExclusive, complete := v.ExclusiveTo(own), map[string]bool{}
 	for _, s := range v.segments {
 		complete[s.ID] = true
-		obsolete := unneeded(s)
+		obsolete := unneeded(s) && (s.Manifest.IsMarked() || !keepsUnmarked)
 		if isHead(s.ID) { // Release 0.1.0 requires its own head, which has no timeline.
 			name := s.Manifest.Timeline()
 			obsolete = s.End.Less(ownEnd) && name != "" && name != own.Name()

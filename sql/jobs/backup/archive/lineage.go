@@ -34,6 +34,12 @@ func (m *Manifest) lineage() Lineage { return Lineage{m.Cluster, m.History, m.Ca
 // Timeline returns the name of the timeline in which m was written, or "" if release 0.1.0 has written it.
 func (m *Manifest) Timeline() string { return m.lineage().Name() }
 
+// IsMarked reports whether m has a history, which the files of release 0.1.0 lack.
+func (m *Manifest) IsMarked() bool { return len(m.History) > 0 }
+
+// unmarkedName is the name by which users choose only the unmarked files.
+const unmarkedName = "0.1.0"
+
 // Lineages returns the histories at the location that no other one continues.
 func (v *Inventory) Lineages() (all []Lineage) {
 	manifests := v.manifests()
@@ -72,10 +78,12 @@ func (v *Inventory) Listing(of Lineage) Listing {
 	return v.addArchives(backups, of)
 }
 
-// Segments returns the segments and heads of a lineage.
-func (v *Inventory) Segments(of Lineage) []Segment {
+// Segments returns the segments and heads of a lineage that may continue one of its backups. Nothing shows that a
+// marked file and an unmarked one are from the same history, so they never continue each other.
+func (v *Inventory) Segments(of Lineage, base *Manifest) []Segment {
 	return slices.DeleteFunc(slices.Clone(v.segments), func(s Segment) bool {
-		return !of.Has(s.Manifest) && !faultinject.Broken(faultinject.RestoresStayInTimeline)
+		fits := of.Has(s.Manifest) && s.Manifest.IsMarked() == base.IsMarked()
+		return !fits && !faultinject.Broken(faultinject.RestoresStayInTimeline)
 	})
 }
 
@@ -97,6 +105,13 @@ func (v *Inventory) All() Listing {
 // time. The error is 22023 for an unknown name, and 55000 if the user must choose.
 func (v *Inventory) Choose(own Lineage, name string, at hlc.Timestamp) (Lineage, error) {
 	candidates := v.Lineages()
+	if name == unmarkedName {
+		for _, m := range slices.Backward(v.manifests()) {
+			if !m.IsMarked() {
+				return m.lineage(), nil
+			}
+		}
+	}
 	if name != "" {
 		if i := slices.IndexFunc(candidates, func(l Lineage) bool { return l.Name() == name }); i >= 0 {
 			return candidates[i], nil
@@ -129,6 +144,11 @@ func (v *Inventory) chooseAmong(candidates []Lineage, at hlc.Timestamp) (Lineage
 		_, err := listing.Covering(listing.Resolve(at))
 		return err != nil && !isProblem(err) // Damage must not make a restore turn to another history.
 	})
+	if len(covering) == 1 && at.IsEmpty() {
+		if later := v.describeUnmarkedAfter(covering[0]); later != "" {
+			return Lineage{}, v.errSeveral(v.describe(covering) + " " + later)
+		}
+	}
 	if len(covering) <= 1 {
 		return append(covering, candidates...)[0], nil
 	}
@@ -149,9 +169,13 @@ func (v *Inventory) chooseAmong(candidates []Lineage, at hlc.Timestamp) (Lineage
 			return l, nil
 		}
 	}
-	return Lineage{}, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+	return Lineage{}, v.errSeveral(v.describe(covering))
+}
+
+func (v *Inventory) errSeveral(choices string) error {
+	return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 		"%s holds several timelines, because a store was copied, put back or recovered", v.archive.Store).
-		WithDetail("%s", v.describe(covering)).WithHint("%s", ChoiceHint)
+		WithDetail("%s", choices).WithHint("%s", ChoiceHint)
 }
 
 // ChoiceHint tells users how to choose a lineage.
@@ -159,9 +183,25 @@ const ChoiceHint = `Choose a timeline with "cairn restore --timeline", or with t
 
 // Alternatives describes the other lineages of a lineage's cluster for users. It returns "" if there are none.
 func (v *Inventory) Alternatives(to Lineage) string {
-	return v.describe(slices.DeleteFunc(v.Lineages(), func(l Lineage) bool {
+	others := v.describe(slices.DeleteFunc(v.Lineages(), func(l Lineage) bool {
 		return l.Cluster != to.Cluster || to.contains(l)
 	}))
+	return strings.TrimSpace(others + " " + v.describeUnmarkedAfter(to))
+}
+
+// describeUnmarkedAfter returns "" unless release 0.1.0 has archived later changes than a lineage has.
+func (v *Inventory) describeUnmarkedAfter(l Lineage) string {
+	var end hlc.Timestamp
+	for _, s := range v.segments {
+		if l.Has(s.Manifest) && !s.Manifest.IsMarked() {
+			end = end.Max(s.End)
+		}
+	}
+	if newest := v.Listing(l).Newest().Manifest; newest == nil || end.LessEq(newest.End) {
+		return ""
+	}
+	return fmt.Sprintf("Timeline %s has changes until %s. If they are from a rollback or an unfinished upgrade, "+
+		"restore them with that release.", unmarkedName, FormatTime(l.Calendar, end))
 }
 
 func (v *Inventory) describe(lineages []Lineage) string {

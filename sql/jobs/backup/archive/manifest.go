@@ -115,6 +115,19 @@ type Index struct {
 	Base int `json:"base,omitempty"`
 }
 
+// Seal returns the stored form of the indexes of a backup, in which those that reach its end last one logical tick
+// longer. Release 0.1.0 takes any backup as a parent, even that of a clone, but it continues only the indexes that end
+// exactly where it starts. It can therefore restore a sealed backup, but takes new snapshots instead of building on it.
+func Seal(indexes []Index, end hlc.Timestamp) []Index {
+	sealed := slices.Clone(indexes)
+	for i := range sealed {
+		if sealed[i].To == end {
+			sealed[i].To = end.Next()
+		}
+	}
+	return sealed
+}
+
 // envelope is the stored form of a manifest.
 type envelope struct {
 	Format    int             `json:"format"`

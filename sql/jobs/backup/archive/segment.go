@@ -126,13 +126,13 @@ func (s Segment) overlaps(i Interval) bool { return i.From.Less(s.End) && s.Star
 
 // addArchives adds an entry for the segments that continue each backup, and another one if some of them are missing.
 func (v *Inventory) addArchives(l Listing, of Lineage) (all Listing) {
-	segments := v.Segments(of)
 	for i, e := range l {
 		all = append(all, e)
 		open, ok := l.uncoveredAfter(i)
 		if !ok {
 			continue
 		}
+		segments := v.Segments(of, e.Manifest)
 		cover, reached := Cover(segments, open.From, open.To)
 		if len(cover) > 0 {
 			run := e.continuation(of, "archive", Interval{open.From, reached})
@@ -150,7 +150,7 @@ func (v *Inventory) addArchives(l Listing, of Lineage) (all Listing) {
 		if lost.From.Less(lost.To) {
 			hole.Problem = v.archive.damaged("archive", fmt.Sprintf("lacks the changes from %s to %s",
 				FormatTime(of.Calendar, reached), FormatTime(of.Calendar, resumes)))
-		} else if needsHead && !v.hasHead(of) {
+		} else if needsHead && !v.hasHead(of, e.Manifest) {
 			hole.Problem = v.archive.damaged("archive", "has no readable head, so its end is unknown")
 		}
 		if hole.Problem != nil {
@@ -160,10 +160,10 @@ func (v *Inventory) addArchives(l Listing, of Lineage) (all Listing) {
 	return all
 }
 
-// hasHead reports whether one of the timelines of a lineage has a head.
-func (v *Inventory) hasHead(of Lineage) bool {
+// hasHead reports whether one of the timelines of a lineage has a head that may continue a backup.
+func (v *Inventory) hasHead(of Lineage, base *Manifest) bool {
 	return slices.ContainsFunc(v.segments, func(s Segment) bool {
-		return isHead(s.ID) && of.History.Includes(s.Manifest.Timeline())
+		return isHead(s.ID) && s.Manifest.IsMarked() == base.IsMarked() && of.History.Includes(s.Manifest.Timeline())
 	})
 }
 

@@ -1,0 +1,42 @@
+package archive
+
+import (
+	"testing"
+
+	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/stream/timeline"
+)
+
+func (v *Inventory) addBackup(l Lineage, end int) {
+	m := &Manifest{
+		ID: NewID(second(end), 0), Start: second(end), End: second(end), Version: version.First,
+		Cluster: l.Cluster, History: l.History, Calendar: l.Calendar,
+	}
+	v.backups = append(v.backups, Entry{ID: m.ID, Manifest: m})
+}
+
+func (v *Inventory) addHead(l Lineage, start, end int) {
+	m := &Manifest{Start: second(start), End: second(end), Cluster: l.Cluster, History: l.History}
+	v.segments = append(v.segments, Segment{ID: HeadOf(m), Start: m.Start, End: m.End, Manifest: m})
+}
+
+func TestMarkedAndUnmarkedFilesStayApart(t *testing.T) {
+	original := Lineage{Cluster: "c"}
+	clone := Lineage{Cluster: "c", History: timeline.History{{Timeline: "a", Number: 1}}}
+	v := &Inventory{archive: newArchive(t)}
+	v.addBackup(original, 1)
+	v.addHead(original, 1, 9)
+	v.addBackup(clone, 3)
+	v.addHead(clone, 3, 6)
+	for name, end := range map[string]int{"a": 6, unmarkedName: 9} {
+		l, err := v.Choose(Lineage{}, name, hlc.Timestamp{})
+		check(t, err)
+		if newest := v.Listing(l).Newest(); newest.Problem != nil || newest.Manifest.End != second(end) {
+			t.Errorf("timeline %s ends at %v with the problem %v", name, newest.Manifest.End, newest.Problem)
+		}
+	}
+	if _, err := v.Choose(Lineage{}, "", hlc.Timestamp{}); err == nil {
+		t.Error("the newest state omits the later changes of release 0.1.0")
+	}
+}
