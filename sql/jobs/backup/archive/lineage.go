@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/hlc"
@@ -123,27 +124,51 @@ func (v *Inventory) Choose(own Lineage, name string, at hlc.Timestamp) (Lineage,
 		}
 		return v.chooseAmong(candidates, at)
 	}
-	// A restored cluster may take over the location of its original, so the newest backup decides between clusters.
-	cluster, hasOwn := "", false
-	for _, e := range v.backups {
-		if m := e.Manifest; m != nil && (cluster == "" || at.IsEmpty() || !m.Calendar.Time(m.Start).After(at.Time())) {
-			cluster = m.Cluster
-			hasOwn = hasOwn || own.Has(m)
-		}
+	hasOwn := slices.ContainsFunc(v.backups, func(e Entry) bool { return e.Manifest != nil && own.Has(e.Manifest) })
+	if hasOwn && v.covers(own, at) {
+		return own, nil
 	}
+	// A restored cluster may take over the location of its original, so the newest backup decides between clusters.
+	cluster := cmp.Or(v.newestCluster(v.covering(candidates, at)), v.newestCluster(candidates))
 	if cluster == "" || (hasOwn && cluster == own.Cluster) {
 		return own, nil
 	}
 	return v.chooseAmong(slices.DeleteFunc(candidates, func(l Lineage) bool { return l.Cluster != cluster }), at)
 }
 
+// covers reports whether a lineage has the state at a time of day, even if that is damaged. Damage must not make a
+// restore turn to another history.
+func (v *Inventory) covers(l Lineage, at hlc.Timestamp) bool {
+	listing := v.Listing(l)
+	_, err := listing.Covering(listing.Resolve(at))
+	return err == nil || isProblem(err)
+}
+
+func (v *Inventory) covering(candidates []Lineage, at hlc.Timestamp) []Lineage {
+	return slices.DeleteFunc(slices.Clone(candidates), func(l Lineage) bool { return !v.covers(l, at) })
+}
+
+// newestCluster returns the cluster of the lineage whose last backup has the latest time of day, or "" if none has a
+// backup. The timestamps and IDs of different clusters cannot be compared, because each has its own lead.
+func (v *Inventory) newestCluster(lineages []Lineage) (cluster string) {
+	var newest time.Time
+	for _, l := range lineages {
+		var end time.Time
+		for _, e := range v.backups {
+			if m := e.Manifest; m != nil && l.Has(m) {
+				end = m.Calendar.Time(m.End)
+			}
+		}
+		if end.After(newest) {
+			cluster, newest = l.Cluster, end
+		}
+	}
+	return cluster
+}
+
 // chooseAmong returns a candidate if all those that cover a time of day agree on the state at that time.
 func (v *Inventory) chooseAmong(candidates []Lineage, at hlc.Timestamp) (Lineage, error) {
-	covering := slices.DeleteFunc(slices.Clone(candidates), func(l Lineage) bool {
-		listing := v.Listing(l)
-		_, err := listing.Covering(listing.Resolve(at))
-		return err != nil && !isProblem(err) // Damage must not make a restore turn to another history.
-	})
+	covering := v.covering(candidates, at)
 	if len(covering) == 1 && at.IsEmpty() {
 		if later := v.describeUnmarkedAfter(covering[0]); later != "" {
 			return Lineage{}, v.errSeveral(v.describe(covering) + " " + later)

@@ -2,6 +2,7 @@ package archive
 
 import (
 	"testing"
+	"time"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/version"
@@ -38,5 +39,20 @@ func TestMarkedAndUnmarkedFilesStayApart(t *testing.T) {
 	}
 	if _, err := v.Choose(Lineage{}, "", hlc.Timestamp{}); err == nil {
 		t.Error("the newest state omits the later changes of release 0.1.0")
+	}
+}
+
+func TestChoiceOfClusterIgnoresTheLead(t *testing.T) {
+	v := &Inventory{}
+	v.addBackup(Lineage{Cluster: "new"}, 20)
+	v.addBackup(Lineage{Cluster: "old", Calendar: hlc.Calendar{{Lead: 100 * time.Second}}}, 110)
+	for _, c := range []struct {
+		own  string
+		at   int
+		want string
+	}{{"new", 0, "new"}, {"old", 0, "old"}, {"third", 0, "new"}, {"new", 10, "old"}, {"old", 20, "new"}} {
+		if l, err := v.Choose(Lineage{Cluster: c.own}, "", second(c.at)); err != nil || l.Cluster != c.want {
+			t.Errorf("%+v: got %q, %v", c, l.Cluster, err)
+		}
 	}
 }
