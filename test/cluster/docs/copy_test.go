@@ -4,6 +4,8 @@ package docs
 
 import (
 	"fmt"
+	"net"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -18,6 +20,14 @@ func TestCopyGuide(t *testing.T) {
 	if err := exec.Command("unshare", "--map-root-user", "--net", "--mount", "true").Run(); err != nil {
 		t.Skip("the guide needs user namespaces: ", err)
 	}
+	socket := filepath.Join(t.TempDir(), "socket")
+	listener, err := net.Listen("unix", socket)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	// The guide calls psql only in isolation, so this exported function can check what the copy sees.
+	psql := fmt.Sprintf(`BASH_FUNC_psql%%%%=() { [ ! -S %q ] || exit 1; command psql "$@"; }`, socket)
 	three := cluster.StartCluster(t, 3)
 	three.WaitReplicated(t)
 	for _, nodes := range [][]*cluster.Node{three.Nodes, {cluster.StartSingle(t, t.TempDir())}} {
@@ -28,11 +38,19 @@ func TestCopyGuide(t *testing.T) {
 		var stores []string
 		for _, n := range nodes {
 			n.Kill(t)
-			stores = append(stores, n.Store)
+			link := filepath.Join(t.TempDir(), "link")
+			if err := os.Symlink(n.Store, link); err != nil {
+				t.Fatal(err)
+			}
+			stores = append(stores, link)
 		}
-		before := fmt.Sprint(filepath.Glob(shared + "/*/*/*"))
-		runGuide(t, "rehearse-on-a-copy.md", "SHARED="+shared, "STORES="+strings.Join(stores, " "))
-		if after := fmt.Sprint(filepath.Glob(shared + "/*/*/*")); after != before {
+		files := func() string {
+			return fmt.Sprint(filepath.Glob(shared+"/*/*/*")) + fmt.Sprint(filepath.Glob(stores[0]+"/*")) +
+				fmt.Sprint(filepath.Glob(stores[0]+"/*/*"))
+		}
+		before := files()
+		runGuide(t, "rehearse-on-a-copy.md", psql, "SHARED="+shared, "STORES="+strings.Join(stores, " "))
+		if after := files(); after != before {
 			t.Errorf("the copy has changed the files of the original from %s to %s", before, after)
 		}
 	}
