@@ -173,7 +173,7 @@ func advanceSlot(ctx context.Context, s feature.Session, a []types.Datum) (featu
 			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 				"cannot advance replication slot to %s, minimum is %s", to, least)
 		}
-		claim.Confirm(to)
+		claim.skipTo(to)
 		return nil
 	})
 	return feature.RowList{{a[0], lsnDatum(to)}}, err
@@ -231,7 +231,6 @@ func slotChanges(
 		if err != nil && !errors.Is(err, enough) {
 			return err
 		}
-		claim.noteSent(reached)
 		if consumes {
 			claim.Confirm(reached)
 		}

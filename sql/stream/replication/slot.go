@@ -47,10 +47,12 @@ type Slot struct {
 	Temporary bool `json:"temporary,omitempty"`
 	// Confirmed is the position up to which the consumer has everything.
 	Confirmed LSN `json:"confirmed"`
-	// Sent is at least the last position that a consumer has received, and Mark is from the last claim. Both are zero
+	// Sent is at least the last position that has been streamed, and Mark is from the last claim. Both are zero
 	// if release 0.1.0 has stored the slot.
 	Sent LSN           `json:"sent,omitempty"`
 	Mark timeline.Mark `json:"mark,omitzero"`
+	// Refused is the last position that checkStart has refused, or 0.
+	Refused LSN `json:"refused,omitempty"`
 	// PID and Token identify the claim that lasts until ClaimedUntil, in nanoseconds since 1970.
 	PID          int32                      `json:"pid,omitempty"`
 	Token        uint64                     `json:"token,omitempty"`

@@ -9,7 +9,8 @@ import (
 )
 
 // A client knows only its position, which cannot carry a mark of the cluster's history. A slot therefore stores how far
-// it has sent before it sends. A client that is further has received changes that this history may lack.
+// it has sent before it sends. A client that is further has received changes that this history may lack. A peek
+// does not count as sending, because it says nothing about the position of the consumer.
 
 const resyncHint = "Drop the slot, and let its consumer copy the tables again with a new one."
 
@@ -39,16 +40,32 @@ func (c *Claim) noteSent(position LSN) {
 }
 
 // checkStart returns error 55000 if a client's position may be from another history. As in PostgreSQL, a client may
-// skip ahead, but only if this node cannot have been put back since the slot was last used.
-func (s Slots) checkStart(slot Slot, position LSN) error {
+// skip ahead, but only if this node cannot have been put back since the slot was last used. A refusal
+// lasts even if another client takes the slot past the position.
+func (c *Claim) checkStart(position LSN) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	slot := &c.slot
 	known := max(slot.Sent, slot.Confirmed)
-	if position <= known || slot.Sent == 0 || s.Timeline.HasRunSince(known.Timestamp()) {
+	plausible := position <= known || slot.Sent == 0 || c.slots.Timeline.HasRunSince(known.Timestamp())
+	if position == 0 || (plausible && position != slot.Refused) {
 		return nil
 	}
+	slot.Refused = position
 	return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 		"requested starting point %s is not in the timeline of replication slot %q", position, slot.Name).
-		WithDetail("The slot has sent nothing after %s, so this cluster may have been copied or put back.", known).
+		WithDetail("The slot has not sent that position, so this cluster may have been copied or put back.").
 		WithHint("%s To skip changes on purpose, use pg_replication_slot_advance.", resyncHint)
+}
+
+// skipTo confirms a position on the user's request, which lifts a refusal up to there.
+func (c *Claim) skipTo(position LSN) {
+	c.Confirm(position)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.slot.Refused <= position {
+		c.slot.Refused = 0
+	}
 }
 
 func errRecovered(name string) error {

@@ -126,7 +126,7 @@ func startReplication(ctx context.Context, s Sender, c *Command, database *catal
 	return withSlot(ctx, s, c.Slot, database, func(claim *Claim) error {
 		slot := claim.Slot()
 		if c.Position != feature.StateOf[sessionState](s).identified {
-			if err := SlotsOf(s.Node()).checkStart(slot, c.Position); err != nil {
+			if err := claim.checkStart(c.Position); err != nil {
 				return err
 			}
 		}

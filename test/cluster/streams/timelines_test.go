@@ -50,9 +50,14 @@ func TestStorePutBack(t *testing.T) {
 	kept := exchange()
 	restart(func() error { return os.CopyFS(saved, os.DirFS(store)) })
 	lost := exchange()
+	other.run("ALTER SUBSCRIPTION s DISABLE")
 	restart(func() error { return errors.Join(os.RemoveAll(store), os.Rename(saved, store)) })
 
 	db.await("SELECT count(*) FROM cairn.changefeeds WHERE problem LIKE '%restart_changefeed'", "2")
+	db.await("SELECT active FROM pg_replication_slots", "f")
+	db.run("SELECT pg_logical_slot_peek_binary_changes('s', NULL, NULL, " +
+		"'proto_version', '1', 'publication_names', 'p')")
+	other.run("ALTER SUBSCRIPTION s ENABLE")
 	other.await("SELECT error LIKE '%not in the timeline of replication slot%' FROM cairn.subscriptions", "t")
 	db.await("SELECT error LIKE '%is ahead of its position%' FROM cairn.subscriptions", "t")
 	for _, form := range []string{"'%s'", "split_part('%s', '@', 1)"} {
