@@ -39,7 +39,7 @@ func (n *Node) watchBackupSchedules() {
 				if !gap.From.IsEmpty() && (gap.To.IsEmpty() || now.Sub(gap.To.Time()) < 24*time.Hour) {
 					interrupted++
 				}
-				if s.NextRun.Before(now) { // That includes a paused schedule.
+				if s.NextRun.Before(n.clock.TimeOfDay()) { // That includes a paused schedule.
 					late++
 				}
 			}

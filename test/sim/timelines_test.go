@@ -281,3 +281,17 @@ func TestBackupsAreSealed(t *testing.T) {
 		}
 	})
 }
+
+// TestScheduleFollowsTheTimeOfDay sets the clock back, and then lets a week pass in which physical time stands still.
+func TestScheduleFollowsTheTimeOfDay(t *testing.T) {
+	simulateBackups(t, func(t *testing.T, r backupRun) {
+		const day = 24 * time.Hour
+		r.machine.Clock().Jump(365 * day)
+		r.rows("SELECT cairn.create_backup_schedule('s', '@daily', " + r.location + ")")
+		r.await("last_success IS NOT NULL FROM cairn.backup_schedules")
+		r.machine.Clock().Jump(0)
+		r.await("next_run <= now() + '1 day' FROM cairn.backup_schedules")
+		r.machine.Clock().Jump(7 * day)
+		r.await("count(end_time) = 2 FROM cairn.list_backups(" + r.location + ")")
+	})
+}

@@ -30,7 +30,8 @@ type Schedule struct {
 	// Slack is how long after its next run the schedule keeps history, in case its backups fail for a while.
 	Slack time.Duration `json:"slack"`
 
-	// The Service sets the remaining fields. Destination is the location without credentials.
+	// The Service sets the remaining fields. Destination is the location without credentials. NextRun is a
+	// time of day, and the other times are physical.
 	Destination string    `json:"destination"`
 	Encrypted   bool      `json:"encrypted,omitempty"`
 	Started     time.Time `json:"started,omitzero"`
@@ -99,6 +100,8 @@ const (
 	defaultSlack = 48 * time.Hour
 	// overdueInterval is how often a schedule whose backup is due checks whether the previous one has ended.
 	overdueInterval = 2 * time.Second
+	// maxTimerSleep bounds the sleep of a schedule, because the time of day can jump while physical time does not.
+	maxTimerSleep = 15 * time.Second
 )
 
 func scheduleKey(name string) []byte { return append(slices.Clone(keys.SchedulePrefix), name...) }
@@ -184,7 +187,7 @@ func errNoSchedule(name string) error {
 // activate checks the location of a schedule, creates its jobs and stores it.
 func (s *Service) activate(ctx context.Context, x *catalog.Transaction, c *Schedule) (err error) {
 	r := &c.Request
-	c.Started, c.NextRun, c.Encrypted = s.now(), s.now(), r.Passphrase != ""
+	c.Started, c.NextRun, c.Encrypted = s.now(), s.node.DB.Clock().TimeOfDay(), r.Passphrase != ""
 	if c.Destination, err = s.check(ctx, x, r); err != nil {
 		return err
 	}
@@ -256,7 +259,7 @@ func Schedules(ctx context.Context, t *txn.Txn) ([]Schedule, error) {
 	return all, nil
 }
 
-// runSchedule starts a schedule's backup if it is due, and then sleeps until the next one.
+// runSchedule starts a schedule's backup if it is due, and then sleeps.
 func (s *Service) runSchedule(ctx context.Context, job *jobs.Job) error {
 	var name string
 	if err := json.Unmarshal(job.Payload, &name); err != nil {
@@ -264,32 +267,42 @@ func (s *Service) runSchedule(ctx context.Context, job *jobs.Job) error {
 	}
 	var c *Schedule
 	err := s.node.DB.Run(ctx, txn.Options{Name: scheduleJob}, func(ctx context.Context, t *txn.Txn) (err error) {
-		now := s.now()
-		if c, err = lockSchedule(ctx, t, name); err != nil || c == nil || c.Running != 0 || now.Before(c.NextRun) {
+		if c, err = lockSchedule(ctx, t, name); err != nil || c == nil || c.Running != 0 {
 			return err
 		}
-		if err := s.startScheduled(ctx, t, c); err != nil {
+		now := s.node.DB.Clock().TimeOfDay()
+		next, err := c.next(now)
+		if err != nil {
 			return err
+		}
+		switch {
+		case next.Before(c.NextRun): // The clocks have been set back.
+			c.NextRun = next
+		case now.Before(c.NextRun):
+			return nil
+		default:
+			if err := s.startScheduled(ctx, t, c); err != nil {
+				return err
+			}
 		}
 		return c.store(ctx, t)
 	})
 	if err != nil || c == nil {
 		return err
 	}
-	if wait := c.NextRun.Sub(s.now()); wait > 0 {
-		return jobs.Later(wait)
+	if wait := c.NextRun.Sub(s.node.DB.Clock().TimeOfDay()); wait > 0 {
+		return jobs.Later(min(wait, maxTimerSleep))
 	}
 	return jobs.Later(overdueInterval)
 }
 
 // startScheduled creates the job for a schedule's next backup in t. The caller must store the schedule.
 func (s *Service) startScheduled(ctx context.Context, t *txn.Txn, c *Schedule) (err error) {
-	now, lead := s.now(), s.node.DB.Clock().Calendar().Last().Lead
-	next, err := c.next(now.Add(-lead)) // A recurrence names times of day.
+	now := s.node.DB.Clock().TimeOfDay()
+	c.NextRun, err = c.next(now)
 	if err != nil {
 		return err
 	}
-	c.NextRun = next.Add(lead)
 	c.Request.KeepHistory = c.NextRun.Sub(now) + c.Slack
 	c.Running, err = s.submitBackup(ctx, t, c.User, c.Destination, &c.Request)
 	return err

@@ -160,7 +160,7 @@ func scheduleRows(ctx context.Context, s feature.Session, emit feature.Emit) err
 		}
 		err = emit(text(r.Schedule), text(c.Destination), text(r.target().String()), text(c.Recurrence),
 			interval(r.FullEvery), interval(r.Retention), types.Bool(c.Encrypted),
-			s.Node().ShowTime(c.NextRun), s.Node().ShowTime(c.LastSuccess), text(c.LastError),
+			systemtable.TimeOrNull(c.NextRun), s.Node().ShowTime(c.LastSuccess), text(c.LastError),
 			systemtable.IDOrNull(c.Running), types.Bool(c.IsPaused()), interval(c.Slack), types.Bool(r.Continuous),
 			s.Node().ShowTime(c.ArchivedUntil()), lag, text(c.archiveError()),
 			s.Node().ShowTime(timeOf(c.Archive.Gap.From)), s.Node().ShowTime(timeOf(c.Archive.Gap.To)))
