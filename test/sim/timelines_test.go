@@ -295,3 +295,20 @@ func TestScheduleFollowsTheTimeOfDay(t *testing.T) {
 		r.await("count(end_time) = 2 FROM cairn.list_backups(" + r.location + ")")
 	})
 }
+
+// TestLeadRequiresCursors checks that bare timestamps are refused once a store that is put back could repeat them.
+func TestLeadRequiresCursors(t *testing.T) {
+	sink := t.TempDir()
+	simulateBackups(t, func(t *testing.T, r backupRun) {
+		createFromNow := func() string {
+			return fmt.Sprintf("SELECT cairn.create_changefeed('%s', since => '%019d.0000000000')", sink,
+				r.machine.Node().DB().Clock().Now().WallTime)
+		}
+		before := createFromNow()
+		time.Sleep(time.Second)
+		r.machine.Clock().Jump(-time.Hour)
+		time.Sleep(2 * time.Second)
+		expect(t, "a timestamp with a lead", sqltest.Run(t, r.conn, createFromNow()), "55000")
+		r.rows(before)
+	})
+}

@@ -102,7 +102,7 @@ func parseSince(ctx context.Context, s feature.Session, since string) (at hlc.Ti
 	}
 	return at, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 		"the timestamp %s may be from another timeline", since).
-		WithDetail("This cluster has no record of running at that time.").
+		WithDetail("This cluster has no record of running at that time, or its clocks had been set back.").
 		WithHint("%s Otherwise pass the cursor of a resolved message, or the time '%s'.", hint,
 			s.Node().DB.Clock().TimeOf(at).Format("2006-01-02 15:04:05.999999-07"))
 }

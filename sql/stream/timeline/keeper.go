@@ -103,11 +103,28 @@ func (k *Keeper) History(ctx context.Context) (History, error) {
 // WasRunning reports whether the cluster is known to have been running at a timestamp. That is never so for the time
 // that it has lost by being put back. It is a weaker test than a mark, because a clone can run at the same time.
 func (k *Keeper) WasRunning(ctx context.Context, at hlc.Timestamp) (bool, error) {
+	if mayRecur(k.db.Clock().Calendar(), at) {
+		return false, nil
+	}
 	if k.HasRunSince(at) {
 		return true, nil
 	}
 	_, p, err := k.load(ctx)
 	return slices.ContainsFunc(p.Runs, func(r run) bool { return r.From.LessEq(at) && at.LessEq(r.To) }), err
+}
+
+// mayRecur reports whether a store that was put back may have passed through a timestamp of its lost history again.
+// With a lead, a store resumes at its stored time, and the lost history can be ahead of that by up to the lead.
+func mayRecur(c hlc.Calendar, at hlc.Timestamp) bool {
+	for i, period := range c {
+		if period.Lead == 0 || at.WallTime < period.To {
+			continue
+		}
+		if i == len(c)-1 || at.Add(-period.Lead).WallTime <= c[i+1].To {
+			return true
+		}
+	}
+	return false
 }
 
 func (k *Keeper) load(ctx context.Context) (h History, p present, _ error) {
