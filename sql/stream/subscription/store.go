@@ -87,6 +87,16 @@ type Status struct {
 	SyncErrors  int64 `json:"syncErrors,omitempty"`
 	// Error is the last failure, until the worker makes progress. It may quote a row, but never the connection string.
 	Error string `json:"error,omitempty"`
+	// AsOf is Control.Applied at the time of the report. It is nil if release 0.1.0 has reported.
+	AsOf *LSN `json:"asOf,omitempty"`
+}
+
+// forgetOvercomeError clears the error if a transaction has been applied since the report. The worker may have died
+// before it could report that.
+func (s *Status) forgetOvercomeError(c *Control) {
+	if s.AsOf != nil && *s.AsOf < c.Applied {
+		s.Error = ""
+	}
 }
 
 // staleAfter is the age at which a report no longer describes the present.
@@ -116,6 +126,7 @@ func ReadState(ctx context.Context, t *txn.Txn, id catalog.ID, now time.Time) (s
 		return s, err
 	}
 	s.Status, err = get[Status](ctx, t, key(statusKind, id), kvpb.LockNone)
+	s.forgetOvercomeError(&s.Control)
 	if s.Worker == "" || now.Sub(s.Updated) > staleAfter {
 		s.PID, s.Streaming, s.Copied = 0, false, nil
 	}

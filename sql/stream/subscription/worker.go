@@ -111,6 +111,7 @@ func (s *Service) claim(ctx context.Context, id catalog.ID, job int64) (*worker,
 			}
 			c.Worker = w.name
 			w.status, err = get[Status](ctx, x.Txn(), key(statusKind, id), kvpb.LockNone)
+			w.status.forgetOvercomeError(c)
 			return err
 		})
 	})
@@ -215,7 +216,8 @@ func (w *worker) progress(change func(*Status)) {
 // report stores the worker's status.
 func (w *worker) report(ctx context.Context) error {
 	return w.config.DB.Run(ctx, txn.Options{Name: jobKind}, func(ctx context.Context, t *txn.Txn) error {
-		if _, err := w.readControl(ctx, t, kvpb.LockNone); err != nil {
+		c, err := w.readControl(ctx, t, kvpb.LockNone)
+		if err != nil {
 			return err
 		}
 		var status Status
@@ -223,6 +225,7 @@ func (w *worker) report(ctx context.Context) error {
 			status = *s
 			status.Updated, status.Copied = w.now(), maps.Clone(s.Copied)
 		})
+		status.AsOf = &c.Applied
 		return put(ctx, t, key(statusKind, w.definition.OID), &status)
 	})
 }

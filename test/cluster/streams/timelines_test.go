@@ -68,4 +68,7 @@ func TestStorePutBack(t *testing.T) {
 	db.run("ALTER SUBSCRIPTION s %s", db.run(`SELECT substring(error FROM 'SKIP \(.*\)') FROM cairn.subscriptions`))
 	other.run("INSERT INTO received DEFAULT VALUES")
 	db.await("TABLE received", "1;3")
+	if stale := db.run("SELECT error FROM cairn.subscriptions WHERE error IS NOT NULL"); stale != "" {
+		t.Errorf("the subscription has applied a row, but shows the error %q", stale)
+	}
 }
