@@ -312,3 +312,19 @@ func TestLeadRequiresCursors(t *testing.T) {
 		r.rows(before)
 	})
 }
+
+// TestCloneWaitsBeforeItPrunes leaves the original without a second backup, so that nothing reveals it to the clone.
+func TestCloneWaitsBeforeItPrunes(t *testing.T) {
+	simulateBackups(t, func(t *testing.T, r backupRun) {
+		r.rows("SELECT cairn.create_backup_schedule('s', '@every 10s', " + r.location +
+			", 'postgres', full_every => '1s', retention => '1s')")
+		r.await("last_success IS NOT NULL FROM cairn.backup_schedules")
+		snapshot := r.cluster.Snapshot()
+		r.rows("SELECT cairn.drop_backup_schedule('s')")
+		clone := r.startCopy(snapshot)
+		clone.await("last_success > '" + r.rows("SELECT now()") + "' FROM cairn.backup_schedules")
+		shared := "bool_or(in_history) FROM cairn.list_backups(" + r.location + ")"
+		expect(t, "the shared backup exists", r.rows("SELECT "+shared), "t")
+		r.await("NOT " + shared)
+	})
+}

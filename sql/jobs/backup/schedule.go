@@ -359,6 +359,44 @@ func (s *Service) endScheduled(ctx context.Context, r *Request, job int64, a arc
 	})
 }
 
+// expired is archive.Listing.Expired for a cluster that may be a clone. A chain from an earlier timeline may be the
+// newest of the original, so it stays until the schedule has been due twice since its successor was taken. The original
+// has written by then. The age of the timeline would not serve, because every restart begins a new one.
+func (s *Service) expired(ctx context.Context, r *Request, l archive.Listing, own archive.Lineage) ([]string, error) {
+	var c *Schedule
+	err := s.node.DB.Run(ctx, txn.Options{Name: scheduleJob}, func(ctx context.Context, t *txn.Txn) (err error) {
+		c, err = lockSchedule(ctx, t, r.Schedule)
+		return err
+	})
+	if err != nil || c == nil {
+		return nil, err
+	}
+	clock := s.node.DB.Clock()
+	inherited := false // whether the previous chain began in an earlier timeline
+	for i, e := range l {
+		m := e.Manifest
+		if !e.IsUsableBackup() || m.Parent != "" {
+			continue
+		}
+		if inherited && !c.wasDueTwiceSince(clock, m.End) {
+			l = l[:i] // The previous chain then counts as the newest.
+			break
+		}
+		inherited = m.Timeline() != own.Name()
+	}
+	return l.Expired(r.Schedule, clock.Ago(r.Retention)), nil
+}
+
+// wasDueTwiceSince counts only the time in which the cluster has run.
+func (c *Schedule) wasDueTwiceSince(clock *hlc.Clock, at hlc.Timestamp) bool {
+	start := clock.TimeOf(at)
+	due, err := c.next(start)
+	if err == nil {
+		due, err = c.next(due)
+	}
+	return err == nil && at.LessEq(clock.Ago(due.Sub(start)))
+}
+
 // prune deletes the backups of a schedule that have expired, and the segments that no remaining backup needs. It keeps
 // everything that another history has.
 func (s *Service) prune(ctx context.Context, r *Request, a archive.Archive) error {
@@ -369,7 +407,10 @@ func (s *Service) prune(ctx context.Context, r *Request, a archive.Archive) erro
 	listing, isExclusive := inventory.Listing(own), inventory.ExclusiveTo(own)
 	var expired []string
 	if r.Retention > 0 {
-		expired = listing.Expired(r.Schedule, s.node.DB.Clock().Ago(r.Retention))
+		expired, err = s.expired(ctx, r, listing, own)
+		if err != nil {
+			return err
+		}
 	}
 	for _, e := range listing {
 		if e.IsUsableBackup() && !isExclusive(e.Manifest) {
