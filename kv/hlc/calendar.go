@@ -12,7 +12,8 @@ type Correction struct {
 	// has skipped ahead, and the interval between them is then called a gap.
 	From int64 `json:"from"`
 	To   int64 `json:"to"`
-	// Lead is how far physical time is ahead of the time of day from To on. It is a whole number of microseconds.
+	// Lead is how far physical time is ahead of the time of day from To on. It is a whole number of microseconds, and
+	// is negative only while the clocks show an implausible year.
 	Lead time.Duration `json:"lead,omitempty"`
 }
 
@@ -67,7 +68,8 @@ func (c Calendar) Timestamp(timeOfDay int64, now Timestamp) Timestamp {
 }
 
 // Before returns the timestamp since which the cluster has been running for d. Gaps do not count, because they may be
-// the work of a wrong clock. Every decision to delete something because of its age must use Before or HasPassed.
+// the work of a wrong clock. Every decision to delete something because of its age must use Before, HasPassed or
+// SettledTime.
 func (c Calendar) Before(now Timestamp, d time.Duration) Timestamp {
 	at, left := now.WallTime, int64(d)
 	for _, gap := range slices.Backward(c) {
@@ -80,16 +82,26 @@ func (c Calendar) Before(now Timestamp, d time.Duration) Timestamp {
 	return Timestamp{WallTime: at - left}
 }
 
-// HasPassed reports whether a deadline in physical time has passed. One that falls into a gap is postponed by the
-// length of that gap.
-func (c Calendar) HasPassed(deadline time.Time, now Timestamp) bool {
-	at := deadline.UnixNano()
-	for _, gap := range c {
-		if gap.From < at && at <= gap.To {
-			at += gap.To - gap.From
+// HasPassed reports whether a deadline in physical time has passed. Each gap after since postpones it.
+func (c Calendar) HasPassed(since Timestamp, deadline time.Time, now Timestamp) bool {
+	return !now.Time().Before(deadline) && since.WallTime <= c.Before(now, deadline.Sub(since.Time())).WallTime
+}
+
+// SettledTime returns the time of day at now, less the forward jumps after which the cluster has not yet run for the
+// duration probation.
+func (c Calendar) SettledTime(now Timestamp, probation time.Duration) time.Time {
+	settled, at, elapsed := c.Time(now), now.WallTime, time.Duration(0)
+	for i, jump := range slices.Backward(c) {
+		elapsed += time.Duration(max(at-jump.To, 0))
+		if elapsed >= probation {
+			break
+		}
+		at = min(at, jump.From)
+		if without := c[:i].Time(Timestamp{WallTime: at}).Add(elapsed); without.Before(settled) {
+			settled = without
 		}
 	}
-	return at <= now.WallTime
+	return settled
 }
 
 // Merge returns the union of two calendars. If that is too long, it forgets the shortest gaps, and then the oldest

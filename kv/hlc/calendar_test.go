@@ -55,9 +55,25 @@ func TestGapsAgeNothing(t *testing.T) {
 			t.Errorf("%d s ago: got %s, want %d", age, got, want)
 		}
 	}
-	for deadline, want := range map[int64]bool{90: true, 115: true, 125: false, 1115: true, 1125: false} {
-		if forthAndBack.HasPassed(second(deadline).Time(), second(1120)) != want {
+	for deadline, want := range map[int64]bool{90: true, 115: true, 125: false, 1115: false, 1125: false} {
+		if forthAndBack.HasPassed(second(80), second(deadline).Time(), second(1120)) != want {
 			t.Errorf("the deadline %d: want %t", deadline, want)
+		}
+	}
+}
+
+func TestJumpsSettleAfterTheirProbation(t *testing.T) {
+	skipping := Calendar{correction(100, 1100, 0)}
+	repaired := Calendar{correction(1100, 1100, 1000), correction(1110, 1110, 500)} // The second jump is forward.
+	for i, c := range []struct {
+		calendar  Calendar
+		now, want int64
+	}{
+		{nil, 50, 50}, {skipping, 1159, 159}, {skipping, 1160, 1160}, {forthAndBack, 1120, 120}, {repaired, 1120, 120},
+		{repaired, 1170, 670},
+	} {
+		if got := c.calendar.SettledTime(second(c.now), time.Minute).Unix(); got != c.want {
+			t.Errorf("case %d: got %d, want %d", i, got, c.want)
 		}
 	}
 }

@@ -82,9 +82,9 @@ func (c *Clock) TimeOfDay() time.Time { return c.TimeOf(Timestamp{WallTime: c.so
 func (c *Clock) TimeOf(t Timestamp) time.Time { return c.Calendar().Time(t) }
 
 // HasPassed reports whether a deadline for keeping data has passed. See Calendar.HasPassed.
-func (c *Clock) HasPassed(deadline time.Time) bool {
+func (c *Clock) HasPassed(since Timestamp, deadline time.Time) bool {
 	now := Timestamp{WallTime: c.source.Now()}
-	return c.Calendar().HasPassed(deadline, now)
+	return c.Calendar().HasPassed(since, deadline, now)
 }
 
 // Ago returns the timestamp since which the cluster has been running for d. See Calendar.Before.

@@ -211,7 +211,8 @@ func (p *Policy) Threshold(b kvpb.Bounds, now hlc.Timestamp) hlc.Timestamp {
 func (p *Policy) Protecting(b kvpb.Bounds, now hlc.Timestamp) (found []Protection) {
 	overlaps := func(s kvpb.Span) bool { return b.Overlaps(s.Bounds()) }
 	for _, protection := range p.Protections {
-		if !p.clock.Calendar().HasPassed(protection.Expires, now) && slices.ContainsFunc(protection.Spans, overlaps) {
+		expired := p.clock.Calendar().HasPassed(protection.Timestamp, protection.Expires, now)
+		if !expired && slices.ContainsFunc(protection.Spans, overlaps) {
 			found = append(found, protection)
 		}
 	}

@@ -1,11 +1,19 @@
 package timekeeper
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/hlc"
+)
+
+// Physical time follows no jump beyond latestStep, because it could never return, and LSNs end in 2061. A new cluster
+// with such a clock begins at plausibleStart.
+var (
+	plausibleStart = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).UnixNano()
+	latestStep     = time.Date(2050, 1, 1, 0, 0, 0, 0, time.UTC).UnixNano()
 )
 
 // observation is the state of one node's clocks at the moment of a decision. Times are in nanoseconds.
@@ -55,7 +63,11 @@ func (e *election) decide() decision {
 	}
 	timeOfDay := e.vote(current - lead)
 	target := timeOfDay + lead
-	if target-running > leap {
+	switch {
+	case max(target-running, running-target) <= leap:
+	case timeOfDay > latestStep:
+		target = cmp.Or(running, plausibleStart)
+	default:
 		target = max(timeOfDay, running) // Use up the lead before skipping ahead.
 	}
 	d := decision{physical: max(own, target)}
@@ -66,7 +78,7 @@ func (e *election) decide() decision {
 	ahead := d.physical - timeOfDay
 	switch {
 	case max(ahead-lead, lead-ahead) <= leap:
-	case ahead <= leap:
+	case max(ahead, -ahead) <= leap:
 		lead = 0
 	default:
 		lead = int64(time.Duration(ahead).Truncate(time.Microsecond))
@@ -75,7 +87,8 @@ func (e *election) decide() decision {
 	isGap := running != 0 && d.physical-running > leap
 	if isGap || lead != int64(last.Lead) {
 		d.physical = max(d.physical, last.To+1)
-		d.corrections = hlc.Calendar{{From: min(running, d.physical), To: d.physical, Lead: time.Duration(lead)}}
+		from := min(cmp.Or(running, d.physical), d.physical)
+		d.corrections = hlc.Calendar{{From: from, To: d.physical, Lead: time.Duration(lead)}}
 	}
 	return d
 }

@@ -149,6 +149,18 @@ func TestNodeInTheFutureAgesNothing(t *testing.T) {
 	}
 }
 
+func TestImplausibleYearLeavesNoLead(t *testing.T) {
+	w := newWorld(t, 1)
+	for _, off := range []time.Duration{70 * 365 * day, 0} {
+		w.machines[0].systemError = off
+		w.run(2 * time.Second)
+		w.expect(off)
+		if w.machines[0].Now() != w.now {
+			t.Errorf("physical time has moved by %s", time.Duration(w.machines[0].Now()-w.now))
+		}
+	}
+}
+
 func TestTimeReturnsAfterAnyFaults(t *testing.T) {
 	for seed := range uint64(200) {
 		random := rand.New(rand.NewPCG(seed, 0))
@@ -157,7 +169,7 @@ func TestTimeReturnsAfterAnyFaults(t *testing.T) {
 			m, amount := w.machines[random.IntN(len(w.machines))], time.Millisecond<<random.IntN(33)
 			switch random.IntN(5) {
 			case 0:
-				m.systemError = amount
+				m.systemError = 300 * amount
 			case 1:
 				m.systemError = -amount
 			case 2:

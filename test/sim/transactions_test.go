@@ -141,6 +141,7 @@ func TestFirstTransactionsAfterARestart(t *testing.T) {
 			m.Kill()
 		}
 		c.Heal()
+		c.Await("the first node serves", func(context.Context) bool { return c.Machines()[0].Node() != nil })
 		s := connectTo(t, c, 0)
 		for _, first := range []string{"LOCK TABLE b", "UPDATE c SET v = 0 WHERE k = 1", "TRUNCATE d"} {
 			s.rows("BEGIN ISOLATION LEVEL READ COMMITTED")

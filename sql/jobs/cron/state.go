@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -22,7 +23,7 @@ const positionKind, fenceKind = 'p', 'f'
 
 // position says when a job runs next.
 type position struct {
-	// Schedule is empty if the job is inactive. Since is when it began to apply, or when the last run began.
+	// Schedule is empty if the job is inactive. It has applied Since a time.
 	Schedule string    `json:"schedule,omitempty"`
 	Since    time.Time `json:"since"`
 	// Due is the next scheduled time in Zone, or zero if there is none. Zone is empty until Due has been computed.
@@ -34,10 +35,19 @@ type position struct {
 
 func (p *position) isDue(now time.Time) bool { return !p.Due.IsZero() && !p.Due.After(now) }
 
-// follows reports whether the position is valid for a schedule. It is not if the clocks have been set back, because the
-// job would then wait until they had caught up.
+// follows reports whether the position is valid for a schedule. It is not if the clocks have been set back so far that
+// the job would miss more than the one run that it has had already.
 func (p *position) follows(text string, now time.Time) bool {
-	return p.Schedule == text && p.Since.Before(now.Add(time.Minute))
+	if p.Schedule != text || p.Due.Sub(now) < time.Minute {
+		return p.Schedule == text
+	}
+	s, invalid := parseSchedule(text)
+	_, zone, err := settings.LoadZone(p.Zone)
+	if invalid != nil || err != nil {
+		return true
+	}
+	afterNext := s.next(s.next(now, zone), zone)
+	return afterNext.IsZero() || !p.Due.After(afterNext)
 }
 
 // setSchedule makes a schedule apply from now on, unless it does already.

@@ -189,7 +189,7 @@ func (l *ledger) beginRun(ctx context.Context, text string) error {
 	if !p.isDue(now) {
 		return nil
 	}
-	p.Since, p.Due = now, s.following(p.Due, now, zone)
+	p.Due = s.following(p.Due, now, zone)
 	return l.createRun(ctx)
 }
 

@@ -272,10 +272,7 @@ func (s *Service) find(ctx context.Context, t table, status *Status) (rowKeys []
 	clock := s.node.DB.Clock()
 	at := clock.Now().Add(-readAge)
 	// A jump of the clocks hides rows at once, but they are deleted only if it lasts.
-	expiry := clock.TimeOf(clock.Ago(jumpProbation)).Add(jumpProbation - readAge)
-	if clock.TimeOf(at).Before(expiry) {
-		expiry = clock.TimeOf(at)
-	}
+	expiry := clock.Calendar().SettledTime(at, jumpProbation)
 	options := txn.Options{Name: "find expired rows", ReadOnly: true, AsOf: at}
 	err = s.node.DB.Run(ctx, options, func(ctx context.Context, x *txn.Txn) (err error) {
 		env := &exec.Env{

@@ -108,7 +108,7 @@ func (c *coordinator) protection(p *Progress) *retention.Protection {
 }
 
 func (c *coordinator) checkRetained(p *Progress) error {
-	if !c.node.DB.Clock().HasPassed(p.Expires) {
+	if !c.node.DB.Clock().HasPassed(p.Resolved, p.Expires) {
 		return nil
 	}
 	return rowfeed.ErrCollected().

@@ -68,6 +68,10 @@ func (s *Slot) Expires() time.Time {
 	return s.Confirmed.Timestamp().Time().Add(KeepHistory)
 }
 
+func (s *Slot) hasExpired(clock *hlc.Clock) bool {
+	return clock.HasPassed(s.Confirmed.Timestamp(), s.Expires())
+}
+
 func (s *Slot) protection() *retention.Protection {
 	return &retention.Protection{
 		Spans: rowfeed.Protected(s.Database, nil), Timestamp: s.Confirmed.Timestamp(), Owner: "slot " + s.Name,
@@ -278,7 +282,7 @@ func (s Slots) Claim(ctx context.Context, name string, database catalog.ID, pid 
 		case slot.Database != database:
 			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 				"replication slot %q was not created in this database", name)
-		case s.Source.DB.Clock().HasPassed(slot.Expires()):
+		case slot.hasExpired(s.Source.DB.Clock()):
 			return lost(name)
 		case slot.Mark != before.Mark:
 			return pgerror.Newf(pgerror.ObjectInUse, "replication slot %q has been taken by another session", name)
@@ -371,7 +375,7 @@ func (c *Claim) write(ctx context.Context, fn func(context.Context, *txn.Txn, *S
 		switch {
 		case stored.Token != slot.Token:
 			return pgerror.Newf(pgerror.ObjectInUse, "replication slot %q has been taken by another session", name)
-		case c.slots.Source.DB.Clock().HasPassed(stored.Expires()):
+		case stored.hasExpired(c.slots.Source.DB.Clock()):
 			return lost(name)
 		}
 		return fn(ctx, t, &slot)

@@ -42,7 +42,7 @@ func ShownSlots(ctx context.Context, s feature.Session) (rows []catalog.Replicat
 		rows = append(rows, catalog.ReplicationSlot{
 			Name: slot.Name, Plugin: slot.Plugin, Database: slot.Database, Temporary: slot.Temporary, PID: slot.PID,
 			Confirmed: uint64(slot.Confirmed), Sender: slot.Sender,
-			Lost: s.Node().DB.Clock().HasPassed(slot.Expires()) || !history.Contains(slot.Mark),
+			Lost: slot.hasExpired(s.Node().DB.Clock()) || !history.Contains(slot.Mark),
 		})
 	}
 	return rows, err
