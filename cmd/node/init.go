@@ -51,6 +51,8 @@ type ballot struct {
 	// Open is set while the node has an empty store and waits for a cluster.
 	Open bool      `json:"open"`
 	Own  candidacy `json:"own"` // empty unless the node is a candidate
+	// Clock is the system time of the response, in nanoseconds.
+	Clock int64 `json:"clock"`
 }
 
 func (b *ballot) grants(r *voteRequest) bool {
@@ -102,7 +104,9 @@ func (n *Node) handleVote(_ context.Context, r *voteRequest) (*ballot, error) {
 			return nil, err
 		}
 	}
-	return new(n.voter.ballot), nil
+	response := n.voter.ballot
+	response.Clock = n.config.Clock()
+	return &response, nil
 }
 
 func (n *Node) pledgeLocked(p pledge) error {
@@ -202,13 +206,13 @@ func (n *Node) withdraw(ctx context.Context, own candidacy) {
 	calls.Wait()
 }
 
-var errSilentVoter = errors.New("does not answer")
+var errNoVote = errors.New("has not voted")
 
 func (n *Node) collectVotes(ctx context.Context, own candidacy, needed int) error {
 	var silent []error
 	for _, address := range slices.Sorted(slices.Values(n.config.Join)) {
 		err := n.obtainVote(ctx, address, own)
-		if errors.Is(err, errSilentVoter) {
+		if errors.Is(err, errNoVote) {
 			silent = append(silent, err)
 		} else if err != nil {
 			return err
@@ -226,10 +230,13 @@ func (n *Node) obtainVote(ctx context.Context, address string, own candidacy) er
 		b, err := n.askVoter(ctx, address, request)
 		switch {
 		case err != nil:
-			return fmt.Errorf("%s %w: %w", address, errSilentVoter, err)
+			return fmt.Errorf("%s %w: %w", address, errNoVote, err)
 		case !b.Open:
 			return fmt.Errorf("the node at %s belongs to a cluster already, or is still opening its store; "+
 				"this node joins that cluster as soon as a majority of its nodes run", address)
+		case time.Duration(n.config.Clock()-b.Clock) > silentAfter+n.config.MaxOffset:
+			// The first node sets the time by itself, and timestamps cannot return from the future.
+			return fmt.Errorf("%s %w: this node's clock is ahead of its own; correct the clocks", address, errNoVote)
 		case b.Vote == own:
 			return nil
 		}
