@@ -88,6 +88,8 @@ func (g *greeter) admit(peer *roster.Greeting) (membership context.Context, _ er
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	acknowledged := func() roster.Run { return g.roster.Member(g.node.identity.Node).Lineage.Current() }
+	before := acknowledged()
 	verdict := g.roster.Admit(peer)
 	if verdict != roster.Admitted {
 		return nil, g.rejectLocked(peer, verdict)
@@ -104,6 +106,9 @@ func (g *greeter) admit(peer *roster.Greeting) (membership context.Context, _ er
 		run.Run = peer.Lineage.Current()
 		run.ctx, run.cancel = context.WithCancel(context.Background())
 		g.runs[peer.Node] = run
+	}
+	// After a restart, the node must know that a member has accepted this copy of its store.
+	if !known || acknowledged() != before {
 		select {
 		case g.metNewRun <- struct{}{}:
 		default:
