@@ -135,7 +135,7 @@ func (g *greeter) rejectLocked(peer *roster.Greeting, verdict roster.Verdict) er
 			return err
 		}
 	case roster.SelfOutdated:
-		g.objectLocked(objection{peer, verdict})
+		g.objectLocked(objection{Witness: peer})
 	case roster.OtherCluster:
 		if faultinject.Broken(faultinject.StrangersAreIgnored) {
 			n.fail(brokenRule, err)

@@ -93,19 +93,27 @@ func (n *Node) introduce(ctx context.Context) error {
 
 // awaitConsent returns the reachable members once no objection stands, however long that takes.
 func (n *Node) awaitConsent(ctx context.Context) ([]sighting, error) {
+	stored, err := n.loadObjections()
+	if err != nil {
+		return nil, err
+	}
 	for warnAt := time.Now().Add(joinWarnDelay); ; {
 		members, err := n.awaitWitnesses(ctx)
-		if err != nil || n.greeter.closeObjections() {
-			return members, err
+		mayGoOn := err == nil && n.greeter.closeObjections()
+		standing := n.greeter.standingObjections()
+		unsaved := n.saveObjections(stored, standing)
+		if err != nil || unsaved != nil || mayGoOn {
+			return members, cmp.Or(err, unsaved)
 		}
-		obstacle, err := n.answerObjection(ctx, n.greeter.standingObjections()[0])
+		stored = standing
+		obstacle, err := n.answerObjection(ctx, standing[0])
 		if err != nil {
 			return nil, err
 		}
 		if time.Now().After(warnAt) {
 			warnAt = time.Now().Add(joinWarnInterval)
 			n.config.Logger.Warn("the node keeps its replicas stopped", "reason", obstacle,
-				"hint", "keep all stores; see docs/how-to/recover.md; if the other node was wrong, restart this one")
+				"hint", "keep all stores, start the other nodes, and see docs/how-to/recover.md")
 		}
 		if err := sleep(ctx, retryInterval); err != nil {
 			return nil, err
@@ -175,7 +183,7 @@ func (n *Node) findMembers(ctx context.Context) (members []sighting, _ error) {
 		}
 		// A survivor is believed only at an address where the node looks for its cluster.
 		if verdict == roster.SelfLost {
-			n.greeter.object(objection{s.Greeting, verdict})
+			n.greeter.object(objection{Witness: s.Greeting, Lost: true})
 		}
 		_ = n.greeter.reject(s.Greeting, verdict) // The news of a decommissioning cancels ctx.
 	}

@@ -2,7 +2,10 @@ package node
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"slices"
 
@@ -12,10 +15,52 @@ import (
 )
 
 // objection is a peer's reason why a starting node must keep its replicas stopped. It stands until that peer answers as
-// a member, so that it outlasts the peer's restart. It is not stored, because the peer may be the one in the wrong.
+// a member, and outlasts the restarts of both. It has a file of its own, which the operator can remove if the peer is
+// in the wrong or is lost.
 type objection struct {
-	witness *roster.Greeting
-	verdict roster.Verdict // SelfOutdated or SelfLost
+	Witness *roster.Greeting `json:"witness"`
+	// Lost is set if a recovery has given the node up. Otherwise its store is an old copy.
+	Lost bool `json:"lost,omitempty"`
+}
+
+const objectionsFile = "objections.json"
+
+func (n *Node) objectionsPath() string {
+	return n.config.FS.PathJoin(n.config.StoreDir, objectionsFile)
+}
+
+// loadObjections raises the objections that stood when the node last stopped, and returns them.
+func (n *Node) loadObjections() (stored []objection, _ error) {
+	encoded, err := engine.ReadFile(n.config.FS, n.objectionsPath())
+	if err == nil {
+		err = json.Unmarshal(encoded, &stored)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("%s: %w", n.objectionsPath(), err)
+	}
+	for _, o := range stored {
+		if o.Witness == nil {
+			return nil, fmt.Errorf("%s names no witness", n.objectionsPath())
+		}
+		n.greeter.object(o)
+	}
+	return stored, nil
+}
+
+// saveObjections durably replaces the stored objections if they differ from the standing ones.
+func (n *Node) saveObjections(stored, standing []objection) error {
+	isSame := func(a, b objection) bool { return a.Witness.Node == b.Witness.Node && a.Lost == b.Lost }
+	switch {
+	case slices.EqualFunc(stored, standing, isSame):
+		return nil
+	case len(standing) == 0:
+		return errors.Join(n.config.FS.RemoveAll(n.objectionsPath()), engine.SyncDir(n.config.FS, n.config.StoreDir))
+	}
+	encoded, err := json.Marshal(standing)
+	if err != nil {
+		return err
+	}
+	return engine.WriteFile(n.config.FS, n.objectionsPath(), encoded)
 }
 
 func (g *greeter) object(o objection) {
@@ -26,9 +71,9 @@ func (g *greeter) object(o objection) {
 
 func (g *greeter) objectLocked(o objection) {
 	if g.objections == nil {
-		g.node.abandon(&RestartError{Cause: g.node.outdated(o.witness)}) // The replicas may have started.
-	} else if g.objections[o.witness.Node].verdict != roster.SelfOutdated {
-		g.objections[o.witness.Node] = o
+		g.node.abandon(&RestartError{Cause: g.node.outdated(o.Witness)}) // The replicas may have started.
+	} else if earlier, found := g.objections[o.Witness.Node]; !found || earlier.Lost {
+		g.objections[o.Witness.Node] = o
 	}
 }
 
@@ -59,7 +104,11 @@ func (g *greeter) closeObjections() bool {
 }
 
 func (o objection) String() string {
-	return fmt.Sprintf("node %d at %s objects to this store, because %s", o.witness.Node, o.witness.Address, o.verdict)
+	verdict := roster.SelfOutdated
+	if o.Lost {
+		verdict = roster.SelfLost
+	}
+	return fmt.Sprintf("node %d at %s objects to this store, because %s", o.Witness.Node, o.Witness.Address, verdict)
 }
 
 func (n *Node) outdated(witness *roster.Greeting) *engine.DamageError {
@@ -72,14 +121,14 @@ func (n *Node) outdated(witness *roster.Greeting) *engine.DamageError {
 // An old copy that has replaced the newer one has forgotten votes and writes, and is rebuilt like a damaged store if
 // the cluster can do without it. A copy at another address must not be, because that would decommission the original.
 func (n *Node) answerObjection(ctx context.Context, o objection) (obstacle string, _ error) {
-	if o.verdict == roster.SelfLost {
+	if o.Lost {
 		return o.String(), nil
 	}
-	cause := n.outdated(o.witness).Cause
+	cause := n.outdated(o.Witness).Cause
 	refusal := fmt.Errorf("store %s cannot be node %d: %w", n.config.StoreDir, n.identity.Node, cause)
 	switch {
-	case o.witness.Members[n.identity.Node].Address != n.rpcAddress:
-		return "", hint(refusal, "use the newer copy; to add a node, "+useNewStore)
+	case o.Witness.Members[n.identity.Node].Address != n.rpcAddress:
+		return "", hint(refusal, "use the newer copy, or see docs/how-to/recover.md; to add a node, "+useNewStore)
 	case n.config.SingleNode:
 		return "", hint(refusal, `use the newer copy, or run "cairn start" with --join to rebuild this one`)
 	}

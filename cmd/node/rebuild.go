@@ -88,7 +88,7 @@ func (n *Node) replaceDamagedStore(ctx context.Context, damage *engine.DamageErr
 		}
 	}
 	// The identity is moved last, because the store counts as damaged for as long as it has one.
-	kept, err := setAside(c.FS, c.StoreDir, append(dataEntries(), identityCopy, identityFile))
+	kept, err := setAside(c.FS, c.StoreDir, append(dataEntries(), objectionsFile, identityCopy, identityFile))
 	if err != nil {
 		return fmt.Errorf("moving the damaged files of store %s aside: %w", c.StoreDir, err)
 	}
@@ -167,13 +167,17 @@ func (n *Node) handleRetire(ctx context.Context, r *retireRequest) (*retireRespo
 	if err := n.checkServing(); err != nil {
 		return nil, err
 	}
-	known := r.Node != 0
+	known, member := r.Node != 0, n.directory.State().Members[r.Node]
 	switch {
 	case known && r.ClusterID != n.clusterID():
 		return nil, fmt.Errorf("this node belongs to cluster %s, not to cluster %s", n.clusterID(), r.ClusterID)
 	case n.directory.Live(r.Node):
 		// Either the node stopped a moment ago, or the sender has a damaged copy of a running node's store.
 		return nil, fmt.Errorf("node %d still appears to be running", r.Node)
+	case known && r.Address != "" && r.Address != member.RPCAddress && member.Membership == cluster.Active:
+		// The sender may have an incomplete copy of a healthy store.
+		return nil, fmt.Errorf(`node %d last ran at %s; if it is gone from there, run "cairn node decommission %[1]d"`,
+			r.Node, member.RPCAddress)
 	case r.Address != "" && !n.reaches(ctx, r.Address, r.Token):
 		// The sender may be the clone of a machine that is only restarting.
 		return nil, fmt.Errorf("%s does not lead to the node that advertises it; check --advertise-rpc", r.Address)

@@ -92,6 +92,6 @@ func (c *Config) namesFileIn(path string) bool {
 func storeEntries() []string {
 	return slices.Concat(dataEntries(), encryption.KeyringFiles(), []string{
 		identityFile, identityCopy, salvageDir, salvagedDir, salvageLock, "ballast", "incoming", "temporary",
-		chartsFile, chartsFile + ".new", peersFile, peersFile + ".new",
+		chartsFile, chartsFile + ".new", peersFile, peersFile + ".new", objectionsFile, objectionsFile + ".new",
 	})
 }

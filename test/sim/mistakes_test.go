@@ -68,6 +68,33 @@ func TestUnnoticedOldCopyCostsNoFurtherNode(t *testing.T) {
 	})
 }
 
+// TestObjectionOutlastsARestart restarts a noticed old copy beside a lagging node, while the witness is down.
+func TestObjectionOutlastsARestart(t *testing.T) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
+		witness, lagging, m := r.Machines()[0], r.Machines()[1], r.Machines()[2]
+		r.Await("all replicas have caught up", r.IsCaughtUp)
+		lagging.Kill()
+		old := m.Disk().Copy()
+		r.write(20, 100)
+		time.Sleep(4 * time.Second)
+		m.Kill()
+		m.Disk().Replace(old)
+		m.Start()
+		r.awaitHealth(m, http.StatusServiceUnavailable, "objects to this store")
+		time.Sleep(5 * time.Second)
+		witness.Kill()
+		m.Kill()
+		m.Start()
+		lagging.Start()
+		time.Sleep(30 * time.Second)
+		if m.Node() != nil || lagging.Node() != nil {
+			t.Fatal("two nodes serve without the acknowledged writes")
+		}
+		witness.Start()
+		r.must(r.start(m))
+	})
+}
+
 // TestNewNodeJoinsTheMajority has a stranger at the first of the --join addresses.
 func TestNewNodeJoinsTheMajority(t *testing.T) {
 	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {

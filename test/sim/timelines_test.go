@@ -304,11 +304,13 @@ func TestLeadRequiresCursors(t *testing.T) {
 			return fmt.Sprintf("SELECT cairn.create_changefeed('%s', since => '%019d.0000000000')", sink,
 				r.machine.Node().DB().Clock().Now().WallTime)
 		}
-		before := createFromNow()
-		time.Sleep(time.Second)
 		r.machine.Clock().Jump(-time.Hour)
 		time.Sleep(2 * time.Second)
-		expect(t, "a timestamp with a lead", sqltest.Run(t, r.conn, createFromNow()), "55000")
+		before := createFromNow()
+		time.Sleep(time.Second)
+		r.machine.Clock().Jump(-time.Minute) // This uses up the lead, as the start of an old copy would.
+		time.Sleep(2 * time.Second)
+		expect(t, "a timestamp that may have recurred", sqltest.Run(t, r.conn, createFromNow()), "55000")
 		r.rows(before)
 	})
 }

@@ -114,13 +114,11 @@ func (k *Keeper) WasRunning(ctx context.Context, at hlc.Timestamp) (bool, error)
 }
 
 // mayRecur reports whether a store that was put back may have passed through a timestamp of its lost history again.
-// With a lead, a store resumes at its stored time, and the lost history can be ahead of that by up to the lead.
+// With a lead, a store resumes at its stored time, and the lost history is ahead of that by the lead that is used up.
 func mayRecur(c hlc.Calendar, at hlc.Timestamp) bool {
-	for i, period := range c {
-		if period.Lead == 0 || at.WallTime < period.To {
-			continue
-		}
-		if i == len(c)-1 || at.Add(-period.Lead).WallTime <= c[i+1].To {
+	for i, resumed := range c {
+		usedUp := c[:i].Last().Lead - resumed.Lead
+		if resumed.To <= at.WallTime && at.Add(-usedUp).WallTime < resumed.To {
 			return true
 		}
 	}

@@ -125,7 +125,7 @@ func (v *Inventory) Choose(own Lineage, name string, at hlc.Timestamp) (Lineage,
 		return v.chooseAmong(candidates, at)
 	}
 	hasOwn := slices.ContainsFunc(v.backups, func(e Entry) bool { return e.Manifest != nil && own.Has(e.Manifest) })
-	if hasOwn && v.covers(own, at) {
+	if hasOwn && !at.IsEmpty() && v.covers(own, at) {
 		return own, nil
 	}
 	// A restored cluster may take over the location of its original, so the newest backup decides between clusters.

@@ -50,7 +50,7 @@ func TestChoiceOfClusterIgnoresTheLead(t *testing.T) {
 		own  string
 		at   int
 		want string
-	}{{"new", 0, "new"}, {"old", 0, "old"}, {"third", 0, "new"}, {"new", 10, "old"}, {"old", 20, "new"}} {
+	}{{"new", 0, "new"}, {"old", 0, "new"}, {"third", 0, "new"}, {"new", 10, "old"}, {"old", 20, "new"}} {
 		if l, err := v.Choose(Lineage{Cluster: c.own}, "", second(c.at)); err != nil || l.Cluster != c.want {
 			t.Errorf("%+v: got %q, %v", c, l.Cluster, err)
 		}
