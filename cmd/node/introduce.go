@@ -113,7 +113,7 @@ func (n *Node) awaitConsent(ctx context.Context) ([]sighting, error) {
 		if time.Now().After(warnAt) {
 			warnAt = time.Now().Add(joinWarnInterval)
 			n.config.Logger.Warn("the node keeps its replicas stopped", "reason", obstacle,
-				"hint", "keep all stores, start the other nodes, and see docs/how-to/recover.md")
+				"hint", "keep all stores, start the other nodes, and see "+objectionsFile+" in docs/how-to/recover.md")
 		}
 		if err := sleep(ctx, retryInterval); err != nil {
 			return nil, err
@@ -187,6 +187,7 @@ func (n *Node) findMembers(ctx context.Context) (members []sighting, _ error) {
 		}
 		_ = n.greeter.reject(s.Greeting, verdict) // The news of a decommissioning cancels ctx.
 	}
+	n.greeter.withdrawLaterWitnesses(members)
 	return members, context.Cause(ctx)
 }
 

@@ -21,6 +21,8 @@ type objection struct {
 	Witness *roster.Greeting `json:"witness"`
 	// Lost is set if a recovery has given the node up. Otherwise its store is an old copy.
 	Lost bool `json:"lost,omitempty"`
+	// loaded is set until the witness has repeated a stored objection.
+	loaded bool
 }
 
 const objectionsFile = "objections.json"
@@ -35,13 +37,15 @@ func (n *Node) loadObjections() (stored []objection, _ error) {
 	if err == nil {
 		err = json.Unmarshal(encoded, &stored)
 	}
+	if err == nil && slices.ContainsFunc(stored, func(o objection) bool { return o.Witness == nil }) {
+		err = errors.New("an objection names no witness")
+	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%s: %w", n.objectionsPath(), err)
+		return nil, hint(fmt.Errorf("%s: %w", n.objectionsPath(), err),
+			"start the other nodes, so that they can check the store again, and then remove this file")
 	}
 	for _, o := range stored {
-		if o.Witness == nil {
-			return nil, fmt.Errorf("%s names no witness", n.objectionsPath())
-		}
+		o.loaded = true
 		n.greeter.object(o)
 	}
 	return stored, nil
@@ -81,6 +85,21 @@ func (g *greeter) withdrawObjection(witness kvpb.NodeID) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	delete(g.objections, witness)
+}
+
+// withdrawLaterWitnesses ends the objections of nodes that joined after the store was copied, once the whole cluster
+// has been put back: all known peers have consented, and one of them has the address of the witness.
+func (g *greeter) withdrawLaterWitnesses(consenting []sighting) {
+	for _, peer := range g.roster.Peers() {
+		if !slices.ContainsFunc(consenting, func(s sighting) bool { return s.node() == peer }) {
+			return
+		}
+	}
+	for _, o := range g.standingObjections() {
+		if slices.ContainsFunc(consenting, func(s sighting) bool { return s.address == o.Witness.Address }) {
+			g.withdrawObjection(o.Witness.Node)
+		}
+	}
 }
 
 // standingObjections returns the objections in the order of their witnesses.
@@ -126,8 +145,11 @@ func (n *Node) answerObjection(ctx context.Context, o objection) (obstacle strin
 	}
 	cause := n.outdated(o.Witness).Cause
 	refusal := fmt.Errorf("store %s cannot be node %d: %w", n.config.StoreDir, n.identity.Node, cause)
+	hasMoved := o.Witness.Members[n.identity.Node].Address != n.rpcAddress
 	switch {
-	case o.Witness.Members[n.identity.Node].Address != n.rpcAddress:
+	case hasMoved && o.loaded: // The witness may be about to start from a copy too.
+		return o.String(), nil
+	case hasMoved:
 		return "", hint(refusal, "use the newer copy, or see docs/how-to/recover.md; to add a node, "+useNewStore)
 	case n.config.SingleNode:
 		return "", hint(refusal, `use the newer copy, or run "cairn start" with --join to rebuild this one`)
