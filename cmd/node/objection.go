@@ -76,7 +76,7 @@ func (g *greeter) object(o objection) {
 func (g *greeter) objectLocked(o objection) {
 	if g.objections == nil {
 		g.node.abandon(&RestartError{Cause: g.node.outdated(o.Witness)}) // The replicas may have started.
-	} else if earlier, found := g.objections[o.Witness.Node]; !found || earlier.Lost {
+	} else if earlier, found := g.objections[o.Witness.Node]; !found || earlier.Lost || !o.Lost {
 		g.objections[o.Witness.Node] = o
 	}
 }
