@@ -32,7 +32,7 @@ func newTimekeeper(c *Config) *timekeeper.Keeper {
 
 // resumeClock sets the clock of a starting node, before its replicas are loaded. If too few peers have answered to
 // confirm the time, the node continues where it has stopped, as if it had only been suspended.
-func (n *Node) resumeClock() error {
+func (n *Node) resumeClock(ctx context.Context) error {
 	stored, err := raftstore.ReadTime(n.engines)
 	if err != nil {
 		return err
@@ -52,6 +52,10 @@ func (n *Node) resumeClock() error {
 	}
 	n.time.Advance(resumed, nil)
 	if n.identity.Node == 1 && !stored.HasPeers { // The store has the only replica of the first range.
+		// It has no restart wait, so a system clock that was set back a little would hide its last commits.
+		if err := sleep(ctx, time.Duration(stored.Latest-n.time.Now())); err != nil {
+			return err
+		}
 		voters.HasQuorum = func([]kvpb.NodeID) bool { return true }
 		n.time.Steer(voters, n.saveCalendar)
 	}

@@ -261,7 +261,7 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.introduce(ctx); err != nil {
 		return err
 	}
-	if err := n.resumeClock(); err != nil {
+	if err := n.resumeClock(ctx); err != nil {
 		return err
 	}
 	if err := n.adopt(); err != nil {

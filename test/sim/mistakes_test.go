@@ -95,6 +95,21 @@ func TestObjectionOutlastsARestart(t *testing.T) {
 	})
 }
 
+// TestCrashAndSmallSetBack checks that a single node resumes after its last commit if its clock is slightly behind.
+func TestCrashAndSmallSetBack(t *testing.T) {
+	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
+		m := r.Machines()[0]
+		time.Sleep(700 * time.Millisecond) // The store records its time once a second.
+		last := m.Node().DB().Clock().Now()
+		m.Kill()
+		m.Clock().Jump(-500 * time.Millisecond)
+		r.must(r.start(m))
+		if now := m.Node().DB().Clock().Now(); now.Less(last) {
+			t.Errorf("the clock has gone back from %s to %s", last, now)
+		}
+	})
+}
+
 // TestNewNodeJoinsTheMajority has a stranger at the first of the --join addresses.
 func TestNewNodeJoinsTheMajority(t *testing.T) {
 	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {

@@ -42,10 +42,10 @@ var scenarios = []Scenario{
 		Plan:  nemesis.Plan{Faults: []nemesis.Fault{nemesis.Split}, Operate: 500 * time.Millisecond},
 	},
 	{
-		Name: "one node, crashes", Nodes: 1, Workloads: mixedLevels, Clients: 8, For: 10 * time.Second,
+		Name: "one node, crashes", Nodes: 1, Workloads: mixedLevels, Clients: 8, For: 30 * time.Second,
 		Think: 10 * time.Millisecond,
 		Plan: nemesis.Plan{
-			Faults: []nemesis.Fault{nemesis.Split, nemesis.Merge, nemesis.KillSyncing}, Pause: time.Second,
+			Faults: []nemesis.Fault{nemesis.Split, nemesis.Merge, nemesis.KillSyncing}, Pause: 4 * time.Second,
 			Last: 500 * time.Millisecond, Operate: 100 * time.Millisecond,
 		},
 	},
