@@ -2,7 +2,6 @@ package raftstore
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -31,16 +30,11 @@ func ReadTime(e *engine.Engines) (StoredTime, error) {
 		return StoredTime{}, fmt.Errorf("reading the store liveness state: %w", err)
 	}
 	t := StoredTime{Earliest: state.Horizon.Now.WallTime, Latest: state.Horizon.Until.WallTime, HasPeers: state.Own.Met}
-	value, closer, err := e.Log.Get(logKey(0, calendarKind))
-	if errors.Is(err, pebble.ErrNotFound) {
-		return t, nil
-	}
+	err = get(e.Log, logKey(0, calendarKind), func(b []byte) error { return json.Unmarshal(b, &t.Calendar) })
 	if err != nil {
 		return t, fmt.Errorf("reading the corrections of the clock: %w", err)
 	}
-	defer closer.Close()
-	err = json.Unmarshal(value, &t.Calendar)
-	return t, err
+	return t, nil
 }
 
 // WriteCalendar durably replaces the store's calendar. The store may be open.
@@ -49,8 +43,5 @@ func WriteCalendar(e *engine.Engines, c hlc.Calendar) error {
 	if err != nil {
 		return err
 	}
-	batch := e.Log.NewBatch()
-	defer batch.Close()
-	_ = batch.Set(logKey(0, calendarKind), value, nil) // Commit reports any error.
-	return e.Log.Commit(batch, pebble.Sync)
+	return e.Log.Set(logKey(0, calendarKind), value, pebble.Sync)
 }

@@ -2,10 +2,8 @@ package node
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -15,7 +13,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/rpc"
-	"github.com/cairndb/cairn/raftstore/engine"
 )
 
 // A node creates a cluster only with its own vote and those of a majority of its --join addresses, and only if none
@@ -71,17 +68,11 @@ func (v *voter) update(change func(*ballot)) {
 	change(&v.ballot)
 }
 
-func (n *Node) votePath() string { return n.config.FS.PathJoin(n.config.StoreDir, voteFile) }
-
 // openBallot lets the node vote.
 func (n *Node) openBallot() error {
 	var stored pledge
-	encoded, err := engine.ReadFile(n.config.FS, n.votePath())
-	if err == nil {
-		err = json.Unmarshal(encoded, &stored)
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s: %w", n.votePath(), err)
+	if err := n.sideFile(voteFile).read(&stored); err != nil {
+		return err
 	}
 	n.voter.update(func(b *ballot) { b.Open, b.pledge = true, stored })
 	return nil
@@ -93,7 +84,7 @@ func (n *Node) closeBallot(id *identity) error {
 	if err := writeIdentity(n.config.FS, n.config.StoreDir, *id); err != nil {
 		return err
 	}
-	return n.config.FS.RemoveAll(n.votePath())
+	return n.sideFile(voteFile).remove()
 }
 
 func (n *Node) handleVote(_ context.Context, r *voteRequest) (*ballot, error) {
@@ -110,10 +101,7 @@ func (n *Node) handleVote(_ context.Context, r *voteRequest) (*ballot, error) {
 }
 
 func (n *Node) pledgeLocked(p pledge) error {
-	encoded, err := json.Marshal(p)
-	if err == nil {
-		err = engine.WriteFile(n.config.FS, n.votePath(), encoded)
-	}
+	err := n.sideFile(voteFile).write(p)
 	if err == nil {
 		n.voter.ballot.pledge = p
 	}

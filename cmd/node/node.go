@@ -188,6 +188,9 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 		if starting.Err() != nil && ctx.Err() == nil {
 			err = context.Cause(starting)
 		}
+		if late, ok := errors.AsType[*lateObjection](err); ok {
+			err = errors.Join(err, n.saveObjections(nil, []objection{late.objection}))
+		}
 		n.close()
 		if n.initAnswer != nil {
 			n.initAnswer <- err

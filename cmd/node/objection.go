@@ -2,10 +2,7 @@ package node
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"slices"
 
@@ -27,21 +24,23 @@ type objection struct {
 
 const objectionsFile = "objections.json"
 
-func (n *Node) objectionsPath() string {
-	return n.config.FS.PathJoin(n.config.StoreDir, objectionsFile)
+// lateObjection ends a start whose replicas may be running already. Start stores the objection.
+type lateObjection struct {
+	objection objection
+	cause     error
 }
+
+func (e *lateObjection) Error() string { return e.cause.Error() }
 
 // loadObjections raises the objections that stood when the node last stopped, and returns them.
 func (n *Node) loadObjections() (stored []objection, _ error) {
-	encoded, err := engine.ReadFile(n.config.FS, n.objectionsPath())
-	if err == nil {
-		err = json.Unmarshal(encoded, &stored)
-	}
+	file := n.sideFile(objectionsFile)
+	err := file.read(&stored)
 	if err == nil && slices.ContainsFunc(stored, func(o objection) bool { return o.Witness == nil }) {
-		err = errors.New("an objection names no witness")
+		err = fmt.Errorf("%s: an objection names no witness", file.path())
 	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, hint(fmt.Errorf("%s: %w", n.objectionsPath(), err),
+	if err != nil {
+		return nil, hint(err,
 			"start the other nodes, so that they can check the store again, and then remove this file")
 	}
 	for _, o := range stored {
@@ -58,13 +57,9 @@ func (n *Node) saveObjections(stored, standing []objection) error {
 	case slices.EqualFunc(stored, standing, isSame):
 		return nil
 	case len(standing) == 0:
-		return errors.Join(n.config.FS.RemoveAll(n.objectionsPath()), engine.SyncDir(n.config.FS, n.config.StoreDir))
+		return n.sideFile(objectionsFile).remove()
 	}
-	encoded, err := json.Marshal(standing)
-	if err != nil {
-		return err
-	}
-	return engine.WriteFile(n.config.FS, n.objectionsPath(), encoded)
+	return n.sideFile(objectionsFile).write(standing)
 }
 
 func (g *greeter) object(o objection) {
@@ -75,7 +70,7 @@ func (g *greeter) object(o objection) {
 
 func (g *greeter) objectLocked(o objection) {
 	if g.objections == nil {
-		g.node.abandon(&RestartError{Cause: g.node.outdated(o.Witness)}) // The replicas may have started.
+		g.node.abandon(&RestartError{Cause: &lateObjection{o, g.node.outdated(o.Witness)}})
 	} else if earlier, found := g.objections[o.Witness.Node]; !found || earlier.Lost || !o.Lost {
 		g.objections[o.Witness.Node] = o
 	}

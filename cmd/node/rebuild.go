@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -220,20 +219,13 @@ type lastPeers struct {
 	Addresses []string `json:"addresses"`
 }
 
-func (n *Node) peersPath() string { return n.config.FS.PathJoin(n.config.StoreDir, peersFile) }
-
 func (n *Node) writePeers(addresses []string) error {
-	encoded, err := json.Marshal(lastPeers{n.clusterID(), n.rpcAddress, addresses})
-	if err != nil {
-		return err
-	}
-	return engine.WriteFile(n.config.FS, n.peersPath(), encoded)
+	return n.sideFile(peersFile).write(lastPeers{n.clusterID(), n.rpcAddress, addresses})
 }
 
 // readPeers returns nothing if the file is unreadable, or if the store has moved and may therefore be a copy.
 func (n *Node) readPeers() (last lastPeers) {
-	encoded, err := engine.ReadFile(n.config.FS, n.peersPath())
-	if err != nil || json.Unmarshal(encoded, &last) != nil || last.Self != n.rpcAddress {
+	if n.sideFile(peersFile).read(&last) != nil || last.Self != n.rpcAddress {
 		return lastPeers{}
 	}
 	return last

@@ -15,7 +15,7 @@ func TestPeersOfAMovedOrDamagedFileAreIgnored(t *testing.T) {
 		`{"self":"c","addresses":["b"]}`: 0,
 		`{"self":"a","addresses":["b"`:   0,
 	} {
-		if err := engine.WriteFile(n.config.FS, n.peersPath(), []byte(content)); err != nil {
+		if err := engine.WriteFile(n.config.FS, n.sideFile(peersFile).path(), []byte(content)); err != nil {
 			t.Fatal(err)
 		}
 		if got := n.readPeers().Addresses; len(got) != want {

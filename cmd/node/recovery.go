@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"slices"
 	"time"
@@ -19,7 +17,6 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/raftstore/engine"
 )
 
 // A recovery from the permanent loss of quorum has four steps:
@@ -250,7 +247,7 @@ func (n *Node) handleRecover(ctx context.Context, r *Recovery) (*recoverResponse
 	if err := n.engines.Flush(ctx); err != nil {
 		return nil, err
 	}
-	if err := n.writeRecovery(r); err != nil {
+	if err := n.sideFile(recoveryFile).write(r); err != nil {
 		return nil, err
 	}
 	n.acceptedPlan = r.ID
@@ -262,47 +259,26 @@ func (n *Node) handleRecover(ctx context.Context, r *Recovery) (*recoverResponse
 	return &recoverResponse{}, nil
 }
 
-func (n *Node) recoveryPath() string { return n.config.FS.PathJoin(n.config.StoreDir, recoveryFile) }
-
-func (n *Node) writeRecovery(r *Recovery) error {
-	encoded, err := json.Marshal(r)
-	if err != nil {
-		return err
-	}
-	return engine.WriteFile(n.config.FS, n.recoveryPath(), encoded)
-}
-
-func (n *Node) removeRecovery() error {
-	if err := n.config.FS.Remove(n.recoveryPath()); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	return engine.SyncDir(n.config.FS, n.config.StoreDir)
-}
-
 // applyRecovery applies the stored plan, if there is one, and sets n.recovery.
 func (n *Node) applyRecovery() error {
-	encoded, err := engine.ReadFile(n.config.FS, n.recoveryPath())
-	if errors.Is(err, fs.ErrNotExist) {
+	var r *Recovery
+	if err := n.sideFile(recoveryFile).read(&r); err != nil {
+		return hint(err, "delete the file and run cairn recover again")
+	}
+	if r == nil {
 		return nil
-	}
-	r := &Recovery{}
-	if err == nil {
-		err = json.Unmarshal(encoded, r)
-	}
-	if err != nil {
-		return hint(fmt.Errorf("%s: %w", n.recoveryPath(), err), "delete the file and run cairn recover again")
 	}
 	if !r.Applied {
 		err := raftstore.ApplyRecovery(n.engines, n.identity.Store, &r.RecoveryPlan)
 		if errors.Is(err, raftstore.ErrPlanOutdated) {
 			n.config.Logger.Error("the recovery plan was not applied", "error", err, "hint", "run cairn recover again")
-			return n.removeRecovery()
+			return n.sideFile(recoveryFile).remove()
 		}
 		if err != nil {
 			return fmt.Errorf("applying the recovery plan: %w", err)
 		}
 		r.Applied = true
-		if err := n.writeRecovery(r); err != nil {
+		if err := n.sideFile(recoveryFile).write(r); err != nil {
 			return err
 		}
 		n.config.Logger.Warn("applied a recovery plan; acknowledged writes may have been lost", "plan", r.ID)
@@ -341,7 +317,7 @@ func (n *Node) finishRecovery(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return n.removeRecovery()
+	return n.sideFile(recoveryFile).remove()
 }
 
 // skipUsedIDs advances the ID counters, whose last increments may have been lost while the IDs are in use. For example,

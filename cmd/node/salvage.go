@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -232,11 +231,8 @@ func (s *Salvage) Commit() (kept string, err error) {
 // install moves a committed working copy into place. It can be repeated after an interruption.
 func (s *Salvage) install() (kept string, err error) {
 	// The node finishes this recovery when it starts, so that backups and streams learn that data may have been lost.
-	recovery, err := json.Marshal(Recovery{ID: uuid.NewString(), Survivors: []Survivor{s.node}, Applied: true})
-	if err != nil {
-		return "", err
-	}
-	if err := engine.WriteFile(s.fs, s.fs.PathJoin(s.dir, recoveryFile), recovery); err != nil {
+	recovery := Recovery{ID: uuid.NewString(), Survivors: []Survivor{s.node}, Applied: true}
+	if err := (sideFile{s.fs, s.dir, recoveryFile}).write(recovery); err != nil {
 		return "", err
 	}
 	from := s.fs.PathJoin(s.dir, salvagedDir)
