@@ -28,6 +28,7 @@ clients again after a restart.
 
 If another node is still catching up after an outage, stopping this one would
 make data unavailable. The command waits for that too, and fails after --timeout.
+It also fails if too few other nodes are running.
 
 Without an ID, the node at --host is drained.
 
@@ -94,10 +95,11 @@ func reportDrained(out io.Writer, status *node.DrainStatus) error {
 			Hint: "run the command again, or stop the node: the leases then move within seconds",
 		}
 	case status.Vital > 0:
-		fmt.Fprintf(out, "node %d: drained, but too few other nodes serve: stopping it makes %d ranges unavailable\n",
-			status.Node, status.Vital)
-	default:
-		fmt.Fprintf(out, "node %d: drained; it can be stopped\n", status.Node)
+		return &node.HintError{
+			Err:  fmt.Errorf("node %d is drained, but stopping it makes %d ranges unavailable", status.Node, status.Vital),
+			Hint: "start the other nodes first, unless you are stopping the whole cluster",
+		}
 	}
+	fmt.Fprintf(out, "node %d: drained; it can be stopped\n", status.Node)
 	return nil
 }
