@@ -52,6 +52,7 @@ func (n *injection) makeMistake(mistake func(*injection) error) {
 		err = mistake(n)
 	}
 	if err == nil {
+		n.disturbRepair()
 		err = n.awaitService()
 	}
 	if err != nil {
@@ -59,16 +60,32 @@ func (n *injection) makeMistake(mistake func(*injection) error) {
 	}
 }
 
+// chosen reports whether to combine a mistake with another fault of the plan.
+func (n *injection) chosen(f Fault) bool { return n.sometimes() && slices.Contains(n.plan.Faults, f) }
+
+// disturbRepair cuts off and crashes nodes while the cluster is getting over a mistake.
+func (n *injection) disturbRepair() {
+	n.cluster.Heal()
+	if n.chosen(Partition) {
+		n.sleep(copyAge)
+		n.cut(Partition)
+	}
+	if n.chosen(Kill) {
+		n.sleep(copyAge)
+		n.anyMachine().Kill()
+	}
+	n.last()
+}
+
 // degrade begins some of the plan's faults that stop no node. They last until the cluster is healed.
 func (n *injection) degrade() {
-	chosen := func(f Fault) bool { return n.sometimes() && slices.Contains(n.plan.Faults, f) }
-	if chosen(BadMessages) {
+	if n.chosen(BadMessages) {
 		n.cluster.SetMessageFaults(cluster.MessageFaults{Lost: 10, Doubled: 10, Late: 10, LateBy: time.Second / 5})
 	}
-	if chosen(SlowDisk) {
+	if n.chosen(SlowDisk) {
 		n.anyMachine().Disk().SetSyncTime(upTo(n.random, 80*time.Millisecond))
 	}
-	if chosen(SlowLinks) {
+	if n.chosen(SlowLinks) {
 		quality := network.Quality{Latency: time.Millisecond, Jitter: upTo(n.random, 20*time.Millisecond)}
 		n.eachLink(func(from, to string) { n.cluster.Network.SetQuality(from, to, quality) })
 	}
@@ -241,10 +258,16 @@ func (n *injection) reuseAddress() error {
 		return err
 	}
 	n.last()
-	if !recovered { // A node that starts must take a recovered copy at its original's address for a survivor.
-		for _, m := range []*cluster.Machine{b, c}[:n.random.IntN(3)] {
-			m.Kill()
-		}
+	restarted := []*cluster.Machine{b, c}[:n.random.IntN(3)]
+	for _, m := range restarted {
+		m.Kill()
+	}
+	if recovered && len(restarted) > 0 {
+		// To a starting node, this is exactly a recovery that has given it up. It may wait until the original returns.
+		b.Start()
+		c.Start()
+		time.Sleep(2 * copyAge)
+		return errors.Join(b.Failure(), c.Failure(), stranger.Failure())
 	}
 	return errors.Join(n.awaitReady(b, c), stranger.Failure())
 }
