@@ -93,10 +93,10 @@ func (s *Session) releaseTicket() {
 	}
 }
 
-// awaitShare waits until the node knows the time and the session's role is within its share of the processors. That
+// awaitTurn waits until the node knows the time and the session's role is within its share of the processors. That
 // precedes parsing, or invalid statements would never pay their debt. A request that ends a transaction does not wait,
-// because it frees locks. The only error is that of ctx.
-func (s *Session) awaitShare(ctx context.Context, text string) error {
+// because it frees locks. The error is that of ctx or hlc.ErrUnconfirmed.
+func (s *Session) awaitTurn(ctx context.Context, text string) error {
 	if err := s.awaitClock(ctx); err != nil {
 		return err
 	}

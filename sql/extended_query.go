@@ -17,7 +17,7 @@ import (
 func (s *Session) runExtended(text string, step func(ctx context.Context) error) error {
 	ctx := s.beginRequest(text)
 	defer s.endRequest()
-	err := s.awaitShare(ctx, text)
+	err := s.awaitTurn(ctx, text)
 	if err == nil {
 		err = s.catchPanic(func() error { return step(ctx) })
 	}

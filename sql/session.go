@@ -186,7 +186,7 @@ func (s *Session) timeTransaction(inTransaction bool) {
 }
 
 // beginRequest begins the work for a protocol message. It sets the statement timestamp, updates pg_stat_activity and
-// starts the statement timeout. Cancel requests cancel the returned context. A client's request must call awaitShare
+// starts the statement timeout. Cancel requests cancel the returned context. A client's request must call awaitTurn
 // before it does any work.
 func (s *Session) beginRequest(text string) context.Context {
 	s.server.statements.Add(1)

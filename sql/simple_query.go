@@ -23,7 +23,7 @@ func (s *Session) Query(text string) error {
 	s.prepared.remove("")
 	s.tx.replay.deliver()
 	err = s.catchPanic(func() error {
-		if err := s.awaitShare(ctx, text); err != nil {
+		if err := s.awaitTurn(ctx, text); err != nil {
 			return err
 		}
 		if s.request.Replication {
