@@ -3,6 +3,7 @@ package schemachange
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -103,9 +104,11 @@ func (env *Env) deleteExpired(ctx context.Context, t *catalog.Table) error {
 		}
 	}
 	deleted, err := env.deleteExpiredPages(ctx, t, separate)
-	switch {
-	case err != nil || deleted == 0:
+	if err != nil || deleted == 0 {
 		return err
+	}
+	env.warnIfClockHasJumped(t, deleted)
+	switch {
 	case !separate:
 		env.tx.kv.Step()
 		return nil
@@ -114,6 +117,21 @@ func (env *Env) deleteExpired(ctx context.Context, t *catalog.Table) error {
 		return env.catalog.StaleDescriptorError(t.ID)
 	}
 	return env.tx.kv.MoveToPresent(ctx)
+}
+
+// JumpProbation is how long the cluster must run after a jump of its clocks before the TTL job relies on that jump.
+const JumpProbation = time.Hour
+
+// warnIfClockHasJumped tells the user how to undo a deletion that the TTL job would not have made yet. The statement
+// cannot be refused instead, because each restart of a single node looks like a jump.
+func (env *Env) warnIfClockHasJumped(t *catalog.Table, deleted int) {
+	clock := env.tx.db.Clock()
+	now := clock.Now()
+	jump := clock.TimeOf(now).Sub(clock.Calendar().SettledTime(now, JumpProbation))
+	if jump >= time.Minute {
+		env.report.warning(pgerror.Warning, "deleted %d expired rows of table %q after the clock skipped %s; "+
+			"if the clock is wrong, correct it and use cairn.flashback", deleted, t.Name, jump.Round(time.Second))
+	}
 }
 
 func (env *Env) deleteExpiredPages(ctx context.Context, t *catalog.Table, separate bool) (total int, err error) {

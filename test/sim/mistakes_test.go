@@ -297,3 +297,28 @@ func TestOnlyTheMachineAtItsAddressRebuildsANode(t *testing.T) {
 		}
 	})
 }
+
+func TestFlashbackUndoesExpiryByAWrongClock(t *testing.T) {
+	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
+		m := r.Machines()[0]
+		conn := r.connect(m)
+		defer conn.Close(t.Context())
+		run := func(statement string) int64 {
+			tag, err := conn.Exec(t.Context(), statement)
+			r.must(err)
+			time.Sleep(5 * time.Second)
+			return tag.RowsAffected()
+		}
+		run("CREATE TABLE tokens (id int PRIMARY KEY, issued timestamptz) WITH (ttl = '1 hour', ttl_column = issued)")
+		run("INSERT INTO tokens VALUES (1, now())")
+		before := time.Now().Add(-time.Second).Format(time.RFC3339Nano)
+		m.Clock().Jump(48 * time.Hour)
+		run("ALTER TABLE tokens RESET (ttl)")
+		m.Clock().Settle()
+		lost := run("TABLE tokens") == 0
+		run(fmt.Sprintf("SELECT * FROM cairn.flashback('%s', '{tokens}')", before))
+		if rows := run("TABLE tokens"); !lost || rows != 1 {
+			t.Errorf("the row was deleted: %t; the flashback has restored %d rows", lost, rows)
+		}
+	})
+}

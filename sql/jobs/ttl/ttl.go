@@ -22,6 +22,7 @@ import (
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -263,16 +264,13 @@ func (s *Service) takeTurn(ctx context.Context, t table, status *Status) error {
 	return nil
 }
 
-// jumpProbation is how long the cluster must run after a jump of its clocks before rows are deleted because of it.
-const jumpProbation = time.Hour
-
 // find returns the expired rows in the next page of a pass, and the position after it.
 func (s *Service) find(ctx context.Context, t table, status *Status) (rowKeys [][]byte, next []byte, err error) {
 	began := s.now()
 	clock := s.node.DB.Clock()
 	at := clock.Now().Add(-readAge)
 	// A jump of the clocks hides rows at once, but they are deleted only if it lasts.
-	expiry := clock.Calendar().SettledTime(at, jumpProbation)
+	expiry := clock.Calendar().SettledTime(at, schemachange.JumpProbation)
 	options := txn.Options{Name: "find expired rows", ReadOnly: true, AsOf: at}
 	err = s.node.DB.Run(ctx, options, func(ctx context.Context, x *txn.Txn) (err error) {
 		env := &exec.Env{

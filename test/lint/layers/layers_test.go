@@ -103,8 +103,8 @@ var allowed = map[string][]string{
 		"sql/types/vector", "txn",
 	},
 	"sql/jobs/ttl": {
-		"sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs", "sql/pgerror", "sql/types",
-		"txn",
+		"sql/catalog", "sql/catalog/systemtable", "sql/exec", "sql/feature", "sql/jobs", "sql/pgerror",
+		"sql/schemachange", "sql/types", "txn",
 	},
 	"sql/jobs/vacuum": {
 		"sql/catalog", "sql/exec", "sql/feature", "sql/jobs", "sql/jobs/analyze", "sql/parser", "sql/pgerror",
