@@ -224,6 +224,9 @@ func (c *tableChange) addSequence(
 	for _, o := range options {
 		if o.Kind == parser.SequenceName && len(o.Names) > 0 {
 			q.Name = o.Names[len(o.Names)-1]
+			if err := c.checkSequenceSchema(ctx, o.Names); err != nil {
+				return err
+			}
 		}
 	}
 	if q.Name == "" {
@@ -242,6 +245,23 @@ func (c *tableChange) addSequence(
 	column.Default = bind.NextValue(id)
 	c.sequences = append(c.sequences, q)
 	return nil
+}
+
+// checkSequenceSchema returns an error if SEQUENCE NAME names another schema than that of the table. The errors are
+// those of PostgreSQL, which creates the sequence and then looks for the table beside it.
+func (c *tableChange) checkSequenceSchema(ctx context.Context, names []string) error {
+	if len(names) < 2 {
+		return nil
+	}
+	schema, err := c.env.objects.schemaNamed(ctx, names[len(names)-2])
+	if err != nil || schema.ID == c.table.Schema {
+		return err
+	}
+	if err := c.env.auth.rights.Require(schema, catalog.MayCreate); err != nil {
+		return err
+	}
+	return catalog.UndefinedTable(catalog.Name{Schema: schema.Name, Object: c.table.Name}).
+		WithHint("The sequence of an identity column must be in the schema of its table.")
 }
 
 // firstReference returns the position of the first reference to a column in an expression.
