@@ -341,7 +341,7 @@ func (a *applier) targetOf(r *relation) (*target, error) {
 		err := a.session.Do(func(ctx context.Context, x *catalog.Transaction, _ *types.Context) error {
 			table, err := TargetTable(ctx, x.Relation, r.name())
 			if err == nil && a.tables[table.ID].Ready {
-				t, err = r.targetFor(ctx, x, table)
+				t, err = r.targetFor(table)
 			}
 			return err
 		})

@@ -2,7 +2,6 @@ package subscription
 
 import (
 	"bytes"
-	"context"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"github.com/jackc/pglogrepl"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
@@ -79,8 +79,6 @@ type target struct {
 	reference string
 	// columns has the local column for each column of the relation.
 	columns []*catalog.Column
-	// equality has the operator that compares the values of each of those columns.
-	equality []string
 	// identity has the positions of the columns by which rows are found. If byPrimaryKey is set, they are those of the
 	// local primary key, in its order.
 	identity     []int
@@ -90,7 +88,7 @@ type target struct {
 }
 
 // targetFor matches the columns by name. The error is 55000 if the table lacks one.
-func (r *relation) targetFor(ctx context.Context, x *catalog.Transaction, table *catalog.Table) (*target, error) {
+func (r *relation) targetFor(table *catalog.Table) (*target, error) {
 	if r.target != nil && r.target.table == table {
 		return r.target, nil
 	}
@@ -102,7 +100,7 @@ func (r *relation) targetFor(ctx context.Context, x *catalog.Transaction, table 
 			return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 				"logical replication target relation %s is missing replicated column: %q", t.name, remote.Name)
 		}
-		t.columns, t.equality = append(t.columns, c), append(t.equality, equalityOf(ctx, x, c.Type))
+		t.columns = append(t.columns, c)
 		if remote.Flags&1 != 0 || r.ReplicaIdentity == 'f' {
 			t.identity, identity[c.ID] = append(t.identity, i), i
 		}
@@ -122,14 +120,6 @@ func (r *relation) targetFor(ctx context.Context, x *catalog.Transaction, table 
 	}
 	r.target = t
 	return t, nil
-}
-
-// equalityOf returns the equality operator of a type. That of an extension is not in the worker's search path.
-func equalityOf(ctx context.Context, x *catalog.Transaction, t *types.T) string {
-	if e := t.OID.Extension(); e != nil && t.Elem == nil {
-		return "OPERATOR(" + types.QuoteIdentifier(catalog.ExtensionSchemaName(ctx, x, e)) + ".=)"
-	}
-	return "="
 }
 
 // check returns an error if a change does not fit the relation, or does not identify its row.
@@ -191,7 +181,7 @@ func (t *target) equals(s *Statement, i int, v *pglogrepl.TupleDataColumn) strin
 	case rowenc.CanBeKey(c.Type) != nil: // The type has no equality operator.
 		return t.columnName(i) + "::pg_catalog.text = " + s.parameter(c, v) + "::pg_catalog.text"
 	default:
-		return t.columnName(i) + " " + t.equality[i] + " " + s.parameter(c, v)
+		return t.columnName(i) + " OPERATOR(" + parser.BuiltInOperators + ".=) " + s.parameter(c, v)
 	}
 }
 

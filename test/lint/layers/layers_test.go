@@ -187,8 +187,8 @@ var allowed = map[string][]string{
 		"sql/table/rowenc", "sql/types", "txn", "txn/rangefeed",
 	},
 	"sql/stream/subscription": {
-		"sql/catalog", "sql/catalog/systemtable", "sql/jobs", "sql/pgerror", "sql/planner/bind", "sql/stream/timeline",
-		"sql/table/partition", "sql/table/rowenc", "sql/types", "txn",
+		"sql/catalog", "sql/catalog/systemtable", "sql/jobs", "sql/parser", "sql/pgerror", "sql/planner/bind",
+		"sql/stream/timeline", "sql/table/partition", "sql/table/rowenc", "sql/types", "txn",
 	},
 	"sql/stream/timeline": {"txn"},
 	"sql/table/access": {
