@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -9,7 +10,6 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/settings"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // This file decides whose rights the code of users gets. See "Whose code runs with whose rights" in
@@ -34,6 +34,12 @@ type authority struct {
 	// borrowed is set in a historical transaction below a SECURITY DEFINER routine whose caller lacks the privileges of
 	// its owner.
 	borrowed bool
+	// sponsored is set in a job if restrictedTo is a superuser, for whom catalog.JobRole acts. See job_rights.go.
+	sponsored bool
+	// inBuiltInDefiner is set while the rights of acting come from a SECURITY DEFINER routine of a built-in extension.
+	inBuiltInDefiner bool
+	// seal limits what the names in the running SQL can mean.
+	seal catalog.Seal
 }
 
 // CurrentUser implements types.SessionFunctions. It is "" in a job that acts for no role, which has the privileges of
@@ -50,6 +56,9 @@ func (s *Session) CurrentUser() string {
 
 // SessionUser implements types.SessionFunctions.
 func (s *Session) SessionUser() string {
+	if s.frame.sponsored {
+		return catalog.JobRole
+	}
 	if s.request.forJob {
 		return s.frame.restrictedTo
 	}
@@ -91,8 +100,7 @@ func isMaintenance(n parser.Node) bool {
 // own objects.
 func (s *Session) actAs(role string) (restore func()) {
 	outer, before := s.frame.authority, s.settings.snapshot()
-	s.frame.acting, s.frame.barred = role, false
-	s.settings.applyNames()
+	s.assume(role)
 	return func() {
 		s.frame.authority = outer
 		if s.settings.snapshot() != before {
@@ -117,11 +125,10 @@ func (s *Session) restrictTo(role string) (restore func()) {
 	trusted, x := false, s.tx.catalog
 	var names catalog.Names // A schema change may have set its own.
 	if x != nil {
-		rights, err := s.Rights(s.types.Ctx)
+		rights, err := s.rightsOf(s.types.Ctx, "")
 		trusted, names = err == nil && rights.Has(role), x.Names()
 	}
-	restoreRole := s.actAs(role)
-	s.frame.restrictedTo, s.frame.definer = role, false
+	restoreRole := s.actRestricted(role)
 	if !trusted {
 		s.frame.isolated = true
 		s.useSafeSearchPath()
@@ -132,6 +139,61 @@ func (s *Session) restrictTo(role string) (restore func()) {
 			x.SetNames(names)
 		}
 	}
+}
+
+// actRestricted is like restrictTo, but keeps the search path.
+func (s *Session) actRestricted(role string) (restore func()) {
+	restore = s.actAs(role)
+	s.frame.restrictedTo, s.frame.definer, s.frame.sponsored = role, false, s.frame.sponsor() != ""
+	return restore
+}
+
+// maintainAs is restrictTo for a maintenance command. Since PostgreSQL 17 it always has safeSearchPath, because a third
+// role may be able to create objects in the user's path.
+func (s *Session) maintainAs(owner string) (restore func()) {
+	restore = s.restrictTo(owner)
+	if s.settings.current.Version.Major() >= 17 || s.mayImposeVersionOn(owner) {
+		s.useSafeSearchPath()
+	}
+	return restore
+}
+
+// mayImposeVersionOn reports whether postgres_version may come from a database owner who lacks a role's privileges.
+func (s *Session) mayImposeVersionOn(role string) bool {
+	s.ensureTxn()
+	database := s.tx.catalog.CurrentDatabase()
+	isVersion := func(setting string) bool { return strings.HasPrefix(setting, "postgres_version=") }
+	if database == nil || !slices.ContainsFunc(database.Settings, isVersion) {
+		return false
+	}
+	rights, err := s.tx.catalog.Rights(s.types.Ctx, database.Owner)
+	return err != nil || !rights.Has(role)
+}
+
+// internalSeal is the seal of the statements that the server composes.
+var internalSeal = catalog.Seal{Level: catalog.InternalSeal}
+
+// setSeal applies a seal to the resolution of names until restore is called.
+func (s *Session) setSeal(seal catalog.Seal) (restore func()) {
+	outer := s.frame.seal
+	if seal == outer {
+		return func() {}
+	}
+	apply := func(seal catalog.Seal) {
+		s.frame.seal = seal
+		s.settings.applyNames()
+		s.routines.refreshEnvironment()
+	}
+	apply(seal)
+	return func() { apply(outer) }
+}
+
+// usersSeal returns the seal for the SQL of a user that the running SQL calls.
+func (a *authority) usersSeal() catalog.Seal {
+	if a.seal.IsOwnSQL() {
+		return catalog.Seal{}
+	}
+	return a.seal
 }
 
 // useSafeSearchPath sets safeSearchPath until the end of the enclosing restrictTo.
@@ -145,8 +207,9 @@ func (s *Session) useSafeSearchPath() {
 // workFor makes a job act as the owner of its object for the rest of its transaction, including the deferred checks and
 // the commit. With the role "" it takes all rights away again.
 func (s *Session) workFor(role string) {
-	s.frame.authority = authority{acting: role, restrictedTo: role, barred: role == ""}
-	s.settings.applyNames()
+	s.frame.authority = authority{restrictedTo: role}
+	s.assume(role)
+	s.frame.barred = role == ""
 }
 
 // useDefaultSearchPath gives a job the search path that a session of its current role would begin with. The owner of
@@ -155,10 +218,10 @@ func (s *Session) useDefaultSearchPath(ctx context.Context) error {
 	x, path := s.tx.catalog, settings.Builtin("search_path")
 	database := x.CurrentDatabase()
 	rights, err := x.Rights(ctx, database.Owner)
-	if err != nil || !rights.Has(s.CurrentUser()) {
+	if err != nil || !rights.Has(s.statementUser()) {
 		return err
 	}
-	role, err := x.RoleNamed(ctx, s.CurrentUser())
+	role, err := x.RoleNamed(ctx, s.statementUser())
 	if err != nil || role == nil {
 		return err
 	}
@@ -173,67 +236,6 @@ func (s *Session) useDefaultSearchPath(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// distrusts reports whether a job would now lend the rights of a superuser to the code of an ordinary role. That
-// happens if the job works for a superuser's table, and reaches that role's partition, trigger or function from there.
-func (s *Session) distrusts(owner string) bool {
-	if !s.request.forJob || s.frame.definer || owner == s.frame.acting {
-		return false
-	}
-	acting, err := s.Rights(s.types.Ctx)
-	if err != nil || !acting.Superuser() {
-		return err != nil
-	}
-	theirs, err := s.tx.catalog.Rights(s.types.Ctx, owner)
-	return err != nil || !theirs.Superuser()
-}
-
-// distrustedAuthor returns the role as which a job must run a routine in place of a superuser, or "". It is the owner
-// of the trigger's table or of the routine. trigger may be nil.
-func (s *Session) distrustedAuthor(
-	ctx context.Context, f *catalog.Function, trigger *types.TriggerEvent,
-) (string, error) {
-	if trigger != nil && s.request.forJob {
-		r, err := s.tx.catalog.Unlocked().RelationByID(ctx, catalog.ID(trigger.Table))
-		if err != nil {
-			return "", err
-		} else if r != nil && s.distrusts(r.Head().Owner) {
-			return r.Head().Owner, nil
-		}
-	}
-	if s.distrusts(f.Owner) {
-		return f.Owner, nil
-	}
-	return "", nil
-}
-
-// checkJobWrites returns error 42501 if a job would write to a distrusted table with expressions. Unlike routines,
-// they are a part of the plan, and cannot run as their owner. Defaults, domains and rules matter only if the statement
-// has named the table.
-func (s *Session) checkJobWrites(tables []*catalog.Table, uses []catalog.TableUse, named bool) error {
-	if !s.request.forJob {
-		return nil
-	}
-	hasCondition := func(g catalog.Trigger) bool { return g.When != "" }
-	isComputed := func(c catalog.Column) bool { return !c.Dropped && (c.Computed != "" || c.Generated != "") }
-	hasCode := func(c catalog.Column) bool { return !c.Dropped && (c.Default != "" || c.Type.HasDomain()) }
-	for _, t := range tables {
-		if slices.Contains(uses, catalog.TableUse{ID: t.ID, Mode: catalog.RowExclusive}) && s.distrusts(t.Owner) &&
-			(len(t.Checks) > 0 || slices.ContainsFunc(t.Triggers, hasCondition) ||
-				slices.ContainsFunc(t.Columns, isComputed) ||
-				named && (len(t.Rules) > 0 || slices.ContainsFunc(t.Columns, hasCode))) {
-			return errDistrusted(t)
-		}
-	}
-	return nil
-}
-
-func errDistrusted(t *catalog.Table) error {
-	return pgerror.Newf(pgerror.InsufficientPrivilege,
-		"a job cannot evaluate the expressions of table %q as a superuser", t.Name).
-		WithDetail("The job works for a superuser's table, but this table belongs to role %q.", t.Owner).
-		WithHint("Give the tables the same owner.")
 }
 
 // visibleTemporary returns the name of the temporary schema that name resolution may use, or "".
@@ -256,7 +258,7 @@ func (r sessionRoles) Deferring(trigger bool) (role string, allowed bool) {
 	if trigger {
 		return a.restrictedTo, allowed // As in PostgreSQL, a SECURITY DEFINER routine does not lend its rights.
 	}
-	return a.acting, allowed
+	return cmp.Or(a.sponsor(), a.acting), allowed
 }
 
 // checkUnrestricted returns error 42501 in a security-restricted operation if a statement changes the state of the

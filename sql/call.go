@@ -96,6 +96,7 @@ func (s *Session) callProcedure(
 	if err != nil {
 		return nil, err
 	}
+	defer s.functions.Sponsor(s.frame.sponsor())()
 	result, err := s.calls.call(ctx, c.call.Routine, &plpgsql.Invocation{Arguments: rows[0]}, mayCommit)
 	switch {
 	case err != nil || c.call.Routine.Columns == nil:

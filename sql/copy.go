@@ -231,7 +231,7 @@ func (cp *copier) runInsert(
 	if !in.ReadAhead(ctx) || s.tx.readOnly || observed || table.IsPartitioned() {
 		return runToEnd(ctx, env, insert)
 	}
-	load, err := s.schemaEnv("", nil).BeginLoad(ctx, table)
+	load, err := s.schemaEnv().BeginLoad(ctx, table)
 	if err != nil {
 		return 0, err
 	} else if load == nil {

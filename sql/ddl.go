@@ -58,6 +58,9 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 			}
 		}
 	}
+	if err := s.frame.checkJobDDL(n); err != nil {
+		return "", err
+	}
 	if s.frame.changingSchema {
 		return "", pgerror.Newf(pgerror.ObjectInUse, "cannot run %s while another schema change is calling a function",
 			ddlName(n))
@@ -103,7 +106,7 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 	err := s.withSchemaRetry(ctx, func() (err error) {
 		defer s.frame.setChangingSchema(true)()
 		defer s.frame.setBarred(s.frame.barred || isMaintenance(n))()
-		env, ctx := s.schemaEnv(text, s.frame.following(p)), txn.OnBehalfOf(ctx, s.tx.kv)
+		env, ctx := s.statementEnv(s.statementUser(), text, s.frame.following(p)), txn.OnBehalfOf(ctx, s.tx.kv)
 		tag, err = schemachange.ExecuteWithEvents(ctx, env, n)
 		return err
 	})
@@ -199,21 +202,26 @@ func (tx *transaction) forbidReindexInBlock(n *parser.Reindex) error {
 	return nil
 }
 
-// schemaEnv returns the environment for a schema change. text is the query string to which error positions refer, and
-// following yields its later statements. Both are optional.
-func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schemachange.Env {
+// schemaEnv returns the environment for a schema change that is not a statement.
+func (s *Session) schemaEnv() *schemachange.Env { return s.statementEnv(s.CurrentUser(), "", nil) }
+
+// statementEnv returns the environment for a schema change of a user. text is the query string to which error positions
+// refer, and following yields its later statements. Both are optional.
+func (s *Session) statementEnv(user, text string, following iter.Seq[parser.Node]) *schemachange.Env {
 	return schemachange.NewEnv(schemachange.Config{
 		Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB,
 		Jobs: s.server.config.Jobs, Types: &s.types, Text: text, AutoCommit: s.tx.autoCommits(),
-		User: s.CurrentUser(), SessionUser: s.SessionUser(), Notice: s.notice, Restricted: s.frame.restrictedTo != "",
+		User: user, SessionUser: s.SessionUser(), Notice: s.notice, Restricted: s.frame.restrictedTo != "",
 		Substitution: s.frame.substitution, Trigger: s.calls.triggerOfStatement(),
 		SkipForeignKeyChecks: s.dialect.skipsForeignKeyChecks(), Following: following, Extension: s.frame.extension,
 		Session: schemachange.Session{
-			Internal: s.fillNewTable, InternalAs: s.internalQueryAs, ChangeSettings: s.settings.changeDefaults,
+			FillNewTable: s.fillNewTable,
+			Internal:     s.sealedQuery, InternalAs: s.internalQueryAs, ChangeSettings: s.settings.changeDefaults,
 			FireTruncateTriggers: s.fireTruncateTriggers, FillIncrementalView: s.views.fill,
 			AllowHistory:     s.allowHistory,
 			CallEventTrigger: s.callEventTrigger, Replica: s.settings.current.Replica, RunScript: s.runExtensionScript,
-			BeginTemporary: s.temporary.begin, VacateDatabase: s.vacateDatabase, ActAs: s.restrictTo,
+			BeginTemporary: s.temporary.begin, VacateDatabase: s.vacateDatabase,
+			ActAs: s.maintainAs, LoadAs: s.restrictTo,
 			ForbidBlock: s.tx.forbidBlock, Subscriptions: feature.ServiceOf[subscription.Service](s.server.features),
 			RequireRanges: func(action string) error {
 				return s.requireAllowed(s.types.Ctx, settings.AllowRanges, action)

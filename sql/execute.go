@@ -286,22 +286,25 @@ func (sp *sessionPlanner) boundExpression(
 	return bind.DomainOf(c, scalar, want)
 }
 
-// internalQueryAs is internalQuery with the privileges of the owner of a materialized view. Since PostgreSQL 17, the
-// rows of such a view do not depend on the search path of the session that fills it.
+// internalQueryAs is internalQuery with the privileges of the owner of a materialized view.
 func (s *Session) internalQueryAs(ctx context.Context, role string, n parser.Node) (affected int64, err error) {
-	defer s.restrictTo(role)()
-	if s.tx.catalog.Version().Major() >= 17 {
-		s.useSafeSearchPath()
-	}
+	defer s.maintainAs(role)()
 	_, affected, err = s.internalQuery(ctx, n, &prepared{})
 	return affected, err
 }
 
 // fillNewTable is internalQuery for CREATE TABLE AS. The table is complete by then, so the query's functions may change
 // the schema.
-func (s *Session) fillNewTable(ctx context.Context, n parser.Node) ([][]types.Datum, int64, error) {
+func (s *Session) fillNewTable(ctx context.Context, n parser.Node) (int64, error) {
 	defer s.frame.setChangingSchema(false)()
-	return s.internalQuery(ctx, n, cmp.Or(s.frame.filling, &prepared{}))
+	_, affected, err := s.internalQuery(ctx, n, cmp.Or(s.frame.filling, &prepared{}))
+	return affected, err
+}
+
+// sealedQuery is internalQuery for a statement that the server has composed.
+func (s *Session) sealedQuery(ctx context.Context, n parser.Node) ([][]types.Datum, int64, error) {
+	defer s.setSeal(internalSeal)()
+	return s.internalQuery(ctx, n, &prepared{})
 }
 
 // internalQuery runs a statement in the session's transaction on behalf of a schema change, and returns its rows.

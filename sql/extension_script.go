@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/plpgsql"
 	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -29,11 +30,13 @@ func (s *Session) runExtensionScript(ctx context.Context, script schemachange.Sc
 	if s.wantsNotice("NOTICE") {
 		routine.Settings = append(routine.Settings, "client_min_messages=warning")
 	}
+	s.frame.installer = installer{s.frame.authority, s.settings.value("search_path")}
 	leave, err := s.calls.enterRoutineContext(ctx, routine)
 	if err != nil {
 		return err
 	}
 	defer leave()
+	defer s.setSeal(script.Seal)()
 	defer s.frame.setChangingSchema(false)()
 	s.frame.extension = script.Extension
 	defer func() { s.frame.extension = 0 }()
@@ -41,6 +44,34 @@ func (s *Session) runExtensionScript(ctx context.Context, script schemachange.Sc
 	_, err = s.calls.runBody(ctx, body, &plpgsql.Invocation{}, false, false)
 	s.tx.kv.Step()
 	return err
+}
+
+// installer is the state in which a statement has started the script of an extension.
+type installer struct {
+	authority
+	searchPath string
+}
+
+// leaveScriptFor returns to the installer's role and search path for the function of an event trigger, unless no script
+// is running or the function belongs to it. The installer would otherwise choose the path of code that runs as a
+// superuser.
+func (s *Session) leaveScriptFor(ctx context.Context, function catalog.ID) (resume func(), _ error) {
+	if s.frame.extension == 0 {
+		return func() {}, nil
+	}
+	f, err := catalog.DefinitionByOID[*catalog.Function](ctx, s.tx.catalog, types.OID(function))
+	if err != nil || (f.MemberOf == s.frame.extension && !s.tx.catalog.Hides(catalog.Name{}, f)) {
+		return func() {}, err
+	}
+	extension, from := s.frame.extension, s.frame.installer
+	restore := s.actAs(from.acting)
+	s.frame.authority, s.frame.extension = from.authority, 0 // The function must not create members.
+	s.settings.put(settings.Builtin("search_path"), from.searchPath, true)
+	s.settings.applyNames()
+	return func() {
+		s.frame.extension, s.frame.installer = extension, from
+		restore()
+	}, nil
 }
 
 // scriptBody runs the statements of an extension's script, and discards their rows.
@@ -108,7 +139,7 @@ func dumpAsConfiguration(c *types.Context, a []types.Datum) (types.Datum, error)
 		return types.DNull, err
 	}
 	table := catalog.ConfigurationTable{Relation: catalog.ID(a[0].I), Condition: a[1].S}
-	return types.Datum{}, s.schemaEnv("", nil).AddConfigurationTable(c.Ctx, table)
+	return types.Datum{}, s.schemaEnv().AddConfigurationTable(c.Ctx, table)
 }
 
 // EachPackage implements catalog.SessionState.

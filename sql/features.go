@@ -123,7 +123,7 @@ func (s *sessionFunctions) BeginMaintenance() (_ feature.Maintenance, end func()
 // maintenance implements feature.Maintenance.
 type maintenance struct{ *sessionFunctions }
 
-func (s maintenance) RestrictTo(role string) (restore func()) { return s.restrictTo(role) }
+func (s maintenance) RestrictTo(role string) (restore func()) { return s.maintainAs(role) }
 func (s maintenance) AutoCommits() bool                       { return s.tx.autoCommits() }
 func (s maintenance) TakeSnapshot(ctx context.Context) error  { return s.tx.takeCertainSnapshot(ctx) }
 func (s maintenance) TemporarySchema() string                 { return s.temporary.schema }
@@ -142,7 +142,7 @@ func (s maintenance) VacuumIndexes(ctx context.Context, t *catalog.Table) error 
 		return err
 	}
 	defer s.frame.setChangingSchema(true)()
-	return s.schemaEnv("", nil).VacuumIndexes(txn.OnBehalfOf(ctx, s.tx.kv), t)
+	return s.schemaEnv().VacuumIndexes(txn.OnBehalfOf(ctx, s.tx.kv), t)
 }
 
 func (s maintenance) Flashback(
@@ -161,7 +161,7 @@ func (s maintenance) Flashback(
 	s.sequences.ReturnSpare(ctx)
 	s.tx.ranDDL = s.tx.ranDDL || !r.Preview
 	defer s.frame.setChangingSchema(true)()
-	return s.schemaEnv("", nil).Flashback(txn.OnBehalfOf(ctx, s.tx.kv), r)
+	return s.schemaEnv().Flashback(txn.OnBehalfOf(ctx, s.tx.kv), r)
 }
 
 func (s maintenance) WriteDescriptor(ctx context.Context, d catalog.Descriptor) error {

@@ -34,6 +34,9 @@ type statementFrame struct {
 	scanned        *catalog.Table
 	// extension is the extension whose script is running, or 0.
 	extension catalog.ID
+	installer installer
+	// callAuthor is the role that has written the function call that is being made, or "". See job_rights.go.
+	callAuthor string
 	// substitution holds the variables of a routine while one of its statements is being bound, and is nil otherwise.
 	substitution *bind.Substitution
 	// filling is the statement whose hints apply to the query of the running CREATE TABLE AS, or nil.

@@ -40,9 +40,6 @@ func (m memberPlanner) Write(
 	p, r, uses, err := s.tx.planAndLock(ctx, func(r catalog.Resolver) (*plan.Plan, error) {
 		return planner.BuildMemberWrite(s.planner.bindContext(ctx, r, "", nil), outer, w)
 	})
-	if err == nil {
-		err = s.checkJobWrites(r.tables, uses, false)
-	}
 	if err != nil {
 		return nil, nil, err
 	}
@@ -62,11 +59,7 @@ func (m memberPlanner) Lock(ctx context.Context, u catalog.TableUse) (*catalog.T
 	if _, err := m.s.tx.catalog.LockStatementTables(ctx, nil, []catalog.TableUse{u}); err != nil {
 		return nil, err
 	}
-	t, err := m.s.tx.catalog.TableByID(ctx, u.ID)
-	if t != nil && t.IsPartitioned() && len(t.ComputedColumns()) > 0 { // The caller routes rows by its key.
-		err = m.s.checkJobWrites([]*catalog.Table{t}, []catalog.TableUse{u}, false)
-	}
-	return t, err
+	return m.s.tx.catalog.TableByID(ctx, u.ID)
 }
 
 func (m memberPlanner) Unlocked() catalog.IDResolver { return m.s.tx.catalog.Unlocked() }

@@ -24,7 +24,7 @@ type statementHistory struct {
 // allowHistory lets a query within a schema change read earlier times, whose operands need the user's privileges.
 func (s *Session) allowHistory(c *bind.Context) {
 	c.History, c.Unlocked = &statementHistory{session: s}, s.tx.catalog.Unlocked()
-	c.Rights, c.Distrusts = s.rightsOf, s.distrusts
+	c.Rights, c.Sponsored = s.rightsOf, s.frame.sponsor() != ""
 }
 
 func (h *statementHistory) Evaluate(

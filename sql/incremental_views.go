@@ -79,7 +79,7 @@ func (m *viewMaintainer) lock(ctx context.Context, id catalog.ID) (*catalog.Tabl
 		return nil, err
 	} else if !may {
 		m.session.tx.ranDDL = true
-		return nil, m.session.schemaEnv("", nil).StopView(txn.OnBehalfOf(ctx, m.session.tx.kv), view)
+		return nil, m.session.schemaEnv().StopView(txn.OnBehalfOf(ctx, m.session.tx.kv), view)
 	}
 	// The tables come first, as in TRUNCATE and REFRESH. Their mode is one that fails if the snapshot is older than a
 	// rewrite, because the rows that the snapshot shows could then not be validated.
@@ -184,7 +184,7 @@ func planView(c *bind.Context, view *catalog.Table, sources ...int) (_ *exec.Inc
 
 // fill implements schemachange.Session.FillIncrementalView.
 func (m *viewMaintainer) fill(ctx context.Context, view *catalog.Table) error {
-	defer m.session.restrictTo(view.Owner)()
+	defer m.session.maintainAs(view.Owner)()
 	env := m.env()
 	v, err := planView(m.bindContext(ctx, m.session.tx.catalog, env.Types), view, bind.AllRows)
 	if err != nil {

@@ -89,6 +89,7 @@ func (s *jobConnection) Do(fn func(context.Context, *catalog.Transaction, *types
 func (s *jobConnection) Exec(statement *feature.Statement) (int64, error) {
 	defer s.restrictTo(cmp.Or(statement.Owner, s.request.User))()
 	s.frame.barred = statement.Owner == ""
+	defer s.setSeal(internalSeal)()
 	p, ok := s.statements[statement.Text]
 	if !ok || !slices.Equal(p.types, statement.Types) {
 		if ok || len(s.statements) == maxPreparedChanges {

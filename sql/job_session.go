@@ -25,7 +25,7 @@ import (
 // jobSettings override the defaults of roles and databases that are meant for applications.
 var jobSettings = []StartupSetting{
 	{"statement_timeout", "0"}, {"lock_timeout", "0"}, {"search_path", safeSearchPath}, {"dialect", "postgres"},
-	{"transaction_timeout", "0"},
+	{"transaction_timeout", "0"}, {"standard_conforming_strings", "on"},
 	{"default_transaction_isolation", "serializable"}, {"default_transaction_read_only", "off"},
 	{"client_encoding", "UTF8"}, {"extra_float_digits", "1"},
 }
@@ -105,7 +105,7 @@ func (s jobSession) CopyEnv() copyio.Env { return s.copier.env() }
 func (s jobSession) ChangeSchema(ctx context.Context, change feature.SchemaChange) error {
 	s.tx.ranDDL = true
 	defer s.frame.setChangingSchema(true)()
-	rows, err := change(txn.OnBehalfOf(ctx, s.tx.kv), s.tx.catalog, s.schemaEnv("", nil))
+	rows, err := change(txn.OnBehalfOf(ctx, s.tx.kv), s.tx.catalog, s.schemaEnv())
 	if len(rows) > 0 {
 		s.tx.catalog.OnCommit(func(context.Context) { s.server.changes.Add(rows) })
 	}
@@ -181,7 +181,7 @@ func (s jobSession) Query(ctx context.Context, text string) ([][]types.Datum, er
 	if err != nil {
 		return nil, err
 	}
-	rows, _, err := s.internalQuery(ctx, statements[0].AST, &prepared{})
+	rows, _, err := s.sealedQuery(ctx, statements[0].AST)
 	return rows, err
 }
 

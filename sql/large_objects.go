@@ -76,6 +76,9 @@ func (s *sessionFunctions) CreateLargeObject(ctx context.Context, wanted types.O
 	if err := s.useLargeObjects(ctx, "lo_create()"); err != nil {
 		return 0, err
 	}
+	if s.CurrentUser() == catalog.JobRole {
+		return 0, errNotForJob("create a large object")
+	}
 	for {
 		oid := wanted
 		if oid == 0 {

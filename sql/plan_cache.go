@@ -1,7 +1,6 @@
 package sql
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -65,8 +64,11 @@ type planNames struct {
 	disabled                              plan.Methods
 	disabledRewrites                      plan.Rewrites
 	version                               types.PostgresVersion
-	// forJob keeps apart the plans to which Session.distrusts applies.
-	forJob bool
+	seal                                  catalog.Seal
+	restrictedKinds                       catalog.RestrictedKinds
+	// forJob and sponsor keep apart the plans that track the authors of their parts. See job_rights.go.
+	sponsor string
+	forJob  bool
 	// hints is pg_hint_plan.enable_hint.
 	hints bool
 }
@@ -180,9 +182,10 @@ func (sp *sessionPlanner) bindContext(
 		ParseExpression: sp.parseExpression, Rights: s.rightsOf, Disabled: s.settings.current.Disabled,
 		CurrentKey: s.portals.currentKey, Variable: s.dialect.variable, List: s.dialect.list,
 		Substitution: s.frame.substitution, Trigger: s.calls.triggerOfStatement(), Unlocked: s.tx.catalog.Unlocked(),
-		DisabledRewrites: s.settings.current.DisabledRewrites, Distrusts: s.distrusts, Rechecks: s.tx.rechecks(),
+		DisabledRewrites: s.settings.current.DisabledRewrites, Rechecks: s.tx.rechecks(),
 		TriggerFields: plpgsql.TriggerFields, History: &statementHistory{session: s},
-		LockView: s.tx.viewLocker(ctx, resolver),
+		LockView:  s.tx.viewLocker(ctx, resolver),
+		Sponsored: s.frame.sponsor() != "", Seal: s.frame.seal, RestrictedKinds: s.settings.current.RestrictedKinds,
 	}
 }
 
@@ -257,7 +260,7 @@ func (sp *sessionPlanner) buildParameterized(
 		return built, err
 	})
 	if err == nil {
-		err = cmp.Or(s.checkHistoricalUse(r.relations), s.checkJobWrites(r.tables, uses, true))
+		err = s.checkHistoricalUse(r.relations)
 		s.tx.guardsHistory = s.tx.guardsHistory || guarded && built.CallsRoutines
 	}
 	if err != nil {
@@ -307,7 +310,8 @@ func (st *sessionSettings) planNames() planNames {
 		database: s.request.Database, user: s.CurrentUser(),
 		searchPath: st.current.Get(settings.Builtin("search_path")), temporary: s.visibleTemporary(),
 		disabled: st.current.Disabled, disabledRewrites: st.current.DisabledRewrites,
-		forJob: s.request.forJob && !s.frame.definer, version: st.current.Version, hints: st.current.EnableHints,
+		seal: s.frame.seal, restrictedKinds: st.current.RestrictedKinds, sponsor: s.frame.sponsor(),
+		forJob: s.request.forJob, version: st.current.Version, hints: st.current.EnableHints,
 	}
 }
 

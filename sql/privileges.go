@@ -1,7 +1,6 @@
 package sql
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -11,17 +10,27 @@ import (
 )
 
 // Rights implements catalog.SessionState. It returns the rights of the current user.
-func (s *Session) Rights(ctx context.Context) (*catalog.Rights, error) { return s.rightsOf(ctx, "") }
-
-// rightsOf returns the rights of a role, or of the current user if role is empty.
-func (s *Session) rightsOf(ctx context.Context, role string) (*catalog.Rights, error) {
-	s.ensureTxn()
-	return s.tx.catalog.Rights(ctx, cmp.Or(role, s.CurrentUser()))
+func (s *Session) Rights(ctx context.Context) (*catalog.Rights, error) {
+	return s.rightsOf(ctx, s.CurrentUser())
 }
 
-// require returns error 42501 unless the current user has at least one of the given privileges on an object.
+// rightsOf returns the rights of a role, or of statementUser if role is empty.
+func (s *Session) rightsOf(ctx context.Context, role string) (*catalog.Rights, error) {
+	s.ensureTxn()
+	if role == "" {
+		role = s.statementUser()
+	}
+	return s.tx.catalog.Rights(ctx, role)
+}
+
+// require returns error 42501 unless callUser has at least one of the given privileges on an object.
 func (s *Session) require(ctx context.Context, d catalog.Descriptor, anyOf catalog.Privileges) error {
-	rights, err := s.Rights(ctx)
+	return s.requireOf(ctx, s.callUser(), d, anyOf)
+}
+
+// requireOf is require for another role.
+func (s *Session) requireOf(ctx context.Context, role string, d catalog.Descriptor, anyOf catalog.Privileges) error {
+	rights, err := s.rightsOf(ctx, role)
 	if err != nil {
 		return err
 	}
@@ -37,7 +46,7 @@ func (s *Session) requireSchema(ctx context.Context, name string) error {
 	if err != nil || schema == nil {
 		return err
 	}
-	return s.require(ctx, schema, catalog.MayUse)
+	return s.requireOf(ctx, s.statementUser(), schema, catalog.MayUse)
 }
 
 // requireAllowed returns error 42501 unless the current user is a superuser or a setting that only a superuser can

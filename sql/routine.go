@@ -97,6 +97,7 @@ func (c *callStack) call(
 ) (_ types.Datum, err error) {
 	s := c.session
 	s.ensureTxn()
+	author := s.frame.takeCallAuthor()
 	r, err := s.routines.find(ctx, call.Function)
 	if err != nil {
 		return types.DNull, err
@@ -114,23 +115,23 @@ func (c *callStack) call(
 	// The binder checks the functions that a statement names. This check covers stored expressions too, such as those
 	// of indexes and domains, which are bound without a user. Triggers are checked when they are created.
 	if in.Trigger == nil && in.Event == "" && !call.Exempt && r.allowedIn != s.routines.generation {
-		rights, err := s.rightsOf(ctx, "")
-		if err == nil {
-			err = rights.Require(f, catalog.MayExecute)
-		}
-		if err != nil {
+		if err := s.requireOf(ctx, cmp.Or(author, s.CurrentUser()), f, catalog.MayExecute); err != nil {
 			return types.DNull, err
 		}
-		r.allowedIn = s.routines.generation
+		if author == "" {
+			r.allowedIn = s.routines.generation
+		}
 	}
 	in.Types = call.Args
 	if call.Columns != nil && !r.hasOutputs {
 		in.Expected = types.RecordOf(call.Columns)
 	}
-	if author, err := s.distrustedAuthor(ctx, f, in.Trigger); err != nil {
-		return types.DNull, err
-	} else if author != "" {
-		defer s.restrictTo(author)()
+	if s.frame.withholdsRights() && !(r.builtIn && s.frame.inBuiltInDefiner && in.Trigger == nil) {
+		defer s.enterCode(author, f.Owner)()
+		s.routines.refreshEnvironment()
+	}
+	if seal := r.sealBelow(&s.frame.authority); seal != s.frame.seal {
+		defer s.setSeal(seal)()
 	}
 	if f.SecurityDefiner || len(f.Settings) > 0 {
 		leave, err := c.enterRoutineContext(ctx, f)
@@ -139,6 +140,9 @@ func (c *callStack) call(
 		}
 		defer leave()
 		mayCommit = false
+		if f.SecurityDefiner {
+			s.frame.inBuiltInDefiner = r.builtIn
+		}
 	}
 	body, err := r.body(ctx, s, call, in.Trigger)
 	if err != nil {
@@ -201,7 +205,7 @@ func (c *callStack) enterRoutineContext(ctx context.Context, f *catalog.Function
 	}
 	borrowed := s.frame.borrowed
 	if f.SecurityDefiner && !s.tx.asOf.IsEmpty() {
-		rights, err := s.Rights(ctx)
+		rights, err := s.rightsOf(ctx, "")
 		if err != nil {
 			return nil, err
 		}
@@ -267,7 +271,23 @@ func (st *sessionSettings) leaveRoutine(clauses catalog.Settings, before, entere
 
 // RunQuery implements types.RoutineFunctions.
 func (s *sessionFunctions) RunQuery(ctx context.Context, query string) ([]types.Field, types.QueryRows, error) {
+	return s.runSealedQuery(ctx, query, s.frame.usersSeal())
+}
+
+// RunInternalQuery implements types.RoutineFunctions.
+func (s *sessionFunctions) RunInternalQuery(ctx context.Context, query string) (types.QueryRows, error) {
+	_, rows, err := s.runSealedQuery(ctx, query, internalSeal)
+	return rows, err
+}
+
+func (s *sessionFunctions) runSealedQuery(
+	ctx context.Context, query string, seal catalog.Seal,
+) ([]types.Field, types.QueryRows, error) {
 	s.ensureTxn()
+	author := s.frame.takeCallAuthor()
+	defer func() { s.frame.callAuthor = author }() // The function may run more queries.
+	defer s.enterCode(author, author)()
+	defer s.setSeal(seal)()
 	body := &queryBody{session: s.Session, query: query}
 	_, err := s.calls.runBody(ctx, &compiledBody{routineBody: body}, &plpgsql.Invocation{}, true, false)
 	if err != nil {

@@ -56,6 +56,7 @@ type cachedRoutine struct {
 	descriptor  *catalog.Function
 	hasOutputs  bool
 	polymorphic bool
+	builtIn     bool // whether it is a member of a built-in extension
 	bodies      []*compiledBody
 	// allowedIn is the last generation in which the current user was found to have the privilege EXECUTE.
 	allowedIn uint64
@@ -68,9 +69,17 @@ type compiledBody struct {
 	arguments []*types.T
 	collation *types.Collation
 	trigger   triggerKey
+	scope     nameScope
 	// bytes estimates the body's memory. If cached is set, the cache is charged for it until its resets exceed resets.
 	bytes, resets int64
 	cached        bool
+}
+
+// nameScope is the state that has decided which types the declarations of a body mean. If a body were used in another
+// scope, its first caller could make later ones run the checks of a domain.
+type nameScope struct {
+	user, sponsor, searchPath, temporary string
+	seal                                 catalog.Seal
 }
 
 // triggerKey identifies the triggers that can share the plans of a function: those on one table, unless they have
@@ -136,8 +145,12 @@ func (c *routineCache) find(ctx context.Context, oid types.OID) (*cachedRoutine,
 	if err != nil {
 		return nil, err
 	}
+	builtIn, err := catalog.IsBuiltInMember(ctx, c.session.tx.catalog, f)
+	if err != nil {
+		return nil, err
+	}
 	r := &cachedRoutine{
-		descriptor: f, hasOutputs: len(f.Outputs()) > 0,
+		descriptor: f, builtIn: builtIn, hasOutputs: len(f.Outputs()) > 0,
 		polymorphic: slices.ContainsFunc(o.Args, (*types.T).IsPolymorphic),
 	}
 	if c.byOID == nil {
@@ -145,6 +158,14 @@ func (c *routineCache) find(ctx context.Context, oid types.OID) (*cachedRoutine,
 	}
 	c.byOID[oid] = r
 	return r, nil
+}
+
+// sealBelow returns the seal of the routine's body. A standard body has no names, so it needs none of its own.
+func (r *cachedRoutine) sealBelow(caller *authority) catalog.Seal {
+	if r.builtIn && r.descriptor.Standard == nil {
+		return catalog.Seal{Level: catalog.BuiltInSeal, Extension: r.descriptor.MemberOf}
+	}
+	return caller.usersSeal()
 }
 
 // versionFor returns the version of a trigger function that an event calls. If the function has been replaced during
@@ -181,8 +202,10 @@ func (r *cachedRoutine) body(
 		}
 	}
 	collation := collationOf(call)
+	names := &s.settings.names
+	scope := nameScope{names.user, names.sponsor, names.searchPath, names.temporary, names.seal}
 	for _, b := range r.bodies {
-		if b.trigger == key && b.collation == collation &&
+		if b.trigger == key && b.collation == collation && b.scope == scope &&
 			(!r.polymorphic || slices.EqualFunc(b.arguments, call.Args, sameVariableType)) {
 			return b, nil
 		}
@@ -191,9 +214,10 @@ func (r *cachedRoutine) body(
 	if err != nil {
 		return nil, s.calls.trace(insideText(err, r.descriptor.Body, 0))
 	}
-	b.arguments, b.collation, b.trigger = call.Args, collation, key
+	b.arguments, b.collation, b.trigger, b.scope = call.Args, collation, key, scope
 	r.bodies = append(r.bodies, b)
 	b.bytes, b.resets, b.cached = int64(len(r.descriptor.Body))*compiledBytesPerByte, s.routines.resets, true
+	b.bytes += int64(len(scope.searchPath))
 	s.routines.grow(b.bytes)
 	return b, nil
 }

@@ -211,14 +211,14 @@ func TestRoutinesCannotUndermineStatements(t *testing.T) {
 	c := sqlscript.StartNode(t).Connect(t, "")
 	sqltest.Script(t, c, `
 		CREATE FUNCTION run(q text) RETURNS int LANGUAGE plpgsql AS 'BEGIN EXECUTE q; RETURN 1; END' -> CREATE FUNCTION
-		CREATE FUNCTION hide(q text, n int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT run(q) + n' -> CREATE FUNCTION
+		CREATE FUNCTION hide(q text, n int) RETURNS int IMMUTABLE RETURN run(q) + n -> CREATE FUNCTION
 		CREATE TYPE pair AS (a int); CREATE TABLE log (n int) -> CREATE TABLE
 		CREATE TABLE t (id int PRIMARY KEY, v int UNIQUE, p pair); INSERT INTO t VALUES (1, 1), (2, 2) -> INSERT 0 2
 		ALTER TABLE t ADD z int DEFAULT run('ALTER TABLE t ADD q int') -> 55006
 		ALTER TABLE t ADD z int DEFAULT hide('DROP TABLE t', 1) -> 55006
 		ALTER TABLE t ALTER v TYPE text USING v + run('INSERT INTO t VALUES (9, 9)') -> 55006
 		ALTER TABLE t ADD CHECK (hide('UPDATE t SET v = -v', v) > 0) -> 55006
-		CREATE INDEX ON t (hide('DELETE FROM t', v)) -> 55006
+		CREATE INDEX ON t (hide('DELETE FROM public.t', v)) -> 55006
 		INSERT INTO t VALUES (3, run('ALTER TYPE pair ADD ATTRIBUTE b int') + 2) -> 55006
 		INSERT INTO t VALUES (3, run('REINDEX TABLE t') + 2) -> 55006
 		UPDATE t SET v = v * run('DROP SCHEMA IF EXISTS public CASCADE') -> 55006

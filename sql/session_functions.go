@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"runtime"
 	"slices"
+	"strconv"
 
 	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -62,6 +63,9 @@ func (s *sessionFunctions) SetSetting(_ context.Context, name string, value type
 	g, err := settings.FindForAssignment(name)
 	if err != nil {
 		return "", err
+	}
+	if s.frame.sponsor() != "" && !s.IsSuperuser(s.callUser()) { // The sponsor's SQL would run under the new value.
+		return "", errNotForJob("set parameter " + strconv.Quote(name))
 	}
 	if value.Null {
 		err := s.settings.reset(g, local)
@@ -201,6 +205,7 @@ func (s *sessionFunctions) TypeByName(ctx context.Context, name string) (*types.
 
 // DomainViolation implements types.SessionFunctions.
 func (s *sessionFunctions) DomainViolation(ctx context.Context, t *types.T, d types.Datum) (*pgerror.Error, error) {
+	s.frame.callAuthor = "" // The domain's owner has written the calls in its constraints.
 	check, _, err := s.domainCheck(ctx, t)
 	if err != nil {
 		return nil, err

@@ -210,6 +210,7 @@ func (s *Session) names() catalog.Names {
 	return catalog.Names{
 		Database: s.request.Database, SearchPath: s.settings.current.SearchPath, User: s.CurrentUser(),
 		Temporary: s.visibleTemporary(), Version: s.settings.current.Version,
+		Sponsor: s.frame.sponsor(), Seal: s.frame.seal,
 	}
 }
 

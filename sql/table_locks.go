@@ -279,7 +279,7 @@ func (s *Session) lockRelation(
 		oneOf |= catalog.MayInsert
 	}
 	if r.Kind() != catalog.SequenceKind {
-		if err := s.require(ctx, r, oneOf); err != nil {
+		if err := s.requireOf(ctx, s.statementUser(), r, oneOf); err != nil {
 			return err
 		}
 	}

@@ -29,7 +29,7 @@ func (tmp *temporary) commit(ctx context.Context) error {
 	if !tmp.onCommit || !tmp.session.tx.kv.HasWrites() {
 		return nil
 	}
-	return tmp.session.schemaEnv("", nil).EndTemporary(ctx)
+	return tmp.session.schemaEnv().EndTemporary(ctx)
 }
 
 // discard runs DISCARD TEMP. Like DROP TABLE, it is undone by a rollback.
@@ -56,7 +56,7 @@ func (tmp *temporary) discard(ctx context.Context) error {
 	}
 	s.tx.statements++
 	s.tx.ranDDL = true
-	return s.schemaEnv("", nil).DiscardTemporary(txn.OnBehalfOf(ctx, s.tx.kv))
+	return s.schemaEnv().DiscardTemporary(txn.OnBehalfOf(ctx, s.tx.kv))
 }
 
 // end releases the jobs that drop the session's temporary relations.

@@ -14,9 +14,6 @@ import (
 // boundTriggerCondition binds the WHEN condition of a trigger for the executor.
 func (sp *sessionPlanner) boundTriggerCondition(ctx context.Context, t *catalog.Table,
 	stored catalog.StoredSQL) (plan.Scalar, error) {
-	if sp.session.distrusts(t.Owner) {
-		return nil, errDistrusted(t)
-	}
 	return bind.StoredTriggerCondition(sp.bindContext(ctx, sp.session.tx.catalog, "", nil), t, stored)
 }
 
@@ -39,7 +36,13 @@ func (s *Session) callEventTrigger(ctx context.Context, function catalog.ID, e *
 	defer s.frame.setBarred(false)() // A superuser has chosen to run the function for everyone.
 	// Only table_rewrite fires in the middle of a schema change.
 	defer s.frame.setChangingSchema(e.Name == catalog.TableRewrite)()
+	resume, err := s.leaveScriptFor(ctx, function)
+	if err != nil {
+		return err
+	}
+	defer resume()
+	defer s.functions.Sponsor(s.frame.sponsor())()
 	call := types.RoutineCall{Function: types.OID(function), Return: types.EventTrigger}
-	_, err := s.calls.call(ctx, &call, &plpgsql.Invocation{Event: e.Name, Tag: e.Tag}, false)
+	_, err = s.calls.call(ctx, &call, &plpgsql.Invocation{Event: e.Name, Tag: e.Tag}, false)
 	return err
 }

@@ -24,6 +24,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -214,6 +215,10 @@ func (m *migration) connect(ctx context.Context) (err error) {
 	// With synchronous_commit = local, catchUp can flush the log without waiting for a standby.
 	if m.source, err = open(ctx, "--from", m.From, map[string]string{"synchronous_commit": "local"}); err != nil {
 		return err
+	}
+	_, err = m.source.Exec(ctx, catalog.RestrictKindsSQL)
+	if err != nil {
+		return fmt.Errorf("--from: %w", err)
 	}
 	m.target, err = open(ctx, "--to", m.To, targetSettings)
 	if m.createsDatabase && hasCode(err, pgerror.InvalidCatalogName) {

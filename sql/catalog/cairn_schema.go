@@ -5,8 +5,9 @@ import "hash/crc32"
 // CairnSchemaName is the virtual schema of Cairn's own system views. The system catalogs list neither the schema nor
 // its views, so that tools written for PostgreSQL do not mistake them for user objects.
 //
-// Queries normally say cairn.nodes, which means pg_cairn.nodes unless the database has a relation of that name. Stored
-// SQL and the console use pg_cairn, because users cannot create a schema with the prefix pg_.
+// Queries normally say cairn.nodes, which means pg_cairn.nodes unless the database has a relation of that name. In
+// the SQL of extensions it always does. Stored SQL and the console use pg_cairn, because users cannot create a schema
+// with the prefix pg_.
 const CairnSchemaName = "pg_cairn"
 
 // cairnSchemaID is above all of PostgreSQL's built-in OIDs. The views have the IDs between it and FirstUserID.

@@ -190,7 +190,7 @@ func (t *Type) rangeType(d *types.T) *types.T {
 
 // Definitions implements Resolver.
 func (x *Transaction) Definitions(ctx context.Context, kind Kind, name Name) ([]Definition, error) {
-	named := Only[Definition](slices.DeleteFunc(x.namesakes(name.Object),
+	named := Only[Definition](slices.DeleteFunc(x.admitted(name),
 		func(d Descriptor) bool { return d.Kind() != kind }))
 	if len(named) == 0 || kind.IsSchemaless() {
 		return named, nil

@@ -256,7 +256,7 @@ func (x *Transaction) Functions(ctx context.Context, name Name) ([]*Function, er
 		if err != nil {
 			return nil, err
 		}
-		found := visibleIn(schemas, name, Only[*Function](x.namesakes(name.Object)))
+		found := visibleIn(schemas, name, Only[*Function](x.admitted(name)))
 		if len(found) > 0 || name.Schema == "" && len(types.Functions(name.Object)) > 0 {
 			return found, nil
 		}

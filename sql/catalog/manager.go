@@ -103,6 +103,17 @@ type Names struct {
 	Temporary string
 	// Version selects the system catalogs.
 	Version types.PostgresVersion
+	// Sponsor is the superuser whose SQL is being resolved while User is JobRole, or "".
+	Sponsor string
+	Seal    Seal
+}
+
+// SchemaUser returns the role that needs the USAGE privilege on the schemas of names, and that "$user" stands for.
+func (n Names) SchemaUser() string {
+	if n.Sponsor != "" {
+		return n.Sponsor
+	}
+	return n.User
 }
 
 // NewManager returns a Manager. Call Start before using it.

@@ -211,7 +211,7 @@ func (x *Transaction) SearchPath(ctx context.Context) ([]*Schema, error) {
 	}
 	for _, name := range x.names.SearchPath {
 		if name == "$user" {
-			name = x.names.User
+			name = x.names.SchemaUser()
 		}
 		schema := x.schemaNamed(database, name)
 		if schema == nil || slices.Contains(path, schema) {
@@ -232,7 +232,7 @@ func (x *Transaction) mayLookInto(ctx context.Context, s *Schema) (bool, error) 
 	if x.names.User == "" || !x.historical && !s.Granted && (s.Owner == x.names.User || s.Name == PublicSchemaName) {
 		return true, nil
 	}
-	rights, err := x.Rights(ctx, x.names.User)
+	rights, err := x.Rights(ctx, x.names.SchemaUser())
 	return err == nil && rights.May(s, MayUse), err
 }
 
@@ -245,7 +245,11 @@ func (x *Transaction) schemaNamed(database ID, name string) *Schema {
 	if s := virtualSchemas[name]; s != nil {
 		return s
 	}
-	s, _ := x.peek(x.named(nameKey{database, schemaNames, name})).(*Schema)
+	id, isPinned := x.pinnedSchemas[name]
+	if !isPinned {
+		id = x.named(nameKey{database, schemaNames, name})
+	}
+	s, _ := x.peek(id).(*Schema)
 	return s
 }
 
@@ -284,7 +288,9 @@ func (x *Transaction) NeedsTemporarySchema(ctx context.Context) (bool, error) {
 
 // Relation implements Resolver.
 func (x *Transaction) Relation(ctx context.Context, name Name) (Relation, error) {
-	return x.relation(ctx, name, x.get)
+	return x.relation(ctx, name, func(ctx context.Context, id ID) (Descriptor, error) {
+		return x.getAdmitted(ctx, name, id)
+	})
 }
 
 func (x *Transaction) relation(ctx context.Context, name Name, get getter) (Relation, error) {
@@ -342,11 +348,12 @@ func (x *Transaction) cachedType(ctx context.Context, name Name) (*Type, error) 
 	schemas, err := x.schemasFor(ctx, name)
 	for _, s := range schemas {
 		key := nameKey{scopeOf(s.ID, x.databaseID()), typeNames, name.Object}
-		if t, ok := x.peek(x.named(key)).(*Type); ok {
+		if t, ok := x.peek(x.named(key)).(*Type); ok && !x.Hides(name, t) {
 			return withCurrentTypes(x, t), nil
 		}
 		// The name can also be that of one of the relation's indexes.
-		if t := x.rowType(x.named(nameKey{s.ID, relationNames, name.Object})); t != nil && t.Name == name.Object {
+		relation := x.named(nameKey{s.ID, relationNames, name.Object})
+		if t := x.rowType(relation); t != nil && t.Name == name.Object && !x.Hides(name, x.peek(relation)) {
 			return t, nil
 		}
 	}
@@ -478,7 +485,7 @@ func (x *Transaction) DatabaseNamed(ctx context.Context, name string) (*Database
 
 // RoleNamed implements Resolver.
 func (x *Transaction) RoleNamed(ctx context.Context, name string) (*Role, error) {
-	if r := predefinedRoles[name]; r != nil {
+	if r := predefinedRoles[name]; r != nil || name == JobRole {
 		return r, nil
 	}
 	return find(ctx, x, func() *Role {

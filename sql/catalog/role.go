@@ -269,6 +269,10 @@ func BootstrapSuperuser(ctx context.Context, x *Transaction) (*Role, error) {
 	return nil, cmp.Or[error](err, pgerror.New(pgerror.DataCorrupted, "the bootstrap superuser is missing"))
 }
 
+// JobRole is the current user of a job that works for a superuser. No role can have this name, so it has the
+// privileges of PUBLIC and can own nothing.
+const JobRole = "pg_cairn_job"
+
 // BudgetPrefix begins the names of the settings that make up the budget of a role.
 const BudgetPrefix = "budget_"
 

@@ -96,6 +96,8 @@ type Transaction struct {
 	path   []*Schema // cached result of SearchPath for pathOf; reset by any change
 	pathOf *snapshot
 	types  transactionTypes
+	// pinnedSchemas is set by PinSchemas.
+	pinnedSchemas map[string]ID
 	// footprint is set during Record.
 	footprint *Footprint
 	// binding is set during WhileBinding.

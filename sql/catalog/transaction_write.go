@@ -220,9 +220,13 @@ func (x *Transaction) readLocked(ctx context.Context, id ID) (Descriptor, error)
 
 // readAllLocked is readLocked for several descriptors, with one request. The results are in the order of ids.
 func (x *Transaction) readAllLocked(ctx context.Context, ids []ID) ([]Descriptor, error) {
+	return x.readWithLock(ctx, ids, kvpb.LockUpdate)
+}
+
+func (x *Transaction) readWithLock(ctx context.Context, ids []ID, lock kvpb.LockStrength) ([]Descriptor, error) {
 	requests := make([]kvpb.Request, len(ids))
 	for i, id := range ids {
-		requests[i] = kvpb.Request{Kind: kvpb.Get, Key: descriptorKey(id), Lock: kvpb.LockUpdate}
+		requests[i] = kvpb.Request{Kind: kvpb.Get, Key: descriptorKey(id), Lock: lock}
 	}
 	responses, err := x.txn.Send(ctx, &txn.Batch{Requests: requests, Latest: true})
 	if err != nil {

@@ -22,6 +22,8 @@ type Trigger struct {
 	// Function is a user-defined or built-in trigger function.
 	Function  ID       `json:"function"`
 	Arguments []string `json:"arguments,omitempty"`
+	// Borrowed is set if the trigger's creator lacked the privileges of the function's owner.
+	Borrowed bool `json:"borrowed,omitempty"`
 	// OldTable and NewTable are the names of the transition tables, or empty.
 	OldTable string `json:"oldTable,omitempty"`
 	NewTable string `json:"newTable,omitempty"`

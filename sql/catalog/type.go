@@ -159,7 +159,7 @@ func (t *Type) IsPartOf(whole *types.T) bool {
 
 // ValueTable returns the table against which a domain's checks are bound. Its only column is named value.
 func (t *Type) ValueTable() *Table {
-	return &Table{Columns: []Column{{ID: 1, Name: "value", Type: t.Base}}}
+	return &Table{Header: Header{Owner: t.Owner}, Columns: []Column{{ID: 1, Name: "value", Type: t.Base}}}
 }
 
 // DefaultOf returns the SQL text of a column's default: its own, or else that of its domain. It returns "" if there is

@@ -142,6 +142,12 @@ type Roles interface {
 	ActAs(role string) (restore func())
 	// RestrictTo is ActAs in a security-restricted operation.
 	RestrictTo(role string) (restore func())
+	// EnterCondition and EnterTrigger must enclose the evaluation of a trigger's WHEN condition and the call of its
+	// function, which the table's owner need not have chosen.
+	EnterCondition(context.Context, *catalog.Table, *catalog.Trigger) (leave func(), _ error)
+	EnterTrigger(*catalog.Table, *catalog.Trigger) (leave func())
+	// StatementRights returns the rights with which the running statement uses its tables.
+	StatementRights(context.Context) (*catalog.Rights, error)
 	// Deferring reports whether a constraint trigger, or else a check of keys, may be deferred now. role is the one as
 	// which it must then run, or "" for the user who commits.
 	Deferring(trigger bool) (role string, allowed bool)

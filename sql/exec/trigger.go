@@ -114,6 +114,11 @@ func (s *triggerSet) fires(ctx context.Context, t *trigger, old, row []types.Dat
 	if t.When == "" {
 		return true, nil
 	}
+	leave, err := s.rt.env.Roles.EnterCondition(ctx, s.table, t.Trigger)
+	if err != nil {
+		return false, err
+	}
+	defer leave()
 	if t.when == nil {
 		if err := s.compileCondition(ctx, t); err != nil {
 			return false, err
@@ -276,7 +281,9 @@ func (s *triggerSet) call(
 	if t.Function < catalog.FirstUserID && t.Function != catalog.CatalogWriteFunction {
 		result, err = s.callBuiltin(t.Function, &t.event)
 	} else {
+		leave := env.Roles.EnterTrigger(s.table, t.Trigger)
 		result, err = env.Types.Session().CallTrigger(ctx, types.OID(t.Function), &t.event)
+		leave()
 	}
 	if err != nil {
 		return types.DNull, s.rt.earlierViolationOr(ctx, err)

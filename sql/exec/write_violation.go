@@ -75,7 +75,7 @@ func (rt *runtime) maySee(ctx context.Context, t *catalog.Table, columns ...cata
 	if rt.env.Session == nil {
 		return true
 	}
-	rights, err := rt.env.Session.Rights(ctx)
+	rights, err := rt.env.Roles.StatementRights(ctx)
 	return err == nil && rights.MaySee(t, columns...)
 }
 
@@ -88,7 +88,7 @@ func failingRow(
 	var rights *catalog.Rights
 	if rt.env.Session != nil {
 		var err error
-		if rights, err = rt.env.Session.Rights(ctx); err != nil || rights.SubjectToRowSecurity(t) {
+		if rights, err = rt.env.Roles.StatementRights(ctx); err != nil || rights.SubjectToRowSecurity(t) {
 			return ""
 		}
 	}

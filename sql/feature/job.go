@@ -30,7 +30,8 @@ type Login struct {
 // routine until WorkFor is called.
 type JobSession interface {
 	Session
-	// WorkFor gives the rest of the transaction the rights of a role.
+	// WorkFor gives the rest of the transaction the rights of a role. Those of a superuser reach only the objects that
+	// the job's statements and the SQL of superusers name.
 	WorkFor(role string)
 	// LockTable locks a table as a statement does, and returns it.
 	LockTable(context.Context, catalog.TableUse) (*catalog.Table, error)

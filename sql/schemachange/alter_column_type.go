@@ -90,6 +90,10 @@ func (a *alteration) retype(
 		a.rewrite, a.rewriteReason = true, a.rewriteReason|rewriteForType
 		a.set = append(a.set, columnValue{column.ID, value, false})
 	}
+	if env.catalog.Names().Seal.Level == catalog.BuiltInSeal {
+		// The table's own expressions may use the objects of users, which are printed with qualified names.
+		defer env.useSeal(catalog.InternalSeal)()
+	}
 	written, err := a.expressionsUsing(ctx, column)
 	if err != nil {
 		return err

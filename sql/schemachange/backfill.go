@@ -45,6 +45,8 @@ type indexBuild struct {
 	// inserts is set if the build copies rows that the user is adding to the table, as in a bulk load. A duplicate key
 	// is then reported with INSERT's error message instead of CREATE INDEX's.
 	inserts bool
+	// switchesPath is set if transform runs under the user's search path, but derived needs that of maintenance.
+	switchesPath bool
 }
 
 // showIndexBuild lists a command in pg_stat_progress_create_index until the result is called.
@@ -77,7 +79,12 @@ func (b *indexBuild) run(ctx context.Context) error {
 			return err
 		}
 		// The table's owner has chosen the expressions, so they must not run with the privileges of another user.
-		defer b.env.session.ActAs(b.target.Owner)()
+		actAs := b.env.session.ActAs
+		if b.inserts || b.transform != nil {
+			actAs = b.env.session.LoadAs
+			b.switchesPath = !b.inserts && slices.ContainsFunc(b.target.ComputedColumns(), mayCallRoutines)
+		}
+		defer actAs(b.target.Owner)()
 	}
 	var wanted func(catalog.ColumnID) bool
 	if b.transform == nil {
@@ -150,7 +157,17 @@ func (b *indexBuild) convert(row []types.Datum) error {
 			return err
 		}
 	}
+	if b.switchesPath {
+		defer b.env.session.ActAs(b.target.Owner)()
+	}
 	return b.derived.Row(row)
+}
+
+// mayCallRoutines reports whether an index expression uses any object of a user besides columns.
+func mayCallRoutines(c *catalog.Column) bool {
+	return slices.ContainsFunc(c.Computed.Uses(), func(a catalog.Address) bool {
+		return a.Catalog != catalog.PgClass && a.ID >= catalog.FirstUserID
+	})
 }
 
 // indexEvaluator returns an evaluator for a table's index expressions and partial index predicates.

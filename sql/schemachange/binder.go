@@ -36,6 +36,7 @@ func (bn *binder) planContext(ctx context.Context) *bind.Context {
 		BodyGrammar:     BodyGrammar,
 		Definition:      true,
 		Author:          bn.author,
+		Seal:            bn.catalog.Names().Seal,
 	}
 }
 

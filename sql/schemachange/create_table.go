@@ -501,7 +501,7 @@ func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema
 		FillsNewTable: true,
 	}
 	insert.With, insert.Source = splitWith(query)
-	_, affected, err := env.session.Internal(ctx, insert)
+	affected, err := env.session.FillNewTable(ctx, insert)
 	if err != nil {
 		return "", err
 	}

@@ -207,6 +207,11 @@ func (env *Env) setTriggerFunction(
 	ctx context.Context, s *parser.CreateTrigger, _ *catalog.Table, g *catalog.Trigger,
 ) (err error) {
 	g.Function, err = env.triggerFunction(ctx, s.Function, types.Trigger)
+	if err != nil || env.auth.rights.Superuser() {
+		return err
+	}
+	_, f, err := catalog.OverloadByOID(ctx, env.catalog, types.OID(g.Function))
+	g.Borrowed = f == nil || !env.auth.rights.Owns(f)
 	return err
 }
 

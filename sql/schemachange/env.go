@@ -53,12 +53,15 @@ type Config struct {
 // Session holds the callbacks and settings that some statements need from their session.
 type Session struct {
 	// Internal runs a *parser.Select, Insert, Update or Delete in the same transaction, where it sees the transaction's
-	// changes so far. It returns the result rows or the number of affected rows.
+	// changes so far. It returns the result rows or the number of affected rows. It applies
+	// catalog.InternalSeal.
 	Internal func(ctx context.Context, statement parser.Node) (rows [][]types.Datum, affected int64, err error)
 	// AllowHistory lets a query that is not stored read tables at earlier times.
 	AllowHistory func(*bind.Context)
 	// InternalAs is like Internal, but runs the statement with the privileges of a role.
 	InternalAs func(ctx context.Context, role string, statement parser.Node) (affected int64, err error)
+	// FillNewTable runs the INSERT of CREATE TABLE AS, and returns the number of its rows.
+	FillNewTable func(context.Context, parser.Node) (int64, error)
 	// FillIncrementalView stores the result of an empty incremental view's query. Its tables must be locked.
 	FillIncrementalView func(context.Context, *catalog.Table) error
 	// RequireRanges returns error 42501 unless the user may do something that creates or moves ranges, each of which
@@ -83,7 +86,8 @@ type Session struct {
 	// CountChanges adds to the row modification counts of the transaction.
 	CountChanges func(*catalog.RowChanges)
 	// ActAs makes a role the current user for the functions that expressions call, until restore is called.
-	ActAs func(role string) (restore func())
+	// It has the search path of maintenance commands, whereas LoadAs may keep that of a COPY or an ALTER TABLE.
+	ActAs, LoadAs func(role string) (restore func())
 	// Scanning forbids writes to a table by the statements of functions, until done is called. The scan would miss
 	// their rows.
 	Scanning func(*catalog.Table) (done func())
@@ -146,6 +150,7 @@ type Env struct {
 func NewEnv(c Config) *Env {
 	if c.Session.ActAs == nil { // A job has no session, so its expressions cannot call routines.
 		c.Session.ActAs = func(string) func() { return func() {} }
+		c.Session.LoadAs = c.Session.ActAs
 		c.Session.Scanning = func(*catalog.Table) func() { return func() {} }
 		c.Session.BeginProgress = func(catalog.Progress) (*catalog.ProgressMeter, func()) { return nil, func() {} }
 	}

@@ -143,7 +143,7 @@ func (env *Env) followPath(
 		if err := store(ctx, f); err != nil {
 			return err
 		}
-		if err := env.runScript(ctx, f, p, s); err != nil {
+		if err := env.runScript(ctx, f, p, s, path[0].From == ""); err != nil {
 			return err
 		}
 		if f, err = env.extensionByID(ctx, f.ID); err != nil { // The script may have changed it.

@@ -28,10 +28,14 @@ type Script struct {
 	File, SQL string
 	// SearchPath is a value of the setting search_path. Role replaces the current user unless it is empty.
 	SearchPath, Role string
+	Seal             catalog.Seal
 }
 
 // runScript runs a script of the extension f, whose descriptor already describes the version to which it leads.
-func (env *Env) runScript(ctx context.Context, f *catalog.Extension, p *extension.Package, s extension.Script) error {
+// isNew is set if the running statement has created f.
+func (env *Env) runScript(
+	ctx context.Context, f *catalog.Extension, p *extension.Package, s extension.Script, isNew bool,
+) error {
 	role, err := env.scriptRole(ctx, p, s)
 	if err != nil {
 		return err
@@ -40,15 +44,29 @@ func (env *Env) runScript(ctx context.Context, f *catalog.Extension, p *extensio
 	if err != nil || text == "" {
 		return err
 	}
-	schemas := []string{env.objects.schemaName(f.Schema)}
+	ids := []catalog.ID{f.Schema}
 	for _, id := range f.Requires {
 		required, err := env.extensionByID(ctx, id)
 		if err != nil {
 			return err
 		}
-		schemas = append(schemas, env.objects.schemaName(required.Schema))
+		ids = append(ids, required.Schema)
 	}
+	schemas, unpin, err := env.catalog.PinSchemas(ctx, ids)
+	if err != nil {
+		return err
+	}
+	defer unpin()
 	script := Script{Extension: f.ID, File: p.FileName(s), Role: role}
+	switch {
+	case types.ExtensionNamed(p.Name) != nil:
+		script.Seal.Level = catalog.BuiltInSeal
+	case role != "" || env.auth.rights.Superuser():
+		script.Seal.Level = catalog.PackageSeal
+	}
+	if isNew { // Otherwise its owner may have added members.
+		script.Seal.Extension = f.ID
+	}
 	if script.SearchPath, err = scriptSearchPath(schemas); err != nil {
 		return err
 	}
@@ -121,11 +139,27 @@ func (env *Env) checkSkipped(ctx context.Context, d catalog.Descriptor) error {
 }
 
 func (env *Env) requireMember(ctx context.Context, d catalog.Descriptor, detail string) error {
-	if env.extension == 0 || d.Head().MemberOf == env.extension {
+	switch {
+	case env.extension == 0:
+		return nil
+	case d.Head().MemberOf != env.extension:
+	case env.catalog.Hides(catalog.Name{}, d):
+		detail = "It belongs to an ordinary role, which may have added it. Drop it, or give it to a superuser."
+	default:
 		return nil
 	}
+	defer env.useSeal(catalog.Unsealed)() // A hidden object would be shown with its schema.
 	return notMember(env.objects.describeAddress(ctx, d, catalog.AddressOf(d)),
 		env.objects.tableName(ctx, env.extension)).WithDetail("%s", detail)
+}
+
+// useSeal changes the level of the seal under which names are resolved, until restore is called.
+func (env *Env) useSeal(level catalog.SealLevel) (restore func()) {
+	outer := env.catalog.Names()
+	names := outer
+	names.Seal.Level = level
+	env.catalog.SetNames(names)
+	return func() { env.catalog.SetNames(outer) }
 }
 
 func notMember(object, extension string) *pgerror.Error {

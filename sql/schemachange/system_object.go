@@ -54,14 +54,14 @@ func (env *Env) findSystemObject(ctx context.Context, n parser.ObjectName) (obje
 		return object{}, pgerror.Unsupported("a statement about a " + noun(n.Kind))
 	}
 	missing := pgerror.Newf(pgerror.UndefinedObject, "%s %q does not exist", noun(n.Kind), display(n.Name))
-	query := fmt.Sprintf("SELECT tableoid, oid FROM pg_catalog.%s WHERE %sname OPERATOR(pg_catalog.=) %s", kind.catalog,
+	query := fmt.Sprintf("SELECT tableoid, oid FROM pg_catalog.%s WHERE %sname = %s", kind.catalog,
 		kind.prefix, bind.QuoteString(n.Name.Name))
 	if kind.inSchema && n.Name.Schema != "" {
 		schema, err := env.objects.schemaNamed(ctx, n.Name.Schema)
 		if err != nil {
 			return object{}, err
 		}
-		query += fmt.Sprintf(" AND %snamespace OPERATOR(pg_catalog.=) '%d'", kind.prefix, schema.ID)
+		query += fmt.Sprintf(" AND %snamespace = '%d'", kind.prefix, schema.ID)
 	}
 	if n.Method != "" {
 		method, err := env.findSystemObject(ctx,
@@ -69,7 +69,7 @@ func (env *Env) findSystemObject(ctx context.Context, n parser.ObjectName) (obje
 		if err != nil {
 			return object{}, err
 		}
-		query += fmt.Sprintf(" AND %smethod OPERATOR(pg_catalog.=) '%d'", kind.prefix, method.ID)
+		query += fmt.Sprintf(" AND %smethod = '%d'", kind.prefix, method.ID)
 		missing.Message += fmt.Sprintf(" for access method %q", n.Method)
 	}
 	parsed, err := postgres.ParseStored(query + " ORDER BY 2")

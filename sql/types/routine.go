@@ -18,6 +18,8 @@ type RoutineFunctions interface {
 	// RunQuery runs a query for a built-in function that RunsQueries. The query sees the caller's snapshot and must not
 	// write. The error is 42P11 for a statement that returns no rows.
 	RunQuery(ctx context.Context, query string) (columns []Field, rows QueryRows, _ error)
+	// RunInternalQuery is RunQuery for a query that is a part of Cairn. Its names cannot mean the objects of users.
+	RunInternalQuery(ctx context.Context, query string) (QueryRows, error)
 	// TypeByName resolves the name of a type as it is written in a cast, with its modifiers. The error is 42601 for
 	// other text, and 42704 for an unknown type.
 	TypeByName(ctx context.Context, name string) (*T, error)

@@ -79,8 +79,10 @@ type binder struct {
 	// role is the role whose privileges apply to the references, or "" for the current user.
 	stored, own *storedSQL
 	role        string
-	// distrusted is the view that is being expanded if Context.Distrusts its owner, and otherwise nil.
-	distrusted *catalog.View
+	// job is nil outside a job. author is then "", and is otherwise the role that has written the SQL that is being
+	// bound, if that is known. See author.go.
+	job    JobSession
+	author string
 	// uses are the statement's references to relations.
 	uses []*relationUse
 	// policyTables are the tables whose policies are being bound, the outermost first.
@@ -131,6 +133,9 @@ func newBinder(c *Context) *binder {
 	}
 	if b.types == nil {
 		b.types = &types.Context{Ctx: b.ctx}
+	}
+	if s, ok := b.types.Session().(JobSession); ok && s.InJob() {
+		b.job, b.author = s, anySuperuser
 	}
 	b.parameters = slices.Clone(c.ParameterTypes)
 	for i, t := range b.parameters {

@@ -231,9 +231,9 @@ func (b *binder) resolveCall(
 	}
 	if bound.Routine != nil {
 		arguments, err := b.functionArguments(e, bound, values, at)
-		return arguments, bound, err
+		return arguments, b.sponsored(bound), err
 	}
-	if err := cmp.Or(b.checkLentCall(bound, nil), b.refuseJSONCasts(bound, values, e.Position)); err != nil {
+	if err := b.refuseJSONCasts(bound, values, e.Position); err != nil {
 		return nil, nil, err
 	}
 	if texts, err := b.withDefinedTextCasts(bound, values); err != nil {
@@ -272,7 +272,7 @@ func (b *binder) resolveCall(
 			}
 		}
 	}
-	return arguments, bound, nil
+	return arguments, b.sponsored(bound), nil
 }
 
 // checkCollectedParameters returns error 42P18 if a parameter without a type is among the arguments that VARIADIC "any"

@@ -49,9 +49,13 @@ type Context struct {
 	Rights func(ctx context.Context, role string) (*catalog.Rights, error)
 	// Authorized is a table to which neither privileges nor policies apply, or 0.
 	Authorized catalog.ID
-	// Distrusts, if set, reports whether the code of an owner must not run as the current user. Its routines are then
-	// not inlined, and the expressions of its domains and parameters are refused (42501).
-	Distrusts func(owner string) bool
+	// Sponsored is set if Rights returns those of a superuser for the empty role only because a superuser has written
+	// the statement. They then do not apply to the stored SQL of other roles.
+	Sponsored bool
+	// Seal is the one that Resolver applies.
+	Seal catalog.Seal
+	// RestrictedKinds are the kinds of relations that the statement must not read or write.
+	RestrictedKinds catalog.RestrictedKinds
 	// History is nil where earlier times cannot be read, as in stored definitions. It requires Unlocked.
 	History History
 	// GuardsHistory, if set, is called if a policy or a view decides which old rows a historical read may see.

@@ -35,7 +35,7 @@ func deparseStored(c *Context, sql catalog.StoredSQL, d *deparser, columns []str
 // ColumnOrigins returns the origin of each result column of a stored query.
 func ColumnOrigins(c *Context, sql catalog.StoredSQL) ([]catalog.ColumnOrigin, error) {
 	return withBinder(c, func(b *binder) ([]catalog.ColumnOrigin, error) {
-		q, err := b.storedQuery(sql, "", queryOptions{})
+		q, err := b.storedQuery(sql, "", "", queryOptions{})
 		if err != nil {
 			return nil, err
 		}

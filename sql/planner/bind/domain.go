@@ -101,11 +101,6 @@ func (b *binder) addConstraints(d *plan.DomainValue) error {
 		b.dependOnDescriptor(domain)
 		d.NotNull = d.NotNull || domain.NotNull()
 		checks := domain.Conditions()
-		if len(checks) > 0 || domain.Default != "" { // A default is converted to its domain too.
-			if err := b.requireTrusted(domain); err != nil {
-				return err
-			}
-		}
 		if b.validatedOnly {
 			checks = slices.DeleteFunc(checks, func(k catalog.Check) bool { return k.NotValid })
 		}

@@ -235,7 +235,9 @@ func (b *binder) resolve(n parser.TableName) (catalog.Relation, error) {
 	}
 	name := catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name}
 	if n.Schema == types.CairnSchema && catalog.CairnView(n.Name) != nil {
-		if own, err := b.c.Resolver.Relation(b.ctx, name); own == nil && err == nil {
+		if level := b.c.Seal.Level; level == catalog.BuiltInSeal || level == catalog.PackageSeal {
+			name.Schema = catalog.CairnSchemaName
+		} else if own, err := b.c.Resolver.Relation(b.ctx, name); own == nil && err == nil {
 			name.Schema = catalog.CairnSchemaName
 		}
 	}
@@ -248,7 +250,7 @@ func (b *binder) resolve(n parser.TableName) (catalog.Relation, error) {
 	if err != nil && pgerror.Code(err) != pgerror.InvalidSchemaName {
 		return nil, b.positioned(err, n.Position)
 	}
-	if found == nil {
+	if found == nil || !b.c.Seal.AllowsQuery(found) {
 		if _, index, err := b.c.unlocked().Index(b.ctx, name); err == nil && index != nil {
 			return nil, b.fail(n.Position, pgerror.WrongObjectType, "cannot open relation %q", n.Name).
 				WithDetail("This operation is not supported for indexes.")
@@ -428,12 +430,7 @@ func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 	if err != nil {
 		return nil, err
 	}
-	outer := b.distrusted
-	if b.c.Distrusts != nil && b.c.Distrusts(v.Owner) {
-		b.distrusted = v
-	}
-	q, err := b.storedQuery(v.Query, roleOf(v), queryOptions{locks: locks})
-	b.distrusted = outer
+	q, err := b.storedQuery(v.Query, roleOf(v), v.Owner, queryOptions{locks: locks})
 	leave()
 	if err != nil {
 		return nil, err

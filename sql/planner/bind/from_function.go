@@ -331,6 +331,7 @@ func (b *binder) defineColumns(
 	}
 	bound := *out.SetItem.Function
 	bound.SetReturn(types.RecordOf(fields))
+	bound = *b.sponsored(&bound)
 	out.SetItem.Function = &bound
 	if bound.Kind == types.ScalarFunction {
 		b.routines.note(&bound)

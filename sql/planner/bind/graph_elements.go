@@ -13,7 +13,9 @@ import (
 
 // inDefinition prepares for binding a part of the graph's definition, until leave is called. Unlike the tables of a
 // view, those of a graph are read with the privileges of whoever reads the graph.
-func (m *matcher) inDefinition() (leave func()) { return m.b.enterStored(m.definition, m.b.role) }
+func (m *matcher) inDefinition() (leave func()) {
+	return m.b.enterStored(m.definition, m.b.role, m.owner)
+}
 
 // scan returns a new scan of a vertex table or an edge table.
 func (m *matcher) scan(e *parser.GraphElement) *elementScan {

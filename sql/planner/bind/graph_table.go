@@ -29,6 +29,7 @@ type matcher struct {
 	graph *parser.PropertyGraph
 	// definition is the stored SQL of graph.
 	definition *storedSQL
+	owner      string
 	// scope has the relations of the named variables.
 	scope     *scope
 	variables []*elementVariable
@@ -81,10 +82,11 @@ func (b *binder) graphTable(s *scope, e *parser.GraphTable) (plan.Node, []*relat
 	if locks := locksOf(s.locks, name); len(locks) > 0 {
 		return nil, nil, b.unsupported(e.Position, lockName(locks[0].Strength)+" on GRAPH_TABLE")
 	}
-	definition, err := b.propertyGraph(e.Graph)
+	view, err := b.propertyGraph(e.Graph)
 	if err != nil {
 		return nil, nil, err
 	}
+	definition := b.expand(view.Query)
 	graph, err := parseStored[*parser.PropertyGraph](b, definition)
 	if err != nil {
 		return nil, nil, err
@@ -93,7 +95,7 @@ func (b *binder) graphTable(s *scope, e *parser.GraphTable) (plan.Node, []*relat
 	s.lateralActive = true
 	m := &matcher{
 		b: b, table: e, graph: graph, scope: s.nested(), variableOf: map[*parser.ElementPattern]*elementVariable{},
-		described: map[*parser.GraphElement]*elementScan{}, definition: definition,
+		described: map[*parser.GraphElement]*elementScan{}, definition: definition, owner: view.Owner,
 	}
 	q, err := m.bind()
 	if err != nil {
@@ -103,8 +105,8 @@ func (b *binder) graphTable(s *scope, e *parser.GraphTable) (plan.Node, []*relat
 	return q.node, []*relation{r}, b.aliasColumns(r, e.Alias)
 }
 
-// propertyGraph resolves the name of a graph and returns its definition.
-func (b *binder) propertyGraph(name *parser.TableReference) (*storedSQL, error) {
+// propertyGraph resolves the name of a graph.
+func (b *binder) propertyGraph(name *parser.TableReference) (*catalog.View, error) {
 	if name.AsOf != nil {
 		if past, err := b.pastOf(name.AsOf); err != nil || past != nil {
 			return nil, cmp.Or(err, b.noHistory(name))
@@ -123,7 +125,7 @@ func (b *binder) propertyGraph(name *parser.TableReference) (*storedSQL, error) 
 	if b.trace != nil {
 		b.trace.relations[name] = tracedRelation{relation: found}
 	}
-	return b.expand(found.(*catalog.View).Query), nil
+	return found.(*catalog.View), nil
 }
 
 // errGraphAsTable is the error for a statement that reads or writes a property graph like a table.

@@ -401,7 +401,7 @@ func (b *binder) defaultValue(t *catalog.Table, c *catalog.Column) (plan.Scalar,
 	if c.Identity != catalog.NoIdentity {
 		return b.assign(identityValue(c), c, parser.NoPosition)
 	}
-	return b.storedExpression(&scope{clause: clause{name: "DEFAULT expressions"}}, written, c)
+	return b.storedExpression(&scope{clause: clause{name: "DEFAULT expressions"}}, written, b.ownerOfDefault(t, c), c)
 }
 
 // identityValue returns the default of an identity column. Unlike nextval, it needs no privilege on the sequence.

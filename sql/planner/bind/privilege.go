@@ -1,14 +1,13 @@
 package bind
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // relationUse is one reference to a table, view or sequence, with the privileges that it requires. It corresponds to
@@ -36,18 +35,18 @@ type relationUse struct {
 // use records a reference to a relation.
 func (b *binder) use(r catalog.Relation, need catalog.Privileges) (*relationUse, error) {
 	if !b.asWritten && !b.c.DescribeOnly && b.c.LockPrivileges == 0 {
+		if err := b.c.RestrictedKinds.Check(r); err != nil {
+			return nil, err
+		}
 		if err := catalog.RequireRows(b.ctx, b.c.Resolver, r); err != nil {
 			return nil, err
 		}
 	}
-	u := &relationUse{relation: r, role: b.role, need: need}
+	u := &relationUse{relation: r, role: cmp.Or(b.role, b.invoker()), need: need}
 	if b.history.past != nil {
 		u.rights = b.c.Rights
 	}
 	b.uses = append(b.uses, u)
-	if err := b.checkLentUse(u); err != nil {
-		return nil, err
-	}
 	return u, b.secure(u)
 }
 
@@ -235,56 +234,16 @@ func (b *binder) checkChildKeys(u *relationUse, rights *catalog.Rights) error {
 	return err
 }
 
-// require returns error 42501 unless the current user has a privilege on a schema or function. In a distrusted view,
-// the view's owner needs it.
+// require returns error 42501 unless the current user has a privilege on a schema or function.
 func (b *binder) require(d catalog.Descriptor, need catalog.Privileges) error {
 	if b.c.Rights == nil {
 		return nil
 	}
-	role := ""
-	if b.distrusted != nil {
-		role = b.distrusted.Owner
-	}
-	rights, err := b.c.Rights(b.ctx, role)
+	rights, err := b.c.Rights(b.ctx, b.invoker())
 	if err != nil {
 		return err
 	}
 	return rights.Require(d, need)
-}
-
-// requireTrusted returns error 42501 if the expressions of an object must not be evaluated as the current user.
-func (b *binder) requireTrusted(d catalog.Descriptor) error {
-	if owner := d.Head().Owner; b.c.Distrusts != nil && b.c.Distrusts(owner) {
-		return pgerror.Newf(pgerror.InsufficientPrivilege, "a job cannot evaluate the expressions of %s as a superuser",
-			catalog.Describe(d)).
-			WithDetail("The job works for a superuser's table, but this object belongs to role %q.", owner).
-			WithHint("Give the objects the same owner.")
-	}
-	return nil
-}
-
-// checkLentUse returns error 42501 if a distrusted view would read with the current user's privileges, or is written.
-// A write would evaluate its defaults, rules and conditions as parts of the user's statement.
-func (b *binder) checkLentUse(u *relationUse) error {
-	if b.distrusted != nil && u.role == "" {
-		return b.requireTrusted(b.distrusted)
-	}
-	if v, ok := u.relation.(*catalog.View); ok && u.need != catalog.MaySelect {
-		return b.requireTrusted(v)
-	}
-	return nil
-}
-
-// checkLentCall returns error 42501 if a distrusted view calls a function that could act with the current user's
-// rights. f is nil for a built-in function.
-func (b *binder) checkLentCall(call *types.Bound, f *catalog.Function) error {
-	switch {
-	case b.distrusted == nil:
-	case f == nil && (call.Volatility == 'v' || call.RunsQueries),
-		f != nil && f.Volatility != 'i' && !f.SecurityDefiner && !b.c.Distrusts(f.Owner):
-		return b.requireTrusted(b.distrusted)
-	}
-	return nil
 }
 
 // requireSchema checks the USAGE privilege on the named schema, if it exists. The names in stored SQL were checked when

@@ -1,7 +1,6 @@
 package bind
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -124,7 +123,7 @@ func (b *binder) routineOf(bound *types.Bound) (*catalog.Function, error) {
 	if b.c.DescribeOnly {
 		return f, nil
 	}
-	return f, cmp.Or(b.require(f, catalog.MayExecute), b.checkLentCall(bound, f))
+	return f, b.require(f, catalog.MayExecute)
 }
 
 // routineArguments returns the argument for each of the parameters of a user-defined routine. values are the arguments
@@ -185,9 +184,6 @@ func (b *binder) asParameterBy(
 // defaultArgument binds the default of a parameter that a call omits.
 func (b *binder) defaultArgument(call *types.Bound, p catalog.Parameter, t *types.T) (plan.Scalar, error) {
 	f, err := catalog.DefinitionByOID[*catalog.Function](b.ctx, b.c.Resolver, call.OID)
-	if err == nil {
-		err = b.requireTrusted(f)
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -196,7 +192,7 @@ func (b *binder) defaultArgument(call *types.Bound, p catalog.Parameter, t *type
 	if err != nil {
 		return nil, err
 	}
-	defer b.enterStored(stored, b.role)()
+	defer b.enterStored(stored, b.role, f.Owner)()
 	v, err := b.scalar(&scope{clause: clause{name: "DEFAULT expressions"}}, e)
 	if err != nil {
 		return nil, err

@@ -75,8 +75,10 @@ func (b *binder) inlinable(bound *types.Bound) (*catalog.Function, parser.Query,
 	}
 	b.Charge(int64(len(statements[0].Text)))
 	b.inlining.work += len(statements[0].Text) + inlineOverhead
-	if b.c.Distrusts != nil && b.c.Distrusts(f.Owner) {
-		return nil, nil, nil
+	// A body must stay apart if it runs with other rights than its caller, or resolves its names under another seal.
+	builtIn, err := catalog.IsBuiltInMember(b.ctx, b.c.Resolver, f)
+	if err != nil || b.c.Sponsored || (f.Standard == nil && (builtIn || b.c.Seal.IsOwnSQL())) {
+		return nil, nil, err
 	}
 	if strings.Contains(statements[0].Text, "/*+") && !bodyRulesOf(f).storesResult { // Its hints need their own plan.
 		return nil, nil, nil
@@ -102,7 +104,7 @@ func (b *binder) tryInlining(
 	if f.Standard != nil {
 		stored = b.expand(f.Standard.Statements[0])
 	}
-	leave := b.enterStored(stored, "")
+	leave := b.enterStored(stored, "", "")
 	b.body, b.writes, b.laterCTEs = &routineBody{f, arguments, caller}, false, nil
 	b.nesting.subqueries++
 	q, err := b.query((&scope{clause: clauseSelect}).nested(), e, queryOptions{})

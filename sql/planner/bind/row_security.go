@@ -224,7 +224,7 @@ func (b *binder) policyCondition(
 		}
 	}
 	r.sortColumns()
-	defer b.enterStored(stored, s.role)()
+	defer b.enterStored(stored, s.role, "")()
 	b.policyTables = append(b.policyTables, s.table.ID)
 	defer func() { b.policyTables = b.policyTables[:len(b.policyTables)-1] }()
 	uses := len(b.uses)

@@ -133,7 +133,7 @@ func (b *binder) ruleCondition(rule *catalog.Rule, r *ruleRows) (plan.Scalar, er
 	if err != nil {
 		return nil, err
 	}
-	defer b.enterStored(stored, r.table.Owner)()
+	defer b.enterStored(stored, r.table.Owner, r.table.Owner)()
 	return b.boolean(r.scope(true), query.Where, "WHERE")
 }
 
@@ -266,7 +266,7 @@ func (b *binder) followStep(step *RuleStep, r *ruleRows, returning bool) (*query
 		}
 		r.node = plan.WithFilter(r.node, plan.Conjuncts(condition, nil))
 	}
-	defer b.enterStored(stored, r.table.Owner)()
+	defer b.enterStored(stored, r.table.Owner, r.table.Owner)()
 	outer := b.rules.active
 	b.rules.active = append(slices.Clip(outer), activeRule{step.relation, rule.Event})
 	defer func() { b.rules.active = outer }()

@@ -106,7 +106,7 @@ func (b *binder) scalarNode(s *scope, e parser.Expression) (plan.Scalar, error) 
 	case *parser.Indirection:
 		return b.indirection(s, x)
 	case *parser.Stored:
-		return b.storedExpression(s, catalog.StoredSQL(x.SQL), nil)
+		return b.storedExpression(s, catalog.StoredSQL(x.SQL), "", nil)
 	case *parser.Default:
 		return nil, b.fail(x.Position, pgerror.Syntax, "DEFAULT is not allowed in this context")
 	case *parser.Grouping:

@@ -21,7 +21,7 @@ func (b *binder) query(s *scope, e parser.Node, o queryOptions) (*query, error) 
 	case *parser.Values:
 		return b.withCTEs(s, x.With, func() (*query, error) { return b.valuesQuery(s, x, o) })
 	case *parser.Stored:
-		return b.storedQuery(catalog.StoredSQL(x.SQL), b.role, o)
+		return b.storedQuery(catalog.StoredSQL(x.SQL), b.role, b.author, o) // The statement runs for its owner.
 	case *parser.PropertyGraph:
 		q, _, err := b.graphDefinition(x)
 		return q, err

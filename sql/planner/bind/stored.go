@@ -95,10 +95,11 @@ func (b *binder) expand(sql catalog.StoredSQL) *storedSQL {
 
 // enterStored prepares for binding stored SQL, whose references are checked with the privileges of role. The caller
 // must call leave afterwards. stored is nil for the quoted body of a function, whose names are resolved at each call.
-func (b *binder) enterStored(stored *storedSQL, role string) (leave func()) {
-	text, trace, as, outer := b.text, b.trace, b.role, b.stored
-	b.text, b.trace, b.role, b.stored = "", nil, role, stored
-	return func() { b.text, b.trace, b.role, b.stored = text, trace, as, outer }
+// owner is the only role that can have written the SQL, or "".
+func (b *binder) enterStored(stored *storedSQL, role, owner string) (leave func()) {
+	text, trace, as, outer, author := b.text, b.trace, b.role, b.stored, b.author
+	b.text, b.trace, b.role, b.stored, b.author = "", nil, role, stored, b.authorWithin(owner)
+	return func() { b.text, b.trace, b.role, b.stored, b.author = text, trace, as, outer, author }
 }
 
 // parseStored parses a stored statement of the type T. The caller may change the result.
@@ -124,9 +125,11 @@ func ParseStored(c *Context, sql catalog.StoredSQL) (parser.Query, error) {
 }
 
 // storedExpression binds a stored expression. If the column to is not nil, it converts the result to its type.
-func (b *binder) storedExpression(s *scope, sql catalog.StoredSQL, to *catalog.Column) (plan.Scalar, error) {
+func (b *binder) storedExpression(
+	s *scope, sql catalog.StoredSQL, owner string, to *catalog.Column,
+) (plan.Scalar, error) {
 	stored := b.expand(sql)
-	defer b.enterStored(stored, b.role)()
+	defer b.enterStored(stored, b.role, owner)()
 	e, err := b.c.ParseExpression(stored.text)
 	if err != nil {
 		return nil, err
@@ -139,13 +142,13 @@ func (b *binder) storedExpression(s *scope, sql catalog.StoredSQL, to *catalog.C
 }
 
 // storedQuery binds a stored query with the privileges of role.
-func (b *binder) storedQuery(sql catalog.StoredSQL, role string, o queryOptions) (*query, error) {
+func (b *binder) storedQuery(sql catalog.StoredSQL, role, owner string, o queryOptions) (*query, error) {
 	stored := b.expand(sql)
 	e, err := parseStored[parser.Query](b, stored)
 	if err != nil {
 		return nil, err
 	}
-	defer b.enterStored(stored, role)()
+	defer b.enterStored(stored, role, owner)()
 	return b.query(&scope{clause: clauseSelect}, e, o)
 }
 

@@ -58,6 +58,7 @@ func (b *binder) bindCondition(
 	c *Context, table *catalog.Table, e parser.Expression, what string,
 ) (plan.Scalar, error) {
 	return withBinder(c, func(inner *binder) (plan.Scalar, error) {
+		inner.author = b.author
 		inner.Nest(&b.Limits)
 		s, _, err := inner.bindTableExpression(table, e, types.Boolean, what)
 		inner.Unnest(&b.Limits)
@@ -88,7 +89,11 @@ func (b *binder) bindTableExpression(
 	b.body = nil
 	if sql, ok := e.(*parser.Stored); ok {
 		stored := b.expand(catalog.StoredSQL(sql.SQL))
-		defer b.enterStored(stored, b.role)()
+		owner := ""
+		if table != nil {
+			owner = table.Owner
+		}
+		defer b.enterStored(stored, b.role, owner)()
 		var err error
 		if e, err = b.c.ParseExpression(stored.text); err != nil {
 			return nil, nil, err
@@ -153,12 +158,12 @@ func (b *binder) bindTableExpression(
 func (b *binder) expressionOver(
 	t *catalog.Table, sql catalog.StoredSQL, row []plan.TableColumn, what string,
 ) (plan.Scalar, error) {
-	return b.storedExpression(b.rowScope(t, row, what), sql, nil)
+	return b.storedExpression(b.rowScope(t, row, what), sql, t.Owner, nil)
 }
 
 // generatedOver binds the value of a generated column over the columns of row.
 func (b *binder) generatedOver(t *catalog.Table, c *catalog.Column, row []plan.TableColumn) (plan.Scalar, error) {
-	return b.storedExpression(b.rowScope(t, row, "column generation expressions"), c.Generated, c)
+	return b.storedExpression(b.rowScope(t, row, "column generation expressions"), c.Generated, t.Owner, c)
 }
 
 func (b *binder) rowScope(t *catalog.Table, row []plan.TableColumn, what string) *scope {

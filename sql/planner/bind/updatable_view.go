@@ -145,7 +145,7 @@ func (b *binder) updatable(s *scope, use *relationUse, tag plan.Tag) (*targetVie
 		return nil, errNotUpdatable(v, tag, reason)
 	}
 	e := query.(*parser.Select)
-	defer b.enterStored(stored, roleOf(v))()
+	defer b.enterStored(stored, roleOf(v), v.Owner)()
 	out := &targetView{view: v}
 	from, fromColumns, err := out.bindFrom(b, s, use, e.From[0].(*parser.TableReference), tag)
 	if err != nil {

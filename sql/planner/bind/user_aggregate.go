@@ -20,9 +20,6 @@ func (b *binder) supportFunction(oid types.OID, args []*types.T, role string) (*
 	}
 	bound, err := b.builtInResolution().
 		ResolveAmong([]*types.Overload{declared}, declared.Name, args, nil, declared.Variadic)
-	if err == nil {
-		err = b.checkLentCall(bound, f)
-	}
 	if err != nil || f == nil {
 		return bound, err
 	}

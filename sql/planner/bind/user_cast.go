@@ -18,7 +18,7 @@ import (
 
 // definedCasts returns the user-defined casts that may apply. As in PostgreSQL, those from or to a domain never do.
 func (b *binder) definedCasts() []*catalog.Cast {
-	if b.builtInCastsOnly || b.c.Resolver == nil {
+	if b.builtInCastsOnly || b.c.Resolver == nil || (b.stored == nil && b.c.Seal.IsOwnSQL()) {
 		return nil
 	}
 	// The lookup of casts reads only the cache, and cannot fail.

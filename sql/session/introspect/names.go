@@ -78,7 +78,7 @@ func (in *Inspector) requireSchema(ctx context.Context, name string) error {
 	if schema == nil || schema.IsTemporary() || x.Names().User == "" {
 		return err
 	}
-	rights, err := x.Rights(ctx, x.Names().User)
+	rights, err := x.Rights(ctx, x.Names().SchemaUser())
 	if err != nil {
 		return err
 	}

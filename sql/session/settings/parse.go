@@ -224,7 +224,8 @@ func (p *Parameter) WithoutUnit(value string) string {
 
 // Text converts the arguments of a SET statement to the text of one value.
 func Text(p *Parameter, values []parser.Expression) (string, error) {
-	list := p.Name == "search_path" || p.Name == "DateStyle" || p.Name == "temp_tablespaces"
+	quoted := p.Name == "search_path" || p.Name == "temp_tablespaces"
+	list := quoted || p.Name == "DateStyle" || p.Name == RestrictKinds
 	if len(values) > 1 && !list {
 		return "", pgerror.Newf(pgerror.InvalidParameterValue, "SET %s takes only one argument", p.Name)
 	}
@@ -234,7 +235,7 @@ func Text(p *Parameter, values []parser.Expression) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		if list && p.Name != "DateStyle" {
+		if quoted {
 			text = types.QuoteIdentifier(text)
 		}
 		parts = append(parts, text)

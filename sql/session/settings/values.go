@@ -45,6 +45,8 @@ type Values struct {
 	MySQL, BackslashEscapes bool
 	ClientEncoding          *charset.Encoding
 	Version                 types.PostgresVersion
+	// RestrictedKinds is restrict_nonsystem_relation_kind.
+	RestrictedKinds catalog.RestrictedKinds
 	// Replica is set if session_replication_role is replica.
 	Replica bool
 	// Disabled holds the planner methods that the enable_* parameters turn off.
@@ -192,6 +194,11 @@ func installHooks() {
 			return "", byName["search_path"].invalid(text).WithDetail("List syntax is invalid.")
 		}
 		return text, nil
+	})
+	apply(RestrictKinds, func(v *Values, value string) { v.RestrictedKinds, _ = parseRestrictedKinds(value) })
+	read(RestrictKinds, func(text string) (string, error) {
+		_, err := parseRestrictedKinds(text)
+		return text, err
 	})
 	read("client_encoding", readEncoding)
 	apply("client_encoding", func(v *Values, value string) { v.ClientEncoding = charset.Named(value) })
@@ -391,4 +398,25 @@ func readSelfGrant(text string) (string, error) {
 		}
 	}
 	return text, nil
+}
+
+// RestrictKinds is the setting with which pg_dump keeps its queries from running the code of views (CVE-2024-7348).
+const RestrictKinds = "restrict_nonsystem_relation_kind"
+
+func parseRestrictedKinds(text string) (kinds catalog.RestrictedKinds, _ error) {
+	words, ok := splitIdentifiers(text)
+	if !ok {
+		return kinds, byName[RestrictKinds].invalid(text).WithDetail("List syntax is invalid.")
+	}
+	for _, word := range words {
+		switch strings.ToLower(word) {
+		case "view":
+			kinds.Views = true
+		case "foreign-table":
+			kinds.ForeignTables = true
+		default:
+			return kinds, byName[RestrictKinds].invalid(text).WithDetail("Unrecognized key word: %q.", word)
+		}
+	}
+	return kinds, nil
 }

@@ -114,6 +114,9 @@ func connectSQL(ctx context.Context, d *catalog.Subscription) (*pgx.Conn, error)
 	if err != nil {
 		return nil, err
 	}
+	config.AfterConnect = func(ctx context.Context, conn *pgconn.PgConn) error {
+		return conn.Exec(ctx, catalog.RestrictKindsSQL).Close()
+	}
 	conn, err := pgx.ConnectConfig(ctx, config)
 	return conn, publisherError("connect to the publisher", err)
 }

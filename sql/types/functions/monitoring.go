@@ -25,8 +25,8 @@ var viewFunctions = map[string]string{
 	"pg_available_extension_versions": `SELECT name, version, superuser, trusted, relocatable, schema, requires, comment
 		FROM pg_catalog.pg_available_extension_versions`,
 	"pg_prepared_xact": `SELECT transaction, gid, prepared, r.oid, d.oid FROM pg_catalog.pg_prepared_xacts
-		LEFT JOIN pg_catalog.pg_roles r ON rolname OPERATOR(pg_catalog.=) owner
-		LEFT JOIN pg_catalog.pg_database d ON datname OPERATOR(pg_catalog.=) database`,
+		LEFT JOIN pg_catalog.pg_roles r ON rolname = owner
+		LEFT JOIN pg_catalog.pg_database d ON datname = database`,
 }
 
 // tableStatistics maps the x of pg_stat_get_x to its column of pg_stat_all_tables.
@@ -53,8 +53,7 @@ func defineMonitoring(d definitions) {
 			if err != nil {
 				return nil, err
 			}
-			_, rows, err := s.RunQuery(ctx.Statement(), query)
-			return rows, err
+			return s.RunInternalQuery(ctx.Statement(), query)
 		}
 		d.add(name+"()", types.Overload{Kind: types.SetFunction, RunsQueries: true, Rows: rows})
 	}
@@ -165,13 +164,24 @@ func (d definitions) queryingScalar(signature string, eval types.EvalFunc) {
 // row the result is otherwise.
 func queryValue(otherwise types.Datum, query string) types.EvalFunc {
 	return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		s, err := sessionOf(ctx)
+		if err != nil {
+			return types.DNull, err
+		}
+		argument := "'" + strconv.FormatInt(a[0].I, 10) + "'"
+		rows, err := s.RunInternalQuery(ctx.Statement(), strings.ReplaceAll(query, "$1", argument))
+		if err != nil {
+			return types.DNull, err
+		}
+		defer rows.Close()
 		value := otherwise
-		_, err := eachRow(ctx, strings.ReplaceAll(query, "$1", "'"+strconv.FormatInt(a[0].I, 10)+"'"),
-			func(_ []types.Field, row []types.Datum) error {
-				value = row[0]
-				return nil
-			})
-		return value, err
+		for {
+			row, ok, err := rows.Next()
+			if !ok {
+				return value, err
+			}
+			value = row[0]
+		}
 	}
 }
 

@@ -102,6 +102,10 @@ var maintenanceProbes = []probe{
 	{"CREATE INDEX CONCURRENTLY ON base (id) WHERE report('new index', smuggle(id)) IS NOT NULL", "new index"},
 	{"ALTER TABLE base ADD EXCLUDE USING btree (report('new index', id) WITH OPERATOR(pg_catalog.=))", "new index"},
 	{"ALTER TABLE tagged ADD extra float8 DEFAULT random()", "inverted index"},
+	{"CREATE INDEX ON base (report('new index', inlined(id))) WHERE inlined(1) IS NOT NULL", "new index"},
+	{"CREATE MATERIALIZED VIEW filled AS SELECT careless(1), inlined(1)", ""},
+	{"ANALYZE", ""},
+	{"REINDEX DATABASE shop", "index"},
 	{"REINDEX TABLE plain", "index, predicate, exclusion"},
 	{"REINDEX INDEX CONCURRENTLY plain_computed", "index"},
 	{"REINDEX SCHEMA public", "index, incremental view"},
@@ -151,7 +155,7 @@ var commandProbes = map[string][]string{
 // in the search path. It then checks as which role each statement, job and command runs them.
 func TestRights(t *testing.T) {
 	t.Parallel()
-	r := startRights(t)
+	r := startRights(t, keeper)
 	r.startJobs(t)
 	r.reports(t, "shop")
 
@@ -194,6 +198,17 @@ func TestRights(t *testing.T) {
 	requireKnown(t, "kind of job", sqltest.Start(t).Jobs.Kinds(), jobProbes)
 }
 
+// TestRightsOfSuperusersJobs repeats the jobs of TestRights with a keeper who is a superuser.
+func TestRightsOfSuperusersJobs(t *testing.T) {
+	t.Parallel()
+	r := startRights(t, catalog.JobRole)
+	r.run(t, r.marker, "ALTER ROLE keeper SUPERUSER")
+	r.startJobs(t)
+	r.reports(t, "shop")
+	r.runCommands(t)
+	r.awaitJobs(t)
+}
+
 // storedFields returns the fields that hold SQL in all types of descriptors and in their parts.
 func storedFields() (fields []string) {
 	seen := map[reflect.Type]bool{}
@@ -225,15 +240,16 @@ func storedFields() (fields []string) {
 type rightsRun struct {
 	node    *cluster.Node
 	dir     string
+	worker  string // the role as which jobs must run the keeper's code
 	marker  *pgx.Conn
 	marks   int
 	read    map[string]int // for each database, the length of the log that has been read
 	reached map[string]bool
 }
 
-func startRights(t *testing.T) *rightsRun {
+func startRights(t *testing.T, worker string) *rightsRun {
 	r := &rightsRun{
-		node: cluster.StartSingle(t, t.TempDir()), dir: t.TempDir(),
+		node: cluster.StartSingle(t, t.TempDir()), dir: t.TempDir(), worker: worker,
 		read: map[string]int{}, reached: map[string]bool{},
 	}
 	must(t, os.WriteFile(filepath.Join(r.dir, "rows.csv"), []byte("id\n5\n"), 0o600))
@@ -329,9 +345,12 @@ func (r *rightsRun) judge(t *testing.T, calls map[call]bool, user, expected stri
 		switch {
 		case strings.HasPrefix(c.place, "hostile"):
 			allowed = false
-		case c.place == "captured": // As in PostgreSQL, a superuser's search path also applies to the keeper's code.
-			allowed = c.role == user && user == expected || c.role == keeper && user == admin ||
-				c.role == keeper && strings.HasPrefix(p.statement, "cairn import") // The keeper has set that path.
+		case c.place == "captured":
+			// A user's search path applies to that user's statements, and an import has the one that its owner has set.
+			allowed = (user == expected && (c.role == user || user == admin)) ||
+				(c.role == expected && strings.HasPrefix(p.statement, "cairn import"))
+		case c.place == "procedure" && user == "": // A command of pg_cron runs as if its role had logged in.
+			allowed = c.role == keeper
 		case c.place == "event trigger":
 			allowed = c.role == user
 		case byOwner(c.place), c.place == "deferred exclusion" && slices.ContainsFunc(placesIn(p.reaches), byOwner):
@@ -365,9 +384,10 @@ func requireKnown[T any](t *testing.T, what string, actual []string, known map[s
 
 // startJobs gives work to the jobs that start by themselves. They take seconds, and run beside the other probes.
 func (r *rightsRun) startJobs(t *testing.T) {
+	c := r.connect(t, keeper, "background")
+	r.run(t, c, "SET search_path = public", "INSERT INTO expiring VALUES (10, now())")
 	r.reports(t, "background")
-	r.run(t, r.connect(t, keeper, "background"), "SET search_path = public",
-		"ALTER TABLE expiring SET (ttl_job_enabled = true)", "INSERT INTO expiring VALUES (10, now())",
+	r.run(t, c, "ALTER TABLE expiring SET (ttl_job_enabled = true)",
 		`INSERT INTO tagged SELECT g, -g FROM generate_series(10, 1200) g;
 		UPDATE tagged SET tag = tag - 1 WHERE id >= 10; UPDATE tagged SET tag = tag - 1 WHERE id >= 10`)
 	r.run(t, r.connect(t, admin, "background"),
@@ -388,13 +408,13 @@ func (r *rightsRun) awaitJobs(t *testing.T) {
 	r.run(t, c, "SELECT cron.unschedule(1)")
 	for _, kind := range []string{"cron", "row ttl", "index maintenance", "subscription"} {
 		start := r.read["background"]
-		r.check(t, "background", "", keeper, probe{"the job " + kind, jobProbes[kind]})
+		r.check(t, "background", "", r.worker, probe{"the job " + kind, jobProbes[kind]})
 		r.read["background"] = start
 	}
 	r.reports(t, "background")
 	r.run(t, r.marker, "INSERT INTO plain VALUES (4)", "DELETE FROM plain WHERE id = 3", "TRUNCATE plain")
 	await("SELECT id FROM plain", "")
-	r.check(t, "background", "", keeper, probe{"the changes of a subscription", jobProbes["subscription"]})
+	r.check(t, "background", "", r.worker, probe{"the changes of a subscription", jobProbes["subscription"]})
 }
 
 // flashBack brings rows back after a function has changed, so that the table's indexes must be computed again.
@@ -434,7 +454,11 @@ func (r *rightsRun) runCommands(t *testing.T) {
 			if name == "restore" { // Its session is in another database.
 				maps.Copy(calls, r.reports(t, "postgres"))
 			}
-			r.judge(t, calls, "", keeper, probe{"cairn " + name + " " + text, jobProbes[name]})
+			expected := keeper
+			if _, isJob := jobProbes[name]; isJob {
+				expected = r.worker
+			}
+			r.judge(t, calls, "", expected, probe{"cairn " + name + " " + text, jobProbes[name]})
 		}
 	}
 }

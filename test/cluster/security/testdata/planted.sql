@@ -23,6 +23,8 @@ EXCEPTION WHEN read_only_sql_transaction THEN
 END $$;
 CREATE FUNCTION careless(x int) RETURNS int IMMUTABLE LANGUAGE plpgsql
   AS $$ BEGIN PERFORM lower('a'::pg_catalog.text); RETURN x; END $$;
+CREATE FUNCTION inlined(x int) RETURNS int IMMUTABLE LANGUAGE sql
+  AS $$ SELECT x + length(lower('a'::pg_catalog.text)) $$;
 
 CREATE DOMAIN checked AS int DEFAULT report('domain default', 1) CHECK (report('domain check', VALUE) > 0);
 CREATE TABLE plain (
@@ -32,7 +34,7 @@ CREATE TABLE plain (
   limited checked,
   EXCLUDE USING btree (report('exclusion', id) WITH =)
 );
-CREATE INDEX plain_computed ON plain (report('index', id), smuggle(id), careless(id));
+CREATE INDEX plain_computed ON plain (report('index', id), smuggle(id), careless(id), inlined(id));
 CREATE INDEX ON plain (defaulted) WHERE report('predicate', id) > 0;
 CREATE STATISTICS estimated ON (report('statistics', id)), defaulted FROM plain;
 CREATE TRIGGER each_row BEFORE INSERT OR UPDATE OR DELETE ON plain FOR EACH ROW
@@ -50,7 +52,7 @@ CREATE VIEW shown AS SELECT report('view', id) AS id, upper(word), CASE id WHEN 
 CREATE VIEW joined AS SELECT id FROM pairs a JOIN pairs b USING (id);
 CREATE VIEW writable AS SELECT id, word FROM pairs WHERE report('check option', id) > 0 WITH CHECK OPTION;
 ALTER VIEW writable ALTER id SET DEFAULT report('view default', 2);
-CREATE MATERIALIZED VIEW stored AS SELECT report('materialized view', id) AS id, smuggle(id) FROM pairs;
+CREATE MATERIALIZED VIEW stored AS SELECT report('materialized view', id) AS id, smuggle(id), inlined(id) FROM pairs;
 CREATE UNIQUE INDEX ON stored (id);
 CREATE INDEX ON stored (report('index', id));
 CREATE TABLE base (id int PRIMARY KEY);

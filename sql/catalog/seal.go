@@ -1,0 +1,123 @@
+package catalog
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// A Seal hides objects from lookups by name, so that a role cannot capture a name in privileged SQL by creating a
+// namesake or a closer overload. It covers the objects that can carry code: routines, operators, types and relations.
+// Package bind applies it to casts. The zero value hides nothing.
+type Seal struct {
+	Level SealLevel
+	// Extension is an extension whose members are visible whoever owns them, or 0.
+	Extension ID
+}
+
+// SealLevel says which objects a Seal admits besides the built-in ones.
+type SealLevel uint8
+
+const (
+	// Unsealed admits all objects.
+	Unsealed SealLevel = iota
+	// PackageSeal is for a package's script that runs as a superuser, and for the routines that it calls. It admits
+	// the objects of superusers and the members of their extensions.
+	PackageSeal
+	// InternalSeal is for a statement that the server has composed. It admits an object only by a qualified name.
+	InternalSeal
+	// BuiltInSeal is for the script and the routines of a built-in extension. It admits only that extension's members.
+	BuiltInSeal
+)
+
+// IsOwnSQL reports whether the seal is that of SQL which is a part of Cairn.
+func (s Seal) IsOwnSQL() bool { return s.Level == InternalSeal || s.Level == BuiltInSeal }
+
+// AllowsQuery reports whether a query may name a relation. That of a built-in extension cannot trust even a qualified
+// name, because the extension's schema may have been renamed since its script has run.
+func (s Seal) AllowsQuery(r Relation) bool {
+	return s.Level != BuiltInSeal || r.Head().ID < FirstUserID || r.Head().MemberOf == s.Extension
+}
+
+// Hides reports whether the transaction's seal keeps a name from meaning d.
+func (x *Transaction) Hides(name Name, d Descriptor) bool {
+	seal := x.names.Seal
+	if seal.Level == Unsealed || d == nil {
+		return false
+	}
+	h := d.Head()
+	switch {
+	case h.ID < FirstUserID, h.MemberOf != 0 && h.MemberOf == seal.Extension:
+		return false
+	case seal.Level == InternalSeal:
+		return name.Schema == ""
+	case seal.Level == BuiltInSeal:
+		return true
+	}
+	// The owner of an extension can add its own objects to it.
+	extension, isMember := x.peek(h.MemberOf).(*Extension)
+	return !x.IsSuperuser(h.Owner) && !(isMember && x.IsSuperuser(extension.Owner))
+}
+
+// admitted returns those of the namesakes of a routine or an operator that the seal does not hide.
+func (x *Transaction) admitted(name Name) []Descriptor {
+	return slices.DeleteFunc(x.namesakes(name.Object), func(d Descriptor) bool {
+		return (d.Kind() == FunctionKind || d.Kind() == OperatorKind) && x.Hides(name, d)
+	})
+}
+
+// getAdmitted is get for the relation that a name may mean. A qualified name cannot be captured, and it is how scripts
+// and routines name the tables of users on which they work.
+func (x *Transaction) getAdmitted(ctx context.Context, name Name, id ID) (Descriptor, error) {
+	d, err := x.get(ctx, id)
+	if name.Schema == "" && x.Hides(name, d) {
+		return nil, err
+	}
+	return d, err
+}
+
+// IsSuperuser reports whether a role is a superuser at present, even in a historical transaction. It does no I/O.
+func (x *Transaction) IsSuperuser(role string) bool {
+	key := nameKey{0, roleNames, role}
+	d := x.peek(x.named(key))
+	if x.historical {
+		now := x.manager.current.Load()
+		d = now.byID.get(now.names.get(key))
+	}
+	r, ok := d.(*Role)
+	return ok && r.Superuser
+}
+
+// IsBuiltInMember reports whether an object belongs to a built-in extension.
+func IsBuiltInMember(ctx context.Context, r Resolver, d Descriptor) (bool, error) {
+	if d.Head().MemberOf == 0 {
+		return false, nil
+	}
+	extension, err := r.RelationByID(ctx, d.Head().MemberOf)
+	return extension != nil && types.ExtensionNamed(extension.Head().Name) != nil, err
+}
+
+// PinSchemas returns the names of some schemas, and makes these names mean them until unpin is called. Other
+// transactions cannot change the schemas before x has ended. The error is retryable if one of them just has.
+func (x *Transaction) PinSchemas(ctx context.Context, ids []ID) (names []string, unpin func(), _ error) {
+	stored, err := x.readWithLock(ctx, ids, kvpb.LockShare)
+	if err != nil {
+		return nil, nil, err
+	}
+	pinned := map[string]ID{}
+	for i, id := range ids {
+		d := x.peek(id)
+		isCurrent := d != nil && stored[i] != nil && stored[i].Head().Name == d.Head().Name
+		if d == nil || !(isCurrent || isVirtualSchema(id) || x.changed(id)) {
+			return nil, nil, cmp.Or(x.manager.refresh(ctx), x.StaleDescriptorError(id))
+		}
+		names = append(names, d.Head().Name)
+		pinned[d.Head().Name] = id
+	}
+	outer := x.pinnedSchemas
+	x.pinnedSchemas, x.path = pinned, nil
+	return names, func() { x.pinnedSchemas, x.path = outer, nil }, nil
+}

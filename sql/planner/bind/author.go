@@ -1,0 +1,89 @@
+package bind
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// A plan mixes the SQL of several roles: the statement, and the defaults, checks and views that it reaches. A job that
+// works for a superuser runs the plan without any rights, and each of these parts gets privileges only from the role
+// that has written it. This file tracks that author. Stored SQL has none unless the code that binds it names one, so a
+// new kind of expression has only the privileges of PUBLIC.
+
+// JobSession is implemented by a session that can work for a job.
+type JobSession interface {
+	// InJob reports whether the session belongs to a job.
+	InJob() bool
+	// IsSuperuser reports whether a role is a superuser.
+	IsSuperuser(role string) bool
+	// Sponsor names the author of the one function call that is made until end is called.
+	Sponsor(author string) (end func())
+}
+
+// anySuperuser is the author of a job's statement, and of the stored SQL of superusers.
+const anySuperuser = catalog.DefaultSuperuserName
+
+// sponsoredBuiltIns are the built-in functions that use their author's privileges, besides those that run queries.
+var sponsoredBuiltIns = []string{"nextval", "currval", "setval", "lastval", "lo_get", "set_config"}
+
+// authorWithin returns the author of the stored SQL of an owner, or "". An ordinary role cannot gain privileges by
+// using another role's object.
+func (b *binder) authorWithin(owner string) string {
+	switch {
+	case b.author == anySuperuser && b.job.IsSuperuser(owner):
+		return anySuperuser
+	case b.author == anySuperuser, b.author == owner:
+		return owner
+	}
+	return ""
+}
+
+// invoker returns the role whose privileges apply where SQL asks for those of the current user, for Context.Rights.
+func (b *binder) invoker() string {
+	if !b.c.Sponsored || b.author == anySuperuser {
+		return ""
+	}
+	return cmp.Or(b.author, catalog.JobRole)
+}
+
+// sponsored returns a function that tells the session who has written its call.
+func (b *binder) sponsored(f *types.Bound) *types.Bound {
+	author := b.author
+	if author == "" || (f.Routine == nil && !f.RunsQueries && !slices.Contains(sponsoredBuiltIns, f.Name)) {
+		return f
+	}
+	call := *f
+	call.Eval = withSponsor(author, f.Eval)
+	call.Rows = withSponsor(author, f.Rows)
+	return &call
+}
+
+func withSponsor[Result any](
+	author string, run func(*types.Context, []types.Datum) (Result, error),
+) func(*types.Context, []types.Datum) (Result, error) {
+	if run == nil {
+		return nil
+	}
+	return func(c *types.Context, arguments []types.Datum) (Result, error) {
+		if s, ok := c.Session().(JobSession); ok {
+			defer s.Sponsor(author)()
+		}
+		return run(c, arguments)
+	}
+}
+
+// ownerOfDefault returns the role that has chosen the default of a column, which may be that of its domain.
+func (b *binder) ownerOfDefault(t *catalog.Table, c *catalog.Column) string {
+	if c.Default != "" {
+		return t.Owner
+	}
+	domain, err := b.c.Resolver.RelationByID(b.ctx, catalog.ID(c.Type.Domain))
+	b.Check(err)
+	if domain == nil {
+		return ""
+	}
+	return domain.Head().Owner
+}

@@ -1,0 +1,147 @@
+//go:build integration
+
+package security
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/sqltest"
+	"github.com/cairndb/cairn/test/harness/wait"
+)
+
+// jobEnds starts a job with a call, and requires that its row in cairn.jobs contains want once it has ended.
+func jobEnds(t *testing.T, c *pgx.Conn, call, want string) {
+	t.Helper()
+	id := sqltest.Rows(t, c, "SELECT "+call)
+	var got string
+	wait.Until(t, call, func() bool {
+		got = sqltest.Rows(t, c, "SELECT j::text FROM cairn.jobs j WHERE id = "+id)
+		return strings.Contains(got, "succeeded") || strings.Contains(got, "failed")
+	})
+	if !strings.Contains(got, want) {
+		t.Errorf("%s has ended with %s", call, got)
+	}
+}
+
+// execute runs a query string that must succeed.
+func execute(t *testing.T, c *pgx.Conn, text string) {
+	t.Helper()
+	_, err := c.PgConn().Exec(wait.Context(t), text).ReadAll()
+	if err != nil {
+		t.Fatalf("%.200s: %v", text, err)
+	}
+}
+
+// plantings has, for each field of stored SQL, the ways in which a guest can put the condition CODE into the way of an
+// import into a superuser's table. See jobTables for what the guest owns.
+var plantings = map[string][]string{
+	"Check.Expr":      {"ALTER TABLE part ADD CHECK (CODE)", "ALTER DOMAIN flag ADD CHECK (CODE) NOT VALID"},
+	"Column.Computed": {"CREATE INDEX ON part ((id > 0 AND CODE))", "CREATE INDEX ON log (id) WHERE id > 0 AND CODE"},
+	"Column.Default":  {"ALTER TABLE log ALTER ok SET DEFAULT CODE", "ALTER VIEW front ALTER ok SET DEFAULT CODE"},
+
+	"Column.Generated":        {"ALTER TABLE log ADD g bool GENERATED ALWAYS AS (id > 0 AND CODE) STORED"},
+	"Parameter.Default":       {"CREATE OR REPLACE FUNCTION helper(ok bool DEFAULT CODE) RETURNS bool RETURN ok"},
+	"RuleStatement.Text":      {"CREATE RULE r AS ON INSERT TO log DO ALSO DELETE FROM log WHERE CODE"},
+	"StandardBody.Statements": {"CREATE OR REPLACE FUNCTION helper(ok bool DEFAULT true) RETURNS bool RETURN CODE"},
+	"Trigger.When": {
+		"CREATE TRIGGER g AFTER INSERT ON loaded WHEN (CODE) EXECUTE FUNCTION public.evaluate('true')",
+		"CREATE TRIGGER g AFTER INSERT ON loaded EXECUTE FUNCTION public.evaluate($$CODE$$)",
+		`CREATE CONSTRAINT TRIGGER g AFTER INSERT ON log INITIALLY DEFERRED FOR EACH ROW
+			EXECUTE FUNCTION public.evaluate($$CODE$$)`,
+	},
+	"Type.Default": {"ALTER DOMAIN flag SET DEFAULT CODE"},
+	"View.Query": {
+		"CREATE OR REPLACE VIEW source WITH (security_invoker) AS SELECT CODE AS ok",
+		"CREATE OR REPLACE VIEW front AS SELECT * FROM log WHERE CODE WITH CHECK OPTION",
+	},
+	"Policy.Check": {forcePolicies + "CREATE POLICY p ON log WITH CHECK (CODE)"},
+	"Policy.Using": {forcePolicies + "CREATE POLICY p ON log USING (CODE)"},
+
+	// TestRights covers materialized views, and explains the others.
+	"Table.Query": nil, "Membership.Filter": nil, "StatisticsObject.Expressions": nil,
+}
+
+const forcePolicies = "ALTER TABLE log ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; "
+
+// abuses are conditions that need the rights of a superuser. Only the first is immutable.
+var abuses = []string{
+	"public.peek()",
+	"(query_to_xml('TABLE public.vault', true, true, '') IS NOT NULL)",
+	"(nextval('public.vault_id_seq') > 0)",
+	"(set_config('session_replication_role', 'local', true) <> '')",
+}
+
+// jobTables makes the superuser's table "loaded" lead to objects of the guest, as which it continues.
+const jobTables = `CREATE SCHEMA %[1]s AUTHORIZATION guest; SET search_path = %[1]s; SET ROLE guest;
+	CREATE DOMAIN flag AS bool DEFAULT true; CREATE FUNCTION helper(ok bool DEFAULT true) RETURNS bool RETURN ok;
+	CREATE TABLE log (id int, ok bool); CREATE VIEW front AS SELECT * FROM log; CREATE VIEW source AS SELECT true AS ok;
+	RESET ROLE;
+	CREATE TABLE loaded (id int, f flag, h bool DEFAULT helper()) PARTITION BY LIST (id);
+	CREATE TABLE part PARTITION OF loaded DEFAULT; ALTER TABLE part OWNER TO guest; GRANT TRIGGER ON loaded TO guest;
+	CREATE FUNCTION relay() RETURNS trigger LANGUAGE plpgsql
+		AS 'BEGIN INSERT INTO %[1]s.front (id) SELECT ok::int FROM %[1]s.source; RETURN NULL; END';
+	CREATE TRIGGER relay AFTER INSERT ON loaded EXECUTE FUNCTION relay();
+	SET ROLE guest`
+
+// TestJobRights checks that a job for a superuser can do its work, and that other roles gain nothing from it.
+func TestJobRights(t *testing.T) {
+	t.Parallel()
+	c, file := cluster.StartSingle(t, t.TempDir()).Connect(t), filepath.Join(t.TempDir(), "rows.csv")
+	must(t, os.WriteFile(file, []byte("id\n5\n"), 0o600))
+	load := func(t *testing.T, table, want string) {
+		t.Helper()
+		jobEnds(t, c, fmt.Sprintf("cairn.import('file://%s', '%s', '{id}')", file, table), want)
+	}
+	execute(t, c, read(t, "testdata/job_rights.sql"))
+
+	t.Run("ordinary work", func(t *testing.T) {
+		load(t, "closed.orders", "succeeded")
+		sqltest.Script(t, c, `SELECT id, serial, number, who, guest FROM closed.orders -> (5,1,1,pg_cairn_job,guest)
+			SELECT event FROM closed.audit ORDER BY id -> (immediate;deferred)
+			TABLE closed.total -> (2)
+			TABLE guests_log -> (guest)`)
+		load(t, "guarded", "succeeded")
+		load(t, "locked", "permission denied for function hidden")
+		load(t, "promoting", "permission denied to run ALTER ROLE")
+	})
+	t.Run("exports", func(t *testing.T) {
+		for query, want := range map[string]string{
+			"SELECT peek(), * FROM vault, own, harmless, vault_rows() AS (n int)": "succeeded",
+
+			"TABLE above":   "permission denied for table vault",
+			"TABLE below":   "permission denied for table vault",
+			"TABLE invoker": "permission denied for table pg_authid",
+			"TABLE revoked": "permission denied for function hidden",
+		} {
+			jobEnds(t, c, fmt.Sprintf("cairn.export('file://%s', query => '%s')", t.TempDir(), query), want)
+		}
+	})
+	t.Run("planted code", func(t *testing.T) {
+		requireKnown(t, "field of stored SQL", storedFields(), plantings)
+		schemas := 0
+		try := func(planting, code, want string) {
+			schemas++
+			execute(t, c, fmt.Sprintf(jobTables, fmt.Sprint("s", schemas)))
+			planting = strings.ReplaceAll(planting, "CODE", code)
+			execute(t, c, planting+"; RESET ROLE; REVOKE TRIGGER ON loaded FROM guest")
+			t.Run(planting, func(t *testing.T) { load(t, "loaded", want) })
+		}
+		for field, ways := range plantings {
+			for _, planting := range ways {
+				try(planting, "true", "succeeded")
+				for i, code := range abuses {
+					if i == 0 || (field != "Column.Computed" && field != "Column.Generated") {
+						try(planting, code, "permission denied")
+					}
+				}
+			}
+		}
+	})
+}
