@@ -134,6 +134,9 @@ func (s *sessionFunctions) AssumeSize(
 	ctx context.Context, schema, table string, rows float64, pages int64,
 ) (bool, error) {
 	s.ensureTxn()
+	if err := s.requireSchema(ctx, schema); err != nil {
+		return false, err
+	}
 	r, err := s.tx.catalog.Relation(ctx, catalog.Name{Schema: schema, Object: table})
 	if r == nil && err == nil { // It may be an index, which has the size of its table.
 		_, err = types.Parse(&s.types, types.Regclass, types.QuoteIdentifier(schema)+"."+types.QuoteIdentifier(table))

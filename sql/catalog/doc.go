@@ -43,7 +43,8 @@
 // # IDs
 //
 // The ID of a descriptor is the object's OID. IDs of user objects start at 16384 and are never reused. Indexes and
-// constraints take their OIDs from the same allocator.
+// constraints take their OIDs from the same allocator. Although an ID is unique in the cluster, only the transactions
+// of its own database can look it up; see Names.AllDatabases.
 //
 // # Files
 //

@@ -30,13 +30,31 @@ func (x *Transaction) UseHistoricalSchema(ctx context.Context) (err error) {
 }
 
 // pastDatabaseID returns the database of a historical transaction. A session has the present name of its database,
-// which may have belonged to another one, whereas a Past has the name at its timestamp.
+// which may have belonged to another one, whereas a Past has the name at its timestamp. The result is 0 if the database
+// did not exist.
 func (x *Transaction) pastDatabaseID(present *snapshot) ID {
 	name := nameKey{0, databaseNames, x.names.Database}
-	if id := present.names.get(name); x.hosted == nil && x.past.byID.has(id) {
+	if x.hosted != nil {
+		return x.past.names.get(name)
+	}
+	if id := present.names.get(name); x.past.byID.has(id) {
 		return id
 	}
-	return x.past.names.get(name)
+	return 0
+}
+
+// namesAt returns x's Names for another version of the schema, in which its database may have another name or not
+// exist, and in which the present name may belong to another database.
+func (x *Transaction) namesAt(s *snapshot) Names {
+	names, id := x.names, x.databaseID()
+	if x.Created(id) {
+		return names
+	}
+	names.Database = ""
+	if d := s.byID.get(id); d != nil {
+		names.Database = d.Head().Name
+	}
+	return names
 }
 
 // withCodeOf returns s with the routines, operators and casts that a database has in a later schema, except for those

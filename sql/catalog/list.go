@@ -143,7 +143,7 @@ func (x *Transaction) Freeze(ctx context.Context) (Resolver, error) {
 	x.changes.descriptors.reindex()
 	saved := x.Savepoint()
 	changes := Savepoint{descriptors: saved.descriptors, names: saved.names}
-	return &Transaction{manager: x.manager, txn: x.txn, names: x.names, private: s, changes: changes,
+	return &Transaction{manager: x.manager, txn: x.txn, names: x.namesAt(s), private: s, changes: changes,
 		analyzed: x.analyzed}, nil
 }
 
@@ -167,7 +167,7 @@ func (x *Transaction) listerAt(s *snapshot) Lister {
 	x.changes.descriptors.reindex()
 	x.TypeSet() // The lists share x's types.
 	return &Transaction{
-		manager: x.manager, txn: x.txn, names: x.names, private: s, changes: x.changes, types: x.types,
+		manager: x.manager, txn: x.txn, names: x.namesAt(s), private: s, changes: x.changes, types: x.types,
 	}
 }
 

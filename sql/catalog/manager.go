@@ -103,6 +103,9 @@ type Names struct {
 	Temporary string
 	// Version selects the system catalogs.
 	Version types.PostgresVersion
+	// AllDatabases lets a lookup by ID find the objects of every database. It must not be set while a client can choose
+	// the ID, or while a role's code runs.
+	AllDatabases bool
 	// Sponsor is the superuser whose SQL is being resolved while User is JobRole, or "".
 	Sponsor string
 	Seal    Seal
@@ -115,6 +118,9 @@ func (n Names) SchemaUser() string {
 	}
 	return n.User
 }
+
+// ClusterWide returns the Names of internal work that belongs to no database, and finds its objects by their IDs.
+func ClusterWide() Names { return Names{AllDatabases: true} }
 
 // NewManager returns a Manager. Call Start before using it.
 func NewManager(c Config) *Manager {

@@ -32,11 +32,7 @@ func (x *Transaction) PastAt(ctx context.Context, at hlc.Timestamp) (_ *Past, er
 	if p.past, err = p.readOwnSnapshot(ctx, p.txn); err != nil {
 		return nil, err
 	}
-	// The database's present name may have belonged to another one.
-	p.names.Database = ""
-	if d := p.past.byID.get(x.databaseID()); d != nil {
-		p.names.Database = d.Head().Name
-	}
+	p.names = x.namesAt(p.past)
 	return p, p.UseHistoricalSchema(ctx)
 }
 

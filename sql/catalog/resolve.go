@@ -434,20 +434,40 @@ func (x *Transaction) RelationByID(ctx context.Context, id ID) (Relation, error)
 
 func (x *Transaction) relationByID(ctx context.Context, id ID, get getter) (Relation, error) {
 	for {
-		d, err := get(ctx, id)
+		d, err := x.getWithinDatabase(ctx, id, get)
 		if err != nil {
 			return nil, err
 		}
 		if r, ok := d.(Relation); ok {
 			return r, nil
 		}
-		if t := x.rowType(RelationOfRowType(types.OID(id))); t != nil && t.ID == id {
+		if t := x.rowType(RelationOfRowType(types.OID(id))); t != nil && t.ID == id && x.reaches(t) {
 			return t, nil
 		}
 		if again, err := x.refreshAfterMiss(ctx); err != nil || !again {
 			return nil, err
 		}
 	}
+}
+
+// reaches reports whether a lookup by ID may return d, which may be nil. IDs are unique in the cluster, but those of
+// another database must seem unused, because the user may have no right to connect to it.
+func (x *Transaction) reaches(d Descriptor) bool {
+	database := DatabaseOf(d)
+	return database == 0 || x.names.AllDatabases || database == x.databaseID()
+}
+
+// getWithinDatabase is like get, but returns nil for an object that x does not reach, without waiting for its lock.
+func (x *Transaction) getWithinDatabase(ctx context.Context, id ID, get getter) (Descriptor, error) {
+	cached := x.base().byID.get(id)
+	if !x.reaches(cached) {
+		return nil, nil
+	}
+	d, err := get(ctx, id)
+	if err != nil || (cached == nil && !x.reaches(d)) {
+		return nil, err
+	}
+	return d, nil
 }
 
 // TableByID implements Resolver.
@@ -470,7 +490,10 @@ func (x *Transaction) SchemaNamed(ctx context.Context, name string) (*Schema, er
 // SchemaByID implements Resolver.
 func (x *Transaction) SchemaByID(ctx context.Context, id ID) (*Schema, error) {
 	return find(ctx, x, func() *Schema {
-		s, _ := x.peek(id).(*Schema)
+		s, ok := x.peek(id).(*Schema)
+		if !ok || !x.reaches(s) {
+			return nil
+		}
 		return s
 	})
 }

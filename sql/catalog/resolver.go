@@ -23,7 +23,8 @@ func (n Name) String() string {
 }
 
 // Resolver finds descriptors for one transaction. A lookup by name that finds nothing returns nil and no error, so that
-// the caller can choose the error; UndefinedTable builds the usual one. The caller must not modify the descriptors.
+// the caller can choose the error; UndefinedTable builds the usual one. The caller must not modify the descriptors. A
+// lookup by ID does not find the objects of other databases, unless Names.AllDatabases is set.
 //
 // A Resolver is not safe for concurrent use, except that remote or parallel parts of a plan may call the ByID methods
 // for objects that have already been resolved.

@@ -21,6 +21,8 @@ type Rights struct {
 	roles []*Role
 	// temporary is the name of the session's temporary schema, which it may use under any role.
 	temporary string
+	// database is the present name of the session's database.
+	database string
 	// present is the current schema, from which the privileges are taken. past is the older schema that a historical
 	// (AS OF SYSTEM TIME) transaction reads, and is nil in other transactions.
 	present, past *snapshot
@@ -42,10 +44,10 @@ func (x *Transaction) Rights(ctx context.Context, role string) (*Rights, error) 
 	}
 	unchanged := now.changes.descriptors.len() == 0
 	if last := x.rights; unchanged && last != nil && last.name == role && last.present == now.base() &&
-		last.past == past && last.temporary == x.names.Temporary {
+		last.past == past && last.temporary == x.names.Temporary && last.database == now.names.Database {
 		return last, nil
 	}
-	r := &Rights{name: role, temporary: x.names.Temporary, present: now.base(), past: past}
+	r := &Rights{name: role, temporary: x.names.Temporary, database: now.names.Database, present: now.base(), past: past}
 	if x.hosted != nil && !unchanged {
 		r.changed = now.Savepoint().descriptors
 	}
@@ -310,10 +312,16 @@ func (r *Rights) RequireColumns(d Descriptor, need Privileges, columns []ColumnI
 
 // MaySee reports whether error messages and statistics may show the role the values of some columns of a table.
 // An incremental view stores more than its query returns: the keys of base rows, and the groups that HAVING rejects.
+// The privileges on a table of another database do not count, because the role may be unable to connect to it.
 func (r *Rights) MaySee(t *Table, columns ...ColumnID) bool {
+	if r.Superuser() {
+		return true
+	}
+	if t.Database != 0 && t.Database != r.present.names.get(nameKey{0, databaseNames, r.database}) {
+		return false
+	}
 	hidden := func(id ColumnID) bool { return t.Column(id).Hidden }
-	if t.Incremental != nil && !r.Superuser() &&
-		(t.StoresAggregateStates() && !r.Owns(t) || slices.ContainsFunc(columns, hidden)) {
+	if t.Incremental != nil && ((t.StoresAggregateStates() && !r.Owns(t)) || slices.ContainsFunc(columns, hidden)) {
 		return false
 	}
 	return !r.SubjectToRowSecurity(t) && r.RequireColumns(t, MaySelect, columns) == nil

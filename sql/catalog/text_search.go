@@ -3,7 +3,6 @@ package catalog
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/textsearch"
 )
@@ -65,10 +64,6 @@ func (k Kind) TextSearchType() *types.T {
 
 // TextSearchObject returns the descriptor of a user-defined configuration or dictionary of the current database without
 // taking any lock. The error is 42704 if there is none.
-func TextSearchObject[D Definition](ctx context.Context, x *Transaction, oid types.OID) (none D, _ error) {
-	d, err := DefinitionByOID[D](ctx, x.Unlocked(), oid)
-	if err == nil && DatabaseOf(d) != x.databaseID() {
-		return none, pgerror.Newf(pgerror.UndefinedObject, "%s %d does not exist", d.Kind(), oid)
-	}
-	return d, err
+func TextSearchObject[D Definition](ctx context.Context, x *Transaction, oid types.OID) (D, error) {
+	return DefinitionByOID[D](ctx, x.Unlocked(), oid)
 }

@@ -134,6 +134,13 @@ func (x *Transaction) SetNames(n Names) { x.names, x.path = n, nil }
 // Names returns the state that determines how unqualified names are resolved.
 func (x *Transaction) Names() Names { return x.names }
 
+// ReachAllDatabases sets Names.AllDatabases until end is called, for a statement that changes another database.
+func (x *Transaction) ReachAllDatabases() (end func()) {
+	before := x.names.AllDatabases
+	x.names.AllDatabases = true
+	return func() { x.names.AllDatabases = before }
+}
+
 // NewID allocates a descriptor ID or OID that has never been used.
 func (x *Transaction) NewID(ctx context.Context) (ID, error) { return x.manager.newID(ctx) }
 

@@ -476,11 +476,26 @@ func (m *Manager) lateLabel(enum ID, rank int64) (string, bool) {
 	return find()
 }
 
-// TypeByOID returns a built-in or user-defined type. It looks for a newer schema before it reports that there is none.
+// TypeByOID returns a built-in type or one of the current database. It looks for a newer schema before it reports that
+// there is none.
 func (x *Transaction) TypeByOID(ctx context.Context, oid types.OID) (*types.T, bool, error) {
 	t, err := find(ctx, x, func() *types.T {
+		if !x.reachesType(oid) {
+			return nil
+		}
 		t, _ := x.TypeSet().ByOID(oid)
 		return t
 	})
 	return t, t != nil, err
+}
+
+// reachesType is like reaches for the OID of a type. It needs a search, because an array type has no descriptor.
+func (x *Transaction) reachesType(oid types.OID) bool {
+	search := WithOID(ID(oid))
+	_, isBuiltIn := types.ByOID(oid)
+	if isBuiltIn || search.id < FirstUserID || x.names.AllDatabases {
+		return true
+	}
+	search.database = x.databaseID()
+	return len(x.appendFound(nil, x.base(), search)) > 0
 }

@@ -245,6 +245,7 @@ func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error 
 	if err := env.session.VacateDatabase(ctx, "database", d.Name, s.Force); err != nil {
 		return err
 	}
+	defer env.catalog.ReachAllDatabases()()
 	all, err := env.catalog.Newest().Find(ctx, append(catalog.ContentsOf(d.ID), catalog.Roles())...)
 	if err != nil {
 		return err

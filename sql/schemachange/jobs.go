@@ -336,7 +336,7 @@ func clearIndex(
 func removeUnfinishedIndex(
 	ctx context.Context, m *catalog.Manager, p undoPayload,
 ) (version catalog.Version, public bool, err error) {
-	err = m.Run(ctx, "undo index", catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
+	err = m.Run(ctx, "undo index", catalog.ClusterWide(), func(ctx context.Context, x *catalog.Transaction) error {
 		version, public = 0, false
 		t, err := x.Reload(ctx, p.Table)
 		if err != nil || t == nil {

@@ -2,6 +2,7 @@ package schemachange
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -192,65 +193,98 @@ func revokeAll(d catalog.Descriptor, roles []string, currentDatabase catalog.ID)
 	return nil
 }
 
-// dependenciesOnRole describes the objects that keep a role from being dropped.
+// dependenciesOnRole describes the objects that keep a role from being dropped. As in PostgreSQL, those of other
+// databases are only counted.
 func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []string, _ error) {
 	all, err := env.catalog.Newest().EveryDescriptor(ctx)
 	if err != nil {
 		return nil, err
 	}
+	defer env.catalog.ReachAllDatabases()()
+	current, elsewhere := env.catalog.CurrentDatabase().ID, map[catalog.ID]int{}
+	add := func(database catalog.ID, found []string) {
+		if database == 0 || database == current {
+			lines = append(lines, found...)
+		} else {
+			elsewhere[database] += len(found)
+		}
+	}
 	for _, d := range all {
-		h := d.Head()
-		if h.Owner == role {
-			lines = append(lines, "owner of "+env.objects.describe(ctx, d))
-		} else if h.Grants.Mentions(role) {
-			lines = append(lines, "privileges for "+env.objects.describe(ctx, d))
-		}
-		if h.Owner != role &&
-			slices.ContainsFunc(h.Initial, func(g catalog.InitialGrants) bool { return g.Grants.Mentions(role) }) {
-			lines = append(lines, "initial privileges for "+env.objects.describe(ctx, d))
-		}
-		for _, g := range *catalog.SystemGrantsOf(d) {
-			if g.Grants.Mentions(role) {
-				lines = append(lines, "privileges for "+g.Kind.String()+" "+g.Name)
-			}
-		}
-		if member, ok := d.(*catalog.Role); ok {
-			lines = append(lines, membershipsGrantedBy(member, role)...)
-		}
-		for _, p := range relationPartsOwnedBy(d, role) {
-			lines = append(lines, "owner of "+p.Noun+" "+quote(*p.Name))
-		}
-		for _, c := range catalog.RelationColumns(d) {
-			if !c.Dropped && h.Owner != role && c.Grants.Mentions(role) {
-				lines = append(lines, "privileges for column "+quote(c.Name)+" of "+env.objects.describe(ctx, d))
-			}
-		}
-		if t, ok := d.(*catalog.Table); ok {
-			for _, p := range t.Policies {
-				if slices.Contains(p.Roles, role) {
-					policy := catalog.Address{Catalog: catalog.PgPolicy, ID: p.OID}
-					lines = append(lines, "target of "+env.objects.describeAddress(ctx, t, policy))
-				}
-			}
-		}
+		add(catalog.DatabaseOf(d), env.mentionsOfRole(ctx, d, role))
 		if database, ok := d.(*catalog.Database); ok {
-			more, err := env.largeObjectsOfRole(ctx, database.ID, role)
+			parts, err := env.databasePartsOfRole(ctx, database, role)
 			if err != nil {
 				return nil, err
 			}
-			lines = append(lines, more...)
-			for p := range catalog.Parts(database) {
-				if *p.Owner == role {
-					lines = append(lines, "owner of "+p.Noun+" "+*p.Name)
-				}
+			add(database.ID, parts)
+		}
+	}
+	for _, d := range catalog.Only[*catalog.Database](all) {
+		switch n := elsewhere[d.ID]; {
+		case n == 1:
+			lines = append(lines, "1 object in database "+d.Name)
+		case n > 1:
+			lines = append(lines, fmt.Sprintf("%d objects in database %s", n, d.Name))
+		}
+	}
+	return lines, nil
+}
+
+// mentionsOfRole describes the ways in which an object depends on a role.
+func (env *Env) mentionsOfRole(ctx context.Context, d catalog.Descriptor, role string) (lines []string) {
+	h := d.Head()
+	if h.Owner == role {
+		lines = append(lines, "owner of "+env.objects.describe(ctx, d))
+	} else if h.Grants.Mentions(role) {
+		lines = append(lines, "privileges for "+env.objects.describe(ctx, d))
+	}
+	if h.Owner != role &&
+		slices.ContainsFunc(h.Initial, func(g catalog.InitialGrants) bool { return g.Grants.Mentions(role) }) {
+		lines = append(lines, "initial privileges for "+env.objects.describe(ctx, d))
+	}
+	for _, g := range *catalog.SystemGrantsOf(d) {
+		if g.Grants.Mentions(role) {
+			lines = append(lines, "privileges for "+g.Kind.String()+" "+g.Name)
+		}
+	}
+	if member, ok := d.(*catalog.Role); ok {
+		lines = append(lines, membershipsGrantedBy(member, role)...)
+	}
+	for _, p := range relationPartsOwnedBy(d, role) {
+		lines = append(lines, "owner of "+p.Noun+" "+quote(*p.Name))
+	}
+	for _, c := range catalog.RelationColumns(d) {
+		if !c.Dropped && h.Owner != role && c.Grants.Mentions(role) {
+			lines = append(lines, "privileges for column "+quote(c.Name)+" of "+env.objects.describe(ctx, d))
+		}
+	}
+	if t, ok := d.(*catalog.Table); ok {
+		for _, p := range t.Policies {
+			if slices.Contains(p.Roles, role) {
+				policy := catalog.Address{Catalog: catalog.PgPolicy, ID: p.OID}
+				lines = append(lines, "target of "+env.objects.describeAddress(ctx, t, policy))
 			}
-			for _, p := range database.DefaultPrivileges {
-				if p.Role == role {
-					lines = append(lines, "owner of "+env.objects.describeDefaults(p))
-				} else if p.Grants.Mentions(role) {
-					lines = append(lines, "privileges for "+env.objects.describeDefaults(p))
-				}
-			}
+		}
+	}
+	return lines
+}
+
+// databasePartsOfRole is like mentionsOfRole for the objects in a database that have no descriptor of their own.
+func (env *Env) databasePartsOfRole(ctx context.Context, database *catalog.Database, role string) ([]string, error) {
+	lines, err := env.largeObjectsOfRole(ctx, database.ID, role)
+	if err != nil {
+		return nil, err
+	}
+	for p := range catalog.Parts(database) {
+		if *p.Owner == role {
+			lines = append(lines, "owner of "+p.Noun+" "+*p.Name)
+		}
+	}
+	for _, p := range database.DefaultPrivileges {
+		if p.Role == role {
+			lines = append(lines, "owner of "+env.objects.describeDefaults(p))
+		} else if p.Grants.Mentions(role) {
+			lines = append(lines, "privileges for "+env.objects.describeDefaults(p))
 		}
 	}
 	return lines, nil

@@ -421,7 +421,7 @@ func retireIndex(
 	waitForVersion func(context.Context, catalog.ID, catalog.Version) error,
 ) (version catalog.Version, public bool, err error) {
 	versions := map[catalog.ID]catalog.Version{}
-	err = m.Run(ctx, "retire index", catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
+	err = m.Run(ctx, "retire index", catalog.ClusterWide(), func(ctx context.Context, x *catalog.Transaction) error {
 		clear(versions)
 		t, err := x.ReadTableUnlocked(ctx, p.Table)
 		if err != nil || t == nil || t.Index(p.Index) == nil || t.Index(p.Index).State == catalog.Public {
@@ -448,7 +448,7 @@ func retireIndex(
 			return 0, false, err
 		}
 	}
-	err = m.Run(ctx, "retire index", catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
+	err = m.Run(ctx, "retire index", catalog.ClusterWide(), func(ctx context.Context, x *catalog.Transaction) error {
 		version = 0
 		t, err := x.Reload(ctx, p.Table)
 		if err != nil || t == nil || t.Index(p.Index) == nil || t.Index(p.Index).State == catalog.Public {

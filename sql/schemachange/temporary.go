@@ -70,7 +70,7 @@ func dropTemporary(ctx context.Context, r *jobs.Registry, db *txn.DB, m *catalog
 	if err := json.Unmarshal(j.Payload, &p); err != nil {
 		return jobs.ErrGivenUp
 	}
-	return m.Run(ctx, temporaryJob, catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
+	return m.Run(ctx, temporaryJob, catalog.ClusterWide(), func(ctx context.Context, x *catalog.Transaction) error {
 		env := NewEnv(Config{
 			Txn: x.Txn(), Catalog: x, Manager: m, DB: db, Jobs: r, Types: &types.Context{Ctx: ctx},
 		})

@@ -162,7 +162,7 @@ func (v *indexVacuum) prune(ctx context.Context, rowsReadSince hlc.Timestamp) er
 		if len(old) == 0 {
 			return nil
 		}
-		return v.env.tx.manager.Run(ctx, "vacuum", catalog.Names{},
+		return v.env.tx.manager.Run(ctx, "vacuum", catalog.ClusterWide(),
 			func(ctx context.Context, x *catalog.Transaction) error {
 				now, err := x.ReadTableUnlocked(ctx, v.table.ID)
 				if err != nil || now == nil || now.Fence != nil || now.Flashbacks != v.table.Flashbacks {

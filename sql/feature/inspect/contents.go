@@ -49,7 +49,6 @@ func storedRelation(
 	case r == nil:
 	case !isTable || t.IsVirtual() || t.IsPartitioned():
 		return nil, nil, pgerror.Newf(wrongKind, "relation %q has no stored rows", r.Head().Name)
-	case t.Database != x.CurrentDatabase().ID:
 	case catalog.IsOthersTemporary(ctx, x, t):
 		return nil, nil, pgerror.New(pgerror.FeatureNotSupported, "cannot access temporary tables of other sessions")
 	case oid == t.ID:

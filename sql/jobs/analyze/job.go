@@ -88,7 +88,7 @@ func find(
 	if counters, err = m.ReadRowCounters(ctx, id); err != nil {
 		return nil, counters, err
 	}
-	err = m.Run(ctx, "analyze", catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
+	err = m.Run(ctx, "analyze", catalog.ClusterWide(), func(ctx context.Context, x *catalog.Transaction) error {
 		r, err := x.RelationByID(ctx, id)
 		t, _ = r.(*catalog.Table)
 		return err

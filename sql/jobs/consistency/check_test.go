@@ -126,7 +126,7 @@ func TestCheckContinuesAfterInvalidDefinitions(t *testing.T) {
 			return nil
 		})
 	}
-	if err := s.Catalog.Run(t.Context(), "damage", catalog.Names{}, damage); err != nil {
+	if err := s.Catalog.Run(t.Context(), "damage", catalog.ClusterWide(), damage); err != nil {
 		t.Fatal(err)
 	}
 	sqltest.Script(t, c, problems+` -> (broken,unreadable,;doubled,missing_entry,(k)=(1);t_v_check,unreadable,)`)

@@ -68,7 +68,7 @@ func startTransfer(
 			return types.DNull, err
 		}
 		t, ok := relation.(*catalog.Table)
-		if !ok || t.Database != s.Transaction().CurrentDatabase().ID || s.Transaction().IsTemporary(t) {
+		if !ok || s.Transaction().IsTemporary(t) {
 			return types.DNull,
 				pgerror.Newf(pgerror.WrongObjectType, "the relation to %s must be a permanent table", kind)
 		}

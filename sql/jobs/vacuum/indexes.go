@@ -101,7 +101,7 @@ func (v *Service) retrain(ctx context.Context, login feature.Login, t *catalog.T
 // loginFor returns the login of a job on a table. It has no database if the table is temporary or has been dropped.
 func (v *Service) loginFor(ctx context.Context, t *catalog.Table, job, activity string) (feature.Login, error) {
 	login := feature.Login{Application: job, Activity: activity}
-	err := v.node.Read(ctx, catalog.Names{}, func(x *catalog.Transaction) error {
+	err := v.node.Read(ctx, catalog.ClusterWide(), func(x *catalog.Transaction) error {
 		databases, err := catalog.Find[*catalog.Database](ctx, x.Newest(), catalog.WithOID(t.Database))
 		if err != nil || len(databases) == 0 {
 			return err

@@ -103,7 +103,7 @@ func (b *binder) changedRelation(argument parser.Expression, at hlc.Timestamp) (
 		return nil, b.fail(position, pgerror.NullValueNotAllowed, "the relation of %s must not be NULL", changesName)
 	case k.T.OID == types.RegclassOID || k.T.OID == types.OIDType.OID:
 		found, err := past.RelationByID(b.ctx, catalog.ID(k.Value.I))
-		if err == nil && (found == nil || catalog.DatabaseOf(found) != b.c.Resolver.CurrentDatabase().ID) {
+		if err == nil && found == nil {
 			err = b.fail(position, pgerror.UndefinedTable, "there was no table with OID %d", k.Value.I)
 		}
 		if err != nil {

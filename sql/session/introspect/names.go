@@ -73,6 +73,9 @@ func (in *Inspector) ObjectByName(ctx context.Context, reg *types.T, name string
 
 // requireSchema returns error 42501 if a schema exists and the current user lacks the USAGE privilege on it.
 func (in *Inspector) requireSchema(ctx context.Context, name string) error {
+	if name == "" {
+		return nil
+	}
 	x := in.session.Catalog()
 	schema, err := x.SchemaNamed(ctx, name)
 	if schema == nil || schema.IsTemporary() || x.Names().User == "" {

@@ -15,6 +15,9 @@ import (
 
 // RoutinesNamed implements types.ObjectFunctions.
 func (in *Inspector) RoutinesNamed(ctx context.Context, schema, name string) ([]*types.Overload, error) {
+	if err := in.requireSchema(ctx, schema); err != nil {
+		return nil, err
+	}
 	x := in.session.Catalog()
 	defined, err := overloadsOf(x.Functions(ctx, catalog.Name{Schema: schema, Object: name}))
 	members, failed := catalog.VisibleMembers(ctx, x, schema, types.MemberFunctions(name))
@@ -23,6 +26,9 @@ func (in *Inspector) RoutinesNamed(ctx context.Context, schema, name string) ([]
 
 // OperatorsNamed implements types.ObjectFunctions.
 func (in *Inspector) OperatorsNamed(ctx context.Context, schema, name string) ([]*types.Overload, error) {
+	if err := in.requireSchema(ctx, schema); err != nil {
+		return nil, err
+	}
 	x := in.session.Catalog()
 	defined, err := overloadsOf(
 		catalog.DefinitionsNamed[*catalog.Operator](ctx, x, catalog.Name{Schema: schema, Object: name}))

@@ -51,14 +51,28 @@ func sizedIndexes(t *catalog.Table, part types.SizePart) (indexes []*catalog.Ind
 	return indexes
 }
 
-// DatabaseSize implements pg_database_size.
+// DatabaseSize implements pg_database_size. The error is 42501 unless the user may connect to the database or has the
+// privileges of pg_read_all_stats.
 func (in *Inspector) DatabaseSize(ctx context.Context, database types.OID) (total int64, _ bool, _ error) {
 	d, err := in.sharedObject(ctx, database)
 	if _, ok := d.(*catalog.Database); !ok || err != nil {
 		return 0, false, err
 	}
 	x := in.session.Catalog()
-	contents, err := x.Find(ctx, catalog.ContentsOf(d.Head().ID)...)
+	rights, err := x.Rights(ctx, x.Names().User)
+	if err != nil {
+		return 0, false, err
+	}
+	if !rights.May(d, catalog.MayConnect) && !rights.Has(catalog.ReadAllStats) {
+		return 0, false, catalog.Denied(d)
+	}
+	total, err = in.databaseBytes(ctx, d.Head().ID)
+	return total, true, err
+}
+
+func (in *Inspector) databaseBytes(ctx context.Context, database catalog.ID) (total int64, _ error) {
+	x := in.session.Catalog()
+	contents, err := x.Find(ctx, catalog.ContentsOf(database)...)
 	for i := 0; i < len(contents) && err == nil; i++ {
 		if t, ok := contents[i].(*catalog.Table); ok {
 			var bytes int64
@@ -66,7 +80,7 @@ func (in *Inspector) DatabaseSize(ctx context.Context, database types.OID) (tota
 			total += bytes
 		}
 	}
-	return total, true, err
+	return total, err
 }
 
 // ClusterSize implements pg_tablespace_size for the default tablespace, which holds all data.
@@ -74,7 +88,7 @@ func (in *Inspector) ClusterSize(ctx context.Context) (total int64, _ error) {
 	databases, err := in.session.Catalog().Databases(ctx)
 	for i := 0; i < len(databases) && err == nil; i++ {
 		var bytes int64
-		bytes, _, err = in.DatabaseSize(ctx, types.OID(databases[i].ID))
+		bytes, err = in.databaseBytes(ctx, databases[i].ID)
 		total += bytes
 	}
 	return total, err

@@ -80,7 +80,7 @@ func (w *worker) copyFromSnapshot(ctx context.Context, pending []pendingTable) e
 }
 
 func (w *worker) pendingTables(ctx context.Context) (pending []pendingTable, _ error) {
-	err := w.config.Catalog.Run(ctx, jobKind, catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
+	err := w.config.Catalog.Run(ctx, jobKind, catalog.ClusterWide(), func(ctx context.Context, x *catalog.Transaction) error {
 		pending = nil
 		tables, err := ReadTables(ctx, x.Txn(), w.definition.OID)
 		if err != nil {

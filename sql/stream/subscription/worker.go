@@ -98,7 +98,7 @@ func find(ctx context.Context, x *catalog.Transaction, id catalog.ID) (*catalog.
 // claim returns a new worker and fences all others. It returns errFenced if it is too early for that.
 func (s *Service) claim(ctx context.Context, id catalog.ID, job int64) (*worker, error) {
 	w := &worker{Service: s, name: rand.Text(), pause: minPause, memory: jobs.Memory(ctx)}
-	err := s.config.Catalog.Run(ctx, jobKind, catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
+	err := s.config.Catalog.Run(ctx, jobKind, catalog.ClusterWide(), func(ctx context.Context, x *catalog.Transaction) error {
 		return changeControl(ctx, x.Txn(), id, func(c *Control) (err error) {
 			if c.Job != job {
 				return errEnded
@@ -179,7 +179,7 @@ func (w *worker) replicate(ctx context.Context) (copying bool, err error) {
 func (w *worker) connect(ctx context.Context) (Session, error) {
 	var d *catalog.Subscription
 	var database string
-	err := w.config.Catalog.Run(ctx, jobKind, catalog.Names{},
+	err := w.config.Catalog.Run(ctx, jobKind, catalog.ClusterWide(),
 		func(ctx context.Context, x *catalog.Transaction) (err error) {
 			d, database, err = find(ctx, x, w.definition.OID)
 			return err
