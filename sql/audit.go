@@ -92,6 +92,13 @@ func (a *auditLog) recordDenial(e *pgerror.Error) {
 
 // AuditAccess implements catalog.SessionState.
 func (s *Session) AuditAccess(t *catalog.Table, kind catalog.Access) error {
+	if kind == catalog.StatisticsAccess {
+		for _, member := range s.server.config.Catalog.AuditedMembers(t) {
+			if err := s.audit.recordAccess(member, kind, false); err != nil {
+				return err
+			}
+		}
+	}
 	return s.audit.recordAccess(t, kind, t.Past != nil || !s.tx.asOf.IsEmpty())
 }
 

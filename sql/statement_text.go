@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/planner/explain"
@@ -144,9 +145,23 @@ func (o *observer) planText(p *plan.Plan) string {
 		}
 	}()
 	lines, err := explain.Print(context.Background(), limit.NewMemory(maxPlanTextMemory, nil), p,
-		explain.Options{Costs: true, Executable: true}, nil)
+		explain.Options{Costs: !o.estimatesAuditedRows(p), Executable: true}, nil)
 	if err != nil {
 		return ""
 	}
 	return abbreviate(withoutConstants(strings.Join(lines, "\n")), maxRecordedText)
+}
+
+// estimatesAuditedRows reports whether the estimates of a plan may reveal rows whose reads must leave a record.
+func (o *observer) estimatesAuditedRows(p *plan.Plan) bool {
+	seen := map[*catalog.Table]bool{}
+	for _, step := range p.Statements() {
+		for _, m := range step.Metadata {
+			if m.Source != nil && !seen[m.Source] && o.session.server.config.Catalog.AuditedMembers(m.Source) != nil {
+				return true
+			}
+			seen[m.Source] = true
+		}
+	}
+	return false
 }

@@ -1,8 +1,13 @@
 package catalog
 
 import (
+	"cmp"
+	"context"
 	"slices"
 	"strings"
+
+	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // AuditParameter is the storage parameter that selects the accesses to a table for the audit log.
@@ -73,4 +78,60 @@ func (m *Manager) NameOf(id ID) string {
 // AuditLevel returns the level of the newest version of a table, or AuditNone if there is no such table.
 func (m *Manager) AuditLevel(table ID) AuditLevel {
 	return m.Table(table).AuditLevel()
+}
+
+// AuditedMembers returns those among a table and its descendants whose reads are audited. The statistics of a parent,
+// and the estimates for it, reveal the rows of all of them.
+func (m *Manager) AuditedMembers(t *Table) (audited []*Table) {
+	seen := map[ID]bool{}
+	for pending := []*Table{t}; len(pending) > 0; pending = pending[1:] {
+		member := pending[0]
+		if max(member.AuditLevel(), m.AuditLevel(member.ID)).Includes(StatisticsAccess) {
+			audited = append(audited, member)
+		}
+		for _, id := range member.Children {
+			if child := m.Table(id); child != nil && !seen[id] {
+				seen[id] = true
+				pending = append(pending, child)
+			}
+		}
+	}
+	return audited
+}
+
+// LastAuditLevel returns the level with which a table of past, which is the schema at the timestamp at, must come back
+// in a flashback or a copy. That is the highest one among the last versions of the table and of its ancestors in past,
+// even if they have been dropped.
+func (m *Manager) LastAuditLevel(ctx context.Context, id ID, at hlc.Timestamp, past, present Image) (AuditLevel, error) {
+	level := AuditNone
+	for ids, i := []ID{id}, 0; i < len(ids); i++ {
+		last, old := present.Get(ids[i]), past.Get(ids[i])
+		if last == nil {
+			var err error
+			if last, err = m.LastVersion(ctx, ids[i], at, m.config.DB.Clock().Now()); err != nil {
+				return level, err
+			}
+		}
+		newest, _ := cmp.Or(last, old).(*Table)
+		level = max(level, newest.AuditLevel())
+		if t, ok := old.(*Table); ok {
+			isKnown := func(parent ID) bool { return slices.Contains(ids, parent) }
+			ids = append(ids, slices.DeleteFunc(slices.Clone(t.Parents), isKnown)...)
+		}
+	}
+	return level, nil
+}
+
+// checkAuditLevel returns error 42501 if t would be audited less than the version that it replaces, which may be nil,
+// unless the user is a superuser.
+func (x *Transaction) checkAuditLevel(ctx context.Context, t *Table, replaced Descriptor) error {
+	old, _ := replaced.(*Table)
+	if t.AuditLevel() >= old.AuditLevel() {
+		return nil
+	}
+	rights, err := x.Rights(ctx, x.names.User)
+	if err != nil || rights.Superuser() {
+		return err
+	}
+	return pgerror.Newf(pgerror.InsufficientPrivilege, "must be superuser to lower the audit level of %s", Describe(t))
 }

@@ -170,10 +170,31 @@ func (x *Transaction) CreateCopy(ctx context.Context, c *DatabaseCopy) error {
 				kvpb.Request{Kind: kvpb.Put, Key: to.markKey(), Value: alwaysCalled})
 		}
 	}
+	if err := x.keepAuditLevels(ctx, c); err != nil {
+		return err
+	}
 	if err := x.Create(ctx, c.Database); err != nil {
 		return err
 	}
 	return x.createAll(ctx, batch, c.objects[1:])
+}
+
+// keepAuditLevels audits the tables of a copy at least like their originals, whose levels may have been raised since
+// the time of the copy.
+func (x *Transaction) keepAuditLevels(ctx context.Context, c *DatabaseCopy) error {
+	o := c.Original
+	for i, d := range c.objects {
+		t, ok := d.(*Table)
+		if !ok {
+			continue
+		}
+		level, err := x.manager.LastAuditLevel(ctx, o.Objects[i].Head().ID, o.At, o.past, o.present)
+		if err != nil {
+			return err
+		}
+		t.SetAuditLevel(max(level, t.AuditLevel()))
+	}
+	return nil
 }
 
 // UndefinedTemplate returns error 3D000 for a template that does not exist.

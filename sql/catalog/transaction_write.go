@@ -247,8 +247,11 @@ func (x *Transaction) readWithLock(ctx context.Context, ids []ID, lock kvpb.Lock
 // store writes d with the given fence, which may be nil, and updates its names. old is the version that d replaces, or
 // nil.
 func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence) error {
-	if t, ok := d.(*Table); ok { // Many kinds of statements can invalidate a TTL, and all of them end here.
+	if t, ok := d.(*Table); ok { // Many kinds of statements can break these rules, and all of them end here.
 		if err := t.CheckExpiry(); err != nil {
+			return err
+		}
+		if err := x.checkAuditLevel(ctx, t, old); err != nil {
 			return err
 		}
 	}

@@ -80,13 +80,3 @@ func (f *flashback) auditTables() error {
 	}
 	return nil
 }
-
-// restoreAuditLevel gives a table of a flashback the level of its last version, or that of an ancestor if it is higher.
-func (f *flashback) restoreAuditLevel(t, last *catalog.Table) {
-	level := last.AuditLevel()
-	for pending := slices.Clone(t.Parents); len(pending) > 0; pending = pending[1:] {
-		level = max(level, f.present.table(pending[0]).AuditLevel())
-		pending = append(pending, cmp.Or(f.past.table(pending[0]), &catalog.Table{}).Parents...)
-	}
-	t.SetAuditLevel(level)
-}

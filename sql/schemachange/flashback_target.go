@@ -458,7 +458,11 @@ func (f *flashback) continueCounters(ctx context.Context) (err error) {
 
 func (f *flashback) continueTable(ctx context.Context, t, last *catalog.Table) error {
 	keepCounters(t, last)
-	f.restoreAuditLevel(t, last)
+	level, err := f.env.tx.manager.LastAuditLevel(ctx, t.ID, f.At, f.past.Image, f.present.Image)
+	if err != nil {
+		return err
+	}
+	t.SetAuditLevel(level)
 	t.Columns, t.Flashbacks = withDropped(t.Columns, last.Columns), t.Flashbacks+1
 	if f.present.Get(t.ID) == nil {
 		t.RestoredFrom = cmp.Or(t.RestoredFrom, f.At).Min(f.At)

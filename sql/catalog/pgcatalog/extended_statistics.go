@@ -95,7 +95,7 @@ func eachStatisticsObject(
 			if len(t.Statistics) == 0 || onlyOwned && (!rights.Owns(t) || rights.SubjectToRowSecurity(t)) {
 				continue
 			}
-			known, err := s.Resolver.Statistics(s.Ctx, t)
+			known, err := readableStatistics(s, t)
 			if err != nil {
 				return err
 			}

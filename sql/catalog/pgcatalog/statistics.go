@@ -34,20 +34,42 @@ const tableStatColumns = `relid schemaname relname n_tup_ins n_tup_upd n_tup_del
 	last_analyze last_autoanalyze analyze_count autoanalyze_count n_dead_tup last_vacuum last_autovacuum vacuum_count
 	autovacuum_count seq_scan idx_scan last_seq_scan last_idx_scan`
 
+// readableStatistics returns those statistics of a table whose values the user may see, or nil, and records the access.
+// It is the only source of statistics for the system catalogs. Those of expressions and of several columns need the
+// right to see all columns.
+func readableStatistics(s *systemtable.Scan, t *catalog.Table) (*statistics.Table, error) {
+	rights, err := s.Rights()
+	if err != nil || !rights.MaySee(t) {
+		return nil, err
+	}
+	if s.Session != nil {
+		if err := s.Session.AuditAccess(t, catalog.StatisticsAccess); err != nil {
+			return nil, err
+		}
+	}
+	known, err := s.Resolver.Statistics(s.Ctx, t)
+	columns := t.VisibleColumns()
+	isClosed := func(c *catalog.Column) bool { return !rights.MaySee(t, c.ID) }
+	if known == nil || !slices.ContainsFunc(columns, isClosed) {
+		return known, err
+	}
+	readable := &statistics.Table{Rows: known.Rows}
+	for _, k := range known.Columns {
+		isOpen := func(c *catalog.Column) bool { return uint32(c.ID) == k.ID && !isClosed(c) }
+		if slices.ContainsFunc(columns, isOpen) {
+			readable.Columns = append(readable.Columns, k)
+		}
+	}
+	return readable, nil
+}
+
 // eachColumn calls f for each visible column that has statistics, until f returns false.
 func eachColumn(
 	s *systemtable.Scan, tables []*catalog.Table,
 	f func(*catalog.Table, *catalog.Column, *statistics.Table, *statistics.Column) bool,
 ) error {
-	rights, err := s.Rights()
-	if err != nil {
-		return err
-	}
 	for _, t := range tables {
-		known, err := s.Resolver.Statistics(s.Ctx, t)
-		if err == nil && s.Session != nil && rights.MaySee(t) {
-			err = s.Session.AuditAccess(t, catalog.StatisticsAccess)
-		}
+		known, err := readableStatistics(s, t)
 		if err != nil {
 			return err
 		}
@@ -112,14 +134,10 @@ func statsRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
-	rights, err := s.Rights()
-	if err != nil {
-		return err
-	}
 	return eachColumn(s, all,
 		func(t *catalog.Table, c *catalog.Column, known *statistics.Table, k *statistics.Column) bool {
 			names := []types.Datum{s.SchemaName(t.Schema), types.String(t.Name), types.String(c.Name)}
-			return !rights.MaySee(t, c.ID) || s.Emit(append(names, columnStatistics(t, known, k)...)...)
+			return s.Emit(append(names, columnStatistics(t, known, k)...)...)
 		})
 }
 

@@ -88,6 +88,9 @@ func relationContents(ctx context.Context, s feature.Session, a *feature.Argumen
 	case !method.Null && ix.MethodName() != method.S:
 		return nil, pgerror.Newf(wrongKind, "relation %q is not a %s index", ix.Name, method.S)
 	}
+	if err := s.AuditAccess(t, catalog.ReadAccess); err != nil {
+		return nil, err
+	}
 	var entries, bytes int64
 	prefix := rowenc.NewLayout(t, ix).Prefix()
 	for rest := (&kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)}); rest != nil; {

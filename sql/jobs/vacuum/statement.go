@@ -236,6 +236,11 @@ func (v *Service) analyzeTable(ctx context.Context, s feature.Maintenance, r *an
 		}
 		r.Partitions = slices.DeleteFunc(r.Partitions, (*catalog.Table).IsPartitioned)
 	}
+	for _, t := range append([]*catalog.Table{r.Table}, r.Partitions...) {
+		if err := s.AuditAccess(t, catalog.ReadAccess); err != nil {
+			return err
+		}
+	}
 	held, _ := x.Locks()
 	if !slices.ContainsFunc(held, func(u catalog.TableUse) bool { return x.HasSchemaLock(u.ID) }) &&
 		!x.HasSchemaLock(r.Table.ID) {

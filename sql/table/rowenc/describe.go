@@ -45,7 +45,8 @@ func Describe(ctx *types.Context, l *Layout, key []byte) (string, error) {
 }
 
 // DescribeVisible formats the columns in a key of an index as "(id)=(5)". It returns "" if the key cannot be decoded,
-// or if rights is nil or does not allow reading the columns.
+// or if rights is nil or does not allow reading the columns. It does so too if reads of the table are audited, because
+// this one leaves no record.
 func DescribeVisible(
 	ctx *types.Context, rights *catalog.Rights, table *catalog.Table, index *catalog.Index, key []byte,
 ) string {
@@ -53,7 +54,7 @@ func DescribeVisible(
 	for _, c := range slices.Concat(index.Columns, table.Primary.Columns) {
 		columns = append(columns, c.Column)
 	}
-	if rights == nil || !rights.MaySee(table, columns...) {
+	if rights == nil || !rights.MaySee(table, columns...) || table.AuditLevel().Includes(catalog.ReadAccess) {
 		return ""
 	}
 	described, _ := Describe(ctx, NewLayout(table, index), key)
