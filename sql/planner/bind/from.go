@@ -421,6 +421,7 @@ func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 	if b.opaqueViews {
 		return b.viewColumns(v), nil
 	}
+	firstUse := len(b.uses)
 	if len(locks) > 0 {
 		if err := b.lockView(v, catalog.RowShare); err != nil {
 			return nil, err
@@ -436,7 +437,9 @@ func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 		return nil, err
 	}
 	if v.SecurityBarrier() {
-		q.node = &plan.Limit{Input: q.node, Barrier: true, InFrom: true}
+		barrier := b.viewBarrier(q.node, firstUse)
+		barrier.InFrom = true
+		q.node = barrier
 	}
 	for i := range q.columns {
 		if i < len(v.Columns) {

@@ -284,6 +284,7 @@ func (b *binder) incrementalRows(s *scope, view *catalog.Table, name string) (pl
 	node, r := b.tableRelation(s, view, name, false)
 	// The hidden columns hold the keys of base rows, which the reader may have no right to see.
 	r.columns = slices.DeleteFunc(r.columns, func(c relationColumn) bool { return c.hidden })
+	firstUse := len(b.uses)
 	var q *query
 	var err error
 	if view.Incremental.AfterSnapshot {
@@ -295,7 +296,7 @@ func (b *binder) incrementalRows(s *scope, view *catalog.Table, name string) (pl
 		return node, r, err
 	}
 	// The reader's conditions must not see the rows or groups that the view's query rejects.
-	rows := &plan.Project{Input: plan.NewBarrier(q.node)}
+	rows := &plan.Project{Input: b.viewBarrier(q.node, firstUse)}
 	for i, c := range r.columns {
 		id := c.value.(*plan.Variable).ID
 		rows.Items = append(rows.Items, plan.Item{ID: id, Value: b.Variable(q.columns[i].id)})

@@ -30,6 +30,8 @@ type relationUse struct {
 	base         []*catalog.Column
 	// security is set if row-level security applies.
 	security *rowSecurity
+	// behindBarrier is set if the security barrier of a view may hide some of the rows.
+	behindBarrier bool
 }
 
 // use records a reference to a relation.

@@ -143,6 +143,9 @@ func (b *binder) logicalPlan(p *plan.Plan, root plan.Node) (plan.Logical, error)
 		if err := b.checkPrivileges(); err != nil {
 			return plan.Logical{}, err
 		}
+		if err := b.markReadableColumns(); err != nil {
+			return plan.Logical{}, err
+		}
 	}
 	if err := b.checkHistory(); err != nil {
 		return plan.Logical{}, err

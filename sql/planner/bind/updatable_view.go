@@ -147,6 +147,7 @@ func (b *binder) updatable(s *scope, use *relationUse, tag plan.Tag) (*targetVie
 	e := query.(*parser.Select)
 	defer b.enterStored(stored, roleOf(v), v.Owner)()
 	out := &targetView{view: v}
+	firstUse := len(b.uses)
 	from, fromColumns, err := out.bindFrom(b, s, use, e.From[0].(*parser.TableReference), tag)
 	if err != nil {
 		return nil, err
@@ -159,7 +160,7 @@ func (b *binder) updatable(s *scope, use *relationUse, tag plan.Tag) (*targetVie
 		return nil, err
 	}
 	if v.SecurityBarrier() {
-		out.rows = plan.NewBarrier(out.rows)
+		out.rows = b.viewBarrier(out.rows, firstUse)
 	}
 	use.base = out.base
 	use.attach(out.relation)

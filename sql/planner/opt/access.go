@@ -142,7 +142,7 @@ func (o *optimizer) addRange(spans []plan.Span, constraints []*constraint, id pl
 	var low, high *plan.Bound
 	share := func(low, high *plan.Bound) float64 {
 		list := func(b *plan.Bound) []*plan.Bound { return slices.DeleteFunc([]*plan.Bound{b}, isNil) }
-		return o.rangeSelectivity(o.columnStatistics(id), list(low), list(high))
+		return o.rangeSelectivity(o.columnStatistics(id, orderValues), list(low), list(high))
 	}
 	for _, c := range constraints {
 		if c == nil || c.column != id {

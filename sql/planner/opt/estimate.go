@@ -69,24 +69,6 @@ func (o *optimizer) tableRows(t *catalog.Table) float64 {
 	return defaultRows // A table that was empty when it was analyzed has probably been filled since.
 }
 
-// columnStatistics returns the statistics of the table column behind a plan column, or nil if there are none.
-func (o *optimizer) columnStatistics(id plan.ColumnID) *statistics.Column {
-	m := &o.Metadata[id-1]
-	if m.Table == 0 || m.Source != nil && m.Source.Past != nil && m.Type.HasNamedRows() { // The fields may differ.
-		return nil
-	}
-	c := o.statistics[m.Table].Column(uint32(m.Attribute))
-	if c == nil || c.Type.OID != m.Type.OID {
-		return nil
-	}
-	if !c.Type.CollatesLike(m.Type) { // The histogram is in the column's order, whose collation is not stored with it.
-		collated := *c
-		collated.Type = m.Type
-		return &collated
-	}
-	return c
-}
-
 // distinctValues estimates the number of distinct values in a column of a table that has the given number of rows.
 func (o *optimizer) distinctValues(t *catalog.Table, column catalog.ColumnID, rows float64) float64 {
 	if column == catalog.TIDColumn {
@@ -257,7 +239,7 @@ func (o *optimizer) multiColumnSelectivity(list []*restriction) (selectivity flo
 		covered := func(r *restriction) bool {
 			m := &o.Metadata[r.column-1]
 			return o.statistics[m.Table] == s && slices.Contains(g.Columns, uint32(m.Attribute)) &&
-				o.columnStatistics(r.column) != nil && o.isPredictable(r)
+				r.use() <= o.allowedUse(r.column) && o.columnStatistics(r.column, r.use()) != nil && o.isPredictable(r)
 		}
 		rest := slices.DeleteFunc(slices.Clone(list), covered)
 		if len(list)-len(rest) > 1 {
@@ -294,7 +276,7 @@ func (o *optimizer) combinationsSelectivity(g *statistics.Group, list []*restric
 		common += g.Shares[i]
 		meets, product := true, 1.0
 		for _, r := range list {
-			known := o.columnStatistics(r.column)
+			known := o.columnStatistics(r.column, r.use())
 			v := values[slices.Index(g.Columns, known.ID)]
 			meets = meets && o.admits(r, known.Type, v)
 			if !v.Null {
@@ -351,7 +333,7 @@ func (o *optimizer) noteParameterSensitivity(list []*restriction) {
 	}
 	varies, most := false, math.Inf(1)
 	for _, r := range list {
-		known, t := o.columnStatistics(r.column), o.logical.Tables[o.Metadata[r.column-1].Table]
+		known, t := o.columnStatistics(r.column, r.use()), o.logical.Tables[o.Metadata[r.column-1].Table]
 		if known == nil || t == nil {
 			continue
 		}
@@ -437,7 +419,7 @@ func (o *optimizer) largestGroup(t *catalog.Table, columns []catalog.ColumnID) [
 
 // columnSelectivity estimates the selectivity of the restriction on one column.
 func (o *optimizer) columnSelectivity(r *restriction) float64 {
-	known := o.columnStatistics(r.column)
+	known := o.columnStatistics(r.column, r.use())
 	switch {
 	case r.null && known != nil:
 		return known.NullShare
@@ -566,8 +548,10 @@ func (o *optimizer) conditionSelectivity(c plan.Scalar) float64 {
 	case *plan.InList:
 		return math.Min(0.8, float64(len(x.Items))/defaultDistinct)
 	case *plan.AnyAll:
-		if v, ok := x.Left.(*plan.Variable); ok && !x.All && x.Operator.Name == "=" && o.columnStatistics(v.ID) != nil {
-			return math.Min(0.5, 10*o.columnStatistics(v.ID).EqualUnknown())
+		if v, ok := x.Left.(*plan.Variable); ok && !x.All && x.Operator.Name == "=" {
+			if known := o.columnStatistics(v.ID, countValues); known != nil {
+				return math.Min(0.5, 10*known.EqualUnknown())
+			}
 		}
 		return patternSelectivity
 	}
@@ -604,7 +588,7 @@ func (o *optimizer) callSelectivity(x *plan.Call) float64 {
 func (o *optimizer) nullTestSelectivity(x *plan.IsNull) float64 {
 	null := nullSelectivity
 	if v, ok := x.Argument.(*plan.Variable); ok {
-		if known := o.columnStatistics(v.ID); known != nil {
+		if known := o.columnStatistics(v.ID, countValues); known != nil {
 			null = known.NullShare
 		}
 	}

@@ -30,6 +30,9 @@ func (o *optimizer) noteExpressions(scan *plan.Scan) {
 		}
 		id := o.NewColumn("", value.Type())
 		o.Metadata[id-1].Table, o.Metadata[id-1].Attribute = scan.Table.ID, c.ID
+		used := plan.ColumnsOf(value)
+		isHidden := func(column plan.ColumnID) bool { return !o.Metadata[column-1].Readable }
+		o.Metadata[id-1].Readable = !slices.ContainsFunc(used.IDs(), isHidden)
 		o.expressions = append(o.expressions, analyzedExpression{value, id})
 	}
 }

@@ -67,7 +67,7 @@ func (o *optimizer) tablesOf(p [2]plan.ColumnID) [2]catalog.ID {
 
 // pairSelectivity is equijoinSelectivity for one pair of columns.
 func (o *optimizer) pairSelectivity(a, b plan.ColumnID) float64 {
-	ka, kb := o.columnStatistics(a), o.columnStatistics(b)
+	ka, kb := o.columnStatistics(a, equateValues), o.columnStatistics(b, equateValues)
 	if ka != nil && kb != nil && sameOrder(ka.Type, kb.Type) {
 		return statistics.EqualPairs(ka, kb)
 	}
@@ -130,7 +130,7 @@ func (o *optimizer) semiJoinSelectivity(left, right plan.Node, on []plan.Scalar)
 			continue
 		}
 		distinct := o.distinctAmong([]plan.ColumnID{b}, right, r)
-		if ka, kb := o.columnStatistics(a), o.columnStatistics(b); ka != nil && kb != nil &&
+		if ka, kb := o.columnStatistics(a, equateValues), o.columnStatistics(b, equateValues); ka != nil && kb != nil &&
 			sameOrder(ka.Type, kb.Type) {
 			selectivity = math.Min(selectivity, statistics.MatchedShare(ka, kb, distinct))
 		} else {
@@ -207,7 +207,7 @@ func (o *optimizer) sampledDistinct(s plan.Scalar, columns []plan.ColumnID) (flo
 	if _, plain := s.(*plan.Variable); plain || len(columns) != 1 || plan.HasSubquery(s) || plan.IsVolatile(s) {
 		return 0, len(columns) == 0
 	}
-	known := o.columnStatistics(columns[0])
+	known := o.columnStatistics(columns[0], useBy(s))
 	if known == nil {
 		return 0, false
 	}

@@ -101,7 +101,7 @@ func (o *optimizer) evaluateOnSample(c plan.Scalar) (float64, bool) {
 	if len(ids) != 1 || plan.HasSubquery(c) || plan.IsVolatile(c) {
 		return 0, false
 	}
-	known := o.columnStatistics(ids[0])
+	known := o.columnStatistics(ids[0], useBy(c))
 	if known == nil || len(known.Common)+len(known.Bounds) == 0 {
 		return 0, false
 	}

@@ -127,6 +127,8 @@ type ColumnMetadata struct {
 	Relation  string
 	Table     catalog.ID
 	Attribute catalog.ColumnID
+	// Readable is set if the statement may see the column's value in every row of Table, and thus in its statistics.
+	Readable bool
 
 	Source *catalog.Table // the descriptor of Table
 }

@@ -52,6 +52,7 @@ func (p *Projector) Named(s Scalar, name string) ColumnID {
 	if v, ok := s.(*Variable); ok {
 		if m := p.b.Metadata[v.ID-1]; m.Source != nil {
 			p.b.Metadata[id-1].SetSource(m.Source, m.Attribute)
+			p.b.Metadata[id-1].Readable = m.Readable
 		}
 	}
 	p.Items = append(p.Items, Item{ID: id, Value: s})
