@@ -66,12 +66,26 @@ func (x *Transaction) Find(ctx context.Context, searches ...Search) (found []Des
 					found = append(found, d)
 				}
 			}
-			found = x.appendFound(found, s, search)
+			for _, d := range x.appendFound(nil, s, search) {
+				if d.Head().ID == current || !selectsLocalPart(search, d) {
+					found = append(found, d)
+				}
+			}
 			search.database = current
 		}
 		found = x.appendFound(found, s, search)
 	}
 	return sortedByID(found), nil
+}
+
+// selectsLocalPart reports whether a search has selected the descriptor of a database for an object that only that
+// database may see, such as a publication. Subscriptions are shared, as in PostgreSQL.
+func selectsLocalPart(search Search, d Descriptor) bool {
+	if d.Kind() != DatabaseKind || search.by != byOID || search.id == d.Head().ID {
+		return false
+	}
+	_, isSubscription := PartAt(d, Address{Catalog: PgSubscription, ID: search.id})
+	return !isSubscription
 }
 
 // appendFound appends the descriptors that a search of one database selects in s with x's changes applied.

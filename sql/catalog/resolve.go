@@ -163,6 +163,9 @@ func (x *Transaction) SchemaVersion() SchemaVersion {
 // CurrentDatabase implements Resolver.
 func (x *Transaction) CurrentDatabase() *Database {
 	d, _ := x.peek(x.databaseID()).(*Database)
+	if d == nil && x.historical { // It did not exist yet, and so appears empty.
+		d, _ = Image{x.present}.named(nameKey{0, databaseNames, x.names.Database}).(*Database)
+	}
 	return d
 }
 
