@@ -128,6 +128,15 @@ func (env *Env) keyChecker(t, referenced *catalog.Table, f *catalog.ForeignKey) 
 func (env *Env) newKeyMatcher(
 	t, referenced *catalog.Table, f *catalog.ForeignKey, matched bool, violated func(row []types.Datum) error,
 ) (keyMatcher, error) {
+	read := []*catalog.Table{referenced}
+	if referenced.IsPartitioned() {
+		read = env.tx.manager.AuditedMembers(referenced)
+	}
+	for _, member := range read {
+		if err := env.audit(member, catalog.ReadAccess); err != nil {
+			return nil, err
+		}
+	}
 	root, err := exec.NewKeyMapper(env.types, t, referenced, f)
 	if err != nil {
 		return nil, err

@@ -76,6 +76,9 @@ func finishVacuum(
 		}
 	}
 	if before.Unindexed > 0 {
+		if err := s.AuditAccess(t, catalog.ReadAccess); err != nil { // The rows are passed to the index expressions.
+			return err
+		}
 		if err := s.VacuumIndexes(ctx, t); err != nil {
 			return err
 		}
