@@ -54,6 +54,9 @@ func TestAudit(t *testing.T) {
 			t.Errorf("%s: recorded %s instead of %s", statement, got, want)
 		}
 	}
+	estimated := sqltest.Rows(t, c, `SELECT plan ~ 'rows=' FROM cairn.plan_history
+		WHERE query IN ('TABLE teams', 'SELECT count(*) FROM pay') ORDER BY query`)
+	expect(t, "the estimates in the plan history", estimated, "f;t")
 	r.run(t, c, "/*"+strings.Repeat("secret", 3000)+"*/ GRANT SELECT ON "+
 		strings.Repeat("teams, ", 2000)+"one TO PUBLIC",
 		"DO $$ BEGIN EXECUTE 'GRA' || 'NT DELETE ON teams TO PUBLIC'; END $$", "SET standard_conforming_strings = off",
@@ -78,6 +81,55 @@ func TestAudit(t *testing.T) {
 	_, err := pgx.Connect(t.Context(), r.url(keeper, "shop"))
 	expect(t, "a login", fmt.Sprint(err), "58030")
 	r.run(t, r.connect(t, "postgres", "shop"), "DROP TABLE claims")
+}
+
+// TestOwnerCannotEndAuditing combines each way to change or lose an audited table with each way to bring it back from
+// before it was audited.
+func TestOwnerCannotEndAuditing(t *testing.T) {
+	t.Parallel()
+	r := &rightsRun{node: cluster.StartCluster(t, 1).Nodes[0]}
+	r.run(t, r.node.Connect(t), "CREATE ROLE keeper LOGIN CREATEDB")
+	outside := r.connect(t, keeper, "postgres")
+	visit := func(user, database, statements string) string {
+		c := r.connect(t, user, database)
+		defer c.Close(t.Context())
+		return sqltest.Rows(t, c, statements)
+	}
+	for i, change := range []string{
+		"ALTER TABLE pay RENAME TO wages; ALTER TABLE whole DETACH PARTITION part; ALTER TABLE child NO INHERIT wages",
+		"TRUNCATE pay, whole; ALTER TABLE pay ALTER n TYPE text, ADD PRIMARY KEY (id); REFRESH MATERIALIZED VIEW kept",
+		"ALTER TABLE pay SET UNLOGGED, SET (fillfactor = 50); ALTER TABLE pay RESET (fillfactor)",
+		"DROP TABLE pay, whole CASCADE",
+		"DROP SCHEMA public CASCADE",
+	} {
+		name := fmt.Sprint("shop", i)
+		r.run(t, outside, "CREATE DATABASE "+name)
+		visit(keeper, name, `CREATE TABLE pay (id int, n int); CREATE TABLE child () INHERITS (pay);
+			CREATE TABLE whole (id int) PARTITION BY LIST (id); CREATE TABLE part PARTITION OF whole DEFAULT;
+			CREATE TABLE gone PARTITION OF whole FOR VALUES IN (1); CREATE MATERIALIZED VIEW kept AS SELECT id FROM pay`)
+		fill := strings.NewReplacer("$db", name, "$before", "'"+sqltest.Rows(t, outside, "SELECT now()")+"'").Replace
+		visit("postgres", name, `DROP TABLE gone; ALTER TABLE pay SET (audit = 'all');
+			ALTER TABLE whole SET (audit = 'all'); ALTER MATERIALIZED VIEW kept SET (audit = 'all')`)
+		for _, step := range []struct{ in, statement, result string }{
+			{"$db", change, "$db"},
+			{"postgres", "CREATE DATABASE copy_$db TEMPLATE $db", "copy_$db"},
+			{"postgres", "SELECT cairn.create_branch('new_$db', '$db')", "new_$db"},
+			{"postgres", "SELECT cairn.create_branch('old_$db', '$db', $before)", "old_$db"},
+			{"$db", "SELECT * FROM cairn.flashback($before, database => '$db')", "$db"},
+			{"$db", change, "$db"},
+			{"postgres", "DROP DATABASE $db", "postgres"},
+			{"postgres", "SELECT cairn.create_branch('late_$db', '$db', $before)", "late_$db"},
+			{"postgres", "SELECT * FROM cairn.flashback($before, database => '$db')", "$db"},
+		} {
+			visit(keeper, fill(step.in), fill(step.statement))
+			unaudited := visit(keeper, fill(step.result), `SELECT relname FROM pg_class
+				WHERE relowner = 'keeper'::regrole AND relkind IN ('r', 'p', 'm')
+				AND ('audit=all' = ANY (reloptions)) IS NOT TRUE`)
+			if unaudited != "" {
+				t.Errorf("%s; %s: not audited: %s", change, step.statement, unaudited)
+			}
+		}
+	}
 }
 
 func TestAuditOfPreparedTransactions(t *testing.T) {
@@ -110,6 +162,23 @@ const auditProbes = `TABLE teams -> nothing
 	DO $$ BEGIN PERFORM 1 / (id - id) FROM pay; EXCEPTION WHEN OTHERS THEN END $$ -> read pay
 	SELECT table_to_xml('pay', true, true, '') -> read pay
 	SELECT * FROM pg_stats -> statistics pay
+	CREATE STATISTICS tuning ON id, (team + 1) FROM pay; ANALYZE pay -> read pay
+	VACUUM ANALYZE -> read pay
+	TABLE pg_stats_ext -> statistics pay
+	TABLE pg_stats_ext_exprs -> statistics pay
+	REINDEX TABLE pay -> read pay
+	REINDEX TABLE CONCURRENTLY pay -> read pay
+	CREATE UNIQUE INDEX CONCURRENTLY ON pay (id, team) -> read pay
+	ALTER TABLE pay ADD CHECK (id > 0) -> read pay
+	ALTER TABLE pay ALTER team SET NOT NULL; ROLLBACK -> read pay
+	ALTER TABLE pay ADD EXCLUDE (team WITH =); ROLLBACK -> read pay
+	ALTER TABLE teams ADD FOREIGN KEY (id) REFERENCES pay; ROLLBACK -> read pay
+	CREATE MATERIALIZED VIEW m WITH (incremental) AS TABLE pay; ROLLBACK -> read pay
+	SELECT * FROM pay TABLESAMPLE SYSTEM (100) -> read pay
+	CREATE TABLE top (LIKE pay) PARTITION BY LIST (id); ALTER TABLE top ATTACH PARTITION pay DEFAULT -> read pay
+	ANALYZE top -> read pay
+	SELECT * FROM pg_stats WHERE tablename = 'top' -> statistics pay
+	ALTER TABLE top DETACH PARTITION pay; DROP TABLE top -> nothing
 	SELECT * FROM cairn.check('pay') -> read pay
 	CREATE INDEX ON pay ((id + 1)) -> read pay
 	TABLE pay FOR SYSTEM_TIME AS OF BEFORE -> read pay
@@ -119,6 +188,7 @@ const auditProbes = `TABLE teams -> nothing
 	INSERT INTO pay VALUES (1) ON CONFLICT (id) DO UPDATE SET team = 1 WHERE false -> read pay, write pay
 	EXPLAIN TABLE shown -> statistics pay
 	MERGE INTO pay USING claims c ON c.id = pay.id WHEN MATCHED THEN UPDATE SET tags = NULL -> read pay, write pay
+	VACUUM pay -> read pay
 	SELECT * FROM cairn.flashback(BEFORE, '{pay}') -> read pay, write pay
 	DELETE FROM teams WHERE id = 2 -> read pay, write pay
 	CREATE TABLE above (); ALTER TABLE pay INHERIT above -> nothing
