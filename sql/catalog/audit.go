@@ -102,7 +102,9 @@ func (m *Manager) AuditedMembers(t *Table) (audited []*Table) {
 // LastAuditLevel returns the level with which a table of past, which is the schema at the timestamp at, must come back
 // in a flashback or a copy. That is the highest one among the last versions of the table and of its ancestors in past,
 // even if they have been dropped.
-func (m *Manager) LastAuditLevel(ctx context.Context, id ID, at hlc.Timestamp, past, present Image) (AuditLevel, error) {
+func (m *Manager) LastAuditLevel(
+	ctx context.Context, id ID, at hlc.Timestamp, past, present Image,
+) (AuditLevel, error) {
 	level := AuditNone
 	for ids, i := []ID{id}, 0; i < len(ids); i++ {
 		last, old := present.Get(ids[i]), past.Get(ids[i])

@@ -47,7 +47,9 @@ func (x *Transaction) Rights(ctx context.Context, role string) (*Rights, error) 
 		last.past == past && last.temporary == x.names.Temporary && last.database == now.names.Database {
 		return last, nil
 	}
-	r := &Rights{name: role, temporary: x.names.Temporary, database: now.names.Database, present: now.base(), past: past}
+	r := &Rights{
+		name: role, temporary: x.names.Temporary, database: now.names.Database, present: now.base(), past: past,
+	}
 	if x.hosted != nil && !unchanged {
 		r.changed = now.Savepoint().descriptors
 	}

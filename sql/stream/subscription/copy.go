@@ -80,7 +80,8 @@ func (w *worker) copyFromSnapshot(ctx context.Context, pending []pendingTable) e
 }
 
 func (w *worker) pendingTables(ctx context.Context) (pending []pendingTable, _ error) {
-	err := w.config.Catalog.Run(ctx, jobKind, catalog.ClusterWide(), func(ctx context.Context, x *catalog.Transaction) error {
+	names := catalog.ClusterWide()
+	err := w.config.Catalog.Run(ctx, jobKind, names, func(ctx context.Context, x *catalog.Transaction) error {
 		pending = nil
 		tables, err := ReadTables(ctx, x.Txn(), w.definition.OID)
 		if err != nil {

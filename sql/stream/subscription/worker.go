@@ -98,7 +98,8 @@ func find(ctx context.Context, x *catalog.Transaction, id catalog.ID) (*catalog.
 // claim returns a new worker and fences all others. It returns errFenced if it is too early for that.
 func (s *Service) claim(ctx context.Context, id catalog.ID, job int64) (*worker, error) {
 	w := &worker{Service: s, name: rand.Text(), pause: minPause, memory: jobs.Memory(ctx)}
-	err := s.config.Catalog.Run(ctx, jobKind, catalog.ClusterWide(), func(ctx context.Context, x *catalog.Transaction) error {
+	names := catalog.ClusterWide()
+	err := s.config.Catalog.Run(ctx, jobKind, names, func(ctx context.Context, x *catalog.Transaction) error {
 		return changeControl(ctx, x.Txn(), id, func(c *Control) (err error) {
 			if c.Job != job {
 				return errEnded

@@ -106,7 +106,8 @@ func TestOwnerCannotEndAuditing(t *testing.T) {
 		r.run(t, outside, "CREATE DATABASE "+name)
 		visit(keeper, name, `CREATE TABLE pay (id int, n int); CREATE TABLE child () INHERITS (pay);
 			CREATE TABLE whole (id int) PARTITION BY LIST (id); CREATE TABLE part PARTITION OF whole DEFAULT;
-			CREATE TABLE gone PARTITION OF whole FOR VALUES IN (1); CREATE MATERIALIZED VIEW kept AS SELECT id FROM pay`)
+			CREATE TABLE gone PARTITION OF whole FOR VALUES IN (1);
+			CREATE MATERIALIZED VIEW kept AS SELECT id FROM pay`)
 		fill := strings.NewReplacer("$db", name, "$before", "'"+sqltest.Rows(t, outside, "SELECT now()")+"'").Replace
 		visit("postgres", name, `DROP TABLE gone; ALTER TABLE pay SET (audit = 'all');
 			ALTER TABLE whole SET (audit = 'all'); ALTER MATERIALIZED VIEW kept SET (audit = 'all')`)

@@ -217,7 +217,8 @@ func TableOf(t testing.TB, s *Node, c *pgx.Conn, name string) (table *catalog.Ta
 	if _, err := fmt.Sscan(Rows(t, c, "select '"+name+"'::regclass::oid"), &id); err != nil {
 		t.Fatal(err)
 	}
-	err := s.Catalog.Run(t.Context(), "test", catalog.ClusterWide(), func(ctx context.Context, x *catalog.Transaction) error {
+	names := catalog.ClusterWide()
+	err := s.Catalog.Run(t.Context(), "test", names, func(ctx context.Context, x *catalog.Transaction) error {
 		r, err := x.RelationByID(ctx, id)
 		table, _ = r.(*catalog.Table)
 		return err

@@ -102,7 +102,8 @@ func checkClosedSchema(t *testing.T, cairn, postgres *vault, probes []string) {
 	if !slices.EqualFunc(cairn.objects, postgres.objects, func(a, b vaultObject) bool { return a.label == b.label }) {
 		t.Fatalf("the objects differ:\n%v\n%v", cairn.objects, postgres.objects)
 	}
-	for _, setup := range []string{"", "GRANT ALL ON vault.pay, vault.shown, vault.whole, vault.pay_id_seq TO visitor"} {
+	const grant = "GRANT ALL ON vault.pay, vault.shown, vault.whole, vault.pay_id_seq TO visitor"
+	for _, setup := range []string{"", grant} {
 		for _, v := range []*vault{cairn, postgres} {
 			sqltest.Rows(t, v.conn, "RESET SESSION AUTHORIZATION;"+setup+"; SET SESSION AUTHORIZATION visitor")
 		}
@@ -117,7 +118,8 @@ func checkClosedSchema(t *testing.T, cairn, postgres *vault, probes []string) {
 					continue
 				}
 				want := postgres.try(t, postgres.objects[i].fill(probe))
-				if want.code == pgerror.InsufficientPrivilege || (showsRows && !strings.Contains(want.text, "classified")) {
+				showsMore := showsRows && !strings.Contains(want.text, "classified")
+				if showsMore || want.code == pgerror.InsufficientPrivilege {
 					t.Errorf("%s for %s: %v, but in PostgreSQL %v", probe, o.label, got, want)
 				}
 			}
@@ -174,7 +176,8 @@ const vaultCatalogs = `pg_class:relname pg_type:typname pg_namespace:nspname pg_
 	pg_event_trigger:evtname`
 
 // redundantObjects matches those that only one server has, or that are like others.
-var redundantObjects = regexp.MustCompile(`pg_toast|pg_proc (span|react)|multirange|pg_type (_?(part|whole|shown)|_span)`)
+var redundantObjects = regexp.MustCompile(
+	`pg_toast|pg_proc (span|react)|multirange|pg_type (_?(part|whole|shown)|_span)`)
 
 func openVault(t *testing.T, server, database string) *vault {
 	conn, err := pgx.Connect(t.Context(), inDatabase(t, server, database))
