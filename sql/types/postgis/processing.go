@@ -57,9 +57,11 @@ func defineProcessing(r *registry) {
 	r.forText(1, "st_centroid(text) geometry")
 	r.forText(2, "st_intersection(text, text) geometry")
 	r.process("st_pointonsurface(geometry)", func(_ call, g shape) (shape, error) { return planar.PointOnSurface(g) })
-	r.process("st_convexhull(geometry)", func(_ call, g shape) (shape, error) { return planar.ConvexHull(g) })
-	r.process("st_orientedenvelope(geometry)", func(_ call, g shape) (shape, error) {
-		return planar.OrientedEnvelope(g)
+	r.process("st_convexhull(geometry)", func(c call, g shape) (shape, error) {
+		return planar.ConvexHull(c.ctx, g)
+	})
+	r.process("st_orientedenvelope(geometry)", func(c call, g shape) (shape, error) {
+		return planar.OrientedEnvelope(c.ctx, g)
 	})
 	r.process("st_minimumboundingcircle(inputgeom geometry, segs_per_quarter int4=48)", boundingCircle)
 	r.function("st_minimumboundingradius(geometry) center geometry, radius float8", func(c call) (datum, error) {

@@ -69,7 +69,7 @@ func (s bufferStyle) reserve(l limit.Limiter, g Geometry, distance float64) erro
 // buffer divides g until each call of the library is short, as far as the style allows.
 func (s bufferStyle) buffer(l limit.Limiter, g Geometry, distance float64) (Geometry, error) {
 	err := s.reserve(shortCall{l}, g, distance)
-	if errors.Is(err, errFound) {
+	if errors.Is(err, errFound) || (len(g.Parts) > 1 && s.nesting(l, g, distance).work > mostWork/4) {
 		g = g.NewSimplest(g.Elements(spatial.AnyKind)...)
 		switch isRound := len(s.options) == 1; {
 		case distance > 0 && (g.Kind.IsCollection() || isRound && len(g.Vertices) > 2):
@@ -79,7 +79,10 @@ func (s bufferStyle) buffer(l limit.Limiter, g Geometry, distance float64) (Geom
 		}
 		err = s.reserve(l, g, distance)
 	}
-	if err := cmp.Or(err, l.Interrupted()); err != nil {
+	if err == nil {
+		err = s.admit(l, g, distance)
+	}
+	if err != nil {
 		return g, err
 	}
 	return construct(func(in []geom.Geometry) (geom.Geometry, error) {

@@ -136,6 +136,6 @@ func halve(l limit.Limiter, g Geometry) (halves []Geometry, err error) {
 		}
 		return halves, err
 	}
-	hull, err := ConvexHull(g) // All vertices are corners of the box.
+	hull, err := ConvexHull(l, g) // All vertices are corners of the box.
 	return []Geometry{hull}, err
 }

@@ -7,8 +7,6 @@ import (
 	"math/big"
 	"slices"
 
-	"github.com/peterstace/simplefeatures/rtree"
-
 	"github.com/cairndb/cairn/sql/types/extension/spatial"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
@@ -51,8 +49,8 @@ func (e edge) side(v Vertex) int {
 
 func (e edge) reverse() edge { return edge{e.b, e.a} }
 
-func (e edge) box() rtree.Box {
-	return rtree.Box{MinX: min(e.a.X, e.b.X), MinY: min(e.a.Y, e.b.Y), MaxX: max(e.a.X, e.b.X), MaxY: max(e.a.Y, e.b.Y)}
+func (e edge) box() rectangle {
+	return rectangle{MinX: min(e.a.X, e.b.X), MinY: min(e.a.Y, e.b.Y), MaxX: max(e.a.X, e.b.X), MaxY: max(e.a.Y, e.b.Y)}
 }
 
 // has reports whether v lies exactly on the edge.
@@ -143,63 +141,37 @@ func edgesOf(g Geometry) []edge {
 // edgeIndex finds the edges of a geometry by their boxes.
 type edgeIndex struct {
 	edges []edge
-	tree  *rtree.RTree
+	tree  *boxTree
 }
 
 func indexEdges(g Geometry) *edgeIndex { return indexOf(edgesOf(g)) }
 
 func indexOf(edges []edge) *edgeIndex { return &edgeIndex{edges, treeOf(edges, edge.box)} }
 
-func treeOf[T any](items []T, box func(T) rtree.Box) *rtree.RTree {
-	boxes := make([]rtree.BulkItem, len(items))
-	for i, item := range items {
-		boxes[i] = rtree.BulkItem{Box: box(item), RecordID: i}
-	}
-	return rtree.BulkLoad(boxes)
-}
-
-// errFound ends a range search. The library's rtree.Stop only ends the visit of one leaf.
+// errFound ends a search.
 var errFound = errors.New("found")
 
-// search visits the items whose boxes overlap a window, until visit returns false.
-func search(tree *rtree.RTree, window rtree.Box, visit func(item int) bool) {
-	_ = tree.RangeSearch(window, func(item int) error { // It returns only the errors of this function.
-		if !visit(item) {
-			return errFound
-		}
-		return nil
-	})
-}
-
-func boxOf(g Geometry) rtree.Box {
+func boxOf(g Geometry) rectangle {
 	b := g.Bounds()
 	return edge{b.Min, b.Max}.box()
 }
 
 // nearest returns the nearest points of e and the indexed edges, or best if that is at least as near.
 func (x *edgeIndex) nearest(e edge, best Pair) Pair {
-	from := e.box()
-	_ = x.tree.PrioritySearch(from, func(i int) error { // It returns only the errors of this function.
-		to := x.edges[i].box()
-		gap := Vertex{X: max(from.MinX-to.MaxX, to.MinX-from.MaxX, 0), Y: max(from.MinY-to.MaxY, to.MinY-from.MaxY, 0)}
-		if Between(Vertex{}, gap) >= best.Distance {
-			return rtree.Stop
-		}
-		best.consider(e, x.edges[i])
-		return nil
-	})
+	x.tree.searchNear(e.box(), &best.Distance, func(i int) { best.consider(e, x.edges[i]) })
 	return best
 }
 
 // eachPair calls visit with the positions of each two edges whose boxes overlap.
 func (x *edgeIndex) eachPair(l limit.Limiter, visit func(i, j int) error) (err error) {
 	for i := 0; i < len(x.edges) && err == nil; i++ {
-		err = cmp.Or(l.Interrupted(), x.tree.RangeSearch(x.edges[i].box(), func(j int) error {
+		x.tree.search(x.edges[i].box(), func(j int) bool {
 			if j > i {
-				return visit(i, j)
+				err = visit(i, j)
 			}
-			return nil
-		}))
+			return err == nil
+		})
+		err = cmp.Or(l.Interrupted(), err)
 	}
 	return err
 }

@@ -75,10 +75,12 @@ type network struct {
 	arcs [][]Vertex
 	// leaving has the arcs that begin at each node, in counterclockwise order from the east.
 	leaving map[Vertex][]int
+	// places has the position of each arc among those that leave its node.
+	places []int
 }
 
 func networkOf(lines []Geometry) *network {
-	n := &network{leaving: map[Vertex][]int{}}
+	n := &network{leaving: map[Vertex][]int{}, places: make([]int, 2*len(lines))}
 	for _, line := range lines {
 		for _, arc := range [][]Vertex{line.Vertices, line.Reverse().Vertices} {
 			n.leaving[arc[0].Flat()], n.arcs = append(n.leaving[arc[0].Flat()], len(n.arcs)), append(n.arcs, arc)
@@ -89,6 +91,9 @@ func networkOf(lines []Geometry) *network {
 			p, q := n.arcs[i][1], n.arcs[j][1]
 			return cmp.Or(compareYX(q, node)-compareYX(p, node), -edge{node, p}.side(q))
 		})
+		for place, arc := range arcs {
+			n.places[arc] = place
+		}
 	}
 	return n
 }
@@ -96,7 +101,7 @@ func networkOf(lines []Geometry) *network {
 // following returns the arcs that begin where an arc ends, and the position of its reverse among them.
 func (n *network) following(arc int) (arcs []int, back int) {
 	arcs = n.leaving[n.arcs[arc^1][0].Flat()]
-	return arcs, slices.Index(arcs, arc^1)
+	return arcs, n.places[arc^1]
 }
 
 // MergeLines joins lines at the nodes where exactly two end. If directed is set, it reverses none of them.
@@ -188,7 +193,7 @@ func Polygonize(l limit.Limiter, g Geometry) (faces []Geometry, _ error) {
 	tree := treeOf(faces, boxOf)
 	for _, hole := range holes {
 		owner, least, bounds := -1, math.Inf(1), hole.Bounds()
-		search(tree, boxOf(hole), func(i int) bool {
+		tree.search(boxOf(hole), func(i int) bool {
 			// A hole touches its shell in at most one vertex.
 			if areas[i] < least && shells[i].bounds.Contains(bounds) &&
 				max(shells[i].locate(hole.Vertices[0]), shells[i].locate(hole.Vertices[1])) == interior {
@@ -254,7 +259,7 @@ func Split(l limit.Limiter, g, blade Geometry) (Geometry, error) {
 	if err := cmp.Or(CheckCoordinates(g), CheckCoordinates(blade)); err != nil {
 		return g, err
 	}
-	result := g.New(spatial.Collection)
+	result, bytes := g.New(spatial.Collection), int64(0)
 	for _, element := range g.Elements(spatial.AnyKind) {
 		var pieces Geometry
 		var err error
@@ -262,7 +267,7 @@ func Split(l limit.Limiter, g, blade Geometry) (Geometry, error) {
 		case element.Kind == spatial.LineString && pathLength(element.Vertices) == 0:
 			pieces = element
 		case element.Kind == spatial.LineString && blade.Kind.Single() == spatial.Point:
-			pieces = splitAtPoints(element, indexEdges(blade))
+			pieces, err = splitAtPoints(l, element, indexEdges(blade))
 		case element.Kind == spatial.LineString && blade.Kind != spatial.Collection:
 			pieces, err = splitLine(l, element, linework(blade))
 		case element.Kind == spatial.Polygon && blade.Kind.Single() == spatial.LineString:
@@ -270,7 +275,8 @@ func Split(l limit.Limiter, g, blade Geometry) (Geometry, error) {
 		default:
 			err = spatial.Invalid("Splitting a %s by a %s is unsupported", element.Kind, blade.Kind)
 		}
-		if err := cmp.Or(err, l.Interrupted()); err != nil {
+		bytes += int64(pieces.NumVertices()) * spatial.VertexBytes
+		if err := cmp.Or(err, l.Interrupted(), l.Reserve(bytes)); err != nil {
 			return g, err
 		}
 		result.Parts = append(result.Parts, pieces.Elements(element.Kind)...)
@@ -281,17 +287,21 @@ func Split(l limit.Limiter, g, blade Geometry) (Geometry, error) {
 	return result, nil
 }
 
-func splitAtPoints(line Geometry, points *edgeIndex) Geometry {
+func splitAtPoints(l limit.Limiter, line Geometry, points *edgeIndex) (Geometry, error) {
 	pieces, piece := line.New(spatial.MultiLineString), []Vertex{line.Vertices[0]}
 	for _, e := range edgesOf(line) {
 		var cuts []Vertex
-		search(points.tree, e.box(), func(i int) bool {
+		points.tree.search(e.box(), func(i int) bool {
 			v := e.closest(points.edges[i].a)
 			if v.At(points.edges[i].a) && !v.At(e.b) {
 				cuts = append(cuts, v)
 			}
 			return true
 		})
+		bytes := int64(len(pieces.Parts)+len(cuts)) * 2 * spatial.VertexBytes
+		if err := cmp.Or(l.Interrupted(), l.Reserve(bytes)); err != nil {
+			return line, err
+		}
 		slices.SortFunc(cuts, func(a, b Vertex) int { return cmp.Compare(Between(e.a, a), Between(e.a, b)) })
 		for _, v := range cuts {
 			pieces.Parts, piece = append(pieces.Parts, line.NewLine(append(piece, v)...)), []Vertex{v}
@@ -299,7 +309,7 @@ func splitAtPoints(line Geometry, points *edgeIndex) Geometry {
 		piece = append(piece, e.b)
 	}
 	pieces.Parts = append(pieces.Parts, line.NewLine(piece...))
-	return linework(pieces)
+	return linework(pieces), nil
 }
 
 func splitLine(l limit.Limiter, line, blade Geometry) (Geometry, error) {
@@ -363,7 +373,7 @@ func facesIn(l limit.Limiter, polygon, lines Geometry) (Geometry, error) {
 	whole := NewOperand(polygon)
 	faces = slices.DeleteFunc(faces, func(face Geometry) bool {
 		p, failed := PointOnSurface(face)
-		err = cmp.Or(err, failed)
+		err = cmp.Or(err, failed, l.Interrupted())
 		return err != nil || whole.locate(p.Vertices[0]) != interior
 	})
 	return polygon.NewCollection(faces...), err

@@ -5,12 +5,13 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/types/extension/spatial"
+	"github.com/cairndb/cairn/sql/types/limit"
 )
 
 // ConvexHull returns the smallest convex geometry that contains g. A polygon is clockwise from its lowest vertex.
 //
 // It uses Andrew's monotone chain (1979) with exact tests. The library's version fails for nearly collinear vertices.
-func ConvexHull(g Geometry) (Geometry, error) {
+func ConvexHull(l limit.Limiter, g Geometry) (Geometry, error) {
 	if err := CheckCoordinates(g); err != nil || g.IsEmpty() {
 		return g, err
 	}
@@ -33,7 +34,7 @@ func ConvexHull(g Geometry) (Geometry, error) {
 	default:
 		hull = flat.NewLine(ring[:2]...)
 	}
-	return withElevations(hull, g), nil
+	return withElevations(l, hull, g)
 }
 
 // clockwiseChain returns the part of the hull that leads clockwise from the first to the last of the sorted vertices.
@@ -52,11 +53,11 @@ func clockwiseChain(vertices []Vertex) (chain []Vertex) {
 //
 // One side of the rectangle lies on an edge of the hull. As in Toussaint's rotating calipers (1983), the vertices that
 // touch the other three sides only move forward from one edge to the next.
-func OrientedEnvelope(g Geometry) (Geometry, error) {
+func OrientedEnvelope(l limit.Limiter, g Geometry) (Geometry, error) {
 	if g.IsEmpty() {
 		return g.New(spatial.Polygon), nil
 	}
-	hull, err := ConvexHull(g.Flat())
+	hull, err := ConvexHull(l, g.Flat())
 	if err != nil || hull.Kind != spatial.Polygon {
 		return hull, err
 	}

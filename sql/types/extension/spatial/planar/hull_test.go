@@ -8,6 +8,7 @@ import (
 
 	"github.com/peterstace/simplefeatures/geom"
 
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/test/harness/tier"
 )
 
@@ -20,7 +21,7 @@ func TestHullOfNearlyCollinearVertices(t *testing.T) {
 			vertices[i] = Vertex{X: x, Y: x / 3}
 		}
 		line := Geometry{}.NewLine(vertices...)
-		hull, err := ConvexHull(line)
+		hull, err := ConvexHull(limit.None, line)
 		if err != nil {
 			t.Fatalf("%v: %v", vertices, err)
 		}
@@ -30,7 +31,7 @@ func TestHullOfNearlyCollinearVertices(t *testing.T) {
 				t.Fatalf("the hull %v does not contain %v", ring, vertices)
 			}
 		}
-		envelope, err := OrientedEnvelope(line)
+		envelope, err := OrientedEnvelope(limit.None, line)
 		margin := slices.MaxFunc(vertices, compareXY).X * 1e-9
 		if err != nil || !envelope.Bounds().Expand(Vertex{X: margin, Y: margin}).Contains(line.Bounds()) {
 			t.Fatalf("the envelope of %v is %v, %v", vertices, envelope.AllVertices(), err)
@@ -47,7 +48,7 @@ func TestOrientedEnvelopeIsTheSmallest(t *testing.T) {
 			vertices[i] = Vertex{X: float64(random.IntN(12)), Y: float64(random.IntN(12))}
 		}
 		line := Geometry{}.NewLine(vertices...)
-		envelope, err := OrientedEnvelope(line)
+		envelope, err := OrientedEnvelope(limit.None, line)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,8 +1,8 @@
 // Package planar computes with geometries in the plane.
 //
 // Relations, overlays, buffers and hulls come from the library simplefeatures, which has a port of JTS. The
-// functions here prepare its inputs, bound its memory, and add the operations that it lacks. Results have the SRID of
-// the first argument. Errors have SQLSTATE 22023, or come from the limit.Limiter.
+// functions here prepare its inputs, bound its memory and time, and add the operations that it lacks. Results have the
+// SRID of the first argument. Errors have SQLSTATE 22023 or 54000, or come from the limit.Limiter.
 package planar
 
 import (
@@ -81,42 +81,6 @@ func construct(f func(in []geom.Geometry) (geom.Geometry, error), inputs ...Geom
 	return g, err
 }
 
-// reserveNodes reserves the memory that the library needs to split edges where they meet. That can be quadratic in
-// their number, and the library can be neither limited nor interrupted.
-func reserveNodes(l limit.Limiter, edges []edge) error {
-	if len(edges) <= fewVertices {
-		return nil
-	}
-	bytes := int64(len(edges)) * nodeBytes / 8
-	if err := l.Reserve(bytes); err != nil {
-		return err
-	}
-	return indexOf(edges).eachPair(l, func(i, j int) error {
-		switch e, f := edges[i], edges[j]; {
-		case e.a.At(e.b):
-			return nil
-		case e.a.At(f.a) && e.b.At(f.b) || e.a.At(f.b) && e.b.At(f.a):
-			bytes += nodeBytes / 4
-		case e.splits(f) || f.splits(e):
-			bytes += nodeBytes
-		default:
-			return nil
-		}
-		return l.Reserve(bytes)
-	})
-}
-
-// reserveOverlay is reserveNodes for two geometries. If local is set, only the area where both lie matters.
-func reserveOverlay(l limit.Limiter, a, b Geometry, local bool) error {
-	if err := cmp.Or(l.Interrupted(), CheckCoordinates(a), CheckCoordinates(b)); err != nil {
-		return err
-	}
-	if local && a.Kind.Single() == spatial.Polygon && b.Kind.Single() == spatial.Polygon {
-		return reserveNodes(l, append(edgesIn(a, b.Bounds()), edgesIn(b, a.Bounds())...))
-	}
-	return reserveNodes(l, append(edgesOf(a), edgesOf(b)...))
-}
-
 // near returns a collection without the members whose boxes miss that of another geometry.
 func near(g, other Geometry) Geometry {
 	if g.Kind.IsCollection() {
@@ -148,18 +112,24 @@ func (o Overlay) Of(l limit.Limiter, a, b Geometry) (Geometry, error) {
 		return a, nil
 	case o == Union && max(a.Kind, b.Kind) == spatial.Collection:
 		g, err := UnaryUnion(l, a.Flat().NewCollection(a, b))
-		return withElevations(g, a, b), err
+		if err != nil {
+			return g, err
+		}
+		return withElevations(l, g, a, b)
 	case o == Intersection && max(a.Kind, b.Kind) != spatial.Collection && a.IsFinite() && b.IsFinite():
 		a, b = near(a, b), near(b, a)
 	}
-	if err := reserveOverlay(l, a, b, o == Intersection); err != nil {
+	if err := o.admit(l, a, b); err != nil {
 		return a, err
 	}
 	compute := [...]func(a, b geom.Geometry) (geom.Geometry, error){
 		geom.Intersection, geom.Union, geom.Difference, geom.SymmetricDifference,
 	}[o]
 	g, err := construct(func(in []geom.Geometry) (geom.Geometry, error) { return compute(in[0], in[1]) }, a, b)
-	return withElevations(g, a, b), err
+	if err != nil {
+		return g, err
+	}
+	return withElevations(l, g, a, b)
 }
 
 // UnaryUnion returns the union of the parts of g. Lines are split where they meet.
@@ -170,19 +140,22 @@ func UnaryUnion(l limit.Limiter, g Geometry) (Geometry, error) {
 	of := func(kind spatial.Kind) Geometry { return g.Flat().New(kind.Multi(), g.Elements(kind)...) }
 	points, lines := of(spatial.Point), of(spatial.LineString)
 	union, err := cascade(l, of(spatial.Polygon), func(few Geometry) (Geometry, error) {
-		if err := reserveNodes(l, edgesOf(few)); err != nil {
+		if err := Union.admit(l, few, Geometry{}); err != nil {
 			return few, err
 		}
 		return construct(func(in []geom.Geometry) (geom.Geometry, error) { return geom.UnaryUnion(in[0]) }, few)
 	})
 	if err == nil && len(points.Parts)+len(lines.Parts) > 0 {
-		if err := reserveOverlay(l, lines, union, false); err != nil {
+		if err := Union.admit(l, lines.New(spatial.Collection, points, lines), union); err != nil {
 			return g, err
 		}
 		union, err = construct(uniteKinds, points, lines, union)
 	}
 	union = union.NewSimplest(union.Elements(spatial.AnyKind)...)
-	return withElevations(union, g), err
+	if err != nil {
+		return g, err
+	}
+	return withElevations(l, union, g)
 }
 
 // cascade returns the union of the areas that a function makes of a few neighboring members of a collection at a time.
@@ -263,7 +236,7 @@ func uniteKinds(in []geom.Geometry) (union geom.Geometry, err error) {
 
 // withElevations gives a result of the library, which has only X and Y, the elevations of the inputs that have them. A
 // vertex of an input keeps its own, and another vertex gets the mean of the nearest places on the inputs.
-func withElevations(g Geometry, inputs ...Geometry) Geometry {
+func withElevations(l limit.Limiter, g Geometry, inputs ...Geometry) (Geometry, error) {
 	var sources []*edgeIndex
 	for _, input := range inputs {
 		if input.Layout.HasZ() && !input.IsEmpty() {
@@ -271,9 +244,12 @@ func withElevations(g Geometry, inputs ...Geometry) Geometry {
 		}
 	}
 	if len(sources) == 0 {
-		return g
+		return g, nil
 	}
-	return g.Map(func(v Vertex) Vertex {
+	g = g.Map(func(v Vertex) Vertex {
+		if l.Interrupted() != nil {
+			return v
+		}
 		sum := 0.0
 		for _, source := range sources {
 			found := source.nearest(edge{v, v}, farApart())
@@ -285,6 +261,7 @@ func withElevations(g Geometry, inputs ...Geometry) Geometry {
 		v.Z = sum / float64(len(sources))
 		return v
 	})
+	return g, l.Interrupted()
 }
 
 // PointOnSurface returns a point that intersects g.

@@ -5,8 +5,6 @@ import (
 	"math"
 	"math/rand/v2"
 
-	"github.com/peterstace/simplefeatures/rtree"
-
 	"github.com/cairndb/cairn/sql/types/extension/spatial"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
@@ -138,7 +136,7 @@ func Frechet(l limit.Limiter, a, b Geometry) (float64, error) {
 
 // BoundingCircle returns the smallest circle around g (Welzl, 1991).
 func BoundingCircle(l limit.Limiter, g Geometry) (center Vertex, radius float64, _ error) {
-	hull, err := ConvexHull(g.Flat())
+	hull, err := ConvexHull(l, g.Flat())
 	all := hull.AllVertices()
 	rand.New(rand.NewPCG(1, 1)).Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 	outside := func(v Vertex) bool { return Between(center, v) > radius*(1+1e-14) }
@@ -181,11 +179,11 @@ func Clusters(l limit.Limiter, all []Geometry, distance float64, least int) (num
 			operands, positions = append(operands, NewOperand(g)), append(positions, i)
 		}
 	}
-	tree := treeOf(operands, func(o *Operand) rtree.Box { return boxOf(o.Geometry) })
+	tree := treeOf(operands, func(o *Operand) rectangle { return boxOf(o.Geometry) })
 	// recruits returns the neighbors that have no cluster, or nothing if there are too few neighbors.
 	recruits := func(o *Operand) (found []int) {
 		window, count := o.bounds.Expand(Vertex{X: distance, Y: distance}).Rounded(), 0
-		search(tree, edge{window.Min, window.Max}.box(), func(i int) bool {
+		tree.search(edge{window.Min, window.Max}.box(), func(i int) bool {
 			free, near := numbers[positions[i]] < 0, farApart()
 			if free || count < least {
 				near, err = Nearest(l, o, operands[i], distance)

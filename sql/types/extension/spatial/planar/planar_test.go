@@ -152,7 +152,7 @@ func TestCrowdedShapesNeedLittleMemory(t *testing.T) {
 		points.Parts = append(points.Parts, points.NewPoint(Vertex{X: r.Float64(), Y: r.Float64()}))
 	}
 	widen := func(g Geometry) Geometry { return must(Buffer(l, g, 10, "")) }
-	want := Area(widen(must(ConvexHull(points))), ClockwiseArea)
+	want := Area(widen(must(ConvexHull(limit.None, points))), ClockwiseArea)
 	for i, g := range []Geometry{
 		widen(points), widen(points.NewLine(points.AllVertices()...)), must(UnaryUnion(l, points.MapParts(widen))),
 	} {

@@ -1,11 +1,11 @@
 package planar
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
 	"github.com/peterstace/simplefeatures/geom"
-	"github.com/peterstace/simplefeatures/rtree"
 
 	"github.com/cairndb/cairn/sql/types/extension/spatial"
 	"github.com/cairndb/cairn/sql/types/limit"
@@ -21,7 +21,7 @@ type Operand struct {
 	edges  *edgeIndex
 	// polygons has the rings of each polygon once they are indexed, and polygonTree their boxes.
 	polygons    [][]*edgeIndex
-	polygonTree *rtree.RTree
+	polygonTree *boxTree
 }
 
 // NewOperand returns an Operand without indexes.
@@ -108,11 +108,11 @@ func (o *Operand) locate(v Vertex) (found location) {
 			o.polygons = append(o.polygons, rings)
 		}
 	}
-	search(o.polygonTree, edge{v, v}.box(), func(polygon int) bool {
+	o.polygonTree.search(edge{v, v}.box(), func(polygon int) bool {
 		rings := o.polygons[polygon]
 		found = max(found, inPolygon(len(rings), func(ring int) location {
 			r, x := ray{from: v}, rings[ring]
-			search(x.tree, edge{v, Vertex{X: math.Inf(1), Y: v.Y}}.box(), func(i int) bool {
+			x.tree.search(edge{v, Vertex{X: math.Inf(1), Y: v.Y}}.box(), func(i int) bool {
 				r.count(&x.edges[i].a, &x.edges[i].b)
 				return true
 			})
@@ -131,11 +131,12 @@ func (o *Operand) index(passes int) *edgeIndex {
 	return o.edges
 }
 
-// enclosed returns the first vertex of one of the paths of b that lies in a polygon of a.
-func enclosed(a, b *Operand) (Vertex, bool) {
+// enclosed returns the first vertex of one of the paths of b that lies in a polygon of a. It finds none once it is
+// interrupted, so its caller must check for that.
+func enclosed(l limit.Limiter, a, b *Operand) (Vertex, bool) {
 	if a.Dimension() == 2 {
 		for path := range b.Paths() {
-			if a.locate(path[0]) != exterior {
+			if l.Interrupted() == nil && a.locate(path[0]) != exterior {
 				return path[0], true
 			}
 		}
@@ -146,9 +147,9 @@ func enclosed(a, b *Operand) (Vertex, bool) {
 // Nearest returns the nearest points of two geometries that are not empty. It may stop at any pair that is no farther
 // apart than enough.
 func Nearest(l limit.Limiter, a, b *Operand, enough float64) (Pair, error) {
-	v, inside := enclosed(b, a)
+	v, inside := enclosed(l, b, a)
 	if !inside {
-		v, inside = enclosed(a, b)
+		v, inside = enclosed(l, a, b)
 	}
 	if inside {
 		return Pair{From: v, To: v}, nil
@@ -195,14 +196,14 @@ func anyEdges(l limit.Limiter, a, b *Operand, test func(e, f edge) bool) (met bo
 	if index == nil {
 		others = edgesIn(b.Geometry, a.bounds)
 		if len(others) == 0 {
-			return false, nil
+			return false, l.Interrupted()
 		}
 	}
 	for _, e := range edgesOf(a.Geometry) {
 		meets := func(f edge) bool { return test(e, f) }
 		met = slices.ContainsFunc(others, meets)
 		if index != nil {
-			search(index.tree, e.box(), func(i int) bool {
+			index.tree.search(e.box(), func(i int) bool {
 				met = meets(index.edges[i])
 				return !met
 			})
@@ -247,10 +248,10 @@ func (r Relation) Holds(l limit.Limiter, a, b *Operand) (bool, error) {
 		return where == interior || where == boundary && r >= Covers, nil
 	}
 	if r == Intersects {
-		if _, inside := enclosed(a, b); inside {
+		if _, inside := enclosed(l, a, b); inside {
 			return true, nil
 		}
-		if _, inside := enclosed(b, a); inside {
+		if _, inside := enclosed(l, b, a); inside {
 			return true, nil
 		}
 		return anyEdges(l, a, b, edge.meets)
@@ -258,7 +259,7 @@ func (r Relation) Holds(l limit.Limiter, a, b *Operand) (bool, error) {
 	if isArea && r <= Covers || r == Touches {
 		met, err := anyEdges(l, a, b, edge.meets)
 		if !met {
-			return r != Touches && surrounds(a, b), err
+			return r != Touches && surrounds(l, a, b), cmp.Or(err, l.Interrupted())
 		}
 		if isArea && b.Kind.Single() == spatial.Polygon { // Areas overlap where their edges cross.
 			crossed, err := anyEdges(l, a, b, edge.crosses)
@@ -272,13 +273,13 @@ func (r Relation) Holds(l limit.Limiter, a, b *Operand) (bool, error) {
 }
 
 // surrounds reports whether b lies within the area a, given that their edges do not meet.
-func surrounds(a, b *Operand) bool {
+func surrounds(l limit.Limiter, a, b *Operand) bool {
 	for path := range b.Paths() {
-		if a.locate(path[0]) == exterior {
+		if l.Interrupted() != nil || a.locate(path[0]) == exterior {
 			return false
 		}
 	}
-	_, coversHole := enclosed(b, a)
+	_, coversHole := enclosed(l, b, a)
 	return !coversHole
 }
 
@@ -313,7 +314,7 @@ func (r Relation) byLibrary(l limit.Limiter, a, b Geometry) (bool, error) {
 
 // Relate returns the intersection matrix of two geometries, such as "0FFFFF212".
 func Relate(l limit.Limiter, a, b Geometry) (string, error) {
-	if err := reserveOverlay(l, a, b, true); err != nil {
+	if err := admitRelation(l, a, b); err != nil {
 		return "", err
 	}
 	return withLibrary(func(in []geom.Geometry) (string, error) { return geom.Relate(in[0], in[1]) }, a, b)

@@ -114,7 +114,7 @@ func RemoveRepeated(g Geometry, distance float64) Geometry {
 			}
 			kept.Parts = append(kept.Parts, g.NewPoint(e.a))
 			near := spatial.BoxAround(e.a).Expand(Vertex{X: distance, Y: distance})
-			search(index.tree, edge{near.Min, near.Max}.box(), func(j int) bool {
+			index.tree.search(edge{near.Min, near.Max}.box(), func(j int) bool {
 				dropped[j] = dropped[j] || repeats(e.a.Flat(), index.edges[j].a.Flat())
 				return true
 			})
@@ -190,7 +190,7 @@ func SimplifyPreservingTopology(l limit.Limiter, g Geometry, tolerance float64) 
 		}
 		kept := douglasPeucker(l, path, tolerance, needed, func(i, j int) bool {
 			chord := edge{path[i].Flat(), path[j].Flat()}
-			free := !joined[chord] && !joined[chord.reverse()] && index.isClear(path[i:j+1], offset+i)
+			free := !joined[chord] && !joined[chord.reverse()] && index.isClear(l, path[i:j+1], offset+i)
 			joined[chord] = joined[chord] || free
 			return free
 		})
@@ -201,15 +201,16 @@ func SimplifyPreservingTopology(l limit.Limiter, g Geometry, tolerance float64) 
 }
 
 // isClear reports whether the other edges avoid the hull of a run of edges, the first of which has a position.
-func (x *edgeIndex) isClear(run []Vertex, position int) bool {
-	hull, err := ConvexHull(Geometry{}.NewLine(run...))
+func (x *edgeIndex) isClear(l limit.Limiter, run []Vertex, position int) bool {
+	hull, err := ConvexHull(l, Geometry{}.NewLine(run...))
 	chord, free := edge{run[0], run[len(run)-1]}, err == nil
 	isEnd := func(v Vertex) bool { return v.At(chord.a) || v.At(chord.b) }
 	intrudes := func(v Vertex) bool { return !isEnd(v) && locate(hull, v) != exterior }
-	search(x.tree, boxOf(hull), func(i int) bool {
+	x.tree.search(boxOf(hull), func(i int) bool {
 		e := x.edges[i]
 		if i < position || i >= position+len(run)-1 {
-			free = !e.splits(chord) && !intrudes(e.a) && !intrudes(e.b) && !(isEnd(e.a) && isEnd(e.b))
+			free = l.Interrupted() == nil && !e.splits(chord) && !intrudes(e.a) && !intrudes(e.b) &&
+				!(isEnd(e.a) && isEnd(e.b))
 		}
 		return free
 	})

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/peterstace/simplefeatures/rtree"
-
 	"github.com/cairndb/cairn/sql/types/extension/spatial"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
@@ -55,13 +53,14 @@ func checkRings(l limit.Limiter, g Geometry) error {
 			c.rings = append(c.rings, checkedRing{path[:len(path)-1], area, shell})
 		}
 	}
-	tree := treeOf(edges, func(e ringEdge) rtree.Box { return c.edge(e).box() })
+	tree := treeOf(edges, func(e ringEdge) rectangle { return c.edge(e).box() })
 	for i, e := range edges {
-		err := tree.RangeSearch(c.edge(e).box(), func(j int) error {
-			if j <= i {
-				return nil
+		var err error
+		tree.search(c.edge(e).box(), func(j int) bool {
+			if j > i {
+				err = c.checkPair(e, edges[j])
 			}
-			return c.checkPair(e, edges[j])
+			return err == nil
 		})
 		if err := cmp.Or(err, l.Interrupted()); err != nil {
 			return err
@@ -134,10 +133,10 @@ func (k corner) encloses(v Vertex) bool {
 
 // checkNesting requires that no rings cross.
 func (c *ringCheck) checkNesting() error {
-	tree := treeOf(c.rings, func(r checkedRing) rtree.Box { return boxOf(r.area.Geometry) })
+	tree := treeOf(c.rings, func(r checkedRing) rectangle { return boxOf(r.area.Geometry) })
 	for i, r := range c.rings {
 		start, inShell, inHole, otherRings := r.path[0], i == r.shell, false, 0
-		search(tree, edge{start, start}.box(), func(j int) bool {
+		tree.search(edge{start, start}.box(), func(j int) bool {
 			within, touches := c.within[[2]int{i, j}]
 			switch {
 			case i == j || !within && (touches || c.rings[j].area.locate(start) != interior):
