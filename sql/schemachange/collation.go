@@ -90,15 +90,19 @@ func (env *Env) copiedCollation(ctx context.Context, names []string) (d types.Co
 var providers = map[string]byte{"libc": types.LibcProvider, "icu": types.ICUProvider, "builtin": types.BuiltinProvider}
 
 // standardLocale returns the form in which the locale of a provider other than libc is stored.
-func (env *Env) standardLocale(provider byte, locale string) string {
+func (env *Env) standardLocale(provider byte, locale string) (string, error) {
+	const longest = 1000
+	if len(locale) > longest {
+		return "", pgerror.Newf(pgerror.InvalidParameterValue, "locale name must not be longer than %d bytes", longest)
+	}
 	if provider == types.BuiltinProvider {
-		return strings.Replace(locale, "C.UTF8", "C.UTF-8", 1)
+		return strings.Replace(locale, "C.UTF8", "C.UTF-8", 1), nil
 	}
 	standard := types.StandardICULocale(locale)
 	if standard != locale {
 		env.report.notice(pgerror.SuccessfulCompletion, "using standard form %q for ICU locale %q", standard, locale)
 	}
-	return standard
+	return standard, nil
 }
 
 func (env *Env) collationFromOptions(options defineOptions) (d types.CollationDefinition, _ error) {
@@ -113,8 +117,9 @@ func (env *Env) collationFromOptions(options defineOptions) (d types.CollationDe
 	case !options.has("locale"):
 		return d, invalidObject(`parameter "locale" must be specified`)
 	case d.Provider == types.ICUProvider || !d.Nondeterministic:
-		d.Locale = env.standardLocale(d.Provider, options["locale"].Value)
-		return d, nil
+		locale, err := env.standardLocale(d.Provider, options["locale"].Value)
+		d.Locale = locale
+		return d, err
 	}
 	for _, name := range []string{"lc_collate", "lc_ctype"} {
 		if options.alias(name, "locale"); !options.has(name) {

@@ -43,7 +43,11 @@ func (env *Env) databaseLocale(
 		return l, pgerror.Newf(pgerror.InvalidParameterValue, "LOCALE or %s_LOCALE must be specified",
 			strings.ToUpper(given["locale_provider"]))
 	default:
-		l.Name = env.standardLocale(l.Provider, l.Name)
+		name, err := env.standardLocale(l.Provider, l.Name)
+		if err != nil {
+			return l, err
+		}
+		l.Name = name
 	}
 	_, err := l.Collation()
 	err = cmp.Or(checkLibcLocale("LC_COLLATE", l.Collate), checkLibcLocale("LC_CTYPE", l.CType), err)

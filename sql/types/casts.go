@@ -4,8 +4,6 @@ import (
 	"cmp"
 	_ "embed"
 	"slices"
-	"sync"
-	"sync/atomic"
 
 	"github.com/cairndb/cairn/sql/types/pgdata"
 )
@@ -152,14 +150,7 @@ type castKey struct {
 	context              CastContext
 }
 
-// castCache maps a castKey to a *BoundCast. It is cleared after each maxCachedCasts additions, because statements can
-// name millions of type modifiers.
-var (
-	castCache   sync.Map
-	cachedCasts atomic.Int64
-)
-
-const maxCachedCasts = 10000
+var castCache cache[castKey, *BoundCast]
 
 // FindCast returns the cast from one type to another in a context, including the coercion to the target's modifiers. It
 // returns false if there is none. The cast from Unknown is the target's input function. FindCast is safe for concurrent
@@ -168,8 +159,8 @@ func FindCast(from, to *T, context CastContext) (*BoundCast, bool) {
 	cacheable := from.isPlain() && to.isPlain()
 	key := castKey{from.OID, to.OID, from.Typmod, to.Typmod, context}
 	if cacheable {
-		if c, ok := castCache.Load(key); ok {
-			return c.(*BoundCast), true
+		if c, ok := castCache.load(key); ok {
+			return c, true
 		}
 	}
 	c := makeCast(from, to, context)
@@ -178,10 +169,7 @@ func FindCast(from, to *T, context CastContext) (*BoundCast, bool) {
 	}
 	c.addGuard()
 	if cacheable {
-		if cachedCasts.Add(1)%maxCachedCasts == 0 {
-			castCache.Clear()
-		}
-		castCache.Store(key, c)
+		castCache.store(key, c)
 	}
 	return c, true
 }

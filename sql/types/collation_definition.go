@@ -3,9 +3,11 @@ package types
 import (
 	"cmp"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
+	"weak"
 
 	"golang.org/x/text/language"
 
@@ -34,21 +36,32 @@ type CollationDefinition struct {
 	Nondeterministic bool   `json:"nondeterministic,omitempty"`
 }
 
-// definedCollations maps a CollationDefinition to its *Collation, because collations are compared by pointer.
+// definedCollations maps a CollationDefinition to a weak pointer to its Collation, because collations are compared by
+// pointer. An entry lasts only as long as a type or a plan uses it.
 var definedCollations sync.Map
 
 // Collation returns the collation. The error is 22023 or 42809 for an unknown locale, and 0A000 for an unsupported
 // keyword.
 func (d CollationDefinition) Collation() (*Collation, error) {
-	if c, ok := definedCollations.Load(d); ok {
-		return c.(*Collation), nil
+	for {
+		if entry, ok := definedCollations.Load(d); ok {
+			if c := entry.(weak.Pointer[Collation]).Value(); c != nil {
+				return c, nil
+			}
+			definedCollations.CompareAndDelete(d, entry)
+		}
+		own := d // The strings of d may be parts of a long statement.
+		own.Name, own.Locale, own.CType = strings.Clone(d.Name), strings.Clone(d.Locale), strings.Clone(d.CType)
+		c, err := own.build()
+		if err != nil {
+			return nil, err
+		}
+		entry := weak.Make(c)
+		if _, taken := definedCollations.LoadOrStore(own, entry); !taken {
+			runtime.AddCleanup(c, func(key CollationDefinition) { definedCollations.CompareAndDelete(key, entry) }, own)
+			return c, nil
+		}
 	}
-	built, err := d.build()
-	if err != nil {
-		return nil, err
-	}
-	c, _ := definedCollations.LoadOrStore(d, built)
-	return c.(*Collation), nil
 }
 
 func (d CollationDefinition) mustBuild() *Collation {

@@ -3,7 +3,6 @@ package types
 import (
 	"slices"
 	"strings"
-	"sync"
 )
 
 // The types, functions, operators and casts of the supported extensions are built in. They are called the extension's
@@ -182,15 +181,16 @@ func (r Resolution) MemberOperatorsFor(name string, left, right *T) []*Overload 
 		return r.findMemberOperators(name, left, right)
 	}
 	key := operatorKey{name: name, left: left.OID, right: right.OID}
-	found, ok := memberOperatorCache.Load(key)
+	found, ok := memberOperatorCache.load(key)
 	if !ok {
 		found = r.findMemberOperators(name, left, right)
-		memberOperatorCache.Store(key, found)
+		key.name = strings.Clone(name) // It may be a part of a long statement.
+		memberOperatorCache.store(key, found)
 	}
-	return found.([]*Overload)
+	return found
 }
 
-var memberOperatorCache sync.Map // operatorKey of built-in types → []*Overload
+var memberOperatorCache cache[operatorKey, []*Overload]
 
 func (r Resolution) findMemberOperators(name string, left, right *T) (found []*Overload) {
 	for _, o := range memberOperators[name] {

@@ -4,7 +4,6 @@ import (
 	_ "embed"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -391,7 +390,7 @@ type operatorKey struct {
 	collation   *Collation
 }
 
-var operatorCache sync.Map // operatorKey → *Bound
+var operatorCache cache[operatorKey, *Bound]
 
 // ResolveOperator resolves the expression "left name right". left is nil for a prefix operator, and untyped literals
 // have the type Unknown. It returns 42883 if there is no such operator and 42725 if it is ambiguous.
@@ -411,8 +410,8 @@ func (r Resolution) ResolveBuiltInOperator(name string, left, right *T) (*Bound,
 		key.left = left.OID
 	}
 	plain := right.isPlain() && args[0].isPlain()
-	if b, ok := operatorCache.Load(key); ok && plain {
-		return b.(*Bound), nil
+	if b, ok := operatorCache.load(key); ok && plain {
+		return b, nil
 	}
 	operators := slices.Clip(operatorsByName[name])
 	for _, o := range memberOperators[name] {
@@ -425,7 +424,8 @@ func (r Resolution) ResolveBuiltInOperator(name string, left, right *T) (*Bound,
 		return nil, err
 	}
 	if plain && !slices.ContainsFunc(args, func(t *T) bool { return t.Family == TupleFamily || t.Typmod >= 0 }) {
-		operatorCache.Store(key, b)
+		key.name = strings.Clone(name) // It may be a part of a long statement.
+		operatorCache.store(key, b)
 	}
 	return b, nil
 }
