@@ -3,7 +3,7 @@ package types
 import "strings"
 
 // A cost estimates the working memory that a function needs for one argument, including its share of the result. It
-// need not be exact: `make random NAME=each-function` reports the calls that use much more than they reserve.
+// need not be exact: TestEachCall in test/sql/builtins reports the calls that use much more than they reserve.
 type cost struct {
 	perByte int64
 	// items and perItem are set for a function that parses a string into a tree or list. items returns an upper bound
@@ -68,6 +68,8 @@ var (
 	lexemes = cost{perByte: 32}
 	// shapes is the cost of the values of postgis, and topology that of the graph of their edges.
 	shapes, topology = cost{perByte: 24}, cost{perByte: 96}
+	// shapeText is the cost of reading a geometry from text. A brace counts twice, because GeoJSON makes a map of it.
+	shapeText = cost{perByte: 8, items: countOf(",{{"), perItem: 256}
 )
 
 // JSONTreeBytes estimates the memory that ParseJSON takes for a text.
@@ -97,9 +99,12 @@ var functionCosts = byName(map[string]cost{
 	json_array_length mysql_length mysql_octet_length mysql_char_length mysql_like mysql_repeat mysql_concat
 	fetchval exist defined nlevel ltree_isparent ltree_risparent`: {},
 	`st_srid st_geometrytype geometrytype geometry_overlaps geometry_contains geometry_within`: {},
-	`st_*`: shapes,
+	`st_linefromencodedpolyline`: {perByte: 64},
+	`st_* _st_*`:                 shapes,
+	`geometry(bytea) geography(bytea) geomfromewkb`:                                       shapes,
+	`geometry geometry(text) st_geomfromgeojson st_geomfromewkt geomfromewkt st_wkttosql`: shapeText,
 	`st_intersection st_difference st_symdifference st_buffer st_makevalid st_node
-	st_split st_polygonize st_buildarea st_reduceprecision st_dumppoints st_geomfromgeojson`: topology,
+	st_split st_polygonize st_buildarea st_reduceprecision st_dumppoints st_symmetricdifference`: topology,
 	// These copy an argument once.
 	`md5 sha224 sha256 sha384 sha512 varchar bpchar text array_prepend array_to_string
 	jsonb_object_field_text jsonb_array_element_text jsonb_extract_path_text`: {perByte: 1},
@@ -110,7 +115,8 @@ var functionCosts = byName(map[string]cost{
 	// These escape their arguments, or expand them in another way.
 	`to_json to_jsonb row_to_json array_to_json json_build_* jsonb_build_* json_object jsonb_object encode
 	quote_literal quote_nullable xmlelement xmlforest
-	json_agg jsonb_agg json_object_agg jsonb_object_agg`: {perByte: 6},
+	json_agg jsonb_agg json_object_agg jsonb_object_agg json_agg_* jsonb_agg_* json_object_agg_* jsonb_object_agg_*
+	sql_json_arrayagg sql_json_objectagg`: {perByte: 6},
 	`normalize is_normalized show_trgm`:                                            {perByte: 16},
 	`to_tsquery plainto_tsquery phraseto_tsquery websearch_to_tsquery ts_match_tt`: lexemes,
 	`to_char to_date to_timestamp to_number mysql_date_format mysql_time_format`:   {perByte: 128},
@@ -166,7 +172,7 @@ func inputCost(t *T) cost {
 	case TSVectorOID, TSQueryOID, LqueryOID, LtxtqueryOID, QueryIntOID:
 		return cost{perByte: 64}
 	case GeometryOID, GeographyOID:
-		return cost{perByte: 8, items: countOf(","), perItem: 256}
+		return shapeText
 	case HstoreOID:
 		return cost{perByte: 6, items: countOf(">"), perItem: 128}
 	case Int2VectorOID, OIDVectorOID:

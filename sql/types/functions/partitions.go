@@ -36,7 +36,11 @@ func definePartitions(d definitions) {
 			if problem != "" {
 				return types.DNull, pgerror.New(pgerror.InvalidParameterValue, problem)
 			}
-			hash, err := ctx.Session().PartitionHash(ctx.Ctx, types.OID(a[0].I), args[3:], a[3:])
+			session, err := sessionOf(ctx)
+			if err != nil {
+				return types.DNull, err
+			}
+			hash, err := session.PartitionHash(ctx.Ctx, types.OID(a[0].I), args[3:], a[3:])
 			return types.Bool(hash%uint64(modulus) == uint64(remainder)), err
 		}
 	})
@@ -44,8 +48,12 @@ func definePartitions(d definitions) {
 
 // partitionAncestors returns a relation and its ancestors, or nothing if it is not part of a partition tree.
 func partitionAncestors(ctx *types.Context, relation types.Datum) (ancestors []types.Datum, _ error) {
+	session, err := sessionOf(ctx)
+	if err != nil {
+		return nil, err
+	}
 	for oid := types.OID(relation.I); oid != 0; {
-		n, err := ctx.Session().PartitionTreeNode(ctx.Ctx, oid)
+		n, err := session.PartitionTreeNode(ctx.Ctx, oid)
 		if n == nil {
 			return ancestors, err
 		}
@@ -59,10 +67,14 @@ func partitionTree(ctx *types.Context, a []types.Datum) (types.RowSource, error)
 		oid   types.OID
 		level int64
 	}
+	session, err := sessionOf(ctx)
+	if err != nil {
+		return nil, err
+	}
 	rows := &sliceRows{}
 	for queue := []entry{{types.OID(a[0].I), 0}}; len(queue) > 0; queue = queue[1:] {
 		e := queue[0]
-		n, err := ctx.Session().PartitionTreeNode(ctx.Ctx, e.oid)
+		n, err := session.PartitionTreeNode(ctx.Ctx, e.oid)
 		if err != nil {
 			return nil, err
 		}

@@ -261,7 +261,10 @@ func defineTSVectors(d definitions) {
 		}
 		return textArray(words), nil
 	})
-	d.rows("unnest(tsvector)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
+	d.rows("unnest(tsvector)", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
+		if err := ctx.Reserve(types.DatumBytes * a[0].Size()); err != nil { // Two bytes become two datums.
+			return nil, err
+		}
 		rows := &sliceRows{}
 		for _, l := range a[0].TSVector() {
 			positions, weights := types.DNull, types.DNull

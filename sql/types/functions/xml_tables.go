@@ -64,6 +64,10 @@ func tableAsXML(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 
 // rowsAsXML implements query_to_xml. table may be empty. options are the arguments nulls, tableforest and targetns.
 func rowsAsXML(ctx *types.Context, query, table string, options []types.Datum) (types.Datum, error) {
+	const perByte = 18 // three copies of an escaped character
+	if err := ctx.Reserve(perByte * options[2].Size()); err != nil {
+		return types.DNull, err
+	}
 	attributes := xml.Attribute("xmlns:xsi", "http://www.w3.org/2001/XMLSchema-instance")
 	if options[2].S != "" {
 		attributes += xml.Attribute("xmlns", options[2].S)
