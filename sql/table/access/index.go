@@ -1,7 +1,6 @@
 package access
 
 import (
-	"bytes"
 	"slices"
 
 	"github.com/cairndb/cairn/kv/keys"
@@ -134,8 +133,8 @@ func (x *Index) columnEntries(
 	if v.Null {
 		return nil
 	}
-	x.terms.reset()
-	if err := x.codecs[position].addTerms(ctx, &x.terms, v); err != nil {
+	defer x.terms.release()
+	if err := x.terms.collect(ctx, x.codecs[position], v); err != nil {
 		return err
 	}
 	list := len(x.key)
@@ -225,30 +224,4 @@ func (x *Index) Within(
 // the last is infinite.
 func (x *Index) Widen(position int, operand *types.T, v types.Datum, radius float64) float64 {
 	return x.codecs[position].(measurer).widen(operand, v, radius)
-}
-
-// termList collects the terms of one value without allocating for each.
-type termList struct {
-	data  []byte
-	ends  []int
-	terms [][]byte
-}
-
-func (l *termList) reset() { l.data, l.ends = l.data[:0], l.ends[:0] }
-
-// add adds a copy of a term.
-func (l *termList) add(term string) {
-	l.data = append(l.data, cut(term)...)
-	l.ends = append(l.ends, len(l.data))
-}
-
-// sorted returns the distinct terms in order. They are valid until reset.
-func (l *termList) sorted() [][]byte {
-	l.terms = l.terms[:0]
-	start := 0
-	for _, end := range l.ends {
-		l.terms, start = append(l.terms, l.data[start:end]), end
-	}
-	slices.SortFunc(l.terms, bytes.Compare)
-	return slices.CompactFunc(l.terms, bytes.Equal)
 }

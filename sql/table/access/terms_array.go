@@ -24,6 +24,9 @@ func (c arrayCodec) addTerms(_ *types.Context, terms *termList, v types.Datum) e
 			return err
 		}
 		terms.add(key)
+		if terms.err != nil {
+			return terms.err
+		}
 	}
 	if len(terms.ends) == 0 {
 		terms.add(noElements)
@@ -47,7 +50,8 @@ func (c arrayCodec) query(ctx *types.Context, operator string, _ *types.T, v typ
 		}), err
 	}
 	var terms termList
-	if err := c.addTerms(ctx, &terms, v); err != nil {
+	defer terms.release()
+	if err := terms.collect(ctx, c, v); err != nil {
 		return nothing, err
 	}
 	return compareSets(operator, terms.spans()), nil

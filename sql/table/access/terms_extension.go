@@ -38,7 +38,8 @@ func (c hstoreCodec) query(ctx *types.Context, operator string, _ *types.T, v ty
 		return keysQuery(operator, v, hstoreKeySpan), nil
 	}
 	var terms termList
-	err := c.addTerms(ctx, &terms, v)
+	defer terms.release()
+	err := terms.collect(ctx, c, v)
 	return allOf(sample(terms.spans())...), err
 }
 

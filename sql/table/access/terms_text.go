@@ -71,7 +71,8 @@ func (queryWordCodec) supports(operator string, _ *types.T) bool {
 
 func (c queryWordCodec) query(ctx *types.Context, operator string, _ *types.T, v types.Datum) (Query, error) {
 	var terms termList
-	err := c.addTerms(ctx, &terms, v)
+	defer terms.release()
+	err := terms.collect(ctx, c, v)
 	return compareSets(operator, terms.spans()), err
 }
 
@@ -179,7 +180,8 @@ func (c trigramCodec) within(ctx *types.Context, _ *types.T, v types.Datum, radi
 		return nothing, err
 	}
 	var terms termList
-	err = c.addTerms(ctx, &terms, v)
+	defer terms.release()
+	err = terms.collect(ctx, c, v)
 	spans := terms.spans()
 	merged := max(len(trigrams)-len(spans), 0) // Some of the trigrams may have the same term.
 	return Query{Spans: spans, Least: int(math.Ceil(similarity*float64(len(trigrams)))) - merged}, err
