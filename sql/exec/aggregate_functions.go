@@ -246,7 +246,7 @@ func (e *extreme) grow(n int) {
 }
 
 func (e *extreme) add(b *vector.Batch, r rows, groups []int32) error {
-	v := b.Columns[e.position]
+	v, statement := b.Columns[e.position], e.store.account.rt.statement()
 	for n := range r.n {
 		i := r.at(n)
 		if v.Null(i) {
@@ -254,7 +254,7 @@ func (e *extreme) add(b *vector.Batch, r rows, groups []int32) error {
 		}
 		g := int(groups[n])
 		if e.has[g] {
-			order := compareStored(v, i, &e.best, g)
+			order := compareStored(statement, v, i, &e.best, g)
 			if order != 0 && (order < 0) != e.least || order == 0 && e.keepsEqual(g, v, i) {
 				continue
 			}
@@ -262,7 +262,7 @@ func (e *extreme) add(b *vector.Batch, r rows, groups []int32) error {
 		e.has[g] = true
 		e.set(g, v, i)
 	}
-	return nil
+	return statement.Interrupted()
 }
 
 // keepsEqual reports whether the result of group g stays in place of the equal value i of v. As in PostgreSQL, the last

@@ -243,6 +243,14 @@ func (rt *runtime) isThrottled() bool {
 	return c != nil && c.Meter != nil && c.Meter.Throttled()
 }
 
+// statement returns the context of the execution's functions, which may be nil.
+func (rt *runtime) statement() *types.Context {
+	if rt.env == nil {
+		return nil
+	}
+	return rt.env.Types
+}
+
 // pace lets a throttled execution pause now and then within a loop that cannot fail. step counts its iterations.
 func (rt *runtime) pace(step int) {
 	const stepsPerPause = 256

@@ -80,7 +80,7 @@ func (x *Exchange) newOutbox(rt *runtime, header message, r *routing, s schema) 
 	case len(r.Nodes) == 0:
 		receivers[0] = []kvpb.NodeID{x.config.Node}
 	case r.Hash != nil:
-		o.route, err = routeByHash(r, s)
+		o.route, err = routeByHash(rt, r, s)
 	case r.Lookup != nil:
 		o.route, err = routeByLookup(rt, r.Lookup, s)
 	}
@@ -98,7 +98,8 @@ func (x *Exchange) newOutbox(rt *runtime, header message, r *routing, s schema) 
 }
 
 // routeByHash sends rows with equal keys to the same node. It cannot use hashColumn, whose seed differs among nodes.
-func routeByHash(r *routing, s schema) (func(*vector.Batch, []int) error, error) {
+func routeByHash(rt *runtime, r *routing, s schema) (func(*vector.Batch, []int) error, error) {
+	const shortBytes = 4 << 10 // AppendKey never abbreviates the key of such a value.
 	keys, err := s.positions(r.Hash)
 	var encoded []byte
 	return func(b *vector.Batch, targets []int) (err error) {
@@ -110,6 +111,12 @@ func routeByHash(r *routing, s schema) (func(*vector.Batch, []int) error, error)
 					h = mix(h, nullHash)
 				case kindOf(v.Type) == intKind:
 					h = mix(h, uint64(v.Ints[i]))
+				case v.Datum(i).Size() > shortBytes:
+					sum := crc32.New(castagnoli)
+					if err := rowenc.HashKey(rt.statement(), sum, v.Type, v.Datum(i)); err != nil {
+						return err
+					}
+					h = mix(h, uint64(sum.Sum32()))
 				default: // Equal values have the same key encoding.
 					if encoded, err = rowenc.AppendKey(encoded[:0], v.Type, v.Datum(i), false); err != nil {
 						return err

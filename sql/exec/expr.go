@@ -293,7 +293,7 @@ func (b *builder) operation(e plan.Scalar, s schema) (scalar, error) {
 		return &coalesce{arguments: arguments, t: e.T}, err
 	case *plan.Extremum:
 		arguments, err := b.scalars(e.Arguments, s)
-		return &extremum{arguments: arguments, t: e.T, least: e.Least}, err
+		return &extremum{rt: b.rt, arguments: arguments, t: e.T, least: e.Least}, err
 	case *plan.InList:
 		return b.inList(e, s)
 	case *plan.AnyAll:

@@ -166,6 +166,7 @@ func (c *coalesce) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 
 // extremum evaluates GREATEST and LEAST, which ignore NULLs.
 type extremum struct {
+	rt        *runtime
 	arguments []scalar
 	t         *types.T
 	least     bool
@@ -173,6 +174,7 @@ type extremum struct {
 }
 
 func (e *extremum) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
+	statement := e.rt.statement()
 	e.out.Prepare(e.t, r.end())
 	for n := range r.n {
 		e.out.SetNull(r.at(n))
@@ -187,13 +189,16 @@ func (e *extremum) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 			if v.Null(i) {
 				continue
 			}
-			if e.out.Null(i) ||
-				(compareVectors(v, i, &e.out, i) < 0) == e.least && compareVectors(v, i, &e.out, i) != 0 {
-				e.out.Copy(i, v, i)
+			if !e.out.Null(i) {
+				order := compareVectors(statement, v, i, &e.out, i)
+				if order == 0 || (order < 0) != e.least {
+					continue
+				}
 			}
+			e.out.Copy(i, v, i)
 		}
 	}
-	return &e.out, nil
+	return &e.out, statement.Interrupted()
 }
 
 // let evaluates plan.Let: it adds the bound value to the batch as a column, and evaluates body.

@@ -343,7 +343,7 @@ func nullIfEqual(e *plan.NullIf) types.EvalFunc {
 }
 
 func extremeValue(e *plan.Extremum) types.EvalFunc {
-	return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	return func(c *types.Context, a []types.Datum) (types.Datum, error) {
 		best := types.DNull
 		for _, d := range a {
 			if d.Null {
@@ -351,7 +351,13 @@ func extremeValue(e *plan.Extremum) types.EvalFunc {
 			}
 			if best.Null {
 				best = d
-			} else if order := types.Compare(e.T, d, best); order != 0 && order < 0 == e.Least {
+				continue
+			}
+			order, err := c.Compare(e.T, d, best)
+			if err != nil {
+				return types.DNull, err
+			}
+			if order != 0 && order < 0 == e.Least {
 				best = d
 			}
 		}

@@ -56,7 +56,7 @@ func TestNumericKernelsMatchTypes(t *testing.T) {
 		if order == 0 && hashes[0][i] != hashes[1][i] {
 			t.Errorf("%s are equal and hash differently", name)
 		}
-		if got := compareVectors(a, i, b, i); (got < 0) != (order < 0) || (got > 0) != (order > 0) {
+		if got := compareVectors(nil, a, i, b, i); (got < 0) != (order < 0) || (got > 0) != (order > 0) {
 			t.Errorf("%s: %d instead of %d", name, got, order)
 		}
 		if equalStored(a, i, &stored, i) != (order == 0) {

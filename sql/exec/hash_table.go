@@ -74,13 +74,20 @@ func hashDatum(t *types.T, d types.Datum, scratch []byte) (uint64, []byte) {
 		return h, scratch
 	case types.DecimalFamily:
 		return hashNumeric(d.Decimal()), scratch
-	case types.IntervalFamily, types.ArrayFamily, types.RangeFamily, types.MultirangeFamily:
+	case types.ArrayFamily:
+		if t.Collation.IsLinguistic() { // The elements seldom need their sort keys.
+			elements := types.Array{Elem: t.Elem, Elems: d.Array().Elems}
+			return types.HashTo(0, t, types.ArrayOf(&elements)), scratch
+		}
+	case types.IntervalFamily, types.RangeFamily, types.MultirangeFamily:
 	default:
 		switch {
 		case t.OID == oidBPChar && !t.Collation.IsNondeterministic():
 			return hashText(unpadded(d.S)), scratch
 		case t.IsEqualByBytes():
 			return hashText(d.S), scratch
+		case t.Collation.IsLinguistic():
+			return types.HashTo(0, t, d), scratch
 		}
 	}
 	// Hash jsonb values directly, because computing their key encoding would require parsing the document.

@@ -62,7 +62,7 @@ func compareNulls(a, b, nullsFirst bool) int {
 }
 
 // compareColumns compares value i of a with value j of b. They must have the same type and not be NULL.
-func compareColumns(a *storedColumn, i int, b *storedColumn, j int) int {
+func compareColumns(c *types.Context, a *storedColumn, i int, b *storedColumn, j int) int {
 	switch a.kind {
 	case intKind:
 		if !a.t.IsUnsigned() {
@@ -79,18 +79,20 @@ func compareColumns(a *storedColumn, i int, b *storedColumn, j int) int {
 			return order
 		}
 	}
-	return types.Compare(a.t, a.datum(i), b.datum(j))
+	order, _ := c.Compare(a.t, a.datum(i), b.datum(j)) // See compareStores.
+	return order
 }
 
-// compareStores orders row i of a and row j of b by keys.
-func compareStores(keys []sortKey, a *rowStore, i int, b *rowStore, j int) int {
+// compareStores orders row i of a and row j of b by keys. The result is arbitrary once the statement of c has been
+// canceled, so a caller that does not pass nil must check for that before it returns rows.
+func compareStores(c *types.Context, keys []sortKey, a *rowStore, i int, b *rowStore, j int) int {
 	for k := range keys {
 		key := &keys[k]
 		ac, bc := &a.columns[key.position], &b.columns[key.position]
 		order := 0
 		if an, bn := ac.null(i), bc.null(j); an || bn {
 			order = compareNulls(an, bn, key.nullsFirst)
-		} else if order = compareColumns(ac, i, bc, j); key.descending {
+		} else if order = compareColumns(c, ac, i, bc, j); key.descending {
 			order = -order
 		}
 		if order != 0 {
@@ -100,26 +102,26 @@ func compareStores(keys []sortKey, a *rowStore, i int, b *rowStore, j int) int {
 	return 0
 }
 
-// compare orders rows i and j by keys.
-func (s *rowStore) compare(keys []sortKey, i, j int) int { return compareStores(keys, s, i, s, j) }
-
 // sorted returns the store's row numbers sorted by keys, reusing order. The sort is stable. If limit is positive, the
-// result may lack the rows after that many.
-func (s *rowStore) sorted(keys []sortKey, order []int32, limit int64) []int32 {
+// result may lack the rows after that many. It fails only if the statement is canceled.
+func (s *rowStore) sorted(keys []sortKey, order []int32, limit int64) ([]int32, error) {
 	order = slices.Grow(order[:0], s.length)
 	for i := range s.length {
 		order = append(order, int32(i))
 	}
 	if len(keys) == 0 {
-		return order
+		return order, nil
 	}
 	first, descending := &s.columns[keys[0].position], keys[0].descending
 	if len(keys) == 1 && first.hasPlainInts() && countingSort(first.ints, descending, order) {
-		return order
+		return order, nil
 	}
 	entries, abbreviate := make([]sortEntry, s.length), first.hasPrefixes()
+	watch := sortWatch{statement: s.account.rt.statement()}
 	for i := range entries {
-		s.account.rt.pace(i)
+		if watch.step() {
+			return nil, watch.err
+		}
 		entries[i] = sortEntry{row: int32(i)}
 		flip := !keys[0].nullsFirst
 		if !first.null(i) {
@@ -131,17 +133,18 @@ func (s *rowStore) sorted(keys []sortKey, order []int32, limit int64) []int32 {
 			entries[i].prefix ^= math.MaxUint64
 		}
 	}
-	cache, steps := s.newKeyCache(keys), 0
+	cache := s.newKeyCache(keys)
 	compare := func(a, b sortEntry) int {
-		steps++
-		s.account.rt.pace(steps)
+		if watch.step() {
+			return 0 // Equal entries end the sort quickly.
+		}
 		if a.prefix != b.prefix {
 			return cmp.Compare(a.prefix, b.prefix)
 		}
 		if cache != nil {
 			return cmp.Or(cache.compare(a.row, b.row), cmp.Compare(a.row, b.row))
 		}
-		return cmp.Or(s.compare(keys, int(a.row), int(b.row)), cmp.Compare(a.row, b.row))
+		return cmp.Or(compareStores(watch.statement, keys, s, int(a.row), s, int(b.row)), cmp.Compare(a.row, b.row))
 	}
 	if limit > 0 && limit < int64(len(entries)/4) {
 		entries = dropBeyond(entries, int(limit), compare)
@@ -150,7 +153,24 @@ func (s *rowStore) sorted(keys []sortKey, order []int32, limit int64) []int32 {
 	for i, e := range entries {
 		order[i] = e.row
 	}
-	return order[:len(entries)]
+	return order[:len(entries)], watch.statement.Interrupted()
+}
+
+// A sortWatch looks for a cancellation during a sort.
+type sortWatch struct {
+	statement *types.Context
+	steps     uint
+	err       error
+}
+
+// step reports whether the sort should end.
+func (w *sortWatch) step() bool {
+	const stepsPerCheck = 32
+	w.steps++
+	if w.steps%stepsPerCheck == 0 {
+		w.err = w.statement.Interrupted()
+	}
+	return w.err != nil
 }
 
 // keyCache keeps the collation keys of recently compared strings, which cost far more to compute than to compare. It
@@ -167,7 +187,7 @@ type cachedKey struct {
 }
 
 // These limits keep a keyCache within a few megabytes.
-const maxCachedKeys, maxCachedStringBytes = 1 << 14, 256
+const maxCachedKeys, maxCachedStringBytes, maxCachedKeyBytes = 1 << 14, 256, 768
 
 // newKeyCache returns nil if no sort column has collation keys.
 func (s *rowStore) newKeyCache(keys []sortKey) *keyCache {
@@ -177,14 +197,14 @@ func (s *rowStore) newKeyCache(keys []sortKey) *keyCache {
 	return &keyCache{store: s, keys: keys}
 }
 
-// compare is like rowStore.compare.
+// compare is like compareStores.
 func (c *keyCache) compare(i, j int32) (order int) {
 	for n := 0; n < len(c.keys) && order == 0; n++ {
 		column := &c.store.columns[c.keys[n].position]
 		switch {
 		case column.kind != stringKind || column.t.SortKey == nil || column.null(int(i)) || column.null(int(j)) ||
 			max(len(column.strings[i]), len(column.strings[j])) > maxCachedStringBytes:
-			order = c.store.compare(c.keys[n:n+1], int(i), int(j))
+			order = compareStores(c.store.account.rt.statement(), c.keys[n:n+1], c.store, int(i), c.store, int(j))
 		case column.strings[i] == column.strings[j]:
 		case c.keys[n].descending:
 			order = strings.Compare(c.key(n, j), c.key(n, i))
@@ -203,7 +223,11 @@ func (c *keyCache) key(n int, row int32) string {
 	e := &c.entries[(n*c.store.length+int(row))%len(c.entries)]
 	if e.key == "" || e.row != row || e.column != int32(n) {
 		column := &c.store.columns[c.keys[n].position]
-		*e = cachedKey{row, int32(n), column.t.SortKey(column.strings[row])}
+		key := column.t.SortKey(column.strings[row])
+		if len(key) > maxCachedKeyBytes {
+			return key
+		}
+		*e = cachedKey{row, int32(n), key}
 	}
 	return e.key
 }
@@ -263,7 +287,7 @@ func (c *storedColumn) prefix(i int) uint64 {
 	case c.kind == stringKind && (c.t.IsOrderedByBytes() || c.t.SortKey != nil):
 		var first [8]byte
 		if c.t.SortKey != nil {
-			copy(first[:], c.t.SortKey(c.strings[i]))
+			copy(first[:], c.t.SortKeyPrefix(c.strings[i], len(first)))
 		} else {
 			copy(first[:], c.strings[i])
 		}
@@ -309,7 +333,7 @@ func countingSort(values []int64, descending bool, order []int32) bool {
 }
 
 // compareVectors compares value i of a with value j of b. They must have the same type and not be NULL.
-func compareVectors(a *vector.Vector, i int, b *vector.Vector, j int) int {
+func compareVectors(statement *types.Context, a *vector.Vector, i int, b *vector.Vector, j int) int {
 	switch kindOf(a.Type) {
 	case intKind:
 		if !a.Type.IsUnsigned() {
@@ -326,11 +350,12 @@ func compareVectors(a *vector.Vector, i int, b *vector.Vector, j int) int {
 			return order
 		}
 	}
-	return types.Compare(a.Type, a.Datum(i), b.Datum(j))
+	order, _ := statement.Compare(a.Type, a.Datum(i), b.Datum(j)) // See compareStores.
+	return order
 }
 
 // compareStored compares value i of v with value j of c. Neither may be NULL.
-func compareStored(v *vector.Vector, i int, c *storedColumn, j int) int {
+func compareStored(statement *types.Context, v *vector.Vector, i int, c *storedColumn, j int) int {
 	switch c.kind {
 	case intKind:
 		if !c.t.IsUnsigned() {
@@ -347,5 +372,6 @@ func compareStored(v *vector.Vector, i int, c *storedColumn, j int) int {
 			return order
 		}
 	}
-	return types.Compare(c.t, v.Datum(i), c.datum(j))
+	order, _ := statement.Compare(c.t, v.Datum(i), c.datum(j)) // See compareStores.
+	return order
 }

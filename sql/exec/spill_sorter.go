@@ -78,18 +78,21 @@ func (s *rowSorter) add(columns []*vector.Vector, r rows) error {
 
 // sort sorts the rows in memory. It sets s.order to their row numbers in sorted order, cut off at s.limit if there is a
 // limit.
-func (s *rowSorter) sort() {
+func (s *rowSorter) sort() (err error) {
 	s.peak = max(s.peak, s.store.account.used)
-	s.order = s.store.sorted(s.keys, s.order, s.limit)
+	s.order, err = s.store.sorted(s.keys, s.order, s.limit)
 	if s.limit > 0 && int64(len(s.order)) > s.limit {
 		s.order = s.order[:s.limit]
 	}
+	return err
 }
 
 // prune discards the rows in memory that cannot be part of a top-N result. It keeps the s.limit smallest rows, in their
 // insertion order, so that the sort stays stable.
 func (s *rowSorter) prune() error {
-	s.sort()
+	if err := s.sort(); err != nil {
+		return err
+	}
 	slices.Sort(s.order)
 	return s.store.keep(s.order)
 }
@@ -99,7 +102,9 @@ func (s *rowSorter) spill() error {
 	if s.store.length == 0 {
 		return nil
 	}
-	s.sort()
+	if err := s.sort(); err != nil {
+		return err
+	}
 	r := s.rt.newRun()
 	s.runs = append(s.runs, r)
 	if err := r.write(s.store, s.order); err != nil {
@@ -119,8 +124,7 @@ func (s *rowSorter) spill() error {
 func (s *rowSorter) finish(ctx context.Context) error {
 	s.emitted = 0
 	if len(s.runs) == 0 {
-		s.sort()
-		return nil
+		return s.sort()
 	}
 	if err := s.spill(); err != nil {
 		return err
@@ -255,7 +259,7 @@ func newMerger(rt *runtime, keys []sortKey, ts []*types.T, runs []*run) (*merger
 
 func (m *merger) less(a, b int32) bool {
 	x, y := m.readers[a], m.readers[b]
-	if order := compareStores(m.keys, x.page, x.row, y.page, y.row); order != 0 {
+	if order := compareStores(m.account.rt.statement(), m.keys, x.page, x.row, y.page, y.row); order != 0 {
 		return order < 0
 	}
 	return a < b
@@ -306,7 +310,7 @@ func (m *merger) next(b *vector.Batch) error {
 		m.sink(0)
 	}
 	b.Length = n
-	return nil
+	return m.account.rt.statement().Interrupted()
 }
 
 func (m *merger) close() {

@@ -37,7 +37,7 @@ func (a *mergeInput) compare(b *mergeInput, keys []sortKey) int {
 			}
 			return 1
 		default:
-			if c := compareVectors(x, m, y, n); c != 0 && k.descending {
+			if c := compareVectors(nil, x, m, y, n); c != 0 && k.descending {
 				return -c
 			} else if c != 0 {
 				return c

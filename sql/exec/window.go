@@ -196,7 +196,8 @@ func (w *window) nextPartition(ctx context.Context) (int, error) {
 	if w.sorter.merge == nil {
 		store, order := w.sorter.store, w.sorter.order
 		first := w.end
-		for w.end < len(order) && store.compare(w.partition, int(order[first]), int(order[w.end])) == 0 {
+		for w.end < len(order) &&
+			compareStores(nil, w.partition, store, int(order[first]), store, int(order[w.end])) == 0 {
 			w.end++
 		}
 		return w.end - first, nil

@@ -48,7 +48,11 @@ func (p *partitionRows) findPeers() error {
 			if err != nil {
 				return err
 			}
-			new = compareStores(order, before, j, now, k) != 0
+			statement := p.window.rt.statement()
+			new = compareStores(statement, order, before, j, now, k) != 0
+			if err := statement.Interrupted(); err != nil {
+				return err
+			}
 		}
 		if new {
 			if err := add(starts, i); err != nil {

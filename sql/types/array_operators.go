@@ -164,7 +164,7 @@ func containsElement(ctx *Context, a *Array, e Datum) bool {
 		if ctx.Interrupted() != nil {
 			break
 		}
-		if !mine.Null && Compare(a.Elem, mine, e) == 0 {
+		if !mine.Null && compareDatums(ctx, a.Elem, mine, e) == 0 {
 			return true
 		}
 	}

@@ -275,6 +275,15 @@ func (t *T) WithCollation(c *Collation, explicit bool) *T {
 	return &u
 }
 
+// SortKeyPrefix returns at most the first n bytes of the result of t.SortKey, and may take much less time.
+func (t *T) SortKeyPrefix(s string, n int) string {
+	if t.Collation.IsLinguistic() {
+		return t.Collation.Rules.KeyPrefix(t.CollatedText(s), n)
+	}
+	key := t.SortKey(s)
+	return key[:min(len(key), n)]
+}
+
 func (t *T) holdsJSONB() bool { return t.OID == JSONBOID || t.Elem != nil && t.Elem.OID == JSONBOID }
 
 // CollatedText returns the text by which a collation orders a string of type t.
@@ -445,7 +454,10 @@ func (b *Bound) compareByCollation() {
 		return
 	}
 	t := b.Args[0]
-	b.Eval = func(_ *Context, a []Datum) (Datum, error) { return result(Compare(t, a[0], a[1]), a), nil }
+	b.Eval = func(ctx *Context, a []Datum) (Datum, error) {
+		order, err := ctx.Compare(t, a[0], a[1])
+		return result(order, a), err
+	}
 }
 
 // comparison returns the predicate that maps the result of Compare to the operator's result, or nil if the call is not

@@ -7,12 +7,28 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/sortkey"
 )
 
 // Compare orders two non-NULL values as PostgreSQL's B-tree does, and returns a negative number if a comes first.
 // Strings follow their collation. NaN is equal to itself and greater than any number. NULLs within arrays and rows sort
 // last.
-func Compare(t *T, a, b Datum) int {
+func Compare(t *T, a, b Datum) int { return compareDatums(nil, t, a, b) }
+
+// Compare is like the function Compare, but fails if the statement is canceled while it applies a collation, which can
+// take much longer than reading the values. c may be nil.
+func (c *Context) Compare(t *T, a, b Datum) (int, error) { return c.outcome(compareDatums(c, t, a, b)) }
+
+// outcome turns sortkey.Interrupted into an error.
+func (c *Context) outcome(order int) (int, error) {
+	if order == sortkey.Interrupted {
+		return order, c.Interrupted()
+	}
+	return order, nil
+}
+
+// compareDatums returns the order of two values, or sortkey.Interrupted.
+func compareDatums(ctx *Context, t *T, a, b Datum) int {
 	switch t.Family {
 	case BoolFamily, IntFamily:
 		if t.IsUnsigned() {
@@ -26,9 +42,9 @@ func Compare(t *T, a, b Datum) int {
 	case IntervalFamily:
 		return compareIntervals(*a.Ref.(*IntervalValue), *b.Ref.(*IntervalValue))
 	case ArrayFamily:
-		return compareArrays(t, a.Array(), b.Array())
+		return compareArrays(ctx, t, a.Array(), b.Array())
 	case TupleFamily:
-		return compareRows(a.Tuple(), b.Tuple())
+		return compareRows(ctx, a.Tuple(), b.Tuple())
 	case RangeFamily:
 		return compareRanges(t.Subtype, a.Range(), b.Range())
 	case MultirangeFamily:
@@ -40,9 +56,9 @@ func Compare(t *T, a, b Datum) int {
 	case t.OID == BPCharOID && t.SortKey == nil:
 		return strings.Compare(trimBPChar(a.S), trimBPChar(b.S))
 	case t.OID == JSONBOID:
-		return compareJSONTexts(t.Collation, a.S, b.S)
+		return compareJSONTexts(ctx, t.Collation, a.S, b.S)
 	case t.Collation.IsLinguistic() && a.S != b.S:
-		return t.Collation.Rules.Compare(t.CollatedText(a.S), t.CollatedText(b.S))
+		return t.Collation.Rules.Compare(ctx, t.CollatedText(a.S), t.CollatedText(b.S))
 	case t.SortKey != nil && a.S != b.S:
 		return strings.Compare(t.SortKey(a.S), t.SortKey(b.S))
 	}
@@ -75,7 +91,7 @@ func compareUnsigned(a, b uint64) int {
 }
 
 // compareNullable is like Compare, and sorts NULLs last.
-func compareNullable(t *T, a, b Datum) int {
+func compareNullable(ctx *Context, t *T, a, b Datum) int {
 	switch {
 	case a.Null && b.Null:
 		return 0
@@ -84,12 +100,12 @@ func compareNullable(t *T, a, b Datum) int {
 	case b.Null:
 		return -1
 	}
-	return Compare(t, a, b)
+	return compareDatums(ctx, t, a, b)
 }
 
 // compareArrays compares element by element, then by length, dimensions and
 // bounds. An oidvector is compared by length first.
-func compareArrays(t *T, a, b *Array) int {
+func compareArrays(ctx *Context, t *T, a, b *Array) int {
 	vector, element := t.OID == OIDVectorOID, a.Elem
 	if t.IsCollatable() || t.holdsJSONB() {
 		// Use the element type of t, because it has the current collation. A cast or COLLATE does not update a.Elem,
@@ -100,7 +116,7 @@ func compareArrays(t *T, a, b *Array) int {
 		return len(a.Elems) - len(b.Elems)
 	}
 	for i := range min(len(a.Elems), len(b.Elems)) {
-		if c := compareNullable(element, a.Elems[i], b.Elems[i]); c != 0 {
+		if c := compareNullable(ctx, element, a.Elems[i], b.Elems[i]); c != 0 {
 			return c
 		}
 	}
@@ -116,7 +132,7 @@ func compareArrays(t *T, a, b *Array) int {
 	return cmp.Or(slices.Compare(a.Dims, b.Dims), slices.Compare(a.Bounds, b.Bounds))
 }
 
-func compareRows(a, b *Tuple) int {
+func compareRows(ctx *Context, a, b *Tuple) int {
 	for i := range min(len(a.Elems), len(b.Elems)) {
 		if x, y := a.Types[i], b.Types[i]; x.OID != y.OID && !a.Elems[i].Null && !b.Elems[i].Null &&
 			(max(x.Family, y.Family) > BytesFamily || !x.IsEqualByBytes() || !y.IsEqualByBytes()) {
@@ -124,7 +140,7 @@ func compareRows(a, b *Tuple) int {
 			// OID.
 			return cmp.Compare(x.OID, y.OID)
 		}
-		if c := compareNullable(a.Types[i], a.Elems[i], b.Elems[i]); c != 0 {
+		if c := compareNullable(ctx, a.Types[i], a.Elems[i], b.Elems[i]); c != 0 {
 			return c
 		}
 	}
@@ -218,11 +234,12 @@ func defineComparisons() {
 		defineComparison(pattern, func(_ *Context, a, b Datum) int { return Compare(t, a, b) })
 	}
 	for _, c := range comparisons {
-		compare := func(_ *Context, a []Datum) (Datum, error) {
+		compare := func(ctx *Context, a []Datum) (Datum, error) {
 			if err := checkComparable(Record, a[0], a[1], c.ordered()); err != nil {
 				return DNull, err
 			}
-			return Bool(c.holds(compareRows(a[0].Tuple(), a[1].Tuple()))), nil
+			order, err := ctx.outcome(compareRows(ctx, a[0].Tuple(), a[1].Tuple()))
+			return Bool(c.holds(order)), err
 		}
 		define("record_"+c.suffix, compare)
 		define("record_image_"+c.suffix, func(_ *Context, a []Datum) (Datum, error) {
@@ -234,11 +251,12 @@ func defineComparisons() {
 		})
 	}
 	for _, c := range comparisons {
-		define("array_"+c.suffix, func(_ *Context, a []Datum) (Datum, error) {
+		define("array_"+c.suffix, func(ctx *Context, a []Datum) (Datum, error) {
 			if err := checkComparableArrays(a[0].Array(), a[1].Array(), c.ordered()); err != nil {
 				return DNull, err
 			}
-			return Bool(c.holds(compareArrays(AnyArray, a[0].Array(), a[1].Array()))), nil
+			order, err := ctx.outcome(compareArrays(ctx, AnyArray, a[0].Array(), a[1].Array()))
+			return Bool(c.holds(order)), err
 		})
 	}
 	defineMixedDateComparisons()
@@ -308,7 +326,7 @@ func checkComparable(t *T, a, b Datum, ordered bool) error {
 	}
 	for i, field := range x.Types {
 		err := cmp.Or(field.requireOperators(ordered), checkComparable(field, x.Elems[i], y.Elems[i], ordered))
-		if err != nil || compareNullable(field, x.Elems[i], y.Elems[i]) != 0 {
+		if err != nil || compareNullable(nil, field, x.Elems[i], y.Elems[i]) != 0 {
 			return err
 		}
 	}
@@ -324,7 +342,7 @@ func checkComparableArrays(a, b *Array, ordered bool) error {
 	}
 	for i := range min(len(a.Elems), len(b.Elems)) {
 		err := checkComparable(a.Elem, a.Elems[i], b.Elems[i], ordered)
-		if err != nil || compareNullable(a.Elem, a.Elems[i], b.Elems[i]) != 0 {
+		if err != nil || compareNullable(nil, a.Elem, a.Elems[i], b.Elems[i]) != 0 {
 			return err
 		}
 	}

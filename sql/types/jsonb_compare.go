@@ -32,7 +32,7 @@ func (k JSONKind) String() string {
 }
 
 // compareJSONTexts compares two jsonb values in normal form.
-func compareJSONTexts(collation *Collation, a, b string) int {
+func compareJSONTexts(ctx *Context, collation *Collation, a, b string) int {
 	switch {
 	case a == b || a == "" || b == "":
 		return strings.Compare(a, b)
@@ -43,18 +43,18 @@ func compareJSONTexts(collation *Collation, a, b string) int {
 	case b == "[]" && JSONKindOf(a) < JSONArray:
 		return 1
 	}
-	c, _, _ := compareJSONValues(collation, a, b)
+	c, _, _ := compareJSONValues(ctx, collation, a, b)
 	return c
 }
 
 // compareJSONValues compares the values that two texts begin with, and returns what follows them.
-func compareJSONValues(collation *Collation, a, b string) (c int, restA, restB string) {
+func compareJSONValues(ctx *Context, collation *Collation, a, b string) (c int, restA, restB string) {
 	kind := JSONKindOf(a)
 	if kind != JSONKindOf(b) {
 		return cmp.Compare(kind, JSONKindOf(b)), skipJSON(a), skipJSON(b)
 	}
 	if kind >= JSONArray {
-		return compareJSONContainers(collation, a, b)
+		return compareJSONContainers(ctx, collation, a, b)
 	}
 	restA, restB = skipJSON(a), skipJSON(b)
 	a, b = a[:len(a)-len(restA)], b[:len(b)-len(restB)]
@@ -69,14 +69,14 @@ func compareJSONValues(collation *Collation, a, b string) (c int, restA, restB s
 	x, _ := jsonAsText(a)
 	y, _ := jsonAsText(b)
 	if kind == JSONString && collation.IsLinguistic() {
-		return collation.Rules.Compare(x.S, y.S), restA, restB
+		return collation.Rules.Compare(ctx, x.S, y.S), restA, restB
 	}
 	return strings.Compare(x.S, y.S), restA, restB
 }
 
 // compareJSONContainers compares two arrays or two objects by their lengths, and then by the first elements, keys or
 // values that differ.
-func compareJSONContainers(collation *Collation, a, b string) (c int, restA, restB string) {
+func compareJSONContainers(ctx *Context, collation *Collation, a, b string) (c int, restA, restB string) {
 	for {
 		a, b = afterJSONSeparator(a), afterJSONSeparator(b)
 		switch endA, endB := endsJSON(a), endsJSON(b); {
@@ -89,7 +89,7 @@ func compareJSONContainers(collation *Collation, a, b string) (c int, restA, res
 		case c != 0:
 			a, b = skipJSON(a), skipJSON(b)
 		default:
-			c, a, b = compareJSONValues(collation, a, b)
+			c, a, b = compareJSONValues(ctx, collation, a, b)
 		}
 	}
 }

@@ -56,7 +56,8 @@ type T struct {
 	// Fields are the columns of a TupleFamily type, nil for an anonymous record.
 	Fields []Field
 	// SortKey maps a value of the bytes family to the bytes that are used to compare it, hash it and encode it in keys.
-	// It is nil if those are the value's own bytes, or if the type has special rules.
+	// It is nil if those are the value's own bytes, or if the type has special rules. A collation cuts its keys off at
+	// sortkey.MaxKeyBytes.
 	SortKey func(value string) string
 	// Domain is the OID of the domain that a column was declared with, or 0. All other fields describe the base type,
 	// so only code that assigns values needs to consult it.

@@ -403,8 +403,7 @@ func keyPrefix(t *types.T, v types.Datum) string {
 	if t.SortKey == nil || !t.Collation.IsLinguistic() {
 		return ""
 	}
-	key := t.SortKey(v.S)
-	return strings.Clone(key[:min(len(key), bytes)])
+	return t.SortKeyPrefix(v.S, bytes)
 }
 
 func orderOf(t *types.T) func(a, b sampledValue) int {

@@ -91,7 +91,8 @@ func between(t *types.T, v, low, high types.Datum) float64 {
 	case t.Family == types.DecimalFamily:
 		at, from, to = decimalOf(v), decimalOf(low), decimalOf(high)
 	case t.SortKey != nil && t.Collation.IsLinguistic():
-		v.S, low.S, high.S = t.SortKey(v.S), t.SortKey(low.S), t.SortKey(high.S)
+		const bytes = 4 << 10
+		v.S, low.S, high.S = t.SortKeyPrefix(v.S, bytes), t.SortKeyPrefix(low.S, bytes), t.SortKeyPrefix(high.S, bytes)
 		fallthrough
 	case t.Family == types.BytesFamily && t.OID != types.JSONBOID && t.SortKey == nil:
 		shared := 0

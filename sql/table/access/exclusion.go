@@ -90,15 +90,15 @@ func (x *Index) hasNull(row []types.Datum) bool {
 }
 
 // appendGroup appends the prefix of the keys of a row's group.
-func (x *Index) appendGroup(b []byte, row []types.Datum) (_ []byte, err error) {
-	x.value = x.value[:0]
+func (x *Index) appendGroup(ctx *types.Context, b []byte, row []types.Datum) ([]byte, error) {
+	h := xxhash.New()
 	for _, i := range x.group.equal {
 		t, _ := x.KeyColumn(i)
-		if x.value, err = rowenc.AppendKey(x.value, t, x.valueOf(i, row), false); err != nil {
+		if err := rowenc.HashKey(ctx, h, t, x.valueOf(i, row)); err != nil {
 			return nil, err
 		}
 	}
-	return binary.BigEndian.AppendUint64(append(append(b, x.Prefix()...), groupList), xxhash.Sum64(x.value)), nil
+	return binary.BigEndian.AppendUint64(append(append(b, x.Prefix()...), groupList), h.Sum64()), nil
 }
 
 // groupEntries visits a row's entries in the additional posting list of an exclusion constraint, if there is one.
@@ -106,7 +106,7 @@ func (x *Index) groupEntries(ctx *types.Context, row []types.Datum, visit func(k
 	if len(x.group.equal) == 0 || x.hasNull(row) {
 		return nil
 	}
-	if x.key, err = x.appendGroup(x.key[:0], row); err != nil {
+	if x.key, err = x.appendGroup(ctx, x.key[:0], row); err != nil {
 		return err
 	}
 	if x.group.searched < 0 {
@@ -135,6 +135,6 @@ func (x *Index) Conflicts(ctx *types.Context, row []types.Datum) (spans []Span, 
 	if q.Kind == Everything {
 		q = anyOf(prefixSpan(""))
 	}
-	list, err := x.appendGroup(nil, row)
+	list, err := x.appendGroup(ctx, nil, row)
 	return q.inList(string(list), false).coveringSpans(), false, err
 }

@@ -28,17 +28,23 @@ func hashOf(s string, n int) string {
 // hashCodec serves hash and Bloom indexes, and the Bloom classes of BRIN. The only term of a value is its hash.
 type hashCodec struct{ t *types.T }
 
-func (c hashCodec) addTerms(_ *types.Context, terms *termList, v types.Datum) error {
-	key, err := keyOf(c.t, v)
-	terms.add(hashOf(key, 8))
+func (c hashCodec) term(ctx *types.Context, v types.Datum) (string, error) {
+	h := xxhash.New()
+	err := rowenc.HashKey(ctx, h, c.t, v)
+	return string(h.Sum(nil)), err
+}
+
+func (c hashCodec) addTerms(ctx *types.Context, terms *termList, v types.Datum) error {
+	term, err := c.term(ctx, v)
+	terms.add(term)
 	return err
 }
 
 func (hashCodec) supports(operator string, _ *types.T) bool { return operator == "=" }
 
-func (c hashCodec) query(_ *types.Context, _ string, _ *types.T, v types.Datum) (Query, error) {
-	key, err := keyOf(c.t, v)
-	return anyOf(termSpan(hashOf(key, 8))), err
+func (c hashCodec) query(ctx *types.Context, _ string, _ *types.T, v types.Datum) (Query, error) {
+	term, err := c.term(ctx, v)
+	return anyOf(termSpan(term)), err
 }
 
 // orderedCodec serves btree_gin, btree_gist, the minmax classes of BRIN, and SP-GiST on text. The only term of a value

@@ -20,7 +20,7 @@ const maxJSONKeyTreeBytes = 24 << 20
 // appendJSONKey encodes a jsonb value in PostgreSQL's order: Object > Array > Boolean > Number > String > null, with
 // containers compared by their number of elements first. The encoding is wrapped as a byte string, so that it can be
 // skipped without being parsed.
-func appendJSONKey(b []byte, c *types.Collation, text string) ([]byte, error) {
+func (k keyEncoder) appendJSONKey(b []byte, c *types.Collation, text string) ([]byte, error) {
 	if strings.TrimSpace(text) == "[]" {
 		return keys.EncodeBytesAscending(b, []byte{jsonEmptyArray}), nil
 	}
@@ -33,19 +33,26 @@ func appendJSONKey(b []byte, c *types.Collation, text string) ([]byte, error) {
 	if err := decoder.Decode(&v); err != nil {
 		return nil, pgerror.Newf(pgerror.DataCorrupted, "invalid jsonb: %v", err)
 	}
-	inner, err := appendJSON(nil, c, v)
+	nested := keyEncoder{start: k.start - len(b), statement: k.statement}
+	b = append(b, stringStart...)
+	if k.flush != nil {
+		k.flush(b)
+		b = b[:0]
+		nested.flush = func(part []byte) { k.flush(escaped(part)) }
+	}
+	inner, err := nested.appendJSON(nil, c, v)
 	if err != nil {
 		return nil, err
 	}
-	return keys.EncodeBytesAscending(b, inner), nil
+	return append(append(b, escaped(inner)...), stringEnd...), nil
 }
 
-func appendJSON(b []byte, c *types.Collation, v any) ([]byte, error) {
+func (k keyEncoder) appendJSON(b []byte, c *types.Collation, v any) ([]byte, error) {
 	switch v := v.(type) {
 	case nil:
 		return append(b, jsonNull), nil
 	case string:
-		return appendJSONString(append(b, jsonString), c, v), nil
+		return k.appendJSONString(append(b, jsonString), c, v)
 	case bool:
 		if v {
 			return append(b, jsonTrue), nil
@@ -61,7 +68,7 @@ func appendJSON(b []byte, c *types.Collation, v any) ([]byte, error) {
 		b = keys.EncodeUvarintAscending(append(b, jsonArray), uint64(len(v)))
 		var err error
 		for _, e := range v {
-			if b, err = appendJSON(b, c, e); err != nil {
+			if b, err = k.appendJSON(b, c, e); err != nil {
 				return nil, err
 			}
 		}
@@ -78,8 +85,11 @@ func appendJSON(b []byte, c *types.Collation, v any) ([]byte, error) {
 		b = keys.EncodeUvarintAscending(append(b, jsonObject), uint64(len(v)))
 		var err error
 		for _, name := range names {
-			b = appendJSONString(b, c, name)
-			if b, err = appendJSON(b, c, v[name]); err != nil {
+			b, err = k.appendJSONString(b, c, name)
+			if err != nil {
+				return nil, err
+			}
+			if b, err = k.appendJSON(b, c, v[name]); err != nil {
 				return nil, err
 			}
 		}
@@ -88,11 +98,11 @@ func appendJSON(b []byte, c *types.Collation, v any) ([]byte, error) {
 	return nil, pgerror.New(pgerror.DataCorrupted, "invalid jsonb")
 }
 
-func appendJSONString(b []byte, c *types.Collation, s string) []byte {
+func (k keyEncoder) appendJSONString(b []byte, c *types.Collation, s string) ([]byte, error) {
 	if c.IsLinguistic() {
-		s = c.Rules.Key(s)
+		return k.appendCollated(b, c, s, false)
 	}
-	return keys.EncodeStringAscending(b, s)
+	return keys.EncodeStringAscending(b, s), nil
 }
 
 func skipJSONKey(b []byte, flip byte) ([]byte, error) {

@@ -88,7 +88,15 @@ func KeyIsLossy(t *types.T) bool {
 
 // AppendKey appends the order-preserving encoding of d, a value of type t. NULLs sort last in ascending order, and
 // first in descending order.
+//
+// Collated strings are abbreviated once the encoding exceeds sortkey.MaxKeyBytes. Such a key is too long to be stored,
+// but it still has the right order among stored keys, and equals only the keys of equal values. A nondeterministic
+// collation has no such keys, and fails with 54000.
 func AppendKey(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, error) {
+	return keyEncoder{start: len(b)}.append(b, t, d, descending)
+}
+
+func (k keyEncoder) append(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, error) {
 	if d.Null {
 		return AppendNullKey(b, descending), nil
 	}
@@ -114,12 +122,15 @@ func AppendKey(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, er
 			return nil, CanBeKey(t)
 		case oidJSONB:
 			return complementIf(descending, b, func(b []byte) ([]byte, error) {
-				return appendJSONKey(b, t.Collation, d.S)
+				return k.appendJSONKey(b, t.Collation, d.S)
 			})
 		case types.TidOID:
 			return appendTIDKey(b, d, descending), nil
 		case oidBPChar:
 			d.S = strings.TrimRight(d.S, " ")
+		}
+		if t.SortKey != nil && t.Collation.IsLinguistic() {
+			return k.appendCollated(b, t.Collation, t.CollatedText(d.S), descending)
 		}
 		if t.SortKey != nil {
 			return AppendTextKey(b, t.SortKey(d.S), descending), nil
@@ -136,7 +147,7 @@ func AppendKey(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, er
 		}
 		return keys.EncodeVarintAscending(keys.EncodeVarintAscending(b, days), micros), nil
 	case types.ArrayFamily:
-		return complementIf(descending, b, func(b []byte) ([]byte, error) { return appendArrayKey(b, t, d.Array()) })
+		return complementIf(descending, b, func(b []byte) ([]byte, error) { return k.appendArrayKey(b, t, d.Array()) })
 	case types.TupleFamily:
 		return complementIf(descending, b, func(b []byte) ([]byte, error) {
 			// The marker distinguishes a row whose first field is NULL from a NULL row.
@@ -144,7 +155,7 @@ func AppendKey(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, er
 			row := t.Conform(d.Tuple())
 			for i, e := range row.Elems {
 				var err error
-				if b, err = AppendKey(b, t.FieldType(row, i), e, false); err != nil {
+				if b, err = k.append(b, t.FieldType(row, i), e, false); err != nil {
 					return nil, err
 				}
 			}
@@ -152,11 +163,11 @@ func AppendKey(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, er
 		})
 	case types.RangeFamily:
 		return complementIf(descending, b, func(b []byte) ([]byte, error) {
-			return appendRangeKey(b, t.Subtype, d.Range())
+			return k.appendRangeKey(b, t.Subtype, d.Range())
 		})
 	case types.MultirangeFamily:
 		return complementIf(descending, b, func(b []byte) ([]byte, error) {
-			return appendMultirangeKey(b, t.Subtype.Subtype, d.Ranges())
+			return k.appendMultirangeKey(b, t.Subtype.Subtype, d.Ranges())
 		})
 	}
 	return nil, CanBeKey(t)
@@ -424,14 +435,14 @@ func decimalOf(negative bool, digits []byte, exponent int64) *apd.Decimal {
 
 // appendArrayKey writes the elements, then the shape: PostgreSQL compares
 // arrays element by element, then by length, number of dimensions and bounds.
-func appendArrayKey(b []byte, t *types.T, a *types.Array) ([]byte, error) {
+func (k keyEncoder) appendArrayKey(b []byte, t *types.T, a *types.Array) ([]byte, error) {
 	b = append(b, arrayMarker)
 	var err error
 	if t.OID == types.OIDVectorOID { // It is compared by length first, and without its bounds.
 		a = types.NewArray(t.Elem, append([]types.Datum{types.Int(int64(len(a.Elems)))}, a.Elems...))
 	}
 	for _, e := range a.Elems {
-		if b, err = AppendKey(append(b, arrayElem), t.Elem, e, false); err != nil {
+		if b, err = k.append(append(b, arrayElem), t.Elem, e, false); err != nil {
 			return nil, err
 		}
 	}

@@ -18,7 +18,7 @@ const (
 	boundLast   = 0x04 // no upper bound
 )
 
-func appendRangeKey(b []byte, subtype *types.T, r *types.Range) ([]byte, error) {
+func (k keyEncoder) appendRangeKey(b []byte, subtype *types.T, r *types.Range) ([]byte, error) {
 	if r.Empty {
 		return append(b, rangeEmpty), nil
 	}
@@ -33,7 +33,7 @@ func appendRangeKey(b []byte, subtype *types.T, r *types.Range) ([]byte, error) 
 			continue
 		}
 		var err error
-		if b, err = AppendKey(append(b, boundFinite), subtype, bound.Value, false); err != nil {
+		if b, err = k.append(append(b, boundFinite), subtype, bound.Value, false); err != nil {
 			return nil, err
 		}
 		// The lower bound "[1" sorts before "(1", and the upper bound "1)" before "1]".
@@ -46,10 +46,10 @@ func appendRangeKey(b []byte, subtype *types.T, r *types.Range) ([]byte, error) 
 	return b, nil
 }
 
-func appendMultirangeKey(b []byte, subtype *types.T, ranges []*types.Range) ([]byte, error) {
+func (k keyEncoder) appendMultirangeKey(b []byte, subtype *types.T, ranges []*types.Range) ([]byte, error) {
 	var err error
 	for _, r := range ranges {
-		if b, err = appendRangeKey(append(b, rangeNext), subtype, r); err != nil {
+		if b, err = k.appendRangeKey(append(b, rangeNext), subtype, r); err != nil {
 			return nil, err
 		}
 	}

@@ -300,7 +300,7 @@ type extremum struct {
 	best types.Datum
 }
 
-func (e *extremum) Add(_ *types.Context, a []types.Datum) error {
+func (e *extremum) Add(ctx *types.Context, a []types.Datum) error {
 	order := 1
 	if e.some && e.t.Family == types.TupleFamily {
 		err := types.CheckOrdered(e.t, a[0], e.best)
@@ -309,7 +309,11 @@ func (e *extremum) Add(_ *types.Context, a []types.Datum) error {
 		}
 	}
 	if e.some {
-		order = types.Compare(e.t, a[0], e.best) * e.sign
+		ascending, err := ctx.Compare(e.t, a[0], e.best)
+		if err != nil {
+			return err
+		}
+		order = ascending * e.sign
 	}
 	// As in PostgreSQL, the last of equal values is the result, except for the type character.
 	if order > 0 || order == 0 && e.t.OID != types.BPCharOID {

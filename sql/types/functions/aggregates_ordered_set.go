@@ -66,7 +66,7 @@ type hypothetical struct {
 	last                        []types.Datum
 }
 
-func (h *hypothetical) compare(a, b []types.Datum) int {
+func (h *hypothetical) compare(ctx *types.Context, a, b []types.Datum) int {
 	for i, t := range h.args {
 		c := 0
 		switch {
@@ -78,7 +78,7 @@ func (h *hypothetical) compare(a, b []types.Datum) int {
 			}
 			return 1
 		default:
-			c = types.Compare(t, a[i], b[i])
+			c, _ = ctx.Compare(t, a[i], b[i]) // Add reports a cancellation.
 		}
 		if h.order[i].Descending {
 			c = -c
@@ -90,19 +90,19 @@ func (h *hypothetical) compare(a, b []types.Datum) int {
 	return 0
 }
 
-func (h *hypothetical) Add(_ *types.Context, a []types.Datum) error {
+func (h *hypothetical) Add(ctx *types.Context, a []types.Datum) error {
 	row := a[len(h.args):]
 	h.rows++
-	switch c := h.compare(row, a[:len(h.args)]); {
+	switch c := h.compare(ctx, row, a[:len(h.args)]); {
 	case c == 0:
 		h.peers++
 	case c < 0:
-		if h.before++; h.last == nil || h.compare(h.last, row) != 0 {
+		if h.before++; h.last == nil || h.compare(ctx, h.last, row) != 0 {
 			h.groups++
 			h.last = append(h.last[:0], row...)
 		}
 	}
-	return nil
+	return ctx.Interrupted()
 }
 
 func (h *hypothetical) Result(*types.Context) (types.Datum, error) { return h.result(h), nil }
@@ -118,8 +118,16 @@ type mode struct {
 	run, longest  int64
 }
 
-func (m *mode) Add(_ *types.Context, a []types.Datum) error {
-	if m.run > 0 && types.Compare(m.t, a[0], m.current) == 0 {
+func (m *mode) Add(ctx *types.Context, a []types.Datum) error {
+	repeats := false
+	if m.run > 0 {
+		order, err := ctx.Compare(m.t, a[0], m.current)
+		if err != nil {
+			return err
+		}
+		repeats = order == 0
+	}
+	if repeats {
 		m.run++
 	} else {
 		m.current, m.run = a[0], 1

@@ -234,7 +234,11 @@ func notDistinct(ctx *types.Context, t *types.T, a, b types.Datum) bool {
 	if a.Null || b.Null {
 		return a.Null && b.Null
 	}
-	return ctx.Interrupted() == nil && types.Compare(t, a, b) == 0
+	if ctx.Interrupted() != nil {
+		return false
+	}
+	order, err := ctx.Compare(t, a, b)
+	return err == nil && order == 0
 }
 
 func defineArraySearch(d definitions) {

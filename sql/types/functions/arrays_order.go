@@ -62,7 +62,7 @@ func withItems(a *types.Array, items [][]types.Datum) types.Datum {
 // sortArray binds array_sort(array, descending, nulls_first).
 func sortArray(args []*types.T, _ *types.T) types.EvalFunc {
 	t := args[0].Elem
-	return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		array, descending := a[0].Array(), len(a) > 1 && a[1].Bool()
 		items := itemsOf(array)
 		if len(items) > 1 && !t.HasOrder() {
@@ -78,11 +78,13 @@ func sortArray(args []*types.T, _ *types.T) types.EvalFunc {
 			if x.Null || y.Null {
 				return nullOrder * int(types.Bool(x.Null).I-types.Bool(y.Null).I)
 			}
-			err = cmp.Or(err, types.CheckOrdered(t, x, y))
+			err = cmp.Or(err, ctx.Interrupted(), types.CheckOrdered(t, x, y))
 			if err != nil {
 				return 0
 			}
-			return types.Compare(t, x, y)
+			var order int
+			order, err = ctx.Compare(t, x, y)
+			return order
 		}
 		slices.SortFunc(items, func(x, y []types.Datum) int {
 			if descending {

@@ -1,6 +1,7 @@
 package mysqltypes
 
 import (
+	"crypto/sha256"
 	"math"
 	"strconv"
 	"strings"
@@ -106,11 +107,26 @@ type distinctConcatenation struct {
 	seenBytes int
 }
 
+// digestOfKey identifies a string under its collation, in far less memory than its sort key can take.
+func (c *call) digestOfKey(t *types.T, text string) string {
+	h := sha256.New()
+	for part := range t.Collation.Rules.KeyParts(t.CollatedText(text)) {
+		if err := c.ctx.Interrupted(); err != nil {
+			c.fail(err)
+			break
+		}
+		h.Write(part)
+	}
+	return string(h.Sum(nil))
+}
+
 func (s *distinctConcatenation) add(c *call) {
 	var key []byte
 	for i := range len(c.values) - 1 {
 		text := c.text(i)
-		if c.class(i) == String && c.types[i].SortKey != nil {
+		if t := c.types[i]; c.class(i) == String && t.Collation.IsLinguistic() {
+			text = c.digestOfKey(t, text)
+		} else if c.class(i) == String && t.SortKey != nil {
 			text = c.types[i].SortKey(text)
 		}
 		key = strconv.AppendQuote(key, text)

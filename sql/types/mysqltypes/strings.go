@@ -88,8 +88,9 @@ var stringFunctions = []function{
 
 // characters says how strings are divided into characters and compared.
 type characters struct {
-	bytes       bool // each byte is a character
-	insensitive bool // see types.Insensitive
+	call        *call // set if insensitive is
+	bytes       bool  // each byte is a character
+	insensitive bool  // see types.Insensitive
 }
 
 // characters returns the rules for counting and comparing characters that apply to the arguments at the given indexes
@@ -105,6 +106,7 @@ func (c *call) characters(places ...int) characters {
 		return characters{bytes: true}
 	}
 	return characters{
+		call: c,
 		insensitive: t == Text ||
 			slices.ContainsFunc(ts, func(t *types.T) bool { return t.Collation == types.Insensitive }),
 	}
@@ -154,7 +156,11 @@ func (in characters) same(a, b string) bool {
 
 func (in characters) compare(a, b string) int {
 	if in.insensitive {
-		return types.Compare(Text, types.String(a), types.String(b))
+		order, err := in.call.ctx.Compare(Text, types.String(a), types.String(b))
+		if err != nil {
+			in.call.fail(err)
+		}
+		return order
 	}
 	return strings.Compare(a, b)
 }

@@ -107,12 +107,23 @@ func (seed Seed) text(t *types.T, d types.Datum) (uint64, error) {
 		return seed.bytes([]byte(t.CollatedText(d.S))), nil
 	case t.Name == "char":
 		return seed.integer(int64(int8((d.S + "\x00")[0])), 4), nil
+	case t.Collation.IsNondeterministic() && isTooLong(t, d.S):
+		return 0, pgerror.New(pgerror.ProgramLimitExceeded,
+			"string is too long to hash under a nondeterministic collation").
+			WithHint("Hash a prefix of the string, or use a deterministic collation.")
 	case t.Collation.IsUserDefined() && t.Collation.IsNondeterministic():
 		return seed.bytes(icuKey(t.Collation.Rules, t.CollatedText(d.S))), nil
 	case !t.IsEqualByBytes():
 		return seed.bytes([]byte(t.SortKey(d.S))), nil
 	}
 	return seed.bytes([]byte(d.S)), nil
+}
+
+// isTooLong reports whether the weights of a string would take more than a few megabytes. The hash needs them all at
+// once.
+func isTooLong(t *types.T, s string) bool {
+	const short, longest = 4 << 10, 256 << 10
+	return len(s) > longest || (len(s) > short && len(t.SortKeyPrefix(s, longest+1)) > longest)
 }
 
 // integer folds a value of 8 bytes so that it has the same hash as an equal value of a smaller type.

@@ -20,6 +20,28 @@ type alphabets struct {
 
 const pairIsKnown, pairIsIndependent = 1, 2
 
+// withAlphabets lists the last rules that got alphabets. Earlier ones lose theirs, because each takes half a megabyte
+// and users can define any number of collations.
+var withAlphabets struct {
+	rules [64]atomic.Pointer[Rules]
+	count atomic.Uint64
+}
+
+func (r *Rules) loadAlphabets() *alphabets {
+	a := r.alphabets.Load()
+	if a != nil {
+		return a
+	}
+	a = r.newAlphabets()
+	if r.alphabets.CompareAndSwap(nil, a) {
+		place := withAlphabets.count.Add(1) % uint64(len(withAlphabets.rules))
+		if oldest := withAlphabets.rules[place].Swap(r); oldest != nil {
+			oldest.alphabets.Store(nil)
+		}
+	}
+	return a
+}
+
 func (r *Rules) newAlphabets() *alphabets {
 	a, w := &alphabets{}, newWorker(r.options.Language)
 	for c := range a.weights {
@@ -31,12 +53,19 @@ func (r *Rules) newAlphabets() *alphabets {
 	return a
 }
 
+// weighQuickly has the same result as weigh.
+func (r *Rules) weighQuickly(w *worker, s string) {
+	if !r.weighByTable(w, s) {
+		r.weigh(w, s)
+	}
+}
+
 // weighByTable is like weigh, but reports false unless the string qualifies.
 func (r *Rules) weighByTable(w *worker, s string) bool {
 	if r.numeric || r.backwards {
 		return false
 	}
-	a, previous := r.alphabets(), rune(0)
+	a, previous := r.loadAlphabets(), rune(0)
 	for _, c := range s {
 		if c >= endOfAlphabets || !r.areIndependent(a, w, previous, c) {
 			return false

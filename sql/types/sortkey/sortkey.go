@@ -14,6 +14,7 @@ import (
 	"cmp"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"unicode/utf8"
 
 	"golang.org/x/text/collate"
@@ -55,14 +56,14 @@ type Rules struct {
 	options            Options
 	numeric, backwards bool
 	workers            sync.Pool // of *worker
-	alphabets          func() *alphabets
+	alphabets          atomic.Pointer[alphabets]
 
 	// prepare computes the remaining fields at the first use, because most rules are never used.
 	prepare sync.Once
 	// ascii has the weights of each ASCII character. contracts marks the pairs whose weights are not those of their
 	// two characters, such as ch in Czech. It is nil if there are none.
 	ascii     [utf8.RuneSelf]element
-	contracts *[utf8.RuneSelf][utf8.RuneSelf]bool
+	contracts *pairSet
 	// short has the primary weights of the ASCII characters in ascending order. They take one byte in a key.
 	short []uint32
 	// latin is the first primary weight of the letters. Those from script[0] up to script[1] are moved there.
@@ -72,26 +73,20 @@ type Rules struct {
 
 // New returns the rules for some options.
 func New(o Options) *Rules {
-	r := &Rules{
+	return &Rules{
 		options: o, numeric: o.Language.TypeForKey("kn") == "true", backwards: o.Language.TypeForKey("kb") == "true",
 	}
-	r.alphabets = sync.OnceValue(r.newAlphabets)
-	return r
 }
 
-// Key returns the sort key of s. That of deterministic rules ends with s; see Value.
-func (r *Rules) Key(s string) string {
-	w := r.worker()
-	defer r.release(w)
-	w.key = r.appendKey(w.key[:0], w, s)
-	return string(w.key)
-}
+// Key returns the sort key of s, cut off at MaxKeyBytes. A whole key of deterministic rules ends with s; see
+// Value.
+func (r *Rules) Key(s string) string { return r.KeyPrefix(s, MaxKeyBytes) }
 
 // Value returns the string for which deterministic rules have made a key.
 func Value(key []byte) []byte { return key[bytes.IndexByte(key, 0)+1:] }
 
-// Compare returns the order of the keys of a and b.
-func (r *Rules) Compare(a, b string) int {
+// Compare returns the order of the whole keys of a and b, or Interrupted.
+func (r *Rules) Compare(statement Interrupter, a, b string) int {
 	r.prepare.Do(r.computeTables)
 	if r.contracts == nil && !r.numeric {
 		order := r.compareASCIIPrefixes(a, b)
@@ -99,8 +94,14 @@ func (r *Rules) Compare(a, b string) int {
 			return order
 		}
 	}
+	if statement.Interrupted() != nil {
+		return Interrupted
+	}
 	w := r.worker()
 	defer r.release(w)
+	if max(len(a), len(b)) > shortBytes {
+		return r.compareLong(statement, w, a, b)
+	}
 	w.key = r.appendKey(w.key[:0], w, a)
 	n := len(w.key)
 	w.key = r.appendKey(w.key, w, b)
@@ -178,7 +179,11 @@ func (r *Rules) endsWeights(w *worker, end string) bool {
 	for next := rune(' '); ends && next < endOfArabic; next++ {
 		both := r.primaries(w, end+string(next))
 		ends = slices.Equal(both[:min(len(own), len(both))], own) &&
-			(len(both) > len(own) || r.Compare(end, end+string(next)) <= 0)
+			(len(both) > len(own) || r.Key(end) <= r.Key(end+string(next)))
+	}
+	const mostEnds = 4096
+	if len(w.ends) == mostEnds {
+		clear(w.ends)
 	}
 	w.ends[end] = ends
 	return ends

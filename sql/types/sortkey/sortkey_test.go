@@ -58,11 +58,44 @@ func TestKeysHaveTheOrderOfTheWeights(t *testing.T) {
 			a, b := shared+randomText(random), shared+randomText(random)
 			x, y := r.Weights(a), r.Weights(b)
 			want, got := slices.CompareFunc(x, y, slices.Compare), cmp.Compare(r.Key(a), r.Key(b))
-			if want != 0 && got != want || r.Compare(a, b) != got || string(Value([]byte(r.Key(a)))) != a {
-				t.Fatalf("%q and %q: weights %d, keys %d, Compare %d", a, b, want, got, r.Compare(a, b))
+			if want != 0 && got != want || r.Compare(running{}, a, b) != got || string(Value([]byte(r.Key(a)))) != a {
+				t.Fatalf("%q and %q: weights %d, keys %d, Compare %d", a, b, want, got, r.Compare(running{}, a, b))
 			}
 		}
 	})
+}
+
+// running is a statement that is never canceled.
+type running struct{}
+
+func (running) Interrupted() error { return nil }
+
+// Indexes hold keys that were made of whole strings.
+func TestPiecesDoNotChangeKeys(t *testing.T) {
+	random := rand.New(rand.NewPCG(tier.Seed(t), 1))
+	units := strings.Fields("a Aa ddzs ssz ch 0 09 ٠1 ² l· ﷺ เก カー 각 " +
+		"\u1100\u1161 \u0dd9\u0dcf\u0dca \u0fb2\u0f71\u0f80 \u0301\u0316 -")
+	check := func(t *testing.T, r *Rules) {
+		w := r.worker()
+		for i := range len(units) + tier.Pick(5, 5, 100) {
+			unit := randomText(random) + units[i%len(units)] + randomText(random)
+			if i < len(units) {
+				unit = units[i]
+			}
+			shared := randomText(random) + strings.Repeat(unit, 1+shortBytes/len(unit))
+			a, b := shared+randomText(random), shared+randomText(random)
+			x, y := string(r.appendKey(nil, w, a)), string(r.appendKey(nil, w, b))
+			if r.Key(a) != x || r.Compare(running{}, a, b) != cmp.Compare(x, y) {
+				t.Fatalf("%v: pieces change the key or the order of %+.20q, which repeats %+q", r.options, a, unit)
+			}
+		}
+	}
+	if tier.Pick(false, true, true) {
+		eachRules(t, check)
+	}
+	for name := range strings.FieldsSeq("da-u-kn-true fr-u-kb-true hu-u-ks-level1 ja-u-ks-level2") {
+		check(t, New(Options{Language: language.MustParse(name), Punctuation: Shifted}))
+	}
 }
 
 func TestAlphabets(t *testing.T) {
@@ -112,7 +145,7 @@ func TestPrefixRange(t *testing.T) {
 				return
 			}
 			bounded++
-			if r.Compare(b[0], prefix+rest) > 0 || r.Compare(prefix+rest, b[1]) >= 0 {
+			if r.Compare(running{}, b[0], prefix+rest) > 0 || r.Compare(running{}, prefix+rest, b[1]) >= 0 {
 				t.Fatalf("%q + %q is not within %q", prefix, rest, b)
 			}
 		}

@@ -29,11 +29,11 @@ type element struct {
 
 // worker has the buffers of one goroutine.
 type worker struct {
-	collator *collate.Collator
-	buffer   collate.Buffer
-	levels   levels
-	key      []byte
-	ends     map[string]bool // the results of endsWeights
+	collator      *collate.Collator
+	buffer        collate.Buffer
+	levels, spare levels
+	key           []byte
+	ends          map[string]bool // the results of endsWeights
 }
 
 func newWorker(tag language.Tag) *worker {
@@ -51,7 +51,7 @@ func (r *Rules) worker() *worker {
 
 func (r *Rules) release(w *worker) {
 	const largestKept = 1 << 16
-	if cap(w.key) <= largestKept {
+	if max(cap(w.key), cap(w.levels[1]), cap(w.spare[1])) <= largestKept {
 		r.workers.Put(w)
 	}
 }
@@ -94,18 +94,22 @@ func (w *worker) firstPrimary(c rune) uint32 {
 	return w.levels[0][0]
 }
 
-// Weights returns the weights of s at each of the first three levels that the rules compare.
+// Weights returns the weights of s at each of the first three levels that the rules compare. The caller must bound the
+// length of s.
 func (r *Rules) Weights(s string) (weights [][]uint32) {
 	w := r.worker()
 	defer r.release(w)
 	r.weigh(w, s)
 	for i, level := range w.levels {
-		if r.ascii['a'].weights[i] != 0 {
+		if r.compares(i) {
 			weights = append(weights, slices.Clone(level))
 		}
 	}
 	return weights
 }
+
+// compares reports whether one of the first three levels has any weights.
+func (r *Rules) compares(level int) bool { return r.ascii['a'].weights[level] != 0 }
 
 // primaries returns the primary weights of s, which are valid until w is used again.
 func (r *Rules) primaries(w *worker, s string) []uint32 {
@@ -241,8 +245,14 @@ func (r *Rules) computeTables() {
 	r.findContractions(w)
 }
 
+// pairSet is a set of pairs of ASCII characters.
+type pairSet [utf8.RuneSelf][utf8.RuneSelf / 8]byte
+
+func (s *pairSet) add(a, b byte)      { s[a][b/8] |= 1 << (b % 8) }
+func (s *pairSet) has(a, b byte) bool { return s[a][b/8]&(1<<(b%8)) != 0 }
+
 func (r *Rules) findContractions(w *worker) {
-	var found [utf8.RuneSelf][utf8.RuneSelf]bool
+	var found pairSet
 	isZero := func(weight uint32) bool { return weight == 0 }
 	for a, first := range r.ascii {
 		for b, second := range r.ascii {
@@ -250,7 +260,8 @@ func (r *Rules) findContractions(w *worker) {
 			for level, weights := range w.levels {
 				apart := slices.DeleteFunc([]uint32{first.weights[level], second.weights[level]}, isZero)
 				if !slices.Equal(weights, apart) {
-					found[a][b], r.contracts = true, &found
+					found.add(byte(a), byte(b))
+					r.contracts = &found
 				}
 			}
 		}
@@ -262,7 +273,7 @@ func (r *Rules) findContractions(w *worker) {
 func (r *Rules) isSimple(s string) bool {
 	previous := byte(0)
 	for _, c := range []byte(s) {
-		if c >= utf8.RuneSelf || r.contracts != nil && (r.contracts[previous][c] || r.ascii[c].expands) {
+		if c >= utf8.RuneSelf || r.contracts != nil && (r.contracts.has(previous, c) || r.ascii[c].expands) {
 			return false
 		}
 		previous = c
