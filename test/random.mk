@@ -54,7 +54,7 @@ random.functions: build ## call functions with huge arguments under load (DURATI
 	$(ON_NODES) -run TestUnderLoad ./test/sql/builtins -duration $(or $(DURATION),20m) -only '$(ONLY)'
 
 random.each-function: ## make the same calls one at a time and list the expensive ones (SEED=..., ONLY=regexp)
-	$(GENERATOR) -run TestEachCall ./test/sql/builtins -each -only '$(ONLY)'
+	$(GENERATOR) -run TestEachCall ./test/sql/builtins -only '$(ONLY)'
 
 # Only the target's own package guides the fuzzer. With the flag -fuzz, go would compile all its dependencies again.
 random.fuzz: ## run each fuzz target (DURATION=1m, ONLY=regexp); failing inputs are saved in testdata

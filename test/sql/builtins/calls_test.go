@@ -2,10 +2,10 @@
 
 // Package builtins calls every built-in function, operator, aggregate and cast with huge and pathological arguments.
 // The list of calls comes from the registry behind pg_proc, pg_operator and pg_cast, which includes the functions of
-// MySQL's dialect, so a new function is covered without a change here.
+// MySQL's dialect and of the extensions, so a new function is covered without a change here.
 //
 // TestUnderLoad sends the calls to a node from many connections and checks the node's memory and the timeouts.
-// TestEachCall runs them one at a time in this process, and names those that are slow or allocate more than they
+// TestEachCall runs them one at a time without a node, and names those that are slow or allocate more than they
 // reserve.
 package builtins
 
@@ -21,6 +21,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 	_ "github.com/cairndb/cairn/sql/types/functions"
 	_ "github.com/cairndb/cairn/sql/types/mysqltypes"
+	_ "github.com/cairndb/cairn/sql/types/postgis"
 	"github.com/cairndb/cairn/test/harness/tier"
 )
 
@@ -28,18 +29,21 @@ var (
 	duration    = flag.Duration("duration", 0, "how long TestUnderLoad runs, with strict timeouts; 0 is a short run")
 	connections = flag.Int("connections", 32, "number of connections of TestUnderLoad")
 	largest     = flag.Int("largest", 8<<20, "size in bytes of the largest arguments of TestUnderLoad")
-	each        = flag.Bool("each", false, "run TestEachCall")
 	only        = flag.String("only", "", "call only the functions whose signature matches this regular expression")
 )
 
-// A builtin is a function, an operator or an aggregate, or else a cast from its one argument.
+// A builtin is a function, an operator or an aggregate, an operation, or else a cast from its one argument.
 type builtin struct {
-	overload *types.Overload
-	args     []*types.T
-	castTo   *types.T
+	overload  *types.Overload
+	args      []*types.T
+	castTo    *types.T
+	operation *operation
 }
 
 func (b builtin) String() string {
+	if b.operation != nil {
+		return fmt.Sprintf("%s(%s collate %s)", b.operation.name, b.args[0].SQLName, b.args[0].Collation)
+	}
 	if b.overload == nil {
 		return b.args[0].SQLName + "::" + b.castTo.SQLName
 	}
@@ -49,7 +53,7 @@ func (b builtin) String() string {
 // allBuiltins lists what can be called with arguments. The casts include those through the text form of each type.
 func allBuiltins() []builtin {
 	var all []builtin
-	for _, o := range slices.Concat(types.AllFunctions(), types.AllOperators()) {
+	for _, o := range slices.Concat(types.AllFunctions(), types.AllCairnFunctions(), types.AllOperators()) {
 		// These two would end the statements of other connections of the test.
 		if len(o.Args) > 0 && o.Name != "pg_terminate_backend" && o.Name != "pg_cancel_backend" {
 			all = append(all, builtin{overload: o, args: o.Args})
@@ -67,6 +71,11 @@ func allBuiltins() []builtin {
 			cast(t, types.Text)
 		}
 	}
+	return selected(all)
+}
+
+// selected applies the flag -only.
+func selected(all []builtin) []builtin {
 	wanted := regexp.MustCompile(*only)
 	return slices.DeleteFunc(all, func(b builtin) bool { return !wanted.MatchString(b.String()) })
 }
@@ -83,6 +92,9 @@ func (c call) String() string {
 	fmt.Fprint(&b, c.builtin, " of")
 	for i, v := range c.values[:min(len(c.values), 6)] {
 		fmt.Fprintf(&b, " %s::%s", v, c.types[i].SQLName)
+		if c.types[i].Collation != nil {
+			fmt.Fprint(&b, " collate ", c.types[i].Collation)
+		}
 	}
 	return b.String()
 }
@@ -120,7 +132,11 @@ func (g *generator) call(b builtin) (call, bool) {
 			c.types = append(c.types, g.actualType(types.Any, element, ranges))
 		}
 	}
-	for _, t := range c.types {
+	collation := pick(g, nil, pick(g, collations...))
+	for i, t := range c.types {
+		if b.overload != nil {
+			c.types[i] = t.WithCollation(collation, false)
+		}
 		if _, known := g.long[t.OID]; !known {
 			g.long[t.OID], g.short[t.OID] = samplesOf(t)
 		}
@@ -134,6 +150,36 @@ func (g *generator) call(b builtin) (call, bool) {
 		c.values = append(c.values, pick(g, choices...))
 	}
 	return c, true
+}
+
+// calls returns different calls of a builtin: some random ones, and one for each long sample of the first argument that
+// has any. The other arguments of that type get the same sample, because equal values take longest to compare. A
+// function gets only about most of these samples.
+func (g *generator) calls(b builtin, random, most int) (calls []call) {
+	seen := map[string]bool{}
+	for n, systematic := -random, 1; n < systematic; n++ {
+		if n > 0 && systematic > most && b.castTo == nil && g.IntN(systematic) >= most {
+			continue
+		}
+		c, ok := g.call(b)
+		if !ok {
+			continue
+		}
+		first := slices.IndexFunc(c.types, func(t *types.T) bool { return t.Size < 0 && len(g.long[t.OID]) > 0 })
+		if n >= 0 && first >= 0 {
+			long := g.long[c.types[first].OID]
+			systematic = max(systematic, len(long))
+			for i, t := range c.types {
+				if t.OID == c.types[first].OID {
+					c.values[i] = long[n%len(long)]
+				}
+			}
+		}
+		if key := c.String(); !seen[key] {
+			seen[key], calls = true, append(calls, c)
+		}
+	}
+	return calls
 }
 
 // actualType returns a type for an argument that may be declared as polymorphic.

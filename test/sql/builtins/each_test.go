@@ -8,46 +8,49 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"runtime"
+	"os/exec"
 	"runtime/debug"
-	"runtime/metrics"
 	"slices"
-	"sync"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/limit"
+	"github.com/cairndb/cairn/test/harness/tier"
 )
 
+// All choices of arguments are tried at firstSize. Those that cost most are repeated with longer ones, up to lastSize
+// if their cost grows suspiciously.
+var firstSize, lastSize = tier.Pick(0, 1<<10, 4<<10), tier.Pick(0, 256<<10, 4<<20)
+
 const (
-	// A call is tried with this many choices of short arguments. Those that cost most are repeated with longer ones.
-	choices             = 200
-	firstSize, lastSize = 4 << 10, 4 << 20
 	// sessionBytes is the budget of a session on the node of TestUnderLoad.
 	sessionBytes = 128 << 20
-	// A call is canceled after callTimeout. It may use slowCall of processor time in total, including the work that
-	// continues after the statement has abandoned it.
-	callTimeout, slowCall = 20 * time.Millisecond, 600 * time.Millisecond
-	// A call may use uncountedBytes, and uncountedFactor times its reservation and its arguments.
-	uncountedBytes, uncountedFactor = 16 << 20, 3
+	// longestStretch is the processor time for which a call may ignore a cancellation. It is three times the work that
+	// the geometry library may be given.
+	longestStretch = 9 * time.Second
+	// A call may use freeBytes, and chargeFactor times its charge.
+	freeBytes, chargeFactor = 8 << 20, 3
 )
 
 // TestEachCall reports each call that does not stop when it is canceled, uses memory that it has not reserved, or
 // fails with an internal error.
 func TestEachCall(t *testing.T) {
-	if !*each {
-		t.Skip("run it with make random NAME=each-function")
+	if os.Getenv("GODEBUG") != exactCollector {
+		child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestEachCall$", "-test.v", "-only="+*only)
+		child.Env = append(os.Environ(), "GODEBUG="+exactCollector, "GOMAXPROCS=1")
+		if output, err := child.CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, output)
+		}
+		return
 	}
-	defer debug.SetMaxStack(debug.SetMaxStack(64 << 20))
-	g, m := newGenerator(t), &meter{values: map[valueKey]*types.Datum{}}
-	for _, b := range allBuiltins() {
-		if b.overload != nil && b.overload.IsOperator() { // Its function is in the list too.
+	debug.SetMaxStack(64 << 20)
+	g, m := newGenerator(t), newMeter()
+	for _, b := range append(allBuiltins(), allOperations()...) {
+		if b.overload != nil && b.overload.IsOperator() && b.args[0].Size > 0 { // Its function is in the list too.
 			continue
 		}
-		for _, c := range m.costliest(g, b) {
+		for _, c := range m.costliest(g.calls(b, tier.Pick(0, 8, 200), tier.Pick(0, 30, len(samples)))) {
 			if problem := m.escalate(c); problem != "" {
 				t.Errorf("%s: %s", c, problem)
 				break
@@ -58,129 +61,79 @@ func TestEachCall(t *testing.T) {
 
 // A cost holds the time and memory that one call used.
 type cost struct {
-	call                      call
-	time                      time.Duration
+	call call
+	// stretch is the longest processor time during which the call did not obey or look for a cancellation.
+	stretch time.Duration
+	// The charge of a call consists of its reservation and its arguments.
 	used, reserved, arguments int64
 	err                       error
 }
 
-func (c cost) isLarge() bool { return c.used > uncountedBytes+uncountedFactor*(c.reserved+c.arguments) }
+func (c cost) allowed() int64 { return freeBytes + chargeFactor*(c.reserved+c.arguments) }
+
+// isCovered reports whether the memory of a call with arguments of a size would be allowed if it grew in proportion up
+// to lastSize.
+func (c cost) isCovered(size int) bool {
+	return c.used-chargeFactor*(c.reserved+c.arguments) <= freeBytes*int64(size)/int64(lastSize)
+}
 
 func (c cost) problem() string {
 	_, clientError := errors.AsType[*pgerror.Error](c.err)
 	switch {
-	case c.err != nil && !errors.Is(c.err, context.DeadlineExceeded) &&
-		(!clientError || pgerror.Code(c.err) == "XX000"):
+	case c.err != nil && !errors.Is(c.err, context.Canceled) && (!clientError || pgerror.Code(c.err) == "XX000"):
 		return fmt.Sprintf("failed with %.200v", c.err)
-	case c.time > slowCall:
-		return fmt.Sprintf("took %v for %d KiB", c.time.Round(time.Millisecond), c.arguments>>10)
-	case c.isLarge():
+	case c.stretch > longestStretch:
+		return fmt.Sprintf("could not be canceled for %v with %d KiB", c.stretch, c.arguments>>10)
+	case c.used > c.allowed():
 		return fmt.Sprintf("used %d MiB and reserved %d MiB for %d KiB", c.used>>20, c.reserved>>20, c.arguments>>10)
 	}
 	return ""
 }
 
-type valueKey struct {
-	oid    types.OID
-	sample sample
-	size   int
-}
-
-// A meter measures calls. It keeps the short arguments, and nil for those that the input function refuses.
-type meter struct{ values map[valueKey]*types.Datum }
-
-// costliest returns the choices of arguments with which a builtin takes most time and most memory.
-func (m *meter) costliest(g *generator, b builtin) []call {
+// costliest returns the calls that take most time and most memory with short arguments.
+func (m *meter) costliest(calls []call) (chosen []call) {
 	var costs []cost
-	seen := map[string]bool{}
-	for range choices {
-		if c, ok := g.call(b); ok && !seen[c.String()] {
-			seen[c.String()] = true
-			if costs = append(costs, m.measure(c, firstSize, false)); costs[len(costs)-1].problem() != "" {
-				return []call{c}
-			}
+	for _, c := range calls {
+		cost := m.measure(c, firstSize, patience/20, watchAllocations)
+		switch {
+		case cost.problem() != "" && (!c.isLong() || cost.used <= cost.allowed()):
+			chosen = append(chosen, c)
+		case c.isLong() && (cost.stretch > 100*time.Microsecond || !cost.isCovered(firstSize)):
+			costs = append(costs, cost)
 		}
 	}
-	// Calls that cost this little are not far from the cost of reading their arguments.
-	costs = slices.DeleteFunc(costs, func(c cost) bool {
-		return !c.call.isLong() || c.time < 30*time.Microsecond && c.used < 4*firstSize
-	})
-	if len(costs) == 0 {
-		return nil
+	for _, order := range []func(a, b cost) int{
+		func(a, b cost) int { return cmp.Compare(b.used-b.allowed(), a.used-a.allowed()) },
+		func(a, b cost) int { return cmp.Compare(b.stretch, a.stretch) },
+	} {
+		slices.SortStableFunc(costs, order)
+		for range min(len(costs), tier.Pick(0, 1, 4)) {
+			chosen, costs = append(chosen, costs[0].call), costs[1:]
+		}
 	}
-	return []call{
-		slices.MaxFunc(costs, func(a, b cost) int { return cmp.Compare(a.time, b.time) }).call,
-		slices.MaxFunc(costs, func(a, b cost) int { return cmp.Compare(a.used, b.used) }).call,
-	}
+	return chosen
 }
 
-// escalate repeats a call with longer and longer arguments, and returns the first problem.
+// escalate repeats a call with longer and longer arguments, and returns the first problem. It stops once the memory is
+// covered by the charge and the time grows no faster than the arguments.
 func (m *meter) escalate(c call) string {
-	for size := firstSize; size <= lastSize; size *= 4 {
-		cost := m.measure(c, size, false)
-		if cost.isLarge() { // Much of it may have been garbage.
-			cost.used = m.measure(c, size, true).used
+	var before cost
+	for size := 4 << 10; size <= lastSize; size *= 4 {
+		now := m.measure(c, size, patience, watchAllocations)
+		if now.used > now.allowed() { // Much of it may have been garbage.
+			live := m.measure(c, size, 4*patience, func() func() int64 { return watchLiveHeap(now.allowed() / 2) })
+			now.used, now.reserved = live.used, live.reserved
 		}
-		if problem := cost.problem(); problem != "" {
+		if problem := now.problem(); problem != "" {
 			return problem
 		}
+		isLinear := now.stretch < max(7*before.stretch, time.Millisecond)
+		if now.arguments <= before.arguments || (now.isCovered(size) && isLinear && size >= lastSize/16) {
+			break
+		}
+		before = now
 	}
 	return ""
-}
-
-// value returns an argument, or nil. It uses real time to leave out those that take long to parse.
-func (m *meter) value(t *types.T, s sample, size int) *types.Datum {
-	key := valueKey{t.OID, s, size}
-	value, known := m.values[key]
-	if known {
-		return value
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-	defer cancel()
-	env := newContext(ctx, &budget{})
-	if d, err := types.Parse(env, t, s.text(size)); err == nil {
-		value = &d
-	}
-	env.Abandoned.Wait()
-	if size == firstSize {
-		m.values[key] = value
-	}
-	return value
-}
-
-func newContext(ctx context.Context, b *budget) *types.Context {
-	return &types.Context{Ctx: ctx, Budget: b, Reservation: &limit.Reservation{}, Abandoned: &types.AbandonedCalls{},
-		Warn: func(*pgerror.Error) error { return nil }}
-}
-
-// measure runs a call once. Its memory is the peak of the live heap if live is set, and else all that it allocates.
-//
-// It uses real time because TestEachCall is a measurement, which no tier runs.
-func (m *meter) measure(c call, size int, live bool) cost {
-	result := cost{call: c}
-	defer time.AfterFunc(30*time.Second, func() { panic(fmt.Sprintf("%s: does not end at %d bytes", c, size)) }).Stop()
-	args := make([]types.Datum, len(c.values))
-	for i, s := range c.values {
-		value := m.value(c.types[i], s, size)
-		if value == nil {
-			return result
-		}
-		args[i] = *value
-		result.arguments += value.Size()
-	}
-	timeout, used := callTimeout, watchAllocations
-	if live {
-		timeout, used = slowCall, watchLiveHeap
-	}
-	stop := used()
-	ctx, cancel := context.WithTimeout(context.Background(), timeout)
-	defer cancel()
-	b, start := &budget{}, processorTime()
-	env := newContext(ctx, b)
-	result.err = c.evaluate(env, args)
-	env.Abandoned.Wait()
-	result.time, result.used, result.reserved = processorTime()-start, stop(), b.peak
-	return result
 }
 
 // evaluate makes the call as the executor would, and turns a panic into an error.
@@ -190,6 +143,9 @@ func (c call) evaluate(ctx *types.Context, args []types.Datum) (err error) {
 			err = fmt.Errorf("panic: %v", r)
 		}
 	}()
+	if c.operation != nil {
+		return c.operation.run(ctx, c.types[0], args)
+	}
 	if c.overload == nil {
 		if cast, ok := types.FindCast(c.types[0], c.castTo, types.ExplicitCast); ok {
 			_, err = cast.Eval(ctx, args[0])
@@ -209,6 +165,8 @@ func (c call) evaluate(ctx *types.Context, args []types.Datum) (err error) {
 		}
 	case f.NewAccumulator != nil:
 		err = accumulate(ctx, f.NewAccumulator(), args)
+	case f.Window != nil:
+		_, err = f.Window(ctx, &partition{args: args}, 0)
 	}
 	return err
 }
@@ -226,70 +184,16 @@ func accumulate(ctx *types.Context, state types.Accumulator, args []types.Datum)
 	return err
 }
 
-// budget is a budget.Pool of sessionBytes that remembers its peak.
-type budget struct {
-	mu         sync.Mutex
-	used, peak int64
+// partition is a window partition of a few peers that all have these arguments.
+type partition struct {
+	args  []types.Datum
+	state any
 }
 
-func (b *budget) Grow(n int64) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.used+n > sessionBytes {
-		return pgerror.New(pgerror.OutOfMemory, "out of memory")
-	}
-	b.used += n
-	b.peak = max(b.peak, b.used)
-	return nil
-}
-
-func (b *budget) Shrink(n int64) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.used -= n
-}
-
-func processorTime() time.Duration {
-	var usage syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
-		panic(os.NewSyscallError("getrusage", err))
-	}
-	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
-}
-
-func readMetric(name string) int64 {
-	values := []metrics.Sample{{Name: name}}
-	metrics.Read(values)
-	return int64(values[0].Value.Uint64())
-}
-
-// watchAllocations returns a function that reports how many bytes have been allocated since the call.
-func watchAllocations() func() int64 {
-	const allocated = "/gc/heap/allocs:bytes"
-	before := readMetric(allocated)
-	return func() int64 { return readMetric(allocated) - before }
-}
-
-// watchLiveHeap collects garbage continuously. It returns a function that stops it and reports the peak growth of the
-// live heap and the stacks, in bytes.
-func watchLiveHeap() func() int64 {
-	live := func() int64 {
-		runtime.GC()
-		return readMetric("/gc/heap/live:bytes") + readMetric("/memory/classes/heap/stacks:bytes")
-	}
-	before, stop, growth := live(), make(chan struct{}), make(chan int64)
-	go func() {
-		for peak := before; ; peak = max(peak, live()) {
-			select {
-			case <-stop:
-				growth <- peak - before
-				return
-			default:
-			}
-		}
-	}()
-	return func() int64 {
-		close(stop)
-		return <-growth
-	}
-}
+func (p *partition) Rows() int                     { return 3 }
+func (p *partition) Argument(n, _ int) types.Datum { return p.args[n] }
+func (p *partition) Peers(int) (start, end int)    { return 0, p.Rows() }
+func (p *partition) PeerGroup(int) int             { return 0 }
+func (p *partition) FrameRow(_, n int) (int, bool) { return n, n < p.Rows() }
+func (p *partition) FrameRows(int) int             { return p.Rows() }
+func (p *partition) State() *any                   { return &p.state }
