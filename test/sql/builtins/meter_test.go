@@ -60,7 +60,8 @@ func (m *meter) value(t *types.T, s sample, size int) *types.Datum {
 		clear(m.values)
 		m.valueBytes = 0
 	}
-	if d, err := types.Parse(newContext(newStopwatch(time.Second), &budget{}), t, s.text(size)); err == nil {
+	text := s.text(size)
+	if d, err := types.Parse(newContext(newStopwatch(patience), &budget{}), t, text); err == nil {
 		value = &d
 		m.valueBytes += d.Size()
 	}
