@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/backstop"
 	"github.com/cairndb/cairn/sql/session/monitor"
 	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/session/querystats"
@@ -174,6 +175,28 @@ func (a *activity) cancelStatement() {
 	if a.running {
 		a.cancel(userRequest)
 	}
+}
+
+// describeForBackstop describes the running statement, without its charge. It returns false if there is none, or if
+// that has not been admitted yet. now is a timestamptz.
+func (a *activity) describeForBackstop(now int64) (s backstop.Statement, running bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if !a.running || a.awaitsAdmission.Load() || a.awaitsTicket.Load() {
+		return s, false
+	}
+	began := a.queryStart
+	s.Age = time.Duration(now-began) * time.Microsecond
+	if a.ctx.Err() == nil {
+		s.Cancel = func() {
+			a.mu.Lock()
+			defer a.mu.Unlock()
+			if a.running && a.queryStart == began {
+				a.cancel(nodeOutOfMemory)
+			}
+		}
+	}
+	return s, true
 }
 
 // terminate cancels the running statement and all later ones, and wakes the client's connection. Only the first call

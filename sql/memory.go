@@ -2,6 +2,8 @@ package sql
 
 import (
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/session/backstop"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
@@ -46,4 +48,28 @@ func (s *Session) schemaQuota() int64 {
 		return quota
 	}
 	return s.server.config.MaxSQLMemory / 2
+}
+
+// nodeOutOfMemory is the cause with which the backstop cancels a statement.
+var nodeOutOfMemory = pgerror.New(pgerror.OutOfMemory, "out of memory").
+	WithDetail("The statement was canceled because its node was about to reach its memory limit.").
+	WithHint("Try again, or use smaller values.")
+
+// NewBackstop returns a backstop for the server's statements, which the caller must run.
+func (s *Server) NewBackstop(p backstop.Process) *backstop.Backstop {
+	return &backstop.Backstop{Process: p, Budget: s.memory, Statements: s.runningStatements, Logger: s.config.Logger}
+}
+
+func (s *Server) runningStatements() (all []backstop.Statement) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := s.now()
+	for _, session := range s.sessions {
+		statement, running := session.activity.describeForBackstop(now)
+		statement.Charged = session.memory.Used()
+		if running {
+			all = append(all, statement)
+		}
+	}
+	return all
 }

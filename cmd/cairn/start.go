@@ -12,7 +12,6 @@ import (
 
 	"github.com/cairndb/cairn/cmd/certs"
 	"github.com/cairndb/cairn/cmd/node"
-	"github.com/cairndb/cairn/cmd/tuning"
 	"github.com/cairndb/cairn/kv/hlc"
 )
 
@@ -107,6 +106,9 @@ func commonFlags(cmd *cobra.Command, c *node.Config) {
 	f.Var(&c.Ballast, "ballast",
 		"`size` of the ballast file, which is deleted to free space if the disk fills up: bytes (1GiB), or "+
 			"a percentage of the disk, capped at 256MiB")
+	f.Var(&c.MaxMemory, "max-memory",
+		"`size` of the memory that the node may use, if that is less than the machine or its cgroup has; "+
+			"near the limit, large statements fail with 53200")
 	f.Var(&c.Cache, "cache",
 		"`size` of the block cache and the scan cache, in bytes (256MiB) or as a percentage of memory; "+
 			"below 512MiB, there is no scan cache, and memtables and replication buffers are smaller")
@@ -167,7 +169,7 @@ func run(ctx context.Context, config node.Config) error {
 		os.Exit(1)
 	}
 	syscall.Umask(storeUmask)
-	tuning.Apply(config.Cache.Resolve(), config.MaxSQLMemory.Resolve())
+	config.OwnProcess()
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
 	reload := make(chan os.Signal, 1)

@@ -20,6 +20,7 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/sql"
+	"github.com/cairndb/cairn/sql/session/backstop"
 )
 
 // Version is Cairn's release version. It is part of the source, so that it does not depend on how the binary is built.
@@ -54,6 +55,7 @@ type Config struct {
 	Cache          Size
 	Ballast        Size // size of the ballast file; a percentage refers to the disk
 	MaxSQLMemory   Size
+	MaxMemory      Size // limit for the whole process, if set; see OwnProcess
 	MaxSQLDisk     Size // limit for spilled temporary files; a percentage refers to the disk
 	MaxOffset      time.Duration
 	DrainNotice    time.Duration // how long a draining node admits clients although it is not ready
@@ -73,6 +75,8 @@ type Config struct {
 	Binary version.Binary
 	// Fatal ends the process if the store cannot be written. If it is nil, the node panics. See engine.Options.
 	Fatal func(error)
+	// Process is the memory that the backstop watches. Nil means that there is no backstop.
+	Process backstop.Process
 	// FS is the file system of the store. Nil means the operating system's.
 	FS vfs.FS
 	// Clock and Monotonic are the machine's system clock and its monotonic clock. Nil means the real one.
@@ -189,6 +193,15 @@ func (c *Config) validate() error {
 		return fmt.Errorf("--max-offset must be positive")
 	}
 	return nil
+}
+
+// OwnProcess prepares the process for running only this node. It applies the memory limit to the percentages of the
+// configuration, to the garbage collector and to the backstop.
+func (c *Config) OwnProcess() {
+	process := &tuning.Process{Max: c.MaxMemory.Resolve()}
+	cache, sqlMemory := c.Cache.of(process.Limit()), c.MaxSQLMemory.of(process.Limit())
+	c.Process, c.Cache, c.MaxSQLMemory = process, Bytes(cache), Bytes(sqlMemory)
+	process.Apply(cache, sqlMemory)
 }
 
 // isUnspecified reports whether host is a wildcard address, such as 0.0.0.0.

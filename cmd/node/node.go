@@ -52,6 +52,7 @@ import (
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/session/admission"
 	"github.com/cairndb/cairn/sql/session/audit"
+	"github.com/cairndb/cairn/sql/session/backstop"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -92,6 +93,7 @@ type Node struct {
 	catalog   *catalog.Manager
 	jobs      *jobs.Registry
 	admission *admission.Controller
+	backstop  *backstop.Backstop
 	incoming  *admission.Remote
 	sqlDisk   *exec.Disk
 	scanCache *scancache.Cache // nil if the block cache is too small to share
@@ -497,6 +499,10 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	}
 	n.incoming.ChargeRoles(n.sql.Budgets().Serve)
 	n.run(func() { n.followSchema(running) })
+	n.backstop = n.sql.NewBackstop(n.config.Process)
+	if n.config.Process != nil {
+		n.run(func() { n.backstop.Run(running) })
+	}
 	n.pgwire.Attach(n.sql, n.identity.ClusterID)
 	n.ready.Store(true)
 	n.life.enter(servingClients)

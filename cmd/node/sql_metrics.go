@@ -104,6 +104,13 @@ func (n *Node) registerSessionMetrics(gauge, counter func(name, help string, val
 		}
 		return float64(n.sql.MemoryBytes())
 	})
+	counter("cairn_sql_memory_cancellations_total", "Statements canceled because the node was near its memory limit.",
+		func() float64 {
+			if !n.ready.Load() {
+				return 0
+			}
+			return float64(n.backstop.Canceled())
+		})
 	gauge("cairn_sql_scan_cache_bytes", "Bytes in the scan cache, which takes them from --cache.", func() float64 {
 		if !n.ready.Load() || n.scanCache == nil {
 			return 0

@@ -6,6 +6,8 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+
+	"github.com/cairndb/cairn/sql/session/backstop"
 )
 
 // smallCache is the --cache size in bytes below which the node assumes that memory is scarce.
@@ -22,7 +24,7 @@ const maxReserve = 128 << 20
 // ballast of a quarter of the cache size. It sets GOGC to 50 if the cache is small, and otherwise adjusts it as the
 // heap grows. It also sets a soft memory limit that leaves room for the block cache, which is outside the Go heap. GOGC
 // and GOMEMLIMIT in the environment take precedence.
-func Apply(cache, sqlMemory int64) {
+func (p *Process) Apply(cache, sqlMemory int64) {
 	percent, limit := os.Getenv("GOGC"), os.Getenv("GOMEMLIMIT")
 	if percent == "" && limit == "" {
 		reserve = make([]byte, min(cache/4, maxReserve))
@@ -33,10 +35,12 @@ func Apply(cache, sqlMemory int64) {
 		followHeap(min(cache/8, maxSlack))
 	}
 	if limit == "" {
-		memory := MachineMemory()
 		limitHeap(heapLimits{
-			wanted:  baseHeap + 2*sqlMemory + int64(len(reserve)),
-			machine: max(memory-memory/10-cache, memory/4) + int64(len(reserve)),
+			wanted: baseHeap + 2*sqlMemory + int64(len(reserve)),
+			machine: func() int64 {
+				memory := p.Limit()
+				return max(backstop.Target(memory)-cache, memory/4) + int64(len(reserve))
+			},
 		})
 	}
 }
@@ -45,14 +49,17 @@ func Apply(cache, sqlMemory int64) {
 const baseHeap = 384 << 20
 
 // heapLimits holds the preferred and the maximum soft memory limit, in bytes.
-type heapLimits struct{ wanted, machine int64 }
+type heapLimits struct {
+	wanted  int64
+	machine func() int64
+}
 
 // limit returns the soft memory limit for a live heap of the given size. It exceeds the preferred limit if the live
 // heap is so large that the collector would otherwise run continuously, for example with thousands of ranges or
 // sessions.
 func (l heapLimits) limit(liveBytes int64) int64 {
 	const step = 64 << 20
-	return min(l.machine, max(l.wanted, (liveBytes*3/2+step)/step*step))
+	return min(l.machine(), max(l.wanted, (liveBytes*3/2+step)/step*step))
 }
 
 // limitHeap sets the soft memory limit, now and after each collection. Near the limit the runtime collects sooner and

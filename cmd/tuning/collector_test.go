@@ -11,7 +11,7 @@ func TestCollectorPercent(t *testing.T) {
 }
 
 func TestHeapLimitFollowsLiveMemory(t *testing.T) {
-	l := heapLimits{wanted: 900 << 20, machine: 4000 << 20}
+	l := heapLimits{wanted: 900 << 20, machine: func() int64 { return 4000 << 20 }}
 	for liveMiB, wantMiB := range map[int64]int64{0: 900, 500: 900, 1000: 1536, 3000: 4000} {
 		if got := l.limit(liveMiB<<20) >> 20; got != wantMiB {
 			t.Errorf("%d MiB live: got a limit of %d MiB, want %d", liveMiB, got, wantMiB)
