@@ -103,12 +103,11 @@ func (env *Env) deleteExpired(ctx context.Context, t *catalog.Table) error {
 			return err
 		}
 	}
+	env.warnIfClockHasJumped(t)
 	deleted, err := env.deleteExpiredPages(ctx, t, separate)
-	if err != nil || deleted == 0 {
-		return err
-	}
-	env.warnIfClockHasJumped(t, deleted)
 	switch {
+	case err != nil || deleted == 0:
+		return err
 	case !separate:
 		env.tx.kv.Step()
 		return nil
@@ -123,14 +122,15 @@ func (env *Env) deleteExpired(ctx context.Context, t *catalog.Table) error {
 const JumpProbation = time.Hour
 
 // warnIfClockHasJumped tells the user how to undo a deletion that the TTL job would not have made yet. The statement
-// cannot be refused instead, because each restart of a single node looks like a jump.
-func (env *Env) warnIfClockHasJumped(t *catalog.Table, deleted int) {
+// cannot be refused instead, because each restart of a single node looks like a jump. The warning
+// precedes the deletion, whose pages stay committed if the statement fails or is retried.
+func (env *Env) warnIfClockHasJumped(t *catalog.Table) {
 	clock := env.tx.db.Clock()
 	now := clock.Now()
 	jump := clock.TimeOf(now).Sub(clock.Calendar().SettledTime(now, JumpProbation))
 	if jump >= time.Minute {
-		env.report.warning(pgerror.Warning, "deleted %d expired rows of table %q after the clock skipped %s; "+
-			"if the clock is wrong, correct it and use cairn.flashback", deleted, t.Name, jump.Round(time.Second))
+		env.report.warning(pgerror.Warning, "any expired rows of table %q are deleted, and the clock has skipped %s; "+
+			"if the clock is wrong, correct it and use cairn.flashback", t.Name, jump.Round(time.Second))
 	}
 }
 
