@@ -96,8 +96,9 @@ func reportDrained(out io.Writer, status *node.DrainStatus) error {
 		}
 	case status.Vital > 0:
 		return &node.HintError{
-			Err:  fmt.Errorf("node %d is drained, but stopping it makes %d ranges unavailable", status.Node, status.Vital),
-			Hint: "start the other nodes first, unless you are stopping the whole cluster",
+			Err: fmt.Errorf("node %d is drained, but stopping it makes %d ranges unavailable", status.Node, status.Vital),
+			Hint: "start or add nodes until three are running, or accept the outage; " +
+				"this node refuses clients until it is restarted",
 		}
 	}
 	fmt.Fprintf(out, "node %d: drained; it can be stopped\n", status.Node)

@@ -27,7 +27,7 @@ type DrainStatus struct {
 	// Connections and Leases count the remaining client connections and transferable leases.
 	Connections int `json:"connections"`
 	Leases      int `json:"leases"`
-	// Lagging and Vital count the replicated ranges that would be unavailable without the node, because other nodes
+	// Lagging and Vital count the ranges that would be unavailable without the node, because other nodes
 	// are still catching up, or because too few others stay. They are set together with Done.
 	Lagging int `json:"lagging"`
 	Vital   int `json:"vital"`
@@ -81,8 +81,10 @@ func (n *Node) handleDrain(ctx context.Context, r *drainRequest) (*DrainStatus, 
 		if n.kv.LeasesToMove() > 0 {
 			n.config.Logger.Info("transferred late leases", "error", n.kv.Drain(bounded))
 		}
-		n.gossipWithAll(ctx) // Of two nodes that are drained at once, at least one must know of the other.
-		status.Lagging, status.Vital = topology{n}.reports(ctx).needing(n.identity.Node, n.peerStays)
+		n.gossipWithAll(ctx)    // Of two nodes that are drained at once, at least one must know of the other.
+		if n.countPeers() > 0 { // The operator of a single node knows that stopping it stops everything.
+			status.Lagging, status.Vital = topology{n}.reports(ctx).needing(n.identity.Node, n.peerStays)
+		}
 	default:
 	}
 	status.Connections, status.Leases = n.pgwire.Sessions(), n.kv.LeasesToMove()
@@ -105,16 +107,12 @@ func (n *Node) gossipWithAll(ctx context.Context) {
 // needing returns DrainStatus.Lagging and Vital of a node.
 func (reports rangeReports) needing(node kvpb.NodeID, live func(kvpb.NodeID) bool) (lagging, vital int) {
 	remains := func(m kvpb.ReplicaDescriptor) bool { return m.Node != node && live(m.Node) }
-	hasPeers := false // The operator of a single node knows that stopping it stops everything.
-	for _, r := range reports {
-		hasPeers = hasPeers || len(r.Descriptor.Replicas) > 1
-	}
 	for _, r := range reports.current() {
 		ready := func(m kvpb.ReplicaDescriptor) bool {
 			return remains(m) && slices.Contains(r.reporters, m.Node) && !slices.Contains(r.lagging, m.Node)
 		}
 		switch {
-		case !hasPeers || !slices.Contains(r.reporters, node):
+		case !slices.Contains(r.reporters, node):
 		case !r.Descriptor.HasQuorum(remains):
 			vital++
 		case !r.led || !r.Descriptor.HasQuorum(ready):

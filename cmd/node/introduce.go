@@ -106,7 +106,8 @@ func (n *Node) awaitConsent(ctx context.Context) ([]sighting, error) {
 			return members, cmp.Or(err, unsaved)
 		}
 		stored = standing
-		obstacle, err := n.answerObjection(ctx, standing[0])
+		repeated := slices.IndexFunc(standing, func(o objection) bool { return !o.loaded })
+		obstacle, err := n.answerObjection(ctx, standing[max(repeated, 0)])
 		if err != nil {
 			return nil, err
 		}

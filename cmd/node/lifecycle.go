@@ -66,7 +66,7 @@ func (p phase) refusal() error {
 	case p == awaitingCluster:
 		advice = `If the cluster is new, run "cairn init". Otherwise check that the nodes in --join are running.`
 	case p == awaitingMajority:
-		advice = "Check that a majority of the cluster's nodes are running and can reach each other."
+		advice = "If this lasts, check that a majority of the cluster's nodes are running and can reach each other."
 	}
 	return pgerror.New(pgerror.CannotConnectNow, "the database system is starting up").
 		WithDetail("The node is not ready: %s.", p.notReady()).WithHint("%s", advice)

@@ -99,4 +99,9 @@ func TestRangesThatNeedADrainedNode(t *testing.T) {
 			t.Errorf("%+v: %d lagging and %d vital ranges", c, lagging, vital)
 		}
 	}
+	only := rangeReports{}
+	only.add([]server.ReplicaStatus{{Descriptor: kvpb.RangeDescriptor{Replicas: d.Replicas[:1]}, Node: 1}})
+	if _, vital := only.needing(1, func(kvpb.NodeID) bool { return true }); vital != 1 {
+		t.Error("a cluster of two nodes does not need its only replica")
+	}
 }
