@@ -228,7 +228,26 @@ func (st *sessionSettings) changeDefaults(
 	if err == nil {
 		_, err = g.Canonical(text)
 	}
-	return old.With(g.Name, text), err
+	changed := old.With(g.Name, text)
+	return changed, cmp.Or(err, checkDefaultsSize(changed))
+}
+
+// These bound one list of default settings, which the sessions of other roles may have to apply.
+const (
+	maxDefaults      = 1000
+	maxDefaultsBytes = 256 << 10
+)
+
+func checkDefaultsSize(defaults catalog.Settings) error {
+	size := 0
+	for _, setting := range defaults {
+		size += len(setting)
+	}
+	if len(defaults) > maxDefaults || size > maxDefaultsBytes {
+		return pgerror.Newf(pgerror.ProgramLimitExceeded,
+			"an object can have at most %d default settings with %d bytes together", maxDefaults, maxDefaultsBytes)
+	}
+	return nil
 }
 
 // authorizeDefault checks that the current user may store a default for the setting g with ALTER ROLE or ALTER DATABASE

@@ -167,7 +167,10 @@ func (c *sqlCall) resultOf(ctx context.Context, rowType *types.T, row []types.Da
 	}
 	if !s.spread {
 		if s.result.OID == types.RecordOID {
-			return row[0], checkRecord(row[0], s.result)
+			if !row[0].Null {
+				_, err = s.result.Unpack(row[0].Tuple())
+			}
+			return row[0], err
 		}
 		return c.convert(ctx, row[0], rowType.Fields[0].Type, s.result)
 	}
@@ -192,29 +195,6 @@ func (c *sqlCall) convert(ctx context.Context, d types.Datum, from, to *types.T)
 		return d, nil
 	}
 	return routineHost{c.session}.Convert(ctx, d, from, to)
-}
-
-// checkRecord returns error 42804 unless a row has the fields that the caller expects, if it expects any.
-func checkRecord(d types.Datum, expected *types.T) error {
-	if d.Null || len(expected.Fields) == 0 {
-		return nil
-	}
-	got := d.Tuple().Types
-	e := pgerror.New(pgerror.DatatypeMismatch, "function return row and query-specified return row do not match")
-	if len(got) != len(expected.Fields) {
-		noun := "attributes"
-		if len(got) == 1 {
-			noun = "attribute"
-		}
-		return e.WithDetail("Returned row contains %d %s, but query expects %d.", len(got), noun, len(expected.Fields))
-	}
-	for i, f := range expected.Fields {
-		if got[i].DeclaredOID() != f.Type.DeclaredOID() {
-			return e.WithDetail("Returned type %s at ordinal position %d, but query expects %s.",
-				got[i].SignatureName(), i+1, f.Type.SignatureName())
-		}
-	}
-	return nil
 }
 
 // Context implements plpgsql.Activity. PostgreSQL plans and checks all statements before it runs the first, so the

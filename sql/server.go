@@ -232,7 +232,7 @@ func (s *Server) Role(ctx context.Context, name string) (role *catalog.Role, gro
 		return err
 	})
 	if role != nil && role.ValidUntil != nil && *role.ValidUntil < s.now() {
-		role = catalog.Clone(role)
+		role = new(*role)
 		role.Password = ""
 	}
 	return role, groups, err

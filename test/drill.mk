@@ -48,6 +48,9 @@ drill.rolling: deps ## restart or upgrade each node in turn under pgbench (ROUND
 drill.statement-limits: build ## check memory and time limits with pathological statements
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v -run 'AllShapes|LargeStatements' ./test/cluster/security -all-shapes
 
+drill.memory: build ## attack a node with 1 GiB of memory from eight connections while it serves point reads (FOR=10m)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(TEST) -count=1 -timeout 0 -v -run MemorySoak ./test/cluster/security -soak=$(or $(FOR),10m)
+
 drill.queues: build ## run real job queues on three nodes while one is killed (JOBS=10000; needs npm)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(TEST) -count=1 -v ./test/clients/queues -jobs $(or $(JOBS),10000)
 

@@ -96,7 +96,7 @@ func reportDrained(out io.Writer, status *node.DrainStatus) error {
 		}
 	case status.Vital > 0:
 		return &node.HintError{
-			Err: fmt.Errorf("node %d is drained, but stopping it makes %d ranges unavailable", status.Node, status.Vital),
+			Err: fmt.Errorf("stopping the drained node %d makes %d ranges unavailable", status.Node, status.Vital),
 			Hint: "start or add nodes until three are running, or accept the outage; " +
 				"this node refuses clients until it is restarted",
 		}

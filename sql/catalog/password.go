@@ -13,6 +13,8 @@ import (
 	"github.com/xdg-go/scram"
 	"github.com/xdg-go/stringprep"
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // The parameters of new password verifiers, which are PostgreSQL's.
@@ -20,6 +22,34 @@ const (
 	PasswordIterations = 4096
 	PasswordSaltBytes  = 16
 )
+
+// These bound the work of a login, which a client that knows no password can cause. PostgreSQL 18 has the first too.
+const (
+	maxVerifierBytes = 512
+	maxIterations    = 1_000_000
+)
+
+// maxPasswordBytes bounds the normalization of a new password.
+const maxPasswordBytes = 64 << 10
+
+// StoredPassword returns the stored form of a password. As in PostgreSQL, a text that is already a verifier is kept.
+// The error is 54000 for a password or verifier beyond the limits, and 0A000 for an MD5 hash.
+func StoredPassword(password string) (string, error) {
+	_, isUsable := ParseVerifier(password)
+	switch {
+	case isUsable || password == "":
+		return password, nil
+	case len(password) > maxPasswordBytes:
+		return "", pgerror.Newf(pgerror.ProgramLimitExceeded, "password is longer than %d bytes", maxPasswordBytes)
+	case strings.HasPrefix(password, "md5") && len(password) == 35:
+		return "", pgerror.Unsupported("a password in MD5 form")
+	}
+	if _, isVerifier := decodeVerifier(password); isVerifier {
+		return "", pgerror.New(pgerror.ProgramLimitExceeded, "encrypted password is too long or too costly").
+			WithDetail("It may have at most %d bytes and %d iterations.", maxVerifierBytes, maxIterations)
+	}
+	return NewVerifier(password)
+}
 
 // verifierPattern matches Role.Password: SCRAM-SHA-256$iterations:salt$StoredKey:ServerKey (RFC 5803).
 var verifierPattern = regexp.MustCompile(`^SCRAM-SHA-256\$(\d+):([^$:]+)\$([^$:]+):([^$:]+)$`)
@@ -64,8 +94,17 @@ func normalizePassword(password string) string {
 	return norm.NFKC.String(mapped)
 }
 
-// ParseVerifier returns the credentials in a stored password, or false if text is not a valid verifier.
+// ParseVerifier returns the credentials in a stored password, or false if text is not a valid verifier. That
+// includes one beyond the limits, which release 0.1.0 may have stored.
 func ParseVerifier(text string) (scram.StoredCredentials, bool) {
+	if len(text) > maxVerifierBytes {
+		return scram.StoredCredentials{}, false
+	}
+	c, valid := decodeVerifier(text)
+	return c, valid && c.Iters <= maxIterations
+}
+
+func decodeVerifier(text string) (scram.StoredCredentials, bool) {
 	parts := verifierPattern.FindStringSubmatch(text)
 	if parts == nil {
 		return scram.StoredCredentials{}, false

@@ -226,6 +226,9 @@ func TypeNamed(ctx context.Context, r Resolver, names, modifiers []string, array
 	if t.Elem != nil {
 		return nil, pgerror.Unsupported("an array of a domain over an array")
 	}
+	if t.ArrayOID == 0 {
+		return nil, pgerror.Unsupported("an array of " + t.SQLName)
+	}
 	return types.ArrayTypeOf(t), nil
 }
 

@@ -207,7 +207,8 @@ func (s *TypeSet) ByOID(oid types.OID) (*types.T, bool) {
 		return nil, false
 	}
 	if ID(oid) == d.ArrayID {
-		return types.ArrayTypeOf(attached.(*Type).T()), true
+		array := types.ArrayTypeOf(attached.(*Type).T())
+		return array, array != nil
 	}
 	return attached.(*Type).T(), true
 }

@@ -90,11 +90,14 @@ func fieldOf(e *plan.Field) types.EvalFunc {
 		if args[0].Null {
 			return types.DNull, nil
 		}
-		t := rowType.Conform(args[0].Tuple())
-		if e.Index >= len(t.Elems) {
-			return types.Datum{}, internalf("field %d of a row of %d", e.Index, len(t.Elems))
+		fields, err := rowType.Unpack(args[0].Tuple())
+		if err != nil {
+			return types.DNull, err
 		}
-		return t.Elems[e.Index], nil
+		if e.Index >= len(fields) {
+			return types.Datum{}, internalf("field %d of a row of %d", e.Index, len(fields))
+		}
+		return fields[e.Index], nil
 	}
 }
 

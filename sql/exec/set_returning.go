@@ -16,7 +16,8 @@ type setCall struct {
 	arguments []scalar
 	scalar    scalar // set instead of function for an expression that yields one row
 	columns   int
-	spreads   bool            // the result's fields are expanded into columns
+	spreads   bool // the result's fields are expanded into columns
+	result    *types.T
 	source    types.RowSource // nil when exhausted
 	one       []types.Datum   // the only row of scalar; nil once it has been returned
 	datums    []types.Datum
@@ -40,6 +41,11 @@ func (b *builder) setCalls(items []plan.SetItem, s schema) ([]*setCall, schema, 
 			}
 			b.volatile = b.volatile || item.Function.Volatility == 'v'
 			b.effects.noteCall(item.Function, item.Arguments)
+		}
+		if item.Scalar != nil {
+			c.result = item.Scalar.Type()
+		} else {
+			c.result = item.Function.Return
 		}
 		columns := b.schemaOf(item.Columns)
 		c.spreads = len(columns) != 1 || columns[0].t.Family != types.TupleFamily ||
@@ -124,7 +130,11 @@ func (c *setCall) next(columns []*vector.Vector, to int) (bool, error) {
 		if row[0].Null {
 			row = nil
 		} else if t, ok := row[0].Ref.(*types.Tuple); ok {
-			row = t.Elems
+			fields, err := c.result.Unpack(t)
+			if err != nil {
+				return false, err
+			}
+			row = fields
 		}
 	}
 	for k, v := range columns {

@@ -277,8 +277,11 @@ func typeOfRow(d types.Datum, static *types.T) *types.T {
 		return static
 	}
 	row := d.Tuple()
-	if static.IsNamedRow() && row.Type != nil && row.Type.OID == static.OID && !static.HasFieldsOf(row.Type) ||
-		!static.IsNamedRow() && len(static.Fields) != len(row.Elems) {
+	if static.IsNamedRow() {
+		if row.Type != nil && row.Type.OID == static.OID && !static.HasFieldsOf(row.Type) {
+			return row.RowType()
+		}
+	} else if _, err := static.Unpack(row); err != nil || len(static.Fields) != len(row.Elems) {
 		return row.RowType()
 	}
 	return static

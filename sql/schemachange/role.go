@@ -229,7 +229,7 @@ func (env *Env) roleOptions(r *catalog.Role, list []parser.Option) (map[string]p
 				env.report.notice(pgerror.SuccessfulCompletion,
 					"empty string is not a valid password, clearing password")
 			}
-			r.Password, err = passwordVerifier(o.Value)
+			r.Password, err = catalog.StoredPassword(o.Value)
 		case "adminmembers", "rolemembers", "addroleto":
 		default:
 			if flags[o.Name] == nil {
@@ -254,17 +254,6 @@ func (env *Env) connectionLimit(o parser.Option) (int32, error) {
 		return -1, nil
 	}
 	return int32(n), nil
-}
-
-// passwordVerifier returns the stored form of a password. As in PostgreSQL, a text that is already a verifier is kept.
-func passwordVerifier(password string) (string, error) {
-	if _, ok := catalog.ParseVerifier(password); ok || password == "" {
-		return password, nil
-	}
-	if strings.HasPrefix(password, "md5") && len(password) == 35 {
-		return "", pgerror.Unsupported("a password in MD5 form")
-	}
-	return catalog.NewVerifier(password)
 }
 
 func (env *Env) dropRoles(ctx context.Context, s *parser.DropRole) error {

@@ -249,6 +249,9 @@ func receive(ctx *Context, t *T, b []byte) (Datum, error) {
 }
 
 func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
+	if !t.acceptsInput() {
+		return DNull, refuseInput(t)
+	}
 	order := binary.BigEndian
 	if size := wireSize(t); size > 0 && len(b) != size {
 		if len(b) < size {
@@ -370,18 +373,12 @@ func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
 	case TupleFamily:
 		return parseRowBinary(ctx, t, b)
 	case RangeFamily, MultirangeFamily:
-		if t.IsPseudo() {
-			break
-		}
 		if t.Family == RangeFamily {
 			return parseRangeBinary(ctx, t, b)
 		}
 		return parseMultirangeBinary(ctx, t, b)
 	case VoidFamily:
 		return Datum{}, nil
-	}
-	if t.IsPseudo() && t.OID != UnknownOID && t.OID != CstringOID {
-		return DNull, pgerror.Newf(pgerror.FeatureNotSupported, "cannot accept a value of type %s", t.SQLName)
 	}
 	if err := validText(b); err != nil {
 		return DNull, err
@@ -390,6 +387,15 @@ func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
 		ctx = nil
 	}
 	return parseBase(ctx, t, string(b))
+}
+
+// acceptsInput reports whether a client may supply values of t in binary form.
+func (t *T) acceptsInput() bool {
+	switch {
+	case t.OID == UnknownOID, t.OID == CstringOID, t.OID == VoidOID, len(t.Fields) > 0, t.Elem != nil:
+		return true
+	}
+	return !t.IsPseudo() && !t.isInternal()
 }
 
 // wireSize returns the size of a type's binary form if that is fixed, and 0 otherwise.
@@ -562,6 +568,9 @@ func parseArrayBinary(ctx *Context, t *T, b []byte) (Datum, error) {
 				maxArrayElements)
 		}
 	}
+	if t.IsVector() && count > 0 && dimensions > 0 && (dimensions != 1 || a.Bounds[0] != 0) {
+		return DNull, badBinary("invalid %s data", t.Name)
+	}
 	if dimensions == 0 || count == 0 {
 		if t.IsVector() {
 			return ArrayOf(VectorOf(t, nil)), nil
@@ -580,6 +589,9 @@ func parseArrayBinary(ctx *Context, t *T, b []byte) (Datum, error) {
 		var err error
 		if a.Elems[i], err = r.value(t.Elem); err != nil {
 			return DNull, err
+		}
+		if a.Elems[i].Null && t.IsVector() {
+			return DNull, badBinary("invalid %s data", t.Name)
 		}
 	}
 	if len(r.b) > 0 {

@@ -40,7 +40,7 @@ func parseAndCoerce(ctx *Context, t *T, text string, explicit bool) (Datum, erro
 // parseBase reads a value without coercing it to the modifiers.
 func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 	switch t.OID {
-	case TextOID, VarcharOID, BPCharOID, UnknownOID, CstringOID, RefcursorOID, PgNodeTreeOID, CitextOID:
+	case TextOID, VarcharOID, BPCharOID, UnknownOID, CstringOID, RefcursorOID, CitextOID:
 		return String(text), nil
 	case ACLItemOID:
 		return parseACLItem(ctx, text)
@@ -130,12 +130,8 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 		return parseEnum(t, text)
 	case t.IsProductNumber():
 		return parseProductNumber(ctx, t, text)
-	case t.IsPseudo():
-		if t.Family == TupleFamily {
-			return DNull, pgerror.New(pgerror.FeatureNotSupported,
-				"input of anonymous composite types is not implemented")
-		}
-		return DNull, pgerror.Newf(pgerror.FeatureNotSupported, "cannot accept a value of type %s", t.SQLName)
+	case t.IsPseudo(), t.isInternal():
+		return DNull, refuseInput(t)
 	case t.Family == ArrayFamily:
 		return parseArray(ctx, t, text)
 	case t.Family == TupleFamily:
@@ -146,6 +142,16 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 		return parseMultirange(ctx, t, text)
 	}
 	return DNull, pgerror.Unsupported("type " + t.SQLName)
+}
+
+// isInternal reports whether only the system may build values of t, such as those of pg_node_tree.
+func (t *T) isInternal() bool { return t.Category == 'Z' && t.OID != CharTypeOID }
+
+func refuseInput(t *T) error {
+	if t.Family == TupleFamily {
+		return pgerror.New(pgerror.FeatureNotSupported, "input of anonymous composite types is not implemented")
+	}
+	return pgerror.Newf(pgerror.FeatureNotSupported, "cannot accept a value of type %s", t.SQLName)
 }
 
 // AppendText is the output function of every type. It appends the text form that the wire protocol uses, or nothing for

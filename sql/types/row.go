@@ -120,6 +120,36 @@ func (t *T) Conform(row *Tuple) *Tuple {
 	return NewRow(t, elements).Tuple()
 }
 
+// Unpack returns the fields of a row as values of the types in t.Fields, if t has any. The error is 42804 if they have
+// other types. That can happen because all anonymous records have one type, whose Fields are only an expectation. Code
+// that takes a row apart must use either Unpack or the row's own Types, or text could pass for a value of any type.
+func (t *T) Unpack(row *Tuple) ([]Datum, error) {
+	row = t.Conform(row)
+	if row.Type == t || len(t.Fields) == 0 {
+		return row.Elems, nil
+	}
+	mismatch := func(format string, arguments ...any) error {
+		return pgerror.New(pgerror.DatatypeMismatch, "function return row and query-specified return row do not match").
+			WithDetail(format, arguments...)
+	}
+	if n := len(row.Elems); n != len(t.Fields) {
+		noun := "attributes"
+		if n == 1 {
+			noun = "attribute"
+		}
+		return nil, mismatch("Returned row contains %d %s, but query expects %d.", n, noun, len(t.Fields))
+	}
+	for i, f := range t.Fields {
+		got, want := row.Types[i], f.Type.DeclaredOID()
+		isLiteral := got.OID == UnknownOID && want == TextOID
+		if t.OID == RecordOID && got.DeclaredOID() != want && !isLiteral {
+			return nil, mismatch("Returned type %s at ordinal position %d, but query expects %s.",
+				got.SignatureName(), i+1, f.Type.SignatureName())
+		}
+	}
+	return row.Elems, nil
+}
+
 // ConformValue is like Conform for a value of any type. It also converts the rows inside arrays and other rows.
 func (t *T) ConformValue(d Datum) Datum {
 	switch {

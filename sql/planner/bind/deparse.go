@@ -499,6 +499,10 @@ func (d *deparser) constant(k *plan.Constant, typed bool) {
 		context = d.session.Types
 	}
 	text := string(types.AppendText(nil, context, k.T, k.Value))
+	if d.store != nil && (k.T.OID == types.PgNodeTreeOID || strings.Contains(text, "\x00")) {
+		d.text(d.store.constant(k)) // The text could not be read back, or would be taken for a reference.
+		return
+	}
 	label := true
 	switch k.T.OID {
 	case types.Int4OID:

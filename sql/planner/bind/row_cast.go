@@ -46,10 +46,14 @@ func (b *binder) castToSupertype(
 		fieldTypes = append(fieldTypes, f.Type)
 	}
 	cast := types.NewCast(from, to, func(_ *types.Context, d types.Datum) (types.Datum, error) {
+		given, err := from.Unpack(d.Tuple())
+		if err != nil {
+			return types.DNull, err
+		}
 		fields := make([]types.Datum, len(positions))
 		for i, p := range positions {
-			if fields[i] = types.DNull; p >= 0 && p < len(d.Tuple().Elems) {
-				fields[i] = d.Tuple().Elems[p]
+			if fields[i] = types.DNull; p >= 0 {
+				fields[i] = given[p]
 			}
 		}
 		return types.TupleOf(&types.Tuple{Type: to, Types: fieldTypes, Elems: fields}), nil

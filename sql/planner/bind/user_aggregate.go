@@ -79,6 +79,13 @@ func (b *binder) userAggregate(
 	if u.Transition, err = b.supportFunction(mode.Transition, args, f.Owner); err != nil {
 		return nil, err
 	}
+	// ALTER FUNCTION may have made the function strict, so that the first input becomes the state.
+	if !u.Transition.CalledOnNull && u.Initial == nil && len(args) > 1 && args[1].OID != u.State.OID {
+		if cast, ok := types.FindCast(args[1], u.State, types.ImplicitCast); !ok || !cast.Relabel {
+			return nil, pgerror.Newf(pgerror.InvalidFunctionDefinition,
+				"aggregate %s needs to have compatible input type and transition type", f.Name)
+		}
+	}
 	if bound.Volatility = u.Transition.Volatility; mode.Final != 0 {
 		if !mode.FinalExtra {
 			args = args[:1]

@@ -168,7 +168,10 @@ func defineHstoreConstructors(d definitions) {
 	d.bind("hstore(record)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			t := populatedType(args[0], a[0])
-			values := fieldsOrNulls(t, a[0])
+			values, err := fieldsOrNulls(t, a[0])
+			if err != nil {
+				return types.DNull, err
+			}
 			return storeOfPairs(len(t.Fields), func(i int) (key, value types.Datum) {
 				if value = values[i]; !value.Null {
 					value = types.String(t.Fields[i].Type.Text(ctx, value))
@@ -192,12 +195,14 @@ func storeOfPairs(n int, pair func(i int) (key, value types.Datum)) (types.Datum
 }
 
 // fieldsOrNulls returns a new slice with the fields of a row of the type t. They are all NULL if the row is.
-func fieldsOrNulls(t *types.T, row types.Datum) []types.Datum {
+func fieldsOrNulls(t *types.T, row types.Datum) ([]types.Datum, error) {
 	fields := slices.Repeat([]types.Datum{types.DNull}, len(t.Fields))
-	if !row.Null {
-		copy(fields, t.Conform(row.Tuple()).Elems)
+	if row.Null {
+		return fields, nil
 	}
-	return fields
+	own, err := t.Unpack(row.Tuple())
+	copy(fields, own)
+	return fields, err
 }
 
 func populateFromStore(ctx *types.Context, t *types.T, base, store types.Datum) (_ types.Datum, err error) {
@@ -209,7 +214,11 @@ func populateFromStore(ctx *types.Context, t *types.T, base, store types.Datum) 
 	case len(t.Fields) == 0 && !t.IsNamedRow():
 		return types.DNull, pgerror.New(pgerror.WrongObjectType, "record type has not been registered")
 	}
-	s, fields, bytes := hstore.Decode(store.S), fieldsOrNulls(t, base), int64(0)
+	fields, err := fieldsOrNulls(t, base)
+	if err != nil {
+		return types.DNull, err
+	}
+	s, bytes := hstore.Decode(store.S), int64(0)
 	for i, f := range t.Fields {
 		if p, found := s.Find(f.Name); found && p.Null {
 			fields[i] = types.DNull

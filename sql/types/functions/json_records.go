@@ -130,19 +130,16 @@ func recordsOf(
 
 // fieldsOf converts the members of an object to the fields of a row. Missing members are taken from the base row.
 func fieldsOf(ctx *types.Context, t *types.T, base types.Datum, v *types.JSONValue) ([]types.Datum, error) {
-	out, bytes := make([]types.Datum, len(t.Fields)), int64(0)
+	out, err := fieldsOrNulls(t, base)
+	if err != nil {
+		return nil, err
+	}
+	var bytes int64
 	for i, f := range t.Fields {
-		out[i] = types.DNull
-		if !base.Null {
-			if tuple, ok := base.Ref.(*types.Tuple); ok && i < len(tuple.Elems) {
-				out[i] = tuple.Elems[i]
-			}
-		}
 		item := v.Field(f.Name)
 		if item == nil {
 			continue
 		}
-		var err error
 		if out[i], err = fromJSON(ctx, f.Type, out[i], item, f.Name); err == nil {
 			err = ctx.ReserveFor(out[i], &bytes)
 		}
