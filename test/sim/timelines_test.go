@@ -98,6 +98,8 @@ func TestChoiceOfTimeline(t *testing.T) {
 			name := of.rows("SELECT timeline FROM cairn.list_backups(" + r.location +
 				") WHERE in_history ORDER BY id DESC LIMIT 1")
 			expect(t, "a named timeline", third.restored(", timeline => '"+name+"'", sumOfOld), want)
+			of.startCopy(of.cluster.Snapshot()).backUp() // As after a restart, another timeline continues it.
+			expect(t, "a continued timeline", third.restored(", timeline => '"+name+"'", sumOfOld), want)
 		}
 	})
 }

@@ -117,7 +117,7 @@ func (v *Inventory) Choose(own Lineage, name string, at hlc.Timestamp) (Lineage,
 		if i := slices.IndexFunc(candidates, func(l Lineage) bool { return l.Name() == name }); i >= 0 {
 			return candidates[i], nil
 		}
-		candidates = slices.DeleteFunc(candidates, func(l Lineage) bool { return !l.History.Includes(name) })
+		candidates = followingFurthest(candidates, name)
 		if len(candidates) == 0 {
 			return own, pgerror.Newf(pgerror.InvalidParameterValue, "%s has no timeline %q", v.archive.Store, name).
 				WithHint(`"cairn backup list" shows the timelines.`)
@@ -134,6 +134,20 @@ func (v *Inventory) Choose(own Lineage, name string, at hlc.Timestamp) (Lineage,
 		return own, nil
 	}
 	return v.chooseAmong(slices.DeleteFunc(candidates, func(l Lineage) bool { return l.Cluster != cluster }), at)
+}
+
+// followingFurthest returns the lineages that contain the last known mark of a timeline. A listed name thus keeps its
+// meaning when a restart begins another timeline, although copies have branched off from it earlier.
+func followingFurthest(all []Lineage, name string) []Lineage {
+	end := timeline.Mark{Timeline: name}
+	for _, l := range all {
+		for _, m := range l.History {
+			if m.Timeline == name {
+				end.Number = max(end.Number, m.Number)
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(l Lineage) bool { return !l.History.Contains(end) })
 }
 
 // covers reports whether a lineage has the state at a time of day, even if that is damaged. Damage must not make a
