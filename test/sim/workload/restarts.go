@@ -121,17 +121,20 @@ func (w *Restarts) writeMissedData(ctx context.Context, e *Env) error {
 	return nil
 }
 
-// awaitHealed waits for the condition of docs/how-to/recover.md.
+// awaitHealed waits for the condition of docs/how-to/recover.md. It must hold on all nodes at once, because the count
+// of a range moves with its leader.
 func awaitHealed(ctx context.Context, e *Env) error {
-	for _, m := range e.Cluster.Machines() {
-		for !m.Removed() && !seesNoFault(m) {
-			if ctx.Err() != nil {
-				return fmt.Errorf("%s does not report that the cluster has healed", m.Name)
-			}
-			time.Sleep(100 * time.Millisecond)
+	for {
+		machines := e.Cluster.Machines()
+		i := slices.IndexFunc(machines, func(m *cluster.Machine) bool { return !m.Removed() && !seesNoFault(m) })
+		if i < 0 {
+			return nil
 		}
+		if ctx.Err() != nil {
+			return fmt.Errorf("%s does not report that the cluster has healed", machines[i].Name)
+		}
+		time.Sleep(100 * time.Millisecond)
 	}
-	return nil
 }
 
 func seesNoFault(m *cluster.Machine) bool {
