@@ -40,11 +40,11 @@ func TestIdentifiersInRegclassTextAreSplit(t *testing.T) {
 }
 
 func TestPasswordsAreStoredAsVerifiers(t *testing.T) {
-	v, err := passwordVerifier("secret")
+	v, err := catalog.StoredPassword("secret")
 	if err != nil || !strings.HasPrefix(v, "SCRAM-SHA-256$4096:") || strings.Contains(v, "secret") {
 		t.Errorf("%s, %v", v, err)
 	}
-	if again, err := passwordVerifier(v); err != nil || again != v {
+	if again, err := catalog.StoredPassword(v); err != nil || again != v {
 		t.Errorf("a verifier became %s, %v", again, err)
 	}
 }
