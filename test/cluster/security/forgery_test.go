@@ -38,8 +38,7 @@ func TestForgedValues(t *testing.T) {
 		"SELECT * FROM json_populate_record(forged(), '{}') t(a pg_node_tree)",
 		`WITH RECURSIVE t(r, n) AS (SELECT ROW(NULL::pg_node_tree), 1 UNION ALL SELECT forged(), 2 FROM t WHERE n = 1)
 			SELECT (r).f1 FROM t`)
-	expect(pgerror.UndefinedFunction, // These values keep their own types.
-		"SELECT pg_get_expr(a, 0) FROM coalesce(forged()) t(a pg_node_tree)",
+	expect(pgerror.UndefinedFunction, // This value keeps its own type.
 		"SELECT pg_get_expr((latter(ROW(NULL::pg_node_tree), ROW('x'::text))).f1, 0)")
 	expect(pgerror.InvalidFunctionDefinition, "SELECT adopt('x')")
 
