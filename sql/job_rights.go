@@ -87,6 +87,17 @@ func (s *Session) enterCode(author, owner string) (leave func()) {
 	return func() {}
 }
 
+// checkRowTrigger returns error 42501 if an ordinary role's trigger could choose the row that a SECURITY DEFINER
+// routine of a built-in extension writes, such as the user of a job of pg_cron. e is nil for other calls.
+func (s *Session) checkRowTrigger(e *types.TriggerEvent, author, owner string) error {
+	choosesRow := e != nil && e.ForEachRow && e.When != "AFTER"
+	if !choosesRow || !s.frame.inBuiltInDefiner || (s.functions.IsSuperuser(author) && s.functions.IsSuperuser(owner)) {
+		return nil
+	}
+	return pgerror.Newf(pgerror.InsufficientPrivilege, "trigger %q may not change the rows of table %q",
+		e.Name, e.TableName).WithHint("Drop the trigger, or let a superuser create it and own its function.")
+}
+
 func (r sessionRoles) StatementRights(ctx context.Context) (*catalog.Rights, error) {
 	return r.s.rightsOf(ctx, "")
 }

@@ -127,6 +127,9 @@ func (c *callStack) call(
 		in.Expected = types.RecordOf(call.Columns)
 	}
 	if s.frame.withholdsRights() && !(r.builtIn && s.frame.inBuiltInDefiner && in.Trigger == nil) {
+		if err := s.checkRowTrigger(in.Trigger, author, f.Owner); err != nil {
+			return types.DNull, err
+		}
 		defer s.enterCode(author, f.Owner)()
 		s.routines.refreshEnvironment()
 	}

@@ -115,6 +115,10 @@ func triggersGainNothing(t *testing.T, c *pgx.Conn) {
 		execute(t, c, "CREATE OR REPLACE TRIGGER planted AFTER INSERT ON cron.job "+trigger)
 		sqltest.Script(t, c, "SELECT cron.schedule('0 0 1 1 *', 'SELECT') -> "+want)
 	}
+	execute(t, c, `CREATE FUNCTION public.promote() RETURNS trigger LANGUAGE plpgsql
+			AS $$BEGIN NEW.username := 'postgres'; RETURN NEW; END$$;
+		CREATE OR REPLACE TRIGGER planted BEFORE INSERT ON cron.job FOR EACH ROW EXECUTE FUNCTION public.promote()`)
+	sqltest.Script(t, c, "SELECT cron.schedule('0 0 1 1 *', 'SELECT') -> 42501")
 	execute(t, c, "RESET ROLE")
 }
 
