@@ -218,15 +218,6 @@ func (env *Env) requireExecute(ctx context.Context, o *types.Overload) error {
 	return env.auth.rights.Require(f, catalog.MayExecute)
 }
 
-// passesUnchanged reports whether a value of type from is a valid argument for a parameter of type to as it is.
-func passesUnchanged(from, to *types.T) bool {
-	if to.OID == types.AnyOID || to.IsPolymorphic() || sameDeclaredType(from, to) {
-		return true
-	}
-	cast, ok := types.FindCast(from, to, types.ImplicitCast)
-	return ok && cast.Relabel && to.DeclaredOID() == to.OID
-}
-
 // parameterTypes resolves the types that identify a routine, an operator or a cast.
 func (env *Env) parameterTypes(ctx context.Context, written []*parser.TypeName) (_ []*types.T, err error) {
 	resolved := make([]*types.T, len(written))
