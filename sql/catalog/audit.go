@@ -124,6 +124,56 @@ func (m *Manager) LastAuditLevel(
 	return level, nil
 }
 
+// keepAuditLevels audits the tables of a copy at least like their originals, whose levels may have been raised since
+// the time of the copy.
+func (x *Transaction) keepAuditLevels(ctx context.Context, c *DatabaseCopy) error {
+	o := c.Original
+	successors, err := x.manager.successorsOf(ctx, o)
+	if err != nil {
+		return err
+	}
+	for i, d := range c.objects {
+		t, ok := d.(*Table)
+		if !ok {
+			continue
+		}
+		original := o.Objects[i].Head().ID
+		level, err := x.manager.LastAuditLevel(ctx, original, o.At, o.past, o.present)
+		if err != nil {
+			return err
+		}
+		for pending := slices.Clone(successors[original]); len(pending) > 0; pending = pending[1:] {
+			level = max(level, pending[0].AuditLevel())
+			pending = append(pending, successors[pending[0].ID]...)
+		}
+		t.SetAuditLevel(max(level, t.AuditLevel()))
+		t.CopyOf = uint32(original)
+	}
+	return nil
+}
+
+// successorsOf returns the last versions of all copied tables by the IDs of their originals, if o has been dropped. A
+// copy has then taken its place, and is the only one whose level a superuser can still raise.
+func (m *Manager) successorsOf(ctx context.Context, o *Original) (map[ID][]*Table, error) {
+	if o.present.Get(o.Database.ID) != nil {
+		return nil, nil
+	}
+	copies := map[ID][]*Table{}
+	add := func(d Descriptor) {
+		if t, ok := d.(*Table); ok && t.CopyOf != 0 {
+			copies[ID(t.CopyOf)] = append(copies[ID(t.CopyOf)], t)
+		}
+	}
+	for _, d := range o.present.All() {
+		add(d)
+	}
+	err := m.EachDropped(ctx, func(last Descriptor, _ hlc.Timestamp) error {
+		add(last)
+		return nil
+	})
+	return copies, err
+}
+
 // checkAuditLevel returns error 42501 if t would be audited less than the version that it replaces, which may be nil,
 // unless the user is a superuser.
 func (x *Transaction) checkAuditLevel(ctx context.Context, t *Table, replaced Descriptor) error {

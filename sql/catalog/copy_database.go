@@ -179,24 +179,6 @@ func (x *Transaction) CreateCopy(ctx context.Context, c *DatabaseCopy) error {
 	return x.createAll(ctx, batch, c.objects[1:])
 }
 
-// keepAuditLevels audits the tables of a copy at least like their originals, whose levels may have been raised since
-// the time of the copy.
-func (x *Transaction) keepAuditLevels(ctx context.Context, c *DatabaseCopy) error {
-	o := c.Original
-	for i, d := range c.objects {
-		t, ok := d.(*Table)
-		if !ok {
-			continue
-		}
-		level, err := x.manager.LastAuditLevel(ctx, o.Objects[i].Head().ID, o.At, o.past, o.present)
-		if err != nil {
-			return err
-		}
-		t.SetAuditLevel(max(level, t.AuditLevel()))
-	}
-	return nil
-}
-
 // UndefinedTemplate returns error 3D000 for a template that does not exist.
 func UndefinedTemplate(name string) error {
 	return pgerror.Newf(pgerror.InvalidCatalogName, "template database %q does not exist", name)
@@ -232,7 +214,7 @@ func (im Image) RenumberedCopies(
 		if t, ok := d.(*Table); ok { // No job would finish or remove the copy of an index that is not public.
 			t.RemoveIndexes(func(ix *Index) bool { return ix.State != Public })
 			t.Reindexing = false
-			t.RestoredFrom = hlc.Timestamp{}
+			t.RestoredFrom, t.CopyOf = hlc.Timestamp{}, 0
 		}
 		copies, used[h.ID] = append(copies, d), true
 		visitOIDsIn(reflect.ValueOf(d), func(oid ID) ID {

@@ -360,6 +360,9 @@ type Table struct {
 	// after it was dropped, and is empty if none has.
 	Flashbacks   int64         `json:"flashbacks,omitempty"`
 	RestoredFrom hlc.Timestamp `json:"restoredFrom,omitzero"`
+	// CopyOf is the ID of the original if the table was copied with its database. It does not have the type ID, because
+	// it is no reference: the original may be gone.
+	CopyOf uint32 `json:"copyOf,omitempty"`
 
 	// Reindexing is set while REINDEX CONCURRENTLY waits for the users of a table that has no secondary index.
 	Reindexing bool `json:"reindexing,omitempty"`

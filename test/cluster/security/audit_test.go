@@ -90,11 +90,6 @@ func TestOwnerCannotEndAuditing(t *testing.T) {
 	r := &rightsRun{node: cluster.StartCluster(t, 1).Nodes[0]}
 	r.run(t, r.node.Connect(t), "CREATE ROLE keeper LOGIN CREATEDB")
 	outside := r.connect(t, keeper, "postgres")
-	visit := func(user, database, statements string) string {
-		c := r.connect(t, user, database)
-		defer c.Close(t.Context())
-		return sqltest.Rows(t, c, statements)
-	}
 	for i, change := range []string{
 		"ALTER TABLE pay RENAME TO wages; ALTER TABLE whole DETACH PARTITION part; ALTER TABLE child NO INHERIT wages",
 		"TRUNCATE pay, whole; ALTER TABLE pay ALTER n TYPE text, ADD PRIMARY KEY (id); REFRESH MATERIALIZED VIEW kept",
@@ -104,12 +99,12 @@ func TestOwnerCannotEndAuditing(t *testing.T) {
 	} {
 		name := fmt.Sprint("shop", i)
 		r.run(t, outside, "CREATE DATABASE "+name)
-		visit(keeper, name, `CREATE TABLE pay (id int, n int); CREATE TABLE child () INHERITS (pay);
+		r.visit(t, keeper, name, `CREATE TABLE pay (id int, n int); CREATE TABLE child () INHERITS (pay);
 			CREATE TABLE whole (id int) PARTITION BY LIST (id); CREATE TABLE part PARTITION OF whole DEFAULT;
 			CREATE TABLE gone PARTITION OF whole FOR VALUES IN (1);
 			CREATE MATERIALIZED VIEW kept AS SELECT id FROM pay`)
 		fill := strings.NewReplacer("$db", name, "$before", "'"+sqltest.Rows(t, outside, "SELECT now()")+"'").Replace
-		visit("postgres", name, `DROP TABLE gone; ALTER TABLE pay SET (audit = 'all');
+		r.visit(t, "postgres", name, `DROP TABLE gone; ALTER TABLE pay SET (audit = 'all');
 			ALTER TABLE whole SET (audit = 'all'); ALTER MATERIALIZED VIEW kept SET (audit = 'all')`)
 		for _, step := range []struct{ in, statement, result string }{
 			{"$db", change, "$db"},
@@ -122,8 +117,8 @@ func TestOwnerCannotEndAuditing(t *testing.T) {
 			{"postgres", "SELECT cairn.create_branch('late_$db', '$db', $before)", "late_$db"},
 			{"postgres", "SELECT * FROM cairn.flashback($before, database => '$db')", "$db"},
 		} {
-			visit(keeper, fill(step.in), fill(step.statement))
-			unaudited := visit(keeper, fill(step.result), `SELECT relname FROM pg_class
+			r.visit(t, keeper, fill(step.in), fill(step.statement))
+			unaudited := r.visit(t, keeper, fill(step.result), `SELECT relname FROM pg_class
 				WHERE relowner = 'keeper'::regrole AND relkind IN ('r', 'p', 'm')
 				AND ('audit=all' = ANY (reloptions)) IS NOT TRUE`)
 			if unaudited != "" {
@@ -131,6 +126,29 @@ func TestOwnerCannotEndAuditing(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestDroppedOriginalIsAuditedLikeItsSuccessor(t *testing.T) {
+	t.Parallel()
+	r := &rightsRun{node: cluster.StartCluster(t, 1).Nodes[0]}
+	r.run(t, r.node.Connect(t), "CREATE ROLE keeper LOGIN CREATEDB")
+	outside := r.connect(t, keeper, "postgres")
+	r.run(t, outside, "CREATE DATABASE shop")
+	r.visit(t, keeper, "shop", "CREATE TABLE pay (id int)")
+	before := "'" + sqltest.Rows(t, outside, "SELECT now()") + "'"
+	bringBack := "SELECT * FROM cairn.flashback(" + before + ", database => 'shop')"
+	r.run(t, outside, "DROP DATABASE shop", bringBack, "CREATE DATABASE heir TEMPLATE shop", "DROP DATABASE shop")
+	r.visit(t, "postgres", "heir", "ALTER TABLE pay SET (audit = 'all')")
+	r.run(t, outside, "DROP DATABASE heir", bringBack)
+	options := r.visit(t, keeper, "shop", "SELECT reloptions FROM pg_class WHERE relname = 'pay'")
+	expect(t, "the parameters", options, "audit=all")
+}
+
+// visit returns the rows of some statements, and leaves no session behind in their database.
+func (r *rightsRun) visit(t *testing.T, user, database, statements string) string {
+	c := r.connect(t, user, database)
+	defer c.Close(t.Context())
+	return sqltest.Rows(t, c, statements)
 }
 
 func TestAuditOfPreparedTransactions(t *testing.T) {
