@@ -79,6 +79,10 @@ func (s *Service) Restore(ctx context.Context, t *txn.Txn, user string, r *Resto
 	if others != "" {
 		p.Notes = append(p.Notes, "The location holds other histories, which were not used. "+others)
 	}
+	if r.Timeline != "" && m.IsMarked() && m.Timeline() != r.Timeline && m.History.Includes(r.Timeline) {
+		p.Notes = append(p.Notes, fmt.Sprintf("Timeline %s was used, which continues %s after a restart or in a copy. "+
+			"To leave it out, restore an earlier time.", m.Timeline(), r.Timeline))
+	}
 	_, err = a.Unlock(m, r.Passphrase)
 	if err := cmp.Or(m.CheckVersion(s.node.DB.Version()), err, p.complete(m)); err != nil {
 		return 0, err

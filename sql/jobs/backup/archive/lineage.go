@@ -117,10 +117,14 @@ func (v *Inventory) Choose(own Lineage, name string, at hlc.Timestamp) (Lineage,
 		if i := slices.IndexFunc(candidates, func(l Lineage) bool { return l.Name() == name }); i >= 0 {
 			return candidates[i], nil
 		}
-		candidates = followingFurthest(candidates, name)
+		end := lastMark(candidates, name)
+		candidates = slices.DeleteFunc(candidates, func(l Lineage) bool { return !l.History.Contains(end) })
 		if len(candidates) == 0 {
 			return own, pgerror.Newf(pgerror.InvalidParameterValue, "%s has no timeline %q", v.archive.Store, name).
 				WithHint(`"cairn backup list" shows the timelines.`)
+		}
+		if own.History.Contains(end) { // Any other continuation is that of a copy.
+			return own, nil
 		}
 		return v.chooseAmong(candidates, at)
 	}
@@ -136,9 +140,9 @@ func (v *Inventory) Choose(own Lineage, name string, at hlc.Timestamp) (Lineage,
 	return v.chooseAmong(slices.DeleteFunc(candidates, func(l Lineage) bool { return l.Cluster != cluster }), at)
 }
 
-// followingFurthest returns the lineages that contain the last known mark of a timeline. A listed name thus keeps its
-// meaning when a restart begins another timeline, although copies have branched off from it earlier.
-func followingFurthest(all []Lineage, name string) []Lineage {
+// lastMark returns the last known mark of a timeline. The lineages that contain it continue the timeline, as after a
+// restart, whereas the others have branched off from it earlier.
+func lastMark(all []Lineage, name string) timeline.Mark {
 	end := timeline.Mark{Timeline: name}
 	for _, l := range all {
 		for _, m := range l.History {
@@ -147,7 +151,7 @@ func followingFurthest(all []Lineage, name string) []Lineage {
 			}
 		}
 	}
-	return slices.DeleteFunc(all, func(l Lineage) bool { return !l.History.Contains(end) })
+	return end
 }
 
 // covers reports whether a lineage has the state at a time of day, even if that is damaged. Damage must not make a

@@ -42,6 +42,20 @@ func TestMarkedAndUnmarkedFilesStayApart(t *testing.T) {
 	}
 }
 
+func TestOwnTimelineDoesNotLeadIntoAClone(t *testing.T) {
+	shared := timeline.Mark{Timeline: "a", Number: 1}
+	original := Lineage{Cluster: "c", History: timeline.History{shared}}
+	restarted := Lineage{Cluster: "c", History: timeline.History{shared, {Timeline: "b", Number: 2}}}
+	v := &Inventory{archive: newArchive(t)}
+	v.addBackup(original, 1)
+	v.addBackup(Lineage{Cluster: "c", History: timeline.History{shared, {Timeline: "clone", Number: 2}}}, 2)
+	for _, own := range []Lineage{original, restarted} {
+		if l, err := v.Choose(own, "a", hlc.Timestamp{}); err != nil || l.Name() != own.Name() {
+			t.Errorf("timeline %s has chosen %q, %v", own.Name(), l.Name(), err)
+		}
+	}
+}
+
 func TestChoiceOfClusterIgnoresTheLead(t *testing.T) {
 	v := &Inventory{}
 	v.addBackup(Lineage{Cluster: "new"}, 20)
