@@ -212,7 +212,7 @@ func (s *Session) statementEnv(user, text string, following iter.Seq[parser.Node
 		Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB,
 		Jobs: s.server.config.Jobs, Types: &s.types, Text: text, AutoCommit: s.tx.autoCommits(),
 		User: user, SessionUser: s.SessionUser(), Notice: s.notice, Restricted: s.frame.restrictedTo != "",
-		Substitution: s.frame.substitution, Trigger: s.calls.triggerOfStatement(),
+		Substitution: s.frame.substitution, Trigger: s.calls.triggerOfStatement(), Logger: s.server.config.Logger,
 		SkipForeignKeyChecks: s.dialect.skipsForeignKeyChecks(), Following: following, Extension: s.frame.extension,
 		Session: schemachange.Session{
 			FillNewTable: s.fillNewTable,

@@ -53,6 +53,9 @@ func (env *Env) BeginLoad(ctx context.Context, t *catalog.Table) (*Load, error) 
 		slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return !loadable(ix) }) {
 		return nil, nil
 	}
+	if !exclusive && t.Expiry() != nil && env.unsettledJump() > 0 {
+		return nil, nil // Finish would delete the rows that the jump hides.
+	}
 	if exclusive {
 		span := indexSpan(t, &t.Primary)
 		found, err := env.tx.kv.Send(ctx, &txn.Batch{

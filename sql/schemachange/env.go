@@ -1,8 +1,10 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"iter"
+	"log/slog"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
@@ -30,6 +32,7 @@ type Config struct {
 	DB           *txn.DB
 	Jobs         *jobs.Registry
 	Types        *types.Context
+	Logger       *slog.Logger // may be nil
 
 	// Text is the query string to which the positions in the syntax tree refer.
 	Text string
@@ -126,6 +129,7 @@ type Env struct {
 	catalog *catalog.Transaction
 	types   *types.Context
 	session Session
+	logger  *slog.Logger
 
 	tx      statementTxn
 	report  reporter
@@ -158,6 +162,7 @@ func NewEnv(c Config) *Env {
 		catalog: c.Catalog,
 		types:   c.Types,
 		session: c.Session,
+		logger:  cmp.Or(c.Logger, slog.Default()),
 		tx:      statementTxn{kv: c.Txn, catalog: c.Catalog, autoCommit: c.AutoCommit, db: c.DB, manager: c.Manager},
 		report:  reporter{text: c.Text, send: c.Notice},
 		auth:    authorizer{catalog: c.Catalog, user: c.User, sessionUser: c.SessionUser, restricted: c.Restricted},

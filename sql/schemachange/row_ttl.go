@@ -121,17 +121,26 @@ func (env *Env) deleteExpired(ctx context.Context, t *catalog.Table) error {
 // JumpProbation is how long the cluster must run after a jump of its clocks before the TTL job relies on that jump.
 const JumpProbation = time.Hour
 
-// warnIfClockHasJumped tells the user how to undo a deletion that the TTL job would not have made yet. The statement
-// cannot be refused instead, because each restart of a single node looks like a jump. The warning
-// precedes the deletion, whose pages stay committed if the statement fails or is retried.
-func (env *Env) warnIfClockHasJumped(t *catalog.Table) {
+// unsettledJump returns the whole minutes that the clock has skipped within JumpProbation.
+func (env *Env) unsettledJump() time.Duration {
 	clock := env.tx.db.Clock()
 	now := clock.Now()
-	jump := clock.TimeOf(now).Sub(clock.Calendar().SettledTime(now, JumpProbation))
-	if jump >= time.Minute {
-		env.report.warning(pgerror.Warning, "any expired rows of table %q are deleted, and the clock has skipped %s; "+
-			"if the clock is wrong, correct it and use cairn.flashback", t.Name, jump.Round(time.Second))
+	return clock.TimeOf(now).Sub(clock.Calendar().SettledTime(now, JumpProbation)).Truncate(time.Minute)
+}
+
+// warnIfClockHasJumped tells the user how to undo a deletion that the TTL job would not have made yet. The statement
+// cannot be refused instead, because each restart of a single node looks like a jump. The warning is also logged,
+// because the deleted pages stay committed if the client never receives it.
+func (env *Env) warnIfClockHasJumped(t *catalog.Table) {
+	jump := env.unsettledJump()
+	if jump <= 0 {
+		return
 	}
+	const hint = "if the clock is wrong, correct it and use cairn.flashback"
+	env.logger.Warn("a statement deletes expired rows, and the clock has skipped ahead",
+		"table", t.Name, "jump", jump, "hint", hint)
+	env.report.warning(pgerror.Warning, "any expired rows of table %q are deleted, and the clock has skipped %s; %s",
+		t.Name, jump, hint)
 }
 
 func (env *Env) deleteExpiredPages(ctx context.Context, t *catalog.Table, separate bool) (total int, err error) {

@@ -20,6 +20,7 @@ import (
 	"github.com/cairndb/cairn/cmd/sim/crashfs"
 	"github.com/cairndb/cairn/cmd/sim/nemesis"
 	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/sim/workload"
 )
 
 // mistaken returns a scenario with mistakes of an operator, during which the clients keep writing.
@@ -320,5 +321,24 @@ func TestFlashbackUndoesExpiryByAWrongClock(t *testing.T) {
 		if rows := run("TABLE tokens"); !lost || rows != 1 {
 			t.Errorf("the row was deleted: %t; the flashback has restored %d rows", lost, rows)
 		}
+	})
+}
+
+func TestBulkLoadKeepsRowsThatAWrongClockHides(t *testing.T) {
+	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
+		m := r.Machines()[0]
+		conn := r.connect(m)
+		defer conn.Close(t.Context())
+		_, err := conn.Exec(t.Context(), `CREATE TABLE tokens (body text, issued timestamptz)
+			WITH (ttl = '1 hour', ttl_column = issued); INSERT INTO tokens VALUES ('live', now())`)
+		r.must(err)
+		m.Clock().Jump(48 * time.Hour)
+		input := strings.Repeat(strings.Repeat("x", 999)+"\n", 500)
+		r.must(workload.CopyFrom(t.Context(), conn.PgConn(), "COPY tokens (body) FROM STDIN", input))
+		m.Clock().Settle()
+		r.must(r.Wait("the row is visible again", func(ctx context.Context) bool {
+			tag, err := conn.Exec(ctx, "SELECT FROM tokens WHERE body = 'live'")
+			return err == nil && tag.RowsAffected() == 1
+		}))
 	})
 }
