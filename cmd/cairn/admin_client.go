@@ -28,13 +28,25 @@ import (
 // cancelTimeout is how long an interrupted command waits for the server to cancel its statement.
 const cancelTimeout = 5 * time.Second
 
-// connectSQL opens a connection whose statements are canceled when their context ends.
-func connectSQL(ctx context.Context, url string, notice func(message string)) (*pgx.Conn, error) {
+// restrictSearchPath keeps the client's queries, which run as a superuser, from calling the operators and functions
+// that other users have created. For the same reason, those queries name the schema pg_cairn. It is not a parameter of
+// the connection, because withUsersPath needs the default.
+const restrictSearchPath = "SET search_path = pg_catalog, pg_temp"
+
+// connectSQL opens the connection for a command's own statements, whose meaning the owner of the database cannot
+// change. They are canceled when their context ends. database overrides that of the URL unless it is empty.
+func connectSQL(ctx context.Context, url, database string, notice func(message string)) (*pgx.Conn, error) {
 	config, err := pgx.ParseConfig(url)
 	if err != nil {
 		return nil, err
 	}
-	config.RuntimeParams["dialect"] = "postgres"
+	config.Database = cmp.Or(database, config.Database)
+	maps.Copy(config.RuntimeParams, map[string]string{
+		"dialect": "postgres", "client_encoding": "UTF8", "standard_conforming_strings": "on",
+	})
+	config.AfterConnect = func(ctx context.Context, c *pgconn.PgConn) error {
+		return c.Exec(ctx, restrictSearchPath).Close()
+	}
 	config.OnNotice = func(_ *pgconn.PgConn, n *pgconn.Notice) { notice(n.Message) }
 	config.BuildContextWatcherHandler = func(c *pgconn.PgConn) ctxwatch.Handler {
 		return &pgconn.CancelRequestContextWatcherHandler{Conn: c, DeadlineDelay: cancelTimeout}
@@ -42,10 +54,26 @@ func connectSQL(ctx context.Context, url string, notice func(message string)) (*
 	return pgx.ConnectConfig(ctx, config)
 }
 
+// withUsersPath appends the user's search path to pg_catalog while it calls run, so that parameters can name tables.
+// The statements of run must qualify all their own names, as those of sqlCall do.
+func withUsersPath(ctx context.Context, c *pgx.Conn, run func() error) error {
+	_, err := c.Exec(ctx, `SELECT set_config(name, concat_ws(', ', 'pg_catalog', nullif(reset_val, '')), false)
+		FROM pg_settings WHERE name = 'search_path'`)
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if _, err := c.Exec(ctx, restrictSearchPath); err != nil {
+			_ = c.Close(ctx) // The connection must not be used like this.
+		}
+	}()
+	return run()
+}
+
 // adminClient is the connection of a command that works through the functions and views of the cairn schema.
 type adminClient struct {
 	*pgx.Conn
-	url           string
+	url, database string
 	out, progress io.Writer
 	notice        func(message string)
 }
@@ -87,22 +115,12 @@ func withAdminClient(cmd *cobra.Command, run func(context.Context, *adminClient,
 }
 
 func (c *adminClient) connect(ctx context.Context) error {
-	conn, err := connectSQL(ctx, c.url, func(message string) { c.notice(message) })
+	conn, err := connectSQL(ctx, c.url, c.database, func(message string) { c.notice(message) })
 	if err != nil {
 		return err
 	}
 	c.Conn = conn
-	return c.restrictSearchPath(ctx)
-}
-
-// restrictSearchPath keeps the client's queries, which run as a superuser, from calling the operators and functions
-// that other users have created. For the same reason, those queries name the schema pg_cairn.
-func (c *adminClient) restrictSearchPath(ctx context.Context) error {
-	_, err := c.Exec(ctx, "SET search_path = pg_catalog")
-	if err != nil {
-		_ = c.Close(ctx) // The connection must not be used like this.
-	}
-	return err
+	return nil
 }
 
 // sqlCall is a call of a function in the cairn schema. Arguments with a zero value are left out.
@@ -126,7 +144,9 @@ func (c sqlCall) text() (text string, parameters []any) {
 // call runs a function and stores its value in result, which may be nil.
 func (c *adminClient) call(ctx context.Context, call sqlCall, result any) error {
 	text, parameters := call.text()
-	return c.QueryRow(ctx, "SELECT "+text, parameters...).Scan(result)
+	return withUsersPath(ctx, c.Conn, func() error {
+		return c.QueryRow(ctx, "SELECT "+text, parameters...).Scan(result)
+	})
 }
 
 // printTable prints the result of a query with aligned columns, and returns its rows.

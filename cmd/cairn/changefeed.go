@@ -84,10 +84,7 @@ it is further behind than --keep-history.`,
 		arguments["sink"], arguments["format"] = sink[0], *format
 		arguments["checkpoint_interval"], arguments["keep_history"] = *interval, *keep
 		var id int64
-		_, err := c.Exec(ctx, "RESET search_path") // The arguments name the user's tables.
-		if err == nil {
-			err = c.call(ctx, sqlCall{"create_changefeed", arguments}, &id)
-		}
+		err := c.call(ctx, sqlCall{"create_changefeed", arguments}, &id)
 		if err == nil {
 			_, err = fmt.Fprintln(c.out, id)
 		}
@@ -109,7 +106,7 @@ The same stream is available in SQL: SELECT cairn.changes(tables => '{orders}');
 	shared := feedFlags(cmd)
 	limit := cmd.Flags().Uint32("limit", 0, "stop after this `number` of messages")
 	return withAdminClient(cmd, func(ctx context.Context, c *adminClient, _ []string) error {
-		if _, err := c.Exec(ctx, "RESET search_path; SET statement_timeout = 0"); err != nil {
+		if _, err := c.Exec(ctx, "SET statement_timeout = 0"); err != nil {
 			return err
 		}
 		arguments := shared()
@@ -120,12 +117,15 @@ The same stream is available in SQL: SELECT cairn.changes(tables => '{orders}');
 		if *limit > 0 {
 			call += fmt.Sprint(" LIMIT ", *limit)
 		}
-		rows, err := c.Query(ctx, "SELECT "+call, parameters...)
-		if err != nil {
+		err := withUsersPath(ctx, c.Conn, func() error {
+			rows, err := c.Query(ctx, "SELECT "+call, parameters...)
+			if err != nil {
+				return err
+			}
+			var message string
+			_, err = pgx.ForEachRow(rows, []any{&message}, func() error { return printLine(ctx, c.out, message) })
 			return err
-		}
-		var message string
-		_, err = pgx.ForEachRow(rows, []any{&message}, func() error { return printLine(ctx, c.out, message) })
+		})
 		if ctx.Err() != nil {
 			return nil
 		}

@@ -70,7 +70,7 @@ The same check is available in SQL: SELECT * FROM cairn.check();`,
 
 // runCheck prints the problems of the given tables, or of all tables if none is given, and returns their number.
 func runCheck(ctx context.Context, url string, tables []string, out, progress io.Writer) (problems int64, err error) {
-	conn, err := connectSQL(ctx, url, func(message string) { fmt.Fprintln(progress, message) })
+	conn, err := connectSQL(ctx, url, "", func(message string) { fmt.Fprintln(progress, message) })
 	if err != nil {
 		return 0, err
 	}
@@ -80,27 +80,22 @@ func runCheck(ctx context.Context, url string, tables []string, out, progress io
 	}
 	query, arguments := "SELECT * FROM cairn.check(progress => true)", []any(nil)
 	if len(tables) > 0 {
-		const resolve = `SELECT pg_catalog.array_agg(t::pg_catalog.regclass::pg_catalog.oid)
-			FROM pg_catalog.unnest($1::pg_catalog.text[]) AS t`
-		var oids []uint32
-		if err := conn.QueryRow(ctx, resolve, tables).Scan(&oids); err != nil {
-			return 0, err
+		query = `SELECT c.* FROM pg_catalog.unnest($1::pg_catalog.text[]::pg_catalog.regclass[]) AS t,
+			cairn.check(t, progress => true) AS c`
+		arguments = []any{tables}
+	}
+	err = withUsersPath(ctx, conn, func() error {
+		rows, err := conn.Query(ctx, query, arguments...)
+		if err != nil {
+			return err
 		}
-		query = "SELECT c.* FROM unnest($1::oid[]) AS t, cairn.check(t::regclass, progress => true) AS c"
-		arguments = []any{oids}
-	}
-	// The owner of the database must not choose what the names in the functions of other roles' constraints mean.
-	if _, err := conn.Exec(ctx, "SET LOCAL search_path = pg_catalog"); err != nil {
-		return 0, err
-	}
-	rows, err := conn.Query(ctx, query, arguments...)
-	if err != nil {
-		return 0, err
-	}
-	var relation, object, kind, key, detail string
-	tag, err := pgx.ForEachRow(rows, []any{&relation, &object, &kind, &key, &detail}, func() error {
-		_, err := fmt.Fprintf(out, "%s: %s: %s: row %s: %s\n", relation, object, kind, key, detail)
+		var relation, object, kind, key, detail string
+		_, err = pgx.ForEachRow(rows, []any{&relation, &object, &kind, &key, &detail}, func() error {
+			problems++
+			_, err := fmt.Fprintf(out, "%s: %s: %s: row %s: %s\n", relation, object, kind, key, detail)
+			return err
+		})
 		return err
 	})
-	return tag.RowsAffected(), err
+	return problems, err
 }

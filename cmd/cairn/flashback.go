@@ -96,15 +96,9 @@ func (f *flashbackFlags) enterDatabase(ctx context.Context, c *adminClient) erro
 	if err != nil || f.database == "" || !exists && f.tables == nil {
 		return err
 	}
-	config := c.Config()
-	config.Database = f.database
-	conn, err := pgx.ConnectConfig(ctx, config)
-	if err != nil {
-		return err
-	}
 	_ = c.Close(ctx) // It has changed nothing.
-	c.Conn = conn
-	return c.restrictSearchPath(ctx)
+	c.database = f.database
+	return c.connect(ctx)
 }
 
 // fixTime makes f.asOf absolute, so that the flashback returns to the time that the preview has shown.

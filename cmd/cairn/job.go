@@ -71,9 +71,6 @@ func startsJob(cmd *cobra.Command, describe func(arguments []string) (sqlCall, e
 		if err != nil {
 			return err
 		}
-		if _, err := c.Exec(ctx, "RESET search_path"); err != nil { // The arguments may name the user's tables.
-			return err
-		}
 		var id int64
 		if err := c.call(ctx, call, &id); err != nil {
 			return err
@@ -82,7 +79,6 @@ func startsJob(cmd *cobra.Command, describe func(arguments []string) (sqlCall, e
 			_, err = fmt.Fprintln(c.out, id)
 			return err
 		}
-		_ = c.restrictSearchPath(ctx) // After a failure, watch connects again.
 		return c.watch(ctx, id)
 	})
 }

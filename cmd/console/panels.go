@@ -17,6 +17,7 @@ func panelSettings() map[string]string {
 		"application_name": "cairn console", "client_encoding": "UTF8", "dialect": "postgres", "role": "none",
 		"search_path": "pg_catalog", "statement_timeout": requestTimeout.String(), "idle_session_timeout": "0",
 		"transaction_timeout": "0", "lock_timeout": "0", "idle_in_transaction_session_timeout": "0",
+		"standard_conforming_strings": "on",
 	}
 }
 

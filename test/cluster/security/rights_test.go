@@ -136,7 +136,7 @@ var commandProbes = map[string][]string{
 	"changefeed": {"create DIR/feed --table=plain --initial-scan", "list",
 		"tail --table=plain --initial-scan --limit=1"},
 	"check":     {"", "plain"},
-	"export":    {"DIR/exported --table=plain"},
+	"export":    {"DIR/exported --table=plain", "DIR/queried --query=SELECT(upper(1::text))"},
 	"import":    {"DIR/rows.csv --table=plain --columns=id"},
 	"job":       {"list"},
 	"branch":    {"create branched --parent=shop --dry-run", "create branched --parent=shop", "list", "drop branched"},
