@@ -38,6 +38,10 @@ type authority struct {
 	sponsored bool
 	// inBuiltInDefiner is set while the rights of acting come from a SECURITY DEFINER routine of a built-in extension.
 	inBuiltInDefiner bool
+	// steered is set below a trigger whose arguments may direct dynamic SQL. See trigger_rights.go.
+	steered bool
+	// guardsNames is set if the routines of users get catalog.OwnerSeal, as they always do in a job.
+	guardsNames bool
 	// seal limits what the names in the running SQL can mean.
 	seal catalog.Seal
 }
@@ -154,8 +158,28 @@ func (s *Session) maintainAs(owner string) (restore func()) {
 	restore = s.restrictTo(owner)
 	if s.settings.current.Version.Major() >= 17 || s.mayImposeVersionOn(owner) {
 		s.useSafeSearchPath()
+	} else {
+		s.guardNames()
 	}
 	return restore
+}
+
+// validateAs is restrictTo for a test of stored rows against their constraints. PostgreSQL never evaluates those with
+// safeSearchPath, so their functions may rely on that of the application, which is the user's or the owner's.
+func (s *Session) validateAs(ctx context.Context, owner string) (restore func(), _ error) {
+	ownersPath, err := s.defaultSearchPath(ctx, owner)
+	if err != nil {
+		return nil, err
+	}
+	restore = s.restrictTo(owner)
+	path := []string{
+		catalog.PgCatalogSchemaName, s.settings.value("search_path"), ownersPath, catalog.PublicSchemaName,
+		catalog.TemporarySchemaAlias,
+	}
+	path = slices.DeleteFunc(path, func(part string) bool { return strings.Trim(part, `" `) == "" })
+	s.settings.put(settings.Builtin("search_path"), strings.Join(path, ", "), true)
+	s.guardNames()
+	return restore, nil
 }
 
 // mayImposeVersionOn reports whether postgres_version may come from a database owner who lacks a role's privileges.
@@ -189,11 +213,23 @@ func (s *Session) setSeal(seal catalog.Seal) (restore func()) {
 }
 
 // usersSeal returns the seal for the SQL of a user that the running SQL calls.
-func (a *authority) usersSeal() catalog.Seal {
-	if a.seal.IsOwnSQL() {
-		return catalog.Seal{}
+func (s *Session) usersSeal(author string) catalog.Seal {
+	switch {
+	case s.frame.seal.Level == catalog.PackageSeal:
+		return s.frame.seal
+	case s.frame.guardsNames, s.request.forJob:
+		return catalog.Seal{Level: catalog.OwnerSeal, Author: author}
 	}
-	return a.seal
+	return catalog.Seal{}
+}
+
+// guardNames keeps third roles from capturing names until the end of the enclosing restrictTo.
+func (s *Session) guardNames() {
+	s.frame.guardsNames = true
+	if s.frame.seal.Level == catalog.Unsealed {
+		s.frame.seal = s.usersSeal(s.frame.restrictedTo)
+	}
+	s.settings.applyNames()
 }
 
 // useSafeSearchPath sets safeSearchPath until the end of the enclosing restrictTo.
@@ -212,30 +248,27 @@ func (s *Session) workFor(role string) {
 	s.frame.barred = role == ""
 }
 
-// useDefaultSearchPath gives a job the search path that a session of its current role would begin with. The owner of
-// the database controls that path, so it does nothing unless that owner has the role's privileges anyway.
-func (s *Session) useDefaultSearchPath(ctx context.Context) error {
-	x, path := s.tx.catalog, settings.Builtin("search_path")
+// defaultSearchPath returns the search path with which a session of a role would begin. The owner of the database
+// controls that path, so the result is safeSearchPath unless that owner has the role's privileges anyway.
+func (s *Session) defaultSearchPath(ctx context.Context, user string) (string, error) {
+	x := s.tx.catalog
 	database := x.CurrentDatabase()
 	rights, err := x.Rights(ctx, database.Owner)
-	if err != nil || !rights.Has(s.statementUser()) {
-		return err
+	if err != nil || !rights.Has(user) {
+		return safeSearchPath, err
 	}
-	role, err := x.RoleNamed(ctx, s.statementUser())
+	role, err := x.RoleNamed(ctx, user)
 	if err != nil || role == nil {
-		return err
+		return safeSearchPath, err
 	}
+	path := s.server.defaults.Get(settings.Builtin("search_path"))
 	defaults, err := defaultSettings(ctx, x, role, database)
-	if err != nil {
-		return err
-	}
-	s.settings.put(path, s.server.defaults.Get(path), true)
 	for _, setting := range defaults {
-		if name, value, _ := strings.Cut(setting, "="); name == path.Name {
-			s.settings.put(path, value, true)
+		if value, ok := strings.CutPrefix(setting, "search_path="); ok {
+			path = value
 		}
 	}
-	return nil
+	return path, err
 }
 
 // visibleTemporary returns the name of the temporary schema that name resolution may use, or "".

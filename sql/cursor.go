@@ -45,6 +45,8 @@ type cursor struct {
 	// view and changed are the read view and the transaction's row counts at the time of DECLARE.
 	view    txn.View
 	changed []catalog.RowChanges
+	// asOpener, if set, encloses the computation of each row. See Session.keepRestriction.
+	asOpener func() (restore func())
 }
 
 // retention says whether a cursor retains the rows that it has read, so that it can return to them.
@@ -113,6 +115,7 @@ func (ps *portalSet) openCursor(
 	portal := ps.create(n.Name, q, parameters, nil)
 	noScroll := n.NoScroll || !n.Scroll && !c.plan.ReadOnly // A cursor that locks rows cannot move backward.
 	portal.cursor = &cursor{declared: true, hold: n.Hold, binary: n.Binary, noScroll: noScroll, newRows: s.newRowList}
+	portal.cursor.asOpener = s.keepRestriction()
 	portal.created = s.activity.queryStart
 	switch {
 	case n.Scroll || n.Hold:
@@ -211,6 +214,9 @@ func (p *portal) holdable() bool { return p.cursor != nil && p.cursor.hold && !p
 
 // readRow reads the next row of the cursor's query, and retains it if necessary. It returns nil at the end.
 func (p *portal) readRow(ctx context.Context) (_ []types.Datum, err error) {
+	if p.cursor.asOpener != nil {
+		defer p.cursor.asOpener()()
+	}
 	c := p.cursor
 	if c.failed {
 		return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "portal \"%s\" cannot be run", p.name)

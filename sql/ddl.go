@@ -221,7 +221,7 @@ func (s *Session) statementEnv(user, text string, following iter.Seq[parser.Node
 			AllowHistory:     s.allowHistory,
 			CallEventTrigger: s.callEventTrigger, Replica: s.settings.current.Replica, RunScript: s.runExtensionScript,
 			BeginTemporary: s.temporary.begin, VacateDatabase: s.vacateDatabase,
-			ActAs: s.maintainAs, LoadAs: s.restrictTo,
+			ActAs: s.maintainAs, LoadAs: s.restrictTo, ValidateAs: s.validateAs,
 			ForbidBlock: s.tx.forbidBlock, Subscriptions: feature.ServiceOf[subscription.Service](s.server.features),
 			RequireRanges: func(action string) error {
 				return s.requireAllowed(s.types.Ctx, settings.AllowRanges, action)

@@ -123,6 +123,10 @@ func (s *sessionFunctions) BeginMaintenance() (_ feature.Maintenance, end func()
 // maintenance implements feature.Maintenance.
 type maintenance struct{ *sessionFunctions }
 
+func (s maintenance) ValidateAs(ctx context.Context, role string) (restore func(), _ error) {
+	return s.validateAs(ctx, role)
+}
+
 func (s maintenance) RestrictTo(role string) (restore func()) { return s.maintainAs(role) }
 func (s maintenance) AutoCommits() bool                       { return s.tx.autoCommits() }
 func (s maintenance) TakeSnapshot(ctx context.Context) error  { return s.tx.takeCertainSnapshot(ctx) }

@@ -3,13 +3,12 @@ package sql
 import (
 	"cmp"
 	"context"
-	"slices"
+	"errors"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // A job never acts as a superuser. Where it would, its current user is catalog.JobRole, which has the privileges of
@@ -87,50 +86,32 @@ func (s *Session) enterCode(author, owner string) (leave func()) {
 	return func() {}
 }
 
-// checkRowTrigger returns error 42501 if an ordinary role's trigger could choose the row that a SECURITY DEFINER
-// routine of a built-in extension writes, such as the user of a job of pg_cron. e is nil for other calls.
-func (s *Session) checkRowTrigger(e *types.TriggerEvent, author, owner string) error {
-	choosesRow := e != nil && e.ForEachRow && e.When != "AFTER"
-	if !choosesRow || !s.frame.inBuiltInDefiner || (s.functions.IsSuperuser(author) && s.functions.IsSuperuser(owner)) {
+// keepRestriction returns a function that returns to the current role, or nil unless rights are being withheld from
+// that role. A cursor needs it, because the code that fetches its rows may have those rights.
+func (s *Session) keepRestriction() (enter func() (leave func())) {
+	role := s.frame.acting
+	if !(s.request.forJob || s.frame.steered) || role != s.frame.restrictedTo || s.frame.sponsored {
 		return nil
 	}
-	return pgerror.Newf(pgerror.InsufficientPrivilege, "trigger %q may not change the rows of table %q",
-		e.Name, e.TableName).WithHint("Drop the trigger, or let a superuser create it and own its function.")
+	return func() func() { return s.actRestricted(role) }
+}
+
+// StatementRights implements catalog.SessionState.
+func (s *Session) StatementRights(ctx context.Context) (*catalog.Rights, error) {
+	return s.rightsOf(ctx, "")
 }
 
 func (r sessionRoles) StatementRights(ctx context.Context) (*catalog.Rights, error) {
-	return r.s.rightsOf(ctx, "")
+	return r.s.StatementRights(ctx)
 }
 
-func (r sessionRoles) EnterTrigger(t *catalog.Table, g *catalog.Trigger) (leave func()) {
-	s := &r.s.functions
-	if !s.frame.withholdsRights() || (g.Borrowed && s.IsSuperuser(t.Owner)) {
-		return func() {}
+// explainDenial adds a hint to error 42501 if the running SQL has no author.
+func (a *authority) explainDenial(err error) {
+	e, ok := errors.AsType[*pgerror.Error](err)
+	if ok && e.Code == pgerror.InsufficientPrivilege && e.Hint == "" && a.acting == catalog.JobRole && !a.sponsored {
+		e.Hint = "This code has only the privileges of PUBLIC, because an ordinary role may have chosen it, " +
+			"for example in the condition or the arguments of a trigger. If you trust it, use SECURITY DEFINER."
 	}
-	return s.Sponsor(t.Owner)
-}
-
-func (r sessionRoles) EnterCondition(ctx context.Context, t *catalog.Table, g *catalog.Trigger) (func(), error) {
-	s := r.s
-	if !s.frame.withholdsRights() {
-		return func() {}, nil
-	}
-	_, f, err := catalog.OverloadByOID(ctx, s.tx.catalog, types.OID(g.Function))
-	if err != nil {
-		return nil, err
-	}
-	// Neither 0.1.0 nor a dump records Borrowed, so it is also necessary that no other role can create triggers.
-	admitsOthers := slices.ContainsFunc(catalog.GrantsOf(t), func(grant catalog.Grant) bool {
-		return grant.Privileges&catalog.MayTrigger != 0 && !s.functions.IsSuperuser(grant.Grantee)
-	})
-	switch {
-	case f == nil, g.Borrowed:
-	case s.frame.inBuiltInDefiner && f.MemberOf == s.frame.seal.Extension:
-		return func() {}, nil
-	case !admitsOthers:
-		return s.enterCode(t.Owner, f.Owner), nil
-	}
-	return s.enterCode(t.Owner, ""), nil
 }
 
 // checkJobDDL returns error 42501 if the code that a job runs as catalog.JobRole tries to change a definition.

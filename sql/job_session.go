@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/session/copyio"
+	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -113,9 +114,11 @@ func (s jobSession) ChangeSchema(ctx context.Context, change feature.SchemaChang
 }
 
 func (s jobSession) CopyFrom(ctx context.Context, n *parser.Copy, open copyio.OpenSource) (int64, error) {
-	if err := s.useDefaultSearchPath(ctx); err != nil {
+	path, err := s.defaultSearchPath(ctx, s.statementUser())
+	if err != nil {
 		return 0, err
 	}
+	s.settings.put(settings.Builtin("search_path"), path, true)
 	return s.copier.copyRows(ctx, n, "", true, open)
 }
 

@@ -94,6 +94,7 @@ func (n *nestedStatement) end(err error) error {
 		s.calls.endActivity()
 		return nil
 	}
+	s.frame.explainDenial(err)
 	if located := insideText(err, n.source.Text, n.source.Offset); located != err && !n.inScript {
 		s.calls.endActivity()
 		return s.calls.trace(located)
@@ -194,6 +195,9 @@ func (n *nestedStatement) Execute(
 func (n *nestedStatement) execute(
 	ctx context.Context, v bind.Variables, want *types.T, limit int64, emit plpgsql.Emit,
 ) (result plpgsql.Result, err error) {
+	if n.isSteered() {
+		defer n.session.dropRights()()
+	}
 	if arguments, ok := v.(*bind.Arguments); ok && n.source.Kind == plpgsql.Dynamic {
 		bytes := int64(len(n.source.SQL)) + parameterBytes(arguments.Values)
 		if err := n.session.calls.account.Grow(bytes); err != nil {

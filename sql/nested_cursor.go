@@ -66,6 +66,9 @@ func (n *nestedStatement) Open(ctx context.Context, v bind.Variables, o plpgsql.
 		s.portals.unnamed++
 		o.Name = fmt.Sprintf("<unnamed portal %d>", s.portals.unnamed)
 	}
+	if n.isSteered() {
+		defer s.dropRights()()
+	}
 	err := n.begin(ctx)
 	if err == nil {
 		err = s.calls.useTransaction(ctx)

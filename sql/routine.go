@@ -127,13 +127,10 @@ func (c *callStack) call(
 		in.Expected = types.RecordOf(call.Columns)
 	}
 	if s.frame.withholdsRights() && !(r.builtIn && s.frame.inBuiltInDefiner && in.Trigger == nil) {
-		if err := s.checkRowTrigger(in.Trigger, author, f.Owner); err != nil {
-			return types.DNull, err
-		}
 		defer s.enterCode(author, f.Owner)()
 		s.routines.refreshEnvironment()
 	}
-	if seal := r.sealBelow(&s.frame.authority); seal != s.frame.seal {
+	if seal := r.sealIn(s); seal != s.frame.seal {
 		defer s.setSeal(seal)()
 	}
 	if f.SecurityDefiner || len(f.Settings) > 0 {
@@ -218,7 +215,7 @@ func (c *callStack) enterRoutineContext(ctx context.Context, f *catalog.Function
 		return nil, err
 	}
 	if f.SecurityDefiner {
-		s.frame.invoker = s.CurrentUser()
+		s.frame.invoker, s.frame.steered = s.CurrentUser(), false
 		s.frame.acting, s.frame.definer, s.frame.borrowed = f.Owner, true, borrowed
 	}
 	leave = func() {
@@ -274,7 +271,7 @@ func (st *sessionSettings) leaveRoutine(clauses catalog.Settings, before, entere
 
 // RunQuery implements types.RoutineFunctions.
 func (s *sessionFunctions) RunQuery(ctx context.Context, query string) ([]types.Field, types.QueryRows, error) {
-	return s.runSealedQuery(ctx, query, s.frame.usersSeal())
+	return s.runSealedQuery(ctx, query, s.usersSeal(s.frame.seal.Author))
 }
 
 // RunInternalQuery implements types.RoutineFunctions.

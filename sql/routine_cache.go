@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plpgsql"
+	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/session/settings"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/limit"
@@ -145,12 +146,12 @@ func (c *routineCache) find(ctx context.Context, oid types.OID) (*cachedRoutine,
 	if err != nil {
 		return nil, err
 	}
-	builtIn, err := catalog.IsBuiltInMember(ctx, c.session.tx.catalog, f)
+	extension, err := catalog.BuiltInExtensionOf(ctx, c.session.tx.catalog, f)
 	if err != nil {
 		return nil, err
 	}
 	r := &cachedRoutine{
-		descriptor: f, builtIn: builtIn, hasOutputs: len(f.Outputs()) > 0,
+		descriptor: f, builtIn: schemachange.ScriptDefines(extension, f.Name), hasOutputs: len(f.Outputs()) > 0,
 		polymorphic: slices.ContainsFunc(o.Args, (*types.T).IsPolymorphic),
 	}
 	if c.byOID == nil {
@@ -160,12 +161,13 @@ func (c *routineCache) find(ctx context.Context, oid types.OID) (*cachedRoutine,
 	return r, nil
 }
 
-// sealBelow returns the seal of the routine's body. A standard body has no names, so it needs none of its own.
-func (r *cachedRoutine) sealBelow(caller *authority) catalog.Seal {
-	if r.builtIn && r.descriptor.Standard == nil {
-		return catalog.Seal{Level: catalog.BuiltInSeal, Extension: r.descriptor.MemberOf}
+// sealIn returns the seal of the routine's body. A standard body has no names, so it needs none of its own.
+func (r *cachedRoutine) sealIn(s *Session) catalog.Seal {
+	f := r.descriptor
+	if r.builtIn && f.Standard == nil {
+		return catalog.Seal{Level: catalog.BuiltInSeal, Extension: f.MemberOf, Author: f.Owner}
 	}
-	return caller.usersSeal()
+	return s.usersSeal(f.Owner)
 }
 
 // versionFor returns the version of a trigger function that an event calls. If the function has been replaced during

@@ -14,8 +14,10 @@ import (
 // Package bind applies it to casts. The zero value hides nothing.
 type Seal struct {
 	Level SealLevel
-	// Extension is an extension whose members are visible whoever owns them, or 0.
+	// Extension is the extension whose members are visible, or 0.
 	Extension ID
+	// Author is the owner of the running routine, or "".
+	Author string
 }
 
 // SealLevel says which objects a Seal admits besides the built-in ones.
@@ -24,6 +26,10 @@ type SealLevel uint8
 const (
 	// Unsealed admits all objects.
 	Unsealed SealLevel = iota
+	// OwnerSeal is for the routines of users where the server has chosen their role. It admits the objects of that
+	// role, of Author and of superusers. It admits those of a third role only if no other role has a namesake and none
+	// is built in, so an application can have several owners, but none can take over a name of another.
+	OwnerSeal
 	// PackageSeal is for a package's script that runs as a superuser, and for the routines that it calls. It admits
 	// the objects of superusers and the members of their extensions.
 	PackageSeal
@@ -50,22 +56,78 @@ func (x *Transaction) Hides(name Name, d Descriptor) bool {
 	}
 	h := d.Head()
 	switch {
-	case h.ID < FirstUserID, h.MemberOf != 0 && h.MemberOf == seal.Extension:
+	case h.ID < FirstUserID:
 		return false
+	case h.MemberOf != 0 && h.MemberOf == seal.Extension:
+		// The owner of the extension may have added an overload since its script has run.
+		return seal.Author != "" && isOverloadable(d) && h.Owner != seal.Author && !x.isOfSuperuser(h)
 	case seal.Level == InternalSeal:
 		return name.Schema == ""
 	case seal.Level == BuiltInSeal:
 		return true
+	case seal.Level == OwnerSeal:
+		isTrusted := h.Owner == seal.Author || h.Owner == x.names.User || x.isOfSuperuser(h)
+		return !isTrusted && x.isContested(name, d)
 	}
-	// The owner of an extension can add its own objects to it.
+	return !x.isOfSuperuser(h)
+}
+
+func isOverloadable(d Descriptor) bool { return d.Kind() == FunctionKind || d.Kind() == OperatorKind }
+
+// isOfSuperuser reports whether a superuser owns an object or its extension, whose owner decides what is a member.
+func (x *Transaction) isOfSuperuser(h *Header) bool {
 	extension, isMember := x.peek(h.MemberOf).(*Extension)
-	return !x.IsSuperuser(h.Owner) && !(isMember && x.IsSuperuser(extension.Owner))
+	return x.IsSuperuser(h.Owner) || (isMember && x.IsSuperuser(extension.Owner))
+}
+
+// isContested reports whether a name of d could also mean an object that is built in or has another owner. All schemas
+// count for an unqualified name, because its author may have had another search path in mind.
+func (x *Transaction) isContested(name Name, d Descriptor) bool {
+	if name.Schema != "" && !isOverloadable(d) {
+		return false
+	}
+	return x.hasBuiltInNamesake(name, d) || slices.ContainsFunc(x.namesakes(name.Object), func(other Descriptor) bool {
+		return other.Head().Name == name.Object && other.Head().Owner != d.Head().Owner && x.competes(name, d, other)
+	})
+}
+
+// competes reports whether a lookup that has found d would also accept a namesake.
+func (x *Transaction) competes(name Name, d, other Descriptor) bool {
+	r, ok := other.(Relation)
+	switch {
+	case !ok, other.Kind().IsSchemaless(), x.IsTemporary(other):
+		return false
+	case name.Schema != "" && r.SchemaOf() != parentOf(d):
+		return false
+	case other.Head().ID < FirstUserID:
+		return !isOverloadable(d) && r.SchemaOf() == PgCatalogSchemaID
+	}
+	return isOverloadable(other) == isOverloadable(d) || other.Kind() == TypeKind // A call can be a cast.
+}
+
+// hasBuiltInNamesake is isContested for the types, functions and operators that have no descriptors.
+func (x *Transaction) hasBuiltInNamesake(name Name, d Descriptor) bool {
+	isInstalled := func(member types.OID) bool {
+		return len(Only[*Extension](x.namesakes(member.Extension().Name))) > 0
+	}
+	if t, ok := types.MemberType(name.Object); ok && isInstalled(t.OID) {
+		return true
+	}
+	_, isType := types.ByName(name.Object)
+	if !isOverloadable(d) {
+		return isType && d.Kind() == TypeKind
+	}
+	if name.Schema == "" && (isType || len(types.Functions(name.Object))+len(types.Operators(name.Object)) > 0) {
+		return true
+	}
+	members := slices.Concat(types.MemberFunctions(name.Object), types.MemberOperators(name.Object))
+	return slices.ContainsFunc(members, func(o *types.Overload) bool { return isInstalled(o.OID) })
 }
 
 // admitted returns those of the namesakes of a routine or an operator that the seal does not hide.
 func (x *Transaction) admitted(name Name) []Descriptor {
 	return slices.DeleteFunc(x.namesakes(name.Object), func(d Descriptor) bool {
-		return (d.Kind() == FunctionKind || d.Kind() == OperatorKind) && x.Hides(name, d)
+		return isOverloadable(d) && x.Hides(name, d)
 	})
 }
 
@@ -91,13 +153,16 @@ func (x *Transaction) IsSuperuser(role string) bool {
 	return ok && r.Superuser
 }
 
-// IsBuiltInMember reports whether an object belongs to a built-in extension.
-func IsBuiltInMember(ctx context.Context, r Resolver, d Descriptor) (bool, error) {
+// BuiltInExtensionOf returns the name of the built-in extension to which an object belongs, or "".
+func BuiltInExtensionOf(ctx context.Context, r Resolver, d Descriptor) (string, error) {
 	if d.Head().MemberOf == 0 {
-		return false, nil
+		return "", nil
 	}
 	extension, err := r.RelationByID(ctx, d.Head().MemberOf)
-	return extension != nil && types.ExtensionNamed(extension.Head().Name) != nil, err
+	if extension == nil || types.ExtensionNamed(extension.Head().Name) == nil {
+		return "", err
+	}
+	return extension.Head().Name, nil
 }
 
 // PinSchemas returns the names of some schemas, and makes these names mean them until unpin is called. Other

@@ -68,6 +68,8 @@ type VirtualEnv struct {
 type SessionState interface {
 	// Rights returns the rights of the current user.
 	Rights(context.Context) (*Rights, error)
+	// StatementRights returns the rights with which the running statement uses its tables. They differ only in a job.
+	StatementRights(context.Context) (*Rights, error)
 	// AuditAccess must be called before the rows of a table are used. It records that if the table is audited, and
 	// fails with 58030 if the audit log does.
 	AuditAccess(*Table, Access) error

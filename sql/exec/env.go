@@ -143,9 +143,9 @@ type Roles interface {
 	// RestrictTo is ActAs in a security-restricted operation.
 	RestrictTo(role string) (restore func())
 	// EnterCondition and EnterTrigger must enclose the evaluation of a trigger's WHEN condition and the call of its
-	// function, which the table's owner need not have chosen.
-	EnterCondition(context.Context, *catalog.Table, *catalog.Trigger) (leave func(), _ error)
-	EnterTrigger(*catalog.Table, *catalog.Trigger) (leave func())
+	// function, which the table's owner need not have chosen. With skip, the condition counts as false.
+	EnterCondition(context.Context, *catalog.Table, *catalog.Trigger) (leave func(), skip bool, _ error)
+	EnterTrigger(context.Context, *catalog.Table, *catalog.Trigger) (leave func(), _ error)
 	// StatementRights returns the rights with which the running statement uses its tables.
 	StatementRights(context.Context) (*catalog.Rights, error)
 	// Deferring reports whether a constraint trigger, or else a check of keys, may be deferred now. role is the one as

@@ -114,11 +114,14 @@ func (s *triggerSet) fires(ctx context.Context, t *trigger, old, row []types.Dat
 	if t.When == "" {
 		return true, nil
 	}
-	leave, err := s.rt.env.Roles.EnterCondition(ctx, s.table, t.Trigger)
+	leave, skip, err := s.rt.env.Roles.EnterCondition(ctx, s.table, t.Trigger)
 	if err != nil {
 		return false, err
 	}
 	defer leave()
+	if skip {
+		return false, nil
+	}
 	if t.when == nil {
 		if err := s.compileCondition(ctx, t); err != nil {
 			return false, err
@@ -281,7 +284,10 @@ func (s *triggerSet) call(
 	if t.Function < catalog.FirstUserID && t.Function != catalog.CatalogWriteFunction {
 		result, err = s.callBuiltin(t.Function, &t.event)
 	} else {
-		leave := env.Roles.EnterTrigger(s.table, t.Trigger)
+		leave, refusal := env.Roles.EnterTrigger(ctx, s.table, t.Trigger)
+		if refusal != nil {
+			return types.DNull, refusal
+		}
 		result, err = env.Types.Session().CallTrigger(ctx, types.OID(t.Function), &t.event)
 		leave()
 	}

@@ -74,6 +74,8 @@ type Maintenance interface {
 	Session
 	// RestrictTo makes the session act as a role in a security-restricted operation, until restore is called.
 	RestrictTo(role string) (restore func())
+	// ValidateAs is like RestrictTo, but has the search path on which the functions of constraints may rely.
+	ValidateAs(_ context.Context, role string) (restore func(), _ error)
 	// AutoCommits reports whether the statement is the only one of its transaction.
 	AutoCommits() bool
 	// TakeSnapshot ensures that clock uncertainty cannot fail the statement's reads.

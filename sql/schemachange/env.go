@@ -91,6 +91,8 @@ type Session struct {
 	// ActAs makes a role the current user for the functions that expressions call, until restore is called.
 	// It has the search path of maintenance commands, whereas LoadAs may keep that of a COPY or an ALTER TABLE.
 	ActAs, LoadAs func(role string) (restore func())
+	// ValidateAs is like ActAs, but has the search path on which the functions of constraints may rely.
+	ValidateAs func(_ context.Context, role string) (restore func(), _ error)
 	// Scanning forbids writes to a table by the statements of functions, until done is called. The scan would miss
 	// their rows.
 	Scanning func(*catalog.Table) (done func())

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"embed"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -20,6 +21,17 @@ import (
 //
 //go:embed extensions/*.sql
 var builtInScripts embed.FS
+
+// ScriptDefines reports whether the script of a built-in extension creates a function with a name. The extension's
+// other routines have been added by users.
+func ScriptDefines(extension, function string) bool {
+	text, _ := builtInScripts.ReadFile("extensions/" + extension + ".sql") // Most have no script.
+	return slices.ContainsFunc(functionDefinition.FindAllSubmatch(text, -1), func(match [][]byte) bool {
+		return strings.EqualFold(string(match[1]), function)
+	})
+}
+
+var functionDefinition = regexp.MustCompile(`(?:FUNCTION|PROCEDURE)\s+(?:[\w@]+\.)?(\w+)`)
 
 // Script is a script of an extension that is ready to run.
 type Script struct {

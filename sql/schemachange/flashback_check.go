@@ -236,7 +236,11 @@ func (f *flashback) reboundedPartitions(ctx context.Context) (found []*catalog.T
 }
 
 func (f *flashback) checkBounds(ctx context.Context, t *catalog.Table) error {
-	defer f.env.session.ActAs(t.Owner)()
+	restore, err := f.env.session.ValidateAs(ctx, t.Owner)
+	if err != nil {
+		return err
+	}
+	defer restore()
 	check, err := f.seeing(&f.target).boundsChecker(ctx, t,
 		"flashback would violate the partition constraint of relation %q")
 	if err != nil {
@@ -262,7 +266,11 @@ func (f *flashback) checkDomains(ctx context.Context, t *catalog.Table) error {
 	if f.isComputed(t) {
 		return nil
 	}
-	defer f.env.session.ActAs(t.Owner)()
+	restore, err := f.env.session.ValidateAs(ctx, t.Owner)
+	if err != nil {
+		return err
+	}
+	defer restore()
 	for _, c := range t.StoredColumns() {
 		conditions, err := f.addedConditions(ctx, f.sourceOf(t.ID), c.Type)
 		if err == nil && len(conditions) > 0 {

@@ -128,6 +128,9 @@ func read(s *systemtable.Scan) (*reader, error) {
 // newReader prepares a scan that needs no relations.
 func newReader(s *systemtable.Scan) (*reader, error) {
 	rights, err := s.Rights()
+	if err == nil && s.Session != nil { // The triggers that a job fires look up the tables on which they work.
+		rights, err = s.Session.StatementRights(s.Ctx)
+	}
 	return &reader{Scan: s, rights: rights, database: types.String(s.Resolver.CurrentDatabase().Name)}, err
 }
 

@@ -3,6 +3,7 @@ package consistency
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
@@ -152,6 +153,8 @@ func (x *constraintCheck) checkCondition(ctx context.Context, c *condition, row 
 	switch {
 	case err != nil && ctx.Err() != nil:
 		return ctx.Err()
+	case err != nil && strings.HasPrefix(pgerror.Code(err), "42"): // A name or a privilege is missing.
+		return x.reportRow(c.object, Unreadable, row, "The constraint cannot be evaluated: %v.", err)
 	case err != nil:
 		return x.reportRow(c.object, c.kind, row, "The row has %s: %v.", x.describe(row, c.columns), err)
 	case c.kind == Check && !result[0].Null && !result[0].Bool():

@@ -60,9 +60,8 @@ func checkTables(ctx context.Context, caller feature.Session, a *feature.Argumen
 				"%s %s (table %d of %d): %d rows and index entries read", verb, name, i+1, len(tables), read))
 		}
 		checker := Checker{
-			Binding: s.BindContext(ctx),
-			Env:     env,
-			Report:  func(p Problem) error { return problems.add(name, p) },
+			Env:    env,
+			Report: func(p Problem) error { return problems.add(name, p) },
 			Progress: func(pairs int) error {
 				read += pairs
 				if time.Since(reported) < progressInterval {
@@ -87,7 +86,12 @@ func checkAsOwner(ctx context.Context, s feature.Maintenance, checker *Checker, 
 	if err := s.AuditAccess(t, catalog.ReadAccess); err != nil {
 		return err
 	}
-	defer s.RestrictTo(t.Owner)()
+	restore, err := s.ValidateAs(ctx, t.Owner)
+	if err != nil {
+		return err
+	}
+	defer restore()
+	checker.Binding = s.BindContext(ctx)
 	return checker.Table(ctx, t)
 }
 

@@ -50,8 +50,9 @@ func (b *binder) invoker() string {
 }
 
 // sponsored returns a function that tells the session who has written its call.
-func (b *binder) sponsored(f *types.Bound) *types.Bound {
-	author := b.author
+func (b *binder) sponsored(f *types.Bound) *types.Bound { return sponsoredBy(b.author, f) }
+
+func sponsoredBy(author string, f *types.Bound) *types.Bound {
 	if author == "" || (f.Routine == nil && !f.RunsQueries && !slices.Contains(sponsoredBuiltIns, f.Name)) {
 		return f
 	}
@@ -86,4 +87,22 @@ func (b *binder) ownerOfDefault(t *catalog.Table, c *catalog.Column) string {
 		return ""
 	}
 	return domain.Head().Owner
+}
+
+// ownerOfCast returns anySuperuser if no other role can define a cast, which takes owning one of its types, or else "".
+func (b *binder) ownerOfCast(f *catalog.Cast) string {
+	if b.job == nil {
+		return ""
+	}
+	for _, id := range []catalog.ID{catalog.ID(f.Source.OID), catalog.ID(f.Target.OID)} {
+		if id < catalog.FirstUserID {
+			continue
+		}
+		t, err := b.c.Resolver.RelationByID(b.ctx, id)
+		b.Check(err)
+		if t == nil || !b.job.IsSuperuser(t.Head().Owner) {
+			return ""
+		}
+	}
+	return anySuperuser
 }

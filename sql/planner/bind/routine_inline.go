@@ -76,8 +76,11 @@ func (b *binder) inlinable(bound *types.Bound) (*catalog.Function, parser.Query,
 	b.Charge(int64(len(statements[0].Text)))
 	b.inlining.work += len(statements[0].Text) + inlineOverhead
 	// A body must stay apart if it runs with other rights than its caller, or resolves its names under another seal.
-	builtIn, err := catalog.IsBuiltInMember(b.ctx, b.c.Resolver, f)
-	if err != nil || b.c.Sponsored || (f.Standard == nil && (builtIn || b.c.Seal.IsOwnSQL())) {
+	extension, err := catalog.BuiltInExtensionOf(b.ctx, b.c.Resolver, f)
+	seal := b.c.Seal
+	hasOwnSeal := extension != "" || seal.IsOwnSQL() || b.job != nil ||
+		(seal.Level == catalog.OwnerSeal && seal.Author != f.Owner)
+	if err != nil || b.c.Sponsored || (f.Standard == nil && hasOwnSeal) {
 		return nil, nil, err
 	}
 	if strings.Contains(statements[0].Text, "/*+") && !bodyRulesOf(f).storesResult { // Its hints need their own plan.

@@ -12,8 +12,8 @@ import (
 
 // supportFunction resolves a call of the function that implements an aggregate, an operator or a cast. The array of a
 // variadic function is passed as one argument. The given role must be allowed to execute it, or the
-// current user if role is empty.
-func (b *binder) supportFunction(oid types.OID, args []*types.T, role string) (*types.Bound, error) {
+// current user if role is empty. chooser owns the object that names the function.
+func (b *binder) supportFunction(oid types.OID, args []*types.T, role, chooser string) (*types.Bound, error) {
 	declared, f, err := catalog.OverloadByOID(b.ctx, b.c.Resolver, oid)
 	if err != nil {
 		return nil, err
@@ -35,7 +35,10 @@ func (b *binder) supportFunction(oid types.OID, args []*types.T, role string) (*
 	if bound.Routine != nil {
 		bound.Routine.Exempt = role != ""
 	}
-	return bound, linkInternal(f, bound)
+	if err := linkInternal(f, bound); err != nil {
+		return nil, err
+	}
+	return sponsoredBy(b.authorWithin(chooser), bound), nil
 }
 
 // PassesUnchanged reports whether a value of type from is a valid argument for a parameter of type to as it is.
@@ -85,7 +88,7 @@ func (b *binder) userAggregate(
 	}
 	// As in PostgreSQL, the aggregate's owner needs the privilege on the support functions, and the caller does not.
 	args := append([]*types.T{u.State}, bound.Args...)
-	if u.Transition, err = b.supportFunction(mode.Transition, args, f.Owner); err != nil {
+	if u.Transition, err = b.supportFunction(mode.Transition, args, f.Owner, f.Owner); err != nil {
 		return nil, err
 	}
 	// ALTER FUNCTION may have made the function strict, so that the first input becomes the state.
@@ -97,7 +100,7 @@ func (b *binder) userAggregate(
 		if !mode.FinalExtra {
 			args = args[:1]
 		}
-		if u.Final, err = b.supportFunction(mode.Final, args, f.Owner); err != nil {
+		if u.Final, err = b.supportFunction(mode.Final, args, f.Owner, f.Owner); err != nil {
 			return nil, err
 		}
 		bound.Volatility = max(bound.Volatility, u.Final.Volatility)

@@ -180,7 +180,7 @@ func (b *binder) functionCast(
 	}
 	arguments := []plan.Scalar{s, integer(int64(to.Typmod)), plan.BoolConstant(context == types.ExplicitCast)}
 	arguments = arguments[:len(declared.Args)]
-	bound, err := b.supportFunction(f.Function, typesOfScalars(arguments), "")
+	bound, err := b.supportFunction(f.Function, typesOfScalars(arguments), "", b.ownerOfCast(f))
 	if err != nil {
 		return nil, err
 	}

@@ -82,7 +82,7 @@ func (b *binder) resolveOperator(schema, name string, left, right *types.T) (*ty
 		}
 		return nil, pgerror.New(pgerror.UndefinedFunction, "operator is only a shell:"+operands)
 	}
-	function, err := b.supportFunction(f.Function, bound.Args, "")
+	function, err := b.supportFunction(f.Function, bound.Args, "", f.Owner)
 	if err != nil {
 		return nil, err
 	}

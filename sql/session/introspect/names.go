@@ -408,6 +408,12 @@ func (in *Inspector) RoleName(ctx context.Context, role types.OID) (string, bool
 // RoleByName returns the OID of a role, or false if there is none.
 func (in *Inspector) RoleByName(ctx context.Context, name string) (types.OID, bool, error) {
 	x := in.session.Catalog()
+	if name == catalog.JobRole && x.Names().User == name { // It stands for its sponsor, or else for PUBLIC.
+		name = x.Names().Sponsor
+		if name == "" {
+			return 0, true, nil
+		}
+	}
 	r, err := x.RoleNamed(ctx, name)
 	if err != nil || r == nil {
 		return 0, false, err

@@ -97,6 +97,8 @@ func routinesWork(t *testing.T, c *pgx.Conn) {
 		CREATE INDEX ON places (fits(g, 'calm')); ALTER TABLE places ADD CHECK (fits(g, m));
 		SELECT updategeometrysrid('places', 'g', 3857); SELECT dropgeometrycolumn('places', 'g');
 		SELECT pgrowlocks('places'), pgstattuple('places'), crosstab2('SELECT m::text, m::text, m::text FROM places');
+		CREATE FUNCTION added() RETURNS mood LANGUAGE sql AS 'SELECT m FROM places';
+		ALTER EXTENSION postgis ADD FUNCTION added; SELECT added();
 		INSERT INTO cron.job (schedule, command, database) VALUES ('0 0 1 1 *', '', 'other');
 		SELECT cron.unschedule(cron.schedule('0 0 1 1 *', 'SELECT'))`)
 }
@@ -110,7 +112,8 @@ func triggersGainNothing(t *testing.T, c *pgx.Conn) {
 		"WHEN (false) EXECUTE FUNCTION public.pry()": "SELECT 1",
 		"EXECUTE FUNCTION public.pry()":              "42501",
 		`WHEN (query_to_xml('TABLE pg_authid', true, true, '') IS NULL)
-			EXECUTE FUNCTION cron.job_cache_invalidate()`: "42501",
+			EXECUTE FUNCTION public.pry()`: "42501",
+		"WHEN (public.trap()) EXECUTE FUNCTION cron.job_cache_invalidate()": "SELECT 1", // It is skipped.
 	} {
 		execute(t, c, "CREATE OR REPLACE TRIGGER planted AFTER INSERT ON cron.job "+trigger)
 		sqltest.Script(t, c, "SELECT cron.schedule('0 0 1 1 *', 'SELECT') -> "+want)

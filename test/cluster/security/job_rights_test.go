@@ -111,6 +111,10 @@ func TestJobRights(t *testing.T) {
 		load(t, "locked", "permission denied for function hidden")
 		load(t, "promoting", "permission denied to run ALTER ROLE")
 	})
+	t.Run("names in the arguments of triggers", func(t *testing.T) {
+		execute(t, c, "TRUNCATE closed.orders; GRANT TRIGGER ON closed.orders TO guest")
+		load(t, "closed.orders", "permission denied for schema closed")
+	})
 	t.Run("exports", func(t *testing.T) {
 		for query, want := range map[string]string{
 			"SELECT peek(), * FROM vault, own, harmless, vault_rows() AS (n int)": "succeeded",
@@ -144,4 +148,25 @@ func TestJobRights(t *testing.T) {
 			}
 		}
 	})
+}
+
+// TestApplicationsNames checks that the unqualified names in the functions of constraints keep their meaning.
+func TestApplicationsNames(t *testing.T) {
+	t.Parallel()
+	c := cluster.StartSingle(t, t.TempDir()).Connect(t)
+	execute(t, c, `CREATE ROLE guest; GRANT CREATE ON SCHEMA public TO guest;
+		CREATE FUNCTION folded(varchar) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT lower($1)';
+		CREATE FUNCTION fits(text) RETURNS bool IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN folded($1) = $1; END';
+		CREATE DOMAIN word AS text; CREATE TABLE words (w word CHECK (fits(w))); INSERT INTO words VALUES ('a');
+		CREATE MATERIALIZED VIEW fitting AS SELECT fits(w) FROM words WITH NO DATA`)
+	before := sqltest.Rows(t, c, "SELECT now()")
+	execute(t, c, `DELETE FROM words; ALTER DOMAIN word ADD CHECK (fits(VALUE)); SET ROLE guest;
+		CREATE FUNCTION lower(varchar) RETURNS text RETURN ''; CREATE FUNCTION folded(text) RETURNS text RETURN '';
+		RESET ROLE`)
+	execute(t, c, "SELECT cairn.flashback('"+before+"', '{words}')")
+	sqltest.Script(t, c, `SELECT * FROM cairn.check('words') -> SELECT 0
+		SET postgres_version = 16; REFRESH MATERIALIZED VIEW fitting; TABLE fitting -> (t)
+		SET search_path = ''; SELECT * FROM cairn.check('public.words') -> SELECT 0
+		DROP FUNCTION public.folded(text), public.folded(varchar) -> DROP FUNCTION
+		SELECT kind FROM cairn.check('public.words') -> (unreadable;unreadable)`)
 }

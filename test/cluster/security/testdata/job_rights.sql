@@ -48,21 +48,33 @@ CREATE MATERIALIZED VIEW closed.total AS SELECT count(*) FROM closed.audit;
 CREATE MATERIALIZED VIEW closed.events WITH (incremental) AS SELECT count(*) FROM closed.audit;
 ALTER TABLE closed.counter ENABLE ROW LEVEL SECURITY;
 CREATE PROCEDURE closed.record(text) BEGIN ATOMIC INSERT INTO closed.audit (event) VALUES ($1); END;
+CREATE TYPE closed.mood AS ENUM ('calm');
+CREATE FUNCTION closed.is_known(closed.mood) RETURNS bool RETURN peek();
+CREATE CAST (closed.mood AS bool) WITH FUNCTION closed.is_known;
+CREATE FUNCTION closed.step(bool, bool) RETURNS bool RETURN peek();
+CREATE OPERATOR ### (FUNCTION = closed.step, LEFTARG = bool, RIGHTARG = bool);
+CREATE AGGREGATE closed.fold(bool) (SFUNC = closed.step, STYPE = bool);
 CREATE FUNCTION closed.audit() RETURNS trigger LANGUAGE plpgsql AS $$
 DECLARE
   latest closed.audit.id%TYPE;
 BEGIN
   CALL closed.record(TG_ARGV[0]);
+  EXECUTE format('SELECT FROM closed.audit WHERE event = %L', TG_ARGV[0]);
+  ASSERT (SELECT closed.fold('calm'::closed.mood::bool ### true)) AND who() = 'guest';
+  ASSERT EXISTS (SELECT FROM information_schema.columns WHERE table_name = TG_TABLE_NAME);
+  ASSERT has_table_privilege(TG_RELID, 'INSERT');
   latest := currval('closed.audit_id_seq');
   REFRESH MATERIALIZED VIEW closed.total;
   RETURN NULL;
 END $$;
-CREATE TRIGGER audit AFTER INSERT ON closed.orders FOR EACH ROW WHEN (peek())
+CREATE FUNCTION closed.is_audited() RETURNS bool SECURITY DEFINER RETURN peek();
+CREATE TRIGGER audit AFTER INSERT ON closed.orders FOR EACH ROW WHEN (closed.is_audited())
   EXECUTE FUNCTION closed.audit('immediate');
 CREATE CONSTRAINT TRIGGER late AFTER INSERT ON closed.orders INITIALLY DEFERRED FOR EACH ROW
   EXECUTE FUNCTION closed.audit('deferred');
 CREATE TRIGGER log AFTER INSERT ON closed.orders EXECUTE FUNCTION log();
 REVOKE ALL ON ALL ROUTINES IN SCHEMA closed FROM PUBLIC;
+GRANT EXECUTE ON FUNCTION closed.is_audited TO PUBLIC;
 
 CREATE TABLE promoting (id int);
 CREATE FUNCTION promote() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN ALTER ROLE guest SUPERUSER; RETURN NULL; END';
