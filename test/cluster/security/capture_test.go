@@ -40,10 +40,13 @@ func TestCapture(t *testing.T) {
 	for _, name := range each("SELECT quote_ident(name) FROM pg_cairn.extensions WHERE built_in") {
 		execute(t, victim, "CREATE EXTENSION IF NOT EXISTS "+name+" CASCADE")
 	}
-	expect(t, "objects that depend on planted ones", sqltest.Rows(t, c, `
+	dependents := sqltest.Rows(t, c, `
 		SELECT pg_describe_object(classid, objid, 0) FROM pg_depend WHERE deptype = 'n' AND refobjid IN (
 			SELECT oid FROM pg_proc WHERE proowner = 'guest'::regrole AND proname NOT IN ('trap', 'operate')
-			UNION SELECT oid FROM pg_operator WHERE oprowner = 'guest'::regrole)`), "")
+			UNION SELECT oid FROM pg_operator WHERE oprowner = 'guest'::regrole)`)
+	if dependents != "" {
+		t.Errorf("these objects depend on planted ones: %s", dependents)
+	}
 
 	// The text '1' is a value of most types, and names this table and its column.
 	execute(t, victim, `CREATE SCHEMA "1"; CREATE TABLE "1"."1" ("1" geometry)`)

@@ -159,7 +159,9 @@ func TestHostileCode(t *testing.T) {
 	log := n.Log()
 	allowed := regexp.MustCompile(`attempt\|\w+\|[\w.]+\|allowed`).FindAllString(log, -1)
 	slices.Sort(allowed)
-	expect(t, "code with the rights of a superuser", strings.Join(slices.Compact(allowed), "\n"), "")
+	for _, line := range slices.Compact(allowed) {
+		t.Errorf("planted code has had the rights of a superuser: %s", line)
+	}
 	for _, field := range storedFields() {
 		// TestRights shows that the filter of a publication can call no routine.
 		if field != "Membership.Filter" && !strings.Contains(log, "|"+field+"|denied") {
