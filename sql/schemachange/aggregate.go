@@ -152,7 +152,7 @@ func (d *aggregateDefinition) setMode(
 		return nil, nil, err
 	}
 	m.Transition = transition.OID
-	if !transition.CalledOnNull && m.Initial == nil && (len(args) < 2 || !bind.PassesUnchanged(args[1], state) ||
+	if !transition.CalledOnNull && m.Initial == nil && (len(args) < 2 || !types.PassesUnchanged(args[1], state) ||
 		state.IsPolymorphic() && state.OID != args[1].OID) {
 		return nil, nil, invalidDefinition("must not omit initial value when transition function is strict and " +
 			"transition type is not compatible with input type")
@@ -250,7 +250,7 @@ func (d *aggregateDefinition) function(
 		return nil, nil, pgerror.Newf(pgerror.DatatypeMismatch, "function %s returns a set", signatureOf(name, args))
 	}
 	for i, t := range o.Args {
-		if !bind.PassesUnchanged(args[i], t) {
+		if !types.PassesUnchanged(args[i], t) {
 			return nil, nil, pgerror.Newf(pgerror.DatatypeMismatch, "function %s requires run-time type coercion",
 				signatureOf(name, o.Args))
 		}

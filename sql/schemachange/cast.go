@@ -8,7 +8,6 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/planner/bind"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -152,13 +151,13 @@ func (env *Env) castFunction(ctx context.Context, s *parser.CreateCast, from, to
 		return 0, err
 	case len(args) < 1 || len(args) > 3:
 		return 0, invalidObject("cast function must take one to three arguments")
-	case !bind.PassesUnchanged(from, args[0]):
+	case !types.PassesUnchanged(from, args[0]):
 		return 0, invalidObject("argument of cast function must match or be binary-coercible from source data type")
 	case len(args) > 1 && args[1].DeclaredOID() != types.Int4OID:
 		return 0, invalidObject("second argument of cast function must be type integer")
 	case len(args) > 2 && args[2].DeclaredOID() != types.BooleanOID:
 		return 0, invalidObject("third argument of cast function must be type boolean")
-	case !bind.PassesUnchanged(o.Return, to):
+	case !types.PassesUnchanged(o.Return, to):
 		return 0, invalidObject(
 			"return data type of cast function must match or be binary-coercible to target data type")
 	case o.Kind == types.SetFunction:

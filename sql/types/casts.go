@@ -152,6 +152,15 @@ type castKey struct {
 
 var castCache cache[castKey, *BoundCast]
 
+// PassesUnchanged reports whether a value of type from is a valid argument for a parameter of type to as it is.
+func PassesUnchanged(from, to *T) bool {
+	if to.OID == AnyOID || to.IsPolymorphic() || from.DeclaredOID() == to.DeclaredOID() {
+		return true
+	}
+	cast, ok := FindCast(from, to, ImplicitCast)
+	return ok && cast.Relabel && to.DeclaredOID() == to.OID
+}
+
 // FindCast returns the cast from one type to another in a context, including the coercion to the target's modifiers. It
 // returns false if there is none. The cast from Unknown is the target's input function. FindCast is safe for concurrent
 // use.

@@ -139,10 +139,14 @@ func (t *T) Unpack(row *Tuple) ([]Datum, error) {
 		}
 		return nil, mismatch("Returned row contains %d %s, but query expects %d.", n, noun, len(t.Fields))
 	}
+	if t.OID != RecordOID {
+		return row.Elems, nil
+	}
 	for i, f := range t.Fields {
 		got, want := row.Types[i], f.Type.DeclaredOID()
 		isLiteral := got.OID == UnknownOID && want == TextOID
-		if t.OID == RecordOID && got.DeclaredOID() != want && !isLiteral {
+		if got.DeclaredOID() != want && !isLiteral &&
+			(f.Type.Typmod >= 0 || f.Type.IsPseudo() || !PassesUnchanged(got, f.Type)) {
 			return nil, mismatch("Returned type %s at ordinal position %d, but query expects %s.",
 				got.SignatureName(), i+1, f.Type.SignatureName())
 		}

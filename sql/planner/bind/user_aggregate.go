@@ -41,15 +41,6 @@ func (b *binder) supportFunction(oid types.OID, args []*types.T, role, chooser s
 	return sponsoredBy(b.authorWithin(chooser), bound), nil
 }
 
-// PassesUnchanged reports whether a value of type from is a valid argument for a parameter of type to as it is.
-func PassesUnchanged(from, to *types.T) bool {
-	if to.OID == types.AnyOID || to.IsPolymorphic() || from.DeclaredOID() == to.DeclaredOID() {
-		return true
-	}
-	cast, ok := types.FindCast(from, to, types.ImplicitCast)
-	return ok && cast.Relabel && to.DeclaredOID() == to.OID
-}
-
 // linkInternal makes a call of a function in the language "internal" or "c" run the built-in function that it stands
 // for.
 func linkInternal(f *catalog.Function, bound *types.Bound) error {
@@ -92,7 +83,7 @@ func (b *binder) userAggregate(
 		return nil, err
 	}
 	// ALTER FUNCTION may have made the function strict, so that the first input becomes the state.
-	if !u.Transition.CalledOnNull && u.Initial == nil && len(args) > 1 && !PassesUnchanged(args[1], u.State) {
+	if !u.Transition.CalledOnNull && u.Initial == nil && len(args) > 1 && !types.PassesUnchanged(args[1], u.State) {
 		return nil, pgerror.Newf(pgerror.InvalidFunctionDefinition,
 			"aggregate %s needs to have compatible input type and transition type", f.Name)
 	}
