@@ -93,7 +93,7 @@ func (a *auditLog) recordDenial(e *pgerror.Error) {
 // AuditAccess implements catalog.SessionState.
 func (s *Session) AuditAccess(t *catalog.Table, kind catalog.Access) error {
 	if kind == catalog.StatisticsAccess {
-		for _, member := range s.server.config.Catalog.AuditedMembers(t) {
+		for _, member := range s.server.config.Catalog.AuditedMembers(t, kind) {
 			if err := s.audit.recordAccess(member, kind, false); err != nil {
 				return err
 			}
@@ -107,7 +107,7 @@ func (s *Session) AuditAccess(t *catalog.Table, kind catalog.Access) error {
 func (a *auditLog) recordAccess(t *catalog.Table, kind catalog.Access, historical bool) error {
 	s := a.session
 	schema := s.server.config.Catalog
-	if !max(t.AuditLevel(), schema.AuditLevel(t.ID)).Includes(kind) && (!historical || schema.Table(t.ID) != nil) {
+	if !schema.Audits(t, kind) && (!historical || schema.Table(t.ID) != nil) {
 		return nil
 	}
 	key := tableAccess{t.ID, kind, s.CurrentUser()}

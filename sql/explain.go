@@ -169,7 +169,7 @@ func (s *Session) runExplain(
 		return err
 	}
 	options.Planning, options.PlanBytes = time.Since(began), c.plan.Bytes
-	for _, t := range c.tables { // The estimates reveal common values.
+	for _, t := range append(estimatedTables(c.plan), c.tables...) { // The estimates reveal common values.
 		if err := s.AuditAccess(t, catalog.StatisticsAccess); err != nil {
 			return err
 		}

@@ -154,14 +154,21 @@ func (o *observer) planText(p *plan.Plan) string {
 
 // estimatesAuditedRows reports whether the estimates of a plan may reveal rows whose reads must leave a record.
 func (o *observer) estimatesAuditedRows(p *plan.Plan) bool {
+	return slices.ContainsFunc(estimatedTables(p), func(t *catalog.Table) bool {
+		return o.session.server.config.Catalog.AuditedMembers(t, catalog.StatisticsAccess) != nil
+	})
+}
+
+// estimatedTables returns the tables whose columns a plan uses, including those of earlier times.
+func estimatedTables(p *plan.Plan) (tables []*catalog.Table) {
 	seen := map[*catalog.Table]bool{}
 	for _, step := range p.Statements() {
 		for _, m := range step.Metadata {
-			if m.Source != nil && !seen[m.Source] && o.session.server.config.Catalog.AuditedMembers(m.Source) != nil {
-				return true
+			if m.Source != nil && !seen[m.Source] {
+				seen[m.Source] = true
+				tables = append(tables, m.Source)
 			}
-			seen[m.Source] = true
 		}
 	}
-	return false
+	return tables
 }

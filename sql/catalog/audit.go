@@ -75,18 +75,22 @@ func (m *Manager) NameOf(id ID) string {
 	return d.Head().Name
 }
 
-// AuditLevel returns the level of the newest version of a table, or AuditNone if there is no such table.
-func (m *Manager) AuditLevel(table ID) AuditLevel {
-	return m.Table(table).AuditLevel()
+// Audits reports whether a kind of access is recorded according to a version of a table or to its newest one.
+func (m *Manager) Audits(t *Table, kind Access) bool {
+	return t.audits(kind) || m.Table(t.ID).audits(kind)
 }
 
-// AuditedMembers returns those among a table and its descendants whose reads are audited. The statistics of a parent,
-// and the estimates for it, reveal the rows of all of them.
-func (m *Manager) AuditedMembers(t *Table) (audited []*Table) {
+func (t *Table) audits(kind Access) bool {
+	return t != nil && (t.AuditLevel().Includes(kind) || (kind == StatisticsAccess && t.HadAuditedChild))
+}
+
+// AuditedMembers returns those among a table and its descendants that audit a kind of access. The statistics of a
+// parent, and the estimates for it, reveal the rows of all of them.
+func (m *Manager) AuditedMembers(t *Table, kind Access) (audited []*Table) {
 	seen := map[ID]bool{}
 	for pending := []*Table{t}; len(pending) > 0; pending = pending[1:] {
 		member := pending[0]
-		if max(member.AuditLevel(), m.AuditLevel(member.ID)).Includes(StatisticsAccess) {
+		if m.Audits(member, kind) {
 			audited = append(audited, member)
 		}
 		for _, id := range member.Children {
@@ -128,7 +132,7 @@ func (m *Manager) LastAuditLevel(
 // the time of the copy.
 func (x *Transaction) keepAuditLevels(ctx context.Context, c *DatabaseCopy) error {
 	o := c.Original
-	successors, err := x.manager.successorsOf(ctx, o)
+	family, err := x.manager.copyTreeOf(ctx, o)
 	if err != nil {
 		return err
 	}
@@ -142,26 +146,41 @@ func (x *Transaction) keepAuditLevels(ctx context.Context, c *DatabaseCopy) erro
 		if err != nil {
 			return err
 		}
-		for pending := slices.Clone(successors[original]); len(pending) > 0; pending = pending[1:] {
-			level = max(level, pending[0].AuditLevel())
-			pending = append(pending, successors[pending[0].ID]...)
-		}
-		t.SetAuditLevel(max(level, t.AuditLevel()))
+		t.SetAuditLevel(max(level, t.AuditLevel(), family.highestLevel(original, o.present)))
 		t.CopyOf = uint32(original)
 	}
 	return nil
 }
 
-// successorsOf returns the last versions of all copied tables by the IDs of their originals, if o has been dropped. A
-// copy has then taken its place, and is the only one whose level a superuser can still raise.
-func (m *Manager) successorsOf(ctx context.Context, o *Original) (map[ID][]*Table, error) {
-	if o.present.Get(o.Database.ID) != nil {
-		return nil, nil
+// A copyTree links the last versions of copied tables with the IDs of their originals.
+type copyTree struct {
+	copies   map[ID][]*Table
+	original map[ID]ID
+}
+
+// highestLevel returns the highest level among the copies, direct or not, of a table and of its dropped originals.
+func (tree copyTree) highestLevel(id ID, present Image) (level AuditLevel) {
+	for tree.original[id] != 0 && present.Get(tree.original[id]) == nil {
+		id = tree.original[id]
 	}
-	copies := map[ID][]*Table{}
+	for pending := slices.Clone(tree.copies[id]); len(pending) > 0; pending = pending[1:] {
+		level = max(level, pending[0].AuditLevel())
+		pending = append(pending, tree.copies[pending[0].ID]...)
+	}
+	return level
+}
+
+// copyTreeOf returns an empty tree unless o has been dropped. A copy may then have taken its place, and is the only one
+// whose level a superuser can still raise.
+func (m *Manager) copyTreeOf(ctx context.Context, o *Original) (copyTree, error) {
+	tree := copyTree{map[ID][]*Table{}, map[ID]ID{}}
+	if o.present.Get(o.Database.ID) != nil {
+		return tree, nil
+	}
 	add := func(d Descriptor) {
 		if t, ok := d.(*Table); ok && t.CopyOf != 0 {
-			copies[ID(t.CopyOf)] = append(copies[ID(t.CopyOf)], t)
+			tree.original[t.ID] = ID(t.CopyOf)
+			tree.copies[ID(t.CopyOf)] = append(tree.copies[ID(t.CopyOf)], t)
 		}
 	}
 	for _, d := range o.present.All() {
@@ -171,7 +190,23 @@ func (m *Manager) successorsOf(ctx context.Context, o *Original) (map[ID][]*Tabl
 		add(last)
 		return nil
 	})
-	return copies, err
+	return tree, err
+}
+
+// hadAuditedChild returns HadAuditedChild for a new version of a table. replaced is the previous one, or nil.
+func (m *Manager) hadAuditedChild(t *Table, replaced Descriptor) bool {
+	old, ok := replaced.(*Table)
+	if !ok || t.HadAuditedChild {
+		return t.HadAuditedChild
+	}
+	kept := slices.Sorted(slices.Values(t.Children))
+	return old.HadAuditedChild || slices.ContainsFunc(old.Children, func(id ID) bool {
+		if _, stays := slices.BinarySearch(kept, id); stays {
+			return false
+		}
+		child := m.Table(id)
+		return child != nil && m.AuditedMembers(child, StatisticsAccess) != nil
+	})
 }
 
 // checkAuditLevel returns error 42501 if t would be audited less than the version that it replaces, which may be nil,

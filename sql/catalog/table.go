@@ -363,6 +363,8 @@ type Table struct {
 	// CopyOf is the ID of the original if the table was copied with its database. It does not have the type ID, because
 	// it is no reference: the original may be gone.
 	CopyOf uint32 `json:"copyOf,omitempty"`
+	// HadAuditedChild is set if the statistics may hold values of an audited table that is no longer a descendant.
+	HadAuditedChild bool `json:"hadAuditedChild,omitempty"`
 
 	// Reindexing is set while REINDEX CONCURRENTLY waits for the users of a table that has no secondary index.
 	Reindexing bool `json:"reindexing,omitempty"`

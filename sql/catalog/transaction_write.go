@@ -259,6 +259,7 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 	d = Clone(d)
 	if t, ok := d.(*Table); ok {
 		t.removeSnapshotMarks()
+		t.HadAuditedChild = x.manager.hadAuditedChild(t, old)
 	}
 	h := d.Head()
 	h.Fence = fence

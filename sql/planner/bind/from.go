@@ -440,6 +440,8 @@ func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 		barrier := b.viewBarrier(q.node, firstUse)
 		barrier.InFrom = true
 		q.node = barrier
+	} else if !exposesAllRows(q.node) {
+		b.hideStatistics(firstUse)
 	}
 	for i := range q.columns {
 		if i < len(v.Columns) {

@@ -30,7 +30,7 @@ type relationUse struct {
 	base         []*catalog.Column
 	// security is set if row-level security applies.
 	security *rowSecurity
-	// behindBarrier is set if the security barrier of a view may hide some of the rows.
+	// behindBarrier is set if a view keeps the user's conditions from some of the rows.
 	behindBarrier bool
 }
 

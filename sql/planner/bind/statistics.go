@@ -1,16 +1,33 @@
 package bind
 
 import (
+	"slices"
+
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
 )
 
 // viewBarrier puts a security barrier above the rows of a view, whose query has made the uses from position first on.
 func (b *binder) viewBarrier(rows plan.Node, first int) *plan.Limit {
-	for _, u := range b.uses[first:] {
+	b.hideStatistics(first)
+	return plan.NewBarrier(rows)
+}
+
+func (b *binder) hideStatistics(firstUse int) {
+	for _, u := range b.uses[firstUse:] {
 		u.behindBarrier = true
 	}
-	return plan.NewBarrier(rows)
+}
+
+// exposesAllRows reports whether the conditions on a view may be applied to all rows of its tables. That is not so if
+// it groups, ranks or limits them, or has any kind of node that this function does not know.
+func exposesAllRows(n plan.Node) bool {
+	switch n.(type) {
+	case *plan.Scan, *plan.VirtualScan, *plan.FunctionScan, *plan.Values, *plan.Filter, *plan.Project, *plan.Join,
+		*plan.Sort:
+		return !slices.ContainsFunc(n.Inputs(), func(input plan.Node) bool { return !exposesAllRows(input) })
+	}
+	return false
 }
 
 // markReadableColumns sets plan.ColumnMetadata.Readable for the columns whose values all uses of their table may see.
@@ -46,8 +63,8 @@ func (b *binder) markReadableColumns() error {
 	return nil
 }
 
-// rightsToStatistics returns the rights that apply to the statistics of a table. An ordinary view lends those of its
-// owner, because it does not keep the user's conditions from any row either.
+// rightsToStatistics returns the rights that apply to the statistics of a table. A view lends those of its
+// owner if it does not keep the user's conditions from any row either.
 func (b *binder) rightsToStatistics(u *relationUse) (*catalog.Rights, error) {
 	role := u.role
 	if u.behindBarrier {

@@ -425,6 +425,9 @@ func (o *optimizer) columnSelectivity(r *restriction) float64 {
 		return known.NullShare
 	case r.null:
 		return nullSelectivity
+	case !r.listed && known == nil && o.columnStatistics(r.column, countValues) != nil:
+		// The histogram is withheld. Using an index for a wide range costs less than not using it for a narrow one.
+		return narrowSelectivity
 	case !r.listed && r.prefix:
 		return math.Max(minPrefixSelectivity, o.rangeSelectivity(known, r.low, r.high))
 	case !r.listed:

@@ -1,6 +1,7 @@
 package opt
 
 import (
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/statistics"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -49,6 +50,8 @@ func (o *optimizer) columnStatistics(id plan.ColumnID, use valueUse) *statistics
 	switch {
 	case c == nil || c.Type.OID != m.Type.OID || use > max(allowed, equateValues):
 		return nil
+	case use == evaluateValues && o.auditStatistics(m.Table) != nil:
+		return nil
 	case allowed == countValues:
 		return &statistics.Column{ID: c.ID, Type: m.Type, NullShare: c.NullShare, Distinct: c.Distinct}
 	case !c.Type.CollatesLike(m.Type): // The histogram is in the column's order, whose collation is not stored with it.
@@ -57,6 +60,15 @@ func (o *optimizer) columnStatistics(id plan.ColumnID, use valueUse) *statistics
 		return &collated
 	}
 	return c
+}
+
+// auditStatistics records that the user's expression is applied to the values of a table. Its notices or its duration
+// can reveal them even if the plan is neither shown nor run.
+func (o *optimizer) auditStatistics(table catalog.ID) error {
+	if session, ok := o.logical.Types.Session().(catalog.SessionState); ok {
+		return session.AuditAccess(o.logical.Tables[table], catalog.StatisticsAccess)
+	}
+	return nil
 }
 
 // use returns what the estimate for a restriction does with the column's values.

@@ -135,13 +135,20 @@ func TestDroppedOriginalIsAuditedLikeItsSuccessor(t *testing.T) {
 	outside := r.connect(t, keeper, "postgres")
 	r.run(t, outside, "CREATE DATABASE shop")
 	r.visit(t, keeper, "shop", "CREATE TABLE pay (id int)")
-	before := "'" + sqltest.Rows(t, outside, "SELECT now()") + "'"
-	bringBack := "SELECT * FROM cairn.flashback(" + before + ", database => 'shop')"
-	r.run(t, outside, "DROP DATABASE shop", bringBack, "CREATE DATABASE heir TEMPLATE shop", "DROP DATABASE shop")
+	var returns []string // These bring back the original and its first copy.
+	for range 2 {
+		now := sqltest.Rows(t, outside, "SELECT now()")
+		returns = append(returns, "SELECT * FROM cairn.flashback('"+now+"', database => 'shop')")
+		r.run(t, outside, "DROP DATABASE shop", returns[0])
+	}
+	r.run(t, outside, "CREATE DATABASE heir TEMPLATE shop")
 	r.visit(t, "postgres", "heir", "ALTER TABLE pay SET (audit = 'all')")
-	r.run(t, outside, "DROP DATABASE heir", bringBack)
-	options := r.visit(t, keeper, "shop", "SELECT reloptions FROM pg_class WHERE relname = 'pay'")
-	expect(t, "the parameters", options, "audit=all")
+	r.run(t, outside, "DROP DATABASE heir")
+	for _, bringBack := range slices.Backward(returns) {
+		r.run(t, outside, "DROP DATABASE shop", bringBack)
+		options := r.visit(t, keeper, "shop", "SELECT reloptions FROM pg_class WHERE relname = 'pay'")
+		expect(t, "the parameters", options, "audit=all")
+	}
 }
 
 // visit returns the rows of some statements, and leaves no session behind in their database.
@@ -172,7 +179,8 @@ func TestAuditOfPreparedTransactions(t *testing.T) {
 
 const auditProbes = `TABLE teams -> nothing
 	EXECUTE early -> read pay
-	SELECT * FROM shown WHERE id <> 4111111111111111 AND tags @> '{secret}' -> read pay
+	SELECT * FROM shown WHERE id <> 4111111111111111 AND tags @> '{secret}' -> read pay, statistics pay
+	DECLARE unused CURSOR WITH HOLD FOR SELECT FROM pay WHERE id % 2 = 0; ROLLBACK -> statistics pay
 	SELECT count(*) FROM pay -> read pay
 	SET LOCAL enable_hashjoin = off; SELECT tags FROM (VALUES (1), (2)) v (id) JOIN pay USING (id) -> read pay
 	SET LOCAL debug_parallel_query = on; SELECT count(tags) FROM teams t JOIN pay ON t.id = team + 0 -> read pay
@@ -197,7 +205,8 @@ const auditProbes = `TABLE teams -> nothing
 	CREATE TABLE top (LIKE pay) PARTITION BY LIST (id); ALTER TABLE top ATTACH PARTITION pay DEFAULT -> read pay
 	ANALYZE top -> read pay
 	SELECT * FROM pg_stats WHERE tablename = 'top' -> statistics pay
-	ALTER TABLE top DETACH PARTITION pay; DROP TABLE top -> nothing
+	ALTER TABLE top DETACH PARTITION pay -> nothing
+	SELECT * FROM pg_stats WHERE tablename = 'top'; DROP TABLE top -> statistics top
 	SELECT * FROM cairn.check('pay') -> read pay
 	CREATE INDEX ON pay ((id + 1)) -> read pay
 	TABLE pay FOR SYSTEM_TIME AS OF BEFORE -> read pay
@@ -205,6 +214,7 @@ const auditProbes = `TABLE teams -> nothing
 	SELECT cairn.create_branch('copy', 'shop', BEFORE) -> read pay
 	INSERT INTO claims VALUES (1) -> read pay
 	INSERT INTO pay VALUES (1) ON CONFLICT (id) DO UPDATE SET team = 1 WHERE false -> read pay, write pay
+	EXPLAIN TABLE pay FOR SYSTEM_TIME AS OF BEFORE -> statistics pay
 	EXPLAIN TABLE shown -> statistics pay
 	MERGE INTO pay USING claims c ON c.id = pay.id WHEN MATCHED THEN UPDATE SET tags = NULL -> read pay, write pay
 	VACUUM pay -> read pay

@@ -26,6 +26,7 @@ func TestForgedValues(t *testing.T) {
 		"CREATE AGGREGATE adopt(text) (sfunc = keep, stype = pg_node_tree); ALTER FUNCTION keep STRICT",
 		"CREATE TABLE source (a int DEFAULT 1)",
 		"CREATE TABLE kept AS SELECT adbin, ROW(adbin)::holder AS h FROM pg_attrdef, generate_series(1, 9)",
+		"SELECT * FROM unnest(ARRAY[ROW('a'::varchar)]) t(a text)",
 		"ANALYZE kept", "SELECT pg_get_expr((h).tree, 0) FROM kept WHERE h IS NOT NULL AND adbin <> ''")
 	expect(pgerror.FeatureNotSupported,
 		"SELECT 'x'::pg_node_tree", "SELECT 'x'::text::tree", "SELECT '{x}'::tree[]", "SELECT '(x)'::holder",

@@ -41,7 +41,8 @@ const hidingSchema = `CREATE TABLE secured AS TABLE plain; CREATE INDEX ON secur
 	ALTER TABLE parent ENABLE ROW LEVEL SECURITY; CREATE POLICY own ON parent USING (n <> pg_backend_pid());
 	CREATE VIEW lent AS TABLE plain; CREATE VIEW barrier WITH (security_barrier) AS SELECT * FROM lent WHERE n > 1;
 	CREATE VIEW nested AS TABLE barrier; CREATE VIEW invoked WITH (security_invoker) AS TABLE secured;
-	GRANT ALL ON secured, whole, parent, lent, barrier, nested, invoked TO keeper; ANALYZE`
+	CREATE VIEW first AS SELECT DISTINCT ON (n / 2) * FROM plain; CREATE VIEW few AS TABLE plain LIMIT 100;
+	GRANT ALL ON secured, whole, parent, lent, barrier, nested, invoked, first, few TO keeper`
 
 // TestEstimatesIgnoreHiddenValues applies each operator to two tables that differ only in which of two values is the
 // common one. The estimates may differ only if the role can read the rows, or if the operator is leakproof.
@@ -72,7 +73,7 @@ func TestEstimatesIgnoreHiddenValues(t *testing.T) {
 		r.run(t, root, "CREATE SCHEMA AUTHORIZATION keeper; ALTER SCHEMA keeper RENAME TO "+schema,
 			"SET search_path = "+schema+", public",
 			"CREATE TABLE plain AS SELECT "+strings.ReplaceAll(columns, "$few", few)+" FROM generate_series(1, 200) n",
-			hidingSchema)
+			hidingSchema, "ANALYZE") // In one transaction with the inserts, their rows would be counted again.
 	}
 	c := r.connect(t, keeper, "postgres")
 	revealing := 0
@@ -80,7 +81,7 @@ func TestEstimatesIgnoreHiddenValues(t *testing.T) {
 		for _, statement := range []string{
 			"SELECT FROM $.secured", "SELECT FROM $.whole", "SELECT FROM $.parent", "SELECT FROM $.barrier",
 			"SELECT FROM $.nested", "SELECT FROM $.invoked", "DELETE FROM $.barrier", "UPDATE $.secured SET n = 1",
-			"WITH w AS MATERIALIZED (TABLE $.secured) SELECT FROM w",
+			"WITH w AS MATERIALIZED (TABLE $.secured) SELECT FROM w", "SELECT FROM $.first", "SELECT FROM $.few",
 		} {
 			if estimatesDiffer(t, c, statement+" WHERE "+condition) {
 				t.Errorf("the estimates reveal values: %s WHERE %s", statement, condition)
@@ -93,6 +94,8 @@ func TestEstimatesIgnoreHiddenValues(t *testing.T) {
 	if revealing < len(conditions)/3 {
 		t.Errorf("only %d of %d conditions use the statistics of readable rows", revealing, len(conditions))
 	}
+	plan := sqltest.Rows(t, c, "EXPLAIN SELECT FROM one.secured WHERE c_text > 'x'")
+	expect(t, "the estimate for a hidden range", plan, "rows=1 ")
 	for _, condition := range []string{"c_text = 'pear'", "c_text <> 'pear'", "c_int4 = 1", "c_date > '2020-06-01'"} {
 		if !estimatesDiffer(t, c, "SELECT FROM $.secured WHERE "+condition) {
 			t.Errorf("%s does not use statistics under row security", condition)
