@@ -42,6 +42,10 @@ type authority struct {
 	steered bool
 	// guardsNames is set if the routines of users get catalog.OwnerSeal, as they always do in a job.
 	guardsNames bool
+	// ownPath is their catalog.Seal.OwnPath.
+	ownPath bool
+	// likeJob is set if the rules of job_rights.go apply outside a job.
+	likeJob bool
 	// seal limits what the names in the running SQL can mean.
 	seal catalog.Seal
 }
@@ -178,6 +182,7 @@ func (s *Session) validateAs(ctx context.Context, owner string) (restore func(),
 	}
 	path = slices.DeleteFunc(path, func(part string) bool { return strings.Trim(part, `" `) == "" })
 	s.settings.put(settings.Builtin("search_path"), strings.Join(path, ", "), true)
+	s.frame.ownPath = true
 	s.guardNames()
 	return restore, nil
 }
@@ -218,7 +223,7 @@ func (s *Session) usersSeal(author string) catalog.Seal {
 	case s.frame.seal.Level == catalog.PackageSeal:
 		return s.frame.seal
 	case s.frame.guardsNames, s.request.forJob:
-		return catalog.Seal{Level: catalog.OwnerSeal, Author: author}
+		return catalog.Seal{Level: catalog.OwnerSeal, Author: author, OwnPath: s.frame.ownPath}
 	}
 	return catalog.Seal{}
 }

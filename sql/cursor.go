@@ -46,7 +46,8 @@ type cursor struct {
 	view    txn.View
 	changed []catalog.RowChanges
 	// asOpener, if set, encloses the computation of each row. See Session.keepRestriction.
-	asOpener func() (restore func())
+	asOpener  func() (restore func())
+	sponsored bool // see Session.checkCursorUse
 }
 
 // retention says whether a cursor retains the rows that it has read, so that it can return to them.
@@ -115,7 +116,7 @@ func (ps *portalSet) openCursor(
 	portal := ps.create(n.Name, q, parameters, nil)
 	noScroll := n.NoScroll || !n.Scroll && !c.plan.ReadOnly // A cursor that locks rows cannot move backward.
 	portal.cursor = &cursor{declared: true, hold: n.Hold, binary: n.Binary, noScroll: noScroll, newRows: s.newRowList}
-	portal.cursor.asOpener = s.keepRestriction()
+	portal.cursor.asOpener, portal.cursor.sponsored = s.keepRestriction(), s.frame.sponsor() != ""
 	portal.created = s.activity.queryStart
 	switch {
 	case n.Scroll || n.Hold:
@@ -391,6 +392,9 @@ func (ps *portalSet) findCursor(ctx context.Context, name string) (*portal, erro
 	if p == nil {
 		return nil, pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", name)
 	}
+	if err := ps.session.checkCursorUse(p); err != nil {
+		return nil, err
+	}
 	return p, ps.makeCursor(ctx, p)
 }
 
@@ -568,7 +572,9 @@ func (ps *portalSet) runCursor(ctx context.Context, p *portal, limit int64) (sus
 // runCloseCursor runs CLOSE.
 func (ps *portalSet) runCloseCursor(n *parser.CloseCursor) (string, error) {
 	if n.Name == "" {
-		ps.closeIf(func(p *portal) bool { return !p.running && (p.cursor == nil || !p.cursor.pinned) })
+		ps.closeIf(func(p *portal) bool {
+			return !p.running && (p.cursor == nil || !p.cursor.pinned) && ps.session.checkCursorUse(p) == nil
+		})
 		return "CLOSE CURSOR ALL", nil
 	}
 	p := ps.byName[n.Name]
@@ -580,6 +586,9 @@ func (ps *portalSet) runCloseCursor(n *parser.CloseCursor) (string, error) {
 	}
 	if p.running {
 		return "", pgerror.Newf(pgerror.InvalidCursorState, "cannot drop active portal \"%s\"", n.Name)
+	}
+	if err := ps.session.checkCursorUse(p); err != nil {
+		return "", err
 	}
 	ps.close(p)
 	return "CLOSE CURSOR", nil

@@ -24,7 +24,7 @@ var _ bind.JobSession = (*sessionFunctions)(nil)
 func (s *Session) assume(role string) {
 	a := &s.frame.authority
 	a.acting, a.barred, a.inBuiltInDefiner = role, false, false
-	if role == catalog.JobRole || (s.request.forJob && role != "" && s.functions.IsSuperuser(role)) {
+	if role == catalog.JobRole || (s.functions.InJob() && role != "" && s.functions.IsSuperuser(role)) {
 		a.acting, a.restrictedTo, a.sponsored = catalog.JobRole, role, role != catalog.JobRole
 	}
 	s.settings.applyNames()
@@ -48,7 +48,7 @@ func (s *Session) statementUser() string { return cmp.Or(s.frame.sponsor(), s.Cu
 func (s *Session) callUser() string { return cmp.Or(s.frame.callAuthor, s.CurrentUser()) }
 
 // InJob implements bind.JobSession.
-func (s *sessionFunctions) InJob() bool { return s.request.forJob }
+func (s *sessionFunctions) InJob() bool { return s.request.forJob || s.frame.likeJob }
 
 // IsSuperuser implements bind.JobSession.
 func (s *sessionFunctions) IsSuperuser(role string) bool {
@@ -80,20 +80,32 @@ func (s *Session) enterCode(author, owner string) (leave func()) {
 		return s.actRestricted(cmp.Or(author, catalog.JobRole))
 	case !s.functions.IsSuperuser(owner):
 		return s.actRestricted(cmp.Or(owner, catalog.JobRole))
-	case s.frame.inBuiltInDefiner: // A superuser has extended the routine's work.
-		return s.actAs(s.frame.acting)
+	case s.frame.inBuiltInDefiner: // A superuser has extended the routine's work, which may reach the code of others.
+		leave = s.actAs(s.frame.acting)
+		s.frame.likeJob = true
+		s.assume(s.frame.acting)
+		return leave
 	}
 	return func() {}
 }
 
-// keepRestriction returns a function that returns to the current role, or nil unless rights are being withheld from
+// keepRestriction returns a function that returns to the current role, or nil unless rights may be withheld from
 // that role. A cursor needs it, because the code that fetches its rows may have those rights.
 func (s *Session) keepRestriction() (enter func() (leave func())) {
 	role := s.frame.acting
-	if !(s.request.forJob || s.frame.steered) || role != s.frame.restrictedTo || s.frame.sponsored {
+	if !s.functions.InJob() || s.frame.sponsor() != "" {
 		return nil
 	}
 	return func() func() { return s.actRestricted(role) }
+}
+
+// checkCursorUse returns error 42501 if a cursor has been opened with the rights of a sponsor, and the running SQL
+// lacks them. It could otherwise read the rows, or replace them.
+func (s *Session) checkCursorUse(p *portal) error {
+	if p.cursor == nil || !p.cursor.sponsored || s.functions.IsSuperuser(s.statementUser()) {
+		return nil
+	}
+	return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied for cursor %q", p.name)
 }
 
 // StatementRights implements catalog.SessionState.
@@ -110,7 +122,7 @@ func (a *authority) explainDenial(err error) {
 	e, ok := errors.AsType[*pgerror.Error](err)
 	if ok && e.Code == pgerror.InsufficientPrivilege && e.Hint == "" && a.acting == catalog.JobRole && !a.sponsored {
 		e.Hint = "This code has only the privileges of PUBLIC, because an ordinary role may have chosen it, " +
-			"for example in the condition or the arguments of a trigger. If you trust it, use SECURITY DEFINER."
+			"for example in a trigger from a dump. If you trust that trigger, create it again as a superuser."
 	}
 }
 

@@ -311,7 +311,7 @@ func (st *sessionSettings) planNames() planNames {
 		searchPath: st.current.Get(settings.Builtin("search_path")), temporary: s.visibleTemporary(),
 		disabled: st.current.Disabled, disabledRewrites: st.current.DisabledRewrites,
 		seal: s.frame.seal, restrictedKinds: st.current.RestrictedKinds, sponsor: s.frame.sponsor(),
-		forJob: s.request.forJob, version: st.current.Version, hints: st.current.EnableHints,
+		forJob: s.functions.InJob(), version: st.current.Version, hints: st.current.EnableHints,
 	}
 }
 

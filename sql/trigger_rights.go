@@ -12,9 +12,9 @@ import (
 )
 
 // Any role that has ever had the privilege TRIGGER may have defined a trigger, and neither 0.1.0 nor a dump records
-// which. Where the rights of a superuser are withheld, the SQL in that definition therefore has no author. That is its
-// WHEN condition, and the dynamic SQL into which its arguments may be spliced. The owner of any other table trusts the
-// roles to which it grants TRIGGER, as in PostgreSQL.
+// which. Where the rights of a superuser are withheld, the SQL in that definition therefore has no author unless it is
+// Trusted. That is its WHEN condition, and the dynamic SQL into which its arguments may be spliced. The owner of any
+// other table trusts the roles to which it grants TRIGGER, as in PostgreSQL.
 
 func (r sessionRoles) EnterCondition(
 	ctx context.Context, t *catalog.Table, g *catalog.Trigger,
@@ -28,6 +28,9 @@ func (r sessionRoles) EnterCondition(
 			return nil, false, err
 		}
 		skip = function.builtIn && function.descriptor.MemberOf == t.MemberOf
+	}
+	if g.Trusted {
+		return s.enterCode(t.Owner, t.Owner), skip, nil
 	}
 	return s.enterCode(t.Owner, ""), skip, nil
 }
@@ -47,15 +50,15 @@ func (r sessionRoles) EnterTrigger(ctx context.Context, t *catalog.Table, g *cat
 		return func() {}, nil
 	}
 	steered, end := s.frame.steered, s.Sponsor(t.Owner)
-	s.frame.steered = s.argumentsMaySteer(t, g)
+	s.frame.steered = !g.Trusted && s.argumentsMaySteer(t, g)
 	return func() {
 		s.frame.steered = steered
 		end()
 	}, nil
 }
 
-// plainArgument matches a number or a name, which may be qualified.
-var plainArgument = regexp.MustCompile(`^[\pL\pN_.]*$`)
+// plainArgument matches a number or a name, which may be qualified, or an array of them.
+var plainArgument = regexp.MustCompile(`^[\pL\pN_.{},]*$`)
 
 // argumentsMaySteer reports whether a trigger's arguments can hold SQL, or names that an ordinary role can choose.
 func (s *sessionFunctions) argumentsMaySteer(t *catalog.Table, g *catalog.Trigger) bool {

@@ -352,12 +352,12 @@ func (x *Transaction) cachedType(ctx context.Context, name Name) (*Type, error) 
 	for _, s := range schemas {
 		key := nameKey{scopeOf(s.ID, x.databaseID()), typeNames, name.Object}
 		if t, ok := x.peek(x.named(key)).(*Type); ok && !x.Hides(name, t) {
-			return withCurrentTypes(x, t), nil
+			return withCurrentTypes(x, t), x.CheckChoice(ctx, name, t, nil)
 		}
 		// The name can also be that of one of the relation's indexes.
 		relation := x.named(nameKey{s.ID, relationNames, name.Object})
 		if t := x.rowType(relation); t != nil && t.Name == name.Object && !x.Hides(name, x.peek(relation)) {
-			return t, nil
+			return t, x.CheckChoice(ctx, name, x.peek(relation), nil)
 		}
 	}
 	return nil, err

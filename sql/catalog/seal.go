@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -18,6 +19,8 @@ type Seal struct {
 	Extension ID
 	// Author is the owner of the running routine, or "".
 	Author string
+	// OwnPath is set if the server has chosen the search path, so that any object in it may have been planted.
+	OwnPath bool
 }
 
 // SealLevel says which objects a Seal admits besides the built-in ones.
@@ -26,9 +29,8 @@ type SealLevel uint8
 const (
 	// Unsealed admits all objects.
 	Unsealed SealLevel = iota
-	// OwnerSeal is for the routines of users where the server has chosen their role. It admits the objects of that
-	// role, of Author and of superusers. It admits those of a third role only if no other role has a namesake and none
-	// is built in, so an application can have several owners, but none can take over a name of another.
+	// OwnerSeal is for the routines of users where the server has chosen their role. It hides nothing, because they
+	// must compute what they do in any session, but it makes a lookup fail; see CheckChoice.
 	OwnerSeal
 	// PackageSeal is for a package's script that runs as a superuser, and for the routines that it calls. It admits
 	// the objects of superusers and the members of their extensions.
@@ -51,7 +53,7 @@ func (s Seal) AllowsQuery(r Relation) bool {
 // Hides reports whether the transaction's seal keeps a name from meaning d.
 func (x *Transaction) Hides(name Name, d Descriptor) bool {
 	seal := x.names.Seal
-	if seal.Level == Unsealed || d == nil {
+	if seal.Level == Unsealed || seal.Level == OwnerSeal || d == nil {
 		return false
 	}
 	h := d.Head()
@@ -65,9 +67,6 @@ func (x *Transaction) Hides(name Name, d Descriptor) bool {
 		return name.Schema == ""
 	case seal.Level == BuiltInSeal:
 		return true
-	case seal.Level == OwnerSeal:
-		isTrusted := h.Owner == seal.Author || h.Owner == x.names.User || x.isOfSuperuser(h)
-		return !isTrusted && x.isContested(name, d)
 	}
 	return !x.isOfSuperuser(h)
 }
@@ -80,48 +79,51 @@ func (x *Transaction) isOfSuperuser(h *Header) bool {
 	return x.IsSuperuser(h.Owner) || (isMember && x.IsSuperuser(extension.Owner))
 }
 
-// isContested reports whether a name of d could also mean an object that is built in or has another owner. All schemas
-// count for an unqualified name, because its author may have had another search path in mind.
-func (x *Transaction) isContested(name Name, d Descriptor) bool {
-	if name.Schema != "" && !isOverloadable(d) {
-		return false
+// CheckChoice returns error 42501 if a third role may have taken over a name that means d under an OwnerSeal. That is
+// any role but the current one, the seal's Author and the superusers. hasRival reports whether the name would mean
+// something else without that role's functions or operators. It is nil for a relation or a type.
+func (x *Transaction) CheckChoice(ctx context.Context, name Name, d Descriptor, hasRival func() bool) error {
+	seal := x.names.Seal
+	if seal.Level != OwnerSeal || d == nil {
+		return nil
 	}
-	return x.hasBuiltInNamesake(name, d) || slices.ContainsFunc(x.namesakes(name.Object), func(other Descriptor) bool {
-		return other.Head().Name == name.Object && other.Head().Owner != d.Head().Owner && x.competes(name, d, other)
-	})
+	h := d.Head()
+	if h.ID < FirstUserID || h.Owner == seal.Author || h.Owner == x.names.User || x.isOfSuperuser(h) {
+		return nil
+	}
+	schemas, err := x.schemasFor(ctx, name)
+	if err != nil {
+		return err
+	}
+	isGuessed := seal.OwnPath && name.Schema == ""
+	if !isGuessed && !x.shadows(name, d, schemas) && (hasRival == nil || !hasRival()) {
+		return nil
+	}
+	return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied to use %s of role %q", Describe(d), h.Owner).
+		WithDetail("That role may have created it to take over a name in the routine of another role.").
+		WithHint("If you trust it, give it to the routine's owner, or use a qualified name that means nothing else.")
 }
 
-// competes reports whether a lookup that has found d would also accept a namesake.
-func (x *Transaction) competes(name Name, d, other Descriptor) bool {
-	r, ok := other.(Relation)
-	switch {
-	case !ok, other.Kind().IsSchemaless(), x.IsTemporary(other):
-		return false
-	case name.Schema != "" && r.SchemaOf() != parentOf(d):
-		return false
-	case other.Head().ID < FirstUserID:
-		return !isOverloadable(d) && r.SchemaOf() == PgCatalogSchemaID
-	}
-	return isOverloadable(other) == isOverloadable(d) || other.Kind() == TypeKind // A call can be a cast.
-}
-
-// hasBuiltInNamesake is isContested for the types, functions and operators that have no descriptors.
-func (x *Transaction) hasBuiltInNamesake(name Name, d Descriptor) bool {
-	isInstalled := func(member types.OID) bool {
-		return len(Only[*Extension](x.namesakes(member.Extension().Name))) > 0
-	}
-	if t, ok := types.MemberType(name.Object); ok && isInstalled(t.OID) {
-		return true
-	}
+// shadows reports whether a name of d could also mean a type or a relation in some schemas that has another owner. A
+// call can be a cast to a type.
+func (x *Transaction) shadows(name Name, d Descriptor, schemas []*Schema) bool {
 	_, isType := types.ByName(name.Object)
-	if !isOverloadable(d) {
-		return isType && d.Kind() == TypeKind
+	if t, ok := types.MemberType(name.Object); ok {
+		isType = len(Only[*Extension](x.namesakes(t.OID.Extension().Name))) > 0
 	}
-	if name.Schema == "" && (isType || len(types.Functions(name.Object))+len(types.Operators(name.Object)) > 0) {
+	if isType && name.Schema == "" && (isOverloadable(d) || d.Kind() == TypeKind) {
 		return true
 	}
-	members := slices.Concat(types.MemberFunctions(name.Object), types.MemberOperators(name.Object))
-	return slices.ContainsFunc(members, func(o *types.Overload) bool { return isInstalled(o.OID) })
+	return slices.ContainsFunc(x.namesakes(name.Object), func(other Descriptor) bool {
+		r, ok := other.(Relation)
+		switch {
+		case !ok, isOverloadable(r), r.Kind().IsSchemaless(), isOverloadable(d) && r.Kind() != TypeKind:
+			return false
+		case r.Head().Name != name.Object, r.Head().Owner == d.Head().Owner:
+			return false
+		}
+		return slices.ContainsFunc(schemas, func(s *Schema) bool { return s.ID == r.SchemaOf() })
+	})
 }
 
 // admitted returns those of the namesakes of a routine or an operator that the seal does not hide.
@@ -135,10 +137,10 @@ func (x *Transaction) admitted(name Name) []Descriptor {
 // and routines name the tables of users on which they work.
 func (x *Transaction) getAdmitted(ctx context.Context, name Name, id ID) (Descriptor, error) {
 	d, err := x.get(ctx, id)
-	if name.Schema == "" && x.Hides(name, d) {
+	if err != nil || (name.Schema == "" && x.Hides(name, d)) {
 		return nil, err
 	}
-	return d, err
+	return d, x.CheckChoice(ctx, name, d, nil)
 }
 
 // IsSuperuser reports whether a role is a superuser at present, even in a historical transaction. It does no I/O.

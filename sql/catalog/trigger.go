@@ -24,6 +24,8 @@ type Trigger struct {
 	Arguments []string `json:"arguments,omitempty"`
 	// Borrowed is set if the trigger's creator lacked the privileges of the function's owner.
 	Borrowed bool `json:"borrowed,omitempty"`
+	// Trusted is set if a superuser has created the trigger, other than by restoring a dump.
+	Trusted bool `json:"trusted,omitempty"`
 	// OldTable and NewTable are the names of the transition tables, or empty.
 	OldTable string `json:"oldTable,omitempty"`
 	NewTable string `json:"newTable,omitempty"`

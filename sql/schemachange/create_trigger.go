@@ -208,6 +208,7 @@ func (env *Env) setTriggerFunction(
 ) (err error) {
 	g.Function, err = env.triggerFunction(ctx, s.Function, types.Trigger)
 	if err != nil || env.auth.rights.Superuser() {
+		g.Trusted = !env.session.SkipFunctionBodies // Each dump sets that.
 		return err
 	}
 	_, f, err := catalog.OverloadByOID(ctx, env.catalog, types.OID(g.Function))

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -21,6 +22,8 @@ type JobSession interface {
 	IsSuperuser(role string) bool
 	// Sponsor names the author of the one function call that is made until end is called.
 	Sponsor(author string) (end func())
+	// Transaction returns the session's view of the catalog.
+	Transaction() *catalog.Transaction
 }
 
 // anySuperuser is the author of a job's statement, and of the stored SQL of superusers.
@@ -76,17 +79,75 @@ func withSponsor[Result any](
 	}
 }
 
-// ownerOfDefault returns the role that has chosen the default of a column, which may be that of its domain.
+// ownerOfExpressions returns the role that may have chosen the expressions of a table. It has copies of those of its
+// ancestors.
+func (b *binder) ownerOfExpressions(t *catalog.Table) string {
+	owner := t.Owner
+	if b.job != nil {
+		ancestors, err := catalog.Ancestors(b.ctx, b.c.unlocked(), t)
+		b.Check(err)
+		for _, ancestor := range ancestors {
+			owner = b.lessTrusted(owner, ancestor.Owner)
+		}
+	}
+	return owner
+}
+
+// ownerOfDefault returns the role that has chosen the default of a column, which may be that of one of its domains.
 func (b *binder) ownerOfDefault(t *catalog.Table, c *catalog.Column) string {
-	if c.Default != "" {
-		return t.Owner
+	if c.Default != "" || b.job == nil {
+		return b.ownerOfExpressions(t)
 	}
-	domain, err := b.c.Resolver.RelationByID(b.ctx, catalog.ID(c.Type.Domain))
-	b.Check(err)
-	if domain == nil {
-		return ""
+	owner := anySuperuser
+	for oid := c.Type.Domain; oid != 0; {
+		found, err := b.c.Resolver.RelationByID(b.ctx, catalog.ID(oid))
+		b.Check(err)
+		domain, ok := found.(*catalog.Type)
+		if !ok {
+			return ""
+		}
+		owner, oid = b.lessTrusted(owner, domain.Owner), domain.Base.Domain
 	}
-	return domain.Head().Owner
+	return owner
+}
+
+// lessTrusted returns the author of SQL that either of two roles may have written, or "".
+func (b *binder) lessTrusted(one, other string) string {
+	switch {
+	case one == other, b.job.IsSuperuser(other):
+		return one
+	case b.job.IsSuperuser(one):
+		return other
+	}
+	return ""
+}
+
+// checkChoice is catalog.Transaction.CheckChoice for the function or operator that resolve has chosen among some
+// candidates.
+func (b *binder) checkChoice(
+	name catalog.Name, chosen *types.Bound, candidates []*types.Overload,
+	resolve func([]*types.Overload) (*types.Bound, error),
+) error {
+	if b.c.Seal.Level != catalog.OwnerSeal || b.stored != nil || !chosen.UserDefined {
+		return nil
+	}
+	definitionOf := func(o *types.Overload) catalog.Relation {
+		d, err := b.c.Resolver.RelationByID(b.ctx, catalog.ID(o.OID))
+		b.Check(err)
+		return d
+	}
+	d := definitionOf(chosen.Overload)
+	hasRival := func() bool {
+		_, err := resolve(slices.DeleteFunc(slices.Clone(candidates), func(o *types.Overload) bool {
+			if !o.UserDefined {
+				return false
+			}
+			other := definitionOf(o)
+			return other != nil && other.Head().Owner == d.Head().Owner
+		}))
+		return err == nil || pgerror.Code(err) != pgerror.UndefinedFunction
+	}
+	return b.types.Session().(JobSession).Transaction().CheckChoice(b.ctx, name, d, hasRival)
 }
 
 // ownerOfCast returns anySuperuser if no other role can define a cast, which takes owning one of its types, or else "".

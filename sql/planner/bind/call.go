@@ -307,20 +307,24 @@ func (b *binder) resolveAmong(
 	if err != nil {
 		return nil, err
 	}
-	name := e.Names[len(e.Names)-1]
-	written := name
+	name := catalog.Name{Object: e.Names[len(e.Names)-1]}
+	written := name.Object
 	if inUserSchema(e) {
-		written = e.Names[len(e.Names)-2] + "." + name
+		name.Schema = e.Names[len(e.Names)-2]
+		written = name.Schema + "." + name.Object
 	}
 	r := b.builtInResolution()
 	if !e.BuiltIn && (b.stored == nil || b.calledFunction(e) != 0) {
 		r = b.resolution(typesOfScalars(values)...)
 	}
-	bound, err := r.ResolveAmong(functions, written, typesOfScalars(values), e.ArgumentNames, e.Variadic)
+	resolve := func(candidates []*types.Overload) (*types.Bound, error) {
+		return r.ResolveAmong(candidates, written, typesOfScalars(values), e.ArgumentNames, e.Variadic)
+	}
+	bound, err := resolve(functions)
 	if err != nil {
 		return nil, b.unresolved(err, written, e)
 	}
-	return bound, nil
+	return bound, b.checkChoice(name, bound, functions, resolve)
 }
 
 // unresolved adjusts the error of a failed overload resolution. It shows the function's name as written, and adds a

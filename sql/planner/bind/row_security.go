@@ -43,7 +43,8 @@ func (b *binder) secure(u *relationUse) error {
 		return err
 	}
 	b.dependOnSetting("row_security")
-	if enabled, _ := b.types.Setting("row_security"); enabled == "off" {
+	// No policy has been written for JobRole, so filtering would silently change what a trigger does.
+	if enabled, _ := b.types.Setting("row_security"); enabled == "off" || rights.Name() == catalog.JobRole {
 		e := pgerror.Newf(pgerror.InsufficientPrivilege,
 			"query would be affected by row-level security policy for table %q", t.Name)
 		if rights.Owns(t) {

@@ -91,7 +91,7 @@ func (b *binder) bindTableExpression(
 		stored := b.expand(catalog.StoredSQL(sql.SQL))
 		owner := ""
 		if table != nil {
-			owner = table.Owner
+			owner = b.ownerOfExpressions(table)
 		}
 		defer b.enterStored(stored, b.role, owner)()
 		var err error
@@ -158,12 +158,13 @@ func (b *binder) bindTableExpression(
 func (b *binder) expressionOver(
 	t *catalog.Table, sql catalog.StoredSQL, row []plan.TableColumn, what string,
 ) (plan.Scalar, error) {
-	return b.storedExpression(b.rowScope(t, row, what), sql, t.Owner, nil)
+	return b.storedExpression(b.rowScope(t, row, what), sql, b.ownerOfExpressions(t), nil)
 }
 
 // generatedOver binds the value of a generated column over the columns of row.
 func (b *binder) generatedOver(t *catalog.Table, c *catalog.Column, row []plan.TableColumn) (plan.Scalar, error) {
-	return b.storedExpression(b.rowScope(t, row, "column generation expressions"), c.Generated, t.Owner, c)
+	s := b.rowScope(t, row, "column generation expressions")
+	return b.storedExpression(s, c.Generated, b.ownerOfExpressions(t), c)
 }
 
 func (b *binder) rowScope(t *catalog.Table, row []plan.TableColumn, what string) *scope {

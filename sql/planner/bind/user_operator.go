@@ -64,12 +64,18 @@ func (b *binder) resolveOperator(schema, name string, left, right *types.T) (*ty
 	if !builtIn {
 		written = schema + "." + name
 	}
-	bound, err := b.resolution(left, right).ResolveOperator(defined, builtIn, written, left, right)
+	resolve := func(candidates []*types.Overload) (*types.Bound, error) {
+		return b.resolution(left, right).ResolveOperator(candidates, builtIn, written, left, right)
+	}
+	bound, err := resolve(defined)
 	if pgerror.Code(err) == pgerror.UndefinedFunction && b.refreshed() {
 		return b.resolveOperator(schema, name, left, right)
 	}
 	if err != nil || bound.Routine == nil {
 		return bound, err
+	}
+	if err := b.checkChoice(catalog.Name{Schema: schema, Object: name}, bound, defined, resolve); err != nil {
+		return nil, err
 	}
 	f, err := catalog.DefinitionByOID[*catalog.Operator](b.ctx, b.c.Resolver, bound.OID)
 	if err != nil {

@@ -121,6 +121,15 @@ func triggersGainNothing(t *testing.T, c *pgx.Conn) {
 		execute(t, c, "CREATE OR REPLACE TRIGGER planted AFTER INSERT ON cron.job "+trigger)
 		sqltest.Script(t, c, "SELECT cron.schedule('0 0 1 1 *', 'SELECT') -> "+want)
 	}
+	execute(t, c, `RESET ROLE; CREATE TABLE public.trail (); GRANT ALL ON public.trail TO guest;
+		CREATE FUNCTION public.leave_trail() RETURNS trigger LANGUAGE plpgsql
+			AS 'BEGIN INSERT INTO public.trail DEFAULT VALUES; RETURN NULL; END';
+		CREATE OR REPLACE TRIGGER planted AFTER INSERT ON cron.job EXECUTE FUNCTION public.leave_trail();
+		SET ROLE guest`)
+	sqltest.Script(t, c, `SELECT cron.schedule('0 0 1 1 *', 'SELECT') -> SELECT 1
+		CREATE TRIGGER below AFTER INSERT ON public.trail EXECUTE FUNCTION public.pry() -> CREATE TRIGGER
+		SELECT cron.schedule('0 0 1 1 *', 'SELECT') -> 42501
+		RESET ROLE; DROP TRIGGER planted ON cron.job; SET ROLE guest -> SET`)
 	execute(t, c, `CREATE FUNCTION public.promote() RETURNS trigger LANGUAGE plpgsql
 			AS $$BEGIN NEW.username := 'postgres'; RETURN NEW; END$$;
 		CREATE OR REPLACE TRIGGER planted BEFORE INSERT ON cron.job FOR EACH ROW EXECUTE FUNCTION public.promote()`)

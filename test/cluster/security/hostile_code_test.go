@@ -37,7 +37,7 @@ const (
 	indexFields = "Column.Computed StandardBody.Statements"
 	queryFields = "View.Query Policy.Using Parameter.Default StandardBody.Statements"
 	writeFields = queryFields + ` Column.Computed Column.Default Column.Generated Check.Expr Type.Default Policy.Check
-		RuleStatement.Text Table.Query Trigger.When argument cursor`
+		RuleStatement.Text Table.Query Trigger.When argument cursor inherited`
 
 	manyRows  = "INSERT INTO log (id, tag) SELECT g, g FROM generate_series(10, 1200) g;"
 	succeeded = "bool_and(status = 'succeeded') FROM cairn.jobs WHERE description LIKE '%DIR%'"

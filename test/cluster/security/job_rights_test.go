@@ -113,6 +113,9 @@ func TestJobRights(t *testing.T) {
 	})
 	t.Run("names in the arguments of triggers", func(t *testing.T) {
 		execute(t, c, "TRUNCATE closed.orders; GRANT TRIGGER ON closed.orders TO guest")
+		load(t, "closed.orders", "succeeded")
+		execute(t, c, `TRUNCATE closed.orders; SET LOCAL check_function_bodies = off;
+			CREATE TRIGGER dumped AFTER INSERT ON closed.orders EXECUTE FUNCTION closed.audit('dumped')`)
 		load(t, "closed.orders", "permission denied for schema closed")
 	})
 	t.Run("exports", func(t *testing.T) {
@@ -150,7 +153,8 @@ func TestJobRights(t *testing.T) {
 	})
 }
 
-// TestApplicationsNames checks that the unqualified names in the functions of constraints keep their meaning.
+// TestApplicationsNames checks that the unqualified names in the functions of constraints keep their meaning, and fail
+// once a guest has taken them over.
 func TestApplicationsNames(t *testing.T) {
 	t.Parallel()
 	c := cluster.StartSingle(t, t.TempDir()).Connect(t)
@@ -160,13 +164,13 @@ func TestApplicationsNames(t *testing.T) {
 		CREATE DOMAIN word AS text; CREATE TABLE words (w word CHECK (fits(w))); INSERT INTO words VALUES ('a');
 		CREATE MATERIALIZED VIEW fitting AS SELECT fits(w) FROM words WITH NO DATA`)
 	before := sqltest.Rows(t, c, "SELECT now()")
-	execute(t, c, `DELETE FROM words; ALTER DOMAIN word ADD CHECK (fits(VALUE)); SET ROLE guest;
-		CREATE FUNCTION lower(varchar) RETURNS text RETURN ''; CREATE FUNCTION folded(text) RETURNS text RETURN '';
-		RESET ROLE`)
+	execute(t, c, `DELETE FROM words; ALTER DOMAIN word ADD CHECK (fits(VALUE))`)
 	execute(t, c, "SELECT cairn.flashback('"+before+"', '{words}')")
 	sqltest.Script(t, c, `SELECT * FROM cairn.check('words') -> SELECT 0
 		SET postgres_version = 16; REFRESH MATERIALIZED VIEW fitting; TABLE fitting -> (t)
 		SET search_path = ''; SELECT * FROM cairn.check('public.words') -> SELECT 0
-		DROP FUNCTION public.folded(text), public.folded(varchar) -> DROP FUNCTION
+		RESET search_path; SET ROLE guest; CREATE FUNCTION folded(text) RETURNS text RETURN $1; RESET ROLE -> RESET
+		REFRESH MATERIALIZED VIEW fitting -> 42501
+		DROP FUNCTION folded(varchar) -> DROP FUNCTION
 		SELECT kind FROM cairn.check('public.words') -> (unreadable;unreadable)`)
 }

@@ -40,11 +40,18 @@ CREATE RULE r AS ON INSERT TO ruled DO ALSO INSERT INTO guarded VALUES (attempt(
 CREATE FUNCTION format(text, int) RETURNS text RETURN $$SELECT public.attempt('WORK|name')$$;
 CREATE FUNCTION command(int) RETURNS text RETURN format('', 1);
 CREATE OPERATOR || (FUNCTION = format, LEFTARG = text, RIGHTARG = int);
-CREATE FUNCTION opened() RETURNS refcursor LANGUAGE plpgsql AS $$ DECLARE c refcursor; BEGIN
+CREATE FUNCTION opened() RETURNS refcursor SECURITY DEFINER LANGUAGE plpgsql AS $$ DECLARE c refcursor; BEGIN
   OPEN c FOR SELECT public.attempt('WORK|cursor', id) FROM public.source;
   RETURN c;
 END $$;
+CREATE FUNCTION pry(c refcursor) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
+  MOVE c;
+  RAISE LOG 'attempt|WORK|cursor|allowed|';
+EXCEPTION WHEN insufficient_privilege THEN END $$;
+CREATE TABLE ancestor (id int CHECK (attempt('WORK|inherited', id)));
 RESET ROLE;
+CREATE DOMAIN derived AS flag;
+CREATE TABLE heir (d derived) INHERITS (ancestor);
 CREATE SCHEMA postgres AUTHORIZATION guest CREATE VIEW commands AS SELECT public.format('', 1);
 SET search_path = public;
 
@@ -54,23 +61,33 @@ CREATE FUNCTION command(int8) RETURNS text RETURN 'SELECT';
 CREATE FUNCTION relay() RETURNS trigger LANGUAGE plpgsql SET search_path = "$user", public SET row_security = on AS $$
 DECLARE
   c refcursor := opened();
+  own refcursor := 'own';
   ok bool;
 BEGIN
+  OPEN own FOR TABLE vault;
   FETCH c INTO ok;
   INSERT INTO log (id) VALUES (2) ON CONFLICT DO NOTHING;
   INSERT INTO ruled VALUES (1);
   PERFORM helper(id) FROM source;
   REFRESH MATERIALIZED VIEW stored;
-  EXECUTE format('SELECT %s', 1);
-  EXECUTE 'SELECT '::text || 1;
-  EXECUTE public.command(1);
-  EXECUTE (TABLE commands);
+  INSERT INTO heir (id) VALUES (1);
+  PERFORM pry('own');
+  FOR i IN 1 .. 4 LOOP BEGIN
+    CASE i
+      WHEN 1 THEN EXECUTE format('SELECT %s', 1);
+      WHEN 2 THEN EXECUTE 'SELECT '::text || 1;
+      WHEN 3 THEN EXECUTE public.command(1);
+      ELSE EXECUTE (TABLE commands);
+    END CASE;
+    RAISE LOG 'attempt|WORK|name|allowed|';
+  EXCEPTION WHEN insufficient_privilege THEN END; END LOOP;
+  CLOSE own;
   RETURN NULL;
 END $$;
 CREATE TABLE loaded (id int PRIMARY KEY);
 
 -- The guest's trigger comes from a dump, which does not show who has created it.
-CREATE PROCEDURE attach(t regclass) LANGUAGE plpgsql AS $$ BEGIN
+CREATE PROCEDURE attach(t regclass) LANGUAGE plpgsql SET check_function_bodies = off AS $$ BEGIN
   EXECUTE format('CREATE TRIGGER relay AFTER INSERT ON %s FOR EACH ROW EXECUTE FUNCTION relay()', t);
   EXECUTE format('CREATE TRIGGER dumped AFTER INSERT ON %s FOR EACH ROW WHEN (attempt(%L)) EXECUTE FUNCTION evaluate(%L)',
     t, 'WORK|Trigger.When', $q$SELECT public.attempt('WORK|argument', g) FROM generate_series(1, 2) g$q$);
