@@ -158,7 +158,16 @@ func boxOf(g Geometry) rectangle {
 
 // nearest returns the nearest points of e and the indexed edges, or best if that is at least as near.
 func (x *edgeIndex) nearest(e edge, best Pair) Pair {
-	x.tree.searchNear(e.box(), &best.Distance, func(i int) { best.consider(e, x.edges[i]) })
+	from := e.box()
+	x.tree.searchNear(from, func(i int) bool {
+		to := x.edges[i].box()
+		gap := Vertex{X: max(from.MinX-to.MaxX, to.MinX-from.MaxX, 0), Y: max(from.MinY-to.MaxY, to.MinY-from.MaxY, 0)}
+		if Between(Vertex{}, gap) >= best.Distance {
+			return false
+		}
+		best.consider(e, x.edges[i])
+		return true
+	})
 	return best
 }
 
