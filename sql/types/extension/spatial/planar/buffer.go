@@ -69,7 +69,7 @@ func (s bufferStyle) reserve(l limit.Limiter, g Geometry, distance float64) erro
 // buffer divides g until each call of the library is short, as far as the style allows.
 func (s bufferStyle) buffer(l limit.Limiter, g Geometry, distance float64) (Geometry, error) {
 	err := s.reserve(shortCall{l}, g, distance)
-	if errors.Is(err, errFound) || (len(g.Parts) > 1 && s.nesting(l, g, distance).work > mostWork/4) {
+	if errors.Is(err, errFound) {
 		g = g.NewSimplest(g.Elements(spatial.AnyKind)...)
 		switch isRound := len(s.options) == 1; {
 		case distance > 0 && (g.Kind.IsCollection() || isRound && len(g.Vertices) > 2):
@@ -79,13 +79,10 @@ func (s bufferStyle) buffer(l limit.Limiter, g Geometry, distance float64) (Geom
 		}
 		err = s.reserve(l, g, distance)
 	}
-	if err == nil {
-		err = s.admit(l, g, distance)
-	}
 	if err != nil {
 		return g, err
 	}
-	return construct(func(in []geom.Geometry) (geom.Geometry, error) {
+	return construct(s.forecast(l, g, distance), func(in []geom.Geometry) (geom.Geometry, error) {
 		return geom.Buffer(in[0], distance*s.sign, s.options...)
 	}, g)
 }
@@ -139,6 +136,9 @@ type bufferStyle struct {
 	options  []geom.BufferOption
 	segments int
 	sign     float64
+	// mitreLimit is 0 unless the joins are mitred.
+	mitreLimit float64
+	isOneSided bool
 }
 
 func parseBufferStyle(style string) (bufferStyle, error) {
@@ -161,8 +161,10 @@ func parseBufferStyle(style string) (bufferStyle, error) {
 		case word == "join=mitre":
 			mitred = true
 		case word == "side=left":
+			s.isOneSided = true
 			s.options = append(s.options, geom.BufferSingleSided())
 		case word == "side=right":
+			s.isOneSided = true
 			s.options, s.sign = append(s.options, geom.BufferSingleSided()), -1
 		case word != "endcap=round" && word != "join=round" && word != "side=both":
 			return s, spatial.Invalid("Invalid buffer parameter: %s", word).
@@ -171,6 +173,7 @@ func parseBufferStyle(style string) (bufferStyle, error) {
 		}
 	}
 	if mitred {
+		s.mitreLimit = mitreLimit
 		s.options = append(s.options, geom.BufferJoinStyleMitre(mitreLimit))
 	}
 	s.options = slices.Insert(s.options, 0, geom.BufferQuadSegments(s.segments))

@@ -52,7 +52,7 @@ func TestOrientedEnvelopeIsTheSmallest(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		deviation, err := withLibrary(func(in []geom.Geometry) (float64, error) {
+		deviation, err := withLibrary(noWork, func(in []geom.Geometry) (float64, error) {
 			sum := math.Abs(in[1].Area() - geom.RotatedMinimumAreaBoundingRectangle(in[0]).Area())
 			for _, v := range vertices {
 				outside, _ := geom.Distance(geom.NewPointXY(v.X, v.Y).AsGeometry(), in[1])

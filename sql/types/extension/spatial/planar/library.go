@@ -39,9 +39,13 @@ func CheckCoordinates(g Geometry) error {
 	return nil
 }
 
-// withLibrary calls f with the library's form of the inputs. The library may panic for a geometry that is not valid,
-// which becomes an error.
-func withLibrary[R any](f func(in []geom.Geometry) (R, error), inputs ...Geometry) (result R, err error) {
+// withLibrary calls f with the library's form of the inputs, unless the forecast of its work forbids that. All
+// computations of the library must go through it. The library may panic for a geometry that is not valid, which becomes
+// an error.
+func withLibrary[R any](work *forecast, f func([]geom.Geometry) (R, error), inputs ...Geometry) (result R, err error) {
+	if !work.proceeds() {
+		return result, work.err
+	}
 	in := make([]geom.Geometry, len(inputs))
 	for i, g := range inputs {
 		if err := CheckCoordinates(g); err != nil {
@@ -74,8 +78,8 @@ func libraryError(problem any) error {
 }
 
 // construct is withLibrary for a result that is a geometry.
-func construct(f func(in []geom.Geometry) (geom.Geometry, error), inputs ...Geometry) (Geometry, error) {
-	result, err := withLibrary(f, inputs...)
+func construct(work *forecast, f func([]geom.Geometry) (geom.Geometry, error), inputs ...Geometry) (Geometry, error) {
+	result, err := withLibrary(work, f, inputs...)
 	g := spatial.Decode(string(result.AsBinary()))
 	g.SRID = inputs[0].SRID
 	return g, err
@@ -119,13 +123,12 @@ func (o Overlay) Of(l limit.Limiter, a, b Geometry) (Geometry, error) {
 	case o == Intersection && max(a.Kind, b.Kind) != spatial.Collection && a.IsFinite() && b.IsFinite():
 		a, b = near(a, b), near(b, a)
 	}
-	if err := o.admit(l, a, b); err != nil {
-		return a, err
-	}
 	compute := [...]func(a, b geom.Geometry) (geom.Geometry, error){
 		geom.Intersection, geom.Union, geom.Difference, geom.SymmetricDifference,
 	}[o]
-	g, err := construct(func(in []geom.Geometry) (geom.Geometry, error) { return compute(in[0], in[1]) }, a, b)
+	g, err := construct(o.forecast(l, a, b), func(in []geom.Geometry) (geom.Geometry, error) {
+		return compute(in[0], in[1])
+	}, a, b)
 	if err != nil {
 		return g, err
 	}
@@ -140,16 +143,12 @@ func UnaryUnion(l limit.Limiter, g Geometry) (Geometry, error) {
 	of := func(kind spatial.Kind) Geometry { return g.Flat().New(kind.Multi(), g.Elements(kind)...) }
 	points, lines := of(spatial.Point), of(spatial.LineString)
 	union, err := cascade(l, of(spatial.Polygon), func(few Geometry) (Geometry, error) {
-		if err := Union.admit(l, few, Geometry{}); err != nil {
-			return few, err
-		}
-		return construct(func(in []geom.Geometry) (geom.Geometry, error) { return geom.UnaryUnion(in[0]) }, few)
+		unite := func(in []geom.Geometry) (geom.Geometry, error) { return geom.UnaryUnion(in[0]) }
+		return construct(Union.forecast(l, few, Geometry{}), unite, few)
 	})
 	if err == nil && len(points.Parts)+len(lines.Parts) > 0 {
-		if err := Union.admit(l, lines.New(spatial.Collection, points, lines), union); err != nil {
-			return g, err
-		}
-		union, err = construct(uniteKinds, points, lines, union)
+		work := Union.forecast(l, lines.New(spatial.Collection, points, lines), union)
+		union, err = construct(work, uniteKinds, points, lines, union)
 	}
 	union = union.NewSimplest(union.Elements(spatial.AnyKind)...)
 	if err != nil {
@@ -266,7 +265,8 @@ func withElevations(l limit.Limiter, g Geometry, inputs ...Geometry) (Geometry, 
 
 // PointOnSurface returns a point that intersects g.
 func PointOnSurface(g Geometry) (Geometry, error) {
-	p, err := construct(func(in []geom.Geometry) (geom.Geometry, error) {
+	work := &forecast{Limiter: limit.None} // The library only sorts the edges that one line crosses.
+	p, err := construct(work, func(in []geom.Geometry) (geom.Geometry, error) {
 		return in[0].PointOnSurface().AsGeometry(), nil
 	}, g)
 	if p.IsEmpty() && !g.IsEmpty() {

@@ -51,7 +51,7 @@ func TestRelationsAgreeWithLibrary(t *testing.T) {
 	}
 	for range rounds() {
 		a, b := randomValid(r), randomValid(r)
-		distance := must(withLibrary(func(in []geom.Geometry) (float64, error) {
+		distance := must(withLibrary(noWork, func(in []geom.Geometry) (float64, error) {
 			d, _ := geom.Distance(in[0], in[1])
 			return d, nil
 		}, a, b))
@@ -78,9 +78,10 @@ func TestValidityAgreesWithLibrary(t *testing.T) {
 		if g.Kind == spatial.MultiPolygon && r.IntN(2) == 0 {
 			g = g.New(spatial.Polygon, linesOf(g)...)
 		}
-		want := must(withLibrary(func(in []geom.Geometry) (bool, error) { return in[0].Validate() == nil, nil }, g))
+		validate := func(in []geom.Geometry) (bool, error) { return in[0].Validate() == nil, nil }
+		want := must(withLibrary(noWork, validate, g))
 		if want && g.Kind.Single() == spatial.LineString {
-			simple := must(withLibrary(func(in []geom.Geometry) (bool, error) {
+			simple := must(withLibrary(noWork, func(in []geom.Geometry) (bool, error) {
 				simple, _ := in[0].IsSimple()
 				return simple, nil
 			}, g))

@@ -314,10 +314,8 @@ func (r Relation) byLibrary(l limit.Limiter, a, b Geometry) (bool, error) {
 
 // Relate returns the intersection matrix of two geometries, such as "0FFFFF212".
 func Relate(l limit.Limiter, a, b Geometry) (string, error) {
-	if err := admitRelation(l, a, b); err != nil {
-		return "", err
-	}
-	return withLibrary(func(in []geom.Geometry) (string, error) { return geom.Relate(in[0], in[1]) }, a, b)
+	relate := func(in []geom.Geometry) (string, error) { return geom.Relate(in[0], in[1]) }
+	return withLibrary(forecastRelation(l, a, b), relate, a, b)
 }
 
 // Matches reports whether an intersection matrix fits a pattern. Both must have nine characters.

@@ -29,6 +29,12 @@ const (
 	ringsWork = 10 * time.Nanosecond
 	// copyWork is for a vertex that takes part in another overlay.
 	copyWork = 3 * time.Microsecond
+	// nodeWork is for a place where two edges meet, and cutWork for cutting one of them there in order to build a
+	// graph.
+	nodeWork, cutWork = 12 * time.Microsecond, 14 * time.Microsecond
+	// crowdWork is for two of the resulting pieces whose boxes overlap. Rounding can make them cross again, after which
+	// the library starts over with less precision.
+	crowdWork = 800 * time.Nanosecond
 )
 
 // A forecast adds up the work of one call of the library. It keeps the first error, after which it counts nothing.
@@ -102,7 +108,7 @@ func (f *forecast) addNoding(edges []edge) (heights []float64) {
 			bytes += nodeBytes
 			heights = append(heights, d.crossing(e).Y)
 			if len(heights) > len(edges) {
-				f.add(4, copyWork)
+				f.add(1, nodeWork)
 			}
 		default:
 			return nil
@@ -111,6 +117,57 @@ func (f *forecast) addNoding(edges []edge) (heights []float64) {
 	})
 	f.addChains(edges)
 	return heights
+}
+
+// addGraph adds the building of a graph from edges, which are cut where they meet or nearly do. A number of the cuts
+// count as proportional to the input.
+func (f *forecast) addGraph(edges []edge, free int) {
+	const snapping, cutBytes = 1e-11, nodeBytes / 8
+	cuts, count := map[int][]Vertex{}, 0
+	cut := func(i int, v Vertex) {
+		cuts[i], count = append(cuts[i], v), count+1
+		if count > free {
+			f.add(1, cutWork)
+		}
+	}
+	cutAtEnds := func(i int, other edge) {
+		for _, v := range [...]Vertex{other.a, other.b} {
+			e, reach := edges[i], snapping*max(math.Abs(v.X), math.Abs(v.Y))
+			if !v.At(e.a) && !v.At(e.b) && e.isNear(v, reach) {
+				cut(i, v)
+			}
+		}
+	}
+	f.eachPair(edges, func(i, j int) error {
+		if edges[i].crosses(edges[j]) {
+			v := edges[i].crossing(edges[j])
+			cut(i, v)
+			cut(j, v)
+		}
+		cutAtEnds(i, edges[j])
+		cutAtEnds(j, edges[i])
+		return cmp.Or(f.err, f.Reserve(int64(count)*cutBytes))
+	})
+	var pieces []edge
+	for i, path := range cuts {
+		path = append(path, edges[i].a, edges[i].b)
+		slices.SortFunc(path, compareXY)
+		path = slices.CompactFunc(path, Vertex.At)
+		for k := range path[1:] {
+			pieces = append(pieces, edge{path[k], path[k+1]})
+		}
+	}
+	f.eachPair(pieces, func(int, int) error {
+		f.add(1, crowdWork)
+		return f.err
+	})
+}
+
+// isNear reports whether v lies beside the edge, and within a distance of it.
+func (e edge) isNear(v Vertex, distance float64) bool {
+	dx, dy, x, y := e.b.X-e.a.X, e.b.Y-e.a.Y, v.X-e.a.X, v.Y-e.a.Y
+	along, squaredLength := x*dx+y*dy, dx*dx+dy*dy
+	return along > 0 && along < squaredLength && math.Abs(x*dy-y*dx) <= distance*math.Sqrt(squaredLength)
 }
 
 // addRays adds the locating of points at some heights among edges.
@@ -177,15 +234,16 @@ func newForecast(l limit.Limiter, a, b Geometry) (*forecast, bool) {
 	return f, f.proceeds() && a.NumVertices()+b.NumVertices() > fewVertices
 }
 
-// admit prepares for an overlay of two geometries, or for the union of the parts of a if b is empty.
-func (o Overlay) admit(l limit.Limiter, a, b Geometry) error {
+// forecast is for an overlay of two geometries, or for the union of the parts of a if b is empty.
+func (o Overlay) forecast(l limit.Limiter, a, b Geometry) *forecast {
 	f, needed := newForecast(l, a, b)
 	if !needed {
-		return f.err
+		return f
 	}
 	ofA, ofB := meetingEdges(a, b, o == Intersection)
 	edges := slices.Concat(ofA, ofB)
 	nodes := f.addNoding(edges)
+	f.addGraph(edges, 2*len(edges))
 	both := a.New(spatial.Collection, a, b)
 	if both.Dimension() == 2 || len(both.Elements(spatial.Point)) > 0 {
 		f.addRays(append(nodes, startsOf(both)...), edges)
@@ -205,14 +263,14 @@ func (o Overlay) admit(l limit.Limiter, a, b Geometry) error {
 			f.add(len(partsOfA)*a.NumVertices()/2, each)
 		}
 	}
-	return f.err
+	return f
 }
 
-// admitRelation prepares for computing the intersection matrix.
-func admitRelation(l limit.Limiter, a, b Geometry) error {
+// forecastRelation is for computing the intersection matrix.
+func forecastRelation(l limit.Limiter, a, b Geometry) *forecast {
 	f, needed := newForecast(l, a, b)
 	if !needed {
-		return f.err
+		return f
 	}
 	ofA, ofB := meetingEdges(a, b, true)
 	nodes := len(f.addNoding(append(ofA, ofB...)))
@@ -232,7 +290,7 @@ func admitRelation(l limit.Limiter, a, b Geometry) error {
 		}
 		a, b = b, a
 	}
-	return f.err
+	return f
 }
 
 // nesting forecasts how a buffer finds the depth of each outline, for which it reads all outlines at the same height.
@@ -242,31 +300,67 @@ func (s bufferStyle) nesting(l limit.Limiter, g Geometry, distance float64) *for
 		box := boxOf(path)
 		return rectangle{MinY: box.MinY - math.Abs(distance), MaxY: box.MaxY + math.Abs(distance)}
 	}
+	sizeOf := func(i int) int {
+		if distance == 0 {
+			return len(paths[i].Vertices)
+		}
+		return len(paths[i].Vertices) + 4*s.segments
+	}
 	tree := treeOf(paths, band)
 	f.add(len(paths)*len(paths), ringsWork)
 	for i := 0; i < len(paths) && f.proceeds(); i++ {
-		size := len(paths[i].Vertices)
-		if distance != 0 {
-			size += 4 * s.segments
-		}
-		tree.search(band(paths[i]), func(j int) bool { return i == j || f.add(size, edgeWork) })
+		tree.search(band(paths[i]), func(j int) bool { return j <= i || f.add(sizeOf(i)+sizeOf(j), edgeWork*2/3) })
 	}
 	return f
 }
 
-// admit prepares for a buffer, whose memory reserve covers.
-func (s bufferStyle) admit(l limit.Limiter, g Geometry, distance float64) error {
+// forecast is for a buffer, whose outline has been paid for by reserve.
+func (s bufferStyle) forecast(l limit.Limiter, g Geometry, distance float64) *forecast {
 	f := s.nesting(l, g, distance)
-	if !f.proceeds() || g.NumVertices() <= fewVertices {
-		return f.err
+	if !f.proceeds() || g.NumVertices()*s.segments <= fewVertices {
+		return f
 	}
-	outline, _ := rawOutline(g, math.Abs(distance))
-	f.eachPair(outline, func(i, j int) error {
-		if j > i+2 && outline[i].crosses(outline[j]) {
-			f.add(4, copyWork)
+	var edges []edge
+	if distance == 0 || s.isOneSided {
+		edges = edgesOf(g)
+	}
+	for path := range g.Paths() {
+		if distance != 0 {
+			edges = append(edges, edgesOf(g.NewLine(s.outline(path, math.Abs(distance))...))...)
 		}
-		return f.err
-	})
-	f.addChains(outline)
-	return f.err
+	}
+	f.addGraph(edges, 2*g.NumVertices())
+	f.addChains(edges)
+	return f
+}
+
+// outline returns the ring that the library draws around a path. Unlike rawOutline, it has mitres and the chords of
+// arcs, because two nearly equal arcs cross at each chord.
+func (s bufferStyle) outline(path []Vertex, distance float64) (ring []Vertex) {
+	add := func(v Vertex, heading, distance float64) {
+		sin, cos := math.Sincos(heading)
+		ring = append(ring, Vertex{X: v.X - sin*distance, Y: v.Y + cos*distance})
+	}
+	line := Geometry{}.NewLine(slices.CompactFunc(slices.Clone(path), Vertex.At)...)
+	edges := append(edgesOf(line), edgesOf(line.Reverse())...)
+	headingOf := func(e edge) float64 { return math.Atan2(e.b.Y-e.a.Y, e.b.X-e.a.X) }
+	heading := headingOf(edges[0])
+	for i, e := range edges {
+		add(e.a, heading, distance)
+		add(e.b, heading, distance)
+		next, turn := edges[(i+1)%len(edges)], math.Pi // A positive turn is clockwise.
+		if !next.b.At(e.a) {
+			turn = math.Remainder(heading-headingOf(next), 2*math.Pi)
+		}
+		chords := math.Round(turn / (math.Pi / 2) * float64(s.segments))
+		if s.mitreLimit > 0 && chords > 0 && turn < math.Pi {
+			add(e.b, heading-turn/2, distance*min(s.mitreLimit, 1/math.Cos(turn/2)))
+			chords = 0
+		}
+		for k := 1.0; k < chords; k++ {
+			add(e.b, heading-turn*k/chords, distance)
+		}
+		heading = math.Remainder(heading-turn, 2*math.Pi)
+	}
+	return append(ring, ring[0])
 }

@@ -3,12 +3,15 @@ package planar
 import (
 	"cmp"
 	"math"
+	"math/rand/v2"
 	"testing"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/extension/spatial"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
+
+var noWork = &forecast{Limiter: limit.None}
 
 // island returns a polygon with a wavy coast.
 func island(x, y, radius float64, vertices int) (g Geometry) {
@@ -35,7 +38,8 @@ func TestCountriesAreAdmitted(t *testing.T) {
 		return g
 	}
 	a, b := country(0), country(300)
-	err := cmp.Or(Union.admit(limit.None, a, b), admitRelation(limit.None, a, b), bufferStyle{}.admit(limit.None, a, 0))
+	err := cmp.Or(Union.forecast(limit.None, a, b).err, forecastRelation(limit.None, a, b).err,
+		bufferStyle{}.forecast(limit.None, a, 0).err)
 	if err != nil {
 		t.Error(err)
 	}
@@ -48,11 +52,35 @@ func TestQuadraticWorkIsRefused(t *testing.T) {
 	diagonals := collectionOf(4000, func(i float64) Geometry { return g.NewLine(Vertex{X: i}, Vertex{Y: i}) })
 	mixed := g.New(spatial.Collection, append(row.Parts[:500:500], points.Parts[0])...)
 	for name, err := range map[string]error{
-		"overlapping boxes":  Union.admit(limit.None, diagonals, points.Parts[0]),
-		"points among edges": Difference.admit(limit.None, points, row),
-		"points among paths": admitRelation(limit.None, points, row),
-		"mixed collection":   Intersection.admit(limit.None, mixed, points),
-		"outlines in a row":  bufferStyle{}.admit(limit.None, row, 0),
+		"overlapping boxes":  Union.forecast(limit.None, diagonals, points.Parts[0]).err,
+		"points among edges": Difference.forecast(limit.None, points, row).err,
+		"points among paths": forecastRelation(limit.None, points, row).err,
+		"mixed collection":   Intersection.forecast(limit.None, mixed, points).err,
+		"outlines in a row":  bufferStyle{}.forecast(limit.None, row, 0).err,
+	} {
+		if pgerror.Code(err) != pgerror.ProgramLimitExceeded {
+			t.Errorf("%s: got %v", name, err)
+		}
+	}
+}
+
+func TestTangledLinesAreRefused(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	line := func(n int, place func(x, y float64) Vertex) Geometry {
+		vertices := make([]Vertex, n)
+		for i := range vertices {
+			vertices[i] = place(random.Float64(), random.Float64())
+		}
+		return Geometry{}.NewLine(vertices...)
+	}
+	anywhere := func(x, y float64) Vertex { return Vertex{X: x, Y: y} }
+	collinear := func(x, _ float64) Vertex { return Vertex{X: x, Y: x / 3} }
+	errorOf := func(_ Geometry, err error) error { return err }
+	for name, err := range map[string]error{
+		"crossing edges":    errorOf(UnaryUnion(limit.None, line(1000, anywhere))),
+		"crossing outlines": errorOf(Buffer(limit.None, line(600, anywhere), 0.001, "join=mitre")),
+		"nearly equal arcs": errorOf(Buffer(limit.None, line(60, anywhere), 1e7, "quad_segs=100")),
+		"collinear edges":   errorOf(UnaryUnion(limit.None, line(300, collinear))),
 	} {
 		if pgerror.Code(err) != pgerror.ProgramLimitExceeded {
 			t.Errorf("%s: got %v", name, err)
