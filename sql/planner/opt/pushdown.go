@@ -392,9 +392,10 @@ func (o *optimizer) flattenInner(x *plan.Join, conditions []plan.Scalar) ([]plan
 // boundedGroup splits a group with more than maxGroup members into nested groups.
 func (o *optimizer) boundedGroup(g *plan.JoinGroup) *plan.JoinGroup {
 	if len(g.Members) > maxGroup {
-		g = o.leadingFirst(connectedGroup(g))
+		g = o.leadingFirst(o.connectedGroup(g))
 	}
 	for len(g.Members) > maxGroup {
+		o.Poll()
 		inner := &plan.JoinGroup{Members: g.Members[:maxGroup]}
 		have := plan.ColumnSetOf(inner.Output()...)
 		rest := plan.ColumnSet{}
@@ -419,7 +420,7 @@ func (o *optimizer) boundedGroup(g *plan.JoinGroup) *plan.JoinGroup {
 
 // connectedGroup reorders the members of a group so that, where possible, a condition connects each with an earlier
 // one.
-func connectedGroup(g *plan.JoinGroup) *plan.JoinGroup {
+func (o *optimizer) connectedGroup(g *plan.JoinGroup) *plan.JoinGroup {
 	uses := make([]plan.ColumnSet, len(g.On))
 	for i, c := range g.On {
 		uses[i] = plan.ColumnsOf(c)
@@ -427,6 +428,7 @@ func connectedGroup(g *plan.JoinGroup) *plan.JoinGroup {
 	positions := make([]int, len(g.Members)) // each member's position in the new order, starting at 1
 	var have plan.ColumnSet
 	joined := func(i int) bool {
+		o.Poll()
 		own := plan.ColumnSetOf(g.Members[i].Output()...)
 		return slices.ContainsFunc(uses, func(u plan.ColumnSet) bool {
 			return u.Intersects(own) && u.Intersects(have)
