@@ -360,6 +360,24 @@ func asciiLower(s string) string {
 	}, s)
 }
 
+// normalize works in pieces, because one character can expand to 18.
+func normalize(ctx *types.Context, f norm.Form, s string) (string, error) {
+	const pieceBytes = 4 << 10
+	if len(s) <= pieceBytes {
+		return f.String(s), nil
+	}
+	var normal strings.Builder
+	for s != "" && ctx.Interrupted() == nil {
+		n := min(pieceBytes, len(s))
+		for n < len(s) && !(utf8.RuneStart(s[n]) && f.PropertiesString(s[n:]).BoundaryBefore()) {
+			n++
+		}
+		normal.WriteString(f.String(s[:n]))
+		s = s[n:]
+	}
+	return normal.String(), ctx.Interrupted()
+}
+
 func defineNormalization(d definitions) {
 	form := func(name string) (norm.Form, error) {
 		switch strings.ToUpper(name) {
@@ -374,13 +392,16 @@ func defineNormalization(d definitions) {
 		}
 		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "invalid normalization form: %s", name)
 	}
-	d.scalar("normalize(text,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.scalar("normalize(text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		f, err := form(a[1].S)
 		if err != nil {
 			return types.DNull, err
 		}
 		const joiner = "\u034f" // The library inserts it to keep its buffer bounded.
-		normal := f.String(a[0].S)
+		normal, err := normalize(ctx, f, a[0].S)
+		if err != nil {
+			return types.DNull, err
+		}
 		if strings.Count(normal, joiner) != strings.Count(a[0].S, joiner) {
 			return types.DNull, pgerror.Unsupported("normalizing more than 30 consecutive combining marks")
 		}
