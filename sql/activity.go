@@ -18,6 +18,7 @@ import (
 	"github.com/cairndb/cairn/sql/session/peer"
 	"github.com/cairndb/cairn/sql/session/querystats"
 	"github.com/cairndb/cairn/sql/session/rolebudget"
+	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -40,6 +41,9 @@ type activity struct {
 	// awaitsTicket is set while it waits because its role is running too many. meter charges its processor time.
 	awaitsTicket atomic.Bool
 	meter        rolebudget.Meter
+	// admitted is the timestamptz at which the session's last wait for admission or for a ticket ended.
+	admitted  atomic.Int64
+	abandoned types.AbandonedCalls
 	// serializableWriter and awaitedWriters are as in catalog.Activity. The latter is nil unless the session waits.
 	serializableWriter atomic.Bool
 	awaitedWriters     atomic.Pointer[[]int32]
@@ -186,7 +190,7 @@ func (a *activity) describeForBackstop(now int64) (s backstop.Statement, running
 		return s, false
 	}
 	began := a.queryStart
-	s.Age = time.Duration(now-began) * time.Microsecond
+	s.Age = time.Duration(now-max(began, a.admitted.Load())) * time.Microsecond
 	if a.ctx.Err() == nil {
 		s.Cancel = func() {
 			a.mu.Lock()

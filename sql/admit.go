@@ -20,6 +20,9 @@ func (s *Session) admit(ctx context.Context, p *prepared) (err error) {
 		return nil
 	}
 	s.frame.slot, err = s.server.config.Admission.Admit(ctx, s.mayHoldLocks(), &s.activity.awaitsAdmission)
+	if s.frame.slot.Delayed {
+		s.activity.admitted.Store(s.server.now())
+	}
 	return err
 }
 
@@ -78,6 +81,7 @@ func (s *Session) takeTicket(ctx context.Context) error {
 	if !s.budget.Enter(&s.frame.ticket, s.mayHoldLocks() || s.tx.kv != nil) {
 		s.activity.awaitsTicket.Store(true)
 		err := s.budget.Await(ctx, &s.frame.ticket, s.functions.BlockedSessions)
+		s.activity.admitted.Store(s.server.now())
 		s.activity.awaitsTicket.Store(false)
 		if err != nil {
 			return err

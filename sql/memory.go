@@ -1,6 +1,8 @@
 package sql
 
 import (
+	"time"
+
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/session/backstop"
@@ -60,16 +62,21 @@ func (s *Server) NewBackstop(p backstop.Process) *backstop.Backstop {
 	return &backstop.Backstop{Process: p, Budget: s.memory, Statements: s.runningStatements, Logger: s.config.Logger}
 }
 
+// runningStatements includes the stages of distributed queries, and the calls that canceled statements have left
+// behind.
 func (s *Server) runningStatements() (all []backstop.Statement) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	now := s.now()
-	for _, session := range s.sessions {
+	for _, session := range s.openSessions() {
 		statement, running := session.activity.describeForBackstop(now)
 		statement.Charged = session.memory.Used()
-		if running {
+		if running || session.activity.abandoned.Any() {
 			all = append(all, statement)
 		}
+	}
+	if s.exchange != nil {
+		s.exchange.Flows(func(charged int64, age time.Duration, cancel func()) {
+			all = append(all, backstop.Statement{Charged: charged, Age: age, Cancel: cancel})
+		})
 	}
 	return all
 }

@@ -5,8 +5,10 @@ import (
 	"crypto/rand"
 	"encoding/binary"
 	"log/slog"
+	"maps"
 	"net"
 	"net/netip"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -186,6 +188,12 @@ func (s *Server) Sessions() int {
 	return len(s.sessions)
 }
 
+func (s *Server) openSessions() []*Session {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Collect(maps.Values(s.sessions))
+}
+
 // MemoryBytes returns the memory that is charged to queries and sessions.
 func (s *Server) MemoryBytes() int64 { return s.memory.Used() }
 
@@ -203,12 +211,8 @@ func (s *Server) Statements() int64 { return s.statements.Load() }
 func (s *Server) Close() {
 	s.mu.Lock()
 	s.closed = true
-	sessions := make([]*Session, 0, len(s.sessions))
-	for _, session := range s.sessions {
-		sessions = append(sessions, session)
-	}
 	s.mu.Unlock()
-	for _, session := range sessions {
+	for _, session := range s.openSessions() {
 		session.Terminate(pgerror.New(pgerror.AdminShutdown, "terminating connection due to administrator command"))
 	}
 	if s.exchange != nil {

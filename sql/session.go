@@ -111,7 +111,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.types.SetSession(&s.functions)
 	s.types.Clock, s.types.Ctx, s.types.Budget = server.config.Clock, s.activity.ctx, s.memory
 	s.types.Meter = &s.activity.meter
-	s.types.Abandoned, s.types.Irreversible = &types.AbandonedCalls{}, &s.tx.irreversible
+	s.types.Abandoned, s.types.Irreversible = &s.activity.abandoned, &s.tx.irreversible
 	return s
 }
 

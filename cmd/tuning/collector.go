@@ -22,8 +22,8 @@ const maxReserve = 128 << 20
 
 // Apply configures Go's garbage collector for the node's --cache and --max-sql-memory in bytes. It allocates a heap
 // ballast of a quarter of the cache size. It sets GOGC to 50 if the cache is small, and otherwise adjusts it as the
-// heap grows. It also sets a soft memory limit that leaves room for the block cache, which is outside the Go heap. GOGC
-// and GOMEMLIMIT in the environment take precedence.
+// heap grows. It also sets a soft memory limit that leaves room for the block cache and all else that is outside the Go
+// heap. GOGC and GOMEMLIMIT in the environment take precedence.
 func (p *Process) Apply(cache, sqlMemory int64) {
 	percent, limit := os.Getenv("GOGC"), os.Getenv("GOMEMLIMIT")
 	if percent == "" && limit == "" {
@@ -39,7 +39,7 @@ func (p *Process) Apply(cache, sqlMemory int64) {
 			wanted: baseHeap + 2*sqlMemory + int64(len(reserve)),
 			machine: func() int64 {
 				memory := p.Limit()
-				return max(backstop.Target(memory)-cache, memory/4) + int64(len(reserve))
+				return max(backstop.Target(memory)-max(cache, p.Resident()-goMemory()), memory/4) + int64(len(reserve))
 			},
 		})
 	}

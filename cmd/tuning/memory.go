@@ -58,6 +58,11 @@ func (*Process) Resident() int64 {
 	if _, err := fmt.Sscan(string(statm), &size, &resident, &files); err == nil {
 		return (resident - files) * int64(os.Getpagesize())
 	}
+	return goMemory()
+}
+
+// goMemory returns the bytes that the Go runtime has in use, without the ballast.
+func goMemory() int64 {
 	found := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
 	metrics.Read(found)
 	return int64(found[0].Value.Uint64()-found[1].Value.Uint64()) - int64(len(reserve))

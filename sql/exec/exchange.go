@@ -103,6 +103,20 @@ func (x *Exchange) Statistics() ExchangeStatistics {
 	return ExchangeStatistics{Completed: x.completed.Load(), Failed: x.failed.Load(), Stages: x.stages.Load()}
 }
 
+// Flows visits this node's parts of distributed queries, each with its charge in bytes. cancel makes its stages fail,
+// so that the gateway repeats the work alone. It is nil if that has been done already. visit must not use the Exchange.
+func (x *Exchange) Flows(visit func(charged int64, age time.Duration, cancel func())) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for _, f := range x.flows {
+		cancel := f.cancel
+		if f.ctx.Err() != nil {
+			cancel = nil
+		}
+		visit(f.env.Memory.Used(), time.Since(f.began), cancel)
+	}
+}
+
 // Close cancels all stages and discards their rows.
 func (x *Exchange) Close() {
 	x.mu.Lock()
@@ -135,6 +149,7 @@ type flow struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 	expiry *time.Timer
+	began  time.Time
 
 	users   int            // guarded by Exchange.mu
 	inboxes map[int]*inbox // guarded by Exchange.mu; by number
@@ -162,6 +177,7 @@ func (x *Exchange) use(m *message) (f *flow, done func()) {
 		memory = limit.NewMemory(x.config.Memory.Limit()/2, memory)
 		f = &flow{env: Env{Memory: memory, Disk: disk, DiskLimit: m.DiskLimit}, inboxes: map[int]*inbox{}}
 		f.ctx, f.cancel = context.WithCancel(context.Background())
+		f.began = time.Now()
 		f.expiry = time.AfterFunc(flowTimeout, func() { x.discard(id) })
 		x.flows[id] = f
 	}

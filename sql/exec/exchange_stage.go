@@ -242,6 +242,9 @@ func (x *Exchange) runStage(ctx context.Context, m *message) (*stageResult, []by
 	x.stages.Add(1)
 	f, done := x.use(m)
 	defer done()
+	if f.ctx.Err() != nil {
+		return &stageResult{Error: errFlowEnded.Error()}, nil
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(f.ctx, cancel)()

@@ -231,6 +231,14 @@ func TestExchangeFailures(t *testing.T) {
 	for name, disturb := range map[string]func(kvpb.NodeID, *message) error{
 		"lost":      func(kvpb.NodeID, *message) error { return errors.New("the connection was reset") },
 		"restarted": func(to kvpb.NodeID, m *message) error { c.nodes[to].discard(m.Flow); return nil },
+		"short of memory": func(to kvpb.NodeID, _ *message) error {
+			c.nodes[to].Flows(func(_ int64, _ time.Duration, cancel func()) {
+				if cancel != nil {
+					cancel()
+				}
+			})
+			return nil
+		},
 	} {
 		failed := c.nodes[1].Statistics().Failed
 		for fatal := int64(1); ; fatal++ {

@@ -296,6 +296,9 @@ func (a *AbandonedCalls) add(done chan struct{}) {
 	a.done = append(a.done, done)
 }
 
+// Any reports whether one of the calls is still running.
+func (a *AbandonedCalls) Any() bool { return a.running() != nil }
+
 // Wait returns when all the calls have returned and released their memory.
 func (a *AbandonedCalls) Wait() { _ = a.wait(context.Background()) }
 

@@ -81,6 +81,8 @@ func NewController() *Controller {
 
 // Slot is the permission to run a statement. The zero value stands for none.
 type Slot struct {
+	// Delayed is set if the statement has had to wait.
+	Delayed    bool
 	generation generation
 	taken      time.Duration
 }
@@ -105,7 +107,7 @@ func (c *Controller) Admit(ctx context.Context, urgent bool, waiting *atomic.Boo
 		}
 		return c.await(ctx, w, admitted, now)
 	}
-	slot, yield := Slot{c.queue.take(), now}, c.yield && !urgent
+	slot, yield := Slot{generation: c.queue.take(), taken: now}, c.yield && !urgent
 	c.mu.Unlock()
 	if yield {
 		// Go does not preempt a statement of less than 10 ms. Such statements would never use more slots than there are
@@ -131,7 +133,7 @@ func (c *Controller) await(ctx context.Context, w *waiter, admitted chan struct{
 		c.queue.abandon(w)
 		return Slot{}, err
 	}
-	return Slot{w.slot, now}, nil
+	return Slot{Delayed: true, generation: w.slot, taken: now}, nil
 }
 
 // Release frees a slot.

@@ -19,6 +19,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
@@ -54,13 +55,13 @@ const (
 
 // Run watches the memory until ctx ends. It measures more often the less room is left.
 func (b *Backstop) Run(ctx context.Context) {
-	for ctx.Err() == nil {
+	for pause := minPause; jobs.Sleep(ctx, pause) == nil; {
 		room := high(b.Process.Limit()) - b.Process.Resident()
 		if room <= 0 {
 			b.relieve(ctx)
 		}
 		untilFull := time.Duration(room/fillRate/int64(runtime.GOMAXPROCS(0))) * time.Millisecond
-		sleep(ctx, min(max(untilFull, minPause), maxPause))
+		pause = min(max(untilFull, minPause), maxPause)
 	}
 }
 
@@ -72,12 +73,12 @@ func (b *Backstop) relieve(ctx context.Context) {
 	reclaiming.Go(func() { b.reclaim(ctx, &reclaimed) })
 	var state shortage
 	var withheld int64
-	for ; ctx.Err() == nil; sleep(ctx, minPause) {
+	for err := ctx.Err(); err == nil; err = jobs.Sleep(ctx, minPause) {
 		m := sample{reclaimed: reclaimed.Swap(false), resident: b.Process.Resident(), limit: b.Process.Limit()}
 		if m.resident < high(m.limit) {
 			break
 		}
-		for _, s := range state.victims(m, b.Statements()) {
+		for _, s := range state.victims(m, b.Statements) {
 			b.canceled.Add(1)
 			s.Cancel()
 		}
@@ -88,7 +89,7 @@ func (b *Backstop) relieve(ctx context.Context) {
 	}
 	cancel()
 	reclaiming.Wait()
-	b.Budget.Shrink(withheld)
+	b.Budget.Withhold(-withheld)
 }
 
 // reclaim collects the garbage until ctx ends, and sets done each time. It slows down in a lasting shortage.
@@ -96,16 +97,17 @@ func (b *Backstop) reclaim(ctx context.Context, done *atomic.Bool) {
 	for pause := 4 * minPause; ctx.Err() == nil; pause = min(2*pause, warnInterval) {
 		b.Process.Reclaim()
 		done.Store(true)
-		sleep(ctx, pause)
+		_ = jobs.Sleep(ctx, pause) // The loop checks ctx.
 	}
 }
 
 // withhold takes the free part of the budget and returns its size. It leaves enough for small statements.
 func (b *Backstop) withhold() int64 {
 	free := b.Budget.Available(math.MaxInt64) - 4*largeCharge
-	if b.Budget.Limit() == 0 || free <= 0 || !b.Budget.TryGrow(free, limit.Required) {
+	if b.Budget.Limit() == 0 || free <= 0 {
 		return 0
 	}
+	b.Budget.Withhold(free)
 	return free
 }
 
@@ -114,12 +116,5 @@ func (b *Backstop) warn(m sample) {
 		b.warnAt = now.Add(warnInterval)
 		b.Logger.Warn("the node is short of memory, so large statements fail", "residentBytes", m.resident,
 			"limitBytes", m.limit, "hint", "if this persists, lower --cache or --max-sql-memory, or add memory")
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
 	}
 }

@@ -129,7 +129,10 @@ func simulate(t *testing.T, m *model) (canceled []string, isShort bool) {
 			t.Error("the process has reached its limit")
 		}
 	}
-	isShort = b.Budget.Used() > 0
+	isShort = b.Budget.Available(100*mib) < 100*mib
+	if b.Budget.Used() != 0 {
+		t.Error("the withheld budget counts as used")
+	}
 	cancel()
 	running.Wait()
 	for _, s := range m.statements {

@@ -10,7 +10,8 @@ import (
 type Statement struct {
 	// Charged is the memory in the session's budget, in bytes.
 	Charged int64
-	Age     time.Duration
+	// Age does not include the wait for admission.
+	Age time.Duration
 	// Cancel ends the statement with error 53200. It is nil if the statement has been canceled already.
 	Cancel func()
 }
@@ -42,20 +43,25 @@ type sample struct {
 type shortage struct {
 	// confirmed is set once garbage cannot explain the memory, or there is no time to find out.
 	confirmed bool
-	// floor is the lowest resident memory since the last cancellation.
-	floor int64
+	// floor is the lowest resident memory since the last cancellation, and listed that since the statements were
+	// listed.
+	floor, listed int64
 	// guesses counts the statements that were canceled without a large charge.
 	guesses int
 }
 
-// victims returns the statements to cancel.
-func (s *shortage) victims(m sample, all []Statement) (victims []Statement) {
+// victims returns the statements to cancel. It lists them only if there is news, because there can be thousands.
+func (s *shortage) victims(m sample, list func() []Statement) (victims []Statement) {
 	s.floor = min(cmp.Or(s.floor, m.resident), m.resident)
 	isCritical := m.resident >= critical(m.limit)
 	s.confirmed = s.confirmed || m.reclaimed || isCritical
-	large, small, ending := classify(all)
+	s.listed = min(s.listed, m.resident)
+	if !s.confirmed || (!m.reclaimed && m.resident < s.listed+margin(m.limit)/16) {
+		return nil
+	}
+	s.listed = m.resident
+	large, small, ending := classify(list())
 	switch {
-	case !s.confirmed:
 	case len(large) > 0 && isCritical:
 		victims = large
 	case len(large) > 0 && m.reclaimed:

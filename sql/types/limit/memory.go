@@ -24,6 +24,8 @@ type Memory struct {
 	parent *Memory
 	used   atomic.Int64
 	peak   atomic.Int64
+	// withheld lowers the ceilings of all priorities.
+	withheld atomic.Int64
 }
 
 const (
@@ -49,9 +51,9 @@ func (m *Memory) ceiling(p Priority) int64 {
 	case limit == 0:
 		return unlimited
 	case p == Guaranteed:
-		return limit
+		return limit - m.withheld.Load()
 	}
-	return limit - limit/int64(p)
+	return limit - limit/int64(p) - m.withheld.Load()
 }
 
 // NewMemory returns a budget of limit bytes, or one without a limit of its own if limit is 0. Allocations are also
@@ -74,6 +76,9 @@ func (m *Memory) MoveTo(parent *Memory) {
 
 // SetLimit changes the limit for later requests.
 func (m *Memory) SetLimit(limit int64) { m.limit.Store(limit) }
+
+// Withhold makes n more bytes of the limit unavailable without counting them as used. A negative n gives them back.
+func (m *Memory) Withhold(n int64) { m.withheld.Add(n) }
 
 // Limit returns the limit in bytes, or 0 if there is none.
 func (m *Memory) Limit() int64 { return m.limit.Load() }

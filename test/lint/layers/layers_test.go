@@ -162,7 +162,7 @@ var allowed = map[string][]string{
 		"sql/catalog", "sql/catalog/systemtable", "sql/feature", "sql/pgerror", "sql/session/peer",
 		"sql/session/querystats", "sql/table/rowenc", "sql/types",
 	},
-	"sql/session/backstop": {"sql/types/limit"},
+	"sql/session/backstop": {"sql/jobs", "sql/types/limit"},
 	"sql/session/outcome":  {"sql/pgerror", "txn"},
 	"sql/session/peer": {
 		"sql/session/rolebudget",
