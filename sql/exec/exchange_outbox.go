@@ -99,7 +99,6 @@ func (x *Exchange) newOutbox(rt *runtime, header message, r *routing, s schema) 
 
 // routeByHash sends rows with equal keys to the same node. It cannot use hashColumn, whose seed differs among nodes.
 func routeByHash(rt *runtime, r *routing, s schema) (func(*vector.Batch, []int) error, error) {
-	const shortBytes = 4 << 10 // AppendKey never abbreviates the key of such a value.
 	keys, err := s.positions(r.Hash)
 	var encoded []byte
 	return func(b *vector.Batch, targets []int) (err error) {
@@ -111,7 +110,7 @@ func routeByHash(rt *runtime, r *routing, s schema) (func(*vector.Batch, []int) 
 					h = mix(h, nullHash)
 				case kindOf(v.Type) == intKind:
 					h = mix(h, uint64(v.Ints[i]))
-				case v.Datum(i).Size() > shortBytes:
+				case v.Datum(i).Size() > rowenc.ShortValueBytes:
 					sum := crc32.New(castagnoli)
 					if err := rowenc.HashKey(rt.statement(), sum, v.Type, v.Datum(i)); err != nil {
 						return err

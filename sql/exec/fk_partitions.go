@@ -30,7 +30,7 @@ func (m *KeyMapper) Referenced(ctx context.Context, r catalog.TableResolver, val
 		for _, c := range m.referenced.Partitioning.Key {
 			key = append(key, converted[slices.Index(m.fk.ReferencedColumns, c.Column)])
 		}
-		id, err := partition.Find(m.referenced, key)
+		id, err := partition.Find(m.ctx, m.referenced, key)
 		if err != nil || id == 0 || id == m.referenced.Detaching() {
 			return nil, err
 		}

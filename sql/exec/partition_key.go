@@ -57,7 +57,7 @@ func (k *partitionKey) find(ctx context.Context, env *Env, row []types.Datum) (_
 			k.values[i], computed = computed[0], computed[1:]
 		}
 	}
-	return partition.Find(k.table, k.values)
+	return partition.Find(env.Types, k.table, k.values)
 }
 
 // noPartition returns error 23514 for the row for which find has returned 0.

@@ -98,7 +98,7 @@ func (w *tableWriter) recordChange(ctx context.Context, old, row []types.Datum) 
 		if values == nil {
 			continue
 		}
-		bytes, err := t.record(rowVersion(version), values)
+		bytes, err := t.record(w, rowVersion(version), values)
 		if err == nil {
 			err = c.memory.grow(bytes)
 		}
@@ -110,7 +110,7 @@ func (w *tableWriter) recordChange(ctx context.Context, old, row []types.Datum) 
 }
 
 // record notes that a row has been removed (oldVersion) or added (newVersion), and returns the memory that this takes.
-func (t *changedTable) record(version rowVersion, row []types.Datum) (int64, error) {
+func (t *changedTable) record(w *tableWriter, version rowVersion, row []types.Datum) (int64, error) {
 	value := func(_ int, c catalog.ColumnID) types.Datum { return row[c-1] }
 	identity, err := appendIdentity(nil, t.layout.Table, value)
 	if err != nil {
@@ -130,7 +130,7 @@ func (t *changedTable) record(version rowVersion, row []types.Datum) (int64, err
 		values[newVersion] = nil // The views have never seen this version.
 		return 0, nil
 	}
-	values[version], err = t.layout.AppendValue(nil, row)
+	values[version], err = w.encoder.Inline(w.rt.env.Types, row)
 	return int64(changedRowBytes + 2*len(identity) + len(values[version])), err
 }
 

@@ -216,7 +216,8 @@ func (w *tableWriter) load(ctx context.Context, row []types.Datum) (err error) {
 		return err
 	}
 	var chunks []rowenc.Chunk
-	if w.value, chunks, err = w.encodeRow(row, &rowenc.Previous{}); err != nil {
+	w.value, chunks, err = w.encoder.Append(w.rt.env.Types, w.value[:0], row, w.xmin, &rowenc.Previous{})
+	if err != nil {
 		return err
 	}
 	for _, c := range chunks {
@@ -306,30 +307,12 @@ func (w *tableWriter) replace(key, value []byte) {
 
 // encode returns a row's value in the primary index, and queues the writes of its large values.
 func (w *tableWriter) encode(row []types.Datum, previous *rowenc.Previous) ([]byte, error) {
-	value, chunks, err := w.encodeRow(row, previous)
+	value, chunks, err := w.encoder.Append(w.rt.env.Types, w.value[:0], row, w.xmin, previous)
 	if err != nil {
 		return nil, err
 	}
 	w.writeChunks(chunks...)
 	return w.keep(&w.value, value), nil
-}
-
-// encodeRow calls the encoder, which copies all columns into one buffer. The session has been charged for the largest
-// value, but the other columns may all share its memory, so their copies must fit into the budget (53200).
-func (w *tableWriter) encodeRow(row []types.Datum, previous *rowenc.Previous) ([]byte, []rowenc.Chunk, error) {
-	const unchargedBytes = 4 << 20
-	var total, largest int64
-	for i := range row {
-		size := row[i].Size()
-		total, largest = total+size, max(largest, size)
-	}
-	if copies, memory := total-largest, w.rt.env.Memory; copies > unchargedBytes && memory != nil {
-		if err := memory.Grow(copies); err != nil {
-			return nil, nil, err
-		}
-		defer memory.Shrink(copies)
-	}
-	return w.encoder.Append(w.value[:0], row, w.xmin, previous)
 }
 
 // keep returns a copy of a key or a value that has been built in a buffer, and makes the buffer reusable unless it has

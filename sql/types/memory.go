@@ -90,6 +90,16 @@ func (c *Context) Reserve(n int64) error {
 	return c.reserve(n)
 }
 
+// Hold charges n bytes until release is called, or fails with 53200. Unlike Reserve, it also works outside the call of
+// a function. c may be nil.
+func (c *Context) Hold(n int64) (release func(), _ error) {
+	if n <= SmallValueBytes || c == nil {
+		return func() {}, nil
+	}
+	held := &limit.Reservation{}
+	return held.Release, held.Reserve(c.Budget, n)
+}
+
 // step is like Reserve, but checks for cancellation even if n is small. It is for loops whose iterations can be slow
 // although they use little memory.
 func (c *Context) step(n int64) error {

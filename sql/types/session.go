@@ -224,7 +224,7 @@ type ObjectFunctions interface {
 	PartitionTreeNode(ctx context.Context, relation OID) (*PartitionTreeNode, error)
 	// PartitionHash returns the hash of a key of a hash-partitioned table. The error is 22023 for another kind of
 	// relation, and for values that do not fit the key.
-	PartitionHash(ctx context.Context, table OID, types []*T, values []Datum) (uint64, error)
+	PartitionHash(ctx *Context, table OID, types []*T, values []Datum) (uint64, error)
 	// Expression implements pg_get_expr. stored is the value of a pg_node_tree column of Cairn's system catalogs, such
 	// as pg_attrdef.adbin. relation is the table that it belongs to, or 0.
 	Expression(ctx context.Context, stored string, relation OID, pretty bool) (string, bool, error)

@@ -106,12 +106,12 @@ func (in *Inspector) PartitionTreeNode(ctx context.Context, oid types.OID) (*typ
 
 // PartitionHash implements types.ObjectFunctions.
 func (in *Inspector) PartitionHash(
-	ctx context.Context, oid types.OID, valueTypes []*types.T, values []types.Datum,
+	ctx *types.Context, oid types.OID, valueTypes []*types.T, values []types.Datum,
 ) (uint64, error) {
 	invalid := func(format string, args ...any) error {
 		return pgerror.Newf(pgerror.InvalidParameterValue, format, args...)
 	}
-	f, found, err := in.object(ctx, oid)
+	f, found, err := in.object(ctx.Ctx, oid)
 	if !found {
 		return 0, cmp.Or(err, error(pgerror.Newf(pgerror.UndefinedTable, "could not open relation with OID %d", oid)))
 	}
@@ -130,5 +130,5 @@ func (in *Inspector) PartitionHash(
 				want.SQLName, have.SQLName)
 		}
 	}
-	return partition.HashKey(t, values)
+	return partition.HashKey(ctx, t, values)
 }

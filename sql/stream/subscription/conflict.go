@@ -290,7 +290,7 @@ func (t *target) rowKey(ctx context.Context, x *catalog.Transaction, tc *types.C
 		return values
 	}
 	for table.IsPartitioned() { // The primary key includes the partition key.
-		id, err := partition.Find(table, valuesOf(table.Partitioning.Key))
+		id, err := partition.Find(tc, table, valuesOf(table.Partitioning.Key))
 		if id == 0 || err != nil {
 			return nil, err
 		}

@@ -83,7 +83,7 @@ func (x *Index) Entries(ctx *types.Context, row []types.Datum, visit func(key, v
 			return err
 		}
 		if x.encoder != nil {
-			return x.primaryEntries(row, visit)
+			return x.primaryEntries(ctx, row, visit)
 		}
 		if x.value, err = x.AppendValue(x.value[:0], row); err != nil {
 			return err
@@ -112,9 +112,9 @@ func (x *Index) Entries(ctx *types.Context, row []types.Datum, visit func(key, v
 }
 
 // primaryEntries visits the chunks of a row's large values, and then its entry, whose key is x.key.
-func (x *Index) primaryEntries(row []types.Datum, visit func(key, value []byte) error) (err error) {
+func (x *Index) primaryEntries(ctx *types.Context, row []types.Datum, visit func(key, value []byte) error) (err error) {
 	var chunks []rowenc.Chunk
-	if x.value, chunks, err = x.encoder.Append(x.value[:0], row, x.Writer, &rowenc.Previous{}); err != nil {
+	if x.value, chunks, err = x.encoder.Append(ctx, x.value[:0], row, x.Writer, &rowenc.Previous{}); err != nil {
 		return err
 	}
 	for _, c := range chunks {

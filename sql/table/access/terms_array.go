@@ -14,12 +14,12 @@ type arrayCodec struct{ element *types.T }
 // noElements is the term of a collection that would otherwise have none. Such a collection is contained in any other.
 const noElements = ""
 
-func (c arrayCodec) addTerms(_ *types.Context, terms *termList, v types.Datum) error {
+func (c arrayCodec) addTerms(ctx *types.Context, terms *termList, v types.Datum) error {
 	for _, e := range v.Array().Elems {
 		if e.Null {
 			continue
 		}
-		key, err := keyOf(c.element, e)
+		key, err := keyOf(ctx, c.element, e)
 		if err != nil {
 			return err
 		}

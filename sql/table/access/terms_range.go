@@ -26,7 +26,7 @@ const (
 
 // coordinate returns the coordinate of a bound. For integers and times it is exact, so that [1,2) does not overlap
 // [2,3). That matters for exclusion constraints, whose writers wait for each other if their terms overlap.
-func (c rangeCodec) coordinate(b types.RangeBound) (uint64, error) {
+func (c rangeCodec) coordinate(ctx *types.Context, b types.RangeBound) (uint64, error) {
 	switch family := c.subtype.Family; {
 	case b.Infinite && b.Upper:
 		return math.MaxUint64, nil
@@ -50,7 +50,7 @@ func (c rangeCodec) coordinate(b types.RangeBound) (uint64, error) {
 		f, _ := b.Value.Decimal().Float64() // The result is infinite or zero if the number is out of range.
 		return floatCoordinate(f), nil
 	}
-	key, err := keyOf(c.subtype, b.Value)
+	key, err := keyOf(ctx, c.subtype, b.Value)
 	var first [8]byte
 	copy(first[:], key)
 	return binary.BigEndian.Uint64(first[:]), err
@@ -70,11 +70,11 @@ func floatCoordinate(f float64) uint64 {
 }
 
 // extent returns the coordinates of a range, or of the range that encloses a multirange. ranges must not be empty.
-func (c rangeCodec) extent(ranges []*types.Range) (low, high uint64, err error) {
-	if low, err = c.coordinate(ranges[0].Lower); err != nil {
+func (c rangeCodec) extent(ctx *types.Context, ranges []*types.Range) (low, high uint64, err error) {
+	if low, err = c.coordinate(ctx, ranges[0].Lower); err != nil {
 		return 0, 0, err
 	}
-	high, err = c.coordinate(ranges[len(ranges)-1].Upper)
+	high, err = c.coordinate(ctx, ranges[len(ranges)-1].Upper)
 	return low, high, err
 }
 
@@ -90,13 +90,13 @@ func levelTerm(level int, numbers ...uint64) string {
 	return string(term)
 }
 
-func (c rangeCodec) addTerms(_ *types.Context, terms *termList, v types.Datum) error {
+func (c rangeCodec) addTerms(ctx *types.Context, terms *termList, v types.Datum) error {
 	ranges := v.Ranges()
 	if len(ranges) == 0 {
 		terms.add(emptyRangeTerm)
 		return nil
 	}
-	low, high, err := c.extent(ranges)
+	low, high, err := c.extent(ctx, ranges)
 	terms.add(levelTerm((bits.Len64(high-low)+rangeLevelBits-1)/rangeLevelBits, low, high))
 	return err
 }
@@ -109,9 +109,9 @@ func (c rangeCodec) supports(operator string, operand *types.T) bool {
 		slices.Contains([]string{"&&", "@>", "<@", "=", "<<", ">>", "&<", "&>", "-|-"}, operator)
 }
 
-func (c rangeCodec) query(_ *types.Context, operator string, operand *types.T, v types.Datum) (Query, error) {
+func (c rangeCodec) query(ctx *types.Context, operator string, operand *types.T, v types.Datum) (Query, error) {
 	if operand.OID == c.subtype.OID {
-		at, err := c.coordinate(types.RangeBound{Value: v, Inclusive: true})
+		at, err := c.coordinate(ctx, types.RangeBound{Value: v, Inclusive: true})
 		return anyOf(overlappingRanges(at, at)...), err
 	}
 	ranges := v.Ranges()
@@ -124,7 +124,7 @@ func (c rangeCodec) query(_ *types.Context, operator string, operand *types.T, v
 		}
 		return nothing, nil
 	}
-	low, high, err := c.extent(ranges)
+	low, high, err := c.extent(ctx, ranges)
 	// Each operator implies that the column overlaps some interval.
 	switch operator {
 	case "@>", "=":

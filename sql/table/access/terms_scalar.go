@@ -11,11 +11,10 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// keyOf returns the B-tree key of a value. Equal values have the same key, and keys sort like their values.
-func keyOf(t *types.T, v types.Datum) (string, error) {
-	var buffer [32]byte
-	key, err := rowenc.AppendKey(buffer[:0], t, v, false)
-	return string(key), err
+// keyOf returns the B-tree key of a value, cut off just beyond the length of a term. Equal values have the same key,
+// and keys sort like their values.
+func keyOf(ctx *types.Context, t *types.T, v types.Datum) (string, error) {
+	return rowenc.KeyPrefix(ctx, t, v, maxTermBytes+1)
 }
 
 // hashOf returns the first n bytes, at most 8, of a hash of s.
@@ -51,8 +50,8 @@ func (c hashCodec) query(ctx *types.Context, _ string, _ *types.T, v types.Datum
 // is its B-tree key.
 type orderedCodec struct{ t *types.T }
 
-func (c orderedCodec) addTerms(_ *types.Context, terms *termList, v types.Datum) error {
-	key, err := keyOf(c.t, v)
+func (c orderedCodec) addTerms(ctx *types.Context, terms *termList, v types.Datum) error {
+	key, err := keyOf(ctx, c.t, v)
 	terms.add(key)
 	return err
 }
@@ -63,8 +62,8 @@ func isComparison(operator string) bool {
 
 func (orderedCodec) supports(operator string, _ *types.T) bool { return isComparison(operator) }
 
-func (c orderedCodec) query(_ *types.Context, operator string, _ *types.T, v types.Datum) (Query, error) {
-	key, err := keyOf(c.t, v)
+func (c orderedCodec) query(ctx *types.Context, operator string, _ *types.T, v types.Datum) (Query, error) {
+	key, err := keyOf(ctx, c.t, v)
 	return compareTerms(operator, key), err
 }
 
@@ -96,7 +95,7 @@ func (c orderedCodec) measures(operator string, operand *types.T) bool {
 		(c.t.Family == types.IntFamily && !c.t.IsUnsigned() || c.t.Family == types.FloatFamily)
 }
 
-func (c orderedCodec) within(_ *types.Context, _ *types.T, v types.Datum, radius float64) (Query, error) {
+func (c orderedCodec) within(ctx *types.Context, _ *types.T, v types.Datum, radius float64) (Query, error) {
 	center := float64(v.I)
 	if c.t.Family == types.FloatFamily {
 		center = v.Float()
@@ -109,11 +108,11 @@ func (c orderedCodec) within(_ *types.Context, _ *types.T, v types.Datum, radius
 	if c.t.Family == types.IntFamily {
 		low, high = types.Int(int64(math.Floor(center-radius))), types.Int(int64(math.Ceil(center+radius)))
 	}
-	start, err := keyOf(c.t, low)
+	start, err := keyOf(ctx, c.t, low)
 	if err != nil {
 		return nothing, err
 	}
-	end, err := keyOf(c.t, high)
+	end, err := keyOf(ctx, c.t, high)
 	return anyOf(rangeSpan(start, successor(end))), err
 }
 

@@ -13,12 +13,12 @@ import (
 const seed pghash.Seed = 0x7A5B22367996DCFD
 
 // HashKey returns the hash of the values of t's partition key. NULLs do not contribute to it.
-func HashKey(t *catalog.Table, values []types.Datum) (hash uint64, _ error) {
+func HashKey(ctx *types.Context, t *catalog.Table, values []types.Datum) (hash uint64, _ error) {
 	for i, d := range values {
 		if d.Null {
 			continue
 		}
-		h, err := seed.Value(KeyType(t, i), d)
+		h, err := seed.Value(ctx, KeyType(t, i), d)
 		if err != nil {
 			return 0, err
 		}

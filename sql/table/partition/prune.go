@@ -77,8 +77,10 @@ func intersect(a, b []run) (both []run) {
 // belong to no slot.
 func slotsIn(t *catalog.Table, s Span) (first, end int, gaps bool, err error) {
 	p := t.Partitioning
-	if len(s.Equal) == len(p.Key) {
-		i, err := findSlot(t, s.Equal)
+	const longestHashed = 16 << 10 // No session pays for the memory that hashing takes here.
+	isLong := func(d types.Datum) bool { return p.Strategy == catalog.ByHash && d.Size() > longestHashed }
+	if len(s.Equal) == len(p.Key) && !slices.ContainsFunc(s.Equal, isLong) {
+		i, err := findSlot(nil, t, s.Equal)
 		return max(i, 0), i + 1, i < 0, err
 	}
 	if p.Strategy == catalog.ByHash || len(s.Equal) == 0 && s.Low == nil && s.High == nil {

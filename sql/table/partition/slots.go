@@ -138,8 +138,8 @@ func Remove(t *catalog.Table, id catalog.ID) {
 
 // Find returns the partition of t for the values of its key, or 0 if there is none. It may be one that is being
 // detached.
-func Find(t *catalog.Table, values []types.Datum) (catalog.ID, error) {
-	i, err := findSlot(t, values)
+func Find(ctx *types.Context, t *catalog.Table, values []types.Datum) (catalog.ID, error) {
+	i, err := findSlot(ctx, t, values)
 	if err != nil || i < 0 {
 		return t.Partitioning.Default, err
 	}
@@ -147,10 +147,10 @@ func Find(t *catalog.Table, values []types.Datum) (catalog.ID, error) {
 }
 
 // findSlot returns the position of the slot for a key, or -1.
-func findSlot(t *catalog.Table, values []types.Datum) (int, error) {
+func findSlot(ctx *types.Context, t *catalog.Table, values []types.Datum) (int, error) {
 	p := t.Partitioning
 	if p.Strategy == catalog.ByHash {
-		hash, err := HashKey(t, values)
+		hash, err := HashKey(ctx, t, values)
 		return findRemainder(p.Slots, hash), err
 	}
 	if p.Strategy == catalog.ByRange && slices.ContainsFunc(values, func(d types.Datum) bool { return d.Null }) {

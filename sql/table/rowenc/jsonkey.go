@@ -36,9 +36,11 @@ func (k keyEncoder) appendJSONKey(b []byte, c *types.Collation, text string) ([]
 	nested := keyEncoder{start: k.start - len(b), statement: k.statement}
 	b = append(b, stringStart...)
 	if k.flush != nil {
-		k.flush(b)
+		if err := k.flush(b); err != nil {
+			return nil, err
+		}
 		b = b[:0]
-		nested.flush = func(part []byte) { k.flush(escaped(part)) }
+		nested.flush = func(part []byte) error { return k.flush(escaped(part)) }
 	}
 	inner, err := nested.appendJSON(nil, c, v)
 	if err != nil {

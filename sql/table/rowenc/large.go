@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/binary"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -29,6 +30,8 @@ const (
 	minLargeBytes = 512
 	minMainBytes  = 8000
 	chunkBytes    = 256 << 10
+	// unchargedBytes is the size up to which the copies of a row's columns are free.
+	unchargedBytes = 4 << 20
 )
 
 // valueID identifies a large value within its table. It begins with the time, so that the values of consecutive
@@ -178,9 +181,10 @@ func NewEncoder(l *Layout) *Encoder { return &Encoder{layout: l} }
 
 // Append appends a row's value to b, with writer as its xmin unless that is 0. The caller must also write the chunks,
 // in the same transaction. It owns their keys and values, but the slice is valid only until the next call. A large
-// value that is the same in the previous version is not written again. The error is 54000 if the row is too large.
+// value that is the same in the previous version is not written again. The error is 54000 if the row is too large, and
+// 53200 if the budget of ctx has no room for its encoding.
 func (e *Encoder) Append(
-	b []byte, row []types.Datum, writer uint32, previous *Previous,
+	ctx *types.Context, b []byte, row []types.Datum, writer uint32, previous *Previous,
 ) (_ []byte, _ []Chunk, err error) {
 	clear(e.chunks)
 	e.chunks = e.chunks[:0]
@@ -191,10 +195,11 @@ func (e *Encoder) Append(
 			return nil, nil, err
 		}
 	}
-	size := 0
-	for i := range e.layout.value {
-		size += len(row[e.layout.value[i].ordinal].S)
+	size, release, err := e.charge(ctx, row)
+	if err != nil {
+		return nil, nil, err
 	}
+	defer release()
 	start, inline := len(b), b
 	if size > inlineRowBytes { // The chunks will alias this buffer.
 		inline, start = make([]byte, 0, size+len(previous.Value)+16*len(e.layout.value)), 0
@@ -211,6 +216,30 @@ func (e *Encoder) Append(
 		b = inline
 	}
 	return b, e.chunks, err
+}
+
+// Inline returns a row's value with all its columns in line, which is not fit for storage. The error is 53200.
+func (e *Encoder) Inline(ctx *types.Context, row []types.Datum) ([]byte, error) {
+	_, release, err := e.charge(ctx, row)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	return e.layout.appendValue(nil, row, math.MaxInt)
+}
+
+// charge pays for encoding a row, and returns the length of its strings. The session has been charged for the largest
+// column, but the others may all share its memory until they are encoded.
+func (e *Encoder) charge(ctx *types.Context, row []types.Datum) (length int, release func(), err error) {
+	var largest, copies int64
+	for i := range e.layout.value {
+		d := &row[e.layout.value[i].ordinal]
+		size := d.Size()
+		length += len(d.S)
+		copies, largest = copies+min(size, largest), max(size, largest)
+	}
+	release, err = ctx.Hold(copies - unchargedBytes)
+	return length, release, err
 }
 
 // appendInline appends a value in which only the columns that e.columns already has out of line are references. It adds

@@ -138,7 +138,8 @@ func (l *Layout) Prefix() []byte { return l.prefix }
 func (l *Layout) AppendKey(b []byte, row []types.Datum) ([]byte, error) {
 	b, err := l.appendFirstColumn(b, row[l.key[0].ordinal])
 	null := row[l.key[0].ordinal].Null
-	for i := 1; i < len(l.key) && err == nil; i++ {
+	// A key that is far too long is not completed, because each of its columns may be a copy of one large value.
+	for i := 1; i < len(l.key) && err == nil && len(b) <= unchargedBytes; i++ {
 		d := row[l.key[i].ordinal]
 		null = null || d.Null
 		b, err = l.key[i].append(b, d)
@@ -276,6 +277,10 @@ func appendWriter(b []byte, writer uint32) []byte {
 // AppendValue appends the value of a row's entry, with all columns inline and without xmin. The rows that are stored in
 // a primary index need an Encoder instead.
 func (l *Layout) AppendValue(b []byte, row []types.Datum) ([]byte, error) {
+	return l.appendValue(b, row, MaxRowBytes)
+}
+
+func (l *Layout) appendValue(b []byte, row []types.Datum, mostBytes int) ([]byte, error) {
 	start := len(b)
 	b = append(b, formatVersion)
 	if l.primary != nil && l.Index.Unique {
@@ -290,11 +295,11 @@ func (l *Layout) AppendValue(b []byte, row []types.Datum) ([]byte, error) {
 	last := catalog.ColumnID(0)
 	for i := range l.value {
 		b, last = l.value[i].append(b, row[l.value[i].ordinal], last)
-	}
-	if size := len(b) - start; size > MaxRowBytes && l.largePrefix == nil {
-		return nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "index row size %d exceeds maximum %d for index \"%s\"",
-			size, MaxRowBytes, l.Index.Name).
-			WithHint("Do not include large columns in the index.")
+		if len(b)-start > mostBytes {
+			return nil, pgerror.Newf(pgerror.ProgramLimitExceeded,
+				"index row size %d exceeds maximum %d for index \"%s\"", len(b)-start, mostBytes, l.Index.Name).
+				WithHint("Do not include large columns in the index.")
+		}
 	}
 	return b, nil
 }

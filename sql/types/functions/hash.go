@@ -29,7 +29,7 @@ func defineHashes(d definitions) {
 
 func bindHash(args []*types.T, _ *types.T) types.EvalFunc {
 	t := args[0]
-	return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		if part, err := pghash.Check(t); err != nil {
 			return types.DNull, err
 		} else if part != nil {
@@ -37,10 +37,10 @@ func bindHash(args []*types.T, _ *types.T) types.EvalFunc {
 				"could not identify a hash function for type %s", part.SQLName)
 		}
 		if len(a) > 1 {
-			hash, err := pghash.Seed(a[1].I).Value(t, a[0])
+			hash, err := pghash.Seed(a[1].I).Value(ctx, t, a[0])
 			return types.Int(int64(hash)), err
 		}
-		hash, err := pghash.Seed(0).Value(t, a[0])
+		hash, err := pghash.Seed(0).Value(ctx, t, a[0])
 		return types.Int(int64(int32(hash))), err
 	}
 }

@@ -40,7 +40,7 @@ func definePartitions(d definitions) {
 			if err != nil {
 				return types.DNull, err
 			}
-			hash, err := session.PartitionHash(ctx.Ctx, types.OID(a[0].I), args[3:], a[3:])
+			hash, err := session.PartitionHash(ctx, types.OID(a[0].I), args[3:], a[3:])
 			return types.Bool(hash%uint64(modulus) == uint64(remainder)), err
 		}
 	})

@@ -110,12 +110,12 @@ type distinctConcatenation struct {
 // digestOfKey identifies a string under its collation, in far less memory than its sort key can take.
 func (c *call) digestOfKey(t *types.T, text string) string {
 	h := sha256.New()
-	for part := range t.Collation.Rules.KeyParts(t.CollatedText(text)) {
-		if err := c.ctx.Interrupted(); err != nil {
-			c.fail(err)
-			break
-		}
-		h.Write(part)
+	err := t.Collation.Rules.ExactKey(c.ctx, t.CollatedText(text), func(part []byte) error {
+		_, err := h.Write(part)
+		return err
+	})
+	if err != nil {
+		c.fail(err)
 	}
 	return string(h.Sum(nil))
 }

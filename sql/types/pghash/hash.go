@@ -44,8 +44,8 @@ func Check(t *types.T) (unhashable *types.T, err error) {
 	return nil, nil
 }
 
-// Value returns the hash of a value of type t, and 0 for NULL.
-func (seed Seed) Value(t *types.T, d types.Datum) (uint64, error) {
+// Value returns the hash of a value of type t, and 0 for NULL. ctx may be nil if the value is short.
+func (seed Seed) Value(ctx *types.Context, t *types.T, d types.Datum) (uint64, error) {
 	if d.Null {
 		return 0, nil
 	}
@@ -78,16 +78,16 @@ func (seed Seed) Value(t *types.T, d types.Datum) (uint64, error) {
 			}
 			return seed.bytes(oids), nil
 		}
-		return seed.elements(1, d.Array().Elems, func(int) *types.T { return t.Elem })
+		return seed.elements(ctx, 1, d.Array().Elems, func(int) *types.T { return t.Elem })
 	case types.TupleFamily:
-		return seed.elements(0, d.Tuple().Elems, func(i int) *types.T { return d.Tuple().Types[i] })
+		return seed.elements(ctx, 0, d.Tuple().Elems, func(i int) *types.T { return d.Tuple().Types[i] })
 	case types.RangeFamily:
-		return seed.bounds(t.Subtype, d.Range())
+		return seed.bounds(ctx, t.Subtype, d.Range())
 	}
-	return seed.text(t, d)
+	return seed.text(ctx, t, d)
 }
 
-func (seed Seed) text(t *types.T, d types.Datum) (uint64, error) {
+func (seed Seed) text(ctx *types.Context, t *types.T, d types.Datum) (uint64, error) {
 	switch {
 	case t.OID == types.InetOID, t.OID == types.CidrOID:
 		b, err := types.AppendBinary(nil, t, d)
@@ -107,23 +107,34 @@ func (seed Seed) text(t *types.T, d types.Datum) (uint64, error) {
 		return seed.bytes([]byte(t.CollatedText(d.S))), nil
 	case t.Name == "char":
 		return seed.integer(int64(int8((d.S + "\x00")[0])), 4), nil
-	case t.Collation.IsNondeterministic() && isTooLong(t, d.S):
-		return 0, pgerror.New(pgerror.ProgramLimitExceeded,
-			"string is too long to hash under a nondeterministic collation").
-			WithHint("Hash a prefix of the string, or use a deterministic collation.")
-	case t.Collation.IsUserDefined() && t.Collation.IsNondeterministic():
-		return seed.bytes(icuKey(t.Collation.Rules, t.CollatedText(d.S))), nil
+	case t.Collation.IsNondeterministic() && t.Collation.IsLinguistic():
+		return seed.collated(ctx, t.Collation, t.CollatedText(d.S))
 	case !t.IsEqualByBytes():
 		return seed.bytes([]byte(t.SortKey(d.S))), nil
 	}
 	return seed.bytes([]byte(d.S)), nil
 }
 
-// isTooLong reports whether the weights of a string would take more than a few megabytes. The hash needs them all at
-// once.
-func isTooLong(t *types.T, s string) bool {
-	const short, longest = 4 << 10, 256 << 10
-	return len(s) > longest || (len(s) > short && len(t.SortKeyPrefix(s, longest+1)) > longest)
+// collated hashes the sort key of a string. It needs all weights at once, so it measures the key and pays for them
+// first.
+func (seed Seed) collated(ctx *types.Context, c *types.Collation, s string) (uint64, error) {
+	const costPerByte = 16
+	var key []byte
+	release := func() {}
+	defer func() { release() }()
+	err := c.Rules.ExactKey(ctx, s, func(part []byte) (err error) {
+		release()
+		key = append(key, part...)
+		release, err = ctx.Hold(costPerByte * int64(len(s)+len(key)))
+		return err
+	})
+	if err != nil {
+		return 0, err
+	}
+	if c.IsUserDefined() {
+		key = icuKey(c.Rules.Weights(s), key)
+	}
+	return seed.bytes(key), nil
 }
 
 // integer folds a value of 8 bytes so that it has the same hash as an equal value of a smaller type.
@@ -170,9 +181,11 @@ func (seed Seed) numeric(d *apd.Decimal) uint64 {
 	return seed.bytes(digits) ^ uint64(int64(weight))
 }
 
-func (seed Seed) elements(hash uint64, elements []types.Datum, typeOf func(int) *types.T) (uint64, error) {
+func (seed Seed) elements(
+	ctx *types.Context, hash uint64, elements []types.Datum, typeOf func(int) *types.T,
+) (uint64, error) {
 	for i, e := range elements {
-		h, err := seed.Value(typeOf(i), e)
+		h, err := seed.Value(ctx, typeOf(i), e)
 		if err != nil {
 			return 0, err
 		}
@@ -181,7 +194,7 @@ func (seed Seed) elements(hash uint64, elements []types.Datum, typeOf func(int) 
 	return hash, nil
 }
 
-func (seed Seed) bounds(subtype *types.T, r *types.Range) (_ uint64, err error) {
+func (seed Seed) bounds(ctx *types.Context, subtype *types.T, r *types.Range) (_ uint64, err error) {
 	var flags int64
 	var ends [2]uint64
 	for i, b := range []types.RangeBound{r.Lower, r.Upper} {
@@ -194,7 +207,7 @@ func (seed Seed) bounds(subtype *types.T, r *types.Range) (_ uint64, err error) 
 			if b.Inclusive {
 				flags |= 2 << i
 			}
-			if ends[i], err = seed.Value(subtype, b.Value); err != nil {
+			if ends[i], err = seed.Value(ctx, subtype, b.Value); err != nil {
 				return 0, err
 			}
 		}

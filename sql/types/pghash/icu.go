@@ -51,10 +51,10 @@ var icuWeights = sync.OnceValue(func() [3]map[uint32]string {
 	return levels
 })
 
-// icuKey returns ICU's sort key for a string, or Cairn's if the string has a weight that icuWeights lacks.
-func icuKey(rules *sortkey.Rules, text string) []byte {
+// icuKey returns ICU's sort key for the weights of a string, or Cairn's own key if icuWeights lacks one of them.
+func icuKey(levels [][]uint32, own []byte) []byte {
 	var out []byte
-	for level, weights := range rules.Weights(text) {
+	for level, weights := range levels {
 		if level > 0 {
 			out = append(out, 1)
 		}
@@ -63,7 +63,7 @@ func icuKey(rules *sortkey.Rules, text string) []byte {
 			translated, ok := icuWeights()[level][weight]
 			switch {
 			case !ok:
-				return []byte(rules.Key(text))
+				return own
 			case level > 0 && translated == icuCommon:
 				commons++
 			default:

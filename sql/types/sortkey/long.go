@@ -2,7 +2,7 @@ package sortkey
 
 import (
 	"bytes"
-	"iter"
+	"cmp"
 	"math"
 	"slices"
 	"unicode"
@@ -18,9 +18,11 @@ const (
 	shortBytes = 4 << 10
 	// pieceBytes is the least length of a piece other than the last.
 	pieceBytes = 2 << 10
-	// longestPiece ends a piece even within a number or a sequence of accents, which then counts as two. No such
-	// sequence fits in the key of an index.
+	// longestPiece ends a piece even within a number or a sequence of accents, which then counts as two, except in
+	// ExactKey.
 	longestPiece = 256 << 10
+	// sequenceCost is the memory that it takes to weigh one byte of such a sequence.
+	sequenceCost = 48
 	// lookahead is longer than any contraction.
 	lookahead = 64
 )
@@ -34,14 +36,20 @@ const Interrupted = math.MinInt32
 // An Interrupter reports whether a statement has been canceled.
 type Interrupter interface{ Interrupted() error }
 
-// pieceLength returns the length of the first piece of s.
-func (r *Rules) pieceLength(w *worker, s string) int {
+// A Statement also pays for memory until release is called.
+type Statement interface {
+	Interrupter
+	Hold(bytes int64) (release func(), _ error)
+}
+
+// pieceLength returns the length of the first piece of s. It cuts even a sequence once the piece has longest bytes.
+func (r *Rules) pieceLength(w *worker, s string, longest int) int {
 	const mostTests = 16 // more than the characters of any contraction
 	for n, tests := pieceBytes, 0; n < len(s)-1; n++ {
-		if !utf8.RuneStart(s[n]) && n < longestPiece+utf8.UTFMax {
+		if !utf8.RuneStart(s[n]) && n < longest+utf8.UTFMax {
 			continue
 		}
-		if n >= longestPiece || (r.contracts == nil && !r.numeric && s[n-1]|s[n]|s[n+1] < utf8.RuneSelf) {
+		if n >= longest || (r.contracts == nil && !r.numeric && s[n-1]|s[n]|s[n+1] < utf8.RuneSelf) {
 			return n
 		}
 		if r.continuesSequence(s, n) {
@@ -94,22 +102,41 @@ func (r *Rules) separates(w *worker, s string, n int) bool {
 // isBackwards reports whether the weights of a level run from the end of a string to its start.
 func (r *Rules) isBackwards(level int) bool { return r.backwards && level == 1 }
 
-// KeyParts yields the parts of the whole key of s, which may be empty. Each takes little time and memory, and is valid
-// until the next.
-func (r *Rules) KeyParts(s string) iter.Seq[[]byte] {
-	return func(yield func([]byte) bool) {
-		w := r.worker()
-		defer r.release(w)
-		if len(s) <= shortBytes {
-			w.key = r.appendKey(w.key[:0], w, s)
-			yield(w.key)
-			return
+// ExactKey visits the parts of the key that results from weighing all of s at once. Everything that is stored must be
+// derived from this key. A part may be empty, and is valid until the next. The statement pays for sequences that are
+// longer than a piece. The errors are those of the statement and of visit.
+func (r *Rules) ExactKey(statement Statement, s string, visit func(part []byte) error) error {
+	w := r.worker()
+	defer r.release(w)
+	if len(s) <= shortBytes {
+		w.key = r.appendKey(w.key[:0], w, s)
+		return cmp.Or(visit(w.key), statement.Interrupted())
+	}
+	k, longest := keyReader{Rules: r, w: w, rest: s}, longestPiece
+	for statement.Interrupted() == nil {
+		n := r.pieceLength(w, k.rest, longest)
+		if n >= longest && n < len(k.rest) {
+			more := min(longest/2, len(k.rest)-longest)
+			release, err := statement.Hold(sequenceCost * int64(more))
+			if err != nil {
+				return err
+			}
+			defer release()
+			longest += more
+			continue
 		}
-		reader := keyReader{Rules: r, w: w, rest: s}
-		for part, ok := reader.next(); ok && yield(part); {
-			part, ok = reader.next()
+		if n > 0 {
+			k.take(n)
+		}
+		part, ok := k.next()
+		if !ok {
+			return nil
+		}
+		if err := visit(part); err != nil {
+			return err
 		}
 	}
+	return statement.Interrupted()
 }
 
 // The sections of a key that follow those of its three levels.
@@ -134,9 +161,8 @@ func (k *keyReader) next() ([]byte, bool) {
 	if k.section > stringSection || (k.section == stringSection && !k.options.Deterministic) {
 		return nil, false
 	}
-	if k.rest != "" {
-		n := k.pieceLength(k.w, k.rest)
-		k.pieces, k.rest = append(k.pieces, k.rest[:n]), k.rest[n:]
+	if k.rest != "" && k.done == len(k.pieces) {
+		k.take(k.pieceLength(k.w, k.rest, longestPiece))
 	}
 	if k.done < len(k.pieces) {
 		k.w.key = k.appendPiece(k.w.key[:0])
@@ -145,6 +171,9 @@ func (k *keyReader) next() ([]byte, bool) {
 	}
 	return k.w.key, true
 }
+
+// take makes a piece of the next n bytes.
+func (k *keyReader) take(n int) { k.pieces, k.rest = append(k.pieces, k.rest[:n]), k.rest[n:] }
 
 func (k *keyReader) appendPiece(key []byte) []byte {
 	piece := k.pieces[k.done]
@@ -185,22 +214,17 @@ func (k *keyReader) endSection(key []byte) []byte {
 
 // KeyPrefix returns the first n bytes of the key of s, or the whole key if it is shorter.
 func (r *Rules) KeyPrefix(s string, n int) string {
-	if len(s) > shortBytes {
-		return r.longKeyPrefix(s, n)
-	}
 	w := r.worker()
 	defer r.release(w)
-	w.key = r.appendKey(w.key[:0], w, s)
-	return string(w.key[:min(n, len(w.key))])
-}
-
-func (r *Rules) longKeyPrefix(s string, n int) string {
-	var key []byte
-	for part := range r.KeyParts(s) {
+	if len(s) <= shortBytes {
+		w.key = r.appendKey(w.key[:0], w, s)
+		return string(w.key[:min(n, len(w.key))])
+	}
+	var key, part []byte
+	reader := keyReader{Rules: r, w: w, rest: s}
+	for more := true; more && len(key) < n; {
+		part, more = reader.next()
 		key = append(key, part[:min(len(part), n-len(key))]...)
-		if len(key) == n {
-			break
-		}
 	}
 	return string(key)
 }
@@ -212,7 +236,7 @@ func (r *Rules) compareLong(statement Interrupter, w *worker, a, b string) int {
 		if statement.Interrupted() != nil {
 			return Interrupted
 		}
-		n := r.pieceLength(w, a)
+		n := r.pieceLength(w, a, longestPiece)
 		if n+lookahead >= shortBytes {
 			break
 		}

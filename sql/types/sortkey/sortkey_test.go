@@ -70,6 +70,23 @@ type running struct{}
 
 func (running) Interrupted() error { return nil }
 
+func (running) Hold(int64) (func(), error) { return func() {}, nil }
+
+func TestLongSequencesDoNotChangeExactKeys(t *testing.T) {
+	r := New(Options{Language: language.MustParse("fr-u-kn-true-kb-true")})
+	for _, unit := range []string{"0", "12", "٠1", "\u0301\u0316"} {
+		s := "a" + strings.Repeat(unit, (longestPiece+100)/len(unit)) + "5b"
+		var key []byte
+		err := r.ExactKey(running{}, s, func(part []byte) error {
+			key = append(key, part...)
+			return nil
+		})
+		if err != nil || !slices.Equal(key, r.appendKey(nil, r.worker(), s)) {
+			t.Errorf("pieces change the key of a sequence of %+q; the error is %v", unit, err)
+		}
+	}
+}
+
 // Indexes hold keys that were made of whole strings.
 func TestPiecesDoNotChangeKeys(t *testing.T) {
 	random := rand.New(rand.NewPCG(tier.Seed(t), 1))

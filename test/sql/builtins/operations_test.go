@@ -60,10 +60,10 @@ var operations = []*operation{
 	{name: "hash index", ordered: true, run: func(ctx *types.Context, t *types.T, args []types.Datum) error {
 		return rowenc.HashKey(ctx, crc32.NewIEEE(), t, args[0])
 	}},
-	{name: "partition", ordered: true, run: func(_ *types.Context, t *types.T, args []types.Datum) error {
+	{name: "partition", ordered: true, run: func(ctx *types.Context, t *types.T, args []types.Datum) error {
 		unhashable, err := pghash.Check(t)
 		if unhashable == nil && err == nil {
-			_, err = pghash.Seed(0).Value(t, args[0])
+			_, err = pghash.Seed(0).Value(ctx, t, args[0])
 		}
 		return err
 	}},
