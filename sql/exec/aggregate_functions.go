@@ -254,7 +254,7 @@ func (e *extreme) add(b *vector.Batch, r rows, groups []int32) error {
 		}
 		g := int(groups[n])
 		if e.has[g] {
-			order := compareStored(statement, v, i, &e.best, g)
+			order := compareStored(e.store.account.rt, v, i, &e.best, g)
 			if order != 0 && (order < 0) != e.least || order == 0 && e.keepsEqual(g, v, i) {
 				continue
 			}

@@ -177,7 +177,7 @@ func (a *sortedAggregator) result(g int, v *vector.Vector, to int) error {
 			datums = append(datums, d)
 			if repeated {
 				last := a.previous[c-1]
-				repeated = d.Null && last.Null || !d.Null && !last.Null && equalDatums(column.Type, d, last)
+				repeated = d.Null == last.Null && (d.Null || equalDatums(a.general.rt, column.Type, d, last))
 			}
 		}
 		a.general.datums = datums

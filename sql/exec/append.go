@@ -87,6 +87,7 @@ func (b *builder) append(n *plan.Append) (Operator, schema, error) {
 	}
 	if err == nil && n.Merge {
 		a.out.Columns = newVectors(s.types())
+		a.open.rt = b.rt
 		a.open.keys, err = sortKeys(n.Order, s)
 	}
 	return a, s, err
@@ -269,6 +270,7 @@ func (a *appendScan) Close() (err error) {
 
 // mergeHeap orders members by their next rows. It implements heap.Interface.
 type mergeHeap struct {
+	rt      *runtime
 	members []*scanMember
 	keys    []sortKey
 }
@@ -285,5 +287,5 @@ func (h *mergeHeap) Pop() any {
 
 func (h *mergeHeap) Less(i, j int) bool {
 	a, b := h.members[i], h.members[j]
-	return cmp.Or(a.compare(&b.mergeInput, h.keys), cmp.Compare(a.table.ID, b.table.ID)) < 0
+	return cmp.Or(a.compare(h.rt, &b.mergeInput, h.keys), cmp.Compare(a.table.ID, b.table.ID)) < 0
 }

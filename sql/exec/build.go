@@ -246,6 +246,9 @@ func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
 		return nil, err
 	}
 	b, err := m.next(ctx)
+	if m.rt.interrupted.Load() {
+		return nil, cmp.Or(ctx.Err(), context.Canceled)
+	}
 	if later, ok := err.(laterError); ok {
 		m.failure, err = later.error, nil
 	}

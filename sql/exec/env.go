@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/kv/budget"
@@ -215,6 +216,8 @@ type runtime struct {
 	deferredChecks bool
 	// skipDomainChecks is set while index entries are computed for an existing row.
 	skipDomainChecks bool
+	// interrupted is set once a cancellation has made a comparison or a hash arbitrary. See compare.
+	interrupted atomic.Bool
 	// expected is the number of further rows that the query's caller has promised to read. See Query.Expect.
 	expected int
 
@@ -245,10 +248,21 @@ func (rt *runtime) isThrottled() bool {
 
 // statement returns the context of the execution's functions, which may be nil.
 func (rt *runtime) statement() *types.Context {
-	if rt.env == nil {
+	if rt == nil || rt.env == nil {
 		return nil
 	}
 	return rt.env.Types
+}
+
+// compare is types.Compare, but stops within a collated string if the statement is canceled. The result is then
+// arbitrary, so measured.Next lets no operator return anything more. An expression must check for the cancellation
+// itself. If rt is nil, the comparison is always completed.
+func (rt *runtime) compare(t *types.T, a, b types.Datum) int {
+	order, err := rt.statement().Compare(t, a, b)
+	if err != nil {
+		rt.interrupted.Store(true)
+	}
+	return order
 }
 
 // pace lets a throttled execution pause now and then within a loop that cannot fail. step counts its iterations.

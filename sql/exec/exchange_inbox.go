@@ -182,7 +182,7 @@ func mergeSenders(rt *runtime, in *inbox, senders []kvpb.NodeID, ts []*types.T, 
 	if len(senders) == 1 {
 		return newInboxReader(rt, in, senders, ts)
 	}
-	u := &mergeUnion{keys: keys, out: vector.Batch{Columns: newVectors(ts)}}
+	u := &mergeUnion{rt: rt, keys: keys, out: vector.Batch{Columns: newVectors(ts)}}
 	for i, half := range [][]kvpb.NodeID{senders[:len(senders)/2], senders[len(senders)/2:]} {
 		u.sides[i] = mergeInput{Operator: mergeSenders(rt, in, half, ts, keys), positions: firstNumbers(len(ts))}
 	}

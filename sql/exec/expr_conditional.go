@@ -190,7 +190,7 @@ func (e *extremum) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 				continue
 			}
 			if !e.out.Null(i) {
-				order := compareVectors(statement, v, i, &e.out, i)
+				order := compareVectors(e.rt, v, i, &e.out, i)
 				if order == 0 || (order < 0) != e.least {
 					continue
 				}

@@ -51,7 +51,7 @@ func (s *valueSet) reset(t *types.T) {
 	clear(s.others)
 }
 
-func (s *valueSet) add(d types.Datum) {
+func (s *valueSet) add(rt *runtime, d types.Datum) {
 	switch {
 	case d.Null:
 		s.hasNull = true
@@ -60,7 +60,7 @@ func (s *valueSet) add(d types.Datum) {
 			s.others = map[uint64][]types.Datum{}
 		}
 		var h uint64
-		h, s.scratch = hashDatum(s.t, d, s.scratch)
+		h, s.scratch = hashDatum(rt, s.t, d, s.scratch)
 		h = mix(0, h)
 		s.others[h] = append(s.others[h], d)
 	case kindOf(s.t) == intKind:
@@ -78,12 +78,12 @@ func (s *valueSet) add(d types.Datum) {
 
 // contains evaluates "v IN (set)", or NOT IN if negated is set, for the rows r, and stores the results in out. As in
 // SQL, a value that is not found yields NULL if the set contains a NULL.
-func (s *valueSet) contains(out, v *vector.Vector, r rows, negated bool) {
+func (s *valueSet) contains(rt *runtime, out, v *vector.Vector, r rows, negated bool) error {
 	flip := bit(negated)
 	if hashedOnly(s.t) {
 		s.hashes = slices.Grow(s.hashes[:0], r.n)[:r.n]
 		clear(s.hashes)
-		s.scratch = hashColumn(v, r, s.hashes, s.scratch)
+		s.scratch = hashColumn(rt, v, r, s.hashes, s.scratch)
 	}
 	for n := range r.n {
 		i := r.at(n)
@@ -99,7 +99,7 @@ func (s *valueSet) contains(out, v *vector.Vector, r rows, negated bool) {
 		switch {
 		case hashedOnly(s.t):
 			for _, d := range s.others[s.hashes[n]] {
-				found = found || equalDatums(s.t, v.Datum(i), d)
+				found = found || equalDatums(rt, s.t, v.Datum(i), d)
 			}
 		case kindOf(s.t) == intKind:
 			_, found = s.ints[v.Ints[i]]
@@ -112,6 +112,7 @@ func (s *valueSet) contains(out, v *vector.Vector, r rows, negated bool) {
 		}
 		out.Ints[i] = bit(found) ^ flip
 	}
+	return rt.statement().Interrupted()
 }
 
 // inSet evaluates IN over a list that is constant throughout an execution.
@@ -137,7 +138,10 @@ func (e *inSet) fill() error {
 		if err != nil {
 			return err
 		}
-		e.set.add(d)
+		e.set.add(e.rt, d)
+	}
+	if err := e.rt.statement().Interrupted(); err != nil {
+		return err
 	}
 	e.valid.renew(e.rt)
 	return nil
@@ -152,8 +156,7 @@ func (e *inSet) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 		return nil, err
 	}
 	e.out.Prepare(types.Boolean, r.end())
-	e.set.contains(&e.out, v, r, e.negated)
-	return &e.out, nil
+	return &e.out, e.set.contains(e.rt, &e.out, v, r, e.negated)
 }
 
 // inList compiles IN to a hash set lookup if possible, and otherwise to a sequence of comparisons.
@@ -261,8 +264,11 @@ func (e *anyAll) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 			e.set.reset(e.set.t)
 			if e.nullArray = d.Null; !d.Null {
 				for _, elem := range d.Array().Elems {
-					e.set.add(elem)
+					e.set.add(e.rt, elem)
 				}
+			}
+			if err := e.rt.statement().Interrupted(); err != nil {
+				return nil, err
 			}
 			e.valid.renew(e.rt)
 		}
@@ -270,8 +276,7 @@ func (e *anyAll) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 			e.out.SetAllNull()
 			return &e.out, nil
 		}
-		e.set.contains(&e.out, v, r, false)
-		return &e.out, nil
+		return &e.out, e.set.contains(e.rt, &e.out, v, r, false)
 	}
 	arrays, err := e.array.eval(b, r)
 	if err != nil {

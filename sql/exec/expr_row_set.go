@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -13,6 +14,7 @@ import (
 // rowSet holds the rows of an uncorrelated subquery for (a, b) IN (SELECT …). A row without NULLs is found by hashing.
 // Otherwise the result is NULL if some row differs only where either has a NULL, which takes a search.
 type rowSet struct {
+	rt *runtime
 	// left are the operands over the subquery's placeholders, and right those over its columns.
 	left, right []scalar
 	types       []*types.T
@@ -29,7 +31,7 @@ func (b *builder) rowSet(e *plan.Subquery, inner schema) (_ *rowSet, err error) 
 	if left == nil {
 		return nil, nil
 	}
-	s := &rowSet{}
+	s := &rowSet{rt: b.rt}
 	for _, operand := range left {
 		if t := operand.Type(); plan.IsInteger(t) {
 			s.types = append(s.types, types.Int8)
@@ -50,6 +52,9 @@ func (s *rowSet) encode(i int, d types.Datum) (_ string, err error) {
 	if d.Null {
 		return "", nil
 	}
+	if err := s.rt.statement().Interrupted(); err != nil {
+		return "", err
+	}
 	s.buffer, err = rowenc.AppendKey(s.buffer[:0], s.types[i], d, false)
 	return string(s.buffer), err
 }
@@ -63,6 +68,7 @@ func (s *rowSet) add(b *vector.Batch) (bytes int64, err error) {
 			row[i], err = s.encode(i, columns[i].Datum(b.Row(n)))
 			bytes += int64(2*len(row[i]) + 64)
 		}
+		err = cmp.Or(err, s.rt.statement().Reserve(bytes)) // A key can be much longer than its value.
 		if slices.Contains(row, "") {
 			s.partial = append(s.partial, row)
 		} else {

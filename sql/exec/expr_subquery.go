@@ -203,8 +203,7 @@ func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 		}
 	}
 	if q.hashed && q.inSet {
-		q.set.contains(&q.out, q.leftRows[0], r, false)
-		return &q.out, nil
+		return &q.out, q.set.contains(q.rt, &q.out, q.leftRows[0], r, false)
 	}
 	for n := range r.n {
 		i := r.at(n)
@@ -436,7 +435,7 @@ func (q *subquery) addToSet(b *vector.Batch) (bytes int64, _ error) {
 	for n := range b.Length {
 		d := b.Columns[q.hashColumn].Datum(b.Row(n))
 		bytes += int64(len(d.S)) + 32
-		q.set.add(d)
+		q.set.add(q.rt, d)
 	}
 	return bytes, nil
 }

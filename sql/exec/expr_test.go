@@ -38,14 +38,14 @@ func TestNumericKernelsMatchTypes(t *testing.T) {
 	least.Decimals[0] = vector.Decimal{Coefficient: math.MinInt64}
 	least.SetNumeric(1, least.Numeric(0))
 	var hashesOfLeast [2]uint64
-	hashColumn(least, rows{n: 2}, hashesOfLeast[:], nil)
+	hashColumn(nil, least, rows{n: 2}, hashesOfLeast[:], nil)
 	if least.Decimals[1].Scale != vector.Large || hashesOfLeast[0] != hashesOfLeast[1] {
 		t.Errorf("the minimum int64 hashes as %v", hashesOfLeast)
 	}
 	all := rows{n: n}
 	var hashes [2][vector.Size]uint64
-	hashColumn(a, all, hashes[0][:n], nil)
-	hashColumn(b, all, hashes[1][:n], nil)
+	hashColumn(nil, a, all, hashes[0][:n], nil)
+	hashColumn(nil, b, all, hashes[1][:n], nil)
 	stored := storedColumn{t: types.Numeric, kind: kindOf(types.Numeric)}
 	for i := range n {
 		stored.append(b, i, i)
@@ -59,7 +59,7 @@ func TestNumericKernelsMatchTypes(t *testing.T) {
 		if got := compareVectors(nil, a, i, b, i); (got < 0) != (order < 0) || (got > 0) != (order > 0) {
 			t.Errorf("%s: %d instead of %d", name, got, order)
 		}
-		if equalStored(a, i, &stored, i) != (order == 0) {
+		if equalStored(&runtime{}, a, i, &stored, i) != (order == 0) {
 			t.Errorf("%s: not equal as stored", name)
 		}
 	}

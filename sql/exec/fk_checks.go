@@ -143,7 +143,7 @@ func valuesOf(row []types.Datum, columns []catalog.ColumnID) []types.Datum {
 func sameIn(t *catalog.Table, a, b []types.Datum, columns []catalog.ColumnID) bool {
 	for _, c := range columns {
 		x, y := a[c-1], b[c-1]
-		if x.Null != y.Null || !x.Null && !equalDatums(t.Columns[c-1].Type, x, y) {
+		if x.Null != y.Null || !x.Null && !equalDatums(nil, t.Columns[c-1].Type, x, y) {
 			return false
 		}
 	}

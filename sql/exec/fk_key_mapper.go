@@ -140,7 +140,7 @@ func (c *keyConversion) toReferenced(ctx *types.Context, d types.Datum) (types.D
 		return key, true
 	}
 	back, err := c.backward.Eval(ctx, key)
-	return key, err == nil && equalDatums(c.referencing, back, d)
+	return key, err == nil && equalDatums(nil, c.referencing, back, d)
 }
 
 // toReferencing is the inverse of toReferenced, for an invertible conversion.
@@ -153,7 +153,7 @@ func (c *keyConversion) toReferencing(ctx *types.Context, key types.Datum) (type
 		return d, false
 	}
 	back, ok := c.toReferenced(ctx, d)
-	return d, ok && equalDatums(c.referenced, back, key)
+	return d, ok && equalDatums(nil, c.referenced, back, key)
 }
 
 // ReferencedKey returns the key of the referenced index entry that values refer to. The values are those of the

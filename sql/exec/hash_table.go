@@ -3,6 +3,7 @@ package exec
 import (
 	"hash/maphash"
 	"math"
+	"math/rand/v2"
 
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
@@ -55,29 +56,20 @@ func hashText(s string) uint64 {
 }
 
 // hashDatum hashes a non-NULL value so that equal values have equal hashes. scratch is a buffer for the types that are
-// hashed by their key encoding.
-func hashDatum(t *types.T, d types.Datum, scratch []byte) (uint64, []byte) {
+// hashed by their key encoding. It treats a cancellation as runtime.compare does.
+func hashDatum(rt *runtime, t *types.T, d types.Datum, scratch []byte) (uint64, []byte) {
 	switch t.Family {
 	case types.BoolFamily, types.IntFamily:
 		return uint64(d.I), scratch
 	case types.FloatFamily:
 		return floatBits(d.Float()), scratch
 	case types.TupleFamily:
-		h := uint64(1)
-		for i, e := range d.Tuple().Elems {
-			v := uint64(nullHash)
-			if !e.Null {
-				v, scratch = hashDatum(d.Tuple().Types[i], e, scratch)
-			}
-			h = mix(h, v)
-		}
-		return h, scratch
+		return hashElements(rt, d.Tuple().Elems, func(i int) *types.T { return d.Tuple().Types[i] }, scratch)
 	case types.DecimalFamily:
 		return hashNumeric(d.Decimal()), scratch
 	case types.ArrayFamily:
 		if t.Collation.IsLinguistic() { // The elements seldom need their sort keys.
-			elements := types.Array{Elem: t.Elem, Elems: d.Array().Elems}
-			return types.HashTo(0, t, types.ArrayOf(&elements)), scratch
+			return hashElements(rt, d.Array().Elems, func(int) *types.T { return t.Elem }, scratch)
 		}
 	case types.IntervalFamily, types.RangeFamily, types.MultirangeFamily:
 	default:
@@ -86,6 +78,9 @@ func hashDatum(t *types.T, d types.Datum, scratch []byte) (uint64, []byte) {
 			return hashText(unpadded(d.S)), scratch
 		case t.IsEqualByBytes():
 			return hashText(d.S), scratch
+		case t.Collation.IsLinguistic() && rt.statement().Interrupted() != nil:
+			rt.interrupted.Store(true)
+			return rand.Uint64(), scratch // Equal hashes would make the rest of the batch take quadratic time.
 		case t.Collation.IsLinguistic():
 			return types.HashTo(0, t, d), scratch
 		}
@@ -101,8 +96,22 @@ func hashDatum(t *types.T, d types.Datum, scratch []byte) (uint64, []byte) {
 	return maphash.Bytes(hashSeed, key), key
 }
 
+func hashElements(
+	rt *runtime, elements []types.Datum, typeOf func(int) *types.T, scratch []byte,
+) (uint64, []byte) {
+	h := uint64(1)
+	for i, e := range elements {
+		v := uint64(nullHash)
+		if !e.Null {
+			v, scratch = hashDatum(rt, typeOf(i), e, scratch)
+		}
+		h = mix(h, v)
+	}
+	return h, scratch
+}
+
 // hashColumn mixes a column's values at r into hashes, where hashes[n] belongs to row n of r.
-func hashColumn(v *vector.Vector, r rows, hashes []uint64, scratch []byte) []byte {
+func hashColumn(rt *runtime, v *vector.Vector, r rows, hashes []uint64, scratch []byte) []byte {
 	switch k := kindOf(v.Type); {
 	case k == intKind && !v.HasNulls:
 		for n := range r.n {
@@ -150,7 +159,7 @@ func hashColumn(v *vector.Vector, r rows, hashes []uint64, scratch []byte) []byt
 			i := r.at(n)
 			h := uint64(nullHash)
 			if !v.Null(i) {
-				h, scratch = hashDatum(v.Type, v.Datum(i), scratch)
+				h, scratch = hashDatum(rt, v.Type, v.Datum(i), scratch)
 			}
 			hashes[n] = mix(hashes[n], h)
 		}
@@ -159,7 +168,7 @@ func hashColumn(v *vector.Vector, r rows, hashes []uint64, scratch []byte) []byt
 }
 
 // equalDatums reports whether two non-NULL values are equal.
-func equalDatums(t *types.T, a, b types.Datum) bool {
+func equalDatums(rt *runtime, t *types.T, a, b types.Datum) bool {
 	switch t.Family {
 	case types.BoolFamily, types.IntFamily:
 		return a.I == b.I
@@ -170,12 +179,12 @@ func equalDatums(t *types.T, a, b types.Datum) bool {
 			return a.S == b.S
 		}
 	}
-	return types.Compare(t, a, b) == 0
+	return rt.compare(t, a, b) == 0
 }
 
 // equalStored reports whether value i of v equals value j of c; NULLs are
 // equal to each other.
-func equalStored(v *vector.Vector, i int, c *storedColumn, j int) bool {
+func equalStored(rt *runtime, v *vector.Vector, i int, c *storedColumn, j int) bool {
 	if vn, cn := v.Null(i), c.null(j); vn || cn {
 		return vn && cn
 	}
@@ -199,13 +208,13 @@ func equalStored(v *vector.Vector, i int, c *storedColumn, j int) bool {
 			return order == 0
 		}
 	}
-	return types.Compare(c.t, v.Datum(i), c.datum(j)) == 0
+	return equalDatums(rt, c.t, v.Datum(i), c.datum(j))
 }
 
 // equalRow reports whether the values at position i of columns equal a row of a store.
 func equalRow(columns []*vector.Vector, i int, s *rowStore, row int) bool {
 	for c, v := range columns {
-		if !equalStored(v, i, &s.columns[c], row) {
+		if !equalStored(s.account.rt, v, i, &s.columns[c], row) {
 			return false
 		}
 	}
@@ -247,7 +256,7 @@ func (h *hashTable) hash(keys []*vector.Vector, r rows) []uint64 {
 	hashes := h.batch[:r.n]
 	clear(hashes)
 	for _, v := range keys {
-		h.scratch = hashColumn(v, r, hashes, h.scratch)
+		h.scratch = hashColumn(h.store.account.rt, v, r, hashes, h.scratch)
 	}
 	return hashes
 }
@@ -344,7 +353,7 @@ func (h *hashTable) match(keys []*vector.Vector, i int, hash uint64, link int32)
 		}
 		equal := true
 		for k, c := range h.keys {
-			if !equalStored(keys[k], i, &h.store.columns[c], row) {
+			if !equalStored(h.store.account.rt, keys[k], i, &h.store.columns[c], row) {
 				equal = false
 				break
 			}

@@ -105,7 +105,7 @@ func (j *mergeJoin) compare(i int) int {
 		case ln || rn:
 			order = compareNulls(ln, rn, false)
 		default:
-			order = compareStored(nil, v, i, c, 0)
+			order = compareStored(j.key.account.rt, v, i, c, 0)
 		}
 		if order != 0 {
 			return order

@@ -197,7 +197,7 @@ func (l *rowLimit) withTies(b *vector.Batch, first, n int) int {
 	}
 	for ; first+n < b.Length; n++ {
 		for _, k := range l.keys {
-			if !equalStored(b.Columns[k.position], b.Row(first+n), &l.ties.columns[k.position], 0) {
+			if !equalStored(l.ties.account.rt, b.Columns[k.position], b.Row(first+n), &l.ties.columns[k.position], 0) {
 				l.ties.reset()
 				return n
 			}

@@ -96,6 +96,7 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 		rt.view = env.Txn.View()
 	}
 	rt.execution++
+	rt.interrupted.Store(false)
 	rt.outerVersion++
 	rt.affected, rt.expected, rt.suspensions, rt.failure = 0, 1, 0, nil
 	if p.writes {

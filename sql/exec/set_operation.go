@@ -63,7 +63,7 @@ func (b *builder) setOperation(n *plan.SetOperation) (Operator, schema, error) {
 	s := b.schemaOf(n.Columns)
 	switch {
 	case n.Order != nil:
-		u := &mergeUnion{out: vector.Batch{Columns: newVectors(s.types())}}
+		u := &mergeUnion{rt: b.rt, out: vector.Batch{Columns: newVectors(s.types())}}
 		u.sides = [2]mergeInput{{Operator: left, positions: o.leftColumns}, {Operator: right, positions: o.rightCols}}
 		u.keys, err = sortKeys(n.Order, s)
 		return u, s, err

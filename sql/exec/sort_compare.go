@@ -62,7 +62,7 @@ func compareNulls(a, b, nullsFirst bool) int {
 }
 
 // compareColumns compares value i of a with value j of b. They must have the same type and not be NULL.
-func compareColumns(c *types.Context, a *storedColumn, i int, b *storedColumn, j int) int {
+func compareColumns(rt *runtime, a *storedColumn, i int, b *storedColumn, j int) int {
 	switch a.kind {
 	case intKind:
 		if !a.t.IsUnsigned() {
@@ -79,20 +79,18 @@ func compareColumns(c *types.Context, a *storedColumn, i int, b *storedColumn, j
 			return order
 		}
 	}
-	order, _ := c.Compare(a.t, a.datum(i), b.datum(j)) // See compareStores.
-	return order
+	return rt.compare(a.t, a.datum(i), b.datum(j))
 }
 
-// compareStores orders row i of a and row j of b by keys. The result is arbitrary once the statement of c has been
-// canceled, so a caller that does not pass nil must check for that before it returns rows.
-func compareStores(c *types.Context, keys []sortKey, a *rowStore, i int, b *rowStore, j int) int {
+// compareStores orders row i of a and row j of b by keys. See runtime.compare for cancellations.
+func compareStores(rt *runtime, keys []sortKey, a *rowStore, i int, b *rowStore, j int) int {
 	for k := range keys {
 		key := &keys[k]
 		ac, bc := &a.columns[key.position], &b.columns[key.position]
 		order := 0
 		if an, bn := ac.null(i), bc.null(j); an || bn {
 			order = compareNulls(an, bn, key.nullsFirst)
-		} else if order = compareColumns(c, ac, i, bc, j); key.descending {
+		} else if order = compareColumns(rt, ac, i, bc, j); key.descending {
 			order = -order
 		}
 		if order != 0 {
@@ -144,7 +142,7 @@ func (s *rowStore) sorted(keys []sortKey, order []int32, limit int64) ([]int32, 
 		if cache != nil {
 			return cmp.Or(cache.compare(a.row, b.row), cmp.Compare(a.row, b.row))
 		}
-		return cmp.Or(compareStores(watch.statement, keys, s, int(a.row), s, int(b.row)), cmp.Compare(a.row, b.row))
+		return cmp.Or(compareStores(s.account.rt, keys, s, int(a.row), s, int(b.row)), cmp.Compare(a.row, b.row))
 	}
 	if limit > 0 && limit < int64(len(entries)/4) {
 		entries = dropBeyond(entries, int(limit), compare)
@@ -204,7 +202,7 @@ func (c *keyCache) compare(i, j int32) (order int) {
 		switch {
 		case column.kind != stringKind || column.t.SortKey == nil || column.null(int(i)) || column.null(int(j)) ||
 			max(len(column.strings[i]), len(column.strings[j])) > maxCachedStringBytes:
-			order = compareStores(c.store.account.rt.statement(), c.keys[n:n+1], c.store, int(i), c.store, int(j))
+			order = compareStores(c.store.account.rt, c.keys[n:n+1], c.store, int(i), c.store, int(j))
 		case column.strings[i] == column.strings[j]:
 		case c.keys[n].descending:
 			order = strings.Compare(c.key(n, j), c.key(n, i))
@@ -333,7 +331,7 @@ func countingSort(values []int64, descending bool, order []int32) bool {
 }
 
 // compareVectors compares value i of a with value j of b. They must have the same type and not be NULL.
-func compareVectors(statement *types.Context, a *vector.Vector, i int, b *vector.Vector, j int) int {
+func compareVectors(rt *runtime, a *vector.Vector, i int, b *vector.Vector, j int) int {
 	switch kindOf(a.Type) {
 	case intKind:
 		if !a.Type.IsUnsigned() {
@@ -350,12 +348,11 @@ func compareVectors(statement *types.Context, a *vector.Vector, i int, b *vector
 			return order
 		}
 	}
-	order, _ := statement.Compare(a.Type, a.Datum(i), b.Datum(j)) // See compareStores.
-	return order
+	return rt.compare(a.Type, a.Datum(i), b.Datum(j))
 }
 
 // compareStored compares value i of v with value j of c. Neither may be NULL.
-func compareStored(statement *types.Context, v *vector.Vector, i int, c *storedColumn, j int) int {
+func compareStored(rt *runtime, v *vector.Vector, i int, c *storedColumn, j int) int {
 	switch c.kind {
 	case intKind:
 		if !c.t.IsUnsigned() {
@@ -372,6 +369,5 @@ func compareStored(statement *types.Context, v *vector.Vector, i int, c *storedC
 			return order
 		}
 	}
-	order, _ := statement.Compare(c.t, v.Datum(i), c.datum(j)) // See compareStores.
-	return order
+	return rt.compare(c.t, v.Datum(i), c.datum(j))
 }

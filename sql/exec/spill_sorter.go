@@ -259,7 +259,7 @@ func newMerger(rt *runtime, keys []sortKey, ts []*types.T, runs []*run) (*merger
 
 func (m *merger) less(a, b int32) bool {
 	x, y := m.readers[a], m.readers[b]
-	if order := compareStores(m.account.rt.statement(), m.keys, x.page, x.row, y.page, y.row); order != 0 {
+	if order := compareStores(m.account.rt, m.keys, x.page, x.row, y.page, y.row); order != 0 {
 		return order < 0
 	}
 	return a < b

@@ -9,6 +9,7 @@ import (
 
 // mergeUnion executes UNION ALL by merging two sorted inputs.
 type mergeUnion struct {
+	rt    *runtime
 	sides [2]mergeInput
 	keys  []sortKey
 	out   vector.Batch
@@ -25,7 +26,7 @@ type mergeInput struct {
 }
 
 // compare compares the next rows of two inputs.
-func (a *mergeInput) compare(b *mergeInput, keys []sortKey) int {
+func (a *mergeInput) compare(rt *runtime, b *mergeInput, keys []sortKey) int {
 	m, n := a.batch.Row(a.next), b.batch.Row(b.next)
 	for _, k := range keys {
 		x, y := a.batch.Columns[a.positions[k.position]], b.batch.Columns[b.positions[k.position]]
@@ -37,7 +38,7 @@ func (a *mergeInput) compare(b *mergeInput, keys []sortKey) int {
 			}
 			return 1
 		default:
-			if c := compareVectors(nil, x, m, y, n); c != 0 && k.descending {
+			if c := compareVectors(rt, x, m, y, n); c != 0 && k.descending {
 				return -c
 			} else if c != 0 {
 				return c
@@ -92,7 +93,7 @@ func (u *mergeUnion) Next(ctx context.Context) (_ *vector.Batch, err error) {
 	prepareVectors(u.out.Columns, rows)
 	for u.out.Length = 0; u.out.Length < rows; {
 		side := left
-		if left.ended || !right.ended && left.compare(right, u.keys) > 0 {
+		if left.ended || !right.ended && left.compare(u.rt, right, u.keys) > 0 {
 			side = right
 		}
 		if !side.emit(&u.out) {

@@ -92,6 +92,7 @@ func (v *IncrementalView) write(ctx context.Context, env *Env, addRows func() er
 	rt := v.rt
 	rt.env, rt.ctx, rt.view, v.running = env, ctx, env.Txn.ViewOfAllWrites(), true
 	rt.execution++
+	rt.interrupted.Store(false)
 	v.writer.reset()
 	defer func() {
 		if v.groups != nil {

@@ -197,7 +197,7 @@ func (w *window) nextPartition(ctx context.Context) (int, error) {
 		store, order := w.sorter.store, w.sorter.order
 		first := w.end
 		for w.end < len(order) &&
-			compareStores(nil, w.partition, store, int(order[first]), store, int(order[w.end])) == 0 {
+			compareStores(w.rt, w.partition, store, int(order[first]), store, int(order[w.end])) == 0 {
 			w.end++
 		}
 		return w.end - first, nil

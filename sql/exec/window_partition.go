@@ -48,9 +48,8 @@ func (p *partitionRows) findPeers() error {
 			if err != nil {
 				return err
 			}
-			statement := p.window.rt.statement()
-			new = compareStores(statement, order, before, j, now, k) != 0
-			if err := statement.Interrupted(); err != nil {
+			new = compareStores(p.window.rt, order, before, j, now, k) != 0
+			if err := p.window.rt.statement().Interrupted(); err != nil {
 				return err
 			}
 		}
