@@ -53,6 +53,33 @@ func jsonCountOf(marks string) func(string) int {
 	}
 }
 
+// jsonDepth returns an upper bound on the depth of a JSON text, up to that at which its parser stops.
+func jsonDepth(text string) (deepest int) {
+	const shallow, deepestParsed = 256, 10000
+	if opened := strings.Count(text, "[") + strings.Count(text, "{"); opened < shallow {
+		return opened
+	}
+	depth, quoted := 0, false
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '"':
+			quoted = !quoted
+		case quoted && c == '\\':
+			i++
+		case quoted:
+		case c == '[' || c == '{':
+			depth++
+			deepest = max(deepest, depth)
+		case c == ']' || c == '}':
+			depth--
+		}
+	}
+	return min(deepest, deepestParsed)
+}
+
+// levelBytes is the stack that a parser needs for each level of nesting.
+const levelBytes = 512
+
 // xmlNodes returns an upper bound on the number of tags and attributes in an XML text. Each tag needs a <, and each
 // attribute needs an equals sign and two quotes.
 func xmlNodes(text string) int {
@@ -116,7 +143,7 @@ var functionCosts = byName(map[string]cost{
 	`to_json to_jsonb row_to_json array_to_json json_build_* jsonb_build_* json_object jsonb_object encode
 	quote_literal quote_nullable xmlelement xmlforest
 	json_agg jsonb_agg json_object_agg jsonb_object_agg json_agg_* jsonb_agg_* json_object_agg_* jsonb_object_agg_*
-	sql_json_arrayagg sql_json_objectagg`: {perByte: 6},
+	sql_json_arrayagg sql_json_objectagg`: {perByte: 6, items: jsonDepth, perItem: levelBytes},
 	`normalize is_normalized show_trgm`:                                            {perByte: 16},
 	`to_tsquery plainto_tsquery phraseto_tsquery websearch_to_tsquery ts_match_tt`: lexemes,
 	`to_char to_date to_timestamp to_number mysql_date_format mysql_time_format`:   {perByte: 128},
@@ -163,14 +190,19 @@ func costOf(function string, t *T) cost {
 // inputCost returns the cost of reading the text form of a type.
 func inputCost(t *T) cost {
 	switch t.OID {
-	case ByteaOID, JSONOID:
+	case ByteaOID:
 		return cost{perByte: 2}
+	case JSONOID:
+		return cost{perByte: 2, items: jsonDepth, perItem: levelBytes}
 	case JSONBOID:
-		return cost{perByte: 3, items: jsonCountOf(":"), perItem: 48}
+		const memberBytes = 48
+		members := jsonCountOf(":")
+		items := func(text string) int { return members(text) + jsonDepth(text)*levelBytes/memberBytes }
+		return cost{perByte: 3, items: items, perItem: memberBytes}
 	case XMLOID:
 		return xmlTree
 	case TSVectorOID, TSQueryOID, LqueryOID, LtxtqueryOID, QueryIntOID:
-		return cost{perByte: 64}
+		return cost{perByte: 64, items: countOf("(!"), perItem: levelBytes / 2}
 	case GeometryOID, GeographyOID:
 		return shapeText
 	case HstoreOID:
@@ -194,7 +226,7 @@ func inputCost(t *T) cost {
 func receiveCost(t *T) cost {
 	c := copies
 	switch t.OID {
-	case JSONBOID, XMLOID, TSVectorOID, TSQueryOID, LqueryOID, LtxtqueryOID:
+	case JSONOID, JSONBOID, XMLOID, TSVectorOID, TSQueryOID, LqueryOID, LtxtqueryOID:
 		c = inputCost(t)
 	case GeometryOID, GeographyOID:
 		c = shapes

@@ -41,12 +41,23 @@ func eachRowOfType(
 
 // rewriteByQuery applies the pairs of a target and a substitute that a query returns, in order.
 func rewriteByQuery(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+	const treeCost = 32 // A function that runs queries has no guard, which would reserve this.
+	release, err := ctx.Hold(treeCost * a[0].Size())
+	if err != nil {
+		return types.DNull, err
+	}
+	defer release()
 	q := a[0].TSQuery()
 	if q == nil {
 		return a[0], nil
 	}
-	err := eachRowOfType(ctx, a[1].S, 2, types.TSQuery, "ts_rewrite query must return two tsquery columns",
-		func(row []types.Datum) (err error) {
+	err = eachRowOfType(ctx, a[1].S, 2, types.TSQuery, "ts_rewrite query must return two tsquery columns",
+		func(row []types.Datum) error {
+			release, err := ctx.Hold(treeCost * (row[0].Size() + row[1].Size()))
+			if err != nil {
+				return err
+			}
+			defer release()
 			q, err = textsearch.Rewrite(ctx, q, row[0].TSQuery(), row[1].TSQuery())
 			return err
 		})

@@ -19,22 +19,29 @@ import (
 	"github.com/cairndb/cairn/test/harness/tier"
 )
 
-// All choices of arguments are tried at firstSize. Those that cost most are repeated with longer ones, up to lastSize
-// if their cost grows suspiciously.
+// All choices of arguments are tried at firstSize, and repeated with longer ones up to lastSize if they are suspicious.
 var firstSize, lastSize = tier.Pick(0, 1<<10, 4<<10), tier.Pick(0, 256<<10, 4<<20)
 
 const (
 	// sessionBytes is the budget of a session on the node of TestUnderLoad.
 	sessionBytes = 128 << 20
-	// longestStretch is the processor time for which a call may ignore a cancellation. It is three times the work that
-	// the geometry library may be given.
-	longestStretch = 9 * time.Second
-	// A call may use freeBytes, and chargeFactor times its charge.
-	freeBytes, chargeFactor = 8 << 20, 3
+	// A call may use chargeFactor times its charge, and freeBytes.
+	chargeFactor = 3
 )
+
+// longestStretch is the processor time for which a call may ignore a cancellation. In the long tier, it is three times
+// the work that the geometry library may be given.
+var longestStretch = tier.Pick(0, 2*time.Second, 9*time.Second)
+
+// freeBytes is for memory that has a fixed bound in place of a charge, such as a compiled pattern or a piece of a sort
+// key.
+var freeBytes = tier.Pick[int64](0, 3<<20, 8<<20)
 
 // TestEachCall reports each call that does not stop when it is canceled, uses memory that it has not reserved, or
 // fails with an internal error.
+//
+// The clock has no part in the check of memory. In the check of time it spares the calls that are too fast to reach the
+// limit, so a disturbed measurement adds work, but does not make a correct call fail.
 func TestEachCall(t *testing.T) {
 	if os.Getenv("GODEBUG") != exactCollector {
 		child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestEachCall$", "-test.v", "-only="+*only)
@@ -46,22 +53,33 @@ func TestEachCall(t *testing.T) {
 	}
 	debug.SetMaxStack(64 << 20)
 	g, m := newGenerator(t), newMeter()
+	var slow []cost
 	for _, b := range append(allBuiltins(), allOperations()...) {
 		if b.overload != nil && b.overload.IsOperator() && b.args[0].Size > 0 { // Its function is in the list too.
 			continue
 		}
-		for _, c := range m.costliest(g.calls(b, tier.Pick(0, 8, 200), tier.Pick(0, 30, len(samples)))) {
-			if problem := m.escalate(c); problem != "" {
-				t.Errorf("%s: %s", c, problem)
-				break
+		var costs []cost
+		for _, c := range g.calls(b, tier.Pick(0, 8, 200), tier.Pick(0, 30, len(samples))) {
+			first := m.measure(c, firstSize, counted(firstSize), watchAllocations)
+			costs = append(costs, first)
+			if first.maybeTooSlow() {
+				slow = append(slow, first)
 			}
+			first.checkError(t)
 		}
+		for _, c := range hungriest(costs) {
+			m.checkMemory(t, c)
+		}
+	}
+	for _, first := range slow {
+		m.checkTime(t, first)
 	}
 }
 
 // A cost holds the time and memory that one call used.
 type cost struct {
 	call call
+	size int
 	// stretch is the longest processor time during which the call did not obey or look for a cancellation.
 	stretch time.Duration
 	// The charge of a call consists of its reservation and its arguments.
@@ -71,69 +89,82 @@ type cost struct {
 
 func (c cost) allowed() int64 { return freeBytes + chargeFactor*(c.reserved+c.arguments) }
 
-// isCovered reports whether the memory of a call with arguments of a size would be allowed if it grew in proportion up
-// to lastSize.
-func (c cost) isCovered(size int) bool {
-	return c.used-chargeFactor*(c.reserved+c.arguments) <= freeBytes*int64(size)/int64(lastSize)
+// isCovered reports whether the memory of a call would be allowed if it grew in proportion up to lastSize.
+func (c cost) isCovered() bool {
+	return c.used-chargeFactor*(c.reserved+c.arguments) <= freeBytes*int64(c.size)/int64(lastSize)
 }
 
-func (c cost) problem() string {
+// maybeTooSlow reports whether a call would exceed its time if that grew with the square of the size up to lastSize.
+func (c cost) maybeTooSlow() bool {
+	growth := time.Duration(1)
+	if c.call.isLong() {
+		growth = time.Duration(lastSize / c.size)
+	}
+	return c.stretch*growth*growth > longestStretch
+}
+
+func (c cost) checkError(t *testing.T) {
 	_, clientError := errors.AsType[*pgerror.Error](c.err)
-	switch {
-	case c.err != nil && !errors.Is(c.err, context.Canceled) && (!clientError || pgerror.Code(c.err) == "XX000"):
-		return fmt.Sprintf("failed with %.200v", c.err)
-	case c.stretch > longestStretch:
-		return fmt.Sprintf("could not be canceled for %v with %d KiB", c.stretch, c.arguments>>10)
-	case c.used > c.allowed():
-		return fmt.Sprintf("used %d MiB and reserved %d MiB for %d KiB", c.used>>20, c.reserved>>20, c.arguments>>10)
+	if c.err != nil && !errors.Is(c.err, context.Canceled) && (!clientError || pgerror.Code(c.err) == "XX000") {
+		t.Errorf("%s: failed with %.200v", c.call, c.err)
 	}
-	return ""
 }
 
-// costliest returns the calls that take most time and most memory with short arguments.
-func (m *meter) costliest(calls []call) (chosen []call) {
-	var costs []cost
-	for _, c := range calls {
-		cost := m.measure(c, firstSize, patience/20, watchAllocations)
+// hungriest returns the calls that have allocated too much, and those that come nearest to it and can grow.
+func hungriest(costs []cost) (chosen []call) {
+	slices.SortStableFunc(costs, func(a, b cost) int { return cmp.Compare(b.used-b.allowed(), a.used-a.allowed()) })
+	growing := tier.Pick(0, 1, 8)
+	for _, c := range costs {
 		switch {
-		case cost.problem() != "" && (!c.isLong() || cost.used <= cost.allowed()):
-			chosen = append(chosen, c)
-		case c.isLong() && (cost.stretch > 100*time.Microsecond || !cost.isCovered(firstSize)):
-			costs = append(costs, cost)
-		}
-	}
-	for _, order := range []func(a, b cost) int{
-		func(a, b cost) int { return cmp.Compare(b.used-b.allowed(), a.used-a.allowed()) },
-		func(a, b cost) int { return cmp.Compare(b.stretch, a.stretch) },
-	} {
-		slices.SortStableFunc(costs, order)
-		for range min(len(costs), tier.Pick(0, 1, 4)) {
-			chosen, costs = append(chosen, costs[0].call), costs[1:]
+		case !c.call.isLong() && c.used > c.allowed():
+			chosen = append(chosen, c.call)
+		case c.call.isLong() && !c.isCovered() && growing > 0:
+			chosen, growing = append(chosen, c.call), growing-1
 		}
 	}
 	return chosen
 }
 
-// escalate repeats a call with longer and longer arguments, and returns the first problem. It stops once the memory is
-// covered by the charge and the time grows no faster than the arguments.
-func (m *meter) escalate(c call) string {
-	var before cost
-	for size := 4 << 10; size <= lastSize; size *= 4 {
-		now := m.measure(c, size, patience, watchAllocations)
-		if now.used > now.allowed() { // Much of it may have been garbage.
-			live := m.measure(c, size, 4*patience, func() func() int64 { return watchLiveHeap(now.allowed() / 2) })
-			now.used, now.reserved = live.used, live.reserved
+// checkMemory repeats a call with longer and longer arguments, until its memory is covered by the charge.
+func (m *meter) checkMemory(t *testing.T, c call) {
+	mostCollections := tier.Pick[int64](0, 4, 64)
+	size := 4 * firstSize
+	if c.operation != nil && c.types[0].IsCollatable() { // No limit on nesting can hide the cost of a long string.
+		size = lastSize
+	}
+	for ; size <= lastSize; size *= 4 {
+		now := m.measure(c, size, counted(size), watchAllocations)
+		if allowed := now.allowed(); now.used > allowed { // Much of it may have been garbage.
+			watch := func() func() int64 { return watchLiveHeap(max(allowed/2, now.used/mostCollections)) }
+			now = m.measure(c, size, counted(size), watch)
 		}
-		if problem := now.problem(); problem != "" {
-			return problem
+		now.checkError(t)
+		if now.used > now.allowed() {
+			t.Errorf("%s: used %d KiB and reserved %d KiB for %d KiB",
+				c, now.used>>10, now.reserved>>10, now.arguments>>10)
+			return
 		}
-		isLinear := now.stretch < max(7*before.stretch, time.Millisecond)
-		if now.arguments <= before.arguments || (now.isCovered(size) && isLinear && size >= lastSize/16) {
+		if !c.isLong() || (now.isCovered() && size >= lastSize/16) {
+			return
+		}
+	}
+}
+
+// checkTime repeats a call with longer and longer arguments, as long as it may turn out too slow.
+func (m *meter) checkTime(t *testing.T, c cost) {
+	for c.maybeTooSlow() && c.stretch <= longestStretch {
+		before := c
+		c = m.measure(c.call, 4*c.size, timed, watchNothing)
+		if c.arguments <= before.arguments {
 			break
 		}
-		before = now
+		if c.stretch < 7*before.stretch && c.stretch*time.Duration(lastSize/c.size) < longestStretch {
+			return // It grows in proportion, and slowly enough.
+		}
 	}
-	return ""
+	if c.stretch > longestStretch {
+		t.Errorf("%s: could not be canceled for %v with %d KiB", c.call, c.stretch, c.arguments>>10)
+	}
 }
 
 // evaluate makes the call as the executor would, and turns a panic into an error.

@@ -5,6 +5,8 @@ package builtins
 import (
 	"context"
 	"fmt"
+	"maps"
+	"math"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -24,8 +26,23 @@ import (
 // meanwhile as live, which depends on the machine's load.
 const exactCollector = "gcstoptheworld=2"
 
-// patience is the processor time after which a call is canceled.
-var patience = tier.Pick(0, 5*time.Millisecond, 200*time.Millisecond)
+// patience says when a call is canceled: after some checks for that, allocated bytes or processor time.
+type patience struct {
+	checks int
+	bytes  int64
+	time   time.Duration
+}
+
+var (
+	endless = patience{math.MaxInt, math.MaxInt64, math.MaxInt64}
+	// timed is for the check of time.
+	timed = patience{endless.checks, endless.bytes, tier.Pick(0, time.Millisecond, 200*time.Millisecond)}
+)
+
+// counted returns a patience for arguments of a size that does not depend on the machine.
+func counted(size int) patience {
+	return patience{size / tier.Pick(1, 64, 8), 64 * int64(size), endless.time}
+}
 
 type valueKey struct {
 	oid    types.OID
@@ -57,11 +74,12 @@ func (m *meter) value(t *types.T, s sample, size int) *types.Datum {
 		return value
 	}
 	if m.valueBytes > 32<<20 {
-		clear(m.values)
+		maps.DeleteFunc(m.values, func(_ valueKey, d *types.Datum) bool { return d != nil })
 		m.valueBytes = 0
 	}
-	text := s.text(size)
-	if d, err := types.Parse(newContext(newStopwatch(patience), &budget{}), t, text); err == nil {
+	// Texts that expand enormously take long to read, so they are left to the long tier.
+	b := &budget{most: tier.Pick(0, 512*int64(size), sessionBytes)}
+	if d, err := types.Parse(newContext(context.Background(), b), t, s.text(size)); err == nil {
 		value = &d
 		m.valueBytes += d.Size()
 	}
@@ -75,16 +93,16 @@ func newContext(ctx context.Context, b *budget) *types.Context {
 	}
 }
 
-// measure runs a call once, and cancels it after some processor time. Its memory is its stack and what watch reports.
+// measure runs a call once, and cancels it at one of its checks. Its memory is its stack and what watch reports.
 //
 // It uses real time to name a call that never ends.
-func (m *meter) measure(c call, size int, cancelAfter time.Duration, watch func() func() int64) cost {
+func (m *meter) measure(c call, size int, cancelAfter patience, watch func() func() int64) cost {
 	defer time.AfterFunc(5*time.Minute, func() { panic(fmt.Sprintf("%s: does not end at %d bytes", c, size)) }).Stop()
-	result, args := cost{call: c}, make([]types.Datum, len(c.values))
+	result, args := cost{call: c, size: size}, make([]types.Datum, len(c.values))
 	for i, s := range c.values {
 		value := m.value(c.types[i], s, size)
 		if value == nil {
-			return cost{call: c}
+			return cost{call: c, size: size}
 		}
 		args[i] = *value
 		if c.operation != nil && c.operation.prepare != nil {
@@ -99,7 +117,7 @@ func (m *meter) measure(c call, size int, cancelAfter time.Duration, watch func(
 	var running sync.WaitGroup
 	running.Go(func() { // A new goroutine has a small stack.
 		heap, stack := watch(), readMetric(stackBytes)
-		b, clock := &budget{}, newStopwatch(cancelAfter)
+		b, clock := &budget{most: sessionBytes}, newStopwatch(cancelAfter)
 		result.err = c.evaluate(newContext(clock, b), args)
 		clock.read()
 		result.stretch, result.reserved = clock.longest, b.peak
@@ -110,27 +128,35 @@ func (m *meter) measure(c call, size int, cancelAfter time.Duration, watch func(
 	return result
 }
 
-// A stopwatch is a context that ends after some processor time. It records the longest time between two calls of Err,
-// where those after its end do not count.
+// A stopwatch is a context that ends when its patience does. It records the longest processor time between two calls
+// of Err, where those after its end do not count.
 type stopwatch struct {
 	context.Context
-	last, end, longest time.Duration
-	lastRead           time.Time
+	left                 patience
+	allocated            int64 // at the start
+	start, last, longest time.Duration
+	lastRead             time.Time
 }
 
-func newStopwatch(d time.Duration) *stopwatch {
+func newStopwatch(p patience) *stopwatch {
 	now := processorTime()
-	return &stopwatch{Context: context.Background(), last: now, end: now + d}
+	return &stopwatch{
+		Context: context.Background(), left: p, allocated: readMetric(allocatedBytes), start: now, last: now,
+	}
 }
 
 // Err uses real time to avoid a system call in each step of a loop.
 func (s *stopwatch) Err() error {
-	if s.last < s.end && time.Since(s.lastRead) > 50*time.Microsecond {
+	if s.left.checks == 0 {
+		return context.Canceled
+	}
+	s.left.checks--
+	if s.left.bytes != endless.bytes && readMetric(allocatedBytes)-s.allocated > s.left.bytes {
+		s.left.checks = 0
+	}
+	if time.Since(s.lastRead) > 10*time.Microsecond {
 		s.read()
 		s.lastRead = time.Now()
-	}
-	if s.last >= s.end {
-		return context.Canceled
 	}
 	return nil
 }
@@ -138,7 +164,7 @@ func (s *stopwatch) Err() error {
 // Done ends the context at once, because a call that waits for it uses no processor time.
 func (s *stopwatch) Done() <-chan struct{} {
 	s.read()
-	s.end = s.last
+	s.left.checks = 0
 	done := make(chan struct{})
 	close(done)
 	return done
@@ -146,19 +172,22 @@ func (s *stopwatch) Done() <-chan struct{} {
 
 func (s *stopwatch) read() {
 	now := processorTime()
+	if now-s.start > s.left.time {
+		s.left.checks = 0
+	}
 	s.last, s.longest = now, max(s.longest, now-s.last)
 }
 
-// budget is a budget.Pool of sessionBytes that remembers its peak.
+// budget is a budget.Pool that remembers its peak.
 type budget struct {
-	mu         sync.Mutex
-	used, peak int64
+	mu               sync.Mutex
+	most, used, peak int64
 }
 
 func (b *budget) Grow(n int64) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.used+n > sessionBytes {
+	if b.used+n > b.most {
 		return pgerror.New(pgerror.OutOfMemory, "out of memory")
 	}
 	b.used += n
@@ -194,9 +223,16 @@ const (
 
 // watchAllocations returns a function that reports how many bytes have been allocated since the call.
 func watchAllocations() func() int64 {
-	before := readMetric(allocatedBytes)
-	return func() int64 { return readMetric(allocatedBytes) - before }
+	var stats runtime.MemStats // Unlike the metric, it is exact.
+	runtime.ReadMemStats(&stats)
+	before := stats.TotalAlloc
+	return func() int64 {
+		runtime.ReadMemStats(&stats)
+		return int64(stats.TotalAlloc - before)
+	}
 }
+
+func watchNothing() func() int64 { return func() int64 { return 0 } }
 
 // watchLiveHeap collects garbage whenever about step bytes have been allocated. It returns a function that stops it and
 // reports the peak growth of the live heap, which is never more than the truth.
