@@ -81,7 +81,7 @@ type Node struct {
 	arguments      []string
 	binary         string
 	plain          int      // number of arguments that are kept between starts
-	within         []string // command prefix that enters the node's network namespace
+	within         []string // command prefix that enters the node's network namespace or control group
 	command        *exec.Cmd
 	log            *logBuffer
 	exited         chan struct{}
@@ -148,7 +148,11 @@ func newNode(t Owner, store string) *Node {
 // StartSingle starts a cluster of one node with its data in store.
 func StartSingle(t Owner, store string, flags ...string) *Node {
 	t.Helper()
-	n := newNode(t, store)
+	return newNode(t, store).startSingle(t, flags...)
+}
+
+func (n *Node) startSingle(t Owner, flags ...string) *Node {
+	t.Helper()
 	n.arguments = append([]string{"start-single-node", "--insecure", "--store=" + n.Store,
 		"--listen=" + n.SQL, "--rpc=" + n.RPC, "--http=" + n.HTTP}, flags...)
 	n.Start(t)
@@ -285,9 +289,14 @@ func (n *Node) Kill(t Owner) {
 func (n *Node) PID() int { return n.command.Process.Pid }
 
 // PeakResident returns the most resident memory that the process has had, in bytes, or false if it has ended.
-func (n *Node) PeakResident() (int64, bool) {
+func (n *Node) PeakResident() (int64, bool) { return n.memoryStatus("VmHWM") }
+
+// Anonymous is like PeakResident, but returns the present memory without mapped files, which the kernel can drop.
+func (n *Node) Anonymous() (int64, bool) { return n.memoryStatus("RssAnon") }
+
+func (n *Node) memoryStatus(field string) (int64, bool) {
 	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.PID()))
-	_, rest, _ := strings.Cut(string(status), "VmHWM:")
+	_, rest, _ := strings.Cut(string(status), field+":")
 	var kilobytes int64
 	_, err := fmt.Sscan(rest, &kilobytes)
 	return kilobytes << 10, err == nil

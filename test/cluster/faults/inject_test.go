@@ -7,11 +7,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/cairndb/cairn/test/cluster"
 )
 
 // fault is something that goes wrong with one machine.
@@ -87,7 +88,7 @@ var faults = []fault{
 }
 
 // possible reports whether this kernel can inject the fault.
-func (f fault) possible() bool { return f.controller == "" || controlGroup(f.controller) != "" }
+func (f fault) possible() bool { return f.controller == "" || cluster.ControlGroup(f.controller) != "" }
 
 // under calls wait while a fault lasts, and returns that period. It heals the fault even if wait ends the test.
 func (l *load) under(f fault, victim *machine, wait func()) Period {
@@ -131,19 +132,9 @@ func repeatedly(pause func() (resume func()), paused, running time.Duration) (he
 	})
 }
 
-// controlGroup returns the directory of this process's group for a cgroup v1 controller, or "".
-func controlGroup(controller string) string {
-	groups, _ := os.ReadFile("/proc/self/cgroup") // The kernel may have no control groups.
-	match := regexp.MustCompile(`[:,]` + controller + `(?:,\w+)*:(.*)`).FindSubmatch(groups)
-	if match == nil {
-		return ""
-	}
-	return filepath.Join("/sys/fs/cgroup", controller, string(match[1]))
-}
-
 // throttle moves a node into a new control group with a limit.
 func throttle(d *drill, m *machine, controller, setting, limit string) (heal func()) {
-	parent := controlGroup(controller)
+	parent := cluster.ControlGroup(controller)
 	group, err := os.MkdirTemp(parent, "cairn-drill-")
 	must(d.T, err)
 	enter := func(dir string) error {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"flag"
 	"math/rand/v2"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -15,10 +16,12 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
-var soak = flag.Duration("soak", 0, "how long TestMemorySoak attacks its node")
+var soak = flag.Duration("soak", tier.Pick(0, 10*time.Second, 2*time.Minute), "how long TestMemorySoak runs")
 
 // TestBackstop gives a node a budget that cannot protect it.
 func TestBackstop(t *testing.T) {
@@ -29,9 +32,10 @@ func TestBackstop(t *testing.T) {
 		t.Errorf("got SQLSTATE %q and error %v, want 53200", got, err)
 	}
 	n.awaitRelease(t)
-	if got, err := run(t.Context(), conn, "SELECT length(repeat('x', 10000000))"); got != "" || err != nil {
-		t.Errorf("after the shortage: got SQLSTATE %q and error %v", got, err)
-	}
+	wait.Until(t, "the return of the withheld budget", func() bool {
+		got, err := run(t.Context(), conn, "SELECT length(repeat('x', 10000000))")
+		return got == "" && err == nil
+	})
 }
 
 // valueShapes need much more memory or time than their arguments suggest.
@@ -53,43 +57,84 @@ var valueShapes = []shape{
 	sized("aggregate", 3_000_000, "SELECT length(json_agg(ROW(g, md5(g::text)))::text) FROM generate_series(1, #) g"),
 }
 
-// TestMemorySoak is "make drill NAME=memory". It uses real time for its length, and for latencies that it logs.
+const (
+	soakBytes, soakAttackers, soakRows = 1 << 30, 8, 160_000
+	// starvation is the latency from which a point read counts as not served.
+	starvation = 10 * time.Second
+)
+
+// TestMemorySoak attacks a node that must find its limit in its control group. "make drill NAME=memory" runs it for
+// longer. It uses real time for its length.
 func TestMemorySoak(t *testing.T) {
-	if *soak == 0 {
-		t.Skip("needs -soak")
+	store := filepath.Join(t.TempDir(), "store")
+	node := cluster.StartConfined(t, store, soakBytes)
+	if node == nil {
+		t.Log("no control group can be created, so this test enforces the limit in place of the kernel")
+		node = cluster.StartSingle(t, store, "--max-memory=1GiB")
 	}
-	const limitBytes, attackers = 1 << 30, 8
-	n := startTarget(t, "--max-memory=1GiB")
-	n.guardMachine(t)
-	reader := n.Connect(t)
-	// The table fills the cache.
-	if got := sqlState(t, reader, `CREATE EXTENSION postgis; CREATE TABLE points (id int PRIMARY KEY, value text);
-		INSERT INTO points SELECT g, repeat(md5(g::text), 30) FROM generate_series(0, 299999) g`); got != "" {
-		t.Fatalf("setting up: got SQLSTATE %s", got)
-	}
+	n := newTarget(t, node)
+	n.fillCache(t)
 	end, seed := time.Now().Add(*soak), tier.Seed(t)
-	var attacking sync.WaitGroup
-	for i := range uint64(attackers) {
-		attacking.Go(func() { n.attackUntil(t, end, rand.New(rand.NewPCG(seed, i))) })
+	var running sync.WaitGroup
+	for i := range uint64(soakAttackers) {
+		running.Go(func() { n.attackUntil(t, end, rand.New(rand.NewPCG(seed, i))) })
 	}
-	var latencies []time.Duration
-	for time.Now().Before(end) && !t.Failed() {
-		began := time.Now()
-		tag, err := reader.Exec(t.Context(), "SELECT value FROM points WHERE id = $1", rand.IntN(300_000))
-		if err != nil || tag.RowsAffected() != 1 {
-			t.Errorf("a point read returned %d rows and error %v after %s", tag.RowsAffected(), err, time.Since(began))
-		}
-		latencies = append(latencies, time.Since(began))
-	}
-	attacking.Wait()
-	slices.Sort(latencies)
-	peak, _ := n.PeakResident()
+	running.Go(func() { n.enforceLimitUntil(t, end) })
+	n.readUntil(t, end)
+	running.Wait()
+	n.awaitRelease(t)
 	canceled, _ := n.Metric("cairn_sql_memory_cancellations_total")
-	t.Logf("peak %d MiB; %v statements canceled; %d point reads, median %s, longest %s",
-		peak>>20, canceled, len(latencies), latencies[len(latencies)/2], slices.Max(latencies))
-	if peak > limitBytes {
-		t.Error("the node has exceeded its limit")
+	t.Logf("the backstop has canceled %v statements", canceled)
+}
+
+// fillCache creates a table that is larger than the cache, and reads it. It uses small transactions, because reads
+// would wait for the resolution of a large one's intents.
+func (n target) fillCache(t *testing.T) {
+	statements := []string{"CREATE EXTENSION postgis; CREATE TABLE points (id int PRIMARY KEY, value text)"}
+	for i := range soakRows / 500 {
+		statements = append(statements, numbered(`INSERT INTO points
+			SELECT g, repeat(md5(g::text), 56) FROM generate_series(~ * 500 + 1, # * 500) g`, i+1))
 	}
+	admin := n.Connect(t)
+	defer admin.Close(t.Context())
+	for _, s := range append(statements, "SELECT max(value) FROM points") {
+		if got := sqlState(t, admin, s); got != "" {
+			t.Fatalf("%s: got SQLSTATE %s", s, got)
+		}
+	}
+}
+
+// enforceLimitUntil kills the node if it exceeds its limit. It uses real time to end.
+func (n target) enforceLimitUntil(t *testing.T, end time.Time) {
+	var peak int64
+	for ; time.Now().Before(end) && !t.Failed(); wait.Pause() {
+		bytes, _ := n.Anonymous()
+		peak = max(peak, bytes)
+		if bytes > soakBytes {
+			t.Error("the node has exceeded its limit")
+			n.Kill(t)
+		}
+	}
+	t.Logf("the node has used up to %d MiB", peak>>20)
+}
+
+// readUntil reads random rows. It uses real time to end, and to measure the latencies.
+func (n target) readUntil(t *testing.T, end time.Time) {
+	reader := n.Connect(t)
+	defer reader.Close(t.Context())
+	var latencies []time.Duration
+	for more := true; more; more = time.Now().Before(end) && !t.Failed() {
+		began := time.Now()
+		tag, err := reader.Exec(t.Context(), "SELECT value FROM points WHERE id = $1", 1+rand.IntN(soakRows))
+		latency := time.Since(began)
+		if err != nil || tag.RowsAffected() != 1 || latency > starvation {
+			t.Errorf("a point read returned %d rows and error %v after %s", tag.RowsAffected(), err, latency)
+		}
+		latencies = append(latencies, latency)
+	}
+	slices.Sort(latencies)
+	t.Logf("%d point reads: median %s, 99th percentile %s, longest %s",
+		len(latencies), latencies[len(latencies)/2], latencies[len(latencies)*99/100], slices.Max(latencies))
 }
 
 // attackUntil runs random shapes of random sizes, each in a new session. It uses real time to end.
@@ -117,4 +162,36 @@ func (n target) attackUntil(t *testing.T, end time.Time, random *rand.Rand) {
 		}
 	}
 	t.Logf("statements by SQLSTATE: %v", outcomes)
+}
+
+// TestCopiesOfOneValue writes rows whose many columns all share one large value until they are encoded.
+func TestCopiesOfOneValue(t *testing.T) {
+	n := startTarget(t, "--max-sql-memory=64MiB")
+	n.guardMachine(t)
+	conn := n.attacker(t)
+	const columns, source = 300, " FROM (SELECT repeat('x', 2000000) v OFFSET 0) s"
+	copies := "SELECT " + list(columns, "v AS v#", ",") + source
+	table := "CREATE TABLE own (" + list(columns, "v# text", ",") + ", k serial PRIMARY KEY);"
+	one := table + "INSERT INTO own SELECT v" + source + ";"
+	for name, c := range map[string]struct{ setup, text string }{
+		"insert":    {table, "INSERT INTO own " + copies},
+		"bulk load": {"", "CREATE TABLE own AS " + copies},
+		"update":    {one, "UPDATE own SET " + list(columns, "v# = v1", ",")},
+		"rewrite":   {one, "ALTER TABLE own " + list(columns, "ALTER v# TYPE varchar USING v1", ",")},
+		"backfill":  {one, "ALTER TABLE own " + list(columns, "ADD g# text GENERATED ALWAYS AS (v1) STORED", ",")},
+		"incremental view": {
+			table + "CREATE MATERIALIZED VIEW total WITH (incremental) AS SELECT count(*) FROM own",
+			"INSERT INTO own " + copies,
+		},
+	} {
+		if _, err := conn.Exec(t.Context(), "DROP TABLE IF EXISTS own CASCADE;"+c.setup).ReadAll(); err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		n.ResetPeakResident()
+		before, _ := n.PeakResident()
+		state, err := run(t.Context(), conn, c.text)
+		if peak, _ := n.PeakResident(); state != pgerror.OutOfMemory || peak > before+200<<20 {
+			t.Errorf("%s: got SQLSTATE %q and error %v, and used %d MiB", name, state, err, (peak-before)>>20)
+		}
+	}
 }

@@ -33,7 +33,11 @@ type target struct {
 }
 
 func startTarget(t *testing.T, flags ...string) target {
-	n := target{cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"), flags...)}
+	return newTarget(t, cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"), flags...))
+}
+
+func newTarget(t *testing.T, node *cluster.Node) target {
+	n := target{node}
 	admin := n.Connect(t)
 	if got := sqlState(t, admin, "CREATE ROLE attacker LOGIN; CREATE SCHEMA AUTHORIZATION attacker"); got != "" {
 		t.Fatalf("creating the role: got SQLSTATE %s", got)
