@@ -118,7 +118,8 @@ func (k *keyChecks) propagate(
 	// In PostgreSQL the action is itself a trigger, which pg_trigger_depth counts.
 	rt.env.Types.TriggerDepth++
 	defer func() { rt.env.Types.TriggerDepth-- }()
-	p, err := k.beginPropagation(ctx, m, action, event)
+	deleted := l.replacements[0] == nil
+	p, err := k.beginPropagation(ctx, m, action, event, deleted)
 	if err != nil {
 		return err
 	}
@@ -126,7 +127,7 @@ func (k *keyChecks) propagate(
 	rt.writers = append(rt.writers, p.writer)
 	defer func() { rt.writers = slices.Delete(rt.writers, len(rt.writers)-1, len(rt.writers)) }()
 	lock := kvpb.LockNoKeyUpdate
-	if p.deletes || plan.AssignsKey(t, l.fk.Columns) {
+	if p.deletes || plan.AssignsKey(t, targetsOf(m.fk, deleted)) {
 		lock = kvpb.LockUpdate
 	}
 	err = r.findReferencing(ctx, l.keys, lock, func(key int, old []types.Datum) error {
@@ -158,7 +159,7 @@ type propagation struct {
 }
 
 func (k *keyChecks) beginPropagation(
-	ctx context.Context, m *KeyMapper, action catalog.Action, event catalog.TriggerEvents,
+	ctx context.Context, m *KeyMapper, action catalog.Action, event catalog.TriggerEvents, deleted bool,
 ) (*propagation, error) {
 	rt, t := k.rt, m.referencing
 	p := &propagation{checks: k, mapper: m, action: action, deletes: event == catalog.OnDelete}
@@ -170,7 +171,7 @@ func (k *keyChecks) beginPropagation(
 		return nil, err
 	}
 	if t.Triggers.MayFire(event) {
-		if p.triggers, err = k.cascadeTriggers(ctx, t, m.fk, event); err != nil {
+		if p.triggers, err = k.cascadeTriggers(ctx, t, m.fk, event, deleted); err != nil {
 			return nil, err
 		}
 		if err := p.beginStatement(ctx); err != nil {
@@ -182,11 +183,16 @@ func (k *keyChecks) beginPropagation(
 	return p, nil
 }
 
+// targetsOf returns the columns that the action of a key sets after the referenced row was deleted, or else updated.
+func targetsOf(fk *catalog.ForeignKey, deleted bool) []catalog.ColumnID {
+	return slices.DeleteFunc(slices.Clone(fk.Columns), func(id catalog.ColumnID) bool { return !fk.Sets(id, deleted) })
+}
+
 // assignedColumns returns plan.Update.Assigned for an action that sets the columns of a foreign key of t.
 func (k *keyChecks) assignedColumns(
-	ctx context.Context, t *catalog.Table, fk *catalog.ForeignKey,
+	ctx context.Context, t *catalog.Table, targets []catalog.ColumnID,
 ) ([]catalog.ColumnID, error) {
-	assigned := slices.Clone(fk.Columns)
+	assigned := slices.Clone(targets)
 	for _, c := range t.StoredColumns() {
 		if c.Generated == "" {
 			continue
@@ -197,7 +203,7 @@ func (k *keyChecks) assignedColumns(
 		}
 		used := plan.ColumnsOf(e)
 		if t.Triggers.HasRowTrigger(catalog.Before, catalog.OnUpdate) ||
-			slices.ContainsFunc(fk.Columns, func(id catalog.ColumnID) bool { return used.Has(plan.ColumnID(id)) }) {
+			slices.ContainsFunc(targets, func(id catalog.ColumnID) bool { return used.Has(plan.ColumnID(id)) }) {
 			assigned = append(assigned, c.ID)
 		}
 	}
@@ -466,11 +472,11 @@ func (c *cascade) assign(replacement []types.Datum) (err error) {
 // cascadeTriggers returns the triggers that the action of a foreign key fires in the referencing table t. They are
 // prepared once for the statement.
 func (k *keyChecks) cascadeTriggers(
-	ctx context.Context, t *catalog.Table, fk *catalog.ForeignKey, event catalog.TriggerEvents,
+	ctx context.Context, t *catalog.Table, fk *catalog.ForeignKey, event catalog.TriggerEvents, deleted bool,
 ) (*triggerSet, error) {
-	q, id := &k.rt.after, cascadeID{fk.OID, t.ID, event}
+	q, id := &k.rt.after, cascadeID{fk.OID, t.ID, event, deleted}
 	if q.cascades[id] == nil {
-		assigned, err := k.assignedColumns(ctx, t, fk)
+		assigned, err := k.assignedColumns(ctx, t, targetsOf(fk, deleted))
 		if err != nil {
 			return nil, err
 		}

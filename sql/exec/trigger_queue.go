@@ -31,9 +31,10 @@ type afterQueue struct {
 }
 
 type cascadeID struct {
-	key   catalog.ID
-	table catalog.ID // The key of a partitioned table acts on each of its partitions.
-	event catalog.TriggerEvents
+	key     catalog.ID
+	table   catalog.ID // The key of a partitioned table acts on each of its partitions.
+	event   catalog.TriggerEvents
+	deleted bool // of the referenced row
 }
 
 // queueEntry stands for the rows from first to end of set.queued or, if statement is not nil, for those

@@ -230,8 +230,11 @@ func (m *memberBinder) update(template *plan.Update) (plan.Node, error) {
 		}
 	}
 	late := m.readLate(p.Finish(), template.Old, old, template.Unread)
-	n, err := b.updateOf(&relationUse{},
-		&plan.Update{Input: late, Table: t, Old: old, Dedupe: template.Dedupe, Merge: template.Merge}, set, true)
+	n := &plan.Update{Input: late, Table: t, Old: old, Dedupe: template.Dedupe, Merge: template.Merge}
+	for _, column := range template.MergeTargets {
+		n.MergeTargets = append(n.MergeTargets, t.ColumnLike(m.table, column))
+	}
+	n, err = b.updateOf(&relationUse{}, n, set, true)
 	if err != nil {
 		return nil, err
 	}

@@ -497,7 +497,8 @@ func (m *mergeBinder) clause(
 		for i := range set {
 			set[i].Value = m.over(fresh, set[i].Value)
 		}
-		out, err := b.updateOf(m.use, &plan.Update{Input: node, Table: m.table, Old: old, Merge: true}, set, true)
+		update := &plan.Update{Input: node, Table: m.table, Old: old, Merge: true, MergeTargets: m.targets()}
+		out, err := b.updateOf(m.use, update, set, true)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -506,6 +507,22 @@ func (m *mergeBinder) clause(
 		return out, out.New, b.secureUpdate(m.use, out)
 	}
 	return m.insert(c, node, fresh)
+}
+
+// targets returns the columns that any clause assigns. It leaves out the invalid ones, which their clauses report.
+func (m *mergeBinder) targets() (columns []catalog.ColumnID) {
+	for _, c := range m.e.Clauses {
+		m.b.Poll()
+		list, _ := m.view.assignments(m.b, c.Set, plan.TagMerge, true)
+		for _, a := range list {
+			for _, target := range a.Columns {
+				if column := m.table.ColumnNamed(target.Name); column != nil && !slices.Contains(columns, column.ID) {
+					columns = append(columns, column.ID)
+				}
+			}
+		}
+	}
+	return columns
 }
 
 // insert binds WHEN NOT MATCHED THEN INSERT.

@@ -61,17 +61,21 @@ func (b *binder) rowTriggers(n plan.RowTriggers, row []plan.TableColumn) *plan.R
 	return &n
 }
 
-// assignedColumns returns the value of plan.Update.Assigned for the assignments set to the row old.
+// assignedColumns returns the value of plan.Update.Assigned for the assignments set to the row old. In a MERGE,
+// others has the targets of all its clauses, because PostgreSQL fires the same triggers for each of them.
 func (b *binder) assignedColumns(
-	t *catalog.Table, old []plan.TableColumn, set []plan.ColumnValue,
+	t *catalog.Table, old []plan.TableColumn, set []plan.ColumnValue, others ...catalog.ColumnID,
 ) (assigned []catalog.ColumnID, _ error) {
 	if len(t.Triggers) == 0 {
 		return nil, nil
 	}
-	var targets plan.ColumnSet
+	assigned = slices.Clone(others)
 	for _, v := range set {
 		assigned = append(assigned, v.Column)
-		targets.Add(plan.FindColumn(old, v.Column))
+	}
+	var targets plan.ColumnSet
+	for _, column := range assigned {
+		targets.Add(plan.FindColumn(old, column))
 	}
 	anyMayChange := t.Triggers.HasRowTrigger(catalog.Before, catalog.OnUpdate)
 	for _, c := range t.StoredColumns() {

@@ -114,7 +114,7 @@ func (b *binder) updateOf(
 		out.New[i].ID = id
 	}
 	out.Input = p.Finish()
-	if out.Assigned, err = b.assignedColumns(t, old, set); err != nil {
+	if out.Assigned, err = b.assignedColumns(t, old, set, out.MergeTargets...); err != nil {
 		return nil, err
 	}
 	if !locked {

@@ -142,6 +142,8 @@ type Update struct {
 	// Assigned are the columns for which UPDATE OF triggers fire: the targets of SET, and the generated columns that
 	// must be computed again.
 	Assigned []catalog.ColumnID
+	// MergeTargets are the columns that any clause of a MERGE assigns.
+	MergeTargets []catalog.ColumnID
 	// Dedupe is set if a join may yield a target row several times. Only the first occurrence takes effect.
 	Dedupe bool
 	// Merge is set for a WHEN clause of MERGE, where modifying a row a second time is error 21000.
