@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs/cron"
 	"github.com/cairndb/cairn/sql/jobs/ttl"
+	"github.com/cairndb/cairn/sql/jobs/vacuum"
 )
 
 // schemaInterval is how often a node checks whether the schema has changed.
@@ -18,6 +19,7 @@ const schemaInterval = 5 * time.Second
 func (n *Node) followSchema(ctx context.Context) {
 	var known uint64
 	scheduler := feature.ServiceOf[cron.Service](n.sql.Features())
+	indexes := feature.ServiceOf[vacuum.Service](n.sql.Features())
 	for pause := time.Duration(0); sleep(ctx, pause) == nil; pause = n.clock.InStep(schemaInterval) {
 		attempt, cancel := context.WithTimeout(ctx, schemaInterval)
 		descriptors, epoch, err := n.catalog.DescriptorsIfChanged(attempt, known)
@@ -27,6 +29,7 @@ func (n *Node) followSchema(ctx context.Context) {
 			n.kv.SetPolicies(placement.Policies(descriptors))
 			n.rowTTL().SetSchema(descriptors)
 			scheduler.SetSchema(descriptors)
+			indexes.SetSchema(descriptors)
 			known = epoch
 		}
 		if err := n.rowTTL().Schedule(attempt); err != nil {
@@ -34,6 +37,9 @@ func (n *Node) followSchema(ctx context.Context) {
 		}
 		if err := scheduler.Schedule(attempt); err != nil {
 			n.config.Logger.Debug("failed to start the scheduler of pg_cron", "error", err)
+		}
+		if err := indexes.Schedule(attempt); err != nil {
+			n.config.Logger.Debug("failed to schedule the rebuild of outdated indexes", "error", err)
 		}
 		cancel()
 	}

@@ -35,6 +35,11 @@ type Version uint32
 // upgrade.
 const First Version = 25
 
+// Results is the last version that has changed the result of an immutable function or operator, the rules of time zones
+// or the properties of characters. When a cluster reaches it, the older indexes that hold such results are rebuilt; see
+// sql/jobs/vacuum/upgrade.go.
+const Results Version = 26
+
 // Binary is the range of cluster versions that a binary supports.
 type Binary struct {
 	// Own is the newest version whose formats the binary can send and write.
@@ -44,7 +49,7 @@ type Binary struct {
 }
 
 // This describes the running binary.
-var This = Binary{Own: First, Oldest: First}
+var This = Binary{Own: Results, Oldest: First}
 
 // RefusedError reports that a binary does not support a cluster's version.
 type RefusedError struct {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/hlc"
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -172,6 +173,8 @@ type Index struct {
 	// transaction's snapshot. The transaction maintains the index and checks constraints with it, but its queries must
 	// not read it, because the entries are not visible at its snapshot.
 	AfterSnapshot bool `json:"-"`
+	// Built is the cluster version at which the index was last built, or a lower one. See version.Results.
+	Built version.Version `json:"built,omitempty"`
 	// Job is the ID of the job that is building or dropping the index online, or 0.
 	Job int64 `json:"job,omitempty"`
 	// Comment is the comment on the index, and ConstraintComment the comment on its constraint.

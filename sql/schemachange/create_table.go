@@ -436,7 +436,7 @@ func (c *tableChange) assignIDs(ctx context.Context, ix *catalog.Index) (err err
 		}
 		ix.Recorded = ix.Recorded || !plan.IsReproducible(b.scalar)
 	}
-	ix.ID = c.table.NextIndex
+	ix.ID, ix.Built = c.table.NextIndex, c.env.tx.db.Version()
 	c.table.NextIndex++
 	if ix.OID, err = c.env.catalog.NewID(ctx); err != nil {
 		return err

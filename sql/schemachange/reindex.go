@@ -45,6 +45,12 @@ func (env *Env) RetrainIndex(ctx context.Context, t *catalog.Table, ix *catalog.
 	if err != nil || !stale {
 		return err
 	}
+	return env.RebuildIndex(ctx, t, ix)
+}
+
+// RebuildIndex rebuilds an index online. It checks no privileges.
+func (env *Env) RebuildIndex(ctx context.Context, t *catalog.Table, ix *catalog.Index) error {
+	env.auth.rights = catalog.SuperuserRights()
 	return env.catalog.RunChange(ctx, func() error {
 		return env.rebuildTargets(ctx, &parser.Reindex{Concurrently: true}, []reindexTarget{{t, []catalog.ID{ix.OID}}})
 	})
@@ -268,7 +274,7 @@ func (env *Env) rebuildLocked(ctx context.Context, table, oid catalog.ID) (strin
 		return "", err
 	}
 	old := ix.ID
-	ix.ID = t.NextIndex
+	ix.ID, ix.Built = t.NextIndex, env.tx.db.Version()
 	t.NextIndex++
 	if err := env.buildLocked(ctx, t, ix); err != nil {
 		return "", err
@@ -316,7 +322,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 			}
 			added = withoutIdentity(*ix)
 			added.ID, added.State = t.NextIndex, catalog.DeleteOnly
-			added.Centroids = trained.Centroids
+			added.Centroids, added.Built = trained.Centroids, env.tx.db.Version()
 			t.NextIndex++
 			if added.Name, err = env.newNamer(t.Schema).relation(ctx, ix.Name, "", "ccnew", false); err != nil {
 				return err
@@ -352,7 +358,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 			old = *ix
 			*built = withoutIdentity(old)
 			built.OID, built.Name, built.State = added.OID, added.Name, catalog.WriteOnly
-			ix.ID, ix.Centroids = added.ID, added.Centroids
+			ix.ID, ix.Centroids, ix.Built = added.ID, added.Centroids, added.Built
 			if built.Job, err = env.cleanup.holdRetirement(ctx, x, undoOf(t, old.ID)); err != nil {
 				return err
 			}

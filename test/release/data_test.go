@@ -15,6 +15,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/wait"
 )
 
 var record = flag.Bool("record", false, "write the test data of this version")
@@ -103,7 +104,14 @@ func TestReleasedData(t *testing.T) {
 // stored one, which reveals a change of a key's encoding, a collation, a hash function or a stemmer.
 func verify(t *testing.T, n *cluster.Node, dir string) {
 	compare(t, psql(t, n, "--file="+dir+"/queries.sql"), read(t, dir+"/results.txt"))
+	const rebuilt, computed = "rebuilt an index of an earlier release", 4
+	wait.Until(t, "the indexes with expressions or trigrams to be rebuilt", func() bool {
+		return strings.Count(n.Log(), rebuilt) >= computed
+	})
 	run(t, cluster.Binary(t), "check", "--quiet", "--url="+n.URL()+"&dbname=shop")
+	if got := strings.Count(n.Log(), rebuilt); got != computed {
+		t.Errorf("%d indexes were rebuilt instead of %d", got, computed)
+	}
 }
 
 func compare(t *testing.T, got, want string) {

@@ -52,7 +52,18 @@ func (v *Service) scheduleMaintenance(ctx context.Context, id catalog.ID) error 
 // maintainIndexes runs a jobs.IndexMaintenance. It needs no role, because only the expressions of the indexes are the
 // code of a user, and those are always evaluated as the table's owner.
 func (v *Service) maintainIndexes(ctx context.Context, job *jobs.Job) error {
-	t, untrained, vacuum, err := v.dueMaintenance(ctx, catalog.ID(job.ID))
+	stuck, err := v.rebuildOutdated(ctx, catalog.ID(job.ID))
+	if err == nil {
+		err = v.retrainAndVacuum(ctx, catalog.ID(job.ID))
+	}
+	if err == nil && stuck {
+		return jobs.Later(rebuildPause)
+	}
+	return err
+}
+
+func (v *Service) retrainAndVacuum(ctx context.Context, id catalog.ID) error {
+	t, untrained, vacuum, err := v.dueMaintenance(ctx, id)
 	if untrained == nil && !vacuum {
 		return err
 	}
@@ -83,19 +94,26 @@ func (v *Service) retrain(ctx context.Context, login feature.Login, t *catalog.T
 		return err
 	}
 	for _, index := range indexes {
-		rebuild := func(
-			ctx context.Context, _ *catalog.Transaction, e *schemachange.Env,
-		) ([]catalog.RowChanges, error) {
-			return nil, e.RetrainIndex(ctx, t, index)
-		}
-		err := v.node.InSession(ctx, login, func(ctx context.Context, s feature.JobSession) error {
-			return s.ChangeSchema(ctx, rebuild)
+		err := v.changeSchema(ctx, login, func(ctx context.Context, e *schemachange.Env) error {
+			return e.RetrainIndex(ctx, t, index)
 		})
 		if err != nil {
 			return err
 		}
 	}
 	return v.node.Catalog.RecordVectorCheck(ctx, t.ID, before.Unchecked)
+}
+
+// changeSchema makes a change that writes no rows, in a new session.
+func (v *Service) changeSchema(
+	ctx context.Context, login feature.Login, change func(context.Context, *schemachange.Env) error,
+) error {
+	run := func(ctx context.Context, _ *catalog.Transaction, e *schemachange.Env) ([]catalog.RowChanges, error) {
+		return nil, change(ctx, e)
+	}
+	return v.node.InSession(ctx, login, func(ctx context.Context, s feature.JobSession) error {
+		return s.ChangeSchema(ctx, run)
+	})
 }
 
 // loginFor returns the login of a job on a table. It has no database if the table is temporary or has been dropped.

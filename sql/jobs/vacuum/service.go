@@ -28,6 +28,8 @@ const (
 type Service struct {
 	node  *feature.Node
 	chore *jobs.Chore // calls flush
+	// outdated has the tables with outdated indexes, and says whether Schedule has created their jobs.
+	outdated map[tableVersion]bool
 
 	mu      sync.Mutex // guards the fields below
 	pending map[catalog.ID]*catalog.RowChanges

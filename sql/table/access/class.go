@@ -2,6 +2,7 @@ package access
 
 import (
 	_ "embed"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -220,4 +221,12 @@ type measurer interface {
 	// widen returns the radius to try after a smaller one has not matched enough rows. The first radius follows 0, and
 	// the last is infinite.
 	widen(operand *types.T, v types.Datum, radius float64) float64
+}
+
+// ComputesEntries reports whether the entries of an index depend on the results of functions, because it has an
+// expression or a predicate, or divides text into words.
+func ComputesEntries(t *catalog.Table, ix *catalog.Index) bool {
+	return ix.Predicate != 0 || slices.ContainsFunc(ix.Columns, func(c catalog.IndexColumn) bool {
+		return t.Column(c.Column).Computed != "" || c.Class == "gin_trgm_ops" || c.Class == "gist_trgm_ops"
+	})
 }
