@@ -20,23 +20,12 @@ type valueSet struct {
 	hasNull bool
 }
 
-// hashable reports whether the equality operator e on type t agrees with the equality that a valueSet implements.
+// hashable reports whether the operator e on type t is the equality that a valueSet implements.
 func hashable(e *types.Bound, t *types.T) bool {
-	if len(e.Args) != 2 || e.Args[0].OID != e.Args[1].OID {
+	if !e.IsEquality() || e.Args[0].OID != e.Args[1].OID {
 		return false
 	}
-	if e.ComparesByCollation() {
-		return hashedOnly(t)
-	}
-	switch procedureName(e) {
-	case "numeric_eq", "bpchareq":
-		return hashedOnly(t)
-	case "int2eq", "int4eq", "int8eq", "date_eq", "timestamp_eq", "timestamptz_eq", "time_eq", "oideq", "booleq":
-		return kindOf(t) == intKind
-	case "texteq", "nameeq", "byteaeq", "uuid_eq":
-		return kindOf(t) == stringKind
-	}
-	return false
+	return hashedOnly(t) || kindOf(t) == intKind || (kindOf(t) == stringKind && t.IsEqualByBytes())
 }
 
 // hashedOnly reports whether equal values of a type can have different representations, such as 1.0 and 1.00.

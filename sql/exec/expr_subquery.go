@@ -157,7 +157,7 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 // isEquality reports whether the comparison of ANY is "=", for which PostgreSQL reads all rows into a hash table.
 func isEquality(comparison plan.Scalar) bool {
 	call, ok := comparison.(*plan.Call)
-	return ok && call.Function.Name == "="
+	return ok && call.Function.IsEquality()
 }
 
 // setUpHash enables hashing if the comparison has the form placeholder = column.

@@ -159,33 +159,33 @@ func sameInts(a, b []int32) bool {
 
 // containsElement reports whether a contains e, which must not be NULL. It returns false early if the statement is
 // canceled, so the caller must check ctx.Interrupted.
-func containsElement(ctx *Context, a *Array, e Datum) bool {
+func containsElement(ctx *Context, t *T, a *Array, e Datum) bool {
 	for _, mine := range a.Elems {
 		if ctx.Interrupted() != nil {
 			break
 		}
-		if !mine.Null && compareDatums(ctx, a.Elem, mine, e) == 0 {
+		if !mine.Null && compareDatums(ctx, t, mine, e) == 0 {
 			return true
 		}
 	}
 	return false
 }
 
-func containsAll(ctx *Context, a, b *Array) (bool, error) {
+func containsAll(ctx *Context, t *T, a, b *Array) (bool, error) {
 	for _, e := range b.Elems {
-		if e.Null || !containsElement(ctx, a, e) {
+		if e.Null || !containsElement(ctx, t, a, e) {
 			return false, ctx.Interrupted()
 		}
 	}
 	return true, nil
 }
 
-func overlap(ctx *Context, a, b *Array) (bool, error) {
+func overlap(ctx *Context, t *T, a, b *Array) (bool, error) {
 	for _, e := range b.Elems {
 		if err := ctx.Interrupted(); err != nil {
 			return false, err
 		}
-		if !e.Null && containsElement(ctx, a, e) {
+		if !e.Null && containsElement(ctx, t, a, e) {
 			return true, nil
 		}
 	}
@@ -210,17 +210,24 @@ func defineArrays() {
 			return ConcatenateArrays(element, a[0], a[1])
 		}
 	})
-	for name, test := range map[string]func(ctx *Context, a, b *Array) (bool, error){
+	for name, test := range map[string]func(ctx *Context, t *T, a, b *Array) (bool, error){
 		"arraycontains":  containsAll,
-		"arraycontained": func(ctx *Context, a, b *Array) (bool, error) { return containsAll(ctx, b, a) },
+		"arraycontained": func(ctx *Context, t *T, a, b *Array) (bool, error) { return containsAll(ctx, t, b, a) },
 		"arrayoverlap":   overlap,
 	} {
-		define(name, func(ctx *Context, a []Datum) (Datum, error) {
-			if x := a[0].Array(); len(x.Elems) > 0 && !x.Elem.HasEquality() {
-				return DNull, x.Elem.RequireEquality()
+		defineBind(name, func(args []*T, _ *T) EvalFunc {
+			return func(ctx *Context, a []Datum) (Datum, error) {
+				x, y := a[0].Array(), a[1].Array()
+				if len(x.Elems) > 0 && !x.Elem.HasEquality() {
+					return DNull, x.Elem.RequireEquality()
+				}
+				element := x.Elem
+				if args[0].IsCollatable() { // A value does not know the collation of the call.
+					element = args[0].Elem
+				}
+				holds, err := test(ctx, element, x, y)
+				return Bool(holds), err
 			}
-			holds, err := test(ctx, a[0].Array(), a[1].Array())
-			return Bool(holds), err
 		})
 	}
 }

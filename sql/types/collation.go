@@ -2,7 +2,6 @@ package types
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -14,7 +13,7 @@ import (
 	"golang.org/x/text/language"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types/regex"
+	"github.com/cairndb/cairn/sql/types/ctype"
 	"github.com/cairndb/cairn/sql/types/sortkey"
 )
 
@@ -30,7 +29,7 @@ type Collation struct {
 	// Rules define the order. They are nil if it is bytewise.
 	Rules *sortkey.Rules
 
-	letters regex.Letters
+	letters ctype.Letters
 	// language selects the rules for case conversion.
 	language language.Tag
 	// conflicting is set only in the placeholder for an indeterminate collation, which an expression gets when its
@@ -133,9 +132,9 @@ func (c *Collation) IsLinguistic() bool { return c != nil && c.Rules != nil }
 func (c *Collation) IsDefault() bool { return c == nil || c.OID == DefaultCollationOID }
 
 // Letters says which characters count as letters under the collation, which may be nil.
-func (c *Collation) Letters() regex.Letters {
+func (c *Collation) Letters() ctype.Letters {
 	if c == nil {
-		return regex.DefaultLetters
+		return ctype.Default
 	}
 	return c.letters
 }
@@ -176,7 +175,7 @@ func (c *Collation) Capitalize(s string) string {
 	return c.convertCase(s, cases.Title, func(r rune) rune {
 		converted := c.toCase(next, r)
 		next = unicode.UpperCase
-		if (unicode.IsLetter(r) || unicode.IsDigit(r)) && (r < utf8.RuneSelf || c.Letters() != regex.ASCIILetters) {
+		if cmp.Or(c.Letters(), ctype.Libc).IsAlphanumeric(r) {
 			next = unicode.LowerCase
 		}
 		return converted
@@ -185,7 +184,7 @@ func (c *Collation) Capitalize(s string) string {
 
 // Fold is like Lower for the function casefold.
 func (c *Collation) Fold(s string) string {
-	if c.Letters() == regex.ICULetters {
+	if c.Letters() == ctype.ICU {
 		return cases.Fold().String(s)
 	}
 	return c.Lower(s)
@@ -195,7 +194,7 @@ func (c *Collation) Fold(s string) string {
 func (c *Collation) convertCase(
 	s string, full func(language.Tag, ...cases.Option) cases.Caser, simple func(rune) rune,
 ) string {
-	if c.Letters() == regex.ICULetters {
+	if c.Letters() == ctype.ICU {
 		return full(c.language).String(s)
 	}
 	return strings.Map(simple, s)
@@ -203,7 +202,7 @@ func (c *Collation) convertCase(
 
 func (c *Collation) toCase(to int, r rune) rune {
 	switch {
-	case r >= utf8.RuneSelf && c.Letters() == regex.ASCIILetters:
+	case r >= utf8.RuneSelf && c.Letters() == ctype.ASCII:
 		return r
 	case !c.IsTurkic():
 		return unicode.To(to, r)
@@ -252,10 +251,10 @@ func (t *T) Collate(names []string) (*T, error) {
 	return t.WithCollation(c, false), err
 }
 
-// WithCollation returns t with the given collation. It returns t itself if t is not collatable, except that jsonb
-// takes a database's linguistic collation, by which PostgreSQL orders the strings in its values.
+// WithCollation returns t with the given collation. It returns t itself if t is not collatable, unless t depends on the
+// collation of its database.
 func (t *T) WithCollation(c *Collation, explicit bool) *T {
-	takes := t.IsCollatable() || c.IsLinguistic() && c.IsDefault() && !explicit && t.holdsJSONB()
+	takes := t.IsCollatable() || (!explicit && t.dependsOnDefault(c))
 	if t.Collation == c && t.ExplicitCollation == explicit || !takes {
 		return t
 	}
@@ -266,7 +265,7 @@ func (t *T) WithCollation(c *Collation, explicit bool) *T {
 		return &u
 	}
 	switch {
-	case t.OID == JSONBOID:
+	case t.OID == JSONBOID, t.OID == JSONPathOID:
 	case c.IsLinguistic():
 		u.SortKey = func(s string) string { return c.Rules.Key(u.CollatedText(s)) }
 	case t.OID == CitextOID:
@@ -282,6 +281,12 @@ func (t *T) SortKeyPrefix(s string, n int) string {
 	}
 	key := t.SortKey(s)
 	return key[:min(len(key), n)]
+}
+
+// dependsOnDefault reports whether c is the collation of a database, and orders the strings in t, which is jsonb, or
+// classifies characters for t, which is jsonpath.
+func (t *T) dependsOnDefault(c *Collation) bool {
+	return c != nil && c.IsDefault() && (t.OID == JSONPathOID || (c.IsLinguistic() && t.holdsJSONB()))
 }
 
 func (t *T) holdsJSONB() bool { return t.OID == JSONBOID || t.Elem != nil && t.Elem.OID == JSONBOID }
@@ -373,14 +378,14 @@ func (b *Bound) collate(r Resolution, actual []*T) error {
 	if err != nil {
 		return err
 	}
-	if common.Collation.Conflict() != nil && (b.comparison() != nil || b.Name == "min" || b.Name == "max") {
+	if common.Collation.Conflict() != nil && (b.Compares != "" || b.Name == "min" || b.Name == "max") {
 		return pgerror.New(pgerror.IndeterminateCollation,
 			"could not determine which collation to use for string comparison").
 			WithHint("Use the COLLATE clause to set the collation explicitly.")
 	}
 	for i, t := range b.Args {
 		b.Args[i] = t.CollatedAs(common)
-		if t.holdsJSONB() {
+		if t.holdsJSONB() || t.OID == JSONPathOID {
 			b.Args[i] = t.OrCollation(r.Collation)
 		}
 	}
@@ -393,89 +398,55 @@ func (b *Bound) involvesStrings() bool {
 		slices.ContainsFunc(b.Args, (*T).holdsJSONB)
 }
 
-// matchesPattern recognizes the names of the built-in functions that need Context.Collation.
-var matchesPattern = regexp.MustCompile(`regex|icn?like$|^substring$`)
-
-// passCollation makes a call that matches a pattern set Context.Collation, if its arguments have a collation.
+// passCollation makes a built-in function run with Context.Collation, if one of its arguments has a collation. All
+// functions get it, so that none can forget to ask. Queries have their own, and comparisons use that of their types.
 func (b *Bound) passCollation() {
-	if len(b.Args) == 0 || b.Args[0].Collation == nil || b.UserDefined ||
-		!matchesPattern.MatchString(cmp.Or(b.Procedure, b.Name)) {
+	i := slices.IndexFunc(b.Args, func(t *T) bool { return t.Collation != nil })
+	if i < 0 || b.UserDefined || b.RunsQueries || b.Compares != "" {
 		return
 	}
 	if b.Eval != nil {
-		b.Eval = underCollation(b.Args[0].Collation, b.Eval)
+		b.Eval = underCollation(b.Args[i].Collation, b.Eval)
 	}
 	if b.Rows != nil {
-		b.Rows = underCollation(b.Args[0].Collation, b.Rows)
+		b.Rows = underCollation(b.Args[i].Collation, b.Rows)
 	}
 }
 
 func underCollation[R any](c *Collation, call func(*Context, []Datum) (R, error)) func(*Context, []Datum) (R, error) {
 	return func(ctx *Context, a []Datum) (R, error) {
+		if ctx == nil {
+			return call(&Context{Collation: c}, a)
+		}
+		outer := ctx.Collation
 		ctx.Collation = c
-		defer func() { ctx.Collation = nil }()
+		defer func() { ctx.Collation = outer }()
 		return call(ctx, a)
 	}
 }
 
-// orderingFunction matches the names of the built-in functions behind the order of the types that have a collation.
-var orderingFunction = regexp.MustCompile(
-	`^(?:bt)?(?:text|bpchar|citext|name|jsonb|array)_?(eq|ne|lt|le|gt|ge|cmp|larger|smaller)$`)
-
-// orderingSuffix returns the end of the name of such a function, as "lt" for text_lt, or "" for any other call.
-func (b *Bound) orderingSuffix() string {
-	if b.UserDefined || b.IsOperator() || len(b.Args) != 2 || !b.Args[0].Collation.IsLinguistic() {
-		return ""
-	}
-	parts := orderingFunction.FindStringSubmatch(b.Name)
-	if parts == nil {
-		return ""
-	}
-	return parts[1]
-}
-
-// compareByCollation replaces the implementation of a call that would otherwise compare bytes.
+// compareByCollation replaces the implementation of a comparison that would otherwise compare bytes.
 func (b *Bound) compareByCollation() {
-	var result func(order int, a []Datum) Datum
-	switch suffix := b.orderingSuffix(); {
-	case b.ComparesByCollation():
-		holds := b.comparison()
-		result = func(order int, _ []Datum) Datum { return Bool(holds(order)) }
-	case suffix == "cmp":
-		result = func(order int, _ []Datum) Datum { return Int(int64(order)) }
-	case suffix == "larger" || suffix == "smaller":
-		result = func(order int, a []Datum) Datum {
-			if order > 0 == (suffix == "larger") {
-				return a[0]
-			}
-			return a[1]
-		}
-	default:
+	if !b.ComparesByCollation() {
 		return
 	}
-	t := b.Args[0]
+	i := slices.IndexFunc(comparisons, func(c comparison) bool { return Comparison(c.operator) == b.Compares })
+	t, holds := b.Args[0], comparisons[i].holds
 	b.Eval = func(ctx *Context, a []Datum) (Datum, error) {
 		order, err := ctx.Compare(t, a[0], a[1])
-		return result(order, a), err
+		return Bool(holds(order)), err
 	}
-}
-
-// comparison returns the predicate that maps the result of Compare to the operator's result, or nil if the call is not
-// a comparison.
-func (b *Bound) comparison() func(order int) bool {
-	suffix := b.orderingSuffix()
-	for _, c := range comparisons {
-		if (c.operator == b.Name || c.suffix == suffix) && len(b.Args) == 2 {
-			return c.holds
-		}
-	}
-	return nil
 }
 
 // ComparesByCollation reports whether the call is a string comparison whose result depends on a collation.
 func (b *Bound) ComparesByCollation() bool {
-	return len(b.Args) == 2 && b.Args[0].hasCollation() &&
-		(b.Args[0].Collation.IsLinguistic() || b.Args[0].Elem != nil) &&
-		(b.Name != "=" && b.Name != "<>" || b.Args[0].Collation.IsNondeterministic() || b.Args[0].OID == CitextOID) &&
-		b.comparison() != nil
+	if b.Compares == "" {
+		return false
+	}
+	t := b.Args[0]
+	if !t.hasCollation() || (!t.Collation.IsLinguistic() && t.Elem == nil) {
+		return false
+	}
+	orders := b.Compares != Equal && b.Compares != NotEqual
+	return orders || t.Collation.IsNondeterministic() || t.OID == CitextOID
 }

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/text/language"
 
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types/regex"
+	"github.com/cairndb/cairn/sql/types/ctype"
 	"github.com/cairndb/cairn/sql/types/sortkey"
 )
 
@@ -88,8 +88,8 @@ func (d CollationDefinition) build() (*Collation, error) {
 	return c, nil
 }
 
-var builtinLocales = map[string]regex.Letters{
-	"C": regex.ASCIILetters, "C.UTF-8": regex.LibcLetters, "PG_UNICODE_FAST": regex.ICULetters,
+var builtinLocales = map[string]ctype.Letters{
+	"C": ctype.ASCII, "C.UTF-8": ctype.Builtin, "PG_UNICODE_FAST": ctype.ICU,
 }
 
 // Version returns the version of the collation's order. It is empty if that is bytewise, and so can never change.
@@ -125,9 +125,9 @@ func (c *Collation) followLibc() error {
 	if err != nil {
 		return err
 	}
-	c.language, c.letters = languageOf(letters), regex.LibcLetters
+	c.language, c.letters = languageOf(letters), ctype.Libc
 	if c.CType == "C" || c.CType == "POSIX" {
-		c.letters = regex.ASCIILetters
+		c.letters = ctype.ASCII
 	}
 	if order.IsRoot() || isOneOf(order, "ja ko") { // These two sort by the codes of national character sets.
 		return nil
@@ -167,7 +167,7 @@ func (c *Collation) followICU() error {
 	if err != nil {
 		return err
 	}
-	c.language, c.letters = languageOf(tag), regex.ICULetters
+	c.language, c.letters = languageOf(tag), ctype.ICU
 	first := tag.TypeForKey("kf")
 	o := sortkey.Options{
 		UpperFirst: first == "upper" || first == "" && isOneOf(tag, "da mt"), OwnScriptFirst: true,

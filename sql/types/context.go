@@ -66,7 +66,7 @@ type Context struct {
 	TriggerDepth int
 	// DDLEvent is the event of the innermost event trigger that is running, or nil.
 	DDLEvent *DDLEvent
-	// Collation is the collation of the arguments while a function that matches a pattern runs, and otherwise nil.
+	// Collation is the collation of the arguments while a built-in function runs, and otherwise nil.
 	Collation *Collation
 	// Call is updated before each function call.
 	Call Call

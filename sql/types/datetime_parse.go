@@ -346,7 +346,7 @@ func (d *datetimeDecoder) word(text string) error {
 			d.offset, d.location = offset, abbreviationHistory(text)
 			return nil
 		}
-		if _, names := zoneTables(); names[text] != "" {
+		if _, ok := namedZones()[text]; ok {
 			return d.zoneName(text)
 		}
 		return errBadFormat

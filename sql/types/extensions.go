@@ -17,17 +17,17 @@ func defineCitext() {
 	compare := func(_ *Context, a, b Datum) int { return Compare(Citext, a, b) }
 	defineComparison("citext_*", compare)
 	defineComparison("citext_pattern_*", compare)
-	for name, sign := range map[string]int{"citext_smaller": 1, "citext_larger": -1} {
-		define(name, func(ctx *Context, a []Datum) (Datum, error) {
-			if sign*compare(ctx, a[0], a[1]) > 0 {
-				return a[1], nil
-			}
-			return a[0], nil
-		})
-	}
-	for _, name := range []string{"citext_cmp", "citext_pattern_cmp"} {
-		define(name, func(ctx *Context, a []Datum) (Datum, error) { return Int(int64(compare(ctx, a[0], a[1]))), nil })
-	}
+	defineBind("citext_smaller", extremeOfTwo(-1))
+	defineBind("citext_larger", extremeOfTwo(1))
+	defineBind("citext_cmp", func(args []*T, _ *T) EvalFunc {
+		return func(ctx *Context, a []Datum) (Datum, error) {
+			order, err := ctx.Compare(args[0], a[0], a[1])
+			return Int(int64(order)), err
+		}
+	})
+	define("citext_pattern_cmp", func(ctx *Context, a []Datum) (Datum, error) {
+		return Int(int64(compare(ctx, a[0], a[1]))), nil
+	})
 }
 
 // similarityThresholds are the settings of pg_trgm with their defaults.

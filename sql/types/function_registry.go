@@ -83,6 +83,7 @@ func registerProcedures() {
 			}
 			p.ProcedureOID, p.OID, p.Name = p.OID, mustOID(r[0]), r[1]
 			p.Commutator, p.Negator, p.Mergeable, p.Hashable = mustOID(r[6]), mustOID(r[7]), r[8] == "t", r[9] == "t"
+			p.Compares = Comparison(r[10])
 			RegisterOperator(p.Name, p)
 		}
 	}
@@ -178,6 +179,9 @@ func RegisterOperator(name string, o Overload) {
 		register(operatorsByName, &allOperators, &o)
 	}
 	operatorsByOID[o.OID] = &o
+	if o.Compares != "" {
+		functionsByOID[o.ProcedureOID].Compares = o.Compares
+	}
 }
 
 func register(byName map[string][]*Overload, all *[]*Overload, o *Overload) {

@@ -34,7 +34,12 @@ func AppendBinary(b []byte, t *T, d Datum) ([]byte, error) {
 		return appendTIDBinary(b, d)
 	case Float4OID:
 		return order.AppendUint32(b, math.Float32bits(float32(d.Float()))), nil
+	case XMLOID:
+		return AppendText(b, nil, t, d), nil
 	case Float8OID:
+		if math.IsNaN(d.Float()) { // Go's NaN has other bits than C's.
+			return order.AppendUint64(b, 0x7ff8<<48), nil
+		}
 		return order.AppendUint64(b, uint64(d.I)), nil
 	case JSONBOID, JSONPathOID, LtreeOID, LqueryOID, LtxtqueryOID:
 		return append(append(b, 1), d.S...), nil

@@ -145,12 +145,18 @@ func defineJSONBChanges() {
 		return v.withoutKeys([]Datum{arg})
 	}))
 	define("jsonb_delete_array", change(func(v *JSONValue, arg Datum) (*JSONValue, error) {
+		if len(arg.Array().Dims) > 1 {
+			return nil, pgerror.New(pgerror.ArraySubscriptError, "wrong number of array subscripts")
+		}
 		return v.withoutKeys(arg.Array().Elems)
 	}))
 	define("jsonb_delete_idx", change(func(v *JSONValue, arg Datum) (*JSONValue, error) {
 		return v.withoutItem(arg.I)
 	}))
 	define("jsonb_delete_path", change(func(v *JSONValue, arg Datum) (*JSONValue, error) {
+		if len(arg.Array().Dims) > 1 {
+			return nil, pgerror.New(pgerror.ArraySubscriptError, "wrong number of array subscripts")
+		}
 		if v.isScalar() {
 			return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot delete path in scalar")
 		}
@@ -218,7 +224,10 @@ func (v *JSONValue) withoutItem(i int64) (*JSONValue, error) {
 }
 
 func (v *JSONValue) withoutPath(path []Datum, position int) (*JSONValue, error) {
-	if len(path) == 0 || v.isScalar() || path[0].Null {
+	if len(path) > 0 && path[0].Null {
+		return nil, pgerror.Newf(pgerror.NullValueNotAllowed, "path element at position %d is null", position)
+	}
+	if len(path) == 0 || v.isScalar() {
 		return v, nil
 	}
 	r := &JSONValue{Kind: v.Kind}

@@ -614,7 +614,11 @@ func (r *pathRun) holds(p *pathItem, x, y *JSONValue) (truth, error) {
 		if x.Kind != JSONString {
 			return isUnknown, nil
 		}
-		expression, err := regex.Compile(r.ctx, p.text, pathExpressionOptions(p.flags))
+		options := pathExpressionOptions(p.flags)
+		if r.ctx != nil {
+			options.Letters = r.ctx.Collation.Letters()
+		}
+		expression, err := regex.Compile(r.ctx, p.text, options)
 		if err != nil {
 			return isUnknown, err
 		}

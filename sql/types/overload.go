@@ -154,7 +154,49 @@ type Overload struct {
 	Commutator, Negator OID
 	Mergeable, Hashable bool
 	Description         string
+	// Compares is set for a Comparison and for the function behind it.
+	Compares Comparison
 }
+
+// A Comparison is the meaning of an operator that agrees with Compare, and thus with sorting, grouping and indexes. It
+// is declared by the default operator classes in PostgreSQL's catalogs. A name says nothing: box = box compares areas.
+type Comparison string
+
+// The comparisons. Any other operator has the empty string.
+const (
+	Equal          Comparison = "="
+	NotEqual       Comparison = "<>"
+	Less           Comparison = "<"
+	LessOrEqual    Comparison = "<="
+	Greater        Comparison = ">"
+	GreaterOrEqual Comparison = ">="
+)
+
+// Commuted returns the comparison that has the same result for exchanged operands.
+func (c Comparison) Commuted() Comparison {
+	switch c {
+	case Less:
+		return Greater
+	case LessOrEqual:
+		return GreaterOrEqual
+	case Greater:
+		return Less
+	case GreaterOrEqual:
+		return LessOrEqual
+	}
+	return c
+}
+
+// Comparison returns Compares for an operator, and "" for a function.
+func (o *Overload) Comparison() Comparison {
+	if !o.IsOperator() {
+		return ""
+	}
+	return o.Compares
+}
+
+// IsEquality reports whether o is an operator that means Equal.
+func (o *Overload) IsEquality() bool { return o.Comparison() == Equal }
 
 // IsOperator reports whether the overload is an operator.
 func (o *Overload) IsOperator() bool { return o.ProcedureOID != 0 && o.OID != o.ProcedureOID }

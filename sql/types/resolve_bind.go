@@ -52,6 +52,7 @@ func bind(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 		return nil, err
 	}
 	addEvaluation(b, c)
+	b.passCollation()
 	b.addGuard()
 	return b, nil
 }
@@ -95,6 +96,7 @@ func (b *Bound) SetReturn(t *T) {
 	if b.BindRows != nil {
 		b.Rows = b.BindRows(b.Args, t)
 	}
+	b.passCollation()
 	b.addGuard()
 }
 
@@ -151,7 +153,6 @@ func addEvaluation(b *Bound, c *candidate) {
 	if o.BindRows != nil {
 		b.Rows = o.BindRows(args, b.Return)
 	}
-	b.passCollation()
 	if o.Accumulate != nil {
 		b.NewAccumulator = o.Accumulate(args, b.Return)
 	}

@@ -131,6 +131,9 @@ func defineFloatTransitions() {
 			distance := sum2*n - sum*n2
 			squares += distance * distance / (n * n2 * (n + n2))
 		}
+		if math.IsNaN(sum2) {
+			squares = sum2
+		}
 		if math.IsInf(sum+sum2, 0) || math.IsInf(squares, 0) {
 			if !math.IsInf(sum, 0) && !math.IsInf(sum2, 0) {
 				return DNull, pgerror.New(pgerror.NumericValueOutOfRange, "value out of range: overflow")

@@ -3,13 +3,13 @@ package types
 import (
 	"cmp"
 	_ "embed"
+	"encoding/base64"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
-	_ "time/tzdata" // zones where the machine has none
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/pgdata"
@@ -18,33 +18,62 @@ import (
 //go:embed pgdata/zones.tsv
 var zoneData string
 
-//go:embed pgdata/zone_names.tsv
-var zoneNames string
+// zoneRules has the IANA Time Zone Database. The host's copy is never used, because nodes with different rules would
+// compute different index entries.
+//
+//go:embed pgdata/zone_rules.tsv
+var zoneRules string
 
-// zoneTables returns two maps with lower-case keys: from abbreviations to their offsets in seconds east of UTC, and
-// from zone names to their canonical spelling.
-var zoneTables = sync.OnceValues(func() (abbreviations map[string]int, names map[string]string) {
-	abbreviations, names = make(map[string]int), make(map[string]string)
-	for _, r := range pgdata.Rows(zoneData) {
-		if offset, err := strconv.Atoi(r[1]); err == nil {
-			abbreviations[strings.ToLower(r[0])] = offset
+type namedZone struct {
+	name string
+	load func() (*time.Location, error)
+}
+
+// namedZones has the zones by their names in lower case.
+var namedZones = sync.OnceValue(func() map[string]namedZone {
+	zones := map[string]namedZone{}
+	for _, r := range pgdata.Rows(zoneRules) {
+		for name := range strings.FieldsSeq(r[0]) {
+			load := func() (*time.Location, error) { return decodeZoneRules(name, r[1]) }
+			zones[strings.ToLower(name)] = namedZone{name, sync.OnceValues(load)}
 		}
 	}
-	for _, name := range TimeZoneNames() {
-		names[strings.ToLower(name)] = name
+	return zones
+})
+
+func decodeZoneRules(name, encoded string) (*time.Location, error) {
+	if name == "UTC" {
+		return time.UTC, nil
 	}
-	return abbreviations, names
+	file, err := base64.StdEncoding.DecodeString(encoded)
+	if err != nil {
+		return nil, err
+	}
+	return time.LoadLocationFromTZData(name, file)
+}
+
+// zoneOffsets maps abbreviations in lower case to their offsets in seconds east of UTC.
+var zoneOffsets = sync.OnceValue(func() map[string]int {
+	offsets := map[string]int{}
+	for _, a := range TimeZoneAbbreviations() {
+		offsets[strings.ToLower(a.Name)] = a.Offset
+	}
+	return offsets
 })
 
 func zoneAbbreviation(name string) (int, bool) {
-	abbreviations, _ := zoneTables()
-	offset, ok := abbreviations[strings.ToLower(name)]
+	offset, ok := zoneOffsets()[strings.ToLower(name)]
 	return offset, ok
 }
 
-// TimeZoneNames returns the time zone names that PostgreSQL lists, in order. The system's time zone database may lack
-// some of them.
-func TimeZoneNames() []string { return slices.Concat(pgdata.Rows(zoneNames)...) }
+// TimeZoneNames returns the time zone names that PostgreSQL lists, in order.
+func TimeZoneNames() (names []string) {
+	for _, zone := range namedZones() {
+		names = append(names, zone.name)
+	}
+	slices.Sort(names)
+	return names
+}
 
 // TimeZoneAbbreviation is an abbreviation of a time zone, in upper case.
 type TimeZoneAbbreviation struct {
@@ -85,6 +114,21 @@ func LeadingZoneAbbreviation(text string) (*time.Location, int) {
 // abbreviation takes precedence over a zone of the same name. For example, CET is a fixed offset here, whereas in SET
 // TIME ZONE it names the zone that observes summer time.
 func LookupZone(name string) (*time.Location, error) {
+	if location, ok := recentZones.load(name); ok {
+		return location, nil
+	}
+	name = strings.Clone(name) // It may be a part of a large value.
+	location, err := lookupZone(name)
+	if err == nil {
+		recentZones.store(name, location)
+	}
+	return location, err
+}
+
+// recentZones caches LookupZone, which is called for each row.
+var recentZones cache[string, *time.Location]
+
+func lookupZone(name string) (*time.Location, error) {
 	if history := abbreviationHistory(name); history != nil {
 		return history, nil
 	}
@@ -97,14 +141,8 @@ func LookupZone(name string) (*time.Location, error) {
 // LoadLocation finds a time zone by its name, in upper or lower case, or by a POSIX specification such as "UTC+3",
 // which is west of Greenwich. It returns 22023 if there is none.
 func LoadLocation(name string) (*time.Location, error) {
-	_, names := zoneTables()
-	if canonical, ok := names[strings.TrimPrefix(strings.ToLower(name), "posix/")]; ok {
-		if canonical == "UTC" {
-			return time.UTC, nil
-		}
-		if location, err := time.LoadLocation(canonical); err == nil {
-			return location, nil
-		}
+	if zone, ok := namedZones()[strings.TrimPrefix(strings.ToLower(name), "posix/")]; ok {
+		return zone.load()
 	}
 	if location, ok := posixZone(name); ok {
 		return location, nil

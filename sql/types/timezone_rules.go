@@ -69,7 +69,7 @@ func abbreviationHistory(name string) *time.Location {
 // zone. If that zone has never used the abbreviation, it returns the zone itself. The result is nil if the zone is
 // unknown.
 func historyOf(abbreviation, zone string) *time.Location {
-	location, err := time.LoadLocation(zone)
+	location, err := LoadLocation(zone)
 	if err != nil {
 		return nil
 	}

@@ -142,7 +142,7 @@ func (s *pathSearch) singlesOut(v *elementVariable, conditions []plan.Scalar) bo
 	var fixed plan.ColumnSet
 	for _, c := range conditions {
 		call, ok := c.(*plan.Call)
-		for i := 0; ok && call.Function.Name == "=" && len(call.Arguments) == 2 && i < 2; i++ {
+		for i := 0; ok && call.Function.IsEquality() && i < 2; i++ {
 			property := call.Arguments[i]
 			if cast, isCast := property.(*plan.Cast); isCast && cast.Implicit {
 				property = cast.Input

@@ -24,7 +24,7 @@ func (q *selectBinder) dependentColumns(grouped []plan.ColumnID) plan.ColumnSet 
 			conditions = x.On
 		}
 		for _, c := range conditions {
-			if call, ok := c.(*plan.Call); ok && call.Function.Name == "=" {
+			if call, ok := c.(*plan.Call); ok && call.Function.IsEquality() {
 				equalities = append(equalities, call)
 			}
 		}

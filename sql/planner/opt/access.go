@@ -438,7 +438,7 @@ func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
 	var own plan.ColumnSet
 	for i, f := range scan.Filter {
 		x, ok := f.(*plan.AnyAll)
-		if !ok || x.All || x.Operator.Name != "=" {
+		if !ok || x.All || !x.Operator.IsEquality() {
 			continue
 		}
 		own = plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)

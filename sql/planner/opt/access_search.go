@@ -230,7 +230,7 @@ func (o *optimizer) comparisonSearch(scan *plan.Scan, k *indexedKey, c plan.Scal
 	own := plan.ColumnSetOf(plan.TableColumnIDs(columns)...)
 	id := plan.FindColumn(columns, k.index.Columns[k.position].Column)
 	s, keyType := &plan.Search{}, k.value.Type()
-	if x, ok := rewritten[0].(*plan.AnyAll); ok && !x.All && x.Operator.Name == "=" && isBuiltinOperator(x.Operator) {
+	if x, ok := rewritten[0].(*plan.AnyAll); ok && !x.All && x.Operator.IsEquality() {
 		if v := indexedColumn(x.Left, own); v != nil && v.ID == id && o.usableValue(x.Array, own) &&
 			x.Array.Type().Elem.OID == keyType.OID {
 			return &estimatedSearch{&plan.Search{IndexCondition: k.condition("=", x.Array), Any: true}, 1, 1}

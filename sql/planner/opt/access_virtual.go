@@ -60,7 +60,7 @@ func (o *optimizer) constrainVirtual(
 			column, k.Values = x.Left, x.Items
 		}
 	case *plan.AnyAll:
-		if !x.All && x.Operator.Name == "=" && !x.Operator.UserDefined && x.Array.Type().Elem != nil {
+		if !x.All && x.Operator.IsEquality() && x.Array.Type().Elem != nil {
 			column, k.Values, k.Array = x.Left, []plan.Scalar{x.Array}, true
 		}
 	case *plan.Call:
@@ -68,7 +68,7 @@ func (o *optimizer) constrainVirtual(
 			break
 		}
 		column, k.Values = x.Arguments[0], x.Arguments[1:]
-		if x.Function.Name != "=" {
+		if !x.Function.IsEquality() {
 			k.Values = onlyMatch(x.Function.Name, x.Arguments[1])
 		} else if !plan.ColumnsOf(column).Intersects(own) {
 			column, k.Values = x.Arguments[1], x.Arguments[:1]

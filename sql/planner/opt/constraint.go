@@ -96,16 +96,15 @@ func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint 
 	if len(x.Arguments) != 2 || !x.Function.IsOperator() {
 		return nil
 	}
-	name, column, value := x.Function.Name, indexedColumn(x.Arguments[0], own), x.Arguments[1]
+	name, column, value := x.Function.Comparison(), indexedColumn(x.Arguments[0], own), x.Arguments[1]
 	if column == nil {
 		if column, value = indexedColumn(x.Arguments[1], own), x.Arguments[0]; column == nil {
 			return nil
 		}
-		flipped, ok := map[string]string{"=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}[name]
-		if !ok {
+		if name == "" {
 			return nil
 		}
-		name = flipped
+		name = name.Commuted()
 	}
 	if !o.usableValue(value, own) {
 		return nil
@@ -163,7 +162,7 @@ func (o *optimizer) constrainIn(x *plan.InList, own plan.ColumnSet) *constraint 
 // constrainArray treats column = ANY (array) as an IN list if the array is a constant or an ARRAY constructor.
 func (o *optimizer) constrainArray(x *plan.AnyAll, own plan.ColumnSet) *constraint {
 	column := indexedColumn(x.Left, own)
-	if column == nil || x.All || x.Operator.Name != "=" {
+	if column == nil || x.All || !x.Operator.IsEquality() {
 		return nil
 	}
 	var items []plan.Scalar

@@ -15,8 +15,7 @@ import (
 //	day < date '2026-01-01' + interval '1 month'   →   day < date '2026-02-01'
 func (o *optimizer) compareDates(c plan.Scalar) plan.Scalar {
 	call, ok := c.(*plan.Call)
-	if !ok || len(call.Arguments) != 2 || !call.Function.IsOperator() ||
-		!slices.Contains([]string{"=", "<>", "<", "<=", ">", ">="}, call.Function.Name) {
+	if !ok || call.Function.Comparison() == "" {
 		return c
 	}
 	for side, argument := range call.Arguments {

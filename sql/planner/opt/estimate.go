@@ -551,7 +551,7 @@ func (o *optimizer) conditionSelectivity(c plan.Scalar) float64 {
 	case *plan.InList:
 		return math.Min(0.8, float64(len(x.Items))/defaultDistinct)
 	case *plan.AnyAll:
-		if v, ok := x.Left.(*plan.Variable); ok && !x.All && x.Operator.Name == "=" {
+		if v, ok := x.Left.(*plan.Variable); ok && !x.All && x.Operator.IsEquality() {
 			if known := o.columnStatistics(v.ID, countValues); known != nil {
 				return math.Min(0.5, 10*known.EqualUnknown())
 			}

@@ -13,7 +13,7 @@ import (
 // columnPair recognizes an equality of two table columns, ignoring casts.
 func (o *optimizer) columnPair(c plan.Scalar) (a, b plan.ColumnID, ok bool) {
 	call, ok := c.(*plan.Call)
-	if !ok || len(call.Arguments) != 2 || call.Function.Name != "=" || !call.Function.IsOperator() {
+	if !ok || !call.Function.IsEquality() {
 		return 0, 0, false
 	}
 	a, b = o.tableColumn(call.Arguments[0]), o.tableColumn(call.Arguments[1])

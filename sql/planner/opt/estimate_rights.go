@@ -81,7 +81,7 @@ func (r *restriction) use() valueUse {
 
 // useBy returns what the evaluation of an expression does with the values of its column.
 func useBy(s plan.Scalar) valueUse {
-	isEquality := func(f *types.Bound) bool { return f.Name == "=" || f.Name == "<>" }
+	isEquality := func(f *types.Bound) bool { return f.IsEquality() || f.Comparison() == types.NotEqual }
 	mayOrder := func(x plan.Scalar) bool {
 		switch x := x.(type) {
 		case *plan.Call:

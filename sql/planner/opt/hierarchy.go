@@ -52,7 +52,7 @@ func (o *optimizer) appendOf(scan *plan.Scan) *plan.Append {
 		}
 	}
 	for _, c := range conditions {
-		if x, ok := c.(*plan.AnyAll); ok && !x.All && x.Operator.Name == "=" && o.usableValue(x.Array, own) {
+		if x, ok := c.(*plan.AnyAll); ok && !x.All && x.Operator.IsEquality() && o.usableValue(x.Array, own) {
 			v, element := indexedColumn(x.Left, own), x.Array.Type().Elem
 			if v != nil && v.ID == plan.FindColumn(scan.Columns, key.Columns[0].Column) && element != nil &&
 				(element.OID == v.T.OID || plan.IsText(element) && plan.IsText(v.T) ||

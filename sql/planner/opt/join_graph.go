@@ -138,7 +138,7 @@ func (g *joinGraph) conditions(o *optimizer, on []plan.Scalar) []joinCondition {
 	for i, c := range on {
 		list[i].value = o.planScalar(c)
 		call, ok := c.(*plan.Call)
-		if !ok || len(call.Arguments) != 2 || call.Function.Name != "=" || !call.Function.IsOperator() ||
+		if !ok || !call.Function.IsEquality() ||
 			!call.Function.Hashable || plan.IsVolatile(c) || plan.HasSubquery(c) {
 			continue
 		}

@@ -285,7 +285,7 @@ func (r *recheckBuilder) namesVersion(c plan.Scalar) bool {
 func isIn(sub *plan.Subquery) bool {
 	return sub.Kind == plan.Any && !slices.ContainsFunc(plan.Conjuncts(sub.Comparison, nil), func(s plan.Scalar) bool {
 		call, ok := s.(*plan.Call)
-		return !ok || call.Function.Name != "="
+		return !ok || !call.Function.IsEquality()
 	})
 }
 

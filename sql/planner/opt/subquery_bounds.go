@@ -5,6 +5,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // hoistBounds lets an index range depend on an uncorrelated subquery, as in at > (SELECT max(at) FROM log). Like an
@@ -40,8 +41,7 @@ func (o *optimizer) hoistBounds(c plan.Scalar, input plan.Node, items []plan.Ite
 		}
 		return &hoisted, items
 	}
-	if !ok || len(call.Arguments) != 2 || !call.Function.IsOperator() ||
-		!slices.Contains([]string{"=", "<", "<=", ">", ">="}, call.Function.Name) {
+	if !ok || call.Function.Comparison() == "" || call.Function.Comparison() == types.NotEqual {
 		return c, items
 	}
 	own := plan.ColumnSetOf(input.Output()...)

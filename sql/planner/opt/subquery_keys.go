@@ -63,12 +63,12 @@ func keySubquery(c plan.Scalar, input plan.Node) *plan.Subquery {
 	case *plan.Subquery:
 		columns, sub = x.Left, x
 	case *plan.AnyAll:
-		if x.Operator.Name == "=" && !x.All {
+		if x.Operator.IsEquality() && !x.All {
 			columns = []plan.Scalar{x.Left}
 			sub, _ = x.Array.(*plan.Subquery)
 		}
 	case *plan.Call:
-		if x.Function.Name == "=" && len(x.Arguments) == 2 {
+		if x.Function.IsEquality() {
 			columns = x.Arguments[:1]
 			sub, _ = x.Arguments[1].(*plan.Subquery)
 		}

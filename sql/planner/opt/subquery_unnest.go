@@ -105,7 +105,8 @@ func inlinedComparison(e *plan.Subquery) plan.Scalar {
 func (o *optimizer) compareAll(j *plan.Join, sub *plan.Subquery) bool {
 	compared := inlinedComparison(sub)
 	if sub.Kind == plan.All {
-		if call, ok := compared.(*plan.Call); ok && call.Function.Name == "<>" && j.Kind == plan.Anti {
+		call, ok := compared.(*plan.Call)
+		if ok && call.Function.Comparison() == types.NotEqual && j.Kind == plan.Anti {
 			// x <> ALL is NOT IN.
 			equal, err := types.ResolveOperator("=", call.Arguments[0].Type(), call.Arguments[1].Type())
 			if err == nil && equal.Args[0].Equal(call.Function.Args[0]) && equal.Args[1].Equal(call.Function.Args[1]) {
@@ -120,7 +121,7 @@ func (o *optimizer) compareAll(j *plan.Join, sub *plan.Subquery) bool {
 		}
 		return true
 	}
-	if call, ok := compared.(*plan.Call); ok && call.Function.Name == "=" {
+	if call, ok := compared.(*plan.Call); ok && call.Function.IsEquality() {
 		return o.compareNotIn(j, sub, call)
 	}
 	j.On = append(j.On, &plan.IsTruth{Argument: compared, Value: plan.False, Negated: true})
@@ -151,7 +152,7 @@ func (o *optimizer) compareNotIn(j *plan.Join, sub *plan.Subquery, equal *plan.C
 // and an index begins with the column.
 func (o *optimizer) joinValue(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 	call, ok := c.(*plan.Call)
-	if !ok || call.Function.Name != "=" || len(call.Arguments) != 2 || !call.Function.IsOperator() {
+	if !ok || !call.Function.IsEquality() {
 		return nil, false
 	}
 	for i, a := range call.Arguments {

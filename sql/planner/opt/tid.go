@@ -72,7 +72,7 @@ func (o *optimizer) keyEqualities(c plan.Scalar, decoded func(plan.Scalar) plan.
 }
 
 func isTIDEquality(f *types.Bound) bool {
-	return f.Name == "=" && f.Args[0].OID == types.TidOID && catalog.ID(f.OID) < catalog.FirstUserID
+	return f.IsEquality() && f.Args[0].OID == types.TidOID
 }
 
 // compareJoinKeys applies compareKeys to a semi, anti or left join. The right input of a semi join gets the decoded

@@ -50,7 +50,7 @@ type Equality struct {
 // equal a given one are equal to each other. That is not so for boxes, which are compared by area. Nor is it for
 // timestamp = timestamptz, because two local times can stand for one instant when daylight saving time begins.
 func IsEquivalence(f *types.Bound) bool {
-	return f.Name == "=" && f.IsOperator() && (f.Hashable || f.Mergeable) &&
+	return f.IsEquality() && (f.Hashable || f.Mergeable) &&
 		(f.Args[0].OID == types.TimestampTZOID) == (f.Args[1].OID == types.TimestampTZOID)
 }
 

@@ -109,7 +109,7 @@ func isNullWith(s, value Scalar) bool {
 
 // comparison recognizes a comparison with a non-NULL constant, and commutes it if the constant is on the left. A test
 // of a boolean column, such as NOT done, counts as done = false. value is nil for any other expression.
-func comparison(s Scalar) (value Scalar, operator string, constant *Constant) {
+func comparison(s Scalar) (value Scalar, operator types.Comparison, constant *Constant) {
 	tested, truth := s, true
 	switch x := s.(type) {
 	case *Not:
@@ -123,25 +123,21 @@ func comparison(s Scalar) (value Scalar, operator string, constant *Constant) {
 		return v, "=", &Constant{Value: types.Bool(truth), T: types.Boolean}
 	}
 	c, ok := s.(*Call)
-	if !ok || len(c.Arguments) != 2 || !c.Function.IsOperator() {
-		return nil, "", nil
-	}
-	flipped, ok := map[string]string{"=": "=", "<>": "<>", "<": ">", "<=": ">=", ">": "<", ">=": "<="}[c.Function.Name]
-	if !ok {
+	if !ok || c.Function.Comparison() == "" {
 		return nil, "", nil
 	}
 	if k, ok := c.Arguments[1].(*Constant); ok && !k.Value.Null {
-		return c.Arguments[0], c.Function.Name, k
+		return c.Arguments[0], c.Function.Comparison(), k
 	}
 	if k, ok := c.Arguments[0].(*Constant); ok && !k.Value.Null {
-		return c.Arguments[1], flipped, k
+		return c.Arguments[1], c.Function.Comparison().Commuted(), k
 	}
 	return nil, "", nil
 }
 
 // implications maps the operators {A, B} to the operator C for which "a C b" guarantees that "x A a" implies "x B b".
 // For example, x < a implies x < b if a <= b.
-var implications = map[[2]string]string{
+var implications = map[[2]types.Comparison]string{
 	{"=", "="}: "=", {"=", "<>"}: "<>", {"=", "<"}: "<", {"=", "<="}: "<=", {"=", ">"}: ">", {"=", ">="}: ">=",
 	{"<", "<"}: "<=", {"<", "<="}: "<=", {"<", "<>"}: "<=",
 	{"<=", "<"}: "<", {"<=", "<="}: "<=", {"<=", "<>"}: "<",
@@ -155,7 +151,7 @@ func (r prover) comparisonImplied(predicate, c Scalar) bool {
 	if x == nil || y == nil || !EqualScalars(x, y) {
 		return false
 	}
-	needed, ok := implications[[2]string{a, b}]
+	needed, ok := implications[[2]types.Comparison{a, b}]
 	if !ok {
 		return false
 	}

@@ -253,7 +253,7 @@ func IsLeakproof(s Scalar) bool {
 // comparesSafely reports whether a function is a comparison that cannot fail. A comparison of arrays or rows can fail,
 // and so can a comparison that converts an operand, such as that of a date with a timestamp.
 func comparesSafely(f *types.Bound) bool {
-	if !slices.Contains([]string{"=", "<>", "<", "<=", ">", ">="}, f.Name) || len(f.Args) != 2 {
+	if f.Comparison() == "" {
 		return false
 	}
 	left, right := f.Args[0], f.Args[1]
@@ -288,7 +288,7 @@ func RowEqualities(e *Subquery) (left, right []Scalar) {
 	placeholders, columns := ColumnSetOf(e.Placeholders...), ColumnSetOf(e.Columns...)
 	for _, c := range and.Arguments {
 		call, ok := c.(*Call)
-		if !ok || call.Function.Name != "=" || call.Function.Routine != nil || !call.Function.Hashable ||
+		if !ok || !call.Function.IsEquality() || !call.Function.Hashable ||
 			len(call.Arguments) != 2 || !ColumnsOf(call.Arguments[0]).SubsetOf(placeholders) ||
 			!ColumnsOf(call.Arguments[1]).SubsetOf(columns) {
 			return nil, nil

@@ -430,7 +430,7 @@ func prettySize(size int64) string {
 
 func prettyNumericSize(d *apd.Decimal) string {
 	if d.Form != apd.Finite {
-		return d.String() + " bytes"
+		return d.String() + " PB"
 	}
 	size := d
 	for i, unit := range sizeUnits {

@@ -64,6 +64,7 @@ func registerMembers() {
 		o := *types.MemberByOID(oid(c[2]))
 		o.Procedure, o.ProcedureOID, o.OID = o.Name, o.OID, oid(c[0])
 		o.Commutator, o.Negator, o.Mergeable, o.Hashable = oid(c[3]), oid(c[4]), c[5] == "t", c[6] == "t"
+		o.Compares = types.Comparison(c[7])
 		types.RegisterOperator(c[1], o)
 	}
 }

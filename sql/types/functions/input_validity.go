@@ -36,8 +36,8 @@ func inputErrorInfo(_ []*types.T, ret *types.T) types.EvalFunc {
 
 func canPopulate(args []*types.T, _ *types.T) types.EvalFunc {
 	return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-		if a[1].Null {
-			return types.Bool(true), nil
+		if err := requireRowType("jsonb_populate_record", args[0]); err != nil || a[1].Null {
+			return types.Bool(true), err
 		}
 		value, err := recordOf(ctx, "jsonb_populate_record", args[0], a[0], a[1].S)
 		invalid, err := judgeInput(ctx, args[0], value, err)

@@ -18,7 +18,7 @@ func defineJSONRecords(d definitions) {
 			t := args[0]
 			return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 				if a[1].Null {
-					return a[0], nil
+					return a[0], requireRowType(populate, t)
 				}
 				return recordOf(ctx, populate, t, a[0], a[1].S)
 			}
@@ -27,7 +27,7 @@ func defineJSONRecords(d definitions) {
 			t := args[0]
 			return func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 				if a[1].Null {
-					return &sliceRows{}, nil
+					return &sliceRows{}, requireRowType(set, t)
 				}
 				return recordsOf(ctx, set, t, a[0], a[1].S)
 			}
@@ -52,6 +52,14 @@ func populatedType(t *types.T, base types.Datum) *types.T {
 		return row.RowType()
 	}
 	return t
+}
+
+// requireRowType is like checkRecordType, but accepts unknown columns.
+func requireRowType(function string, t *types.T) error {
+	if t.Family == types.TupleFamily {
+		return nil
+	}
+	return checkRecordType(function, t)
 }
 
 // checkRecordType returns an error unless t is a row type with known columns.

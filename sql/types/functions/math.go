@@ -2,6 +2,7 @@ package functions
 
 import (
 	"math"
+	"slices"
 
 	"github.com/cockroachdb/apd/v3"
 
@@ -470,13 +471,12 @@ func defineBuckets(d definitions) {
 			if len(thresholds.Dims) > 1 {
 				return types.DNull, pgerror.New(pgerror.ArraySubscriptError, "thresholds must be one-dimensional array")
 			}
+			if slices.ContainsFunc(thresholds.Elems, func(d types.Datum) bool { return d.Null }) {
+				return types.DNull, pgerror.New(pgerror.NullValueNotAllowed, "thresholds array must not contain NULLs")
+			}
 			low, high := 0, len(thresholds.Elems)
 			for low < high {
 				middle := (low + high) / 2
-				if thresholds.Elems[middle].Null {
-					return types.DNull, pgerror.New(pgerror.NullValueNotAllowed,
-						"thresholds array must not contain NULLs")
-				}
 				if types.Compare(t, a[0], thresholds.Elems[middle]) < 0 {
 					high = middle
 				} else {

@@ -1,10 +1,13 @@
 package functions
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/cockroachdb/apd/v3"
 
@@ -29,7 +32,7 @@ type numberFormat struct {
 	sign, bracket        bool // the format contains S or PR, respectively
 	minus, plus          bool // the format contains MI or PL, respectively (SG sets both)
 	roman, multiply      bool
-	exponent             bool
+	exponent, blank      bool
 }
 
 func errNumberFormat(message string) error { return pgerror.New(pgerror.Syntax, message) }
@@ -40,7 +43,7 @@ func parseNumberFormat(format string) (f numberFormat, _ error) {
 	for s := format; s != ""; {
 		pattern := ""
 		for _, p := range numberPatterns {
-			if len(s) >= len(p) && s[0]|0x20 == p[0]|0x20 && strings.EqualFold(s[:len(p)], p) {
+			if s[0]|0x20 == p[0]|0x20 && (strings.HasPrefix(s, p) || strings.HasPrefix(s, strings.ToLower(p))) {
 				pattern = s[:len(p)]
 				break
 			}
@@ -92,6 +95,8 @@ func (f *numberFormat) take(pattern string) error {
 			return errNumberFormat("cannot use \"V\" and decimal point together")
 		}
 		f.decimal = true
+	case "B":
+		f.blank = f.blank || f.before+f.after == 0
 	case "FM":
 		f.fill = true
 	case "S":
@@ -129,7 +134,7 @@ func (f *numberFormat) take(pattern string) error {
 		if f.exponent {
 			return errNumberFormat("cannot use \"EEEE\" twice")
 		}
-		if f.sign || f.bracket || f.minus || f.plus || f.roman || f.multiply {
+		if f.sign || f.bracket || f.minus || f.plus || f.roman || f.multiply || f.fill || f.blank {
 			return pgerror.New(pgerror.Syntax, "\"EEEE\" is incompatible with other formats").
 				WithDetail("\"EEEE\" may only be used together with digit and decimal point patterns.")
 		}
@@ -150,14 +155,28 @@ func defineNumberFormats(d definitions) {
 			return types.DNull, err
 		}
 		digits, scientific := value(&f)
+		isOrdinal := func(n formatNode) bool { return n.upper == "TH" }
+		if (digits == "NaN" || digits == "Infinity") && len(digits) <= f.before && !f.decimal &&
+			slices.ContainsFunc(f.nodes, isOrdinal) {
+			return types.DNull, pgerror.Newf(pgerror.InvalidTextRepresentation, "%q is not a number", digits)
+		}
 		return types.String(f.format(digits, scientific)), nil
 	}
 	for _, name := range []string{"int4", "int8"} {
 		d.scalar("to_char("+name+",text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+			if f, err := numberFormats.get(a[1].S, parseNumberFormat); err == nil && f.overflows(a[0].I) {
+				return types.DNull, pgerror.New(pgerror.NumericValueOutOfRange, "bigint out of range")
+			}
 			return format(a, func(f *numberFormat) (string, string) { return f.decimalDigits(apd.New(a[0].I, 0)) })
 		})
 	}
-	d.scalar("to_char(numeric,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.scalar("to_char(numeric,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		if f, err := numberFormats.get(a[1].S, parseNumberFormat); err == nil && f.roman {
+			toInteger, _ := types.FindCast(types.Numeric, types.Int4, types.ExplicitCast)
+			if _, err := toInteger.Eval(ctx, a[0]); err != nil {
+				return types.DNull, err
+			}
+		}
 		return format(a, func(f *numberFormat) (string, string) { return f.decimalDigits(a[0].Decimal()) })
 	})
 	for name, digits := range map[string]int{"float4": 6, "float8": 15} {
@@ -174,8 +193,20 @@ func defineNumberFormats(d definitions) {
 	})
 }
 
+// overflows reports whether an integer is too large for RN or V to convert it.
+func (f *numberFormat) overflows(n int64) bool {
+	for range f.multi {
+		if n*10/10 != n {
+			return true
+		}
+		n *= 10
+	}
+	return f.roman && n != int64(int32(n))
+}
+
 // decimalDigits rounds a number to the format's digits or, for EEEE, returns its scientific form.
 func (f *numberFormat) decimalDigits(d *apd.Decimal) (digits, scientific string) {
+	f.before += f.multi
 	if d.Form != apd.Finite {
 		if isNaN(d) {
 			return "NaN", "NaN"
@@ -193,7 +224,6 @@ func (f *numberFormat) decimalDigits(d *apd.Decimal) (digits, scientific string)
 	}
 	if f.multiply {
 		d = multiply(d, &apd.Decimal{Coeff: *powerOfTen(int32(f.multi))})
-		f.before += f.multi
 	}
 	if d.Exponent != -int32(f.after) {
 		d = roundTo(d, int32(f.after), true)
@@ -422,7 +452,9 @@ func (w *numberWriter) write() string {
 			w.put(w.sign)
 		}
 	}
-	return string(w.out)
+	// As in PostgreSQL, the result ends at a digit pattern for which the number has no character.
+	text, _, _ := strings.Cut(string(w.out), "\x00")
+	return text
 }
 
 func (w *numberWriter) signOr(wanted byte) {
@@ -521,9 +553,7 @@ func (w *numberWriter) writeDigit(pattern string) {
 			w.put('0')
 		}
 	default:
-		if c := w.current(); c != 0 {
-			w.put(c)
-		}
+		w.put(w.current())
 		w.inNumber = true
 	}
 }
@@ -543,103 +573,130 @@ func (f *numberFormat) parse(input string) (types.Datum, error) {
 		}
 		r.node(n)
 	}
-	text := string(r.digits)
-	if r.negative {
-		text = "-" + text
-	}
-	if len(r.digits) == 0 || text == "-" {
-		return types.DNull, pgerror.Newf(pgerror.InvalidTextRepresentation,
-			"invalid input syntax for type numeric: \"%s\"", " ")
-	}
+	text := string(cmp.Or(r.signRead, ' ')) + strings.TrimSuffix(string(r.digits), ".")
 	v, err := types.Parse(&types.Context{}, types.Numeric, text)
 	if err != nil {
 		return types.DNull, err
 	}
-	d := v.Decimal()
-	if f.multiply {
-		d = divide(d, &apd.Decimal{Coeff: *powerOfTen(int32(f.multi))}, scaleOf(d)+16)
-		return types.Decimal(d), nil
+	d, room := v.Decimal(), f.before+f.multi
+	if !d.IsZero() && adjusted(d) >= room {
+		return types.DNull, pgerror.New(pgerror.NumericValueOutOfRange, "numeric field overflow").
+			WithDetail("A field with precision %d, scale %d must round to an absolute value less than 10^%d.",
+				room+r.fractionDigits, r.fractionDigits, room)
 	}
-	return v, nil
+	if f.multiply {
+		d = divide(d, &apd.Decimal{Coeff: *powerOfTen(int32(f.multi))}, int32(16+f.multi))
+	}
+	return types.Decimal(d), nil
 }
 
-// numberReader parses a number according to a format.
+// numberReader parses a number according to a format. As in PostgreSQL, each position of the format consumes some input
+// even if that does not fit it, so that the format 9999 reads 1,23 as 123.
 type numberReader struct {
 	*numberFormat
-	rest      string
-	digits    []byte
-	negative  bool
-	pointSeen bool
-	after     int // the digits read after the decimal point
+	rest           string
+	digits         []byte // with the decimal point
+	signRead       byte   // or 0
+	pointSeen      bool
+	digitSeen      bool
+	fractionDigits int
 }
 
 func (r *numberReader) node(n formatNode) {
 	switch n.upper {
 	case "":
-		if len(r.rest) > 0 {
-			size := len(n.text)
-			if size == 1 && r.rest[0] != n.text[0] &&
-				(r.rest[0] >= '0' && r.rest[0] <= '9' || strings.IndexByte("+-.,", r.rest[0]) >= 0) {
-				return // The input does not match the literal, so leave it for the digit patterns.
-			}
-			r.rest = r.rest[min(size, len(r.rest)):]
-		}
+		r.skipCharacter()
 	case "9", "0", ".", "D":
-		r.digit(n.pattern == "." || n.pattern == "D" || n.pattern == "d")
+		r.position(n.upper == "9" || n.upper == "0")
 	case ",", "G":
-		if r.rest[0] == ',' {
-			r.rest = r.rest[1:]
+		if !r.fill {
+			r.rest = strings.TrimPrefix(r.rest, ",")
 		}
 	case "L":
-		if r.rest[0] == '$' || r.rest[0] == ' ' {
-			r.rest = r.rest[1:]
-		}
-	case "S", "SG", "MI", "PL":
-		r.signHere()
-	case "PR":
-		r.rest = strings.TrimPrefix(r.rest, ">")
+		r.skipText()
+	case "MI":
+		r.signOrText("-")
+	case "PL":
+		r.signOrText("+")
+	case "SG":
+		r.signOrText("+-")
 	case "TH":
-		if len(r.rest) >= 2 && r.rest[0] > '9' {
-			r.rest = r.rest[2:]
+		if !r.decimal {
+			r.skipText()
+			r.skipText()
 		}
 	}
 }
 
-// signHere consumes a sign, if there is one.
-func (r *numberReader) signHere() {
-	if r.rest != "" && (r.rest[0] == '-' || r.rest[0] == '+') {
-		r.negative = r.negative || r.rest[0] == '-'
-		r.rest = r.rest[1:]
+func (r *numberReader) nextIs(oneOf string) bool {
+	return r.rest != "" && strings.IndexByte(oneOf, r.rest[0]) >= 0
+}
+
+func (r *numberReader) skipCharacter() {
+	_, size := utf8.DecodeRuneInString(r.rest)
+	r.rest = r.rest[size:]
+}
+
+// skipText skips a character unless it could be a part of a number.
+func (r *numberReader) skipText() {
+	if !r.nextIs("0123456789.,+-") {
+		r.skipCharacter()
 	}
 }
 
-func (r *numberReader) digit(point bool) {
-	if len(r.digits) == 0 {
-		r.rest = strings.TrimLeft(r.rest, " ")
-		if strings.HasPrefix(r.rest, "<") && r.bracket {
-			r.negative, r.rest = true, r.rest[1:]
+// takeSign consumes the next character if it is one of some signs, and reports whether it has.
+func (r *numberReader) takeSign(oneOf string) bool {
+	if !r.nextIs(oneOf) {
+		return false
+	}
+	r.signRead, r.rest = r.rest[0], r.rest[1:]
+	return true
+}
+
+func (r *numberReader) signOrText(oneOf string) {
+	if !r.takeSign(oneOf) {
+		r.skipText()
+	}
+}
+
+// position reads the input for a digit pattern, or else for the decimal point. Either accepts both.
+func (r *numberReader) position(forDigit bool) {
+	r.rest = strings.TrimPrefix(r.rest, " ")
+	if forDigit && r.signRead == 0 && !r.digitSeen {
+		if r.bracket && r.takeSign("<") {
+			r.signRead = '-'
+		} else {
+			r.takeSign("+-")
 		}
-		r.signHere()
 	}
 	if r.rest == "" {
 		return
 	}
 	c := r.rest[0]
+	r.rest = r.rest[1:]
+	kept := r.keep(c)
 	switch {
-	case c >= '0' && c <= '9' && !point:
-		if r.pointSeen {
-			if r.after == r.numberFormat.after {
-				return
-			}
-			r.after++
-		}
-		r.digits, r.rest = append(r.digits, c), r.rest[1:]
-	case c == '.' && !r.pointSeen && r.decimal:
+	case r.signRead != 0 || !r.digitSeen:
+	case kept && r.sign:
+		r.takeSign("+-")
+	case (r.plus || r.minus) && (c == '+' || c == '-'):
+		r.signRead = c
+	}
+}
+
+// keep adds a character to the number, and reports whether it belongs there.
+func (r *numberReader) keep(c byte) bool {
+	switch {
+	case c == '.' && r.decimal && !r.pointSeen:
 		r.pointSeen = true
-		r.digits, r.rest = append(r.digits, '.'), r.rest[1:]
+	case c < '0' || c > '9', r.pointSeen && r.fractionDigits == r.after:
+		return false
+	case r.pointSeen:
+		r.digitSeen = true
+		r.fractionDigits++
+	default:
+		r.digitSeen = true
 	}
-	// Accept a sign after the digits.
-	if r.numberFormat.sign && r.rest != "" && (r.rest[0] == '-' || r.rest[0] == '+') && len(r.rest) == 1 {
-		r.signHere()
-	}
+	r.digits = append(r.digits, c)
+	return true
 }

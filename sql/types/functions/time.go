@@ -38,6 +38,14 @@ func defineTime(d definitions) {
 			return types.Functions(operator)[0].Eval(ctx, a)
 		})
 	}
+	d.scalar("timestamptz(date,time)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		local, err := types.Functions("datetime_pl")[0].Eval(ctx, a)
+		if err != nil || isInfiniteTimestamp(local.I) {
+			return local, err
+		}
+		instant, err := checkTimestamp(fromLocal(locationOf(ctx), local.I))
+		return types.Int(instant), err
+	})
 	d.scalar("to_timestamp(float8)", secondsToTimestamp)
 	d.scalar("isfinite(interval)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Bool(a[0].Interval().Infinity() == 0), nil
@@ -167,6 +175,9 @@ func defineTruncation(d definitions) {
 			return types.DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "interval out of range")
 		}
 		_, rest := floorDivide(a[1].I-a[2].I, micros)
+		if a[1].I-rest > a[1].I {
+			return types.DNull, errTimestampRange()
+		}
 		binned, err := checkTimestamp(a[1].I - rest)
 		return types.Int(binned), err
 	}

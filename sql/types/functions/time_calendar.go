@@ -65,9 +65,13 @@ func floorDivide(a, b int64) (quotient, remainder int64) {
 // civilOf breaks a timestamp down into its fields.
 func civilOf(micros int64) civil {
 	days, rest := floorDivide(micros, microsPerDay)
-	c := civil{}
-	c.year, c.month, c.day = types.DateOf(days)
+	c := civilOfDate(days)
 	c.setTime(rest)
+	return c
+}
+
+func civilOfDate(days int64) (c civil) {
+	c.year, c.month, c.day = types.DateOf(days)
 	return c
 }
 

@@ -24,6 +24,8 @@ type formatNode struct {
 	// fill is the FM prefix, which suppresses padding. ordinal is the suffix "TH", "th" or "".
 	fill    bool
 	ordinal string
+	// translated is the TM prefix. Names are always English, so it only suppresses their padding.
+	translated bool
 }
 
 // timePatterns are the template patterns for dates and times, in upper case. The longest match wins.
@@ -96,12 +98,12 @@ func timeFormatOf(text string) timeFormat {
 // parseTimeFormat parses a format. fixed reports whether it contains FX.
 func parseTimeFormat(format string) (nodes []formatNode, fixed bool) {
 	for s := format; s != ""; {
-		fill := false
+		fill, translated := false, false
 		for {
 			if strings.HasPrefix(s, "FM") || strings.HasPrefix(s, "fm") {
 				fill, s = true, s[2:]
 			} else if strings.HasPrefix(s, "TM") || strings.HasPrefix(s, "tm") {
-				s = s[2:] // TM selects localized names, and the locale is always C.
+				translated, s = true, s[2:]
 			} else {
 				break
 			}
@@ -113,10 +115,14 @@ func parseTimeFormat(format string) (nodes []formatNode, fixed bool) {
 				continue
 			}
 			node := formatNode{pattern: p, upper: strings.ToUpper(p), fill: fill}
+			node.translated = translated && node.upper != "RM"
 			if strings.HasPrefix(s, "TH") || strings.HasPrefix(s, "th") {
 				node.ordinal, s = s[:2], s[2:]
 			} else if strings.HasPrefix(s, "SP") || strings.HasPrefix(s, "sp") {
 				s = s[2:]
+			}
+			if !node.isNumber() || node.upper == "TZM" {
+				node.ordinal = ""
 			}
 			nodes = append(nodes, node)
 			continue
@@ -269,7 +275,7 @@ func spelled(name, pattern string) string {
 
 func appendNameOf(b []byte, name string, n formatNode, width int) []byte {
 	b = append(b, spelled(name, n.pattern)...)
-	for i := len(name); i < width && !n.fill; i++ {
+	for i := len(name); i < width && !n.fill && !n.translated; i++ {
 		b = append(b, ' ')
 	}
 	return b
@@ -313,6 +319,9 @@ func (m *brokenDownTime) appendPattern(b []byte, n formatNode) ([]byte, error) {
 		}
 		return m.appendName(b, n, p), nil
 	default:
+		if m.interval && p[0] == 'I' { // An interval has no ISO week.
+			return nil, errIntervalPattern()
+		}
 		return m.appendDate(b, n, p), nil
 	}
 }
@@ -417,7 +426,6 @@ func (m *brokenDownTime) appendDate(b []byte, n formatNode, p string) []byte {
 	isoYear, isoWeekNumber, dayOfYear := 0, 0, 0
 	if m.interval {
 		dayOfYear = (m.year*monthsPerYear+m.month)*daysPerMonth + m.day
-		isoYear, isoWeekNumber = m.year, 0
 	} else if p == "DDD" || p == "WW" || p[0] == 'I' {
 		dayOfYear = m.dayOfYear()
 		isoYear, isoWeekNumber = isoWeek(m.days(), m.year)
@@ -437,9 +445,6 @@ func (m *brokenDownTime) appendDate(b []byte, n formatNode, p string) []byte {
 	case "DDD":
 		return appendNumber(b, dayOfYear, 3, n.fill)
 	case "IDDD":
-		if m.interval {
-			return appendNumber(b, dayOfYear, 3, n.fill)
-		}
 		return appendNumber(b, int(m.days()-firstISOWeek(isoYear))+1, 3, n.fill)
 	case "WW":
 		return appendNumber(b, (dayOfYear-1)/7+1, 2, n.fill)
@@ -464,7 +469,7 @@ func (m *brokenDownTime) appendDate(b []byte, n formatNode, p string) []byte {
 		}
 		return appendNumber(b, century, yearWidth(century, 2), n.fill)
 	case "Y,YYY":
-		return appendPadded(append(strconv.AppendInt(b, int64(year/1000), 10), ','), year%1000, 3)
+		return appendNumber(append(strconv.AppendInt(b, int64(year/1000), 10), ','), year%1000, 3, false)
 	case "YYYY":
 		return appendNumber(b, year, yearWidth(year, 4), n.fill)
 	case "IYYY":

@@ -1,6 +1,7 @@
 package functions
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 	"strings"
@@ -12,22 +13,20 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// datetimeFields holds the fields that to_timestamp and to_date have parsed. An absent field is zero, except that
-// weekday (with Sunday as 0) is -1, and julian and secondsOfDay are unset.
+// datetimeFields holds the fields that to_timestamp and to_date have parsed. As in PostgreSQL, a field
+// that is zero counts as absent. Sunday is weekday 1.
 type datetimeFields struct {
-	hour, minute, second, micros, secondsOfDay int
-	twelveHours, afternoon                     bool
-	day, month, dayOfYear, weekday, week       int
-	weekOfMonth, year, yearDigits, century     int
-	bc, iso, isoSet                            bool
-	julian                                     int
-	offsetSign, offsetHours, offsetMinutes     int
-	hasZone                                    bool
-	zone                                       *time.Location // for an abbreviation, instead of the offset
-	precision                                  int            // for FF1 to FF6
+	hour, minute, second, millis, micros, secondsOfDay int
+	afternoon, bc                                      int // 0 or 1
+	day, month, dayOfYear, weekday, week               int
+	weekOfMonth, year, yearDigits, century             int
+	twelveHours, iso, isoSet                           bool
+	julian                                             int
+	offsetSign, offsetHours, offsetMinutes             int
+	hasZone                                            bool
+	zone                                               *time.Location // for an abbreviation, instead of the offset
+	precision                                          int            // for FF1 to FF6
 }
-
-const unset = math.MinInt32
 
 // timeReader parses a string according to a format.
 type timeReader struct {
@@ -49,7 +48,6 @@ func readDatetime(input, format string, strict bool) (days, micros int64, offset
 	parsed := timeFormatOf(format)
 	r := &timeReader{
 		input: input, rest: input, fixed: parsed.fixed || strict, strict: strict,
-		fields: datetimeFields{weekday: -1, julian: unset, secondsOfDay: unset},
 	}
 	if err = r.read(parsed.nodes); err != nil {
 		return 0, 0, 0, false, err
@@ -63,13 +61,17 @@ func readDatetime(input, format string, strict bool) (days, micros int64, offset
 	f := &r.fields
 	if f.precision > 0 {
 		unit := int64(math.Pow10(6 - f.precision))
-		micros = (micros + unit/2) / unit * unit
+		half := unit / 2
+		if days < 0 { // As in PostgreSQL, ties are rounded away from the year 2000.
+			half = (unit - 1) / 2
+		}
+		micros = (micros + half) / unit * unit
 	}
-	if f.hasZone && (f.offsetHours > 15 || f.offsetMinutes > 59) {
+	if f.hasZone && (min(f.offsetHours, f.offsetMinutes) < 0 || f.offsetHours > 15 || f.offsetMinutes > 59) {
 		return 0, 0, 0, false, pgerror.Newf(pgerror.InvalidTimeZoneDisplacement,
 			"time zone displacement out of range: \"%s\"", input)
 	}
-	if f.zone != nil && days >= minimumDate && days <= endTimestamp/microsPerDay {
+	if f.zone != nil && f.offsetSign == 0 && days >= minimumDate && days <= endTimestamp/microsPerDay {
 		local := days*microsPerDay + micros
 		return days, micros, int((local - fromLocal(f.zone, local)) / microsPerSecond), true, nil
 	}
@@ -166,8 +168,9 @@ func (r *timeReader) read(nodes []formatNode) error {
 			if err := r.field(n, next); err != nil {
 				return err
 			}
-			if n.ordinal != "" && len(r.rest) >= 2 {
-				r.rest = r.rest[2:]
+			for range len(n.ordinal) {
+				_, size := utf8.DecodeRuneInString(r.rest)
+				r.rest = r.rest[size:]
 			}
 			if !r.fixed {
 				r.skipped = r.skipBlanks()
@@ -184,26 +187,33 @@ func (r *timeReader) read(nodes []formatNode) error {
 // the case if n has the FM prefix, or if the next node of the format cannot begin with a digit. For example, YYYY takes
 // any number of digits in "YYYY-MM", but exactly four in "YYYYMM".
 func endsNumber(n formatNode, next *formatNode) bool {
-	if n.fill || next == nil {
+	if n.fill || n.ordinal != "" || next == nil {
 		return true
 	}
 	if next.pattern == "" {
 		return !(next.text[0] >= '0' && next.text[0] <= '9')
 	}
-	switch next.upper {
+	return !next.isNumber()
+}
+
+// isNumber reports whether the text of a pattern for dates and times begins with a digit.
+func (n *formatNode) isNumber() bool {
+	switch n.upper {
 	case "A.D.", "A.M.", "AD", "AM", "B.C.", "BC", "DAY", "DY", "MONTH", "MON", "OF", "P.M.", "PM", "RM", "TZ", "TZH":
-		return true
+		return false
 	}
-	return false
+	return true
 }
 
 // integer parses a number. It has exactly width digits, unless endsNumber allows any number of them.
+// used is its length, including the white space before it.
 func (r *timeReader) integer(n formatNode, next *formatNode, width int) (value, used int, err error) {
-	s := strings.TrimLeftFunc(r.rest, unicode.IsSpace)
+	blanks := r.skipBlanks()
+	s := r.rest
 	limit := len(s)
 	slurp := endsNumber(n, next)
 	if !slurp {
-		if s = r.rest; len(s) < width {
+		if len(s) < width {
 			return 0, 0, errFormat("source string too short for \"%s\" formatting field", n.pattern).
 				WithDetail("Field requires %d characters, but only %d remain.", width, len(s)).
 				WithHint("If your source string is not fixed-width, try using the \"FM\" modifier.")
@@ -217,12 +227,14 @@ func (r *timeReader) integer(n formatNode, next *formatNode, width int) (value, 
 	for end < limit && s[end] >= '0' && s[end] <= '9' {
 		end++
 	}
-	invalid := errFormat("invalid value \"%s\" for \"%s\"", s[:min(width, len(s))], n.pattern)
+	invalid := func() *pgerror.Error {
+		return errFormat("invalid value \"%s\" for \"%s\"", s[:min(width, len(s))], n.pattern)
+	}
 	if end == 0 || end == 1 && (s[0] == '-' || s[0] == '+') {
-		return 0, 0, invalid.WithDetail("Value must be an integer.")
+		return 0, 0, invalid().WithDetail("Value must be an integer.")
 	}
 	if !slurp && end < width {
-		return 0, 0, invalid.WithDetail("Field requires %d characters, but only %d could be parsed.", width, end).
+		return 0, 0, invalid().WithDetail("Field requires %d characters, but only %d could be parsed.", width, end).
 			WithHint("If your source string is not fixed-width, try using the \"FM\" modifier.")
 	}
 	v, err := strconv.ParseInt(strings.TrimPrefix(s[:end], "+"), 10, 32)
@@ -232,7 +244,7 @@ func (r *timeReader) integer(n formatNode, next *formatNode, width int) (value, 
 			WithDetail("Value must be in the range %d to %d.", -1<<31, 1<<31-1)
 	}
 	r.rest = s[end:]
-	return int(v), end, nil
+	return int(v), blanks + end, nil
 }
 
 // name consumes one of the given names and returns its index.
@@ -255,11 +267,38 @@ func (r *timeReader) name(n formatNode, names []string) (int, error) {
 	return index, nil
 }
 
+// setField stores the value of a pattern. The error is 22007 if an earlier one has stored another value.
+func setField(n formatNode, target *int, v int) error {
+	if *target != 0 && *target != v {
+		return errFormat("conflicting values for \"%s\" field in formatting string", n.pattern).
+			WithDetail("This value contradicts a previous setting for the same field type.")
+	}
+	*target = v
+	return nil
+}
+
+// number is integer followed by setField.
+func (r *timeReader) number(n formatNode, next *formatNode, width int, target *int) (used int, _ error) {
+	v, used, err := r.integer(n, next, width)
+	if err != nil {
+		return 0, err
+	}
+	return used, setField(n, target, v)
+}
+
+// choice is name followed by setField. first is the value of the first name.
+func (r *timeReader) choice(n formatNode, names []string, first int, target *int) error {
+	i, err := r.name(n, names)
+	if err != nil {
+		return err
+	}
+	return setField(n, target, first+i)
+}
+
 func (r *timeReader) field(n formatNode, next *formatNode) error {
 	f := &r.fields
 	number := func(width int, target *int) error {
-		v, _, err := r.integer(n, next, width)
-		*target = v
+		_, err := r.number(n, next, width, target)
 		return err
 	}
 	switch p := n.upper; p {
@@ -281,17 +320,14 @@ func (r *timeReader) field(n formatNode, next *formatNode) error {
 		if strings.Contains(p, ".") {
 			names = []string{"a.m.", "p.m."}
 		}
-		i, err := r.name(n, names)
-		f.twelveHours, f.afternoon = true, i == 1
-		return err
+		f.twelveHours = true
+		return r.choice(n, names, 0, &f.afternoon)
 	case "AD", "BC", "A.D.", "B.C.":
 		names := []string{"ad", "bc"}
 		if strings.Contains(p, ".") {
 			names = []string{"a.d.", "b.c."}
 		}
-		i, err := r.name(n, names)
-		f.bc = i == 1
-		return err
+		return r.choice(n, names, 0, &f.bc)
 	case "TZ", "TZH", "TZM", "OF":
 		return r.zoneField(n, next, p)
 	}
@@ -299,27 +335,20 @@ func (r *timeReader) field(n formatNode, next *formatNode) error {
 }
 
 func (r *timeReader) fraction(n formatNode, next *formatNode, p string) error {
-	width := map[string]int{"MS": 3, "US": 6}[p]
-	if width == 0 {
+	target, digits, width := &r.fields.micros, 6, 6
+	if p == "MS" {
+		target, digits, width = &r.fields.millis, 3, 3
+	} else if p != "US" {
 		width = int(p[2] - '0')
 		r.fields.precision = width
 	}
-	v, used, err := r.integer(n, next, width)
-	if err != nil {
-		return err
-	}
+	used, err := r.number(n, next, width, target)
 	// The digits are a fraction, so 5 means five tenths. More digits than MS or US allow make the value too large,
 	// which timeOfDay rejects.
-	digits := 6
-	if p == "MS" {
-		digits = 3
-		v *= 1000
-	}
 	for i := used; i < digits; i++ {
-		v *= 10
+		*target *= 10
 	}
-	r.fields.micros += v
-	return nil
+	return err
 }
 
 func (r *timeReader) zoneField(n formatNode, next *formatNode, p string) error {
@@ -331,7 +360,7 @@ func (r *timeReader) zoneField(n formatNode, next *formatNode, p string) error {
 			return errFormat("invalid value \"%s\" for \"%s\"", r.rest, n.pattern).
 				WithDetail("Time zone abbreviation is not recognized.")
 		}
-		f.hasZone, r.rest = true, r.rest[length:]
+		f.hasZone, f.offsetSign, r.rest = true, 0, r.rest[length:]
 		return nil
 	}
 	if p == "TZM" {
@@ -339,8 +368,7 @@ func (r *timeReader) zoneField(n formatNode, next *formatNode, p string) error {
 		if f.offsetSign == 0 {
 			f.offsetSign = 1
 		}
-		v, _, err := r.integer(n, next, 2)
-		f.offsetMinutes = v
+		_, err := r.number(n, next, 2, &f.offsetMinutes)
 		return err
 	}
 	f.offsetSign = 1
@@ -353,11 +381,10 @@ func (r *timeReader) zoneField(n formatNode, next *formatNode, p string) error {
 		f.offsetSign = -1 // The offset's minus sign was already consumed as a separator, so apply it here.
 	}
 	f.hasZone = true
-	v, _, err := r.integer(n, next, 2)
-	f.offsetHours = v
+	_, err := r.number(n, next, 2, &f.offsetHours)
 	if err == nil && p != "TZH" && strings.HasPrefix(r.rest, ":") {
 		r.rest = r.rest[1:]
-		f.offsetMinutes, _, err = r.integer(n, next, 2)
+		_, err = r.number(n, next, 2, &f.offsetMinutes)
 	}
 	return err
 }
@@ -367,44 +394,31 @@ func (r *timeReader) dateField(n formatNode, next *formatNode) error {
 	p := n.upper
 	iso := strings.HasPrefix(p, "I")
 	if iso || strings.HasPrefix(p, "Y") || p == "DDD" || p == "WW" || p == "W" || p == "MM" || p == "DD" ||
-		p == "MONTH" || p == "MON" || p == "RM" {
+		p == "D" || p == "MONTH" || p == "MON" || p == "RM" {
 		if f.isoSet && f.iso != iso {
 			return errFormat("invalid combination of date conventions").
 				WithHint("Do not mix Gregorian and ISO week date conventions in a formatting template.")
 		}
 		f.iso, f.isoSet = iso, true
 	}
-	var err error
-	set := func(target *int, v int) error {
-		if *target != 0 && *target != v {
-			return errFormat("conflicting values for \"%s\" field in formatting string", n.pattern).
-				WithDetail("This value contradicts a previous setting for the same field type.")
-		}
-		*target = v
-		return nil
-	}
 	number := func(width int, target *int) error {
-		v, _, err := r.integer(n, next, width)
-		if err != nil {
-			return err
-		}
-		return set(target, v)
-	}
-	if names := map[string][]string{
-		"MONTH": monthNames, "MON": shortNames(monthNames), "RM": romanMonth,
-	}[p]; names != nil {
-		month, err := r.name(n, names)
-		if err != nil {
-			return err
-		}
-		return set(&f.month, month+1)
+		_, err := r.number(n, next, width, target)
+		return err
 	}
 	switch p {
-	case "DAY":
-		f.weekday, err = r.name(n, dayNames)
-		return err
-	case "DY":
-		f.weekday, err = r.name(n, shortNames(dayNames))
+	case "MONTH":
+		return r.choice(n, monthNames, 1, &f.month)
+	case "MON":
+		return r.choice(n, shortMonthNames, 1, &f.month)
+	case "RM":
+		return r.choice(n, romanMonth, 1, &f.month)
+	case "DAY", "DY":
+		names := dayNames
+		if p == "DY" {
+			names = shortDayNames
+		}
+		err := r.choice(n, names, 0, &f.weekday) // PostgreSQL looks for a conflict before it adds 1.
+		f.weekday++
 		return err
 	case "MM":
 		return number(2, &f.month)
@@ -413,13 +427,10 @@ func (r *timeReader) dateField(n formatNode, next *formatNode) error {
 	case "DDD", "IDDD":
 		return number(3, &f.dayOfYear)
 	case "D":
-		f.weekday, _, err = r.integer(n, next, 1)
-		f.weekday--
-		return err
+		return number(1, &f.weekday)
 	case "ID":
-		if f.weekday, _, err = r.integer(n, next, 1); f.weekday > 6 {
-			f.weekday = 0
-		}
+		err := number(1, &f.weekday)
+		f.weekday = min(f.weekday, 7)%7 + 1
 		return err
 	case "WW", "IW":
 		return number(2, &f.week)
@@ -431,11 +442,12 @@ func (r *timeReader) dateField(n formatNode, next *formatNode) error {
 	case "CC":
 		return number(2, &f.century)
 	case "J":
-		f.julian, _, err = r.integer(n, next, 1)
-		return err
+		return number(1, &f.julian)
 	}
 	return r.yearField(n, next, p)
 }
+
+var shortMonthNames, shortDayNames = shortNames(monthNames), shortNames(dayNames)
 
 func shortNames(names []string) []string {
 	out := make([]string, len(names))
@@ -457,19 +469,15 @@ func (r *timeReader) yearField(n formatNode, next *formatNode, p string) error {
 		if err != nil {
 			return errFormat("invalid input string for \"Y,YYY\"")
 		}
-		f.year, f.yearDigits, r.rest = int(millennium)*1000+year, 4, rest[3:]
-		return nil
+		f.yearDigits, r.rest = 4, rest[3:]
+		return setField(n, &f.year, int(millennium)*1000+year)
 	}
-	width := len(p)
-	v, used, err := r.integer(n, next, width)
-	if err != nil {
-		return err
+	f.yearDigits = len(p)
+	used, err := r.number(n, next, f.yearDigits, &f.year)
+	if f.yearDigits < 4 && used < 4 {
+		f.year = nearYear2020(f.year)
 	}
-	if width < 4 && used < 4 {
-		v = nearYear2020(v)
-	}
-	f.year, f.yearDigits = v, width
-	return nil
+	return err
 }
 
 // nearYear2020 completes a year of up to three digits to the one nearest 2020.
@@ -490,33 +498,27 @@ func nearYear2020(year int) int {
 // timeOfDay combines the time fields into microseconds.
 func (r *timeReader) timeOfDay() (int64, error) {
 	f := &r.fields
-	hour, minute, second := f.hour, f.minute, f.second
-	if f.secondsOfDay != unset {
-		hour, minute, second = f.secondsOfDay/3600, f.secondsOfDay/60%60, f.secondsOfDay%60
-	}
+	hour, minute := cmp.Or(f.hour, f.secondsOfDay/3600), cmp.Or(f.minute, f.secondsOfDay/60%60)
+	second, micros := cmp.Or(f.second, f.secondsOfDay%60), f.millis*1000+f.micros
 	if f.twelveHours {
 		if hour < 1 || hour > 12 {
 			return 0, errFormat("hour \"%d\" is invalid for the 12-hour clock", hour).
 				WithHint("Use the 24-hour clock, or give an hour between 1 and 12.")
 		}
-		if f.afternoon && hour < 12 {
-			hour += 12
-		} else if !f.afternoon && hour == 12 {
-			hour = 0
-		}
+		hour = hour%12 + 12*f.afternoon
 	}
-	if hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 59 || f.micros < 0 ||
-		f.micros >= microsPerSecond {
+	if hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 59 || micros < 0 ||
+		micros >= microsPerSecond {
 		return 0, r.outOfRange()
 	}
-	c := civil{hour: hour, minute: minute, second: second, micros: f.micros}
+	c := civil{hour: hour, minute: minute, second: second, micros: micros}
 	return c.timeOfDay(), nil
 }
 
 // fullYear combines the year, century and BC fields. Year 0 is 1 BC.
 func (f *datetimeFields) fullYear() int {
 	century, year := f.century, f.year
-	if f.bc {
+	if f.bc != 0 {
 		century = -century
 	}
 	switch {
@@ -528,11 +530,11 @@ func (f *datetimeFields) fullYear() int {
 		case year == 0:
 			return century*100 + 1
 		case century < 0:
-			return century*100 + year
+			return (century+1)*100 - year + 1
 		}
 		return (century-1)*100 + year
 	case year != 0:
-		if f.bc {
+		if f.bc != 0 {
 			year = -year
 		}
 		if year < 0 {
@@ -550,25 +552,25 @@ func (f *datetimeFields) fullYear() int {
 // date combines the date fields into days since 2000-01-01.
 func (r *timeReader) date() (int64, error) {
 	f := &r.fields
-	if f.julian != unset {
-		return int64(f.julian) - epochJulian, nil
+	base, dayOfYear := civil{year: f.fullYear(), month: 1, day: 1}, f.dayOfYear
+	if f.julian != 0 {
+		base = civilOfDate(int64(f.julian) - epochJulian)
 	}
-	year := f.fullYear()
-	month, day, dayOfYear := f.month, f.day, f.dayOfYear
-	switch {
-	case f.week > 0 && f.iso:
-		offset := 0
-		if f.weekday >= 0 {
-			offset = (f.weekday + 6) % 7
+	if f.week != 0 && f.iso {
+		offset := cmp.Or(f.weekday, 2) - 2
+		if offset < 0 {
+			offset = 6
 		}
-		return firstISOWeek(year) + int64(f.week-1)*7 + int64(offset), nil
-	case f.week > 0:
+		base = civilOfDate(firstISOWeek(base.year) + int64(f.week-1)*7 + int64(offset))
+	} else if f.week != 0 {
 		dayOfYear = (f.week-1)*7 + 1
-	case f.weekOfMonth > 0:
+	}
+	year, month, day := base.year, cmp.Or(f.month, base.month), cmp.Or(f.day, base.day)
+	if f.weekOfMonth != 0 {
 		day = (f.weekOfMonth-1)*7 + 1
 	}
-	if dayOfYear > 0 && (month <= 1 || day <= 1) {
-		if f.year == 0 && f.century == 0 {
+	if dayOfYear != 0 && (month <= 1 || day <= 1) {
+		if year == 0 && f.bc == 0 {
 			return 0, errFormat("cannot calculate day of year without year information")
 		}
 		if f.iso {
@@ -585,12 +587,6 @@ func (r *timeReader) date() (int64, error) {
 		if day <= 1 {
 			day = dayOfYear
 		}
-	}
-	if month == 0 {
-		month = 1
-	}
-	if day == 0 {
-		day = 1
 	}
 	if month < 1 || month > 12 || day < 1 || day > daysInMonth(year, month) {
 		return 0, r.outOfRange()

@@ -91,6 +91,12 @@ type operator struct {
 	eval                                func(call) (datum, error)
 }
 
+// comparisons declares the meanings of the functions that follow the order of a type.
+var comparisons = map[string]types.Comparison{
+	"eq": types.Equal, "neq": types.NotEqual, "lt": types.Less, "le": types.LessOrEqual, "gt": types.Greater,
+	"ge": types.GreaterOrEqual,
+}
+
 // operators declares operators, which may refer to each other, and their functions.
 func (r *registry) operators(t *types.T, result string, all ...operator) {
 	oids := map[string]types.OID{}
@@ -107,6 +113,7 @@ func (r *registry) operators(t *types.T, result string, all ...operator) {
 		o.Procedure, o.ProcedureOID, o.OID = o.Name, o.OID, oids[op.name]
 		o.Commutator, o.Negator = oids[op.commutator], oids[op.negator]
 		o.Mergeable, o.Hashable = op.name == "=", op.name == "="
+		o.Compares = comparisons[op.function]
 		types.RegisterOperator(op.name, o)
 	}
 }

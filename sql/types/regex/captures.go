@@ -2,6 +2,7 @@ package regex
 
 import (
 	"slices"
+	"strings"
 )
 
 // division is the state of assigning capture groups within a repetition such as (a|b)*: the repetition has completed
@@ -82,7 +83,8 @@ func (m *matcher) assignCaptures(n *node, begin, end int) bool {
 			return false
 		}
 		if m.expression.ignoreCase {
-			return m.expression.letters.equalFold(m.text[from:to], m.text[begin:end])
+			lower := m.expression.letters.ToLower
+			return strings.Map(lower, m.text[from:to]) == strings.Map(lower, m.text[begin:end])
 		}
 		return m.text[from:to] == m.text[begin:end]
 	case sequence:

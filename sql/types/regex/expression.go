@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ctype"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
@@ -26,7 +27,7 @@ type Options struct {
 	DotExcludesNewline, LineAnchors bool
 	Expanded                        bool // x: ignore white space and comments
 	Literal                         bool // flag q: the pattern is a literal string
-	Letters                         Letters
+	Letters                         ctype.Letters
 }
 
 // Expression is a compiled pattern. It is safe for concurrent use.
@@ -36,7 +37,7 @@ type Expression struct {
 	// groups is the number of capture groups.
 	groups     int
 	ignoreCase bool
-	letters    Letters
+	letters    ctype.Letters
 	// references is set if the pattern has back references.
 	references bool
 	goRegexp   *regexp.Regexp // the equivalent for Go's regexp package, or nil
@@ -108,7 +109,7 @@ func Compile(limiter limit.Limiter, pattern string, options Options) (*Expressio
 	// Every byte of the pattern is also charged classBytes, without a cap, because a bracket expression compiles to one
 	// instruction and so can be longer than maximumProgram.
 	classBytes := 32
-	if options.Letters.hasUnicodeClasses() {
+	if options.Letters.HasUnicodeClasses() {
 		classBytes = 4096
 	}
 	if err := limiter.Reserve(
@@ -140,7 +141,7 @@ func compile(pattern string, options Options) (*Expression, *pgerror.Error) {
 	}
 	e.program = c.program
 	// Go's package ignores case by Unicode, but its words consist of ASCII characters.
-	if (e.letters == DefaultLetters || e.letters == ASCIILetters && !e.ignoreCase) &&
+	if (e.letters == ctype.Default || e.letters == ctype.ASCII && !e.ignoreCase) &&
 		len(pattern)+len(e.program) <= maximumGoRegexp {
 		e.goRegexp = goRegexp(root, e.ignoreCase)
 	}

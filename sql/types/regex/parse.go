@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ctype"
 )
 
 type kind uint8
@@ -84,15 +85,12 @@ func (c *class) contains(r rune) bool {
 }
 
 // matches is like contains, but can ignore case.
-func (c *class) matches(r rune, ignoreCase bool, letters Letters) bool {
+func (c *class) matches(r rune, ignoreCase bool, letters ctype.Letters) bool {
 	if !ignoreCase {
 		return c.contains(r)
 	}
-	found := c.contains(r) != c.negated
-	for f := letters.otherCase(r); f != r && !found; f = letters.otherCase(f) {
-		found = c.contains(f) != c.negated
-	}
-	return found != c.negated
+	isListed := func(r rune) bool { return c.contains(r) != c.negated }
+	return (isListed(r) || letters.IsCaseOfAny(r, isListed)) != c.negated
 }
 
 // maximumDepth limits the nesting of parentheses.
@@ -504,15 +502,7 @@ func (p *parser) reference(number int) (*node, *pgerror.Error) {
 // shorthand returns the class of \d, \s, \w and their negations.
 func (p *parser) shorthand(c byte) (ranges []rune, negated, ok bool) {
 	name := map[byte]string{'d': "digit", 's': "space", 'w': "word"}[c|0x20]
-	return p.options.Letters.class(name), c < 'a', name != ""
-}
-
-// namedClasses defines the [:name:] classes. They are those of the C locale; see Letters.
-var namedClasses = map[string][]rune{
-	"alnum": {'0', '9', 'A', 'Z', 'a', 'z'}, "alpha": {'A', 'Z', 'a', 'z'}, "ascii": {0, 127},
-	"blank": {'\t', '\t', ' ', ' '}, "cntrl": {0, 31, 127, 127}, "digit": {'0', '9'}, "graph": {33, 126},
-	"lower": {'a', 'z'}, "print": {32, 126}, "punct": {33, 47, 58, 64, 91, 96, 123, 126}, "space": {9, 13, ' ', ' '},
-	"upper": {'A', 'Z'}, "xdigit": {'0', '9', 'A', 'F', 'a', 'f'}, "word": {'0', '9', 'A', 'Z', '_', '_', 'a', 'z'},
+	return p.options.Letters.Class(name), c < 'a', name != ""
 }
 
 var simpleEscapes = map[byte]rune{'a': 7, 'b': 8, 'B': '\\', 'e': 27, 'f': 12, 'n': 10, 'r': 13, 't': 9, 'v': 11}
@@ -616,12 +606,12 @@ func (p *parser) bracketItem(c *class, first bool) *pgerror.Error {
 		if err != nil {
 			return err
 		}
-		ranges := p.options.Letters.class(name)
+		ranges := p.options.Letters.Class(name)
 		if ranges == nil {
 			return invalid("invalid character class")
 		}
 		if p.options.IgnoreCase && (name == "lower" || name == "upper") {
-			ranges = p.options.Letters.class("alpha")
+			ranges = p.options.Letters.Class("alpha")
 		}
 		c.ranges = append(c.ranges, ranges...)
 		return nil

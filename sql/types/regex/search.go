@@ -194,12 +194,12 @@ func (m *matcher) follow(n *node, to *threads, t thread, at int) {
 
 func (m *matcher) wordBefore(at int) bool {
 	r, _ := utf8.DecodeLastRuneInString(m.text[:at])
-	return at > 0 && m.expression.letters.isWord(r)
+	return at > 0 && m.expression.letters.IsWord(r)
 }
 
 func (m *matcher) wordAfter(at int) bool {
 	r, _ := utf8.DecodeRuneInString(m.text[at:])
-	return at < len(m.text) && m.expression.letters.isWord(r)
+	return at < len(m.text) && m.expression.letters.IsWord(r)
 }
 
 func (m *matcher) holds(c condition, at int) bool {

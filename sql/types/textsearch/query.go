@@ -72,12 +72,12 @@ func newNode(operator Operator, left, right *Node, distance int) (*Node, error) 
 // Combine joins two queries with And, Or or Phrase. If one is empty, it returns the other.
 func Combine(operator Operator, a, b Query, distance int) (Query, error) {
 	switch {
+	case distance < 0 || distance > maxDistance:
+		return nil, errDistance()
 	case a == nil:
 		return b, nil
 	case b == nil:
 		return a, nil
-	case distance < 0 || distance > maxDistance:
-		return nil, errDistance()
 	}
 	return newNode(operator, a, b, distance)
 }

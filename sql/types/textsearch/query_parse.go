@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ctype"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
@@ -313,7 +314,7 @@ func (p *queryParser) web() (*Node, error) {
 // webOperator returns Or for the word "or" followed by an operand, and And for any other remaining input.
 func (p *queryParser) webOperator() Operator {
 	r := &p.r
-	for r.at < len(r.text) && (isSpace(r.text[r.at]) || isOperator(r.text[r.at])) {
+	for r.space(); r.at < len(r.text) && isOperator(r.text[r.at]); r.space() {
 		r.at++
 	}
 	rest := r.text[r.at:]
@@ -325,7 +326,7 @@ func (p *queryParser) webOperator() Operator {
 	}
 	z := Tokenizer{text: rest}
 	if class, _ := z.character(2); rest[2] == '-' || rest[2] == '_' || class != noWord && class != mark ||
-		strings.Trim(rest[3:], " \t\n\v\f\r") == "" {
+		strings.TrimFunc(rest[3:], ctype.Libc.IsSpace) == "" {
 		return And
 	}
 	r.at += 2

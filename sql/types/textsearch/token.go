@@ -4,6 +4,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/cairndb/cairn/sql/types/ctype"
 )
 
 // TokenType is the type of a token. The values match PostgreSQL's.
@@ -135,6 +137,9 @@ const (
 	mark                  // can continue a word but not begin one
 )
 
+// spacingMarks continue a word in PostgreSQL although they are neither letters nor without a width.
+const spacingMarks = "\u0f3e\u0f3f\u1b44\u1baa\ua953"
+
 // character returns the class and length of the character at p, or noWord at the end of the input.
 func (z *Tokenizer) character(p int) (character, int) {
 	if p >= len(z.text) {
@@ -151,9 +156,9 @@ func (z *Tokenizer) character(p int) (character, int) {
 	}
 	r, size := utf8.DecodeRuneInString(z.text[p:])
 	switch {
-	case unicode.IsLetter(r) || unicode.IsDigit(r):
+	case ctype.Libc.IsAlphanumeric(r):
 		return letter, size
-	case unicode.In(r, unicode.M, unicode.Cf):
+	case unicode.In(r, unicode.Mn, unicode.Me, unicode.Cf), strings.ContainsRune(spacingMarks, r):
 		return mark, size
 	}
 	return noWord, size

@@ -7,6 +7,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/cairndb/cairn/sql/types/ctype"
 	"github.com/cairndb/cairn/sql/types/limit"
 )
 
@@ -26,7 +27,7 @@ func newTrigram(characters string) Trigram {
 // String formats the trigram as show_trgm does.
 func (t Trigram) String() string {
 	for _, c := range t {
-		if !isHostCharacter(c) && !isSpace(c) {
+		if !isHostCharacter(c) && c != ' ' {
 			return fmt.Sprintf("0x%02x%02x%02x", t[0], t[1], t[2])
 		}
 	}
@@ -36,8 +37,7 @@ func (t Trigram) String() string {
 // wordTrigrams returns the trigrams of a string in input order, and marks those that begin and end words. It ends early
 // if the statement is canceled.
 func wordTrigrams(limiter limit.Limiter, text string) (trigrams []Trigram, begins, ends []bool) {
-	isWord := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
-	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return !isWord(r) }) {
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return !ctype.Libc.IsAlphanumeric(r) }) {
 		characters := []rune("  " + strings.Map(unicode.ToLower, word) + " ")
 		for i := range len(characters) - 2 {
 			if limiter.Interrupted() != nil {
@@ -74,7 +74,7 @@ func EachTrigram(limiter limit.Limiter, text string, atStart, atEnd bool, visit 
 		if i%1024 == 0 && limiter.Interrupted() != nil {
 			break
 		}
-		switch isWord := unicode.IsLetter(r) || unicode.IsDigit(r); {
+		switch isWord := ctype.Libc.IsAlphanumeric(r); {
 		case isWord && !inWord:
 			window, known, inWord = [3]rune{' ', ' ', ' '}, 2, true
 			fallthrough
@@ -91,7 +91,10 @@ func EachTrigram(limiter limit.Limiter, text string, atStart, atEnd bool, visit 
 	return limiter.Interrupted()
 }
 
-func compareTrigrams(a, b Trigram) int { return slices.Compare(a[:], b[:]) }
+// compareTrigrams compares signed bytes, as PostgreSQL does on amd64.
+func compareTrigrams(a, b Trigram) int {
+	return slices.CompareFunc(a[:], b[:], func(x, y byte) int { return int(int8(x)) - int(int8(y)) })
+}
 
 // Trigrams returns the trigrams of a string, sorted and without duplicates.
 func Trigrams(limiter limit.Limiter, text string) ([]Trigram, error) {

@@ -3,8 +3,10 @@ package textsearch
 import (
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ctype"
 )
 
 func itoa(n int) string { return strconv.Itoa(n) }
@@ -29,9 +31,12 @@ func (r *wordReader) syntaxError() error {
 func isOperator(c byte) bool { return strings.IndexByte("!&|()<", c) >= 0 }
 
 func (r *wordReader) space() {
-	for r.at < len(r.text) && isSpace(r.text[r.at]) {
-		r.at++
-	}
+	r.at = len(r.text) - len(strings.TrimLeftFunc(r.text[r.at:], ctype.Libc.IsSpace))
+}
+
+func (r *wordReader) atSpace() bool {
+	c, _ := utf8.DecodeRuneInString(r.text[r.at:])
+	return ctype.Libc.IsSpace(c)
 }
 
 // word reads the next word, which may be quoted. It returns false at the end of the input.
@@ -93,7 +98,7 @@ func (r *wordReader) plain(b *strings.Builder) error {
 			if err := r.escaped(b); err != nil {
 				return err
 			}
-		case isSpace(c), c == ':' && r.at > start, r.query && isOperator(c), r.web && c == '"':
+		case r.atSpace(), c == ':' && r.at > start, r.query && isOperator(c), r.web && c == '"':
 			return nil
 		default:
 			b.WriteByte(c)
@@ -122,7 +127,7 @@ func (r *wordReader) positions() ([]Position, error) {
 			return nil, pgerror.Newf(pgerror.Syntax, "wrong position info in tsvector: \"%s\"", r.text)
 		}
 		weight := 0
-		for ; r.at < len(r.text) && !isSpace(r.text[r.at]) && r.text[r.at] != ','; r.at++ {
+		for ; r.at < len(r.text) && !r.atSpace() && r.text[r.at] != ','; r.at++ {
 			letter := strings.IndexByte("dcbaDCBA*", r.text[r.at])
 			switch {
 			case isDigit(r.text[r.at]):

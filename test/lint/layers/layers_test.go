@@ -17,7 +17,7 @@ const module = "github.com/cairndb/cairn/"
 var vocabulary = []string{
 	"kv/budget",
 	"kv/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv/invariants", "kv/version", "kv/wire", "sql/types/boolean",
-	"sql/types/limit", "sql/types/pgdata",
+	"sql/types/ctype", "sql/types/limit", "sql/types/pgdata",
 }
 
 // allowed lists the packages that each package may import in production code, in addition to vocabulary. A trailing
@@ -214,6 +214,7 @@ var allowed = map[string][]string{
 	"sql/types/extension/spatial/...": {"sql/pgerror", "sql/types/extension/spatial"},
 	"sql/types/geometry":              {"sql/pgerror"},
 	"sql/types/limit":                 {"sql/pgerror"},
+	"sql/types/ctype":                 {},
 	"sql/types/pgdata":                {},
 	"sql/types/postgis": {
 		"sql/pgerror", "sql/types", "sql/types/extension/spatial/...", "sql/types/functions", "sql/types/geometry",

@@ -32,7 +32,8 @@ with own as (
     select f[1]::oid as own, o.* from stored('extensions/operators.tsv') left join pg_operator o
         on oprname = f[2] and own_type(oprleft) = f[3]::oid and own_type(oprright) = f[4]::oid)
 select o.own, o.oprname, own_type(o.oprleft), own_type(o.oprright), own_type(o.oprresult), symbol, coalesce(c.own, 0),
-    coalesce(n.own, 0), o.oprcanmerge, o.oprcanhash
+    coalesce(n.own, 0), o.oprcanmerge, o.oprcanhash,
+    comparison(o.oid)
 from own o left join procedures p on p.oid = o.oprcode left join own c on c.oid = o.oprcom
     left join own n on n.oid = o.oprnegate
 order by 1;
@@ -65,12 +66,14 @@ from stored('extension_functions.tsv') left join declared d on name = f[2] and a
 select own, tabs(fields), symbol from own_functions order by 1;
 
 -- Table: sql/types/functions/extension_operators.tsv
--- The fields are the OID, the name, the function, the commutator, the negator, oprcanmerge and oprcanhash.
+-- The fields are the OID, the name, the function, the commutator, the negator, oprcanmerge, oprcanhash and the
+-- comparison.
 with own as (
     select f[1]::oid as own, p.own as function, o.*
     from stored('extension_operators.tsv') left join own_functions p on p.own = f[3]::oid
         left join pg_operator o on oprname = f[2] and oprcode = p.oid)
-select o.own, o.oprname, o.function, coalesce(c.own, 0), coalesce(n.own, 0), o.oprcanmerge, o.oprcanhash
+select o.own, o.oprname, o.function, coalesce(c.own, 0), coalesce(n.own, 0), o.oprcanmerge, o.oprcanhash,
+    comparison(o.oid)
 from own o left join own c on c.oid = o.oprcom left join own n on n.oid = o.oprnegate order by 1;
 
 -- Table: sql/types/functions/extension_casts.tsv

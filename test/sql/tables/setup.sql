@@ -50,3 +50,11 @@ create function system_columns(schema regnamespace, file text) returns setof tex
         from old where f[7] !~ '17')
     order by oid, attnum nulls first, n;
 end;
+
+-- This is the types.Comparison of an operator, or the empty string.
+create function comparison(operator oid) returns text return coalesce((
+    select min(oprname)
+    from pg_operator o join pg_amop on amopopr = case oprname when '<>' then oprnegate else o.oid end
+        join pg_opclass on opcfamily = amopfamily and opcdefault join pg_am m on m.oid = amopmethod
+    where o.oid = operator and replace(oprname, '<>', '=') =
+        case amname when 'hash' then '=' when 'btree' then ('{<, <=, =, >=, >}'::text[])[amopstrategy] end), '');

@@ -17,7 +17,8 @@ from later.pg_cast join later.pg_proc p on p.oid = castfunc where 'bytea'::regty
 order by 1, 2;
 
 -- Table: sql/types/pgdata/operators.tsv
-select o.oid, oprname, oprleft, oprright, oprresult, symbol, oprcom, oprnegate, oprcanmerge, oprcanhash
+select o.oid, oprname, oprleft, oprright, oprresult, symbol, oprcom, oprnegate, oprcanmerge, oprcanhash,
+    comparison(o.oid)
 from pg_operator o join procedures p on p.oid = oprcode order by 1;
 
 -- Table: sql/types/pgdata/procedures.tsv
@@ -75,8 +76,15 @@ select abbrev, extract(epoch from utc_offset)::int, is_dst from pg_timezone_abbr
 -- These abbreviations stand for a zone and not for a fixed offset.
 select m[1], m[2] from regexp_matches(shared_file('timezonesets/Default'), '^([A-Z]+)\s+(\w+/\S+)', 'gn') m order by 1;
 
--- Table: sql/types/pgdata/zone_names.tsv
-select name from pg_timezone_names where name ~ '^[A-Z]' and name <> 'Factory' order by 1;
+-- Table: sql/types/pgdata/zone_rules.tsv
+-- The fields are the names of a zone and its TZif file (RFC 8536) in Base64. A change needs a new version.Results.
+create view zone_files as
+select name, pg_read_binary_file(substring(setting from 'system-tzdata=([^'']+)') || '/' || name) as content
+from (select name from pg_timezone_names union select 'tzdata.zi'),
+    (select setting from pg_config where name = 'CONFIGURE');
+select split_part(convert_from(content, 'UTF8'), e'\n', 1) from zone_files where name = 'tzdata.zi';
+select string_agg(name, ' ' order by name), replace(encode(content, 'base64'), e'\n', '')
+from zone_files where name ~ '^[A-Z]' and name <> 'Factory' group by content order by 1;
 
 -- Table: sql/types/textsearch/unaccent.tsv
 -- Version 17 puts a space before a fraction such as 1/2. Cairn does not, because stored index entries would change.

@@ -10,10 +10,10 @@ package ltree
 
 import (
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/ctype"
 )
 
 const (
@@ -125,7 +125,7 @@ func Check(path string) error {
 }
 
 func isLabelCharacter(c rune) bool {
-	return c == '_' || c == '-' || unicode.IsLetter(c) || unicode.IsDigit(c)
+	return c == '_' || c == '-' || ctype.Libc.IsAlphanumeric(c)
 }
 
 // reader scans the text of a path or a pattern. kind is the name of its type.
