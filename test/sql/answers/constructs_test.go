@@ -1,0 +1,117 @@
+//go:build integration
+
+package answers
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/cairndb/cairn/test/harness/tier"
+	"github.com/cairndb/cairn/test/sql/oracle"
+)
+
+// sampleTypes adds each string type under each kind of collation to the types that have an order.
+func sampleTypes() []oracle.SampleType {
+	all := slices.Clone(oracle.OrderedTypes)
+	for _, collation := range []string{`"C"`, `"en-x-icu"`, "folded"} {
+		for _, name := range []string{"text", "varchar(4)", "char(4)", "name", "citext"} {
+			all = append(all,
+				oracle.SampleType{Name: name + " COLLATE " + collation, Series: "i::text", Edges: "a|A|a |b|B|é|e|ab|"})
+		}
+		all = append(all, oracle.SampleType{
+			Name: "text[] COLLATE " + collation, Series: "ARRAY[i::text]", Edges: "{a}|{A}|{b}|{B}|{a,B}|{}",
+		})
+	}
+	return all
+}
+
+// The tables plain, indexed and parted have the same rows, with a number i and a value k. In a construct, § stands for
+// an operator. X and Y stand for two values, as constants, as parameters and as columns.
+var (
+	conditions = []string{
+		"k § X", "X § k", "NOT k § X", "k § X OR k § Y", "k § X AND k § Y", "k = X AND k § Y",
+		"k § ANY (ARRAY[X, Y])", "k § ALL (ARRAY[X, Y])", "(k § ANY (ARRAY[X, NULL])) IS NULL",
+		"k § ANY (ARRAY[X, Y, X, Y, X, Y, X, Y, X, Y])", "k § ANY (VALUES (X), (Y))", "k § ALL (VALUES (X), (Y))",
+		"(k, i) § (X, 2)", "ARRAY[k] § ARRAY[X]",
+		"k IN (X, Y)", "k NOT IN (X, Y)", "k IN (X, Y, X, Y, X, Y, X, Y, X, Y)", "k BETWEEN X AND Y",
+		"k IS DISTINCT FROM X", "nullif(k, X) IS NULL", "CASE k WHEN X THEN true END", "greatest(k, X) = k",
+		"ARRAY[k] <@ ARRAY[X, Y]", "array_position(ARRAY[X, Y], k) = 1", "cardinality(array_remove(ARRAY[X], k)) = 0",
+	}
+	joins = []string{
+		"SELECT a.i, b.i FROM plain a JOIN TABLE b ON a.k § b.k ORDER BY 1, 2",
+		"SELECT a.i, b.i FROM plain a FULL JOIN TABLE b ON a.k = b.k ORDER BY 1, 2",
+		"SELECT i FROM plain a WHERE NOT EXISTS (SELECT FROM TABLE b WHERE b.k § a.k AND b.i < 2) ORDER BY 1",
+		"SELECT i, k § ANY (SELECT k FROM TABLE WHERE i < 2) FROM plain ORDER BY 1",
+		"SELECT i FROM plain WHERE k § ALL (SELECT k FROM TABLE WHERE i < 2) ORDER BY 1",
+		"SELECT min(i), count(*) FROM TABLE GROUP BY k ORDER BY 1",
+		"SELECT count(DISTINCT k), count(DISTINCT ARRAY[k]), count(DISTINCT (k, 1)) FROM TABLE",
+		"SELECT DISTINCT ON (k) i FROM TABLE ORDER BY k DESC, i",
+		"SELECT count(*) FROM (SELECT k FROM TABLE EXCEPT SELECT k FROM plain WHERE i < 2) s",
+		"SELECT i, rank() OVER (ORDER BY k), count(*) OVER (PARTITION BY k) FROM TABLE ORDER BY 1",
+		"SELECT i FROM plain WHERE k = (SELECT max(k) FROM TABLE) ORDER BY 1",
+	}
+	tables = []string{"plain", "indexed", "parted"}
+)
+
+func TestConstructs(t *testing.T) {
+	tier.Long(t)
+	inLocales(t, locales, func(c *comparison, isFirst bool) {
+		for _, sample := range sampleTypes() {
+			if isFirst || (localized.MatchString(sample.Name) && !strings.Contains(sample.Name, "COLLATE")) {
+				c.compareConstructs(sample)
+			}
+		}
+	})
+}
+
+func (c *comparison) compareConstructs(sample oracle.SampleType) {
+	name, _, _ := strings.Cut(sample.Name, " COLLATE")
+	uncollated := oracle.SampleType{Name: name, Edges: sample.Edges}
+	edges := uncollated.EdgeValues()
+	c.execute(fmt.Sprintf(`DROP TABLE IF EXISTS plain, indexed, parted, distinct_values;
+		CREATE TABLE plain (i int, k %s); INSERT INTO plain SELECT i, %s FROM generate_series(0, %d) i;
+		CREATE TABLE indexed (LIKE plain, UNIQUE (k, i)); INSERT INTO indexed TABLE plain;
+		CREATE TABLE distinct_values (LIKE plain, UNIQUE (k));
+		CREATE TABLE parted (LIKE plain) PARTITION BY RANGE (k); CREATE TABLE rest PARTITION OF parted DEFAULT;
+		CREATE TABLE low PARTITION OF parted FOR VALUES FROM (MINVALUE) TO (%s); INSERT INTO parted TABLE plain;
+		SET enable_seqscan = off`, sample.Name, sample.ValueOf(), len(edges)+2, edges[1]))
+	label := " -- " + sample.Name
+	c.compare("INSERT INTO distinct_values TABLE plain ORDER BY i ON CONFLICT DO NOTHING RETURNING i"+label, 1)
+	operators := slices.Concat(c.rows(c.postgres, fmt.Sprintf(`SELECT unnest('{=,<>,<,<=,>,>=}'::name[]) UNION
+		SELECT oprname FROM pg_operator WHERE oprleft = '%s'::regtype AND oprright = oprleft
+			AND oprresult = 'bool'::regtype ORDER BY 1`, name))...)
+	texts := slices.Concat(c.rows(c.postgres, "SELECT k FROM plain ORDER BY i")...)
+	domains := [][]string{expand(conditions, operators), tables, edges, edges}
+	for _, choice := range combinations(label, 2**most, domains) {
+		query := func(x, y string) string {
+			condition := operands.ReplaceAllStringFunc(choice[0], strings.NewReplacer("X", x, "Y", y).Replace)
+			return "SELECT array_agg(i ORDER BY i) FROM " + choice[1] + " WHERE " + condition
+		}
+		c.compare(query(choice[2], choice[3])+label, 1)
+		c.compare("SELECT ("+query("$1::"+name, "$2::"+name)+"), $2::"+name+label, 2, texts, texts)
+		c.compare("SELECT ("+query("o.k", choice[3])+") FROM plain o ORDER BY i"+label, 1)
+	}
+	for _, method := range []string{"hashjoin", "mergejoin", "nestloop"} {
+		c.execute("SET enable_hashjoin = off; SET enable_mergejoin = off; SET enable_nestloop = off")
+		c.execute("RESET enable_" + method)
+		for _, choice := range combinations(method+label, *most/2, [][]string{expand(joins, operators), tables}) {
+			c.compare(strings.ReplaceAll(choice[0], "TABLE", choice[1])+label+", "+method, 1)
+		}
+	}
+	c.execute("RESET enable_hashjoin; RESET enable_mergejoin")
+}
+
+var operands = regexp.MustCompile(`\b[XY]\b`)
+
+// expand puts each operator into each construct that has a place for one.
+func expand(constructs, operators []string) (all []string) {
+	for _, construct := range constructs {
+		for _, operator := range operators {
+			all = append(all, strings.ReplaceAll(construct, "§", operator))
+		}
+	}
+	return slices.Compact(all)
+}
