@@ -204,11 +204,20 @@ func Centroid(g spatial.Geometry) spatial.Vertex {
 	for _, rings := range s.polygons {
 		for i, r := range rings {
 			if len(r.points) > 3 {
-				loop := s2.LoopFromPoints(r.points[1:])
-				loop.Normalize()
-				areas = areas.Add(loop.Centroid().Mul(float64(1 - 2*min(i, 1))))
+				areas = areas.Add(r.moment().Mul(float64(1 - 2*min(i, 1))))
 			}
 		}
 	}
 	return vertexOf(s2.Point{Vector: cmp.Or(areas, lines, points)})
+}
+
+// moment returns the integral of the position over the area of a ring. Its sign comes from where the outline lies,
+// because a ring that crosses itself has no orientation.
+func (r ring) moment() r3.Vector {
+	var outline r3.Vector
+	for i, p := range r.points[1:] {
+		outline = outline.Add(s2.EdgeTrueCentroid(r.points[i], p).Vector)
+	}
+	moment := s2.LoopFromPoints(r.points[1:]).Centroid()
+	return moment.Mul(math.Copysign(1, moment.Dot(outline)))
 }

@@ -33,3 +33,17 @@ func TestWindows(t *testing.T) {
 		}
 	}
 }
+
+func TestCentroidOfRingWithLoop(t *testing.T) {
+	for _, ring := range []string{
+		"13.1 52, 13.1 52.1, 12.999 52.1, 13 52.101", "13 52.101, 12.999 52.1, 13.1 52.1, 13.1 52",
+	} {
+		g, err := spatial.ParseWKT("POLYGON((13 52, " + ring + ", 13 52))")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if v := Centroid(g); int(v.X) != 13 || int(v.Y) != 52 {
+			t.Errorf("%s: got %v", ring, v)
+		}
+	}
+}
