@@ -284,6 +284,9 @@ func ChangeOwner(d Descriptor, owner string) {
 		}
 		*acl = merged
 	}
+	if t, ok := d.(*Table); ok && owner != h.Owner {
+		t.Authors = nil
+	}
 	h.Owner = owner
 }
 

@@ -368,6 +368,8 @@ type Table struct {
 	CopyOf uint32 `json:"copyOf,omitempty"`
 	// HadAuditedChild is set if the statistics may hold values of an audited table that is no longer a descendant.
 	HadAuditedChild bool `json:"hadAuditedChild,omitempty"`
+	// Authors are those of the expressions that were copied with LIKE or from a former parent. A new owner adopts them.
+	Authors []Author `json:"authors,omitempty"`
 
 	// Reindexing is set while REINDEX CONCURRENTLY waits for the users of a table that has no secondary index.
 	Reindexing bool `json:"reindexing,omitempty"`

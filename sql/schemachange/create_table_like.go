@@ -23,6 +23,16 @@ const (
 	includeStorage     = 1 << 8
 )
 
+// copyFrom checks the privilege to copy a relation's definition, and records who has written its expressions.
+func (c *tableChange) copyFrom(ctx context.Context, r catalog.Relation, l *parser.LikeTable) error {
+	if err := c.env.auth.rights.Require(r, catalog.MaySelect); err != nil || l.Options == 0 {
+		return err
+	}
+	authors, err := c.env.catalog.AuthorsOf(ctx, c.env.catalog.Unlocked(), r)
+	c.table.AddAuthors(authors)
+	return err
+}
+
 // like implements the LIKE clause, which copies another table's columns and optionally its constraints and indexes.
 func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 	r, err := c.env.catalog.Relation(ctx, nameOf(l.Table))
@@ -30,7 +40,7 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 		return c.env.report.at(err, l.Table.Position)
 	}
 	if r != nil {
-		if err := c.env.auth.rights.Require(r, catalog.MaySelect); err != nil {
+		if err := c.copyFrom(ctx, r, l); err != nil {
 			return err
 		}
 	}

@@ -442,8 +442,9 @@ func adopt(parent, child *catalog.Table) error {
 	return checkStillMaintainable(parent)
 }
 
-// Disown is the inverse of adopt. The child keeps its columns and constraints.
-func Disown(parent, child *catalog.Table) {
+// Disown is the inverse of adopt. The child keeps its columns and constraints, and so gets the parent's authors.
+func Disown(parent, child *catalog.Table, authors []catalog.Author) {
+	child.AddAuthors(authors)
 	for _, from := range parent.VisibleColumns() {
 		if column := child.Column(child.ColumnLike(parent, from.ID)); column != nil {
 			loseParent(&column.Inherited)
@@ -478,7 +479,11 @@ func (a *alteration) dropParent(ctx context.Context, name parser.TableName) erro
 		return pgerror.Newf(pgerror.UndefinedTable, "relation %q is not a parent of relation %q", r.Head().Name,
 			a.table.Name)
 	}
+	authors, err := a.env.catalog.AuthorsOf(ctx, a.env.catalog.Unlocked(), r)
+	if err != nil {
+		return err
+	}
 	return a.changeOther(ctx, catalog.AccessExclusive, r.Head().ID, func(parent *catalog.Table) {
-		Disown(parent, a.table)
+		Disown(parent, a.table, authors)
 	})
 }

@@ -56,7 +56,11 @@ func (env *Env) detachPartition(ctx context.Context, parent *catalog.Table, c *p
 		}
 	}
 	attached := catalog.Clone(child)
-	Disown(catalog.Clone(parent), child)
+	authors, err := env.catalog.AuthorsOf(ctx, env.catalog.Unlocked(), parent)
+	if err != nil {
+		return err
+	}
+	Disown(catalog.Clone(parent), child, authors)
 	if err := env.passOnIdentities(ctx, attached, child); err != nil {
 		return err
 	}

@@ -117,6 +117,17 @@ func (p *restorePlanner) isolate(t *catalog.Table) error {
 	return nil
 }
 
+// authorsOf is like catalog.Transaction.AuthorsOf for a table of the backup, whose roles may not exist here.
+func (p *restorePlanner) authorsOf(t *catalog.Table) (authors []catalog.Author) {
+	for found, i := []catalog.ID{t.ID}, 0; i < len(found); i++ {
+		if source, ok := p.source.Get(found[i]).(*catalog.Table); ok && !slices.Contains(found[:i], source.ID) {
+			authors = append(append(authors, catalog.Author{Name: source.Owner}), source.Authors...)
+			found = append(found, source.Parents...)
+		}
+	}
+	return authors
+}
+
 // detach makes a partition or child independent of its parents that are not restored, as DETACH PARTITION would.
 func (p *restorePlanner) detach(t *catalog.Table) {
 	isAbsent := func(id catalog.ID) bool { return !p.restores(id) }
@@ -125,7 +136,7 @@ func (p *restorePlanner) detach(t *catalog.Table) {
 			continue
 		}
 		parent := p.source.Get(id).(*catalog.Table)
-		schemachange.Disown(catalog.Clone(parent), t)
+		schemachange.Disown(catalog.Clone(parent), t, p.authorsOf(parent))
 		for _, ix := range t.Keys() {
 			ix.Parent = 0
 		}

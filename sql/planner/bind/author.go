@@ -79,15 +79,15 @@ func withSponsor[Result any](
 	}
 }
 
-// ownerOfExpressions returns the role that may have chosen the expressions of a table. It has copies of those of its
-// ancestors.
+// ownerOfExpressions returns the role that may have chosen the expressions of a table.
 func (b *binder) ownerOfExpressions(t *catalog.Table) string {
 	owner := t.Owner
 	if b.job != nil {
-		ancestors, err := catalog.Ancestors(b.ctx, b.c.unlocked(), t)
+		x := b.job.Transaction()
+		authors, err := x.AuthorsOf(b.ctx, b.c.unlocked(), t)
 		b.Check(err)
-		for _, ancestor := range ancestors {
-			owner = b.lessTrusted(owner, ancestor.Owner)
+		for _, a := range authors {
+			owner = b.lessTrusted(owner, x.RoleOf(a))
 		}
 	}
 	return owner

@@ -52,6 +52,10 @@ CREATE TABLE ancestor (id int CHECK (attempt('WORK|inherited', id)));
 RESET ROLE;
 CREATE DOMAIN derived AS flag;
 CREATE TABLE heir (d derived) INHERITS (ancestor);
+CREATE TABLE orphan () INHERITS (heir);
+ALTER TABLE orphan NO INHERIT heir;
+CREATE TABLE likeness (LIKE ancestor INCLUDING ALL);
+ALTER TABLE likeness OWNER TO postgres;
 CREATE SCHEMA postgres AUTHORIZATION guest CREATE VIEW commands AS SELECT public.format('', 1);
 SET search_path = public;
 
@@ -71,6 +75,8 @@ BEGIN
   PERFORM helper(id) FROM source;
   REFRESH MATERIALIZED VIEW stored;
   INSERT INTO heir (id) VALUES (1);
+  INSERT INTO orphan (id) VALUES (1);
+  INSERT INTO likeness (id) VALUES (1);
   PERFORM pry('own');
   FOR i IN 1 .. 4 LOOP BEGIN
     CASE i
