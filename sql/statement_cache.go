@@ -2,6 +2,7 @@ package sql
 
 import (
 	"context"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
@@ -67,6 +68,7 @@ func (c *statementCache) parse(prefix, text string, parse parseFunc) ([]parser.S
 	if e := c.statements.get(prefix + text); e != nil {
 		return e.list, nil
 	}
+	text = strings.Clone(text) // Dynamic SQL can be part of a larger value.
 	list, err := parse(text)
 	if err != nil {
 		return nil, err

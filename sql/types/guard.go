@@ -19,6 +19,7 @@ import (
 //   - It reserves the function's working memory, which it estimates from the arguments (see guard_cost.go).
 //   - It runs the function in a goroutine of its own and abandons it if the statement is canceled, so that the
 //     statement ends at once even inside a library. The memory stays reserved until the function returns.
+//   - It copies the parts of an argument that the function returns, which would keep the whole argument alive.
 //
 // That is enough for a function whose time and memory are proportional to its arguments. Any other function must call
 // Context.Reserve as its memory grows and Context.Interrupted in its loops, or an abandoned call would go on for long.
@@ -75,6 +76,7 @@ func (g *guard) eval(eval EvalFunc) EvalFunc {
 	return func(ctx *Context, args []Datum) (Datum, error) {
 		if size := totalSize(args); size > unguardedBytes {
 			d, _, err := runGuarded(ctx, g, size, args, eval)
+			d.detach(args)
 			return d, err
 		}
 		return eval(ctx, args)
@@ -85,7 +87,9 @@ func (g *guard) cast(eval func(*Context, Datum) (Datum, error)) func(*Context, D
 	ofList := func(ctx *Context, args []Datum) (Datum, error) { return eval(ctx, args[0]) }
 	return func(ctx *Context, d Datum) (Datum, error) {
 		if size := d.Size(); size > unguardedBytes {
-			d, _, err := runGuarded(ctx, g, size, []Datum{d}, ofList)
+			args := []Datum{d}
+			d, _, err := runGuarded(ctx, g, size, args, ofList)
+			d.detach(args)
 			return d, err
 		}
 		return eval(ctx, d)
@@ -97,7 +101,7 @@ func (g *guard) cast(eval func(*Context, Datum) (Datum, error)) func(*Context, D
 func (g *guard) rows(rows RowsFunc) RowsFunc {
 	start := func(ctx *Context, args []Datum) (*guardedRows, error) {
 		source, err := rows(ctx, args)
-		return &guardedRows{RowSource: source, inner: ctx}, err
+		return &guardedRows{RowSource: source, inner: ctx, args: slices.Clone(args)}, err
 	}
 	return func(ctx *Context, args []Datum) (RowSource, error) {
 		size := totalSize(args)
@@ -119,13 +123,18 @@ func (g *guard) rows(rows RowsFunc) RowsFunc {
 type guardedRows struct {
 	RowSource
 	inner, outer *Context
+	args         []Datum
 }
 
 func (r *guardedRows) Next() ([]Datum, bool, error) {
 	if r.inner != r.outer {
 		*r.inner = *r.outer
 	}
-	return r.RowSource.Next()
+	row, ok, err := r.RowSource.Next()
+	for i := range row {
+		row[i].detach(r.args)
+	}
+	return row, ok, err
 }
 
 // accumulators wraps an aggregate's constructor so that each call of Add goes through the guard. Add is never

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"unsafe"
 )
 
 var errNoMemory = errors.New("no memory")
@@ -82,4 +83,18 @@ func TestPanicOfBackgroundCallReachesTheCaller(t *testing.T) {
 	}()
 	_, _ = callGuarded(&Context{Abandoned: &AbandonedCalls{}},
 		func(*Context, []Datum) (Datum, error) { panic("broken") })
+}
+
+func TestResultsDoNotKeepArgumentsAlive(t *testing.T) {
+	var part string
+	result, err := callGuarded(&Context{}, func(_ *Context, args []Datum) (Datum, error) {
+		part = args[0].S[5:8]
+		return ArrayOf(&Array{Elems: []Datum{String(part)}}), nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := result.Array().Elems[0].S; got != part || unsafe.StringData(got) == unsafe.StringData(part) {
+		t.Errorf("%q is not a copy of %q", got, part)
+	}
 }

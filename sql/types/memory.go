@@ -25,6 +25,34 @@ func (d Datum) Size() int64 {
 	return RefSize(d.Ref)
 }
 
+// detach replaces each string in a function's result that is a part of a long argument with a copy, so that Size covers
+// the memory that the result keeps alive.
+func (d *Datum) detach(args []Datum) {
+	for i := range args {
+		if len(args[i].S) > unguardedBytes {
+			d.detachFrom(args[i].S)
+		}
+	}
+}
+
+func (d *Datum) detachFrom(whole string) {
+	var elems []Datum
+	switch v := d.Ref.(type) {
+	case nil:
+		offset := uintptr(unsafe.Pointer(unsafe.StringData(d.S))) - uintptr(unsafe.Pointer(unsafe.StringData(whole)))
+		if offset < uintptr(len(whole)) && len(d.S) < len(whole) {
+			d.S = strings.Clone(d.S)
+		}
+	case *Array:
+		elems = v.Elems
+	case *Tuple:
+		elems = v.Elems
+	}
+	for i := range elems {
+		elems[i].detachFrom(whole)
+	}
+}
+
 // RefSize estimates the memory of the value in Datum.Ref: a numeric, interval, range, array or record. The estimate is
 // never much less than the length of the value's text form, so that charging a value to a budget also covers printing
 // it.
