@@ -163,15 +163,21 @@ func (c *callStack) endActivity() {
 // describe sets the activity that stands for the innermost call.
 func (c *callStack) describe(a plpgsql.Activity) { c.activities[c.top().activity] = a }
 
+// maxBacktrace is the length in bytes at which a backtrace is cut. A recursion repeats the text of its statements.
+const maxBacktrace = 256 << 10
+
 // backtrace returns the CONTEXT lines of the calls and statements in progress, the innermost first.
 func (c *callStack) backtrace() string {
 	var lines []string
-	for i := len(c.activities) - 1; i >= 0; i-- {
-		if a := c.activities[i]; a != nil && a.Context() != "" {
-			lines = append(lines, a.Context())
+	for i, length := len(c.activities)-1, 0; i >= 0 && length <= maxBacktrace; i-- {
+		if c.activities[i] == nil {
+			continue
+		}
+		if line := c.activities[i].Context(); line != "" {
+			lines, length = append(lines, line), length+len(line)
 		}
 	}
-	return strings.Join(lines, "\n")
+	return abbreviate(strings.Join(lines, "\n"), maxBacktrace)
 }
 
 // trace returns an error with the current backtrace as its CONTEXT, unless it has one already. The original error stays

@@ -67,12 +67,14 @@ func (p *prepared) cacheText() string {
 	return p.statement.Text
 }
 
-// sourceBytes returns the size of a statement's syntax tree and of the query string that it keeps alive.
+// sourceBytes returns the size of a statement's syntax tree, of its parameter types and of the query string that it
+// keeps alive.
 func (p *prepared) sourceBytes() int64 {
+	bytes := int64(len(p.text) + 8*(len(p.declared)+len(p.parameters)))
 	if len(p.text) <= maxCachedText {
-		return cachedTreeBytes(p.statement.Text) + int64(len(p.text))
+		return bytes + cachedTreeBytes(p.statement.Text)
 	}
-	return statementBytes + p.syntax.grammar().TreeBytes(p.statement.Text) + int64(len(p.text)-len(p.statement.Text))
+	return bytes + statementBytes + p.syntax.grammar().TreeBytes(p.statement.Text) - int64(len(p.statement.Text))
 }
 
 // preparedStatements holds a session's prepared statements and its cache of simple queries, and accounts for their
@@ -328,10 +330,13 @@ func (ps *preparedStatements) bindExecute(ctx context.Context, n *parser.Execute
 			"wrong number of parameters for prepared statement \"%s\"", n.Name).
 			WithDetail("Expected %d parameters but got %d.", len(p.parameters), len(n.Arguments))
 	}
-	arguments := &bind.Arguments{}
+	arguments, bytes := &bind.Arguments{}, int64(0)
 	for i, a := range n.Arguments {
 		t := ps.session.planner.currentType(p.parameters[i])
 		d, err := ps.session.evaluate(ctx, a, t)
+		if err == nil {
+			err = ps.session.types.ReserveFor(d, &bytes)
+		}
 		if err != nil {
 			return nil, nil, err
 		}

@@ -95,6 +95,9 @@ func failingRow(
 	whole := rights == nil || rights.May(t, catalog.MaySelect)
 	var names, values []string
 	for i := range t.Columns {
+		if ctx.Err() != nil { // Each column may hold the same large value.
+			return ""
+		}
 		c := &t.Columns[i]
 		if c.Dropped || c.Hidden || c.State != catalog.Public {
 			continue

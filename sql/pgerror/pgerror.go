@@ -53,6 +53,12 @@ var (
 // server's by it.
 var Raised = &Origin{"exec_stmt_raise", "pl_exec.c", 3891}
 
+// Size returns the total length of the error's texts in bytes.
+func (e *Error) Size() int64 {
+	return int64(len(e.Message) + len(e.Detail) + len(e.Hint) + len(e.InternalQuery) + len(e.Where) + len(e.Schema) +
+		len(e.Table) + len(e.Column) + len(e.DataType) + len(e.Constraint))
+}
+
 // WithOrigin sets the origin and returns e.
 func (e *Error) WithOrigin(o *Origin) *Error {
 	e.Origin = o

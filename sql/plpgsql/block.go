@@ -117,6 +117,11 @@ func (b *block) runWithHandlers(f *frame) (next flow, err error) {
 	if err := f.store(b.sqlerrm, types.String(caught.Message), types.Text); err != nil {
 		return proceed, err
 	}
+	bytes := caught.Size()
+	if err := f.host.Memory().Grow(bytes); err != nil {
+		return proceed, err
+	}
+	defer f.host.Memory().Shrink(bytes)
 	outer := f.handling
 	f.handling = caught
 	next, err = f.run(b.handlers[i].body)

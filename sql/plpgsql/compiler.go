@@ -113,6 +113,7 @@ func (c *compiler) peekAt(n int) token {
 func (c *compiler) peek() token { return c.peekAt(0) }
 
 func (c *compiler) take() token {
+	c.check(c.ctx.Err())
 	t := c.peek()
 	c.next++
 	return t

@@ -45,6 +45,9 @@ type slot struct {
 	exclusive bool
 }
 
+// A call is charged slotBytes for each variable if it has more than freeSlots.
+const slotBytes, freeSlots = types.DatumBytes + 24, 32
+
 // flow says where execution continues after a statement.
 type flow uint8
 
@@ -99,6 +102,7 @@ func (f *frame) release() {
 func (f *frame) run(list []statement) (flow, error) {
 	for _, s := range list {
 		f.at = s.where()
+		f.value.S, f.value.Ref = "", nil // It is not charged, and the statement may recurse.
 		next, err := s.run(f)
 		if err != nil {
 			return proceed, f.host.Trace(err)

@@ -185,6 +185,13 @@ func (c *compiler) declareSpecial() {
 // Call runs the routine. It returns the result of a function that is not set-returning, the row of a procedure's output
 // parameters, or the row that a trigger function returns.
 func (r *Routine) Call(ctx context.Context, in *Invocation) (types.Datum, error) {
+	if len(r.variables) > freeSlots {
+		bytes := int64(len(r.variables)) * slotBytes
+		if err := r.host.Memory().Grow(bytes); err != nil {
+			return types.DNull, err
+		}
+		defer r.host.Memory().Shrink(bytes)
+	}
 	f := r.newFrame(ctx, in)
 	r.host.Describe(f)
 	result, err := f.call()

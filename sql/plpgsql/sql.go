@@ -60,9 +60,13 @@ func (q *dynamicQuery) prepare(f *frame) (Statement, bind.Variables, error) {
 	if !ok {
 		return nil, nil, pgerror.New(pgerror.NullValueNotAllowed, "query string argument of EXECUTE is null")
 	}
-	arguments := &bind.Arguments{}
+	arguments, bytes := &bind.Arguments{}, int64(0)
+	defer f.host.Memory().Release(&bytes) // The statement's portal takes over the charge.
 	for _, e := range q.arguments {
 		d, t, err := f.evaluate(e, nil)
+		if err == nil {
+			err = f.host.Memory().Resize(&bytes, bytes+d.Size())
+		}
 		if err != nil {
 			return nil, nil, err
 		}

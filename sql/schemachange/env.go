@@ -180,9 +180,15 @@ func NewEnv(c Config) *Env {
 	}
 }
 
-// evaluate computes an expression that refers to no columns.
+// evaluate computes an expression that refers to no columns. The value is charged to the transaction at once, because a
+// statement can collect many before it stores a descriptor.
 func (env *Env) evaluate(ctx context.Context, s plan.Scalar) (types.Datum, error) {
-	return exec.EvalScalar(ctx, env.execution(), s)
+	const copies = 4 // the value, and its encodings
+	d, err := exec.EvalScalar(ctx, env.execution(), s)
+	if err != nil {
+		return d, err
+	}
+	return d, env.catalog.Retain(copies * d.Size())
 }
 
 func (env *Env) execution() *exec.Env {

@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -52,6 +53,9 @@ func guard(text string) error {
 			fmt.Sprintf("the statement has %d bytes; the limit is %d", len(text), MaxStatementBytes)).
 			WithHint("Load large data with COPY, or in several statements.")
 	}
+	if err := guardLexer(text); err != nil {
+		return err
+	}
 	levels := make([]level, 1, 8)
 	for s := (scanner{text: text}); ; {
 		t := s.next()
@@ -95,6 +99,34 @@ func guard(text string) error {
 			return tooComplex(characterAt(text, s.at))
 		}
 	}
+}
+
+// maxRescannedBytes takes the lexer about a second.
+const maxRescannedBytes = 1 << 26
+
+// guardLexer rejects a text on which PostgreSQL's lexer, which cannot be interrupted, would take quadratic time. From
+// the beginning of each operator and comment, the lexer reads to the end of the run of operator characters.
+func guardLexer(text string) error {
+	if len(text)*len(text) <= maxRescannedBytes {
+		return nil
+	}
+	beginnings, rescanned := 0, 0
+	for s := (scanner{text: text}); s.pos < len(text); {
+		from := s.pos
+		s.next()
+		for i := from; i <= s.at && i < len(text); i++ { // the comments before a token, and its first byte
+			if strings.IndexByte("~!@#^&|`?+-*/%<>=", text[i]) < 0 {
+				beginnings = 0
+			} else if i == s.at || strings.HasPrefix(text[i:], "/*") {
+				beginnings++
+			}
+			rescanned += beginnings
+		}
+		if rescanned > maxRescannedBytes {
+			return tooComplex(characterAt(text, from))
+		}
+	}
+	return nil
 }
 
 // level is a statement, or a part of it in parentheses, in brackets or between CASE and END.

@@ -36,6 +36,9 @@ type Token struct {
 // Tokens splits text into tokens by PostgreSQL's lexical rules, and drops the comments. It returns error 42601 with a
 // position for text such as an unterminated string.
 func Tokens(text string) ([]Token, error) {
+	if err := guardLexer(text); err != nil {
+		return nil, err
+	}
 	scanned, err := pg.Scan(text)
 	if err != nil {
 		return nil, syntaxError(text, err)

@@ -251,7 +251,7 @@ func (b *binder) assignElements(
 func (b *binder) valueOf(s *scope, t *catalog.Table, c *catalog.Column) (plan.Scalar, bool) {
 	for _, r := range s.relations {
 		if r.table == t {
-			if v, n := r.column(c.Name); n == 1 {
+			if v, n := r.column(b, c.Name); n == 1 {
 				return v, true
 			}
 		}

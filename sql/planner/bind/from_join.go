@@ -261,7 +261,7 @@ func (b *binder) usingColumn(side []*relation, name, which string) (plan.Scalar,
 		if !r.columnsVisible {
 			continue
 		}
-		v, n := r.column(name)
+		v, n := r.column(b, name)
 		if n > 1 || n == 1 && found != nil {
 			return nil, pgerror.Newf(pgerror.AmbiguousColumn,
 				"common column name %q appears more than once in %s table", name, which)

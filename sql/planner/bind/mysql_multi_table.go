@@ -126,7 +126,7 @@ func (b *binder) ownerOf(s *scope, c parser.InsertColumn) (owner string, _ error
 		return c.Table, nil
 	}
 	for _, r := range s.mentioned {
-		if _, n := r.column(c.Name); n > 0 && owner != "" {
+		if _, n := r.column(b, c.Name); n > 0 && owner != "" {
 			return "", b.fail(c.Position, pgerror.AmbiguousColumn, "column reference %q is ambiguous", c.Name)
 		} else if n > 0 {
 			owner = r.name

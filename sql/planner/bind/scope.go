@@ -165,7 +165,7 @@ func (b *binder) columnByName(s *scope, name string, at parser.Position) (plan.S
 			if r.lateralOnly && !level.lateralActive {
 				continue
 			}
-			v, ok := r.column(name)
+			v, ok := r.column(b, name)
 			if ok == 0 {
 				continue
 			}
@@ -185,12 +185,12 @@ func (b *binder) columnByName(s *scope, name string, at parser.Position) (plan.S
 }
 
 // column returns a column with the given name, and the number of such columns.
-func (r *relation) column(name string) (plan.Scalar, int) {
+func (r *relation) column(b *binder, name string) (plan.Scalar, int) {
 	var found plan.Scalar
 	n := 0
 	for i := range r.columns {
 		if r.columns[i].name == name {
-			found = r.columns[i].read()
+			found = r.columns[i].read(b)
 			n++
 		}
 	}
@@ -327,7 +327,7 @@ func (b *binder) qualifiedColumn(
 	if r == nil {
 		return nil, b.missingFrom(s, schema, table, e.Position)
 	}
-	v, n := r.column(column)
+	v, n := r.column(b, column)
 	switch {
 	case n > 1:
 		return nil, b.fail(e.Position, pgerror.AmbiguousColumn, "column reference %q is ambiguous", column)
@@ -382,7 +382,7 @@ func (b *binder) wholeRow(r *relation, star bool) plan.Scalar {
 	for _, c := range columns {
 		if !c.hidden {
 			fields = append(fields, types.Field{Name: c.name, Type: c.value.Type()})
-			values = append(values, c.read())
+			values = append(values, c.read(b))
 		}
 	}
 	if r.scalar && len(values) == 1 {
@@ -482,7 +482,7 @@ func (b *binder) star(s *scope, e *parser.ColumnReference) ([]queryColumn, []*re
 		for _, c := range r.columns {
 			if !c.hidden {
 				columns = append(columns, queryColumn{name: c.name, label: c.label,
-					value: b.positionedVariable(c.read(), r, c.name, e.Position), position: e.Position})
+					value: b.positionedVariable(c.read(b), r, c.name, e.Position), position: e.Position})
 				from = append(from, r)
 			}
 		}

@@ -298,7 +298,7 @@ func (q *selectBinder) targetNamed(r *parser.ColumnReference, p clause, preferIn
 	name := r.Names[0]
 	if preferInput {
 		for _, x := range q.s.relations {
-			if _, n := x.column(name); n > 0 && x.columnsVisible {
+			if _, n := x.column(q.b, name); n > 0 && x.columnsVisible {
 				return -1, nil
 			}
 		}

@@ -289,7 +289,7 @@ func (b *binder) storedColumn(s *scope, e *parser.ColumnReference) (plan.Scalar,
 	case b.fieldIndex(r.returned, e.Names[last]) >= 0: // The relation is EXCLUDED.
 		name = r.returned.Fields[b.fieldIndex(r.returned, e.Names[last])].Name
 	}
-	if v, n := r.column(name); n == 1 {
+	if v, n := r.column(b, name); n == 1 {
 		return b.positionedVariable(v, r, name, e.Position), nil
 	}
 	return nil, errDropped(column)

@@ -328,7 +328,7 @@ func mayBeUpdated(c *catalog.Column) error {
 func (b *binder) expressionOverTarget(s *scope, t *catalog.Table, c *catalog.Column) (plan.Scalar, error) {
 	for _, r := range s.relations {
 		if r.table == t {
-			if v, n := r.column(c.Name); n == 1 {
+			if v, n := r.column(b, c.Name); n == 1 {
 				return v, nil
 			}
 		}

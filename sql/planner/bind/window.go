@@ -291,6 +291,7 @@ func rangeOffsetType(t, offset *types.T) *types.T {
 // checkWindows reports errors in the WINDOW clause, whether or not a call uses the window.
 func (q *selectBinder) checkWindows() error {
 	for i, w := range q.e.Windows {
+		q.b.Poll()
 		for _, o := range q.e.Windows[:i] {
 			if o.Name == w.Name {
 				return q.b.fail(w.Position, pgerror.WindowingError, "window %q is already defined", w.Name)

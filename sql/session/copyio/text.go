@@ -118,20 +118,23 @@ func (s *scanner) fields(f *Format) ([]field, error) {
 	line := s.line
 	for {
 		end := bytes.IndexByte(line, f.delimiter)
-		if i := bytes.IndexByte(line, '\\'); i >= 0 && (end < 0 || i < end) {
+		if end < 0 {
+			end = len(line)
+		}
+		if bytes.IndexByte(line[:end], '\\') >= 0 {
 			end = s.escapedField(f, line)
 		} else {
-			if end < 0 {
-				end = len(line)
-			}
 			s.list = append(s.list, f.field(line[:end], line[:end], false))
 		}
-		if end >= len(line) {
+		if end >= len(line) || len(s.list) == maxFields {
 			return s.list, nil
 		}
 		line = line[end+1:]
 	}
 }
+
+// maxFields is the number of fields after which a line is no longer split. No table has that many columns.
+const maxFields = 10_000
 
 // escapedField reads a text field that contains backslashes, and returns the offset of its end.
 func (s *scanner) escapedField(f *Format, line []byte) int {
@@ -230,7 +233,7 @@ func (s *scanner) csvFields(f *Format) ([]field, error) {
 		}
 		text := s.buffer[begin:len(s.buffer):len(s.buffer)]
 		s.list = append(s.list, f.field(text, line[from:i], quoted))
-		if i >= len(line) {
+		if i >= len(line) || len(s.list) == maxFields {
 			return s.list, nil
 		}
 		i++

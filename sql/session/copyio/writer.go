@@ -55,15 +55,14 @@ func (w *Writer) Row(b *vector.Batch, at int, positions []int) error {
 	w.row = w.row[:0]
 	for j, position := range positions {
 		v := b.Columns[position]
-		if v.Null(at) {
-			w.row = w.format.appendField(w.row, nil, j, true, len(w.columns))
-			continue
+		w.value = w.value[:0]
+		if !v.Null(at) {
+			w.value = types.AppendText(w.value, w.env.Types, w.columns[j], v.Datum(at))
 		}
-		w.value = types.AppendText(w.value[:0], w.env.Types, w.columns[j], v.Datum(at))
-		if err := w.charge(len(w.row) + 2*len(w.value)); err != nil {
+		if err := w.charge(len(w.row) + 2*len(w.value) + len(w.format.null)); err != nil {
 			return err
 		}
-		w.row = w.format.appendField(w.row, w.value, j, false, len(w.columns))
+		w.row = w.format.appendField(w.row, w.value, j, v.Null(at), len(w.columns))
 	}
 	return w.sendLine()
 }

@@ -62,6 +62,12 @@ func TestStatementLimits(t *testing.T) {
 		{"recursive operands", 10, ""},
 		{"recursive operands", 90, pgerror.OutOfMemory},
 		{"recursive columns", 90, pgerror.OutOfMemory},
+		{"recursive handlers", 90, pgerror.OutOfMemory},
+		{"recursive variables", 90, pgerror.OutOfMemory},
+		{"doubling columns", 30, pgerror.OutOfMemory},
+		{"doubling rules", 30, pgerror.OutOfMemory},
+		{"copied NULL", 100, pgerror.OutOfMemory},
+		{"comments", 100_000, pgerror.StatementTooComplex},
 		{"MySQL variables", 20, pgerror.OutOfMemory},
 	} {
 		t.Run(fmt.Sprint(c.shape, " ", c.size), func(t *testing.T) {

@@ -114,6 +114,8 @@ var parserShapes = []shape{
 	flat("continued string", 500_000, "SELECT E''\n'\\'' %s --'", "+1", ""),
 	nested("chains in parentheses", 400, "SELECT %s FROM t", "(", "a", chain+")"),
 	nested("parentheses", 1_000_000, "SELECT %s", "(", "1", ")"),
+	nested("comments", 2_000_000, "SELECT 1 %s", "/*", "", "*/"),
+	flat("variables", 100_000, "DO $$DECLARE %s BEGIN END$$", "v# int;", ""),
 	nested("arrays", 100_000, "SELECT %s", "ARRAY[", "1", "]"),
 	{name: "function body", largest: 2_000_000, text: func(n int) string {
 		return "BEGIN; CREATE FUNCTION pg_temp.f() RETURNS bool LANGUAGE sql AS 'SELECT 1 IN (" +
@@ -125,6 +127,11 @@ var parserShapes = []shape{
 var plannerShapes = []shape{
 	stacked("doubling views", 60, "CREATE VIEW v0 AS SELECT a FROM t",
 		"CREATE VIEW v# AS SELECT a FROM v~ UNION ALL SELECT a FROM v~", "SELECT count(*) FROM v#"),
+	stacked("doubling columns", 60, "CREATE VIEW u0 AS SELECT a FROM sink",
+		"CREATE VIEW u# AS SELECT a + a AS a FROM u~", "DELETE FROM u# WHERE a = 1"),
+	stacked("doubling rules", 60, "CREATE TABLE r0 (a int)",
+		"CREATE TABLE r# (a int); CREATE RULE r AS ON INSERT TO r# DO INSTEAD INSERT INTO r~ VALUES (new.a + new.a)",
+		"INSERT INTO r# VALUES (random())"),
 	stacked("deep views", 60, "CREATE VIEW d0 AS SELECT a FROM t",
 		"CREATE VIEW d# AS SELECT a"+chain[:400]+" AS a FROM d~", "SELECT count(*), max(a) FROM d#"),
 	stacked("doubling functions", 60, "CREATE FUNCTION f0(x int) RETURNS int LANGUAGE sql AS 'SELECT x'",
@@ -215,6 +222,10 @@ var sessionShapes = []shape{
 		"SELECT count(set_config('x.y' || g, repeat('x', 100000), false)) FROM generate_series(1, #) g"),
 	recursing("recursive arguments", "", "EXECUTE 'SELECT again($1)' USING n - 1, %s"),
 	recursing("recursive settings", "SET x.y = 'a'", "PERFORM set_config('x.y', %s, true), again(n - 1)"),
+	recursing("recursive handlers", "",
+		"RAISE 'x' USING HINT = %s; EXCEPTION WHEN SQLSTATE 'P0001' THEN PERFORM again(n - 1)"),
+	recursing("recursive variables", "", "DECLARE "+list(2000, "v# int;", "")+" BEGIN PERFORM again(n - 1); END"),
+	recursing("backtrace", "", "PERFORM again(n - 1) /*"+strings.Repeat("x", 200_000)+"*/, 1 / (n - 1)"),
 	recursing("recursive operands", "", "n := strpos(%s, again(n - 1))"),
 	recursing("recursive columns", "", "PERFORM strpos(%s || g, again(n - g)) FROM generate_series(1, 1) g"),
 	sized("advisory locks", 100_000_000, "SELECT count(pg_advisory_lock_shared(g)) FROM generate_series(1, #) g"),
@@ -236,6 +247,9 @@ func withBigRows(s shape) shape {
 var executorShapes = []shape{
 	flat("repeated column", 1600, "SELECT %s FROM (SELECT repeat('x', 5000000) v OFFSET 0) x", "v", ","),
 	flat("copied column", 1600, "COPY (SELECT %s FROM (SELECT repeat('x', 5000000) v OFFSET 0) x) TO STDOUT", "v", ","),
+	flat("copied NULL", 1600, "COPY (SELECT %s) TO STDOUT (NULL '"+strings.Repeat("x", 500_000)+"')", "NULL", ","),
+	flat("added columns", 1500, "BEGIN; ALTER TABLE sink %s", "ADD c# text DEFAULT repeat('x', 1000000) || #", ","),
+	flat("USING", 10_000, "DO $$BEGIN EXECUTE 'SELECT' USING %s; END$$", "repeat(random()::text, 50000)", ","),
 	flat("sorted column", 1600, "SELECT DISTINCT %s FROM (SELECT repeat(d, 1000000) v FROM t OFFSET 0) x", "v", ","),
 	flat("stored column", 1500,
 		"BEGIN; CREATE TEMP TABLE own AS SELECT %s FROM (SELECT repeat('x', 5000000) v OFFSET 0) x",
