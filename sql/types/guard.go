@@ -87,9 +87,7 @@ func (g *guard) cast(eval func(*Context, Datum) (Datum, error)) func(*Context, D
 	ofList := func(ctx *Context, args []Datum) (Datum, error) { return eval(ctx, args[0]) }
 	return func(ctx *Context, d Datum) (Datum, error) {
 		if size := d.Size(); size > unguardedBytes {
-			args := []Datum{d}
-			d, _, err := runGuarded(ctx, g, size, args, ofList)
-			d.detach(args)
+			d, _, err := runGuarded(ctx, g, size, []Datum{d}, ofList)
 			return d, err
 		}
 		return eval(ctx, d)

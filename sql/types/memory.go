@@ -47,6 +47,9 @@ func (d *Datum) detachFrom(whole string) {
 		elems = v.Elems
 	case *Tuple:
 		elems = v.Elems
+	case *Range:
+		v.Lower.Value.detachFrom(whole)
+		v.Upper.Value.detachFrom(whole)
 	}
 	for i := range elems {
 		elems[i].detachFrom(whole)

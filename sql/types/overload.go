@@ -283,5 +283,9 @@ func (c *BoundCast) Eval(ctx *Context, d Datum) (Datum, error) {
 	if d.Null || c.eval == nil {
 		return d, nil
 	}
-	return c.eval(ctx, d)
+	result, err := c.eval(ctx, d)
+	if len(d.S) > unguardedBytes {
+		result.detachFrom(d.S)
+	}
+	return result, err
 }

@@ -3,6 +3,7 @@ package functions
 import (
 	"cmp"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -88,7 +89,7 @@ func defineArrayEdits(d definitions) {
 			out.Bounds[i] = 1
 		}
 		out.Dims[0] = int32(length - n)
-		out.Elems = array.Elems[:int64(len(array.Elems))/length*(length-n)]
+		out.Elems = slices.Clone(array.Elems[:int64(len(array.Elems))/length*(length-n)])
 		return types.ArrayOf(out), nil
 	})
 	d.search("array_remove(anycompatiblearray,anycompatible)", func(args []*types.T, _ *types.T) types.EvalFunc {
