@@ -178,7 +178,7 @@ func (p *Parser) parse(l *lowering, text string) ast.StmtNode {
 		}
 	}
 	p.grammar.SetSQLMode(mode)
-	list, warnings, err := p.grammar.ParseSQL(text)
+	list, warnings, err := p.grammar.ParseSQL(l.withoutComments(text))
 	switch {
 	case err != nil:
 		l.fail(l.syntaxError(err))

@@ -126,3 +126,16 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestGrammarSeesNoComments(t *testing.T) {
+	for text, want := range map[string]string{
+		"1 /*T! + 2 */ '/**/'":  "1             '/**/'",
+		"/*!50000 1*/ # a\n--2": "         1       --2",
+		"SELECT /*+ a() */ 1":   "SELECT /*+ a() */ 1",
+		"1--/**/1":              "",
+	} {
+		if got := new(lowering).withoutComments(text); got != want {
+			t.Errorf("%q became %q instead of %q", text, got, want)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -20,7 +21,7 @@ import (
 func (l *lowering) rewritten() string {
 	r := rewriter{l, []byte(l.text[l.begin:l.end])}
 	l.numbers = map[int]int{}
-	defining, marks := l.is(0, "CREATE|ALTER"), 0
+	defining, marks, upserts := l.is(0, "CREATE|ALTER"), 0, false
 	for i, t := range l.tokens {
 		own := l.source(i, i)
 		switch n, err := 0, error(nil); {
@@ -43,7 +44,8 @@ func (l *lowering) rewritten() string {
 			r.put(i, i, insensitiveCollation)
 		case defining && i == len(l.tokens)-1 && l.is(i-2, "WITH", "CHECK", "OPTION"):
 			r.put(i-2, i, "")
-		case t.depth == 0 && l.is(i, "ON", "DUPLICATE"):
+		case t.depth == 0 && !upserts && l.is(i, "ON", "DUPLICATE", "KEY"):
+			upserts = true
 			r.rowAlias(i - 1)
 		}
 	}
@@ -51,6 +53,32 @@ func (l *lowering) rewritten() string {
 		l.fail(pgerror.New(pgerror.Syntax, "a statement cannot mix ? and $1 parameters"))
 	}
 	return string(r.out)
+}
+
+// maxHintBytes limits the optimizer hints that the grammar sees in one statement. They only cause notices.
+const maxHintBytes = 4 << 10
+
+// withoutComments replaces the comments in a text with spaces, so that the grammar reads only the tokens that the guard
+// has counted. Its lexer would recurse for each comment, and take some of them for SQL.
+func (l *lowering) withoutComments(text string) string {
+	out, hints := []byte(text), 0
+	for s := (scanner{text: text, mode: l.mode}); s.position < len(text); {
+		from := s.position
+		between := text[from:s.next().begin]
+		comments := strings.Trim(between, spaces)
+		isHint := strings.HasPrefix(comments, "/*+") && strings.Index(comments, "*/") == len(comments)-2
+		if isHint && hints+len(comments) <= maxHintBytes {
+			hints += len(comments)
+		} else if comments != "" {
+			// A space would turn those signs into a comment.
+			l.refuseIf(strings.HasSuffix(text[:from], "--"), "a comment directly after two minus signs")
+			copy(out[from:], blanked(between))
+		}
+	}
+	if l.err != nil {
+		return ""
+	}
+	return string(out)
 }
 
 // insensitiveCollation is a collation that the grammar knows. Cairn treats all collations that end in _ci alike.
@@ -96,9 +124,10 @@ func (r rewriter) rowAlias(last int) {
 	if r.is(at, ")") {
 		for at--; at > 0 && r.tokens[at].depth > 0; at-- {
 			if !r.is(at, ",") {
-				alias.Columns = append([]string{r.identifier(at)}, alias.Columns...)
+				alias.Columns = append(alias.Columns, r.identifier(at))
 			}
 		}
+		slices.Reverse(alias.Columns)
 		at--
 	}
 	if r.is(at-1, "AS") {

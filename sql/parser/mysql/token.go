@@ -25,7 +25,7 @@ const (
 	text                // a string
 	quotedName
 	variable
-	symbol // one character
+	symbol // one character, or an unterminated comment
 )
 
 const spaces = " \t\r\n\f\v"
@@ -127,6 +127,8 @@ func (s *scanner) next() token {
 			s.skip(func(c byte) bool { return wordBytes[c] || c == '@' || c == '.' })
 		case (c == '#' || c == '-' || c == '/' || c == '*') && s.skipComment():
 			continue
+		case strings.HasPrefix(s.text[begin:], "/*"):
+			s.position = len(s.text)
 		default:
 			s.position++
 		}

@@ -324,17 +324,18 @@ func (b *binder) withCommonScale(a alternatives, x plan.Scalar) (plan.Scalar, er
 }
 
 // nullPropagatingExtremum makes GREATEST or LEAST return NULL if any argument is NULL, as in MySQL.
-func (b *binder) nullPropagatingExtremum(e *plan.Extremum) plan.Scalar {
-	nulls := make([]plan.Scalar, len(e.Arguments))
+func (b *binder) nullPropagatingExtremum(e *plan.Extremum) (plan.Scalar, error) {
+	shared, nulls := sharedOperands{b: b}, make([]plan.Scalar, len(e.Arguments))
 	for i, a := range e.Arguments {
-		nulls[i] = b.fold(&plan.IsNull{Argument: a})
+		e.Arguments[i] = shared.operand(a)
+		nulls[i] = b.fold(&plan.IsNull{Argument: e.Arguments[i]})
 	}
-	return b.fold(&plan.Case{
+	return shared.finish(b.fold(&plan.Case{
 		Whens: []plan.When{
 			{Condition: b.fold(&plan.Or{Arguments: nulls}), Result: &plan.Constant{Value: types.DNull, T: e.T}},
 		},
 		Else: e, T: e.T,
-	})
+	}), nil)
 }
 
 // convertArguments converts the arguments of a function call in MySQL mode, in place.

@@ -153,10 +153,14 @@ func (b *binder) extremum(s *scope, e *parser.MinMax) (plan.Scalar, error) {
 			"could not identify a comparison function for type %s", a.t.String())
 	}
 	out := &plan.Extremum{Arguments: a.list, Least: e.Least, T: a.t}
-	if e.LooseCoercion {
-		return b.withCommonScale(a, b.nullPropagatingExtremum(out))
+	if !e.LooseCoercion {
+		return out, nil
 	}
-	return out, nil
+	strict, err := b.nullPropagatingExtremum(out)
+	if err != nil {
+		return nil, err
+	}
+	return b.withCommonScale(a, strict)
 }
 
 // scalars binds a list of expressions, and also returns their positions.

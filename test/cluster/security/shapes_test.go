@@ -286,6 +286,9 @@ var mysqlShapes = []shape{
 	inMySQL(flat("FROM list", 200_000, "SELECT count(*) FROM %s", "t t#", ",")),
 	inMySQL(flat("statements", 200_000, "%s", "SELECT #", ";")),
 	inMySQL(flat("statements of PostgreSQL", 50_000, "%s", "SHOW work_mem", ";")),
+	inMySQL(flat("comments", 1_500_000, "SELECT %s 1", "/**/", "")),
+	inMySQL(flat("comment of TiDB", 7_000_000, "SELECT /*T! %s */ 1", "-", " ")),
+	inMySQL(nested("GREATEST", 100, "SELECT %s FROM t", "greatest(", "a", ", 1)")),
 	inMySQL(nested("parentheses", 1_000_000, "SELECT %s", "(", "1", ")")),
 }
 
