@@ -132,6 +132,7 @@ func TestGrammarSeesNoComments(t *testing.T) {
 		"1 /*T! + 2 */ '/**/'":  "1             '/**/'",
 		"/*!50000 1*/ # a\n--2": "         1       --2",
 		"SELECT /*+ a() */ 1":   "SELECT /*+ a() */ 1",
+		"SELECT /*T! 1":         "",
 		"1--/**/1":              "",
 	} {
 		if got := new(lowering).withoutComments(text); got != want {

@@ -65,6 +65,9 @@ func (l *lowering) withoutComments(text string) string {
 	for s := (scanner{text: text, mode: l.mode}); s.position < len(text); {
 		from := s.position
 		between := text[from:s.next().begin]
+		if strings.HasPrefix(text[from+len(between):], "/*") {
+			l.fail(pgerror.New(pgerror.Syntax, "unterminated /* comment"))
+		}
 		comments := strings.Trim(between, spaces)
 		isHint := strings.HasPrefix(comments, "/*+") && strings.Index(comments, "*/") == len(comments)-2
 		if isHint && hints+len(comments) <= maxHintBytes {

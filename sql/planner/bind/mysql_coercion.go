@@ -327,7 +327,10 @@ func (b *binder) withCommonScale(a alternatives, x plan.Scalar) (plan.Scalar, er
 func (b *binder) nullPropagatingExtremum(e *plan.Extremum) (plan.Scalar, error) {
 	shared, nulls := sharedOperands{b: b}, make([]plan.Scalar, len(e.Arguments))
 	for i, a := range e.Arguments {
-		e.Arguments[i] = shared.operand(a)
+		b.chargeCopy(a)
+		if plan.IsVolatile(a) { // Others are copied, so that the expression can match that of an index.
+			e.Arguments[i] = shared.operand(a)
+		}
 		nulls[i] = b.fold(&plan.IsNull{Argument: e.Arguments[i]})
 	}
 	return shared.finish(b.fold(&plan.Case{

@@ -68,13 +68,10 @@ func (u *relationUse) attach(r *relation) {
 }
 
 // read records that the statement reads the column, and returns its value. In a rule or an updatable view that is an
-// expression, which counts again for each reference, because the later stages treat it as a copy.
+// expression.
 func (c *relationColumn) read(b *binder) plan.Scalar {
 	if _, plain := c.value.(*plan.Variable); !plain {
-		plan.AnyScalar(c.value, func(plan.Scalar) bool {
-			b.Charge(plan.ScalarBytes)
-			return false
-		})
+		b.chargeCopy(c.value)
 	}
 	if c.use != nil {
 		c.use.read(c.id)

@@ -58,6 +58,14 @@ func (h *sharedOperands) value(x plan.Scalar) plan.Scalar {
 	return &plan.Variable{ID: id, T: x.Type()}
 }
 
+// chargeCopy accounts for another use of an expression, which the later stages treat as a copy.
+func (b *binder) chargeCopy(x plan.Scalar) {
+	plan.AnyScalar(x, func(plan.Scalar) bool {
+		b.Charge(plan.ScalarBytes)
+		return false
+	})
+}
+
 // mustCopy returns x unchanged, for a caller that will copy it instead of sharing it through a plan.Let. If x is larger
 // than maxRepeatedNodes, it records an error, which finish returns.
 func (h *sharedOperands) mustCopy(x plan.Scalar) plan.Scalar {

@@ -68,7 +68,7 @@ func TestStatementLimits(t *testing.T) {
 		{"doubling rules", 30, pgerror.OutOfMemory},
 		{"copied NULL", 100, pgerror.OutOfMemory},
 		{"comments", 100_000, pgerror.StatementTooComplex},
-		{"MySQL GREATEST", 40, ""},
+		{"MySQL GREATEST", 40, pgerror.OutOfMemory},
 		{"MySQL variables", 20, pgerror.OutOfMemory},
 	} {
 		t.Run(fmt.Sprint(c.shape, " ", c.size), func(t *testing.T) {
