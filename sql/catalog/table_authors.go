@@ -9,7 +9,7 @@ import (
 // dropped, after which it stands for any role.
 type Author struct {
 	Name string `json:"name"`
-	OID  uint32 `json:"oid,omitempty"`
+	OID  ID     `json:"oid,omitempty"`
 }
 
 // AuthorsOf returns the ordinary roles that may have written the expressions of a relation: the owners of the relation
@@ -29,7 +29,7 @@ func (x *Transaction) AuthorsOf(ctx context.Context, tables TableResolver, r Rel
 }
 
 func (x *Transaction) authorNamed(role string) Author {
-	return Author{Name: role, OID: uint32(x.named(nameKey{0, roleNames, role}))}
+	return Author{Name: role, OID: x.named(nameKey{0, roleNames, role})}
 }
 
 // RoleOf returns the name of an author, or "" if that no longer means the same role.
