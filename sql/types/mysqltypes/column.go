@@ -447,7 +447,7 @@ func (s *storing) string(c *call) types.Datum {
 func (s *storing) members(c *call) types.Datum {
 	number, known := uint64(0), false
 	if !c.class(0).IsNumber() {
-		number, known = s.numberOf(s.storage, c.text(0))
+		number, known = s.numberOf(c, s.storage, c.text(0))
 	}
 	if digits, whole := numberPrefix(c.text(0), true); !known && whole {
 		number, _ = strconv.ParseUint(digits, 10, 64)
@@ -468,14 +468,15 @@ func (s *storing) members(c *call) types.Datum {
 
 // numberOf returns the one-based index of an ENUM member, or the bit mask of a SET value. known is false if a name is
 // not a member.
-func (t *ColumnType) numberOf(storage *types.T, names string) (number uint64, known bool) {
+func (t *ColumnType) numberOf(c *call, storage *types.T, names string) (number uint64, known bool) {
 	place := func(name string) int {
 		if i := slices.Index(t.Members, name); i >= 0 {
 			return i
 		}
 		sought := types.String(strings.TrimRight(name, " "))
 		return slices.IndexFunc(t.Members, func(m string) bool {
-			return types.Compare(storage, types.String(m), sought) == 0
+			order, _ := c.ctx.Compare(storage, types.String(m), sought) // stops records its only error.
+			return c.stops() || order == 0
 		})
 	}
 	if t.Name == "enum" {
@@ -484,6 +485,9 @@ func (t *ColumnType) numberOf(storage *types.T, names string) (number uint64, kn
 	}
 	known = true
 	for name := range strings.SplitSeq(names, ",") {
+		if c.stops() {
+			break
+		}
 		if i := place(name); i >= 0 {
 			number |= 1 << i
 		} else {
@@ -504,7 +508,7 @@ func memberNumber(c *call) types.Datum {
 	for _, member := range c.values[2:] {
 		t.Members = append(t.Members, member.S)
 	}
-	number, _ := t.numberOf(c.types[0], c.text(0))
+	number, _ := t.numberOf(c, c.types[0], c.text(0))
 	return types.Int(int64(number))
 }
 
