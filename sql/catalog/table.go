@@ -122,6 +122,31 @@ type IndexColumn struct {
 	Collation string `json:"collation,omitempty"`
 	// Recollated is set if Column is computed, and is merely a column of the table with another collation.
 	Recollated bool `json:"recollated,omitempty"`
+	// LabelKeys is set if the keys have the order of ltree. Before version.Results they were the bytes of paths, in
+	// which hyphens sort differently, and such keys can only serve equality. It must not change while keys exist.
+	LabelKeys bool `json:"labelKeys,omitempty"`
+}
+
+// KeyType returns the type with which a column of an index or of the partition key is encoded.
+func (t *Table) KeyType(c IndexColumn) *types.T {
+	if c.LabelKeys {
+		return t.Columns[c.Column-1].Type.WithLabelKeys()
+	}
+	return t.Columns[c.Column-1].Type
+}
+
+// LosesOrder reports whether the keys of a column may have another order than its values.
+func (t *Table) LosesOrder(c IndexColumn) bool {
+	return !c.LabelKeys && t.Column(c.Column).Type.HasLtree()
+}
+
+// WithKeysOf returns a copy of key columns with the encoding that new keys have at a cluster version.
+func (t *Table) WithKeysOf(v version.Version, columns ...IndexColumn) []IndexColumn {
+	columns = slices.Clone(columns)
+	for i, c := range columns {
+		columns[i].LabelKeys = v >= version.Results && t.Column(c.Column).Type.HasLtree()
+	}
+	return columns
 }
 
 // ExtensionClass identifies an operator class of an extension.

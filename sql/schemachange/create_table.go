@@ -437,6 +437,7 @@ func (c *tableChange) assignIDs(ctx context.Context, ix *catalog.Index) (err err
 		ix.Recorded = ix.Recorded || !plan.IsReproducible(b.scalar)
 	}
 	ix.ID, ix.Built = c.table.NextIndex, c.env.tx.db.Version()
+	ix.Columns = c.table.WithKeysOf(ix.Built, ix.Columns...)
 	c.table.NextIndex++
 	if ix.OID, err = c.env.catalog.NewID(ctx); err != nil {
 		return err

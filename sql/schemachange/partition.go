@@ -66,7 +66,7 @@ func (c *tableChange) setPartitionKey(ctx context.Context, s *parser.CreateTable
 func (c *tableChange) partitionKeyColumn(
 	ctx context.Context, e parser.IndexElement, column *catalog.Column,
 ) (catalog.IndexColumn, error) {
-	k := catalog.IndexColumn{Column: column.ID}
+	k := c.table.WithKeysOf(c.env.tx.db.Version(), catalog.IndexColumn{Column: column.ID})[0]
 	collation := column.Type.Collation
 	if t, _ := c.env.collated(ctx, column.Type, e.Collation); t != nil && t.Collation != collation {
 		k.Collation, collation = t.Collation.String(), t.Collation

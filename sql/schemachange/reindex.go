@@ -275,6 +275,7 @@ func (env *Env) rebuildLocked(ctx context.Context, table, oid catalog.ID) (strin
 	}
 	old := ix.ID
 	ix.ID, ix.Built = t.NextIndex, env.tx.db.Version()
+	ix.Columns = t.WithKeysOf(ix.Built, ix.Columns...)
 	t.NextIndex++
 	if err := env.buildLocked(ctx, t, ix); err != nil {
 		return "", err
@@ -323,6 +324,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 			added = withoutIdentity(*ix)
 			added.ID, added.State = t.NextIndex, catalog.DeleteOnly
 			added.Centroids, added.Built = trained.Centroids, env.tx.db.Version()
+			added.Columns = t.WithKeysOf(added.Built, added.Columns...)
 			t.NextIndex++
 			if added.Name, err = env.newNamer(t.Schema).relation(ctx, ix.Name, "", "ccnew", false); err != nil {
 				return err
@@ -359,6 +361,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 			*built = withoutIdentity(old)
 			built.OID, built.Name, built.State = added.OID, added.Name, catalog.WriteOnly
 			ix.ID, ix.Centroids, ix.Built = added.ID, added.Centroids, added.Built
+			ix.Columns = t.WithKeysOf(ix.Built, ix.Columns...)
 			if built.Job, err = env.cleanup.holdRetirement(ctx, x, undoOf(t, old.ID)); err != nil {
 				return err
 			}

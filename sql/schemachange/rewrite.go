@@ -21,7 +21,7 @@ func (env *Env) assignNewIndexIDs(ctx context.Context, t *catalog.Table, r *rese
 	old.addLargeValues(t.ID, t.Primary.ID)
 	take := func(ix *catalog.Index) {
 		old.addIndex(t, ix.ID)
-		ix.ID = next
+		ix.ID, ix.Columns = next, t.WithKeysOf(env.tx.db.Version(), ix.Columns...)
 		next++
 	}
 	moved := map[catalog.IndexID]catalog.IndexID{}

@@ -1,6 +1,8 @@
 package types
 
 import (
+	"slices"
+
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/extension/cube"
 	"github.com/cairndb/cairn/sql/types/extension/hstore"
@@ -27,6 +29,26 @@ var (
 	QueryInt  = builtin(QueryIntOID, BytesFamily)
 	Cube      = keyedType(CubeOID, cube.SortKey)
 )
+
+// HasLtree reports whether t is ltree or is built from it. t may be nil.
+func (t *T) HasLtree() bool {
+	return t != nil && (t.OID == LtreeOID || t.Elem.HasLtree() || t.Subtype.HasLtree() ||
+		slices.ContainsFunc(t.Fields, func(f Field) bool { return f.Type.HasLtree() }))
+}
+
+// WithLabelKeys returns t with LabelKeys set in each part that has an ltree.
+func (t *T) WithLabelKeys() *T {
+	if !t.HasLtree() {
+		return t
+	}
+	u := *t
+	u.LabelKeys, u.Elem, u.Subtype = true, t.Elem.WithLabelKeys(), t.Subtype.WithLabelKeys()
+	u.Fields = slices.Clone(t.Fields)
+	for i, f := range t.Fields {
+		u.Fields[i].Type = f.Type.WithLabelKeys()
+	}
+	return &u
+}
 
 // parseMemberType is the input function of the types in this file.
 func parseMemberType(t *T, text string) (Datum, error) {

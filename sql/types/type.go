@@ -72,6 +72,8 @@ type T struct {
 	// it comes from a COLLATE clause in the expression rather than from a column.
 	Collation         *Collation
 	ExplicitCollation bool
+	// LabelKeys is set if an ltree is encoded in keys as ltree.Key. See catalog.IndexColumn.LabelKeys.
+	LabelKeys bool
 }
 
 // Field is a column of a composite type.

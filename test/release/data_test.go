@@ -104,8 +104,8 @@ func TestReleasedData(t *testing.T) {
 // stored one, which reveals a change of a key's encoding, a collation, a hash function or a stemmer.
 func verify(t *testing.T, n *cluster.Node, dir string) {
 	compare(t, psql(t, n, "--file="+dir+"/queries.sql"), read(t, dir+"/results.txt"))
-	const rebuilt, computed = "rebuilt an index of an earlier release", 4
-	wait.Until(t, "the indexes with expressions or trigrams to be rebuilt", func() bool {
+	const rebuilt, computed = "rebuilt an index of an earlier release", 6
+	wait.Until(t, "the indexes with expressions, trigrams or ltree to be rebuilt", func() bool {
 		return strings.Count(n.Log(), rebuilt) >= computed
 	})
 	run(t, cluster.Binary(t), "check", "--quiet", "--url="+n.URL()+"&dbname=shop")

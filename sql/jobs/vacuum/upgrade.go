@@ -18,7 +18,8 @@ import (
 // which functions they call, because a list of the changed ones could be incomplete.
 func outdatedIndexes(t *catalog.Table) []*catalog.Index {
 	return slices.DeleteFunc(t.PublicIndexes(), func(ix *catalog.Index) bool {
-		return ix.Built >= version.Results || t.IsPartitioned() || !access.ComputesEntries(t, ix)
+		isStale := ix.Built < version.Results && access.ComputesEntries(t, ix)
+		return t.IsPartitioned() || (!isStale && !slices.ContainsFunc(ix.Columns, t.LosesOrder))
 	})
 }
 

@@ -74,6 +74,9 @@ func (o *optimizer) pathFor(
 			}
 			continue
 		}
+		if scan.Table.LosesOrder(key) {
+			break
+		}
 		if o.addRange(spans, constraints, id, p.used) || addNotNull(scan.Table, key.Column, spans, seen, id, p.used) {
 			p.columns++
 		}
@@ -241,7 +244,7 @@ func (o *optimizer) indexOrder(scan *plan.Scan, ix *catalog.Index, reverse bool)
 	var keys []plan.OrderKey
 	add := func(c catalog.IndexColumn) bool {
 		id := plan.FindColumn(scan.Columns, c.Column)
-		if id == 0 {
+		if id == 0 || scan.Table.LosesOrder(c) {
 			return false
 		}
 		keys = append(keys, plan.OrderKey{

@@ -112,7 +112,7 @@ func (o *optimizer) addIndexIntersection(c *candidates, g *group, scan *plan.Sca
 			}
 		}
 	}
-	if len(all) < 2 {
+	if len(all) < 2 || slices.ContainsFunc(scan.Table.Primary.Columns, scan.Table.LosesOrder) {
 		return
 	}
 	slices.SortStableFunc(all, func(a, b found) int { return int(math.Copysign(1, a.rows-b.rows)) })

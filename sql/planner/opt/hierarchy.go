@@ -179,7 +179,8 @@ func (o *optimizer) addAppends(c *candidates, g *group, scan *plan.Scan) {
 // followsBounds reports whether sorted partitions yield rows in an order if they are read in the order of their bounds.
 func followsBounds(scan *plan.Scan, order []plan.OrderKey) bool {
 	p := scan.Table.Partitioning
-	if p == nil || p.Strategy != catalog.ByRange || p.Default != 0 {
+	if p == nil || p.Strategy != catalog.ByRange || p.Default != 0 ||
+		slices.ContainsFunc(p.Key, scan.Table.LosesOrder) {
 		return false
 	}
 	for i, k := range order[:min(len(order), len(p.Key))] {

@@ -174,7 +174,7 @@ func (c *Class) codecFor(t *types.T) codec {
 	case "hstore":
 		return hstoreCodec{}
 	case "ltree", "_ltree":
-		return treeCodec{array: c.Input == "_ltree"}
+		return treeCodec{array: c.Input == "_ltree", labelKeys: t.LabelKeys}
 	case "cube":
 		return cubeCodec{&boxSearch{}}
 	case "geometry":

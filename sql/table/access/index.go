@@ -42,7 +42,7 @@ func NewIndex(t *catalog.Table, ix *catalog.Index) *Index {
 	}
 	x.primary = rowenc.NewLayout(t, &t.Primary)
 	for i, key := range ix.Columns {
-		class, columnType := ClassOf(t, ix, i), t.Columns[key.Column-1].Type
+		class, columnType := ClassOf(t, ix, i), t.KeyType(key)
 		if class == nil || !class.Accepts(columnType) {
 			x.err = pgerror.Newf(pgerror.DataCorrupted, "index %q has no operator class for column %d", ix.Name, i+1)
 			return x

@@ -45,16 +45,19 @@ func (c hstoreCodec) query(ctx *types.Context, operator string, _ *types.T, v ty
 
 // treeCodec serves ltree and ltree[]. A path has one term for itself, which the terms of its descendants begin with,
 // and one for each of its labels.
-type treeCodec struct{ array bool }
+type treeCodec struct{ array, labelKeys bool }
 
 const (
 	labelTermPrefix = "l"
 	pathTermPrefix  = "p"
 )
 
-func pathTerm(path string) string {
+func (c treeCodec) pathTerm(path string) string {
 	if path == "" {
 		return pathTermPrefix
+	}
+	if c.labelKeys {
+		path = ltree.Key(path)
 	}
 	return pathTermPrefix + path + "."
 }
@@ -69,7 +72,7 @@ func eachValue(v types.Datum, array bool) []types.Datum {
 
 func (c treeCodec) addTerms(_ *types.Context, terms *termList, v types.Datum) error {
 	for _, path := range eachValue(v, c.array) {
-		terms.add(pathTerm(path.S))
+		terms.add(c.pathTerm(path.S))
 		for _, label := range ltree.Labels(path.S) {
 			terms.add(labelTermPrefix + label)
 		}
@@ -90,9 +93,9 @@ func (c treeCodec) supports(operator string, operand *types.T) bool {
 func (c treeCodec) query(_ *types.Context, operator string, operand *types.T, v types.Datum) (Query, error) {
 	switch operator {
 	case "<@":
-		return anyOf(prefixSpan(pathTerm(v.S))), nil
+		return anyOf(prefixSpan(c.pathTerm(v.S))), nil
 	case "@>":
-		term := pathTerm(v.S)
+		term := c.pathTerm(v.S)
 		spans := []Span{termSpan(pathTermPrefix), termSpan(term)}
 		for i := range min(len(term), maxTermBytes) {
 			if term[i] == '.' {
@@ -110,11 +113,14 @@ func (c treeCodec) query(_ *types.Context, operator string, operand *types.T, v 
 			if err != nil {
 				return nothing, err
 			}
-			parts = append(parts, patternQuery(pattern))
+			parts = append(parts, c.patternQuery(pattern))
 		}
 		return Unite(parts...), nil
 	}
-	q := compareTerms(operator, pathTerm(v.S))
+	if operator != "=" && !c.labelKeys {
+		return anyOf(prefixSpan(pathTermPrefix)), nil
+	}
+	q := compareTerms(operator, c.pathTerm(v.S))
 	for i := range q.Spans {
 		q.Spans[i].start = max(q.Spans[i].start, pathTermPrefix)
 	}
@@ -133,7 +139,7 @@ func labelQuery(w ltree.Word) Query {
 
 // patternQuery returns the query for the paths that begin with the fixed labels at the start of a pattern, and have
 // the other labels that it requires.
-func patternQuery(p ltree.Pattern) Query {
+func (c treeCodec) patternQuery(p ltree.Pattern) Query {
 	var start []string
 	for ; len(p) > 0 && p[0].Low == 1 && p[0].High == 1 && !p[0].Negated && len(p[0].Words) == 1 &&
 		p[0].Words[0] == (ltree.Word{Text: p[0].Words[0].Text}); p = p[1:] {
@@ -141,7 +147,7 @@ func patternQuery(p ltree.Pattern) Query {
 	}
 	var parts []Query
 	if len(start) > 0 {
-		parts = append(parts, anyOf(prefixSpan(pathTerm(strings.Join(start, ".")))))
+		parts = append(parts, anyOf(prefixSpan(c.pathTerm(strings.Join(start, ".")))))
 	}
 	for _, item := range p {
 		if item.Low == 0 || item.Negated || len(item.Words) == 0 || len(parts) == maxIntersected {

@@ -83,6 +83,9 @@ func slotsIn(t *catalog.Table, s Span) (first, end int, gaps bool, err error) {
 		i, err := findSlot(nil, t, s.Equal)
 		return max(i, 0), i + 1, i < 0, err
 	}
+	if slices.ContainsFunc(p.Key, t.LosesOrder) {
+		s.Low, s.High = nil, nil
+	}
 	if p.Strategy == catalog.ByHash || len(s.Equal) == 0 && s.Low == nil && s.High == nil {
 		return 0, len(p.Slots), true, nil
 	}

@@ -22,7 +22,7 @@ func KeyType(t *catalog.Table, i int) *types.T { return t.Column(t.Partitioning.
 func encode(t *catalog.Table, values []types.Datum) (key []byte, err error) {
 	key = append(make([]byte, 0, 32), keyPrefix)
 	for i, d := range values {
-		if key, err = rowenc.AppendKey(key, KeyType(t, i), d, false); err != nil {
+		if key, err = rowenc.AppendKey(key, t.KeyType(t.Partitioning.Key[i]), d, false); err != nil {
 			return nil, err
 		}
 	}

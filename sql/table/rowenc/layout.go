@@ -126,7 +126,7 @@ func NewLayout(t *catalog.Table, ix *catalog.Index) *Layout {
 
 func newKeyColumn(t *catalog.Table, c catalog.IndexColumn) keyColumn {
 	return keyColumn{
-		ordinal: int(c.Column) - 1, column: c.Column, typ: t.Columns[c.Column-1].Type, descending: c.Descending,
+		ordinal: int(c.Column) - 1, column: c.Column, typ: t.KeyType(c), descending: c.Descending,
 		nullsFirst: c.NullsFirst,
 	}
 }

@@ -58,7 +58,7 @@ func slotTID(slot int64) types.Datum {
 func (l *Layout) TID(row []types.Datum) (types.Datum, error) {
 	ts, key := make([]*types.T, len(l.key)), make([]types.Datum, len(l.key))
 	for i, c := range l.key {
-		ts[i], key[i] = c.typ, row[c.ordinal]
+		ts[i], key[i] = l.Table.Columns[c.ordinal].Type, row[c.ordinal]
 	}
 	return TID(ts, key)
 }

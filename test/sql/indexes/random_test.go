@@ -101,8 +101,8 @@ const (
 	randomNetwork = `pick(format('10.%s.%s.%s/%s', n(2), 128 * n(2), n(4), 6 + n(27)), format('::%s/%s', n(9),
 		120 + n(9)),
 		'255.255.255.255/' || n(33))::inet`
-	randomPath = `(SELECT coalesce(string_agg(pick('a', 'ab', 'a_b', 'B'), '.'), '') FROM generate_series(g * 0 + 1,
-		n(4)))`
+	randomPath = `(SELECT coalesce(string_agg(pick('a', 'ab', 'a_b', 'a-b', 'B'), '.'), '')
+		FROM generate_series(g * 0 + 1, n(4)))`
 	treePattern = `{pick('a', '*', 'ab.B', 'a|B', '!a', 'a*', 'b@') || pick('', '.*', '.*.B', '.a%.*',
 		'.B{0,2}.a')}::lquery`
 	treeSearch   = `{pick('a', 'a & B', 'ab | B', '!a & B', 'a*', 'b@', 'b%')}::ltxtquery`

@@ -46,7 +46,7 @@ var OrderedTypes = []SampleType{
 	{"name", "i::text", "|a|A|a "},
 	{`"char"`, "chr(65 + i % 50)", `|a|A|\377`},
 	{"citext", "'k' || i", "a|A|b|B|K1|"},
-	{"ltree", "'top.n' || i", "|top|top.a|top.a.b|top.a_b|top0|Top"},
+	{"ltree", "'top.n' || i", "|top|top.a|top.a.b|top.a_b|top-a|top.a-b|top0|Top"},
 	{"cube", "cube(ARRAY[i, -i])", "(0,0)|(-0,0)|(1,2),(0,0)|(0,0),(1,2)|(-1,5)|(inf,1)"},
 	{"bytea", "int4send(i)", `|\x00|\x0000|\x00ff|\xff|\x01`},
 	{"bit(3)", "i", "000|001|100|111"},

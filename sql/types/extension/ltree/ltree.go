@@ -2,13 +2,14 @@
 // patterns for them (lquery), and Boolean searches for labels (ltxtquery).
 //
 // A datum of each type holds its canonical text in Datum.S. Labels splits a path, and ParsePattern and ParseSearch
-// return the parts of the other two. The dot sorts before all characters of labels, so the order of paths is that of
-// their bytes, and the descendants of a path p directly follow it: they are the paths with the prefix p + ".".
+// return the parts of the other two. Paths are ordered label by label, so the descendants of a path directly follow
+// it. That is not the order of their bytes, because the hyphen precedes the dot in ASCII.
 //
 // Parsed values are immutable and safe for concurrent use. Errors are *pgerror.Error.
 package ltree
 
 import (
+	"cmp"
 	"strings"
 	"unicode/utf8"
 
@@ -22,6 +23,29 @@ const (
 	// maxLabel is the largest number of characters in a label.
 	maxLabel = 1000
 )
+
+// Key returns bytes that have the order of paths. It replaces the hyphen by the character between the dot and the
+// digits.
+func Key(path string) string { return strings.ReplaceAll(path, "-", "/") }
+
+// FromKey is the inverse of Key.
+func FromKey(key string) string { return strings.ReplaceAll(key, "/", "-") }
+
+// Compare returns -1, 0 or 1 as the path a sorts before, like or after b.
+func Compare(a, b string) int {
+	for i := range min(len(a), len(b)) {
+		switch {
+		case a[i] == b[i]:
+		case a[i] == '.':
+			return -1
+		case b[i] == '.':
+			return 1
+		default:
+			return cmp.Compare(a[i], b[i])
+		}
+	}
+	return cmp.Compare(len(a), len(b))
+}
 
 // Labels returns the labels of a path. The empty path has none.
 func Labels(path string) []string {
