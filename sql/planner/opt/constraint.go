@@ -201,7 +201,9 @@ func (o *optimizer) convertToKeyType(value plan.Scalar, t *types.T) (plan.Scalar
 	switch {
 	case from.OID == t.OID:
 		return value, true
-	case plan.IsText(from) && plan.IsText(t), from.IsProductNumber() && t.IsProductNumber():
+	case from.IsProductNumber() && t.IsProductNumber(): // They have the same keys, whereas a cast could fail.
+		return value, true
+	case plan.IsText(from) && plan.IsText(t):
 		return o.relabel(value, plain), true
 	case t.OID == types.OIDTypeOID && from.Family == types.IntFamily && isRegType(from), isRegType(t) &&
 		from.OID == types.OIDTypeOID:
