@@ -1,6 +1,7 @@
 package functions
 
 import (
+	"math"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/types"
@@ -30,7 +31,11 @@ func defineDistances(d definitions) {
 			if types.Compare(t, a[0], a[1]) < 0 {
 				a = []types.Datum{a[1], a[0]}
 			}
-			return subtract(ctx, a)
+			distance, err := subtract(ctx, a)
+			if t.Family == types.FloatFamily { // -0 equals 0, but their difference is -0.
+				distance = types.Float(math.Abs(distance.Float()))
+			}
+			return distance, err
 		})
 	}
 }

@@ -1,6 +1,7 @@
 package functions
 
 import (
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/extension/fuzzy"
 )
@@ -18,6 +19,10 @@ func defineFuzzyMatching(d definitions) {
 		d.scalar("levenshtein(text,text"+costs+")", distance)
 		d.scalar("levenshtein_less_equal(text,text"+costs+",int4)",
 			func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+				if costs != "" && min(a[2].I, a[3].I, a[4].I) < 0 && a[5].I >= 0 {
+					return types.DNull, pgerror.New(pgerror.InvalidParameterValue, "a bounded distance needs costs of at least 0").
+						WithHint("Use levenshtein instead.")
+				}
 				n, err := distance(ctx, a)
 				if bound := a[len(a)-1].I; bound >= 0 && a[0].S != "" && a[1].S != "" {
 					n.I = min(n.I, bound+1)

@@ -238,7 +238,7 @@ type vectorMean struct {
 // addToMean adds the sums of the elements of some rows.
 func addToMean[F float32 | float64](m *vectorMean, rows float64, sums []F) error {
 	if len(m.sums) == 0 {
-		m.sums = make([]float64, len(sums))
+		m.sums = slices.Repeat([]float64{math.Copysign(0, -1)}, len(sums)) // Adding to -0 preserves the sign of a zero.
 	}
 	if err := pgvector.ExpectDimensions(len(m.sums), len(sums)); err != nil {
 		return err
@@ -269,7 +269,10 @@ func (m *vectorMean) addStates(function string, states []types.Datum) error {
 		if len(a.Dims) != 1 || slices.ContainsFunc(a.Elems, func(e types.Datum) bool { return e.Null }) {
 			return pgerror.Newf(pgerror.InvalidParameterValue, "%s: expected state array", function)
 		}
-		if len(a.Elems) == 1 && a.Elems[0].Float() == 0 {
+		if (len(a.Elems) == 1) != (a.Elems[0].Float() == 0) {
+			return pgerror.Newf(pgerror.InvalidParameterValue, "%s: expected state array", function)
+		}
+		if len(a.Elems) == 1 {
 			continue
 		}
 		if err := addToMean(m, a.Elems[0].Float(), coordinatesOf(a.Elems[1:])); err != nil {

@@ -25,7 +25,7 @@ const maxHeight = 10000
 type Syntax[T fmt.Stringer] struct {
 	// Operand reads an operand from the front of a text, and returns the rest.
 	Operand func(text string) (operand T, rest string, err error)
-	// Space has the characters that may surround tokens.
+	// Space has the characters that may precede an operand. Only blanks may follow one.
 	Space string
 }
 
@@ -49,7 +49,7 @@ type parser[T fmt.Stringer] struct {
 }
 
 func (p *parser[T]) accept(c byte) bool {
-	if p.text = strings.TrimLeft(p.text, p.Space); p.text == "" || p.text[0] != c {
+	if p.text = strings.TrimLeft(p.text, " "); p.text == "" || p.text[0] != c {
 		return false
 	}
 	p.text = p.text[1:]
@@ -90,6 +90,7 @@ func (p *parser[T]) primary() (n *Node[T], err error) {
 		return nil, tooDeep()
 	}
 	defer func() { p.depth-- }()
+	p.text = strings.TrimLeft(p.text, p.Space)
 	switch {
 	case p.accept('!'):
 		if n, err = p.primary(); err != nil {

@@ -70,7 +70,7 @@ type reader struct {
 }
 
 func (r *reader) advance() {
-	r.rest = strings.TrimLeft(r.rest, " \t\n\r\f")
+	r.rest = strings.TrimLeft(r.rest, " \t\n\r\f\v")
 	r.token = number.FindString(r.rest)
 	if r.isNumber = r.token != ""; !r.isNumber {
 		_, size := utf8.DecodeRuneInString(r.rest)

@@ -55,7 +55,7 @@ type reader struct {
 	at   int
 }
 
-func isSpace(c byte) bool { return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f' }
+func isSpace(c byte) bool { return c == ' ' || (c >= '\t' && c <= '\r') }
 
 func (r *reader) skipSpace() {
 	for r.at < len(r.text) && isSpace(r.text[r.at]) {

@@ -108,6 +108,17 @@ func expand(body string) (notation Kind, digits, check string) {
 	return notation, digits, checkModulo10(digits)
 }
 
+// endsWell reports whether a check digit suits the body of a number, and is followed by no separator where PostgreSQL
+// recognizes the notation by the end of the text.
+func endsWell(text, body, check string) bool {
+	text = strings.TrimSuffix(text, "!")
+	if (check == "X" && len(body) > 9) || strings.Contains(text, "!") {
+		return false
+	}
+	isRecognized := body[0] == 'M' || len(body) == 7 || len(body) == 12
+	return strings.TrimRight(text, "- ") == text || (isRecognized && check != "X" && check != "?")
+}
+
 // Parse reads a number in its long or short notation. "?" stands for the right check digit. A wrong one is corrected
 // if "!" follows it or weak returns true. The errors are 22003 for too many digits, and otherwise 22P02.
 func (k Kind) Parse(text string, weak func() bool) (Number, error) {
@@ -116,7 +127,7 @@ func (k Kind) Parse(text string, weak func() bool) (Number, error) {
 	switch {
 	case tooLong.MatchString(compact):
 		return 0, pgerror.Newf(pgerror.NumericValueOutOfRange, "value \"%s\" is out of range for %s type", text, k)
-	case parts == nil || parts[2] == "X" && len(parts[1]) > 9:
+	case parts == nil || !endsWell(text, parts[1], parts[2]):
 		return 0, pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid input syntax for %s number: \"%s\"", k, text)
 	}
 	actual, digits, check := expand(parts[1])
