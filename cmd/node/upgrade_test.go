@@ -131,3 +131,43 @@ func TestUpgradeWaitsForAll(t *testing.T) {
 		}
 	}
 }
+
+// TestLtreeKeysAcrossUpgrade checks that the keys of both encodings give the order of labels.
+func TestLtreeKeysAcrossUpgrade(t *testing.T) {
+	tier.Integration(t)
+	config := demoConfig(slog.New(slog.DiscardHandler))
+	config.SingleNode = true
+	for _, step := range []struct {
+		version version.Version
+		sql     string
+	}{
+		{version.Results - 1, `CREATE EXTENSION ltree; ALTER DATABASE postgres SET enable_seqscan = off;
+			CREATE TABLE t (p ltree PRIMARY KEY, a ltree[], g ltree) PARTITION BY RANGE (p);
+			CREATE TABLE low PARTITION OF t FOR VALUES FROM (MINVALUE) TO ('a.a');
+			CREATE TABLE high PARTITION OF t FOR VALUES FROM ('a.a') TO (MAXVALUE);
+			CREATE INDEX ON t (a); CREATE INDEX ON t USING gist (g);
+			INSERT INTO t SELECT p, ARRAY[p], p FROM unnest('{a,a.0,a.b,a-b,a0}'::ltree[]) p`},
+		{version.This.Own, "REINDEX TABLE low"},
+		{version.This.Own, "ALTER TABLE t ADD rewritten float DEFAULT random()"},
+	} {
+		config.Binary = version.Binary{Own: step.version, Oldest: version.This.Oldest}
+		n, err := Start(t.Context(), config)
+		if err != nil {
+			t.Fatal(err)
+		}
+		wait.Until(t, "end of the upgrade", func() bool { return n.version.Version() == step.version })
+		execute(t, n, step.sql)
+		for clauses, want := range map[string]string{
+			"ORDER BY p": "a,a.0,a.b,a-b,a0", "WHERE p = 'a-b'": "a-b", "WHERE g <@ 'a-b'": "a-b",
+			"WHERE p > 'a.b' ORDER BY p": "a-b,a0", "WHERE a > '{a.b}' ORDER BY a": "a-b,a0",
+			"WHERE g > 'a.b' ORDER BY g": "a-b,a0",
+		} {
+			if query(t, n, "SELECT (ARRAY(SELECT p FROM t "+clauses+") = '{"+want+"}')::int") != 1 {
+				t.Errorf("after %.20q, %s does not return %s", step.sql, clauses, want)
+			}
+		}
+		if err := n.Stop(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

@@ -202,7 +202,8 @@ var allowed = map[string][]string{
 	"sql/table/largeobject": {"sql/catalog", "txn"},
 	"sql/table/partition":   {"sql/catalog", "sql/pgerror", "sql/table/rowenc", "sql/types/..."},
 	"sql/table/rowenc": {
-		"sql/catalog", "sql/pgerror", "sql/types", "sql/types/sortkey", "sql/types/vector", "txn",
+		"sql/catalog", "sql/pgerror", "sql/types", "sql/types/extension/ltree", "sql/types/sortkey",
+		"sql/types/vector", "txn",
 	},
 	"sql/types/...": {
 		"sql/pgerror", "sql/types", "sql/types/charset", "sql/types/extension/...", "sql/types/geometry",
