@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"log/slog"
 	"sync/atomic"
 	"time"
 
@@ -40,7 +41,10 @@ var _ Transaction = (*txn.Txn)(nil)
 
 // Env is the environment of one execution of a plan. It must not change while the Query runs.
 type Env struct {
-	Txn Transaction
+	// Logger, which may be nil, also gets the warnings about work that stays committed if the statement fails.
+	Logger       *slog.Logger
+	warnedOfJump bool
+	Txn          Transaction
 	// Types is the evaluation context of functions. Its Ctx is that of the execution.
 	Types *types.Context
 	// Resolver looks up the tables at the other end of foreign keys, and supplies the contents of virtual tables.

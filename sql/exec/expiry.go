@@ -3,11 +3,14 @@ package exec
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"slices"
+	"time"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
@@ -139,6 +142,47 @@ func (x *expiredRows) includes(row []types.Datum) bool {
 	return x != nil && x.expiry.Expired(row[x.expiry.Column-1], x.rt.env.Types.ExpiryTime)
 }
 
+// includesForGood is like includes, but returns false if the row has expired only because of a recent jump of the
+// clock.
+func (x *expiredRows) includesForGood(row []types.Datum) bool {
+	return x.includes(row) && x.expiry.Expired(row[x.expiry.Column-1], SettledExpiryTime(x.rt.env.Types))
+}
+
+// JumpProbation is how long the cluster must run after a jump of its clocks before it relies on that jump to discard
+// rows.
+const JumpProbation = time.Hour
+
+// SettledExpiryTime returns c.ExpiryTime without the jumps of the clock within JumpProbation.
+func SettledExpiryTime(c *types.Context) int64 {
+	if c.Clock == nil {
+		return c.ExpiryTime
+	}
+	return min(c.ExpiryTime, types.TimestampOf(c.Clock.Calendar().SettledTime(c.Clock.Now(), JumpProbation)))
+}
+
+// beforeUnsettledDeletion is called for a row that a statement must delete although it may not have expired for good.
+// The statement cannot be refused instead, because each restart of a single node looks like a jump.
+func (x *expiredRows) beforeUnsettledDeletion(row []types.Datum) error {
+	env := x.rt.env
+	if !x.expiry.Expired(row[x.expiry.Column-1], types.TimestampOf(env.Types.Clock.TimeOfDay())) {
+		return pgerror.New(pgerror.SerializationFailure, "the clock has been set back since the transaction began")
+	}
+	if env.warnedOfJump {
+		return nil
+	}
+	env.warnedOfJump = true
+	skipped := time.Duration(env.Types.ExpiryTime-SettledExpiryTime(env.Types)) * time.Microsecond
+	message := fmt.Sprintf("expired rows of table %q are deleted, and the clock has skipped %s; "+
+		"if the clock is wrong, correct it and use cairn.flashback", x.table.Name, skipped.Round(time.Second))
+	if session := env.Types.Session(); session != nil {
+		session.Notice("WARNING", pgerror.Warning, message)
+	}
+	if env.Logger != nil {
+		env.Logger.Warn(message)
+	}
+	return nil
+}
+
 // isExpired is includes for an entry of the primary index. It returns false if value is nil.
 func (x *expiredRows) isExpired(key, value []byte) (bool, error) {
 	if value == nil {
@@ -229,6 +273,11 @@ func (d *expiredDeleter) deleteIfExpired(ctx context.Context, key, value []byte)
 	}
 	if !d.includes(d.row) {
 		return nil
+	}
+	if !d.includesForGood(d.row) {
+		if err := d.beforeUnsettledDeletion(d.row); err != nil {
+			return err
+		}
 	}
 	// The index expressions get a row that the current user may never have been allowed to see.
 	if roles := d.rt.env.Roles; roles != nil && len(d.table.ComputedColumns()) > 0 {

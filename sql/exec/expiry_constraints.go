@@ -192,9 +192,12 @@ func (k *keyChecks) deleteExpiredReferences(ctx context.Context, l *keyList) err
 			return err
 		}
 		var expired [][]byte
-		err = r.findReferencing(ctx, l.keys, kvpb.LockNone, func(_ int, row []types.Datum) error {
+		err = r.findReferencing(ctx, l.keys, kvpb.LockNone, func(i int, row []types.Datum) error {
 			if !x.includes(row) {
 				return nil
+			}
+			if l.keepsReferencingRows(i) && !x.includesForGood(row) {
+				return errUnsettledReference(x.table)
 			}
 			key, err := x.locker.primary.AppendKey(nil, row)
 			if expired = append(expired, key); err != nil || len(expired) < expiredPageRows {
@@ -210,6 +213,23 @@ func (k *keyChecks) deleteExpiredReferences(ctx context.Context, l *keyList) err
 		k.rt.step()
 		return err
 	})
+}
+
+// keepsReferencingRows reports whether the action for a removed key changes the rows that reference it.
+func (l *keyList) keepsReferencingRows(key int) bool {
+	isUpdate, action := l.replacements[key] != nil, l.fk.OnDelete
+	if isUpdate {
+		action = l.fk.OnUpdate
+	}
+	return action == catalog.SetNull || action == catalog.SetDefault || (isUpdate && action == catalog.Cascade)
+}
+
+// errUnsettledReference is the error for a row that an action cannot change, because it is hidden, and must not delete,
+// because it may come back.
+func errUnsettledReference(t *catalog.Table) error {
+	return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+		"the key is referenced by a row of table %q that has expired in a recent jump of the clock", t.Name).
+		WithHint("Correct the clock if it is wrong. Otherwise try again an hour after the jump or the restart.")
 }
 
 // lockTableAndDelete is delete for a table that the statement may have locked only for reading.

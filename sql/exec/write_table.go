@@ -370,9 +370,9 @@ func (w *tableWriter) identifyWriter(ctx context.Context) error {
 	return err
 }
 
-// insert writes a new row, unless it has expired already.
+// insert writes a new row, unless it has expired for good.
 func (w *tableWriter) insert(ctx context.Context, row []types.Datum) error {
-	if w.expired.includes(row) {
+	if w.expired.includesForGood(row) {
 		return nil
 	}
 	w.changes.Inserted++
@@ -492,9 +492,9 @@ func (w *tableWriter) requireStored(stored []byte) error {
 	return nil
 }
 
-// update replaces a row, or deletes it if the new version has expired already.
+// update replaces a row, or deletes it if the new version has expired for good.
 func (w *tableWriter) update(ctx context.Context, stored []byte, old, row []types.Datum) error {
-	if w.expired.includes(row) {
+	if w.expired.includesForGood(row) {
 		return w.delete(ctx, stored, old)
 	}
 	if err := w.requireStored(stored); err != nil {

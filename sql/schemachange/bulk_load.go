@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
 )
@@ -53,7 +54,7 @@ func (env *Env) BeginLoad(ctx context.Context, t *catalog.Table) (*Load, error) 
 		slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return !loadable(ix) }) {
 		return nil, nil
 	}
-	if !exclusive && t.Expiry() != nil && env.unsettledJump() > 0 {
+	if !exclusive && t.Expiry() != nil && exec.SettledExpiryTime(env.types) < env.types.ExpiryTime {
 		return nil, nil // Finish would delete the rows that the jump hides.
 	}
 	if exclusive {

@@ -3,7 +3,6 @@ package schemachange
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -103,7 +102,6 @@ func (env *Env) deleteExpired(ctx context.Context, t *catalog.Table) error {
 			return err
 		}
 	}
-	env.warnIfClockHasJumped(t)
 	deleted, err := env.deleteExpiredPages(ctx, t, separate)
 	switch {
 	case err != nil || deleted == 0:
@@ -118,34 +116,10 @@ func (env *Env) deleteExpired(ctx context.Context, t *catalog.Table) error {
 	return env.tx.kv.MoveToPresent(ctx)
 }
 
-// JumpProbation is how long the cluster must run after a jump of its clocks before the TTL job relies on that jump.
-const JumpProbation = time.Hour
-
-// unsettledJump returns the whole minutes that the clock has skipped within JumpProbation.
-func (env *Env) unsettledJump() time.Duration {
-	clock := env.tx.db.Clock()
-	now := clock.Now()
-	return clock.TimeOf(now).Sub(clock.Calendar().SettledTime(now, JumpProbation)).Truncate(time.Minute)
-}
-
-// warnIfClockHasJumped tells the user how to undo a deletion that the TTL job would not have made yet. The statement
-// cannot be refused instead, because each restart of a single node looks like a jump. The warning is also logged,
-// because the deleted pages stay committed if the client never receives it.
-func (env *Env) warnIfClockHasJumped(t *catalog.Table) {
-	jump := env.unsettledJump()
-	if jump <= 0 {
-		return
-	}
-	const hint = "if the clock is wrong, correct it and use cairn.flashback"
-	env.logger.Warn("a statement deletes expired rows, and the clock has skipped ahead",
-		"table", t.Name, "jump", jump, "hint", hint)
-	env.report.warning(pgerror.Warning, "any expired rows of table %q are deleted, and the clock has skipped %s; %s",
-		t.Name, jump, hint)
-}
-
 func (env *Env) deleteExpiredPages(ctx context.Context, t *catalog.Table, separate bool) (total int, err error) {
 	defer env.session.ActAs(t.Owner)()
 	execution := env.execution()
+	execution.Logger = env.logger
 	execution.BindExpression = func(
 		ctx context.Context, t *catalog.Table, text catalog.StoredSQL, want *types.T,
 	) (plan.Scalar, error) {

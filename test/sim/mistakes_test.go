@@ -14,6 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim/cluster"
@@ -340,5 +341,44 @@ func TestBulkLoadKeepsRowsThatAWrongClockHides(t *testing.T) {
 			tag, err := conn.Exec(ctx, "SELECT FROM tokens WHERE body = 'live'")
 			return err == nil && tag.RowsAffected() == 1
 		}))
+	})
+}
+
+// TestStatementsKeepRowsThatAWrongClockHides runs each statement that discards expired rows while the clock is ahead.
+func TestStatementsKeepRowsThatAWrongClockHides(t *testing.T) {
+	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
+		m := r.Machines()[0]
+		conn := r.connect(m)
+		defer conn.Close(t.Context())
+		expect := func(want, statements string) {
+			t.Helper()
+			_, err := conn.Exec(t.Context(), statements)
+			got := ""
+			if e, ok := errors.AsType[*pgconn.PgError](err); ok {
+				got, err = e.Code, nil
+			}
+			if got != want || err != nil {
+				t.Fatalf("%s: got %q and %v, want %q", statements, got, err, want)
+			}
+		}
+		expect("", `CREATE TABLE users (id int PRIMARY KEY); INSERT INTO users VALUES (1), (2);
+			CREATE TABLE tokens (owner int REFERENCES users ON UPDATE CASCADE ON DELETE SET NULL, issued timestamptz)
+				WITH (ttl = '1 hour', ttl_column = issued);
+			INSERT INTO tokens VALUES (1, now()), (2, NULL)`)
+		trueTime := time.Now().Format("'" + time.RFC3339Nano + "'")
+		m.Clock().Jump(48 * time.Hour)
+		expect("", "INSERT INTO tokens VALUES (2, "+trueTime+")")
+		expect("", "UPDATE tokens SET issued = "+trueTime+" WHERE issued IS NULL")
+		expect("55000", "UPDATE users SET id = 3 WHERE id = 1")
+		expect("55000", "DELETE FROM users WHERE id = 1")
+		expect("", "BEGIN; SELECT now()")
+		m.Clock().Settle()
+		other := r.connect(m)
+		defer other.Close(t.Context())
+		r.must(r.Wait("all rows are visible again", func(ctx context.Context) bool {
+			tag, err := other.Exec(ctx, "SELECT FROM tokens WHERE owner IS NOT NULL")
+			return err == nil && tag.RowsAffected() == 3
+		}))
+		expect("40001", "CREATE INDEX ON tokens (issued)")
 	})
 }

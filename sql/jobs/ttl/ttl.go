@@ -22,7 +22,6 @@ import (
 	"github.com/cairndb/cairn/sql/feature"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -270,7 +269,7 @@ func (s *Service) find(ctx context.Context, t table, status *Status) (rowKeys []
 	clock := s.node.DB.Clock()
 	at := clock.Now().Add(-readAge)
 	// A jump of the clocks hides rows at once, but they are deleted only if it lasts.
-	expiry := clock.Calendar().SettledTime(at, schemachange.JumpProbation)
+	expiry := clock.Calendar().SettledTime(at, exec.JumpProbation)
 	options := txn.Options{Name: "find expired rows", ReadOnly: true, AsOf: at}
 	err = s.node.DB.Run(ctx, options, func(ctx context.Context, x *txn.Txn) (err error) {
 		env := &exec.Env{
