@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/stream/rowfeed"
+	"github.com/cairndb/cairn/sql/stream/timeline"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/boolean"
 )
@@ -232,6 +233,9 @@ func (s *Stream) prepare(at hlc.Timestamp, t *rowfeed.Table, hasOldRow bool) err
 			return err
 		}
 		s.open = &transaction{lsn: lsn, at: s.source.DB.Clock().TimeOf(at), next: lsn.firstMessage(s.expected)}
+		if s.onlyLocal { // The subscriber resolves conflicts by this time.
+			s.open.at = timeline.OrderedTime(s.source.DB.Clock().Calendar(), at)
+		}
 		if err := s.emitAndAdvance(s.plugin.appendBegin(s.buffer[:0], s.open)); err != nil {
 			return err
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/stream/timeline"
 	"github.com/cairndb/cairn/sql/table/partition"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
@@ -161,7 +162,7 @@ func (a *applier) applyIfNewer(t *target, c change) error {
 		return err
 	}
 	if local.winsAgainst(a.batch.source.CommitTime, a.winsTies) {
-		return a.recordConflict(t, c, local.state(), skipped, local.time())
+		return a.recordConflict(t, c, local.state(), skipped, local.time)
 	}
 	found, err := a.modify(t, change{old: c.key(), new: c.new})
 	if err == nil && !found && c.new != nil {
@@ -172,9 +173,9 @@ func (a *applier) applyIfNewer(t *target, c change) error {
 	switch {
 	case err != nil || local.own:
 	case found && c.old == nil:
-		return a.recordConflict(t, c, "exists", applied, local.time())
+		return a.recordConflict(t, c, "exists", applied, local.time)
 	case !found && c.old != nil:
-		return a.recordConflict(t, c, local.state(), applied, local.time())
+		return a.recordConflict(t, c, local.state(), applied, local.time)
 	}
 	return err
 }
@@ -182,24 +183,18 @@ func (a *applier) applyIfNewer(t *target, c change) error {
 // write describes a version of a local row.
 type write struct {
 	// at is empty if the row has never existed, or its deletion has been forgotten.
-	at                 hlc.Timestamp
+	at hlc.Timestamp
+	// time is that of the write as the other leader knows it, in whole microseconds. It is zero if at is empty.
+	time               time.Time
 	replicated, exists bool
 	// own is set, and nothing else, if an earlier change of the same source transaction has written the row.
 	own bool
 }
 
-// time returns the time of the write as the other leader knows it, in microseconds.
-func (w write) time() time.Time {
-	if w.at.IsEmpty() {
-		return time.Time{}
-	}
-	return time.UnixMicro(w.at.WallTime / 1000)
-}
-
 // winsAgainst reports whether the write supersedes a change of the publisher. If it came from the publisher too, a
 // tie goes to the change, which is later in the same stream.
 func (w write) winsAgainst(remote time.Time, winsTies bool) bool {
-	return w.time().After(remote) || w.time().Equal(remote) && !w.replicated && winsTies
+	return w.time.After(remote) || w.time.Equal(remote) && !w.replicated && winsTies
 }
 
 func (w write) state() string {
@@ -219,8 +214,10 @@ func (a *applier) readWrite(ctx context.Context, t *txn.Txn, key []byte, lock kv
 	}
 	w.exists = responses[0].Value != nil
 	w.at, w.replicated, err = t.WrittenAt(ctx, key)
-	if !w.replicated { // The origin of a replicated write is a time of day already.
-		w.at.WallTime = a.config.DB.Clock().TimeOf(w.at).UnixNano()
+	if w.replicated { // Its origin is such a time already.
+		w.time = w.at.Time().Truncate(time.Microsecond)
+	} else if !w.at.IsEmpty() {
+		w.time = timeline.OrderedTime(a.config.DB.Clock().Calendar(), w.at).Truncate(time.Microsecond)
 	}
 	return w, err
 }
