@@ -97,8 +97,8 @@ func reportDrained(out io.Writer, status *node.DrainStatus) error {
 	case status.Vital > 0:
 		return &node.HintError{
 			Err: fmt.Errorf("stopping the drained node %d makes %d ranges unavailable", status.Node, status.Vital),
-			Hint: "start or add nodes until three are running, or accept the outage; " +
-				"this node refuses clients until it is restarted",
+			Hint: "start or add nodes until three are running and the replication factor is at least 3, " +
+				"or accept the outage; this node refuses clients until it is restarted",
 		}
 	}
 	fmt.Fprintf(out, "node %d: drained; it can be stopped\n", status.Node)

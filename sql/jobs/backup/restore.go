@@ -68,7 +68,11 @@ func (s *Service) Restore(ctx context.Context, t *txn.Txn, user string, r *Resto
 		return 0, err
 	}
 	listing, others := inventory.Listing(lineage), inventory.Alternatives(lineage)
-	r.At, r.Calendar = listing.Resolve(r.At), listing.Calendar()
+	wanted := r.At
+	r.At, r.Calendar = listing.Resolve(wanted), listing.Calendar()
+	if err := listing.CheckResolved(wanted, own, s.node.DB.Clock().Now()); err != nil {
+		return 0, err
+	}
 	m, err := listing.Covering(r.At)
 	if e, ok := errors.AsType[*pgerror.Error](err); ok && others != "" {
 		return 0, e.WithHint("The location holds other histories too. %s %s", others, archive.ChoiceHint)
@@ -76,6 +80,10 @@ func (s *Service) Restore(ctx context.Context, t *txn.Txn, user string, r *Resto
 		return 0, err
 	}
 	p := &restorePayload{RestoreRequest: *r, Cluster: lineage.Cluster, History: lineage.History}
+	if !wanted.IsEmpty() && !r.Calendar.Time(r.At).Equal(wanted.Time()) {
+		p.Notes = append(p.Notes, fmt.Sprintf("No node was running at %s, or the clock has skipped that time. "+
+			"The last state before it was used.", archive.FormatTime(nil, wanted)))
+	}
 	if others != "" {
 		p.Notes = append(p.Notes, "The location holds other histories, which were not used. "+others)
 	}

@@ -162,10 +162,23 @@ func scheduleRows(ctx context.Context, s feature.Session, emit feature.Emit) err
 			interval(r.FullEvery), interval(r.Retention), types.Bool(c.Encrypted),
 			systemtable.TimeOrNull(c.NextRun), s.Node().ShowTime(c.LastSuccess), text(c.LastError),
 			systemtable.IDOrNull(c.Running), types.Bool(c.IsPaused()), interval(c.Slack), types.Bool(r.Continuous),
-			s.Node().ShowTime(c.ArchivedUntil()), lag, text(c.archiveError()),
+			archivedUntil(s.Node(), c), lag, text(c.archiveError()),
 			s.Node().ShowTime(timeOf(c.Archive.Gap.From)), s.Node().ShowTime(timeOf(c.Archive.Gap.To)))
 	}
 	return err
+}
+
+// archivedUntil returns the end of a schedule's archive by the present clock, which may have been corrected since.
+func archivedUntil(n *feature.Node, c *Schedule) types.Datum {
+	until, calendar := c.ArchivedUntil(), n.DB.Clock().Calendar()
+	if until.IsZero() {
+		return types.DNull
+	}
+	shown := calendar.Time(hlc.Timestamp{WallTime: until.UnixNano()})
+	if corrected := until.Add(-calendar.Last().Lead); corrected.Before(shown) {
+		shown = corrected
+	}
+	return systemtable.TimeOrNull(shown)
 }
 
 func listBackups(ctx context.Context, s feature.Session, a *feature.Arguments) (feature.RowList, error) {

@@ -186,6 +186,26 @@ func (l Listing) Resolve(timeOfDay hlc.Timestamp) hlc.Timestamp {
 	return calendar.Timestamp(timeOfDay.WallTime, newest.End)
 }
 
+// CheckResolved fails with 22023 if the result of Resolve is doubtful. The backups know of a jump of the clock, but not
+// of its later correction, after which the clock has shown their times again. own is the lineage of the cluster that
+// restores, and now is its present.
+func (l Listing) CheckResolved(timeOfDay hlc.Timestamp, own Lineage, now hlc.Timestamp) error {
+	newest := l.Newest().Manifest
+	if timeOfDay.IsEmpty() || newest == nil {
+		return nil
+	}
+	calendar, at := l.Calendar(), l.Resolve(timeOfDay)
+	wasSkipped := !calendar.Time(at).Equal(timeOfDay.Time())
+	isShownAgain := own.Has(newest) && newest.End.Less(own.Calendar.Timestamp(timeOfDay.WallTime, now))
+	wasAhead := calendar.Time(newest.End).After(own.Calendar.Time(now))
+	if at.LessEq(newest.End) && (isShownAgain || (wasSkipped && wasAhead)) {
+		return pgerror.Newf(pgerror.InvalidParameterValue, "no backup covers the time %s", FormatTime(nil, timeOfDay)).
+			WithDetail("The clock was ahead at the newest backup, and showed %s.", FormatTime(calendar, newest.End)).
+			WithHint("Take another backup, restore a time before the clock's jump, or restore without a time.")
+	}
+	return nil
+}
+
 // Covering returns the oldest backup that can restore the state at a timestamp. For an empty timestamp it returns the
 // newest backup, and never falls back to an older one if that is damaged. The error is 58P01 if there is no complete
 // backup, and 22023 if none covers the timestamp.

@@ -70,3 +70,24 @@ func TestChoiceOfClusterIgnoresTheLead(t *testing.T) {
 		}
 	}
 }
+
+func TestTimeAfterACorrectionIsNotRestoredFromBeforeTheJump(t *testing.T) {
+	jump := hlc.Correction{From: second(10).WallTime, To: second(1010).WallTime}
+	correction := hlc.Correction{From: second(1030).WallTime, To: second(1030).WallTime, Lead: 1000 * time.Second}
+	v, writer := &Inventory{}, Lineage{Cluster: "a", Calendar: hlc.Calendar{jump}}
+	v.addBackup(writer, 1020)
+	corrected := Lineage{Cluster: "a", Calendar: hlc.Calendar{jump, correction}}
+	for _, c := range []struct {
+		own       Lineage
+		at, now   int
+		isRefused bool
+	}{
+		{corrected, 5, 1050, false}, {corrected, 40, 1050, true}, {corrected, 40, 9000, true},
+		{Lineage{Cluster: "b"}, 5, 50, false}, {Lineage{Cluster: "b"}, 40, 50, true},
+		{writer, 40, 1050, false}, // No node was running then.
+	} {
+		if err := v.Listing(writer).CheckResolved(second(c.at), c.own, second(c.now)); (err != nil) != c.isRefused {
+			t.Errorf("%+v: got %v", c, err)
+		}
+	}
+}
