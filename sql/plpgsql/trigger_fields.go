@@ -9,6 +9,10 @@ import (
 // TriggerFields returns the names of the fields of OLD and NEW that the body of a trigger function may read or assign.
 // ok is false if it may use either row as a whole other than by returning it, or may return some other row.
 func TriggerFields(body string) (names []string, ok bool) {
+	const mostBytes = 64 << 10 // The memory of the tokens is not charged.
+	if len(body) > mostBytes {
+		return nil, false
+	}
 	tokens, err := postgres.Tokens(body)
 	if err != nil {
 		return nil, false

@@ -195,7 +195,7 @@ func (l *lowering) targets(fields []*ast.SelectField) (out []parser.Target) {
 		case isLiteral && k.Kind == parser.StringConstant:
 			t.Label = k.Text
 		default:
-			t.Label = f.Text()
+			t.Label = f.OriginalText() // Text would copy it at each level of nested queries.
 		}
 		if isLiteral && k.Kind == parser.BitConstant {
 			t.Expression = call("as_binary", t.Position, k)

@@ -95,10 +95,43 @@ func guard(text string) error {
 			levels[len(levels)-1].endOperand()
 			levels[len(levels)-1].combiners++
 		}
-		if len(levels) > maxNesting+1 || levels[len(levels)-1].height() > maxHeight {
+		isTooDeep := len(levels) > maxNesting+1 || levels[len(levels)-1].height() > maxHeight
+		if isTooDeep || s.longestInString > maxCommentRun {
 			return tooComplex(characterAt(text, s.at))
 		}
 	}
+}
+
+// maxCommentRun is the number of comments between two tokens that the grammar may see. It recurses for each of them.
+const maxCommentRun = 1000
+
+// withoutCommentRuns replaces each longer run of comments by spaces.
+func withoutCommentRuns(text string) string {
+	if len(text) <= 3*maxCommentRun {
+		return text
+	}
+	var blanked []byte
+	for s := (scanner{text: text}); s.pos < len(text); {
+		from, before := s.pos, s.comments
+		if s.skipSpace(); s.comments-before > maxCommentRun {
+			if blanked == nil {
+				blanked = []byte(text)
+			}
+			for i := from; i < s.pos; i++ {
+				if text[i] != '\n' && text[i] != '\r' { // A line break can continue a string.
+					blanked[i] = ' '
+				}
+			}
+			if s.unterminated {
+				copy(blanked[s.pos-2:], "/*")
+			}
+		}
+		s.next()
+	}
+	if blanked == nil {
+		return text
+	}
+	return string(blanked)
 }
 
 // maxRescannedBytes takes the lexer about a second.
@@ -182,10 +215,10 @@ func popLevel(levels []level) []level {
 
 // Nodes implements parser.Grammar.Nodes for this dialect.
 func Nodes(text string) (nodes int) {
-	for s := (scanner{text: text}); ; {
+	for s, tokens := (scanner{text: text}), 0; ; tokens++ {
 		switch t := s.next(); {
-		case t == tokenEnd:
-			return nodes
+		case t == tokenEnd: // After a syntax error, Tokens lists the tokens and comments, at half the cost of a node.
+			return max(nodes, (tokens+s.comments)/2)
 		case t == tokenClose || text[s.at] == ',':
 		case t == tokenOpen || text[s.at] == '\'' || text[s.at] == '$' || text[s.at] >= '0' && text[s.at] <= '9':
 			nodes++
@@ -228,6 +261,11 @@ type scanner struct {
 	at   int // where the last token began
 	// afterDot is set if the last token was a dot, after which no word is a keyword.
 	afterDot bool
+	// comments counts those that have been skipped, and unterminated is set if the text ends within one.
+	comments     int
+	unterminated bool
+	// longestInString is the longest run of comments between the parts of a string with escapes.
+	longestInString int
 }
 
 func (s *scanner) peek(i int) byte {
@@ -293,10 +331,11 @@ func (s *scanner) skipSpace() {
 		case c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f' || c == '\v':
 			s.pos++
 		case c == '-' && s.peek(1) == '-':
-			for s.pos < len(s.text) && s.text[s.pos] != '\n' && s.text[s.pos] != '\r' {
+			for s.comments++; s.pos < len(s.text) && s.text[s.pos] != '\n' && s.text[s.pos] != '\r'; {
 				s.pos++
 			}
 		case c == '/' && s.peek(1) == '*':
+			s.comments++
 			s.comment()
 		default:
 			return
@@ -322,6 +361,7 @@ func (s *scanner) comment() {
 			s.pos++
 		}
 	}
+	s.unterminated = true
 }
 
 // quoted skips a string or a quoted name; a doubled quote stands for one.
@@ -349,11 +389,12 @@ func (s *scanner) quoted(quote byte, backslash bool) {
 // returns true. It does not check for the required line break between the parts, because the grammar rejects the
 // statement if that is missing.
 func (s *scanner) continues() bool {
-	ahead := *s
+	ahead, before := *s, s.comments
 	if ahead.skipSpace(); ahead.peek(0) != '\'' {
 		return false
 	}
-	s.pos = ahead.pos + 1
+	s.pos, s.comments = ahead.pos+1, ahead.comments
+	s.longestInString = max(s.longestInString, ahead.comments-before)
 	return true
 }
 

@@ -3,6 +3,7 @@ package postgres
 import (
 	"errors"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -22,34 +23,42 @@ func parseExtension(text string) ([]parser.Statement, bool, error) {
 	if !mentionsSplit.MatchString(text) {
 		return nil, false, nil
 	}
-	var statements []parser.Statement
-	found := false
+	var splits []parser.Statement
+	rest := []byte(text)
 	for _, p := range pieces(text) {
 		m := splitAt.FindStringSubmatch(p.text[firstToken(p.text):])
 		if m == nil {
-			own, err := parsePiece(p)
-			if err != nil {
-				return nil, false, err
-			}
-			for _, s := range own {
-				// Point Text into the original query string. Otherwise each statement would keep alive the padded copy
-				// that parsePiece made.
-				s.Text = text[s.Offset:][:len(s.Text)]
-				statements = append(statements, s)
-			}
 			continue
 		}
-		found = true
 		s, err := parseSplitAt(m)
 		if err != nil {
 			return nil, false, err
 		}
 		trimmed := strings.TrimLeft(p.text, " \t\r\n\f\v")
-		statements = append(statements, parser.Statement{
+		splits = append(splits, parser.Statement{
 			AST: s, Text: strings.TrimSpace(trimmed), Offset: p.offset + len(p.text) - len(trimmed),
 		})
+		copy(rest[p.offset:], strings.Repeat(" ", len(p.text)))
 	}
-	return statements, found, nil
+	if len(splits) == 0 {
+		return nil, false, nil
+	}
+	statements, err := parseWith(converter{text: string(rest), written: text})
+	if e, ok := errors.AsType[*pgerror.Error](err); ok && e.Position > 0 {
+		// Positions count characters, but the masks have one space for each byte.
+		offset := 0
+		for range e.Position - 1 {
+			_, size := utf8.DecodeRune(rest[offset:])
+			offset += size
+		}
+		e.Position = characterAt(text, offset)
+	}
+	if err != nil {
+		return nil, false, err
+	}
+	statements = append(statements, splits...)
+	slices.SortFunc(statements, func(a, b parser.Statement) int { return a.Offset - b.Offset })
+	return statements, true, nil
 }
 
 // firstToken returns the offset of the first token, after any comments, or 0 if there is no token.
@@ -88,10 +97,10 @@ func withoutPosition(err error) error {
 	return err
 }
 
-// piece is the text of one statement, together with the text before it.
+// piece is the text of one statement, and its offset in the query string.
 type piece struct {
-	before, text string
-	offset       int
+	text   string
+	offset int
 }
 
 // pieces splits a query string at the semicolons between its statements.
@@ -102,26 +111,16 @@ func pieces(text string) []piece {
 	for {
 		switch s.next() {
 		case tokenEnd:
-			return append(all, piece{before: text[:begin], text: text[begin:], offset: begin})
+			return append(all, piece{text: text[begin:], offset: begin})
 		case tokenOpen:
 			level++
 		case tokenClose:
 			level--
 		case tokenSeparator:
 			if level == 0 && text[s.at] == ';' {
-				all = append(all, piece{before: text[:begin], text: text[begin:s.at], offset: begin})
+				all = append(all, piece{text: text[begin:s.at], offset: begin})
 				begin = s.pos
 			}
 		}
 	}
-}
-
-// parsePiece parses a piece after padding it with spaces, so that offsets refer to the whole query string.
-func parsePiece(p piece) ([]parser.Statement, error) {
-	statements, err := parseGrammar(strings.Repeat(" ", p.offset) + p.text)
-	if e, ok := errors.AsType[*pgerror.Error](err); ok && e.Position > 0 {
-		// Positions count characters, but the padding has one space per byte.
-		e.Position -= int32(p.offset - utf8.RuneCountInString(p.before))
-	}
-	return statements, err
 }
