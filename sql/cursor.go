@@ -94,7 +94,7 @@ func (ps *portalSet) runDeclare(
 	if err := s.tx.checkPlanWritable(ctx, c.plan, "SELECT FOR UPDATE"); err != nil {
 		return err
 	}
-	executable, err := exec.Prepare(c.plan)
+	executable, err := exec.Prepare(ctx, s.memory, c.plan)
 	if err != nil {
 		return err
 	}

@@ -47,7 +47,7 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 	}
 	p.prepared.genericRuns++
 	if p.prepared.executable == nil {
-		e, err := exec.Prepare(plan)
+		e, err := exec.Prepare(ctx, s.memory, plan)
 		if err != nil {
 			return err
 		}
@@ -55,7 +55,7 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 	}
 	p.executable = p.prepared.executable
 	if p.prepared.busy {
-		e, err := exec.Prepare(plan)
+		e, err := exec.Prepare(ctx, s.memory, plan)
 		if err != nil {
 			return err
 		}

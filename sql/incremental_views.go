@@ -179,7 +179,7 @@ func planView(c *bind.Context, view *catalog.Table, sources ...int) (_ *exec.Inc
 	if err != nil {
 		return nil, err
 	}
-	return exec.NewIncrementalView(view, shape, deltas, joinKeys, computed)
+	return exec.NewIncrementalView(c.Ctx, c.Types.Budget, view, shape, deltas, joinKeys, computed)
 }
 
 // fill implements schemachange.Session.FillIncrementalView.

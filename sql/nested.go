@@ -332,7 +332,7 @@ func (n *nestedStatement) runPlanned(
 		}
 		defer s.calls.account.Shrink(p.cached.plan.Bytes)
 	}
-	e, err := p.takeExecution(v)
+	e, err := p.takeExecution(ctx, s, v)
 	if err != nil {
 		return result, err
 	}

@@ -118,7 +118,7 @@ func (n *nestedStatement) openQuery(
 		p.cached.plan.Rewritten != nil || modifiesRows(p.cached.plan.Root) {
 		return nil, err
 	}
-	e, err := p.takeExecution(v)
+	e, err := p.takeExecution(ctx, s, v)
 	if err != nil {
 		return nil, err
 	}

@@ -190,12 +190,12 @@ func (n *nestedStatement) build(
 }
 
 // takeExecution returns operators for the plan, with the current values of the variables as their parameters.
-func (p *nestedPlan) takeExecution(v bind.Variables) (e *execution, err error) {
+func (p *nestedPlan) takeExecution(ctx context.Context, s *Session, v bind.Variables) (e *execution, err error) {
 	if last := len(p.idle) - 1; last >= 0 {
 		e, p.idle = p.idle[last], p.idle[:last]
 	} else {
 		e = &execution{}
-		if e.executable, err = exec.Prepare(p.cached.plan); err != nil {
+		if e.executable, err = exec.Prepare(ctx, s.memory, p.cached.plan); err != nil {
 			return nil, err
 		}
 		if e.env.Parameters = make([]types.Datum, len(p.References)); p.rowType != nil {
@@ -231,5 +231,5 @@ func (n *nestedStatement) customPlan(
 		len(sub.References) > len(p.References) {
 		return e.executable, err
 	}
-	return exec.Prepare(custom.plan)
+	return exec.Prepare(ctx, n.session.memory, custom.plan)
 }

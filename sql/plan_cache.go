@@ -452,7 +452,7 @@ func (sp *sessionPlanner) customPlan(ctx context.Context, p *portal) (*exec.Prep
 		return nil, pgerror.New(pgerror.FeatureNotSupported, "the query had other result columns at that time").
 			WithHint("Name the columns, or write the time as a constant.")
 	}
-	return exec.Prepare(custom.plan)
+	return exec.Prepare(ctx, sp.session.memory, custom.plan)
 }
 
 // wantsCustomPlan reports whether planning for the values of the parameters may still give a better plan than c.

@@ -41,6 +41,7 @@ func (b *builder) forMembers() builder {
 		b.stats = map[plan.Node]*measured{}
 	}
 	c := *b
+	c.charge = nil
 	c.reads, c.operations, c.singles, c.columns = dependencies{}, 0, 0, 0
 	return c
 }
@@ -64,7 +65,12 @@ type scanMember struct {
 	mergeInput
 	table *catalog.Table
 	rows  int // since Open
+	// charge pays for the operators of a large member, which is not kept after it has been closed.
+	charge *buildCharge
 }
+
+// freeMemberBytes is the size of the largest operators for one member that are not charged.
+const freeMemberBytes = 64 << 10
 
 func (b *builder) append(n *plan.Append) (Operator, schema, error) {
 	s, _ := tableSchema(n.Table, n.Columns)
@@ -172,19 +178,28 @@ func (a *appendScan) compile(ctx context.Context, t *catalog.Table) (*scanMember
 		}
 		root, b.plan, b.stats = p.Root, p, nil
 	}
+	b.charge = newBuildCharge(ctx, b.rt.env.Types.Budget, freeMemberBytes)
+	b.rt.footprint.defaults.Store(0)
+	m := &scanMember{table: t, charge: b.charge}
 	op, s, err := b.build(root)
+	if err == nil {
+		m.Operator = op
+		m.positions, err = s.positions(a.node.Output())
+	}
 	if err != nil {
+		m.charge.Clear()
 		return nil, err
 	}
-	positions, err := s.positions(a.node.Output())
-	return &scanMember{mergeInput: mergeInput{Operator: op, positions: positions}, table: t}, err
+	return m, nil
 }
 
 // closeLast closes the last of the open members.
 func (a *appendScan) closeLast() error {
 	m := a.open.Pop().(*scanMember)
-	if m.batch = nil; m.rows > maxKeptRows || len(a.members) > maxKeptMembers {
+	m.batch = nil
+	if m.charge.isLarge() || m.rows > maxKeptRows || len(a.members) > maxKeptMembers {
 		delete(a.members, m.table.ID)
+		m.charge.Clear()
 	}
 	return m.Close()
 }

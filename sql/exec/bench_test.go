@@ -62,7 +62,7 @@ func accounts() (*catalog.Table, *instantTxn) {
 
 func runPrepared(b *testing.B, f *instantTxn, plan *plan.Plan, parameters ...types.Datum) {
 	b.Helper()
-	prepared, err := Prepare(plan)
+	prepared, err := Prepare(context.Background(), nil, plan)
 	if err != nil {
 		b.Fatal(err)
 	}

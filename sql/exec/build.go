@@ -17,6 +17,8 @@ import (
 type builder struct {
 	rt   *runtime
 	plan *plan.Plan
+	// charge is nil if the operators repeat ones that have been charged.
+	charge *buildCharge
 	// reads has the dependencies of the innermost nested plan that is being built. sources counts the row sources.
 	reads   dependencies
 	sources int
@@ -94,6 +96,9 @@ func (b *builder) build(n plan.Node) (Operator, schema, error) {
 	op, s, err := b.node(n)
 	b.demand, b.goal, b.canRetryRowByRow = demand, goal, bounded
 	if err != nil {
+		return nil, nil, err
+	}
+	if err := b.chargeOperator(len(s)); err != nil {
 		return nil, nil, err
 	}
 	if invariants.Enabled {

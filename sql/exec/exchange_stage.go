@@ -291,7 +291,7 @@ func (e *stageExecution) closeInboxes() {
 }
 
 // prepare takes the stage's inboxes and compiles its operators.
-func (e *stageExecution) prepare() (_ *Prepared, err error) {
+func (e *stageExecution) prepare(ctx context.Context) (_ *Prepared, err error) {
 	stage := &plan.Plan{ReadOnly: true}
 	for i := range e.request.Operators {
 		o := &e.request.Operators[i]
@@ -307,7 +307,7 @@ func (e *stageExecution) prepare() (_ *Prepared, err error) {
 		}
 		e.nodes = append(e.nodes, stage.Root)
 	}
-	p, err := Prepare(stage)
+	p, err := Prepare(ctx, nil, stage)
 	if err != nil {
 		return nil, err
 	}
@@ -328,7 +328,7 @@ func (e *stageExecution) prepare() (_ *Prepared, err error) {
 }
 
 func (e *stageExecution) run(ctx context.Context) (chunks []byte, err error) {
-	p, err := e.prepare()
+	p, err := e.prepare(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -234,6 +234,9 @@ func (b *builder) scalars(es []plan.Scalar, s schema) ([]scalar, error) {
 // scalar compiles an expression over the columns of s; other columns are those
 // of outer queries.
 func (b *builder) scalar(e plan.Scalar, s schema) (scalar, error) {
+	if b.charge != nil {
+		b.charge.expressions++
+	}
 	switch e := e.(type) {
 	case *plan.Constant:
 		return &constant{d: e.Value, t: e.T, meter: b.meter(&b.singles)}, nil

@@ -292,7 +292,7 @@ func callOf(f *types.Bound, args ...plan.Scalar) *plan.Call {
 // collect runs a plan and returns its rows.
 func collect(t testing.TB, env *Env, p *plan.Plan) ([][]types.Datum, int64, error) {
 	t.Helper()
-	prepared, err := Prepare(p)
+	prepared, err := Prepare(context.Background(), nil, p)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -140,7 +140,7 @@ func BenchmarkOnStore(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		p, err := Prepare(plan)
+		p, err := Prepare(context.Background(), nil, plan)
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -30,6 +30,7 @@ func (rt *runtime) newDecoder(l *rowenc.Layout, wanted []catalog.ColumnID) (*row
 	if err != nil {
 		return nil, err
 	}
+	rt.footprint.defaults.Add(decoder.DefaultBytes())
 	d := &rowDecoder{Decoder: decoder, rt: rt, past: l.Table.Past, memory: account{rt: rt}}
 	d.Chunks = d
 	return d, nil

@@ -2,9 +2,12 @@ package exec
 
 import (
 	"cmp"
+	"context"
 	"sync/atomic"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/sql/types/vector"
 )
 
@@ -35,11 +38,47 @@ type footprint struct {
 	// once any batch has had more than shortBatch rows, from which point the vectors are assumed to have their full
 	// size.
 	vectors int64
-	full    atomic.Bool
+	// operators is the size of the operators as they were built. defaults is the size of the values that their decoders
+	// hold for rows that are older than a column, as far as it has not been charged. Both are in bytes.
+	operators int64
+	defaults  atomic.Int64
+	full      atomic.Bool
 	// values is the sum, over all function calls in the plan, of the largest results that each has held. pages is the
 	// same sum over the pages of all fetchers. Both are in bytes.
 	values, pages atomic.Int64
 }
+
+// The memory that an operator needs for each output column and each part of an expression before it has seen a row.
+const builtColumnBytes, builtExpressionBytes = 320, 200
+
+// buildCharge pays for operators while they are built. A deep and wide plan needs memory for the product of both, and
+// each partition has its own copy of a filter.
+type buildCharge struct {
+	ctx context.Context
+	limit.Account
+	// expressions counts those that have been compiled since the last charge.
+	expressions int
+}
+
+func newBuildCharge(ctx context.Context, pool budget.Pool, free int64) *buildCharge {
+	return &buildCharge{ctx: ctx, Account: limit.Account{Budget: pool, Allowance: free}}
+}
+
+// chargeOperator charges for an operator with some output columns that has just been built.
+func (b *builder) chargeOperator(columns int) error {
+	c := b.charge
+	if c == nil {
+		return nil
+	}
+	bytes := int64(columns*builtColumnBytes+c.expressions*builtExpressionBytes) + b.rt.footprint.defaults.Swap(0)
+	c.expressions = 0
+	if err := c.Grow(bytes); err != nil || !c.isLarge() {
+		return err
+	}
+	return c.ctx.Err()
+}
+
+func (c *buildCharge) isLarge() bool { return c.Used() > c.Allowance }
 
 // raise maintains *sum as the total of the peak sizes of several users of memory. One of them, whose peak so far is
 // *peak, now uses the given bytes. If that is a new peak and not negligible, raise updates *peak and adds the increase
@@ -54,7 +93,7 @@ func raise(sum *atomic.Int64, peak *int64, bytes int64) {
 // Bytes estimates the memory that the operators keep between executions.
 func (p *Prepared) Bytes() int64 {
 	f := &p.rt.footprint
-	bytes := p.plan.Bytes + f.values.Load() + f.pages.Load()
+	bytes := p.plan.Bytes + f.operators + f.values.Load() + f.pages.Load()
 	if f.full.Load() {
 		bytes += min(f.vectors, freeOperations+freeColumns) * fullVectorBytes
 	}

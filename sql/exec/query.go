@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -27,15 +28,20 @@ type Prepared struct {
 	steps []*Prepared
 }
 
-// Prepare compiles a plan. The plan is not changed and may be shared.
-func Prepare(p *plan.Plan) (*Prepared, error) {
+// Prepare compiles a plan. The plan is not changed and may be shared. Large operators are charged to pool, which may be
+// nil, while they are built (53200), and to the Env's budget during each execution.
+func Prepare(ctx context.Context, pool budget.Pool, p *plan.Plan) (*Prepared, error) {
 	rt := &runtime{largeValues: &largeValues{}}
 	rt.memory.rt = rt
-	b := &builder{rt: rt, plan: p, demand: func() int { return rt.expected }}
+	charge := newBuildCharge(ctx, pool, freePlanBytes)
+	defer charge.Clear()
+	b := &builder{rt: rt, plan: p, demand: func() int { return rt.expected }, charge: charge}
 	root, s, err := b.build(p.Root)
+	b.charge = nil
 	if err != nil {
 		return nil, err
 	}
+	rt.footprint.operators = charge.Used()
 	prepared := &Prepared{plan: p, rt: rt, root: root, writes: b.writes, stats: b.stats}
 	if err := b.allKnown(); err != nil {
 		return nil, err
@@ -64,7 +70,7 @@ func Prepare(p *plan.Plan) (*Prepared, error) {
 	prepared.types = s.types()
 	rt.footprint.vectors = int64(b.operations + b.columns)
 	if p.Rewritten != nil {
-		return prepared, prepared.prepareRewritten()
+		return prepared, prepared.prepareRewritten(ctx, pool)
 	}
 	return prepared, nil
 }
@@ -83,11 +89,18 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 		return nil, internalf("an execution of a plan whose times are not known")
 	}
 	if p.query.opened {
-		another, err := Prepare(p.plan)
+		another, err := Prepare(ctx, env.Types.Budget, p.plan)
 		if err != nil {
 			return nil, err
 		}
 		return another.Start(ctx, env)
+	}
+	if p.root == nil {
+		fresh, err := Prepare(ctx, env.Types.Budget, p.plan)
+		if err != nil {
+			return nil, err
+		}
+		p.rt, p.root, p.stats = fresh.rt, fresh.root, fresh.stats
 	}
 	rt := p.rt
 	if rt.env, rt.ctx = env, ctx; env.View != nil {
@@ -116,7 +129,7 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 
 // Build calls Prepare and Start, for a plan that is run once.
 func Build(ctx context.Context, env *Env, p *plan.Plan) (*Query, error) {
-	prepared, err := Prepare(p)
+	prepared, err := Prepare(ctx, env.Types.Budget, p)
 	if err != nil {
 		return nil, err
 	}
@@ -146,7 +159,7 @@ func (q *Query) Writes() bool { return q.prepared.writes }
 func (q *Query) Open(ctx context.Context) error {
 	q.prepared.rt.ctx = ctx
 	q.opened = true
-	if bytes := q.prepared.plan.Bytes; bytes > freePlanBytes {
+	if bytes := q.prepared.plan.Bytes + q.prepared.rt.footprint.operators; bytes > freePlanBytes {
 		if err := q.prepared.rt.memory.grow(bytes); err != nil {
 			return err
 		}
@@ -316,21 +329,15 @@ func (q *Query) Close() error {
 	// EXPLAIN ANALYZE reads the measurements of the operators after Close.
 	if rt.largeValues.release() && !rt.env.Statistics && err == nil {
 		q.out = nil
-		return q.prepared.replaceOperators()
+		q.prepared.discardOperators()
 	}
 	return err
 }
 
-// replaceOperators compiles the plan again. The vectors of the old operators still refer to the values of the last
-// execution, which would otherwise stay in memory for as long as the session keeps the plan.
-func (p *Prepared) replaceOperators() error {
-	fresh, err := Prepare(p.plan)
-	if err != nil {
-		return err
-	}
-	fresh.rt.affected = p.rt.affected
-	p.rt, p.root, p.stats = fresh.rt, fresh.root, fresh.stats
-	return nil
+// discardOperators lets the next Start compile the plan again. The vectors of the old operators still refer to large
+// values, which would otherwise stay in memory for as long as the session keeps the plan.
+func (p *Prepared) discardOperators() {
+	p.rt, p.root, p.stats = &runtime{affected: p.rt.affected}, nil, nil
 }
 
 // Run opens the query, reads it to the end while discarding its rows, and returns the number of affected rows.

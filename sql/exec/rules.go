@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/planner/plan"
@@ -80,10 +81,10 @@ func showStep(ctx context.Context, step *Query, show func([][]types.Datum) error
 }
 
 // prepareRewritten compiles the statements of a plan that has Rewritten set.
-func (p *Prepared) prepareRewritten() error {
+func (p *Prepared) prepareRewritten(ctx context.Context, pool budget.Pool) error {
 	p.writes = true
 	for _, step := range p.plan.Rewritten.Steps {
-		prepared, err := Prepare(step)
+		prepared, err := Prepare(ctx, pool, step)
 		if err != nil {
 			return err
 		}

@@ -119,7 +119,7 @@ func (s *session) execute(t *testing.T, text string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	prepared, err := Prepare(planned)
+	prepared, err := Prepare(context.Background(), nil, planned)
 	if err != nil {
 		return "", err
 	}

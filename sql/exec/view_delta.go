@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/budget"
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -48,12 +49,12 @@ const (
 // source or, for Fill, the one for all rows. joinKeys has a query for each source and join. computed are the
 // expressions of the view's indexes.
 func NewIncrementalView(
-	view *catalog.Table, shape *incremental.Shape, deltas []*plan.Plan, joinKeys []JoinKeys,
-	computed []plan.ColumnValue,
+	ctx context.Context, pool budget.Pool, view *catalog.Table, shape *incremental.Shape, deltas []*plan.Plan,
+	joinKeys []JoinKeys, computed []plan.ColumnValue,
 ) (_ *IncrementalView, err error) {
 	v := &IncrementalView{table: view, shape: shape, rt: &runtime{}, row: make([]types.Datum, len(view.Columns))}
 	for _, p := range deltas {
-		prepared, err := Prepare(p)
+		prepared, err := Prepare(ctx, pool, p)
 		if err != nil {
 			return nil, err
 		}
@@ -61,7 +62,7 @@ func NewIncrementalView(
 	}
 	for _, j := range joinKeys {
 		q := joinKeyQuery{JoinLock: j.JoinLock}
-		if q.query, err = Prepare(j.Plan); err != nil {
+		if q.query, err = Prepare(ctx, pool, j.Plan); err != nil {
 			return nil, err
 		}
 		for _, c := range j.Plan.Columns {

@@ -516,6 +516,10 @@ func decodeConstant(t *types.T, k *catalog.Constant) (_ types.Datum, err error) 
 	case !hasNames(t) || t.Elem == nil && t.Family != types.TupleFamily:
 		return rowenc.DecodeValue(k.Bytes, t)
 	case t.Elem != nil:
+		// Release 0.1.0 has let clients store any text as a pg_node_tree.
+		if len(k.Bounds) != len(k.Dimensions) || !rowenc.FillsDimensions(uint64(len(k.Parts)), k.Dimensions) {
+			return types.DNull, pgerror.New(pgerror.DataCorrupted, "a stored expression has a malformed array")
+		}
 		array := &types.Array{
 			Elem: t.Elem, Dims: k.Dimensions, Bounds: k.Bounds, Elems: make([]types.Datum, len(k.Parts)),
 		}

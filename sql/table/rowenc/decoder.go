@@ -277,3 +277,11 @@ func (l *Layout) PrimaryKey(b []byte, primary *Layout, value []byte) ([]byte, er
 	}
 	return primary.appendEncodedKey(b, value[1+n:1+n+int(length)])
 }
+
+// DefaultBytes returns the size of the values that the decoder holds for rows that are older than a column.
+func (d *Decoder) DefaultBytes() (bytes int64) {
+	for i := 0; d.someMiss && i < len(d.missing); i++ {
+		bytes += d.missing[i].Size()
+	}
+	return bytes
+}

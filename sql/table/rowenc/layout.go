@@ -2,6 +2,7 @@ package rowenc
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"slices"
 
@@ -258,8 +259,10 @@ func (l *Layout) Contains(column catalog.ColumnID) bool {
 		return column != catalog.TIDColumn && l.Index.Encoding == catalog.PrimaryEncoding
 	}
 	has := func(c keyColumn) bool { return c.column == column }
-	return slices.ContainsFunc(l.key, has) || slices.ContainsFunc(l.primary, has) ||
-		slices.ContainsFunc(l.value, func(c valueColumn) bool { return c.column == column })
+	_, inValue := slices.BinarySearchFunc(l.value, column, func(c valueColumn, id catalog.ColumnID) int {
+		return cmp.Compare(c.column, id)
+	})
+	return inValue || slices.ContainsFunc(l.key, has) || slices.ContainsFunc(l.primary, has)
 }
 
 // writerColumn is the ID under which a value of the primary index stores xmin. No other column has it, so it comes

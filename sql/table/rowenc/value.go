@@ -295,7 +295,7 @@ func decodeArray(b []byte, t *types.T) (types.Datum, error) {
 		a.Dims, a.Bounds = append(a.Dims, int32(length)), append(a.Bounds, int32(bound))
 	}
 	count, n := binary.Uvarint(b)
-	if n <= 0 || count > uint64(len(b)) || !fillsDimensions(count, a.Dims) {
+	if n <= 0 || count > uint64(len(b)) || !FillsDimensions(count, a.Dims) {
 		return bad()
 	}
 	b = b[n:]
@@ -385,14 +385,19 @@ func nextColumn(b []byte) (delta uint32, kind wireKind, raw, rest []byte, err er
 	return delta, kind, b[:length], b[length:], nil
 }
 
-// fillsDimensions reports whether an array with these lengths has count elements.
-func fillsDimensions(count uint64, lengths []int32) bool {
-	product := uint64(min(len(lengths), 1))
+// FillsDimensions reports whether an array with some lengths has count elements. An empty array could be printed as
+// gigabytes of braces, so its other lengths must be small.
+func FillsDimensions(count uint64, lengths []int32) bool {
+	const mostEmptyParts = 1 << 10
+	product, isEmpty := uint64(1), len(lengths) == 0
 	for _, length := range lengths {
 		if length < 0 || product > math.MaxInt32 {
 			return false
 		}
-		product *= uint64(length)
+		product, isEmpty = product*uint64(max(length, 1)), isEmpty || length == 0
+	}
+	if isEmpty {
+		return count == 0 && product <= mostEmptyParts
 	}
 	return product == count
 }
