@@ -90,10 +90,17 @@ func (a *auditLog) recordDenial(e *pgerror.Error) {
 	}
 }
 
+func (s *Session) auditedMembers(t *catalog.Table, kind catalog.Access) []*catalog.Table {
+	if s.tx.catalog == nil {
+		return s.server.config.Catalog.AuditedMembers(t, kind)
+	}
+	return s.tx.catalog.AuditedMembers(t, kind)
+}
+
 // AuditAccess implements catalog.SessionState.
 func (s *Session) AuditAccess(t *catalog.Table, kind catalog.Access) error {
 	if kind == catalog.StatisticsAccess {
-		for _, member := range s.server.config.Catalog.AuditedMembers(t, kind) {
+		for _, member := range s.auditedMembers(t, kind) {
 			if err := s.audit.recordAccess(member, kind, false); err != nil {
 				return err
 			}
@@ -102,12 +109,21 @@ func (s *Session) AuditAccess(t *catalog.Table, kind catalog.Access) error {
 	return s.audit.recordAccess(t, kind, t.Past != nil || !s.tx.asOf.IsEmpty())
 }
 
-// recordAccess records an access if the table is audited in the given version or in its newest one. The level at which
-// a table was dropped is not known, so all reads of such a table's history are recorded.
+// auditsHistory reports whether a read of an earlier version of a table is recorded whatever the table's own level. The
+// level at which a table was dropped is not known, and the rows of a former partition are part of its parent's history.
+func (a *auditLog) auditsHistory(t *catalog.Table, kind catalog.Access) bool {
+	x := a.session.tx.catalog
+	if t.Past != nil {
+		x = t.Past.Transaction
+	}
+	return a.session.server.config.Catalog.Table(t.ID) == nil || (x != nil && x.AuditedAncestors(t, kind) != nil)
+}
+
+// recordAccess records an access if the table is audited in the given version or in its newest one.
 func (a *auditLog) recordAccess(t *catalog.Table, kind catalog.Access, historical bool) error {
 	s := a.session
 	schema := s.server.config.Catalog
-	if !schema.Audits(t, kind) && (!historical || schema.Table(t.ID) != nil) {
+	if !schema.Audits(t, kind) && !(historical && a.auditsHistory(t, kind)) {
 		return nil
 	}
 	key := tableAccess{t.ID, kind, s.CurrentUser()}

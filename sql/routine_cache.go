@@ -150,8 +150,10 @@ func (c *routineCache) find(ctx context.Context, oid types.OID) (*cachedRoutine,
 	if err != nil {
 		return nil, err
 	}
+	// The extension's owner can add a function of its own that has the name of a built-in one.
+	builtIn := c.session.tx.catalog.IsSuperuser(f.Owner) && schemachange.ScriptDefines(extension, f.Name)
 	r := &cachedRoutine{
-		descriptor: f, builtIn: schemachange.ScriptDefines(extension, f.Name), hasOutputs: len(f.Outputs()) > 0,
+		descriptor: f, builtIn: builtIn, hasOutputs: len(f.Outputs()) > 0,
 		polymorphic: slices.ContainsFunc(o.Args, (*types.T).IsPolymorphic),
 	}
 	if c.byOID == nil {

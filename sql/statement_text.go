@@ -155,7 +155,7 @@ func (o *observer) planText(p *plan.Plan) string {
 // estimatesAuditedRows reports whether the estimates of a plan may reveal rows whose reads must leave a record.
 func (o *observer) estimatesAuditedRows(p *plan.Plan) bool {
 	return slices.ContainsFunc(estimatedTables(p), func(t *catalog.Table) bool {
-		return o.session.server.config.Catalog.AuditedMembers(t, catalog.StatisticsAccess) != nil
+		return o.session.auditedMembers(t, catalog.StatisticsAccess) != nil
 	})
 }
 

@@ -86,17 +86,38 @@ func (t *Table) audits(kind Access) bool {
 
 // AuditedMembers returns those among a table and its descendants that audit a kind of access. The statistics of a
 // parent, and the estimates for it, reveal the rows of all of them.
-func (m *Manager) AuditedMembers(t *Table, kind Access) (audited []*Table) {
+func (m *Manager) AuditedMembers(t *Table, kind Access) []*Table {
+	return m.auditedRelatives(t, kind, m.Table, func(t *Table) []ID { return t.Children })
+}
+
+// AuditedMembers is like that of Manager, but also sees the tables and links that the transaction has made.
+func (x *Transaction) AuditedMembers(t *Table, kind Access) []*Table {
+	return x.manager.auditedRelatives(t, kind, x.peekTable, func(t *Table) []ID { return t.Children })
+}
+
+// AuditedAncestors is like AuditedMembers for a table and its ancestors at the time that x reads.
+func (x *Transaction) AuditedAncestors(t *Table, kind Access) []*Table {
+	return x.manager.auditedRelatives(t, kind, x.peekTable, func(t *Table) []ID { return t.Parents })
+}
+
+func (x *Transaction) peekTable(id ID) *Table {
+	t, _ := x.peek(id).(*Table)
+	return cmp.Or(t, x.manager.Table(id))
+}
+
+func (m *Manager) auditedRelatives(
+	t *Table, kind Access, find func(ID) *Table, links func(*Table) []ID,
+) (audited []*Table) {
 	seen := map[ID]bool{}
 	for pending := []*Table{t}; len(pending) > 0; pending = pending[1:] {
 		member := pending[0]
 		if m.Audits(member, kind) {
 			audited = append(audited, member)
 		}
-		for _, id := range member.Children {
-			if child := m.Table(id); child != nil && !seen[id] {
+		for _, id := range links(member) {
+			if relative := find(id); relative != nil && !seen[id] {
 				seen[id] = true
-				pending = append(pending, child)
+				pending = append(pending, relative)
 			}
 		}
 	}
@@ -156,10 +177,16 @@ func (x *Transaction) keepAuditLevels(ctx context.Context, c *DatabaseCopy) erro
 type copyTree struct {
 	copies   map[ID][]*Table
 	original map[ID]ID
+	// levels has the last levels of the audited tables.
+	levels map[ID]AuditLevel
 }
 
-// highestLevel returns the highest level among the copies, direct or not, of a table and of its dropped originals.
+// highestLevel returns the highest level among the originals of a table, and the copies, direct or not, of it and of
+// its dropped originals.
 func (tree copyTree) highestLevel(id ID, present Image) (level AuditLevel) {
+	for above := tree.original[id]; above != 0; above = tree.original[above] {
+		level = max(level, tree.levels[above])
+	}
 	for tree.original[id] != 0 && present.Get(tree.original[id]) == nil {
 		id = tree.original[id]
 	}
@@ -173,12 +200,16 @@ func (tree copyTree) highestLevel(id ID, present Image) (level AuditLevel) {
 // copyTreeOf returns an empty tree unless o has been dropped. A copy may then have taken its place, and is the only one
 // whose level a superuser can still raise.
 func (m *Manager) copyTreeOf(ctx context.Context, o *Original) (copyTree, error) {
-	tree := copyTree{map[ID][]*Table{}, map[ID]ID{}}
+	tree := copyTree{map[ID][]*Table{}, map[ID]ID{}, map[ID]AuditLevel{}}
 	if o.present.Get(o.Database.ID) != nil {
 		return tree, nil
 	}
 	add := func(d Descriptor) {
-		if t, ok := d.(*Table); ok && t.CopyOf != 0 {
+		t, ok := d.(*Table)
+		if ok && t.AuditLevel() != AuditNone {
+			tree.levels[t.ID] = t.AuditLevel()
+		}
+		if ok && t.CopyOf != 0 {
 			tree.original[t.ID] = ID(t.CopyOf)
 			tree.copies[ID(t.CopyOf)] = append(tree.copies[ID(t.CopyOf)], t)
 		}

@@ -48,3 +48,10 @@ func (t *Table) AddAuthors(authors []Author) {
 		}
 	}
 }
+
+// AddFormerOwner records that a table has got back expressions from a time at which a role owned it.
+func (x *Transaction) AddFormerOwner(t *Table, role string) {
+	if !x.IsSuperuser(role) {
+		t.AddAuthors([]Author{x.authorNamed(role)})
+	}
+}

@@ -206,7 +206,12 @@ func (auth *authorizer) ownersToActFor(ctx context.Context, names []string, verb
 
 // grantees resolves the roles of a GRANT or REVOKE. PUBLIC becomes "".
 func (auth *authorizer) grantees(ctx context.Context, s *parser.Grant) (grantees []string, _ error) {
+	seen := map[string]bool{}
 	for _, name := range s.Roles {
+		if seen[name] {
+			continue
+		}
+		seen[name] = true
 		if name == "public" {
 			if s.GrantOption && !s.Revoke {
 				return nil, pgerror.New(pgerror.InvalidGrantOperation, "grant options can only be granted to roles")

@@ -24,6 +24,10 @@ func (f *flashback) keepAccess(ctx context.Context, d, now catalog.Descriptor) (
 	case *catalog.Table:
 		now := now.(*catalog.Table)
 		err = cmp.Or(f.regainPolicies(ctx, d, now), f.checkPolicies(d, now), f.omitRevoked(ctx, d, now))
+		if d.Owner != now.Owner && len(d.Rules) > 0 && !reflect.DeepEqual(d.Rules, now.Rules) {
+			err = cmp.Or(err, errReveals(now)) // The former owner's rules would get the rights of the present one.
+		}
+		defer f.env.catalog.AddFormerOwner(d, d.Owner)
 	}
 	copyAccess(d, now)
 	h.MemberOf, h.Initial = now.Head().MemberOf, now.Head().Initial

@@ -223,6 +223,9 @@ func (env *Env) addColumnPrivilege(
 	return nil
 }
 
+// maxGrantWork allows 10,000 grantees, or 250 for each of 1,600 columns.
+const maxGrantWork = 100_000_000
+
 // grantOn applies a GRANT or REVOKE to one object.
 func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descriptor, grantees []string) error {
 	h := d.Head()
@@ -264,6 +267,11 @@ func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descript
 	maps.DeleteFunc(changes, func(_ catalog.ColumnID, g catalog.Grant) bool { return g.Privileges == 0 })
 	if len(changes) == 0 {
 		return nil
+	}
+	// The change cannot be canceled, because the commit repeats it, and it takes time in the square of the grantees.
+	if len(changes)*len(grantees)*len(grantees) > maxGrantWork {
+		return pgerror.New(pgerror.ProgramLimitExceeded, "the statement names too many roles and columns").
+			WithHint("Grant the privileges to one role, and make the others its members.")
 	}
 	return env.objects.amend(ctx, d, func(n catalog.Descriptor) (err error) {
 		for column, g := range changes {

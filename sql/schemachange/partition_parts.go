@@ -148,6 +148,9 @@ func (env *Env) inheritTrigger(
 	}
 	var child *catalog.Table
 	err := env.objects.edit(ctx, catalog.ShareRowExclusive, id, func(t *catalog.Table) (err error) {
+		if err := env.auth.rights.Require(t, catalog.MayTrigger); err != nil {
+			return err
+		}
 		child, g.Parent, g.Comment, g.Columns = t, g.OID, "", t.ColumnsLike(parent, g.Columns)
 		if err := env.setTriggerOID(ctx, &parser.CreateTrigger{Name: g.Name, Replace: replace}, t, &g); err != nil {
 			return err

@@ -130,7 +130,7 @@ func (env *Env) newKeyMatcher(
 ) (keyMatcher, error) {
 	read := []*catalog.Table{referenced}
 	if referenced.IsPartitioned() {
-		read = env.tx.manager.AuditedMembers(referenced, catalog.ReadAccess)
+		read = env.catalog.AuditedMembers(referenced, catalog.ReadAccess)
 	}
 	for _, member := range read {
 		if err := env.audit(member, catalog.ReadAccess); err != nil {

@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -164,7 +165,9 @@ func userTypeRows(s *systemtable.Scan) error {
 		default:
 			row(d.ID, d.Name, t, 'c', 'C', 0, d.ArrayID, d.RelationID, false, 0, "")
 		}
-		row(d.ArrayID, arrayNames[d.ID], types.ArrayTypeOf(t), 'b', 'A', d.ID, 0, 0, false, 0, "")
+		// A domain has the row even if its base type, such as pg_node_tree, has no arrays.
+		array := cmp.Or(types.ArrayTypeOf(t), types.ArrayTypeOf(types.Text))
+		row(d.ArrayID, arrayNames[d.ID], array, 'b', 'A', d.ID, 0, 0, false, 0, "")
 	}
 	return nil
 }

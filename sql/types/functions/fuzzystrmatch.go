@@ -20,7 +20,8 @@ func defineFuzzyMatching(d definitions) {
 		d.scalar("levenshtein_less_equal(text,text"+costs+",int4)",
 			func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 				if costs != "" && min(a[2].I, a[3].I, a[4].I) < 0 && a[5].I >= 0 {
-					return types.DNull, pgerror.New(pgerror.InvalidParameterValue, "a bounded distance needs costs of at least 0").
+					return types.DNull, pgerror.New(pgerror.InvalidParameterValue,
+						"a bounded distance needs costs of at least 0").
 						WithHint("Use levenshtein instead.")
 				}
 				n, err := distance(ctx, a)

@@ -151,6 +151,43 @@ func TestDroppedOriginalIsAuditedLikeItsSuccessor(t *testing.T) {
 	}
 }
 
+// TestAuditFollowsFormerRelatives reads rows that have left an audited table's hierarchy or database.
+func TestAuditFollowsFormerRelatives(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "audit.log")
+	r := &rightsRun{node: cluster.StartCluster(t, 1, "--audit-log="+path).Nodes[0]}
+	outside := r.node.Connect(t)
+	r.run(t, outside, "CREATE ROLE keeper LOGIN CREATEDB", "CREATE DATABASE shop OWNER keeper")
+	r.visit(t, keeper, "shop", `CREATE TABLE pay (id int PRIMARY KEY); CREATE TABLE guesses AS SELECT 1 AS id;
+		CREATE TABLE whole (id int) PARTITION BY LIST (id); CREATE TABLE part PARTITION OF whole DEFAULT;
+		INSERT INTO whole VALUES (1); INSERT INTO pay VALUES (1)`)
+	r.visit(t, keeper, "postgres", "SELECT cairn.create_branch('spare', 'shop')")
+	before := "'" + sqltest.Rows(t, outside, "SELECT now()") + "'"
+	r.run(t, outside, "DROP DATABASE spare")
+	r.visit(t, "postgres", "shop", `ALTER TABLE whole DETACH PARTITION part; ALTER TABLE whole SET (audit = 'all');
+		ALTER TABLE pay SET (audit = 'all')`)
+	r.visit(t, keeper, "postgres", "SELECT cairn.create_branch('revived', 'spare', "+before+")")
+	c := r.connect(t, keeper, "shop")
+	r.run(t, c, `BEGIN; CREATE TABLE top (id int PRIMARY KEY) PARTITION BY LIST (id);
+		CREATE TABLE middle PARTITION OF top DEFAULT PARTITION BY LIST (id);
+		ALTER TABLE middle ATTACH PARTITION pay DEFAULT`)
+	for _, probe := range []struct {
+		conn            *pgx.Conn
+		statement, want string
+	}{
+		{c, "ALTER TABLE guesses ADD FOREIGN KEY (id) REFERENCES top; ROLLBACK", "read pay"},
+		{c, "TABLE whole FOR SYSTEM_TIME AS OF " + before, "read part"},
+		{c, "SELECT * FROM whole AS OF SYSTEM TIME " + before, "read part"},
+		{c, "SELECT * FROM cairn.row_changes('whole', " + before + ")", "read part"},
+		{c, "TABLE part", "nothing"},
+		{r.connect(t, keeper, "revived"), "TABLE pay", "read pay"},
+	} {
+		start := len(read(t, path))
+		r.run(t, probe.conn, probe.statement)
+		expect(t, probe.statement, accessesIn(t, read(t, path)[start:]), probe.want)
+	}
+}
+
 // visit returns the rows of some statements, and leaves no session behind in their database.
 func (r *rightsRun) visit(t *testing.T, user, database, statements string) string {
 	c := r.connect(t, user, database)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/test/cluster"
 )
 
 func TestForgedValues(t *testing.T) {
@@ -54,4 +55,16 @@ func TestForgedValues(t *testing.T) {
 	if got := sqlState(t, n.Connect(t), tooLong); got != pgerror.ProgramLimitExceeded {
 		t.Errorf("a long default setting: got SQLSTATE %q, want 54000", got)
 	}
+}
+
+// TestDomainOverEachType checks that no domain keeps other roles from reading the system catalogs.
+func TestDomainOverEachType(t *testing.T) {
+	t.Parallel()
+	c := cluster.StartSingle(t, t.TempDir()).Connect(t)
+	execute(t, c, `DO $$DECLARE base oid; BEGIN
+		FOR base IN SELECT oid FROM pg_type WHERE typtype IN ('b', 'r', 'm') LOOP
+			EXECUTE format('CREATE DOMAIN d%s AS %s', base, base::regtype);
+		END LOOP; END$$`)
+	execute(t, c, `SELECT t::text, format_type(oid, NULL) FROM pg_type t; TABLE information_schema.domains;
+		SELECT pg_describe_object(classid, objid, objsubid) FROM pg_depend`)
 }

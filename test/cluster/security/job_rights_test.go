@@ -174,3 +174,36 @@ func TestApplicationsNames(t *testing.T) {
 		DROP FUNCTION folded(varchar) -> DROP FUNCTION
 		SELECT kind FROM cairn.check('public.words') -> (unreadable;unreadable)`)
 }
+
+// TestJobsDoNotTrustAdoptedCode lets a guest's code pass for that of a superuser in ways that TestJobRights lacks.
+func TestJobsDoNotTrustAdoptedCode(t *testing.T) {
+	t.Parallel()
+	files := t.TempDir()
+	input := filepath.Join(files, "in.csv")
+	must(t, os.WriteFile(input, []byte("id\n1\n"), 0o600))
+	c := cluster.StartSingle(t, t.TempDir()).Connect(t)
+	execute(t, c, `CREATE ROLE guest; GRANT CREATE ON SCHEMA public TO guest;
+		GRANT CREATE ON DATABASE postgres TO guest; SELECT lo_from_bytea(4242, 'secret');
+		SET ROLE guest; CREATE EXTENSION lo;
+		CREATE FUNCTION lo_oid(int) RETURNS bool IMMUTABLE SECURITY DEFINER LANGUAGE plpgsql
+			AS 'BEGIN RETURN lo_get(4242) IS NOT NULL; END';
+		ALTER EXTENSION lo ADD FUNCTION lo_oid(int);
+		CREATE VIEW names AS SELECT sequence_name FROM information_schema.sequences;
+		CREATE TABLE taken (id int CONSTRAINT planted CHECK (lo_get(4242) IS NOT NULL));
+		RESET ROLE`)
+	before := sqltest.Rows(t, c, "SELECT now()")
+	execute(t, c, `ALTER TABLE taken DROP CONSTRAINT planted, OWNER TO postgres;
+		CREATE TABLE checked (id int CHECK (lo_oid(id)));
+		CREATE FUNCTION list() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM * FROM names; RETURN NULL; END';
+		CREATE TABLE listing (id int); CREATE TRIGGER g AFTER INSERT ON listing EXECUTE FUNCTION list()`)
+	execute(t, c, "SELECT cairn.flashback('"+before+"', '{taken}')")
+	for table, want := range map[string]string{
+		"checked": "permission denied for large object", "taken": "permission denied for large object",
+		"listing": "may not read the information schema",
+	} {
+		jobEnds(t, c, "cairn.import('"+input+"', '"+table+"')", want)
+	}
+	sqltest.Script(t, c, `CREATE TABLE whole (id int) PARTITION BY LIST (id) -> CREATE TABLE
+		CREATE TABLE part PARTITION OF whole DEFAULT; GRANT TRIGGER ON whole TO guest -> GRANT
+		SET ROLE guest; CREATE TRIGGER g AFTER INSERT ON whole FOR EACH ROW EXECUTE FUNCTION list() -> 42501`)
+}
