@@ -207,11 +207,14 @@ type View struct {
 	Check string `json:"check,omitempty"`
 	// Parameters are the view's WITH options other than check_option, each as "name=value".
 	Parameters []string `json:"parameters,omitempty"`
-	// Orphaned takes the place of Query after a statement in MySQL's dialect has dropped a table or column that the
-	// view reads. It is the query with the names that those had.
-	Orphaned string   `json:"orphaned,omitempty"`
-	Triggers Triggers `json:"triggers,omitempty"`
-	Rules    Rules    `json:"rules,omitempty"`
+	// Orphaned takes the place of Query after a statement in MySQL's dialect has dropped, renamed or changed a table
+	// or column that the view reads. It is the query with the names that those had.
+	Orphaned string `json:"orphaned,omitempty"`
+	// Source is set for a view of MySQL's dialect. Query has the conversions that the types of its columns required, so
+	// the source is bound again when those change.
+	Source   *ViewSource `json:"source,omitempty"`
+	Triggers Triggers    `json:"triggers,omitempty"`
+	Rules    Rules       `json:"rules,omitempty"`
 }
 
 func (v *View) partLists() []partList {

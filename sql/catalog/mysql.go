@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
@@ -13,6 +14,54 @@ import (
 // ColumnDialect holds the attributes of a column that PostgreSQL's column definitions cannot express, such as its exact
 // MySQL type and ON UPDATE CURRENT_TIMESTAMP.
 type ColumnDialect = mysqltypes.Declaration
+
+// ViewSource is the statement that has created a view in another dialect.
+type ViewSource = mysqltypes.ViewSource
+
+// Declare sets the column's Dialect, which may be nil, and makes its Type agree.
+func (c *Column) Declare(d *ColumnDialect) {
+	c.Dialect = d
+	if d == nil {
+		c.Type = c.Type.WithDialect(nil)
+	} else {
+		c.Type = d.Type.Mark(c.Type)
+	}
+}
+
+// ShownOptions returns the column's pg_attribute.attoptions. They include its Dialect, for pg_dump.
+func (c *Column) ShownOptions() []string {
+	if c.Dialect == nil || c.Dialect.Type.Name == "" || c.Dropped {
+		return c.Options
+	}
+	return append(slices.Clip(c.Options), c.Dialect.Option())
+}
+
+// DefaultCollation returns the value of mysqltypes.CollationParameter. Tables of PostgreSQL's dialect and of release
+// 0.1.0 have none. The result is then the collation that MySQL's dialect has given to all their strings, if they agree.
+func (t *Table) DefaultCollation() (name string, isRecorded bool) {
+	name, isRecorded = t.Parameter(mysqltypes.CollationParameter)
+	if isRecorded {
+		return name, true
+	}
+	for _, c := range t.VisibleColumns() {
+		if c.Dialect == nil || !c.Type.IsCollatable() {
+			continue
+		}
+		own := mysqltypes.CollationOf(c.Type)
+		if name != "" && name != own {
+			return mysqltypes.InsensitiveCollation, false
+		}
+		name = own
+	}
+	return cmp.Or(name, mysqltypes.InsensitiveCollation), false
+}
+
+// SetDefaultCollation sets mysqltypes.CollationParameter, unless the table has it.
+func (t *Table) SetDefaultCollation(name string) {
+	if _, isRecorded := t.DefaultCollation(); !isRecorded {
+		t.Parameters = append(slices.Clip(t.Parameters), mysqltypes.CollationParameter+"="+name)
+	}
+}
 
 // DialectSetting is the run-time parameter that chooses one of Dialects.
 const DialectSetting = "dialect"

@@ -34,6 +34,8 @@ type TypeSet struct {
 	// Such a set is never committed.
 	parts     cowMap[ID, int]
 	oversized error
+	// isIncomplete is set if a type was left out because one of its parts is missing.
+	isIncomplete bool
 	// lineage is shared by the sets that differ only by added types. A descriptor whose types were resolved in one of
 	// them need not be resolved again in another.
 	lineage *byte
@@ -58,7 +60,7 @@ func newTypeSet(descriptors map[ID]*Type, relations []ID, find finder, lateLabel
 func (s *TypeSet) extended(descriptors map[ID]*Type, relations []ID, find finder) *TypeSet {
 	s = &TypeSet{
 		descriptors: s.descriptors.fork(), rowTypes: s.rowTypes.fork(), byOID: s.byOID.fork(), lateLabel: s.lateLabel,
-		parts: s.parts.fork(), oversized: s.oversized, lineage: s.lineage,
+		parts: s.parts.fork(), oversized: s.oversized, isIncomplete: s.isIncomplete, lineage: s.lineage,
 	}
 	s.shared = s
 	owners := make(map[types.OID]*Type, 2*len(descriptors))
@@ -111,7 +113,8 @@ func (s *TypeSet) define(oid types.OID, pending map[types.OID]*Type, find finder
 	setParts(parts)
 	attached, err := s.attach(d)
 	if err != nil {
-		return // Leave the type out of the set. Loading a descriptor that uses it then reports it as missing.
+		s.isIncomplete = true // Loading a descriptor that uses the type then reports it as missing.
+		return
 	}
 	t := attached.(*Type).T()
 	s.byOID.set(d.ID, t)
@@ -351,6 +354,7 @@ func (s *TypeSet) attachInPlace(d Descriptor) error {
 		} else if err != nil {
 			return err
 		}
+		c.Declare(c.Dialect)
 	}
 	switch d := d.(type) {
 	case *Database:
@@ -398,14 +402,27 @@ func (x *Transaction) checkTypes(latest *snapshot) error {
 	return latest.types.with(maps.All(changes), latest.finder().with(changes)).oversized
 }
 
+// bytesPerType estimates the memory of a type in a TypeSet.
+const bytesPerType = 1 << 10
+
 // setDescriptor records the transaction's own version of a descriptor, or that it has dropped it if d is nil.
 func (x *Transaction) setDescriptor(id ID, d Descriptor) {
 	x.changes.bytes += bytesOf(d) - bytesOf(x.changes.descriptors.get(id))
 	x.changes.descriptors.set(id, d)
 	x.path = nil
 	x.changes.serial = x.manager.changeSerial.Add(1)
-	if set := x.types.set; set != nil && set.isChangedBy(id, d) {
+	switch set := x.types.set; {
+	case set == nil || !set.isChangedBy(id, d):
+	case set.isIncomplete || set.isInvalidatedBy(id, d):
+		// The descriptors that x has written keep the old set in memory, which may share the committed types.
+		own := set.descriptors.len()
+		if set.lineage == x.types.base.lineage {
+			own -= x.types.base.descriptors.len()
+		}
+		x.changes.bytes += int64(own) * bytesPerType
 		x.types = transactionTypes{}
+	default:
+		x.types.set = set.shared.with(maps.All(map[ID]Descriptor{id: d}), x.peek).finding(x.peek)
 	}
 }
 

@@ -203,7 +203,7 @@ type CreateView struct {
 	Name      TableName
 	Columns   []string
 	Query     Query
-	Text      string // the query's text as written
+	Source    *mysqltypes.ViewSource // the statement, if it is in MySQL's dialect
 	Replace   bool
 	Temporary bool
 	Recursive bool

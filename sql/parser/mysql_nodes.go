@@ -18,9 +18,9 @@ package parser
 //	queries  Select.AnyValues, Target.Label, OrderItem.EnumOrder, TableReference.Hints, Binary.Signed, IsNonZero
 //	writes   Insert.IgnoreErrors and Recomputed, OnConflict.InOrder and Replace, Update.Joined, Delete.Targets
 //	DDL      ColumnDefinition.Declared and AutoIncrement, Constraint.ObeysForeignKeyChecks and Written,
-//	         CreateFunction.MySQL, CreateIndex.TableScopedName and IfNotCovered, CreateView.AnyColumns,
-//	         Drop.KeepDependentViews, AlterCommand.NarrowIndexes, and the subcommands from ModifyColumn to
-//	         RestartAutoIncrement
+//	         CreateFunction.MySQL, CreateIndex.TableScopedName and IfNotCovered, CreateView.AnyColumns and
+//	         Source, Drop.KeepDependentViews, Rename.ViewsKeepNames, AlterCommand.NarrowIndexes, and the subcommands
+//	         from ModifyColumn to RestartAutoIncrement
 //	session  Statement.Notices and Diagnostic, Prepare.Replace
 
 // DDLBatch is a list of DDL statements that the client wrote as one statement, and that therefore has one command tag.

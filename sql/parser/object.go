@@ -140,13 +140,16 @@ type Rename struct {
 	Cascade  bool // for an attribute of a type
 	// Altered is the kind of object that follows ALTER. It differs from Kind for a column, attribute or constraint.
 	Altered ObjectKind
+	// ViewsKeepNames selects MySQL's behavior: views do not follow a relation or column, but go on using its old name.
+	ViewsKeepNames bool
 }
 
 // SetSchema is ALTER … SET SCHEMA.
 type SetSchema struct {
 	ObjectName
-	Schema   string
-	IfExists bool
+	Schema         string
+	IfExists       bool
+	ViewsKeepNames bool // as in Rename
 }
 
 // AlterOwner is ALTER … OWNER TO for an object other than a relation.

@@ -100,6 +100,7 @@ func (a *alteration) retype(
 	}
 	isUnchanged := catalog.StoredTypeOf(column.Type) == catalog.StoredTypeOf(to)
 	column.Type, column.StoredType = to, catalog.StoredTypeOf(to)
+	column.Declare(column.Dialect)
 	column.Storage, column.Compression = 0, 0
 	if !isUnchanged || column.Identity != catalog.NoIdentity { // The sequence of an identity may have another type.
 		if err := a.retypeDefault(ctx, column, name, written[cmp.Or(column.Generated, column.Default)]); err != nil {

@@ -328,7 +328,12 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 		return env.setTarget(a.table, c)
 	case parser.SetStorageOptions, parser.ResetStorageOptions, parser.ClusterOn:
 		return env.alterStorage(a.table, c)
-	case parser.SetColumnStorage, parser.SetCompression, parser.SetColumnOptions, parser.ResetColumnOptions:
+	case parser.SetColumnOptions:
+		if declares(c) {
+			return a.declareColumn(ctx, c)
+		}
+		return env.alterHint(a.table, c)
+	case parser.SetColumnStorage, parser.SetCompression, parser.ResetColumnOptions:
 		return env.alterHint(a.table, c)
 	case parser.SetTablespace:
 		return checkTablespace(c.Name)

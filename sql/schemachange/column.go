@@ -75,7 +75,11 @@ func (c *tableChange) addColumn(ctx context.Context, d *parser.ColumnDefinition)
 		return env.report.at(pgerror.New(pgerror.FeatureNotSupported, "array of serial is not implemented"),
 			d.Type.Position)
 	}
-	t, err := c.env.collated(ctx, t, d.Collation)
+	collation, err := c.collationOf(d, nil)
+	if err != nil {
+		return err
+	}
+	t, err = c.env.collated(ctx, t, collation)
 	if err != nil {
 		return env.report.at(err, d.CollationPosition)
 	}
@@ -84,7 +88,8 @@ func (c *tableChange) addColumn(ctx context.Context, d *parser.ColumnDefinition)
 		return err
 	}
 	id := column.ID
-	column.Dialect, column.Comment = d.Declared, d.Comment
+	column.Declare(d.Declared)
+	column.Comment = d.Comment
 	if err := env.declareHints(column, d); err != nil {
 		return err
 	}

@@ -486,7 +486,9 @@ func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema
 		if err != nil {
 			return "", err
 		}
-		made.Dialect = spellingOf(name, column)
+		if err := c.keepAttributes(ctx, made, column); err != nil {
+			return "", err
+		}
 	}
 	if err := c.finish(ctx); err != nil {
 		return "", err

@@ -28,6 +28,11 @@ func (c *tableChange) copyFrom(ctx context.Context, r catalog.Relation, l *parse
 	if err := c.env.auth.rights.Require(r, catalog.MaySelect); err != nil || l.Options == 0 {
 		return err
 	}
+	return c.addAuthorsOf(ctx, r)
+}
+
+// addAuthorsOf records that the table has copied expressions of a relation.
+func (c *tableChange) addAuthorsOf(ctx context.Context, r catalog.Relation) error {
 	authors, err := c.env.catalog.AuthorsOf(ctx, c.env.catalog.Unlocked(), r)
 	c.table.AddAuthors(authors)
 	return err
@@ -102,6 +107,9 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 	}
 	if !isTable {
 		return nil
+	}
+	if collation, isRecorded := source.DefaultCollation(); isRecorded {
+		c.table.SetDefaultCollation(collation)
 	}
 	for _, old := range source.VisibleColumns() {
 		if l.Options&includeGenerated != 0 {

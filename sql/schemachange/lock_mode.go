@@ -189,7 +189,8 @@ func alterMode(commands []parser.AlterCommand) catalog.TableMode {
 	mode := catalog.ShareUpdateExclusive
 	for _, c := range commands {
 		switch _, setsFiring := firings[c.Kind]; {
-		case changesExpiry(&c), changesTenant(&c), slices.ContainsFunc(inheritedOptions(&c), isAuditOption):
+		case changesExpiry(&c), changesTenant(&c), declares(&c),
+			slices.ContainsFunc(inheritedOptions(&c), isAuditOption):
 			return catalog.AccessExclusive
 		case c.Kind == parser.ValidateConstraint, c.Kind == parser.SetStatistics:
 		case c.Kind == parser.SetColumnOptions, c.Kind == parser.ResetColumnOptions:

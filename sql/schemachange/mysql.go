@@ -3,7 +3,6 @@ package schemachange
 import (
 	"cmp"
 	"context"
-	"maps"
 	"reflect"
 	"slices"
 
@@ -12,7 +11,6 @@ import (
 	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/planner/bind"
 )
 
 // The mysql*.go files implement the DDL that only MySQL's dialect has. The parser translates one MySQL statement into a
@@ -108,80 +106,16 @@ func (env *Env) unresolveForeignKey(ctx context.Context, f catalog.ForeignKey) e
 	return env.catalog.Write(ctx, t)
 }
 
-// orphanViews keeps the views that read some relations or columns although those are being dropped or changed, by
-// making them Orphaned. A view that is among the objects is left as it is.
-func (env *Env) orphanViews(ctx context.Context, objects ...catalog.Address) error {
-	graph, views := env.catalog.Graph(ctx, nil), map[catalog.ID]*catalog.View{}
-	for _, a := range objects {
-		for _, e := range graph.On(a) {
-			v, ok := graph.Holder(e.Object).(*catalog.View)
-			if ok && e.Object == (catalog.Address{Catalog: catalog.PgRewrite, ID: v.ID}) && !v.Graph &&
-				!slices.Contains(objects, catalog.AddressOf(v)) {
-				views[v.ID] = v
-			}
-		}
-	}
-	// The query is printed with qualified names, because any session may be the one that binds it again.
-	names := env.catalog.Names()
-	defer env.catalog.SetNames(names)
-	names.SearchPath = nil
-	env.catalog.SetNames(names)
-	for _, id := range slices.Sorted(maps.Keys(views)) {
-		text, err := bind.DeparseQuery(env.binder.exactContext(ctx), views[id].Query, false)
-		if err != nil {
-			return err
-		}
-		n := catalog.Clone(views[id])
-		n.Query, n.Orphaned, env.dialect.orphans = "", text, append(env.dialect.orphans, id)
-		if err := env.catalog.Write(ctx, n); err != nil {
-			return err
-		}
-	}
-	return graph.Err()
-}
-
-// rebindOrphanedView makes an orphaned view usable again if its query can be bound.
-func (env *Env) rebindOrphanedView(ctx context.Context, id catalog.ID) error {
-	r, err := env.catalog.RelationByID(ctx, id)
-	if err != nil {
-		return err
-	}
-	v := r.(*catalog.View)
-	query, err := parseQuery(v.Orphaned)
-	if err != nil {
-		return err
-	}
-	bound, err := env.bindView(ctx, &parser.CreateView{Query: query})
-	if code := pgerror.Code(err); err != nil && slices.Contains([]string{"0A", "3F", "42", "54"}, code[:2]) ||
-		err == nil && len(bound.Columns) != len(v.Columns) {
-		if slices.Contains(env.dialect.orphans, id) {
-			env.report.notice(pgerror.SuccessfulCompletion,
-				"view %q cannot be used until the tables and columns that it reads exist again, or it is replaced",
-				v.Name)
-		}
-		return nil
-	} else if err != nil {
-		return err
-	}
-	n := catalog.Clone(v)
-	for i := range n.Columns {
-		n.Columns[i].Type, n.Columns[i].StoredType = bound.Columns[i].Type, catalog.StoredTypeOf(bound.Columns[i].Type)
-	}
-	n.Query, n.Orphaned = bound.Query, ""
-	return env.catalog.Write(ctx, n)
-}
-
 // resolveDangling connects the user's unresolved foreign keys and orphaned views to the relations that now exist.
 func (env *Env) resolveDangling(ctx context.Context) error {
 	relations, err := env.catalog.Newest().Find(ctx, catalog.Dangling())
 	if err != nil {
 		return err
 	}
+	var views []*catalog.View
 	for _, r := range relations {
-		if v, ok := r.(*catalog.View); ok && v.Orphaned != "" && env.auth.requireOwner(v) == nil {
-			if err := env.rebindOrphanedView(ctx, v.ID); err != nil {
-				return err
-			}
+		if v, ok := r.(*catalog.View); ok && v.Orphaned != "" && env.owns(v) {
+			views = append(views, v)
 		}
 		t, ok := r.(*catalog.Table)
 		if !ok || len(t.UnresolvedKeys) == 0 || env.auth.requireOwner(t) != nil {
@@ -193,7 +127,7 @@ func (env *Env) resolveDangling(ctx context.Context) error {
 			}
 		}
 	}
-	return nil
+	return env.rebindOrphanedViews(ctx, views)
 }
 
 // resolveForeignKey turns an unresolved foreign key into a real one if its referenced table exists. Like MySQL, it does

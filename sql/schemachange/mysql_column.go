@@ -74,17 +74,35 @@ func (a *alteration) modifyColumn(ctx context.Context, c *parser.AlterCommand) e
 // modifyColumnType changes a column's type. It schedules a rewrite unless every value of the old type stays valid and
 // keeps its encoding.
 func (a *alteration) modifyColumnType(ctx context.Context, column *catalog.Column, d *parser.ColumnDefinition) error {
-	to, err := a.env.collatedType(ctx, d.Type, d.Collation, column.Name)
+	collation, err := a.collationOf(d, column)
+	if err != nil {
+		return err
+	}
+	to, err := a.env.collatedType(ctx, d.Type, collation, column.Name)
 	if err != nil {
 		return err
 	}
 	from, before, now := column.Type, column.MySQLType(), d.Declared.Type
+	if d.Collation == nil && collation == nil && to.IsCollatable() {
+		to = to.CollatedAs(from)
+	}
 	same := from.Equal(to) && from.CollatesLike(to)
+	if !reflect.DeepEqual(before, &now) {
+		if err := a.refuseStaleMembers(column); err != nil {
+			return err
+		}
+	}
 	if !same {
 		if err := a.env.orphanViews(ctx, catalog.ColumnAddress(a.table.ID, column.ID)); err != nil {
 			return err
 		}
 		if err := a.refuseAlterType(ctx, column, to); err != nil {
+			return err
+		}
+	} else if !reflect.DeepEqual(before, &now) {
+		// Only its owner could restore the view of another role, so that is left alone if it remains right.
+		isAffected := func(v *catalog.View) bool { return a.env.owns(v) || listsMembers(v.Query) }
+		if err := a.env.orphanViewsIf(ctx, isAffected, catalog.ColumnAddress(a.table.ID, column.ID)); err != nil {
 			return err
 		}
 	}
@@ -131,18 +149,22 @@ func (a *alteration) setAutoIncrement(ctx context.Context, column *catalog.Colum
 
 // nextAutoIncrement returns the smallest positive number that is larger than every value in a column.
 func (a *alteration) nextAutoIncrement(ctx context.Context, column *catalog.Column) (int64, error) {
-	query, err := postgres.Parse(
-		"SELECT greatest(max(" + quote(column.Name) + ")::bigint, 0) + 1 FROM " + quote(a.schema.Name) + "." +
-			quote(a.table.Name),
-	)
-	if err != nil {
-		return 0, err
-	}
-	rows, _, err := a.env.session.Internal(ctx, query[0].AST)
+	rows, err := a.selectFromTable(ctx, "greatest(max("+quote(column.Name)+")::bigint, 0) + 1", "")
 	if err != nil {
 		return 0, err
 	}
 	return rows[0][0].I, nil
+}
+
+// selectFromTable returns the result of a query on the table with a select list and further clauses.
+func (a *alteration) selectFromTable(ctx context.Context, list, clauses string) ([][]types.Datum, error) {
+	table := quote(a.schema.Name) + "." + quote(a.table.Name)
+	query, err := postgres.Parse("SELECT " + list + " FROM " + table + clauses)
+	if err != nil {
+		return nil, err
+	}
+	rows, _, err := a.env.session.Internal(ctx, query[0].AST)
+	return rows, err
 }
 
 func (a *alteration) restartAutoIncrement(ctx context.Context, wanted int64) error {
@@ -165,13 +187,133 @@ func (a *alteration) restartAutoIncrement(ctx context.Context, wanted int64) err
 	return a.env.catalog.Write(ctx, q)
 }
 
-// spellingOf returns the attributes that preserve the letter case of a query's column label in a view or new table, or
-// nil if none are needed.
-func spellingOf(name string, c plan.ResultColumn) *mysqltypes.Declaration {
-	if c.Label == name || !strings.EqualFold(c.Label, name) {
+// listsMembers reports whether stored SQL converts an ENUM or a SET to a number, for which it has a copy of the
+// members.
+func listsMembers(sql catalog.StoredSQL) bool {
+	return strings.Contains(string(sql), mysqltypes.MemberNumber)
+}
+
+// refuseStaleMembers fails if an expression of the table has a copy of the members of a column.
+func (a *alteration) refuseStaleMembers(column *catalog.Column) error {
+	var all []catalog.StoredSQL
+	for _, k := range a.table.Checks {
+		all = append(all, k.Expr)
+	}
+	for _, c := range a.table.Columns {
+		if !c.Dropped {
+			all = append(all, c.Generated, c.Computed)
+		}
+	}
+	for _, sql := range all {
+		if column.MySQLType().HasMembers() && listsMembers(sql) && sql.UsesColumn(a.table.ID, column.ID) {
+			return pgerror.Unsupported("changing an ENUM or SET that a constraint, index or column uses as a number").
+				WithHint("Drop that first, and add it again afterwards.")
+		}
+	}
+	return nil
+}
+
+// collationOf returns the collation of a column definition, which in MySQL's dialect is by default that of the table.
+// old is the column that the definition replaces, or nil. If the table has no default, the result is nil for a column
+// that was a string already, because keeping its collation is safer than a guess.
+func (c *tableChange) collationOf(d *parser.ColumnDefinition, old *catalog.Column) ([]string, error) {
+	if d.Collation != nil || d.Declared == nil || !d.Declared.Type.Storage().IsCollatable() {
+		return d.Collation, nil
+	}
+	name, isRecorded := c.table.DefaultCollation()
+	if !isRecorded && old != nil && old.Type.IsCollatable() {
+		return nil, nil
+	}
+	if own := d.Declared.Type.Name; name == mysqltypes.BinaryCharset && mysqltypes.BinaryName(own) != own {
+		return nil, pgerror.Unsupported("a new string without a character set in a table with CHARSET=binary").
+			WithHint("Write %s instead of %s, or add CHARACTER SET utf8mb4.", mysqltypes.BinaryName(own), own)
+	}
+	substitute, err := mysqltypes.SubstituteCollation(name)
+	return mysqltypes.CollationInCatalog(substitute), err
+}
+
+// declarationOf returns the attributes that a view or a new table keeps of a query's column: the letter case of its
+// label, and its type in MySQL's dialect. It returns nil if there are none.
+func declarationOf(name string, c plan.ResultColumn) *mysqltypes.Declaration {
+	var d mysqltypes.Declaration
+	if c.Label != name && strings.EqualFold(c.Label, name) {
+		d.Spelling = c.Label
+	}
+	switch declared := mysqltypes.DeclaredType(c.Type); {
+	case c.Original == nil:
+	case c.Original.Column != nil && c.Original.Column.Dialect != nil:
+		d.Type = c.Original.Column.Dialect.Type
+	case declared != nil:
+		d.Type = *declared
+	}
+	if d.Spelling == "" && d.Type.Name == "" {
 		return nil
 	}
-	return &mysqltypes.Declaration{Spelling: c.Label}
+	return &d
+}
+
+// keepAttributes gives a column of CREATE TABLE … SELECT the attributes that MySQL keeps of the column that it copies.
+func (c *tableChange) keepAttributes(ctx context.Context, column *catalog.Column, from plan.ResultColumn) error {
+	d := declarationOf(column.Name, from)
+	if d != nil && d.Type.Name != "" { // An unsigned result is computed in a narrower type than it is stored in.
+		column.Type = d.Type.Storage().CollatedAs(column.Type)
+		column.StoredType = catalog.StoredTypeOf(column.Type)
+	}
+	column.Declare(d)
+	if from.Original == nil || from.Original.Column == nil || from.Original.Column.Hidden {
+		return nil
+	}
+	old := from.Original.Column
+	column.NotNull, column.Comment = old.NotNull && !from.Original.Padded, old.Comment
+	if old.Dialect != nil && d != nil {
+		d.Default, d.OnUpdate = old.Dialect.Default, old.Dialect.OnUpdate
+	}
+	switch {
+	case isAutoIncrement(old):
+		column.Default, d.Default = bind.StoreConstant(column.Type, d.Type.Zero(column.Type)), "'0'"
+	case old.Sequence() == 0 && old.Default != "":
+		column.Default = old.Default
+		return c.addAuthorsOf(ctx, from.Original.Table)
+	}
+	return nil
+}
+
+// declares reports whether ALTER COLUMN … SET has the option with which a dump restores a column's Dialect.
+func declares(c *parser.AlterCommand) bool {
+	return c.Kind == parser.SetColumnOptions && slices.ContainsFunc(c.Options, isDeclaration)
+}
+
+func isDeclaration(o parser.Option) bool { return o.Name == mysqltypes.DeclarationOption }
+
+// declareColumn runs a subcommand for which declares is true. The table must be empty, because its values might not
+// fit.
+func (a *alteration) declareColumn(ctx context.Context, c *parser.AlterCommand) error {
+	column, err := a.existingColumn(c.Name)
+	if err != nil {
+		return err
+	}
+	if a.table.Query != "" {
+		return cannotPerform(c, a.table)
+	}
+	text := c.Options[slices.IndexFunc(c.Options, isDeclaration)].Value
+	d, err := mysqltypes.ParseDeclaration(text, c.Name, column.Type)
+	if err != nil {
+		return err
+	}
+	var rows [][]types.Datum
+	if a.table.Foreign == nil {
+		if rows, err = a.selectFromTable(ctx, "true", " LIMIT 1"); err != nil {
+			return err
+		}
+	}
+	if len(rows) > 0 {
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "option %q can be set only while table %q is empty",
+			mysqltypes.DeclarationOption, a.table.Name).WithHint("Use ALTER TABLE … MODIFY in MySQL's dialect.")
+	}
+	column.Declare(d)
+	others := *c
+	others.Options = slices.DeleteFunc(slices.Clone(c.Options), isDeclaration)
+	return a.env.alterHint(a.table, &others)
 }
 
 // isAutoIncrement reports whether a column is an AUTO_INCREMENT column.

@@ -220,6 +220,11 @@ func (env *Env) rename(ctx context.Context, s *parser.Rename) error {
 	if o.holder == nil {
 		return err
 	}
+	if s.ViewsKeepNames {
+		if err := env.orphanViews(ctx, o.Address); err != nil {
+			return err
+		}
+	}
 	return objectKinds[s.Kind].rename(env, ctx, o, s)
 }
 
@@ -244,6 +249,11 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 		return pgerror.New(pgerror.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
 	case to.ID == o.schema && o.holder.Kind() != catalog.SequenceKind: // An owned one is refused even then.
 		return nil
+	}
+	if s.ViewsKeepNames {
+		if err := env.orphanViews(ctx, o.Address); err != nil {
+			return err
+		}
 	}
 	return objectKinds[s.Kind].move(env, ctx, o, to)
 }

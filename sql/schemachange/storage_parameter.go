@@ -15,11 +15,12 @@ import (
 	"github.com/cairndb/cairn/sql/table/access"
 	"github.com/cairndb/cairn/sql/table/rowenc"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // Storage parameters are validated and recorded, so that a schema reads back as it was written. All but
-// audit, autovacuum_enabled, shards, colocate_by and those of row TTL and of package placement tune parts of PostgreSQL
-// that Cairn does not have; docs/reference/sql.md lists them.
+// audit, autovacuum_enabled, shards, colocate_by, mysql_collation and those of row TTL and of package placement tune
+// parts of PostgreSQL that Cairn does not have; docs/reference/sql.md lists them.
 
 // storageParameter is the type and range of a storage parameter.
 type storageParameter struct {
@@ -64,6 +65,7 @@ var (
 		placement.Constraints:             {kind: "string"},
 		placement.LeasePreferences:        {kind: "string"},
 		catalog.AuditParameter:            {kind: "string"},
+		mysqltypes.CollationParameter:     {kind: "string"},
 		catalog.ColocateParameter:         {kind: "string"},
 		catalog.TTLParameter:              {kind: "interval"},
 		catalog.TTLColumnParameter:        {kind: "string"},

@@ -57,7 +57,14 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	if previous.Graph && !v.Graph {
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is a property graph", s.Name.Name)
 	}
-	if mismatch := replaceable(previous, v); mismatch != nil {
+	mismatch := replaceable(previous, v)
+	if s.AnyColumns && !v.Graph {
+		isAffected := func(reader *catalog.View) bool { return mismatch != nil || env.owns(reader) }
+		if err := env.orphanViewsIf(ctx, isAffected, catalog.AddressOf(previous)); err != nil {
+			return err
+		}
+	}
+	if mismatch != nil {
 		if users, err := env.objects.usersOf(ctx, previous); err != nil || !s.AnyColumns || len(users) > 0 {
 			return cmp.Or(err, mismatch)
 		}
@@ -84,6 +91,7 @@ func (env *Env) replaceView(ctx context.Context, previous, v *catalog.View) erro
 	n := catalog.Clone(previous)
 	n.Query, n.Columns, n.Check, n.Orphaned, n.Parameters, n.Graph = v.Query, v.Columns, v.Check, "", v.Parameters,
 		v.Graph
+	n.Source = v.Source
 	err := env.changeFields(ctx, fieldChange{old: previous, changed: n},
 		func() error { return env.catalog.Write(ctx, n) })
 	if err != nil {
@@ -151,13 +159,20 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 			return nil, err
 		}
 		v.Columns = append(v.Columns, catalog.Column{
-			ID: catalog.ColumnID(i + 1), Name: name, Type: t, Dialect: spellingOf(name, column),
+			ID: catalog.ColumnID(i + 1), Name: name, Type: t, Dialect: declarationOf(name, column),
 		})
 	}
 	if v.Query, err = bind.StoreQuery(env.binder.planContext(ctx), s.Query); err != nil {
 		return nil, err
 	}
 	v.Check = s.Check
+	if s.Source != nil {
+		v.Source = new(*s.Source)
+		v.Source.SearchPath = env.catalog.Names().SearchPath
+		for _, c := range plan.Columns {
+			v.Source.Columns = append(v.Source.Columns, c.Name)
+		}
+	}
 	if !s.Materialized {
 		if err := env.setViewOptions(ctx, v, s.Options); err != nil {
 			return nil, err

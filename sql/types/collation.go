@@ -260,6 +260,9 @@ func (t *T) WithCollation(c *Collation, explicit bool) *T {
 	}
 	u := *t
 	u.Collation, u.ExplicitCollation, u.SortKey = c, explicit, nil
+	if explicit { // A COLLATE clause makes an ordinary string of an ENUM.
+		u.Dialect = nil
+	}
 	if t.Elem != nil {
 		u.Elem = t.Elem.WithCollation(c, explicit)
 		return &u

@@ -31,7 +31,7 @@ func (r Resolution) UnifyTypes(context string, ts []*T) (*T, error) {
 	if err != nil {
 		return nil, err
 	}
-	return t.resultCollatedAs(collated), nil
+	return t.WithDialect(nil).resultCollatedAs(collated), nil
 }
 
 func sameShape(t, u *T) bool {

@@ -1,5 +1,7 @@
 package types
 
+import "fmt"
+
 // OID is a PostgreSQL object identifier.
 type OID uint32
 
@@ -74,6 +76,9 @@ type T struct {
 	ExplicitCollation bool
 	// LabelKeys is set if an ltree is encoded in keys as ltree.Key. See catalog.IndexColumn.LabelKeys.
 	LabelKeys bool
+	// Dialect is the type that the value has in another dialect, such as MySQL's ENUM, or nil. It passes with a column
+	// through subqueries, CTEs and views, and affects only how that dialect binds expressions. Equal ignores it.
+	Dialect fmt.Stringer
 }
 
 // Field is a column of a composite type.

@@ -3,6 +3,7 @@ package types
 import (
 	"cmp"
 	_ "embed"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -195,7 +196,7 @@ func (t *T) Equal(u *T) bool {
 
 // isPlain reports whether the OID and the modifier fully describe the type.
 func (t *T) isPlain() bool {
-	return builtins[t.OID] != nil && t.Fields == nil && t.Domain == 0 && !t.hasCollation() &&
+	return builtins[t.OID] != nil && t.Fields == nil && t.Domain == 0 && !t.hasCollation() && t.Dialect == nil &&
 		(t.Elem == nil || t.Elem.isPlain())
 }
 
@@ -214,6 +215,16 @@ func (t *T) AsDomain(domain *DomainName) *T {
 	if c.Domain, c.DomainName = 0, domain; domain != nil {
 		c.Domain = domain.OID
 	}
+	return &c
+}
+
+// WithDialect returns t with another value of the field Dialect.
+func (t *T) WithDialect(dialect fmt.Stringer) *T {
+	if t.Dialect == dialect {
+		return t
+	}
+	c := *t
+	c.Dialect = dialect
 	return &c
 }
 

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
@@ -16,8 +15,9 @@ func quoted(name string) string { return "`" + strings.ReplaceAll(name, "`", "``
 // createTable returns the CREATE TABLE statement for t, as SHOW CREATE TABLE prints it.
 func createTable(ctx context.Context, x *catalog.Transaction, t *catalog.Table) (string, error) {
 	var lines []string
+	collation, _ := t.DefaultCollation()
 	for _, c := range t.VisibleColumns() {
-		lines = append(lines, columnDefinition(c))
+		lines = append(lines, columnDefinition(c, collation))
 	}
 	for _, ix := range orderedKeys(t) {
 		lines = append(lines, keyDefinition(t, ix))
@@ -46,15 +46,18 @@ func createTable(ctx context.Context, x *catalog.Transaction, t *catalog.Table) 
 	for _, k := range t.Checks {
 		lines = append(lines, "CONSTRAINT "+quoted(k.Name)+" CHECK ("+cmp.Or(k.SourceExpr, string(k.Expr))+")")
 	}
-	text := "CREATE TABLE " + quoted(t.Name) + " (\n  " + strings.Join(lines, ",\n  ") +
-		"\n) DEFAULT CHARSET=utf8mb4 COLLATE=" + types.Insensitive.Name
+	text := "CREATE TABLE " + quoted(t.Name) + " (\n  " + strings.Join(lines, ",\n  ") + "\n) DEFAULT CHARSET="
+	if collation != mysqltypes.BinaryCharset {
+		text += "utf8mb4 COLLATE="
+	}
+	text += collation
 	if t.Comment != "" {
 		text += " COMMENT=" + mysqltypes.Quote(t.Comment)
 	}
 	return text, nil
 }
 
-func columnDefinition(c *catalog.Column) string {
+func columnDefinition(c *catalog.Column, tableCollation string) string {
 	d := declarationOf(c)
 	words := []string{quoted(c.Spelling()), typeOf(c)}
 	add := func(has bool, text string) {
@@ -62,7 +65,9 @@ func columnDefinition(c *catalog.Column) string {
 			words = append(words, text)
 		}
 	}
-	add(collationOf(c) == "utf8mb4_bin", "COLLATE utf8mb4_bin")
+	if own, isString := collationOf(c).(string); isString {
+		add(own != tableCollation, "COLLATE "+own)
+	}
 	add(d.Generated != "", "GENERATED ALWAYS AS ("+d.Generated+") STORED")
 	add(c.NotNull, "NOT NULL")
 	add(d.Default != "" || !c.NotNull && d.Generated == "", "DEFAULT "+cmp.Or(d.Default, "NULL"))

@@ -176,13 +176,10 @@ func typeOf(c *catalog.Column) string {
 
 // collationOf returns the name of a column's collation, or nil if its type is not collatable.
 func collationOf(c *catalog.Column) any {
-	switch {
-	case !c.Type.IsCollatable():
+	if !c.Type.IsCollatable() {
 		return nil
-	case c.Type.CollatesLike(mysqltypes.Text):
-		return types.Insensitive.Name
 	}
-	return "utf8mb4_bin"
+	return mysqltypes.CollationOf(c.Type)
 }
 
 // declarationOf returns a column's MySQL attributes. An expression that was written in PostgreSQL's dialect is returned
@@ -194,7 +191,7 @@ func declarationOf(c *catalog.Column) (d mysqltypes.Declaration) {
 	switch {
 	case c.Default == "" || c.OwnedSequence != 0:
 		d.Default = ""
-	case d.Default == "":
+	case d.Default == "" && !(c.NotNull && d.Type.Name == "enum"): // Such an ENUM has an implicit default.
 		d.Default = "(" + string(c.Default) + ")"
 	}
 	if c.Generated == "" || d.Generated == "" {

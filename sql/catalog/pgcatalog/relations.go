@@ -319,7 +319,7 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 		compression = char(c.Compression)
 	}
 	if !ofIndex {
-		options, missing = textsOrNull(c.Options), missingValue(c)
+		options, missing = textsOrNull(c.ShownOptions()), missingValue(c)
 	}
 	dimensions := 0
 	if c.Type.Elem != nil {

@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -86,11 +87,15 @@ func (l *lowering) ddl(n ast.StmtNode) parser.Node {
 
 func renames(from, to parser.TableName) (list []parser.Node) {
 	if to.Schema != "" && to.Schema != from.Schema {
-		list = append(list, &parser.SetSchema{ObjectName: parser.ObjectName{Name: from}, Schema: to.Schema})
+		list = append(list, &parser.SetSchema{
+			ObjectName: parser.ObjectName{Name: from}, Schema: to.Schema, ViewsKeepNames: true,
+		})
 		from.Schema = to.Schema
 	}
 	if to.Name != from.Name || len(list) == 0 {
-		list = append(list, &parser.Rename{ObjectName: parser.ObjectName{Name: from}, NewName: to.Name})
+		list = append(list, &parser.Rename{
+			ObjectName: parser.ObjectName{Name: from}, NewName: to.Name, ViewsKeepNames: true,
+		})
 	}
 	return list
 }
@@ -120,8 +125,9 @@ func (l *lowering) createView(x *ast.CreateViewStmt) parser.Node {
 		l.notice("DEFINER has no effect: a view runs with the privileges of its creator")
 	}
 	out := &parser.CreateView{
-		Name: l.tableName(x.ViewName), Columns: names(x.Cols), Query: l.query(x.Select), Text: x.Select.Text(),
+		Name: l.tableName(x.ViewName), Columns: names(x.Cols), Query: l.query(x.Select),
 		Replace: x.OrReplace, AnyColumns: x.OrReplace,
+		Source: &mysqltypes.ViewSource{Text: strings.Clone(l.text[l.begin:l.end]), Mode: l.mode},
 	}
 	if invoker {
 		out.Options = []parser.Option{{Position: noPosition, Name: "security_invoker", Value: "true", HasValue: true}}
@@ -136,7 +142,7 @@ func (l *lowering) createView(x *ast.CreateViewStmt) parser.Node {
 type tableDefinition struct {
 	*lowering
 	name          parser.TableName
-	collationName string                     // the default for columns without COLLATE
+	collationName string                     // the table's default, if the statement gives one
 	generated     map[string]generatedColumn // the generated columns seen so far
 	// constraints holds the primary key and the checks, which are part of the main CREATE TABLE or ALTER TABLE.
 	// Indexes, foreign keys and other clauses become separate statements that run after it.
@@ -145,8 +151,13 @@ type tableDefinition struct {
 }
 
 func (l *lowering) tableDefinition(t *ast.TableName) *tableDefinition {
-	return &tableDefinition{
-		lowering: l, name: l.tableName(t), collationName: insensitiveCollation, generated: map[string]generatedColumn{},
+	return &tableDefinition{lowering: l, name: l.tableName(t), generated: map[string]generatedColumn{}}
+}
+
+// collationOption returns the storage parameter that records the table's default collation.
+func (t *tableDefinition) collationOption() []parser.Option {
+	return []parser.Option{
+		{Position: noPosition, Name: mysqltypes.CollationParameter, Value: t.collationName, HasValue: true},
 	}
 }
 
@@ -175,6 +186,10 @@ func (l *lowering) createTable(x *ast.CreateTableStmt) parser.Node {
 	t.options(x.Options)
 	out := &parser.CreateTable{
 		Name: t.name, IfNotExists: x.IfNotExists, Temporary: x.TemporaryKeyword == ast.TemporaryLocal,
+	}
+	if x.ReferTable == nil {
+		t.collationName = cmp.Or(t.collationName, mysqltypes.InsensitiveCollation)
+		out.Options = t.collationOption()
 	}
 	for _, c := range x.Cols {
 		out.Columns = append(out.Columns, t.column(c))
@@ -217,13 +232,17 @@ func (t *tableDefinition) options(options []*ast.TableOption) {
 			t.notice("ENGINE=%s has no effect: all tables are transactional and replicated", o.StrValue)
 		case ast.TableOptionCharset:
 			t.refuseIf(o.UintValue == ast.TableOptionCharsetWithConvertTo, formatNode(o))
-			if o.StrValue == "binary" {
+			if o.StrValue == mysqltypes.BinaryCharset {
 				t.collationName = o.StrValue
 			} else {
 				t.characterSet(o.StrValue)
+				t.collationName = cmp.Or(t.collationName, mysqltypes.InsensitiveCollation)
 			}
 		case ast.TableOptionCollate:
 			t.collationName = o.StrValue
+			if o.StrValue != mysqltypes.BinaryCharset {
+				t.collationName = t.substituteCollation(o.StrValue)
+			}
 		case ast.TableOptionComment:
 			t.others = append(t.others, &parser.Comment{ObjectName: parser.ObjectName{Name: t.name}, Text: o.StrValue})
 		case ast.TableOptionAutoIncrement:
@@ -360,6 +379,14 @@ func (t *tableDefinition) foreignKey(k *ast.Constraint) {
 // run before that statement, and a table rename runs after it.
 func (l *lowering) alterTable(x *ast.AlterTableStmt) parser.Node {
 	a := &alteration{tableDefinition: l.tableDefinition(x.Table)}
+	for _, s := range x.Specs { // A new default collation also applies to the columns that precede it.
+		if s.Tp == ast.AlterTableOption {
+			a.options(s.Options)
+		}
+	}
+	if a.collationName != "" {
+		a.add(parser.AlterCommand{Kind: parser.SetStorageOptions, Options: a.collationOption()})
+	}
 	for _, s := range x.Specs {
 		a.specification(s)
 	}
@@ -388,10 +415,6 @@ func (a *alteration) add(c parser.AlterCommand) { a.commands = append(a.commands
 func (a *alteration) specification(s *ast.AlterTableSpec) {
 	switch s.Tp {
 	case ast.AlterTableOption:
-		a.refuseIf(slices.ContainsFunc(s.Options, func(o *ast.TableOption) bool {
-			return o.Tp == ast.TableOptionCollate && !strings.HasSuffix(o.StrValue, "_ci")
-		}), formatNode(s))
-		a.options(s.Options)
 	case ast.AlterTableAddColumns:
 		for _, c := range s.NewColumns {
 			a.add(parser.AlterCommand{Kind: parser.AddColumn, Column: a.column(c), IfExists: s.IfNotExists})
@@ -441,7 +464,7 @@ func (a *alteration) specification(s *ast.AlterTableSpec) {
 func (a *alteration) renameColumn(from, to string) {
 	if from != to {
 		column := parser.ObjectName{Kind: parser.ObjectColumn, Name: a.name, Part: from}
-		a.before = append(a.before, &parser.Rename{ObjectName: column, NewName: to})
+		a.before = append(a.before, &parser.Rename{ObjectName: column, NewName: to, ViewsKeepNames: true})
 	}
 }
 

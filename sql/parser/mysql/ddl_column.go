@@ -16,21 +16,17 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// typeNames maps the grammar's type codes to type names. binaryNames turns a name into that of the corresponding binary
-// type, for example varchar into varbinary and text into blob.
-var (
-	typeNames = map[byte]string{
-		tidbmysql.TypeTiny: "tinyint", tidbmysql.TypeShort: "smallint", tidbmysql.TypeInt24: "mediumint",
-		tidbmysql.TypeLong: "int", tidbmysql.TypeLonglong: "bigint", tidbmysql.TypeNewDecimal: "decimal",
-		tidbmysql.TypeFloat: "float", tidbmysql.TypeDouble: "double", tidbmysql.TypeBit: "bit",
-		tidbmysql.TypeYear: "year", tidbmysql.TypeDate: "date", tidbmysql.TypeDatetime: "datetime",
-		tidbmysql.TypeTimestamp: "timestamp", tidbmysql.TypeDuration: "time", tidbmysql.TypeString: "char",
-		tidbmysql.TypeVarchar: "varchar", tidbmysql.TypeTinyBlob: "tinytext", tidbmysql.TypeBlob: "text",
-		tidbmysql.TypeMediumBlob: "mediumtext", tidbmysql.TypeLongBlob: "longtext", tidbmysql.TypeEnum: "enum",
-		tidbmysql.TypeSet: "set", tidbmysql.TypeJSON: "json",
-	}
-	binaryNames = strings.NewReplacer("char", "binary", "text", "blob")
-)
+// typeNames maps the grammar's type codes to type names.
+var typeNames = map[byte]string{
+	tidbmysql.TypeTiny: "tinyint", tidbmysql.TypeShort: "smallint", tidbmysql.TypeInt24: "mediumint",
+	tidbmysql.TypeLong: "int", tidbmysql.TypeLonglong: "bigint", tidbmysql.TypeNewDecimal: "decimal",
+	tidbmysql.TypeFloat: "float", tidbmysql.TypeDouble: "double", tidbmysql.TypeBit: "bit",
+	tidbmysql.TypeYear: "year", tidbmysql.TypeDate: "date", tidbmysql.TypeDatetime: "datetime",
+	tidbmysql.TypeTimestamp: "timestamp", tidbmysql.TypeDuration: "time", tidbmysql.TypeString: "char",
+	tidbmysql.TypeVarchar: "varchar", tidbmysql.TypeTinyBlob: "tinytext", tidbmysql.TypeBlob: "text",
+	tidbmysql.TypeMediumBlob: "mediumtext", tidbmysql.TypeLongBlob: "longtext", tidbmysql.TypeEnum: "enum",
+	tidbmysql.TypeSet: "set", tidbmysql.TypeJSON: "json",
+}
 
 // columnType lowers the type of a column.
 func (l *lowering) columnType(column string, t *tidbtypes.FieldType) mysqltypes.ColumnType {
@@ -70,15 +66,9 @@ func (l *lowering) columnType(column string, t *tidbtypes.FieldType) mysqltypes.
 		}
 	}
 	if t.GetCharset() == "binary" {
-		out.Name = binaryNames.Replace(out.Name)
+		out.Name = mysqltypes.BinaryName(out.Name)
 	}
 	return l.checked(column, out)
-}
-
-// maxLengths is the largest length or precision that each type accepts.
-var maxLengths = map[string]int{
-	"char": 255, "binary": 255, "varchar": 65535, "varbinary": 65535, "bit": 64, "decimal": mysqltypes.MaxPrecision,
-	"float": 255, "double": 255,
 }
 
 // checked fills in a type's default length, and fails if its length, scale or members are invalid.
@@ -86,29 +76,9 @@ func (l *lowering) checked(column string, t mysqltypes.ColumnType) mysqltypes.Co
 	if t.Length = max(t.Length, 0); t.Name == "decimal" && t.Length == 0 {
 		t.Length = 10
 	}
-	wrong := func(number int, what string) mysqltypes.ColumnType {
-		l.fail(
-			mysqltypes.Error(number, pgerror.InvalidColumnDefinition, "%s for %s", what,
-				strings.TrimSpace(t.Name+" "+column)),
-		)
+	if err := t.Validate(column); err != nil {
+		l.fail(err)
 		return mysqltypes.ColumnType{Name: "int"}
-	}
-	temporal := strings.Contains(t.Name, "time")
-	switch most, bounded := maxLengths[t.Name]; {
-	case temporal && t.Scale > 6, t.Name == "decimal" && t.Length > most:
-		return wrong(1426, "Too-big precision")
-	case t.Name == "bit" && (t.Length == 0 || t.Length > most):
-		return wrong(1439, "Invalid length")
-	case bounded && t.Length > most:
-		return wrong(1074, "Invalid length")
-	case t.Scale > mysqltypes.MaxScale:
-		return wrong(1425, "Too big scale")
-	case !temporal && t.Scale > t.Length:
-		return wrong(1427, "A scale above the precision")
-	case t.Name == "set" && (len(t.Members) > 63 || strings.Contains(strings.Join(t.Members, ""), ",")):
-		return wrong(1097, "Too many members, or one with a comma,")
-	case len(slices.Compact(slices.Sorted(slices.Values(t.Members)))) < len(t.Members):
-		return wrong(1291, "A duplicated member")
 	}
 	return t
 }
@@ -119,7 +89,7 @@ func (t *tableDefinition) column(c *ast.ColumnDef) *parser.ColumnDefinition {
 	hasCollation := slices.ContainsFunc(c.Options, func(o *ast.ColumnOption) bool {
 		return o.Tp == ast.ColumnOptionCollate
 	})
-	if t.collationName == "binary" && c.Tp.GetCharset()+c.Tp.GetCollate() == "" && !hasCollation {
+	if t.collationName == mysqltypes.BinaryCharset && c.Tp.GetCharset()+c.Tp.GetCollate() == "" && !hasCollation {
 		c.Tp.SetCharset("binary")
 	}
 	declared := &mysqltypes.Declaration{Type: t.columnType(own, c.Tp)}
@@ -143,7 +113,9 @@ func (t *tableDefinition) column(c *ast.ColumnDef) *parser.ColumnDefinition {
 			collation = o.StrValue
 		}
 	}
-	if storage.IsCollatable() {
+	if storage.IsCollatable() && collation == "" { // Only the catalog knows the default of an existing table.
+		storage = storage.CollatedAs(mysqltypes.Text)
+	} else if storage.IsCollatable() {
 		out.Collation = t.collation(collation)
 		storage, _ = storage.Collate(out.Collation)
 	}
@@ -173,7 +145,6 @@ func (t *tableDefinition) requireValue(c *parser.ColumnDefinition) {
 	case given >= 0 && (c.AutoIncrement || c.Constraints[given].Expression == parser.Expression(null)):
 		t.fail(invalidDefault(c.Name))
 	case given < 0 && c.Declared.Type.Name == "enum":
-		c.Declared.Default = mysqltypes.Quote(c.Declared.Type.Members[0])
 		c.Constraints = append(c.Constraints, &parser.Constraint{
 			Position: noPosition, Kind: parser.DefaultValue, Expression: stringConstant(c.Declared.Type.Members[0]),
 		})

@@ -12,7 +12,6 @@ import (
 	driver "github.com/pingcap/tidb/pkg/parser/test_driver"
 
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
@@ -405,16 +404,15 @@ func (l *lowering) caseOf(x *ast.CaseExpr) parser.Expression {
 }
 
 // collation returns the Cairn collation that corresponds to a MySQL collation.
-func (l *lowering) collation(collation string) []string {
-	switch collation = strings.ToLower(collation); {
-	case strings.HasSuffix(collation, "_as_ci"):
-		l.unsupported("the collation " + collation)
-	case strings.HasSuffix(collation, "_ci"):
-		return []string{types.Insensitive.Name}
-	case strings.HasSuffix(collation, "_cs"):
-		return []string{"und-x-icu"}
-	case !strings.HasSuffix(collation, "_bin") && collation != "binary":
-		l.fail(mysqltypes.Error(1273, pgerror.UndefinedObject, "Unknown collation: '%s'", collation))
+func (l *lowering) collation(name string) []string {
+	return mysqltypes.CollationInCatalog(l.substituteCollation(name))
+}
+
+func (l *lowering) substituteCollation(name string) string {
+	substitute, err := mysqltypes.SubstituteCollation(name)
+	if err != nil {
+		l.fail(err)
+		return mysqltypes.BinaryCollation
 	}
-	return []string{types.Binary.Name}
+	return substitute
 }

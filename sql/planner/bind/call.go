@@ -51,7 +51,7 @@ func (b *binder) call(s *scope, e *parser.Call) (plan.Scalar, error) {
 	if err != nil || !e.LooseCoercion {
 		return x, err
 	}
-	return b.scaleResult(e, x)
+	return b.callResult(e, x)
 }
 
 // withoutVoidParameters returns a call without those arguments that are parameters of the type void. PostgreSQL ignores

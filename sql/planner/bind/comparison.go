@@ -151,7 +151,11 @@ func (b *binder) nullIf(s *scope, written *parser.NullIf) (plan.Scalar, error) {
 		return b.nullIfOf(value, right, e)
 	}
 	shared := sharedOperands{b: b}
-	return shared.finish(b.nullIfOf(shared.operand(value), right, e))
+	x, err := shared.finish(b.nullIfOf(shared.operand(value), right, e))
+	if err != nil {
+		return nil, err
+	}
+	return b.withoutMembers(x)
 }
 
 // nullIfOf binds NULLIF(value, right) for operands that are already bound. If the comparison has to convert value, the

@@ -246,7 +246,7 @@ func (b *binder) nameColumns(q *query, t *parser.CTE) error {
 			"WITH query %q has %d columns available but %d columns specified", t.Name, len(q.columns), len(t.Columns))
 	}
 	for i, name := range t.Columns {
-		q.columns[i].name = name
+		q.columns[i].name, q.columns[i].label = name, ""
 	}
 	return nil
 }
@@ -410,7 +410,7 @@ func (b *binder) cteReference(
 		q := &query{}
 		for _, c := range t.columns {
 			ct := b.TypeOf(c.id)
-			q.columns = append(q.columns, queryColumn{name: c.name, id: b.NewColumn(c.name, ct)})
+			q.columns = append(q.columns, queryColumn{name: c.name, label: c.label, id: b.NewColumn(c.name, ct)})
 		}
 		return q
 	}

@@ -147,6 +147,11 @@ func (b *binder) relationReference(
 	if b.trace != nil {
 		b.trace.relations[e] = tracedRelation{relation: found}
 	}
+	if found.SchemaOf() == catalog.InformationSchemaID && b.invoker() != "" {
+		// Its rows depend on the rights of the statement, which the author of a view or a policy must not borrow.
+		return nil, nil, pgerror.New(pgerror.InsufficientPrivilege,
+			"the stored SQL of an ordinary role may not read the information schema in a superuser's job")
+	}
 	if t, ok := found.(*catalog.Table); ok && t.IsVirtual() && t.Virtual.Query != "" {
 		found = &catalog.View{Header: catalog.Header{ID: t.ID, Name: t.Name}, Schema: t.Schema,
 			Query: catalog.StoredSQL(t.Virtual.Query), Columns: t.Columns}
@@ -446,6 +451,7 @@ func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 	for i := range q.columns {
 		if i < len(v.Columns) {
 			q.columns[i].name, q.columns[i].label = v.Columns[i].Name, v.Columns[i].Spelling()
+			b.declareViewColumn(q.columns[i].id, v.Columns[i].Type)
 		}
 	}
 	return q, nil
@@ -457,7 +463,7 @@ func (b *binder) enterView(v *catalog.View) (leave func(), _ error) {
 	switch {
 	case v.Orphaned != "":
 		return nil, pgerror.Newf(pgerror.UndefinedTable, "view %q reads a table or column that has been dropped",
-			v.Name)
+			v.Name).WithHint("It may also have been renamed or changed. Create it again, or replace the view.")
 	case slices.Contains(b.views, v.ID):
 		return nil, pgerror.Newf(pgerror.InvalidObjectDefinition,
 			"infinite recursion detected in rules for relation %q", v.Name)

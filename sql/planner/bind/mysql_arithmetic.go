@@ -1,17 +1,13 @@
 package bind
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// This file implements MySQL's arithmetic: the types of results, the scale with which decimals are displayed, and the
-// range checks of unsigned integers.
+// This file implements MySQL's arithmetic: the types of results, and the scale with which decimals are displayed.
 
 // unrounded removes the rounding for display from a decimal result, because MySQL computes with more digits than it
 // shows.
@@ -116,46 +112,6 @@ func (b *binder) arithmetic(operator string, left, right plan.Scalar, at parser.
 		return withScale(b.fold(result), scale), nil
 	}
 	return b.rescaled(b.fold(result), scale)
-}
-
-// isUnsigned reports whether x has an unsigned integer type.
-func (b *binder) isUnsigned(x plan.Scalar) bool {
-	if c := b.tableColumnOf(x); c != nil {
-		return c.Dialect != nil && c.Dialect.Type.Unsigned && strings.HasSuffix(c.Dialect.Type.Name, "int")
-	}
-	switch e := x.(type) {
-	case *plan.Cast:
-		return e.Cast.From.Family == types.IntFamily && classOf(x) != mysqltypes.Double && b.isUnsigned(e.Input)
-	case *plan.Call:
-		if name := e.Function.Name; name == checkedUnsigned ||
-			(name == "+" || name == "*") && classOf(x) == mysqltypes.Integer &&
-				slices.ContainsFunc(e.Arguments, b.isUnsigned) {
-			return true
-		}
-	}
-	return x.Type().Equal(mysqltypes.Unsigned)
-}
-
-// mayUnderflowUnsigned reports whether an integer operation has an unsigned operand and might produce a negative
-// result, as u - 1 does for an unsigned column u. MySQL raises an out-of-range error for such a result, so the caller
-// adds a check.
-func (b *binder) mayUnderflowUnsigned(operator string, operands ...plan.Scalar) bool {
-	unsigned, negative := false, operator == "-"
-	for _, x := range operands {
-		k, _ := x.(*plan.Constant)
-		if p, ok := x.(*plan.Parameter); ok {
-			k = p.Literal // The sign of a literal is part of the query fingerprint, so the plan may depend on it.
-		}
-		switch {
-		case b.isUnsigned(x):
-			unsigned = true
-		case classOf(x) != mysqltypes.Integer && !isTypeless(x):
-			return false
-		case k == nil || k.Value.I <= 0:
-			negative = true
-		}
-	}
-	return unsigned && negative && operator != "/"
 }
 
 // convertOperands converts the operands of an arithmetic operator, in place, to a common type class: integer, decimal

@@ -95,19 +95,6 @@ func (b *binder) convert(x plan.Scalar, to mysqltypes.Class) (_ plan.Scalar, err
 	return b.callFolded(to.Converter(), x)
 }
 
-// memberNumber returns the numeric value of an ENUM or SET column. It returns any other expression unchanged.
-func (b *binder) memberNumber(x plan.Scalar) (plan.Scalar, error) {
-	c := b.tableColumnOf(x)
-	if c == nil || c.Dialect == nil || len(c.Dialect.Type.Members) == 0 {
-		return x, nil
-	}
-	arguments := []plan.Scalar{x}
-	for _, word := range append([]string{c.Dialect.Type.Name}, c.Dialect.Type.Members...) {
-		arguments = append(arguments, &plan.Constant{Value: types.String(word), T: types.Text})
-	}
-	return b.callNamed(mysqltypes.Prefix+"member_number", arguments...)
-}
-
 // orderValue binds the expression of an ORDER BY item. In MySQL mode, ENUM and SET columns sort by their numeric
 // values.
 func (b *binder) orderValue(s *scope, o parser.OrderItem) (plan.Scalar, error) {
@@ -189,6 +176,12 @@ func (b *binder) coerceComparedValues(x, value plan.Scalar) (_, _ plan.Scalar, e
 	if x, err = b.caseInsensitive(x); err != nil {
 		return nil, nil, err
 	}
+	if x, err = b.comparedYear(x, value); err != nil {
+		return nil, nil, err
+	}
+	if value, err = b.comparedYear(value, x); err != nil {
+		return nil, nil, err
+	}
 	own, other := classOf(x), classOf(value)
 	switch {
 	case isTypeless(value) && own != mysqltypes.JSON, own == mysqltypes.Other && (isUnknown(value) || other == own):
@@ -261,6 +254,7 @@ type alternatives struct {
 	// If scaled is set, scale is the number of fractional digits that the result is displayed with.
 	scale  int
 	scaled bool
+	mysql  bool
 }
 
 // alternatives converts branches to a common type, by MySQL's rules if mysql is set and otherwise as unify does.
@@ -273,17 +267,22 @@ func (b *binder) alternatives(
 			classes = append(classes, classOf(x))
 		}
 	}
+	var declared *mysqltypes.ColumnType
 	if len(classes) > 0 {
+		declared = commonDeclaredType(list)
 		class := mysqltypes.CommonClass(classes)
-		if class == mysqltypes.Decimal {
+		if class == mysqltypes.Decimal && declared == nil {
 			a.scale, a.scaled = widestScale(list...)
 		}
 		if list, err = b.convertAll(list, class); err != nil {
 			return a, err
 		}
 	}
-	a.list, a.t, err = b.unify(what, list, at)
-	return a, err
+	if a.list, a.t, err = b.unify(what, list, at); err != nil {
+		return a, err
+	}
+	a.t, a.mysql = declared.Mark(a.t), mysql
+	return a, nil
 }
 
 func (b *binder) convertAll(list []plan.Scalar, class mysqltypes.Class) (_ []plan.Scalar, err error) {
@@ -313,9 +312,16 @@ func (b *binder) convertAll(list []plan.Scalar, class mysqltypes.Class) (_ []pla
 	return list, nil
 }
 
-// withCommonScale rounds x, the result of a CASE, COALESCE or similar construct with the branches a, to the largest
-// scale among those branches, as MySQL displays it. It returns x unchanged unless the branches are decimals of known
-// scale.
+// chosen finishes x, the result of a CASE, COALESCE or similar construct with the branches a.
+func (b *binder) chosen(a alternatives, x plan.Scalar) (plan.Scalar, error) {
+	if a.mysql && declaredType(x).HasMembers() { // Folding has left only one branch.
+		return b.withoutMembers(x)
+	}
+	return b.withCommonScale(a, x)
+}
+
+// withCommonScale rounds x to the largest scale among the branches a, as MySQL displays it. It returns x unchanged
+// unless the branches are decimals of known scale.
 func (b *binder) withCommonScale(a alternatives, x plan.Scalar) (plan.Scalar, error) {
 	if !a.scaled {
 		return x, nil
@@ -343,7 +349,7 @@ func (b *binder) nullPropagatingExtremum(e *plan.Extremum) (plan.Scalar, error) 
 
 // convertArguments converts the arguments of a function call in MySQL mode, in place.
 func (b *binder) convertArguments(name string, values []plan.Scalar) (err error) {
-	overloads := types.Functions(name)
+	overloads, takesOffset := types.Functions(name), name == "lag" || name == "lead" || name == "nth_value"
 	for i, x := range values {
 		var wanted *types.T
 		if len(overloads) > 0 && overloads[0].ParameterType != nil {
@@ -362,12 +368,13 @@ func (b *binder) convertArguments(name string, values []plan.Scalar) (err error)
 			}
 		case strings.HasPrefix(name, "stddev_") || strings.HasPrefix(name, "var_"):
 			x, err = b.convert(unrounded(x), mysqltypes.Double)
+		case (name == "min" || name == "max") && classOf(x) == mysqltypes.Bits:
+			x, err = b.convert(x, mysqltypes.Integer)
 		case name == "min" || name == "max":
 			if x, err = b.caseInsensitive(x); err == nil {
 				x, err = b.convert(x, classOf(x))
 			}
-		case (name == "lag" || name == "lead" || name == "nth_value" || name == "ntile") &&
-			i == min(1, len(values)-1) && x.Type().OID == types.Int8OID:
+		case x.Type().OID == types.Int8OID && (name == "ntile" || (i == 1 && takesOffset)):
 			x, err = b.mustCoerce(x, types.Int4, types.ExplicitCast, parser.NoPosition)
 		}
 		if err != nil {
@@ -380,10 +387,18 @@ func (b *binder) convertArguments(name string, values []plan.Scalar) (err error)
 	return nil
 }
 
-// scaleResult gives the decimal result of a call in MySQL mode the scale that follows from its arguments.
-func (b *binder) scaleResult(e *parser.Call, x plan.Scalar) (plan.Scalar, error) {
+// callResult gives the result of a call in MySQL mode the scale and the declared type that follow from its arguments.
+func (b *binder) callResult(e *parser.Call, x plan.Scalar) (plan.Scalar, error) {
 	arguments := b.unconverted[e]
 	delete(b.unconverted, e)
+	x, err := b.scaleResult(e, arguments, x)
+	if err != nil {
+		return nil, err
+	}
+	return b.declareResult(e, arguments, x)
+}
+
+func (b *binder) scaleResult(e *parser.Call, arguments []plan.Scalar, x plan.Scalar) (plan.Scalar, error) {
 	if x.Type().Family != types.DecimalFamily || len(arguments) == 0 {
 		return x, nil
 	}
@@ -409,7 +424,7 @@ func (b *binder) scaleResult(e *parser.Call, x plan.Scalar) (plan.Scalar, error)
 }
 
 // callArguments binds the arguments of a call and returns their positions. In MySQL mode it also converts them, and
-// saves the originals for scaleResult.
+// saves the originals for callResult.
 func (b *binder) callArguments(s *scope, e *parser.Call) ([]plan.Scalar, []parser.Position, error) {
 	values, at, err := b.scalars(s, e.Arguments)
 	if err != nil || !e.LooseCoercion {

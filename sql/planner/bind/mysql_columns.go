@@ -14,19 +14,6 @@ import (
 // This file implements MySQL's rules for storing values in columns. Some apply to statements in MySQL's dialect. Others
 // apply to columns that were declared in that dialect, whichever dialect writes to them.
 
-// tableColumnOf returns the table column that x refers to, or nil if x is anything else.
-func (b *binder) tableColumnOf(x plan.Scalar) *catalog.Column {
-	v, ok := x.(*plan.Variable)
-	if !ok || v.ID == 0 {
-		return nil
-	}
-	m := b.Metadata[v.ID-1]
-	if t := b.tables[m.Table]; t != nil {
-		return t.Column(m.Attribute)
-	}
-	return nil
-}
-
 // storeMode specifies how a statement converts values to column types. mysql selects MySQL's rules. tolerant stores the
 // nearest valid value with a warning instead of failing, as INSERT IGNORE does.
 type storeMode struct{ mysql, tolerant bool }

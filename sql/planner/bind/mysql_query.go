@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -95,9 +96,9 @@ func widenedType(x plan.Scalar) *types.T {
 	case isUnknown(x):
 		return mysqltypes.Text
 	case t.OID == types.Int2OID || t.OID == types.Int4OID:
-		return types.Int8
+		return declaredType(x).Mark(types.Int8)
 	case classOf(x) == mysqltypes.String:
-		return types.Text.CollatedAs(t)
+		return declaredType(x).Mark(types.Text.CollatedAs(t))
 	}
 	return x.Type()
 }
@@ -180,7 +181,8 @@ func (q *selectBinder) usesOnlySelectList(v plan.Scalar) bool {
 }
 
 // convertAlternatives converts the columns of both operands of a set operation to common types by MySQL's rules.
-func (b *binder) convertAlternatives(what string, sides ...*query) error {
+// It returns the declared type of each column of the result.
+func (b *binder) convertAlternatives(what string, sides ...*query) (declared []*mysqltypes.ColumnType, _ error) {
 	projectors := []*plan.Projector{b.NewProjector(sides[0].node), b.NewProjector(sides[1].node)}
 	value := func(c *queryColumn) plan.Scalar {
 		// Use a decimal constant itself instead of its column, because its scale, such as 2 for 1.50, comes from its
@@ -195,12 +197,17 @@ func (b *binder) convertAlternatives(what string, sides ...*query) error {
 		a, err := b.alternatives(true, what, []plan.Scalar{value(l), value(r)},
 			[]parser.Position{l.position, r.position})
 		if err != nil {
-			return err
+			return nil, err
 		}
+		common := mysqltypes.DeclaredType(a.t)
+		if isTypeless(value(l)) || isTypeless(value(r)) { // An ENUM remains one if only NULL is added to it.
+			common = cmp.Or(declaredType(value(l)), declaredType(value(r)))
+		}
+		declared = append(declared, common)
 		for side, c := range []*queryColumn{l, r} {
 			v, err := b.withCommonScale(a, a.list[side])
 			if err != nil {
-				return err
+				return nil, err
 			}
 			c.value, c.id = v, projectors[side].Named(v, c.name)
 		}
@@ -208,5 +215,5 @@ func (b *binder) convertAlternatives(what string, sides ...*query) error {
 	for side, p := range projectors {
 		sides[side].node = p.Finish()
 	}
-	return nil
+	return declared, nil
 }

@@ -132,7 +132,7 @@ func (b *binder) coalesce(s *scope, e *parser.Coalesce) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.withCommonScale(a, b.fold(&plan.Coalesce{Arguments: a.list, T: a.t}))
+	return b.chosen(a, b.fold(&plan.Coalesce{Arguments: a.list, T: a.t}))
 }
 
 func (b *binder) extremum(s *scope, e *parser.MinMax) (plan.Scalar, error) {
@@ -160,7 +160,7 @@ func (b *binder) extremum(s *scope, e *parser.MinMax) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.withCommonScale(a, strict)
+	return b.chosen(a, strict)
 }
 
 // scalars binds a list of expressions, and also returns their positions.
@@ -282,10 +282,10 @@ func (b *binder) binary(s *scope, e *parser.Binary) (plan.Scalar, error) {
 func (b *binder) binaryOf(operator string, left, right plan.Scalar, e *parser.Binary) (plan.Scalar, error) {
 	if e.LooseCoercion && strings.Contains("+-*/", operator) {
 		result, err := b.arithmetic(operator, left, right, e.Position)
-		if err != nil || e.Signed || !b.mayUnderflowUnsigned(operator, left, right) {
+		if err != nil || e.Signed {
 			return result, err
 		}
-		return b.callFolded(checkedUnsigned, result)
+		return b.declareOperation(operator, result, left, right)
 	}
 	left, right, err := b.coerceComparison(e.LooseCoercion, left, right)
 	if err != nil {
@@ -593,7 +593,7 @@ func (b *binder) caseOf(s *scope, e *parser.Case) (plan.Scalar, error) {
 	if e.Else != nil {
 		out.Else = a.list[0]
 	}
-	return shared.finish(b.withCommonScale(a, b.fold(out)))
+	return shared.finish(b.chosen(a, b.fold(out)))
 }
 
 // maxParameters is the highest number of a parameter. Bind can supply only 65,535 values, but EXECUTE can supply more.

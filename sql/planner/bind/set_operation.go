@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 var setOperatorNames = [...]string{"UNION", "INTERSECT", "EXCEPT"}
@@ -136,8 +137,10 @@ func (b *binder) combine(e *parser.SetOperation, left, right *query) (*query, er
 		}
 		return nil, b.fail(at, pgerror.Syntax, "each %s query must have the same number of columns", what)
 	}
+	var declared []*mysqltypes.ColumnType
 	if e.LooseCoercion {
-		if err := b.convertAlternatives(what, left, right); err != nil {
+		var err error
+		if declared, err = b.convertAlternatives(what, left, right); err != nil {
 			return nil, err
 		}
 	}
@@ -162,6 +165,9 @@ func (b *binder) combine(e *parser.SetOperation, left, right *query) (*query, er
 			}
 		}
 		ts[i] = t
+		if declared != nil {
+			ts[i] = declared[i].Mark(t)
+		}
 	}
 	if err := b.convertColumns(left, ts); err != nil {
 		return nil, err

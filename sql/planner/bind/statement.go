@@ -124,6 +124,9 @@ func (b *binder) statement(statement parser.Node) (plan.Logical, error) {
 		}
 		p.Columns = append(p.Columns, column)
 	}
+	if s, ok := statement.(parser.Query); ok && b.c.Definition && hasDeclaredTypes(s) {
+		b.findOriginals(q.node, p.Columns)
+	}
 	b.addRowKeys(p, q.sources)
 	return b.logicalPlan(p, q.node)
 }

@@ -117,6 +117,16 @@ type ResultColumn struct {
 	Attribute int
 	// Label is the name reported to the client, if that differs from Name. See parser.Target.
 	Label string
+	// Original is set if the query defines a table or a view in a dialect whose columns then keep their attributes.
+	Original *Original
+}
+
+// Original describes the column of a table that a result column copies. Both pointers are nil for a computed value.
+type Original struct {
+	Table  *catalog.Table
+	Column *catalog.Column
+	// Padded is set if an outer join or a grouping set can put NULL in its place.
+	Padded bool
 }
 
 // ColumnMetadata describes a column of a plan, for EXPLAIN and RowDescription.

@@ -253,7 +253,12 @@ func (s *storing) tooLong(c *call) {
 }
 
 func (s *storing) convert(c *call) types.Datum {
-	switch class := ClassOf(s.storage); {
+	class := ClassOf(s.storage)
+	if from := DeclaredType(c.types[0]); from.HasMembers() && (class.IsNumber() || class == Bits) {
+		number, _ := from.numberOf(c, c.types[0], c.text(0))
+		c.values, c.types = []types.Datum{types.Int(int64(number))}, []*types.T{types.Int8}
+	}
+	switch {
 	case s.Name == "year":
 		year, ok := c.year(0)
 		if !ok {
@@ -497,6 +502,9 @@ func (t *ColumnType) numberOf(c *call, storage *types.T, names string) (number u
 	return number, known
 }
 
+// MemberNumber is the name of the function memberNumber.
+const MemberNumber = Prefix + "member_number"
+
 // memberNumber returns the numeric value of an ENUM or SET, which is also its sort order. The arguments are the value,
 // the type's name and its members.
 func memberNumber(c *call) types.Datum {
@@ -510,20 +518,6 @@ func memberNumber(c *call) types.Datum {
 	}
 	number, _ := t.numberOf(c, c.types[0], c.text(0))
 	return types.Int(int64(number))
-}
-
-// Declaration holds the attributes of a MySQL column definition that its storage type does not capture.
-type Declaration struct {
-	// Type has an empty name if the storage type describes the column fully.
-	Type ColumnType `json:"type"`
-	// Spelling is the column's name in its original case.
-	Spelling string `json:"spelling,omitempty"`
-	// Default and Generated are the expressions as written, for SHOW. A literal default is its quoted value.
-	Default   string `json:"default,omitempty"`
-	Generated string `json:"generated,omitempty"`
-	// OnUpdate is ON UPDATE CURRENT_TIMESTAMP: the column gets the statement's time when another column of its row
-	// changes.
-	OnUpdate bool `json:"onUpdate,omitempty"`
 }
 
 // TextOf converts a value to a string by MySQL's rules.

@@ -30,8 +30,11 @@ var conversions = []function{
 	{"json_of", "j", aJSON, func(c *call) types.Datum { return c.jsonDatum(c.jsonOf(0)) }, plain},
 }
 
-// Unsigned is the storage type of BIGINT UNSIGNED.
-var Unsigned = DecimalOf(20, 0)
+// BigintUnsigned is the type of arithmetic on unsigned integers, and Unsigned is its storage type.
+var (
+	BigintUnsigned = &ColumnType{Name: "bigint", Unsigned: true}
+	Unsigned       = BigintUnsigned.Mark(DecimalOf(20, 0))
+)
 
 var anUnsigned = always(Unsigned)
 

@@ -23,7 +23,7 @@ var operators = []function{
 		return types.Decimal(types.RoundNumeric(c.decimal(0), min(max(c.integer(1), 0), MaxScale)))
 	}, plain},
 	{"unsigned", "n", func(a []*types.T) *types.T { return a[0] }, func(c *call) types.Datum {
-		if c.class(0) == Integer && c.values[0].I < 0 || c.class(0) == Decimal && c.decimal(0).Sign() < 0 {
+		if c.class(0) == Integer && c.values[0].I < 0 || c.class(0) == Decimal && !isUint64(c.decimal(0)) {
 			return c.fail(
 				Error(1690, pgerror.NumericValueOutOfRange, "BIGINT UNSIGNED value is out of range: %s", c.text(0)))
 		}
@@ -45,7 +45,15 @@ var operators = []function{
 	{"shift_right", "ii", anUnsigned, bitwise(func(a, b uint64) uint64 { return a >> b }), plain},
 	{"bitnot", "i", anUnsigned, func(c *call) types.Datum { return unsigned(^c.castInteger(0)) }, plain},
 	{"member_number", "sss*", anInteger, memberNumber, plain},
+	{"compared_year", "i", anInteger, func(c *call) types.Datum {
+		year, _ := c.year(0)
+		return types.Int(year)
+	}, plain},
 }
+
+var largestUnsigned = unsigned(math.MaxUint64).Decimal()
+
+func isUint64(d *apd.Decimal) bool { return d.Sign() >= 0 && d.Cmp(largestUnsigned) <= 0 }
 
 // numericFunctions are the mathematical functions (section 14.6.2).
 var numericFunctions = []function{

@@ -43,7 +43,7 @@ func TestApplication(t *testing.T) {
 		}
 	}
 	sameRows()
-	both.compare(t, "testdata/shop/queries.sql", readLedger(t)["shop"])
+	both.compare(t, statementsOf(t, "testdata/shop/queries.sql"), readLedger(t)["shop"])
 	sameRows()
 
 	postgres := connect(t, url, "search_path=shop")

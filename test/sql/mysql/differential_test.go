@@ -291,10 +291,8 @@ func readLedger(t *testing.T) map[string]map[string]bool {
 	return ledger
 }
 
-// compare runs the statements of a file on both servers. It returns the number of statements and the number whose
-// outcomes differ.
-func (p pair) compare(t *testing.T, file string, ledger map[string]bool) (all, differing int) {
-	statements := statementsOf(t, file)
+// compare runs statements on both servers. It returns the number of statements and the number whose outcomes differ.
+func (p pair) compare(t *testing.T, statements []string, ledger map[string]bool) (all, differing int) {
 	for _, statement := range statements {
 		cairn, maria := p.run(t, statement)
 		if d := difference(cairn, maria); d != "" {
@@ -332,7 +330,7 @@ func TestStatements(t *testing.T) {
 				t.Run(name, func(t *testing.T) {
 					both := newPair(t, url, oracle, "of_"+name)
 					both.extended = protocol == "extended"
-					all, differing := both.compare(t, file, ledger[name])
+					all, differing := both.compare(t, statementsOf(t, file), ledger[name])
 					total, inLedger = total+all, inLedger+differing
 				})
 			}

@@ -209,7 +209,7 @@ func TestPlans(t *testing.T) {
 // reusing each other's literals.
 func TestStatementsSharingAPlan(t *testing.T) {
 	both := newPair(t, startCairn(t), startMariaDB(t), "shapes")
-	both.compare(t, "testdata/shapes.sql", nil)
+	both.compare(t, statementsOf(t, "testdata/shapes.sql"), nil)
 }
 
 func TestShowCreateTableRoundTrips(t *testing.T) {

@@ -101,3 +101,21 @@ CREATE TABLE below (z INT, a DECIMAL(3,1))
 INSERT INTO below VALUES (0, 1.5)
 SELECT * FROM topmost
 DROP VIEW «above ¦ topmost»
+CREATE TABLE stock (id INT AUTO_INCREMENT PRIMARY KEY, Units INT UNSIGNED NOT NULL DEFAULT 1, size ENUM('s', 'm') DEFAULT 'm', code CHAR(2) NOT NULL DEFAULT 'ab')
+CREATE TABLE «stock1 AS SELECT * FROM stock ¦ stock2 AS WITH s AS (SELECT * FROM stock) SELECT * FROM s ¦ stock3 AS SELECT b.* FROM stock a LEFT JOIN stock b ON false»
+INSERT INTO stock1 () VALUES ()
+INSERT INTO «stock1 ¦ stock2» SET id = 1«, units = NULL ¦ , units = -1 ¦ , size = 'x' ¦ , size = 1 ¦ »
+INSERT INTO stock3 (id, units, size, code) VALUES (NULL, NULL, NULL, NULL)
+SELECT * FROM «stock1 ¦ stock2 ¦ stock3»
+INSERT INTO stock (units) SELECT size FROM stock1
+SELECT units FROM stock
+CREATE TABLE tokens (token VARCHAR(9) PRIMARY KEY) COLLATE utf8mb4_bin
+ALTER TABLE tokens «MODIFY token VARCHAR(20) ¦ ADD second TEXT ¦ ADD third TEXT CHARSET utf8mb4»
+REPLACE INTO tokens VALUES «('a', 'a', 'a') ¦ ('A', 'A', 'A')»
+SELECT COUNT(*), COUNT(DISTINCT second), COUNT(DISTINCT third) FROM tokens
+CREATE TABLE prices (id INT PRIMARY KEY, cents INT)
+CREATE VIEW price_list AS SELECT * FROM prices
+CREATE TABLE new_prices (cents INT, id INT PRIMARY KEY)
+RENAME TABLE prices TO old_prices, new_prices TO prices
+INSERT INTO price_list VALUES (1, 50)
+SELECT * FROM «prices ¦ old_prices ¦ price_list»

@@ -1,0 +1,225 @@
+package bind
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/planner/plan"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
+)
+
+// This file handles the types that mean more in MySQL's dialect than their storage types do: ENUM, SET, YEAR and the
+// unsigned integers. The catalog marks the types of such columns (see types.T.Dialect), so they pass through any
+// construct that keeps a column's type. The functions here say which computed values have such a type too.
+
+// declaredType returns the type of x in MySQL's dialect, or nil if its storage type says all.
+func declaredType(x plan.Scalar) *mysqltypes.ColumnType {
+	if e, ok := x.(*plan.Cast); ok && e.Cast.From.Family == types.IntFamily && classOf(x) != mysqltypes.Double {
+		if t := declaredType(e.Input); t.IsUnsignedInteger() { // The cast only widens it for an operator.
+			return t
+		}
+	}
+	return mysqltypes.DeclaredType(x.Type())
+}
+
+// isUnsigned reports whether x is an unsigned integer in arithmetic.
+func isUnsigned(x plan.Scalar) bool {
+	return declaredType(x).IsUnsignedInteger() || x.Type().OID == types.BitOID
+}
+
+// declaredAs gives the result of a function or an operator a declared type.
+func (b *binder) declaredAs(t *mysqltypes.ColumnType, x plan.Scalar) plan.Scalar {
+	marked := t.Mark(x.Type())
+	switch e := x.(type) {
+	case *plan.Call:
+		typed, f := *e, *e.Function
+		f.Return, typed.Function = marked, &f
+		return &typed
+	case *plan.Constant:
+		return &plan.Constant{Value: e.Value, T: marked}
+	case *plan.Variable: // The column of an aggregate or a window function.
+		b.Metadata[e.ID-1].Type = marked
+		return b.Variable(e.ID)
+	}
+	return x
+}
+
+// commonDeclaredType returns the declared type of a choice among values, as in CASE and UNION, or nil.
+func commonDeclaredType(list []plan.Scalar) (common *mysqltypes.ColumnType) {
+	for _, x := range list {
+		switch t := declaredType(x); {
+		case isTypeless(x):
+		case t == nil, t.HasMembers():
+			return nil
+		case common == nil:
+			common = t
+		case t.Unsigned != common.Unsigned:
+			return nil
+		case t.Name != common.Name:
+			common = mysqltypes.BigintUnsigned
+		}
+	}
+	return common
+}
+
+// declareResult gives the result of a call the declared type that follows from its arguments.
+func (b *binder) declareResult(e *parser.Call, arguments []plan.Scalar, x plan.Scalar) (plan.Scalar, error) {
+	if len(arguments) == 0 {
+		return x, nil
+	}
+	switch strings.TrimPrefix(e.Names[len(e.Names)-1], mysqltypes.Prefix) {
+	case "any_value":
+		return x, nil
+	case "min", "max", "lag", "lead", "first_value", "last_value", "nth_value":
+		choices := slices.Concat(arguments[:1], arguments[min(2, len(arguments)):]) // The third is a default.
+		if common := commonDeclaredType(choices); common != nil {
+			return b.declaredAs(common, x), nil
+		}
+	case "abs", "ceil", "ceiling", "floor", "round", "truncate", "mod":
+		if isUnsigned(arguments[0]) && !slices.ContainsFunc(arguments, isFractional) {
+			return b.declaredAs(mysqltypes.BigintUnsigned, x), nil
+		}
+	case "div":
+		if slices.ContainsFunc(arguments, isUnsigned) {
+			return b.unsignedResult(x, true)
+		}
+	}
+	return b.withoutMembers(x)
+}
+
+// isFractional reports whether x is of a type that is not an integer in arithmetic.
+func isFractional(x plan.Scalar) bool {
+	return !isUnsigned(x) && classOf(x) != mysqltypes.Integer && !isTypeless(x)
+}
+
+// withoutMembers converts x to an ordinary string if it is an ENUM or a SET, as any expression does that returns one.
+func (b *binder) withoutMembers(x plan.Scalar) (plan.Scalar, error) {
+	if !declaredType(x).HasMembers() {
+		return x, nil
+	}
+	return b.callFolded(mysqltypes.String.Converter(), x)
+}
+
+// computedType is like withoutMembers for the type of a scalar subquery.
+func computedType(t *types.T) *types.T {
+	if mysqltypes.DeclaredType(t).HasMembers() {
+		return t.WithDialect(nil)
+	}
+	return t
+}
+
+// memberNumber returns the numeric value of an ENUM or a SET. It returns any other expression unchanged.
+func (b *binder) memberNumber(x plan.Scalar) (plan.Scalar, error) {
+	t := declaredType(x)
+	if !t.HasMembers() {
+		return x, nil
+	}
+	arguments := []plan.Scalar{x}
+	for _, word := range append([]string{t.Name}, t.Members...) {
+		arguments = append(arguments, &plan.Constant{Value: types.String(word), T: types.Text})
+	}
+	return b.callNamed(mysqltypes.MemberNumber, arguments...)
+}
+
+// comparedYear reads a constant with two digits as a year if it is compared with a YEAR.
+func (b *binder) comparedYear(value, with plan.Scalar) (plan.Scalar, error) {
+	isWhole := classOf(value) == mysqltypes.Integer || classOf(value) == mysqltypes.String
+	if !declaredType(with).IsYear() || !isWhole || !plan.IsConstant(value) {
+		return value, nil
+	}
+	if isTypeless(value) {
+		var err error
+		if value, err = b.convert(value, mysqltypes.Integer); err != nil {
+			return nil, err
+		}
+	}
+	return b.callFolded(mysqltypes.Prefix+"compared_year", value)
+}
+
+// declareOperation gives x, the result of +, - or * for the operands, an unsigned type if one of them has one and all
+// are integers. Its range is then checked, so that u - 1 fails if u is 0.
+func (b *binder) declareOperation(operator string, x plan.Scalar, operands ...plan.Scalar) (plan.Scalar, error) {
+	if operator == "/" || !slices.ContainsFunc(operands, isUnsigned) || slices.ContainsFunc(operands, isFractional) {
+		return x, nil
+	}
+	mayBeNegative := func(x plan.Scalar) bool {
+		k, _ := x.(*plan.Constant)
+		if p, ok := x.(*plan.Parameter); ok {
+			k = p.Literal // The sign of a literal is part of the query fingerprint, so the plan may depend on it.
+		}
+		return !isUnsigned(x) && (k == nil || k.Value.I <= 0)
+	}
+	// The operators of the storage type bigint check the upper limit.
+	checked := operator == "-" || classOf(x) == mysqltypes.Decimal || slices.ContainsFunc(operands, mayBeNegative)
+	return b.unsignedResult(x, checked)
+}
+
+func (b *binder) unsignedResult(x plan.Scalar, checked bool) (_ plan.Scalar, err error) {
+	if checked {
+		if x, err = b.callFolded(checkedUnsigned, x); err != nil {
+			return nil, err
+		}
+	}
+	return b.declaredAs(mysqltypes.BigintUnsigned, x), nil
+}
+
+// declareViewColumn restores the declared type of a view's computed column, which its stored query does not have.
+func (b *binder) declareViewColumn(id plan.ColumnID, stored *types.T) {
+	t, m := mysqltypes.DeclaredType(stored), &b.Metadata[id-1]
+	if t != nil && m.Source == nil && m.Type.Dialect == nil {
+		m.Type = t.Mark(m.Type)
+	}
+}
+
+// findOriginals sets the field Original of the result columns of a query that defines a table or a view.
+func (b *binder) findOriginals(root plan.Node, columns []plan.ResultColumn) {
+	copyOf := map[plan.ColumnID]plan.ColumnID{}
+	var padded plan.ColumnSet // the columns that an outer join or ROLLUP sets to NULL
+	pad := func(ids []plan.ColumnID) {
+		for _, id := range ids {
+			padded.Add(id)
+		}
+	}
+	var visit func(plan.Node)
+	visit = func(node plan.Node) {
+		switch n := node.(type) {
+		case *plan.CTEScan:
+			for i, id := range n.Columns {
+				copyOf[id] = n.CTE.Columns[i]
+			}
+		case *plan.Project:
+			for _, item := range n.Items {
+				if v, ok := item.Value.(*plan.Variable); ok && v.ID != item.ID {
+					copyOf[item.ID] = v.ID
+				}
+			}
+		case *plan.Join:
+			if n.Kind == plan.Left || n.Kind == plan.Full {
+				pad(n.Right.Output())
+			}
+			if n.Kind == plan.Right || n.Kind == plan.Full {
+				pad(n.Left.Output())
+			}
+		case *plan.Aggregate:
+			if len(n.GroupingSets) > 0 {
+				pad(n.GroupBy)
+			}
+		}
+		for _, input := range node.Inputs() {
+			visit(input)
+		}
+	}
+	visit(root)
+	for i := range columns {
+		original := &plan.Original{}
+		for id := columns[i].ID; id != 0; id = copyOf[id] {
+			original.Padded = original.Padded || padded.Has(id)
+			if m := b.Metadata[id-1]; m.Source != nil {
+				original.Table, original.Column = m.Source, m.Source.Column(m.Attribute)
+			}
+		}
+		columns[i].Original = original
+	}
+}
