@@ -199,9 +199,22 @@ func (a *appendScan) closeLast() error {
 	m.batch = nil
 	if m.charge.isLarge() || m.rows > maxKeptRows || len(a.members) > maxKeptMembers {
 		delete(a.members, m.table.ID)
-		m.charge.Clear()
+		defer a.forget(m)
 	}
 	return m.Close()
+}
+
+// forget frees a member that has been closed.
+func (a *appendScan) forget(m *scanMember) {
+	rt := a.builder.rt
+	rt.reading = slices.DeleteFunc(rt.reading, m.Operator.(*measured).includes)
+	m.charge.Clear()
+}
+
+// includes reports whether an operator is m's own or is below it.
+func (m *measured) includes(op pauser) bool {
+	own, _ := m.op.(pauser)
+	return own == op || slices.ContainsFunc(m.inputs, func(input *measured) bool { return input.includes(op) })
 }
 
 func (a *appendScan) Next(ctx context.Context) (*vector.Batch, error) {

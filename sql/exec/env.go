@@ -302,6 +302,7 @@ func (rt *runtime) endCall() {
 	for _, s := range rt.reading {
 		s.pause()
 	}
+	clear(rt.reading)
 	rt.reading = rt.reading[:0]
 	rt.calls++
 }

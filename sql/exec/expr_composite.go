@@ -46,7 +46,7 @@ func arrayOf(e *plan.ArrayOf) types.EvalFunc {
 				out.Dims = append([]int32{int32(len(args))}, inner.Dims...)
 				out.Bounds = append([]int32{1}, inner.Bounds...)
 				first = false
-			} else if !slices.Equal(out.Dims[1:], inner.Dims) {
+			} else if !slices.Equal(out.Dims[1:], inner.Dims) || !slices.Equal(out.Bounds[1:], inner.Bounds) {
 				return types.Datum{}, differentDimensions()
 			}
 			if len(out.Dims) > 6 {

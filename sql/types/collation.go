@@ -171,15 +171,33 @@ func (c *Collation) Upper(s string) string {
 
 // Capitalize is like Lower for the function initcap.
 func (c *Collation) Capitalize(s string) string {
+	if c.Letters() == ctype.ICU {
+		return titleCase(cases.Title(c.language), s)
+	}
 	next := unicode.UpperCase
-	return c.convertCase(s, cases.Title, func(r rune) rune {
+	return strings.Map(func(r rune) rune {
 		converted := c.toCase(next, r)
 		next = unicode.UpperCase
 		if cmp.Or(c.Letters(), ctype.Libc).IsAlphanumeric(r) {
 			next = unicode.LowerCase
 		}
 		return converted
-	})
+	}, s)
+}
+
+// titleCase capitalizes words as ICU does. For the caser, a word begins at its first letter, and so "1st" would become
+// "1St".
+func titleCase(title cases.Caser, s string) string {
+	var out strings.Builder
+	start, afterDigit, prefix := 0, false, ""
+	for i, r := range s {
+		if afterDigit && unicode.IsLetter(r) {
+			out.WriteString(title.String(prefix + s[start:i])[len(prefix):])
+			start, prefix = i, "A" // The rest of the word follows a letter.
+		}
+		afterDigit = unicode.IsDigit(r) || (afterDigit && r == '_')
+	}
+	return out.String() + title.String(prefix + s[start:])[len(prefix):]
 }
 
 // Fold is like Lower for the function casefold.

@@ -79,12 +79,19 @@ func registerInputOutput() {
 	}
 }
 
+// outputsWithoutForm belong to pseudo-types that say nothing about the form of their values.
+var outputsWithoutForm = strings.Fields(
+	"any_out anyelement_out anynonarray_out anycompatible_out anycompatiblenonarray_out")
+
 // bind selects the implementation by the suffix of the function's name.
 func (f inputOutputFunction) bind(args []*T, ret *T) EvalFunc {
 	return func(ctx *Context, a []Datum) (Datum, error) {
 		switch {
 		case strings.Contains(f.Name, "typmod") || strings.HasSuffix(f.Name, "recv") || len(a) == 3 && a[2].I >= 0:
 			return DNull, pgerror.Unsupported("this call of " + f.Name)
+		case slices.Contains(outputsWithoutForm, f.Name):
+			return DNull, pgerror.Newf(pgerror.FeatureNotSupported, "cannot display a value of type %s",
+				strings.TrimSuffix(f.Name, "_out"))
 		case strings.HasSuffix(f.Name, "out"):
 			return String(args[0].Text(ctx, a[0])), nil
 		case strings.HasSuffix(f.Name, "send"):

@@ -184,8 +184,8 @@ func (p *pathParser) advance() {
 	case c == '$' && start+1 < len(p.text) && p.text[start+1] == '"':
 		p.at++
 		t.kind, t.text = 'v', p.quoted()
-	case c == '$' && start+1 < len(p.text) &&
-		(p.text[start+1] == '\\' || strings.IndexByte(pathSpecials, p.text[start+1]) < 0):
+	case c == '$' && start+1 < len(p.text) && p.text[start+1] != '\\' &&
+		strings.IndexByte(pathSpecials, p.text[start+1]) < 0:
 		p.at++
 		t.kind, t.text = 'v', p.identifier()
 	case c == '\\' || strings.IndexByte(pathSpecials, c) < 0:

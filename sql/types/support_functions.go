@@ -40,7 +40,11 @@ func defineSupportFunctions() {
 	define("boolor_statefunc", func(_ *Context, a []Datum) (Datum, error) { return Int(a[0].I | a[1].I), nil })
 	for name, unit := range map[string]float64{"int4": 1, "int8": 1, "date": 1, "ts": 1e6, "tstz": 1e6} {
 		define(name+"range_subdiff", func(_ *Context, a []Datum) (Datum, error) {
-			return Float((float64(a[0].I) - float64(a[1].I)) / unit), nil
+			x, y := a[0].I, a[1].I
+			if name == "date" { // PostgreSQL stores an infinite date in 32 bits.
+				x, y = min(max(x, math.MinInt32), math.MaxInt32), min(max(y, math.MinInt32), math.MaxInt32)
+			}
+			return Float((float64(x) - float64(y)) / unit), nil
 		})
 	}
 	defineIntegerTransitions()
@@ -149,6 +153,15 @@ func defineFloatTransitions() {
 		s, err := stateElements(a[1], 3, "float8")
 		if err != nil {
 			return DNull, err
+		}
+		own, err := stateElements(a[0], 3, "float8")
+		switch {
+		case err != nil:
+			return DNull, err
+		case own[0].Float() == 0:
+			return ArrayOf(NewArray(Float8, s)), nil
+		case s[0].Float() == 0:
+			return a[0], nil
 		}
 		return combine(a[0], s[0].Float(), s[1].Float(), s[2].Float())
 	})

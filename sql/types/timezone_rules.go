@@ -1,6 +1,7 @@
 package types
 
 import (
+	"cmp"
 	_ "embed"
 	"encoding/binary"
 	"math"
@@ -48,18 +49,36 @@ const dawnOfTime = math.MinInt64 / 1_000_000
 var changingZoneData string
 
 // changingZones are the abbreviations, in lower case, whose offset has changed over time.
-var changingZones = sync.OnceValue(func() map[string]func() *time.Location {
-	zones := map[string]func() *time.Location{}
+var changingZones = sync.OnceValue(func() map[string]changingZone {
+	zones := map[string]changingZone{}
 	for _, r := range pgdata.Rows(changingZoneData) {
-		zones[strings.ToLower(r[0])] = sync.OnceValue(func() *time.Location { return historyOf(r[0], r[1]) })
+		history := sync.OnceValue(func() *time.Location { return historyOf(r[0], r[1]) })
+		zones[strings.ToLower(r[0])] = changingZone{r[1], history}
 	}
 	return zones
 })
 
+type changingZone struct {
+	name    string // of the zone that defines the abbreviation
+	history func() *time.Location
+}
+
+// ZoneOfAbbreviation returns the zone that defines an abbreviation whose offset has changed, such as Europe/Moscow for
+// MSK. It returns any other name unchanged.
+func ZoneOfAbbreviation(name string) string {
+	if len(name) > maxAbbreviation {
+		return name
+	}
+	return cmp.Or(changingZones()[strings.ToLower(name)].name, name)
+}
+
+// maxAbbreviation is the length of the longest abbreviation that PostgreSQL allows.
+const maxAbbreviation = 10
+
 // abbreviationHistory looks up a time zone abbreviation whose UTC offset has changed over the years, such as MSK. It
 // returns a zone that has the abbreviation's offset at each point in time, or nil if name is not such an abbreviation.
 func abbreviationHistory(name string) *time.Location {
-	if history := changingZones()[strings.ToLower(name)]; history != nil {
+	if history := changingZones()[strings.ToLower(name)].history; history != nil {
 		return history()
 	}
 	return nil

@@ -53,7 +53,7 @@ func defineMath(d definitions) {
 	for name, f := range map[string]func(float64) float64{
 		"abs": math.Abs, "ceil": math.Ceil, "ceiling": math.Ceil, "floor": math.Floor, "round": math.RoundToEven,
 		"dround": math.RoundToEven, "trunc": math.Trunc, "dtrunc": math.Trunc, "cbrt": math.Cbrt,
-		"radians": func(x float64) float64 { return x * (math.Pi / 180) }, "atan": math.Atan, "sinh": math.Sinh,
+		"atan": math.Atan, "sinh": math.Sinh,
 		"cosh": math.Cosh, "tanh": math.Tanh, "asinh": math.Asinh, "erf": math.Erf, "erfc": math.Erfc,
 		"sign": func(x float64) float64 {
 			switch {
@@ -69,6 +69,7 @@ func defineMath(d definitions) {
 	}
 	for name, f := range map[string]func(float64) (float64, error){
 		"degrees": func(x float64) (float64, error) { return checked(x/(math.Pi/180), x) },
+		"radians": radians,
 		"sqrt":    squareRoot, "exp": exponential, "dexp": exponential, "ln": naturalLogarithm,
 		"dlog1": naturalLogarithm, "gamma": gamma, "lgamma": logGamma,
 		"log": decimalLogarithm, "log10": decimalLogarithm, "dlog10": decimalLogarithm, "sin": periodic(math.Sin),
@@ -125,6 +126,14 @@ func checked(result, argument float64) (float64, error) {
 		return 0, errOverflow()
 	}
 	return result, nil
+}
+
+func radians(degrees float64) (float64, error) {
+	x := degrees * (math.Pi / 180)
+	if x == 0 && degrees != 0 {
+		return 0, pgerror.New(pgerror.NumericValueOutOfRange, "value out of range: underflow")
+	}
+	return x, nil
 }
 
 func squareRoot(x float64) (float64, error) {

@@ -471,7 +471,12 @@ func defineSimilar(d definitions) {
 		return types.String(s), err
 	}
 	d.scalar("like_escape(text,text)", like)
-	d.scalar("like_escape(bytea,bytea)", like)
+	d.scalar("like_escape(bytea,bytea)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		if len(a[1].S) > 1 {
+			return types.DNull, pgerror.New(pgerror.InvalidEscapeSequence, "invalid escape string")
+		}
+		return like(ctx, a)
+	})
 }
 
 // similarPattern converts a SIMILAR TO pattern to a regular expression, as similar_escape does. Two escaped double

@@ -383,6 +383,9 @@ func defineHeadlines(d definitions) {
 					return types.DNull, err
 				}
 				q, bytes := a[1].TSQuery(), int64(0)
+				if err := textsearch.CheckHeadlineOptions(optionsOf(a)); err != nil { // It may have no strings.
+					return types.DNull, err
+				}
 				err = replaceStrings(v, func(text string) (string, error) {
 					text, err := textsearch.Headline(ctx, c, text, q, optionsOf(a))
 					bytes += 3 * int64(len(text))

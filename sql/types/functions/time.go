@@ -143,7 +143,7 @@ func defineTruncation(d definitions) {
 		return truncateTimestamp(a[0].S, a[1].I, types.TimestampTZ, locationOf(ctx))
 	})
 	d.scalar("date_trunc(text,timestamptz,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		location, err := types.LookupZone(a[2].S)
+		location, err := types.LookupZone(types.ZoneOfAbbreviation(a[2].S))
 		if err != nil {
 			return types.DNull, err
 		}

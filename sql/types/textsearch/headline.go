@@ -146,6 +146,12 @@ type headline struct {
 	query  Query
 }
 
+// CheckHeadlineOptions returns the error that Headline would return for some options.
+func CheckHeadlineOptions(options string) error {
+	_, err := parseHeadlineOptions(options)
+	return err
+}
+
 // Headline implements ts_headline. It returns excerpts of a document with the query's words highlighted, or 22023 for
 // invalid options.
 func Headline(limiter limit.Limiter, c *Configuration, text string, q Query, options string) (string, error) {

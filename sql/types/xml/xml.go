@@ -88,6 +88,7 @@ func parse(body string) (*Node, error) {
 	decoder, at, depth := xml.NewDecoder(strings.NewReader(body)), &Node{kind: rootNode}, 0
 	hasEntities := false
 	for {
+		start := int(decoder.InputOffset())
 		token, err := decoder.RawToken()
 		switch t := token.(type) {
 		case xml.StartElement:
@@ -108,6 +109,9 @@ func parse(body string) (*Node, error) {
 		case xml.ProcInst:
 			if strings.EqualFold(t.Target, "xml") {
 				return nil, errors.New("the XML declaration is malformed, or not at the beginning")
+			}
+			if len(t.Inst) > 0 && !strings.ContainsRune(" \t\r\n", rune(body[start+len("<?")+len(t.Target)])) {
+				return nil, errors.New("a space must follow the target of a processing instruction")
 			}
 			at.add(&at.children, &Node{kind: instructionNode, name: xml.Name{Local: t.Target}, text: string(t.Inst)})
 		case xml.Directive:

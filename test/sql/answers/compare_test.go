@@ -5,8 +5,6 @@
 //
 // A difference is a fault if it is silent, which means that Cairn returns another value than PostgreSQL, or a value
 // where PostgreSQL fails. So is an internal error. With -errors, the tests also report Cairn's other errors.
-//
-// The tests of the long tier still fail, for the faults that docs/status.md lists.
 package answers
 
 import (

@@ -35,13 +35,32 @@ var excuses = []excuse{
 	{regexp.MustCompile(`to_char\(\$1::int4.*214748364.*V`), nil},
 	// OIDs are assigned by initdb, and the hash of an hstore depends on the byte order.
 	{regexp.MustCompile(`"regconfig"::|regconfigsend|hstore_hash`), nil},
+	// A minor release has changed the length of EUC_CN.
+	{regexp.MustCompile(`pg_encoding_max_length.*\t2$`), nil},
+	// These are SQL functions, so an error beside a NULL depends on the order of evaluation.
+	{regexp.MustCompile(`(date_part.*"date"|"substring"\(.*\$3).* 9\t` + null), nil},
+	// The answer depends on the plan: an oidvector has two orders, and the hash of a name ignores its collation.
+	{regexp.MustCompile(`max\(k\).*-- oidvector|(EXCEPT|JOIN|GROUP|DISTINCT|SELECT k FROM).*-- name COLLATE folded`), nil},
+	// PostgreSQL returns invalid UTF-8.
+	{regexp.MustCompile(`(::"bpchar"|bpchar\().*\t\\377$`), nil},
 	// Cairn follows PostgreSQL 18, which has replaced these errors by results.
 	{regexp.MustCompile(`("jsonb"::|^SELECT "?(bool|int.|float.|numeric)"?\().*\tnull$`), nil},
 	{regexp.MustCompile(`(extract|part).*"interval".*\tweek`), nil},
 }
 
+// extensions has, by PostgreSQL's SQLSTATE, the calls that Cairn accepts on purpose. Each is documented in
+// docs/reference/differences.md.
+var extensions = map[string]*regexp.Regexp{
+	"42P22": regexp.MustCompile(`-- name COLLATE`),
+	"42883": regexp.MustCompile(`^SELECT convert\(`),
+	"42P01": regexp.MustCompile(`^SELECT regclass\(.*\t\d+$`),
+}
+
 func isExcused(query string, arguments []string, want, got answer) bool {
 	call := query + "\t" + strings.Join(arguments, "\t")
+	if pattern := extensions[want.code]; pattern != nil && got.code == "" && pattern.MatchString(call) {
+		return true
+	}
 	return got.code == "" && slices.ContainsFunc(excuses, func(e excuse) bool {
 		return e.call.MatchString(call) && (e.agree == nil || e.agree(want.text, got.text))
 	})
