@@ -208,7 +208,7 @@ func (c *converter) alterEnum(s *pg.AlterEnumStmt) *parser.AlterEnum {
 		IfNotExists: s.SkipIfNewValExists}
 	// libpg_query's tree has "" both for an omitted label and for the valid label ''. To tell them apart, scan the
 	// statement for TO, BEFORE or AFTER following the first string.
-	scanned, err := pg.Scan(c.statementText)
+	scanned, err := withoutComments(c.statementText, pg.Scan)
 	if err != nil {
 		c.fail(err)
 	}

@@ -1,8 +1,12 @@
 package postgres
 
 import (
+	"errors"
 	"fmt"
 	"strings"
+	"unicode/utf8"
+
+	pgerrors "github.com/pganalyze/pg_query_go/v6/parser"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -95,43 +99,37 @@ func guard(text string) error {
 			levels[len(levels)-1].endOperand()
 			levels[len(levels)-1].combiners++
 		}
-		isTooDeep := len(levels) > maxNesting+1 || levels[len(levels)-1].height() > maxHeight
-		if isTooDeep || s.longestInString > maxCommentRun {
+		if len(levels) > maxNesting+1 || levels[len(levels)-1].height() > maxHeight {
 			return tooComplex(characterAt(text, s.at))
 		}
 	}
 }
 
-// maxCommentRun is the number of comments between two tokens that the grammar may see. It recurses for each of them.
-const maxCommentRun = 1000
+// withoutComments calls a function of libpg_query with the comments of text replaced by spaces. That library has made
+// tokens of them, so it recurses for each, and fails for one within NULLS FIRST or between the parts of a string.
+func withoutComments[T any](text string, call func(string) (T, error)) (T, error) {
+	if !strings.Contains(text, "--") && !strings.Contains(text, "/*") {
+		return call(text)
+	}
+	s := scanner{text: text, blanked: []byte(text)}
+	for s.next() != tokenEnd {
+	}
+	result, err := call(string(s.blanked))
+	if e, ok := errors.AsType[*pgerrors.Error](err); ok && e.Cursorpos > 0 {
+		e.Cursorpos = int(unmaskedPosition(text, s.blanked, int32(e.Cursorpos)))
+	}
+	return result, err
+}
 
-// withoutCommentRuns replaces each longer run of comments by spaces.
-func withoutCommentRuns(text string) string {
-	if len(text) <= 3*maxCommentRun {
-		return text
+// unmaskedPosition converts the position of a character in masked, which has one space for each byte of some parts of
+// text, to that in text.
+func unmaskedPosition(text string, masked []byte, position int32) int32 {
+	offset := 0
+	for range position - 1 {
+		_, size := utf8.DecodeRune(masked[offset:])
+		offset += size
 	}
-	var blanked []byte
-	for s := (scanner{text: text}); s.pos < len(text); {
-		from, before := s.pos, s.comments
-		if s.skipSpace(); s.comments-before > maxCommentRun {
-			if blanked == nil {
-				blanked = []byte(text)
-			}
-			for i := from; i < s.pos; i++ {
-				if text[i] != '\n' && text[i] != '\r' { // A line break can continue a string.
-					blanked[i] = ' '
-				}
-			}
-			if s.unterminated {
-				copy(blanked[s.pos-2:], "/*")
-			}
-		}
-		s.next()
-	}
-	if blanked == nil {
-		return text
-	}
-	return string(blanked)
+	return characterAt(text, offset)
 }
 
 // maxRescannedBytes takes the lexer about a second.
@@ -217,10 +215,10 @@ func popLevel(levels []level) []level {
 func Nodes(text string) (nodes int) {
 	for s, tokens := (scanner{text: text}), 0; ; tokens++ {
 		switch t := s.next(); {
-		case t == tokenEnd: // After a syntax error, Tokens lists the tokens and comments, at half the cost of a node.
-			return max(nodes, (tokens+s.comments)/2)
+		case t == tokenEnd: // After a syntax error, Tokens lists all of them, at half the cost of a node.
+			return max(nodes, tokens/2)
 		case t == tokenClose || text[s.at] == ',':
-		case t == tokenOpen || text[s.at] == '\'' || text[s.at] == '$' || text[s.at] >= '0' && text[s.at] <= '9':
+		case t == tokenOpen || text[s.at] == '\'' || text[s.at] == '$' || isDigit(text[s.at]):
 			nodes++
 		default: // A name or an operator counts twice, because its node has a child list that holds the name's strings.
 			nodes += 2
@@ -253,19 +251,16 @@ const (
 	tokenCombiner // JOIN UNION INTERSECT EXCEPT
 )
 
-// scanner follows PostgreSQL's lexical rules (scan.l) as far as they decide
-// where strings, comments and names begin and end.
+// scanner follows PostgreSQL's lexical rules (scan.l). It must begin a token wherever the lexer does, or else a text
+// could hide tokens from the guard. TestScannerAgreesWithTheLexer checks that.
 type scanner struct {
 	text string
 	pos  int
 	at   int // where the last token began
 	// afterDot is set if the last token was a dot, after which no word is a keyword.
 	afterDot bool
-	// comments counts those that have been skipped, and unterminated is set if the text ends within one.
-	comments     int
-	unterminated bool
-	// longestInString is the longest run of comments between the parts of a string with escapes.
-	longestInString int
+	// blanked is nil, or a copy of text in which the scanner replaces comments by spaces.
+	blanked []byte
 }
 
 func (s *scanner) peek(i int) byte {
@@ -282,7 +277,7 @@ func (s *scanner) next() token {
 		return tokenEnd
 	}
 	c, afterDot := s.text[s.pos], s.afterDot
-	s.afterDot = c == '.'
+	s.afterDot = c == '.' && !isDigit(s.peek(1))
 	switch {
 	case c == '(' || c == '[':
 		s.pos++
@@ -302,10 +297,8 @@ func (s *scanner) next() token {
 	case c == '$':
 		s.dollar()
 		return tokenOther
-	case c >= '0' && c <= '9':
-		for isNameByte(s.peek(0)) || s.peek(0) == '.' {
-			s.pos++
-		}
+	case isDigit(c), c == '.' && isDigit(s.peek(1)):
+		s.number()
 		return tokenOther
 	case isNameByte(c):
 		if t := s.word(); !afterDot {
@@ -313,6 +306,9 @@ func (s *scanner) next() token {
 		}
 		return tokenOther
 	case c == ':' && s.peek(1) == ':':
+		s.pos += 2
+		return tokenOperator
+	case c == '.' && s.peek(1) == '.':
 		s.pos += 2
 		return tokenOperator
 	case c == '.':
@@ -325,26 +321,63 @@ func (s *scanner) next() token {
 	}
 }
 
-func (s *scanner) skipSpace() {
-	for s.pos < len(s.text) {
-		switch c := s.text[s.pos]; {
-		case c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f' || c == '\v':
+func isLineBreak(c byte) bool { return c == '\n' || c == '\r' }
+
+// number skips a number, and the letters after it, which are an error.
+func (s *scanner) number() {
+	isHexadecimal := s.peek(0) == '0' && s.peek(1)|0x20 == 'x'
+	for isDigit(s.peek(0)) || s.peek(0) == '_' {
+		s.pos++
+	}
+	if s.peek(0) == '.' && s.peek(1) != '.' {
+		s.pos++
+	}
+	for isNameByte(s.peek(0)) && s.peek(0) != '$' {
+		hasSign := s.peek(1) == '+' || s.peek(1) == '-'
+		if s.peek(0)|0x20 == 'e' && hasSign && isDigit(s.peek(2)) && !isHexadecimal {
 			s.pos++
+		}
+		s.pos++
+	}
+}
+
+// skipSpace skips spaces and comments. It reports whether a string could continue after them, which takes a line break
+// and no block comment.
+func (s *scanner) skipSpace() (continuesString bool) {
+	start, hasBreak, hasBlock := s.pos, false, false
+	for isSpace := true; isSpace; {
+		switch c, begin := s.peek(0), s.pos; {
+		case c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f' || c == '\v':
+			s.pos, hasBreak = s.pos+1, hasBreak || isLineBreak(c)
 		case c == '-' && s.peek(1) == '-':
-			for s.comments++; s.pos < len(s.text) && s.text[s.pos] != '\n' && s.text[s.pos] != '\r'; {
+			for s.pos < len(s.text) && !isLineBreak(s.text[s.pos]) {
 				s.pos++
 			}
 		case c == '/' && s.peek(1) == '*':
-			s.comments++
-			s.comment()
+			hasBlock = true
+			if !s.comment() {
+				s.blank(start, begin, false) // The lexer must report the unterminated comment.
+				return false
+			}
 		default:
-			return
+			isSpace = false
+		}
+	}
+	s.blank(start, s.pos, hasBreak && !hasBlock)
+	return hasBreak && !hasBlock
+}
+
+// blank replaces a run of spaces and comments in s.blanked by spaces, except for its line breaks if withBreak is set.
+func (s *scanner) blank(from, to int, withBreak bool) {
+	for i := from; s.blanked != nil && i < to; i++ {
+		if !withBreak || !isLineBreak(s.text[i]) {
+			s.blanked[i] = ' '
 		}
 	}
 }
 
-// comment skips a block comment, which may be nested.
-func (s *scanner) comment() {
+// comment skips a block comment, which may be nested. It returns false if the text ends first.
+func (s *scanner) comment() bool {
 	depth := 0
 	for s.pos < len(s.text) {
 		switch {
@@ -355,13 +388,13 @@ func (s *scanner) comment() {
 			depth--
 			s.pos += 2
 			if depth == 0 {
-				return
+				return true
 			}
 		default:
 			s.pos++
 		}
 	}
-	s.unterminated = true
+	return false
 }
 
 // quoted skips a string or a quoted name; a doubled quote stands for one.
@@ -384,30 +417,32 @@ func (s *scanner) quoted(quote byte, backslash bool) {
 	}
 }
 
-// continues is called at the end of an E'...' string. If only white space separates it from another opening quote, SQL
+// continues is called at the end of an E'...' string. If a line break separates it from another opening quote, SQL
 // treats the two parts as one string, in which backslashes are still escapes. continues then moves past that quote and
-// returns true. It does not check for the required line break between the parts, because the grammar rejects the
-// statement if that is missing.
+// returns true.
 func (s *scanner) continues() bool {
-	ahead, before := *s, s.comments
-	if ahead.skipSpace(); ahead.peek(0) != '\'' {
+	ahead := *s
+	if !ahead.skipSpace() || ahead.peek(0) != '\'' {
 		return false
 	}
-	s.pos, s.comments = ahead.pos+1, ahead.comments
-	s.longestInString = max(s.longestInString, ahead.comments-before)
+	s.pos = ahead.pos + 1
 	return true
 }
 
-// dollar skips $1, or a dollar-quoted string.
+// dollar skips $1, a dollar-quoted string, or else the dollar sign.
 func (s *scanner) dollar() {
+	if isDigit(s.peek(1)) {
+		for s.pos++; isDigit(s.peek(0)); {
+			s.pos++
+		}
+		return
+	}
 	end := s.pos + 1
 	for end < len(s.text) && isNameByte(s.text[end]) && s.text[end] != '$' {
 		end++
 	}
-	isTag := end < len(s.text) && s.text[end] == '$' &&
-		(end == s.pos+1 || s.text[s.pos+1] < '0' || s.text[s.pos+1] > '9')
-	if !isTag {
-		s.pos = end
+	if end == len(s.text) || s.text[end] != '$' {
+		s.pos++
 		return
 	}
 	tag := s.text[s.pos : end+1]
@@ -431,7 +466,7 @@ func (s *scanner) word() token {
 		s.pos++
 	}
 	w := s.text[begin:s.pos]
-	if s.peek(0) == '\'' && len(w) == 1 {
+	if s.peek(0) == '\'' && len(w) == 1 && strings.Contains("eEbBxXnN", w) {
 		// E'…' has backslash escapes. B, X and N strings do not.
 		s.quoted('\'', w == "e" || w == "E")
 		return tokenOther

@@ -117,8 +117,7 @@ func convertAll(c converter, tree *pg.ParseResult) ([]parser.Statement, error) {
 func parseTree(text string) (*pg.ParseResult, error) {
 	var encoded []byte
 	var err error
-	text = withoutCommentRuns(text)
-	stackErr := cstack.Run(stackBytes(text), func() { encoded, err = pgerrors.ParseToProtobuf(text) })
+	stackErr := cstack.Run(stackBytes(text), func() { encoded, err = withoutComments(text, pgerrors.ParseToProtobuf) })
 	if stackErr != nil {
 		return nil, pgerror.Newf(pgerror.OutOfMemory, "could not allocate a stack for the parser: %v", stackErr)
 	}

@@ -5,7 +5,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -45,13 +44,7 @@ func parseExtension(text string) ([]parser.Statement, bool, error) {
 	}
 	statements, err := parseWith(converter{text: string(rest), written: text})
 	if e, ok := errors.AsType[*pgerror.Error](err); ok && e.Position > 0 {
-		// Positions count characters, but the masks have one space for each byte.
-		offset := 0
-		for range e.Position - 1 {
-			_, size := utf8.DecodeRune(rest[offset:])
-			offset += size
-		}
-		e.Position = characterAt(text, offset)
+		e.Position = unmaskedPosition(text, rest, e.Position)
 	}
 	if err != nil {
 		return nil, false, err

@@ -39,7 +39,7 @@ func Tokens(text string) ([]Token, error) {
 	if err := guardLexer(text); err != nil {
 		return nil, err
 	}
-	scanned, err := pg.Scan(text)
+	scanned, err := withoutComments(text, pg.Scan)
 	if err != nil {
 		return nil, syntaxError(text, err)
 	}
@@ -53,8 +53,6 @@ func Tokens(text string) ([]Token, error) {
 		}
 		t.Text = text[t.Start:t.End]
 		switch {
-		case s.Token == pg.Token_SQL_COMMENT, s.Token == pg.Token_C_COMMENT:
-			continue
 		case s.Token == pg.Token_IDENT && t.Text[0] == '"':
 			t.Kind, t.Text = QuotedName, types.TruncateName(strings.ReplaceAll(t.Text[1:len(t.Text)-1], `""`, `"`))
 		case s.Token == pg.Token_IDENT, s.KeywordKind != pg.KeywordKind_NO_KEYWORD:
