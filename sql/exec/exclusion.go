@@ -430,8 +430,8 @@ func (u *upsert) conflictsByExclusion(ctx context.Context, row []types.Datum) (b
 			return false, err
 		}
 	}
-	// A row that has expired already will not be written, so it must get no entries.
-	if found, err := conflictsWithAny(ctx, checkers, row); found || err != nil || w.expired.includes(row) {
+	// A row that has expired for good will not be written, so it must get no entries.
+	if found, err := conflictsWithAny(ctx, checkers, row); found || err != nil || w.expired.includesForGood(row) {
 		return found, err
 	}
 	found := false

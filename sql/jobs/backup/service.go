@@ -15,10 +15,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"slices"
 	"time"
 
-	"github.com/cairndb/cairn/kv/hlc"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/feature"
@@ -110,10 +108,7 @@ func (s *Service) now() time.Time { return s.node.PhysicalNow() }
 
 // mark records the cluster's history and calendar in a manifest, whose data must have been read.
 func (s *Service) mark(ctx context.Context, m *archive.Manifest) (err error) {
-	calendar := s.node.DB.Clock().Calendar()
-	if slices.ContainsFunc(calendar, func(c hlc.Correction) bool { return c.Lead != 0 }) {
-		m.Calendar = calendar
-	}
+	m.Calendar = s.node.DB.Clock().Calendar()
 	m.History, err = s.node.Timeline.Mark(ctx)
 	return err
 }

@@ -189,12 +189,26 @@ type write struct {
 	replicated, exists bool
 	// own is set, and nothing else, if an earlier change of the same source transaction has written the row.
 	own bool
+	// fromPublisher is set if the write is known to be an earlier change of the same stream.
+	fromPublisher bool
 }
 
-// winsAgainst reports whether the write supersedes a change of the publisher. If it came from the publisher too, a
-// tie goes to the change, which is later in the same stream.
+// winsAgainst reports whether the write supersedes a change of the publisher. If it came from the publisher too, the
+// change is later whatever the clocks have said.
 func (w write) winsAgainst(remote time.Time, winsTies bool) bool {
-	return w.time.After(remote) || w.time.Equal(remote) && !w.replicated && winsTies
+	winsTie := w.time.Equal(remote) && !w.replicated && winsTies
+	return !w.fromPublisher && (w.time.After(remote) || winsTie)
+}
+
+// hasOtherLeaders reports whether a database gets the writes of more than one other leader.
+func hasOtherLeaders(d *catalog.Database) bool {
+	leaders := 0
+	for _, s := range d.Subscriptions {
+		if s.MultiLeader {
+			leaders++
+		}
+	}
+	return leaders > 1
 }
 
 func (w write) state() string {
@@ -236,6 +250,7 @@ func (a *applier) lastWrite(t *target, row tuple) (w write, _ error) {
 		if w, err = a.readWrite(ctx, x.Txn(), key, kvpb.LockUpdate); err == nil {
 			w, err = a.skipUnpublished(ctx, key, w)
 		}
+		w.fromPublisher = w.replicated && !hasOtherLeaders(x.CurrentDatabase())
 		return err
 	})
 	return w, err

@@ -7,13 +7,8 @@ import (
 	"github.com/cairndb/cairn/kv/hlc"
 )
 
-const (
-	// stepTolerance is how much the correction of a clock may differ from the jump that it undoes.
-	stepTolerance = 10 * time.Second
-	// longestMistake is how long after a jump a smaller step back counts as its correction. A jump can include
-	// downtime.
-	longestMistake = time.Hour
-)
+// longestMistake is how long after a jump a smaller step back counts as its correction. A jump can include downtime.
+const longestMistake = time.Hour
 
 // OrderedTime returns the time by which two clusters that replicate to each other order a commit. That is its time of
 // day, unless the clocks have been wrong. The result never decreases with the timestamp:
@@ -40,7 +35,8 @@ func OrderedTime(calendar hlc.Calendar, commit hlc.Timestamp) time.Time {
 			reached = later(before, reached)
 			for j, undone := range slices.Backward(jumps) {
 				isRecent := time.Duration(step.From-undone.at) < longestMistake
-				if back > undone.size+stepTolerance || (back < undone.size-stepTolerance && !isRecent) {
+				tolerance := max(time.Second, undone.size/100) // A correction also removes some drift.
+				if back > undone.size+tolerance || (back < undone.size-tolerance && !isRecent) {
 					continue
 				}
 				jumps, reached = jumps[:j], later(undone.from, after)

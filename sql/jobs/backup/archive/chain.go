@@ -195,10 +195,10 @@ func (l Listing) CheckResolved(timeOfDay hlc.Timestamp, own Lineage, now hlc.Tim
 		return nil
 	}
 	calendar, at := l.Calendar(), l.Resolve(timeOfDay)
-	wasSkipped := !calendar.Time(at).Equal(timeOfDay.Time())
+	followsJump := len(calendar) > 0 && calendar.Last().From <= at.WallTime
 	isShownAgain := own.Has(newest) && newest.End.Less(own.Calendar.Timestamp(timeOfDay.WallTime, now))
-	wasAhead := calendar.Time(newest.End).After(own.Calendar.Time(now))
-	if at.LessEq(newest.End) && (isShownAgain || (wasSkipped && wasAhead)) {
+	wasAhead := calendar.Time(newest.End).Sub(own.Calendar.Time(now)) > 2*time.Second // Two clusters differ a little.
+	if at.LessEq(newest.End) && (isShownAgain || (followsJump && wasAhead)) {
 		return pgerror.Newf(pgerror.InvalidParameterValue, "no backup covers the time %s", FormatTime(nil, timeOfDay)).
 			WithDetail("The clock was ahead at the newest backup, and showed %s.", FormatTime(calendar, newest.End)).
 			WithHint("Take another backup, restore a time before the clock's jump, or restore without a time.")
