@@ -99,5 +99,8 @@ func (h *statementHistory) Changes(
 	}
 	defer source.Memory.Shrink(changeListBytes)
 	audit := func(t *catalog.Table) error { return h.session.audit.recordAccess(t, catalog.ReadAccess, true) }
+	if err := audit(t); err != nil { // The rows of its former partitions are its own.
+		return err
+	}
 	return source.List(ctx, t, since, until, audit, visit)
 }

@@ -157,6 +157,7 @@ func (x *Transaction) keepAuditLevels(ctx context.Context, c *DatabaseCopy) erro
 	if err != nil {
 		return err
 	}
+	copies := map[ID]*Table{}
 	for i, d := range c.objects {
 		t, ok := d.(*Table)
 		if !ok {
@@ -168,9 +169,22 @@ func (x *Transaction) keepAuditLevels(ctx context.Context, c *DatabaseCopy) erro
 			return err
 		}
 		t.SetAuditLevel(max(level, t.AuditLevel(), family.highestLevel(original, o.present)))
-		t.CopyOf = uint32(original)
+		t.CopyOf, copies[t.ID] = uint32(original), t
+	}
+	for _, t := range copies {
+		raiseDescendants(t, copies)
 	}
 	return nil
+}
+
+// raiseDescendants audits the partitions and children of t, which are among tables, at least like t.
+func raiseDescendants(t *Table, tables map[ID]*Table) {
+	for _, id := range t.Children {
+		if child := tables[id]; child != nil && child.AuditLevel() < t.AuditLevel() {
+			child.SetAuditLevel(t.AuditLevel())
+			raiseDescendants(child, tables)
+		}
+	}
 }
 
 // A copyTree links the last versions of copied tables with the IDs of their originals.

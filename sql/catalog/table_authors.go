@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"context"
+	"reflect"
 	"slices"
 )
 
@@ -49,9 +50,15 @@ func (t *Table) AddAuthors(authors []Author) {
 	}
 }
 
-// AddFormerOwner records that a table has got back expressions from a time at which a role owned it.
-func (x *Transaction) AddFormerOwner(t *Table, role string) {
-	if !x.IsSuperuser(role) {
-		t.AddAuthors([]Author{x.authorNamed(role)})
+// HasCodeBeyond reports whether a table has stored SQL, a trigger or a user-defined type that another version lacks.
+func (t *Table) HasCodeBeyond(other *Table) (found bool) {
+	known := map[StoredSQL]bool{"": true}
+	visitStoredSQL(other, func(sql StoredSQL) { known[sql] = true })
+	visitStoredSQL(t, func(sql StoredSQL) { found = found || !known[sql] })
+	isNewTrigger := func(g Trigger) bool {
+		return !slices.ContainsFunc(other.Triggers, func(o Trigger) bool { return reflect.DeepEqual(g, o) })
 	}
+	otherTypes := storedTypesOf(other)
+	isNewType := func(s StoredType) bool { return s.isUserDefined() && !slices.Contains(otherTypes, s) }
+	return found || slices.ContainsFunc(t.Triggers, isNewTrigger) || slices.ContainsFunc(storedTypesOf(t), isNewType)
 }

@@ -178,7 +178,7 @@ func TestAuditFollowsFormerRelatives(t *testing.T) {
 		{c, "ALTER TABLE guesses ADD FOREIGN KEY (id) REFERENCES top; ROLLBACK", "read pay"},
 		{c, "TABLE whole FOR SYSTEM_TIME AS OF " + before, "read part"},
 		{c, "SELECT * FROM whole AS OF SYSTEM TIME " + before, "read part"},
-		{c, "SELECT * FROM cairn.row_changes('whole', " + before + ")", "read part"},
+		{c, "SELECT * FROM cairn.row_changes('whole', " + before + ")", "read whole"},
 		{c, "TABLE part", "nothing"},
 		{r.connect(t, keeper, "revived"), "TABLE pay", "read pay"},
 	} {

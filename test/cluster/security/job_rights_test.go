@@ -196,10 +196,9 @@ func TestJobsDoNotTrustAdoptedCode(t *testing.T) {
 		CREATE TABLE checked (id int CHECK (lo_oid(id)));
 		CREATE FUNCTION list() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM * FROM names; RETURN NULL; END';
 		CREATE TABLE listing (id int); CREATE TRIGGER g AFTER INSERT ON listing EXECUTE FUNCTION list()`)
-	execute(t, c, "SELECT cairn.flashback('"+before+"', '{taken}')")
+	sqltest.Script(t, c, "SELECT cairn.flashback('"+before+"', '{taken}') -> 55000")
 	for table, want := range map[string]string{
-		"checked": "permission denied for large object", "taken": "permission denied for large object",
-		"listing": "may not read the information schema",
+		"checked": "permission denied for large object", "listing": "may not read the information schema",
 	} {
 		jobEnds(t, c, "cairn.import('"+input+"', '"+table+"')", want)
 	}
