@@ -36,24 +36,11 @@ func (c *Column) ShownOptions() []string {
 	return append(slices.Clip(c.Options), c.Dialect.Option())
 }
 
-// DefaultCollation returns the value of mysqltypes.CollationParameter. Tables of PostgreSQL's dialect and of release
-// 0.1.0 have none. The result is then the collation that MySQL's dialect has given to all their strings, if they agree.
+// DefaultCollation returns the value of mysqltypes.CollationParameter, or else MySQL's default. Tables of PostgreSQL's
+// dialect and of release 0.1.0 have none.
 func (t *Table) DefaultCollation() (name string, isRecorded bool) {
 	name, isRecorded = t.Parameter(mysqltypes.CollationParameter)
-	if isRecorded {
-		return name, true
-	}
-	for _, c := range t.VisibleColumns() {
-		if c.Dialect == nil || !c.Type.IsCollatable() {
-			continue
-		}
-		own := mysqltypes.CollationOf(c.Type)
-		if name != "" && name != own {
-			return mysqltypes.InsensitiveCollation, false
-		}
-		name = own
-	}
-	return cmp.Or(name, mysqltypes.InsensitiveCollation), false
+	return cmp.Or(name, mysqltypes.InsensitiveCollation), isRecorded
 }
 
 // SetDefaultCollation sets mysqltypes.CollationParameter, unless the table has it.

@@ -58,11 +58,7 @@ func (env *Env) BeginLoad(ctx context.Context, t *catalog.Table) (*Load, error) 
 		return nil, nil // Finish would delete the rows that the jump hides.
 	}
 	if exclusive {
-		span := indexSpan(t, &t.Primary)
-		found, err := env.tx.kv.Send(ctx, &txn.Batch{
-			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, MaxKeys: 1,
-		})
-		if err != nil || len(found[0].Rows) > 0 {
+		if hasRows, err := env.hasStoredRows(ctx, t); hasRows || err != nil {
 			return nil, err
 		}
 	} else if small, err := env.tx.isSmall(ctx, t); err != nil || !small {
@@ -202,4 +198,13 @@ func (l *Load) copying(from, to *catalog.Table) *indexBuild {
 		b.indexes = append(b.indexes, &to.Indexes[i])
 	}
 	return b
+}
+
+// hasStoredRows reports whether a table has rows of its own, including those that a policy or a TTL hides.
+func (env *Env) hasStoredRows(ctx context.Context, t *catalog.Table) (bool, error) {
+	span := indexSpan(t, &t.Primary)
+	found, err := env.tx.kv.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, MaxKeys: 1,
+	})
+	return err == nil && len(found[0].Rows) > 0, err
 }

@@ -112,11 +112,7 @@ func (env *Env) resolveDangling(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var views []*catalog.View
 	for _, r := range relations {
-		if v, ok := r.(*catalog.View); ok && v.Orphaned != "" && env.owns(v) {
-			views = append(views, v)
-		}
 		t, ok := r.(*catalog.Table)
 		if !ok || len(t.UnresolvedKeys) == 0 || env.auth.requireOwner(t) != nil {
 			continue
@@ -127,7 +123,10 @@ func (env *Env) resolveDangling(ctx context.Context) error {
 			}
 		}
 	}
-	return env.rebindOrphanedViews(ctx, views)
+	if len(relations) == 0 {
+		return nil
+	}
+	return env.rebindOrphanedViews(ctx)
 }
 
 // resolveForeignKey turns an unresolved foreign key into a real one if its referenced table exists. Like MySQL, it does

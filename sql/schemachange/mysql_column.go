@@ -92,17 +92,15 @@ func (a *alteration) modifyColumnType(ctx context.Context, column *catalog.Colum
 			return err
 		}
 	}
-	if !same {
-		if err := a.env.orphanViews(ctx, catalog.ColumnAddress(a.table.ID, column.ID)); err != nil {
-			return err
-		}
-		if err := a.refuseAlterType(ctx, column, to); err != nil {
-			return err
-		}
-	} else if !reflect.DeepEqual(before, &now) {
+	if !same || !reflect.DeepEqual(before, &now) {
 		// Only its owner could restore the view of another role, so that is left alone if it remains right.
-		isAffected := func(v *catalog.View) bool { return a.env.owns(v) || listsMembers(v.Query) }
-		if err := a.env.orphanViewsIf(ctx, isAffected, catalog.ColumnAddress(a.table.ID, column.ID)); err != nil {
+		ofAllRoles := !same || mysqltypes.Meaning(from) != mysqltypes.Meaning(now.Mark(to))
+		if err := a.env.orphanReaders(ctx, ofAllRoles, catalog.ColumnAddress(a.table.ID, column.ID)); err != nil {
+			return err
+		}
+	}
+	if !same {
+		if err := a.refuseAlterType(ctx, column, to); err != nil {
 			return err
 		}
 	}
@@ -149,22 +147,18 @@ func (a *alteration) setAutoIncrement(ctx context.Context, column *catalog.Colum
 
 // nextAutoIncrement returns the smallest positive number that is larger than every value in a column.
 func (a *alteration) nextAutoIncrement(ctx context.Context, column *catalog.Column) (int64, error) {
-	rows, err := a.selectFromTable(ctx, "greatest(max("+quote(column.Name)+")::bigint, 0) + 1", "")
+	query, err := postgres.Parse(
+		"SELECT greatest(max(" + quote(column.Name) + ")::bigint, 0) + 1 FROM " + quote(a.schema.Name) + "." +
+			quote(a.table.Name),
+	)
+	if err != nil {
+		return 0, err
+	}
+	rows, _, err := a.env.session.Internal(ctx, query[0].AST)
 	if err != nil {
 		return 0, err
 	}
 	return rows[0][0].I, nil
-}
-
-// selectFromTable returns the result of a query on the table with a select list and further clauses.
-func (a *alteration) selectFromTable(ctx context.Context, list, clauses string) ([][]types.Datum, error) {
-	table := quote(a.schema.Name) + "." + quote(a.table.Name)
-	query, err := postgres.Parse("SELECT " + list + " FROM " + table + clauses)
-	if err != nil {
-		return nil, err
-	}
-	rows, _, err := a.env.session.Internal(ctx, query[0].AST)
-	return rows, err
 }
 
 func (a *alteration) restartAutoIncrement(ctx context.Context, wanted int64) error {
@@ -187,13 +181,8 @@ func (a *alteration) restartAutoIncrement(ctx context.Context, wanted int64) err
 	return a.env.catalog.Write(ctx, q)
 }
 
-// listsMembers reports whether stored SQL converts an ENUM or a SET to a number, for which it has a copy of the
-// members.
-func listsMembers(sql catalog.StoredSQL) bool {
-	return strings.Contains(string(sql), mysqltypes.MemberNumber)
-}
-
-// refuseStaleMembers fails if an expression of the table has a copy of the members of a column.
+// refuseStaleMembers fails if an expression of the table uses an ENUM or a SET as a number, whose stored or checked
+// results could change with the members.
 func (a *alteration) refuseStaleMembers(column *catalog.Column) error {
 	var all []catalog.StoredSQL
 	for _, k := range a.table.Checks {
@@ -205,7 +194,8 @@ func (a *alteration) refuseStaleMembers(column *catalog.Column) error {
 		}
 	}
 	for _, sql := range all {
-		if column.MySQLType().HasMembers() && listsMembers(sql) && sql.UsesColumn(a.table.ID, column.ID) {
+		isNumbered := strings.Contains(string(sql), mysqltypes.MemberNumber)
+		if column.MySQLType().HasMembers() && isNumbered && sql.UsesColumn(a.table.ID, column.ID) {
 			return pgerror.Unsupported("changing an ENUM or SET that a constraint, index or column uses as a number").
 				WithHint("Drop that first, and add it again afterwards.")
 		}
@@ -224,12 +214,21 @@ func (c *tableChange) collationOf(d *parser.ColumnDefinition, old *catalog.Colum
 	if !isRecorded && old != nil && old.Type.IsCollatable() {
 		return nil, nil
 	}
+	if !isRecorded && slices.ContainsFunc(c.table.VisibleColumns(), isCaseSensitive) {
+		c.env.report.notice(pgerror.SuccessfulCompletion,
+			"table %q has no default collation, so column %q ignores case; ALTER TABLE … COLLATE sets one",
+			c.table.Name, d.Name)
+	}
 	if own := d.Declared.Type.Name; name == mysqltypes.BinaryCharset && mysqltypes.BinaryName(own) != own {
 		return nil, pgerror.Unsupported("a new string without a character set in a table with CHARSET=binary").
 			WithHint("Write %s instead of %s, or add CHARACTER SET utf8mb4.", mysqltypes.BinaryName(own), own)
 	}
 	substitute, err := mysqltypes.SubstituteCollation(name)
 	return mysqltypes.CollationInCatalog(substitute), err
+}
+
+func isCaseSensitive(c *catalog.Column) bool {
+	return c.Type.IsCollatable() && mysqltypes.CollationOf(c.Type) != mysqltypes.InsensitiveCollation
 }
 
 // declarationOf returns the attributes that a view or a new table keeps of a query's column: the letter case of its
@@ -269,7 +268,7 @@ func (c *tableChange) keepAttributes(ctx context.Context, column *catalog.Column
 		d.Default, d.OnUpdate = old.Dialect.Default, old.Dialect.OnUpdate
 	}
 	switch {
-	case isAutoIncrement(old):
+	case isAutoIncrement(old) && old.Dialect.Type.Name != "":
 		column.Default, d.Default = bind.StoreConstant(column.Type, d.Type.Zero(column.Type)), "'0'"
 	case old.Sequence() == 0 && old.Default != "":
 		column.Default = old.Default
@@ -300,13 +299,11 @@ func (a *alteration) declareColumn(ctx context.Context, c *parser.AlterCommand) 
 	if err != nil {
 		return err
 	}
-	var rows [][]types.Datum
-	if a.table.Foreign == nil {
-		if rows, err = a.selectFromTable(ctx, "true", " LIMIT 1"); err != nil {
-			return err
-		}
+	hasRows, err := a.env.hasStoredRows(ctx, a.table)
+	if err != nil {
+		return err
 	}
-	if len(rows) > 0 {
+	if hasRows {
 		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "option %q can be set only while table %q is empty",
 			mysqltypes.DeclarationOption, a.table.Name).WithHint("Use ALTER TABLE … MODIFY in MySQL's dialect.")
 	}

@@ -10,52 +10,50 @@ import (
 	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/planner/bind"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // In MySQL, a view refers to tables and columns by name. A statement of that dialect that drops, renames or changes one
 // therefore makes its views Orphaned first. At its end, and at the end of each later one, the user's orphaned views are
 // bound again. Those of other roles wait for their owners, because the user could otherwise choose what they read.
+//
+// A view's stored query has the conversions that the old types required, so its Source is preferred. The names in that
+// are not qualified, so the result counts only if it reads the same relations and columns as before.
 
 func (env *Env) owns(v *catalog.View) bool { return env.auth.requireOwner(v) == nil }
 
-// orphanViews makes the views Orphaned that read some relations or columns, and the user's views that read those. A
-// view that is among the objects is left as it is.
+// orphanViews makes the views Orphaned that read some relations or columns. A view that is among the objects is left as
+// it is.
 func (env *Env) orphanViews(ctx context.Context, objects ...catalog.Address) error {
-	return env.orphanViewsIf(ctx, func(*catalog.View) bool { return true }, objects...)
+	return env.orphanReaders(ctx, true, objects...)
 }
 
-// orphanViewsIf is like orphanViews, but skips those of the direct readers that are not affected.
-func (env *Env) orphanViewsIf(
-	ctx context.Context, isAffected func(*catalog.View) bool, objects ...catalog.Address,
-) error {
+// orphanReaders is like orphanViews, but leaves the views of other roles alone unless ofAllRoles is set.
+func (env *Env) orphanReaders(ctx context.Context, ofAllRoles bool, objects ...catalog.Address) error {
 	graph, views := env.catalog.Graph(ctx, nil), map[catalog.ID]*catalog.View{}
-	var collect func(catalog.Address, func(*catalog.View) bool)
-	collect = func(read catalog.Address, wanted func(*catalog.View) bool) {
-		for _, e := range graph.On(read) {
+	for _, a := range objects {
+		for _, e := range graph.On(a) {
 			v, ok := graph.Holder(e.Object).(*catalog.View)
-			if !ok || e.Object != (catalog.Address{Catalog: catalog.PgRewrite, ID: v.ID}) || v.Graph {
-				continue
-			}
-			if views[v.ID] == nil && wanted(v) && !slices.Contains(objects, catalog.AddressOf(v)) {
+			isQuery := ok && e.Object == (catalog.Address{Catalog: catalog.PgRewrite, ID: v.ID}) && !v.Graph
+			if isQuery && (ofAllRoles || env.owns(v)) && !slices.Contains(objects, catalog.AddressOf(v)) {
 				views[v.ID] = v
-				collect(catalog.AddressOf(v), env.owns)
 			}
 		}
 	}
-	for _, a := range objects {
-		collect(a, isAffected)
-	}
-	var orphans []*catalog.View
+	// The query is printed with qualified names, because any session may be the one that binds it again.
+	defer env.withSearchPath(nil)()
 	for _, id := range slices.Sorted(maps.Keys(views)) {
-		orphan, err := env.orphaned(ctx, views[id])
+		n := catalog.Clone(views[id])
+		text, err := bind.DeparseQuery(env.binder.exactContext(ctx), n.Query, false)
+		if err == nil && n.Source != nil {
+			n.Source = new(*n.Source)
+			n.Source.Reads, err = env.readsOf(ctx, n.Query)
+		}
 		if err != nil {
 			return err
 		}
-		orphans = append(orphans, orphan)
-	}
-	for _, v := range orphans {
-		env.dialect.orphans = append(env.dialect.orphans, v.ID)
-		if err := env.catalog.Write(ctx, v); err != nil {
+		n.Query, n.Orphaned, env.dialect.orphans = "", text, append(env.dialect.orphans, id)
+		if err := env.catalog.Write(ctx, n); err != nil {
 			return err
 		}
 	}
@@ -71,38 +69,196 @@ func (env *Env) withSearchPath(path []string) (restore func()) {
 	return func() { env.catalog.SetNames(before) }
 }
 
-// orphaned returns the Orphaned form of a view.
-func (env *Env) orphaned(ctx context.Context, v *catalog.View) (*catalog.View, error) {
-	n := catalog.Clone(v)
-	if v.Source != nil && env.owns(v) {
-		// The source means something else if a * has gained columns, or if PostgreSQL's dialect has renamed an object.
-		now, err := env.bindSource(ctx, v.Source)
+// readsOf returns the relations and columns that a query names, in the order of their first use.
+func (env *Env) readsOf(ctx context.Context, query catalog.StoredSQL) (reads []mysqltypes.Read, _ error) {
+	seen := map[catalog.Address]bool{}
+	for _, reference := range query.References() {
+		if reference.Catalog != catalog.PgClass || seen[reference.Address] {
+			continue
+		}
+		seen[reference.Address] = true
+		r, err := env.catalog.RelationByID(ctx, reference.ID)
 		if err != nil {
 			return nil, err
 		}
-		if now == nil || now.Query != v.Query {
-			n.Source = nil
+		if r == nil {
+			continue
 		}
+		read := mysqltypes.Read{Schema: env.objects.schemaName(r.SchemaOf()), Relation: r.Head().Name}
+		if reference.Column > 0 {
+			if c := catalog.ColumnOf(r, reference.Column); c != nil {
+				read.Column, read.Meaning = c.Name, mysqltypes.Meaning(c.Type)
+			}
+		}
+		reads = append(reads, read)
 	}
-	// The query is printed with qualified names, because any session may be the one that binds it again.
-	defer env.withSearchPath(nil)()
-	text, err := bind.DeparseQuery(env.binder.exactContext(ctx), v.Query, false)
-	n.Query, n.Orphaned = "", text
-	return n, err
+	return reads, nil
 }
 
-// bindSource is like bindIfPossible for the source of a view, which must still give the same columns.
+// orphanedViews returns the Orphaned views that the user owns.
+func (env *Env) orphanedViews(ctx context.Context) ([]*catalog.View, error) {
+	relations, err := env.catalog.Newest().Find(ctx, catalog.Dangling())
+	views := catalog.Only[*catalog.View](relations)
+	return slices.DeleteFunc(views, func(v *catalog.View) bool { return v.Orphaned == "" || !env.owns(v) }), err
+}
+
+// rebindOrphanedViews makes those views usable again whose queries can be bound. They may read each other.
+func (env *Env) rebindOrphanedViews(ctx context.Context) error {
+	for {
+		views, err := env.orphanedViews(ctx)
+		if err != nil {
+			return err
+		}
+		progress := false
+		for _, v := range views {
+			isBound, err := env.rebindOrphanedView(ctx, v)
+			if err != nil {
+				return err
+			}
+			progress = progress || isBound
+		}
+		if progress {
+			continue
+		}
+		for _, v := range views {
+			if slices.Contains(env.dialect.orphans, v.ID) {
+				env.report.notice(pgerror.SuccessfulCompletion,
+					"view %q cannot be used until the tables and columns that it reads exist again, or it is replaced",
+					v.Name)
+			}
+		}
+		return nil
+	}
+}
+
+// rebindOrphanedView reports whether it could make a view usable.
+func (env *Env) rebindOrphanedView(ctx context.Context, old *catalog.View) (bool, error) {
+	bound, err := env.bindOrphan(ctx, old)
+	if bound == nil || err != nil || len(bound.Columns) != len(old.Columns) {
+		return false, err
+	}
+	for _, read := range bound.Query.References() {
+		r, err := env.catalog.RelationByID(ctx, read.ID)
+		if v, ok := r.(*catalog.View); err != nil || (ok && v.Orphaned != "") {
+			return false, err
+		}
+	}
+	n := catalog.Clone(old)
+	n.Query, n.Orphaned = bound.Query, ""
+	for i, now := range bound.Columns {
+		c := &n.Columns[i]
+		d := catalog.ColumnDialect{Spelling: c.Spelling()}
+		if now.Dialect != nil {
+			d.Type = now.Dialect.Type
+		}
+		c.Type, c.StoredType = now.Type, catalog.StoredTypeOf(now.Type)
+		if d.Type.Name != "" || c.Dialect != nil {
+			c.Declare(&d)
+		}
+	}
+	if mayChange, err := env.prepareNewColumns(ctx, old, n); !mayChange || err != nil {
+		return false, err
+	}
+	err = env.changeFields(ctx, fieldChange{old: old, changed: n}, func() error { return env.catalog.Write(ctx, n) })
+	if pgerror.Code(err) == pgerror.FeatureNotSupported { // A table stores rows of the view's type.
+		return false, nil
+	}
+	return true, err
+}
+
+// prepareNewColumns orphans the views that read old, as far as the columns of its next version require. It returns
+// false if another kind of object depends on the old ones.
+func (env *Env) prepareNewColumns(ctx context.Context, old, next *catalog.View) (bool, error) {
+	sameMeaning := slices.EqualFunc(old.Columns, next.Columns, func(a, b catalog.Column) bool {
+		return a.Name == b.Name && mysqltypes.Meaning(a.Type) == mysqltypes.Meaning(b.Type)
+	})
+	fits := replaceable(old, next) == nil
+	if fits && sameMeaning {
+		return true, nil
+	}
+	users, err := env.objects.usersOf(ctx, old)
+	if err != nil || (!fits && len(catalog.Only[*catalog.View](users)) < len(users)) {
+		return false, err
+	}
+	return true, env.orphanReaders(ctx, !sameMeaning, catalog.AddressOf(old))
+}
+
+// bindOrphan binds the source of an Orphaned view, or else its printed query. It returns nil if neither fits the
+// present schema.
+func (env *Env) bindOrphan(ctx context.Context, v *catalog.View) (*catalog.View, error) {
+	query, err := parseQuery(v.Orphaned)
+	if err != nil {
+		return nil, err
+	}
+	printed := &parser.CreateView{Query: query}
+	for _, c := range v.Columns {
+		printed.Columns = append(printed.Columns, c.Name)
+	}
+	if v.Source == nil || v.Source.Reads == nil {
+		return env.bindIfPossible(ctx, printed)
+	}
+	bound, err := env.bindSource(ctx, v.Source)
+	if bound != nil || err != nil {
+		return bound, err
+	}
+	if bound, err = env.bindIfPossible(ctx, printed); bound == nil {
+		return nil, err
+	}
+	reads, err := env.readsOf(ctx, bound.Query)
+	if err != nil || !slices.Equal(reads, v.Source.Reads) { // Its conversions suit only the old types.
+		return nil, err
+	}
+	return bound, nil
+}
+
+// bindSource is like bindIfPossible for the source of a view, which must read and return the same columns as before.
 func (env *Env) bindSource(ctx context.Context, source *catalog.ViewSource) (*catalog.View, error) {
 	statements, err := mysql.Grammar(source.Mode).ParseWithin(ctx, env.binder.types.Budget, source.Text)
 	if err != nil {
 		return nil, err
 	}
-	defer env.withSearchPath(append(slices.Clip(source.SearchPath), "pg_temp"))()
-	v, err := env.bindIfPossible(ctx, statements[0].AST.(*parser.DDLBatch).List[0].(*parser.CreateView))
+	statement := statements[0].AST.(*parser.DDLBatch).List[0].(*parser.CreateView)
+	expandStar(statement.Query, source.Columns)
+	var path []string
+	for _, read := range source.Reads {
+		if !slices.Contains(path, read.Schema) {
+			path = append(path, read.Schema)
+		}
+	}
+	defer env.withSearchPath(append(path, "pg_temp"))()
+	v, err := env.bindIfPossible(ctx, statement)
 	if v == nil || !slices.Equal(v.Source.Columns, source.Columns) {
 		return nil, err
 	}
+	reads, err := env.readsOf(ctx, v.Query)
+	if err != nil || !slices.EqualFunc(reads, source.Reads, mysqltypes.Read.HasSameNames) {
+		return nil, err
+	}
 	return v, nil
+}
+
+// expandStar replaces the only * in a query's select list by the columns for which it has stood. columns are the names
+// of the whole list.
+func expandStar(query parser.Query, columns []string) {
+	s, ok := query.(*parser.Select)
+	if !ok {
+		return
+	}
+	isStar := func(t parser.Target) bool {
+		c, ok := t.Expression.(*parser.ColumnReference)
+		return ok && c.Star
+	}
+	at := slices.IndexFunc(s.Targets, isStar)
+	if at < 0 || slices.ContainsFunc(s.Targets[at+1:], isStar) || len(columns) < len(s.Targets) {
+		return
+	}
+	var expanded []parser.Target
+	for _, name := range columns[at : at+1+len(columns)-len(s.Targets)] {
+		names := append(slices.Clone(s.Targets[at].Expression.(*parser.ColumnReference).Names), name)
+		column := &parser.ColumnReference{Position: parser.NoPosition, Names: names, ColumnOnly: true}
+		expanded = append(expanded, parser.Target{Position: parser.NoPosition, Expression: column})
+	}
+	s.Targets = slices.Concat(s.Targets[:at], expanded, s.Targets[at+1:])
 }
 
 // bindIfPossible is like bindView, but returns nil if the query does not fit the present schema.
@@ -112,75 +268,4 @@ func (env *Env) bindIfPossible(ctx context.Context, s *parser.CreateView) (*cata
 		return nil, nil
 	}
 	return v, err
-}
-
-// rebindOrphanedViews makes those views usable again whose queries can be bound. They may read each other.
-func (env *Env) rebindOrphanedViews(ctx context.Context, views []*catalog.View) error {
-	for {
-		var remaining []*catalog.View
-		for _, v := range views {
-			isBound, err := env.rebindOrphanedView(ctx, v.ID, views)
-			if err != nil {
-				return err
-			}
-			if !isBound {
-				remaining = append(remaining, v)
-			}
-		}
-		if len(remaining) == len(views) {
-			break
-		}
-		views = remaining
-	}
-	for _, v := range views {
-		if slices.Contains(env.dialect.orphans, v.ID) {
-			env.report.notice(pgerror.SuccessfulCompletion,
-				"view %q cannot be used until the tables and columns that it reads exist again, or it is replaced",
-				v.Name)
-		}
-	}
-	return nil
-}
-
-// rebindOrphanedView reports whether it could bind a view's query without reading one of the orphans.
-func (env *Env) rebindOrphanedView(ctx context.Context, id catalog.ID, orphans []*catalog.View) (bool, error) {
-	r, err := env.catalog.RelationByID(ctx, id)
-	if err != nil {
-		return false, err
-	}
-	n := catalog.Clone(r.(*catalog.View))
-	query, err := parseQuery(n.Orphaned)
-	if err != nil {
-		return false, err
-	}
-	var bound *catalog.View
-	if n.Source != nil {
-		bound, err = env.bindSource(ctx, n.Source)
-	}
-	if bound == nil && err == nil {
-		statement := &parser.CreateView{Query: query}
-		for _, c := range n.Columns {
-			statement.Columns = append(statement.Columns, c.Name)
-		}
-		bound, err = env.bindIfPossible(ctx, statement)
-	}
-	if bound == nil || err != nil || len(bound.Columns) != len(n.Columns) {
-		return false, err
-	}
-	for _, read := range bound.Query.References() {
-		if slices.ContainsFunc(orphans, func(v *catalog.View) bool { return v.ID == read.ID }) {
-			return false, nil
-		}
-	}
-	for i, now := range bound.Columns {
-		c := &n.Columns[i]
-		d := catalog.ColumnDialect{Spelling: c.Spelling()}
-		if now.Dialect != nil {
-			d.Type = now.Dialect.Type
-		}
-		c.Type, c.StoredType = now.Type, catalog.StoredTypeOf(now.Type)
-		c.Declare(&d)
-	}
-	n.Query, n.Orphaned = bound.Query, ""
-	return true, env.catalog.Write(ctx, n)
 }

@@ -57,14 +57,12 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	if previous.Graph && !v.Graph {
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is a property graph", s.Name.Name)
 	}
-	mismatch := replaceable(previous, v)
 	if s.AnyColumns && !v.Graph {
-		isAffected := func(reader *catalog.View) bool { return mismatch != nil || env.owns(reader) }
-		if err := env.orphanViewsIf(ctx, isAffected, catalog.AddressOf(previous)); err != nil {
+		if _, err := env.prepareNewColumns(ctx, previous, v); err != nil {
 			return err
 		}
 	}
-	if mismatch != nil {
+	if mismatch := replaceable(previous, v); mismatch != nil {
 		if users, err := env.objects.usersOf(ctx, previous); err != nil || !s.AnyColumns || len(users) > 0 {
 			return cmp.Or(err, mismatch)
 		}
@@ -158,9 +156,8 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 		if err := env.auth.requireTypeUsage(ctx, t); err != nil {
 			return nil, err
 		}
-		v.Columns = append(v.Columns, catalog.Column{
-			ID: catalog.ColumnID(i + 1), Name: name, Type: t, Dialect: declarationOf(name, column),
-		})
+		v.Columns = append(v.Columns, catalog.Column{ID: catalog.ColumnID(i + 1), Name: name, Type: t})
+		v.Columns[i].Declare(declarationOf(name, column))
 	}
 	if v.Query, err = bind.StoreQuery(env.binder.planContext(ctx), s.Query); err != nil {
 		return nil, err
@@ -168,7 +165,6 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 	v.Check = s.Check
 	if s.Source != nil {
 		v.Source = new(*s.Source)
-		v.Source.SearchPath = env.catalog.Names().SearchPath
 		for _, c := range plan.Columns {
 			v.Source.Columns = append(v.Source.Columns, c.Name)
 		}

@@ -48,8 +48,11 @@ func (b *binder) call(s *scope, e *parser.Call) (plan.Scalar, error) {
 		return nil, err
 	}
 	x, err := b.anyCall(s, e)
-	if err != nil || !e.LooseCoercion {
-		return x, err
+	if err != nil {
+		return nil, err
+	}
+	if !e.LooseCoercion {
+		return b.withPresentMembers(x)
 	}
 	return b.callResult(e, x)
 }

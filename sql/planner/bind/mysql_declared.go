@@ -26,7 +26,8 @@ func declaredType(x plan.Scalar) *mysqltypes.ColumnType {
 
 // isUnsigned reports whether x is an unsigned integer in arithmetic.
 func isUnsigned(x plan.Scalar) bool {
-	return declaredType(x).IsUnsignedInteger() || x.Type().OID == types.BitOID
+	t := declaredType(x)
+	return t.IsUnsignedInteger() || t.IsYear() || x.Type().OID == types.BitOID
 }
 
 // declaredAs gives the result of a function or an operator a declared type.
@@ -121,6 +122,16 @@ func (b *binder) memberNumber(x plan.Scalar) (plan.Scalar, error) {
 		arguments = append(arguments, &plan.Constant{Value: types.String(word), T: types.Text})
 	}
 	return b.callNamed(mysqltypes.MemberNumber, arguments...)
+}
+
+// withPresentMembers returns x, unless that is a call that memberNumber has made for stored SQL. Its list of members
+// then gives way to that of the column's present type.
+func (b *binder) withPresentMembers(x plan.Scalar) (plan.Scalar, error) {
+	c, ok := x.(*plan.Call)
+	if !ok || c.Function.Name != mysqltypes.MemberNumber || !declaredType(c.Arguments[0]).HasMembers() {
+		return x, nil
+	}
+	return b.memberNumber(c.Arguments[0])
 }
 
 // comparedYear reads a constant with two digits as a year if it is compared with a YEAR.

@@ -2,6 +2,7 @@ package mysqltypes
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -67,7 +68,8 @@ func (t *ColumnType) Validate(column string) error {
 	}
 	temporal, enumerated := strings.Contains(t.Name, "time"), t.Name == "enum" || t.Name == "set"
 	switch most, bounded := maxLengths[t.Name]; {
-	case t.Storage() == types.Text && !enumerated && largeBytes[t.Name] == 0, enumerated != t.HasMembers():
+	case t.Storage() == types.Text && !enumerated && largeBytes[t.Name] == 0, enumerated != t.HasMembers(),
+		strings.Contains(strings.Join(t.Members, ""), "\x00"):
 		return wrong(1064, "An invalid definition")
 	case temporal && t.Scale > 6, t.Name == "decimal" && t.Length > most:
 		return wrong(1426, "Too-big precision")
@@ -165,11 +167,37 @@ func CollationOf(t *types.T) string {
 // blob for text. It returns any other name unchanged.
 var BinaryName = strings.NewReplacer("char", "binary", "text", "blob").Replace
 
-// ViewSource is a CREATE VIEW statement with the settings that gave it its meaning.
+// ViewSource is a CREATE VIEW statement, and what it has meant.
 type ViewSource struct {
-	Text       string   `json:"text"`
-	Mode       Mode     `json:"mode,omitempty"`
-	SearchPath []string `json:"searchPath,omitempty"`
+	Text string `json:"text"`
+	Mode Mode   `json:"mode,omitempty"`
 	// Columns are the names of the query's own columns, to which a * has been expanded.
 	Columns []string `json:"columns"`
+	// Reads has the names that the view used when it was last orphaned.
+	Reads []Read `json:"reads,omitempty"`
+}
+
+// Read is a relation or one of its columns, with the Meaning of that column's type.
+type Read struct {
+	Schema   string `json:"schema"`
+	Relation string `json:"relation"`
+	Column   string `json:"column,omitempty"`
+	Meaning  string `json:"meaning,omitempty"`
+}
+
+// HasSameNames reports whether two reads differ at most in their meaning.
+func (r Read) HasSameNames(other Read) bool {
+	other.Meaning = r.Meaning
+	return r == other
+}
+
+// Meaning returns equal texts for two types if the same conversions suit both, as for two lengths of VARCHAR, or two
+// lists of members.
+func Meaning(t *types.T) string {
+	class, declared := ClassOf(t), DeclaredType(t)
+	scale, _ := ScaleOf(t)
+	if class.IsTemporal() {
+		scale = fractionDigits(t)
+	}
+	return fmt.Sprint(int(class), scale, declared.HasMembers(), declared.IsUnsignedInteger(), declared.IsYear())
 }

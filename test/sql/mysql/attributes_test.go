@@ -13,6 +13,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/harness/sqltest"
 	"github.com/cairndb/cairn/test/harness/tier"
 )
 
@@ -243,5 +245,34 @@ func TestDumpKeepsAttributes(t *testing.T) {
 		if answers[0] != answers[1] {
 			t.Errorf("%s: the original has\n%s\nand the copy\n%s", query, answers[0], answers[1])
 		}
+	}
+}
+
+// TestViewsKeepTheirMeaning changes what views read. Each must then be right or fail.
+func TestViewsKeepTheirMeaning(t *testing.T) {
+	node := cluster.StartSingle(t, t.TempDir())
+	c := node.Connect(t)
+	sqltest.Script(t, c, `CREATE ROLE reader; GRANT ALL ON SCHEMA public TO reader; SET dialect = mysql -> SET`)
+	for _, step := range []struct{ setup, query, want string }{
+		{`CREATE TABLE a (id INT, x INT); CREATE TABLE b (x INT); INSERT INTO a VALUES (1, 1), (2, 2);
+			CREATE VIEW ab AS SELECT id FROM a WHERE x IN (SELECT x FROM b); ALTER TABLE b CHANGE x y INT`,
+			"DELETE FROM ab", "42P01"},
+		{"DROP TABLE b; CREATE TEMPORARY TABLE b (x INT)", "SELECT * FROM ab", "42P01"},
+		{`CREATE TABLE e (id INT, e ENUM('lo', 'hi')); CREATE VIEW high AS SELECT * FROM e WHERE e >= 2;
+			ALTER TABLE e ADD x INT FIRST; ALTER TABLE e MODIFY e ENUM('lo', 'hi', 'top'), MODIFY id TEXT;
+			INSERT INTO e VALUES (0, 'a', 'top')`, "SELECT * FROM high", "(a,top)"},
+		{`GRANT SELECT ON high TO reader; SET ROLE reader; CREATE VIEW theirs AS SELECT e + 0 AS n FROM high;
+			RESET ROLE; CREATE ROLE keeper; GRANT ALL ON SCHEMA public TO keeper; /*postgres*/ ALTER TABLE e OWNER TO keeper;
+			/*postgres*/ ALTER VIEW high OWNER TO keeper;
+			SET ROLE keeper; ALTER TABLE e MODIFY e ENUM('lo', 'top', 'hi'); RESET ROLE`,
+			"SELECT * FROM theirs", "(2)"},
+		{"SET ROLE keeper; ALTER TABLE e MODIFY e TEXT; RESET ROLE", "SELECT * FROM theirs", "42P01"},
+		{`CREATE VIEW ids AS SELECT id FROM a; /*postgres*/ CREATE TABLE kept AS SELECT ids FROM ids WHERE id = 1;
+			ALTER TABLE a MODIFY id TEXT`, "/*postgres*/ SELECT (ids).id FROM kept", "(1)"},
+	} {
+		if _, err := c.PgConn().Exec(t.Context(), step.setup).ReadAll(); err != nil {
+			t.Fatalf("%s: %v", step.setup, err)
+		}
+		sqltest.Script(t, c, step.query+" -> "+step.want)
 	}
 }

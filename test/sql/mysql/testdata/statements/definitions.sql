@@ -104,7 +104,7 @@ DROP VIEW «above ¦ topmost»
 CREATE TABLE stock (id INT AUTO_INCREMENT PRIMARY KEY, Units INT UNSIGNED NOT NULL DEFAULT 1, size ENUM('s', 'm') DEFAULT 'm', code CHAR(2) NOT NULL DEFAULT 'ab')
 CREATE TABLE «stock1 AS SELECT * FROM stock ¦ stock2 AS WITH s AS (SELECT * FROM stock) SELECT * FROM s ¦ stock3 AS SELECT b.* FROM stock a LEFT JOIN stock b ON false»
 INSERT INTO stock1 () VALUES ()
-INSERT INTO «stock1 ¦ stock2» SET id = 1«, units = NULL ¦ , units = -1 ¦ , size = 'x' ¦ , size = 1 ¦ »
+INSERT INTO «stock1 ¦ stock2» VALUES (1, «NULL, 's' ¦ -1, 's' ¦ 1, 'x' ¦ 1, 1», 'c')
 INSERT INTO stock3 (id, units, size, code) VALUES (NULL, NULL, NULL, NULL)
 SELECT * FROM «stock1 ¦ stock2 ¦ stock3»
 INSERT INTO stock (units) SELECT size FROM stock1
