@@ -337,7 +337,7 @@ func (c *connection) extended(kind byte, body []byte) error {
 	case 'B':
 		return c.bindPortal(&f)
 	case 'E':
-		portal, limit := f.text(), f.int32()
+		portal, limit := f.name(), f.int32()
 		if !f.whole() {
 			return malformed("Execute")
 		}
@@ -345,7 +345,7 @@ func (c *connection) extended(kind byte, body []byte) error {
 	case 'D':
 		return c.describe(&f)
 	case 'C':
-		what, name := f.uint8(), f.text()
+		what, name := f.uint8(), f.name()
 		switch {
 		case !f.whole():
 			return malformed("Close")
@@ -364,7 +364,7 @@ func (c *connection) extended(kind byte, body []byte) error {
 }
 
 func (c *connection) parse(f *fields) error {
-	name, text := f.text(), f.text()
+	name, text := f.name(), f.text()
 	oids := make([]types.OID, f.uint16())
 	for i := range oids {
 		oids[i] = types.OID(f.int32())
@@ -382,7 +382,7 @@ func (c *connection) parse(f *fields) error {
 }
 
 func (c *connection) bindPortal(f *fields) error {
-	portal, statement := f.text(), f.text()
+	portal, statement := f.name(), f.name()
 	a := &c.bind
 	// The parameters point into the read buffer. Clear them so that they do not keep the buffer of a large message
 	// alive.
@@ -428,7 +428,7 @@ func readParameters(f *fields, a *sql.BindArguments) {
 var noBytes = []byte{}
 
 func (c *connection) describe(f *fields) error {
-	what, name := f.uint8(), f.text()
+	what, name := f.uint8(), f.name()
 	if !f.whole() {
 		return malformed("Describe")
 	}

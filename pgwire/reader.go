@@ -293,3 +293,12 @@ func (f *fields) int32() int32 {
 
 // whole reports whether all fields were present and no bytes are left over.
 func (f *fields) whole() bool { return !f.broken && len(f.body) == 0 }
+
+// maxNameBytes is the significant length of the name of a statement or a portal. In PostgreSQL it is 63.
+const maxNameBytes = 1 << 10
+
+// name reads the name of a statement or a portal, which errors may repeat.
+func (f *fields) name() []byte {
+	name := f.text()
+	return name[:min(len(name), maxNameBytes)]
+}

@@ -285,9 +285,9 @@ func (s *Session) bindInterruptibly(portalName []byte, p *prepared, a *BindArgum
 		bytes += len(value)
 	}
 	if bytes > shortBytes {
-		return s.runExtended(p.text, func(context.Context) error { return s.bindPortal(portalName, p, a) })
+		return s.runExtended(p.text, func(ctx context.Context) error { return s.bindPortal(ctx, portalName, p, a) })
 	}
-	if err := s.catchPanic(func() error { return s.bindPortal(portalName, p, a) }); err != nil {
+	if err := s.catchPanic(func() error { return s.bindPortal(context.Background(), portalName, p, a) }); err != nil {
 		return s.refuse(err)
 	}
 	return nil
@@ -318,7 +318,7 @@ func checkResultFormats(formats []int16, columns []plan.ResultColumn) error {
 	return nil
 }
 
-func (s *Session) bindPortal(portalName []byte, p *prepared, a *BindArguments) error {
+func (s *Session) bindPortal(ctx context.Context, portalName []byte, p *prepared, a *BindArguments) error {
 	if n := len(a.ParameterFormats); n > 1 && n != len(a.Parameters) {
 		return pgerror.Newf(pgerror.ProtocolViolation, "bind message has %d parameter formats but %d parameters", n,
 			len(a.Parameters))
@@ -348,19 +348,33 @@ func (s *Session) bindPortal(portalName []byte, p *prepared, a *BindArguments) e
 	}
 	portal := s.portals.create("", p, nil, a.ResultFormats)
 	portal.name, portal.columns = string(portalName), s.indirectColumns(p)
-	for i, text := range a.Parameters {
-		d, err := s.parseParameter(s.planner.currentType(p.parameters[i]), text, formatOf(a.ParameterFormats, i))
-		if err != nil {
-			return parameterError(err, portal.name, i)
-		}
-		portal.parameters = append(portal.parameters, d)
-	}
 	portal.statementBytes = p.bytes
-	if err := s.portals.charge(portal); err != nil {
+	if err := s.parseParameters(ctx, portal, a); err != nil {
+		s.portals.account.Release(&portal.bytes)
 		return err
 	}
 	s.portals.byName[portal.name] = portal
 	return nil
+}
+
+// parseParameters reads and charges the parameters of a new portal. A short text can stand for a large value.
+func (s *Session) parseParameters(ctx context.Context, portal *portal, a *BindArguments) error {
+	var uncharged int64
+	for i, text := range a.Parameters {
+		t := s.planner.currentType(portal.prepared.parameters[i])
+		d, err := s.parseParameter(t, text, formatOf(a.ParameterFormats, i))
+		if err != nil {
+			return parameterError(err, portal.name, i)
+		}
+		portal.parameters, uncharged = append(portal.parameters, d), uncharged+d.Size()
+		if uncharged > types.SmallValueBytes {
+			if err := cmp.Or(s.portals.charge(portal), ctx.Err()); err != nil {
+				return err
+			}
+			uncharged = 0
+		}
+	}
+	return s.portals.charge(portal)
 }
 
 // parameterError adds the parameter's number to the context of an error.

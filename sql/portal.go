@@ -143,7 +143,7 @@ func (ps *portalSet) find(name []byte) (*portal, error) {
 
 // charge charges the current memory use of a portal that outlives the current protocol message.
 func (ps *portalSet) charge(p *portal) error {
-	bytes := portalBytes + int64(len(p.name)) + parameterBytes(p.parameters)
+	bytes := portalBytes + int64(len(p.name)+2*len(p.formats)) + parameterBytes(p.parameters)
 	if p.name != "" {
 		bytes += p.statementBytes
 		if p.executable != nil {

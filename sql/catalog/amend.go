@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"slices"
 )
@@ -106,7 +107,7 @@ func (x *Transaction) storeAmendments(ctx context.Context, id ID) error {
 		return err
 	}
 	n, err := amended(old, x.changes.amendments)
-	if err != nil {
+	if err := cmp.Or(err, ctx.Err()); err != nil {
 		return err
 	}
 	n.Head().Version = old.Head().Version + 1

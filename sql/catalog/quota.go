@@ -67,7 +67,7 @@ func (x *Transaction) charge() error {
 	if x.limits.Account == nil {
 		return nil
 	}
-	return x.limits.Account.Resize(&x.charged, x.changes.bytes+x.copiedBytes+x.statisticsBytes)
+	return x.limits.Account.Resize(&x.charged, x.changes.bytes+x.copiedBytes+x.statisticsBytes+x.retainedTypeBytes)
 }
 
 // uncharge returns the memory of a transaction that has ended.

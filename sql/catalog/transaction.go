@@ -106,6 +106,8 @@ type Transaction struct {
 	// charged is the amount in limits.Account. copiedBytes is the memory of private or listed.
 	limits               Limits
 	charged, copiedBytes int64
+	// retainedTypeBytes is the result of bytesOfTypeSets at the last change of a type.
+	retainedTypeBytes int64
 }
 
 // Savepoint records a transaction's schema changes up to some point.

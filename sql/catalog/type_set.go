@@ -5,6 +5,7 @@ import (
 	"context"
 	"iter"
 	"maps"
+	"reflect"
 	"slices"
 	"time"
 
@@ -39,6 +40,9 @@ type TypeSet struct {
 	// lineage is shared by the sets that differ only by added types. A descriptor whose types were resolved in one of
 	// them need not be resolved again in another.
 	lineage *byte
+	// generation is shared by a transaction's sets that also share their memory. bytes estimates the size of the set.
+	generation *byte
+	bytes      int64
 
 	// find, if set, finds the relations for the other row types. shared is the same set without find. Descriptors refer
 	// to that one, because they outlive transactions and must not keep old versions of the whole catalog in memory.
@@ -61,6 +65,7 @@ func (s *TypeSet) extended(descriptors map[ID]*Type, relations []ID, find finder
 	s = &TypeSet{
 		descriptors: s.descriptors.fork(), rowTypes: s.rowTypes.fork(), byOID: s.byOID.fork(), lateLabel: s.lateLabel,
 		parts: s.parts.fork(), oversized: s.oversized, isIncomplete: s.isIncomplete, lineage: s.lineage,
+		generation: s.generation, bytes: s.bytes,
 	}
 	s.shared = s
 	owners := make(map[types.OID]*Type, 2*len(descriptors))
@@ -118,6 +123,7 @@ func (s *TypeSet) define(oid types.OID, pending map[types.OID]*Type, find finder
 	}
 	t := attached.(*Type).T()
 	s.byOID.set(d.ID, t)
+	s.bytes += bytesPerType + bytesPerAttribute*int64(len(d.Columns))
 	if array := types.ArrayTypeOf(t); array != nil && d.ArrayID != 0 {
 		s.byOID.set(d.ArrayID, array)
 	}
@@ -387,7 +393,11 @@ type transactionTypes struct {
 // TypeSet returns the user-defined types as the transaction sees them now, including its own changes.
 func (x *Transaction) TypeSet() *TypeSet {
 	if base := x.base().types; x.types.set == nil || x.types.base != base {
-		x.types = transactionTypes{base: base, set: base.with(x.changes.descriptors.all(), x.peek).finding(x.peek)}
+		set := base.with(x.changes.descriptors.all(), x.peek)
+		if set != base {
+			set.generation = new(byte)
+		}
+		x.types = transactionTypes{base: base, set: set.finding(x.peek)}
 	}
 	return x.types.set
 }
@@ -402,8 +412,8 @@ func (x *Transaction) checkTypes(latest *snapshot) error {
 	return latest.types.with(maps.All(changes), latest.finder().with(changes)).oversized
 }
 
-// bytesPerType estimates the memory of a type in a TypeSet.
-const bytesPerType = 1 << 10
+// The memory of a type in a TypeSet, and of each of its attributes.
+const bytesPerType, bytesPerAttribute = 1 << 10, 400
 
 // setDescriptor records the transaction's own version of a descriptor, or that it has dropped it if d is nil.
 func (x *Transaction) setDescriptor(id ID, d Descriptor) {
@@ -412,18 +422,47 @@ func (x *Transaction) setDescriptor(id ID, d Descriptor) {
 	x.path = nil
 	x.changes.serial = x.manager.changeSerial.Add(1)
 	switch set := x.types.set; {
-	case set == nil || !set.isChangedBy(id, d):
+	case set == nil || !set.isChangedBy(id, d) || set.hasSameType(id, d):
 	case set.isIncomplete || set.isInvalidatedBy(id, d):
-		// The descriptors that x has written keep the old set in memory, which may share the committed types.
-		own := set.descriptors.len()
-		if set.lineage == x.types.base.lineage {
-			own -= x.types.base.descriptors.len()
-		}
-		x.changes.bytes += int64(own) * bytesPerType
+		x.retainedTypeBytes = x.bytesOfTypeSets()
 		x.types = transactionTypes{}
 	default:
 		x.types.set = set.shared.with(maps.All(map[ID]Descriptor{id: d}), x.peek).finding(x.peek)
 	}
+}
+
+// hasSameType reports whether d differs from the set's version of a type only in its owner, privileges or comment, as
+// after most statements that follow CREATE TYPE in a dump.
+func (s *TypeSet) hasSameType(id ID, d Descriptor) bool {
+	old := s.descriptors.get(id)
+	t, isType := d.(*Type)
+	harmless := []string{"Version", "Owner", "Comment", "Grants", "Granted", "Initial", "MemberOf", "Columns"}
+	sameColumn := func(a, b Column) bool {
+		return a.ID == b.ID && a.Name == b.Name && a.Dropped == b.Dropped && a.StoredType == b.StoredType
+	}
+	return old != nil && isType && old != t && slices.EqualFunc(old.Columns, t.Columns, sameColumn) &&
+		sameExcept(reflect.ValueOf(old).Elem(), reflect.ValueOf(t).Elem(), harmless)
+}
+
+// bytesOfTypeSets estimates the memory of the sets in which the transaction's own descriptors were resolved. Each
+// change of a type builds a new one, and the descriptors keep the old ones alive.
+func (x *Transaction) bytesOfTypeSets() (total int64) {
+	base, largest := x.types.base, map[*byte]int64{}
+	for _, d := range x.changes.descriptors.all() {
+		if d == nil || d.Head().types == nil {
+			continue
+		}
+		set := d.Head().types
+		own := set.bytes
+		if set.lineage == base.lineage {
+			own -= base.bytes
+		}
+		largest[set.generation] = max(largest[set.generation], own)
+	}
+	for _, bytes := range largest {
+		total += bytes
+	}
+	return total
 }
 
 // withCurrentTypes returns d, or a copy of it if its types have changed since it was read. d may be nil.

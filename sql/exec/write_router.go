@@ -79,6 +79,8 @@ type writeMember struct {
 	singly bool
 	open   bool
 	rows   int // since Open
+	// isLarge is set if the operators are charged, and are therefore not kept for the next execution.
+	isLarge bool
 }
 
 // feed is the leaf of a member's plan.
@@ -328,9 +330,17 @@ func (r *router) compile(ctx context.Context, id memberID) (*writeMember, error)
 	}
 	m, b := &writeMember{router: r, id: id, relock: relock}, r.builder
 	b.plan, b.stats, b.member, b.triggers = p, nil, m, false
+	b.charge = newBuildCharge(ctx, nil, freeMemberBytes)
 	var s schema
 	if m.Operator, s, err = b.build(p.Root); err != nil {
 		return nil, err
+	}
+	// All members stay open until the statement ends.
+	m.isLarge = b.charge.isLarge()
+	if m.isLarge {
+		if err := r.rt.memory.grow(b.charge.Used()); err != nil {
+			return nil, err
+		}
 	}
 	r.rt.rowByRow = r.rt.rowByRow || b.effects.ordered
 	if (b.triggers || p.CallsVolatileRoutines || r.builder.plan.CallsVolatileRoutines) && !id.moved &&
@@ -367,7 +377,7 @@ func (r *router) Close() error {
 	err := r.Operator.Close()
 	for _, m := range r.opened {
 		err = cmp.Or(err, m.Close())
-		if m.open = false; m.rows > maxKeptRows || len(r.members) > maxKeptMembers {
+		if m.open = false; m.isLarge || m.rows > maxKeptRows || len(r.members) > maxKeptMembers {
 			delete(r.members, m.id)
 		}
 	}

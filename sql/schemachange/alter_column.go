@@ -308,6 +308,11 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 			a.requireNotNull(column)
 			return nil
 		}
+		if missingBytes(a.table)+d.Size() > maxMissingBytes {
+			a.rewrite, a.rewriteReason = true, a.rewriteReason|rewriteForDefault
+			a.set = append(a.set, columnValue{id, &plan.Constant{Value: d, T: column.Type}, false})
+			return nil
+		}
 		column.Missing = missingValue(column.Type, d)
 	case hasImplicitDefault(column):
 		column.Missing = implicitDefault(column)
@@ -371,4 +376,20 @@ func (a *alteration) dropNotNull(c *parser.AlterCommand) error {
 	}
 	column.NotNull, column.NotNullName = false, ""
 	return nil
+}
+
+// maxMissingBytes limits the size of a table's values for rows that are older than their columns, because each reader
+// decodes all of them. A new column that would exceed it rewrites the table.
+const maxMissingBytes = 1 << 20
+
+func missingBytes(t *catalog.Table) (bytes int64) {
+	for i := range t.Columns {
+		c := &t.Columns[i]
+		if c.Missing == nil || c.Dropped {
+			continue
+		}
+		d, _ := rowenc.DecodeValue(c.Missing, c.Type) // The readers report a damaged one.
+		bytes += d.Size()
+	}
+	return bytes
 }

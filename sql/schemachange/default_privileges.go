@@ -91,7 +91,8 @@ func (env *Env) alterDefaultPrivileges(ctx context.Context, s *parser.AlterDefau
 			return notPermitted("permission denied to change default privileges")
 		}
 		for _, schema := range schemas {
-			if err := env.changeDefaults(ctx, database, role, schema, s.Action, grantees); err != nil {
+			err := env.changeDefaults(ctx, database, role, schema, s.Action, grantees)
+			if err := cmp.Or(err, ctx.Err()); err != nil {
 				return err
 			}
 		}

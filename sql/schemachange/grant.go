@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -46,7 +47,7 @@ func (env *Env) grant(ctx context.Context, s *parser.Grant) (string, error) {
 		return "", err
 	}
 	for _, d := range objects {
-		if err := env.grantOn(ctx, s, d, grantees); err != nil {
+		if err := cmp.Or(env.grantOn(ctx, s, d, grantees), ctx.Err()); err != nil {
 			return "", err
 		}
 	}
@@ -223,8 +224,8 @@ func (env *Env) addColumnPrivilege(
 	return nil
 }
 
-// maxGrantWork allows 10,000 grantees, or 250 for each of 1,600 columns.
-const maxGrantWork = 100_000_000
+// maxGrantWork allows 5,000 grantees, or 125 for each of 1,600 columns.
+const maxGrantWork = 25_000_000
 
 // grantOn applies a GRANT or REVOKE to one object.
 func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descriptor, grantees []string) error {

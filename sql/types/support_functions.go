@@ -55,7 +55,7 @@ func defineSupportFunctions() {
 func extremeOfTwo(sign int) func([]*T, *T) EvalFunc {
 	return func(args []*T, _ *T) EvalFunc {
 		return func(_ *Context, a []Datum) (Datum, error) {
-			if sign*Compare(args[0], a[0], a[1]) > 0 {
+			if order := sign * Compare(args[0], a[0], a[1]); order > 0 || (order == 0 && args[0].OID == BPCharOID) {
 				return a[0], nil
 			}
 			return a[1], nil

@@ -53,6 +53,9 @@ func defineEncodings(d definitions) {
 		if err != nil {
 			return types.DNull, err
 		}
+		if charset.Named(a[2].S) == charset.Named("SQL_ASCII") { // It stands for bytes without a meaning.
+			return a[0], nil
+		}
 		s, err = encodeTo(s, a[2].S)
 		return types.String(s), err
 	})

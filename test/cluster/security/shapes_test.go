@@ -262,6 +262,8 @@ var executorShapes = []shape{
 		"CREATE TABLE p# PARTITION OF p FOR VALUES IN (#)",
 		"SELECT a FROM p WHERE "+list(3000, "a + # = 1", " OR ")),
 	flat("new domains", 5000, "BEGIN; %s", "CREATE DOMAIN pg_temp.d# int", ";"),
+	flat("owned domains", 5000, "BEGIN; %s", "CREATE DOMAIN pg_temp.d# int; ALTER DOMAIN d# OWNER TO CURRENT_USER;"+
+		"COMMENT ON DOMAIN d# IS 'a'; REVOKE ALL ON DOMAIN d# FROM PUBLIC", ";"),
 	flat("changed domains", 5000, "BEGIN; %s", "CREATE DOMAIN pg_temp.d# int; ALTER DOMAIN d# SET NOT NULL", ";"),
 	flat("USING", 10_000, "DO $$BEGIN EXECUTE 'SELECT' USING %s; END$$", "repeat(random()::text, 50000)", ","),
 	flat("sorted column", 1600, "SELECT DISTINCT %s FROM (SELECT repeat(d, 1000000) v FROM t OFFSET 0) x", "v", ","),

@@ -40,7 +40,8 @@ var excuses = []excuse{
 	// These are SQL functions, so an error beside a NULL depends on the order of evaluation.
 	{regexp.MustCompile(`(date_part.*"date"|"substring"\(.*\$3).* 9\t` + null), nil},
 	// The answer depends on the plan: an oidvector has two orders, and the hash of a name ignores its collation.
-	{regexp.MustCompile(`max\(k\).*-- oidvector|(EXCEPT|JOIN|GROUP|DISTINCT|SELECT k FROM).*-- name COLLATE folded`), nil},
+	{regexp.MustCompile(`max\(k\).*-- oidvector`), nil},
+	{regexp.MustCompile(`(EXCEPT|JOIN).*-- name COLLATE folded`), nil},
 	// PostgreSQL returns invalid UTF-8.
 	{regexp.MustCompile(`(::"bpchar"|bpchar\().*\t\\377$`), nil},
 	// Cairn follows PostgreSQL 18, which has replaced these errors by results.

@@ -194,9 +194,14 @@ func (item Item) quantifier() string {
 	return fmt.Sprintf("{%d,%d}", item.Low, item.High)
 }
 
-func (item Item) matches(label string) bool {
-	return item.Words == nil ||
-		slices.ContainsFunc(item.Words, func(w Word) bool { return w.Matches(label) }) != item.Negated
+func (item Item) matches(limiter limit.Limiter, label string) bool {
+	isMatch := func(w Word) bool { return w.matchesUnlessStopped(limiter, label) }
+	return item.Words == nil || slices.ContainsFunc(item.Words, isMatch) != item.Negated
+}
+
+// matchesUnlessStopped is Matches for a loop. Matching by parts takes time for the product of both lengths.
+func (w Word) matchesUnlessStopped(limiter limit.Limiter, label string) bool {
+	return (!w.ByParts || limiter.Interrupted() == nil) && w.Matches(label)
 }
 
 // Matches reports whether the pattern matches a path. It takes time in proportion to the product of their lengths, and
@@ -217,7 +222,7 @@ func (p Pattern) Matches(limiter limit.Limiter, path string) (bool, error) {
 			if err := limiter.Interrupted(); err != nil {
 				return false, err
 			}
-			if n > 0 && before[n] > 0 && item.matches(labels[n-1]) {
+			if n > 0 && before[n] > 0 && item.matches(limiter, labels[n-1]) {
 				run++
 			} else {
 				run = 0
@@ -226,5 +231,5 @@ func (p Pattern) Matches(limiter limit.Limiter, path string) (bool, error) {
 			reached[n] = first <= last && before[last+1] > before[first]
 		}
 	}
-	return reached[len(labels)], nil
+	return reached[len(labels)], limiter.Interrupted()
 }

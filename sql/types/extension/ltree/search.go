@@ -35,7 +35,8 @@ func cutWord(text string) (Word, string, error) {
 func Finds(limiter limit.Limiter, s *Search, path string) (bool, error) {
 	labels := Labels(path)
 	found := s.Holds(func(w Word) bool {
-		return limiter.Interrupted() == nil && slices.ContainsFunc(labels, w.Matches)
+		return limiter.Interrupted() == nil &&
+			slices.ContainsFunc(labels, func(label string) bool { return w.matchesUnlessStopped(limiter, label) })
 	})
 	return found, limiter.Interrupted()
 }
