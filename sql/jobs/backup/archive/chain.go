@@ -195,15 +195,30 @@ func (l Listing) CheckResolved(timeOfDay hlc.Timestamp, own Lineage, now hlc.Tim
 		return nil
 	}
 	calendar, at := l.Calendar(), l.Resolve(timeOfDay)
-	followsJump := len(calendar) > 0 && calendar.Last().From <= at.WallTime
 	isShownAgain := own.Has(newest) && newest.End.Less(own.Calendar.Timestamp(timeOfDay.WallTime, now))
-	wasAhead := calendar.Time(newest.End).Sub(own.Calendar.Time(now)) > 2*time.Second // Two clusters differ a little.
-	if at.LessEq(newest.End) && (isShownAgain || (followsJump && wasAhead)) {
+	lead := calendar.Time(newest.End).Sub(own.Calendar.Time(now)) - clockDifference
+	wasSkipped := !calendar.Time(at).Equal(timeOfDay.Time())
+	// The clock may have been right at a time if the jumps after it explain the lead.
+	wasAhead := lead > 0 && len(calendar) > 0 && (wasSkipped || jumpsAfter(calendar, at) < lead)
+	if at.LessEq(newest.End) && (isShownAgain || wasAhead) {
 		return pgerror.Newf(pgerror.InvalidParameterValue, "no backup covers the time %s", FormatTime(nil, timeOfDay)).
 			WithDetail("The clock was ahead at the newest backup, and showed %s.", FormatTime(calendar, newest.End)).
 			WithHint("Take another backup, restore a time before the clock's jump, or restore without a time.")
 	}
 	return nil
+}
+
+// clockDifference is how much the right clocks of two clusters may differ.
+const clockDifference = 2 * time.Second
+
+// jumpsAfter returns the sum of the steps that the time of day has taken after a timestamp.
+func jumpsAfter(calendar hlc.Calendar, at hlc.Timestamp) (sum time.Duration) {
+	for i, c := range calendar {
+		if at.WallTime < c.From {
+			sum += time.Duration(c.To-c.From) - (c.Lead - calendar[:i].Last().Lead)
+		}
+	}
+	return sum
 }
 
 // Covering returns the oldest backup that can restore the state at a timestamp. For an empty timestamp it returns the

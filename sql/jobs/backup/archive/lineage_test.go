@@ -74,9 +74,10 @@ func TestChoiceOfClusterIgnoresTheLead(t *testing.T) {
 func TestTimeAfterACorrectionIsNotRestoredFromBeforeTheJump(t *testing.T) {
 	jump := hlc.Correction{From: second(10).WallTime, To: second(1010).WallTime}
 	correction := hlc.Correction{From: second(1030).WallTime, To: second(1030).WallTime, Lead: 1000 * time.Second}
-	v, writer := &Inventory{}, Lineage{Cluster: "a", Calendar: hlc.Calendar{jump}}
+	restart := hlc.Correction{From: second(1012).WallTime, To: second(1015).WallTime}
+	v, writer := &Inventory{}, Lineage{Cluster: "a", Calendar: hlc.Calendar{jump, restart}}
 	v.addBackup(writer, 1020)
-	corrected := Lineage{Cluster: "a", Calendar: hlc.Calendar{jump, correction}}
+	corrected := Lineage{Cluster: "a", Calendar: hlc.Calendar{jump, restart, correction}}
 	for _, c := range []struct {
 		own       Lineage
 		at, now   int
