@@ -50,15 +50,26 @@ func (t *Table) AddAuthors(authors []Author) {
 	}
 }
 
-// HasCodeBeyond reports whether a table has stored SQL, a trigger or a user-defined type that another version lacks.
-func (t *Table) HasCodeBeyond(other *Table) (found bool) {
+// HasCodeBeyond reports whether a descriptor has stored SQL, a trigger or a user-defined type that another version
+// lacks.
+func HasCodeBeyond(d, other Descriptor) (found bool) {
 	known := map[StoredSQL]bool{"": true}
 	visitStoredSQL(other, func(sql StoredSQL) { known[sql] = true })
-	visitStoredSQL(t, func(sql StoredSQL) { found = found || !known[sql] })
+	visitStoredSQL(d, func(sql StoredSQL) { found = found || !known[sql] })
+	otherTriggers, otherTypes := triggersIn(other), storedTypesOf(other)
 	isNewTrigger := func(g Trigger) bool {
-		return !slices.ContainsFunc(other.Triggers, func(o Trigger) bool { return reflect.DeepEqual(g, o) })
+		return !slices.ContainsFunc(otherTriggers, func(o Trigger) bool { return reflect.DeepEqual(g, o) })
 	}
-	otherTypes := storedTypesOf(other)
 	isNewType := func(s StoredType) bool { return s.isUserDefined() && !slices.Contains(otherTypes, s) }
-	return found || slices.ContainsFunc(t.Triggers, isNewTrigger) || slices.ContainsFunc(storedTypesOf(t), isNewType)
+	return found || slices.ContainsFunc(triggersIn(d), isNewTrigger) || slices.ContainsFunc(storedTypesOf(d), isNewType)
+}
+
+func triggersIn(d Descriptor) Triggers {
+	switch d := d.(type) {
+	case *Table:
+		return d.Triggers
+	case *View:
+		return d.Triggers
+	}
+	return nil
 }

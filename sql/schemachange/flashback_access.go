@@ -24,9 +24,9 @@ func (f *flashback) keepAccess(ctx context.Context, d, now catalog.Descriptor) (
 	case *catalog.Table:
 		now := now.(*catalog.Table)
 		err = cmp.Or(f.regainPolicies(ctx, d, now), f.checkPolicies(d, now), f.omitRevoked(ctx, d, now))
-		if d.Owner != now.Owner && !f.env.catalog.IsSuperuser(d.Owner) && d.HasCodeBeyond(now) {
-			err = cmp.Or(err, errFormerOwnersCode(now, d.Owner))
-		}
+	}
+	if h.Owner != now.Head().Owner && !f.env.catalog.IsSuperuser(h.Owner) && catalog.HasCodeBeyond(d, now) {
+		err = cmp.Or(err, errFormerOwnersCode(now, h.Owner))
 	}
 	copyAccess(d, now)
 	h.MemberOf, h.Initial = now.Head().MemberOf, now.Head().Initial
@@ -34,10 +34,11 @@ func (f *flashback) keepAccess(ctx context.Context, d, now catalog.Descriptor) (
 }
 
 // errFormerOwnersCode is the error for code that would run with the rights of a role that has never seen it.
-func errFormerOwnersCode(t *catalog.Table, former string) error {
+func errFormerOwnersCode(d catalog.Descriptor, former string) error {
 	return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
-		"the flashback would bring back expressions, triggers or types that role %q had given to table %q",
-		former, t.Name).WithHint("Give the table back to that role first, or copy its rows with FOR SYSTEM_TIME AS OF.")
+		"the flashback would bring back expressions, triggers or types that role %q had given to %s",
+		former, catalog.Describe(d)).
+		WithHint("Give it back to that role first, or copy the rows with FOR SYSTEM_TIME AS OF.")
 }
 
 // hasNoNewUsers reports whether a relation has the owner of an old version, and no further privileges.

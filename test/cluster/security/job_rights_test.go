@@ -189,14 +189,18 @@ func TestJobsDoNotTrustAdoptedCode(t *testing.T) {
 			AS 'BEGIN RETURN lo_get(4242) IS NOT NULL; END';
 		ALTER EXTENSION lo ADD FUNCTION lo_oid(int);
 		CREATE VIEW names AS SELECT sequence_name FROM information_schema.sequences;
+		CREATE VIEW front AS SELECT 1 AS id; ALTER VIEW front ALTER id SET DEFAULT length(lo_get(4242));
 		CREATE TABLE taken (id int CONSTRAINT planted CHECK (lo_get(4242) IS NOT NULL));
 		RESET ROLE`)
 	before := sqltest.Rows(t, c, "SELECT now()")
 	execute(t, c, `ALTER TABLE taken DROP CONSTRAINT planted, OWNER TO postgres;
+		ALTER VIEW front ALTER id DROP DEFAULT; ALTER VIEW front OWNER TO postgres;
 		CREATE TABLE checked (id int CHECK (lo_oid(id)));
 		CREATE FUNCTION list() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM * FROM names; RETURN NULL; END';
 		CREATE TABLE listing (id int); CREATE TRIGGER g AFTER INSERT ON listing EXECUTE FUNCTION list()`)
-	sqltest.Script(t, c, "SELECT cairn.flashback('"+before+"', '{taken}') -> 55000")
+	for _, name := range []string{"taken", "front"} {
+		sqltest.Script(t, c, "SELECT cairn.flashback('"+before+"', '{"+name+"}') -> 55000")
+	}
 	for table, want := range map[string]string{
 		"checked": "permission denied for large object", "listing": "may not read the information schema",
 	} {
