@@ -104,6 +104,9 @@ func (env *Env) orphanedViews(ctx context.Context) ([]*catalog.View, error) {
 
 // rebindOrphanedViews makes those views usable again whose queries can be bound. They may read each other.
 func (env *Env) rebindOrphanedViews(ctx context.Context) error {
+	// Binding a view can orphan its readers again, and they can form a cycle. Without one, a few rounds suffice.
+	const mostBindings = 16
+	bindings := map[catalog.ID]int{}
 	for {
 		views, err := env.orphanedViews(ctx)
 		if err != nil {
@@ -111,11 +114,17 @@ func (env *Env) rebindOrphanedViews(ctx context.Context) error {
 		}
 		progress := false
 		for _, v := range views {
+			if bindings[v.ID] == mostBindings {
+				continue
+			}
 			isBound, err := env.rebindOrphanedView(ctx, v)
 			if err != nil {
 				return err
 			}
-			progress = progress || isBound
+			if isBound {
+				bindings[v.ID]++
+				progress = true
+			}
 		}
 		if progress {
 			continue

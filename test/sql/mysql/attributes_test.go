@@ -262,8 +262,8 @@ func TestViewsKeepTheirMeaning(t *testing.T) {
 			ALTER TABLE e ADD x INT FIRST; ALTER TABLE e MODIFY e ENUM('lo', 'hi', 'top'), MODIFY id TEXT;
 			INSERT INTO e VALUES (0, 'a', 'top')`, "SELECT * FROM high", "(a,top)"},
 		{`GRANT SELECT ON high TO reader; SET ROLE reader; CREATE VIEW theirs AS SELECT e + 0 AS n FROM high;
-			RESET ROLE; CREATE ROLE keeper; GRANT ALL ON SCHEMA public TO keeper; /*postgres*/ ALTER TABLE e OWNER TO keeper;
-			/*postgres*/ ALTER VIEW high OWNER TO keeper;
+			RESET ROLE; CREATE ROLE keeper; GRANT ALL ON SCHEMA public TO keeper;
+			/*postgres*/ ALTER TABLE e OWNER TO keeper; /*postgres*/ ALTER VIEW high OWNER TO keeper;
 			SET ROLE keeper; ALTER TABLE e MODIFY e ENUM('lo', 'top', 'hi'); RESET ROLE`,
 			"SELECT * FROM theirs", "(2)"},
 		{"SET ROLE keeper; ALTER TABLE e MODIFY e TEXT; RESET ROLE", "SELECT * FROM theirs", "42P01"},
