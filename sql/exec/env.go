@@ -41,10 +41,7 @@ var _ Transaction = (*txn.Txn)(nil)
 
 // Env is the environment of one execution of a plan. It must not change while the Query runs.
 type Env struct {
-	// Logger, which may be nil, also gets the warnings about work that stays committed if the statement fails.
-	Logger       *slog.Logger
-	warnedOfJump bool
-	Txn          Transaction
+	Txn Transaction
 	// Types is the evaluation context of functions. Its Ctx is that of the execution.
 	Types *types.Context
 	// Resolver looks up the tables at the other end of foreign keys, and supplies the contents of virtual tables.
@@ -139,6 +136,11 @@ type Env struct {
 	SkipForeignKeyChecks bool
 	// NotInserted, if set, receives the auto-increment value of a proposed row that an upsert did not insert.
 	NotInserted func(value int64)
+	// Logger, which may be nil, also gets the warnings about work that stays committed if the statement fails.
+	Logger *slog.Logger
+
+	// warnedOfJump is set once a deletion has warned of a jump of the clock.
+	warnedOfJump bool
 }
 
 // Roles lets the executor run the expressions of a table with the rights of another role than the statement's user.

@@ -139,7 +139,7 @@ func TestInsertScanUpdateDelete(t *testing.T) {
 	}
 	up.New[3].ID = newAge
 	returned := slices.Concat(up.New[:3], up.Old[3:4], up.New[3:])
-	prepared, err := Prepare(p.plan(&plan.Project{Input: up, Keep: plan.TableColumnIDs(returned)}))
+	prepared, err := Prepare(t.Context(), nil, p.plan(&plan.Project{Input: up, Keep: plan.TableColumnIDs(returned)}))
 	if err != nil {
 		t.Fatal(err)
 	}

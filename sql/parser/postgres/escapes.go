@@ -24,9 +24,6 @@ func MarkEscapeStrings(text string) (marked string, warnings []*pgerror.Error, e
 			return "", nil, errUnicodeEscapes().WithPosition(parser.Character(text, parser.Position(begin)))
 		case letter == 'n' && s.peek(1) == '\'':
 			s.pos, mark = s.pos+1, "nchar E"
-		case isNameByte(s.peek(0)) && s.peek(1) == '\'' && letter != 'e' && letter != 'b' && letter != 'x':
-			s.pos++ // This is a name of one letter, which the scanner would take for a prefix.
-			continue
 		case s.peek(0) != '\'':
 			s.next()
 			continue

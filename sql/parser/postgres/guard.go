@@ -111,12 +111,12 @@ func withoutComments[T any](text string, call func(string) (T, error)) (T, error
 	if !strings.Contains(text, "--") && !strings.Contains(text, "/*") {
 		return call(text)
 	}
-	s := scanner{text: text, blanked: []byte(text)}
+	s := scanner{text: text, uncommented: []byte(text)}
 	for s.next() != tokenEnd {
 	}
-	result, err := call(string(s.blanked))
+	result, err := call(string(s.uncommented))
 	if e, ok := errors.AsType[*pgerrors.Error](err); ok && e.Cursorpos > 0 {
-		e.Cursorpos = int(unmaskedPosition(text, s.blanked, int32(e.Cursorpos)))
+		e.Cursorpos = int(unmaskedPosition(text, s.uncommented, int32(e.Cursorpos)))
 	}
 	return result, err
 }
@@ -259,8 +259,8 @@ type scanner struct {
 	at   int // where the last token began
 	// afterDot is set if the last token was a dot, after which no word is a keyword.
 	afterDot bool
-	// blanked is nil, or a copy of text in which the scanner replaces comments by spaces.
-	blanked []byte
+	// uncommented is nil, or a copy of text in which the scanner replaces comments by spaces.
+	uncommented []byte
 }
 
 func (s *scanner) peek(i int) byte {
@@ -367,11 +367,12 @@ func (s *scanner) skipSpace() (continuesString bool) {
 	return hasBreak && !hasBlock
 }
 
-// blank replaces a run of spaces and comments in s.blanked by spaces, except for its line breaks if withBreak is set.
+// blank replaces a run of spaces and comments in s.uncommented by spaces, except for its line breaks if withBreak is
+// set.
 func (s *scanner) blank(from, to int, withBreak bool) {
-	for i := from; s.blanked != nil && i < to; i++ {
+	for i := from; s.uncommented != nil && i < to; i++ {
 		if !withBreak || !isLineBreak(s.text[i]) {
-			s.blanked[i] = ' '
+			s.uncommented[i] = ' '
 		}
 	}
 }

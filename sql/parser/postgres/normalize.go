@@ -58,9 +58,8 @@ func (n *Normalizer) Scan() {
 	for s := (scanner{text: n.Text}); s.next() != tokenEnd; {
 		kind := Symbol
 		switch first, last := s.text[s.at], s.text[s.pos-1]; {
-		case begins[first] == beginsNumber && (first != '.' || isDigit(s.peek(0))):
+		case begins[first] == beginsNumber && (first != '.' || last != '.'):
 			kind = Integer
-			s.finishNumber()
 		case last == '\'', first == '$' && last == '$':
 			kind = String
 		case first == '$':
@@ -75,13 +74,6 @@ func (n *Normalizer) Scan() {
 }
 
 func isDigit(c byte) bool { return c >= '0' && c <= '9' }
-
-// finishNumber skips the parts of a number that next leaves for later tokens, as in .5 and 1e-5.
-func (s *scanner) finishNumber() {
-	for isNameByte(s.peek(0)) || (s.peek(0) == '-' || s.peek(0) == '+') && s.text[s.pos-1]|0x20 == 'e' {
-		s.pos++
-	}
-}
 
 // Add processes the token Text[begin:end]. The kind Integer stands for any number.
 func (n *Normalizer) Add(kind TokenKind, begin, end int) {
