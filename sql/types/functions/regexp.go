@@ -473,7 +473,8 @@ func defineSimilar(d definitions) {
 	d.scalar("like_escape(text,text)", like)
 	d.scalar("like_escape(bytea,bytea)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		if len(a[1].S) > 1 {
-			return types.DNull, pgerror.New(pgerror.InvalidEscapeSequence, "invalid escape string")
+			return types.DNull, pgerror.New(pgerror.InvalidEscapeSequence, "invalid escape string").
+				WithHint("Escape string must be empty or one character.")
 		}
 		return like(ctx, a)
 	})
