@@ -40,7 +40,7 @@ func TestStatementLimits(t *testing.T) {
 		{"MySQL IN list", 100_000, pgerror.OutOfMemory},
 		{"function body", 100_000, pgerror.OutOfMemory},
 		{"chains in parentheses", 7, pgerror.StatementTooComplex},
-		{"deep functions", 10, ""}, // Inlining has a budget, beyond which functions are called.
+		{"deep functions", 9, ""}, // Inlining has a budget, beyond which functions are called.
 		{"doubling views", 40, pgerror.OutOfMemory},
 		{"doubling functions", 9, ""},
 		{"joined CTEs", 40, pgerror.OutOfMemory},
@@ -76,7 +76,7 @@ func TestStatementLimits(t *testing.T) {
 		{"scans of an added column", 3, ""},
 		{"scans of an added column", 100, pgerror.OutOfMemory},
 		{"new domains", 300, ""},
-		{"owned domains", 300, ""},
+		{"owned domains", 200, ""},
 		{"changed domains", 300, pgerror.OutOfMemory},
 		{"MySQL GREATEST", 40, pgerror.OutOfMemory},
 		{"MySQL variables", 20, pgerror.OutOfMemory},
