@@ -317,12 +317,16 @@ func (r *Replica) finishTrigger(c *Command, change *raftpb.ConfChangeV2) error {
 	}
 }
 
-// remove deletes the replica from the store after it has been removed from its range.
+// remove deletes the replica from the store after it has been removed from its range. The caller holds raftMu.
+//
+// The replica gives up any lease before its data goes, because running requests trust what they read while it has one.
 func (r *Replica) remove() error {
 	d := r.Descriptor()
 	r.store.creating.Lock()
 	defer r.store.creating.Unlock()
 	r.mu.Lock()
+	r.disownLocked(r.raftMu.applied.lease.Sequence)
+	r.publish()
 	r.mu.removed = true
 	r.markActive()
 	r.mu.log.dropCache()

@@ -26,7 +26,7 @@ type leaseholderState struct {
 	// attempt is the lease request in flight, or nil.
 	attempt *leaseAttempt
 	// revoked is the sequence of the last lease that this replica must not use, because it has transferred that lease
-	// or held it before a restart.
+	// or held it before a restart or its removal.
 	revoked int64
 	// handedOver is the sequence of the last lease whose in-memory state this replica has collected for a transfer.
 	handedOver int64

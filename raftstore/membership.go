@@ -44,6 +44,8 @@ type membershipState struct {
 // ErrBusy reports that another membership change or consistency check of the range is in progress.
 var ErrBusy = errors.New("raftstore: another change of the range is in progress")
 
+var errRemovesLeaseholder = &RejectedError{Cause: "the lease has moved to a replica that the change would remove"}
+
 // These timeouts bound how long a learner may take to catch up after its snapshot, how long the rollback of a failed
 // change may take, and how long a leaseholder that removes itself waits for its successor to finish.
 const (
@@ -421,7 +423,13 @@ func (r *Replica) proposeChange(ctx context.Context, next *kvpb.RangeDescriptor,
 	if err := r.awaitChangeable(ctx); err != nil {
 		return err
 	}
-	c := &Command{LeaseSequence: r.view.Load().lease.Sequence, change: next}
+	// The lease may have been transferred since the change began. The command applies only under the lease seen here.
+	l := r.Lease(r.store.Clock.Now())
+	if m, stays := replicaByID(next, l.Holder.Replica); l.State == LeaseUsable && !r.holds(&l.Lease) &&
+		(!stays || !m.Type.VotesNew()) {
+		return errRemovesLeaseholder
+	}
+	c := &Command{LeaseSequence: l.Sequence, change: next}
 	p, err := r.propose(c, change)
 	if err != nil {
 		return err

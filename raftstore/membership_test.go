@@ -423,3 +423,47 @@ func TestLaggingReplicaRespondsToUnknownMembers(t *testing.T) {
 		})
 	}
 }
+
+// A request that has waited checks only the lease before it trusts what it reads. If a removed replica kept its lease,
+// a commit would find no intents in the deleted data, have nothing to replicate, and report success.
+func TestRemovedReplicaHoldsNoLease(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		net := newNetwork(3)
+		machines := newMachines(t, net, 3)
+		defer stopMachines(machines, net)
+		replicate(t, machines, 1)
+		r := holder(t, machines, 1)
+		if err := r.discard(); err != nil {
+			t.Fatal(err)
+		}
+		if l := r.Lease(r.store.Clock.Now()); l.Mine {
+			t.Errorf("the removed replica still has the lease %+v", l)
+		}
+	})
+}
+
+// The leadership follows the lease with a delay, during which the former leaseholder can continue a membership change.
+func TestFormerLeaseholderKeepsItsSuccessor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		net := newNetwork(3)
+		machines := newMachines(t, net, 3)
+		defer stopMachines(machines, net)
+		replicate(t, machines, 1)
+		r := holder(t, machines, 1)
+		successor, _ := r.Descriptor().ReplicaOn(r.store.Config.Store%3 + 1)
+		current := r.view.Load().lease
+		next := transferLease(current, successor, r.store.Clock.Now())
+		p, err := r.propose(&Command{LeaseSequence: current.Sequence, lease: &next}, nil)
+		if err == nil {
+			err = p.Wait(t.Context())
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = r.ChangeReplicas(t.Context(), nil, []kvpb.StoreID{successor.Store})
+		if !errors.Is(err, errRemovesLeaseholder) {
+			t.Errorf("removing the new leaseholder returned %v", err)
+		}
+		awaitMembers(t, machines, 1, []kvpb.StoreID{1, 2, 3})
+	})
+}

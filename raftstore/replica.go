@@ -227,8 +227,8 @@ func (r *Replica) publish() {
 	r.noteChanged()
 }
 
-// disownLocked prevents the replica from using a lease that it held before a restart or learned of through a snapshot.
-// The replica must request a new one.
+// disownLocked prevents the replica from using a lease that it held before a restart or its removal, or that it learned
+// of through a snapshot. The replica must request a new one.
 func (r *Replica) disownLocked(sequence int64) {
 	r.leasing.revoked = max(r.leasing.revoked, sequence)
 }

@@ -61,6 +61,15 @@ var scenarios = []Scenario{
 		Name: "five nodes, everything", Nodes: 5, Workloads: keyValue, Clients: 10, For: 60 * time.Second,
 		Think: 50 * time.Millisecond, Plan: everything,
 	},
+	// On slow links, the leadership follows the lease late, so that a move can overlap with a transfer.
+	{
+		Name: "moves on slow links", Nodes: 5, Clients: 8, For: 40 * time.Second, Think: 50 * time.Millisecond,
+		Workloads: func() []workload.Workload { return []workload.Workload{&workload.Set{}} },
+		Plan: nemesis.Plan{
+			Faults: []nemesis.Fault{nemesis.SlowLinks, nemesis.Move, nemesis.Move, nemesis.Split, nemesis.Merge},
+			Pause:  100 * time.Millisecond, Last: 4 * time.Second, Operate: 300 * time.Millisecond,
+		},
+	},
 	// This scenario produces ambiguous commits, which need lease transfers during faults, and checks them with
 	// historical reads.
 	{
