@@ -476,7 +476,13 @@ func (r *Registry) extendClaims() {
 			continue
 		}
 		began := time.Now()
-		err := r.update(r.ctx, id, func(j *record) {
+		var lockTimeout time.Duration
+		if job == nil {
+			// A client's transaction that creates or finishes a held job keeps its record locked for any length of
+			// time. No other process can claim the job meanwhile, and the other jobs must not wait for it.
+			lockTimeout = time.Millisecond
+		}
+		err := r.updateWithin(r.ctx, id, lockTimeout, func(j *record) {
 			j.Expiration = r.expiration()
 			if job != nil && began.Sub(job.started) > steadyClaims*r.config.ClaimDuration {
 				j.Abandoned = 0
@@ -487,7 +493,7 @@ func (r *Registry) extendClaims() {
 			job.lapse.Reset(r.config.ClaimDuration - time.Since(began))
 		case lost && job != nil:
 			job.stop(err)
-		case err != nil && !lost && r.ctx.Err() == nil:
+		case err != nil && !lost && r.ctx.Err() == nil && !errors.As(err, new(*kvpb.LockNotAvailableError)):
 			r.config.Logger.Warn("failed to extend job claim", "job", id, "error", err)
 		}
 	}
@@ -557,7 +563,13 @@ func (r *Registry) startUnclaimed(found []record) error {
 
 // update modifies a job in its own transaction. It returns errInterrupted unless this process has the job's claim.
 func (r *Registry) update(ctx context.Context, id int64, change func(*record)) error {
+	return r.updateWithin(ctx, id, 0, change)
+}
+
+// updateWithin is update with a limit on the wait for the record's lock, unless lockTimeout is zero.
+func (r *Registry) updateWithin(ctx context.Context, id int64, lockTimeout time.Duration, change func(*record)) error {
 	return r.config.DB.Run(ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
+		t.SetLockTimeout(lockTimeout)
 		j, err := r.claimed(ctx, t, id)
 		if j == nil {
 			return cmp.Or(err, errInterrupted)

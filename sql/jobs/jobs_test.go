@@ -166,6 +166,37 @@ func TestAHeldJobRunsWhenItIsReleasedOrItsProcessDies(t *testing.T) {
 	})
 }
 
+func TestAnOpenTransactionWithAHeldJobDelaysNoOtherJob(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newProcesses(t)
+		r, db := p.start(1)
+		open := db.Begin(txn.Options{})
+		defer func() { _ = open.Rollback(t.Context()) }()
+		_, err := r.CreateHeld(t.Context(), open, "work", nil)
+		if err == nil {
+			err = open.Flush(t.Context())
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Second) // Several claims fall due.
+		var next int64
+		p.create(db, func(ctx context.Context, x *txn.Txn) (err error) {
+			next, err = r.Create(ctx, x, "work", nil)
+			return err
+		})
+		r.Wake()
+		select {
+		case got := <-p.runs:
+			if got.id != next {
+				t.Errorf("job %d was run, want %d", got.id, next)
+			}
+		case <-time.After(time.Minute):
+			t.Error("the job has not started")
+		}
+	})
+}
+
 func TestAFinishedHeldJobNeverRuns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newProcesses(t)
