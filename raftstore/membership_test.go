@@ -424,15 +424,21 @@ func TestLaggingReplicaRespondsToUnknownMembers(t *testing.T) {
 	}
 }
 
-// A request that has waited checks only the lease before it trusts what it reads. If a removed replica kept its lease,
-// a commit would find no intents in the deleted data, have nothing to replicate, and report success.
-func TestRemovedReplicaHoldsNoLease(t *testing.T) {
+// withLeaseholder runs a test in virtual time on the leaseholder of a range with three replicas.
+func withLeaseholder(t *testing.T, test func(*testing.T, []*machine, *Replica)) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(3)
 		machines := newMachines(t, net, 3)
 		defer stopMachines(machines, net)
 		replicate(t, machines, 1)
-		r := holder(t, machines, 1)
+		test(t, machines, holder(t, machines, 1))
+	})
+}
+
+// A request that has waited checks only the lease before it trusts what it reads. If a removed replica kept its lease,
+// a commit would find no intents in the deleted data, have nothing to replicate, and report success.
+func TestRemovedReplicaHoldsNoLease(t *testing.T) {
+	withLeaseholder(t, func(t *testing.T, _ []*machine, r *Replica) {
 		if err := r.discard(); err != nil {
 			t.Fatal(err)
 		}
@@ -444,12 +450,7 @@ func TestRemovedReplicaHoldsNoLease(t *testing.T) {
 
 // The leadership follows the lease with a delay, during which the former leaseholder can continue a membership change.
 func TestFormerLeaseholderKeepsItsSuccessor(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		net := newNetwork(3)
-		machines := newMachines(t, net, 3)
-		defer stopMachines(machines, net)
-		replicate(t, machines, 1)
-		r := holder(t, machines, 1)
+	withLeaseholder(t, func(t *testing.T, machines []*machine, r *Replica) {
 		successor, _ := r.Descriptor().ReplicaOn(r.store.Config.Store%3 + 1)
 		current := r.view.Load().lease
 		next := transferLease(current, successor, r.store.Clock.Now())
