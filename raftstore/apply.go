@@ -20,7 +20,8 @@ func (r *Replica) apply(entries []*raftpb.Entry) error {
 	if invariants.Enabled {
 		r.assertProcessing()
 	}
-	for len(entries) > 0 {
+	// An entry can remove this replica. Those after it would write to a range that the store no longer has.
+	for len(entries) > 0 && !r.mu.removed {
 		n, err := r.applyBatch(entries)
 		if err != nil {
 			return err
@@ -317,20 +318,28 @@ func (r *Replica) finishTrigger(c *Command, change *raftpb.ConfChangeV2) error {
 	}
 }
 
-// remove deletes the replica from the store after it has been removed from its range. The caller holds raftMu.
+// retire stops the replica before its data is deleted or taken over, and fails its proposals with a cause. The caller
+// holds raftMu.
 //
-// The replica gives up any lease before its data goes, because running requests trust what they read while it has one.
+// The replica gives up any lease, because running requests trust what they read while it has one.
+func (r *Replica) retire(cause string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.disownLocked(r.raftMu.applied.lease.Sequence)
+	r.publish()
+	r.mu.removed = true
+	r.failProposalsLocked(cause)
+}
+
+// remove deletes the replica from the store after it has been removed from its range. The caller holds raftMu.
 func (r *Replica) remove() error {
 	d := r.Descriptor()
 	r.store.creating.Lock()
 	defer r.store.creating.Unlock()
+	r.retire("the replica was removed")
 	r.mu.Lock()
-	r.disownLocked(r.raftMu.applied.lease.Sequence)
-	r.publish()
-	r.mu.removed = true
 	r.markActive()
 	r.mu.log.dropCache()
-	r.failProposalsLocked("the replica was removed")
 	r.mu.Unlock()
 	r.store.mu.Lock()
 	r.store.forgetLocked(r)

@@ -9,6 +9,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
+
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/test/harness/tier"
 )
@@ -466,5 +469,46 @@ func TestFormerLeaseholderKeepsItsSuccessor(t *testing.T) {
 			t.Errorf("removing the new leaseholder returned %v", err)
 		}
 		awaitMembers(t, machines, 1, []kvpb.StoreID{1, 2, 3})
+	})
+}
+
+// A replica can learn at once that its removal and some later writes have been committed.
+func TestRemovedReplicaAppliesNothingMore(t *testing.T) {
+	withLeaseholder(t, func(t *testing.T, machines []*machine, r *Replica) {
+		leaving := others(machines, r)[0]
+		follower, _ := leaving.store.Replica(1)
+		setCut(leaving.net, leaving.id, true)
+		time.Sleep(10 * time.Millisecond) // In virtual time, the messages in flight arrive.
+		last, term := lastOf(t, leaving, 1)
+		next := *follower.Descriptor()
+		from, _ := next.ReplicaOn(r.store.Config.Store)
+		to, _ := next.ReplicaOn(leaving.id)
+		next.Generation++
+		next.Replicas = slices.DeleteFunc(slices.Clone(next.Replicas),
+			func(m kvpb.ReplicaDescriptor) bool { return m.Store == leaving.id })
+		removal, err := proto.Marshal(&raftpb.ConfChangeV2{
+			Changes: []*raftpb.ConfChangeSingle{
+				{Type: raftpb.ConfChangeRemoveNode.Enum(), NodeId: new(uint64(follower.replicaID))},
+			},
+			Context: (&Command{LeaseSequence: r.view.Load().lease.Sequence, change: &next}).Append(nil),
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		leaving.store.HandleMessages([]Message{{Range: 1, From: from, To: to, Raft: &raftpb.Message{
+			Type: raftpb.MsgApp.Enum(), From: new(uint64(from.Replica)), To: new(uint64(to.Replica)), Term: &term,
+			Index: &last, LogTerm: &term, Commit: new(last + 2),
+			Entries: []*raftpb.Entry{
+				{Index: new(last + 1), Term: &term, Type: raftpb.EntryConfChangeV2.Enum(), Data: removal},
+				{Index: new(last + 2), Term: &term},
+			},
+		}}})
+		time.Sleep(time.Second)
+		if _, remains := leaving.store.Replica(1); remains {
+			t.Fatal("the replica has not been removed")
+		}
+		if applied := follower.view.Load().index; applied != last+1 {
+			t.Errorf("the removal is entry %d, but the replica has applied %d", last+1, applied)
+		}
 	})
 }

@@ -215,7 +215,7 @@ func (r *Replica) catchUp(to uint64) error {
 		if err != nil {
 			return err
 		}
-		if len(entries) == 0 {
+		if len(entries) == 0 || r.mu.removed {
 			return fmt.Errorf("its log ends before %d", to)
 		}
 		if err := r.apply(entries); err != nil {
@@ -231,10 +231,7 @@ const catchUpBytes = 4 << 20
 // finishMerge updates the in-memory state for a merge after its batch has been committed.
 func (r *Replica) finishMerge(m *MergeTrigger) error {
 	right := r.raftMu.subsumed
-	right.mu.Lock()
-	right.mu.removed = true
-	right.failProposalsLocked("the range was merged into another")
-	right.mu.Unlock()
+	right.retire("the range was merged into another")
 	r.witnessSince.Store(max(r.witnessSince.Load(), right.witnessSince.Load()))
 	// Notify the observer before the new bounds are visible, because serving them requires the right range's state.
 	r.store.Observer.Merged(r, right, m)
@@ -289,17 +286,11 @@ func (s *Store) takeSubsumed(d *kvpb.RangeDescriptor) (taken []*Replica) {
 			continue
 		}
 		r.raftMu.Lock()
-		r.mu.Lock()
-		gone := r.mu.removed
-		if !gone {
-			r.mu.removed = true
-			r.failProposalsLocked("the range was merged into another")
-		}
-		r.mu.Unlock()
-		if gone {
+		if r.mu.removed {
 			r.unlockRaft()
 			continue
 		}
+		r.retire("the range was merged into another")
 		taken = append(taken, r)
 	}
 	return taken

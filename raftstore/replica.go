@@ -95,7 +95,8 @@ type raftState struct {
 	term      uint64
 	proposals proposalList
 	// check is the consistency check that this replica has started, or nil.
-	check   *consistencyCheck
+	check *consistencyCheck
+	// removed is set by retire. It changes only under raftMu as well, so either mutex suffices to read it.
 	removed bool
 	// replacing is set while a snapshot replaces the range's data, and while the applied state of a split is visible
 	// but its descriptor is not.
