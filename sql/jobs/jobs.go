@@ -109,6 +109,8 @@ type record struct {
 	Claimant   string `json:"claimant,omitempty"`
 	Node       int32  `json:"node,omitempty"`
 	Expiration int64  `json:"expiration,omitempty"` // in nanoseconds since 1970
+	// Overdue is set if the claim on a held job has expired and its process has been given more time to extend it.
+	Overdue bool `json:"overdue,omitempty"`
 	// Running is set from the start of an attempt to its end. Abandoned counts the consecutive attempts that never
 	// ended, and Failures those that have failed since the last checkpoint.
 	Running   bool   `json:"running,omitempty"`
@@ -153,6 +155,7 @@ type Registry struct {
 
 	mu         sync.Mutex     // guards the fields below
 	held       map[int64]*Job // the jobs that this process runs, and nil for those that it only holds
+	extending  map[int64]bool // the jobs whose claims are being extended
 	running    map[string]int // the number of running jobs in each group
 	survived   map[int64]bool // the jobs whose attempts have ended here since the last scan
 	chores     []string
@@ -187,7 +190,7 @@ func NewRegistry(c Config) *Registry {
 	}
 	r := &Registry{config: c, kinds: map[string]Kind{}, wake: make(chan struct{}, 1), held: map[int64]*Job{}}
 	r.operations, r.endless, r.running = map[string]Operation{}, map[string]bool{}, map[string]int{}
-	r.survived, r.urgent = map[int64]bool{}, map[string]bool{}
+	r.survived, r.extending, r.urgent = map[int64]bool{}, map[int64]bool{}, map[string]bool{}
 	var random [8]byte
 	binary.BigEndian.PutUint64(random[:], rand.Uint64())
 	r.claimant = hex.EncodeToString(random[:])
@@ -441,7 +444,9 @@ func (r *Registry) loop() {
 			err = r.startUnclaimed(found)
 		}
 		next := r.nextScan(found)
-		if err != nil && r.ctx.Err() == nil {
+		if isLocked(err) {
+			next = min(next, r.config.ClaimDuration/10)
+		} else if err != nil && r.ctx.Err() == nil {
 			r.config.Logger.Warn("failed to scan for jobs", "error", err)
 			next = time.Second
 		}
@@ -466,36 +471,42 @@ func (r *Registry) nextScan(found []record) time.Duration {
 // that waits for the GC TTL, and without the pause a series of them would read all those jobs again and again.
 const pausePerJob = 100 * time.Microsecond
 
-// extendClaims extends the claims of this process, and stops the running jobs whose claims it has lost.
+// extendClaims extends the claims of this process. Each has a goroutine of its own, because a client's transaction can
+// keep a record locked for any length of time.
 func (r *Registry) extendClaims() {
+	unfit := r.config.Unfit()
 	r.mu.Lock()
-	held := maps.Clone(r.held)
-	r.mu.Unlock()
-	for id, job := range held {
-		if job != nil && r.config.Unfit() {
+	defer r.mu.Unlock()
+	for id, job := range r.held {
+		if r.extending[id] || job != nil && unfit {
 			continue
 		}
-		began := time.Now()
-		var lockTimeout time.Duration
-		if job == nil {
-			// A client's transaction that creates or finishes a held job keeps its record locked for any length of
-			// time. No other process can claim the job meanwhile, and the other jobs must not wait for it.
-			lockTimeout = time.Millisecond
-		}
-		err := r.updateWithin(r.ctx, id, lockTimeout, func(j *record) {
-			j.Expiration = r.expiration()
-			if job != nil && began.Sub(job.started) > steadyClaims*r.config.ClaimDuration {
-				j.Abandoned = 0
-			}
+		r.extending[id] = true
+		r.done.Go(func() {
+			r.extendClaim(id, job)
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			delete(r.extending, id)
 		})
-		switch lost := errors.Is(err, errInterrupted); {
-		case err == nil && job != nil:
-			job.lapse.Reset(r.config.ClaimDuration - time.Since(began))
-		case lost && job != nil:
-			job.stop(err)
-		case err != nil && !lost && r.ctx.Err() == nil && !errors.As(err, new(*kvpb.LockNotAvailableError)):
-			r.config.Logger.Warn("failed to extend job claim", "job", id, "error", err)
+	}
+}
+
+// extendClaim extends one claim, and stops the job if the claim is lost. job is nil for a held job.
+func (r *Registry) extendClaim(id int64, job *Job) {
+	began := time.Now()
+	err := r.update(r.ctx, id, func(j *record) {
+		j.Expiration, j.Overdue = r.expiration(), false
+		if job != nil && began.Sub(job.started) > steadyClaims*r.config.ClaimDuration {
+			j.Abandoned = 0
 		}
+	})
+	switch lost := errors.Is(err, errInterrupted); {
+	case err == nil && job != nil:
+		job.lapse.Reset(r.config.ClaimDuration - time.Since(began))
+	case lost && job != nil:
+		job.stop(err)
+	case err != nil && !lost && r.ctx.Err() == nil:
+		r.config.Logger.Warn("failed to extend job claim", "job", id, "error", err)
 	}
 }
 
@@ -529,7 +540,8 @@ func (r *Registry) scan(ctx context.Context, prefixes ...[]byte) ([]record, erro
 }
 
 // startUnclaimed claims and starts the unclaimed ones of some jobs, up to maxRunning. A job that ends wakes the loop.
-func (r *Registry) startUnclaimed(found []record) error {
+// It reports a locked record only after it has dealt with the others.
+func (r *Registry) startUnclaimed(found []record) (locked error) {
 	for _, j := range found {
 		r.mu.Lock()
 		_, own := r.held[j.ID]
@@ -539,37 +551,46 @@ func (r *Registry) startUnclaimed(found []record) error {
 			continue
 		}
 		began, claimed := time.Now(), false
-		err := r.config.DB.Run(r.ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
-			claimed = false
-			stored, err := get(ctx, t, key(j.ID), kvpb.LockUpdate)
-			if err != nil || stored == nil || !r.mayClaim(stored) {
-				return err
+		changed, err := r.tryChange(j.ID, func(stored *record) bool {
+			if !r.mayClaim(stored) {
+				return false
 			}
 			claimed = stored.claim(r, r.now())
 			j = *stored
-			return put(ctx, t, stored)
+			return true
 		})
-		if err != nil {
+		switch {
+		case isLocked(err):
+			locked = err
+		case err != nil:
 			return err
-		}
-		if claimed {
+		case changed && claimed:
 			r.start(j, began)
-		} else {
+		default:
 			r.Wake() // The record has changed, and with it the time of the next scan.
 		}
 	}
-	return nil
+	return locked
 }
+
+// tryChange is how the loop changes a record. It stores the record if it exists and change returns true. It waits for
+// no lock, since the holder may be a client: isLocked is then true for the error.
+func (r *Registry) tryChange(id int64, change func(*record) bool) (changed bool, _ error) {
+	err := r.config.DB.Run(r.ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
+		j, err := read(ctx, t, key(id), kvpb.LockUpdate, kvpb.WaitError)
+		if changed = err == nil && j != nil && change(j); !changed {
+			return err
+		}
+		return put(ctx, t, j)
+	})
+	return changed, err
+}
+
+func isLocked(err error) bool { return errors.As(err, new(*kvpb.LockNotAvailableError)) }
 
 // update modifies a job in its own transaction. It returns errInterrupted unless this process has the job's claim.
 func (r *Registry) update(ctx context.Context, id int64, change func(*record)) error {
-	return r.updateWithin(ctx, id, 0, change)
-}
-
-// updateWithin is update with a limit on the wait for the record's lock, unless lockTimeout is zero.
-func (r *Registry) updateWithin(ctx context.Context, id int64, lockTimeout time.Duration, change func(*record)) error {
 	return r.config.DB.Run(ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
-		t.SetLockTimeout(lockTimeout)
 		j, err := r.claimed(ctx, t, id)
 		if j == nil {
 			return cmp.Or(err, errInterrupted)
@@ -590,8 +611,12 @@ func (r *Registry) claimed(ctx context.Context, t *txn.Txn, id int64) (*record, 
 
 // get returns the record at a key, or nil if there is none.
 func get(ctx context.Context, t *txn.Txn, key []byte, lock kvpb.LockStrength) (*record, error) {
+	return read(ctx, t, key, lock, kvpb.WaitBlock)
+}
+
+func read(ctx context.Context, t *txn.Txn, key []byte, lock kvpb.LockStrength, wait kvpb.WaitPolicy) (*record, error) {
 	responses, err := t.Send(ctx, &txn.Batch{
-		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key, Lock: lock}}, AllWrites: true,
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key, Lock: lock}}, AllWrites: true, Wait: wait,
 	})
 	if err != nil || responses[0].Value == nil {
 		return nil, err

@@ -166,33 +166,63 @@ func TestAHeldJobRunsWhenItIsReleasedOrItsProcessDies(t *testing.T) {
 	})
 }
 
-func TestAnOpenTransactionWithAHeldJobDelaysNoOtherJob(t *testing.T) {
+// A client can keep the record of a job locked in each of its states. The other jobs must start and keep their claims.
+func TestAnOpenTransactionDelaysNoOtherJob(t *testing.T) {
+	for _, state := range []string{"uncommitted", "held", "running", "ready"} {
+		t.Run(state, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p := newProcesses(t)
+				p.result = func(ctx context.Context, _ run, _ *jobs.Job) error { return jobs.Sleep(ctx, time.Hour) }
+				r, db := p.start(1)
+				open := db.Begin(txn.Options{})
+				defer func() { _ = open.Rollback(t.Context()) }()
+				var id int64
+				create := func(ctx context.Context, x *txn.Txn) (err error) {
+					if state == "held" || state == "uncommitted" {
+						id, err = r.CreateHeld(ctx, x, "work", nil)
+					} else {
+						id, err = r.Create(ctx, x, "work", nil)
+					}
+					return err
+				}
+				var err error
+				p.unfit[1].Store(state == "ready")
+				if state == "uncommitted" {
+					err = create(t.Context(), open)
+				} else {
+					if p.create(db, create); state == "running" {
+						<-p.runs
+					}
+					err = jobs.Delete(t.Context(), open, id)
+				}
+				if err := errors.Join(err, open.Flush(t.Context())); err != nil {
+					t.Fatal(err)
+				}
+				p.unfit[1].Store(false)
+				state = "ready"
+				p.create(db, create)
+				time.Sleep(5 * time.Second) // In virtual time, many claims fall due.
+				if len(p.runs) != 1 || (<-p.runs).id != id {
+					t.Error("the other job has not run exactly once")
+				}
+			})
+		})
+	}
+}
+
+func TestAHeldJobOutlastsALongTransaction(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newProcesses(t)
 		r, db := p.start(1)
-		open := db.Begin(txn.Options{})
-		defer func() { _ = open.Rollback(t.Context()) }()
-		_, err := r.CreateHeld(t.Context(), open, "work", nil)
-		if err == nil {
-			err = open.Flush(t.Context())
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		time.Sleep(time.Second) // Several claims fall due.
-		var next int64
-		p.create(db, func(ctx context.Context, x *txn.Txn) (err error) {
-			next, err = r.Create(ctx, x, "work", nil)
+		p.start(2)
+		p.create(db, func(ctx context.Context, x *txn.Txn) error {
+			_, err := r.CreateHeld(ctx, x, "work", nil)
+			time.Sleep(1010 * time.Millisecond) // The claim has expired, and the next extension is far off.
 			return err
 		})
-		r.Wake()
-		select {
-		case got := <-p.runs:
-			if got.id != next {
-				t.Errorf("job %d was run, want %d", got.id, next)
-			}
-		case <-time.After(time.Minute):
-			t.Error("the job has not started")
+		time.Sleep(5 * time.Second)
+		if len(p.runs) > 0 {
+			t.Errorf("process %d has run the job while its holder is alive", (<-p.runs).process)
 		}
 	})
 }

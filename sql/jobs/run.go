@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/budget"
-	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types/limit"
 	"github.com/cairndb/cairn/txn"
@@ -42,7 +41,14 @@ func Backoff(failures int) time.Duration { return min(time.Second<<min(failures,
 // claim gives a job that is ready to r, and reports whether r may run it. If too many attempts have ended with the
 // death of their node, it starts a pause instead. The pause has a random length, so that the other jobs of those nodes
 // do not always resume together with the one that is at fault.
+//
+// The process of a held job first gets time for one more extension. It cannot extend the claim until the transaction
+// that creates the job has committed, and the claim may have expired by then.
 func (j *record) claim(r *Registry, now int64) bool {
+	if j.Claimant != "" && !j.Running && !j.Overdue {
+		j.Overdue, j.Expiration = true, now+int64(r.config.ClaimDuration/2)
+		return false
+	}
 	if j.Running {
 		j.Abandoned++
 		if j.Abandoned > freeTakeovers {
@@ -77,15 +83,14 @@ func (r *Registry) acquitSurvived(found []record, survived map[int64]bool) error
 		if !survived[j.ID] || j.Abandoned == 0 && !(j.Running && j.Claimant == r.claimant) {
 			continue
 		}
-		err := r.config.DB.Run(r.ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
-			stored, err := get(ctx, t, key(j.ID), kvpb.LockUpdate)
-			if err != nil || stored == nil {
-				return err
-			}
+		_, err := r.tryChange(j.ID, func(stored *record) bool {
 			stored.acquit(r.claimant)
-			return put(ctx, t, stored)
+			return true
 		})
-		if err != nil {
+		if isLocked(err) {
+			delete(survived, j.ID) // The next scan tries again.
+			continue
+		} else if err != nil {
 			return err
 		}
 		r.Wake()
