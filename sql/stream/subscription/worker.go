@@ -214,21 +214,24 @@ func (w *worker) progress(change func(*Status)) {
 	})
 }
 
-// report stores the worker's status.
+// report stores the worker's status in a transaction of its own.
 func (w *worker) report(ctx context.Context) error {
-	return w.config.DB.Run(ctx, txn.Options{Name: jobKind}, func(ctx context.Context, t *txn.Txn) error {
-		c, err := w.readControl(ctx, t, kvpb.LockNone)
-		if err != nil {
-			return err
-		}
-		var status Status
-		w.update(func(s *Status) {
-			status = *s
-			status.Updated, status.Copied = w.now(), maps.Clone(s.Copied)
-		})
-		status.AsOf = &c.Applied
-		return put(ctx, t, key(statusKind, w.definition.OID), &status)
+	return w.config.DB.Run(ctx, txn.Options{Name: jobKind}, w.storeStatus)
+}
+
+// storeStatus stores the worker's status in t. It returns errFenced if the worker has been fenced.
+func (w *worker) storeStatus(ctx context.Context, t *txn.Txn) error {
+	c, err := w.readControl(ctx, t, kvpb.LockNone)
+	if err != nil {
+		return err
+	}
+	var status Status
+	w.update(func(s *Status) {
+		status = *s
+		status.Updated, status.Copied = w.now(), maps.Clone(s.Copied)
 	})
+	status.AsOf = &c.Applied
+	return put(ctx, t, key(statusKind, w.definition.OID), &status)
 }
 
 // recordFailure logs and counts an error, and returns the pause before the next attempt.
@@ -262,11 +265,9 @@ func isTemporary(err error) bool {
 	return !ok || e.Code == pgerror.ConnectionFailure || e.Code[:2] == "40" || e.Code[:2] == "57" || e.Code[:2] == "58"
 }
 
-// disable implements disable_on_error.
+// disable implements disable_on_error. The error is stored by the transaction that fences the worker, so that no report
+// from before the failure can replace it.
 func (w *worker) disable(ctx context.Context) error {
-	if err := w.report(ctx); err != nil {
-		return err
-	}
 	session, err := w.connect(ctx)
 	if err != nil {
 		return err
@@ -276,8 +277,7 @@ func (w *worker) disable(ctx context.Context) error {
 		return err
 	}
 	err = session.Do(func(ctx context.Context, x *catalog.Transaction, _ *types.Context) error {
-		_, err := w.readControl(ctx, x.Txn(), kvpb.LockNone)
-		return err
+		return w.storeStatus(ctx, x.Txn())
 	})
 	if err != nil {
 		return err
