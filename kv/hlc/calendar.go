@@ -2,6 +2,7 @@ package hlc
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 )
@@ -46,12 +47,13 @@ func (c Calendar) Time(t Timestamp) time.Time {
 
 // Timestamp is the inverse of Time, for a time of day in nanoseconds since the Unix epoch. If the clocks have shown
 // that time more than once until now, it returns the latest occasion. If they have skipped it, it returns a timestamp
-// just before they did. A future time that they have never shown yields a timestamp after now.
+// just before they did. It returns a timestamp after now for a future time that they have never shown, and for a time
+// that they have skipped more than once, because it cannot know on which occasion they were right.
 func (c Calendar) Timestamp(timeOfDay int64, now Timestamp) Timestamp {
 	// A time that the clocks are about to show may come from a node that is slightly ahead.
 	const tolerance = time.Second
 	end := now.Add(tolerance).WallTime
-	nearest, passedAt := max(timeOfDay, timeOfDay+int64(c.Last().Lead), end), int64(0) // The sum can overflow.
+	var passedAt, skippedAt, skips int64
 	for i := len(c); i >= 0; i-- {
 		period := c[:i].Last()
 		switch lead := int64(period.Lead); {
@@ -59,12 +61,19 @@ func (c Calendar) Timestamp(timeOfDay int64, now Timestamp) Timestamp {
 			passedAt = period.To
 		case timeOfDay < end-lead:
 			return Timestamp{WallTime: timeOfDay + lead}
-		case passedAt != 0 && nearest > now.WallTime && timeOfDay < c.Time(now).UnixNano():
-			nearest = passedAt - 1
+		case passedAt != 0:
+			skippedAt, passedAt, skips = passedAt, 0, skips+1
 		}
 		end = period.From
 	}
-	return Timestamp{WallTime: nearest}
+	switch {
+	case skips == 0 || timeOfDay >= c.Time(now).UnixNano():
+		// The sum can overflow.
+		return Timestamp{WallTime: max(timeOfDay, timeOfDay+int64(c.Last().Lead), now.Add(tolerance).WallTime)}
+	case skips == 1:
+		return Timestamp{WallTime: skippedAt - 1}
+	}
+	return Timestamp{WallTime: math.MaxInt64}
 }
 
 // Before returns the timestamp since which the cluster has been running for d. Gaps do not count, because they may be

@@ -47,6 +47,20 @@ func TestTimesOfDayNameTheirLatestOccasion(t *testing.T) {
 	}
 }
 
+func TestATimeThatWasSkippedTwiceHasNoTimestamp(t *testing.T) {
+	// No node runs from 100 to 200. At 300 the clocks show 50 for ten seconds.
+	c := Calendar{correction(100, 200, 0), correction(300, 300, 250), correction(310, 310, 0)}
+	if got := c.Timestamp(second(150).WallTime, second(400)); got.LessEq(second(400)) {
+		t.Errorf("got %s", got)
+	}
+	recordedTwice := Calendar{correction(100, 200, 0), correction(101, 202, 0)}
+	for _, timeOfDay := range []int64{150, 201} {
+		if got := recordedTwice.Timestamp(second(timeOfDay).WallTime, second(400)); second(202).Less(got) {
+			t.Errorf("two nodes have recorded one gap, and %d has the timestamp %s", timeOfDay, got)
+		}
+	}
+}
+
 func TestGapsAgeNothing(t *testing.T) {
 	twice := forthAndBack.Merge(Calendar{correction(101, 1101, 0)}) // Another node has recorded the same jump.
 	for age, want := range map[time.Duration]int64{5: 1115, 19: 1101, 20: 99, 50: 69} {
