@@ -331,6 +331,13 @@ func (r *Replica) retire(cause string) {
 	r.failProposalsLocked(cause)
 }
 
+// IsRemoved reports whether the replica has been removed from its store or merged into another.
+func (r *Replica) IsRemoved() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.mu.removed
+}
+
 // remove deletes the replica from the store after it has been removed from its range. The caller holds raftMu.
 func (r *Replica) remove() error {
 	d := r.Descriptor()

@@ -190,6 +190,7 @@ func (r *Replica) prepareMerge(batch *pebble.Batch, m *MergeTrigger) error {
 	if right.raftMu.applied.frozen.index() != m.Frozen {
 		return fmt.Errorf("range %d, which is to be subsumed, is not frozen at %d", right.id, m.Frozen)
 	}
+	right.retire("the range was merged into another")
 	if err := setReplica(batch, r.id, kindDescriptor, m.Left.Append(nil)); err != nil {
 		return err
 	}
@@ -231,7 +232,6 @@ const catchUpBytes = 4 << 20
 // finishMerge updates the in-memory state for a merge after its batch has been committed.
 func (r *Replica) finishMerge(m *MergeTrigger) error {
 	right := r.raftMu.subsumed
-	right.retire("the range was merged into another")
 	r.witnessSince.Store(max(r.witnessSince.Load(), right.witnessSince.Load()))
 	// Notify the observer before the new bounds are visible, because serving them requires the right range's state.
 	r.store.Observer.Merged(r, right, m)

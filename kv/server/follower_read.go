@@ -38,13 +38,13 @@ func (x *execution) followerRead() (*kvpb.BatchResponse, error) {
 	if err := x.reader.Open(); err != nil {
 		return nil, err
 	}
-	if !r.raft.IsIntact() || r.raft.Descriptor() != d || s.checkBounds(d, x.batch) != nil {
-		return nil, nil
-	}
 	// The command that deletes old versions also raises the stored threshold.
 	threshold, err := loadGCThreshold(s.Engines.State, d.Start)
 	if err != nil {
 		return nil, err
+	}
+	if !r.raft.IsIntact() || r.raft.Descriptor() != d || s.checkBounds(d, x.batch) != nil {
+		return nil, nil
 	}
 	if x.readAt.Less(threshold) {
 		return nil, &kvpb.BatchTimestampBeforeGCError{Timestamp: x.readAt, Threshold: threshold}

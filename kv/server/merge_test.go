@@ -253,6 +253,9 @@ func TestCommitThatWaitsForAMerge(t *testing.T) {
 		}
 		left.locks.Finish(guard)
 		detail[*kvpb.TransactionAbortedError](t, <-ended)
+		if _, err := right.serve(ctx, since); !errors.As(err, new(*kvpb.RangeNotFoundError)) {
+			t.Errorf("a request that has waited at the subsumed range got %v", err)
+		}
 		pushed, err := n.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.PushTxn, Key: x.Key,
 			Push: &kvpb.PushArgs{Pushee: x.TxnMeta, Type: kvpb.PushAbort}}}})
 		if err != nil {

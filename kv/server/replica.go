@@ -152,7 +152,7 @@ func (r *replica) redirect(l *raftstore.LeaseStatus, now hlc.Timestamp) error {
 	d := r.raft.Descriptor()
 	self := r.raft.Self()
 	holds := l.Sequence > 0 && l.Holder.Store == self.Store && l.Holder.Replica == self.Replica
-	if _, member := d.ReplicaOn(self.Store); !member {
+	if _, member := d.ReplicaOn(self.Store); !member || r.raft.IsRemoved() {
 		return &kvpb.RangeNotFoundError{Range: d.Range, Store: r.server.Store}
 	}
 	if r.transferring.Load() || len(d.Replicas) > 1 && r.server.Condition() == kvpb.DiskStalled {

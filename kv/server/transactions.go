@@ -37,6 +37,16 @@ func recordKey(t *kvpb.TxnMeta) []byte {
 	return engine.AppendKey(nil, keys.TxnRecord(t.Key, t.ID))
 }
 
+// loadRecord is like Server.loadRecord. That does not use the batch's view, so a record may be missing only because the
+// replica has been removed since the last check of the lease.
+func (x *execution) loadRecord(t *kvpb.TxnMeta) (*kvpb.Transaction, error) {
+	record, err := x.server.loadRecord(t)
+	if record == nil && err == nil {
+		err = x.checkLease()
+	}
+	return record, err
+}
+
 // loadRecord reads a transaction's record, or returns nil if there is none.
 func (s *Server) loadRecord(t *kvpb.TxnMeta) (*kvpb.Transaction, error) {
 	value, closer, err := s.Engines.State.Get(recordKey(t))
@@ -73,7 +83,7 @@ func (x *execution) ownRecord() (*kvpb.Transaction, error) {
 	if heard := x.txn.Heard(); x.lease.Start.Less(heard) && x.server.recorded.of(x.id).Load() < heard.WallTime {
 		return nil, nil
 	}
-	return x.server.loadRecord(&x.txn.TxnMeta)
+	return x.loadRecord(&x.txn.TxnMeta)
 }
 
 func (x *execution) putRecord(t *kvpb.Transaction) error {
@@ -217,7 +227,7 @@ func (x *execution) endTxn(r *kvpb.Request, a *kvpb.Response) error {
 
 // heartbeat creates the transaction's record or updates its heartbeat.
 func (x *execution) heartbeat(a *kvpb.Response) error {
-	record, err := x.server.loadRecord(&x.txn.TxnMeta)
+	record, err := x.loadRecord(&x.txn.TxnMeta)
 	if err != nil {
 		return err
 	}
@@ -253,7 +263,7 @@ func (x *execution) heartbeat(a *kvpb.Response) error {
 
 // pushee returns the state of a transaction from its record, or infers it if there is none.
 func (x *execution) pushee(meta *kvpb.TxnMeta) (t *kvpb.Transaction, recorded bool, err error) {
-	record, err := x.server.loadRecord(meta)
+	record, err := x.loadRecord(meta)
 	if err != nil {
 		return nil, false, err
 	}

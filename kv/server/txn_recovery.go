@@ -131,7 +131,7 @@ func (x *execution) cleanUpRecord(r *kvpb.Request, a *kvpb.Response) error {
 	if r.Kind == kvpb.DeleteTxn {
 		return x.writer.Batch.Delete(recordKey(meta), nil)
 	}
-	record, err := x.server.loadRecord(meta)
+	record, err := x.loadRecord(meta)
 	if err != nil || record == nil {
 		return err
 	}
@@ -154,7 +154,7 @@ func (x *execution) finalize(record *kvpb.Transaction, status kvpb.TxnStatus) er
 // recoverTxn evaluates a RecoverTxn request.
 func (x *execution) recoverTxn(r *kvpb.Request, a *kvpb.Response) error {
 	p := r.Push
-	record, err := x.server.loadRecord(&p.Pushee)
+	record, err := x.loadRecord(&p.Pushee)
 	if err != nil {
 		return err
 	}
