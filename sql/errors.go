@@ -44,6 +44,9 @@ func clientError(err error) *pgerror.Error {
 		if e.Clock {
 			return pgerror.New(pgerror.SystemError, e.Message).WithHint("Synchronize the clocks of the nodes.")
 		}
+		if e.Limit {
+			return pgerror.New(pgerror.ProgramLimitExceeded, e.Message).WithHint("Divide the work among transactions.")
+		}
 		return pgerror.New(pgerror.FeatureNotSupported, e.Message)
 	}
 	switch {

@@ -370,5 +370,5 @@ func IsRetryable(err error) bool {
 const maxSequence = 1<<31 - 1<<26
 
 var errTooManyWrites = &kvpb.RequestError{
-	Message: "a transaction cannot have more than 2 billion writes and savepoints",
+	Message: "a transaction cannot have more than 2 billion writes and savepoints", Limit: true,
 }

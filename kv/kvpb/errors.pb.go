@@ -170,6 +170,8 @@ type RequestError struct {
 	// Clock is set if the request's timestamp is further ahead than the maximum clock offset allows. The nodes' clocks
 	// are then at fault, not the client, and the SQLSTATE is 58000.
 	Clock bool
+	// Limit is set if the transaction has exceeded a fixed limit. The SQLSTATE is then 54000.
+	Limit bool
 }
 
 // appendFields appends the encoding of m to b.
@@ -692,6 +694,7 @@ func (m *BatchTimestampBeforeGCError) Unmarshal(b []byte) error {
 func (m *RequestError) Append(b []byte) []byte {
 	b = wire.AppendString(b, 1, m.Message)
 	b = wire.AppendBool(b, 2, m.Clock)
+	b = wire.AppendBool(b, 3, m.Limit)
 	return b
 }
 
@@ -704,6 +707,8 @@ func (m *RequestError) Unmarshal(b []byte) error {
 			m.Message = string(d.Bytes())
 		case 2:
 			m.Clock = d.Bool()
+		case 3:
+			m.Limit = d.Bool()
 		}
 	}
 	return d.Err()

@@ -293,11 +293,29 @@ func (w *Writer) write(key, value []byte, sequence int32, c *current) error {
 		e.Weak = e.Weak && (c.own == nil || c.own.Weak)
 		next.earlier = append(next.earlier, e)
 	}
+	if earlierBytes(next.earlier) > maxEarlierBytes {
+		return errTooManyEarlier
+	}
 	if invariants.Enabled && c.exists && next.Txn.WriteTimestamp.LessEq(c.at) {
 		invariants.Violated("the intent on %x at %s is not above the version at %s", key, next.Txn.WriteTimestamp, c.at)
 	}
 	w.IntentsWritten, w.Strong = append(w.IntentsWritten, key), append(w.Strong, !next.Weak)
 	return w.putIntent(key, &next)
+}
+
+// maxEarlierBytes limits the replaced values in an intent, which savepoints and cursors may still need. Each write of
+// the key copies all of them several times, and no budget covers that.
+const maxEarlierBytes = 16 << 20
+
+var errTooManyEarlier = &kvpb.RequestError{
+	Message: "the versions of one row that a transaction has replaced cannot exceed 16 MiB", Limit: true,
+}
+
+func earlierBytes(earlier []kvpb.Provisional) (total int) {
+	for i := range earlier {
+		total += len(earlier[i].Value)
+	}
+	return total
 }
 
 // keep returns the intent's values that have not been rolled back to a savepoint.
