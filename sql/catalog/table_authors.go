@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"context"
-	"reflect"
 	"slices"
 )
 
@@ -48,28 +47,4 @@ func (t *Table) AddAuthors(authors []Author) {
 			t.Authors = append(slices.Clip(t.Authors), a)
 		}
 	}
-}
-
-// HasCodeBeyond reports whether a descriptor has stored SQL, a trigger or a user-defined type that another version
-// lacks.
-func HasCodeBeyond(d, other Descriptor) (found bool) {
-	known := map[StoredSQL]bool{"": true}
-	visitStoredSQL(other, func(sql StoredSQL) { known[sql] = true })
-	visitStoredSQL(d, func(sql StoredSQL) { found = found || !known[sql] })
-	otherTriggers, otherTypes := triggersIn(other), storedTypesOf(other)
-	isNewTrigger := func(g Trigger) bool {
-		return !slices.ContainsFunc(otherTriggers, func(o Trigger) bool { return reflect.DeepEqual(g, o) })
-	}
-	isNewType := func(s StoredType) bool { return s.isUserDefined() && !slices.Contains(otherTypes, s) }
-	return found || slices.ContainsFunc(triggersIn(d), isNewTrigger) || slices.ContainsFunc(storedTypesOf(d), isNewType)
-}
-
-func triggersIn(d Descriptor) Triggers {
-	switch d := d.(type) {
-	case *Table:
-		return d.Triggers
-	case *View:
-		return d.Triggers
-	}
-	return nil
 }

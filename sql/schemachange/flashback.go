@@ -116,6 +116,9 @@ func (env *Env) Flashback(ctx context.Context, r *FlashbackRequest) (report *Fla
 		if err != nil {
 			return err
 		}
+		if err := f.checkFormerOwners(); err != nil {
+			return err
+		}
 		if err := f.auditTables(); err != nil {
 			return err
 		}

@@ -25,20 +25,42 @@ func (f *flashback) keepAccess(ctx context.Context, d, now catalog.Descriptor) (
 		now := now.(*catalog.Table)
 		err = cmp.Or(f.regainPolicies(ctx, d, now), f.checkPolicies(d, now), f.omitRevoked(ctx, d, now))
 	}
-	if h.Owner != now.Head().Owner && !f.env.catalog.IsSuperuser(h.Owner) && catalog.HasCodeBeyond(d, now) {
-		err = cmp.Or(err, errFormerOwnersCode(now, h.Owner))
-	}
 	copyAccess(d, now)
 	h.MemberOf, h.Initial = now.Head().MemberOf, now.Head().Initial
 	return err
 }
 
-// errFormerOwnersCode is the error for code that would run with the rights of a role that has never seen it.
-func errFormerOwnersCode(d catalog.Descriptor, former string) error {
-	return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
-		"the flashback would bring back expressions, triggers or types that role %q had given to %s",
-		former, catalog.Describe(d)).
-		WithHint("Give it back to that role first, or copy the rows with FOR SYSTEM_TIME AS OF.")
+// checkFormerOwners returns error 55000 if an object that has been taken from an ordinary role would get back anything
+// but its rows. Any part of a definition, such as a disabled rule or a link to a parent, could let that role act with
+// the rights of the new owner. A whole database returns with its former owners instead, which gives a warning.
+func (f *flashback) checkFormerOwners() error {
+	for _, id := range f.changedIDs() {
+		now, d := f.present.Get(id), f.changes[id]
+		if now == nil || d == nil || f.past.Get(id) == nil || now.Kind() == catalog.DatabaseKind {
+			continue
+		}
+		past := catalog.Clone(f.past.Get(id))
+		catalog.FollowRoles(past, f.past.Image, f.present.Image, "")
+		switch former := past.Head().Owner; {
+		case former == now.Head().Owner || f.env.catalog.IsSuperuser(former):
+		case f.isWhole():
+			f.env.report.warning(pgerror.Warning, "%s returns to its former owner %q, with the definition that it had then",
+				catalog.Describe(d), d.Head().Owner)
+			return nil
+		case f.redefines(id) || f.gainsReferences(id):
+			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+				"cannot flash back the definition of %s to a time at which role %q owned it", catalog.Describe(now), former).
+				WithHint("Give it back to that role first, or copy the rows with FOR SYSTEM_TIME AS OF.")
+		}
+	}
+	return nil
+}
+
+// gainsReferences reports whether an existing table would be referenced by a further foreign key.
+func (f *flashback) gainsReferences(id catalog.ID) bool {
+	t := f.table(id)
+	return t != nil && slices.ContainsFunc(t.ReferencedBy,
+		func(k catalog.ForeignKey) bool { return keyWithOID(f.present.table(id).ReferencedBy, k.OID) == nil })
 }
 
 // hasNoNewUsers reports whether a relation has the owner of an old version, and no further privileges.
@@ -85,7 +107,7 @@ func (f *flashback) isNoMoreExposed(old, now catalog.Descriptor) bool {
 
 // checkViewAccess returns error 55000 if the old definition of a view would run for other roles or with other rights.
 func (f *flashback) checkViewAccess(old, now *catalog.View) error {
-	isSame := old.Query == now.Query && reflect.DeepEqual(old.Rules, now.Rules)
+	isSame := old.Query == now.Query && old.Orphaned == now.Orphaned && reflect.DeepEqual(old.Rules, now.Rules)
 	if (isSame || f.isNoMoreExposed(old, now)) && old.SecurityInvoker() == now.SecurityInvoker() &&
 		old.SecurityBarrier() == now.SecurityBarrier() {
 		return nil

@@ -210,3 +210,26 @@ func TestJobsDoNotTrustAdoptedCode(t *testing.T) {
 		CREATE TABLE part PARTITION OF whole DEFAULT; GRANT TRIGGER ON whole TO guest -> GRANT
 		SET ROLE guest; CREATE TRIGGER g AFTER INSERT ON whole FOR EACH ROW EXECUTE FUNCTION list() -> 42501`)
 }
+
+// TestFlashbackAdoptsNoDefinition lets a guest prepare and undo something before a superuser takes over a table.
+func TestFlashbackAdoptsNoDefinition(t *testing.T) {
+	t.Parallel()
+	c := cluster.StartSingle(t, t.TempDir()).Connect(t)
+	execute(t, c, "CREATE ROLE guest; GRANT CREATE ON DATABASE postgres TO guest")
+	const plain, parted = "CREATE TABLE t (id int PRIMARY KEY);", "CREATE TABLE t (id int) PARTITION BY LIST (id);"
+	for i, k := range []struct{ prepare, undo, want string }{
+		{plain + "INSERT INTO t VALUES (1)", "DELETE FROM t", "(1)"},
+		{plain + "CREATE RULE r AS ON INSERT TO t DO SELECT 1", "ALTER TABLE t DISABLE RULE r", "55000"},
+		{plain + "CREATE TABLE p (id int); ALTER TABLE t INHERIT p", "ALTER TABLE t NO INHERIT p", "55000"},
+		{plain + "CREATE TABLE p (id int) PARTITION BY LIST (id); ALTER TABLE p ATTACH PARTITION t DEFAULT",
+			"ALTER TABLE p DETACH PARTITION t", "55000"},
+		{parted + "CREATE TABLE part PARTITION OF t DEFAULT", "DROP TABLE part", "55000"},
+		{plain + "CREATE TABLE p (id int PRIMARY KEY); ALTER TABLE t ADD CONSTRAINT k FOREIGN KEY (id) REFERENCES p",
+			"ALTER TABLE t DROP CONSTRAINT k", "55000"},
+	} {
+		execute(t, c, fmt.Sprintf("SET ROLE guest; CREATE SCHEMA s%[1]d; SET search_path = s%[1]d; %s", i, k.prepare))
+		before := sqltest.Rows(t, c, "SELECT now()")
+		execute(t, c, k.undo+"; RESET ROLE; ALTER TABLE t OWNER TO postgres")
+		sqltest.Script(t, c, "SELECT count(*) FROM cairn.flashback('"+before+"', '{t}') -> "+k.want)
+	}
+}
