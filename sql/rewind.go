@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 	"math/rand/v2"
+	"unsafe"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
@@ -26,8 +27,16 @@ type sessionPart interface {
 	rewind(ctx context.Context, s *Session, m *sessionMark, why rewindCause) error
 }
 
+// transactionalPart is a part that a rollback undoes. A client can keep any number of its marks as savepoints.
+type transactionalPart interface {
+	sessionPart
+	// bytes estimates the memory that a new mark keeps alive in addition to the previous one, which is empty if there
+	// is none. It does not include the fields of the mark themselves.
+	bytes(s *Session, m, previous *sessionMark) int64
+}
+
 // sessionParts lists the parts in the order in which they are rewound. The first transactionalParts are undone by a
-// rollback, as in PostgreSQL. The others are undone only by a retry.
+// rollback, as in PostgreSQL, and must implement transactionalPart. The others are undone only by a retry.
 var sessionParts = [...]sessionPart{
 	portalPart{}, transactionPart{}, advisoryPart{}, constraintPart{}, notificationPart{}, largeObjectPart{},
 	settingsPart{},
@@ -146,6 +155,8 @@ func (portalPart) rewind(_ context.Context, s *Session, m *sessionMark, why rewi
 	return nil
 }
 
+func (portalPart) bytes(*Session, *sessionMark, *sessionMark) int64 { return 0 }
+
 // transactionPart holds the writes, schema changes, row and table locks, modes and timestamps of the transaction.
 type transactionPart struct{}
 
@@ -192,6 +203,10 @@ func (transactionPart) rewind(ctx context.Context, s *Session, m *sessionMark, w
 	return s.tx.catalog.ReleaseLocks(ctx, t.tableLocks)
 }
 
+func (transactionPart) bytes(s *Session, m, previous *sessionMark) int64 {
+	return m.transaction.tableLocks.Bytes() + s.tx.catalog.BytesSince(previous.transaction.catalog)
+}
+
 // advisoryPart holds the advisory locks. A retry also releases the session-level ones, because it acquires them again.
 type advisoryPart struct{}
 
@@ -201,6 +216,8 @@ func (advisoryPart) rewind(_ context.Context, s *Session, m *sessionMark, why re
 	s.advisory.releaseSince(m.advisory, why == retried)
 	return nil
 }
+
+func (advisoryPart) bytes(*Session, *sessionMark, *sessionMark) int64 { return 0 }
 
 // constraintPart holds the modes of SET CONSTRAINTS and the pending checks.
 type constraintPart struct{}
@@ -215,6 +232,8 @@ func (constraintPart) rewind(_ context.Context, s *Session, m *sessionMark, _ re
 	return nil
 }
 
+func (constraintPart) bytes(_ *Session, m, _ *sessionMark) int64 { return m.constraints.Bytes() }
+
 // notificationPart holds the transaction's LISTEN, UNLISTEN and NOTIFY statements.
 type notificationPart struct{}
 
@@ -224,6 +243,8 @@ func (notificationPart) rewind(_ context.Context, s *Session, m *sessionMark, _ 
 	s.notifications.rollbackTo(m.notifications)
 	return nil
 }
+
+func (notificationPart) bytes(*Session, *sessionMark, *sessionMark) int64 { return 0 }
 
 // largeObjectPart holds the descriptors of large objects. Only a retry restores their positions.
 type largeObjectPart struct{}
@@ -239,6 +260,10 @@ func (largeObjectPart) rewind(_ context.Context, s *Session, m *sessionMark, why
 	return nil
 }
 
+func (largeObjectPart) bytes(_ *Session, m, _ *sessionMark) int64 {
+	return int64(cap(m.largeObjects)) * int64(unsafe.Sizeof(openLargeObject{}))
+}
+
 // settingsPart holds the settings. Only a retry makes the names of custom settings undefined again.
 type settingsPart struct{}
 
@@ -252,6 +277,13 @@ func (settingsPart) rewind(_ context.Context, s *Session, m *sessionMark, why re
 	}
 	s.settings.apply()
 	return nil
+}
+
+func (settingsPart) bytes(s *Session, m, previous *sessionMark) int64 {
+	if m.settings.current == previous.settings.current {
+		return 0
+	}
+	return s.settings.size()
 }
 
 // heldCursorPart holds the positions of the cursors that exist at the mark, and the counter for the names of new ones.

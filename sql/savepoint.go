@@ -27,11 +27,17 @@ func (s *Session) runSavepoint(name string) error {
 	return nil
 }
 
-// chargeSavepoint charges a savepoint that is about to be added, including the settings that it keeps alive.
+// noMark stands for the savepoint before the first one. It is never modified.
+var noMark sessionMark
+
+// chargeSavepoint charges a savepoint that is about to be added, including the state that it keeps alive.
 func (s *Session) chargeSavepoint(p *savepoint) error {
-	bytes := savepointBytes + int64(len(p.name))
-	if n := len(s.tx.savepoints); n == 0 || s.tx.savepoints[n-1].settings.current != p.settings.current {
-		bytes += s.settings.size()
+	bytes, previous := savepointBytes+int64(len(p.name)), &noMark
+	if n := len(s.tx.savepoints); n > 0 {
+		previous = &s.tx.savepoints[n-1].sessionMark
+	}
+	for _, part := range partsFor(false) {
+		bytes += part.(transactionalPart).bytes(s, &p.sessionMark, previous)
 	}
 	return s.account.Resize(&p.bytes, bytes)
 }

@@ -249,6 +249,9 @@ type LockMark struct {
 	fenced []ID
 }
 
+// Bytes estimates the memory of the mark.
+func (m LockMark) Bytes() int64 { return int64(24*len(m.modes) + 4*cap(m.fenced)) }
+
 // MarkLocks returns the locks that x has now.
 func (x *Transaction) MarkLocks() LockMark {
 	var mark LockMark

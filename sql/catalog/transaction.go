@@ -121,8 +121,9 @@ type Savepoint struct {
 	reliances              []reliance
 	// serial identifies the latest change among all that the node has made, or is 0 if there is none.
 	serial uint64
-	// bytes is the estimated memory of the changes.
-	bytes int64
+	// bytes is the estimated memory of the changes. written also counts the descriptors and the sets of types that
+	// later changes have replaced.
+	bytes, written int64
 }
 
 var _ Resolver = (*Transaction)(nil)
@@ -197,6 +198,12 @@ func (x *Transaction) Savepoint() Savepoint {
 	saved := x.changes
 	x.changes = saved.fork()
 	return saved
+}
+
+// BytesSince estimates the memory that a new savepoint would keep alive in addition to an earlier one, if later
+// changes replaced all of the present ones.
+func (x *Transaction) BytesSince(earlier Savepoint) int64 {
+	return min(x.changes.written-earlier.written, x.changes.bytes+x.retainedTypeBytes)
 }
 
 // fork returns a copy of s in constant time. Only the copy may be modified afterwards.

@@ -417,7 +417,9 @@ const bytesPerType, bytesPerAttribute = 1 << 10, 400
 
 // setDescriptor records the transaction's own version of a descriptor, or that it has dropped it if d is nil.
 func (x *Transaction) setDescriptor(id ID, d Descriptor) {
-	x.changes.bytes += bytesOf(d) - bytesOf(x.changes.descriptors.get(id))
+	bytes := bytesOf(d)
+	x.changes.bytes += bytes - bytesOf(x.changes.descriptors.get(id))
+	x.changes.written += bytes
 	x.changes.descriptors.set(id, d)
 	x.path = nil
 	x.changes.serial = x.manager.changeSerial.Add(1)
@@ -425,6 +427,7 @@ func (x *Transaction) setDescriptor(id ID, d Descriptor) {
 	case set == nil || !set.isChangedBy(id, d) || set.hasSameType(id, d):
 	case set.isIncomplete || set.isInvalidatedBy(id, d):
 		x.retainedTypeBytes = x.bytesOfTypeSets()
+		x.changes.written += set.bytes
 		x.types = transactionTypes{}
 	default:
 		x.types.set = set.shared.with(maps.All(map[ID]Descriptor{id: d}), x.peek).finding(x.peek)

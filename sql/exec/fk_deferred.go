@@ -74,6 +74,9 @@ type DeferredSavepoint struct {
 	bytes   int64
 }
 
+// Bytes estimates the memory of the modes, which each SET CONSTRAINTS copies. The checks are charged by themselves.
+func (s DeferredSavepoint) Bytes() int64 { return int64(24 * len(s.modes.single)) }
+
 // Savepoint returns the current state, for RollbackTo.
 func (d *Deferred) Savepoint() DeferredSavepoint {
 	return DeferredSavepoint{d.modes, d.pending, d.bytes}
