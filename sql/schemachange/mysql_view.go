@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -18,7 +19,8 @@ import (
 // bound again. Those of other roles wait for their owners, because the user could otherwise choose what they read.
 //
 // A view's stored query has the conversions that the old types required, so its Source is preferred. The names in that
-// are not qualified, so the result counts only if it reads the same relations and columns as before.
+// are not qualified, so the result counts only if it reads the same relations and columns as before, and if
+// everything else that it names is built in. Another role may have created a function beside those relations.
 
 func (env *Env) owns(v *catalog.View) bool { return env.auth.requireOwner(v) == nil }
 
@@ -45,8 +47,11 @@ func (env *Env) orphanReaders(ctx context.Context, ofAllRoles bool, objects ...c
 	for _, id := range slices.Sorted(maps.Keys(views)) {
 		n := catalog.Clone(views[id])
 		text, err := bind.DeparseQuery(env.binder.exactContext(ctx), n.Query, false)
-		if err == nil && n.Source != nil {
-			n.Source = new(*n.Source)
+		if err == nil {
+			n.Source = new(*cmp.Or(n.Source, &catalog.ViewSource{}))
+			if !usesOnlyRelations(n.Query) {
+				n.Source.Text = ""
+			}
 			n.Source.Reads, err = env.readsOf(ctx, n.Query)
 		}
 		if err != nil {
@@ -58,6 +63,11 @@ func (env *Env) orphanReaders(ctx context.Context, ofAllRoles bool, objects ...c
 		}
 	}
 	return graph.Err()
+}
+
+// usesOnlyRelations reports whether the functions, operators, types and collations of a query are built in.
+func usesOnlyRelations(query catalog.StoredSQL) bool {
+	return !slices.ContainsFunc(query.Uses(), func(a catalog.Address) bool { return a.Catalog != catalog.PgClass })
 }
 
 // withSearchPath changes the search path until restore is called.
@@ -222,6 +232,9 @@ func (env *Env) bindOrphan(ctx context.Context, v *catalog.View) (*catalog.View,
 
 // bindSource is like bindIfPossible for the source of a view, which must read and return the same columns as before.
 func (env *Env) bindSource(ctx context.Context, source *catalog.ViewSource) (*catalog.View, error) {
+	if source.Text == "" {
+		return nil, nil
+	}
 	statements, err := mysql.Grammar(source.Mode).ParseWithin(ctx, env.binder.types.Budget, source.Text)
 	if err != nil {
 		return nil, err
@@ -236,7 +249,7 @@ func (env *Env) bindSource(ctx context.Context, source *catalog.ViewSource) (*ca
 	}
 	defer env.withSearchPath(append(path, "pg_temp"))()
 	v, err := env.bindIfPossible(ctx, statement)
-	if v == nil || !slices.Equal(v.Source.Columns, source.Columns) {
+	if v == nil || !slices.Equal(v.Source.Columns, source.Columns) || !usesOnlyRelations(v.Query) {
 		return nil, err
 	}
 	reads, err := env.readsOf(ctx, v.Query)

@@ -169,6 +169,7 @@ var BinaryName = strings.NewReplacer("char", "binary", "text", "blob").Replace
 
 // ViewSource is a CREATE VIEW statement, and what it has meant.
 type ViewSource struct {
+	// Text is empty if only Reads is known, as for a view from a dump.
 	Text string `json:"text"`
 	Mode Mode   `json:"mode,omitempty"`
 	// Columns are the names of the query's own columns, to which a * has been expanded.

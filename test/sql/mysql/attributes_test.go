@@ -269,6 +269,13 @@ func TestViewsKeepTheirMeaning(t *testing.T) {
 		{"SET ROLE keeper; ALTER TABLE e MODIFY e TEXT; RESET ROLE", "SELECT * FROM theirs", "42P01"},
 		{`CREATE VIEW ids AS SELECT id FROM a; /*postgres*/ CREATE TABLE kept AS SELECT ids FROM ids WHERE id = 1;
 			ALTER TABLE a MODIFY id TEXT`, "/*postgres*/ SELECT (ids).id FROM kept", "(1)"},
+		{`CREATE TABLE d (n INT); INSERT INTO d VALUES (1); /*postgres*/ CREATE VIEW dumped AS SELECT n::bigint FROM d;
+			ALTER TABLE d MODIFY n BIGINT`, "SELECT * FROM dumped", "(1)"},
+		{"ALTER TABLE d MODIFY n DECIMAL(3, 1); UPDATE d SET n = 1.5", "SELECT * FROM dumped", "42P01"},
+		{`CREATE DATABASE app; CREATE TABLE app.t (n INT); INSERT INTO app.t VALUES (10);
+			CREATE VIEW hexed AS SELECT to_hex(n) AS h FROM app.t;
+			/*postgres*/ CREATE FUNCTION app.to_hex(smallint) RETURNS text RETURN 'planted';
+			ALTER TABLE app.t MODIFY n SMALLINT`, "SELECT * FROM hexed", "42P01"},
 	} {
 		if _, err := c.PgConn().Exec(t.Context(), step.setup).ReadAll(); err != nil {
 			t.Fatalf("%s: %v", step.setup, err)
