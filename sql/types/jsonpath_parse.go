@@ -220,7 +220,7 @@ func (p *pathParser) number() string {
 		p.syntaxErrorNear("trailing junk after numeric literal", whole[:2])
 		return ""
 	}
-	if p.at < len(p.text) && p.text[p.at] == '.' && !strings.HasPrefix(p.text[p.at:], ".*") {
+	if p.at < len(p.text) && p.text[p.at] == '.' {
 		p.at++
 		digits()
 	}
@@ -675,7 +675,7 @@ func (p *pathParser) methodModifiers(method *pathItem, most int) *pathItem {
 		if method.text == "decimal" && !p.operator("+") && p.operator("-") {
 			sign = "-"
 		}
-		if p.token.kind != 'n' || strings.Contains(p.token.text, ".") {
+		if !p.atInteger() {
 			p.syntax()
 		}
 		method.modifiers = append(method.modifiers, sign+p.token.text)
@@ -685,12 +685,17 @@ func (p *pathParser) methodModifiers(method *pathItem, most int) *pathItem {
 	return method
 }
 
+// atInteger reports whether the token is a number without a decimal point or an exponent.
+func (p *pathParser) atInteger() bool {
+	return p.token.kind == 'n' && (hasBasePrefix(p.token.raw) || !strings.ContainsAny(p.token.raw, ".eE"))
+}
+
 func (p *pathParser) level() int64 {
 	if p.keyword("last") {
 		return deepest
 	}
 	n, err := strconv.ParseInt(p.token.text, 10, 32)
-	if p.token.kind != 'n' || err != nil {
+	if !p.atInteger() || err != nil {
 		p.syntax()
 	}
 	p.advance()

@@ -228,14 +228,7 @@ func decodeZone(s string) (int, error) {
 	var parts [3]int
 	body := s[1:]
 	if !strings.Contains(body, ":") && len(body) > 2 {
-		if len(body) > 6 {
-			return 0, errBadFormat
-		}
-		if len(body) > 4 {
-			body = body[:len(body)-4] + ":" + body[len(body)-4:len(body)-2] + ":" + body[len(body)-2:]
-		} else {
-			body = body[:len(body)-2] + ":" + body[len(body)-2:]
-		}
+		body = body[:len(body)-2] + ":" + body[len(body)-2:]
 	}
 	n := 0
 	for part := range strings.SplitSeq(body, ":") {

@@ -183,15 +183,18 @@ func (n *Node) IsDocument() bool {
 // Declaration holds the fields of <?xml … ?> other than the encoding. An absent field is empty.
 type Declaration struct{ Version, Standalone string }
 
+// declaration matches an XML declaration. Like PostgreSQL, it accepts any ASCII text as a version or an encoding.
 var declaration = regexp.MustCompile(
-	`^<\?xml\s+version\s*=\s*["']([^"']*)["'](?:\s+encoding\s*=\s*["'][^"']*["'])?` +
-		`(?:\s+standalone\s*=\s*["'](yes|no)["'])?\s*\?>`,
+	`^<\?xml\s+version\s*=\s*(` + quotedASCII + `)(?:\s+encoding\s*=\s*(?:` + quotedASCII + `))?` +
+		`(?:\s+standalone\s*=\s*("yes"|'yes'|"no"|'no'))?\s*\?>`,
 )
+
+const quotedASCII = `"[^"[:^ascii:]]*"|'[^'[:^ascii:]]*'`
 
 // CutDeclaration splits a value into its XML declaration and the rest.
 func CutDeclaration(text string) (Declaration, string) {
 	if found := declaration.FindStringSubmatch(text); found != nil {
-		return Declaration{found[1], found[2]}, text[len(found[0]):]
+		return Declaration{found[1][1 : len(found[1])-1], strings.Trim(found[2], `"'`)}, text[len(found[0]):]
 	}
 	return Declaration{}, text
 }
