@@ -61,12 +61,12 @@ func (c call) require(kinds ...spatial.Kind) error {
 	return nil
 }
 
-// points returns the vertices of the first n arguments, which must be points. It returns nil if one is empty.
+// points returns the vertices of the first n arguments, which must be points that are not empty.
 func (c call) points(n int) (vertices []vertex, _ error) {
 	for i := range n {
-		v, ok := spatial.PointOf(c.text(i))
-		if !ok {
-			return nil, c.require(append(make([]spatial.Kind, i), spatial.Point)...)
+		v, err := c.point(i)
+		if err != nil {
+			return nil, err
 		}
 		vertices = append(vertices, v)
 	}

@@ -155,7 +155,11 @@ func (r *registry) grid(name string, t tiling) {
 			return nil, spatial.Invalid("the cells are too small for these coordinates")
 		}
 		floor := func(f float64) int { return int(math.Floor(f)) }
+		// Only a staggered grid includes a column that merely touches the left side of the box.
 		i, j, lastRow := floor((b.Min.X-reach.Max.X)/t.step.X), 0, 0
+		if t.stagger != 0 {
+			i = int(math.Ceil((b.Min.X-reach.Max.X)/t.step.X)) - 1
+		}
 		return func() []datum {
 			for j++; j > lastRow; {
 				i++

@@ -43,7 +43,7 @@ func defineEditors(r *registry) {
 	r.editor("st_flipcoordinates(geometry)", func(_ call, g shape) shape { return g.Map(flip) })
 	r.editor("st_forcerhr,st_forcepolygoncw(geometry)", func(_ call, g shape) shape { return planar.Orient(g, true) })
 	r.editor("st_forcepolygonccw(geometry)", func(_ call, g shape) shape { return planar.Orient(g, false) })
-	r.editor("st_normalize(geom geometry)", func(_ call, g shape) shape { return planar.Normalize(g) })
+	r.editor("st_normalize(geom geometry)", func(_ call, g shape) shape { return planar.Normalize(withoutM(g)) })
 	r.editor("st_removerepeatedpoints(geom geometry, tolerance float8=0)", func(c call, g shape) shape {
 		return planar.RemoveRepeated(g, math.Abs(c.float(1)))
 	})
@@ -98,6 +98,9 @@ func force(c call, g shape, l spatial.Layout) shape {
 		return v
 	})
 }
+
+// withoutM drops the measures, as those functions do for which PostGIS uses a library that has none.
+func withoutM(g shape) shape { return force(call{}, g, g.Layout&^spatial.XYM) }
 
 func extract(c call) (datum, error) {
 	g := c.shape(0)

@@ -51,7 +51,8 @@ func defineTextInput(r *registry) {
 	r.reader("st_geometry", "fromtext", "text", fromWKT(spatial.AnyKind))
 	r.reader("st_multilinestring", "fromtext", "text", fromWKT(spatial.MultiLineString))
 	r.reader("st_multipolygon", "fromtext", "text", fromWKT(spatial.MultiPolygon))
-	r.function("st_geomfromewkt,geomfromewkt,st_wkttosql(text) geometry", fromAnyText)
+	r.function("st_geomfromewkt,geomfromewkt(text) geometry", fromAnyText)
+	r.function("st_wkttosql(text) geometry", fromWKT(spatial.AnyKind))
 	r.function("st_geogfromtext,st_geographyfromtext(text) geography", fromWKT(spatial.AnyKind))
 	for _, input := range []string{"text", "json", "jsonb"} {
 		r.function("st_geomfromgeojson("+input+") geometry", func(c call) (datum, error) {
@@ -86,7 +87,11 @@ func defineOtherInput(r *registry) {
 }
 
 func polylineCodec(c call) polyline.Codec {
-	return polyline.Codec{Dim: 2, Scale: math.Pow10(min(max(c.int(1), 0), spatial.DefaultDigits))}
+	digits := min(c.int(1), spatial.DefaultDigits)
+	if digits < 0 {
+		digits = 5
+	}
+	return polyline.Codec{Dim: 2, Scale: math.Pow10(digits)}
 }
 
 // A geohash halves the longitudes and latitudes in turn, five times for each digit. The libraries stop at 12 digits,
@@ -129,7 +134,8 @@ func fromGeohash(c call) (datum, error) {
 	return c.result(envelope(shape{}.NewLine(cell.Min, cell.Max)))
 }
 
-// toGeohash returns the cell of the geometry's center. By default, it is the smallest cell around the whole geometry.
+// toGeohash returns the cell of the geometry's center. By default, it is the smallest cell whose inner borders the
+// geometry does not touch.
 func toGeohash(c call) (datum, error) {
 	const pointDigits, mostDigits = 20, 1000
 	b, cell, length := spatial.BoundsOf(c.text(0)), world(), max(c.int(1), 0)
@@ -142,6 +148,9 @@ func toGeohash(c call) (datum, error) {
 		return invalid("a geohash can have at most %d characters", mostDigits)
 	}
 	center, digit := spatial.BoxAround(b.Min.Toward(b.Max, 0.5)), 0
+	touches := func(c spatial.Box) bool {
+		return b.Min.X <= c.Max.X && c.Min.X <= b.Max.X && b.Min.Y <= c.Max.Y && c.Min.Y <= b.Max.Y
+	}
 	var hash []byte
 	for bit := range 5 * cmp.Or(length, pointDigits) {
 		cells := halves(cell, bit)
@@ -149,7 +158,7 @@ func toGeohash(c call) (datum, error) {
 		if cells[1].Contains(center) {
 			cell, digit = cells[1], digit|1
 		}
-		if length == 0 && !cell.Contains(b) {
+		if length == 0 && !b.Min.At(b.Max) && touches(cells[0]) && touches(cells[1]) {
 			break
 		}
 		if bit%5 == 4 {
@@ -167,7 +176,8 @@ func defineOutput(r *registry) {
 	r.function("st_astext,st_asewkt(geo) text", asText)
 	r.function("st_astext,st_asewkt(geo, int4) text", asText)
 	for _, order := range []string{"", ", text"} {
-		r.function("st_asbinary(geo"+order+") bytea", asBinary)
+		r.function("st_asbinary(geometry"+order+") bytea", asBinary)
+		r.function("st_asbinary(geography"+order+") bytea", asBinary, calledOnNull)
 		r.function("st_asewkb(geometry"+order+") bytea", asBinary)
 		r.function("st_ashexewkb(geometry"+order+") text", asBinary)
 	}
@@ -181,10 +191,11 @@ func defineOutput(r *registry) {
 		}
 	})
 	const gmlOptions = "maxdecimaldigits int4=15, options int4=0"
-	r.function("st_asgml(geom geometry, "+gmlOptions+") text", asGML)
+	r.function("st_asgml(geom geometry, "+gmlOptions+") text", asGML, calledOnNull)
 	r.function("st_asgml(geog geography, "+gmlOptions+", nprefix text=gml, id text=) text", asGML)
-	r.function("st_asgml(version int4, geom geo, "+gmlOptions+", nprefix text=NULL, id text=NULL) text", asGML,
+	r.function("st_asgml(version int4, geom geometry, "+gmlOptions+", nprefix text=NULL, id text=NULL) text", asGML,
 		calledOnNull)
+	r.function("st_asgml(version int4, geog geography, "+gmlOptions+", nprefix text=gml, id text=) text", asGML)
 	r.function("st_askml(geom geo, maxdecimaldigits int4=15, nprefix text=) text", func(c call) (datum, error) {
 		g, err := transform(c.shape(0), spatial.WGS84)
 		if err != nil || g.IsEmpty() {
@@ -220,6 +231,9 @@ func reserveMarkup(c call, prefix string) error {
 }
 
 func asBinary(c call) (datum, error) {
+	if !c.has(0) {
+		return null()
+	}
 	w := spatial.WKB{ISO: c.Name == "st_asbinary", BigEndian: strings.EqualFold(c.text(1), "XDR")}
 	b := w.Append(nil, c.shape(0))
 	if c.Return == types.Text {
@@ -304,7 +318,7 @@ func asFeature(c call, t *types.T) (datum, error) {
 }
 
 func asGML(c call) (datum, error) {
-	const longCRS, omitDimension, plainLines, latitudeFirst, onlyBox = 1, 2, 4, 16, 32
+	const longCRS, omitDimension, plainLines, reserved, latitudeFirst, onlyBox = 1, 2, 4, 8, 16, 32
 	w, isGeography := format.GML{Version: 2, Prefix: "gml"}, slices.Contains(c.Args, types.Geography)
 	if !c.Args[0].IsSpatial() {
 		w.Version, c.args = c.int(0), c.args[1:]
@@ -316,6 +330,9 @@ func asGML(c call) (datum, error) {
 		return null()
 	}
 	g, options := c.shape(0), c.int(2)
+	if options&reserved != 0 {
+		return invalid("option %d of %s is not defined", reserved, c.Name)
+	}
 	if g.IsEmpty() {
 		return null()
 	}
@@ -323,6 +340,7 @@ func asGML(c call) (datum, error) {
 		w.Prefix = c.text(3)
 	}
 	w.Digits, w.CRS, w.ID = c.intOr(1, spatial.DefaultDigits), crsName(g.SRID, options&longCRS != 0), c.text(4)
+	w.HasID = c.has(4) && !isGeography
 	w.OmitDimension, w.PlainLines, w.Envelope = options&omitDimension != 0, options&plainLines != 0,
 		options&onlyBox != 0
 	if w.Version == 3 && (options&latitudeFirst != 0 || isGeography && options&longCRS != 0) {

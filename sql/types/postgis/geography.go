@@ -118,11 +118,23 @@ func spaceOn(s sphere.Surface) planar.Space {
 
 func defineGeographyConstructors(r *registry) {
 	r.function("st_project(geog geography, distance float8, azimuth float8) geography", func(c call) (datum, error) {
+		if !c.has(0) || !c.has(1) {
+			return null()
+		}
 		v, err := c.point(0)
 		return c.built(c.shape(0).NewPoint(c.surface().Travel(v, c.float(1), c.float(2))), err)
-	})
+	}, calledOnNull)
 	r.function("st_project(geog_from geography, geog_to geography, distance float8) geography",
-		func(c call) (datum, error) { return extend(c, spaceOn(c.surface())) })
+		func(c call) (datum, error) {
+			v, err := c.points(2)
+			if err != nil {
+				return fail(err)
+			} else if v[0].At(v[1]) {
+				return invalid("equal points have no azimuth")
+			}
+			// The azimuth is that at the first point, although it changes along the way to the second.
+			return c.result(c.shape(1).NewPoint(c.surface().Travel(v[1], c.float(2), c.surface().Azimuth(v[0], v[1]))))
+		})
 	r.function("st_centroid(geography"+useSpheroid+") geography", func(c call) (datum, error) {
 		g := c.shape(0).Flat()
 		if g.IsEmpty() {
@@ -209,6 +221,9 @@ func defineSpheroidMeasures(r *registry) {
 		return meters(c.sphere().Between(a, b))
 	})
 	distance("st_distancesphere"+twoGeometries+", radius float8", func(c call, a, b vertex) (datum, error) {
+		if c.float(2) < 0 {
+			return invalid("the radius must not be negative")
+		}
 		return number(sphere.SurfaceOf(spatial.Spheroid{Radius: c.float(2)}, false).Between(a, b))
 	})
 	distance("st_distancespheroid"+twoGeometries, func(c call, a, b vertex) (datum, error) {

@@ -3,6 +3,7 @@ package postgis
 import (
 	"cmp"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/types"
@@ -110,7 +111,7 @@ func similarity(measure func(l limit.Limiter, a, b shape) (float64, error)) func
 	return ofPair(func(c call, a, b shape) (datum, error) {
 		both := a.NewCollection(a, b)
 		err := planar.CheckCoordinates(both)
-		if c.float(2) > 1 {
+		if c.float(2) > 1 || c.has(2) && c.float(2) <= 0 && c.Name == "st_hausdorffdistance" {
 			return invalid("the fraction must be between 0 and 1")
 		}
 		if err == nil && c.float(2) > 0 {
@@ -148,7 +149,11 @@ func defineAngles(r *registry) {
 	}
 	for _, fourth := range []string{"", ", pt4 geometry"} {
 		r.function("st_angle(pt1 geometry, pt2 geometry, pt3 geometry"+fourth+") float8", func(c call) (datum, error) {
-			v, err := c.points(len(c.args))
+			n := len(c.args)
+			if n == 4 && c.shape(3).IsEmpty() { // That is the default in PostGIS.
+				n--
+			}
+			v, err := c.points(n)
 			switch len(v) {
 			case 0:
 				return fail(err)
@@ -170,17 +175,15 @@ func defineAngles(r *registry) {
 		return c.built(c.shape(0).NewPoint(v), err)
 	})
 	r.function("st_project"+twoGeometries+", distance float8) geometry", func(c call) (datum, error) {
-		return extend(c, planar.Plane())
+		v, err := c.points(2)
+		switch {
+		case err != nil:
+			return fail(err)
+		case v[0].At(v[1]):
+			return c.args[1], nil
+		}
+		return c.result(c.shape(1).NewPoint(v[0].Toward(v[1], 1+c.float(2)/planar.Between(v[0], v[1]))))
 	})
-}
-
-// extend returns the point at a distance beyond the second argument, as seen from the first.
-func extend(c call, s planar.Space) (datum, error) {
-	v, err := c.points(2)
-	if v == nil || v[0].At(v[1]) {
-		return fail(err)
-	}
-	return c.result(c.shape(1).NewPoint(s.Toward(v[0], v[1], 1+c.float(2)/s.Metric(v[0], v[1]))))
 }
 
 // defineLinearReferencing declares the functions for positions along a line of the type t. They have any further
@@ -262,8 +265,11 @@ func substring(c call, g shape, s planar.Space) (datum, error) {
 		}
 		passed += route.Length()
 	}
-	if g.Kind.IsCollection() {
-		return c.result(g.NewCollection(parts...))
+	switch {
+	case !g.Kind.IsCollection():
+		return c.result(g.NewSimplest(parts...))
+	case slices.ContainsFunc(parts, func(p shape) bool { return p.Kind == spatial.Point }):
+		return c.result(g.New(spatial.Collection, parts...))
 	}
-	return c.result(g.NewSimplest(parts...))
+	return c.result(g.NewCollection(parts...))
 }

@@ -76,7 +76,7 @@ func defineProcessing(r *registry) {
 		if c.text(1) != "method=linework" {
 			return g, pgerror.Unsupported("ST_MakeValid with a method other than linework")
 		}
-		return planar.MakeValid(c.ctx, g)
+		return planar.MakeValid(c.ctx, withoutM(g))
 	})
 	defineCutting(r)
 	defineSimplification(r)
@@ -157,10 +157,10 @@ func defineSimplification(r *registry) {
 		if c.float(1) < 0 {
 			return g, spatial.Invalid("Tolerance must be non-negative")
 		}
-		return planar.SimplifyPreservingTopology(c.ctx, g, c.float(1))
+		return planar.SimplifyPreservingTopology(c.ctx, withoutM(g), c.float(1))
 	})
 	r.process("st_reduceprecision(geom geometry, gridsize float8)", func(c call, g shape) (shape, error) {
-		size := math.Abs(c.float(1))
+		g, size := withoutM(g), math.Abs(c.float(1))
 		round := func(f float64) float64 {
 			if size < 1 { // The reciprocal of a size such as 0.1 is exact.
 				return math.Floor(f*(1/size)+0.5) / (1 / size)

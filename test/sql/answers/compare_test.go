@@ -49,6 +49,7 @@ type comparison struct {
 	t               *testing.T
 	postgres, cairn *pgconn.PgConn
 	queries, calls  int
+	current         string // the query that is being compared
 }
 
 const setup = oracle.SampleDefinitions + `;
@@ -122,7 +123,7 @@ func (a answer) String() string { return strings.TrimSpace(fmt.Sprintf("%s %.150
 func (c *comparison) failure(err error) answer {
 	failed, ok := errors.AsType[*pgconn.PgError](err)
 	if !ok {
-		c.t.Fatal(err)
+		c.t.Fatalf("%s: %v", c.current, err)
 	}
 	return answer{failed.Code, failed.Message}
 }
@@ -184,12 +185,13 @@ func (c *comparison) compareOn(query string, lists [][]string) {
 		return
 	}
 	c.queries++
+	c.current = query
 	c.calls += len(lists)
 	want, got := c.ask(c.postgres, query, lists), c.ask(c.cairn, query, lists)
 	var differences []string
 	for i, list := range lists {
-		if isFault(want[i], got[i]) && !isExcused(query, list, want[i], got[i]) {
-			differences = append(differences, fmt.Sprintf("%.30q: %s", list, contrast(want[i], got[i])))
+		if isFault(want[i], got[i]) && !c.isExcused(query, list, want[i], got[i]) {
+			differences = append(differences, fmt.Sprintf("%.45q: %s", list, contrast(want[i], got[i])))
 		}
 	}
 	if n := len(differences); n > 0 {

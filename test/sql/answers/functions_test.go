@@ -14,21 +14,22 @@ import (
 	"github.com/cairndb/cairn/test/harness/tier"
 )
 
-// callsQuery lists a template, the function's name and the argument types of each call whose result depends only on
-// its arguments and on settings.
+// callsQuery lists a template, the function's name, the argument types and the result type of each call whose result
+// depends only on its arguments and on settings.
 const callsQuery = `
 	WITH functions AS (
 		SELECT p.*, (SELECT string_agg(typname, ' ' ORDER BY n)
-			FROM unnest(proargtypes::oid[]) WITH ORDINALITY a (type, n) JOIN pg_type t ON t.oid = type) AS types
+			FROM unnest(proargtypes::oid[]) WITH ORDINALITY a (type, n) JOIN pg_type t ON t.oid = type) AS types,
+			prorettype::regtype::text AS result
 		FROM pg_proc p WHERE provolatile <> 'v' AND pronargs > 0 AND prokind = 'f'
 			AND pronamespace::regnamespace::text IN ('pg_catalog', 'public')
 			AND (provolatile = 'i' OR proname !~ '^(pg_|has_|to_reg|current_|txid_|row_security)|to_xml'))
 	SELECT quote_ident(proname) || '(' || repeat('§, ', pronargs - 1)
-		|| CASE WHEN provariadic IN (0, '"any"'::regtype) THEN '' ELSE 'VARIADIC ' END || '§)', proname::text, types
-	FROM functions
-	UNION SELECT CASE oprkind WHEN 'b' THEN '§ ' ELSE '' END || oprname || ' §', proname, types
+		|| CASE WHEN provariadic IN (0, '"any"'::regtype) THEN '' ELSE 'VARIADIC ' END || '§)', proname::text, types,
+		result FROM functions
+	UNION SELECT CASE oprkind WHEN 'b' THEN '§ ' ELSE '' END || oprname || ' §', proname, types, result
 	FROM pg_operator JOIN functions f ON f.oid = oprcode
-	UNION SELECT '§::"' || t.typname || '"', '', s.typname
+	UNION SELECT '§::"' || t.typname || '"', '', s.typname, t.typname
 	FROM pg_cast JOIN pg_type s ON s.oid = castsource JOIN pg_type t ON t.oid = casttarget WHERE t.typname !~ '^reg'
 	ORDER BY 2, 3, 1`
 
@@ -87,17 +88,21 @@ var locales = []string{
 	" TEMPLATE template0 LOCALE 'C.UTF-8' LOCALE_PROVIDER builtin",
 }
 
+// withParameters fills a template of callsQuery.
+func withParameters(template string, types []string) string {
+	for i, name := range types {
+		template = strings.Replace(template, "§", fmt.Sprintf("$%d::%q", i+1, name), 1)
+	}
+	return template
+}
+
 func TestFunctions(t *testing.T) {
 	tier.Long(t)
 	inLocales(t, locales, func(c *comparison, isFirst bool) {
 		for _, call := range c.rows(c.postgres, callsQuery) {
 			for _, types := range concrete(call[2]) {
-				expression := call[0]
-				for i, name := range types {
-					expression = strings.Replace(expression, "§", fmt.Sprintf("$%d::%q", i+1, name), 1)
-				}
 				if isFirst || slices.ContainsFunc(types, localized.MatchString) {
-					c.compare("SELECT "+expression+" LIMIT 9", *most, domainsOf(call[1], types)...)
+					c.compare("SELECT "+withParameters(call[0], types)+" LIMIT 9", *most, domainsOf(call[1], types)...)
 				}
 			}
 		}

@@ -89,6 +89,8 @@ type GML struct {
 	Version, Digits int
 	// Prefix is that of the namespace. It, the name of the reference system and the identifier may be empty.
 	Prefix, CRS, ID string
+	// HasID makes an empty ID count.
+	HasID bool
 	// Envelope writes only the bounding box. The other two choose among the alternatives of version 3.
 	Envelope, OmitDimension, PlainLines bool
 }
@@ -110,7 +112,7 @@ func (o GML) Format(g spatial.Geometry) string {
 			w.within("lowerCorner", "", w.positions(' ', b.Min))
 			w.within("upperCorner", "", w.positions(' ', b.Max))
 		})
-	case o.ID != "" && o.Version == 3:
+	case (o.ID != "" || o.HasID) && o.Version == 3:
 		w.geometry(g, attributes+" "+w.prefix+`id="`+o.ID+`"`)
 	default:
 		w.geometry(g, attributes)
