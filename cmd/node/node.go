@@ -361,6 +361,8 @@ func (n *Node) startKV(running context.Context) error {
 		FixedLeases:    n.config.FixedLeases,
 		LockBytes:      lockBytes,
 		LastKnownRange: n.recovery.lastRange(),
+
+		MaxEarlierBytes: max(n.config.MaxSQLMemory.Resolve()/8, 16<<20),
 	})
 	if err != nil {
 		if damage := n.engines.Damage(); damage != nil {

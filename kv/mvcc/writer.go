@@ -3,6 +3,7 @@ package mvcc
 import (
 	"bytes"
 	"encoding/binary"
+	"fmt"
 	"math"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -41,6 +42,9 @@ type Writer struct {
 	// Trail and Earlier are the fields of the next write's kvpb.Request.
 	Trail   []byte
 	Earlier []kvpb.Provisional
+	// MaxEarlierBytes, unless it is 0, limits the replaced values that an intent keeps for savepoints and cursors. Each
+	// write of the key copies all of them several times, and no budget covers that.
+	MaxEarlierBytes int64
 	// Floor, if set, is the timestamp at which the transaction took an in-memory lock on the key. A newer version shows
 	// that the lock was lost. See kvpb.Put.
 	Floor hlc.Timestamp
@@ -293,8 +297,8 @@ func (w *Writer) write(key, value []byte, sequence int32, c *current) error {
 		e.Weak = e.Weak && (c.own == nil || c.own.Weak)
 		next.earlier = append(next.earlier, e)
 	}
-	if earlierBytes(next.earlier) > maxEarlierBytes {
-		return errTooManyEarlier
+	if err := w.checkEarlier(next.earlier); err != nil {
+		return err
 	}
 	if invariants.Enabled && c.exists && next.Txn.WriteTimestamp.LessEq(c.at) {
 		invariants.Violated("the intent on %x at %s is not above the version at %s", key, next.Txn.WriteTimestamp, c.at)
@@ -303,19 +307,17 @@ func (w *Writer) write(key, value []byte, sequence int32, c *current) error {
 	return w.putIntent(key, &next)
 }
 
-// maxEarlierBytes limits the replaced values in an intent, which savepoints and cursors may still need. Each write of
-// the key copies all of them several times, and no budget covers that.
-const maxEarlierBytes = 16 << 20
-
-var errTooManyEarlier = &kvpb.RequestError{
-	Message: "the versions of one row that a transaction has replaced cannot exceed 16 MiB", Limit: true,
-}
-
-func earlierBytes(earlier []kvpb.Provisional) (total int) {
+// checkEarlier enforces MaxEarlierBytes.
+func (w *Writer) checkEarlier(earlier []kvpb.Provisional) error {
+	var total int64
 	for i := range earlier {
-		total += len(earlier[i].Value)
+		total += int64(len(earlier[i].Value))
 	}
-	return total
+	if w.MaxEarlierBytes == 0 || total <= w.MaxEarlierBytes {
+		return nil
+	}
+	return &kvpb.RequestError{Limit: true, Message: fmt.Sprintf("the transaction has changed one row or definition so "+
+		"often that its earlier versions exceed %d MiB", w.MaxEarlierBytes>>20)}
 }
 
 // keep returns the intent's values that have not been rolled back to a savepoint.

@@ -871,6 +871,7 @@ func (x *execution) withAllCommitted(failure error) (err error) {
 func (x *execution) evaluate(i int) (err error) {
 	r, a, w := &x.batch.Requests[i], &x.answers[i], &x.writer
 	w.Weak, w.Trail, w.Earlier = r.Lock == kvpb.LockNoKeyUpdate, r.Trail, r.Earlier
+	w.MaxEarlierBytes = x.server.MaxEarlierBytes
 	w.Floor = r.RefreshFrom
 	if isWrite(r.Kind) || r.Kind == kvpb.AddSSTable || r.Kind == kvpb.Backfill {
 		x.effects.written = append(x.effects.written, spanOf(r))

@@ -67,6 +67,8 @@ type Config struct {
 	// LockBytes is the memory for the locks of all ranges. Beyond it, transactions move their locks to storage. The
 	// default is DefaultLockBytes.
 	LockBytes int64
+	// MaxEarlierBytes is passed on in mvcc.Writer.
+	MaxEarlierBytes int64
 	// GCTTL is how long overwritten versions stay readable unless their database sets gc_ttl. The default is
 	// DefaultGCTTL.
 	GCTTL time.Duration
