@@ -116,7 +116,7 @@ func (env *Env) Flashback(ctx context.Context, r *FlashbackRequest) (report *Fla
 		if err != nil {
 			return err
 		}
-		if err := f.checkFormerOwners(); err != nil {
+		if err := f.checkFormerOwners(ctx); err != nil {
 			return err
 		}
 		if err := f.auditTables(); err != nil {

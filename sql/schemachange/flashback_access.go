@@ -3,6 +3,7 @@ package schemachange
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"reflect"
 	"slices"
 
@@ -33,27 +34,52 @@ func (f *flashback) keepAccess(ctx context.Context, d, now catalog.Descriptor) (
 // checkFormerOwners returns error 55000 if an object that has been taken from an ordinary role would get back anything
 // but its rows. Any part of a definition, such as a disabled rule or a link to a parent, could let that role act with
 // the rights of the new owner. A whole database returns with its former owners instead, which gives a warning.
-func (f *flashback) checkFormerOwners() error {
+func (f *flashback) checkFormerOwners(ctx context.Context) error {
+	var returning []string
 	for _, id := range f.changedIDs() {
-		now, d := f.present.Get(id), f.changes[id]
-		if now == nil || d == nil || f.past.Get(id) == nil || now.Kind() == catalog.DatabaseKind {
+		d := f.changes[id]
+		if d == nil || f.past.Get(id) == nil || d.Kind() == catalog.DatabaseKind {
 			continue
 		}
-		past := catalog.Clone(f.past.Get(id))
-		catalog.FollowRoles(past, f.past.Image, f.present.Image, "")
-		switch former := past.Head().Owner; {
-		case former == now.Head().Owner || f.env.catalog.IsSuperuser(former):
+		switch former, isTaken, err := f.formerOwner(ctx, id); {
+		case err != nil:
+			return err
+		case !isTaken:
 		case f.isWhole():
-			f.env.report.warning(pgerror.Warning, "%s returns to its former owner %q, with the definition that it had then",
-				catalog.Describe(d), d.Head().Owner)
-			return nil
+			returning = append(returning, fmt.Sprintf("%s belonged to role %s", catalog.Describe(d), quote(former)))
 		case f.redefines(id) || f.gainsReferences(id):
 			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
-				"cannot flash back the definition of %s to a time at which role %q owned it", catalog.Describe(now), former).
-				WithHint("Give it back to that role first, or copy the rows with FOR SYSTEM_TIME AS OF.")
+				"cannot flash back the definition of %s to a time at which role %q owned it", catalog.Describe(d), former).
+				WithHint("Choose a time after the change of its owner, or copy the rows with FOR SYSTEM_TIME AS OF.")
 		}
 	}
+	if len(returning) > 0 {
+		f.env.warn(pgerror.New(pgerror.Warning, "the flashback brings back definitions of former owners").
+			WithDetail("%s", joinLimited(returning)))
+	}
 	return nil
+}
+
+// formerOwner returns the role that owned a descriptor at the time, and whether that is an ordinary role which no
+// longer owns it, or no longer did when the descriptor was dropped.
+func (f *flashback) formerOwner(ctx context.Context, id catalog.ID) (former string, isTaken bool, err error) {
+	var last string
+	if now := f.present.Get(id); now != nil {
+		last = now.Head().Owner
+	} else if last, _, err = f.env.tx.manager.LastOwner(ctx, id, f.At, f.past.Image, f.present.Image); err != nil {
+		return "", false, err
+	}
+	resolve := func(owner string, v *schemaVersion) string {
+		if owner == catalog.DatabaseOwnerRoleName {
+			return v.database.Owner
+		}
+		return owner
+	}
+	owned := &catalog.Schema{Header: catalog.Header{Owner: resolve(f.past.Get(id).Head().Owner, &f.past)}}
+	if catalog.FollowRoles(owned, f.past.Image, f.present.Image, "") != nil { // The role has been dropped.
+		return owned.Owner, last != "", nil
+	}
+	return owned.Owner, owned.Owner != resolve(last, &f.present) && !f.env.catalog.IsSuperuser(owned.Owner), nil
 }
 
 // gainsReferences reports whether an existing table would be referenced by a further foreign key.

@@ -232,4 +232,16 @@ func TestFlashbackAdoptsNoDefinition(t *testing.T) {
 		execute(t, c, k.undo+"; RESET ROLE; ALTER TABLE t OWNER TO postgres")
 		sqltest.Script(t, c, "SELECT count(*) FROM cairn.flashback('"+before+"', '{t}') -> "+k.want)
 	}
+	for _, k := range []struct{ owner, takeOver string }{
+		{"guest", "ALTER TABLE t OWNER TO postgres; BEGIN; COMMIT; DROP TABLE t"},
+		{"gone", "ALTER TABLE t OWNER TO postgres; DROP ROLE gone; CREATE ROLE gone; ALTER TABLE t OWNER TO gone"},
+		{"pg_database_owner", "ALTER DATABASE postgres OWNER TO postgres"},
+	} {
+		execute(t, c, `DROP TABLE IF EXISTS t; DROP ROLE IF EXISTS gone; CREATE ROLE gone;
+			ALTER DATABASE postgres OWNER TO guest; CREATE TABLE t (id int CONSTRAINT planted CHECK (id > 0));
+			ALTER TABLE t OWNER TO `+k.owner)
+		before := sqltest.Rows(t, c, "SELECT now()")
+		execute(t, c, "ALTER TABLE t DROP CONSTRAINT planted; "+k.takeOver)
+		sqltest.Script(t, c, "SELECT cairn.flashback('"+before+"', '{t}') -> 55000")
+	}
 }
