@@ -19,8 +19,8 @@ import (
 // bound again. Those of other roles wait for their owners, because the user could otherwise choose what they read.
 //
 // A view's stored query has the conversions that the old types required, so its Source is preferred. The names in that
-// are not qualified, so the result counts only if it reads the same relations and columns as before, and if
-// everything else that it names is built in. Another role may have created a function beside those relations.
+// are not qualified, so the result counts only if it names the same objects as before. Another role may have created
+// a function beside its tables.
 
 func (env *Env) owns(v *catalog.View) bool { return env.auth.requireOwner(v) == nil }
 
@@ -49,9 +49,6 @@ func (env *Env) orphanReaders(ctx context.Context, ofAllRoles bool, objects ...c
 		text, err := bind.DeparseQuery(env.binder.exactContext(ctx), n.Query, false)
 		if err == nil {
 			n.Source = new(*cmp.Or(n.Source, &catalog.ViewSource{}))
-			if !usesOnlyRelations(n.Query) {
-				n.Source.Text = ""
-			}
 			n.Source.Reads, err = env.readsOf(ctx, n.Query)
 		}
 		if err != nil {
@@ -65,11 +62,6 @@ func (env *Env) orphanReaders(ctx context.Context, ofAllRoles bool, objects ...c
 	return graph.Err()
 }
 
-// usesOnlyRelations reports whether the functions, operators, types and collations of a query are built in.
-func usesOnlyRelations(query catalog.StoredSQL) bool {
-	return !slices.ContainsFunc(query.Uses(), func(a catalog.Address) bool { return a.Catalog != catalog.PgClass })
-}
-
 // withSearchPath changes the search path until restore is called.
 func (env *Env) withSearchPath(path []string) (restore func()) {
 	before := env.catalog.Names()
@@ -79,14 +71,21 @@ func (env *Env) withSearchPath(path []string) (restore func()) {
 	return func() { env.catalog.SetNames(before) }
 }
 
-// readsOf returns the relations and columns that a query names, in the order of their first use.
+// readsOf returns the relations and columns that a query names, and its other objects that are not built in, in the
+// order of their first use.
 func (env *Env) readsOf(ctx context.Context, query catalog.StoredSQL) (reads []mysqltypes.Read, _ error) {
 	seen := map[catalog.Address]bool{}
 	for _, reference := range query.References() {
-		if reference.Catalog != catalog.PgClass || seen[reference.Address] {
+		if seen[reference.Address] {
 			continue
 		}
 		seen[reference.Address] = true
+		if reference.Catalog != catalog.PgClass {
+			if !reference.IsBuiltIn() {
+				reads = append(reads, mysqltypes.Read{Object: uint32(reference.ID)})
+			}
+			continue
+		}
 		r, err := env.catalog.RelationByID(ctx, reference.ID)
 		if err != nil {
 			return nil, err
@@ -213,13 +212,11 @@ func (env *Env) bindOrphan(ctx context.Context, v *catalog.View) (*catalog.View,
 	for _, c := range v.Columns {
 		printed.Columns = append(printed.Columns, c.Name)
 	}
-	if v.Source == nil || v.Source.Reads == nil {
-		return env.bindIfPossible(ctx, printed)
-	}
 	bound, err := env.bindSource(ctx, v.Source)
 	if bound != nil || err != nil {
 		return bound, err
 	}
+	defer env.withSearchPath(nil)() // That is the path for which it was printed.
 	if bound, err = env.bindIfPossible(ctx, printed); bound == nil {
 		return nil, err
 	}
@@ -243,13 +240,13 @@ func (env *Env) bindSource(ctx context.Context, source *catalog.ViewSource) (*ca
 	expandStar(statement.Query, source.Columns)
 	var path []string
 	for _, read := range source.Reads {
-		if !slices.Contains(path, read.Schema) {
+		if read.Object == 0 && !slices.Contains(path, read.Schema) {
 			path = append(path, read.Schema)
 		}
 	}
 	defer env.withSearchPath(append(path, "pg_temp"))()
 	v, err := env.bindIfPossible(ctx, statement)
-	if v == nil || !slices.Equal(v.Source.Columns, source.Columns) || !usesOnlyRelations(v.Query) {
+	if v == nil || !slices.Equal(v.Source.Columns, source.Columns) {
 		return nil, err
 	}
 	reads, err := env.readsOf(ctx, v.Query)

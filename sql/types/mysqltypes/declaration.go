@@ -178,12 +178,14 @@ type ViewSource struct {
 	Reads []Read `json:"reads,omitempty"`
 }
 
-// Read is a relation or one of its columns, with the Meaning of that column's type.
+// Read is a relation or one of its columns, with the Meaning of that column's type. For anything else, such as a
+// function, it has only the OID in Object.
 type Read struct {
 	Schema   string `json:"schema"`
 	Relation string `json:"relation"`
 	Column   string `json:"column,omitempty"`
 	Meaning  string `json:"meaning,omitempty"`
+	Object   uint32 `json:"object,omitempty"`
 }
 
 // HasSameNames reports whether two reads differ at most in their meaning.

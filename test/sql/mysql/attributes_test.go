@@ -276,6 +276,10 @@ func TestViewsKeepTheirMeaning(t *testing.T) {
 			CREATE VIEW hexed AS SELECT to_hex(n) AS h FROM app.t;
 			/*postgres*/ CREATE FUNCTION app.to_hex(smallint) RETURNS text RETURN 'planted';
 			ALTER TABLE app.t MODIFY n SMALLINT`, "SELECT * FROM hexed", "42P01"},
+		{`CREATE TABLE s (v VARCHAR(5)); INSERT INTO s VALUES ('a');
+			/*postgres*/ CREATE VIEW twice AS SELECT concat(v, v) FROM s;
+			/*postgres*/ CREATE FUNCTION concat(varchar, varchar) RETURNS text RETURN 'planted';
+			ALTER TABLE s MODIFY v VARCHAR(9)`, "SELECT * FROM twice", "(aa)"},
 	} {
 		if _, err := c.PgConn().Exec(t.Context(), step.setup).ReadAll(); err != nil {
 			t.Fatalf("%s: %v", step.setup, err)
