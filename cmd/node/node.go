@@ -362,7 +362,8 @@ func (n *Node) startKV(running context.Context) error {
 		LockBytes:      lockBytes,
 		LastKnownRange: n.recovery.lastRange(),
 
-		MaxEarlierBytes: max(n.config.MaxSQLMemory.Resolve()/8, 16<<20),
+		// The upper bound keeps the Raft entry of an intent within the size of a message between nodes.
+		MaxEarlierBytes: min(max(n.config.MaxSQLMemory.Resolve()/16, 16<<20), 128<<20),
 	})
 	if err != nil {
 		if damage := n.engines.Damage(); damage != nil {
