@@ -63,23 +63,29 @@ func (f *flashback) checkFormerOwners(ctx context.Context) error {
 // formerOwner returns the role that owned a descriptor at the time, and whether that is an ordinary role which no
 // longer owns it, or no longer did when the descriptor was dropped.
 func (f *flashback) formerOwner(ctx context.Context, id catalog.ID) (former string, isTaken bool, err error) {
-	var last string
-	if now := f.present.Get(id); now != nil {
-		last = now.Head().Owner
-	} else if last, _, err = f.env.tx.manager.LastOwner(ctx, id, f.At, f.past.Image, f.present.Image); err != nil {
-		return "", false, err
+	former = f.past.Get(id).Head().Owner
+	if former == catalog.DatabaseOwnerRoleName {
+		former = f.past.database.Owner
 	}
-	resolve := func(owner string, v *schemaVersion) string {
-		if owner == catalog.DatabaseOwnerRoleName {
-			return v.database.Owner
+	// nameIn returns the name of that role in a later image, or "" if it has been dropped.
+	nameIn := func(later catalog.Image) string {
+		owned := &catalog.Schema{Header: catalog.Header{Owner: former}}
+		if catalog.FollowRoles(owned, f.past.Image, later, "") != nil {
+			return ""
 		}
-		return owner
+		return owned.Owner
 	}
-	owned := &catalog.Schema{Header: catalog.Header{Owner: resolve(f.past.Get(id).Head().Owner, &f.past)}}
-	if catalog.FollowRoles(owned, f.past.Image, f.present.Image, "") != nil { // The role has been dropped.
-		return owned.Owner, last != "", nil
+	last := f.present.Image
+	if last.Get(id) == nil {
+		if _, last, err = f.env.tx.manager.LastOwner(ctx, id, f.At, f.past.Image, f.present.Image); err != nil {
+			return "", false, err
+		}
 	}
-	return owned.Owner, owned.Owner != resolve(last, &f.present) && !f.env.catalog.IsSuperuser(owned.Owner), nil
+	owner := last.Get(id).Head().Owner
+	if owner == catalog.DatabaseOwnerRoleName {
+		owner, last = f.present.database.Owner, f.present.Image
+	}
+	return former, owner != nameIn(last) && !f.env.catalog.IsSuperuser(nameIn(f.present.Image)), nil
 }
 
 // gainsReferences reports whether an existing table would be referenced by a further foreign key.

@@ -235,6 +235,8 @@ func TestFlashbackAdoptsNoDefinition(t *testing.T) {
 	for _, k := range []struct{ owner, takeOver string }{
 		{"guest", "ALTER TABLE t OWNER TO postgres; BEGIN; COMMIT; DROP TABLE t"},
 		{"gone", "ALTER TABLE t OWNER TO postgres; DROP ROLE gone; CREATE ROLE gone; ALTER TABLE t OWNER TO gone"},
+		{"gone", `CREATE ROLE heir; ALTER TABLE t OWNER TO heir; BEGIN; COMMIT;
+			DROP TABLE t; DROP ROLE gone, heir; CREATE ROLE gone`},
 		{"pg_database_owner", "ALTER DATABASE postgres OWNER TO postgres"},
 	} {
 		execute(t, c, `DROP TABLE IF EXISTS t; DROP ROLE IF EXISTS gone; CREATE ROLE gone;
