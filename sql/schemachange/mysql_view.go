@@ -221,15 +221,24 @@ func (env *Env) bindOrphan(ctx context.Context, v *catalog.View) (*catalog.View,
 		return nil, err
 	}
 	reads, err := env.readsOf(ctx, bound.Query)
-	if err != nil || !slices.Equal(reads, v.Source.Reads) { // Its conversions suit only the old types.
+	if err != nil || !mayRead(v.Source, reads) {
 		return nil, err
 	}
 	return bound, nil
 }
 
+// mayRead reports whether the printed query of an orphaned view has kept its meaning. Its conversions suit only the old
+// types. Release 0.1.0 has recorded no source, so its orphans may read any relations, but must use nothing else.
+func mayRead(source *catalog.ViewSource, reads []mysqltypes.Read) bool {
+	if source == nil {
+		return !slices.ContainsFunc(reads, func(r mysqltypes.Read) bool { return r.Object != 0 })
+	}
+	return slices.Equal(reads, source.Reads)
+}
+
 // bindSource is like bindIfPossible for the source of a view, which must read and return the same columns as before.
 func (env *Env) bindSource(ctx context.Context, source *catalog.ViewSource) (*catalog.View, error) {
-	if source.Text == "" {
+	if source == nil || source.Text == "" {
 		return nil, nil
 	}
 	statements, err := mysql.Grammar(source.Mode).ParseWithin(ctx, env.binder.types.Budget, source.Text)
